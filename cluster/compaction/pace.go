@@ -1,6 +1,7 @@
 package compaction
 
 import (
+	"context"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -35,7 +36,7 @@ type Pace struct {
 	stalled atomic.Bool  // writers wait for a flush or a compaction
 	opening atomic.Bool  // whoever opens the store waits for what runs
 	closing atomic.Bool  // and so does who closes it
-	waiting atomic.Int32 // calls of Flush
+	waiting atomic.Int32 // callers of Hurry
 	queued  atomic.Bool  // the flush under way writes more than one memtable
 	owed    atomic.Int32 // flushes since the first level was last compacted
 }
@@ -47,8 +48,7 @@ func (p *Pace) Flush(db *pebble.DB) error { return p.FlushUnless(db, nil) }
 // FlushUnless is Flush that also ends when broken is closed: Pebble tries a flush
 // that fails again for as long as the store is open.
 func (p *Pace) FlushUnless(db *pebble.DB, broken <-chan struct{}) error {
-	p.waiting.Add(1)
-	defer p.waiting.Add(-1)
+	defer p.Hurry()()
 	flushed, err := db.AsyncFlush()
 	if err != nil {
 		return err
@@ -58,6 +58,24 @@ func (p *Pace) FlushUnless(db *pebble.DB, broken <-chan struct{}) error {
 	case <-broken:
 	}
 	return nil
+}
+
+// Hurry says that somebody waits for a flush: none rests until done is called.
+func (p *Pace) Hurry() (done func()) {
+	p.waiting.Add(1)
+	return func() { p.waiting.Add(-1) }
+}
+
+// Create makes the file of a table for a store that flushes by itself, and hands its
+// tables to Ingest. It is written at the pace of a flush.
+func (p *Pace) Create(fs vfs.FS, path string) (vfs.File, error) {
+	return paced{fs, p}.Create(path, categoryFlush)
+}
+
+// Ingest is db.Ingest of the tables of one such flush.
+func (p *Pace) Ingest(db *pebble.DB, paths []string) error {
+	p.owed.Add(1)
+	return db.Ingest(context.Background(), paths)
 }
 
 func (p *Pace) listener() pebble.EventListener {

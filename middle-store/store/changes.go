@@ -1,6 +1,7 @@
 package store
 
 import (
+	"iter"
 	"math/rand/v2"
 	"sync"
 
@@ -60,10 +61,9 @@ func (c *changes) since(epoch, after uint64) (changed []uint32, position uint64)
 	return changed, c.count
 }
 
-// subjects numbers the rows of a parcel, each subject once.
-func (s *sorter) subjects(out []uint32) []uint32 {
-	for i := range s.rows {
-		key := s.keyOf(&s.rows[i])
+// appendSubjects numbers the rows of a parcel, each subject once.
+func appendSubjects(out []uint32, keys iter.Seq[[]byte]) []uint32 {
+	for key := range keys {
 		if !fold.Rows(key) {
 			continue
 		}

@@ -4,6 +4,7 @@ import (
 	stdctx "context"
 	"crypto/sha256"
 	"encoding/binary"
+	"errors"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -14,33 +15,42 @@ import (
 // Digest covers every row, key and value, in order.
 func (s *Store) Digest() (d fact.Digest, rows int, err error) {
 	h := sha256.New()
-	it, err := s.db.NewIter(nil)
+	all, err := s.newRows()
 	if err != nil {
 		return d, 0, err
 	}
-	for ok := it.First(); ok; ok = it.Next() {
-		if !fold.Rows(it.Key()) {
+	for tag := range byte(0xff) {
+		if !fold.Rows([]byte{tag}) {
 			continue
 		}
-		var size [8]byte
-		binary.BigEndian.PutUint32(size[:], uint32(len(it.Key())))
-		binary.BigEndian.PutUint32(size[4:], uint32(len(it.Value())))
-		h.Write(size[:])
-		h.Write(it.Key())
-		h.Write(it.Value())
-		rows++
+		it, failed := all.table([]byte{tag}, []byte{tag + 1})
+		if failed != nil {
+			return d, 0, errors.Join(failed, all.close())
+		}
+		for ok := it.SeekGE([]byte{tag}); ok; ok = it.Next() {
+			var size [8]byte
+			binary.BigEndian.PutUint32(size[:], uint32(len(it.Key())))
+			binary.BigEndian.PutUint32(size[4:], uint32(len(it.Value())))
+			h.Write(size[:])
+			h.Write(it.Key())
+			h.Write(it.Value())
+			rows++
+		}
+		err = errors.Join(err, it.close())
 	}
 	h.Sum(d[:0])
-	return d, rows, it.Close()
+	return d, rows, errors.Join(err, all.close())
 }
 
 // Compact settles all rows into the lowest level, as a long life does.
 func (s *Store) Compact() error {
-	return s.db.Compact(stdctx.Background(), []byte{0}, []byte{0xff}, false)
+	return errors.Join(s.flushNow(), s.db.Compact(stdctx.Background(), []byte{0}, []byte{0xff}, false))
 }
 
 // SetLayout makes the store look like one of another build.
-func (s *Store) SetLayout(n byte) error { return s.db.Set([]byte{tagLayout}, []byte{n}, pebble.NoSync) }
+func (s *Store) SetLayout(n byte) error {
+	return errors.Join(s.flushNow(), s.Set([]byte{tagLayout}, []byte{n}), s.db.Flush())
+}
 
 // Set writes a key as an older or newer build might have.
 func (s *Store) Set(key, value []byte) error { return s.db.Set(key, value, pebble.NoSync) }

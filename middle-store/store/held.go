@@ -9,6 +9,7 @@ import (
 
 	"qianma/cluster/fact"
 	"qianma/middle-store/fold"
+	"qianma/middle-store/memtable"
 	"qianma/middle-store/middlestorepb"
 )
 
@@ -81,12 +82,24 @@ func parseOrigin(p []byte) (at origin, ok bool) {
 	return at, true
 }
 
+// setOwnKeys adds to the memtable what the store knows of itself with these rows. The
+// caller holds mu.
+func (s *Store) setOwnKeys() {
+	for o, at := range s.held.Load().origins {
+		s.table.Set(markKey(o), at.append(nil))
+	}
+	if s.Complete() {
+		s.table.Set([]byte{tagComplete}, nil)
+	}
+	s.table.Set([]byte{tagLayout}, []byte{fold.Layout})
+}
+
 // checkLayout fails unless the rows mean what this build thinks they mean. An
-// empty store is given this build's layout.
+// empty store has no layout yet.
 func (s *Store) checkLayout() error {
 	v, closer, err := s.db.Get([]byte{tagLayout})
 	if errors.Is(err, pebble.ErrNotFound) {
-		return s.db.Set([]byte{tagLayout}, []byte{fold.Layout}, pebble.NoSync)
+		return nil
 	}
 	if err != nil {
 		return err
@@ -131,7 +144,7 @@ func (s *Store) load() error {
 // what it does not hold says nothing, so it must not answer anybody.
 func (s *Store) Complete() bool { return s.complete.Load() }
 
-// SetComplete says that the store holds all there is. It is written behind the
+// SetComplete says that the store holds all there is. It is written with the
 // rows, so a crash that loses rows loses it too.
 func (s *Store) SetComplete() error {
 	leave, err := s.enter()
@@ -141,9 +154,6 @@ func (s *Store) SetComplete() error {
 	defer leave()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if err := s.db.Set([]byte{tagComplete}, nil, pebble.NoSync); err != nil {
-		return err
-	}
 	s.dirty = true
 	s.complete.Store(true)
 	return nil
@@ -152,26 +162,33 @@ func (s *Store) SetComplete() error {
 // refold tries the facts that were set aside: this may be the build that
 // understands them. Rows and the end of the setting aside commit together.
 func (s *Store) refold() error {
-	p := s.begin()
-	defer p.batch.Close()
+	batch := s.db.NewBatch()
+	defer batch.Close()
+	var folder fold.Folder
+	var rows memtable.Table
 	left := uint64(0)
 	err := s.each(tagAside, func(key, value []byte) error {
 		o, ok := asideOrigin(key)
 		if !ok {
 			return errors.New("an unreadable key of a fact set aside")
 		}
-		if s.folder.Fold(p, o.Subsystem, value) != nil {
+		if folder.Fold(&rows, o.Subsystem, value) != nil {
 			left++
 			return nil
 		}
-		return p.batch.Delete(key, nil)
+		return batch.Delete(key, nil)
 	})
-	if err = errors.Join(err, s.sorter.write(p.batch)); err != nil {
-		return err
+	rows.Commit()
+	for key, value := range rows.View().All() {
+		err = errors.Join(err, batch.Set(key, value, nil))
 	}
 	s.aside.Store(left)
-	s.dirty = !p.batch.Empty()
-	return p.batch.Commit(pebble.NoSync)
+	if err != nil || batch.Empty() {
+		return err
+	}
+	// The next ingestion overlaps the batch, so Pebble flushes it first.
+	s.dirty = true
+	return batch.Commit(pebble.NoSync)
 }
 
 func asideOrigin(key []byte) (fact.Origin, bool) {

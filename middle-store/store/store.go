@@ -27,6 +27,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/bloom"
+	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"qianma/cluster/clock"
@@ -37,6 +38,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/raftlog"
 	"qianma/middle-store/fold"
+	"qianma/middle-store/memtable"
 	"qianma/middle-store/middlestorepb"
 )
 
@@ -53,7 +55,7 @@ type Config struct {
 	// CacheBytes is the block cache. Default 32 MiB.
 	CacheBytes int
 	// MemTableBytes is how much is gathered in memory before it is written
-	// out; up to four times as much is held. Default 8 MiB.
+	// out; up to three times as much is held. Default 24 MiB.
 	MemTableBytes int
 	// FlushInterval is the longest that a folded block stays in memory alone.
 	// Default 20 s.
@@ -77,7 +79,7 @@ func (c *Config) setDefaults() {
 		c.CacheBytes = 32 << 20
 	}
 	if c.MemTableBytes == 0 {
-		c.MemTableBytes = 8 << 20
+		c.MemTableBytes = 24 << 20
 	}
 	if c.FlushInterval == 0 {
 		c.FlushInterval = 20 * time.Second
@@ -107,10 +109,17 @@ type Store struct {
 
 	mu     sync.Mutex // held while folding
 	folder fold.Folder
-	sorter sorter // rows of the parcel in the making
-	dirty  bool   // folded since the last flush
+	table  memtable.Table
+	frozen memtable.View // the memtable that is being flushed
+	dirty  bool          // folded since the last flush
 	named  []uint32
 
+	flushing     sync.Mutex // held during a flush; taken before mu
+	tables       uint64     // written since the start
+	tableOptions sstable.WriterOptions
+	full         chan struct{} // holds one: the memtable is to be flushed
+
+	views   atomic.Pointer[[]memtable.View] // what lookups read beside db
 	changes *changes
 	held    atomic.Pointer[held]
 	readers sync.Pool // of *fold.Reader
@@ -130,7 +139,8 @@ type Store struct {
 // found damage.
 func Open(cfg Config) (*Store, error) {
 	cfg.setDefaults()
-	s := &Store{cfg: cfg, home: home{cfg.FS, cfg.Dir}, changes: newChanges(), stop: make(chan struct{})}
+	s := &Store{cfg: cfg, home: home{cfg.FS, cfg.Dir}, changes: newChanges(), full: make(chan struct{}, 1), stop: make(chan struct{})}
+	s.show()
 	s.readers.New = func() any { return new(fold.Reader) }
 	s.copies.open = map[uint64]*copied{}
 	current, err := s.home.prepare()
@@ -169,7 +179,8 @@ func (s *Store) openGeneration(n uint64) error {
 	if err != nil {
 		return err
 	}
-	s.db, s.pace = db, pace
+	opts.EnsureDefaults()
+	s.db, s.pace, s.tableOptions = db, pace, opts.MakeWriterOptions(0, db.TableFormat())
 	if err := s.load(); err != nil {
 		return errors.Join(err, db.Close())
 	}
@@ -178,15 +189,14 @@ func (s *Store) openGeneration(n uint64) error {
 
 func options(cfg Config) *pebble.Options {
 	o := &pebble.Options{
-		FS:                          cfg.FS,
-		Comparer:                    fold.Comparer,
-		DisableWAL:                  true,
-		MemTableSize:                uint64(cfg.MemTableBytes),
-		MemTableStopWritesThreshold: 4,
-		MaxOpenFiles:                512,
-		L0CompactionThreshold:       16, // Pebble begins at half of it
-		L0StopWritesThreshold:       64,
-		BytesPerSync:                1 << 20,
+		FS:                    cfg.FS,
+		Comparer:              fold.Comparer,
+		DisableWAL:            true,
+		MemTableSize:          256 << 10, // for facts that were set aside: all else comes as tables
+		MaxOpenFiles:          512,
+		L0CompactionThreshold: 16, // Pebble begins at half of it
+		L0StopWritesThreshold: 64,
+		BytesPerSync:          1 << 20,
 	}
 	for i := range len(o.Levels) - 1 {
 		// Most lookups are of prefixes that most tables do not hold. The last level
@@ -209,43 +219,6 @@ func (s *Store) failed(generation uint64, err error) {
 	}
 }
 
-// tend flushes and lets forgotten copies go, until Close.
-func (s *Store) tend() {
-	for {
-		select {
-		case <-s.stop:
-			return
-		case <-s.cfg.Clock.After(s.cfg.FlushInterval):
-		}
-		if err := s.Flush(); err != nil && !errors.Is(err, ErrClosed) {
-			s.fail.Report(err)
-		}
-		s.copies.expire(s.cfg.Clock.Elapsed()-s.cfg.CopyIdle, s.dropCopy)
-	}
-}
-
-// Flush puts all that has been folded on disk.
-func (s *Store) Flush() error { return s.flush(func() error { return s.db.Flush() }) }
-
-// flushNow is Flush for somebody who waits.
-func (s *Store) flushNow() error { return s.flush(func() error { return s.pace.Flush(s.db) }) }
-
-func (s *Store) flush(put func() error) error {
-	leave, err := s.enter()
-	if err != nil {
-		return err
-	}
-	defer leave()
-	s.mu.Lock()
-	dirty := s.dirty
-	s.dirty = false
-	s.mu.Unlock()
-	if !dirty {
-		return nil
-	}
-	return put()
-}
-
 // enter keeps the database open until leave is called.
 func (s *Store) enter() (leave func(), err error) {
 	s.inUse.RLock()
@@ -263,10 +236,11 @@ func (s *Store) enter() (leave func(), err error) {
 // Close flushes and releases the store. It is safe to call twice.
 func (s *Store) Close() error {
 	s.once.Do(func() {
+		defer s.pace.Hurry()()
 		close(s.stop)
 		s.stopped.Wait()
 		s.copies.expire(s.cfg.Clock.Elapsed()+time.Hour, s.dropCopy)
-		err := s.flushNow()
+		err := s.Flush()
 		if errors.Is(err, ErrFailed) {
 			err = nil // told already
 		}
@@ -332,39 +306,28 @@ func (s *Store) Fold(ctx context.Context, blocks []fact.Block) error {
 		return err
 	}
 	defer leave()
+	if err := s.makeRoom(); err != nil {
+		return err
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	p := s.begin()
-	defer p.batch.Close()
+	p := &parcel{s: s, origins: maps.Clone(s.held.Load().origins)}
 	for i := range blocks {
 		if err = p.fold(&blocks[i]); err != nil {
 			break
 		}
 	}
-	if failed := s.commit(p); failed != nil {
-		s.folder.Forget()
-		err = errors.Join(err, failed)
-	}
+	s.commit(p)
 	return err
 }
 
-// parcel is one batch in the making.
+// parcel is the blocks of one call of Fold, whose rows are pending in the memtable.
 type parcel struct {
 	s       *Store
-	batch   *pebble.Batch
 	origins map[fact.Origin]origin // as they will be
-	moved   map[fact.Origin]bool
 	facts   uint64
 	aside   uint64
 }
-
-func (s *Store) begin() *parcel {
-	s.sorter.reset()
-	return &parcel{s: s, batch: s.db.NewBatch(), origins: maps.Clone(s.held.Load().origins), moved: map[fact.Origin]bool{}}
-}
-
-// Set implements fold.Writer.
-func (p *parcel) Set(key, value []byte) { p.s.sorter.add(key, value) }
 
 func (p *parcel) fold(b *fact.Block) error {
 	at := p.origins[b.Origin]
@@ -375,55 +338,42 @@ func (p *parcel) fold(b *fact.Block) error {
 	case err != nil:
 		return fmt.Errorf("middle-store: %s, block %d after %d: %w", b.Origin, b.First, at.mark.Seq, err)
 	}
-	rows, aside := len(p.s.sorter.rows), uint64(0)
+	rows, aside := p.s.table.Pending(), uint64(0)
 	err := b.Facts(func(seq uint64, f []byte) bool {
 		if mishap.FoldFact.Omitted() {
 			return true
 		}
-		if p.s.folder.Fold(p, b.Origin.Subsystem, f) != nil {
-			p.Set(asideKey(b.Origin, seq), f)
+		if p.s.folder.Fold(&p.s.table, b.Origin.Subsystem, f) != nil {
+			p.s.table.Set(asideKey(b.Origin, seq), f)
 			aside++
 		}
 		return true
 	})
 	if err != nil { // half a block is no block
-		p.s.sorter.cut(rows)
+		p.s.table.Truncate(rows)
 		p.s.folder.Forget()
 		return err
 	}
 	p.aside += aside
 	p.facts += uint64(b.Count)
 	p.origins[b.Origin] = origin{b.Mark(), max(at.stamp, b.Stamp)}
-	p.moved[b.Origin] = true
 	return nil
 }
 
-// commit writes the batch, names what has changed, and lets lookups see the new
+// commit lets lookups see the rows, names what has changed, and lets them see the new
 // marks, in this order.
-func (s *Store) commit(p *parcel) error {
-	if len(p.moved) == 0 {
-		return nil
-	}
-	for o := range p.moved {
-		p.Set(markKey(o), p.origins[o].append(nil))
-	}
-	if err := s.sorter.write(p.batch); err != nil {
-		return err
+func (s *Store) commit(p *parcel) {
+	if p.facts == 0 {
+		return
 	}
 	mishap.MidFold.Hit()
-	if err := p.batch.Commit(pebble.NoSync); err != nil {
-		return err
-	}
-	if s.fail.Err() != nil {
-		return ErrFailed
-	}
+	s.named = appendSubjects(s.named[:0], s.table.Commit())
 	s.dirty = true
-	s.named = s.sorter.subjects(s.named[:0])
+	s.show()
 	s.changes.add(s.named)
 	s.held.Store(newHeld(p.origins))
 	s.folded.Add(p.facts)
 	s.aside.Add(p.aside)
-	return nil
 }
 
 // State is what an answer is not older than.
@@ -436,13 +386,13 @@ type State struct {
 // what was read is not older than. What emit is given is valid only during the
 // call.
 func (s *Store) Read(persons []middlestorepb.PersonID, w fold.Window, emit func(i int, p *middlestorepb.Person)) (State, error) {
-	return s.read(func(r *fold.Reader, it *pebble.Iterator) error {
-		r.Read(rows{it}, persons, w, emit)
+	return s.read(func(r *fold.Reader, it *rows) error {
+		r.Read(it, persons, w, emit)
 		return nil
 	})
 }
 
-func (s *Store) read(work func(*fold.Reader, *pebble.Iterator) error) (State, error) {
+func (s *Store) read(work func(*fold.Reader, *rows) error) (State, error) {
 	leave, err := s.enter()
 	if err != nil {
 		return State{}, err
@@ -450,14 +400,14 @@ func (s *Store) read(work func(*fold.Reader, *pebble.Iterator) error) (State, er
 	defer leave()
 	// Before the iterator, so that it can only be newer.
 	state := State{s.held.Load().marks, s.changes.epoch, s.changes.position()}
-	it, err := s.db.NewIter(nil)
+	it, err := s.newRows()
 	if err != nil {
 		return State{}, err
 	}
 	r := s.readers.Get().(*fold.Reader)
 	err = work(r, it)
 	s.readers.Put(r)
-	err = errors.Join(err, it.Error(), it.Close())
+	err = errors.Join(err, it.close())
 	if err != nil && raftlog.IsCorruption(err) {
 		s.fail.Report(err)
 	}
@@ -466,15 +416,3 @@ func (s *Store) read(work func(*fold.Reader, *pebble.Iterator) error) (State, er
 
 // SeenMarks says how far this store is, in the form readers keep.
 func (s *Store) SeenMarks() middlestorepb.Marks { return s.held.Load().marks }
-
-// rows is a Pebble iterator as fold walks it.
-type rows struct{ it *pebble.Iterator }
-
-func (r rows) Seek(prefix []byte) bool { return r.it.SeekPrefixGE(prefix) }
-func (r rows) Next() bool              { return r.it.Next() }
-func (r rows) Key() []byte             { return r.it.Key() }
-
-func (r rows) Value() []byte {
-	v, _ := r.it.ValueAndErr() // the iterator keeps the error
-	return v
-}

@@ -1,0 +1,143 @@
+// Package memtable holds a middle store's newest rows in memory, in key order, until
+// they are written out as tables.
+//
+// The rows are a set that only grows: a key that is added again has the value that it
+// had. So there are no versions and no tombstones, and rows can be kept as a few sorted
+// runs, which are merged as they grow. Pebble's own memtable is a skiplist, in which
+// the key of each person costs a search through memory that no cache holds.
+//
+// A Table is for one goroutine at a time. A View never changes, and any number of
+// goroutines may read it while the table goes on.
+package memtable
+
+import (
+	"bytes"
+	"encoding/binary"
+	"iter"
+	"slices"
+	"unsafe"
+)
+
+// Table gathers rows. The zero value is empty.
+type Table struct {
+	arena   arena
+	runs    []run // each more than twice as long as the next
+	rows    int   // in runs
+	pending run   // set since the last commit, in no order
+}
+
+// View is the rows that a table had committed at one moment.
+type View struct {
+	arena arena
+	runs  []run
+}
+
+// arena holds each row as its key, the length of its value, and the value. It is only
+// appended to, and stays below 4 GiB.
+type arena []byte
+
+// row is where a row stands in the arena, and the first 16 bytes of its key, which
+// decide nearly every comparison.
+type row struct {
+	hi, lo      uint64
+	at, keySize uint32
+}
+
+// run is rows in key order; a key may stand more than once.
+type run []row
+
+func abbreviate(key []byte) (hi, lo uint64) {
+	if len(key) < 16 {
+		var padded [16]byte
+		copy(padded[:], key)
+		key = padded[:]
+	}
+	return binary.BigEndian.Uint64(key), binary.BigEndian.Uint64(key[8:])
+}
+
+func (a arena) key(r *row) []byte { return a[r.at : r.at+r.keySize] }
+
+func (a arena) value(r *row) []byte {
+	rest := a[r.at+r.keySize:]
+	size, n := binary.Uvarint(rest)
+	return rest[n:][:size]
+}
+
+// Set adds a row, which views have from the next Commit on. It copies the slices.
+func (t *Table) Set(key, value []byte) {
+	if need := len(key) + binary.MaxVarintLen32 + len(value); cap(t.arena)-len(t.arena) < need {
+		t.arena = slices.Grow(t.arena, len(t.arena)+need) // append alone would copy a large arena five times over
+	}
+	hi, lo := abbreviate(key)
+	t.pending = append(t.pending, row{hi, lo, uint32(len(t.arena)), uint32(len(key))})
+	t.arena = append(binary.AppendUvarint(append(t.arena, key...), uint64(len(value))), value...)
+}
+
+// Pending is how many rows were set since the last Commit.
+func (t *Table) Pending() int { return len(t.pending) }
+
+// Truncate takes back all pending rows but the first n.
+func (t *Table) Truncate(n int) {
+	if n < len(t.pending) {
+		t.arena, t.pending = t.arena[:t.pending[n].at], t.pending[:n]
+	}
+}
+
+// Commit adds the pending rows to the table, and returns their keys in order.
+func (t *Table) Commit() iter.Seq[[]byte] {
+	arena, added := t.arena, t.arena.sorted(t.pending)
+	t.pending, t.rows = t.pending[:0], t.rows+len(added)
+	if len(added) > 0 {
+		newest, n := added, len(t.runs)
+		for ; n > 0 && len(t.runs[n-1]) <= 2*len(newest); n-- {
+			newest = arena.merged(t.runs[n-1], newest)
+		}
+		t.runs = append(t.runs[:n:n], newest) // a copy: views keep the runs that they have
+	}
+	return func(yield func([]byte) bool) {
+		for i := range added {
+			if !yield(arena.key(&added[i])) {
+				return
+			}
+		}
+	}
+}
+
+// Bytes is the memory that the rows take.
+func (t *Table) Bytes() int { return len(t.arena) + t.rows*int(unsafe.Sizeof(row{})) }
+
+// View returns what is committed now.
+func (t *Table) View() View { return View{t.arena, t.runs} }
+
+// Reset empties the table and makes room for as many rows as it had. Its views stay
+// as they are.
+func (t *Table) Reset() {
+	*t = Table{arena: make(arena, 0, len(t.arena)+len(t.arena)/8)}
+}
+
+// All yields each row once, in key order.
+func (v View) All() iter.Seq2[[]byte, []byte] {
+	return func(yield func(key, value []byte) bool) {
+		var all run
+		for _, r := range slices.Backward(v.runs) {
+			all = v.arena.merged(r, all)
+		}
+		all = slices.CompactFunc(all, func(x, y row) bool {
+			return x.hi == y.hi && x.lo == y.lo && bytes.Equal(v.arena.key(&x), v.arena.key(&y))
+		})
+		// Neighbours lie far apart in the arena. The keys are copied only to have them in the
+		// processor's cache: in a loop this short, the misses overlap.
+		var keys []byte
+		for some := range slices.Chunk(all, 64) {
+			keys = keys[:0]
+			for i := range some {
+				keys = append(keys, v.arena.key(&some[i])...)
+			}
+			for i := range some {
+				if !yield(v.arena.key(&some[i]), v.arena.value(&some[i])) {
+					return
+				}
+			}
+		}
+	}
+}

@@ -1,0 +1,64 @@
+package memtable
+
+import (
+	"bytes"
+	"math/bits"
+)
+
+func (a arena) less(x, y *row) bool {
+	if x.hi != y.hi {
+		return x.hi < y.hi
+	}
+	if x.lo != y.lo {
+		return x.lo < y.lo
+	}
+	return bytes.Compare(a.key(x), a.key(y)) < 0
+}
+
+// sorted returns the rows as a new run, and leaves their slice in any order.
+func (a arena) sorted(rows []row) run {
+	out := append(run(nil), rows...)
+	a.sortInto(out, rows)
+	return out
+}
+
+// sortInto is a merge sort. Both slices hold the same rows when it is called.
+func (a arena) sortInto(out, scratch []row) {
+	switch len(out) {
+	case 0, 1:
+	case 2:
+		if a.less(&out[1], &out[0]) {
+			out[0], out[1] = out[1], out[0]
+		}
+	default:
+		half := len(out) / 2
+		a.sortInto(scratch[:half], out[:half])
+		a.sortInto(scratch[half:], out[half:])
+		a.merge(out, scratch[:half], scratch[half:])
+	}
+}
+
+// merged returns the rows of two runs as a new one, and changes neither.
+func (a arena) merged(x, y run) run {
+	out := make(run, len(x)+len(y))
+	a.merge(out, x, y)
+	return out
+}
+
+// merge picks each row by arithmetic. People's keys are random, so a processor would
+// guess a branch wrong every second time.
+func (a arena) merge(out, x, y run) {
+	i, j := 0, 0
+	for i < len(x) && j < len(y) {
+		p, q := &x[i], &y[j]
+		lo, second := bits.Sub64(q.lo, p.lo, 0)
+		hi, second := bits.Sub64(q.hi, p.hi, second)
+		if hi|lo == 0 && a.less(q, p) {
+			second = 1
+		}
+		out[i+j] = *[2]*row{p, q}[second&1]
+		i, j = i+1-int(second), j+int(second)
+	}
+	copy(out[i+j:], x[i:])
+	copy(out[len(x)+j:], y[j:])
+}

@@ -1,0 +1,144 @@
+package store
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+
+	"github.com/cockroachdb/pebble/v2/objstorage/objstorageprovider"
+	"github.com/cockroachdb/pebble/v2/sstable"
+
+	"qianma/middle-store/fold"
+	"qianma/middle-store/memtable"
+)
+
+// A flush freezes the memtable with the marks of its rows, writes it out as tables, and
+// has Pebble ingest all of them or none. One flush runs at a time, and none after one
+// has failed: its marks would cover rows that are not on disk.
+
+// tableBytes is about the keys and values of one table.
+const tableBytes = 4 << 20
+
+// tend flushes and lets forgotten copies go, until Close.
+func (s *Store) tend() {
+	for {
+		select {
+		case <-s.stop:
+			return
+		case <-s.full:
+		case <-s.cfg.Clock.After(s.cfg.FlushInterval):
+		}
+		_ = s.Flush() // a flush that fails has reported it
+		s.copies.expire(s.cfg.Clock.Elapsed()-s.cfg.CopyIdle, s.dropCopy)
+	}
+}
+
+// Flush puts all that has been folded on disk.
+func (s *Store) Flush() error {
+	leave, err := s.enter()
+	if err != nil {
+		return err
+	}
+	defer leave()
+	return s.flush()
+}
+
+// flushNow is flush for somebody who waits.
+func (s *Store) flushNow() error {
+	defer s.pace.Hurry()()
+	return s.flush()
+}
+
+func (s *Store) flush() error {
+	s.flushing.Lock()
+	defer s.flushing.Unlock()
+	if s.fail.Err() != nil {
+		return ErrFailed
+	}
+	frozen, dirty := s.freeze()
+	if !dirty {
+		return nil
+	}
+	paths, err := s.writeTables(frozen)
+	if err == nil {
+		err = s.pace.Ingest(s.db, paths)
+	}
+	s.fail.Report(err)
+	if err := s.fail.Err(); err != nil {
+		return err
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.frozen = memtable.View{}
+	s.show()
+	return nil
+}
+
+// freeze ends the memtable, unless the disk holds everything.
+func (s *Store) freeze() (frozen memtable.View, dirty bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.dirty {
+		return frozen, false
+	}
+	s.setOwnKeys()
+	s.table.Commit()
+	s.frozen, s.dirty = s.table.View(), false
+	s.table.Reset()
+	select {
+	case <-s.full: // it was said of the memtable that ends here
+	default:
+	}
+	return s.frozen, true
+}
+
+// show lets lookups read the memtables as they are. The caller holds mu.
+func (s *Store) show() { s.views.Store(&[]memtable.View{s.frozen, s.table.View()}) }
+
+// makeRoom has a full memtable flushed in the background. One that has grown by another
+// quarter meanwhile is waited for, which bounds the memory where the disk is slow.
+func (s *Store) makeRoom() error {
+	s.mu.Lock()
+	over := s.table.Bytes() - s.cfg.MemTableBytes
+	if over >= 0 {
+		select {
+		case s.full <- struct{}{}:
+		default:
+		}
+	}
+	s.mu.Unlock()
+	if over >= s.cfg.MemTableBytes/4 {
+		return s.flushNow()
+	}
+	return nil
+}
+
+// writeTables writes rows beside the generation, where the next start removes what a
+// crash has left. The rows of one prefix stay in one table.
+func (s *Store) writeTables(rows memtable.View) (paths []string, err error) {
+	var table *sstable.Writer
+	var last []byte
+	size := 0
+	for key, value := range rows.All() {
+		if size >= tableBytes && !bytes.HasPrefix(key, last[:fold.Split(last)]) {
+			if err := table.Close(); err != nil {
+				return nil, err
+			}
+			table, size = nil, 0
+		}
+		if table == nil {
+			s.tables++
+			path := s.cfg.FS.PathJoin(s.cfg.Dir, fmt.Sprintf("flush-%06d.sst", s.tables))
+			file, err := s.pace.Create(s.cfg.FS, path)
+			if err != nil {
+				return nil, err
+			}
+			table, paths = sstable.NewWriter(objstorageprovider.NewFileWritable(file), s.tableOptions), append(paths, path)
+		}
+		if err := table.Set(key, value); err != nil {
+			return nil, errors.Join(err, table.Close())
+		}
+		last, size = key, size+len(key)+len(value)
+	}
+	return paths, table.Close() // there is one: the store's own keys are always among the rows
+}
