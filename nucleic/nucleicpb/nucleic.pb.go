@@ -77,6 +77,9 @@ func (k Kind) String() string {
 // split finds the one message of a Fact, of a kind up to last; KindUnknown: only a
 // newer build knows it. Two are a fault.
 func split(p []byte, last Kind) (kind Kind, body []byte, ok bool) {
+	if len(p) >= 2 && p[0]|p[1] < 0x80 && uint64(p[0]&7) == length && int(p[1]) == len(p)-2 && Kind(p[0]>>3)-1 < last {
+		return Kind(p[0] >> 3), p[2:len(p):len(p)], true // one short field, as nearly always
+	}
 	r := reader{buf: p, end: len(p)}
 	for r.next() {
 		if r.key>>3 <= uint64(last) {
@@ -410,6 +413,9 @@ func (m *Registered) Append(dst []byte) []byte {
 // Decode reads the message, into the memory that m holds. Its byte slices alias p.
 func (m *Registered) Decode(p []byte) error {
 	m.Reset()
+	if p = m.readOrdered(p); len(p) == 0 {
+		return nil
+	}
 	if !m.read(reader{buf: p, end: len(p)}) {
 		return ErrMalformed
 	}
@@ -450,6 +456,92 @@ func (m *Registered) read(r reader) bool {
 		}
 	}
 	return !r.bad
+}
+
+// readOrdered reads the leading fields that are in order and short, and returns the rest.
+func (m *Registered) readOrdered(p []byte) []byte {
+	if v := shortField(p, 0xa); v != nil && (isASCII(v) || utf8.Valid(v)) {
+		m.Tube, p = v, p[2+len(v):]
+	}
+	if v := shortField(p, 0x12); v != nil {
+		m.Person, p = v, p[2+len(v):]
+	}
+	if len(p) > 1 && p[0] == 0x18 {
+		v, n := uint64(p[1]), 1
+		if v >= 0x80 {
+			if v, n = protowire.ConsumeVarint(p[1:]); n < 0 {
+				return p
+			}
+		}
+		m.Pool, p = Pool(v), p[1+n:]
+	}
+	if v := shortField(p, 0x22); v != nil && (isASCII(v) || utf8.Valid(v)) {
+		m.Site, p = v, p[2+len(v):]
+	}
+	if len(p) > 1 && p[0] == 0x28 {
+		v, n := uint64(p[1]), 1
+		if v >= 0x80 {
+			if v, n = protowire.ConsumeVarint(p[1:]); n < 0 {
+				return p
+			}
+		}
+		m.SampledAt, p = int64(v), p[1+n:]
+	}
+	if len(p) > 1 && p[0] == 0x30 {
+		v, n := uint64(p[1]), 1
+		if v >= 0x80 {
+			if v, n = protowire.ConsumeVarint(p[1:]); n < 0 {
+				return p
+			}
+		}
+		m.Channel, p = Channel(v), p[1+n:]
+	}
+	if v := shortField(p, 0x3a); v != nil && (isASCII(v) || utf8.Valid(v)) {
+		m.Operator, p = v, p[2+len(v):]
+	}
+	if v := shortField(p, 0x42); v != nil && (isASCII(v) || utf8.Valid(v)) {
+		m.Device, p = v, p[2+len(v):]
+	}
+	if len(p) > 1 && p[0] == 0x48 {
+		v, n := uint64(p[1]), 1
+		if v >= 0x80 {
+			if v, n = protowire.ConsumeVarint(p[1:]); n < 0 {
+				return p
+			}
+		}
+		m.Flags, p = uint32(v), p[1+n:]
+	}
+	if v := shortField(p, 0x52); v != nil && (isASCII(v) || utf8.Valid(v)) {
+		m.Division, p = v, p[2+len(v):]
+	}
+	if len(p) > 1 && p[0] == 0x58 {
+		v, n := uint64(p[1]), 1
+		if v >= 0x80 {
+			if v, n = protowire.ConsumeVarint(p[1:]); n < 0 {
+				return p
+			}
+		}
+		m.Revision, p = uint32(v), p[1+n:]
+	}
+	if len(p) > 1 && p[0] == 0x70 {
+		v, n := uint64(p[1]), 1
+		if v >= 0x80 {
+			if v, n = protowire.ConsumeVarint(p[1:]); n < 0 {
+				return p
+			}
+		}
+		m.Again, p = uint32(v), p[1+n:]
+	}
+	if len(p) > 1 && p[0] == 0x78 {
+		v, n := uint64(p[1]), 1
+		if v >= 0x80 {
+			if v, n = protowire.ConsumeVarint(p[1:]); n < 0 {
+				return p
+			}
+		}
+		m.DoorAt, p = int64(v), p[1+n:]
+	}
+	return p
 }
 
 // No more swabs go into the tube.
@@ -712,6 +804,9 @@ func (m *Resulted) Append(dst []byte) []byte {
 // Decode reads the message, into the memory that m holds. Its byte slices alias p.
 func (m *Resulted) Decode(p []byte) error {
 	m.Reset()
+	if p = m.readOrdered(p); len(p) == 0 {
+		return nil
+	}
 	if !m.read(reader{buf: p, end: len(p)}) {
 		return ErrMalformed
 	}
@@ -748,6 +843,86 @@ func (m *Resulted) read(r reader) bool {
 		}
 	}
 	return !r.bad
+}
+
+// readOrdered reads the leading fields that are in order and short, and returns the rest.
+func (m *Resulted) readOrdered(p []byte) []byte {
+	if v := shortField(p, 0xa); v != nil && (isASCII(v) || utf8.Valid(v)) {
+		m.Tube, p = v, p[2+len(v):]
+	}
+	if v := shortField(p, 0x12); v != nil && (isASCII(v) || utf8.Valid(v)) {
+		m.Lab, p = v, p[2+len(v):]
+	}
+	if len(p) > 1 && p[0] == 0x18 {
+		v, n := uint64(p[1]), 1
+		if v >= 0x80 {
+			if v, n = protowire.ConsumeVarint(p[1:]); n < 0 {
+				return p
+			}
+		}
+		m.Revision, p = uint32(v), p[1+n:]
+	}
+	if len(p) > 1 && p[0] == 0x20 {
+		v, n := uint64(p[1]), 1
+		if v >= 0x80 {
+			if v, n = protowire.ConsumeVarint(p[1:]); n < 0 {
+				return p
+			}
+		}
+		m.Outcome, p = Outcome(v), p[1+n:]
+	}
+	if len(p) > 1 && p[0] == 0x28 {
+		v, n := uint64(p[1]), 1
+		if v >= 0x80 {
+			if v, n = protowire.ConsumeVarint(p[1:]); n < 0 {
+				return p
+			}
+		}
+		m.ReceivedAt, p = int64(v), p[1+n:]
+	}
+	if len(p) > 1 && p[0] == 0x30 {
+		v, n := uint64(p[1]), 1
+		if v >= 0x80 {
+			if v, n = protowire.ConsumeVarint(p[1:]); n < 0 {
+				return p
+			}
+		}
+		m.TestedAt, p = int64(v), p[1+n:]
+	}
+	if len(p) > 1 && p[0] == 0x38 {
+		v, n := uint64(p[1]), 1
+		if v >= 0x80 {
+			if v, n = protowire.ConsumeVarint(p[1:]); n < 0 {
+				return p
+			}
+		}
+		m.ReportedAt, p = int64(v), p[1+n:]
+	}
+	if v := shortField(p, 0x42); v != nil && (isASCII(v) || utf8.Valid(v)) {
+		m.Method, p = v, p[2+len(v):]
+	}
+	if v := shortField(p, 0x4a); v != nil && (isASCII(v) || utf8.Valid(v)) {
+		m.Operator, p = v, p[2+len(v):]
+	}
+	if len(p) > 1 && p[0] == 0x70 {
+		v, n := uint64(p[1]), 1
+		if v >= 0x80 {
+			if v, n = protowire.ConsumeVarint(p[1:]); n < 0 {
+				return p
+			}
+		}
+		m.Again, p = uint32(v), p[1+n:]
+	}
+	if len(p) > 1 && p[0] == 0x78 {
+		v, n := uint64(p[1]), 1
+		if v >= 0x80 {
+			if v, n = protowire.ConsumeVarint(p[1:]); n < 0 {
+				return p
+			}
+		}
+		m.DoorAt, p = int64(v), p[1+n:]
+	}
+	return p
 }
 
 // A registration or a result is void from now on; nothing is erased.
@@ -1000,4 +1175,24 @@ func shut(dst []byte, start int) []byte {
 	}
 	protowire.AppendVarint(dst[:start-1], uint64(n))
 	return dst
+}
+
+// shortField is the bytes of the field that p begins with, if it has the key and a length
+// of one byte; else nil.
+func shortField(p []byte, key byte) []byte {
+	if len(p) < 2 || p[0] != key || p[1] >= 0x80 || 2+int(p[1]) > len(p) {
+		return nil
+	}
+	return p[2 : 2+int(p[1]) : 2+int(p[1])]
+}
+
+func isASCII(p []byte) bool {
+	var all uint32
+	for ; len(p) >= 4; p = p[4:] {
+		all |= binary.LittleEndian.Uint32(p)
+	}
+	for _, b := range p {
+		all |= uint32(b)
+	}
+	return all&0x80808080 == 0
 }

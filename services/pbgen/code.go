@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"go/format"
 	"path"
+	"slices"
 	"strings"
 
 	"google.golang.org/protobuf/encoding/protowire"
@@ -49,6 +50,9 @@ func generate(root string, c contract) ([]byte, error) {
 		}
 	}
 	w.WriteString(reader)
+	if len(c.frequent) > 0 {
+		w.WriteString(orderedHelpers)
+	}
 	if w.err != nil {
 		return nil, w.err
 	}
@@ -105,7 +109,12 @@ func (w *writer) message(m protoreflect.MessageDescriptor) {
 		copied = "copied: string(p), "
 	}
 	w.p("\n// Decode reads the message, into the memory that m holds. Its byte slices alias p.")
-	w.p("func (m *%s) Decode(p []byte) error {\nm.Reset()\nif !m.read(reader{buf: p, %send: len(p)}) {\nreturn ErrMalformed\n}\nreturn nil\n}", name, copied)
+	w.p("func (m *%s) Decode(p []byte) error {\nm.Reset()", name)
+	if slices.Contains(w.frequent, name) {
+		w.p("if p = m.readOrdered(p); len(p) == 0 {\nreturn nil\n}")
+		defer w.ordered(name, fields)
+	}
+	w.p("if !m.read(reader{buf: p, %send: len(p)}) {\nreturn ErrMalformed\n}\nreturn nil\n}", copied)
 	w.p("\nfunc (m *%s) read(r reader) bool {\nfor r.next() {\nswitch r.key {", name)
 	for _, f := range fields {
 		w.decode(f)

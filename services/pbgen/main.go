@@ -21,12 +21,15 @@ type contract struct {
 	// body is the interface that the messages of a oneof satisfy; "": one struct holds
 	// them all, so that a decoder can use it again and again.
 	body string
+	// frequent names the messages that are decoded a dozen times for each test: they get
+	// a second, faster reader (ordered.go).
+	frequent []string
 }
 
 var contracts = []contract{
 	{file: "display/displaypb/display.proto", text: "string", body: "Body"},
 	{file: "middle-store/middlestorepb/middlestore.proto", text: "string"},
-	{file: "nucleic/nucleicpb/nucleic.proto", text: "[]byte"},
+	{file: "nucleic/nucleicpb/nucleic.proto", text: "[]byte", frequent: []string{"Registered", "Resulted"}},
 	{file: "vaccine/vaccinepb/vaccine.proto", text: "string"},
 }
 

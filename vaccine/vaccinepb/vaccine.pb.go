@@ -34,6 +34,9 @@ func (k Kind) String() string {
 // split finds the one message of a Fact, of a kind up to last; KindUnknown: only a
 // newer build knows it. Two are a fault.
 func split(p []byte, last Kind) (kind Kind, body []byte, ok bool) {
+	if len(p) >= 2 && p[0]|p[1] < 0x80 && uint64(p[0]&7) == length && int(p[1]) == len(p)-2 && Kind(p[0]>>3)-1 < last {
+		return Kind(p[0] >> 3), p[2:len(p):len(p)], true // one short field, as nearly always
+	}
 	r := reader{buf: p, end: len(p)}
 	for r.next() {
 		if r.key>>3 <= uint64(last) {
