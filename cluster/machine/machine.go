@@ -24,7 +24,8 @@
 //     group that is made new begins at the newest version. The version never falls.
 //   - Fold never looks at the version. It merges every fact that its build
 //     understands, whichever version the facts were made under, because they come
-//     in any order. It leaves the rows that older builds read as they read them.
+//     in any order. It leaves the rows that older builds read as they read them,
+//     until it is told that none of those is left (Packer).
 //   - Who only reads, and has to change together with Decide, asks the replica
 //     (replica.Replica.Rules).
 package machine

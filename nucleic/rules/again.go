@@ -25,7 +25,7 @@ type life struct {
 }
 
 // lifeOf reads a tube whole. It is asked for only when something is odd.
-func lifeOf(r machine.Reader, t *tube) *life {
+func lifeOf(t *tube) *life {
 	l := new(life)
 	v := readVerdicts(t.head, func(f *nucleicpb.Fact) {
 		if f.Kind == nucleicpb.KindRegistered {
@@ -37,7 +37,7 @@ func lifeOf(r machine.Reader, t *tube) *life {
 		l.rest = append(l.rest, *f)
 	})
 	l.results, l.voids = v.results, v.voids
-	for _, m := range readMembers(r, t.code) {
+	for _, m := range t.everybody() {
 		if m.Live {
 			l.swabs = append(l.swabs, m.Registered)
 		}
@@ -112,7 +112,7 @@ func (m *Machine) registeredAgain(r machine.Reader, f *nucleicpb.Fact, command [
 	if held != nil && held.voided >= reg.Rev() {
 		return plain // voids name the tube and the person, not the day
 	}
-	l := lifeOf(r, t)
+	l := lifeOf(t)
 	l.work(reg.SampledAt, nil)
 	use := nucleicpb.UseAt(l.uses, reg.SampledAt)
 	if len(l.uses) < 2 {
@@ -148,7 +148,7 @@ func (m *Machine) registeredAgain(r machine.Reader, f *nucleicpb.Fact, command [
 func (m *Machine) resultedAgain(r machine.Reader, f *nucleicpb.Fact, command []byte, plain machine.Decision) machine.Decision {
 	res := &f.Resulted
 	t := m.tube(r, res.Tube)
-	l := lifeOf(r, t)
+	l := lifeOf(t)
 	l.work(0, res)
 	use := nucleicpb.UseOf(l.uses, res)
 	contradicted, taken := false, false
@@ -188,7 +188,7 @@ func apart(a, b int64) bool { return max(a, b)-min(a, b) > nucleicpb.Apart.Milli
 
 func (m *Machine) sealedAgain(r machine.Reader, f *nucleicpb.Fact, plain machine.Decision) machine.Decision {
 	t := m.tube(r, f.TubeSealed.Tube)
-	l := lifeOf(r, t)
+	l := lifeOf(t)
 	l.work(0, nil)
 	use := nucleicpb.UseAt(l.uses, f.TubeSealed.SealedAt)
 	if len(l.uses) < 2 || use < 0 {
@@ -208,7 +208,7 @@ func (m *Machine) sealedAgain(r machine.Reader, f *nucleicpb.Fact, plain machine
 func (m *Machine) openedAgain(r machine.Reader, f *nucleicpb.Fact, plain machine.Decision) machine.Decision {
 	at := f.TubeOpened.OpenedAt
 	t := m.tube(r, f.TubeOpened.Tube)
-	l := lifeOf(r, t)
+	l := lifeOf(t)
 	l.work(at, nil)
 	use := nucleicpb.UseAt(l.uses, at)
 	held := l.said(nucleicpb.KindTubeOpened, use)

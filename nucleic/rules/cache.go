@@ -1,7 +1,10 @@
 package rules
 
-// tubeBytes is what a tube in memory takes, if it is one for twenty people.
-const tubeBytes = 1300
+// What a tube in memory takes beside its roster, and what each place for a member adds.
+const (
+	tubeBytes   = 560
+	memberBytes = 45
+)
 
 // cache keeps the tubes that were asked for last. Nothing depends on it but
 // speed: it holds only what load would read again, but reading a tube from the
@@ -12,7 +15,9 @@ type cache struct {
 	tubes  map[string]*tube
 	newest *tube
 	oldest *tube
-	limit  int
+	spare  []*tube // dropped ones, whose memory is used again
+	bytes  int
+	limit  int // of bytes; the newest tube stays whatever it takes
 }
 
 func newCache(limit int) *cache { return &cache{tubes: map[string]*tube{}, limit: limit} }
@@ -30,18 +35,45 @@ func (c *cache) get(code []byte) (*tube, bool) {
 	return t, ok
 }
 
-// drop forgets a tube that is held.
+// drop forgets a tube that is held. Nobody may use it afterwards.
 func (c *cache) drop(t *tube) {
 	c.unlink(t)
 	delete(c.tubes, string(t.code))
+	c.bytes -= t.bytes
+	if len(c.spare) < spareTubes {
+		*t = tube{code: t.code[:0], members: t.members[:0]} // a transaction may still hold the roster
+		c.spare = append(c.spare, t)
+	}
+}
+
+// spareTubes is about how many results one entry brings.
+const spareTubes = 512
+
+// empty returns a tube to load into.
+func (c *cache) empty() *tube {
+	n := len(c.spare)
+	if n == 0 {
+		return new(tube)
+	}
+	t := c.spare[n-1]
+	c.spare = c.spare[:n-1]
+	return t
 }
 
 func (c *cache) add(t *tube) {
-	if len(c.tubes) >= c.limit {
-		c.drop(c.oldest)
-	}
 	c.tubes[string(t.code)] = t
 	c.pushNewest(t)
+	c.weigh(t)
+}
+
+// weigh counts the newest tube as it is now, and drops the oldest ones to make room for it.
+func (c *cache) weigh(t *tube) {
+	c.bytes -= t.bytes
+	t.bytes = tubeBytes + cap(t.members)*memberBytes + cap(t.roster)
+	c.bytes += t.bytes
+	for c.bytes > c.limit && c.oldest != t {
+		c.drop(c.oldest)
+	}
 }
 
 func (c *cache) pushNewest(t *tube) {

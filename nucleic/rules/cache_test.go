@@ -21,7 +21,7 @@ func TestMain(m *testing.M) {
 }
 
 func TestTheCacheForgetsTheOldest(t *testing.T) {
-	c := newCache(2)
+	c := newCache(2 * tubeBytes)
 	for i := range 5 {
 		c.add(&tube{code: fmt.Appendf(nil, "T%d", i)})
 		if i > 0 {

@@ -220,15 +220,17 @@ func validTube(p []byte) bool {
 
 // validText: printable, bounded; empty is fine.
 func validText(p []byte, limit int) bool {
-	if len(p) > limit || !utf8.Valid(p) {
+	if len(p) > limit {
 		return false
 	}
+	var all byte
 	for _, b := range p {
 		if b < ' ' || b == 0x7f {
 			return false
 		}
+		all |= b
 	}
-	return true
+	return all < utf8.RuneSelf || utf8.Valid(p)
 }
 
 // validDivision: a GB/T 2260 code of 6 to 12 digits, or none.

@@ -21,10 +21,10 @@ func (m *Machine) decideCorrected(r machine.Reader, c *nucleicpb.Corrected) mach
 	if len(c.Person) == 0 {
 		return m.voidResult(t, c)
 	}
-	return m.voidRegistration(r, t, c)
+	return m.voidRegistration(t, c)
 }
 
-func (m *Machine) voidRegistration(r machine.Reader, t *tube, c *nucleicpb.Corrected) machine.Decision {
+func (m *Machine) voidRegistration(t *tube, c *nucleicpb.Corrected) machine.Decision {
 	held := t.find(c.Person)
 	if held == nil || held.revision == 0 || c.Revision > held.revision {
 		return rejected(RegistrationNone)
@@ -33,7 +33,7 @@ func (m *Machine) voidRegistration(r machine.Reader, t *tube, c *nucleicpb.Corre
 		c.Revision = held.revision
 	}
 	if bound, ok := c.Bound(); ok {
-		c.Rebind = m.completed(r, t, c, bound).Append(nil)
+		c.Rebind = completed(t, c, bound).Append(nil)
 	}
 	if known, _ := lookup(t.head, m.fact.AppendIdentity(nil)); known {
 		return duplicate
@@ -46,11 +46,9 @@ func (m *Machine) voidRegistration(r machine.Reader, t *tube, c *nucleicpb.Corre
 
 // completed fills in what a rebinding leaves unsaid from the registration it
 // replaces, and gives it the revision at which it holds.
-func (m *Machine) completed(r machine.Reader, t *tube, c *nucleicpb.Corrected, bound nucleicpb.Registered) *nucleicpb.Registered {
+func completed(t *tube, c *nucleicpb.Corrected, bound nucleicpb.Registered) *nucleicpb.Registered {
 	var old nucleicpb.Registered
-	value, _ := r.Get(pairKey(m.key[:], tableMember, t.code, c.Person))
-	_, body := splitMember(t.code, c.Person, value)
-	_ = old.Decode(body)
+	_ = old.Decode(t.registration(c.Person))
 
 	next := old
 	next.Tube, next.Person, next.DoorAt = t.code, bound.Person, c.DoorAt

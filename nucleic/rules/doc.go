@@ -9,6 +9,6 @@
 // writes the difference.
 //
 // It knows no clock, no network, no names. Nothing here reads a list that
-// grows with the number of people: a registration costs one key, and one or
-// two more when it is the tube's first.
+// grows with the number of people: a registration writes its tube's roster, and
+// one or two keys more when it is the tube's first.
 package rules

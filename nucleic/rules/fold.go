@@ -110,24 +110,18 @@ func (m *Machine) bind(tx machine.Tx, t *tube, reg *nucleicpb.Registered, body [
 	switch {
 	case held == nil:
 		held = t.add(reg.Person, reg.Pool.Cap())
-	case held.revision > 0 && !m.standsOver(tx, t, reg, body):
+	case held.revision > 0 && !t.yieldsTo(reg, body):
 		return
 	}
 	held.set(reg)
 	m.storeMember(tx, t, held, body)
 }
 
-// standsOver compares a registration with the stored one of the same person.
-func (m *Machine) standsOver(tx machine.Tx, t *tube, reg *nucleicpb.Registered, body []byte) bool {
-	value, _ := tx.Get(pairKey(m.key[:], tableMember, t.code, reg.Person))
-	_, old := splitMember(t.code, reg.Person, value)
+// yieldsTo reports whether a registration stands over the stored one of the same person.
+func (t *tube) yieldsTo(reg *nucleicpb.Registered, body []byte) bool {
+	old := t.registration(reg.Person)
 	var held nucleicpb.Registered
 	return old == nil || held.Decode(old) != nil || reg.StandsOver(body, &held, old)
-}
-
-func (m *Machine) storeMember(tx machine.Tx, t *tube, held *member, body []byte) {
-	m.value = appendMember(m.value[:0], t.code, held.person[:], held.voided, body)
-	tx.Set(pairKey(m.key[:], tableMember, t.code, held.person[:]), m.value)
 }
 
 // foldHead merges a fact into a tube's head.
@@ -172,15 +166,11 @@ func (m *Machine) void(tx machine.Tx, t *tube, c *nucleicpb.Corrected) {
 	if held != nil && held.voided >= revision {
 		return
 	}
-	var body []byte
 	if held == nil {
 		held = t.add(c.Person, 1)
-	} else {
-		value, _ := tx.Get(pairKey(m.key[:], tableMember, t.code, c.Person))
-		_, body = splitMember(t.code, c.Person, value)
 	}
 	held.voided = revision
-	m.storeMember(tx, t, held, bytes.Clone(body))
+	m.storeMember(tx, t, held, t.registration(c.Person))
 }
 
 func (m *Machine) foldSite(tx machine.Tx, f *nucleicpb.Fact, raw []byte) {

@@ -11,6 +11,7 @@ import (
 //	h tube                  head: every fact of the tube but its registrations
 //	m len tube person       member: voided revision, the registration that stands
 //	                        without the tube and the person that it begins with
+//	r tube                  roster: all members, in the place of their rows (roster.go)
 //	x box                   box: how many tubes, and its receptions
 //	b len box tube          tube of a box (no value)
 //	s site                  the opening that stands
@@ -21,6 +22,7 @@ import (
 const (
 	tableHead   = 'h'
 	tableMember = 'm'
+	tableRoster = 'r'
 	tableBox    = 'x'
 	tableInBox  = 'b'
 	tableSite   = 's'

@@ -14,6 +14,7 @@ type member struct {
 	pool      nucleicpb.Pool
 	revision  uint32 // of the registration that stands; 0: only voided so far
 	voided    uint32 // the highest revision that a correction voids
+	stored    bool   // the roster has the person
 }
 
 // live: the binding stands.
@@ -34,8 +35,7 @@ const inTheKey = 0
 // appendMember appends a member as it is stored.
 func appendMember(dst []byte, tube, person []byte, voided uint32, body []byte) []byte {
 	dst = binary.AppendUvarint(dst, uint64(voided))
-	var room [128]byte
-	if rest, ok := bytes.CutPrefix(body, appendLead(room[:0], tube, person)); ok {
+	if rest, ok := cutLead(body, tube, person); ok {
 		return append(append(dst, inTheKey), rest...)
 	}
 	return append(dst, body...)
@@ -63,6 +63,18 @@ func splitMember(tube, person, value []byte) (voided uint32, body []byte) {
 // appendLead appends what a registration of the person in the tube begins with.
 func appendLead(dst []byte, tube, person []byte) []byte {
 	return (&nucleicpb.Registered{Tube: tube, Person: person}).Append(dst)
+}
+
+// cutLead returns what follows that lead, and reports whether the registration has it.
+func cutLead(body, tube, person []byte) (rest []byte, ok bool) {
+	for i, field := range [...][]byte{tube, person} { // fields 1 and 2, whose lengths take one byte
+		end := 2 + len(field)
+		if len(body) < end || body[0] != byte(i+1)<<3|2 || int(body[1]) != len(field) || !bytes.Equal(body[2:end], field) {
+			return nil, false
+		}
+		body = body[end:]
+	}
+	return body, true
 }
 
 // readMember reads a stored member. What its registration begins with is in the key

@@ -55,7 +55,8 @@ func (t *Tube) Pool() nucleicpb.Pool {
 
 // ReadTube reads a tube; ok is false where nothing is held of it.
 func ReadTube(r machine.Reader, code []byte) (*Tube, bool) {
-	held, _ := load(r, code, nil)
+	held := new(tube)
+	held.load(r, code, nil)
 	if !held.exists {
 		return nil, false
 	}
@@ -65,8 +66,8 @@ func ReadTube(r machine.Reader, code []byte) (*Tube, bool) {
 		t.Results = append(t.Results, Result{v.results[i], v.void(&v.results[i])})
 	}
 	t.Corrections = v.voids
-	t.Members = append(t.Members, readMembers(r, code)...)
-	l := lifeOf(r, held)
+	t.Members = append(t.Members, held.everybody()...)
+	l := lifeOf(held)
 	l.work(0, nil)
 	if t.Uses = l.uses; len(t.Uses) > 1 {
 		t.Verdict = t.Uses[len(t.Uses)-1].Verdict
@@ -91,18 +92,17 @@ func (t *Tube) add(f *nucleicpb.Fact) {
 	}
 }
 
-func readMembers(r machine.Reader, code []byte) (out []Member) {
-	prefix := pairKey(nil, tableMember, code, nil)
-	r.Scan(prefix, after(prefix), func(key, value []byte) bool {
+// everybody is the members with their whole registrations, in the order of their persons.
+func (t *tube) everybody() (out []Member) {
+	for _, place := range t.roster.appendOrder(nil) {
 		var m Member
-		person := bytes.Clone(key[len(prefix):])
-		voided, body := splitMember(code, person, bytes.Clone(value))
+		person, stored, _ := t.roster[uint32(place):].first()
+		voided, body := splitMember(t.code, person, stored)
 		_ = m.Decode(body)
 		m.Person, m.Voided = person, voided
 		m.Live = body != nil && m.Rev() > voided
 		out = append(out, m)
-		return true
-	})
+	}
 	return out
 }
 

@@ -15,12 +15,13 @@ type Machine struct {
 	key   [256]byte
 	value []byte
 
-	members []member // room for those of one tube
 	version uint32
+	packed  bool // rosters are written
 }
 
 var (
 	_ machine.Versioned = (*Machine)(nil)
+	_ machine.Packer    = (*Machine)(nil)
 	_ machine.Seeker    = (*Machine)(nil)
 )
 
@@ -38,9 +39,12 @@ func (*Machine) RulesNewest() uint32 { return versionNewest }
 // UseRules implements machine.Versioned.
 func (m *Machine) UseRules(version uint32) { m.version = version }
 
+// UsePacked implements machine.Packer.
+func (m *Machine) UsePacked(packed bool) { m.packed = packed }
+
 // New returns a machine that holds tubes of about so many bytes in memory, and as
 // yet none.
-func New(bytes int) *Machine { return &Machine{cache: newCache(max(1, bytes/tubeBytes))} }
+func New(bytes int) *Machine { return &Machine{cache: newCache(bytes)} }
 
 // Reset implements machine.Machine.
 func (m *Machine) Reset() { m.cache = newCache(m.cache.limit) }
@@ -53,7 +57,8 @@ func (m *Machine) Sought() []byte { return []byte{tableHead} }
 func (m *Machine) tube(r machine.Reader, code []byte) *tube {
 	t, ok := m.cache.get(code)
 	if !ok {
-		t, m.members = load(r, code, m.members)
+		t = m.cache.empty()
+		t.load(r, code, m.key[:])
 		m.cache.add(t)
 	}
 	return t
@@ -130,7 +135,7 @@ func sameSite(a, b *nucleicpb.SiteOpened) bool {
 func (m *Machine) decideTubeOpened(r machine.Reader, f *nucleicpb.Fact, command []byte) machine.Decision {
 	t := m.tube(r, f.TubeOpened.Tube)
 	pool := f.TubeOpened.Pool
-	c := t.crowd()
+	c := t.crowd
 	switch {
 	case t.sum.opened == pool:
 		return duplicate
@@ -154,7 +159,7 @@ func (m *Machine) decideRegistered(r machine.Reader, reg *nucleicpb.Registered, 
 			return duplicate
 		}
 	}
-	c := t.crowd()
+	c := t.crowd
 	switch {
 	case !t.takes(reg):
 		return rejected(TubeSealed)
@@ -192,7 +197,7 @@ func (t *tube) poolFor(c *crowd, newcomer nucleicpb.Pool) nucleicpb.Pool {
 
 func (m *Machine) decideTubeSealed(r machine.Reader, f *nucleicpb.Fact, command []byte) machine.Decision {
 	t := m.tube(r, f.TubeSealed.Tube)
-	live := t.crowd().live
+	live := t.crowd.live
 	switch {
 	case t.sum.sealed:
 		return duplicate
@@ -279,7 +284,7 @@ func (m *Machine) decideResulted(r machine.Reader, res *nucleicpb.Resulted, comm
 			contradicted = true
 		}
 	}
-	c := t.crowd()
+	c := t.crowd
 	counts := res.Revision >= t.sum.verdict.Revision
 	switch {
 	case t.sum.facts >= MaxTubeFacts:

@@ -34,6 +34,7 @@ type door struct {
 func newDoor(t *testing.T) *door {
 	m := New(1 << 20)
 	m.UseRules(m.RulesNewest())
+	m.UsePacked(true)
 	return &door{t, m, machinetest.NewMem()}
 }
 

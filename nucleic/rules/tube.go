@@ -16,6 +16,10 @@ type tube struct {
 	exists  bool     // a head is stored
 	head    []byte   // as stored
 	members []member // in no order that matters
+	roster  roster   // the same, with their registrations
+	packed  bool     // the roster is stored as one row
+	bytes   int      // that the cache counts for it
+	crowd   crowd    // of the members
 	sum     summary  // of the head
 	index   index    // as stored
 	newer   *tube    // neighbours in the cache
@@ -76,18 +80,27 @@ type index struct {
 }
 
 func (t *tube) find(person []byte) *member {
+	if len(person) != personSize {
+		return nil
+	}
 	for i := range t.members {
-		if bytes.Equal(t.members[i].person[:], person) {
+		if t.members[i].person == [personSize]byte(person) {
 			return &t.members[i]
 		}
 	}
 	return nil
 }
 
+// registration is the one that stands of a person, as it came; nil: there is none.
+func (t *tube) registration(person []byte) []byte {
+	_, body := splitMember(t.code, person, t.roster.find(person))
+	return body
+}
+
 // add makes room for the members that are expected, once, and adds one.
 func (t *tube) add(person []byte, expected int) *member {
-	if t.members == nil {
-		t.members = make([]member, 0, expected)
+	if len(t.members) == 0 {
+		t.members = slices.Grow(t.members, expected)
 	}
 	t.members = append(t.members, member{})
 	m := &t.members[len(t.members)-1]
@@ -103,30 +116,33 @@ type crowd struct {
 	mixed       bool           // they name different pools
 }
 
-func (t *tube) crowd() crowd {
-	var c crowd
+// recount works the crowd out anew, after a member has changed.
+func (t *tube) recount() {
+	t.crowd = crowd{}
 	for i := range t.members {
-		m := &t.members[i]
-		if !m.live() {
-			continue
-		}
-		if c.live == 0 {
-			c.first, c.last, c.pool = m.sampledAt, m.sampledAt, m.pool
-		}
-		c.live++
-		c.first, c.last = min(c.first, m.sampledAt), max(c.last, m.sampledAt)
-		c.mixed = c.mixed || m.pool != c.pool
-		c.pool = max(c.pool, m.pool)
+		t.crowd.add(&t.members[i])
 	}
-	return c
+}
+
+func (c *crowd) add(m *member) {
+	if !m.live() {
+		return
+	}
+	if c.live == 0 {
+		c.first, c.last, c.pool = m.sampledAt, m.sampledAt, m.pool
+	}
+	c.live++
+	c.first, c.last = min(c.first, m.sampledAt), max(c.last, m.sampledAt)
+	c.mixed = c.mixed || m.pool != c.pool
+	c.pool = max(c.pool, m.pool)
 }
 
 // derive works the index (on which worklists the tube stands) out of the set of its
 // facts alone, so it does not depend on their order. The index is stored: a build that
 // derives another one must rebuild what is stored from the facts.
 func (t *tube) derive() index {
-	c, s := t.crowd(), &t.sum
-	x := index{conflicts: t.conflicts(&c)}
+	c, s := &t.crowd, &t.sum
+	x := index{conflicts: t.conflicts(c)}
 	if c.live > 0 && !s.resulted {
 		x.waiting, x.waitingAt = true, c.first
 	}
@@ -318,24 +334,20 @@ func (s *summary) count(r *nucleicpb.Resulted) {
 	s.verdict.Add(r)
 }
 
-// load reads a tube. A tube that nobody has said anything about is returned
-// too, with exists false, so that it can be cached and filled. The members are read
-// into room, which is returned: the tube has its own, no larger than they are.
-func load(r machine.Reader, code []byte, room []member) (*tube, []member) {
-	t := &tube{code: bytes.Clone(code)}
-	var key [64]byte
-	head, ok := r.Get(plainKey(key[:], tableHead, code))
-	if !ok {
-		return t, room
+// load reads a tube into one that is empty. Of a tube that nobody has said anything about
+// exists stays false, so that it can be cached and filled. key is scratch space.
+func (t *tube) load(r machine.Reader, code, key []byte) {
+	t.code = append(t.code, code...)
+	if t.head, t.exists = r.Get(plainKey(key, tableHead, code)); !t.exists {
+		return
 	}
-	t.exists, t.head = true, head
 	t.sum = summarise(t.head)
-	prefix := pairKey(nil, tableMember, code, nil)
-	r.Scan(prefix, after(prefix), func(key, value []byte) bool {
-		room = append(room, readMember(key[len(prefix):], value))
-		return true
-	})
-	t.members = append(t.members, room...)
+	t.roster, t.packed = readRoster(r, code)
+	for person, stored := range t.roster.all() {
+		m := readMember(person, stored)
+		m.stored = true
+		t.members = append(t.members, m)
+	}
+	t.recount()
 	t.index = t.derive()
-	return t, room[:0]
 }

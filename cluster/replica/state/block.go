@@ -1,6 +1,7 @@
 package state
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -65,23 +66,33 @@ func (w *blockWriter) seal() error {
 	return nil
 }
 
-// put stores a block, encoded straight into the batch.
+// compressedBlock stands in front of a stored block that is compressed. One that is not
+// begins with the version of its encoding.
+const compressedBlock = 0x80
+
+// put stores a block.
 func (f *FSM) put(c *chain, b *fact.Block) {
-	size := blockHead(c) + len(b.Body)
-	op := f.batch.SetDeferred(blockKeySize, size)
-	putSeqKey(op.Key, spaceBlock, c.id, b.First)
-	if got := b.Append(op.Value[:0]); len(got) != size {
-		f.tx.fail(fmt.Errorf("%w: a block of %d bytes took %d", ErrDamaged, size, len(got)))
+	f.encoded = b.Append(f.encoded[:0])
+	value := f.encoded
+	if f.led.Level.Format >= FormatPacked && len(value) >= compressMin {
+		f.compressed = appendCompressed(append(f.compressed[:0], compressedBlock), value)
+		value = f.compressed
 	}
-	f.tx.fail(op.Finish())
+	f.tx.fail(f.batch.Set(seqKey(spaceBlock, c.id, b.First), value, nil))
 	c.mark, c.stamp = b.Mark(), b.Stamp
 	f.dirty[c] = struct{}{}
 	f.cfg.Facts.Add(float64(b.Count))
 }
 
-// blockHead is what a block's encoding adds to its body.
-func blockHead(c *chain) int {
-	return 1 + 1 + len(c.origin.Carrier) + 1 + len(c.origin.Subsystem) + 2 + 8 + 8 + 4 + 8 + len(fact.Digest{}) + 4
+// decodeBlock reads a stored block into memory of its own.
+func decodeBlock(value []byte) (b fact.Block, err error) {
+	if len(value) == 0 || value[0] != compressedBlock {
+		value = bytes.Clone(value)
+	} else if value, err = decompress(value[1:]); err != nil {
+		return b, fmt.Errorf("%w: a block: %w", ErrDamaged, err)
+	}
+	b, _, err = fact.Decode(value)
+	return b, err
 }
 
 // readBlocks returns the blocks of an origin from the one that holds after+1
@@ -94,7 +105,7 @@ func readBlocks(db pebble.Reader, id uint32, after uint64, maxBytes int) ([]fact
 	var out []fact.Block
 	size := 0
 	for ok := it.SeekLT(seqKey(spaceBlock, id, after+2)) || it.First(); ok && (len(out) == 0 || size < maxBytes); ok = it.Next() {
-		b, _, err := fact.Decode(append([]byte(nil), it.Value()...))
+		b, err := decodeBlock(it.Value())
 		if err != nil {
 			return nil, errors.Join(err, it.Close())
 		}

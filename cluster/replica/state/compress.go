@@ -2,6 +2,7 @@ package state
 
 import (
 	"fmt"
+	"slices"
 	"sync"
 
 	"github.com/klauspost/compress/s2"
@@ -26,10 +27,8 @@ func Compress(entry []byte) []byte {
 	}
 	scratch := compressors.Get().(*[]byte)
 	defer compressors.Put(scratch)
-	if most := s2.MaxEncodedLen(len(payload)); cap(*scratch) < most {
-		*scratch = make([]byte, most)
-	}
-	small := s2.Encode((*scratch)[:cap(*scratch)], payload)
+	*scratch = appendCompressed((*scratch)[:0], payload)
+	small := *scratch
 	if len(small) >= len(payload) {
 		return entry
 	}
@@ -37,6 +36,11 @@ func Compress(entry []byte) []byte {
 	out = append(append(out, entry[:HeaderSize]...), small...)
 	out[0] |= byte(Compressed)
 	return out
+}
+
+func appendCompressed(dst, p []byte) []byte {
+	dst = slices.Grow(dst, s2.MaxEncodedLen(len(p)))
+	return dst[:len(dst)+len(s2.Encode(dst[len(dst):cap(dst)], p))]
 }
 
 // DecodeEntry reads an entry, compressed or not.

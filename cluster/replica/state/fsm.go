@@ -80,6 +80,8 @@ type FSM struct {
 	scratch []byte
 	stopped error
 
+	encoded, compressed []byte // scratch: the block that is being stored
+
 	mu    sync.RWMutex
 	shown meta
 	marks map[fact.Origin]fact.Mark // replaced, never changed

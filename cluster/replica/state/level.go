@@ -17,14 +17,15 @@ type Level struct {
 	Rules  uint32 // version by which commands are judged (machine.Versioned)
 }
 
-// Formats of log entries. A build reads all up to FormatNewest, and halts at one
+// Formats of the log and the state. A build reads all up to FormatNewest, and halts at one
 // that is newer: what the log holds of a format cannot be gone back from.
 const (
 	// 0: kinds 1 to 5, as the first release wrote them
 	FormatCompressed = 1 // payloads may be compressed (compress.go)
 	FormatJudged     = 2 // the leader judges, and entries carry facts (judged.go)
+	FormatPacked     = 3 // the state has compressed blocks (block.go) and packed rows (machine.Packer)
 
-	FormatNewest = FormatJudged
+	FormatNewest = FormatPacked
 )
 
 func (l Level) Append(dst []byte) []byte {
@@ -53,6 +54,7 @@ func (f *FSM) raise(p []byte) error {
 	}
 	var l Level
 	l.decode(p)
+	f.dropAhead() // its rows are of the level before
 	f.led.Level = f.led.Level.join(l)
 	f.tx.fail(f.batch.Set(levelKey, f.led.Level.Append(nil), nil))
 	return f.useLevel()
@@ -85,7 +87,9 @@ func (f *FSM) useLevel() error {
 	if l := f.led.Level; l.Format > f.knows.Format {
 		return fmt.Errorf("%w: it is in format %d, and this build reads formats up to %d; start the build that ran before", ErrNewer, l.Format, f.knows.Format)
 	}
-	machine.UseRules(f.machine, f.led.Level.Rules)
-	machine.UseRules(f.ahead.machine, f.led.Level.Rules)
+	for _, m := range []machine.Machine{f.machine, f.ahead.machine} {
+		machine.UseRules(m, f.led.Level.Rules)
+		machine.UsePacked(m, f.led.Level.Format >= FormatPacked)
+	}
 	return nil
 }

@@ -30,6 +30,7 @@ type tx struct {
 
 	arena   []byte
 	written []write
+	last    int32   // the position that was replaced last, and may well be next
 	table   []int32 // open addressing: position in written plus one
 	seed    maphash.Seed
 	journal []undo       // what the current fact changed, to take it back
@@ -37,6 +38,7 @@ type tx struct {
 	known   *bloomFilter // by the hash of their stored keys
 	order   order
 	key     []byte           // scratch
+	packed  []byte           // scratch
 	points  *pebble.Iterator // for lookups
 	iter    *pebble.Iterator // for scans
 	inUse   bool             // iter is walked by a Scan
@@ -45,15 +47,17 @@ type tx struct {
 type write struct {
 	key, value []byte // value nil: deleted
 	hash       uint64
+	pack       machine.Pack // makes the stored form of value; nil: it is that form
 }
 
 type undo struct {
 	at    int32
 	fresh bool // the key was not in the overlay before
 	value []byte
+	pack  machine.Pack
 }
 
-var _ machine.Tx = (*tx)(nil)
+var _ machine.PackingTx = (*tx)(nil)
 
 // newTx returns a tx whose keys live behind space, and whose machine asks the
 // tables that sought names for rows that are not there.
@@ -126,7 +130,7 @@ func (t *tx) mark() { t.journal = t.journal[:0] }
 func (t *tx) rollback() {
 	for i := len(t.journal) - 1; i >= 0; i-- {
 		u := t.journal[i]
-		t.written[u.at].value = u.value
+		t.written[u.at].value, t.written[u.at].pack = u.value, u.pack
 		if u.fresh { // stays in the table, as a key the store must be asked for
 			t.written[u.at].value = absent
 		}
@@ -165,7 +169,7 @@ func (t *tx) Get(key []byte) ([]byte, bool) {
 	full := t.full(key)
 	hash := maphash.Bytes(t.seed, full)
 	if at, _ := t.find(full, hash); at >= 0 {
-		if v := t.written[at].value; !isAbsent(v) {
+		if v := t.stored(&t.written[at]); !isAbsent(v) {
 			return slices.Clone(v), v != nil
 		}
 	}
@@ -199,29 +203,49 @@ func (t *tx) lookup(full []byte) ([]byte, bool) {
 }
 
 // Set implements machine.Tx.
-func (t *tx) Set(key, value []byte) { t.put(key, t.keep(value)) }
+func (t *tx) Set(key, value []byte) { t.put(key, t.keep(value), nil) }
+
+// SetPacked implements machine.PackingTx.
+func (t *tx) SetPacked(key, value []byte, pack machine.Pack) { t.put(key, value, pack) }
+
+// stored is the value of a write as the store will have it.
+func (t *tx) stored(w *write) []byte {
+	if w.pack != nil {
+		t.packed = w.pack(t.packed[:0], w.value)
+		w.value, w.pack = t.keep(t.packed), nil
+	}
+	return w.value
+}
 
 // Delete implements machine.Tx.
-func (t *tx) Delete(key []byte) { t.put(key, nil) }
+func (t *tx) Delete(key []byte) { t.put(key, nil, nil) }
 
-func (t *tx) put(key, value []byte) {
+func (t *tx) put(key, value []byte, pack machine.Pack) {
+	if int(t.last) < len(t.written) && bytes.Equal(t.written[t.last].key[1:], key) {
+		t.replace(t.last, value, pack)
+		return
+	}
 	full := t.full(key)
 	hash := maphash.Bytes(t.seed, full)
 	at, slot := t.find(full, hash)
 	if at >= 0 {
-		old := t.written[at].value
-		t.journal = append(t.journal, undo{at: at, fresh: isAbsent(old), value: old})
-		t.written[at].value = value
+		t.replace(at, value, pack)
 		return
 	}
 	at = int32(len(t.written))
-	t.written = append(t.written, write{key: t.keep(full), value: value, hash: hash})
+	t.written = append(t.written, write{key: t.keep(full), value: value, hash: hash, pack: pack})
 	t.journal = append(t.journal, undo{at: at, fresh: true})
 	t.table[slot] = at + 1
 	t.order.add(at)
 	if 2*len(t.written) > len(t.table) {
 		t.grow()
 	}
+}
+
+func (t *tx) replace(at int32, value []byte, pack machine.Pack) {
+	w := &t.written[at]
+	t.journal = append(t.journal, undo{at: at, fresh: isAbsent(w.value), value: w.value, pack: w.pack})
+	w.value, w.pack, t.last = value, pack, at
 }
 
 // keep copies p into the arena; the copy is not nil.
@@ -257,7 +281,7 @@ func (t *tx) flush(b *pebble.Batch) {
 		case w.value == nil:
 			t.fail(b.Delete(w.key, nil))
 		default:
-			t.fail(b.Set(w.key, w.value, nil))
+			t.fail(b.Set(w.key, t.stored(w), nil))
 			if t.known != nil && t.isSought(w.key) {
 				name := hashed(w.hash)
 				t.known.add(&name)
@@ -296,7 +320,7 @@ func (t *tx) Scan(start, end []byte, fn func(key, value []byte) bool) {
 		} else {
 			w := &t.written[own[0]]
 			own = own[1:]
-			key, value = w.key, w.value
+			key, value = w.key, t.stored(w)
 			if isAbsent(value) {
 				continue // the store's own value, if any, comes next
 			}

@@ -64,6 +64,10 @@ func TestTxAgainstMap(t *testing.T) {
 					if k := key(); rng.IntN(3) == 0 {
 						x.Delete(k)
 						want.Delete(k)
+					} else if rng.IntN(3) == 0 {
+						v, twice := key(), func(dst, v []byte) []byte { return append(append(dst, v...), v...) }
+						machine.SetPacked(x, k, v, twice)
+						machine.SetPacked(want, k, v, twice)
 					} else {
 						v := fmt.Appendf(nil, "%d", rng.Uint64()%1000)
 						if rng.IntN(10) == 0 {

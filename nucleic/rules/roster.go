@@ -1,0 +1,192 @@
+package rules
+
+import (
+	"bytes"
+	"encoding/binary"
+	"iter"
+	"math/bits"
+	"slices"
+
+	"qianma/cluster/machine"
+	"qianma/nucleic/nucleicpb"
+)
+
+// roster is everybody in a tube, in any order: of each the person, a length, and the
+// stored member (member.go). Its bytes are appended to and never changed, because a
+// transaction may hold them (machine.SetPacked).
+type roster []byte
+
+const personSize = nucleicpb.PersonSize
+
+// add appends somebody who is not in the roster.
+func (r roster) add(person, member []byte) roster {
+	return append(binary.AppendUvarint(append(r, person...), uint64(len(member))), member...)
+}
+
+// first cuts off the first one of a roster that is not empty.
+func (r roster) first() (person, member []byte, rest roster) {
+	size, n := binary.Uvarint(r[personSize:])
+	end := personSize + n + int(size)
+	return r[:personSize:personSize], r[personSize+n : end : end], r[end:]
+}
+
+// all yields each person and the stored member.
+func (r roster) all() iter.Seq2[[]byte, []byte] {
+	return func(yield func(person, member []byte) bool) {
+		for len(r) > 0 {
+			person, member, rest := r.first()
+			if r = rest; !yield(person, member) {
+				return
+			}
+		}
+	}
+}
+
+// find returns the stored member of a person; nil: there is none.
+func (r roster) find(person []byte) []byte {
+	for p, member := range r.all() {
+		if bytes.Equal(p, person) {
+			return member
+		}
+	}
+	return nil
+}
+
+// without returns a copy that lacks one person.
+func (r roster) without(person []byte) roster {
+	out := make(roster, 0, cap(r))
+	for p, member := range r.all() {
+		if !bytes.Equal(p, person) {
+			out = out.add(p, member)
+		}
+	}
+	return out
+}
+
+// packRoster is the machine.Pack of a roster. People stand in their order, so that the
+// row does not tell who came first. Those of one tube differ in little more than their
+// times, so a member that is as long as the one before it is kept as a difference:
+//
+//	person(16) length member
+//	person(16) 0 difference
+func packRoster(dst, value []byte) []byte {
+	var room [MaxMembers]uint64
+	var before []byte
+	for _, place := range roster(value).appendOrder(room[:0]) {
+		person, member, _ := roster(value[uint32(place):]).first()
+		if len(member) == len(before) {
+			dst = appendDifference(append(append(dst, person...), 0), before, member)
+		} else {
+			dst = roster(dst).add(person, member)
+		}
+		before = member
+	}
+	return dst
+}
+
+// appendOrder appends a number for each person, in their order: the person's first four
+// bytes, which nearly always decide it, and four that say where the person stands.
+func (r roster) appendOrder(order []uint64) []uint64 {
+	for rest := r; len(rest) > 0; _, _, rest = rest.first() {
+		order = append(order, uint64(binary.BigEndian.Uint32(rest))<<32|uint64(len(r)-len(rest)))
+	}
+	slices.Sort(order)
+	for i := 1; i < len(order); i++ {
+		if order[i]>>32 == order[i-1]>>32 {
+			slices.SortFunc(order, func(a, b uint64) int { return bytes.Compare(r[uint32(a):][:personSize], r[uint32(b):][:personSize]) })
+			break
+		}
+	}
+	return order
+}
+
+// appendDifference appends how a member differs from one of the same length: for each
+// eight bytes a mask of those that differ, the first in its lowest bit, and those bytes.
+func appendDifference(dst, before, member []byte) []byte {
+	for at := 0; at < len(member); at += 8 {
+		mask := len(dst)
+		dst = append(dst, 0)
+		for differs := word(member[at:]) ^ word(before[at:]); differs != 0; {
+			i := bits.TrailingZeros64(differs) / 8
+			dst[mask] |= 1 << i
+			dst = append(dst, member[at+i])
+			differs &^= 0xff << (8 * i)
+		}
+	}
+	return dst
+}
+
+// word is the first eight bytes, or as many as there are, the first one lowest.
+func word(p []byte) (w uint64) {
+	if len(p) >= 8 {
+		return binary.LittleEndian.Uint64(p)
+	}
+	for i, b := range p {
+		w |= uint64(b) << (8 * i)
+	}
+	return w
+}
+
+// unpackRoster reads what packRoster wrote. The store's checksums vouch for the bytes.
+func unpackRoster(row []byte) roster {
+	out := make(roster, 0, 3*len(row))
+	var before []byte
+	for len(row) > 0 {
+		var person, member []byte
+		if person, member, row = roster(row).first(); len(member) > 0 {
+			out, before = out.add(person, member), member
+			continue
+		}
+		out = out.add(person, before)
+		before = out[len(out)-len(before):]
+		for at := 0; at < len(before); at += 8 {
+			mask := row[0]
+			for row = row[1:]; mask != 0; mask &= mask - 1 {
+				before[at+bits.TrailingZeros8(mask)], row = row[0], row[1:]
+			}
+		}
+	}
+	return out
+}
+
+// readRoster reads who is in a tube: from its one row, or else from a row for each.
+func readRoster(r machine.Reader, code []byte) (out roster, packed bool) {
+	if row, ok := r.Get(plainKey(nil, tableRoster, code)); ok {
+		return unpackRoster(row), true
+	}
+	prefix := pairKey(nil, tableMember, code, nil)
+	r.Scan(prefix, after(prefix), func(key, member []byte) bool {
+		out = out.add(key[len(prefix):], member)
+		return true
+	})
+	return out, false
+}
+
+// storeMember writes a member that is new or has changed. Where rows are packed, a tube
+// that has a row for each member gets its one row with the first change.
+func (m *Machine) storeMember(tx machine.Tx, t *tube, held *member, body []byte) {
+	person := held.person[:]
+	m.value = appendMember(m.value[:0], t.code, person, held.voided, body)
+	if m.packed && !t.packed {
+		for p := range t.roster.all() {
+			tx.Delete(pairKey(m.key[:], tableMember, t.code, p))
+		}
+		t.packed = true
+	}
+	if held.stored {
+		t.roster = t.roster.without(person)
+		t.recount()
+	} else {
+		t.crowd.add(held)
+	}
+	if t.roster == nil {
+		t.roster = slices.Grow(t.roster, held.pool.Cap()*(personSize+1+len(m.value)))
+	}
+	t.roster, held.stored = t.roster.add(person, m.value), true
+	m.cache.weigh(t)
+	if t.packed {
+		machine.SetPacked(tx, plainKey(m.key[:], tableRoster, t.code), t.roster, packRoster)
+	} else {
+		tx.Set(pairKey(m.key[:], tableMember, t.code, person), m.value)
+	}
+}
