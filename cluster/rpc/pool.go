@@ -144,7 +144,7 @@ func (p *Pool) link(peer string) (*link, error) {
 		}),
 		grpc.WithTransportCredentials(callerCreds{}),
 		grpc.WithDefaultCallOptions(grpc.ForceCodecV2(codec{}),
-			grpc.MaxCallRecvMsgSize(MaxMessage+1), grpc.MaxCallSendMsgSize(MaxMessage+1)),
+			grpc.MaxCallRecvMsgSize(MaxMessage+maxHead), grpc.MaxCallSendMsgSize(MaxMessage+maxHead)),
 		grpc.WithStaticStreamWindowSize(streamWindow), grpc.WithStaticConnWindowSize(connWindow),
 		grpc.WithDisableServiceConfig(), grpc.WithDisableRetry(),
 		grpc.WithConnectParams(grpc.ConnectParams{
@@ -167,21 +167,30 @@ type link struct {
 	heard   atomic.Int64 // when bytes last came from the peer, Unix nanoseconds
 	asked   atomic.Int64 // when it was asked for a sign of life; 0: it was not
 	current atomic.Pointer[heardConn]
+
+	mu   sync.Mutex
+	idle []*stream
 }
 
-func (l *link) invoke(ctx context.Context, method string, req []byte) ([]byte, error) {
+// invokeAlone makes a call on a stream of its own.
+func (l *link) invokeAlone(ctx context.Context, method string, req []byte) ([]byte, error) {
 	out, in := message{body: req}, message{}
 	err := l.cc.Invoke(ctx, "/"+service+"/"+method, &out, &in)
 	if err == nil {
 		return open(in.body)
 	}
+	return nil, failed(ctx, err, out.sent)
+}
+
+// failed is the problem of a call without an answer, which the peer may have seen or not.
+func failed(ctx context.Context, err error, seen bool) error {
 	// gRPC's own error does not unwrap to the end of the caller's context,
 	// which breakers and logs want to tell from the peer's fault.
 	err = errors.Join(ctx.Err(), err)
-	if !out.sent {
-		return nil, unreachable(err)
+	if !seen {
+		return unreachable(err)
 	}
-	return nil, outcomeUnknown(err)
+	return outcomeUnknown(err)
 }
 
 func unreachable(err error) *problem.Problem {
@@ -195,7 +204,8 @@ func outcomeUnknown(err error) *problem.Problem {
 // heardConn notes when bytes come in, and can be cut.
 type heardConn struct {
 	net.Conn
-	link *link
+	link    *link
+	oldPeer atomic.Bool // it has a stream for each call
 }
 
 func (c *heardConn) Read(p []byte) (int, error) {
@@ -207,7 +217,7 @@ func (c *heardConn) Read(p []byte) (int, error) {
 }
 
 func (l *link) hold(c net.Conn) net.Conn {
-	h := &heardConn{c, l}
+	h := &heardConn{Conn: c, link: l}
 	l.heard.Store(time.Now().UnixNano())
 	l.asked.Store(0)
 	l.current.Store(h)

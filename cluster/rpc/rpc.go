@@ -37,6 +37,8 @@ const (
 	// maxHandling how many a server works on.
 	MaxInFlight = 2048
 	maxHandling = 8192
+	// maxHead is what may stand in front of a message, with a method of 255 bytes.
+	maxHead = 9 + 255
 )
 
 // service is the gRPC service every method belongs to.
@@ -50,17 +52,14 @@ type Handler func(ctx context.Context, req []byte) ([]byte, error)
 const (
 	kindAnswer  = 0
 	kindProblem = 1
+
+	kindStreamed = 0x80 // is added to either on a stream of many calls
 )
 
-var (
-	headAnswer  = mem.SliceBuffer{kindAnswer}
-	headProblem = mem.SliceBuffer{kindProblem}
-)
-
-// message is what the codec moves. It stands for a request (kind < 0) or an
+// message is what the codec moves. It stands for a request or an
 // answer. The bytes are never copied on the way out, and once on the way in.
 type message struct {
-	head mem.SliceBuffer // nil for a request
+	head mem.SliceBuffer // nil for a request on a stream of its own
 	body []byte
 	// sent becomes true when gRPC has a stream to the peer and asks for the
 	// bytes: from here on the peer may have seen the call.
@@ -116,7 +115,7 @@ func open(answer []byte) ([]byte, error) {
 	if len(answer) == 0 {
 		return nil, malformed("an answer without a first byte")
 	}
-	switch answer[0] {
+	switch answer[0] &^ kindStreamed {
 	case kindAnswer:
 		return answer[1:], nil
 	case kindProblem:

@@ -45,6 +45,8 @@ type Server struct {
 	grpc     *grpc.Server
 	slots    chan struct{}
 	measured *measures
+	draining chan struct{}  // closed by Close
+	readers  sync.WaitGroup // of streams with many calls
 
 	mu       sync.RWMutex
 	handlers map[string]Handler
@@ -65,21 +67,19 @@ func NewServer(cfg ServerConfig) *Server {
 	}
 	s := &Server{
 		cfg: cfg, handlers: map[string]Handler{}, callers: map[string]Callers{ping: {Every: true}},
+		draining: make(chan struct{}),
 		slots:    make(chan struct{}, cfg.Handling),
 		measured: newMeasures(cfg.Metrics, "server", "method"),
 	}
 	s.grpc = grpc.NewServer(
 		grpc.ForceServerCodecV2(codec{}),
 		grpc.Creds(callerCreds{cfg.Who}),
-		grpc.MaxRecvMsgSize(MaxMessage+1), grpc.MaxSendMsgSize(MaxMessage+1),
+		grpc.MaxRecvMsgSize(MaxMessage+maxHead), grpc.MaxSendMsgSize(MaxMessage+maxHead),
 		grpc.MaxConcurrentStreams(maxHandling),
 		grpc.MaxHeaderListSize(16<<10),
 		grpc.StaticStreamWindowSize(streamWindow), grpc.StaticConnWindowSize(connWindow),
 		grpc.ConnectionTimeout(mux.HelloTimeout),
 		grpc.WaitForHandlers(true),
-		// A goroutine of its own for each call begins with a small stack that is
-		// copied into larger ones while it works: a tenth of a middle store's time.
-		grpc.NumStreamWorkers(workers),
 		// The watch for dead peers is the caller's (see Pool): these only
 		// free what callers that vanished without a word have left behind.
 		grpc.KeepaliveParams(keepalive.ServerParameters{Time: time.Minute, Timeout: 10 * time.Second}),
@@ -96,10 +96,6 @@ const (
 	streamWindow = 2 << 20
 	connWindow   = 8 << 20
 )
-
-// workers are goroutines that answer one call after the other. A call that finds
-// all of them busy gets a goroutine of its own.
-const workers = 4
 
 // Handle makes h answer the method. It may be called while serving; a method
 // has one handler, and a second one is a fault of the program.
@@ -128,7 +124,9 @@ func (s *Server) Close() error {
 	s.closing.Do(func() {
 		timer := time.AfterFunc(s.cfg.Drain, s.grpc.Stop)
 		defer timer.Stop()
+		close(s.draining)
 		s.grpc.GracefulStop()
+		s.readers.Wait()
 	})
 	return nil
 }
@@ -149,17 +147,25 @@ func callerOf(ctx context.Context) callerInfo {
 func (s *Server) stream(_ any, st grpc.ServerStream) error {
 	full, _ := grpc.MethodFromServerStream(st)
 	method := strings.TrimPrefix(full, "/"+service+"/")
+	if method == methodCalls {
+		return s.calls(st)
+	}
 	var req message
 	if err := st.RecvMsg(&req); err != nil {
 		return err
 	}
+	return st.SendMsg(s.reply(st.Context(), method, req.body, 0))
+}
+
+// reply is the message that answers a call, with flags added to its kind.
+func (s *Server) reply(ctx context.Context, method string, req []byte, flags byte) *message {
 	start := time.Now()
-	answer, err := s.answer(st.Context(), method, req.body)
+	answer, err := s.answer(ctx, method, req)
 	s.measured.done(method, start, err)
 	if err != nil {
-		return st.SendMsg(&message{head: headProblem, body: encodeProblem(problem.From(err))})
+		return &message{head: []byte{flags | kindProblem}, body: encodeProblem(problem.From(err))}
 	}
-	return st.SendMsg(&message{head: headAnswer, body: answer})
+	return &message{head: []byte{flags | kindAnswer}, body: answer}
 }
 
 func (s *Server) answer(ctx context.Context, method string, req []byte) (answer []byte, err error) {
