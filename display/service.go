@@ -86,11 +86,13 @@ func Open(cfg node.Config, pages *web.Static) (*Service, error) {
 	}
 	s.minutes = minutes.Open(filepath.Join(cfg.Dir, "figures"))
 	door := api.New(api.Config{
-		Proposals: s.proposals, Minutes: s.minutes,
+		Proposals: s.proposals, Minutes: s.minutes, AskCounts: s.askCounts,
 		Name: cfg.Name, Carrier: cfg.Carrier, Division: cfg.Division, Proposer: n.Replica, Heard: n.Heard, Others: n.WatchLevel().AsOf, Source: s.source,
 		Hasher: given.hasher, Vault: given.vault, Keys: given.keys, Cache: cache, Pages: pages, Doors: n.Topology.URLs(), Runs: reports(filepath.Dir(cfg.Topology)), Clock: n.Clock, Logger: n.Log, Traces: n.Traces,
 	})
 	door.Register(n.Web)
+	n.RPC.Permit(map[string]rpc.Callers{methodCounts: {Members: true}})
+	n.RPC.Handle(methodCounts, door.TellCounts)
 	n.Serve()
 	var ctx context.Context
 	ctx, s.stop = context.WithCancel(context.Background())
@@ -98,6 +100,18 @@ func Open(cfg node.Config, pages *web.Static) (*Service, error) {
 	s.surveyed.Go(func() { door.Count(ctx) })
 	s.surveyed.Go(func() { door.KeepCounts(ctx) })
 	return s, nil
+}
+
+const methodCounts = "display.Counts"
+
+// askCounts asks the leader of the first shard, which counts everybody for its carrier.
+func (s *Service) askCounts(ctx context.Context) ([]byte, bool) {
+	leader, self := s.Replica.Leader(0)
+	if self || leader == "" {
+		return nil, false
+	}
+	answer, err := s.Calls.Call(ctx, leader, methodCounts, nil)
+	return answer, err == nil
 }
 
 // reports are the folders in a province's directory where the commands leave what drills

@@ -69,6 +69,9 @@ type Config struct {
 	// Runs are the folders where drills and load runs leave their reports, by what they are
 	// of: "drill", "load".
 	Runs map[string]fs.FS
+	// AskCounts calls TellCounts of the process that counts everybody for this carrier; ok is
+	// false where that is this one, or none answers. Nil: this one counts.
+	AskCounts func(context.Context) (answer []byte, ok bool)
 	// Proposals wait for an approval. Nil: a list of this process alone, for tests.
 	Proposals *Proposals
 	Minutes   *minutes.Log // figures by the minute; nil: none are kept

@@ -53,8 +53,9 @@ const (
 // counts are what the last look at everybody has found. Counts below leastShown are in none
 // of this: neither in metrics nor in the files of the minutes.
 type counts struct {
-	api  *API
-	held atomic.Pointer[counted]
+	api     *API
+	held    atomic.Pointer[counted]
+	failing atomic.Bool // the last look did not get to its end
 }
 
 type counted struct {
@@ -69,10 +70,10 @@ func countOf(name string, n int) count {
 	return count{Division: part[0], What: part[1], Reason: part[2], Count: n}
 }
 
-// Count looks at everybody again and again until the context ends.
+// Count keeps the count of everybody new until the context ends.
 func (a *API) Count(ctx context.Context) {
 	for a.rest(ctx, surveyPause) {
-		if err := a.counts.pass(ctx, true); err != nil && ctx.Err() == nil {
+		if err := a.counts.renew(ctx); err != nil && ctx.Err() == nil {
 			a.Logger.Info("not everybody could be counted; it is tried again", "error", err)
 		}
 	}

@@ -1,0 +1,62 @@
+package api
+
+import (
+	"context"
+	"encoding/json"
+	"strings"
+
+	"qianma/cluster/problem"
+	"qianma/display/minutes"
+)
+
+// All display processes of a carrier would count the same people to the same figures. So
+// one of them counts, and the others copy what it has found. A process that gets no
+// answer counts by itself.
+
+// sharedCounts is a count between two processes. It is empty before the first is over.
+type sharedCounts struct {
+	AsOf int64          `json:"as_of"`
+	Of   minutes.Counts `json:"of"`
+}
+
+// TellCounts answers another process's Config.AskCounts.
+func (a *API) TellCounts(context.Context, []byte) ([]byte, error) {
+	if a.counts.failing.Load() {
+		return nil, problem.New(problem.Unavailable, "this process could not count everybody", "count without it")
+	}
+	var out sharedCounts
+	if held := a.counts.held.Load(); held != nil {
+		out = sharedCounts{held.asOf, held.of}
+	}
+	return json.Marshal(out)
+}
+
+// renew copies the count of the process that counts, or else counts.
+func (s *counts) renew(ctx context.Context) (err error) {
+	if !s.copy(ctx) {
+		err = s.pass(ctx, true)
+	}
+	s.failing.Store(err != nil)
+	return err
+}
+
+// copy reports whether another process counts, and takes what that one knows if it is newer.
+func (s *counts) copy(ctx context.Context) bool {
+	if s.api.AskCounts == nil {
+		return false
+	}
+	var told sharedCounts
+	if raw, ok := s.api.AskCounts(ctx); !ok || json.Unmarshal(raw, &told) != nil {
+		return false
+	}
+	for name := range told.Of {
+		if strings.Count(name, "|") != 2 {
+			return false
+		}
+	}
+	// A count from the future is of a clock that was wrong, and gives way to any other.
+	if held := s.held.Load(); told.Of != nil && (held == nil || told.AsOf > held.asOf || held.asOf > s.api.now()) {
+		s.held.Store(&counted{told.AsOf, told.Of})
+	}
+	return true
+}
