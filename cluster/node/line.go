@@ -235,6 +235,7 @@ const (
 func (l *line) report(peer, carrier string) {
 	told := map[fact.Origin]fact.Mark{}
 	var last time.Time
+	var next time.Duration // of Elapsed: nothing is told before it
 	for {
 		changed := l.node.Replica.Changed(l.shard)
 		var repeat <-chan time.Time
@@ -242,7 +243,14 @@ func (l *line) report(peer, carrier string) {
 			now := l.node.Clock.Now()
 			marks := l.marksOf(carrier)
 			if !maps.Equal(marks, told) || now.Sub(last) >= reportRepeat {
+				if wait := next - l.node.Clock.Elapsed(); wait > 0 {
+					if !l.pause(nil, l.node.Clock.After(wait)) {
+						return
+					}
+					continue
+				}
 				l.tell(peer, marks)
+				next = l.node.Clock.Elapsed() + reportPace
 				told, last = marks, now
 			}
 			repeat = l.node.Clock.After(reportRepeat)
@@ -269,14 +277,8 @@ func (l *line) tell(peer string, marks map[fact.Origin]fact.Mark) {
 	}
 }
 
-// pause waits for a change or the time of a repeat, at least a pace; false when
-// the node closes.
+// pause waits for a change or the time of a repeat; false when the node closes.
 func (l *line) pause(changed <-chan struct{}, repeat <-chan time.Time) bool {
-	select {
-	case <-l.node.Clock.After(reportPace):
-	case <-l.node.stop:
-		return false
-	}
 	select {
 	case <-changed:
 	case <-repeat: // nil while another node leads: a change says that we do
