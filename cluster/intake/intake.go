@@ -114,7 +114,8 @@ func split(rows []Row, shards int) (parts []part) {
 		}
 		s := rows[i].Shard
 		if place[s] == 0 {
-			parts = append(parts, part{shard: s})
+			share := len(rows)/shards + 1
+			parts = append(parts, part{shard: s, commands: make([][]byte, 0, share), rows: make([]int, 0, share)})
 			place[s] = len(parts)
 		}
 		p := &parts[place[s]-1]

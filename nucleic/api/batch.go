@@ -23,14 +23,18 @@ func (a *API) batch(w http.ResponseWriter, r *http.Request, kind nucleicpb.Kind,
 	return a.submit(w, r, o, rows)
 }
 
+// factBytes is about the least that a fact of a batch takes.
+const factBytes = 64
+
 // rows reads rows in any of the three forms. One that cannot be read is rejected in
 // its place; a body that cannot be cut into rows is refused whole.
 func (a *API) rows(r *http.Request, kind nucleicpb.Kind, fromJSON func(s *space, raw []byte) (row, error)) (rows []row, err error) {
 	s := spaceOf(r)
 	if web.MediaType(r) == web.Facts {
-		f := new(nucleicpb.Fact)
+		f, now := new(nucleicpb.Fact), a.now()
+		rows = make([]row, 0, min(max(r.ContentLength, 0)/factBytes, MaxRows))
 		err = web.EachFact(r, MaxRows, func(_ int, raw []byte) error {
-			rows = append(rows, a.fromFact(s, f, kind, raw))
+			rows = append(rows, a.fromFact(s, f, kind, now, raw))
 			return nil
 		})
 	} else {
@@ -64,7 +68,7 @@ func (s *space) placeFact(f *nucleicpb.Fact) *problem.Problem {
 
 // fromFact turns a fact that a machine built into a row. The door writes it
 // anew in the contract's one form and stamps it: it trusts nobody's bytes.
-func (a *API) fromFact(s *space, f *nucleicpb.Fact, kind nucleicpb.Kind, raw []byte) row {
+func (a *API) fromFact(s *space, f *nucleicpb.Fact, kind nucleicpb.Kind, now int64, raw []byte) row {
 	switch got, err := f.Decode(raw); {
 	case err != nil:
 		return row{Problem: explain("malformed")}
@@ -78,9 +82,9 @@ func (a *API) fromFact(s *space, f *nucleicpb.Fact, kind nucleicpb.Kind, raw []b
 		return row{Problem: bad}
 	}
 	if kind == nucleicpb.KindRegistered {
-		f.Registered.DoorAt, f.Registered.Again = a.now(), 0 // what comes again is the rules' to say
+		f.Registered.DoorAt, f.Registered.Again = now, 0 // what comes again is the rules' to say
 		return a.rowIn(s, f.Registered.Tube, &f.Registered)
 	}
-	f.Resulted.DoorAt, f.Resulted.Again = a.now(), 0
+	f.Resulted.DoorAt, f.Resulted.Again = now, 0
 	return a.rowIn(s, f.Resulted.Tube, &f.Resulted)
 }

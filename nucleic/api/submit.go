@@ -66,10 +66,10 @@ func (s *space) place(unit, division string, operator *string) *problem.Problem 
 	return bad
 }
 
-// roomOfOne holds nearly every command, roomOfMany a hundred or so.
+// roomOfOne holds nearly every command, roomOfMany fifty or so.
 const (
 	roomOfOne  = 160
-	roomOfMany = 16 << 10
+	roomOfMany = 4 << 10
 )
 
 func (s *space) lay(d draft) []byte {

@@ -14,8 +14,12 @@ import (
 	"time"
 )
 
-// room is the buffer of a connection, and so the largest plain request.
-const room = 4 << 10
+// room is the buffer of a connection, and so the largest plain head. It grows to roomMax
+// where a body fills it: that holds a batch of some 200 facts.
+const (
+	room    = 4 << 10
+	roomMax = 16 << 10
+)
 
 // handshake is the first byte of TLS. No request begins with it.
 const handshake = 0x16
@@ -105,11 +109,14 @@ func (c *conn) next() bool {
 			switch v, size := c.m.parse(c.buf[:c.held], c.s.prefix, &c.r); {
 			case v == plain:
 				return c.state.CompareAndSwap(reading, serving) || c.state.CompareAndSwap(filling, serving)
-			case v == other, size > room, c.held == room:
+			case v == other, size > roomMax, size == 0 && c.held >= room:
 				c.hand()
 				return false
 			case size > 0:
 				c.state.CompareAndSwap(reading, filling)
+				if c.held == len(c.buf) {
+					c.buf = append(c.buf, make([]byte, roomMax-room)...)
+				}
 			}
 		} else if c.s.closing.Load() {
 			return false

@@ -127,7 +127,8 @@ var scripts = []script{
 	{"cut in the end of a head", []string{toEcho(get[:len(get)-1]), get[len(get)-1:]}, []string{"GET"}},
 	{"one and a half, and the rest", []string{toEcho(get) + "GET /v1/ec", "ho/more HTTP/1.1\r\nHost: a\r\n\r\n"}, []string{"GET", "GET"}},
 	one("a body that fits", toEcho(sent(strings.Repeat("x", 3000), "Content-Length: 3000"))),
-	one("a body that does not", toEcho(sent(strings.Repeat("x", room), fmt.Sprint("Content-Length: ", room)))),
+	one("a body for which the buffer grows", toEcho(sent(strings.Repeat("x", room), fmt.Sprint("Content-Length: ", room)))),
+	one("a body that does not fit", toEcho(sent(strings.Repeat("x", roomMax), fmt.Sprint("Content-Length: ", roomMax)))),
 	one("a large body", toEcho(sent(strings.Repeat("x", large), fmt.Sprint("Content-Length: ", large)))),
 	{"a large body apart", []string{toEcho(sent("", fmt.Sprint("Content-Length: ", large))), strings.Repeat("x", large)}, []string{"POST"}},
 	one("a head as large as there is room for", padded(room)),
@@ -183,7 +184,7 @@ func TestALargeBodyIsNotWaitedFor(t *testing.T) {
 	o := newOffice()
 	s := start(t, &http.Server{Handler: o})
 	p := call(t, s.lis)
-	body := strings.Repeat("x", room)
+	body := strings.Repeat("x", roomMax)
 	p.say(sent("", fmt.Sprint("Content-Length: ", len(body))))
 	<-o.began
 	close(o.free)
