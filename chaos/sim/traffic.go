@@ -98,8 +98,8 @@ func (t *traffic) delay() time.Duration {
 
 // answered takes what a process answers. It runs on that process's turn.
 func (t *traffic) answered(in *instance, id uint64, raw []byte) {
-	sent := in.now
-	t.w.at(sent+t.delay(), func() {
+	sent := t.w.now // the process's own clock runs on during its turn, past faults that come after it
+	t.w.at(in.now+t.delay(), func() {
 		var out contract.Answer
 		if err := json.Unmarshal(raw, &out); err != nil {
 			t.w.fail("an answer that cannot be read: %v", err)

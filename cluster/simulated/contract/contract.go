@@ -93,7 +93,7 @@ const (
 
 // Answer is what came of a Request.
 type Answer struct {
-	Sent    time.Duration `json:"-"` // when, by the host's clock
+	Sent    time.Duration `json:"-"` // when the turn began in which it was sent, by the host's clock
 	Problem string        // code of the problem; "" when all was well
 	Detail  string
 
