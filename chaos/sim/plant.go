@@ -83,6 +83,9 @@ var plants = map[string]plant{
 	}
 	t := time.NewTimer(c.cfg.Tuning.AwaitWord)`},
 	}},
+	"word-not-heeded": {"a restored replica that heard the other carrier before its election writes to its old origin", []replacement{
+		{"cluster/replica/othercarrier.go", "	if !c.forgot(own, there) {", `	if !c.forgot(own, there) || planted("word-not-heeded") {`},
+	}},
 	"place-lost": {"a member's former life leaves before its new one is there", []replacement{
 		{"cluster/replica/members.go", "	if !member {\n", `	late := !member && planted("place-lost")
 	if !member && !late {

@@ -69,7 +69,7 @@ func (g *raftGroup) prepare(ctx context.Context) error {
 		return err
 	}
 	g.carrier.awaitWord(ctx)
-	return nil
+	return g.carrier.heedWord()
 }
 
 // upkeep has each part do what has its time.

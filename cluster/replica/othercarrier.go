@@ -2,6 +2,7 @@ package replica
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -35,7 +36,7 @@ type otherCarrier struct {
 	writes  turns
 	reads   freshState
 	limit   ingestLimit
-	heard   atomic.Bool // the other carrier has said what it holds, and it was acted upon
+	heard   atomic.Bool // the other carrier has said what it holds; a leader has acted upon it
 	polling atomic.Bool // the leader is being asked for its marks
 	asked   uint64      // the leader's version, as of its last answer; owned by who polls
 
@@ -156,6 +157,23 @@ func (c *otherCarrier) awaitWord(ctx context.Context) {
 			return
 		}
 	}
+}
+
+// heedWord acts on what this replica was told before it led, when it could not end an
+// origin. After an error it must not take writes yet.
+func (c *otherCarrier) heedWord() error {
+	own, _ := c.fsm.Own()
+	c.mu.Lock()
+	there := c.told[own]
+	c.mu.Unlock()
+	if !c.forgot(own, there) {
+		return nil
+	}
+	c.reincarnate(own)
+	if now, _ := c.fsm.Own(); now == own {
+		return errors.New("replica: the other carrier remembers more of this origin, which has not ended yet")
+	}
+	return nil
 }
 
 // isKnown reports whether facts of another carrier were ever taken in.
