@@ -78,7 +78,8 @@ type Config struct {
 
 // CrowdMiB is what a server with as many connections as it takes holds beside its
 // work while a request waits on each: a goroutine, a buffer and the request, 14 KiB
-// where it is plain; two goroutines and two buffers, 22 KiB, where net/http serves it.
+// where it is plain, and 12 more with a batch; two goroutines and two buffers, 22 KiB,
+// where net/http serves it.
 // A heap limit needs room for it, or the collector runs without end just when
 // everybody asks.
 const (

@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"runtime/debug"
+	"slices"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -115,7 +116,7 @@ func (c *conn) next() bool {
 			case size > 0:
 				c.state.CompareAndSwap(reading, filling)
 				if c.held == len(c.buf) {
-					c.buf = append(c.buf, make([]byte, roomMax-room)...)
+					c.buf = slices.Grow(c.buf, roomMax-c.held)[:roomMax]
 				}
 			}
 		} else if c.s.closing.Load() {
