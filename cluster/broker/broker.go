@@ -20,6 +20,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net"
 	"strconv"
 	"strings"
 	"sync"
@@ -31,6 +32,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"qianma/cluster/fact"
+	"qianma/cluster/socket"
 )
 
 // Config is what a connection is made of.
@@ -150,11 +152,26 @@ func open(conn *nats.Conn, domain string) (jetstream.JetStream, error) {
 	return jetstream.NewWithDomain(conn, domain, opts...)
 }
 
+const dialTimeout = 2 * time.Second
+
+// dialer gives the client of NATS connections as all others of a process are.
+type dialer struct{ net.Dialer }
+
+// Dial implements nats.CustomDialer.
+func (d dialer) Dial(network, address string) (net.Conn, error) {
+	c, err := d.Dialer.Dial(network, address)
+	if err != nil {
+		return nil, err
+	}
+	return socket.Direct(c), nil
+}
+
 func options(cfg Config) []nats.Option {
 	log := cfg.Logger
 	opts := []nats.Option{
 		nats.Name(cfg.Name),
-		nats.Timeout(2 * time.Second),
+		nats.Timeout(dialTimeout),
+		nats.SetCustomDialer(dialer{net.Dialer{Timeout: dialTimeout}}),
 		nats.RetryOnFailedConnect(true),
 		nats.MaxReconnects(-1),
 		nats.ReconnectWait(250 * time.Millisecond),

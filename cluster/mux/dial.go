@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"qianma/cluster/pki"
+	"qianma/cluster/socket"
 )
 
 // DialTimeout bounds a dial whose context is more patient.
@@ -57,7 +58,7 @@ func (d *Dialer) dial(ctx context.Context, name string, hello []byte) (net.Conn,
 	if err != nil {
 		return nil, fmt.Errorf("mux: dial %s: %w", name, err)
 	}
-	if c, err = d.greet(ctx, c, name, hello); err != nil {
+	if c, err = d.greet(ctx, socket.Direct(c), name, hello); err != nil {
 		return nil, fmt.Errorf("mux: greet %s: %w", name, err)
 	}
 	return c, nil

@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"qianma/cluster/pki"
+	"qianma/cluster/socket"
 )
 
 // A caller opens with one of these bytes. HTTP/2 (RPC) always opens with "PRI *".
@@ -179,6 +180,7 @@ func (m *Mux) accept() {
 			}
 		}
 		pause = 0
+		c = socket.Direct(c)
 		if !m.adopt(c) {
 			<-m.slots
 			c.Close()

@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"sync"
 	"syscall"
+
+	"qianma/cluster/socket"
 )
 
 // door is a listener that bounds the number of open connections. At the bound it
@@ -65,7 +67,7 @@ func (d *door) Accept() (net.Conn, error) {
 		<-d.slots
 		return nil, err
 	}
-	return &guest{Conn: c, door: d}, nil
+	return &guest{Conn: socket.Direct(c), door: d}, nil
 }
 
 // makeRoom closes the connection that has been idle for longest; if there is none,
@@ -136,9 +138,6 @@ func (g *guest) SyscallConn() (syscall.RawConn, error) {
 	}
 	return c.SyscallConn()
 }
-
-// Direct implements plain.Direct: the bytes are those of the socket.
-func (g *guest) Direct() {}
 
 // Close closes the connection and makes room for another.
 func (g *guest) Close() error {

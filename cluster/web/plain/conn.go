@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"crypto/tls"
-	"io"
 	"log"
 	"net"
 	"net/http"
@@ -13,6 +12,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"qianma/cluster/socket"
 )
 
 // room is the buffer of a connection, and so the largest plain head. It grows to roomMax
@@ -40,7 +41,6 @@ type conn struct {
 	net.Conn
 	s   *Server
 	raw syscall.RawConn
-	io  io.ReadWriter // its bytes
 
 	state atomic.Int32
 	since atomic.Int64 // when the state last changed; Unix nanoseconds
@@ -57,25 +57,19 @@ type conn struct {
 	a      answer
 }
 
-// Direct is a connection whose bytes are those of its socket, and may be read and
-// written there, past its Read and Write. A *net.TCPConn is one anyhow.
-type Direct interface {
-	syscall.Conn
-	Direct()
-}
-
 // newConn returns nil for a connection that is not a socket: the server could not
 // notice that its client has gone.
 func newConn(s *Server, base context.Context, nc net.Conn) *conn {
-	socket, ok := nc.(syscall.Conn)
+	nc = socket.Direct(nc)
+	has, ok := nc.(syscall.Conn)
 	if !ok {
 		return nil
 	}
-	raw, err := socket.SyscallConn()
+	raw, err := has.SyscallConn()
 	if err != nil {
 		return nil
 	}
-	c := &conn{Conn: nc, s: s, raw: raw, io: through(nc, raw), buf: make([]byte, room)}
+	c := &conn{Conn: nc, s: s, raw: raw, buf: make([]byte, room)}
 	c.ctx, c.cancel = context.WithCancel(context.WithValue(base, http.LocalAddrContextKey, nc.LocalAddr()))
 	c.blank = (&http.Request{RemoteAddr: nc.RemoteAddr().String()}).WithContext(c.ctx)
 	c.state.Store(reading) // a silent new connection gets the shorter timeout of a head, not that of an idle one
@@ -122,7 +116,7 @@ func (c *conn) next() bool {
 		} else if c.s.closing.Load() {
 			return false
 		}
-		n, err := c.io.Read(c.buf[c.held:])
+		n, err := c.Conn.Read(c.buf[c.held:])
 		if err != nil {
 			return false
 		}
@@ -168,7 +162,7 @@ func (c *conn) answer() bool {
 	}
 	now, last := time.Now(), c.a.last() || c.s.closing.Load()
 	out := c.a.end(now, last)
-	_, err := c.io.Write(*out)
+	_, err := c.Conn.Write(*out)
 	putBack(out)
 	if err != nil || last {
 		return false
