@@ -24,7 +24,7 @@ type batcher struct {
 	kick  chan struct{} // something waits
 	full  chan struct{} // a whole batch waits
 	slots chan struct{} // batches under way
-	wg    sync.WaitGroup
+	work  *workers
 
 	mu      sync.Mutex
 	waiting []*flight
@@ -40,14 +40,14 @@ type flight struct {
 
 func newBatcher(ctx context.Context, c clock.Clock, met *meters, ask func([]pb.PersonID) (*pb.LookupResponse, Kind)) *batcher {
 	b := &batcher{
-		ctx: ctx, clock: c, met: met, ask: ask, index: map[pb.PersonID]*flight{},
+		ctx: ctx, clock: c, met: met, ask: ask, work: newWorkers(ctx), index: map[pb.PersonID]*flight{},
 		kick: make(chan struct{}, 1), full: make(chan struct{}, 1), slots: make(chan struct{}, inFlight),
 	}
-	b.wg.Go(b.run)
+	b.work.start(b.run)
 	return b
 }
 
-func (b *batcher) wait() { b.wg.Wait() }
+func (b *batcher) wait() { b.work.wait() }
 
 // get waits for the answer; the zero Answer when ctx or the batcher ends first
 // or too many wait already.
@@ -129,7 +129,7 @@ func (b *batcher) run() {
 		}
 		batch := b.take()
 		last = b.clock.Elapsed()
-		b.wg.Go(func() {
+		b.work.start(func() {
 			b.fly(batch)
 			<-b.slots
 		})

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 
 	pb "qianma/middle-store/middlestorepb"
 )
@@ -19,14 +18,14 @@ type chain struct {
 	peers []string // own stores first
 	own   int      // how many of them are own
 	slow  *budget
-	calls sync.WaitGroup
+	calls *workers
 }
 
 func newChain(ctx context.Context, cfg Config, met *meters) *chain {
-	return &chain{ctx: ctx, cfg: cfg, met: met, peers: append(append([]string(nil), cfg.Own...), cfg.Others...), own: len(cfg.Own), slow: newBudget()}
+	return &chain{ctx: ctx, cfg: cfg, met: met, peers: append(append([]string(nil), cfg.Own...), cfg.Others...), own: len(cfg.Own), slow: newBudget(), calls: newWorkers(ctx)}
 }
 
-func (c *chain) wait() { c.calls.Wait() }
+func (c *chain) wait() { c.calls.wait() }
 
 type reply struct {
 	resp *pb.LookupResponse
@@ -45,7 +44,7 @@ func (c *chain) ask(req *pb.LookupRequest) (*pb.LookupResponse, Kind, error) {
 	launch := func() {
 		if next < len(c.peers) {
 			peer := next
-			c.calls.Go(func() { replies <- c.call(peer, raw, len(req.Persons)) })
+			c.calls.start(func() { replies <- c.call(peer, raw, len(req.Persons)) })
 			next++
 			flying++
 		}
