@@ -192,6 +192,16 @@ func TestALargeBodyIsNotWaitedFor(t *testing.T) {
 	p.hears("done")
 }
 
+// Goal: a small batch is not handed to net/http, which costs more for each request.
+func TestTheBufferGrowsForASmallBatch(t *testing.T) {
+	s := start(t, &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = fmt.Fprintf(w, "%T", w)
+	})})
+	p := call(t, s.lis)
+	p.say(sent(strings.Repeat("x", 3*room), fmt.Sprint("Content-Length: ", 3*room)))
+	p.hears("*plain.answer")
+}
+
 // padded is a GET of so many bytes.
 func padded(size int) string {
 	rest := size - len(toEcho(head("X: ")))
