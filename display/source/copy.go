@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/bloom"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"qianma/cluster/clock"
@@ -111,6 +112,10 @@ func (c *Copy) open() error {
 		FS: c.cfg.FS, Cache: cache, MemTableSize: memTable, DisableWAL: true,
 		MemTableStopWritesThreshold: math.MaxInt, L0StopWritesThreshold: math.MaxInt, MaxOpenFiles: 256, Logger: c.fail, EventListener: c.fail.Listener(),
 	}
+	// The copy is written all day and read on few days, so it is compacted seldom, and
+	// filters spare a reader the tables that have gathered.
+	o.L0CompactionThreshold = 16
+	o.Levels[0].FilterPolicy, o.Levels[1].FilterPolicy = bloom.FilterPolicy(10), pebble.NoFilterPolicy
 	if err := c.checkFormat(); err != nil {
 		return err
 	}
