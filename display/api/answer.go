@@ -224,7 +224,21 @@ func appendCarriers(b []byte, carriers []colour.Carrier, now int64) []byte {
 			b = append(b, `null}`...)
 			continue
 		}
-		b = append(strconv.AppendFloat(b, float64(now-c.AsOf)/1000, 'f', -1, 64), '}')
+		b = append(appendSeconds(b, now-c.AsOf), '}')
+	}
+	return b
+}
+
+// appendSeconds writes milliseconds as seconds, without zeros at the end of the fraction.
+func appendSeconds(b []byte, ms int64) []byte {
+	if ms < 0 {
+		b, ms = append(b, '-'), -ms
+	}
+	b = strconv.AppendInt(b, ms/1000, 10)
+	if ms %= 1000; ms > 0 {
+		for b = append(b, '.'); ms > 0; ms = ms % 100 * 10 {
+			b = append(b, byte('0'+ms/100))
+		}
 	}
 	return b
 }

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/fstest"
 	"time"
@@ -75,11 +76,15 @@ type stores struct {
 	fresh  []pb.Freshness
 	dead   map[string]bool
 	calls  int
+	epoch  atomic.Uint64 // not 0: the stores say that nothing changes
 }
 
 func (s *stores) Call(_ context.Context, peer, method string, raw []byte) ([]byte, error) {
 	if method == pb.MethodPeople {
 		return s.everybody(peer, raw)
+	}
+	if epoch := s.epoch.Load(); epoch != 0 && method == pb.MethodChanges {
+		return (&pb.ChangesResponse{Head: pb.LookupResponse{Epoch: epoch, Freshness: freshAsOf(now)}}).Append(nil), nil
 	}
 	var req pb.LookupRequest
 	if err := req.Decode(raw); err != nil {
@@ -92,6 +97,7 @@ func (s *stores) Call(_ context.Context, peer, method string, raw []byte) ([]byt
 		return nil, errors.New("connection refused")
 	}
 	resp := &pb.LookupResponse{Marks: pb.Marks{{Origin: 7, Seq: s.seq}}, Freshness: s.fresh, AnsweredAt: now.UnixMilli(), ServedBy: peer}
+	resp.Epoch = s.epoch.Load()
 	if !resp.Marks.Covers(req.Seen) {
 		if !req.StaleOK {
 			return nil, errors.New(pb.CodeBehind)

@@ -36,6 +36,7 @@ type cachedToken struct {
 	content uint32
 	kept    uint64 // digest of what stands in the last-known copy
 	keptAt  int64  // Unix ms
+	madeAt  int64  // of the last code; Unix ms
 }
 
 // NewCache bounds answers and tokens in bytes; 0: 16 and 64 MiB.

@@ -22,6 +22,9 @@ const (
 	// answerLife is how long a plain answer is given again: new facts show
 	// within it, and a crowd that looks at one person costs one lookup.
 	answerLife = 300 // milliseconds
+	// crowdWithin: an answer that cost no lookup is kept only if the one before it was
+	// made so lately. Most people are asked about by one phone, twice a minute.
+	crowdWithin = 1000 // milliseconds
 	// tokenLeft is the least a token given again still has to live.
 	tokenLeft = 20 // seconds
 	// keepEvery is how often an unchanged person is written to the last-known
@@ -81,6 +84,8 @@ type code struct {
 	body     []byte
 	person   *pb.Person // tests and doses: the source's, or those of joined documents too
 	others   []rules.State
+	room     pb.Person // for the source
+	crowded  bool      // the person's code was made within crowdWithin before this one
 }
 
 // signed is a token with its end, in Unix seconds.
@@ -99,7 +104,7 @@ func (a *API) find(ctx context.Context, c *code, q *asked, now int64) (heard int
 		a.await(ctx, shard)
 	}
 	c.rules = a.rules.active(ctx, now)
-	c.source = a.Source.Get(ctx, pb.PersonID(q.person), q.seen.marks)
+	c.source = a.Source.GetInto(ctx, pb.PersonID(q.person), q.seen.marks, &c.room)
 	return a.findHeld(ctx, c, q, now)
 }
 
@@ -139,7 +144,7 @@ func (a *API) make(ctx context.Context, c *code, q *asked, now int64) error {
 	}
 	c.seen = c.appendSeen(c.seen[:0], q.seen)
 	c.body = a.appendAnswer(c.body[:0], c, q, now)
-	if q.plain() && !c.in.Behind {
+	if q.plain() && !c.in.Behind && (c.crowded || !c.source.Stood) {
 		a.remember(c, q.person, now)
 	}
 	if a.Traces != nil {
@@ -178,6 +183,7 @@ func (a *API) conclude(ctx context.Context, c *code, q *asked, now, heard int64,
 	cached, _ := a.Cache.tokens.Get(q.person)
 	a.signOnline(c, q.person, &cached, now)
 	a.keep(c, q.person, &cached, now)
+	c.crowded, cached.madeAt = now-cached.madeAt < crowdWithin, now
 	a.Cache.tokens.Put(q.person, cached, len(cached.text))
 	c.offline = signed{}
 	if q.offline {

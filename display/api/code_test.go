@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"image/png"
 	"net/http"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -16,10 +17,13 @@ import (
 	"github.com/makiuchi-d/gozxing"
 	"github.com/makiuchi-d/gozxing/qrcode"
 
+	"qianma/cluster/clock"
+	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/display/colour"
 	"qianma/display/rules"
+	"qianma/display/source"
 	"qianma/display/token"
 	pb "qianma/middle-store/middlestorepb"
 )
@@ -521,4 +525,56 @@ func FuzzQuery(f *testing.F) {
 			t.Fatal(q)
 		}
 	})
+}
+
+// frozen is a patient clock by which no time passes, so that answers stand for good.
+type frozen struct{ patient }
+
+func (frozen) Elapsed() time.Duration { return 0 }
+
+// Goal: answers that stand share memory without mixing people up, and are kept whole
+// only for a crowd.
+func TestAnswersThatStand(t *testing.T) {
+	h := newHouse(t, 1)
+	h.stores.epoch.Store(1)
+	src, err := source.Open(source.Config{Caller: h.stores, Own: []string{"own"}, Clock: frozen{patient{clock.Real}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer src.Close()
+	h.api.Source = src
+	ill, untested := somebody(1), somebody(2)
+	h.stores.know(ill, pb.Person{Subjects: []uint32{1}, Tubes: []pb.Tube{tested(pb.OutcomePositive, 1, time.Hour)}})
+	h.stores.know(untested, pb.Person{Subjects: []uint32{2}})
+	c := new(code)
+	look := func(p identity.Person) (kept bool) {
+		q := &asked{person: p}
+		if err := h.api.make(t.Context(), c, q, h.api.now()); err != nil {
+			t.Fatal(err)
+		}
+		if a := answerOf(t, c.body); (a.Colour == "red") != (p == ill) {
+			t.Fatalf("the colour of somebody else: %+v", a)
+		}
+		return h.api.Cache.answer(q, h.api.now()) != nil
+	}
+	for _, p := range []identity.Person{ill, untested} {
+		for look(p); !c.source.Stood; {
+			look(p)
+		}
+	}
+	h.wait()
+	if look(ill) || look(untested) {
+		t.Error("an answer was kept for one phone")
+	}
+	if !look(ill) {
+		t.Error("no answer was kept for a crowd")
+	}
+}
+
+func TestSecondsAreWrittenAsAFloatIs(t *testing.T) {
+	for ms := int64(-2100); ms < 1<<42; ms += 1 + max(0, ms)/3000 {
+		if got, want := string(appendSeconds(nil, ms)), strconv.FormatFloat(float64(ms)/1000, 'f', -1, 64); got != want {
+			t.Fatalf("%s, want %s", got, want)
+		}
+	}
 }

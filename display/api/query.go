@@ -43,7 +43,7 @@ const maxSeen = 4096
 
 // appendSeen writes the word that clients send back: marks, a dot, a count.
 func appendSeen(dst []byte, m pb.Marks, facts int) []byte {
-	dst = append(dst, m.String()...)
+	dst = m.AppendString(dst)
 	return strconv.AppendInt(append(dst, '.'), int64(facts), 36)
 }
 

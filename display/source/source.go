@@ -52,6 +52,8 @@ type Answer struct {
 	Batch *pb.LookupResponse
 	// Behind: older than the marks that were asked for.
 	Behind bool
+	// Stood: no store was asked, because its earlier answer stands.
+	Stood bool
 }
 
 // Bounds.
@@ -162,7 +164,12 @@ func (s *Source) Close() error {
 // Get finds out about one person. It always returns an answer; with seen, one
 // that is older than seen only if no store reached has more, and says so.
 func (s *Source) Get(ctx context.Context, person pb.PersonID, seen pb.Marks) Answer {
-	a, ok := s.stands.get(person, s.reach.Load())
+	return s.GetInto(ctx, person, seen, new(pb.Person))
+}
+
+// GetInto is Get that decodes an answer that stands into room, whose memory is used again.
+func (s *Source) GetInto(ctx context.Context, person pb.PersonID, seen pb.Marks, room *pb.Person) Answer {
+	a, ok := s.stands.get(person, s.reach.Load(), room)
 	if !ok || !a.Batch.Marks.Covers(seen) {
 		a = s.batch.get(ctx, person)
 	}

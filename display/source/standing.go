@@ -94,8 +94,8 @@ func newStanding(ctx context.Context, cfg Config, met *meters) *standing {
 
 func (s *standing) wait() { s.wg.Wait() }
 
-// get returns the answer about a person, if one stands.
-func (s *standing) get(p pb.PersonID, reach int64) (a Answer, ok bool) {
+// get decodes the answer about p into person, if one stands.
+func (s *standing) get(p pb.PersonID, reach int64, person *pb.Person) (a Answer, ok bool) {
 	if s.asked.Add(1) == worth {
 		signal(s.wake)
 	}
@@ -107,12 +107,11 @@ func (s *standing) get(p pb.PersonID, reach int64) (a Answer, ok bool) {
 	if !ok || r.reach < reach || r.epoch != now.head.Epoch || r.position < now.floor || r.position > now.head.Position {
 		return a, false
 	}
-	person := new(pb.Person)
 	if person.Decode(r.raw) != nil || now.touched(person.Subjects, r.position) {
 		return a, false
 	}
 	s.met.stood.Inc()
-	return Answer{Kind: MiddleStore, Person: person, Batch: now.head}, true
+	return Answer{Kind: MiddleStore, Person: person, Batch: now.head, Stood: true}, true
 }
 
 // touched reports whether any of the subjects, or one that shares its number, has

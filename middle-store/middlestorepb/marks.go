@@ -94,7 +94,12 @@ func join(a, b []byte) []byte {
 }
 
 // String is the marks as an opaque word a client sends back.
-func (m Marks) String() string { return base64.RawURLEncoding.EncodeToString(m.Append(nil)) }
+func (m Marks) String() string { return string(m.AppendString(nil)) }
+
+// AppendString appends what String returns.
+func (m Marks) AppendString(dst []byte) []byte {
+	return base64.RawURLEncoding.AppendEncode(dst, m.Append(make([]byte, 0, 256)))
+}
 
 // ParseMarks reads what String wrote.
 func ParseMarks(s string) (Marks, error) {

@@ -335,6 +335,9 @@ func (r *reader) message() reader {
 func (r *reader) numbers(dst []uint32) []uint32 {
 	p := r.bytes()
 	r.check(len(p)%4 == 0)
+	if cap(dst) == 0 && len(p) >= 4 {
+		dst = make([]uint32, 0, len(p)/4)
+	}
 	for ; len(p) >= 4; p = p[4:] {
 		dst = append(dst, binary.LittleEndian.Uint32(p))
 	}
@@ -345,6 +348,9 @@ func (r *reader) numbers(dst []uint32) []uint32 {
 func grow[T any](s []T) []T {
 	if len(s) < cap(s) {
 		return s[:len(s)+1]
+	}
+	if len(s) == 0 {
+		return make([]T, 1, 4) // append would take three steps to get there
 	}
 	var zero T
 	return append(s, zero)
