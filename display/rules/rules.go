@@ -115,6 +115,12 @@ const (
 	versionNewest = versionNumbers
 )
 
+var _ machine.Seeker = (*Rules)(nil)
+
+// Sought implements machine.Seeker: every code asks for its person's record, and most
+// people have none.
+func (*Rules) Sought() []byte { return []byte{spacePerson} }
+
 var _ machine.Versioned = (*Rules)(nil)
 
 // RulesNewest implements machine.Versioned.

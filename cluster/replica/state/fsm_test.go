@@ -30,6 +30,7 @@ func (words) Decide(r machine.Reader, _ int64, command []byte) machine.Decision 
 
 func (words) Fold(tx machine.Tx, fact []byte) error { tx.Set(fact, []byte{1}); return nil }
 func (words) Reset()                                {}
+func (words) Sought() []byte                        { return []byte("s") }
 
 // driven is a state whose entries a test writes.
 type driven struct {

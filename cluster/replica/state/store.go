@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -295,6 +296,7 @@ type generation struct {
 	number uint64
 	db     *pebble.DB
 	pace   *compaction.Pace
+	sought atomic.Pointer[soughtRows] // nil until the state machine has adopted it
 
 	// Guarded by store.mu.
 	refs   int

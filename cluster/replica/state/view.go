@@ -3,6 +3,8 @@ package state
 import (
 	"errors"
 	"fmt"
+	"hash/maphash"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -27,9 +29,30 @@ func (f *FSM) Peek(key []byte) (value []byte, found bool, err error) {
 	if gen == nil {
 		return nil, false, ErrClosed
 	}
+	if gen.sought.Load().lacks(key) {
+		return nil, false, gen.release()
+	}
 	v := view{gen: gen, from: gen.db}
 	value, found = v.Get(key)
 	return value, found, errors.Join(v.err, gen.release())
+}
+
+// soughtRows is the state machine's Bloom filter of rows, for readers in other goroutines.
+// A row enters the filter before it enters the store.
+type soughtRows struct {
+	tables []byte
+	seed   maphash.Seed
+	known  *bloomFilter
+}
+
+// lacks reports whether the store surely has no such row.
+func (s *soughtRows) lacks(key []byte) bool {
+	if s == nil || len(key) == 0 || !slices.Contains(s.tables, key[0]) {
+		return false
+	}
+	var room [64]byte
+	name := hashed(maphash.Bytes(s.seed, append(append(room[:0], spaceUser), key...)))
+	return !s.known.maybe(&name)
 }
 
 // view is a consistent reader on one generation. It stays valid when that
