@@ -33,6 +33,7 @@ type Copy struct {
 	db    *pebble.DB
 	pace  *compaction.Pace
 	queue chan kept
+	full  chan struct{} // a whole batch is queued
 	stop  chan struct{}
 	wg    sync.WaitGroup
 	once  sync.Once
@@ -92,7 +93,7 @@ func OpenCopy(cfg CopyConfig) (*Copy, error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	c := &Copy{cfg: cfg, queue: make(chan kept, copyQueue), stop: make(chan struct{})}
+	c := &Copy{cfg: cfg, queue: make(chan kept, copyQueue), full: make(chan struct{}, 1), stop: make(chan struct{})}
 	if err := c.open(); err != nil {
 		cfg.Logger.Warn("the last-known copy cannot be read and is begun anew", "error", err)
 		if err := errors.Join(cfg.FS.RemoveAll(cfg.Dir), c.open()); err != nil {
@@ -164,10 +165,13 @@ func (c *Copy) Put(person pb.PersonID, p *pb.Person, batch *pb.LookupResponse) {
 		return
 	}
 	one := pb.LookupResponse{Marks: batch.Marks, Freshness: batch.Freshness, AnsweredAt: batch.AnsweredAt}
-	value := one.AppendTail(pb.AppendPerson(nil, p))
+	value := one.AppendTail(pb.AppendPerson(make([]byte, 0, 256+64*len(p.Tubes)), p))
 	select {
 	case c.queue <- kept{person, value}:
 	default: // the next answer about this person will try again
+	}
+	if len(c.queue) >= copyBatch {
+		signal(c.full)
 	}
 }
 
@@ -195,6 +199,10 @@ func (c *Copy) Get(person pb.PersonID) (*pb.LookupResponse, bool) {
 // flushEvery is how often what was written is made to survive a crash.
 const flushEvery = 30 * time.Second
 
+// copyLinger lies between two commits, unless a whole batch is queued: a commit costs
+// several times what a record in it does.
+const copyLinger = 200 * time.Millisecond
+
 // write is the one goroutine that writes.
 func (c *Copy) write() {
 	flush := c.cfg.Clock.After(flushEvery)
@@ -204,6 +212,7 @@ func (c *Copy) write() {
 		case k := <-c.queue:
 			dirty = true
 			c.log(c.commit(k))
+			c.gather()
 		case <-flush:
 			if dirty {
 				_, err := c.db.AsyncFlush()
@@ -216,6 +225,19 @@ func (c *Copy) write() {
 		case <-c.stop:
 			return
 		}
+	}
+}
+
+// gather lets records queue up for the next commit.
+func (c *Copy) gather() {
+	if len(c.queue) >= copyBatch {
+		return
+	}
+	select {
+	case <-c.cfg.Clock.After(copyLinger):
+	case <-c.full:
+	case <-c.broken:
+	case <-c.stop:
 	}
 }
 

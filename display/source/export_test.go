@@ -33,3 +33,9 @@ func HedgesOf(n int) (saved, later int) {
 	}
 	return saved, later
 }
+
+// The most records in one commit of the copy, and how long fewer of them wait.
+const (
+	CopyBatch  = copyBatch
+	CopyLinger = copyLinger
+)

@@ -188,14 +188,14 @@ func (s *Source) GetInto(ctx context.Context, person pb.PersonID, seen pb.Marks,
 
 // ask is the batcher's way to the stores.
 func (s *Source) ask(persons []pb.PersonID) (*pb.LookupResponse, Kind) {
-	reach := s.reach.Load()
+	reach, asked := s.reach.Load(), s.cfg.Clock.Elapsed()
 	resp, kind, err := s.chain.ask(&pb.LookupRequest{Persons: persons, Tubes: Tubes, Since: s.since(reach), StaleOK: true, Subjects: true})
 	if err != nil {
 		s.cfg.Logger.Warn("no middle store answers; showing what was last known here", "error", err)
 		return nil, None
 	}
 	if kind == MiddleStore {
-		s.stands.put(persons, resp, reach)
+		s.stands.put(persons, resp, reach, asked)
 	}
 	return resp, kind
 }

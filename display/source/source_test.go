@@ -138,9 +138,14 @@ func open(t *testing.T, c clock.Clock, cp *source.Copy, own1, own2, other play) 
 	return src, s
 }
 
+// prompt is a clock by which records of the copy do not wait for company.
+type prompt struct{ clock.Clock }
+
+func (p prompt) After(d time.Duration) <-chan time.Time { return p.Clock.After(d - source.CopyLinger) }
+
 func openCopy(t *testing.T, fs vfs.FS, maxBytes int64) *source.Copy {
 	t.Helper()
-	c, err := source.OpenCopy(source.CopyConfig{Dir: "copy", FS: fs, MaxBytes: maxBytes})
+	c, err := source.OpenCopy(source.CopyConfig{Dir: "copy", FS: fs, MaxBytes: maxBytes, Clock: prompt{clock.Real}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -480,5 +485,30 @@ func TestHedgesAreATenthOfTheQuestions(t *testing.T) {
 	saved, later := source.HedgesOf(1000)
 	if saved != 64 || later != 100 {
 		t.Fatalf("%d hedges at once, then %d of 1000", saved, later)
+	}
+}
+
+// Goal: records wait for company, but no whole batch does, so that a rush drops none.
+// Method: the clock stands while three queues' worth is put, a batch at a time.
+func TestTheCopyGathersRecords(t *testing.T) {
+	c := standing()
+	cp, err := source.OpenCopy(source.CopyConfig{Dir: "copy", FS: vfs.NewMem(), Clock: c})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer cp.Close()
+	has := func(n byte) bool { _, ok := cp.Get(person(n)); return ok }
+	put(cp, 1, 1)
+	eventually(t, "the writer waits for its flush and for company", func() bool { return has(1) && c.Waiting() == 2 })
+	if put(cp, 2, 1); has(2) {
+		t.Error("a record was written by itself")
+	}
+	c.Advance(source.CopyLinger)
+	eventually(t, "the record is written", func() bool { return has(2) })
+	for n := range byte(24) {
+		for range source.CopyBatch {
+			put(cp, 10+n, 1)
+		}
+		eventually(t, "a whole batch is written", func() bool { return has(10 + n) })
 	}
 }

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"sync"
@@ -30,6 +31,7 @@ type standing struct {
 
 	kept      *lru.Map[pb.PersonID, record]
 	account   atomic.Pointer[account] // nil: no store was ever followed
+	lookup    atomic.Pointer[account] // the newest answer of that store about persons; it has no changes
 	asked     atomic.Int64            // since the last look
 	strangers atomic.Int64            // answers of other stores since the last of the one that is followed
 	wake      chan struct{}
@@ -126,7 +128,7 @@ func (a *account) touched(subjects []uint32, position uint64) bool {
 }
 
 // put keeps what a store of this carrier has answered about persons.
-func (s *standing) put(persons []pb.PersonID, resp *pb.LookupResponse, reach int64) {
+func (s *standing) put(persons []pb.PersonID, resp *pb.LookupResponse, reach int64, asked time.Duration) {
 	now := s.account.Load()
 	if now == nil || resp.Epoch == 0 {
 		return
@@ -136,9 +138,11 @@ func (s *standing) put(persons []pb.PersonID, resp *pb.LookupResponse, reach int
 		return
 	}
 	s.strangers.Store(0)
+	s.lookup.Store(&account{asked: asked, head: resp})
+	var room [1024]byte
 	for i := range resp.Persons {
 		if p := &resp.Persons[i]; len(p.Subjects) > 0 {
-			raw := p.Append(nil)
+			raw := bytes.Clone(p.Append(room[:0]))
 			s.kept.Put(persons[i], record{raw, resp.Epoch, resp.Position, reach}, len(raw))
 		}
 	}
@@ -161,11 +165,12 @@ func (s *standing) follow() {
 		if s.strangers.Load() >= turnAfter {
 			s.turn()
 		}
-		if !s.heard(s.look()) {
+		age, renewed := s.renew()
+		if !renewed && !s.heard(s.look()) {
 			s.turn()
 		}
 		select {
-		case <-s.clock.After(pace):
+		case <-s.clock.After(pace - age):
 		case <-s.ctx.Done():
 			return
 		}
@@ -173,6 +178,23 @@ func (s *standing) follow() {
 			few = -1
 		}
 	}
+}
+
+// renew saves the question about changes where a lookup has just answered it: the store
+// was still at the account's position. age is how long ago that lookup was asked.
+func (s *standing) renew() (age time.Duration, ok bool) {
+	last, said := s.account.Load(), s.lookup.Swap(nil)
+	if said == nil || said.asked <= last.asked || said.head.Epoch != last.head.Epoch || said.head.Position != last.head.Position {
+		return 0, false
+	}
+	if age = s.clock.Elapsed() - said.asked; age > pace/2 {
+		return 0, false
+	}
+	head := *said.head
+	head.Persons = nil
+	s.account.Store(&account{asked: said.asked, head: &head, floor: last.floor, changed: last.changed})
+	s.late = 0
+	return age, true
 }
 
 // heard counts what became of a question, and is false when another store is to

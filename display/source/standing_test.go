@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"qianma/cluster/clock"
@@ -355,5 +356,51 @@ func TestAStoreThatNamesNothing(t *testing.T) {
 		if _, asked := x.show(person(1), nil); !asked {
 			t.Fatal("it stands, and nobody said so")
 		}
+	}
+}
+
+// Goal: a lookup takes the place of the question about changes only if it is recent and
+// nothing has changed, and the next question comes a pace after that lookup.
+func TestALookupRenewsWhatStands(t *testing.T) {
+	const pace = 100 * time.Millisecond
+	for name, c := range map[string]struct {
+		age   time.Duration
+		edit  func(*ledger)
+		looks int
+	}{
+		"nothing has changed": {pace / 5, func(*ledger) {}, 0},
+		"somebody has":        {pace / 5, func(l *ledger) { l.change(person(1)) }, 1},
+		"the store restarted": {pace / 5, func(l *ledger) { l.set(func(l *ledger) { l.epoch++ }) }, 1},
+		"the lookup is old":   {pace * 4 / 5, func(*ledger) {}, 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				x := newStreet(t)
+				pass := func(d time.Duration) { x.clock.Advance(d); synctest.Wait() }
+				for range 6 {
+					x.show(person(1), nil)
+					synctest.Wait()
+				}
+				before := x.looks()
+				pass(pace - c.age)
+				c.edit(x.own[0])
+				x.show(person(2), nil)
+				pass(c.age)
+				if got := x.looks() - before; got != c.looks {
+					t.Fatalf("%d questions about changes, want %d", got, c.looks)
+				}
+				if c.looks > 0 {
+					return
+				}
+				if _, asked := x.show(person(1), nil); asked {
+					t.Error("what was kept no longer stands")
+				}
+				x.own[0].change(person(1))
+				pass(pace - c.age)
+				if a, _ := x.show(person(1), nil); a.Person.Tubes[0].Pool != 1 {
+					t.Error("a change is not shown a pace after the lookup")
+				}
+			})
+		})
 	}
 }
