@@ -1,6 +1,7 @@
 package rpc
 
 import (
+	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -13,6 +14,13 @@ import (
 type measures struct {
 	calls   *prometheus.CounterVec
 	seconds *prometheus.HistogramVec
+	byLabel sync.Map // of *series for calls that succeed: finding one in a vector costs more than counting
+}
+
+// series are where calls of one label and outcome are counted.
+type series struct {
+	calls   prometheus.Counter
+	seconds prometheus.Observer
 }
 
 func newMeasures(reg prometheus.Registerer, side, label string) *measures {
@@ -38,10 +46,19 @@ func (m *measures) done(label string, start time.Time, err error) {
 	if m == nil {
 		return
 	}
-	code := "ok"
+	s := m.seriesOf(label, err)
+	s.calls.Inc()
+	s.seconds.Observe(time.Since(start).Seconds())
+}
+
+func (m *measures) seriesOf(label string, err error) *series {
 	if err != nil {
-		code = string(problem.From(err).Code)
+		return &series{m.calls.WithLabelValues(label, string(problem.From(err).Code)), m.seconds.WithLabelValues(label)}
 	}
-	m.calls.WithLabelValues(label, code).Inc()
-	m.seconds.WithLabelValues(label).Observe(time.Since(start).Seconds())
+	if s, ok := m.byLabel.Load(label); ok {
+		return s.(*series)
+	}
+	s := &series{m.calls.WithLabelValues(label, "ok"), m.seconds.WithLabelValues(label)}
+	m.byLabel.Store(label, s)
+	return s
 }
