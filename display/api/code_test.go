@@ -558,8 +558,11 @@ func TestAnswersThatStand(t *testing.T) {
 		return h.api.Cache.answer(q, h.api.now()) != nil
 	}
 	for _, p := range []identity.Person{ill, untested} {
-		for look(p); !c.source.Stood; {
-			look(p)
+		end := time.Now().Add(time.Minute)
+		for look(p); !c.source.Stood; look(p) {
+			if time.Now().After(end) {
+				t.Fatal("no answer ever stood")
+			}
 		}
 	}
 	h.wait()
