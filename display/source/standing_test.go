@@ -392,8 +392,15 @@ func TestALookupRenewsWhatStands(t *testing.T) {
 				if c.looks > 0 {
 					return
 				}
-				if _, asked := x.show(person(1), nil); asked {
-					t.Error("what was kept no longer stands")
+				for n := range byte(20) { // for longer than an account counts that nothing renews
+					for range 4 {
+						if _, asked := x.show(person(1), nil); asked {
+							t.Fatal("what was kept no longer stands")
+						}
+					}
+					pass(pace - 2*c.age)
+					x.show(person(10+n), nil)
+					pass(c.age)
 				}
 				x.own[0].change(person(1))
 				pass(pace - c.age)

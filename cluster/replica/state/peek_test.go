@@ -5,6 +5,7 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -22,8 +23,10 @@ func TestPeekAsksTheFilterFirst(t *testing.T) {
 
 	d = openOn(t, disk)
 	d.index = d.led.Index
-	for !d.tx.known.isFilled() {
-		runtime.Gosched()
+	for end := time.Now().Add(time.Minute); !d.tx.known.isFilled(); runtime.Gosched() {
+		if time.Now().After(end) {
+			t.Fatal("the filter was never filled")
+		}
 	}
 	for i, key := range []string{"s-now", long, "other table"} {
 		d.propose(d.Header(KindPropose, 3, uint64(3+i)), key)
