@@ -20,6 +20,7 @@ type keeper struct {
 
 	mu        sync.Mutex // protects the fields below
 	wanted    bool
+	stopped   bool // somebody has stopped it: only a verb starts it again
 	atOnce    bool // the next start waits for nothing
 	launching bool // between the decision to start and the process or the failure
 	asked     bool // the running process was asked to leave: its end is no death
@@ -53,10 +54,10 @@ func (k *keeper) poke() {
 	}
 }
 
-// begin makes a process wanted that nobody has started yet.
+// begin makes a process wanted, unless somebody has stopped it.
 func (k *keeper) begin() {
 	k.mu.Lock()
-	k.wanted = true
+	k.wanted = k.wanted || !k.stopped
 	k.mu.Unlock()
 	k.poke()
 }
@@ -120,7 +121,7 @@ func (k *keeper) decide() (start bool, wait time.Duration) {
 	defer k.mu.Unlock()
 	switch {
 	case !k.wanted:
-		if k.state != control.Pending {
+		if k.state != control.Pending || k.stopped {
 			k.enterLocked(control.Stopped)
 		}
 		return false, 0

@@ -568,3 +568,24 @@ func TestLogsStayWithinTheirBound(t *testing.T) {
 		t.Error("a third rotated log was kept")
 	}
 }
+
+// A host's supervisor takes commands while Start still waits for a backbone. Whoever stops a
+// process meanwhile may be about to delete its files.
+func TestStartLeavesDownWhatWasStopped(t *testing.T) {
+	h := build(t, "unicom-backbone-1", "unicom-nucleic-1", "unicom-nucleic-2").open(Config{})
+	stopped := []string{"unicom-backbone-1", "unicom-nucleic-1"}
+	for _, name := range stopped {
+		_, err := h.Do(h.bounded(), name, control.Stop)
+		h.must(err)
+	}
+	h.must(h.Start(h.bounded()))
+	h.must(h.Wait(h.bounded(), nil))
+	for _, p := range h.List() {
+		if (p.State == control.Stopped) != slices.Contains(stopped, p.Name) {
+			t.Errorf("%s is %s", p.Name, p.State)
+		}
+	}
+	_, err := h.Do(h.bounded(), stopped[0], control.Start)
+	h.must(err)
+	h.eventually(stopped[0], "became ready", func(p control.Process) bool { return p.State == control.Ready })
+}

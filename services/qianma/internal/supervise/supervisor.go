@@ -139,7 +139,7 @@ func configs(specs []Spec) map[string]string {
 	return m
 }
 
-// Start starts everything that is not idle: first what is early, stage by
+// Start starts everything that is not idle or stopped: first what is early, stage by
 // stage, each when the one before is ready or has had its time; then the rest at
 // once. It returns when all have been told; use Wait for readiness.
 func (s *Supervisor) Start(ctx context.Context) error {

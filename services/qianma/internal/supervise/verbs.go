@@ -79,7 +79,7 @@ func (k *keeper) kill(ctx context.Context) error {
 // ends first. It stays down until it is started.
 func (k *keeper) stop(ctx context.Context) error {
 	k.mu.Lock()
-	k.wanted, k.atOnce = false, false
+	k.wanted, k.atOnce, k.stopped = false, false, true
 	k.mu.Unlock()
 	k.poke()
 	c := k.settle(true)
