@@ -58,3 +58,33 @@ func TestTheKernelSaysHowLongARequestHasWaited(t *testing.T) {
 		res.Body.Close()
 	}
 }
+
+func TestAnAdmittedRequestIsShedLateOnlyNearAnOverload(t *testing.T) {
+	at, waited := clock.NewManual(time.Unix(1e9, 0)), time.Duration(0)
+	s := newServer(t, Config{Clock: at})
+	s.backlog.waited = func(*http.Request) time.Duration { return waited }
+	s.Mount(Route{Pattern: "GET /v1/thing", Class: Vital, Access: access.Anyone, Triage: true, Handler: func(_ http.ResponseWriter, r *http.Request) error {
+		if err := Admit(r, nil); err != nil {
+			return err
+		}
+		return ShedLate(r)
+	}})
+	for _, step := range []struct {
+		what          string
+		after, waited time.Duration
+		want          int
+	}{
+		{"quiet", time.Second, 0, 200},
+		{"a stall", time.Second, time.Second, 200},
+		{"it goes on", backlogStands / 2, time.Second, 200},
+		{"the queue stands", backlogStands / 2, time.Second, 429},
+		{"it has just gone", recently / 2, 0, 429},
+		{"it went a while ago", recently / 2, 0, 200},
+	} {
+		at.Advance(step.after)
+		waited = step.waited
+		if got := do(s, "GET", "/v1/thing", "").Code; got != step.want {
+			t.Errorf("%s: %d", step.what, got)
+		}
+	}
+}

@@ -1,6 +1,9 @@
 package web
 
-import "net/http"
+import (
+	"net/http"
+	"time"
+)
 
 // Admit takes a vital place for a request of a route with Triage, or returns the refusal.
 // urgent is called only where requests wait. A request that is not urgent waits after all
@@ -11,11 +14,27 @@ func Admit(r *http.Request, urgent func() bool) error {
 		return nil
 	}
 	if !b.srv.enterVital(r, urgent) {
+		b.srv.shed.Store(int64(b.srv.cfg.Clock.Elapsed() + recently))
 		b.srv.meter.shed[Vital].Inc()
 		return vitalBusy
 	}
 	b.place.gate = b.srv.gates[Vital]
 	return nil
+}
+
+// recently outlasts a circuit breaker that the overload has opened.
+const recently = 2 * time.Second
+
+// ShedLate is for an admitted request whose answer would be of no use, because what it
+// depends on did not answer. It returns the refusal if overload is the likely cause: the
+// server is overloaded, or has recently refused others. Else it returns nil.
+func ShedLate(r *http.Request) error {
+	b, ok := r.Body.(*body)
+	if !ok || b.srv == nil || !b.srv.Overloaded() && int64(b.srv.cfg.Clock.Elapsed()) >= b.srv.shed.Load() {
+		return nil
+	}
+	b.srv.meter.shed[Vital].Inc()
+	return vitalBusy
 }
 
 // vitalBusy is made once: past capacity most requests get it.

@@ -111,6 +111,7 @@ type Server struct {
 	gates   [numClasses]*gate
 	load    pressure
 	backlog backlog
+	shed    atomic.Int64 // until when the last refusal of Admit counts as recent, as elapsed
 	meter   *meter
 	ids     ids
 	held    atomic.Int64 // bytes of bodies

@@ -25,7 +25,7 @@ const (
 )
 
 // render finds out, judges, signs and writes one answer. It fails only when the
-// caller has gone.
+// caller has gone, or is shed.
 func (h *Handler) render(ctx context.Context, c *Evaluation, q *query, now int64) error {
 	h.find(ctx, c, q, now)
 	if err := h.conclude(ctx, c, q, now); err != nil {
@@ -67,6 +67,9 @@ func (h *Handler) conclude(ctx context.Context, c *Evaluation, q *query, now int
 		return ctx.Err()
 	}
 	c.Judge(now, h.Division, q.place)
+	if err := shedBlind(c, q); err != nil {
+		return err
+	}
 	cached, _ := h.cache.tokens.Get(q.person)
 	h.signOnline(c, q.person, &cached, now)
 	h.keep(c, q.person, &cached, now)

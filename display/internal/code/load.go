@@ -22,9 +22,18 @@ const (
 func (h *Handler) admit(r *http.Request, q *query) error {
 	err := web.Admit(r, func() bool { return h.urgent(q) })
 	if err == nil {
-		q.overloaded = web.Overloaded(r)
+		q.admitted, q.overloaded = r, web.Overloaded(r)
 	}
 	return err
+}
+
+// shedBlind refuses a judged code that only the silence of the middle stores keeps from green,
+// where overload is why they were not heard. A crowd that is shown yellow goes to be tested.
+func shedBlind(c *Evaluation, q *query) error {
+	if q.admitted == nil || c.Input.Known || slices.ContainsFunc(c.Verdict.Reasons, func(r colour.Reason) bool { return r.Code != colour.DataMissing && r.Level > colour.Green }) {
+		return nil
+	}
+	return web.ShedLate(q.admitted)
 }
 
 // urgent reports whether a refusal would do harm: the phone has no saved code, which it

@@ -26,7 +26,8 @@ type query struct {
 	seenRaw string
 	seen    seen
 
-	overloaded bool // when it was admitted
+	admitted   *http.Request // nil: it cannot be shed
+	overloaded bool          // when it was admitted
 }
 
 // plain reports whether the answer is the one that most clients ask for.
