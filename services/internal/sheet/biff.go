@@ -11,6 +11,9 @@ import (
 const (
 	recFormula  = 0x0006
 	recEnd      = 0x000a
+	recNote     = 0x001c
+	recObject   = 0x005d
+	recText     = 0x01b6
 	recDate     = 0x0022
 	recLocked   = 0x002f
 	recFont     = 0x0031

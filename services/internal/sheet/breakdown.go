@@ -67,15 +67,16 @@ type tally struct {
 
 // Bounds of a note.
 const (
-	maxGroupsNamed = 4
-	maxSheetsNamed = 20
+	maxGroupsNamed  = 4
+	maxSheetsNamed  = 20
+	maxColumnsNamed = 100
 )
 
 // Headers and values that take nobody out. A word that they lack costs a note, and no more.
 var (
 	routineHeader = regexp.MustCompile(`性别|民族|年龄|序号|(?:[住地]址|电话|手机)(?:号码?)?(?:$|\P{Han})|职业|打印|收费|上传|(?:科室|病区|床号|医[生师]|仪器|批号|[检作]单位|区县|街道|社区|企业|厂家|部位|临床诊断|(?:病人|患者|就诊)类[型别])(?:名称)?$|` +
 		`^(?:sex|gender|age|address|phone|ward|department|instrument)$`)
-	routineValue = regexp.MustCompile(`^(?:合格|正常|有效|阴性|N|已(?:接种|采样|封管|接收|审核|完成)|在管|继续观察|[口鼻咽]+拭子)$`)
+	routineValue = regexp.MustCompile(`^(?:合格|正常|有效|阴性|N|已(?:接种|采样|封管|接收|审核|完成)|在管|继续观察|[口鼻咽]+拭子|(?i:(?:(?:naso|oro)pharyngeal|nasal|throat|anterior nares) swab))$`)
 )
 
 func (b *breakdown) add(row *Row) {
@@ -114,19 +115,30 @@ func (t *tally) add(cell string, row *Row) {
 
 // note names first the columns that set the fewest rows apart, as the notes are limited.
 func (b *breakdown) note(s *Summary) {
-	if len(b.sheets) > 1 {
+	if len(b.sheets) > 1 || len(b.sheets) == 1 && b.sheets[0].value != "" {
 		var parts []string
 		for _, g := range b.sheets[:min(len(b.sheets), maxSheetsNamed)] {
 			parts = append(parts, fmt.Sprintf("%d of %q", g.rows, clip(g.value)))
 		}
-		s.note("rows were taken from %d worksheets: %s", len(b.sheets), strings.Join(parts, ", "))
+		if len(b.sheets) > maxSheetsNamed {
+			parts = append(parts, "and more")
+		}
+		s.warn("rows were taken from %d worksheets: %s", len(b.sheets), strings.Join(parts, ", "))
 	}
 	slices.SortStableFunc(b.columns, func(t, u *tally) int { return cmp.Compare(t.apart(b.rows), u.apart(b.rows)) })
+	var constant []string
 	for _, t := range b.columns {
 		apart := t.apart(b.rows)
 		varied := len(t.groups) > maxGroupsNamed && 2*apart > b.rows
 		routine := t.filled == b.rows && !slices.ContainsFunc(t.groups, func(g group) bool { return !routineValue.MatchString(g.value) })
-		if t.filled == 0 || routine || (apart == 0 || varied) && !aboutRow.MatchString(spaced(t.name)) {
+		switch h := spaced(t.name); {
+		case t.filled == 0 || routine:
+			continue
+		case aboutRow.MatchString(h), t.name == "": // no other note names a column without a header
+		case apart == 0 && (channelHeader.MatchString(h) || !b.meaning.isRoutine(t.name, t.groups[0].value)):
+			constant = append(constant, fmt.Sprintf("%q", clip(t.name)))
+			continue
+		case apart == 0 || varied:
 			continue
 		}
 		slices.SortStableFunc(t.groups, func(g, h group) int { return cmp.Compare(g.rows, h.rows) })
@@ -138,7 +150,11 @@ func (b *breakdown) note(s *Summary) {
 			parts = append(parts, fmt.Sprintf("and %d more", rest))
 		}
 		s.Unread = true
-		s.note("%s is not read, and is filled in %d of the %d rows that were taken: %s", t, t.filled, b.rows, strings.Join(parts, ", "))
+		s.warn("%s is not read, and is filled in %d of the %d rows that were taken: %s", t, t.filled, b.rows, strings.Join(parts, ", "))
+	}
+	if len(constant) > 0 {
+		s.Unread = true
+		s.warn("columns that are not read say the same of all rows: %s", strings.Join(constant[:min(len(constant), maxColumnsNamed)], ", "))
 	}
 }
 

@@ -2,6 +2,7 @@ package sheet
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -86,14 +87,22 @@ func isCtBelow(value string, bound float64) bool {
 // failed reports whether this is an internal control that did not come up.
 func (o *observation) failed() bool {
 	key := wordKey(o.value)
-	return o.test.class == control && (o.outcome == "negative" || o.outcome == "invalid" ||
+	return o.test.class == control && (o.outcome == "negative" && !o.isBlank() || o.outcome == "invalid" ||
 		slices.Contains(noSignal, key) || key == "fail" || !isASCII(key) && isContraryRemark("内标"+key))
+}
+
+// runControl is the name of the controls of a whole run, and not of the one in the tube.
+var runControl = regexp.MustCompile(`(?i)^(?:质控|qc)`)
+
+// isBlank reports whether this is the negative control of the run, which has to find nothing.
+func (o *observation) isBlank() bool {
+	return o.outcome == "negative" && runControl.MatchString(o.name)
 }
 
 // cameUp reports whether nothing speaks against an internal control: it is known to have
 // come up, or has no value.
 func (o *observation) cameUp() bool {
-	return o.value == "" || isNothing(o.value) && !mayMeanNegative(o.value) || o.outcome == "positive" || isCtBelow(strings.TrimLeft(o.value, "CcTt值=:： "), ctControl) ||
+	return o.value == "" || o.isBlank() || isNothing(o.value) && !mayMeanNegative(o.value) || o.outcome == "positive" || isCtBelow(strings.TrimLeft(o.value, "CcTt值=:： "), ctControl) ||
 		slices.Contains([]string{"正常", "有", "符合", "已检出", "合格", "通过", "在控", "有效", "有扩增", "√", "ok", "pass", "passed", "valid"}, wordKey(o.value))
 }
 

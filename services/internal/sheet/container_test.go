@@ -163,7 +163,7 @@ func TestContainers(t *testing.T) {
 		if err != nil || !slices.Equal(got, dosesRead) {
 			t.Errorf("%s: %v\n%s", name, err, strings.Join(got, "\n"))
 		}
-		if s.Rows != 2 || len(s.Ignored)+len(s.Notes) > 0 {
+		if s.Rows != 2 || len(s.Ignored) > 0 || (len(s.Notes) > 0) != (name == "remarks.json") {
 			t.Errorf("%s: %+v", name, s)
 		}
 	}

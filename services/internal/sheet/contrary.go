@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 )
 
 // Labs have more names for a gene or a verdict than can be listed. So a column that is not
@@ -16,6 +17,7 @@ type unknownColumn struct {
 	finding bool // its header sounds like a result
 	channel bool // its numbers may be Ct values
 	flag    bool // a yes in it means positive
+	label   label
 }
 
 // earlier are words for another test than the one at hand.
@@ -24,7 +26,7 @@ const earlier = `[上前首]一?[次轮]|既往|历史|初[筛检]|原|第一[�
 var (
 	flagHeader    = regexp.MustCompile(`^(?:新冠|核酸|检测|结果)*(?:是否为?)?(?:阳性|可疑)(?:标[志记识])?$|^(?:is )?positive(?: flag)?$`)
 	channelHeader = regexp.MustCompile(`基因|通道|靶|ct值|\b(?:c[tq]|gene|fam|vic|hex|joe|rox|cy ?5)\b`)
-	findingHeader = regexp.MustCompile(`基因|靶|判[读定]|结[果论]|[标样]本(?:状态|质量)|\b(?:gene|result|interpretation|call)\b`)
+	findingHeader = regexp.MustCompile(`基因|靶|判[读定]|结[果论]|[标样]本(?:状态|质量)|\b(?:genes?|targets?|results?|interpretation|call)\b`)
 	// elsewhereHeader is about an earlier test, a control, what is to be expected, the patient, a number
 	// that names something, or the report's way.
 	elsewhereHeader = regexp.MustCompile(earlier + `|对照|质控|参考|阈值|临界|靶值|` +
@@ -72,6 +74,7 @@ func (r *resultRows) unknownColumn(header string) unknownColumn {
 		finding: findingHeader.MatchString(h),
 		channel: channelHeader.MatchString(h),
 		flag:    flagHeader.MatchString(h),
+		label:   labelOf(header),
 	}
 	if r.headers == nil || len(r.headers) > maxNames {
 		r.headers = map[string]unknownColumn{}
@@ -92,10 +95,13 @@ func (c unknownColumn) contradicts(cell string, concluded bool, l *lexicon) bool
 		return true
 	case !concluded && c.channel && isCtBelow(cell, ctHighest):
 		return true
-	case !c.finding && (concluded || !soundsPositive(cell)):
+	case !c.finding && !soundsPositive(cell):
 		return false
 	}
 	outcome, err := l.outcome(clean(cell))
+	if concluded && !c.finding {
+		return outcome == "positive" && utf8.RuneCountInString(cell) > 1 && !elsewhereHeader.MatchString(cell)
+	}
 	return err == nil && outcome != "negative"
 }
 
@@ -106,6 +112,9 @@ func (r *resultRows) contraryColumn(concluded bool) *Reject {
 		o := &r.observations[i]
 		if o.test.class == control || o.status == withdrawn {
 			continue
+		}
+		if place := r.rows[o.row].contrary; place != "" {
+			return &Reject{Code: "results_differ", Message: place + outside + "does not fit a negative result", Fix: "ask the lab, and mend the row; " + ignoreIt}
 		}
 		for _, f := range r.rows[o.row].others {
 			if r.unknownColumn(f.name).contradicts(f.cell, concluded, r.lexicon) {
@@ -129,7 +138,7 @@ func (l *lexicon) isOtherTest(cell string) bool {
 // otherTestColumn rejects a row that does not say its test where an unknown column names another.
 func (r *resultRows) otherTestColumn(row *Row) *Reject {
 	for _, f := range row.others {
-		if r.unknownColumn(f.name).watched && r.lexicon.isOtherTest(f.cell) {
+		if c := r.unknownColumn(f.name); c.watched && !c.label.zone && r.meaning.cellSense(c.label, f.cell).other {
 			return &Reject{Code: codeUnknownTest, Message: f.String() + " names another test than SARS-CoV-2 nucleic acid",
 				Fix: fmt.Sprintf("if it says what was tested, add --column %q; if not, add --ignore %q", clip(f.name)+"=test", clip(f.name))}
 		}

@@ -19,7 +19,10 @@ type record struct {
 	// a remark beside the table. In a text it has moved the others.
 	placed bool
 	title  bool // it stands above the header of a further worksheet, or is it
+	header bool // it is it
 	merged []openArea
+	// comments are those on its cells; before is the text of a page between the last record and it.
+	comments, before []string
 	// withheld is why the row is not taken whatever it says: it is hidden or struck
 	// through. nil in other rows.
 	withheld *Reject

@@ -160,6 +160,8 @@ func (e *exclusions) text(s string) verdict {
 // statusColumn is an ignored column, with what its header makes of its cells.
 type statusColumn struct {
 	header   string
+	meaning  *meaning // nil: its cells have no sense
+	label    label
 	words    map[string]string         // that its digits stand for
 	weigh    func(cell string) verdict // of a cell that is not empty; nil: it says nothing
 	cause    string                    // it speaks of rows with this reason alone: 是否密接
@@ -199,7 +201,14 @@ func (c *statusColumn) verdictOf(cell string) verdict {
 func (m *meaning) statusColumn(header string) *statusColumn {
 	c, e := &statusColumn{header: clip(header)}, m.exclusions()
 	h := strings.TrimSpace(spaced(brackets.ReplaceAllString(plain(header), "")))
-	if e == nil || m.isSilenced(header) || e.foreign.MatchString(h) {
+	if e == nil || m.isSilenced(header) {
+		return c
+	}
+	if c.label = labelOf(header); !elsewhereHeader.MatchString(h) && (!m.kind.tested() || c.label.zone) { // resultRows weighs the tests of results
+		c.meaning = m
+	}
+	if e.foreign.MatchString(h) {
+		c.label.foreign = c.label.foreign || m.kind.Name == "registrations"
 		return c
 	}
 	c.words = map[string]string{}
@@ -248,8 +257,6 @@ func (m *meaning) statusColumn(header string) *statusColumn {
 	}
 	if other := c.weigh; m.kind.at("tube") >= 0 && specimenHeader.MatchString(h) {
 		c.weigh = func(cell string) verdict { return max(other(cell), specimenType(cell)) }
-	} else if m.kind.Name == "registrations" && !elsewhereHeader.MatchString(h) {
-		c.weigh = func(cell string) verdict { return max(other(cell), doubtIf(m.lexicon.isOtherTest(cell))) }
 	}
 	return c
 }
@@ -303,7 +310,7 @@ func (m *meaning) nameColumn(header string) *statusColumn {
 			if m.kind.at("tube") >= 0 && nobodysSpecimen.MatchString(strings.ToLower(cell)) {
 				return excluded
 			}
-			if at := strings.IndexAny(cell, "(（已"); at >= 0 {
+			if at := strings.IndexAny(cell, "(（已"); at >= 0 && !m.isIgnored(strings.Trim(plain(cell[at:]), "()")) {
 				return min(e.text(cell[at:]), inDoubt)
 			}
 			return counts
@@ -330,6 +337,21 @@ func (e *exclusions) answer(cell string, out, strict bool) verdict {
 
 // reject is what a cell makes of a row whose values have been read; nil: the row counts.
 func (c *statusColumn) reject(cell string, values []string) *Reject {
+	bad := c.takesOut(cell, values)
+	if bad != nil || c.meaning == nil {
+		return bad
+	}
+	says, fix := c.meaning.against(c.meaning.cellSense(c.label, clean(cell)), values)
+	switch {
+	case says == "":
+		return nil
+	case c.header == "":
+		return &Reject{Code: codeInDoubt, Message: "a cell without a header " + says, Fix: fix + ", or empty that cell"}
+	}
+	return &Reject{Code: codeInDoubt, Message: fmt.Sprintf("the column %q %s", c.header, says), Fix: fmt.Sprintf("%s; if it is about something else, add --ignore %q", fix, c.header)}
+}
+
+func (c *statusColumn) takesOut(cell string, values []string) *Reject {
 	if c.weigh == nil {
 		return nil
 	}
@@ -392,6 +414,12 @@ func (m *meaning) mayHead(text string) bool {
 	return !m.isSilenced(text) && utf8.RuneCountInString(text) <= maxHeading && !strings.ContainsAny(strings.TrimRight(text, ":："), ":：")
 }
 
+// titleVerdict is what a text that stands by itself says of its rows.
+func (m *meaning) titleVerdict(text string) verdict {
+	s := spaced(text)
+	return max(m.exclusions().text(text), doubtIf(m.kind.at("tube") >= 0 && nobodysTitle.MatchString(s) && !workplace.MatchString(s)))
+}
+
 // heading is what the name of a worksheet makes of its rows, or a line that stands alone of
 // those below it: "已解除", "以下人员已排除". A line only ever leaves them in doubt.
 func (m *meaning) heading(text string, line int) *Reject {
@@ -399,9 +427,7 @@ func (m *meaning) heading(text string, line int) *Reject {
 	if e == nil || !m.mayHead(text) || strings.Contains(text, "含") {
 		return nil
 	}
-	s := spaced(text)
-	v := max(e.text(text), doubtIf(m.kind.at("tube") >= 0 && nobodysTitle.MatchString(s) && !workplace.MatchString(s) ||
-		m.kind.Name == "registrations" && m.lexicon.isOtherTest(text) || m.kind.Name == "doses" && strings.Contains(s, "疫苗") && isOtherVaccine(s)))
+	v := max(m.titleVerdict(text), doubtIf(!m.kind.tested() && m.cellSense(label{}, text).other))
 	if line == 0 {
 		return v.reject(fmt.Sprintf("%s %q", byWorksheet, text), fmt.Sprintf("rename the worksheet, or add --ignore %q", text))
 	}

@@ -59,6 +59,7 @@ type Row struct {
 	values   []string      // by the kind's columns
 	findings []observation // of fields whose names say the test
 	heading  string        // what names another test above it
+	contrary string        // the place of an aside that does not fit a negative
 }
 
 // Reject is a row that was not taken, with the reason in words.
@@ -84,9 +85,11 @@ type Summary struct {
 	Lines    int      // lines or worksheet rows that hold anything, the header among them
 	Rows     int      // rows handed out; the other lines are titles, headers, totals and remarks
 	Notes    []string // what people should know about the file, one sentence each
-	Unread   bool     // a column that is not read may say something of rows that were taken
+	Unread   bool     // text that is not read may say something of rows that were taken
 
 	opened []string // notes from before the first row
+	places []string // of asides that are pointed out
+	warned int      // notes on text that is not read
 }
 
 // maxNotes bounds the notes of a file.
@@ -96,6 +99,15 @@ func (s *Summary) note(format string, a ...any) {
 	if len(s.Notes) < maxNotes {
 		s.Notes = append(s.Notes, fmt.Sprintf(format, a...))
 	} else if len(s.Notes) == maxNotes {
+		s.Notes = append(s.Notes, "there is more of this kind")
+	}
+}
+
+// warn is a note on text that is not read. No number of other notes crowds it out.
+func (s *Summary) warn(format string, a ...any) {
+	if s.warned++; s.warned <= maxNotes {
+		s.Notes = append(s.Notes, fmt.Sprintf(format, a...))
+	} else if s.warned == maxNotes+1 {
 		s.Notes = append(s.Notes, "there is more of this kind")
 	}
 }
@@ -176,7 +188,9 @@ func (f *File) Each(fn func(Row) error) error {
 		}
 	}
 	f.summary.Lines, f.summary.Rows, f.summary.Notes = 0, 0, slices.Clone(f.summary.opened)
+	f.summary.Unread, f.summary.places, f.summary.warned = false, nil, 0
 	clear(f.judge.unread)
+	clear(f.judge.kept)
 	taken := breakdown{meaning: f.meaning, tallies: map[otherColumn]*tally{}}
 	changes := f.meaning.exclusions() != nil // asking for codes changes nothing
 	err := f.rows.each(limitRows(f.limits.rows, func(row Row) error {
@@ -193,6 +207,12 @@ func (f *File) Each(fn func(Row) error) error {
 			f.summary.note("%s cannot be read in %d rows: they were taken without it", f.judge.kind.columns[c].called(), rows)
 		}
 	}
+	for c, rows := range f.judge.kept {
+		if rows > 0 {
+			f.summary.note("%d rows have their own %s, and keep it; to replace it with that of --set, ignore its column with --ignore", rows, f.judge.kind.columns[c].called())
+		}
+	}
+	f.summary.notePlaces()
 	taken.note(&f.summary)
 	if f.summary.Rows == 0 {
 		f.summary.note("the file has a header and no rows")

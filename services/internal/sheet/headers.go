@@ -53,10 +53,10 @@ func (m *meaning) hasFindings(l *layout) bool {
 }
 
 // otherTitle is the line of a title or heading that names another test; 0: it names none. A
-// sentence is a remark, and no title.
+// sentence is a remark, and no title, and a text behind a label is weighed with that.
 func (m *meaning) otherTitle(r *record) int {
 	for _, cell := range r.cells {
-		if cell = clean(cell); m.kind.tested() && !strings.ContainsAny(cell, "，。") && m.lexicon.namesOtherTest(cell) && !m.isSilenced(cell) {
+		if cell = clean(cell); m.kind.tested() && !strings.ContainsAny(cell, "，。") && !labelled.MatchString(strings.TrimRight(plain(cell), ":")) && m.lexicon.namesOtherTest(cell) && !m.isSilenced(cell) {
 			return max(r.line, 1)
 		}
 	}

@@ -22,6 +22,9 @@ type hl7Rows struct {
 
 	fn    func(Row) error
 	batch *segment // BHS or FHS
+
+	asides asides
+	own    []aside // of the order at hand
 }
 
 // Columns that mean no field. They are there so that a rejected row keeps its doubt.
@@ -39,7 +42,7 @@ func (o *opener) hl7(in input, how script) (rows, error) {
 	}
 	o.summary.Format, o.summary.Header, o.summary.Fields = "HL7", hl7Columns, slices.Clone(hl7Columns)
 	clear(o.summary.Fields[slices.Index(hl7Columns, specimenColumn):])
-	h := &hl7Rows{in: in, script: how, kind: m.kind, lexicon: &m.lexicon, sources: maps.Clone(hl7Sources), summary: o.summary}
+	h := &hl7Rows{in: in, script: how, kind: m.kind, lexicon: &m.lexicon, sources: maps.Clone(hl7Sources), summary: o.summary, asides: asides{meaning: m, summary: o.summary}}
 	for _, word := range slices.Sorted(maps.Keys(o.columns)) {
 		if err := h.remap(word, o.columns[word]); err != nil {
 			return nil, err
@@ -79,7 +82,7 @@ func (h *hl7Rows) each(fn func(Row) error) error {
 		case "PID", "ORC", "OBR", "OBX", "SPM", "SAC":
 			m.body = append(m.body, s)
 		case "NTE":
-			if m.body != nil {
+			if m.body != nil || m.header != nil {
 				m.body = append(m.body, s)
 			}
 		}
@@ -154,6 +157,7 @@ func (h *hl7Rows) order(header *segment, o *order) error {
 	ordered := h.lexicon.test(codedNames(o.request, 4))
 	var results []*segment
 	var measurement *segment
+	defer func() { h.own = nil }()
 	comment := h.comment(o, ordered)
 	for _, x := range o.observations {
 		if x.get(29, 1) == "QST" || x.get(11, 1) == "N" || slices.Contains([]string{"ED", "RP"}, x.get(2, 1)) {
@@ -166,9 +170,13 @@ func (h *hl7Rows) order(header *segment, o *order) error {
 		case err == nil, t.class == unidentified && soundsPositive(value), !t.isForeign() && t.class != remark && t.class != unidentified:
 			results = append(results, x)
 		case t.class != remark:
-			measurement = cmp.Or(measurement, x)
+			if measurement = cmp.Or(measurement, x); t.class == unidentified {
+				h.weigh(value, x.line, true)
+			}
 		case isContraryRemark(value):
 			comment = value
+		case slices.Contains([]string{"ST", "TX", "FT", ""}, x.get(2, 1)):
+			h.weigh(value, x.line, true)
 		}
 	}
 	if results == nil && o.request != nil {
@@ -211,11 +219,32 @@ func (h *hl7Rows) comment(o *order, ordered test) (text string) {
 				continue
 			}
 		}
-		if text = cmp.Or(s.get(3, 1), text); isContraryRemark(text) {
-			break
+		for _, part := range strings.Split(s.field(3), s.delims.repetition) {
+			part = s.delims.text(strings.ReplaceAll(part, s.delims.component, " "))
+			if h.weigh(part, s.line, s != o.comments[len(o.comments)-1]); part != "" && !isContraryRemark(text) {
+				text = part
+			}
 		}
 	}
 	return text
+}
+
+// weigh takes a text of the order at hand. Labs print long notices under every result, broken into
+// lines, so only a short one speaks of the row. One that the row does not keep is pointed out.
+func (h *hl7Rows) weigh(text string, line int, pointOut bool) {
+	a, kept := h.asides, len(h.own)
+	if a.meaning.isIgnored(commentColumn) {
+		return
+	}
+	if !pointOut {
+		a.summary = new(Summary)
+	}
+	h.own = a.add(h.own, "", text, true, func() string { return fmt.Sprintf("the comment in line %d", line) })
+	if h.asides.known = a.known; len(h.own) > kept {
+		said := &h.own[kept].sense
+		short := len(text) <= maxHeading*len("字") && !isASCII(text) && !guidance.MatchString(text) || a.meaning.exclusions().isPhrase(text)
+		*said = sense{out: said.out && short, other: said.other && short}
+	}
 }
 
 func (h *hl7Rows) hand(line int, cells []string, bad *Reject) error {
@@ -228,5 +257,6 @@ func (h *hl7Rows) hand(line int, cells []string, bad *Reject) error {
 			row.others = append(row.others, otherCell{otherColumn{field, i + 1}, cells[i]})
 		}
 	}
+	row.Reject = firmer(row.Reject, h.asides.hold(&row, row.values, h.own))
 	return h.fn(row)
 }

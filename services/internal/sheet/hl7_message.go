@@ -53,12 +53,13 @@ type orderBuilder struct {
 	resultsLast    bool // results stand behind all specimens of their order
 
 	orders  []*order
-	patient int      // where the orders of the patient at hand begin
-	open    *order   // takes the next observation
-	control *segment // waits for its OBR
-	ahead   order    // the specimen and container that stand before their orders
-	leading bool     // they do
-	used    bool     // an order or an observation has followed them
+	patient int        // where the orders of the patient at hand begin
+	open    *order     // takes the next observation
+	control *segment   // waits for its OBR
+	waiting []*segment // comments on the message, the patient or the specimen, which the next order gets
+	ahead   order      // the specimen and container that stand before their orders
+	leading bool       // they do
+	used    bool       // an order or an observation has followed them
 }
 
 func (b *orderBuilder) add(s *segment) {
@@ -81,6 +82,8 @@ func (b *orderBuilder) add(s *segment) {
 	case "NTE":
 		if b.open != nil {
 			b.open.comments = append(b.open.comments, s)
+		} else if len(b.waiting) < maxAsides {
+			b.waiting = append(b.waiting, s)
 		}
 	case "SPM", "SAC":
 		if b.leading = b.leading || len(b.orders) == b.patient; b.leading {
@@ -94,6 +97,7 @@ func (b *orderBuilder) add(s *segment) {
 func (b *orderBuilder) begin(request *segment) {
 	o := b.ahead
 	o.request, o.control = request, b.control
+	o.comments, b.waiting = b.waiting, nil
 	b.orders, b.open, b.control, b.used = append(b.orders, &o), &o, nil, true
 }
 

@@ -245,6 +245,8 @@ func damaged(err error) error {
 // companion are names of what lies beside a table in an archive and is none.
 var companion = regexp.MustCompile(`(?i)(^|/)(__MACOSX/|\.|thumbs\.db$|desktop\.ini$|[^/]*(readme|说明)[^/]*$)|\.(pdf|docx?|png|jpe?g|lnk|url)$`)
 
+var tableName = regexp.MustCompile(`(?i)(^|/)[^./][^/]*\.(csv|xlsx?|ods|json|hl7)$`)
+
 // packing is what a zip archive is for.
 type packing int
 
@@ -255,8 +257,8 @@ const (
 )
 
 // look finds out what a zip archive is: a workbook is one too. entry is the one file
-// in it, from 1.
-func (in input) look() (entry int, of packing, err error) {
+// in it, from 1. left is told of tables that are taken for instructions.
+func (in input) look(left func(name string)) (entry int, of packing, err error) {
 	archive, close, err := in.archive()
 	if err != nil {
 		return 0, packsFile, err
@@ -282,6 +284,9 @@ func (in input) look() (entry int, of packing, err error) {
 		case strings.HasPrefix(name, "Index/") && strings.HasSuffix(name, ".iwa"):
 			return 0, packsFile, notTable("a Numbers spreadsheet")
 		case f.FileInfo().IsDir(), companion.MatchString(name):
+			if tableName.MatchString(name) {
+				left(name)
+			}
 			continue
 		case f.Flags&1 != 0:
 			return 0, packsFile, errors.New("the archive is locked with a password; unpack it first")

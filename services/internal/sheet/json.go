@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -20,6 +21,15 @@ type objects struct {
 	judge   judge
 	summary *Summary
 	byLine  bool // a broken line then costs no other row
+	whole   bool // the first object is a row, so lists within one hold no rows
+
+	asides   asides
+	envelope []aside  // the fields beside the list at hand, as far as they were read
+	path     []string // the names of the list at hand and of the objects around it
+	named    []aside  // what they say
+	own      []aside  // of the row at hand
+	last     []string // values of the last row
+	total    int      // of rows, as the file says
 
 	row    jsontext.Decoder
 	values []string
@@ -41,7 +51,23 @@ func (o *opener) json(in input, how script, begins string) (rows, error) {
 	}
 	begins = strings.TrimLeftFunc(string(strict), invisible)
 	byLine := strings.HasPrefix(begins, "{") && oneByLine(begins)
-	return &objects{in: in, script: how, meaning: o.meaning, judge: o.judge, summary: o.summary, byLine: byLine}, nil
+	rows := &objects{in: in, script: how, meaning: o.meaning, judge: o.judge, summary: o.summary, byLine: byLine, asides: asides{meaning: o.meaning, summary: o.summary}}
+	first, err := jsontext.NewDecoder(strings.NewReader(begins), jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true)).ReadValue()
+	rows.whole = err == nil && first.Kind() == '{' && rows.isRow(first)
+	return rows, nil
+}
+
+// isRow reports whether an object says whom or what it is about, and more of them.
+func (o *objects) isRow(raw []byte) bool {
+	o.means(raw)
+	fields, identified := 0, false
+	for c, v := range o.values {
+		if v != "" {
+			fields, identified = fields+1, identified || o.judge.kind.identifies(c) && o.judge.kind.columns[c].field != "phone" && len(v) > 1 && hasCode(v)
+		}
+	}
+	number := o.judge.kind.at(documentNumber)
+	return identified && fields > 2 || number >= 0 && isResident(o.values[number])
 }
 
 // oneByLine reports whether some line is an object by itself, and not one that
@@ -63,10 +89,20 @@ func (o *objects) each(fn func(Row) error) error {
 	}
 	defer f.Close()
 	text := newLooseJSON(o.script.decode(f))
+	o.envelope, o.last, o.total, o.path, o.asides.negatives = nil, nil, 0, nil, false
 	if o.byLine {
-		return o.eachLine(newLines(bufio.NewReaderSize(text, maxRowText), o.script.lf), fn)
+		err = o.eachLine(newLines(bufio.NewReaderSize(text, maxRowText), o.script.lf), fn)
+	} else {
+		err = o.eachValue(text, fn)
 	}
-	return o.eachValue(text, fn)
+	if text.remarks {
+		o.summary.pointOut(func() string { return "remarks between the values" })
+	}
+	if o.total > o.summary.Rows {
+		o.summary.Unread = true
+		o.summary.warn("the file says that there are %d rows, and has %d: it may be one page of several", o.total, o.summary.Rows)
+	}
+	return err
 }
 
 func (o *objects) eachLine(l *lines, fn func(Row) error) error {
@@ -129,7 +165,7 @@ func (o *objects) list(d *jsontext.Decoder, c *lineCounter, within *[]byte, fn f
 	if _, err := d.ReadToken(); err != nil {
 		return err
 	}
-	for d.PeekKind() != ']' {
+	for weighed := false; d.PeekKind() != ']'; {
 		raw, err := d.ReadValue()
 		if err != nil {
 			return err
@@ -139,6 +175,13 @@ func (o *objects) list(d *jsontext.Decoder, c *lineCounter, within *[]byte, fn f
 				*within = append(append(*within, ','), raw...)
 			}
 			continue
+		}
+		if within != nil && !weighed {
+			weighed = true
+			o.weighEnvelope(*within)
+			for _, name := range o.path {
+				o.named = o.asides.add(o.named, "", name, false, func() string { return fmt.Sprintf("the name %q above a list", clip(name)) })
+			}
 		}
 		if err := o.hand(raw, c.line(d)-bytes.Count(raw, []byte("\n")), fn); err != nil {
 			return err
@@ -152,19 +195,59 @@ func (o *objects) list(d *jsontext.Decoder, c *lineCounter, within *[]byte, fn f
 func (o *objects) single(d *jsontext.Decoder, c *lineCounter, fn func(Row) error) error {
 	d.PeekKind()
 	first := c.line(d)
-	row, lists, err := o.object(nil, d, c, fn)
-	if err != nil || lists && !o.means(row) {
-		return err
+	if o.whole {
+		row, err := d.ReadValue()
+		if err != nil {
+			return err
+		}
+		return o.hand(row, c.line(d)-bytes.Count(row, []byte("\n")), fn)
 	}
-	return o.hand(row, first, fn)
+	o.envelope, o.last = nil, nil
+	row, lists, err := o.object(nil, d, c, fn)
+	switch {
+	case err != nil:
+		return err
+	case !lists || o.last == nil && o.means(row):
+		o.envelope = nil
+		return o.hand(row, first, fn)
+	}
+	held := len(o.envelope)
+	if o.weighEnvelope(row); o.last != nil {
+		err = o.asides.holdAbove(o.envelope[held:], o.last, o.meaning.isTestUnsaid(o.last))
+	}
+	if o.envelope = nil; err == nil && o.isRow(row) {
+		return o.hand(row, first, fn)
+	}
+	return err
+}
+
+var totalName = regexp.MustCompile(`^(?:total(?: count| rows| records| elements| size| num)?|(?:records? )?count|总数|总条数|总记录数|总人数)$`)
+
+// weighEnvelope takes the fields that stand beside a list of rows. raw may end anywhere.
+func (o *objects) weighEnvelope(raw []byte) {
+	d, name := jsontext.NewDecoder(bytes.NewReader(raw), jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true)), ""
+	for {
+		t, err := d.ReadToken()
+		if err != nil {
+			return
+		}
+		switch in, n := d.StackIndex(d.StackDepth()); {
+		case t.Kind() == '"' && in == '{' && n%2 == 1:
+			name = clip(t.String())
+		case t.Kind() == '0' && totalName.MatchString(spaced(name)):
+			o.total = max(o.total, wholeNumber(t.String()))
+		case strings.ContainsRune(`"0tf`, rune(t.Kind())):
+			o.envelope = o.asides.add(o.envelope, name, t.String(), false, func() string { return fmt.Sprintf("the field %q beside the rows", name) })
+		}
+	}
 }
 
 // means reports whether an object has a field of a row.
 func (o *objects) means(row []byte) bool {
 	clear(o.ready())
-	ignored := o.summary.Ignored
+	summary := *o.summary
 	o.parse(row) // what is wrong with a row is said when it is handed out
-	o.summary.Ignored = ignored
+	*o.summary = summary
 	if at := o.judge.kind.at("status"); at >= 0 { // what holds a list has one of its own
 		o.values[at] = ""
 	}
@@ -190,6 +273,7 @@ func (o *objects) object(row []byte, d *jsontext.Decoder, c *lineCounter, fn fun
 			return nil, false, err
 		}
 		row = append(append(comma(row), name...), ':')
+		o.path = append(o.path, cellOf(name))
 		switch d.PeekKind() {
 		case '[':
 			lists = true
@@ -205,7 +289,7 @@ func (o *objects) object(row []byte, d *jsontext.Decoder, c *lineCounter, fn fun
 			value, err = d.ReadValue()
 			row = append(row, value...)
 		}
-		if err != nil {
+		if o.path, o.named = o.path[:len(o.path)-1], nil; err != nil {
 			return nil, false, err
 		}
 	}
@@ -219,6 +303,10 @@ func (o *objects) hand(raw []byte, line int, fn func(Row) error) error {
 	o.summary.Rows++
 	row := Row{Number: o.summary.Rows, Line: line, Cells: []string{string(raw)}}
 	row.JSON, row.Reject = o.read(raw)
+	o.last = append(o.last[:0], o.values...)
+	if bad := o.asides.hold(&row, o.values, o.envelope, o.named, o.own); bad != nil {
+		row.JSON, row.Reject = nil, firmer(row.Reject, bad)
+	}
 	if row.others = o.others; row.Reject != nil {
 		row.Reject.Row = row.Number
 	} else if o.judge.deferred {
@@ -279,7 +367,7 @@ func (o *objects) ready() []string {
 func (o *objects) parse(raw []byte) (inner string, bad *Reject) {
 	o.names.reset()
 	o.row.Reset(bytes.NewBuffer(raw))
-	o.others, o.name = o.others[:0], otherCell{}
+	o.others, o.name, o.own = o.others[:0], otherCell{}, o.own[:0]
 	return o.fields("")
 }
 
@@ -345,13 +433,19 @@ func (o *objects) set(name, cell string) *Reject {
 	if at >= 0 && isName(o.judge.kind.columns[at].field) {
 		o.name = otherCell{otherColumn{name: name}, cell}
 	}
+	if at >= 0 {
+		place := func() string { return fmt.Sprintf("brackets in the field %q", clip(name)) }
+		if o.own = o.asides.inBrackets(o.own, name, true, place); hasBrackets(o.judge.kind.columns[at].field) {
+			o.own = o.asides.inBrackets(o.own, cell, false, place)
+		}
+	}
 	switch {
 	case read:
 	case at < 0, o.meaning.isOverruled(name, at):
 		if cell != "" {
 			o.others = append(o.others, otherCell{otherColumn{name: name}, cell})
 		}
-		if name = clip(name); !slices.Contains(o.summary.Ignored, name) && !slices.Contains(told, name) && len(o.summary.Ignored) < maxNotes {
+		if name = clip(name); !slices.Contains(o.summary.Ignored, name) && !slices.Contains(told, name) && len(o.summary.Ignored) < maxColumnsNamed {
 			o.summary.Ignored = append(o.summary.Ignored, name)
 		}
 	case cell == "" || o.judge.kind.columns[at].field == dropped:

@@ -118,12 +118,13 @@ type meaning struct {
 	documentNamed bool            // one of them means the document
 	exact         []string        // wordKeys of such words that only their brackets tell from the kind's own: 身份证号(病例)
 	fixed         []string        // by the kind's columns: the value where a row has none
+	given         []string        // likewise, as it is sent, where Options.Set gives it
 	loose         map[string]int  // the words without their differences, once they are needed
 	lexicon       lexicon
 }
 
 func newMeaning(k *Kind, columns map[string]string) (*meaning, error) {
-	m := &meaning{kind: k, words: map[string]int{}, standIns: map[string]int{}, saved: map[string]bool{}, fixed: make([]string, len(k.columns))}
+	m := &meaning{kind: k, words: map[string]int{}, standIns: map[string]int{}, saved: map[string]bool{}, fixed: make([]string, len(k.columns)), given: make([]string, len(k.columns))}
 	for i := range k.columns {
 		c := &k.columns[i]
 		if c.field != dropped {
@@ -184,7 +185,8 @@ func (m *meaning) set(values map[string]string, zone *time.Location) error {
 			if !utf8.ValidString(m.fixed[at]) {
 				return fmt.Errorf("the value for %s is not UTF-8", c.called())
 			}
-			if _, err := c.read(m.fixed[at], zone); err != nil {
+			var err error
+			if m.given[at], err = c.read(m.fixed[at], zone); err != nil {
 				bad := rejected(err, "the value for "+c.called())
 				return invalid(bad.Message, bad.Fix)
 			}

@@ -17,6 +17,8 @@ type looseJSON struct {
 	held  []byte // a comma and the blanks behind it, until something follows
 	fresh bool   // nothing but blanks stands before this on its line
 	err   error
+
+	remarks bool // some were left out
 }
 
 func newLooseJSON(in io.Reader) *looseJSON {
@@ -57,8 +59,10 @@ func (l *looseJSON) step() error {
 		l.out = append(l.out, b)
 		return nil
 	case b == '/' && l.sees("/"), l.fresh && (b == '#' || b == '`' && l.sees("``")):
+		l.remarks = l.remarks || b != '`'
 		return l.dropLine()
 	case b == '/' && l.sees("*"):
+		l.remarks = true
 		return l.dropRemark()
 	}
 	l.fresh = false

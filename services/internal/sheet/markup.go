@@ -2,16 +2,18 @@ package sheet
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"golang.org/x/net/html"
 )
 
 // markupBook is a table in HTML, which many web systems name .xls, or in the XML of
-// Excel 2003. All of its tables are one worksheet.
+// Excel 2003. Its tables are read one after the other, under the first header.
 type markupBook struct {
 	in     input
 	script script
@@ -30,7 +32,13 @@ func (o *opener) markup(in input, how script, begins string) (rows, error) {
 	return o.workbook(in, "HTML", func() (book, error) { return &markupBook{in, how, excel}, nil })
 }
 
-func (b *markupBook) worksheets() ([]*worksheet, error) { return []*worksheet{{}}, nil }
+func (b *markupBook) worksheets() ([]*worksheet, error) {
+	if !b.excel {
+		return []*worksheet{{}}, nil
+	}
+	names, _, err := b.sheets()
+	return []*worksheet{{name: cmp.Or(names...)}}, err
+}
 
 func (b *markupBook) Close() error { return nil }
 
@@ -68,9 +76,9 @@ func (b *markupBook) tokens(fn func(z *html.Tokenizer, kind html.TokenType, tag 
 	return err
 }
 
-// hiddenSheets are the worksheets of Excel 2003, from 1, that say behind their rows that
-// they are hidden.
-func (b *markupBook) hiddenSheets() (hidden marks, err error) {
+// sheets are the names of the worksheets of Excel 2003, and those of them, from 1, that say
+// behind their rows that they are hidden.
+func (b *markupBook) sheets() (names []string, hidden marks, err error) {
 	sheet, in := 0, ""
 	err = b.tokens(func(z *html.Tokenizer, kind html.TokenType, tag string) error {
 		switch {
@@ -78,24 +86,36 @@ func (b *markupBook) hiddenSheets() (hidden marks, err error) {
 			if sheet++; sheet > maxWorksheets {
 				return tooMany(maxWorksheets, "worksheets")
 			}
+			names = append(names, "")
+			for key, value, _ := z.TagAttr(); key != nil; key, value, _ = z.TagAttr() {
+				if strings.TrimPrefix(string(key), "ss:") == "name" {
+					names[sheet-1] = clip(string(value))
+				}
+			}
 		case kind == html.TextToken && strings.TrimPrefix(in, "x:") == "visible" && bytes.Contains(z.Text(), []byte("Hidden")):
 			hidden.set(sheet)
 		}
 		in = tag
 		return nil
 	})
-	return hidden, err
+	return names, hidden, err
 }
 
 func (b *markupBook) rows(_ *worksheet, fn func(*record) error) (err error) {
-	p := page{fn: fn, classes: namedLooks{}}
+	p := page{fn: fn, classes: namedLooks{}, excel: b.excel}
 	if b.excel {
-		if p.hiddenSheets, err = b.hiddenSheets(); err != nil {
+		if p.names, p.hiddenSheets, err = b.sheets(); err != nil {
 			return err
 		}
 	}
 	if err := b.tokens(p.take); err != nil {
 		return err
+	}
+	if err := p.endRow(); err != nil {
+		return err
+	}
+	if p.beginRow(tag{}); len(p.record.before) == 0 {
+		return nil
 	}
 	return p.endRow()
 }
@@ -121,6 +141,13 @@ type page struct {
 	columns        int // that were declared
 	sheet          int
 	hiddenSheets   marks
+	names          []string // of the worksheets
+
+	excel     bool
+	inScript  bool
+	inComment bool
+	loose     []byte   // text outside the cells, or of a comment, that has not ended
+	before    []string // the ones that have
 }
 
 // spanned is a cell above that goes on in some more rows.
@@ -203,13 +230,23 @@ func (p *page) take(z *html.Tokenizer, kind html.TokenType, name string) (err er
 	if begins {
 		t = p.readTag(z, name)
 	}
+	if !p.inCell && !slices.Contains([]string{"span", "b", "i", "u", "font", "strong", "em", "a"}, name) {
+		p.before, p.loose = keep(p.before, string(p.loose)), p.loose[:0]
+	}
 	switch name {
+	case "comment":
+		if p.inComment = kind == html.StartTagToken && p.inCell; kind == html.EndTagToken {
+			p.record.comments, p.loose = keep(p.record.comments, string(p.loose)), p.loose[:0]
+		}
+	case "script", "title", "select", "button":
+		p.inScript = kind == html.StartTagToken && !p.inCell || kind == html.StartTagToken && name == "script"
 	case "tr", "row":
 		if err = p.endRow(); kind == html.StartTagToken {
 			p.beginRow(t)
 		}
 	case "td", "th", "cell":
 		if err = p.endCell(); begins && err == nil {
+			p.inScript = false
 			p.inCell, p.cell, p.text = true, t, p.text[:0]
 		}
 		if kind == html.SelfClosingTagToken && err == nil {
@@ -224,13 +261,13 @@ func (p *page) take(z *html.Tokenizer, kind html.TokenType, name string) (err er
 		}
 	case "worksheet":
 		if err = p.endRow(); begins {
-			p.sheet++
+			p.sheet, p.record.line = p.sheet+1, 0
 		}
 	case "style":
 		if p.inStyle, p.style = kind == html.StartTagToken, t.id; t.id != "" {
 			err = p.classes.set(t.id, t.look)
 		}
-	case "input", "img", "hr", "meta", "link", "script": // nothing of a table is in them
+	case "input", "img", "hr", "meta", "link": // nothing of a table is in them
 	case "br":
 		err = p.takeText([]byte(" "))
 	default:
@@ -267,7 +304,10 @@ func (p *page) takeText(text []byte) (err error) {
 	switch {
 	case p.inStyle:
 		return p.classes.readCSS(string(text))
-	case !p.inCell:
+	case p.inScript, p.excel && !p.inCell:
+		return nil
+	case p.inComment || !p.inCell:
+		p.loose = append(p.loose, text[:min(len(text), max(maxCommentBytes-len(p.loose), 0))]...)
 		return nil
 	case p.struck.depth > 0 && len(bytes.TrimSpace(text)) > 0:
 		p.cell.look |= lookStruck
@@ -280,13 +320,17 @@ func (p *page) beginRow(t tag) {
 	l := t.look&lookStruck | lookIf(t.look&(lookHidden|lookFlat) != 0 || p.hidden.depth > 0, lookHidden)
 	p.record.begin(p.record.line+1, l|lookIf(p.hiddenSheets.has(p.sheet), lookHiddenSheet))
 	p.inRow, p.seen, p.column = true, false, 0
+	p.record.before, p.before, p.loose = keep(p.before, string(p.loose)), nil, p.loose[:0]
+	if len(p.names) > 1 && p.sheet > 0 && p.sheet <= len(p.names) {
+		p.record.sheet = p.names[p.sheet-1]
+	}
 }
 
 func (p *page) endCell() error {
 	if !p.inCell {
 		return nil
 	}
-	p.inCell = false
+	p.inCell, p.inComment = false, false
 	for _, s := range []*scope{&p.hidden, &p.struck} {
 		if s.inCell {
 			*s = scope{}

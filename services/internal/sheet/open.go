@@ -30,7 +30,7 @@ func (o *opener) open(in input) (rows, error) {
 	case len(head) == 0:
 		return nil, errEmpty
 	case bytes.HasPrefix(head, []byte("PK\x03\x04")):
-		entry, of, err := in.look()
+		entry, of, err := in.look(func(name string) { o.noteOpened("%q in the archive was left out", clip(name)) })
 		switch {
 		case err != nil:
 			return nil, err
@@ -150,6 +150,6 @@ func (o *opener) table(t table, l *layout) rows {
 	if c := o.meaning.kind.at(adds); c >= 0 && toldAt(l.keys) >= 0 && o.judge.fixed[c] == "" {
 		o.judge.fixed[c] = "true"
 	}
-	return &tableRows{table: t, meaning: o.meaning, layout: l, judge: o.judge, summary: o.summary,
+	return &tableRows{table: t, meaning: o.meaning, layout: l, judge: o.judge, summary: o.summary, asides: asides{meaning: o.meaning, summary: o.summary},
 		hidden: o.hidden, told: toldAt(l.keys), presetReason: o.meaning.presetReason()}
 }

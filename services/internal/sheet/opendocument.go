@@ -240,19 +240,28 @@ func (r *odsRows) readCell() error {
 	return nil
 }
 
-// readText reads the paragraphs of a cell, without those of remarks and drawings on it.
+// readText reads the paragraphs of a cell, and apart from them those of its comment.
 // struck reports whether a part of them is struck through.
 func (r *odsRows) readText() (struck bool, err error) {
 	x, inText := r.x, false
+	var comment []byte
+	inComment, inParagraph := false, false
+	defer func() { r.record.comments = keep(r.record.comments, string(comment)) }()
 	r.text = r.text[:0]
 	for depth := x.depth; x.depth >= depth; {
 		kind, name, err := x.next()
 		switch {
 		case err != nil:
 		case kind == opens && x.depth == depth+1:
+			inComment = name == "annotation"
 			if inText = name == "p" || name == "h"; inText {
 				r.text, err = appendText(r.text, []byte(" "))
 			}
+		case inComment && name == "p":
+			inParagraph = kind == opens
+			comment, err = appendText(comment, []byte("\n"))
+		case inParagraph && kind == chars:
+			comment, err = appendText(comment, x.chars)
 		case !inText || x.depth <= depth:
 		case kind == chars:
 			r.text, err = appendText(r.text, x.chars)

@@ -43,7 +43,7 @@ func TestOpenDocument(t *testing.T) {
 		if want := []string{result("522701010000002", "第一 实验室", "negative"), "invalid: tested_at (检测时间): the cell holds a formula without its result"}; err != nil || !slices.Equal(got, want) {
 			t.Errorf("%s: %v\n%s", name, err, strings.Join(got, "\n"))
 		}
-		if s.Rows != 2 || s.Lines != 3 || len(s.Notes) > 0 {
+		if s.Rows != 2 || s.Lines != 3 || len(s.Notes) != 1 || !strings.HasSuffix(s.Notes[0], ": a comment in line 4") {
 			t.Errorf("%s: %+v", name, s)
 		}
 	}

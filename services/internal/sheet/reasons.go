@@ -64,18 +64,25 @@ func (m *meaning) reasonIn(heading string) string {
 	if m.kind.at("reason") < 0 || !m.mayHead(heading) {
 		return ""
 	}
-	heading = solid(plain(heading))
-	word := strings.TrimSuffix(headingRest.ReplaceAllString(heading, ""), "人员")
-	for _, word := range []string{word, word + "人员"} {
-		if reason, err := Cause(word, nil); err == nil {
-			return reason
-		}
+	if reason := headedReason(heading); reason != "" {
+		return reason
 	}
-	switch categories := category.FindAllString(heading, -1); {
+	switch categories := category.FindAllString(solid(plain(heading)), -1); {
 	case m.contradicts(categories...):
 		return unclearReason
 	case len(categories) > 0:
 		return m.presetReason()
+	}
+	return ""
+}
+
+// headedReason is the reason of a heading that says nothing else.
+func headedReason(heading string) string {
+	word := strings.TrimSuffix(headingRest.ReplaceAllString(solid(plain(heading)), ""), "人员")
+	for _, word := range []string{word, word + "人员"} {
+		if reason, err := Cause(word, nil); err == nil {
+			return reason
+		}
 	}
 	return ""
 }
@@ -89,9 +96,10 @@ func (m *meaning) findReason(l *layout, s *sample) {
 			continue
 		}
 		filled, causes := s.count(l, i, func(_ int, cell string) bool { _, err := Cause(cell, nil); return err == nil })
+		about := labelOf(l.head[i])
 		_, colours := s.count(l, i, func(_ int, cell string) bool {
 			_, err := presentLevel(cell, nil)
-			return err == nil && strings.HasSuffix(cell, "码")
+			return err == nil && (strings.HasSuffix(cell, "码") || about.colour && !about.foreign)
 		})
 		switch {
 		case causes > 0 && 2*causes >= filled && !slices.Contains(l.columns, c) && !notReason.MatchString(key) && (l.headless || classifies.MatchString(key)):

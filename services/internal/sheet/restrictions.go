@@ -100,13 +100,12 @@ const leastLevel = "level_at_least"
 
 // presentLevel reads the gravest of such colours. Green asks for nothing.
 func presentLevel(cells string, zone *time.Location) (out string, err error) {
-	order := []string{"yellow", "orange", "red", "purple"}
 	for cell := range strings.SplitSeq(cells, partsApart) {
 		if isNothing(cell) || slices.Contains([]string{"绿", "绿码", "绿色", "正常", "green"}, wordKey(cell)) {
 			continue
 		}
 		v, unread := level(cell, zone)
-		if err = cmp.Or(err, unread); slices.Index(order, v) > slices.Index(order, out) {
+		if err = cmp.Or(err, unread); isGraver(v, out) {
 			out = v
 		}
 	}

@@ -230,7 +230,7 @@ func (r *resultRows) identify(row *Row) (observation, *Reject) {
 		return o, &Reject{Code: codeUnknownTest, Message: named(name) + " and its method " + named(method) + " do not fit: that is one for antigen or antibodies", Fix: "mend the one that is wrong"}
 	case o.test.class == unidentified, o.test.class == ambiguous:
 		return o, unknownTest(name)
-	case open && o.test.class == unnamed && row.heading != "" && r.outcome >= 0: // a doubt and no more: it may say why people were tested
+	case open && o.test.class == unnamed && row.heading != "" && (r.outcome >= 0 || r.table == nil && o.value != ""): // a doubt and no more: it may say why people were tested
 		return o, &Reject{Code: codeUnknownTest, Message: row.heading + " names another test, and the row names none", Fix: "where it is SARS-CoV-2 nucleic acid, write 新冠核酸 in a column 检测项目, or add --set test=新冠核酸"}
 	case unsaid:
 		return o, &Reject{Code: codeUnknownTest, Message: "the row names no test, and stands below one of another test", Fix: "write the test into every row, such as 新冠核酸"}

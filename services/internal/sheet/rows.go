@@ -29,6 +29,7 @@ type tableRows struct {
 
 	statuses []*statusColumn // by cells, and one for those beside the table; nil for cells that mean a field
 	section  section
+	asides   asides
 
 	hidden       Hidden
 	told         int         // see toldAt
@@ -43,31 +44,19 @@ func (t *tableRows) each(fn func(Row) error) error {
 	t.preset, t.statuses, t.section = make([]int, len(t.filled)), t.statusColumns(), section{}
 	err := t.table.each(func(r *record) error {
 		n++
-		t.enter(r)
-		if isBlank(r.cells) {
-			return nil
+		isRow, err := t.sort(r, n, number > 0)
+		own := t.weighOwn(r, isRow)
+		if err != nil || !isRow {
+			return err
 		}
-		t.summary.Lines++
-		switch {
-		case n <= t.layout.skip, r.title:
-			t.title(r)
-			return nil
-		case number > 0 && t.beginsTable(r), t.isHeader(r.cells), t.isHeading(r):
-			return nil
-		case t.isUnused(r.cells) && !strings.Contains(aloneIn(r.cells), "："):
-			t.unused.add(r.line)
-			return nil
-		case t.isNote(r.cells):
-			t.summary.note("line %d is a total or a remark, and no row", r.line)
-			return nil
-		}
+		t.section.rows, t.section.trailing = true, nil
 		number++
 		t.summary.Rows = number
 		row := Row{Number: number, Sheet: r.sheet, Line: r.line}
 		if row.JSON, row.Reject = t.read(r); row.Reject == nil && t.judge.deferred {
 			row.values, row.heading = t.values, t.otherHeading(r)
 		}
-		if bad := t.excluded(r); bad != nil {
+		if bad := firmer(t.excluded(r), t.asides.hold(&row, t.values, t.section.asides, own)); bad != nil {
 			row.JSON, row.Reject = nil, firmer(bad, row.Reject)
 		}
 		if r.withheld != nil && (row.Reject == nil || !row.Reject.Omitted) {
@@ -79,11 +68,56 @@ func (t *tableRows) each(fn func(Row) error) error {
 		}
 		return fn(row)
 	})
+	if err == nil {
+		err = t.holdAbove(t.section.trailing)
+	}
 	t.noteFilled()
 	if t.unused.lines > 0 {
 		t.summary.note("%s of the form: nothing was filled in, neither a person nor a tube nor a result", t.unused)
 	}
 	return err
+}
+
+// sort reports whether the nth record is a row, and goes on with what any other says.
+func (t *tableRows) sort(r *record, n int, belowRows bool) (isRow bool, err error) {
+	if err := t.enter(r); err != nil {
+		return false, err
+	}
+	for i, text := range r.before {
+		if err := t.weighLine([]string{text}, inLine("the text before", r), i == 0 && isTitle(text)); err != nil {
+			return false, err
+		}
+	}
+	if isBlank(r.cells) {
+		return false, nil
+	}
+	t.summary.Lines++
+	text := aloneIn(r.cells)
+	switch {
+	case n <= t.layout.skip, r.title:
+		if t.title(r); r.header || n == t.layout.skip && !t.layout.headless {
+			t.weighHeader(r)
+		} else {
+			t.weighTitle(r)
+		}
+		return false, nil
+	case belowRows && t.beginsTable(r), t.isHeader(r.cells):
+		t.section.trailing = nil
+		t.weighHeader(r)
+		return false, nil
+	case !rowsAbove.MatchString(text) && t.isHeading(r):
+		return false, t.weighLine(r.cells, inLine("the heading in", r), true)
+	case isNoName(text):
+	case t.isUnused(r.cells) && !strings.Contains(text, "："):
+		if t.unused.add(r.line); text == "" {
+			return false, nil
+		}
+		return false, t.weighLine(r.cells, inLine("the remark in", r), false)
+	case !t.isNote(r.cells):
+		return true, nil
+	}
+	t.summary.note("line %d is a total or a remark, and no row", r.line)
+	return false, t.weighLine(r.cells, inLine("the remark in", r), false)
 }
 
 // othersOf are the cells of a record that mean no field and no finding.
@@ -335,13 +369,16 @@ type judge struct {
 	fixed  []string    // for each column, the value of rows that have none
 	last   [][2]string // for each column, what was read last and what it is: most cells say what the one above does
 	unread []int       // for each lenient column, the cells that were left out
+	given  []string    // for each column, what Options.Set gives it
+	kept   []int       // and the rows that have another value
 
 	deferred bool // encode leaves the values as they are: resultRows judges them beside their neighbours
 }
 
 func newJudge(m *meaning, zone *time.Location) judge {
 	k := m.kind
-	j := judge{kind: k, deferred: k.tested(), zone: zone, fixed: m.fixed, last: make([][2]string, len(k.columns)), unread: make([]int, len(k.columns))}
+	j := judge{kind: k, deferred: k.tested(), zone: zone, fixed: m.fixed, last: make([][2]string, len(k.columns)), unread: make([]int, len(k.columns)),
+		given: m.given, kept: make([]int, len(k.columns))}
 	for i := range k.columns {
 		if k.columns[i].field != dropped {
 			j.order = append(j.order, i)
@@ -413,6 +450,11 @@ func (j *judge) encode(values []string) ([]byte, *Reject) {
 	}
 	if field, err := j.person(values); err != nil {
 		return nil, rejected(err, j.kind.columns[j.kind.at(field)].called())
+	}
+	for i, given := range j.given {
+		if given != "" && values[i] != "" && values[i] != given && j.kind.columns[i].field != "lab" { // see noteOtherLab
+			j.kept[i]++
+		}
 	}
 	return j.write(values), nil
 }

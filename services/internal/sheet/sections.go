@@ -18,17 +18,32 @@ type section struct {
 	headed  string  // that the heading names
 	test    int     // line of the title or heading that names another test
 	last    int     // the same of the last title, which is the header unless another follows
+
+	asides   []aside // that speak of the rows at hand
+	trailing []aside // below the last row: they speak of those above, unless another follows
+	rows     bool    // there was one
 }
 
 // enter begins a section with the first record of a worksheet. Nothing goes over from the last.
-func (t *tableRows) enter(r *record) {
+func (t *tableRows) enter(r *record) error {
 	if t.section.entered && r.sheet == t.section.sheet {
-		return
+		return nil
+	}
+	if err := t.holdAbove(t.section.trailing); err != nil {
+		return err
 	}
 	t.above, t.section = nil, section{entered: true, sheet: r.sheet, reason: t.meaning.reasonIn(r.sheet), named: t.meaning.heading(cmp.Or(r.sheet, t.layout.sheet), 0)}
 	if reason := t.sectionReason(); reason != "" && reason != unclearReason {
 		t.summary.note("rows of the worksheet %[1]q that name no reason have that of its name; if that is wrong, add --ignore %[1]q", r.sheet)
 	}
+	t.asides.negatives = false
+	name := cmp.Or(r.sheet, t.layout.sheet)
+	named := t.asides
+	if r.sheet != "" { // each of several is named with its rows
+		named.summary = new(Summary)
+	}
+	t.section.asides = named.add(nil, "", name, false, func() string { return fmt.Sprintf("%s %q", byWorksheet, clip(name)) })
+	return nil
 }
 
 // title goes on with what a record above the header says. Its reason counts where it heads one
@@ -79,7 +94,10 @@ func (t *tableRows) beginsTable(r *record) bool {
 			known++
 			shared = shared || slices.Contains(t.layout.keys, key) // 身份证 and 混采 are values too
 		}
-		switch {
+		_, zone := cutZone(cell)
+		switch own := t.layout.zones[at]; {
+		case ok && zone != nil && offsetOf(zone) != offsetOf(cmp.Or(own, t.judge.zone)):
+			differs = true
 		case key == "", i < len(t.layout.keys) && key == t.layout.keys[i]:
 		case ok && at >= 0:
 			differs = differs || t.judge.kind.columns[at].field != t.field(i) && !isName(t.judge.kind.columns[at].field)
@@ -121,7 +139,7 @@ func (t *tableRows) otherHeading(r *record) string {
 		return fmt.Sprintf("%s or worksheet %s", byHeading, named(sheet))
 	case t.section.test > 0:
 		return fmt.Sprintf("%s in line %d", byHeading, t.section.test)
-	case t.told >= 0 && clean(r.cells[t.told+1]) == codeUnknownTest && strings.HasPrefix(r.cells[t.told+2], byHeading):
+	case t.told >= 0 && clean(r.cells[t.told+1]) == codeUnknownTest && (strings.HasPrefix(r.cells[t.told+2], byHeading) || strings.Contains(r.cells[t.told+2], outside)):
 		return byHeading + " or worksheet in the first file"
 	}
 	return ""
@@ -194,6 +212,8 @@ func (t *tableRows) withheldBefore(r *record) *Reject {
 	switch {
 	case code == codeHidden:
 		return t.hidden.reject("the row was hidden, filtered out or struck through in the first file")
+	case code != "" && strings.Contains(message, outside) && code != codeUnknownTest:
+		return inDoubt.reject("a text"+outside+"in the first file", "empty its cell in the column code")
 	case (code == codeInDoubt || code == codeExcluded) && (strings.Contains(message, byHeading) || strings.Contains(message, byWorksheet)):
 		return inDoubt.reject(byHeading+" or worksheet in the first file", "empty its cell in the column code")
 	}

@@ -179,6 +179,7 @@ func (w *workbook) each(fn func(*record) error) error {
 // begin empties the record for the next row of a worksheet.
 func (r *record) begin(line int, l look) {
 	r.line, r.look, r.cells, r.struck, r.text = line, l, r.cells[:0], r.struck[:0], 0
+	r.comments = nil
 }
 
 // put gives a cell of a worksheet its text. Empty ones cost nothing, wherever they stand.

@@ -177,6 +177,7 @@ type xlsIndex struct {
 	runs                      []cellRun // by their rows
 	merged                    []packedArea
 	hiddenRows, hiddenColumns marks
+	comments                  comments
 }
 
 // cellRun is a stretch of the stream whose cells are of one row.
@@ -185,6 +186,8 @@ type cellRun struct{ row, from, to uint32 }
 func (b *xlsBook) index(s *worksheet) (*xlsIndex, error) {
 	r, ix := b.r, &xlsIndex{}
 	var run *cellRun
+	var texts comments // of drawn objects, by their ids: a comment names its own
+	object := 0
 	r.seek(s.at, s.end)
 	err := r.substream(func() error {
 		if run != nil {
@@ -207,6 +210,21 @@ func (b *xlsBook) index(s *worksheet) (*xlsIndex, error) {
 			if r.word(8)&1 != 0 || r.word(4) == 0 {
 				ix.hiddenColumns.span(r.word(0), r.word(2)+1)
 			}
+		case recObject:
+			object = r.word(6)
+		case recText:
+			if n := r.word(10); n > 0 {
+				r.data = nil // the text is in the records that continue this one
+				text, _ := r.unicodeString(n, nil)
+				return texts.add(object, text)
+			}
+		case recNote:
+			line, text := r.word(0)+1, strings.Join(texts.byLine[r.word(6)], " ")
+			if b.narrow != nil {
+				text, _ = b.text(4, 2)
+			}
+			delete(texts.byLine, r.word(6))
+			return ix.comments.add(line, text)
 		case recMerged:
 			for i := 2; i+8 <= len(r.data); i += 8 {
 				if a := (area{r.word(i) + 1, r.word(i+2) + 1, r.word(i + 4)}); a.bottom > a.top {
@@ -244,6 +262,7 @@ func (b *xlsBook) rows(s *worksheet, fn func(*record) error) error {
 			}
 		}
 		merged.mark(&r)
+		r.comments = ix.comments.byLine[r.line]
 		if err := fn(&r); err != nil {
 			return err
 		}

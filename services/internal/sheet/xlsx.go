@@ -225,6 +225,10 @@ func unescapeText(text []byte) []byte {
 }
 
 func (b *xlsxBook) rows(s *worksheet, fn func(*record) error) error {
+	comments, err := b.comments(s)
+	if err != nil {
+		return err
+	}
 	f, err := b.open(s.part)
 	if err != nil {
 		return err
@@ -256,6 +260,7 @@ func (b *xlsxBook) rows(s *worksheet, fn func(*record) error) error {
 			}
 		case kind == closes && name == "row":
 			merged.mark(&r)
+			r.comments = comments.byLine[r.line]
 			err = fn(&r)
 		}
 		if err != nil {

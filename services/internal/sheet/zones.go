@@ -66,8 +66,9 @@ func zonesOf(l *layout) zones {
 // no zone. So a file of rejected rows keeps it.
 func (l *layout) inZoneOfTitle(k *Kind, s *sample) {
 	for _, title := range s.records[:min(max(l.skip-1, 0), len(s.records))] {
-		name := zoneWords.FindString(zonedTime.ReplaceAllString(plain(strings.Join(title, " ")), ""))
-		if !containsAny(strings.ToUpper(name), "UTC", "GMT", "世界时") { // "-0110" may be a day
+		text := plain(strings.Join(title, " "))
+		name := zoneWords.FindString(zonedTime.ReplaceAllString(text, ""))
+		if offset := strings.IndexAny(name, "+-") == 0; !isUniversal(name) && (!offset || !zoneLabel.MatchString(spaced(text))) { // "-0110" may be a day
 			continue
 		}
 		for i, c := range l.columns {
@@ -77,6 +78,10 @@ func (l *layout) inZoneOfTitle(k *Kind, s *sample) {
 		}
 		l.zones, l.notes = zonesOf(l), append(l.notes, "times that name no zone have that of the title, "+name)
 	}
+}
+
+func isUniversal(text string) bool {
+	return containsAny(strings.ToUpper(text), "UTC", "GMT", "世界时", "格林")
 }
 
 func (c *column) isTime() bool {

@@ -41,7 +41,7 @@ type options struct {
 	GiveUp  time.Duration `help:"Stop after this long without an answer; the rows stay in the spool. 0: never." default:"0s"`
 	Strict  bool          `help:"End with 3 when rows were rejected or are in conflict."`
 
-	StrictNotes bool `help:"As --strict, and also when a column that is not read is pointed out; --ignore settles that."`
+	StrictNotes bool `help:"As --strict, and also when text that is not read is pointed out; --ignore settles that."`
 }
 
 type fileCommand struct {

@@ -13,7 +13,7 @@ type Report struct {
 	Totals
 	File   string
 	Notes  []string // about the file as a whole
-	Unread bool     // one of them points out a column that is not read
+	Unread bool     // one of them points out text that is not read
 	Groups []Group  // rows that people should know of, the refused ones first
 	More   int      // rows of groups beyond the bound
 	Mend   string   // file of the rows to mend and upload again; "": there are none

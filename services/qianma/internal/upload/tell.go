@@ -18,7 +18,7 @@ type teller struct {
 	strict  bool
 	check   bool // nothing was sent: it is what would happen
 
-	strictNotes bool // strict, and a column that is pointed out counts too
+	strictNotes bool // strict, and text that is pointed out counts too
 
 	refused bool
 	unread  bool
@@ -187,7 +187,7 @@ type refusedRows struct{ unread bool }
 
 func (e refusedRows) Error() string {
 	if e.unread {
-		return "rows were taken beside a column that is not read; look at the lines that are named above, and add --ignore HEADER if it says nothing"
+		return "rows were taken beside text that is not read; look at the places that are named above, and add --ignore with the header or the text if it says nothing"
 	}
 	return "rows were rejected or are in conflict; they are named above"
 }
