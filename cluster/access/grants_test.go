@@ -170,6 +170,7 @@ func TestAGrantTakesTwoOperators(t *testing.T) {
 		{wish("wu", "operator", ""), local, Granted},
 		{wish("third", "operator", ""), local, Waiting},
 		{wish("gy-001", "booth", ""), li, Granted},
+		{wish("job", "rules", ""), li, Waiting},
 	} {
 		if id, _ := h.give(c.Wish, c.by); h.stateOf(id) != c.want {
 			t.Errorf("%s: %s, want %s", c.Principal, h.stateOf(id), c.want)

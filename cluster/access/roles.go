@@ -151,7 +151,7 @@ var administrators = RolesOf(Operator, SRE, Auditor)
 
 // The roles that the policy of grants tells apart.
 var (
-	deciders     = RolesOf(Officer, Approver, Operator)
+	deciders     = RolesOf(Officer, Approver, Operator, RuleService)
 	provinceWide = RolesOf(Auditor, SRE, Metrics) // no territory bounds what they read
 	unitBound    = RolesOf(Lab)                   // a unit bounds them, and no territory
 )
