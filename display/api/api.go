@@ -87,7 +87,7 @@ func New(c Config) *API {
 	consents := consent.New(o, a.codes)
 	shared.Delegation = consents.RoleOf
 	signIns := sessions.New(o, a.codes, c.IssuePass)
-	shared.SlipUsedAt = signIns.SlipUsedAt
+	shared.SlipOf, shared.RestrictedSince = signIns.SlipOf, citizens.RestrictedSince(codes)
 	a.looks = looks.New(shared, looks.Config{Dir: c.LooksDir, AskOthers: c.AskLooks})
 	a.codes.GateLooks = a.looks.Take
 	taskPart.Add(help.Source{})

@@ -7,6 +7,9 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
+	"qianma/display/displaypb"
+	"qianma/display/rules"
+	pb "qianma/middle-store/middlestorepb"
 )
 
 func applicationJSON(number, division string) string {
@@ -45,6 +48,45 @@ func TestNobodyLeavesAWorklistByABackdatedApplication(t *testing.T) {
 	g.later(time.Hour)
 	g.told(phoneOf(p), "/v1/citizens", taken, `{"document":%s,"name":"张三","division":"520102","at":%q}`, resident(numberHere), now.Add(time.Minute).Format(time.RFC3339))
 	g.told(maker, "/v1/restricted?division=520103", p.String(), "")
+}
+
+// Goal: whoever has a restricted person's phone moves no decision about them to another county.
+func TestWhoIsRestrictedKeepsTheirCounty(t *testing.T) {
+	for name, c := range map[string]struct {
+		applied bool
+		at      string
+	}{"a move": {true, ""}, "a first application": {}, "a backdated move": {true, `,"at":"2022-03-01T12:30:00Z"`}} {
+		t.Run(name, func(t *testing.T) {
+			g := newGate(t)
+			p := g.personOf(numberHere)
+			if c.applied {
+				g.answers(phoneOf(p), "/v1/citizens", applicationJSON(numberHere, "520103"), taken)
+			}
+			g.later(time.Hour)
+			sampled := g.clock.Now()
+			g.stores.know(p, pb.Person{Tubes: []pb.Tube{{Tube: "TUBE1", Pool: 1, Outcome: pb.OutcomePositive, SampledAt: sampled.UnixMilli()}}})
+			g.later(time.Hour)
+			g.told(phoneOf(p), "/v1/citizens", taken, `{"document":%s,"name":"张三","division":"520102"%s}`, resident(numberHere), c.at)
+			g.answers(neighbour, "/v1/discharges", dischargeJSON(p, "TUBE1", sampled), scopeRefusal)
+			g.answers(neighbour, "/v1/joins", joinJSON(p, somebody(1)), scopeRefusal)
+			g.told(neighbour, "/v1/consents", forbidden, `{"person":%q,"community":"chen","evidence":"form 12"}`, p)
+			if a := g.appealed(p, "")[0]; a.Division != "520103" {
+				t.Errorf("the appeal waits for %s", a.Division)
+			}
+			g.approves(g.propose("/v1/discharges", dischargeJSON(p, "TUBE1", sampled)), noRemark)
+			g.answers(neighbour, "/v1/joins", joinJSON(p, somebody(1)), awaitsSomeone) // the move counts now
+		})
+	}
+}
+
+func TestCorrectingTheApplicationOfSomebodyRestrictedTakesTwo(t *testing.T) {
+	g := newGate(t)
+	p := g.personOf(numberNextTo)
+	g.answers(phoneOf(p), "/v1/citizens", applicationJSON(numberNextTo, "520103"), taken)
+	_, application, _ := rules.Citizen(g.proposer.State(g.api.core.ShardOf(p)), displaypb.Person(p))
+	g.restrict(p, "")
+	g.later(time.Second)
+	g.told(maker, "/v1/corrections", awaitsSomeone, `{"person":%q,"fact":%q,"reason":"lives next door"}`, p, application)
 }
 
 func TestAJoinIsOfTheOfficeThatMadeIt(t *testing.T) {
@@ -100,6 +142,13 @@ func TestAnOfficerEntersConsentsOfTheCountyAndToOthers(t *testing.T) {
 		g.told(mother, "/v1/consents", "to themselves", give, resident(numberHere), own)
 	}
 	g.told(maker, "/v1/consents", taken, give, resident(numberHere), `"community":"chen"`)
+}
+
+func TestAnOfficerBindsGuardiansOfTheCounty(t *testing.T) {
+	g := newGate(t)
+	const bind = `{"document":%s,"guardian":{"person":%q}}`
+	g.told(neighbour, "/v1/guardians", forbidden, bind, resident(numberHere), somebody(1))
+	g.told(maker, "/v1/guardians", taken, bind, resident(numberHere), somebody(1))
 }
 
 func TestAnApproverLearnsWhoIsInATube(t *testing.T) {

@@ -290,3 +290,20 @@ func TestASlipGivesItsIssuerNoSay(t *testing.T) {
 	s.call("", later, "POST", "/v1/sessions/endings", "{"+who+`,"session":"current"}`)
 	s.call("pass_revoked", later, "POST", takeBack, body)
 }
+
+// Goal: what a slip's device declares is on record with the issuer, and the person can take it back.
+func TestADeclarationNamesTheIssuerOfItsSlip(t *testing.T) {
+	s, who := newSignIns(t), residentCard(motherID)
+	own := s.open("", newPhone("a"), who, s.slip(motherID), "")
+	s.clock.Advance(time.Minute)
+	slip := s.call("", s.pass(caller("gy-002", "", access.Booth)), "POST", "/v1/slips", "{"+who+"}").Slip
+	later := s.open("", newPhone("b"), who, slip, "").Pass
+	backdated := fmt.Sprintf(`{%s,"contact":true,"at":%q}`, who, now.Add(-time.Hour).Format(time.RFC3339))
+	s.call("", later, "POST", "/v1/declarations", backdated)
+	if !slices.ContainsFunc(s.notes, func(n access.Note) bool { return n.Person == own.Person && strings.Contains(n.Why, "a slip of gy-002") }) {
+		t.Errorf("the audit has %+v", s.notes)
+	}
+	s.call("", own.Pass, "POST", "/v1/declarations/withdrawal", "{"+who+"}")
+	s.call("", own.Pass, "POST", "/v1/sessions/endings", "{"+who+`,"session":"others"}`)
+	s.call("pass_revoked", later, "POST", "/v1/declarations", backdated)
+}

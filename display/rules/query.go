@@ -7,6 +7,7 @@ import (
 	"qianma/cluster/machine"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
+	"qianma/display/internal/decisions"
 )
 
 // Held is a restriction that is known, with what became of it.
@@ -223,7 +224,7 @@ func RuleSets(r machine.Reader) []Published {
 		p := Published{ID: displaypb.ID(key[len(key)-16:]), Fact: *f.(*displaypb.RuleSetPublished)}
 		name := ref(p.Fact.Name, p.Fact.Version)
 		if first, twice := seen[name]; twice {
-			if twinRuleSets(&out[first].Fact, &p.Fact) {
+			if decisions.TwinRuleSets(&out[first].Fact, &p.Fact) {
 				return true
 			}
 			p.Contested, out[first].Contested = true, true

@@ -7,6 +7,7 @@ import (
 
 	"qianma/display/displaypb"
 	"qianma/display/internal/decisions"
+	"qianma/display/internal/rowset"
 )
 
 // A source imposes one restriction under one reference, however often it sends it
@@ -21,7 +22,7 @@ import (
 //   - A release closes the reference at the level of the row that it names and below,
 //     for every row up to its own time; and for later ones too where it says so
 //     (displaypb.ReferenceID), as this system's releases do. A graver row that is
-//     newer stands.
+//     newer stands, and so does a new event beyond the release's horizon.
 //
 // Restrictions without a reference each stand alone.
 
@@ -91,13 +92,43 @@ func (s *State) settleReference(rows []int32) {
 			if h.ReleasedAt != 0 || h.Fact.Level > level {
 				continue
 			}
-			if named := closings[level]; named.at != 0 && h.Fact.At <= named.at {
-				h.ReleasedAt, h.ReleasedBy = named.at, named.by
-			} else if closed != nil {
-				h.ReleasedAt, h.ReleasedBy = closed.at, closed.by
+			by := closed
+			if named := &closings[level]; named.at != 0 && h.Fact.At <= named.at {
+				by = named
+			}
+			if by != nil && !s.spared(h, level) {
+				h.ReleasedAt, h.ReleasedBy = by.at, by.by
 			}
 		}
 	}
+}
+
+// spared reports whether a row is a new event to the releases of its reference at a level.
+func (s *State) spared(h *Held, level displaypb.Level) bool {
+	like, horizon := decisions.HorizonID(&h.Fact, level, 0), int64(0)
+	for i := range s.closed {
+		horizon = max(horizon, decisions.HorizonOf(s.closed[i].what, like))
+	}
+	return s.Beyond(h, horizon)
+}
+
+// Beyond reports whether a row came after a horizon, and continues no row up to it. 0 is no horizon.
+func (s *State) Beyond(h *Held, horizon int64) bool {
+	continued := func(was Held) bool {
+		return was.Fact.At <= horizon && sameReference(&was.Fact, &h.Fact) &&
+			(decisions.SameEvent(&h.Fact, h.List != displaypb.ID{}, &was.Fact) || rowset.SameFile(s.Lists, h.List, was.List))
+	}
+	return horizon != 0 && h.Fact.At > horizon && !slices.ContainsFunc(s.Held, continued) && !slices.ContainsFunc(s.Waiting, continued)
+}
+
+// Ends reports whether a release has ended a row before it is in force.
+func (s *State) Ends(h *Held) bool {
+	for l := h.Fact.Level; l <= displaypb.Purple; l++ {
+		if s.closing(h.Fact.Source, h.Fact.Reference, l) != nil && !s.spared(h, l) {
+			return true
+		}
+	}
+	return false
 }
 
 // closing is the release that has closed a reference up to a level; nil: none.

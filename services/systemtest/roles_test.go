@@ -236,7 +236,7 @@ func wanted(pattern string, may []string, scope, role string, within bool) strin
 		return "role_forbidden"
 	case !within && (slices.Contains(bound[scope], role) || pattern == "GET /v1/tubes/{tube}"): // a tube is its site's and lab's too
 		return "scope_forbidden"
-	case !within && role == "officer" && (strings.HasPrefix(pattern, "POST /v1/consents") || pattern == "POST /v1/citizens" || pattern == "POST /v1/slips"): // entered where the person lives
+	case !within && role == "officer" && (strings.HasPrefix(pattern, "POST /v1/consents") || pattern == "POST /v1/citizens" || pattern == "POST /v1/slips" || pattern == "POST /v1/guardians"): // entered where the person lives
 		return "scope_forbidden"
 	}
 	return ""

@@ -164,7 +164,8 @@ func effectsOf(snap *office.Snapshot, f *displaypb.AppealAnswered, against *disp
 		named = append(named, h.ID)
 	}
 	if len(named) > 0 {
-		rows = append(rows, restrictions.ReleaseRow(snap, &restrictions.Release{Reason: f.Reason, Evidence: evidence, Operator: f.Operator, Approver: f.Approver, Source: f.Source}, person, named))
+		why := &restrictions.Release{Reason: f.Reason, Evidence: evidence, Operator: f.Operator, Approver: f.Approver, Source: f.Source}
+		rows = append(rows, restrictions.ReleaseRow(snap, why, person, named, laterExposures(snap.StateOf(person), against.Restrictions, snap.At)...))
 	}
 	for _, test := range against.Tests {
 		found, err := snap.PositivesIn(person, test.Tube, test.SampledAt)

@@ -12,6 +12,7 @@ import (
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/office"
+	"qianma/display/internal/rowset"
 	"qianma/display/rules"
 )
 
@@ -134,7 +135,7 @@ func standing(s *rules.State, named []displaypb.ID, now int64) (out []*rules.Hel
 			continue
 		}
 		if slices.ContainsFunc(all, func(was rules.Held) bool {
-			return slices.ContainsFunc(named, was.Is) && (was.ID == h.ID || continues(&h.Fact, &was.Fact) && !laterExposure(h, &was))
+			return slices.ContainsFunc(named, was.Is) && (was.ID == h.ID || continues(&h.Fact, &was.Fact) && !laterExposure(s, h, &was))
 		}) {
 			out = append(out, h)
 		}
@@ -142,10 +143,25 @@ func standing(s *rules.State, named []displaypb.ID, now int64) (out []*rules.Hel
 	return out
 }
 
-// laterExposure reports whether a row of another edition begins later for the same cause. An
+// laterExposure reports whether a row of another file begins later for the same cause. An
 // edition keeps the beginning of whatever it continues, so this one is about a new event.
-func laterExposure(h, was *rules.Held) bool {
-	return h.List != displaypb.ID{} && h.List != was.List && h.Fact.Cause == was.Fact.Cause && h.Fact.From > was.Fact.From
+func laterExposure(s *rules.State, h, was *rules.Held) bool {
+	return h.List != displaypb.ID{} && h.List != was.List && h.Fact.Cause == was.Fact.Cause && h.Fact.From > was.Fact.From &&
+		!rowset.SameFile(s.Lists, h.List, was.List)
+}
+
+// laterExposures are the restrictions in force that are such to one of the named, and no edition of another.
+func laterExposures(s *rules.State, named []displaypb.ID, now int64) (out []displaypb.ID) {
+	all, stands := slices.Concat(s.Held, s.Waiting), standing(s, named, now)
+	for i := range s.Held {
+		h := &s.Held[i]
+		if core.InForce(h, now) && !slices.Contains(stands, h) && slices.ContainsFunc(all, func(was rules.Held) bool {
+			return slices.ContainsFunc(named, was.Is) && continues(&h.Fact, &was.Fact) && laterExposure(s, h, &was)
+		}) {
+			out = append(out, h.ID)
+		}
+	}
+	return out
 }
 
 func continues(f, was *displaypb.Restricted) bool {

@@ -41,20 +41,32 @@ func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 	for i := range s.Held {
 		h := &s.Held[i]
 		isNew := core.InForce(h, snap.At) && slices.ContainsFunc(s.Held, func(was rules.Held) bool {
-			return slices.ContainsFunc(released, was.Is) && laterExposure(h, &was)
+			return slices.ContainsFunc(released, was.Is) && laterExposure(s, h, &was)
 		})
-		if meant := slices.Contains(stands, h); (meant || isNew) && meant != ends(s, released, h) {
+		closed, ended := reach(s, released, h)
+		if meant := slices.Contains(stands, h); meant && !ended || !meant && isNew && closed {
 			return office.Outdated("another edition has changed the restriction that the appeal is against")
 		}
 	}
 	return nil
 }
 
-// ends reports whether a release of some ids ends a restriction: it names it, or closes its reference.
-func ends(s *rules.State, released []displaypb.ID, h *rules.Held) bool {
+// reach reports whether a release of some ids names a restriction or closes its reference, and whether
+// it ends it too: it does not end a new event beyond its horizon.
+func reach(s *rules.State, released []displaypb.ID, h *rules.Held) (closed, ended bool) {
 	f := &h.Fact
-	return slices.ContainsFunc(slices.Concat(s.Held, s.Waiting), func(named rules.Held) bool {
-		closes := f.Reference != "" && decisions.Under(&named.Fact, f.Source, f.Reference) && named.Fact.Level >= f.Level
-		return slices.ContainsFunc(released, named.Is) && (named.ID == h.ID || closes)
-	})
+	for _, named := range slices.Concat(s.Held, s.Waiting) {
+		switch {
+		case !slices.ContainsFunc(released, named.Is):
+		case named.ID == h.ID:
+			return true, true
+		case f.Reference != "" && decisions.Under(&named.Fact, f.Source, f.Reference) && named.Fact.Level >= f.Level:
+			like, horizon := decisions.HorizonID(f, named.Fact.Level, 0), int64(0)
+			for _, id := range released {
+				horizon = max(horizon, decisions.HorizonOf(id, like))
+			}
+			closed, ended = true, ended || !s.Beyond(h, horizon)
+		}
+	}
+	return closed, ended
 }

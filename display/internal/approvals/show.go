@@ -195,7 +195,7 @@ func (s viewer) listRows(ctx context.Context, p *proposal, after string, out *sh
 	} else if after != "" {
 		out.Facts = out.Facts[:0]
 	}
-	rows, err := s.cfg.Preview.List(ctx, p.list, people, withdrawal, p.state == waiting)
+	rows, err := s.cfg.Preview.List(ctx, p.list, people, p.facts, p.state == waiting)
 	out.Facts = append(out.Facts, rows...)
 	return err
 }

@@ -2,13 +2,11 @@ package citizens
 
 import (
 	"net/http"
-	"slices"
 	"strings"
 
 	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
-	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/code"
 	"qianma/display/internal/core"
@@ -60,7 +58,7 @@ func (h *Handler) apply(req *office.Request, in *application) error {
 	if bad := req.Visit.Person(person); bad != nil {
 		return bad
 	}
-	if err := MayApplyFor(req, h.codes, person, in.Document); err != nil {
+	if err := MayApplyFor(req, person, in.Document); err != nil {
 		return err
 	}
 	return req.SubmitOne(h.application(in, person, flags, appliedAt(req, person, in.At)))
@@ -68,38 +66,26 @@ func (h *Handler) apply(req *office.Request, in *application) error {
 
 // MayApplyFor checks an application that an officer enters. It says which county decides about the
 // person, so no county takes over somebody who lives in another, or whom something restricts.
-func MayApplyFor(req *office.Request, codes *code.Handler, p identity.Person, doc *identity.Document) error {
+func MayApplyFor(req *office.Request, p identity.Person, doc *identity.Document) error {
 	v := req.Visit
 	if v.Covers(kinds.Province) || !core.ByOfficer(v, p) {
 		return nil
 	}
 	home, err := req.HomeOf(p)
-	if err != nil {
+	if err != nil || !roster.SameProvince(home, v.Home()) && req.Office.RestrictedSince(req.Context, p) == never {
 		return err
-	}
-	open := !roster.SameProvince(home, v.Home())
-	if open {
-		codes.Evaluate(req.Context, p, func(c *code.Evaluation) { open = !slices.ContainsFunc(c.Verdict.Reasons, restricts) })
-	}
-	if open {
-		return nil
 	}
 	return req.InCounty(p, doc)
 }
 
-// restricts reports whether a reason colours a code, and is more than the lack of a recent test.
-func restricts(r colour.Reason) bool {
-	return r.Level > colour.Green && r.Code != colour.NeverTested && r.Code != colour.NoResult && r.Code != colour.NegativeExpired
-}
-
-// appliedAt is the time of an application. Where access is enforced none is dated before a restriction
-// in force, which would take the person off the worklist of where they lived then.
+// appliedAt is the time of an application. Where access is enforced none is dated before what restricts
+// the person, which would take them from the county where they lived then.
 func appliedAt(req *office.Request, p identity.Person, stated web.Time) int64 {
 	at := rest.TimeOr(stated, req.At)
-	if at < req.At && req.Visit.Enforced() && slices.ContainsFunc(req.StateOf(p).Held, func(h rules.Held) bool {
-		return core.InForce(&h, req.At) && at <= h.Fact.From
-	}) {
-		return req.At
+	if at < req.At && req.Visit.Enforced() {
+		if since := req.Office.RestrictedSince(req.Context, p); since != never && at <= since {
+			return req.At
+		}
 	}
 	return at
 }
@@ -192,6 +178,9 @@ func (h *Handler) bind(req *office.Request, in *bindInput) error {
 		return bad
 	}
 	if err := req.Visit.Named(&in.Operator); err != nil {
+		return err
+	}
+	if err := req.InCounty(child, in.Document); err != nil {
 		return err
 	}
 	return req.SubmitOne(h.RowOf(&displaypb.GuardianBound{

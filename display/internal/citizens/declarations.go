@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"qianma/cluster/identity"
+	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
@@ -64,7 +65,22 @@ func (h *Handler) declare(req *office.Request, in *declareInput) error {
 		return errNotOwn
 	}
 	f.Apart = f.Ill() && h.Version(h.ShardOf(person)) >= versionMarks
-	return req.SubmitOne(h.RowOf(f))
+	var slip core.Slip
+	if f.Ill() && req.Visit.Caller != nil && req.Visit.Enforced() {
+		var err error
+		if slip, err = h.SlipOf(req.Context, req.Visit.Caller, person); err != nil {
+			return err
+		}
+		f.At = max(f.At, slip.UsedAt) // else the person's older devices could not take it back
+	}
+	row := h.RowOf(f)
+	row.Confirm = func(r machine.Receipt) error {
+		if slip.Issuer != "" && r.Rows[0].Status == machine.Accepted && !r.Replayed {
+			req.Visit.Did("declared on a device that a slip of "+slip.Issuer+" signed in", person)
+		}
+		return nil
+	}
+	return req.SubmitOne(row)
 }
 
 type correctInput struct {
@@ -76,8 +92,9 @@ type correctInput struct {
 }
 
 // correct is POST /v1/corrections: the named declaration, application or
-// guardian was a mistake. It is a matter of the person's county. A declaration colours, so
-// where access is enforced its correction is proposed.
+// guardian was a mistake. It is a matter of the person's county. A declaration colours, and an
+// application says who decides about somebody who is restricted: where access is enforced, their
+// correction is proposed.
 func (h *Handler) correct(req *office.Request, in *correctInput) error {
 	person, _, bad := h.Identify(&in.Who)
 	if bad != nil {
@@ -104,7 +121,9 @@ func (h *Handler) correct(req *office.Request, in *correctInput) error {
 	if err != nil {
 		return err
 	}
-	if req.Visit.Waits() && rules.IsDeclaration(held, displaypb.Person(person), target) {
+	moves := false
+	rules.EachApplication(held, displaypb.Person(person), func(_ *displaypb.CitizenApplied, id displaypb.ID) { moves = moves || id == target })
+	if req.Visit.Waits() && (rules.IsDeclaration(held, displaypb.Person(person), target) || moves && h.RestrictedSince(req.Context, person) != never) {
 		return req.Propose([]office.Row{row})
 	}
 	return req.SubmitOne(row)

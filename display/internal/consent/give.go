@@ -1,6 +1,7 @@
 package consent
 
 import (
+	"math"
 	"slices"
 	"strings"
 
@@ -9,8 +10,8 @@ import (
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
-	"qianma/display/colour"
 	"qianma/display/displaypb"
+	"qianma/display/internal/citizens"
 	"qianma/display/internal/code"
 	"qianma/display/internal/core"
 	"qianma/display/internal/office"
@@ -141,20 +142,12 @@ func (h *Handler) give(req *office.Request, in *giveInput) error {
 
 // mayHandOn checks that the caller could take back every declaration that colours a person's code.
 func (h *Handler) mayHandOn(req *office.Request, p identity.Person) error {
-	var counting []int64
-	h.codes.Evaluate(req.Context, p, func(c *code.Evaluation) {
-		for _, r := range c.Verdict.Reasons {
-			for _, d := range c.Input.Declarations {
-				if (d.Symptoms && r.Code == colour.DeclaredSymptoms || d.Contact && r.Code == colour.DeclaredContact) && req.At-d.At < r.Until-r.Since {
-					counting = append(counting, d.At)
-				}
-			}
-		}
-	})
-	if len(counting) == 0 {
+	var since int64
+	h.codes.Evaluate(req.Context, p, func(c *code.Evaluation) { since = citizens.DeclaredSince(c, req.At) })
+	if since == math.MaxInt64 {
 		return nil
 	}
-	return h.MayTakeBack(req.Context, req.Visit, p, slices.Min(counting))
+	return h.MayTakeBack(req.Context, req.Visit, p, since)
 }
 
 // bind commits the binding that a guardian's consent needs.

@@ -49,6 +49,12 @@ func (c *Core) ActFor(v *access.Visit, p identity.Person) *problem.Problem {
 	return nil
 }
 
+// Slip is one that has signed a device in.
+type Slip struct {
+	UsedAt int64  // Unix ms
+	Issuer string // the principal
+}
+
 var errSignedInLater = problem.New("signed_in_later", "this device signed in with a slip after the declaration, so it neither takes that back nor lets anybody else; nothing was done",
 	"use a device that was signed in then, or ask an officer of the person's county, who corrects a declaration and enters a consent")
 
@@ -58,8 +64,8 @@ func (c *Core) MayTakeBack(ctx context.Context, v *access.Visit, p identity.Pers
 	if v.Caller == nil || !v.Enforced() {
 		return nil
 	}
-	at, err := c.SlipUsedAt(ctx, v.Caller, p)
-	if err == nil && at > declaredAt {
+	slip, err := c.SlipOf(ctx, v.Caller, p)
+	if err == nil && slip.UsedAt > declaredAt {
 		return errSignedInLater
 	}
 	return err

@@ -25,9 +25,12 @@ type Core struct {
 	// Delegation is as what a caller may act for a person who consented; "": not at all. It is
 	// set once, before anything is served.
 	Delegation func(*access.Caller, identity.Person) string
-	// SlipUsedAt is when the caller's device came to speak for a person by a slip, in Unix ms; 0: it
+	// SlipOf is the slip by which the caller's device came to speak for a person; the zero Slip: it
 	// rests on none. It is set like Delegation.
-	SlipUsedAt func(context.Context, *access.Caller, identity.Person) (int64, error)
+	SlipOf func(context.Context, *access.Caller, identity.Person) (Slip, error)
+	// RestrictedSince is when the oldest of what restricts a person now began, under any of their
+	// documents, in Unix ms; math.MaxInt64: nothing does. It is set like Delegation.
+	RestrictedSince func(context.Context, identity.Person) int64
 
 	bulk      chan struct{} // slots for requests about many people
 	readiness readiness

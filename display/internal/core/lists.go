@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/hex"
 	"maps"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -147,6 +148,9 @@ func (l *Lists) RowInForce(row rowset.Row) (approver string, ok bool) {
 // Undone implements rowset.Lists.
 func (l *Lists) Undone(id displaypb.ID) bool { return l.Find(id, false).undone() }
 
+// Opening implements rowset.Lists.
+func (l *Lists) Opening(id displaypb.ID) *displaypb.ListOpened { return l.Find(id, false).Opened }
+
 // ListReader says which of one person's rows are in force, and notes the lists of which that
 // is unknown: not heard of yet, not readable, or approved with rows that are not all counted.
 type ListReader struct {
@@ -178,6 +182,9 @@ func (r *ListReader) RowInForce(row rowset.Row) (approver string, ok bool) {
 
 // Undone implements rowset.Lists.
 func (r *ListReader) Undone(id displaypb.ID) bool { return r.lists.Undone(id) }
+
+// Opening implements rowset.Lists.
+func (r *ListReader) Opening(id displaypb.ID) *displaypb.ListOpened { return r.lists.Opening(id) }
 
 // MayRestrict reports whether a state has a row that restricts if its unknown list is in force.
 func (r *ListReader) MayRestrict(s *rules.State, now int64) bool {
@@ -354,13 +361,23 @@ func (c *Core) Matched(id displaypb.ID, read ReadShard) (people []identity.Perso
 
 // Residence is where a person lives by their application, else by the newest row of a list in
 // force; "": neither says it. A list that waits or is withdrawn gives nobody a say about them.
-func Residence(r machine.Reader, s *rules.State, p displaypb.Person) (division string) {
-	if c, _, ok := rules.Citizen(r, p); ok {
-		return c.Division
+func Residence(r machine.Reader, s *rules.State, p displaypb.Person) string {
+	return ResidenceAt(r, s, p, math.MaxInt64)
+}
+
+// ResidenceAt is Residence without the applications and the restrictions that begin after a moment.
+func ResidenceAt(r machine.Reader, s *rules.State, p displaypb.Person, at int64) (division string) {
+	rules.EachApplication(r, p, func(c *displaypb.CitizenApplied, _ displaypb.ID) {
+		if c.At <= at {
+			division = c.Division
+		}
+	})
+	if division != "" {
+		return division
 	}
 	var newest int64
 	for i := range s.Held {
-		if h := &s.Held[i]; h.List != (displaypb.ID{}) && h.Fact.At > newest {
+		if h := &s.Held[i]; h.List != (displaypb.ID{}) && h.Fact.At > newest && h.Fact.From <= at {
 			if said := rules.RowDivision(r, h); said != "" {
 				division, newest = said, h.Fact.At
 			}

@@ -75,13 +75,17 @@ func SummarizeRelease(f *displaypb.Released) kinds.Summary {
 // sourcesOf finds who imposed the restrictions and references that a release names. all is false
 // if one of them is not held.
 func sourcesOf(held kinds.Lookup, f *displaypb.Released) (sources []string, all bool) {
-	known := map[displaypb.ID]string{}
-	for _, h := range held.Restrictions(f.Person) {
-		known[h.ID], known[displaypb.ReferenceID(h.Fact.Source, h.Fact.Reference, h.Fact.Level)] = h.Fact.Source, h.Fact.Source
-	}
+	known := held.Restrictions(f.Person)
 	for _, id := range f.Restrictions {
-		if source, ok := known[id]; ok {
-			sources = append(sources, source)
+		at := slices.IndexFunc(known, func(h kinds.Restriction) bool { return h.ID == id })
+		if at < 0 {
+			at = slices.IndexFunc(known, func(h kinds.Restriction) bool {
+				r := &h.Fact
+				return id == displaypb.ReferenceID(r.Source, r.Reference, r.Level) || HorizonOf(id, HorizonID(r, r.Level, 0)) != 0
+			})
+		}
+		if at >= 0 {
+			sources = append(sources, known[at].Fact.Source)
 		}
 	}
 	return sources, len(sources) == len(f.Restrictions)

@@ -2,6 +2,7 @@ package help
 
 import (
 	"cmp"
+	"math"
 	"net/http"
 	"slices"
 
@@ -14,6 +15,7 @@ import (
 	"qianma/display/internal/core"
 	"qianma/display/internal/office"
 	"qianma/display/internal/rest"
+	"qianma/display/internal/roster"
 	"qianma/display/internal/tasks"
 	"qianma/display/rules"
 	"qianma/display/vault"
@@ -86,7 +88,10 @@ func (h handler) divisionOf(req *office.Request, p identity.Person, doc *identit
 	if err != nil {
 		return "", err
 	}
-	home, err := req.HomeOf(p)
+	home, err := req.ResidenceAt(p, math.MaxInt64) // help goes to where they are now
+	if roster.SameProvince(home, h.Division) {
+		county = core.County(home)
+	}
 	if len(home) >= township && core.County(home) == county && home[6:township] != "000" {
 		return home[:township], err
 	}

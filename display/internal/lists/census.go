@@ -158,7 +158,7 @@ func effectOf(rec *roster.Record, l *rules.List, rows []*rules.Held, unstated bo
 		e = unchanged
 	}
 	holds := func(h *rules.Held) bool {
-		released := h.ReleasedAt != 0 && h.ReleasedAt <= at || l.Approved == nil && rec.Closed(h.Fact.Source, h.Fact.Reference, h.Fact.Level)
+		released := h.ReleasedAt != 0 && h.ReleasedAt <= at || l.Approved == nil && rec.Ends(h)
 		return !released && ownEnd(h) > at && !roster.Freed(&h.Fact, rec.Tests, at)
 	}
 	for i, row := range rows {

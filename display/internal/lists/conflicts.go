@@ -24,6 +24,7 @@ const (
 	whyRowsKept       = "rows_kept"       // rows were withdrawn, and an approval is for them
 	whySenderWithdrew = "sender_withdrew" // it is in force, and the list that handed it over is withdrawn
 	whyLeadsKept      = "leads_kept"      // it is withdrawn, and people who were found by its leads are restricted
+	whyTwinWithdrawn  = "twin_withdrawn"  // it is in force, and the list that the other carrier opened for its upload is withdrawn
 )
 
 // conflicts are those that were last found, by their lists.
@@ -53,16 +54,17 @@ type conflictFinder struct{ *Handler }
 func (h conflictFinder) job() jobs.Job {
 	return jobs.Job{Name: "lists", Every: 2 * time.Second, Share: 0.03, Begin: func() jobs.Step {
 		var left []rules.List
-		byID := map[displaypb.ID]rules.List{}
+		byID, byReference := map[displaypb.ID]rules.List{}, map[[2]string][]rules.List{}
+		reference := func(l *rules.List) [2]string { return [2]string{decisions.Office(l.Opened.Source), l.Opened.Reference} }
 		return func(ctx context.Context) (done bool, err error) {
 			if len(left) == 0 {
 				left, err = h.Lists.All()
 				for _, l := range left {
-					byID[l.ID] = l
+					byID[l.ID], byReference[reference(&l)] = l, append(byReference[reference(&l)], l)
 				}
 				return len(left) == 0, err
 			}
-			found, err := h.conflictsOf(ctx, &left[0], byID[left[0].Opened.Parent].Withdrawn)
+			found, err := h.conflictsOf(ctx, &left[0], byID[left[0].Opened.Parent].Withdrawn, byReference[reference(&left[0])])
 			if err != nil {
 				return false, err
 			}
@@ -81,7 +83,7 @@ type finding struct {
 
 // conflictsOf finds where a list and what its senders were told disagree. parent is the withdrawal
 // of the list that handed it over, if any.
-func (h conflictFinder) conflictsOf(ctx context.Context, l *rules.List, parent *displaypb.ListWithdrawn) (out []approvals.Conflict, err error) {
+func (h conflictFinder) conflictsOf(ctx context.Context, l *rules.List, parent *displaypb.ListWithdrawn, editions []rules.List) (out []approvals.Conflict, err error) {
 	found, since := map[string]*finding{}, h.Now()-approvals.ConflictsLast
 	note := func(why string, about displaypb.ID, at int64) {
 		if found[why] == nil {
@@ -94,6 +96,11 @@ func (h conflictFinder) conflictsOf(ctx context.Context, l *rules.List, parent *
 	case l.Withdrawn != nil && l.Withdrawn.At >= since:
 		err = h.eachKeptLead(ctx, l, func(kept *rules.Held) { note(whyLeadsKept, kept.ID, max(l.Withdrawn.At, kept.Fact.At)) })
 	case l.Withdrawn == nil && l.Approved != nil && l.Approved.At >= since:
+		for _, twin := range twinsOf(l, editions) {
+			if twin.Withdrawn != nil {
+				note(whyTwinWithdrawn, twin.ID, max(twin.Withdrawn.At, l.Approved.At))
+			}
+		}
 		approved := h.Lists.Find(l.ID, true)
 		err = eachSent(h.Core, l.ID, h.ReadLocal, func(r rules.Row, row rowset.Row) {
 			switch {

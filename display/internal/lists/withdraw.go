@@ -26,7 +26,7 @@ type withdrawListInput struct {
 }
 
 // withdrawList is POST /v1/lists/{list}/withdrawal: as if it had never been. Who opened a list
-// withdraws it alone while it waits; everything else takes two people of its office.
+// withdraws it alone while it waits; everything else takes two people of its office. Its twins go with it.
 func (h *Handler) withdrawList(req *office.Request, in *withdrawListInput) error {
 	l, err := h.inPath(req.Snapshot, req.HTTP)
 	if err != nil {
@@ -35,41 +35,85 @@ func (h *Handler) withdrawList(req *office.Request, in *withdrawListInput) error
 	if err := req.Sign(&in.Operator, &in.Approver); err != nil {
 		return err
 	}
-	f := &displaypb.ListWithdrawn{List: l.ID, Reason: in.Reason, Evidence: in.Evidence, Operator: in.Operator, Approver: in.Approver, At: req.At}
-	if l.Approved == nil && sameSender(in.Operator, l.Opened.Operator) {
-		return h.withdrawOwn(req, &l, f)
+	editions, err := h.editions(req.Context, l.Opened.Source, l.Opened.Reference)
+	if err != nil {
+		return err
+	}
+	all := slices.DeleteFunc(append(twinsOf(&l, editions), l), func(one rules.List) bool { return one.Withdrawn != nil })
+	if len(all) == 0 {
+		all = append(all, l) // the judge says so
+	}
+	f := displaypb.ListWithdrawn{Reason: in.Reason, Evidence: in.Evidence, Operator: in.Operator, Approver: in.Approver, At: req.At}
+	if !slices.ContainsFunc(all, func(one rules.List) bool { return one.Approved != nil || !sameSender(in.Operator, one.Opened.Operator) }) {
+		return h.withdrawOwn(req, all, f)
 	}
 	if bad := req.Visit.Over(l.Opened.Source); bad != nil {
 		return bad
 	}
-	if err := h.checkLaterEditions(req, &l); err != nil {
+	var rows []office.Row
+	for i := range all {
+		if err := h.checkLaterEditions(req, &all[i], editions); err != nil {
+			return err
+		}
+		one := f
+		one.List = all[i].ID
+		rows = append(rows, h.RowIn(rules.ListShard, &one))
+	}
+	last := len(rows) - 1
+	if rows[last].Awaits() {
+		return req.Propose(rows)
+	}
+	if err := h.commit(req.Context, rows[:last]); err != nil {
 		return err
 	}
-	return req.SubmitOne(h.RowIn(rules.ListShard, f))
+	return req.SubmitOne(rows[last])
 }
 
 func sameSender(a, b string) bool {
 	return strings.TrimLeft(a, access.Proven) == strings.TrimLeft(b, access.Proven)
 }
 
-// withdrawOwn withdraws a list that waits. The withdrawal names the list as a proposal, so it loses
-// against an approval at the other carrier.
-func (h *Handler) withdrawOwn(req *office.Request, l *rules.List, f *displaypb.ListWithdrawn) error {
+var errInForce = problem.New(problem.Conflict, "the withdrawal came too late: the list was approved at the same time, and is in force already",
+	"send the withdrawal again: it then waits for a second person")
+
+// withdrawOwn withdraws a list that waits, and its twins before it. Each withdrawal names its list as a
+// proposal, so it loses against an approval at the other carrier.
+func (h *Handler) withdrawOwn(req *office.Request, all []rules.List, f displaypb.ListWithdrawn) error {
+	l, own := &all[0], f
 	evidence := strings.TrimSpace(approvals.ListID(l.ID, approvals.Seen{}) + " " + f.Evidence)
-	f.Evidence, f.Approver = strings.ToValidUTF8(evidence[:min(len(evidence), rules.MaxSentence)], ""), ""
+	own.List, own.Evidence, own.Approver = l.ID, strings.ToValidUTF8(evidence[:min(len(evidence), rules.MaxSentence)], ""), ""
 	if l.Opened.Parent != (displaypb.ID{}) { // its sender is of another office
 		req.Delegated = l.Opened.Source
 	}
-	row := h.RowIn(rules.ListShard, f)
-	row.Confirm = func(r machine.Receipt) error { return h.Approvals.ConfirmListWithdrawal(req.Context, l.ID, r) }
-	return req.SubmitOne(row)
+	row := h.RowIn(rules.ListShard, &own)
+	row.Confirm = func(r machine.Receipt) error {
+		switch out := r.Rows[0]; {
+		case out.Code == rules.CodeTwoPeople:
+			return errInForce
+		case out.Status == machine.Rejected && len(all) > 1:
+			return h.Explain(out.Code)
+		case out.Status == machine.Rejected:
+			return nil // the answer says so
+		}
+		return h.Approvals.ConfirmListWithdrawal(req.Context, l.ID, r)
+	}
+	if len(all) == 1 {
+		return req.SubmitOne(row)
+	}
+	receipt, err := h.Intake.One(req.Context, web.Options{Ack: machine.Committed}, row.Row)
+	if err == nil {
+		err = row.Confirm(receipt)
+	}
+	if err != nil {
+		return err
+	}
+	return h.withdrawOwn(req, all[1:], f)
 }
 
 // checkLaterEditions refuses to withdraw a list that a later edition of release 0.2 rests on.
-func (h *Handler) checkLaterEditions(req *office.Request, l *rules.List) error {
-	editions, err := h.editions(req.Context, l.Opened.Source, l.Opened.Reference)
-	if err != nil || l.Approved == nil || l.Withdrawn != nil {
-		return err
+func (h *Handler) checkLaterEditions(req *office.Request, l *rules.List, editions []rules.List) error {
+	if l.Approved == nil || l.Withdrawn != nil {
+		return nil
 	}
 	for _, later := range editions {
 		if later.Opened.At <= l.Opened.At || later.Approved == nil || later.Withdrawn != nil {

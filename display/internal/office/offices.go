@@ -96,7 +96,7 @@ func (req *Request) InCounty(p identity.Person, doc *identity.Document) error {
 	return nil
 }
 
-// counties are those of a province where a person is said to live, and where they were swabbed. Where
+// counties are those of a province where a person is at home (HomeOf), and where they were swabbed. Where
 // none is, they are where the person was found positive; else the offices that restrict them, and the
 // county in their resident's number. Joined documents are asked only where the own one says nothing.
 func (s *Snapshot) counties(p identity.Person, doc *identity.Document, province string, swabbed []string) ([]string, error) {
@@ -108,12 +108,13 @@ func (s *Snapshot) counties(p identity.Person, doc *identity.Document, province 
 			}
 		}
 	}
+	since := s.Office.RestrictedSince(s.Context, p)
 	for _, one := range s.Documents(p) {
 		v, err := s.ViewOf(one)
 		if err != nil {
 			return nil, err
 		}
-		add(&homes, core.Residence(v, s.StateOf(one), displaypb.Person(one)))
+		add(&homes, core.ResidenceAt(v, s.StateOf(one), displaypb.Person(one), since))
 		if add(&homes, swabbed...); len(homes) == 0 {
 			add(&homes, s.foundPositive(one)...)
 		}

@@ -20,14 +20,20 @@ func (s *Snapshot) MaskedOf(p identity.Person) (m Masked) {
 	return m
 }
 
-// HomeOf is the division where a person lives, as any of their documents says it; "": none does.
+// HomeOf is the division whose offices decide about a person: where they live, or lived when what
+// restricts them began. One hand sends an application, so a later one counts once they are free.
 func (s *Snapshot) HomeOf(p identity.Person) (string, error) {
+	return s.ResidenceAt(p, s.Office.RestrictedSince(s.Context, p))
+}
+
+// ResidenceAt is where a person lived at a moment, as any of their documents says it; "": none does.
+func (s *Snapshot) ResidenceAt(p identity.Person, at int64) (string, error) {
 	for _, document := range s.Documents(p) {
 		v, err := s.ViewOf(document)
 		if err != nil {
 			return "", err
 		}
-		if home := core.Residence(v, s.StateOf(document), displaypb.Person(document)); home != "" {
+		if home := core.ResidenceAt(v, s.StateOf(document), displaypb.Person(document), at); home != "" {
 			return home, nil
 		}
 	}

@@ -33,10 +33,10 @@ func (req *Request) SubmitOne(one Row) error {
 	if receipt.Rows[0].Status != machine.Rejected {
 		req.Office.CommitDocuments(req.Context, rows)
 		req.record(rows, []web.Outcome{{Status: receipt.Rows[0].Status}})
-		if one.Confirm != nil {
-			if err := one.Confirm(receipt); err != nil {
-				return err
-			}
+	}
+	if one.Confirm != nil {
+		if err := one.Confirm(receipt); err != nil {
+			return err
 		}
 	}
 	if one.Location != "" && receipt.Rows[0].Status != machine.Rejected {

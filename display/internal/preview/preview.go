@@ -84,12 +84,20 @@ func (p *Previewer) Facts(ctx context.Context, all, page []displaypb.Body, waits
 	return rows, nil
 }
 
-// List are the full rows of some people of a list. withdrawal says whether the list is to end
-// instead of coming into force.
-func (p *Previewer) List(ctx context.Context, list displaypb.ID, people []displaypb.Person, withdrawal, waits bool) (rows []Row, err error) {
+// List are the full rows of some people of a list. facts are the withdrawals of the list and
+// its twins; without any it is to come into force.
+func (p *Previewer) List(ctx context.Context, list displaypb.ID, people []displaypb.Person, facts []displaypb.Body, waits bool) (rows []Row, err error) {
 	s := p.open(ctx)
 	defer func() { err = errors.Join(err, s.held.Close()) }()
-	s.list, s.listInForce = list, !withdrawal
+	withdrawal := len(facts) > 0
+	if !withdrawal {
+		s.approved = list
+	}
+	for _, f := range facts {
+		if w, ok := f.(*displaypb.ListWithdrawn); ok {
+			s.withdrawn = append(s.withdrawn, w.List)
+		}
+	}
 	for _, person := range people {
 		for _, f := range Listed(s.held, list, person) {
 			row := p.Brief(f)
@@ -141,8 +149,8 @@ type scenario struct {
 	held   *core.Lookup
 	shards map[int]*overlay
 
-	list        displaypb.ID // zero: none is decided on
-	listInForce bool
+	approved  displaypb.ID   // a list; zero: none
+	withdrawn []displaypb.ID // lists
 }
 
 func (p *Previewer) open(ctx context.Context) *scenario {
@@ -178,15 +186,20 @@ func (s *scenario) InForce(list displaypb.ID, at int64) (approver string, ok boo
 
 // RowInForce implements rowset.Lists.
 func (s *scenario) RowInForce(row rowset.Row) (approver string, ok bool) {
-	if row.List == s.list {
-		return kinds.Awaited, s.listInForce && row.WithdrawnAt == 0
+	if row.List == s.approved || slices.Contains(s.withdrawn, row.List) {
+		return kinds.Awaited, row.List == s.approved && row.WithdrawnAt == 0
 	}
 	return s.Codes.Lists.RowInForce(row)
 }
 
 // Undone implements rowset.Lists.
 func (s *scenario) Undone(list displaypb.ID) bool {
-	return list == s.list && !s.listInForce || s.Codes.Lists.Undone(list)
+	return slices.Contains(s.withdrawn, list) || s.Codes.Lists.Undone(list)
+}
+
+// Opening implements rowset.Lists.
+func (s *scenario) Opening(list displaypb.ID) *displaypb.ListOpened {
+	return s.Codes.Lists.Opening(list)
 }
 
 func (s *scenario) reread(p identity.Person, into *rules.State) {

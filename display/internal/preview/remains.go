@@ -47,9 +47,13 @@ func describe(v *colour.Verdict) string {
 	return "the code is " + v.Colour.String() + " and the risk level " + v.Level.String() + ", because of " + strings.Join(reasons, ", ")
 }
 
+var errEnded = problem.New(rest.CodeOutsidePeriod, "the restriction had ended before it was approved, so it does not restrict the person",
+	"if they are still to be restricted, propose it again with a later end")
+
 // Remark adds to the outcome of each row that is meant to free somebody what still restricts them
 // once all rows that were not refused count. So a committed row without a remark has made its person
 // plain green. The rows may be committed, or wait; an outcome that has words of its own waits.
+// A restriction that has ended while it waited gets a remark too.
 func (p *Previewer) Remark(ctx context.Context, rows []intake.Row, outcomes []web.Outcome) {
 	var facts []displaypb.Body
 	var people []identity.Person
@@ -58,6 +62,9 @@ func (p *Previewer) Remark(ctx context.Context, rows []intake.Row, outcomes []we
 		f, err := displaypb.Decode(row.Command)
 		if err != nil || outcomes[i].Status != machine.Accepted {
 			continue
+		}
+		if r, ok := f.(*displaypb.Restricted); ok && r.Until <= p.Codes.Now() && outcomes[i].Code == "" && outcomes[i].Problem == nil {
+			outcomes[i].Code, outcomes[i].Problem = rest.CodeOutsidePeriod, errEnded
 		}
 		facts = append(facts, f)
 		if brief := p.Brief(f); frees(brief.Kind) && brief.Person != "" {

@@ -46,7 +46,7 @@ func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
 	}
 	if !known {
 		if bad := req.Visit.Over(kinds.Province); bad != nil {
-			return problem.New(bad.Code, "it is not known in which county this person lives or was swabbed, so the province discharges them", "name them by their resident's number, or enter their application with POST /v1/citizens first")
+			return problem.New(bad.Code, "it is not known in which county this person lives or was swabbed, so the province discharges them", "name them by their resident's number, or have an officer of the province send it")
 		}
 		req.Offices = append(req.Offices, kinds.Province)
 	}

@@ -2,6 +2,7 @@ package restrictions
 
 import (
 	"bytes"
+	"math"
 	"net/http"
 	"slices"
 
@@ -11,6 +12,7 @@ import (
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approvals"
+	"qianma/display/internal/decisions"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/office"
 	"qianma/display/internal/rest"
@@ -28,16 +30,16 @@ type Release struct {
 }
 
 // ReleaseRow is the row that lifts restrictions of one person, for good under their
-// references.
-func ReleaseRow(snap *office.Snapshot, in *Release, p identity.Person, named []displaypb.ID) office.Row {
+// references. It leaves the spared ones, which are about later events.
+func ReleaseRow(snap *office.Snapshot, in *Release, p identity.Person, named []displaypb.ID, spared ...displaypb.ID) office.Row {
 	return releaseOf(snap, &displaypb.Released{
 		Person: displaypb.Person(p), Reason: in.Reason, Evidence: in.Evidence, Operator: in.Operator, Approver: in.Approver, Source: in.Source, At: snap.At,
 		Restrictions: slices.Clone(named),
-	})
+	}, spared...)
 }
 
-func releaseOf(snap *office.Snapshot, f *displaypb.Released) office.Row {
-	here := closeReferences(snap, f)
+func releaseOf(snap *office.Snapshot, f *displaypb.Released, spared ...displaypb.ID) office.Row {
+	here := closeReferences(snap, f, spared)
 	slices.SortFunc(f.Restrictions, func(a, b displaypb.ID) int { return bytes.Compare(a[:], b[:]) })
 	one := snap.Office.RowOf(f)
 	one.AllKnown = here
@@ -309,22 +311,53 @@ func (h *Handler) release(req *office.Request, in *releaseInput) error {
 	return req.Submit(rows)
 }
 
-// closeReferences adds to a release the references of what it names, so that a list
-// that is sent once more brings nothing back. It reports whether all that is named is
-// held.
-func closeReferences(snap *office.Snapshot, f *displaypb.Released) (here bool) {
+// closeReferences adds to a release the references of what it names, so that a list that is sent
+// once more brings nothing back, and then their horizons. It reports whether all that is named is held.
+func closeReferences(snap *office.Snapshot, f *displaypb.Released, spared []displaypb.ID) (here bool) {
 	s := snap.StateOf(identity.Person(f.Person))
-	named := f.Restrictions
-	for _, id := range named {
+	var references, horizons []displaypb.ID
+	here = true
+	for _, id := range f.Restrictions {
 		i := slices.IndexFunc(s.Held, func(h rules.Held) bool { return h.Is(id) })
 		if i < 0 {
-			return false
-		}
-		r := &s.Held[i].Fact
-		closed := displaypb.ReferenceID(r.Source, r.Reference, r.Level)
-		if r.Reference != "" && len(f.Restrictions) < rules.MaxNamed && !slices.Contains(f.Restrictions, closed) {
-			f.Restrictions = append(f.Restrictions, closed)
+			here = false
+		} else if r := &s.Held[i].Fact; r.Reference != "" {
+			references = append(references, displaypb.ReferenceID(r.Source, r.Reference, r.Level))
+			horizons = append(horizons, decisions.HorizonID(r, r.Level, horizonOf(snap, s, r, spared)))
 		}
 	}
-	return true
+	for _, id := range slices.Concat(references, horizons) {
+		if len(f.Restrictions) < rules.MaxNamed && !slices.Contains(f.Restrictions, id) {
+			f.Restrictions = append(f.Restrictions, id)
+		}
+	}
+	return here
+}
+
+// horizonOf is the time of the newest row that a release sees under a restriction's reference. A row
+// that waits counts if it was sent before an edition was approved: it could inherit no beginning,
+// and would look like a new event.
+func horizonOf(snap *office.Snapshot, s *rules.State, r *displaypb.Restricted, spared []displaypb.ID) (horizon int64) {
+	approved, limit := int64(0), int64(math.MaxInt64)
+	for i := range s.Held {
+		h := &s.Held[i]
+		if !decisions.Under(&h.Fact, r.Source, r.Reference) {
+			continue
+		}
+		if horizon = max(horizon, h.Fact.At); slices.Contains(spared, h.ID) {
+			limit = min(limit, h.Fact.At-1)
+		}
+		if h.List == (displaypb.ID{}) {
+			continue
+		}
+		if a := snap.Office.Lists.Find(h.List, true).Approved; a != nil {
+			approved = max(approved, a.At)
+		}
+	}
+	for i := range s.Waiting {
+		if w := &s.Waiting[i].Fact; decisions.Under(w, r.Source, r.Reference) && w.At <= approved {
+			horizon = max(horizon, w.At)
+		}
+	}
+	return min(horizon, limit)
 }

@@ -54,6 +54,19 @@ type Lists interface {
 	RowInForce(Row) (approver string, ok bool)
 	// Undone reports whether two people have withdrawn a list that was in force.
 	Undone(list displaypb.ID) bool
+	// Opening is that of a list; nil: it is not known.
+	Opening(list displaypb.ID) *displaypb.ListOpened
+}
+
+// SameUpload reports whether two editions were opened for one upload, whoever sent it and whenever.
+func SameUpload(a, b *displaypb.ListOpened) bool {
+	return a != nil && b != nil && a.Upload != displaypb.ID{} && a.Upload == b.Upload && a.Cause == b.Cause
+}
+
+// SameFile is SameUpload by the ids of the editions.
+func SameFile(lists ByTime, a, b displaypb.ID) bool {
+	exact, ok := lists.(Lists)
+	return ok && a != displaypb.ID{} && b != displaypb.ID{} && SameUpload(exact.Opening(a), exact.Opening(b))
 }
 
 // ByTime is a rules.Lists.

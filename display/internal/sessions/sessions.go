@@ -139,30 +139,34 @@ func (h *Handler) permit(read reader, d device, p identity.Person) (access.Calle
 	return d.caller(p), err
 }
 
-// SlipUsedAt is when a slip last signed in a person, or the owner, on the device of a pass; 0: none
-// did. A device that was shut out is refused, though its pass has minutes left.
-func (h *Handler) SlipUsedAt(ctx context.Context, c *access.Caller, p identity.Person) (at int64, err error) {
+// SlipOf is the slip that last signed in a person, or the owner, on the device of a pass. A device
+// that was shut out is refused, though its pass has minutes left.
+func (h *Handler) SlipOf(ctx context.Context, c *access.Caller, p identity.Person) (last core.Slip, err error) {
 	d, ok := deviceIn(c)
 	if !ok {
-		return 0, nil
+		return last, nil
 	}
 	read := h.newest(ctx)
 	if _, err := h.permit(read, d, p); err != nil {
-		return 0, err
+		return last, err
 	}
 	for _, one := range []identity.Person{d.owner, p} {
 		err := read(h.ShardOf(one), func(r machine.Reader) {
 			for _, s := range live(r, displaypb.Person(one), d.id[:], h.Now()) {
-				if s.Proof == bySlip {
-					at = max(at, s.At)
+				if s.Proof != bySlip || s.At < last.UsedAt {
+					continue
+				}
+				last = core.Slip{UsedAt: s.At}
+				if slip := slipOf(r, s.Person, s.Slip); slip != nil {
+					last.Issuer = slip.Issuer
 				}
 			}
 		})
 		if err != nil {
-			return 0, err
+			return last, err
 		}
 	}
-	return at, nil
+	return last, nil
 }
 
 // guardianOf is the zero Person for somebody who has none.

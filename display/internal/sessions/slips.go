@@ -56,7 +56,7 @@ func (h *Handler) issueSlip(req *office.Request, in *slipInput) error {
 	if bad := v.Person(p); bad != nil {
 		return bad
 	}
-	if err := citizens.MayApplyFor(req, h.codes, p, in.Document); err != nil {
+	if err := citizens.MayApplyFor(req, p, in.Document); err != nil {
 		return err
 	}
 	slip, err := newSlip()

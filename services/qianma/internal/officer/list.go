@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"qianma/cluster/access"
 	"qianma/services/qianma/internal/province"
 	"qianma/services/qianma/internal/term"
 )
@@ -153,7 +154,11 @@ func (c *Client) Tell(ctx context.Context, out *term.Output, list string) error 
 	case l.Rows == 0:
 		out.Println("  nothing is new: there is nothing to approve")
 	default:
-		out.Printf("  it waits until a second person puts it in force: qianma list approve %s --rows %d --approver NAME\n", l.List, l.Rows)
+		who := "--approver NAME"
+		if strings.HasPrefix(l.Operator, access.Proven) { // a name would prove nobody
+			who = "--pass FILE"
+		}
+		out.Printf("  it waits until a second person puts it in force: qianma list approve %s --rows %d %s\n", l.List, l.Rows, who)
 	}
 	return nil
 }
