@@ -59,15 +59,22 @@ func newClient(p Province, cast uint64, m *oracle.Model) (*client, error) {
 		province: p, model: m, cast: cast, passes: map[string]pass{}, pseudonyms: map[oracle.Person]string{},
 		shown: [2]map[oracle.Person]oracle.Code{{}, {}}, proposals: map[int]proposal{}, lists: map[int]string{}, swabs: map[int]swabbing{}, reports: map[int]object{},
 	}
-	for i, person := range people {
-		document := object{"kind": "passport", "country": "FRA", "number": fmt.Sprintf("M%07d%d", cast%1e7, i)}
+	for _, person := range people {
 		var resolved struct{ Person string }
-		c.must(c.send(clerk, catalog.Display, "/v1/persons/resolve", object{"document": document})).into(c, &resolved)
+		c.must(c.send(clerk, catalog.Display, "/v1/persons/resolve", object{"document": c.document(person)})).into(c, &resolved)
 		c.pseudonyms[person] = resolved.Person
-		c.must(c.send(hands[string(person)], catalog.Display, "/v1/citizens", object{"document": document, "name": string(person), "division": homes[person]}))
+		c.must(c.send(hands[string(person)], catalog.Display, "/v1/citizens", c.application(person, homes[person])))
 	}
 	c.resetRules()
 	return c, cmp.Or(c.err, p.Settle())
+}
+
+func (c *client) document(p oracle.Person) object {
+	return object{"kind": "passport", "country": "FRA", "number": fmt.Sprintf("M%07d%d", c.cast%1e7, slices.Index(people, p))}
+}
+
+func (c *client) application(p oracle.Person, home oracle.Office) object {
+	return object{"document": c.document(p), "name": string(p), "division": home}
 }
 
 // name makes a history's name for something differ from those of other histories.

@@ -53,6 +53,18 @@ var peopleVerbs = []verb{
 	}),
 	pairing("part", "/v1/partings", func(d *dice) [2]oracle.Person { return pick(d, d.m.Joins()...) }),
 	{
+		name: "move", weight: 1, needs: "person to",
+		draw: func(d *dice, a Args) string {
+			d.sometimes(1, a, "to", yunyan, nanming)
+			return theirOwn(d, a)
+		},
+		model: func(m *oracle.Model, by oracle.Hand, a Args) oracle.Answer {
+			return m.Move(by, a.person(), oracle.Office(a["to"]))
+		},
+		send: func(c *client, a Args) reply {
+			return c.display("/v1/citizens", c.application(a.person(), oracle.Office(a["to"])))
+		},
+	}, {
 		name: "declare", weight: 2, needs: "person what",
 		draw: func(d *dice, a Args) string {
 			d.sometimes(1, a, "what", "symptoms", "contact")

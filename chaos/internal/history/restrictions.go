@@ -31,7 +31,7 @@ func (d *dice) order(a Args) string {
 func (a Args) order() oracle.Order {
 	return oracle.Order{
 		Source: oracle.Office(a["source"]), Reference: a["reference"], Reason: a["reason"],
-		Level: levelOf(a["level"]), Hours: a.number("hours"), Negatives: a.number("negatives"),
+		Level: levelOf(a["level"]), Hours: a.number("hours"), Negatives: a.number("negatives"), Anew: a["anew"] != "",
 	}
 }
 
@@ -55,6 +55,9 @@ func (c *client) row(p oracle.Person, o oracle.Order) object {
 	}
 	if o.Hours != 0 {
 		row["until"] = c.province.Now().Add(time.Duration(o.Hours) * time.Hour)
+	}
+	if o.Anew {
+		row["from"] = c.now()
 	}
 	if o.Negatives != 0 {
 		row["ends_with"] = object{"negatives": o.Negatives}
@@ -130,6 +133,16 @@ func (c *client) sendRows(n int, people []oracle.Person, evidence string) reply 
 	return c.display("/v1/lists/rows/batch", object{"rows": rows})
 }
 
+// upload opens the step's list for the file that a step has first sent, and sends its rows.
+func (c *client) upload(file int, o oracle.Order, people []oracle.Person, evidence string) reply {
+	opened := c.display("/v1/lists", with(object{"source": string(o.Source), "reference": c.name(o.Reference), "reason": o.Reason, "upload": c.name(file)}))
+	if opened.answer() == oracle.Refused {
+		return opened
+	}
+	c.lists[c.step.N] = path.Base(opened.location)
+	return c.sendRows(c.step.N, people, evidence)
+}
+
 var listVerbs = []verb{{
 	name: "upload", weight: 7, needs: "people reason reference",
 	draw: func(d *dice, a Args) string {
@@ -141,6 +154,7 @@ var listVerbs = []verb{{
 			if p := string(pick(d, people...)); !strings.Contains(a["people"]+",", p+",") {
 				a["people"] += "," + p
 			}
+			d.sometimes(4, a, "anew", "yes")
 			return d.hand("officer", order.Source)
 		}
 		return d.order(a)
@@ -149,12 +163,30 @@ var listVerbs = []verb{{
 		return m.Upload(by, a.people(), a.order())
 	},
 	send: func(c *client, a Args) reply {
-		opened := c.display("/v1/lists", with(object{"source": a["source"], "reference": c.name(a["reference"]), "reason": a["reason"], "upload": c.evidence()}))
-		if opened.answer() == oracle.Refused {
-			return opened
-		}
-		c.lists[c.step.N] = path.Base(opened.location)
-		return c.sendRows(c.step.N, a.people(), a["evidence"])
+		return c.upload(c.step.N, a.order(), a.people(), a["evidence"])
+	},
+}, {
+	name: "upload-again", weight: 12, needs: "list",
+	draw: about("list", (*oracle.Model).Hidden, func(d *dice, _ Args, l oracle.Matter) string { return pick(d, l.Maker, d.hand("officer", l.Office)) }),
+	model: func(m *oracle.Model, by oracle.Hand, a Args) oracle.Answer {
+		return m.UploadAgain(by, a.number("list"))
+	},
+	send: func(c *client, a Args) reply {
+		order, people := c.model.OrderOf(a.number("list"))
+		return c.upload(a.number("list"), order, people, "")
+	},
+}, {
+	name: "drop-row", weight: 2, needs: "list person",
+	draw: about("list", waitingLists, func(d *dice, a Args, l oracle.Matter) string {
+		_, people := d.m.OrderOf(l.N)
+		a["person"] = cmp.Or(string(pick(d, people...)), d.person())
+		return d.mostly(l.Maker, "officer")
+	}),
+	model: func(m *oracle.Model, by oracle.Hand, a Args) oracle.Answer {
+		return m.Drop(by, a.number("list"), a.person())
+	},
+	send: func(c *client, a Args) reply {
+		return c.display("/v1/lists/"+c.lists[a.number("list")]+"/rows/withdrawal", object{"person": c.who(a["person"])})
 	},
 }, {
 	name: "add-rows", weight: 4, needs: "list people",

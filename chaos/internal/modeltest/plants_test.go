@@ -69,7 +69,7 @@ var plants = map[string][]overlay.Edit{
 		{File: "display/internal/restrictions/input.go", From: `f.Scope = "province"`, To: `f.Scope = map[bool]string{false: "province", true: f.Source}[PLANTED]`},
 	},
 	"a-county-withdraws-anothers-list": {
-		unless("display/internal/lists/withdraw.go", "f)\n\t}\n\tif bad := req.Visit.Over(l.Opened.Source); bad != nil"),
+		unless("display/internal/lists/withdraw.go", "all, f)\n\t}\n\tif bad := req.Visit.Over(l.Opened.Source); bad != nil"),
 		first("display/rules/kinds.go", "if l := ListOf(held.Reader(displaypb.Person{}), f.List); l.Opened != nil {", "return nil"),
 	},
 	"a-county-refuses-anothers-appeal": {

@@ -3,6 +3,7 @@ package oracle
 import (
 	"fmt"
 	"slices"
+	"time"
 )
 
 // appeal is against what one office has to answer for under one document.
@@ -35,7 +36,7 @@ func (m *Model) Appeal(by Hand, p Person, step int, joined Person) Answer {
 		a.rows = append(a.rows, r)
 	}
 	for _, t := range where(m.positives(p), func(t test) bool { return all || t.n == step }) {
-		a := to(p, m.homes[p])
+		a := to(p, m.home(p))
 		a.positives = append(a.positives, t)
 	}
 	if j := m.joinOf(p, joined); j != nil {
@@ -46,7 +47,7 @@ func (m *Model) Appeal(by Hand, p Person, step int, joined Person) Answer {
 		return slices.ContainsFunc(made, func(b *appeal) bool { return a != b && a.office == b.office })
 	})
 	switch {
-	case twice, len(open) > 3, !all && len(made) != 1, by.Is("officer"):
+	case twice, len(m.positives(p)) > 0 && m.home(p) == unsure, len(open) > 3, !all && len(made) != 1, by.Is("officer"):
 		return Unspecified
 	case len(made) == 0, !by.isPerson(p):
 		return Refused
@@ -86,16 +87,25 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 		}
 		lifts = append(lifts, now...)
 	}
+	horizons := map[*row]time.Time{}
+	for _, r := range lifts {
+		horizons[r] = m.horizon(r)
+		for _, e := range where(m.editions(r), m.runs) {
+			if !slices.Contains(lifts, e) && slices.ContainsFunc(a.rows, func(was *row) bool { return slices.Contains(m.editions(was), e) && laterExposure(e, was) }) {
+				horizons[r] = earlier(horizons[r], e.at.Add(-time.Millisecond))
+			}
+		}
+	}
 	offices := []Office{by.Office, a.office}
 	if a.join != nil {
 		if !m.stands(a.join) {
 			return Unspecified
 		}
-		offices = append(offices, m.homes[a.join.a], m.homes[a.join.b])
+		offices = append(offices, m.home(a.join.a), m.home(a.join.b))
 	}
 	positives := where(a.positives, func(t test) bool { return m.isPositive(a.person, t) })
 	outdated := func() bool {
-		return slices.ContainsFunc(positives, func(t test) bool { return !m.isPositive(t.person, t) }) || m.open(a) && m.outlasts(a, lifts)
+		return slices.ContainsFunc(positives, func(t test) bool { return !m.isPositive(t.person, t) }) || m.open(a) && m.overtaken(a, horizons)
 	}
 	return m.propose(by, "officer", proposal{offices: offices, subject: subject, outdated: outdated, commit: func() Answer {
 		if !m.open(a) {
@@ -105,7 +115,7 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 			m.record(&a.join.parted)
 		}
 		for _, r := range lifts {
-			m.record(&r.released)
+			r.releases = append(r.releases, release{m.recorded(), horizons[r]})
 		}
 		for _, t := range positives {
 			m.record(&t.discharged)
@@ -114,18 +124,31 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 	}})
 }
 
-// following are the editions of a row that an appeal against it follows.
-func (m *Model) following(r *row) []*row {
-	return where(m.editions(r), func(e *row) bool { return e.Reason == r.Reason || e.Level <= r.Level })
+// laterExposure reports whether a row of another file begins later for the same reason.
+func laterExposure(e, was *row) bool {
+	return e.list != nil && !sameFile(e, was) && e.Reason == was.Reason && e.from.After(was.from)
 }
 
-// outlasts reports whether an edition that an appeal follows is graver than all that its acceptance lifts.
-func (m *Model) outlasts(a *appeal, lifts []*row) bool {
-	return slices.ContainsFunc(a.rows, func(r *row) bool {
-		return slices.ContainsFunc(m.following(r), func(e *row) bool {
-			lifted := slices.ContainsFunc(m.editions(e), func(l *row) bool { return slices.Contains(lifts, l) && l.Level >= e.Level })
-			return !lifted && m.now.Before(m.end(e)) && m.newest(e) && !m.closed(e)
-		})
+// following are the editions of a row that an appeal against it follows.
+func (m *Model) following(r *row) []*row {
+	return where(m.editions(r), func(e *row) bool { return (e.Reason == r.Reason || e.Level <= r.Level) && !laterExposure(e, r) })
+}
+
+// overtaken reports whether an acceptance, which releases some rows with their horizons, would leave an
+// edition that its appeal follows, or close the reference of a later exposure.
+func (m *Model) overtaken(a *appeal, lifts map[*row]time.Time) bool {
+	return slices.ContainsFunc(where(m.rows, m.runs), func(e *row) bool {
+		var closed, ended, isNew bool
+		for l, horizon := range lifts {
+			if slices.Contains(m.editions(e), l) {
+				closed, isNew = closed || l.Level >= e.Level, isNew || laterExposure(e, l)
+				ended = ended || l == e || l.Level >= e.Level && m.saw(horizon, e)
+			}
+		}
+		if slices.ContainsFunc(a.rows, func(r *row) bool { return slices.Contains(m.following(r), e) }) {
+			return !ended
+		}
+		return isNew && closed
 	})
 }
 

@@ -82,6 +82,7 @@ type Model struct {
 	rows         []*row
 	appeals      []*appeal
 	joins        []*join
+	moves        []*move
 	declarations []*declaration
 }
 
@@ -112,6 +113,11 @@ func (m *Model) knows(e event) bool {
 	return slices.ContainsFunc(e, func(o occurrence) bool {
 		return o.carrier == m.carrier || m.cutAt.IsZero() || o.at.Before(m.cutAt)
 	})
+}
+
+// first is when the event first happened, as far as this carrier can tell.
+func (m *Model) first(e event) time.Time {
+	return where(e, func(o occurrence) bool { return m.knows(event{o}) })[0].at
 }
 
 // IsCut reports whether the carriers are cut apart.

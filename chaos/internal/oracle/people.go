@@ -46,7 +46,7 @@ func (m *Model) Join(by Hand, a, b Person, part bool) Answer {
 	if a == b || part != (standing != nil) || m.pending(subject) || m.contested(subject) {
 		return Unspecified
 	}
-	offices := []Office{by.Office, m.homes[a], m.homes[b]}
+	offices := []Office{by.Office, m.home(a), m.home(b)}
 	if part {
 		offices = append(offices, standing.office)
 	}
@@ -66,6 +66,61 @@ func (m *Model) Joins() (out [][2]Person) {
 		out = append(out, [2]Person{j.a, j.b})
 	}
 	return out
+}
+
+// move is an application for a code in another county.
+type move struct {
+	n      int
+	person Person
+	to     Office
+	made   event
+}
+
+// Move is for the person.
+func (m *Model) Move(by Hand, p Person, to Office) Answer {
+	switch {
+	case by.Is("officer"):
+		return Unspecified
+	case !by.isPerson(p):
+		return Refused
+	}
+	m.moves = append(m.moves, &move{m.step, p, to, m.recorded()})
+	return Done
+}
+
+// unsure is the county of a person of whom the manual does not say it. Nothing is sent for it.
+const unsure Office = "?"
+
+// home is a person's county: where they live, or lived when the oldest of what restricts them began.
+func (m *Model) home(p Person) Office {
+	since, home := m.now, m.homes[p]
+	for _, r := range m.restrictions(p) {
+		since = earlier(since, r.from)
+	}
+	for _, d := range where(m.declarations, m.declared) {
+		if slices.Contains(m.documents(p), d.person) {
+			since = earlier(since, d.at)
+		}
+	}
+	for _, t := range m.colouring(p) {
+		since = earlier(since, t.sampled)
+	}
+	for _, x := range where(m.moves, func(x *move) bool { return x.person == p && m.knows(x.made) }) {
+		if !x.made[0].at.After(since) {
+			home = x.to
+		}
+		if m.Code(p).Level > Green && slices.ContainsFunc(m.tests(p), func(t test) bool { return m.blurs(p, t, x) }) {
+			return unsure
+		}
+	}
+	return home
+}
+
+// blurs reports whether a test from before a move leaves it open which came first: all that are not
+// negative do, but a person's own positive that restricts them and was reported before the move.
+func (m *Model) blurs(p Person, t test, x *move) bool {
+	plain := t.single && slices.Contains(m.positives(p), t) && !slices.ContainsFunc(t.results, func(r *result) bool { return r.n > x.n })
+	return t.n < x.n && t.outcome >= Inconclusive && !plain
 }
 
 // declaration is what a person says of their own health: "symptoms" or "contact".

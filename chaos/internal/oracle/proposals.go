@@ -22,6 +22,9 @@ type proposal struct {
 
 // propose has a decision wait, if the hand may make it.
 func (m *Model) propose(by Hand, role string, p proposal) Answer {
+	if slices.Contains(p.offices, unsure) {
+		return Unspecified
+	}
 	if !by.Is(role, p.offices...) {
 		return Refused
 	}

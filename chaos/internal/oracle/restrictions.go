@@ -13,7 +13,8 @@ type Order struct {
 	Reason    string
 	Level     Level
 	Hours     int
-	Negatives int // so many single negative tests end it
+	Negatives int  // so many single negative tests end it
+	Anew      bool // of a list: it states a beginning of its own, as after a new contact
 }
 
 // row is an order for one person.
@@ -26,7 +27,17 @@ type row struct {
 	byRule      bool
 	list        *list
 
-	imposed, released event
+	sender string
+
+	sent, dropped event // of a list's row
+	imposed       event
+	releases      []release
+}
+
+// release closes a reference. It reaches no event that began after the newest row that it saw.
+type release struct {
+	event
+	horizon time.Time
 }
 
 func (m *Model) newRow(by Hand, p Person, o Order) *row {
@@ -45,10 +56,7 @@ func (m *Model) editions(r *row) []*row {
 
 // decided reports whether a row was put in force, and not withdrawn.
 func (m *Model) decided(r *row) bool {
-	if r.list != nil {
-		return m.knows(r.list.approved) && !m.knows(r.list.withdrawn)
-	}
-	return m.knows(r.imposed)
+	return m.knows(r.imposed) && (r.list == nil || !m.withdrawn(r.list))
 }
 
 // newest reports whether a row is decided and no later edition replaces it. A rule service
@@ -59,9 +67,39 @@ func (m *Model) newest(r *row) bool {
 	})
 }
 
-// closed reports whether a release has closed the reference at the row's level.
+// closed reports whether a release has closed the reference at the row's level, so that it is refused.
 func (m *Model) closed(r *row) bool {
-	return slices.ContainsFunc(m.editions(r), func(e *row) bool { return m.knows(e.released) && e.Level >= r.Level })
+	return m.anyRelease(r, func(*row, release) bool { return true })
+}
+
+// released reports whether a release has ended the row.
+func (m *Model) released(r *row) bool {
+	return m.anyRelease(r, func(named *row, x release) bool { return named == r || m.saw(x.horizon, r) })
+}
+
+// saw reports whether a row, its event or its file lies within a horizon.
+func (m *Model) saw(horizon time.Time, r *row) bool {
+	return !r.from.After(horizon) || slices.ContainsFunc(m.editions(r), func(e *row) bool {
+		return sameFile(e, r) && m.stored(e) && !e.at.After(horizon)
+	})
+}
+
+func (m *Model) anyRelease(r *row, fits func(named *row, x release) bool) bool {
+	return slices.ContainsFunc(m.editions(r), func(e *row) bool {
+		return e.Level >= r.Level && slices.ContainsFunc(e.releases, func(x release) bool { return m.knows(x.event) && fits(e, x) })
+	})
+}
+
+// horizon is the time of the newest row that a release of a row sees now: one in force, or one that
+// was sent before an edition in force was approved.
+func (m *Model) horizon(r *row) (newest time.Time) {
+	decided := where(m.editions(r), m.decided)
+	for _, e := range m.editions(r) {
+		if m.decided(e) || m.stored(e) && slices.ContainsFunc(decided, func(d *row) bool { return d.list != nil && e.at.Before(m.first(d.list.approved)) }) {
+			newest = later(newest, e.at)
+		}
+	}
+	return newest
 }
 
 // end is when a row expires, after what rule sets have shortened.
@@ -94,9 +132,10 @@ func (m *Model) testedFree(r *row) bool {
 	return false
 }
 
-func (m *Model) restricts(r *row) bool {
-	return m.now.Before(m.end(r)) && m.newest(r) && !m.closed(r) && !m.testedFree(r)
-}
+// runs reports whether a row is in force as far as time and decisions say.
+func (m *Model) runs(r *row) bool { return m.now.Before(m.end(r)) && m.newest(r) && !m.released(r) }
+
+func (m *Model) restricts(r *row) bool { return m.runs(r) && !m.testedFree(r) }
 
 // restrictions are the rows that restrict a person now, under any of their documents.
 func (m *Model) restrictions(p Person) []*row {
@@ -114,7 +153,7 @@ func (m *Model) Restrict(by Hand, p Person, o Order) Answer {
 		return Refused
 	}
 	answer := m.propose(by, "officer", proposal{offices: []Office{r.Source}, commit: func() Answer {
-		if m.closed(r) {
+		if m.released(r) {
 			return Done | Refused
 		}
 		m.record(&r.imposed)
@@ -152,9 +191,9 @@ func (m *Model) Release(by Hand, p Person, n int) Answer {
 	if len(found) != 1 {
 		return Unspecified
 	}
-	r := found[0]
+	r, horizon := found[0], m.horizon(found[0])
 	return m.propose(by, "officer", proposal{offices: []Office{by.Office, r.Source}, subject: "release " + string(r.person), commit: func() Answer {
-		m.record(&r.released)
+		r.releases = append(r.releases, release{m.recorded(), horizon})
 		return Done
 	}})
 }

@@ -287,8 +287,8 @@ func (m *Model) Discharge(by Hand, p Person, n int) Answer {
 	if len(found) == 0 {
 		return Unspecified
 	}
-	t, county := found[0], m.homes[p]
-	if !by.Office.Covers(county) {
+	t, county := found[0], m.home(p)
+	if county != unsure && !by.Office.Covers(county) {
 		county = t.booth.Office
 	}
 	return m.propose(by, "officer", proposal{offices: []Office{by.Office, county}, subject: "release " + string(p), outdated: func() bool { return !m.isPositive(t.person, t) }, commit: func() Answer {
