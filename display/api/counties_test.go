@@ -2,6 +2,7 @@ package api
 
 import (
 	"fmt"
+	"path"
 	"testing"
 	"time"
 
@@ -77,6 +78,20 @@ func TestWhoIsRestrictedKeepsTheirCounty(t *testing.T) {
 			g.answers(neighbour, "/v1/joins", joinJSON(p, somebody(1)), awaitsSomeone) // the move counts now
 		})
 	}
+}
+
+// Goal: an early `from` neither undoes an application nor says where a positive lived.
+func TestAStatedBeginningChangesNobodysCounty(t *testing.T) {
+	g, visitor := newGate(t), somebody(1)
+	p, _ := g.resident()
+	g.positive(visitor)
+	_, _, head := g.as(clerkB, "POST", "/v1/lists", `{"reference":"B1","reason":"close_contact"}`)
+	list := path.Base(head.Get("Location"))
+	g.says(clerkB, rowsPath, rowsJSON(list, `,"division":"520102","from":"2022-02-27T00:00:00Z"`, p, visitor), `"accepted":2`)
+	g.approveList(approverB, list, 2, oneTaken)
+	g.later(time.Second)
+	g.answers(clerkB, "/v1/discharges", dischargeJSON(visitor, "TUBE1", swabbedAt), scopeRefusal)
+	g.answers(clerkB, "/v1/joins", joinJSON(p, somebody(2)), scopeRefusal)
 }
 
 func TestCorrectingTheApplicationOfSomebodyRestrictedTakesTwo(t *testing.T) {

@@ -81,7 +81,7 @@ var plants = map[string][]overlay.Edit{
 		{File: "display/internal/decisions/decisions.go", From: "*displaypb.RuleSetPublished) []string { return", To: "*displaypb.RuleSetPublished) []string { if PLANTED { return nil }; return"},
 	},
 	"an-approver-signs-their-own-row": {
-		first("display/internal/approvals/lists.go", "all, err := s.cfg.Lists.Participants(ctx, p.list)", "return false, nil"),
+		first("display/internal/approvals/lists.go", "return slices.ContainsFunc(names, func(other string) bool {", "return false"),
 	},
 	"a-rule-service-softens-a-decision": {
 		unless("display/internal/restrictions/checks.go", "if row.Softens"),
@@ -92,11 +92,11 @@ var plants = map[string][]overlay.Edit{
 	},
 	"an-edition-rests-on-the-one-before": {
 		first("display/internal/lists/rows.go", "switch level, _, stated := b.snap.RuleSet.For(in.Reason); {",
-			"if known == isHeld {\nout = b.h.RowOf(&displaypb.Proposed{Person: f.Person, List: d.list, At: f.At})\n}"),
+			"if known == isHeld {\nout = b.h.RowOf(&displaypb.Proposed{Person: f.Person, List: d.list.ID, At: f.At})\n}"),
 		unless("display/internal/lists/withdraw.go", "if rests"),
 	},
 	"an-appeal-lifts-what-came-later": {
-		{File: "display/internal/appeals/appeals.go", From: "return slices.ContainsFunc(named, was.Is) &&", To: "return PLANTED || slices.ContainsFunc(named, was.Is) &&"},
+		{File: "display/internal/appeals/appeals.go", From: "return slices.ContainsFunc(named, was.Is) && (", To: "return PLANTED || slices.ContainsFunc(named, was.Is) && ("},
 	},
 	"rules-that-were-called-off-return": {
 		{File: "display/colour/ruleset.go", From: "if best == nil || !slices.ContainsFunc(sets,", To: "if best == nil || PLANTED || !slices.ContainsFunc(sets,"},

@@ -7,21 +7,24 @@ import (
 
 	"qianma/cluster/identity"
 	"qianma/display/colour"
+	"qianma/display/displaypb"
 	"qianma/display/internal/code"
+	"qianma/display/internal/core"
 )
 
 // never is the beginning of what restricts a person whom nothing does.
 const never = math.MaxInt64
 
-// RestrictedSince is core.Core.RestrictedSince. A positive counts from its result.
+// RestrictedSince is core.Core.RestrictedSince. A positive counts from its result, and a
+// restriction from no earlier than it was sent.
 func RestrictedSince(codes *code.Handler) func(context.Context, identity.Person) int64 {
 	return func(ctx context.Context, p identity.Person) int64 {
-		since := int64(never)
+		since, now := int64(never), codes.Now()
+		var reasons []colour.Reason
 		codes.Evaluate(ctx, p, func(c *code.Evaluation) {
-			now := codes.Now()
 			for _, r := range c.Verdict.Reasons {
 				if restricts(r) && r.Code != colour.Positive && r.Code != colour.PoolPositive {
-					since = min(since, cmp.Or(r.Since, now))
+					reasons = append(reasons, r)
 				}
 			}
 			for _, t := range c.Positives() { // a reason tells of one alone
@@ -29,8 +32,27 @@ func RestrictedSince(codes *code.Handler) func(context.Context, identity.Person)
 			}
 			since = min(since, DeclaredSince(c, now))
 		})
+		held := codes.OpenLookup(ctx)
+		defer held.Close() // what cannot be read counts from its stated beginning
+		for _, r := range reasons {
+			since = min(since, cmp.Or(began(codes, held, p, r), r.Since, now))
+		}
 		return since
 	}
+}
+
+// began is core.Began of the restrictions that a reason stands for; 0: it stands for none.
+func began(codes *code.Handler, held *core.Lookup, p identity.Person, r colour.Reason) (at int64) {
+	for _, document := range append([]identity.Person{p}, codes.Joined(p, held.State(displaypb.Person(p)), core.Basis{}).Persons...) {
+		s := held.State(displaypb.Person(document))
+		for i := range s.Held {
+			if h := &s.Held[i]; h.Fact.From == r.Since && h.Fact.Source == r.Source {
+				one := core.Began(s, h)
+				at = min(cmp.Or(at, one), one)
+			}
+		}
+	}
+	return at
 }
 
 // DeclaredSince is the time of the oldest declaration that colours a code; math.MaxInt64: none does.

@@ -377,7 +377,7 @@ func ResidenceAt(r machine.Reader, s *rules.State, p displaypb.Person, at int64)
 	}
 	var newest int64
 	for i := range s.Held {
-		if h := &s.Held[i]; h.List != (displaypb.ID{}) && h.Fact.At > newest && h.Fact.From <= at {
+		if h := &s.Held[i]; h.List != (displaypb.ID{}) && h.Fact.At > newest && (at == math.MaxInt64 || Began(s, h) <= at) {
 			if said := rules.RowDivision(r, h); said != "" {
 				division, newest = said, h.Fact.At
 			}

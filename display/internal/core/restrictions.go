@@ -1,12 +1,14 @@
 package core
 
 import (
+	"slices"
 	"strconv"
 	"time"
 
 	"qianma/cluster/mishap"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
+	"qianma/display/internal/decisions"
 	"qianma/display/rules"
 )
 
@@ -49,6 +51,18 @@ func RuleRef(name string, version uint32) string {
 // releases say.
 func InForce(h *rules.Held, now int64) bool {
 	return h.ReleasedAt == 0 && now >= h.Fact.From && now < h.End()
+}
+
+// Began is when a restriction began to colour a code: its stated beginning, unless the first edition
+// with that came later.
+func Began(s *rules.State, h *rules.Held) int64 {
+	first := h.Fact.At
+	for _, e := range slices.Concat(s.Held, s.Waiting) {
+		if e.Fact.From == h.Fact.From && decisions.Under(&e.Fact, h.Fact.Source, h.Fact.Reference) {
+			first = min(first, e.Fact.At)
+		}
+	}
+	return max(first, h.Fact.From)
 }
 
 // AppendRestrictions adds what is imposed on a document and neither released nor
