@@ -1,6 +1,8 @@
 package access
 
 import (
+	"crypto/sha256"
+	"encoding/hex"
 	"slices"
 	"strings"
 	"time"
@@ -47,16 +49,24 @@ func errStanding(principal string) error {
 }
 
 // SignedIn is the pass of somebody who proved the principal's name. persons are the
-// pseudonyms that the identity provider vouches for: a citizen needs no grant for them.
+// pseudonyms that the identity provider vouches for: a citizen needs no grant for them,
+// and may have a name of any form, such as auth0|5f7c: the pass then has its digest.
 func (g *Grants) SignedIn(principal, role string, persons []string, now time.Time) (Caller, string, error) {
-	if !name(principal) {
+	self := fitPass(persons) && (role == "" || role == Self.String())
+	if !name(principal) && (!self || principal == "") {
 		return Caller{}, "", problem.New(problem.Invalid, "the identity provider names somebody in a form that no grant has", "choose another claim as principal in the provider's file: 1 to 63 letters, digits, dots, dashes and underscores")
 	}
 	g.mu.RLock()
 	defer g.mu.RUnlock()
+	if !name(principal) { // no grant has it, so none is looked for
+		sum := sha256.Sum256([]byte(principal))
+		c := Caller{Principal: Self.String() + "-" + hex.EncodeToString(sum[:16]), Roles: RolesOf(Self), Persons: persons}
+		pass, err := g.issue(c, now, 0)
+		return c, pass, err
+	}
 	c, left, ok := g.standing(principal, role, now)
 	if !ok {
-		if !fitPass(persons) || role != "" && role != Self.String() {
+		if !self {
 			return c, "", g.unsettled(errStanding(principal))
 		}
 		c = Caller{Principal: principal, Roles: RolesOf(Self), Persons: persons}

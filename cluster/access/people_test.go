@@ -1,6 +1,7 @@
 package access
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -41,7 +42,11 @@ func TestSignedInHasWhatThePersonWasGranted(t *testing.T) {
 		{"li", "officer", codes, "role_forbidden"},
 		{"li", "", []string{EveryPerson}, "role_forbidden"},
 		{"li", "", []string{"5201031990"}, "role_forbidden"},
-		{"a b", "", codes, "invalid"},
+		{"auth0|5f7c8ec7c33c6c004bbafe82", "", codes, "citizen"},
+		{"https://id.example/张/" + strings.Repeat("x", 200), "citizen", codes, "citizen"},
+		{"a b", "", nil, "invalid"},
+		{"a b", "officer", codes, "invalid"},
+		{"", "", codes, "invalid"},
 	} {
 		_, pass, err := h.grants.SignedIn(c.principal, c.role, c.persons, h.clock.Now())
 		got := ""
