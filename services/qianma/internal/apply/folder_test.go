@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -167,5 +168,39 @@ func TestServesReachesOneDisplay(t *testing.T) {
 	}
 	if got := strings.Join(told, ", "); got != "unicom-display-1 codes" {
 		t.Errorf("of %d processes were told: %q", len(configs), got)
+	}
+}
+
+// Goal: nginx sends a display for codes alone what phones and gates ask, and nothing of the office.
+func TestTheOfficePassesADisplayForCodesAlone(t *testing.T) {
+	dir := t.TempDir()
+	const more = "  u2: {carrier: unicom, address: 127.9.9.3, serves: [codes]}\n  u3: {carrier: unicom, address: 127.9.9.4}\n" +
+		"public: {unicom: 'https://a.example', mobile: 'https://b.example'}\n"
+	if _, err := applied(t, Command{Folders: true}, dir, more); err != nil {
+		t.Fatal(err)
+	}
+	for _, carrier := range []string{"unicom", "mobile"} {
+		read := func(name, pattern string) string {
+			raw, err := os.ReadFile(filepath.Join(dir, "data", "public", carrier, name))
+			found := regexp.MustCompile(pattern).FindSubmatch(raw)
+			if found == nil {
+				t.Fatalf("no %s in\n%s%v", pattern, raw, err)
+			}
+			return string(found[1])
+		}
+		servers := func(location string) string {
+			return read("upstreams.conf", `upstream `+read("locations.conf", `location `+location+` \{ proxy_pass https://(\S+);`)+` \{([^}]*)`)
+		}
+		for location, want := range map[string]bool{"/": true, `~ \S+`: true, "/v1/": false} {
+			if got := servers(location); strings.Contains(got, "127.9.9.3:") != want || !strings.Contains(got, "127.9.9.1:") || !strings.Contains(got, "127.9.9.2:") {
+				t.Errorf("%s, location %s: %s", carrier, location, got)
+			}
+		}
+		phones := regexp.MustCompile(read("locations.conf", `location ~ (\S+)`))
+		for path, want := range map[string]bool{"code": true, "verify": true, "sessions/passes": true, "restrictions": false, "persons/names": false, "lists/1": false, "approvals": false} {
+			if phones.MatchString("/v1/"+path) != want {
+				t.Errorf("/v1/%s may go to it: %t", path, !want)
+			}
+		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"qianma/cluster/atomicfile"
@@ -30,9 +31,19 @@ func savePublic(l Layout, t *topology.Topology) error {
 			outside.add(p.Carrier, p.Subsystem, p.Public)
 		}
 	}
-	err := replaceJSON(Layout(l.Public()).Endpoints(), outside)
+	hosts, err := l.Hosts()
+	if err != nil {
+		return err
+	}
+	var codesOnly []string
+	for _, h := range hosts {
+		if len(h.Serves) > 0 && !slices.Contains(h.Serves, "office") {
+			codesOnly = append(codesOnly, h.Processes...)
+		}
+	}
+	err = replaceJSON(Layout(l.Public()).Endpoints(), outside)
 	for _, carrier := range t.Carriers {
-		upstreams, locations := nginxIncludes(t, carrier)
+		upstreams, locations := nginxIncludes(t, carrier, codesOnly)
 		if locations == "" {
 			continue
 		}
@@ -45,10 +56,14 @@ func savePublic(l Layout, t *topology.Topology) error {
 	return err
 }
 
+// phonePaths are those below /v1/ that a display for codes alone is sent. One that is left out
+// goes to the others, which serve everything.
+const phonePaths = `^/v1/(code|code\.png|codes/batch|verify|keys|vaccinations|persons/resolve|doors|(citizens|declarations|sessions|access)(/.*)?)$`
+
 // nginxIncludes gives each process of a carrier the path of its public address, and all
 // other paths to the displays: the carrier's own, or the other's when none of them answers.
-// Both texts are empty where the carrier is not behind a proxy.
-func nginxIncludes(t *topology.Topology, carrier string) (upstreams, locations string) {
+// The office's paths go to no process of codesOnly. Both texts are empty where the carrier is not behind a proxy.
+func nginxIncludes(t *topology.Topology, carrier string, codesOnly []string) (upstreams, locations string) {
 	var up, loc strings.Builder
 	name := ""
 	for _, p := range t.Select(carrier, "") {
@@ -63,16 +78,27 @@ func nginxIncludes(t *topology.Topology, carrier string) (upstreams, locations s
 	if name == "" {
 		return "", ""
 	}
-	fmt.Fprintf(&up, "upstream qianma-%s {\n", carrier)
-	ownDisplays := len(t.Select(carrier, "display")) > 0
-	for _, p := range t.Select("", "display") {
-		backup := ""
-		if p.Carrier != carrier && ownDisplays {
-			backup = " backup"
-		}
-		fmt.Fprintf(&up, "    server %s fail_timeout=3s%s;\n", p.HTTP, backup)
+	all := t.Select("", "display")
+	up.WriteString(displayUpstream(carrier, carrier, all))
+	if office := slices.DeleteFunc(slices.Clone(all), func(p topology.Process) bool { return slices.Contains(codesOnly, p.Name) }); len(office) < len(all) {
+		up.WriteString(displayUpstream(carrier+"-office", carrier, office))
+		fmt.Fprintf(&loc, "location ~ %s { proxy_pass https://qianma-%s; }\n", phonePaths, carrier)
+		fmt.Fprintf(&loc, "location /v1/ { proxy_pass https://qianma-%s-office; }\n", carrier)
 	}
-	up.WriteString("    keepalive 128;\n}\n")
 	const head = "# Written by qianma apply. Copy it again after hosts have changed.\n"
 	return head + up.String(), fmt.Sprintf("%sserver_name %s;\n%slocation / { proxy_pass https://qianma-%s; }\n", head, name, loc.String(), carrier)
+}
+
+// displayUpstream has the displays of a carrier, and the others for when none of them answers.
+func displayUpstream(name, carrier string, displays []topology.Process) string {
+	text := "upstream qianma-" + name + " {\n"
+	own := slices.ContainsFunc(displays, func(p topology.Process) bool { return p.Carrier == carrier })
+	for _, p := range displays {
+		backup := ""
+		if p.Carrier != carrier && own {
+			backup = " backup"
+		}
+		text += fmt.Sprintf("    server %s fail_timeout=3s%s;\n", p.HTTP, backup)
+	}
+	return text + "    keepalive 128;\n}\n"
 }
