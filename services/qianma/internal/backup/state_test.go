@@ -268,3 +268,18 @@ func TestArchivedAuditLogsAreCopiedOnce(t *testing.T) {
 		t.Errorf("the audit log has %d entries: %s, %v", n, fault, err)
 	}
 }
+
+// Goal: a backup of format 2 gives its facts, and what the next one is judged by: the keys for
+// names, and the record that ends last.
+func TestBackupOfRelease03WithFacts(t *testing.T) {
+	o, err := openBackup(folder{directory("testdata/0.3-facts")}, "", "", "testdata/0.3-facts/backup.key")
+	check(t, err)
+	check(t, walk(o.f, o.Backup, o.id, nil, nil))
+	if o.Facts() != 3 || !reflect.DeepEqual(o.NameKeys, []string{"0a1b2c3d"}) || len(o.Records) != 1 || len(o.Audit) != 1 || !o.Audit[0].Lost {
+		t.Fatalf("%+v", o.Backup)
+	}
+	lines, err := o.f.decrypt(o.Records[0].File, o.id)
+	if r := o.Records[0]; err != nil || r.Last != sum(lines) || !r.Until.Equal(time.Date(2030, 1, 2, 3, 4, 5, 0, time.UTC)) {
+		t.Errorf("%+v, %v", r, err)
+	}
+}
