@@ -234,8 +234,11 @@ func (c *Restore) hand(ctx context.Context, w *world.World, calls member.Calls, 
 				continue
 			}
 			m, failed := w.Marks(ctx, leader)
-			if failed == nil && m.Origins[o.String()].Seq >= blocks[len(blocks)-1].Last() {
-				return false, nil
+			if last := blocks[len(blocks)-1]; failed == nil && m.Origins[o.String()].Seq >= last.Last() {
+				if err = sameHistory(ctx, calls, leader, last); err == nil || problem.Is(err, problem.Conflict) {
+					return false, err
+				}
+				continue
 			}
 			if err = member.Restore(ctx, calls, leader, int(o.Shard), blocks); err == nil {
 				return true, nil
@@ -250,4 +253,17 @@ func (c *Restore) hand(ctx context.Context, w *world.World, calls member.Calls, 
 			return false, problem.Wrap(errors.Join(err, ctx.Err()), problem.Unavailable, "nobody leads "+o.Subsystem+" to take the facts in", "qianma status says why; restoring again goes on from here")
 		}
 	}
+}
+
+// sameHistory proves that a process which is as far as a block holds that very block, and so by
+// its digest all before it. Numbers alone would take other facts at the same addresses for these.
+func sameHistory(ctx context.Context, calls member.Calls, process string, b fact.Block) error {
+	held, err := member.Facts{Shard: int(b.Origin.Shard), Origin: b.Origin.String(), After: b.First - 1, Bytes: 1}.Ask(ctx, calls, process)
+	switch {
+	case err != nil || len(held) == 0:
+		return problem.Wrap(err, problem.Unavailable, process+" does not hand out its facts", "restore again")
+	case held[0].Mark() != b.Mark():
+		return problem.New(problem.Conflict, "the province holds other facts than the backup at the same addresses", "restore into a new directory, and compare")
+	}
+	return nil
 }

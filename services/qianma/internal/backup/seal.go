@@ -41,7 +41,10 @@ func unseal(raw []byte, id keyring) ([]byte, error) {
 		return nil, err
 	}
 	defer z.Close()
-	out, err := io.ReadAll(io.LimitReader(z, pieceMax))
+	out, err := io.ReadAll(io.LimitReader(z, pieceMax+1))
+	if len(out) > pieceMax {
+		err = errors.New("it is larger than any that is written")
+	}
 	if err != nil {
 		return nil, fmt.Errorf("a piece of the backup cannot be read: %w", err)
 	}

@@ -269,7 +269,7 @@ func (o *opened) handRecords(ctx context.Context, w *world.World) error {
 			return err
 		}
 		if !taken {
-			return problem.Wrap(err, problem.Conflict, "no process takes all grants and revocations of the backup",
+			return problem.Wrap(err, problem.Conflict, "the facts are restored, but no process takes all grants and revocations of the backup",
 				"they count in a province of the same name and issuers: restore into a new directory")
 		}
 	}
@@ -309,7 +309,9 @@ func (o *opened) finish(ctx context.Context, out *term.Output, w *world.World) e
 		}
 		out.Println("note: " + log.Process + " does not have an audit log of the backup, so searches miss it: it is in " + dir)
 	}
-	if err := o.handRecords(ctx, w); problem.Is(err, problem.Conflict) {
+	// Processes that began with the seed have all records that count. For others a revocation
+	// that is not taken is one that was not restored.
+	if err := o.handRecords(ctx, w); problem.Is(err, problem.Conflict) && l.Restoring() {
 		out.Println("note: " + problem.From(err).Message + ": " + problem.From(err).Fix)
 	} else if err != nil {
 		return err

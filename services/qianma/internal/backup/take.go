@@ -41,6 +41,8 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 		return err
 	case c.Keep < 0:
 		return problem.New(problem.Invalid, fmt.Sprintf("%d backups cannot be kept", c.Keep), "use --keep 1 or more, or leave it out")
+	case c.List && c.Verify:
+		return problem.New(problem.Invalid, "--list verifies nothing", "use --list or --verify")
 	case c.List:
 		return list(out, f)
 	case c.Verify:
@@ -312,6 +314,8 @@ func (t *taker) survey(ctx context.Context) (map[string]holders, error) {
 func (t *taker) chain(ctx context.Context, name string, have Chain, h holders) (Chain, error) {
 	n := slices.IndexFunc(have.Pieces, func(p Piece) bool { return !t.reuse.has(p.Blob) })
 	switch {
+	case have.Seq > 0 && h.mark.Seq == have.Seq && h.mark.Digest != have.Digest:
+		return have, errOtherHistory(nil)
 	case n < 0 && h.mark.Seq <= have.Seq:
 		return have, nil // the backup has more: these replicas were restored from it, or are behind
 	case h.mark.Seq < have.Seq:
@@ -350,7 +354,7 @@ func (t *taker) chain(ctx context.Context, name string, have Chain, h holders) (
 			err := blocks[i].Follows(at)
 			body, at = blocks[i].Append(body), blocks[i].Mark()
 			if err != nil || at.Seq == have.Seq && hex.EncodeToString(at.Digest[:]) != have.Digest {
-				return c, problem.Wrap(err, problem.Conflict, "what the replicas hold does not follow on the backup", "compare the replicas with qianma verify; if they are equal, begin a new folder")
+				return c, errOtherHistory(err)
 			}
 		}
 		if len(body) >= pieceFull || at.Seq >= h.mark.Seq {
@@ -361,6 +365,10 @@ func (t *taker) chain(ctx context.Context, name string, have Chain, h holders) (
 		}
 	}
 	return c, nil
+}
+
+func errOtherHistory(cause error) error {
+	return problem.Wrap(cause, problem.Conflict, "what the replicas hold does not follow on the backup", "compare the replicas with qianma verify; if they are equal, begin a new folder")
 }
 
 // read asks one holder after another.

@@ -1,0 +1,48 @@
+package backup
+
+import (
+	"testing"
+
+	"qianma/chaos/world"
+	"qianma/cluster/problem"
+	"qianma/services/qianma/internal/province"
+	"qianma/services/qianma/internal/term"
+)
+
+// Goal: as many other facts at the same addresses pass neither for backed up nor for restored.
+func TestOtherFactsOfTheSameNumber(t *testing.T) {
+	w := begin(t)
+	w.s.grow(5)
+	w.backup()
+	other := &store{}
+	other.grow(5)
+	k, last := w.taker()
+	if _, err := k.chain(t.Context(), origin, last.Origins[origin], other.holders()); !problem.Is(err, problem.Conflict) {
+		t.Errorf("backup: %v", err)
+	}
+	check(t, sameHistory(t.Context(), w.s, "a", w.s.blocks[3]))
+	if err := sameHistory(t.Context(), other, "a", w.s.blocks[3]); !problem.Is(err, problem.Conflict) {
+		t.Errorf("restore: %v", err)
+	}
+}
+
+func TestAListIsNoVerification(t *testing.T) {
+	c := Command{Folder: t.TempDir(), List: true, Verify: true}
+	if err := c.Run(t.Context(), term.New(t.Output(), t.Output())); !problem.Is(err, problem.Invalid) {
+		t.Error(err)
+	}
+}
+
+// Goal: a restore fails whose revocations no process has.
+func TestRecordsThatNobodyTakes(t *testing.T) {
+	h, _ := makeHome(t, t.TempDir(), province.Wish{Name: "x"})
+	o, err := openBackup(folder{directory("testdata/0.3")}, "", h.Layout, "testdata/0.3/backup.key")
+	check(t, err)
+	w, err := world.Open(string(h.Layout))
+	check(t, err)
+	defer w.Close()
+	w.Topology.Processes = nil
+	if err := o.finish(t.Context(), term.New(t.Output(), t.Output()), w); !problem.Is(err, problem.Conflict) {
+		t.Error(err)
+	}
+}
