@@ -14,9 +14,9 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// floor is how many facts of each origin the backup has that the province was made from; empty
-// where there was none. A replica or middle store with fewer knows nothing that a colour may
-// rest on. So a restore ends when its facts are there, and no process has to be told.
+// floor is how many facts of each origin the province is known to have had: by the backup that
+// it was made from, and by topology.Held. A replica or middle store with fewer knows nothing that
+// a colour may rest on. So a restore ends when its facts are there, and no process has to be told.
 type floor map[fact.Origin]uint64
 
 func loadFloor(dir string) (floor, error) {
@@ -50,12 +50,16 @@ func (f floor) tests() (marks pb.Marks) {
 	return marks
 }
 
-// heard is the node's Heard, and zero while the replica lacks facts of the backup.
+// heard is the node's Heard, and zero while the replica lacks facts of the floor.
 func (s *Service) heard(shard int) time.Time {
+	if s.reached[shard].Load() {
+		return s.Heard(shard)
+	}
 	for o, seq := range s.floor {
 		if o.Subsystem == "display" && int(o.Shard) == shard && s.Replica.Marks(shard)[o].Seq < seq {
 			return time.Time{}
 		}
 	}
+	s.reached[shard].Store(true)
 	return s.Heard(shard)
 }

@@ -16,6 +16,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"qianma/cluster/gossip"
 	"qianma/cluster/identity"
@@ -36,9 +37,10 @@ const PersonKey = "person.key"
 // end, Close ends it.
 type Service struct {
 	*node.Node
-	source *source.Source
-	kept   *source.Copy
-	floor  floor
+	source  *source.Source
+	kept    *source.Copy
+	floor   floor
+	reached []atomic.Bool // by shard: the replica has the floor's facts
 
 	api       *api.API
 	proposals *api.Proposals
@@ -99,7 +101,7 @@ func OpenWithReader(cfg node.Config, pages *web.Static, lists api.ListReader) (*
 	if err != nil {
 		return nil, err
 	}
-	s := &Service{Node: n, floor: floor}
+	s := &Service{Node: n, floor: n.Expect(floor), reached: make([]atomic.Bool, n.Replica.Shards())}
 	if err := s.openSource(); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}

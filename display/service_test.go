@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"qianma/cluster/fact"
+	"qianma/cluster/feed/feedtest"
 	"qianma/cluster/identity"
 	"qianma/cluster/leaktest"
 	"qianma/cluster/mux"
@@ -264,5 +265,47 @@ func TestNoGreenBeforeTheFactsOfABackup(t *testing.T) {
 	a = p.show("unicom-display-2", person, func(a api.Answer) bool { return a.Data.RestrictionsAsOf != nil })
 	if a.Colour == "green" || a.Nucleic != nil {
 		t.Errorf("without the tests: %+v", a)
+	}
+}
+
+// Goal: a province that has lost its replicas at both carriers does not show a restricted person
+// as green, and one that has lost them at one carrier recovers by itself.
+func TestNoGreenAfterTheLossOfAllDisks(t *testing.T) {
+	p := newProvince(t)
+	defer p.middleStore("unicom-middlestore-1")()
+	restartWithout := func(carriers ...string) {
+		p.close()
+		for _, carrier := range carriers {
+			for _, proc := range p.top.Select(carrier, "display") {
+				must(t, os.RemoveAll(filepath.Join(p.dir, proc.Name)))
+			}
+		}
+		p.open("unicom")
+		p.open("mobile")
+	}
+	restartWithout()
+	restricted, free := identity.Person{1, 2, 3}, identity.Person{4, 5, 6}
+	p.ask("unicom-display-2", "POST", "/v1/restrictions?ack=replicated&wait=30s", fmt.Sprintf(
+		`{"person":%q,"reason":"close_contact","evidence":"case 17","operator":"n17","approver":"n18","source":"520103"}`, restricted))
+	held := topology.HeldBeside(filepath.Join(p.dir, "topology.json"))
+	feedtest.Eventually(t, "it is noted that there are facts", func() bool { origins, _ := held.Origins(); return len(origins) > 0 })
+
+	restartWithout("unicom")
+	for person, colour := range map[identity.Person]string{restricted: "red", free: "green"} {
+		if a := p.show("unicom-display-1", person, func(a api.Answer) bool { return a.Colour == colour }); a.Colour != colour {
+			t.Fatalf("after the loss of one carrier, want %s: %+v", colour, a)
+		}
+	}
+
+	restartWithout("unicom", "mobile")
+	for name, s := range p.services {
+		level := s.WatchLevel()
+		feedtest.Eventually(t, "the empty groups agree", func() bool {
+			at, _ := level.AsOf(0)
+			return !s.Heard(0).IsZero() && !at.IsZero() && !level.CatchingUp(0)
+		})
+		if a := p.show(name, restricted, func(a api.Answer) bool { return a.Data.Source != "none" }); a.Colour == "green" || a.Data.RestrictionsAsOf != nil {
+			t.Errorf("%s after the loss of both: %+v", name, a)
+		}
 	}
 }

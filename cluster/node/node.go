@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"qianma/cluster/catalog"
+	"qianma/cluster/fact"
 	"qianma/cluster/machine"
 	"qianma/cluster/replica"
 )
@@ -19,6 +20,8 @@ type Node struct {
 	lines []*line // one for each shard
 	stop  chan struct{}
 	wg    sync.WaitGroup
+
+	expected map[fact.Origin]uint64 // see Expect
 }
 
 // Open makes a node whose shards follow the rules that machines returns. The
@@ -46,6 +49,9 @@ func Open(cfg Config, machines func(shard int) machine.Machine) (_ *Node, err er
 			return nil, err
 		}
 		n.lines = append(n.lines, l)
+	}
+	if err := n.openHeld(); err != nil {
+		return nil, err
 	}
 	return n, nil
 }

@@ -50,6 +50,7 @@ type StatusAnswer struct {
 	Feeds     map[string]feed.Status `json:"feeds"`
 	Ends      []web.End              `json:"ends,omitempty"` // what has to be renewed, and before when
 	Shards    []replica.Status       `json:"shards,omitempty"`
+	Expected  map[string]uint64      `json:"expected,omitempty"` // facts that the province is known to have had, by origin
 }
 
 // Marks turns marks into their JSON form.
@@ -105,7 +106,10 @@ func (n *Node) marks() MarksAnswer {
 
 func (n *Node) status() StatusAnswer {
 	a := n.Describe()
-	a.Shards = n.Replica.Status()
+	a.Shards, a.Expected = n.Replica.Status(), map[string]uint64{}
+	for o, seq := range n.expected {
+		a.Expected[o.String()] = seq
+	}
 	for _, l := range n.lines {
 		if f := l.follower.Load(); f != nil {
 			a.Feeds[l.topic] = f.Status()

@@ -106,7 +106,7 @@ func (c *chain) call(i int, raw []byte, persons int) (r reply) {
 	return r
 }
 
-var errRestoring = errors.New("source: the middle store does not have the tests of the restored backup yet: finish with qianma restore")
+var errRestoring = errors.New("source: the middle store lacks tests that the province has had: see qianma status")
 
 func (c *chain) checkFloor(resp *pb.LookupResponse) error {
 	if !resp.Marks.Covers(c.cfg.Floor) {

@@ -141,11 +141,19 @@ func TestHostsAndBackup(t *testing.T) {
 		if _, err := w.try("access", "pass", lost); err == nil || !strings.Contains(err.Error(), "revoked") {
 			t.Errorf("the revoked booth asks for a pass: %v", err)
 		}
+		for _, command := range [][]string{{"status", "--check"}, {"doctor"}} {
+			if out, err := w.try(command...); err == nil || !strings.Contains(out+err.Error(), "a restore is not finished") {
+				t.Errorf("%s before the facts are back: %v\n%s", command[0], err, out)
+			}
+		}
 		if out := w.must("restore", backups); !strings.Contains(out, fmt.Sprint(facts, " facts restored")) || strings.Contains(out, "note:") {
 			t.Errorf("restore: %s", out)
 		}
 		w.says(fmt.Sprint("equal: ", facts, " facts"), "verify", "--wait", patience.String())
 		w.says(fmt.Sprint("0 facts restored, ", facts, " were there"), "restore", backups)
+		if out := w.must("status"); strings.Contains(out, "not finished") || strings.Contains(out, "are missing") {
+			t.Errorf("status after the restore: %s", out)
+		}
 		w.says("unicom: enforce", "access", "show")
 		w.says("waits for another operator", "access", "grant", "zhao", "--role", "approver")
 		w.says("local-operator li", "access", "list", "zhang")

@@ -73,7 +73,7 @@ type Command struct {
 	Source
 	Yes bool `short:"y" help:"Take hosts and processes away, and start stopped ones, without asking."`
 	// A timer must not carry out a file that somebody is still editing.
-	Unattended bool          `help:"Deliver renewed keys and certificates and do nothing else; refuse a file that differs from the province: for timers."`
+	Unattended bool          `help:"Only renew, for timers: deliver the keys and certificates of qianma renew. It installs, starts and changes nothing, and refuses a file that differs from the province. To apply without questions, use --yes."`
 	Lost       bool          `help:"Machines that do not answer are gone for good, with their disks. What nobody else holds is lost."`
 	Folders    bool          `help:"Write the folder of each host, and touch no host."`
 	SSH        string        `name:"ssh" help:"Program that logs in to hosts, with its options." default:"ssh" placeholder:"COMMAND"`
@@ -135,6 +135,9 @@ func (j *job) run(ctx context.Context) error {
 			}
 		}
 	}
+	if err := j.refuseEmptied(ctx); err != nil {
+		return err
+	}
 	j.begun = true
 	if err := j.takeAway(ctx, runs); err != nil {
 		return err
@@ -148,8 +151,8 @@ func (j *job) run(ctx context.Context) error {
 // allowed refuses a timer all but deliveries, and asks a person before something is taken away or started.
 func (j *job) allowed() error {
 	if j.Unattended && slices.ContainsFunc(j.changes, change.needsPerson) {
-		return problem.New(problem.Conflict, "the file has other hosts, processes or settings than the province, and nobody is here to ask: nothing was delivered",
-			"look at the difference with qianma plan, then apply it")
+		return problem.New(problem.Conflict, "--unattended only renews keys and certificates, and this would change hosts, processes, settings or the package: nothing was delivered",
+			"look at the difference with qianma plan, then apply it without --unattended; --yes asks no questions")
 	}
 	if j.Yes || j.Folders || !slices.ContainsFunc(j.changes, func(ch change) bool { return ch.Confirm }) {
 		return nil

@@ -84,24 +84,44 @@ func (j *job) carryOut(ctx context.Context) (err error) {
 			}
 		}
 	}
-	j.out.Println("all hosts are as in the file; comparing what they hold")
+	j.out.Println(j.outcome() + "; comparing what they hold")
 	if err := (&equal.Command{Flags: province.Flags{Data: j.Data}, Output: "text", Wait: j.Wait}).Print(ctx, j.out.Out); err != nil {
 		return err
 	}
-	return j.noteServers(ctx)
+	return j.conclude(ctx)
 }
 
-// noteServers says which servers of one's own are not reached. The province works without them.
-func (j *job) noteServers(ctx context.Context) error {
-	if !j.file.External() {
-		return nil
+// outcome claims no more than was done.
+func (j *job) outcome() string {
+	if j.Unattended {
+		return "all hosts have their keys and certificates, and --unattended does nothing else"
 	}
+	if j.Package != "" && slices.ContainsFunc(j.site.Hosts, func(h province.Host) bool { return h.SSH == "" }) {
+		return "all hosts are as in the file, but those without ssh get the package only when you run install.sh of their folders"
+	}
+	return "all hosts are as in the file"
+}
+
+// conclude says what is left: facts that are missing, as before a restore, and servers of one's
+// own that are not reached. Neither is the file's to mend.
+func (j *job) conclude(ctx context.Context) error {
 	r, err := j.look(ctx, status.Gather)
-	for _, away := range r.Away {
-		j.notes = append(j.notes, away.String())
-		j.out.Println("note: " + away.String())
+	if err != nil {
+		return err
 	}
-	return err
+	note := func(text string) {
+		j.notes = append(j.notes, text)
+		j.out.Println("note: " + text)
+	}
+	if what, fix := r.Incomplete(); what != "" {
+		note(what + "; " + fix)
+	}
+	for _, away := range r.Away {
+		if j.file.External() {
+			note(away.String())
+		}
+	}
+	return j.noteHeld(r)
 }
 
 // deliver gives every host its folder. A host that cannot be given it holds up no other.

@@ -248,6 +248,9 @@ func (j *job) end(ctx context.Context, leaving []province.Host) error {
 				break
 			}
 		}
+		if ctx.Err() != nil {
+			return problem.Wrap(ctx.Err(), problem.Unavailable, "the supervisor of "+old.Name+" has not ended in time", "stop the service qianma there, then apply again")
+		}
 		delete(j.answers, machineOf(old))
 	}
 	return nil

@@ -51,6 +51,9 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	order := []string{""}
 	if f == nil {
 		t, err := topology.Load(l.Topology())
+		if err != nil && l.Restoring() {
+			return problem.Wrap(err, problem.NotFound, "a restore into "+c.Data+" is not finished: the province was never started", "start it with qianma up or qianma apply, then run qianma restore again")
+		}
 		if err != nil {
 			return problem.Wrap(err, problem.NotFound, "there is no province in "+c.Data, "name its directory with --data")
 		}
@@ -66,20 +69,25 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 			}
 		}
 	}
-	found[""] = append(found[""], servers(ctx, l)...)
+	found[""] = append(found[""], whole(ctx, l)...)
 	return c.show(out, order, found)
 }
 
-// servers has the processes say whether they reach a NATS and etcd that are not the province's.
-func servers(ctx context.Context, l province.Layout) (out []control.Finding) {
-	if plan, err := l.ReadPlan(); err != nil || len(plan.NATS) == 0 {
-		return nil
-	}
+// whole has the processes say whether they have the province's facts, and whether they reach a
+// NATS and etcd that are not the province's.
+func whole(ctx context.Context, l province.Layout) (out []control.Finding) {
 	p, err := province.Find(string(l))
 	if err != nil {
 		return nil
 	}
-	for _, away := range status.Gather(ctx, p).Away {
+	r := status.Gather(ctx, p)
+	if what, fix := r.Incomplete(); what != "" {
+		out = append(out, finding("facts", control.Bad, what, fix))
+	}
+	if plan, err := l.ReadPlan(); err != nil || len(plan.NATS) == 0 {
+		return out
+	}
+	for _, away := range r.Away {
 		out = append(out, finding("servers", control.Bad, away.String(), "see own-servers.md of the manual"))
 	}
 	return out

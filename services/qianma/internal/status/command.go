@@ -81,6 +81,9 @@ func (c *Command) show(out *term.Output, r Report) error {
 // Lines is the report for people.
 func Lines(out *term.Output, r Report) []string {
 	lines := append([]string{headline(out, r)}, losses(out, r)...)
+	if what, fix := r.Incomplete(); what != "" {
+		lines = append(lines, out.Paint(term.Bad, what)+"; "+fix)
+	}
 	for _, a := range r.Away {
 		lines = append(lines, out.Paint(term.Bad, a.String()))
 	}

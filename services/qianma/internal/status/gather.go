@@ -41,7 +41,7 @@ type Report struct {
 	Province   string      `json:"province"`
 	Data       string      `json:"data,omitempty"`
 	At         time.Time   `json:"at"`
-	Healthy    bool        `json:"healthy"` // every process that should run is ready, nobody stays behind, every breaker is closed, no server is away, nothing ends within two weeks
+	Healthy    bool        `json:"healthy"` // every process that should run is ready, nobody stays behind, every breaker is closed, no server is away, nothing is missing, nothing ends within two weeks
 	Supervisor *Supervisor `json:"supervisor"`
 	Hosts      int         `json:"hosts,omitempty"` // machines that the province stands on; left out for one that runs here alone
 	Processes  []Process   `json:"processes"`
@@ -49,11 +49,14 @@ type Report struct {
 	Breakers   []Breaker   `json:"breakers"`       // that are not closed
 	Away       []Away      `json:"away,omitempty"` // NATS and etcd of one's own that are not reached
 	Losses     []Loss      `json:"losses,omitempty"`
+	Missing    []string    `json:"missing,omitempty"`   // subsystems that have had facts which nobody holds
+	Restoring  bool        `json:"restoring,omitempty"` // a restore into this directory is not finished
 	// Upgrading says that some group still writes what an older build reads.
 	Upgrading bool  `json:"upgrading,omitempty"`
 	Ends      []End `json:"ends"` // what has to be renewed, the next first
 
-	sound bool // healthy, but for who is behind
+	sound bool     // healthy, but for who is behind
+	held  []string // origins that the directory has noted
 }
 
 // Supervisor is who keeps the processes; null when there is none.
@@ -191,6 +194,7 @@ func gather(ctx context.Context, p *province.Province, timeout time.Duration) Re
 	}
 	wg.Wait()
 	r.Ends = strangersEnds(p, r.At)
+	r.readDirectory(p.Data)
 	r.weigh()
 	return r
 }
@@ -396,7 +400,8 @@ func (r *Report) weigh() {
 	}
 	r.Ends = soonest(r.Ends)
 	r.Away = away(r.Processes)
-	if len(r.Breakers)+len(r.Away) > 0 || slices.ContainsFunc(r.Ends, func(e End) bool { return e.Days < badDays }) {
+	r.Missing = r.missing(newest)
+	if len(r.Breakers)+len(r.Away)+len(r.Missing) > 0 || r.Restoring || slices.ContainsFunc(r.Ends, func(e End) bool { return e.Days < badDays }) {
 		r.sound = false
 	}
 	r.Healthy = r.sound && !behind
