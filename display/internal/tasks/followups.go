@@ -14,7 +14,7 @@ import (
 )
 
 // followUps is the source of tasks about restrictions: those that the last survey found.
-type followUps struct{ atomic.Pointer[Agenda] }
+type followUps struct{ atomic.Pointer[[]queue] }
 
 // About is what the tasks of a restriction are about: its row in the first edition, so that a
 // claim and its notes outlast the next one.
@@ -48,10 +48,30 @@ func speaking(s *rules.State, id displaypb.ID, now int64) *rules.Held {
 }
 
 func (f *followUps) Tasks(_ *office.Snapshot, division string) (iter.Seq[*Task], error) {
-	if found := f.Load(); found != nil {
-		return found.Of(division), nil
+	return func(yield func(*Task) bool) {
+		for q := range f.queues(division) {
+			for i := range q {
+				if !yield(&q[i]) {
+					return
+				}
+			}
+		}
+	}, nil
+}
+
+// queues are those of a division, "": of all.
+func (f *followUps) queues(division string) iter.Seq[queue] {
+	return func(yield func(queue) bool) {
+		found := f.Load()
+		if found == nil {
+			return
+		}
+		for _, q := range *found {
+			if q[0].in(division) && mayHave(core.County(q[0].Division), division) && !yield(q) {
+				return
+			}
+		}
 	}
-	return Agenda{}.Of(division), nil
 }
 
 // Find leaves kind and times open: a restriction may give rise to several, and the survey has them.

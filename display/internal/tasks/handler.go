@@ -51,11 +51,11 @@ func New(l *lists.Handler, r *roster.Roster, codes *code.Handler, activity *Acti
 func (h *Handler) Add(s Source) { h.sources = append(h.sources, s) }
 
 // BeginSurvey is called before a survey reads anything. It returns the function that takes the
-// people whom that survey has found to be followed up.
+// people whom that survey has found to be followed up, and keeps their memory.
 func (h *Handler) BeginSurvey() (publish func(Agenda)) {
 	h.activity.begin()
 	return func(found Agenda) {
-		h.followUps.Store(&found)
+		h.followUps.Store(new(found.queues()))
 		h.activity.end()
 	}
 }
@@ -71,6 +71,29 @@ func (h *Handler) Each(ctx context.Context, division string, fn func(*Task)) err
 		}
 		for c := range tasks {
 			fn(c)
+		}
+	}
+	return nil
+}
+
+// eachQueue is Each by queues. Only follow-ups are as many as people are restricted; any other
+// task is a queue of its own.
+func (h *Handler) eachQueue(snap *office.Snapshot, division string, fn func(queue)) error {
+	for q := range h.followUps.queues(division) {
+		fn(q)
+	}
+	one := make(queue, 1)
+	for _, s := range h.sources {
+		if s == Source(&h.followUps) {
+			continue
+		}
+		tasks, err := s.Tasks(snap, division)
+		if err != nil {
+			return err
+		}
+		for c := range tasks {
+			one[0] = *c
+			fn(one)
 		}
 	}
 	return nil

@@ -141,18 +141,21 @@ func (h *Handler) worklist(r *http.Request, q *query) (*worklist, error) {
 	snap := h.Open(r.Context())
 	defer snap.Close()
 	out, first := &worklist{Tasks: []Answer{}, kinds: map[string]*Count{}}, earliest{most: candidates + 1}
-	err := h.Each(r.Context(), q.division, func(c *Task) {
-		sum := out.kinds[c.Kind]
-		if sum == nil {
-			sum = new(Count)
-			out.kinds[c.Kind] = sum
+	err := h.eachQueue(snap, q.division, func(tasks queue) {
+		c := &tasks[0]
+		if out.kinds[c.Kind] == nil {
+			out.kinds[c.Kind] = new(Count)
 		}
-		c.Count(snap.At, &sum.Open, &sum.Overdue, &sum.Returned)
+		tasks.count(snap.At, out.kinds[c.Kind])
 		if q.kind != "" && c.Kind != q.kind || q.tube != "" && (c.Details == nil || c.Details.Tube != q.tube) {
 			return
 		}
-		if c.Count(snap.At, &out.Open, &out.Overdue, &out.Returned); (q.after == nil || c.compare(q.after) > 0) && h.mayBe(c, q.state) {
-			first.add(c)
+		tasks.count(snap.At, &out.Count)
+		rest := tasks.behind(q.after)
+		for i := 0; i < len(rest) && first.takes(&rest[i]); i++ {
+			if h.mayBe(&rest[i], q.state) {
+				first.add(&rest[i])
+			}
 		}
 	})
 	if err != nil {
@@ -183,8 +186,11 @@ type earliest struct {
 	full  bool // tasks[most-1] is the last of those that may be kept
 }
 
+// takes reports whether a task may be among the first.
+func (e *earliest) takes(c *Task) bool { return !e.full || c.compare(&e.tasks[e.most-1]) < 0 }
+
 func (e *earliest) add(c *Task) {
-	if e.full && c.compare(&e.tasks[e.most-1]) >= 0 {
+	if !e.takes(c) {
 		return
 	}
 	if e.tasks = append(e.tasks, *c); len(e.tasks) == 2*e.most {
