@@ -86,8 +86,8 @@ func TestDemo(t *testing.T) {
 	}
 	links = w.demo()
 	links.showColours(t)
-	if again := w.equal(); again != facts {
-		t.Errorf("%d facts after one run, %d after two", facts, again)
+	if again := w.equal(); again != facts+1 {
+		t.Errorf("%d facts after one run, %d after two; only a slip is new", facts, again)
 	}
 	if _, err := w.try("demo", "--access", "observe"); err == nil || !strings.Contains(err.Error(), "runs with --access enforce") {
 		t.Errorf("another mode for a demo that runs: %v", err)
@@ -98,6 +98,8 @@ func TestDemo(t *testing.T) {
 		if file := os.Getenv("QIANMA_SCREENSHOTS"); file != "" {
 			b.screenshots(links, file)
 		}
+		b.open(links["green phone"].url)
+		b.holds("the parent has a consent to act for the child", `ask("/v1/consents?person=" + passClaims().persons[1]).then((r) => r.json()).then((a) => a.consents.length === 2)`)
 		b.proposeRelease(links)
 		b.awaitGateList(links)
 	})
@@ -114,7 +116,9 @@ func (b *browser) openDemo(links demoLinks) {
 		{"booth", `$("where").textContent.indexOf("demo-site-") === 0`},
 		{"lab", `document.querySelectorAll("#tubes li").length === 10`},
 		{"office", `document.querySelector("#positives .tube") && $("appealsOpen").textContent === "1"`},
-		{"approver", `waiting.lists === 1 && $("waitsForMe").textContent === "1"`},
+		{"approver", `waiting.lists === 1 && $("waitsForMe").textContent === "2" && waiting.kinds.help.open === 1`},
+		{"operator", `document.querySelector("#nav a[href='#grants']:not([hidden])") && looked`},
+		{"slip", live + ` === "green" && session.has(current().person)`},
 		{"gate", fmt.Sprintf(`checkCard(%q).then(() => document.body.dataset.colour === "red")`, redID)},
 		{"ops", `$("whole").dataset.well === "true" && doors.list.some((d) => seen[d.name].status)`},
 	}

@@ -2,9 +2,11 @@ package demo
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"qianma/cluster/access"
+	"qianma/services/client"
 	"qianma/services/qianma/internal/province"
 	"qianma/services/qianma/internal/term"
 )
@@ -70,7 +72,21 @@ func printLinks(ctx context.Context, out *term.Output, s *session, withPasses bo
 		}
 		out.Printf("%s: %s\n  %s\n", out.Paint(term.Bold, l.title), l.hint, url)
 	}
-	out.Println("")
+	return printSlip(ctx, out, s, displays[used["/"]%len(displays)])
+}
+
+// printSlip has a booth issue a slip. It counts once, so every run has its own.
+func printSlip(ctx context.Context, out *term.Output, s *session, origin string) error {
+	at := s.sites[7]
+	var issued struct{ Person, Slip string }
+	res, err := s.as(at.booth()).Do(ctx, client.Request{Subsystem: "display", Path: "/v1/slips", Body: object{"document": at.people[0].document, "operator": nurse}})
+	if err == nil {
+		err = res.Decode(&issued)
+	}
+	if err != nil {
+		return fmt.Errorf("the demo's slip: %w", err)
+	}
+	out.Printf("%s: signs a phone in once; ID %s, slip %s\n  %s/#slip=%[3]s&person=%[5]s\n\n", out.Paint(term.Bold, "slip"), at.people[0].document.Number, issued.Slip, origin, issued.Person)
 	return nil
 }
 

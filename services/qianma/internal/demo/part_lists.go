@@ -21,7 +21,7 @@ var listsPart = part{
 		return []link{
 			phoneLink("a close contact of the case", w.contacts[0]),
 			{title: "office", hint: "as " + officer.Principal + " of " + guiyang + ": lists, tasks, an appeal, figures", page: "/office", as: officer},
-			{title: "approver", hint: "as " + approver.Principal + " of " + guizhou + ": a list waits", page: "/office", as: approver},
+			{title: "approver", hint: "as " + approver.Principal + " of " + guizhou + ": what waits for a second person", page: "/office", as: approver},
 		}
 	},
 }

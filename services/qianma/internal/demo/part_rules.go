@@ -10,10 +10,15 @@ var rulesPart = part{
 	name:    "rules",
 	summary: "the built-in ones, with an office to ring and an order for close contacts",
 	send:    sendRules,
+	links: func(*week) []link {
+		return []link{{title: "operator", hint: "as " + operator.Principal + ": rules and accounts", page: "/office", as: operator}}
+	},
 }
 
+var operator = caller("demo-operator-1", access.Operator, "")
+
 func sendRules(ctx context.Context, s *session) error {
-	first, second := caller("demo-operator-1", access.Operator, ""), caller("demo-operator-2", access.Operator, "")
+	first, second := operator, caller("demo-operator-2", access.Operator, "")
 	var held struct {
 		Sets []struct {
 			Rules object `json:"rule_set"`
