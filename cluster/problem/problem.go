@@ -67,6 +67,26 @@ type Problem struct {
 	Op         string        // where, for our log: "nucleic.Register"
 	RetryAfter time.Duration // 0: not worth waiting
 	Cause      error         // for our log only
+
+	details *detail // a list, so that problems stay comparable
+}
+
+type detail struct {
+	name, value string
+	next        *detail
+}
+
+// With returns a copy that gives programs a value which its message names. Names are as stable as codes.
+func (p *Problem) With(name, value string) *Problem {
+	q := *p
+	q.details = &detail{name, value, p.details}
+	return &q
+}
+
+// Details yields the names and values that With has added.
+func (p *Problem) Details(yield func(name, value string) bool) {
+	for d := p.details; d != nil && yield(d.name, d.value); d = d.next {
+	}
 }
 
 // New makes a problem from its code, its sentence and the way out.

@@ -161,5 +161,5 @@ func appendRow(b []byte, i int, s machine.Status, o *Outcome, explain func(strin
 	b = appendField(b, `,"code":`, string(p.Code))
 	b = appendField(b, `,"message":`, p.Message)
 	b = appendField(b, `,"fix":`, p.Fix)
-	return append(b, '}')
+	return append(appendDetails(b, p), '}')
 }

@@ -68,7 +68,7 @@ func appendProblem(b []byte, p *problem.Problem, id string) []byte {
 	b = appendField(b, `{"code":`, string(p.Code))
 	b = appendField(b, `,"message":`, p.Message)
 	b = appendField(b, `,"fix":`, p.Fix)
-	b = appendField(b, `,"side":`, string(p.Side()))
+	b = appendField(appendDetails(b, p), `,"side":`, string(p.Side()))
 	if p.RetryAfter > 0 {
 		b = strconv.AppendInt(append(b, `,"retry_after_ms":`...), p.RetryAfter.Milliseconds(), 10)
 	}
@@ -76,6 +76,15 @@ func appendProblem(b []byte, p *problem.Problem, id string) []byte {
 		b = appendField(b, `,"request_id":`, id)
 	}
 	return b
+}
+
+func appendDetails(b []byte, p *problem.Problem) []byte {
+	before, end := `,"details":{`, ""
+	for name, value := range p.Details {
+		b = appendField(appendField(b, before, name), ":", value)
+		before, end = ",", "}"
+	}
+	return append(b, end...)
 }
 
 func appendField(b []byte, name, value string) []byte {

@@ -81,6 +81,7 @@ type stores struct {
 	fresh  []pb.Freshness
 	dead   map[string]bool
 	calls  int
+	late   int           // so many of the next calls run out of time
 	epoch  atomic.Uint64 // not 0: the stores say that nothing changes
 }
 
@@ -101,6 +102,10 @@ func (s *stores) Call(_ context.Context, peer, method string, raw []byte) ([]byt
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.calls++
+	if s.late > 0 {
+		s.late--
+		return nil, context.DeadlineExceeded
+	}
 	if s.dead[peer] {
 		return nil, errors.New("connection refused")
 	}

@@ -9,5 +9,6 @@ type (
 	ListFile    = listfile.File
 	ListColumn  = listfile.Column
 	ListFileRow = listfile.Row
+	ListNote    = listfile.Note
 	ListLead    = listfile.Lead
 )

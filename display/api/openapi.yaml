@@ -835,6 +835,7 @@ paths:
       x-scope: person
       summary: The appeals of a person, or the open ones of a division, urgent ones first and then who waits longest
       parameters:
+        - {name: counts, in: query, schema: {type: boolean}, description: "of a division: only open and late, so that nobody is looked at"}
         - {name: after, in: query, schema: {type: string}, description: next of the answer before}
         - {name: person, in: query, schema: {$ref: "#/components/schemas/Person"}}
         - {name: division, in: query, schema: {$ref: "#/components/schemas/Division"}}
@@ -1022,6 +1023,7 @@ paths:
                     type: array
                     items: {type: object, required: [name], properties: {name: {type: string}, field: {type: string}}}
                   notes: {type: array, items: {type: string}}
+                  note_details: {type: array, description: for each note its stable code and the values that it names, items: {type: object, required: [code], properties: {code: {type: string}, values: {type: array, items: {type: string}}}}}
                   rows:
                     type: array
                     items:
@@ -1036,6 +1038,8 @@ paths:
                         code: {type: string}
                         message: {type: string}
                         fix: {type: string}
+                        field: {type: string, description: whose cell is at fault}
+                        subject: {type: string, description: that field's Chinese header}
                         omitted: {type: boolean, description: the file rules the person out}
         default: {$ref: "#/components/responses/Problem"}
   /v1/lists/rows/check:
@@ -3230,6 +3234,7 @@ components:
               code: {$ref: "#/components/schemas/Code"}
               message: {type: string}
               fix: {type: string}
+              details: {type: object, additionalProperties: {type: string}, description: "for programs; of awaits_approval: proposal, and level_after where it would not free its person"}
     Code:
       type: string
       description: >
@@ -3365,4 +3370,5 @@ components:
         side: {type: string, enum: [client, server]}
         retry_after_ms: {type: integer}
         request_id: {type: string}
+        details: {type: object, additionalProperties: {type: string}, description: "for programs; of unreadable_file: columns, those that the first row has to name"}
         receipt: {$ref: "#/components/schemas/Receipt"}

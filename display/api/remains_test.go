@@ -132,6 +132,7 @@ func TestWhatFreesSaysWhatRemains(t *testing.T) {
 	g.positive(p)
 	const left = "the code is red and the risk level red, because of positive, risk_area of 520102"
 	g.answers(maker, "/v1/releases", lift, left)
+	g.answers(maker, "/v1/releases", lift, `"details":{"level_after":"red","proposal":"`)
 	id := g.propose("/v1/releases", lift)
 	g.told(first, "/v1/approvals/"+id, `"remains":[{"reason":"positive","level":"red"},{"reason":"risk_area","level":"orange","source":"520102"}]`, "")
 	g.approves(id, `"status":"accepted","code":"still_restricted","message":"it is in force, and the person is not free: `+left)
@@ -141,6 +142,23 @@ func TestWhatFreesSaysWhatRemains(t *testing.T) {
 	id = g.propose("/v1/releases", liftJSON(other, g.inForce(other)[0]))
 	g.stores.kill("own", "other")
 	g.approves(id, `"status":"accepted","code":"colour_unknown"`)
+}
+
+func TestADecisionOutwaitsSlowStores(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.restrict(p, "")
+	id := g.propose("/v1/releases", liftJSON(p, g.inForce(p)[0]))
+	g.stores.mu.Lock()
+	g.stores.late = 2
+	g.stores.mu.Unlock()
+	g.approves(id, noRemark)
+}
+
+func TestAppealsAreCountedWithoutNames(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.restrict(p, "")
+	g.appealed(p, "")
+	g.told(maker, "/v1/appeals?division=520103&counts=true", `{"appeals":[],"open":1,"late":0}`, "")
 }
 
 func TestWorklistsSayWhenTestsAreUnknown(t *testing.T) {

@@ -17,6 +17,26 @@ func (s *Source) Many(ctx context.Context, persons []pb.PersonID, since int64) (
 	return s.chain.ask(&pb.LookupRequest{Persons: persons, Tubes: Tubes, Since: since, StaleOK: true})
 }
 
+// ManyPatiently is Many for a decision, which can wait longer than a code: where no store has
+// answered in a code's time, they are asked once more.
+func (s *Source) ManyPatiently(ctx context.Context, persons []pb.PersonID, since int64) (*pb.LookupResponse, Kind, error) {
+	resp, kind, err := s.Many(ctx, persons, since)
+	if err == nil {
+		return resp, kind, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, peopleLimit)
+	defer cancel()
+	raw := (&pb.LookupRequest{Persons: persons, Tubes: Tubes, Since: since, StaleOK: true}).Append(nil)
+	kind, err = s.inTurn(ctx, "people", pb.MethodLookup, raw, func(answer []byte) error {
+		resp = new(pb.LookupResponse)
+		if resp.Decode(answer) != nil || len(resp.Persons) != len(persons) {
+			return pb.ErrMalformed
+		}
+		return s.chain.checkFloor(resp)
+	})
+	return resp, kind, err
+}
+
 // People asks who there is: up to limit people behind one, in the order of their ids, with
 // every tube sampled since a moment. into holds the answer, and its memory is used again. Such
 // a question can wait: no second store is asked while the first is slow, which would make the

@@ -5,7 +5,9 @@ import (
 	"encoding/json"
 	"encoding/json/jsontext"
 	jsonv2 "encoding/json/v2"
+	"errors"
 	"net/http"
+	"strings"
 	"time"
 
 	"qianma/cluster/problem"
@@ -50,6 +52,14 @@ type FileRead struct {
 	Notes   []string     `json:"notes"`   // what people should know about the file
 	Rows    []FileRow    `json:"rows"`
 	Omitted int          `json:"omitted"` // how many of them are
+
+	NoteDetails []FileNote `json:"note_details,omitempty"` // one for each note
+}
+
+// FileNote is a note for programs.
+type FileNote struct {
+	Code   string   `json:"code"` // stable
+	Values []string `json:"values,omitempty"`
 }
 
 // FileColumn is a column of the file and the field of a result that it was taken for.
@@ -66,6 +76,8 @@ type FileRow struct {
 	Code    string          `json:"code,omitempty"`
 	Message string          `json:"message,omitempty"`
 	Fix     string          `json:"fix,omitempty"`
+	Field   string          `json:"field,omitempty"`   // whose cell is at fault
+	Subject string          `json:"subject,omitempty"` // that field's Chinese header, or a test as the file names it
 	Omitted bool            `json:"omitted,omitempty"` // it is not meant for the province, and needs no mending
 	Cells   []string        `json:"cells"`
 }
@@ -136,10 +148,20 @@ func (s *fileService) answer(ctx context.Context, file []byte, opt FileOptions) 
 			return err
 		}
 		if err != nil {
-			return problem.New(unreadableFile, "the file cannot be read: "+err.Error(), "save it as xlsx or CSV with a row that names the columns")
+			return unreadable(err)
 		}
 		raw, err = jsonv2.Marshal(read, jsontext.AllowInvalidUTF8(true))
 		return err
 	})
 	return raw, err
+}
+
+// unreadable is the problem of a reader's error, which may know the columns that it wanted.
+func unreadable(err error) *problem.Problem {
+	p := problem.New(unreadableFile, "the file cannot be read: "+err.Error(), "save it as xlsx or CSV with a row that names the columns")
+	var headless interface{ Columns() []string }
+	if errors.As(err, &headless) {
+		return p.With("columns", strings.Join(headless.Columns(), ","))
+	}
+	return p
 }

@@ -410,6 +410,7 @@ components:
               name: {type: string}
               field: {type: string, description: 'of a result, such as tube; absent: the column says nothing about one'}
         notes: {type: array, items: {type: string}}
+        note_details: {type: array, description: for each note its stable code and the values that it names, items: {type: object, required: [code], properties: {code: {type: string}, values: {type: array, items: {type: string}}}}}
         omitted: {type: integer, description: how many rows are omitted}
         rows:
           type: array
@@ -423,6 +424,8 @@ components:
               code: {type: string}
               message: {type: string}
               fix: {type: string}
+              field: {type: string, description: whose cell is at fault}
+              subject: {type: string, description: 'what the message is about: that field''s Chinese header, or a test as the file names it'}
               omitted: {type: boolean, description: 'the row is not meant for the province, such as a result of another test, and needs no mending; code and message say why'}
               cells: {type: array, items: {type: string}}
     SiteOpening:
@@ -584,6 +587,7 @@ components:
               code: {type: string}
               message: {type: string}
               fix: {type: string}
+              details: {type: object, additionalProperties: {type: string}, description: "for programs; of the one row that is awaits_approval: proposal"}
     Problem:
       type: object
       required: [code, message, fix, side]
@@ -595,6 +599,7 @@ components:
         side: {type: string, enum: [client, server]}
         retry_after_ms: {type: integer}
         request_id: {type: string}
+        details: {type: object, additionalProperties: {type: string}, description: "for programs; of unreadable_file: columns, those that the first row has to name"}
         receipt: {$ref: '#/components/schemas/Receipt'}
     Site:
       type: object

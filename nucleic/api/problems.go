@@ -118,7 +118,7 @@ var problems = func() map[string]*problem.Problem {
 func explain(code string) *problem.Problem {
 	if id, waits := rules.Awaited(code); waits {
 		return problem.New(rules.AwaitsApproval, "waits for a second person, and is not in force until "+id+" is approved",
-			"have an approver of the county send POST /v1/approvals, or run: qianma access approve "+id)
+			"have an approver of the county send POST /v1/approvals, or run: qianma access approve "+id).With("proposal", id)
 	}
 	return problems[code]
 }

@@ -36,6 +36,7 @@ func readList(file []byte, asked api.ListOptions) (*api.ListFile, error) {
 		row := api.ListFileRow{Line: r.Line, Sheet: r.Sheet, Row: r.JSON, Lead: leadOf(&r, f.Summary().Fields)}
 		if bad := r.Reject; bad != nil && row.Lead == nil {
 			row.Code, row.Message, row.Fix, row.Omitted = bad.Code, bad.Message, strings.ReplaceAll(bad.Fix, "--hidden ", "hidden="), bad.Omitted
+			row.Field, row.Subject = bad.Field, bad.Subject
 		}
 		out.Rows = append(out.Rows, row)
 		return nil
@@ -45,6 +46,9 @@ func readList(file []byte, asked api.ListOptions) (*api.ListFile, error) {
 	}
 	s := f.Summary()
 	out.Notes = s.Notes
+	for _, n := range s.NoteDetails {
+		out.NoteDetails = append(out.NoteDetails, api.ListNote(n))
+	}
 	for i, name := range s.Header {
 		out.Columns = append(out.Columns, api.ListColumn{Name: name, Field: s.Fields[i]})
 	}

@@ -42,6 +42,7 @@ func readFile(file []byte, asked api.FileOptions) (*api.FileRead, error) {
 		row := api.FileRow{Line: r.Line, Sheet: r.Sheet, Result: r.JSON, Cells: r.Cells}
 		if r.Reject != nil {
 			row.Code, row.Message, row.Fix = r.Reject.Code, r.Reject.Message, strings.ReplaceAll(r.Reject.Fix, "--hidden ", "hidden=")
+			row.Field, row.Subject = r.Reject.Field, r.Reject.Subject
 			if row.Omitted = r.Reject.Omitted; row.Omitted {
 				out.Omitted++
 			}
@@ -54,6 +55,9 @@ func readFile(file []byte, asked api.FileOptions) (*api.FileRead, error) {
 	}
 	s := f.Summary()
 	out.Format, out.Notes = s.Format, append(out.Notes, s.Notes...)
+	for _, n := range s.NoteDetails {
+		out.NoteDetails = append(out.NoteDetails, api.FileNote(n))
+	}
 	for i, name := range s.Header {
 		out.Columns = append(out.Columns, api.FileColumn{Name: name, Field: s.Fields[i]})
 	}

@@ -191,7 +191,8 @@ var sizes = []struct {
 	width, height int64
 	scheme, text  string
 }{
-	{"320", 320, 568, "light", ""}, {"390", 390, 844, "light", ""}, {"390-dark", 390, 844, "dark", ""}, {"390-large-text", 390, 844, "light", "200%"}, {"1280", 1280, 800, "light", ""},
+	{"320", 320, 568, "light", ""}, {"390", 390, 844, "light", ""}, {"390-dark", 390, 844, "dark", ""}, {"390-large-text", 390, 844, "light", "200%"},
+	{"1280-dark", 1280, 800, "dark", ""}, {"1280", 1280, 800, "light", ""},
 }
 
 // glance takes a picture of a state on a phone, and wants nothing beside the screen.
@@ -220,17 +221,27 @@ func (b *browser) look(state string) {
 			b.t.Errorf("%s at %s: wider than the screen: %s", state, s.name, wide)
 		}
 		b.shoot(state + "-" + s.name)
+		if s.name == "1280-dark" {
+			b.runAxe(state+" in the dark", `runOnly: ["color-contrast"]`)
+		}
 	}
-	eval[bool](b, `document.documentElement.style.fontSize = ""; true`)
-	if found := eval[string](b, axe+`; axe.run(document, {resultTypes: ["violations"]}).then((r) => r.violations.map((v) => v.id + ": " + v.nodes.map((n) => n.target + " " + n.failureSummary).join("; ")).join("\n"))`); found != "" {
-		b.t.Errorf("%s: axe finds %s", state, found)
-	}
+	b.runAxe(state, "")
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if len(b.words) > 0 {
 		b.t.Errorf("%s: the console says %s", state, strings.Join(b.words, " | "))
 	}
 	b.words = nil
+}
+
+func (b *browser) runAxe(state, options string) {
+	b.t.Helper()
+	if !eval[bool](b, `Boolean(window.axe)`) {
+		eval[bool](b, axe+"; true")
+	}
+	if found := eval[string](b, `axe.run(document, {resultTypes: ["violations"], `+options+`}).then((r) => r.violations.map((v) => v.id + ": " + v.nodes.map((n) => n.target + " " + n.failureSummary).join("; ")).join("\n"))`); found != "" {
+		b.t.Errorf("%s: axe finds %s", state, found)
+	}
 }
 
 func (b *browser) shoot(name string) {

@@ -154,6 +154,10 @@ func (b *browser) failures(w *world) {
 	reload("phone")
 	give(kept)
 	each("one-carrier", with(map[string]string{"gate": quiet + " && " + decides, "ops": unwell + ` && document.querySelector("#carriers").textContent.indexOf(spoken(T().cannotSee)) > 0`}))
+	tabs["lab"].reportNegative("ONE-CARRIER")
+	tabs["lab"].holds("the lab is told of one carrier", `$("sum").textContent.startsWith(ui.t("receipt.one", 1)) && !keptReceipts()[0].both`)
+	eval[bool](tabs["lab"], `working(() => open(file.source).then(send))().then(() => true)`)
+	tabs["lab"].holds("and so of the same file again", `keptReceipts().length === 2 && keptReceipts()[0].one === 1 && !keptReceipts()[0].both`)
 	recovered()
 
 	w.must("kill", "--subsystem", "middlestore", "--hold")

@@ -5,6 +5,7 @@ package systemtest
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 )
 
@@ -145,7 +146,7 @@ func (b *browser) boothShift(w *world) {
 	do(`await dismiss(queue.entries.find(needsAttention))`)
 	b.holds("and says so after it was read", `tubeOf("BOOTH-0003").people.some((p) => deliveryTag(p).textContent === ui.t("delivery.waits"))`)
 
-	proposal := eval[string](b, `/q_[a-z2-7]+/.exec(queue.entries.find(awaitsApproval).text)[0]`)
+	proposal := eval[string](b, `queue.entries.find(awaitsApproval).proposal`)
 	b.holds("both carriers have the proposal", arrived)
 	w.post("unicom-nucleic-1", "/v1/approvals", map[string]any{"proposal": proposal, "refuse": true, "reason": "the form names the first"}, &receipt)
 	b.holds("the booth learns of its refusal", `followProposals().then(() => $("faults").textContent.includes("the form names the first"))`)
@@ -154,4 +155,16 @@ func (b *browser) boothShift(w *world) {
 
 	do(`await take("BOOTH-0004"); await take(%q); tube.touchedAt -= 12 * 3600e3; await take(%q)`, newResident().number, newResident().number)
 	b.holds("nobody goes into last night's tube", `!tube && tubeOf("BOOTH-0004").people.length === 1`)
+
+	do(`queue.isDue = () => false; await take("BOOTH-0005"); await take(%q); await take(%q)`, newResident().number, newResident().number)
+	b.doubleClick("#undo")
+	b.holds("a double press takes one person out", `inTurn(() => tube.people.length === 1)`)
+
+	second := b.tab()
+	second.open(w.url("unicom-display-1") + "/booth")
+	b.holds("the first tab gives way to a second", `$("work").hidden && !$("takeOver").hidden`)
+	second.holds("which sends its rows", `take(`+strconv.Quote(late.number)+`).then(() => tube.people.length === 2 && `+arrived+`)`)
+	do(`await take(%q)`, newResident().number)
+	b.leave(`$("takeOver").click()`)
+	b.holds("and the first has written over nothing", `tube.people.length === 2 && tube.people.some((p) => p.tail === "`+late.number[14:]+`")`)
 }

@@ -58,6 +58,17 @@ func (b *browser) gate(w *world) {
 		last.text = ""; take(%q); take("520101199001011233"); true`, known.number))
 	b.holds("the next person is answered last", `told.length === 3 && told[2] === spoken(T().unknownGate)`)
 
+	b.holds("an answer that hangs past the next person's is dropped", fmt.Sprintf(`(async () => {
+		let arrive;
+		ask = () => new Promise((done) => { arrive = () => done(new Response('{"present": {"colour": "green"}}')); });
+		const hanging = check("520101199001011233");
+		ask = asks;
+		await check(%q);
+		arrive();
+		await hanging;
+		return document.body.dataset.colour === "red";
+	})()`, known.number))
+
 	// The venue's rule is judged from the token, which ages on a phone that saved it.
 	green := w.green()
 	eval[bool](b, `ready = small = () => {}; $("rule").value = "24"; true`)

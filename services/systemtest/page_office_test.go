@@ -27,6 +27,7 @@ func (b *browser) office(w *world) {
 	o.refuseFile()
 	o.matchPassport()
 	o.wordAnswers()
+	o.mishaps(first, second)
 	o.release(first)
 	o.answerAppeal(second)
 	o.discharge()
@@ -49,9 +50,12 @@ func (b *browser) view(name, what, shows string) {
 	})`, name, shows))
 }
 
+// findPerson opens a record, and waits until its colour rests on all that the stores and the other
+// carrier have: only then is it sure what a decision about the person is answered.
 func (b *browser) findPerson(number, shows string) {
 	b.t.Helper()
-	b.holds("the record shows "+shows, fmt.Sprintf(`(nav.go("person"), $("number").value = %q, find()).then(() => %s)`, number, shows))
+	b.holds("the record shows "+shows, fmt.Sprintf(`(nav.go("person"), $("number").value = %q, find()).then(() => read("/v1/record", { person: shownPerson }))
+		.then((record) => record.whole && !record.code.reasons.some((r) => /^data_|_stale$/.test(r.code)) && %s)`, number, shows))
 }
 
 // decide fills a form's fields and sends it, twice if it asks for that. said is the key of its answer.
@@ -68,9 +72,7 @@ func (b *browser) decide(form, said string, values ...string) {
 		form.requestSubmit();
 		if (form.querySelector(".answer").textContent === ui.t("sure")) form.requestSubmit();
 	} true`, form, texts))
-	// If the middle stores are slow just then, what frees somebody adds that they are not green, or that their colour is unknown.
-	b.holds("beside its button "+form+" says "+said, fmt.Sprintf(`[ui.t(%q), ui.t("colourUnknown"), %[1]q === "awaits" && ui.t("awaitsNotFree")]
-		.includes(document.querySelector(%[2]q).textContent)`, said, form+" .answer"))
+	b.holds("beside its button "+form+" says "+said, fmt.Sprintf(`document.querySelector(%q).textContent === ui.t(%q)`, form+" .answer", said))
 }
 
 // review opens the newest proposal of the inbox, whose rows must have a text.
@@ -188,7 +190,17 @@ func (o officePage) refuseFile() {
 		$("file").dispatchEvent(new Event("input", {bubbles: true}));
 	} true`, "姓名,身份证号\n赵六,"+d.number+"\n合计,1\n"))
 	o.press("#preview")
-	o.holds("the file is previewed, and its total is named", `previewed.entries.length === 1 && $("odd").textContent.includes(noteOf("line 3 is a total or a remark, and no row"))`)
+	o.holds("the file is previewed, and its total is named", `previewed.entries.length === 1 && $("odd").textContent.includes(
+		notesOf({ notes: ["line 3 is a total"], note_details: [{ code: "remark", values: ["3"] }] })[0])`)
+	o.holds("the reader's notes and faults are worded in Chinese by their codes", `(async () => {
+		const reads = (file) => read("/v1/lists/file", { source: "520000", reference: "T-0", reason: "close_contact" }, { file });
+		const file = await reads("姓名,身份证号\n赵六,\n钱七,110101199003070855\n合计,2\n"), headless = await reads("a,b\nc,d\n").catch((e) => e.problem), was = lang;
+		lang = "zh";
+		const said = [notesOf(file), faultOf(file.rows[0]), faultOf(headless)].join("|");
+		lang = was;
+		if (/^第 4 行是合计.*\|[^a-z]+：缺失.*\|没有找到列名[^a-z]+$/.test(said)) return true;
+		throw said;
+	})()`)
 	o.press("#send")
 	o.holds("it is sent", `document.querySelector("#answer a")`)
 	o.be("li")
@@ -218,10 +230,59 @@ func (o officePage) matchPassport() {
 }
 
 func (o officePage) wordAnswers() {
-	o.holds("a maker is told of a release that would not free", `outcome({ rows: [{ code: "awaits_approval",
-		message: "it waits (it does not free the person: after it the code is red)" }] }).text === ui.t("awaitsNotFree")`)
+	o.holds("a maker is told of a release that would not free", `outcome({ rows: [{ code: "awaits_approval", details: { level_after: "red" } }] }).text === ui.t("awaitsNotFree")`)
 	o.holds("a sender is told that another county refused its rows", `handedOver({ handed_over: [{ source: "520102", state: "withdrawn" }] })[0]
 		.textContent.includes(ui.t("handedInVain"))`)
+}
+
+// mishaps are a lost answer, and a number that is typed while another is looked up.
+func (o officePage) mishaps(first, second document) {
+	o.holds("a write that is repeated after a lost answer has the same key, and the next one another", `(async () => {
+		const asks = ask, keys = [];
+		ask = (path, o) => path !== "/lost" ? asks(path, o) : keys.push(o.key) === 1 ? Promise.reject(trouble("silent")) : Promise.resolve(new Response("{}"));
+		for (let i = 0; i < 3; i++) await write("/lost", {}).catch(() => {});
+		ask = asks;
+		return keys[0] === keys[1] && keys[1] !== keys[2];
+	})()`)
+	o.holds("the record is of the number in the field", fmt.Sprintf(`(async () => {
+		$("number").value = %q;
+		const found = find();
+		$("number").value = %q;
+		await found;
+		return shownPerson === %q;
+	})()`, first.number, second.number, o.w.person(second)))
+}
+
+// county has a county finish its own work: its approver's inbox has its list and a correction of its
+// booth, and nothing of the next county.
+func (b *browser) county(w *world) {
+	var receipt any
+	page, listed, swabbed, now := w.url("unicom-display-2")+"/office", newResident(), newResident(), time.Now().UTC().Format(time.RFC3339)
+	for tube, division := range map[string]string{"COUNTY-OWN": "520111", "COUNTY-NEXT": "520112"} {
+		w.post("unicom-nucleic-1", "/v1/registrations", map[string]any{"tube": tube, "pool": 10, "site": "gy-001", "division": division, "sampled_at": now, "document": swabbed.json()}, &receipt)
+		w.post("unicom-nucleic-1", "/v1/results", map[string]any{"tube": tube, "lab": "lab-1", "outcome": "negative", "tested_at": now, "reported_at": now}, &receipt)
+		w.post("unicom-nucleic-1", "/v1/corrections?ack=replicated&wait=20s", map[string]any{"tube": tube, "document": swabbed.json(), "operator": "n-17", "reason": "not swabbed", "corrected_at": now}, &receipt)
+	}
+	b.signIn(w, page, "qian", "--role", "approver", "--division", "520111")
+	b.signIn(w, page, "zhou", "--role", "officer", "--division", "520111")
+	o := officePage{b, w}
+	b.sendList("T-COUNTY", listed)
+	o.be("qian")
+	b.view("approvals", "the inbox has the county's two", `$("proposals").tBodies[0].rows.length === 2 && $("proposals").textContent.includes("COUNTY-OWN")`)
+	b.approveList()
+	b.review("COUNTY-OWN")
+	b.doubleClick("#approve button")
+	b.holds("a double press approves nothing", `document.querySelector("#approve .answer").textContent === ui.t("sure")`)
+	b.review("COUNTY-OWN")
+	b.decide("#approve", "approved")
+	b.view("approvals", "nothing is left", `!$("proposals").tBodies[0].rows.length`)
+	w.token(listed, "red")
+}
+
+// doubleClick sends what a mouse does.
+func (b *browser) doubleClick(selector string) {
+	b.t.Helper()
+	eval[bool](b, fmt.Sprintf(`for (const detail of [1, 2]) document.querySelector(%q).dispatchEvent(new MouseEvent("click", { detail, bubbles: true, cancelable: true })); true`, selector))
 }
 
 func (o officePage) discharge() {

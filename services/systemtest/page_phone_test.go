@@ -61,6 +61,17 @@ func (b *browser) phone(w *world) {
 	// Somebody else's decision shows without a reload.
 	w.restrict("mobile-display-1", known)
 	b.holds("the code is red", `refresh().then(() => `+live+` === "red")`)
+	b.holds("a green that was asked for earlier does not replace it", `(async () => {
+		const asks = ask, green = JSON.stringify(Object.assign({}, current().last.answer, { colour: "green" }));
+		let arrive;
+		ask = () => new Promise((done) => { arrive = () => done(new Response(green)); });
+		const earlier = refresh();
+		ask = asks;
+		await refresh();
+		arrive();
+		await earlier;
+		return document.body.dataset.colour === "red";
+	})()`)
 	b.holds("why and whom to call come first", `!$("restriction").hidden && $("reasons").children.length && $("calls").querySelector("a[href='tel:120']")`)
 	b.holds("help can be asked for", `window.readHelp && !$("help").hidden`)
 	eval[bool](b, `$("help").open = $("looks").open = $("declare").open = true; $("helpText").value = "insulin"; $("helpSend").click(); true`)
@@ -84,4 +95,10 @@ func (b *browser) phoneAppeals(w *world) {
 	eval[bool](b, `$("appealtext").value = "I was not tested"; $("appealSend").click(); true`)
 	b.holds("the appeal waits for its answer", `readAppeals(current()).then(() => $("appeal").hidden && $("appealed").children.length === 1 &&
 		appeals.list[0].against[0].tube === "PHONE-POSITIVE")`)
+
+	second := b.tab()
+	second.open(w.url("unicom-display-1") + "/")
+	second.holds("a second tab has both people", `people.length === 2 && current().last`)
+	eval[bool](second, `forget().then(() => true)`)
+	b.holds("who is forgotten there is not brought back", `people.length === 1 && refresh().then(() => store.read("people").length === 1)`)
 }

@@ -101,6 +101,7 @@ func (b *browser) citizenSignIn(w *world) {
 	b.ask(document{kind: "guardian_child", number: d.number + "1"}, "")
 	b.holds("a child under the own number needs no slip", `people.length === 2 && !$("apply").hidden`)
 	apply("王一", "王*")
+	b.holds("an applicant without a test has a code", `refresh().then(() => current().last.answer.known && !$("picture").hidden)`)
 
 	second := browse(b.t)
 	second.open(w.url("mobile-display-1") + "/")

@@ -45,6 +45,7 @@ func TestPages(t *testing.T) {
 		{"booth", (*browser).booth},
 		{"lab", (*browser).lab},
 		{"office", (*browser).office},
+		{"county", (*browser).county},
 		{"ops", (*browser).operator},
 		{"staff-sign-in", (*browser).staffSignIn},
 		{"citizen-sign-in", (*browser).citizenSignIn},
@@ -69,7 +70,7 @@ type usualPass string
 
 // usualRoles go by the path's second segment; all other routes are an officer's.
 var usualRoles = map[string]string{
-	"registrations": "booth", "tubes": "booth", "boxes": "booth", "doses": "booth", "worklists": "booth", "receptions": "lab", "results": "lab",
+	"registrations": "booth", "tubes": "booth", "boxes": "booth", "doses": "booth", "corrections": "booth", "worklists": "booth", "receptions": "lab", "results": "lab",
 	"approvals": "approver", "rule-sets": "operator", "access": "operator", "status": "sre", "marks": "sre", "mishaps": "sre", "audit": "auditor",
 }
 

@@ -66,7 +66,7 @@ func (h *Handler) showAppeals(w http.ResponseWriter, r *http.Request) error {
 	snap := h.Open(r.Context())
 	defer snap.Close()
 	if q.Get("person") == "" {
-		out, err := queue(snap, v, q.Get("division"), q.Get("after"))
+		out, err := queue(snap, v, q.Get("division"), q.Get("after"), q.Get("counts") == "true")
 		if err != nil {
 			return err
 		}
@@ -123,7 +123,7 @@ func Of(snap *office.Snapshot, v *access.Visit, person identity.Person) ([]Answe
 }
 
 // queue is a page of the open appeals of a division.
-func queue(snap *office.Snapshot, v *access.Visit, division, after string) (*page, error) {
+func queue(snap *office.Snapshot, v *access.Visit, division, after string, onlyCounts bool) (*page, error) {
 	if bad := v.As(access.Officer, access.Approver); bad != nil {
 		return nil, bad
 	}
@@ -139,7 +139,7 @@ func queue(snap *office.Snapshot, v *access.Visit, division, after string) (*pag
 		err := snap.Office.ReadNewest(snap.Context, shard, func(r machine.View) {
 			Each(r, displaypb.Person{}, func(a Appeal) bool {
 				if a.Closed == nil && colour.Within(a.Division, division) {
-					if out.count(true, snap.At > a.Due()); a.rank() > after {
+					if out.count(true, snap.At > a.Due()); !onlyCounts && a.rank() > after {
 						open = append(open, a)
 					}
 				}

@@ -185,7 +185,7 @@ func awaits(id string, role access.Role) *problem.Problem {
 	if role == access.Operator {
 		fix += " --rules"
 	}
-	return problem.New(CodeAwaits, "it waits, and is not in force until another person approves "+id, fix)
+	return problem.New(CodeAwaits, "it waits, and is not in force until another person approves "+id, fix).With("proposal", id)
 }
 
 // contentOf is the rows that were not refused, and their offices.

@@ -27,6 +27,13 @@ func (h *Handler) Evaluate(ctx context.Context, p identity.Person, fn func(*Eval
 // fn, which judges them. Tests are known back to reach at least. Nothing of it is kept,
 // so that it drives out nothing of what phones ask for.
 func (h *Handler) EvaluateMany(ctx context.Context, people []identity.Person, now int64, fn func(i int, c *Evaluation)) error {
+	return h.evaluateMany(ctx, h.Source.Many, people, now, fn)
+}
+
+// lookup asks the middle stores about people.
+type lookup func(ctx context.Context, persons []pb.PersonID, since int64) (*pb.LookupResponse, source.Kind, error)
+
+func (h *Handler) evaluateMany(ctx context.Context, ask lookup, people []identity.Person, now int64, fn func(i int, c *Evaluation)) error {
 	h.Await(ctx, rules.RuleSetShard)
 	rs, on := h.RuleSets.Current(now)
 	c := evaluations.Get().(*Evaluation)
@@ -37,7 +44,7 @@ func (h *Handler) EvaluateMany(ctx context.Context, people []identity.Person, no
 		for i := range part {
 			ids[i] = pb.PersonID(part[i])
 		}
-		resp, kind, err := h.Source.Many(ctx, ids, now-rs.Reach().Milliseconds())
+		resp, kind, err := ask(ctx, ids, now-rs.Reach().Milliseconds())
 		if err != nil {
 			return cmp.Or(ctx.Err(), error(problem.New(problem.Unavailable, "no middle store answers, and without tests nobody can be judged", "try again in a moment")))
 		}

@@ -6,7 +6,9 @@ import (
 	"context"
 	"encoding/json/jsontext"
 	"encoding/json/v2"
+	"errors"
 	"net/http"
+	"strings"
 	"time"
 
 	"qianma/cluster/access"
@@ -29,6 +31,14 @@ type File struct {
 	Columns []Column `json:"columns"`
 	Notes   []string `json:"notes"` // what people should know about the file
 	Rows    []Row    `json:"rows"`
+
+	NoteDetails []Note `json:"note_details,omitempty"` // one for each note
+}
+
+// Note is a note for programs.
+type Note struct {
+	Code   string   `json:"code"` // stable
+	Values []string `json:"values,omitempty"`
 }
 
 // Column is a column of the file and the field that it was taken for.
@@ -46,6 +56,8 @@ type Row struct {
 	Code    string         `json:"code,omitempty"`
 	Message string         `json:"message,omitempty"`
 	Fix     string         `json:"fix,omitempty"`
+	Field   string         `json:"field,omitempty"`   // whose cell is at fault
+	Subject string         `json:"subject,omitempty"` // that field's Chinese header
 	Omitted bool           `json:"omitted,omitempty"` // the file rules it out: it needs no mending
 }
 
@@ -109,7 +121,17 @@ func (h handler) answer(ctx context.Context, raw []byte, opt Options) ([]byte, e
 	case problem.Is(err, problem.TooLarge):
 		return nil, err
 	case err != nil:
-		return nil, problem.New(codeUnreadable, "the file cannot be read: "+err.Error(), "save it as xlsx or CSV with a row that names the columns")
+		return nil, unreadable(err)
 	}
 	return json.Marshal(file, jsontext.AllowInvalidUTF8(true))
+}
+
+// unreadable is the problem of a reader's error, which may know the columns that it wanted.
+func unreadable(err error) *problem.Problem {
+	p := problem.New(codeUnreadable, "the file cannot be read: "+err.Error(), "save it as xlsx or CSV with a row that names the columns")
+	var headless interface{ Columns() []string }
+	if errors.As(err, &headless) {
+		return p.With("columns", strings.Join(headless.Columns(), ","))
+	}
+	return p
 }

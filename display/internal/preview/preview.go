@@ -249,7 +249,7 @@ func (s *scenario) complete(ctx context.Context, rows []Row, waits bool) {
 	if !waits || len(people) == 0 {
 		return
 	}
-	// A decision does not wait for the middle stores: without them the rows have no colours.
+	// A decision does not depend on the middle stores: without them the rows have no colours.
 	_ = s.Codes.Preview(ctx, people, s.reread, func(i int, before, after colour.Verdict) {
 		if !before.Blind && !after.Blind {
 			sets[i](before, after)

@@ -83,7 +83,8 @@ func (p *Previewer) Remark(ctx context.Context, rows []intake.Row, outcomes []we
 			}
 		case v.Level == colour.Green:
 		case out.Problem != nil:
-			out.Problem = problem.New(out.Problem.Code, out.Problem.Message+" (it does not free the person: after it "+describe(v)+")", out.Problem.Fix)
+			out.Problem = out.Problem.With("level_after", v.Level.String())
+			out.Problem.Message += " (it does not free the person: after it " + describe(v) + ")"
 		case out.Code == "":
 			out.Code = rest.CodeStillRestricted
 			out.Problem = problem.New(rest.CodeStillRestricted, "it is in force, and the person is not free: "+describe(v), rest.Explain(out.Code).Fix)

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -226,5 +227,26 @@ func TestPlacesAreThoseOfTheProvince(t *testing.T) {
 	}
 	if n != len(names) {
 		t.Errorf("the pages name %d divisions, and there are %d", len(names), n)
+	}
+}
+
+// Every note of the reader of files has its Chinese, but for how it took a column without a header.
+func TestNotesAreWorded(t *testing.T) {
+	worded, err := files.ReadFile("site/faults.js")
+	sources, _ := filepath.Glob("../sheet/*.go")
+	if err != nil || len(sources) == 0 {
+		t.Fatal("there is nothing to compare", err)
+	}
+	note := regexp.MustCompile(`(?:\.note|\.warn|\.noteOpened|newNote)\("(\w+)"`)
+	for _, name := range sources {
+		raw, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, m := range note.FindAllSubmatch(raw, -1) {
+			if code := string(m[1]); code != "layout" && !bytes.Contains(worded, []byte("\n  "+code+": ")) {
+				t.Errorf("faults.js lacks the note %s of %s", code, name)
+			}
+		}
 	}
 }

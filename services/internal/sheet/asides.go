@@ -242,7 +242,7 @@ func (s *Summary) notePlaces() {
 		s.places[maxPlaces] = "and more"
 	}
 	if len(s.places) > 0 {
-		s.warn("text that is not read may say something of the rows: %s", strings.Join(s.places, ", "))
+		s.warn("text_unread", "text that is not read may say something of the rows: %s", strings.Join(s.places, ", "))
 	}
 }
 

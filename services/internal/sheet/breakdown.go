@@ -123,7 +123,7 @@ func (b *breakdown) note(s *Summary) {
 		if len(b.sheets) > maxSheetsNamed {
 			parts = append(parts, "and more")
 		}
-		s.warn("rows were taken from %d worksheets: %s", len(b.sheets), strings.Join(parts, ", "))
+		s.warn("worksheets", "rows were taken from %d worksheets: %s", len(b.sheets), strings.Join(parts, ", "))
 	}
 	slices.SortStableFunc(b.columns, func(t, u *tally) int { return cmp.Compare(t.apart(b.rows), u.apart(b.rows)) })
 	var constant []string
@@ -150,11 +150,11 @@ func (b *breakdown) note(s *Summary) {
 			parts = append(parts, fmt.Sprintf("and %d more", rest))
 		}
 		s.Unread = true
-		s.warn("%s is not read, and is filled in %d of the %d rows that were taken: %s", t, t.filled, b.rows, strings.Join(parts, ", "))
+		s.warn("column_unread", "%s is not read, and is filled in %d of the %d rows that were taken: %s", t, t.filled, b.rows, strings.Join(parts, ", "))
 	}
 	if len(constant) > 0 {
 		s.Unread = true
-		s.warn("columns that are not read say the same of all rows: %s", strings.Join(constant[:min(len(constant), maxColumnsNamed)], ", "))
+		s.warn("columns_constant", "columns that are not read say the same of all rows: %s", strings.Join(constant[:min(len(constant), maxColumnsNamed)], ", "))
 	}
 }
 

@@ -265,6 +265,7 @@ func unreadable(o *observation) *Reject {
 		err = invalid("the cell is empty", "fill it in")
 	}
 	bad := rejected(err, "outcome (结果)")
+	bad.Field, bad.Subject = "outcome", "结果"
 	if o.name != "" {
 		bad.Message += ", for " + named(o.name)
 	}
@@ -280,9 +281,13 @@ func named(names string) string {
 	if names == "" {
 		return "the result"
 	}
+	return fmt.Sprintf("%q", testName(names))
+}
+
+func testName(names string) string {
 	r := []rune(strings.ReplaceAll(names, partsApart, " "))
 	if len(r) > 60 {
 		r = append(r[:60], '…')
 	}
-	return fmt.Sprintf("%q", string(r))
+	return string(r)
 }

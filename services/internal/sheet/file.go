@@ -71,6 +71,9 @@ type Reject struct {
 	// Omitted says that nothing is wrong with the row: it is not meant for the province,
 	// such as the result of another test. It is counted and named, and needs no mending.
 	Omitted bool `json:"omitted,omitempty"`
+
+	Field   string `json:"-"` // whose cell is at fault
+	Subject string `json:"-"` // that field's Chinese header, or a test as the file names it
 }
 
 // Summary is what the file as a whole says. Format, Encoding, Header and
@@ -87,28 +90,19 @@ type Summary struct {
 	Notes    []string // what people should know about the file, one sentence each
 	Unread   bool     // text that is not read may say something of rows that were taken
 
-	opened []string // notes from before the first row
+	NoteDetails []NoteDetail // one for each note
+
+	opened []note   // from before the first row
 	places []string // of asides that are pointed out
 	warned int      // notes on text that is not read
 }
 
-// maxNotes bounds the notes of a file.
-const maxNotes = 20
-
-func (s *Summary) note(format string, a ...any) {
-	if len(s.Notes) < maxNotes {
-		s.Notes = append(s.Notes, fmt.Sprintf(format, a...))
-	} else if len(s.Notes) == maxNotes {
-		s.Notes = append(s.Notes, "there is more of this kind")
-	}
-}
-
 // warn is a note on text that is not read. No number of other notes crowds it out.
-func (s *Summary) warn(format string, a ...any) {
+func (s *Summary) warn(code, format string, a ...any) {
 	if s.warned++; s.warned <= maxNotes {
-		s.Notes = append(s.Notes, fmt.Sprintf(format, a...))
+		s.add(newNote(code, format, a...))
 	} else if s.warned == maxNotes+1 {
-		s.Notes = append(s.Notes, "there is more of this kind")
+		s.add(newNote("more", "there is more of this kind"))
 	}
 }
 
@@ -187,7 +181,8 @@ func (f *File) Each(fn func(Row) error) error {
 			return err
 		}
 	}
-	f.summary.Lines, f.summary.Rows, f.summary.Notes = 0, 0, slices.Clone(f.summary.opened)
+	f.summary.Lines, f.summary.Rows, f.summary.Notes, f.summary.NoteDetails = 0, 0, nil, nil
+	f.summary.add(f.summary.opened...)
 	f.summary.Unread, f.summary.places, f.summary.warned = false, nil, 0
 	clear(f.judge.unread)
 	clear(f.judge.kept)
@@ -204,18 +199,18 @@ func (f *File) Each(fn func(Row) error) error {
 	}
 	for c, rows := range f.judge.unread {
 		if rows > 0 {
-			f.summary.note("%s cannot be read in %d rows: they were taken without it", f.judge.kind.columns[c].called(), rows)
+			f.summary.note("cells_unread", "%s cannot be read in %d rows: they were taken without it", &f.judge.kind.columns[c], rows)
 		}
 	}
 	for c, rows := range f.judge.kept {
 		if rows > 0 {
-			f.summary.note("%d rows have their own %s, and keep it; to replace it with that of --set, ignore its column with --ignore", rows, f.judge.kind.columns[c].called())
+			f.summary.note("own_values", "%d rows have their own %s, and keep it; to replace it with that of --set, ignore its column with --ignore", rows, &f.judge.kind.columns[c])
 		}
 	}
 	f.summary.notePlaces()
 	taken.note(&f.summary)
 	if f.summary.Rows == 0 {
-		f.summary.note("the file has a header and no rows")
+		f.summary.note("no_rows", "the file has a header and no rows")
 	}
 	return nil
 }

@@ -68,7 +68,7 @@ func (h *hl7Rows) each(fn func(Row) error) error {
 		}
 		if s == nil {
 			if unclosed {
-				h.summary.note("the last batch has no BTS segment, so the file may be cut short")
+				h.summary.note("batch_cut", "the last batch has no BTS segment, so the file may be cut short")
 			}
 			return h.message(&m)
 		}

@@ -100,7 +100,7 @@ func (o *objects) each(fn func(Row) error) error {
 	}
 	if o.total > o.summary.Rows {
 		o.summary.Unread = true
-		o.summary.warn("the file says that there are %d rows, and has %d: it may be one page of several", o.total, o.summary.Rows)
+		o.summary.warn("rows_stated", "the file says that there are %d rows, and has %d: it may be one page of several", o.total, o.summary.Rows)
 	}
 	return err
 }

@@ -257,11 +257,24 @@ func (m *meaning) preferSaved(l *layout) {
 // told are the columns of a file of rejected rows, which may be uploaded as it is.
 var told = []string{"row", "code", "message", "fix"}
 
+// headless is the error of a table in which no row names the columns.
+type headless struct {
+	kind   string
+	needed []string
+}
+
+func (e headless) Error() string {
+	return fmt.Sprintf("no row names the columns of %s; the first row has to, such as %s", e.kind, strings.Join(e.needed, ", "))
+}
+
+// Columns are the Chinese headers that the table needs.
+func (e headless) Columns() []string { return e.needed }
+
 // check refuses two columns of one meaning, and a table without what every row
 // needs.
 func (m *meaning) check(l *layout) error {
 	if l.known < 2 && !l.sparse {
-		return fmt.Errorf("no row names the columns of %s; the first row has to, such as %s", m.kind.Name, strings.Join(m.needed(), ", "))
+		return headless{m.kind.Name, m.needed()}
 	}
 	for c := range m.kind.columns {
 		col := &m.kind.columns[c]

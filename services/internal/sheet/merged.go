@@ -54,10 +54,10 @@ func (t *tableRows) noteFilled() {
 			continue
 		}
 		if t.filled[c] > 0 {
-			t.summary.note("%s looks as if its cells were merged: %d empty ones have the value above them", t.layout.called(i), t.filled[c])
+			t.summary.note("cells_merged", "%s looks as if its cells were merged: %d empty ones have the value above them", t.layout.column(i), t.filled[c])
 		}
 		if t.preset[c] > 0 {
-			t.summary.note("%d empty cells of %s have the value of the option", t.preset[c], t.layout.called(i))
+			t.summary.note("cells_preset", "%d empty cells of %s have the value of the option", t.preset[c], t.layout.column(i))
 		}
 	}
 }

@@ -30,7 +30,7 @@ func (o *opener) open(in input) (rows, error) {
 	case len(head) == 0:
 		return nil, errEmpty
 	case bytes.HasPrefix(head, []byte("PK\x03\x04")):
-		entry, of, err := in.look(func(name string) { o.noteOpened("%q in the archive was left out", clip(name)) })
+		entry, of, err := in.look(func(name string) { o.noteOpened("archive_left", "%q in the archive was left out", clip(name)) })
 		switch {
 		case err != nil:
 			return nil, err
@@ -137,14 +137,14 @@ func (o *opener) table(t table, l *layout) rows {
 		o.summary.Header, o.summary.Fields = append(slices.Clip(l.head), reasonColumn), append(o.summary.Fields, "reason")
 	}
 	for _, note := range l.notes {
-		o.noteOpened("%s", note)
+		o.noteOpened("layout", "%s", note)
 	}
 	if i := slices.Index(o.summary.Fields, leastLevel); i >= 0 {
-		o.noteOpened("%s may be the colour that people have now, so it counts only where it is graver; if it is the order, add --column %q", l.called(i), clip(l.head[i])+"=level")
+		o.noteOpened("present_colour", "%s may be the colour that people have now, so it counts only where it is graver; if it is the order, add --column %q", l.column(i), clip(l.head[i])+"=level")
 	}
 	for _, field := range []string{"until", "last_contact"} {
 		if i := slices.Index(o.summary.Fields, field); i >= 0 && slices.Contains(o.summary.Fields[i+1:], field) {
-			o.noteOpened("%s and another both mean %s: the later day counts", l.called(i), field)
+			o.noteOpened("later_day", "%s and another both mean %s: the later day counts", l.column(i), field)
 		}
 	}
 	if c := o.meaning.kind.at(adds); c >= 0 && toldAt(l.keys) >= 0 && o.judge.fixed[c] == "" {

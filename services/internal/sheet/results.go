@@ -187,7 +187,7 @@ func (r *resultRows) noteOtherLab(row *Row) {
 	if _, ok := r.source.(*hl7Rows); ok {
 		how = "add --ignore MSH-4 --ignore OBX-23 --ignore OBX-15"
 	}
-	r.summary.note("line %d names its own lab, and keeps it; to replace it with the one that was given, %s", row.Line, how)
+	r.summary.note("own_lab", "line %d names its own lab, and keeps it; to replace it with the one that was given, %s", row.Line, how)
 }
 
 // identify finds out which test a row is about, and the state of its result.
@@ -227,7 +227,7 @@ func (r *resultRows) identify(row *Row) (observation, *Reject) {
 	case immuno && o.test.class <= disease:
 		return o, omittedTest(test{class: immunoassay}, method)
 	case immuno:
-		return o, &Reject{Code: codeUnknownTest, Message: named(name) + " and its method " + named(method) + " do not fit: that is one for antigen or antibodies", Fix: "mend the one that is wrong"}
+		return o, &Reject{Code: codeUnknownTest, Subject: testName(name), Message: named(name) + " and its method " + named(method) + " do not fit: that is one for antigen or antibodies", Fix: "mend the one that is wrong"}
 	case o.test.class == unidentified, o.test.class == ambiguous:
 		return o, unknownTest(name)
 	case open && o.test.class == unnamed && row.heading != "" && (r.outcome >= 0 || r.table == nil && o.value != ""): // a doubt and no more: it may say why people were tested
@@ -235,7 +235,7 @@ func (r *resultRows) identify(row *Row) (observation, *Reject) {
 	case unsaid:
 		return o, &Reject{Code: codeUnknownTest, Message: "the row names no test, and stands below one of another test", Fix: "write the test into every row, such as 新冠核酸"}
 	case err != nil:
-		return o, rejected(err, r.results.kind.columns[r.at.status].called())
+		return o, r.results.kind.columns[r.at.status].rejects(err)
 	case open && o.value != "":
 		return o, r.otherTestColumn(row)
 	}
@@ -247,7 +247,7 @@ func (r *resultRows) headerSaysNucleicAcid() bool {
 }
 
 func omittedTest(t test, name string) *Reject {
-	bad := &Reject{Code: "other_test", Message: named(name) + " is no test for SARS-CoV-2 nucleic acid", Fix: `nothing; if it is one, say so with --columns: {"NAME OR CODE": "test=nucleic_acid"}`, Omitted: true}
+	bad := &Reject{Code: "other_test", Subject: testName(name), Message: named(name) + " is no test for SARS-CoV-2 nucleic acid", Fix: `nothing; if it is one, say so with --columns: {"NAME OR CODE": "test=nucleic_acid"}`, Omitted: true}
 	if t.class == immunoassay {
 		bad.Code, bad.Message, bad.Fix = "not_nucleic_acid", named(name)+" is a test for antigen or antibodies", "nothing: only nucleic-acid tests count here"
 	}
@@ -257,7 +257,7 @@ func omittedTest(t test, name string) *Reject {
 const codeUnknownTest = "unknown_test"
 
 func unknownTest(name string) *Reject {
-	return &Reject{Code: codeUnknownTest, Message: "it is not clear whether " + named(name) + " is a test for SARS-CoV-2 nucleic acid",
+	return &Reject{Code: codeUnknownTest, Subject: testName(name), Message: "it is not clear whether " + named(name) + " is a test for SARS-CoV-2 nucleic acid",
 		Fix: `where it is one, write 新冠核酸 in the column 检测项目; or say with --columns what it is: {"NAME OR CODE": "test=nucleic_acid"} or "test=other"`}
 }
 
@@ -344,12 +344,12 @@ func (r *resultRows) judge() {
 	}
 	for _, o := range r.observations {
 		if row := &r.rows[o.row]; row.JSON == nil && row.Reject == nil {
-			row.Reject = cmp.Or(bad, &Reject{Code: "part_of_result", Message: named(o.name) + " is part of a result that another row of its tube stands for", Fix: "nothing", Omitted: true})
+			row.Reject = cmp.Or(bad, &Reject{Code: "part_of_result", Subject: testName(o.name), Message: named(o.name) + " is part of a result that another row of its tube stands for", Fix: "nothing", Omitted: true})
 		}
 	}
 	if bad == nil && c.split {
 		row := &r.rows[c.lead.row]
-		r.summary.note("line %d: the genes of the tube differ, so its result is inconclusive", row.Line)
+		r.summary.note("genes_differ", "line %d: the genes of the tube differ, so its result is inconclusive", row.Line)
 		if r.outcome >= 0 { // the row has to say so by itself where the province rejects it
 			row.Cells[r.outcome] = "可疑"
 		}
@@ -369,7 +369,7 @@ func (r *resultRows) encode(o *observation, outcome string, s status) {
 		}
 	}
 	if err := inZone(v[r.at.zone], j.kind, v); err != nil {
-		row.Reject = rejected(err, j.kind.columns[r.at.zone].called())
+		row.Reject = j.kind.columns[r.at.zone].rejects(err)
 		return
 	}
 	v[r.at.test], v[r.at.order], v[r.at.zone], v[r.at.outcome], v[r.at.status] = "", "", "", outcome, ""

@@ -73,7 +73,7 @@ func (t *tableRows) each(fn func(Row) error) error {
 	}
 	t.noteFilled()
 	if t.unused.lines > 0 {
-		t.summary.note("%s of the form: nothing was filled in, neither a person nor a tube nor a result", t.unused)
+		t.summary.note("form_unused", "%s of the form: nothing was filled in, neither a person nor a tube nor a result", t.unused)
 	}
 	return err
 }
@@ -116,7 +116,7 @@ func (t *tableRows) sort(r *record, n int, belowRows bool) (isRow bool, err erro
 	case !t.isNote(r.cells):
 		return true, nil
 	}
-	t.summary.note("line %d is a total or a remark, and no row", r.line)
+	t.summary.note("remark", "line %d is a total or a remark, and no row", r.line)
 	return false, t.weighLine(r.cells, inLine("the remark in", r), false)
 }
 
@@ -342,7 +342,7 @@ func (t *tableRows) fit(r *record) *Reject {
 	case cells < width && r.cut:
 		return malformed("the file ends in the middle of this row", "export the file again, and compare how many rows it has")
 	case r.loose:
-		t.summary.note("line %d has a quotation mark that is not closed; it was read as a character", r.line)
+		t.summary.note("quote_open", "line %d has a quotation mark that is not closed; it was read as a character", r.line)
 	}
 	t.fill(r)
 	return nil
@@ -416,7 +416,7 @@ func (j *judge) encode(values []string) ([]byte, *Reject) {
 		case c.read == nil:
 			continue
 		case values[i] == "" && c.required:
-			return nil, rejected(invalid("the cell is empty", c.howToFill()), c.called())
+			return nil, c.rejects(invalid("the cell is empty", c.howToFill()))
 		case values[i] == "":
 			continue
 		case values[i] == j.last[i][0]:
@@ -424,11 +424,12 @@ func (j *judge) encode(values []string) ([]byte, *Reject) {
 			continue
 		case c.lenient: // whatever is wrong with the cell, its reader says it
 		case values[i][0] == '#' && isError(values[i]):
-			return nil, rejected(invalid("the spreadsheet shows an error in place of the value", "mend its formula, or make the column wider, and export the file again"), c.called())
+			return nil, c.rejects(invalid("the spreadsheet shows an error in place of the value", "mend its formula, or make the column wider, and export the file again"))
 		case values[i][0] == '=':
-			return nil, rejected(invalid("the cell holds a formula without its result", "open the file in a spreadsheet program, save it, and upload it again"), c.called())
+			return nil, c.rejects(invalid("the cell holds a formula without its result", "open the file in a spreadsheet program, save it, and upload it again"))
 		case garbled(values[i]):
-			return nil, &Reject{Code: "garbled", Message: c.called() + ": some characters were lost before the file came here", Fix: "type the cell anew, or export the file again as UTF-8"}
+			return nil, &Reject{Code: "garbled", Message: c.called() + ": some characters were lost before the file came here", Fix: "type the cell anew, or export the file again as UTF-8",
+				Field: c.field, Subject: c.chinese()}
 		}
 		v, err := c.read(values[i], j.zone)
 		if err != nil && c.lenient && (c.field != "until" || !isOver(values[i])) {
@@ -439,7 +440,7 @@ func (j *judge) encode(values []string) ([]byte, *Reject) {
 			continue
 		}
 		if err != nil {
-			bad := rejected(err, c.called())
+			bad := c.rejects(err)
 			if c.field == "channel" || j.fixed[i] != "" { // the rows can do without the column
 				bad.Fix += "; if the column is about something else, add --ignore HEADER"
 			}
@@ -449,7 +450,7 @@ func (j *judge) encode(values []string) ([]byte, *Reject) {
 		values[i] = v
 	}
 	if field, err := j.person(values); err != nil {
-		return nil, rejected(err, j.kind.columns[j.kind.at(field)].called())
+		return nil, j.kind.columns[j.kind.at(field)].rejects(err)
 	}
 	for i, given := range j.given {
 		if given != "" && values[i] != "" && values[i] != given && j.kind.columns[i].field != "lab" { // see noteOtherLab
@@ -470,6 +471,13 @@ func (c *column) howToFill() string {
 		return "fill it in"
 	}
 	return "fill it in, or say with --set " + c.field + "=VALUE what all empty cells mean"
+}
+
+// rejects rejects a row for its cell of the column.
+func (c *column) rejects(err error) *Reject {
+	bad := rejected(err, c.called())
+	bad.Field, bad.Subject = c.field, c.chinese()
+	return bad
 }
 
 func rejected(err error, column string) *Reject {

@@ -34,7 +34,7 @@ func (t *tableRows) enter(r *record) error {
 	}
 	t.above, t.section = nil, section{entered: true, sheet: r.sheet, reason: t.meaning.reasonIn(r.sheet), named: t.meaning.heading(cmp.Or(r.sheet, t.layout.sheet), 0)}
 	if reason := t.sectionReason(); reason != "" && reason != unclearReason {
-		t.summary.note("rows of the worksheet %[1]q that name no reason have that of its name; if that is wrong, add --ignore %[1]q", r.sheet)
+		t.summary.note("worksheet_reason", "rows of the worksheet %[1]q that name no reason have that of its name; if that is wrong, add --ignore %[1]q", r.sheet)
 	}
 	t.asides.negatives = false
 	name := cmp.Or(r.sheet, t.layout.sheet)
@@ -121,9 +121,9 @@ func (t *tableRows) beginsTable(r *record) bool {
 // head gives the rows below a line their reason.
 func (t *tableRows) head(line int, reason string) {
 	if t.section.headed = reason; reason != "" && reason != unclearReason {
-		t.summary.note("line %d is a heading: rows below it that name no reason have %s", line, reason)
+		t.summary.note("heading_reason", "line %d is a heading: rows below it that name no reason have %s", line, reason)
 	} else {
-		t.summary.note("line %d is a heading, and no row", line)
+		t.summary.note("heading", "line %d is a heading, and no row", line)
 	}
 }
 

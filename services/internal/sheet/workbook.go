@@ -108,7 +108,7 @@ func (o *opener) survey(w *workbook, s *worksheet) (wanted bool, err error) {
 		return false, err
 	case err != nil && s.hidden && o.hidden != HiddenRead:
 		if l == nil || l.known > 2 {
-			o.noteOpened("the hidden worksheet %q was left out: %v", clip(s.name), err)
+			o.noteOpened("worksheet_hidden", "the hidden worksheet %q was left out: %v", clip(s.name), err)
 		}
 		return false, nil
 	case err != nil:
@@ -120,16 +120,10 @@ func (o *opener) survey(w *workbook, s *worksheet) (wanted bool, err error) {
 		}
 		s.meant.set(i)
 		if t.hidden.has(i) && !isName(o.meaning.kind.columns[c].field) {
-			o.noteOpened("the column %q is hidden, and was read; --ignore HEADER has it ignored", clip(l.head[i]))
+			o.noteOpened("column_hidden", "the column %q is hidden, and was read; --ignore HEADER has it ignored", clip(l.head[i]))
 		}
 	}
 	return true, nil
-}
-
-func (o *opener) noteOpened(format string, a ...any) {
-	if note := fmt.Sprintf(format, a...); len(o.summary.opened) < maxNotes/2 && !slices.Contains(o.summary.opened, note) {
-		o.summary.opened = append(o.summary.opened, note)
-	}
 }
 
 // columnWatch is a table that remembers which of its columns are hidden.

@@ -40,7 +40,7 @@ func (o *opener) worksheets(t table, names []string, use func(sheets []int)) (ro
 		return nil, why
 	}
 	if len(left) > 0 {
-		o.summary.opened = append(o.summary.opened, "worksheets without such a table were left out: "+strings.Join(left, ", "))
+		o.summary.opened = append(o.summary.opened, newNote("worksheets_left", "worksheets without such a table were left out: %s", strings.Join(left, ", ")))
 	}
 	use(used)
 	l := layouts[used[0]]

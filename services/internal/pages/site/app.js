@@ -9,6 +9,8 @@ let adding = false, failures = 0, timer = 0, fault = null, blinds = 0; // blinds
 let notBefore = 0;         // until when an overloaded province does not want to be asked
 let drawnFor = "";         // whom the parts below the code show
 let notice = null;         // why somebody is no longer on this phone, or could not sign in
+let asks = 0;
+const answeredAsk = {};    // by person: an answer to an earlier question is out of date
 const typedDocuments = {}; // by person, for the application; never stored
 
 const current = () => people[at];
@@ -217,10 +219,13 @@ async function refresh() {
   const query = new URLSearchParams({ person: p.person, lang: apiLang(), include: "qr" });
   const saved = p.last && p.last.answer; // a lapsed green is no code to show: without seen the phone is served first
   if (saved && saved.seen && (saved.colour !== "green" || counting(p, saved))) query.set("seen", saved.seen);
-  const late = setTimeout(() => { if (p === current() && !fault) { fault = { kind: "slow" }; show(); } }, 1000); // the saved code does not wait for the network
+  const mine = ++asks, outdated = () => mine < answeredAsk[p.person];
+  const late = setTimeout(() => { if (p === current() && !fault && !outdated()) { fault = { kind: "slow" }; show(); } }, 1000); // the saved code does not wait for the network
   let wait = 0;
   try {
     const answer = await (await ask("/v1/code?" + query, { person: p.person })).json();
+    if (outdated()) return clearTimeout(late);
+    answeredAsk[p.person] = mine;
     p.last = { answer, at: time.now() };
     fault = null;
     failures = 0;
@@ -230,6 +235,7 @@ async function refresh() {
     if (window.readAppeals) readAppeals(p).catch(() => { /* the same */ });
     if (window.readHelp) readHelp(p).catch(() => { /* the same */ });
   } catch (e) {
+    if (outdated()) return clearTimeout(late);
     if (!e.kind) e.kind = "silent"; // an answer that broke off
     if (p === current()) fault = e;
     if (e.signedOut && people.indexOf(p) >= 0) { // a phone that was shut out keeps no code
@@ -393,6 +399,14 @@ setInterval(() => {
   const p = current();
   if (p && p.last && !adding && document.body.dataset.fresh === "true" && !live(p.last.answer.token_expires_at)) { show(); resume(); }
 }, 1000);
+addEventListener("storage", (event) => { // what another tab has learnt is not written over
+  if (event.key !== "people") return;
+  const shown = current();
+  people = store.read("people", []).map((kept) => Object.assign(people.find((p) => p.person === kept.person) || {}, kept));
+  at = Math.max(0, people.indexOf(shown));
+  show();
+  if (current() !== shown) resume();
+});
 addEventListener("online", resume);
 addEventListener("offline", () => { fault = { kind: "offline" }; show(); });
 document.addEventListener("visibilitychange", () => { if (!document.hidden) resume(); });

@@ -29,6 +29,7 @@ if (tube && !tube.at) { // as 0.2 kept it, with whole numbers as marks
 }
 
 function keepShift() {
+  if (queue.superseded()) return;
   const recent = (x) => time.now() - x.at < SHIFT;
   shift.tubes = shift.tubes.filter((t) => t.people.length && (recent(t) || t.people.some((p) => entryOf(p.id))));
   shift.doses = shift.doses.filter(recent);
@@ -46,6 +47,7 @@ function switchTube(next) {
 // closeIdleTube keeps the morning's first person out of the evening's last tube.
 function closeIdleTube() {
   if (tube && Date.now() - (tube.touchedAt || tube.at - time.skew) > TUBE_IDLE) switchTube(null);
+  keepShift(); // a label of yesterday's is a new tube
 }
 
 const writtenAt = new Map(); // by a tube's code: an answer that was asked for earlier is out of date
@@ -102,8 +104,7 @@ async function changeSwab(t, p, who) {
 // followProposals learns what became of the rows that wait for an approver. One that will never count is a refused row.
 async function followProposals() {
   for (const e of queue.entries.filter(awaitsApproval)) {
-    const id = /\bq_[a-z2-7]+/.exec(e.text);
-    const p = id && await ask("/v1/approvals/" + id[0], { subsystem: "nucleic", limit: 4000 }).then((r) => r.json()).catch(() => null);
+    const p = e.proposal && await ask("/v1/approvals/" + e.proposal, { subsystem: "nucleic", limit: 4000 }).then((r) => r.json()).catch(() => null);
     if (!p || p.state === "waiting" || !queue.entries.includes(e)) continue;
     if (p.approved_by) e.approved = e.read = true;
     else Object.assign(e, { state: "refused", code: "not_approved", text: p.reason || "" });

@@ -31,6 +31,7 @@ function sayFailure(e) {
 
 async function enter(text) {
   if (!text) return;
+  if (queue.superseded()) return signal("bad");
   closeIdleTube();
   const scan = readScan(text, $("kind").value, $("country").value.trim().toUpperCase()), doses = nav.current === "doses";
   const placeless = scan.who && !doses && !mending && !hasRoom(tube);
@@ -112,6 +113,7 @@ async function undo() {
 
 // tidy forgets rows that both carriers have, but for those of the open tube and those that somebody has to read.
 function tidy() {
+  if (queue.superseded()) return;
   for (const e of queue.entries.slice()) {
     if (awaitsApproval(e) && Date.now() - e.due < 8 * SHIFT) continue; // a proposal waits for seven days
     if ((e.state !== "both" && !isIdle(e)) || needsAttention(e) || (tube && tube.people.some((p) => p.id === e.id))) continue;
@@ -125,9 +127,11 @@ const isRow = (e) => e.path === "/v1/registrations" || e.path === "/v1/doses";
 
 function show() {
   const f = line.kind ? { kind: line.kind } : queue.fault;
-  $("setup").hidden = Boolean(place);
-  $("work").hidden = !place;
-  $("state").textContent = !queue.kept ? ui.t("keepsNothing") : !f ? "" : f.kind === "refused" ? signInForm.why(f) : ui.t("boothLine." + f.kind);
+  const superseded = queue.superseded();
+  $("setup").hidden = Boolean(place) || superseded;
+  $("work").hidden = !place || superseded;
+  $("takeOver").hidden = !superseded;
+  $("state").textContent = superseded ? ui.t("otherTab") : !queue.kept ? ui.t("keepsNothing") : !f ? "" : f.kind === "refused" ? signInForm.why(f) : ui.t("boothLine." + f.kind);
   showCamera();
   if (!place) return;
   $("where").textContent = place.site + " · " + place.operator;
@@ -188,6 +192,7 @@ $("take").onsubmit = (event) => {
   $("text").focus();
   take(text);
 };
+$("takeOver").onclick = () => location.reload();
 $("kind").onchange = () => { $("countryline").hidden = $("kind").value !== "passport"; };
 $("pool").value = store.get("pool") || $("pool").value;
 $("pool").onchange = () => { store.set("pool", $("pool").value); $("text").focus(); };

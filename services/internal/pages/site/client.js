@@ -166,6 +166,13 @@ function newKey() {
   return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20)].join("-");
 }
 
+// A double press is one press: the second would confirm the first, or meet the next row's button.
+addEventListener("click", (event) => {
+  if (event.detail < 2 || !event.target.closest("button") || event.target.closest(".pager")) return;
+  event.preventDefault();
+  event.stopPropagation();
+}, true);
+
 const $ = (id) => document.getElementById(id);
 
 // Words in the reader's language. Traditional characters come from a table.

@@ -18,7 +18,8 @@ const FAULTS = {
   awaits_approval: "已收下，但还没有生效：等采样地区县的审批人批准", scope_forbidden: "不属于本设备登录的单位", box_full: "此箱已满，请换一个箱",
   count_mismatch: "管内人数与登记的不同", tube_crowded: "管内人数超过混采人数", registration_unknown: "此管中没有这个人", result_unknown: "此管没有这个结果",
   dose_differs: "此人这一剂已有不同的记录，请核对剂次", dose_voided: "此人这一剂的记录已被撤销", result_ambiguous: "此管有多个结果，不能确定是哪一个",
-  hidden: "此行被隐藏、筛掉或有删除线",
+  hidden: "此行被隐藏、筛掉或有删除线", garbled: "有乱码，请重新输入，或另存为 UTF-8", malformed: "此行的格式不对，请核对分隔符、引号和列数",
+  row_excluded: "文件注明此行已排除或作废", row_in_doubt: "备注、标题或其他列与此行有出入，不能确定是否算数：请核对后修改文件",
   unsupported_message: "不读这类消息，请用 ORU^R01 或 OUL^R22", not_a_result: "这是应答消息，不是结果", batch_count: "消息条数与 BTS-1 不符，请重新导出",
   person_missing: "没有写是谁", invalid_document: "证件号码与证件类型不符，请核对", doubtful: "已收下，但证件号码存疑：请与证件核对（表格会把末几位变成零）", rounded: "表格把号码的末几位变成了零，请重新输入",
   reference_closed: "此名单编号下的管控已解除：需要再管控的，请用新编号", out_of_territory: "此人住在别处，请转给居住地", changed: "此人已在名单中，审批后以新内容为准", already_restricted: "此人已因其他原因受同级管控",
@@ -29,42 +30,47 @@ const FAULTS = {
 };
 
 // faultOf words a row's answer. A cell that cannot be read is named with its column, and with
-// what may stand there.
+// the Chinese words or the time that the fix gives as examples.
 function faultOf(r) {
   if (lang === "en") return [r.message, r.fix].filter(Boolean).join(". ");
-  const columns = r.code === "unreadable_file" && /such as (.*)$/.exec(r.message);
-  if (columns) return spoken("没有找到列名。文件里应有这些列：") + columns[1].split(", ").join("、");
-  const cell = r.code === "invalid" && /^\S+ \(([^)]+)\)/.exec(r.message || "");
-  const test = ["other_test", "not_nucleic_acid", "unknown_test", "part_of_result"].includes(r.code) && /"(.+?)"/.exec(r.message || "");
-  if (!cell) return (test ? test[1] + "：" : "") + spoken(FAULTS[r.code] || r.message || r.code);
+  const columns = (r.details || {}).columns, subject = r.subject ? r.subject + "：" : "";
+  if (columns) return spoken("没有找到列名。文件里应有这些列：") + columns.split(",").join("、");
+  if (r.code !== "invalid" || !r.field) return subject + spoken(FAULTS[r.code] || r.message || r.code);
   const may = (r.fix || "").match(/[\u4e00-\u9fff]+|\d{4}-\d\d-\d\d[ \d:]*/g);
-  return cell[1] + spoken("：缺失或认不出" + (may ? "，可以写：" + may.join("、") : ""));
+  return subject + spoken("缺失或认不出" + (may ? "，可以写：" + may.join("、") : ""));
 }
 
-// NOTES word what the province's reader says about a file as a whole.
-const NOTES = [
-  [/^line (\d+) is a total or a remark.*/, "第 $1 行是合计或说明，没有当作记录"],
-  [/^line (\d+) is a heading, and no row/, "第 $1 行是标题，没有当作记录"],
-  [/^line (\d+) is a heading: .*/, "第 $1 行是标题：它下面没有写原因的行，按这个标题的原因处理"],
-  [/^line (\d+) has a quotation mark.*/, "第 $1 行的引号不成对，已当作普通字符"],
-  [/^line (\d+) names its own lab.*/, "第 $1 行写了检测机构，以文件为准"],
-  [/^line (\d+): the genes of the tube differ.*/, "第 $1 行：各基因的结果不一致，按可疑处理"],
-  [/^the column "(.+?)" is not read, and is filled in (\d+) of the (\d+) rows.*/, "“$1”一列没有读；收下的 $3 行中有 $2 行填了这一列，请核对"],
-  [/^text that is not read may say .*? line (\d+).*/, "标题、说明或批注没有读（第 $1 行等），请核对"],
-  [/^text that is not read may say .*/, "表名、括号或其他位置的文字没有读，请核对"],
-  [/^columns that are not read say the same of all rows: (.*)/, "这些列没有读，各行内容相同，请核对：$1"],
-  [/^the file says that there are (\d+) rows, and has (\d+).*/, "文件写明共 $1 行，实有 $2 行：可能只是其中一页"],
-  [/^the column "(.+?)" looks as if its cells were merged: (\d+) .*/, "“$1”一列像是合并单元格：$2 个空格沿用了上一行"],
-  [/^(\d+) empty cells of the column "(.+?)" have.*/, "“$2”一列有 $1 个空格，按本页的设置处理"],
-  [/^\S+ \((.+?)\) cannot be read in (\d+) rows.*/, "有 $2 行的“$1”认不出，已不带这一项收下"],
-  [/^rows were taken from (\d+) worksheets.*/, "读了 $1 个工作表"],
-  [/^rows of the worksheet "(.+?)" that name no reason.*/, "工作表“$1”中没有写原因的行，按表名的原因处理"],
-  [/^the last batch has no BTS segment.*/, "最后一批缺少 BTS 段：文件可能不完整，请重新导出"],
-  [/^the file has a header and no rows/, "文件只有表头，没有内容"],
-  [/^there is more of this kind/, "还有更多类似的提示"],
-];
+// NOTES word what the province's reader says about a file as a whole; $1 is a note's first value.
+const NOTES = {
+  remark: "第 $1 行是合计或说明，没有当作记录",
+  heading: "第 $1 行是标题，没有当作记录",
+  heading_reason: "第 $1 行是标题：它下面没有写原因的行，按这个标题的原因处理",
+  form_unused: "表中有 $1 行没有填写，没有当作记录",
+  quote_open: "第 $1 行的引号不成对，已当作普通字符",
+  own_lab: "第 $1 行写了检测机构，以文件为准",
+  genes_differ: "第 $1 行：各基因的结果不一致，按可疑处理",
+  column_unread: "“$1”一列没有读；收下的 $3 行中有 $2 行填了这一列，请核对",
+  columns_constant: "这些列没有读，各行内容相同，请核对：$1",
+  text_unread: "标题、说明、批注或表名中有文字没有读，可能与收下的行有关，请核对（$1）",
+  rows_stated: "文件写明共 $1 行，实有 $2 行：可能只是其中一页",
+  own_values: "有 $1 行自己写了“$2”，以文件为准",
+  archive_left: "压缩包中的“$1”没有读",
+  column_hidden: "“$1”一列是隐藏的，已照常读取",
+  present_colour: "“$1”一列可能是现在的码色，只在比规则更严时采用",
+  later_day: "“$1”与另一列意思相同，以较晚的日期为准",
+  cells_merged: "“$1”一列像是合并单元格：$2 个空格沿用了上一行",
+  cells_preset: "“$2”一列有 $1 个空格，按本页的设置处理",
+  cells_unread: "有 $2 行的“$1”认不出，已不带这一项收下",
+  worksheets: "读了 $1 个工作表",
+  worksheets_left: "这些工作表中没有找到这样的表格，没有读：$1",
+  worksheet_hidden: "隐藏的工作表“$1”没有读",
+  worksheet_reason: "工作表“$1”中没有写原因的行，按表名的原因处理",
+  batch_cut: "最后一批缺少 BTS 段：文件可能不完整，请重新导出",
+  no_rows: "文件只有表头，没有内容",
+  more: "还有更多类似的提示",
+};
 
-function noteOf(note) {
-  const known = lang !== "en" && NOTES.find(([form]) => form.test(note));
-  return known ? note.replace(known[0], spoken(known[1])) : note;
-}
+const notesOf = (file) => file.notes.map((note, i) => {
+  const { code, values } = (file.note_details || [])[i] || {};
+  return lang !== "en" && NOTES[code] ? spoken(NOTES[code]).replace(/\$(\d)/g, (_, n) => values[n - 1]) : note;
+});

@@ -10,6 +10,7 @@ let count = store.read("count", { day: "", n: 0 });
 const QUICK = { limit: 1200, within: 2000 }; // people stand and wait: two doors are asked, then the kept keys decide
 const COMPARE = 60e3;              // so long a card can be compared with the code before it
 let last = { text: "", at: 0 }, before = "", timer = 0; // before: the last answer, in few words
+let checks = 0; // an answer that comes after the next person's check has begun is dropped
 let shown = { claims: null, token: "", at: 0 }; // the last code: its claims if checked offline, its text if it was a saved one
 
 async function learnKeys() {
@@ -99,16 +100,18 @@ function unsure(why) {
 }
 
 async function checkCode(text) {
-  const code = text.trim().replace(/%20/g, " "), t = T();
+  const code = text.trim().replace(/%20/g, " "), t = T(), mine = checks;
   let answer, online = true;
   try {
     answer = await (await ask("/v1/verify", { body: { token: code }, limit: QUICK.limit, within: QUICK.within })).json();
   } catch (e) {
+    if (mine !== checks) return;
     if (signIn.needed()) return ready();
     online = false;
     if (!keys.keys.length || time.now() - keys.at > KEYS_LAST) return unsure(keys.keys.length ? t.keysOld : t.keysNone);
     answer = await checkOffline(code, keys.keys);
   }
+  if (mine !== checks) return;
   const c = answer.valid ? answer.claims : null, saved = c && c.kind === "offline";
   shown = { claims: online ? null : c, token: saved ? code : "", at: time.now() };
   if (!c) return refuse(answer.reason);
@@ -119,14 +122,16 @@ async function checkCode(text) {
 // lookUp judges the present code of who, {document} or {person}. A saved code that was shown just
 // before is compared with it. offline answers where the province does not.
 async function lookUp(who, offline) {
-  const t = T(), token = time.now() - shown.at < COMPARE ? shown.token : "";
+  const t = T(), mine = checks, token = time.now() - shown.at < COMPARE ? shown.token : "";
   try {
     const { present, belongs } = await (await ask("/v1/verify", { body: Object.assign({ token }, who) })).json();
+    if (mine !== checks) return;
     shown = { claims: null, token: "", at: 0 };
     if (present.known === false) return unsure(t.unknownGate);
     const other = token && !belongs;
     judge(present, [present.name, who.person && t.paperCard, token && (other ? t.otherCard : t.sameCard)], (who.person || other) && "compare");
   } catch (e) {
+    if (mine !== checks) return;
     if (e.signedOut || /_forbidden$/.test(e.code)) return say("none", "", t.deviceTrouble, t.errors[e.code]); // no verdict, and not counted
     if (e.kind === "refused") { say("unknown", SHAPES.unknown, t.errors[e.code] || t.errors.other(e.code), ""); return answered("bad"); }
     if (!(await offline())) unsure(who.person ? t.paperOffline : t[(e.kind || "silent") + "Nothing"]);
@@ -179,7 +184,12 @@ async function take(text) {
 }
 
 async function check(text) {
-  const slow = setTimeout(() => { clearTimeout(timer); say("none", "", T().slowNothing, ""); small(); }, 300); // nothing of the one before is left
+  const mine = ++checks, slow = setTimeout(() => { // nothing of the one before is left
+    if (mine !== checks) return;
+    clearTimeout(timer);
+    say("none", "", T().slowNothing, "");
+    small();
+  }, 300);
   if (/^QM\d:/i.test(text)) await checkCode(text.toUpperCase());
   else if (/^p_/i.test(text)) await checkPaper(readCard(text));
   else await checkCard(text);

@@ -40,7 +40,7 @@ function showFile() {
   $("send").hidden = !ready.length;
   $("send").textContent = ui.t("sendResults", ready.length, ready.filter((r) => outcomeOf(r.result) === "positive").length);
   ui.put($("columns"), ui.facts(file.columns.map((c) => [c.name, c.field ? spoken(T().fields[c.field] || c.field) : ui.t("notUsed")])));
-  ui.put($("notes"), file.notes.map((note) => ui.notice("warn", "", noteOf(note))));
+  ui.put($("notes"), notesOf(file).map((note) => ui.notice("warn", "", note)));
   $("omitted").hidden = !omitted.length;
   $("unsent").textContent = ui.t("omitted", omitted.length);
   ui.put($("causes"), byCause(omitted));
@@ -54,7 +54,7 @@ function showFile() {
 // rowToMend has a field for each cell that counts, and marks the one that the fault names.
 function rowToMend(r) {
   const used = file.columns.map((c, i) => ({ name: c.name, field: c.field, i })).filter((c) => c.field);
-  const wrong = FAULTY_FIELDS[r.code] || (r.code === "invalid" && (r.message || "").split(" ")[0]);
+  const wrong = r.field || FAULTY_FIELDS[r.code];
   const cells = (used.length ? used : [{ name: "JSON", i: 0 }]).map((c) => {
     const input = ui.el("input", { autocomplete: "off", spellcheck: false, "aria-invalid": c.field === wrong, oninput: () => { r.cells[c.i] = input.value; } });
     input.value = r.cells[c.i] || "";
@@ -71,5 +71,5 @@ function byCause(rows) {
     causes.get(r.message).push(r);
   }
   return [...causes.values()].slice(0, SHOWN).map((same) =>
-    ui.el("li", {}, ui.t("rowsFrom", same.length, same[0].line), faultOf({ code: same[0].code, message: same[0].message })));
+    ui.el("li", {}, ui.t("rowsFrom", same.length, same[0].line), faultOf(Object.assign({}, same[0], { fix: "" }))));
 }

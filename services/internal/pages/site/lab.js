@@ -9,7 +9,7 @@ const TEMPLATE = ["试管编号", "检测结果", "检测时间", "报告时间"
 const RETRY = 2000;  // milliseconds after nobody answered
 
 let lab = passClaims().unit || store.get("lab") || "";
-let file = null; // {name, source, format, columns, notes, rows}; a row: {line, sheet, cells, result, code, message, fix, omitted, odd, sent}
+let file = null; // {name, source, format, columns, notes, rows}; a row: {line, sheet, cells, result, code, message, fix, field, subject, omitted, odd, sent}
 let busy = false, said = null; // said: () => {tone, text}, what came of the file so far
 
 const good = () => file.rows.filter((r) => r.result && !r.code && !r.sent);
@@ -88,7 +88,7 @@ async function readAgain() {
   const answer = await readText(new Blob([text]));
   for (const r of answer.rows) {
     const row = rows[r.line - (columns.length ? 2 : 1)];
-    if (row) Object.assign(row, { result: r.result, code: r.code, message: r.message, fix: r.fix, omitted: r.omitted });
+    if (row) Object.assign(row, { result: r.result, code: r.code, message: r.message, fix: r.fix, field: r.field, subject: r.subject, omitted: r.omitted });
   }
   await judge();
 }

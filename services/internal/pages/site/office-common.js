@@ -39,7 +39,19 @@ function withQuery(path, query) {
 }
 
 const read = (path, query, options) => ask(withQuery(path, query), Object.assign({ limit: 30000 }, options)).then((r) => r.json());
-const write = (path, body, subsystem) => read(path, null, { body, key: newKey(), subsystem });
+
+// write repeats the key of a write that got no answer, so that pressing again does not do it twice.
+let unanswered = {};
+async function write(path, body, subsystem) {
+  const sent = JSON.stringify([path, body, subsystem]), key = unanswered.sent === sent ? unanswered.key : newKey();
+  if (unanswered.key === key) unanswered = {};
+  try {
+    return await read(path, null, { body, key, subsystem });
+  } catch (e) {
+    if (e.kind !== "refused") unanswered = { sent, key };
+    throw e;
+  }
+}
 
 // refusal words what the province refused.
 function refusal(e) {
@@ -54,7 +66,7 @@ function outcome(receipt, done) {
   const left = ["still_restricted", "colour_unknown"].find((code) => rows.some((row) => row.code === code));
   if (left) return { tone: "warn", text: ui.t(left === "still_restricted" ? "stillRestricted" : "colourUnknown") };
   const waits = rows.filter((row) => row.code === "awaits_approval");
-  if (waits.some((row) => /does not free the person/.test(row.message))) return { tone: "warn", text: ui.t("awaitsNotFree") };
+  if (waits.some((row) => (row.details || {}).level_after)) return { tone: "warn", text: ui.t("awaitsNotFree") };
   return waits.length ? { tone: "info", text: ui.t("awaits") } : ui.t(done || "officeDone");
 }
 

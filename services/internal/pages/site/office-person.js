@@ -17,12 +17,18 @@ function documentOf(kind, number, country) {
 }
 
 // find takes the last person off the screen first: a refusal never stands above another's record.
+// A number that was typed meanwhile is looked up in its turn.
 async function find() {
+  const typed = () => [$("documentKind").value, $("number").value, $("issuedBy").value], asked = typed();
   shownPerson = "";
   await redraw();
-  const found = await write("/v1/persons/resolve", { document: documentOf($("documentKind").value, $("number").value, $("issuedBy").value) });
-  shownPerson = found.person;
-  await redraw();
+  const found = await read("/v1/persons/resolve", null, { body: { document: documentOf(...asked) } });
+  const stands = () => typed().join() === asked.join();
+  if (stands()) {
+    shownPerson = found.person;
+    await redraw();
+  }
+  if (!stands()) return $("number").value && find();
   return found.doubtful && { tone: "warn", text: ui.t("doubtfulNumber") };
 }
 

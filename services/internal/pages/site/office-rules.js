@@ -60,12 +60,14 @@ function draftPanel(sets) {
     for (const r of rows) Object.assign(d.restrictions[r.cause], { level: r.level.value, hours: Math.round(24 * r.days.value) });
     return d;
   };
+  let changes = 0;
   const submit = ui.action({ label: ui.t("whoTurns"), type: "submit", kind: "main" });
-  const form = ui.el("form", { id: "whatIf", oninput: () => ui.put(tried) }, validity, ui.table({ id: "rules", caption: ui.t("whatIf"), rows, columns: [
+  const form = ui.el("form", { id: "whatIf", oninput: () => { changes++; ui.put(tried); } }, validity, ui.table({ id: "rules", caption: ui.t("whatIf"), rows, columns: [
     column("", "cause", (r) => reasonWord(r.cause)), column("", "grade", (r) => r.level), column("", "days", (r) => r.days),
   ] }), submit);
   ui.act(form, async () => {
-    ui.put(tried, await trial(draft(), (people) => ui.answer(submit.button, "info", ui.t("countedSoFar", people))));
+    const asked = changes, counted = await trial(draft(), (people) => ui.answer(submit.button, "info", ui.t("countedSoFar", people)));
+    if (asked === changes) ui.put(tried, counted); // a draft that is no longer the form's is not offered
   }, { why: refusal });
   return ui.panel({ title: ui.t("whatIf"), hint: ui.t("whatIfHint") }, form, tried);
 }

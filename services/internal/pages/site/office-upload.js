@@ -75,7 +75,7 @@ async function preview() {
   previewed = { head, entries };
   if (file.rows.some((r) => r.code === "hidden")) $("hiddenLine").hidden = false;
   ui.put($("answer"), ui.t("previewed", sum, entries.length));
-  showEntries(entries, file.notes.map(noteOf).concat(ignored.length ? ui.t("columnsIgnored", ignored.join(", ")) : []));
+  showEntries(entries, notesOf(file).concat(ignored.length ? ui.t("columnsIgnored", ignored.join(", ")) : []));
   $("send").hidden = entries.every((e) => e.bad);
   $("answer").scrollIntoView({ block: "center" });
 }

@@ -4,17 +4,23 @@
 
 const PAUSE = [1000, 2000, 5000, 10000, 30000]; // after so many failures in a row
 
-// An entry: {id, due, subsystem, path, body, tube, state, tried, carrier, code, text, note}.
+// An entry: {id, due, subsystem, path, body, tube, state, tried, carrier, code, text, proposal, note}.
 // state: "here", on this device alone; "safe", one carrier has it; "both"; "refused".
 const queue = {
   entries: [], // in the order in which they are sent
   kept: true,  // false: this browser keeps nothing, as in a private window
   fault: null, // why nothing is sent at the moment
   changed: () => {},
+  name: "", tab: newKey(),
   db: null, busy: false, failures: 0, timer: 0,
   failed: new WeakMap(), // when an entry last got no answer
 
+  // Each tab has a copy of the entries in its memory, so only the one that opened them last works.
+  superseded: () => Boolean(queue.name) && (store.get("tab:" + queue.name) || queue.tab) !== queue.tab,
+
   async open(name) {
+    store.set("tab:" + (queue.name = name), queue.tab);
+    addEventListener("storage", (event) => { if (event.key === "tab:" + name) queue.changed(); });
     try {
       queue.db = await asked(Object.assign(indexedDB.open(name, 1), {
         onupgradeneeded: (event) => event.target.result.createObjectStore("entries", { keyPath: "id" }),
@@ -40,6 +46,7 @@ const queue = {
   },
 
   write(change) {
+    if (queue.superseded()) return Promise.reject(trouble("superseded"));
     if (!queue.db) return Promise.resolve();
     return new Promise((done, fail) => {
       const work = queue.db.transaction("entries", "readwrite", { durability: "strict" });
@@ -57,6 +64,7 @@ const queue = {
     queue.busy = true;
     let wait = 0;
     while (!wait) {
+      if (queue.superseded()) return;
       const open = queue.entries.filter((e) => e.state === "here" || e.state === "safe");
       const next = queue.choose(open);
       if (!next) { wait = open.length ? 500 : 60000; break; }
@@ -106,7 +114,7 @@ const queue = {
       const answer = await response.json(), door = doors.list.find((d) => response.url.indexOf(d.url + "/") === 0);
       if (entry.state === "refused") return; // by an approver, while this was on its way
       const carrier = (door && door.carrier) || "", odd = answer.rows[0];
-      if (odd) Object.assign(entry, { code: odd.code, text: odd.message });
+      if (odd) Object.assign(entry, { code: odd.code, text: odd.message, proposal: (odd.details || {}).proposal });
       entry.rejected = answer.rows.filter((r) => r.status === "rejected").map((r) => r.row);
       if (answer.rejected) entry.state = "refused";
       else if ((answer.receipt || {}).level === "replicated" || (entry.carrier && carrier && carrier !== entry.carrier)) entry.state = "both";
