@@ -268,7 +268,13 @@ func (a *API) listProposals(w http.ResponseWriter, r *http.Request) error {
 		var shown []identity.Person
 		for _, e := range entries {
 			p := kept[string(e.Tube)]
-			out.Proposals, shown = append(out.Proposals, q.answerProposal(p, now)), append(shown, q.shownOf(p)...)
+			one := q.answerProposal(p, now)
+			if params.Get("counts") == "true" {
+				one.Facts = one.Facts[:0]
+			} else {
+				shown = append(shown, q.shownOf(p)...)
+			}
+			out.Proposals = append(out.Proposals, one)
 		}
 		return q.look(shown)
 	})

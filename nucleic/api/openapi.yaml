@@ -301,6 +301,7 @@ paths:
       description: A page may have fewer entries than `limit`, and more may follow.
       parameters:
         - {name: for_me, in: query, description: only those that the caller may approve, schema: {type: boolean}}
+        - {name: counts, in: query, schema: {type: boolean}, description: "leaves the facts out, so that nobody is looked at"}
         - {name: mine, in: query, description: 'what the caller proposed in 30 days, in any state, the newest first', schema: {type: boolean}}
         - {name: proposal, in: query, description: this one alone, schema: {type: string}}
         - {$ref: '#/components/parameters/Limit'}

@@ -269,6 +269,8 @@ func (b *browser) county(w *world) {
 	b.sendList("T-COUNTY", listed)
 	o.be("qian")
 	b.view("approvals", "the inbox has the county's two", `$("proposals").tBodies[0].rows.length === 2 && $("proposals").textContent.includes("COUNTY-OWN")`)
+	b.holds("they are counted without a look at anybody", `waiting.proposals === 2 && read("/v1/approvals", { for_me: true, counts: true }, { subsystem: "nucleic" })
+		.then((page) => page.proposals.length === 1 && !page.proposals[0].facts.length)`)
 	b.approveList()
 	b.review("COUNTY-OWN")
 	b.doubleClick("#approve button")

@@ -18,7 +18,7 @@ function proposalSummary(p) {
   const totals = (p.totals || []).length ? p.totals : p.facts.slice(0, 1);
   return totals.map((t) => ui.el("span", { class: "own-line" },
     ui.el("strong", {}, word("proposedKinds", t.kind)), " ", levelTag(t.level), " ",
-    dotted(proposedReason(t), t.reference, t.tube, t.count && ui.t("nRows", t.count)), " ",
+    dotted(proposedReason(t), t.reference, t.tube || (p.facts[0] || {}).tube, t.count && ui.t("nRows", t.count)), " ",
     t.marked > 0 && ui.tag("bad", ui.t("nBeyondRules", t.marked))));
 }
 

@@ -9,7 +9,7 @@ async function readWaiting() {
   const desk = may("officer", "approver"), query = { division: me.source, limit: 1 };
   const [today, appeals, inbox] = await Promise.all([
     desk ? read("/v1/today", query) : { counts: {}, lists_waiting: 0 }, desk ? read("/v1/appeals", { division: me.source, counts: true }) : { open: 0, late: 0 },
-    passed.name && may("approver", "operator") ? readProposals({ for_me: true }) : { proposals: [] },
+    passed.name && may("approver", "operator") ? readProposals({ for_me: true, counts: true }) : { proposals: [] },
   ]);
   const sums = Object.values(today.counts).reduce(addTo, { open: 0, overdue: 0 });
   const calls = await Promise.all(["positive", "pool"].filter((kind) => today.counts[kind]).map((kind) =>
