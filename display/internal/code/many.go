@@ -27,13 +27,13 @@ func (h *Handler) Evaluate(ctx context.Context, p identity.Person, fn func(*Eval
 // fn, which judges them. Tests are known back to reach at least. Nothing of it is kept,
 // so that it drives out nothing of what phones ask for.
 func (h *Handler) EvaluateMany(ctx context.Context, people []identity.Person, now int64, fn func(i int, c *Evaluation)) error {
-	return h.evaluateMany(ctx, h.Source.Many, people, now, fn)
+	return evaluateMany(ctx, h, h.Source.Many, people, now, fn)
 }
 
 // lookup asks the middle stores about people.
 type lookup func(ctx context.Context, persons []pb.PersonID, since int64) (*pb.LookupResponse, source.Kind, error)
 
-func (h *Handler) evaluateMany(ctx context.Context, ask lookup, people []identity.Person, now int64, fn func(i int, c *Evaluation)) error {
+func evaluateMany(ctx context.Context, h *Handler, ask lookup, people []identity.Person, now int64, fn func(i int, c *Evaluation)) error {
 	h.Await(ctx, rules.RuleSetShard)
 	rs, on := h.RuleSets.Current(now)
 	c := evaluations.Get().(*Evaluation)

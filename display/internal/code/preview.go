@@ -17,7 +17,7 @@ func (h *Handler) Preview(ctx context.Context, people []identity.Person, reread 
 		c.Judge(now, h.Division, "")
 		return colour.Verdict{Level: c.Verdict.Level, Colour: c.Verdict.Colour, Blind: c.Verdict.Blind, Reasons: slices.Clone(c.Verdict.Reasons)}
 	}
-	return h.evaluateMany(ctx, h.Source.ManyPatiently, people, now, func(i int, c *Evaluation) {
+	return evaluateMany(ctx, h, h.Source.ManyPatiently, people, now, func(i int, c *Evaluation) {
 		before := judge(c)
 		reread(people[i], &c.state)
 		h.findRest(ctx, c, people[i], now)
