@@ -26,15 +26,25 @@ type Client struct {
 
 // failure is a node's temporary error.
 type failure struct {
-	err *Error
-	at  time.Time
+	err    *Error
+	at     time.Time
+	waited time.Duration // in vain; 0: the node answered
 }
+
+// demotes reports whether its node is still asked last.
+func (f failure) demotes() bool { return time.Since(f.at) < max(demotion, silenceFactor*f.waited) }
 
 const (
 	defaultTimeout = 10 * time.Second
 	demotion       = 15 * time.Second // how long a node that failed is asked last
 	backoffMin     = 100 * time.Millisecond
 	backoffMax     = 2 * time.Second
+
+	// A node that gave no answer is asked last for silenceFactor times as long as it was waited
+	// for. With darkNodes that each took silenceMin, so is its whole carrier.
+	silenceFactor = 30
+	silenceMin    = time.Second
+	darkNodes     = 2
 )
 
 // Do is Try until there is an answer, a refusal that would not pass, or ctx ends. Then the
@@ -84,8 +94,8 @@ func (c *Client) Get(ctx context.Context, subsystem, path string, out any) error
 
 func (c *Client) try(ctx context.Context, r Request) (*Response, error) {
 	nodes, worst := c.order(c.Endpoints.nodes(r.Subsystem, cmp.Or(r.Prefer, c.Prefer)))
-	for _, n := range nodes {
-		res, err := c.send(ctx, n, r)
+	for len(nodes) > 0 {
+		res, err := c.send(ctx, nodes[0], r)
 		e, ok := errors.AsType[*Error](err)
 		if !ok || e.final() {
 			return res, err
@@ -93,6 +103,7 @@ func (c *Client) try(ctx context.Context, r Request) (*Response, error) {
 		if worst = weightier(worst, e); ctx.Err() != nil {
 			break
 		}
+		nodes, _ = c.order(nodes[1:])
 	}
 	if worst == nil {
 		return nil, &Error{Code: "not_found", Message: "no " + cmp.Or(r.Subsystem, "such") + " node is known", Fix: "start the province, or name its endpoints", Status: http.StatusNotFound}
@@ -103,6 +114,7 @@ func (c *Client) try(ctx context.Context, r Request) (*Response, error) {
 func (c *Client) send(ctx context.Context, n node, r Request) (*Response, error) {
 	bounded, cancel := context.WithTimeout(ctx, cmp.Or(c.Timeout, defaultTimeout))
 	defer cancel()
+	began := time.Now()
 	res, err := Send(bounded, cmp.Or(c.HTTP, http.DefaultClient), n.url, r)
 	if res != nil {
 		res.Carrier = n.carrier
@@ -117,18 +129,29 @@ func (c *Client) send(ctx context.Context, n node, r Request) (*Response, error)
 			if c.failures == nil {
 				c.failures = map[string]failure{}
 			}
-			c.failures[n.url] = failure{e, time.Now()}
+			f := failure{err: e, at: time.Now()}
+			if e.Status == 0 {
+				f.waited = f.at.Sub(began)
+			}
+			c.failures[n.url] = f
 		}
 	}
 	return res, err
 }
 
-// order puts nodes that failed lately last, and leaves out those that asked for time.
+// order puts last the nodes that failed lately and those of a carrier that is dark, and leaves
+// out those that asked for time.
 // waiting is the refusal of the one whose time is over first.
 func (c *Client) order(nodes []node) (ask []node, waiting *Error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	var demoted []node
+	silent := map[string]int{} // nodes, by carrier
+	for _, f := range c.failures {
+		if f.waited >= silenceMin && f.demotes() {
+			silent[f.err.Carrier]++
+		}
+	}
+	var dark, demoted []node
 	for _, n := range nodes {
 		f, failed := c.failures[n.url]
 		switch ago := time.Since(f.at); {
@@ -136,13 +159,15 @@ func (c *Client) order(nodes []node) (ask []node, waiting *Error) {
 			e := *f.err
 			e.RetryAfter -= ago
 			waiting = weightier(waiting, &e)
-		case failed && ago < demotion:
+		case failed && f.demotes():
 			demoted = append(demoted, n)
+		case silent[n.carrier] >= darkNodes:
+			dark = append(dark, n)
 		default:
 			ask = append(ask, n)
 		}
 	}
-	return slices.Concat(ask, demoted), waiting
+	return slices.Concat(ask, dark, demoted), waiting
 }
 
 // weightier is the error that the caller must hear of: that a write may have been done, else

@@ -261,3 +261,45 @@ func TestADeviceRenewsItsPass(t *testing.T) {
 		}
 	})
 }
+
+// TestWaitKeepsWhatWasSaidOfEachRow repeats a batch where its key is not kept, as with several
+// shards or at the other carrier: there a row that is held is a duplicate, without a remark.
+func TestWaitKeepsWhatWasSaidOfEachRow(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := &network{nodes: map[string]http.HandlerFunc{"u1": answers(200, `{"receipt":{"level":"committed"},"accepted":3,"duplicate":1,"conflict":1,"rejected":1,"rows":[
+			{"row":1,"status":"conflict","code":"result_conflict"},{"row":2,"status":"rejected","code":"withdrawal_unclear"},{"row":3,"status":"accepted","code":"nothing_withdrawn"}]}`)}}
+		u, err := n.client().Report(t.Context(), make([]Result, 6)...)
+		if err != nil {
+			t.Fatal(err)
+		}
+		n.nodes["u1"] = answers(200, `{"receipt":{"level":"replicated"},"accepted":1,"duplicate":4,"rejected":1,"rows":[{"row":0,"status":"rejected","code":"invalid"}]}`)
+		r, err := u.Wait(t.Context())
+		got := fmt.Sprint(r.Accepted, r.Duplicate, r.Conflict, r.Rejected)
+		for _, row := range r.Rows {
+			got += fmt.Sprintf(" %d:%s", row.Row, row.Code)
+		}
+		if want := "3 1 1 1 0:invalid 1:result_conflict 3:nothing_withdrawn"; got != want || err != nil || !r.Replicated {
+			t.Errorf("%s, %v; want %s", got, err, want)
+		}
+	})
+}
+
+// TestADarkCarrierIsNotWaitedForInEveryBatch has a carrier whose hosts are off: nothing is refused.
+func TestADarkCarrierIsNotWaitedForInEveryBatch(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := &network{nodes: map[string]http.HandlerFunc{"u1": hangs, "u2": hangs, "u3": hangs, "u4": hangs, "m1": carrier(map[string]bool{}, nil)}}
+		c := n.client()
+		c.Endpoints["unicom"]["nucleic"] = []string{"http://u1", "http://u2", "http://u3", "http://u4"}
+		if _, err := c.Report(t.Context(), make([]Result, 3*batchRows)...); err != nil {
+			t.Fatal(err)
+		}
+		n.nodes["u1"] = n.nodes["m1"]
+		time.Sleep(10 * time.Minute)
+		if _, err := c.Report(t.Context(), Result{}); err != nil {
+			t.Fatal(err)
+		}
+		if asked := strings.Join(n.asked, " "); asked != "u1 u2 m1 m1 m1 u1" {
+			t.Errorf("asked %s", asked)
+		}
+	})
+}

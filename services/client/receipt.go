@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 )
 
 // Receipt says what became of the rows of a write.
@@ -49,6 +50,33 @@ func (r Receipt) Err() error {
 		}
 	}
 	return errors.Join(errs...)
+}
+
+// after is the receipt of a repeat, with what the earlier one said of rows that are duplicates
+// now. Only one shard of the same carrier gives its first answer again.
+func (r Receipt) after(earlier Receipt) Receipt {
+	if earlier.Accepted+earlier.Duplicate+earlier.Conflict == 0 {
+		return r
+	}
+	taken, remarks := r.Accepted+r.Duplicate, 0
+	for _, row := range earlier.Rows {
+		if row.Status == "rejected" || slices.ContainsFunc(r.Rows, func(now RowOutcome) bool { return now.Row == row.Row }) {
+			continue
+		}
+		if r.Rows = append(r.Rows, row); row.Status == "conflict" {
+			r.Conflict++
+			taken--
+		}
+	}
+	slices.SortFunc(r.Rows, func(a, b RowOutcome) int { return a.Row - b.Row })
+	for _, row := range r.Rows {
+		if row.Status == "accepted" {
+			remarks++
+		}
+	}
+	r.Duplicate = min(r.Duplicate, earlier.Duplicate, taken-remarks)
+	r.Accepted = taken - r.Duplicate
+	return r
 }
 
 // Receipt reads the answer to a write of so many rows. An answer that does not account for

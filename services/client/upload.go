@@ -50,7 +50,7 @@ func (b *batch) send(ctx context.Context, c *Client, query string) error {
 	}
 	receipt, err := res.Receipt(b.rows)
 	if err == nil {
-		b.receipt, b.request.Prefer = receipt, res.Carrier
+		b.receipt, b.request.Prefer = receipt.after(b.receipt), res.Carrier
 	}
 	return err
 }
