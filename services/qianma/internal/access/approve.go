@@ -196,12 +196,28 @@ func (c *proposalCommand) Run(ctx context.Context, out *term.Output) error {
 	return nil
 }
 
-func (f approvalFlags) decide(ctx context.Context, decision map[string]any) (told client.Receipt, err error) {
+func (f approvalFlags) decide(ctx context.Context, query string, decision map[string]any, told any) error {
 	a, err := f.open(ctx, access.Approver)
 	if err == nil {
-		_, err = a.find(ctx, http.MethodPost, "/v1/approvals", decision, &told)
+		_, err = a.find(ctx, http.MethodPost, "/v1/approvals"+query, decision, told)
 	}
-	return told, err
+	return err
+}
+
+// end withdraws or refuses a proposal, and says so. Until the other carrier has confirmed that,
+// an approval there would stand.
+func (f approvalFlags) end(ctx context.Context, out *term.Output, done string, decision map[string]any) error {
+	var told struct{ Receipt struct{ Level string } }
+	if err := f.decide(ctx, "?ack=replicated&wait=2s", decision, &told); err != nil {
+		return err
+	}
+	if told.Receipt.Level != "committed" {
+		out.Println(done)
+		return nil
+	}
+	out.Printf("%s at one carrier; the other has not confirmed it, and an approval there would stand\n", done)
+	out.Printf("  when both carriers are in touch, look at: qianma access proposal %s\n", decision["proposal"])
+	return nil
 }
 
 type approveCommand struct {
@@ -211,13 +227,13 @@ type approveCommand struct {
 }
 
 func (c *approveCommand) Run(ctx context.Context, out *term.Output) error {
-	told, err := c.decide(ctx, map[string]any{"proposal": c.Proposal, "withdraw": c.Withdraw})
-	if err != nil {
-		return err
-	}
+	decision := map[string]any{"proposal": c.Proposal, "withdraw": c.Withdraw}
 	if c.Withdraw {
-		out.Println("withdrawn")
-		return nil
+		return c.end(ctx, out, "withdrawn", decision)
+	}
+	var told client.Receipt
+	if err := c.decide(ctx, "", decision, &told); err != nil {
+		return err
 	}
 	return printApproved(out, told)
 }
@@ -241,9 +257,5 @@ type refuseCommand struct {
 }
 
 func (c *refuseCommand) Run(ctx context.Context, out *term.Output) error {
-	_, err := c.decide(ctx, map[string]any{"proposal": c.Proposal, "refuse": true, "reason": c.Reason})
-	if err == nil {
-		out.Println("refused")
-	}
-	return err
+	return c.end(ctx, out, "refused", map[string]any{"proposal": c.Proposal, "refuse": true, "reason": c.Reason})
 }
