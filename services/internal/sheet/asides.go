@@ -33,9 +33,11 @@ var (
 	routineLabel = regexp.MustCompile(`(?:人|员|者|单位|机构|日期|时间|编号|批次号?|页码?|盖章|签[名字章]|制表|填报|审核|[样种]点|实验室)$|` +
 		`(?:^| )(?:id|no|by|at|date|time|timestamp|version|operator|author|hospital|lab|site|url|token|sign|signature)$`)
 	routinePlace = regexp.MustCompile(`^[^非不未无外已]{1,16}(?:医院|中心|卫生院|[验研]所|实验室|公司|[省市州县区镇乡]|街道|学校|[中小大]学|疾控|指挥部|[样种]点|门诊|检验科)`)
-	routineWords = regexp.MustCompile(`新型冠状病毒|新冠(?:病毒|肺炎)?|疫情|防控|核酸|检[测验]|结果|报告单?|采[样集]|[样标]本|登记|接种|记录|人员|名[单册]|清单|信息|基本|数据|明细|汇总|统计|一览|台账|` +
-		`导[出入]|上[传报]|模板|工作|查询|列表|附件|新增|全[员部]|所有|不限|操作|请求|成功|[必选]填项?|可选|[单混][采检管]|[口鼻咽]+拭子|[上下]午|[年月日时分秒第批轮次页共表单人份条号位岁台混一二三四五六七八九十]|` +
+	routineWords = regexp.MustCompile(`本(?:报告|结果)仅对\p{Han}{2,8}负责|^[男女]$|个案|新型冠状病毒|新冠(?:病毒|肺炎)?|疫情|防控|核酸|检[测验]|结果|报告单?|采[样集]|[样标]本|登记|接种|记录|人员|名[单册]|清单|信息|基本|数据|明细|汇总|统计|一览|台账|` +
+		`导[出入]|上[传报]|模板|工作|查询|列表|附件|新增|全[员部]|所有|不限|操作|请求|成功|[必选]填项?|可选|[单混][采检管]|[口鼻咽]+拭子|[上下]午|[年月日时分秒第批轮次页共表单人份条号位岁台混合一二三四五六七八九十]|` +
 		`sars cov 2|covid|2019 n ?cov|\b(?:(?:work)?sheet|table|data|export|page|list|report|results?|rows|records|items|content|people|[a-z]|registrations?|doses?|lab|tests?|rt|q?pcr|rna|of|all|ok|success(?:ful)?|true|false|required|optional|[ymdhs]+)(?:\b|[0-9])|\PL`)
+	// spanLabel may be the end of a restriction, or the day from which that is counted.
+	spanLabel = regexp.MustCompile(`(?:解除|解码|转码|截[止至]|结束|到期|期满|[末后]次?接触).*(?:日期?|时间)$|(?:截止|期限|[离控察码]至)$|\b(?:end|release|expiry) (?:date|day|time)$`)
 	// instruction is what a header has in brackets for whoever fills the column in.
 	instruction = regexp.MustCompile(`[填请如若或例/、]|格式|[留为]空|[0-9]`)
 	// labelled is the name before a text: "检测项目:", "Time zone:".
@@ -47,7 +49,7 @@ var (
 // isRoutine reports whether a text is known to say nothing of any row.
 func (m *meaning) isRoutine(name, text string) bool {
 	h := spaced(name)
-	if m.isField(name, "until") || m.isField(name, "last_contact") { // it would change how long people are restricted
+	if m.kind.at("until") >= 0 && (m.isField(name, "until") || m.isField(name, "last_contact") || spanLabel.MatchString(h)) { // it would change how long people are restricted
 		return false
 	}
 	if !strings.ContainsFunc(text, unicode.IsLetter) || isNothing(text) || routineValue.MatchString(text) || routineLabel.MatchString(h) || routineHeader.MatchString(h) {

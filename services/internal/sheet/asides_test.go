@@ -180,10 +180,12 @@ func TestLabelsSayWhatATextIsAbout(t *testing.T) {
 
 func TestOrdinaryTextKeepsNoRowBack(t *testing.T) {
 	for p, texts := range map[plainTable][]string{
-		plainList: {"黄码人员名单", "红码转黄码人员名单", "注：红色为已解除人员", "说明：两次阴性后解除，逾期赋红码", "已解除：0人", "状态：在管/已解除", "注：不含已排除人员", "基本信息,解除情况"},
+		plainList: {"黄码人员名单", "红码转黄码人员名单", "注：红色为已解除人员", "说明：两次阴性后解除，逾期赋红码", "已解除：0人", "状态：在管/已解除", "注：不含已排除人员", "基本信息,解除情况",
+			"注：已排除人员不在此表", "备注：已剔除重复人员", "注：已解除隔离人员未列入"},
 		plainResults: {"注：本结果仅对本次样本负责", "备注：阴性结果不能排除感染", "说明：抗原检测阳性者需复核", "阳性：0,阴性：2", "阳性对照：阳性", "报告状态：已审核", "送检单位：抗体研究中心",
-			"本报告涂改无效", "声明：本报告未经盖章无效", "以上结果均为阴性", "检测方法：荧光PCR", "注：标本不合格需重采", "导出时间：2022-01-10 06:00 UTC"},
-		plainSwabs: {"采样状态：全部", "注：未采样人员请于明日补采", "填表说明：作废的试管不要登记", "应采：20人,未采：3人"},
+			"本报告涂改无效", "声明：本报告未经盖章无效", "以上结果均为阴性", "检测方法：荧光PCR", "注：标本不合格需重采", "导出时间：2022-01-10 06:00 UTC",
+			"注：已剔除环境样本", "注：已删除重复数据"},
+		plainSwabs: {"采样状态：全部", "注：未采样人员请于明日补采", "填表说明：作废的试管不要登记", "应采：20人,未采：3人", "备注：1人未采样", "注：作废试管2支", "备注：未采人员已电话通知"},
 		plainDoses: {"接种状态：全部", "注：与流感疫苗间隔14天", "未接种：3人"},
 	} {
 		for _, text := range texts {
@@ -239,6 +241,10 @@ func TestTextOutsideTheRows(t *testing.T) {
 		"a lone row with genes":        {plainResults, plainResults.object(genes), "results_differ", ""},
 		"a page of several":            {plainResults, `{"total":40,"rows":` + plainResults.objects(2) + "}", "ok ok", "there are 40 rows, and has 2"},
 		"the rows above":               {plainList, plainList.text(2) + "\n以上人员已解除\n" + plainList.row, "failed", "line 4 speaks of the rows above"},
+		"one of the rows above":        {plainList, plainList.text(2) + "\n注：第2人已排除", "failed", "line 4 speaks of the rows above"},
+		"a count of all rows":          {plainList, plainList.text(2) + "\n注：2人均已排除", "failed", "line 4 speaks of the rows above"},
+		"a county's contacts":          {plainList, "云岩区新冠肺炎病例密切接触者一览表\n" + plainList.text(1), doubted, ""},
+		"an end that is not read":      {plainList, "身份证号,隔离至\n<A>,2022-03-08", taken, `say the same of all rows: "隔离至"`},
 		"a planned end":                {plainList, plainList.text(1) + "\n以上人员3月8日解除隔离", taken, "the remark in line 3"},
 		"a form's warning":             {plainSwabs, plainSwabs.text(1) + "\n,本表涂改无效", taken, "line 3"},
 		"positives that are called so": {plainResults, strings.Replace(plainResults.text(1), "阴", "阳", 1) + "\n以上结果均为阳性", taken, ""},

@@ -76,7 +76,7 @@ const (
 var (
 	routineHeader = regexp.MustCompile(`性别|民族|年龄|序号|(?:[住地]址|电话|手机)(?:号码?)?(?:$|\P{Han})|职业|打印|收费|上传|(?:科室|病区|床号|医[生师]|仪器|批号|[检作]单位|区县|街道|社区|企业|厂家|部位|临床诊断|(?:病人|患者|就诊)类[型别])(?:名称)?$|` +
 		`^(?:sex|gender|age|address|phone|ward|department|instrument)$`)
-	routineValue = regexp.MustCompile(`^(?:合格|正常|有效|阴性|N|已(?:接种|采样|封管|接收|审核|完成)|在管|继续观察|[口鼻咽]+拭子|(?i:(?:(?:naso|oro)pharyngeal|nasal|throat|anterior nares) swab))$`)
+	routineValue = regexp.MustCompile(`^(?:合格|正常|有效|通过|一致|阴性|N|已(?:接种|采样|封管|接收|审核|完成)|在管|继续观察|[口鼻咽]+拭子|(?i:(?:(?:naso|oro)pharyngeal|nasal|throat|anterior nares) swab))$`)
 )
 
 func (b *breakdown) add(row *Row) {

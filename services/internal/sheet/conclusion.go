@@ -2,6 +2,7 @@ package sheet
 
 import (
 	"fmt"
+	"math"
 	"regexp"
 	"slices"
 	"strconv"
@@ -82,6 +83,57 @@ const (
 func isCtBelow(value string, bound float64) bool {
 	ct, err := strconv.ParseFloat(strings.Replace(plain(value), ",", ".", 1), 64)
 	return err == nil && ct > ctLowest && ct < bound
+}
+
+// besideCt is what a cell has around its Ct values: names of genes, signs, and the control with its own value.
+var besideCt = regexp.MustCompile(`(?i)(?:内[标参]|\bic\b)[^0-9;/]*[0-9.]*|orf ?1 ?a/?b|orf|rdrp|\b(?:[nes][12]?|fam|vic|hex|rox)\b|\bct|基因|值|[:=/,;、|()]`)
+
+var signGap = regexp.MustCompile(`([<>≤≥]) +`)
+
+// lowestCt reads a cell of Ct values: "28.1/29.4", "ORF1ab:32.1 N:31", "<30". It is ctControl
+// where no gene came up. ok is false where the cell has anything else.
+func lowestCt(value string) (lowest float64, ok bool) {
+	parts := []string{strings.Replace(plain(value), ",", ".", 1)}
+	if !isMeasure(parts[0]) {
+		parts = strings.Fields(signGap.ReplaceAllString(besideCt.ReplaceAllString(plain(value), " "), "$1"))
+	}
+	lowest = ctControl
+	for _, part := range parts {
+		bound := strings.TrimLeft(part, "<≤= ")
+		ct, err := strconv.ParseFloat(bound, 64)
+		switch {
+		case err != nil && !isMeasure(part), len(parts) > 1 && ct >= 100: // a text, or the day of a scan
+			return 0, false
+		case ct > ctLowest && strings.HasPrefix(part, "<"):
+			lowest = min(lowest, math.Nextafter(ct, 0))
+		case ct > ctLowest:
+			lowest = min(lowest, ct)
+		}
+	}
+	return lowest, true
+}
+
+// contradictsNegative weighs what decides nothing: Ct values, or a second result.
+func (o *observation) contradictsNegative(bound float64) bool {
+	if o.outcome != "" {
+		return o.outcome == "positive" || o.outcome != "negative" && laterResult.MatchString(o.name)
+	}
+	ct, ok := lowestCt(o.value)
+	return ok && ct < bound || isContraryRemark(o.value)
+}
+
+// isPassedOver reports whether this decides nothing, and is not known to fit the outcome either.
+func (o *observation) isPassedOver(outcome string) bool {
+	switch r := o.rank(); {
+	case r > rankThreshold, o.inferred, o.status == withdrawn, o.value == "", isNothing(o.value):
+		return false
+	case r == rankNone:
+		return outcome == "negative" && !o.cameUp()
+	case o.outcome != "":
+		return o.outcome != outcome
+	}
+	_, ok := lowestCt(o.value)
+	return !ok && !routineValue.MatchString(o.value)
 }
 
 // failed reports whether this is an internal control that did not come up.
@@ -242,7 +294,7 @@ func (c *conclusion) check(o *observation) *Reject {
 		return contradiction(o, "has failed, so the negative is not valid")
 	case o.test.class == control && c.rank != rankVerdict && !o.cameUp():
 		return contradiction(o, "is not known to have come up, so the negative may not be valid")
-	case r == rankGene && o.outcome != "negative" && o.outcome != "", r == rankThreshold && !o.inferred && (o.outcome == "positive" || isCtBelow(o.value, bound)):
+	case r == rankGene && o.outcome != "negative" && o.outcome != "", r == rankThreshold && !o.inferred && o.contradictsNegative(bound):
 		return contradiction(o, "does not fit a negative result")
 	}
 	return nil

@@ -347,6 +347,11 @@ func (r *resultRows) judge() {
 			row.Reject = cmp.Or(bad, &Reject{Code: "part_of_result", Subject: testName(o.name), Message: named(o.name) + " is part of a result that another row of its tube stands for", Fix: "nothing", Omitted: true})
 		}
 	}
+	for _, o := range r.observations {
+		if row := &r.rows[o.row]; row.JSON != nil && o.isPassedOver(c.outcome) {
+			r.summary.pointOut(func() string { return inLine(named(o.name)+" in", &record{sheet: row.Sheet, line: row.Line})() })
+		}
+	}
 	if bad == nil && c.split {
 		row := &r.rows[c.lead.row]
 		r.summary.note("genes_differ", "line %d: the genes of the tube differ, so its result is inconclusive", row.Line)

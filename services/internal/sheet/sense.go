@@ -1,6 +1,7 @@
 package sheet
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -103,7 +104,23 @@ var (
 	// allRows makes a remark one about the table; someRows a legend or an instruction.
 	allRows  = regexp.MustCompile(`^(?:以[上下]|上述|下列|本[表批页次]|该批|此[表批]|全部|所有)|均[为是已]|^all\b`)
 	someRows = regexp.MustCompile(`[含请需须将/]|应[^急为]|涂改|盖章|[性样测]者|表示|代表|标[红黄记注]|[底红黄灰]色|的[^数]|填`)
+	// leftOut tells what the table does not have; counted, how many are so, or what was done about them.
+	leftOut = regexp.MustCompile(`^(?:本表|本次)?已(?:剔除|删除|去除|去掉)\p{Han}|不在[此本]表|[未不]列入`)
+	counted = regexp.MustCompile(`^[另共]?有?[0-9]+[人支份条管例]|[^第0-9][0-9]+[人支份条管例]$|^未\p{Han}{1,3}人员[已另]`)
 )
+
+// titleSource is what a title has before its subject: 云岩区, 新冠肺炎病例.
+var titleSource = regexp.MustCompile(`(?:` + routinePlace.String() + `)?(?:新冠(?:肺炎)?(?:病例)?)?`)
+
+// isOfOthers reports whether each clause of a remark that would take rows out is about rows that
+// the table does not have, or counts them: 已删除重复数据, 作废试管2支.
+func (e *exclusions) isOfOthers(text string) bool {
+	s := spaced(text)
+	return !slices.ContainsFunc(clause.FindAllString(s, -1), func(c string) bool {
+		others := leftOut.MatchString(c) && !e.isPhrase(c) || counted.MatchString(c) && !allRows.MatchString(s)
+		return !others && (e.text(c) != counts || nobodysTitle.MatchString(c))
+	})
+}
 
 // senseOf weighs a text with its label, which may be empty. own: it stands by one row.
 func (m *meaning) senseOf(name, text string, own bool) sense {
@@ -121,7 +138,8 @@ func (m *meaning) senseOf(name, text string, own bool) sense {
 	case name == "" && length > maxHeading && !allRows.MatchString(spaced(text)):
 		return sense{level: s.level}
 	case name == "", free, titleLabel.MatchString(h) && !specimenHeader.MatchString(h):
-		s.out, s.contrary, s.reason = m.titleVerdict(text) != counts, isContraryRemark(text), headedReason(text)
+		s.out, s.contrary = m.titleVerdict(text) != counts && !(free && e.isOfOthers(text)), isContraryRemark(text)
+		s.reason = cmp.Or(headedReason(text), headedReason(titleSource.ReplaceAllString(text, "")))
 	case text[0] <= '9' || strings.ContainsAny(text, "/、"): // a count or a legend
 	case ownState.MatchString(h), specimenHeader.MatchString(h), asks.MatchString(h), controlWords.MatchString(h), m.isField(name, "status"):
 		unknownAct := e.act != nil && e.act.MatchString(h) && e.text(text) == counts
