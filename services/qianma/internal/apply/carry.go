@@ -109,19 +109,20 @@ func (j *job) conclude(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	note := func(text string) {
-		j.notes = append(j.notes, text)
-		j.out.Println("note: " + text)
-	}
 	if what, fix := r.Incomplete(); what != "" {
-		note(what + "; " + fix)
+		j.note(what + "; " + fix)
 	}
 	for _, away := range r.Away {
 		if j.file.External() {
-			note(away.String())
+			j.note(away.String())
 		}
 	}
 	return j.noteHeld(r)
+}
+
+func (j *job) note(text string) {
+	j.notes = append(j.notes, text)
+	j.out.Println("note: " + text)
 }
 
 // deliver gives every host its folder. A host that cannot be given it holds up no other.

@@ -49,6 +49,7 @@ func (j *job) refuseEmptied(ctx context.Context) error {
 	case len(empty) == 0:
 		return nil
 	case j.Lost:
+		j.note("no host has the province's data: it begins without its facts, and shows everybody as green until a backup is restored")
 		return os.RemoveAll(string(j.held()))
 	}
 	return problem.New(Risk, "the province has run, no host answers, and the folders of "+list(empty)+" are empty: it would begin without its facts and show everybody as green; nothing was changed",
