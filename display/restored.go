@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 	"time"
 
 	"qianma/cluster/fact"
@@ -16,7 +17,7 @@ import (
 
 // floor is how many facts of each origin the province is known to have had: by the backup that
 // it was made from, and by topology.Held. A replica or middle store with fewer knows nothing that
-// a colour may rest on. So a restore ends when its facts are there, and no process has to be told.
+// a colour may rest on. So a restore ends when its facts are there.
 type floor map[fact.Origin]uint64
 
 func loadFloor(dir string) (floor, error) {
@@ -50,16 +51,28 @@ func (f floor) tests() (marks pb.Marks) {
 	return marks
 }
 
+// awaited is a floor as every code needs it.
+type awaited struct {
+	floor   floor
+	tests   pb.Marks
+	reached []atomic.Bool // by shard: the replica has the floor's facts
+}
+
+func (s *Service) await(facts map[fact.Origin]uint64) {
+	s.awaited.Store(&awaited{facts, floor(facts).tests(), make([]atomic.Bool, s.Replica.Shards())})
+}
+
 // heard is the node's Heard, and zero while the replica lacks facts of the floor.
 func (s *Service) heard(shard int) time.Time {
-	if s.reached[shard].Load() {
+	a := s.awaited.Load()
+	if a.reached[shard].Load() {
 		return s.Heard(shard)
 	}
-	for o, seq := range s.floor {
+	for o, seq := range a.floor {
 		if o.Subsystem == "display" && int(o.Shard) == shard && s.Replica.Marks(shard)[o].Seq < seq {
 			return time.Time{}
 		}
 	}
-	s.reached[shard].Store(true)
+	a.reached[shard].Store(true)
 	return s.Heard(shard)
 }

@@ -28,6 +28,7 @@ import (
 	"qianma/display/rules"
 	"qianma/display/source"
 	"qianma/display/vault"
+	pb "qianma/middle-store/middlestorepb"
 )
 
 // PersonKey is the file among the secrets that pseudonyms hang on.
@@ -39,8 +40,7 @@ type Service struct {
 	*node.Node
 	source  *source.Source
 	kept    *source.Copy
-	floor   floor
-	reached []atomic.Bool // by shard: the replica has the floor's facts
+	awaited atomic.Pointer[awaited]
 
 	api       *api.API
 	proposals *api.Proposals
@@ -101,7 +101,10 @@ func OpenWithReader(cfg node.Config, pages *web.Static, lists api.ListReader) (*
 	if err != nil {
 		return nil, err
 	}
-	s := &Service{Node: n, floor: n.Expect(floor), reached: make([]atomic.Bool, n.Replica.Shards())}
+	s := &Service{Node: n}
+	if err := n.Expect(floor, s.await); err != nil {
+		return nil, errors.Join(err, s.Close())
+	}
 	if err := s.openSource(); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
@@ -211,7 +214,7 @@ func (s *Service) openSource() (err error) {
 	}
 	own, others := s.stores()
 	s.source, err = source.Open(source.Config{
-		Caller: n.Calls, Guard: n.Breakers, Own: own, Others: others, Copy: s.kept, Floor: s.floor.tests(),
+		Caller: n.Calls, Guard: n.Breakers, Own: own, Others: others, Copy: s.kept, Floor: func() pb.Marks { return s.awaited.Load().tests },
 		StandingBytes: int64(n.Config.MemoryMiB) << 20 / 5, Busy: n.Web.Overloaded,
 		Fell:  func() { n.Breakers.Fell(lookup) },
 		Clock: n.Clock, Logger: n.Log, Metrics: n.Web.Metrics(),

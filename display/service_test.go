@@ -288,7 +288,7 @@ func TestNoGreenAfterTheLossOfAllDisks(t *testing.T) {
 	p.ask("unicom-display-2", "POST", "/v1/restrictions?ack=replicated&wait=30s", fmt.Sprintf(
 		`{"person":%q,"reason":"close_contact","evidence":"case 17","operator":"n17","approver":"n18","source":"520103"}`, restricted))
 	held := topology.HeldBeside(filepath.Join(p.dir, "topology.json"))
-	feedtest.Eventually(t, "it is noted that there are facts", func() bool { origins, _ := held.Origins(); return len(origins) > 0 })
+	feedtest.Eventually(t, "it is noted that there are facts", func() bool { origins, _ := held.Facts(); return len(origins) > 0 })
 
 	restartWithout("unicom")
 	for person, colour := range map[identity.Person]string{restricted: "red", free: "green"} {

@@ -12,6 +12,7 @@ import (
 const (
 	MethodRead    = "member.read"
 	MethodRestore = "member.restore"
+	MethodExpect  = "member.expect"
 )
 
 // Facts asks a replica for facts of an origin, as it holds them.
@@ -29,6 +30,18 @@ func (r Facts) Ask(ctx context.Context, c Calls, process string) ([]fact.Block, 
 		return nil, err
 	}
 	return blocks(raw)
+}
+
+// Expect tells a process that a backup's facts take the place of those that a subsystem has lost.
+type Expect struct {
+	Subsystem string            `json:"subsystem"`
+	Facts     map[string]uint64 `json:"facts"` // by origin
+}
+
+// Tell returns when the process waits for them, also after a restart.
+func (r Expect) Tell(ctx context.Context, c Calls, process string) error {
+	_, err := ask(ctx, c, process, MethodExpect, r)
+	return err
 }
 
 // Restore has the leader of a group take in facts that were read before, of any origin

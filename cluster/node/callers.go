@@ -41,6 +41,7 @@ var Callers = map[string]rpc.Callers{
 	member.MethodRecover:  {Members: true},
 	member.MethodRead:     {Members: true},
 	member.MethodRestore:  {Members: true},
+	member.MethodExpect:   {Members: true},
 }
 
 // callersOf is Callers for one subsystem: of the others, its followers alone read its facts.

@@ -4,9 +4,11 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"sync"
 	"time"
 
 	"qianma/cluster/fact"
+	"qianma/cluster/member"
 	"qianma/cluster/replica"
 	"qianma/cluster/topology"
 )
@@ -14,41 +16,121 @@ import (
 // heldPace is between two looks at a shard of which no origin is noted yet.
 const heldPace = 250 * time.Millisecond
 
-// Expect adds to the numbers of facts that the province is known to have had, and returns them
-// all. The process's status has them. It is called before Serve.
-func (n *Node) Expect(more map[fact.Origin]uint64) map[fact.Origin]uint64 {
-	for o, seq := range more {
-		n.expected[o] = max(n.expected[o], seq)
-	}
-	return maps.Clone(n.expected)
+// expected are the numbers of facts that the province is known to have had.
+type expected struct {
+	mu      sync.Mutex
+	held    topology.Held
+	given   map[fact.Origin]uint64       // by Expect
+	all     map[fact.Origin]uint64       // and by held
+	tell    func(map[fact.Origin]uint64) // nil: nobody is told
+	changed chan struct{}                // closed when held has been read again
 }
 
-// openHeld expects a fact of each origin in topology.Held, and has one noted there for each
-// shard that has none.
-func (n *Node) openHeld() error {
-	held := topology.HeldBeside(n.Config.Topology)
-	names, err := held.Origins()
+// Expect adds to the numbers of facts that the province is known to have had. tell gets them
+// all, now and whenever a restore changes them. The process's status has them too.
+func (n *Node) Expect(more map[fact.Origin]uint64, tell func(map[fact.Origin]uint64)) error {
+	e := &n.expected
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.given, e.tell = more, tell
+	return e.read()
+}
+
+// read takes in the folder. The caller holds mu.
+func (e *expected) read() error {
+	noted, err := e.held.Facts()
 	if err != nil {
 		return fmt.Errorf("whether the province has had facts cannot be read: %w", err)
 	}
-	n.expected = map[fact.Origin]uint64{}
-	noted := map[int]bool{}
-	for _, name := range names {
+	e.all = map[fact.Origin]uint64{}
+	maps.Copy(e.all, e.given)
+	for name, seq := range noted {
 		if o, err := fact.ParseOrigin(name); err == nil {
-			n.expected[o] = 1
-			noted[int(o.Shard)] = noted[int(o.Shard)] || o.Subsystem == n.Config.Subsystem
+			e.all[o] = max(e.all[o], seq)
 		}
 	}
-	for shard := range n.Replica.Shards() {
-		if !noted[shard] {
-			n.wg.Go(func() { n.noteHeld(held, shard) })
+	if e.tell != nil {
+		e.tell(maps.Clone(e.all))
+	}
+	close(e.changed)
+	e.changed = make(chan struct{})
+	return nil
+}
+
+func (e *expected) byName() map[string]uint64 {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	all := map[string]uint64{}
+	for o, seq := range e.all {
+		all[o.String()] = seq
+	}
+	return all
+}
+
+// serve answers member.Expect.
+func (e *expected) serve(_ context.Context, raw []byte) ([]byte, error) {
+	var req member.Expect
+	if err := member.Read(raw, &req); err != nil {
+		return nil, err
+	}
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if err := e.held.Replace(req.Subsystem, req.Facts); err != nil {
+		return nil, err
+	}
+	return nil, e.read()
+}
+
+// note adds an origin to the folder and to the status. Nobody is told: a replica that lags
+// would take itself for emptied.
+func (e *expected) note(o fact.Origin) error {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.all[o] = max(e.all[o], 1)
+	return e.held.Note(o.String())
+}
+
+// has reports whether the folder names an origin of a shard, and when that may have changed.
+func (e *expected) has(subsystem string, shard int) (bool, <-chan struct{}) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	noted, _ := e.held.Facts() // noting it again does no harm
+	for name := range noted {
+		if o, err := fact.ParseOrigin(name); err == nil && o.Subsystem == subsystem && int(o.Shard) == shard {
+			return true, e.changed
 		}
+	}
+	return false, e.changed
+}
+
+// openHeld expects the facts of topology.Held, and has an origin noted there for each shard
+// that has none.
+func (n *Node) openHeld() error {
+	n.expected.held, n.expected.changed = topology.HeldBeside(n.Config.Topology), make(chan struct{})
+	if err := n.Expect(nil, nil); err != nil {
+		return err
+	}
+	n.RPC.Handle(member.MethodExpect, n.expected.serve)
+	for shard := range n.Replica.Shards() {
+		n.wg.Go(func() {
+			for {
+				noted, changed := n.expected.has(n.Config.Subsystem, shard)
+				if !noted {
+					n.noteHeld(shard)
+				}
+				select {
+				case <-changed:
+				case <-n.stop:
+					return
+				}
+			}
+		})
 	}
 	return nil
 }
 
 // noteHeld ends when it has noted an origin of the shard.
-func (n *Node) noteHeld(held topology.Held, shard int) {
+func (n *Node) noteHeld(shard int) {
 	for {
 		select {
 		case <-n.Clock.After(heldPace):
@@ -56,7 +138,7 @@ func (n *Node) noteHeld(held topology.Held, shard int) {
 			return
 		}
 		if o, ok := n.sharedOrigin(shard); ok {
-			if err := held.Note(o.String()); err != nil {
+			if err := n.expected.note(o); err != nil {
 				n.Log.Warn("it cannot be noted that the province has facts: the loss of all its disks would not be noticed", "error", err)
 			}
 			return

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"qianma/cluster/catalog"
-	"qianma/cluster/fact"
 	"qianma/cluster/machine"
 	"qianma/cluster/replica"
 )
@@ -21,7 +20,7 @@ type Node struct {
 	stop  chan struct{}
 	wg    sync.WaitGroup
 
-	expected map[fact.Origin]uint64 // see Expect
+	expected expected
 }
 
 // Open makes a node whose shards follow the rules that machines returns. The

@@ -106,10 +106,7 @@ func (n *Node) marks() MarksAnswer {
 
 func (n *Node) status() StatusAnswer {
 	a := n.Describe()
-	a.Shards, a.Expected = n.Replica.Status(), map[string]uint64{}
-	for o, seq := range n.expected {
-		a.Expected[o.String()] = seq
-	}
+	a.Shards, a.Expected = n.Replica.Status(), n.expected.byName()
 	for _, l := range n.lines {
 		if f := l.follower.Load(); f != nil {
 			a.Feeds[l.topic] = f.Status()

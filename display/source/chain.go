@@ -109,7 +109,7 @@ func (c *chain) call(i int, raw []byte, persons int) (r reply) {
 var errRestoring = errors.New("source: the middle store lacks tests that the province has had: see qianma status")
 
 func (c *chain) checkFloor(resp *pb.LookupResponse) error {
-	if !resp.Marks.Covers(c.cfg.Floor) {
+	if c.cfg.Floor != nil && !resp.Marks.Covers(c.cfg.Floor()) {
 		return errRestoring
 	}
 	return nil

@@ -53,8 +53,8 @@ type Config struct {
 	Copy   *Copy       // last-known copy; nil: none
 	Busy   func() bool // the process is overloaded, so no call is hedged; nil: never
 	Fell   func()      // told of every answer that is not from an own store; nil: nobody is
-	// Floor is what a store must have folded for its answers about persons to count.
-	Floor pb.Marks
+	// Floor is what a store must have folded for its answers about persons to count; nil: nothing.
+	Floor func() pb.Marks
 	// StandingBytes bounds the answers of stores that are kept in memory. 0: 32 MiB.
 	StandingBytes int64
 	Clock         clock.Clock

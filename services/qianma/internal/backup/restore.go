@@ -160,6 +160,9 @@ func (c *Restore) Run(ctx context.Context, out *term.Output) error {
 			return problem.New(problem.Conflict, fmt.Sprintf("%s was cut into %d shards, and is cut into %d here", s, n, is), "make the province with the shards of the backup")
 		}
 	}
+	if err := c.replaceLost(ctx, out, w, b.Backup); err != nil {
+		return err
+	}
 	if err := c.restore(ctx, out, w, f, b.Backup, b.id); err != nil || c.Subsystem != "" {
 		return err
 	}

@@ -117,11 +117,7 @@ func (o *opened) seed(l province.Layout) error {
 
 // writeFloor has the displays show no green until the backup's facts are there.
 func (o *opened) writeFloor(s localstate.Seed) error {
-	floor := map[string]uint64{}
-	for name, c := range o.Origins {
-		floor[name] = c.Seq
-	}
-	raw, err := json.Marshal(floor)
+	raw, err := json.Marshal(o.counts())
 	if err != nil {
 		return err
 	}

@@ -55,8 +55,8 @@ type Report struct {
 	Upgrading bool  `json:"upgrading,omitempty"`
 	Ends      []End `json:"ends"` // what has to be renewed, the next first
 
-	sound bool     // healthy, but for who is behind
-	held  []string // origins that the directory has noted
+	sound bool              // healthy, but for who is behind
+	held  map[string]uint64 // facts that the directory has noted
 }
 
 // Supervisor is who keeps the processes; null when there is none.
@@ -400,7 +400,7 @@ func (r *Report) weigh() {
 	}
 	r.Ends = soonest(r.Ends)
 	r.Away = away(r.Processes)
-	r.Missing = r.missing(newest)
+	r.Missing = r.missing()
 	if len(r.Breakers)+len(r.Away)+len(r.Missing) > 0 || r.Restoring || slices.ContainsFunc(r.Ends, func(e End) bool { return e.Days < badDays }) {
 		r.sound = false
 	}

@@ -19,15 +19,13 @@ func (r *Report) readDirectory(data string) {
 	}
 	l := province.Layout(data)
 	r.Restoring = l.Restoring()
-	r.held, _ = topology.HeldBeside(l.Topology()).Origins() // processes say so too
+	r.held, _ = topology.HeldBeside(l.Topology()).Facts() // processes say so too
 }
 
 // Expected is how many facts of each origin the province is known to have had.
 func (r *Report) Expected() map[string]uint64 {
 	all := map[string]uint64{}
-	for _, o := range r.held {
-		all[o] = 1
-	}
+	maps.Copy(all, r.held)
 	for _, p := range r.Processes {
 		var says struct{ Expected map[string]uint64 }
 		if json.Unmarshal(p.Status, &says) == nil {
@@ -41,19 +39,29 @@ func (r *Report) Expected() map[string]uint64 {
 	return all
 }
 
-// missing are the subsystems that have had facts which nobody holds. One of which no holder
-// is ready may have them yet.
-func (r *Report) missing(newest map[string]uint64) []string {
-	found := map[string]bool{}
-	for name, seq := range r.Expected() {
-		o, err := fact.ParseOrigin(name)
-		if err == nil && newest[name] < seq && slices.ContainsFunc(r.Processes, func(p Process) bool {
-			return p.Ready && p.Marks != nil && slices.Contains(catalog.Of(p.Subsystem).Holds(), o.Subsystem)
-		}) {
+// Lacking are the subsystems that have had facts which no process that answers holds.
+func (r *Report) Lacking() []string {
+	expected, found := r.Expected(), map[string]bool{}
+	for _, o := range r.Origins {
+		if o.Newest >= expected[o.Origin] {
+			delete(expected, o.Origin)
+		}
+	}
+	for name := range expected {
+		if o, err := fact.ParseOrigin(name); err == nil {
 			found[o.Subsystem] = true
 		}
 	}
 	return slices.Sorted(maps.Keys(found))
+}
+
+// missing is Lacking without the subsystems of which no holder is ready: they may have all yet.
+func (r *Report) missing() []string {
+	return slices.DeleteFunc(r.Lacking(), func(subsystem string) bool {
+		return !slices.ContainsFunc(r.Processes, func(p Process) bool {
+			return p.Ready && p.Marks != nil && slices.Contains(catalog.Of(p.Subsystem).Holds(), subsystem)
+		})
+	})
 }
 
 // Incomplete says why the province is not all that it was, and what to do; "" where it is.

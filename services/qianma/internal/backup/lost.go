@@ -1,0 +1,70 @@
+package backup
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"qianma/chaos/world"
+	"qianma/cluster/member"
+	"qianma/cluster/topology"
+	"qianma/services/qianma/internal/province"
+	"qianma/services/qianma/internal/status"
+	"qianma/services/qianma/internal/term"
+)
+
+// counts are the backup's numbers of facts, by origin.
+func (b *Backup) counts() map[string]uint64 {
+	all := map[string]uint64{}
+	for name, c := range b.Origins {
+		all[name] = c.Seq
+	}
+	return all
+}
+
+// replaceLost has a province that has lost facts wait for the backup's instead. It knows one
+// fact of each shard: by that alone green would return with the first that is restored, or
+// never, if the backup is older. A province that has lost nothing is told nothing.
+func (c *Restore) replaceLost(ctx context.Context, out *term.Output, w *world.World, b *Backup) error {
+	p, err := province.Find(c.Data)
+	if err != nil {
+		return err
+	}
+	r := status.Insist(ctx, p)
+	lost := slices.DeleteFunc(r.Lacking(), func(s string) bool { return c.Subsystem != "" && s != c.Subsystem })
+	if len(lost) == 0 || ctx.Err() != nil {
+		return ctx.Err()
+	}
+	for _, subsystem := range lost {
+		if err := topology.HeldBeside(province.Layout(c.Data).Topology()).Replace(subsystem, b.counts()); err != nil {
+			return err
+		}
+	}
+	calls := w.Calls()
+	defer calls.Close()
+	var untold []string
+	for _, p := range nodes(w.Topology) {
+		if slices.Contains(w.Topology.Replicated(), p.Subsystem) && expect(ctx, calls, p.Name, lost, b) != nil {
+			untold = append(untold, p.Name)
+		}
+	}
+	if len(r.Missing) > 0 && !r.Restoring { // one that is down may have lost nothing
+		out.Println("the province has lost facts of " + province.And(lost) + ": the backup's take their place, and all since " +
+			b.Taken.UTC().Format(time.DateTime) + " UTC has to be sent again")
+	}
+	if len(untold) > 0 && !r.Restoring {
+		out.Println("note: " + province.And(untold) + " could not be told to wait for them: keep displays among them stopped until this has ended, then restore again")
+	}
+	return nil
+}
+
+func expect(ctx context.Context, calls member.Calls, process string, subsystems []string, b *Backup) error {
+	ctx, cancel := context.WithTimeout(ctx, askMax)
+	defer cancel()
+	for _, s := range subsystems {
+		if err := (member.Expect{Subsystem: s, Facts: b.counts()}).Tell(ctx, calls, process); err != nil {
+			return err
+		}
+	}
+	return nil
+}
