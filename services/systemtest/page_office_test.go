@@ -138,7 +138,8 @@ func (o officePage) pasteList(first, second document) {
 	o.holds("a table's lines are all accounted for", fates+` === "2 resident,3 lead,4 named"`)
 	paste(newResident().number + "\nH12345678\n护照 KOR M12345678\nE12345678\n13985550123")
 	o.holds("other documents are taken", fates+` === "1 resident,2 hk_macau_permit,3 passport,4 named,5 lead"`)
-	paste("李四 " + first.number + "\n2、" + second.number + " 13985550123\n5.20103E+17\n" + first.number + "、" + second.number + "\n" + newResident().number + " 已排除")
+	loose := "李四 " + first.number + "\n2、" + second.number + " 13985550123\n5.20103E+17\n" + first.number + "、" + second.number + "\n" + newResident().number + " 已排除"
+	paste(loose)
 	o.holds("loose lines are all accounted for", fates+` === "1 resident,2 resident,3 named,4 named,5 named" && $("odd").querySelectorAll("tbody tr").length === 3`)
 	o.look("office-list")
 	o.press("#send")
@@ -150,6 +151,9 @@ func (o officePage) pasteList(first, second document) {
 	o.decide("#approve", "approved")
 	o.be("wang")
 	o.view("restricted", "its people are restricted", `$("restricted").textContent.includes("T-1")`)
+	paste(loose)
+	o.press("#send")
+	o.holds("the same rows are the same list", `$("answer").textContent.includes(ui.t("approvedBefore"))`)
 }
 
 // readLooseLines wants of each line its number and telephone, or why it is not taken.

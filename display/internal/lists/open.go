@@ -58,6 +58,7 @@ func (h *Handler) openList(req *office.Request, in *openListInput) error {
 	}
 	one := h.RowIn(rules.ListShard, f)
 	one.Location = "/v1/lists/" + displaypb.IDOf(one.Command).String()
+	req.Writer.Header().Add("Access-Control-Expose-Headers", "Location") // to the other carrier's page, which has no other way to the id
 	return req.SubmitOne(one)
 }
 

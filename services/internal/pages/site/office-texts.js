@@ -101,6 +101,7 @@ Object.assign(TEXTS.zh, {
     (r.leads ? `，${r.leads} 行只有电话（先找人，不赋码）` : "") + (r.doubt ? `。${r.doubt} 个号码存疑` : ""),
   sent: (n, leads, left) =>
     [n && `已提交 ${n} 行，等待另一人审批`, leads && `${leads} 个电话已列入待办`, left && `下面 ${left} 行没有提交`].filter(Boolean).join("；"),
+  approvedBefore: "这份名单此前已批准，没有新的行。",
   seeList: "查看名单", lineColumn: "位置", lineOf: (n) => `第 ${n} 行`, linesToCheck: "请核对这些行", linesTaken: "将要提交的人",
   notTaken: "不能收", takenAnyway: "照常提交", byTheRules: "按规则", columnsIgnored: (names) => `没有使用这些列：${names}`,
   lineFaults: {
@@ -317,6 +318,7 @@ Object.assign(TEXTS.en, {
     (r.leads ? `, ${r.leads} with a telephone alone (to be found first)` : "") + (r.doubt ? `. ${r.doubt} numbers are doubtful` : ""),
   sent: (n, leads, left) => [n && `${n} rows wait for the approval of a second person`, leads && `${leads} telephones became tasks`,
     left && `the ${left} lines below were not sent`].filter(Boolean).join("; "),
+  approvedBefore: "This list was approved before, and no row is new. ",
   seeList: "See the list", lineColumn: "Where", lineOf: (n) => `Line ${n}`, linesToCheck: "Check these lines", linesTaken: "Who will be sent",
   notTaken: "Not taken", takenAnyway: "Taken", byTheRules: "By the rules", columnsIgnored: (names) => `These columns are ignored (${names})`,
   lineFaults: {

@@ -2,7 +2,7 @@
 // edit of the form ends the preview.
 "use strict";
 
-let previewed = null; // {head, entries}; an entry is a line with a row, a lead, or what is wrong with it
+let previewed = null; // {head, entries, news}; an entry is a line with a row, a lead, or what is wrong with it
 let edits = 0;
 
 function forgetPreview() {
@@ -34,11 +34,11 @@ function readList(head) {
 
 // checkRows marks the entries by what sending them would be answered, and counts them.
 async function checkRows(entries) {
-  const sum = { fresh: 0, known: 0, doubt: 0 };
+  const sum = { fresh: 0, known: 0, doubt: 0, news: 0 };
   for (const receipt of await sendEntries("/v1/lists/rows/check", entries.filter((e) => e.row), (e) => e.row)) {
     const withCode = (...codes) => (receipt.rows || []).filter((r) => r.status === "accepted" && codes.includes(r.code)).length;
     const unchanged = withCode("already_restricted", "already_ended", "listed_twice");
-    addTo(sum, { fresh: receipt.accepted - unchanged, known: receipt.duplicate + unchanged, doubt: withCode("doubtful") });
+    addTo(sum, { fresh: receipt.accepted - unchanged, known: receipt.duplicate + unchanged, doubt: withCode("doubtful"), news: receipt.accepted - withCode("already_ended") });
   }
   return Object.assign(sum, { leads: entries.filter((e) => e.lead && !e.bad).length, bad: entries.filter((e) => e.bad).length });
 }
@@ -61,18 +61,33 @@ function showEntries(entries, notes) {
   $("previewed").hidden = false;
 }
 
+// uploadName is the same for the same rows, so that they are one list whenever and to whichever carrier they
+// are sent. It is 128 bits of a plain hash: a page that came without HTTPS has no SHA-256.
+function uploadName(rows) {
+  const text = JSON.stringify(rows.map((r) => r.row || r.lead).filter(Boolean));
+  return [0x9e3779b1, 0x85ebca77, 0xc2b2ae3d, 0x27d4eb2f].map((factor) => {
+    let sum = factor;
+    for (let i = 0; i < text.length; i++) {
+      sum = Math.imul(sum ^ text.charCodeAt(i), factor);
+      sum ^= sum >>> 15;
+    }
+    return sum >>> 0;
+  }).join("-");
+}
+
 async function preview() {
   forgetPreview();
   if (!$("file").files.length && !$("numbers").value.trim()) return ui.invalid($("numbers"), ui.t("giveList"));
-  const asked = edits, head = signed({ reference: $("reference").value.trim(), reason: $("cause").value, title: $("title").value.trim(), upload: newKey() });
+  const asked = edits, head = signed({ reference: $("reference").value.trim(), reason: $("cause").value, title: $("title").value.trim() });
   const file = await readList(head), ignored = file.columns.filter((c) => !c.field && c.name).map((c) => c.name);
+  head.upload = uploadName(file.rows);
   const entries = file.rows.map((r) => ({
     line: r.line, sheet: r.sheet, lead: r.lead, bad: !r.row && !r.lead, said: r.said || (r.code && rowFault(r)),
     row: r.row && Object.assign({ evidence: head.title || head.reference }, r.row, { operator: head.operator }),
   }));
   const sum = await checkRows(entries);
   if (asked !== edits) return;
-  previewed = { head, entries };
+  previewed = { head, entries, news: sum.news };
   if (file.rows.some((r) => r.code === "hidden")) $("hiddenLine").hidden = false;
   ui.put($("answer"), ui.t("previewed", sum, entries.length));
   showEntries(entries, notesOf(file).concat(ignored.length ? ui.t("columnsIgnored", ignored.join(", ")) : []));
@@ -85,21 +100,27 @@ async function openList(head) {
   const response = await ask("/v1/lists", { body: head, key: newKey(), limit: 15000 });
   outcome(await response.json());
   if (response.headers.has("Location")) return response.headers.get("Location").split("/").pop();
-  const { lists } = await read("/v1/lists", { source: head.source, state: "waiting" }); // another origin does not show that header
+  const { lists } = await read("/v1/lists", { source: head.source, state: "waiting" }); // an older display hides that header from another origin
   const own = lists.find((l) => l.reference === head.reference && isMe(l.operator));
   if (!own) throw trouble("silent");
   return own.list;
 }
 
+// listFor is the list of an upload. One that was approved before gets a new edition if the preview found news.
+async function listFor(head, news) {
+  const list = await openList(head), waits = (await read("/v1/lists/" + list)).state === "waiting";
+  return waits || !news ? { list, waits } : listFor(Object.assign({}, head, { upload: head.upload + " after " + list }), news);
+}
+
 async function send() {
   if (!previewed) return;
-  const { head, entries } = previewed, list = await openList(head), good = (part) => entries.filter((e) => e[part] && !e.bad);
-  await sendEntries("/v1/lists/rows/batch", good("row"), (e) => Object.assign({}, e.row, { list }));
+  const { head, entries, news } = previewed, { list, waits } = await listFor(head, news), good = (part) => entries.filter((e) => e[part] && !e.bad);
+  if (waits) await sendEntries("/v1/lists/rows/batch", good("row"), (e) => Object.assign({}, e.row, { list }));
   await sendEntries("/v1/leads/batch", good("lead"), (e) => Object.assign({ list, division: head.source, operator: head.operator }, e.lead));
   const left = entries.filter((e) => e.bad);
   if (!left.length && previewed && previewed.head === head) $("numbers").value = $("file").value = "";
   forgetPreview();
-  ui.put($("answer"), ui.t("sent", good("row").length, good("lead").length, left.length), " ", link("lists/" + list, ui.t("seeList")));
+  ui.put($("answer"), !waits && ui.t("approvedBefore"), ui.t("sent", waits ? good("row").length : 0, good("lead").length, left.length), " ", link("lists/" + list, ui.t("seeList")));
   showEntries(left, []);
   lookAgain();
 }
