@@ -112,13 +112,19 @@ func (s *State) spared(h *Held, level displaypb.Level) bool {
 	return s.Beyond(h, horizon)
 }
 
-// Beyond reports whether a row came after a horizon, and continues no row up to it. 0 is no horizon.
+// Beyond reports whether a row came after a horizon, and continues no row up to it, nor one of the
+// same file as such a row. 0 is no horizon.
 func (s *State) Beyond(h *Held, horizon int64) bool {
-	continued := func(was Held) bool {
-		return was.Fact.At <= horizon && sameReference(&was.Fact, &h.Fact) &&
-			(decisions.SameEvent(&h.Fact, h.List != displaypb.ID{}, &was.Fact) || rowset.SameFile(s.Lists, h.List, was.List))
+	if horizon == 0 || h.Fact.At <= horizon {
+		return false
 	}
-	return horizon != 0 && h.Fact.At > horizon && !slices.ContainsFunc(s.Held, continued) && !slices.ContainsFunc(s.Waiting, continued)
+	rows := slices.DeleteFunc(slices.Concat(s.Held, s.Waiting), func(row Held) bool { return !sameReference(&row.Fact, &h.Fact) })
+	seen := func(row Held) bool {
+		return row.Fact.At <= horizon || slices.ContainsFunc(rows, func(was Held) bool { return was.Fact.At <= horizon && rowset.SameFile(s.Lists, row.List, was.List) })
+	}
+	return !seen(*h) && !slices.ContainsFunc(rows, func(was Held) bool {
+		return decisions.SameEvent(&h.Fact, h.List != displaypb.ID{}, &was.Fact) && seen(was)
+	})
 }
 
 // Ends reports whether a release has ended a row before it is in force.

@@ -84,6 +84,11 @@ func (m *Model) twins(l *list) (out []*list) {
 	return out
 }
 
+// withTwins is a list and the twins that stand and are one list with it.
+func (m *Model) withTwins(l *list) []*list {
+	return append(where(m.twins(l), func(t *list) bool { return m.knows(t.opened) && !m.withdrawn(t) && m.oneList(l, t) }), l)
+}
+
 // oneList reports whether two twins are one list: the first was neither withdrawn nor followed by
 // another edition when the second was sent.
 func (m *Model) oneList(a, b *list) bool {
@@ -127,17 +132,24 @@ func (m *Model) Add(by Hand, n int, people []Person) Answer {
 	return answer
 }
 
-// Drop takes a person off a list that waits. That is for who opened it or sent the row.
+// Drop takes a person off a list that waits, and off its twin. That is for who opened it or sent the row.
 func (m *Model) Drop(by Hand, n int, p Person) Answer {
 	l := m.lists[n]
 	if l == nil || !m.knows(l.opened) {
 		return Unspecified
 	}
-	rows := where(m.rowsOf(l), func(r *row) bool { return r.person == p })
-	if !m.listWaits(l) || len(rows) == 0 || by.Name != l.opener && by.Name != rows[0].sender {
+	var rows []*row
+	for _, one := range m.withTwins(l) {
+		rows = append(rows, where(m.rowsOf(one), func(r *row) bool { return r.person == p && (m.listWaits(one) || m.knows(r.imposed)) })...)
+	}
+	if !m.listWaits(l) || len(rows) == 0 || slices.ContainsFunc(rows, func(r *row) bool {
+		return m.knows(r.imposed) || by.Name != r.list.opener && by.Name != r.sender
+	}) {
 		return Refused
 	}
-	m.record(&rows[0].dropped)
+	for _, r := range rows {
+		m.record(&r.dropped)
+	}
 	return Done
 }
 
@@ -208,7 +220,7 @@ func (m *Model) WithdrawList(by Hand, n int) Answer {
 	if l == nil || !m.knows(l.opened) || m.withdrawn(l) || m.pending(l.subject()) {
 		return Unspecified
 	}
-	all := append(where(m.twins(l), func(t *list) bool { return m.knows(t.opened) && !m.withdrawn(t) && m.oneList(l, t) }), l)
+	all := m.withTwins(l)
 	switch {
 	case slices.ContainsFunc(all, func(l *list) bool { return m.knows(l.approved) }), !by.Is("officer", l.Source):
 		return m.propose(by, "officer", proposal{offices: []Office{l.Source}, subject: l.subject(), commit: func() Answer {

@@ -77,10 +77,11 @@ func (m *Model) released(r *row) bool {
 	return m.anyRelease(r, func(named *row, x release) bool { return named == r || m.saw(x.horizon, r) })
 }
 
-// saw reports whether a row, its event or its file lies within a horizon.
+// saw reports whether a row's event, or a file that tells of it, lies within a horizon.
 func (m *Model) saw(horizon time.Time, r *row) bool {
-	return !r.from.After(horizon) || slices.ContainsFunc(m.editions(r), func(e *row) bool {
-		return sameFile(e, r) && m.stored(e) && !e.at.After(horizon)
+	rows := where(m.editions(r), m.stored)
+	return !r.from.After(horizon) || slices.ContainsFunc(rows, func(told *row) bool {
+		return told.from.Equal(r.from) && slices.ContainsFunc(rows, func(e *row) bool { return sameFile(e, told) && !e.at.After(horizon) })
 	})
 }
 

@@ -2,6 +2,7 @@ package decisions
 
 import (
 	"encoding/binary"
+	"slices"
 
 	"qianma/display/displaypb"
 )
@@ -30,8 +31,24 @@ func HorizonOf(id, like displaypb.ID) int64 {
 	return int64(binary.BigEndian.Uint64(id[8:]) << 16 >> 16)
 }
 
+// exposures are the causes whose time runs from the last contact, from the mildest. That of a
+// case does not, whenever they met whom.
+var exposures = []displaypb.Cause{displaypb.Spacetime, displaypb.RiskArea, displaypb.SecondaryContact, displaypb.CloseContact}
+
+// IsExposure reports whether the time of a cause runs from the last contact.
+func IsExposure(c displaypb.Cause) bool { return slices.Contains(exposures, c) }
+
+// MilderExposure reports whether two causes are exposures, and the first is the milder.
+func MilderExposure(c, than displaypb.Cause) bool {
+	return IsExposure(c) && slices.Index(exposures, c) < slices.Index(exposures, than)
+}
+
 // SameEvent reports whether a row says more about the event of an earlier one of its reference. A row
 // of a list inherits the beginning of what it continues. Any other has the same cause and evidence.
+// Another cause is a new event whatever beginning is stated, unless it is a milder exposure.
 func SameEvent(f *displaypb.Restricted, listed bool, was *displaypb.Restricted) bool {
-	return f.From == was.From || !listed && f.Cause == was.Cause && f.Evidence == was.Evidence
+	if f.Cause != was.Cause {
+		return f.From == was.From && MilderExposure(f.Cause, was.Cause)
+	}
+	return f.From == was.From || !listed && f.Evidence == was.Evidence
 }

@@ -64,7 +64,11 @@ func (h conflictFinder) job() jobs.Job {
 				}
 				return len(left) == 0, err
 			}
-			found, err := h.conflictsOf(ctx, &left[0], byID[left[0].Opened.Parent].Withdrawn, byReference[reference(&left[0])])
+			parent, editions := byID[left[0].Opened.Parent], byReference[reference(&left[0])]
+			if parent.Opened != nil {
+				editions = slices.Concat(editions, byReference[reference(&parent)])
+			}
+			found, err := h.conflictsOf(ctx, &left[0], parent.Withdrawn, editions)
 			if err != nil {
 				return false, err
 			}

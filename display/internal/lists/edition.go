@@ -1,8 +1,6 @@
 package lists
 
 import (
-	"slices"
-
 	"qianma/display/displaypb"
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/restrictions"
@@ -67,10 +65,6 @@ func restates(row *displaypb.Restricted, h *rules.Held) bool {
 	return *same == *row
 }
 
-// exposures are the causes whose time runs from the last contact, from the mildest. That of a
-// case does not, whenever they met whom.
-var exposures = []displaypb.Cause{displaypb.Spacetime, displaypb.RiskArea, displaypb.SecondaryContact, displaypb.CloseContact}
-
 // continues reports whether a row is about the same event as an earlier restriction. Another
 // beginning, a later contact, a graver exposure and any other cause are new events.
 func continues(in *RowInput, f *displaypb.Restricted, h *rules.Held) bool {
@@ -81,8 +75,7 @@ func continues(in *RowInput, f *displaypb.Restricted, h *rules.Held) bool {
 	case !in.LastContact.IsZero() && in.LastContact.UnixMilli() > was.From && f.Until > was.Until && f.From > was.From:
 		return false
 	}
-	rank := slices.Index(exposures, f.Cause)
-	return f.Cause == was.Cause || rank >= 0 && rank < slices.Index(exposures, was.Cause) && f.Level <= was.Level
+	return f.Cause == was.Cause || decisions.MilderExposure(f.Cause, was.Cause) && f.Level <= was.Level
 }
 
 // inherit is a row with what it leaves out taken from the restriction that it continues.

@@ -33,7 +33,7 @@ func (b *batch) handOver(from *rules.List, in *RowInput) (rules.List, *problem.P
 	}
 	f := *from.Opened
 	f.Source, f.Reference = cmp.Or(f.Source, in.Source), cmp.Or(f.Reference, in.Reference) // of a list that is not opened yet
-	f.Reference, f.Sender, f.Upload, f.Parent = foreignReference(&f), f.Source, displaypb.ID{}, from.ID
+	f.Reference, f.Sender, f.Parent = foreignReference(&f), f.Source, from.ID
 	f.Source, f.Territory = core.County(in.Division), core.County(in.Division)
 	for range maxHandovers {
 		opening := b.h.RowIn(rules.ListShard, &f)

@@ -159,7 +159,7 @@ func (h *Handler) showList(w http.ResponseWriter, r *http.Request) error {
 	for _, other := range others {
 		if other.Opened.Parent == l.ID {
 			out.HandedOver = append(out.HandedOver, related{other.ID.String(), h.Lists.StateOf(&other), other.Opened.Source})
-		} else if other.ID != l.ID && waits(&other) && !sameUpload(&l, &other) { // the withdrawal of a twin would be this list's
+		} else if other.ID != l.ID && waits(&other) && !sameOpening(&l, &other) { // the withdrawal of a twin would be this list's
 			out.AlsoWaiting = append(out.AlsoWaiting, related{other.ID.String(), core.ListWaiting, other.Opened.Source})
 		}
 	}

@@ -422,7 +422,7 @@ const contactAhead = 24*time.Hour + rules.Skew
 func (in *RowInput) countFromContact(rs *colour.RuleSet, now int64) *problem.Problem {
 	cause, _ := displaypb.ParseCause(in.Reason)
 	_, lasts, stated := rs.For(in.Reason)
-	if in.LastContact.IsZero() || !in.Until.IsZero() || !stated || !slices.Contains(exposures, cause) {
+	if in.LastContact.IsZero() || !in.Until.IsZero() || !stated || !decisions.IsExposure(cause) {
 		return nil
 	}
 	in.Until.Time = in.LastContact.Add(lasts)

@@ -35,11 +35,10 @@ func (h *Handler) withdrawList(req *office.Request, in *withdrawListInput) error
 	if err := req.Sign(&in.Operator, &in.Approver); err != nil {
 		return err
 	}
-	editions, err := h.editions(req.Context, l.Opened.Source, l.Opened.Reference)
+	all, err := h.withTwins(req.Context, &l)
 	if err != nil {
 		return err
 	}
-	all := slices.DeleteFunc(append(twinsOf(&l, editions), l), func(one rules.List) bool { return one.Withdrawn != nil })
 	if len(all) == 0 {
 		all = append(all, l) // the judge says so
 	}
@@ -52,7 +51,7 @@ func (h *Handler) withdrawList(req *office.Request, in *withdrawListInput) error
 	}
 	var rows []office.Row
 	for i := range all {
-		if err := h.checkLaterEditions(req, &all[i], editions); err != nil {
+		if err := h.checkLaterEditions(req, &all[i]); err != nil {
 			return err
 		}
 		one := f
@@ -111,9 +110,13 @@ func (h *Handler) withdrawOwn(req *office.Request, all []rules.List, f displaypb
 }
 
 // checkLaterEditions refuses to withdraw a list that a later edition of release 0.2 rests on.
-func (h *Handler) checkLaterEditions(req *office.Request, l *rules.List, editions []rules.List) error {
+func (h *Handler) checkLaterEditions(req *office.Request, l *rules.List) error {
 	if l.Approved == nil || l.Withdrawn != nil {
 		return nil
+	}
+	editions, err := h.editions(req.Context, l.Opened.Source, l.Opened.Reference)
+	if err != nil {
+		return err
 	}
 	for _, later := range editions {
 		if later.Opened.At <= l.Opened.At || later.Approved == nil || later.Withdrawn != nil {
@@ -136,13 +139,15 @@ func (h *Handler) checkLaterEditions(req *office.Request, l *rules.List, edition
 
 var errRowStays = problem.New(rest.CodeListClosed, "the list does not wait any more, so no row can be withdrawn", "where it is in force, release the person with POST /v1/releases")
 
+var errTwinInForce = problem.New(rest.CodeListClosed, "the same file went to the other carrier too, and is in force with this person; nothing was done", "release the person with POST /v1/releases")
+
 type withdrawRowsInput struct {
 	rest.Who
 	Operator string `json:"operator"`
 }
 
 // withdrawRows is POST /v1/lists/{list}/rows/withdrawal: while a list waits, who opened it takes
-// a person off it, and so does who sent the person's rows.
+// a person off it and its twins, and so does who sent the person's rows.
 func (h *Handler) withdrawRows(req *office.Request, in *withdrawRowsInput) error {
 	l, err := h.inPath(req.Snapshot, req.HTTP)
 	if err != nil {
@@ -151,8 +156,7 @@ func (h *Handler) withdrawRows(req *office.Request, in *withdrawRowsInput) error
 	if err := req.Visit.Named(&in.Operator); err != nil {
 		return err
 	}
-	opener := sameSender(in.Operator, l.Opened.Operator)
-	if !opener {
+	if !sameSender(in.Operator, l.Opened.Operator) {
 		if bad := req.Visit.Over(l.Opened.Source); bad != nil {
 			return bad
 		}
@@ -167,14 +171,26 @@ func (h *Handler) withdrawRows(req *office.Request, in *withdrawRowsInput) error
 	if _, err := req.ViewOf(person); err != nil {
 		return err
 	}
+	all, err := h.withTwins(req.Context, &l)
+	if err != nil {
+		return err
+	}
 	var rows []office.Row
-	var withdrawn []rowset.Row
-	for _, row := range rowsOn(req.StateOf(person), l.ID) {
-		if !opener && !sameSender(in.Operator, row.Fact.Operator) {
-			return problem.New(problem.ScopeForbidden, "somebody else sent this person's row", "have them, or who opened the list, withdraw it")
+	withdrawn := map[displaypb.ID][]rowset.Row{}
+	for _, one := range all {
+		for _, row := range rowsOn(req.StateOf(person), one.ID) {
+			sent := rowset.Row{ID: row.Row, At: row.Fact.At, WithdrawnAt: req.At}
+			switch {
+			case one.Approved != nil && h.Lists.Find(one.ID, true).Includes(sent):
+				return errTwinInForce
+			case one.Approved != nil:
+				continue
+			case !sameSender(in.Operator, one.Opened.Operator) && !sameSender(in.Operator, row.Fact.Operator):
+				return problem.New(problem.ScopeForbidden, "somebody else sent this person's row", "have them, or who opened the list, withdraw it")
+			}
+			rows = append(rows, h.RowOf(&displaypb.RowWithdrawn{Person: row.Fact.Person, List: one.ID, Row: row.Row, Operator: in.Operator, At: req.At}))
+			withdrawn[one.ID] = append(withdrawn[one.ID], sent)
 		}
-		rows = append(rows, h.RowOf(&displaypb.RowWithdrawn{Person: row.Fact.Person, List: l.ID, Row: row.Row, Operator: in.Operator, At: req.At}))
-		withdrawn = append(withdrawn, rowset.Row{ID: row.Row, At: row.Fact.At, WithdrawnAt: req.At})
 	}
 	if len(rows) == 0 {
 		return problem.New(problem.NotFound, "the list has no row of this person, or no longer", "GET /v1/lists/{list}/rows shows those that it has")
@@ -183,14 +199,17 @@ func (h *Handler) withdrawRows(req *office.Request, in *withdrawRowsInput) error
 	if err != nil {
 		return err
 	}
-	if outcomes[0].Status == machine.Rejected {
-		return h.Explain(outcomes[0].Code)
+	if i := slices.IndexFunc(outcomes, func(o web.Outcome) bool { return o.Status == machine.Rejected }); i >= 0 {
+		return h.Explain(outcomes[i].Code)
 	}
-	if l, err = h.awaitDecision(req.Context, l.ID); err != nil {
-		return problem.Wrap(err, problem.Unknown, "the withdrawal is stored, and it is not known whether the list still waited", "look at the list's rows")
-	}
-	if l.Approved != nil && slices.ContainsFunc(withdrawn, h.Lists.Find(l.ID, true).Includes) {
-		return errRowStays
+	for id, sent := range withdrawn {
+		one, err := h.awaitDecision(req.Context, id)
+		if err != nil {
+			return problem.Wrap(err, problem.Unknown, "the withdrawal is stored, and it is not known whether the list still waited", "look at the list's rows")
+		}
+		if one.Approved != nil && slices.ContainsFunc(sent, h.Lists.Find(id, true).Includes) {
+			return errRowStays
+		}
 	}
 	req.Visit.Did("withdrawn from list "+l.ID.String(), person)
 	return web.WriteRows(req.Writer, receipts, outcomes, h.Explain)
