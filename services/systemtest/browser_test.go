@@ -133,6 +133,12 @@ func (b *browser) reload() {
 	b.do(chromedp.Reload())
 }
 
+// handScan types a text and Enter wherever the focus is, as a hand scanner does.
+func (b *browser) handScan(text string) {
+	b.t.Helper()
+	b.do(chromedp.KeyEvent(text + "\r"))
+}
+
 // loaded reports whether the page has loaded and a script is true in it. It may be asked while
 // the browser goes from one page to another.
 func (b *browser) loaded(script string) bool {

@@ -30,6 +30,10 @@ func TestAGateWithoutANetworkKnowsWhomToAsk(t *testing.T) {
 	if out := w.must("code", "gate-check", listed, "--list", file); !strings.HasPrefix(out, "ASK") {
 		t.Errorf("somebody on the list: %s", out)
 	}
+	const mistyped = "11010519491231003X"
+	if out := w.must("code", "gate-check", mistyped, "--list", file); !strings.Contains(out, "check digit is wrong") {
+		t.Errorf("a mistyped number: %s", out)
+	}
 
 	b.signIn(w, w.url(door)+"/gate", "gate-1", "--role", "gate")
 	eval[bool](b, `$("area").value = "520103001"; $("area").onchange(); true`)
@@ -46,6 +50,12 @@ func TestAGateWithoutANetworkKnowsWhomToAsk(t *testing.T) {
 	give(listed)
 	b.holds("who is on the list is asked", `document.body.dataset.colour === "unknown" && $("say").textContent === spoken(T().ask)`)
 	b.look("gate-list-hit")
+	for text, want := range map[string]string{
+		"１１０１０５１９４９１２３１００２×": "listHit(clock(Date.parse(dayList.as_of)))",
+		mistyped: "listMistyped", listed[1:]: "listMistyped", "another code": "listMistyped",
+	} {
+		b.holds(text+" is not let through", fmt.Sprintf(`checkCard(%q).then(() => $("more").textContent === spoken(T().%s))`, text, want))
+	}
 	give(free)
 	b.holds("who is not has no colour either", `document.body.dataset.colour === "unknown" && $("say").textContent === spoken(T().listMiss(clock(Date.parse(dayList.as_of))))`)
 	b.look("gate-list-miss")

@@ -27,7 +27,11 @@ func (b *browser) booth(w *world) {
 		eval[bool](b, fmt.Sprintf(`take(%q).then(() => true)`, wrong))
 		b.holds(wrong+" is neither a tube nor a person", `tube.code === "BOOTH-0001" && !tube.people.length && said.kind === "bad"`)
 	}
-	scan("11010519491231002X", "1 BOOTH-0001")
+	b.holds("a kind that was left chosen makes no person up", `readScan("11010519491231002X", "passport", "KOR").who.document.kind === "resident" &&
+		readScan("BOOTH-0002", "passport", "KOR").tube && readScan("110101199003070855", "guardian_child").fault`)
+	eval[bool](b, `$("kind").focus(); true`)
+	b.handScan("11010519491231002X")
+	b.holds("a scan is taken wherever the focus is", `tube.people.length === 1`)
 	scan("110101199003070855", "2 BOOTH-0001")
 	scan("110101199003070855", "2 BOOTH-0001") // is in the tube already
 	b.holds("both are at both carriers", both+` === "2"`)
@@ -102,7 +106,9 @@ func (b *browser) boothShift(w *world) {
 	b.look("booth-tubes")
 	do(`document.querySelector("#chosen td button").click(); await take(%q)`, right.number)
 	b.holds("a row of an earlier tube is mended", arrived+` && !mending && $("refused").hidden`)
-	do(`nav.go("tubes"); $("box").value = "BOOTH-BOX-1"; $("packSend").click()`)
+	do(`nav.go("tubes"); $("box").value = %q; $("packSend").click()`, right.number)
+	b.holds("a person is no box", `$("pack").textContent.includes(ui.t("boxIsPerson")) && !allTubes().some((t) => t.box)`)
+	do(`$("box").value = "BOOTH-BOX-1"; $("packSend").click()`)
 	b.holds("the tubes are boxed", arrived+` && tubeOf("BOOTH-0002").box && $("refused").hidden`)
 	person := w.person(right)
 	eventually(b.t, "the tube is mended, sealed and boxed", func() bool {
@@ -119,7 +125,9 @@ func (b *browser) boothShift(w *world) {
 		return slices.Contains(tube.Members, member{person, true}) && tube.Sealed != nil && len(tube.Boxes) == 1
 	})
 
-	do(`nav.go("doses"); $("product").value = "CoronaVac"; $("batch").value = "B2201"; await take(%q); await take(%[1]q)`, right.number)
+	do(`nav.go("doses"); $("batch").value = "B2201" + %q; $("batch").onchange()`, right.number)
+	b.holds("a person is no batch", `!$("batch").value && said.kind === "bad"`)
+	do(`$("product").value = "CoronaVac"; $("batch").value = "B2201"; await take(%q); await take(%[1]q)`, right.number)
 	b.holds("a person gets one dose", `shift.doses.length === 1 && said.kind === "bad"`)
 	b.look("booth-doses")
 	do(`queue.isDue = () => true; queue.pump()`)

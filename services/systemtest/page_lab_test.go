@@ -17,6 +17,9 @@ func (b *browser) lab(w *world) {
 	eval[bool](b, `nav.go("receive"); for (const label of ["LAB7-BOX", "NO-SUCH-BOX"]) { $("label").value = label; $("receiveSend").click(); } true`)
 	b.holds("a box is received, and an unknown one is not", `/^bad,(good|warn)$/.test(Array.from($("arrived").children, (e) => e.dataset.tone).join())`)
 	b.look("lab-receive")
+	eval[bool](b, `$("parcel").focus(); true`)
+	b.handScan("LAB7-STRAY")
+	b.holds("a scan is taken wherever the focus is", `$("arrived").textContent.includes("LAB7-STRAY") && !unanswered`)
 	const warns = `!dispatchEvent(new Event("beforeunload", { cancelable: true }))`
 	b.holds("the page warns before it closes on what has no answer yet", `(async () => {
 		const sent = receive("box", "NO-SUCH-BOX"), during = `+warns+`;

@@ -325,6 +325,7 @@ func (o officePage) readFigures() {
 	o.holds("every display tells of its codes", `$("shownCurve") && shownChart("hour").then(([, missing]) => !missing)`)
 	o.look("office-figures")
 	o.view("report", "the evening report is there", `$("saveReport")`)
+	o.holds("the report has a word for each kind of task", `Object.keys(T().taskKinds).every((kind) => T().workKinds[kind + "s"])`)
 }
 
 // changeRules tries a draft, publishes it, and takes it back.

@@ -39,5 +39,16 @@ const doseTable = $("given").appendChild(ui.table({
 
 for (const id of VACCINE_FIELDS) {
   $(id).value = store.get("vaccine-" + id) || $(id).value;
-  $(id).onchange = () => store.set("vaccine-" + id, $(id).value);
+  $(id).onchange = () => {
+    if (endsInPerson($(id).value)) {
+      $(id).value = "";
+      say("bad", "scannedIntoVaccine");
+    }
+    store.set("vaccine-" + id, $(id).value);
+  };
+  $(id).onkeydown = (event) => {
+    if (event.key !== "Enter" || event.isComposing) return;
+    event.preventDefault();
+    $("text").focus();
+  };
 }

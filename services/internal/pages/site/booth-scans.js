@@ -23,6 +23,9 @@ function readScan(scanned, kind, country) {
   if (/^QM\d:/i.test(text)) return { fault: "healthCode" };
   if (readCard(text)) return { who: { person: readCard(text).person } };
   if (passport) return passport.document ? { who: passport } : { fault: passport.half ? "halfPassport" : "misread" };
+  if (checksOut(plain) && kind === "guardian_child") return { fault: "childsPlace" };
+  if (checksOut(plain)) kind = "resident";
+  if (kind !== "resident" && !likeDocument(plain) && allTubes().some((t) => formOf(t.code) === formOf(text))) return { tube: text };
   if (kind === "passport") return /^[A-Z]{3}$/.test(country) ? person(kind, { country }) : { fault: "errors.country_missing" };
   if (kind !== "resident") return person(kind);
   const long = plainNumber(kind, plain), isCode = TUBE_CODE.test(text), known = isCode && knownForms().includes(formOf(text));
@@ -36,6 +39,9 @@ function readScan(scanned, kind, country) {
   }
   return isCode ? { tube: text } : { fault: "noTube" };
 }
+
+// endsInPerson holds for a field that a person's card or code was scanned into.
+const endsInPerson = (text) => (RESIDENT.test(text.slice(-18).toUpperCase()) && checksOut(text.slice(-18).toUpperCase())) || /p_[a-z2-7]{26}/i.test(text);
 
 const tailOf = (who) => (who.person || plainNumber(who.document.kind, who.document.number)).slice(-4);
 

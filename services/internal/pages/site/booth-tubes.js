@@ -74,6 +74,11 @@ async function refreshTubes() {
 ui.act($("pack"), async () => {
   const box = $("box").value.trim(), tubes = toPack();
   if (!box || !tubes.length) return { tone: "bad", text: ui.t(box ? "nothingToPack" : "boxCode") };
+  if (endsInPerson(box)) {
+    $("box").value = "";
+    signal("bad");
+    return { tone: "bad", text: ui.t("boxIsPerson") };
+  }
   if (tubeOf(box)) return { tone: "bad", text: ui.t("boxIsTube") };
   await inTurn(() => packTubes(tubes, box));
   $("box").value = "";

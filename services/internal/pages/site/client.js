@@ -173,6 +173,11 @@ addEventListener("click", (event) => {
   event.stopPropagation();
 }, true);
 
+// catchScans gives a field the keys that are typed outside all fields: a hand scanner types wherever the last tap was.
+const catchScans = (id) => addEventListener("keydown", (event) => {
+  if (/^\S$/.test(event.key) && !event.ctrlKey && !event.metaKey && !document.activeElement.matches("input, textarea")) $(id).focus();
+});
+
 const $ = (id) => document.getElementById(id);
 
 // Words in the reader's language. Traditional characters come from a table.

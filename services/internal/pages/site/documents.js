@@ -5,9 +5,11 @@
 // checkDigit ends the 17 digits before it (GB 11643).
 const checkDigit = (n) => "10X98765432"[[7, 9, 10, 5, 8, 4, 2, 1, 6, 3, 7, 9, 10, 5, 8, 4, 2].reduce((sum, w, i) => sum + w * Number(n[i]), 0) % 11];
 
+const checksOut = (n) => /^\d{17}.$/.test(n) && checkDigit(n) === n[17];
+
 // plainNumber is a number as the province compares it (cluster/identity).
 function plainNumber(kind, number) {
-  const n = number.toUpperCase().replace(/[\s-]/g, "");
+  const n = number.normalize("NFKC").toUpperCase().replace(/[\s—()'-]/g, "").replace("×", "X");
   if (kind === "hk_macau_permit") return n.slice(0, 9);
   if (kind !== "resident" || !/^\d{15}$/.test(n)) return n;
   const long = n.slice(0, 6) + "19" + n.slice(6);
@@ -18,7 +20,9 @@ function plainNumber(kind, number) {
 const FORMS = [[/^8[123]0000\d{11}[\dX]$/, "residence_permit"], [/^9\d{16}[\dX]$|^[A-Z]{3}\d{12}$/, "foreign_permanent"], [/^[HM](\d{8}|\d{10})$/, "hk_macau_permit"], [/^(\d{8}|\d{10})$/, "taiwan_permit"]];
 
 function kindOf(chosen, number) {
-  const plain = plainNumber("", number), form = chosen === "resident" && FORMS.find((f) => f[0].test(plain));
+  const plain = plainNumber("", number);
+  if (checksOut(plain) && chosen !== "guardian_child") chosen = "resident"; // the choice was for somebody else
+  const form = chosen === "resident" && FORMS.find((f) => f[0].test(plain));
   return form ? form[1] : chosen;
 }
 

@@ -206,9 +206,7 @@ $("ask").onsubmit = (event) => {
   else $("text").focus();
   take(text);
 };
-addEventListener("keydown", (event) => { // a hand scanner types wherever the page is
-  if (event.key.length === 1 && !event.ctrlKey && !event.metaKey && document.activeElement === document.body) $("text").focus();
-});
+catchScans("text");
 $("answer").onclick = small;
 $("kind").onchange = () => { $("countryline").hidden = $("kind").value !== "passport"; };
 $("rule").value = store.get("venueRule") || "0";

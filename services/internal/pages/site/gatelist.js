@@ -66,6 +66,18 @@ async function onList(l, kind, number) {
   return false;
 }
 
+// NUMBER_FORMS are those of cluster/identity, but for numbers with a check digit.
+const NUMBER_FORMS = {
+  hk_macau_permit: /^[HM]\d{8}$/, taiwan_permit: /^\d{8}(\d\d)?$/, foreign_permanent: /^[A-Z]{3}\d{12}$/,
+  passport: /^[A-Z\d]{5,20}$/, birth_certificate: /^[A-Z]\d{9}$/, guardian_child: /^[A-Z\d]{5,23}[1-9]$/,
+};
+
+// wellFormed is false for what may be mistyped: that it is not on the list says nothing of the person.
+function wellFormed(kind, number) {
+  const plain = plainNumber(kind, number);
+  return checksOut(plain) ? kind !== "guardian_child" : kind in NUMBER_FORMS && NUMBER_FORMS[kind].test(plain);
+}
+
 // cardOffline answers for a card without a network; false: it has nothing to say.
 async function cardOffline(kind, number) {
   const t = T(), over = listOver(), at = dayList && clock(Date.parse(dayList.as_of));
@@ -73,6 +85,7 @@ async function cardOffline(kind, number) {
   const tell = (what, more) => { say("unknown", SHAPES.unknown, what, more); answered("ask"); return true; };
   if (usable && await onList(dayList, kind, number)) return tell(t.ask, t.listHit(at));
   if (await compare(kind, number)) return true;
+  if (usable && !wellFormed(kind, number)) return tell(t.unsure, t.listMistyped);
   if (usable && Number($("rule").value)) return tell(t.unsure, t.listNoTest);
   if (usable) return tell(t.listMiss(at), t.listNoGreen);
   return over && tell(t.unsure, t.listOver(at));

@@ -47,6 +47,7 @@ async function receive(kind, label) {
 }
 
 $("arrived").setAttribute("aria-live", "polite");
+catchScans("label");
 $("receive").onsubmit = (event) => {
   event.preventDefault();
   const label = $("label").value.trim();

@@ -182,7 +182,7 @@ Object.assign(TEXTS.zh, {
     date: "到期", test: "检测阴性", decision: "决定解除", appeal: "申诉", rules: "新规则", other_level: "级别变动",
   },
   workKinds: {
-    appeals: "申诉", leads: "凭电话找人", positives: "核酸阳性", pools: "混管阳性", help: "居民求助",
+    appeals: "申诉", leads: "凭电话找人", positives: "核酸阳性", pools: "混管阳性", helps: "居民求助",
     handovers: "外区县转来", conflicts: "审批冲突", tests: "应检未检", endings: "即将到期",
   },
   // Rules.
@@ -404,7 +404,7 @@ Object.assign(TEXTS.en, {
     date: "Ended by date", test: "Tested negative", decision: "Decision", appeal: "Appeal", rules: "New rules", other_level: "Other level",
   },
   workKinds: {
-    appeals: "Appeals", leads: "Telephones to trace", positives: "Positives", pools: "Positive pools", help: "Requests for help",
+    appeals: "Appeals", leads: "Telephones to trace", positives: "Positives", pools: "Positive pools", helps: "Requests for help",
     handovers: "From other counties", conflicts: "Contested proposals", tests: "Missed tests", endings: "Ending soon",
   },
   // Rules.

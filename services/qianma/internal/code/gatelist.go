@@ -77,7 +77,7 @@ func (c *gateCheck) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	d, _, err := identity.Document{Kind: identity.Kind(c.Kind), Number: c.Number, Country: "XXX"}.Normalize()
+	d, odd, err := identity.Document{Kind: identity.Kind(c.Kind), Number: c.Number, Country: "XXX"}.Normalize()
 	if err != nil {
 		return err
 	}
@@ -100,6 +100,9 @@ func (c *gateCheck) Run(ctx context.Context, out *term.Output) error {
 		return nil
 	}
 	out.Printf("not on %s; that is no green code\n", at)
+	if odd&identity.CheckDigit != 0 {
+		out.Println("the number's check digit is wrong: compare it with the card, and check again")
+	}
 	return nil
 }
 
