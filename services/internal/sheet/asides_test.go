@@ -184,8 +184,10 @@ func TestOrdinaryTextKeepsNoRowBack(t *testing.T) {
 			"注：已排除人员不在此表", "备注：已剔除重复人员", "注：已解除隔离人员未列入"},
 		plainResults: {"注：本结果仅对本次样本负责", "备注：阴性结果不能排除感染", "说明：抗原检测阳性者需复核", "阳性：0,阴性：2", "阳性对照：阳性", "报告状态：已审核", "送检单位：抗体研究中心",
 			"本报告涂改无效", "声明：本报告未经盖章无效", "以上结果均为阴性", "检测方法：荧光PCR", "注：标本不合格需重采", "导出时间：2022-01-10 06:00 UTC",
-			"注：已剔除环境样本", "注：已删除重复数据"},
-		plainSwabs: {"采样状态：全部", "注：未采样人员请于明日补采", "填表说明：作废的试管不要登记", "应采：20人,未采：3人", "备注：1人未采样", "注：作废试管2支", "备注：未采人员已电话通知"},
+			"注：已剔除环境样本", "注：已删除重复数据", "注：重复数据已删除", "注：作废条码已剔除", "注：本表不包括环境样本", "备注：环境样本另报", "注：原表作废，以此表为准",
+			"贵阳市结核病防治院核酸检测结果", "结核科住院患者核酸检测结果", "市肝炎研究所检验报告"},
+		plainSwabs: {"采样状态：全部", "注：未采样人员请于明日补采", "填表说明：作废的试管不要登记", "应采：20人,未采：3人", "备注：1人未采样", "注：作废试管2支", "备注：未采人员已电话通知",
+			"备注：两人未采样", "注：作废试管已销毁", "备注：其余人员未采样", "未采人员补采登记表", "市结核病防治院核酸采样登记表"},
 		plainDoses: {"接种状态：全部", "注：与流感疫苗间隔14天", "未接种：3人"},
 	} {
 		for _, text := range texts {
@@ -271,6 +273,54 @@ func TestTextOutsideTheRows(t *testing.T) {
 	for site, told := range map[string]bool{"S": false, "X": true} {
 		if _, notes := says(sheet.Kinds["registrations"], lines(plainSwabs.text(2)), sheet.Options{Set: map[string]string{"site": site}}); strings.Contains(notes, "2 rows have their own site") != told {
 			t.Errorf("--set site=%s: %s", site, notes)
+		}
+	}
+}
+
+func TestATitleNamesAnotherTestWithoutItsMethod(t *testing.T) {
+	for _, title := range []string{"甲型流感检测结果", "市一医院流感监测结果登记表", "Influenza A results", "市结核病防治院结核分枝杆菌核酸检测结果"} {
+		for _, place := range []string{"title", "later title", "heading of a page", "field before a list"} {
+			if got, notes := plainResults.read(places(t, plainResults, 1, title)[place]); !strings.HasSuffix(got, "unknown_test") {
+				t.Errorf("%s as %s: %s\n%s", title, place, got, notes)
+			}
+		}
+	}
+}
+
+func TestACellMayBeAboutSomethingElseThanItsRow(t *testing.T) {
+	for p, cases := range map[plainTable]map[string]string{
+		plainResults: {taken: "备注=原报告作废，以本报告为准 备注=手术已取消 备注=已上报，取消出院 阳控=阳性", doubted: "备注=原报告作废 备注=本报告作废，以原报告为准 备注=手术取消，报告已作废"},
+		plainSwabs:   {taken: "备注=昨日未采，今日补采", doubted: "备注=未采，明日补采"},
+		plainList:    {taken: "临床诊断=高血压 临床诊断=排除肺炎 关联病例类型=确诊病例", doubted: "临床诊断=确诊病例 患者类型=无症状感染者"},
+	} {
+		for want, pairs := range cases {
+			for pair := range strings.FieldsSeq(pairs) {
+				name, text, _ := strings.Cut(pair, "=")
+				if got, notes := p.read(lines(plainTable{"", p.head + "," + name, p.row + "," + text}.text(1))); got != want {
+					t.Errorf("%s: %s, want %s\n%s", pair, got, want, notes)
+				}
+			}
+		}
+	}
+}
+
+// The upper row would do for a header, and would make the first column of a group the outcome.
+func TestTheSecondRowOfAHeaderSaysWhichTest(t *testing.T) {
+	for _, c := range []struct{ upper, lower, cells, want string }{
+		{"检测结果,", "甲型流感,新冠核酸", "阳性,阴性", "ok:negative"},
+		{"检测结果,", "甲型流感,新冠核酸", "阴性,可疑", "ok:inconclusive"},
+		{"检测结果,", "IgG,核酸", "阳性,阴性", "ok:negative"},
+		{"检测结果,", "内标,结论", "阳性,阴性", "ok:negative"},
+		{"检测结果,,", "ORF1ab,N基因,结论", "阴性,阳性,可疑", "ok:inconclusive"},
+		{"甲型流感,,新冠核酸,", "结果,Ct值,结果,Ct值", "阳性,22,阴性,", "ok:negative"},
+		{"新冠核酸,", "结果,Ct值", "阴性,22", "results_differ"},
+		{"检测结果,", "初检,复检", "阴性,可疑", "refused"},
+	} {
+		text := "试管编号,检测机构," + c.upper + ",检测时间,报告时间\n,," + c.lower + ",,\nT100,L," + c.cells + ",2022-01-10 12:00,2022-01-10 13:00"
+		for _, file := range [][]byte{lines(text), worksheets(t, "Sheet1", text)} {
+			if got, notes := says(sheet.Kinds["results"], file, sheet.Options{}, "outcome"); got != c.want {
+				t.Errorf("%s over %s: %s, want %s\n%s", c.upper, c.lower, got, c.want, notes)
+			}
 		}
 	}
 }

@@ -29,7 +29,7 @@ var (
 	findingHeader = regexp.MustCompile(`基因|靶|判[读定]|结[果论]|[标样]本(?:状态|质量)|\b(?:genes?|targets?|results?|interpretation|call)\b`)
 	// elsewhereHeader is about an earlier test, a control, what is to be expected, the patient, a number
 	// that names something, or the report's way.
-	elsewhereHeader = regexp.MustCompile(earlier + `|对照|质控|参考|阈值|临界|靶值|` +
+	elsewhereHeader = regexp.MustCompile(earlier + `|对照|[质阳阴]控|参考|阈值|临界|靶值|` +
 		`诊断|(?:人[员群]|患者|对象)[类分]|胸部|(?:ct|通道)号|采样通道|(?:上传|推送|发送|同步|打印|导入)(?:结果|状态)|` +
 		`\b(?:control|reference|cut ?off|(?:upload|push|sync|send|sms) (?:result|status))\b`)
 	// contraryRemark tells of a finding, where "阳性复查" only tells why somebody was tested.

@@ -38,6 +38,7 @@ type exclusions struct {
 	question *regexp.Regexp // a header to which "no" takes the row out
 	foreign  *regexp.Regexp // a header about something else than the row
 	act      *regexp.Regexp // a header about the swab or injection itself; nil: rows tell of none
+	beside   *regexp.Regexp // words that call off something else than the row; may be nil
 	initials string         // holds every character that a phrase may begin with: most cells need no closer look
 }
 
@@ -74,6 +75,9 @@ var exclusionsByKind = sync.OnceValue(func() map[string]*exclusions {
 	}
 	byKind["registrations"].act = regexp.MustCompile(`^(?:采[样集](?:状态|情况|结果)|(?:sampling|collection) status)$`)
 	byKind["doses"].act = regexp.MustCompile(`^(?:(?:疫苗)?(?:接种|注射)(?:状态|情况|结果)|状态|(?:vaccination )?status)$`)
+	const plans = `(?:手术|[出入住转]院|行程|打印)` // which a positive upsets
+	byKind["results"].beside = regexp.MustCompile(`取消` + plans + `|` + plans + `已?取消|健康码已?失效`)
+	byKind["registrations"].beside = regexp.MustCompile(`未采样?(?:人员|,?今[日天]已?|,?已)补采(?:登记表?)?$`)
 	return byKind
 })
 
@@ -111,6 +115,7 @@ var (
 	aboutRow = regexp.MustCompile(`状态|转归|情况|备注|说明|结果|结论|原因|意见|处[置理]|标[记志识注]|status|state|outcome|remark|note|comment|reason|classification`)
 	ownState = regexp.MustCompile(`^(?:当前|目前|现|最[终新])?(人员|记录|数据|密接|管[控理]|隔离|(?:医学)?观察|赋码|处[置理]|[核排]查|核实|甄别|判定|研判|[复审]核|采[样集]|登记|[样标]本|试管|接种|报告)?(?:状态|情况|结[果论]|意见|转归|备注|说明|标[记志识注])?[0-9]?$` +
 		`|^(?:(?:record|row|contact|follow up|sample|vaccination) )?(?:status|state|outcome|remarks?|notes?|comments?|classification)$`)
+	diagnosis = regexp.MustCompile(`^(?:本人|临床|初步|最终|目前|入院)?诊断(?:结[果论]|类型)?$|^患者类[型别]$|^(?:clinical )?diagnosis$`)
 	flagWords = regexp.MustCompile(`^(?:is|was|has) |(?:与否|状态|情况|标[记志识]| flag| status)$`)
 	asks      = regexp.MustCompile(`是否|与否|^(?:is|was|has) |标[记志识]$| flag$`)
 	explains  = regexp.MustCompile(`原因|理由|实际|(?:作废|[删排剔]除|[撤注]销|撤回|取消)(?:时间|日期|人)$|\b(?:reason|actual)\b|(?:void|cancel|delet|exclu)\w* (?:at|on|by|date|time)$`)
@@ -140,12 +145,23 @@ func (e *exclusions) isPhrase(cell string) bool {
 	return len(cell) <= 48 && strings.ContainsRune(e.initials, first) && !strings.ContainsAny(cell, "0123456789") && e.phrase.MatchString(spaced(cell))
 }
 
+// superseded voids an earlier report in favour of the one at hand.
+var superseded = regexp.MustCompile(`(?:原|[此之先]前|[前上]一?[次份])\p{Han}{0,6}(?:作废|撤[回销]|无效)[ ,;]*请?以[本此][次份条]?(?:报告|结果|表|名单)?为准`)
+
+// ownPart is a spaced text without what it takes out that is not its row.
+func (e *exclusions) ownPart(s string) string {
+	if s = superseded.ReplaceAllString(s, ""); e.beside != nil {
+		s = e.beside.ReplaceAllString(s, "")
+	}
+	return s
+}
+
 // text weighs free text: "经复核已排除" may take its row out, "两次阴性后解除" does not.
 func (e *exclusions) text(s string) verdict {
 	if s = spaced(s); e.phrase.MatchString(s) {
 		return excluded
 	}
-	for _, c := range clause.FindAllString(s, -1) {
+	for _, c := range clause.FindAllString(e.ownPart(s), -1) {
 		at := e.word.FindStringIndex(c)
 		if at == nil {
 			continue
@@ -207,6 +223,10 @@ func (m *meaning) statusColumn(header string) *statusColumn {
 	if c.label = labelOf(header); !elsewhereHeader.MatchString(h) && (!m.kind.tested() || c.label.zone) { // resultRows weighs the tests of results
 		c.meaning = m
 	}
+	if c.reason = m.kind.at("reason"); c.reason >= 0 && diagnosis.MatchString(h) {
+		c.ownWords, c.weigh = true, func(string) verdict { return counts }
+		return c
+	}
 	if e.foreign.MatchString(h) {
 		c.label.foreign = c.label.foreign || m.kind.Name == "registrations"
 		return c
@@ -217,7 +237,6 @@ func (m *meaning) statusColumn(header string) *statusColumn {
 	}
 	bare := strings.Replace(h, "是否", "", 1)
 	subject, _ := strings.CutPrefix(strings.TrimPrefix(strings.TrimPrefix(bare, "is "), "判定"), "为")
-	c.reason = m.kind.at("reason")
 	if cause, err := Cause(subject, nil); err == nil && bare != h && c.reason >= 0 {
 		c.cause = cause
 	}

@@ -52,11 +52,52 @@ func (m *meaning) hasFindings(l *layout) bool {
 	})
 }
 
+// bothRows is the header of results whose first row would do for one, while the row below says which
+// test each column holds: 检测结果 over 甲型流感 and 新冠核酸, or these over 结果 and Ct值. It is nil
+// where the row below is no part of the header.
+func (m *meaning) bothRows(l *layout, below []string) []string {
+	if !m.kind.tested() {
+		return nil
+	}
+	head := append(slices.Clone(l.head), make([]string, max(len(below)-len(l.head), 0))...)
+	group, field, findings, divided := "", -1, false, false
+	for i, lower := range below {
+		upper := head[i]
+		if upper != "" {
+			_, named := m.testColumn(upper)
+			group, field = upper, l.columns[i]
+			findings = named || field == m.kind.at("outcome")
+		}
+		if lower = strings.Join(strings.Fields(clean(lower)), " "); lower == "" || lower == upper {
+			continue
+		}
+		if _, err := m.lexicon.outcome(lower); err == nil || isAmount(lower) || upper != "" && field == m.kind.at("tube") {
+			return nil
+		}
+		_, known := m.words[m.key(lower)]
+		switch {
+		case findings && known:
+			head[i] = lower + "(" + group + ")"
+		case findings:
+			head[i] = group + "(" + lower + ")"
+		case hasCode(lower):
+			return nil
+		case upper == "" || field < 0:
+			head[i] = lower
+		}
+		divided = divided || findings && !isRemark(lower) && (upper == "" || m.lexicon.test(lower).class >= panel)
+	}
+	if !divided {
+		return nil
+	}
+	return head
+}
+
 // otherTitle is the line of a title or heading that names another test; 0: it names none. A
 // sentence is a remark, and no title, and a text behind a label is weighed with that.
 func (m *meaning) otherTitle(r *record) int {
 	for _, cell := range r.cells {
-		if cell = clean(cell); m.kind.tested() && !strings.ContainsAny(cell, "，。") && !labelled.MatchString(strings.TrimRight(plain(cell), ":")) && m.lexicon.namesOtherTest(cell) && !m.isSilenced(cell) {
+		if cell = clean(cell); m.kind.tested() && !strings.ContainsAny(cell, "，。") && !labelled.MatchString(strings.TrimRight(plain(cell), ":")) && m.lexicon.titlesOtherTest(cell) && !m.isSilenced(cell) {
 			return max(r.line, 1)
 		}
 	}

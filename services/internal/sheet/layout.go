@@ -55,6 +55,15 @@ func findLayout(t table, m *meaning) (*layout, error) {
 	err := t.each(func(r *record) error {
 		n++
 		s.add(r.cells)
+		if found != nil && n == found.skip+1 {
+			if head := m.bothRows(found, r.cells); head != nil {
+				found, best = nil, nil
+				if try(head); found != nil {
+					found.skip = n
+				}
+				return errFound
+			}
+		}
 		if found == nil && n <= maxTitle {
 			if try(r.cells); found == nil && len(above) > 0 {
 				try(over(above, r.cells))
@@ -62,6 +71,9 @@ func findLayout(t table, m *meaning) (*layout, error) {
 			if above = slices.Clone(r.cells); found != nil {
 				found.skip = n
 			}
+		}
+		if found != nil && n == found.skip && m.kind.tested() { // the header may go on
+			return nil
 		}
 		if (found != nil || n >= maxTitle) && (!people || s.isFull()) {
 			return errFound

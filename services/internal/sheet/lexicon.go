@@ -138,7 +138,28 @@ func (l *lexicon) test(names string) test {
 // That of a disease is not enough: hospitals and wards bear them too.
 func (l *lexicon) namesOtherTest(text string) bool {
 	t := l.test(text)
+	if t.class == otherTest {
+		t = l.test(diseasePlace.ReplaceAllString(text, ""))
+	}
 	return t.class == immunoassay || t.class == otherTest && nucleicWords.MatchString(strings.ToLower(text))
+}
+
+var (
+	// diseasePlace is named for a disease, and tests its patients for others too.
+	diseasePlace = regexp.MustCompile(`(?:` + otherWords.String() + `)病?(?:(?:防治|防控|专科|研究)(?:医?院|所|中心)|医院|科|病[区房])`)
+	testedWords  = regexp.MustCompile(`检[测验查]|监测|筛查|结果|\b(?:test|result)`)
+)
+
+// titlesOtherTest is namesOtherTest for a title, which needs no method: 甲型流感检测结果.
+func (l *lexicon) titlesOtherTest(text string) bool {
+	if l.namesOtherTest(text) {
+		return true
+	}
+	if l.test(text).class != otherTest {
+		return false
+	}
+	s := diseasePlace.ReplaceAllString(strings.ToLower(text), "")
+	return otherWords.MatchString(s) && testedWords.MatchString(s) && !reasonWords.MatchString(s)
 }
 
 // aboutTest are words of a header whose column says something about a test, and not what it found.

@@ -105,8 +105,8 @@ var (
 	allRows  = regexp.MustCompile(`^(?:以[上下]|上述|下列|本[表批页次]|该批|此[表批]|全部|所有)|均[为是已]|^all\b`)
 	someRows = regexp.MustCompile(`[含请需须将/]|应[^急为]|涂改|盖章|[性样测]者|表示|代表|标[红黄记注]|[底红黄灰]色|的[^数]|填`)
 	// leftOut tells what the table does not have; counted, how many are so, or what was done about them.
-	leftOut = regexp.MustCompile(`^(?:本表|本次)?已(?:剔除|删除|去除|去掉)\p{Han}|不在[此本]表|[未不]列入`)
-	counted = regexp.MustCompile(`^[另共]?有?[0-9]+[人支份条管例]|[^第0-9][0-9]+[人支份条管例]$|^未\p{Han}{1,3}人员[已另]`)
+	leftOut = regexp.MustCompile(`^(?:本表|本次)?已(?:剔除|删除|去除|去掉)\p{Han}|^(?:重复|作废)\p{Han}{0,3}已(?:剔除|删除|销毁)$|不在[此本]表|[未不]列入|不包括|另[行表]?上?报$|^其余人员?未`)
+	counted = regexp.MustCompile(`^[另共]?有?[0-9一二两三四五六七八九十]+[人支份条管例]|[^第0-9][0-9]+[人支份条管例]$|^未\p{Han}{1,3}人员[已另]`)
 )
 
 // titleSource is what a title has before its subject: 云岩区, 新冠肺炎病例.
@@ -115,7 +115,7 @@ var titleSource = regexp.MustCompile(`(?:` + routinePlace.String() + `)?(?:新�
 // isOfOthers reports whether each clause of a remark that would take rows out is about rows that
 // the table does not have, or counts them: 已删除重复数据, 作废试管2支.
 func (e *exclusions) isOfOthers(text string) bool {
-	s := spaced(text)
+	s := e.ownPart(spaced(text))
 	return !slices.ContainsFunc(clause.FindAllString(s, -1), func(c string) bool {
 		others := leftOut.MatchString(c) && !e.isPhrase(c) || counted.MatchString(c) && !allRows.MatchString(s)
 		return !others && (e.text(c) != counts || nobodysTitle.MatchString(c))
@@ -139,6 +139,7 @@ func (m *meaning) senseOf(name, text string, own bool) sense {
 		return sense{level: s.level}
 	case name == "", free, titleLabel.MatchString(h) && !specimenHeader.MatchString(h):
 		s.out, s.contrary = m.titleVerdict(text) != counts && !(free && e.isOfOthers(text)), isContraryRemark(text)
+		s.other = s.other || !free && m.kind.at("tube") >= 0 && m.lexicon.titlesOtherTest(text) && !reasonWords.MatchString(text) && !besideTest.MatchString(text)
 		s.reason = cmp.Or(headedReason(text), headedReason(titleSource.ReplaceAllString(text, "")))
 	case text[0] <= '9' || strings.ContainsAny(text, "/、"): // a count or a legend
 	case ownState.MatchString(h), specimenHeader.MatchString(h), asks.MatchString(h), controlWords.MatchString(h), m.isField(name, "status"):
