@@ -23,7 +23,7 @@ type Check struct {
 	options
 	Reading reading.Flags `embed:""`
 	File    string        `arg:"" type:"existingfile" help:"Table of the group's members, with the numbers of their documents. They have agreed to it."`
-	Out     string        `help:"File for the answers, in the place of earlier ones. Default: FILE.codes.csv." type:"path" placeholder:"FILE"`
+	Out     string        `help:"File for the answers, in the place of earlier ones; - is standard output. Default: FILE.codes.csv." type:"path" placeholder:"FILE"`
 
 	Changed bool `help:"Ask who has another colour, level or reason than in the last answers, and write them to FILE.codes.changes.csv."`
 	Group   bool `help:"Ask with the pass of a school or an employer: in place of a colour, pass or ask for those who consented to the group."`
@@ -49,7 +49,13 @@ func (c *Check) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	if c.Out == "" {
+	w := &checker{client: client, group: c.Group, colours: map[string]int{}}
+	switch {
+	case c.Out == "-" && c.Changed:
+		return problem.New(problem.Invalid, "--changed compares with the last answers, and --out - keeps none", "name a file with --out")
+	case c.Out == "-":
+		return w.print(ctx, file, out.Out)
+	case c.Out == "":
 		c.Out = c.File + ".codes.csv"
 	}
 	if err := holdsAnswers(c.Out); err != nil {
@@ -62,7 +68,6 @@ func (c *Check) Run(ctx context.Context, out *term.Output) error {
 		}
 	}
 	next := c.Out + nextRound
-	w := &checker{client: client, group: c.Group, colours: map[string]int{}}
 	if err := w.write(ctx, file, next); err != nil {
 		_ = os.Remove(next) // the next run begins it anew in any case
 		if _, missing := os.Stat(c.Out); missing == nil {
@@ -122,6 +127,10 @@ func (c *checker) write(ctx context.Context, table *sheet.File, path string) (er
 		return err
 	}
 	defer func() { err = errors.Join(err, to.Close()) }()
+	return c.print(ctx, table, to)
+}
+
+func (c *checker) print(ctx context.Context, table *sheet.File, to io.Writer) error {
 	c.out = csv.NewWriter(to)
 	if err := c.out.Write(answerHead); err != nil {
 		return err

@@ -52,6 +52,12 @@ func TestACheckGivesNoOldAnswer(t *testing.T) {
 	if len(whole) != 4 || asked != 2 || whole[1] != "1,11************002X,green,green,never_tested,none,,0," || !strings.Contains(whole[2], "rounded") {
 		t.Fatalf("asked about %d:\n%s", asked, strings.Join(whole, "\n"))
 	}
+	var printed strings.Builder
+	piped := c
+	piped.Out = "-"
+	if err := piped.Run(t.Context(), term.New(&printed, t.Output())); err != nil || printed.String() != strings.Join(whole, "\n")+"\n" {
+		t.Fatalf("--out -: %v\n%s", err, &printed)
+	}
 	colour = "red"
 	cut := strings.Join(whole[:3], "\n") + "\n3,52**"
 	for _, left := range [][2]string{{answers, strings.Join(whole, "\n") + "\n"}, {answers, cut}, {answers + nextRound, cut}} {
