@@ -2125,7 +2125,16 @@ paths:
                 person: {$ref: "#/components/schemas/Person"}
                 session: {type: string, description: 'an id; current: on the caller''s device; others: on all but that, so for an officer on all'}
       responses:
-        "200": {description: how many have ended, content: {application/json: {schema: {type: object, required: [ended], properties: {ended: {type: integer}}}}}}
+        "200":
+          description: how many have ended
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ended]
+                properties:
+                  ended: {type: integer}
+                  unconfirmed: {type: boolean, description: 'the other carrier has not confirmed it: sessions may still count there'}
         default: {$ref: "#/components/responses/Problem"}
   /plain/sign-in:
     post:

@@ -28,11 +28,14 @@ type signIns struct {
 	notes []access.Note
 }
 
-func newSignIns(t *testing.T) *signIns {
+func newSignIns(t *testing.T, options ...func(*Config)) *signIns {
 	s := &signIns{gate: newGate(t)}
 	c := s.api.Config
 	c.IssuePass = func(c access.Caller, life time.Duration) (string, error) {
 		return s.keys.Issue("guizhou", c, s.clock.Now(), life)
+	}
+	for _, change := range options {
+		change(&c)
 	}
 	s.guard.Listen(func(n access.Note) { s.notes = append(s.notes, n) })
 	server, err := web.New(web.Config{Addr: "127.0.0.1:0", Guard: s.guard, Hosts: []string{"example.com"}, Clock: s.clock})
@@ -50,6 +53,7 @@ func newSignIns(t *testing.T) *signIns {
 type signedIn struct {
 	Code, Slip, Owner, Person, Pass string
 	Ended                           int
+	Unconfirmed                     bool
 	Sessions                        []struct {
 		Session, Issuer string
 		Current         bool
@@ -187,6 +191,40 @@ func TestALostPhoneIsShutOut(t *testing.T) {
 
 	s.call("", s.pass(caller("wang", "", access.Officer)), "POST", "/v1/sessions/endings", others)
 	s.renew("pass_revoked", next, mother)
+}
+
+// Goal: a display that may lack slips and sessions, as during a restore, calls no slip wrong and
+// no person rid of a lost phone. What it has, it ends.
+func TestADisplayThatIsBehindSpeaksOfNoSessions(t *testing.T) {
+	behind := false
+	s, lost := newSignIns(t, func(c *Config) { c.CatchingUp = func(int) bool { return behind } }), newPhone("a")
+	mother := s.open("", lost, residentCard(motherID), s.slip(motherID), "").Person
+	officer := s.pass(caller("wang", "", access.Officer))
+	behind = true
+	s.open("unavailable", newPhone("b"), residentCard(fatherID), "1111-2222-3333-4444", "")
+	s.open("unavailable", lost, `"document":{"kind":"guardian_child","number":"`+motherID+`1"}`, "", "")
+	s.call("unavailable", officer, "GET", "/v1/sessions?person="+mother, "")
+	for _, number := range []string{fatherID, motherID} {
+		s.call("unavailable", officer, "POST", "/v1/sessions/endings", `{"session":"others",`+residentCard(number)+`}`)
+	}
+	behind = false
+	s.renew("pass_revoked", lost, mother)
+}
+
+// Goal: whoever shuts a phone out is told when the other carrier may still serve it.
+func TestAnEndingSaysThatItIsNotConfirmed(t *testing.T) {
+	for _, cut := range []bool{false, true} {
+		s := newSignIns(t, func(c *Config) {
+			c.Others = func(int) (time.Time, bool) { return c.Clock.Now().Add(-time.Minute), cut }
+		})
+		s.open("", newPhone("a"), residentCard(motherID), s.slip(motherID), "")
+		for _, n := range []int{1, 0} {
+			got := s.call("", s.pass(caller("wang", "", access.Officer)), "POST", "/v1/sessions/endings", `{"session":"others",`+residentCard(motherID)+`}`)
+			if got.Ended != n || got.Unconfirmed != cut {
+				t.Errorf("cut apart: %v, and the answer is %+v", cut, got)
+			}
+		}
+	}
 }
 
 // Goal: only the provider's fresh word about this very person opens a session without a slip.

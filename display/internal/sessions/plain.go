@@ -92,6 +92,8 @@ var (
 	}
 )
 
+const noteUnconfirmed = "另一运营商尚未确认，丢失的手机可能仍能亮码，请稍后再查看。The other carrier has not confirmed it: a lost phone may still show codes. Look again later."
+
 // refuse shows the form again, with the reason.
 func (h *Handler) refuse(w http.ResponseWriter, r *http.Request, c cookie, err error) error {
 	p := problem.From(err)
@@ -175,13 +177,16 @@ func (h *Handler) signOutPlain(w http.ResponseWriter, r *http.Request) error {
 	caller := d.caller(d.owner)
 	web.Visit(r).Caller = &caller // proved by the cookie
 	if form.Has("others") {
-		n, err := h.end(r, d.owner, d.others)
+		done, err := h.shutOut(r, d.owner, d.others)
 		if err != nil {
 			return h.refuse(w, r, c, err)
 		}
-		count := strconv.Itoa(n)
-		return h.codes.WritePlain(w, r, code.PlainPage{Status: http.StatusOK, Person: d.owner, SignIn: true, Family: len(c.people), Shown: 1,
-			Notice: "已退出其他设备 " + count + " 台。Other devices shut out: " + count + "."})
+		count := strconv.Itoa(done.Ended)
+		notice := "已退出其他设备 " + count + " 台。Other devices shut out: " + count + "."
+		if done.Unconfirmed {
+			notice += " " + noteUnconfirmed
+		}
+		return h.codes.WritePlain(w, r, code.PlainPage{Status: http.StatusOK, Person: d.owner, SignIn: true, Family: len(c.people), Shown: 1, Notice: notice})
 	}
 	for _, p := range slices.Backward(c.people) {
 		if _, err := h.end(r, p, d.current); err != nil {

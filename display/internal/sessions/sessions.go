@@ -64,7 +64,7 @@ var (
 	errSecret = rest.Invalid("the secret is not 22 to 64 characters long", "send at least 128 random bits as text, and keep them on the device")
 	errEnded  = problem.New(problem.PassRevoked, "this device is not signed in for this person: its session was ended, is over, or never began",
 		"sign in again with a slip from a testing site or an office, or at the identity provider")
-	errBehind = problem.New(problem.Unavailable, "this display is catching up, and does not know the session yet", "ask another display")
+	errBehind = problem.New(problem.Unavailable, "this display is catching up, and does not know all slips and sessions yet", "ask another display, or again later")
 	errProof  = problem.New("slip_needed", "nothing proves that this device may show this person's code",
 		"show the person's document at a testing site or an office, and send the slip that it issues")
 )
@@ -179,17 +179,18 @@ func guardianOf(r machine.Reader, p identity.Person) identity.Person {
 // replicaWait is how long an answer waits for the other carrier, where the next request may go.
 const replicaWait = time.Second
 
-// commit commits a fact. A refusal is an error, and a duplicate is none.
-func (h *Handler) commit(ctx context.Context, f displaypb.Body) error {
+// commit commits a fact, and reports whether the other carrier has it. A refusal is an error, and
+// a duplicate is none.
+func (h *Handler) commit(ctx context.Context, f displaypb.Body) (replicated bool, err error) {
 	options := web.Options{Ack: machine.Committed}
 	if h.Linked() {
 		options = web.Options{Ack: machine.Replicated, Wait: replicaWait}
 	}
 	receipt, err := h.Intake.One(ctx, options, h.RowOf(f).Row)
 	if err == nil && receipt.Rows[0].Status == machine.Rejected {
-		return h.Explain(receipt.Rows[0].Code)
+		return false, h.Explain(receipt.Rows[0].Code)
 	}
-	return err
+	return receipt.Level == machine.Replicated, err
 }
 
 // granted answers with a pass.

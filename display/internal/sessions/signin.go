@@ -89,6 +89,7 @@ func (h *Handler) open(r *http.Request, in *opening) (d device, p identity.Perso
 	}
 	// Judged here first, so that whoever guesses writes nothing to the log.
 	status, refusal, guardian := machine.Accepted, "", identity.Person{}
+	behind := h.IsUnknown(h.ShardOf(p))
 	err = read(h.ShardOf(p), func(r machine.Reader) {
 		status, refusal = judgeOpening(r, f, now)
 		// Not a rule of the log: replicas do not hold the same revocations at the same entry.
@@ -100,12 +101,14 @@ func (h *Handler) open(r *http.Request, in *opening) (d device, p identity.Perso
 	switch {
 	case err != nil || status == machine.Duplicate:
 		return d, p, err
+	case behind && (status == machine.Rejected || f.Proof == byGuardian): // the slip, or another guardian, may be yet to come
+		return d, p, errBehind
 	case status == machine.Rejected:
 		return d, p, h.Explain(refusal)
 	case f.Proof == byGuardian && guardian != identity.Person{} && guardian != owner:
 		return d, p, errProof
 	}
-	if err := h.commit(r.Context(), f); err != nil {
+	if _, err := h.commit(r.Context(), f); err != nil {
 		return d, p, err
 	}
 	caller := d.caller(p)

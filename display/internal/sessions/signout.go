@@ -52,6 +52,9 @@ func (h *Handler) list(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	if h.IsUnknown(h.ShardOf(p)) {
+		return errBehind
+	}
 	out := []listed{}
 	err = h.ReadNewest(r.Context(), h.ShardOf(p), func(v machine.View) {
 		all := live(v, displaypb.Person(p), nil, h.Now())
@@ -87,9 +90,9 @@ func (h *Handler) signOut(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	which := d.others
+	end, which := h.shutOut, d.others
 	if in.Session == "current" {
-		which = d.current
+		end, which = h.end, d.current
 	} else if in.Session != "others" {
 		id, err := displaypb.ParseID(in.Session)
 		if err != nil {
@@ -97,32 +100,54 @@ func (h *Handler) signOut(w http.ResponseWriter, r *http.Request) error {
 		}
 		which = func(s session) bool { return s.id == id }
 	}
-	n, err := h.end(r, p, which)
+	done, err := end(r, p, which)
 	if err != nil {
 		return err
 	}
-	return web.WriteJSON(w, http.StatusOK, map[string]int{"ended": n})
+	return web.WriteJSON(w, http.StatusOK, &done)
 }
 
 func (d device) current(s session) bool { return s.Device == d.id }
 func (d device) others(s session) bool  { return s.Device != d.id }
 
-// end ends some of a person's sessions in the name of the request's caller, and counts them.
-func (h *Handler) end(r *http.Request, p identity.Person, which func(session) bool) (n int, err error) {
+// ending is what became of a request to end sessions.
+type ending struct {
+	Ended int `json:"ended"`
+	// Unconfirmed: at the other carrier they may still count, and it may have more.
+	Unconfirmed bool `json:"unconfirmed,omitempty"`
+}
+
+// shutOut is end for other devices. A replica that may lack sessions ends those that it has, and
+// does not call that all.
+func (h *Handler) shutOut(r *http.Request, p identity.Person, which func(session) bool) (ending, error) {
+	behind := h.IsUnknown(h.ShardOf(p))
+	done, err := h.end(r, p, which)
+	if err == nil && behind {
+		err = errBehind
+	}
+	return done, err
+}
+
+// end ends some of a person's sessions in the name of the request's caller.
+func (h *Handler) end(r *http.Request, p identity.Person, which func(session) bool) (done ending, err error) {
 	var all []session
 	if err := h.ReadNewest(r.Context(), h.ShardOf(p), func(v machine.View) { all = live(v, displaypb.Person(p), nil, h.Now()) }); err != nil {
-		return 0, err
+		return done, err
 	}
 	v := web.Visit(r)
+	_, others := h.Others(h.ShardOf(p))
+	done.Unconfirmed = others && !h.Linked()
 	for _, s := range all {
 		if !which(s) {
 			continue
 		}
-		if err := h.commit(r.Context(), &displaypb.SessionEnded{Person: s.Person, Session: s.id, By: v.Caller.Principal, At: h.Now()}); err != nil {
-			return n, err
+		replicated, err := h.commit(r.Context(), &displaypb.SessionEnded{Person: s.Person, Session: s.id, By: v.Caller.Principal, At: h.Now()})
+		if err != nil {
+			return done, err
 		}
 		v.Did("ended session "+s.id.String(), p)
-		n++
+		done.Ended++
+		done.Unconfirmed = done.Unconfirmed || others && !replicated
 	}
-	return n, nil
+	return done, nil
 }

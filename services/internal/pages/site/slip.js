@@ -31,7 +31,7 @@ function buildSlipPart(parent) {
     attempt("/v1/slips", { operator: staff }, (a, tail) => say(spoken(T().slipFor(tail, location.host, clock(Date.parse(a.until)))), a.slip));
   };
   if (signIn.roles[0] === "officer") {
-    const shutOut = () => attempt("/v1/sessions/endings", { session: "others" }, (a) => say(spoken(T().shutOutAll(a.ended))));
+    const shutOut = () => attempt("/v1/sessions/endings", { session: "others" }, (a) => say(spoken(a.unconfirmed ? T().shutOutUnconfirmed : T().shutOutAll(a.ended))));
     form.appendChild(confirming(element("button", "", { id: "slipShutOut", type: "button", "data-text": "lostPhone" }), () => T().sure, shutOut));
   }
   part.ontoggle = () => say(""); // the next person does not see it

@@ -66,11 +66,17 @@ func (c *sessionsCommand) Run(ctx context.Context, out *term.Output) error {
 		if c.End == "all" {
 			ending["session"] = "others" // an officer has none of them
 		}
-		var told struct{ Ended int }
+		var told struct {
+			Ended       int
+			Unconfirmed bool
+		}
 		if err := h.askOf(ctx, "display", "", http.MethodPost, "/v1/sessions/endings", ending, &told); err != nil {
 			return err
 		}
 		out.Println(fmt.Sprintf("ended: %d", told.Ended))
+		if told.Unconfirmed {
+			out.Println("  the other carrier has not confirmed it, and a lost phone may still show codes there: repeat this when both are in touch")
+		}
 	}
 	var told struct {
 		Sessions []struct{ Session, Platform, Proof, Issuer, At string }
