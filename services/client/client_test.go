@@ -188,7 +188,7 @@ func TestAnUploadOutlivesItsCarrier(t *testing.T) {
 		}
 		both = true
 		r, err := u.Wait(t.Context())
-		if err != nil || !r.Replicated || len(mobile) != len(rows) || r.Accepted != len(rows)-1 || len(r.Rows) != 1 || r.Rows[0].Row != batchRows+7 {
+		if err != nil || !r.Replicated || len(mobile) != len(rows)-1 || r.Accepted != len(rows)-1 || len(r.Rows) != 1 || r.Rows[0].Row != batchRows+7 {
 			t.Errorf("%d rows at the other carrier: %+v, %v", len(mobile), r, err)
 		}
 	})
@@ -272,16 +272,55 @@ func TestWaitKeepsWhatWasSaidOfEachRow(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		n.nodes["u1"] = answers(200, `{"receipt":{"level":"replicated"},"accepted":1,"duplicate":4,"rejected":1,"rows":[{"row":0,"status":"rejected","code":"invalid"}]}`)
+		n.nodes["u1"] = answers(200, `{"receipt":{"level":"replicated"},"duplicate":4,"rejected":1,"rows":[{"row":0,"status":"rejected","code":"invalid"}]}`)
 		r, err := u.Wait(t.Context())
 		got := fmt.Sprint(r.Accepted, r.Duplicate, r.Conflict, r.Rejected)
 		for _, row := range r.Rows {
 			got += fmt.Sprintf(" %d:%s", row.Row, row.Code)
 		}
-		if want := "3 1 1 1 0:invalid 1:result_conflict 3:nothing_withdrawn"; got != want || err != nil || !r.Replicated {
+		if want := "2 1 1 2 0:invalid 1:result_conflict 2:withdrawal_unclear 3:nothing_withdrawn"; got != want || err != nil || !r.Replicated {
 			t.Errorf("%s, %v; want %s", got, err, want)
 		}
 	})
+}
+
+// Goal: waiting changes no verdict. Method: a shard that keeps no key judges each repeat again.
+func TestWaitGivesNoRowASecondJudgement(t *testing.T) {
+	for held, want := range map[string]string{"": "1 1", "negative": "2 0"} {
+		synctest.Test(t, func(t *testing.T) {
+			withdrawn, asked := false, 0
+			shard := func(w http.ResponseWriter, r *http.Request) {
+				var in struct{ Rows []Result }
+				if err := json.NewDecoder(r.Body).Decode(&in); err != nil {
+					t.Error(err)
+				}
+				var rejected []string
+				for i, row := range in.Rows {
+					switch {
+					case row.Status == "" && asked == 0:
+						held = row.Outcome
+					case row.Status == "":
+					case held == "" || withdrawn:
+						rejected = append(rejected, fmt.Sprintf(`{"row":%d,"status":"rejected"}`, i))
+					default:
+						held, withdrawn = "", true
+					}
+				}
+				level := []string{"committed", "committed", "replicated"}[asked]
+				asked++
+				fmt.Fprintf(w, `{"receipt":{"level":%q,"origin":"u/1"},"accepted":%d,"rejected":%d,"rows":[%s]}`, level, len(in.Rows)-len(rejected), len(rejected), strings.Join(rejected, ","))
+			}
+			n := &network{nodes: map[string]http.HandlerFunc{"u1": shard}}
+			u, err := n.client().Report(t.Context(), Result{Status: "withdrawn"}, Result{Outcome: "positive"})
+			if err != nil {
+				t.Fatal(err)
+			}
+			r, err := u.Wait(t.Context())
+			if got := fmt.Sprint(r.Accepted, r.Rejected); err != nil || got != want || held != "positive" || asked != 3 {
+				t.Errorf("%s, %v; %q is held after %d requests", got, err, held, asked)
+			}
+		})
+	}
 }
 
 // TestADarkCarrierIsNotWaitedForInEveryBatch has a carrier whose hosts are off: nothing is refused.

@@ -33,7 +33,7 @@ func Device(dir string) PassSource {
 	return func(ctx context.Context, c *Client) (string, error) {
 		mu.Lock()
 		defer mu.Unlock()
-		now := time.Now()
+		now := time.Now().Round(0) // the wall clock: the monotonic one stands still while a machine sleeps
 		if now.Before(renewAt) {
 			return pass, nil
 		}

@@ -52,15 +52,22 @@ func (r Receipt) Err() error {
 	return errors.Join(errs...)
 }
 
+func byRow(a, b RowOutcome) int { return a.Row - b.Row }
+
+// fromLogsOf reports whether all logs that answered are those of an earlier receipt.
+func (r Receipt) fromLogsOf(earlier Receipt) bool {
+	return len(r.Origins) > 0 && !slices.ContainsFunc(r.Origins, func(o string) bool { return !slices.Contains(earlier.Origins, o) })
+}
+
 // after is the receipt of a repeat, with what the earlier one said of rows that are duplicates
-// now. Only one shard of the same carrier gives its first answer again.
+// now. Only the same carrier may give its first answer again.
 func (r Receipt) after(earlier Receipt) Receipt {
 	if earlier.Accepted+earlier.Duplicate+earlier.Conflict == 0 {
 		return r
 	}
 	taken, remarks := r.Accepted+r.Duplicate, 0
 	for _, row := range earlier.Rows {
-		if row.Status == "rejected" || slices.ContainsFunc(r.Rows, func(now RowOutcome) bool { return now.Row == row.Row }) {
+		if slices.ContainsFunc(r.Rows, func(now RowOutcome) bool { return now.Row == row.Row }) {
 			continue
 		}
 		if r.Rows = append(r.Rows, row); row.Status == "conflict" {
@@ -68,7 +75,7 @@ func (r Receipt) after(earlier Receipt) Receipt {
 			taken--
 		}
 	}
-	slices.SortFunc(r.Rows, func(a, b RowOutcome) int { return a.Row - b.Row })
+	slices.SortFunc(r.Rows, byRow)
 	for _, row := range r.Rows {
 		if row.Status == "accepted" {
 			remarks++
@@ -82,6 +89,12 @@ func (r Receipt) after(earlier Receipt) Receipt {
 // Receipt reads the answer to a write of so many rows. An answer that does not account for
 // each of them leaves the outcome unknown.
 func (r *Response) Receipt(rows int) (Receipt, error) {
+	out, _, err := r.receipt(rows)
+	return out, err
+}
+
+// receipt also reports whether every log that answered is replicated, even if it took no row.
+func (r *Response) receipt(rows int) (_ Receipt, replicated bool, _ error) {
 	type shard struct {
 		Level    string `json:"level"`
 		Origin   string `json:"origin"`
@@ -98,17 +111,20 @@ func (r *Response) Receipt(rows int) (Receipt, error) {
 	}
 	out := answer.Receipt
 	if err != nil || len(answer.Shards) == 0 || out.Accepted+out.Duplicate+out.Conflict+out.Rejected != rows {
-		return Receipt{}, &Error{Code: CodeUnknown, Message: "the answer is not a receipt for these rows", Fix: "see what listens there", Carrier: r.Carrier}
+		return Receipt{}, false, r.noReceipt()
 	}
-	out.Replicated = true
+	replicated = true
 	for _, s := range answer.Shards {
-		if s.Level != "replicated" && out.Rejected < rows {
-			out.Replicated = false
-		}
+		replicated = replicated && s.Level == "replicated"
 		if s.Origin != "" {
 			out.Origins = append(out.Origins, s.Origin)
 		}
 		out.Replayed = out.Replayed || s.Replayed
 	}
-	return out, nil
+	out.Replicated = replicated || out.Rejected == rows
+	return out, replicated, nil
+}
+
+func (r *Response) noReceipt() *Error {
+	return &Error{Code: CodeUnknown, Message: "the answer is not a receipt for these rows", Fix: "see what listens there", Carrier: r.Carrier}
 }

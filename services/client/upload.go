@@ -16,22 +16,25 @@ type Upload struct {
 	batches []batch
 }
 
+// batch is the rows of one request. One that is rejected leaves it: judged again, it could take
+// effect after the rows that follow it, as a withdrawal does that finds their result.
 type batch struct {
-	request Request
-	rows    int
-	receipt Receipt
+	request  Request
+	rows     []any
+	places   []int   // of the rows in the upload
+	receipt  Receipt // of the rows
+	rejected []RowOutcome
 }
 
 // upload commits every batch before it waits for any: while a carrier is away, no row is held
 // up by those before it. After an error some rows may be held; sending all again is safe.
 func upload[T any](ctx context.Context, c *Client, subsystem, path string, rows []T) (*Upload, error) {
 	u := &Upload{client: c}
-	for part := range slices.Chunk(rows, batchRows) {
-		r, err := Request{Subsystem: subsystem, Path: path, Body: map[string][]T{"rows": part}}.repeatable()
-		if err != nil {
-			return nil, err
+	for first := 0; first < len(rows); first += batchRows {
+		b := batch{request: Request{Subsystem: subsystem, Path: path, Key: NewKey()}}
+		for i := first; i < min(first+batchRows, len(rows)); i++ {
+			b.rows, b.places = append(b.rows, rows[i]), append(b.places, i)
 		}
-		b := batch{request: r, rows: len(part)}
 		if err := b.send(ctx, c, ""); err != nil {
 			return nil, err
 		}
@@ -43,22 +46,57 @@ func upload[T any](ctx context.Context, c *Client, subsystem, path string, rows 
 // send has the carrier that answered asked first from then on: it knows the key.
 func (b *batch) send(ctx context.Context, c *Client, query string) error {
 	r := b.request
-	r.Path += query
+	r.Path, r.Body = r.Path+query, map[string][]any{"rows": b.rows}
 	res, err := c.Do(ctx, r)
 	if err != nil {
 		return err
 	}
-	receipt, err := res.Receipt(b.rows)
-	if err == nil {
-		b.receipt, b.request.Prefer = receipt.after(b.receipt), res.Carrier
+	receipt, replicated, err := res.receipt(len(b.rows))
+	if err != nil {
+		return err
 	}
-	return err
+	last := -1
+	for _, row := range receipt.Rows {
+		if row.Row <= last || row.Row >= len(b.rows) {
+			return res.noReceipt()
+		}
+		last = row.Row
+	}
+	b.request.Prefer = res.Carrier
+	if receipt.Rejected > 0 && receipt.fromLogsOf(b.receipt) { // they hold the rows, whatever they say of a repeat
+		b.receipt.Replicated = replicated
+		return nil
+	}
+	b.receipt = receipt.after(b.receipt)
+	b.dropRejected()
+	return nil
+}
+
+// dropRejected makes the other rows a request of their own.
+func (b *batch) dropRejected() {
+	var remarks []RowOutcome
+	gone := 0
+	for _, row := range b.receipt.Rows {
+		if row.Row -= gone; row.Status != "rejected" {
+			remarks = append(remarks, row)
+			continue
+		}
+		i := row.Row
+		row.Row = b.places[i]
+		b.rejected = append(b.rejected, row)
+		b.rows, b.places = slices.Delete(b.rows, i, i+1), slices.Delete(b.places, i, i+1)
+		gone++
+	}
+	if b.receipt.Rows = remarks; gone > 0 {
+		b.receipt.Rejected -= gone
+		b.request.Key = NewKey()
+	}
 }
 
 // Receipt is what is known of the rows by now. Rejected rows are no error: look for them here.
 func (u *Upload) Receipt() Receipt {
 	all := Receipt{Replicated: true}
-	for i, b := range u.batches {
+	for _, b := range u.batches {
 		r := b.receipt
 		all.Replicated = all.Replicated && r.Replicated
 		all.Replayed = all.Replayed || r.Replayed
@@ -66,19 +104,21 @@ func (u *Upload) Receipt() Receipt {
 		all.Accepted += r.Accepted
 		all.Duplicate += r.Duplicate
 		all.Conflict += r.Conflict
-		all.Rejected += r.Rejected
+		all.Rejected += r.Rejected + len(b.rejected)
+		all.Rows = append(all.Rows, b.rejected...)
 		for _, row := range r.Rows {
-			row.Row += i * batchRows
+			row.Row = b.places[row.Row]
 			all.Rows = append(all.Rows, row)
 		}
 	}
+	slices.SortFunc(all.Rows, byRow)
 	slices.Sort(all.Origins)
 	all.Origins = slices.Compact(all.Origins)
 	return all
 }
 
 // Wait returns when both carriers hold the rows, however long one is away. It sends again
-// what a carrier has lost. After an error it may be called again.
+// what a carrier has lost, and no row that was rejected. After an error it may be called again.
 func (u *Upload) Wait(ctx context.Context) (Receipt, error) {
 	wait := 2 * time.Second
 	if t := u.client.Timeout; t > 0 {
