@@ -11,6 +11,7 @@ package intake
 
 import (
 	"context"
+	"crypto/subtle"
 	"errors"
 	"sync"
 	"time"
@@ -48,6 +49,9 @@ type Intake struct {
 	// Look says how to find out what became of rows, as the beginning of a
 	// sentence: "ask for the tubes concerned".
 	Look string
+	// Replays has every shard keep its receipt under a request's key, as the key's own shard does.
+	// Without it the others judge a repeat again, and may take a row that they had rejected.
+	Replays bool
 }
 
 // One commits a single row and waits for the level that was asked for.
@@ -140,7 +144,9 @@ func (in *Intake) all(ctx context.Context, o web.Options, parts []part) ([]machi
 	receipts, errs := make([]machine.Receipt, len(parts)), make([]error, len(parts))
 	var wg sync.WaitGroup
 	for i, p := range parts {
-		wg.Go(func() { receipts[i], errs[i] = in.propose(ctx, p.shard, machine.Proposal{Commands: p.commands}) })
+		wg.Go(func() {
+			receipts[i], errs[i] = in.propose(ctx, p.shard, in.claimed(o, machine.Proposal{Commands: p.commands}))
+		})
 	}
 	wg.Wait()
 	return receipts, together(errs)
@@ -179,8 +185,19 @@ func (in *Intake) keyed(ctx context.Context, o web.Options, shard int, commands 
 			return machine.Receipt{}, err
 		}
 		ctx = short // both together take no longer
+		p = in.claimed(o, p)
 	}
 	return in.propose(ctx, shard, p)
+}
+
+// claimed is a proposal of a request whose key is claimed. It gets a key that is derived from
+// that one, because under the key itself it would be a repeat of the claim.
+func (in *Intake) claimed(o web.Options, p machine.Proposal) machine.Proposal {
+	if in.Replays && o.HasKey {
+		p.Key, p.Body = o.Key, o.Body
+		subtle.XORBytes(p.Key[8:], o.Key[8:], []byte("replayed")) // its beginning may be a time, which is cheap to store
+	}
+	return p
 }
 
 func (in *Intake) propose(ctx context.Context, shard int, p machine.Proposal) (machine.Receipt, error) {

@@ -138,6 +138,31 @@ func TestManyAnswersEachRowInItsPlace(t *testing.T) {
 	}
 }
 
+// Goal: with Replays no shard judges a repeat again, whether its rows lie in one shard or in all.
+func TestEveryShardReplays(t *testing.T) {
+	requests := [][]Row{spread(20)}
+	for shard := range shards {
+		requests = append(requests, []Row{{Shard: shard, Command: []byte("a")}})
+	}
+	for _, rows := range requests {
+		_, in := newDoor()
+		in.Replays = true
+		first, _, err := in.Many(t.Context(), keyed(7, 1), rows)
+		if err != nil {
+			t.Fatal(err)
+		}
+		again, _, err := in.Many(t.Context(), keyed(7, 1), rows)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for i, r := range again {
+			if first[i].Replayed || !r.Replayed || r.Last != first[i].Last || r.Rows[0].Status != machine.Accepted {
+				t.Errorf("first %+v, then %+v", first[i], r)
+			}
+		}
+	}
+}
+
 // TestKeyIsTakenWhereverItBelongs: in its own shard, whose facts it commits
 // with, or in another one.
 func TestKeyIsTakenWhereverItBelongs(t *testing.T) {

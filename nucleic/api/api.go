@@ -69,7 +69,7 @@ func New(c Config) *API {
 		c.Rules = func(int) uint32 { return new(rules.Machine).RulesNewest() }
 	}
 	return &API{version: c.Rules, sync: c.Sync, proposer: c.Proposer, hasher: c.Hasher, clock: c.Clock, leader: c.Leader, files: newFileService(c),
-		intake: intake.Intake{Proposer: c.Proposer, Wait: commitWait, Look: look}}
+		intake: intake.Intake{Proposer: c.Proposer, Wait: commitWait, Look: look, Replays: true}}
 }
 
 // rulesVersion is the version of the rules that every shard has reached.
