@@ -50,7 +50,11 @@ func OpenWithReader(cfg node.Config, files api.FileReader) (*Service, error) {
 		return nil, err
 	}
 	level := n.WatchLevel()
-	a := api.New(api.Config{Proposer: n.Proposer(level), Sync: level.Sync, Hasher: hasher, Clock: n.Clock, Leader: n.LeaderHTTP, Rules: n.Replica.Rules, FileReader: files})
+	config := api.Config{Proposer: n.Proposer(level), Hasher: hasher, Clock: n.Clock, Leader: n.LeaderHTTP, Rules: n.Replica.Rules, FileReader: files}
+	if len(n.Topology.Others(n.Config.Carrier)) > 0 {
+		config.Sync = level.Sync
+	}
+	a := api.New(config)
 	a.Register(n.Web)
 	n.RPC.Permit(map[string]rpc.Callers{nucleicpb.MethodSwabs: {Subsystems: []string{catalog.MiddleStore}}})
 	n.RPC.Handle(nucleicpb.MethodSwabs, a.Swabs)

@@ -81,8 +81,24 @@ func writeRefusal(w http.ResponseWriter, p *problem.Problem, f *refusal) {
 	finishProblem(w, p, f.status, *b)
 }
 
+// CodeUnconfirmed remarks on a withdrawal or refusal that would lose against an approval at the
+// other carrier, where that carrier has not said that it took none.
+const CodeUnconfirmed = "unconfirmed"
+
+var unconfirmed = problem.New(CodeUnconfirmed, "it holds at this carrier only: the other has not confirmed it, and an approval there would stand",
+	"when the carriers are in touch, look at the proposal or list again")
+
+// Unconfirmed is the receipt of one such row.
+func Unconfirmed(r machine.Receipt) machine.Receipt {
+	r.Level, r.Rows = machine.Committed, []machine.Row{{Status: machine.Accepted, Code: CodeUnconfirmed}}
+	return r
+}
+
 // because finds the words of a code.
 func because(code string, explain func(string) *problem.Problem) *problem.Problem {
+	if code == CodeUnconfirmed {
+		return unconfirmed
+	}
 	if explain != nil {
 		if p := explain(code); p != nil {
 			return p

@@ -35,6 +35,7 @@ import (
 	"qianma/display/internal/pages"
 	"qianma/display/internal/preview"
 	"qianma/display/internal/record"
+	"qianma/display/internal/remote"
 	"qianma/display/internal/restrictions"
 	"qianma/display/internal/roster"
 	"qianma/display/internal/rulesets"
@@ -73,13 +74,14 @@ func New(c Config) *API {
 		Changes: &c.Cache.changes, Source: c.Source, Hasher: c.Hasher, Vault: c.Vault, Clock: c.Clock, Logger: c.Logger,
 	})
 	o := &office.Office{Core: shared, Kinds: allKinds, Version: c.Version}
+	o.Remote = &remote.Carrier{Proposer: shared.Intake.Proposer, Alone: o.Alone, Linked: o.Linked, Sync: c.Sync}
 	codes := code.New(shared, c.Keys, c.Cache.codes, c.Traces)
 	restricted := roster.New(shared, codes, &c.Cache.roster)
 	listPart := lists.New(o, restricted)
 	taskPart := tasks.New(listPart, restricted, codes, &c.Cache.activity)
 	o.Approvals = approvals.New(approvals.Config{
 		Carrier: c.Carrier, Kinds: allKinds, Intake: shared.Intake, Vault: c.Vault, Gossip: c.Proposals, Lists: listPart.ForApprovals(), Clock: c.Clock, Logger: c.Logger,
-		Version: c.Version, Explain: o.Explain, Lookup: shared.OpenLookup, Preview: &preview.Previewer{Codes: codes, Kinds: allKinds}, AcquireBulk: shared.AcquireBulkSlot, Linked: o.Linked, Sync: c.Sync,
+		Version: c.Version, Explain: o.Explain, Lookup: shared.OpenLookup, Preview: &preview.Previewer{Codes: codes, Kinds: allKinds}, AcquireBulk: shared.AcquireBulkSlot, Remote: o.Remote,
 		Recheck: o.Recheck(restrictions.Recheck, appeals.Recheck),
 	})
 	a := &API{Config: c, core: shared, codes: codes, runner: jobs.NewRunner(c.Clock, c.Logger)}

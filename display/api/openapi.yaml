@@ -1401,7 +1401,7 @@ paths:
         the role operator for rule sets. Who could approve may refuse; who proposed may withdraw. Of two
         decisions a carrier takes the first, and answers the second with not_found; one that is repeated
         under its key is answered as it was first. A withdrawal that finds an approval at the other
-        carrier is answered with conflict. A list that waits is decided here too.
+        carrier is answered with conflict, and one that cannot ask there has a row unconfirmed. A list that waits is decided here too.
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
         - $ref: "#/components/parameters/Ack"
@@ -3247,7 +3247,7 @@ components:
     Code:
       type: string
       description: >
-        Of rows: restriction_not_here_yet, restriction_replaced, join_not_here_yet, still_restricted, colour_unknown, doubtful (accepted all
+        Of rows: restriction_not_here_yet, restriction_replaced, join_not_here_yet, still_restricted, colour_unknown, unconfirmed, doubtful (accepted all
         the same), reference_closed, awaits_approval, proposal_unknown, proposal_closed, proposal_outdated, other_row_refused, restriction_unknown,
         ending_invalid, test_invalid, test_unknown,
         join_invalid, join_unknown, list_unknown, list_closed, list_withdrawn, list_empty,

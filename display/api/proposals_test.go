@@ -524,6 +524,55 @@ func TestAWithdrawalThatCameTooLateSaysSo(t *testing.T) {
 	}
 }
 
+// Goal: every withdrawal that the other carrier has not confirmed says so, and its repeat asks again.
+func TestAnUnconfirmedWithdrawalSaysSo(t *testing.T) {
+	p := identity.Person{1, 1}
+	asProposal := func(id string) (path, body string) {
+		return "/v1/approvals", fmt.Sprintf(`{"proposal":%q,"withdraw":true}`, id)
+	}
+	for name, c := range map[string]struct {
+		propose func(*gate) (path, body string)
+		repeats bool
+	}{
+		"a restriction": {func(g *gate) (string, string) { return asProposal(g.propose("/v1/restrictions", contactJSON(p, ""))) }, true},
+		"a list":        {func(g *gate) (string, string) { g.waitingList("G1", p); return asProposal(g.waiting()[0]) }, true},
+		"a list, by its own route": {func(g *gate) (string, string) {
+			return "/v1/lists/" + g.waitingList("G1", p) + "/withdrawal", `{"reason":"wrong train"}`
+		}, true},
+		"a person on a list": {func(g *gate) (string, string) {
+			return "/v1/lists/" + g.waitingList("G1", p) + "/rows/withdrawal", fmt.Sprintf(`{"person":%q}`, p)
+		}, false},
+	} {
+		for _, cutFirst := range []bool{false, true} {
+			for _, approved := range []bool{false, true} {
+				a := newGate(t)
+				b := a.otherCarrier()
+				path, body := c.propose(a)
+				id := a.waiting()[0]
+				if exchange(a, b); approved {
+					b.mustDecide(first, id, false)
+				}
+				linked := func(c *Config) { c.Others = func(int) (time.Time, bool) { return a.clock.Now(), true } }
+				if cutFirst {
+					if status, said, _ := a.peer(linked).as(maker, "POST", path, body, "k"); status != http.StatusOK || !strings.Contains(said, `"code":"unconfirmed"`) {
+						t.Errorf("%s, cut apart: %d %s", name, status, said)
+					}
+					if !c.repeats {
+						continue
+					}
+				}
+				status, said, _ := a.peer(func(c *Config) {
+					linked(c)
+					c.Proposer, c.Sync = replicating{a.proposer}, func(context.Context, int) bool { exchange(a, b); return true }
+				}).as(maker, "POST", path, body, "k")
+				if (status != http.StatusOK) != approved || strings.Contains(said, "unconfirmed") {
+					t.Errorf("%s, in touch; a repeat %t, approved %t: %d %s", name, cutFirst, approved, status, said)
+				}
+			}
+		}
+	}
+}
+
 // Goal: a program that assembles a display with the names of release 0.2 takes proposals.
 func TestProposalsOverTheMachinesOfFactory(t *testing.T) {
 	g, p := newGate(t), identity.Person{1, 1}

@@ -186,7 +186,7 @@ func (a *API) decide(w http.ResponseWriter, r *http.Request) error {
 }
 
 // confirmEnded fails where the other carrier turns out to have approved a proposal that was just
-// withdrawn or refused. If that carrier cannot be asked, the receipt stays at committed.
+// withdrawn or refused. If that carrier cannot be asked, the receipt says so.
 func (a *API) confirmEnded(r *http.Request, p *proposal, receipt *machine.Receipt) error {
 	if a.sync == nil {
 		return nil
@@ -198,7 +198,7 @@ func (a *API) confirmEnded(r *http.Request, p *proposal, receipt *machine.Receip
 	syncing, cancel := context.WithTimeout(r.Context(), syncWait)
 	defer cancel()
 	if !shared || !a.sync(syncing, a.shardOf(p.Tube)) {
-		receipt.Level = machine.Committed
+		*receipt = web.Unconfirmed(*receipt)
 	}
 	return a.read(r, func(q *query) error {
 		if held, ok := q.proposal(p.ID); !ok || held.State(a.now()) != rules.Contested {

@@ -413,12 +413,16 @@ func TestADecisionThatCameTooLateSaysSo(t *testing.T) {
 				here.test("positive")
 				id := here.booth.waits("/v1/corrections", here.void(1))
 				there.heal(here)
-				here.linked = there
 				by, body := end(here, id)
 				if !approved {
-					by.atOnce("/v1/approvals", body)
+					for _, here.linked = range []*carrier{nil, there} {
+						if a := by.ok("POST", "/v1/approvals", body, "Idempotency-Key", "k"); strings.Contains(string(a.body), "unconfirmed") != (here.linked == nil) {
+							t.Errorf("in touch: %t; %s", here.linked != nil, a.body)
+						}
+					}
 					continue
 				}
+				here.linked = there
 				there.clock.Advance(time.Minute)
 				there.approver.atOnce("/v1/approvals", m{"proposal": id})
 				by.refused(409, "conflict", "POST", "/v1/approvals", body)

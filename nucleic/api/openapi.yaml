@@ -573,6 +573,7 @@ components:
             accepted row stands here where something about it is odd:
             check_digit and birth_date name a document's number to compare,
             awaits_approval a row that is not in force until a second person approves it
+            unconfirmed a withdrawal or refusal that the other carrier has not confirmed
             tube_unregistered a result in whose tube nobody is registered
             result_superseded a result that its lab has corrected or withdrawn since
             nothing_withdrawn a withdrawal that takes nothing back yet

@@ -72,7 +72,9 @@ func (b *browser) decide(form, said string, values ...string) {
 		form.requestSubmit();
 		if (form.querySelector(".answer").textContent === ui.t("sure")) form.requestSubmit();
 	} true`, form, texts))
-	b.holds("beside its button "+form+" says "+said, fmt.Sprintf(`document.querySelector(%q).textContent === ui.t(%q)`, form+" .answer", said))
+	// On a slow machine the other carrier may confirm a refusal too late for its answer.
+	b.holds("beside its button "+form+" says "+said,
+		fmt.Sprintf(`[ui.t(%[2]q), dotted(ui.t(%[2]q), ui.t("endUnconfirmed"))].includes(document.querySelector(%[1]q).textContent)`, form+" .answer", said))
 }
 
 // review opens the newest proposal of the inbox, whose rows must have a text.

@@ -28,6 +28,7 @@ import (
 	"qianma/display/internal/core"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/preview"
+	"qianma/display/internal/remote"
 	"qianma/display/rules"
 	"qianma/display/vault"
 )
@@ -39,11 +40,6 @@ const (
 	lifetime = int64(7 * 24 * time.Hour / time.Millisecond)
 	// maxContent bounds the encoded rows of one proposal.
 	maxContent = 2 << 20
-	// shareWait bounds how long an answer waits for the other carrier to hold a proposal or its
-	// end, so that the next request may go to either.
-	shareWait = time.Second
-	// syncWait bounds how long a withdrawal then waits for what that carrier holds.
-	syncWait = 2 * time.Second
 )
 
 // Config is what a Service needs. No field may be left out.
@@ -55,16 +51,12 @@ type Config struct {
 	Gossip  *Gossip
 	Lists   Lists
 	Preview *preview.Previewer
+	Remote  *remote.Carrier
 	Clock   clock.Clock
 	Logger  *slog.Logger
 
 	// Version is that of the rules which a shard judges by.
 	Version func(shard int) uint32
-	// Linked reports whether another carrier is there and was heard lately.
-	Linked func() bool
-	// Sync waits until this process holds what the other carrier holds of a shard now, and
-	// reports whether it does.
-	Sync func(ctx context.Context, shard int) bool
 	// Explain finds the sentences of a code.
 	Explain func(code string) *problem.Problem
 	// Lookup opens one over all shards.
@@ -215,37 +207,6 @@ func (s *Service) commit(ctx context.Context, facts ...displaypb.Body) (machine.
 		return machine.Receipt{}, machine.Row{}, err
 	}
 	return receipts[0], receipts[0].Rows[0], nil
-}
-
-// share waits for the other carrier to hold a receipt's facts: as long as the request asks,
-// else a moment. It returns the receipt with the level that was reached.
-func (s *Service) share(ctx context.Context, o web.Options, r machine.Receipt) machine.Receipt {
-	wait := shareWait
-	if o.Ack == machine.Replicated {
-		wait = o.Wait
-	} else if !s.cfg.Linked() {
-		return r
-	}
-	o.Rest()
-	ctx, cancel := context.WithTimeout(ctx, wait)
-	defer cancel()
-	r.Level = s.cfg.Intake.Proposer.Await(ctx, r, machine.Replicated)
-	return r
-}
-
-// Exchange waits a moment for the other carrier to hold a receipt's facts, and then for this
-// process to hold all that the other carrier held before them.
-func (s *Service) Exchange(ctx context.Context, r machine.Receipt) {
-	if s.share(ctx, web.Options{}, r).Level < machine.Replicated {
-		return
-	}
-	ctx, cancel := context.WithTimeout(ctx, syncWait)
-	defer cancel()
-	var all sync.WaitGroup
-	for shard := range s.cfg.Intake.Proposer.Shards() {
-		all.Go(func() { s.cfg.Sync(ctx, shard) })
-	}
-	all.Wait()
 }
 
 // notWaiting refuses a decision about a proposal that has ended, or that nobody knows (nil).

@@ -90,33 +90,8 @@ func (s factSource) decide(ctx context.Context, o web.Options, p *proposal, d de
 		return res, problem.Wrap(err, problem.Unknown, "the approval is committed, and its rows are not known to be: they follow by themselves as soon as they can",
 			"nothing needs to be done; send the approval again to see what becomes of each row")
 	}
-	s.share(ctx, web.Options{}, receipt)
+	s.cfg.Remote.Share(ctx, web.Options{}, receipt)
 	return res, nil
-}
-
-// withdrew is the answer to a withdrawal: no rows, and a receipt for who asks for a level. It is
-// an error where the other carrier turns out to have taken an approval.
-func (s *Service) withdrew(ctx context.Context, o web.Options, p *proposal, receipt machine.Receipt) (result, error) {
-	// A carrier that holds the withdrawal takes no approval any more, but may have taken one.
-	if receipt = s.share(ctx, o, receipt); receipt.Level >= machine.Replicated {
-		short, cancel := context.WithTimeout(ctx, syncWait)
-		defer cancel()
-		if !s.cfg.Sync(short, Shard) {
-			receipt.Level = machine.Committed
-		}
-	}
-	res := result{decided: true}
-	if o.Ack == machine.Replicated {
-		res.receipts = []machine.Receipt{receipt}
-	}
-	return res, s.read(ctx, func(v view) error {
-		p, err := p.source.find(ctx, v, p.id)
-		if err != nil || p == nil || p.state != contested {
-			return err
-		}
-		return problem.New(problem.Conflict, "the withdrawal came too late: "+p.approvedBy+" approved the proposal at the other carrier at the same time",
-			"check what is in force, and end it by a new proposal; the office that proposed has a task of the kind conflict")
-	})
 }
 
 // apply commits the rows of an approved proposal, and then that this is done. It may be repeated,
@@ -165,7 +140,7 @@ func (p *proposal) outcomes() []web.Outcome {
 	return all
 }
 
-// replay is the answer that the decision on a proposal got.
+// replay is the answer that the approval of a proposal got.
 func (s *Service) replay(ctx context.Context, o web.Options, p *proposal) result {
 	res := result{outcomes: p.outcomes(), receipts: []machine.Receipt{{Level: machine.Committed, Replayed: true}}}
 	if len(p.answer.Receipts) == 0 {
@@ -175,7 +150,7 @@ func (s *Service) replay(ctx context.Context, o web.Options, p *proposal) result
 	for _, r := range p.answer.Receipts {
 		receipt := machine.Receipt{Origin: r.Origin, First: r.First, Last: r.Last, Level: machine.Committed, Replayed: true}
 		if o.Ack == machine.Replicated {
-			receipt = s.share(ctx, o, receipt)
+			receipt = s.cfg.Remote.Share(ctx, o, receipt)
 		}
 		res.receipts = append(res.receipts, receipt)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/gossip"
+	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
@@ -208,6 +209,7 @@ func (s gossipSource) decide(ctx context.Context, o web.Options, p *proposal, d 
 		end.Refused, end.Answer = res.refused(), res.answer().Append(nil)
 	} else {
 		end.Ended, err = endWithdrawn, s.claim(ctx, p, d)
+		res.outcomes = resultOf(s.cfg.Remote.Unasked(machine.Receipt{})).outcomes
 	}
 	if err != nil {
 		return res, lostTo(p, err)

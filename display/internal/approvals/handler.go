@@ -69,6 +69,12 @@ func (s *Service) decide(w http.ResponseWriter, r *http.Request) error {
 	switch {
 	case p == nil:
 		return notWaiting(p)
+	case d.repeats(p) && !d.approve:
+		res, err := s.withdrewBefore(r.Context(), o, p)
+		if err != nil {
+			return err
+		}
+		return web.WriteRows(w, res.receipts, res.outcomes, s.cfg.Explain)
 	case d.repeats(p):
 		res := s.replay(r.Context(), o, p)
 		return web.WriteRows(w, res.receipts, res.outcomes, s.cfg.Explain)

@@ -188,13 +188,7 @@ func (s listSource) decide(ctx context.Context, o web.Options, p *proposal, d de
 	case !d.approve:
 		return s.withdrew(ctx, o, p, receipt)
 	}
-	return result{decided: true, receipts: []machine.Receipt{s.share(ctx, o, receipt)}, outcomes: []web.Outcome{{Status: row.Status}}}, nil
-}
-
-// ConfirmListWithdrawal fails where the other carrier turns out to have approved the list.
-func (s *Service) ConfirmListWithdrawal(ctx context.Context, list displaypb.ID, r machine.Receipt) error {
-	_, err := s.withdrew(ctx, web.Options{}, &proposal{id: ListID(list, Seen{}), source: listSource{s}}, r)
-	return err
+	return result{decided: true, receipts: []machine.Receipt{s.cfg.Remote.Share(ctx, o, receipt)}, outcomes: []web.Outcome{{Status: row.Status}}}, nil
 }
 
 // ApproveList answers an approval that names a list and the number of its rows. Where access is

@@ -92,7 +92,7 @@ func (s *Service) ProposeAll(r *http.Request, o web.Options, rows []Row) (Propos
 // Answer writes what was proposed, once the other carrier has it too or a moment has passed.
 func (s *Service) Answer(w http.ResponseWriter, r *http.Request, o web.Options, p Proposed) error {
 	if p.receipt.Origin != "" {
-		s.share(r.Context(), o, p.receipt)
+		s.cfg.Remote.Share(r.Context(), o, p.receipt)
 	}
 	if p.ID != "" {
 		w.Header().Set("Location", "/v1/approvals?proposal="+p.ID)

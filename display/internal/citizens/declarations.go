@@ -74,7 +74,7 @@ func (h *Handler) declare(req *office.Request, in *declareInput) error {
 		f.At = max(f.At, slip.UsedAt) // else the person's older devices could not take it back
 	}
 	row := h.RowOf(f)
-	row.Confirm = func(r machine.Receipt) error {
+	row.Confirm = func(r *machine.Receipt) error {
 		if slip.Issuer != "" && r.Rows[0].Status == machine.Accepted && !r.Replayed {
 			req.Visit.Did("declared on a device that a slip of "+slip.Issuer+" signed in", person)
 		}

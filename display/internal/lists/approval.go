@@ -173,7 +173,7 @@ func (h listApprovals) sign(ctx context.Context, f *displaypb.ListApproved, c *c
 		last, f.Signed, f.Rows = receipts, part.Digest, uint32(len(rows))
 	}
 	for _, receipt := range last {
-		h.Approvals.Exchange(ctx, receipt)
+		h.Remote.Exchange(ctx, receipt)
 	}
 	same, err := hasRows(ctx, h.Core, f.List, rows)
 	if err == nil && !same {

@@ -85,7 +85,7 @@ func (h *Handler) withdrawOwn(req *office.Request, all []rules.List, f displaypb
 		req.Delegated = l.Opened.Source
 	}
 	row := h.RowIn(rules.ListShard, &own)
-	row.Confirm = func(r machine.Receipt) error {
+	row.Confirm = func(r *machine.Receipt) error {
 		switch out := r.Rows[0]; {
 		case out.Code == rules.CodeTwoPeople:
 			return errInForce
@@ -101,7 +101,7 @@ func (h *Handler) withdrawOwn(req *office.Request, all []rules.List, f displaypb
 	}
 	receipt, err := h.Intake.One(req.Context, web.Options{Ack: machine.Committed}, row.Row)
 	if err == nil {
-		err = row.Confirm(receipt)
+		err = row.Confirm(&receipt)
 	}
 	if err != nil {
 		return err
@@ -201,6 +201,11 @@ func (h *Handler) withdrawRows(req *office.Request, in *withdrawRowsInput) error
 	}
 	if i := slices.IndexFunc(outcomes, func(o web.Outcome) bool { return o.Status == machine.Rejected }); i >= 0 {
 		return h.Explain(outcomes[i].Code)
+	}
+	// The rows are one person's, so one shard has them.
+	confirmed := h.Remote.Confirm(req.Context, web.Options{}, receipts[0])
+	if confirmed.Rows[0].Code == web.CodeUnconfirmed {
+		receipts[0].Level, outcomes[0] = confirmed.Level, web.Outcome{Status: machine.Accepted, Code: web.CodeUnconfirmed}
 	}
 	for id, sent := range withdrawn {
 		one, err := h.awaitDecision(req.Context, id)

@@ -15,6 +15,7 @@ import (
 	"qianma/display/internal/approvals"
 	"qianma/display/internal/core"
 	"qianma/display/internal/kinds"
+	"qianma/display/internal/remote"
 	"qianma/display/internal/rest"
 	"qianma/display/rules"
 )
@@ -24,6 +25,7 @@ type Office struct {
 	*core.Core
 	Kinds     *kinds.Table // all of display
 	Approvals *approvals.Service
+	Remote    *remote.Carrier
 	Version   func(shard int) uint32 // of the rules that a shard judges by
 }
 
@@ -44,6 +46,12 @@ const linkedWithin = 10 * time.Second
 func (o *Office) Linked() bool {
 	at, applies := o.Others(approvals.Shard)
 	return applies && o.Clock.Now().Sub(at) < linkedWithin
+}
+
+// Alone reports whether the province has no other carrier.
+func (o *Office) Alone() bool {
+	_, applies := o.Others(approvals.Shard)
+	return !applies
 }
 
 // NewestList is a list with everything that was acknowledged before.

@@ -18,8 +18,8 @@ type Row struct {
 	Softens  bool   // it would take the place of a graver restriction
 	More     []Row  // that the same row of a batch asks for; Submit answers for them in its place
 
-	// Confirm is called by SubmitOne once the row is committed or refused; its error is the answer. It may be nil.
-	Confirm func(machine.Receipt) error
+	// Confirm is called by SubmitOne once the row is committed or refused; it may amend the receipt, and its error is the answer. It may be nil.
+	Confirm func(*machine.Receipt) error
 
 	// Of a kind that takes two people; else nil.
 	fact    displaypb.Body

@@ -35,7 +35,7 @@ func (req *Request) SubmitOne(one Row) error {
 		req.record(rows, []web.Outcome{{Status: receipt.Rows[0].Status}})
 	}
 	if one.Confirm != nil {
-		if err := one.Confirm(receipt); err != nil {
+		if err := one.Confirm(&receipt); err != nil {
 			return err
 		}
 	}

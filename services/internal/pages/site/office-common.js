@@ -63,6 +63,7 @@ function refusal(e) {
 function outcome(receipt, done) {
   const rows = receipt.rows || [];
   if (receipt.rejected) throw trouble("refused", rows.find((row) => row.status === "rejected"));
+  if (rows.some((row) => row.code === "unconfirmed")) return { tone: "warn", text: dotted(ui.t(done || "officeDone"), ui.t("endUnconfirmed")) };
   const left = ["still_restricted", "colour_unknown"].find((code) => rows.some((row) => row.code === code));
   if (left) return { tone: "warn", text: ui.t(left === "still_restricted" ? "stillRestricted" : "colourUnknown") };
   const waits = rows.filter((row) => row.code === "awaits_approval");

@@ -11,7 +11,8 @@ const handedOver = (l) => (l.handed_over || []).map((other) => ui.notice(other.s
 
 function listPeople(l, id, query) {
   const takeOff = (row) => action("takeOff", async () => {
-    outcome(await write(`/v1/lists/${l.list}/rows/withdrawal`, { person: row.person, operator: me.operator }));
+    const said = outcome(await write(`/v1/lists/${l.list}/rows/withdrawal`, { person: row.person, operator: me.operator }));
+    if (said.tone) return said;
     await redraw();
   });
   return pagedTable(`/v1/lists/${l.list}/rows`, query, "rows", { id, caption: ui.t("who"), empty: ui.t("nobody"), columns: [

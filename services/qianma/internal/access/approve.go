@@ -204,19 +204,16 @@ func (f approvalFlags) decide(ctx context.Context, query string, decision map[st
 	return err
 }
 
-// end withdraws or refuses a proposal, and says so. Until the other carrier has confirmed that,
-// an approval there would stand.
+// end withdraws or refuses a proposal, and says so, or what the province remarks instead.
 func (f approvalFlags) end(ctx context.Context, out *term.Output, done string, decision map[string]any) error {
-	var told struct{ Receipt struct{ Level string } }
+	var told client.Receipt
 	if err := f.decide(ctx, "?ack=replicated&wait=2s", decision, &told); err != nil {
 		return err
 	}
-	if told.Receipt.Level != "committed" {
-		out.Println(done)
-		return nil
+	if len(told.Rows) > 0 {
+		done = told.Rows[0].Message + "\n  " + told.Rows[0].Fix
 	}
-	out.Printf("%s at one carrier; the other has not confirmed it, and an approval there would stand\n", done)
-	out.Printf("  when both carriers are in touch, look at: qianma access proposal %s\n", decision["proposal"])
+	out.Println(done)
 	return nil
 }
 

@@ -114,19 +114,19 @@ func TestAProposalAboutATubeIsShownWithNames(t *testing.T) {
 
 // Goal: a withdrawal that the other carrier has not confirmed is not told as one that it has.
 func TestAnUnconfirmedWithdrawalSaysSo(t *testing.T) {
-	for level, want := range map[string]string{"replicated": "withdrawn\n", "committed": "withdrawn at one carrier"} {
+	for rows, want := range map[string]string{"": "withdrawn\n", `{"code":"unconfirmed","message":"at one carrier"}`: "at one carrier"} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if r.URL.Query().Get("ack") != "replicated" {
 				t.Error("it does not ask for the other carrier")
 			}
-			fmt.Fprintf(w, `{"receipt":{"level":%q}}`, level)
+			fmt.Fprintf(w, `{"rows":[%s]}`, rows)
 		}))
 		t.Cleanup(server.Close)
 		command := approveCommand{Proposal: "q_1", Withdraw: true}
 		command.Endpoint = []string{"unicom/display=" + server.URL}
 		var got strings.Builder
 		if err := command.Run(t.Context(), term.New(&got, &got)); err != nil || !strings.HasPrefix(got.String(), want) {
-			t.Errorf("%s: %v after %q", level, err, &got)
+			t.Errorf("%s: %v after %q", rows, err, &got)
 		}
 	}
 }

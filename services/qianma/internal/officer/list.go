@@ -254,10 +254,9 @@ func (c *withdrawList) Run(ctx context.Context, out *term.Output) error {
 		if !strings.HasPrefix(c.Person, "p_") {
 			body = map[string]any{"document": map[string]string{"kind": "resident", "number": c.Person}, "operator": c.Operator}
 		}
-		if _, err := client.ask(ctx, "/v1/lists/"+c.List+"/rows/withdrawal"+both, body); err != nil {
+		if err := client.decide(ctx, out, "/v1/lists/"+c.List+"/rows/withdrawal", body, "the person is taken off the list"); err != nil {
 			return err
 		}
-		out.Println("the person is taken off the list")
 		return client.Tell(ctx, out, c.List)
 	}
 	body := map[string]any{"reason": c.Reason, "operator": c.Operator}
