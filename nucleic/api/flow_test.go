@@ -378,7 +378,7 @@ func TestWhatIsOddAboutAnAcceptedRowIsSaid(t *testing.T) {
 		if got := told(d.ok("POST", "/v1/registrations/batch", rows, "Idempotency-Key", "k1")); !slices.Equal(got, want) {
 			t.Errorf("told %q, want %q", got, want)
 		}
-		if got := told(d.ok("POST", "/v1/registrations/batch", rows, "Idempotency-Key", "k1")); d.proposer.Shards() == 1 && !slices.Equal(got, want) {
+		if got := told(d.ok("POST", "/v1/registrations/batch", rows, "Idempotency-Key", "k1")); !slices.Equal(got, want) {
 			t.Errorf("told %q by the repeat, want %q", got, want)
 		}
 		if a := d.ok("POST", "/v1/registrations", d.registration("TUBE3", 0, "person", nil, "document", doc("110101202311012175"))); !slices.Equal(told(a), []string{"0 accepted check_digit"}) {
@@ -397,12 +397,8 @@ func TestTheSameKeyGetsTheSameAnswer(t *testing.T) {
 		first := d.ok("POST", "/v1/registrations/batch", rows, "Idempotency-Key", "k1")
 		d.clock.Advance(time.Hour) // the door's stamp is another, the request is not
 		again := d.ok("POST", "/v1/registrations/batch", rows, "Idempotency-Key", "k1")
-		if d.proposer.Shards() == 1 {
-			if again.str("receipt", "replayed") != "true" || first.str("receipt", "last") != again.str("receipt", "last") || again.str("accepted") != "3" {
-				t.Fatalf("%s\n%s", first.body, again.body)
-			}
-		} else if again.str("accepted") != "0" || again.str("duplicate") != "3" {
-			t.Fatalf("%s", again.body)
+		if want := strings.ReplaceAll(string(first.body), `"replayed":false`, `"replayed":true`); string(again.body) != want || again.str("accepted") != "3" {
+			t.Fatalf("%s\n%s", first.body, again.body)
 		}
 		d.refused(409, "key_reused", "POST", "/v1/registrations/batch", m{"rows": []any{d.registration("TUBE1", 9)}}, "Idempotency-Key", "k1")
 		d.ok("POST", "/v1/registrations", d.registration("TUBE4", 1), "Idempotency-Key", "k2")
