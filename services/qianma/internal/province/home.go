@@ -119,7 +119,10 @@ func (h *Home) Close() error {
 }
 
 func (h *Home) fill(w Wish, running func(map[string]string) (map[string]bool, error)) error {
-	var err error
+	err := h.keepsPersonKey()
+	if err != nil {
+		return err
+	}
 	if h.Plan, err = loadPlan(h.Layout, w); err != nil {
 		return err
 	}

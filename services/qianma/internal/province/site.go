@@ -119,6 +119,9 @@ func DraftSite(dir string, s Site) (*Home, error) {
 		return nil, problem.New(problem.Conflict, "the province in "+dir+" runs on this machine alone",
 			"name another directory with --data; qianma backup and qianma restore take the data along")
 	}
+	if err := h.keepsPersonKey(); err != nil {
+		return nil, err
+	}
 	if err := h.fitsBackup(); err != nil {
 		return nil, err
 	}
