@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"filippo.io/age"
+
 	"qianma/cluster/problem"
 	"qianma/services/qianma/internal/province"
 )
@@ -112,5 +114,38 @@ func TestPlacesThatAreRefused(t *testing.T) {
 	_, taking := f.Take()
 	if _, err := os.Stat(parent); err == nil || !problem.Is(listing, problem.NotFound) || !problem.Is(taking, problem.NotFound) {
 		t.Errorf("without a parent: %v; %v; %v", err, listing, taking)
+	}
+}
+
+// Goal: a recipient that later backups share does not cost another its last backup, nor a lost
+// audit log, which cannot be encrypted anew.
+func TestKeepSparesWhatLaterBackupsLack(t *testing.T) {
+	log := func(first string, size int64) AuditLog {
+		return AuditLog{Process: "p", First: first, Segments: map[string]Segment{"0": {Size: size}}}
+	}
+	for name, c := range map[string]struct {
+		recipients   []string
+		logs         []AuditLog
+		spared, sole int
+	}{
+		"a recipient more": {[]string{"a", "b", "c"}, []AuditLog{log("x", 2)}, 0, 0},
+		"a recipient less": {[]string{"b"}, []AuditLog{log("x", 2)}, 1, 0},
+		"a lost log":       {[]string{"a", "b", "c"}, []AuditLog{log("y", 2)}, 0, 1},
+	} {
+		w := begin(t)
+		piece, err := w.f.put(nil, recipients{keys: []age.Recipient{w.id.ids[0].(*age.X25519Identity).Recipient()}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		old := &Backup{Recipients: []string{"a", "b"}, Audit: []AuditLog{log("x", 1)}}
+		for _, b := range []*Backup{old, old, {Recipients: c.recipients, Audit: c.logs}} {
+			b.Audit[0].Segments["0"] = Segment{piece, b.Audit[0].Segments["0"].Size}
+			if _, err := w.f.save(b); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if p, err := w.f.prune(1); err != nil || len(p.spared) != c.spared || len(p.sole) != c.sole || p.removed != 2-c.spared-c.sole {
+			t.Errorf("%s: pruned %+v, %v", name, p, err)
+		}
 	}
 }

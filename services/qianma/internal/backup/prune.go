@@ -57,12 +57,13 @@ const timeGrain = 2 * time.Second
 // pruned is what became of older backups.
 type pruned struct {
 	removed int
-	spared  []string // each is the last that its keys open
+	spared  []string // each is the last that one of its keys opens
+	sole    []string // each is the last that has some audit log
 }
 
 // prune keeps the newest backups that are complete, and their pieces. Of those under
 // other keys it keeps the newest: nothing here shows that somebody holds the new ones.
-// All is judged before anything is removed.
+// So it does of those with an audit log that no later one has. All is judged before anything is removed.
 func (f folder) prune(keep int) (p pruned, err error) {
 	all, err := f.names()
 	if err != nil {
@@ -73,6 +74,7 @@ func (f folder) prune(keep int) (p pruned, err error) {
 		return p, err
 	}
 	var remove []string
+	var kept Backup // the audit logs of those that stay
 	need, opens := map[string]bool{}, map[string]bool{}
 	for _, name := range slices.Backward(all) {
 		b, err := f.load(name)
@@ -82,7 +84,9 @@ func (f folder) prune(keep int) (p pruned, err error) {
 		complete := err == nil && have.hasAll(b.blobs())
 		switch {
 		case keep > 0:
-		case complete && !slices.ContainsFunc(b.openers(), func(r string) bool { return opens[r] }):
+		case complete && slices.ContainsFunc(b.Audit, func(l AuditLog) bool { return !kept.holds(l) }):
+			p.sole = append(p.sole, name)
+		case complete && slices.ContainsFunc(b.openers(), func(r string) bool { return !opens[r] }):
 			p.spared = append(p.spared, name)
 		default:
 			remove = append(remove, name)
@@ -96,6 +100,7 @@ func (f folder) prune(keep int) (p pruned, err error) {
 		}
 		if complete {
 			keep--
+			kept.Audit = append(kept.Audit, b.Audit...)
 			for _, r := range b.openers() {
 				opens[r] = true
 			}

@@ -90,6 +90,9 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	for _, name := range p.spared {
 		out.Println("note: " + name + " stays, as the last backup under an earlier key: remove " + name + ".json once --verify passes with the key from the safe")
 	}
+	for _, name := range p.sole {
+		out.Println("note: " + name + " stays, as the last backup with an audit log that later ones lack: keep its key")
+	}
 	return errors.Join(err, unreported)
 }
 
