@@ -23,17 +23,17 @@ func (s Roles) person() bool {
 }
 
 // standing is the newest grant that counts now of a person who proved the principal's
-// name, with a role if one is asked for, and for how long it does. What devices were
-// granted is not a person's.
+// name, with one of the roles if some are asked for (a,b), and for how long it does. What
+// devices were granted is not a person's.
 func (g *Grants) standing(principal, role string, now time.Time) (c Caller, left time.Duration, ok bool) {
-	wanted, known := ParseRole(role)
+	wanted, _ := ParseRoles(strings.Split(role, ",")) // none, if one is unknown
 	var newest *record
 	for _, e := range g.byName[fold(principal)] {
 		if !g.inForce(e, now) {
 			continue
 		}
 		roles := e.grant.roles()
-		if roles.person() && (role == "" || known && roles.Has(wanted)) && (newest == nil || !e.grant.at().Before(newest.at())) {
+		if roles.person() && (role == "" || roles&wanted != 0) && (newest == nil || !e.grant.at().Before(newest.at())) {
 			newest = e.grant
 		}
 	}

@@ -33,6 +33,8 @@ func TestSignedInHasWhatThePersonWasGranted(t *testing.T) {
 		{"zhang", "", nil, "auditor"},
 		{"zhang", "officer", nil, "officer, approver"},
 		{"zhang", "operator", nil, "role_forbidden"},
+		{"zhang", "operator,approver", nil, "officer, approver"},
+		{"li", "officer,approver", codes, "role_forbidden"},
 		{"zhang", "nonsense", nil, "role_forbidden"},
 		{"gy-001", "", nil, "role_forbidden"},
 		{"wu", "", nil, "role_forbidden"},

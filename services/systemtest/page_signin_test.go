@@ -67,6 +67,7 @@ func (b *browser) staffSignIn(w *world) {
 	b.signInAtProvider(origin+"/office", "signinProvider")
 	b.holds("somebody without a grant is told so", says("provider_role_forbidden"))
 	w.grant("chen", "--role", "officer", "--division", "520103")
+	w.grant("chen", "--role", "sre") // newer, and for another page
 	b.signInAtProvider(origin+"/office", "signinProvider")
 	b.holds("name and county come from the pass", `me.operator === "chen" && me.source === "520103" && $("setup").hidden && $("change").hidden`)
 	b.holds("the key renews the pass", `signIn.credential().renew({ subsystem: "nucleic" }).then((pass) => claimsOf(pass).name === "chen")`)
