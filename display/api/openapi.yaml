@@ -752,7 +752,7 @@ paths:
                 person: {$ref: "#/components/schemas/Person"}
                 need: {type: string, enum: [medicine, food, care]}
                 text: {type: string, maxLength: 300, description: kept sealed}
-                phone: {type: string, maxLength: 32, description: kept sealed}
+                phone: {type: string, maxLength: 32, description: "5 to 20 digits (else invalid_phone), kept sealed"}
                 urgent: {type: boolean, description: "due in an hour, not in a day"}
       responses:
         "200": {$ref: "#/components/responses/Written"}

@@ -348,11 +348,12 @@ func TestConsentsMeet(t *testing.T) {
 func TestARequestForHelpIsTheTownshipsTask(t *testing.T) {
 	g, township := newGate(t), caller("sun", "520103001000", access.Officer)
 	p, _ := g.resident()
-	const ask, act = `{"person":%q,"need":"medicine","text":"insulin","urgent":true}`, `{"rows":[{"task":%q,"act":%q}]}`
+	const ask, act = `{"person":%q,"need":"medicine","text":"insulin","phone":"0851-8555 0123","urgent":true}`, `{"rows":[{"task":%q,"act":%q}]}`
 	own, worklist := "/v1/help?person="+p.String(), "/v1/tasks?kind=help&division=520103001"
 	g.told(phoneOf(p), "/v1/help", "not_restricted", ask, p)
 	g.imposed(p, "520103", "close_contact", "")
 	g.told(phoneOf(somebody(2)), "/v1/help", forbidden, ask, p)
+	g.told(phoneOf(p), "/v1/help", "invalid_phone", `{"person":%q,"need":"food","phone":"138"}`, p)
 	g.told(phoneOf(p), "/v1/help", taken, ask, p)
 
 	var got struct {

@@ -55,7 +55,7 @@ func (h handler) ask(req *office.Request, in *input) error {
 	if in.Text != "" && !rest.IsStatement(in.Text) {
 		return rest.Explain(rules.CodeText)
 	}
-	if len(in.Phone) > rest.MaxPhone {
+	if len(in.Phone) > rest.MaxPhone || in.Phone != "" && rest.Telephone(in.Phone) == "" {
 		return rest.Explain(rest.CodePhone)
 	}
 	if !h.restricted(req, person) {

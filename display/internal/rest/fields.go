@@ -29,6 +29,27 @@ const (
 	MaxPhone = 32
 )
 
+// Telephone is the digits of a number, without the country's own code; "": it is none.
+func Telephone(s string) string {
+	digits := strings.Map(func(r rune) rune {
+		switch {
+		case r >= '０' && r <= '９':
+			return r - '０' + '0'
+		case r >= '0' && r <= '9':
+			return r
+		}
+		return -1
+	}, s)
+	digits = strings.TrimPrefix(digits, "00")
+	if len(digits) == 13 && digits[:3] == "861" {
+		digits = digits[2:]
+	}
+	if len(s) > 2*MaxPhone || len(digits) < 5 || len(digits) > 20 {
+		return ""
+	}
+	return digits
+}
+
 // MaxRows is the most rows one request may carry.
 const MaxRows = 1000
 

@@ -57,7 +57,7 @@ func (h *Handler) leadRow(req *office.Request, in *leadInput) office.Row {
 	if !ok {
 		return office.Refused(rest.Invalid("the urgency is not one", "send normal, urgent or immediate"))
 	}
-	digits := telephone(in.Phone)
+	digits := rest.Telephone(in.Phone)
 	if digits == "" {
 		return office.Refused(rest.Explain(rest.CodePhone))
 	}
@@ -79,27 +79,6 @@ func (h *Handler) leadRow(req *office.Request, in *leadInput) office.Row {
 // telephoneKind keeps the pseudonyms of telephones apart from those of documents. It is
 // hashed, and never changes.
 const telephoneKind identity.Kind = "telephone"
-
-// telephone is the digits of a number, without the country's own code; "": it is none.
-func telephone(s string) string {
-	digits := strings.Map(func(r rune) rune {
-		switch {
-		case r >= '０' && r <= '９':
-			return r - '０' + '0'
-		case r >= '0' && r <= '9':
-			return r
-		}
-		return -1
-	}, s)
-	digits = strings.TrimPrefix(digits, "00")
-	if len(digits) == 13 && digits[:3] == "861" {
-		digits = digits[2:]
-	}
-	if len(s) > 2*rest.MaxPhone || len(digits) < 5 || len(digits) > 20 {
-		return ""
-	}
-	return digits
-}
 
 // leadMatch says who a lead is.
 type leadMatch struct {
