@@ -26,6 +26,7 @@ func (b *browser) office(w *world) {
 	o.readLooseLines()
 	o.refuseFile()
 	o.matchPassport()
+	o.answerHelp(first)
 	o.wordAnswers()
 	o.mishaps(first, second)
 	o.release(first)
@@ -225,14 +226,32 @@ func (o officePage) matchPassport() {
 		const form = $("tasksView").appendChild(taskDecisions({ kind: "lead", task: "t" })[0]), kind = form.querySelector("select"), asks = ask;
 		const [number, country] = form.querySelectorAll("input");
 		kind.value = "passport"; kind.onchange(); number.value = "M12345678"; country.value = "kor";
-		ask = (path, { body }) => {
+		ask = (path, options) => {
+			if (path !== "/v1/leads/match") return asks(path, options);
+			const body = options.body;
+			ask = asks;
+			form.remove();
 			done(!country.parentNode.hidden && Object.values(body.document).join() === "passport,M12345678,KOR");
 			return Promise.reject(trouble("silent"));
 		};
 		form.requestSubmit();
-		ask = asks;
-		form.remove();
 	})`)
+}
+
+// answerHelp reads a restricted person's request, and closes it with a note that was typed and not added.
+func (o officePage) answerHelp(d document) {
+	o.holds("the person asks for help", fmt.Sprintf(`write("/v1/help", { document: { kind: "resident", number: %q },
+		need: "medicine", text: "insulin, flat 302", phone: "13985550199", urgent: true }).then(() => true, () => false)`, d.number))
+	o.holds("the request is taken up", `read("/v1/tasks", { division: me.source, kind: "help" })
+		.then((page) => takeUp(page.tasks.find((task) => task.need === "medicine"))).then(() => true, () => false)`)
+	o.holds("its words, urgency and telephone are shown", `$("task") && ["insulin, flat 302", ui.t("urgent")].every((text) => $("task").textContent.includes(text)) &&
+		$("task").querySelector('a[href="tel:13985550199"]') || redraw().then(() => false)`)
+	o.look("office-help")
+	eval[bool](o.browser, `window.acts = []; window.writes = write;
+		write = (path, body) => writes(path, body).then((receipt) => (acts.push(dotted(body.rows[0].act, body.rows[0].note, receipt.rejected)), receipt));
+		$("taskNote").value = "delivered"; true`)
+	o.decide("#settle", "officeDone")
+	o.holds("the note was stored first", `(write = writes, acts.join() === "noted · delivered,done")`)
 }
 
 func (o officePage) wordAnswers() {

@@ -40,11 +40,19 @@ async function contactOf(task) {
   return write("/v1/tasks/contact", { task: task.task, operator: me.operator }).catch((e) => e.code === "not_found" ? nobody : Promise.reject(e));
 }
 
-function taskDecisions(task) {
-  const act = (what) => (values) => actOn([task], what, values);
+// requestOf is what somebody wrote who asked for help.
+async function requestOf(task) {
+  if (task.kind !== "help") return {};
+  return (await read("/v1/help", { person: task.person })).requests.find((r) => r.task === task.task) || {};
+}
+
+// taskDecisions end an officer's work on a task, so a note that is still in its field is stored first.
+function taskDecisions(task, storeNote = async () => {}) {
+  const act = (what) => (values) => storeNote().then(() => actOn([task], what, values));
   const handOn = decision({ label: ui.t("handOn"), fields: { to: input("toDivision") }, run: (v) => act("handed_on")({ division: codeOf(v.to) }) });
   if (task.kind !== "lead") return [decision({ id: "settle", label: ui.t("settled"), kind: "main", run: act("done") }), handOn];
-  const match = (v) => write("/v1/leads/match", { task: task.task, document: documentOf(v.kind, v.number, v.country), operator: me.operator, approver: v.approver });
+  const match = (v) => storeNote().then(() =>
+    write("/v1/leads/match", { task: task.task, document: documentOf(v.kind, v.number, v.country), operator: me.operator, approver: v.approver }));
   const kind = input("documentKind", { options: choices("documentKinds"), maxlength: null, onchange: () => { country.hidden = kind.input.value !== "passport"; } });
   const country = Object.assign(input("issuedBy", { required: false, maxlength: 3, placeholder: "KOR" }), { hidden: true });
   return [
@@ -55,18 +63,25 @@ function taskDecisions(task) {
 }
 
 async function taskDetails(task) {
-  const contact = await contactOf(task);
+  const [contact, request] = await Promise.all([contactOf(task), requestOf(task)]), note = input("note", { id: "taskNote" });
+  const phone = Array.from(new Set([request.phone, contact.phone].filter(Boolean))).join(" / ");
+  const storeNote = async () => {
+    if (note.input.value.trim()) await actOn([task], "noted", { note: note.input.value });
+    note.input.value = "";
+  };
+  const noteForm = inlineForm({ label: ui.t("addNote"), fields: { note }, run: () => storeNote().then(redraw) });
+  noteForm.classList.add("decision"); // it goes with the others
   return [backTo("tasks"), ui.panel({ id: "task", title: word("taskKinds", task.kind), hint: taskSubject(task) },
     ui.facts([
       (task.person || contact.name) && [ui.t("who"), task.person ? personLink(task.person, contact.name) : contact.name],
-      task.kind !== "conflict" && [ui.t("telephone"), telephone(contact) || ui.t(passed.name ? "noTelephone" : "signInForTelephone")],
+      task.kind !== "conflict" && [ui.t("telephone"), telephone({ phone }) || ui.t(passed.name ? "noTelephone" : "signInForTelephone")],
+      request.need && [ui.t("askedFor"), [request.urgent && ui.tag("bad", ui.t("urgent")), " ", dotted(word("needs", request.need), request.text)]],
       task.why && [ui.t("listName"), link("lists/" + task.list, word("conflictWhys", task.why))],
       task.proposal && !task.why && [ui.t("proposal"), link("approvals/display." + task.proposal, ui.t("read"))],
       contact.note && [ui.t("note"), contact.note], [ui.t("livesIn"), placeName(task.division)], [ui.t("due"), dueCell(task.due, task.overdue)],
     ]),
     ui.timeline(contact.notes.map((n) => ({ at: n.at, title: staff(n.operator), text: n.note }))),
-    inlineForm({ label: ui.t("addNote"), fields: { note: input("note") }, run: (v) => actOn([task], "noted", v).then(redraw) }),
-    taskDecisions(task))];
+    noteForm, taskDecisions(task, storeNote))];
 }
 
 views.tasks = (rest) => {

@@ -48,7 +48,7 @@ Object.assign(TEXTS.zh, {
   claimAll: (n) => `认领这 ${n} 人，显示电话`, called: "已通知", retested: "已单采",
   shownWhenClaimed: "认领后显示", noTelephone: "没有留电话：请向采样点或社区查询", signInForTelephone: "登录后才能查看电话",
   dueFirst: "最先到期的其他待办", noOtherTasks: "没有其他待办", noTasks: "没有待办", task: "事项", mine: "由我办理", unclaimed: "待认领", claim: "认领",
-  carryOn: "办理", note: "备注", addNote: "添加备注", settled: "办结", handOn: "转派", toDivision: "转往哪里（地名或代码）",
+  askedFor: "求助内容", carryOn: "办理", note: "备注", addNote: "添加备注", settled: "办结", handOn: "转派", toDivision: "转往哪里（地名或代码）",
   isPerson: "确认是此人", giveBack: "退回",
   taskKinds: {
     positive: "核酸阳性", pool: "混管阳性", help: "居民求助", lead: "凭电话找人", handover: "外区县转来",
@@ -266,7 +266,7 @@ Object.assign(TEXTS.en, {
   claimAll: (n) => `Take ${n > 1 ? `these ${n} people` : "this person"} and show telephones`, called: "Called", retested: "Retested",
   shownWhenClaimed: "Shown once taken", noTelephone: "None is known. Ask the testing site or the community", signInForTelephone: "Sign in to see telephones",
   dueFirst: "Other tasks due first", noOtherTasks: "No other tasks", noTasks: "No tasks", task: "Task", mine: "Mine", unclaimed: "Not taken", claim: "Take",
-  carryOn: "Open", note: "Note", addNote: "Add the note", settled: "Mark as done", handOn: "Hand on", toDivision: "To which county (name or code)",
+  askedFor: "Request", carryOn: "Open", note: "Note", addNote: "Add the note", settled: "Mark as done", handOn: "Hand on", toDivision: "To which county (name or code)",
   isPerson: "It is this person", giveBack: "Returned",
   taskKinds: {
     positive: "Tested positive", pool: "Positive pool", help: "Request for help", lead: "Find by telephone", handover: "Restricted by another county",
