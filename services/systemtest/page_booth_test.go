@@ -29,6 +29,10 @@ func (b *browser) booth(w *world) {
 	}
 	b.holds("a kind that was left chosen makes no person up", `readScan("11010519491231002X", "passport", "KOR").who.document.kind === "resident" &&
 		readScan("BOOTH-0002", "passport", "KOR").tube && readScan("110101199003070855", "guardian_child").fault`)
+	b.holds("nor of a misread card", `readScan("1101051949123100X", "passport", "KOR").fault`)
+	eval[bool](b, `said = null; $("kind").value = "passport"; $("kind").onchange(); $("country").value = "KOR"; $("country").focus(); true`)
+	b.handScan("M12345678")
+	b.holds("a scan into the country is refused aloud", `$("said").textContent === ui.t("scannedIntoCountry") && document.activeElement === $("text")`)
 	eval[bool](b, `$("kind").focus(); true`)
 	b.handScan("11010519491231002X")
 	b.holds("a scan is taken wherever the focus is", `tube.people.length === 1`)
@@ -161,7 +165,13 @@ func (b *browser) boothShift(w *world) {
 	do(`await dismiss(queue.entries.find(needsAttention))`)
 	b.holds("the first person is in the tube again", `tubeOf("BOOTH-0003").people.length === 2 && `+first+` && !queue.entries.some(awaitsApproval)`)
 
-	do(`await take("BOOTH-0004"); await take(%q); tube.touchedAt -= 12 * 3600e3; await take(%q)`, newResident().number, newResident().number)
+	do(`await take("BOOTH-HALF"); await take(%q); nav.go("tubes")`, newResident().number)
+	b.holds("the page says why a half-full tube stays out of the box", `!toPack().includes(tube) && $("packing").textContent.includes("BOOTH-HALF")`)
+	b.press(`#day [aria-label$="BOOTH-HALF"]`)
+	do(`$("box").value = "BOOTH-BOX-2"; $("packSend").click()`)
+	b.holds("ticked, it goes into the box", `!tube && tubeOf("BOOTH-HALF").box === "BOOTH-BOX-2" && `+arrived)
+
+	do(`nav.go("swabs"); await take("BOOTH-0004"); await take(%q); tube.touchedAt -= 12 * 3600e3; await take(%q)`, newResident().number, newResident().number)
 	b.holds("nobody goes into last night's tube", `!tube && tubeOf("BOOTH-0004").people.length === 1`)
 
 	do(`queue.isDue = () => false; await take("BOOTH-0005"); await take(%q); await take(%q)`, newResident().number, newResident().number)

@@ -86,6 +86,10 @@ func (b *browser) gate(w *world) {
 	b.holds("nor does a card without a network, though it is not on the list", fmt.Sprintf(`(dayList = { as_of: new Date(time.now()).toISOString(), division: "520103",
 		key: "k", people: 0, filter: "" }, shown.claims = null, cardOffline("resident", %q)).then(() => $("more").textContent === spoken(T().listNoTest))`, green.number))
 
+	eval[bool](b, `$("kind").value = "passport"; $("kind").onchange(); $("country").focus(); true`)
+	b.handScan(known.number)
+	b.holds("a scan into the country leaves no earlier verdict", `document.body.dataset.colour === "none" && $("say").textContent === spoken(T().scannedIntoCountry)`)
+
 	// A reader of passports types the two lines at their foot.
 	give("P<UTOERIKSSON<<ANNA<MARIA<<<<<<<<<<<<<<<<<<<")
 	b.holds("the second line is asked for", `document.getElementById("say").textContent === spoken(T().halfPassport)`)

@@ -20,6 +20,9 @@ func (b *browser) lab(w *world) {
 	eval[bool](b, `$("parcel").focus(); true`)
 	b.handScan("LAB7-STRAY")
 	b.holds("a scan is taken wherever the focus is", `$("arrived").textContent.includes("LAB7-STRAY") && !unanswered`)
+	b.holds("a tube that nobody is in is received with a warning", `receive("tube", "LAB7-NOBODY").then(() =>
+		$("arrived").firstChild.dataset.tone === "warn" && $("arrived").firstChild.textContent.includes(ui.t("tubeUnknown")))`)
+	b.holds("and a registered one without", `receive("tube", "LAB7-0001").then(() => !$("arrived").firstChild.textContent.includes(ui.t("tubeUnknown")))`)
 	const warns = `!dispatchEvent(new Event("beforeunload", { cancelable: true }))`
 	b.holds("the page warns before it closes on what has no answer yet", `(async () => {
 		const sent = receive("box", "NO-SUCH-BOX"), during = `+warns+`;

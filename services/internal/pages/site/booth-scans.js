@@ -26,6 +26,7 @@ function readScan(scanned, kind, country) {
   if (checksOut(plain) && kind === "guardian_child") return { fault: "childsPlace" };
   if (checksOut(plain)) kind = "resident";
   if (kind !== "resident" && !likeDocument(plain) && allTubes().some((t) => formOf(t.code) === formOf(text))) return { tube: text };
+  if (kind === "passport" && /^\d{15,}X?$/.test(plain)) return { fault: "misread" };
   if (kind === "passport") return /^[A-Z]{3}$/.test(country) ? person(kind, { country }) : { fault: "errors.country_missing" };
   if (kind !== "resident") return person(kind);
   const long = plainNumber(kind, plain), isCode = TUBE_CODE.test(text), known = isCode && knownForms().includes(formOf(text));

@@ -4,8 +4,9 @@
 let chosen = ""; // the code of the tube whose rows are shown
 const ticks = new Map(); // by a tube's code, whether somebody chose it for the next box
 
-const canPack = (t) => !t.box && t.people.length > 0 && (t !== tube || t.people.length >= t.pool) && !t.people.some(isRefused);
-const isTicked = (t) => ticks.has(t.code) ? ticks.get(t.code) : t.people.some((p) => p.id); // another device may still be filling its tube
+const canPack = (t) => !t.box && t.people.length > 0 && !t.people.some(isRefused);
+const isFilling = (t) => t === tube && hasRoom(t);
+const isTicked = (t) => ticks.has(t.code) ? ticks.get(t.code) : !isFilling(t) && t.people.some((p) => p.id); // another device may still be filling its tube
 const toPack = () => allTubes().filter((t) => canPack(t) && isTicked(t)).slice(0, 1000);
 
 // press is a button whose task takes its turn among the scans; the scanner's field gets the keyboard back.
@@ -35,7 +36,8 @@ const dayTable = $("day").appendChild(ui.table({
 
 function showPacking() {
   const tubes = toPack();
-  $("packing").textContent = ui.t("packing", tubes.length, tubes.reduce((n, t) => n + t.people.length, 0));
+  ui.put($("packing"), ui.t("packing", tubes.length, tubes.reduce((n, t) => n + t.people.length, 0)),
+    isFilling(tube) && canPack(tube) && !isTicked(tube) && [" ", ui.el("strong", {}, ui.t("stillFilling", tube.code))]);
 }
 
 const rowActions = (t, p) => ui.el("div", { class: "actions" },

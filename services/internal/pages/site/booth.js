@@ -72,8 +72,9 @@ function swabbed(t, p, who) {
 // heard even if the next person has been scanned meanwhile.
 function readBack(p, who, text, remarkable) {
   let checked = true;
+  const kind = who.document && who.document.kind !== "resident" && who.document.kind; // a slip of the hand can look like another kind
   usualKind();
-  tell(remarkable ? "ask" : "good", () => text() + (p.red ? " · " + ui.t("redWord") : checked ? "" : " · " + ui.t("unchecked")));
+  tell(remarkable ? "ask" : "good", () => text() + (kind ? " · " + ui.t(kind) : "") + (p.red ? " · " + ui.t("redWord") : checked ? "" : " · " + ui.t("unchecked")));
   const mine = said;
   lookUp(p, who).then((known) => {
     checked = known;
@@ -187,6 +188,7 @@ $("change").onclick = () => {
 };
 $("take").onsubmit = (event) => {
   event.preventDefault();
+  if (strayScan()) return say("bad", "scannedIntoCountry");
   const text = $("text").value;
   $("text").value = "";
   $("text").focus();

@@ -48,6 +48,14 @@ function lacksCountry(text, say) {
   $("country").focus();
 }
 
+// strayScan reports whether a scan has gone into the country's field, and makes ready for it to be repeated.
+function strayScan() {
+  if ($("country").value.trim().length <= 3) return false;
+  $("text").value = $("country").value = "";
+  $("text").focus();
+  return true;
+}
+
 // readPassport reads the two lines at the foot of a passport (ICAO 9303), which readers
 // type together or one after the other. null: this is none of them; half: the second line
 // is still to come.

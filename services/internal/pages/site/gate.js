@@ -198,8 +198,18 @@ async function check(text) {
   show();
 }
 
+// scanAgain takes the answer about the person before off the screen.
+function scanAgain() {
+  checks++;
+  clearTimeout(timer);
+  say("none", "", T().scannedIntoCountry, "");
+  small();
+  signal("bad");
+}
+
 $("ask").onsubmit = (event) => {
   event.preventDefault();
+  if (strayScan()) return inTurn(scanAgain);
   const text = $("text").value;
   $("text").value = "";
   if (matchMedia("(pointer: coarse)").matches) $("text").blur(); // else the keyboard of a phone covers the answer

@@ -31,6 +31,9 @@ function showOwed() {
   ui.put($("tubes"), entries.slice(0, 50).map((e) => ui.el("li", {}, e.tube, " ", ui.el("span", { class: "hint" }, ui.t("hoursWaited", e.hours_waiting)))));
 }
 
+// holdsNobody is no reason to refuse a tube: its site may be offline.
+const holdsNobody = (tube) => patient("/v1/tubes/" + encodeURIComponent(tube)).catch(orNothing).then((held) => !held || !held.members.some((m) => m.live));
+
 // receive takes in what was scanned. Each scan gets a line of its own, however fast the next one follows.
 async function receive(kind, label) {
   const shown = ui.notice("info", label, ui.t("receiving")), body = { lab, received_at: new Date(time.now()).toISOString() };
@@ -41,7 +44,9 @@ async function receive(kind, label) {
     if (kind === "box" && !(box && box.count)) return tell({ tone: "bad", text: ui.t("boxUnknown") });
     const answer = await patient("/v1/receptions" + REPLICATED, { key: newKey(), body: Object.assign(body, box ? { box: label } : { tubes: [label] }) });
     const receipt = addToReceipt(newReceipt(kind, label), answer, [{ tube: label }]);
-    tell(receiptStatus(receipt), [box && ui.el("div", {}, ui.t("boxHolds", box.count)), namedTubes(receipt)]);
+    const status = receiptStatus(receipt), empty = !box && !receipt.rejected && await holdsNobody(label);
+    tell(empty ? { tone: "warn", text: ui.t("tubeUnknown") + " " + status.text } : status,
+      [box && ui.el("div", {}, ui.t("boxHolds", box.count)), namedTubes(receipt)]);
     findOwed();
   } catch (e) { tell({ tone: "bad", text: ui.why(e, whyRefused) }); }
 }
