@@ -87,6 +87,14 @@ var (
 		`influenza|syncytial|hepatitis|syphilis|tubercul|dengue|pox|pertussis|measles|malaria|plasma pneum|mycoplasma|chlamyd|gonorrh|strep|legionella|` +
 		`(?:adeno|rhino|entero|noro|rota|boca|pneumo|herpes|papilloma|megalo)virus|\b(?:flu ?(?:a|b|ab)?|rsv|mers|hiv|h[abcep]v|hbsag|hcg|ebv|cmv|h[0-9]n[0-9]|229e|oc43|nl63|hku1)\b`)
 	measureWords = regexp.MustCompile(`血常规|[肝肾]功|血糖`)
+	// deniedVirus names SARS-CoV-2 as what is not looked for: "冠状病毒(非新冠)".
+	deniedVirus = regexp.MustCompile(`(?:非|不含|不包[括含]|\b(?:non|not|excluding|except|other than)\b)[- ]?(?:` + virusWords.String() + `)|(?:` + virusWords.String() + `)(?:除外|[以之]外)`)
+	// panelWords tell of further pathogens without naming them. 三重 may count the genes of one.
+	panelWords = regexp.MustCompile(`[二两三四五六七八九十多0-9]联|呼吸道(?:多种)?(?:病原|病毒|多重|[二三四五六七八九十多0-9]+项)|respiratory (?:(?:pathogens?|virus|viral) )?panel`)
+	// examWords are other ways to look for the disease: a scan, a patient's history.
+	examWords = regexp.MustCompile(`[胸肺]部|胸片|[筛排]查[ (-]?ct\)?$|(?:病学|接触|旅居|暴露)史|问卷|\b(?:chest|x-?ray|questionnaire|crp)\b`)
+	// dyeWords are the channel in which a gene is measured.
+	dyeWords = regexp.MustCompile(`\b(?:fam|vic|hex|joe|rox|cy ?5)\b|通道`)
 	// purposeWords make another test of one that names SARS-CoV-2.
 	purposeWords = regexp.MustCompile(`测序|分型|变异|突变|培养|干扰素|影像|肺炎 ?ct(?:$|[^值])|[阴阳]性(?:对照|质控)|genome|lineage|variant|mutation|culture|interferon|(?:posi|nega)tive control`)
 	// reasonWords say why somebody was tested, and not for what: "抗原阳性", "流感样病例监测".
@@ -158,11 +166,15 @@ func identifyWords(name string) test {
 		rest = words.ReplaceAllString(rest, " ")
 		return rest != before
 	}
+	denied := has(deniedVirus)
 	virus, ownGene, other := has(virusWords), has(ownGeneWords), has(otherWords)
 	isControl, isThreshold, nucleic := has(controlWords), has(thresholdWords), has(nucleicWords)
 	isGene := has(geneWords) || has(geneLetter) || ownGene
 	virus = virus || ownGene
 	measure := has(measureWords)
+	if isGene {
+		has(dyeWords)
+	}
 	switch immuno := nucleicpb.NotNucleicAcid(name) || proteinWords.MatchString(name); {
 	case immuno && (nucleic || strings.Contains(name, "复核")): // a positive antigen test is checked by nucleic acid
 		return test{class: ambiguous}
@@ -172,7 +184,9 @@ func identifyWords(name string) test {
 		return test{class: ambiguous}
 	case (other || measure) && !virus, purposeWords.MatchString(name):
 		return test{class: otherTest}
-	case other:
+	case denied, virus && !nucleic && !isGene && examWords.MatchString(name):
+		return test{class: ambiguous}
+	case other, virus && !isGene && !isControl && !isThreshold && isUnlistedPanel(name):
 		return test{panel, true}
 	case measure:
 		return test{bundle, true}
@@ -194,6 +208,13 @@ func identifyWords(name string) test {
 		return test{class: unidentified}
 	}
 	return test{}
+}
+
+// isUnlistedPanel reports whether a name with SARS-CoV-2 in it is that of a panel, and not of
+// the panel's line for that virus: "呼吸道病原核酸(含新冠)", but not "呼吸道病原核酸-新冠".
+func isUnlistedPanel(name string) bool {
+	panel, virus := panelWords.FindStringIndex(name), virusWords.FindStringIndex(name)
+	return panel != nil && virus != nil && (virus[0] < panel[0] || containsAny(name[:virus[0]], "含", "包括", "with", "incl", "+"))
 }
 
 // and is what two names of the same line mean together.

@@ -28,6 +28,22 @@ func (c otherColumn) String() string {
 	return fmt.Sprintf("the column %q", clip(c.name))
 }
 
+// silence says how the cells under a header come to say nothing. No option names a column without one.
+func silence(header string) string {
+	if header == "" {
+		return "empty that cell"
+	}
+	return fmt.Sprintf("add --ignore %q", clip(header))
+}
+
+// declare says likewise how they come to mean a field.
+func declare(header, field string) string {
+	if header == "" {
+		return fmt.Sprintf("give its column the header %q", field)
+	}
+	return fmt.Sprintf("add --column %q", clip(header)+"="+field)
+}
+
 // otherCell is what a row has there. It is clean and not empty.
 type otherCell struct {
 	otherColumn

@@ -1,7 +1,6 @@
 package sheet
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -17,11 +16,12 @@ type unknownColumn struct {
 	finding bool // its header sounds like a result
 	channel bool // its numbers may be Ct values
 	flag    bool // a yes in it means positive
+	virus   bool // it holds what was found of SARS-CoV-2
 	label   label
 }
 
 // earlier are words for another test than the one at hand.
-const earlier = `[上前首]一?[次轮]|既往|历史|初[筛检]|原|第一[次轮]|\b(?:last|previous|prior|initial)\b`
+const earlier = `[上前首]一?[次轮]|既往|历史|初[筛检]|(?:^|[^病])原|第一[次轮]|\b(?:last|previous|prior|initial)\b`
 
 var (
 	flagHeader    = regexp.MustCompile(`^(?:新冠|核酸|检测|结果)*(?:是否为?)?(?:阳性|可疑)(?:标[志记识])?$|^(?:is )?positive(?: flag)?$`)
@@ -76,6 +76,8 @@ func (r *resultRows) unknownColumn(header string) unknownColumn {
 		flag:    flagHeader.MatchString(h),
 		label:   labelOf(header),
 	}
+	t := m.lexicon.test(header)
+	c.virus = c.watched && t.virus && (t.class == disease || t.class == nucleicAcid)
 	if r.headers == nil || len(r.headers) > maxNames {
 		r.headers = map[string]unknownColumn{}
 	}
@@ -119,7 +121,7 @@ func (r *resultRows) contraryColumn(concluded bool) *Reject {
 		for _, f := range r.rows[o.row].others {
 			if r.unknownColumn(f.name).contradicts(f.cell, concluded, r.lexicon) {
 				return &Reject{Code: "results_differ", Message: f.String() + " does not fit a negative result",
-					Fix: fmt.Sprintf("ask the lab, and mend the row; if that is about something else, add --ignore %q", clip(f.name))}
+					Fix: "ask the lab, and mend the row; if that is about something else, " + silence(f.name)}
 			}
 		}
 	}
@@ -135,12 +137,20 @@ func (l *lexicon) isOtherTest(cell string) bool {
 	return marked && l.namesOtherTest(cell) && !reasonWords.MatchString(cell) && !besideTest.MatchString(cell)
 }
 
-// otherTestColumn rejects a row that does not say its test where an unknown column names another.
+// otherTestColumn rejects a row that does not say its test where an unknown column names another,
+// or where its positive may be that of a whole panel: the column for SARS-CoV-2 has a negative.
 func (r *resultRows) otherTestColumn(row *Row) *Reject {
 	for _, f := range row.others {
+		if r.unknownColumn(f.name).virus {
+			own, _ := r.lexicon.outcome(row.values[r.at.outcome]) // a word that is not known is neither
+			if said, _ := r.lexicon.outcome(f.cell); own == "positive" && said == "negative" {
+				return &Reject{Code: "results_differ", Message: f.String() + " does not fit a positive result, which may be that of another test",
+					Fix: "if it is the result, " + declare(f.name, "outcome") + " and ignore the other column with --ignore; if not, " + silence(f.name)}
+			}
+		}
 		if c := r.unknownColumn(f.name); c.watched && !c.label.zone && r.meaning.cellSense(c.label, f.cell).other {
 			return &Reject{Code: codeUnknownTest, Message: f.String() + " names another test than SARS-CoV-2 nucleic acid",
-				Fix: fmt.Sprintf("if it says what was tested, add --column %q; if not, add --ignore %q", clip(f.name)+"=test", clip(f.name))}
+				Fix: "if it says what was tested, " + declare(f.name, "test") + "; if not, " + silence(f.name)}
 		}
 	}
 	return nil

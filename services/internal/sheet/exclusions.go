@@ -380,7 +380,7 @@ func (c *statusColumn) takesOut(cell string, values []string) *Reject {
 	switch {
 	case (c.raises && answers[true].MatchString(spaced(cmp.Or(c.words[cell], cell))) || c.ownWords && namesGravest(cell)) && isMild(values[c.reason]):
 		return &Reject{Code: codeInDoubt, Message: fmt.Sprintf("the column %q names a graver reason than the row has", c.header),
-			Fix: fmt.Sprintf("write the row's reason into a column 人员类别, or add --ignore %q", c.header)}
+			Fix: "write the row's reason into a column 人员类别, or " + silence(c.header)}
 	case c.verdict == counts, c.cause != "" && c.cause != values[c.reason]:
 		return nil
 	case c.header == "":

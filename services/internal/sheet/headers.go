@@ -1,6 +1,7 @@
 package sheet
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -71,6 +72,9 @@ func (m *meaning) bothRows(l *layout, below []string) []string {
 		if lower = strings.Join(strings.Fields(clean(lower)), " "); lower == "" || lower == upper {
 			continue
 		}
+		if bare := strings.Trim(plain(lower), "()"); findings && brackets.FindString(plain(lower)) == plain(lower) && m.lexicon.test(bare).isForeign() {
+			lower = bare
+		}
 		if _, err := m.lexicon.outcome(lower); err == nil || isAmount(lower) || upper != "" && field == m.kind.at("tube") {
 			return nil
 		}
@@ -89,6 +93,37 @@ func (m *meaning) bothRows(l *layout, below []string) []string {
 	}
 	if !divided {
 		return nil
+	}
+	return head
+}
+
+// casesGroup heads the columns of a list that are about the case whom its people met.
+var casesGroup = regexp.MustCompile(`^(?:关联|确诊|阳性|指示)?(?:病例|感染者)(?:基本)?(?:信息|情况)?$`)
+
+// inGroups is a header whose columns bear the name of their group in the row above, where that
+// makes them another test's or another person's: 甲型流感 over 结果, 病例信息 over 身份证号.
+func (m *meaning) inGroups(above, head []string) []string {
+	first := slices.IndexFunc(above, func(cell string) bool { return clean(cell) != "" })
+	if first < 0 || first == 0 && !slices.ContainsFunc(above, func(cell string) bool { return clean(cell) != "" && cell != above[0] }) { // a title
+		return head
+	}
+	head, group, findings := slices.Clone(head), "", false
+	for i, cell := range head {
+		cell = clean(cell)
+		t, finding := m.testColumn(cell)
+		finding = finding || m.kind.tested() && m.isField(cell, "outcome")
+		if i < len(above) && clean(above[i]) != "" && clean(above[i]) != group {
+			group, findings = clean(above[i]), finding // a test's group begins with what it found
+		}
+		if group == "" || cell == group || isRemark(group) || isTitle(group) || m.isSilenced(group) || m.isSilenced(cell) {
+			continue
+		}
+		switch {
+		case findings && finding && !t.virus && m.lexicon.test(group).isForeign() && !reasonWords.MatchString(group) && !diseasePlace.MatchString(group):
+			head[i] = cell + "(" + group + ")"
+		case m.kind.at("reason") >= 0 && casesGroup.MatchString(group) && m.isField(cell, documentNumber):
+			head[i] = group + cell
+		}
 	}
 	return head
 }

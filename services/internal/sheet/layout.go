@@ -65,8 +65,8 @@ func findLayout(t table, m *meaning) (*layout, error) {
 			}
 		}
 		if found == nil && n <= maxTitle {
-			if try(r.cells); found == nil && len(above) > 0 {
-				try(over(above, r.cells))
+			if try(m.inGroups(above, r.cells)); found == nil && len(above) > 0 {
+				try(m.inGroups(above, over(above, r.cells)))
 			}
 			if above = slices.Clone(r.cells); found != nil {
 				found.skip = n

@@ -2,7 +2,6 @@ package sheet
 
 import (
 	"cmp"
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -153,7 +152,7 @@ func (t *tableRows) fillReason(r *record) *Reject {
 		}
 		if t.meaning.contradicts(cell) && !notReason.MatchString(t.layout.keys[i]) && !t.meaning.isSilenced(header) {
 			return &Reject{Code: codeInDoubt, Message: t.layout.called(i) + " names other people than --reason does",
-				Fix: fmt.Sprintf("write the row's reason into a column 人员类别, or add --ignore %q", clip(header))}
+				Fix: "write the row's reason into a column 人员类别, or " + silence(header)}
 		}
 	}
 	return nil

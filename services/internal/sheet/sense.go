@@ -35,7 +35,7 @@ type label struct {
 var (
 	zoneLabel    = regexp.MustCompile(`时区|\btime ?zone\b|\btz\b|\butc offset\b`)
 	colourLabel  = regexp.MustCompile(`颜色|码色|赋码|健康码|\b(?:colou?r|level)\b`)
-	subjectLabel = regexp.MustCompile(`病种|疾病|传染病|病原|预防|针对|疫苗|项目|套餐|\b(?:disease|pathogen|vaccine|test|assay|target)(?: name| type)?$`)
+	subjectLabel = regexp.MustCompile(`病种|疾病|传染病|病原|预防|针对|疫苗|项目|套餐|分析物|^[中英]文名称?$|\b(?:analyte|disease|pathogen|vaccine|test|assay|target)(?: name| type)?$`)
 	foreignLabel = regexp.MustCompile(earlier + `|史|禁忌|过敏|基础|慢性|合并|其[他它]|同时|下一?[次针剂]|车|衣|[管帽盖]颜色|\b(?:history|next|other|underlying)\b`)
 	// orderedColour gives a colour to the rows' people; otherwiseColour tells of a change, a condition or other people.
 	orderedColour   = regexp.MustCompile(`赋予?为?([红黄橙紫])色?码|([红黄橙紫])色?码(?:人员|对象|管理|管控)*(?:名单|名册|清单|台账|信息|登记|汇总|统计|表|\(.*\))*$|^(red|yellow|orange|purple) (?:code|list)`)
