@@ -91,7 +91,9 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 	for _, r := range lifts {
 		horizons[r] = m.horizon(r)
 		for _, e := range where(m.editions(r), m.runs) {
-			if !slices.Contains(lifts, e) && slices.ContainsFunc(a.rows, func(was *row) bool { return slices.Contains(m.editions(was), e) && laterExposure(e, was) }) {
+			if !slices.Contains(lifts, e) && slices.ContainsFunc(a.rows, func(was *row) bool {
+				return slices.Contains(m.editions(was), e) && (e.Reason == was.Reason || e.Level <= was.Level) && laterEvent(e, was)
+			}) {
 				horizons[r] = earlier(horizons[r], e.at.Add(-time.Millisecond))
 			}
 		}
@@ -124,24 +126,29 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 	}})
 }
 
-// laterExposure reports whether a row of another file begins later for the same reason.
-func laterExposure(e, was *row) bool {
-	return e.list != nil && !sameFile(e, was) && e.Reason == was.Reason && e.from.After(was.from)
+// laterEvent reports whether a row is about a new event: another file begins later, for the same reason
+// or an exposure; or a later row has another reason at the same level, and is no milder exposure.
+func laterEvent(e, was *row) bool {
+	anew := e.list != nil && e.from.After(was.from)
+	if sameFile(e, was) || e.Reason == was.Reason {
+		return anew && !sameFile(e, was)
+	}
+	return e.at.After(was.at) && (anew && slices.Contains(exposures, e.Reason) || e.Level == was.Level && !milderExposure(e, was))
 }
 
 // following are the editions of a row that an appeal against it follows.
 func (m *Model) following(r *row) []*row {
-	return where(m.editions(r), func(e *row) bool { return (e.Reason == r.Reason || e.Level <= r.Level) && !laterExposure(e, r) })
+	return where(m.editions(r), func(e *row) bool { return (e.Reason == r.Reason || e.Level <= r.Level) && !laterEvent(e, r) })
 }
 
 // overtaken reports whether an acceptance, which releases some rows with their horizons, would leave an
-// edition that its appeal follows, or close the reference of a later exposure.
+// edition that its appeal follows, or close the reference of a later event.
 func (m *Model) overtaken(a *appeal, lifts map[*row]time.Time) bool {
 	return slices.ContainsFunc(where(m.rows, m.runs), func(e *row) bool {
 		var closed, ended, isNew bool
 		for l, horizon := range lifts {
 			if slices.Contains(m.editions(e), l) {
-				closed, isNew = closed || l.Level >= e.Level, isNew || laterExposure(e, l)
+				closed, isNew = closed || l.Level >= e.Level, isNew || laterEvent(e, l)
 				ended = ended || l == e || l.Level >= e.Level && m.saw(horizon, e)
 			}
 		}

@@ -120,7 +120,7 @@ func (m *Model) Add(by Hand, n int, people []Person) Answer {
 	for _, p := range people {
 		r := m.newRow(by, p, l.Order)
 		r.n, r.list, r.sender, r.sent = n, l, by.Name, m.recorded()
-		if m.closed(r) {
+		if m.closed(r) || slices.ContainsFunc(m.asListed(r), m.closed) {
 			answer = Refused
 			continue
 		}
@@ -156,12 +156,32 @@ func (m *Model) Drop(by Hand, n int, p Person) Answer {
 // exposures are reasons of one kind, from the mildest.
 var exposures = []string{"spacetime", "secondary_contact", "close_contact"}
 
+func milderExposure(r, than *row) bool {
+	is := slices.Index(exposures, r.Reason)
+	return is >= 0 && is < slices.Index(exposures, than.Reason)
+}
+
+// asListed is a row under the documents whose editions it follows: its own or, where that has none, all of its person.
+func (m *Model) asListed(r *row) (all []*row) {
+	if slices.ContainsFunc(m.editions(r), m.decided) {
+		return []*row{r}
+	}
+	for _, document := range m.documents(r.person) {
+		under := *r
+		under.person, all = document, append(all, &under)
+	}
+	return all
+}
+
 // continued are the rows in force that are about the same event as a new one. A graver kind of
 // exposure is a new event, and so is any other reason or beginning.
 func (m *Model) continued(r *row) []*row {
-	return where(m.editions(r), func(before *row) bool {
-		was, is := slices.Index(exposures, before.Reason), slices.Index(exposures, r.Reason)
-		return !r.Anew && m.newest(before) && !m.released(before) && (before.Reason == r.Reason || is >= 0 && is < was && r.Level <= before.Level)
+	var editions []*row
+	for _, under := range m.asListed(r) {
+		editions = append(editions, m.editions(under)...)
+	}
+	return where(editions, func(before *row) bool {
+		return !r.Anew && m.newest(before) && !m.released(before) && (before.Reason == r.Reason || milderExposure(r, before) && r.Level <= before.Level)
 	})
 }
 
@@ -192,6 +212,15 @@ func (m *Model) news(r *row) bool {
 	})
 }
 
+// reddens reports whether a waiting row would restrict somebody whom tests have freed from the edition
+// before it, whose beginning it has or could not know.
+func (m *Model) reddens(r *row) bool {
+	return m.news(r) && slices.ContainsFunc(where(m.editions(r), m.newest), func(e *row) bool {
+		return m.testedFree(e) && !m.released(e) && (e.Reason == r.Reason || milderExposure(r, e)) &&
+			(e.from.Equal(r.from) || e.list != nil && r.at.Before(m.first(e.list.approved)))
+	})
+}
+
 // ApproveList puts in force the rows of a list that its carrier has. Others never are, unless the other
 // carrier approves them.
 func (m *Model) ApproveList(by Hand, n int) Answer {
@@ -205,6 +234,8 @@ func (m *Model) ApproveList(by Hand, n int) Answer {
 		return Refused
 	case !m.within(7*24, l.at), !slices.ContainsFunc(rows, m.news):
 		return Unspecified
+	case slices.ContainsFunc(rows, m.reddens):
+		return Refused
 	}
 	m.record(&l.approved)
 	for _, r := range rows {

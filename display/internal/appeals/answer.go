@@ -165,7 +165,7 @@ func effectsOf(snap *office.Snapshot, f *displaypb.AppealAnswered, against *disp
 	}
 	if len(named) > 0 {
 		why := &restrictions.Release{Reason: f.Reason, Evidence: evidence, Operator: f.Operator, Approver: f.Approver, Source: f.Source}
-		rows = append(rows, restrictions.ReleaseRow(snap, why, person, named, laterExposures(snap.StateOf(person), against.Restrictions, snap.At)...))
+		rows = append(rows, restrictions.ReleaseRow(snap, why, person, named, laterEvents(snap.StateOf(person), against.Restrictions, snap.At)...))
 	}
 	for _, test := range against.Tests {
 		found, err := snap.PositivesIn(person, test.Tube, test.SampledAt)

@@ -126,7 +126,7 @@ func (a Appeal) against(snap *office.Snapshot) (*displaypb.AppealDetailed, error
 }
 
 // standing is what still stands of the named restrictions: each itself, and what other editions
-// make of it. An edition with another cause and a graver level is a new decision, and so is a later exposure.
+// make of it. An edition with another cause and a graver level is a new decision, and so is a later event.
 func standing(s *rules.State, named []displaypb.ID, now int64) (out []*rules.Held) {
 	all := slices.Concat(s.Held, s.Waiting) // a named row's edition may have been withdrawn since
 	for i := range s.Held {
@@ -135,7 +135,7 @@ func standing(s *rules.State, named []displaypb.ID, now int64) (out []*rules.Hel
 			continue
 		}
 		if slices.ContainsFunc(all, func(was rules.Held) bool {
-			return slices.ContainsFunc(named, was.Is) && (was.ID == h.ID || continues(&h.Fact, &was.Fact) && !laterExposure(s, h, &was))
+			return slices.ContainsFunc(named, was.Is) && (was.ID == h.ID || continues(&h.Fact, &was.Fact) && !laterEvent(s, h, &was))
 		}) {
 			out = append(out, h)
 		}
@@ -143,20 +143,28 @@ func standing(s *rules.State, named []displaypb.ID, now int64) (out []*rules.Hel
 	return out
 }
 
-// laterExposure reports whether a row of another file begins later for the same cause. An
-// edition keeps the beginning of whatever it continues, so this one is about a new event.
-func laterExposure(s *rules.State, h, was *rules.Held) bool {
-	return h.List != displaypb.ID{} && h.List != was.List && h.Fact.Cause == was.Fact.Cause && h.Fact.From > was.Fact.From &&
-		!rowset.SameFile(s.Lists, h.List, was.List)
+// laterEvent reports whether a row that is not of the same file is about a new event. One of a list is
+// if it begins later, for the same cause or an exposure: an edition keeps the beginning of whatever it
+// continues. Any later one is if it has another cause at the same level, other than a milder exposure.
+func laterEvent(s *rules.State, h, was *rules.Held) bool {
+	f, old, listed := &h.Fact, &was.Fact, h.List != displaypb.ID{}
+	if listed && (h.List == was.List || rowset.SameFile(s.Lists, h.List, was.List)) {
+		return false
+	}
+	anew := listed && f.From > old.From
+	if f.Cause == old.Cause {
+		return anew
+	}
+	return f.At > old.At && (anew && decisions.IsExposure(f.Cause) || f.Level == old.Level && !decisions.MilderExposure(f.Cause, old.Cause))
 }
 
-// laterExposures are the restrictions in force that are such to one of the named, and no edition of another.
-func laterExposures(s *rules.State, named []displaypb.ID, now int64) (out []displaypb.ID) {
+// laterEvents are the restrictions in force that are such to one of the named, and no edition of another.
+func laterEvents(s *rules.State, named []displaypb.ID, now int64) (out []displaypb.ID) {
 	all, stands := slices.Concat(s.Held, s.Waiting), standing(s, named, now)
 	for i := range s.Held {
 		h := &s.Held[i]
 		if core.InForce(h, now) && !slices.Contains(stands, h) && slices.ContainsFunc(all, func(was rules.Held) bool {
-			return slices.ContainsFunc(named, was.Is) && continues(&h.Fact, &was.Fact) && laterExposure(s, h, &was)
+			return slices.ContainsFunc(named, was.Is) && continues(&h.Fact, &was.Fact) && laterEvent(s, h, &was)
 		}) {
 			out = append(out, h.ID)
 		}

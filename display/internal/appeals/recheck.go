@@ -12,7 +12,7 @@ import (
 )
 
 // Recheck is an office.Check: the release of an acceptance still ends every restriction that its
-// appeal is against, and no later exposure. Otherwise its person would stay restricted, or be freed unseen.
+// appeal is against, and no later event. Otherwise its person would stay restricted, or be freed unseen.
 func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 	var answer *displaypb.AppealAnswered
 	var released []displaypb.ID
@@ -41,7 +41,7 @@ func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 	for i := range s.Held {
 		h := &s.Held[i]
 		isNew := core.InForce(h, snap.At) && slices.ContainsFunc(s.Held, func(was rules.Held) bool {
-			return slices.ContainsFunc(released, was.Is) && laterExposure(s, h, &was)
+			return slices.ContainsFunc(released, was.Is) && laterEvent(s, h, &was)
 		})
 		closed, ended := reach(s, released, h)
 		if meant := slices.Contains(stands, h); meant && !ended || !meant && isNew && closed {

@@ -161,7 +161,7 @@ func among(names []string, name string) bool {
 
 // approval is the fact that puts a list in force.
 func (s listSource) approval(ctx context.Context, p *proposal, d decision) (*displaypb.ListApproved, error) {
-	return s.cfg.Lists.Approval(ctx, p.list, p.seen, d.by, func(senders []string) error {
+	return s.cfg.Lists.Approval(ctx, p.list, p.seen, d.by, d.visit.Enforced(), func(senders []string) error {
 		if d.visit.Caller != nil && among(senders, d.by) {
 			return refuseOwn(d.visit)
 		}

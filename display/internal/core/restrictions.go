@@ -1,7 +1,6 @@
 package core
 
 import (
-	"slices"
 	"strconv"
 	"time"
 
@@ -57,9 +56,11 @@ func InForce(h *rules.Held, now int64) bool {
 // with that came later.
 func Began(s *rules.State, h *rules.Held) int64 {
 	first := h.Fact.At
-	for _, e := range slices.Concat(s.Held, s.Waiting) {
-		if e.Fact.From == h.Fact.From && decisions.Under(&e.Fact, h.Fact.Source, h.Fact.Reference) {
-			first = min(first, e.Fact.At)
+	for _, rows := range [][]rules.Held{s.Held, s.Waiting} {
+		for i := range rows {
+			if e := &rows[i].Fact; e.From == h.Fact.From && decisions.Under(e, h.Fact.Source, h.Fact.Reference) {
+				first = min(first, e.At)
+			}
 		}
 	}
 	return max(first, h.Fact.From)

@@ -95,20 +95,23 @@ func (s *surveyPass) readRecords(ctx context.Context, snap *office.Snapshot) err
 			for i := range state.Held {
 				state.Held[i].ID = tasks.About(&state, &state.Held[i])
 			}
-			held := slices.DeleteFunc(state.Held, func(h rules.Held) bool {
+			idle := func(h rules.Held) bool {
 				return !core.InForce(&h, s.found.asOf) || core.Elsewhere(h.Fact.Scope, s.Division, "")
-			})
-			homes := make([]string, len(held))
-			for i := range held {
-				homes[i] = roster.Home(v, &held[i])
 			}
+			var homes []string
+			for i := range state.Held { // while the earlier editions are still there
+				if h := &state.Held[i]; !idle(*h) {
+					homes = append(homes, roster.Home(v, &state, h))
+				}
+			}
+			held := slices.DeleteFunc(state.Held, idle)
 			switch {
 			case slices.ContainsFunc(held, func(h rules.Held) bool { return h.Fact.Negatives > 0 || testDays(snap, &h) != nil }):
 				s.pending = append(s.pending, untested{s.after, slices.Clone(held), homes})
 			case len(held) > 0:
 				s.found.take(snap, p, held, homes, nil)
 			case lists.MayRestrict(&state, s.found.asOf): // a gate is told to ask
-				s.found.list(p, roster.Home(v, &state.Waiting[0]))
+				s.found.list(p, roster.Home(v, &state, &state.Waiting[0]))
 			}
 			restricted += min(len(held), 1)
 		})

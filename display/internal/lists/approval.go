@@ -104,7 +104,7 @@ func (h listApprovals) EachPerson(ctx context.Context, list displaypb.ID, after 
 var errRowsChanged = problem.New(rest.CodeRowsDiffer, "the list has changed since you looked at it; nothing was approved",
 	"read its rows again (qianma list rows), then send the approval again, or approve the id that GET /v1/approvals (qianma access waiting) gives it now")
 
-func (h listApprovals) Approval(ctx context.Context, id displaypb.ID, seen approvals.Seen, approver string, allow func([]string) error) (*displaypb.ListApproved, error) {
+func (h listApprovals) Approval(ctx context.Context, id displaypb.ID, seen approvals.Seen, approver string, enforced bool, allow func([]string) error) (*displaypb.ListApproved, error) {
 	f := &displaypb.ListApproved{List: id, Approver: approver, At: h.Now()}
 	list, err := h.list(ctx, id)
 	if err != nil {
@@ -119,6 +119,10 @@ func (h listApprovals) Approval(ctx context.Context, id displaypb.ID, seen appro
 	}
 	if err := allow(c.senders); err != nil {
 		return nil, err
+	}
+	if enforced && c.reddened > 0 {
+		return nil, problem.New(rest.CodeOutdated, "the list would restrict "+rest.People(c.reddened)+" again whom tests have freed from the edition before it; nothing was approved",
+			"refuse it, or have its maker withdraw it, and have the file sent again: they stay free then")
 	}
 	f.Rows, f.At = uint32(c.rows+len(c.kept)), max(f.At, c.last)
 	if !waits(&list) || !rules.TwoPeople(list.Opened.Operator, approver) { // the judge says so

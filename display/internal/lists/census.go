@@ -12,6 +12,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/approvals"
 	"qianma/display/internal/core"
+	"qianma/display/internal/decisions"
 	"qianma/display/internal/roster"
 	"qianma/display/internal/rowset"
 	"qianma/display/rules"
@@ -33,6 +34,7 @@ type census struct {
 	changed, known int // people
 	milder         int
 	testsUnknown   int        // changed people whom tests that are not known may have freed
+	reddened       int        // changed people whom tests have freed from the same event
 	late           int        // people with a row that missed the approval
 	live           rowset.Set // the rows that hold a restriction, and are not withdrawn
 	missing        []identity.Person
@@ -130,6 +132,9 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 			if slices.ContainsFunc(rows, func(h *rules.Held) bool { return mayBeFreed(rec, h, at) }) {
 				c.testsUnknown++
 			}
+			if waits(l) && slices.ContainsFunc(rows, func(row *rules.Held) bool { return reddens(h.Core, rec, row, at) }) {
+				c.reddened++
+			}
 		}
 		return true
 	})
@@ -142,6 +147,30 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 // mayBeFreed reports whether tests that are not known could have ended a restriction.
 func mayBeFreed(rec *roster.Record, h *rules.Held, at int64) bool {
 	return rec.TestsUnknown && h.Fact.Negatives > 0 && ownEnd(h) > at
+}
+
+// reddens reports whether a row that waits would restrict somebody again whom tests have freed from the
+// edition before it. They came after the row was sent, or that edition still waited and gave it no beginning.
+func reddens(c *core.Core, rec *roster.Record, row *rules.Held, at int64) bool {
+	edition, overtaken := previous(&rec.State, row)
+	f := &row.Fact
+	if overtaken || rec.Ends(row) || ownEnd(row) <= at || roster.Freed(f, rec.Tests, at) {
+		return false
+	}
+	var freed bool
+	for _, was := range edition {
+		if restates(f, was) {
+			return false
+		}
+		if was.ReleasedAt != 0 || !roster.Freed(&was.Fact, rec.Tests, at) || f.Cause != was.Fact.Cause && !decisions.MilderExposure(f.Cause, was.Fact.Cause) {
+			continue
+		}
+		if freed = freed || f.From == was.Fact.From; !freed && was.List != (displaypb.ID{}) {
+			a := c.Lists.Find(was.List, true).Approved
+			freed = a != nil && f.At < a.At
+		}
+	}
+	return freed
 }
 
 // decidedAt is the moment for which the effect of a list is told: that of its approval, or now.

@@ -1,7 +1,12 @@
 package lists
 
 import (
+	"math"
+	"slices"
+	"time"
+
 	"qianma/display/displaypb"
+	"qianma/display/internal/core"
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/restrictions"
 	"qianma/display/rules"
@@ -40,6 +45,12 @@ func previous(s *rules.State, row *rules.Held) (edition []*rules.Held, overtaken
 	return edition, overtaken
 }
 
+// lastEdition is the one that a row would replace if it were approved now.
+func lastEdition(s *rules.State, f *displaypb.Restricted) []*rules.Held {
+	edition, _ := previous(s, &rules.Held{Fact: displaypb.Restricted{Source: f.Source, Reference: f.Reference, At: math.MaxInt64}})
+	return edition
+}
+
 // ownEnd is when a restriction ends if no edition replaces it.
 func ownEnd(h *rules.Held) int64 {
 	if h.ShortenedTo != 0 {
@@ -65,14 +76,31 @@ func restates(row *displaypb.Restricted, h *rules.Held) bool {
 	return *same == *row
 }
 
+// contactDay is how far a last contact may lie after the moment of it: a day counts with all of its hours.
+const contactDay = int64(24 * time.Hour / time.Millisecond)
+
+// keepsBeginning reports whether a row states the beginning of an earlier edition beside a contact
+// on a later day. Its table has kept that cell, which says nothing of the contact.
+func keepsBeginning(in *RowInput, f *displaypb.Restricted, s *rules.State) bool {
+	return !in.From.IsZero() && in.contactEnd != 0 && in.LastContact.UnixMilli() > f.From+contactDay &&
+		slices.ContainsFunc(s.Held, func(h rules.Held) bool {
+			return h.Fact.From == f.From && decisions.Under(&h.Fact, f.Source, f.Reference)
+		})
+}
+
+// laterContact reports whether a row tells of a contact that a restriction did not know. No contact
+// is stored, so that is one which its end does not cover, or one on a day after it began.
+func laterContact(in *RowInput, f *displaypb.Restricted, s *rules.State, h *rules.Held) bool {
+	was, contact := &h.Fact, in.LastContact.UnixMilli()
+	return !in.LastContact.IsZero() && contact > was.From && f.From > was.From && f.Until > was.Until &&
+		(in.contactEnd > was.Until || contact > core.Began(s, h)+contactDay)
+}
+
 // continues reports whether a row is about the same event as an earlier restriction. Another
 // beginning, a later contact, a graver exposure and any other cause are new events.
-func continues(in *RowInput, f *displaypb.Restricted, h *rules.Held) bool {
+func continues(in *RowInput, f *displaypb.Restricted, s *rules.State, h *rules.Held) bool {
 	was := &h.Fact
-	switch {
-	case h.ReleasedAt != 0, !in.From.IsZero() && f.From != was.From:
-		return false
-	case !in.LastContact.IsZero() && in.LastContact.UnixMilli() > was.From && f.Until > was.Until && f.From > was.From:
+	if h.ReleasedAt != 0 || !in.From.IsZero() && f.From != was.From || laterContact(in, f, s, h) {
 		return false
 	}
 	return f.Cause == was.Cause || decisions.MilderExposure(f.Cause, was.Cause) && f.Level <= was.Level
@@ -98,10 +126,10 @@ func inherit(in *restrictions.Input, f displaypb.Restricted, h *rules.Held) *dis
 }
 
 // succeed is a row as it follows the previous edition, and the restriction that it continues; nil: none.
-func succeed(in *RowInput, f *displaypb.Restricted, edition []*rules.Held) (next *displaypb.Restricted, continued *rules.Held) {
+func succeed(in *RowInput, f *displaypb.Restricted, s *rules.State, edition []*rules.Held) (next *displaypb.Restricted, continued *rules.Held) {
 	next = f
 	for _, h := range edition {
-		if !continues(in, f, h) {
+		if !continues(in, f, s, h) {
 			continue
 		}
 		one := inherit(&in.Input, *f, h)

@@ -3,7 +3,6 @@ package lists
 import (
 	"cmp"
 	"context"
-	"math"
 	"net/http"
 	"slices"
 	"strings"
@@ -45,6 +44,8 @@ type RowInput struct {
 	LastContact web.Time `json:"last_contact"`
 	// Adds has the row join what is in force under its reference, instead of replacing it.
 	Adds bool `json:"adds"`
+
+	contactEnd int64 // when the rules' time from the last contact is over; 0: none runs from it
 }
 
 // listRows is POST /v1/lists/rows/batch.
@@ -276,10 +277,17 @@ func (b *batch) parse(d *draft) *problem.Problem {
 // place is the row of a draft, and how it stands to what is held about its person.
 func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known standing) {
 	in, f, now := d.in, d.fact, b.snap.At
-	if rec.Closed(f.Source, f.Reference, f.Level) {
+	edition := lastEdition(&rec.State, f)
+	earlier, closed := edition, rec.Closed(f.Source, f.Reference, f.Level)
+	if len(edition) == 0 && len(rec.Joins) > 0 && !closed {
+		earlier, closed = b.underJoined(rec, f)
+	}
+	if closed {
 		return office.Refused(rest.Explain(rest.CodeReferenceClosed)), saysNew
 	}
-	edition, _ := previous(&rec.State, &rules.Held{Fact: displaypb.Restricted{Source: f.Source, Reference: f.Reference, At: math.MaxInt64}})
+	if f.Until > now && keepsBeginning(in, f, &rec.State) {
+		in.From, f.From = web.Time{}, now
+	}
 	var pending []*rules.Held
 	if in.Adds {
 		var bad *problem.Problem
@@ -290,7 +298,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	for _, h := range slices.Concat(edition, pending) {
 		f.At = max(f.At, h.Fact.At+1)
 	}
-	f, continued := succeed(in, f, edition)
+	f, continued := succeed(in, f, &rec.State, earlier)
 	if continued != nil && roster.Freed(&continued.Fact, rec.Tests, now) {
 		f = restated(continued, f)
 	} else if continued != nil && mayBeFreed(rec, continued, now) && core.RestrictionOf(f).Ends != core.RestrictionOf(&continued.Fact).Ends {
@@ -317,7 +325,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		sent := onList[i].Fact
 		sent.Approver = ""
 		f, known = &sent, isOnList
-	} else if continued != nil && !over && restates(f, continued) {
+	} else if len(edition) > 0 && continued != nil && !over && restates(f, continued) {
 		known = isHeld
 	}
 	out = b.h.RowOf(proposedRow(f, d.list.ID, in.Division))
@@ -345,6 +353,27 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		b.first = append(b.first, b.h.contactRow(in, rec.Reader, f.Person, f.Source)...)
 	}
 	return out, known
+}
+
+// underJoined is the last edition of a row's reference under the person's other documents, as if
+// it were under the row's, and whether a release has closed it there. It adds the tests to the record.
+func (b *batch) underJoined(rec *roster.Record, f *displaypb.Restricted) (edition []*rules.Held, closed bool) {
+	if f.Reference == "" {
+		return nil, false
+	}
+	for _, document := range b.snap.Documents(rec.Person)[1:] {
+		s := b.snap.StateOf(document)
+		closed = closed || s.Closed(f.Source, f.Reference, f.Level)
+		for _, h := range lastEdition(s, f) {
+			own := *h
+			own.Fact.Person = f.Person
+			edition = append(edition, &own)
+		}
+	}
+	if slices.ContainsFunc(edition, func(h *rules.Held) bool { return h.Fact.Negatives > 0 }) {
+		rec.Tested = b.h.roster.Tests(b.snap.Context, []identity.Person{rec.Person})[0]
+	}
+	return edition, closed
 }
 
 // pending are a person's rows of the newest other edition that waits, if that would follow the one in force.
@@ -422,7 +451,10 @@ const contactAhead = 24*time.Hour + rules.Skew
 func (in *RowInput) countFromContact(rs *colour.RuleSet, now int64) *problem.Problem {
 	cause, _ := displaypb.ParseCause(in.Reason)
 	_, lasts, stated := rs.For(in.Reason)
-	if in.LastContact.IsZero() || !in.Until.IsZero() || !stated || !decisions.IsExposure(cause) {
+	if in.LastContact.IsZero() || !stated || !decisions.IsExposure(cause) {
+		return nil
+	}
+	if in.contactEnd = in.LastContact.Add(lasts).UnixMilli(); !in.Until.IsZero() {
 		return nil
 	}
 	in.Until.Time = in.LastContact.Add(lasts)

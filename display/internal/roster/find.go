@@ -68,7 +68,7 @@ func (r *Roster) Find(ctx context.Context, f Filter, after identity.Person, limi
 			if !rec.Restricts(h, now) || list != nil && !list.has(rec, h) {
 				continue
 			}
-			if t := traitsOf(rec.Reader, h); f.fits(t) {
+			if t := traitsOf(rec.Reader, &rec.State, h); f.fits(t) {
 				one.Home, one.Fitting = cmp.Or(one.Home, t.home), append(one.Fitting, *h)
 			}
 		}

@@ -131,23 +131,27 @@ func (r *Roster) Tests(ctx context.Context, people []identity.Person) []Tested {
 }
 
 // Home is the division that follows a restricted person up: where the row of the list says that
-// they live, else where they lived when the restriction began, else the office that imposed it.
-// The first application after that can only narrow it, so nobody leaves a worklist by applying again.
-func Home(r machine.Reader, h *rules.Held) string {
+// they live, else where they lived when it began (core.Began), else the office that imposed it.
+func Home(r machine.Reader, s *rules.State, h *rules.Held) string {
 	if h.List != (displaypb.ID{}) {
 		if division := rules.RowDivision(r, h); division != "" {
 			return division
 		}
 	}
+	return HomeAt(r, h.Fact.Person, core.Began(s, h), h.Fact.Source)
+}
+
+// HomeAt is where a person lived at a moment by their application, else a division of the province.
+// The first application after that can only narrow it, so nobody leaves a worklist by applying again.
+func HomeAt(r machine.Reader, p displaypb.Person, at int64, home string) string {
 	var before, after string
-	rules.EachApplication(r, h.Fact.Person, func(c *displaypb.CitizenApplied, _ displaypb.ID) {
-		if c.At <= h.Fact.From {
+	rules.EachApplication(r, p, func(c *displaypb.CitizenApplied, _ displaypb.ID) {
+		if c.At <= at {
 			before = c.Division
 		} else {
 			after = cmp.Or(after, c.Division)
 		}
 	})
-	home := h.Fact.Source
 	if SameProvince(before, home) {
 		home = before
 	}

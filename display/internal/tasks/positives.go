@@ -193,7 +193,7 @@ func (p *positives) taskOf(snap *office.Snapshot, s *pb.Swab, e *code.Evaluation
 			swabbed = listed
 		}
 	}
-	c.Division = roster.Home(v, &rules.Held{Fact: displaypb.Restricted{Person: person, Source: swabbed, From: s.SampledAt}})
+	c.Division = roster.HomeAt(v, person, s.SampledAt, swabbed)
 	c.Due = c.Since + callWithin.Milliseconds()
 	c.stand(t)
 	return c, nil

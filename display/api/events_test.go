@@ -1,0 +1,178 @@
+package api
+
+import (
+	"path"
+	"testing"
+	"time"
+
+	"qianma/cluster/identity"
+	pb "qianma/middle-store/middlestorepb"
+)
+
+const (
+	statedFrom   = `,"from":"2022-03-01T10:00:00Z"`
+	contactToday = `,"last_contact":"2022-03-01T16:00:00Z"` // the end of the day of the first edition
+	byOneTest    = `,"ends_with":{"negatives":1}`
+	longerTerm   = `,"until":"2022-04-01T00:00:00Z"`
+)
+
+// negativeNow gives a person one negative test of their own.
+func (h *house) negativeNow(p identity.Person) {
+	h.stores.know(p, pb.Person{Tubes: []pb.Tube{{Tube: "TUBE1", Pool: 1, Outcome: pb.OutcomeNegative, SampledAt: h.clock.Now().UnixMilli()}}})
+	h.later(time.Hour)
+}
+
+// Goal: a table that keeps its column of beginnings still tells of a new contact.
+func TestALaterContactBesideTheSameBeginningIsANewEvent(t *testing.T) {
+	p := somebody(1)
+	for name, end := range map[string]string{"counted": "", "stated": longerTerm} {
+		again := statedFrom + newContact + end
+		t.Run(name+", behind a cut", func(t *testing.T) {
+			g := newGate(t)
+			other := g.otherCarrier()
+			g.imposes("first", statedFrom, p)
+			exchange(g, other)
+			g.later(48 * time.Hour)
+			other.imposes("second", again, p)
+			other.imposes("third", again+`,"evidence":"bus 7"`, p)
+			g.frees(p)
+			exchange(g, other)
+			wantRestrictions(1, p, g, other)
+		})
+		t.Run(name+", after an appeal", func(t *testing.T) {
+			g := newGate(t)
+			g.imposes("first", statedFrom, p)
+			a := g.appealed(p, "")[0]
+			g.later(48 * time.Hour)
+			g.imposes("second", again, p)
+			g.accepted(a)
+			g.colours("red", p)
+		})
+		t.Run(name+", after a test", func(t *testing.T) {
+			g := newGate(t)
+			g.imposes("first", statedFrom+byOneTest, p)
+			g.later(time.Hour)
+			g.negativeNow(p)
+			g.later(48 * time.Hour)
+			g.imposes("second", again+byOneTest, p)
+			g.colours("red", p)
+			g.says(maker, rowsPath, rowsJSON(g.listOf(`,"upload":"third"`), again+byOneTest, p), `"duplicate":1`)
+		})
+	}
+}
+
+// Goal: a day counts with all of its hours, and is no later contact for that.
+func TestALongerTermBesideTheSameContactReddensNobodyWhoWasFreed(t *testing.T) {
+	for name, same := range map[string]string{
+		"on the day of the list":   contactToday,
+		"with a beginning":         contactToday + statedFrom,
+		"after an early beginning": `,"last_contact":"2022-02-28T16:00:00Z","from":"2022-02-26T00:00:00Z"`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			g, p := newGate(t), somebody(1)
+			g.imposes("first", same+byOneTest, p)
+			g.later(24 * time.Hour)
+			g.negativeNow(p)
+			g.says(maker, rowsPath, rowsJSON(g.listOf(`,"upload":"second"`), same+byOneTest+longerTerm, p), "already_ended")
+		})
+	}
+}
+
+func TestAnEarlyBeginningHidesNobodyFromTheirCounty(t *testing.T) {
+	g := newGate(t)
+	p, _ := g.resident()
+	g.later(time.Hour)
+	_, _, head := g.as(clerkB, "POST", "/v1/lists", `{"reference":"B1","reason":"close_contact"}`)
+	list := path.Base(head.Get("Location"))
+	g.says(clerkB, rowsPath, rowsJSON(list, `,"from":"2022-02-27T00:00:00Z"`, p), taken)
+	g.approveList(approverB, list, 1, oneTaken)
+	g.says(maker, "/v1/restricted?division=520103", "", p.String())
+	g.mustPass("roster")
+	g.says(maker, "/v1/restricted?division=520103", "", p.String())
+	g.surveyed(time.Minute)
+	g.says(maker, "/v1/tasks?division=520103&kind=handover", "", p.String())
+}
+
+// Goal: an appeal ends its row however an edition softens it, and no new event of the same level.
+func TestAnAppealLeavesANewEventOfTheSameLevel(t *testing.T) {
+	for more, want := range map[string]string{
+		`,"reason":"initial_positive"`:                                "red",
+		`,"reason":"initial_positive","adds":true`:                    "red",
+		`,"reason":"confirmed","level":"red"`:                         "red",
+		`,"reason":"secondary_contact","from":"2022-03-03T00:00:00Z"`: "red",
+		`,"reason":"secondary_contact"`:                               "green",
+		`,"reason":"control_zone"`:                                    "green",
+	} {
+		t.Run(more, func(t *testing.T) {
+			g, p := newGate(t), somebody(1)
+			g.imposes("first", "", p)
+			a := g.appealed(p, "")[0]
+			g.later(48 * time.Hour)
+			g.imposes("second", more, p)
+			g.accepted(a)
+			g.colours(want, p)
+		})
+	}
+}
+
+func TestAnEditionUnderAJoinedDocumentFollowsTheOneBefore(t *testing.T) {
+	passport := somebody(1)
+	listed := func(t *testing.T) (*gate, identity.Person) {
+		g := newGate(t)
+		card, _ := g.resident()
+		g.imposes("first", byOneTest, passport)
+		g.mustDecide(first, g.propose("/v1/joins", joinJSON(card, passport)), false)
+		g.later(48 * time.Hour)
+		return g, card
+	}
+	t.Run("released", func(t *testing.T) {
+		g, card := listed(t)
+		g.frees(card)
+		g.says(maker, rowsPath, rowsJSON(g.listOf(`,"upload":"second"`), "", card), "reference_closed")
+	})
+	t.Run("freed by a test", func(t *testing.T) {
+		g, card := listed(t)
+		g.negativeNow(passport)
+		g.says(maker, rowsPath, rowsJSON(g.listOf(`,"upload":"second"`), "", card), "already_ended")
+	})
+	t.Run("its clock", func(t *testing.T) {
+		g, card := listed(t)
+		g.imposes("second", "", card)
+		g.later(19*24*time.Hour + time.Hour)
+		g.colours("green", card, passport)
+	})
+}
+
+// Goal: an edition that tests have overtaken is refused, and the same file again leaves their people free.
+func TestAnEditionThatWaitedReddensNobodyWhoWasFreed(t *testing.T) {
+	const byTwoTests = `,"ends_with":{"negatives":2}`
+	p := somebody(1)
+	for name, waiting := range map[string]func(*gate) (list, more string){
+		"it asks for more tests": func(g *gate) (string, string) {
+			g.imposes("first", byOneTest, p)
+			list := g.sent("second", byTwoTests, p)
+			g.negativeNow(p)
+			return list, byTwoTests
+		},
+		"the first one still waited": func(g *gate) (string, string) {
+			earlier := g.sent("first", byOneTest, p)
+			g.says(maker, rowsPath, rowsJSON(earlier, "", somebody(2)), taken)
+			g.later(time.Hour)
+			g.negativeNow(p)
+			list := g.sent("second", byOneTest, p)
+			g.later(time.Minute)
+			g.approveList(first, earlier, 1, oneTaken)
+			return list, byOneTest
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := newGate(t)
+			list, more := waiting(g)
+			g.approveList(first, list, 1, "proposal_outdated")
+			g.says(maker, "/v1/lists/"+list+"/withdrawal", `{"reason":"outdated"}`, oneTaken)
+			g.later(time.Minute)
+			g.says(maker, rowsPath, rowsJSON(g.listOf(`,"upload":"second"`), more, p), "already_ended")
+			g.colours("green", p)
+		})
+	}
+}
