@@ -47,6 +47,9 @@ func (a *API) rows(r *http.Request, kind nucleicpb.Kind, fromJSON func(s *space,
 			return nil
 		})
 	}
+	if s.untimed {
+		a.dateWithdrawals(s, rows)
+	}
 	return rows, err
 }
 

@@ -75,6 +75,7 @@ func (a *API) resultRow(s *space, m *nucleicpb.Resulted) row {
 	case len(m.Method) > 0 && nucleicpb.NotNucleicAcid(string(m.Method)):
 		return row{Problem: explain(notNucleicAcid)}
 	case m.Status != nucleicpb.StatusFinal:
+		s.untimed = s.untimed || untimed(m)
 		return a.rowIn(s, m.Tube, &nucleicpb.Amended{Result: *m})
 	}
 	return a.rowIn(s, m.Tube, m)

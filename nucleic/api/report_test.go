@@ -65,3 +65,28 @@ func TestEncodedResultsAreJudgedAsJSONOnes(t *testing.T) {
 		}
 	}
 }
+
+// Goal: a batch that is judged again, as it is at the other carrier, keeps what it reports last.
+func TestARepeatTakesBackNothingThatFollowsItsWithdrawal(t *testing.T) {
+	for name, times := range map[string][]any{
+		"no time":           nil,
+		"tested":            {"tested_at", stamp(-2 * time.Hour)},
+		"reported with it":  {"reported_at", stamp(-time.Hour)},
+		"reported after it": {"reported_at", stamp(-time.Minute)},
+	} {
+		for _, earlier := range []bool{false, true} {
+			d := newDoor(t, 1)
+			d.ok("POST", "/v1/registrations", d.registration("TUBE1", 1))
+			if earlier {
+				d.ok("POST", "/v1/results", result("TUBE1", "reported_at", stamp(-90*time.Minute)))
+			}
+			batch := m{"rows": []m{with(m{"tube": "TUBE1", "lab": "lab-1", "status": "withdrawn"}, times...), result("TUBE1", "outcome", "positive")}}
+			for try := range 3 {
+				told := d.ok("POST", "/v1/results/batch", batch)
+				if a := d.ok("GET", "/v1/tubes/TUBE1", nil); a.str("outcome") != "positive" || earlier && told.str("rejected") != "0" {
+					t.Errorf("%s, after a result: %t, try %d: the tube is %s after %s", name, earlier, try, a.str("outcome"), told.body)
+				}
+			}
+		}
+	}
+}

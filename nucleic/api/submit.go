@@ -56,6 +56,8 @@ type space struct {
 	visit *access.Visit // of whoever sends them; nil: not known
 	// asks is the envelope of each command where access is enforced; else it names nobody.
 	asks nucleicpb.Submitted
+	// untimed says that a withdrawal among the commands lacks a time.
+	untimed bool
 }
 
 // spaceOf is the space of a request.

@@ -1,0 +1,48 @@
+package api
+
+import (
+	"slices"
+
+	"qianma/nucleic/nucleicpb"
+	"qianma/nucleic/rules"
+)
+
+// untimed reports whether a report is a withdrawal that the rules complete from what is held.
+func untimed(m *nucleicpb.Resulted) bool {
+	return m.Status == nucleicpb.StatusWithdrawn && (m.TestedAt == 0 || m.ReportedAt == 0)
+}
+
+// dateWithdrawals dates each untimed withdrawal before what later rows report of its test.
+// A repeat of the request finds those rows held, and would otherwise take them back.
+func (a *API) dateWithdrawals(s *space, rows []row) {
+	type subject struct{ tube, lab string }
+	later := map[subject][]*nucleicpb.Resulted{}
+	for i, one := range slices.Backward(rows) {
+		f := new(nucleicpb.Fact)
+		if _, err := f.Decode(nucleicpb.Unwrap(one.Command)); one.Problem != nil || err != nil {
+			continue
+		}
+		m := f.Result()
+		of := subject{string(m.Tube), string(m.Lab)}
+		switch {
+		case m.Status != nucleicpb.StatusWithdrawn:
+			later[of] = append(later[of], m)
+		case untimed(m) && dateBefore(m, later[of]):
+			if rows[i] = a.resultRow(s, m); rules.CheckResulted(m, always) != "" {
+				rows[i] = row{Problem: explain(rules.WithdrawalUnclear)}
+			}
+		}
+	}
+}
+
+// dateBefore reports whether it had to change when the withdrawal was reported.
+func dateBefore(w *nucleicpb.Resulted, reports []*nucleicpb.Resulted) bool {
+	said := w.ReportedAt
+	for _, r := range reports {
+		otherTest := w.TestedAt != 0 && max(w.TestedAt-r.TestedAt, r.TestedAt-w.TestedAt) > nucleicpb.Apart.Milliseconds()
+		if !otherTest && (w.ReportedAt == 0 || w.ReportedAt >= r.ReportedAt) {
+			w.ReportedAt = r.ReportedAt - 1
+		}
+	}
+	return w.ReportedAt != said
+}
