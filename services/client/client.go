@@ -48,7 +48,8 @@ const (
 )
 
 // Do is Try until there is an answer, a refusal that would not pass, or ctx ends. Then the
-// error is that of ctx, joined with the last *Error.
+// error is that of ctx, joined with the last *Error. After a try that may have been done,
+// every error has CodeUnknown, and wraps what ended the call.
 func (c *Client) Do(ctx context.Context, r Request) (*Response, error) {
 	r, err := r.repeatable()
 	if err != nil {
@@ -59,7 +60,7 @@ func (c *Client) Do(ctx context.Context, r Request) (*Response, error) {
 		res, err := c.Try(ctx, r)
 		e, ok := errors.AsType[*Error](err)
 		if !ok || !e.Temporary() {
-			return res, err
+			return res, last.before(err)
 		}
 		last = weightier(last, e)
 		if err := pause(ctx, max(e.RetryAfter, backoff/2+rand.N(backoff/2))); err != nil {
@@ -98,7 +99,7 @@ func (c *Client) try(ctx context.Context, r Request) (*Response, error) {
 		res, err := c.send(ctx, nodes[0], r)
 		e, ok := errors.AsType[*Error](err)
 		if !ok || e.final() {
-			return res, err
+			return res, worst.before(err)
 		}
 		if worst = weightier(worst, e); ctx.Err() != nil {
 			break
@@ -156,7 +157,7 @@ func (c *Client) order(nodes []node) (ask []node, waiting *Error) {
 		f, failed := c.failures[n.url]
 		switch ago := time.Since(f.at); {
 		case failed && ago < f.err.RetryAfter:
-			e := *f.err
+			e := *f.err.undone() // it was another request's
 			e.RetryAfter -= ago
 			waiting = weightier(waiting, &e)
 		case failed && f.demotes():
@@ -177,7 +178,7 @@ func weightier(a, b *Error) *Error {
 		switch {
 		case e == nil:
 			return 0
-		case e.Code == CodeUnknown:
+		case e.unsure():
 			return 4
 		case !e.Temporary() && !e.Foreign():
 			return 3

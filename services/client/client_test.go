@@ -71,6 +71,8 @@ func TestFailover(t *testing.T) {
 		"a rate is not evaded":     {map[string]http.HandlerFunc{"u1": answers(429, `{"code":"rate_exceeded"}`), "u2": ok}, "u1", "rate_exceeded"},
 		"all are dead":             {nil, "u1 u2 m1 m2", CodeUnavailable},
 		"a refusal beside silence": {map[string]http.HandlerFunc{"u2": notFound}, "u1 u2 m1 m2", "not_found"},
+		"a refusal comes too late": {map[string]http.HandlerFunc{"u1": hangs, "u2": answers(409, `{"code":"conflict"}`)}, "u1 u2", CodeUnknown},
+		"a proxy gave up":          {map[string]http.HandlerFunc{"u1": answers(504, "<html>"), "m1": notFound}, "u1 u2 m1 m2", CodeUnknown},
 		"it may have been done":    {map[string]http.HandlerFunc{"u1": hangs, "m1": notFound}, "u1 u2 m1 m2", CodeUnknown},
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -339,6 +341,48 @@ func TestADarkCarrierIsNotWaitedForInEveryBatch(t *testing.T) {
 		}
 		if asked := strings.Join(n.asked, " "); asked != "u1 u2 m1 m1 m1 u1" {
 			t.Errorf("asked %s", asked)
+		}
+	})
+}
+
+func TestWhatEndsALaterRoundHidesNoUnknownOutcome(t *testing.T) {
+	noPass := errors.New("no pass")
+	for status, passErr := range map[int]error{401: nil, 403: nil, 200: noPass} {
+		synctest.Test(t, func(t *testing.T) {
+			n := &network{nodes: map[string]http.HandlerFunc{"u1": hangs}}
+			c := n.client()
+			c.Pass = func(context.Context, *Client) (string, error) {
+				if len(n.asked) == 0 {
+					return "pass", nil
+				}
+				n.nodes["u1"] = answers(status, `{"code":"revoked"}`)
+				return "pass", passErr
+			}
+			_, err := c.Do(t.Context(), write)
+			e, ok := errors.AsType[*Error](err)
+			if !ok || e.Code != CodeUnknown || !errors.Is(err, noPass) && !strings.Contains(e.Message, "revoked") {
+				t.Errorf("%d: %v", status, err)
+			}
+		})
+	}
+}
+
+func TestAWriteThatWasNeverSentIsNotUnknown(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dir := t.TempDir()
+		key := fmt.Sprintf(`{"grant":"g","seed":%q}`, base64.StdEncoding.EncodeToString(make([]byte, ed25519.SeedSize)))
+		if err := os.WriteFile(filepath.Join(dir, "device.key"), []byte(key), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		device := (&network{nodes: map[string]http.HandlerFunc{"u1": hangs}}).client()
+		device.Pass = Device(dir)
+		waits := (&network{nodes: map[string]http.HandlerFunc{"u1": answers(504, `{"code":"unknown_outcome","retry_after_ms":3600000}`)}}).client()
+		_, _ = waits.Try(t.Context(), write)
+		for name, c := range map[string]*Client{"its pass is lost": device, "another was unknown": waits} {
+			_, err := c.Try(t.Context(), write)
+			if e, ok := errors.AsType[*Error](err); !ok || e.Code != CodeUnavailable {
+				t.Errorf("%s: %v", name, err)
+			}
 		}
 	})
 }

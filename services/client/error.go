@@ -34,7 +34,7 @@ type Error struct {
 
 func (e *Error) Error() string { return e.Code + ": " + e.Message }
 
-// Unwrap returns the network's error, if there was one.
+// Unwrap returns the network's error, or the refusal that followed an unknown outcome.
 func (e *Error) Unwrap() error { return e.cause }
 
 // Temporary reports whether the same request may succeed later.
@@ -71,12 +71,48 @@ func (e *Error) final() bool {
 	return e.Code == "rate_exceeded"
 }
 
+// unsure reports whether a write may have been done. e may be nil.
+func (e *Error) unsure() bool { return e != nil && e.Code == CodeUnknown }
+
+// before is the error of a call in which e, which may be nil, came before err. A refusal speaks
+// of its own try alone: it keeps its status and its wait, and leaves the outcome unknown.
+func (e *Error) before(err error) error {
+	then, refused := errors.AsType[*Error](err)
+	if err == nil || !e.unsure() || then.unsure() {
+		return err
+	}
+	both := *e
+	if refused {
+		both = *then
+	}
+	both.Code, both.cause = CodeUnknown, err
+	both.Message = "a try got no answer, and may have been done; the next met " + err.Error()
+	both.Fix = "look whether it was done; if not: " + both.Fix
+	return &both
+}
+
+// undone is the error for a request of which nothing can have been done.
+func (e *Error) undone() *Error {
+	if !e.unsure() {
+		return e
+	}
+	if then, ok := errors.AsType[*Error](e.cause); ok {
+		return then
+	}
+	sure := *e
+	sure.Code, sure.Message, sure.Fix = CodeUnavailable, "the node does not answer", "look for what is down with: qianma status"
+	return &sure
+}
+
 // refusal reads an answer that is no success.
-func refusal(res *Response) *Error {
+func refusal(method string, res *Response) *Error {
 	e := new(Error)
 	if json.Unmarshal(res.Body, e) != nil || e.Code == "" {
 		status := strconv.Itoa(res.Status)
 		*e = Error{Code: foreignPrefix + status, Message: "the answer has status " + status + " and is not one of this system", Fix: "see what listens there"}
+		if method != http.MethodGet && (res.Status == http.StatusBadGateway || res.Status == http.StatusGatewayTimeout) {
+			*e = Error{Code: CodeUnknown, Message: "a proxy got no answer (" + status + "), and it may have been done", Fix: "send the same again"}
+		}
 	}
 	e.Status = res.Status
 	var exact struct {

@@ -5,6 +5,7 @@ import (
 	"crypto/ed25519"
 	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -70,6 +71,9 @@ func (c *Client) Renew(ctx context.Context, dir string) (string, error) {
 		return "", err
 	}
 	res, err := c.try(ctx, r)
+	if e, ok := errors.AsType[*Error](err); ok {
+		return "", e.undone() // a pass that is lost changes nothing
+	}
 	if err != nil {
 		return "", err
 	}

@@ -100,7 +100,7 @@ func Send(ctx context.Context, hc *http.Client, base string, r Request) (*Respon
 		return nil, &Error{Code: "too_large", Message: "the answer has over 64 MiB", Fix: "ask for less at a time", Status: http.StatusRequestEntityTooLarge}
 	}
 	if res.Status >= http.StatusMultipleChoices {
-		return res, refusal(res)
+		return res, refusal(r.Method, res)
 	}
 	return res, nil
 }

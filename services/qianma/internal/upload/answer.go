@@ -67,7 +67,8 @@ func troubleOf(err error) *trouble {
 	if !ok {
 		return &trouble{Code: string(problem.Invalid), Message: err.Error(), Fix: "mend the endpoints", verdict: refusesCaller}
 	}
-	return &trouble{Code: e.Code, Message: e.Message, Fix: e.Fix, after: e.RetryAfter, where: cmp.Or(e.Carrier, "the province"), verdict: judge(e.Status, problem.Code(e.Code))}
+	last, _ := errors.AsType[*client.Error](e.Unwrap()) // a refusal after an unknown outcome
+	return &trouble{Code: e.Code, Message: e.Message, Fix: e.Fix, after: e.RetryAfter, where: cmp.Or(e.Carrier, "the province"), verdict: judge(e.Status, problem.Code(cmp.Or(last, e).Code))}
 }
 
 // judge says what a refusal is about.
