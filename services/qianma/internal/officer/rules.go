@@ -189,6 +189,7 @@ func (c *Client) decide(ctx context.Context, out *term.Output, path string, body
 	if err != nil {
 		return err
 	}
+	defer warnUnshared(out, a)
 	var got struct {
 		Rows []struct{ Code, Message, Fix string }
 	}
