@@ -67,16 +67,29 @@ func (b *browser) decide(form, said string, values ...string) {
 		b.t.Fatal(err)
 	}
 	b.holds(form+" is offered", fmt.Sprintf(`document.querySelector(%q)`, form))
+	eval[bool](b, untilConfirmed)
 	eval[bool](b, fmt.Sprintf(`{
 		const form = document.querySelector(%q);
 		%s.forEach((value, i) => { form.querySelectorAll("input")[i].value = value; });
 		form.requestSubmit();
 		if (form.querySelector(".answer").textContent === ui.t("sure")) form.requestSubmit();
 	} true`, form, texts))
-	// On a slow machine the other carrier may confirm a refusal too late for its answer.
-	b.holds("beside its button "+form+" says "+said,
-		fmt.Sprintf(`[ui.t(%[2]q), dotted(ui.t(%[2]q), ui.t("endUnconfirmed"))].includes(document.querySelector(%[1]q).textContent)`, form+" .answer", said))
+	b.holds("beside its button "+form+" says "+said, fmt.Sprintf(`document.querySelector(%q).textContent === ui.t(%q)`, form+" .answer", said))
 }
+
+// untilConfirmed has the page's next write repeated under its key until the other carrier has
+// confirmed it, which on a slow machine is later than the first answer.
+const untilConfirmed = `{
+	const plain = ask;
+	ask = async (path, o) => {
+		if (!o || !o.key) return plain(path, o);
+		ask = plain;
+		for (;;) {
+			const response = await plain(path, o), receipt = await response.clone().json();
+			if (!(receipt.rows || []).some((row) => row.code === "unconfirmed")) return response;
+		}
+	};
+} true`
 
 // review opens the newest proposal of the inbox, whose rows must have a text.
 func (b *browser) review(text string) {
