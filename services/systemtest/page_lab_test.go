@@ -56,6 +56,11 @@ func (b *browser) lab(w *world) {
 	eval[bool](b, `nav.go("single"); $("oneTube").value = "LAB7-0002"; $("oneStatus").value = "corrected"; $("oneOutcome").value = "negative"; true`)
 	b.holds("a correction is previewed", `previewed ? !$("oneSend").hidden : ($("oneCheck").click(), false)`)
 	b.look("lab-correction")
+	b.holds("a preview does not say that a result is taken and waits", `(() => {
+		const remark = previewed.remark = { code: "awaits_approval", message: "waits" };
+		showSingle();
+		const said = $("onePreview").textContent;
+		return said.includes(ui.t("ifSent")) && !said.includes("已收下") && remarkOf(remark, true) === faultOf(remark) })()`)
 	eval[bool](b, `$("oneOutcome").dispatchEvent(new Event("input", { bubbles: true })); true`)
 	b.holds("an edit ends the preview", `!previewed && $("oneSend").hidden`)
 	b.holds("it is previewed again", `previewed || ($("oneCheck").click(), false)`)

@@ -10,6 +10,12 @@ const outcomeTag = (outcome) => ui.tag(OUTCOME_TONES[outcome] || "", ui.t("outco
 const resultTags = (result) => [outcomeTag(outcomeOf(result)), result.status === "corrected" && [" ", ui.tag("info", ui.t("outcomes.corrected"))]];
 const placeOf = (r) => ui.t("fileLine", r.line) + (r.sheet ? " · " + r.sheet : "");
 
+// remarkOf words a remark on a result. The province answers a check as it would the report, with "taken".
+function remarkOf(remark, sent) {
+  if (remark.code === "tube_unregistered") return ui.t("nobodyInTube");
+  return sent ? faultOf(remark) : ui.t("ifSent") + faultOf(remark).replace(/^已收下，但/, "");
+}
+
 const rowTable = (caption) => ui.table({
   caption: () => ui.t(caption), size: 20, tone: (r) => r.result.outcome === "positive" && "bad",
   columns: [
@@ -17,7 +23,7 @@ const rowTable = (caption) => ui.table({
     { key: "tube", label: () => ui.t("tubeCode"), value: (r) => r.result.tube, cell: (r) => ui.el("span", { class: "unbroken" }, r.result.tube) },
     { key: "outcome", label: () => ui.t("outcome"), value: (r) => outcomeOf(r.result), cell: (r) => resultTags(r.result) },
     { label: () => ui.t("fields.tested_at"), cell: (r) => ui.when(r.result.tested_at) },
-    { label: () => ui.t("remark"), cell: (r) => r.odd && (r.odd.code === "tube_unregistered" ? ui.t("nobodyInTube") : faultOf(r.odd)) },
+    { label: () => ui.t("remark"), cell: (r) => r.odd && remarkOf(r.odd, r.sent) },
   ],
 });
 const oddRows = rowTable("oddRows"), allRows = $("allRows").appendChild(rowTable("allRows"));

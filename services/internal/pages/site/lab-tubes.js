@@ -79,7 +79,7 @@ function showSingle() {
     held && [ui.t("outcomeNow"), outcomeTag(held.outcome)],
     [ui.t("outcomeToSend"), resultTags(result)],
     [ui.t("fields.tested_at"), ui.when(result.tested_at)],
-  ]), remark && ui.notice("warn", "", remark.code === "tube_unregistered" ? ui.t("nobodyInTube") : faultOf(remark)));
+  ]), remark && ui.notice("warn", "", remarkOf(remark, false)));
 }
 
 // checkSingle previews a result. A correction keeps the time of the test that it corrects: tubes are used again.
