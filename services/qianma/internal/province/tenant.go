@@ -291,7 +291,10 @@ func (l Layout) suits(fresh string) error {
 	if was, is := province(l.Parcel()), province(fresh); was != "" && was != is {
 		return problem.New(problem.Conflict, "this host belongs to the province "+was+", not to "+is, "check the addresses in province.yaml")
 	}
-	return l.samePersonKey(fresh)
+	if err := l.samePersonKey(fresh); err != nil {
+		return err
+	}
+	return l.keepsKeys(fresh)
 }
 
 // forget removes former parcels: they hold keys.
