@@ -196,10 +196,11 @@ func (c *proposalCommand) Run(ctx context.Context, out *term.Output) error {
 	return nil
 }
 
-func (f approvalFlags) decide(ctx context.Context, query string, decision map[string]any, told any) error {
+// decide sends a decision, and waits a moment for both carriers to hold it.
+func (f approvalFlags) decide(ctx context.Context, decision map[string]any, told any) error {
 	a, err := f.open(ctx, access.Approver)
 	if err == nil {
-		_, err = a.find(ctx, http.MethodPost, "/v1/approvals"+query, decision, told)
+		_, err = a.find(ctx, http.MethodPost, "/v1/approvals?ack=replicated&wait=2s", decision, told)
 	}
 	return err
 }
@@ -207,7 +208,7 @@ func (f approvalFlags) decide(ctx context.Context, query string, decision map[st
 // end withdraws or refuses a proposal, and says so, or what the province remarks instead.
 func (f approvalFlags) end(ctx context.Context, out *term.Output, done string, decision map[string]any) error {
 	var told client.Receipt
-	if err := f.decide(ctx, "?ack=replicated&wait=2s", decision, &told); err != nil {
+	if err := f.decide(ctx, decision, &told); err != nil {
 		return err
 	}
 	if len(told.Rows) > 0 {
@@ -228,8 +229,13 @@ func (c *approveCommand) Run(ctx context.Context, out *term.Output) error {
 	if c.Withdraw {
 		return c.end(ctx, out, "withdrawn", decision)
 	}
+	var answer client.Response
+	if err := c.decide(ctx, decision, &answer); err != nil {
+		return err
+	}
+	defer province.WarnUnshared(out.Err, &answer)
 	var told client.Receipt
-	if err := c.decide(ctx, "", decision, &told); err != nil {
+	if err := answer.Decode(&told); err != nil {
 		return err
 	}
 	return printApproved(out, told)

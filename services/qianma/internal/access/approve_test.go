@@ -130,3 +130,26 @@ func TestAnUnconfirmedWithdrawalSaysSo(t *testing.T) {
 		}
 	}
 }
+
+func TestAnApprovalThatOneCarrierHoldsSaysSo(t *testing.T) {
+	for receipts, warns := range map[string]bool{
+		`"receipt":{"level":"replicated"}`:                          false,
+		`"receipt":{"level":"committed"}`:                           true,
+		`"receipts":[{"level":"replicated"},{"level":"committed"}]`: true,
+	} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Query().Get("ack") != "replicated" {
+				t.Error("it does not ask for the other carrier")
+			}
+			fmt.Fprintf(w, `{%s,"accepted":1}`, receipts)
+		}))
+		t.Cleanup(server.Close)
+		command := approveCommand{Proposal: "q_1"}
+		command.Endpoint = []string{"unicom/display=" + server.URL}
+		var got, notes strings.Builder
+		err := command.Run(t.Context(), term.New(&got, &notes))
+		if err != nil || !strings.HasPrefix(got.String(), "approved: 1 accepted") || strings.Contains(notes.String(), "only unicom") != warns {
+			t.Errorf("%s: %v after %q and %q", receipts, err, &got, &notes)
+		}
+	}
+}

@@ -29,10 +29,15 @@ func (h *house) ask(ctx context.Context, carrier, method, path string, in, out a
 	return h.askOf(ctx, "", carrier, method, path, in, out)
 }
 
+// askOf decodes the answer into out; a *client.Response gets it whole.
 func (h *house) askOf(ctx context.Context, subsystem, carrier, method, path string, in, out any) error {
 	res, err := h.province.API(carrier, h.timeout, h.as...).Try(ctx, client.Request{Subsystem: subsystem, Method: method, Path: path, Body: in})
 	if err != nil {
 		return err
+	}
+	if whole, ok := out.(*client.Response); ok {
+		*whole = *res
+		return nil
 	}
 	return res.Decode(out)
 }

@@ -5,14 +5,11 @@ package officer
 import (
 	"cmp"
 	"context"
-	"fmt"
-	"slices"
 	"strings"
 	"time"
 
 	"qianma/services/client"
 	"qianma/services/qianma/internal/province"
-	"qianma/services/qianma/internal/term"
 )
 
 // Client asks a province's display nodes.
@@ -52,18 +49,6 @@ type Opening struct {
 
 // both has a write wait until both carriers hold it, as long as that is worth it.
 const both = "?ack=replicated&wait=5s"
-
-// warnUnshared says so where the answer to a decision is not that both carriers hold it.
-func warnUnshared(out *term.Output, a *client.Response) {
-	type receipt struct{ Level string }
-	var got struct {
-		Receipt  receipt
-		Receipts []receipt
-	}
-	if a.Decode(&got) == nil && slices.Contains(append(got.Receipts, got.Receipt), receipt{"committed"}) {
-		fmt.Fprintf(out.Err, "only %s is known to hold this: the other carrier may show the old codes until they are in touch; see qianma status\n", a.Carrier)
-	}
-}
 
 // Open begins a list, or goes on with that of the same upload; carrier is where.
 func (c *Client) Open(ctx context.Context, o Opening) (list, carrier string, err error) {

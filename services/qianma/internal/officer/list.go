@@ -214,7 +214,7 @@ func (c *approveList) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	defer warnUnshared(out, a)
+	defer province.WarnUnshared(out.Err, a)
 	var got struct{ Duplicate int }
 	if err := json.Unmarshal(a.Body, &got); err != nil {
 		return err

@@ -14,6 +14,7 @@ import (
 	"qianma/cluster/moment"
 	"qianma/cluster/problem"
 	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/province"
 	"qianma/services/qianma/internal/term"
 )
 
@@ -189,7 +190,7 @@ func (c *Client) decide(ctx context.Context, out *term.Output, path string, body
 	if err != nil {
 		return err
 	}
-	defer warnUnshared(out, a)
+	defer province.WarnUnshared(out.Err, a)
 	var got struct {
 		Rows []struct{ Code, Message, Fix string }
 	}
