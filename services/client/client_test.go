@@ -217,6 +217,15 @@ func TestARowThatAwaitsApprovalMakesAnError(t *testing.T) {
 	}
 }
 
+func TestAResultThatDoesNotCountMakesAnError(t *testing.T) {
+	for _, code := range []string{"result_superseded", "nothing_withdrawn", "nothing_corrected"} {
+		r := Receipt{Accepted: 1, Rows: []RowOutcome{{Status: "accepted", Code: code, Message: "it is kept", Fix: "compare the times"}}}
+		if got, want := fmt.Sprint(r.Err()), "row 0: "+code+": it is kept; compare the times"; got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
+
 func TestAnAnswerThatIsNoReceiptIsUnknown(t *testing.T) {
 	for _, body := range []string{`<html>`, `{"accepted":1}`, `{"receipt":{"level":"replicated"},"accepted":2}`} {
 		_, err := (&Response{Body: []byte(body)}).Receipt(1)

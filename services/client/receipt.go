@@ -38,14 +38,18 @@ type RowOutcome struct {
 // CodeAwaits is the code of a row that is accepted, and has no effect until somebody approves it.
 const CodeAwaits = "awaits_approval"
 
-// Err names each row that is rejected or awaits approval, from 0, with its reason; nil: there is none.
+// ineffective are the codes of rows that are accepted, and do not do what they were sent for.
+var ineffective = []string{CodeAwaits, "result_superseded", "nothing_withdrawn", "nothing_corrected"}
+
+// Err names each row that is rejected, or is accepted without its effect, as one that awaits
+// approval: from 0, with its reason. nil: there is none.
 func (r Receipt) Err() error {
 	var errs []error
 	if r.Rejected > 0 {
 		errs = append(errs, fmt.Errorf("rows rejected, and not held: %d", r.Rejected))
 	}
 	for _, row := range r.Rows {
-		if row.Status == "rejected" || row.Code == CodeAwaits {
+		if row.Status == "rejected" || slices.Contains(ineffective, row.Code) {
 			errs = append(errs, fmt.Errorf("row %d: %s: %s; %s", row.Row, row.Code, row.Message, row.Fix))
 		}
 	}
