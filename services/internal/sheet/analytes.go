@@ -82,15 +82,15 @@ var (
 	geneLetter     = regexp.MustCompile(`(?:^|[^a-z0-9])(?:n[123]?|e)(?:$|[^a-z0-9/])`)
 	thresholdWords = regexp.MustCompile(`\bc[tq]\b值?|cycle threshold|viral load|循环阈值|循环数|载量`)
 	controlWords   = regexp.MustCompile(`[内內][标標](?:$|[^法])|内参|内控|内源性?(?:对照|基因)|人源|[管看]家基因|内对照|内部对照|内质控|^(?:质控|qc)(?:结果|状态|情况|判定| result| status)$|(?:internal|process(?:ing)?|extraction) (?:control|standard)|rnase ?p|housekeeping|\b(?:gapdh|actin|actb|ic|ipc|spc|rp|rnp|ms2)\b`)
-	otherWords     = regexp.MustCompile(`流感|[甲乙禽]流|合胞|[甲乙丙丁戊]型?肝|肝炎|艾滋|梅毒|结核|登革|猴痘|手足口|百日咳|麻疹|疟|[支衣脲]原体|[杆球真细团]菌|(?:腺|鼻|肠道|诺如|轮状|博卡|偏肺|疱疹|瘤|细胞|eb)病毒|` +
-		`中东呼吸|[尿便]常规|血型|妊娠|` +
+	otherWords     = regexp.MustCompile(`流感|[甲乙禽副]流|肺[支衣]|合胞|[甲乙丙丁戊]型?肝|肝炎|艾滋|梅毒|结核|登革|猴痘|手足口|百日咳|麻疹|疟|[支衣脲]原体|[杆球真细团]菌|(?:腺|鼻|肠道|诺如|轮状|博卡|偏肺|疱疹|瘤|细胞|eb)病毒|` +
+		`[+/] ?(?:mp|adv|inf ?[ab])\b|中东呼吸|[尿便]常规|血型|妊娠|` +
 		`influenza|syncytial|hepatitis|syphilis|tubercul|dengue|pox|pertussis|measles|malaria|plasma pneum|mycoplasma|chlamyd|gonorrh|strep|legionella|` +
 		`(?:adeno|rhino|entero|noro|rota|boca|pneumo|herpes|papilloma|megalo)virus|\b(?:flu ?(?:a|b|ab)?|rsv|mers|hiv|h[abcep]v|hbsag|hcg|ebv|cmv|h[0-9]n[0-9]|229e|oc43|nl63|hku1)\b`)
 	measureWords = regexp.MustCompile(`血常规|[肝肾]功|血糖`)
 	// deniedVirus names SARS-CoV-2 as what is not looked for: "冠状病毒(非新冠)".
 	deniedVirus = regexp.MustCompile(`(?:非|不含|不包[括含]|\b(?:non|not|excluding|except|other than)\b)[- ]?(?:` + virusWords.String() + `)|(?:` + virusWords.String() + `)(?:除外|[以之]外)`)
 	// panelWords tell of further pathogens without naming them. 三重 may count the genes of one.
-	panelWords = regexp.MustCompile(`[二两三四五六七八九十多0-9]联|呼吸道(?:多种)?(?:病原|病毒|多重|[二三四五六七八九十多0-9]+项)|respiratory (?:(?:pathogens?|virus|viral) )?panel`)
+	panelWords = regexp.MustCompile(`[二两三四五六七八九十多0-9]联|等[二两三四五六七八九十多0-9]+[项种]|呼吸道(?:多种)?(?:病原|病毒|多重|[二三四五六七八九十多0-9]+项)|respiratory (?:(?:pathogens?|virus|viral) )?panel`)
 	// examWords are other ways to look for the disease: a scan, a patient's history.
 	examWords = regexp.MustCompile(`[胸肺]部|胸片|[筛排]查[ (-]?ct\)?$|(?:病学|接触|旅居|暴露)史|问卷|\b(?:chest|x-?ray|questionnaire|crp)\b`)
 	// dyeWords are the channel in which a gene is measured.
@@ -101,6 +101,8 @@ var (
 	reasonWords = regexp.MustCompile(`病例|人员|患者|门诊|接触|阳性(?:$|[^对质])|异常`)
 	// rapidWords fit a test for antigen as well as one for nucleic acid.
 	rapidWords = regexp.MustCompile(`(?i)快[检测筛速]|试纸|检测卡|\brapid\b`)
+	// immuneMethod is likely to be one for antigen or antibodies.
+	immuneMethod = regexp.MustCompile(`(?i)免疫|酶免|金标|发光|量子点|试纸|^(?:clia|cmia|lfa)$`)
 	// addition is what a name has in brackets or after an "and".
 	addition = regexp.MustCompile(brackets.String() + `|[及和与+、].*`)
 	// proteinWords name antigen or antibodies without these words.

@@ -185,6 +185,8 @@ type statusColumn struct {
 	raises   bool                      // a yes in it gives a row one of the gravest reasons
 	ownWords bool                      // its words for a class of people may be about the row
 
+	amends func(values []string) bool // it tells why such a row was corrected; may be nil
+
 	numbers *lateNumbers       // nil: documents in it leave no doubt
 	verdict verdict            // of the cell above
 	seen    map[string]verdict // most columns have few words
@@ -230,6 +232,9 @@ func (m *meaning) statusColumn(header string) *statusColumn {
 	if e.foreign.MatchString(h) {
 		c.label.foreign = c.label.foreign || m.kind.Name == "registrations"
 		return c
+	}
+	if m.kind.tested() && whyCorrected.MatchString(h) {
+		c.amends = m.isCorrectedToPositive
 	}
 	c.words = map[string]string{}
 	for _, said := range legend.FindAllStringSubmatch(strings.Join(brackets.FindAllString(plain(header), -1), ""), 10) {
@@ -381,7 +386,7 @@ func (c *statusColumn) takesOut(cell string, values []string) *Reject {
 	case (c.raises && answers[true].MatchString(spaced(cmp.Or(c.words[cell], cell))) || c.ownWords && namesGravest(cell)) && isMild(values[c.reason]):
 		return &Reject{Code: codeInDoubt, Message: fmt.Sprintf("the column %q names a graver reason than the row has", c.header),
 			Fix: "write the row's reason into a column 人员类别, or " + silence(c.header)}
-	case c.verdict == counts, c.cause != "" && c.cause != values[c.reason]:
+	case c.verdict == counts, c.cause != "" && c.cause != values[c.reason], c.amends != nil && c.amends(values):
 		return nil
 	case c.header == "":
 		return c.verdict.reject("a cell without a header", "empty that cell")
@@ -409,6 +414,17 @@ func (m *meaning) isWithdrawal(values []string) bool {
 	}
 	s, err := m.lexicon.status(values[c])
 	return err == nil && s == withdrawn
+}
+
+// whyCorrected heads what was wrong with the report before.
+var whyCorrected = regexp.MustCompile(`(?:[更修订]正|修[改订]|[变更][更改])的?(?:原因|理由|说明|备注)$|^(?:correction|amendment) reason$`)
+
+// isCorrectedToPositive reports whether a row is a correction that frees nobody.
+func (m *meaning) isCorrectedToPositive(values []string) bool {
+	c := m.kind.at("status")
+	s, err := m.lexicon.status(cmp.Or(values[c], m.fixed[c]))
+	outcome, _ := m.lexicon.outcome(values[m.kind.at("outcome")]) // a word that is not known is no positive
+	return err == nil && s == corrected && outcome == "positive"
 }
 
 // firmer is the one of two rejects that settles more: a row that is omitted needs no mending.

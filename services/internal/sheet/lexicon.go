@@ -139,7 +139,7 @@ func (l *lexicon) test(names string) test {
 func (l *lexicon) namesOtherTest(text string) bool {
 	t := l.test(text)
 	if t.class == otherTest {
-		t = l.test(diseasePlace.ReplaceAllString(text, ""))
+		t = l.test(withoutSetting(text))
 	}
 	return t.class == immunoassay || t.class == otherTest && nucleicWords.MatchString(strings.ToLower(text))
 }
@@ -147,8 +147,16 @@ func (l *lexicon) namesOtherTest(text string) bool {
 var (
 	// diseasePlace is named for a disease, and tests its patients for others too.
 	diseasePlace = regexp.MustCompile(`(?:` + otherWords.String() + `)病?(?:(?:防治|防控|专科|研究)(?:医?院|所|中心)|医院|科|病[区房])`)
-	testedWords  = regexp.MustCompile(`检[测验查]|监测|筛查|结果|\b(?:test|result)`)
+	// diseaseSeason is when people were tested, and testedPeople who: neither says for what.
+	diseaseSeason = regexp.MustCompile(`(?:` + otherWords.String() + `)(?:季|(?:高发|流行)[季期])`)
+	testedPeople  = regexp.MustCompile(`^.*(?:病例|人员|患者|门诊)`)
+	testedWords   = regexp.MustCompile(`检[测验查]|监测|筛查|结果|\b(?:test|result)`)
 )
+
+// withoutSetting is a text without the places and seasons that are named for a disease.
+func withoutSetting(text string) string {
+	return diseaseSeason.ReplaceAllString(diseasePlace.ReplaceAllString(strings.ReplaceAll(text, "季度", ""), ""), "")
+}
 
 // titlesOtherTest is namesOtherTest for a title, which needs no method: 甲型流感检测结果.
 func (l *lexicon) titlesOtherTest(text string) bool {
@@ -158,7 +166,7 @@ func (l *lexicon) titlesOtherTest(text string) bool {
 	if l.test(text).class != otherTest {
 		return false
 	}
-	s := diseasePlace.ReplaceAllString(strings.ToLower(text), "")
+	s := withoutSetting(strings.ToLower(text))
 	return otherWords.MatchString(s) && testedWords.MatchString(s) && !reasonWords.MatchString(s)
 }
 

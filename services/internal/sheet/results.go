@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
+	"strings"
 
 	"qianma/nucleic/nucleicpb"
 )
@@ -228,6 +229,8 @@ func (r *resultRows) identify(row *Row) (observation, *Reject) {
 		return o, omittedTest(test{class: immunoassay}, method)
 	case immuno:
 		return o, &Reject{Code: codeUnknownTest, Subject: testName(name), Message: named(name) + " and its method " + named(method) + " do not fit: that is one for antigen or antibodies", Fix: "mend the one that is wrong"}
+	case open && method != "" && immuneMethod.MatchString(method) && !nucleicWords.MatchString(strings.ToLower(method)):
+		return o, &Reject{Code: codeUnknownTest, Message: "the method " + named(method) + " may be one for antigen or antibodies", Fix: "where it is SARS-CoV-2 nucleic acid, write 新冠核酸 in a column 检测项目"}
 	case o.test.class == unidentified, o.test.class == ambiguous:
 		return o, unknownTest(name)
 	case open && o.test.class == unnamed && row.heading != "" && (r.outcome >= 0 || r.table == nil && o.value != ""): // a doubt and no more: it may say why people were tested

@@ -435,3 +435,31 @@ func TestFindingsBesideAConclusionAreWeighedOrPointedOut(t *testing.T) {
 		}
 	}
 }
+
+func TestWhyAPositiveWasCorrectedDoesNotKeepItBack(t *testing.T) {
+	means(t, labTable("结果,报告状态,更正原因", "T1,阳性,已更正,录入错误", "T2,阳性,已更正,原报告作废", "T3,阴性,已更正,录入错误", "T4,阳性,已审核,录入错误"), nil,
+		"T1 positive corrected, T2 positive corrected, row_in_doubt, row_in_doubt")
+}
+
+func TestATitleSaysWhenAndWhoBesideWhat(t *testing.T) {
+	for want, titles := range map[string]string{
+		"T1 positive":  "流感季发热门诊核酸检测结果 流感高发期核酸检测结果 乙肝患者检测结果",
+		"unknown_test": "流感季甲流核酸检测结果 流感季度核酸检测结果 住院患者乙肝检测结果 流感样病例甲型流感检测结果",
+	} {
+		for title := range strings.FieldsSeq(titles) {
+			means(t, title+"\n"+labTable("结果", "T1,阳性"), nil, want)
+		}
+	}
+}
+
+func TestAPanelMayAbbreviateItsPathogens(t *testing.T) {
+	for name := range strings.FieldsSeq("新冠+肺支核酸 新冠/MP核酸 新冠+ADV核酸 新冠/InfA/InfB核酸 新冠/副流核酸 新冠等六项核酸") {
+		means(t, labTable("检测项目,结果", "T1,"+name+",阳性", "T2,"+name+",阴性"), nil, "no_conclusion, T2 negative")
+	}
+}
+
+func TestAMethodLeavesAnOpenNameInDoubt(t *testing.T) {
+	for method := range strings.FieldsSeq("免疫荧光法 金标法 酶免法 试纸条 CLIA 上转发光") {
+		means(t, labTable("检测项目,检测方法,结果", "T1,新冠,"+method+",阴性", "T2,新冠,PCR试纸条法,阴性"), nil, "unknown_test, T2 negative")
+	}
+}

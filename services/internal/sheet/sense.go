@@ -139,7 +139,13 @@ func (m *meaning) senseOf(name, text string, own bool) sense {
 		return sense{level: s.level}
 	case name == "", free, titleLabel.MatchString(h) && !specimenHeader.MatchString(h):
 		s.out, s.contrary = m.titleVerdict(text) != counts && !(free && e.isOfOthers(text)), isContraryRemark(text)
-		s.other = s.other || !free && m.kind.at("tube") >= 0 && m.lexicon.titlesOtherTest(text) && !reasonWords.MatchString(text) && !besideTest.MatchString(text)
+		if !s.other && !free && m.kind.at("tube") >= 0 {
+			subject := text
+			if !m.lexicon.test(text).virus && (!strings.Contains(text, "核酸") || strings.Contains(testedPeople.ReplaceAllString(text, ""), "核酸")) {
+				subject = testedPeople.ReplaceAllString(text, "") // 住院患者乙肝检测结果
+			}
+			s.other = m.lexicon.titlesOtherTest(subject) && !reasonWords.MatchString(subject) && !besideTest.MatchString(subject)
+		}
 		s.reason = cmp.Or(headedReason(text), headedReason(titleSource.ReplaceAllString(text, "")))
 	case text[0] <= '9' || strings.ContainsAny(text, "/、"): // a count or a legend
 	case ownState.MatchString(h), specimenHeader.MatchString(h), asks.MatchString(h), controlWords.MatchString(h), m.isField(name, "status"):
