@@ -136,7 +136,13 @@ func TestOneThatWasAwaySoonAsksAgain(t *testing.T) {
 	w.add(a, "one")
 	manual := b.cfg.Clock.(*clock.Manual)
 	asked := make(chan string)
-	b.cfg.Calls = caller(func(peer string) error { asked <- peer; return errors.New("cut off") })
+	b.cfg.Calls = caller(func(peer string) error {
+		select {
+		case asked <- peer:
+		case <-t.Context().Done(): // the last turn has no listener
+		}
+		return errors.New("cut off")
+	})
 	b.Run()
 	for turn := range 3 {
 		<-asked
