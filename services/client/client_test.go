@@ -68,6 +68,7 @@ func TestFailover(t *testing.T) {
 		"a proxy refuses":          {map[string]http.HandlerFunc{"u1": answers(403, "<html>"), "u2": ok}, "u1 u2", ""},
 		"a node lacks it":          {map[string]http.HandlerFunc{"u1": notFound, "u2": ok}, "u1 u2", ""},
 		"the request is at fault":  {map[string]http.HandlerFunc{"u1": answers(422, `{"code":"invalid"}`), "u2": ok}, "u1", "invalid"},
+		"it is decided already":    {map[string]http.HandlerFunc{"u1": answers(404, `{"code":"not_found","message":"the proposal does not wait any more: wu refused it"}`), "m1": ok}, "u1", "not_found"},
 		"a rate is not evaded":     {map[string]http.HandlerFunc{"u1": answers(429, `{"code":"rate_exceeded"}`), "u2": ok}, "u1", "rate_exceeded"},
 		"all are dead":             {nil, "u1 u2 m1 m2", CodeUnavailable},
 		"a refusal beside silence": {map[string]http.HandlerFunc{"u2": notFound}, "u1 u2 m1 m2", "not_found"},

@@ -59,14 +59,19 @@ const foreignPrefix = "http_"
 // Foreign reports whether the answer was not the province's own.
 func (e *Error) Foreign() bool { return strings.HasPrefix(e.Code, foreignPrefix) }
 
-// final reports whether every other node would answer the same. A node may lack a route, or
-// lag in facts and grants; a caller's rate is not to be evaded at the next one.
+// proposalEnded begins the refusal of a decision about a proposal that is decided already.
+const proposalEnded = "the proposal does not wait any more"
+
+// final reports whether every other node would answer the same, or should. A node may lack a
+// route, or lag in facts and grants; a caller's rate is not to be evaded at the next one.
 func (e *Error) final() bool {
 	switch e.Status {
 	case http.StatusBadRequest, http.StatusConflict, http.StatusRequestEntityTooLarge, http.StatusUnprocessableEntity:
 		return true
 	case http.StatusForbidden:
 		return !e.Foreign()
+	case http.StatusNotFound: // a carrier that has not heard of the first decision would take a second
+		return strings.HasPrefix(e.Message, proposalEnded)
 	}
 	return e.Code == "rate_exceeded"
 }
