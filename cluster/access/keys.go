@@ -165,8 +165,8 @@ func loadSigner(path string) (*signer, error) {
 	return &signer{p.ID, ed25519.NewKeyFromSeed(p.Seed)}, nil
 }
 
-// EnsureIssuer makes a carrier's key if the directory has none. The caller sees to
-// it that nobody else changes keys meanwhile.
+// EnsureIssuer makes a carrier's key if the directory has none that signs. The caller
+// sees to it that nobody else changes keys meanwhile.
 func EnsureIssuer(dir, carrier string, now time.Time) (made bool, err error) {
 	own, err := loadSigner(filepath.Join(dir, IssuerFile(carrier)))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -176,7 +176,7 @@ func EnsureIssuer(dir, carrier string, now time.Time) (made bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	if own != nil && slices.ContainsFunc(list.Keys, func(i *Issuer) bool { return i.ID == own.id && !i.Distrusted }) {
+	if own != nil && slices.ContainsFunc(list.Keys, func(i *Issuer) bool { return i.ID == own.id && !i.Distrusted && i.Retired == nil }) {
 		return false, nil
 	}
 	return true, RotateIssuer(dir, carrier, now, false)

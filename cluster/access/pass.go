@@ -164,6 +164,18 @@ func persons(names []string) (out []identity.Person, ok bool) {
 	return out, true
 }
 
+// Knows reports whether the key that a pass or record names is in the list. It is true of
+// what names no key.
+func (k *Keys) Knows(raw string) bool {
+	token, _, err := parser.ParseUnverified(raw, new(claims))
+	if err != nil {
+		return true
+	}
+	id, _ := token.Header["kid"].(string)
+	_, known := (*k.known.Load())[id]
+	return known || id == ""
+}
+
 // PassEnds is when a pass ends, as it says itself; nothing of it is checked.
 func PassEnds(raw string) (time.Time, error) {
 	var c claims

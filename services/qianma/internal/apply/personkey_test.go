@@ -58,6 +58,27 @@ func TestAnOlderCopyTakesNoKeyAway(t *testing.T) {
 	}
 }
 
+func TestAHalfCopiedKeyReplacesNone(t *testing.T) {
+	host, own := t.TempDir(), t.TempDir()
+	path := filepath.Join(secretsIn(own), access.IssuerFile("unicom"))
+	if err := deliverFrom(t, own, host); err != nil {
+		t.Fatal(err)
+	}
+	retired, err := os.ReadFile(path)
+	if err := errors.Join(err, access.RotateIssuer(secretsIn(own), "unicom", time.Now(), false), os.WriteFile(path, retired, 0o600), deliverFrom(t, own, host)); err != nil {
+		t.Fatal(err)
+	}
+	if now, err := os.ReadFile(path); err != nil || bytes.Equal(now, retired) {
+		t.Errorf("a retired key for passes is delivered to sign: %v", err)
+	}
+	if err := os.WriteFile(filepath.Join(secretsIn(own), "contact.key"), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if err := deliverFrom(t, own, host); !problem.Is(err, problem.Conflict) {
+		t.Errorf("an empty key for names: %v", err)
+	}
+}
+
 func secretsIn(dir string) string { return filepath.Join(dir, "data", "secrets") }
 
 // deliverFrom writes the folders in a directory, and gives a host that of u1.

@@ -8,6 +8,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
+	"qianma/services/qianma/internal/province"
 )
 
 // Records is a piece with lines of grants and revocations. Processes drop a line only when it
@@ -54,6 +55,25 @@ func (t *taker) records(b, last *Backup, lines map[string]bool) error {
 			}
 		}
 		b.Records = append(b.Records, r)
+	}
+	return nil
+}
+
+// signedByKnownKeys refuses a data directory that is older than a rotation. A province restored
+// from its backup could not verify the revocations since, and would let the revoked in.
+func signedByKnownKeys(l province.Layout, lines map[string]bool) error {
+	if len(lines) == 0 {
+		return nil
+	}
+	keys, err := access.OpenKeys(l.Secrets(), "")
+	if err != nil {
+		return err
+	}
+	for line := range lines {
+		if !keys.Knows(strings.TrimSpace(line)) {
+			return problem.New(problem.Conflict, "the province has grants or revocations under a key for passes that this data directory lacks, as an older copy does",
+				"copy the files of secrets/ from a host of each carrier into "+l.Secrets()+", and take the backup again")
+		}
 	}
 	return nil
 }

@@ -160,6 +160,9 @@ func (t *taker) state(ctx context.Context, b, last *Backup) error {
 	if len(silent) > 0 {
 		t.notes = append(t.notes, "what only these hold of grants and audit logs since the backup before is not in this one, because their supervisors are away or of release 0.2: "+province.And(silent))
 	}
+	if err := signedByKnownKeys(l, records); err != nil {
+		return err
+	}
 	if err := t.records(b, last, records); err != nil {
 		return err
 	}

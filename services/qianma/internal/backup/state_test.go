@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"os"
@@ -186,6 +187,23 @@ func TestAnOlderDirectoryReplacesNoKeyForNames(t *testing.T) {
 	check(t, err, os.WriteFile(key, first, 0o600), os.Remove(sealing.OldKeys(key)))
 	if _, err := k.nameKeys(&Backup{NameKeys: after}); !problem.Is(err, problem.Conflict) {
 		t.Errorf("after %q, with %q alone: %v", after, before, err)
+	}
+}
+
+func TestAnOlderDirectoryTakesNoBackupOfNewerRevocations(t *testing.T) {
+	h, _ := makeHome(t, t.TempDir(), province.Wish{Name: "x"})
+	older := province.Layout(t.TempDir())
+	check(t, os.CopyFS(older.Secrets(), os.DirFS(h.Secrets())), access.RotateIssuer(h.Secrets(), "unicom", time.Now(), false))
+	keys, err := access.OpenKeys(h.Secrets(), "unicom")
+	check(t, err)
+	lines := map[string]bool{}
+	for _, key := range keys.List() {
+		head := base64.RawURLEncoding.EncodeToString([]byte(`{"alg":"EdDSA","kid":"` + key.ID + `"}`))
+		lines[head+".e30.\n"] = true
+	}
+	check(t, signedByKnownKeys(h.Layout, lines))
+	if err := signedByKnownKeys(older, lines); !problem.Is(err, problem.Conflict) {
+		t.Errorf("from before the rotation: %v", err)
 	}
 }
 

@@ -1,6 +1,7 @@
 package province
 
 import (
+	"os"
 	"path/filepath"
 	"slices"
 
@@ -25,14 +26,17 @@ func (l Layout) keepsKeys(fresh string) error {
 		return nil
 	}
 	return problem.New(problem.Conflict, "this host has newer keys than the delivery, as from an older copy of the data directory: with it "+And(lost),
-		"copy the files of secrets/ from the hosts into secrets/ of the data directory, and apply again; to restore an older backup here, stop the host and empty "+string(l))
+		"copy the files of secrets/ from a host of each carrier into secrets/ of the data directory, and apply again; to restore an older backup here, stop the host and empty "+string(l))
 }
 
 // losesNameKey is false where a host had no keys for names, or needs them no more.
 func losesNameKey(was, is string) bool {
 	before, none := seal.Load(filepath.Join(was, "contact.key"))
+	if _, err := os.Stat(filepath.Join(is, "contact.key")); none != nil || err != nil {
+		return false
+	}
 	after, err := seal.Load(filepath.Join(is, "contact.key"))
-	return none == nil && err == nil && slices.ContainsFunc(before.Keys(), func(id string) bool { return !slices.Contains(after.Keys(), id) })
+	return err != nil || slices.ContainsFunc(before.Keys(), func(id string) bool { return !slices.Contains(after.Keys(), id) })
 }
 
 // losesIssuer is false for a parcel without issuers, as an earlier release writes it.
