@@ -60,10 +60,10 @@ func settle(ctx context.Context, client *http.Client, holders []Holder, wait tim
 		if r.Equal {
 			return r
 		}
-		if p == nil {
+		if p == nil && len(r.Unreachable) == 0 { // a silent holder may have facts that no other has
 			p = newProof(r.Origins, holders)
 		}
-		if p.see(answers) {
+		if p != nil && p.see(answers) {
 			return p.report()
 		}
 		if time.Now().After(deadline) {

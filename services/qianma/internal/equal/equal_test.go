@@ -49,9 +49,15 @@ func TestVerdicts(t *testing.T) {
 func TestSilenceIsNotEqual(t *testing.T) {
 	gone := holder(t, "gone", "", "nucleic")
 	gone.URL = "http://127.0.0.1:1"
-	got := Check(t.Context(), http.DefaultClient, []Holder{holder(t, "a", marks(``), "nucleic"), gone})
-	if got.Equal || got.Unreachable["gone"] == "" {
-		t.Errorf("%+v", got)
+	some := []Holder{holder(t, "a", marks(``), "nucleic"), gone}
+	for name, got := range map[string]Report{
+		"one round":             Check(t.Context(), http.DefaultClient, some),
+		"waiting":               settle(t.Context(), http.DefaultClient, some, 0),
+		"waiting, none answers": settle(t.Context(), http.DefaultClient, []Holder{gone}, 0),
+	} {
+		if got.Equal || got.Unreachable["gone"] == "" {
+			t.Errorf("%s: %+v", name, got)
+		}
 	}
 }
 

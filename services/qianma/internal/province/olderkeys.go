@@ -26,7 +26,7 @@ func (l Layout) keepsKeys(fresh string) error {
 		return nil
 	}
 	return problem.New(problem.Conflict, "this host has newer keys than the delivery, as from an older copy of the data directory: with it "+And(lost),
-		"copy the files of secrets/ from a host of each carrier into secrets/ of the data directory, and apply again; to restore an older backup here, stop the host and empty "+string(l))
+		"copy the files of secrets/ from a host of each carrier into secrets/ of the data directory, repeat any keys rotate that was run in this copy, and apply again; to restore an older backup here, stop the host and empty "+string(l))
 }
 
 // losesNameKey is false where a host had no keys for names, or needs them no more.
