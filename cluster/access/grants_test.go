@@ -267,6 +267,11 @@ func TestAProcessThatHasNotCaughtUpJudgesWhatItCan(t *testing.T) {
 	}
 	sync.complete = true
 	h.wantFault(lost, fine)
+
+	// All have been asked since this pass was issued: its grant is lost, and so may be a revocation.
+	h.grants.Started = h.clock.Now().Add(time.Second)
+	h.wantFault(h.issue("mobile", Caller{Principal: "gy-003", Roles: RolesOf(Booth), Grant: NewID()}), unjudged)
+	h.wantFault(h.passOf(id), fine)
 }
 
 func TestTheOrderOfRecordsDoesNotMatter(t *testing.T) {

@@ -90,6 +90,9 @@ type Grants struct {
 	// Policy and Sync are set before the first use. A nil Sync has nobody to wait for.
 	Policy Policy
 	Sync   Sync
+	// Started is when the process began to ask the others. The record of a pass from before
+	// that nobody has is lost, and so may be its revocation. Zero: no record is taken for lost.
+	Started time.Time
 
 	keys     *Keys
 	province string
@@ -295,7 +298,7 @@ func (g *Grants) version() uint64 {
 }
 
 // judge says what the records hold against a pass. It is unjudged where one that
-// matters may not have arrived.
+// matters may not have arrived, or waits for a restore.
 func (g *Grants) judge(c *Caller, now time.Time) fault {
 	if g == nil {
 		return fine
@@ -312,7 +315,7 @@ func (g *Grants) judge(c *Caller, now time.Time) fault {
 			return why
 		}
 	}
-	if g.Sync != nil && !g.Sync.Settled() || c.Grant != "" && !held && !g.complete() {
+	if g.Sync != nil && !g.Sync.Settled() || c.Grant != "" && !held && (!g.complete() || c.Issued.Before(g.Started.Truncate(time.Second))) {
 		return unjudged
 	}
 	return fine

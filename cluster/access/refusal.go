@@ -54,7 +54,7 @@ var refusals = [numFaults]*problem.Problem{
 	excluded: problem.New(problem.PassRevoked, "the principal has an earlier grant as operator, sre or auditor, and nobody holds two of these",
 		"ask an operator to revoke one of the grants"),
 	unjudged: problem.New(problem.Unavailable, "this process has not caught up with grants and revocations since it started",
-		"ask another process, or again in a moment").After(time.Second),
+		"ask another process, or again in a moment; if the province has lost the grant, wait for its restore or enrol again").After(time.Second),
 	wrongRole: problem.New(problem.RoleForbidden, "no role of the pass may do this",
 		"see x-roles in /openapi.yaml for who may, and use a pass with such a role"),
 	wrongScope: problem.New(problem.ScopeForbidden, "the pass is not good for the "+scopeNames+" that is named",

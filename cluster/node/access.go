@@ -36,6 +36,7 @@ func (b *Base) openAccess(metrics prometheus.Registerer) error {
 		return fmt.Errorf("the issuers of passes: %w", err)
 	}
 	d.Grants = access.NewGrants(d.Keys, d.Province)
+	d.Grants.Started = b.Clock.Now()
 	if d.Grants.Policy, err = access.ParsePolicy(b.Config.Grants, b.Config.Division); err != nil {
 		return err
 	}
