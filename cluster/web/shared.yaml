@@ -185,6 +185,7 @@ paths:
         - {name: to, in: query, schema: {type: string, default: /}, description: 'the page to come back to, with the pass behind #'}
         - {name: role, in: query, schema: {type: string}, description: 'the role to sign in as, or several with commas of which any will do'}
         - {name: key, in: query, schema: {type: string}, description: 'SHA-256 of the browser''s key, in base64. The page then gets a binding beside the pass, or #refused=CODE'}
+        - {name: from, in: query, schema: {type: string}, description: 'the origin of the page. Another than the provider leads back to is refused with conflict'}
       responses:
         '303': {description: the provider}
         default: {$ref: '#/components/responses/Problem'}

@@ -4,7 +4,9 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"net/http"
+	"net/url"
 	"regexp"
+	"strings"
 
 	"qianma/cluster/access/signin"
 	"qianma/cluster/problem"
@@ -44,6 +46,10 @@ func (d *Desk) browse(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return b.failed(w, err)
 	}
+	// The cookie and the page's key stay with the address where the browser is.
+	if from := r.URL.Query().Get("from"); from != "" && public != "" && !sameOrigin(from, public) {
+		return b.failed(w, problem.New(problem.Conflict, "the identity provider leads back to "+public+" alone", "sign in there, or with a one-time code"))
+	}
 	if public == "" {
 		public = "http://" + r.Host
 		if web.Secure(r) {
@@ -63,6 +69,18 @@ func (d *Desk) browse(w http.ResponseWriter, r *http.Request) error {
 		HttpOnly: true, SameSite: http.SameSiteLaxMode, Secure: public[:min(5, len(public))] == "https",
 	})
 	return redirect(w, address)
+}
+
+// sameOrigin reports whether a browser keeps the same storage for two URLs.
+func sameOrigin(a, b string) bool {
+	origin := func(s string) string {
+		u, err := url.Parse(s)
+		if err != nil {
+			return s
+		}
+		return u.Scheme + "://" + strings.TrimSuffix(strings.ToLower(u.Host), map[string]string{"http": ":80", "https": ":443"}[u.Scheme])
+	}
+	return origin(a) == origin(b)
 }
 
 // redirect sends a browser on. Nobody keeps the answer: it may hold a pass.

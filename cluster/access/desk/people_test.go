@@ -117,3 +117,14 @@ func TestABrowserSignsIn(t *testing.T) {
 		t.Errorf("it is written down: %+v", r.notes)
 	}
 }
+
+func TestAPageAtAnotherAddressIsToldSo(t *testing.T) {
+	r, idp := open(t), signintest.Start(t)
+	r.provider(t.TempDir(), signin.Config{Issuer: idp.URL, Client: "qianma", Public: "https://A.example:443"})
+	for from, want := range map[string]string{"https://a.example": idp.URL, "https://b.example": "/office#refused=conflict"} {
+		q := url.Values{"to": {"/office"}, "from": {from}, "key": {strings.Repeat("A", 43) + "="}}
+		if got := r.send(httptest.NewRequest("GET", "/v1/access/sign-in?"+q.Encode(), nil)).Header.Get("Location"); !strings.HasPrefix(got, want) {
+			t.Errorf("from %s to %q", from, got)
+		}
+	}
+}

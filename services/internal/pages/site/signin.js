@@ -180,7 +180,7 @@ const signIn = {
   async provider() {
     const key = await browserKeys.spare();
     store.set("atProvider", "yes");
-    location.assign("/v1/access/sign-in?" + new URLSearchParams({ to: location.pathname, role: signIn.roles.join(","), key: key.digest }));
+    location.assign("/v1/access/sign-in?" + new URLSearchParams({ to: location.pathname, role: signIn.roles.join(","), key: key.digest, from: location.origin }));
   },
 
   out: () => signIn.remove(signIn.account()).then(() => location.reload()),
