@@ -8,11 +8,13 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"slices"
 	"strconv"
 	"text/tabwriter"
 	"time"
 
 	"qianma/cluster/catalog"
+	"qianma/cluster/topology"
 	"qianma/services/qianma/internal/province"
 )
 
@@ -36,6 +38,11 @@ func (c *Command) Print(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	r := settle(ctx, p.Client(nil), holders(p), c.Wait)
+	if p.Data != "" && r.Equal {
+		if r.Missing, err = missing(province.Layout(p.Data), r); err != nil {
+			return err
+		}
+	}
 	if c.Output == "json" {
 		enc := json.NewEncoder(out)
 		enc.SetIndent("", "  ")
@@ -49,6 +56,24 @@ func (c *Command) Print(ctx context.Context, out io.Writer) error {
 	return err
 }
 
+// missing are the origins of which the province has had more facts, or a restore is to bring more.
+func missing(l province.Layout, r Report) (origins []string, err error) {
+	had, err := topology.HeldBeside(l.Topology()).Facts()
+	var floor map[string]uint64
+	if raw, unread := os.ReadFile(l.Seed().Floor()); unread == nil {
+		err = errors.Join(err, json.Unmarshal(raw, &floor))
+	}
+	for _, counts := range []map[string]uint64{had, floor} {
+		for origin, seq := range counts {
+			if subsystem(origin) != "" && r.Origins[origin].Seq < seq {
+				origins = append(origins, origin)
+			}
+		}
+	}
+	slices.Sort(origins)
+	return slices.Compact(origins), err
+}
+
 // askAgain is how long to rest between two rounds.
 const askAgain = 250 * time.Millisecond
 
@@ -60,7 +85,7 @@ func settle(ctx context.Context, client *http.Client, holders []Holder, wait tim
 		if r.Equal {
 			return r
 		}
-		if p == nil && len(r.Unreachable) == 0 { // a silent holder may have facts that no other has
+		if p == nil && len(r.Unreachable) == 0 && len(holders) > 0 { // a silent holder may have facts that no other has
 			p = newProof(r.Origins, holders)
 		}
 		if p != nil && p.see(answers) {
@@ -92,6 +117,9 @@ func holders(p *province.Province) []Holder {
 func print(out io.Writer, r Report) error {
 	if r.Equal {
 		fmt.Fprintf(out, "equal: %d facts of %d origins, the same at all %d holders\n", r.Facts, len(r.Origins), r.Holders)
+		if len(r.Missing) > 0 {
+			fmt.Fprintf(out, "note: all of them lack facts that the province has had, of %d origins: qianma status says what to do\n", len(r.Missing))
+		}
 		return nil
 	}
 	fmt.Fprintf(out, "not equal: %d differences, %d of %d holders do not answer\n", len(r.Differences), len(r.Unreachable), r.Holders)

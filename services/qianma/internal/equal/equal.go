@@ -50,6 +50,8 @@ type Report struct {
 	Holders     int               `json:"holders"`
 	Differences []Difference      `json:"differences"`
 	Unreachable map[string]string `json:"unreachable"`
+	// Missing are origins of which the data directory knows more facts than any holder has.
+	Missing []string `json:"missing,omitempty"`
 }
 
 // answer is what a process says of itself at GET /v1/marks.
@@ -81,7 +83,7 @@ func check(ctx context.Context, client *http.Client, holders []Holder) (Report, 
 	}
 	wg.Wait()
 	r.compare(holders, answers)
-	r.Equal = len(r.Differences) == 0 && len(r.Unreachable) == 0
+	r.Equal = len(holders) > 0 && len(r.Differences) == 0 && len(r.Unreachable) == 0
 	return r, answers
 }
 

@@ -61,6 +61,12 @@ func TestSilenceIsNotEqual(t *testing.T) {
 	}
 }
 
+func TestNobodyIsNotEqual(t *testing.T) {
+	if got := settle(t.Context(), http.DefaultClient, nil, 0); got.Equal {
+		t.Errorf("%+v", got)
+	}
+}
+
 // An origin that has no facts yet is held in full by who never heard of it.
 func TestAnEmptyOriginIsHeldByAll(t *testing.T) {
 	got := Check(t.Context(), http.DefaultClient, []Holder{
