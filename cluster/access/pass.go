@@ -176,6 +176,13 @@ func (k *Keys) Knows(raw string) bool {
 	return known || id == ""
 }
 
+// Signed reports whether a pass is of the key that signs here.
+func (k *Keys) Signed(raw string) bool {
+	by, why := k.open(raw, passType, new(claims))
+	own := k.own.Load()
+	return why == fine && own != nil && by.ID == own.id
+}
+
 // PassEnds is when a pass ends, as it says itself; nothing of it is checked.
 func PassEnds(raw string) (time.Time, error) {
 	var c claims

@@ -50,7 +50,8 @@ type answer struct {
 	control.Host
 	clockOff time.Duration
 	states   []control.Process
-	manifest province.Manifest // nil: its supervisor does not tell
+	manifest province.Manifest      // nil: its supervisor does not tell
+	keys     *province.Fingerprints // likewise
 }
 
 func (d *draft) answer(h province.Host) (answer, bool) {
@@ -96,6 +97,11 @@ func (s Source) draft(ctx context.Context, f *inventory.File, o options) (*draft
 	d.site = d.wanted(l.Restoring())
 	if d.home, err = province.DraftSite(s.Data, d.site); err != nil {
 		return nil, err
+	}
+	if !o.folders {
+		if err := d.current(ctx, l); err != nil {
+			return nil, err
+		}
 	}
 	if f.Access == "" && l.Restoring() && d.home.Plan.Access != string(access.Enforce) {
 		d.notes = append(d.notes, "the restored province lets everybody in, since its access is only observed: write access: enforce into the file to change that")
@@ -155,12 +161,12 @@ func (d *draft) ask(ctx context.Context, l province.Layout) {
 				return
 			}
 			a := answer{Host: host, clockOff: time.Until(host.Time)}
-			if r, err := c.Processes(ctx, control.Selector{}); err == nil {
-				a.states = r.Processes
+			r, err := c.Processes(ctx, control.Selector{})
+			if err != nil {
+				return // half an answer would pass for a host on which all is well
 			}
-			if c.Manifest(ctx, &a.manifest) != nil {
-				a.manifest = nil
-			}
+			has := fleet.Ask(ctx, h, c)
+			a.states, a.manifest, a.keys = r.Processes, has.Manifest, has.Keys
 			mu.Lock()
 			defer mu.Unlock()
 			d.answers[machineOf(h)] = a

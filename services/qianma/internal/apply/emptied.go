@@ -22,7 +22,7 @@ func (j *job) held() topology.Held { return topology.HeldBeside(province.Layout(
 // noteHeld keeps on this machine that the province has run and what it has held, which
 // outlasts the hosts' disks.
 func (j *job) noteHeld(r status.Report) error {
-	return j.held().Note(slices.Collect(maps.Keys(r.Expected()))...)
+	return province.Layout(j.Data).NoteHeld(slices.Collect(maps.Keys(r.Expected()))...)
 }
 
 // refuseEmptied refuses to install a province that has run on hosts of which none has its data:

@@ -67,5 +67,5 @@ func (j *job) write() error {
 			}
 		}
 	}
-	return nil
+	return home.ShareHeld()
 }

@@ -21,10 +21,16 @@ if [ -z "${QIANMA:-}" ] && [ "$(id -u)" = 0 ] && [ -d /run/systemd/system ]; the
 if [ "$service" ] && [ ! -d "$data/parcels" ]; then
 	for file in "$data"/*; do
 		case ${file##*/} in
-		'*' | lost+found | logs | restored) ;;
+		'*' | lost+found | logs | restored | held) ;;
 		*) fail "$data holds files of somebody else, such as $file: name an empty folder in province.yaml" ;;
 		esac
 	done
+fi
+
+# An empty disk learns that the province has had facts: without them it shows nobody as green.
+if [ -d "$here/held" ] && [ ! -d "$data/parcels" ]; then
+	mkdir -p "$data"
+	cp -R "$here/held" "$data/"
 fi
 
 installed=

@@ -40,6 +40,9 @@ func (c *Restore) replaceLost(ctx context.Context, out *term.Output, w *world.Wo
 			return err
 		}
 	}
+	if err := province.Layout(c.Data).ShareHeld(); err != nil {
+		return err
+	}
 	calls := w.Calls()
 	defer calls.Close()
 	var untold []string

@@ -150,6 +150,9 @@ func (c *Restore) Run(ctx context.Context, out *term.Output) error {
 	if err := b.checkFloor(l.Seed()); err != nil {
 		return err
 	}
+	if _, err := current(ctx, l); err != nil {
+		return err
+	}
 	w, err := world.Open(c.Data)
 	if err != nil {
 		return err
@@ -162,6 +165,9 @@ func (c *Restore) Run(ctx context.Context, out *term.Output) error {
 	}
 	if err := c.replaceLost(ctx, out, w, b.Backup); err != nil {
 		return err
+	}
+	if c.Subsystem == "" {
+		_ = b.handRecords(ctx, w) // revocations do not wait for the facts; finish hands them again, and reports
 	}
 	if err := c.restore(ctx, out, w, f, b.Backup, b.id); err != nil || c.Subsystem != "" {
 		return err

@@ -283,9 +283,7 @@ func (o *opened) finish(ctx context.Context, out *term.Output, w *world.World) e
 		out.Println("note: " + d)
 	}
 	if names := o.otherSecrets(l); len(names) > 0 {
-		out.Println("note: these secrets are not the backup's, and stay as they are: " + province.And(names) +
-			"\n  if this directory is older than the backup, names sealed since cannot be read and keys distrusted since count again:" +
-			"\n  restore into an empty directory, and copy them from its secrets/")
+		out.Println("note: these secrets are not the backup's, and stay as they are: " + province.And(names))
 	}
 	from, err := openFiles(l)
 	if err != nil {
@@ -304,6 +302,9 @@ func (o *opened) finish(ctx context.Context, out *term.Output, w *world.World) e
 			return err
 		}
 		out.Println("note: " + log.Process + " does not have an audit log of the backup, so searches miss it: it is in " + dir)
+	}
+	if err := o.keysKept(l); err != nil {
+		return err
 	}
 	// Processes that began with the seed have all records that count. For others a revocation
 	// that is not taken is one that was not restored.

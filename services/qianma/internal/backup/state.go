@@ -133,7 +133,7 @@ func (t *taker) state(ctx context.Context, b, last *Backup) error {
 		return err
 	}
 	s := settings{Witnessed: map[string][]byte{}}
-	if s.Plan, err = l.ReadPlan(); err != nil {
+	if s.Plan, err = t.plan(); err != nil {
 		return err
 	}
 	// All marks before any log: a mark of entries that the backup lacks would show them as removed.

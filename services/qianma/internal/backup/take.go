@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -17,6 +18,8 @@ import (
 	"qianma/cluster/member"
 	"qianma/cluster/problem"
 	sealing "qianma/cluster/seal"
+	"qianma/services/client"
+	"qianma/services/qianma/internal/fleet"
 	"qianma/services/qianma/internal/province"
 	"qianma/services/qianma/internal/term"
 )
@@ -53,6 +56,10 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	defer lock.Close()
+	hosts, err := current(ctx, province.Layout(c.Data))
+	if err != nil {
+		return err
+	}
 	w, err := world.Open(c.Data)
 	if err != nil {
 		return err
@@ -69,7 +76,7 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	if made {
 		out.Println("the key that opens backups was made: " + KeyFile(province.Layout(c.Data)) + "\n  keep a copy of it in a safe, apart from the backups: without it nobody can read them")
 	}
-	t := &taker{f: f, w: w, to: to}
+	t := &taker{f: f, w: w, to: to, hosts: hosts}
 	b, err := t.take(ctx)
 	if err != nil {
 		return err
@@ -82,8 +89,15 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	for _, note := range t.notes {
 		out.Println("note: " + note)
 	}
+	if err := t.unheard(); err != nil {
+		return err
+	}
 	unreported := c.report(takenMetric, b) // which must not keep old backups from going
 	if c.Keep == 0 {
+		return unreported
+	}
+	if t.doubted {
+		out.Println("note: --keep removes nothing meanwhile: earlier backups may have what this one lacks")
 		return unreported
 	}
 	p, err := f.prune(c.Keep)
@@ -131,6 +145,9 @@ type taker struct {
 	fresh uint64   // facts that no backup had
 	reuse stock    // pieces of the last backup that this one may build on
 	notes []string // for whoever takes it
+
+	hosts   []fleet.Holding // nil: one machine
+	doubted bool            // earlier backups may have what this one lacks
 }
 
 // Sizes of pieces: one is closed when it is full, and one that is small is written
@@ -166,6 +183,10 @@ func (t *taker) take(ctx context.Context) (*Backup, error) {
 	if err != nil {
 		return nil, err
 	}
+	t.compareHosts()
+	if err := t.noteHeld(found); err != nil {
+		t.notes = append(t.notes, "the hosts' folders were not told what the province holds: "+err.Error())
+	}
 	for _, s := range t.w.Topology.Replicated() {
 		b.Shards[s] = t.w.Topology.ShardsOf(s)
 	}
@@ -178,6 +199,9 @@ func (t *taker) take(ctx context.Context) (*Backup, error) {
 		if b.Origins[name], err = t.chain(ctx, name, last.Origins[name], h); err != nil {
 			return nil, fmt.Errorf("facts of %s: %w", name, err)
 		}
+	}
+	if err := t.compareHeld(b); err != nil {
+		return nil, err
 	}
 	return b, t.state(ctx, b, last)
 }
@@ -264,7 +288,7 @@ func (t *taker) nameKeys(last *Backup) ([]string, error) {
 	ids := ring.Keys()
 	if slices.ContainsFunc(last.NameKeys, func(id string) bool { return !slices.Contains(ids, id) }) {
 		return nil, problem.New(problem.Conflict, "the last backup has a key for names that this data directory lacks",
-			"restore it into an empty directory, and copy "+nameKey+" and "+province.OldNames+" from its secrets/; or begin a new folder, and keep this one")
+			"restore it into an empty directory, and copy "+nameKey+" and "+province.OldNames+" from its secrets/")
 	}
 	return ids, nil
 }
@@ -283,9 +307,13 @@ func (t *taker) survey(ctx context.Context) (map[string]holders, error) {
 	found := map[string]holders{}
 	for _, s := range t.w.Topology.Replicated() {
 		answered := map[string]bool{} // by carrier
+		var refused *client.Error
 		for _, p := range t.w.Topology.Select("", s) {
 			m, err := t.w.Marks(ctx, p.Name)
 			if err != nil {
+				if e, ok := errors.AsType[*client.Error](err); ok && (e.Status == http.StatusUnauthorized || e.Status == http.StatusForbidden) {
+					refused = e
+				}
 				continue
 			}
 			answered[p.Carrier] = true
@@ -299,6 +327,9 @@ func (t *taker) survey(ctx context.Context) (map[string]holders, error) {
 				}
 				found[o] = h
 			}
+		}
+		if len(answered) == 0 && refused != nil {
+			return nil, problem.New(problem.Conflict, "the processes of "+s+" refuse the pass of this data directory: "+refused.Error(), "if keys were rotated here, run qianma apply; else name the current directory with --data")
 		}
 		if len(answered) == 0 {
 			return nil, problem.New(problem.Unavailable, "no process of "+s+" answers: a backup would lack its facts", "start it, then take the backup again")

@@ -45,6 +45,12 @@ func (c *Client) Manifest(ctx context.Context, into any) error {
 	return c.call(ctx, http.MethodGet, "/parcel", nil, into)
 }
 
+// Keys reads into province.Fingerprints which keys the host was delivered last. A supervisor
+// of an earlier release has no such answer.
+func (c *Client) Keys(ctx context.Context, into any) error {
+	return c.call(ctx, http.MethodGet, "/keys", nil, into)
+}
+
 // Finding is what a look at a machine found.
 type Finding struct {
 	Check string `json:"check"` // disk, clock, ports…

@@ -18,6 +18,7 @@ import (
 	"qianma/cluster/seal"
 	"qianma/services/client"
 	"qianma/services/qianma/internal/apply"
+	"qianma/services/qianma/internal/fleet"
 	"qianma/services/qianma/internal/province"
 	"qianma/services/qianma/internal/term"
 	"qianma/services/qianma/internal/upload"
@@ -90,8 +91,12 @@ func (c *rotateCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
+	hosts, err := fleet.Current(ctx, k.Layout)
+	if err != nil {
+		return err
+	}
 	if c.Names {
-		return k.Locked(func() error { return rotateRings(k.Secrets(), out) })
+		return k.Locked(func() error { return rotateRings(k.Secrets(), hosts != nil, out) })
 	}
 	for _, carrier := range province.Carriers {
 		if c.Carrier == "" || c.Carrier == carrier {
@@ -162,7 +167,7 @@ func accepts(ctx context.Context, api *client.Client, subsystem string) bool {
 	return ctx.Err() == nil && (self.Principal != "" || err != nil && !problem.Is(err, problem.PassIssuer))
 }
 
-func rotateRings(secrets string, out *term.Output) error {
+func rotateRings(secrets string, onHosts bool, out *term.Output) error {
 	for _, r := range rings {
 		err := seal.Rotate(filepath.Join(secrets, r.file))
 		if errors.Is(err, fs.ErrNotExist) {
@@ -170,6 +175,10 @@ func rotateRings(secrets string, out *term.Output) error {
 		}
 		if err != nil {
 			return err
+		}
+		if onHosts && r.file != upload.KeyFile {
+			out.Println("there is a new key for " + r.what + ", and hosts seal with the old one until they get it: run qianma apply")
+			continue
 		}
 		out.Println(r.what + " are sealed with a new key; older keys open what they sealed")
 	}

@@ -27,8 +27,8 @@ func (k Keeper) issuers() (done []string, err error) {
 	return done, k.passes(now, fresh)
 }
 
-// passes writes those that are missing or have less than half of their time left. all
-// makes every one anew.
+// passes writes those that are missing, have less than half of their time left, or bear another
+// key than the one that signs. all makes every one anew.
 func (k Keeper) passes(now time.Time, all bool) error {
 	dir := filepath.Join(k.Secrets(), access.PassesDir)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
@@ -38,18 +38,16 @@ func (k Keeper) passes(now time.Time, all bool) error {
 	if err != nil {
 		return err
 	}
-	var keys *access.Keys
+	keys, err := access.OpenKeys(k.Secrets(), Carriers[0])
+	if err != nil {
+		return err
+	}
 	for _, r := range access.AllRoles() {
 		path := access.PassFile(string(k.Layout), r)
 		life := access.RolesOf(r).Life()
-		if raw, err := os.ReadFile(path); err == nil && !all {
+		if raw, err := os.ReadFile(path); err == nil && !all && keys.Signed(string(raw)) {
 			if ends, err := access.PassEnds(string(raw)); err == nil && ends.Sub(now) > life/2 && ends.Sub(now) <= life {
 				continue
-			}
-		}
-		if keys == nil {
-			if keys, err = access.OpenKeys(k.Secrets(), Carriers[0]); err != nil {
-				return err
 			}
 		}
 		c := access.Caller{Principal: access.LocalPrincipal(r), Roles: access.RolesOf(r)}

@@ -30,3 +30,15 @@ func TestPrometheusHasAPassAllYear(t *testing.T) {
 		}
 	}
 }
+
+func TestPassesFollowKeysThatWereCopiedIn(t *testing.T) {
+	h := open(t, t.TempDir(), Wish{})
+	defer h.Close()
+	must(t, access.RotateIssuer(h.Secrets(), Carriers[0], time.Now(), true))
+	must(t, h.keeper().passes(time.Now(), false))
+	keys, err := access.OpenKeys(h.Secrets(), Carriers[0])
+	must(t, err)
+	if raw, err := os.ReadFile(filepath.Join(h.Monitoring(), "metrics.pass")); err != nil || !keys.Signed(string(raw)) {
+		t.Errorf("the pass bears the distrusted key: %v", err)
+	}
+}

@@ -23,9 +23,16 @@ type File struct {
 // settingsFiles are the names of the files that hold settings.
 var settingsFiles = []string{Layout("").Plan(), Layout("").HostFile(), Layout("").Topology(), "config.json"}
 
-func (m Manifest) add(name string, raw []byte) {
+// Holds reports whether these are the file's contents.
+func (f File) Holds(raw []byte) bool { return f.Digest == digestOf(raw) }
+
+func digestOf(raw []byte) string {
 	sum := sha256.Sum256(raw)
-	f := File{Digest: hex.EncodeToString(sum[:16])}
+	return hex.EncodeToString(sum[:16])
+}
+
+func (m Manifest) add(name string, raw []byte) {
+	f := File{Digest: digestOf(raw)}
 	if slices.Contains(settingsFiles, filepath.Base(name)) && json.Valid(raw) {
 		f.Settings = raw
 	}

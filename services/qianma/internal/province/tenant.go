@@ -289,12 +289,9 @@ func (l Layout) suits(fresh string) error {
 		return t.Province
 	}
 	if was, is := province(l.Parcel()), province(fresh); was != "" && was != is {
-		return problem.New(problem.Conflict, "this host belongs to the province "+was+", not to "+is, "check the addresses in province.yaml")
+		return problem.New(problem.Conflict, "host "+now.Name+" belongs to the province "+was+", not to "+is, "check the addresses in province.yaml")
 	}
-	if err := l.samePersonKey(fresh); err != nil {
-		return err
-	}
-	return l.keepsKeys(fresh)
+	return l.keepsKeys(now, Layout(fresh))
 }
 
 // forget removes former parcels: they hold keys.

@@ -4,11 +4,13 @@
 package renew
 
 import (
+	"context"
 	"time"
 
 	"qianma/cluster/pki"
 	"qianma/cluster/problem"
 	"qianma/display/token"
+	"qianma/services/qianma/internal/fleet"
 	"qianma/services/qianma/internal/province"
 	"qianma/services/qianma/internal/term"
 )
@@ -22,8 +24,12 @@ type Command struct {
 }
 
 // Run renews what is due, and what was asked for.
-func (c *Command) Run(out *term.Output) error {
+func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	k, t, err := province.OpenKeeper(c.Data)
+	if err != nil {
+		return err
+	}
+	hosts, err := fleet.Current(ctx, k.Layout)
 	if err != nil {
 		return err
 	}
@@ -37,6 +43,9 @@ func (c *Command) Run(out *term.Output) error {
 	}
 	if len(done) == 0 && err == nil {
 		out.Println("nothing else is due; qianma status says what ends when")
+	}
+	if hosts != nil && (len(done) > 0 || c.TokenKeys || c.Authority != "") {
+		out.Println("hosts go on with what they have until: qianma apply")
 	}
 	return err
 }

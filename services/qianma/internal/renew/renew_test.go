@@ -32,7 +32,7 @@ func home(t *testing.T) (dir, cert string) {
 func run(t *testing.T, c Command) (string, error) {
 	t.Helper()
 	var b bytes.Buffer
-	err := c.Run(term.New(&b, &b))
+	err := c.Run(t.Context(), term.New(&b, &b))
 	return b.String(), err
 }
 

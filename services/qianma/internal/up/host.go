@@ -357,6 +357,10 @@ func (d *desk) handler() http.Handler {
 		m, err := province.ReadManifest(d.t.Layout.Parcel())
 		supervise.Answer(w, m, err)
 	})
+	mux.HandleFunc("GET /keys", func(w http.ResponseWriter, _ *http.Request) {
+		f, err := province.Layout(d.t.Layout.Parcel()).Fingerprints()
+		supervise.Answer(w, f, err)
+	})
 	mux.HandleFunc("DELETE /parcel", func(w http.ResponseWriter, _ *http.Request) {
 		err := os.Remove(d.t.Layout.Parcel())
 		supervise.Answer(w, struct{}{}, err)

@@ -1,0 +1,147 @@
+package backup
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"qianma/cluster/problem"
+	"qianma/cluster/topology"
+	"qianma/services/qianma/internal/fleet"
+	"qianma/services/qianma/internal/province"
+)
+
+// current refuses a data directory that lacks keys of its hosts, and returns what they hold.
+func current(ctx context.Context, l province.Layout) ([]fleet.Holding, error) {
+	hosts, err := fleet.Current(ctx, l)
+	if err == nil && hosts != nil {
+		_ = province.PassesIn(string(l)).Fresh() // keys may have been copied in; a pass that is refused is reported then
+	}
+	return hosts, err
+}
+
+// doubt notes why a backup may lack what earlier ones have, which then all stay.
+func (t *taker) doubt(why string) {
+	t.notes, t.doubted = append(t.notes, why), true
+}
+
+// compareHosts notes where the directory is not known to be what the hosts run.
+func (t *taker) compareHosts() {
+	l := province.Layout(t.w.Data)
+	var untold, unknown, other []string
+	for _, h := range t.hosts {
+		if h.Keys == nil {
+			untold = append(untold, h.Name)
+		}
+		var there topology.Topology
+		_ = json.Unmarshal(h.Manifest[province.Layout("").Topology()].Settings, &there) // a silent host lists nobody
+		for _, p := range nodes(&there) {
+			if _, known := t.w.Topology.Find(p.Name); !known {
+				unknown = append(unknown, p.Name)
+			}
+		}
+		for name, f := range h.Manifest {
+			if dir, base := path.Split(name); dir == "secrets/" && !province.Fingerprinted(base) {
+				if raw, err := os.ReadFile(filepath.Join(l.Secrets(), base)); err != nil || !f.Holds(raw) {
+					other = append(other, base)
+				}
+			}
+		}
+	}
+	all := func(names []string) string { slices.Sort(names); return province.And(slices.Compact(names)) }
+	if len(untold) > 0 {
+		t.doubt("this directory's keys were not compared with those of " + all(untold) + ", whose supervisors are away or of an earlier release")
+	}
+	if len(unknown) > 0 {
+		t.doubt("hosts list " + all(unknown) + ", which this directory does not have, so their audit logs are not in this backup: see qianma plan")
+	}
+	if len(other) > 0 {
+		t.doubt("hosts have another " + all(other) + " than this directory and this backup: see qianma plan")
+	}
+}
+
+// plan is the directory's settings, unless every host that says so runs with others.
+func (t *taker) plan() (province.Plan, error) {
+	l := province.Layout(t.w.Data)
+	own, err := l.ReadPlan()
+	if err != nil {
+		return own, err
+	}
+	want, _ := json.Marshal(own) // of texts and numbers
+	runs, names := own, []string{}
+	for _, h := range t.hosts {
+		var p province.Plan
+		if json.Unmarshal(h.Manifest[province.Layout("").Plan()].Settings, &p) != nil {
+			continue
+		}
+		if has, _ := json.Marshal(p); bytes.Equal(has, want) {
+			return own, nil
+		}
+		runs, names = p, append(names, h.Name)
+	}
+	if len(names) > 0 {
+		t.notes = append(t.notes, "the settings of "+province.And(names)+" are not this directory's, and the backup has those of "+names[len(names)-1]+": see qianma plan")
+	}
+	return runs, nil
+}
+
+// compareHeld notes facts that the province has had and the backup lacks.
+func (t *taker) compareHeld(b *Backup) error {
+	had, err := topology.HeldBeside(province.Layout(t.w.Data).Topology()).Facts()
+	var lacking []string
+	for name, seq := range had {
+		if strings.Contains(name, "/") && b.Origins[name].Seq < seq {
+			lacking = append(lacking, name)
+		}
+	}
+	if slices.Sort(lacking); len(lacking) > 0 {
+		t.doubt("the province has had facts of " + province.And(lacking) + " that are not in this backup: see qianma status")
+	}
+	return err
+}
+
+// noteHeld keeps on the control machine of which origins both carriers hold facts, for hosts
+// that are installed on empty disks.
+func (t *taker) noteHeld(found map[string]holders) error {
+	if t.hosts == nil {
+		return nil
+	}
+	var shared []string
+	for name, h := range found {
+		carriers := map[string]bool{}
+		for _, process := range h.names {
+			p, _ := t.w.Topology.Find(process)
+			carriers[p.Carrier] = true
+		}
+		if h.mark.Seq > 0 && len(carriers) > 1 {
+			shared = append(shared, name)
+		}
+	}
+	return province.Layout(t.w.Data).NoteHeld(shared...)
+}
+
+// unheard fails a backup for which no supervisor answered. It is kept, for its facts.
+func (t *taker) unheard() error {
+	if t.hosts == nil || slices.ContainsFunc(t.hosts, func(h fleet.Holding) bool { return h.Answers }) {
+		return nil
+	}
+	return problem.New(problem.Unavailable, "no host's supervisor answers: this backup has the facts, but no new grants, revocations or audit entries, and its keys may be old",
+		"start the service qianma on the hosts, then take the backup again")
+}
+
+// keysKept fails a restore into a directory that lacks keys for the backup's names or passes.
+func (o *opened) keysKept(l province.Layout) error {
+	own, err := l.Fingerprints()
+	kept := province.FingerprintsOf(func(name string) []byte { return o.secrets[name] })
+	kept.Tokens, kept.Signers = nil, nil // no fact or record depends on them
+	if files := own.Lacks(kept); err == nil && len(files) > 0 {
+		return problem.New(problem.Conflict, "the facts are restored, but the backup has keys that this data directory lacks, in "+province.And(files)+": names sealed with them cannot be read, and keys distrusted since count again",
+			"restore into an empty directory, copy the files of its secrets/ into "+l.Secrets()+", apply them on several hosts, and restore again")
+	}
+	return err
+}

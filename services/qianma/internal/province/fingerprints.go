@@ -1,0 +1,160 @@
+package province
+
+import (
+	"bytes"
+	"crypto/ed25519"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"qianma/cluster/access"
+	"qianma/cluster/problem"
+	"qianma/display/token"
+)
+
+// Fingerprints say which keys a folder of secrets has, and give nothing of them away. Rotations
+// only add keys, so a folder that lacks one of another is older than that, or of another province.
+type Fingerprints struct {
+	Person     string            `json:"person,omitempty"`
+	Names      []string          `json:"names,omitempty"`
+	Passes     []string          `json:"passes,omitempty"`     // the oldest first
+	Distrusted []string          `json:"distrusted,omitempty"` // of those
+	Tokens     []string          `json:"tokens,omitempty"`     // that have not ended, the oldest first
+	Signers    map[string]string `json:"signers,omitempty"`    // the key of Passes or Tokens in each private file
+}
+
+const nameKey = "contact.key"
+
+// Fingerprints are those of a directory's secrets. A file that is not there has no keys.
+func (l Layout) Fingerprints() (Fingerprints, error) {
+	var failed error
+	f := FingerprintsOf(func(name string) []byte {
+		raw, err := os.ReadFile(filepath.Join(l.Secrets(), name))
+		if !errors.Is(err, fs.ErrNotExist) {
+			failed = errors.Join(failed, err)
+		}
+		return raw
+	})
+	return f, failed
+}
+
+// FingerprintsOf are those of secrets by their files' names. A damaged file has no keys.
+func FingerprintsOf(file func(name string) []byte) Fingerprints {
+	f := Fingerprints{Signers: map[string]string{}}
+	if key := bytes.TrimSpace(file("person.key")); len(key) > 0 {
+		f.Person = fingerprint(key)
+	}
+	if newest := bytes.TrimSpace(file(nameKey)); len(newest) == hex.EncodedLen(32) {
+		for _, key := range append(bytes.Fields(file(OldNames)), newest) {
+			f.Names = append(f.Names, fingerprint(key))
+		}
+	}
+	var issuers struct{ Keys []access.Issuer }
+	if json.Unmarshal(file(access.IssuersFile), &issuers) == nil {
+		for _, i := range issuers.Keys {
+			if f.Passes = append(f.Passes, i.ID); i.Distrusted {
+				f.Distrusted = append(f.Distrusted, i.ID)
+			}
+		}
+	}
+	if set, err := token.ParseKeySet(file(token.KeySetFile)); err == nil {
+		for _, k := range set.Keys() {
+			if k.NotAfter.After(time.Now()) {
+				f.Tokens = append(f.Tokens, hex.EncodeToString(k.ID))
+			}
+		}
+	}
+	for _, carrier := range Carriers {
+		var issuer struct{ Kid string }
+		if name := access.IssuerFile(carrier); json.Unmarshal(file(name), &issuer) == nil {
+			f.Signers[name] = issuer.Kid
+		}
+		var signer struct{ Seed []byte }
+		if name := token.PrivateFile(carrier); json.Unmarshal(file(name), &signer) == nil && len(signer.Seed) == ed25519.SeedSize {
+			f.Signers[name] = hex.EncodeToString(token.NewEdSigner(ed25519.NewKeyFromSeed(signer.Seed)).KeyID())
+		}
+	}
+	return f
+}
+
+// Fingerprinted reports whether Fingerprints tell of a file among the secrets.
+func Fingerprinted(name string) (read bool) {
+	FingerprintsOf(func(file string) []byte { read = read || file == name; return nil })
+	return read || name == OldNames
+}
+
+func fingerprint(key []byte) string {
+	sum := sha256.Sum256(append([]byte("qianma fingerprint 1:"), key...))
+	return hex.EncodeToString(sum[:16])
+}
+
+// Lacks names the files in which f lacks a key of another, or has an earlier one sign.
+func (f Fingerprints) Lacks(other Fingerprints) (files []string) {
+	lacks := func(have, want []string) bool {
+		return slices.ContainsFunc(want, func(id string) bool { return !slices.Contains(have, id) })
+	}
+	for name, lacking := range map[string]bool{
+		"person.key":       other.Person != "" && f.Person != other.Person,
+		nameKey:            lacks(f.Names, other.Names),
+		access.IssuersFile: lacks(f.Passes, other.Passes) || lacks(f.Distrusted, other.Distrusted),
+		token.KeySetFile:   lacks(f.Tokens, other.Tokens),
+	} {
+		if lacking {
+			files = append(files, name)
+		}
+	}
+	order := slices.Concat(f.Passes, f.Tokens)
+	for name, id := range other.Signers {
+		if own := slices.Index(order, f.Signers[name]); own >= 0 && own < slices.Index(order, id) {
+			files = append(files, name)
+		}
+	}
+	slices.Sort(files)
+	return files
+}
+
+// Covers refuses a data directory, or a delivery from one, that lacks keys of a host.
+func (f Fingerprints) Covers(host Host, has Fingerprints) error {
+	files := f.Lacks(has)
+	switch {
+	case len(files) == 0:
+		return nil
+	case slices.Contains(files, "person.key"):
+		return problem.New(problem.Conflict, "host "+host.Name+" was installed from another data directory: this one has another person.key, with which everybody would be green",
+			"name the directory that the province is run from with --data; if it is lost, qianma restore a backup into a new one; for a new province, stop the host and empty "+host.Folder)
+	}
+	return problem.New(problem.Conflict, "host "+host.Name+" has keys that this data directory lacks, in "+And(files)+": the directory is an older copy, or damaged",
+		"name the current directory with --data; or copy the files of "+Layout(host.Folder).Secrets()+" from "+host.Name+" and from a host of the other carrier into secrets/ of this one, "+
+			"repeat any keys rotate that was run in it, and try again; to restore an older backup there, stop the host and empty "+host.Folder)
+}
+
+// keepsKeys refuses a parcel that would take keys from the host. One without a file is for processes
+// that do not read it, or of an earlier release.
+func (l Layout) keepsKeys(host Host, fresh Layout) error {
+	was, unread := Layout(l.Parcel()).Fingerprints()
+	is, err := fresh.Fingerprints()
+	if err := errors.Join(unread, err); err != nil {
+		return err
+	}
+	without := func(name string) bool { _, err := os.Stat(filepath.Join(fresh.Secrets(), name)); return err != nil }
+	if without("person.key") {
+		was.Person = ""
+	}
+	if without(nameKey) {
+		was.Names = nil
+	}
+	if without(access.IssuersFile) {
+		was.Passes, was.Distrusted = nil, nil
+	}
+	if without(token.KeySetFile) {
+		was.Tokens = nil
+	}
+	host.Folder = string(l)
+	return is.Covers(host, was)
+}
