@@ -3,6 +3,7 @@ package loadtest
 import (
 	"fmt"
 
+	"qianma/cluster/footprint"
 	"qianma/loadtest/client"
 )
 
@@ -13,7 +14,9 @@ const spareFiles = 512
 // asked for, or else 1,024, or fewer where this process may not open so many files.
 // Without that it would find out in the middle of a crowd, at every attempt.
 func perNode(asked, nodes int) (int, error) {
-	return shareFiles(asked, nodes, openFiles())
+	each, err := shareFiles(asked, nodes, openFiles())
+	footprint.RoomForFiles(each*nodes + spareFiles)
+	return each, err
 }
 
 func shareFiles(asked, nodes int, files uint64) (int, error) {

@@ -32,6 +32,9 @@ type Config struct {
 // and to touch memory for the first time costs more than to collect what is there.
 const gcPercent = 75
 
+// files is how many descriptors a busy server has.
+const files = 8192
+
 // Settle applies the configuration.
 func Settle(c Config) {
 	if c.Procs > 0 {
@@ -40,4 +43,5 @@ func Settle(c Config) {
 	debug.SetMemoryLimit(int64(c.HeapMiB) << 20)
 	debug.SetGCPercent(gcPercent)
 	hugePages(c.HeapMiB << 20)
+	RoomForFiles(files)
 }

@@ -1,0 +1,6 @@
+//go:build !linux
+
+package footprint
+
+// RoomForFiles does nothing here.
+func RoomForFiles(int) {}
