@@ -20,41 +20,54 @@ type backlog struct {
 
 	next        atomic.Int64 // when to look again while there is no queue, as elapsed
 	first, last atomic.Int64 // when requests began and ceased to come late; first 0: they do not
+	draining    atomic.Int64 // until when the queue stands because a request was refused for it
 }
 
 const (
 	backlogEvery  = 5 * time.Millisecond   // between two looks while there is no queue
 	backlogStands = 400 * time.Millisecond // for so long every request has to come late
+)
 
-	// How long a request may have waited in a queue that stands. A pool of a thousand
-	// connections passes a thousand requests in that time, and hides the rest.
-	backlogUrgent, backlogDeferrable = 300 * time.Millisecond, 150 * time.Millisecond
+// How long a request may have waited in a queue that stands. A proxy's pool of a thousand
+// connections passes a thousand requests in that time and queues the rest out of sight, so
+// the limits are short for codes, of which most are asked.
+const (
+	backlogVital      = 300 * time.Millisecond
+	backlogUrgent     = 80 * time.Millisecond
+	backlogDeferrable = 40 * time.Millisecond
 )
 
 // delay is how long a request has waited unread; 0 unless the queue stands.
-func (b *backlog) delay(r *http.Request) time.Duration {
+func (b *backlog) delay(r *http.Request) (waited time.Duration, stands bool) {
 	now := int64(b.clock.Elapsed())
-	if now < b.next.Load() {
-		return 0
+	if now < b.draining.Load() {
+		return b.waited(r), true
 	}
-	waited := b.waited(r)
+	if now < b.next.Load() {
+		return 0, false
+	}
+	waited = b.waited(r)
 	if waited <= lateAfter {
 		b.next.Store(now + int64(backlogEvery))
 		b.first.Store(0)
-		return 0
+		return 0, false
 	}
 	if b.last.Swap(now) < now-int64(backlogStands) || b.first.Load() == 0 {
 		b.first.Store(max(1, now))
 	}
 	if !b.stands() {
-		return 0
+		return 0, false
 	}
-	return waited
+	return waited, true
 }
 
+// refused notes a request that had waited too long. Refusals keep the queue short, so a
+// short wait among them does not mean that the overload is over.
+func (b *backlog) refused() { b.draining.Store(int64(b.clock.Elapsed() + backlogStands)) }
+
 func (b *backlog) stands() bool {
-	first, last := b.first.Load(), b.last.Load()
-	return first != 0 && last-first >= int64(backlogStands) && int64(b.clock.Elapsed())-last < int64(backlogStands)
+	now, first, last := int64(b.clock.Elapsed()), b.first.Load(), b.last.Load()
+	return now < b.draining.Load() || first != 0 && last-first >= int64(backlogStands) && now-last < int64(backlogStands)
 }
 
 type socketKey struct{}

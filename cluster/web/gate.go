@@ -176,6 +176,13 @@ func (g *gate) late() bool {
 	return max(g.delay(&g.waiting), g.delay(&g.deferrable)) > lateAfter
 }
 
+// short reports whether fewer urgent requests wait than two for each place.
+func (g *gate) short() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.waiting.Len() < 2*g.limit.Concurrent
+}
+
 // delay is how long the first of a queue has waited. The caller holds mu.
 func (g *gate) delay(queue *list.List) time.Duration {
 	if first := queue.Front(); first != nil {

@@ -41,17 +41,30 @@ func ShedLate(r *http.Request) error {
 var vitalBusy = busy(Vital)
 
 // enterVital takes a vital place, unless the request has waited for too long already, or
-// would. A nil urgent says that it is.
+// would. A nil urgent is for requests that are never triaged: they are shed last.
 func (s *Server) enterVital(r *http.Request, urgent func() bool) bool {
-	g, unread := s.gates[Vital], s.backlog.delay(r)
-	if unread == 0 && g.tryEnter() {
+	g := s.gates[Vital]
+	unread, stands := s.backlog.delay(r)
+	if unread <= backlogDeferrable && g.tryEnter() {
 		return true
 	}
-	queue, most := &g.waiting, backlogUrgent
-	if urgent != nil && !urgent() {
-		queue, most = &g.deferrable, backlogDeferrable
+	if urgent == nil {
+		return unread <= backlogVital && g.enter(r.Context())
 	}
-	return unread <= most && g.enterBy(r.Context(), queue)
+	var entered bool
+	switch {
+	case !stands && urgent():
+		entered = g.enter(r.Context())
+	case !stands:
+		entered = g.enterBy(r.Context(), &g.deferrable)
+	default:
+		// Whoever waits keeps a connection from those who could be refused meanwhile.
+		entered = unread <= backlogUrgent && g.short() && urgent() && g.enter(r.Context())
+	}
+	if !entered && r.Context().Err() == nil {
+		s.backlog.refused()
+	}
+	return entered
 }
 
 // Overloaded reports whether vital requests wait for long at the server of a request.
