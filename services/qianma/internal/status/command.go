@@ -106,7 +106,7 @@ func Lines(out *term.Output, r Report) []string {
 func headline(out *term.Output, r Report) string {
 	ready, wanted := 0, 0
 	for _, p := range r.Processes {
-		if p.State != string(control.Stopped) {
+		if p.Ready || p.State != string(control.Stopped) { // one may be run by hand
 			wanted++
 		}
 		if p.Ready {

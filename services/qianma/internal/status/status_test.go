@@ -149,3 +149,11 @@ func TestScriptsReadOneObject(t *testing.T) {
 		t.Errorf("%s", b.String())
 	}
 }
+
+func TestAProcessThatIsRunByHandIsCountedOnBothSides(t *testing.T) {
+	var byHand, stopped Process
+	byHand.State, byHand.Ready, stopped.State = "stopped", true, "stopped"
+	if got := headline(&term.Output{}, Report{Processes: []Process{byHand, stopped}}); !strings.Contains(got, "1 of 1 processes ready") {
+		t.Error(got)
+	}
+}
