@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -145,5 +146,20 @@ func TestAGateLooksACardUp(t *testing.T) {
 	h.wait()
 	if p := ask(number); !p.Known || p.Colour != "red" {
 		t.Errorf("%+v", p)
+	}
+}
+
+// Goal: a gate does not wait out a display's first minute. Method: the clock stands still.
+func TestTheFirstGateBeginsTheSurvey(t *testing.T) {
+	h := newHouse(t, 1)
+	ctx, cancel := context.WithCancel(t.Context())
+	var running sync.WaitGroup
+	running.Go(func() { h.api.Survey(ctx) })
+	defer running.Wait()
+	defer cancel()
+	for tries := 0; h.get("/v1/gate-list?division=520103").status != http.StatusOK; tries++ {
+		if tries == 40 { // each waits for some seconds
+			t.Fatal("there is no list")
+		}
 	}
 }

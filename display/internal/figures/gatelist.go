@@ -31,6 +31,7 @@ func (h *Handler) showGateList(w http.ResponseWriter, r *http.Request) error {
 	}
 	raw := h.gateLists.get(division, h.Now())
 	if raw == nil {
+		h.survey.await(r.Context())
 		release, err := h.AcquireBulkSlot(r.Context())
 		if err != nil {
 			return err

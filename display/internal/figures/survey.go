@@ -4,6 +4,7 @@ import (
 	"context"
 	"hash/maphash"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -27,16 +28,35 @@ import (
 type survey struct {
 	*sources
 	held atomic.Pointer[findings]
+
+	want   sync.Once
+	wanted chan struct{} // closed when a request waits for the first findings
+	first  chan struct{} // closed when there are some
 }
 
 const (
-	surveyShare = 0.03        // of a processor
-	surveyPause = time.Minute // between two passes
-	partRecords = 200_000     // that one step reads at most, a tenth of a second
+	surveyShare = 0.03            // of a processor
+	surveyPause = time.Minute     // between two passes
+	partRecords = 200_000         // that one step reads at most, a tenth of a second
+	firstWait   = 3 * time.Second // of a request, for the first pass
 )
 
 func (s *survey) job() jobs.Job {
-	return jobs.Job{Name: "survey", Every: surveyPause, Share: surveyShare, Begin: s.begin}
+	return jobs.Job{Name: "survey", Every: surveyPause, Hurry: s.wanted, Share: surveyShare, Begin: s.begin}
+}
+
+// await begins the first pass of a process that has caught up, and waits a moment for its end.
+func (s *survey) await(ctx context.Context) {
+	if s.held.Load() != nil || s.AnyShard(s.IsUnknown) {
+		return
+	}
+	s.want.Do(func() { close(s.wanted) })
+	ctx, cancel := context.WithTimeout(ctx, firstWait)
+	defer cancel()
+	select {
+	case <-s.first:
+	case <-ctx.Done():
+	}
 }
 
 // surveyPass is a pass that is under way. Its place moves before a person is taken, so that a
@@ -77,7 +97,9 @@ func (s *surveyPass) step(ctx context.Context) (done bool, err error) {
 		return false, err
 	}
 	s.found.count()
-	s.held.Store(s.found)
+	if s.held.Swap(s.found) == nil {
+		close(s.first)
+	}
 	s.publish(s.found.tasks)
 	return true, nil
 }

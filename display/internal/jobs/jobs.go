@@ -27,6 +27,8 @@ type Job struct {
 	Name string // in metrics and logs
 	// Every is the pause before each pass. 0: there is one pass, at once.
 	Every time.Duration
+	// Hurry ends the pause before the first pass when it is closed. It may be nil.
+	Hurry <-chan struct{}
 	// Aligned has passes begin when the wall clock shows a multiple of Every.
 	Aligned bool
 	// Share is the part of one processor's time that a pass may take. 0: DefaultShare.
@@ -155,12 +157,15 @@ func (r *Runner) repeat(ctx context.Context, j *Job) {
 		r.pass(ctx, j)
 		return
 	}
-	for {
+	for hurry := j.Hurry; ; hurry = nil {
 		pause := j.Every
 		if j.Aligned {
 			pause -= time.Duration(r.clock.Now().UnixNano()) % j.Every
 		}
-		if !Sleep(ctx, r.clock, pause) {
+		select {
+		case <-r.clock.After(pause):
+		case <-hurry:
+		case <-ctx.Done():
 			return
 		}
 		r.pass(ctx, j)
