@@ -90,7 +90,7 @@ func (s *stores) Call(_ context.Context, peer, method string, raw []byte) ([]byt
 		return s.everybody(peer, raw)
 	}
 	if method == pb.MethodPositives || method == pb.MethodSwabs {
-		return s.positives(method), nil
+		return s.positives(peer, method)
 	}
 	if epoch := s.epoch.Load(); epoch != 0 && method == pb.MethodChanges {
 		return (&pb.ChangesResponse{Head: pb.LookupResponse{Epoch: epoch, Freshness: freshAsOf(now)}}).Append(nil), nil

@@ -1245,6 +1245,7 @@ paths:
                       properties: {open: {type: integer}, overdue: {type: integer}, returned: {type: integer}}
                   lists: {type: array, items: {$ref: "#/components/schemas/List"}, description: the newest 100 that wait}
                   lists_waiting: {type: integer}
+                  positives_unknown: {type: boolean, description: "positive tubes cannot be read now, so their tasks may be missing"}
                   tasks: {type: array, items: {$ref: "#/components/schemas/TaskRow"}}
                   next: {type: string, description: "for after; without it these were the last tasks"}
         default: {$ref: "#/components/responses/Problem"}
@@ -2829,6 +2830,7 @@ components:
         overdue: {type: integer, description: of those that are open}
         returned: {type: integer}
         next: {type: string, description: "for after; without it these were the last"}
+        positives_unknown: {type: boolean, description: "positive tubes cannot be read now, so their tasks may be missing"}
         tasks: {type: array, items: {$ref: "#/components/schemas/TaskRow"}}
     TaskKind:
       type: string
@@ -3379,5 +3381,5 @@ components:
         side: {type: string, enum: [client, server]}
         retry_after_ms: {type: integer}
         request_id: {type: string}
-        details: {type: object, additionalProperties: {type: string}, description: "for programs; of unreadable_file: columns, those that the first row has to name"}
+        details: {type: object, additionalProperties: {type: string}, description: "for programs; of unreadable_file: columns, those that the first row has to name; of not_found: cause, which is proposal_ended where a decision comes too late"}
         receipt: {$ref: "#/components/schemas/Receipt"}

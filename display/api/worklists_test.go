@@ -1,6 +1,7 @@
 package api
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -15,9 +16,12 @@ import (
 )
 
 // positives answers about all positive tubes that the stores know. They were swabbed in 520103.
-func (s *stores) positives(method string) []byte {
+func (s *stores) positives(peer, method string) ([]byte, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.dead[peer] {
+		return nil, errors.New("refused")
+	}
 	var tubes pb.PositivesResponse
 	var swabs pb.SwabsResponse
 	for p, known := range s.people {
@@ -29,9 +33,9 @@ func (s *stores) positives(method string) []byte {
 		}
 	}
 	if method == pb.MethodSwabs {
-		return swabs.Append(nil)
+		return swabs.Append(nil), nil
 	}
-	return tubes.Append(nil)
+	return tubes.Append(nil), nil
 }
 
 func TestAPositivePoolIsFollowedUpUntilItsRetests(t *testing.T) {
@@ -73,6 +77,39 @@ func TestAPositivePoolIsFollowedUpUntilItsRetests(t *testing.T) {
 	h.stores.know(somebody(2), pb.Person{})
 	if got := owed(tasks.KindPositive); len(got) != 0 {
 		t.Errorf("the swab is void: %+v", got)
+	}
+}
+
+func TestAWorklistSaysWhenPositivesMayBeMissing(t *testing.T) {
+	h := newHouse(t, 1)
+	want := func(when string, unknown bool) {
+		t.Helper()
+		for _, path := range []string{"/v1/today", "/v1/tasks"} {
+			var got tasks.Today
+			if h.read(h.get(path+"?division=520103"), &got); got.PositivesUnknown != unknown {
+				t.Errorf("%s, %s has positives_unknown %t", when, path, got.PositivesUnknown)
+			}
+		}
+	}
+	want("at the start", true)
+	h.mustPass("positives")
+	want("after a pass", false)
+	h.stores.kill("own", "other")
+	if h.pass("positives") == nil {
+		t.Fatal("a store answers")
+	}
+	want("without a store", true)
+}
+
+func TestNotesAreShownOfSomebodyWithoutATelephone(t *testing.T) {
+	h := newHouse(t, 1)
+	h.stores.know(somebody(1), pb.Person{Tubes: []pb.Tube{tested(pb.OutcomePositive, 1, time.Hour)}})
+	h.mustPass("positives")
+	task := h.tasks("520103").Tasks[0].Task
+	h.accept("/v1/tasks/batch", actJSON(task, "claimed", "n20", `,"note":"asked the site"`))
+	var told tasks.Contact
+	if h.read(h.post("/v1/tasks/contact", "", fmt.Sprintf(`{"task":%q,"operator":"n20"}`, task)), &told); len(told.Notes) != 1 || told.Phone != "" {
+		t.Errorf("%+v", told)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"qianma/cluster/identity"
@@ -30,6 +31,8 @@ type positives struct {
 	board   *board
 	tubes   map[string]*tube
 	started bool // all tubes have been listed once
+	// current says that a pass has ended, and no step has failed since. Requests read it.
+	current atomic.Bool
 }
 
 // tube is one that was reported positive.
@@ -58,6 +61,7 @@ func (p *positives) job() jobs.Job {
 		after, listed := pb.Positive{ReportedAt: p.Now() - p.RuleSets.Active(p.Now()).Reach().Milliseconds()}, false
 		since := after.ReportedAt
 		return func(ctx context.Context) (done bool, err error) {
+			defer func() { p.current.Store(err == nil && (done || p.current.Load())) }()
 			if !listed {
 				if after, listed, err = p.list(ctx, after); !listed {
 					return false, err

@@ -158,15 +158,15 @@ func (h *Handler) openContact(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if said.Name+said.Phone == "" {
-		return problem.New(problem.NotFound, "no name or telephone of this person is known: no list had them, and they have not applied for a code", "ask the office that restricted them, or the site that took the swab")
-	}
 	out := Contact{Phone: said.Phone, Name: said.Name, Note: said.Note, Notes: []note{}}
 	for i := range t.Acts {
 		x := &t.Acts[i]
 		if said, err := h.Vault.Open(t.Person, x.KeyID, x.Sealed); len(x.Sealed) > 0 && err == nil {
 			out.Notes = append(out.Notes, note{rest.FormatTime(x.At), x.Operator, said.Note})
 		}
+	}
+	if out.Name+out.Phone+out.Note == "" && len(out.Notes) == 0 {
+		return problem.New(problem.NotFound, "no name or telephone of this person is known: no list had them, and they have not applied for a code", "ask the office that restricted them, or the site that took the swab")
 	}
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
