@@ -277,7 +277,7 @@ func TestApprovedRowsOutliveTheirProcess(t *testing.T) {
 			if _, said := g.dying().decide(first, id, false); !strings.Contains(said, "unknown_outcome") || len(g.inForce(p)) != 0 {
 				t.Fatalf("the process did not die in between: %s", said)
 			}
-			if status, said := g.decide(maker, id, true); status != http.StatusNotFound || !strings.Contains(said, "@li approved it") {
+			if status, said := g.decide(maker, id, true); status != http.StatusNotFound || !strings.Contains(said, "@li approved it") || !strings.Contains(said, `"cause":"proposal_ended"`) {
 				t.Errorf("a withdrawal after the approval: %d %s", status, said)
 			}
 			at := finish(g, id)

@@ -22,6 +22,7 @@ type Client struct {
 
 	mu       sync.Mutex
 	failures map[string]failure // the last of each node, by its URL
+	expired  string             // the pass that a node last refused as expired, if none has taken it since
 }
 
 // failure is a node's temporary error.
@@ -60,7 +61,7 @@ func (c *Client) Do(ctx context.Context, r Request) (*Response, error) {
 		res, err := c.Try(ctx, r)
 		e, ok := errors.AsType[*Error](err)
 		if !ok || !e.Temporary() {
-			return res, last.before(err)
+			return last.then(res, err)
 		}
 		last = weightier(last, e)
 		if err := pause(ctx, max(e.RetryAfter, backoff/2+rand.N(backoff/2))); err != nil {
@@ -71,17 +72,39 @@ func (c *Client) Do(ctx context.Context, r Request) (*Response, error) {
 
 // Try asks the nodes in turn, each once, and returns the first success or final refusal.
 // Nodes that failed lately are asked last, and none before its Retry-After has passed.
+// A pass that is refused as expired is asked for anew, and another one gets a second round.
 func (c *Client) Try(ctx context.Context, r Request) (*Response, error) {
 	r, err := r.repeatable()
 	if err != nil {
 		return nil, err
 	}
-	if c.Pass != nil {
-		if r.pass, err = c.Pass(ctx, c); err != nil {
-			return nil, err
-		}
+	if c.Pass == nil {
+		return c.try(ctx, r)
 	}
-	return c.try(ctx, r)
+	if r.pass, err = c.Pass(ctx, c); err != nil {
+		return nil, err
+	}
+	res, err := c.try(ctx, r)
+	first, refused := errors.AsType[*Error](err)
+	if !refused || !c.hasExpired(r.pass) {
+		return res, err
+	}
+	fresh, err := c.Pass(ctx, c)
+	switch {
+	case err != nil:
+		return nil, first.before(err)
+	case fresh == r.pass:
+		return res, first
+	}
+	r.pass = fresh
+	return first.then(c.try(ctx, r))
+}
+
+// hasExpired reports whether the province says so of a pass, whatever this machine's clock says.
+func (c *Client) hasExpired(pass string) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return pass != "" && pass == c.expired
 }
 
 // Get reads the answer of Try for a path into out.
@@ -99,7 +122,7 @@ func (c *Client) try(ctx context.Context, r Request) (*Response, error) {
 		res, err := c.send(ctx, nodes[0], r)
 		e, ok := errors.AsType[*Error](err)
 		if !ok || e.final() {
-			return res, worst.before(err)
+			return worst.then(res, err)
 		}
 		if worst = weightier(worst, e); ctx.Err() != nil {
 			break
@@ -124,8 +147,13 @@ func (c *Client) send(ctx context.Context, n node, r Request) (*Response, error)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(c.failures, n.url)
+	if err == nil && r.pass == c.expired {
+		c.expired = ""
+	}
 	if failed {
-		e.Carrier = n.carrier
+		if e.Carrier = n.carrier; e.Code == "pass_expired" {
+			c.expired = r.pass
+		}
 		if e.Temporary() && !e.final() && ctx.Err() == nil {
 			if c.failures == nil {
 				c.failures = map[string]failure{}

@@ -68,7 +68,7 @@ func TestFailover(t *testing.T) {
 		"a proxy refuses":          {map[string]http.HandlerFunc{"u1": answers(403, "<html>"), "u2": ok}, "u1 u2", ""},
 		"a node lacks it":          {map[string]http.HandlerFunc{"u1": notFound, "u2": ok}, "u1 u2", ""},
 		"the request is at fault":  {map[string]http.HandlerFunc{"u1": answers(422, `{"code":"invalid"}`), "u2": ok}, "u1", "invalid"},
-		"it is decided already":    {map[string]http.HandlerFunc{"u1": answers(404, `{"code":"not_found","message":"the proposal does not wait any more: wu refused it"}`), "m1": ok}, "u1", "not_found"},
+		"it is decided already":    {map[string]http.HandlerFunc{"u1": answers(404, `{"code":"not_found","details":{"cause":"proposal_ended"}}`), "m1": ok}, "u1", "not_found"},
 		"a rate is not evaded":     {map[string]http.HandlerFunc{"u1": answers(429, `{"code":"rate_exceeded"}`), "u2": ok}, "u1", "rate_exceeded"},
 		"all are dead":             {nil, "u1 u2 m1 m2", CodeUnavailable},
 		"a refusal beside silence": {map[string]http.HandlerFunc{"u2": notFound}, "u1 u2 m1 m2", "not_found"},
@@ -395,4 +395,61 @@ func TestAWriteThatWasNeverSentIsNotUnknown(t *testing.T) {
 			}
 		}
 	})
+}
+
+// Goal: the province's clock decides when a pass has ended. Method: it refuses the first pass,
+// which by the device's clock has an hour left.
+func TestADeviceRenewsAPassThatIsRefusedAsExpired(t *testing.T) {
+	dir := t.TempDir()
+	key := fmt.Sprintf(`{"grant":"g","seed":%q}`, base64.StdEncoding.EncodeToString(make([]byte, ed25519.SeedSize)))
+	if err := os.WriteFile(filepath.Join(dir, "device.key"), []byte(key), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for takes, code := range map[string]string{"Bearer 2.": "", "none": "pass_expired"} {
+		synctest.Test(t, func(t *testing.T) {
+			issued := 0
+			n := &network{nodes: map[string]http.HandlerFunc{"u1": func(w http.ResponseWriter, r *http.Request) {
+				if r.URL.Path == "/v1/access/passes" {
+					issued++
+					claims := base64.RawURLEncoding.EncodeToString(fmt.Appendf(nil, `{"exp":%d}`, time.Now().Add(time.Hour).Unix()))
+					fmt.Fprintf(w, `{"pass":"%d.%s.x"}`, issued, claims)
+				} else if !strings.HasPrefix(r.Header.Get("Authorization"), takes) {
+					answers(401, `{"code":"pass_expired"}`)(w, r)
+				}
+			}}}
+			c := n.client()
+			c.Pass = Device(dir)
+			_, err := c.Do(t.Context(), write)
+			if (err == nil) != (code == "") || !strings.Contains(fmt.Sprint(err), code) || issued != 2 {
+				t.Errorf("where %q is taken: %v after %d passes", takes, err, issued)
+			}
+		})
+	}
+}
+
+// Goal: a withdrawal that may be held is not called rejected. Method: one carrier takes it, with or
+// without an answer, and the other finds its repeat unclear.
+func TestARepeatedWithdrawalIsNotCalledRejected(t *testing.T) {
+	unclear := answers(200, `{"receipt":{"level":"replicated","origin":"m/1"},"rejected":1,"rows":[{"row":0,"status":"rejected","code":"withdrawal_unclear"}]}`)
+	for name, c := range map[string]struct {
+		first http.HandlerFunc
+		want  string
+	}{
+		"taken":      {answers(200, `{"receipt":{"level":"committed","origin":"u/1"},"accepted":1}`), "1 0 " + CodeUnknown},
+		"unanswered": {hangs, "1 0 " + CodeUnknown},
+		"never sent": {nil, "0 1 withdrawal_unclear"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			n := &network{nodes: map[string]http.HandlerFunc{"u1": c.first, "m1": unclear}}
+			u, err := n.client().Report(t.Context(), Result{Status: "withdrawn"})
+			if err != nil {
+				t.Fatal(err)
+			}
+			delete(n.nodes, "u1")
+			r, err := u.Wait(t.Context())
+			if err != nil || len(r.Rows) != 1 || fmt.Sprint(r.Accepted, r.Rejected, " ", r.Rows[0].Code) != c.want || r.Err() == nil {
+				t.Errorf("%s: %+v, %v", name, r, err)
+			}
+		})
+	}
 }

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"net"
@@ -24,6 +25,8 @@ type Error struct {
 	Code    string `json:"code"`
 	Message string `json:"message"` // what happened
 	Fix     string `json:"fix"`     // what to do
+	// Details are values for programs, under names as stable as codes.
+	Details map[string]string `json:"details,omitempty"`
 
 	Status     int           `json:"-"` // of the answer; 0: there was none
 	RetryAfter time.Duration `json:"-"` // how long the node asks to be left alone
@@ -59,8 +62,10 @@ const foreignPrefix = "http_"
 // Foreign reports whether the answer was not the province's own.
 func (e *Error) Foreign() bool { return strings.HasPrefix(e.Code, foreignPrefix) }
 
-// proposalEnded begins the refusal of a decision about a proposal that is decided already.
-const proposalEnded = "the proposal does not wait any more"
+// ProposalEnded reports whether a decision was refused because its proposal is decided or has expired.
+func (e *Error) ProposalEnded() bool {
+	return cmp.Or(e.Details["cause"], e.Code) == "proposal_ended"
+}
 
 // final reports whether every other node would answer the same, or should. A node may lack a
 // route, or lag in facts and grants; a caller's rate is not to be evaded at the next one.
@@ -71,13 +76,21 @@ func (e *Error) final() bool {
 	case http.StatusForbidden:
 		return !e.Foreign()
 	case http.StatusNotFound: // a carrier that has not heard of the first decision would take a second
-		return strings.HasPrefix(e.Message, proposalEnded)
+		return e.ProposalEnded()
 	}
 	return e.Code == "rate_exceeded"
 }
 
 // unsure reports whether a write may have been done. e may be nil.
 func (e *Error) unsure() bool { return e != nil && e.Code == CodeUnknown }
+
+// then is the end of a call in which e, which may be nil, came before the last try.
+func (e *Error) then(res *Response, err error) (*Response, error) {
+	if res != nil && e.unsure() {
+		res.repeat = true
+	}
+	return res, e.before(err)
+}
 
 // before is the error of a call in which e, which may be nil, came before err. A refusal speaks
 // of its own try alone: it keeps its status and its wait, and leaves the outcome unknown.

@@ -26,7 +26,8 @@ func PassFile(path string) PassSource {
 }
 
 // Device sends passes of the device that `qianma access enrol --out dir` enrolled. It gets a
-// new one when half of a pass's time is over, for as long as the grant lasts, and writes no file.
+// new one when half of a pass's time is over or the province refuses it as expired, for as long as
+// the grant lasts, and writes no file.
 func Device(dir string) PassSource {
 	var mu sync.Mutex
 	var pass string
@@ -35,14 +36,14 @@ func Device(dir string) PassSource {
 		mu.Lock()
 		defer mu.Unlock()
 		now := time.Now().Round(0) // the wall clock: the monotonic one stands still while a machine sleeps
-		if now.Before(renewAt) {
+		if now.Before(renewAt) && !c.hasExpired(pass) {
 			return pass, nil
 		}
 		fresh, err := c.Renew(ctx, dir)
 		switch {
 		case err == nil:
 			pass, ends = fresh, expiry(fresh)
-		case !now.Before(ends):
+		case !now.Before(ends) || c.hasExpired(pass):
 			return "", err
 		}
 		renewAt = now.Add(ends.Sub(now) / 2)

@@ -38,8 +38,9 @@ type RowOutcome struct {
 // CodeAwaits is the code of a row that is accepted, and has no effect until somebody approves it.
 const CodeAwaits = "awaits_approval"
 
-// ineffective are the codes of rows that are accepted, and do not do what they were sent for.
-var ineffective = []string{CodeAwaits, "result_superseded", "nothing_withdrawn", "nothing_corrected"}
+// ineffective are the codes of rows that are accepted, and do not do what they were sent for, or
+// are not known to.
+var ineffective = []string{CodeAwaits, CodeUnknown, "result_superseded", "nothing_withdrawn", "nothing_corrected"}
 
 // Err names each row that is rejected, or is accepted without its effect, as one that awaits
 // approval: from 0, with its reason. nil: there is none.

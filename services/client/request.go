@@ -50,6 +50,8 @@ type Response struct {
 	Header  http.Header
 	Body    []byte
 	Carrier string // of the node, where a Client chose it
+
+	repeat bool // an earlier try got no answer, and may have been done
 }
 
 // Decode reads the body as JSON into v; into nil, nothing is read.

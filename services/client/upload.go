@@ -19,11 +19,11 @@ type Upload struct {
 // batch is the rows of one request. One that is rejected leaves it: judged again, it could take
 // effect after the rows that follow it, as a withdrawal does that finds their result.
 type batch struct {
-	request  Request
-	rows     []any
-	places   []int   // of the rows in the upload
-	receipt  Receipt // of the rows
-	rejected []RowOutcome
+	request Request
+	rows    []any
+	places  []int        // of the rows in the upload
+	receipt Receipt      // of the rows
+	left    []RowOutcome // of the rows that have left it
 }
 
 // upload commits every batch before it waits for any: while a carrier is away, no row is held
@@ -67,13 +67,15 @@ func (b *batch) send(ctx context.Context, c *Client, query string) error {
 		b.receipt.Replicated = replicated
 		return nil
 	}
+	repeat := res.repeat || b.receipt.Accepted+b.receipt.Duplicate > 0
 	b.receipt = receipt.after(b.receipt)
-	b.dropRejected()
+	b.dropRejected(repeat)
 	return nil
 }
 
-// dropRejected makes the other rows a request of their own.
-func (b *batch) dropRejected() {
+// dropRejected makes the other rows a request of their own. The repeat of a withdrawal without
+// times is rejected both where it is held and a result has followed, and where its result is missing.
+func (b *batch) dropRejected(repeat bool) {
 	var remarks []RowOutcome
 	gone := 0
 	for _, row := range b.receipt.Rows {
@@ -82,8 +84,12 @@ func (b *batch) dropRejected() {
 			continue
 		}
 		i := row.Row
-		row.Row = b.places[i]
-		b.rejected = append(b.rejected, row)
+		if row.Row = b.places[i]; repeat && row.Code == "withdrawal_unclear" {
+			row.Status, row.Code = "accepted", CodeUnknown
+			row.Message = "the withdrawal may be held from an earlier try; it lacks a time, so its repeat cannot tell"
+			row.Fix = "look at the tube; if the result still counts, withdraw it with tested_at and reported_at"
+		}
+		b.left = append(b.left, row)
 		b.rows, b.places = slices.Delete(b.rows, i, i+1), slices.Delete(b.places, i, i+1)
 		gone++
 	}
@@ -104,8 +110,14 @@ func (u *Upload) Receipt() Receipt {
 		all.Accepted += r.Accepted
 		all.Duplicate += r.Duplicate
 		all.Conflict += r.Conflict
-		all.Rejected += r.Rejected + len(b.rejected)
-		all.Rows = append(all.Rows, b.rejected...)
+		all.Rejected += r.Rejected
+		for _, row := range b.left {
+			if all.Rows = append(all.Rows, row); row.Status == "rejected" {
+				all.Rejected++
+			} else {
+				all.Accepted++
+			}
+		}
 		for _, row := range r.Rows {
 			row.Row = b.places[row.Row]
 			all.Rows = append(all.Rows, row)

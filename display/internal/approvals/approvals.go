@@ -210,11 +210,17 @@ func (s *Service) commit(ctx context.Context, facts ...displaypb.Body) (machine.
 }
 
 // notWaiting refuses a decision about a proposal that has ended, or that nobody knows (nil).
+// Clients go on to another node only in the second case.
 func notWaiting(p *proposal) *problem.Problem {
+	if p == nil {
+		return problem.New(problem.NotFound, "no such proposal waits here", "GET /v1/approvals lists those that do; one made at the other carrier arrives within seconds")
+	}
+	return howEnded(p).With("cause", "proposal_ended")
+}
+
+func howEnded(p *proposal) *problem.Problem {
 	const look = "GET /v1/approvals lists those that wait"
 	switch {
-	case p == nil:
-		return problem.New(problem.NotFound, "no such proposal waits here", "GET /v1/approvals lists those that do; one made at the other carrier arrives within seconds")
 	case p.refused > 0:
 		return problem.New(problem.NotFound, fmt.Sprintf("the proposal does not wait any more: %s approved it, and %d of its %d rows were refused", p.approvedBy, p.refused, p.count),
 			"have the request sent again: its answer says what stands against each row")

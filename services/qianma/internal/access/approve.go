@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
-	"strings"
 
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
@@ -58,6 +57,11 @@ func hasStatus(err error, status int) bool {
 	return ok && e.Status == status
 }
 
+func proposalEnded(err error) bool {
+	e, ok := errors.AsType[*client.Error](err)
+	return ok && e.ProposalEnded()
+}
+
 // find sends a request about one proposal to each subsystem in turn, and returns the one that knows
 // it. One that is down does not keep another's proposals from being decided.
 func (a *approvals) find(ctx context.Context, method, path string, in, out any) (string, error) {
@@ -72,7 +76,7 @@ func (a *approvals) find(ctx context.Context, method, path string, in, out any) 
 				return "", cmp.Or(ended, err)
 			}
 			failed = cmp.Or(failed, err)
-		case strings.Contains(err.Error(), "does not wait any more"):
+		case proposalEnded(err):
 			ended = err
 		default:
 			unknown = cmp.Or(unknown, err)

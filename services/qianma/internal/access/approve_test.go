@@ -63,7 +63,7 @@ func TestAProposalIsFoundInEitherSubsystem(t *testing.T) {
 		{down, taken, "refused\n"},
 		{refusal(403, "role_forbidden", "no booths"), taken, "refused\n"},
 		{down, unknown, "no leader"},
-		{unknown, refusal(404, "not_found", "the proposal does not wait any more"), "any more"},
+		{unknown, reply{404, `{"code":"not_found","message":"wu refused it","details":{"cause":"proposal_ended"}}`}, "wu refused it"},
 		{refusal(403, "own_proposal", "your own"), taken, "your own"},
 	} {
 		command := refuseCommand{Proposal: "q_1", Reason: "wrong train"}
