@@ -71,7 +71,7 @@ func TestDeployed(t *testing.T) {
 		b.open(unicomOrigin + "/office")
 		b.sendList("LIST-"+day, contact)
 		b.open(mobileOrigin + "/office")
-		b.approveList()
+		b.approveList(carriers)
 		b.open(unicomOrigin + "/gate")
 		b.checkCard(citizen, "green")
 		b.checkCard(contact, "red")

@@ -171,6 +171,8 @@ func (b *browser) boothShift(w *world) {
 	do(`$("box").value = "BOOTH-BOX-2"; $("packSend").click()`)
 	b.holds("ticked, it goes into the box", `!tube && tubeOf("BOOTH-HALF").box === "BOOTH-BOX-2" && `+arrived)
 
+	b.boothOutages(w)
+
 	do(`nav.go("swabs"); await take("BOOTH-0004"); await take(%q); tube.touchedAt -= 12 * 3600e3; await take(%q)`, newResident().number, newResident().number)
 	b.holds("nobody goes into last night's tube", `!tube && tubeOf("BOOTH-0004").people.length === 1`)
 
@@ -185,4 +187,40 @@ func (b *browser) boothShift(w *world) {
 	do(`await take(%q)`, newResident().number)
 	b.leave(`$("takeOver").click()`)
 	b.holds("and the first has written over nothing", `tube.people.length === 2 && tube.people.some((p) => p.tail === "`+late.number[14:]+`")`)
+}
+
+// boothOutages takes people out whose rows one carrier alone has confirmed. Both have to end up void.
+func (b *browser) boothOutages(w *world) {
+	const settled = `queue.entries.every((e) => e.state === "both") && $("refused").hidden`
+	// rest waits until nothing is on its way, and makes the open tube's one row that of one carrier.
+	const rest = `async (tubeCode, number) => {
+		nav.go("swabs"); await take(tubeCode); await take(number);
+		const entry = entryOf(tube.people[0].id);
+		while (entry.state !== "both" || queue.busy) await new Promise((next) => setTimeout(next, 20));
+		return Object.assign(entry, { state: "safe" });
+	}`
+	eval[bool](b, fmt.Sprintf(`(%s)("BOOTH-MOVED", %q).then(() => {
+		const asks = ask;
+		ask = (path, o) => path.startsWith("/v1/registrations") ? (ask = asks, Promise.reject(trouble("refused", { code: "scope_forbidden" }))) : asks(path, o);
+		queue.pump();
+		return true;
+	})`, rest, newResident().number))
+	b.holds("a row that is refused under another site's pass may be held", `$("faults").textContent.includes(ui.t("mayBeHeld"))`)
+	eval[bool](b, `inTurn(() => dismiss(queue.entries.find(needsAttention))).then(() => true)`)
+	b.holds("it is deleted", `!tube.people.length && `+settled)
+
+	eval[bool](b, fmt.Sprintf(`(%s)("BOOTH-EARLY", %q).then(() => {
+		const asks = ask;
+		queue.busy = true; // until the correction is there
+		ask = (path, o) => path.startsWith("/v1/corrections") ? (ask = asks, Promise.reject(trouble("refused", { code: "registration_unknown" }))) : asks(path, o);
+		return inTurn(undo).then(() => { queue.busy = false; queue.pump(); return true; });
+	})`, rest, newResident().number))
+	b.holds("a correction that overtook its row is sent again", `!tube.people.length && `+settled)
+	for _, code := range []string{"BOOTH-MOVED", "BOOTH-EARLY"} {
+		eventually(b.t, code+" has nobody", func() bool {
+			var tube struct{ Members []struct{ Live bool } }
+			w.get("mobile-nucleic-1", "/v1/tubes/"+code, &tube)
+			return len(tube.Members) == 1 && !tube.Members[0].Live
+		})
+	}
 }

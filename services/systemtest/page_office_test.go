@@ -29,6 +29,8 @@ func (b *browser) office(w *world) {
 	o.answerHelp(first)
 	o.wordAnswers()
 	o.mishaps(first, second)
+	o.loseAnswers()
+	o.missPositives()
 	o.release(first)
 	o.answerAppeal(second)
 	o.discharge()
@@ -62,31 +64,41 @@ func (b *browser) findPerson(number, shows string) {
 // decide fills a form's fields and sends it, twice if it asks for that. said is the key of its answer.
 func (b *browser) decide(form, said string, values ...string) {
 	b.t.Helper()
+	eval[bool](b, untilConfirmed)
+	b.submit(form, fmt.Sprintf(`dotted(ui.t(%q), alone && ui.t("oneCarrier"))`, said), values...)
+}
+
+// submit is decide without patience for the other carrier. said is a script for the answer.
+func (b *browser) submit(form, said string, values ...string) {
+	b.t.Helper()
 	texts, err := json.Marshal(append([]string{}, values...))
 	if err != nil {
 		b.t.Fatal(err)
 	}
 	b.holds(form+" is offered", fmt.Sprintf(`document.querySelector(%q)`, form))
-	eval[bool](b, untilConfirmed)
 	eval[bool](b, fmt.Sprintf(`{
 		const form = document.querySelector(%q);
 		%s.forEach((value, i) => { form.querySelectorAll("input")[i].value = value; });
 		form.requestSubmit();
 		if (form.querySelector(".answer").textContent === ui.t("sure")) form.requestSubmit();
 	} true`, form, texts))
-	b.holds("beside its button "+form+" says "+said, fmt.Sprintf(`document.querySelector(%q).textContent === ui.t(%q)`, form+" .answer", said))
+	b.holds("beside its button "+form+" says "+said, fmt.Sprintf(`document.querySelector(%q).textContent === %s`, form+" .answer", said))
 }
 
 // untilConfirmed has the page's next write repeated under its key until the other carrier has
-// confirmed it, which on a slow machine is later than the first answer.
+// confirmed it, which on a slow machine is later than the first answer. alone is then whether
+// the receipt is of one carrier.
 const untilConfirmed = `{
+	window.alone = false;
 	const plain = ask;
 	ask = async (path, o) => {
 		if (!o || !o.key) return plain(path, o);
 		ask = plain;
 		for (;;) {
 			const response = await plain(path, o), receipt = await response.clone().json();
-			if (!(receipt.rows || []).some((row) => row.code === "unconfirmed")) return response;
+			const has = (code) => (receipt.rows || []).some((row) => row.code === code);
+			window.alone = path.includes("wait=") && !has("awaits_approval") && (receipt.receipts || [receipt.receipt || {}]).some((r) => r.level === "committed");
+			if (!has("unconfirmed")) return response;
 		}
 	};
 } true`
@@ -269,6 +281,17 @@ func (o officePage) answerHelp(d document) {
 
 func (o officePage) wordAnswers() {
 	o.holds("a maker is told of a release that would not free", `outcome({ rows: [{ code: "awaits_approval", details: { level_after: "red" } }] }).text === ui.t("awaitsNotFree")`)
+	o.holds("an approval that one carrier holds says so", `(async () => {
+		const writes = write, said = (level) => {
+			write = async () => ({ receipts: [{ level: "replicated" }, { level }], accepted: 2 });
+			const receipt = writeToBoth("/v1/approvals", {});
+			write = writes;
+			return receipt.then((r) => outcome(r, "approved"));
+		};
+		return await said("replicated") === ui.t("approved") && (await said("committed")).text === dotted(ui.t("approved"), ui.t("oneCarrier"));
+	})()`)
+	o.holds("one with a refused row is not called refused", `outcome({ accepted: 9, duplicate: 0, rejected: 1, rows: [{ status: "rejected", code: "too_many" }] })
+		.text.startsWith(ui.t("partlyDone", 9, 1))`)
 	o.holds("a sender is told that another county refused its rows", `handedOver({ handed_over: [{ source: "520102", state: "withdrawn" }] })[0]
 		.textContent.includes(ui.t("handedInVain"))`)
 }
@@ -291,6 +314,39 @@ func (o officePage) mishaps(first, second document) {
 	})()`, first.number, second.number, o.w.person(second)))
 }
 
+// withAnswers is a function that has requests for /mock answered in turn while it runs another:
+// by [status, body], or not at all.
+const withAnswers = `(async (answers, run) => {
+	const real = once;
+	once = (url, ...more) => {
+		if (!url.includes("/mock")) return real(url, ...more);
+		const next = answers.shift();
+		return next ? Promise.resolve(new Response(JSON.stringify(next[1]), { status: next[0] })) : Promise.reject(new TypeError("lost"));
+	};
+	try { return await run(answers); } finally { once = real; }
+})`
+
+// loseAnswers has a decision come too late, at once and after a try without an answer.
+func (o officePage) loseAnswers() {
+	const ended = `[404, { code: "not_found", details: { cause: "proposal_ended" } }]`
+	o.holds("a late decision goes to no other process", withAnswers+`([`+ended+`, [200, {}]], (left) => write("/mock", {})
+		.then(() => false, (e) => left.length === 1 && ui.why(e, refusal) === word("refusals", "proposal_ended")))`)
+	o.holds("a refusal hides no try that may have been done", withAnswers+`([null, `+ended+`], () => write("/mock", {})
+		.then(() => false, (e) => ui.why(e, refusal).endsWith(ui.t("earlierTry"))))`)
+}
+
+// missPositives draws Today from worklists that are empty because no middle store answers.
+func (o officePage) missPositives() {
+	o.holds("an empty worklist is not called free of positives", `(async () => {
+		const asks = ask;
+		ask = (path, o) => path.startsWith("/v1/tasks?") ? Promise.resolve(new Response('{"tasks":[],"positives_unknown":true}')) : asks(path, o);
+		const drawn = views.today();
+		ask = asks;
+		const text = ui.el("div", {}, await drawn).textContent;
+		return text.includes(ui.t("positivesUnknown")) && !text.includes(ui.t("nobodyToCall"));
+	})()`)
+}
+
 // county has a county finish its own work: its approver's inbox has its list and a correction of its
 // booth, and nothing of the next county.
 func (b *browser) county(w *world) {
@@ -305,11 +361,13 @@ func (b *browser) county(w *world) {
 	b.signIn(w, page, "zhou", "--role", "officer", "--division", "520111")
 	o := officePage{b, w}
 	b.sendList("T-COUNTY", listed)
+	b.holds("it is offered to release its own restrictions alone", `["520111", "520111001", "520112", "520100"]
+		.map((source) => heldRestriction({ restriction: { source } }).querySelectorAll("form").length).join() === "1,1,0,0"`)
 	o.be("qian")
 	b.view("approvals", "the inbox has the county's two", `$("proposals").tBodies[0].rows.length === 2 && $("proposals").textContent.includes("COUNTY-OWN")`)
 	b.holds("they are counted without a look at anybody", `waiting.proposals === 2 && read("/v1/approvals", { for_me: true, counts: true }, { subsystem: "nucleic" })
 		.then((page) => page.proposals.length === 1 && !page.proposals[0].facts.length)`)
-	b.approveList()
+	b.approveList(2)
 	b.review("COUNTY-OWN")
 	b.doubleClick("#approve button")
 	b.holds("a double press approves nothing", `document.querySelector("#approve .answer").textContent === ui.t("sure")`)

@@ -76,6 +76,14 @@ func (b *browser) phone(w *world) {
 	b.holds("help can be asked for", `window.readHelp && !$("help").hidden`)
 	eval[bool](b, `$("help").open = $("looks").open = $("declare").open = true; $("helpText").value = "insulin"; $("helpSend").click(); true`)
 	b.holds("the request is shown", `readHelp(current()).then(() => $("helpList").children.length === 1)`)
+	b.holds("it is called received", `!$("helpSend").disabled && $("helpForm").querySelector(".answer").textContent === T().received`)
+	b.holds("the emptied form is not sent", `($("helpSend").click(), !$("helpSend").disabled && $("helpForm").querySelector(".answer").textContent === T().receivedBefore)`)
+	b.holds("what got no answer is not called unsent, also at the next press", withAnswers+`([], async (answers) => {
+		const press = submitWith($("declareSend"), () => ({ path: "/mock", body: {} })), said = () => press().then(() => $("declareForm").querySelector(".answer").textContent);
+		const lost = await said();
+		answers.push([429, {}]);
+		return lost === T().unanswered && await said() === lost;
+	})`)
 	b.holds("the officer is among those who looked", `$("looks").querySelector("li")`)
 	eval[bool](b, `$("contact").checked = true; $("declareSend").click(); true`)
 	b.holds("the declaration counts", `refresh().then(() => !$("undeclare").hidden)`)

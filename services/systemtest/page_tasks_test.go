@@ -50,10 +50,14 @@ func (b *browser) sendList(reference string, d document) {
 	b.holds("the list waits", `document.querySelector("#answer a")`)
 }
 
-// approveList approves the one list that waits.
-func (b *browser) approveList() {
+// approveList approves the one list that waits, while so many carriers are up.
+func (b *browser) approveList(carriers int) {
 	b.t.Helper()
 	b.review("Train G1")
+	if carriers == 1 {
+		b.submit("#approve", `dotted(ui.t("approved"), ui.t("oneCarrier"))`)
+		return
+	}
 	b.decide("#approve", "approved")
 }
 

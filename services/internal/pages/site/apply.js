@@ -31,7 +31,7 @@ $("applyForm").onsubmit = async (event) => {
     delete typedDocuments[p.person];
     p.applied = true;
     await refresh();
-  } catch (e) { $("applyFault").textContent = signInForm.why(e.code === "scope_forbidden" ? trouble("refused", { code: "other_document" }) : e); }
+  } catch (e) { $("applyFault").textContent = signInForm.doubted(e, signInForm.why(e.code === "scope_forbidden" ? trouble("refused", { code: "other_document" }) : e)); }
 };
 
 // showDevices lists a person's sessions, after an act on them if one is given.

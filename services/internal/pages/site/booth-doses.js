@@ -17,7 +17,7 @@ async function addDose(who) {
   readBack(d, who, () => ui.t("dosed", nameOf(d), dose));
 }
 
-const canUndoDose = (d) => Boolean(d && entryOf(d.id)) && (isRefused(d) || !entryOf(d.id).tried);
+const canUndoDose = (d) => Boolean(d && entryOf(d.id)) && (isRefused(d) ? !entryOf(d.id).mayBeHeld : !entryOf(d.id).tried);
 
 async function undoDose(d) {
   if (!canUndoDose(d)) return say("bad", "doseSent");

@@ -79,21 +79,29 @@ async function whoIs(t, p) {
   return { person: p.person };
 }
 
+// correctSwab has the province void a swab or give it to who, and returns the id of that entry.
+async function correctSwab(t, p, who) {
+  const reason = who ? "wrong person at the booth" : "undone at the booth";
+  const body = Object.assign({ tube: t.code, operator: place.operator, reason, corrected_at: stamp() }, await whoIs(t, p), who && { rebind: who });
+  const revision = p.revision || t.voids[p.mark] || 0;
+  if (revision) body.revision = revision;
+  const entry = await enqueue("/v1/corrections", body, { note: p.tail, after: p.id, before: { person: p, voids: t.voids[p.mark] || 0 } });
+  if (p.mark) t.voids[p.mark] = Math.max(revision, 1) + 1; // a row without a revision has the first
+  return entry.id;
+}
+
 // changeSwab takes a person out of a tube or, given who, gives the swab to that person, whom it returns.
 // What a carrier may have is corrected there.
 async function changeSwab(t, p, who) {
-  const entry = entryOf(p.id), unsent = entry && entry.path === "/v1/registrations" && (entry.state === "refused" || !entry.tried);
+  const entry = entryOf(p.id), untaken = entry && entry.path === "/v1/registrations" && (entry.state === "refused" || !entry.tried);
   let next = null;
-  if (unsent) {
+  if (untaken) {
+    if (entry.mayBeHeld) await correctSwab(t, p);
     await queue.drop(entry);
+    p.id = ""; // if it is put back, no receipt speaks for it
     if (who) next = await addSwab(t, who, p.at);
   } else {
-    const reason = who ? "wrong person at the booth" : "undone at the booth";
-    const body = Object.assign({ tube: t.code, operator: place.operator, reason, corrected_at: stamp() }, await whoIs(t, p), who && { rebind: who });
-    const revision = p.revision || t.voids[p.mark] || 0;
-    if (revision) body.revision = revision;
-    const id = (await enqueue("/v1/corrections", body, { note: p.tail, before: { person: p, voids: t.voids[p.mark] || 0 } })).id;
-    if (p.mark) t.voids[p.mark] = Math.max(revision, 1) + 1; // a row without a revision has the first
+    const id = await correctSwab(t, p, who);
     if (who) t.people.push(next = { id, at: p.at, tail: tailOf(who), mark: markOf(who) });
   }
   t.people = t.people.filter((other) => other !== p).sort((a, b) => a.at - b.at);

@@ -100,6 +100,8 @@ async function dismiss(e) {
     await queue.write((entries) => entries.put(e));
     return tidy();
   }
+  const own = e.mayBeHeld && e.path === "/v1/registrations" && tubeOf(e.body.tube), swab = own && own.people.find((p) => p.id === e.id);
+  if (swab) return changeSwab(own, swab);
   const codes = tubesOfEntry(e).filter((_, i) => !e.rejected || !e.rejected.length || e.rejected.includes(i));
   for (const t of codes.map(tubeOf).filter(Boolean)) {
     if (e.body.box) t.box = "";
@@ -121,7 +123,7 @@ function restoreSwab(t, { person, voids }) {
 // resend sends a refused entry anew, from the site that the device now works for.
 async function resend(e) {
   const body = Object.assign({}, e.body, e.body.site && { site: place.site }, e.code === "tube_sealed" && { channel: "offline" });
-  const next = await enqueue(e.path, body, { subsystem: e.subsystem, tube: e.tube, note: e.note, before: e.before });
+  const next = await enqueue(e.path, body, { subsystem: e.subsystem, tube: e.tube, note: e.note, before: e.before, after: e.after, tried: e.mayBeHeld });
   for (const p of shift.doses.concat(...allTubes().map((t) => t.people))) if (p.id === e.id) p.id = next.id;
   await queue.drop(e);
   keepShift();
@@ -136,6 +138,7 @@ function showAttention() {
     const title = [ui.t("entryKinds." + e.path.split("/")[2]), e.body.box].concat(codes, e.note && "…" + e.note).filter(Boolean).join(" ");
     return ui.el("li", {}, ui.el("strong", {}, title), " ", refused && ui.tag("bad", ui.t("delivery.refused")),
       ui.el("div", {}, e.code === "not_approved" ? ui.t("notApproved", e.text) : faultOf({ code: e.code, message: e.text })),
+      refused && e.mayBeHeld && ui.el("div", {}, ui.t("mayBeHeld")),
       ui.el("div", { class: "actions" }, p && !(refused && e.before) && press("mendRow", () => beginMending(t, p)), refused && press("resend", () => resend(e)),
         press(refused ? "dropRow" : "understood", () => dismiss(e))));
   }));

@@ -116,9 +116,15 @@ const line = {
 // left. Whoever is told to wait asks nobody else: a crowd must not move on.
 // It sends the page's pass, or on a phone that of options.person, unless options.pass
 // is given ("": none). With options.anywhere a refusal holds only if no door agrees.
+// If a try of a write with a key may have been done, what is thrown or returned has unsure.
 async function ask(path, options) {
   const o = options || {};
-  if (o.pass === undefined) return signIn.withPass(o, (pass) => ask(path, Object.assign({}, o, { pass })));
+  const tries = { unsure: false }, marked = (end) => Object.assign(tries.unsure && end.kind ? trouble(end.kind, end.problem, end.wait) : end, tries);
+  const round = (pass) => askDoors(path, Object.assign({}, o, { pass }), tries);
+  return (o.pass === undefined ? signIn.withPass(o, round) : round(o.pass)).then(marked, (e) => Promise.reject(marked(e)));
+}
+
+async function askDoors(path, o, tries) {
   const subsystem = o.subsystem || "display", headers = {};
   if (o.body || o.file) headers["Content-Type"] = o.body ? "application/json" : "application/octet-stream";
   if (o.key) headers["Idempotency-Key"] = o.key;
@@ -127,10 +133,12 @@ async function ask(path, options) {
   let heard = false, refused = null;
   for (const door of doors.order(subsystem)) {
     if (o.within && performance.now() - began > o.within) break;
+    const leaves = Boolean(o.key) && navigator.onLine !== false;
     let response;
     try {
       response = await once(door + path, init, o.limit || 2500, o.pass);
     } catch (e) {
+      tries.unsure = tries.unsure || leaves;
       if (navigator.onLine === false) break;
       if (e.kind === "slow") doors.mute[door] = Date.now();
       continue;
@@ -145,6 +153,7 @@ async function ask(path, options) {
     }
     const problem = await response.json().catch(() => null);
     const wait = 1000 * Number(response.headers.get("Retry-After") || 0);
+    if (response.status >= 500 && response.status !== 503) tries.unsure = Boolean(o.key);
     if (response.status === 429) throw trouble("busy", problem, wait);
     if (response.status < 500) refused = trouble("refused", problem, 0);
     if (refused && !o.anywhere) break;

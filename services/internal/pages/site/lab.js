@@ -26,14 +26,15 @@ let unanswered = 0; // requests that patient is making; they live in this page a
 // patient asks until somebody answers. A key makes that harmless.
 async function patient(path, options) {
   unanswered++;
-  for (;;) {
+  for (let unsure = false; ;) {
     try {
       const answer = await ask(path, Object.assign({ subsystem: "nucleic", limit: 20000 }, options)).then((r) => r.json());
       unanswered--;
       showLine();
       return answer;
     } catch (e) {
-      if (e.kind === "refused") { unanswered--; throw e; }
+      unsure = unsure || Boolean(e.unsure || (!e.kind && options && options.key)); // without a kind, its answer broke off
+      if (e.kind === "refused") { unanswered--; throw Object.assign(trouble(e.kind, e.problem), { unsure }); }
       $("state").textContent = ui.t(e.kind === "busy" ? "busyLab" : e.kind === "offline" ? "offlineLab" : "silentLab");
       await pause(Math.max(e.wait || 0, RETRY));
     }

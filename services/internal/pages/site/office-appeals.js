@@ -5,7 +5,7 @@ const appealedAgainst = (a) => dotted(...(a.against || []).map((target) =>
   target.kind === "restriction" ? reasonWord(target.reason) : [word("appealTargets", target.kind), target.tube].join(" ")));
 
 function appealPanel(a) {
-  const answer = (result, values) => write(`/v1/appeals/${a.appeal}/answer`, signed(Object.assign({ person: a.person, outcome: result }, values)));
+  const answer = (result, values) => writeToBoth(`/v1/appeals/${a.appeal}/answer`, signed(Object.assign({ person: a.person, outcome: result }, values)));
   const option = (id, label, fields, run) =>
     decision({ id: id + "-" + a.appeal, label: ui.t(label), fields: Object.assign({ reason: input(label + "Why") }, fields), run });
   return ui.el("section", { class: "panel appeal" }, ui.el("h2", {}, ui.t("appealToAnswer")), ui.el("blockquote", {}, a.text),

@@ -63,7 +63,7 @@ async function proposalDetails(subsystem, id) {
   const p = await page("");
   const waits = p.state === "waiting", state = ui.el("span", { id: "proposalState" }, proposalProgress(p));
   const decide = (more) => async (values) => {
-    const receipt = await write("/v1/approvals", Object.assign({ proposal: id }, more, values), subsystem);
+    const receipt = await writeToBoth("/v1/approvals", Object.assign({ proposal: id }, more, values), subsystem);
     ui.put(state, await page("").then(proposalProgress, () => "—"));
     return receipt;
   };

@@ -38,31 +38,45 @@ function withQuery(path, query) {
   return given.length ? path + "?" + new URLSearchParams(given) : path;
 }
 
-const read = (path, query, options) => ask(withQuery(path, query), Object.assign({ limit: 30000 }, options)).then((r) => r.json());
+const read = (path, query, options) => ask(withQuery(path, query), Object.assign({ limit: 30000 }, options))
+  .then((r) => r.json().catch(() => Promise.reject(trouble("silent"))));
 
 // write repeats the key of a write that got no answer, so that pressing again does not do it twice.
-let unanswered = {};
+const unanswered = new Map(); // keys, by what was sent
 async function write(path, body, subsystem) {
-  const sent = JSON.stringify([path, body, subsystem]), key = unanswered.sent === sent ? unanswered.key : newKey();
-  if (unanswered.key === key) unanswered = {};
+  const sent = JSON.stringify([path, body, subsystem]), key = unanswered.get(sent) || newKey(), again = unanswered.delete(sent);
   try {
     return await read(path, null, { body, key, subsystem });
   } catch (e) {
-    if (e.kind !== "refused") unanswered = { sent, key };
-    throw e;
+    if (e.kind !== "refused" || (e.signedOut && (again || e.unsure))) unanswered.set(sent, key);
+    throw again && e.kind ? Object.assign(trouble(e.kind, e.problem), { unsure: true }) : e;
   }
+}
+
+// writeToBoth is write for what changes people's codes: it waits a moment for the other carrier.
+async function writeToBoth(path, body, subsystem) {
+  const receipt = await write(path + "?ack=replicated&wait=3s", body, subsystem);
+  return Object.assign(receipt, { oneCarrier: (receipt.receipts || [receipt.receipt || {}]).some((r) => r.level === "committed") });
 }
 
 // refusal words what the province refused.
 function refusal(e) {
   if (e.kind !== "refused") return e.kind && ui.t("notDone");
-  return T().refusals[e.code] ? word("refusals", e.code) : !T().errors[e.code] && e.problem.message && faultOf(e.problem);
+  const code = (e.problem.details || {}).cause || e.code;
+  return T().refusals[code] ? word("refusals", code) : !T().errors[e.code] && e.problem.message && faultOf(e.problem);
 }
 
 // outcome says what a receipt says: a row may be refused, wait for a second person, or leave its person restricted.
+// What is in force at one carrier alone is never plainly done.
 function outcome(receipt, done) {
-  const rows = receipt.rows || [];
-  if (receipt.rejected) throw trouble("refused", rows.find((row) => row.status === "rejected"));
+  const said = rowsOutcome(receipt, done), settled = !(receipt.rows || []).some((row) => /^(unconfirmed|awaits_approval)$/.test(row.code));
+  return receipt.oneCarrier && settled ? { tone: "warn", text: dotted(said.text || said, ui.t("oneCarrier")) } : said;
+}
+
+function rowsOutcome(receipt, done) {
+  const rows = receipt.rows || [], refused = rows.find((row) => row.status === "rejected"), taken = receipt.accepted + receipt.duplicate;
+  if (receipt.rejected && !taken) throw trouble("refused", refused);
+  if (receipt.rejected) return { tone: "warn", text: ui.t("partlyDone", taken, receipt.rejected) + faultOf(refused) };
   if (rows.some((row) => row.code === "unconfirmed")) return { tone: "warn", text: dotted(ui.t(done || "officeDone"), ui.t("endUnconfirmed")) };
   const left = ["still_restricted", "colour_unknown"].find((code) => rows.some((row) => row.code === code));
   if (left) return { tone: "warn", text: ui.t(left === "still_restricted" ? "stillRestricted" : "colourUnknown") };

@@ -26,7 +26,7 @@ function listPeople(l, id, query) {
 function listDecisions(l, progress) {
   const waits = l.state === "waiting", approves = waits && may("approver") && !isMe(l.operator);
   const decide = async (what, body) => {
-    const receipt = await write(`/v1/lists/${l.list}/${what}`, body);
+    const receipt = await writeToBoth(`/v1/lists/${l.list}/${what}`, body);
     ui.put(progress, await read("/v1/lists/" + l.list).then(listProgress, () => "—"));
     return receipt;
   };

@@ -58,16 +58,16 @@ const isSingle = (test) => test.tube_pool === "1";
 const heldRestriction = ({ person, restriction: r }) => ui.el("div", { class: "held" },
   ui.el("h3", {}, levelTag(r.level), " ", reasonWord(r.reason), testsUnknown(r)),
   ui.el("p", {}, dotted(placeName(r.source), r.evidence, ui.t("endsAt", ui.when(r.shortened_to || r.until)))),
-  decision({
+  signIn.enforced() && !inTerritory(r.source) ? ui.notice("info", "", ui.t("whoReleases", placeName(r.source))) : decision({
     label: ui.t("release"), fields: { reason: input("releaseWhy"), approver: approverField() },
-    run: (values) => write("/v1/releases", signed(Object.assign({ person, restrictions: [r.id], evidence: r.evidence }, values))),
+    run: (values) => writeToBoth("/v1/releases", signed(Object.assign({ person, restrictions: [r.id], evidence: r.evidence }, values))),
   }));
 
 const heldPositive = ({ person, at, test }) => ui.el("div", { class: "held" },
   ui.el("h3", {}, reasonWord("positive")), ui.el("p", {}, ui.t("tubeOf", test.tube, ui.when(at))),
   decision({
     label: ui.t("discharge"), fields: { evidence: input("dischargeWhy"), approver: approverField() },
-    run: (values) => write("/v1/discharges", signed(Object.assign({ person, tube: test.tube, sampled_at: at }, values))),
+    run: (values) => writeToBoth("/v1/discharges", signed(Object.assign({ person, tube: test.tube, sampled_at: at }, values))),
   }));
 
 views.person = async () => {

@@ -36,7 +36,7 @@ async function trial(draft, progress) {
     may("operator") && decision({
       id: "publish", label: ui.t("publishDraft"), kind: "main",
       fields: { from: input("beginsAt", { type: "datetime-local", required: false, maxlength: null }), approver: approverField() },
-      run: (v) => write("/v1/rule-sets", signed({ rule_set: Object.assign({}, draft, from(v.from)), approver: v.approver })),
+      run: (v) => writeToBoth("/v1/rule-sets", signed({ rule_set: Object.assign({}, draft, from(v.from)), approver: v.approver })),
     }),
   ];
 }
@@ -75,7 +75,7 @@ function draftPanel(sets) {
 function setsPanel(sets) {
   const takeBack = (s) => decision({
     label: ui.t("takeBack"), confirm: ui.t("sure"), fields: { approver: approverField() },
-    run: (v) => write("/v1/rule-sets/withdrawal", signed({ rule_set: s.ref, approver: v.approver })),
+    run: (v) => writeToBoth("/v1/rule-sets/withdrawal", signed({ rule_set: s.ref, approver: v.approver })),
   });
   const rows = sets.map((s, i) => Object.assign({ before: sets[i - 1] }, s)).reverse();
   return ui.panel({ title: ui.t("ruleSets") }, ui.table({ id: "sets", caption: ui.t("ruleSets"), rows, attrs: (s) => ({ "data-state": s.state }), columns: [

@@ -15,13 +15,15 @@ async function readWaiting() {
   const calls = await Promise.all(["positive", "pool"].filter((kind) => today.counts[kind]).map((kind) =>
     read("/v1/tasks", { division: me.source, kind, limit: CALL_ROWS }).then((page) => page.tasks))); // one may come as another goes
   waiting = {
-    calls, kinds: today.counts, open: sums.open, overdue: sums.overdue, lists: today.lists_waiting,
+    calls, positivesUnknown: today.positives_unknown, kinds: today.counts, open: sums.open, overdue: sums.overdue, lists: today.lists_waiting,
     appeals: { open: appeals.open, late: appeals.late }, proposals: inbox.proposals.length,
   };
 }
 
-function todayFigures() {
-  const open = (kind) => (waiting.kinds[kind] || {}).open || 0, late = waiting.appeals.late;
+const positivesUnknown = () => ui.set(ui.notice("bad", ui.t("positivesUnknown"), ui.t("askTheLabs")), { "data-unknown": "positives" });
+
+function todayFigures(unknown) {
+  const open = (kind) => (waiting.kinds[kind] || {}).open || (unknown ? null : 0), late = waiting.appeals.late;
   const figure = (id, value, tone, hash, note) => ({ id, label: ui.t(id), value: looked ? value : null, tone: value ? tone : "", href: "#" + hash, note });
   return ui.figures([
     figure("positivesToCall", open("positive"), "bad", "tasks/positive"), figure("poolsToCall", open("pool"), "warn", "tasks/pool"),
@@ -63,10 +65,11 @@ views.today = async () => {
   ]);
   const tubes = new Map(), others = soonest.tasks.filter((task) => task.kind !== "positive" && task.kind !== "pool").slice(0, 10);
   for (const task of own.tasks.concat(pooled.tasks)) tubes.set(task.tube, (tubes.get(task.tube) || []).concat(task));
+  const unknown = own.positives_unknown || waiting.positivesUnknown;
   return [
-    todayFigures(),
+    todayFigures(unknown),
     ui.panel({ id: "positives", title: ui.t("toCall"), actions: (own.next || pooled.next) && link("tasks", ui.t("seeAll")) },
-      tubes.size ? Array.from(tubes.values(), tubeCard) : ui.empty(ui.t("nobodyToCall"), ui.t("positivesAppear"))),
+      unknown && positivesUnknown(), tubes.size ? Array.from(tubes.values(), tubeCard) : !unknown && ui.empty(ui.t("nobodyToCall"), ui.t("positivesAppear"))),
     ui.panel({ title: ui.t("dueFirst"), actions: link("tasks", ui.t("seeAll")) },
       ui.table({ id: "soonest", caption: ui.t("dueFirst"), rows: others, columns: taskColumns(), empty: ui.t("noOtherTasks") })),
     todayCurves(),

@@ -14,6 +14,7 @@ const endpointsKnown = doors.learn();
 const working = () => Boolean(me) && !signIn.needed();
 let looked = 0;                       // when the counts were last read
 let opened = { view: "", rest: "" };  // the newest; a slower answer for an earlier one is dropped
+let behind = false;                   // the counts could not be read, though somebody answers
 let failed = false;                   // the view could not be read
 
 // openView draws a view anew. What belongs to another address goes at once.
@@ -49,12 +50,14 @@ let looking = false;
 async function lookAgain() {
   if (looking || !working() || document.hidden) return;
   looking = true;
-  await look().catch(() => { /* the line or the view says so, and the next look tries again */ });
+  behind = await look().then(() => false, (e) => e.kind !== "refused"); // of a refusal the view tells
+  showLine();
   looking = false;
 }
 
 function showLine() {
-  $("state").textContent = line.kind ? ui.t(line.kind + "Office", looked ? ui.when(looked) : "") : "";
+  const text = line.kind || behind ? ui.t((line.kind || "behind") + "Office", looked ? ui.when(looked) : "") : "";
+  if ($("state").textContent !== text) $("state").textContent = text; // or a screen reader says it again
 }
 
 function offer(select, options, usual) {

@@ -97,7 +97,7 @@ const ui = {
   // why puts a failure into words. What is no trouble of the line is the page's own fault.
   why(e, own) {
     if (!e.kind) console.error(e);
-    return (own && own(e)) || (e.kind ? signInForm.why(e) : ui.say("页面出错，请刷新后再试", "The page failed. Reload it and try again"));
+    return signInForm.doubted(e, (own && own(e)) || (e.kind ? signInForm.why(e) : ui.say("页面出错，请刷新后再试", "The page failed. Reload it and try again")));
   },
   answer(button, tone, text) {
     if (!button.answer) button.answer = ui.el("span", { id: button.id ? button.id + "-answer" : null, class: "answer", role: "status" });

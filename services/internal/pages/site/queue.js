@@ -4,7 +4,8 @@
 
 const PAUSE = [1000, 2000, 5000, 10000, 30000]; // after so many failures in a row
 
-// An entry: {id, due, subsystem, path, body, tube, state, tried, carrier, code, text, proposal, note}.
+// An entry: {id, due, subsystem, path, body, tube, state, tried, mayBeHeld, after, key, carrier, code, text, proposal, note}.
+// mayBeHeld: a carrier may have it although its last try was refused. after: the id of the entry that it corrects.
 // state: "here", on this device alone; "safe", one carrier has it; "both"; "refused".
 const queue = {
   entries: [], // in the order in which they are sent
@@ -103,6 +104,7 @@ const queue = {
   isDue(e) { return e.due <= Date.now() || e.due > Date.now() + 60000; },
 
   async send(entry) {
+    const repeat = entry.tried;
     entry.sending = true;
     if (!entry.tried) { // from now on a carrier may have it, whatever becomes of this page
       entry.tried = true;
@@ -110,21 +112,28 @@ const queue = {
     }
     const again = entry.state === "safe" ? "?ack=replicated&wait=2s" : "";
     try {
-      const response = await ask(entry.path + again, { subsystem: entry.subsystem, body: entry.body, key: entry.id, limit: 8000 });
+      const response = await ask(entry.path + again, { subsystem: entry.subsystem, body: entry.body, key: entry.key || entry.id, limit: 8000 });
       const answer = await response.json(), door = doors.list.find((d) => response.url.indexOf(d.url + "/") === 0);
       if (entry.state === "refused") return; // by an approver, while this was on its way
       const carrier = (door && door.carrier) || "", odd = answer.rows[0];
       if (odd) Object.assign(entry, { code: odd.code, text: odd.message, proposal: (odd.details || {}).proposal });
       entry.rejected = answer.rows.filter((r) => r.status === "rejected").map((r) => r.row);
-      if (answer.rejected) entry.state = "refused";
+      if (answer.rejected) queue.refuse(entry, repeat || response.unsure);
       else if ((answer.receipt || {}).level === "replicated" || (entry.carrier && carrier && carrier !== entry.carrier)) entry.state = "both";
       else entry.state = "safe";
       entry.carrier = entry.carrier || carrier;
     } catch (e) {
       if (e.kind !== "refused" || /^(pass|role)_/.test(e.code)) throw e; // a pass that does not count is no fault of the row
-      Object.assign(entry, { state: "refused", code: e.code, text: e.problem.message || "" });
+      queue.refuse(Object.assign(entry, { code: e.code, text: e.problem.message || "" }), repeat || e.unsure);
     } finally { entry.sending = false; }
     if (queue.entries.indexOf(entry) >= 0) await queue.write((entries) => entries.put(entry));
+  },
+
+  // refuse ends an entry, but for a correction that has come to the other carrier before its row.
+  // That is sent again, under a key whose answer is not kept.
+  refuse(entry, mayBeHeld) {
+    const early = entry.code === "registration_unknown" && queue.entries.some((e) => e.id === entry.after && e.state === "safe");
+    Object.assign(entry, early ? { state: "here", key: newKey(), due: Date.now() + 2000, code: "", text: "" } : { state: "refused", mayBeHeld });
   },
 };
 

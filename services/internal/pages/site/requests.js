@@ -2,25 +2,32 @@
 "use strict";
 
 // submitWith sends what request() returns, {path, body}, and says beside the button what came of it.
-// A repeat after a lost answer has the same key, so it counts once.
+// A repeat after a lost answer has the same key, so it counts once. A form that was emptied by
+// sending it is not sent again, until it is edited or ten minutes have passed.
 function submitWith(button, request) {
   const answer = button.form.querySelector(".answer"), say = (tone, text) => { answer.dataset.tone = tone; answer.textContent = text; };
+  const form = button.form, filled = () => JSON.stringify([current().person, request()]);
   let unanswered = {};
+  form.addEventListener("input", () => { form.emptied = null; });
   return async (event) => {
     if (event) event.preventDefault();
-    const person = current().person, { path, body } = request(), sent = JSON.stringify([person, body]);
+    const person = current().person, { path, body } = request(), sent = filled();
+    if (form.emptied && form.emptied.sent === sent && time.now() - form.emptied.at < 600e3) return say("good", spoken(T().receivedBefore));
     if (unanswered.sent !== sent) unanswered = { sent, key: newKey() };
     button.disabled = true;
     say("", "");
     try {
       await ask(path + "?ack=replicated&wait=3s", { person, body: Object.assign({ person }, body), key: unanswered.key, limit: 8000 });
       unanswered = {};
-      button.form.reset();
+      form.reset();
+      form.emptied = person === current().person && { sent: filled(), at: time.now() };
       say("good", spoken(T().received));
       refresh();
     } catch (e) {
-      if (e.kind === "refused") unanswered = {};
-      say("bad", e.kind === "refused" ? spoken(T().refusals[e.code] || refusal(e)) : spoken(T()[(e.kind || "silent") + "Appeal"] || T().silentAppeal));
+      const unsure = unanswered.unsure = unanswered.unsure || e.unsure, refused = e.kind === "refused";
+      if (refused && !e.signedOut) unanswered = {};
+      const why = refused ? T().refusals[e.code] || refusal(e) : T()[e.kind + "Appeal"] || T().silentAppeal;
+      say(unsure ? "warn" : "bad", signInForm.doubted({ kind: e.kind, unsure }, spoken(why)));
     }
     button.disabled = false;
   };

@@ -246,6 +246,9 @@ const signInForm = {
     return spoken(e.kind !== "refused" ? t[(e.kind || "silent") + "Nothing"] : t.errors[e.code] || (/^provider_/.test(e.code) ? t.errors.provider_other : t.errors.other(e.code)));
   },
 
+  // doubted is a write's failure in words, where an earlier try may have been done.
+  doubted: (e, text) => !e.unsure ? text : e.kind === "refused" ? text + spoken(T().earlierTry) : spoken(T().unanswered),
+
   show() {
     const t = T(), needed = signIn.needed(), refusal = signIn.refusal(), device = /^(booth|lab|gate)$/.test(signIn.roles[0]);
     document.body.dataset.signedOut = String(needed);
