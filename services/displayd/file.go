@@ -45,6 +45,7 @@ func readList(file []byte, asked api.ListOptions) (*api.ListFile, error) {
 		return nil, err
 	}
 	s := f.Summary()
+	s.NoteIgnored()
 	out.Notes = s.Notes
 	for _, n := range s.NoteDetails {
 		out.NoteDetails = append(out.NoteDetails, api.ListNote(n))

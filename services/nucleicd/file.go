@@ -54,6 +54,7 @@ func readFile(file []byte, asked api.FileOptions) (*api.FileRead, error) {
 		return nil, err
 	}
 	s := f.Summary()
+	s.NoteIgnored()
 	out.Format, out.Notes = s.Format, append(out.Notes, s.Notes...)
 	for _, n := range s.NoteDetails {
 		out.NoteDetails = append(out.NoteDetails, api.FileNote(n))

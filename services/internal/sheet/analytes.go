@@ -12,6 +12,7 @@ import (
 type test struct {
 	class class
 	virus bool // its name says SARS-CoV-2; "N gene" or "核酸检测" leave that to the order
+	doubt doubt
 }
 
 // class is a kind of test. Of two names for one line, the later class says more.
@@ -62,7 +63,7 @@ func byCode(codes map[class]string) map[string]test {
 	out := map[string]test{}
 	for c, list := range codes {
 		for code := range strings.FieldsSeq(list) {
-			out[code] = test{c, c >= panel && c <= threshold}
+			out[code] = test{class: c, virus: c >= panel && c <= threshold}
 		}
 	}
 	return out
@@ -74,7 +75,7 @@ const firstCovidCode = 94306
 // Words in the names of tests, in lower case.
 var (
 	loincCode  = regexp.MustCompile(`\b[0-9]{2,6}-[0-9]\b`)
-	virusWords = regexp.MustCompile(`(?:\bsars|severe acute respiratory syndrome)(?:[- ]?(?:related|like))?[- ]?(?:cov|corona ?virus)?[- ]?2?|\bcovid(?:-?19)?|` +
+	virusWords = regexp.MustCompile(`(?:\bsars|severe acute respiratory syndrome)(?:[- ]?(?:related|like)[- ]?(?:cov|corona ?virus)?[- ]?2?|[- ]*(?:cov|corona ?virus|冠状病毒)?[- ]*(?:2|19))|\bcovid(?:-?19)?|` +
 		`(?:2019[- ]?|\b)n-?cov|\bcov-?(?:2|19)\b|(?:novel|2019) corona ?virus|corona ?virus (?:disease )?2019|2019冠[状狀]病毒病?|新型?冠(?:[状狀])?(?:病毒|肺炎)?`)
 	nucleicWords   = regexp.MustCompile(`核酸|扩增|pcr|nucleic(?: acid)?|\b(?:rna|naat?|nat|lamp)\b`)
 	ownGeneWords   = regexp.MustCompile(`orf ?1 ?(?:a/?b|a|b)?|\borf\b|rdrp`)
@@ -83,7 +84,7 @@ var (
 	thresholdWords = regexp.MustCompile(`\bc[tq]\b值?|cycle threshold|viral load|循环阈值|循环数|载量`)
 	controlWords   = regexp.MustCompile(`[内內][标標](?:$|[^法])|内参|内控|内源性?(?:对照|基因)|人源|[管看]家基因|内对照|内部对照|内质控|^(?:质控|qc)(?:结果|状态|情况|判定| result| status)$|(?:internal|process(?:ing)?|extraction) (?:control|standard)|rnase ?p|housekeeping|\b(?:gapdh|actin|actb|ic|ipc|spc|rp|rnp|ms2)\b`)
 	otherWords     = regexp.MustCompile(`流感|[甲乙禽副]流|肺[支衣]|合胞|[甲乙丙丁戊]型?肝|肝炎|艾滋|梅毒|结核|登革|猴痘|手足口|百日咳|麻疹|疟|[支衣脲]原体|[杆球真细团]菌|(?:腺|鼻|肠道|诺如|轮状|博卡|偏肺|疱疹|瘤|细胞|eb)病毒|` +
-		`[+/] ?(?:mp|adv|inf ?[ab])\b|中东呼吸|[尿便]常规|血型|妊娠|` +
+		`中东呼吸|[尿便]常规|血型|妊娠|` +
 		`influenza|syncytial|hepatitis|syphilis|tubercul|dengue|pox|pertussis|measles|malaria|plasma pneum|mycoplasma|chlamyd|gonorrh|strep|legionella|` +
 		`(?:adeno|rhino|entero|noro|rota|boca|pneumo|herpes|papilloma|megalo)virus|\b(?:flu ?(?:a|b|ab)?|rsv|mers|hiv|h[abcep]v|hbsag|hcg|ebv|cmv|h[0-9]n[0-9]|229e|oc43|nl63|hku1)\b`)
 	measureWords = regexp.MustCompile(`血常规|[肝肾]功|血糖`)
@@ -91,18 +92,18 @@ var (
 	deniedVirus = regexp.MustCompile(`(?:非|不含|不包[括含]|\b(?:non|not|excluding|except|other than)\b)[- ]?(?:` + virusWords.String() + `)|(?:` + virusWords.String() + `)(?:除外|[以之]外)`)
 	// panelWords tell of further pathogens without naming them. 三重 may count the genes of one.
 	panelWords = regexp.MustCompile(`[二两三四五六七八九十多0-9]联|等[二两三四五六七八九十多0-9]+[项种]|呼吸道(?:多种)?(?:病原|病毒|多重|[二三四五六七八九十多0-9]+项)|respiratory (?:(?:pathogens?|virus|viral) )?panel`)
-	// examWords are other ways to look for the disease: a scan, a patient's history.
-	examWords = regexp.MustCompile(`[胸肺]部|胸片|[筛排]查[ (-]?ct\)?$|(?:病学|接触|旅居|暴露)史|问卷|\b(?:chest|x-?ray|questionnaire|crp)\b`)
+	// bloodWords name a specimen that is tested for antibodies.
+	bloodWords = regexp.MustCompile(`血[清浆液]|[全脉梢]血|\b(?:serum|blood)\b`)
+	// scanWords end in a CT that is no Ct value.
+	scanWords = regexp.MustCompile(`[筛排]查[ (-]?ct\)?$`)
 	// dyeWords are the channel in which a gene is measured.
 	dyeWords = regexp.MustCompile(`\b(?:fam|vic|hex|joe|rox|cy ?5)\b|通道`)
 	// purposeWords make another test of one that names SARS-CoV-2.
-	purposeWords = regexp.MustCompile(`测序|分型|变异|突变|培养|干扰素|影像|肺炎 ?ct(?:$|[^值])|[阴阳]性(?:对照|质控)|genome|lineage|variant|mutation|culture|interferon|(?:posi|nega)tive control`)
+	purposeWords = regexp.MustCompile(`测序|分型|变异|突变|培养|干扰素|影像|肺炎 ?ct(?:$|[^值])|[阴阳]性(?:对照|质控)|质控[品物样]|质评|genome|lineage|variant|mutation|culture|interferon|(?:posi|nega)tive control`)
 	// reasonWords say why somebody was tested, and not for what: "抗原阳性", "流感样病例监测".
 	reasonWords = regexp.MustCompile(`病例|人员|患者|门诊|接触|阳性(?:$|[^对质])|异常`)
 	// rapidWords fit a test for antigen as well as one for nucleic acid.
 	rapidWords = regexp.MustCompile(`(?i)快[检测筛速]|试纸|检测卡|\brapid\b`)
-	// immuneMethod is likely to be one for antigen or antibodies.
-	immuneMethod = regexp.MustCompile(`(?i)免疫|酶免|金标|发光|量子点|试纸|^(?:clia|cmia|lfa)$`)
 	// addition is what a name has in brackets or after an "and".
 	addition = regexp.MustCompile(brackets.String() + `|[及和与+、].*`)
 	// proteinWords name antigen or antibodies without these words.
@@ -160,8 +161,9 @@ func isLOINC(code string) bool {
 }
 
 // identifyWords reads one name. Nucleic acid or a gene of no named pathogen counts only
-// where nothing else stands beside it: "EV71 RNA" is not identified.
-func identifyWords(name string) test {
+// where nothing else stands beside it: "EV71 RNA" is not identified. Beside SARS-CoV-2, what
+// no known word explains is a doubt.
+func identifyWords(name string) (t test) {
 	rest := name
 	has := func(words *regexp.Regexp) bool {
 		before := rest
@@ -177,6 +179,10 @@ func identifyWords(name string) test {
 	if isGene {
 		has(dyeWords)
 	}
+	if virus || nucleic {
+		t.doubt = doubtOf(rest, nucleic || isGene || isThreshold)
+	}
+	t.virus = virus
 	switch immuno := nucleicpb.NotNucleicAcid(name) || proteinWords.MatchString(name); {
 	case immuno && (nucleic || strings.Contains(name, "复核")): // a positive antigen test is checked by nucleic acid
 		return test{class: ambiguous}
@@ -186,30 +192,33 @@ func identifyWords(name string) test {
 		return test{class: ambiguous}
 	case (other || measure) && !virus, purposeWords.MatchString(name):
 		return test{class: otherTest}
-	case denied, virus && !nucleic && !isGene && examWords.MatchString(name):
+	case denied, virus && !measure && bloodWords.MatchString(name), virus && !nucleic && !isGene && scanWords.MatchString(name):
 		return test{class: ambiguous}
-	case other, virus && !isGene && !isControl && !isThreshold && isUnlistedPanel(name):
-		return test{panel, true}
+	case other, virus && !isGene && !isControl && !isThreshold && (isUnlistedPanel(name) || !measure && nucleic && joinsUnknown(rest)):
+		return test{class: panel, virus: true, doubt: min(t.doubt, annotated)}
 	case measure:
-		return test{bundle, true}
+		return test{class: bundle, virus: true, doubt: min(t.doubt, annotated)}
 	case isControl:
-		return test{control, virus}
+		return test{class: control, virus: virus}
 	case !nucleic && remarkWords.MatchString(name):
 		return test{class: remark}
-	case !virus && fillers.ReplaceAllString(rest, "") != "":
-		return test{class: unidentified}
+	case !virus && leaves(fillers, rest):
+		t.class = unidentified
 	case isThreshold:
-		return test{threshold, virus}
+		t.class = threshold
 	case isGene:
-		return test{gene, virus}
+		t.class = gene
 	case nucleic:
-		return test{nucleicAcid, virus}
+		t.class = nucleicAcid
 	case virus:
-		return test{disease, true}
-	case strings.ContainsAny(name, "0123456789"): // a lab's own code
-		return test{class: unidentified}
+		t.class = disease
+	case strings.ContainsAny(name, "0123456789") && !strings.ContainsAny(name, "混合"): // a lab's own code, and no size of a pool
+		t.class = unidentified
 	}
-	return test{}
+	if t.class == nucleicAcid && virus && panelWords.MatchString(name) { // the panel's line for this virus
+		t.doubt = min(t.doubt, annotated)
+	}
+	return t
 }
 
 // isUnlistedPanel reports whether a name with SARS-CoV-2 in it is that of a panel, and not of
@@ -230,8 +239,15 @@ func (t test) and(u test) test {
 	case t.class == disease && u.class == otherTest, t.class > disease && t.virus && u.isForeign():
 		return test{class: ambiguous}
 	}
-	return test{u.class, !u.isForeign() && (t.virus || u.virus)}
+	both := test{class: u.class, virus: !u.isForeign() && (t.virus || u.virus)}
+	if !t.isPlain() && !u.isPlain() {
+		both.doubt = max(t.doubt, u.doubt)
+	}
+	return both
 }
+
+// isPlain reports whether a name says nucleic acid of SARS-CoV-2, and nothing that is not known.
+func (t test) isPlain() bool { return t.virus && t.class >= nucleicAcid && t.doubt == explained }
 
 // under is what a line means in an order, which says what the line's name leaves open. A
 // lab's own code in an order for SARS-CoV-2 alone is inferred to be about that.
@@ -242,8 +258,14 @@ func (t test) under(order test) (_ test, inferred bool) {
 	case order.isForeign() && !t.virus, order.class == immunoassay && t.class <= disease,
 		t.class == unnamed && order.class >= panel, t.class == nucleicAcid && !t.virus && order.class == panel:
 		return order, false
-	case t.class == unidentified && order.virus && order.class > bundle:
-		return test{nucleicAcid, true}, true
+	case t.class == unidentified && t.doubt != unexplained && order.virus && order.class > bundle:
+		return test{class: nucleicAcid, virus: true, doubt: max(order.doubt, annotated)}, true
+	case t.virus && order.isPlain():
+		t.doubt = min(t.doubt, annotated)
+	case !t.virus && order.class == unidentified:
+		t.doubt = max(t.doubt, order.doubt, annotated)
+	case !t.virus:
+		t.doubt = max(t.doubt, order.doubt)
 	}
 	return t, false
 }

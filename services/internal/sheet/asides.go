@@ -40,6 +40,8 @@ var (
 	spanLabel = regexp.MustCompile(`(?:解除|解码|转码|截[止至]|结束|到期|期满|[末后]次?接触).*(?:日期?|时间)$|(?:截止|期限|[离控察码]至)$|\b(?:end|release|expiry) (?:date|day|time)$`)
 	// instruction is what a header has in brackets for whoever fills the column in.
 	instruction = regexp.MustCompile(`[填请如若或例/、]|格式|[留为]空|[0-9]`)
+	// ofOutcomes tells such a text from the name of a test: 结果(EV71).
+	ofOutcomes = regexp.MustCompile(`(?i)[填请阴阳]|neg|pos`)
 	// labelled is the name before a text: "检测项目:", "Time zone:".
 	labelled = regexp.MustCompile(`(\p{Han}{1,10}|[A-Za-z][A-Za-z_ ]{0,20}) ?:`)
 	// rowsAbove begins a line that speaks of them.
@@ -129,12 +131,15 @@ func (a *asides) inBrackets(to []aside, text string, header bool, place func() s
 	m := a.meaning
 	for _, said := range brackets.FindAllString(plain(text), maxGroupsNamed) {
 		said = strings.Trim(said, "()[]【】<>")
-		if t := m.lexicon.test(said); m.kind.tested() && (t.class >= panel && t.class <= control || t.class == unnamed && !header) {
+		if t := m.lexicon.test(said); m.kind.tested() && (t.class >= panel && t.class <= control && t.doubt == explained || t.class == unnamed && !header) {
+			continue
+		}
+		if m.kind.tested() && m.lexicon.test(text).isPlain() && m.lexicon.test("新冠核酸 "+said).isPlain() {
 			continue
 		}
 		if header {
 			_, translated := m.words[headerKey(said)]
-			if _, zone := cutZone(said); translated || zone != nil || instruction.MatchString(said) || m.saved[m.key(text)] {
+			if _, zone := cutZone(said); translated || zone != nil || instruction.MatchString(said) && (!m.isField(text, "outcome") || ofOutcomes.MatchString(said)) || m.saved[m.key(text)] {
 				continue
 			}
 		}
@@ -190,6 +195,7 @@ func (a *asides) hold(row *Row, values []string, lists ...[]aside) (bad *Reject)
 		outcome, _ := m.lexicon.outcome(values[m.kind.at("outcome")]) // genes may stand for it
 		a.negatives = outcome == "" || outcome == "negative"
 	}
+	bad = a.holdVaccine(row, values)
 	for _, list := range lists {
 		for _, b := range list {
 			if b.other {

@@ -150,7 +150,7 @@ func (b *breakdown) note(s *Summary) {
 		switch h := spaced(t.name); {
 		case t.filled == 0 || routine:
 			continue
-		case aboutRow.MatchString(h), t.name == "": // no other note names a column without a header
+		case aboutRow.MatchString(h), apart > 0 && channelHeader.MatchString(h), t.name == "": // no other note names a column without a header
 		case apart == 0 && (channelHeader.MatchString(h) || !b.meaning.isRoutine(t.name, t.groups[0].value)):
 			constant = append(constant, fmt.Sprintf("%q", clip(t.name)))
 			continue

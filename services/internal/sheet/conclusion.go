@@ -17,6 +17,7 @@ type observation struct {
 	inferred    bool   // only the order says that it is about SARS-CoV-2
 	row         int    // of the specimen's rows
 	lacks       string // a column of its row without which a negative gene is not enough
+	unexplained string // the name of its test, order or method, where that has words that are not known
 
 	outcome string // what value says; "" where it cannot be read
 	err     error  // why not
@@ -119,7 +120,7 @@ func (o *observation) contradictsNegative(bound float64) bool {
 		return o.outcome == "positive" || o.outcome != "negative" && laterResult.MatchString(o.name)
 	}
 	ct, ok := lowestCt(o.value)
-	return ok && ct < bound || isContraryRemark(o.value)
+	return ok && ct < bound || speaksAgainstNegative(o.value)
 }
 
 // isPassedOver reports whether this decides nothing, and is not known to fit the outcome either.

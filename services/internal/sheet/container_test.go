@@ -290,7 +290,7 @@ func TestWorksheets(t *testing.T) {
 	if err != nil || !slices.Equal(got, append(slices.Clone(dosesRead), dosesRead[0])) {
 		t.Errorf("columns in another order: %v\n%s", err, strings.Join(got, "\n"))
 	}
-	if len(s.Notes) != 3 || !strings.HasPrefix(s.Notes[2], "column 11 is not read") || !strings.Contains(s.Notes[1], `1 of "三号台"`) || !strings.Contains(s.Notes[0], "填写说明") {
+	if len(s.Notes) != 4 || !strings.Contains(s.Notes[0], `hidden worksheet "字典"`) || !strings.HasPrefix(s.Notes[3], "column 11 is not read") || !strings.Contains(s.Notes[2], `1 of "三号台"`) || !strings.Contains(s.Notes[1], "填写说明") {
 		t.Errorf("what was left out: %q", s.Notes)
 	}
 	put("四号台", doses[0][:len(doses[0])-1], doses[1])

@@ -12,20 +12,22 @@ import (
 
 // unknownColumn is a column of results, or a field in JSON, that means no field and no known test.
 type unknownColumn struct {
-	watched bool // its cells are looked at
-	finding bool // its header sounds like a result
-	channel bool // its numbers may be Ct values
-	flag    bool // a yes in it means positive
-	virus   bool // it holds what was found of SARS-CoV-2
-	label   label
+	watched  bool // its cells are looked at
+	finding  bool // its header sounds like a result
+	channel  bool // its numbers may be Ct values
+	dye      bool // which may be those of the internal control
+	alarm    bool // a yes in it does not fit a negative
+	assures  bool // a no in it does not
+	assesses bool // it says what the lab thinks of the specimen, the run or the report
+	virus    bool // it holds what was found of SARS-CoV-2
+	label    label
 }
 
 // earlier are words for another test than the one at hand.
-const earlier = `[上前首]一?[次轮]|既往|历史|初[筛检]|(?:^|[^病])原|第一[次轮]|\b(?:last|previous|prior|initial)\b`
+const earlier = `[上前首]一?[次轮]|既往|历史|初[筛检]|(?:^|[^病])原(?:[^管样液]|$)|第一[次轮]|\b(?:last|previous|prior|initial)\b`
 
 var (
-	flagHeader    = regexp.MustCompile(`^(?:新冠|核酸|检测|结果)*(?:是否为?)?(?:阳性|可疑)(?:标[志记识])?$|^(?:is )?positive(?: flag)?$`)
-	channelHeader = regexp.MustCompile(`基因|通道|靶|ct值|\b(?:c[tq]|gene|fam|vic|hex|joe|rox|cy ?5)\b`)
+	channelHeader = regexp.MustCompile(`基因|通道|靶|ct值|\b(?:c[tq][0-9]?|gene|fam|vic|hex|joe|rox|cy ?5)\b`)
 	findingHeader = regexp.MustCompile(`基因|靶|判[读定]|结[果论]|[标样]本(?:状态|质量)|\b(?:genes?|targets?|results?|interpretation|call)\b`)
 	// elsewhereHeader is about an earlier test, a control, what is to be expected, the patient, a number
 	// that names something, or the report's way.
@@ -70,11 +72,14 @@ func (r *resultRows) unknownColumn(header string) unknownColumn {
 	m, h := r.meaning, spaced(header)
 	_, meant := m.words[m.key(header)]
 	c = unknownColumn{
-		watched: !meant && !m.isSilenced(header) && !elsewhereHeader.MatchString(h) && m.lexicon.test(header).class < control,
-		finding: findingHeader.MatchString(h),
-		channel: channelHeader.MatchString(h),
-		flag:    flagHeader.MatchString(h),
-		label:   labelOf(header),
+		watched:  !meant && !m.isSilenced(header) && !elsewhereHeader.MatchString(h) && m.lexicon.test(header).class < control,
+		finding:  findingHeader.MatchString(h),
+		channel:  channelHeader.MatchString(h),
+		dye:      dyeHeader.MatchString(h),
+		alarm:    alarm.MatchString(h),
+		assures:  assurance.MatchString(h),
+		assesses: assessment.MatchString(h),
+		label:    labelOf(header),
 	}
 	t := m.lexicon.test(header)
 	c.virus = c.watched && t.virus && (t.class == disease || t.class == nucleicAcid)
@@ -93,9 +98,11 @@ func (c unknownColumn) contradicts(cell string, concluded bool, l *lexicon) bool
 	switch {
 	case cell == "" || !c.watched:
 		return false
-	case isContraryRemark(cell), c.flag && answers[true].MatchString(spaced(cell)):
+	case c.label.foreign && isContraryRemark(cell), !c.label.foreign && speaksAgainstNegative(cell), c.assesses && fault.MatchString(spaced(cell)):
 		return true
-	case !concluded && c.channel && isCtBelow(cell, ctHighest):
+	case c.alarm && answers[true].MatchString(spaced(cell)), c.assures && answers[false].MatchString(spaced(cell)):
+		return true
+	case c.channel && !concluded && isCtBelow(cell, ctHighest), !c.dye && c.hasSignal(cell):
 		return true
 	case !c.finding && !soundsPositive(cell):
 		return false
@@ -105,6 +112,15 @@ func (c unknownColumn) contradicts(cell string, concluded bool, l *lexicon) bool
 		return outcome == "positive" && utf8.RuneCountInString(cell) > 1 && !elsewhereHeader.MatchString(cell)
 	}
 	return err == nil && outcome != "negative"
+}
+
+// hasSignal reports whether a cell holds a Ct value that no negative target has.
+func (c unknownColumn) hasSignal(cell string) bool {
+	if !c.watched || !c.channel {
+		return false
+	}
+	ct, ok := lowestCt(cell)
+	return ok && ct < ctPositive
 }
 
 // contraryColumn rejects the negative of the specimen at hand where an unknown column of its
@@ -118,8 +134,13 @@ func (r *resultRows) contraryColumn(concluded bool) *Reject {
 		if place := r.rows[o.row].contrary; place != "" {
 			return &Reject{Code: "results_differ", Message: place + outside + "does not fit a negative result", Fix: "ask the lab, and mend the row; " + ignoreIt}
 		}
+		signals := 0 // one may be the internal control
 		for _, f := range r.rows[o.row].others {
-			if r.unknownColumn(f.name).contradicts(f.cell, concluded, r.lexicon) {
+			c := r.unknownColumn(f.name)
+			if c.hasSignal(f.cell) {
+				signals++
+			}
+			if signals > 1 || c.contradicts(f.cell, concluded, r.lexicon) {
 				return &Reject{Code: "results_differ", Message: f.String() + " does not fit a negative result",
 					Fix: "ask the lab, and mend the row; if that is about something else, " + silence(f.name)}
 			}

@@ -23,6 +23,7 @@ type record struct {
 	merged []openArea
 	// comments are those on its cells; before is the text of a page between the last record and it.
 	comments, before []string
+	boxes            []string // texts that lie over its worksheet
 	// withheld is why the row is not taken whatever it says: it is hidden or struck
 	// through. nil in other rows.
 	withheld *Reject

@@ -66,12 +66,12 @@ var exclusionsByKind = sync.OnceValue(func() map[string]*exclusions {
 		`仍?需要?(?:赋码|管控)|仍需(?:隔离|观察)|restricted`, others)
 	byKind := map[string]*exclusions{
 		"restrictions": lists, "leads": lists,
-		"recovered": newExclusions(`排除|转绿|剔除|无效`, `excluded?|invalid`, `需要?赋码|需要?管控`, others),
+		"recovered": newExclusions(`排除|转绿|剔除|无效|复阳|未出院|未治愈|仍在院|暂[不缓]出院`, `excluded?|invalid`, `需要?赋码|需要?管控|出院|治愈|康复`, others),
 		"registrations": newExclusions(`[未待]采样?集?|采[样集]失败|退[费检]|拒采|拒检|拒绝采样|弃检|缺检|未到场?|未参加|无效`, `not (?:sampled|collected|swabbed)|refused|no show|absent|invalid`,
 			`采|采样|采集|完成采样|sampled|collected|swabbed`, anyOthers+`|健康码|上次|上一?轮|疫苗|接种|结果|隔离|\b(?:last|previous|result|vaccin\w*)\b`),
 		"results": newExclusions(`退检|弃检|演练`, `retracted`, `valid result`, `上次|流感|[甲乙]流|抗体|抗原|\b(?:last|previous|flu|influenza|ig[gm]|antigen|hl7)\b`),
-		"doses": newExclusions(`未接?种|接种失败|漏种|爽约|拒种|拒绝|暂缓|缓种|待接种|已?预约|未到场?|无效`, `not (?:vaccinated|given|administered|done)|unvaccinated|scheduled|booked|refused|declined|deferred|contraindicated|no show|absent|invalid`,
-			`接种|接种疫苗|vaccinated|given|administered`, anyOthers+`|随访|留观|加强|第.[针剂]|下一?[次针剂]|流感|核酸|预约(?:[^状]|$)|[方形]式|来源|类型|渠道|\b(?:booster|next|flu)\b`),
+		"doses": newExclusions(`未接?种|没有?接?种|未能接种|[未没]打(?:针|疫苗|$)|未注射|接种失败|漏种|爽约|拒种|拒绝|暂缓|缓种|待接种|已?预约|未到场?|无效`, `not (?:vaccinated|given|administered|done)|unvaccinated|scheduled|booked|refused|declined|deferred|contraindicated|no show|absent|invalid`,
+			`接种|接种疫苗|注射|vaccinated|given|administered`, anyOthers+`|随访|留观|加强|第.[针剂]|下一?[次针剂]|流感|核酸|预约(?:[^状]|$)|[方形]式|来源|类型|渠道|\b(?:booster|next|flu)\b`),
 	}
 	byKind["registrations"].act = regexp.MustCompile(`^(?:采[样集](?:状态|情况|结果)|(?:sampling|collection) status)$`)
 	byKind["doses"].act = regexp.MustCompile(`^(?:(?:疫苗)?(?:接种|注射)(?:状态|情况|结果)|状态|(?:vaccination )?status)$`)
@@ -116,12 +116,13 @@ var (
 	ownState = regexp.MustCompile(`^(?:当前|目前|现|最[终新])?(人员|记录|数据|密接|管[控理]|隔离|(?:医学)?观察|赋码|处[置理]|[核排]查|核实|甄别|判定|研判|[复审]核|采[样集]|登记|[样标]本|试管|接种|报告)?(?:状态|情况|结[果论]|意见|转归|备注|说明|标[记志识注])?[0-9]?$` +
 		`|^(?:(?:record|row|contact|follow up|sample|vaccination) )?(?:status|state|outcome|remarks?|notes?|comments?|classification)$`)
 	diagnosis = regexp.MustCompile(`^(?:本人|临床|初步|最终|目前|入院)?诊断(?:结[果论]|类型)?$|^患者类[型别]$|^(?:clinical )?diagnosis$`)
+	ordered   = regexp.MustCompile(`^是否(?:赋码|纳入(?:管控|管理)?)$`)
 	flagWords = regexp.MustCompile(`^(?:is|was|has) |(?:与否|状态|情况|标[记志识]| flag| status)$`)
 	asks      = regexp.MustCompile(`是否|与否|^(?:is|was|has) |标[记志识]$| flag$`)
 	explains  = regexp.MustCompile(`原因|理由|实际|(?:作废|[删排剔]除|[撤注]销|撤回|取消)(?:时间|日期|人)$|\b(?:reason|actual)\b|(?:void|cancel|delet|exclu)\w* (?:at|on|by|date|time)$`)
-	becomes   = regexp.MustCompile(`^已?(?:转|升级|判定)[为成]?`)
+	becomes   = regexp.MustCompile(`^(?:已?(?:转|升级|判定)[为成]?|已)`)
 	answers   = map[bool]*regexp.Regexp{
-		true:  regexp.MustCompile(`^(?:[是对有已√✓✔]|(?:y|yes|t|true|1|1\.0)(?:$|[ (,-]))`),
+		true:  regexp.MustCompile(`^(?:[是对有已√✓✔☑●]|(?:y|yes|t|true|1|1\.0)(?:$|[ (,-]))`),
 		false: regexp.MustCompile(`^(?:[否不未没非×✗✘]|(?:n|no|f|false|0|0\.0)(?:$|[ (,-]))`),
 	}
 	// legend says in a header what its digits stand for: "状态(1在管 2已解除)".
@@ -183,6 +184,7 @@ type statusColumn struct {
 	cause    string                    // it speaks of rows with this reason alone: 是否密接
 	reason   int                       // the place of that among a row's values
 	raises   bool                      // a yes in it gives a row one of the gravest reasons
+	ticked   sense                     // what a yes in it says
 	ownWords bool                      // its words for a class of people may be about the row
 
 	amends func(values []string) bool // it tells why such a row was corrected; may be nil
@@ -245,14 +247,23 @@ func (m *meaning) statusColumn(header string) *statusColumn {
 	if cause, err := Cause(subject, nil); err == nil && bare != h && c.reason >= 0 {
 		c.cause = cause
 	}
-	if cause, err := Cause(becomes.ReplaceAllString(subject, ""), nil); err == nil && bare != h && c.reason >= 0 {
+	if cause, err := Cause(becomes.ReplaceAllString(subject, ""), nil); err == nil && c.reason >= 0 {
 		c.raises = slices.Contains(gravest, cause) && cause != "asymptomatic" // 是否无症状 asks how somebody feels
+		if cause == "secondary_contact" {
+			c.ticked.level = usualLevel(cause)
+		}
 	}
+	if colour, err := level(strings.TrimPrefix(subject, "赋"), nil); err == nil {
+		c.ticked.level = colour
+	}
+	c.ticked.longer = c.reason >= 0 && prolongs(bare)
 	c.ownWords = c.reason >= 0 && !notReason.MatchString(h) && !relation.MatchString(h)
 	isQuestion := asks.MatchString(h)
 	switch excludes := e.text(bare) != counts; {
 	case c.cause != "" || e.question.MatchString(h):
 		c.weigh = func(cell string) verdict { return e.answer(cell, false, isQuestion && c.cause == "") }
+	case c.reason >= 0 && ordered.MatchString(h): // no may also mean "not yet"
+		c.weigh = func(cell string) verdict { return min(e.answer(cell, false, false), inDoubt) }
 	case excludes && explains.MatchString(h) && !isQuestion:
 		c.weigh = func(cell string) verdict {
 			return doubtIf(!answers[false].MatchString(spaced(cell)) || utf8.RuneCountInString(cell) > 1)
@@ -281,6 +292,10 @@ func (m *meaning) statusColumn(header string) *statusColumn {
 	}
 	if other := c.weigh; m.kind.at("tube") >= 0 && specimenHeader.MatchString(h) {
 		c.weigh = func(cell string) verdict { return max(other(cell), specimenType(cell)) }
+	} else if m.kind.at("tube") >= 0 && (classifies.MatchString(h) || ownState.MatchString(h)) {
+		c.weigh = func(cell string) verdict { return max(other(cell), doubtIf(qualitySample.MatchString(spaced(cell)))) }
+	} else if m.kind.at("tube") >= 0 && isQuestion && qualitySample.MatchString(flagWords.ReplaceAllString(subject, "")) {
+		c.weigh = func(cell string) verdict { return doubtIf(bare != h && answers[true].MatchString(spaced(cell))) }
 	}
 	return c
 }
@@ -292,10 +307,14 @@ func doubtIf(doubt bool) verdict {
 	return counts
 }
 
-const nobodys = `(?:(?:弱?[阴阳]性?|空白|室内)?(?:对照|质控)|外?环境|物表|物体表面|物品|食品|外包装|污水|(?:(?:posi|nega)tive )?control|ntc|qc|environment(?:al)?|wastewater)`
+// controls are samples by which a lab tests itself.
+const controls = `(?:弱?[阴阳]性?|空白|室内)?(?:对照|质控)|弱?[阴阳](?:参|控)|盲样|(?:室间)?质评|能力验证|(?:标准|参考)品`
+
+const nobodys = `(?:` + controls + `|外?环境|物表|物体表面|物品|食品|外包装|污水|(?:(?:posi|nega)tive )?control|ntc|qc|environment(?:al)?|wastewater)`
 
 var (
 	specimenHeader = regexp.MustCompile(`^(?:样本|标本|样品)(?:类型|种类|类别|性质|名称|来源)$|^(?:sample|specimen) (?:type|name|source)$`)
+	qualitySample  = regexp.MustCompile(`^(?:` + controls + `|qc)(?:[样标]本|样品?|品|[ 0-9])*$`)
 	// nobodysSpecimen is a control or a swab of a thing, and nothing else.
 	nobodysSpecimen = regexp.MustCompile(`^` + nobodys + `(?:[样标]本|样品?|品|涂抹|拭子| sample| specimen| swab|[ 0-9])*$`)
 	// doubtfulSpecimen may be one, or is blood, which is tested for antibodies.
@@ -365,7 +384,11 @@ func (c *statusColumn) reject(cell string, values []string) *Reject {
 	if bad != nil || c.meaning == nil {
 		return bad
 	}
-	says, fix := c.meaning.against(c.meaning.cellSense(c.label, clean(cell)), values)
+	said := c.meaning.cellSense(c.label, clean(cell))
+	if s := clean(cell); c.ticked != (sense{}) && s != "" && !isNothing(s) && (answers[true].MatchString(spaced(s)) || c.ticked.longer && s[0] >= '1' && s[0] <= '9') {
+		said = c.ticked
+	}
+	says, fix := c.meaning.against(said, values)
 	switch {
 	case says == "":
 		return nil

@@ -94,6 +94,7 @@ type Summary struct {
 
 	opened []note   // from before the first row
 	places []string // of asides that are pointed out
+	names  []string // of tests and vaccines that were pointed out
 	warned int      // notes on text that is not read
 }
 
@@ -104,6 +105,39 @@ func (s *Summary) warn(code, format string, a ...any) {
 	} else if s.warned == maxNotes+1 {
 		s.add(newNote("more", "there is more of this kind"))
 	}
+}
+
+// noteName points out the first row with a name that is not wholly explained.
+func (s *Summary) noteName(code, format, name string, line int) {
+	if s.Unread = true; len(s.names) < maxPlaces && !slices.Contains(s.names, name) {
+		s.names = append(s.names, strings.Clone(name))
+		s.warn(code, format, line)
+	}
+}
+
+// ignore names a field of JSON, or a part of an HL7 message, that is not read.
+func (s *Summary) ignore(name string) {
+	if name = clip(name); len(s.Ignored) < maxColumnsNamed && !slices.Contains(s.Ignored, name) {
+		s.Ignored = append(s.Ignored, strings.Clone(name))
+	}
+}
+
+// NoteIgnored adds a note for what is ignored and has no place in the Header, as in JSON and HL7.
+// It is for those who show the Header, and not Ignored.
+func (s *Summary) NoteIgnored() {
+	if len(s.Ignored) > 0 && (s.Header == nil || s.Format == "HL7") {
+		s.Notes, s.NoteDetails = slices.Clip(s.Notes), slices.Clip(s.NoteDetails)
+		s.add(newNote("fields_ignored", "ignored fields: %s", strings.Join(s.Ignored, ", ")))
+	}
+}
+
+// Told is all that the sender is to be told of the file as a whole.
+func (s *Summary) Told() []string {
+	out := append([]string(nil), s.Notes...)
+	if len(s.Ignored) > 0 {
+		out = append(out, "ignored columns: "+strings.Join(s.Ignored, ", "))
+	}
+	return out
 }
 
 // File is a file that was understood. It is for one goroutine.
@@ -183,7 +217,7 @@ func (f *File) Each(fn func(Row) error) error {
 	}
 	f.summary.Lines, f.summary.Rows, f.summary.Notes, f.summary.NoteDetails = 0, 0, nil, nil
 	f.summary.add(f.summary.opened...)
-	f.summary.Unread, f.summary.places, f.summary.warned = false, nil, 0
+	f.summary.Unread, f.summary.places, f.summary.names, f.summary.warned = false, nil, nil, 0
 	clear(f.judge.unread)
 	clear(f.judge.kept)
 	taken := breakdown{meaning: f.meaning, tallies: map[otherColumn]*tally{}}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -85,6 +86,10 @@ func (h *hl7Rows) each(fn func(Row) error) error {
 			if m.body != nil || m.header != nil {
 				m.body = append(m.body, s)
 			}
+		default:
+			if h.passOver(s) && m.header != nil {
+				m.body = append(m.body, s)
+			}
 		}
 		switch s.name() {
 		case "MSH":
@@ -102,6 +107,29 @@ func (h *hl7Rows) each(fn func(Row) error) error {
 			return pastLimit("the message at line %d has more than %d segments or %d MiB; export its results in several messages", s.line, maxMessageSegments, maxMessageBytes>>20)
 		}
 	}
+}
+
+var (
+	segmentName = regexp.MustCompile(`^[A-Z][A-Z0-9]{2}$`)
+	// plainSegments are those of the standard that say nothing of a result.
+	plainSegments = strings.Fields("SFT UAC EVN PD1 NK1 PV1 PV2 PRT ARV GT1 IN1 IN2 AL1 DG1 TQ1 TQ2 CTD CTI FT1 TCD SID INV MSA ERR")
+)
+
+// passOver names a segment that is not read, and reports whether it may speak of a result, as a
+// lab's own Z segment or the rest of a broken line may.
+func (h *hl7Rows) passOver(s *segment) bool {
+	name := s.name()
+	switch {
+	case !segmentName.MatchString(name):
+		h.summary.pointOut(func() string { return fmt.Sprintf("line %d", s.line) })
+		return true
+	case slices.Contains(plainSegments, name), h.asides.meaning.isIgnored(name):
+		h.summary.ignore(name)
+		return false
+	}
+	h.summary.ignore(name)
+	h.summary.pointOut(func() string { return "the segments " + name })
+	return true
 }
 
 // trailer holds the count of a batch against the messages that were read. What is missing
@@ -161,6 +189,7 @@ func (h *hl7Rows) order(header *segment, o *order) error {
 	comment := h.comment(o, ordered)
 	for _, x := range o.observations {
 		if x.get(29, 1) == "QST" || x.get(11, 1) == "N" || slices.Contains([]string{"ED", "RP"}, x.get(2, 1)) {
+			h.ignore(x)
 			continue // a question, a test that was not asked for, an attachment
 		}
 		t, _ := h.lexicon.test(codedNames(x, 3)).under(ordered)
@@ -169,15 +198,17 @@ func (h *hl7Rows) order(header *segment, o *order) error {
 		switch {
 		case err == nil, t.class == unidentified && soundsPositive(value), !t.isForeign() && t.class != remark && t.class != unidentified:
 			results = append(results, x)
+			continue
 		case t.class != remark:
 			if measurement = cmp.Or(measurement, x); t.class == unidentified {
 				h.weigh(value, x.line, true)
 			}
-		case isContraryRemark(value):
+		case speaksAgainstNegative(value) && x.get(2, 1) != "CWE" && x.get(2, 1) != "CE", isContraryRemark(value):
 			comment = value
 		case slices.Contains([]string{"ST", "TX", "FT", ""}, x.get(2, 1)):
 			h.weigh(value, x.line, true)
 		}
+		h.ignore(x)
 	}
 	if results == nil && o.request != nil {
 		results = []*segment{measurement}
@@ -203,6 +234,11 @@ func (h *hl7Rows) order(header *segment, o *order) error {
 	return nil
 }
 
+// ignore names an observation that is no row.
+func (h *hl7Rows) ignore(x *segment) {
+	h.summary.ignore(strings.TrimSpace("OBX " + cmp.Or(x.get(3, 1), x.get(3, 2))))
+}
+
 // maxComment bounds the bytes of a comment, which every row of its order has.
 const maxComment = 256
 
@@ -212,6 +248,17 @@ func (h *hl7Rows) comment(o *order, ordered test) (text string) {
 	if specimen := cmp.Or(o.specimens...); specimen.get(21, 1)+specimen.get(21, 2) != "" {
 		return "specimen rejected (SPM-21)"
 	}
+	take := func(s *segment, field int, pointOut, last bool) {
+		if s.field(field) == "" {
+			return
+		}
+		for _, part := range strings.Split(s.field(field), s.delims.repetition) {
+			part = s.delims.text(strings.ReplaceAll(part, s.delims.component, " "))
+			if h.weigh(part, s.line, pointOut); part != "" && (last || speaksAgainstNegative(part)) && !speaksAgainstNegative(text) {
+				text = part
+			}
+		}
+	}
 	for _, s := range o.comments {
 		at, _ := slices.BinarySearchFunc(o.observations, s.line, func(x *segment, line int) int { return x.line - line })
 		if at > 0 {
@@ -219,13 +266,19 @@ func (h *hl7Rows) comment(o *order, ordered test) (text string) {
 				continue
 			}
 		}
-		for _, part := range strings.Split(s.field(3), s.delims.repetition) {
-			part = s.delims.text(strings.ReplaceAll(part, s.delims.component, " "))
-			if h.weigh(part, s.line, s != o.comments[len(o.comments)-1]); part != "" && !isContraryRemark(text) {
-				text = part
+		if s.name() != "NTE" {
+			for n := range s.fields {
+				take(s, n, false, false)
 			}
+			continue
 		}
+		take(s, 3, s != o.comments[len(o.comments)-1], true)
 	}
+	specimen := cmp.Or(o.specimens...)
+	take(specimen, 14, true, false)  // its description
+	take(specimen, 24, true, false)  // its condition
+	take(o.request, 13, true, false) // clinical information
+	take(o.request, 39, true, false) // the collector's comment
 	return text
 }
 

@@ -126,6 +126,9 @@ var specimenCodes = map[string]string{
 
 // specimen is the type of specimen: of its codes and texts, the one that says most against the row.
 func (r *hl7Row) specimen() (name string, v verdict) {
+	if who := r.order.person.get(5, 1) + r.order.person.get(5, 2); qualitySample.MatchString(strings.ToLower(who)) {
+		return who, specimenType(who)
+	}
 	for _, p := range r.sources[specimenColumn] {
 		word := r.get(p)
 		if word = cmp.Or(specimenCodes[word], word); word == "" {

@@ -26,12 +26,13 @@ func (m *message) holdsResults() bool {
 
 // order is one request with its observations, and the specimen that they were made on.
 type order struct {
+	person       *segment   // PID
 	control      *segment   // ORC
 	request      *segment   // OBR; nil for observations outside any
 	specimens    []*segment // SPM; of several, it is not known which one was tested
 	container    *segment   // SAC
 	observations []*segment // OBX
-	comments     []*segment // NTE
+	comments     []*segment // NTE, and segments that are not known
 }
 
 // orders finds out which observations belong to which specimen. In some types of message a
@@ -55,6 +56,7 @@ type orderBuilder struct {
 	orders  []*order
 	patient int        // where the orders of the patient at hand begin
 	open    *order     // takes the next observation
+	person  *segment   // PID
 	control *segment   // waits for its OBR
 	waiting []*segment // comments on the message, the patient or the specimen, which the next order gets
 	ahead   order      // the specimen and container that stand before their orders
@@ -66,6 +68,7 @@ func (b *orderBuilder) add(s *segment) {
 	switch s.name() {
 	case "PID":
 		b.endPatient()
+		b.person = s
 	case "ORC":
 		if o := b.open; b.controlFollows && o != nil && o.request != nil && o.control == nil && o.observations == nil {
 			o.control = s
@@ -79,24 +82,24 @@ func (b *orderBuilder) add(s *segment) {
 			b.begin(nil)
 		}
 		b.open.observations = append(b.open.observations, s)
-	case "NTE":
-		if b.open != nil {
-			b.open.comments = append(b.open.comments, s)
-		} else if len(b.waiting) < maxAsides {
-			b.waiting = append(b.waiting, s)
-		}
 	case "SPM", "SAC":
 		if b.leading = b.leading || len(b.orders) == b.patient; b.leading {
 			b.lead(s)
 		} else {
 			b.follow(s)
 		}
+	default: // NTE, or a segment that is not known
+		if b.open != nil {
+			b.open.comments = append(b.open.comments, s)
+		} else if len(b.waiting) < maxAsides {
+			b.waiting = append(b.waiting, s)
+		}
 	}
 }
 
 func (b *orderBuilder) begin(request *segment) {
 	o := b.ahead
-	o.request, o.control = request, b.control
+	o.request, o.control, o.person = request, b.control, b.person
 	o.comments, b.waiting = b.waiting, nil
 	b.orders, b.open, b.control, b.used = append(b.orders, &o), &o, nil, true
 }
@@ -121,7 +124,7 @@ func (b *orderBuilder) follow(s *segment) {
 	case s.name() == "SAC":
 		o.container = cmp.Or(o.container, s)
 	case !b.resultsLast && len(o.specimens) == 1 && len(o.observations) > 0 && o.observations[0].line > o.specimens[0].line:
-		b.open = &order{control: o.control, request: o.request, specimens: []*segment{s}}
+		b.open = &order{person: o.person, control: o.control, request: o.request, specimens: []*segment{s}}
 		b.orders = append(b.orders, b.open)
 	default:
 		o.specimens = withSpecimen(o.specimens, s)

@@ -303,6 +303,11 @@ func (o *objects) hand(raw []byte, line int, fn func(Row) error) error {
 	o.summary.Rows++
 	row := Row{Number: o.summary.Rows, Line: line, Cells: []string{string(raw)}}
 	row.JSON, row.Reject = o.read(raw)
+	for _, f := range o.others {
+		if !o.meaning.mended && slices.Contains(told, f.name) {
+			o.summary.ignore(f.name)
+		}
+	}
 	o.last = append(o.last[:0], o.values...)
 	if bad := o.asides.hold(&row, o.values, o.envelope, o.named, o.own); bad != nil {
 		row.JSON, row.Reject = nil, firmer(row.Reject, bad)
@@ -445,8 +450,8 @@ func (o *objects) set(name, cell string) *Reject {
 		if cell != "" {
 			o.others = append(o.others, otherCell{otherColumn{name: name}, cell})
 		}
-		if name = clip(name); !slices.Contains(o.summary.Ignored, name) && !slices.Contains(told, name) && len(o.summary.Ignored) < maxColumnsNamed {
-			o.summary.Ignored = append(o.summary.Ignored, name)
+		if o.meaning.mended = o.meaning.mended || name == "fix"; !slices.Contains(told, name) {
+			o.summary.ignore(name)
 		}
 	case cell == "" || o.judge.kind.columns[at].field == dropped:
 	case o.values[at] != "" && o.judge.kind.columns[at].many && len(o.values[at]) <= maxNameBytes:

@@ -132,6 +132,7 @@ type meaning struct {
 	fixed         []string        // by the kind's columns: the value where a row has none
 	given         []string        // likewise, as it is sent, where Options.Set gives it
 	loose         map[string]int  // the words without their differences, once they are needed
+	mended        bool            // the file is one of rejected rows, with the columns that an upload adds
 	lexicon       lexicon
 }
 
@@ -211,7 +212,7 @@ func (m *meaning) set(values map[string]string, zone *time.Location) error {
 // ignored, or an earlier upload wrote it.
 func (m *meaning) isSilenced(text string) bool {
 	key := m.key(text)
-	return m.saved[key] || slices.Contains(told, key)
+	return m.saved[key] || m.mended && slices.Contains(told, key)
 }
 
 // layout gives each cell of a header its meaning. The layout is never nil; the
@@ -229,6 +230,8 @@ func (m *meaning) layout(head []string) (*layout, error) {
 			l.known++
 		}
 	}
+	mended := toldAt(keys) >= 0
+	m.mended = m.mended || mended
 	m.preferSaved(l)
 	stood := slices.Clone(taken)
 	for i, key := range keys {
@@ -242,7 +245,7 @@ func (m *meaning) layout(head []string) (*layout, error) {
 	l.zones = zonesOf(l)
 	for i, cell := range l.head {
 		l.head[i] = strings.Join(strings.Fields(clean(cell)), " ")
-		if l.columns[i] < 0 && keys[i] != "" && !slices.Contains(told, keys[i]) {
+		if l.columns[i] < 0 && keys[i] != "" && !(mended && slices.Contains(told, keys[i])) {
 			l.ignored = append(l.ignored, clip(l.head[i]))
 		}
 	}

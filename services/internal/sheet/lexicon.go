@@ -44,7 +44,7 @@ var finished = regexp.MustCompile(`^(?:(?:报告|结果)?(?:` +
 
 // ownTests are what a lab may call its own codes and names of tests.
 var ownTests = map[string]test{
-	"nucleic_acid": {nucleicAcid, true}, "gene": {gene, true}, "ct": {threshold, true}, "control": {control, true},
+	"nucleic_acid": {class: nucleicAcid, virus: true}, "gene": {class: gene, virus: true}, "ct": {class: threshold, virus: true}, "control": {class: control, virus: true},
 	"antigen": {class: immunoassay}, "antibody": {class: immunoassay}, "other": {class: otherTest},
 }
 
@@ -52,6 +52,8 @@ var ownTests = map[string]test{
 type lexicon struct {
 	own   map[[2]string]string // terms, by field and wordKey
 	tests map[string]test      // of names that were identified before
+
+	vaccines map[string]vaccine // likewise
 }
 
 // Bounds of the names of tests.
@@ -64,7 +66,7 @@ const (
 // reports whether it is one.
 func (l *lexicon) add(word, meaning string) (bool, error) {
 	field, term, _ := strings.Cut(meaning, "=")
-	terms := map[string][]string{"test": slices.Sorted(maps.Keys(ownTests)), "status": statusTerms, "outcome": slices.Sorted(maps.Keys(outcomes))}[field]
+	terms := map[string][]string{"test": slices.Sorted(maps.Keys(ownTests)), "status": statusTerms, "product": {"covid", "other"}, "outcome": slices.Sorted(maps.Keys(outcomes))}[field]
 	if terms == nil || field == meaning {
 		return false, nil
 	}
@@ -150,6 +152,7 @@ var (
 	// diseaseSeason is when people were tested, and testedPeople who: neither says for what.
 	diseaseSeason = regexp.MustCompile(`(?:` + otherWords.String() + `)(?:季|(?:高发|流行)[季期])`)
 	testedPeople  = regexp.MustCompile(`^.*(?:病例|人员|患者|门诊)`)
+	someVirus     = regexp.MustCompile(`\p{Han}{2}病毒$`)
 	testedWords   = regexp.MustCompile(`检[测验查]|监测|筛查|结果|\b(?:test|result)`)
 )
 
@@ -163,10 +166,14 @@ func (l *lexicon) titlesOtherTest(text string) bool {
 	if l.namesOtherTest(text) {
 		return true
 	}
-	if l.test(text).class != otherTest {
+	t := l.test(text)
+	if t.class != otherTest && t.class != unidentified {
 		return false
 	}
 	s := withoutSetting(strings.ToLower(text))
+	if t.class == unidentified {
+		return t.doubt == unexplained && !reasonWords.MatchString(s) && someVirus.MatchString(routineWords.ReplaceAllString(routinePlace.ReplaceAllString(s, ""), ""))
+	}
 	return otherWords.MatchString(s) && testedWords.MatchString(s) && !reasonWords.MatchString(s)
 }
 

@@ -171,6 +171,7 @@ type odsRows struct {
 	repeat        int   // how often the row stands there
 	column        int
 	text          []byte
+	stray         []string // comments in empty rows
 }
 
 func (b *odsBook) rows(s *worksheet, fn func(*record) error) error {
@@ -189,6 +190,8 @@ func (b *odsBook) rows(s *worksheet, fn func(*record) error) error {
 		kind, name, err := x.next()
 		switch {
 		case err != nil:
+		case kind == opens && name == "shapes":
+			err = r.readShapes()
 		case kind == opens && name == "table-column":
 			r.readColumn()
 		case kind == opens && name == "table-row":
@@ -201,6 +204,26 @@ func (b *odsBook) rows(s *worksheet, fn func(*record) error) error {
 		}
 		if err != nil {
 			return err
+		}
+	}
+	if r.stray == nil && r.record.boxes == nil {
+		return nil
+	}
+	return fn(&record{line: r.record.line, boxes: append(r.record.boxes, r.stray...)})
+}
+
+// readShapes takes the text of the boxes that lie over the worksheet.
+func (r *odsRows) readShapes() error {
+	var text []byte
+	for x, depth := r.x, r.x.depth; x.depth >= depth; {
+		kind, _, err := x.next()
+		switch {
+		case err != nil:
+			return err
+		case kind == chars && len(text) < maxCommentBytes:
+			text = append(text, x.chars...)
+		case kind == closes && x.depth == depth:
+			r.record.boxes, text = keep(r.record.boxes, string(text)), text[:0]
 		}
 	}
 	return nil
@@ -253,8 +276,8 @@ func (r *odsRows) readText() (struck bool, err error) {
 		switch {
 		case err != nil:
 		case kind == opens && x.depth == depth+1:
-			inComment = name == "annotation"
-			if inText = name == "p" || name == "h"; inText {
+			inText = name == "p" || name == "h"
+			if inComment = !inText; inText { // or a shape that is anchored in the cell
 				r.text, err = appendText(r.text, []byte(" "))
 			}
 		case inComment && name == "p":
@@ -314,6 +337,9 @@ func odsValue(cell *elements, shown string) string {
 func (r *odsRows) hand(fn func(*record) error) error {
 	row := &r.record
 	if len(row.cells) == 0 {
+		for _, text := range row.comments {
+			r.stray = keep(r.stray, text)
+		}
 		row.line += max(r.repeat-1, 0)
 		return nil
 	}
@@ -325,6 +351,7 @@ func (r *odsRows) hand(fn func(*record) error) error {
 		if err := fn(row); err != nil {
 			return err
 		}
+		row.boxes = nil
 		if r.repeat--; r.repeat <= 0 {
 			row.cells = row.cells[:0]
 			return nil

@@ -16,6 +16,7 @@ const content = `<?xml version="1.0" encoding="UTF-8"?>
 <style:style style:name="ta2"><style:table-properties table:display="false"/></style:style></office:automatic-styles>
 <office:body><office:spreadsheet><table:table table:name="字典" table:style-name="ta2"><table:table-row><table:table-cell><text:p>试管编号</text:p></table:table-cell></table:table-row></table:table>
 <table:table table:name="一号台" table:style-name="ta1">
+<table:shapes><frame><text-box><text:p>玄黄</text:p></text-box></frame></table:shapes>
 <table:table-row table:number-rows-repeated="2"><table:table-cell table:number-columns-repeated="1024"/></table:table-row>
 <table:table-row><table:table-cell table:number-columns-repeated="2"/>HEAD</table:table-row>
 <table:table-row><table:table-cell table:number-columns-repeated="2"/>
@@ -43,7 +44,7 @@ func TestOpenDocument(t *testing.T) {
 		if want := []string{result("522701010000002", "第一 实验室", "negative"), "invalid: tested_at (检测时间): the cell holds a formula without its result"}; err != nil || !slices.Equal(got, want) {
 			t.Errorf("%s: %v\n%s", name, err, strings.Join(got, "\n"))
 		}
-		if s.Rows != 2 || s.Lines != 3 || len(s.Notes) != 1 || !strings.HasSuffix(s.Notes[0], ": a comment in line 4") {
+		if s.Rows != 2 || s.Lines != 3 || len(s.Notes) != 2 || !strings.Contains(s.Notes[0], `hidden worksheet "字典"`) || !strings.HasSuffix(s.Notes[1], `: a text box of "一号台", a comment in line 4`) {
 			t.Errorf("%s: %+v", name, s)
 		}
 	}

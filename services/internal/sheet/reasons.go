@@ -103,6 +103,8 @@ func (m *meaning) findReason(l *layout, s *sample) {
 		switch {
 		case causes > 0 && 2*causes >= filled && !slices.Contains(l.columns, c) && !notReason.MatchString(key) && (l.headless || classifies.MatchString(key)):
 			m.take(l, i, c, "the reasons")
+		case laterEnd.MatchString(key) && slices.Contains(l.columns, m.kind.at("until")):
+			m.take(l, i, m.kind.at("until"), "later ends")
 		case 2*colours > filled && !bystander.MatchString(key) && !elsewhereHeader.MatchString(key) && !otherColour.MatchString(key):
 			m.take(l, i, m.kind.at(leastLevel), "the colours of their codes")
 		}

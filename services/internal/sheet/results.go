@@ -33,6 +33,9 @@ type resultRows struct {
 	foreign      bool // the test that was named last is another one
 	otherLab     bool // a row has named another lab than the given one
 
+	method   string // of the last row
+	byMethod doubt
+
 	surveying bool   // rows are read for their doubts alone
 	doubts    doubts // of the whole file
 }
@@ -160,7 +163,9 @@ func (r *resultRows) observe(row *Row, seen []observation) []observation {
 			if o.test.class == ambiguous || o.test.class == threshold && own.test.class == control {
 				o.test = own.test
 			}
-			o.status, o.lacks = own.status, lacks
+			if o.status, o.lacks, o.unexplained = own.status, lacks, own.unexplained; o.test.doubt != explained {
+				o.unexplained = o.name
+			}
 			seen = append(seen, *o)
 		}
 	}
@@ -197,7 +202,7 @@ func (r *resultRows) identify(row *Row) (observation, *Reject) {
 	o := observation{name: v[r.at.test], value: v[r.at.outcome]}
 	line, order := r.lexicon.test(o.name), r.lexicon.test(v[r.at.order])
 	name := o.name
-	if o.test, o.inferred = line.under(order); o.test != line && !o.inferred {
+	if o.test, o.inferred = line.under(order); !o.inferred && (o.test.class != line.class || o.test.doubt > line.doubt) {
 		name = v[r.at.order]
 	}
 	method := v[r.at.method]
@@ -208,6 +213,9 @@ func (r *resultRows) identify(row *Row) (observation, *Reject) {
 	if o.test.class == disease && order.class != nucleicAcid && r.lexicon.test(method).class < nucleicAcid && !nucleicpb.NotNucleicAcid(method) &&
 		rapidWords.MatchString(name) && !r.headerSaysNucleicAcid() {
 		o.test = test{class: ambiguous}
+	}
+	if o.test.doubt == unexplained && (o.test.virus && r.lexicon.test(method).class == nucleicAcid || r.outcome >= 0 && r.lexicon.test(r.summary.Header[r.outcome]).isPlain()) {
+		o.test.doubt = annotated
 	}
 	if o.test.class == remark {
 		if _, err := r.lexicon.outcome(o.value); err == nil { // no question has such an answer
@@ -229,9 +237,9 @@ func (r *resultRows) identify(row *Row) (observation, *Reject) {
 		return o, omittedTest(test{class: immunoassay}, method)
 	case immuno:
 		return o, &Reject{Code: codeUnknownTest, Subject: testName(name), Message: named(name) + " and its method " + named(method) + " do not fit: that is one for antigen or antibodies", Fix: "mend the one that is wrong"}
-	case open && method != "" && immuneMethod.MatchString(method) && !nucleicWords.MatchString(strings.ToLower(method)):
-		return o, &Reject{Code: codeUnknownTest, Message: "the method " + named(method) + " may be one for antigen or antibodies", Fix: "where it is SARS-CoV-2 nucleic acid, write 新冠核酸 in a column 检测项目"}
-	case o.test.class == unidentified, o.test.class == ambiguous:
+	case open && r.methodDoubt(method) == unexplained:
+		return o, &Reject{Code: codeUnknownTest, Message: "the method " + named(method) + " is not known as one for nucleic acid", Fix: "where it is SARS-CoV-2 nucleic acid, write 新冠核酸 in a column 检测项目"}
+	case o.test.class == unidentified, o.test.class == ambiguous, o.test.doubt == unexplained:
 		return o, unknownTest(name)
 	case open && o.test.class == unnamed && row.heading != "" && (r.outcome >= 0 || r.table == nil && o.value != ""): // a doubt and no more: it may say why people were tested
 		return o, &Reject{Code: codeUnknownTest, Message: row.heading + " names another test, and the row names none", Fix: "where it is SARS-CoV-2 nucleic acid, write 新冠核酸 in a column 检测项目, or add --set test=新冠核酸"}
@@ -239,10 +247,24 @@ func (r *resultRows) identify(row *Row) (observation, *Reject) {
 		return o, &Reject{Code: codeUnknownTest, Message: "the row names no test, and stands below one of another test", Fix: "write the test into every row, such as 新冠核酸"}
 	case err != nil:
 		return o, r.results.kind.columns[r.at.status].rejects(err)
-	case open && o.value != "":
+	}
+	if open && r.methodDoubt(method) == annotated {
+		o.unexplained = method
+	} else if o.test.doubt == annotated {
+		o.unexplained = name
+	}
+	if open && o.value != "" {
 		return o, r.otherTestColumn(row)
 	}
 	return o, nil
+}
+
+// methodDoubt remembers the last answer: most files have one method.
+func (r *resultRows) methodDoubt(method string) doubt {
+	if method != r.method {
+		r.method, r.byMethod = strings.Clone(method), methodDoubt(method)
+	}
+	return r.byMethod
 }
 
 func (r *resultRows) headerSaysNucleicAcid() bool {
@@ -387,5 +409,7 @@ func (r *resultRows) encode(o *observation, outcome string, s status) {
 	if s == withdrawn {
 		j = &r.withdrawals
 	}
-	row.JSON, row.Reject = j.encode(v)
+	if row.JSON, row.Reject = j.encode(v); row.Reject == nil && o.unexplained != "" {
+		r.summary.noteName("test_unexplained", "the test in line %d has a code or words that are not known here; it was taken as SARS-CoV-2 nucleic acid, and --columns can say what it is", o.unexplained, row.Line)
+	}
 }

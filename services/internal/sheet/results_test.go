@@ -416,8 +416,8 @@ func TestTheZoneOfATitle(t *testing.T) {
 func TestFindingsBesideAConclusionAreWeighedOrPointedOut(t *testing.T) {
 	for want, cases := range map[string][]string{
 		"results_differ": {"阴性,复检结果,可疑", "阴性,复核结果,单基因阳性", "阴性,复检结果,无效", "阴性,复检结果,阳性，已上报",
-			"阴性,Ct值,28.1/29.4", "阴性,Ct值,ORF1ab:32.1；N:31；内标:25", "阴性,Ct值,Ct=28", "阴性,Ct值,<35", "阴性,Ct值,Undet/31"},
-		"pointed out": {"阳性,复核结果,阴性", "阴性,复核结果,待复核", "阴性,内标,>40", "阴性,CT,2022/1/10", "阴性,Ct值,有翘尾"},
+			"阴性,Ct值,28.1/29.4", "阴性,Ct值,ORF1ab:32.1；N:31；内标:25", "阴性,Ct值,Ct=28", "阴性,Ct值,<35", "阴性,Ct值,Undet/31", "阴性,复核结果,待复核", "阴性,Ct值,有翘尾"},
+		"pointed out": {"阳性,复核结果,阴性", "阴性,内标,>40", "阴性,CT,2022/1/10", "阴性,Ct值,玄"},
 		"quiet":       {"阳性,复核结果,阳性", "阴性,复核结果,通过", "阳性,Ct值,28.1/29.4", "阴性,Ct值,N:> 30 内标:25", "阴性,Ct值,38.5/-", "阴性,Ct值,No Ct", "阴性,Ct值,0", "阴性,内标,27.3"},
 	} {
 		for _, c := range cases {

@@ -1,6 +1,7 @@
 package sheet
 
 import (
+	"cmp"
 	"encoding/json/jsontext"
 	"fmt"
 	"slices"
@@ -56,7 +57,7 @@ func (t *tableRows) each(fn func(Row) error) error {
 		if row.JSON, row.Reject = t.read(r); row.Reject == nil && t.judge.deferred {
 			row.values, row.heading = t.values, t.otherHeading(r)
 		}
-		if bad := firmer(t.excluded(r), t.asides.hold(&row, t.values, t.section.asides, own)); bad != nil {
+		if bad := firmer(t.excluded(r), t.asides.hold(&row, t.values, t.section.asides, t.section.boxed, own)); bad != nil {
 			row.JSON, row.Reject = nil, firmer(bad, row.Reject)
 		}
 		if r.withheld != nil && (row.Reject == nil || !row.Reject.Omitted) {
@@ -87,6 +88,11 @@ func (t *tableRows) sort(r *record, n int, belowRows bool) (isRow bool, err erro
 		if err := t.weighLine([]string{text}, inLine("the text before", r), i == 0 && isTitle(text)); err != nil {
 			return false, err
 		}
+	}
+	for _, text := range r.boxes {
+		t.section.boxed = t.asides.add(t.section.boxed, "", text, false, func() string {
+			return fmt.Sprintf("a text box of %q", clip(cmp.Or(r.sheet, t.layout.sheet)))
+		})
 	}
 	if isBlank(r.cells) {
 		return false, nil

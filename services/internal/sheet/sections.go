@@ -20,6 +20,7 @@ type section struct {
 	last    int     // the same of the last title, which is the header unless another follows
 
 	asides   []aside // that speak of the rows at hand
+	boxed    []aside // in text boxes, which may lie over any row
 	trailing []aside // below the last row: they speak of those above, unless another follows
 	rows     bool    // there was one
 }

@@ -21,6 +21,7 @@ type sense struct {
 	other    bool           // they are of another test or vaccine
 	contrary bool           // it does not fit a negative
 	graver   bool           // it names one of the gravest reasons
+	longer   bool           // it puts off the end of a restriction
 	reason   string         // that it gives to a whole table
 	level    string         // the colour that it orders
 	zone     *time.Location // of their times, where that is not China's
@@ -59,13 +60,24 @@ func (m *meaning) cellSense(l label, text string) (s sense) {
 	case l.zone:
 		s.zone = zoneNamed(text)
 	case m.kind.at("level") >= 0:
-		s.level = colourIn(l, text)
+		s.level, s.longer = colourIn(l, text), prolongs(text)
 	case m.kind.at("product") >= 0:
 		s.other = (l.subject || strings.Contains(text, "疫苗")) && isOtherVaccine(spaced(text)) && !besideVaccine.MatchString(text)
 	case m.kind.at("tube") >= 0:
 		s.other = m.lexicon.isOtherTest(text) || l.subject && m.lexicon.test(text).isForeign() && !reasonWords.MatchString(text) && !besideTest.MatchString(text)
 	}
 	return s
+}
+
+var (
+	prolonged    = regexp.MustCompile(`延期|延长|顺延|延迟解除|暂[不缓]解除|\b(?:extended|prolonged)\b`)
+	notProlonged = regexp.MustCompile(`[未不无否]需?予?延|[如若则]|视情|延长[路线街县]`)
+	// laterEnd heads the day to which an end was put off.
+	laterEnd = regexp.MustCompile(`(?:延期|延长|顺延).*(?:[至到]|(?:解除|截止|结束).*(?:日期|时间))$|^extended(?:to|until)$`)
+)
+
+func prolongs(text string) bool {
+	return containsAny(text, "延", "暂", "xtended", "rolonged") && prolonged.MatchString(spaced(text)) && !notProlonged.MatchString(text)
 }
 
 // zoneNamed is nil for China's. A name that is not known stands for some other zone.
@@ -132,7 +144,8 @@ func (m *meaning) senseOf(name, text string, own bool) sense {
 	length := utf8.RuneCountInString(text)
 	switch free := freeLabel.MatchString(h); {
 	case own:
-		s.out, s.contrary, s.graver = m.titleVerdict(text) != counts, isContraryRemark(text), namesGravest(text)
+		s.out, s.contrary, s.graver = m.titleVerdict(text) != counts, speaksAgainstNegative(text), namesGravest(text)
+		s.longer = prolongs(text)
 	case strings.Contains(text, "含"), free && (someRows.MatchString(text) || length > maxHeading/3 && !allRows.MatchString(spaced(text))):
 		return sense{}
 	case name == "" && length > maxHeading && !allRows.MatchString(spaced(text)):
@@ -218,6 +231,8 @@ func (m *meaning) against(s sense, values []string) (says, fix string) {
 	case s.zone != nil && value("time_zone") == "" && m.hasChinaTime(values):
 		return "names another time zone than the row was read in", "write the zone into the times or their headers, such as 时间(UTC)"
 	case reason == "":
+	case s.longer && value("until") != "":
+		return "may put off the row's end", "write the later day as its end"
 	case isGraver(s.level, has) && isGraver(s.level, value(leastLevel)):
 		return "orders a graver colour than the row has", "add --level " + s.level + " or write the colour into a column 赋码颜色"
 	case s.graver && isMild(reason), s.reason != "" && reason == m.presetReason() && isGraver(usualLevel(s.reason), usualLevel(reason)):

@@ -109,6 +109,8 @@ func (o *opener) survey(w *workbook, s *worksheet) (wanted bool, err error) {
 	case err != nil && s.hidden && o.hidden != HiddenRead:
 		if l == nil || l.known > 2 {
 			o.noteOpened("worksheet_hidden", "the hidden worksheet %q was left out: %v", clip(s.name), err)
+		} else if !o.meaning.isIgnored(s.name) {
+			o.noteOpened("worksheet_hidden", "the hidden worksheet %q has no such table, and was left out", clip(s.name))
 		}
 		return false, nil
 	case err != nil:

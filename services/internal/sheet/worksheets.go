@@ -134,7 +134,7 @@ func (a *arranged) each(fn func(*record) error) error {
 		for i := range merged {
 			merged[i].column = place(merged[i].column)
 		}
-		moved = record{sheet: r.sheet, line: r.line, cells: cells, merged: merged, placed: r.placed, title: n <= own.skip, header: n == own.skip, comments: r.comments, withheld: r.withheld}
+		moved = record{sheet: r.sheet, line: r.line, cells: cells, merged: merged, placed: r.placed, title: n <= own.skip, header: n == own.skip, comments: r.comments, boxes: r.boxes, before: r.before, withheld: r.withheld}
 		return fn(&moved)
 	})
 }

@@ -178,6 +178,7 @@ type xlsIndex struct {
 	merged                    []packedArea
 	hiddenRows, hiddenColumns marks
 	comments                  comments
+	boxes                     []string
 }
 
 // cellRun is a stretch of the stream whose cells are of one row.
@@ -242,6 +243,7 @@ func (b *xlsBook) index(s *worksheet) (*xlsIndex, error) {
 	})
 	slices.SortFunc(ix.runs, func(a, b cellRun) int { return cmp.Or(cmp.Compare(a.row, b.row), cmp.Compare(a.from, b.from)) })
 	slices.Sort(ix.merged)
+	ix.boxes = texts.rest()
 	return ix, err
 }
 
@@ -262,12 +264,12 @@ func (b *xlsBook) rows(s *worksheet, fn func(*record) error) error {
 			}
 		}
 		merged.mark(&r)
-		r.comments = ix.comments.byLine[r.line]
+		r.comments, r.boxes, ix.boxes = ix.comments.take(r.line), ix.boxes, nil
 		if err := fn(&r); err != nil {
 			return err
 		}
 	}
-	return nil
+	return r.handRest(&ix.comments, ix.boxes, fn)
 }
 
 func (b *xlsBook) readRun(to *record, run cellRun) error {

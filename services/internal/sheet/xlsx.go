@@ -229,6 +229,10 @@ func (b *xlsxBook) rows(s *worksheet, fn func(*record) error) error {
 	if err != nil {
 		return err
 	}
+	boxes, err := b.boxes(s)
+	if err != nil {
+		return err
+	}
 	f, err := b.open(s.part)
 	if err != nil {
 		return err
@@ -241,7 +245,7 @@ func (b *xlsxBook) rows(s *worksheet, fn func(*record) error) error {
 		kind, name, err := x.next()
 		switch {
 		case errors.Is(err, io.EOF), kind == closes && name == "sheetData":
-			return nil
+			return r.handRest(&comments, boxes, fn)
 		case err != nil:
 		case kind == opens && name == "col" && (x.isTrue("hidden") || isZero(x.attribute("width"))):
 			r.hiddenColumns.span(x.number("min")-1, x.number("max"))
@@ -260,7 +264,7 @@ func (b *xlsxBook) rows(s *worksheet, fn func(*record) error) error {
 			}
 		case kind == closes && name == "row":
 			merged.mark(&r)
-			r.comments = comments.byLine[r.line]
+			r.comments, r.boxes, boxes = comments.take(r.line), boxes, nil
 			err = fn(&r)
 		}
 		if err != nil {

@@ -52,6 +52,8 @@ const NOTES = {
   column_unread: "“$1”一列没有读；收下的 $3 行中有 $2 行填了这一列，请核对",
   columns_constant: "这些列没有读，各行内容相同，请核对：$1",
   text_unread: "标题、说明、批注或表名中有文字没有读，可能与收下的行有关，请核对（$1）",
+  test_unexplained: "第 $1 行的检测项目中有认不出的字或代码，已按新冠核酸收下，请核对",
+  fields_ignored: "这些字段没有读：$1",
   rows_stated: "文件写明共 $1 行，实有 $2 行：可能只是其中一页",
   own_values: "有 $1 行自己写了“$2”，以文件为准",
   archive_left: "压缩包中的“$1”没有读",

@@ -49,6 +49,7 @@ func (c *Check) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
+	defer tellNotes(out.Err, file)
 	w := &checker{client: client, group: c.Group, colours: map[string]int{}}
 	switch {
 	case c.Out == "-" && c.Changed:

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"io"
 
 	"qianma/services/internal/sheet"
 	"qianma/services/qianma/internal/reading"
@@ -57,11 +58,20 @@ func (c *leadsOfList) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
+	tellNotes(out.Out, file)
 	out.Printf("%d people are to be found, %d were known already, %d rows cannot be used\n", s.accepted, s.known, s.rejected)
 	if s.rejected > 0 {
 		return fmt.Errorf("%d rows cannot be used; their lines are named above", s.rejected)
 	}
 	return nil
+}
+
+// tellNotes prints what was not read of a file, and whatever else its reader says of it.
+func tellNotes(to io.Writer, file *sheet.File) {
+	s := file.Summary()
+	for _, note := range s.Told() {
+		fmt.Fprintln(to, "  "+note)
+	}
 }
 
 // leadSender gathers rows until there is a batch to send.

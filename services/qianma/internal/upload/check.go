@@ -37,7 +37,7 @@ func Check(ctx context.Context, cfg Config, source Source) (*Report, error) {
 		err = c.judge(ctx)
 	}
 	s := f.Summary()
-	c.report.Notes, c.report.Unread = notes(&s), s.Unread
+	c.report.Notes, c.report.Unread = s.Told(), s.Unread
 	if c.alone > 0 {
 		c.report.Notes = append(c.report.Notes, fmt.Sprintf("%s were read, and no carrier judged them: %s", plural(c.alone, "row"), c.why))
 	}

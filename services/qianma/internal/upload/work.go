@@ -186,15 +186,6 @@ func (w *work) read(cfg *Config, entry string, m *meta) (err error) {
 	}
 	s := f.Summary()
 	m.Header, m.Type = s.Header, s.Format
-	m.Notes, m.Unread = notes(&s), s.Unread
+	m.Notes, m.Unread = s.Told(), s.Unread
 	return nil
-}
-
-// notes is what people should know of the file as a whole.
-func notes(s *sheet.Summary) []string {
-	out := append([]string(nil), s.Notes...)
-	if len(s.Ignored) > 0 {
-		out = append(out, "ignored columns: "+strings.Join(s.Ignored, ", "))
-	}
-	return out
 }
