@@ -142,3 +142,54 @@ func TestAnEmptiedHostLearnsWhatWasHeld(t *testing.T) {
 		t.Errorf("the host expects %v, %v", held, err)
 	}
 }
+
+// Goal: when only the directory is lost, hosts go on with the processes that have their data,
+// in whatever order the file names them.
+func TestHostsKeepTheirProcessesThroughARestore(t *testing.T) {
+	net, c := network(t), found(t)
+	c.write(net, "u1=1", "us3=3", "m1=2")
+	c.apply()
+	backups := filepath.Join(t.TempDir(), "backups")
+	c.works("backup", backups)
+	c.write(net, "us3=3", "u1=1", "m1=2")
+	restored := func() *county {
+		n := c.from(filepath.Join(t.TempDir(), "data"))
+		n.works("restore", backups, "--key", filepath.Join(c.data, "ca", "backup.key"))
+		return n
+	}
+
+	nameless := restored() // as from a backup that does not know a host
+	c.must(province.Layout(nameless.data).InheritHosts(nil))
+	nameless.ends(1, "host us3 has the data of unicom-middlestore-2", "apply", c.file, "--ssh", filepath.Join(c.root, "login"))
+
+	if out := restored().apply(); !strings.Contains(out, net+".3, runs unicom-middlestore-2") {
+		t.Errorf("apply: %s", out)
+	}
+}
+
+// Goal: install.sh ends a process that a host is delivered no more, and apply restarts one whose
+// program is gone.
+func TestAHostRunsOnlyWhatItHas(t *testing.T) {
+	net, c := network(t), found(t)
+	c.write(net, "u1=1", "m1=2", "ms3=3")
+	c.apply()
+	folder := province.Layout(filepath.Join(c.root, "ms3-3"))
+	c.must(os.Remove(folder.Program("mobile-middlestore-2")))
+	if out := c.apply(); !strings.Contains(out, "mobile-middlestore-2: starting it anew") {
+		t.Errorf("apply: %s", out)
+	}
+
+	config := folder.Config(topology.Process{Name: "mobile-middlestore-2", Carrier: "mobile"})
+	if !c.supervised(config) {
+		t.Fatal("nothing runs with " + config)
+	}
+	c.write(net, "u1=1", "m1=2", "m4=4", "ms3=3")
+	raw, err := os.ReadFile(c.file)
+	c.must(err)
+	c.must(os.WriteFile(c.file, []byte(strings.Replace(string(raw), "[middlestore]", "[nucleic]", 1)), 0o600))
+	c.apply("--folders", "--yes")
+	if out, err := exec.Command(filepath.Join(province.Layout(c.data).HostFolder("ms3"), "install.sh")).CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	c.waitForExit(config)
+}

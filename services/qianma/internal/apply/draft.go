@@ -29,6 +29,7 @@ type draft struct {
 
 	before  []province.Host // as they were written last
 	former  former          // as they were before that, while something is left to take away
+	backup  []province.Host // of a restored province that is yet to be written: those that the file has too
 	old     *topology.Topology
 	answers map[machine]answer // nil: nobody was asked
 
@@ -121,7 +122,12 @@ func (s Source) draft(ctx context.Context, f *inventory.File, o options) (*draft
 
 // read takes in what the directory has of the province.
 func (d *draft) read(l province.Layout) (err error) {
-	if d.before, err = l.Hosts(); err != nil || d.before == nil {
+	if d.before, err = l.Hosts(); err != nil {
+		return err
+	}
+	if d.before == nil {
+		d.backup, err = l.InheritedHosts()
+		d.backup = slices.DeleteFunc(d.backup, func(h province.Host) bool { return !slices.Contains(d.file.Order, h.Name) })
 		return err
 	}
 	switch old, err := topology.Load(l.Topology()); {
@@ -178,7 +184,7 @@ func (d *draft) ask(ctx context.Context, l province.Layout) {
 // wanted is the site that the file describes. One that is restored keeps the backup's access mode and rule for grants.
 func (d *draft) wanted(restored bool) province.Site {
 	f := d.file
-	t, hosts := place(f, d.machines())
+	t, hosts := place(f, slices.Concat(d.backup, d.machines()))
 	backbones := 0
 	if !f.External() {
 		backbones = len(f.Running(province.Carriers[0], "backbone"))

@@ -37,6 +37,11 @@ installed=
 unpack() {
 	for package in "$1"/*.deb "$1"/*.rpm "$1"/*.tar.gz; do
 		[ -e "$package" ] || continue
+		# Beside another installation it would not be what runs.
+		case $package in *.tar.gz) place=/usr/local/bin/qianma ;; *) place=/usr/bin/qianma ;; esac
+		if [ -z "${QIANMA:-}" ] && has=$(command -v qianma) && ! [ "$has" -ef "$place" ]; then
+			fail "$has would go on running beside ${package##*/}: name a package of its kind, or remove it with its lib/qianma first"
+		fi
 		case $package in
 		*.deb) dpkg -i "$package" ;;
 		*.rpm) rpm -U --replacepkgs --oldpackage "$package" ;;

@@ -77,7 +77,7 @@ func (o *opened) checkNames() error {
 // for the facts: processes judge passes and log from their first moment.
 func (o *opened) seed(l province.Layout) error {
 	s := l.Seed()
-	if err := errors.Join(os.RemoveAll(string(s)), os.MkdirAll(string(s), 0o700), os.MkdirAll(l.Secrets(), 0o700), l.Inherit(o.Plan)); err != nil {
+	if err := errors.Join(os.RemoveAll(string(s)), os.MkdirAll(string(s), 0o700), os.MkdirAll(l.Secrets(), 0o700), l.Inherit(o.Plan), l.InheritHosts(o.Hosts)); err != nil {
 		return err
 	}
 	if err := o.writeFloor(s); err != nil {

@@ -22,7 +22,8 @@ import (
 // settings is a piece with what is small, and copied whole each time.
 type settings struct {
 	Plan      province.Plan     `json:"plan"`
-	Witnessed map[string][]byte `json:"witnessed"` // by process: the marks of other audit logs
+	Witnessed map[string][]byte `json:"witnessed"`       // by process: the marks of other audit logs
+	Hosts     []province.Host   `json:"hosts,omitempty"` // for the names of their processes
 }
 
 // AuditLog is one audit log of a process.
@@ -135,6 +136,9 @@ func (t *taker) state(ctx context.Context, b, last *Backup) error {
 	s := settings{Witnessed: map[string][]byte{}}
 	if s.Plan, err = t.plan(); err != nil {
 		return err
+	}
+	for _, h := range t.hosts {
+		s.Hosts = append(s.Hosts, province.Host{Name: h.Name, Carrier: h.Carrier, Processes: h.Processes})
 	}
 	// All marks before any log: a mark of entries that the backup lacks would show them as removed.
 	var answer []topology.Process

@@ -21,6 +21,14 @@ func (l Layout) Seed() localstate.Seed { return localstate.Seed(l.join(seedDir))
 // Inherit has the province that is yet to be made here begin with the settings of another.
 func (l Layout) Inherit(p Plan) error { return replaceJSON(Layout(l.Seed()).Plan(), p) }
 
+// InheritHosts has hosts that keep their names keep those of their processes too.
+func (l Layout) InheritHosts(hosts []Host) error {
+	return replaceJSON(Layout(l.Seed()).HostsFile(), hosts)
+}
+
+// InheritedHosts are those that InheritHosts left.
+func (l Layout) InheritedHosts() ([]Host, error) { return Layout(l.Seed()).Hosts() }
+
 // Restoring reports whether the province that is yet to be made here inherits its settings.
 func (l Layout) Restoring() bool {
 	p, _ := l.inherited() // one that cannot be read fails the start

@@ -1,6 +1,7 @@
 package province
 
 import (
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"io"
@@ -125,6 +126,9 @@ func DraftSite(dir string, s Site) (*Home, error) {
 	if err := h.fitsBackup(); err != nil {
 		return nil, err
 	}
+	if err := h.checkHTTPS(); err != nil {
+		return nil, err
+	}
 	wish := s.Wish
 	wish.Shards = map[string]int{}
 	if was, err := layout.ReadPlan(); err == nil {
@@ -144,6 +148,20 @@ func DraftSite(dir string, s Site) (*Home, error) {
 		p.HTTPS = h.Plan.Access == string(access.Enforce) && !strings.HasPrefix(p.HTTP, "127.")
 	}
 	return h, nil
+}
+
+// checkHTTPS refuses a certificate for browsers that processes cannot load: those that run would
+// go on with the former one, and no other would start.
+func (l Layout) checkHTTPS() error {
+	cert, key := filepath.Join(l.Secrets(), pki.HTTPSCert), filepath.Join(l.Secrets(), pki.HTTPSKey)
+	if _, err := os.Stat(cert); errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if _, err := tls.LoadX509KeyPair(cert, key); err != nil {
+		return problem.Wrap(err, problem.Invalid, cert+" and "+pki.HTTPSKey+" cannot be used: "+err.Error()+"; nothing was changed",
+			"put the certificate with its chain, and its own key without a password, there as PEM; or remove both")
+	}
+	return nil
 }
 
 // Commit writes a drafted site into its directory, which the caller has locked, and makes

@@ -164,6 +164,9 @@ func (t *Tenant) Stale(p topology.Process) bool {
 	if err != nil {
 		return true
 	}
+	if _, err := os.Stat(t.Program(p.Name)); errors.Is(err, fs.ErrNotExist) {
+		return true // its installation was removed: Prepare gives it the one that is there
+	}
 	now, err := t.basis(p)
 	return err == nil && strings.TrimSpace(string(was)) != now
 }
@@ -291,7 +294,28 @@ func (l Layout) suits(fresh string) error {
 	if was, is := province(l.Parcel()), province(fresh); was != "" && was != is {
 		return problem.New(problem.Conflict, "host "+now.Name+" belongs to the province "+was+", not to "+is, "check the addresses in province.yaml")
 	}
-	return l.keepsKeys(now, Layout(fresh))
+	if err := l.keepsKeys(now, Layout(fresh)); err != nil {
+		return err
+	}
+	return l.keepsNames(now)
+}
+
+// keepsNames refuses to run a subsystem under another number. The process with the data would
+// be stopped, and an empty one would take the name of another host's.
+func (l Layout) keepsNames(now Host) error {
+	was, err := readHost(l.Parcel())
+	if err != nil || was.Carrier != now.Carrier {
+		return nil
+	}
+	for _, old := range was.Processes {
+		for _, name := range now.Processes {
+			if name != old && SubsystemOf(name) == SubsystemOf(old) {
+				return problem.New(problem.Conflict, "host "+now.Name+" has the data of "+old+", and this delivery would start an empty "+name+" in its place",
+					"in hosts.json of the data directory, give each host the processes that host.json in its folder names, and apply again; if this host had left the province, stop it and empty "+string(l))
+			}
+		}
+	}
+	return nil
 }
 
 // forget removes former parcels: they hold keys.

@@ -235,10 +235,10 @@ func (k *housekeeper) strays(t *province.Tenant) (out []supervise.Spec, err erro
 	configs := map[string]string{}
 	for _, dir := range dirs {
 		name := filepath.Base(dir)
-		if slices.Contains(t.Host.Processes, name) || province.SubsystemOf(name) == "" {
+		p := topology.Process{Name: name, Carrier: filepath.Base(filepath.Dir(dir)), Subsystem: province.SubsystemOf(name)}
+		if slices.Contains(t.Host.Processes, name) || p.Subsystem == "" || !slices.Contains(province.Carriers, p.Carrier) {
 			continue
 		}
-		p := topology.Process{Name: name, Carrier: filepath.Base(filepath.Dir(dir)), Subsystem: province.SubsystemOf(name)}
 		s := spec(t.Layout, p)
 		s.Idle = true
 		specs[name], configs[s.ConfigFile] = s, name
