@@ -2719,6 +2719,7 @@ components:
         withdrawn_for: {type: string}
         refused_by: {type: string, description: the approver whose refusal withdrew it}
         handed_from: {$ref: "#/components/schemas/FactID"}
+        lapsed: {type: boolean, description: "it has waited for seven days; where access is enforced it can no longer be approved"}
         handed_over: {type: array, items: {$ref: "#/components/schemas/RelatedList"}, description: lists of the counties that rows were handed to}
         also_waiting: {type: array, items: {$ref: "#/components/schemas/RelatedList"}, description: other editions}
         rows: {type: integer, description: people whom it restricts anew or otherwise}
@@ -2834,10 +2835,11 @@ components:
         tasks: {type: array, items: {$ref: "#/components/schemas/TaskRow"}}
     TaskKind:
       type: string
-      enum: [lead, positive, pool, handover, test, ending, conflict, help]
+      enum: [lead, positive, pool, handover, spared, test, ending, conflict, help]
       description: >
         lead: find out who is behind a telephone; positive: a person's own tube is positive; pool: a person in a positive pool has to be
-        tested alone; handover: another county restricts somebody who lives here; test: a person whom tests free has missed one;
+        tested alone; handover: another county restricts somebody who lives here;
+        spared: a release has left a new event under its reference in force; test: a person whom tests free has missed one;
         ending: what restricts a person ends within a day; conflict: a proposal was approved at one carrier and withdrawn at the other,
         or something has missed a list
     TaskRow:

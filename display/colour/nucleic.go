@@ -22,8 +22,8 @@ type Test struct {
 	Sampled  int64
 	Received int64
 	Reported int64
-	// Discharged: two people have said that the person recovered from what was found.
-	// It colours no more.
+	// Discharged: two people have said that the person recovered from what was found, or
+	// have accepted an appeal against it. It colours no more.
 	Discharged bool
 }
 
@@ -82,9 +82,24 @@ func (rs *RuleSet) assess(tests []Test, now int64) (s standing) {
 	return s
 }
 
+// Colours reports whether one of the tests, newest sampled first, counts against its person: it would
+// also if nothing else had been found.
+func (rs *RuleSet) Colours(tests []Test, i int, now int64) bool {
+	var s standing
+	for ; i >= 0; i-- {
+		if t := &tests[i]; t.Sampled <= now && (s == standing{} || t.Outcome == OutcomeNegative) {
+			s.take(rs, t, now)
+		}
+		if s.positive == nil && s.open == nil && s.inconclusive == nil {
+			return false
+		}
+	}
+	return true
+}
+
 func (s *standing) take(rs *RuleSet, t *Test, now int64) {
 	r := &rs.ready
-	within := func(p span) bool { return now-t.Sampled < p.ms }
+	within := func(p span) bool { return !t.Discharged && now-t.Sampled < p.ms }
 	switch t.Outcome {
 	case OutcomeNone:
 		s.pending = t
@@ -95,9 +110,6 @@ func (s *standing) take(rs *RuleSet, t *Test, now int64) {
 			s.inconclusive = t
 		}
 	case OutcomePositive:
-		if t.Discharged {
-			return
-		}
 		if t.Single && within(r.positive) {
 			s.positive = t
 		}

@@ -37,6 +37,7 @@ const (
 	KindProposalMade         Kind = 20
 	KindProposalDecided      Kind = 21
 	KindProposalApplied      Kind = 22
+	KindReleaseContested     Kind = 23
 	KindContactListed        Kind = 41
 	KindRowWithdrawn         Kind = 42
 	KindRowsSigned           Kind = 43
@@ -53,7 +54,7 @@ const (
 	kindLast = KindSessionEnded
 )
 
-var kindNames = [...]string{"unknown", "citizen_applied", "declared", "restricted", "released", "rule_set_published", "guardian_bound", "corrected", "joined", "parted", "discharged", "list_opened", "proposed", "list_approved", "list_withdrawn", "appealed", "appeal_answered", "lead", "followed_up", "documented", "proposal_made", "proposal_decided", "proposal_applied", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "contact_listed", "row_withdrawn", "rows_signed", "list_seen", "lead_matched", "unknown", "unknown", "unknown", "unknown", "appeal_detailed", "declaration_withdrawn", "consented", "help_requested", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "slip_issued", "session_opened", "session_ended"}
+var kindNames = [...]string{"unknown", "citizen_applied", "declared", "restricted", "released", "rule_set_published", "guardian_bound", "corrected", "joined", "parted", "discharged", "list_opened", "proposed", "list_approved", "list_withdrawn", "appealed", "appeal_answered", "lead", "followed_up", "documented", "proposal_made", "proposal_decided", "proposal_applied", "release_contested", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "contact_listed", "row_withdrawn", "rows_signed", "list_seen", "lead_matched", "unknown", "unknown", "unknown", "unknown", "appeal_detailed", "declaration_withdrawn", "consented", "help_requested", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "slip_issued", "session_opened", "session_ended"}
 
 // String is the kind's name in the contract.
 func (k Kind) String() string {
@@ -212,6 +213,12 @@ func (m *ProposalApplied) AppendFact(dst []byte) []byte {
 }
 
 // AppendFact encodes the message as a whole Fact behind dst.
+func (m *ReleaseContested) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 23)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
 func (m *ContactListed) AppendFact(dst []byte) []byte {
 	dst, start := open(dst, 41)
 	return shut(m.Append(dst), start)
@@ -330,6 +337,8 @@ func newBody(kind Kind) Body {
 		return new(ProposalDecided)
 	case KindProposalApplied:
 		return new(ProposalApplied)
+	case KindReleaseContested:
+		return new(ReleaseContested)
 	case KindContactListed:
 		return new(ContactListed)
 	case KindRowWithdrawn:
@@ -489,6 +498,12 @@ func (*ProposalApplied) Kind() Kind { return KindProposalApplied }
 
 // PersonOf is nobody.
 func (*ProposalApplied) PersonOf() Person { return Person{} }
+
+// Kind is the number of the message.
+func (*ReleaseContested) Kind() Kind { return KindReleaseContested }
+
+// PersonOf is whom the message is about.
+func (m *ReleaseContested) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*ContactListed) Kind() Kind { return KindContactListed }
@@ -732,6 +747,9 @@ type Restricted struct {
 	NegativesAfter int64  // sampled after this; 0: after from
 	HoursApart     uint32 // at least, from each that counts to the next
 	PoolsCount     bool   // a negative pool is one too
+	// Of one without a reference, whose time its carrier chose: a digest of the request's idempotency key, its
+	// body and what the row says. From version 6 of the rules.
+	Request ID
 }
 
 // Reset empties the message and keeps its memory.
@@ -791,6 +809,9 @@ func (m *Restricted) Append(dst []byte) []byte {
 	if m.PoolsCount {
 		dst = append(dst, 0x90, 0x1, 1)
 	}
+	if m.Request != (ID{}) {
+		dst = protowire.AppendBytes(append(dst, 0x9a, 0x1), m.Request[:])
+	}
 	return dst
 }
 
@@ -842,8 +863,10 @@ func (m *Restricted) read(r reader) bool {
 			m.HoursApart = uint32(r.v)
 		case 18<<3 | varint:
 			m.PoolsCount = r.v != 0
+		case 19<<3 | length:
+			r.fill(m.Request[:])
 		default:
-			r.skip(0x7fffe)
+			r.skip(0xffffe)
 		}
 	}
 	return !r.bad
@@ -863,6 +886,9 @@ type Released struct {
 	Approver     string
 	Source       string
 	At           int64
+	// When it was proposed. Such a release is kept by itself, so that a ReleaseContested can undo it. From
+	// version 6 of the rules.
+	ProposedAt int64
 }
 
 // Reset empties the message and keeps its memory.
@@ -897,6 +923,9 @@ func (m *Released) Append(dst []byte) []byte {
 	}
 	if m.At != 0 {
 		dst = protowire.AppendVarint(append(dst, 0x50), uint64(m.At))
+	}
+	if m.ProposedAt != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x58), uint64(m.ProposedAt))
 	}
 	return dst
 }
@@ -934,8 +963,49 @@ func (m *Released) read(r reader) bool {
 			m.Source = r.string()
 		case 10<<3 | varint:
 			m.At = int64(r.v)
+		case 11<<3 | varint:
+			m.ProposedAt = int64(r.v)
 		default:
-			r.skip(0x7fe)
+			r.skip(0xffe)
+		}
+	}
+	return !r.bad
+}
+
+// A release was approved at one carrier and withdrawn at the other. It does not count.
+type ReleaseContested struct {
+	Person  Person
+	Release ID // id of the Released fact without its approver
+}
+
+// Reset empties the message and keeps its memory.
+func (m *ReleaseContested) Reset() { *m = ReleaseContested{} }
+
+// Append encodes the message behind dst.
+func (m *ReleaseContested) Append(dst []byte) []byte {
+	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
+	dst = protowire.AppendBytes(append(dst, 0x12), m.Release[:])
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *ReleaseContested) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *ReleaseContested) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			r.fill(m.Person[:])
+		case 2<<3 | length:
+			r.fill(m.Release[:])
+		default:
+			r.skip(0x6)
 		}
 	}
 	return !r.bad
@@ -1235,6 +1305,7 @@ type Discharged struct {
 	Approver  string
 	Source    string
 	At        int64
+	Doubt     uint32 // as in AppealedTest: it is for that outcome alone; from version 6 of the rules
 }
 
 // Reset empties the message and keeps its memory.
@@ -1263,6 +1334,9 @@ func (m *Discharged) Append(dst []byte) []byte {
 	}
 	if m.At != 0 {
 		dst = protowire.AppendVarint(append(dst, 0x40), uint64(m.At))
+	}
+	if m.Doubt != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x48), uint64(m.Doubt))
 	}
 	return dst
 }
@@ -1295,8 +1369,10 @@ func (m *Discharged) read(r reader) bool {
 			m.Source = r.string()
 		case 8<<3 | varint:
 			m.At = int64(r.v)
+		case 9<<3 | varint:
+			m.Doubt = uint32(r.v)
 		default:
-			r.skip(0x1fe)
+			r.skip(0x3fe)
 		}
 	}
 	return !r.bad
@@ -2050,10 +2126,11 @@ func (m *AppealDetailed) read(r reader) bool {
 	return !r.bad
 }
 
-// A positive result of the person's own tube, or of their pool.
+// A result of the person's own tube, or of their pool.
 type AppealedTest struct {
 	Tube      string
 	SampledAt int64
+	Doubt     uint32 // 0: it is positive; 3: inconclusive; 5: its results contradict each other
 }
 
 // Reset empties the message and keeps its memory.
@@ -2066,6 +2143,9 @@ func (m *AppealedTest) Append(dst []byte) []byte {
 	}
 	if m.SampledAt != 0 {
 		dst = protowire.AppendVarint(append(dst, 0x10), uint64(m.SampledAt))
+	}
+	if m.Doubt != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.Doubt))
 	}
 	return dst
 }
@@ -2086,8 +2166,10 @@ func (m *AppealedTest) read(r reader) bool {
 			m.Tube = r.string()
 		case 2<<3 | varint:
 			m.SampledAt = int64(r.v)
+		case 3<<3 | varint:
+			m.Doubt = uint32(r.v)
 		default:
-			r.skip(0x6)
+			r.skip(0xe)
 		}
 	}
 	return !r.bad

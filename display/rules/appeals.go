@@ -7,6 +7,7 @@ import (
 
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
+	"qianma/display/internal/stored"
 )
 
 // MaxAppeals is how many appeals of one person this carrier's door has open at a time.
@@ -55,7 +56,7 @@ func EachAppeal(r machine.Reader, of displaypb.Person, fn func(*Appeal) bool) {
 	start, end := []byte{spaceAppeal}, []byte{spaceAppeal + 1}
 	if of != (displaypb.Person{}) {
 		start = appealPrefix(of)
-		end = after(start)
+		end = stored.After(start)
 	}
 	a, goOn := &Appeal{}, true
 	tell := func() {

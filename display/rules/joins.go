@@ -1,10 +1,9 @@
 package rules
 
 import (
-	"bytes"
-
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
+	"qianma/display/internal/stored"
 )
 
 // MaxJoins is how many joins one document may have had at this carrier's door.
@@ -23,18 +22,16 @@ func (j *judge) answerFor(evidence, source string, at int64, operator, approver 
 	return j.hands(operator, approver, "", 0)
 }
 
-func ordered(a, b displaypb.Person) bool { return bytes.Compare(a[:], b[:]) < 0 }
-
 func (j *judge) joined(f *displaypb.Joined) (machine.Status, string) {
-	if !ordered(f.Person, f.Other) {
+	if !stored.Ordered(f.Person, f.Other) {
 		return machine.Rejected, CodeJoin
 	}
 	if code := j.answerFor(f.Evidence, f.Source, f.At, f.Operator, f.Approver); code != "" {
 		return machine.Rejected, code
 	}
-	a, b := recordOf(j.r, f.Person), recordOf(j.r, f.Other)
+	a, b, id := recordOf(j.r, f.Person), recordOf(j.r, f.Other), stored.JoinID(*f, j.id)
 	switch {
-	case a.has(tagJoined, j.id[:]):
+	case a.has(tagJoined, id[:]):
 		return machine.Duplicate, ""
 	case max(a.count(tagJoined), b.count(tagJoined)) >= MaxJoins:
 		return machine.Rejected, CodeTooMany
@@ -44,9 +41,9 @@ func (j *judge) joined(f *displaypb.Joined) (machine.Status, string) {
 
 func (j *judge) parted(f *displaypb.Parted) (machine.Status, string) {
 	switch {
-	case !ordered(f.Person, f.Other):
+	case !stored.Ordered(f.Person, f.Other):
 		return machine.Rejected, CodeJoin
-	case !ascending(f.Joins):
+	case !stored.Ascending(f.Joins, MaxNamed):
 		return machine.Rejected, CodeNoNames
 	}
 	if code := j.answerFor(f.Evidence, f.Source, f.At, f.Operator, f.Approver); code != "" {
@@ -75,7 +72,7 @@ func (j *judge) discharged(f *displaypb.Discharged) (machine.Status, string) {
 	if code := j.answerFor(f.Evidence, f.Source, f.At, f.Operator, f.Approver); code != "" {
 		return machine.Rejected, code
 	}
-	rec, test := recordOf(j.r, f.Person), displaypb.TestID(f.Tube, f.SampledAt)
+	rec, test := recordOf(j.r, f.Person), stored.TestID(f.Tube, f.SampledAt, f.Doubt)
 	switch {
 	case rec.has(tagDischarged, test[:]):
 		return machine.Duplicate, ""

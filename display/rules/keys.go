@@ -60,17 +60,6 @@ func ruleSetKey(from int64, version uint32, id displaypb.ID) []byte {
 	return append(k, id[:]...)
 }
 
-// after is the first key that does not begin with the prefix.
-func after(prefix []byte) []byte {
-	end := append([]byte(nil), prefix...)
-	for i := len(end) - 1; i >= 0; i-- {
-		if end[i]++; end[i] != 0 {
-			return end[:i+1]
-		}
-	}
-	return nil
-}
-
 func taskKey(about displaypb.ID, f displaypb.Body, id displaypb.ID) []byte {
 	return append(append(taskPrefix(about, f.PersonOf()), byte(f.Kind())), id[:]...)
 }

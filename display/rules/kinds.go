@@ -9,6 +9,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/kinds"
+	"qianma/display/internal/stored"
 )
 
 // Versions of the rules. Version 0 is that of the first release. Kinds that are declared in
@@ -72,7 +73,7 @@ var citizenKinds = []*kinds.Kind{
 		About: kinds.Person, Signers: machine.OnePerson, Retention: machine.Forever,
 		Judge: judged((*judge).declared),
 		Fold: func(c kinds.Change, f *displaypb.Declared) {
-			add(c.Tx, f.Person, entry{declaredTag(f), orderedKey(f.At, c.ID), []byte{declaredFlags(f)}})
+			add(c.Tx, f.Person, entry{declaredTag(f), stored.OrderedKey(f.At, c.ID), []byte{stored.DeclaredFlags(f)}})
 		},
 		Refusals: []machine.Refusal{
 			{Code: CodeSymptoms, Message: "a symptom is not known, or the temperature cannot be", Fix: "send symptoms from /openapi.yaml and a temperature from 30 to 45 degrees Celsius"},
@@ -82,7 +83,7 @@ var citizenKinds = []*kinds.Kind{
 		About: kinds.Person, Signers: machine.OnePerson, Retention: machine.Forever,
 		Judge: judged((*judge).guardian),
 		Fold: func(c kinds.Change, f *displaypb.GuardianBound) {
-			add(c.Tx, f.Person, entry{tagGuardian, orderedKey(f.At, c.ID), f.Guardian[:]})
+			add(c.Tx, f.Person, entry{tagGuardian, stored.OrderedKey(f.At, c.ID), f.Guardian[:]})
 		},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.Corrected]{

@@ -9,8 +9,10 @@ import (
 
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
+	"qianma/display/internal/decisions"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/rowset"
+	"qianma/display/internal/stored"
 )
 
 // A list's rows lie with their persons; its beginning, its approval and its withdrawal
@@ -62,7 +64,7 @@ func foldProposed(c kinds.Change, f *displaypb.Proposed) {
 
 // WithdrawRow folds the withdrawal of a row.
 func WithdrawRow(c kinds.Change, f *displaypb.RowWithdrawn) {
-	add(c.Tx, f.Person, entry{tagRetracted, f.Row[:], orderedKey(f.At, c.ID)})
+	add(c.Tx, f.Person, entry{tagRetracted, f.Row[:], stored.OrderedKey(f.At, c.ID)})
 }
 
 // RowDivision is where the row that a restriction came with says that the person lives.
@@ -76,7 +78,7 @@ func (s *State) takeProposed(row displaypb.ID, value, withdrawn []byte) {
 	if s.Lists == nil || len(value) < 24 {
 		return
 	}
-	f, ok := decodeRestricted(value[24:])
+	f, ok := stored.DecodeRestricted(value[24:])
 	if !ok {
 		return
 	}
@@ -93,11 +95,6 @@ func (s *State) takeProposed(row displaypb.ID, value, withdrawn []byte) {
 		return
 	}
 	h.Fact.Approver = by
-	for i := range s.closed { // releases stand before rows of lists
-		if s.closed[i].what == h.ID {
-			h.ReleasedAt, h.ReleasedBy = s.closed[i].at, s.closed[i].by
-		}
-	}
 	s.Held = append(s.Held, h)
 }
 
@@ -108,10 +105,15 @@ func MatchLead(c kinds.Change, f *displaypb.LeadMatched) {
 
 func (s *State) takeMatched(restriction, list displaypb.ID) {
 	is := func(h Held) bool { return rowset.Unsigned(h.Fact) == restriction }
+	for i := range s.Held {
+		if is(s.Held[i]) {
+			s.Held[i].Matched = list
+		}
+	}
 	if lists, ok := s.Lists.(rowset.Lists); ok && lists.Undone(list) {
-		s.Held = slices.DeleteFunc(s.Held, is)
-	} else if i := slices.IndexFunc(s.Held, is); i >= 0 {
-		s.Held[i].Matched = list
+		if i := slices.IndexFunc(s.Held, is); i >= 0 {
+			s.Waiting, s.Held = append(s.Waiting, s.Held[i]), slices.DeleteFunc(s.Held, is)
+		}
 	}
 }
 
@@ -130,7 +132,7 @@ func (j *judge) proposed(f *displaypb.Proposed) (machine.Status, string) {
 	if len(f.Restriction) == 0 {
 		return machine.Accepted, ""
 	}
-	r, ok := decodeRestricted(f.Restriction)
+	r, ok := stored.DecodeRestricted(f.Restriction)
 	if !ok || r.Person != f.Person {
 		return machine.Rejected, CodeMalformed
 	}
@@ -221,7 +223,7 @@ func EachList(r machine.Reader, fn func(List)) {
 // ListOf is one list.
 func ListOf(r machine.Reader, id displaypb.ID) (l List) {
 	prefix := listPrefix(spaceList, id)
-	eachList(r, prefix, after(prefix), func(found List) { l = found })
+	eachList(r, prefix, stored.After(prefix), func(found List) { l = found })
 	return l
 }
 
@@ -229,7 +231,7 @@ func eachList(r machine.Reader, start, end []byte, fn func(List)) {
 	var l List
 	tell := func() {
 		if l.Approved == nil {
-			l.Withdrawn, l.Overruled = earlier(l.Withdrawn, l.Overruled), nil
+			l.Withdrawn, l.Overruled = decisions.Earlier(l.Withdrawn, l.Overruled), nil
 			if l.Withdrawn == nil && l.Opened != nil && l.Opened.Parent != (displaypb.ID{}) {
 				l.Withdrawn = ListOf(r, l.Opened.Parent).Withdrawn
 			}
@@ -264,18 +266,11 @@ func (l *List) take(fact []byte) {
 		l.Second = f
 	case *displaypb.ListWithdrawn:
 		if f.Approver == "" && strings.HasPrefix(f.Evidence, "q_") { // it names the proposal
-			l.Overruled = earlier(l.Overruled, f)
+			l.Overruled = decisions.Earlier(l.Overruled, f)
 		} else {
-			l.Withdrawn = earlier(l.Withdrawn, f)
+			l.Withdrawn = decisions.Earlier(l.Withdrawn, f)
 		}
 	}
-}
-
-func earlier(a, b *displaypb.ListWithdrawn) *displaypb.ListWithdrawn {
-	if a == nil || b != nil && b.At < a.At {
-		return b
-	}
-	return a
 }
 
 // Row is one row of a list, as the list's own index has it.
@@ -296,7 +291,7 @@ func EachRow(r machine.Reader, list displaypb.ID, behind []byte, fn func(Row) bo
 	if bytes.HasPrefix(behind, prefix) {
 		start = append(bytes.Clone(behind), 0)
 	}
-	r.Scan(start, after(prefix), func(key, value []byte) bool {
+	r.Scan(start, stored.After(prefix), func(key, value []byte) bool {
 		if len(key) != 1+16+8+16+16 || len(value) == 0 {
 			return true
 		}

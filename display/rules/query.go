@@ -8,6 +8,7 @@ import (
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/decisions"
+	"qianma/display/internal/stored"
 )
 
 // Held is a restriction that is known, with what became of it.
@@ -16,6 +17,8 @@ type Held struct {
 	Fact       displaypb.Restricted
 	ReleasedAt int64        // Unix ms; 0: not released
 	ReleasedBy displaypb.ID // the Released fact
+	// SparedAt is when a release closed its reference and left it, as a new event; 0: none did.
+	SparedAt int64
 	// ReplacedAt is from when a newer restriction of the same source and reference
 	// speaks in its place; Unix ms, 0: none does.
 	ReplacedAt int64
@@ -71,18 +74,23 @@ type State struct {
 	Ill          []displaypb.ID     // the first Declarations, those that name symptoms or contact; the newest last
 	Facts        int                // how many entries there are; it only grows
 	Joins        []Join
-	Waiting      []Held         // rows of lists that are not in force
+	Waiting      []Held         // rows of lists that are not in force, and what came of their leads
 	Lists        Lists          // says which are; nil: none. Reset leaves it
 	Editions     Editions       // of the rules; nil: none. Reset leaves it
 	Until        int64          // restrictions and releases of later than that are left out; 0: none. Reset leaves it
 	discharged   []displaypb.ID // tests
-	closed       []lift         // what releases named and is no restriction held here
+	closed       []lift         // what releases named
 	order        []int32        // of Held, in references
 }
 
 // Discharged reports whether a positive test of the person no longer colours.
 func (s *State) Discharged(tube string, sampledAt int64) bool {
-	return len(s.discharged) > 0 && slices.Contains(s.discharged, displaypb.TestID(tube, sampledAt))
+	return s.DischargedOf(tube, sampledAt, 0)
+}
+
+// DischargedOf is Discharged for a doubtful outcome too, as displaypb.AppealedTest numbers it.
+func (s *State) DischargedOf(tube string, sampledAt int64, doubt uint32) bool {
+	return len(s.discharged) > 0 && slices.Contains(s.discharged, stored.TestID(tube, sampledAt, doubt))
 }
 
 // Reset empties the state and keeps its memory.
@@ -107,6 +115,11 @@ func (s *State) fill(rec record) {
 		s.take(rec, e)
 	}
 	if len(s.Held) > 0 {
+		for i := range s.Held {
+			if l := s.liftOf(s.Held[i].ID); l != nil {
+				s.Held[i].ReleasedAt, s.Held[i].ReleasedBy = l.at, l.by
+			}
+		}
 		s.mergeTwins()
 		s.settleReferences()
 	}
@@ -121,25 +134,21 @@ func (s *State) take(rec record, e entry) {
 	s.Facts++
 	switch e.tag {
 	case tagRestricted:
-		if f, ok := decodeRestricted(e.value); ok && !s.later(f.At) {
+		if f, ok := stored.DecodeRestricted(e.value); ok && !s.later(f.At) {
 			s.Held = append(s.Held, Held{ID: displaypb.ID(e.key), Fact: *f})
 		}
 	case tagReleased:
-		l := lift{displaypb.ID(e.key), int64(binary.BigEndian.Uint64(e.value)), displaypb.ID(e.value[8:])}
-		if s.later(l.at) {
-			return
-		}
-		for i := range s.Held { // restrictions stand before releases
-			if s.Held[i].ID == l.what {
-				s.Held[i].ReleasedAt, s.Held[i].ReleasedBy = l.at, l.by
-				return
+		s.takeLift(displaypb.ID(e.key), e.value)
+	case tagRelease:
+		if !rec.has(tagWithdrawn, e.key) {
+			for what := range slices.Chunk(e.value[24:], len(displaypb.ID{})) {
+				s.takeLift(displaypb.ID(what), e.value)
 			}
 		}
-		s.closed = append(s.closed, l)
 	case tagIll, tagWell:
 		if !rec.has(tagWithdrawn, e.key[8:]) {
 			s.Declarations = append(s.Declarations, colour.Declaration{At: int64(binary.BigEndian.Uint64(e.key)),
-				Symptoms: e.value[0]&flagSymptoms != 0, Contact: e.value[0]&flagContact != 0})
+				Symptoms: e.value[0]&stored.FlagSymptoms != 0, Contact: e.value[0]&stored.FlagContact != 0})
 			if e.tag == tagIll {
 				s.Ill = append(s.Ill, displaypb.ID(e.key[8:]))
 			}
@@ -163,17 +172,25 @@ func (s *State) take(rec record, e entry) {
 	}
 }
 
+// takeLift takes in that a release, given by its time and id, names something.
+func (s *State) takeLift(what displaypb.ID, release []byte) {
+	if at := int64(binary.BigEndian.Uint64(release)); !s.later(at) {
+		s.closed = append(s.closed, lift{what, at, displaypb.ID(release[8:])})
+	}
+}
+
+// liftOf is the first release that names something; nil: none does.
+func (s *State) liftOf(what displaypb.ID) (first *lift) {
+	for i := range s.closed {
+		if l := &s.closed[i]; l.what == what && (first == nil || l.at < first.at) {
+			first = l
+		}
+	}
+	return first
+}
+
 // later reports whether something was dated later than the state is read for.
 func (s *State) later(at int64) bool { return s.Until != 0 && at > s.Until }
-
-func decodeRestricted(fact []byte) (*displaypb.Restricted, bool) {
-	f, err := displaypb.Decode(fact)
-	if err != nil {
-		return nil, false
-	}
-	r, ok := f.(*displaypb.Restricted)
-	return r, ok
-}
 
 // Citizen is the newest application of a person that was not withdrawn.
 func Citizen(r machine.Reader, p displaypb.Person) (citizen *displaypb.CitizenApplied, id displaypb.ID, ok bool) {
@@ -184,7 +201,7 @@ func Citizen(r machine.Reader, p displaypb.Person) (citizen *displaypb.CitizenAp
 // EachApplication calls fn with a person's applications that were not withdrawn, the oldest first.
 func EachApplication(r machine.Reader, p displaypb.Person, fn func(*displaypb.CitizenApplied, displaypb.ID)) {
 	rec, prefix := recordOf(r, p), citizenPrefix(p)
-	r.Scan(prefix, after(prefix), func(key, value []byte) bool {
+	r.Scan(prefix, stored.After(prefix), func(key, value []byte) bool {
 		f, _ := displaypb.Decode(value)
 		if c, ok := f.(*displaypb.CitizenApplied); ok && !rec.has(tagWithdrawn, key[len(key)-16:]) {
 			fn(c, displaypb.ID(key[len(key)-16:]))
@@ -195,7 +212,7 @@ func EachApplication(r machine.Reader, p displaypb.Person, fn func(*displaypb.Ci
 
 func holdsCitizen(r machine.Reader, p displaypb.Person, id displaypb.ID) (found bool) {
 	prefix := citizenPrefix(p)
-	r.Scan(prefix, after(prefix), func(key, _ []byte) bool {
+	r.Scan(prefix, stored.After(prefix), func(key, _ []byte) bool {
 		found = string(key[len(key)-16:]) == string(id[:])
 		return !found
 	})

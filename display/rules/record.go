@@ -6,6 +6,7 @@ import (
 
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
+	"qianma/display/internal/stored"
 )
 
 // record is all that a code needs to know about one person beside tests and
@@ -30,6 +31,7 @@ const (
 	tagProposed   = 10 // id -> list, time, Restricted fact
 	tagRetracted  = 11 // id of a row of a list -> when it was first withdrawn
 	tagMatched    = 13 // id of a restriction without its approver -> the list whose lead it came of
+	tagRelease    = 14 // id of a proposed release without its approver -> its time and id, and the ids that it names
 )
 
 // newest is how many entries of a kind stay, where only the newest matter. Of
@@ -114,7 +116,7 @@ func (r record) with(add entry) (record, bool) {
 // class tells apart the entries of a tag that do not push each other out: no number of coughs ends
 // a contact. Declarations of release 0.2 are one class, as the replicas of that release keep them.
 func (e *entry) class() byte {
-	if e.tag == tagIll && e.value[0]&flagApart != 0 {
+	if e.tag == tagIll && e.value[0]&stored.FlagApart != 0 {
 		return e.value[0]
 	}
 	return 0
@@ -182,9 +184,4 @@ func IsDeclaration(r machine.Reader, p displaypb.Person, id displaypb.ID) bool {
 func recordOf(r machine.Reader, p displaypb.Person) record {
 	raw, _ := r.Get(personKey(p))
 	return raw
-}
-
-// orderedKey sorts by time, then by id.
-func orderedKey(at int64, id displaypb.ID) []byte {
-	return append(binary.BigEndian.AppendUint64(make([]byte, 0, 24), uint64(at)), id[:]...)
 }

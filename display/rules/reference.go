@@ -18,11 +18,14 @@ import (
 //   - The newest edition speaks, with all of its rows: those of one list, or those that
 //     were imposed at one moment. Each holds by itself, so the graver level and the
 //     later end count. An edition before it holds until the newer one begins. A row
-//     that rests on a rule alone replaces none that people decided.
+//     that rests on a rule alone replaces none that people decided, and one that came of a
+//     lead none at all.
 //   - A release closes the reference at the level of the row that it names and below,
 //     for every row up to its own time; and for later ones too where it says so
 //     (displaypb.ReferenceID), as this system's releases do. A graver row that is
 //     newer stands, and so does a new event beyond the release's horizon.
+//   - A release outlasts the withdrawal of the edition that it named: the same event
+//     does not return with an earlier one, however grave.
 //
 // Restrictions without a reference each stand alone.
 
@@ -43,16 +46,12 @@ func (s *State) settleReferences() {
 	})
 	for rest := s.order; len(rest) > 0; {
 		n := 1
-		for n < len(rest) && sameReference(&s.Held[rest[0]].Fact, &s.Held[rest[n]].Fact) {
+		for n < len(rest) && decisions.SameReference(&s.Held[rest[0]].Fact, &s.Held[rest[n]].Fact) {
 			n++
 		}
 		s.settleReference(rest[:n])
 		rest = rest[n:]
 	}
-}
-
-func sameReference(a, b *displaypb.Restricted) bool {
-	return decisions.Under(a, b.Source, b.Reference)
 }
 
 func sameEdition(a, b *Held) bool {
@@ -70,6 +69,9 @@ func (s *State) settleReference(rows []int32) {
 		}
 		if j := slices.IndexFunc(rows[i+1:], func(newer int32) bool { return sameEdition(h, &s.Held[newer]) }); j >= 0 {
 			h.ReplacedAt = s.Held[rows[i+1+j]].ReplacedAt
+		}
+		if h.Matched != (displaypb.ID{}) {
+			continue
 		}
 		from := max(h.Fact.From, 1)
 		if begins = min(from, cmp.Or(begins, from)); !byRule {
@@ -96,9 +98,27 @@ func (s *State) settleReference(rows []int32) {
 			if named := &closings[level]; named.at != 0 && h.Fact.At <= named.at {
 				by = named
 			}
-			if by != nil && !s.spared(h, level) {
+			switch {
+			case by == nil:
+			case s.spared(h, level):
+				h.SparedAt = max(h.SparedAt, by.at)
+			default:
 				h.ReleasedAt, h.ReleasedBy = by.at, by.by
 			}
+		}
+	}
+	for i := range s.Waiting {
+		s.endEarlier(&s.Waiting[i], rows)
+	}
+}
+
+// endEarlier ends the rows that a released row continued, whose list is withdrawn.
+func (s *State) endEarlier(named *Held, rows []int32) {
+	by := s.liftOf(named.ID)
+	for _, i := range rows {
+		h := &s.Held[i]
+		if by != nil && h.ReleasedAt == 0 && h.Fact.At < named.Fact.At && decisions.SameReference(&h.Fact, &named.Fact) && decisions.SameEvent(&named.Fact, true, &h.Fact) {
+			h.ReleasedAt, h.ReleasedBy = by.at, by.by
 		}
 	}
 }
@@ -118,7 +138,7 @@ func (s *State) Beyond(h *Held, horizon int64) bool {
 	if horizon == 0 || h.Fact.At <= horizon {
 		return false
 	}
-	rows := slices.DeleteFunc(slices.Concat(s.Held, s.Waiting), func(row Held) bool { return !sameReference(&row.Fact, &h.Fact) })
+	rows := slices.DeleteFunc(slices.Concat(s.Held, s.Waiting), func(row Held) bool { return !decisions.SameReference(&row.Fact, &h.Fact) })
 	seen := func(row Held) bool {
 		return row.Fact.At <= horizon || slices.ContainsFunc(rows, func(was Held) bool { return was.Fact.At <= horizon && rowset.SameFile(s.Lists, row.List, was.List) })
 	}
@@ -143,13 +163,11 @@ func (s *State) closing(source, reference string, level displaypb.Level) *lift {
 		return nil
 	}
 	source = decisions.Office(source)
-	id, long := displaypb.ReferenceID(source, reference, level), displaypb.ReferenceID(source+"000", reference, level)
-	for i := range s.closed {
-		if s.closed[i].what == id || len(source) == 9 && s.closed[i].what == long {
-			return &s.closed[i]
-		}
+	l := s.liftOf(displaypb.ReferenceID(source, reference, level))
+	if l == nil && len(source) == 9 {
+		return s.liftOf(displaypb.ReferenceID(source+"000", reference, level))
 	}
-	return nil
+	return l
 }
 
 // Speakers are the restrictions of a reference's newest edition that are neither released
@@ -186,7 +204,7 @@ const CodeReferenceClosed = decisions.CodeReferenceClosed
 const CodeReplaced = decisions.CodeReplaced
 
 // Closed reports whether a reference was closed for a level: nothing more can be
-// imposed under it.
+// imposed under it, but editions of an event that the release spared.
 func (s *State) Closed(source, reference string, level displaypb.Level) bool {
 	for l := level; l <= displaypb.Purple; l++ {
 		if s.closing(source, reference, l) != nil {

@@ -13,7 +13,6 @@
 package rules
 
 import (
-	"bytes"
 	"time"
 
 	"qianma/cluster/machine"
@@ -22,6 +21,7 @@ import (
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/signer"
+	"qianma/display/internal/stored"
 )
 
 // Codes of rows that were not plainly accepted. They are stored in receipts
@@ -141,7 +141,7 @@ func (j *judge) declared(f *displaypb.Declared) (machine.Status, string) {
 	case !text(f.Declarant, 0, MaxText):
 		return machine.Rejected, CodeText
 	}
-	if recordOf(j.r, f.Person).has(declaredTag(f), orderedKey(f.At, j.id)) {
+	if recordOf(j.r, f.Person).has(declaredTag(f), stored.OrderedKey(f.At, j.id)) {
 		return machine.Duplicate, ""
 	}
 	return machine.Accepted, ""
@@ -175,7 +175,7 @@ func (j *judge) held(rec record) (n int) {
 	var s State
 	s.fill(rec)
 	for i := 1; i < len(s.order); i++ { // a reference counts once
-		if sameReference(&s.Held[s.order[i-1]].Fact, &s.Held[s.order[i]].Fact) {
+		if decisions.SameReference(&s.Held[s.order[i-1]].Fact, &s.Held[s.order[i]].Fact) {
 			n--
 		}
 	}
@@ -204,7 +204,7 @@ func checkRestricted(f *displaypb.Restricted) string {
 func (j *judge) released(f *displaypb.Released) (machine.Status, string) {
 	named := f.Restrictions
 	switch {
-	case !ascending(named):
+	case !stored.Ascending(named, MaxNamed):
 		return machine.Rejected, CodeNoNames
 	case !text(f.Reason, 1, MaxSentence) || !text(f.Evidence, 1, MaxSentence):
 		return machine.Rejected, CodeText
@@ -226,20 +226,10 @@ func (j *judge) released(f *displaypb.Released) (machine.Status, string) {
 			code = CodeNotHereYet
 		}
 	}
-	if status == machine.Duplicate {
-		code = ""
+	if id := decisions.ReleaseID(*f); status == machine.Duplicate || rec.has(tagRelease, id[:]) {
+		status, code = machine.Duplicate, ""
 	}
 	return status, code
-}
-
-// ascending reports whether ids are 1 to MaxNamed, in order, each once.
-func ascending(named []displaypb.ID) bool {
-	for i := 1; i < len(named); i++ {
-		if bytes.Compare(named[i-1][:], named[i][:]) >= 0 {
-			return false
-		}
-	}
-	return len(named) > 0 && len(named) <= MaxNamed
 }
 
 func (j *judge) ruleSet(f *displaypb.RuleSetPublished) (machine.Status, string) {
@@ -272,7 +262,7 @@ func (j *judge) guardian(f *displaypb.GuardianBound) (machine.Status, string) {
 		return machine.Rejected, CodeTime
 	case !text(f.Operator, 0, MaxText):
 		return machine.Rejected, CodeText
-	case recordOf(j.r, f.Person).has(tagGuardian, orderedKey(f.At, j.id)):
+	case recordOf(j.r, f.Person).has(tagGuardian, stored.OrderedKey(f.At, j.id)):
 		return machine.Duplicate, ""
 	}
 	return machine.Accepted, ""

@@ -9,6 +9,7 @@ import (
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/internal/signer"
+	"qianma/display/internal/stored"
 )
 
 // A task is what an officer owes about somebody: a lead, which is a row of a list without
@@ -100,7 +101,7 @@ func (t *Task) settle() {
 func TaskOf(r machine.Reader, about displaypb.ID, p displaypb.Person) *Task {
 	t := &Task{Person: p, About: about}
 	prefix := taskPrefix(about, p)
-	r.Scan(prefix, after(prefix), func(_, value []byte) bool {
+	r.Scan(prefix, stored.After(prefix), func(_, value []byte) bool {
 		t.take(value)
 		return true
 	})
@@ -118,7 +119,7 @@ func EachLead(r machine.Reader, list displaypb.ID, fn func(*Task) bool) {
 		}
 	}
 	prefix := append([]byte{spaceTask}, list[:]...)
-	r.Scan(prefix, after(prefix), func(key, value []byte) bool {
+	r.Scan(prefix, stored.After(prefix), func(key, value []byte) bool {
 		if p := displaypb.Person(key[17:]); p != t.Person {
 			if tell(); !goOn {
 				return false

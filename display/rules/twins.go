@@ -13,7 +13,7 @@ func (s *State) mergeTwins() {
 		twin := &s.Held[i]
 		for j := range s.Held[:i] {
 			h := &s.Held[j]
-			if h.Fact.At != twin.Fact.At || h.List != (displaypb.ID{}) || twin.List != (displaypb.ID{}) || !decisions.TwinRestrictions(&h.Fact, &twin.Fact) {
+			if h.List != (displaypb.ID{}) || twin.List != (displaypb.ID{}) || !decisions.TwinRestrictions(&h.Fact, &twin.Fact) {
 				continue
 			}
 			h.Twin = twin.ID

@@ -34,16 +34,26 @@ type client struct {
 	cast     uint64
 	step     Step
 	requests int
+	key      string // of the last write, and of the next if repeat is set
+	repeat   bool
 	err      error // the first request that got no answer of the API's; none is sent after it
 
 	passes     map[string]pass
 	pseudonyms map[oracle.Person]string
 	proposals  map[int]proposal
 	lists      map[int]string
+	sent       map[int]request      // by the steps that restrict
+	matches    map[int]oracle.Order // of the lists whose leads steps have matched
 	swabs      map[int]swabbing
 	reports    map[int]object
 	rules      rules
 	shown      [2]map[oracle.Person]oracle.Code // by each carrier, at the last step
+}
+
+// request is one that can be repeated.
+type request struct {
+	key  string
+	body object
 }
 
 type pass struct {
@@ -57,7 +67,8 @@ type proposal struct{ subsystem, id string }
 func newClient(p Province, cast uint64, m *oracle.Model) (*client, error) {
 	c := &client{
 		province: p, model: m, cast: cast, passes: map[string]pass{}, pseudonyms: map[oracle.Person]string{},
-		shown: [2]map[oracle.Person]oracle.Code{{}, {}}, proposals: map[int]proposal{}, lists: map[int]string{}, swabs: map[int]swabbing{}, reports: map[int]object{},
+		shown: [2]map[oracle.Person]oracle.Code{{}, {}}, proposals: map[int]proposal{}, lists: map[int]string{}, sent: map[int]request{}, matches: map[int]oracle.Order{},
+		swabs: map[int]swabbing{}, reports: map[int]object{},
 	}
 	for _, person := range people {
 		var resolved struct{ Person string }
@@ -193,9 +204,12 @@ func (c *client) request(carrier int, by oracle.Hand, subsystem, path string, bo
 	}
 	req.Header.Set("Authorization", "Bearer "+token)
 	if body != nil {
-		c.requests++
+		if c.requests++; !c.repeat {
+			c.key = c.name(c.requests)
+		}
+		c.repeat = false
 		req.Header.Set("Content-Type", "application/json")
-		req.Header.Set("Idempotency-Key", c.name(c.requests))
+		req.Header.Set("Idempotency-Key", c.key)
 	}
 	res, err := c.province.Serve(carrier, subsystem, req)
 	if err != nil {

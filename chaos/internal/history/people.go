@@ -97,7 +97,7 @@ var peopleVerbs = []verb{
 			}
 			key, all := "of", (*oracle.Model).Restrictions
 			if d.oneIn(4) {
-				key, all = "tube", swabs(oracle.Positive)
+				key, all = "tube", swabs(oracle.Positive, oracle.Conflict, oracle.Inconclusive)
 			}
 			return about(key, all, func(d *dice, a Args, x oracle.Matter) string {
 				a["person"] = pick(d, string(x.Person), strings.TrimSuffix(string(x.Person), "2"))

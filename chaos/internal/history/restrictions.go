@@ -2,6 +2,7 @@ package history
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"path"
 	"strings"
@@ -31,7 +32,8 @@ func (d *dice) order(a Args) string {
 func (a Args) order() oracle.Order {
 	return oracle.Order{
 		Source: oracle.Office(a["source"]), Reference: a["reference"], Reason: a["reason"],
-		Level: levelOf(a["level"]), Hours: a.number("hours"), Negatives: a.number("negatives"), Anew: a["anew"] != "",
+		Level: levelOf(a["level"]), Hours: a.number("hours"), Negatives: a.number("negatives"),
+		Anew: a["anew"] != "", Adds: a["adds"] != "", Territory: a["territory"] != "",
 	}
 }
 
@@ -44,11 +46,19 @@ func (a Args) people() (out []oracle.Person) {
 	return out
 }
 
+// reference is a history's reference. One under which rows were handed over begins with their office.
+func (c *client) reference(name string) string {
+	if office, own, handed := strings.Cut(name, "/"); handed {
+		return office[:6] + strings.TrimSuffix(office[6:], "000") + "/" + c.reference(own)
+	}
+	return c.name(name)
+}
+
 // row is an order for a person, as a restriction and a list's row have it.
 func (c *client) row(p oracle.Person, o oracle.Order) object {
 	row := object{"person": c.pseudonyms[p], "reason": o.Reason, "source": string(o.Source)}
 	if o.Reference != "" {
-		row["reference"] = c.name(o.Reference)
+		row["reference"] = c.reference(o.Reference)
 	}
 	if o.Level != oracle.Green {
 		row["level"] = o.Level.String()
@@ -59,6 +69,12 @@ func (c *client) row(p oracle.Person, o oracle.Order) object {
 	if o.Anew {
 		row["from"] = c.now()
 	}
+	if o.Adds {
+		row["adds"] = true
+	}
+	if o.Territory {
+		row["territory"], row["division"] = string(o.Source), string(homes[p])
+	}
 	if o.Negatives != 0 {
 		row["ends_with"] = object{"negatives": o.Negatives}
 	}
@@ -68,11 +84,13 @@ func (c *client) row(p oracle.Person, o oracle.Order) object {
 // restriction is the id of what a step has imposed on a person, under any of their documents.
 func (c *client) restriction(p oracle.Person, n int) string {
 	var held struct {
-		Restrictions []struct{ ID, Evidence, List string }
+		Restrictions []struct{ ID, State, Source, Evidence, List string }
 	}
 	c.lookUp("/v1/restrictions?person="+c.pseudonyms[c.model.DocumentOf(p, n)], &held)
 	for _, r := range held.Restrictions {
-		if r.List == "" && r.Evidence == c.name(n) || r.List != "" && r.List == c.lists[n] {
+		lead, matched := c.matches[n]
+		single := r.Evidence == c.name(n) || matched && r.Evidence == c.reference(lead.Reference) && officeOf(r.Source) == lead.Source
+		if r.State == "in_force" && (r.List == "" && single || r.List != "" && r.List == c.lists[n]) {
 			return r.ID
 		}
 	}
@@ -85,7 +103,7 @@ var restrictionVerbs = []verb{{
 	draw: func(d *dice, a Args) string {
 		a["person"] = d.person()
 		by := d.order(a)
-		if d.oneIn(3) {
+		if d.oneIn(3) || d.m.IsCut() && d.oneIn(3) {
 			delete(a, "reference")
 		}
 		if d.oneIn(3) {
@@ -103,7 +121,21 @@ var restrictionVerbs = []verb{{
 		if hands[c.step.By].Is("rules") {
 			fields = object{"operator": c.step.By, "rule": c.rules.name, "rule_version": uint(c.rules.version(c.model.RulesInForce()))}
 		}
-		return c.display("/v1/restrictions", with(c.row(a.person(), a.order()), fields, object{"evidence": c.evidence()}))
+		body := with(c.row(a.person(), a.order()), fields, object{"evidence": c.evidence()})
+		answer := c.display("/v1/restrictions", body)
+		c.sent[c.step.N] = request{c.key, body}
+		return answer
+	},
+}, {
+	name: "restrict-again", weight: 30, needs: "proposal",
+	draw: about("proposal", (*oracle.Model).HiddenRestrictions, func(d *dice, _ Args, p oracle.Matter) string { return pick(d, p.Maker, p.Maker, "lab-1") }),
+	model: func(m *oracle.Model, by oracle.Hand, a Args) oracle.Answer {
+		return m.RestrictAgain(by, a.number("proposal"))
+	},
+	send: func(c *client, a Args) reply {
+		first := c.sent[a.number("proposal")]
+		c.key, c.repeat = first.key, true
+		return c.display("/v1/restrictions", first.body)
 	},
 }, {
 	name: "release", weight: 3, needs: "person of",
@@ -135,12 +167,47 @@ func (c *client) sendRows(n int, people []oracle.Person, evidence string) reply 
 
 // upload opens the step's list for the file that a step has first sent, and sends its rows.
 func (c *client) upload(file int, o oracle.Order, people []oracle.Person, evidence string) reply {
-	opened := c.display("/v1/lists", with(object{"source": string(o.Source), "reference": c.name(o.Reference), "reason": o.Reason, "upload": c.name(file)}))
+	opened := c.display("/v1/lists", with(object{"source": string(o.Source), "reference": c.reference(o.Reference), "reason": o.Reason, "upload": c.name(file)}))
 	if opened.answer() == oracle.Refused {
 		return opened
 	}
 	c.lists[c.step.N] = path.Base(opened.location)
-	return c.sendRows(c.step.N, people, evidence)
+	sent := c.sendRows(c.step.N, people, evidence)
+	if o.Territory {
+		var shown struct {
+			HandedOver []struct{ List string } `json:"handed_over"`
+		}
+		c.lookUp("/v1/lists/"+c.lists[c.step.N], &shown)
+		for _, handed := range shown.HandedOver {
+			c.lists[-c.step.N] = handed.List
+		}
+	}
+	return sent
+}
+
+// match gives a list a lead, which the step's hand claims and finds to be a person.
+func (c *client) match(a Args) reply {
+	list := c.lists[a.number("list")]
+	c.matches[c.step.N], _ = c.model.OrderOf(a.number("list"))
+	lead := object{"list": list, "phone": fmt.Sprint(13900000000 + c.step.N), "division": a["in"]}
+	c.must(c.send(clerk, catalog.Display, "/v1/leads/batch", object{"rows": []object{lead}}))
+	var task string
+	c.err = cmp.Or(c.err, c.province.Until(func() error {
+		var owed struct {
+			Tasks []struct{ Task, List, Division string }
+		}
+		c.lookUp("/v1/tasks?kind=lead&state=open&division="+a["in"], &owed)
+		for _, t := range owed.Tasks {
+			if task = t.Task; t.List == list && t.Division == a["in"] {
+				return nil
+			}
+		}
+		return cmp.Or(c.err, errors.New("GET /v1/tasks lacks the lead"))
+	}))
+	if claimed := c.display("/v1/tasks/batch", object{"rows": []object{{"task": task, "act": "claimed"}}}); claimed.answer() == oracle.Refused {
+		return claimed
+	}
+	return c.display("/v1/leads/match", with(object{"task": task, "person": c.who(a["person"]), "level": a["level"]}))
 }
 
 var listVerbs = []verb{{
@@ -148,6 +215,7 @@ var listVerbs = []verb{{
 	draw: func(d *dice, a Args) string {
 		a["people"] = d.several(3)
 		d.sometimes(3, a, "evidence", "bus")
+		d.sometimes(5, a, "territory", "yes")
 		if before := pick(d, d.m.Lists(false)...); before.N != 0 && d.oneIn(2) { // its next edition
 			order, people := d.m.OrderOf(before.N)
 			a["source"], a["reference"], a["reason"] = string(order.Source), order.Reference, order.Reason
@@ -155,6 +223,9 @@ var listVerbs = []verb{{
 				a["people"] += "," + p
 			}
 			d.sometimes(4, a, "anew", "yes")
+			d.sometimes(4, a, "adds", "yes")
+			d.sometimes(4, a, "level", oracle.Orange)
+			d.sometimes(6, a, "reason", reasons...)
 			return d.hand("officer", order.Source)
 		}
 		return d.order(a)
@@ -198,6 +269,21 @@ var listVerbs = []verb{{
 		return m.Add(by, a.number("list"), a.people())
 	},
 	send: func(c *client, a Args) reply { return c.sendRows(a.number("list"), a.people(), "") },
+}, {
+	name: "match", weight: 3, needs: "list in person",
+	draw: func(d *dice, a Args) string {
+		return about("list", pick(d, waitingLists, listsInForce), func(d *dice, a Args, l oracle.Matter) string {
+			_, people := d.m.OrderOf(l.N)
+			in := pick(d, l.Office, yunyan, nanming)
+			a["in"], a["person"] = string(in), cmp.Or(string(pick(d, append(people, "", "")...)), d.person())
+			d.sometimes(3, a, "level", oracle.Yellow, oracle.Purple)
+			return d.hand("officer", in)
+		})(d, a)
+	},
+	model: func(m *oracle.Model, by oracle.Hand, a Args) oracle.Answer {
+		return m.Match(by, a.number("list"), oracle.Office(a["in"]), a.person(), levelOf(a["level"]))
+	},
+	send: (*client).match,
 }, {
 	name: "approve-list", weight: 14, needs: "list",
 	draw: about("list", waitingLists, func(d *dice, _ Args, l oracle.Matter) string {

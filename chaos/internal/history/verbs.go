@@ -52,7 +52,7 @@ var worldVerbs = []verb{{
 	name: "restart", weight: 1, draw: rarely(2), model: always,
 	send: func(c *client, _ Args) reply { return c.done(c.province.Restart(c.step.Carrier)) },
 }, {
-	name: "cut", weight: 1, draw: rarely(1),
+	name: "cut", weight: 2, draw: rarely(1),
 	model: func(m *oracle.Model, _ oracle.Hand, _ Args) oracle.Answer { return m.Cut(true) },
 	send:  func(c *client, _ Args) reply { return c.done(c.province.Cut(true)) },
 }, {
@@ -61,15 +61,21 @@ var worldVerbs = []verb{{
 	send:  func(c *client, _ Args) reply { return c.done(c.province.Cut(false)) },
 }}
 
-var proposalVerbs = []verb{decision("approve", 30, nil), decision("refuse", 1, object{"refuse": true, "reason": "not so"}), decision("withdraw", 1, object{"withdraw": true})}
+var proposalVerbs = []verb{
+	decision("approve", "approve", 30, (*oracle.Model).Proposals),
+	decision("refuse", "refuse", 1, (*oracle.Model).Proposals),
+	decision("withdraw", "withdraw", 1, (*oracle.Model).Proposals),
+	decision("contest", "withdraw", 12, (*oracle.Model).Divided), // what the other carrier has decided behind a cut
+}
 
-// decision is a verb that ends a proposal.
-func decision(name string, weight int, fields object) verb {
+// decision is a verb that ends one of some proposals.
+func decision(name, how string, weight int, of func(*oracle.Model) []oracle.Matter) verb {
+	fields := map[string]object{"refuse": {"refuse": true, "reason": "not so"}, "withdraw": {"withdraw": true}}[how]
 	return verb{
 		name: name, weight: weight, needs: "proposal",
-		draw: about("proposal", (*oracle.Model).Proposals, func(d *dice, _ Args, p oracle.Matter) string {
+		draw: about("proposal", of, func(d *dice, _ Args, p oracle.Matter) string {
 			switch {
-			case d.oneIn(12), name == "withdraw" && d.oneIn(2):
+			case d.oneIn(12), how == "withdraw" && d.oneIn(2):
 				return p.Maker
 			case p.Office == oracle.Province:
 				return d.hand("operator", p.Office)
@@ -77,7 +83,7 @@ func decision(name string, weight int, fields object) verb {
 			return d.hand("approver", p.Office)
 		}),
 		model: func(m *oracle.Model, by oracle.Hand, a Args) oracle.Answer {
-			return m.Decide(by, a.number("proposal"), name)
+			return m.Decide(by, a.number("proposal"), how)
 		},
 		send: func(c *client, a Args) reply {
 			p := c.proposals[a.number("proposal")]

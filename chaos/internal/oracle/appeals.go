@@ -12,14 +12,14 @@ type appeal struct {
 	person      Person
 	office      Office
 	rows        []*row
-	positives   []test
+	findings    []test
 	join        *join
 	made, ended event
 }
 
 func (m *Model) open(a *appeal) bool { return m.knows(a.made) && !m.knows(a.ended) }
 
-// Appeal is against the restriction or the positive tube of a step, or against the join with a
+// Appeal is against the restriction or the tube of a step, or against the join with a
 // document. If it names nothing, it is against all that restricts the person now.
 func (m *Model) Appeal(by Hand, p Person, step int, joined Person) Answer {
 	all := step == 0 && joined == ""
@@ -35,9 +35,9 @@ func (m *Model) Appeal(by Hand, p Person, step int, joined Person) Answer {
 		a := to(r.person, r.Source)
 		a.rows = append(a.rows, r)
 	}
-	for _, t := range where(m.positives(p), func(t test) bool { return all || t.n == step }) {
+	for _, t := range where(m.colouring(p), func(t test) bool { return all || t.n == step }) {
 		a := to(p, m.home(p))
-		a.positives = append(a.positives, t)
+		a.findings = append(a.findings, t)
 	}
 	if j := m.joinOf(p, joined); j != nil {
 		to(p, j.office).join = j
@@ -47,7 +47,7 @@ func (m *Model) Appeal(by Hand, p Person, step int, joined Person) Answer {
 		return slices.ContainsFunc(made, func(b *appeal) bool { return a != b && a.office == b.office })
 	})
 	switch {
-	case twice, len(m.positives(p)) > 0 && m.home(p) == unsure, len(open) > 3, !all && len(made) != 1, by.Is("officer"):
+	case twice, len(m.colouring(p)) > 0 && m.home(p) == unsure, len(open) > 3, !all && (len(made) != 1 || len(made[0].rows) > 1), by.Is("officer"):
 		return Unspecified
 	case len(made) == 0, !by.isPerson(p):
 		return Refused
@@ -105,9 +105,9 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 		}
 		offices = append(offices, m.home(a.join.a), m.home(a.join.b))
 	}
-	positives := where(a.positives, func(t test) bool { return m.isPositive(a.person, t) })
+	findings := where(a.findings, func(t test) bool { return m.unchanged(a.person, t) })
 	outdated := func() bool {
-		return slices.ContainsFunc(positives, func(t test) bool { return !m.isPositive(t.person, t) }) || m.open(a) && m.overtaken(a, horizons)
+		return slices.ContainsFunc(findings, func(t test) bool { return !m.unchanged(t.person, t) }) || m.open(a) && m.overtaken(a, horizons)
 	}
 	return m.propose(by, "officer", proposal{offices: offices, subject: subject, outdated: outdated, commit: func() Answer {
 		if !m.open(a) {
@@ -117,10 +117,10 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 			m.record(&a.join.parted)
 		}
 		for _, r := range lifts {
-			r.releases = append(r.releases, release{m.recorded(), horizons[r]})
+			r.releases = append(r.releases, release{event: m.recorded(), horizon: horizons[r]})
 		}
-		for _, t := range positives {
-			m.record(&t.discharged)
+		for _, t := range findings {
+			m.record(&t.discharged[t.outcome])
 		}
 		return Done
 	}})

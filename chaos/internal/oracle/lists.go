@@ -14,6 +14,7 @@ type list struct {
 	file   int // the step that first sent it
 	at     time.Time
 	opener string
+	parent *list // that handed its rows over; its step is that one's, negated
 
 	opened, approved event
 	takenBack        event     // by its opener alone, which an approval at the other carrier overrules
@@ -24,12 +25,15 @@ type list struct {
 func (l *list) subject() string { return fmt.Sprint("list ", l.file) }
 
 func (m *Model) withdrawn(l *list) bool {
-	return m.knows(l.undone) || m.knows(l.takenBack) && !m.knows(l.approved)
+	return m.knows(l.undone) || !m.knows(l.approved) && (m.knows(l.takenBack) || l.parent != nil && m.withdrawn(l.parent))
 }
 
 func (m *Model) listWaits(l *list) bool {
 	return m.knows(l.opened) && !m.knows(l.approved) && !m.withdrawn(l)
 }
+
+// lapsed reports whether a list has waited for seven days.
+func (m *Model) lapsed(l *list) bool { return m.listWaits(l) && !m.within(7*24, l.at) }
 
 // stored reports whether a row of a list was sent, and is approved or was not taken off it.
 func (m *Model) stored(r *row) bool {
@@ -50,17 +54,31 @@ func (m *Model) Upload(by Hand, people []Person, o Order) Answer {
 	if !by.Is("officer", o.Source) {
 		return Refused
 	}
-	if m.ambiguous(by, people, o) {
+	foreign := where(people, func(p Person) bool {
+		return o.Territory && !o.Source.Covers(m.homes[p]) && !m.homes[p].Covers(o.Source)
+	})
+	own, handed := where(people, func(p Person) bool { return !slices.Contains(foreign, p) }), o
+	if len(foreign) > 0 { // the cast has one other county
+		handed.Source, handed.Reference, handed.Territory = m.homes[foreign[0]], string(o.Source)+"/"+o.Reference, false
+	}
+	if m.ambiguous(by, own, o) || m.ambiguous(by, foreign, handed) {
 		return Unspecified
 	}
-	m.lists[m.step] = &list{Order: o, n: m.step, file: m.step, at: m.now, opener: by.Name, opened: m.recorded()}
-	return m.Add(by, m.step, people)
+	open := func(n int, o Order, parent *list) *list {
+		m.lists[n] = &list{Order: o, n: n, file: n, at: m.now, opener: by.Name, parent: parent, opened: m.recorded()}
+		return m.lists[n]
+	}
+	answer := m.send(by, open(m.step, o, nil), own, o)
+	if len(foreign) > 0 {
+		answer = max(answer, m.send(by, open(-m.step, handed, m.lists[m.step]), foreign, handed))
+	}
+	return answer
 }
 
 // UploadAgain sends the file of a list to the carrier that a cut hides the list from.
 func (m *Model) UploadAgain(by Hand, n int) Answer {
 	l := m.lists[n]
-	if l == nil || len(m.twins(l)) > 0 || m.knows(l.opened) {
+	if l == nil || l.parent != nil || len(m.twins(l)) > 0 || m.knows(l.opened) {
 		return Unspecified
 	}
 	o, people := m.OrderOf(n)
@@ -68,8 +86,10 @@ func (m *Model) UploadAgain(by Hand, n int) Answer {
 		return Unspecified
 	}
 	answer := m.Upload(by, people, o)
-	if twin := m.lists[m.step]; twin != nil {
-		twin.file = l.file
+	for _, sign := range []int{1, -1} {
+		if twin := m.lists[sign*m.step]; twin != nil {
+			twin.file = sign * l.file
+		}
 	}
 	return answer
 }
@@ -90,8 +110,11 @@ func (m *Model) withTwins(l *list) []*list {
 }
 
 // oneList reports whether two twins are one list: the first was neither withdrawn nor followed by
-// another edition when the second was sent.
+// another edition when the second was sent. What such twins hand over is one list too.
 func (m *Model) oneList(a, b *list) bool {
+	if a.parent != nil {
+		return m.oneList(a.parent, b.parent)
+	}
 	if a.at.After(b.at) {
 		a, b = b, a
 	}
@@ -107,29 +130,109 @@ func (m *Model) oneList(a, b *list) bool {
 // Add sends rows to a list. It is Refused if one of them is; the others are taken.
 func (m *Model) Add(by Hand, n int, people []Person) Answer {
 	l := m.lists[n]
-	if l == nil || !m.listWaits(l) {
+	if l == nil || !m.listWaits(l) || l.Territory || l.parent != nil {
 		return Unspecified
 	}
-	if !by.Is("officer", l.Source) {
+	if !by.Is("officer", l.Source) || m.lapsed(l) {
 		return Refused
 	}
-	if l.n != m.step && (!m.within(7*24, l.at) || m.ambiguous(by, people, l.Order) || slices.ContainsFunc(m.rows, func(r *row) bool { return r.list == l && slices.Contains(people, r.person) })) {
+	if m.ambiguous(by, people, l.Order) || m.hasRowOf(l, people...) {
 		return Unspecified
 	}
+	return m.send(by, l, people, l.Order)
+}
+
+func (m *Model) hasRowOf(l *list, people ...Person) bool {
+	return slices.ContainsFunc(m.rows, func(r *row) bool { return r.list == l && slices.Contains(people, r.person) })
+}
+
+// send puts rows on a list that takes them. After a release, only what that has spared is continued.
+func (m *Model) send(by Hand, l *list, people []Person, o Order) Answer {
 	answer := Done
 	for _, p := range people {
-		r := m.newRow(by, p, l.Order)
-		r.n, r.list, r.sender, r.sent = n, l, by.Name, m.recorded()
-		if m.closed(r) || slices.ContainsFunc(m.asListed(r), m.closed) {
+		r := m.newRow(by, p, o)
+		r.n, r.list, r.sender, r.sent = l.n, l, by.Name, m.recorded()
+		continued, closed := m.continued(r), m.closed(r) || slices.ContainsFunc(m.asListed(r), m.closed) || m.repeatsReleased(r)
+		kept := m.kept(r)
+		if m.closed(r) && !slices.ContainsFunc(m.editions(r), m.decided) {
+			continued = nil
+		}
+		for _, before := range continued {
+			m.inherit(r, before)
+		}
+		if closed && (len(continued) == 0 || m.released(r)) {
 			answer = Refused
 			continue
 		}
-		for _, before := range m.continued(r) {
-			m.inherit(r, before)
-		}
-		m.rows = append(m.rows, r)
+		m.rows = append(append(m.rows, kept...), r)
 	}
 	return answer
+}
+
+// repeatsReleased reports whether a row tells again of an event that was released at a milder level than it once had.
+func (m *Model) repeatsReleased(r *row) bool {
+	decided := where(m.editions(r), m.decided)
+	return slices.ContainsFunc(where(decided, m.newest), func(last *row) bool {
+		return m.released(last) && slices.ContainsFunc(decided, func(e *row) bool { return e.Level >= r.Level && sameEvent(last, e) && continues(r, e) })
+	})
+}
+
+// kept are the rows that a row which adds says again on its list: those that restrict its person under
+// the reference, and those of the newest edition that waits to follow them.
+func (m *Model) kept(r *row) (again []*row) {
+	if !r.Adds {
+		return nil
+	}
+	var waiting *row
+	for _, e := range m.editions(r) {
+		if e.list != nil && m.stored(e) && m.listWaits(e.list) && !m.lapsed(e.list) && !slices.ContainsFunc(m.editions(r), func(d *row) bool { return m.newest(d) && d.at.After(e.at) }) {
+			waiting = e
+		}
+	}
+	for _, e := range m.editions(r) {
+		if m.restricts(e) || waiting != nil && e.list == waiting.list && m.stored(e) && m.now.Before(m.end(e)) && !m.testedFree(e) {
+			one := *r
+			one.Order, one.from, one.until, one.sent = e.Order, e.from, m.endUnder(e, m.begun), m.recorded()
+			again = append(again, &one)
+		}
+	}
+	return again
+}
+
+// Match has an officer find out that a lead of a list, which was given to an office, is a person. They
+// become a row of it while it waits and is the officer's own. Otherwise two people restrict them under its
+// reference; those of the list's office, if it has restricted them more gravely there.
+func (m *Model) Match(by Hand, n int, in Office, p Person, level Level) Answer {
+	l := m.lists[n]
+	if l == nil || !m.knows(l.opened) || m.withdrawn(l) || !m.within(29*24, l.at) || l.parent != nil {
+		return Unspecified
+	}
+	if !by.Is("officer", in) {
+		return Refused
+	}
+	o := Order{Source: l.Source, Reference: l.Reference, Reason: l.Reason, Level: level}
+	r, subject := m.newRow(by, p, o), fmt.Sprint("lead ", p, l.Source, l.Reference)
+	if m.matched[subject] || m.ambiguous(by, []Person{p}, o) { // two would have the same evidence
+		return Unspecified
+	}
+	if m.listWaits(l) && !m.lapsed(l) && by.Is("officer", l.Source) {
+		if m.hasRowOf(l, p) {
+			return Unspecified
+		}
+		m.matched[subject] = true
+		return m.send(by, l, []Person{p}, o)
+	}
+	if m.closed(r) {
+		return Refused
+	}
+	office := by.Office
+	if slices.ContainsFunc(where(m.editions(r), m.newest), func(e *row) bool {
+		return !m.released(e) && m.now.Before(e.until) && (e.Level > r.Level || m.end(e).After(r.until))
+	}) {
+		office = l.Source
+	}
+	r.lead, m.matched[subject] = l, true
+	return m.proposeRow(by, r, proposal{offices: []Office{office}, outdated: func() bool { return m.withdrawn(l) }})
 }
 
 // Drop takes a person off a list that waits, and off its twin. That is for who opened it or sent the row.
@@ -181,11 +284,20 @@ func (m *Model) continued(r *row) []*row {
 		editions = append(editions, m.editions(under)...)
 	}
 	return where(editions, func(before *row) bool {
-		return !r.Anew && m.newest(before) && !m.released(before) && (before.Reason == r.Reason || milderExposure(r, before) && r.Level <= before.Level)
+		return m.newest(before) && !m.released(before) && continues(r, before)
 	})
 }
 
-// ambiguous reports whether somebody's new row would continue both a rule service's and people's.
+func continues(r, before *row) bool {
+	return !r.Anew && (before.Reason == r.Reason || milderExposure(r, before) && r.Level <= before.Level)
+}
+
+// sameEvent reports whether a row has continued another.
+func sameEvent(r, before *row) bool {
+	return r.from.Equal(before.from) && (r.Reason == before.Reason || milderExposure(r, before))
+}
+
+// ambiguous reports whether somebody's new row would continue more than one.
 func (m *Model) ambiguous(by Hand, people []Person, o Order) bool {
 	return slices.ContainsFunc(people, func(p Person) bool { return len(m.continued(m.newRow(by, p, o))) > 1 })
 }
@@ -230,9 +342,9 @@ func (m *Model) ApproveList(by Hand, n int) Answer {
 	}
 	rows := m.rowsOf(l)
 	switch {
-	case !m.listWaits(l), !by.Is("approver", l.Source), by.Name == l.opener, slices.ContainsFunc(rows, func(r *row) bool { return r.sender == by.Name }):
+	case !m.listWaits(l), m.lapsed(l), !by.Is("approver", l.Source), by.Name == l.opener, slices.ContainsFunc(rows, func(r *row) bool { return r.sender == by.Name }):
 		return Refused
-	case !m.within(7*24, l.at), !slices.ContainsFunc(rows, m.news):
+	case !slices.ContainsFunc(rows, m.news):
 		return Unspecified
 	case slices.ContainsFunc(rows, m.reddens):
 		return Refused
@@ -253,7 +365,7 @@ func (m *Model) WithdrawList(by Hand, n int) Answer {
 	}
 	all := m.withTwins(l)
 	switch {
-	case slices.ContainsFunc(all, func(l *list) bool { return m.knows(l.approved) }), !by.Is("officer", l.Source):
+	case slices.ContainsFunc(all, func(l *list) bool { return m.knows(l.approved) }), !by.Is("officer", l.Source) && by.Name != l.opener:
 		return m.propose(by, "officer", proposal{offices: []Office{l.Source}, subject: l.subject(), commit: func() Answer {
 			for _, l := range all {
 				m.record(&l.undone)
@@ -284,13 +396,15 @@ func (m *Model) Lists(waiting bool) (out []Matter) {
 
 // Hidden are the lists that a cut hides from this carrier.
 func (m *Model) Hidden() []Matter {
-	return where(m.Lists(true), func(l Matter) bool { return !m.knows(m.lists[l.N].opened) })
+	return where(m.Lists(true), func(l Matter) bool { return l.N > 0 && !m.knows(m.lists[l.N].opened) })
 }
 
-// OrderOf is what a list imposes, and on whom.
+// OrderOf is what a list imposes, and on whom, with those whom it has handed over.
 func (m *Model) OrderOf(n int) (o Order, people []Person) {
-	for _, r := range where(m.rows, func(r *row) bool { return r.list == m.lists[n] }) {
-		people = append(people, r.person)
+	for _, r := range where(m.rows, func(r *row) bool { return r.list != nil && (r.list.n == n || r.list.parent == m.lists[n]) }) {
+		if !slices.Contains(people, r.person) {
+			people = append(people, r.person)
+		}
 	}
 	return m.lists[n].Order, people
 }

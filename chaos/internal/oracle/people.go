@@ -146,12 +146,12 @@ func (m *Model) Declare(by Hand, p Person, what string) Answer {
 	return Done
 }
 
-// Retract takes a person's newest declaration back, once a day.
+// Retract takes a person's newest declaration back, under any of their documents, once a day.
 func (m *Model) Retract(by Hand, p Person) Answer {
-	own := where(m.declarations, func(d *declaration) bool { return d.person == p && m.knows(d.made) })
+	own := where(m.declarations, func(d *declaration) bool { return slices.Contains(m.documents(p), d.person) && m.knows(d.made) })
 	standing := where(own, func(d *declaration) bool { return !m.knows(d.withdrawn) })
 	switch {
-	case by.Is("officer"), len(standing) == 0, !m.declared(standing[len(standing)-1]), m.contested("declarations " + string(p)):
+	case by.Is("officer"), len(standing) == 0, !m.declared(standing[len(standing)-1]), m.contested("declarations"):
 		return Unspecified
 	case !by.isPerson(p), slices.ContainsFunc(own, func(d *declaration) bool { return m.knows(d.withdrawn) && m.within(24, d.withdrawn[0].at) }):
 		return Refused

@@ -17,6 +17,7 @@ type proposal struct {
 
 	at          time.Time
 	made, ended event
+	stopped     event    // by a refusal or a withdrawal, also one that met an approval
 	decisions   []string // who ended it, and how
 }
 
@@ -72,7 +73,9 @@ func (m *Model) Decide(by Hand, n int, how string) Answer {
 		answer = p.commit()
 	}
 	if answer != Unspecified {
-		m.record(&p.ended)
+		if m.record(&p.ended); how != "approve" {
+			m.record(&p.stopped)
+		}
 		p.decisions = append(p.decisions, by.Name+" "+how)
 	}
 	return answer
@@ -93,6 +96,11 @@ func (m *Model) Proposals() (out []Matter) {
 		out = append(out, Matter{N: n, Office: p.offices[0], Maker: p.maker, Current: m.waits(p)})
 	}
 	return sorted(out)
+}
+
+// Divided are the proposals that wait at this carrier, and have ended at the other.
+func (m *Model) Divided() []Matter {
+	return where(m.Proposals(), func(p Matter) bool { return p.Current && len(m.proposals[p.N].ended) > 0 })
 }
 
 func sorted(all []Matter) []Matter {

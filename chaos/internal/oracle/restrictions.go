@@ -15,6 +15,8 @@ type Order struct {
 	Hours     int
 	Negatives int  // so many single negative tests end it
 	Anew      bool // of a list: it states a beginning of its own, as after a new contact
+	Adds      bool // of a list: its rows join those of the reference, and replace none
+	Territory bool // of a list: people who live outside its office are handed to their county
 }
 
 // row is an order for one person.
@@ -26,6 +28,7 @@ type row struct {
 	from, until time.Time
 	byRule      bool
 	list        *list
+	lead        *list // by whose lead the person was found
 
 	sender string
 
@@ -38,6 +41,11 @@ type row struct {
 type release struct {
 	event
 	horizon time.Time
+	stopped *event // the withdrawal of its proposal, which undoes it; nil: there can be none
+}
+
+func (m *Model) counts(x release) bool {
+	return m.knows(x.event) && (x.stopped == nil || !m.knows(*x.stopped))
 }
 
 func (m *Model) newRow(by Hand, p Person, o Order) *row {
@@ -56,14 +64,14 @@ func (m *Model) editions(r *row) []*row {
 
 // decided reports whether a row was put in force, and not withdrawn.
 func (m *Model) decided(r *row) bool {
-	return m.knows(r.imposed) && (r.list == nil || !m.withdrawn(r.list))
+	return m.knows(r.imposed) && (r.list == nil || !m.withdrawn(r.list)) && (r.lead == nil || !m.knows(r.lead.undone) || !m.knows(r.lead.approved))
 }
 
 // newest reports whether a row is decided and no later edition replaces it. A rule service
-// replaces nothing that people decided.
+// replaces nothing that people decided, and a lead nothing at all.
 func (m *Model) newest(r *row) bool {
 	return m.decided(r) && !slices.ContainsFunc(m.editions(r), func(e *row) bool {
-		return m.decided(e) && e.at.After(r.at) && (r.byRule || !e.byRule)
+		return m.decided(e) && e.at.After(r.at) && (r.byRule || !e.byRule) && e.lead == nil
 	})
 }
 
@@ -72,9 +80,13 @@ func (m *Model) closed(r *row) bool {
 	return m.anyRelease(r, func(*row, release) bool { return true })
 }
 
-// released reports whether a release has ended the row.
+// released reports whether a release has ended the row. That of a later edition of its event has at any
+// level, also if that edition is withdrawn.
 func (m *Model) released(r *row) bool {
-	return m.anyRelease(r, func(named *row, x release) bool { return named == r || m.saw(x.horizon, r) })
+	return m.anyRelease(r, func(named *row, x release) bool { return named == r || m.saw(x.horizon, r) }) ||
+		slices.ContainsFunc(m.editions(r), func(e *row) bool {
+			return e.list != nil && m.withdrawn(e.list) && e.at.After(r.at) && sameEvent(e, r) && slices.ContainsFunc(e.releases, m.counts)
+		})
 }
 
 // saw reports whether a row's event, or a file that tells of it, lies within a horizon.
@@ -87,7 +99,7 @@ func (m *Model) saw(horizon time.Time, r *row) bool {
 
 func (m *Model) anyRelease(r *row, fits func(named *row, x release) bool) bool {
 	return slices.ContainsFunc(m.editions(r), func(e *row) bool {
-		return e.Level >= r.Level && slices.ContainsFunc(e.releases, func(x release) bool { return m.knows(x.event) && fits(e, x) })
+		return e.Level >= r.Level && slices.ContainsFunc(e.releases, func(x release) bool { return m.counts(x) && fits(e, x) })
 	})
 }
 
@@ -153,17 +165,49 @@ func (m *Model) Restrict(by Hand, p Person, o Order) Answer {
 	if m.closed(r) {
 		return Refused
 	}
-	answer := m.propose(by, "officer", proposal{offices: []Office{r.Source}, commit: func() Answer {
-		if m.released(r) {
+	return m.proposeRow(by, r, proposal{offices: []Office{r.Source}})
+}
+
+func (m *Model) proposeRow(by Hand, r *row, p proposal) Answer {
+	p.commit = func() Answer {
+		if m.record(&r.imposed); m.released(r) {
 			return Done | Refused
 		}
-		m.record(&r.imposed)
 		return Done
-	}})
+	}
+	answer := m.propose(by, "officer", p)
 	if answer == Waits {
 		m.rows = append(m.rows, r)
 	}
 	return answer
+}
+
+// RestrictAgain repeats a request under its key, at the carrier that a cut hides its proposal from. It is
+// one proposal and one restriction.
+func (m *Model) RestrictAgain(by Hand, n int) Answer {
+	if !slices.ContainsFunc(m.HiddenRestrictions(), func(x Matter) bool { return x.N == n }) {
+		return Unspecified
+	}
+	p := m.proposals[n]
+	switch {
+	case !by.Is("officer", p.offices...) && !by.Is("rules"):
+		return Refused
+	case by.Name != p.maker:
+		return Unspecified
+	}
+	m.record(&p.made)
+	return Waits
+}
+
+// HiddenRestrictions are the proposals without a reference that were made a moment ago behind a cut,
+// while the rules stood still.
+func (m *Model) HiddenRestrictions() (out []Matter) {
+	for _, r := range where(m.rows, func(r *row) bool { return r.Reference == "" && !r.byRule && m.within(1, r.at) }) {
+		if _, changing := m.changed["rules"]; !changing && !m.knows(m.proposals[r.n].made) {
+			out = append(out, Matter{N: r.n, Office: r.Source, Maker: m.proposals[r.n].maker, Current: true})
+		}
+	}
+	return out
 }
 
 func (m *Model) restrictByRule(by Hand, r *row) Answer {
@@ -192,9 +236,9 @@ func (m *Model) Release(by Hand, p Person, n int) Answer {
 	if len(found) != 1 {
 		return Unspecified
 	}
-	r, horizon := found[0], m.horizon(found[0])
-	return m.propose(by, "officer", proposal{offices: []Office{by.Office, r.Source}, subject: "release " + string(r.person), commit: func() Answer {
-		r.releases = append(r.releases, release{m.recorded(), horizon})
+	r, horizon, step := found[0], m.horizon(found[0]), m.step
+	return m.propose(by, "officer", proposal{offices: []Office{by.Office, r.Source}, commit: func() Answer {
+		r.releases = append(r.releases, release{m.recorded(), horizon, &m.proposals[step].stopped})
 		return Done
 	}})
 }

@@ -38,8 +38,9 @@ type result struct {
 }
 
 type swab struct {
-	person                   Person
-	made, voided, discharged event
+	person       Person
+	made, voided event
+	discharged   [Positive + 1]event // from each outcome by itself
 }
 
 type tube struct {
@@ -263,10 +264,10 @@ func (m *Model) VoidSwab(by Hand, n int, p, owner Person) Answer {
 	})
 }
 
-// discharged reports whether a person is discharged from a positive tube, under any document.
+// discharged reports whether a person is discharged from what a tube has come to, under any document.
 func (m *Model) discharged(p Person, t test) bool {
-	return t.outcome == Positive && slices.ContainsFunc(t.swabs, func(s *swab) bool {
-		return m.knows(s.discharged) && slices.Contains(m.documents(p), s.person)
+	return slices.ContainsFunc(t.swabs, func(s *swab) bool {
+		return m.knows(s.discharged[t.outcome]) && slices.Contains(m.documents(p), s.person)
 	})
 }
 
@@ -275,9 +276,9 @@ func (m *Model) positives(p Person) []test {
 	return where(m.colouring(p), func(t test) bool { return t.outcome == Positive })
 }
 
-// isPositive reports whether a test is still a positive of the person.
-func (m *Model) isPositive(p Person, t test) bool {
-	return slices.ContainsFunc(m.tests(p), func(now test) bool { return now.tube == t.tube && now.person == t.person && now.outcome == Positive })
+// unchanged reports whether a test is still the person's, with the same outcome.
+func (m *Model) unchanged(p Person, t test) bool {
+	return slices.ContainsFunc(m.tests(p), func(now test) bool { return now.tube == t.tube && now.person == t.person && now.outcome == t.outcome })
 }
 
 // Discharge proposes that a positive test colours no more. That is for the county where the
@@ -291,8 +292,8 @@ func (m *Model) Discharge(by Hand, p Person, n int) Answer {
 	if county != unsure && !by.Office.Covers(county) {
 		county = t.booth.Office
 	}
-	return m.propose(by, "officer", proposal{offices: []Office{by.Office, county}, subject: "release " + string(p), outdated: func() bool { return !m.isPositive(t.person, t) }, commit: func() Answer {
-		m.record(&t.discharged)
+	return m.propose(by, "officer", proposal{offices: []Office{by.Office, county}, subject: "discharge " + string(p), outdated: func() bool { return !m.unchanged(t.person, t) }, commit: func() Answer {
+		m.record(&t.discharged[t.outcome])
 		return Done
 	}})
 }

@@ -156,7 +156,7 @@ func standingJoins(s *rules.State, against *displaypb.AppealDetailed) []rules.Jo
 }
 
 // effectsOf is what an acceptance brings: a release of the restrictions that stand, a discharge of
-// each test that is still positive, and the parting of a joined document.
+// each test that still has its outcome, and the parting of a joined document.
 func effectsOf(snap *office.Snapshot, f *displaypb.AppealAnswered, against *displaypb.AppealDetailed) (rows []office.Row, err error) {
 	o, person, evidence := snap.Office, identity.Person(f.Person), "appeal "+f.Appeal.String()
 	var named []displaypb.ID
@@ -168,13 +168,13 @@ func effectsOf(snap *office.Snapshot, f *displaypb.AppealAnswered, against *disp
 		rows = append(rows, restrictions.ReleaseRow(snap, why, person, named, laterEvents(snap.StateOf(person), against.Restrictions, snap.At)...))
 	}
 	for _, test := range against.Tests {
-		found, err := snap.PositivesIn(person, test.Tube, test.SampledAt)
+		found, err := snap.FindingsIn(person, test.Tube, test.SampledAt, test.Doubt)
 		if err != nil {
 			return nil, err
 		}
 		for _, t := range found {
 			rows = append(rows, o.RowOf(&displaypb.Discharged{
-				Person: displaypb.Person(t.Person), Tube: t.Tube, SampledAt: t.SampledAt, Evidence: evidence, Operator: f.Operator, Approver: f.Approver, Source: f.Source, At: f.At,
+				Person: displaypb.Person(t.Person), Tube: t.Tube, SampledAt: t.SampledAt, Doubt: test.Doubt, Evidence: evidence, Operator: f.Operator, Approver: f.Approver, Source: f.Source, At: f.At,
 			}))
 		}
 	}

@@ -20,7 +20,6 @@ import (
 	"qianma/display/internal/roster"
 	"qianma/display/rules"
 	"qianma/display/vault"
-	pb "qianma/middle-store/middlestorepb"
 )
 
 type appealInput struct {
@@ -125,8 +124,8 @@ func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appe
 		return nil, rest.Invalid("the appeal names more than one thing", "send one of restriction, tube and joined, or none for all that restricts the person")
 	}
 	var tests roster.Tested
-	var positives []pb.Tube
-	h.codes.Evaluate(req.Context, person, func(c *code.Evaluation) { tests, positives = roster.TestedOf(c), c.Positives() })
+	var findings []displaypb.AppealedTest
+	h.codes.Evaluate(req.Context, person, func(c *code.Evaluation) { tests, findings = roster.TestedOf(c), findingsOf(c) })
 	if len(named) == 0 || in.Restriction != "" {
 		if err := all.addRestrictions(req.Snapshot, person, in.Restriction, tests.Tests); err != nil {
 			return nil, err
@@ -137,13 +136,12 @@ func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appe
 		err = cmp.Or(err, failed)
 		return cmp.Or(found, h.Division, in.Division)
 	}
-	for _, t := range positives {
+	for _, t := range findings {
 		if len(named) > 0 && !strings.EqualFold(in.Tube, t.Tube) {
 			continue
 		}
-		d, test := all.of(person, county(req.Swabbed(person, t.Tube)...)), displaypb.AppealedTest{Tube: t.Tube, SampledAt: t.SampledAt}
-		if len(d.Tests) < maxAgainst && !slices.Contains(d.Tests, test) {
-			d.Tests = append(d.Tests, test)
+		if d := all.of(person, county(req.Swabbed(person, t.Tube)...)); len(d.Tests) < maxAgainst && !slices.Contains(d.Tests, t) {
+			d.Tests = append(d.Tests, t)
 		}
 	}
 	var joins []displaypb.ID
@@ -165,6 +163,16 @@ func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appe
 		return nil, office.ErrTestsUnknown
 	}
 	return nil, rest.Explain(rest.CodeNotRestricted)
+}
+
+// findingsOf are the tests that count against a person: positive, inconclusive or contradictory.
+func findingsOf(c *code.Evaluation) (out []displaypb.AppealedTest) {
+	for i, t := range c.Input.Tests {
+		if doubt, found := core.Finding(t.Outcome); found && c.Rules.Colours(c.Input.Tests, i, c.Input.Now) {
+			out = append(out, displaypb.AppealedTest{Tube: c.Person.Tubes[i].Tube, SampledAt: t.Sampled, Doubt: doubt})
+		}
+	}
+	return out
 }
 
 // addRestrictions adds the named restriction and its copies, or all that are in force under the person's documents,

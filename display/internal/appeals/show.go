@@ -13,6 +13,7 @@ import (
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
+	"qianma/display/internal/decisions"
 	"qianma/display/internal/office"
 	"qianma/display/internal/rest"
 	"qianma/display/rules"
@@ -211,7 +212,7 @@ func targets(s *rules.State, against *displaypb.AppealDetailed) []Target {
 		}
 	}
 	for _, t := range against.Tests {
-		out = append(out, Target{Kind: "test", Tube: t.Tube, SampledAt: rest.FormatTime(t.SampledAt)})
+		out = append(out, Target{Kind: "test", Reason: decisions.DoubtName(t.Doubt), Tube: t.Tube, SampledAt: rest.FormatTime(t.SampledAt)})
 	}
 	if i := slices.IndexFunc(s.Joins, func(j rules.Join) bool { return slices.Contains(against.Joins, j.ID) }); i >= 0 {
 		out = append(out, Target{Kind: "join", Joined: identity.Person(s.Joins[i].Other).String()})

@@ -8,15 +8,13 @@ import (
 	"time"
 
 	"qianma/cluster/intake"
-	"qianma/cluster/machine"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
-	"qianma/display/internal/kinds"
 )
 
 // Two carriers that do not hear each other may take an approval and a withdrawal of one
-// proposal. The approved facts stand, since facts are never taken back; what they lifted is
-// imposed again where their kind can (kinds.Approval.Restore); and the office that proposed has
+// proposal. The approved facts stand, unless their kind has a fact that undoes them
+// (kinds.Approval.Restore), as a release does; and the office that proposed has
 // a task to look at it.
 
 // ConflictsLast is how long a conflict is listed, in milliseconds.
@@ -52,30 +50,21 @@ func (s *Service) Conflicts(ctx context.Context) (out []Conflict, err error) {
 	return out, err
 }
 
-// restore imposes again what the rows of a contested proposal lift.
+// restore undoes what the rows of a contested proposal lift.
 func (s *Service) restore(ctx context.Context, p *proposal) error {
 	var rows []intake.Row
-	err := s.eachFact(ctx, p.rows, func(k *kinds.Kind, held kinds.Lookup, f displaypb.Body) {
-		for _, again := range k.Restore(held, f) {
-			person := again.PersonOf()
-			shard := machine.ShardOfKey(person[:], s.cfg.Intake.Proposer.Shards())
-			rows = append(rows, intake.Row{Shard: shard, Command: displaypb.Append(nil, again)})
-		}
-	})
-	if err != nil {
-		return err
-	}
-	for part := range slices.Chunk(rows, restoreRows) {
-		var res result
-		if _, res.outcomes, err = s.cfg.Intake.Many(ctx, web.Options{}, part); err != nil {
-			return err
-		}
-		if n := res.refused(); n > 0 {
-			s.cfg.Logger.Warn("restrictions that a contested proposal lifts could not be imposed again", "proposal", p.id, "refused", n)
+	for i, f := range p.facts {
+		k, _ := s.cfg.Kinds.Lookup(uint8(f.Kind())) // describe has found it
+		for _, undoing := range k.Restore(f) {
+			rows = append(rows, intake.Row{Shard: int(p.rows[i].Shard), Command: displaypb.Append(nil, undoing)})
 		}
 	}
-	return nil
+	if len(rows) == 0 {
+		return nil
+	}
+	_, outcomes, err := s.cfg.Intake.Many(ctx, web.Options{}, rows)
+	if i := slices.IndexFunc(outcomes, rejected); err == nil && i >= 0 {
+		return s.refusal(outcomes[i].Code)
+	}
+	return err
 }
-
-// restoreRows is how many facts restore commits at a time: a row may lift many restrictions.
-const restoreRows = 1000

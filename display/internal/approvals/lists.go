@@ -13,10 +13,12 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/intake"
 	"qianma/cluster/machine"
+	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/preview"
+	"qianma/display/internal/rest"
 	"qianma/display/rules"
 )
 
@@ -106,7 +108,9 @@ func (s listSource) find(ctx context.Context, v view, id string) (_ *proposal, e
 		}
 	}
 	p := listProposal(&l, shown)
-	p.seen = seen
+	if p.seen = seen; Lapsed(&l, s.now()) {
+		p.state = expired
+	}
 	return p, nil
 }
 
@@ -130,6 +134,11 @@ func listProposal(l *rules.List, seen Seen) *proposal {
 		p.state, p.approvedBy, p.decidedAt, p.count = approved, l.Approved.Approver, l.Approved.At, cmp.Or(seen.People, int(l.Approved.Rows))
 	}
 	return p
+}
+
+// Lapsed reports whether a list has waited for its approval longer than a proposal does.
+func Lapsed(l *rules.List, now int64) bool {
+	return l.Opened != nil && l.Approved == nil && l.Withdrawn == nil && now >= l.Opened.At+lifetime
 }
 
 // IsRefused reports whether a list was withdrawn by an approver's refusal.
@@ -203,6 +212,9 @@ func (s *Service) ApproveList(w http.ResponseWriter, r *http.Request, o web.Opti
 		if err := s.authorize(r.Context(), visit, p, approver); err != nil {
 			return err
 		}
+	}
+	if visit.Enforced() && Lapsed(l, s.now()) {
+		return problem.New(rest.CodeListClosed, "nobody approved the list within seven days; nothing was done", "have the file sent again")
 	}
 	d := decision{visit: visit, by: approver, approve: true}
 	f := l.Approved // again, perhaps by somebody else: the rules say so

@@ -57,6 +57,13 @@ var Kinds = []*kinds.Kind{
 			{Code: codeOtherRow, Message: "a row that this one belongs with was refused, so this one is not in force either", Fix: "look at why that one was refused, and propose them again"},
 		},
 	}),
+	kinds.Declare(kinds.Of[*displaypb.ReleaseContested]{
+		Since: versionProposals, About: kinds.Person, Signers: machine.OnePerson, Retention: machine.Forever,
+		Judge: func(*kinds.Command, *displaypb.ReleaseContested) (machine.Status, string) {
+			return machine.Accepted, ""
+		},
+		Fold: func(c kinds.Change, f *displaypb.ReleaseContested) { rules.Withdraw(c.Tx, f.Person, f.Release) },
+	}),
 }
 
 // The keys, all in Shard:

@@ -116,6 +116,11 @@ func (h *Handler) correct(req *office.Request, in *correctInput) error {
 	} else if !known {
 		req.Offices = []string{req.Visit.Home()}
 	}
+	for _, document := range req.Documents(person) {
+		if v, err := req.ViewOf(document); err == nil && rules.IsDeclaration(v, displaypb.Person(document), target) {
+			person = document
+		}
+	}
 	row := h.RowOf(&displaypb.Corrected{Person: displaypb.Person(person), Target: target, Operator: in.Operator, Reason: in.Reason, At: rest.TimeOr(in.At, req.At)})
 	held, err := req.ViewOf(person)
 	if err != nil {

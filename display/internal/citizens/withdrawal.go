@@ -1,10 +1,12 @@
 package citizens
 
 import (
+	"cmp"
 	"encoding/binary"
 	"slices"
 	"time"
 
+	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
@@ -46,18 +48,23 @@ func withdrawalKey(p displaypb.Person, at int64) []byte {
 	return binary.BigEndian.AppendUint64(append([]byte{'D'}, p[:]...), uint64(at))
 }
 
+// withdrewLately reports whether a declaration under a document was taken back within a day of a moment.
+func withdrewLately(r machine.Reader, p displaypb.Person, at int64) (lately bool) {
+	pause := withdrawalPause.Milliseconds()
+	r.Scan(withdrawalKey(p, max(0, at-pause+1)), withdrawalKey(p, at+pause), func(_, _ []byte) bool {
+		lately = true
+		return false
+	})
+	return lately
+}
+
 func judgeWithdrawal(c *kinds.Command, f *displaypb.DeclarationWithdrawn) (machine.Status, string) {
 	if skew := rules.Skew.Milliseconds(); f.At < c.Now-skew || f.At > c.Now+skew {
 		return machine.Rejected, rules.CodeTime
 	}
-	pause, lately := withdrawalPause.Milliseconds(), false
-	c.Scan(withdrawalKey(f.Person, max(0, f.At-pause+1)), withdrawalKey(f.Person, f.At+pause), func(_, _ []byte) bool {
-		lately = true
-		return false
-	})
 	var s rules.State
 	switch s.Read(c.Reader, f.Person); {
-	case lately:
+	case withdrewLately(c.Reader, f.Person, f.At):
 		return machine.Rejected, codeOnceADay
 	case !slices.Contains(s.Ill, f.Declaration):
 		return machine.Rejected, codeNoDeclaration
@@ -66,7 +73,7 @@ func judgeWithdrawal(c *kinds.Command, f *displaypb.DeclarationWithdrawn) (machi
 }
 
 // withdraw is POST /v1/declarations/withdrawal: the person's newest declaration of symptoms or
-// contact was a mistake.
+// contact, under any joined document, was a mistake.
 func (h *Handler) withdraw(req *office.Request, in *rest.Who) error {
 	person, _, bad := h.Identify(in)
 	if bad != nil {
@@ -78,18 +85,12 @@ func (h *Handler) withdraw(req *office.Request, in *rest.Who) error {
 	if req.Visit.Enforced() && core.ByOfficer(req.Visit, person) { // whose pass has a citizen's role too
 		return errNotOwn
 	}
-	f := &displaypb.DeclarationWithdrawn{Person: displaypb.Person(person), At: req.At}
-	if s := req.StateOf(person); len(s.Ill) > 0 {
-		f.Declaration = s.Ill[len(s.Ill)-1]
-		var at int64
-		for _, d := range s.Declarations {
-			if d.Symptoms || d.Contact {
-				at = max(at, d.At)
-			}
-		}
-		if err := h.MayTakeBack(req.Context, req.Visit, person, at); err != nil {
-			return err
-		}
+	f, at, err := newestWithdrawal(req, person)
+	if err == nil && at != 0 {
+		err = h.MayTakeBack(req.Context, req.Visit, person, at)
+	}
+	if err != nil {
+		return err
 	}
 	receipt, err := h.Intake.One(req.Context, req.Options, h.RowOf(f).Row)
 	if err != nil {
@@ -99,4 +100,25 @@ func (h *Handler) withdraw(req *office.Request, in *rest.Who) error {
 		req.Visit.Did("declaration withdrawn", person)
 	}
 	return web.WriteOne(req.Writer, receipt, h.Explain)
+}
+
+// newestWithdrawal takes back a person's newest declaration, and says when that was made. After another
+// withdrawal of the last day it goes to that one's document, whose judge refuses it or knows its key.
+func newestWithdrawal(req *office.Request, person identity.Person) (f *displaypb.DeclarationWithdrawn, at int64, err error) {
+	f = &displaypb.DeclarationWithdrawn{Person: displaypb.Person(person), At: req.At}
+	var lately *displaypb.DeclarationWithdrawn
+	for _, document := range req.Documents(person) {
+		v, err := req.ViewOf(document)
+		if err != nil {
+			return nil, 0, err
+		}
+		if withdrewLately(v, displaypb.Person(document), req.At) {
+			lately = &displaypb.DeclarationWithdrawn{Person: displaypb.Person(document), At: req.At}
+		}
+		s := req.StateOf(document)
+		if last := len(s.Ill) - 1; last >= 0 && s.Declarations[last].At > at {
+			f.Person, f.Declaration, at = displaypb.Person(document), s.Ill[last], s.Declarations[last].At
+		}
+	}
+	return cmp.Or(lately, f), at, nil
 }

@@ -3,7 +3,6 @@ package code
 import (
 	"slices"
 	"sync"
-	"time"
 
 	"qianma/display/colour"
 	"qianma/display/internal/core"
@@ -70,9 +69,9 @@ func (c *Evaluation) Judge(now int64, province, place string) {
 		in.Cut = in.Cut || c.Person.Cut
 		for i := range c.Person.Tubes {
 			t := &c.Person.Tubes[i]
-			in.Tests = append(in.Tests, testOf(t))
-			if t.Outcome == pb.OutcomePositive {
-				in.Tests[i].Discharged = c.discharged(t)
+			in.Tests = append(in.Tests, core.TestOf(t))
+			if doubt, found := core.Finding(in.Tests[i].Outcome); found {
+				in.Tests[i].Discharged = c.discharged(t, doubt)
 			}
 		}
 		for i := range c.source.Batch.Freshness {
@@ -100,31 +99,14 @@ func (c *Evaluation) Positives() (out []pb.Tube) {
 	return out
 }
 
-// discharged reports whether two people have said that a positive colours no more.
-func (c *Evaluation) discharged(t *pb.Tube) bool {
+// discharged reports whether two people have said that a finding colours no more.
+func (c *Evaluation) discharged(t *pb.Tube, doubt uint32) bool {
 	for i := range c.others {
-		if c.others[i].Discharged(t.Tube, t.SampledAt) {
+		if c.others[i].DischargedOf(t.Tube, t.SampledAt, doubt) {
 			return true
 		}
 	}
-	return c.state.Discharged(t.Tube, t.SampledAt)
-}
-
-// skew is how far the clocks of a booth and a lab may be apart: a result
-// tested earlier than that before the swab cannot be about it.
-const skew = int64(time.Hour / time.Millisecond)
-
-func testOf(t *pb.Tube) colour.Test {
-	out := colour.Test{Single: t.Pool == 1, Pool: t.Pool, Sampled: t.SampledAt, Received: t.ReceivedAt, Reported: t.ReportedAt}
-	switch {
-	case t.Conflict || t.Outcome != pb.OutcomePending && t.TestedAt != 0 && t.TestedAt < t.SampledAt-skew:
-		out.Outcome = colour.OutcomeConflict
-	case t.Outcome <= pb.OutcomeInvalid:
-		out.Outcome = colour.Outcome(t.Outcome)
-	default: // an outcome of a newer build: nothing that proves anything
-		out.Outcome = colour.OutcomeInconclusive
-	}
-	return out
+	return c.state.DischargedOf(t.Tube, t.SampledAt, doubt)
 }
 
 // Shorten does to what restricts a person what a draft would if it began now, and reports

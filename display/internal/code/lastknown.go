@@ -5,6 +5,7 @@ import (
 
 	"qianma/cluster/identity"
 	"qianma/display/colour"
+	"qianma/display/internal/core"
 	"qianma/display/source"
 	pb "qianma/middle-store/middlestorepb"
 )
@@ -32,7 +33,7 @@ func deciding(p, room *pb.Person, now int64) *pb.Person {
 	tubes := room.Tubes[:0]
 	var newest *pb.Tube
 	for i := range p.Tubes {
-		switch t := &p.Tubes[i]; testOf(t).Outcome {
+		switch t := &p.Tubes[i]; core.TestOf(t).Outcome {
 		case colour.OutcomeNegative:
 			if newest != nil && outweighs(newest, t) {
 				continue

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"qianma/display/colour"
+	"qianma/display/internal/core"
 	pb "qianma/middle-store/middlestorepb"
 )
 
@@ -34,7 +35,7 @@ func TestWhatIsKeptGivesTheSameVerdict(t *testing.T) {
 		verdict := func(p *pb.Person) (v colour.Verdict) {
 			in := colour.Input{Now: later, Known: true}
 			for i := range p.Tubes {
-				in.Tests = append(in.Tests, testOf(&p.Tubes[i]))
+				in.Tests = append(in.Tests, core.TestOf(&p.Tubes[i]))
 			}
 			rules.Evaluate(&in, &v)
 			return v

@@ -65,7 +65,7 @@ func (l *Lookup) State(p displaypb.Person) *rules.State {
 // Restrictions implements kinds.Lookup.
 func (l *Lookup) Restrictions(p displaypb.Person) (held []kinds.Restriction) {
 	for _, h := range l.State(p).Held {
-		one := kinds.Restriction{ID: h.ID, Fact: h.Fact, ReleasedAt: h.ReleasedAt, ReplacedAt: h.ReplacedAt, End: h.End()}
+		one := kinds.Restriction{ID: h.ID, Fact: h.Fact, ReleasedAt: h.ReleasedAt, ReplacedAt: h.ReplacedAt}
 		held = append(held, one)
 		if one.ID = h.Twin; h.Is(one.ID) {
 			held = append(held, one)

@@ -8,6 +8,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
+	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/kinds"
 )
@@ -21,7 +22,18 @@ var Discharge = &kinds.Approval[*displaypb.Discharged]{
 
 // SummarizeDischarge is the summary of a discharge.
 func SummarizeDischarge(f *displaypb.Discharged) kinds.Summary {
-	return kinds.Summary{Kind: "discharge", Evidence: f.Evidence, Source: f.Source, Tube: f.Tube}
+	return kinds.Summary{Kind: "discharge", Reason: DoubtName(f.Doubt), Evidence: f.Evidence, Source: f.Source, Tube: f.Tube}
+}
+
+// DoubtName is the reason that a doubtful outcome gives a code; "" for a positive.
+func DoubtName(doubt uint32) string {
+	switch colour.Outcome(doubt) {
+	case colour.OutcomeInconclusive:
+		return string(colour.Inconclusive)
+	case colour.OutcomeConflict:
+		return string(colour.ResultsConflict)
+	}
+	return ""
 }
 
 // Join is how a join is approved. The handler adds the counties of both documents.

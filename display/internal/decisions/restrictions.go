@@ -59,7 +59,7 @@ var Release = &kinds.Approval[*displaypb.Released]{
 	Names:   func(f *displaypb.Released) (string, *string) { return f.Operator, &f.Approver },
 	Exempt:  func(_ machine.Reader, f *displaypb.Released) bool { return f.Rule != "" },
 	Offices: releaseOffices,
-	Restore: reimposed,
+	Restore: contest,
 	Review:  reviewReleased,
 }
 
@@ -111,17 +111,18 @@ func reviewReleased(held kinds.Lookup, f *displaypb.Released, answer machine.Row
 	return answer
 }
 
-// reimposed is a copy of each restriction that a release lifts: a release is never taken
-// back. The copies have no reference, because the release closes that.
-func reimposed(held kinds.Lookup, f *displaypb.Released) (copies []displaypb.Body) {
-	for _, h := range held.Restrictions(f.Person) {
-		if slices.Contains(f.Restrictions, h.ID) && h.End > f.At && (h.ReleasedAt == 0 || h.ReleasedAt == f.At) {
-			again := h.Fact
-			again.Reference, again.Until, again.At = "", h.End, max(f.At, h.Fact.At+1)
-			copies = append(copies, &again)
-		}
+// ReleaseID names a release whoever approves it.
+func ReleaseID(f displaypb.Released) displaypb.ID {
+	f.Approver = ""
+	return displaypb.IDOf(displaypb.Append(nil, &f))
+}
+
+// contest undoes a release. One that was proposed under older rules is not kept by itself, and stands.
+func contest(f *displaypb.Released) []displaypb.Body {
+	if f.ProposedAt == 0 {
+		return nil
 	}
-	return copies
+	return []displaypb.Body{&displaypb.ReleaseContested{Person: f.Person, Release: ReleaseID(*f)}}
 }
 
 // ByRule reports whether a restriction rests on a published rule alone.
@@ -145,3 +146,6 @@ func Office(source string) string {
 func Under(f *displaypb.Restricted, source, reference string) bool {
 	return f.Reference == reference && Office(f.Source) == Office(source)
 }
+
+// SameReference reports whether two restrictions were imposed under one.
+func SameReference(a, b *displaypb.Restricted) bool { return Under(a, b.Source, b.Reference) }

@@ -40,8 +40,9 @@ func (s *findings) office(one officeCause, told []officeCause) []officeCause {
 }
 
 const (
-	endsSoon  = int64(24 * time.Hour / time.Millisecond)
-	testEvery = int64(24 * time.Hour / time.Millisecond) // where a restriction does not say it
+	endsSoon   = int64(24 * time.Hour / time.Millisecond)
+	sparedTime = int64(2 * time.Hour / time.Millisecond)
+	testEvery  = int64(24 * time.Hour / time.Millisecond) // where a restriction does not say it
 )
 
 // findings is what one pass over everybody has found.
@@ -84,6 +85,10 @@ func (s *findings) take(snap *office.Snapshot, p displaypb.Person, held []rules.
 		s.compare(h, p)
 		if !colour.Meet(division, h.Fact.Source) {
 			s.addTask(snap, tasks.Task{Kind: tasks.KindHandover, About: h.ID, Person: p, Division: division, Since: h.Fact.From, Due: h.Fact.From + testEvery})
+		}
+		if h.SparedAt != 0 { // the person may take themselves for free
+			since := max(h.SparedAt, h.Fact.From)
+			s.addTask(snap, tasks.Task{Kind: tasks.KindSpared, About: h.ID, Person: p, Division: division, Since: since, Due: since + sparedTime})
 		}
 		if end := h.End(); end-s.asOf <= endsSoon {
 			s.addTask(snap, tasks.Task{Kind: tasks.KindEnding, About: h.ID, Person: p, Division: division, Since: end - endsSoon, Due: end})

@@ -123,7 +123,7 @@ func (s *surveyPass) readRecords(ctx context.Context, snap *office.Snapshot) err
 			var homes []string
 			for i := range state.Held { // while the earlier editions are still there
 				if h := &state.Held[i]; !idle(*h) {
-					homes = append(homes, roster.Home(v, &state, h))
+					homes = append(homes, roster.Home(s.Core, v, &state, h))
 				}
 			}
 			held := slices.DeleteFunc(state.Held, idle)
@@ -133,7 +133,7 @@ func (s *surveyPass) readRecords(ctx context.Context, snap *office.Snapshot) err
 			case len(held) > 0:
 				s.found.take(snap, p, held, homes, nil)
 			case lists.MayRestrict(&state, s.found.asOf): // a gate is told to ask
-				s.found.list(p, roster.Home(v, &state, &state.Waiting[0]))
+				s.found.list(p, roster.Home(s.Core, v, &state, &state.Waiting[0]))
 			}
 			restricted += min(len(held), 1)
 		})

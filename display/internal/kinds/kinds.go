@@ -58,9 +58,8 @@ type Approval[F displaypb.Body] struct {
 	// to be each of them, or above it. The caller owns the slice.
 	Offices func(Lookup, F) []string
 	// Restore returns the facts that keep people as restricted as they were, for an approval
-	// that met a withdrawal at the other carrier. It returns the same facts whether or not this
-	// one is committed yet. Nil: the fact stands.
-	Restore func(Lookup, F) []displaypb.Body
+	// that met a withdrawal at the other carrier. Nil: the fact stands.
+	Restore func(F) []displaypb.Body
 	// Review corrects the judge's answer for an approved fact that is committed. Unlike the judge
 	// it sees lists and references. Nil: the answer stands.
 	Review func(Lookup, F, machine.Row) machine.Row
@@ -83,7 +82,6 @@ type Restriction struct {
 	Fact       displaypb.Restricted
 	ReleasedAt int64 // Unix ms; 0: not released
 	ReplacedAt int64 // from when a newer one of its reference holds instead, Unix ms; 0: there is none
-	End        int64 // when it ends by itself, Unix ms
 }
 
 // Command is what a judge is given beside the decoded command.
@@ -133,7 +131,7 @@ type typed interface {
 	Approver(displaypb.Body) *string
 	// Offices and Restore are those of Approval, and return nil where the kind has none.
 	Offices(Lookup, displaypb.Body) []string
-	Restore(Lookup, displaypb.Body) []displaypb.Body
+	Restore(displaypb.Body) []displaypb.Body
 	// Review is that of Approval, and returns the answer as it is where the kind has none.
 	Review(Lookup, displaypb.Body, machine.Row) machine.Row
 	// Summarize is the kind's summary, with the person filled in.
@@ -213,9 +211,9 @@ func (d declared[F]) Offices(held Lookup, f displaypb.Body) []string {
 	return nil
 }
 
-func (d declared[F]) Restore(held Lookup, f displaypb.Body) []displaypb.Body {
+func (d declared[F]) Restore(f displaypb.Body) []displaypb.Body {
 	if a := d.of.Approval; a != nil && a.Restore != nil {
-		return a.Restore(held, f.(F))
+		return a.Restore(f.(F))
 	}
 	return nil
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // previous are the restrictions that a row replaces: those of the newest edition of its reference
-// that people have put in force no later than the row, and what a rule service has imposed since.
+// that people have put in force no later than the row, and what a rule service or a lead has added since.
 // They may have ended. overtaken: people have put a later one in force too.
 func previous(s *rules.State, row *rules.Held) (edition []*rules.Held, overtaken bool) {
 	var newest, byRule *rules.Held
@@ -26,7 +26,7 @@ func previous(s *rules.State, row *rules.Held) (edition []*rules.Held, overtaken
 			last = &byRule
 		}
 		switch {
-		case !other(h):
+		case !other(h) || h.Matched != displaypb.ID{}:
 		case h.Fact.At > row.Fact.At:
 			overtaken = overtaken || last == &newest
 		case *last == nil || h.Fact.At > (*last).Fact.At:
@@ -35,7 +35,9 @@ func previous(s *rules.State, row *rules.Held) (edition []*rules.Held, overtaken
 	}
 	for i := range s.Held {
 		h := &s.Held[i]
-		if newest != nil && other(h) && h.List == newest.List && (h.List != displaypb.ID{} || h.Fact.At == newest.Fact.At) {
+		if other(h) && h.Matched != (displaypb.ID{}) && h.Fact.At <= row.Fact.At && (newest == nil || h.Fact.At > newest.Fact.At) {
+			edition = append(edition, h)
+		} else if newest != nil && other(h) && h.List == newest.List && (h.List != displaypb.ID{} || h.Fact.At == newest.Fact.At) {
 			edition = append(edition, h)
 		}
 	}
@@ -100,7 +102,7 @@ func laterContact(in *RowInput, f *displaypb.Restricted, s *rules.State, h *rule
 // beginning, a later contact, a graver exposure and any other cause are new events.
 func continues(in *RowInput, f *displaypb.Restricted, s *rules.State, h *rules.Held) bool {
 	was := &h.Fact
-	if h.ReleasedAt != 0 || !in.From.IsZero() && f.From != was.From || laterContact(in, f, s, h) {
+	if !in.From.IsZero() && f.From != was.From || laterContact(in, f, s, h) {
 		return false
 	}
 	return f.Cause == was.Cause || decisions.MilderExposure(f.Cause, was.Cause) && f.Level <= was.Level
@@ -129,7 +131,7 @@ func inherit(in *restrictions.Input, f displaypb.Restricted, h *rules.Held) *dis
 func succeed(in *RowInput, f *displaypb.Restricted, s *rules.State, edition []*rules.Held) (next *displaypb.Restricted, continued *rules.Held) {
 	next = f
 	for _, h := range edition {
-		if !continues(in, f, s, h) {
+		if h.ReleasedAt != 0 || !continues(in, f, s, h) {
 			continue
 		}
 		one := inherit(&in.Input, *f, h)
@@ -141,6 +143,15 @@ func succeed(in *RowInput, f *displaypb.Restricted, s *rules.State, edition []*r
 		}
 	}
 	return next, continued
+}
+
+// repeatsReleased reports whether a row tells again of an event that was released at a milder level than it once had.
+func repeatsReleased(in *RowInput, f *displaypb.Restricted, s *rules.State, edition []*rules.Held) bool {
+	return slices.ContainsFunc(edition, func(last *rules.Held) bool {
+		return last.ReleasedAt != 0 && slices.ContainsFunc(s.Held, func(h rules.Held) bool {
+			return decisions.Under(&h.Fact, f.Source, f.Reference) && h.Fact.Level >= f.Level && decisions.SameEvent(&last.Fact, true, &h.Fact) && continues(in, f, s, &h)
+		})
+	})
 }
 
 // leaveToRules gives a row the whole term of the restriction that it continues, if the rules that

@@ -6,6 +6,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
+	"qianma/display/internal/decisions"
 	"qianma/display/internal/rest"
 	"qianma/display/rules"
 )
@@ -20,10 +21,11 @@ const maxHandovers = 64
 // foreignReference is the reference under which an office restricts the people of another
 // office's list. It cannot meet one that the office uses for its own.
 func foreignReference(l *displaypb.ListOpened) string {
-	if reference := l.Source + "/" + l.Reference; len(reference) <= rules.MaxText {
+	source := decisions.Office(l.Source)
+	if reference := source + "/" + l.Reference; len(reference) <= rules.MaxText {
 		return reference
 	}
-	return l.Source + "/" + displaypb.IDOf([]byte(l.Reference)).String()
+	return source + "/" + displaypb.IDOf([]byte(l.Reference)).String()
 }
 
 // handOver is the list of the county where the person of a row lives.

@@ -35,6 +35,7 @@ type Answer struct {
 	Withdrawn   string `json:"withdrawn_for,omitempty"`
 	RefusedBy   string `json:"refused_by,omitempty"`
 	HandedFrom  string `json:"handed_from,omitempty"` // a list of another office
+	Lapsed      bool   `json:"lapsed,omitempty"`      // it has waited for seven days
 
 	// The rest is told of one list alone. Rows is how many people it restricts anew or otherwise;
 	// for Known people nothing changes. Missing ones are restricted by an earlier edition, and
@@ -61,7 +62,7 @@ func (h *Handler) answerOf(l *rules.List) Answer {
 	f := l.Opened
 	out := Answer{
 		List: l.ID.String(), State: h.Lists.StateOf(l), Source: f.Source, Reference: f.Reference, Reason: f.Cause.String(), Title: f.Title,
-		Sender: f.Sender, Territory: f.Territory, Operator: f.Operator, At: rest.FormatTime(f.At),
+		Sender: f.Sender, Territory: f.Territory, Operator: f.Operator, At: rest.FormatTime(f.At), Lapsed: approvals.Lapsed(l, h.Now()),
 	}
 	if l.Approved != nil {
 		out.Approver, out.ApprovedAt = l.Approved.Approver, rest.FormatTime(l.Approved.At)
@@ -111,7 +112,7 @@ func (h *Handler) showLists(w http.ResponseWriter, r *http.Request) error {
 			out.Next = out.Lists[limit-1].List
 			break
 		}
-		if state == core.ListWaiting && !waits(&all[i]) { // without counting its rows
+		if state == core.ListWaiting && !awaited(v, &all[i], h.Now()) { // without counting its rows
 			continue
 		}
 		if one := h.answerOf(&all[i]); state == "" || state == one.State {
@@ -121,10 +122,15 @@ func (h *Handler) showLists(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
 
+// awaited reports whether a list waits, and can still be approved.
+func awaited(v *access.Visit, l *rules.List, now int64) bool {
+	return waits(l) && !(v.Enforced() && approvals.Lapsed(l, now))
+}
+
 // Waiting are the newest lists of an office and those below it that wait, and how many do in all.
-func (h *Handler) Waiting(ctx context.Context, office string, limit int) (newest []Answer, count int, err error) {
+func (h *Handler) Waiting(ctx context.Context, v *access.Visit, office string, limit int) (newest []Answer, count int, err error) {
 	all, err := h.newest(ctx, func(l *displaypb.ListOpened) bool { return access.Above(office, l.Source) })
-	all, newest = slices.DeleteFunc(all, func(l rules.List) bool { return !waits(&l) }), []Answer{}
+	all, newest = slices.DeleteFunc(all, func(l rules.List) bool { return !awaited(v, &l, h.Now()) }), []Answer{}
 	for i := range all[:min(len(all), limit)] {
 		newest = append(newest, h.answerOf(&all[i]))
 	}
@@ -159,7 +165,7 @@ func (h *Handler) showList(w http.ResponseWriter, r *http.Request) error {
 	for _, other := range others {
 		if other.Opened.Parent == l.ID {
 			out.HandedOver = append(out.HandedOver, related{other.ID.String(), h.Lists.StateOf(&other), other.Opened.Source})
-		} else if other.ID != l.ID && waits(&other) && !sameOpening(&l, &other) { // the withdrawal of a twin would be this list's
+		} else if other.ID != l.ID && awaited(web.Visit(r), &other, h.Now()) && !sameOpening(&l, &other) { // the withdrawal of a twin would be this list's
 			out.AlsoWaiting = append(out.AlsoWaiting, related{other.ID.String(), core.ListWaiting, other.Opened.Source})
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
+	"qianma/display/internal/approvals"
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/office"
 	"qianma/display/internal/rest"
@@ -52,7 +53,7 @@ func (h *Handler) openList(req *office.Request, in *openListInput) error {
 	if in.Upload != "" {
 		f.Upload = displaypb.ID(h.Hasher.Person(identity.Document{Kind: uploadKind, Number: in.Upload}))
 	}
-	f, err := h.resume(req.Context, f, !in.At.IsZero())
+	f, err := h.resume(req, f, !in.At.IsZero())
 	if err != nil {
 		return err
 	}
@@ -63,10 +64,10 @@ func (h *Handler) openList(req *office.Request, in *openListInput) error {
 }
 
 // resume is the list that an opening goes on with, or else the opening itself. A named upload
-// goes on with its own list, unless that is withdrawn or a later edition is in force. One without
-// a name goes on with its sender's newest list, while that waits and is no mere repeat.
-func (h *Handler) resume(ctx context.Context, f *displaypb.ListOpened, dated bool) (*displaypb.ListOpened, error) {
-	editions, err := h.editions(ctx, f.Source, f.Reference)
+// goes on with its own list, unless that is withdrawn or has lapsed, or a later edition is in force.
+// One without a name goes on with its sender's newest list, while that waits and is no mere repeat.
+func (h *Handler) resume(req *office.Request, f *displaypb.ListOpened, dated bool) (*displaypb.ListOpened, error) {
+	editions, err := h.editions(req.Context, f.Source, f.Reference)
 	if err != nil {
 		return nil, err
 	}
@@ -79,12 +80,12 @@ func (h *Handler) resume(ctx context.Context, f *displaypb.ListOpened, dated boo
 			same.Upload = l.Opened.Upload
 		}
 		switch {
-		case l.Withdrawn != nil:
+		case l.Withdrawn != nil, Lapsed(req, &l):
 			continue
 		case same == *l.Opened && named:
 			return l.Opened, nil
 		case same == *l.Opened && l.Approved == nil:
-			c, err := h.recentCensus(ctx, &l)
+			c, err := h.recentCensus(req.Context, &l)
 			if err != nil || c.changed > 0 || c.known == 0 {
 				return l.Opened, err
 			}
@@ -170,3 +171,8 @@ func (h *Handler) ownInPath(snap *office.Snapshot, r *http.Request) (rules.List,
 }
 
 func waits(l *rules.List) bool { return l.Approved == nil && l.Withdrawn == nil }
+
+// Lapsed reports whether a list can no longer be approved. Where access is observed, none lapses.
+func Lapsed(req *office.Request, l *rules.List) bool {
+	return req.Visit.Enforced() && approvals.Lapsed(l, req.At)
+}

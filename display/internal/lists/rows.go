@@ -231,7 +231,7 @@ func (b *batch) listOf(in *RowInput) (rules.List, *problem.Problem) {
 	if in.Source != "" && v.Waits() && !access.Above(l.Opened.Source, in.Source) {
 		return l, problem.New(problem.ScopeForbidden, "the row's source is not the office of its list, nor one below it", "leave the source out, or send the row on a list of that office")
 	}
-	if !waits(&l) && !b.check {
+	if (!waits(&l) || Lapsed(b.req, &l)) && !b.check {
 		return l, rest.Explain(rest.CodeListClosed)
 	}
 	return l, nil
@@ -282,9 +282,6 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	if len(edition) == 0 && len(rec.Joins) > 0 && !closed {
 		earlier, closed = b.underJoined(rec, f)
 	}
-	if closed {
-		return office.Refused(rest.Explain(rest.CodeReferenceClosed)), saysNew
-	}
 	if f.Until > now && keepsBeginning(in, f, &rec.State) {
 		in.From, f.From = web.Time{}, now
 	}
@@ -299,6 +296,14 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		f.At = max(f.At, h.Fact.At+1)
 	}
 	f, continued := succeed(in, f, &rec.State, earlier)
+	if continued != nil { // which a release has spared, if there was one
+		closed = closed && rec.Ends(&rules.Held{Fact: *f, List: d.list.ID})
+	} else {
+		closed = closed || repeatsReleased(in, f, &rec.State, edition)
+	}
+	if closed {
+		return office.Refused(rest.Explain(rest.CodeReferenceClosed)), saysNew
+	}
 	if continued != nil && roster.Freed(&continued.Fact, rec.Tests, now) {
 		f = restated(continued, f)
 	} else if continued != nil && mayBeFreed(rec, continued, now) && core.RestrictionOf(f).Ends != core.RestrictionOf(&continued.Fact).Ends {
@@ -382,14 +387,14 @@ func (b *batch) pending(d *draft, rec *roster.Record, inForce []*rules.Held) ([]
 	for i := range rec.Waiting {
 		row := &rec.Waiting[i]
 		overtaken := newest != nil && newest.Fact.At >= row.Fact.At || slices.ContainsFunc(inForce, func(h *rules.Held) bool { return h.Fact.At > row.Fact.At })
-		if overtaken || row.List == d.list.ID || !decisions.Under(&row.Fact, d.fact.Source, d.fact.Reference) {
+		if overtaken || row.List == d.list.ID || row.List == (displaypb.ID{}) || !decisions.Under(&row.Fact, d.fact.Source, d.fact.Reference) {
 			continue
 		}
 		l, err := b.snap.List(row.List)
 		if err != nil {
 			return nil, problem.From(err)
 		}
-		if l.Withdrawn == nil && !b.h.Lists.Find(l.ID, true).Omits(rowset.Row{ID: row.Row, At: row.Fact.At}) {
+		if l.Withdrawn == nil && !Lapsed(b.req, &l) && !b.h.Lists.Find(l.ID, true).Omits(rowset.Row{ID: row.Row, At: row.Fact.At}) {
 			newest = row
 		}
 	}
@@ -407,6 +412,7 @@ func (b *batch) keep(d *draft, live, onList []*rules.Held) bool {
 	for _, h := range live {
 		if !slices.ContainsFunc(onList, func(row *rules.Held) bool { return restates(&row.Fact, h) }) {
 			again := &rules.Held{Fact: *restated(h, d.fact)}
+			leaveToRules(b.h.RuleSets, &again.Fact, h)
 			b.first, onList = append(b.first, b.h.RowOf(proposedRow(&again.Fact, d.list.ID, d.in.Division))), append(slices.Clip(onList), again)
 		}
 	}

@@ -6,11 +6,12 @@ import (
 
 	"qianma/cluster/identity"
 	"qianma/cluster/problem"
+	"qianma/display/internal/core"
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// Positive is a positive test, a person's own or a pool's.
-type Positive struct {
+// Finding is a test that is positive or doubtful, a person's own or a pool's.
+type Finding struct {
 	Person    identity.Person // the document that was swabbed
 	Tube      string
 	SampledAt int64
@@ -19,9 +20,9 @@ type Positive struct {
 // ErrTestsUnknown refuses what cannot be decided without a person's tests.
 var ErrTestsUnknown = problem.New(problem.Unavailable, "no middle store answers, so the person's tests are not known; nothing was done", "try again in a moment")
 
-// positivesOf are those under one document, as far back as the rules look or to a moment before
-// that. Where no middle store answers they are the last known ones.
-func (s *Snapshot) positivesOf(document identity.Person, since int64) (out []Positive, known bool) {
+// findingsOf are the positives under one document, or its tests with a doubtful outcome, as far back as the
+// rules look or to a moment before that. Where no middle store answers they are the last known ones.
+func (s *Snapshot) findingsOf(document identity.Person, since int64, doubt uint32) (out []Finding, known bool) {
 	tested, ok := s.Office.Source.Since(s.Context, pb.PersonID(document), min(since, s.At-s.RuleSet.Reach().Milliseconds()))
 	if !ok {
 		if tested = s.Office.Source.Get(s.Context, pb.PersonID(document), nil).Person; tested == nil {
@@ -29,27 +30,27 @@ func (s *Snapshot) positivesOf(document identity.Person, since int64) (out []Pos
 		}
 	}
 	for _, t := range tested.Tubes {
-		if t.Outcome == pb.OutcomePositive {
-			out = append(out, Positive{document, t.Tube, t.SampledAt})
+		if doubt == 0 && t.Outcome == pb.OutcomePositive || doubt != 0 && uint32(core.TestOf(&t).Outcome) == doubt {
+			out = append(out, Finding{document, t.Tube, t.SampledAt})
 		}
 	}
 	return out, true
 }
 
-// PositivesIn are a person's positives in a tube under all of their documents, the newest first: those
+// FindingsIn are those in a tube under all of a person's documents, the newest first: those
 // sampled at a moment, or for 0 at any. It fails if there is none and some tests are not known.
-func (s *Snapshot) PositivesIn(p identity.Person, tube string, sampledAt int64) (found []Positive, err error) {
+func (s *Snapshot) FindingsIn(p identity.Person, tube string, sampledAt int64, doubt uint32) (found []Finding, err error) {
 	for _, document := range s.Documents(p) {
-		all, known := s.positivesOf(document, cmp.Or(max(sampledAt, 0), s.At))
+		all, known := s.findingsOf(document, cmp.Or(max(sampledAt, 0), s.At), doubt)
 		if !known {
 			err = ErrTestsUnknown
 		}
-		found = append(found, slices.DeleteFunc(all, func(t Positive) bool { return t.Tube != tube || sampledAt != 0 && t.SampledAt != sampledAt })...)
+		found = append(found, slices.DeleteFunc(all, func(t Finding) bool { return t.Tube != tube || sampledAt != 0 && t.SampledAt != sampledAt })...)
 	}
 	if len(found) == 0 {
 		return nil, err
 	}
-	slices.SortStableFunc(found, func(a, b Positive) int { return cmp.Compare(b.SampledAt, a.SampledAt) })
+	slices.SortStableFunc(found, func(a, b Finding) int { return cmp.Compare(b.SampledAt, a.SampledAt) })
 	return found, nil
 }
 
@@ -75,7 +76,7 @@ func (s *Snapshot) Swabbed(p identity.Person, tubes ...string) (divisions []stri
 
 // foundPositive is where the positives under one document were swabbed.
 func (s *Snapshot) foundPositive(document identity.Person) []string {
-	positives, _ := s.positivesOf(document, s.At)
+	positives, _ := s.findingsOf(document, s.At, 0)
 	tubes := make([]string, len(positives))
 	for i, t := range positives {
 		tubes[i] = t.Tube

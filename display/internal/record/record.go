@@ -157,8 +157,9 @@ func (r *Record) addTestsAndDoses(snap *office.Snapshot, p identity.Person, docu
 		if t.Conflict {
 			test.Outcome = "conflict"
 		}
-		test.Discharged = t.Outcome == pb.OutcomePositive &&
-			slices.ContainsFunc(documents, func(d identity.Person) bool { return snap.StateOf(d).Discharged(t.Tube, t.SampledAt) })
+		doubt, found := core.Finding(core.TestOf(&t).Outcome)
+		test.Discharged = found &&
+			slices.ContainsFunc(documents, func(d identity.Person) bool { return snap.StateOf(d).DischargedOf(t.Tube, t.SampledAt, doubt) })
 		r.add(t.SampledAt, p, Entry{Kind: "test", Test: test})
 	}
 	for _, d := range got.Doses.Doses {

@@ -69,7 +69,7 @@ var table = map[string]words{
 	CodeStillRestricted:    {"it is in force, and something else still restricts the person", "GET /v1/record shows what does, and whose it is"},
 	CodeColourUnknown:      {"it is in force; the person's colour is not known, because their tests or restrictions cannot be read now", "look at GET /v1/record before telling them that they are free"},
 
-	CodeListClosed:    {"the list takes no more rows: it is approved or withdrawn", "open its next edition with POST /v1/lists, under the same reference"},
+	CodeListClosed:    {"the list takes no more rows: it is approved or withdrawn, or has waited for seven days", "open its next edition with POST /v1/lists, under the same reference"},
 	CodeTerritory:     {"the person lives outside the territory of the list", "hand the row to the division where the person lives"},
 	CodeChanged:       {"the person is under this reference already, and this row changes it", "once the list is approved this row replaces the earlier ones, also where it is milder; if those are to hold too, send the whole file again"},
 	CodeAlready:       {"the person is restricted as gravely for another reason already", "nothing needs to be done: each reason ends by itself"},

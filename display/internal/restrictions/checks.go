@@ -65,10 +65,14 @@ func FindRepeat(snap *office.Snapshot, in *Input, f *displaypb.Restricted) (same
 		return nil, nil
 	}
 	s := snap.StateOf(identity.Person(f.Person))
+	speakers := s.Speakers(f.Source, f.Reference, snap.At)
 	if s.Closed(f.Source, f.Reference, f.Level) {
-		return nil, rest.Explain(rest.CodeReferenceClosed)
+		spared := slices.ContainsFunc(speakers, func(h *rules.Held) bool { return decisions.SameEvent(f, false, &h.Fact) })
+		if !spared || s.Ends(&rules.Held{Fact: *f}) {
+			return nil, rest.Explain(rest.CodeReferenceClosed)
+		}
 	}
-	for _, h := range s.Speakers(f.Source, f.Reference, snap.At) {
+	for _, h := range speakers {
 		if Repeats(in, f, &h.Fact) {
 			return &h.Fact, nil
 		}

@@ -54,7 +54,7 @@ func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
 		Person: displaypb.Person(person), Tube: in.Tube, SampledAt: rest.TimeOr(in.SampledAt, 0), Evidence: in.Evidence,
 		Operator: in.Operator, Approver: in.Approver, Source: in.Source, At: rest.TimeOr(in.At, req.At),
 	}
-	found, err := req.PositivesIn(person, in.Tube, f.SampledAt)
+	found, err := req.FindingsIn(person, in.Tube, f.SampledAt, 0)
 	switch {
 	case len(found) > 0: // under the document that was swabbed, so that it outlasts a parting
 		f.Person, f.SampledAt = displaypb.Person(found[0].Person), found[0].SampledAt
@@ -71,13 +71,13 @@ func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
 	return req.SubmitOne(row)
 }
 
-// Recheck is an office.Check: what is discharged is still a positive. Otherwise the discharge would
+// Recheck is an office.Check: what is discharged still has its outcome. Otherwise the discharge would
 // lie in wait for a later result.
 func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 	for _, fact := range facts {
 		if f, ok := fact.(*displaypb.Discharged); ok {
-			if found, err := snap.PositivesIn(identity.Person(f.Person), f.Tube, f.SampledAt); len(found) == 0 {
-				return cmp.Or(err, office.Outdated("the positive result has been corrected, withdrawn or given to somebody else"))
+			if found, err := snap.FindingsIn(identity.Person(f.Person), f.Tube, f.SampledAt, f.Doubt); len(found) == 0 {
+				return cmp.Or(err, office.Outdated("the result has been corrected, withdrawn or given to somebody else"))
 			}
 		}
 	}

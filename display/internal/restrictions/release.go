@@ -40,6 +40,9 @@ func ReleaseRow(snap *office.Snapshot, in *Release, p identity.Person, named []d
 
 func releaseOf(snap *office.Snapshot, f *displaypb.Released, spared ...displaypb.ID) office.Row {
 	here := closeReferences(snap, f, spared)
+	if f.Approver == kinds.Awaited && marksKnown(snap, f.Person) {
+		f.ProposedAt = snap.At
+	}
 	slices.SortFunc(f.Restrictions, func(a, b displaypb.ID) int { return bytes.Compare(a[:], b[:]) })
 	one := snap.Office.RowOf(f)
 	one.AllKnown = here

@@ -34,11 +34,25 @@ func restrictRow(req *office.Request, in *Input) office.Row {
 	if bad != nil {
 		return office.Refused(bad)
 	}
+	if o := req.Options; o.HasKey && req.Visit.Enforced() && f.Reference == "" && in.At.IsZero() && marksKnown(req.Snapshot, f.Person) {
+		said := *f // without the times that this carrier has chosen
+		said.At, said.From, said.Until = 0, rest.TimeOr(in.From, 0), rest.TimeOr(in.Until, 0)
+		f.Request = displaypb.IDOf(displaypb.Append(slices.Concat(o.Key[:], o.Body[:]), &said))
+	}
 	row := Impose(req.Snapshot, in, f, person, flags)
 	if row.Problem == nil && req.Visit.ByRule() {
-		row.Problem = checkRuleService(req.Snapshot, in, &row)
+		if row.Problem = checkRuleService(req.Snapshot, in, &row); f.Until <= req.At {
+			row.Doubt = rest.CodeOutsidePeriod
+		}
 	}
 	return row
+}
+
+// versionMarks is the version of the rules from which facts have Request and ProposedAt.
+const versionMarks = 6
+
+func marksKnown(snap *office.Snapshot, p displaypb.Person) bool {
+	return snap.Office.Version(snap.Office.ShardOf(identity.Person(p))) >= versionMarks
 }
 
 // Impose is the row of a restriction: the one that is held already, where this one

@@ -31,8 +31,8 @@ type Filter struct {
 func (f *Filter) fits(t traits) bool {
 	return (f.Source == "" || decisions.Office(t.source) == decisions.Office(f.Source)) && (f.Reference == "" || t.reference == f.Reference) &&
 		(f.Cause == 0 || t.cause == f.Cause) && (f.Level == 0 || t.level == f.Level) &&
-		(f.Division == "" || colour.Within(t.home, f.Division)) && (f.Under == "" || access.Above(f.Under, t.source)) &&
-		(f.Office == "" || access.Above(f.Office, t.source) || access.Above(f.Office, t.home))
+		(f.Division == "" || t.home == anywhere || colour.Within(t.home, f.Division)) && (f.Under == "" || access.Above(f.Under, t.source)) &&
+		(f.Office == "" || t.home == anywhere || access.Above(f.Office, t.source) || access.Above(f.Office, t.home))
 }
 
 // Found is somebody whom a filter fits. It is valid during the call that it is given to.
@@ -68,7 +68,7 @@ func (r *Roster) Find(ctx context.Context, f Filter, after identity.Person, limi
 			if !rec.Restricts(h, now) || list != nil && !list.has(rec, h) {
 				continue
 			}
-			if t := traitsOf(rec.Reader, &rec.State, h); f.fits(t) {
+			if t := traitsOf(h, Home(r.core, rec.Reader, &rec.State, h)); f.fits(t) {
 				one.Home, one.Fitting = cmp.Or(one.Home, t.home), append(one.Fitting, *h)
 			}
 		}

@@ -195,7 +195,10 @@ func (r *Roster) entriesOf(v machine.Reader, p identity.Person, s *rules.State) 
 		if h.Fact.Until <= now || h.ReleasedAt != 0 {
 			continue
 		}
-		t := traitsOf(v, s, &h)
+		t := traitsOf(&h, anywhere) // the application of a joined document changes unseen
+		if len(s.Joins) == 0 {
+			t.home = Home(r.core, v, s, &h)
+		}
 		i := slices.IndexFunc(out, func(e entry) bool { other := e.traits.Value(); other.list = t.list; return other == t })
 		if i < 0 {
 			out = append(out, entry{p, h.Fact.Until, unique.Make(t)})
@@ -209,8 +212,11 @@ func (r *Roster) entriesOf(v machine.Reader, p identity.Person, s *rules.State) 
 	return out
 }
 
-func traitsOf(v machine.Reader, s *rules.State, h *rules.Held) traits {
-	return traits{h.Fact.Source, h.Fact.Reference, Home(v, s, h), h.Fact.Cause, h.Fact.Level, h.List}
+// anywhere is a home that fits every filter.
+const anywhere = "*"
+
+func traitsOf(h *rules.Held, home string) traits {
+	return traits{h.Fact.Source, h.Fact.Reference, home, h.Fact.Cause, h.Fact.Level, h.List}
 }
 
 // replace gives people new entries, and drops those beside them that have run out. Only the job

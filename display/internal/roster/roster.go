@@ -132,26 +132,37 @@ func (r *Roster) Tests(ctx context.Context, people []identity.Person) []Tested {
 
 // Home is the division that follows a restricted person up: where the row of the list says that
 // they live, else where they lived when it began (core.Began), else the office that imposed it.
-func Home(r machine.Reader, s *rules.State, h *rules.Held) string {
+func Home(c *core.Core, r machine.Reader, s *rules.State, h *rules.Held) string {
 	if h.List != (displaypb.ID{}) {
 		if division := rules.RowDivision(r, h); division != "" {
 			return division
 		}
 	}
-	return HomeAt(r, h.Fact.Person, core.Began(s, h), h.Fact.Source)
+	return HomeAt(c, r, s, h.Fact.Person, core.Began(s, h), h.Fact.Source)
 }
 
 // HomeAt is where a person lived at a moment by their application, else a division of the province.
 // The first application after that can only narrow it, so nobody leaves a worklist by applying again.
-func HomeAt(r machine.Reader, p displaypb.Person, at int64, home string) string {
+// Joined documents are asked where the own one had none by then.
+func HomeAt(c *core.Core, r machine.Reader, s *rules.State, p displaypb.Person, at int64, home string) string {
 	var before, after string
-	rules.EachApplication(r, p, func(c *displaypb.CitizenApplied, _ displaypb.ID) {
-		if c.At <= at {
-			before = c.Division
-		} else {
-			after = cmp.Or(after, c.Division)
+	read := func(r machine.Reader, p displaypb.Person) {
+		rules.EachApplication(r, p, func(c *displaypb.CitizenApplied, _ displaypb.ID) {
+			if c.At <= at {
+				before = c.Division
+			} else {
+				after = cmp.Or(after, c.Division)
+			}
+		})
+	}
+	if read(r, p); before == "" && len(s.Joins) > 0 {
+		for _, other := range c.Joined(identity.Person(p), s, core.Basis{}).Persons {
+			_ = c.ReadLocal(c.ShardOf(other), func(r machine.Reader) { read(r, displaypb.Person(other)) }) // what cannot be read says nothing
+			if before != "" {
+				break
+			}
 		}
-	})
+	}
 	if SameProvince(before, home) {
 		home = before
 	}

@@ -85,6 +85,7 @@ const (
 	KindTest     = "test"     // somebody whom tests free has missed one
 	KindEnding   = "ending"   // what restricts somebody ends within a day
 	KindHandover = "handover" // another county has restricted somebody who lives here
+	KindSpared   = "spared"   // a release has left a new event under its reference in force
 	KindPositive = "positive" // somebody's own tube is positive
 	KindPool     = "pool"     // somebody in a positive pool has to be tested alone
 	KindConflict = "conflict" // a proposal was approved at one carrier and withdrawn at the other, or something has missed a list

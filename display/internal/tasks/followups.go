@@ -86,5 +86,5 @@ func (*followUps) Find(snap *office.Snapshot, t *rules.Task) (*Task, error) {
 		return nil, nil
 	}
 	details := &Details{Source: h.Fact.Source, Reference: h.Fact.Reference, Reason: h.Fact.Cause.String()}
-	return &Task{About: About(s, h), Person: t.Person, Division: roster.Home(v, s, h), Details: details}, nil
+	return &Task{About: About(s, h), Person: t.Person, Division: roster.Home(snap.Office.Core, v, s, h), Details: details}, nil
 }

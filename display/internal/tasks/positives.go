@@ -197,7 +197,7 @@ func (p *positives) taskOf(snap *office.Snapshot, s *pb.Swab, e *code.Evaluation
 			swabbed = listed
 		}
 	}
-	c.Division = roster.HomeAt(v, person, s.SampledAt, swabbed)
+	c.Division = roster.HomeAt(p.Core, v, snap.StateOf(identity.Person(person)), person, s.SampledAt, swabbed)
 	c.Due = c.Since + callWithin.Milliseconds()
 	c.stand(t)
 	return c, nil

@@ -105,7 +105,7 @@ func (h *Handler) showToday(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	out := Today{Division: q.division, Counts: work.kinds, Tasks: work.Tasks, Next: work.Next, PositivesUnknown: work.PositivesUnknown}
-	if out.Lists, out.ListsWaiting, err = h.lists.Waiting(r.Context(), q.division, todayRows); err != nil {
+	if out.Lists, out.ListsWaiting, err = h.lists.Waiting(r.Context(), web.Visit(r), q.division, todayRows); err != nil {
 		return err
 	}
 	return web.WriteJSON(w, http.StatusOK, &out)

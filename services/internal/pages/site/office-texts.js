@@ -57,7 +57,7 @@ Object.assign(TEXTS.zh, {
   isPerson: "确认是此人", giveBack: "退回",
   taskKinds: {
     positive: "核酸阳性", pool: "混管阳性", help: "居民求助", lead: "凭电话找人", handover: "外区县转来",
-    test: "应检未检", ending: "一天内到期", conflict: "审批冲突待核查",
+    spared: "解除后仍有新的管控", test: "应检未检", ending: "一天内到期", conflict: "审批冲突待核查",
   },
   needs: {
     medicine: "需要药品", food: "需要食物", care: "需要照护",
@@ -280,7 +280,7 @@ Object.assign(TEXTS.en, {
   isPerson: "It is this person", giveBack: "Returned",
   taskKinds: {
     positive: "Tested positive", pool: "Positive pool", help: "Request for help", lead: "Find by telephone", handover: "Restricted by another county",
-    test: "Missed a test", ending: "Ends within a day", conflict: "Decisions disagree",
+    spared: "Released, and restricted anew", test: "Missed a test", ending: "Ends within a day", conflict: "Decisions disagree",
   },
   needs: {
     medicine: "Needs medicine", food: "Needs food", care: "Needs care",

@@ -1,0 +1,34 @@
+package core
+
+import (
+	"time"
+
+	"qianma/display/colour"
+	pb "qianma/middle-store/middlestorepb"
+)
+
+// skew is how far the clocks of a booth and a lab may be apart: a result
+// tested earlier than that before the swab cannot be about it.
+const skew = int64(time.Hour / time.Millisecond)
+
+// TestOf is a tube as package colour takes it.
+func TestOf(t *pb.Tube) colour.Test {
+	out := colour.Test{Single: t.Pool == 1, Pool: t.Pool, Sampled: t.SampledAt, Received: t.ReceivedAt, Reported: t.ReportedAt}
+	switch {
+	case t.Conflict || t.Outcome != pb.OutcomePending && t.TestedAt != 0 && t.TestedAt < t.SampledAt-skew:
+		out.Outcome = colour.OutcomeConflict
+	case t.Outcome <= pb.OutcomeInvalid:
+		out.Outcome = colour.Outcome(t.Outcome)
+	default: // an outcome of a newer build: nothing that proves anything
+		out.Outcome = colour.OutcomeInconclusive
+	}
+	return out
+}
+
+// Finding reports whether an outcome can colour a code, and how appeals and discharges number it.
+func Finding(o colour.Outcome) (doubt uint32, found bool) {
+	if o == colour.OutcomeInconclusive || o == colour.OutcomeConflict {
+		return uint32(o), true
+	}
+	return 0, o == colour.OutcomePositive
+}

@@ -1,0 +1,86 @@
+// Package stored makes the ids, keys and flags under which package rules keeps facts. What it
+// returns lies in replicas, and never changes. It knows no state.
+package stored
+
+import (
+	"bytes"
+	"encoding/binary"
+
+	"qianma/display/displaypb"
+)
+
+// JoinID is what a join is kept under. One that both carriers approved is one join.
+func JoinID(f displaypb.Joined, fact displaypb.ID) displaypb.ID {
+	if !f.Owned {
+		return fact
+	}
+	f.Approver = ""
+	return displaypb.IDOf(displaypb.Append(nil, &f))
+}
+
+// TestID is what a discharge is kept under. That of a doubtful outcome reaches no other outcome of the test.
+func TestID(tube string, sampledAt int64, doubt uint32) displaypb.ID {
+	id := displaypb.TestID(tube, sampledAt)
+	id[0] ^= byte(doubt)
+	return id
+}
+
+// Flags of a declaration as the record keeps it.
+const (
+	FlagSymptoms = 1
+	FlagContact  = 2
+	FlagApart    = 4
+)
+
+// DeclaredFlags is what a declaration says.
+func DeclaredFlags(f *displaypb.Declared) (flags byte) {
+	if f.Symptoms != 0 || f.Temperature >= displaypb.FeverFrom {
+		flags |= FlagSymptoms
+	}
+	if f.Contact {
+		flags |= FlagContact
+	}
+	if f.Apart {
+		flags |= FlagApart
+	}
+	return flags
+}
+
+// DecodeRestricted reads a fact that has to be a restriction.
+func DecodeRestricted(fact []byte) (*displaypb.Restricted, bool) {
+	f, err := displaypb.Decode(fact)
+	if err != nil {
+		return nil, false
+	}
+	r, ok := f.(*displaypb.Restricted)
+	return r, ok
+}
+
+// OrderedKey sorts by time, then by id.
+func OrderedKey(at int64, id displaypb.ID) []byte {
+	return append(binary.BigEndian.AppendUint64(make([]byte, 0, 24), uint64(at)), id[:]...)
+}
+
+// After is the first key that does not begin with the prefix.
+func After(prefix []byte) []byte {
+	end := append([]byte(nil), prefix...)
+	for i := len(end) - 1; i >= 0; i-- {
+		if end[i]++; end[i] != 0 {
+			return end[:i+1]
+		}
+	}
+	return nil
+}
+
+// Ascending reports whether ids are one to most, in order, each once.
+func Ascending(named []displaypb.ID, most int) bool {
+	for i := 1; i < len(named); i++ {
+		if bytes.Compare(named[i-1][:], named[i][:]) >= 0 {
+			return false
+		}
+	}
+	return len(named) > 0 && len(named) <= most
+}
+
+// Ordered reports whether two documents stand as a join has them.
+func Ordered(a, b displaypb.Person) bool { return bytes.Compare(a[:], b[:]) < 0 }
