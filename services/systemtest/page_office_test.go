@@ -166,6 +166,8 @@ func (o officePage) pasteList(first, second document) {
 	o.holds("a table's lines are all accounted for", fates+` === "2 resident,3 lead,4 named"`)
 	paste(newResident().number + "\nH12345678\n护照 KOR M12345678\nE12345678\n13985550123")
 	o.holds("other documents are taken", fates+` === "1 resident,2 hk_macau_permit,3 passport,4 named,5 lead"`)
+	o.holds("and named with the kind that they were read as", `[word("documentKinds", "hk_macau_permit"), word("documentKinds", "passport") + " · KOR"]
+		.every((kind) => $("odd").textContent.includes(kind) && $("taken").textContent.includes(kind))`)
 	loose := "李四 " + first.number + "\n2、" + second.number + " 13985550123\n5.20103E+17\n" + first.number + "、" + second.number + "\n" + newResident().number + " 已排除"
 	paste(loose)
 	o.holds("loose lines are all accounted for", fates+` === "1 resident,2 resident,3 named,4 named,5 named" && $("odd").querySelectorAll("tbody tr").length === 3`)
@@ -193,14 +195,20 @@ func (o officePage) readLooseLines() {
 		"张三 110101199003070855 李四 台胞证 12345678":     "several",
 		"张三 110101199003070855 李四":                  "110101199003070855 more",
 		"张三 13985550123 李四 13985550124":             "several",
-		"张三 13985550123/13985550124":                "13985550123",
+		"张三 13985550123/13985550124":                "13985550123 more",
+		"13985550123、13985550124":                   "several",
+		"110101199003070855 次密接":                    "110101199003070855 more",
+		"Kim Min Jun KOR M12345678":                 "KOR M12345678",
+		"KIM MIN JUN KOR M12345678":                 "country",
+		"LEE SOOJIN M12345678":                      "country",
+		"CHAN TAI MAN 回乡证 H12345678":                "H12345678",
 		"张三 1101011990030708551 13985550123":        "unclear",
 		"张三 110101 1990 0307 0855 13985550123":      "110101199003070855 13985550123",
 		"张三 110 101 199 003 070 855 13985550123":    "13985550123 more",
 		"王五 85551234":                               "unclear",
 		"王五 台胞证 85551234 20220301":                  "85551234",
 	} {
-		script := fmt.Sprintf(`{ const p = readLine(%q, 0); p.fault || [p.number, p.phone, p.more && "more"].filter(Boolean).join(" ") }`, line)
+		script := fmt.Sprintf(`{ const p = readLine(%q, 0); p.fault || [p.country, p.number, p.phone, p.more && "more"].filter(Boolean).join(" ") }`, line)
 		if got := eval[string](o.browser, script); got != want {
 			o.t.Errorf("%s is read as %q, want %q", line, got, want)
 		}

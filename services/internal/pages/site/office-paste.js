@@ -3,6 +3,7 @@
 "use strict";
 
 const RULED_OUT = /已(排除|解除|作废|删除|撤销)|(^|[\s,;(])(排除|解除(隔离|观察)?|作废|非密接|excluded|released|void)($|[\s,;)])/i;
+const VERDICT = /密接|密切|伴随|入境|风险|确诊|感染|阳性|[红橙黄绿]码/; // no name has these
 const COLUMN_NAME = /(姓名|号码?|身份证|电话|手机|原因|类型|级别|日期|时间|备注|name|number|document|phone|reason)$/i;
 
 // joined has the numbers of a line without the blanks and hyphens that people write them with.
@@ -11,7 +12,8 @@ const joined = (text) => text.normalize("NFKC").replace(/['"‘’“”\u200b-\
   .replace(/(?:\+86[ -]?|\b)(1[3-9]\d)[ -]?(\d{4})[ -]?(\d{4})\b/g, " $1$2$3");
 
 // readLine finds the one person of a loose line. fault says why the line is not taken; more, that
-// it has words beside a name. Eight digits may be a landline, so a Taiwan permit has to be called one.
+// it has words or telephones beside one name and one telephone. Eight digits may be a landline, so a Taiwan
+// permit has to be called one. Three capitals among others may be part of a name, so they are no country.
 function readLine(text, i) {
   const plain = joined(text);
   const cells = plain.split(/[\t,;]/).map((c) => c.replace(/\s/g, "")), parts = plain.split(/[\s,;:、。|()/]+|([\u4e00-\u9fff·]+)/).filter(Boolean);
@@ -20,11 +22,13 @@ function readLine(text, i) {
   const permits = /台胞|台湾|taiwan/i.test(plain) ? all(/^\d{8}(\d\d)?$/).filter((n) => !isDay(n)) : [];
   const numbers = all(/^(\d{14}|\d{14,17}[\dXx]|[A-Za-z]{1,3}\d{6,16})$/).concat(permits), number = numbers[0] || "";
   const words = all(/^[\u4e00-\u9fff·]{2,20}$/).filter((w) => !/护照|证|电话|手机/.test(w));
-  const country = /^[A-Z]/.test(number) && parts.find((p) => /^[A-Z]{3}$/.test(p)) || "";
-  const kind = country || /护照|passport/i.test(plain) ? "passport" : kindOf("resident", number);
+  const names = words.filter((w) => !VERDICT.test(w));
+  const capitals = /^[A-Z]/.test(number) && !/通行证|回乡证|permit/i.test(plain) ? parts.filter((p) => /^(?!PASSPORT$)[A-Z]{2,}$/.test(p)) : [];
+  const codes = capitals.filter((p) => p.length === 3), country = capitals.length === 1 && codes[0] || "";
+  const kind = codes.length || /护照|passport/i.test(plain) ? "passport" : kindOf("resident", number);
   const faults = {
     out: RULED_OUT.test(plain),
-    several: numbers.length > 1 || (!number && phones.length > 1 && words.length > 1),
+    several: numbers.length > 1 || (!number && phones.length > 1 && names.length !== 1),
     rounded: !number && /\dE\+\d/i.test(plain),
     unclear: !number && (plain.match(/\d{8,}/g) || []).some((n) => !isDay(n) && !phones.includes(n)),
     none: !number && !phones.length,
@@ -33,17 +37,21 @@ function readLine(text, i) {
   const fault = Object.keys(faults).find((name) => faults[name]) || "";
   // A document's worth of digits beside those that were read is named, however it is grouped.
   const digits = (text) => text.replace(/\D/g, "").length;
-  const more = words.length > 1 || digits(plain) - digits(number + phones.join("")) >= 15;
-  return { line: i + 1, fault, kind, number, country, phone: phones[0] || "", name: words[0] || "", more: !fault && more };
+  const more = words.length > Math.min(names.length, 1) || phones.length > 1 || digits(plain) - digits(number + phones.join("")) >= 15;
+  return { line: i + 1, fault, kind, number, country, phone: phones[0] || "", name: names[0] || "", more: !fault && more };
 }
 
-// readLoose answers for every line that is not blank, as the province's reader does for a table.
+const documentWords = (d) => dotted(d.kind !== "resident" && word("documentKinds", d.kind), d.country, d.number);
+
+// readLoose answers for every line that is not blank, as the province's reader does for a table. Any kind
+// of document but a resident's card is a guess, and is named: a Korean passport looks like a Macau permit.
 async function readLoose(lines, readTable) {
   const found = lines.map((text, i) => text.trim() && readLine(text, i)).filter(Boolean), people = found.filter((p) => !p.fault && p.number);
   const sorted = ["document_kind\tdocument_number\tdocument_country\tname\tphone"].concat(people.map((p) =>
     [p.kind, p.number, p.country, p.name, p.phone].join("\t")));
   const read = people.length ? (await readTable(sorted.join("\n") + "\n")).rows : [];
-  const about = (p, r) => Object.assign(r, { line: p.line, said: !r.code && word("lineFaults", p.fault || (p.more && "more")) });
+  const guessed = (r) => r.row && r.row.document.kind !== "resident" && ui.t("readAs", documentWords(r.row.document));
+  const about = (p, r) => Object.assign(r, { line: p.line, said: !r.code && dotted(word("lineFaults", p.fault || (p.more && "more")), guessed(r)) });
   const others = found.filter((p) => p.fault || !p.number).map((p) => about(p, p.fault ? {} : { lead: { name: p.name, phone: p.phone } }));
   return { columns: [], notes: [], rows: read.map((r) => about(people[r.line - 2], r)).concat(others) };
 }

@@ -110,10 +110,11 @@ Object.assign(TEXTS.zh, {
   approvedBefore: "这份名单此前已批准，没有新的行。",
   seeList: "查看名单", lineColumn: "位置", lineOf: (n) => `第 ${n} 行`, linesToCheck: "请核对这些行", linesTaken: "将要提交的人",
   notTaken: "不能收", takenAnyway: "照常提交", byTheRules: "按规则", columnsIgnored: (names) => `没有使用这些列：${names}`,
+  readAs: (document) => `读作“${document}”，请核对证件类型；护照请写成 KOR M12345678`,
   lineFaults: {
     none: "没有完整的证件号码或手机号", several: "有不止一个人：每行只写一人",
-    unclear: "认不出这串数字：请核对证件号码；是台胞证的，请写上“台胞证”", more: "另有文字没有读：只按一个人、上面选的原因处理，请核对",
-    rounded: "表格把号码变成了科学计数法：请重新输入", country: "护照请加上签发国代码，如 KOR M12345678",
+    unclear: "认不出这串数字：请核对证件号码；是台胞证的，请写上“台胞证”", more: "另有文字或电话没有读：只按一个人、上面选的原因处理，请核对",
+    rounded: "表格把号码变成了科学计数法：请重新输入", country: "护照请写签发国代码和号码，不写英文姓名，如 KOR M12345678；通行证请注明",
     out: "注明已排除或解除：仍需管控的，请删去这几个字", remark: "当作标题、合计或说明：是人员的，请补上证件号码",
   },
   listStates: {
@@ -333,11 +334,12 @@ Object.assign(TEXTS.en, {
   approvedBefore: "This list was approved before, and no row is new. ",
   seeList: "See the list", lineColumn: "Where", lineOf: (n) => `Line ${n}`, linesToCheck: "Check these lines", linesTaken: "Who will be sent",
   notTaken: "Not taken", takenAnyway: "Taken", byTheRules: "By the rules", columnsIgnored: (names) => `These columns are ignored (${names})`,
+  readAs: (document) => `was read as ${document}. Check the kind of document. Write a passport as in KOR M12345678`,
   lineFaults: {
     none: "has neither a whole document number nor a mobile number", several: "has several people. Write one person a line",
     unclear: "has digits that are no known number. Check them; for a Taiwan permit add the word Taiwan",
-    more: "has more words, which are not read. It counts as one person with the reason chosen above",
-    rounded: "has a number that a spreadsheet has rounded. Type it again", country: "a passport needs its country as in KOR M12345678",
+    more: "has more words or telephones, which are not read. It counts as one person with the reason chosen above",
+    rounded: "has a number that a spreadsheet has rounded. Type it again", country: "a passport needs its country and no name in capitals, as in KOR M12345678. For a permit add that word",
     out: "is marked as ruled out or released. Delete those words to restrict the person",
     remark: "was read as a title or a total or a remark. If it is a person, add the number",
   },

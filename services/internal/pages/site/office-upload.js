@@ -53,7 +53,7 @@ function showEntries(entries, notes) {
       column("", "reasonWhy", (e) => e.said)],
   })]);
   ui.put($("taken"), taken.length > 0 && [ui.el("h3", {}, ui.t("linesTaken")), ui.table({ caption: ui.t("linesTaken"), rows: taken, size: 20, columns: [
-    place, column("", "who", (e) => person(e).name), column("", "documentNumber", (e) => (person(e).document || {}).number),
+    place, column("", "who", (e) => person(e).name), column("", "documentNumber", (e) => documentWords(person(e).document || {})),
     column("", "telephone", (e) => person(e).phone),
     column("", "cause", (e) => e.row ? [levelTag(e.row.level), " ", reasonWord(e.row.reason)] : word("taskKinds", "lead")),
     column("", "ends", (e) => e.row && (e.row.until ? ui.time(e.row.until) : ui.t("byTheRules"))),
