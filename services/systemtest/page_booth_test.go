@@ -168,8 +168,22 @@ func (b *browser) boothShift(w *world) {
 	do(`await take("BOOTH-HALF"); await take(%q); nav.go("tubes")`, newResident().number)
 	b.holds("the page says why a half-full tube stays out of the box", `!toPack().includes(tube) && $("packing").textContent.includes("BOOTH-HALF")`)
 	b.press(`#day [aria-label$="BOOTH-HALF"]`)
-	do(`$("box").value = "BOOTH-BOX-2"; $("packSend").click()`)
+	do(`document.querySelector('#day [aria-label$="BOOTH-HALF"]').focus()`)
+	b.handScan("BOOTH-0099")
+	b.holds("the next tube's label is no box", `$("pack").textContent.includes(ui.t("boxLikeTube")) && !tube.sealed`)
+	b.handScan("BOOTH-BOX-2")
 	b.holds("ticked, it goes into the box", `!tube && tubeOf("BOOTH-HALF").box === "BOOTH-BOX-2" && `+arrived)
+
+	// A row whose first try got no answer cannot be told from its own repeat; so the answer is the test's.
+	do(`nav.go("swabs"); await take("BOOTH-TWICE"); await take(%q)`, w.person(late))
+	b.holds("a person is in a tube by code", arrived)
+	do(`const real = ask;
+		ask = (path, o) => path !== "/v1/registrations" ? real(path, o) :
+			(ask = real, Promise.resolve(new Response(JSON.stringify({ duplicate: 1, rows: [], receipt: { level: "replicated" } }))));
+		await take(%q)`, late.number)
+	b.holds("the same person's card is named", `$("faults").textContent.includes(ui.t("inTubeAlready"))`)
+	b.holds("and undoing it voids nothing", `inTurn(undo).then(() => tube.people.length === 1 && queue.entries.every((e) => e.body.tube !== tube.code || e.id === tube.people[0].id))`)
+	do(`$("next").click()`)
 
 	b.boothOutages(w)
 

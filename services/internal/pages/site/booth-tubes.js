@@ -73,17 +73,26 @@ async function refreshTubes() {
   show();
 }
 
+let doubtedBox = ""; // a label that looks like a tube's is a box's when it comes twice
+
+function boxFault(box) {
+  const again = doubtedBox === box;
+  doubtedBox = box;
+  if (!box) return "boxCode";
+  if (endsInPerson(box)) return "boxIsPerson";
+  if (tubeOf(box)) return "boxIsTube";
+  if (!again && allTubes().some((t) => formOf(t.code) === formOf(box))) return "boxLikeTube";
+  return toPack().length ? "" : "nothingToPack";
+}
+
 ui.act($("pack"), async () => {
-  const box = $("box").value.trim(), tubes = toPack();
-  if (!box || !tubes.length) return { tone: "bad", text: ui.t(box ? "nothingToPack" : "boxCode") };
-  if (endsInPerson(box)) {
-    $("box").value = "";
+  const box = $("box").value.trim(), tubes = toPack(), fault = boxFault(box);
+  $("box").value = ""; // or the next scan is added to it
+  if (fault) {
     signal("bad");
-    return { tone: "bad", text: ui.t("boxIsPerson") };
+    return { tone: "bad", text: ui.t(fault) };
   }
-  if (tubeOf(box)) return { tone: "bad", text: ui.t("boxIsTube") };
   await inTurn(() => packTubes(tubes, box));
-  $("box").value = "";
   ticks.clear();
   show();
   return ui.t("packed", box, tubes.length);
@@ -129,6 +138,11 @@ async function resend(e) {
   keepShift();
 }
 
+function entryFault(e) {
+  if (e.code === "not_approved") return ui.t("notApproved", e.text);
+  return e.code === "in_tube_already" ? ui.t("inTubeAlready") : faultOf({ code: e.code, message: e.text });
+}
+
 function showAttention() {
   const entries = queue.entries.filter(needsAttention);
   $("refused").hidden = !entries.length;
@@ -137,7 +151,7 @@ function showAttention() {
     const codes = e.body.tubes && e.rejected ? e.rejected.map((i) => e.body.tubes[i]) : tubesOfEntry(e);
     const title = [ui.t("entryKinds." + e.path.split("/")[2]), e.body.box].concat(codes, e.note && "…" + e.note).filter(Boolean).join(" ");
     return ui.el("li", {}, ui.el("strong", {}, title), " ", refused && ui.tag("bad", ui.t("delivery.refused")),
-      ui.el("div", {}, e.code === "not_approved" ? ui.t("notApproved", e.text) : faultOf({ code: e.code, message: e.text })),
+      ui.el("div", {}, entryFault(e)),
       refused && e.mayBeHeld && ui.el("div", {}, ui.t("mayBeHeld")),
       ui.el("div", { class: "actions" }, p && !(refused && e.before) && press("mendRow", () => beginMending(t, p)), refused && press("resend", () => resend(e)),
         press(refused ? "dropRow" : "understood", () => dismiss(e))));

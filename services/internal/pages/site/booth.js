@@ -194,7 +194,7 @@ $("take").onsubmit = (event) => {
   $("text").focus();
   take(text);
 };
-catchScans("text");
+catchScans("text", "box");
 $("takeOver").onclick = () => location.reload();
 $("kind").onchange = () => { $("countryline").hidden = $("kind").value !== "passport"; };
 $("pool").value = store.get("pool") || $("pool").value;

@@ -182,9 +182,10 @@ addEventListener("click", (event) => {
   event.stopPropagation();
 }, true);
 
-// catchScans gives a field the keys that are typed outside all fields: a hand scanner types wherever the last tap was.
-const catchScans = (id) => addEventListener("keydown", (event) => {
-  if (/^\S$/.test(event.key) && !event.ctrlKey && !event.metaKey && !document.activeElement.matches("input, textarea")) $(id).focus();
+// catchScans gives the field that is shown the keys that are typed outside all fields: a hand scanner types wherever the last tap was.
+const catchScans = (...ids) => addEventListener("keydown", (event) => {
+  if (!/^\S$/.test(event.key) || event.ctrlKey || event.metaKey || document.activeElement.matches("input:not([type=checkbox]), textarea")) return;
+  for (const id of ids) $(id).focus();
 });
 
 const $ = (id) => document.getElementById(id);

@@ -118,7 +118,10 @@ const queue = {
       const carrier = (door && door.carrier) || "", odd = answer.rows[0];
       if (odd) Object.assign(entry, { code: odd.code, text: odd.message, proposal: (odd.details || {}).proposal });
       entry.rejected = answer.rows.filter((r) => r.status === "rejected").map((r) => r.row);
-      if (answer.rejected) queue.refuse(entry, repeat || response.unsure);
+      // A first try that is a duplicate has met another row of its person, as by code and by card. Undoing it must not void that one.
+      const twice = entry.path === "/v1/registrations" && answer.duplicate && !repeat && !response.unsure;
+      if (twice) queue.refuse(Object.assign(entry, { code: "in_tube_already" }), false);
+      else if (answer.rejected) queue.refuse(entry, repeat || response.unsure);
       else if ((answer.receipt || {}).level === "replicated" || (entry.carrier && carrier && carrier !== entry.carrier)) entry.state = "both";
       else entry.state = "safe";
       entry.carrier = entry.carrier || carrier;

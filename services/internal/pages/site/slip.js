@@ -19,6 +19,7 @@ function buildSlipPart(parent) {
     ask(path, { body: Object.assign({ document }, more), limit: 8000 }).then((r) => r.json()).then((answer) => {
       answered(answer, plainNumber(document.kind, document.number).slice(-4));
       form.reset();
+      number.blur(); // the next scan is a swab again
       kind.onchange();
     }, (e) => say(signInForm.why(e)));
   };
