@@ -535,3 +535,12 @@ func TestWhatIsNeverAcknowledgedIsUnseen(t *testing.T) {
 		}
 	}
 }
+
+func TestOldCodesAreNotAchieved(t *testing.T) {
+	t.Parallel()
+	o := options(t, fake.New(t, fake.Lies{Stale: true}), "display", 50, time.Second)
+	o.Objectives = report.Objectives{Failures: -1, Achieved: .01}
+	if res := load(t, o); res.AchievedPerS != 0 || res.Acked == 0 || res.Code() == report.Held {
+		t.Errorf("%v a second: %s", res.AchievedPerS, res.Text(false))
+	}
+}

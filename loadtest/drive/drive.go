@@ -428,7 +428,8 @@ func (s *Stream) answered(op *Op) {
 		s.windows[op.Kind] = hist.New()
 	}
 	s.windows[op.Kind].RecordN(op.Ended-op.Intended, op.rows())
-	if op.Kind != Report && op.Kind != ReportBatch { // those follow from what arrived
+	old := op.Kind == Display && op.View.Stale
+	if !old && op.Kind != Report && op.Kind != ReportBatch { // results follow from what arrived
 		s.served += op.rows() - int64(len(op.Row))
 	}
 }

@@ -322,6 +322,9 @@ func TestAnAnswerAfterItsClientsPatienceIsOverdue(t *testing.T) {
 	if k := st.Kinds[Display]; k.OK != 3 || k.Overdue != 1 || k.Found != 3 || k.Stale != 1 {
 		t.Errorf("of %d one late and one stale: %d late, %d found, %d stale", k.OK, k.Overdue, k.Found, k.Stale)
 	}
+	if served := st.second(0, 0).Served; served != 2 {
+		t.Errorf("%v served, of two fresh codes", served)
+	}
 }
 
 // Goal: what is acknowledged long after the last arrival does not count as in

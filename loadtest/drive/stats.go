@@ -189,7 +189,7 @@ type Second struct {
 	Max     float64 `json:"max"`
 	Open    int     `json:"open"` // operations in flight or waiting, of all streams
 	Refused int64   `json:"refused"`
-	Served  float64 `json:"served"` // units whose own arrival was answered well: a test registered, a code shown
+	Served  float64 `json:"served"` // units whose own arrival was answered well: a test registered, a fresh code shown
 }
 
 // Calm says whether nothing failed in the second, its p99 was at most so many ms, and nine

@@ -124,7 +124,8 @@ func (t *Target) readRows(op *drive.Op, want int) {
 // readCode reads what a phone shows.
 func readCode(a []byte) drive.View {
 	n := field(a, "nucleic")
-	v := drive.View{Stale: bytes.Equal(field(a, "stale"), []byte("true"))}
+	data := field(a, "data")
+	v := drive.View{Stale: string(field(data, "stale")) == "true" || string(field(data, "source")) == `"last_known"`}
 	if len(n) == 0 || n[0] != '{' {
 		return v
 	}

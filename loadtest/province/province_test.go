@@ -219,3 +219,15 @@ func TestRowsOfABatchMustAddUp(t *testing.T) {
 		}
 	}
 }
+
+func TestACodeFromTheLastKnownCopyIsOld(t *testing.T) {
+	for data, want := range map[string]bool{
+		`"source":"middle_store","stale":false`: false,
+		`"source":"middle_store","stale":true`:  true,
+		`"source":"last_known","stale":false`:   true,
+	} {
+		if got := readCode([]byte(`{"reasons":[{"source":"520103"}],"data":{` + data + `}}`)); got.Stale != want {
+			t.Errorf("%s: %+v", data, got)
+		}
+	}
+}

@@ -47,7 +47,7 @@ func Merge(parts []*Result) (*Result, error) {
 		if err != nil {
 			return nil, err
 		}
-		s.AchievedPerS = float64(s.Units.Acked) / out.DurationS
+		s.AchievedPerS = float64(s.Units.Acked-s.stale()) / out.DurationS
 		out.Streams = append(out.Streams, s)
 	}
 	out.Surge = out.mergeSurge(parts)

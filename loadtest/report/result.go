@@ -135,7 +135,7 @@ type Stream struct {
 	Name         string      `json:"name"`
 	Unit         string      `json:"unit"`
 	OfferedPerS  float64     `json:"offered_per_s"`
-	AchievedPerS float64     `json:"achieved_per_s"` // acknowledged, over the time from the first intended start to the last end
+	AchievedPerS float64     `json:"achieved_per_s"` // acknowledged and not old, over the time from the first intended start to the last end
 	InTime       int64       `json:"in_time"`        // units acknowledged within half a second of the last arrival
 	Units        drive.Units `json:"units"`
 	// Of the kind of operation with the longest 99th percentile, row by row: a
@@ -229,9 +229,12 @@ func (s *Stream) settle(took time.Duration) {
 		}
 	}
 	if took > 0 {
-		s.AchievedPerS = float64(s.Units.Acked) / took.Seconds()
+		s.AchievedPerS = float64(s.Units.Acked-s.stale()) / took.Seconds()
 	}
 }
+
+// stale is how many of the stream's codes were old. They are answers, and no achievement.
+func (s *Stream) stale() int64 { return s.Count(func(t *drive.Tally) int64 { return t.Stale }) }
 
 // Count is the sum of a count over the kinds.
 func (s *Stream) Count(of func(*drive.Tally) int64) int64 {

@@ -156,7 +156,7 @@ func (r *Result) judgeStream(o Objectives, s *Stream) {
 		r.latency(responseCheck(s), s.ResponseMS, want, "nothing was answered well")
 	}
 	if o.Achieved > 0 && !r.Closed {
-		got := float64(s.InTime) / float64(max(1, s.Units.Asked))
+		got := float64(max(0, s.InTime-s.stale())) / float64(max(1, s.Units.Asked))
 		r.Checks = append(r.Checks, Check{s.Name + " acknowledged in time, share", o.Achieved, got, got >= o.Achieved})
 	}
 	if o.Failures >= 0 {

@@ -189,8 +189,8 @@ func (m measurement) showTests(l load) measurement {
 }
 
 func judgeCold(l load, plain float64) measurement {
-	got := fresh(l, l.AchievedPerS)
-	m := measurement{verdict: heldIf(got >= keptUp*l.OfferedPerS && l.ResponseMS.P99 <= codeP99), value: got / plain, figures: runFigures(l, plain, "")}
+	got := l.AchievedPerS
+	m := measurement{verdict: heldIf(got >= keptUp*l.OfferedPerS && fresh(l, 1) >= keptUp && l.ResponseMS.P99 <= codeP99), value: got / plain, figures: runFigures(l, plain, "")}
 	m.text = fmt.Sprintf("%.2f: %s of %s codes/s, p99 %s ms", m.value, whole(got), whole(l.OfferedPerS), whole(l.ResponseMS.P99))
 	return m.showTests(l)
 }
