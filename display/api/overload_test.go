@@ -2,12 +2,16 @@ package api
 
 import (
 	"context"
+	"encoding/json"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"testing"
 	"time"
 
+	"qianma/cluster/identity"
 	"qianma/cluster/web"
+	"qianma/display/internal/code"
 	pb "qianma/middle-store/middlestorepb"
 )
 
@@ -40,5 +44,114 @@ func TestOverloadTurnsNobodyYellow(t *testing.T) {
 	}
 	if a := h.show(restricted, ""); a.Colour != "red" {
 		t.Errorf("somebody who is restricted: %+v", a)
+	}
+}
+
+// lastKnown asks for a code until the copy, which is written lazily, answers with it. The stores are dead.
+func (h *house) lastKnown(p identity.Person, colour string) (a Answer) {
+	h.t.Helper()
+	for end := time.Now().Add(time.Minute); a.Data.Source != "last_known" || a.Colour != colour; a = h.show(p, "") {
+		if time.Now().After(end) {
+			h.t.Fatalf("the copy never said %s: %s from %s, because %s", colour, a.Colour, a.Data.Source, reasonsOf(a))
+		}
+		h.clock.Advance(time.Millisecond) // an answer is given again for a moment
+	}
+	h.wait()
+	return a
+}
+
+func (h *house) atGate(p identity.Person) *code.Presence {
+	h.t.Helper()
+	var v code.Verification
+	if r := h.post("/v1/verify", "", fmt.Sprintf(`{"token":"x","person":%q}`, p)); json.Unmarshal(r.raw, &v) != nil || v.Present == nil {
+		h.t.Fatalf("%s", r.raw)
+	}
+	return v.Present
+}
+
+func negative() pb.Person {
+	return pb.Person{Tubes: []pb.Tube{tested(pb.OutcomeNegative, 1, time.Hour)}}
+}
+
+func TestOverloadShowsNoCopyThatIsOfNoUse(t *testing.T) {
+	h := newHouse(t, 1)
+	p := somebody(1)
+	h.stores.know(p, negative())
+	h.show(p, "")
+	h.stores.kill("own", "other")
+	h.lastKnown(p, "green")
+	h.overload()
+	refused := func(what, path, more string) {
+		t.Helper()
+		if r := h.get(path + "?person=" + p.String() + more); r.status != http.StatusTooManyRequests {
+			t.Errorf("%s: %d %.200q", what, r.status, r.raw)
+		}
+	}
+	refused("the phone has a newer code", "/v1/code", "&seen="+pb.Marks{{Origin: 7, Seq: 99}}.String()+".0")
+	if a := h.show(p, ""); a.Colour != "green" {
+		t.Errorf("a phone without a code: %+v", a)
+	}
+	h.clock.Advance(25 * time.Hour)
+	refused("the person last looked yesterday", "/v1/code", "")
+	refused("the code for a day", "/v1/code.png", "&include=offline")
+}
+
+// A gate is told no reasons, so stale is all that it learns of a copy.
+func TestAGateIsToldOfTheLastKnownCopy(t *testing.T) {
+	h := newHouse(t, 1)
+	p := somebody(1)
+	h.stores.know(p, negative())
+	h.show(p, "")
+	h.stores.kill("own", "other")
+	if a := h.lastKnown(p, "green"); !h.verify(a.Token).Claims.Stale {
+		t.Error("the token hides it")
+	}
+	if now := h.atGate(p); !now.Stale {
+		t.Errorf("the look at a card hides it: %+v", now)
+	}
+	r := h.get("/v1/code.png?include=offline&person=" + p.String())
+	if c := h.verify(scan(t, r.raw)).Claims; !c.Stale || r.header.Get("X-Token-Shows") != c.Colour {
+		t.Errorf("the code for a day: %+v, %v", c, r.header)
+	}
+}
+
+func TestTheCopyHasWhatAGateSawAndAllDocuments(t *testing.T) {
+	for name, look := range map[string]func(h *house, p identity.Person){
+		"a gate": func(h *house, p identity.Person) {
+			h.stores.know(p, pb.Person{Tubes: []pb.Tube{tested(pb.OutcomePositive, 1, time.Minute)}})
+			h.atGate(p)
+		},
+		"a joined document": func(h *house, p identity.Person) {
+			h.stores.know(somebody(2), pb.Person{Tubes: []pb.Tube{tested(pb.OutcomePositive, 1, time.Minute)}})
+			h.accept("/v1/joins", fmt.Sprintf(`{"person":%q,"other":{"person":%q},"evidence":"seen","operator":"n17","approver":"n18","source":"520103"}`, p, somebody(2)))
+			h.show(p, "")
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			h := newHouse(t, 1)
+			p := somebody(1)
+			h.stores.know(p, negative())
+			h.show(p, "")
+			h.wait()
+			look(h, p)
+			h.stores.kill("own", "other")
+			h.lastKnown(p, "red")
+		})
+	}
+}
+
+func TestWhomAListRestrictsIsShedLast(t *testing.T) {
+	h := newHouse(t, 1)
+	p, list := somebody(1), h.openedList("G1")
+	h.post("/v1/lists/rows/batch", "", rowsJSON(list, "", p))
+	h.colours("green", p)
+	const all = 100 // the phone has seen every fact about the person
+	if h.api.codes.Urgent(p, all) {
+		t.Error("urgent before the approval")
+	}
+	h.accept("/v1/lists/"+list+"/approval", `{"approver":"n18","rows":1}`)
+	if !h.api.codes.Urgent(p, all) {
+		t.Error("not urgent after it")
 	}
 }

@@ -51,7 +51,7 @@ type Config struct {
 	Own    []string    // middle stores of this carrier, the preferred one first
 	Others []string    // middle stores of the other carriers
 	Copy   *Copy       // last-known copy; nil: none
-	Busy   func() bool // the process is overloaded, so no call is hedged; nil: never
+	Busy   func() bool // the process is overloaded, so no call is hedged or repeated; nil: never
 	Fell   func()      // told of every answer that is not from an own store; nil: nobody is
 	// Floor is what a store must have folded for its answers about persons to count; nil: nothing.
 	Floor func() pb.Marks

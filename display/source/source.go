@@ -97,10 +97,15 @@ func (s *Source) GetInto(ctx context.Context, person pb.PersonID, seen pb.Marks,
 	if !ok || !a.Batch.Marks.Covers(seen) {
 		a = s.batch.get(ctx, person)
 	}
-	if a.Kind == None {
+	silent := a.Kind == None
+	if silent {
 		a = s.lastKnown(person)
 	}
-	if len(seen) > 0 && (a.Batch == nil || !a.Batch.Marks.Covers(seen)) {
+	switch {
+	case len(seen) == 0 || a.Batch != nil && a.Batch.Marks.Covers(seen):
+	case silent && s.cfg.Busy != nil && s.cfg.Busy(): // everybody of the batch would ask again, each alone
+		a.Behind = true
+	default:
 		a = s.insist(ctx, person, seen, a)
 	}
 	s.met.answers[a.Kind].Inc()

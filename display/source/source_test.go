@@ -512,3 +512,16 @@ func TestTheCopyGathersRecords(t *testing.T) {
 		eventually(t, "a whole batch is written", func() bool { return has(10 + n) })
 	}
 }
+
+func TestAnOverloadedProcessAsksSilentStoresOnce(t *testing.T) {
+	s := &stores{plays: map[string]play{"own1": dead}}
+	src, err := source.Open(source.Config{Caller: s, Own: []string{"own1"}, Clock: standing(), Busy: func() bool { return true }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer src.Close()
+	a := src.Get(t.Context(), person(1), pb.Marks{{Origin: origin, Seq: 5}})
+	if asked, _ := s.called(); !a.Behind || len(asked) != 1 {
+		t.Errorf("%+v after calls to %v", a, asked)
+	}
+}

@@ -72,6 +72,25 @@ func (b *browser) phone(w *world) {
 		await earlier;
 		return document.body.dataset.colour === "red";
 	})()`)
+	b.holds("nor does a copy from before a positive test", `(async () => {
+		const asks = ask, saved = current().last.answer, data = Object.assign({}, saved.data, { source: "last_known", older_than_seen: true });
+		current().last.answer = Object.assign({}, saved, { nucleic: { status: "positive" } });
+		ask = async () => new Response(JSON.stringify(Object.assign({}, saved, { colour: "green", data })));
+		const older = refresh();
+		ask = asks;
+		await older;
+		const kept = document.body.dataset.colour === "red";
+		await refresh();
+		return kept;
+	})()`)
+	b.holds("a picture of another colour is not kept for the day", `(async () => {
+		const asks = ask, p = { person: current().person, last: current().last };
+		ask = async () => new Response("picture", { headers: { "X-Token-Shows": "green" } });
+		const drawn = keepOffline(p);
+		ask = asks;
+		await drawn;
+		return !p.offline;
+	})()`)
 	b.holds("why and whom to call come first", `!$("restriction").hidden && $("reasons").children.length && $("calls").querySelector("a[href='tel:120']")`)
 	b.holds("help can be asked for", `window.readHelp && !$("help").hidden`)
 	eval[bool](b, `$("help").open = $("looks").open = $("declare").open = true; $("helpText").value = "insulin"; $("helpSend").click(); true`)

@@ -112,7 +112,7 @@ func (h *Handler) drawCode(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	q.qr = false
+	q.qr, q.admitted = false, r
 	c := evaluations.Get().(*Evaluation)
 	defer evaluations.Put(c)
 	if err := h.render(r.Context(), c, &q, h.Now()); err != nil {
@@ -129,6 +129,7 @@ func (h *Handler) drawCode(w http.ResponseWriter, r *http.Request) error {
 	header := w.Header()
 	header.Set("Content-Type", "image/png")
 	header.Set("Cache-Control", "no-store")
+	header.Set("X-Token-Shows", c.Verdict.Colour.String())
 	header.Set("X-Token-Kind", kind.String())
 	header.Set("X-Token-Expires-At", rest.FormatTime(1000*drawn.expires))
 	_, err = w.Write(raw)

@@ -18,6 +18,19 @@ func (c *Evaluation) known() bool {
 	return c.applied || c.state.Facts > 0 || c.source.Kind == source.None || p != nil && (len(p.Tubes) > 0 || p.Doses.Count > 0)
 }
 
+// unheard reports whether no middle store answered about one of the person's documents.
+func (c *Evaluation) unheard() bool {
+	return !heard(c.source) || slices.ContainsFunc(c.joined, func(a source.Answer) bool { return !heard(a) })
+}
+
+func heard(a source.Answer) bool {
+	return a.Kind == source.MiddleStore || a.Kind == source.OtherCarrier
+}
+
+// staleAtGate is the one mark that a gate gets. It sees neither reasons nor the source, so the
+// last-known copy is stale at any age.
+func (c *Evaluation) staleAtGate() bool { return c.Verdict.Stale || c.unheard() }
+
 // Evaluation is one answer under construction. It is used again and again, so that
 // a code costs few allocations.
 type Evaluation struct {

@@ -23,7 +23,10 @@ func (h *Handler) findJoined(ctx context.Context, c *Evaluation, p identity.Pers
 	answers := make([]source.Answer, len(found.Persons))
 	var wait sync.WaitGroup
 	for i, other := range found.Persons {
-		wait.Go(func() { answers[i] = h.Source.Get(ctx, pb.PersonID(other), nil) })
+		wait.Go(func() {
+			answers[i] = h.Source.Get(ctx, pb.PersonID(other), nil)
+			h.Source.Keep(pb.PersonID(other), &answers[i])
+		})
 	}
 	wait.Wait()
 	merged := new(pb.Person)

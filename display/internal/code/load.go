@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"slices"
 
+	"qianma/cluster/identity"
 	"qianma/cluster/web"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
@@ -18,39 +19,51 @@ const (
 	refreshStretched = 120
 )
 
-// admit takes a place for a code, and notes whether the process is overloaded.
+// admit takes a place for a code, and notes whether the process is overloaded. A phone that
+// sends no seen has no saved code.
 func (h *Handler) admit(r *http.Request, q *query) error {
-	err := web.Admit(r, func() bool { return h.urgent(q) })
+	err := web.Admit(r, func() bool { return q.seenRaw == "" || h.Urgent(q.person, q.seen.facts) })
 	if err == nil {
 		q.admitted, q.overloaded = r, web.Overloaded(r)
 	}
 	return err
 }
 
-// shedBlind refuses a judged code that only the silence of the middle stores keeps from green,
-// where overload is why they were not heard. A crowd that is shown yellow goes to be tested.
+// shedBlind refuses a judged code that only the silence of the middle stores keeps from green, or
+// makes older than the phone's own, where overload is why they were not heard. A crowd that is
+// shown yellow goes to be tested.
 func shedBlind(c *Evaluation, q *query) error {
-	if q.admitted == nil || c.Input.Known || slices.ContainsFunc(c.Verdict.Reasons, func(r colour.Reason) bool { return r.Code != colour.DataMissing && r.Level > colour.Green }) {
+	v := &c.Verdict
+	useful := v.Level == colour.Green && !v.Blind && !c.Input.Behind
+	if q.admitted == nil || useful || !c.unheard() || slices.ContainsFunc(v.Reasons, restricts) {
 		return nil
 	}
 	return web.ShedLate(q.admitted)
 }
 
-// urgent reports whether a refusal would do harm: the phone has no saved code, which it
-// says by sending no seen, or the one that it has may be greener than the person is.
-func (h *Handler) urgent(q *query) bool {
-	if q.seenRaw == "" {
+// restricts reports whether a reason is something that is known against a person, and no lack of data.
+func restricts(r colour.Reason) bool {
+	switch r.Code {
+	case colour.DataMissing, colour.DataTooOld, colour.TestsCut, colour.NegativeExpired, colour.NeverTested, colour.NoResult:
+		return false
+	}
+	return r.Level > colour.Green
+}
+
+// Urgent reports whether a phone's saved code, which rests on so many facts about the person,
+// may be greener than the person is.
+func (h *Handler) Urgent(p identity.Person, facts int) bool {
+	if last, ok := h.cache.tokens.Get(p); ok && !last.green {
 		return true
 	}
-	if last, ok := h.cache.tokens.Get(q.person); ok && !last.green {
-		return true
-	}
-	var s rules.State
-	if s.Peek(h.Proposer, h.ShardOf(q.person), displaypb.Person(q.person)) != nil {
+	var lists core.ListReader
+	lists.Reset(h.Lists, false)
+	s := rules.State{Lists: &lists}
+	if s.Peek(h.Proposer, h.ShardOf(p), displaypb.Person(p)) != nil {
 		return false
 	}
 	now := h.Now()
-	return s.Facts > q.seen.facts || slices.ContainsFunc(s.Held, func(held rules.Held) bool { return core.InForce(&held, now) })
+	return s.Facts > facts || lists.MayRestrict(&s, now) || slices.ContainsFunc(s.Held, func(held rules.Held) bool { return core.InForce(&held, now) })
 }
 
 // refresh is when to ask again. Only a green code is stretched: the others wait to be freed.

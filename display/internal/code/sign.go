@@ -15,7 +15,7 @@ const tokenLeft = 20 // seconds
 func content(c *Evaluation) (n uint32, flags token.Flags) {
 	v := &c.Verdict
 	flags = c.negative()
-	if v.Stale {
+	if c.staleAtGate() {
 		flags |= token.Stale
 	}
 	if v.Managed {
@@ -48,7 +48,7 @@ func (h *Handler) signOnline(c *Evaluation, p identity.Person, cached *cachedTok
 		return
 	}
 	c.online = h.sign(token.Online, c, p, now, token.Holder{})
-	cached.text, cached.expires, cached.content, cached.green = c.online.text, c.online.expires, says, c.Verdict.Level == colour.Green
+	cached.text, cached.expires, cached.content = c.online.text, c.online.expires, says
 }
 
 // sign issues a token. When the key cannot be used (a module that is away),

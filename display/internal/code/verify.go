@@ -156,6 +156,9 @@ func (h *Handler) present(ctx context.Context, p identity.Person, place string) 
 		return nil, err
 	}
 	c.Judge(now, h.Division, place)
+	cached, _ := h.cache.tokens.Get(p)
+	h.keep(c, p, &cached, now)
+	h.cache.tokens.Put(p, cached, len(cached.text))
 	return c.Presence(q.lang), nil
 }
 
@@ -165,7 +168,7 @@ func (c *Evaluation) Presence(l colour.Lang) *Presence {
 	out := &Presence{
 		Known: c.known(), Instruction: c.instruction(),
 		Colour: v.Colour.String(), Level: v.Level.String(), Word: string(c.Rules.AppendWord(nil, v, l)),
-		UnderManagement: v.Managed, Stale: v.Stale, AsOf: rest.OptionalTime(v.AsOf),
+		UnderManagement: v.Managed, Stale: c.staleAtGate(), AsOf: rest.OptionalTime(v.AsOf),
 	}
 	out.NegativeWithin, _ = c.negative().NegativeWithin()
 	for i := range v.Reasons {

@@ -226,6 +226,7 @@ async function refresh() {
     const answer = await (await ask("/v1/code?" + query, { person: p.person })).json();
     if (outdated()) return clearTimeout(late);
     answeredAsk[p.person] = mine;
+    if (p.last && forgets(answer, p.last.answer)) throw { kind: "silent" };
     p.last = { answer, at: time.now() };
     fault = null;
     failures = 0;
@@ -258,6 +259,13 @@ async function refresh() {
   notBefore = (fault ? fault.kind === "busy" : 1000 * p.last.answer.refresh_after_s > TOKEN_LIFE) ? time.now() + wait : 0;
   clearTimeout(timer);
   timer = setTimeout(refresh, wait);
+}
+
+// forgets is true of an answer that is milder only because its display hears no middle store, and
+// lacks a test that the phone has seen.
+function forgets(a, saved) {
+  const gravity = (x) => ["green", "yellow", "orange", "red"].indexOf(x.colour);
+  return a.data.older_than_seen && /last_known|none/.test(a.data.source) && gravity(a) < gravity(saved) && Boolean(saved.nucleic) && /positive|conflict/.test(saved.nucleic.status);
 }
 
 // loadRest brings what the colour does not wait for.
@@ -295,7 +303,8 @@ function resume() {
 async function keepOffline(p) {
   const a = p.last.answer, test = a.nucleic ? a.nucleic.status + a.nucleic.sampled_at : "";
   if (a.known === false || (p.offline && p.offline.colour === a.colour && p.offline.test === test && Date.parse(p.offline.until) - time.now() > 12 * 3600e3)) return;
-  const image = await ask("/v1/code.png?" + new URLSearchParams(Object.assign({ person: p.person, include: "offline" }, p.holder ? { holder: p.holder } : {})), { person: p.person });
+  const image = await ask("/v1/code.png?" + new URLSearchParams(Object.assign({ person: p.person, include: "offline", seen: a.seen }, p.holder ? { holder: p.holder } : {})), { person: p.person });
+  if ((image.headers.get("X-Token-Shows") || a.colour) !== a.colour) return; // it was judged anew, perhaps elsewhere
   const until = image.headers.get("X-Token-Expires-At");
   const blob = await image.blob();
   const qr = await new Promise((done, fail) => {
