@@ -91,7 +91,7 @@ package: stage ## a .deb, an .rpm and a .tar.gz in dist/
 .PHONY: install
 install: stage ## install below PREFIX (/usr/local); no data is touched
 	@mkdir -p $(DESTDIR)$(PREFIX) && cp -R $(STAGE)/. $(DESTDIR)$(PREFIX)/
-	@sed -i 's,/usr/bin/qianma,$(PREFIX)/bin/qianma,' $(DESTDIR)$(PREFIX)/lib/systemd/system/qianma{,-renew@,-backup@,-backup-verify@}.service
+	@sed -i 's,/usr/bin/qianma,$(PREFIX)/bin/qianma,; s, -- qianma , -- $(PREFIX)/bin/qianma ,' $(DESTDIR)$(PREFIX)/lib/systemd/system/qianma{,-renew@,-backup@,-backup-verify@}.service
 	@echo 'installed: $(PREFIX)/bin/qianma'
 
 .PHONY: uninstall
