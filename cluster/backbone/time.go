@@ -1,13 +1,16 @@
 package backbone
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"qianma/cluster/clock"
 	"qianma/cluster/mux"
 	"qianma/cluster/pki"
 	"qianma/cluster/rpc"
+	"qianma/cluster/topology"
 )
 
 // keepTime has certificates held to the time that the carrier's other processes
@@ -27,15 +30,10 @@ func (b *Backbone) keepTime(ctx context.Context) error {
 
 // clockPeers are processes of this carrier, of each subsystem in turn.
 func (b *Backbone) clockPeers() (names []string) {
-	for ordinal := 1; len(names) < clock.PeersMax; ordinal++ {
-		before := len(names)
-		for _, p := range b.cfg.Province.Processes {
-			if p.Carrier == b.cfg.Carrier && p.Node != "" && p.Ordinal == ordinal && len(names) < clock.PeersMax {
-				names = append(names, p.Name)
-			}
-		}
-		if len(names) == before {
-			return names
+	byNumber := func(p, q topology.Process) int { return cmp.Compare(p.Ordinal, q.Ordinal) }
+	for _, p := range slices.SortedStableFunc(slices.Values(b.cfg.Province.Processes), byNumber) {
+		if p.Carrier == b.cfg.Carrier && p.Node != "" && len(names) < clock.PeersMax {
+			names = append(names, p.Name)
 		}
 	}
 	return names
