@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -26,9 +27,9 @@ func (b *Base) openWeb(files pki.Files, metrics *prometheus.Registry) (err error
 	if c.Proxies, err = web.ParseProxies(b.Config.Proxies); err != nil {
 		return err
 	}
+	var own *pki.Files
 	if !b.Config.Insecure {
-		own, err := b.ownCertificate(files)
-		if err != nil {
+		if own, err = b.ownCertificate(files); err != nil {
 			return err
 		}
 		if own != nil {
@@ -45,7 +46,9 @@ func (b *Base) openWeb(files pki.Files, metrics *prometheus.Registry) (err error
 	if c.Operations = b.Config.Operations; c.Operations == "" {
 		c.Operations = web.Socket(b.Config.Dir)
 	}
-	b.Web, err = web.New(c)
+	if b.Web, err = web.New(c); err == nil && own != nil {
+		b.Web.Ends(pki.HTTPSCert, func() (time.Time, error) { return pki.Expiry(*own) })
+	}
 	return err
 }
 

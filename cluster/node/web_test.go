@@ -2,6 +2,7 @@ package node
 
 import (
 	"encoding/json"
+	"io"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -68,6 +69,13 @@ func TestTheNamesOfAProcess(t *testing.T) {
 		if res.StatusCode != want {
 			t.Errorf("%s: %s", host, res.Status)
 		}
+	}
+	res, err := http.Get("http://" + to.HTTP + "/readyz?verbose")
+	must(t, err)
+	said, err := io.ReadAll(res.Body)
+	res.Body.Close()
+	if !strings.Contains(string(said), "https.pem ends ") {
+		t.Errorf("the certificate's end is not watched: %s, %v", said, err)
 	}
 	http.DefaultClient.CloseIdleConnections()
 }

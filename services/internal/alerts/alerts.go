@@ -108,10 +108,11 @@ func diskFills(v *view) (out []series) {
 	return out
 }
 
-// endsSoon is the days that a certificate or a key has left.
+// endsSoon is the days that a certificate or a key has left. A certificate for browsers may last
+// no longer than others have left when they are renewed.
 func endsSoon(v *view) (out []series) {
 	for _, s := range v.Value("qianma_ends_timestamp_seconds") {
-		if s.Value = (s.Value - float64(v.Now.Unix())) / 86400; s.Value < 60 {
+		if s.Value = (s.Value - float64(v.Now.Unix())) / 86400; s.Value < 14 || s.Value < 60 && s.Labels["what"] != "https.pem" {
 			out = append(out, s)
 		}
 	}

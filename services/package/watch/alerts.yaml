@@ -60,7 +60,7 @@ groups:
           summary: 'the disk of {{ $labels.process }} will be full within four days'
           runbook: 'docs/alerts.md#qianmadiskfills'
       - alert: QianmaEndsSoon
-        expr: '(qianma_ends_timestamp_seconds - time()) / 86400 < 60'
+        expr: '(qianma_ends_timestamp_seconds{what!="https.pem"} - time()) / 86400 < 60 or (qianma_ends_timestamp_seconds - time()) / 86400 < 14'
         for: 1h
         labels: {severity: warning}
         annotations:

@@ -63,6 +63,12 @@ tests:
       - {series: 'qianma_ends_timestamp_seconds{carrier="unicom", instance="10.0.0.1:7110", job="qianma", process="unicom-nucleic-1", subsystem="nucleic", what="certificate"}', values: '864000x2000'}
     promql_expr_test:
       - {expr: 'count(ALERTS{alertname="QianmaEndsSoon", alertstate="firing"})', eval_time: 20h, exp_samples: [{labels: '{}', value: 1}]}
+  - name: QianmaEndsSoon
+    interval: 1m
+    input_series:
+      - {series: 'qianma_ends_timestamp_seconds{carrier="unicom", instance="10.0.0.1:7110", job="qianma", process="unicom-nucleic-1", subsystem="nucleic", what="https.pem"}', values: '864000x2000'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="QianmaEndsSoon", alertstate="firing"})', eval_time: 2h, exp_samples: [{labels: '{}', value: 1}]}
   - name: QianmaDiverged
     interval: 1m
     input_series:
@@ -184,6 +190,7 @@ tests:
       - {series: 'qianma_disk_free_bytes{carrier="unicom", instance="10.0.0.1:7110", job="qianma", process="unicom-nucleic-1", subsystem="nucleic"}', values: '90x2000'}
       - {series: 'qianma_disk_size_bytes{carrier="unicom", instance="10.0.0.1:7110", job="qianma", process="unicom-nucleic-1", subsystem="nucleic"}', values: '100x2000'}
       - {series: 'qianma_ends_timestamp_seconds{carrier="unicom", instance="10.0.0.1:7110", job="qianma", process="unicom-nucleic-1", subsystem="nucleic", what="certificate"}', values: '20000000x2000'}
+      - {series: 'qianma_ends_timestamp_seconds{carrier="unicom", instance="10.0.0.1:7110", job="qianma", process="unicom-nucleic-1", subsystem="nucleic", what="https.pem"}', values: '2600000x2000'}
       - {series: 'qianma_feed_diverged{carrier="unicom", instance="10.0.0.1:7110", job="qianma", origin="o", process="unicom-nucleic-1", subsystem="nucleic"}', values: '0x2000'}
       - {series: 'qianma_replica_aside_facts{carrier="unicom", instance="10.0.0.1:7110", job="qianma", process="unicom-nucleic-1", shard="0", subsystem="nucleic"}', values: '0x2000'}
       - {series: 'qianma_feed_age_seconds{carrier="unicom", instance="10.0.0.1:7110", job="qianma", origin="o", process="unicom-nucleic-1", subsystem="nucleic"}', values: '1x2000'}

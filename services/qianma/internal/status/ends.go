@@ -16,7 +16,7 @@ import (
 // End is what has to be renewed before it ends: of each kind the one that ends
 // first. Renewal comes three months ahead by itself.
 type End struct {
-	What string    `json:"what"` // certificate, authority, token-key
+	What string    `json:"what"` // certificate, authority, token-key, https.pem
 	Of   string    `json:"of"`   // who has it
 	At   time.Time `json:"at"`
 	Days int       `json:"days"` // left, by the time of who has it; negative: it is over
@@ -35,7 +35,8 @@ func newEnd(what, of string, at, now time.Time) End {
 	if left < 0 {
 		days--
 	}
-	return End{what, of, at, days, days < lateDays}
+	// Certificates for browsers may last less than lateDays in all.
+	return End{what, of, at, days, days < badDays || days < lateDays && what != pki.HTTPSCert}
 }
 
 // readEnds takes what a process says of its certificate and keys. Its own time
@@ -104,15 +105,20 @@ func ends(out *term.Output, r Report) []string {
 		}
 		rows = append(rows, []string{e.What, e.At.Format(time.DateOnly), when, e.Of})
 	}
-	return out.Lines([]string{"RENEWED BY ITSELF", "ENDS", "LEFT", "FIRST AT"}, rows)
+	return out.Lines([]string{"TO BE RENEWED", "ENDS", "LEFT", "FIRST AT"}, rows)
 }
 
 // alarm is what the first line says of an end that comes too near.
 func alarm(out *term.Output, r Report) string {
 	for _, e := range r.Ends {
-		if e.Late {
-			return "; " + out.Paint(term.Bad, fmt.Sprintf("the %s of %s should have been renewed (left: %s): qianma renew", e.What, e.Of, e.when()))
+		if !e.Late {
+			continue
 		}
+		fix := "qianma renew"
+		if e.What == pki.HTTPSCert {
+			fix = "put a new one and its key into secrets/; with several hosts then qianma apply"
+		}
+		return "; " + out.Paint(term.Bad, fmt.Sprintf("the %s of %s should have been renewed (left: %s): %s", e.What, e.Of, e.when(), fix))
 	}
 	return ""
 }
