@@ -84,6 +84,9 @@ func Lines(out *term.Output, r Report) []string {
 	if what, fix := r.Incomplete(); what != "" {
 		lines = append(lines, out.Paint(term.Bad, what)+"; "+fix)
 	}
+	for _, fault := range r.stopped() {
+		lines = append(lines, out.Paint(term.Bad, fault))
+	}
 	for _, a := range r.Away {
 		lines = append(lines, out.Paint(term.Bad, a.String()))
 	}

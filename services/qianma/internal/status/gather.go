@@ -41,7 +41,7 @@ type Report struct {
 	Province   string      `json:"province"`
 	Data       string      `json:"data,omitempty"`
 	At         time.Time   `json:"at"`
-	Healthy    bool        `json:"healthy"` // every process that should run is ready, nobody stays behind, every breaker is closed, no server is away, nothing is missing, nothing ends within two weeks
+	Healthy    bool        `json:"healthy"` // every process that should run is ready and no other runs, no carrier lacks a subsystem, nobody stays behind, every breaker is closed, no server is away, nothing is missing, nothing ends within two weeks
 	Supervisor *Supervisor `json:"supervisor"`
 	Hosts      int         `json:"hosts,omitempty"` // machines that the province stands on; left out for one that runs here alone
 	Processes  []Process   `json:"processes"`
@@ -91,6 +91,7 @@ type Process struct {
 	Status json.RawMessage `json:"status,omitempty"`
 
 	late      bool          // it neither answered nor refused the connection in time
+	unlisted  bool          // a supervisor knows it, and the topology does not
 	upgrading bool          // it reads a newer format than its groups write
 	ahead     time.Duration // its time, from this machine's
 	alarms    []string      // of the etcd that it uses
@@ -251,7 +252,7 @@ func (r *Report) kept(s control.Process) {
 	i := slices.IndexFunc(r.Processes, func(p Process) bool { return p.Name == s.Name })
 	if i < 0 { // the links of a province that are proxied stand in no topology
 		i = len(r.Processes)
-		r.Processes = append(r.Processes, Process{Name: s.Name, Carrier: s.Carrier, Subsystem: s.Subsystem, URL: "http://" + s.HTTP})
+		r.Processes = append(r.Processes, Process{Name: s.Name, Carrier: s.Carrier, Subsystem: s.Subsystem, URL: "http://" + s.HTTP, unlisted: true})
 	}
 	p := &r.Processes[i]
 	p.State, p.PID, p.Started, p.Restarts, p.RSS, p.CPU, p.Reason = string(s.State), s.PID, s.Started, s.Restarts, s.RSS, s.CPU, s.Reason
@@ -401,7 +402,7 @@ func (r *Report) weigh() {
 	r.Ends = soonest(r.Ends)
 	r.Away = away(r.Processes)
 	r.Missing = r.missing()
-	if len(r.Breakers)+len(r.Away)+len(r.Missing) > 0 || r.Restoring || slices.ContainsFunc(r.Ends, func(e End) bool { return e.Days < badDays }) {
+	if len(r.Breakers)+len(r.Away)+len(r.Missing)+len(r.stopped()) > 0 || r.Restoring || slices.ContainsFunc(r.Ends, func(e End) bool { return e.Days < badDays }) {
 		r.sound = false
 	}
 	r.Healthy = r.sound && !behind

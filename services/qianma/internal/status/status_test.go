@@ -157,3 +157,18 @@ func TestAProcessThatIsRunByHandIsCountedOnBothSides(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestWhatMayBeStoppedInAHealthyProvince(t *testing.T) {
+	ready := Process{Carrier: "unicom", Subsystem: "nucleic", State: "ready", Answers: true, Ready: true}
+	for want, other := range map[string]Process{
+		"": {Carrier: "unicom", Subsystem: "nucleic", State: "stopped"},
+		"every process is stopped of nucleic at mobile": {Carrier: "mobile", Subsystem: "nucleic", State: "stopped"},
+		"but running: b": {Name: "b", Carrier: "unicom", Subsystem: "nucleic", State: "stopped", Answers: true, Ready: true},
+	} {
+		r := Report{Processes: []Process{ready, other, {Carrier: "unicom", Subsystem: "vaccine", State: "stopped", unlisted: true}}}
+		r.weigh()
+		if text := strings.Join(Lines(&term.Output{}, r), "\n"); r.Healthy != (want == "") || !strings.Contains(text, want) {
+			t.Errorf("want %q:\n%s", want, text)
+		}
+	}
+}
