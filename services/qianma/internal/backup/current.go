@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"fmt"
 	"os"
 	"path"
 	"path/filepath"
@@ -103,6 +104,24 @@ func (t *taker) compareHeld(b *Backup) error {
 		t.doubt("the province has had facts of " + province.And(lacking) + " that are not in this backup: see qianma status")
 	}
 	return err
+}
+
+// compareRestore refuses a backup without the facts that a restored province still waits for:
+// one made from it would wait for nothing, and show all as green. It notes facts that the backup alone has.
+func (t *taker) compareRestore(b *Backup, found map[string]holders) error {
+	if err := b.checkFloor(province.Layout(t.w.Data).Seed()); problem.Is(err, problem.Conflict) {
+		return problem.New(problem.Conflict, "a restore of this province is not finished, and this backup would lack its facts", "run qianma restore again, then take the backup")
+	} else if err != nil {
+		return err
+	}
+	var lacked uint64
+	for name, c := range b.Origins {
+		lacked += c.Seq - min(c.Seq, found[name].mark.Seq)
+	}
+	if lacked > 0 {
+		t.notes = append(t.notes, fmt.Sprintf("no process showed %d facts of the backup before, which stay in this one: qianma restore gives them back", lacked))
+	}
+	return nil
 }
 
 // noteHeld keeps on the control machine of which origins both carriers hold facts, for hosts

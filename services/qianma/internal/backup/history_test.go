@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"strings"
 	"testing"
 
 	"qianma/chaos/world"
@@ -44,5 +45,27 @@ func TestRecordsThatNobodyTakes(t *testing.T) {
 	w.Topology.Processes = nil
 	if err := o.finish(t.Context(), term.New(t.Output(), t.Output()), w); !problem.Is(err, problem.Conflict) {
 		t.Error(err)
+	}
+}
+
+func TestARestoreToNoCarrier(t *testing.T) {
+	c := Restore{Data: t.TempDir(), Folder: "testdata/0.3", Key: "testdata/0.3/backup.key", Carrier: "mobil"}
+	if err := c.Run(t.Context(), term.New(t.Output(), t.Output())); !problem.Is(err, problem.Invalid) {
+		t.Error(err)
+	}
+}
+
+// Goal: before the facts are back, a backup is taken only where it has them from the one before, and says so.
+func TestABackupDuringARestore(t *testing.T) {
+	l := province.Layout(t.TempDir())
+	o, err := openBackup(folder{directory("testdata/0.2")}, "", l, "testdata/0.2/backup.key")
+	check(t, err)
+	check(t, o.seed(l))
+	k := &taker{w: &world.World{Data: string(l)}}
+	if err := k.compareRestore(&Backup{}, nil); !problem.Is(err, problem.Conflict) {
+		t.Errorf("into a new folder: %v", err)
+	}
+	if err := k.compareRestore(o.Backup, nil); err != nil || len(k.notes) != 1 || !strings.Contains(k.notes[0], " 3 facts") {
+		t.Errorf("into the same folder: %q, %v", k.notes, err)
 	}
 }

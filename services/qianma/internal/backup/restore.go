@@ -119,6 +119,9 @@ func (c *Restore) Run(ctx context.Context, out *term.Output) error {
 	if replicated := catalog.OfKind(catalog.Raft); c.Subsystem != "" && !slices.Contains(replicated, c.Subsystem) {
 		return problem.New(problem.Invalid, "there are no facts of "+c.Subsystem, "facts are of "+strings.Join(replicated, ", "))
 	}
+	if c.Carrier != "" && !slices.Contains(province.Carriers, c.Carrier) {
+		return problem.New(problem.Invalid, "there is no carrier "+c.Carrier, "the carriers are "+province.And(province.Carriers))
+	}
 	f, err := openFolder(ctx, c.Folder)
 	if err != nil {
 		return err

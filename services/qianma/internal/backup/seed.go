@@ -125,7 +125,7 @@ func (o *opened) writeFloor(s localstate.Seed) error {
 }
 
 // checkFloor refuses a backup that cannot end the restore which was begun in a directory.
-func (o *opened) checkFloor(s localstate.Seed) error {
+func (b *Backup) checkFloor(s localstate.Seed) error {
 	var floor map[string]uint64
 	raw, err := os.ReadFile(s.Floor())
 	if errors.Is(err, os.ErrNotExist) {
@@ -135,7 +135,7 @@ func (o *opened) checkFloor(s localstate.Seed) error {
 		err = json.Unmarshal(raw, &floor)
 	}
 	for name, seq := range floor {
-		if o.Origins[name].Seq < seq {
+		if b.Origins[name].Seq < seq {
 			return problem.New(problem.Conflict, "the province was made from a backup with more facts than this one, and shows nobody as green until it has them",
 				"restore that backup; or take the province down, and restore this one into a new directory")
 		}

@@ -301,3 +301,18 @@ func TestBackupOfRelease03WithFacts(t *testing.T) {
 		t.Errorf("%+v, %v", r, err)
 	}
 }
+
+// Goal: a backup of several hosts gives the names of their processes.
+func TestBackupOfRelease03WithHosts(t *testing.T) {
+	l := province.Layout(t.TempDir())
+	o, err := openBackup(folder{directory("testdata/0.3-hosts")}, "", l, "testdata/0.3-hosts/backup.key")
+	check(t, err)
+	check(t, o.seed(l))
+	want := []province.Host{
+		{Name: "u2", Carrier: "unicom", Processes: []string{"unicom-nucleic-2", "unicom-display-4"}},
+		{Name: "m1", Carrier: "mobile", Processes: []string{"mobile-nucleic-1"}},
+	}
+	if got, err := l.InheritedHosts(); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("%+v, %v", got, err)
+	}
+}

@@ -200,6 +200,9 @@ func (t *taker) take(ctx context.Context) (*Backup, error) {
 			return nil, fmt.Errorf("facts of %s: %w", name, err)
 		}
 	}
+	if err := t.compareRestore(b, found); err != nil {
+		return nil, err
+	}
 	if err := t.compareHeld(b); err != nil {
 		return nil, err
 	}
