@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/coreos/go-oidc/v3/oidc"
+
+	"qianma/cluster/clock"
 )
 
 // known is a provider that has answered.
@@ -74,6 +76,14 @@ func (p *Provider) load() (k *known, err error) {
 		return nil, p.mistake("the authority "+k.Authority+" cannot be read", "put that file among the secrets")
 	}
 	return k, nil
+}
+
+// Check reports a mistake in a provider's file, if there is such a file. It asks nobody.
+func Check(path string) error {
+	if _, err := New(path, clock.Real).load(); err != errNone {
+		return err
+	}
+	return nil
 }
 
 func beside(name string) bool { return filepath.IsLocal(name) && filepath.Base(name) == name }

@@ -150,8 +150,8 @@ func (j *job) run(ctx context.Context) error {
 
 // allowed refuses a timer all but deliveries, and asks a person before something is taken away or started.
 func (j *job) allowed() error {
-	if j.Unattended && slices.ContainsFunc(j.changes, change.needsPerson) {
-		return problem.New(problem.Conflict, "--unattended only renews keys and certificates, and this would change hosts, processes, settings or the package: nothing was delivered",
+	if j.Unattended && (j.provider || slices.ContainsFunc(j.changes, change.needsPerson)) {
+		return problem.New(problem.Conflict, "--unattended only renews keys and certificates, and this would change hosts, processes, settings, provider.json or the package: nothing was delivered",
 			"look at the difference with qianma plan, then apply it without --unattended; --yes asks no questions")
 	}
 	if j.Yes || j.Folders || !slices.ContainsFunc(j.changes, func(ch change) bool { return ch.Confirm }) {

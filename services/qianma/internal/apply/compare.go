@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"qianma/cluster/access/signin"
 	"qianma/cluster/topology"
 	"qianma/services/qianma/internal/control"
 	"qianma/services/qianma/internal/province"
@@ -213,6 +214,7 @@ func (d *draft) compareParcel(h province.Host, has province.Manifest, placed boo
 			keys = append(keys, name)
 		}
 	}
+	d.provider = d.provider || slices.Contains(slices.Concat(keys, gone), path.Join("secrets", signin.File))
 	d.addFiles(h.Name, "gets other files: ", keys)
 	d.addFiles(h.Name, "is delivered these no more: ", gone)
 	return restarts

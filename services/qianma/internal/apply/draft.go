@@ -7,11 +7,13 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"path/filepath"
 	"slices"
 	"sync"
 	"time"
 
 	"qianma/cluster/access"
+	"qianma/cluster/access/signin"
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
 	"qianma/services/qianma/internal/control"
@@ -33,9 +35,10 @@ type draft struct {
 	old     *topology.Topology
 	answers map[machine]answer // nil: nobody was asked
 
-	stopped []string // processes that apply starts
-	changes []change
-	notes   []string
+	stopped  []string // processes that apply starts
+	changes  []change
+	provider bool // a host would get another provider.json: a setting, though among the secrets
+	notes    []string
 }
 
 // options are the flags of apply that bear on a draft.
@@ -106,6 +109,9 @@ func (s Source) draft(ctx context.Context, f *inventory.File, o options) (*draft
 	}
 	if f.Access == "" && l.Restoring() && d.home.Plan.Access != string(access.Enforce) {
 		d.notes = append(d.notes, "the restored province lets everybody in, since its access is only observed: write access: enforce into the file to change that")
+	}
+	if err := signin.Check(filepath.Join(l.Secrets(), signin.File)); err != nil {
+		d.notes = append(d.notes, "nobody can sign in at the provider: "+problem.From(err).Message+"; "+problem.From(err).Fix)
 	}
 	if o.folders {
 		d.answers = nil // folders are compared with folders

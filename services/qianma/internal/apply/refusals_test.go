@@ -52,3 +52,23 @@ func TestAPackageDoesNotHideBehindAnother(t *testing.T) {
 		}
 	}
 }
+
+// Goal: a half-made edit of the provider's file is named, and no timer delivers it.
+func TestTheTimerDeliversNoProvider(t *testing.T) {
+	dir, timer := t.TempDir(), Command{Folders: true, Unattended: true}
+	if _, err := applied(t, Command{Folders: true}, dir, ""); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(dir, "data", "secrets", "provider.json"), []byte(`{"issuer": "https://id.example"}`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := applied(t, timer, dir, ""); !problem.Is(err, problem.Conflict) {
+		t.Errorf("the timer: %v", err)
+	}
+	if r, err := applied(t, Command{Folders: true}, dir, ""); err != nil || !strings.Contains(strings.Join(r.Notes, "\n"), "the field client is missing") {
+		t.Errorf("notes: %q, %v", r.Notes, err)
+	}
+	if _, err := applied(t, timer, dir, ""); err != nil {
+		t.Errorf("the timer, once it is applied: %v", err)
+	}
+}
