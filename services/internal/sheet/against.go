@@ -17,13 +17,14 @@ var (
 	otherFinding = vocabulary(
 		`(?:[上前首]一?[次轮]|既往|历史|曾经?|此前|初[筛检]|第一[次轮]|原(?:结果|报告)|混[管检采])[^复再]{0,6}(?:阳性|可疑|[单弱]阳|异常|灰区)(?:待复[核检查])?`,
 		`(?:抗[原体]|ig[gm]|`+otherWords.String()+`|家[人属]|同[住事学行管]|配偶|邻居|接触|密接|环境|物品|内[标参]|对照|质控).{0,6}(?:阳性|可疑|起跳|有扩增)`,
-		`(?:阳性|可疑|复阳)(?:复[查核检测]|人员|患者|病例|感染者|者|接触|密接|史|对照|质控|康复|治愈|出院|转阴|同[住行]|暴露|症状|率|数)`,
+		`(?:阳性|可疑|复阳)(?:复[查核检测]|人员|患者|病例|感染者|者|接触|密接|史|对照|质控|康复|治愈|出院|转阴|同[住行]|暴露|症状|率|数|病[区房]|楼[栋层宇]?|单元|小区|场所)`,
+		`(?:[<≤]=?|小于(?:等于)?) ?[0-9.]+ ?[时则判定读]*为阳性|[0-9][- ~][0-9.]+(?:之间)?[判定读]*为(?:可疑|灰区)|^阳性(?:结果|[标样]本)[以需须应请].*`,
 		`(?:未见|未发现|未检出|没有|排除|[无非未不]).{0,3}(?:阳性|可疑|翘尾|起跳|起峰|异常|复阳)|[无不]需.{2,3}|阴性[/或、]阳性|阳性[/或、]阴性`,
 		`\b(?:previous(?:ly)?|prior|last|history|contact|exposure|exposed|hx|non)\b.*|positive (?:test )?(?:results?|control|case|contact|patient)`)
 	// resolved ends the story of a finding: 单基因阳性，复检阴性.
 	resolved = regexp.MustCompile(`(?:复[检核查测]|重[采测做])后?(?:结果)?均?为?阴性$`)
 	// notice is a sentence that a lab prints beside every result.
-	notice = regexp.MustCompile(`[若如当]|不能排除|不排除|参考|仅对|\b(?:if|not?|false|may|should)\b`)
+	notice = regexp.MustCompile(conditionWords + `|不能排除|不排除|参考|仅对|\b(?:if|not?|false|may|should|reference)\b`)
 )
 
 // maxEnglishRemark bounds the bytes of one that is no line of a longer notice.

@@ -77,8 +77,8 @@ var (
 	loincCode  = regexp.MustCompile(`\b[0-9]{2,6}-[0-9]\b`)
 	virusWords = regexp.MustCompile(`(?:\bsars|severe acute respiratory syndrome)(?:[- ]?(?:related|like)[- ]?(?:cov|corona ?virus)?[- ]?2?|[- ]*(?:cov|corona ?virus|冠状病毒)?[- ]*(?:2|19))|\bcovid(?:-?19)?|` +
 		`(?:2019[- ]?|\b)n-?cov|\bcov-?(?:2|19)\b|(?:novel|2019) corona ?virus|corona ?virus (?:disease )?2019|2019冠[状狀]病毒病?|新型?冠(?:[状狀])?(?:病毒|肺炎)?`)
-	nucleicWords   = regexp.MustCompile(`核酸|扩增|pcr|nucleic(?: acid)?|\b(?:rna|naat?|nat|lamp)\b`)
-	ownGeneWords   = regexp.MustCompile(`orf ?1 ?(?:a/?b|a|b)?|\borf\b|rdrp`)
+	nucleicWords   = regexp.MustCompile(`(?:核糖)?核酸|扩增|pcr|nucleic(?: acid)?|\b(?:rna|naat?|nat|lamp)\b`)
+	ownGeneWords   = regexp.MustCompile(`orf ?1 ?(?:a/?b|a|b)?|\borf\b|rdrp|开放[阅读码]{1,2}框 ?1 ?a/?b`)
 	geneWords      = regexp.MustCompile(`\b[nesm][123]?[- ]?(?:gene\b|基因|靶标?|蛋白基因)|\btarget ?[123]\b|靶标 ?[123]`)
 	geneLetter     = regexp.MustCompile(`(?:^|[^a-z0-9])(?:n[123]?|e)(?:$|[^a-z0-9/])`)
 	thresholdWords = regexp.MustCompile(`\bc[tq]\b值?|cycle threshold|viral load|循环阈值|循环数|载量`)
@@ -181,6 +181,9 @@ func identifyWords(name string) (t test) {
 	}
 	if virus || nucleic {
 		t.doubt = doubtOf(rest, nucleic || isGene || isThreshold)
+	}
+	if virus && (nucleic || isGene) && !otherSubject.MatchString(annotation.ReplaceAllString(rest, " ")) { // 新冠核酸急查
+		t.doubt = min(t.doubt, annotated)
 	}
 	t.virus = virus
 	switch immuno := nucleicpb.NotNucleicAcid(name) || proteinWords.MatchString(name); {

@@ -37,7 +37,7 @@ var (
 		`导[出入]|上[传报]|模板|工作|查询|列表|附件|新增|全[员部]|所有|不限|操作|请求|成功|[必选]填项?|可选|[单混][采检管]|[口鼻咽]+拭子|[上下]午|[年月日时分秒第批轮次页共表单人份条号位岁台混合一二三四五六七八九十]|` +
 		`sars cov 2|covid|2019 n ?cov|\b(?:(?:work)?sheet|table|data|export|page|list|report|results?|rows|records|items|content|people|[a-z]|registrations?|doses?|lab|tests?|rt|q?pcr|rna|of|all|ok|success(?:ful)?|true|false|required|optional|[ymdhs]+)(?:\b|[0-9])|\PL`)
 	// spanLabel may be the end of a restriction, or the day from which that is counted.
-	spanLabel = regexp.MustCompile(`(?:解除|解码|转码|截[止至]|结束|到期|期满|[末后]次?接触).*(?:日期?|时间)$|(?:截止|期限|[离控察码]至)$|\b(?:end|release|expiry) (?:date|day|time)$`)
+	spanLabel = regexp.MustCompile(`(?:解除|解码|转码|截[止至]|结束|到期|期满|[末后]次?接触).*(?:日期?|时间)$|(?:截止|期限|[离控察码]至|(?:隔离|管控|观察|赋码)(?:天数|时长|起止.*))$|\b(?:end|release|expiry) (?:date|day|time)$`)
 	// instruction is what a header has in brackets for whoever fills the column in.
 	instruction = regexp.MustCompile(`[填请如若或例/、]|格式|[留为]空|[0-9]`)
 	// ofOutcomes tells such a text from the name of a test: 结果(EV71).

@@ -26,13 +26,16 @@ type unknownColumn struct {
 // earlier are words for another test than the one at hand.
 const earlier = `[上前首]一?[次轮]|既往|历史|初[筛检]|(?:^|[^病])原(?:[^管样液]|$)|第一[次轮]|\b(?:last|previous|prior|initial)\b`
 
+// conditionWords begin a condition. 当日 is a day.
+const conditionWords = `[若如]|当(?:[^日天晚时班次地]|$)`
+
 var (
 	channelHeader = regexp.MustCompile(`基因|通道|靶|ct值|\b(?:c[tq][0-9]?|gene|fam|vic|hex|joe|rox|cy ?5)\b`)
 	findingHeader = regexp.MustCompile(`基因|靶|判[读定]|结[果论]|[标样]本(?:状态|质量)|\b(?:genes?|targets?|results?|interpretation|call)\b`)
 	// elsewhereHeader is about an earlier test, a control, what is to be expected, the patient, a number
 	// that names something, or the report's way.
-	elsewhereHeader = regexp.MustCompile(earlier + `|对照|[质阳阴]控|参考|阈值|临界|靶值|` +
-		`诊断|(?:人[员群]|患者|对象)[类分]|胸部|(?:ct|通道)号|采样通道|(?:上传|推送|发送|同步|打印|导入)(?:结果|状态)|` +
+	elsewhereHeader = regexp.MustCompile(earlier + `|对照|[质阳阴]控|参考|阈值|临界|靶值|判[读定断](?:标准|规则)|` +
+		`诊断|(?:人[员群]|患者|对象)[类分]|胸部|(?:ct|通道)号|通道名|采样通道|(?:上报|[收缴]费|结算)状态|(?:上传|推送|发送|同步|打印|导入)(?:结果|状态)|` +
 		`\b(?:control|reference|cut ?off|(?:upload|push|sync|send|sms) (?:result|status))\b`)
 	// contraryRemark tells of a finding, where "阳性复查" only tells why somebody was tested.
 	contraryRemark = regexp.MustCompile(`(?:(?:复[检核查测]|基因|靶|orf|结果|[应实改]为|\brepeat|\bretest)[^未不没无非]{0,12}|^)(?:[单弱]阳性?|阳性|\bpositive$)(?:$| )`)
@@ -42,7 +45,7 @@ var (
 	// notFailed denies that, says that it was made good, or warns of what it would do.
 	notFailed = regexp.MustCompile(earlier + `|(?:无|未见|未发[生现]|没有).{0,3}(?:漏|破损|异常|失控|不合格)|已[重复]|可[能致导]|假阴|[会可不]影响|\b(?:may|can)\b`)
 	// guidance is what a lab prints under every result, or says of another test.
-	guidance = regexp.MustCompile(`[若如当<>≤≥]|抗体|混[管检采]|流感|[甲乙]流|\b(?:if|not?|false|flu|influenza|antigen)\b`)
+	guidance = regexp.MustCompile(conditionWords + `|[<>≤≥]|抗体|混[管检采]|流感|[甲乙]流|\b(?:if|not?|false|flu|influenza|antigen)\b`)
 )
 
 // maxRemark bounds the bytes of a remark that is read beyond its first clause.

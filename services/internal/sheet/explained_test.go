@@ -85,9 +85,11 @@ func TestATestCountsAsFarAsItsNameIsExplained(t *testing.T) {
 			"外卖骑手人员新冠核酸",
 			"新型冠状病毒(SARS-CoV-2)RNA测定", "新冠核酸(鼻咽拭子/口咽拭子)", "新冠病毒核酸(中英文报告)", "新型冠状病毒感染核酸检测", "新冠核酸快检", "新冠病毒ORF1ab/N基因", "2019新型冠状病毒核酸",
 			"SARS-CoV-2 (COVID-19) RNA [Presence] in Respiratory system specimen by NAA with probe detection", "SARS-CoV-2 RNA Resp Ql NAA+probe", "Xpert Xpress SARS-CoV-2", "COVID-19 RT-PCR Nasal Swab",
-			"2019 Novel Coronavirus RNA", "SARS-CoV-2 qRT-PCR", "SARS-CoV-2 NAA", "新冠核酸&项目代码=XGHS", "新冠玄黄&LOINC=94500-6", "新冠&检测方法=实时荧光定量", "&检测方式=10混1"},
-		"named":        {"新冠核酸(春运)", "新冠核酸-花果园", "核酸&检验目的=考试需要", "XG01&医嘱项目=新冠核酸", "新冠&检测方法=K7"},
-		"unknown_test": {"SARS-CoV-1核酸", "SARS冠状病毒核酸", "新冠血检", "COVID-19血清", "新冠流调", "新冠核酸(血清)", "新冠T细胞", "新冠&检测方法=微流控", "&医嘱项目=寨卡病毒核酸", "寨卡病毒核酸&靶标=N基因", "寨卡病毒核酸&医嘱项目=新冠核酸"},
+			"2019 Novel Coronavirus RNA", "SARS-CoV-2 qRT-PCR", "SARS-CoV-2 NAA", "新冠核酸&项目代码=XGHS", "新冠玄黄&LOINC=94500-6", "新冠&检测方法=实时荧光定量", "&检测方式=10混1",
+			"新型冠状病毒核糖核酸检测", "新冠核酸急查", "新冠核酸扩增试验", "新冠病毒ORF1ab片段", "新型冠状病毒开放读码框1ab", "新型冠状病毒核衣壳蛋白N基因", "SARS-CoV-2 nucleocapsid gene",
+			"&检测方法=仪器法", "&检测方法=TaqMan探针法", "&检测方法=ABI7500"},
+		"named":        {"新冠核酸(春运)", "贵阳市新冠核酸检测", "高考新冠核酸", "新冠核酸检测A", "ORF1ab区", "新冠核酸-花果园", "核酸&检验目的=考试需要", "XG01&医嘱项目=新冠核酸", "新冠&检测方法=K7"},
+		"unknown_test": {"SARS-CoV-1核酸", "环境新冠核酸", "新冠物表核酸", "新冠寨卡病毒核酸", "新冠核酸作废", "SARS冠状病毒核酸", "新冠血检", "COVID-19血清", "新冠流调", "新冠核酸(血清)", "新冠T细胞", "新冠&检测方法=微流控", "&医嘱项目=寨卡病毒核酸", "寨卡病毒核酸&靶标=N基因", "寨卡病毒核酸&医嘱项目=新冠核酸"},
 	} {
 		for _, name := range names {
 			if got := fate(t, "results", plainResults.with("检测项目="+name).text(1), nil); got != want {
@@ -96,6 +98,7 @@ func TestATestCountsAsFarAsItsNameIsExplained(t *testing.T) {
 		}
 	}
 	means(t, labTable("检测项目,结果", "T1,新冠血检,阴性"), map[string]string{"新冠血检": "test=nucleic_acid"}, "T1 negative")
+	means(t, labTable("检测项目,结果", "T1,新冠及其他病毒核酸,阳性"), nil, "no_conclusion")
 	means(t, "寨卡病毒核酸检测结果\n"+labTable("结果", "T1,阳性"), nil, "unknown_test")
 	if got := fate(t, "results", labTable("结果(ZV71)", "T1,阳性"), nil); got == "quiet" {
 		t.Error("a test in the header's brackets passes in silence")
@@ -105,9 +108,10 @@ func TestATestCountsAsFarAsItsNameIsExplained(t *testing.T) {
 func TestAVaccineCountsAsFarAsItsNameIsExplained(t *testing.T) {
 	for want, names := range map[string][]string{
 		"quiet": {"新型冠状病毒灭活疫苗（Vero细胞）", "重组新型冠状病毒疫苗(5型腺病毒载体)", "重组新型冠状病毒蛋白疫苗(CHO细胞)", "北京科兴中维生物技术有限公司", "国药中生北京生物", "安徽智飞龙科马", "克尔来福", "灭活疫苗",
-			"新冠疫苗(Vero)0.5ml/支", "BBIBP-CorV", "CoronaVac", "ZF2001", "Ad5-nCoV", "Pfizer-BioNTech COVID-19 Vaccine", "Sinopharm", "吸入用新冠疫苗"},
+			"新冠疫苗(Vero)0.5ml/支", "BBIBP-CorV", "CoronaVac", "ZF2001", "Ad5-nCoV", "Pfizer-BioNTech COVID-19 Vaccine", "Sinopharm", "吸入用新冠疫苗", "新冠二价(XBB)"},
+		"other_vaccine":   {"A+C疫苗", "ACYW135多糖疫苗"},
 		"named":           {"5601", "新冠疫苗(玄黄药业)"},
-		"unknown_vaccine": {"肺炎疫苗", "九价疫苗", "ACYW135多糖疫苗", "RSV疫苗", "人免疫球蛋白", "Gardasil 9", "新冠中和抗体"},
+		"unknown_vaccine": {"肺炎疫苗", "九价疫苗", "RSV疫苗", "人免疫球蛋白", "Gardasil 9", "新冠中和抗体"},
 		"row_in_doubt":    {"新冠疫苗(未接种)"},
 	} {
 		for _, name := range names {
@@ -127,10 +131,11 @@ func TestWhatSpeaksAgainstARowKeepsItBack(t *testing.T) {
 	ending := plainList.with("解除日期=2022-03-08")
 	for p, cases := range map[plainTable]map[string]string{
 		plainResults: {
-			"results_differ": "备注=原管复检阳性 备注=初筛阴性复检阳性 备注=复检为阳性已上报 备注=结果可疑 备注=疾控反馈阳性 备注=曲线翘尾 备注=需重采 某栏=待复核 message=复检阳性 " +
+			"results_differ": "备注=当日复检阳性 备注=当天复核为阳性 备注=原管复检阳性 备注=初筛阴性复检阳性 备注=复检为阳性已上报 备注=结果可疑 备注=疾控反馈阳性 备注=曲线翘尾 备注=需重采 某栏=待复核 message=复检阳性 " +
 				"是否审核=否 是否合格=N 是否需复检=是 审核意见=退回 扩增曲线=异常 FAM_Ct=25 O基因Ct=25 靶标1Ct值=25 VIC=24&CY5=27",
 			doubted: "患者类型=质控 是否质控=是", omitted: "样本类型=盲样",
-			taken: "备注=阳性人员同住 备注=抗原阳性 备注=无需复检 备注=可疑，复检阴性 备注=混管阳性单采 是否审核=是 是否复检=否 是否复核=否 CY5=27 FAM=NoCt&VIC=26 扩增曲线=未见异常 住址=贵阳 人员类别=复阳人员 科室=质控科",
+			taken: "备注=阳性人员同住 备注=抗原阳性 备注=无需复检 备注=可疑，复检阴性 备注=混管阳性单采 是否审核=是 是否复检=否 是否复核=否 CY5=27 FAM=NoCt&VIC=26 扩增曲线=未见异常 住址=贵阳 人员类别=复阳人员 科室=质控科 " +
+				"科室=阳性病区 采样点=阳性楼栋 收费状态=待审核 判定标准=Ct<37阳性 备注=Ct≤37为阳性，37-40为可疑 备注=阳性结果以疾控复核为准",
 		},
 		plainList:  {doubted: "是否赋码=否 备注=已确诊 密接=√ 红码=√ 次密接=是", taken: "是否已赋码=否 是否赋码=是 密接= 黄码=√ 发热=√ 备注=延期"},
 		ending:     {doubted: "备注=延长隔离7天 是否延期=是 延期天数=7", taken: "备注=无需延期 是否延期=否 延期天数=0 住址=延安路"},
@@ -157,6 +162,14 @@ func TestWhatSpeaksAgainstARowKeepsItBack(t *testing.T) {
 	}
 	means(t, labTable("姓名,结果", "T1,阳参,阳性"), nil, "(row_excluded)")
 	means(t, msh()+"PID|1||||阳性对照\r"+obr("T1", covid)+obx(covid, found), nil, "(row_excluded)")
+}
+
+func TestALengthOfQuarantineThatIsNotReadIsPointedOut(t *testing.T) {
+	for _, column := range []string{"隔离天数=28", "隔离起止日期=2022-03-01至2022-03-29"} {
+		if _, notes := says(sheet.Restrictions, lines(plainList.with(column).text(1)), listOptions()); !strings.Contains(notes, "say the same of all rows") {
+			t.Errorf("%s: %s", column, notes)
+		}
+	}
 }
 
 func TestSegmentsThatAreNotReadAreNamed(t *testing.T) {
