@@ -44,7 +44,7 @@ paths:
         - $ref: "#/components/parameters/Seen"
       responses:
         "200":
-          description: a PNG; the headers X-Token-Kind, X-Token-Shows (its colour) and X-Token-Expires-At say of what
+          description: a PNG; the headers X-Token-Kind and X-Token-Expires-At say of what
         default: {$ref: "#/components/responses/Problem"}
   /v1/verify:
     post:

@@ -110,8 +110,8 @@ func TestAGateIsToldOfTheLastKnownCopy(t *testing.T) {
 		t.Errorf("the look at a card hides it: %+v", now)
 	}
 	r := h.get("/v1/code.png?include=offline&person=" + p.String())
-	if c := h.verify(scan(t, r.raw)).Claims; !c.Stale || r.header.Get("X-Token-Shows") != c.Colour {
-		t.Errorf("the code for a day: %+v, %v", c, r.header)
+	if c := h.verify(scan(t, r.raw)).Claims; !c.Stale {
+		t.Errorf("the code for a day: %+v", c)
 	}
 }
 

@@ -85,7 +85,7 @@ func (b *browser) phone(w *world) {
 	})()`)
 	b.holds("a picture of another colour is not kept for the day", `(async () => {
 		const asks = ask, p = { person: current().person, last: current().last };
-		ask = async () => new Response("picture", { headers: { "X-Token-Shows": "green" } });
+		ask = async () => new Response(JSON.stringify({ colour: "green", offline_token: "QM2:A" }));
 		const drawn = keepOffline(p);
 		ask = asks;
 		await drawn;

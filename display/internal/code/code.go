@@ -129,7 +129,6 @@ func (h *Handler) drawCode(w http.ResponseWriter, r *http.Request) error {
 	header := w.Header()
 	header.Set("Content-Type", "image/png")
 	header.Set("Cache-Control", "no-store")
-	header.Set("X-Token-Shows", c.Verdict.Colour.String())
 	header.Set("X-Token-Kind", kind.String())
 	header.Set("X-Token-Expires-At", rest.FormatTime(1000*drawn.expires))
 	_, err = w.Write(raw)

@@ -42,8 +42,7 @@ func each(t *testing.T, fn func(name string, raw []byte)) {
 	}
 }
 
-// library reports whether a file is somebody else's, taken as it is. Those are
-// loaded only where the browser lacks what they do.
+// library reports whether a file is somebody else's, taken as it is.
 func library(name string) bool { return strings.Contains(name, "/") }
 
 func TestScriptsAndStylesSuitOldBrowsers(t *testing.T) {
@@ -143,7 +142,7 @@ func TestNamesOfAPageAreTakenOnce(t *testing.T) {
 }
 
 // A first visit to the phone's page costs at most 60 KB, what is kept for a day
-// without a network included. An answer with its picture takes up to 8 KB of them.
+// without a network included. Its two answers, the second with the code for a day, take up to 5 KB of them.
 func TestAFirstVisitWeighsLittle(t *testing.T) {
 	sum := 0
 	for _, name := range keptFor(t)["index.html"] {
@@ -158,7 +157,7 @@ func TestAFirstVisitWeighsLittle(t *testing.T) {
 		}
 		sum += b.Len()
 	}
-	if sum == 0 || sum > 52_000 {
+	if sum == 0 || sum > 55_000 {
 		t.Errorf("the phone's page weighs %d bytes", sum)
 	}
 	t.Logf("%d bytes", sum)

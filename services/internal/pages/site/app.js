@@ -178,7 +178,7 @@ function picture(t, p, a, known) {
 
 // paper is the card that printing gives. It names the person and its last day, a year on, and no colour: a gate looks that up.
 function paper(p) {
-  const ready = Boolean(window.drawQR) && p.last.answer.known !== false;
+  const ready = p.last.answer.known !== false;
   const until = civilDay(time.now() + 365 * 86400e3), text = cardText(p.person, until);
   document.body.dataset.paper = String(ready);
   $("print").hidden = !ready;
@@ -216,7 +216,7 @@ async function refresh() {
   clearTimeout(timer);
   const p = current();
   if (!p || document.hidden) return;
-  const query = new URLSearchParams({ person: p.person, lang: apiLang(), include: "qr" });
+  const query = new URLSearchParams({ person: p.person, lang: apiLang() });
   const saved = p.last && p.last.answer; // a lapsed green is no code to show: without seen the phone is served first
   if (saved && saved.seen && (saved.colour !== "green" || counting(p, saved))) query.set("seen", saved.seen);
   const mine = ++asks, outdated = () => mine < answeredAsk[p.person];
@@ -227,6 +227,7 @@ async function refresh() {
     if (outdated()) return clearTimeout(late);
     answeredAsk[p.person] = mine;
     if (p.last && forgets(answer, p.last.answer)) throw { kind: "silent" };
+    if (answer.token) answer.qr = drawQR(answer.token);
     p.last = { answer, at: time.now() };
     fault = null;
     failures = 0;
@@ -273,7 +274,7 @@ let rest = false;
 function loadRest() {
   if (rest) return;
   rest = true;
-  for (const src of ["/page/places.js", "/page/draw.js", "/page/records.js", "/page/requests.js", "/page/appeal.js", "/page/apply.js"]) {
+  for (const src of ["/page/places.js", "/page/records.js", "/page/requests.js", "/page/appeal.js", "/page/apply.js"]) {
     document.body.appendChild(Object.assign(document.createElement("script"), { src, async: false, onload: show }));
   }
 }
@@ -283,7 +284,7 @@ function loadRest() {
 function pace(a) {
   const asked = 1000 * (a.refresh_after_s || 30), spread = Math.random();
   if (asked > TOKEN_LIFE) return asked * (1 + spread / 2);
-  if (a.known !== false && !a.qr) return 5000 * (0.5 + spread); // the picture was not drawn in time
+  if (a.known !== false && !a.qr) return 5000 * (0.5 + spread); // nothing could be signed
   if (blinds) return backoff(blinds); // the data may be back in a moment
   const left = Date.parse(a.token_expires_at) - time.now() || TOKEN_LIFE;
   return Math.max(5000, Math.min(asked * (1 + spread / 2), left * (0.7 + spread / 5)));
@@ -301,19 +302,12 @@ function resume() {
 // keepOffline keeps a code for a day without network, renewed when half of it is
 // over, or the colour or the test has changed.
 async function keepOffline(p) {
-  const a = p.last.answer, test = a.nucleic ? a.nucleic.status + a.nucleic.sampled_at : "";
-  if (a.known === false || (p.offline && p.offline.colour === a.colour && p.offline.test === test && Date.parse(p.offline.until) - time.now() > 12 * 3600e3)) return;
-  const image = await ask("/v1/code.png?" + new URLSearchParams(Object.assign({ person: p.person, include: "offline", seen: a.seen }, p.holder ? { holder: p.holder } : {})), { person: p.person });
-  if ((image.headers.get("X-Token-Shows") || a.colour) !== a.colour) return; // it was judged anew, perhaps elsewhere
-  const until = image.headers.get("X-Token-Expires-At");
-  const blob = await image.blob();
-  const qr = await new Promise((done, fail) => {
-    const reader = new FileReader();
-    reader.onload = () => done(reader.result);
-    reader.onerror = fail;
-    reader.readAsDataURL(blob);
-  });
-  p.offline = { qr, colour: a.colour, test, until };
+  const a = p.last.answer, tested = (x) => x.nucleic ? x.nucleic.status + x.nucleic.sampled_at : "";
+  if (a.known === false || (p.offline && p.offline.colour === a.colour && p.offline.test === tested(a) && Date.parse(p.offline.until) - time.now() > 12 * 3600e3)) return;
+  const query = new URLSearchParams(Object.assign({ person: p.person, include: "offline", seen: a.seen }, p.holder ? { holder: p.holder } : {}));
+  const day = await (await ask("/v1/code?" + query, { person: p.person })).json();
+  if (!day.offline_token || day.colour !== a.colour) return; // it was judged anew, perhaps elsewhere
+  p.offline = { qr: drawQR(day.offline_token), colour: a.colour, test: tested(day), until: day.offline_expires_at };
   keep();
   if (p === current()) show();
 }
