@@ -111,6 +111,10 @@ func (h listApprovals) Approval(ctx context.Context, id displaypb.ID, seen appro
 		return nil, err
 	}
 	c, err := h.freshCensus(ctx, &list)
+	if err == nil && c.orphaned > 0 {
+		return nil, problem.New(rest.CodeOutdated, "release 0.2 stored the rows of "+rest.People(c.orphaned)+" as unchanged, and the edition that had them is withdrawn; nothing was approved",
+			"refuse it, or have its maker withdraw it, and have the file sent again")
+	}
 	if err != nil || c.changed == 0 { // a list that changes nothing has no rows to approve
 		return f, err
 	}

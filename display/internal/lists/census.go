@@ -35,6 +35,7 @@ type census struct {
 	milder         int
 	testsUnknown   int        // changed people whom tests that are not known may have freed
 	reddened       int        // changed people whom tests have freed from the same event
+	orphaned       int        // people whom release 0.2 left unstated, for a row that is withdrawn since
 	late           int        // people with a row that missed the approval
 	live           rowset.Set // the rows that hold a restriction, and are not withdrawn
 	missing        []identity.Person
@@ -121,6 +122,9 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 		}
 		e, kept := effectOf(rec, l, rows, unstated[rec.Person], at)
 		c.effects[rec.Person], c.kept = e, append(c.kept, kept...)
+		if waits(l) && unstated[rec.Person] && orphaned(h.Core, rec, l, at) {
+			c.orphaned++
+		}
 		switch e {
 		case unchanged:
 			c.known++
@@ -171,6 +175,20 @@ func reddens(c *core.Core, rec *roster.Record, row *rules.Held, at int64) bool {
 		}
 	}
 	return freed
+}
+
+// orphaned reports whether a row of a list's reference would still restrict a person, but has been
+// withdrawn with its own list, and no other says the same or has followed it.
+func orphaned(c *core.Core, rec *roster.Record, l *rules.List, at int64) bool {
+	return slices.ContainsFunc(rec.Waiting, func(was rules.Held) bool {
+		if !decisions.Under(&was.Fact, l.Opened.Source, l.Opened.Reference) || ownEnd(&was) <= at || rec.Ends(&was) || roster.Freed(&was.Fact, rec.Tests, at) {
+			return false
+		}
+		before := c.Lists.Find(was.List, true)
+		return before.Approved != nil && before.Withdrawn != nil && !slices.ContainsFunc(rec.Held, func(h rules.Held) bool {
+			return decisions.SameReference(&h.Fact, &was.Fact) && (h.Fact.At > was.Fact.At || restates(&was.Fact, &h))
+		})
+	})
 }
 
 // decidedAt is the moment for which the effect of a list is told: that of its approval, or now.

@@ -51,7 +51,7 @@ func (h *Handler) withdrawList(req *office.Request, in *withdrawListInput) error
 	}
 	var rows []office.Row
 	for i := range all {
-		if err := h.checkLaterEditions(req, &all[i]); err != nil {
+		if err := h.checkLaterEditions(req.Snapshot, &all[i]); err != nil {
 			return err
 		}
 		one := f
@@ -109,12 +109,31 @@ func (h *Handler) withdrawOwn(req *office.Request, all []rules.List, f displaypb
 	return h.withdrawOwn(req, all[1:], f)
 }
 
+// Recheck checks that no later edition rests on a list that is to be withdrawn. Release 0.2
+// proposed such withdrawals, and may have stored the edition while one waited.
+func Recheck(h *Handler) office.Check {
+	return func(snap *office.Snapshot, facts []displaypb.Body) error {
+		for _, fact := range facts {
+			if f, ok := fact.(*displaypb.ListWithdrawn); ok {
+				l, err := snap.List(f.List)
+				if err == nil && l.Opened != nil {
+					err = h.checkLaterEditions(snap, &l)
+				}
+				if err != nil {
+					return err
+				}
+			}
+		}
+		return nil
+	}
+}
+
 // checkLaterEditions refuses to withdraw a list that a later edition of release 0.2 rests on.
-func (h *Handler) checkLaterEditions(req *office.Request, l *rules.List) error {
+func (h *Handler) checkLaterEditions(snap *office.Snapshot, l *rules.List) error {
 	if l.Approved == nil || l.Withdrawn != nil {
 		return nil
 	}
-	editions, err := h.editions(req.Context, l.Opened.Source, l.Opened.Reference)
+	editions, err := h.editions(snap.Context, l.Opened.Source, l.Opened.Reference)
 	if err != nil {
 		return err
 	}
@@ -123,8 +142,8 @@ func (h *Handler) checkLaterEditions(req *office.Request, l *rules.List) error {
 			continue
 		}
 		rests := false
-		err := h.EachRow(req.Context, later.ID, "", func(r rules.Row, _ int) bool {
-			rests = !r.Says && slices.ContainsFunc(rowsOn(req.StateOf(identity.Person(r.Person)), l.ID), func(h *rules.Held) bool { return core.InForce(h, req.At) })
+		err := h.EachRow(snap.Context, later.ID, "", func(r rules.Row, _ int) bool {
+			rests = !r.Says && slices.ContainsFunc(rowsOn(snap.StateOf(identity.Person(r.Person)), l.ID), func(h *rules.Held) bool { return core.InForce(h, snap.At) })
 			return !rests
 		})
 		if err != nil {

@@ -364,3 +364,53 @@ func horizonOf(snap *office.Snapshot, s *rules.State, r *displaypb.Restricted, s
 	}
 	return min(horizon, limit)
 }
+
+// RecheckReleases is an office.Check: a release ends no new event that came while it waited. One
+// that release 0.2 proposed has no horizon, and would end every row of its references.
+func RecheckReleases(snap *office.Snapshot, facts []displaypb.Body) error {
+	for _, fact := range facts {
+		f, ok := fact.(*displaypb.Released)
+		if !ok {
+			continue
+		}
+		person := identity.Person(f.Person)
+		if _, err := snap.ViewOf(person); err != nil {
+			return err
+		}
+		if endsUnseen(snap, snap.StateOf(person), f) {
+			return office.Outdated(person.String() + " has a new restriction under a reference that the release would close")
+		}
+	}
+	return nil
+}
+
+// endsUnseen reports whether a release closes a reference without a horizon, and a new event has
+// come there since. It may be on a list that waits.
+func endsUnseen(snap *office.Snapshot, s *rules.State, f *displaypb.Released) bool {
+	rows, seen := slices.Concat(s.Held, s.Waiting), f.At
+	for _, h := range rows {
+		if slices.ContainsFunc(f.Restrictions, h.Is) {
+			seen = max(seen, h.Fact.At) // the release may be dated before what it names
+		}
+	}
+	return slices.ContainsFunc(rows, func(h rules.Held) bool {
+		if h.ReleasedAt != 0 || h.End() <= snap.At || !closesWithoutHorizon(f, &h.Fact) || !s.Beyond(&h, seen) {
+			return false
+		}
+		return h.List == displaypb.ID{} || !snap.Office.Lists.Undone(h.List)
+	})
+}
+
+func closesWithoutHorizon(f *displaypb.Released, r *displaypb.Restricted) bool {
+	source := decisions.Office(r.Source) // release 0.2 closed a township's reference under either spelling
+	for level := r.Level; level <= displaypb.Purple && r.Reference != ""; level++ {
+		closes := func(id displaypb.ID) bool {
+			return id == displaypb.ReferenceID(source, r.Reference, level) || len(source) == 9 && id == displaypb.ReferenceID(source+"000", r.Reference, level)
+		}
+		bounds := func(id displaypb.ID) bool { return decisions.HorizonOf(id, decisions.HorizonID(r, level, 0)) != 0 }
+		if slices.ContainsFunc(f.Restrictions, closes) && !slices.ContainsFunc(f.Restrictions, bounds) {
+			return true
+		}
+	}
+	return false
+}
