@@ -48,9 +48,9 @@ const (
 	darkNodes     = 2
 )
 
-// Do is Try until there is an answer, a refusal that would not pass, or ctx ends. Then the
-// error is that of ctx, joined with the last *Error. After a try that may have been done,
-// every error has CodeUnknown, and wraps what ended the call.
+// Do is Try until there is an answer, a refusal that would not pass, no node with a trusted
+// certificate, or ctx ends. Then the error is that of ctx, joined with the last *Error. After a
+// try that may have been done, every error has CodeUnknown, and wraps what ended the call.
 func (c *Client) Do(ctx context.Context, r Request) (*Response, error) {
 	r, err := r.repeatable()
 	if err != nil {
@@ -60,7 +60,7 @@ func (c *Client) Do(ctx context.Context, r Request) (*Response, error) {
 	for backoff := backoffMin; ; backoff = min(2*backoff, backoffMax) {
 		res, err := c.Try(ctx, r)
 		e, ok := errors.AsType[*Error](err)
-		if !ok || !e.Temporary() {
+		if !ok || !e.Temporary() || e.untrusted() {
 			return last.then(res, err)
 		}
 		last = weightier(last, e)
@@ -200,17 +200,20 @@ func (c *Client) order(nodes []node) (ask []node, waiting *Error) {
 }
 
 // weightier is the error that the caller must hear of: that a write may have been done, else
-// the province's refusal, else the shortest wait that a node named.
+// the province's refusal, else the shortest wait that a node named. A certificate counts only
+// where every node's is refused.
 func weightier(a, b *Error) *Error {
 	rank := func(e *Error) int {
 		switch {
 		case e == nil:
 			return 0
 		case e.unsure():
-			return 4
+			return 5
 		case !e.Temporary() && !e.Foreign():
-			return 3
+			return 4
 		case e.Temporary() && e.Status != 0:
+			return 3
+		case !e.untrusted():
 			return 2
 		}
 		return 1

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -15,6 +16,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -451,5 +453,28 @@ func TestARepeatedWithdrawalIsNotCalledRejected(t *testing.T) {
 				t.Errorf("%s: %+v, %v", name, r, err)
 			}
 		})
+	}
+}
+
+func TestACertificateThatIsNotTrusted(t *testing.T) {
+	stranger := httptest.NewUnstartedServer(answers(200, `{}`))
+	stranger.Config.ErrorLog = log.New(io.Discard, "", 0)
+	stranger.StartTLS()
+	defer stranger.Close()
+	var tries atomic.Int32
+	own := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		if tries.Add(1) == 1 {
+			panic(http.ErrAbortHandler)
+		}
+	}))
+	defer own.Close()
+	c := &Client{Timeout: time.Minute, Endpoints: Endpoints{"mobile": {"nucleic": {stranger.URL}}}}
+	_, err := c.Do(t.Context(), write)
+	if e, ok := errors.AsType[*Error](err); !ok || e.Code != CodeUnavailable || !strings.Contains(e.Message, "certificate") {
+		t.Errorf("at every node: %v", err)
+	}
+	c.Endpoints["unicom"] = map[string][]string{"nucleic": {own.URL}}
+	if _, err := c.Do(t.Context(), Request{Subsystem: "nucleic", Path: "/v1/tubes/T0001"}); err != nil {
+		t.Errorf("beside a node that is silent once: %v", err)
 	}
 }

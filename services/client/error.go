@@ -2,6 +2,7 @@ package client
 
 import (
 	"cmp"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"net"
@@ -84,6 +85,12 @@ func (e *Error) final() bool {
 // unsure reports whether a write may have been done. e may be nil.
 func (e *Error) unsure() bool { return e != nil && e.Code == CodeUnknown }
 
+// untrusted reports whether the node's certificate was refused, so that nothing was sent.
+func (e *Error) untrusted() bool {
+	_, ok := errors.AsType[*tls.CertificateVerificationError](e.cause)
+	return ok
+}
+
 // then is the end of a call in which e, which may be nil, came before the last try.
 func (e *Error) then(res *Response, err error) (*Response, error) {
 	if res != nil && e.unsure() {
@@ -151,6 +158,10 @@ func refusal(method string, res *Response) *Error {
 func unanswered(method string, err error) *Error {
 	if u, ok := errors.AsType[*url.Error](err); ok {
 		err = u.Err // without the URL, whose query may name a person
+	}
+	if bad, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
+		return &Error{Code: CodeUnavailable, Message: "the node's certificate is not trusted, and nothing was sent: " + bad.Err.Error(),
+			Fix: "check this machine's clock, and ask the province's operators for their endpoints.json", cause: err}
 	}
 	if op, ok := errors.AsType[*net.OpError](err); method == http.MethodGet || ok && op.Op == "dial" {
 		return &Error{Code: CodeUnavailable, Message: "the node does not answer", Fix: "look for what is down with: qianma status", cause: err}
