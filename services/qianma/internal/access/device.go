@@ -5,6 +5,7 @@ import (
 	"crypto/ed25519"
 	"crypto/rand"
 	"encoding/json"
+	"errors"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -36,40 +37,53 @@ type enrolCommand struct {
 	Out  string `required:"" help:"Directory for the key and the pass." type:"path" placeholder:"DIR"`
 }
 
-// Run writes the key before the code is used up: a code counts once.
+// Run writes the key before the code is used up: a code counts once. After a run that got no
+// answer, the next goes on with that key.
 func (c *enrolCommand) Run(ctx context.Context, out *term.Output) error {
 	h, err := open(ctx, c.Flags)
 	if err != nil {
 		return err
 	}
-	if err := os.MkdirAll(c.Out, 0o700); err != nil {
-		return err
-	}
-	path := filepath.Join(c.Out, deviceFile)
-	if _, err := os.Stat(path); err == nil {
-		return problem.New(problem.Conflict, "this directory has the key of a device already", "name another with --out")
-	}
-	public, key, err := ed25519.GenerateKey(rand.Reader)
-	if err != nil {
-		return err
-	}
 	c.Code = access.FullCode(c.Code)
-	grant := c.Code[:min(len(c.Code), 16)]
-	raw, err := json.Marshal(device{grant, key.Seed()})
+	key, earlier, err := deviceKey(c.Out, c.Code[:min(len(c.Code), 16)])
 	if err != nil {
 		return err
 	}
-	if err := os.WriteFile(path, raw, 0o600); err != nil {
-		return err
+	if earlier && (&passCommand{c.Flags, c.Out}).Run(ctx, out) == nil {
+		return nil
 	}
 	var told desk.Shared
-	if err := h.ask(ctx, "", http.MethodPost, "/v1/access/enrolments", map[string]string{"code": c.Code, "key": access.KeyText(public)}, &told); err != nil {
-		if problem.From(err).Side() == problem.Client {
-			_ = os.Remove(path) // the code does not count: nothing is bound to the key
+	body := map[string]string{"code": c.Code, "key": access.KeyText(key.Public().(ed25519.PublicKey))}
+	if err := h.ask(ctx, "", http.MethodPost, "/v1/access/enrolments", body, &told); err != nil {
+		if !earlier && problem.From(err).Side() == problem.Client {
+			_ = os.Remove(filepath.Join(c.Out, deviceFile)) // the code does not count: nothing is bound to the key
 		}
 		return err
 	}
 	return write(out, c.Out, told.Pass)
+}
+
+// deviceKey writes a new key for a grant, or reads the one of an earlier run that got no pass.
+func deviceKey(dir, grant string) (key ed25519.PrivateKey, earlier bool, err error) {
+	path := filepath.Join(dir, deviceFile)
+	if raw, err := os.ReadFile(path); !errors.Is(err, os.ErrNotExist) {
+		var held device
+		if _, err := os.Stat(filepath.Join(dir, passFile)); err == nil || json.Unmarshal(raw, &held) != nil || held.Grant != grant || len(held.Seed) != ed25519.SeedSize {
+			return nil, false, problem.New(problem.Conflict, "this directory has the key of a device already", "name another with --out")
+		}
+		return ed25519.NewKeyFromSeed(held.Seed), true, nil
+	}
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return nil, false, err
+	}
+	if _, key, err = ed25519.GenerateKey(rand.Reader); err != nil {
+		return nil, false, err
+	}
+	raw, err := json.Marshal(device{grant, key.Seed()})
+	if err != nil {
+		return nil, false, err
+	}
+	return key, false, os.WriteFile(path, raw, 0o600)
 }
 
 func write(out *term.Output, dir, pass string) error {
