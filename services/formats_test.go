@@ -3,6 +3,7 @@ package services_test
 import (
 	"encoding/hex"
 	"os"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -41,5 +42,21 @@ func TestFactsOfRelease03KeepTheirMeaning(t *testing.T) {
 				t.Errorf("the contract reads %v, and not %s", got, meaning)
 			}
 		}
+	}
+}
+
+func TestTheGuidesKindOfFactHasAFreeNumber(t *testing.T) {
+	page, err := os.ReadFile("../docs/add-a-capability.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, after, _ := strings.Cut(string(page), "note_taken = ")
+	text, _, _ := strings.Cut(after, ";")
+	number, err := strconv.Atoi(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if f := factOf(t, "display").Fields().ByNumber(protoreflect.FieldNumber(number)); f != nil && f.Name() != "note_taken" {
+		t.Errorf("docs/add-a-capability.md calls %d free, and it is %s", number, f.Name())
 	}
 }
