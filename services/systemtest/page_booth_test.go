@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -84,10 +85,7 @@ func (b *browser) booth(w *world) {
 
 // boothShift goes on with a red person, a second swab, a refused row, a mended one, a box and a dose.
 func (b *browser) boothShift(w *world) {
-	do := func(script string, args ...any) {
-		b.t.Helper()
-		eval[bool](b, `(async () => { `+fmt.Sprintf(script, args...)+`; return true; })()`)
-	}
+	do := b.run
 	const arrived = `queue.entries.every((e) => e.state === "both")`
 	red, right, late := newResident(), newResident(), newResident()
 	w.restrict("unicom-display-1", red)
@@ -151,7 +149,6 @@ func (b *browser) boothShift(w *world) {
 	var receipt any
 	now := time.Now().UTC().Format(time.RFC3339Nano)
 	w.post("unicom-nucleic-1", "/v1/results?ack=replicated&wait=20s", map[string]any{"tube": "BOOTH-0003", "lab": "lab-1", "outcome": "negative", "tested_at": now, "reported_at": now}, &receipt)
-	// Rows are ordered by the province's time as last heard, which can step back between two scans.
 	first := fmt.Sprintf(`tubeOf("BOOTH-0003").people.find((p) => p.mark === markOf({ person: %q }))`, w.person(again))
 	do(`beginMending(tubeOf("BOOTH-0003"), %s); await take(%q)`, first, newResident().number)
 	b.holds("after a result a change waits", `queue.entries.some((e) => e.code === "awaits_approval" && e.state !== "here")`)
@@ -185,6 +182,8 @@ func (b *browser) boothShift(w *world) {
 	b.holds("and undoing it voids nothing", `inTurn(undo).then(() => tube.people.length === 1 && queue.entries.every((e) => e.body.tube !== tube.code || e.id === tube.people[0].id))`)
 	do(`$("next").click()`)
 
+	b.boothSecondRows(w)
+	b.boothConflicts(w, right)
 	b.boothOutages(w)
 
 	do(`nav.go("swabs"); await take("BOOTH-0004"); await take(%q); tube.touchedAt -= 12 * 3600e3; await take(%q)`, newResident().number, newResident().number)
@@ -203,9 +202,90 @@ func (b *browser) boothShift(w *world) {
 	b.holds("and the first has written over nothing", `tube.people.length === 2 && tube.people.some((p) => p.tail === "`+late.number[14:]+`")`)
 }
 
+// run runs a script, which may await.
+func (b *browser) run(script string, args ...any) {
+	b.t.Helper()
+	eval[bool](b, `(async () => { `+fmt.Sprintf(script, args...)+`; return true; })()`)
+}
+
+// boothSettled holds when nothing is on its way, and nothing waits for the nurse.
+const boothSettled = `queue.entries.every((e) => e.state === "both") && $("refused").hidden`
+
+// boothSecondRows enters one person by code and by card, in each order of events that can void the wrong row.
+func (b *browser) boothSecondRows(w *world) {
+	const (
+		named = `$("faults").textContent.includes(ui.t("inTubeAlready"))`
+		hold  = `queue.isDue = () => false`
+		goOn  = `queue.isDue = () => true; queue.pump()`
+		lose  = `entryOf(tube.people[tube.people.length - 1].id).tried = true` // as after a try without an answer
+	)
+	holds := func(what string, people ...document) {
+		b.t.Helper()
+		var persons []string
+		for _, d := range people {
+			persons = append(persons, w.person(d))
+		}
+		slices.Sort(persons)
+		b.holds(what, fmt.Sprintf(`%s && tube.people.length === %d && ask("/v1/tubes/" + tube.code, { subsystem: "nucleic" }).then((r) => r.json())
+			.then((held) => held.members.filter((m) => m.live).map((m) => m.person).sort().join() === %q)`, boothSettled, len(people), strings.Join(persons, ",")))
+	}
+	first, second, third := newResident(), newResident(), newResident()
+	b.run(`await take("BOOTH-SECOND"); await take(%q)`, w.person(first))
+	holds("a person is in a tube by code", first)
+	b.run(hold+`; await take(%q); `+lose+`; `+goOn, first.number)
+	b.holds("their card is named, also after a lost answer", named)
+	b.run(`await inTurn(undo); `+hold+`; await take(%q); `+lose+`; await inTurn(undo); `+goOn, first.number)
+	holds("undone before it is named, it voids nothing", first)
+	b.run(hold+`; await take(%q); `+lose+`; beginMending(tube, tube.people.find((p) => p.tail === %q)); await take(%q); `+goOn, first.number, first.number[14:], second.number)
+	holds("mended before it is named, it takes nobody's place", first, second)
+
+	mendTo := `beginMending(tube, tube.people.find((p) => p.tail === %q)); await take(%q); `
+	row := `tube.people.find((p) => p.tail === %q)`
+	b.run(mendTo, second.number[14:], first.number)
+	b.holds("a row is not mended to somebody in the tube", named)
+	b.run(`await inTurn(() => changeSwab(tube, `+row+`))`, first.number[14:])
+	holds("taken out, it was the earlier person's", first)
+	b.run(`await take(%q)`, third.number)
+	holds("another person is scanned", first, third)
+	b.run(hold+`; `+mendTo+`await inTurn(() => changeSwab(tube, `+row+`)); `+goOn, third.number[14:], first.number, first.number[14:])
+	holds("the same before the mend is sent", first)
+
+	b.run(hold+`; const [byCode] = tube.people; await take(%q); await inTurn(() => changeSwab(tube, byCode)); `+goOn, first.number)
+	b.holds("the card's row is named if the code's is taken out", `queue.entries.some((e) => e.state === "refused" && e.code === "registration_voided")`)
+	b.run(`await inTurn(() => resend(queue.entries.find(needsAttention)))`)
+	holds("and counts when it is sent again", first)
+	b.run(`$("next").click()`)
+}
+
+// boothConflicts sends what the province stores and answers with 409. dosed has had a first dose.
+func (b *browser) boothConflicts(w *world, dosed document) {
+	const kept = `queue.entries.some((e) => e.state === "both" && needsAttention(e)) && $("faults").textContent.includes(ui.t("keptAnyway", ""))`
+	doses := func() int {
+		var history struct{ Doses []struct{} }
+		w.get("unicom-vaccine-1", "/v1/persons/"+w.person(dosed)+"/doses", &history)
+		return len(history.Doses)
+	}
+	b.run(`nav.go("doses"); shift.doses = []; $("batch").value = "B2202"; await take(%q)`, dosed.number)
+	b.holds("a second first dose is held back", `$("faults").textContent.includes(ui.t("doseHeldBack")) && canUndoDose(shift.doses[0])`)
+	if n := doses(); n != 1 {
+		b.t.Errorf("the page offers to undo a dose, and the province has %d", n)
+	}
+	b.run(`await inTurn(() => resend(queue.entries.find(needsAttention)))`)
+	b.holds("sent again, it is called stored", kept+` && !canUndoDose(shift.doses[0])`)
+	eventually(b.t, "both doses are kept", func() bool { return doses() == 2 })
+	b.run(`await dismiss(queue.entries.find(needsAttention))`)
+
+	var receipt any
+	earlier := time.Now().Add(-2 * time.Hour).UTC().Format(time.RFC3339)
+	w.post("unicom-nucleic-1", "/v1/results?ack=replicated&wait=20s", map[string]any{"tube": "BOOTH-TESTED", "lab": "lab-1", "outcome": "negative", "tested_at": earlier, "reported_at": earlier}, &receipt)
+	b.run(`nav.go("swabs"); await take("BOOTH-TESTED"); await take(%q)`, newResident().number)
+	b.holds("a swab under a tested label is called stored", kept+` && !isRefused(tube.people[0])`)
+	b.run(`await dismiss(queue.entries.find(needsAttention)); $("next").click()`)
+}
+
 // boothOutages takes people out whose rows one carrier alone has confirmed. Both have to end up void.
 func (b *browser) boothOutages(w *world) {
-	const settled = `queue.entries.every((e) => e.state === "both") && $("refused").hidden`
+	const settled = boothSettled
 	// rest waits until nothing is on its way, and makes the open tube's one row that of one carrier.
 	const rest = `async (tubeCode, number) => {
 		nav.go("swabs"); await take(tubeCode); await take(number);

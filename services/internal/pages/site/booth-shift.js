@@ -59,7 +59,8 @@ function enqueue(path, body, more) {
 }
 
 async function addSwab(t, who, at) {
-  const p = { at: Math.round(at || time.now()), tail: tailOf(who), mark: markOf(who) };
+  at = at || Math.max(time.now(), ...t.people.map((other) => (other.at || 0) + 1)); // a row is known by its time, which can step back
+  const p = { at: Math.round(at), tail: tailOf(who), mark: markOf(who) };
   const body = Object.assign({ tube: t.code, pool: t.pool, site: place.site, sampled_at: stamp(p.at), operator: place.operator }, who);
   body.channel = t.sealed ? "offline" : who.person ? "code" : "manual";
   if (t.voids[p.mark]) body.revision = t.voids[p.mark];
@@ -94,6 +95,11 @@ async function correctSwab(t, p, who) {
 // What a carrier may have is corrected there.
 async function changeSwab(t, p, who) {
   const entry = entryOf(p.id), untaken = entry && entry.path === "/v1/registrations" && (entry.state === "refused" || !entry.tried);
+  if (entry && entry.before && entry.state === "refused") { // the swab is still the earlier person's
+    await dismiss(entry);
+    const earlier = t.people.find((other) => other.at === p.at);
+    return earlier ? changeSwab(t, earlier, who) : who && addSwab(t, who, p.at);
+  }
   let next = null;
   if (untaken) {
     if (entry.mayBeHeld) await correctSwab(t, p);

@@ -132,7 +132,9 @@ function restoreSwab(t, { person, voids }) {
 // resend sends a refused entry anew, from the site that the device now works for.
 async function resend(e) {
   const body = Object.assign({}, e.body, e.body.site && { site: place.site }, e.code === "tube_sealed" && { channel: "offline" });
-  const next = await enqueue(e.path, body, { subsystem: e.subsystem, tube: e.tube, note: e.note, before: e.before, after: e.after, tried: e.mayBeHeld });
+  if (e.code === "registration_voided") body.revision = (body.revision || 1) + 1; // taken out by code and scanned by card, or at another device
+  const next = await enqueue(e.path, body,
+    { subsystem: e.subsystem, tube: e.tube, note: e.note, before: e.before, after: e.after, tried: e.mayBeHeld, meant: e.code === "dose_differs" });
   for (const p of shift.doses.concat(...allTubes().map((t) => t.people))) if (p.id === e.id) p.id = next.id;
   await queue.drop(e);
   keepShift();
@@ -140,7 +142,10 @@ async function resend(e) {
 
 function entryFault(e) {
   if (e.code === "not_approved") return ui.t("notApproved", e.text);
-  return e.code === "in_tube_already" ? ui.t("inTubeAlready") : faultOf({ code: e.code, message: e.text });
+  if (e.code === "in_tube_already") return ui.t("inTubeAlready");
+  const fault = faultOf({ code: e.code, message: e.text });
+  if (e.state === "refused") return e.code === "dose_differs" ? ui.t("doseHeldBack") : fault;
+  return KEPT_ANYWAY.includes(e.code) ? ui.t("keptAnyway", fault) : fault;
 }
 
 function showAttention() {
@@ -154,6 +159,7 @@ function showAttention() {
       ui.el("div", {}, entryFault(e)),
       refused && e.mayBeHeld && ui.el("div", {}, ui.t("mayBeHeld")),
       ui.el("div", { class: "actions" }, p && !(refused && e.before) && press("mendRow", () => beginMending(t, p)), refused && press("resend", () => resend(e)),
+        p && e.code === "sampled_after_test" && press("removeRow", () => changeSwab(t, p).then(() => dismiss(e))),
         press(refused ? "dropRow" : "understood", () => dismiss(e))));
   }));
 }

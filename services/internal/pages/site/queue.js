@@ -4,8 +4,9 @@
 
 const PAUSE = [1000, 2000, 5000, 10000, 30000]; // after so many failures in a row
 
-// An entry: {id, due, subsystem, path, body, tube, state, tried, mayBeHeld, after, key, carrier, code, text, proposal, note}.
+// An entry: {id, due, subsystem, path, body, tube, state, tried, mayBeHeld, meant, after, key, carrier, code, text, proposal, note}.
 // mayBeHeld: a carrier may have it although its last try was refused. after: the id of the entry that it corrects.
+// meant: it was sent again in spite of an objection.
 // state: "here", on this device alone; "safe", one carrier has it; "both"; "refused".
 const queue = {
   entries: [], // in the order in which they are sent
@@ -104,7 +105,15 @@ const queue = {
   isDue(e) { return e.due <= Date.now() || e.due > Date.now() + 60000; },
 
   async send(entry) {
-    const repeat = entry.tried;
+    const repeat = entry.tried, objection = !repeat && await objectionTo(entry);
+    if (!queue.entries.includes(entry)) return; // undone meanwhile
+    if (objection && objection.code === "in_tube_already") await refuseSecondRow(entry);
+    else if (objection) queue.refuse(Object.assign(entry, objection), false);
+    else await queue.post(entry, repeat);
+    if (queue.entries.includes(entry)) await queue.write((entries) => entries.put(entry));
+  },
+
+  async post(entry, repeat) {
     entry.sending = true;
     if (!entry.tried) { // from now on a carrier may have it, whatever becomes of this page
       entry.tried = true;
@@ -112,15 +121,14 @@ const queue = {
     }
     const again = entry.state === "safe" ? "?ack=replicated&wait=2s" : "";
     try {
-      const response = await ask(entry.path + again, { subsystem: entry.subsystem, body: entry.body, key: entry.key || entry.id, limit: 8000 });
+      const response = await ask(entry.path + again, { subsystem: entry.subsystem, body: entry.body, key: entry.key || entry.id, limit: 8000 }).catch(asKept);
       const answer = await response.json(), door = doors.list.find((d) => response.url.indexOf(d.url + "/") === 0);
       if (entry.state === "refused") return; // by an approver, while this was on its way
       const carrier = (door && door.carrier) || "", odd = answer.rows[0];
       if (odd) Object.assign(entry, { code: odd.code, text: odd.message, proposal: (odd.details || {}).proposal });
       entry.rejected = answer.rows.filter((r) => r.status === "rejected").map((r) => r.row);
-      // A first try that is a duplicate has met another row of its person, as by code and by card. Undoing it must not void that one.
-      const twice = entry.path === "/v1/registrations" && answer.duplicate && !repeat && !response.unsure;
-      if (twice) queue.refuse(Object.assign(entry, { code: "in_tube_already" }), false);
+      const duplicate = entry.path === "/v1/registrations" && answer.duplicate && entry.state === "here";
+      if (duplicate && !((repeat || response.unsure) && await heldAsSent(entry))) await refuseSecondRow(entry);
       else if (answer.rejected) queue.refuse(entry, repeat || response.unsure);
       else if ((answer.receipt || {}).level === "replicated" || (entry.carrier && carrier && carrier !== entry.carrier)) entry.state = "both";
       else entry.state = "safe";
@@ -129,7 +137,6 @@ const queue = {
       if (e.kind !== "refused" || /^(pass|role)_/.test(e.code)) throw e; // a pass that does not count is no fault of the row
       queue.refuse(Object.assign(entry, { code: e.code, text: e.problem.message || "" }), repeat || e.unsure);
     } finally { entry.sending = false; }
-    if (queue.entries.indexOf(entry) >= 0) await queue.write((entries) => entries.put(entry));
   },
 
   // refuse ends an entry, but for a correction that has come to the other carrier before its row.
@@ -139,6 +146,9 @@ const queue = {
     Object.assign(entry, early ? { state: "here", key: newKey(), due: Date.now() + 2000, code: "", text: "" } : { state: "refused", mayBeHeld });
   },
 };
+
+// asKept makes a conflict, which comes as a refusal, the answer of a row that was taken with a remark.
+const asKept = (e) => KEPT_ANYWAY.includes(e.code) ? { url: "", json: () => ({ receipt: e.problem.receipt, rows: [e.problem] }) } : Promise.reject(e);
 
 const tubesOfEntry = (e) => [].concat(e.tube || e.body.tubes || e.body.tube || []);
 
