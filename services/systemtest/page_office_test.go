@@ -371,6 +371,7 @@ func (b *browser) county(w *world) {
 	b.sendList("T-COUNTY", listed)
 	b.holds("it is offered to release its own restrictions alone", `["520111", "520111001", "520112", "520100"]
 		.map((source) => heldRestriction({ restriction: { source } }).querySelectorAll("form").length).join() === "1,1,0,0"`)
+	b.view("figures", "its figures say whom they leave out", `$("residentsOnly")`)
 	o.be("qian")
 	b.view("approvals", "the inbox has the county's two", `$("proposals").tBodies[0].rows.length === 2 && $("proposals").textContent.includes("COUNTY-OWN")`)
 	b.holds("they are counted without a look at anybody", `waiting.proposals === 2 && read("/v1/approvals", { for_me: true, counts: true }, { subsystem: "nucleic" })

@@ -44,6 +44,12 @@ func (b *browser) phone(w *world) {
 
 	// The door that the page came from dies: another one answers.
 	b.holds("a code for a day is kept", `JSON.parse(localStorage.people)[0].offline`)
+	b.holds("it is renewed when health monitoring begins", `(async () => {
+		const p = current(), monitored = { person: p.person, offline: p.offline, last: { answer: Object.assign({}, p.last.answer, { under_management: true }) } };
+		const kept = monitored.offline;
+		await keepOffline(monitored);
+		return monitored.offline !== kept;
+	})()`)
 	b.holds("the page can be opened without a network", `navigator.serviceWorker.controller && caches.match("/")`)
 	w.must("kill", "unicom-display-1", "--hold")
 	eval[bool](b, `localStorage.probe = JSON.stringify(JSON.parse(localStorage.people)[0].last.at); true`)

@@ -300,9 +300,9 @@ function resume() {
 }
 
 // keepOffline keeps a code for a day without network, renewed when half of it is
-// over, or the colour or the test has changed.
+// over, or the colour, the test or health monitoring has changed.
 async function keepOffline(p) {
-  const a = p.last.answer, tested = (x) => x.nucleic ? x.nucleic.status + x.nucleic.sampled_at : "";
+  const a = p.last.answer, tested = (x) => (x.nucleic ? x.nucleic.status + x.nucleic.sampled_at : "") + (x.under_management ? "+" : "");
   if (a.known === false || (p.offline && p.offline.colour === a.colour && p.offline.test === tested(a) && Date.parse(p.offline.until) - time.now() > 12 * 3600e3)) return;
   const query = new URLSearchParams(Object.assign({ person: p.person, include: "offline", seen: a.seen }, p.holder ? { holder: p.holder } : {}));
   const day = await (await ask("/v1/code?" + query, { person: p.person })).json();

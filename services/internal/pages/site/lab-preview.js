@@ -34,6 +34,7 @@ function showFile() {
   const rank = (r) => outcomeOf(r.result) === "positive" ? 0 : 1;
   const odd = taken.filter((r) => r.odd || outcomeOf(r.result) !== "negative" || r.result.status === "corrected");
   const ready = good(), faulty = bad(), hidden = unsettled(), omitted = file.rows.filter((r) => r.omitted), status = said ? said() : { text: "" };
+  const dropped = file.rows.filter((r) => r.dropped), leftOut = omitted.length + dropped.length;
   $("title").textContent = file.name;
   ui.put($("outcomes"), ui.figures([
     figure("positive", count("positive"), "bad"), figure("unclear", count("inconclusive", "invalid"), "warn"), figure("negative", count("negative"), ""),
@@ -42,14 +43,14 @@ function showFile() {
   ui.put($("odd"), odd.length > 0 && [ui.el("h3", {}, ui.t("oddRows")), oddRows.set(odd.sort((a, b) => rank(a) - rank(b) || a.line - b.line))]);
   allRows.set(taken);
   ui.put(ui.set($("sum"), { "data-tone": status.tone === "good" && faulty.length + hidden.length > 0 ? "warn" : status.tone }),
-    said && [status.text, " ", ui.t("rowsLeft", file.rows.length, faulty.length, hidden.length, omitted.length)]);
+    said && [status.text, " ", ui.t("rowsLeft", file.rows.length, faulty.length, hidden.length, leftOut)]);
   $("send").hidden = !ready.length;
   $("send").textContent = ui.t("sendResults", ready.length, ready.filter((r) => outcomeOf(r.result) === "positive").length);
   ui.put($("columns"), ui.facts(file.columns.map((c) => [c.name, c.field ? spoken(T().fields[c.field] || c.field) : ui.t("notUsed")])));
   ui.put($("notes"), notesOf(file).map((note) => ui.notice("warn", "", note)));
-  $("omitted").hidden = !omitted.length;
-  $("unsent").textContent = ui.t("omitted", omitted.length);
-  ui.put($("causes"), byCause(omitted));
+  $("omitted").hidden = !leftOut;
+  $("unsent").textContent = ui.t("omitted", leftOut);
+  ui.put($("causes"), dropped.map((r) => ui.el("li", {}, placeOf(r), " · ", r.cells.join(" "), " ", dropButton(r))), byCause(omitted));
   $("unsettled").hidden = !hidden.length;
   $("which").textContent = ui.t("hiddenRows", hidden.length) + hidden.slice(0, SHOWN).map(placeOf).join(", ") + (hidden.length > SHOWN ? " …" : "");
   $("mend").hidden = !faulty.length;
@@ -66,8 +67,12 @@ function rowToMend(r) {
     input.value = r.cells[c.i] || "";
     return ui.el("label", {}, c.name, input);
   });
-  return ui.el("li", {}, ui.el("strong", {}, placeOf(r)), " ", faultOf(r), ui.el("div", { class: "cells" }, cells));
+  return ui.el("li", {}, ui.el("strong", {}, placeOf(r)), " ", faultOf(r), ui.el("div", { class: "cells" }, cells), dropButton(r));
 }
+
+// dropButton leaves a faulty row out, such as a control's, or takes it back among those to mend.
+const dropButton = (r) => ui.el("button", { type: "button", class: "quiet", disabled: busy, onclick: () => { r.dropped = !r.dropped; show(); } },
+  ui.t(r.dropped ? "mendAfterAll" : "leaveOut"));
 
 // byCause counts rows by their message, an item for each.
 function byCause(rows) {

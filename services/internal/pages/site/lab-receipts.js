@@ -34,8 +34,11 @@ function receiptStatus(r) {
 const namedTubes = (r) => r.named.length > 0 && ui.el("ul", { class: "named" }, r.named.map((n) =>
   ui.el("li", {}, n.tube, " ", n.outcome && outcomeTag(n.outcome), " ", n.remark && faultOf(n.remark))));
 
+// receiptText is a receipt for later, when the file with its unsent rows is no longer on the page.
+const receiptText = (r) => receiptStatus(r).text + (r.unsent ? " " + ui.t("receipt.unsent", r.unsent) : "");
+
 function saveReceipt(r) {
-  const rows = [[lab, r.name], [new Date(r.at).toISOString(), receiptStatus(r).text]].concat(r.facts.map((facts) => [ui.t("receipt.number"), facts]),
+  const rows = [[lab, r.name], [new Date(r.at).toISOString(), receiptText(r)]].concat(r.facts.map((facts) => [ui.t("receipt.number"), facts]),
     r.named.map((n) => [n.tube, n.outcome ? ui.t("outcomes." + n.outcome) : "", n.remark ? faultOf(n.remark) : ""]));
   download(`receipt-${r.id}.csv`, table(rows.map((row) => row.map(asText))));
 }
@@ -46,7 +49,7 @@ const receiptTable = $("receipts").appendChild(ui.table({
     { key: "at", label: () => ui.t("sentAt"), cell: (r) => ui.time(r.at) },
     { key: "name", label: () => ui.t("sentWhat"), cell: (r) => [ui.tag("", ui.t("receiptKinds." + r.kind)), " ", r.name] },
     { key: "positive", label: () => ui.t("outcomes.positive"), numeric: true },
-    { label: () => ui.t("labViews.receipts"), cell: (r) => [receiptStatus(r).text,
+    { label: () => ui.t("labViews.receipts"), cell: (r) => [receiptText(r),
       r.named.length > 0 && ui.el("details", {}, ui.el("summary", {}, ui.t("oddRows")), namedTubes(r))] },
     { cell: (r) => ui.el("button", { type: "button", onclick: () => saveReceipt(r) }, ui.t("saveReceipt")) },
   ],

@@ -9,11 +9,11 @@ const TEMPLATE = ["试管编号", "检测结果", "检测时间", "报告时间"
 const RETRY = 2000;  // milliseconds after nobody answered
 
 let lab = passClaims().unit || store.get("lab") || "";
-let file = null; // {name, source, format, columns, notes, rows}; a row: {line, sheet, cells, result, code, message, fix, field, subject, omitted, odd, sent}
+let file = null; // {name, source, format, columns, notes, rows}; a row: {line, sheet, cells, result, code, message, fix, field, subject, omitted, dropped, odd, sent}
 let busy = false, said = null; // said: () => {tone, text}, what came of the file so far
 
 const good = () => file.rows.filter((r) => r.result && !r.code && !r.sent);
-const bad = () => file.rows.filter((r) => r.code && r.code !== "hidden" && !r.omitted);
+const bad = () => file.rows.filter((r) => r.code && r.code !== "hidden" && !r.omitted && !r.dropped);
 const unsettled = () => file.rows.filter((r) => r.code === "hidden" && !r.omitted); // the lab has to say whether they are meant
 const pause = (ms) => new Promise((next) => setTimeout(next, ms));
 
@@ -103,6 +103,7 @@ async function send() {
   try {
     await inParts("/v1/results/batch" + REPLICATED, rows, (part, answer) => {
       for (const r of part) r.sent = !r.code;
+      receipt.unsent = file.rows.filter((r) => !r.sent && !r.omitted).length;
       addToReceipt(receipt, answer, part.map((r) => r.result));
       said = () => receiptStatus(receipt);
       $("sent").value = (sent += part.length) / rows.length;

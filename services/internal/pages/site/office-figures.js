@@ -136,6 +136,7 @@ views.figures = async (rest) => {
   }, { kind: "main" });
   const onchange = (event) => nav.go("figures", event.target.value);
   return [
+    !wholeProvince() && ui.set(ui.notice("info", "", ui.t("residentsOnly")), { id: "residentsOnly" }),
     ui.put(exact, count ? exactFigures(count) : ui.panel({ title: ui.t("byCounty"), hint: ui.t("countTakesTime") }, countAll)),
     ui.panel({ title: ui.t("overTime"), hint: ui.t("smallCountsHidden", history.least) }, ui.el("div", { class: "inline" },
       ui.field({ id: "period", label: ui.t("timeSpan"), options: choices("periods"), value: history.period, onchange }),

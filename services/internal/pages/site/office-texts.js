@@ -162,6 +162,7 @@ Object.assign(TEXTS.zh, {
   // Figures and the evening report.
   byCounty: "各区县现状", exactHint: "本辖区的准确数，请勿对外发布。点表头可以排序。",
   publicHint: "您的角色看不到准确数：不足 10 人的部分可能没有计入。",
+  residentsOnly: "按现住地统计。在本地采样、但住在别处或住址不明的人不在其中；住址不明的只计入全省的数，其中的阳性见“今日”。",
   countTakesTime: "人数较多，逐人统计需要一些时间。", countAll: "开始统计", countedSoFar: (n) => `已统计 ${n} 人…`,
   whyNotGreen: "不是绿码的原因", swabsByDay: "每日采样人次", positivesByDay: "每日阳性人次（按采样日）",
   swabKinds: {
@@ -390,6 +391,8 @@ Object.assign(TEXTS.en, {
   // Figures and the evening report.
   byCounty: "Counties now", exactHint: "Exact counts of your territory, not for publishing. Press a heading to sort.",
   publicHint: "Your role gets no exact counts. Fewer than 10 people may be left out.",
+  residentsOnly: "People count where they live. Those swabbed here who live elsewhere are left out. " +
+    "Those without a known home count for the province alone; Today has their positives.",
   countTakesTime: "Counting everybody takes a while.", countAll: "Count", countedSoFar: (n) => `${n} counted so far…`,
   whyNotGreen: "Why people are not green", swabsByDay: "Swabs by day", positivesByDay: "Positive swabs by day of sampling",
   swabKinds: {
