@@ -69,6 +69,7 @@ type Stream struct {
 	timed   bool              // InTime is known
 	windows [kinds]*hist.Hist // of this second; nil: nothing of that kind yet
 	served  int64
+	old     int64
 	last    Units
 	failed  int64
 	refused int64
@@ -428,8 +429,10 @@ func (s *Stream) answered(op *Op) {
 		s.windows[op.Kind] = hist.New()
 	}
 	s.windows[op.Kind].RecordN(op.Ended-op.Intended, op.rows())
-	old := op.Kind == Display && op.View.Stale
-	if !old && op.Kind != Report && op.Kind != ReportBatch { // results follow from what arrived
+	switch {
+	case op.Kind == Display && op.View.Stale:
+		s.old++
+	case op.Kind != Report && op.Kind != ReportBatch: // results follow from what arrived
 		s.served += op.rows() - int64(len(op.Row))
 	}
 }
@@ -451,7 +454,7 @@ func (s *Stream) second(at, open int) Second {
 	out := Second{
 		At:      at,
 		Asked:   float64(u.Asked - s.last.Asked),
-		Done:    float64(u.Acked - s.last.Acked),
+		Done:    float64(u.Acked - s.last.Acked - s.old),
 		Failed:  float64(s.failed),
 		Refused: s.refused,
 		P50:     s.slowest(.5),
@@ -460,7 +463,7 @@ func (s *Stream) second(at, open int) Second {
 		Open:    open,
 		Served:  float64(s.served),
 	}
-	s.last, s.failed, s.refused, s.served = u, 0, 0, 0
+	s.last, s.failed, s.refused, s.served, s.old = u, 0, 0, 0, 0
 	for _, w := range s.windows {
 		if w != nil && w.Count() > 0 {
 			w.Reset()

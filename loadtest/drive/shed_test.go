@@ -16,3 +16,17 @@ func TestAShedCodeIsTimedAndNotAskedAgain(t *testing.T) {
 		t.Errorf("%d served, %d refused, %d timed", tally.OK, tally.Refused, tally.Response.Summary().Count)
 	}
 }
+
+func TestAnOldCodeIsNotDoneInItsSecond(t *testing.T) {
+	s := new(Stream)
+	for at, old := range [][]bool{{true, true, false}, {false}} {
+		for _, stale := range old {
+			op := &Op{Kind: Display, View: View{Stale: stale}}
+			s.answered(op)
+			s.Units.Count(op)
+		}
+		if got := s.second(at, 0); got.Done != 1 || got.Served != 1 {
+			t.Errorf("second %d: %v done, %v served", at, got.Done, got.Served)
+		}
+	}
+}

@@ -180,9 +180,9 @@ func (u *Units) Count(op *Op) {
 
 // Second is one second of one stream, for plots.
 type Second struct {
-	At      int     `json:"at"`    // seconds from the start
-	Asked   float64 `json:"asked"` // units a second
-	Done    float64 `json:"done"`
+	At      int     `json:"at"`     // seconds from the start
+	Asked   float64 `json:"asked"`  // units a second
+	Done    float64 `json:"done"`   // without codes that were old
 	Failed  float64 `json:"failed"` // refused, rejected, unknown or dropped operations
 	P50     float64 `json:"p50"`    // ms, of responses that came in this second, of the slowest kind
 	P99     float64 `json:"p99"`
