@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"qianma/loadtest/drive"
@@ -47,12 +48,14 @@ func peerFigures(ours, theirs load) []report.Figure {
 	return []report.Figure{p.Figure()}
 }
 
-func historyFigures(long, short load) []report.Figure {
+func historyFigures(long, short []load) []report.Figure {
 	p := &report.Plot{Title: "cores used by displays and middle stores", Note: "; both populations are asked for at the same rate", Unit: "s"}
 	add := func(name string, l load) {
 		p.Line(name, len(l.Seconds), func(i int) (x, y float64) { return float64(l.Seconds[i].At), readPathCores(l.Seconds[i]) })
 	}
-	add("30 tests each", long)
-	add("1 test each", short)
+	for i := range long {
+		add(fmt.Sprintf("30 tests each, wave %d", i+1), long[i])
+		add(fmt.Sprintf("1 test each, wave %d", i+1), short[i])
+	}
 	return []report.Figure{p.Figure()}
 }

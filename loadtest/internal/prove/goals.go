@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"qianma/loadtest/drive"
@@ -105,8 +104,8 @@ func (g *goal) ratio(value float64) string {
 	return fmt.Sprintf("%.2f", value)
 }
 
-// median is the middle one of the rounds that were measured, the worse of two. A broken
-// ledger is never outvoted.
+// median is the middle one of the rounds, the worse of two. A round that was not measured might have
+// been the worst, and counts as that. A broken ledger is never outvoted.
 func (g *goal) median(rounds []measurement) measurement {
 	sorted := slices.SortedStableFunc(slices.Values(rounds), func(a, b measurement) int {
 		worse := cmp.Compare(b.value, a.value)
@@ -118,11 +117,7 @@ func (g *goal) median(rounds []measurement) measurement {
 	if worst := sorted[len(sorted)-1]; worst.verdict == broken {
 		return worst
 	}
-	measured := slices.IndexFunc(sorted, func(m measurement) bool { return m.verdict > missed })
-	if measured < 0 {
-		measured = len(sorted)
-	}
-	return sorted[measured/2]
+	return sorted[len(sorted)/2]
 }
 
 func whole(f float64) string { return digits.Grouped(int64(math.Round(f))) }
@@ -176,8 +171,19 @@ func judgePeer(g *goal, ours, theirs float64) measurement {
 		text: fmt.Sprintf("%s times: %s against %s tests/s", g.ratio(times), whole(ours), whole(theirs))}
 }
 
-// fresh is the part of a rate of codes that were not marked as old.
-func fresh(l load, rate float64) float64 { return rate * (1 - max(0, l.StaleShare)) }
+// judgePeerSearch calls no goal held that a higher rate of the peer would miss, which the peer
+// kept up with while only the generator was late.
+func judgePeerSearch(ours float64, s search) measurement {
+	m := judgePeer(peerSingle, ours, s.Rate)
+	for _, try := range s.tries {
+		kept := !try.Valid && !slices.ContainsFunc(try.Checks, func(c report.Check) bool { return !c.Held })
+		if m.verdict == held && kept && !peerSingle.meets(ours/try.OfferedPerS) {
+			m.verdict = invalid
+			m.text += fmt.Sprintf("; PostgreSQL also took %s, but the generator was late", whole(try.OfferedPerS))
+		}
+	}
+	return m
+}
 
 // showTests makes a miss of codes that lacked their tests: those cost less.
 func (m measurement) showTests(l load) measurement {
@@ -190,12 +196,17 @@ func (m measurement) showTests(l load) measurement {
 
 func judgeCold(l load, plain float64) measurement {
 	got := l.AchievedPerS
-	m := measurement{verdict: heldIf(got >= keptUp*l.OfferedPerS && fresh(l, 1) >= keptUp && l.ResponseMS.P99 <= codeP99), value: got / plain, figures: runFigures(l, plain, "")}
+	p99, unanswered := waitP99(l, float64(l.Main().Units.Asked))
+	quick := l.ResponseMS.P99 <= codeP99 && p99 <= codeP99
+	m := measurement{verdict: heldIf(got >= keptUp*l.OfferedPerS && l.StaleShare <= 1-keptUp && quick), value: got / plain, figures: runFigures(l, plain, "")}
 	m.text = fmt.Sprintf("%.2f: %s of %s codes/s, p99 %s ms", m.value, whole(got), whole(l.OfferedPerS), whole(l.ResponseMS.P99))
+	if unanswered > 0 {
+		m.text += "; " + whole(unanswered) + " requests got no answer"
+	}
 	return m.showTests(l)
 }
 
-// judgeServed counts the codes that were answered while the overload lasted.
+// judgeServed counts the fresh codes that were answered while the overload lasted.
 func judgeServed(l load, overload time.Duration, plain float64) measurement {
 	var asked, done float64
 	for _, s := range l.Main().Series {
@@ -203,27 +214,43 @@ func judgeServed(l load, overload time.Duration, plain float64) measurement {
 			asked, done = asked+s.Asked, done+s.Done
 		}
 	}
-	got := fresh(l, done/overload.Seconds())
+	got := done / overload.Seconds()
 	m := measurement{verdict: heldIf(served.meets(got / plain)), value: got / plain}
 	m.text = fmt.Sprintf("%s: %s of %s codes/s", served.ratio(m.value), whole(got), whole(asked/overload.Seconds()))
 	m.figures = runFigures(l, plain, fmt.Sprintf("; from %.0f s on, phones ask at a tenth of the plain server's rate", overload.Seconds()))
 	return m.showTests(l)
 }
 
-// judgeWait finds the wait that 1% of the overload's requests exceeded. The run's own p99
-// would be diluted by the calm that follows, and leaves out who was never answered.
-func judgeWait(l load, overloaded float64) measurement {
-	answers := hist.New()
+// waits are those of a run's codes and refusals.
+func waits(l load) *hist.Hist {
 	if t := l.Main().Kinds[drive.Display.String()]; t != nil {
-		answers = t.Response
+		return t.Response
 	}
-	unanswered := float64(l.Main().Units.Asked - answers.Count())
-	slower := overloaded/100 - unanswered
-	if slower < 0 {
-		return measurement{verdict: missed, value: math.Inf(1), text: whole(unanswered) + " requests got neither, which is more than 1%"}.of(l)
+	return hist.New()
+}
+
+// waitP99 is the wait, in ms, that 1% of so many requests exceeded. Unlike the run's own p99 it
+// counts who was never answered, as waiting for ever.
+func waitP99(l load, requests float64) (p99, unanswered float64) {
+	answers := waits(l)
+	unanswered = float64(l.Main().Units.Asked - answers.Count())
+	slower := requests/100 - unanswered
+	switch {
+	case slower < 0:
+		return math.Inf(1), unanswered
+	case answers.Count() == 0:
+		return 0, unanswered
 	}
-	p99 := hist.Millis(answers.Quantile(1 - slower/float64(answers.Count())))
-	m := measurement{verdict: heldIf(wait.meets(p99)), value: p99, text: fmt.Sprintf("p99 %s ms, longest %s ms", whole(p99), whole(hist.Millis(answers.Max())))}
+	return hist.Millis(answers.Quantile(1 - slower/float64(answers.Count()))), unanswered
+}
+
+// judgeWait is of the overload's requests alone: the calm that follows would dilute them.
+func judgeWait(l load, overloaded float64) measurement {
+	p99, unanswered := waitP99(l, overloaded)
+	if math.IsInf(p99, 1) {
+		return measurement{verdict: missed, value: p99, text: whole(unanswered) + " requests got neither, which is more than 1%"}.of(l)
+	}
+	m := measurement{verdict: heldIf(wait.meets(p99)), value: p99, text: fmt.Sprintf("p99 %s ms, longest %s ms", whole(p99), whole(hist.Millis(waits(l).Max())))}
 	if unanswered > 0 {
 		m.text += "; " + whole(unanswered) + " requests got neither"
 	}
@@ -242,46 +269,4 @@ func judgeRecovery(l load, fall, end time.Duration) measurement {
 	}
 	took := float64(from - first)
 	return measurement{verdict: heldIf(recovery.meets(took)), value: took, text: whole(took) + " s"}.of(l)
-}
-
-// readPath are the roles that work on a code.
-var readPath = []string{"display", "middlestore"}
-
-func readPathCores(m report.Moment) (cores float64) {
-	for _, role := range readPath {
-		cores += m.CPU[role]
-	}
-	return cores
-}
-
-// codeCPU is what a code cost the read path, in µs, less what that uses when nobody asks:
-// a constant in both terms would pull the ratio towards 1.
-func codeCPU(l load) float64 {
-	var idle, seconds, used float64
-	for _, m := range l.Seconds {
-		// A moment is the second before it, by a clock that starts a little before the run's.
-		if at := float64(m.At); at < quiet.Seconds() || at > l.DurationS-quiet.Seconds()+2 {
-			seconds, idle = seconds+1, idle+readPathCores(m)
-		}
-	}
-	for _, u := range l.Roles {
-		if slices.Contains(readPath, u.Role) {
-			used += u.CPU
-		}
-	}
-	if seconds == 0 || l.Acked == 0 {
-		return 0
-	}
-	return 1e6 * (used - idle/seconds*l.DurationS) / float64(l.Acked)
-}
-
-func judgeHistory(long, short load) measurement {
-	many, one := codeCPU(long), codeCPU(short)
-	if many <= 0 || one <= 0 {
-		return measurement{verdict: notMeasured, text: "the codes' CPU could not be told from that of the idle " + strings.Join(readPath, " and ")}
-	}
-	m := measurement{verdict: heldIf(history.meets(many / one)), value: many / one, figures: historyFigures(long, short)}
-	m.text = fmt.Sprintf("%s times: %s against %s µs (all processes, idle included: %s against %s)", history.ratio(m.value),
-		whole(many), whole(one), whole(long.CPUPerOp), whole(short.CPUPerOp))
-	return m.showTests(short).showTests(long)
 }

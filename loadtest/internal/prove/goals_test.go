@@ -67,6 +67,11 @@ func TestRatesAreJudgedAgainstThePlainServer(t *testing.T) {
 	lied := search{Found: loadtest.Found{Code: report.LedgerBroke, Tried: []loadtest.Tried{{Rate: 9000}}}}
 	expect(t, "a broken ledger", judgeSearch(single, lied, plain), broken, "9000/s")
 	expect(t, "twice the peer", judgePeer(peerSingle, 8000, 4000), held, "2.00 times")
+	late := found(4000)
+	late.tries = append(late.tries, good(6000, func(r *report.Result) { r.Valid = false }))
+	expect(t, "the peer may do more", judgePeerSearch(8000, late), invalid, "also took 6,000")
+	late.tries[1].Checks = []report.Check{{What: "p99", Want: 250, Got: 300}}
+	expect(t, "the peer was slow too", judgePeerSearch(8000, late), held, "2.00 times")
 	expect(t, "less", judgePeer(peerSingle, 8000, 5000), missed, "1.60 times")
 }
 
@@ -77,6 +82,10 @@ func TestOnlyFreshCodesWithTheirTestsCount(t *testing.T) {
 		"shed":          func(r *report.Result) { r.AchievedPerS = 5800 },
 		"old":           func(r *report.Result) { r.StaleShare = .1 },
 		"without tests": func(r *report.Result) { r.FoundShare = .89 },
+		"unanswered": func(r *report.Result) {
+			r.Main().Units.Asked = 1000
+			r.Main().Kinds["display"].Response.RecordN(time.Millisecond, 985)
+		},
 	} {
 		expect(t, what, judgeCold(good(6000, change), plain), missed, "")
 	}
@@ -122,19 +131,34 @@ func TestRecoveryEndsWithTheLastBadSecond(t *testing.T) {
 	expect(t, "a run cut short", judgeRecovery(good(1000), 20*time.Second, 30*time.Second), missed, "not within")
 }
 
-// TestIdleCPUDoesNotHideALongHistory: with the idle 2 s the ratio would be 5 to 4.
-func TestIdleCPUDoesNotHideALongHistory(t *testing.T) {
-	wave := func(cpu float64) load {
-		return good(1000, func(r *report.Result) {
-			r.Acked, r.DurationS = 10_000, 10
-			r.Roles = []cost.Usage{{Role: "display", CPU: 1 + cpu}, {Role: "middlestore", CPU: 1}, {Role: "nucleic", CPU: 9}}
-			idle := map[string]float64{"display": .1, "middlestore": .1, "nucleic": .9}
+// TestHistoryIsOfCodesAlone: with the idle 1 s, 300 against 200 µs would be 4 to 3.
+func TestHistoryIsOfCodesAlone(t *testing.T) {
+	wave := func(cpu float64, changes ...func(*report.Result)) load {
+		return good(1000, append([]func(*report.Result){func(r *report.Result) {
+			r.Main().Units.Asked, r.Acked, r.DurationS = 10_000, 10_000, 10
+			r.Roles = []cost.Usage{{Role: "display", CPU: .5 + cpu}, {Role: "middlestore", CPU: .5}, {Role: "nucleic", CPU: 9}}
+			idle := map[string]float64{"display": .05, "middlestore": .05, "nucleic": .9}
 			r.Seconds = []report.Moment{{At: 1, CPU: idle}, {At: 6, CPU: map[string]float64{"display": 1}}, {At: 9, CPU: idle}}
-		})
+		}}, changes...)...)
 	}
-	expect(t, "longer", judgeHistory(wave(3), wave(2)), missed, "1.50 times: 300 against 200 µs")
-	expect(t, "alike", judgeHistory(wave(2.2), wave(2)), held, "1.10 times")
-	expect(t, "below the noise", judgeHistory(wave(2), wave(-.1)), notMeasured, "")
+	compacts := func(r *report.Result) { r.Seconds[0].CPU = map[string]float64{"middlestore": .4} }
+	for what, c := range map[string]struct {
+		long []load
+		want verdict
+		text string
+	}{
+		"longer":          {[]load{wave(3), wave(3)}, missed, "1.50 times: 300 against 200 µs"},
+		"alike":           {[]load{wave(2.1), wave(2.3)}, held, "1.10 times"},
+		"a busy second":   {[]load{wave(3, compacts), wave(3, compacts)}, missed, "1.50 times"},
+		"below the noise": {[]load{wave(.5), wave(.5)}, notMeasured, "idle"},
+		"impossible":      {[]load{wave(1.3), wave(1.3)}, notMeasured, "0.65 times"},
+		"waves differ":    {[]load{wave(1.6), wave(3)}, notMeasured, "160 µs in one wave and 300"},
+		"old":             {[]load{wave(2), wave(2, func(r *report.Result) { r.StaleShare = .1 })}, notMeasured, "old"},
+		"shed":            {[]load{wave(2), wave(2, func(r *report.Result) { r.Acked = 9000 })}, notMeasured, "refused"},
+		"without tests":   {[]load{wave(2), wave(2, func(r *report.Result) { r.FoundShare = .9 })}, missed, "90.0%"},
+	} {
+		expect(t, what, judgeHistory(c.long, []load{wave(2), wave(2)}), c.want, c.text)
+	}
 }
 
 func TestMedianOfRounds(t *testing.T) {
@@ -147,8 +171,10 @@ func TestMedianOfRounds(t *testing.T) {
 		"the middle":           {single, []measurement{m(held, .3), m(missed, .2), m(held, .26)}, m(held, .26)},
 		"lower is better":      {wait, []measurement{m(missed, 9000), m(missed, 3000), m(held, 100)}, m(missed, 3000)},
 		"the worse of two":     {single, []measurement{m(held, .3), m(missed, .2)}, m(missed, .2)},
-		"of those measured":    {single, []measurement{m(notMeasured, 0), m(held, .3), m(invalid, .4)}, m(held, .3)},
-		"none measured":        {single, []measurement{m(notMeasured, 0), m(invalid, .4)}, m(invalid, .4)},
+		"one of three":         {single, []measurement{m(notMeasured, 0), m(held, .3), m(notMeasured, 0)}, m(notMeasured, 0)},
+		"one, and one late":    {single, []measurement{m(notMeasured, 0), m(held, .3), m(invalid, .4)}, m(invalid, .4)},
+		"two of three":         {single, []measurement{m(notMeasured, 0), m(held, .3), m(held, .26)}, m(held, .26)},
+		"none measured":        {single, []measurement{m(notMeasured, 0), m(invalid, .4)}, m(notMeasured, 0)},
 		"a loss is never lost": {tubes, []measurement{m(held, .3), m(broken, .3), m(held, .3)}, m(broken, .3)},
 	} {
 		before := slices.Clone(c.rounds)

@@ -41,9 +41,9 @@ type scale struct {
 
 var scales = map[string]scale{
 	"full": {rate: 10_000, length: 20 * time.Second, probe: 8 * time.Second, plainFor: 5 * time.Second, pause: 5 * time.Second,
-		after: 12 * time.Second, people: 200_000, cohort: 20_000},
+		after: 12 * time.Second, people: 200_000, cohort: 30_000},
 	"small": {trial: true, rate: 200, length: 4 * time.Second, probe: 2 * time.Second, plainFor: time.Second, pause: time.Second,
-		after: 4 * time.Second, people: 1000, cohort: 500},
+		after: 4 * time.Second, people: 1000, cohort: 2000},
 }
 
 // proof is one invocation: what was asked for, and what has been measured so far.

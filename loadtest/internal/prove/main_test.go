@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"io"
 	"net/http"
@@ -73,6 +74,49 @@ func TestStepsThatFailAreReportedAndTheRestGoOn(t *testing.T) {
 		`<td class="missed">`, `width="240.0"`, `<line x1="144.0"`)
 	if n := strings.Count(html, "<svg"); n != 5 || strings.Contains(html, "NaN") || strings.Contains(html, "ZgotmplZ") {
 		t.Errorf("%d charts, want the bars and two for each run:\n%s", n, html)
+	}
+}
+
+func TestOneRoundOfThreeProvesNothing(t *testing.T) {
+	p := newProof(t, []step{{name: "tubes", goals: []*goal{tubes}, run: func(r *stepRun, ctx context.Context) error {
+		if r.round == 1 {
+			return holdsTubes(r, ctx)
+		}
+		contains(t, filepath.Join(r.out, tableFile), "held 0 of 1") // what a crash would leave
+		return errors.New("no disk left")
+	}}}, "-rounds", "3")
+	if code := p.run(t.Context(), io.Discard); code != loadtest.CouldNotRun {
+		t.Errorf("exit code %d", code)
+	}
+	contains(t, filepath.Join(p.out, tableFile), "held 0 of 1 goal; not measured: 1", "not measured in 2 of 3")
+}
+
+func TestASlowedPlainServerIsNoted(t *testing.T) {
+	p := newProof(t, []step{{name: "tubes", goals: []*goal{tubes}, run: holdsTubes}}, "-rounds", "2")
+	rate := 2. * plain
+	p.plainRate = func(context.Context, time.Duration) (float64, error) { rate /= 2; return rate, nil }
+	p.run(t.Context(), io.Discard)
+	contains(t, filepath.Join(p.out, tableFile), "from 15,000 to 30,000")
+}
+
+// TestALateRunIsReadBackToo puts a script in the place of qianma: its run is late, and loses a test.
+func TestALateRunIsReadBackToo(t *testing.T) {
+	p := newProof(t, steps[:1])
+	late, err := json.Marshal(good(10_000, func(r *report.Result) { r.Valid = false }).Result)
+	p.qianma = filepath.Join(t.TempDir(), "qianma")
+	const script = `#!/bin/sh
+case "$1 $2" in
+"load run") echo run >>"$0.log"; cat "$0.json" ;;
+"load check") mkdir -p "$3"; echo '{"acked":1000,"checked":1000,"lost":1}' ;;
+esac
+`
+	if err := errors.Join(err, os.WriteFile(p.qianma+".json", late, 0o600), os.WriteFile(p.qianma, []byte(script), 0o700)); err != nil {
+		t.Fatal(err)
+	}
+	r := &stepRun{proof: p, dir: p.out}
+	l, err := r.boothsReadBack(t.Context())
+	if runs := contains(t, p.qianma+".log"); err != nil || l.Code() != report.LedgerBroke || runs != "run\n" {
+		t.Errorf("%v, exit code %d, after %q", err, l.Code(), runs)
 	}
 }
 

@@ -46,17 +46,26 @@ func (v verdict) class() string {
 	return [...]string{"held", "missed", "unjudged", "unjudged", "broken"}[v]
 }
 
+// plainSpread is how far the plain server's rates differ at most on a quiet machine.
+const plainSpread = 1.5
+
 func (p *proof) summary() summary {
 	s := summary{Bars: []bar{{"the plain server", "unjudged", 1, 0}}, Notes: p.notes, When: p.start.UTC().Format(time.RFC1123)}
 	counts := map[verdict]int{}
+	var plains []float64
 	for _, g := range goals {
 		if !slices.ContainsFunc(p.steps, func(s step) bool { return slices.Contains(s.goals, g) }) {
 			continue
 		}
-		rounds := p.measured[g]
-		m := measurement{verdict: notMeasured, text: "its step has not run"}
-		if len(rounds) > 0 {
-			m = g.median(rounds)
+		rounds := slices.Clone(p.measured[g])
+		for len(rounds) < p.rounds {
+			rounds = append(rounds, measurement{verdict: notMeasured, text: "its step has not run"})
+		}
+		m := g.median(rounds)
+		for _, each := range rounds {
+			if each.plain > 0 {
+				plains = append(plains, each.plain)
+			}
 		}
 		counts[m.verdict]++
 		s.worst = max(s.worst, m.verdict)
@@ -64,6 +73,10 @@ func (p *proof) summary() summary {
 		if g.ofPlain && m.value > 0 {
 			s.Bars = append(s.Bars, bar{g.name, m.verdict.class(), m.value, g.target})
 		}
+	}
+	if len(plains) > 0 && slices.Max(plains) > plainSpread*slices.Min(plains) {
+		s.Notes = append(slices.Clone(s.Notes), fmt.Sprintf("the plain server: it answered from %s to %s requests/s, so the machine did other work. "+
+			"A share of a low rate is too high.", whole(slices.Min(plains)), whole(slices.Max(plains))))
 	}
 	s.Headline = fmt.Sprintf("This machine held %d of %s", counts[held], report.Several(int64(len(s.Rows)), "goal"))
 	for v := missed; v <= broken; v++ {

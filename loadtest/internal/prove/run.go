@@ -196,7 +196,7 @@ func (r *stepRun) load(ctx context.Context, profile string, args ...any) (load, 
 	return l, r.decode(ctx, l.Result, slices.Concat([]any{"load", "run", profile, "--quiet", "--read-back=-1", "--out", l.dir}, args)...)
 }
 
-// valid makes a run once more if the generator was late in it.
+// valid makes a run once more if the generator was late in it, unless it broke the ledger.
 func (r *stepRun) valid(run func() (load, error)) (load, error) {
 	l, err := run()
 	if err != nil || l.Code() != report.InvalidRun {

@@ -37,13 +37,21 @@ func (r *stepRun) booths(ctx context.Context, args ...any) (load, error) {
 	return r.load(ctx, "batch", append(args, "--batch", 10, "--mix", "10:1", "--rate", r.rate, "--duration", r.length, "--warm", r.length/10)...)
 }
 
+// boothsReadBack reads back a late run too: what that has lost is lost.
+func (r *stepRun) boothsReadBack(ctx context.Context) (load, error) {
+	return r.valid(func() (load, error) {
+		l, err := r.booths(ctx)
+		if err != nil {
+			return l, err
+		}
+		return l, r.readBack(ctx, l, report.Usual(l.Profile))
+	})
+}
+
 func (r *stepRun) tubes(ctx context.Context) error {
 	return r.withProvince(ctx, func() error {
-		l, err := r.valid(func() (load, error) { return r.booths(ctx) })
+		l, err := r.boothsReadBack(ctx)
 		if err != nil {
-			return err
-		}
-		if err := r.readBack(ctx, l, report.Usual(l.Profile)); err != nil {
 			return err
 		}
 		r.record(tubes, judgeTubes(l, r.plain))
@@ -55,15 +63,14 @@ func (r *stepRun) killed(ctx context.Context) error {
 	return r.withProvince(ctx, func() error {
 		var at time.Duration
 		l, err := r.valid(func() (l load, err error) {
-			l, at, err = r.boothsAndKill(ctx)
-			return l, err
+			if l, at, err = r.boothsAndKill(ctx); err != nil {
+				return l, err
+			}
+			o := report.Usual(l.Profile)
+			o.Response, o.Visible = nil, 0 // the write gap is judged instead
+			return l, r.readBack(ctx, l, o)
 		})
 		if err != nil {
-			return err
-		}
-		o := report.Usual(l.Profile)
-		o.Response, o.Visible = nil, 0 // the write gap is judged instead
-		if err := r.readBack(ctx, l, o); err != nil {
 			return err
 		}
 		r.record(killed, judgeKilled(l, at, r.plain))
@@ -139,7 +146,7 @@ func (r *stepRun) peerSingle(ctx context.Context) error {
 	if s.Rate == 0 {
 		return fmt.Errorf("PostgreSQL: %w", s.Verdict())
 	}
-	m := judgePeer(peerSingle, ours, s.Rate)
+	m := judgePeerSearch(ours, s)
 	m.run, m.figures = s.tries[len(s.tries)-1].dir, searchFigures("PostgreSQL", s)
 	r.record(peerSingle, m)
 	return nil
@@ -153,8 +160,8 @@ func (r *stepRun) peerBatch(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if theirs.Acked == 0 {
-		return fmt.Errorf("PostgreSQL acknowledged nothing: see %s", theirs.dir)
+	if theirs.Acked == 0 || theirs.Code() != report.Held {
+		return fmt.Errorf("PostgreSQL did not take all its batches, so its rate says nothing: see %s", theirs.dir)
 	}
 	return r.withProvince(ctx, func() error {
 		ours, err := batches("qianma")
@@ -193,47 +200,20 @@ func (r *stepRun) morning(ctx context.Context) error {
 
 // coldPhones asks for everybody equally often, of displays that have just been started.
 func (r *stepRun) coldPhones(ctx context.Context, plan schedule.Plan) (load, error) {
-	if _, err := r.command(ctx, "restart", "--subsystem", "display"); err != nil {
-		return load{}, err
-	}
-	if err := r.ready(ctx); err != nil {
-		return load{}, err
-	}
-	pause(ctx, r.pause)
-	if err := r.rest(ctx); err != nil {
+	if err := r.restartDisplays(ctx); err != nil {
 		return load{}, err
 	}
 	return r.load(ctx, "display", "--plan", plan, "--cold", 1, "--people", r.people)
 }
 
-// quiet is how long the province is metered idle before and after each wave of the step history.
-const quiet = 5 * time.Second
-
-// history asks for two populations, each person once, at a rate far below capacity.
-func (r *stepRun) history(ctx context.Context) error {
-	const many = 30 // tests; the seed of a population is its number of tests
-	wave := time.Duration(min(max(float64(r.cohort)/(r.plain/20), 2), 30)) * time.Second
-	ask := func(seed int) (load, error) {
-		if err := r.rest(ctx); err != nil {
-			return load{}, err
-		}
-		return r.evenIfLate(r.load(ctx, "midnight", "--seed", seed, "--people", r.cohort, "--rate", 2, "--wave", wave, "--duration", wave+2*quiet))
-	}
-	return r.withProvince(ctx, func() error {
-		for _, tests := range []int{1, many} {
-			if err := r.preload(ctx, tests, r.cohort, tests); err != nil {
-				return err
-			}
-		}
-		r.catchUp(ctx)
-		long, err := ask(many) // first: what a first run costs more does not flatter the ratio
-		if err != nil {
-			return err
-		}
-		short, err := ask(1)
-		if err == nil {
-			r.record(history, judgeHistory(long, short))
-		}
+// restartDisplays leaves displays that have no answer in memory, and are at rest.
+func (r *stepRun) restartDisplays(ctx context.Context) error {
+	if _, err := r.command(ctx, "restart", "--subsystem", "display"); err != nil {
 		return err
-	})
+	}
+	if err := r.ready(ctx); err != nil {
+		return err
+	}
+	pause(ctx, r.pause)
+	return r.rest(ctx)
 }
