@@ -39,13 +39,14 @@ func (h *Handler) findHeld(ctx context.Context, c *Evaluation, q *query, now int
 // findRest is find once what this replica holds is known too.
 func (h *Handler) findRest(ctx context.Context, c *Evaluation, p identity.Person, now int64) {
 	c.Person, c.others, c.joined, c.Input.Cut, c.applied = c.source.Person, c.others[:0], nil, false, false
+	var others []identity.Person
 	if len(c.state.Joins) > 0 {
-		h.findJoined(ctx, c, p)
+		others = h.findJoined(ctx, c, p)
 	}
 	if c.lists.MayRestrict(&c.state, now) || slices.ContainsFunc(c.others, func(s rules.State) bool { return c.lists.MayRestrict(&s, now) }) {
 		c.basis = core.Basis{}
 	}
-	h.findOlder(ctx, c, p, now)
+	h.findOlder(ctx, c, p, others, now)
 }
 
 // readState reads what this replica holds about a person; the newest, if the reader has seen

@@ -8,17 +8,19 @@ import (
 
 	"qianma/cluster/identity"
 	"qianma/display/internal/core"
+	"qianma/display/rules"
 	"qianma/display/source"
 	pb "qianma/middle-store/middlestorepb"
 )
 
 // findJoined adds what is known under the person's other documents: restrictions and
 // declarations, tests and doses. What is not known of one is not known of the person.
-func (h *Handler) findJoined(ctx context.Context, c *Evaluation, p identity.Person) {
+// It returns those documents.
+func (h *Handler) findJoined(ctx context.Context, c *Evaluation, p identity.Person) []identity.Person {
 	found := h.Joined(p, &c.state, c.basis)
 	c.others, c.basis, c.Input.Cut = append(c.others, found.States...), found.Basis, found.Cut
 	if len(found.Persons) == 0 {
-		return
+		return nil
 	}
 	answers := make([]source.Answer, len(found.Persons))
 	var wait sync.WaitGroup
@@ -37,10 +39,13 @@ func (h *Handler) findJoined(ctx context.Context, c *Evaluation, p identity.Pers
 		}
 		merge(merged, one.Person)
 	}
-	slices.SortStableFunc(merged.Tubes, func(a, b pb.Tube) int { return cmp.Compare(b.SampledAt, a.SampledAt) })
+	slices.SortStableFunc(merged.Tubes, newestFirst)
 	slices.SortStableFunc(merged.Doses.Doses, func(a, b pb.Dose) int { return cmp.Compare(a.Day, b.Day) })
 	c.Person, c.joined = merged, answers
+	return found.Persons
 }
+
+func newestFirst(a, b pb.Tube) int { return cmp.Compare(b.SampledAt, a.SampledAt) }
 
 // merge adds what is known about one document to what is known about a person.
 func merge(into *pb.Person, p *pb.Person) {
@@ -60,20 +65,43 @@ func merge(into *pb.Person, p *pb.Person) {
 	}
 }
 
-// findOlder asks for tests that lie further back than the rules in force need, where a
-// restriction ends with tests and began before that.
-func (h *Handler) findOlder(ctx context.Context, c *Evaluation, p identity.Person, now int64) {
+// findOlder asks for tests that lie further back than the rules in force need, under all of a person's
+// documents, where a restriction ends with tests and counts them from before that.
+func (h *Handler) findOlder(ctx context.Context, c *Evaluation, p identity.Person, others []identity.Person, now int64) {
 	since := now - c.Rules.Reach().Milliseconds()
-	oldest := since
-	for i := range c.state.Held {
-		if h := &c.state.Held[i]; h.Fact.Negatives > 0 && core.InForce(h, now) {
-			oldest = min(oldest, max(h.Fact.NegativesAfter, h.Fact.From))
-		}
+	oldest := countsFrom(&c.state, since, now)
+	for i := range c.others {
+		oldest = countsFrom(&c.others[i], oldest, now)
 	}
-	if oldest == since || len(c.others) > 0 {
+	if oldest == since {
+		return
+	}
+	all, ok := h.Source.Since(ctx, pb.PersonID(p), oldest)
+	if !ok {
 		return // without them the restriction holds
 	}
-	if got, ok := h.Source.Since(ctx, pb.PersonID(p), oldest); ok {
-		c.Person = got
+	if len(others) == 0 {
+		c.Person = all
+		return
 	}
+	tubes, cut := slices.Clone(all.Tubes), all.Cut
+	for _, other := range others {
+		more, ok := h.Source.Since(ctx, pb.PersonID(other), oldest)
+		if !ok {
+			return
+		}
+		tubes, cut = append(tubes, more.Tubes...), cut || more.Cut
+	}
+	slices.SortStableFunc(tubes, newestFirst)
+	c.Person.Tubes, c.Person.Cut = tubes, c.Person.Cut || cut // findJoined has made it
+}
+
+// countsFrom is the earliest of a moment and those from which tests count against restrictions in force.
+func countsFrom(s *rules.State, oldest, now int64) int64 {
+	for i := range s.Held {
+		if h := &s.Held[i]; h.Fact.Negatives > 0 && core.InForce(h, now) {
+			oldest = min(oldest, cmp.Or(h.Fact.NegativesAfter, h.Fact.From))
+		}
+	}
+	return oldest
 }
