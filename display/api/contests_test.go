@@ -3,6 +3,7 @@ package api
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -87,5 +88,81 @@ func TestAListLapsesAndItsFileIsANewOne(t *testing.T) {
 	}
 	g.says(maker, "/v1/today", "", `"lists_waiting":0`)
 	g.imposes("file", "", p)
+	g.colours("red", p)
+}
+
+func TestTheWithdrawalOfALapsedListLeavesTheNewOne(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	old := g.sent("file", "", p)
+	g.later(7 * 24 * time.Hour)
+	next := g.sent("file", "", p)
+	g.later(time.Minute)
+	g.says(maker, "/v1/lists/"+old+"/withdrawal", `{"reason":"sent again"}`, oneTaken)
+	g.approveList(first, next, 1, oneTaken)
+	g.colours("red", p)
+	g.wantConflict(maker, "", "")
+}
+
+func TestRowsThatLapsedInAnotherCountyAreNews(t *testing.T) {
+	g := newGate(t)
+	list := g.listOf(`,"upload":"file","territory":"520103"`)
+	foreign := rowsJSON(list, `,"division":"520102"`, somebody(1))
+	g.says(maker, rowsPath, foreign, "handed_over")
+	g.says(maker, rowsPath, rowsJSON(list, "", somebody(2)), taken)
+	g.approveList(first, list, 1, oneTaken)
+	g.says(maker, "/v1/lists/rows/check", foreign, `"duplicate":1`)
+	g.later(7 * 24 * time.Hour)
+	g.says(maker, "/v1/lists/"+list, "", `"source":"520102","lapsed":true`)
+	g.says(maker, "/v1/lists/rows/check", foreign, "handed_over")
+}
+
+// Goal: the maker's page was left open while the next edition came.
+func TestAReleaseOfAReplacedRowEndsItsEventAlone(t *testing.T) {
+	for more, want := range map[string]int{`,"reason":"initial_positive"`: 1, newContact: 1, longerTerm: 0} {
+		g, p := newGate(t), somebody(1)
+		g.imposes("first", "", p)
+		old := g.inForce(p)[0]
+		g.later(48 * time.Hour)
+		g.imposes("second", more, p)
+		g.imposes("third", more+`,"evidence":"bus 7"`, p)
+		g.approves(g.propose("/v1/releases", liftJSON(p, old)), taken)
+		wantRestrictions(want, p, g)
+	}
+}
+
+func TestAnApproverSeesWhatEndsWithTheReference(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.imposes("first", "", p)
+	g.imposes("second", `,"reason":"risk_area","adds":true`, p)
+	for _, r := range g.restrictions(p) {
+		if r.Reason == "close_contact" && slices.Contains(g.inForce(p), r.ID) {
+			g.says(first, "/v1/approvals/"+g.propose("/v1/releases", liftJSON(p, r.ID)), "", "risk_area")
+			return
+		}
+	}
+	t.Fatal("the contact is not in force")
+}
+
+func TestAPartingSaysThatAThirdDocumentStillJoins(t *testing.T) {
+	g, b, c := newGate(t), somebody(1), somebody(2)
+	a, _ := g.resident()
+	for _, pair := range []string{joinJSON(a, b), joinJSON(a, c), joinJSON(b, c)} {
+		g.approves(g.propose("/v1/joins", pair), noRemark)
+	}
+	g.says(maker, "/v1/partings", joinJSON(a, c), "does not part the two")
+	g.approves(g.waiting()[0], "still_joined")
+	g.approves(g.propose("/v1/partings", joinJSON(b, c)), noRemark)
+}
+
+func TestWhoTakesOneTwinAndRefusesTheOtherCausesNoTask(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	other := g.otherCarrier()
+	list := g.sent("file", "", p)
+	other.sent("file", "", p)
+	exchange(g, other)
+	g.approveList(first, list, 1, oneTaken)
+	g.later(time.Minute)
+	g.told(first, "/v1/approvals", `"rejected":0`, `{"proposal":%q,"refuse":true,"reason":"sent twice"}`, g.waiting()[0])
+	g.wantConflict(maker, "", "")
 	g.colours("red", p)
 }

@@ -2719,7 +2719,7 @@ components:
         withdrawn_for: {type: string}
         refused_by: {type: string, description: the approver whose refusal withdrew it}
         handed_from: {$ref: "#/components/schemas/FactID"}
-        lapsed: {type: boolean, description: "it has waited for seven days; where access is enforced it can no longer be approved"}
+        lapsed: {type: boolean, description: "it has waited for seven days where access is enforced, and can no longer be approved"}
         handed_over: {type: array, items: {$ref: "#/components/schemas/RelatedList"}, description: lists of the counties that rows were handed to}
         also_waiting: {type: array, items: {$ref: "#/components/schemas/RelatedList"}, description: other editions}
         rows: {type: integer, description: people whom it restricts anew or otherwise}
@@ -2736,6 +2736,7 @@ components:
         list: {$ref: "#/components/schemas/FactID"}
         state: {type: string}
         source: {type: string}
+        lapsed: {type: boolean}
     Lists:
       type: object
       additionalProperties: false
@@ -3251,7 +3252,7 @@ components:
     Code:
       type: string
       description: >
-        Of rows: restriction_not_here_yet, restriction_replaced, join_not_here_yet, still_restricted, colour_unknown, unconfirmed, doubtful (accepted all
+        Of rows: restriction_not_here_yet, restriction_replaced, join_not_here_yet, still_restricted, still_joined, colour_unknown, unconfirmed, doubtful (accepted all
         the same), reference_closed, awaits_approval, proposal_unknown, proposal_closed, proposal_outdated, other_row_refused, restriction_unknown,
         ending_invalid, test_invalid, test_unknown,
         join_invalid, join_unknown, list_unknown, list_closed, list_withdrawn, list_empty,

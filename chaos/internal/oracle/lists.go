@@ -109,7 +109,7 @@ func (m *Model) withTwins(l *list) []*list {
 	return append(where(m.twins(l), func(t *list) bool { return m.knows(t.opened) && !m.withdrawn(t) && m.oneList(l, t) }), l)
 }
 
-// oneList reports whether two twins are one list: the first was neither withdrawn nor followed by
+// oneList reports whether two twins are one list: the first had not lapsed, and was neither withdrawn nor followed by
 // another edition when the second was sent. What such twins hand over is one list too.
 func (m *Model) oneList(a, b *list) bool {
 	if a.parent != nil {
@@ -124,7 +124,7 @@ func (m *Model) oneList(a, b *list) bool {
 			return false
 		}
 	}
-	return stood(a)
+	return stood(a) && (m.knows(a.approved) || b.at.Before(a.at.Add(hours(7*24))))
 }
 
 // Add sends rows to a list. It is Refused if one of them is; the others are taken.
@@ -325,8 +325,11 @@ func (m *Model) news(r *row) bool {
 }
 
 // reddens reports whether a waiting row would restrict somebody whom tests have freed from the edition
-// before it, whose beginning it has or could not know.
+// before it, whose beginning it has or could not know; or whom a release has freed under another document.
 func (m *Model) reddens(r *row) bool {
+	if m.news(r) && slices.ContainsFunc(m.asListed(r), func(under *row) bool { return under.person != r.person && m.released(under) }) {
+		return true
+	}
 	return m.news(r) && slices.ContainsFunc(where(m.editions(r), m.newest), func(e *row) bool {
 		return m.testedFree(e) && !m.released(e) && (e.Reason == r.Reason || milderExposure(r, e)) &&
 			(e.from.Equal(r.from) || e.list != nil && r.at.Before(m.first(e.list.approved)))

@@ -34,7 +34,7 @@ type census struct {
 	changed, known int // people
 	milder         int
 	testsUnknown   int        // changed people whom tests that are not known may have freed
-	reddened       int        // changed people whom tests have freed from the same event
+	reddened       int        // changed people whom tests or a release have freed from the same event
 	orphaned       int        // people whom release 0.2 left unstated, for a row that is withdrawn since
 	late           int        // people with a row that missed the approval
 	live           rowset.Set // the rows that hold a restriction, and are not withdrawn
@@ -136,7 +136,7 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 			if slices.ContainsFunc(rows, func(h *rules.Held) bool { return mayBeFreed(rec, h, at) }) {
 				c.testsUnknown++
 			}
-			if waits(l) && slices.ContainsFunc(rows, func(row *rules.Held) bool { return reddens(h.Core, rec, row, at) }) {
+			if waits(l) && slices.ContainsFunc(rows, func(row *rules.Held) bool { return reddens(h.Core, rec, row, at) || releasedJoined(h.Core, rec, row) }) {
 				c.reddened++
 			}
 		}
@@ -189,6 +189,13 @@ func orphaned(c *core.Core, rec *roster.Record, l *rules.List, at int64) bool {
 			return decisions.SameReference(&h.Fact, &was.Fact) && (h.Fact.At > was.Fact.At || restates(&was.Fact, &h))
 		})
 	})
+}
+
+// releasedJoined reports whether a row that waits follows an edition under another document of its person,
+// and a release has ended its event there since the row was sent.
+func releasedJoined(c *core.Core, rec *roster.Record, row *rules.Held) bool {
+	return len(rec.Joins) > 0 && rec.Speaks(row.Fact.Source, row.Fact.Reference) == nil &&
+		slices.ContainsFunc(c.Joined(rec.Person, &rec.State, core.Basis{}).States, func(s rules.State) bool { return s.Ends(row) })
 }
 
 // decidedAt is the moment for which the effect of a list is told: that of its approval, or now.

@@ -101,7 +101,7 @@ func (h conflictFinder) conflictsOf(ctx context.Context, l *rules.List, parent *
 		err = h.eachKeptLead(ctx, l, func(kept *rules.Held) { note(whyLeadsKept, kept.ID, max(l.Withdrawn.At, kept.Fact.At)) })
 	case l.Withdrawn == nil && l.Approved != nil && l.Approved.At >= since:
 		for _, twin := range twinsOf(l, editions) {
-			if twin.Withdrawn != nil {
+			if twin.Withdrawn != nil && !(approvals.IsRefused(&twin) && twin.Withdrawn.Operator == l.Approved.Approver) { // who saw both chose one
 				note(whyTwinWithdrawn, twin.ID, max(twin.Withdrawn.At, l.Approved.At))
 			}
 		}

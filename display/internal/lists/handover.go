@@ -44,7 +44,7 @@ func (b *batch) handOver(from *rules.List, in *RowInput) (rules.List, *problem.P
 		if err != nil {
 			return l, problem.From(err)
 		}
-		if waits(&l) {
+		if waits(&l) && !Lapsed(b.req, &l) {
 			if l.Opened == nil && !b.opened[id] {
 				b.first, b.opened[id] = append(b.first, opening), true
 			}

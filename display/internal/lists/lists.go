@@ -35,7 +35,7 @@ type Answer struct {
 	Withdrawn   string `json:"withdrawn_for,omitempty"`
 	RefusedBy   string `json:"refused_by,omitempty"`
 	HandedFrom  string `json:"handed_from,omitempty"` // a list of another office
-	Lapsed      bool   `json:"lapsed,omitempty"`      // it has waited for seven days
+	Lapsed      bool   `json:"lapsed,omitempty"`      // it has waited for seven days, and cannot be approved
 
 	// The rest is told of one list alone. Rows is how many people it restricts anew or otherwise;
 	// for Known people nothing changes. Missing ones are restricted by an earlier edition, and
@@ -56,13 +56,14 @@ type related struct {
 	List   string `json:"list"`
 	State  string `json:"state"`
 	Source string `json:"source"`
+	Lapsed bool   `json:"lapsed,omitempty"`
 }
 
-func (h *Handler) answerOf(l *rules.List) Answer {
+func (h *Handler) answerOf(v *access.Visit, l *rules.List) Answer {
 	f := l.Opened
 	out := Answer{
 		List: l.ID.String(), State: h.Lists.StateOf(l), Source: f.Source, Reference: f.Reference, Reason: f.Cause.String(), Title: f.Title,
-		Sender: f.Sender, Territory: f.Territory, Operator: f.Operator, At: rest.FormatTime(f.At), Lapsed: approvals.Lapsed(l, h.Now()),
+		Sender: f.Sender, Territory: f.Territory, Operator: f.Operator, At: rest.FormatTime(f.At), Lapsed: lapsed(v, l, h.Now()),
 	}
 	if l.Approved != nil {
 		out.Approver, out.ApprovedAt = l.Approved.Approver, rest.FormatTime(l.Approved.At)
@@ -115,7 +116,7 @@ func (h *Handler) showLists(w http.ResponseWriter, r *http.Request) error {
 		if state == core.ListWaiting && !awaited(v, &all[i], h.Now()) { // without counting its rows
 			continue
 		}
-		if one := h.answerOf(&all[i]); state == "" || state == one.State {
+		if one := h.answerOf(v, &all[i]); state == "" || state == one.State {
 			out.Lists = append(out.Lists, one)
 		}
 	}
@@ -124,7 +125,7 @@ func (h *Handler) showLists(w http.ResponseWriter, r *http.Request) error {
 
 // awaited reports whether a list waits, and can still be approved.
 func awaited(v *access.Visit, l *rules.List, now int64) bool {
-	return waits(l) && !(v.Enforced() && approvals.Lapsed(l, now))
+	return waits(l) && !lapsed(v, l, now)
 }
 
 // Waiting are the newest lists of an office and those below it that wait, and how many do in all.
@@ -132,7 +133,7 @@ func (h *Handler) Waiting(ctx context.Context, v *access.Visit, office string, l
 	all, err := h.newest(ctx, func(l *displaypb.ListOpened) bool { return access.Above(office, l.Source) })
 	all, newest = slices.DeleteFunc(all, func(l rules.List) bool { return !awaited(v, &l, h.Now()) }), []Answer{}
 	for i := range all[:min(len(all), limit)] {
-		newest = append(newest, h.answerOf(&all[i]))
+		newest = append(newest, h.answerOf(v, &all[i]))
 	}
 	return newest, len(all), err
 }
@@ -149,7 +150,7 @@ func (h *Handler) showList(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	out := h.answerOf(&l)
+	out := h.answerOf(web.Visit(r), &l)
 	if out.Rows, out.Known, out.Missing = &c.changed, &c.known, new(len(c.missing)); waits(&l) {
 		out.Milder = c.milder
 	}
@@ -164,9 +165,9 @@ func (h *Handler) showList(w http.ResponseWriter, r *http.Request) error {
 	}
 	for _, other := range others {
 		if other.Opened.Parent == l.ID {
-			out.HandedOver = append(out.HandedOver, related{other.ID.String(), h.Lists.StateOf(&other), other.Opened.Source})
+			out.HandedOver = append(out.HandedOver, related{other.ID.String(), h.Lists.StateOf(&other), other.Opened.Source, lapsed(web.Visit(r), &other, h.Now())})
 		} else if other.ID != l.ID && awaited(web.Visit(r), &other, h.Now()) && !sameOpening(&l, &other) { // the withdrawal of a twin would be this list's
-			out.AlsoWaiting = append(out.AlsoWaiting, related{other.ID.String(), core.ListWaiting, other.Opened.Source})
+			out.AlsoWaiting = append(out.AlsoWaiting, related{other.ID.String(), core.ListWaiting, other.Opened.Source, false})
 		}
 	}
 	return web.WriteJSON(w, http.StatusOK, &out)

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 
+	"qianma/cluster/access"
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
@@ -173,6 +174,8 @@ func (h *Handler) ownInPath(snap *office.Snapshot, r *http.Request) (rules.List,
 func waits(l *rules.List) bool { return l.Approved == nil && l.Withdrawn == nil }
 
 // Lapsed reports whether a list can no longer be approved. Where access is observed, none lapses.
-func Lapsed(req *office.Request, l *rules.List) bool {
-	return req.Visit.Enforced() && approvals.Lapsed(l, req.At)
+func Lapsed(req *office.Request, l *rules.List) bool { return lapsed(req.Visit, l, req.At) }
+
+func lapsed(v *access.Visit, l *rules.List, now int64) bool {
+	return v.Enforced() && approvals.Lapsed(l, now)
 }

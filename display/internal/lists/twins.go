@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"qianma/display/displaypb"
+	"qianma/display/internal/approvals"
 	"qianma/display/internal/rowset"
 	"qianma/display/rules"
 )
@@ -41,7 +42,8 @@ func twinsOf(l *rules.List, lists []rules.List) []rules.List {
 			first, last = last, first
 		}
 		stood := func(e *rules.List) bool { return e.Withdrawn == nil || e.Withdrawn.At > last.Opened.At }
-		return !stood(first) || slices.ContainsFunc(editions, func(e rules.List) bool {
+		over := approvals.Lapsed(&rules.List{Opened: first.Opened, Approved: first.Approved}, last.Opened.At) // whoever has withdrawn it since
+		return !stood(first) || over || slices.ContainsFunc(editions, func(e rules.List) bool {
 			return e.Approved != nil && stood(&e) && !sameOpening(l, &e) && first.Opened.At < e.Opened.At && e.Opened.At < last.Opened.At
 		})
 	})

@@ -74,7 +74,7 @@ func (p *Previewer) Facts(ctx context.Context, all, page []displaypb.Body, waits
 		case *displaypb.RuleSetPublished:
 			row.Changes = p.Codes.RuleSets.Changes(f)
 		case *displaypb.Released:
-			row.Lifts = s.lifted(f.Person, func(h *rules.Held) bool { return slices.ContainsFunc(f.Restrictions, h.Is) })
+			row.Lifts = s.released(f, waits)
 		case *displaypb.Restricted:
 			row.Lifts = s.replaced(f, waits)
 		}
@@ -216,6 +216,16 @@ func (s *scenario) lifted(p displaypb.Person, is func(*rules.Held) bool) (lifts 
 		}
 	}
 	return lifts
+}
+
+// released are the restrictions that a release names and, while it waits, those that end with their reference.
+func (s *scenario) released(f *displaypb.Released, waits bool) []kinds.Summary {
+	after, now := s.Codes.NewState(), s.Codes.Now()
+	s.reread(identity.Person(f.Person), &after)
+	return s.lifted(f.Person, func(h *rules.Held) bool {
+		return slices.ContainsFunc(f.Restrictions, h.Is) || waits && h.ReleasedAt == 0 && now < h.End() &&
+			slices.ContainsFunc(after.Held, func(then rules.Held) bool { return then.ID == h.ID && then.ReleasedAt != 0 })
+	})
 }
 
 // replaced are the restrictions in force whose place a milder one that waits would take.

@@ -13,6 +13,7 @@ import (
 	"qianma/cluster/web"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
+	"qianma/display/internal/core"
 	"qianma/display/internal/rest"
 )
 
@@ -53,7 +54,7 @@ var errEnded = problem.New(rest.CodeOutsidePeriod, "the restriction had ended be
 // Remark adds to the outcome of each row that is meant to free somebody what still restricts them
 // once all rows that were not refused count. So a committed row without a remark has made its person
 // plain green. The rows may be committed, or wait; an outcome that has words of its own waits.
-// A restriction that has ended while it waited gets a remark too.
+// A restriction that has ended while it waited gets a remark too, and so does a parting that parts nobody.
 func (p *Previewer) Remark(ctx context.Context, rows []intake.Row, outcomes []web.Outcome) {
 	var facts []displaypb.Body
 	var people []identity.Person
@@ -65,6 +66,9 @@ func (p *Previewer) Remark(ctx context.Context, rows []intake.Row, outcomes []we
 		}
 		if r, ok := f.(*displaypb.Restricted); ok && r.Until <= p.Codes.Now() && outcomes[i].Code == "" && outcomes[i].Problem == nil {
 			outcomes[i].Code, outcomes[i].Problem = rest.CodeOutsidePeriod, errEnded
+		}
+		if parted, ok := f.(*displaypb.Parted); ok && p.staysJoined(ctx, parted) {
+			remarkJoined(&outcomes[i])
 		}
 		facts = append(facts, f)
 		if brief := p.Brief(f); frees(brief.Kind) && brief.Person != "" {
@@ -89,6 +93,31 @@ func (p *Previewer) Remark(ctx context.Context, rows []intake.Row, outcomes []we
 			out.Code = rest.CodeStillRestricted
 			out.Problem = problem.New(rest.CodeStillRestricted, "it is in force, and the person is not free: "+describe(v), rest.Explain(out.Code).Fix)
 		}
+	}
+}
+
+// staysJoined reports whether joins that a parting does not name lead from one of its documents to the other.
+func (p *Previewer) staysJoined(ctx context.Context, f *displaypb.Parted) bool {
+	held := p.Codes.OpenLookup(ctx)
+	defer held.Close() // what cannot be read joins nobody
+	reached := []displaypb.Person{f.Person}
+	for i := 0; i < min(len(reached), core.MaxDocuments); i++ {
+		for _, j := range held.State(reached[i]).Joins {
+			if !j.Parted && !slices.Contains(f.Joins, j.ID) && !slices.Contains(reached, j.Other) {
+				reached = append(reached, j.Other)
+			}
+		}
+	}
+	return slices.Contains(reached, f.Other)
+}
+
+func remarkJoined(out *web.Outcome) {
+	if out.Problem != nil {
+		said := *out.Problem // the rows of a proposal share theirs
+		said.Message += " (it does not part the two: another join connects them)"
+		out.Problem = &said
+	} else if out.Code == "" {
+		out.Code = rest.CodeStillJoined
 	}
 }
 

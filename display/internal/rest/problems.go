@@ -26,6 +26,7 @@ const (
 	CodeRestrictionUnknown = "restriction_unknown"
 	CodeOutdated           = "proposal_outdated"
 	CodeStillRestricted    = "still_restricted" // accepted; something else keeps the person from plain green
+	CodeStillJoined        = "still_joined"     // accepted; another join connects the parted documents
 	CodeColourUnknown      = "colour_unknown"   // accepted; it is not known whether the person is green now
 
 	CodeListClosed    = "list_closed"
@@ -67,6 +68,7 @@ var table = map[string]words{
 	CodeRestrictionUnknown: {"a restriction that is named is not known here, so it is not known whose it is", "check the id with GET /v1/restrictions; if it was imposed at the other carrier a moment ago, try again in a minute"},
 	CodeOutdated:           {"what the proposal is about has changed since it was made; nothing was done", "refuse it, and have it proposed again"},
 	CodeStillRestricted:    {"it is in force, and something else still restricts the person", "GET /v1/record shows what does, and whose it is"},
+	CodeStillJoined:        {"the parting is in force, and the two documents still count as one person: another join connects them", "GET /v1/joins shows the joins of each; part those that are wrong too"},
 	CodeColourUnknown:      {"it is in force; the person's colour is not known, because their tests or restrictions cannot be read now", "look at GET /v1/record before telling them that they are free"},
 
 	CodeListClosed:    {"the list takes no more rows: it is approved or withdrawn, or has waited for seven days", "open its next edition with POST /v1/lists, under the same reference"},

@@ -140,11 +140,14 @@ func releaseRow(req *office.Request, in *releaseRowInput) office.Row {
 		}
 	}
 	if len(rows) == 0 {
-		return office.Refused(rest.Explain(rest.CodeNotRestricted))
+		return office.Refused(errNotBySource)
 	}
 	rows[0].More = rows[1:]
 	return rows[0]
 }
+
+var errNotBySource = problem.New(rest.CodeNotRestricted, "nothing that is meant restricts this person; a row without ids means only what its source itself has imposed",
+	"GET /v1/restrictions shows what does, and whose it is; for that of an office below, send that office as source")
 
 // maxReleased is how many people one request frees by a match.
 const maxReleased = 200_000
@@ -326,7 +329,7 @@ func closeReferences(snap *office.Snapshot, f *displaypb.Released, spared []disp
 			here = false
 		} else if r := &s.Held[i].Fact; r.Reference != "" {
 			references = append(references, displaypb.ReferenceID(r.Source, r.Reference, r.Level))
-			horizons = append(horizons, decisions.HorizonID(r, r.Level, horizonOf(snap, s, r, spared)))
+			horizons = append(horizons, decisions.HorizonID(r, r.Level, horizonOf(snap, s, r, slices.Concat(spared, successors(s, f, &s.Held[i], snap.At)))))
 		}
 	}
 	for _, id := range slices.Concat(references, horizons) {
@@ -335,6 +338,20 @@ func closeReferences(snap *office.Snapshot, f *displaypb.Released, spared []disp
 		}
 	}
 	return here
+}
+
+// successors are the new events that have taken the place of a restriction which a proposal names. Its
+// maker has looked at an older state, and means none of them.
+func successors(s *rules.State, f *displaypb.Released, named *rules.Held, now int64) (out []displaypb.ID) {
+	if f.Approver != kinds.Awaited || named.ReplacedAt == 0 || named.ReplacedAt > now {
+		return nil
+	}
+	for _, h := range s.Held {
+		if h.Fact.At > named.Fact.At && decisions.SameReference(&h.Fact, &named.Fact) && !decisions.SameEvent(&h.Fact, h.List != displaypb.ID{}, &named.Fact) {
+			out = append(out, h.ID)
+		}
+	}
+	return out
 }
 
 // horizonOf is the time of the newest row that a release sees under a restriction's reference. A row

@@ -5,10 +5,10 @@
 let appeals = { person: "", list: [] };
 
 const isRestriction = (r) => /^\d+$/.test(r.source) && r.level && r.level !== "green"; // an office gave it, and answers for it
-const isPositive = (r) => r.code === "positive" || r.code === "pool_positive_retest";
+const isFinding = (r) => /^(positive|results_conflict|\w+_retest)$/.test(r.code);
 
 // appealable are the kinds of thing that colour a code and can be appealed against, as appeals name them.
-const appealable = (p) => [p.last.answer.reasons.some(isRestriction) && "restriction", p.last.answer.reasons.some(isPositive) && "test"].filter(Boolean);
+const appealable = (p) => [p.last.answer.reasons.some(isRestriction) && "restriction", p.last.answer.reasons.some(isFinding) && "test"].filter(Boolean);
 const appealsOf = (p) => appeals.person === p.person ? appeals.list : [];
 const openAppeals = (p) => appealsOf(p).filter((a) => a.state === "open");
 

@@ -1,7 +1,7 @@
 // The lists of an office, and one list with its people.
 "use strict";
 
-const listState = (l) => l.refused_by ? ui.tag("bad", ui.t("refused")) :
+const listState = (l) => l.refused_by ? ui.tag("bad", ui.t("refused")) : l.lapsed ? ui.tag("bad", word("listStates", "lapsed")) :
   ui.tag({ waiting: "warn", arriving: "info", in_force: "good" }[l.state], word("listStates", l.state));
 const listProgress = (l) => [listState(l), " ", dotted(staff(l.refused_by || l.approver), l.withdrawn_for)];
 
@@ -18,13 +18,13 @@ function listPeople(l, id, query) {
   return pagedTable(`/v1/lists/${l.list}/rows`, query, "rows", { id, caption: ui.t("who"), empty: ui.t("nobody"), columns: [
     column("", "who", (row) => personLink(row.person, row.name, row.number)), column("", "telephone", telephone),
     column("", "cause", (row) => [levelTag(row.level), " ", reasonWord(row.reason)]), column("", "ends", (row) => row.until && ui.time(row.until)),
-    column("", "progress", (row) => word("listStates", row.state)),
+    column("", "progress", (row) => word("listStates", l.lapsed && row.state === "waiting" ? "lapsed" : row.state)),
     column("", "", (row) => row.state === "waiting" && isMe(l.operator) && takeOff(row)),
   ] });
 }
 
 function listDecisions(l, progress) {
-  const waits = l.state === "waiting", approves = waits && may("approver") && !isMe(l.operator);
+  const waits = l.state === "waiting", open = waits && !l.lapsed, approves = open && may("approver") && !isMe(l.operator);
   const decide = async (what, body) => {
     const receipt = await writeToBoth(`/v1/lists/${l.list}/${what}`, body);
     ui.put(progress, await read("/v1/lists/" + l.list).then(listProgress, () => "—"));
@@ -33,7 +33,7 @@ function listDecisions(l, progress) {
   const approve = () => decide("approval", { approver: me.operator, rows: l.rows || 0 });
   const withdraw = (values) => decide("withdrawal", Object.assign({ operator: me.operator }, values));
   return [
-    waits && !approves && ui.notice("info", "", ui.t("whoApproves", word("staffRoles", "approver"), placeName(l.source))),
+    open && !approves && ui.notice("info", "", ui.t("whoApproves", word("staffRoles", "approver"), placeName(l.source))),
     approves && decision({ id: "approveList", label: ui.t("approveRows", l.rows || 0), kind: "main", confirm: ui.t("sure"), done: "approved", run: approve }),
     approves && passed.name && ui.el("p", { class: "decision" }, link("approvals", ui.t("refuseInInbox"))),
     l.state !== "withdrawn" && may("officer") && decision({

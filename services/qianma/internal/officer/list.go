@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -59,6 +60,15 @@ type shown struct {
 	TestsUnknown int     `json:"tests_unknown"`
 	HandedOver   []shown `json:"handed_over"`
 	AlsoWaiting  []shown `json:"also_waiting"`
+	Lapsed       bool    `json:"lapsed"`
+}
+
+// standing is the state in a word: a list that has lapsed waits for nobody.
+func (l *shown) standing() string {
+	if l.Lapsed {
+		return "lapsed"
+	}
+	return l.State
 }
 
 type showList struct {
@@ -99,7 +109,7 @@ func (c *showList) Run(ctx context.Context, out *term.Output) error {
 		if err := json.Unmarshal(raw, &l); err != nil {
 			return err
 		}
-		rows[i] = []string{l.List, l.State, l.Source, l.Reference, l.Reason, l.Operator, l.At}
+		rows[i] = []string{l.List, l.standing(), l.Source, l.Reference, l.Reason, l.Operator, l.At}
 	}
 	out.Table([]string{"LIST", "STATE", "SOURCE", "REFERENCE", "REASON", "OPERATOR", "AT"}, rows)
 	return nil
@@ -130,7 +140,7 @@ func (c *Client) Tell(ctx context.Context, out *term.Output, list string) error 
 	if err := c.get(ctx, "/v1/lists/"+list, &l); err != nil {
 		return err
 	}
-	out.Printf("list %s (%s of %s, %s): %s\n  %d to restrict, %d already are, %d are missing from it\n", l.List, l.Reference, l.Source, l.Reason, l.State, l.Rows, l.Known, l.Missing)
+	out.Printf("list %s (%s of %s, %s): %s\n  %d to restrict, %d already are, %d are missing from it\n", l.List, l.Reference, l.Source, l.Reason, l.standing(), l.Rows, l.Known, l.Missing)
 	if l.Missing > 0 {
 		out.Printf("  who is missing stays restricted: qianma list rows %s --missing\n", l.List)
 	}
@@ -144,13 +154,16 @@ func (c *Client) Tell(ctx context.Context, out *term.Output, list string) error 
 		out.Printf("  %s: send them again\n", out.Paint(term.Warn, fmt.Sprintf("rows of %d people missed the approval, and are not in force", l.Late)))
 	}
 	for _, other := range l.HandedOver {
-		out.Printf("  people who live in %s were handed over to it, on list %s: %s\n", other.Source, other.List, other.State)
+		out.Printf("  people who live in %s were handed over to it, on list %s: %s\n", other.Source, other.List, other.standing())
 	}
 	for _, other := range l.AlsoWaiting {
 		out.Printf("  another edition waits too; if it is wrong: qianma list withdraw %s --reason TEXT\n", other.List)
 	}
+	if l.Lapsed || slices.ContainsFunc(l.HandedOver, func(other shown) bool { return other.Lapsed }) {
+		out.Printf("  %s: send the file again\n", out.Paint(term.Warn, "a list that nobody approved within seven days restricts nobody"))
+	}
 	switch {
-	case l.State != "waiting":
+	case l.standing() != "waiting":
 	case l.Rows == 0:
 		out.Println("  nothing is new: there is nothing to approve")
 	default:
