@@ -31,6 +31,7 @@ func (b *browser) office(w *world) {
 	o.mishaps(first, second)
 	o.loseAnswers()
 	o.missPositives()
+	o.crowdToday()
 	o.release(first)
 	o.answerAppeal(second)
 	o.discharge()
@@ -206,7 +207,11 @@ func (o officePage) readLooseLines() {
 		"张三 110101 1990 0307 0855 13985550123":      "110101199003070855 13985550123",
 		"张三 110 101 199 003 070 855 13985550123":    "13985550123 more",
 		"王五 85551234":                               "unclear",
-		"王五 台胞证 85551234 20220301":                  "85551234",
+		"王五 台胞证 85551234 20220301":                  "85551234 more",
+		"张三 110101199003070855 2022-3-1":            "110101199003070855 more",
+		"张三 110101199003070855 3/1":                 "110101199003070855 more",
+		"张三 110101199003070855 0851-85551234":       "110101199003070855 more",
+		"12. 张三 110101199003070855":                 "110101199003070855",
 	} {
 		script := fmt.Sprintf(`{ const p = readLine(%q, 0); p.fault || [p.country, p.number, p.phone, p.more && "more"].filter(Boolean).join(" ") }`, line)
 		if got := eval[string](o.browser, script); got != want {
@@ -352,6 +357,18 @@ func (o officePage) missPositives() {
 		ask = asks;
 		const text = ui.el("div", {}, await drawn).textContent;
 		return text.includes(ui.t("positivesUnknown")) && !text.includes(ui.t("nobodyToCall"));
+	})()`)
+}
+
+// crowdToday draws Today where calls fill the first page of the worklist.
+func (o officePage) crowdToday() {
+	o.holds("calls hide no request for help", `(async () => {
+		const asks = ask, task = (kind) => ({ kind, need: "medicine", division: "520102", state: "open", due: "2022-03-01T00:00:00Z" });
+		const page = (kind) => kind ? { tasks: kind === "help" ? [task(kind)] : [] } : { tasks: Array(PAGE_ROWS).fill(task("pool")), next: "more" };
+		const answer = (path) => new Response(JSON.stringify(page(new URL(path, location).searchParams.get("kind"))));
+		ask = async (path, o) => path.startsWith("/v1/tasks?") ? answer(path) : asks(path, o);
+		const drawn = await views.today().finally(() => { ask = asks; });
+		return ui.el("div", {}, drawn).querySelector("#soonest").textContent.includes(word("taskKinds", "help"));
 	})()`)
 }
 

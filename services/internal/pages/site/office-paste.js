@@ -4,6 +4,7 @@
 
 const RULED_OUT = /已(排除|解除|作废|删除|撤销)|(^|[\s,;(])(排除|解除(隔离|观察)?|作废|非密接|excluded|released|void)($|[\s,;)])/i;
 const VERDICT = /密接|密切|伴随|入境|风险|确诊|感染|阳性|[红橙黄绿]码/; // no name has these
+const SHORT_DAY = /(^|[\s,;])(\d{4}[-/.])?\d\d?[-/.]\d\d?($|[\s,;])/;
 const COLUMN_NAME = /(姓名|号码?|身份证|电话|手机|原因|类型|级别|日期|时间|备注|name|number|document|phone|reason)$/i;
 
 // joined has the numbers of a line without the blanks and hyphens that people write them with.
@@ -12,7 +13,7 @@ const joined = (text) => text.normalize("NFKC").replace(/['"‘’“”\u200b-\
   .replace(/(?:\+86[ -]?|\b)(1[3-9]\d)[ -]?(\d{4})[ -]?(\d{4})\b/g, " $1$2$3");
 
 // readLine finds the one person of a loose line. fault says why the line is not taken; more, that
-// it has words or telephones beside one name and one telephone. Eight digits may be a landline, so a Taiwan
+// it has words, days or telephones beside one name and one telephone. Eight digits may be a landline, so a Taiwan
 // permit has to be called one. Three capitals among others may be part of a name, so they are no country.
 function readLine(text, i) {
   const plain = joined(text);
@@ -35,9 +36,10 @@ function readLine(text, i) {
     country: !country && (kind === "passport" || (kind === "resident" && /^[A-Z]/.test(number))),
   };
   const fault = Object.keys(faults).find((name) => faults[name]) || "";
-  // A document's worth of digits beside those that were read is named, however it is grouped.
+  // A day, or a landline's worth of digits beside those that were read, is named, however it is grouped.
   const digits = (text) => text.replace(/\D/g, "").length;
-  const more = words.length > Math.min(names.length, 1) || phones.length > 1 || digits(plain) - digits(number + phones.join("")) >= 15;
+  const more = words.length > Math.min(names.length, 1) || phones.length > 1 || SHORT_DAY.test(plain) ||
+    digits(plain) - digits(number + phones.join("")) >= 7;
   return { line: i + 1, fault, kind, number, country, phone: phones[0] || "", name: names[0] || "", more: !fault && more };
 }
 

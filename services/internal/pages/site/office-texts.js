@@ -113,7 +113,7 @@ Object.assign(TEXTS.zh, {
   readAs: (document) => `读作“${document}”，请核对证件类型；护照请写成 KOR M12345678`,
   lineFaults: {
     none: "没有完整的证件号码或手机号", several: "有不止一个人：每行只写一人",
-    unclear: "认不出这串数字：请核对证件号码；是台胞证的，请写上“台胞证”", more: "另有文字或电话没有读：只按一个人、上面选的原因处理，请核对",
+    unclear: "认不出这串数字：请核对证件号码；是台胞证的，请写上“台胞证”", more: "另有文字、日期或电话没有读：只按一个人、上面选的原因处理，请核对；日期请用带表头的表格",
     rounded: "表格把号码变成了科学计数法：请重新输入", country: "护照请写签发国代码和号码，不写英文姓名，如 KOR M12345678；通行证请注明",
     out: "注明已排除或解除：仍需管控的，请删去这几个字", remark: "当作标题、合计或说明：是人员的，请补上证件号码",
   },
@@ -339,7 +339,7 @@ Object.assign(TEXTS.en, {
   lineFaults: {
     none: "has neither a whole document number nor a mobile number", several: "has several people. Write one person a line",
     unclear: "has digits that are no known number. Check them; for a Taiwan permit add the word Taiwan",
-    more: "has more words or telephones, which are not read. It counts as one person with the reason chosen above",
+    more: "has more words, days or telephones, which are not read. It counts as one person with the reason chosen above. Days need a table with a header",
     rounded: "has a number that a spreadsheet has rounded. Type it again", country: "a passport needs its country and no name in capitals, as in KOR M12345678. For a permit add that word",
     out: "is marked as ruled out or released. Delete those words to restrict the person",
     remark: "was read as a title or a total or a remark. If it is a person, add the number",

@@ -2,6 +2,7 @@
 "use strict";
 
 const CALL_ROWS = 200; // of each kind; the rest are among the tasks
+const OTHER_ROWS = 10;
 
 let waiting = { kinds: {}, open: 0, overdue: 0, lists: 0, appeals: { open: 0, late: 0 }, proposals: 0 };
 
@@ -58,12 +59,22 @@ function todayCurves() {
   return place;
 }
 
+const tasksOf = (query) => read("/v1/tasks", Object.assign({ division: me.source, names: true }, query));
+
+// otherTasks are the first that are due beside the calls. Where calls fill the first page, each kind is read by itself.
+async function otherTasks() {
+  const isOther = (kind) => kind !== "positive" && kind !== "pool";
+  const soonest = await tasksOf({ limit: PAGE_ROWS }), others = soonest.tasks.filter((task) => isOther(task.kind));
+  if (!soonest.next || others.length >= OTHER_ROWS) return others.slice(0, OTHER_ROWS);
+  const pages = await Promise.all(Object.keys(T().taskKinds).filter(isOther).map((kind) => tasksOf({ kind, limit: OTHER_ROWS })));
+  return [].concat(...pages.map((page) => page.tasks)).sort((a, b) => Date.parse(a.due) - Date.parse(b.due)).slice(0, OTHER_ROWS);
+}
+
 views.today = async () => {
-  const tasksOf = (query) => read("/v1/tasks", Object.assign({ division: me.source, names: true }, query));
-  const [own, pooled, soonest] = await Promise.all([
-    tasksOf({ kind: "positive", limit: CALL_ROWS }), tasksOf({ kind: "pool", limit: CALL_ROWS }), tasksOf({ limit: PAGE_ROWS }),
+  const [own, pooled, others] = await Promise.all([
+    tasksOf({ kind: "positive", limit: CALL_ROWS }), tasksOf({ kind: "pool", limit: CALL_ROWS }), otherTasks(),
   ]);
-  const tubes = new Map(), others = soonest.tasks.filter((task) => task.kind !== "positive" && task.kind !== "pool").slice(0, 10);
+  const tubes = new Map();
   for (const task of own.tasks.concat(pooled.tasks)) tubes.set(task.tube, (tubes.get(task.tube) || []).concat(task));
   const unknown = own.positives_unknown || waiting.positivesUnknown;
   return [
