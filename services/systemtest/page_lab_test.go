@@ -61,6 +61,8 @@ func (b *browser) lab(w *world) {
 		showSingle();
 		const said = $("onePreview").textContent;
 		return said.includes(ui.t("ifSent")) && !said.includes("已收下") && remarkOf(remark, true) === faultOf(remark) })()`)
+	b.holds("a missing column is named", `readText(new Blob(["试管编号,检测结果,检测时间\nT0001,阴性,2022-03-01 10:00\n"]))
+		.then(() => false, (e) => e.problem.details.columns === "报告时间")`)
 	eval[bool](b, `$("oneOutcome").dispatchEvent(new Event("input", { bubbles: true })); true`)
 	b.holds("an edit ends the preview", `!previewed && $("oneSend").hidden`)
 	b.holds("it is previewed again", `previewed || ($("oneCheck").click(), false)`)

@@ -285,6 +285,15 @@ func (e headless) Error() string {
 // Columns are the Chinese headers that the table needs.
 func (e headless) Columns() []string { return e.needed }
 
+// columnMissing is the error of a table whose header lacks a column that every row needs.
+type columnMissing struct {
+	error
+	header string
+}
+
+// Columns is the Chinese header of that column.
+func (e columnMissing) Columns() []string { return []string{e.header} }
+
 // check refuses two columns of one meaning, and a table without what every row
 // needs.
 func (m *meaning) check(l *layout) error {
@@ -312,7 +321,7 @@ func (m *meaning) check(l *layout) error {
 			if col.isShared() {
 				way += ", or give all rows one value with --set " + col.field + "=VALUE"
 			}
-			return fmt.Errorf("the column %s is missing%s; %s", col.called(), l.names(), way)
+			return columnMissing{fmt.Errorf("the column %s is missing%s; %s", col.called(), l.names(), way), col.chinese()}
 		}
 	}
 	return nil
