@@ -89,6 +89,8 @@ func (b *browser) phone(w *world) {
 		await refresh();
 		return kept;
 	})()`)
+	b.holds("nor a yellow without data the place of a positive pool", `forgets({ colour: "yellow", data: { source: "none", older_than_seen: true } },
+		{ colour: "yellow", nucleic: { status: "pool_positive_retest" } })`)
 	b.holds("a picture of another colour is not kept for the day", `(async () => {
 		const asks = ask, p = { person: current().person, last: current().last };
 		ask = async () => new Response(JSON.stringify({ colour: "green", offline_token: "QM2:A" }));

@@ -110,7 +110,7 @@ function code(p) {
   picture(t, p, a, known);
   if (window.showAppeal) showAppeal(p);
   if (window.showApplication) showApplication(p);
-  const hours = a.nucleic ? a.nucleic.hours_since_sampling + minutes / 60 : 0; // a saved test grows older, too
+  const hours = a.nucleic ? Math.max(0, time.now() - Date.parse(a.nucleic.sampled_at)) / 3600e3 : 0; // a saved test grows older, too
   badges(t, a, known, hours);
   $("todo").textContent = spoken(lapsed ? t.todo.lapsed : known ? advice(t.todo, a, blind, hours) : t.unknownTodo);
   restriction(t, a);
@@ -262,11 +262,12 @@ async function refresh() {
   timer = setTimeout(refresh, wait);
 }
 
-// forgets is true of an answer that is milder only because its display hears no middle store, and
-// lacks a test that the phone has seen.
+// forgets is true of an answer that is no graver, and lacks a test that the phone has seen because
+// its display hears no middle store.
 function forgets(a, saved) {
   const gravity = (x) => ["green", "yellow", "orange", "red"].indexOf(x.colour);
-  return a.data.older_than_seen && /last_known|none/.test(a.data.source) && gravity(a) < gravity(saved) && Boolean(saved.nucleic) && /positive|conflict/.test(saved.nucleic.status);
+  const positive = (x) => Boolean(x.nucleic) && /positive|conflict/.test(x.nucleic.status);
+  return a.data.older_than_seen && /last_known|none/.test(a.data.source) && positive(saved) && (gravity(a) < gravity(saved) || (a.colour === saved.colour && !positive(a)));
 }
 
 // loadRest brings what the colour does not wait for.
