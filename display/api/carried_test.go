@@ -99,3 +99,16 @@ func TestAnEditionOfRelease02AndTheWithdrawalOfItsGround(t *testing.T) {
 		g.colours("red", p)
 	})
 }
+
+func TestAMakerSeesARefusalFromBeforeTheFinish(t *testing.T) {
+	before, _ := newGate(t).withFile(nil, unfinished)
+	id := before.propose("/v1/restrictions", contactJSON(somebody(1), ""))
+	before.answers(first, "/v1/approvals", `{"proposal":"`+id+`","refuse":true,"reason":"wrong train"}`, `"rejected":0`)
+	after := before.peer(func(c *Config) { c.Version = newGate(t).api.Version })
+	reconcile(after)
+	for when, g := range map[string]*gate{"before": before, "after": after} {
+		if mine := g.listed(maker, "?mine=true"); len(mine) != 1 || mine[0].State != "refused" || mine[0].Reason != "wrong train" || len(g.waiting()) != 0 {
+			t.Errorf("%s the finish the maker sees %+v", when, mine)
+		}
+	}
+}

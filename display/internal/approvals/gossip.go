@@ -101,12 +101,12 @@ func (g *Gossip) proposed(id string) *line {
 	return g.made[id]
 }
 
-// open lists the proposals that have not ended, from a time on.
-func (g *Gossip) open(since int64) (lines []*line) {
+// list has the proposals from a time on: those that have not ended, or all.
+func (g *Gossip) list(since int64, all bool) (lines []*line) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for _, l := range g.made {
-		if g.ended[l.ID] == nil && l.At.UnixMilli() >= since {
+		if (all || g.ended[l.ID] == nil) && l.At.UnixMilli() >= since {
 			lines = append(lines, l)
 		}
 	}
@@ -151,7 +151,7 @@ type gossipSource struct{ *Service }
 
 func (s gossipSource) waiting(_ view, since int64) iter.Seq2[string, int64] {
 	return func(yield func(string, int64) bool) {
-		for _, l := range s.cfg.Gossip.open(since) {
+		for _, l := range s.cfg.Gossip.list(since, false) {
 			if !yield(l.ID, l.At.UnixMilli()) {
 				return
 			}
@@ -161,7 +161,7 @@ func (s gossipSource) waiting(_ view, since int64) iter.Seq2[string, int64] {
 
 func (s gossipSource) madeBy(_ view, by string, since int64) iter.Seq2[string, int64] {
 	return func(yield func(string, int64) bool) {
-		for _, l := range s.cfg.Gossip.open(since) {
+		for _, l := range s.cfg.Gossip.list(since, true) {
 			if l.By == by && !yield(l.ID, l.At.UnixMilli()) {
 				return
 			}

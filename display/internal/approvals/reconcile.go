@@ -100,7 +100,7 @@ func (s gossipSource) planCarryOver(v machine.Reader, now int64) (steps []step) 
 	if s.cfg.Gossip.Lines == nil || s.cfg.Gossip.Lines.Lines() == 0 {
 		return nil
 	}
-	for _, l := range s.cfg.Gossip.open(now - lifetime + 1) {
+	for _, l := range s.cfg.Gossip.list(now-lifetime+1, false) {
 		if recordOf(v, l.ID).made() == nil {
 			steps = append(steps, step{l.ID, func(ctx context.Context) error { return s.carryOver(ctx, l) }})
 		}
