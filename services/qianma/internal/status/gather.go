@@ -41,7 +41,7 @@ type Report struct {
 	Province   string      `json:"province"`
 	Data       string      `json:"data,omitempty"`
 	At         time.Time   `json:"at"`
-	Healthy    bool        `json:"healthy"` // every process that should run is ready and no other runs, no carrier lacks a subsystem, nobody stays behind, every breaker is closed, no server is away, nothing is missing, nothing ends within two weeks
+	Healthy    bool        `json:"healthy"` // every process that should run is ready and no other runs, no subsystem is wholly stopped, nobody stays behind, every breaker is closed, no server is away, nothing is missing, nothing ends within two weeks
 	Supervisor *Supervisor `json:"supervisor"`
 	Hosts      int         `json:"hosts,omitempty"` // machines that the province stands on; left out for one that runs here alone
 	Processes  []Process   `json:"processes"`

@@ -8,7 +8,7 @@ import (
 )
 
 // stopped says what is wrong with stopped processes. Some may be stopped for maintenance, but not
-// all of a subsystem at a carrier; and one that runs all the same is restarted by nobody.
+// all of a subsystem; and one that runs all the same is restarted by nobody.
 func (r *Report) stopped() (faults []string) {
 	var unkept, off []string
 	for _, p := range r.Processes {
@@ -19,10 +19,10 @@ func (r *Report) stopped() (faults []string) {
 			unkept = append(unkept, p.Name)
 		}
 		standsIn := func(o Process) bool {
-			return o.Carrier == p.Carrier && o.Subsystem == p.Subsystem && (o.Answers || o.State != string(control.Stopped))
+			return o.Subsystem == p.Subsystem && (o.Answers || o.State != string(control.Stopped))
 		}
 		if !p.unlisted && !slices.ContainsFunc(r.Processes, standsIn) {
-			off = append(off, p.Subsystem+" at "+p.Carrier)
+			off = append(off, p.Subsystem)
 		}
 	}
 	if slices.Sort(off); len(off) > 0 {
