@@ -323,7 +323,9 @@ func TestBackboneServesNATSAndEtcd(t *testing.T) {
 	feedtest.RunBroker(t, func(t *testing.T) feedtest.Harness {
 		j, keeper := p.connect("unicom"), p.connectAs("unicom", "unicom-backbone-1")
 		feedtest.Eventually(t, "there is a fresh stream", func() bool {
-			return j.Connected() && keeper.Connected() && keeper.Remake(bounded(t), broker.Out("unicom")) == nil
+			try, cancel := context.WithTimeout(t.Context(), 15*time.Second) // a server that restarts meanwhile never answers
+			defer cancel()
+			return j.Connected() && keeper.Connected() && keeper.Remake(try, broker.Out("unicom")) == nil
 		})
 		const name = "unicom-backbone-1"
 		start := func() { p.start(name) }
