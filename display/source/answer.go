@@ -24,7 +24,7 @@ type Answer struct {
 	Person *pb.Person
 	// Batch is the response the person came in: marks and freshness.
 	Batch *pb.LookupResponse
-	// Behind: older than the marks that were asked for.
+	// Behind: older than the marks that were asked for, or than a finding that the process was told of.
 	Behind bool
 	// Stood: no store was asked, because its earlier answer stands.
 	Stood bool

@@ -23,6 +23,7 @@ import (
 	"time"
 
 	"qianma/cluster/clock"
+	"qianma/display/lru"
 	pb "qianma/middle-store/middlestorepb"
 )
 
@@ -34,6 +35,7 @@ type Source struct {
 	batch  *batcher
 	chain  *chain
 	stands *standing
+	told   *lru.Map[pb.PersonID, told]
 	met    *meters
 	reach  atomic.Int64 // milliseconds
 }
@@ -68,7 +70,7 @@ func Open(cfg Config) (*Source, error) {
 	if cfg.Guard == nil {
 		cfg.Guard = unguarded{}
 	}
-	s := &Source{cfg: cfg, met: newMeters(cfg.Metrics)}
+	s := &Source{cfg: cfg, met: newMeters(cfg.Metrics), told: lru.New[pb.PersonID, told](findingsBytes)}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	s.chain = newChain(s.ctx, cfg, s.met)
 	s.stands = newStanding(s.ctx, cfg, s.met)
@@ -107,6 +109,9 @@ func (s *Source) GetInto(ctx context.Context, person pb.PersonID, seen pb.Marks,
 		a.Behind = true
 	default:
 		a = s.insist(ctx, person, seen, a)
+	}
+	if a = s.NotBehind(ctx, person, a); a.Batch != nil && !a.Behind {
+		a.Behind = !a.Batch.Marks.Covers(seen) // it may be another answer now
 	}
 	s.met.answers[a.Kind].Inc()
 	if a.Kind != MiddleStore && s.cfg.Fell != nil {
@@ -170,8 +175,13 @@ func (s *Source) lastKnown(person pb.PersonID) Answer {
 }
 
 // Keep writes what a store answered about a person to the last-known copy,
-// some time soon.
+// some time soon, unless the answer is from before a finding.
 func (s *Source) Keep(person pb.PersonID, a *Answer) {
+	if a.Behind && a.Batch != nil {
+		if t, _ := s.recall(person); t.missedBy(a) {
+			return
+		}
+	}
 	if s.cfg.Copy != nil && (a.Kind == MiddleStore || a.Kind == OtherCarrier) {
 		s.cfg.Copy.Put(person, a.Person, a.Batch)
 	}

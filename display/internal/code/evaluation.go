@@ -73,6 +73,9 @@ func (c *Evaluation) Judge(now int64, province, place string) {
 		Known: c.source.Kind != source.None, LastKnown: c.source.Kind == source.LastKnown,
 		Behind: c.behind || c.source.Behind, RestrictionsAsOf: c.basis.AsOf, OthersAsOf: min(c.basis.OthersAsOf, now),
 	}
+	for i := range c.joined {
+		in.Behind = in.Behind || c.joined[i].Behind
+	}
 	in.Restrictions = core.AppendRestrictions(in.Restrictions, &c.state, province, place)
 	for i := range c.others {
 		in.Restrictions = core.AppendRestrictions(in.Restrictions, &c.others[i], province, place)

@@ -51,7 +51,7 @@ func evaluateMany(ctx context.Context, h *Handler, ask lookup, people []identity
 		for i := range part {
 			q := query{person: part[i]}
 			c.Rules, c.basis = rs, on
-			c.source = source.Answer{Kind: kind, Person: &resp.Persons[i], Batch: resp}
+			c.source = h.Source.NotBehind(ctx, ids[i], source.Answer{Kind: kind, Person: &resp.Persons[i], Batch: resp})
 			h.findHeld(ctx, c, &q, now)
 			fn(at+i, c)
 		}

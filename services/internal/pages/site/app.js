@@ -226,7 +226,7 @@ async function refresh() {
     const answer = await (await ask("/v1/code?" + query, { person: p.person })).json();
     if (outdated()) return clearTimeout(late);
     answeredAsk[p.person] = mine;
-    if (p.last && forgets(answer, p.last.answer)) throw { kind: "silent" };
+    if (p.last && forgets(answer, p.last.answer, p.last.at)) throw { kind: "silent" };
     if (answer.token) answer.qr = drawQR(answer.token);
     p.last = { answer, at: time.now() };
     fault = null;
@@ -262,12 +262,13 @@ async function refresh() {
   timer = setTimeout(refresh, wait);
 }
 
-// forgets is true of an answer that is no graver, and lacks a test that the phone has seen because
-// its display hears no middle store.
-function forgets(a, saved) {
+// forgets is true of an answer that is no graver, and lacks a test that the phone has seen. A middle
+// store is believed after an hour: what the phone has seen may be lost for good.
+function forgets(a, saved, savedAt) {
+  const doubted = /last_known|none/.test(a.data.source) || time.now() - savedAt < 3600e3;
   const gravity = (x) => ["green", "yellow", "orange", "red"].indexOf(x.colour);
   const positive = (x) => Boolean(x.nucleic) && /positive|conflict/.test(x.nucleic.status);
-  return a.data.older_than_seen && /last_known|none/.test(a.data.source) && positive(saved) && (gravity(a) < gravity(saved) || (a.colour === saved.colour && !positive(a)));
+  return a.data.older_than_seen && doubted && positive(saved) && (gravity(a) < gravity(saved) || (a.colour === saved.colour && !positive(a)));
 }
 
 // loadRest brings what the colour does not wait for.

@@ -1,0 +1,91 @@
+package source
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	pb "qianma/middle-store/middlestorepb"
+)
+
+const (
+	// findingsFor is how long after a store last told of a finding another may not lack it. A store
+	// that is further behind is stale by its age, and facts can be lost for good.
+	findingsFor = time.Hour
+	// findingsBytes bounds what is remembered. It is apart from the caches, which a crowd empties.
+	findingsBytes = 16 << 20
+)
+
+// finding is a test that is positive or in doubt.
+type finding struct {
+	sampled  int64
+	outcome  pb.Outcome
+	conflict bool
+}
+
+// told is what stores have told this process of one person's findings.
+type told struct {
+	findings []finding
+	marks    pb.Marks      // of the first answer that had them all
+	at       time.Duration // of the last, as elapsed
+}
+
+func findingsOf(p *pb.Person) (out []finding) {
+	for i := range p.Tubes {
+		t := &p.Tubes[i]
+		if t.Conflict || t.Outcome != pb.OutcomePending && t.Outcome != pb.OutcomeNegative && t.Outcome != pb.OutcomeInvalid {
+			out = append(out, finding{t.SampledAt, t.Outcome, t.Conflict})
+		}
+	}
+	return out
+}
+
+// missedBy reports whether an answer lacks a finding, and is not new enough to have corrected it.
+func (t *told) missedBy(a *Answer) bool {
+	if a.Batch.Marks.Covers(t.marks) {
+		return false
+	}
+	has := findingsOf(a.Person)
+	return slices.ContainsFunc(t.findings, func(f finding) bool { return !slices.Contains(has, f) })
+}
+
+func (s *Source) recall(person pb.PersonID) (told, bool) {
+	t, ok := s.told.Get(person)
+	if !ok || s.cfg.Clock.Elapsed()-t.at > findingsFor {
+		return told{}, false
+	}
+	return t, true
+}
+
+// NotBehind returns a, unless that is from before a finding which this process has been told of:
+// then the answer of a store or of the copy that is not, or else a, marked Behind.
+//
+// It goes by the person and not by all that the process has heard, because after a cut or a lost
+// carrier no store may cover that, and everybody's code would be stale.
+func (s *Source) NotBehind(ctx context.Context, person pb.PersonID, a Answer) Answer {
+	if a.Kind == None {
+		return a
+	}
+	t, known := s.recall(person)
+	if t.missedBy(&a) {
+		if a.Kind == LastKnown { // the stores have just been asked
+			a.Behind = true
+			return a
+		}
+		a = s.insist(ctx, person, t.marks, a)
+	}
+	if a.Kind == LastKnown || t.missedBy(&a) {
+		return a
+	}
+	switch has := findingsOf(a.Person); {
+	case len(has) > 0:
+		if !slices.Equal(has, t.findings) {
+			t = told{findings: has, marks: slices.Clone(a.Batch.Marks)}
+		}
+		t.at = s.cfg.Clock.Elapsed()
+		s.told.Put(person, t, 16*(len(t.findings)+len(t.marks)))
+	case known:
+		s.told.Drop(person)
+	}
+	return a
+}

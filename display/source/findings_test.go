@@ -1,0 +1,67 @@
+package source_test
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"qianma/display/source"
+	pb "qianma/middle-store/middlestorepb"
+)
+
+// positive is holds with a positive tube for everybody.
+func positive(seq uint64) play {
+	return func(ctx context.Context, req *pb.LookupRequest) (*pb.LookupResponse, error) {
+		resp, err := holds(seq)(ctx, req)
+		if err == nil {
+			for i := range resp.Persons {
+				resp.Persons[i].Tubes[0].Outcome = pb.OutcomePositive
+			}
+		}
+		return resp, err
+	}
+}
+
+// Goal: a store that comes back behind takes back no positive unmarked, and troubles nobody else.
+// Method: the other carrier tells of a positive at 5; then the stores change.
+func TestAStoreThatIsBehindTakesBackNoFinding(t *testing.T) {
+	for name, c := range map[string]struct {
+		own, other       play
+		kept             bool
+		later            time.Duration
+		want             source.Kind
+		positive, behind bool
+	}{
+		"another store has it":    {own: holds(3), other: positive(5), want: source.OtherCarrier, positive: true},
+		"only the copy has it":    {own: holds(3), other: dead, kept: true, want: source.LastKnown, positive: true},
+		"nobody has it":           {own: holds(3), other: dead, want: source.MiddleStore, behind: true},
+		"behind in other things":  {own: positive(4), other: dead, want: source.MiddleStore, positive: true},
+		"it was corrected":        {own: holds(6), other: dead, kept: true, want: source.MiddleStore},
+		"it is lost for too long": {own: holds(3), other: dead, later: 2 * time.Hour, want: source.MiddleStore},
+	} {
+		t.Run(name, func(t *testing.T) {
+			clock, cp := standing(), openCopy(t, vfs.NewMem(), 0)
+			src, s := open(t, brisk{clock}, cp, dead, dead, positive(5))
+			first := src.Get(t.Context(), person(1), nil)
+			if c.kept {
+				src.Keep(person(1), &first)
+				eventually(t, "the copy has it", func() bool { _, ok := cp.Get(person(1)); return ok })
+			}
+			s.mu.Lock()
+			s.plays["own1"], s.plays["other"] = c.own, c.other
+			s.mu.Unlock()
+			clock.Advance(c.later)
+			a := src.Get(t.Context(), person(1), nil)
+			if a.Kind != c.want || a.Behind != c.behind || (a.Person.Tubes[0].Outcome == pb.OutcomePositive) != c.positive {
+				t.Errorf("%+v: %+v", a, a.Person)
+			}
+			before, _ := s.called()
+			a = src.Get(t.Context(), person(2), nil)
+			if after, _ := s.called(); a.Behind || a.Kind != source.MiddleStore || len(after) != len(before)+1 {
+				t.Errorf("somebody else: %+v, calls %v", a, after[len(before):])
+			}
+		})
+	}
+}
