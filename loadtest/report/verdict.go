@@ -23,6 +23,8 @@ type Objectives struct {
 	// nobody is known costs less than a code, so a run of strangers says nothing of
 	// one of people.
 	Found float64 `json:"found_share"`
+	// And those that may say that they are old, where no rate is judged.
+	Old float64 `json:"old_share,omitempty"`
 }
 
 // Usual are the objectives of a profile.
@@ -34,7 +36,7 @@ func Usual(profile string) Objectives {
 	case "display", "verify":
 		o.Response["displays"], o.Response["verifications"] = 20, 20
 		if profile == "display" {
-			o.Found = .5
+			o.Found, o.Old = .5, .01
 		}
 	case "surge":
 		// What is refused is refused; it must be refused well.
@@ -42,7 +44,7 @@ func Usual(profile string) Objectives {
 	case "midnight":
 		// Everybody at once is past what a province has machines for; what it may
 		// cost is a wait that a phone's holder does not take for a failure: 1 s.
-		o.Achieved, o.Response["displays"], o.Found = 0, 1000, .5
+		o.Achieved, o.Response["displays"], o.Found, o.Old = 0, 1000, .5, .01
 	case "preload":
 		o.Achieved = 0
 	}
@@ -70,6 +72,9 @@ func (o Objectives) Text(streams []string) string {
 		say(o.Failures, "%s%% failed at most", number(100*o.Failures))
 	}
 	say(o.Found, "%s%% of the displays show a test (load the people first)", number(100*o.Found))
+	if o.Achieved == 0 {
+		say(o.Old, "%s%% of the codes old at most", number(100*o.Old))
+	}
 	say(o.Recovery, "as before after %s s", number(o.Recovery))
 	say(o.Refusal, "refusals p99 %s ms, every code and binding served or refused", number(o.Refusal))
 	return strings.Join(out, ", ")
@@ -106,6 +111,9 @@ func (r *Result) Judge(o Objectives) {
 	if o.Found > 0 {
 		r.judgeFound(o.Found)
 	}
+	if o.Old > 0 && (o.Achieved == 0 || r.Closed) { // else old codes count against what was achieved
+		r.judgeOld(o.Old)
+	}
 	if r.Surge != nil {
 		r.judgeSurge(o)
 	}
@@ -121,6 +129,12 @@ func (r *Result) judgeFound(want float64) {
 	}
 	what := fmt.Sprintf("share of the displays that showed a test (load the people first: qianma load preload --people %s)", setting(r, "people"))
 	r.Checks = append(r.Checks, Check{what, want, got, got >= want})
+}
+
+func (r *Result) judgeOld(want float64) {
+	if _, old := r.shown(func(t *drive.Tally) int64 { return t.Stale }); old >= 0 {
+		r.most("share of the codes that were old", old, want)
+	}
 }
 
 func (r *Result) most(what string, got, want float64) {
