@@ -325,7 +325,7 @@ func (c *CheckCommand) Run(ctx context.Context, k *kong.Context) (err error) {
 	}
 	defer stop()
 	res := &report.Result{Profile: "check", Valid: true, Visible: hist.New()}
-	how := Reading{Sample: c.ReadBack, Settle: c.Settle, Say: newLive(k.Stderr, false).say}
+	how := Reading{Sample: c.ReadBack, Settle: c.Settle, Own: absentMost, Say: newLive(k.Stderr, false).say}
 	if err := Check(ctx, system, l, how, res); err != nil {
 		return err
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"qianma/loadtest/drive"
@@ -31,14 +32,17 @@ type readback struct {
 	say     func(string)  // of a reading that lasts; nil: nobody
 	told    time.Duration // when it was said last
 	notes   []string
+	own     time.Duration // see Reading
+	err     error         // why nothing can be said
 }
 
 type question struct {
-	n       uint32 // of a person's question, or a tube's ordinal
-	carrier uint8
-	tube    bool
-	seen    ledger.Seen
-	swabs   int
+	n        uint32 // of a person's question, or a tube's ordinal
+	carrier  uint8
+	tube     bool
+	seen     ledger.Seen
+	swabs    int
+	borrowed bool // the answer does not count: see Reading.Own
 }
 
 // Reading is how a ledger is read back.
@@ -46,6 +50,7 @@ type Reading struct {
 	Sample int           // people to ask about at most, evenly spread; 0: all
 	Settle time.Duration // what is missing is looked for until nothing new has appeared for so long; 0: settleUsual
 	Absent time.Duration // how long a carrier may leave everything unanswered; 0: absentMost
+	Own    time.Duration // how long to wait for a carrier's own middle stores; 0: answers from elsewhere count
 	Say    func(text string)
 }
 
@@ -57,7 +62,7 @@ const settleUsual = 15 * time.Second
 // with a *Silent: nothing is known of any test then, and a question takes its
 // whole patience each.
 func ReadBack(ctx context.Context, t drive.Target, l *ledger.Ledger, how Reading) (ledger.Report, []string, error) {
-	r := &readback{audit: l.Audit(), names: l.Head.Carriers, settle: cmp.Or(how.Settle, settleUsual), width: 128, say: how.Say}
+	r := &readback{audit: l.Audit(), names: l.Head.Carriers, settle: cmp.Or(how.Settle, settleUsual), width: 128, say: how.Say, own: how.Own}
 	reading, giveUp := context.WithCancel(ctx)
 	defer giveUp()
 	e := newEar(t, r.names, how, giveUp)
@@ -70,6 +75,9 @@ func ReadBack(ctx context.Context, t drive.Target, l *ledger.Ledger, how Reading
 	}
 	if e.silent != nil {
 		return ledger.Report{}, nil, e.silent
+	}
+	if r.err != nil {
+		return ledger.Report{}, nil, r.err
 	}
 	if err := ctx.Err(); err != nil {
 		return ledger.Report{}, nil, errors.New("reading back was interrupted")
@@ -124,6 +132,9 @@ func (r *readback) fill() bool {
 // pass decides what follows when every question has been asked: nothing, or
 // another look at what was missing.
 func (r *readback) pass() bool {
+	if r.err != nil {
+		return false
+	}
 	now := r.d.Now()
 	if len(r.missed) < r.fewest {
 		r.fewest, r.since = len(r.missed), now
@@ -131,8 +142,13 @@ func (r *readback) pass() bool {
 	if len(r.missed) == 0 || r.noTubes && r.onlyTubes() {
 		return false
 	}
-	if now-r.since > r.settle {
+	switch i := slices.IndexFunc(r.missed, func(q question) bool { return q.borrowed }); {
+	case i < 0 && now-r.since > r.settle:
 		r.accept()
+		return false
+	case i >= 0 && now-r.since > max(r.settle, r.own):
+		r.err = fmt.Errorf("the tests were not read back at %s: its displays answered without its own middle stores; start those (see qianma status) and check again",
+			r.names[r.missed[i].carrier])
 		return false
 	}
 	r.waiting = true
@@ -193,14 +209,14 @@ func (r *readback) answered(q question, op *drive.Op) {
 		r.noTubes = true
 	}
 	q.seen = ledger.Seen{Found: op.View.Found, Sampled: op.View.Sampled, Status: op.View.Status}
-	q.swabs = op.View.Swabs
+	q.swabs, q.borrowed = op.View.Swabs, r.own > 0 && !q.tube && op.View.Borrowed
 	pleased := false
 	if q.tube {
 		pleased = r.audit.TubePleases(q.n, q.swabs)
 	} else {
 		pleased = r.audit.Pleases(int(q.n), q.seen) || r.audit.Overtaken(int(q.n), q.seen)
 	}
-	if !pleased {
+	if !pleased || q.borrowed {
 		r.missed = append(r.missed, q)
 	}
 	r.progress(r.d.Now())

@@ -222,3 +222,22 @@ func TestAReadingThatLastsSaysHowFarItIs(t *testing.T) {
 	}
 	(&readback{}).progress(time.Hour) // to nobody
 }
+
+// Goal: what a carrier shows from another's middle store was not read back at that carrier, and
+// is not lost either. A run, which may be part of a drill, takes it.
+func TestBorrowedAnswersAreNotReadBack(t *testing.T) {
+	t.Parallel()
+	o := options(t, fake.New(t, fake.Lies{Borrows: true}), "scan", 100, time.Second)
+	if res := load(t, o); res.Ledger == nil || res.Lost != 0 {
+		t.Fatal(res.Text(false))
+	}
+	l, err := ledger.Load(filepath.Join(o.Out, "ledger"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var res report.Result
+	err = Check(t.Context(), o.System, l, Reading{Settle: time.Millisecond, Own: time.Millisecond}, &res)
+	if err == nil || !strings.Contains(err.Error(), "without its own middle stores") || res.Ledger != nil {
+		t.Errorf("%v, ledger %v", err, res.Ledger)
+	}
+}

@@ -70,6 +70,8 @@ type View struct {
 	Status  string // of the newest test
 	Swabs   int    // in a tube
 	Stale   bool
+	// Borrowed: no middle store of the carrier that was asked had a part in the code.
+	Borrowed bool
 }
 
 // Op is one operation from its intention to its end. A target fills in the

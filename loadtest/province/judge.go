@@ -125,7 +125,11 @@ func (t *Target) readRows(op *drive.Op, want int) {
 func readCode(a []byte) drive.View {
 	n := field(a, "nucleic")
 	data := field(a, "data")
-	v := drive.View{Stale: string(field(data, "stale")) == "true" || string(field(data, "source")) == `"last_known"`}
+	source := field(data, "source")
+	v := drive.View{
+		Stale:    string(field(data, "stale")) == "true" || string(source) == `"last_known"`,
+		Borrowed: len(source) > 0 && string(source) != `"middle_store"`,
+	}
 	if len(n) == 0 || n[0] != '{' {
 		return v
 	}

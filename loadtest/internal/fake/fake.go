@@ -41,6 +41,7 @@ type Lies struct {
 	Lag            time.Duration // until the other carrier shows what this one took
 	Owe            time.Duration // until one replica says that it holds what was committed
 	Others         bool          // somebody else writes all the time
+	Borrows        bool          // displays answer from the other carrier's middle store
 	Stale          bool          // displays say that what they show is old
 }
 
@@ -402,7 +403,11 @@ func (p *Province) code(carrier string) http.HandlerFunc {
 		p.asked[person]++
 		nucleic := p.nucleic(carrier, person)
 		p.mu.Unlock()
-		fmt.Fprintf(w, `{"person":%q,"colour":"green","reasons":[{"code":"nucleic","text":"ok"}],"nucleic":%s,"data":{"stale":%v},"token":"QM1:ABC %s"}`, person, nucleic, p.Stale, r.URL.Query().Get("person")[2:6])
+		source := "middle_store"
+		if p.Borrows {
+			source = "other_carrier"
+		}
+		fmt.Fprintf(w, `{"person":%q,"colour":"green","reasons":[{"code":"nucleic","text":"ok"}],"nucleic":%s,"data":{"source":%q,"stale":%v},"token":"QM1:ABC %s"}`, person, nucleic, source, p.Stale, r.URL.Query().Get("person")[2:6])
 	}
 }
 
