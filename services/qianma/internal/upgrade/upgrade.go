@@ -122,12 +122,38 @@ func read(r status.Report) (groups []group, silent []string) {
 				g.behind = append(g.behind, m.process)
 			}
 		}
+		if g.Subsystem == "nucleic" {
+			g.behind = append(g.behind, olderStores(r, g.Carrier)...)
+		}
 		groups = append(groups, *g)
 	}
 	slices.SortFunc(groups, func(a, b group) int {
 		return cmp.Or(cmp.Compare(a.Carrier, b.Carrier), cmp.Compare(a.Subsystem, b.Subsystem), cmp.Compare(a.Shard, b.Shard))
 	})
 	return groups, silent
+}
+
+// olderStores are a carrier's middle stores of an earlier release than some replica's. They would
+// fold new facts without the fields that they do not know, and keep those rows.
+func olderStores(r status.Report, carrier string) (names []string) {
+	for _, store := range r.Processes {
+		newer := func(p status.Process) bool {
+			return catalog.Of(p.Subsystem).Kind == catalog.Raft && slices.Compare(releaseOf(p), releaseOf(store)) > 0
+		}
+		if store.Subsystem == "middlestore" && store.Carrier == carrier && store.Version != "" && slices.ContainsFunc(r.Processes, newer) {
+			names = append(names, store.Name)
+		}
+	}
+	return names
+}
+
+// releaseOf is the two numbers of a version such as 0.2+c0ffee1; nil where it names no release.
+func releaseOf(p status.Process) []int {
+	var major, minor int
+	if _, err := fmt.Sscanf(p.Version, "%d.%d+", &major, &minor); err != nil {
+		return nil
+	}
+	return []int{major, minor}
 }
 
 func newest(groups []group) (n uint32) {

@@ -44,3 +44,16 @@ func TestReady(t *testing.T) {
 		t.Errorf("a province that does not answer: %v", err)
 	}
 }
+
+// Goal: no upgrade is finished beside a middle store of an earlier release.
+func TestAnOlderStoreIsNamed(t *testing.T) {
+	a := replica("a", 3, 4)
+	a.Version = "0.3+aaaaaaa"
+	for version, older := range map[string]bool{"c0ffee1": true, "0.2+c0ffee1": true, "0.3+bbbbbbb": false, "0.10+ccccccc": false} {
+		store := status.Process{Name: "m", Carrier: "unicom", Subsystem: "middlestore", Version: version}
+		groups, silent := read(status.Report{Processes: []status.Process{a, store}})
+		if err := ready(groups, silent); (err != nil) != older || slices.Contains(groups[0].behind, "m") != older {
+			t.Errorf("%s: %v, %+v", version, err, groups)
+		}
+	}
+}
