@@ -57,6 +57,12 @@ func (s *Source) recall(person pb.PersonID) (told, bool) {
 	return t, true
 }
 
+// HasFinding reports whether a store has lately told of a test of the person that is positive or in doubt.
+func (s *Source) HasFinding(person pb.PersonID) bool {
+	_, ok := s.recall(person)
+	return ok
+}
+
 // NotBehind returns a, unless that is from before a finding which this process has been told of:
 // then the answer of a store or of the copy that is not, or else a, marked Behind.
 //

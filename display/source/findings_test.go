@@ -65,3 +65,16 @@ func TestAStoreThatIsBehindTakesBackNoFinding(t *testing.T) {
 		})
 	}
 }
+
+// Goal: whom work about many has found positive is known as such before their phone asks.
+func TestFindingsOfManyAreRemembered(t *testing.T) {
+	src, _ := open(t, standing(), nil, positive(5), dead, dead)
+	resp, kind, err := src.Many(t.Context(), []pb.PersonID{person(1)}, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	src.NotBehind(t.Context(), person(1), source.Answer{Kind: kind, Person: &resp.Persons[0], Batch: resp})
+	if !src.HasFinding(person(1)) || src.HasFinding(person(2)) {
+		t.Error("only the first has a finding")
+	}
+}

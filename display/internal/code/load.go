@@ -10,6 +10,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
 	"qianma/display/rules"
+	pb "qianma/middle-store/middlestorepb"
 )
 
 // When a phone is to ask again, in seconds. An online token lasts a minute; after that a
@@ -53,7 +54,7 @@ func restricts(r colour.Reason) bool {
 // Urgent reports whether a phone's saved code, which rests on so many facts about the person,
 // may be greener than the person is.
 func (h *Handler) Urgent(p identity.Person, facts int) bool {
-	if last, ok := h.cache.tokens.Get(p); ok && !last.green {
+	if last, ok := h.cache.tokens.Get(p); ok && !last.green || h.Source.HasFinding(pb.PersonID(p)) {
 		return true
 	}
 	var lists core.ListReader
