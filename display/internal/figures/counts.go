@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/binary"
 	"maps"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -173,7 +174,7 @@ func (s *counts) part(ctx context.Context, into *counted, after identity.Person)
 		}
 		also(countApplied, who.Applied)
 		also(countSampled, len(c.Input.Tests) > 0)
-		also(countWaiting, v.Status == colour.StatusPending)
+		also(countWaiting, slices.ContainsFunc(v.Reasons, func(r colour.Reason) bool { return r.Code == colour.ResultPending }))
 		also(countPositive, v.Status == colour.StatusPositive)
 		also(countDosed, c.Person != nil && c.Person.Doses.Count > 0)
 	})
