@@ -302,14 +302,16 @@ function resume() {
 }
 
 // keepOffline keeps a code for a day without network, renewed when half of it is
-// over, or the colour, the test or health monitoring has changed.
+// over, or the colour, the test or health monitoring has changed, or it was made of old data and there is new.
 async function keepOffline(p) {
+  const old = (x) => Boolean(x.data && (x.data.stale || x.data.source === "last_known"));
   const a = p.last.answer, tested = (x) => (x.nucleic ? x.nucleic.status + x.nucleic.sampled_at : "") + (x.under_management ? "+" : "");
-  if (a.known === false || (p.offline && p.offline.colour === a.colour && p.offline.test === tested(a) && Date.parse(p.offline.until) - time.now() > 12 * 3600e3)) return;
+  const mended = p.offline && p.offline.old && !old(a);
+  if (a.known === false || (!mended && p.offline && p.offline.colour === a.colour && p.offline.test === tested(a) && Date.parse(p.offline.until) - time.now() > 12 * 3600e3)) return;
   const query = new URLSearchParams(Object.assign({ person: p.person, include: "offline", seen: a.seen }, p.holder ? { holder: p.holder } : {}));
   const day = await (await ask("/v1/code?" + query, { person: p.person })).json();
   if (!day.offline_token || day.colour !== a.colour) return; // it was judged anew, perhaps elsewhere
-  p.offline = { qr: drawQR(day.offline_token), colour: a.colour, test: tested(day), until: day.offline_expires_at };
+  p.offline = { qr: drawQR(day.offline_token), colour: a.colour, test: tested(day), old: old(day), until: day.offline_expires_at };
   keep();
   if (p === current()) show();
 }
