@@ -73,15 +73,16 @@ async function refreshTubes() {
   show();
 }
 
-let doubtedBox = ""; // a label that looks like a tube's is a box's when it comes twice
+let doubtedBox = ""; // a label that looks like a tube's or a document's is a box's when it comes twice
 
 function boxFault(box) {
-  const again = doubtedBox === box;
+  const again = doubtedBox === box, scan = readScan(box, "resident", "");
   doubtedBox = box;
   if (!box) return "boxCode";
-  if (endsInPerson(box)) return "boxIsPerson";
+  if (endsInPerson(box) || /^QM\d:|<</i.test(box)) return "boxIsPerson"; // also a health code, or a passport's line
   if (tubeOf(box)) return "boxIsTube";
   if (!again && allTubes().some((t) => formOf(t.code) === formOf(box))) return "boxLikeTube";
+  if (!again && (scan.who || scan.fault === "misread")) return "boxLikeDocument";
   return toPack().length ? "" : "nothingToPack";
 }
 
