@@ -2,7 +2,7 @@
 // as they come in a chat, are sorted into columns first.
 "use strict";
 
-const RULED_OUT = /已(排除|解除|作废|删除|撤销)|(^|[\s,;(])(排除|解除(隔离|观察)?|作废|非密接|excluded|released|void)($|[\s,;)])/i;
+const RULED_OUT = /已(排除|解除|作废|删除|撤销)|(^|[\s,;(])((排除|解除)(隔离|观察|管控|次?密接|密切接触者?)?|作废|非密(接|切接触者?)|excluded|released|void)($|[\s,;)])/i;
 const VERDICT = /密接|密切|伴随|入境|风险|确诊|感染|阳性|[红橙黄绿]码/; // no name has these
 const SHORT_DAY = /(^|[\s,;])(\d{4}[-/.])?\d\d?[-/.]\d\d?($|[\s,;])/;
 const COLUMN_NAME = /(姓名|号码?|身份证|电话|手机|原因|类型|级别|日期|时间|备注|name|number|document|phone|reason)$/i;
