@@ -29,6 +29,9 @@ export GOTOOLCHAIN := go1.27.3
 # Without the checkout's path in them, builds of several checkouts share one cache.
 export GOFLAGS := $(GOFLAGS) -trimpath
 
+# Property tests draw the same cases in every run; RAPID_SEED=0 draws new ones.
+export RAPID_SEED ?= 1
+
 # What is shipped or measured is optimised by a profile of a province at work
 # (services/profile). That compiles every dependency once more.
 OPTIMISE := '-pgo=$(CURDIR)/services/province.pgo'

@@ -32,8 +32,8 @@ type sent struct {
 
 // plainLevel says the same of one reference by going through its rows at every
 // question: a row counts until one that is newer than its whole edition has begun, unless
-// a release closed it.
-func plainLevel(rows []sent, releases []*displaypb.Released, at int64) (worst displaypb.Level) {
+// a release closed it, or named a later row of the same beginning whose list is not in force.
+func plainLevel(rows []sent, releases []*displaypb.Released, at int64, notInForce ...*displaypb.Restricted) (worst displaypb.Level) {
 	rows = slices.Clone(rows)
 	slices.SortFunc(rows, func(a, b sent) int {
 		x, y := id(a.Restricted), id(b.Restricted)
@@ -45,7 +45,10 @@ func plainLevel(rows []sent, releases []*displaypb.Released, at int64) (worst di
 			sameEdition := o.list == r.list && (r.list != displaypb.ID{} || o.At == r.At)
 			replaced = !sameEdition && (replaced || o.From <= at)
 		}
-		if !replaced && r.From <= at && at < r.Until && !plainlyReleased(r.Restricted, rows, releases) {
+		continued := slices.ContainsFunc(notInForce, func(o *displaypb.Restricted) bool {
+			return o.From == r.From && o.At > r.At && firstRelease(releases, id(o)) < 1<<62
+		})
+		if !replaced && !continued && r.From <= at && at < r.Until && !plainlyReleased(r.Restricted, rows, releases) {
 			worst = max(worst, r.Level)
 		}
 	}

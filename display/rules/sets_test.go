@@ -53,7 +53,7 @@ func TestWhomListsRestrictIsTheSetOfFacts(t *testing.T) {
 		}
 		moment := func(name string) int64 { return now + rapid.Int64Range(0, 6).Draw(t, name) }
 		var stand []sent
-		var every []*displaypb.Restricted
+		var every, notInForce []*displaypb.Restricted
 		for _, title := range []string{"first edition", "second edition"} {
 			list := add(&displaypb.ListOpened{Source: "520103", Reference: "list-7", Cause: displaypb.CloseContact, Title: title, Operator: "n17", At: moment("opened")})
 			rows := map[displaypb.ID]*displaypb.Proposed{}
@@ -76,17 +76,20 @@ func TestWhomListsRestrictIsTheSetOfFacts(t *testing.T) {
 			if withdrawn {
 				add(&displaypb.ListWithdrawn{List: list, Reason: "r", Operator: "n17", Approver: "n18", At: moment("withdrawn at")})
 			}
-			if approved == nil || withdrawn {
-				continue
-			}
 			var counted []sent
+			var sentInTime []*displaypb.Restricted
 			for _, p := range rows {
-				if f, _ := displaypb.Decode(p.Restriction); p.At <= approved.At {
-					counted = append(counted, sent{f.(*displaypb.Restricted), list})
+				f, _ := displaypb.Decode(p.Restriction)
+				if r := f.(*displaypb.Restricted); approved != nil && !withdrawn && p.At <= approved.At {
+					counted, sentInTime = append(counted, sent{r, list}), append(sentInTime, r)
+				} else {
+					notInForce = append(notInForce, r)
 				}
 			}
-			if len(counted) >= int(approved.Rows) {
+			if approved != nil && len(counted) >= int(approved.Rows) {
 				stand = append(stand, counted...)
+			} else {
+				notInForce = append(notInForce, sentInTime...)
 			}
 		}
 		var releases []*displaypb.Released
@@ -105,7 +108,7 @@ func TestWhomListsRestrictIsTheSetOfFacts(t *testing.T) {
 		s := rules.State{Lists: inForce{mem}}
 		s.Read(mem, who)
 		for at := now; at < now+14; at++ {
-			if got, want := levelAt(&s, at), plainLevel(stand, releases, at); got != want {
+			if got, want := levelAt(&s, at), plainLevel(stand, releases, at, notInForce...); got != want {
 				t.Fatalf("at +%d: level %d, want %d", at-now, got, want)
 			}
 		}
