@@ -7,7 +7,7 @@ import (
 
 var (
 	freeDesc = prometheus.NewDesc("qianma_disk_free_bytes", "Bytes that are free on the disk of this process's data.", nil, nil)
-	sizeDesc = prometheus.NewDesc("qianma_disk_size_bytes", "Size of that disk.", nil, nil)
+	sizeDesc = prometheus.NewDesc("qianma_disk_size_bytes", "Bytes that are used or free on that disk. Reserved blocks do not count, as in the Use% of df.", nil, nil)
 )
 
 // room tells how full the disk is that a process writes to.
@@ -23,6 +23,6 @@ func (room) Describe(ch chan<- *prometheus.Desc) { ch <- freeDesc; ch <- sizeDes
 func (r room) Collect(ch chan<- prometheus.Metric) {
 	if use, err := r.fs.GetDiskUsage(r.dir); err == nil {
 		ch <- prometheus.MustNewConstMetric(freeDesc, prometheus.GaugeValue, float64(use.AvailBytes))
-		ch <- prometheus.MustNewConstMetric(sizeDesc, prometheus.GaugeValue, float64(use.TotalBytes))
+		ch <- prometheus.MustNewConstMetric(sizeDesc, prometheus.GaugeValue, float64(use.UsedBytes+use.AvailBytes))
 	}
 }

@@ -120,7 +120,7 @@ func (b *browser) openDemo(links demoLinks) {
 		{"operator", `document.querySelector("#nav a[href='#grants']:not([hidden])") && looked`},
 		{"slip", live + ` === "green" && session.has(current().person)`},
 		{"gate", fmt.Sprintf(`checkCard(%q).then(() => document.body.dataset.colour === "red")`, redID)},
-		{"ops", `$("whole").dataset.well === "true" && doors.list.some((d) => seen[d.name].status)`},
+		{"ops", opsWell(b.t) + ` && doors.list.some((d) => seen[d.name].status)`},
 	}
 	if len(links) != len(pages) {
 		b.t.Errorf("the demo has %d links, and %d are tried", len(links), len(pages))

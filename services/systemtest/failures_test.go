@@ -124,7 +124,7 @@ func (b *browser) failures(w *world) {
 		decides = `document.body.dataset.colour === "green" && document.getElementById("answer").dataset.doubt === "true"`
 		unwell  = `document.getElementById("whole").dataset.well === "false"`
 	)
-	well := map[string]string{"phone": live + ` === "green"`, "gate": quiet, "booth": quiet, "lab": quiet, "office": quiet + ` && looked`, "ops": `document.getElementById("whole").dataset.well === "true"`}
+	well := map[string]string{"phone": live + ` === "green"`, "gate": quiet, "booth": quiet, "lab": quiet, "office": quiet + ` && looked`, "ops": opsWell(b.t)}
 	with := func(changed map[string]string) map[string]string {
 		out := map[string]string{}
 		for name, says := range well {

@@ -5,16 +5,33 @@ package systemtest
 import (
 	"fmt"
 	"strings"
+	"testing"
 
 	"github.com/chromedp/chromedp"
+	"github.com/cockroachdb/pebble/v2/vfs"
 )
+
+// opsWell is true of an operations page that finds nothing wrong with the province. Where the
+// disk under the tests is nearly full, the page may rightly say that, and nothing else.
+func opsWell(t testing.TB) string {
+	t.Helper()
+	const well = `$("whole").dataset.well === "true"`
+	use, err := vfs.Default.GetDiskUsage(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if use.AvailBytes > (use.UsedBytes+use.AvailBytes)/8 { // the alert's tenth, and what the tests write
+		return well
+	}
+	return `(` + well + ` || $("whole").dataset.well === "false" && diagnose(trafficSteps()).causes.every((c) => c.minor || c.alert === "QianmaDiskLow"))`
+}
 
 // operator sees a subsystem go and return, and reads the report of a load run.
 func (b *browser) operator(w *world) {
 	b.open(w.url("mobile-display-2") + "/ops")
 	b.holds("without a pass it asks for one, and judges nothing", signedOut+` && $("whole").dataset.well === ""`)
 	b.signIn(w, w.url("mobile-display-2")+"/ops", "sre-1", "--role", "sre")
-	b.holds("all is well", `document.getElementById("whole").dataset.well === "true"`)
+	b.holds("all is well", opsWell(b.t))
 	w.green()
 	b.holds("requests are drawn from what the processes kept", `document.querySelectorAll("#charts .plot").length >= 2 &&
 		processesOf("", "nucleic").some((p) => seen[p.name].traffic.some((point) => point.requests > 0 && point.latency.length > 1))`)
@@ -32,7 +49,7 @@ func (b *browser) operator(w *world) {
 	b.look("ops-processes")
 	eval[bool](b, `nav.go("overview"); true`)
 	w.must("release", "--all")
-	b.holds("all is well again", `document.getElementById("whole").dataset.well === "true"`)
+	b.holds("all is well again", opsWell(b.t))
 
 	b.diagnoses()
 	b.parts()

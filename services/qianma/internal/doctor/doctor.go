@@ -150,7 +150,7 @@ func disk(l province.Layout, now time.Time) []control.Finding {
 	if err := unix.Statfs(string(l), &fs); err != nil {
 		return []control.Finding{finding("disk", control.Bad, "cannot be asked: "+err.Error(), "check the mount")}
 	}
-	free, size := int64(fs.Bavail)*fs.Bsize, int64(fs.Blocks)*fs.Bsize
+	free, size := int64(fs.Bavail)*fs.Bsize, int64(fs.Blocks-fs.Bfree+fs.Bavail)*fs.Bsize // without reserved blocks, as df counts
 	f := finding("disk", control.Fine, fmt.Sprintf("%d of %d GiB are free", free>>30, size>>30), "")
 	switch {
 	case free < size/20 || free < 2<<30:
