@@ -12,6 +12,7 @@ import (
 type test struct {
 	class class
 	virus bool // its name says SARS-CoV-2; "N gene" or "核酸检测" leave that to the order
+	scan  bool // its name says "CT", and nothing that makes that a Ct value
 	doubt doubt
 }
 
@@ -96,6 +97,9 @@ var (
 	bloodWords = regexp.MustCompile(`血[清浆液]|[全脉梢]血|\b(?:serum|blood)\b`)
 	// scanWords end in a CT that is no Ct value.
 	scanWords = regexp.MustCompile(`[筛排]查[ (-]?ct\)?$`)
+	// bareCT is a scan as well as a Ct value, unless valueWords stand beside it.
+	bareCT     = regexp.MustCompile(`\bct\b`)
+	valueWords = regexp.MustCompile(`值|循环|载量|\b(?:values?|cq|cycle|load)\b`)
 	// dyeWords are the channel in which a gene is measured.
 	dyeWords = regexp.MustCompile(`\b(?:fam|vic|hex|joe|rox|cy ?5)\b|通道`)
 	// purposeWords make another test of one that names SARS-CoV-2.
@@ -208,7 +212,7 @@ func identifyWords(name string) (t test) {
 	case !virus && leaves(fillers, rest):
 		t.class = unidentified
 	case isThreshold:
-		t.class = threshold
+		t.class, t.scan = threshold, !nucleic && !isGene && bareCT.MatchString(name) && !valueWords.MatchString(name)
 	case isGene:
 		t.class = gene
 	case nucleic:
@@ -243,6 +247,7 @@ func (t test) and(u test) test {
 		return test{class: ambiguous}
 	}
 	both := test{class: u.class, virus: !u.isForeign() && (t.virus || u.virus)}
+	both.scan = u.scan && (t.scan || t.class < nucleicAcid) // with any other assay's name it is no scan
 	if !t.isPlain() && !u.isPlain() {
 		both.doubt = max(t.doubt, u.doubt)
 	}

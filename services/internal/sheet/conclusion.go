@@ -39,7 +39,7 @@ func (o *observation) rank() rank {
 	case control:
 		return rankNone
 	case gene, threshold:
-		if o.test.class == threshold && (o.outcome == "" || !o.test.virus) || o.outcome == "" && isMeasure(o.value) { // a bare "CT" may be a scan
+		if o.test.class == threshold && (o.outcome == "" || !o.test.virus || o.test.scan) || o.outcome == "" && isMeasure(o.value) {
 			return rankThreshold
 		}
 		return rankGene

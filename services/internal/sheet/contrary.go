@@ -19,6 +19,7 @@ type unknownColumn struct {
 	alarm    bool // a yes in it does not fit a negative
 	assures  bool // a no in it does not
 	assesses bool // it says what the lab thinks of the specimen, the run or the report
+	flags    bool // it marks the result
 	virus    bool // it holds what was found of SARS-CoV-2
 	label    label
 }
@@ -82,6 +83,7 @@ func (r *resultRows) unknownColumn(header string) unknownColumn {
 		alarm:    alarm.MatchString(h),
 		assures:  assurance.MatchString(h),
 		assesses: assessment.MatchString(h),
+		flags:    flagHeader.MatchString(h),
 		label:    labelOf(header),
 	}
 	t := m.lexicon.test(header)
@@ -103,7 +105,7 @@ func (c unknownColumn) contradicts(cell string, concluded bool, l *lexicon) bool
 		return false
 	case c.label.foreign && isContraryRemark(cell), !c.label.foreign && speaksAgainstNegative(cell), c.assesses && fault.MatchString(spaced(cell)):
 		return true
-	case c.alarm && answers[true].MatchString(spaced(cell)), c.assures && answers[false].MatchString(spaced(cell)):
+	case c.flags && l.flag(cell) >= flagAbnormal, c.alarm && answers[true].MatchString(spaced(cell)), c.assures && answers[false].MatchString(spaced(cell)):
 		return true
 	case c.channel && !concluded && isCtBelow(cell, ctHighest), !c.dye && c.hasSignal(cell):
 		return true

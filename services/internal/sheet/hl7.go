@@ -217,7 +217,7 @@ func (h *hl7Rows) order(header *segment, o *order) error {
 	for _, r.observation = range results {
 		specimen, v := r.specimen()
 		cells := append(r.cells(), specimen, comment)
-		if outcome, _ := h.lexicon.outcome(h.value(r.observation)); outcome == "negative" && slices.Contains([]string{"POS", "DET", "A", "AA"}, r.observation.get(8, 1)) {
+		if h.isFlagged(r.observation, ordered) {
 			cells[len(cells)-1] = "OBX-8 (positive)"
 		}
 		var bad *Reject

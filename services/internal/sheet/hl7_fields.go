@@ -111,7 +111,7 @@ func (r *hl7Row) cells() []string {
 		test = cmp.Or(order, test)
 	}
 	if strings.EqualFold(strings.Trim(x.get(6, 1), "{}"), "ct") {
-		test += partsApart + "Ct"
+		test += partsApart + "Ct value"
 	}
 	received, tested, reported := r.times()
 	lab := cmp.Or(r.first("lab", "OBX"), r.lab, r.first("lab", ""))

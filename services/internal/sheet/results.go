@@ -206,6 +206,7 @@ func (r *resultRows) identify(row *Row) (observation, *Reject) {
 		name = v[r.at.order]
 	}
 	method := v[r.at.method]
+	o.test.scan = o.test.scan && order.class != nucleicAcid && r.lexicon.test(method).class != nucleicAcid && !r.headerSaysNucleicAcid()
 	open := (o.test.class == unnamed || o.test.class == disease) && r.lexicon.test(method).class != nucleicAcid && !r.headerSaysNucleicAcid()
 	if o.test.isForeign() && !line.isForeign() && (line.class == unnamed && r.headerSaysNucleicAcid() || reasonWords.MatchString(name)) { // the order may be why it was tested
 		o.test = test{class: ambiguous}
