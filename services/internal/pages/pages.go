@@ -22,5 +22,5 @@ func Site() (*web.Static, error) {
 	if err != nil {
 		return nil, err
 	}
-	return web.NewStatic(site)
+	return web.NewStatic(minified{site})
 }

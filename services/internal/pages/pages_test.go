@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"compress/gzip"
 	"io/fs"
+	"net/http/httptest"
 	"os"
 	"path"
 	"path/filepath"
@@ -41,9 +42,6 @@ func each(t *testing.T, fn func(name string, raw []byte)) {
 		t.Fatalf("%d files were read: %v", n, err)
 	}
 }
-
-// library reports whether a file is somebody else's, taken as it is.
-func library(name string) bool { return strings.Contains(name, "/") }
 
 func TestScriptsAndStylesSuitOldBrowsers(t *testing.T) {
 	each(t, func(name string, raw []byte) {
@@ -142,25 +140,45 @@ func TestNamesOfAPageAreTakenOnce(t *testing.T) {
 }
 
 // A first visit to the phone's page costs at most 60 KB, what is kept for a day
-// without a network included. Its two answers, the second with the code for a day, take up to 5 KB of them.
+// without a network included. The rest is for its answers.
 func TestAFirstVisitWeighsLittle(t *testing.T) {
+	site, err := Site()
+	if err != nil {
+		t.Fatal(err)
+	}
 	sum := 0
 	for _, name := range keptFor(t)["index.html"] {
-		raw, err := files.ReadFile("site/" + name)
-		if err != nil {
+		sent := httptest.NewRecorder()
+		if err := site.Serve(sent, httptest.NewRequest("GET", "/", nil), name); err != nil {
 			t.Fatal(err)
 		}
 		var b bytes.Buffer
 		w := gzip.NewWriter(&b)
-		if _, err := w.Write(raw); err != nil || w.Close() != nil {
+		if _, err := w.Write(sent.Body.Bytes()); err != nil || w.Close() != nil {
 			t.Fatal(err)
 		}
 		sum += b.Len()
 	}
-	if sum == 0 || sum > 55_000 {
+	if sum == 0 || sum > 52_000 {
 		t.Errorf("the phone's page weighs %d bytes", sum)
 	}
 	t.Logf("%d bytes", sum)
+}
+
+// Files are minified without being parsed, so they hold nothing whose meaning that would change.
+func TestMinifyingChangesNoText(t *testing.T) {
+	harmless := regexp.MustCompile("(?m)^ *//[^*\n]*$|\"`\"")
+	fragile := map[string]*regexp.Regexp{
+		".js":   regexp.MustCompile("(?m)^[^`\n]*(?:`[^`\n]*`[^`\n]*)*`[^`\n]*$|\\\\$|^ *//.*\\*/"), // a string or a comment of several lines
+		".css":  regexp.MustCompile(`(?:content: *|url\()[^;}]*/\*`),
+		".html": regexp.MustCompile(`<pre|<textarea[^>]*>[^<]*\n`),
+	}
+	each(t, func(name string, raw []byte) {
+		raw = harmless.ReplaceAll(raw, nil)
+		if re := fragile[path.Ext(name)]; re != nil && !library(name) && re.Match(raw) {
+			t.Errorf("%s: minifying may change %q", name, re.Find(raw))
+		}
+	})
 }
 
 // TestTextsAreTheSameInEachLanguage: a key that one language lacks shows as
