@@ -50,6 +50,7 @@ func (b *browser) phone(w *world) {
 		await keepOffline(monitored);
 		return monitored.offline !== kept;
 	})()`)
+	b.phoneAsks()
 	b.holds("the page can be opened without a network", `navigator.serviceWorker.controller && caches.match("/")`)
 	w.must("kill", "unicom-display-1", "--hold")
 	eval[bool](b, `localStorage.probe = JSON.stringify(JSON.parse(localStorage.people)[0].last.at); true`)
@@ -116,6 +117,52 @@ func (b *browser) phone(w *world) {
 	b.holds("the declaration counts", `refresh().then(() => !$("undeclare").hidden)`)
 	b.look("phone-red")
 	b.phoneAppeals(w)
+}
+
+// withCodes runs a script in a phone whose province repeats its last answer. look(changes) refreshes with
+// the answer changed so, and returns the queries that were sent. The phone is put back afterwards.
+const withCodes = `(async (script) => {
+	const asks = ask, p = current(), before = { last: p.last, offline: p.offline };
+	const look = async (changes) => {
+		const sent = [];
+		ask = async (path, options) => {
+			if (!path.startsWith("/v1/code?")) return asks(path, options);
+			const query = new URLSearchParams(path.split("?")[1]), at = (ms) => new Date(time.now() + ms).toISOString();
+			const day = { offline_token: query.has("include") ? "QM2:A" : "", offline_expires_at: at(86400e3) };
+			sent.push(query);
+			return { json: async () => Object.assign({}, before.last.answer, { token_expires_at: at(60e3) }, day, changes) };
+		};
+		await refresh();
+		await new Promise((done) => setTimeout(done)); // the answer to a second request has been taken
+		return sent;
+	};
+	try { return await script(p, look); } finally { ask = asks; Object.assign(p, before); await refresh(); }
+})`
+
+// phoneAsks counts what a green phone asks for, and when.
+func (b *browser) phoneAsks() {
+	b.holds("a new test after a night takes one request", withCodes+`(async (p, look) => {
+		p.last = { answer: p.last.answer, at: time.now() - 8 * 3600e3 };
+		const nucleic = { status: "negative", sampled_at: new Date(time.now()).toISOString() }, morning = await look({ nucleic }), next = await look({ nucleic });
+		return morning.length === 1 && p.offline.test.includes(nucleic.sampled_at) && next.length === 1 && !next[0].has("include");
+	})`)
+	b.holds("a phone without a code for the day gets it with the answer that tells it to wait", withCodes+`(async (p, look) => {
+		p.offline = null;
+		const sent = await look({ refresh_after_s: 120 });
+		return sent.length === 1 && !sent[0].has("seen") && p.offline && notBefore > 0;
+	})`)
+	b.holds("one that gets none asks before it goes grey", withCodes+`(async (p, look) => {
+		p.offline = null;
+		await look({ refresh_after_s: 120, offline_token: "" });
+		return notBefore === 0 && pace(p.last.answer) < 60e3;
+	})`)
+	b.holds("a code for the day that was made of old data is renewed", withCodes+`(async (p, look) => {
+		p.offline = null;
+		await look({ data: Object.assign({}, p.last.answer.data, { stale: true }) });
+		const old = p.offline.old;
+		await look({});
+		return old && !p.offline.old;
+	})`)
 }
 
 // phoneAppeals appeals against a positive result, where no office has restricted the person.

@@ -2,7 +2,7 @@
 // what was last known when nobody answers. A saved code never looks like a live one.
 "use strict";
 
-const MOST = 5, TOKEN_LIFE = 60000;
+const MOST = 5, TOKEN_LIFE = 60000, PAUSE = 600e3;
 let people = store.read("people", []); // {person, holder, tail, paper: {kind, country}, name, applied, last: {answer, at}, offline: {qr, colour, until}}
 let at = Math.min(Number(store.get("at") || 0), Math.max(people.length - 1, 0));
 let adding = false, failures = 0, timer = 0, fault = null, blinds = 0; // blinds: answers in a row that had no data
@@ -161,8 +161,10 @@ function reason(r) {
 // counting is the picture that a gate takes now: the live one, else that of a day.
 function counting(p, a) {
   if (live(a.token_expires_at) && a.qr) return { qr: a.qr };
-  return p.offline && live(p.offline.until) && p.offline.colour === a.colour ? p.offline : null;
+  return offlineOf(p, a);
 }
+
+const offlineOf = (p, a) => p.offline && live(p.offline.until) && p.offline.colour === a.colour ? p.offline : null;
 
 function picture(t, p, a, known) {
   const shown = known && counting(p, a), offline = shown && shown.until ? shown : null;
@@ -216,9 +218,12 @@ async function refresh() {
   clearTimeout(timer);
   const p = current();
   if (!p || document.hidden) return;
-  const query = new URLSearchParams({ person: p.person, lang: apiLang() });
-  const saved = p.last && p.last.answer; // a lapsed green is no code to show: without seen the phone is served first
-  if (saved && saved.seen && (saved.colour !== "green" || counting(p, saved))) query.set("seen", saved.seen);
+  const saved = p.last && p.last.answer;
+  // After a pause there may be a new test: a second signature costs less than a second request.
+  const both = !saved || offlineDue(p, saved) || time.now() - p.last.at > PAUSE;
+  const query = new URLSearchParams(Object.assign({ person: p.person, lang: apiLang() }, both ? offlineQuery(p) : {}));
+  // A green without a code for the day is soon no code to show: without seen the phone is served first.
+  if (saved && saved.seen && (saved.colour !== "green" || offlineOf(p, saved))) query.set("seen", saved.seen);
   const mine = ++asks, outdated = () => mine < answeredAsk[p.person];
   const late = setTimeout(() => { if (p === current() && !fault && !outdated()) { fault = { kind: "slow" }; show(); } }, 1000); // the saved code does not wait for the network
   let wait = 0;
@@ -233,7 +238,7 @@ async function refresh() {
     failures = 0;
     blinds = answer.data.source === "none" ? blinds + 1 : 0;
     learnName(p).catch(() => { /* the next refresh tries again */ });
-    keepOffline(p).catch(() => { /* the next refresh tries again */ });
+    keepOffline(p, both).catch(() => { /* the next refresh tries again */ });
     if (window.readAppeals) readAppeals(p).catch(() => { /* the same */ });
     if (window.readHelp) readHelp(p).catch(() => { /* the same */ });
   } catch (e) {
@@ -257,7 +262,7 @@ async function refresh() {
   show();
   loadRest();
   wait = wait || pace(p.last.answer);
-  notBefore = (fault ? fault.kind === "busy" : 1000 * p.last.answer.refresh_after_s > TOKEN_LIFE) ? time.now() + wait : 0;
+  notBefore = (fault ? fault.kind === "busy" : stretched(p.last.answer)) ? time.now() + wait : 0;
   clearTimeout(timer);
   timer = setTimeout(refresh, wait);
 }
@@ -281,11 +286,14 @@ function loadRest() {
   }
 }
 
+// stretched is true when the province asks for longer than a token lives, and the phone does not go grey by that.
+const stretched = (a) => 1000 * a.refresh_after_s > TOKEN_LIFE && (a.known === false || Boolean(offlineOf(current(), a)));
+
 // pace is when to ask again: about when the answer says, each phone at a moment of its own. That is
-// before the token ends, unless the province asks for longer than a token lives.
+// before the token ends, unless it is stretched.
 function pace(a) {
   const asked = 1000 * (a.refresh_after_s || 30), spread = Math.random();
-  if (asked > TOKEN_LIFE) return asked * (1 + spread / 2);
+  if (stretched(a)) return asked * (1 + spread / 2);
   if (a.known !== false && !a.qr) return 5000 * (0.5 + spread); // nothing could be signed
   if (blinds) return backoff(blinds); // the data may be back in a moment
   const left = Date.parse(a.token_expires_at) - time.now() || TOKEN_LIFE;
@@ -301,17 +309,26 @@ function resume() {
   else refresh();
 }
 
-// keepOffline keeps a code for a day without network, renewed when half of it is
-// over, or the colour, the test or health monitoring has changed, or it was made of old data and there is new.
-async function keepOffline(p) {
-  const old = (x) => Boolean(x.data && (x.data.stale || x.data.source === "last_known"));
-  const a = p.last.answer, tested = (x) => (x.nucleic ? x.nucleic.status + x.nucleic.sampled_at : "") + (x.under_management ? "+" : "");
-  const mended = p.offline && p.offline.old && !old(a);
-  if (a.known === false || (!mended && p.offline && p.offline.colour === a.colour && p.offline.test === tested(a) && Date.parse(p.offline.until) - time.now() > 12 * 3600e3)) return;
-  const query = new URLSearchParams(Object.assign({ person: p.person, include: "offline", seen: a.seen }, p.holder ? { holder: p.holder } : {}));
-  const day = await (await ask("/v1/code?" + query, { person: p.person })).json();
+const oldData = (a) => Boolean(a.data && (a.data.stale || a.data.source === "last_known"));
+const testOf = (a) => (a.nucleic ? a.nucleic.status + a.nucleic.sampled_at : "") + (a.under_management ? "+" : "");
+
+// offlineDue is true when the code for a day without network is to be renewed: half of it is over,
+// or the colour, the test or health monitoring has changed, or it was made of old data and there is new.
+function offlineDue(p, a) {
+  const day = offlineOf(p, a);
+  return a.known !== false && (!day || day.test !== testOf(a) || (day.old && !oldData(a)) || Date.parse(day.until) - time.now() < 12 * 3600e3);
+}
+
+const offlineQuery = (p) => Object.assign({ include: "offline" }, p.holder ? { holder: p.holder } : {});
+
+// keepOffline renews that code if it is due. It asks for it, unless it has come with the answer.
+async function keepOffline(p, brought) {
+  const a = p.last.answer;
+  if (!offlineDue(p, a)) return;
+  const query = new URLSearchParams(Object.assign({ person: p.person, seen: a.seen }, offlineQuery(p)));
+  const day = brought ? a : await (await ask("/v1/code?" + query, { person: p.person })).json();
   if (!day.offline_token || day.colour !== a.colour) return; // it was judged anew, perhaps elsewhere
-  p.offline = { qr: drawQR(day.offline_token), colour: a.colour, test: tested(day), old: old(day), until: day.offline_expires_at };
+  p.offline = { qr: drawQR(day.offline_token), colour: a.colour, test: testOf(day), old: oldData(day), until: day.offline_expires_at };
   keep();
   if (p === current()) show();
 }
