@@ -12,6 +12,9 @@ const (
 	// findingsFor is how long after a store last told of a finding another may not lack it. A store
 	// that is further behind is stale by its age, and facts can be lost for good.
 	findingsFor = time.Hour
+	// restoreFor is how long after its start a process looks in the copy for what it was told before.
+	// That costs a read for each code while a carrier is silent; later, such data is stale by its age.
+	restoreFor = 15 * time.Minute
 	// findingsBytes bounds what is remembered. It is apart from the caches, which a crowd empties.
 	findingsBytes = 16 << 20
 )
@@ -57,6 +60,32 @@ func (s *Source) recall(person pb.PersonID) (told, bool) {
 	return t, true
 }
 
+// restore recalls from the copy what the process was told before its start, if the answer may lack that:
+// its data reaches less far than the start.
+func (s *Source) restore(person pb.PersonID, a *Answer) (told, bool) {
+	now := s.cfg.Clock.Elapsed()
+	if a.Kind == LastKnown || now-s.opened > restoreFor {
+		return told{}, false
+	}
+	wall := s.cfg.Clock.Now()
+	start := wall.Add(s.opened - now).UnixMilli()
+	if !slices.ContainsFunc(a.Batch.Freshness, func(f pb.Freshness) bool { return f.AsOf < start }) {
+		return told{}, false
+	}
+	kept := s.lastKnown(person)
+	if kept.Batch == nil {
+		return told{}, false
+	}
+	if t := (told{findingsOf(kept.Person), kept.Batch.Marks, now - wall.Sub(time.UnixMilli(kept.Batch.AnsweredAt))}); len(t.findings) > 0 {
+		s.remember(person, t)
+	}
+	return s.recall(person)
+}
+
+func (s *Source) remember(person pb.PersonID, t told) {
+	s.told.Put(person, t, 16*(len(t.findings)+len(t.marks)))
+}
+
 // HasFinding reports whether a store has lately told of a test of the person that is positive or in doubt.
 func (s *Source) HasFinding(person pb.PersonID) bool {
 	_, ok := s.recall(person)
@@ -73,6 +102,9 @@ func (s *Source) NotBehind(ctx context.Context, person pb.PersonID, a Answer) An
 		return a
 	}
 	t, known := s.recall(person)
+	if !known {
+		t, known = s.restore(person, &a)
+	}
 	if t.missedBy(&a) {
 		if a.Kind == LastKnown { // the stores have just been asked
 			a.Behind = true
@@ -89,7 +121,7 @@ func (s *Source) NotBehind(ctx context.Context, person pb.PersonID, a Answer) An
 			t = told{findings: has, marks: slices.Clone(a.Batch.Marks)}
 		}
 		t.at = s.cfg.Clock.Elapsed()
-		s.told.Put(person, t, 16*(len(t.findings)+len(t.marks)))
+		s.remember(person, t)
 	case known:
 		s.told.Drop(person)
 	}

@@ -78,3 +78,35 @@ func TestFindingsOfManyAreRemembered(t *testing.T) {
 		t.Error("only the first has a finding")
 	}
 }
+
+// Goal: a carrier that comes back whole, with its stores behind, takes back no positive either.
+// Method: a new source finds in the copy a positive that a store told of at 5.
+func TestARestartForgetsNoFinding(t *testing.T) {
+	for name, c := range map[string]struct {
+		own, other play
+		down       time.Duration
+		want       source.Kind
+	}{
+		"another store has it":    {holds(3), positive(5), time.Minute, source.OtherCarrier},
+		"only the copy has it":    {holds(3), dead, time.Minute, source.LastKnown},
+		"it was corrected":        {holds(6), dead, time.Minute, source.MiddleStore},
+		"it is lost for too long": {holds(3), dead, 2 * time.Hour, source.MiddleStore},
+	} {
+		t.Run(name, func(t *testing.T) {
+			clock, cp := standing(), openCopy(t, vfs.NewMem(), 0)
+			told, err := positive(5)(t.Context(), &pb.LookupRequest{Persons: []pb.PersonID{person(1)}})
+			if err != nil {
+				t.Fatal(err)
+			}
+			told.AnsweredAt = clock.Now().UnixMilli()
+			cp.Put(person(1), &told.Persons[0], told)
+			eventually(t, "the copy has it", func() bool { _, ok := cp.Get(person(1)); return ok })
+			clock.Advance(c.down)
+			src, _ := open(t, brisk{clock}, cp, c.own, dead, c.other)
+			a := src.Get(t.Context(), person(1), nil)
+			if a.Kind != c.want || (a.Person.Tubes[0].Outcome == pb.OutcomePositive) != (c.want != source.MiddleStore) {
+				t.Errorf("%+v: %+v", a, a.Person)
+			}
+		})
+	}
+}

@@ -36,6 +36,7 @@ type Source struct {
 	chain  *chain
 	stands *standing
 	told   *lru.Map[pb.PersonID, told]
+	opened time.Duration // as elapsed
 	met    *meters
 	reach  atomic.Int64 // milliseconds
 }
@@ -70,7 +71,7 @@ func Open(cfg Config) (*Source, error) {
 	if cfg.Guard == nil {
 		cfg.Guard = unguarded{}
 	}
-	s := &Source{cfg: cfg, met: newMeters(cfg.Metrics), told: lru.New[pb.PersonID, told](findingsBytes)}
+	s := &Source{cfg: cfg, met: newMeters(cfg.Metrics), told: lru.New[pb.PersonID, told](findingsBytes), opened: cfg.Clock.Elapsed()}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	s.chain = newChain(s.ctx, cfg, s.met)
 	s.stands = newStanding(s.ctx, cfg, s.met)
