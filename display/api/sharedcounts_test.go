@@ -72,3 +72,16 @@ func TestACountGoesOnWhereTheLeaderStopped(t *testing.T) {
 		t.Errorf("%+v, want %d dosed people as of %d", got, people, began)
 	}
 }
+
+func TestOnlyARecentSwabCountsAsSampled(t *testing.T) {
+	const each = 20
+	h := newHouse(t, 1)
+	for i := range 2 * each {
+		sampled := h.clock.Now().Add(-time.Hour).AddDate(0, 0, -60*(i%2))
+		h.stores.know(somebody(i+1), pb.Person{Tubes: []pb.Tube{{Tube: "TUBE1", Pool: 1, Outcome: pb.OutcomeNegative, SampledAt: sampled.UnixMilli()}}})
+	}
+	h.mustPass("count")
+	if got := h.counts(); got.Of["|sampled|"] != each {
+		t.Errorf("%+v, want %d sampled", got, each)
+	}
+}
