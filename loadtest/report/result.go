@@ -46,7 +46,7 @@ type Result struct {
 	// Whether repeats were looked for: where nothing is written, or a target
 	// cannot be asked what is in a tube, Repeated says nothing.
 	RepeatedChecked bool `json:"repeated_checked"`
-	// One operation is one unit of any stream: a test, or a display. -1: not
+	// One operation is one unit of any stream: a test, or a fresh code. -1: not
 	// measured.
 	CPUPerOp  float64 `json:"cpu_us_per_op"`
 	DiskPerOp float64 `json:"disk_bytes_per_op"`
@@ -333,11 +333,11 @@ func (r *Result) price() {
 	}
 }
 
-// ops is how many tests and displays were done.
+// ops is how many tests and displays were done. A code that was old costs less, and is none.
 func (r *Result) ops() int64 {
 	var n int64
 	for i := range r.Streams {
-		n += r.Streams[i].Units.Acked
+		n += r.Streams[i].Units.Acked - r.Streams[i].stale()
 	}
 	return n
 }

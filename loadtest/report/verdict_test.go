@@ -96,3 +96,15 @@ func TestListsAreListsInJSON(t *testing.T) {
 		}
 	}
 }
+
+// Goal: codes that were old, which cost less, do not make a code look cheap.
+func TestOldCodesDoNotShareTheCost(t *testing.T) {
+	r := sample(1, 1)
+	fresh := r.CPUPerOp
+	old := drive.NewTally()
+	old.OK, old.Stale = 5000, 5000
+	r.Streams = append(r.Streams, Stream{Units: drive.Units{Acked: 5000}, Kinds: map[string]*drive.Tally{"display": old}})
+	if r.Headline(); fresh <= 0 || r.CPUPerOp != fresh {
+		t.Errorf("%v µs, want %v", r.CPUPerOp, fresh)
+	}
+}

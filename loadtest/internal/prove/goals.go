@@ -43,6 +43,7 @@ const (
 	writeGap  = 3000 // ms
 	nearlyAll = .99  // of people loaded, or of codes that show a test
 	keptUp    = .98  // of a rate that was offered
+	arrived   = .9   // of an overload's requests, answered or refused while it lasted
 )
 
 // verdict is what became of a goal. They are ordered from the best to the worst.
@@ -171,6 +172,16 @@ func judgePeer(g *goal, ours, theirs float64) measurement {
 		text: fmt.Sprintf("%s times: %s against %s tests/s", g.ratio(times), whole(ours), whole(theirs))}
 }
 
+// judgePeerBatch wants of our run what is wanted of the peer's: that it took all its batches.
+func judgePeerBatch(ours, theirs load) measurement {
+	m := judgePeer(peerBatch, ours.AchievedPerS, theirs.AchievedPerS)
+	if ours.Code() == report.Missed {
+		m.verdict = missed
+		m.text += " (" + ours.Why() + ")"
+	}
+	return m.of(ours)
+}
+
 // judgePeerSearch calls no goal held that a higher rate of the peer would miss, which the peer
 // kept up with while only the generator was late.
 func judgePeerSearch(ours float64, s search) measurement {
@@ -206,17 +217,27 @@ func judgeCold(l load, plain float64) measurement {
 	return m.showTests(l)
 }
 
-// judgeServed counts the fresh codes that were answered while the overload lasted.
+// repeatShare is how many of so many even draws from people hit somebody who was drawn before.
+func repeatShare(draws, people float64) float64 {
+	return 1 + people*math.Expm1(-draws/people)/draws
+}
+
+// judgeServed counts the fresh codes that were answered while the overload lasted. Refusals take
+// the cores from codes, so a late generator that sent fewer requests has made the goal easier.
 func judgeServed(l load, overload time.Duration, plain float64) measurement {
-	var asked, done float64
+	var asked, done, refused float64
 	for _, s := range l.Main().Series {
 		if time.Duration(s.At)*time.Second < overload {
-			asked, done = asked+s.Asked, done+s.Done
+			asked, done, refused = asked+s.Asked, done+s.Done, refused+float64(s.Refused)
 		}
 	}
 	got := done / overload.Seconds()
 	m := measurement{verdict: heldIf(served.meets(got / plain)), value: got / plain}
 	m.text = fmt.Sprintf("%s: %s of %s codes/s", served.ratio(m.value), whole(got), whole(asked/overload.Seconds()))
+	if m.verdict == held && len(l.Invalid) > 0 && done+refused < arrived*asked {
+		m.verdict = invalid
+		m.text += fmt.Sprintf("; the generator was late, and only %s/s were served or refused", whole((done+refused)/overload.Seconds()))
+	}
 	m.figures = runFigures(l, plain, fmt.Sprintf("; from %.0f s on, phones ask at a tenth of the plain server's rate", overload.Seconds()))
 	return m.showTests(l)
 }

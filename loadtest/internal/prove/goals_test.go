@@ -183,3 +183,28 @@ func TestMedianOfRounds(t *testing.T) {
 		}
 	}
 }
+
+func TestAnOverloadThatWasNotOfferedProvesNothing(t *testing.T) {
+	late := func(refused int64) load {
+		return good(15_000, func(r *report.Result) {
+			r.Invalid = []string{"the generator is saturated"}
+			for i := range r.Main().Series {
+				r.Main().Series[i].Done, r.Main().Series[i].Refused = 7000, refused
+			}
+		})
+	}
+	expect(t, "half was sent", judgeServed(late(500), 10*time.Second, plain), invalid, "only 7,500/s")
+	expect(t, "all was sent", judgeServed(late(8000), 10*time.Second, plain), held, "7,000 of 15,000")
+}
+
+func TestOurBatchesMayFailNoMoreThanThePeers(t *testing.T) {
+	failed := good(30_000, func(r *report.Result) { r.Checks = []report.Check{{What: "failed", Got: 100}} })
+	expect(t, "all taken", judgePeerBatch(good(30_000), good(10_000)), held, "3.00 times")
+	expect(t, "some failed", judgePeerBatch(failed, good(10_000)), missed, "failed")
+}
+
+func TestTheShareOfSecondLooks(t *testing.T) {
+	if got := repeatShare(110_000, 200_000); math.Abs(got-.231) > .001 {
+		t.Error(got)
+	}
+}

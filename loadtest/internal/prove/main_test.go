@@ -177,3 +177,14 @@ func TestOnlyGoodAnswersMeasureThePlainServer(t *testing.T) {
 		}
 	}
 }
+
+func TestMoreCoresThanTheGoalsAreForAreNoted(t *testing.T) {
+	p := newProof(t, steps[:1])
+	p.measured[tubes] = []measurement{{plain: plain}}
+	for cores, want := range map[int]bool{2: false, 16: true} {
+		p.machine.Cores = cores
+		if table := p.summary().markdown(); strings.Contains(table, "taskset") != want {
+			t.Errorf("%d cores:\n%s", cores, table)
+		}
+	}
+}

@@ -49,6 +49,9 @@ func (v verdict) class() string {
 // plainSpread is how far the plain server's rates differ at most on a quiet machine.
 const plainSpread = 1.5
 
+// goalCores is how many cores the plain server and its client fill.
+const goalCores = 2
+
 func (p *proof) summary() summary {
 	s := summary{Bars: []bar{{"the plain server", "unjudged", 1, 0}}, Notes: p.notes, When: p.start.UTC().Format(time.RFC1123)}
 	counts := map[verdict]int{}
@@ -77,6 +80,10 @@ func (p *proof) summary() summary {
 	if len(plains) > 0 && slices.Max(plains) > plainSpread*slices.Min(plains) {
 		s.Notes = append(slices.Clone(s.Notes), fmt.Sprintf("the plain server: it answered from %s to %s requests/s, so the machine did other work. "+
 			"A share of a low rate is too high.", whole(slices.Min(plains)), whole(slices.Max(plains))))
+	}
+	if len(plains) > 0 && p.machine.Cores > goalCores {
+		s.Notes = append(slices.Clone(s.Notes), fmt.Sprintf("the plain server: one thread asks it, which may not fill %d cores, so shares of its rate are too high. "+
+			"The goals are set for %d cores: taskset -c 0,1 make prove keeps to those.", p.machine.Cores, goalCores))
 	}
 	s.Headline = fmt.Sprintf("This machine held %d of %s", counts[held], report.Several(int64(len(s.Rows)), "goal"))
 	for v := missed; v <= broken; v++ {

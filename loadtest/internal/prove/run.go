@@ -208,6 +208,7 @@ func (r *stepRun) valid(run func() (load, error)) (load, error) {
 
 // evenIfLate accepts, with a note, a run in which the generator was late. It is for figures that
 // this cannot flatter: CPU, and waits of seconds, which count from when a request was due.
+// Whoever judges another figure finds the reasons in Invalid.
 func (r *stepRun) evenIfLate(l load, err error) (load, error) {
 	if err == nil && !l.Valid {
 		r.note(filepath.Base(l.dir) + " is judged although " + strings.Join(l.Invalid, "; "))

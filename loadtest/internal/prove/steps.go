@@ -168,7 +168,7 @@ func (r *stepRun) peerBatch(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		m := judgePeer(peerBatch, ours.AchievedPerS, theirs.AchievedPerS).of(ours)
+		m := judgePeerBatch(ours, theirs)
 		m.figures = peerFigures(ours, theirs)
 		r.record(peerBatch, m)
 		return nil
@@ -185,7 +185,9 @@ func (r *stepRun) morning(ctx context.Context) error {
 			return r.coldPhones(ctx, schedule.Constant(math.Ceil(r.plain*cold.target), r.length))
 		})
 		if fifth == nil {
-			r.record(cold, judgeCold(l, r.plain))
+			m := judgeCold(l, r.plain)
+			m.text += fmt.Sprintf("; about %.0f%% are second looks", 100*repeatShare(l.OfferedPerS*r.length.Seconds(), float64(r.people)))
+			r.record(cold, m)
 		}
 		plan := append(schedule.Constant(math.Ceil(r.plain/2), r.length), schedule.Constant(math.Ceil(r.plain/10), r.after)...)
 		l, half := r.evenIfLate(r.coldPhones(ctx, plan))
