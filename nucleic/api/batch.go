@@ -55,16 +55,16 @@ func (a *API) rows(r *http.Request, kind nucleicpb.Kind, fromJSON func(s *space,
 
 // placeFact is place for a fact that a machine built.
 func (s *space) placeFact(f *nucleicpb.Fact) *problem.Problem {
-	unit, division, operator := f.Registered.Site, f.Registered.Division, &f.Registered.Operator
+	place, unit, division, operator := (*space).placeAtSite, f.Registered.Site, f.Registered.Division, &f.Registered.Operator
 	if m := f.Result(); m != nil {
-		unit, division, operator = m.Lab, nil, &m.Operator
+		place, unit, division, operator = (*space).place, m.Lab, nil, &m.Operator
 	}
 	if s.visit == nil || s.visit.Caller == nil {
 		*operator = bytes.TrimLeft(*operator, access.Proven)
 		return nil
 	}
 	name := string(*operator)
-	bad := s.place(string(unit), string(division), &name)
+	bad := place(s, string(unit), string(division), &name)
 	*operator = []byte(name)
 	return bad
 }

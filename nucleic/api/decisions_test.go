@@ -28,6 +28,7 @@ const (
 type carrier struct {
 	*door                                  // an officer of the province
 	keys                                   *access.Keys
+	grants                                 *access.Grants
 	notes                                  []access.Note
 	version                                uint32
 	linked                                 *carrier // the other one; nil: it cannot be reached
@@ -45,7 +46,8 @@ func newCarrier(t *testing.T, mode access.Mode) *carrier {
 	if err != nil {
 		t.Fatal(err)
 	}
-	guard, err := access.NewGuard(access.Config{Province: "guizhou", Mode: mode, Keys: c.keys, Clock: calm})
+	c.grants = access.NewGrants(c.keys, "guizhou")
+	guard, err := access.NewGuard(access.Config{Province: "guizhou", Mode: mode, Keys: c.keys, Grants: c.grants, Clock: calm})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -325,6 +327,45 @@ func TestTubesAreTheirSitesLabsAndCountys(t *testing.T) {
 	c.officer.refused(403, "scope_forbidden", "GET", "/v1/tubes/TUBE2", nil)
 	c.officer.atOnce("/v1/sites", m{"site": "GY-1"})
 	c.officer.shows("/v1/tubes/TUBE2", true, c.someone(1))
+}
+
+// Goal: a positive's task, its discharge and its corrections go to the county of the booth.
+func TestASwabStaysItsCountys(t *testing.T) {
+	for _, site := range []string{"gy-001", "550001-03", siteB} {
+		c := newCarrier(t, access.Enforce)
+		booth := c.as("gy", countyB, site, access.Booth)
+		booth.atOnce("/v1/registrations", c.swab(1, "site", site))
+		booth.atOnce("/v1/corrections", c.void(1, "rebind", m{"person": c.someone(2)}))
+		if raw, err := c.api.Swabs(t.Context(), []byte(`["TUBE1"]`)); err != nil || !strings.Contains(string(raw), `"`+countyB+`"`) {
+			t.Errorf("%s: the swab is %s, %v", site, raw, err)
+		}
+		c.lab.atOnce("/v1/results", result("TUBE1", "outcome", "positive"))
+		c.approver.atOnce("/v1/approvals", m{"proposal": booth.waits("/v1/corrections", c.void(2))})
+	}
+}
+
+func TestABoothWithoutASiteKeepsToItsCounty(t *testing.T) {
+	c := newCarrier(t, access.Enforce)
+	c.test("")
+	c.as("any-a", countyA, "", access.Booth).refused(403, "scope_forbidden", "POST", "/v1/registrations", c.swab(1, "revision", 2))
+	for i, division := range []string{"520100", countyB, countyB + "001"} {
+		c.as("any-b", division, "", access.Booth).atOnce("/v1/registrations", c.swab(i+2))
+	}
+}
+
+func TestTheApproverIsToldThatAMakerWasRevoked(t *testing.T) {
+	c := newCarrier(t, access.Enforce)
+	c.test("positive")
+	path := "/v1/approvals/" + c.lab2.waits("/v1/results", result("TUBE1", "lab", "lab-2", "revision", 2))
+	c.approver.shows(path, true, `"by_revoked":false`)
+	line, err := c.grants.Revoke("lab-2", "stolen", nil, c.clock.Now().Add(time.Second))
+	if err == nil {
+		_, err = c.grants.Take(line)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.approver.shows(path, true, `"by_revoked":true`)
 }
 
 func TestAProposalEndsInOneOfFiveWays(t *testing.T) {

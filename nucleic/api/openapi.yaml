@@ -769,6 +769,7 @@ components:
         scopes: {type: array, items: {type: string}, description: where the people concerned were swabbed}
         count: {type: integer, description: of facts}
         may_approve: {type: boolean}
+        by_revoked: {type: boolean, description: "it waits, and its maker has been revoked since"}
         totals: {type: array, items: {type: object, required: [kind, count], properties: {kind: {type: string}, count: {type: integer}}}}
         facts:
           type: array

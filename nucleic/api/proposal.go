@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
@@ -22,6 +23,7 @@ type proposalAnswer struct {
 	Scopes      []string      `json:"scopes"`
 	Count       int           `json:"count"`
 	MayApprove  bool          `json:"may_approve"`
+	ByRevoked   bool          `json:"by_revoked"`
 	Totals      []totalAnswer `json:"totals"`
 	Facts       []factAnswer  `json:"facts"`
 	ApprovedBy  string        `json:"approved_by,omitempty"`
@@ -68,6 +70,7 @@ func (q *query) answerProposal(p *proposal, now int64) proposalAnswer {
 		Role: access.Approver.String(), Scopes: q.officesOf(p), MayApprove: q.mayApprove(p, now),
 		Totals: []totalAnswer{{kindOf(p.change), 1}}, Facts: []factAnswer{answerChange(p)},
 	}
+	out.ByRevoked = out.State == rules.Waiting && q.visit.RevokedSince(out.By, time.UnixMilli(p.ProposedAt))
 	shown := q.shownOf(p)
 	for _, e := range p.Effects() {
 		if slices.Contains(shown, e.Person) {

@@ -51,7 +51,7 @@ func (a *API) readRegistration(s *space, raw []byte) (row, error) {
 }
 
 func (a *API) registration(s *space, in *registration) row {
-	if bad := s.place(in.Site, in.Division, &in.Operator); bad != nil {
+	if bad := s.placeAtSite(in.Site, in.Division, &in.Operator); bad != nil {
 		return row{Problem: bad}
 	}
 	person, flags, bad := a.known(&in.who)

@@ -2,6 +2,7 @@ package api
 
 import (
 	"net/http"
+	"strings"
 
 	"qianma/cluster/access"
 	"qianma/cluster/intake"
@@ -86,6 +87,19 @@ func (s *space) place(unit, division string, operator *string) *problem.Problem 
 	var bad *problem.Problem
 	*operator, bad = s.visit.Operator(*operator)
 	return bad
+}
+
+// placeAtSite is place for a booth. One whose pass names no site keeps off those whose id
+// begins with another county of its province.
+func (s *space) placeAtSite(site, division string, operator *string) *problem.Problem {
+	if v := s.visit; !v.Covers("") && v.Caller.Unit == "" {
+		if county := countyInID.FindString(site); strings.HasPrefix(county, v.Home()[:2]) && !access.Above(county, v.Home()) {
+			if bad := v.Over(county); bad != nil {
+				return bad
+			}
+		}
+	}
+	return s.place(site, division, operator)
 }
 
 // roomOfOne holds nearly every command, roomOfMany fifty or so.

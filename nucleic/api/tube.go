@@ -25,7 +25,7 @@ func (a *API) openTube(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if bad := spaceOf(r).place(in.Site, "", &in.Operator); bad != nil {
+	if bad := spaceOf(r).placeAtSite(in.Site, "", &in.Operator); bad != nil {
 		return bad
 	}
 	now := a.now()

@@ -69,7 +69,10 @@ func (t *tube) binding(r machine.Reader, person []byte) (held nucleicpb.Register
 func completed(t *tube, c *nucleicpb.Corrected, old, bound nucleicpb.Registered) *nucleicpb.Registered {
 	next := old
 	next.Tube, next.Person, next.Again, next.DoorAt = t.code, bound.Person, 0, c.DoorAt
-	next.Flags, next.Division = bound.Flags, bound.Division
+	next.Flags = bound.Flags
+	if len(bound.Division) > 0 { // else the swab stays its county's
+		next.Division = bound.Division
+	}
 	if bound.Pool != nucleicpb.PoolUnknown {
 		next.Pool = bound.Pool
 	}
