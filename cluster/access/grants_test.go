@@ -62,6 +62,11 @@ func TestACountysOperatorKeepsToItsTerritory(t *testing.T) {
 	county := operatorOf("wu.lei", "520103")
 	theirs, _ := h.give(wish("li", "officer", "520102"), nil)
 	h.give(Wish{Principal: "lis", Roles: []string{"lab"}, Division: "520102", Unit: "lab-b"}, nil)
+	h.give(Wish{Principal: "head", Roles: []string{"group"}, Division: "520102", Unit: "school-1"}, nil)
+	h.give(wish("school-2", "group", "520102"), nil)
+	of := func(role, unit string) Wish {
+		return Wish{Principal: "x", Roles: []string{role}, Division: "520103", Unit: unit}
+	}
 	both, _ := h.give(wish("zhao", "officer", "520103"), county)
 	h.give(wish("zhao", "approver", "520102"), nil)
 	h.give(wish("qian", "officer", "520103001000"), county)
@@ -69,14 +74,19 @@ func TestACountysOperatorKeepsToItsTerritory(t *testing.T) {
 		Wish
 		want problem.Code
 	}{
-		"its own county":        {wish("x", "officer", "520103"), ""},
-		"the city":              {wish("x", "officer", "520100"), problem.ScopeForbidden},
-		"an auditor":            {wish("x", "auditor", "520103"), problem.ScopeForbidden},
-		"every lab":             {wish("x", "lab", "520103"), problem.ScopeForbidden},
-		"another county's lab":  {Wish{Principal: "x", Roles: []string{"lab"}, Division: "520103", Unit: "lab-b"}, problem.ScopeForbidden},
-		"another county's name": {wish("LI", "officer", "520103"), problem.ScopeForbidden},
-		"itself, in capitals":   {wish("WU.LEI", "officer", "520103"), problem.OwnProposal},
-		"a local pass's name":   {wish("Local-Operator", "booth", "520103"), problem.Invalid},
+		"its own county":         {wish("x", "officer", "520103"), ""},
+		"a site of its own":      {of("booth", "520103-07"), ""},
+		"another county's site":  {of("booth", "520102-07"), problem.ScopeForbidden},
+		"another county's group": {of("group", "School-1"), problem.ScopeForbidden},
+		"that unit as a name":    {wish("school-1", "group", "520103"), problem.ScopeForbidden},
+		"a group's name as unit": {of("group", "school-2"), problem.ScopeForbidden},
+		"the city":               {wish("x", "officer", "520100"), problem.ScopeForbidden},
+		"an auditor":             {wish("x", "auditor", "520103"), problem.ScopeForbidden},
+		"every lab":              {wish("x", "lab", "520103"), problem.ScopeForbidden},
+		"another county's lab":   {Wish{Principal: "x", Roles: []string{"lab"}, Division: "520103", Unit: "lab-b"}, problem.ScopeForbidden},
+		"another county's name":  {wish("LI", "officer", "520103"), problem.ScopeForbidden},
+		"itself, in capitals":    {wish("WU.LEI", "officer", "520103"), problem.OwnProposal},
+		"a local pass's name":    {wish("Local-Operator", "booth", "520103"), problem.Invalid},
 	} {
 		if _, _, _, err := h.grants.Grant(c.Wish, county, noon); codeOfError(err) != c.want {
 			t.Errorf("grants %s: %v, want %q", name, err, c.want)

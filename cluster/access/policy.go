@@ -92,15 +92,29 @@ func (g *Grants) mayGiveLocally(r *record, by *Caller, now time.Time) error {
 		return refuse("without a unit, the role " + (roles & unitBound).String() + " is good for every one in the province")
 	case slices.ContainsFunc(g.live(r.Subject, now), foreign):
 		return refuse("the name " + r.Subject + " has a grant outside your territory")
-	case r.Unit == "":
+	case r.unit() == "":
 		return nil
 	}
+	if code := divisionInUnit.FindString(r.Unit); strings.HasPrefix(code, by.Division[:2]) && !covers(by.Division, code) && !strings.HasPrefix(by.Division, territory(code)) {
+		return refuse("the unit " + r.Unit + " begins with a division outside your territory")
+	}
 	for _, e := range g.byID {
-		if held := e.grant; held != nil && held.Unit == r.Unit && foreign(held) && g.ownState(e, now) == Granted {
-			return refuse("the unit " + r.Unit + " has a grant outside your territory")
+		if held := e.grant; held != nil && strings.EqualFold(held.unit(), r.unit()) && foreign(held) && g.ownState(e, now) == Granted {
+			return refuse("the unit " + r.unit() + " has a grant outside your territory")
 		}
 	}
 	return nil
+}
+
+// divisionInUnit finds the division that a unit's id begins with, as in 520103-01.
+var divisionInUnit = regexp.MustCompile(`^[0-9]{6}\b`)
+
+// unit is the one that a grant acts for. A group that names none goes by its principal.
+func (r *record) unit() string {
+	if r.Unit == "" && r.roles().Has(Group) {
+		return r.Subject
+	}
+	return strings.TrimSpace(r.Unit)
 }
 
 // waits reports whether a grant needs a second operator. The pass of the data directory,
