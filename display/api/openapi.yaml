@@ -3370,7 +3370,12 @@ components:
                   reported_at: {$ref: "#/components/schemas/Moment"}
                   discharged: {type: boolean}
               dose: {type: object, description: as GET /v1/vaccinations has it}
-              declaration: {type: object, properties: {symptoms: {type: boolean}, contact: {type: boolean}}}
+              declaration:
+                type: object
+                properties:
+                  id: {type: string, description: "of one that names symptoms or contact, for POST /v1/corrections"}
+                  symptoms: {type: boolean}
+                  contact: {type: boolean}
               restriction: {type: object, description: as GET /v1/restrictions has it}
               appeal: {$ref: "#/components/schemas/Appeal"}
     Problem:

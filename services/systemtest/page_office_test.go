@@ -35,6 +35,8 @@ func (b *browser) office(w *world) {
 	o.release(first)
 	o.answerAppeal(second)
 	o.discharge()
+	o.seeTakenBack()
+	o.correctDeclaration()
 	o.readFigures()
 	o.changeRules()
 	o.grantAndRevoke()
@@ -418,6 +420,35 @@ func (o officePage) discharge() {
 	o.decide("#held form", "awaits", "discharge paper 12")
 	o.approve("discharge paper 12")
 	o.findPerson(d.number, `document.querySelector("#shown [data-colour=green]") && !$("held")`)
+}
+
+// seeTakenBack finds on Today whose positive a lab has withdrawn.
+func (o officePage) seeTakenBack() {
+	var receipt any
+	d, now := newResident(), time.Now().UTC().Format(time.RFC3339)
+	o.w.post("unicom-nucleic-1", "/v1/registrations", map[string]any{"tube": "OFFICE-BACK", "pool": 1, "site": "gy-001", "sampled_at": now, "document": d.json()}, &receipt)
+	o.w.post("unicom-nucleic-1", "/v1/results", map[string]any{"tube": "OFFICE-BACK", "lab": "lab-1", "outcome": "positive", "tested_at": now, "reported_at": now}, &receipt)
+	o.w.post("unicom-nucleic-1", "/v1/results", map[string]any{"tube": "OFFICE-BACK", "lab": "lab-1", "status": "withdrawn"}, &receipt)
+	o.view("today", "Today lists the tube, and a press names its person", `(async () => {
+		const place = $("takenBack"), shown = async (selector) => { // an empty list shows nothing, so Today is opened again after a while
+			for (let i = 0; i < 250 && place.isConnected && !place.querySelector(selector); i++) await new Promise((next) => setTimeout(next, 20));
+			return place.querySelector(selector);
+		};
+		const button = await shown("td button");
+		return Boolean(button && (button.click(), await shown("td button.quiet")) && place.textContent.includes("OFFICE-BACK"));
+	})()`)
+	o.look("office-taken-back")
+}
+
+func (o officePage) correctDeclaration() {
+	var receipt any
+	d := newResident()
+	o.w.post("unicom-display-2", "/v1/declarations", map[string]any{"document": d.json(), "contact": true}, &receipt)
+	o.findPerson(d.number, `$("held")`)
+	o.look("office-declaration")
+	o.decide("#held form", "awaits", "ticked by mistake")
+	o.approve("ticked by mistake")
+	o.findPerson(d.number, `$("shown") && !$("held")`)
 }
 
 func (o officePage) release(d document) {

@@ -71,7 +71,7 @@ type usualPass string
 // usualRoles go by the path's second segment; all other routes are an officer's.
 var usualRoles = map[string]string{
 	"registrations": "booth", "tubes": "booth", "boxes": "booth", "doses": "booth", "corrections": "booth", "worklists": "booth", "receptions": "lab", "results": "lab",
-	"approvals": "approver", "rule-sets": "operator", "access": "operator", "status": "sre", "marks": "sre", "mishaps": "sre", "audit": "auditor",
+	"approvals": "approver", "declarations": "citizen", "rule-sets": "operator", "access": "operator", "status": "sre", "marks": "sre", "mishaps": "sre", "audit": "auditor",
 }
 
 func (data usualPass) RoundTrip(r *http.Request) (*http.Response, error) {

@@ -70,8 +70,9 @@ type Test struct {
 
 // Declaration is what the person said of their health.
 type Declaration struct {
-	Symptoms bool `json:"symptoms"`
-	Contact  bool `json:"contact"`
+	ID       string `json:"id,omitempty"` // of one that names symptoms or contact: a correction needs it
+	Symptoms bool   `json:"symptoms"`
+	Contact  bool   `json:"contact"`
 }
 
 type handler struct {
@@ -140,8 +141,12 @@ func (r *Record) addHeld(snap *office.Snapshot, p identity.Person, tests roster.
 		one := restrictions.AnswerWithTests(&s.Held[i], tests, snap.At)
 		r.add(s.Held[i].Fact.At, p, Entry{Kind: "restriction", Restriction: &one})
 	}
-	for _, d := range s.Declarations {
-		r.add(d.At, p, Entry{Kind: "declaration", Declaration: &Declaration{d.Symptoms, d.Contact}})
+	for i, d := range s.Declarations {
+		one := &Declaration{Symptoms: d.Symptoms, Contact: d.Contact}
+		if i < len(s.Ill) {
+			one.ID = s.Ill[i].String()
+		}
+		r.add(d.At, p, Entry{Kind: "declaration", Declaration: one})
 	}
 	return nil
 }

@@ -70,12 +70,24 @@ const heldPositive = ({ person, at, test }) => ui.el("div", { class: "held" },
     run: (values) => writeToBoth("/v1/discharges", signed(Object.assign({ person, tube: test.tube, sampled_at: at }, values))),
   }));
 
+// stillColours reports whether a declaration counts: its reason says how long one lasts.
+const stillColours = (code, { at, declaration }) => code.reasons.some((r) => declaration[r.code.replace(/^declared_/, "")] &&
+  Date.parse(at) + Date.parse(r.until) - Date.parse(r.since) > time.now());
+
+const heldDeclaration = ({ person, at, declaration }) => ui.el("div", { class: "held" },
+  ui.el("h3", {}, EVENTS.declaration(declaration).text), ui.el("p", {}, ui.when(at)),
+  decision({
+    label: ui.t("correctDeclaration"), fields: { reason: input("correctWhy") },
+    run: (values) => writeToBoth("/v1/corrections", Object.assign({ person, fact: declaration.id, operator: me.operator }, values)),
+  }));
+
 views.person = async () => {
   if (!shownPerson) return [];
   const record = await read("/v1/record", { person: shownPerson, lang: apiLang() }), code = record.code, entries = record.entries;
   const positive = code.reasons.some((r) => r.code === "positive");
   const held = entries.filter((e) => e.restriction && e.restriction.state === "in_force").map(heldRestriction)
-    .concat(entries.filter((e) => positive && e.test && e.test.outcome === "positive" && isSingle(e.test) && !e.test.discharged).map(heldPositive));
+    .concat(entries.filter((e) => positive && e.test && e.test.outcome === "positive" && isSingle(e.test) && !e.test.discharged).map(heldPositive))
+    .concat(entries.filter((e) => e.declaration && e.declaration.id && stillColours(code, e)).map(heldDeclaration));
   const events = entries.filter((e) => EVENTS[e.kind]).map((e) => Object.assign({ at: e.at }, EVENTS[e.kind](e[e.kind])));
   return ui.el("div", { class: "columns" },
     ui.el("div", {},

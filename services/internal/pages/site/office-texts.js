@@ -48,6 +48,7 @@ Object.assign(TEXTS.zh, {
   // Today and tasks.
   positivesToCall: "阳性待联系", poolsToCall: "混管待通知", tasksOverdue: "超时待办", appealsOpen: "待答复申诉",
   waitsForMe: "等我审批", listsWaiting: "待审批名单", ofOpen: (n) => `待办共 ${n} 件`, nOverdue: (n) => `${n} 件已超时`,
+  takenBack: "检测机构撤回或改掉的阳性（14 天内）", takenBackTube: "试管", takenBackAt: "撤回时间",
   toCall: "新增阳性和阳性混管", nobodyToCall: "没有需要联系的人", positivesAppear: "检测机构上报阳性后，几秒内出现在这里。",
   tubeOf: (tube, at) => `试管 ${tube}，${at} 采样`, poolState: (p) => `同管 ${p.people} 人，已通知 ${p.called} 人，已单采 ${p.retested} 人`,
   claimAll: (n) => `认领这 ${n} 人，显示电话`, called: "已通知", retested: "已单采",
@@ -143,6 +144,7 @@ Object.assign(TEXTS.zh, {
   find: "查询", doubtfulNumber: "这个号码的校验位不对，请与证件核对", noName: "未留姓名", noRecord: "查无记录",
   inForceNow: "现行管控", history: "记录", nothingHappened: "还没有检测、接种或管控记录",
   recordNotWhole: "检测或接种记录现在不全，请稍后再看。", testEvent: (outcome) => `核酸检测：${outcome}`, doseEvent: (n) => `接种第 ${n} 剂`,
+  correctDeclaration: "撤销申报", correctWhy: "撤销理由",
   declarationEvent: "健康申报", declaredWell: "没有症状，没有接触", single: "单采", pooled: "混采", discharged: "已解除",
   endsAt: (at) => `${at} 截止`, releasedAt: (at) => `${at} 解除`, release: "解除", releaseWhy: "解除理由", discharge: "解除阳性",
   dischargeWhy: "依据（如出院证明编号）", noAppeals: "没有待答复的申诉", against: "申诉事项", answeredBy: "答复单位",
@@ -273,6 +275,7 @@ Object.assign(TEXTS.en, {
   // Today and tasks.
   positivesToCall: "Positives to call", poolsToCall: "Pool members to call", tasksOverdue: "Overdue tasks", appealsOpen: "Appeals to answer",
   waitsForMe: "Waiting for me", listsWaiting: "Lists awaiting approval", ofOpen: (n) => `of ${n} open`, nOverdue: (n) => `${n} overdue`,
+  takenBack: "Positives that labs took back (14 days)", takenBackTube: "Tube", takenBackAt: "Taken back",
   toCall: "New positives and pools", nobodyToCall: "Nobody has to be called", positivesAppear: "A positive appears here within seconds of the lab's report.",
   tubeOf: (tube, at) => `tube ${tube} sampled ${at}`, poolState: (p) => `${p.people} in the pool, ${p.called} called, ${p.retested} retested`,
   claimAll: (n) => `Take ${n > 1 ? `these ${n} people` : "this person"} and show telephones`, called: "Called", retested: "Retested",
@@ -372,6 +375,7 @@ Object.assign(TEXTS.en, {
   find: "Look up", doubtfulNumber: "The check digit is wrong. Compare the number with the document", noName: "No name on record", noRecord: "No record",
   inForceNow: "In force now", history: "History", nothingHappened: "No tests, doses or restrictions yet",
   recordNotWhole: "Some tests or doses cannot be read now.", testEvent: (outcome) => `Test, ${outcome}`, doseEvent: (n) => `Dose ${n}`,
+  correctDeclaration: "Take the declaration back", correctWhy: "Why it is wrong",
   declarationEvent: "Health declaration", declaredWell: "No symptoms and no contact", single: "taken alone", pooled: "in a pool", discharged: "discharged",
   endsAt: (at) => `ends ${at}`, releasedAt: (at) => `released ${at}`, release: "Release", releaseWhy: "Why it is lifted", discharge: "Discharge",
   dischargeWhy: "Evidence (such as the discharge paper)", noAppeals: "No appeal waits for an answer", against: "Against", answeredBy: "Office to answer",

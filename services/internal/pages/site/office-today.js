@@ -59,6 +59,29 @@ function todayCurves() {
   return place;
 }
 
+// peopleOfTube names them when it is pressed: a look is on record.
+function peopleOfTube(tube) {
+  const cell = ui.el("div", {}, action("read", async () => {
+    const { members } = await read("/v1/tubes/" + encodeURIComponent(tube), null, { subsystem: "nucleic" });
+    const { facts } = await withNames({ facts: members.map((m) => ({ person: m.person })) });
+    ui.put(cell, facts.map((f) => ui.el("div", {}, personLink(f.person, f.name, f.number))));
+  }));
+  return cell;
+}
+
+// takenBack is the positives that their labs took back alone. No call waits for nucleic's answer.
+function takenBack() {
+  const place = ui.el("div", { id: "takenBack" });
+  const load = (after) => read("/v1/worklists/positives-taken-back", { after, limit: PAGE_ROWS }, { subsystem: "nucleic", limit: 8000 })
+    .then((page) => ({ rows: page.entries, next: page.next }));
+  const columns = [column("tube", "takenBackTube"), column("", "takenBackAt", (e) => ui.time(e.since)), column("", "who", (e) => peopleOfTube(e.tube))];
+  const show = (content) => ui.put(place, ui.panel({ title: ui.t("takenBack") }, content));
+  endpointsKnown.then(() => load()).then((first) => (first.rows.length || first.next) &&
+    show(ui.table({ caption: ui.t("takenBack"), columns, why: refusal, load: (after) => after ? load(after) : Promise.resolve(first) })),
+  () => show(ui.notice("warn", "", ui.t("nucleicUnseen"))));
+  return place;
+}
+
 const tasksOf = (query) => read("/v1/tasks", Object.assign({ division: me.source, names: true }, query));
 
 // otherTasks are the first that are due beside the calls. Where calls fill the first page, each kind is read by itself.
@@ -81,6 +104,7 @@ views.today = async () => {
     todayFigures(unknown),
     ui.panel({ id: "positives", title: ui.t("toCall"), actions: (own.next || pooled.next) && link("tasks", ui.t("seeAll")) },
       unknown && positivesUnknown(), tubes.size ? Array.from(tubes.values(), tubeCard) : !unknown && ui.empty(ui.t("nobodyToCall"), ui.t("positivesAppear"))),
+    may("officer") && takenBack(),
     ui.panel({ title: ui.t("dueFirst"), actions: link("tasks", ui.t("seeAll")) },
       ui.table({ id: "soonest", caption: ui.t("dueFirst"), rows: others, columns: taskColumns(), empty: ui.t("noOtherTasks") })),
     todayCurves(),
