@@ -37,6 +37,14 @@ const (
 	backlogDeferrable = 40 * time.Millisecond
 )
 
+// A process that reads requests later than backlogPrompt is short of a processor. It then keeps
+// one place in backlogShare for those that can be deferred: with all places it would work on
+// them for so long that the next ones all come too late.
+const (
+	backlogPrompt = 5 * time.Millisecond
+	backlogShare  = 4
+)
+
 // delay is how long a request has waited unread; 0 unless the queue stands.
 func (b *backlog) delay(r *http.Request) (waited time.Duration, stands bool) {
 	now := int64(b.clock.Elapsed())

@@ -68,6 +68,25 @@ func TestFewWaitForAPlaceWhileRequestsAreRefused(t *testing.T) {
 	}
 }
 
+func TestAProcessThatReadsLateKeepsMostPlacesForTheUrgent(t *testing.T) {
+	s := newServer(t, Config{Clock: clock.NewManual(time.Unix(1e9, 0)), Limits: map[Class]Limit{Vital: {Concurrent: 8, Queue: 100, Wait: time.Second}}})
+	s.Mount(Route{Pattern: "GET /v1/{who}", Class: Vital, Access: access.Anyone, Triage: true, Handler: func(_ http.ResponseWriter, r *http.Request) error {
+		return Admit(r, func() bool { return r.PathValue("who") == "urgent" })
+	}})
+	s.backlog.refused()
+	for _, step := range []struct {
+		taken         int
+		waited        time.Duration
+		saved, urgent int
+	}{{1, 20 * time.Millisecond, 200, 200}, {2, 20 * time.Millisecond, 429, 200}, {7, time.Millisecond, 200, 200}} {
+		s.gates[Vital].taken = step.taken
+		s.backlog.waited = func(*http.Request) time.Duration { return step.waited }
+		if saved, urgent := do(s, "GET", "/v1/saved", "").Code, do(s, "GET", "/v1/urgent", "").Code; saved != step.saved || urgent != step.urgent {
+			t.Errorf("%d of 8 places taken, read after %v: %d and %d", step.taken, step.waited, saved, urgent)
+		}
+	}
+}
+
 func TestTheKernelSaysHowLongARequestHasWaited(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("only Linux says so")

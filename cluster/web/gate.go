@@ -112,6 +112,13 @@ func (g *gate) tryEnter() bool {
 	return g.take()
 }
 
+// tryShare takes a place if less than one in so many is taken.
+func (g *gate) tryShare(parts int) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.taken*parts < g.limit.Concurrent && g.take()
+}
+
 func (g *gate) take() bool {
 	free := g.taken < g.limit.Concurrent
 	if free {

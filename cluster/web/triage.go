@@ -45,7 +45,7 @@ var vitalBusy = busy(Vital)
 func (s *Server) enterVital(r *http.Request, urgent func() bool) bool {
 	g := s.gates[Vital]
 	unread, stands := s.backlog.delay(r)
-	if unread <= backlogDeferrable && g.tryEnter() {
+	if unread <= backlogPrompt && g.tryEnter() || unread <= backlogDeferrable && g.tryShare(backlogShare) {
 		return true
 	}
 	if urgent == nil {
