@@ -2674,6 +2674,7 @@ components:
       required: [reference, reason]
       properties:
         upload: {type: string, description: "names what is sent, such as the digest of a file: each upload has a list of its own"}
+        adds: {type: boolean, description: "the upload goes on with its sender's list while that waits, as a mended file does"}
         source: {$ref: "#/components/schemas/Division"}
         reference: {type: string, minLength: 1, maxLength: 64, description: "the source's own name of the list; the next edition has the same"}
         reason: {$ref: "#/components/schemas/Cause"}
@@ -2851,7 +2852,7 @@ components:
         task: {$ref: "#/components/schemas/Task"}
         kind: {$ref: "#/components/schemas/TaskKind"}
         proposal: {type: string, description: "of a conflict: GET /v1/approvals?proposal= shows it, unless it has a why"}
-        why: {type: string, enum: [rows_late, rows_kept, sender_withdrew, leads_kept, twin_withdrawn], description: of a conflict about a list}
+        why: {type: string, enum: [rows_late, rows_kept, sender_withdrew, leads_kept, twin_withdrawn, milder_unseen], description: of a conflict about a list}
         person: {$ref: "#/components/schemas/Person"}
         state: {type: string, enum: [open, claimed, returned]}
         division: {type: string}

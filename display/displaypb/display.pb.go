@@ -975,7 +975,7 @@ func (m *Released) read(r reader) bool {
 // A release was approved at one carrier and withdrawn at the other. It does not count.
 type ReleaseContested struct {
 	Person  Person
-	Release ID // id of the Released fact without its approver
+	Release ID // id of the Released or AppealAnswered fact without its approver
 }
 
 // Reset empties the message and keeps its memory.
@@ -1860,7 +1860,8 @@ type ListApproved struct {
 	Rows     uint32 // that have a restriction
 	Approver string
 	At       int64
-	Signed   ID // digest of its RowsSigned; empty: it is for all rows up to its time
+	Signed   ID     // digest of its RowsSigned; empty: it is for all rows up to its time
+	Edition  uint32 // which of its reference it is, by the approvals that its carrier held; 0: not counted
 }
 
 // Reset empties the message and keeps its memory.
@@ -1880,6 +1881,9 @@ func (m *ListApproved) Append(dst []byte) []byte {
 	}
 	if m.Signed != (ID{}) {
 		dst = protowire.AppendBytes(append(dst, 0x2a), m.Signed[:])
+	}
+	if m.Edition != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x30), uint64(m.Edition))
 	}
 	return dst
 }
@@ -1906,8 +1910,10 @@ func (m *ListApproved) read(r reader) bool {
 			m.At = int64(r.v)
 		case 5<<3 | length:
 			r.fill(m.Signed[:])
+		case 6<<3 | varint:
+			m.Edition = uint32(r.v)
 		default:
-			r.skip(0x3e)
+			r.skip(0x7e)
 		}
 	}
 	return !r.bad

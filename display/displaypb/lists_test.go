@@ -19,6 +19,7 @@ func TestStoredFactsOfListsAreRead(t *testing.T) {
 		"e2021b" + "0a10" + one + "12016e" + "180220092807":                      &displaypb.ListSeen{List: displaypb.ID{1}, By: "n", People: 2, Digest: 9, At: 7},
 		"ea0236" + "0a10" + one + "1210" + two + "1a10" + one:                    &displaypb.LeadMatched{Person: displaypb.Person{1}, List: displaypb.ID{2}, Restriction: displaypb.ID{1}},
 		"6a24" + "0a10" + one + "2a10" + two:                                     &displaypb.ListApproved{List: displaypb.ID{1}, Signed: displaypb.ID{2}},
+		"6a26" + "0a10" + one + "2a10" + two + "3002":                            &displaypb.ListApproved{List: displaypb.ID{1}, Signed: displaypb.ID{2}, Edition: 2},
 	} {
 		raw, _ := hex.DecodeString(stored)
 		if got, err := displaypb.Decode(raw); err != nil || !reflect.DeepEqual(got, want) {

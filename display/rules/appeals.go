@@ -7,6 +7,7 @@ import (
 
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
+	"qianma/display/internal/decisions"
 	"qianma/display/internal/stored"
 )
 
@@ -76,13 +77,22 @@ func EachAppeal(r machine.Reader, of displaypb.Person, fn func(*Appeal) bool) {
 		case *displaypb.Appealed:
 			a.Fact = f
 		case *displaypb.AppealAnswered:
-			a.Answers = append(a.Answers, *f)
+			if f.Outcome != displaypb.AppealAccepted || !isContested(r, f) {
+				a.Answers = append(a.Answers, *f)
+			}
 		}
 		return true
 	})
 	if goOn {
 		tell()
 	}
+}
+
+// isContested reports whether an acceptance met a withdrawal at the other carrier, which undoes
+// its releases. It does not count then, and the appeal is open.
+func isContested(r machine.Reader, f *displaypb.AppealAnswered) bool {
+	id := decisions.AcceptanceID(*f)
+	return recordOf(r, f.Person).Has(stored.TagWithdrawn, id[:])
 }
 
 // AppealOf is one appeal of a person; nil: it is not held.

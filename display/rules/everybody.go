@@ -6,6 +6,7 @@ import (
 
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
+	"qianma/display/internal/stored"
 )
 
 // Entry is what a shard holds about one person.
@@ -13,7 +14,7 @@ type Entry struct {
 	Person   displaypb.Person
 	Division string // where the person lives: DivisionOf
 	Applied  bool   // for a code; Division is then that of the application
-	record   record
+	record   stored.Record
 }
 
 // Fill fills s with what is held; it is State.Read.
@@ -51,7 +52,7 @@ func Entries(r machine.Reader, behind, last displaypb.Person, most int) (out []E
 		for len(records) > 0 && bytes.Compare(records[0].Person[:], e.Person[:]) < 0 {
 			records = records[1:]
 		}
-		if len(records) > 0 && records[0].Person == e.Person && records[0].record.has(tagWithdrawn, key[len(key)-16:]) {
+		if len(records) > 0 && records[0].Person == e.Person && records[0].record.Has(stored.TagWithdrawn, key[len(key)-16:]) {
 			return
 		}
 		if f, err := displaypb.Decode(value); err == nil {

@@ -13,7 +13,7 @@ import (
 func foldCitizen(c kinds.Change, f *displaypb.CitizenApplied) {
 	c.Tx.Set(citizenKey(f.Person, f.At, c.ID), c.Fact)
 	if f.Guardian != (displaypb.Person{}) {
-		add(c.Tx, f.Person, entry{tagGuardian, stored.OrderedKey(f.At, c.ID), f.Guardian[:]})
+		add(c.Tx, f.Person, stored.TagGuardian, stored.OrderedKey(f.At, c.ID), f.Guardian[:])
 	}
 }
 
@@ -21,7 +21,7 @@ func foldReleased(c kinds.Change, f *displaypb.Released) {
 	first := stored.OrderedKey(f.At, c.ID)
 	if f.ProposedAt == 0 {
 		for i := range f.Restrictions {
-			add(c.Tx, f.Person, entry{tagReleased, f.Restrictions[i][:], first})
+			add(c.Tx, f.Person, stored.TagReleased, f.Restrictions[i][:], first)
 		}
 		return
 	}
@@ -29,7 +29,7 @@ func foldReleased(c kinds.Change, f *displaypb.Released) {
 		first = append(first, f.Restrictions[i][:]...)
 	}
 	id := decisions.ReleaseID(*f)
-	add(c.Tx, f.Person, entry{tagRelease, id[:], first})
+	add(c.Tx, f.Person, stored.TagRelease, id[:], first)
 }
 
 // foldJoined runs in the shards of both: each finds the join in its own record.
@@ -38,22 +38,22 @@ func foldJoined(c kinds.Change, f *displaypb.Joined) {
 	if f.Owned {
 		source = f.Source
 	}
-	add(c.Tx, f.Person, entry{tagJoined, id[:], append(f.Other[:], source...)})
-	add(c.Tx, f.Other, entry{tagJoined, id[:], append(f.Person[:], source...)})
+	add(c.Tx, f.Person, stored.TagJoined, id[:], append(f.Other[:], source...))
+	add(c.Tx, f.Other, stored.TagJoined, id[:], append(f.Person[:], source...))
 	c.Watcher.Touched(f.Other)
 }
 
 func foldParted(c kinds.Change, f *displaypb.Parted) {
 	for i := range f.Joins {
-		add(c.Tx, f.Person, entry{tagParted, f.Joins[i][:], stored.OrderedKey(f.At, c.ID)})
-		add(c.Tx, f.Other, entry{tagParted, f.Joins[i][:], stored.OrderedKey(f.At, c.ID)})
+		add(c.Tx, f.Person, stored.TagParted, f.Joins[i][:], stored.OrderedKey(f.At, c.ID))
+		add(c.Tx, f.Other, stored.TagParted, f.Joins[i][:], stored.OrderedKey(f.At, c.ID))
 	}
 	c.Watcher.Touched(f.Other)
 }
 
 func foldDischarged(c kinds.Change, f *displaypb.Discharged) {
 	test := stored.TestID(f.Tube, f.SampledAt, f.Doubt)
-	add(c.Tx, f.Person, entry{tagDischarged, test[:], stored.OrderedKey(f.At, c.ID)})
+	add(c.Tx, f.Person, stored.TagDischarged, test[:], stored.OrderedKey(f.At, c.ID))
 }
 
 func foldFollowedUp(c kinds.Change, f *displaypb.FollowedUp) {
@@ -63,19 +63,19 @@ func foldFollowedUp(c kinds.Change, f *displaypb.FollowedUp) {
 
 // Withdraw notes that a declaration, an application, a binding or a proposed release of a person does not count.
 func Withdraw(tx machine.Tx, p displaypb.Person, id displaypb.ID) {
-	add(tx, p, entry{tagWithdrawn, id[:], nil})
+	add(tx, p, stored.TagWithdrawn, id[:], nil)
 }
 
-func add(tx machine.Tx, p displaypb.Person, e entry) {
+func add(tx machine.Tx, p displaypb.Person, tag byte, key, value []byte) {
 	rec := recordOf(tx, p)
-	if next, changed := rec.with(e); changed {
+	if next, changed := rec.With(stored.Entry{Tag: tag, Key: key, Value: value}); changed {
 		tx.Set(personKey(p), next)
 	}
 }
 
 func declaredTag(f *displaypb.Declared) byte {
 	if f.Ill() {
-		return tagIll
+		return stored.TagIll
 	}
-	return tagWell
+	return stored.TagWell
 }

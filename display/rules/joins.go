@@ -31,9 +31,9 @@ func (j *judge) joined(f *displaypb.Joined) (machine.Status, string) {
 	}
 	a, b, id := recordOf(j.r, f.Person), recordOf(j.r, f.Other), stored.JoinID(*f, j.id)
 	switch {
-	case a.has(tagJoined, id[:]):
+	case a.Has(stored.TagJoined, id[:]):
 		return machine.Duplicate, ""
-	case max(a.count(tagJoined), b.count(tagJoined)) >= MaxJoins:
+	case max(a.Count(stored.TagJoined), b.Count(stored.TagJoined)) >= MaxJoins:
 		return machine.Rejected, CodeTooMany
 	}
 	return machine.Accepted, ""
@@ -52,10 +52,10 @@ func (j *judge) parted(f *displaypb.Parted) (machine.Status, string) {
 	rec := recordOf(j.r, f.Person)
 	status, code := machine.Duplicate, ""
 	for _, id := range f.Joins {
-		if !rec.has(tagParted, id[:]) {
+		if !rec.Has(stored.TagParted, id[:]) {
 			status = machine.Accepted
 		}
-		if !rec.has(tagJoined, id[:]) {
+		if !rec.Has(stored.TagJoined, id[:]) {
 			code = CodeJoinNotHereYet
 		}
 	}
@@ -74,9 +74,9 @@ func (j *judge) discharged(f *displaypb.Discharged) (machine.Status, string) {
 	}
 	rec, test := recordOf(j.r, f.Person), stored.TestID(f.Tube, f.SampledAt, f.Doubt)
 	switch {
-	case rec.has(tagDischarged, test[:]):
+	case rec.Has(stored.TagDischarged, test[:]):
 		return machine.Duplicate, ""
-	case rec.count(tagDischarged) >= MaxRestrictions:
+	case rec.Count(stored.TagDischarged) >= MaxRestrictions:
 		return machine.Rejected, CodeTooMany
 	}
 	return machine.Accepted, ""

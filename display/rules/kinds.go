@@ -73,7 +73,7 @@ var citizenKinds = []*kinds.Kind{
 		About: kinds.Person, Signers: machine.OnePerson, Retention: machine.Forever,
 		Judge: judged((*judge).declared),
 		Fold: func(c kinds.Change, f *displaypb.Declared) {
-			add(c.Tx, f.Person, entry{declaredTag(f), stored.OrderedKey(f.At, c.ID), []byte{stored.DeclaredFlags(f)}})
+			add(c.Tx, f.Person, declaredTag(f), stored.OrderedKey(f.At, c.ID), []byte{stored.DeclaredFlags(f)})
 		},
 		Refusals: []machine.Refusal{
 			{Code: CodeSymptoms, Message: "a symptom is not known, or the temperature cannot be", Fix: "send symptoms from /openapi.yaml and a temperature from 30 to 45 degrees Celsius"},
@@ -83,7 +83,7 @@ var citizenKinds = []*kinds.Kind{
 		About: kinds.Person, Signers: machine.OnePerson, Retention: machine.Forever,
 		Judge: judged((*judge).guardian),
 		Fold: func(c kinds.Change, f *displaypb.GuardianBound) {
-			add(c.Tx, f.Person, entry{tagGuardian, stored.OrderedKey(f.At, c.ID), f.Guardian[:]})
+			add(c.Tx, f.Person, stored.TagGuardian, stored.OrderedKey(f.At, c.ID), f.Guardian[:])
 		},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.Corrected]{
@@ -110,7 +110,7 @@ var restrictionKinds = []*kinds.Kind{
 		About: kinds.Person, Signers: machine.TwoPeople, Retention: machine.Forever,
 		Judge: judged((*judge).restricted),
 		Fold: func(c kinds.Change, f *displaypb.Restricted) {
-			add(c.Tx, f.Person, entry{tagRestricted, c.ID[:], c.Fact})
+			add(c.Tx, f.Person, stored.TagRestricted, c.ID[:], c.Fact)
 		},
 		Approval: decisions.Restriction,
 		Summary:  decisions.SummarizeRestriction,
@@ -235,6 +235,7 @@ var appealKinds = []*kinds.Kind{
 			Names:   func(f *displaypb.AppealAnswered) (string, *string) { return f.Operator, &f.Approver },
 			Exempt:  func(_ machine.Reader, f *displaypb.AppealAnswered) bool { return f.Outcome != displaypb.AppealAccepted },
 			Offices: func(_ kinds.Lookup, f *displaypb.AppealAnswered) []string { return []string{f.Source} },
+			Restore: decisions.ContestAcceptance,
 		},
 		Summary: func(f *displaypb.AppealAnswered) kinds.Summary {
 			return kinds.Summary{Kind: "appeal", Reason: f.Reason}

@@ -50,7 +50,7 @@ func foldProposed(c kinds.Change, f *displaypb.Proposed) {
 	if len(f.Restriction) > 0 {
 		says = 1
 		value := binary.BigEndian.AppendUint64(append(make([]byte, 0, 24+len(f.Restriction)), f.List[:]...), uint64(f.At))
-		add(tx, f.Person, entry{tagProposed, id[:], append(value, f.Restriction...)})
+		add(tx, f.Person, stored.TagProposed, id[:], append(value, f.Restriction...))
 	}
 	tx.Set(rowKey(f, id), append([]byte{says}, f.Division...))
 	if f.Division == "" {
@@ -64,7 +64,7 @@ func foldProposed(c kinds.Change, f *displaypb.Proposed) {
 
 // WithdrawRow folds the withdrawal of a row.
 func WithdrawRow(c kinds.Change, f *displaypb.RowWithdrawn) {
-	add(c.Tx, f.Person, entry{tagRetracted, f.Row[:], stored.OrderedKey(f.At, c.ID)})
+	add(c.Tx, f.Person, stored.TagRetracted, f.Row[:], stored.OrderedKey(f.At, c.ID))
 }
 
 // RowDivision is where the row that a restriction came with says that the person lives.
@@ -100,7 +100,7 @@ func (s *State) takeProposed(row displaypb.ID, value, withdrawn []byte) {
 
 // MatchLead folds that a restriction stands and falls with a list.
 func MatchLead(c kinds.Change, f *displaypb.LeadMatched) {
-	add(c.Tx, f.Person, entry{tagMatched, f.Restriction[:], f.List[:]})
+	add(c.Tx, f.Person, stored.TagMatched, f.Restriction[:], f.List[:])
 }
 
 func (s *State) takeMatched(restriction, list displaypb.ID) {
@@ -144,7 +144,7 @@ func (j *judge) proposed(f *displaypb.Proposed) (machine.Status, string) {
 		return machine.Rejected, CodeTime
 	case !text(r.Operator, 1, MaxText) || r.Approver != "" || r.Rule != "":
 		return machine.Rejected, CodeText
-	case recordOf(j.r, f.Person).count(tagProposed) >= MaxProposed:
+	case recordOf(j.r, f.Person).Count(stored.TagProposed) >= MaxProposed:
 		return machine.Rejected, CodeTooMany
 	}
 	return machine.Accepted, ""

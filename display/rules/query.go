@@ -58,6 +58,12 @@ type Join struct {
 	Source string // the office that made it; "": not kept, as by release 0.2
 }
 
+// joinedLists is what a Lists implements besides, if it can read a person's other documents.
+type joinedLists interface {
+	// ReplaceJoined sets ReplacedAt of the rows that an edition under one of those has replaced.
+	ReplaceJoined(*State)
+}
+
 // lift is one entry that ends something.
 type lift struct {
 	what displaypb.ID
@@ -109,9 +115,9 @@ func (s *State) Peek(from machine.Proposer, shard int, p displaypb.Person) error
 	return err
 }
 
-func (s *State) fill(rec record) {
+func (s *State) fill(rec stored.Record) {
 	s.Reset()
-	for e, rest, ok := rec.next(); ok; e, rest, ok = rest.next() {
+	for e, rest, ok := rec.Next(); ok; e, rest, ok = rest.Next() {
 		s.take(rec, e)
 	}
 	if len(s.Held) > 0 {
@@ -123,6 +129,11 @@ func (s *State) fill(rec record) {
 		s.mergeTwins()
 		s.settleReferences()
 	}
+	if len(s.Joins) > 0 && len(s.order) > 0 {
+		if lists, ok := s.Lists.(joinedLists); ok {
+			lists.ReplaceJoined(s)
+		}
+	}
 	for i := range s.Held {
 		if s.Editions != nil {
 			s.Held[i].ShortenedTo = s.Editions.ShortenedTo(&s.Held[i].Fact)
@@ -130,45 +141,45 @@ func (s *State) fill(rec record) {
 	}
 }
 
-func (s *State) take(rec record, e entry) {
+func (s *State) take(rec stored.Record, e stored.Entry) {
 	s.Facts++
-	switch e.tag {
-	case tagRestricted:
-		if f, ok := stored.DecodeRestricted(e.value); ok && !s.later(f.At) {
-			s.Held = append(s.Held, Held{ID: displaypb.ID(e.key), Fact: *f})
+	switch e.Tag {
+	case stored.TagRestricted:
+		if f, ok := stored.DecodeRestricted(e.Value); ok && !s.later(f.At) {
+			s.Held = append(s.Held, Held{ID: displaypb.ID(e.Key), Fact: *f})
 		}
-	case tagReleased:
-		s.takeLift(displaypb.ID(e.key), e.value)
-	case tagRelease:
-		if !rec.has(tagWithdrawn, e.key) {
-			for what := range slices.Chunk(e.value[24:], len(displaypb.ID{})) {
-				s.takeLift(displaypb.ID(what), e.value)
+	case stored.TagReleased:
+		s.takeLift(displaypb.ID(e.Key), e.Value)
+	case stored.TagRelease:
+		if !rec.Has(stored.TagWithdrawn, e.Key) {
+			for what := range slices.Chunk(e.Value[24:], len(displaypb.ID{})) {
+				s.takeLift(displaypb.ID(what), e.Value)
 			}
 		}
-	case tagIll, tagWell:
-		if !rec.has(tagWithdrawn, e.key[8:]) {
-			s.Declarations = append(s.Declarations, colour.Declaration{At: int64(binary.BigEndian.Uint64(e.key)),
-				Symptoms: e.value[0]&stored.FlagSymptoms != 0, Contact: e.value[0]&stored.FlagContact != 0})
-			if e.tag == tagIll {
-				s.Ill = append(s.Ill, displaypb.ID(e.key[8:]))
+	case stored.TagIll, stored.TagWell:
+		if !rec.Has(stored.TagWithdrawn, e.Key[8:]) {
+			s.Declarations = append(s.Declarations, colour.Declaration{At: int64(binary.BigEndian.Uint64(e.Key)),
+				Symptoms: e.Value[0]&stored.FlagSymptoms != 0, Contact: e.Value[0]&stored.FlagContact != 0})
+			if e.Tag == stored.TagIll {
+				s.Ill = append(s.Ill, displaypb.ID(e.Key[8:]))
 			}
 		}
-	case tagGuardian: // ascending in time: the last one that counts
-		if !rec.has(tagWithdrawn, e.key[8:]) {
-			s.Guardian, s.Guardians = displaypb.Person(e.value), append(s.Guardians, displaypb.Person(e.value))
+	case stored.TagGuardian: // ascending in time: the last one that counts
+		if !rec.Has(stored.TagWithdrawn, e.Key[8:]) {
+			s.Guardian, s.Guardians = displaypb.Person(e.Value), append(s.Guardians, displaypb.Person(e.Value))
 		}
-	case tagJoined:
-		s.Joins = append(s.Joins, Join{ID: displaypb.ID(e.key), Other: displaypb.Person(e.value), Source: string(e.value[len(displaypb.Person{}):])})
-	case tagParted:
+	case stored.TagJoined:
+		s.Joins = append(s.Joins, Join{ID: displaypb.ID(e.Key), Other: displaypb.Person(e.Value), Source: string(e.Value[len(displaypb.Person{}):])})
+	case stored.TagParted:
 		for i := range s.Joins { // joins stand before partings
-			s.Joins[i].Parted = s.Joins[i].Parted || s.Joins[i].ID == displaypb.ID(e.key)
+			s.Joins[i].Parted = s.Joins[i].Parted || s.Joins[i].ID == displaypb.ID(e.Key)
 		}
-	case tagDischarged:
-		s.discharged = append(s.discharged, displaypb.ID(e.key))
-	case tagProposed:
-		s.takeProposed(displaypb.ID(e.key), e.value, rec.get(tagRetracted, e.key))
-	case tagMatched:
-		s.takeMatched(displaypb.ID(e.key), displaypb.ID(e.value))
+	case stored.TagDischarged:
+		s.discharged = append(s.discharged, displaypb.ID(e.Key))
+	case stored.TagProposed:
+		s.takeProposed(displaypb.ID(e.Key), e.Value, rec.Get(stored.TagRetracted, e.Key))
+	case stored.TagMatched:
+		s.takeMatched(displaypb.ID(e.Key), displaypb.ID(e.Value))
 	}
 }
 
@@ -203,7 +214,7 @@ func EachApplication(r machine.Reader, p displaypb.Person, fn func(*displaypb.Ci
 	rec, prefix := recordOf(r, p), citizenPrefix(p)
 	r.Scan(prefix, stored.After(prefix), func(key, value []byte) bool {
 		f, _ := displaypb.Decode(value)
-		if c, ok := f.(*displaypb.CitizenApplied); ok && !rec.has(tagWithdrawn, key[len(key)-16:]) {
+		if c, ok := f.(*displaypb.CitizenApplied); ok && !rec.Has(stored.TagWithdrawn, key[len(key)-16:]) {
 			fn(c, displaypb.ID(key[len(key)-16:]))
 		}
 		return true

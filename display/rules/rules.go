@@ -141,7 +141,7 @@ func (j *judge) declared(f *displaypb.Declared) (machine.Status, string) {
 	case !text(f.Declarant, 0, MaxText):
 		return machine.Rejected, CodeText
 	}
-	if recordOf(j.r, f.Person).has(declaredTag(f), stored.OrderedKey(f.At, j.id)) {
+	if recordOf(j.r, f.Person).Has(declaredTag(f), stored.OrderedKey(f.At, j.id)) {
 		return machine.Duplicate, ""
 	}
 	return machine.Accepted, ""
@@ -159,7 +159,7 @@ func (j *judge) restricted(f *displaypb.Restricted) (machine.Status, string) {
 	}
 	rec := recordOf(j.r, f.Person)
 	switch {
-	case rec.has(tagRestricted, j.id[:]):
+	case rec.Has(stored.TagRestricted, j.id[:]):
 		return machine.Duplicate, ""
 	case j.held(rec) >= MaxRestrictions:
 		return machine.Rejected, CodeTooMany
@@ -168,8 +168,8 @@ func (j *judge) restricted(f *displaypb.Restricted) (machine.Status, string) {
 }
 
 // held is how many restrictions a person has that may still count.
-func (j *judge) held(rec record) (n int) {
-	if n = rec.count(tagRestricted); n < MaxRestrictions || j.version < versionJoins {
+func (j *judge) held(rec stored.Record) (n int) {
+	if n = rec.Count(stored.TagRestricted); n < MaxRestrictions || j.version < versionJoins {
 		return n
 	}
 	var s State
@@ -219,14 +219,14 @@ func (j *judge) released(f *displaypb.Released) (machine.Status, string) {
 	rec := recordOf(j.r, f.Person)
 	status, code := machine.Duplicate, ""
 	for _, id := range named {
-		if !rec.has(tagReleased, id[:]) {
+		if !rec.Has(stored.TagReleased, id[:]) {
 			status = machine.Accepted
 		}
-		if !rec.has(tagRestricted, id[:]) {
+		if !rec.Has(stored.TagRestricted, id[:]) {
 			code = CodeNotHereYet
 		}
 	}
-	if id := decisions.ReleaseID(*f); status == machine.Duplicate || rec.has(tagRelease, id[:]) {
+	if id := decisions.ReleaseID(*f); status == machine.Duplicate || rec.Has(stored.TagRelease, id[:]) {
 		status, code = machine.Duplicate, ""
 	}
 	return status, code
@@ -262,7 +262,7 @@ func (j *judge) guardian(f *displaypb.GuardianBound) (machine.Status, string) {
 		return machine.Rejected, CodeTime
 	case !text(f.Operator, 0, MaxText):
 		return machine.Rejected, CodeText
-	case recordOf(j.r, f.Person).has(tagGuardian, stored.OrderedKey(f.At, j.id)):
+	case recordOf(j.r, f.Person).Has(stored.TagGuardian, stored.OrderedKey(f.At, j.id)):
 		return machine.Duplicate, ""
 	}
 	return machine.Accepted, ""
@@ -277,11 +277,11 @@ func (j *judge) corrected(f *displaypb.Corrected) (machine.Status, string) {
 	}
 	rec := recordOf(j.r, f.Person)
 	switch {
-	case rec.has(tagWithdrawn, f.Target[:]):
+	case rec.Has(stored.TagWithdrawn, f.Target[:]):
 		return machine.Duplicate, ""
-	case rec.has(tagRestricted, f.Target[:]):
+	case rec.Has(stored.TagRestricted, f.Target[:]):
 		return machine.Rejected, CodeNeedsRelease
-	case !rec.names(f.Target) && !holdsCitizen(j.r, f.Person, f.Target):
+	case !names(rec, f.Target) && !holdsCitizen(j.r, f.Person, f.Target):
 		return machine.Rejected, CodeUnknownFact
 	}
 	return machine.Accepted, ""

@@ -9,9 +9,9 @@ import (
 )
 
 // pairing is a verb about two documents.
-func pairing(name, route string, draw func(*dice) [2]oracle.Person) verb {
+func pairing(name, route string, weight int, draw func(*dice) [2]oracle.Person) verb {
 	return verb{
-		name: name, weight: 1, needs: "person other",
+		name: name, weight: weight, needs: "person other",
 		draw: func(d *dice, a Args) string {
 			pair := draw(d)
 			a["person"], a["other"] = string(pair[0]), string(pair[1])
@@ -48,10 +48,10 @@ func (c *client) appeal(a Args) string {
 }
 
 var peopleVerbs = []verb{
-	pairing("join", "/v1/joins", func(d *dice) [2]oracle.Person {
+	pairing("join", "/v1/joins", 3, func(d *dice) [2]oracle.Person {
 		return pick(d, [2]oracle.Person{"an", "an2"}, [2]oracle.Person{"cai2", "cai"}, [2]oracle.Person{pick(d, people...), pick(d, people...)})
 	}),
-	pairing("part", "/v1/partings", func(d *dice) [2]oracle.Person { return pick(d, d.m.Joins()...) }),
+	pairing("part", "/v1/partings", 1, func(d *dice) [2]oracle.Person { return pick(d, d.m.Joins()...) }),
 	{
 		name: "move", weight: 1, needs: "person to",
 		draw: func(d *dice, a Args) string {

@@ -216,10 +216,10 @@ var listVerbs = []verb{{
 		a["people"] = d.several(3)
 		d.sometimes(3, a, "evidence", "bus")
 		d.sometimes(5, a, "territory", "yes")
-		if before := pick(d, d.m.Lists(false)...); before.N != 0 && d.oneIn(2) { // its next edition
+		if before := pick(d, d.m.Lists(d.oneIn(4))...); before.N != 0 && !d.oneIn(3) { // its next edition, also while it waits
 			order, people := d.m.OrderOf(before.N)
 			a["source"], a["reference"], a["reason"] = string(order.Source), order.Reference, order.Reason
-			if p := string(pick(d, people...)); !strings.Contains(a["people"]+",", p+",") {
+			if p := string(pick(d, d.m.Documents(pick(d, people...))...)); p != "" && !strings.Contains(a["people"]+",", p+",") {
 				a["people"] += "," + p
 			}
 			d.sometimes(4, a, "anew", "yes")

@@ -116,7 +116,7 @@ var tubeVerbs = []verb{{
 		return c.nucleic("/v1/corrections", body)
 	},
 }, {
-	name: "discharge", weight: 2, needs: "tube person",
+	name: "discharge", weight: 5, needs: "tube person",
 	draw: about("tube", swabs(oracle.Positive), func(d *dice, a Args, t oracle.Matter) string {
 		a["person"] = string(t.Person)
 		return d.hand("officer", pick(d, t.Office, homes[t.Person]))

@@ -15,9 +15,15 @@ type appeal struct {
 	findings    []test
 	join        *join
 	made, ended event
+	acceptances []release
 }
 
-func (m *Model) open(a *appeal) bool { return m.knows(a.made) && !m.knows(a.ended) }
+func (m *Model) open(a *appeal) bool { return m.knows(a.made) && !m.answered(a) }
+
+// answered reports whether an appeal has an answer. An acceptance that was contested is none.
+func (m *Model) answered(a *appeal) bool {
+	return m.knows(a.ended) || slices.ContainsFunc(a.acceptances, m.counts)
+}
 
 // Appeal is against the restriction or the tube of a step, or against the join with a
 // document. If it names nothing, it is against all that restricts the person now.
@@ -42,7 +48,7 @@ func (m *Model) Appeal(by Hand, p Person, step int, joined Person) Answer {
 	if j := m.joinOf(p, joined); j != nil {
 		to(p, j.office).join = j
 	}
-	open := where(m.appeals, func(a *appeal) bool { return slices.Contains(m.documents(p), a.person) && !m.knows(a.ended) })
+	open := where(m.appeals, func(a *appeal) bool { return slices.Contains(m.documents(p), a.person) && !m.answered(a) })
 	twice := slices.ContainsFunc(made, func(a *appeal) bool { // under two documents: a story cannot tell them apart
 		return slices.ContainsFunc(made, func(b *appeal) bool { return a != b && a.office == b.office })
 	})
@@ -87,17 +93,19 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 		}
 		lifts = append(lifts, now...)
 	}
-	horizons := map[*row]time.Time{}
+	spared := where(where(m.rows, m.runs), func(e *row) bool {
+		return !slices.Contains(lifts, e) && slices.ContainsFunc(a.rows, func(was *row) bool {
+			return slices.Contains(m.allEditions(was), e) && (e.Reason == was.Reason || e.Level <= was.Level) && m.laterEvent(e, was)
+		})
+	})
+	horizons, step := map[*row]time.Time{}, m.step
 	for _, r := range lifts {
 		horizons[r] = m.horizon(r)
-		for _, e := range where(m.editions(r), m.runs) {
-			if !slices.Contains(lifts, e) && slices.ContainsFunc(a.rows, func(was *row) bool {
-				return slices.Contains(m.editions(was), e) && (e.Reason == was.Reason || e.Level <= was.Level) && laterEvent(e, was)
-			}) {
-				horizons[r] = earlier(horizons[r], e.at.Add(-time.Millisecond))
-			}
+		for _, e := range where(spared, func(e *row) bool { return slices.Contains(m.editions(r), e) }) {
+			horizons[r] = earlier(horizons[r], e.at.Add(-time.Millisecond))
 		}
 	}
+	horizons = m.endingWith(horizons, spared)
 	offices := []Office{by.Office, a.office}
 	if a.join != nil {
 		if !m.stands(a.join) {
@@ -109,15 +117,13 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 	outdated := func() bool {
 		return slices.ContainsFunc(findings, func(t test) bool { return !m.unchanged(t.person, t) }) || m.open(a) && m.overtaken(a, horizons)
 	}
-	return m.propose(by, "officer", proposal{offices: offices, subject: subject, outdated: outdated, commit: func() Answer {
+	return m.propose(by, "officer", proposal{offices: offices, subject: subject, undoable: true, outdated: outdated, commit: func() Answer {
 		if !m.open(a) {
 			return Refused
 		}
-		if m.record(&a.ended); a.join != nil {
+		a.acceptances = append(a.acceptances, release{event: m.recorded(), stopped: &m.proposals[step].stopped})
+		if m.release(horizons, m.proposals[step]); a.join != nil {
 			m.record(&a.join.parted)
-		}
-		for _, r := range lifts {
-			r.releases = append(r.releases, release{event: m.recorded(), horizon: horizons[r]})
 		}
 		for _, t := range findings {
 			m.record(&t.discharged[t.outcome])
@@ -128,8 +134,13 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 
 // laterEvent reports whether a row is about a new event: another file begins later, for the same reason
 // or an exposure; or a later row has another reason at the same level, and is no milder exposure.
-func laterEvent(e, was *row) bool {
-	anew := e.list != nil && e.from.After(was.from)
+// A list that said the same while the row's own still waited could inherit no beginning, and is none.
+func (m *Model) laterEvent(e, was *row) bool {
+	anew := e.list != nil && e.from.After(was.from) && !slices.ContainsFunc(m.allEditions(was), func(first *row) bool {
+		return was.list != nil && (m.stored(first) || m.decided(first)) && first.from.Equal(e.from) && first.from.Equal(first.at) &&
+			first.at.Before(m.first(was.list.approved)) && first.Reason == was.Reason &&
+			(!first.until.After(was.until) || first.until.Sub(first.from) == was.until.Sub(was.from))
+	})
 	if sameFile(e, was) || e.Reason == was.Reason {
 		return anew && !sameFile(e, was)
 	}
@@ -138,7 +149,7 @@ func laterEvent(e, was *row) bool {
 
 // following are the editions of a row that an appeal against it follows.
 func (m *Model) following(r *row) []*row {
-	return where(m.editions(r), func(e *row) bool { return (e.Reason == r.Reason || e.Level <= r.Level) && !laterEvent(e, r) })
+	return where(m.allEditions(r), func(e *row) bool { return (e.Reason == r.Reason || e.Level <= r.Level) && !m.laterEvent(e, r) })
 }
 
 // overtaken reports whether an acceptance, which releases some rows with their horizons, would leave an
@@ -148,7 +159,7 @@ func (m *Model) overtaken(a *appeal, lifts map[*row]time.Time) bool {
 		var closed, ended, isNew bool
 		for l, horizon := range lifts {
 			if slices.Contains(m.editions(e), l) {
-				closed, isNew = closed || l.Level >= e.Level, isNew || laterEvent(e, l)
+				closed, isNew = closed || l.Level >= e.Level, isNew || m.laterEvent(e, l)
 				ended = ended || l == e || l.Level >= e.Level && m.saw(horizon, e)
 			}
 		}

@@ -152,11 +152,8 @@ func (m *Model) send(by Hand, l *list, people []Person, o Order) Answer {
 	for _, p := range people {
 		r := m.newRow(by, p, o)
 		r.n, r.list, r.sender, r.sent = l.n, l, by.Name, m.recorded()
-		continued, closed := m.continued(r), m.closed(r) || slices.ContainsFunc(m.asListed(r), m.closed) || m.repeatsReleased(r)
+		continued, closed := m.continued(r), slices.ContainsFunc(m.everywhere(r), m.closed) || m.repeatsReleased(m.asListed(r))
 		kept := m.kept(r)
-		if m.closed(r) && !slices.ContainsFunc(m.editions(r), m.decided) {
-			continued = nil
-		}
 		for _, before := range continued {
 			m.inherit(r, before)
 		}
@@ -184,13 +181,14 @@ func (m *Model) kept(r *row) (again []*row) {
 		return nil
 	}
 	var waiting *row
+	listed := m.asListed(r)
 	for _, e := range m.editions(r) {
-		if e.list != nil && m.stored(e) && m.listWaits(e.list) && !m.lapsed(e.list) && !slices.ContainsFunc(m.editions(r), func(d *row) bool { return m.newest(d) && d.at.After(e.at) }) {
+		if e.list != nil && m.stored(e) && m.listWaits(e.list) && !m.lapsed(e.list) && !slices.ContainsFunc(m.editions(listed), func(d *row) bool { return m.newest(d) && d.at.After(e.at) }) {
 			waiting = e
 		}
 	}
-	for _, e := range m.editions(r) {
-		if m.restricts(e) || waiting != nil && e.list == waiting.list && m.stored(e) && m.now.Before(m.end(e)) && !m.testedFree(e) {
+	for _, e := range where(m.allEditions(r), func(e *row) bool { return e.person == r.person || e.person == listed.person }) {
+		if m.restricts(e) || waiting != nil && e.person == r.person && e.list == waiting.list && m.stored(e) && m.now.Before(m.end(e)) && !m.testedFree(e) {
 			one := *r
 			one.Order, one.from, one.until, one.sent = e.Order, e.from, m.endUnder(e, m.begun), m.recorded()
 			again = append(again, &one)
@@ -227,7 +225,7 @@ func (m *Model) Match(by Hand, n int, in Office, p Person, level Level) Answer {
 	}
 	office := by.Office
 	if slices.ContainsFunc(where(m.editions(r), m.newest), func(e *row) bool {
-		return !m.released(e) && m.now.Before(e.until) && (e.Level > r.Level || m.end(e).After(r.until))
+		return !m.released(e) && !m.superseded(e) && m.now.Before(e.until) && (e.Level > r.Level || m.end(e).After(r.until))
 	}) {
 		office = l.Source
 	}
@@ -242,6 +240,15 @@ func (m *Model) Drop(by Hand, n int, p Person) Answer {
 		return Unspecified
 	}
 	var rows []*row
+	listed := where(m.documents(p), func(p Person) bool {
+		return slices.ContainsFunc(m.withTwins(l), func(one *list) bool {
+			return slices.ContainsFunc(m.rowsOf(one), func(r *row) bool { return r.person == p })
+		})
+	})
+	if len(listed) > 1 && listed[0] != p {
+		return Unspecified
+	}
+	p = append(listed, p)[0]
 	for _, one := range m.withTwins(l) {
 		rows = append(rows, where(m.rowsOf(one), func(r *row) bool { return r.person == p && (m.listWaits(one) || m.knows(r.imposed)) })...)
 	}
@@ -264,26 +271,10 @@ func milderExposure(r, than *row) bool {
 	return is >= 0 && is < slices.Index(exposures, than.Reason)
 }
 
-// asListed is a row under the documents whose editions it follows: its own or, where that has none, all of its person.
-func (m *Model) asListed(r *row) (all []*row) {
-	if slices.ContainsFunc(m.editions(r), m.decided) {
-		return []*row{r}
-	}
-	for _, document := range m.documents(r.person) {
-		under := *r
-		under.person, all = document, append(all, &under)
-	}
-	return all
-}
-
 // continued are the rows in force that are about the same event as a new one. A graver kind of
 // exposure is a new event, and so is any other reason or beginning.
 func (m *Model) continued(r *row) []*row {
-	var editions []*row
-	for _, under := range m.asListed(r) {
-		editions = append(editions, m.editions(under)...)
-	}
-	return where(editions, func(before *row) bool {
+	return where(m.editions(m.asListed(r)), func(before *row) bool {
 		return m.newest(before) && !m.released(before) && continues(r, before)
 	})
 }
@@ -327,9 +318,14 @@ func (m *Model) news(r *row) bool {
 // reddens reports whether a waiting row would restrict somebody whom tests have freed from the edition
 // before it, whose beginning it has or could not know; or whom a release has freed under another document.
 func (m *Model) reddens(r *row) bool {
-	if m.news(r) && slices.ContainsFunc(m.asListed(r), func(under *row) bool { return under.person != r.person && m.released(under) }) {
-		return true
-	}
+	own := m.last(r)
+	return m.reddensHere(r) || m.news(r) && slices.ContainsFunc(m.everywhere(r)[1:], func(there *row) bool {
+		e := m.last(there)
+		return e != nil && (own == nil || e.at.After(own.at)) && (m.released(there) || m.reddensHere(there))
+	})
+}
+
+func (m *Model) reddensHere(r *row) bool {
 	return m.news(r) && slices.ContainsFunc(where(m.editions(r), m.newest), func(e *row) bool {
 		return m.testedFree(e) && !m.released(e) && (e.Reason == r.Reason || milderExposure(r, e)) &&
 			(e.from.Equal(r.from) || e.list != nil && r.at.Before(m.first(e.list.approved)))

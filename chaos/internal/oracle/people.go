@@ -146,7 +146,8 @@ func (m *Model) Declare(by Hand, p Person, what string) Answer {
 	return Done
 }
 
-// Retract takes a person's newest declaration back, under any of their documents, once a day.
+// Retract takes a person's newest declaration back, under any of their documents, once a day. Those that it
+// has repeated within ten minutes go with it.
 func (m *Model) Retract(by Hand, p Person) Answer {
 	own := where(m.declarations, func(d *declaration) bool { return slices.Contains(m.documents(p), d.person) && m.knows(d.made) })
 	standing := where(own, func(d *declaration) bool { return !m.knows(d.withdrawn) })
@@ -156,6 +157,14 @@ func (m *Model) Retract(by Hand, p Person) Answer {
 	case !by.isPerson(p), slices.ContainsFunc(own, func(d *declaration) bool { return m.knows(d.withdrawn) && m.within(24, d.withdrawn[0].at) }):
 		return Refused
 	}
-	m.record(&standing[len(standing)-1].withdrawn)
+	last := standing[len(standing)-1]
+	for _, d := range standing {
+		if d.person == last.person && d.what == last.what && last.at.Sub(d.at) < 10*time.Minute {
+			m.record(&d.withdrawn)
+		}
+	}
 	return Done
 }
+
+// Documents are a person's own, and those that are joined to it.
+func (m *Model) Documents(p Person) []Person { return m.documents(p) }

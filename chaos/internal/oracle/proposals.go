@@ -11,7 +11,9 @@ type proposal struct {
 	role    string   // of the second person
 	offices []Office // that both have to cover
 	subject string   // see contested
-	commit  func() Answer
+	// undoable: its withdrawal undoes an approval at the other carrier, whichever has changed the subject.
+	undoable bool
+	commit   func() Answer
 	// outdated reports whether it would no longer do what it was made for, and cannot be approved. It may be nil.
 	outdated func() bool
 
@@ -63,7 +65,7 @@ func (m *Model) Decide(by Hand, n int, how string) Answer {
 		return Done | Refused // a repeat changes nothing
 	case !m.waits(p), !second && !(own && how == "withdraw"), own && how == "approve":
 		return Refused
-	case own && how == "refuse", m.contested(p.subject):
+	case own && how == "refuse", (how == "approve" || !p.undoable) && m.contested(p.subject):
 		return Unspecified
 	case how == "approve" && p.outdated != nil && p.outdated():
 		return Refused

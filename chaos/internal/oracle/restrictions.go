@@ -41,11 +41,11 @@ type row struct {
 type release struct {
 	event
 	horizon time.Time
-	stopped *event // the withdrawal of its proposal, which undoes it; nil: there can be none
+	stopped *event // the withdrawal of its proposal, which undoes it
 }
 
 func (m *Model) counts(x release) bool {
-	return m.knows(x.event) && (x.stopped == nil || !m.knows(*x.stopped))
+	return m.knows(x.event) && !m.knows(*x.stopped)
 }
 
 func (m *Model) newRow(by Hand, p Person, o Order) *row {
@@ -92,7 +92,8 @@ func (m *Model) released(r *row) bool {
 // saw reports whether a row's event, or a file that tells of it, lies within a horizon.
 func (m *Model) saw(horizon time.Time, r *row) bool {
 	rows := where(m.editions(r), m.stored)
-	return !r.from.After(horizon) || slices.ContainsFunc(rows, func(told *row) bool {
+	began := !r.at.After(horizon) || slices.ContainsFunc(m.editions(r), func(e *row) bool { return e.from.Equal(r.from) && !e.at.After(horizon) })
+	return began || slices.ContainsFunc(rows, func(told *row) bool {
 		return told.from.Equal(r.from) && slices.ContainsFunc(rows, func(e *row) bool { return sameFile(e, told) && !e.at.After(horizon) })
 	})
 }
@@ -146,7 +147,9 @@ func (m *Model) testedFree(r *row) bool {
 }
 
 // runs reports whether a row is in force as far as time and decisions say.
-func (m *Model) runs(r *row) bool { return m.now.Before(m.end(r)) && m.newest(r) && !m.released(r) }
+func (m *Model) runs(r *row) bool {
+	return m.now.Before(m.end(r)) && m.newest(r) && !m.released(r) && !m.superseded(r)
+}
 
 func (m *Model) restricts(r *row) bool { return m.runs(r) && !m.testedFree(r) }
 
@@ -236,11 +239,19 @@ func (m *Model) Release(by Hand, p Person, n int) Answer {
 	if len(found) != 1 {
 		return Unspecified
 	}
-	r, horizon, step := found[0], m.horizon(found[0]), m.step
+	r, step := found[0], m.step
+	lifts := m.endingWith(map[*row]time.Time{r: m.horizon(r)}, nil)
 	return m.propose(by, "officer", proposal{offices: []Office{by.Office, r.Source}, commit: func() Answer {
-		r.releases = append(r.releases, release{m.recorded(), horizon, &m.proposals[step].stopped})
+		m.release(lifts, m.proposals[step])
 		return Done
 	}})
+}
+
+// release records a proposal's release of rows, which have their horizons.
+func (m *Model) release(lifts map[*row]time.Time, by *proposal) {
+	for r, horizon := range lifts {
+		r.releases = append(r.releases, release{m.recorded(), horizon, &by.stopped})
+	}
 }
 
 // Restrictions are those that restrict somebody now.

@@ -132,7 +132,7 @@ func decide(req *office.Request, a Appeal, in *answerInput, f *displaypb.AppealA
 func mayLift(snap *office.Snapshot, by string, a Appeal, against *displaypb.AppealDetailed) error {
 	over := func(office string) bool { return access.Above(by, office) }
 	s := snap.StateOf(a.person())
-	if slices.ContainsFunc(standing(s, against.Restrictions, snap.At), func(h *rules.Held) bool { return !over(h.Fact.Source) }) ||
+	if slices.ContainsFunc(historyOf(snap, a.person()).standing(against.Restrictions), func(h *rules.Held) bool { return !over(h.Fact.Source) }) ||
 		slices.ContainsFunc(standingJoins(s, against), func(j rules.Join) bool { return j.Source != "" && !over(j.Source) }) {
 		return errOffice
 	}
@@ -159,13 +159,10 @@ func standingJoins(s *rules.State, against *displaypb.AppealDetailed) []rules.Jo
 // each test that still has its outcome, and the parting of a joined document.
 func effectsOf(snap *office.Snapshot, f *displaypb.AppealAnswered, against *displaypb.AppealDetailed) (rows []office.Row, err error) {
 	o, person, evidence := snap.Office, identity.Person(f.Person), "appeal "+f.Appeal.String()
-	var named []displaypb.ID
-	for _, h := range standing(snap.StateOf(person), against.Restrictions, snap.At) {
-		named = append(named, h.ID)
-	}
-	if len(named) > 0 {
+	x := historyOf(snap, person)
+	if named := idsOf(x.standing(against.Restrictions)); len(named) > 0 {
 		why := &restrictions.Release{Reason: f.Reason, Evidence: evidence, Operator: f.Operator, Approver: f.Approver, Source: f.Source}
-		rows = append(rows, restrictions.ReleaseRow(snap, why, person, named, laterEvents(snap.StateOf(person), against.Restrictions, snap.At)...))
+		rows = restrictions.ReleaseRows(snap, why, person, named, x.laterEvents(against.Restrictions)...)
 	}
 	for _, test := range against.Tests {
 		found, err := snap.FindingsIn(person, test.Tube, test.SampledAt, test.Doubt)

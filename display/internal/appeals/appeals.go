@@ -12,6 +12,7 @@ import (
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/office"
+	"qianma/display/internal/references"
 	"qianma/display/internal/rowset"
 	"qianma/display/rules"
 )
@@ -125,51 +126,91 @@ func (a Appeal) against(snap *office.Snapshot) (*displaypb.AppealDetailed, error
 	return out, nil
 }
 
-// standing is what still stands of the named restrictions: each itself, and what other editions
-// make of it. An edition with another cause and a graver level is a new decision, and so is a later event.
-func standing(s *rules.State, named []displaypb.ID, now int64) (out []*rules.Held) {
-	all := slices.Concat(s.Held, s.Waiting) // a named row's edition may have been withdrawn since
-	for i := range s.Held {
-		h := &s.Held[i]
-		if h.ReleasedAt != 0 || h.End() <= now || len(out) == maxAgainst {
-			continue
-		}
-		if slices.ContainsFunc(all, func(was rules.Held) bool {
-			return slices.ContainsFunc(named, was.Is) && (was.ID == h.ID || continues(&h.Fact, &was.Fact) && !laterEvent(s, h, &was))
-		}) {
-			out = append(out, h)
+// history is the rows of a person under all documents.
+type history struct {
+	states []*rules.State
+	rows   []rules.Held // also those that are not in force: a named row's edition may have been withdrawn since
+	lists  *core.Lists
+	now    int64
+}
+
+func historyOf(snap *office.Snapshot, p identity.Person) *history {
+	states := snap.StatesOf(p)
+	return &history{states, references.Rows(states), snap.Office.Lists, snap.At}
+}
+
+// held are the rows that were put in force, and fit.
+func (x *history) held(fits func(*rules.Held) bool) (out []*rules.Held) {
+	for _, s := range x.states {
+		for i := range s.Held {
+			if fits(&s.Held[i]) {
+				out = append(out, &s.Held[i])
+			}
 		}
 	}
 	return out
 }
 
+// anyNamed reports whether one of the named rows fits.
+func (x *history) anyNamed(named []displaypb.ID, fits func(was *rules.Held) bool) bool {
+	return slices.ContainsFunc(x.rows, func(was rules.Held) bool { return slices.ContainsFunc(named, was.Is) && fits(&was) })
+}
+
+// standing is what still stands of the named restrictions: each itself, and what other editions
+// make of it. An edition with another cause and a graver level is a new decision, and so is a later event.
+func (x *history) standing(named []displaypb.ID) []*rules.Held {
+	out := x.held(func(h *rules.Held) bool {
+		return h.ReleasedAt == 0 && h.End() > x.now && x.anyNamed(named, func(was *rules.Held) bool {
+			return was.ID == h.ID || continues(&h.Fact, &was.Fact) && !x.laterEvent(h, was)
+		})
+	})
+	return out[:min(len(out), maxAgainst)]
+}
+
 // laterEvent reports whether a row that is not of the same file is about a new event. One of a list is
 // if it begins later, for the same cause or an exposure: an edition keeps the beginning of whatever it
 // continues. Any later one is if it has another cause at the same level, other than a milder exposure.
-func laterEvent(s *rules.State, h, was *rules.Held) bool {
+func (x *history) laterEvent(h, was *rules.Held) bool {
 	f, old, listed := &h.Fact, &was.Fact, h.List != displaypb.ID{}
-	if listed && (h.List == was.List || rowset.SameFile(s.Lists, h.List, was.List)) {
+	if listed && (h.List == was.List || rowset.SameFile(x.lists, h.List, was.List)) {
 		return false
 	}
-	anew := listed && f.From > old.From
+	anew := listed && f.From > old.From && !x.beganUnaware(h, was)
 	if f.Cause == old.Cause {
 		return anew
 	}
 	return f.At > old.At && (anew && decisions.IsExposure(f.Cause) || f.Level == old.Level && !decisions.MilderExposure(f.Cause, old.Cause))
 }
 
-// laterEvents are the restrictions in force that are such to one of the named, and no edition of another.
-func laterEvents(s *rules.State, named []displaypb.ID, now int64) (out []displaypb.ID) {
-	all, stands := slices.Concat(s.Held, s.Waiting), standing(s, named, now)
-	for i := range s.Held {
-		h := &s.Held[i]
-		if core.InForce(h, now) && !slices.Contains(stands, h) && slices.ContainsFunc(all, func(was rules.Held) bool {
-			return slices.ContainsFunc(named, was.Is) && continues(&h.Fact, &was.Fact) && laterEvent(s, h, &was)
-		}) {
-			out = append(out, h.ID)
-		}
+// beganUnaware reports whether a row has its beginning from an edition that said what an earlier row says while
+// that still waited. It could inherit nothing, and so began at its own upload.
+func (x *history) beganUnaware(h, was *rules.Held) bool {
+	if was.List == (displaypb.ID{}) {
+		return false
 	}
-	return out
+	approved, old := x.lists.Find(was.List, true).Approved, &was.Fact
+	return approved != nil && slices.ContainsFunc(x.rows, func(first rules.Held) bool {
+		f := &first.Fact
+		return decisions.SameReference(f, old) && f.From == h.Fact.From && f.From == f.At && f.At <= approved.At &&
+			f.Cause == old.Cause && (f.Until <= old.Until || f.Until-f.From == old.Until-old.From)
+	})
+}
+
+// laterEvents are the restrictions in force that are such to one of the named, and no edition of another.
+func (x *history) laterEvents(named []displaypb.ID) []displaypb.ID {
+	stands := x.standing(named)
+	return idsOf(x.held(func(h *rules.Held) bool {
+		return core.InForce(h, x.now) && !slices.Contains(stands, h) && x.anyNamed(named, func(was *rules.Held) bool {
+			return continues(&h.Fact, &was.Fact) && x.laterEvent(h, was)
+		})
+	}))
+}
+
+func idsOf(rows []*rules.Held) (ids []displaypb.ID) {
+	for _, h := range rows {
+		ids = append(ids, h.ID)
+	}
+	return ids
 }
 
 func continues(f, was *displaypb.Restricted) bool {

@@ -182,9 +182,13 @@ func (all *drafts) addRestrictions(snap *office.Snapshot, person identity.Person
 	if name != "" && err != nil {
 		return rest.Explain(rest.CodeInvalidFact)
 	}
-	for _, document := range snap.Documents(person) {
-		s := snap.StateOf(document)
-		found := standing(s, []displaypb.ID{id}, snap.At)
+	x := historyOf(snap, person)
+	stands := x.standing([]displaypb.ID{id})
+	first := max(0, slices.IndexFunc(stands, func(h *rules.Held) bool { return h.Is(id) }))
+	for _, s := range x.states {
+		found := slices.DeleteFunc(slices.Clone(stands), func(h *rules.Held) bool { // one appeal follows it under all documents
+			return h.Fact.Person != stands[first].Fact.Person || !slices.ContainsFunc(s.Held, func(own rules.Held) bool { return own.ID == h.ID })
+		})
 		for i := range s.Held {
 			if h := &s.Held[i]; core.InForce(h, snap.At) && (name == "" || len(found) > 0 && isCopy(h, found[0])) {
 				found = append(found, h)
@@ -193,7 +197,7 @@ func (all *drafts) addRestrictions(snap *office.Snapshot, person identity.Person
 		found = slices.DeleteFunc(found, func(h *rules.Held) bool { return roster.Freed(&h.Fact, tests, snap.At) })
 		slices.SortStableFunc(found, func(a, b *rules.Held) int { return cmp.Compare(b.Fact.Level, a.Fact.Level) })
 		for _, h := range found {
-			if d := all.of(document, h.Fact.Source); len(d.Restrictions) < maxAgainst {
+			if d := all.of(identity.Person(h.Fact.Person), h.Fact.Source); len(d.Restrictions) < maxAgainst {
 				d.Restrictions = append(d.Restrictions, h.ID)
 			}
 		}

@@ -15,13 +15,13 @@ import (
 // appeal is against, and no later event. Otherwise its person would stay restricted, or be freed unseen.
 func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 	var answer *displaypb.AppealAnswered
-	var released []displaypb.ID
+	released := map[displaypb.Person][]displaypb.ID{}
 	for _, fact := range facts {
 		switch f := fact.(type) {
 		case *displaypb.AppealAnswered:
 			answer = f
 		case *displaypb.Released:
-			released = f.Restrictions
+			released[f.Person] = f.Restrictions
 		}
 	}
 	if answer == nil {
@@ -36,16 +36,19 @@ func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 	if err != nil {
 		return err
 	}
-	s := snap.StateOf(all[i].person())
-	stands := standing(s, against.Restrictions, snap.At)
-	for i := range s.Held {
-		h := &s.Held[i]
-		isNew := core.InForce(h, snap.At) && slices.ContainsFunc(s.Held, func(was rules.Held) bool {
-			return slices.ContainsFunc(released, was.Is) && laterEvent(s, h, &was)
-		})
-		closed, ended := reach(s, released, h)
-		if meant := slices.Contains(stands, h); meant && !ended || !meant && isNew && closed {
-			return office.Outdated("another edition has changed the restriction that the appeal is against")
+	x := historyOf(snap, all[i].person())
+	stands := x.standing(against.Restrictions)
+	for _, s := range x.states {
+		for i := range s.Held {
+			h := &s.Held[i]
+			named := released[h.Fact.Person]
+			isNew := core.InForce(h, snap.At) && slices.ContainsFunc(s.Held, func(was rules.Held) bool {
+				return slices.ContainsFunc(named, was.Is) && x.laterEvent(h, &was)
+			})
+			closed, ended := reach(s, named, h)
+			if meant := slices.Contains(stands, h); meant && !ended || !meant && isNew && closed {
+				return office.Outdated("another edition has changed the restriction that the appeal is against")
+			}
 		}
 	}
 	return nil

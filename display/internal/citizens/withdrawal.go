@@ -2,6 +2,7 @@ package citizens
 
 import (
 	"cmp"
+	"context"
 	"encoding/binary"
 	"slices"
 	"time"
@@ -25,6 +26,9 @@ const (
 
 // withdrawalPause is the least time between two withdrawals of one person.
 const withdrawalPause = 24 * time.Hour
+
+// repeatWithin is how soon a declaration that says the same as another is a repeat of it.
+const repeatWithin = 10 * time.Minute
 
 // withdrawalKind is a person's taking back a declaration.
 var withdrawalKind = kinds.Declare(kinds.Of[*displaypb.DeclarationWithdrawn]{
@@ -58,13 +62,19 @@ func withdrewLately(r machine.Reader, p displaypb.Person, at int64) (lately bool
 	return lately
 }
 
+// isSameAct reports whether a withdrawal is one more of those that a request makes at one moment.
+func isSameAct(r machine.Reader, f *displaypb.DeclarationWithdrawn) bool {
+	_, held := r.Get(withdrawalKey(f.Person, f.At))
+	return held && f.Declaration != displaypb.ID{}
+}
+
 func judgeWithdrawal(c *kinds.Command, f *displaypb.DeclarationWithdrawn) (machine.Status, string) {
 	if skew := rules.Skew.Milliseconds(); f.At < c.Now-skew || f.At > c.Now+skew {
 		return machine.Rejected, rules.CodeTime
 	}
 	var s rules.State
 	switch s.Read(c.Reader, f.Person); {
-	case withdrewLately(c.Reader, f.Person, f.At):
+	case withdrewLately(c.Reader, f.Person, f.At) && !isSameAct(c.Reader, f):
 		return machine.Rejected, codeOnceADay
 	case !slices.Contains(s.Ill, f.Declaration):
 		return machine.Rejected, codeNoDeclaration
@@ -92,7 +102,17 @@ func (h *Handler) withdraw(req *office.Request, in *rest.Who) error {
 	if err != nil {
 		return err
 	}
-	receipt, err := h.Intake.One(req.Context, req.Options, h.RowOf(f).Row)
+	rows := []office.Row{h.RowOf(f)}
+	for id, at := range repeatsOf(req.StateOf(identity.Person(f.Person)), f.Declaration) {
+		repeat := *f
+		if repeat.Declaration = id; h.MayTakeBack(req.Context, req.Visit, person, at) == nil {
+			rows = append(rows, h.RowOf(&repeat))
+		}
+	}
+	receipt, err := h.Intake.One(req.Context, req.Options, rows[0].Row)
+	if err == nil && len(rows) > 1 && receipt.Rows[0].Status == machine.Accepted && !receipt.Replayed {
+		_, _, err = h.Intake.Many(context.WithoutCancel(req.Context), web.Options{}, office.IntakeRows(rows[1:]))
+	}
 	if err != nil {
 		return err
 	}
@@ -121,4 +141,16 @@ func newestWithdrawal(req *office.Request, person identity.Person) (f *displaypb
 		}
 	}
 	return cmp.Or(lately, f), at, nil
+}
+
+// repeatsOf are the declarations that one has repeated, as after a second tap, with their times.
+func repeatsOf(s *rules.State, id displaypb.ID) map[displaypb.ID]int64 {
+	repeats, newest := map[displaypb.ID]int64{}, slices.Index(s.Ill, id)
+	for i := range newest {
+		d, of := s.Declarations[i], s.Declarations[newest]
+		if d.Symptoms == of.Symptoms && d.Contact == of.Contact && of.At-d.At < repeatWithin.Milliseconds() {
+			repeats[s.Ill[i]] = d.At
+		}
+	}
+	return repeats
 }

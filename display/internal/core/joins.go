@@ -1,10 +1,13 @@
 package core
 
 import (
+	"cmp"
 	"slices"
 
 	"qianma/cluster/identity"
 	"qianma/display/displaypb"
+	"qianma/display/internal/references"
+	"qianma/display/internal/rowset"
 	"qianma/display/rules"
 )
 
@@ -22,15 +25,7 @@ type documents struct {
 
 // Joined follows the joins of a state that was read on a basis.
 func (c *Core) Joined(p identity.Person, own *rules.State, on Basis) documents {
-	out, seen := documents{Basis: on}, []identity.Person{p}
-	follow := func(s *rules.State) {
-		for _, j := range s.Joins {
-			if other := identity.Person(j.Other); !j.Parted && !slices.Contains(seen, other) {
-				seen = append(seen, other)
-			}
-		}
-	}
-	follow(own)
+	out, seen := documents{Basis: on}, appendJoined([]identity.Person{p}, own)
 	for at := 1; at < len(seen); at++ {
 		if out.Cut = at == MaxDocuments; out.Cut {
 			break
@@ -41,7 +36,63 @@ func (c *Core) Joined(p identity.Person, own *rules.State, on Basis) documents {
 			out.Basis = Basis{}
 		}
 		out.Persons, out.States = append(out.Persons, seen[at]), append(out.States, s)
-		follow(&s)
+		seen = appendJoined(seen, &s)
 	}
 	return out
+}
+
+// ReplaceJoined ends the rows of a state that an edition under a joined document follows.
+func (l *Lists) ReplaceJoined(s *rules.State) { l.ReplaceJoinedBy(s, l.peek) }
+
+// ReplaceJoined is that of Lists.
+func (r *ListReader) ReplaceJoined(s *rules.State) { r.lists.ReplaceJoined(s) }
+
+func (l *Lists) peek(p identity.Person, into *rules.State) {
+	_ = into.Peek(l.config.Proposer, l.config.ShardOf(p), displaypb.Person(p)) // what cannot be read replaces nothing
+}
+
+// oneDocument is lists that look at no joined document.
+type oneDocument struct {
+	rowset.Lists
+	rowset.ByTime
+}
+
+// ReplaceJoinedBy is ReplaceJoined with the other documents as read fills them in. Editions that release 0.2
+// approved replace nothing there: their approvers were told that the old row stays.
+func (l *Lists) ReplaceJoinedBy(s *rules.State, read func(identity.Person, *rules.State)) {
+	exact, _ := s.Lists.(rowset.Lists)
+	other, seen := rules.State{Lists: oneDocument{exact, s.Lists}, Until: s.Until}, []identity.Person{identity.Person(s.Held[0].Fact.Person)}
+	seen = appendJoined(seen, s)
+	for at := 1; at < min(len(seen), MaxDocuments); at++ {
+		read(seen[at], &other)
+		seen = appendJoined(seen, &other)
+		for _, row := range other.Held {
+			for i := range s.Held {
+				if h, from := &s.Held[i], max(row.Fact.From, 1); references.Follows(&row, h) && !l.Find(row.List, false).byTime() {
+					h.ReplacedAt = min(from, cmp.Or(h.ReplacedAt, from))
+				}
+			}
+		}
+	}
+}
+
+// appendJoined adds the documents that a state is joined to.
+func appendJoined(seen []identity.Person, s *rules.State) []identity.Person {
+	for _, j := range s.Joins {
+		if other := identity.Person(j.Other); !j.Parted && !slices.Contains(seen, other) {
+			seen = append(seen, other)
+		}
+	}
+	return seen
+}
+
+// JoinedStates are those of a person's other documents.
+func (c *Core) JoinedStates(p identity.Person, own *rules.State) (all []*rules.State) {
+	if len(own.Joins) == 0 {
+		return nil
+	}
+	for _, s := range c.Joined(p, own, Basis{}).States {
+		all = append(all, &s)
+	}
+	return all
 }

@@ -79,6 +79,9 @@ func (l list) unloaded() displaypb.ID {
 	return displaypb.ID{}
 }
 
+// byTime reports whether the list was approved as release 0.2 does: for all rows up to a time.
+func (l list) byTime() bool { return l.Approved != nil && l.Approved.Signed == displaypb.ID{} }
+
 func (l list) undone() bool {
 	return l.Approved != nil && l.Withdrawn != nil && l.Withdrawn.Approver != ""
 }

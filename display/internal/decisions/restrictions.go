@@ -125,6 +125,17 @@ func contest(f *displaypb.Released) []displaypb.Body {
 	return []displaypb.Body{&displaypb.ReleaseContested{Person: f.Person, Release: ReleaseID(*f)}}
 }
 
+// AcceptanceID names the acceptance of an appeal whoever approves it.
+func AcceptanceID(f displaypb.AppealAnswered) displaypb.ID {
+	f.Approver = ""
+	return displaypb.IDOf(displaypb.Append(nil, &f))
+}
+
+// ContestAcceptance undoes the acceptance of an appeal, as contest does its releases.
+func ContestAcceptance(f *displaypb.AppealAnswered) []displaypb.Body {
+	return []displaypb.Body{&displaypb.ReleaseContested{Person: f.Person, Release: AcceptanceID(*f)}}
+}
+
 // ByRule reports whether a restriction rests on a published rule alone.
 func ByRule(f *displaypb.Restricted) bool { return f.Rule != "" && f.Approver == "" }
 

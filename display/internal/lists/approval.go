@@ -17,6 +17,7 @@ import (
 	"qianma/display/internal/approvals"
 	"qianma/display/internal/core"
 	"qianma/display/internal/office"
+	"qianma/display/internal/references"
 	"qianma/display/internal/rest"
 	"qianma/display/internal/rowset"
 	"qianma/display/rules"
@@ -80,7 +81,7 @@ func (h listApprovals) EachPerson(ctx context.Context, list displaypb.ID, after 
 	snap, seen, goOn := h.Open(ctx), map[displaypb.Person]bool{}, true
 	defer snap.Close()
 	err := h.EachRow(ctx, list, after, func(r rules.Row, shard int) bool {
-		if seen[r.Person] || r.Says && len(rowsOn(snap.StateOf(identity.Person(r.Person)), list)) == 0 { // withdrawn
+		if seen[r.Person] || r.Says && len(references.RowsOn(snap.StateOf(identity.Person(r.Person)), list)) == 0 { // withdrawn
 			return true
 		}
 		seen[r.Person] = true
@@ -94,7 +95,7 @@ func (h listApprovals) EachPerson(ctx context.Context, list displaypb.ID, after 
 	afterRows := strconv.Itoa(h.Proposer.Shards()) + "."
 	from, _ := identity.ParsePerson(strings.TrimPrefix(after, afterRows)) // a place among the rows is no person
 	for _, p := range h.roster.SortedAfter(matched, from) {
-		if len(rowsOn(snap.StateOf(p), list)) == 0 && !fn(displaypb.Person(p), afterRows+p.String()) {
+		if len(references.RowsOn(snap.StateOf(p), list)) == 0 && !fn(displaypb.Person(p), afterRows+p.String()) {
 			break
 		}
 	}
@@ -132,7 +133,14 @@ func (h listApprovals) Approval(ctx context.Context, id displaypb.ID, seen appro
 	if !waits(&list) || !rules.TwoPeople(list.Opened.Operator, approver) { // the judge says so
 		return f, nil
 	}
-	return f, h.sign(ctx, f, c)
+	editions, err := h.editions(ctx, list.Opened.Source, list.Opened.Reference)
+	if err == nil {
+		err = h.sign(ctx, f, c)
+	}
+	if f.Signed != (displaypb.ID{}) {
+		f.Edition = editionOf(&list, editions)
+	}
+	return f, err
 }
 
 // checkSeen refuses an approval of other rows than the list has now. A number alone stands for the

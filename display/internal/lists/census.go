@@ -13,6 +13,7 @@ import (
 	"qianma/display/internal/approvals"
 	"qianma/display/internal/core"
 	"qianma/display/internal/decisions"
+	"qianma/display/internal/references"
 	"qianma/display/internal/roster"
 	"qianma/display/internal/rowset"
 	"qianma/display/rules"
@@ -80,7 +81,7 @@ func hasRows(ctx context.Context, c *core.Core, list displaypb.ID, rows rowset.S
 
 // ownRows are a person's rows of a list, without those that missed its approval.
 func ownRows(c *core.Core, s *rules.State, l *rules.List) (rows []*rules.Held, late bool) {
-	all := rowsOn(s, l.ID)
+	all := references.RowsOn(s, l.ID)
 	rows = slices.DeleteFunc(all, func(row *rules.Held) bool {
 		return l.Approved != nil && row.Fact.Approver == "" && c.Lists.Find(l.ID, true).Omits(rowset.Row{ID: row.Row, At: row.Fact.At})
 	})
@@ -121,6 +122,8 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 			}
 		}
 		e, kept := effectOf(rec, l, rows, unstated[rec.Person], at)
+		others := h.JoinedStates(rec.Person, &rec.State)
+		e = max(e, effectOnJoined(rec, others, l, rows, at))
 		c.effects[rec.Person], c.kept = e, append(c.kept, kept...)
 		if waits(l) && unstated[rec.Person] && orphaned(h.Core, rec, l, at) {
 			c.orphaned++
@@ -136,7 +139,9 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 			if slices.ContainsFunc(rows, func(h *rules.Held) bool { return mayBeFreed(rec, h, at) }) {
 				c.testsUnknown++
 			}
-			if waits(l) && slices.ContainsFunc(rows, func(row *rules.Held) bool { return reddens(h.Core, rec, row, at) || releasedJoined(h.Core, rec, row) }) {
+			if waits(l) && slices.ContainsFunc(rows, func(row *rules.Held) bool {
+				return reddens(h.Core, rec, row, at) || reddensJoined(h.Core, rec, others, row, at)
+			}) {
 				c.reddened++
 			}
 		}
@@ -150,20 +155,20 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 
 // mayBeFreed reports whether tests that are not known could have ended a restriction.
 func mayBeFreed(rec *roster.Record, h *rules.Held, at int64) bool {
-	return rec.TestsUnknown && h.Fact.Negatives > 0 && ownEnd(h) > at
+	return rec.TestsUnknown && h.Fact.Negatives > 0 && references.OwnEnd(h) > at
 }
 
 // reddens reports whether a row that waits would restrict somebody again whom tests have freed from the
 // edition before it. They came after the row was sent, or that edition still waited and gave it no beginning.
 func reddens(c *core.Core, rec *roster.Record, row *rules.Held, at int64) bool {
-	edition, overtaken := previous(&rec.State, row)
+	edition, overtaken := references.Previous(&rec.State, row)
 	f := &row.Fact
-	if overtaken || rec.Ends(row) || ownEnd(row) <= at || roster.Freed(f, rec.Tests, at) {
+	if overtaken || rec.Ends(row) || references.OwnEnd(row) <= at || roster.Freed(f, rec.Tests, at) {
 		return false
 	}
 	var freed bool
 	for _, was := range edition {
-		if restates(f, was) {
+		if references.Restates(f, was) {
 			return false
 		}
 		if was.ReleasedAt != 0 || !roster.Freed(&was.Fact, rec.Tests, at) || f.Cause != was.Fact.Cause && !decisions.MilderExposure(f.Cause, was.Fact.Cause) {
@@ -181,21 +186,50 @@ func reddens(c *core.Core, rec *roster.Record, row *rules.Held, at int64) bool {
 // withdrawn with its own list, and no other says the same or has followed it.
 func orphaned(c *core.Core, rec *roster.Record, l *rules.List, at int64) bool {
 	return slices.ContainsFunc(rec.Waiting, func(was rules.Held) bool {
-		if !decisions.Under(&was.Fact, l.Opened.Source, l.Opened.Reference) || ownEnd(&was) <= at || rec.Ends(&was) || roster.Freed(&was.Fact, rec.Tests, at) {
+		if !decisions.Under(&was.Fact, l.Opened.Source, l.Opened.Reference) || references.OwnEnd(&was) <= at || rec.Ends(&was) || roster.Freed(&was.Fact, rec.Tests, at) {
 			return false
 		}
 		before := c.Lists.Find(was.List, true)
 		return before.Approved != nil && before.Withdrawn != nil && !slices.ContainsFunc(rec.Held, func(h rules.Held) bool {
-			return decisions.SameReference(&h.Fact, &was.Fact) && (h.Fact.At > was.Fact.At || restates(&was.Fact, &h))
+			return decisions.SameReference(&h.Fact, &was.Fact) && (h.Fact.At > was.Fact.At || references.Restates(&was.Fact, &h))
 		})
 	})
 }
 
-// releasedJoined reports whether a row that waits follows an edition under another document of its person,
-// and a release has ended its event there since the row was sent.
-func releasedJoined(c *core.Core, rec *roster.Record, row *rules.Held) bool {
-	return len(rec.Joins) > 0 && rec.Speaks(row.Fact.Source, row.Fact.Reference) == nil &&
-		slices.ContainsFunc(c.Joined(rec.Person, &rec.State, core.Basis{}).States, func(s rules.State) bool { return s.Ends(row) })
+// reddensJoined reports whether a row that waits follows an edition under another document of its person,
+// and tests or a release have ended its event there since the row was sent.
+func reddensJoined(c *core.Core, rec *roster.Record, others []*rules.State, row *rules.Held, at int64) bool {
+	return slices.ContainsFunc(others, func(s *rules.State) bool {
+		there := s.Speaks(row.Fact.Source, row.Fact.Reference)
+		if there == nil || rec.Ends(row) {
+			return false
+		}
+		if own := rec.Speaks(row.Fact.Source, row.Fact.Reference); own != nil && own.Fact.At >= there.Fact.At {
+			return false
+		}
+		return s.Ends(row) || reddens(c, &roster.Record{State: *s, Tested: rec.Tested}, references.As(row, there.Fact.Person), at)
+	})
+}
+
+// effectOnJoined holds a person's rows of a list that waits against those that they would replace under joined documents.
+func effectOnJoined(rec *roster.Record, others []*rules.State, l *rules.List, rows []*rules.Held, at int64) (e effect) {
+	for _, s := range others {
+		for i := range s.Held {
+			h := references.As(&s.Held[i], displaypb.Person(rec.Person))
+			some := func(fits func(*displaypb.Restricted, *rules.Held) bool) bool {
+				return slices.ContainsFunc(rows, func(row *rules.Held) bool { return fits(&row.Fact, h) })
+			}
+			switch {
+			case !waits(l) || !rec.Restricts(h, at) || some(references.Restates):
+			case !slices.ContainsFunc(rows, func(row *rules.Held) bool { return references.Follows(row, h) }):
+			case some(references.Covers):
+				e = max(e, changed)
+			default:
+				e = milder
+			}
+		}
+	}
+	return e
 }
 
 // decidedAt is the moment for which the effect of a list is told: that of its approval, or now.
@@ -213,23 +247,23 @@ func effectOf(rec *roster.Record, l *rules.List, rows []*rules.Held, unstated bo
 	}
 	holds := func(h *rules.Held) bool {
 		released := h.ReleasedAt != 0 && h.ReleasedAt <= at || l.Approved == nil && rec.Ends(h)
-		return !released && ownEnd(h) > at && !roster.Freed(&h.Fact, rec.Tests, at)
+		return !released && references.OwnEnd(h) > at && !roster.Freed(&h.Fact, rec.Tests, at)
 	}
 	for i, row := range rows {
-		edition, overtaken := previous(&rec.State, row)
+		edition, overtaken := references.Previous(&rec.State, row)
 		if overtaken && l.Approved == nil {
 			continue
 		}
-		if holds(row) && !slices.ContainsFunc(edition, func(h *rules.Held) bool { return restates(&row.Fact, h) }) {
+		if holds(row) && !slices.ContainsFunc(edition, func(h *rules.Held) bool { return references.Restates(&row.Fact, h) }) {
 			e = max(e, changed)
 		}
 		for _, h := range edition {
 			switch {
-			case !holds(h) || slices.ContainsFunc(rows, func(r *rules.Held) bool { return restates(&r.Fact, h) }):
+			case !holds(h) || slices.ContainsFunc(rows, func(r *rules.Held) bool { return references.Restates(&r.Fact, h) }):
 			case unstated && i == 0:
-				kept = append(kept, proposedRow(restated(h, &row.Fact), l.ID, ""))
+				kept = append(kept, proposedRow(references.Restated(h, &row.Fact), l.ID, ""))
 			case unstated:
-			case slices.ContainsFunc(rows, func(r *rules.Held) bool { return covers(&r.Fact, h) }):
+			case slices.ContainsFunc(rows, func(r *rules.Held) bool { return references.Covers(&r.Fact, h) }):
 				e = max(e, changed)
 			default:
 				e = milder

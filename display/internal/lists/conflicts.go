@@ -25,6 +25,7 @@ const (
 	whySenderWithdrew = "sender_withdrew" // it is in force, and the list that handed it over is withdrawn
 	whyLeadsKept      = "leads_kept"      // it is withdrawn, and people who were found by its leads are restricted
 	whyTwinWithdrawn  = "twin_withdrawn"  // it is in force, and the list that the other carrier opened for its upload is withdrawn
+	whyMilderUnseen   = "milder_unseen"   // it makes people milder, and follows an edition that was not in force for its approver
 )
 
 // conflicts are those that were last found, by their lists.
@@ -105,6 +106,15 @@ func (h conflictFinder) conflictsOf(ctx context.Context, l *rules.List, parent *
 				note(whyTwinWithdrawn, twin.ID, max(twin.Withdrawn.At, l.Approved.At))
 			}
 		}
+		if counted := l.Approved.Edition; counted != 0 && editionOf(l, editions) > counted {
+			c, err := h.recentCensus(ctx, l)
+			if err != nil {
+				return nil, err
+			}
+			if c.milder > 0 {
+				note(whyMilderUnseen, l.ID, l.Approved.At)
+			}
+		}
 		approved := h.Lists.Find(l.ID, true)
 		err = eachSent(h.Core, l.ID, h.ReadLocal, func(r rules.Row, row rowset.Row) {
 			switch {
@@ -125,6 +135,17 @@ func (h conflictFinder) conflictsOf(ctx context.Context, l *rules.List, parent *
 		out = append(out, approvals.Conflict{Proposal: id, List: l.ID.String(), Why: why, Office: l.Opened.Source, At: f.at})
 	}
 	return out, err
+}
+
+// editionOf is the number of a list among the approved ones of its reference, from 1. Its twins have the same.
+func editionOf(l *rules.List, lists []rules.List) uint32 {
+	n := uint32(1)
+	for _, e := range lists {
+		if e.Approved != nil && e.Opened.At <= l.Opened.At && e.ID != l.ID && isEdition(e.Opened, l.Opened.Source, l.Opened.Reference) && !rowset.SameUpload(e.Opened, l.Opened) {
+			n++
+		}
+	}
+	return n
 }
 
 // eachKeptLead calls fn with what restricts, under its reference, those whom the leads of a withdrawn

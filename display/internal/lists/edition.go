@@ -1,82 +1,16 @@
 package lists
 
 import (
-	"math"
 	"slices"
 	"time"
 
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
 	"qianma/display/internal/decisions"
+	"qianma/display/internal/references"
 	"qianma/display/internal/restrictions"
 	"qianma/display/rules"
 )
-
-// previous are the restrictions that a row replaces: those of the newest edition of its reference
-// that people have put in force no later than the row, and what a rule service or a lead has added since.
-// They may have ended. overtaken: people have put a later one in force too.
-func previous(s *rules.State, row *rules.Held) (edition []*rules.Held, overtaken bool) {
-	var newest, byRule *rules.Held
-	other := func(h *rules.Held) bool {
-		return decisions.Under(&h.Fact, row.Fact.Source, row.Fact.Reference) && (h.List != row.List || h.List == displaypb.ID{})
-	}
-	for i := range s.Held {
-		h, last := &s.Held[i], &newest
-		if decisions.ByRule(&h.Fact) {
-			last = &byRule
-		}
-		switch {
-		case !other(h) || h.Matched != displaypb.ID{}:
-		case h.Fact.At > row.Fact.At:
-			overtaken = overtaken || last == &newest
-		case *last == nil || h.Fact.At > (*last).Fact.At:
-			*last = h
-		}
-	}
-	for i := range s.Held {
-		h := &s.Held[i]
-		if other(h) && h.Matched != (displaypb.ID{}) && h.Fact.At <= row.Fact.At && (newest == nil || h.Fact.At > newest.Fact.At) {
-			edition = append(edition, h)
-		} else if newest != nil && other(h) && h.List == newest.List && (h.List != displaypb.ID{} || h.Fact.At == newest.Fact.At) {
-			edition = append(edition, h)
-		}
-	}
-	if byRule != nil && (newest == nil || byRule.Fact.At > newest.Fact.At) {
-		edition = append(edition, byRule)
-	}
-	return edition, overtaken
-}
-
-// lastEdition is the one that a row would replace if it were approved now.
-func lastEdition(s *rules.State, f *displaypb.Restricted) []*rules.Held {
-	edition, _ := previous(s, &rules.Held{Fact: displaypb.Restricted{Source: f.Source, Reference: f.Reference, At: math.MaxInt64}})
-	return edition
-}
-
-// ownEnd is when a restriction ends if no edition replaces it.
-func ownEnd(h *rules.Held) int64 {
-	if h.ShortenedTo != 0 {
-		return max(min(h.Fact.Until, h.ShortenedTo), h.Fact.From+1)
-	}
-	return h.Fact.Until
-}
-
-// restated is a restriction that is held, as the sender of a row says it again.
-func restated(h *rules.Held, row *displaypb.Restricted) *displaypb.Restricted {
-	f := h.Fact
-	f.Until, f.At, f.Operator, f.Approver, f.Rule, f.RuleVersion = ownEnd(h), row.At, row.Operator, "", "", 0
-	f.Source = row.Source // a township has two spellings
-	return &f
-}
-
-// restates reports whether a row says what a restriction says.
-func restates(row *displaypb.Restricted, h *rules.Held) bool {
-	same := restated(h, row)
-	if row.Until == h.Fact.Until { // later rules shorten both
-		same.Until = row.Until
-	}
-	return *same == *row
-}
 
 // contactDay is how far a last contact may lie after the moment of it: a day counts with all of its hours.
 const contactDay = int64(24 * time.Hour / time.Millisecond)
@@ -113,9 +47,9 @@ func inherit(in *restrictions.Input, f displaypb.Restricted, h *rules.Held) *dis
 	was := &h.Fact
 	switch {
 	case f.Until == was.Until, in.Until.IsZero() && f.Cause == was.Cause:
-		f.Until = ownEnd(h)
+		f.Until = references.OwnEnd(h)
 	case in.Until.IsZero():
-		f.Until = min(f.Until-f.From+was.From, ownEnd(h))
+		f.Until = min(f.Until-f.From+was.From, references.OwnEnd(h))
 	}
 	f.From = was.From
 	if in.EndsWith == nil {
@@ -135,10 +69,10 @@ func succeed(in *RowInput, f *displaypb.Restricted, s *rules.State, edition []*r
 			continue
 		}
 		one := inherit(&in.Input, *f, h)
-		if restates(one, h) {
+		if references.Restates(one, h) {
 			return one, h
 		}
-		if continued == nil || h.Fact.Cause == f.Cause && (continued.Fact.Cause != f.Cause || ownEnd(h) > ownEnd(continued)) {
+		if continued == nil || h.Fact.Cause == f.Cause && (continued.Fact.Cause != f.Cause || references.OwnEnd(h) > references.OwnEnd(continued)) {
 			next, continued = one, h
 		}
 	}
@@ -152,33 +86,6 @@ func repeatsReleased(in *RowInput, f *displaypb.Restricted, s *rules.State, edit
 			return decisions.Under(&h.Fact, f.Source, f.Reference) && h.Fact.Level >= f.Level && decisions.SameEvent(&last.Fact, true, &h.Fact) && continues(in, f, s, &h)
 		})
 	})
-}
-
-// leaveToRules gives a row the whole term of the restriction that it continues, if the rules that
-// shorten that one shorten the row as well. They have not begun then, and may still be called off.
-func leaveToRules(editions rules.Editions, f *displaypb.Restricted, h *rules.Held) {
-	whole := *f
-	whole.Until = h.Fact.Until
-	if h.ShortenedTo != 0 && f.Until == ownEnd(h) && editions.ShortenedTo(&whole) == h.ShortenedTo {
-		*f = whole
-	}
-}
-
-// covers reports whether a restriction is as grave as another, and ends no sooner.
-func covers(f *displaypb.Restricted, h *rules.Held) bool {
-	return f.Level >= h.Fact.Level && f.Until >= ownEnd(h) && (f.Negatives == 0 || h.Fact.Negatives > 0 && f.Negatives >= h.Fact.Negatives)
-}
-
-// rowsOn picks a person's rows of a list, whether it is in force or not.
-func rowsOn(s *rules.State, list displaypb.ID) (out []*rules.Held) {
-	for _, all := range [][]rules.Held{s.Held, s.Waiting} {
-		for i := range all {
-			if all[i].List == list {
-				out = append(out, &all[i])
-			}
-		}
-	}
-	return out
 }
 
 // proposedRow is the row of a list that holds a restriction.

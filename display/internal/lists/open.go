@@ -30,6 +30,8 @@ type openListInput struct {
 	At        web.Time `json:"at"`
 	// Upload names what is sent, such as the digest of a file.
 	Upload string `json:"upload"`
+	// Adds has a named upload go on with the list that waits, as one without a name does.
+	Adds bool `json:"adds"`
 }
 
 // uploadKind keeps the hashes of uploads apart from those of documents. The digest of a short
@@ -54,7 +56,7 @@ func (h *Handler) openList(req *office.Request, in *openListInput) error {
 	if in.Upload != "" {
 		f.Upload = displaypb.ID(h.Hasher.Person(identity.Document{Kind: uploadKind, Number: in.Upload}))
 	}
-	f, err := h.resume(req, f, !in.At.IsZero())
+	f, err := h.resume(req, f, !in.At.IsZero(), in.Adds)
 	if err != nil {
 		return err
 	}
@@ -66,15 +68,14 @@ func (h *Handler) openList(req *office.Request, in *openListInput) error {
 
 // resume is the list that an opening goes on with, or else the opening itself. A named upload
 // goes on with its own list, unless that is withdrawn or has lapsed, or a later edition is in force.
-// One without a name goes on with its sender's newest list, while that waits and is no mere repeat.
-func (h *Handler) resume(req *office.Request, f *displaypb.ListOpened, dated bool) (*displaypb.ListOpened, error) {
+// One that adds or has no name goes on with its sender's newest list, while that waits and is no mere repeat.
+func (h *Handler) resume(req *office.Request, f *displaypb.ListOpened, dated, adds bool) (*displaypb.ListOpened, error) {
 	editions, err := h.editions(req.Context, f.Source, f.Reference)
 	if err != nil {
 		return nil, err
 	}
-	named := f.Upload != displaypb.ID{}
 	for _, l := range editions {
-		same := *f
+		same, named := *f, f.Upload != displaypb.ID{} && (!adds || f.Upload == l.Opened.Upload)
 		if same.At = l.Opened.At; named {
 			same.Operator = l.Opened.Operator
 		} else {

@@ -11,6 +11,7 @@ import (
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
+	"qianma/display/internal/references"
 	"qianma/display/internal/rest"
 	"qianma/display/internal/restrictions"
 	"qianma/display/internal/roster"
@@ -131,7 +132,7 @@ func (h *Handler) missingPage(ctx context.Context, l *rules.List, after string, 
 // rowAnswerOf says where a row stands. ok: it was not withdrawn.
 func (h *Handler) rowAnswerOf(rec *roster.Record, l *rules.List, r *rules.Row, now int64) (out RowAnswer, ok bool) {
 	out = RowAnswer{Person: rec.Person.String(), Division: r.Division, State: "known"}
-	all := rowsOn(&rec.State, l.ID)
+	all := references.RowsOn(&rec.State, l.ID)
 	is := func(row *rules.Held) bool { return row.Row == r.ID }
 	i := slices.IndexFunc(all, is)
 	if i < 0 {

@@ -19,6 +19,7 @@ import (
 	"qianma/display/internal/core"
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/office"
+	"qianma/display/internal/references"
 	"qianma/display/internal/rest"
 	"qianma/display/internal/restrictions"
 	"qianma/display/internal/roster"
@@ -277,12 +278,9 @@ func (b *batch) parse(d *draft) *problem.Problem {
 // place is the row of a draft, and how it stands to what is held about its person.
 func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known standing) {
 	in, f, now := d.in, d.fact, b.snap.At
-	edition := lastEdition(&rec.State, f)
-	earlier, closed := edition, rec.Closed(f.Source, f.Reference, f.Level)
-	if len(edition) == 0 && len(rec.Joins) > 0 && !closed {
-		earlier, closed = b.underJoined(rec, f)
-	}
-	if f.Until > now && keepsBeginning(in, f, &rec.State) {
+	own := references.LastEdition(&rec.State, f)
+	edition, last, closed := b.lastEdition(rec, f, own)
+	if f.Until > now && keepsBeginning(in, f, last) {
 		in.From, f.From = web.Time{}, now
 	}
 	var pending []*rules.Held
@@ -295,42 +293,43 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	for _, h := range slices.Concat(edition, pending) {
 		f.At = max(f.At, h.Fact.At+1)
 	}
-	f, continued := succeed(in, f, &rec.State, earlier)
+	f, continued := succeed(in, f, last, edition)
 	if continued != nil { // which a release has spared, if there was one
 		closed = closed && rec.Ends(&rules.Held{Fact: *f, List: d.list.ID})
 	} else {
-		closed = closed || repeatsReleased(in, f, &rec.State, edition)
+		closed = closed || repeatsReleased(in, f, last, edition)
 	}
 	if closed {
 		return office.Refused(rest.Explain(rest.CodeReferenceClosed)), saysNew
 	}
 	if continued != nil && roster.Freed(&continued.Fact, rec.Tests, now) {
-		f = restated(continued, f)
+		f = references.Restated(continued, f)
 	} else if continued != nil && mayBeFreed(rec, continued, now) && core.RestrictionOf(f).Ends != core.RestrictionOf(&continued.Fact).Ends {
 		return office.Refused(office.ErrTestsUnknown), saysNew // other terms could restrict somebody who is free
 	}
 	if continued != nil && in.Until.IsZero() {
-		leaveToRules(rec.Editions, f, continued)
+		references.LeaveToRules(rec.Editions, f, continued)
 	}
-	if len(edition) > 0 && in.Division == "" {
-		in.Division = rules.RowDivision(rec.Reader, edition[0])
+	if len(own) > 0 && in.Division == "" {
+		in.Division = rules.RowDivision(rec.Reader, own[0])
 	}
 	onList, _ := ownRows(b.h.Core, &rec.State, &d.list)
 	twice := b.seen[listedPerson{d.list.ID, f.Person}] || len(onList) > 0
 	b.seen[listedPerson{d.list.ID, f.Person}] = true
 	ended := func(h *rules.Held) bool {
-		return h.ReleasedAt != 0 || ownEnd(h) <= now || roster.Freed(&h.Fact, rec.Tests, now)
+		return h.ReleasedAt != 0 || references.OwnEnd(h) <= now || roster.Freed(&h.Fact, rec.Tests, now)
 	}
-	live := slices.DeleteFunc(edition, ended)
+	live := slices.DeleteFunc(slices.Clone(edition), ended)
 	if in.Adds {
-		twice = b.keep(d, slices.Concat(live, slices.DeleteFunc(pending, ended)), onList) || twice
+		unreplaced := slices.DeleteFunc(own, func(h *rules.Held) bool { return last == &rec.State || h.ReplacedAt != 0 || ended(h) })
+		twice = b.keep(d, slices.Concat(live, unreplaced, slices.DeleteFunc(pending, ended)), onList) || twice
 	}
 	over := f.Until <= now || roster.Freed(f, rec.Tests, now)
 	if i := slices.IndexFunc(onList, func(h *rules.Held) bool { return restrictions.Repeats(&in.Input, f, &h.Fact) }); i >= 0 {
 		sent := onList[i].Fact
 		sent.Approver = ""
 		f, known = &sent, isOnList
-	} else if len(edition) > 0 && continued != nil && !over && restates(f, continued) {
+	} else if last == &rec.State && continued != nil && !over && references.Restates(f, continued) {
 		known = isHeld
 	}
 	out = b.h.RowOf(proposedRow(f, d.list.ID, in.Division))
@@ -360,25 +359,30 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	return out, known
 }
 
-// underJoined is the last edition of a row's reference under the person's other documents, as if
-// it were under the row's, and whether a release has closed it there. It adds the tests to the record.
-func (b *batch) underJoined(rec *roster.Record, f *displaypb.Restricted) (edition []*rules.Held, closed bool) {
-	if f.Reference == "" {
-		return nil, false
+// lastEdition is the newest edition of a row's reference under any of the person's documents, as if it
+// were under the row's, the state that holds it, and whether a release has closed the reference under any.
+// own is the edition of the row's document.
+func (b *batch) lastEdition(rec *roster.Record, f *displaypb.Restricted, own []*rules.Held) (edition []*rules.Held, last *rules.State, closed bool) {
+	edition, last, closed = own, &rec.State, rec.Closed(f.Source, f.Reference, f.Level)
+	if len(rec.Joins) == 0 || f.Reference == "" {
+		return edition, last, closed
 	}
-	for _, document := range b.snap.Documents(rec.Person)[1:] {
-		s := b.snap.StateOf(document)
+	newest := func(rows []*rules.Held) (at int64) {
+		for _, h := range rows {
+			at = max(at, h.Fact.At)
+		}
+		return at
+	}
+	for _, s := range b.snap.StatesOf(rec.Person)[1:] {
 		closed = closed || s.Closed(f.Source, f.Reference, f.Level)
-		for _, h := range lastEdition(s, f) {
-			own := *h
-			own.Fact.Person = f.Person
-			edition = append(edition, &own)
+		if rows := references.LastEdition(s, f); newest(rows) > newest(edition) && (len(own) == 0 || own[0].List != rows[0].List || own[0].List == displaypb.ID{}) {
+			edition, last = nil, s
+			for _, h := range rows {
+				edition = append(edition, references.As(h, f.Person))
+			}
 		}
 	}
-	if slices.ContainsFunc(edition, func(h *rules.Held) bool { return h.Fact.Negatives > 0 }) {
-		rec.Tested = b.h.roster.Tests(b.snap.Context, []identity.Person{rec.Person})[0]
-	}
-	return edition, closed
+	return edition, last, closed
 }
 
 // pending are a person's rows of the newest other edition that waits, if that would follow the one in force.
@@ -401,7 +405,7 @@ func (b *batch) pending(d *draft, rec *roster.Record, inForce []*rules.Held) ([]
 	if newest == nil {
 		return nil, nil
 	}
-	return slices.DeleteFunc(rowsOn(&rec.State, newest.List), func(h *rules.Held) bool {
+	return slices.DeleteFunc(references.RowsOn(&rec.State, newest.List), func(h *rules.Held) bool {
 		return !decisions.Under(&h.Fact, d.fact.Source, d.fact.Reference)
 	}), nil
 }
@@ -410,9 +414,9 @@ func (b *batch) pending(d *draft, rec *roster.Record, inForce []*rules.Held) ([]
 // anything does.
 func (b *batch) keep(d *draft, live, onList []*rules.Held) bool {
 	for _, h := range live {
-		if !slices.ContainsFunc(onList, func(row *rules.Held) bool { return restates(&row.Fact, h) }) {
-			again := &rules.Held{Fact: *restated(h, d.fact)}
-			leaveToRules(b.h.RuleSets, &again.Fact, h)
+		if !slices.ContainsFunc(onList, func(row *rules.Held) bool { return references.Restates(&row.Fact, h) }) {
+			again := &rules.Held{Fact: *references.Restated(h, d.fact)}
+			references.LeaveToRules(b.h.RuleSets, &again.Fact, h)
 			b.first, onList = append(b.first, b.h.RowOf(proposedRow(&again.Fact, d.list.ID, d.in.Division))), append(slices.Clip(onList), again)
 		}
 	}

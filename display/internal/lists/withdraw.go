@@ -13,6 +13,7 @@ import (
 	"qianma/display/internal/approvals"
 	"qianma/display/internal/core"
 	"qianma/display/internal/office"
+	"qianma/display/internal/references"
 	"qianma/display/internal/rest"
 	"qianma/display/internal/rowset"
 	"qianma/display/rules"
@@ -143,7 +144,7 @@ func (h *Handler) checkLaterEditions(snap *office.Snapshot, l *rules.List) error
 		}
 		rests := false
 		err := h.EachRow(snap.Context, later.ID, "", func(r rules.Row, _ int) bool {
-			rests = !r.Says && slices.ContainsFunc(rowsOn(snap.StateOf(identity.Person(r.Person)), l.ID), func(h *rules.Held) bool { return core.InForce(h, snap.At) })
+			rests = !r.Says && slices.ContainsFunc(references.RowsOn(snap.StateOf(identity.Person(r.Person)), l.ID), func(h *rules.Held) bool { return core.InForce(h, snap.At) })
 			return !rests
 		})
 		if err != nil {
@@ -159,6 +160,13 @@ func (h *Handler) checkLaterEditions(snap *office.Snapshot, l *rules.List) error
 var errRowStays = problem.New(rest.CodeListClosed, "the list does not wait any more, so no row can be withdrawn", "where it is in force, release the person with POST /v1/releases")
 
 var errTwinInForce = problem.New(rest.CodeListClosed, "the same file went to the other carrier too, and is in force with this person; nothing was done", "release the person with POST /v1/releases")
+
+// listedAs is the first of a person's states that has a row on one of some lists, or else their first.
+func listedAs(states []*rules.State, lists []rules.List) *rules.State {
+	return states[max(0, slices.IndexFunc(states, func(s *rules.State) bool {
+		return slices.ContainsFunc(lists, func(l rules.List) bool { return len(references.RowsOn(s, l.ID)) > 0 })
+	}))]
+}
 
 type withdrawRowsInput struct {
 	rest.Who
@@ -196,8 +204,9 @@ func (h *Handler) withdrawRows(req *office.Request, in *withdrawRowsInput) error
 	}
 	var rows []office.Row
 	withdrawn := map[displaypb.ID][]rowset.Row{}
+	listed := listedAs(req.StatesOf(person), all)
 	for _, one := range all {
-		for _, row := range rowsOn(req.StateOf(person), one.ID) {
+		for _, row := range references.RowsOn(listed, one.ID) {
 			sent := rowset.Row{ID: row.Row, At: row.Fact.At, WithdrawnAt: req.At}
 			switch {
 			case one.Approved != nil && h.Lists.Find(one.ID, true).Includes(sent):

@@ -50,6 +50,18 @@ func (s *Snapshot) StateOf(p identity.Person) *rules.State {
 	return &s.State
 }
 
+// StatesOf are what is held under each of a person's documents, the named one first. They stay valid.
+func (s *Snapshot) StatesOf(p identity.Person) (all []*rules.State) {
+	for _, document := range s.Documents(p) {
+		one := s.Office.NewState()
+		if v, err := s.ViewOf(document); err == nil {
+			one.Read(v, displaypb.Person(document))
+		}
+		all = append(all, &one)
+	}
+	return all
+}
+
 // ViewOf is a reader of the shard that a person belongs to.
 func (s *Snapshot) ViewOf(p identity.Person) (machine.View, error) {
 	shard := s.Office.ShardOf(p)

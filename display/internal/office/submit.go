@@ -48,6 +48,18 @@ func (req *Request) SubmitOne(one Row) error {
 // Submit answers a batch. Rows that cannot become commands are told so in
 // their place; the others are committed, those of one shard together, or proposed.
 func (req *Request) Submit(rows []Row) error {
+	p, receipts, err := req.SendAll(rows)
+	switch {
+	case err != nil:
+		return err
+	case p.ID != "":
+		return req.Office.Approvals.Answer(req.Writer, req.HTTP, req.Options, p)
+	}
+	return web.WriteRows(req.Writer, receipts, p.Outcomes, req.Office.Explain)
+}
+
+// SendAll is Send with the rows' More. A row has the outcome of one of those that is not taken.
+func (req *Request) SendAll(rows []Row) (approvals.Proposed, []machine.Receipt, error) {
 	n := len(rows)
 	var places []int // of the rows that those from n on came with
 	for i := range n {
@@ -57,17 +69,15 @@ func (req *Request) Submit(rows []Row) error {
 	}
 	p, receipts, err := req.Send(rows)
 	if err != nil {
-		return err
+		return p, nil, err
 	}
 	for i, out := range p.Outcomes[n:] {
 		if out.Status != machine.Accepted && out.Status != machine.Duplicate {
 			p.Outcomes[places[i]] = out
 		}
 	}
-	if p.Outcomes = p.Outcomes[:n]; p.ID != "" {
-		return req.Office.Approvals.Answer(req.Writer, req.HTTP, req.Options, p)
-	}
-	return web.WriteRows(req.Writer, receipts, p.Outcomes, req.Office.Explain)
+	p.Outcomes = p.Outcomes[:n]
+	return p, receipts, nil
 }
 
 // Send is Submit without the answer. The proposal has no id where no row waits.

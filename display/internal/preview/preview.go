@@ -16,6 +16,7 @@ import (
 	"qianma/display/internal/core"
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/kinds"
+	"qianma/display/internal/references"
 	"qianma/display/internal/rowset"
 	"qianma/display/rules"
 )
@@ -202,6 +203,13 @@ func (s *scenario) Opening(list displaypb.ID) *displaypb.ListOpened {
 	return s.Codes.Lists.Opening(list)
 }
 
+// ReplaceJoined is that of core.Lists, after the approval.
+func (s *scenario) ReplaceJoined(state *rules.State) {
+	s.Codes.Lists.ReplaceJoinedBy(state, func(p identity.Person, into *rules.State) {
+		into.Read(s.shardOf(displaypb.Person(p)), displaypb.Person(p))
+	})
+}
+
 func (s *scenario) reread(p identity.Person, into *rules.State) {
 	lists := into.Lists
 	into.Lists = s
@@ -234,9 +242,18 @@ func (s *scenario) replaced(f *displaypb.Restricted, waits bool) []kinds.Summary
 		return nil
 	}
 	now := s.Codes.Now()
-	return s.lifted(f.Person, func(h *rules.Held) bool {
+	softened := func(h *rules.Held) bool {
 		return decisions.Under(&h.Fact, f.Source, f.Reference) && core.InForce(h, now) && decisions.Milder(f, &h.Fact)
-	})
+	}
+	lifts := s.lifted(f.Person, softened)
+	if s.approved == (displaypb.ID{}) {
+		return lifts
+	}
+	row := &rules.Held{Fact: *f, List: s.approved}
+	for _, other := range s.Codes.Joined(identity.Person(f.Person), s.held.State(f.Person), core.Basis{}).Persons {
+		lifts = append(lifts, s.lifted(displaypb.Person(other), func(h *rules.Held) bool { return softened(h) && references.Follows(row, h) })...)
+	}
+	return lifts
 }
 
 // complete adds names and, to rows that wait, colours.

@@ -3,6 +3,7 @@ package restrictions
 import (
 	"net/http"
 	"net/url"
+	"slices"
 
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
@@ -60,8 +61,9 @@ func (m *match) check() error {
 
 // fits reports whether a restriction of one person is in force and has the list, source and
 // reference of the match.
-func (m *match) fits(s *rules.State, h *rules.Held, now int64) bool {
-	return core.InForce(h, now) && (m.List == "" || roster.StandsOn(s, h, m.filter.List)) &&
+func (m *match) fits(documents []*rules.State, h *rules.Held, now int64) bool {
+	standsOn := func(s *rules.State) bool { return roster.StandsOn(s, h, m.filter.List) }
+	return core.InForce(h, now) && (m.List == "" || slices.ContainsFunc(documents, standsOn)) &&
 		(m.Source == "" || decisions.Office(h.Fact.Source) == decisions.Office(m.Source)) && (m.Reference == "" || h.Fact.Reference == m.Reference)
 }
 

@@ -15,6 +15,7 @@ import (
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/office"
+	"qianma/display/internal/references"
 	"qianma/display/internal/rest"
 	"qianma/display/internal/roster"
 	"qianma/display/rules"
@@ -29,13 +30,51 @@ type Release struct {
 	Source   string `json:"source"`
 }
 
-// ReleaseRow is the row that lifts restrictions of one person, for good under their
-// references. It leaves the spared ones, which are about later events.
-func ReleaseRow(snap *office.Snapshot, in *Release, p identity.Person, named []displaypb.ID, spared ...displaypb.ID) office.Row {
-	return releaseOf(snap, &displaypb.Released{
-		Person: displaypb.Person(p), Reason: in.Reason, Evidence: in.Evidence, Operator: in.Operator, Approver: in.Approver, Source: in.Source, At: snap.At,
-		Restrictions: slices.Clone(named),
-	}, spared...)
+// ReleaseRows lift restrictions of a person, for good under their references: a row for each document that
+// has any. They leave the spared ones, which are about later events.
+func ReleaseRows(snap *office.Snapshot, in *Release, p identity.Person, named []displaypb.ID, spared ...displaypb.ID) []office.Row {
+	return releasesOf(snap, displaypb.Released{Reason: in.Reason, Evidence: in.Evidence, Operator: in.Operator, Approver: in.Approver, Source: in.Source, At: snap.At}, p, named, spared)
+}
+
+// releasesOf sorts ids by the document that holds them, and adds what ends with them under the others. Those
+// that are not held go with the named document.
+func releasesOf(snap *office.Snapshot, like displaypb.Released, p identity.Person, ids, spared []displaypb.ID) (rows []office.Row) {
+	documents := snap.Documents(p)
+	named, states := []rules.Held(nil), []*rules.State{{}}
+	if len(documents) > 1 {
+		states = snap.StatesOf(p)
+		named = slices.DeleteFunc(references.Rows(states), func(h rules.Held) bool { return !slices.ContainsFunc(ids, h.Is) })
+	}
+	for i, s := range states[:min(len(states), len(documents))] {
+		f, left := like, slices.Clone(spared)
+		f.Person = displaypb.Person(documents[i])
+		for _, id := range ids {
+			if at := slices.IndexFunc(named, func(h rules.Held) bool { return h.Is(id) }); at < 0 && i == 0 || at >= 0 && named[at].Fact.Person == f.Person {
+				f.Restrictions = append(f.Restrictions, id)
+			}
+		}
+		asked := slices.Clone(f.Restrictions)
+		for _, h := range s.Held {
+			switch some := func(fits func(rules.Held) bool) bool { return slices.ContainsFunc(named, fits) }; {
+			case h.ReleasedAt != 0 || slices.ContainsFunc(ids, h.Is) || slices.Contains(spared, h.ID):
+			case len(f.Restrictions) < rules.MaxNamed/2 && some(func(n rules.Held) bool { return n.Fact.Person != f.Person && references.EndsWith(&h, &n) }):
+				f.Restrictions = append(f.Restrictions, h.ID)
+			case len(asked) == 0 && h.ReplacedAt == 0: // another event, which nobody has named
+				left = append(left, h.ID)
+			}
+		}
+		if len(f.Restrictions) > 0 {
+			rows = append(rows, releaseOf(snap, &f, left...))
+		}
+	}
+	return rows
+}
+
+// together is rows as one row of a batch.
+func together(rows []office.Row) office.Row {
+	one := rows[0]
+	one.More = rows[1:]
+	return one
 }
 
 func releaseOf(snap *office.Snapshot, f *displaypb.Released, spared ...displaypb.ID) office.Row {
@@ -55,9 +94,9 @@ type documentIDs struct {
 	named  []displaypb.ID
 }
 
-// byDocument sorts ids by the joined document that holds them. Those that are not held go with
-// the named document, if the caller may release what could turn out to be any office's.
-func byDocument(req *office.Request, person identity.Person, texts []string) (found []documentIDs, bad *problem.Problem) {
+// parseIDs reads the ids that a release names. One that no document of the person holds could turn out
+// to be any office's, so it is the province's to release.
+func parseIDs(req *office.Request, person identity.Person, texts []string) ([]displaypb.ID, *problem.Problem) {
 	ids := make([]displaypb.ID, len(texts))
 	for i, s := range texts {
 		var err error
@@ -72,20 +111,13 @@ func byDocument(req *office.Request, person identity.Person, texts []string) (fo
 		return nil, problem.From(err)
 	}
 	documents := req.Documents(person)
-	named := make([][]displaypb.ID, len(documents))
 	for _, id := range ids {
-		at := slices.IndexFunc(documents, func(p identity.Person) bool { return req.Restriction(p, id) != nil })
-		if at < 0 && req.Visit.Enforced() && !req.Visit.Covers(kinds.Province) {
+		held := slices.ContainsFunc(documents, func(p identity.Person) bool { return req.Restriction(p, id) != nil })
+		if !held && req.Visit.Enforced() && !req.Visit.Covers(kinds.Province) {
 			return nil, rest.Explain(rest.CodeRestrictionUnknown)
 		}
-		named[max(at, 0)] = append(named[max(at, 0)], id)
 	}
-	for i, p := range documents {
-		if len(named[i]) > 0 {
-			found = append(found, documentIDs{p, named[i]})
-		}
-	}
-	return found, nil
+	return ids, nil
 }
 
 // releaseRowInput is a row of POST /v1/releases/batch. Where it names no restrictions, all that
@@ -113,37 +145,30 @@ func releaseRow(req *office.Request, in *releaseRowInput) office.Row {
 		return office.Refused(bad)
 	}
 	if len(in.Restrictions) > 0 {
-		found, bad := byDocument(req, person, in.Restrictions)
-		switch {
-		case bad != nil:
+		ids, bad := parseIDs(req, person, in.Restrictions)
+		if bad != nil {
 			return office.Refused(bad)
-		case len(found) > 1:
-			return office.Refused(rest.Invalid("the restrictions were imposed on several joined documents", "send a row for each document's, or all in POST /v1/releases"))
 		}
-		return ReleaseRow(req.Snapshot, &in.Release, found[0].person, found[0].named)
+		return together(ReleaseRows(req.Snapshot, &in.Release, person, ids))
 	}
 	m := match{List: in.List, Source: in.Source, Reference: in.Reference}
 	if err := m.check(); err != nil {
 		return office.Refused(problem.From(err))
 	}
-	var rows []office.Row
-	for _, doc := range req.Documents(person) {
-		var named []displaypb.ID
-		s := req.StateOf(doc)
+	var named []displaypb.ID
+	states := req.StatesOf(person)
+	for _, s := range states {
+		most := len(named) + rules.MaxNamed/2
 		for _, h := range s.Held {
-			if m.fits(s, &h, req.At) && len(named) < rules.MaxNamed/2 {
+			if m.fits(states, &h, req.At) && len(named) < most {
 				named = append(named, h.ID)
 			}
 		}
-		if len(named) > 0 {
-			rows = append(rows, ReleaseRow(req.Snapshot, &in.Release, doc, named))
-		}
 	}
-	if len(rows) == 0 {
+	if len(named) == 0 {
 		return office.Refused(errNotBySource)
 	}
-	rows[0].More = rows[1:]
-	return rows[0]
+	return together(ReleaseRows(req.Snapshot, &in.Release, person, named))
 }
 
 var errNotBySource = problem.New(rest.CodeNotRestricted, "nothing that is meant restricts this person; a row without ids means only what its source itself has imposed",
@@ -236,10 +261,10 @@ func (h *Handler) releaseAll(req *office.Request, in *Release, people []document
 		snap := h.Open(req.Context)
 		rows := make([]office.Row, len(part))
 		for i, p := range part {
-			rows[i] = ReleaseRow(snap, in, p.person, p.named)
+			rows[i] = together(ReleaseRows(snap, in, p.person, p.named))
 		}
 		snap.Close()
-		sent, _, err := req.Send(rows)
+		sent, _, err := req.SendAll(rows)
 		if err != nil {
 			return err // whoever asks again frees those who are left
 		}
@@ -292,16 +317,14 @@ func (h *Handler) release(req *office.Request, in *releaseInput) error {
 	if !rules.TwoPeople(in.Operator, in.Approver) && in.Operator != "" {
 		return rest.Explain(rules.CodeTwoPeople) // no rule says when somebody is released
 	}
-	found, bad := byDocument(req, person, in.Restrictions)
+	ids, bad := parseIDs(req, person, in.Restrictions)
 	if bad != nil {
 		return bad
 	}
-	rows := make([]office.Row, len(found))
-	for i, doc := range found {
-		rows[i] = releaseOf(req.Snapshot, &displaypb.Released{
-			Person: displaypb.Person(doc.person), Restrictions: doc.named, Reason: in.Reason, Evidence: in.Evidence, Rule: in.Rule, RuleVersion: in.RuleVersion,
-			Operator: in.Operator, Approver: in.Approver, Source: in.Source, At: rest.TimeOr(in.At, req.At),
-		})
+	rows := releasesOf(req.Snapshot, displaypb.Released{
+		Reason: in.Reason, Evidence: in.Evidence, Rule: in.Rule, RuleVersion: in.RuleVersion, Operator: in.Operator, Approver: in.Approver, Source: in.Source, At: rest.TimeOr(in.At, req.At),
+	}, person, ids, nil)
+	for i := range rows {
 		if in.Rule != "" {
 			if err := h.RuleSets.Copy(req.Context, rows[i].Shard, in.Rule, in.RuleVersion); err != nil {
 				return err
@@ -321,18 +344,18 @@ func (h *Handler) release(req *office.Request, in *releaseInput) error {
 // once more brings nothing back, and then their horizons. It reports whether all that is named is held.
 func closeReferences(snap *office.Snapshot, f *displaypb.Released, spared []displaypb.ID) (here bool) {
 	s := snap.StateOf(identity.Person(f.Person))
-	var references, horizons []displaypb.ID
+	var closed, horizons []displaypb.ID
 	here = true
 	for _, id := range f.Restrictions {
 		i := slices.IndexFunc(s.Held, func(h rules.Held) bool { return h.Is(id) })
 		if i < 0 {
 			here = false
 		} else if r := &s.Held[i].Fact; r.Reference != "" {
-			references = append(references, displaypb.ReferenceID(r.Source, r.Reference, r.Level))
+			closed = append(closed, displaypb.ReferenceID(r.Source, r.Reference, r.Level))
 			horizons = append(horizons, decisions.HorizonID(r, r.Level, horizonOf(snap, s, r, slices.Concat(spared, successors(s, f, &s.Held[i], snap.At)))))
 		}
 	}
-	for _, id := range slices.Concat(references, horizons) {
+	for _, id := range slices.Concat(closed, horizons) {
 		if len(f.Restrictions) < rules.MaxNamed && !slices.Contains(f.Restrictions, id) {
 			f.Restrictions = append(f.Restrictions, id)
 		}

@@ -63,13 +63,26 @@ func (r *Roster) Find(ctx context.Context, f Filter, after identity.Person, limi
 	now, read, one := r.core.Now(), 0, Found{}
 	err = r.Each(ctx, candidates, func(rec *Record) bool {
 		one = Found{Record: rec, Fitting: one.Fitting[:0]}
-		for i := range rec.Held {
-			h := &rec.Held[i]
-			if !rec.Restricts(h, now) || list != nil && !list.has(rec, h) {
-				continue
+		take := func(s *rules.State, elsewhere bool) {
+			for i := range s.Held {
+				h := &s.Held[i]
+				if !rec.Restricts(h, now) || list != nil && !list.has(rec, h) || elsewhere && StandsOn(s, h, list.ID) {
+					continue
+				}
+				var home string
+				if !elsewhere {
+					home = Home(r.core, rec.Reader, s, h)
+				} else if r.core.ReadLocal(r.core.ShardOf(identity.Person(h.Fact.Person)), func(v machine.Reader) { home = Home(r.core, v, s, h) }) != nil {
+					home = h.Fact.Source
+				}
+				if t := traitsOf(h, home); f.fits(t) {
+					one.Home, one.Fitting = cmp.Or(one.Home, t.home), append(one.Fitting, *h)
+				}
 			}
-			if t := traitsOf(h, Home(r.core, rec.Reader, &rec.State, h)); f.fits(t) {
-				one.Home, one.Fitting = cmp.Or(one.Home, t.home), append(one.Fitting, *h)
+		}
+		if take(&rec.State, false); list != nil { // a later edition may name them by another document
+			for _, s := range r.core.JoinedStates(rec.Person, &rec.State) {
+				take(s, true)
 			}
 		}
 		if read++; len(one.Fitting) > 0 && !fn(&one) || read == limit {

@@ -102,14 +102,14 @@ func (r *Roster) Each(ctx context.Context, people iter.Seq[identity.Person], fn 
 	return ctx.Err()
 }
 
-// readTests fills in the tests of those whom tests can free.
+// readTests fills in the tests of those whom tests can free, which they may under a joined document.
 func (r *Roster) readTests(ctx context.Context, records []Record) {
 	now := r.core.Now()
 	byTests := func(h rules.Held) bool { return h.Fact.Negatives > 0 && h.Fact.Until > now }
 	var people []identity.Person
 	var places []int
 	for i := range records {
-		if one := &records[i]; slices.ContainsFunc(one.Held, byTests) || slices.ContainsFunc(one.Waiting, byTests) {
+		if one := &records[i]; len(one.Joins) > 0 || slices.ContainsFunc(one.Held, byTests) || slices.ContainsFunc(one.Waiting, byTests) {
 			people, places = append(people, one.Person), append(places, i)
 		}
 	}

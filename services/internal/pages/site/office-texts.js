@@ -127,6 +127,7 @@ Object.assign(TEXTS.zh, {
   conflictWhys: {
     rows_late: "有人未赶上审批，没有生效，请重新上传。", rows_kept: "有人已从名单去掉，但审批在先，仍然生效；如有误请解除。",
     sender_withdrew: "转来这份名单的单位已撤回原名单；如有误请撤回。", leads_kept: "名单已撤回，但按线索查到的人仍在管控中；如有误请解除。",
+    milder_unseen: "审批时另一版名单在本运营商处尚未生效，这一版使其中一些人的管控变轻；请核对，如有误请撤回这一版。",
     twin_withdrawn: "同一文件在另一运营商处的名单已撤回，这份仍然生效；如有误请撤回。",
   },
   noLists: "还没有名单", listWould: (l) => `批准后管控 ${l.rows || 0} 人，${l.known || 0} 人不变`,
@@ -358,6 +359,7 @@ Object.assign(TEXTS.en, {
     rows_kept: "People who were taken off the list were approved with it. Release them if that is wrong.",
     sender_withdrew: "The office that handed this list over has withdrawn its own. Withdraw this one if it is wrong.",
     leads_kept: "The list is withdrawn, and people found by its leads are still restricted. Release them if that is wrong.",
+    milder_unseen: "This edition makes people milder than another, which was not in force for its approver. Withdraw it if that is wrong.",
     twin_withdrawn: "The same file's list at the other carrier is withdrawn, and this one is in force. Withdraw it if it is wrong.",
   },
   noLists: "No lists yet", listWould: (l) => `Approval restricts ${l.rows || 0}; ${l.known || 0} stay as they are`,

@@ -44,7 +44,8 @@ type Opening struct {
 	Sender    string `json:"sender,omitempty"`
 	Territory string `json:"territory,omitempty"`
 	Operator  string `json:"operator"`
-	Upload    string `json:"upload,omitempty"` // names what is sent; "": it adds to the list that waits
+	Upload    string `json:"upload,omitempty"` // names what is sent
+	Adds      bool   `json:"adds,omitempty"`   // it goes on with the list that waits
 }
 
 // both has a write wait until both carriers hold it, as long as that is worth it.

@@ -69,7 +69,7 @@ func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
 	}
 	client := officer.NewClient(p, c.Carrier)
 	opening := officer.Opening{Source: c.Source, Reference: c.Reference, Reason: reason, Title: c.Title, Sender: c.Sender, Territory: c.Territory, Operator: c.Operator}
-	if opening.Upload, err = c.name(opt); err != nil {
+	if opening.Upload, opening.Adds, err = c.name(opt); err != nil {
 		return err
 	}
 	list, err := c.send(ctx, out, client, opening)
@@ -103,12 +103,12 @@ func (c *listCommand) send(ctx context.Context, out *term.Output, client *office
 	return list, c.fileCommand.Run(ctx, out)
 }
 
-// name tells an upload from others: by its files, and by how they are read. Rows that add to a
-// list, as mended ones do, have none; they go on with the list that waits.
-func (c *listCommand) name(opt sheet.Options) (string, error) {
+// name tells an upload from others: by its files, and by how they are read. It also reports whether its
+// rows add to a list, as mended ones do.
+func (c *listCommand) name(opt sheet.Options) (string, bool, error) {
 	sources, err := sourcesOf(c.Files, io.Discard)
 	if err != nil {
-		return "", err
+		return "", false, err
 	}
 	opt.Columns = maps.Clone(opt.Columns)
 	delete(opt.Columns, "operator")
@@ -116,22 +116,19 @@ func (c *listCommand) name(opt sheet.Options) (string, error) {
 	fmt.Fprintf(sum, "%q %q %v\n", opt.Columns, opt.Set, opt.Hidden)
 	for _, source := range sources {
 		if info, err := os.Stat(source.Path); err != nil || !info.Mode().IsRegular() { // it can be read only once
-			return rand.Text(), nil
+			return rand.Text(), false, nil
 		}
 		f, err := os.Open(source.Path)
 		if err != nil {
-			return "", err
+			return "", false, err
 		}
 		_, err = io.Copy(sum, f)
 		if err = errors.Join(err, f.Close()); err != nil {
-			return "", err
+			return "", false, err
 		}
 		adds = adds && addsRows(source.Path, opt)
 	}
-	if adds {
-		return "", nil
-	}
-	return hex.EncodeToString(sum.Sum(nil)), nil
+	return hex.EncodeToString(sum.Sum(nil)), adds, nil
 }
 
 // addsRows reports whether the first usable row of a file adds to its list.

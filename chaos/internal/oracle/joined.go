@@ -1,0 +1,91 @@
+package oracle
+
+import (
+	"slices"
+	"time"
+)
+
+// under is a row as if it stood under another document.
+func under(r *row, document Person) *row {
+	if r.person == document {
+		return r
+	}
+	moved := *r
+	moved.person = document
+	return &moved
+}
+
+// everywhere is a row under each document of its person, its own first.
+func (m *Model) everywhere(r *row) (all []*row) {
+	for _, document := range m.documents(r.person) {
+		all = append(all, under(r, document))
+	}
+	return all
+}
+
+// allEditions are the rows of a row's reference under all documents of its person.
+func (m *Model) allEditions(r *row) (all []*row) {
+	for _, one := range m.everywhere(r) {
+		all = append(all, m.editions(one)...)
+	}
+	return all
+}
+
+// last is the newest row in force under a row's document and reference; nil: there is none.
+func (m *Model) last(r *row) (last *row) {
+	for _, e := range where(m.editions(r), m.decided) {
+		if last == nil || e.at.After(last.at) {
+			last = e
+		}
+	}
+	return last
+}
+
+// asListed is a row under the document that has the newest edition of its reference.
+func (m *Model) asListed(r *row) *row {
+	best, own := r, m.last(r)
+	for _, one := range m.everywhere(r) {
+		if e, was := m.last(one), m.last(best); e != nil && (was == nil || e.at.After(was.at)) && (own == nil || own.list == nil || own.list != e.list) {
+			best = one
+		}
+	}
+	return best
+}
+
+// follows reports whether a row is a later list's word on the event of another.
+func follows(e, r *row) bool {
+	return e.list != nil && e.list != r.list && e.at.After(r.at) && sameEvent(e, r)
+}
+
+// superseded reports whether an edition under a joined document has taken a row's place.
+func (m *Model) superseded(r *row) bool {
+	return slices.ContainsFunc(m.allEditions(r), func(e *row) bool { return e.person != r.person && m.decided(e) && follows(e, r) })
+}
+
+// endingWith adds to the rows of a release, with their horizons, those of their events under joined documents.
+// Another event there stays, and so do the spared rows.
+func (m *Model) endingWith(named map[*row]time.Time, spared []*row) map[*row]time.Time {
+	all := map[*row]time.Time{}
+	for r := range named {
+		for _, e := range m.allEditions(r) {
+			ends := follows(r, e) || e.Level <= r.Level && (follows(e, r) || e.list != nil && e.list == r.list)
+			if e.person != r.person && ends && m.decided(e) && !m.released(e) && !slices.Contains(spared, e) {
+				all[e] = m.horizon(e)
+			}
+		}
+	}
+	for r := range all {
+		asked := slices.ContainsFunc(m.editions(r), func(e *row) bool { _, is := named[e]; return is })
+		for _, e := range where(m.editions(r), m.decided) {
+			_, ends := all[e]
+			stays := !asked && !ends && m.newest(e) && !m.superseded(e) && !m.released(e)
+			if stays || slices.Contains(spared, e) || (!m.newest(r) || m.superseded(r)) && e.at.After(r.at) && !sameEvent(e, r) {
+				all[r] = earlier(all[r], e.at.Add(-time.Millisecond))
+			}
+		}
+	}
+	for r, horizon := range named {
+		all[r] = horizon
+	}
+	return all
+}

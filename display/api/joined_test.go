@@ -1,0 +1,97 @@
+package api
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"qianma/cluster/identity"
+	"qianma/display/internal/lists"
+)
+
+// listedByPassport has the first edition name somebody by their passport, which is then joined to their card.
+func listedByPassport(t *testing.T) (g *gate, list string, passport, card identity.Person) {
+	g, passport = newGate(t), somebody(1)
+	card, _ = g.resident()
+	list = g.imposes("first", "", passport)
+	g.mustDecide(first, g.propose("/v1/joins", joinJSON(card, passport)), false)
+	return g, list, passport, card
+}
+
+func TestAnEditionUnderAJoinedDocumentMissesNobodyAndSaysWhoIsMilder(t *testing.T) {
+	g, _, passport, card := listedByPassport(t)
+	next := g.sent("second", `,"level":"orange"`, card)
+	var shown lists.Answer
+	if g.decoded(maker, "/v1/lists/"+next, &shown); shown.Missing != nil && *shown.Missing != 0 || shown.Milder != 1 {
+		t.Errorf("%+v", shown)
+	}
+	g.says(first, "/v1/approvals/"+g.waiting()[0], "", `"colour_from":"red","colour_to":"orange"`)
+	g.approveList(first, next, 1, oneTaken)
+	g.later(time.Second)
+	g.colours("orange", passport, card)
+}
+
+// Goal: however a release names the person's row, it ends the event under both documents, for good.
+func TestAReleaseFollowsItsReferenceToAJoinedDocument(t *testing.T) {
+	for _, by := range []string{"old id", "old list", "new list", "match"} {
+		t.Run(by, func(t *testing.T) {
+			g, list, passport, card := listedByPassport(t)
+			old := g.inForce(passport)[0]
+			next := g.imposes("second", "", card)
+			g.later(time.Minute)
+			batch := func(list string) string {
+				return fmt.Sprintf(`{"rows":[{"person":%q,"list":%q,"reason":"mistake","evidence":"call"}]}`, passport, list)
+			}
+			switch by {
+			case "old id":
+				g.propose("/v1/releases", liftJSON(passport, old))
+			case "old list":
+				g.propose("/v1/releases/batch", batch(list))
+			case "new list":
+				g.propose("/v1/releases/batch", batch(next))
+			case "match":
+				g.told(maker, "/v1/releases/matching", `"people":1`, `{"match":{"list":%q},"people":1,"reason":"mistake","evidence":"call"}`, list)
+			}
+			g.mustDecide(first, g.waiting()[0], false)
+			g.later(time.Second)
+			g.colours("green", passport, card)
+			g.undo(next)
+			g.later(time.Second)
+			g.colours("green", passport, card)
+		})
+	}
+}
+
+func TestAMilderEditionThatMetAnotherBehindACutIsATask(t *testing.T) {
+	for _, cut := range []bool{true, false} {
+		g, p := newGate(t), somebody(1)
+		other := g.otherCarrier()
+		g.imposes("first", "", p)
+		if !cut {
+			exchange(g, other)
+		}
+		milder := other.imposes("second", `,"level":"orange"`, p)
+		if exchange(g, other); cut {
+			g.wantConflict(maker, milder, "milder_unseen")
+		} else {
+			g.wantConflict(maker, "", "")
+		}
+	}
+}
+
+func TestAMendedFileAtBothCarriersIsOneList(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	other, mended := g.otherCarrier(), `,"upload":"mended","adds":true`
+	for _, at := range []*gate{g, other} {
+		at.later(time.Minute)
+		list := at.listOf(mended)
+		at.says(maker, rowsPath, rowsJSON(list, `,"adds":true`, p), `"rejected":0`)
+		at.approveList(first, list, 1, oneTaken)
+	}
+	g.frees(p)
+	exchange(g, other)
+	wantRestrictions(0, p, g, other)
+	if waiting := g.sent("file", "", somebody(2)); g.listOf(`,"upload":"mended too","adds":true`) != waiting {
+		t.Error("it does not go on with the list that waits")
+	}
+}

@@ -1,0 +1,38 @@
+package references
+
+import (
+	"slices"
+
+	"qianma/display/displaypb"
+	"qianma/display/internal/decisions"
+	"qianma/display/rules"
+)
+
+// Follows reports whether a row is a later edition's word on the event of an earlier one. Under a
+// joined document it takes that one's place, and no other's.
+func Follows(row, was *rules.Held) bool {
+	return row.List != displaypb.ID{} && row.List != was.List && row.Fact.At > was.Fact.At && was.Fact.Reference != "" &&
+		decisions.SameReference(&row.Fact, &was.Fact) && decisions.SameEvent(&row.Fact, true, &was.Fact)
+}
+
+// EndsWith reports whether the release of a row is also for one under a joined document: an earlier
+// edition of its event, or a later one or a row of its list that is no graver.
+func EndsWith(h, named *rules.Held) bool {
+	sameList := h.List != displaypb.ID{} && h.List == named.List && decisions.SameReference(&h.Fact, &named.Fact)
+	return Follows(named, h) || h.Fact.Level <= named.Fact.Level && (sameList || Follows(h, named))
+}
+
+// Rows are those of all states, in force or not.
+func Rows(states []*rules.State) (all []rules.Held) {
+	for _, s := range states {
+		all = slices.Concat(all, s.Held, s.Waiting)
+	}
+	return all
+}
+
+// As is a row as if it stood under another document.
+func As(h *rules.Held, document displaypb.Person) *rules.Held {
+	moved := *h
+	moved.Fact.Person = document
+	return &moved
+}

@@ -1,0 +1,105 @@
+// Package references says what the rows of one source and reference are to each other: which a row
+// follows, restates or covers, under one document and under those that are joined to it. It only
+// reads the states that it is given.
+package references
+
+import (
+	"math"
+
+	"qianma/display/displaypb"
+	"qianma/display/internal/decisions"
+	"qianma/display/rules"
+)
+
+// Previous are the restrictions that a row replaces: those of the newest edition of its reference
+// that people have put in force no later than the row, and what a rule service or a lead has added since.
+// They may have ended. overtaken: people have put a later one in force too.
+func Previous(s *rules.State, row *rules.Held) (edition []*rules.Held, overtaken bool) {
+	var newest, byRule *rules.Held
+	other := func(h *rules.Held) bool {
+		return decisions.Under(&h.Fact, row.Fact.Source, row.Fact.Reference) && (h.List != row.List || h.List == displaypb.ID{})
+	}
+	for i := range s.Held {
+		h, last := &s.Held[i], &newest
+		if decisions.ByRule(&h.Fact) {
+			last = &byRule
+		}
+		switch {
+		case !other(h) || h.Matched != displaypb.ID{}:
+		case h.Fact.At > row.Fact.At:
+			overtaken = overtaken || last == &newest
+		case *last == nil || h.Fact.At > (*last).Fact.At:
+			*last = h
+		}
+	}
+	for i := range s.Held {
+		h := &s.Held[i]
+		if other(h) && h.Matched != (displaypb.ID{}) && h.Fact.At <= row.Fact.At && (newest == nil || h.Fact.At > newest.Fact.At) {
+			edition = append(edition, h)
+		} else if newest != nil && other(h) && h.List == newest.List && (h.List != displaypb.ID{} || h.Fact.At == newest.Fact.At) {
+			edition = append(edition, h)
+		}
+	}
+	if byRule != nil && (newest == nil || byRule.Fact.At > newest.Fact.At) {
+		edition = append(edition, byRule)
+	}
+	return edition, overtaken
+}
+
+// LastEdition is the one that a row would replace if it were approved now.
+func LastEdition(s *rules.State, f *displaypb.Restricted) []*rules.Held {
+	edition, _ := Previous(s, &rules.Held{Fact: displaypb.Restricted{Source: f.Source, Reference: f.Reference, At: math.MaxInt64}})
+	return edition
+}
+
+// OwnEnd is when a restriction ends if no edition replaces it.
+func OwnEnd(h *rules.Held) int64 {
+	if h.ShortenedTo != 0 {
+		return max(min(h.Fact.Until, h.ShortenedTo), h.Fact.From+1)
+	}
+	return h.Fact.Until
+}
+
+// Restated is a restriction that is held, as the sender of a row says it again.
+func Restated(h *rules.Held, row *displaypb.Restricted) *displaypb.Restricted {
+	f := h.Fact
+	f.Until, f.At, f.Operator, f.Approver, f.Rule, f.RuleVersion = OwnEnd(h), row.At, row.Operator, "", "", 0
+	f.Source = row.Source // a township has two spellings
+	return &f
+}
+
+// Restates reports whether a row says what a restriction says.
+func Restates(row *displaypb.Restricted, h *rules.Held) bool {
+	same := Restated(h, row)
+	if row.Until == h.Fact.Until { // later rules shorten both
+		same.Until = row.Until
+	}
+	return *same == *row
+}
+
+// LeaveToRules gives a row the whole term of the restriction that it continues, if the rules that
+// shorten that one shorten the row as well. They have not begun then, and may still be called off.
+func LeaveToRules(editions rules.Editions, f *displaypb.Restricted, h *rules.Held) {
+	whole := *f
+	whole.Until = h.Fact.Until
+	if h.ShortenedTo != 0 && f.Until == OwnEnd(h) && editions.ShortenedTo(&whole) == h.ShortenedTo {
+		*f = whole
+	}
+}
+
+// Covers reports whether a restriction is as grave as another, and ends no sooner.
+func Covers(f *displaypb.Restricted, h *rules.Held) bool {
+	return f.Level >= h.Fact.Level && f.Until >= OwnEnd(h) && (f.Negatives == 0 || h.Fact.Negatives > 0 && f.Negatives >= h.Fact.Negatives)
+}
+
+// RowsOn picks a person's rows of a list, whether it is in force or not.
+func RowsOn(s *rules.State, list displaypb.ID) (out []*rules.Held) {
+	for _, all := range [][]rules.Held{s.Held, s.Waiting} {
+		for i := range all {
+			if all[i].List == list {
+				out = append(out, &all[i])
+			}
+		}
+	}
+	return out
+}

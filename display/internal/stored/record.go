@@ -1,0 +1,162 @@
+package stored
+
+import (
+	"bytes"
+	"encoding/binary"
+)
+
+// Record is all that a code needs to know about one person beside tests and
+// doses, under one key, so that showing a code costs one read. It is a sorted
+// list of entries; adding one is a union, so a record depends on the set of
+// entries alone.
+//
+//	entry = tag, key (16 or 24 bytes), length of the value as a uvarint, value
+type Record []byte
+
+// Tags of entries. Numbers are stored: they never change.
+const (
+	TagRestricted = 1  // id -> the fact
+	TagReleased   = 2  // id of a restriction -> time and id of its first release
+	TagIll        = 3  // time, id -> flags; the newest few
+	TagWell       = 4  // time, id -> flags; the newest few
+	TagGuardian   = 5  // time, id -> guardian; the newest few
+	TagWithdrawn  = 6  // id of a fact that does not count -> nothing
+	TagJoined     = 7  // id -> the other document's person, and the source if the join is owned
+	TagParted     = 8  // id of a join -> time and id of its first parting
+	TagDischarged = 9  // id of a test -> time and id of its first discharge
+	TagProposed   = 10 // id -> list, time, Restricted fact
+	TagRetracted  = 11 // id of a row of a list -> when it was first withdrawn
+	TagMatched    = 13 // id of a restriction without its approver -> the list whose lead it came of
+	TagRelease    = 14 // id of a proposed release without its approver -> its time and id, and the ids that it names
+)
+
+// newest is how many entries of a kind stay, where only the newest matter. Of
+// a set's newest few, the newest few of any union can be told: so this too
+// does not depend on the order of arrival. Illness has a list of its own, so
+// that no number of healthy declarations pushes it out; see also class.
+const newest = 8
+
+// KeepsNewest reports whether only the newest entries of a tag stay.
+func KeepsNewest(tag byte) bool { return tag == TagIll || tag == TagWell || tag == TagGuardian }
+
+func keyLen(tag byte) int {
+	if KeepsNewest(tag) {
+		return 8 + 16
+	}
+	return 16
+}
+
+// Entry is one thing that a record holds.
+type Entry struct {
+	Tag   byte
+	Key   []byte
+	Value []byte
+}
+
+// Next cuts the first entry off; what it returns aliases r.
+func (r Record) Next() (e Entry, rest Record, ok bool) {
+	if len(r) == 0 {
+		return e, nil, false
+	}
+	n := keyLen(r[0])
+	if len(r) < 1+n {
+		return e, nil, false
+	}
+	size, w := binary.Uvarint(r[1+n:])
+	body := r[1+n+max(w, 0):]
+	if w <= 0 || size > uint64(len(body)) {
+		return e, nil, false
+	}
+	return Entry{r[0], r[1 : 1+n], body[:size:size]}, body[size:], true
+}
+
+func (e *Entry) append(dst []byte) []byte {
+	dst = append(append(dst, e.Tag), e.Key...)
+	dst = binary.AppendUvarint(dst, uint64(len(e.Value)))
+	return append(dst, e.Value...)
+}
+
+func (e *Entry) compare(o *Entry) int {
+	if e.Tag != o.Tag {
+		return int(e.Tag) - int(o.Tag)
+	}
+	return bytes.Compare(e.Key, o.Key)
+}
+
+// With returns the record with one more entry, and whether that is a change.
+func (r Record) With(add Entry) (Record, bool) {
+	at, rest := 0, r
+	for {
+		e, after, ok := rest.Next()
+		if !ok || e.compare(&add) > 0 {
+			break
+		}
+		if e.compare(&add) == 0 {
+			// The same id has the same content; only what ends something can
+			// differ, and the first one counts.
+			if bytes.Compare(e.Value, add.Value) <= 0 {
+				return r, false
+			}
+			rest = after
+			break
+		}
+		at, rest = len(r)-len(after), after
+	}
+	out := make(Record, 0, len(r)+len(add.Key)+len(add.Value)+6)
+	out = append(out, r[:at]...)
+	out = append(add.append(out), rest...)
+	if KeepsNewest(add.Tag) {
+		out = out.trim(&add)
+	}
+	return out, !bytes.Equal(out, r)
+}
+
+// class tells apart the entries of a tag that do not push each other out: no number of coughs ends
+// a contact. Declarations of release 0.2 are one class, as the replicas of that release keep them.
+func (e *Entry) class() byte {
+	if e.Tag == TagIll && e.Value[0]&FlagApart != 0 {
+		return e.Value[0]
+	}
+	return 0
+}
+
+// trim drops the oldest entry of a tag and class when there are too many.
+func (r Record) trim(like *Entry) Record {
+	var n, from, to, at int
+	for e, rest, ok := r.Next(); ok; e, rest, ok = rest.Next() {
+		end := len(r) - len(rest)
+		if e.Tag == like.Tag && e.class() == like.class() {
+			if n++; n == 1 {
+				from, to = at, end
+			}
+		}
+		at = end
+	}
+	if n <= newest {
+		return r
+	}
+	return append(r[:from:from], r[to:]...)
+}
+
+// Count is how many entries have a tag.
+func (r Record) Count(tag byte) (n int) {
+	for e, rest, ok := r.Next(); ok; e, rest, ok = rest.Next() {
+		if e.Tag == tag {
+			n++
+		}
+	}
+	return n
+}
+
+// Has reports whether there is such an entry.
+func (r Record) Has(tag byte, key []byte) bool { return r.Get(tag, key) != nil }
+
+// Get is the value of an entry; nil: there is none.
+func (r Record) Get(tag byte, key []byte) []byte {
+	for e, rest, ok := r.Next(); ok; e, rest, ok = rest.Next() {
+		if e.Tag == tag && bytes.Equal(e.Key, key) {
+			return e.Value
+		}
+	}
+	return nil
+}
