@@ -93,7 +93,8 @@ func (s *Source) HasFinding(person pb.PersonID) bool {
 }
 
 // NotBehind returns a, unless that is from before a finding which this process has been told of:
-// then the answer of a store or of the copy that is not, or else a, marked Behind.
+// then the answer of a store or of the copy that is not, or else a, marked Behind. An answer with a
+// finding, or with its correction, goes to the copy whoever asked, and every time: the copy may drop it.
 //
 // It goes by the person and not by all that the process has heard, because after a cut or a lost
 // carrier no store may cover that, and everybody's code would be stale.
@@ -122,8 +123,10 @@ func (s *Source) NotBehind(ctx context.Context, person pb.PersonID, a Answer) An
 		}
 		t.at = s.cfg.Clock.Elapsed()
 		s.remember(person, t)
+		s.Keep(person, &a)
 	case known:
 		s.told.Drop(person)
+		s.Keep(person, &a)
 	}
 	return a
 }

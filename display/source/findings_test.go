@@ -42,11 +42,14 @@ func TestAStoreThatIsBehindTakesBackNoFinding(t *testing.T) {
 		"it is lost for too long": {own: holds(3), other: dead, later: 2 * time.Hour, want: source.MiddleStore},
 	} {
 		t.Run(name, func(t *testing.T) {
-			clock, cp := standing(), openCopy(t, vfs.NewMem(), 0)
-			src, s := open(t, brisk{clock}, cp, dead, dead, positive(5))
-			first := src.Get(t.Context(), person(1), nil)
+			var cp *source.Copy
 			if c.kept {
-				src.Keep(person(1), &first)
+				cp = openCopy(t, vfs.NewMem(), 0)
+			}
+			clock := standing()
+			src, s := open(t, brisk{clock}, cp, dead, dead, positive(5))
+			src.Get(t.Context(), person(1), nil)
+			if c.kept {
 				eventually(t, "the copy has it", func() bool { _, ok := cp.Get(person(1)); return ok })
 			}
 			s.mu.Lock()
@@ -77,6 +80,21 @@ func TestFindingsOfManyAreRemembered(t *testing.T) {
 	if !src.HasFinding(person(1)) || src.HasFinding(person(2)) {
 		t.Error("only the first has a finding")
 	}
+}
+
+// Goal: the copy keeps no finding that the process knows to be corrected.
+func TestACorrectionReachesTheCopy(t *testing.T) {
+	cp := openCopy(t, vfs.NewMem(), 0)
+	src, s := open(t, brisk{standing()}, cp, positive(5), dead, dead)
+	src.Get(t.Context(), person(1), nil)
+	s.mu.Lock()
+	s.plays["own1"] = holds(6)
+	s.mu.Unlock()
+	src.Get(t.Context(), person(1), nil)
+	eventually(t, "the copy has the correction", func() bool {
+		kept, ok := cp.Get(person(1))
+		return ok && kept.Persons[0].Tubes[0].Outcome != pb.OutcomePositive
+	})
 }
 
 // Goal: a carrier that comes back whole, with its stores behind, takes back no positive either.

@@ -10,14 +10,13 @@ import (
 )
 
 // keep notes whether a judged code is green, and writes what a store answered to the last-known
-// copy when it is news or the copy has grown old. The copy may drop a record, so a test that is
-// positive or in doubt is written every time.
+// copy when it is news or the copy has grown old.
 func (h *Handler) keep(c *Evaluation, p identity.Person, cached *cachedToken, now int64) {
 	cached.green = c.Verdict.Level == colour.Green
 	if !heard(c.source) {
 		return
 	}
-	if d := digest(c.source.Person); d != cached.kept || c.Verdict.Status > colour.StatusNegative || now-cached.keptAt > keepEvery {
+	if d := digest(c.source.Person); d != cached.kept || now-cached.keptAt > keepEvery {
 		kept := c.source
 		if len(c.state.Held) == 0 && len(c.state.Joins) == 0 { // restrictions count tests
 			kept.Person = deciding(kept.Person, &c.brief, now)
