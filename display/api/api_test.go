@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"path/filepath"
 	"slices"
@@ -83,6 +84,9 @@ type stores struct {
 	calls  int
 	late   int           // so many of the next calls run out of time
 	epoch  atomic.Uint64 // not 0: the stores say that nothing changes
+
+	lastCall int     // not 0: the calls after it run out of time
+	frozen   *stores // what "own" holds; nil: the same as "other"
 }
 
 func (s *stores) Call(_ context.Context, peer, method string, raw []byte) ([]byte, error) {
@@ -106,10 +110,17 @@ func (s *stores) Call(_ context.Context, peer, method string, raw []byte) ([]byt
 		s.late--
 		return nil, context.DeadlineExceeded
 	}
+	if s.lastCall != 0 && s.calls > s.lastCall {
+		return nil, context.DeadlineExceeded
+	}
 	if s.dead[peer] {
 		return nil, errors.New("connection refused")
 	}
-	resp := &pb.LookupResponse{Marks: pb.Marks{{Origin: 7, Seq: s.seq}}, Freshness: s.fresh, AnsweredAt: now.UnixMilli(), ServedBy: peer}
+	held := s
+	if peer == "own" && s.frozen != nil {
+		held = s.frozen
+	}
+	resp := &pb.LookupResponse{Marks: pb.Marks{{Origin: 7, Seq: held.seq}}, Freshness: s.fresh, AnsweredAt: now.UnixMilli(), ServedBy: peer}
 	resp.Epoch = s.epoch.Load()
 	if !resp.Marks.Covers(req.Seen) {
 		if !req.StaleOK {
@@ -118,7 +129,7 @@ func (s *stores) Call(_ context.Context, peer, method string, raw []byte) ([]byt
 		resp.Behind = true
 	}
 	for _, p := range req.Persons {
-		resp.Persons = append(resp.Persons, s.people[p])
+		resp.Persons = append(resp.Persons, held.people[p])
 	}
 	return resp.Append(nil), nil
 }
@@ -162,6 +173,19 @@ func (s *stores) kill(peers ...string) {
 	for _, p := range peers {
 		s.dead[p] = true
 	}
+}
+
+func (s *stores) revive(peer string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	delete(s.dead, peer)
+}
+
+// freeze keeps the lookups of "own" at what it holds now.
+func (s *stores) freeze() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.frozen = &stores{people: maps.Clone(s.people), seq: s.seq}
 }
 
 func (s *stores) called() int {

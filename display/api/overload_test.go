@@ -121,6 +121,10 @@ func TestTheCopyHasWhatAGateSawAndAllDocuments(t *testing.T) {
 			h.stores.know(p, pb.Person{Tubes: []pb.Tube{tested(pb.OutcomePositive, 1, time.Minute)}})
 			h.atGate(p)
 		},
+		"a group": func(h *house, p identity.Person) {
+			h.stores.know(p, pb.Person{Tubes: []pb.Tube{tested(pb.OutcomePositive, 1, time.Minute)}})
+			h.post("/v1/codes/batch", "", fmt.Sprintf(`{"rows":[{"person":%q}]}`, p))
+		},
 		"a joined document": func(h *house, p identity.Person) {
 			h.stores.know(somebody(2), pb.Person{Tubes: []pb.Tube{tested(pb.OutcomePositive, 1, time.Minute)}})
 			h.accept("/v1/joins", fmt.Sprintf(`{"person":%q,"other":{"person":%q},"evidence":"seen","operator":"n17","approver":"n18","source":"520103"}`, p, somebody(2)))
@@ -153,5 +157,44 @@ func TestWhomAListRestrictsIsShedLast(t *testing.T) {
 	h.accept("/v1/lists/"+list+"/approval", `{"approver":"n18","rows":1}`)
 	if !h.api.codes.Urgent(p, all) {
 		t.Error("not urgent after it")
+	}
+}
+
+// Goal: the second question, for tests from before the rules' reach, takes back nothing of the first answer.
+// Method: a contact of 16 days ago, whom a test has freed, is found positive; then the own store is back, behind.
+func TestOlderTestsComeFromNoStoreThatIsBehind(t *testing.T) {
+	h := newHouse(t, 1)
+	p, freeing := somebody(1), tested(pb.OutcomeNegative, 1, 15*24*time.Hour)
+	h.accept("/v1/restrictions", restrictionJSON(p, `,"from":"2022-02-13T12:00:00Z"`+byOneTest))
+	h.stores.know(p, pb.Person{Tubes: []pb.Tube{freeing}})
+	if a := h.show(p, ""); a.Colour != "green" {
+		t.Fatalf("freed: %+v", a)
+	}
+	h.stores.freeze()
+	h.stores.know(p, pb.Person{Tubes: []pb.Tube{tested(pb.OutcomePositive, 1, time.Minute), freeing}})
+	h.stores.kill("own")
+	if now := h.atGate(p); now.Instruction != "stop" {
+		t.Fatalf("positive: %+v", now)
+	}
+	h.stores.revive("own")
+	if now := h.atGate(p); now.Instruction != "stop" {
+		t.Errorf("the own store is behind: %+v", now)
+	}
+}
+
+// Goal: a restriction that holds only because the older tests could not be had says so.
+func TestACodeWithoutItsOlderTestsIsStale(t *testing.T) {
+	h := newHouse(t, 1)
+	p := somebody(1)
+	h.accept("/v1/restrictions", restrictionJSON(p, `,"from":"2022-02-13T12:00:00Z"`+byOneTest))
+	h.stores.know(p, pb.Person{Tubes: []pb.Tube{tested(pb.OutcomeNegative, 10, time.Hour)}, MoreTubes: true})
+	if now := h.atGate(p); now.Stale {
+		t.Fatalf("while the stores answer: %+v", now)
+	}
+	h.stores.mu.Lock()
+	h.stores.lastCall = h.stores.calls + 1
+	h.stores.mu.Unlock()
+	if now := h.atGate(p); now.Colour != "red" || !now.Stale {
+		t.Errorf("the second question is late: %+v", now)
 	}
 }

@@ -154,10 +154,15 @@ func (s *Source) insist(ctx context.Context, person pb.PersonID, seen pb.Marks, 
 // Since asks for all tubes of a person that were sampled from a moment on. It is for
 // the few of whom more is to be known than Reach says.
 func (s *Source) Since(ctx context.Context, person pb.PersonID, since int64) (*pb.Person, bool) {
+	return s.Extend(ctx, person, since, nil)
+}
+
+// Extend is Since in the place of an earlier answer, whose marks it has: no store answers that is behind them.
+func (s *Source) Extend(ctx context.Context, person pb.PersonID, since int64, marks pb.Marks) (*pb.Person, bool) {
 	if ctx.Err() != nil {
 		return nil, false
 	}
-	resp, _, err := s.chain.ask(&pb.LookupRequest{Persons: []pb.PersonID{person}, Tubes: Tubes, Since: since, StaleOK: true})
+	resp, _, err := s.chain.ask(&pb.LookupRequest{Persons: []pb.PersonID{person}, Tubes: Tubes, Since: since, Seen: marks, StaleOK: len(marks) == 0})
 	if err != nil || len(resp.Persons) != 1 {
 		return nil, false
 	}

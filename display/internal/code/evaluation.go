@@ -39,7 +39,7 @@ type Evaluation struct {
 	state    rules.State
 	lists    core.ListReader
 	basis    core.Basis // of the rules, the state, the lists and the joined documents
-	behind   bool       // the reader has seen more of the state elsewhere
+	behind   bool       // the reader has seen more of the state elsewhere, or older tests could not be had
 	Input    colour.Input
 	Verdict  colour.Verdict
 	online   signed

@@ -50,7 +50,7 @@ func newestFirst(a, b pb.Tube) int { return cmp.Compare(b.SampledAt, a.SampledAt
 // merge adds what is known about one document to what is known about a person.
 func merge(into *pb.Person, p *pb.Person) {
 	into.Tubes = append(into.Tubes, p.Tubes...)
-	into.Cut = into.Cut || p.Cut
+	into.Cut, into.MoreTubes = into.Cut || p.Cut, into.MoreTubes || p.MoreTubes
 	into.HasDoses = into.HasDoses || p.HasDoses
 	held, d := into.Doses.Doses, &into.Doses
 	d.Count += p.Doses.Count
@@ -66,27 +66,33 @@ func merge(into *pb.Person, p *pb.Person) {
 }
 
 // findOlder asks for tests that lie further back than the rules in force need, under all of a person's
-// documents, where a restriction ends with tests and counts them from before that.
+// documents, where a restriction ends with tests and counts them from before that. Without them the
+// restriction may hold too long, so the code is stale.
 func (h *Handler) findOlder(ctx context.Context, c *Evaluation, p identity.Person, others []identity.Person, now int64) {
 	since := now - c.Rules.Reach().Milliseconds()
 	oldest := countsFrom(&c.state, since, now)
 	for i := range c.others {
 		oldest = countsFrom(&c.others[i], oldest, now)
 	}
-	if oldest == since {
+	if oldest == since || c.unheard() {
 		return
 	}
-	all, ok := h.Source.Since(ctx, pb.PersonID(p), oldest)
+	extend := func(document identity.Person, first *source.Answer) (*pb.Person, bool) {
+		all, ok := h.Source.Extend(ctx, pb.PersonID(document), oldest, first.Batch.Marks)
+		c.behind = c.behind || !ok && c.Person.MoreTubes
+		return all, ok
+	}
+	all, ok := extend(p, &c.source)
 	if !ok {
-		return // without them the restriction holds
+		return
 	}
 	if len(others) == 0 {
 		c.Person = all
 		return
 	}
 	tubes, cut := slices.Clone(all.Tubes), all.Cut
-	for _, other := range others {
-		more, ok := h.Source.Since(ctx, pb.PersonID(other), oldest)
+	for i, other := range others {
+		more, ok := extend(other, &c.joined[i])
 		if !ok {
 			return
 		}
