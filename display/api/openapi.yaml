@@ -652,6 +652,7 @@ paths:
                       properties:
                         row: {type: integer}
                         result: {type: string, enum: [pass, ask], description: "pass: green and not under management"}
+                        stale: {type: boolean, description: "with pass: the newest tests or restrictions may be missing"}
                         code: {type: string}
                         message: {type: string}
                         fix: {type: string}

@@ -331,6 +331,17 @@ func TestAGroupLearnsPassOrAsk(t *testing.T) {
 	check("consent_missing consent_missing consent_missing person_missing")
 }
 
+func TestAGroupIsToldOfOldData(t *testing.T) {
+	g := newGate(t)
+	school, p := access.Caller{Principal: "office", Roles: access.RolesOf(access.Group), Unit: "school-1"}, somebody(1)
+	g.told(phoneOf(p), "/v1/consents", taken, `{"person":%q,"group":"school-1"}`, p)
+	g.told(school, "/v1/groups/check", `"result":"pass"}`, `{"rows":[{"person":%q}]}`, p)
+	g.stores.mu.Lock()
+	g.stores.fresh = freshAsOf(now.Add(-5 * time.Hour))
+	g.stores.mu.Unlock()
+	g.told(school, "/v1/groups/check", `"result":"pass","stale":true`, `{"rows":[{"person":%q}]}`, p)
+}
+
 // Goal: carriers that took a consent and its end while apart agree afterwards, on the later one.
 func TestConsentsMeet(t *testing.T) {
 	g, p := newGate(t), somebody(1)

@@ -17,6 +17,7 @@ import (
 type Checked struct {
 	Row     int    `json:"row"`
 	Result  string `json:"result,omitempty"` // pass, or ask the person
+	Stale   bool   `json:"stale,omitzero"`   // the newest tests or restrictions may be missing
 	Code    string `json:"code,omitempty"`   // why there is no result
 	Message string `json:"message,omitempty"`
 	Fix     string `json:"fix,omitempty"`
@@ -68,8 +69,9 @@ func (h *Handler) checkGroup(w http.ResponseWriter, r *http.Request) error {
 	}
 	err = h.codes.EvaluateMany(r.Context(), members, now, func(i int, c *code.Evaluation) {
 		c.Judge(now, h.Division, "")
-		if rows[places[i]].Result = "ask"; c.Verdict.Colour == colour.ShowGreen && !c.Verdict.Managed {
-			rows[places[i]].Result = "pass"
+		row := &rows[places[i]]
+		if row.Result = "ask"; c.Verdict.Colour == colour.ShowGreen && !c.Verdict.Managed {
+			row.Result, row.Stale = "pass", c.Verdict.Stale
 		}
 	})
 	if err != nil {
