@@ -2,6 +2,7 @@ package api
 
 import (
 	"path"
+	"strings"
 	"testing"
 	"time"
 
@@ -174,5 +175,24 @@ func TestAnEditionThatWaitedReddensNobodyWhoWasFreed(t *testing.T) {
 			g.says(maker, rowsPath, rowsJSON(g.listOf(`,"upload":"second"`), more, p), "already_ended")
 			g.colours("green", p)
 		})
+	}
+}
+
+// Goal: a table that goes on stating its first end brings back nobody whom rules have freed, however often it is sent.
+func TestEditionsKeepWhatRulesHaveShortened(t *testing.T) {
+	for _, same := range []string{longerTerm, contactToday, `,"last_contact":"2022-02-27T16:00:00Z"`} {
+		h, p := newHouse(t, 1), somebody(1)
+		h.inForce(same, p)
+		shorter := ruleSetJSON(t, `"words": {}`, `"words": {}, "shorten": {"close_contact": 48}`)
+		h.accept("/v1/rule-sets", strings.Replace(shorter, "12:00:05Z", "13:00:00Z", 1))
+		h.later(72 * time.Hour)
+		for n := range 3 {
+			if _, codes := h.inForce(same, p, somebody(2+n)); len(codes) == 0 || codes[0] != "already_ended" {
+				t.Errorf("%s, edition %d: %v", same, n+2, codes)
+			}
+			h.colours("green", p)
+		}
+		h.inForce(`,"until":"2022-04-02T00:00:00Z"`, p)
+		h.colours("red", p)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"qianma/cluster/access"
 	"qianma/cluster/identity"
 	"qianma/display/internal/lists"
 )
@@ -94,4 +95,57 @@ func TestAMendedFileAtBothCarriersIsOneList(t *testing.T) {
 	if waiting := g.sent("file", "", somebody(2)); g.listOf(`,"upload":"mended too","adds":true`) != waiting {
 		t.Error("it does not go on with the list that waits")
 	}
+}
+
+func TestAReleaseEndsAnUnseenEditionUnderAJoinedDocument(t *testing.T) {
+	for more, want := range map[string]string{"": "green", `,"reason":"initial_positive"`: "red"} {
+		g, _, passport, card := listedByPassport(t)
+		other := g.otherCarrier()
+		exchange(g, other)
+		other.imposes("second", more, card)
+		g.frees(passport)
+		exchange(g, other)
+		g.later(time.Second)
+		g.colours(want, passport, card)
+	}
+}
+
+func TestAReleaseClosesItsReferenceToARuleServiceUnderAJoinedDocument(t *testing.T) {
+	g, _, passport, card := listedByPassport(t)
+	g.frees(passport)
+	service := caller("tracer", "520103", access.RuleService)
+	row := func(reference string) string {
+		return contactJSON(card, fmt.Sprintf(`,"reference":%q,"rule":"guizhou","rule_version":0,"operator":"tracer"`, reference))
+	}
+	g.says(service, "/v1/restrictions", row("G1"), "reference_closed")
+	g.colours("green", card)
+	g.says(service, "/v1/restrictions", row("G2"), oneTaken)
+}
+
+func TestAnEditionThatWaitedForAJoinReddensNobodyWhoWasFreed(t *testing.T) {
+	passport := somebody(1)
+	for again, free := range map[string]func(*gate){
+		"reference_closed": func(g *gate) { g.frees(passport) },
+		"already_ended":    func(g *gate) { g.negativeNow(passport) },
+	} {
+		g := newGate(t)
+		card, _ := g.resident()
+		g.imposes("first", byOneTest, passport)
+		g.later(48 * time.Hour)
+		free(g)
+		list := g.sent("second", byOneTest, card)
+		g.mustDecide(first, g.propose("/v1/joins", joinJSON(card, passport)), false)
+		g.approveList(first, list, 1, "proposal_outdated")
+		g.says(maker, rowsPath, rowsJSON(g.listOf(`,"upload":"third"`), byOneTest, card), again)
+	}
+}
+
+func TestAMilderEditionThatMetAnotherUnderAJoinedDocumentIsATask(t *testing.T) {
+	g, _, passport, card := listedByPassport(t)
+	other := g.otherCarrier()
+	exchange(g, other)
+	g.imposes("second", `,"level":"purple"`, passport)
+	milder := other.imposes("third", `,"level":"orange"`, card)
+	exchange(g, other)
+	g.wantConflict(maker, milder, "milder_unseen")
 }

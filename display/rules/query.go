@@ -60,7 +60,7 @@ type Join struct {
 
 // joinedLists is what a Lists implements besides, if it can read a person's other documents.
 type joinedLists interface {
-	// ReplaceJoined sets ReplacedAt of the rows that an edition under one of those has replaced.
+	// ReplaceJoined sets ReplacedAt and ReleasedAt of the rows that have ended under one of those.
 	ReplaceJoined(*State)
 }
 

@@ -62,6 +62,21 @@ func (m *Model) superseded(r *row) bool {
 	return slices.ContainsFunc(m.allEditions(r), func(e *row) bool { return e.person != r.person && m.decided(e) && follows(e, r) })
 }
 
+// released reports whether a release has ended a row, or the one under a joined document that it follows.
+func (m *Model) released(r *row) bool {
+	return m.releasedHere(r) || m.decided(r) && slices.ContainsFunc(m.allEditions(r), func(e *row) bool {
+		return e.person != r.person && r.Level <= e.Level && follows(r, e) && m.decided(e) && m.releasedHere(e)
+	})
+}
+
+// beganApart reports whether a waiting row begins at its own upload beside one that has ended under a joined
+// document. Whether it is a new event then turns on the millisecond.
+func (m *Model) beganApart(r *row) bool {
+	return r.from.Equal(r.at) && m.last(r) == nil && slices.ContainsFunc(where(m.allEditions(r), m.decided), func(e *row) bool {
+		return r.Level <= e.Level && (r.Reason == e.Reason || milderExposure(r, e)) && !m.restricts(e)
+	})
+}
+
 // endingWith adds to the rows of a release, with their horizons, those of their events under joined documents.
 // Another event there stays, and so do the spared rows.
 func (m *Model) endingWith(named map[*row]time.Time, spared []*row) map[*row]time.Time {

@@ -152,7 +152,7 @@ func (m *Model) send(by Hand, l *list, people []Person, o Order) Answer {
 	for _, p := range people {
 		r := m.newRow(by, p, o)
 		r.n, r.list, r.sender, r.sent = l.n, l, by.Name, m.recorded()
-		continued, closed := m.continued(r), slices.ContainsFunc(m.everywhere(r), m.closed) || m.repeatsReleased(m.asListed(r))
+		continued, closed := m.continued(r), m.closed(r) || m.repeatsReleased(m.asListed(r))
 		kept := m.kept(r)
 		for _, before := range continued {
 			m.inherit(r, before)
@@ -347,6 +347,8 @@ func (m *Model) ApproveList(by Hand, n int) Answer {
 		return Unspecified
 	case slices.ContainsFunc(rows, m.reddens):
 		return Refused
+	case slices.ContainsFunc(rows, m.beganApart):
+		return Unspecified
 	}
 	m.record(&l.approved)
 	for _, r := range rows {

@@ -75,14 +75,14 @@ func (m *Model) newest(r *row) bool {
 	})
 }
 
-// closed reports whether a release has closed the reference at the row's level, so that it is refused.
+// closed reports whether a release has closed the reference at the row's level, under any document, so that it is refused.
 func (m *Model) closed(r *row) bool {
-	return m.anyRelease(r, func(*row, release) bool { return true })
+	return slices.ContainsFunc(m.everywhere(r), func(one *row) bool { return m.anyRelease(one, func(*row, release) bool { return true }) })
 }
 
-// released reports whether a release has ended the row. That of a later edition of its event has at any
-// level, also if that edition is withdrawn.
-func (m *Model) released(r *row) bool {
+// releasedHere reports whether a release under its document has ended the row. That of a later edition of
+// its event has at any level, also if that edition is withdrawn.
+func (m *Model) releasedHere(r *row) bool {
 	return m.anyRelease(r, func(named *row, x release) bool { return named == r || m.saw(x.horizon, r) }) ||
 		slices.ContainsFunc(m.editions(r), func(e *row) bool {
 			return e.list != nil && m.withdrawn(e.list) && e.at.After(r.at) && sameEvent(e, r) && slices.ContainsFunc(e.releases, m.counts)

@@ -41,7 +41,8 @@ func (c *Core) Joined(p identity.Person, own *rules.State, on Basis) documents {
 	return out
 }
 
-// ReplaceJoined ends the rows of a state that an edition under a joined document follows.
+// ReplaceJoined ends the rows of a state that an edition under a joined document follows, and those that
+// follow a row which is released there: the release may not have known them.
 func (l *Lists) ReplaceJoined(s *rules.State) { l.ReplaceJoinedBy(s, l.peek) }
 
 // ReplaceJoined is that of Lists.
@@ -68,8 +69,12 @@ func (l *Lists) ReplaceJoinedBy(s *rules.State, read func(identity.Person, *rule
 		seen = appendJoined(seen, &other)
 		for _, row := range other.Held {
 			for i := range s.Held {
-				if h, from := &s.Held[i], max(row.Fact.From, 1); references.Follows(&row, h) && !l.Find(row.List, false).byTime() {
+				h, from := &s.Held[i], max(row.Fact.From, 1)
+				if references.Follows(&row, h) && !l.Find(row.List, false).byTime() {
 					h.ReplacedAt = min(from, cmp.Or(h.ReplacedAt, from))
+				}
+				if row.ReleasedAt != 0 && h.ReleasedAt == 0 && h.Fact.Level <= row.Fact.Level && references.Follows(h, &row) && !l.Find(h.List, false).byTime() {
+					h.ReleasedAt, h.ReleasedBy = row.ReleasedAt, row.ReleasedBy
 				}
 			}
 		}

@@ -197,21 +197,30 @@ func orphaned(c *core.Core, rec *roster.Record, l *rules.List, at int64) bool {
 }
 
 // reddensJoined reports whether a row that waits follows an edition under another document of its person,
-// and tests or a release have ended its event there since the row was sent.
+// and its event has ended there: since the row was sent, or before the two were joined.
 func reddensJoined(c *core.Core, rec *roster.Record, others []*rules.State, row *rules.Held, at int64) bool {
 	return slices.ContainsFunc(others, func(s *rules.State) bool {
 		there := s.Speaks(row.Fact.Source, row.Fact.Reference)
 		if there == nil || rec.Ends(row) {
 			return false
 		}
-		if own := rec.Speaks(row.Fact.Source, row.Fact.Reference); own != nil && own.Fact.At >= there.Fact.At {
+		own := rec.Speaks(row.Fact.Source, row.Fact.Reference)
+		if own != nil && own.Fact.At >= there.Fact.At {
 			return false
+		}
+		ended := func(h *rules.Held) bool {
+			return h.ReleasedAt != 0 || references.OwnEnd(h) <= at || roster.Freed(&h.Fact, rec.Tests, at)
+		}
+		if own == nil && !ended(row) && slices.ContainsFunc(references.LastEdition(s, &row.Fact), func(was *rules.Held) bool {
+			return ended(was) && references.BeganUnaware(&row.Fact, &was.Fact)
+		}) {
+			return true
 		}
 		return s.Ends(row) || reddens(c, &roster.Record{State: *s, Tested: rec.Tested}, references.As(row, there.Fact.Person), at)
 	})
 }
 
-// effectOnJoined holds a person's rows of a list that waits against those that they would replace under joined documents.
+// effectOnJoined holds a person's rows of a list against those that they replace under joined documents.
 func effectOnJoined(rec *roster.Record, others []*rules.State, l *rules.List, rows []*rules.Held, at int64) (e effect) {
 	for _, s := range others {
 		for i := range s.Held {
@@ -219,8 +228,11 @@ func effectOnJoined(rec *roster.Record, others []*rules.State, l *rules.List, ro
 			some := func(fits func(*displaypb.Restricted, *rules.Held) bool) bool {
 				return slices.ContainsFunc(rows, func(row *rules.Held) bool { return fits(&row.Fact, h) })
 			}
+			if l.Approved != nil && len(rows) > 0 && isPrevious(rec, s, &s.Held[i], rows[0]) {
+				h.ReplacedAt = 0 // as it was before the approval
+			}
 			switch {
-			case !waits(l) || !rec.Restricts(h, at) || some(references.Restates):
+			case l.Withdrawn != nil || !rec.Restricts(h, at) || some(references.Restates):
 			case !slices.ContainsFunc(rows, func(row *rules.Held) bool { return references.Follows(row, h) }):
 			case some(references.Covers):
 				e = max(e, changed)
@@ -230,6 +242,13 @@ func effectOnJoined(rec *roster.Record, others []*rules.State, l *rules.List, ro
 		}
 	}
 	return e
+}
+
+// isPrevious reports whether a restriction under a joined document is of the edition before a row.
+func isPrevious(rec *roster.Record, s *rules.State, h, row *rules.Held) bool {
+	there, _ := references.Previous(s, row)
+	own, _ := references.Previous(&rec.State, row)
+	return slices.Contains(there, h) && !slices.ContainsFunc(own, func(was *rules.Held) bool { return references.Follows(was, h) })
 }
 
 // decidedAt is the moment for which the effect of a list is told: that of its approval, or now.

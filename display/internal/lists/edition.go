@@ -27,9 +27,9 @@ func keepsBeginning(in *RowInput, f *displaypb.Restricted, s *rules.State) bool 
 // laterContact reports whether a row tells of a contact that a restriction did not know. No contact
 // is stored, so that is one which its end does not cover, or one on a day after it began.
 func laterContact(in *RowInput, f *displaypb.Restricted, s *rules.State, h *rules.Held) bool {
-	was, contact := &h.Fact, in.LastContact.UnixMilli()
-	return !in.LastContact.IsZero() && contact > was.From && f.From > was.From && f.Until > was.Until &&
-		(in.contactEnd > was.Until || contact > core.Began(s, h)+contactDay)
+	from, until, contact := h.Fact.From, references.WholeTerm(s, h), in.LastContact.UnixMilli()
+	return !in.LastContact.IsZero() && contact > from && f.From > from && f.Until > until &&
+		(in.contactEnd > until || contact > core.Began(s, h)+contactDay)
 }
 
 // continues reports whether a row is about the same event as an earlier restriction. Another
@@ -69,6 +69,9 @@ func succeed(in *RowInput, f *displaypb.Restricted, s *rules.State, edition []*r
 			continue
 		}
 		one := inherit(&in.Input, *f, h)
+		if f.Until == references.WholeTerm(s, h) {
+			one.Until = references.OwnEnd(h)
+		}
 		if references.Restates(one, h) {
 			return one, h
 		}

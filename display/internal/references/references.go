@@ -60,6 +60,22 @@ func OwnEnd(h *rules.Held) int64 {
 	return h.Fact.Until
 }
 
+// WholeTerm is the end that a restriction's table gives it. Where it has its end from an earlier edition
+// that rules have shortened, that is the end which this one stated.
+func WholeTerm(s *rules.State, h *rules.Held) int64 {
+	var earlier *rules.Held
+	for i := range s.Held {
+		was := &s.Held[i]
+		if was.Fact.Until > h.Fact.Until && OwnEnd(was) == h.Fact.Until && Follows(h, was) && (earlier == nil || was.Fact.At > earlier.Fact.At) {
+			earlier = was
+		}
+	}
+	if earlier == nil {
+		return h.Fact.Until
+	}
+	return WholeTerm(s, earlier) // rules may have shortened it twice
+}
+
 // Restated is a restriction that is held, as the sender of a row says it again.
 func Restated(h *rules.Held, row *displaypb.Restricted) *displaypb.Restricted {
 	f := h.Fact

@@ -11,6 +11,7 @@ import (
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/code"
+	"qianma/display/internal/decisions"
 	"qianma/display/internal/office"
 	"qianma/display/internal/rest"
 	"qianma/display/internal/roster"
@@ -61,6 +62,9 @@ func Impose(snap *office.Snapshot, in *Input, f *displaypb.Restricted, person id
 	if bad := checkRule(snap, f); bad != nil {
 		return office.Refused(bad)
 	}
+	if closedElsewhere(snap, f) {
+		return office.Refused(rest.Explain(rest.CodeReferenceClosed))
+	}
 	same, bad := FindRepeat(snap, in, f)
 	if bad != nil {
 		return office.Refused(bad)
@@ -86,6 +90,18 @@ func Impose(snap *office.Snapshot, in *Input, f *displaypb.Restricted, person id
 	}
 	out.Location = "/v1/restrictions?person=" + person.String() + "#" + displaypb.IDOf(out.Command).String()
 	return out
+}
+
+// closedElsewhere reports whether a release under a joined document has closed a restriction's reference,
+// and the restriction is about no event that is still in force under its own.
+func closedElsewhere(snap *office.Snapshot, f *displaypb.Restricted) bool {
+	person := identity.Person(f.Person)
+	if f.Reference == "" || len(snap.StateOf(person).Joins) == 0 {
+		return false
+	}
+	states := snap.StatesOf(person)
+	return slices.ContainsFunc(states[1:], func(s *rules.State) bool { return s.Closed(f.Source, f.Reference, f.Level) }) &&
+		!slices.ContainsFunc(states[0].Speakers(f.Source, f.Reference, snap.At), func(h *rules.Held) bool { return decisions.SameEvent(f, false, &h.Fact) })
 }
 
 // showRestrictions is GET /v1/restrictions: everything that was ever imposed
