@@ -23,6 +23,9 @@ func (c *client) compare(all bool) error {
 		if err != nil {
 			return err
 		}
+		if all || c.step.Verb == "wait" && len(c.model.RuleSets()) > 0 { // rules begin as time passes
+			differences = append(differences, c.compareRules(carrier))
+		}
 		for i, p := range people {
 			want := c.model.Code(p)
 			if all || !group[i].is(want) || !equal(want, c.shown[carrier][p]) || (c.step.N+carrier)%(2*len(people)) == 2*i {

@@ -10,13 +10,28 @@ import (
 	"qianma/chaos/internal/oracle"
 )
 
+// themes are verbs that a history has more of. A fault that takes five steps of one kind in a row
+// hardly shows among all kinds. Seeds have them in turn, so that a few seeds have each.
+var themes = []string{
+	"cut heal contest restrict release answer upload-again add-rows",
+	"upload upload-again add-rows drop-row approve-list withdraw-list",
+	"restrict appeal answer approve",
+	"publish take-back wait approve declare retract",
+	"swab receive report report-again void-result void-swab discharge approve",
+}
+
 // Draw is the history of a seed. It needs no province: the model says what there is to act on.
 func Draw(seed uint64, steps int) (history []Step) {
 	d := &dice{Rand: rand.New(rand.NewPCG(seed, 0)), m: oracle.New(homes)}
-	// Each seed favours some verbs and some people, so that their steps meet often.
+	// Beside its theme each seed favours some verbs and some people, so that their steps meet often.
 	var bag []*verb
-	for i := range verbs {
-		bag = append(bag, slices.Repeat([]*verb{&verbs[i]}, verbs[i].weight*pick(d, 1, 1, 1, 3))...)
+	theme := strings.Fields(themes[seed%uint64(len(themes))])
+	for i, v := range verbs {
+		weight := v.weight * pick(d, 1, 1, 1, 3)
+		if slices.Contains(theme, v.name) {
+			weight = 5 * max(v.weight, 6)
+		}
+		bag = append(bag, slices.Repeat([]*verb{&verbs[i]}, weight)...)
 	}
 	d.people = append(slices.Repeat([]oracle.Person{pick(d, people...)}, 3), people...)
 	d.offices = append(slices.Repeat([]oracle.Office{pick(d, offices...)}, 4), offices...)

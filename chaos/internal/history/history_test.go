@@ -36,6 +36,14 @@ func TestHistoriesReachEveryVerb(t *testing.T) {
 	}
 }
 
+func TestThemesNameVerbs(t *testing.T) {
+	for _, name := range strings.Fields(strings.Join(themes, " ")) {
+		if verbOf(name) == nil {
+			t.Errorf("%s is no verb", name)
+		}
+	}
+}
+
 func TestASeedIsOneHistoryAndItsStoryReadsBack(t *testing.T) {
 	steps := Draw(7, 200)
 	story := (&Failure{Steps: steps, Answers: make([]oracle.Answer, len(steps)), Err: errors.New("two\nlines")}).Error()

@@ -1,9 +1,11 @@
 package history
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -73,16 +75,48 @@ func (c *client) ruleSet(step int, s oracle.RuleSet) object {
 	document["version"] = c.rules.version(step)
 	document["effective_from"] = c.province.Now().Add(time.Duration(s.Delay) * time.Hour)
 	for reason, rule := range s.Changes {
-		in := document
-		if restrictions, _ := document["restrictions"].(object); restrictions[reason] != nil {
-			in = restrictions
-		}
-		in[reason] = object{"level": rule.Level.String(), "hours": rule.Hours}
+		sectionOf(document, reason)[reason] = object{"level": rule.Level.String(), "hours": rule.Hours}
 	}
 	if s.Shorten != nil {
 		document["shorten"] = s.Shorten
 	}
 	return object{"rule_set": document}
+}
+
+// sectionOf is the part of a rule set that has the rule for a reason.
+func sectionOf(document object, reason string) object {
+	if restrictions, _ := document["restrictions"].(object); restrictions[reason] != nil {
+		return restrictions
+	}
+	return document
+}
+
+// ruleReasons are those whose rules histories change.
+var ruleReasons = []any{"close_contact", "close_contact", "missed_test", "positive", "pool_positive", "symptoms", "contact"}
+
+// compareRules holds the rules in force at a carrier against the model's. Colours would show the
+// wrong ones only while somebody has the reason in which they differ.
+func (c *client) compareRules(carrier int) error {
+	r, err := c.request(carrier, clerk, catalog.Display, "/v1/rule-sets", nil)
+	var all struct {
+		RuleSets []published `json:"rule_sets"`
+	}
+	if err != nil || json.Unmarshal(r.text, &all) != nil {
+		return cmp.Or(err, fmt.Errorf("there are no rule sets: %s", r.text))
+	}
+	var document object
+	at := slices.IndexFunc(all.RuleSets, func(s published) bool { return s.Active })
+	if at < 0 || json.Unmarshal(all.RuleSets[at].Document, &document) != nil {
+		return fmt.Errorf("no rule set is in force at %s", Carriers[carrier])
+	}
+	for _, name := range ruleReasons {
+		reason := name.(string)
+		got, _ := sectionOf(document, reason)[reason].(object)
+		if want := c.model.RuleFor(reason); got["level"] != want.Level.String() || got["hours"] != float64(want.Hours) {
+			return fmt.Errorf("%s is in force at %s, and gives %s %v for %v h\n  the model has %s for %d h", all.RuleSets[at].Ref, Carriers[carrier], reason, got["level"], got["hours"], want.Level, want.Hours)
+		}
+	}
+	return nil
 }
 
 func (a Args) ruleSet() oracle.RuleSet {
@@ -96,7 +130,7 @@ func (a Args) ruleSet() oracle.RuleSet {
 var ruleVerbs = []verb{{
 	name: "publish", weight: 2, needs: "reason level hours",
 	draw: func(d *dice, a Args) string {
-		d.sometimes(1, a, "reason", "close_contact", "close_contact", "missed_test", "positive", "pool_positive", "symptoms", "contact")
+		d.sometimes(1, a, "reason", ruleReasons...)
 		d.sometimes(1, a, "level", oracle.Orange, oracle.Red, oracle.Purple)
 		d.sometimes(1, a, "hours", 48, 120, 480)
 		d.sometimes(3, a, "shorten", 0, 48)

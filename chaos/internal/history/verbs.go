@@ -75,6 +75,8 @@ func decision(name, how string, weight int, of func(*oracle.Model) []oracle.Matt
 		name: name, weight: weight, needs: "proposal",
 		draw: about("proposal", of, func(d *dice, _ Args, p oracle.Matter) string {
 			switch {
+			case how == "withdraw" && d.oneIn(4):
+				return d.hand("officer") // mostly a colleague, or another county's
 			case d.oneIn(12), how == "withdraw" && d.oneIn(2):
 				return p.Maker
 			case p.Office == oracle.Province:

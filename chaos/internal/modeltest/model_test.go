@@ -14,11 +14,12 @@ import (
 )
 
 var (
-	seeds = flag.Uint64("seeds", 40, "how many seeds to play")
-	from  = flag.Uint64("from", 1, "the first seed")
-	steps = flag.Int("steps", 200, "the steps of each history")
-	story = flag.String("story", "", "a file with a story to play in place of seeds")
-	stop  = flag.Int("failures", 1, "after how many failing seeds to stop")
+	seeds  = flag.Uint64("seeds", 40, "how many seeds to play")
+	from   = flag.Uint64("from", 1, "the first seed")
+	steps  = flag.Int("steps", 200, "the steps of each history")
+	story  = flag.String("story", "", "a file with a story to play in place of seeds")
+	stop   = flag.Int("failures", 1, "after how many failing seeds to stop")
+	shrunk = flag.Int("stories", 10, "how many failing seeds to shrink to a story")
 )
 
 const differs = "differs from the model"
@@ -64,7 +65,10 @@ func TestProductAgreesWithTheModel(t *testing.T) {
 		}
 		for seed, failures := *from, 0; seed < *from+*seeds && failures < *stop; seed++ {
 			if f := play(history.Draw(seed, *steps)); f != nil {
-				failures++
+				if failures++; failures > *shrunk {
+					t.Errorf("seed %d %s at step %d", seed, differs, len(f.Steps))
+					continue
+				}
 				t.Errorf("seed %d %s at step %d; make model STORY=FILE plays this again:\n%v", seed, differs, len(f.Steps), history.Shrink(f, play))
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -17,8 +18,12 @@ import (
 
 var plant = flag.Bool("plants", false, "build this test once more, with faults planted")
 
+// finders is how many seeds have to find each fault. One alone may be luck, which the next change
+// of the draws takes away.
+const finders = 3
+
 // TestPlantedFaultsAreFound shows that the usual seeds would notice: with any one of the faults
-// awake, they fail.
+// awake, several of them fail.
 func TestPlantedFaultsAreFound(t *testing.T) {
 	if !*plant {
 		t.Skip("make model-faults runs it")
@@ -41,12 +46,12 @@ func TestPlantedFaultsAreFound(t *testing.T) {
 				t.Fatal(moved[name])
 			}
 			t.Parallel()
-			run := exec.Command(binary, "-test.run", "^TestProductAgreesWithTheModel$")
+			run := exec.Command(binary, "-test.run", "^TestProductAgreesWithTheModel$", "-failures", strconv.Itoa(finders), "-stories", "1")
 			run.Env = append(os.Environ(), "PLANT="+name)
 			out, _ := run.CombinedOutput() // it has to fail
-			_, story, found := strings.Cut(string(out), "seed ")
-			if !found || !strings.Contains(story, differs) {
-				t.Fatalf("the model does not find it:\n%s", out)
+			_, story, _ := strings.Cut(string(out), "seed ")
+			if n := strings.Count(story, differs); n < finders {
+				t.Fatalf("%d seeds find it, want %d: give its steps a theme in chaos/internal/history/draw.go\n%s", n, finders, out)
 			}
 			t.Log("seed " + strings.TrimSuffix(story, "FAIL\n"))
 		})

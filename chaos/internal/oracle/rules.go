@@ -63,6 +63,9 @@ func (m *Model) RulesInForce() (newest int) {
 	return newest
 }
 
+// RuleFor is what the rules in force give a reason.
+func (m *Model) RuleFor(reason string) Rule { return m.rule(reason) }
+
 func (m *Model) rule(reason string) Rule {
 	if s := m.ruleSets[m.RulesInForce()]; s != nil {
 		return cmp.Or(s.Changes[reason], builtin[reason])
