@@ -166,3 +166,50 @@ func TestWhoTakesOneTwinAndRefusesTheOtherCausesNoTask(t *testing.T) {
 	g.wantConflict(maker, "", "")
 	g.colours("red", p)
 }
+
+func TestAMilderRestrictionThatMetAGraverBehindACutIsATask(t *testing.T) {
+	const orange, none = `,"level":"orange"`, `"tasks":[]`
+	p := somebody(1)
+	impose := func(g *gate, more string) {
+		g.later(time.Minute)
+		g.approves(g.propose("/v1/restrictions", contactJSON(p, `,"reference":"G1"`+more)), taken)
+	}
+	for name, c := range map[string]struct {
+		cut   bool
+		here  string
+		there []string
+		want  string
+	}{
+		"milder":             {true, "", []string{orange}, p.String()},
+		"milder twice":       {true, "", []string{orange, orange + `,"ends_with":{"negatives":2}`}, p.String()},
+		"milder and seen":    {false, "", []string{orange}, none},
+		"graver":             {true, orange, []string{""}, none},
+		"the same":           {true, "", []string{""}, none},
+		"milder than a list": {true, "list", []string{orange}, p.String()},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := newGate(t)
+			other := g.otherCarrier()
+			if c.here == "list" {
+				g.imposes("first", "", p)
+			} else {
+				impose(g, c.here)
+			}
+			if !c.cut {
+				exchange(g, other)
+			}
+			other.later(time.Hour)
+			for _, more := range c.there {
+				impose(other, more)
+			}
+			exchange(g, other)
+			g.surveyed(2 * time.Hour)
+			g.says(maker, "/v1/tasks?kind=softened", "", c.want)
+			if c.want != none {
+				impose(g, "")
+				g.surveyed(time.Minute)
+				g.says(maker, "/v1/tasks?kind=softened", "", none)
+			}
+		})
+	}
+}

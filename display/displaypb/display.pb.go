@@ -750,6 +750,9 @@ type Restricted struct {
 	// Of one without a reference, whose time its carrier chose: a digest of the request's idempotency key, its
 	// body and what the row says. From version 6 of the rules.
 	Request ID
+	// Of a single one under a reference: `at` of the newest row that its carrier held there, 1 if it held
+	// none; 0: not known. From version 6 of the rules.
+	Follows int64
 }
 
 // Reset empties the message and keeps its memory.
@@ -812,6 +815,9 @@ func (m *Restricted) Append(dst []byte) []byte {
 	if m.Request != (ID{}) {
 		dst = protowire.AppendBytes(append(dst, 0x9a, 0x1), m.Request[:])
 	}
+	if m.Follows != 0 {
+		dst = protowire.AppendVarint(append(dst, 0xa0, 0x1), uint64(m.Follows))
+	}
 	return dst
 }
 
@@ -865,8 +871,10 @@ func (m *Restricted) read(r reader) bool {
 			m.PoolsCount = r.v != 0
 		case 19<<3 | length:
 			r.fill(m.Request[:])
+		case 20<<3 | varint:
+			m.Follows = int64(r.v)
 		default:
-			r.skip(0xffffe)
+			r.skip(0x1ffffe)
 		}
 	}
 	return !r.bad
@@ -1220,14 +1228,15 @@ func (m *Joined) read(r reader) bool {
 
 // The named joins do not count any more.
 type Parted struct {
-	Person   Person // as the joins have them
-	Other    Person
-	Joins    []ID // ids of Joined facts, ascending
-	Evidence string
-	Operator string
-	Approver string
-	Source   string
-	At       int64
+	Person     Person // as the joins have them
+	Other      Person
+	Joins      []ID // ids of Joined facts, ascending
+	Evidence   string
+	Operator   string
+	Approver   string
+	Source     string
+	At         int64
+	Acceptance ID // as in Discharged
 }
 
 // Reset empties the message and keeps its memory.
@@ -1254,6 +1263,9 @@ func (m *Parted) Append(dst []byte) []byte {
 	}
 	if m.At != 0 {
 		dst = protowire.AppendVarint(append(dst, 0x40), uint64(m.At))
+	}
+	if m.Acceptance != (ID{}) {
+		dst = protowire.AppendBytes(append(dst, 0x4a), m.Acceptance[:])
 	}
 	return dst
 }
@@ -1287,8 +1299,10 @@ func (m *Parted) read(r reader) bool {
 			m.Source = r.string()
 		case 8<<3 | varint:
 			m.At = int64(r.v)
+		case 9<<3 | length:
+			r.fill(m.Acceptance[:])
 		default:
-			r.skip(0x1fe)
+			r.skip(0x3fe)
 		}
 	}
 	return !r.bad
@@ -1306,6 +1320,8 @@ type Discharged struct {
 	Source    string
 	At        int64
 	Doubt     uint32 // as in AppealedTest: it is for that outcome alone; from version 6 of the rules
+	// The proposed acceptance of an appeal that brings it. It does not count if that is contested. From version 6 of the rules.
+	Acceptance ID
 }
 
 // Reset empties the message and keeps its memory.
@@ -1337,6 +1353,9 @@ func (m *Discharged) Append(dst []byte) []byte {
 	}
 	if m.Doubt != 0 {
 		dst = protowire.AppendVarint(append(dst, 0x48), uint64(m.Doubt))
+	}
+	if m.Acceptance != (ID{}) {
+		dst = protowire.AppendBytes(append(dst, 0x52), m.Acceptance[:])
 	}
 	return dst
 }
@@ -1371,8 +1390,10 @@ func (m *Discharged) read(r reader) bool {
 			m.At = int64(r.v)
 		case 9<<3 | varint:
 			m.Doubt = uint32(r.v)
+		case 10<<3 | length:
+			r.fill(m.Acceptance[:])
 		default:
-			r.skip(0x3fe)
+			r.skip(0x7fe)
 		}
 	}
 	return !r.bad

@@ -89,7 +89,7 @@ func EachAppeal(r machine.Reader, of displaypb.Person, fn func(*Appeal) bool) {
 }
 
 // isContested reports whether an acceptance met a withdrawal at the other carrier, which undoes
-// its releases. It does not count then, and the appeal is open.
+// what it brings. It does not count then, and the appeal is open.
 func isContested(r machine.Reader, f *displaypb.AppealAnswered) bool {
 	id := decisions.AcceptanceID(*f)
 	return recordOf(r, f.Person).Has(stored.TagWithdrawn, id[:])

@@ -44,16 +44,17 @@ func foldJoined(c kinds.Change, f *displaypb.Joined) {
 }
 
 func foldParted(c kinds.Change, f *displaypb.Parted) {
-	for i := range f.Joins {
-		add(c.Tx, f.Person, stored.TagParted, f.Joins[i][:], stored.OrderedKey(f.At, c.ID))
-		add(c.Tx, f.Other, stored.TagParted, f.Joins[i][:], stored.OrderedKey(f.At, c.ID))
+	for _, join := range f.Joins {
+		e := stored.Ending(stored.TagParted, join, f.Acceptance, stored.OrderedKey(f.At, c.ID))
+		add(c.Tx, f.Person, e.Tag, e.Key, e.Value)
+		add(c.Tx, f.Other, e.Tag, e.Key, e.Value)
 	}
 	c.Watcher.Touched(f.Other)
 }
 
 func foldDischarged(c kinds.Change, f *displaypb.Discharged) {
-	test := stored.TestID(f.Tube, f.SampledAt, f.Doubt)
-	add(c.Tx, f.Person, stored.TagDischarged, test[:], stored.OrderedKey(f.At, c.ID))
+	e := stored.Ending(stored.TagDischarged, stored.TestID(f.Tube, f.SampledAt, f.Doubt), f.Acceptance, stored.OrderedKey(f.At, c.ID))
+	add(c.Tx, f.Person, e.Tag, e.Key, e.Value)
 }
 
 func foldFollowedUp(c kinds.Change, f *displaypb.FollowedUp) {
@@ -61,7 +62,7 @@ func foldFollowedUp(c kinds.Change, f *displaypb.FollowedUp) {
 	c.Watcher.Acted(f.About, f.Person)
 }
 
-// Withdraw notes that a declaration, an application, a binding or a proposed release of a person does not count.
+// Withdraw notes that a declaration, an application, a binding, a proposed release or an acceptance of a person does not count.
 func Withdraw(tx machine.Tx, p displaypb.Person, id displaypb.ID) {
 	add(tx, p, stored.TagWithdrawn, id[:], nil)
 }

@@ -52,7 +52,7 @@ func (j *judge) parted(f *displaypb.Parted) (machine.Status, string) {
 	rec := recordOf(j.r, f.Person)
 	status, code := machine.Duplicate, ""
 	for _, id := range f.Joins {
-		if !rec.Has(stored.TagParted, id[:]) {
+		if !rec.HasEnding(stored.TagParted, id, f.Acceptance) {
 			status = machine.Accepted
 		}
 		if !rec.Has(stored.TagJoined, id[:]) {
@@ -74,9 +74,9 @@ func (j *judge) discharged(f *displaypb.Discharged) (machine.Status, string) {
 	}
 	rec, test := recordOf(j.r, f.Person), stored.TestID(f.Tube, f.SampledAt, f.Doubt)
 	switch {
-	case rec.Has(stored.TagDischarged, test[:]):
+	case rec.HasEnding(stored.TagDischarged, test, f.Acceptance):
 		return machine.Duplicate, ""
-	case rec.Count(stored.TagDischarged) >= MaxRestrictions:
+	case rec.Count(stored.TagDischarged)+rec.Count(stored.TagAccepted) >= MaxRestrictions:
 		return machine.Rejected, CodeTooMany
 	}
 	return machine.Accepted, ""

@@ -143,6 +143,13 @@ func (s *State) fill(rec stored.Record) {
 
 func (s *State) take(rec stored.Record, e stored.Entry) {
 	s.Facts++
+	if e.Tag == stored.TagAccepted {
+		brought, counts := rec.Brought(e)
+		if !counts {
+			return
+		}
+		e = brought
+	}
 	switch e.Tag {
 	case stored.TagRestricted:
 		if f, ok := stored.DecodeRestricted(e.Value); ok && !s.later(f.At) {

@@ -121,12 +121,13 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 		if !m.open(a) {
 			return Refused
 		}
-		a.acceptances = append(a.acceptances, release{event: m.recorded(), stopped: &m.proposals[step].stopped})
+		acceptance := release{event: m.recorded(), stopped: &m.proposals[step].stopped}
+		a.acceptances = append(a.acceptances, acceptance)
 		if m.release(horizons, m.proposals[step]); a.join != nil {
-			m.record(&a.join.parted)
+			a.join.appealed = append(a.join.appealed, acceptance)
 		}
 		for _, t := range findings {
-			m.record(&t.discharged[t.outcome])
+			t.appealed[t.outcome] = append(t.appealed[t.outcome], acceptance)
 		}
 		return Done
 	}})

@@ -10,9 +10,12 @@ type join struct {
 	a, b           Person
 	office         Office // that made it
 	joined, parted event
+	appealed       []release // the acceptances that part them
 }
 
-func (m *Model) stands(j *join) bool { return m.knows(j.joined) && !m.knows(j.parted) }
+func (m *Model) stands(j *join) bool {
+	return m.knows(j.joined) && !m.knows(j.parted) && !slices.ContainsFunc(j.appealed, m.counts)
+}
 
 // documents are a person's own and all that joins connect with it.
 func (m *Model) documents(p Person) []Person {
@@ -43,7 +46,10 @@ func (m *Model) joinOf(a, b Person) *join {
 // parting for the office that joined them too.
 func (m *Model) Join(by Hand, a, b Person, part bool) Answer {
 	subject, standing := string("join "+min(a, b)+" "+max(a, b)), m.joinOf(a, b)
-	if a == b || part != (standing != nil) || m.pending(subject) || m.contested(subject) {
+	mayReturn := m.IsCut() && slices.ContainsFunc(m.joins, func(j *join) bool { // and stand beside a new one
+		return len(j.appealed) > 0 && min(j.a, j.b) == min(a, b) && max(j.a, j.b) == max(a, b)
+	})
+	if a == b || part != (standing != nil) || !part && mayReturn || m.pending(subject) || m.contested(subject) {
 		return Unspecified
 	}
 	offices := []Office{by.Office, m.home(a), m.home(b)}

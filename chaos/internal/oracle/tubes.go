@@ -40,7 +40,8 @@ type result struct {
 type swab struct {
 	person       Person
 	made, voided event
-	discharged   [Positive + 1]event // from each outcome by itself
+	discharged   [Positive + 1]event     // from each outcome by itself
+	appealed     [Positive + 1][]release // the acceptances that discharge from it
 }
 
 type tube struct {
@@ -267,7 +268,7 @@ func (m *Model) VoidSwab(by Hand, n int, p, owner Person) Answer {
 // discharged reports whether a person is discharged from what a tube has come to, under any document.
 func (m *Model) discharged(p Person, t test) bool {
 	return slices.ContainsFunc(t.swabs, func(s *swab) bool {
-		return m.knows(s.discharged[t.outcome]) && slices.Contains(m.documents(p), s.person)
+		return (m.knows(s.discharged[t.outcome]) || slices.ContainsFunc(s.appealed[t.outcome], m.counts)) && slices.Contains(m.documents(p), s.person)
 	})
 }
 

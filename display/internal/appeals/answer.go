@@ -13,6 +13,8 @@ import (
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
+	"qianma/display/internal/decisions"
+	"qianma/display/internal/kinds"
 	"qianma/display/internal/office"
 	"qianma/display/internal/rest"
 	"qianma/display/internal/restrictions"
@@ -172,6 +174,7 @@ func effectsOf(snap *office.Snapshot, f *displaypb.AppealAnswered, against *disp
 		for _, t := range found {
 			rows = append(rows, o.RowOf(&displaypb.Discharged{
 				Person: displaypb.Person(t.Person), Tube: t.Tube, SampledAt: t.SampledAt, Doubt: test.Doubt, Evidence: evidence, Operator: f.Operator, Approver: f.Approver, Source: f.Source, At: f.At,
+				Acceptance: acceptanceFor(o, f, displaypb.Person(t.Person)),
 			}))
 		}
 	}
@@ -185,10 +188,21 @@ func effectsOf(snap *office.Snapshot, f *displaypb.AppealAnswered, against *disp
 	if bytes.Compare(parted.Person[:], parted.Other[:]) > 0 {
 		parted.Person, parted.Other = parted.Other, parted.Person
 	}
+	parted.Acceptance = acceptanceFor(o, f, parted.Person, parted.Other)
 	for _, shard := range slices.Compact([]int{o.ShardOf(identity.Person(parted.Person)), o.ShardOf(identity.Person(parted.Other))}) {
 		rows = append(rows, o.RowIn(shard, parted))
 	}
 	return rows, nil
+}
+
+// acceptanceFor names an acceptance in the facts that it brings for some documents. It is zero where
+// nothing is proposed, and so nothing can be contested, or where older rules would not keep it.
+func acceptanceFor(o *office.Office, f *displaypb.AppealAnswered, documents ...displaypb.Person) displaypb.ID {
+	older := func(p displaypb.Person) bool { return o.Version(o.ShardOf(identity.Person(p))) < versionDetails }
+	if f.Approver != kinds.Awaited || slices.ContainsFunc(documents, older) {
+		return displaypb.ID{}
+	}
+	return decisions.AcceptanceID(*f)
 }
 
 // conclude commits an answer that waits for nobody, and then its effects if it stands. The same

@@ -18,6 +18,7 @@ var Discharge = &kinds.Approval[*displaypb.Discharged]{
 	Role:    access.Approver,
 	Names:   func(f *displaypb.Discharged) (string, *string) { return f.Operator, &f.Approver },
 	Offices: func(_ kinds.Lookup, f *displaypb.Discharged) []string { return []string{f.Source} },
+	Restore: func(f *displaypb.Discharged) []displaypb.Body { return contestBrought(f.Acceptance, f.Person) },
 }
 
 // SummarizeDischarge is the summary of a discharge.
@@ -53,6 +54,7 @@ var Parting = &kinds.Approval[*displaypb.Parted]{
 	Role:    access.Approver,
 	Names:   func(f *displaypb.Parted) (string, *string) { return f.Operator, &f.Approver },
 	Offices: func(_ kinds.Lookup, f *displaypb.Parted) []string { return []string{f.Source} },
+	Restore: func(f *displaypb.Parted) []displaypb.Body { return contestBrought(f.Acceptance, f.Person, f.Other) },
 }
 
 // SummarizeParting is the summary of a parting.

@@ -136,6 +136,17 @@ func ContestAcceptance(f *displaypb.AppealAnswered) []displaypb.Body {
 	return []displaypb.Body{&displaypb.ReleaseContested{Person: f.Person, Release: AcceptanceID(*f)}}
 }
 
+// contestBrought undoes a discharge or a parting for its documents, if an acceptance has brought it.
+func contestBrought(acceptance displaypb.ID, documents ...displaypb.Person) (out []displaypb.Body) {
+	if acceptance == (displaypb.ID{}) {
+		return nil
+	}
+	for _, p := range documents {
+		out = append(out, &displaypb.ReleaseContested{Person: p, Release: acceptance})
+	}
+	return out
+}
+
 // ByRule reports whether a restriction rests on a published rule alone.
 func ByRule(f *displaypb.Restricted) bool { return f.Rule != "" && f.Approver == "" }
 

@@ -13,6 +13,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
 	"qianma/display/internal/office"
+	"qianma/display/internal/references"
 	"qianma/display/internal/tasks"
 	"qianma/display/rules"
 )
@@ -104,6 +105,13 @@ func (s *findings) take(snap *office.Snapshot, p displaypb.Person, held []rules.
 	if worst != 0 {
 		s.people[[2]string{core.County(homes[0]), colour.Level(worst).String()}]++
 		s.list(p, homes[0])
+	}
+}
+
+// softened notes the task of a restriction that has replaced a graver one unseen.
+func (s *findings) softened(snap *office.Snapshot, state *rules.State, h *rules.Held, home string) {
+	if references.SoftensUnseen(state, h, s.asOf) {
+		s.addTask(snap, tasks.Task{Kind: tasks.KindSoftened, About: h.ID, Person: h.Fact.Person, Division: home, Since: h.Fact.At, Due: h.Fact.At + sparedTime})
 	}
 }
 

@@ -123,7 +123,9 @@ func (s *surveyPass) readRecords(ctx context.Context, snap *office.Snapshot) err
 			var homes []string
 			for i := range state.Held { // while the earlier editions are still there
 				if h := &state.Held[i]; !idle(*h) {
-					homes = append(homes, roster.Home(s.Core, v, &state, h))
+					home := roster.Home(s.Core, v, &state, h)
+					homes = append(homes, home)
+					s.found.softened(snap, &state, h, home)
 				}
 			}
 			held := slices.DeleteFunc(state.Held, idle)

@@ -80,7 +80,7 @@ func WholeTerm(s *rules.State, h *rules.Held) int64 {
 func Restated(h *rules.Held, row *displaypb.Restricted) *displaypb.Restricted {
 	f := h.Fact
 	f.Until, f.At, f.Operator, f.Approver, f.Rule, f.RuleVersion = OwnEnd(h), row.At, row.Operator, "", "", 0
-	f.Source = row.Source // a township has two spellings
+	f.Source, f.Follows = row.Source, row.Follows // a township has two spellings
 	return &f
 }
 

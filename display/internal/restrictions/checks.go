@@ -87,6 +87,7 @@ func Repeats(in *Input, f, held *displaypb.Restricted) bool {
 		as.Source = held.Source
 	}
 	as.At, as.Rule, as.RuleVersion, as.Operator, as.Approver = held.At, held.Rule, held.RuleVersion, held.Operator, held.Approver
+	as.Follows = held.Follows
 	if in.From.IsZero() {
 		as.From = held.From
 		if in.Until.IsZero() {

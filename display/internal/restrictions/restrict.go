@@ -13,6 +13,7 @@ import (
 	"qianma/display/internal/code"
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/office"
+	"qianma/display/internal/references"
 	"qianma/display/internal/rest"
 	"qianma/display/internal/roster"
 	"qianma/display/rules"
@@ -40,6 +41,9 @@ func restrictRow(req *office.Request, in *Input) office.Row {
 		said.At, said.From, said.Until = 0, rest.TimeOr(in.From, 0), rest.TimeOr(in.Until, 0)
 		f.Request = displaypb.IDOf(displaypb.Append(slices.Concat(o.Key[:], o.Body[:]), &said))
 	}
+	if req.Visit.Enforced() && f.Reference != "" && in.At.IsZero() && marksKnown(req.Snapshot, f.Person) {
+		f.Follows = references.Newest(req.StateOf(person), f)
+	}
 	row := Impose(req.Snapshot, in, f, person, flags)
 	if row.Problem == nil && req.Visit.ByRule() {
 		if row.Problem = checkRuleService(req.Snapshot, in, &row); f.Until <= req.At {
@@ -49,7 +53,7 @@ func restrictRow(req *office.Request, in *Input) office.Row {
 	return row
 }
 
-// versionMarks is the version of the rules from which facts have Request and ProposedAt.
+// versionMarks is the version of the rules from which facts have Request, Follows and ProposedAt.
 const versionMarks = 6
 
 func marksKnown(snap *office.Snapshot, p displaypb.Person) bool {

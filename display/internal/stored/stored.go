@@ -84,3 +84,26 @@ func Ascending(named []displaypb.ID, most int) bool {
 
 // Ordered reports whether two documents stand as a join has them.
 func Ordered(a, b displaypb.Person) bool { return bytes.Compare(a[:], b[:]) < 0 }
+
+// Ending is the entry of a parting or a discharge. One that the acceptance of an appeal brings is kept
+// by itself, so that it goes if that is contested and takes no other with it.
+func Ending(tag byte, what, acceptance displaypb.ID, first []byte) Entry {
+	if acceptance == (displaypb.ID{}) {
+		return Entry{Tag: tag, Key: what[:], Value: first}
+	}
+	value := append(append(acceptance[:], tag), what[:]...)
+	key := displaypb.IDOf(value)
+	return Entry{Tag: TagAccepted, Key: key[:], Value: value}
+}
+
+// Brought is the parting or discharge in an entry of TagAccepted, and whether it counts.
+func (r Record) Brought(e Entry) (_ Entry, counts bool) {
+	const n = len(displaypb.ID{})
+	return Entry{Tag: e.Value[n], Key: e.Value[n+1:]}, !r.Has(TagWithdrawn, e.Value[:n])
+}
+
+// HasEnding reports whether a parting or a discharge would add nothing.
+func (r Record) HasEnding(tag byte, what, acceptance displaypb.ID) bool {
+	e := Ending(tag, what, acceptance, nil)
+	return r.Has(tag, what[:]) || r.Has(e.Tag, e.Key)
+}

@@ -86,6 +86,7 @@ const (
 	KindEnding   = "ending"   // what restricts somebody ends within a day
 	KindHandover = "handover" // another county has restricted somebody who lives here
 	KindSpared   = "spared"   // a release has left a new event under its reference in force
+	KindSoftened = "softened" // a restriction has replaced a graver one that its maker did not see
 	KindPositive = "positive" // somebody's own tube is positive
 	KindPool     = "pool"     // somebody in a positive pool has to be tested alone
 	KindConflict = "conflict" // a proposal was approved at one carrier and withdrawn at the other, or something has missed a list
