@@ -367,16 +367,20 @@ func (b *batch) lastEdition(rec *roster.Record, f *displaypb.Restricted, own []*
 	if len(rec.Joins) == 0 || f.Reference == "" {
 		return edition, last, closed
 	}
-	newest := func(rows []*rules.Held) (at int64) {
+	newest := func(rows []*rules.Held) (list displaypb.ID, at int64) {
 		for _, h := range rows {
-			at = max(at, h.Fact.At)
+			if h.Fact.At > at {
+				list, at = h.List, h.Fact.At
+			}
 		}
-		return at
+		return list, at
 	}
+	ownList, newestAt := newest(own)
 	for _, s := range b.snap.StatesOf(rec.Person)[1:] {
 		closed = closed || s.Closed(f.Source, f.Reference, f.Level)
-		if rows := references.LastEdition(s, f); newest(rows) > newest(edition) && (len(own) == 0 || own[0].List != rows[0].List || own[0].List == displaypb.ID{}) {
-			edition, last = nil, s
+		rows := references.LastEdition(s, f)
+		if list, at := newest(rows); at > newestAt && (list != ownList || list == displaypb.ID{}) { // one list may have both documents
+			edition, last, newestAt = nil, s, at
 			for _, h := range rows {
 				edition = append(edition, references.As(h, f.Person))
 			}
