@@ -181,6 +181,24 @@ func TestARuleServiceSoftensNothing(t *testing.T) {
 	}
 }
 
+// Goal: a daily repeat undoes nothing that two people decided, whoever had said the row first.
+func TestARuleServicesRepeatOutweighsNobody(t *testing.T) {
+	g, byRule, byPeople := newGate(t), identity.Person{1}, identity.Person{2}
+	const rule, reference = `,"rule":"guizhou","operator":"job"`, `,"reference":"C7"`
+	g.answers(ruleService, "/v1/restrictions", contactJSON(byRule, reference+rule), `"accepted":1`)
+	g.mustDecide(first, g.propose("/v1/restrictions", contactJSON(byPeople, reference)), false)
+	for _, p := range []identity.Person{byRule, byPeople} {
+		g.clock.Advance(time.Second)
+		g.mustDecide(first, g.propose("/v1/restrictions", contactJSON(p, reference+`,"level":"orange"`)), false)
+		g.clock.Advance(time.Second)
+		g.answers(ruleService, "/v1/restrictions", contactJSON(p, reference+rule), `"duplicate":1`)
+		g.colours("orange", p)
+	}
+	g.answers(ruleService, "/v1/restrictions", strings.Replace(contactJSON(byRule, reference+rule), "seat 12", "seat 13", 1), `"accepted":1`)
+	g.mustDecide(first, g.propose("/v1/restrictions", contactJSON(byPeople, reference)), false)
+	g.colours("red", byRule, byPeople)
+}
+
 func TestARowOfAListDoesNotOutlastIt(t *testing.T) {
 	g, p := newGate(t), identity.Person{1}
 	list := g.waitingList("G1", p)

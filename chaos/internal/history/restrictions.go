@@ -138,6 +138,13 @@ var restrictionVerbs = []verb{{
 		return c.display("/v1/restrictions", first.body)
 	},
 }, {
+	name: "repeat-rule", weight: 2, needs: "of",
+	draw: about("of", (*oracle.Model).RuleRows, func(*dice, Args, oracle.Matter) string { return "rule-service" }),
+	model: func(m *oracle.Model, by oracle.Hand, a Args) oracle.Answer {
+		return m.RepeatRule(by, a.number("of"))
+	},
+	send: func(c *client, a Args) reply { return c.display("/v1/restrictions", c.sent[a.number("of")].body) },
+}, {
 	name: "release", weight: 3, needs: "person of",
 	draw: about("of", (*oracle.Model).Restrictions, func(d *dice, a Args, r oracle.Matter) string {
 		a["person"] = string(r.Person)

@@ -27,6 +27,7 @@ type row struct {
 	at          time.Time // of its edition
 	from, until time.Time
 	byRule      bool
+	cites       int // the rule set of a row by rule
 	list        *list
 	lead        *list // by whose lead the person was found
 
@@ -228,9 +229,29 @@ func (m *Model) restrictByRule(by Hand, r *row) Answer {
 	if len(graver) > 0 {
 		return Unspecified // milder than what has ended
 	}
-	r.byRule, r.imposed = true, m.recorded()
+	r.byRule, r.cites, r.imposed = true, m.RulesInForce(), m.recorded()
 	m.rows = append(m.rows, r)
 	return Done
+}
+
+// RepeatRule sends a rule service's row once more, as a request of its own. It says nothing new,
+// whatever has replaced it, and so changes nothing.
+func (m *Model) RepeatRule(by Hand, n int) Answer {
+	if !by.Is("rules") || !slices.ContainsFunc(m.RuleRows(), func(x Matter) bool { return x.N == n }) {
+		return Unspecified
+	}
+	return Done
+}
+
+// RuleRows are the rows under an open reference that the rules in force have imposed, and that have
+// not run out. Those that were replaced are the current matter.
+func (m *Model) RuleRows() (out []Matter) {
+	for _, r := range where(m.rows, func(r *row) bool { return r.byRule && r.Reference != "" && m.decided(r) }) {
+		if r.cites == m.RulesInForce() && m.now.Before(r.until) && !m.closed(r) {
+			out = append(out, Matter{N: r.n, Office: r.Source, Person: r.person, Current: !m.newest(r)})
+		}
+	}
+	return out
 }
 
 // Release proposes to end the restriction that a step has imposed on a person.

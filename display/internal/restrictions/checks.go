@@ -77,6 +77,15 @@ func FindRepeat(snap *office.Snapshot, in *Input, f *displaypb.Restricted) (same
 			return &h.Fact, nil
 		}
 	}
+	if !decisions.ByRule(f) { // two people may return to an earlier edition
+		return nil, nil
+	}
+	// One hand may not: what was said before is no news because it has been replaced since.
+	for i := range s.Held {
+		if held := &s.Held[i].Fact; decisions.SameReference(held, f) && snap.At < held.Until && Repeats(in, f, held) {
+			return held, nil
+		}
+	}
 	return nil, nil
 }
 
