@@ -82,6 +82,16 @@ func (q *query) oversees(p *proposal) bool {
 	return q.visit.Covers("") || len(p.swabs) > 0 && !slices.ContainsFunc(p.swabs, func(m rules.Member) bool { return !q.covers(&m.Registered) })
 }
 
+// countyDigits is the length of a county's code; a township's is longer.
+const countyDigits = 6
+
+// ofTownship reports whether the caller's office lies below a county. What concerns a result is
+// the county's to approve, as a discharge is.
+func (q *query) ofTownship() bool { return len(q.visit.Caller.Division) > countyDigits }
+
+var errCountyMatter = problem.New(problem.ScopeForbidden, "a change of a tube is for the county to decide, not for a township",
+	"ask an approver of the county, or of an office above it").With("cause", "county_matter")
+
 func (q *query) made(p *proposal) bool { return bytes.EqualFold(p.By, nameOf(q.visit)) }
 
 // hadPart reports whether the caller made a proposal, is named in its tube, or is concerned by it.
@@ -98,7 +108,7 @@ func (q *query) hadPart(p *proposal) bool {
 }
 
 func (q *query) mayApprove(p *proposal, now int64) bool {
-	return p.State(now) == rules.Waiting && q.visit.Caller.Roles.Has(access.Approver) && q.oversees(p) && !q.hadPart(p)
+	return p.State(now) == rules.Waiting && q.visit.Caller.Roles.Has(access.Approver) && q.oversees(p) && !q.ofTownship() && !q.hadPart(p)
 }
 
 // mayDecide checks a decision: makers withdraw their own, all else is an approver's.
@@ -111,6 +121,10 @@ func (q *query) mayDecide(p *proposal, d nucleicpb.Decision) error {
 	}
 	if !q.oversees(p) {
 		return cmp.Or(q.refuse(), errOthers)
+	}
+	if q.ofTownship() {
+		_ = q.visit.Over(q.visit.Caller.Division[:countyDigits]) // counts the refusal
+		return errCountyMatter
 	}
 	if d == nucleicpb.DecisionApproved && q.hadPart(p) {
 		return cmp.Or(q.visit.Approve(q.visit.Caller.Principal, nil), explain(rules.OwnProposal)) // the first is counted

@@ -509,3 +509,26 @@ func TestASiteListsItsTubesOfADay(t *testing.T) {
 	c.boothA.refused(403, "scope_forbidden", "GET", path, nil)
 	c.booth.refused(422, "invalid_day", "GET", path+"?day=today", nil)
 }
+
+func TestAProposalSaysWhatEachOutcomeMeans(t *testing.T) {
+	for pool, was := range map[int]string{1: "positive", 10: "pool_positive"} {
+		c := newCarrier(t, access.Enforce)
+		c.booth.atOnce("/v1/registrations", c.swab(1, "pool", pool))
+		c.lab.atOnce("/v1/results", result("TUBE1", "outcome", "positive"))
+		id := c.booth.waits("/v1/corrections", c.void(1, "rebind", m{"person": c.someone(2)}))
+		c.approver.shows("/v1/approvals/"+id, true, `"finding_from":"`+was+`","finding_to":"none"`, `"finding_from":"none","finding_to":"`+was+`"`)
+	}
+}
+
+func TestATownshipProposesAndItsCountyApproves(t *testing.T) {
+	c, township := newCarrier(t, access.Enforce), countyB+"001"
+	c.booth.atOnce("/v1/registrations", c.swab(1, "division", township))
+	c.lab.atOnce("/v1/results", result("TUBE1", "outcome", "positive"))
+	id := c.as("xu", township, "", access.Officer).waits("/v1/corrections", signed(c.void(1, "person", nil, "revision", 1), "xu"))
+	own := c.as("gao", township, "", access.Approver)
+	own.shows("/v1/approvals?for_me=true", false, id)
+	own.refused(403, "scope_forbidden", "POST", "/v1/approvals", m{"proposal": id})
+	c.outcome("positive")
+	c.approver.atOnce("/v1/approvals", m{"proposal": id})
+	c.outcome("pending")
+}

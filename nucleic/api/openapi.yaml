@@ -785,6 +785,11 @@ components:
               other: {$ref: '#/components/schemas/Person'}
               source: {type: string, description: the site or lab}
               evidence: {type: string, description: the reason of a correction}
+              finding_from: {type: string, description: "as finding_to, without the change"}
+              finding_to:
+                type: string
+                enum: [positive, pool_positive, conflict, inconclusive, negative, none]
+                description: while the proposal waits, what the outcome would mean for the person; a rule set gives the first four a risk level under these names
               changes:
                 type: array
                 description: an outcome is one that a tube has, or not_in_tube

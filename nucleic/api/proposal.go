@@ -1,6 +1,7 @@
 package api
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"slices"
@@ -47,6 +48,10 @@ type factAnswer struct {
 	Source   string         `json:"source,omitempty"`   // the site or lab
 	Evidence string         `json:"evidence,omitempty"` // why
 	Changes  []changeAnswer `json:"changes"`
+
+	// Of an outcome, while the proposal waits.
+	FindingFrom string `json:"finding_from,omitempty"`
+	FindingTo   string `json:"finding_to,omitempty"`
 }
 
 type changeAnswer struct {
@@ -74,10 +79,15 @@ func (q *query) answerProposal(p *proposal, now int64) proposalAnswer {
 	shown := q.shownOf(p)
 	for _, e := range p.Effects() {
 		if slices.Contains(shown, e.Person) {
-			out.Facts = append(out.Facts, factAnswer{
+			one := factAnswer{
 				Kind: "outcome", Tube: string(p.Tube), Person: personOf(e.Person[:]),
 				Changes: []changeAnswer{{"outcome", effectName(e.Was), effectName(e.Becomes)}},
-			})
+			}
+			if out.State == rules.Waiting { // afterwards the tube no longer says what its pools were
+				was, becomes := p.poolsOf(e.Person[:])
+				one.FindingFrom, one.FindingTo = finding(e.Was, was), finding(e.Becomes, becomes)
+			}
+			out.Facts = append(out.Facts, one)
 		}
 	}
 	out.Count = len(out.Facts)
@@ -95,9 +105,39 @@ func (q *query) answerProposal(p *proposal, now int64) proposalAnswer {
 	return out
 }
 
-// officesOf lists where the people concerned were swabbed.
+// poolsOf is the pool of a person's swab without the change, and with it.
+func (p *proposal) poolsOf(person []byte) (was, becomes nucleicpb.Pool) {
+	if rows := rowsOf(p.tube, person); len(rows) > 0 {
+		was = rows[len(rows)-1].Pool
+	}
+	next := p.change.Registered
+	if p.change.Kind == nucleicpb.KindCorrected {
+		next, _ = p.change.Corrected.Bound()
+	}
+	if bytes.Equal(next.Person, person) {
+		return was, next.Pool
+	}
+	return was, was
+}
+
+// finding is what an outcome means for its person, by the name under which a rule set gives it a
+// risk level. Nucleic knows no rule set: whoever shows the proposal looks the colour up.
+func finding(o nucleicpb.Outcome, pool nucleicpb.Pool) string {
+	switch {
+	case o == nucleicpb.OutcomePositive && !pool.Single():
+		return "pool_positive"
+	case o == rules.NotInTube, o == nucleicpb.OutcomePending, o == nucleicpb.OutcomeInvalid:
+		return "none"
+	}
+	return o.String()
+}
+
+// officesOf lists the counties where the people concerned were swabbed.
 func (q *query) officesOf(p *proposal) []string {
-	offices := each(p.swabs, func(m *rules.Member) string { return cmp.Or(q.officeOf(m.Site), string(m.Division), "province") })
+	offices := each(p.swabs, func(m *rules.Member) string {
+		office := cmp.Or(q.officeOf(m.Site), string(m.Division))
+		return cmp.Or(office[:min(len(office), countyDigits)], "province")
+	})
 	if len(offices) == 0 {
 		return []string{"province"}
 	}

@@ -139,6 +139,7 @@ func (a *approvals) list(ctx context.Context, out *term.Output, subsystem string
 				p = full
 			}
 			a.addNames(ctx, subsystem, &p)
+			a.addColours(ctx, &p)
 			p.printHead(out)
 			if p.printRows(out); p.Next != "" || full.Proposal == "" && p.Count > len(p.Facts) {
 				out.Printf("  all rows: qianma access proposal %s\n", p.Proposal)
@@ -189,6 +190,7 @@ func (c *proposalCommand) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	a.addNames(ctx, subsystem, &p)
+	a.addColours(ctx, &p)
 	p.printHead(out)
 	for p.printRows(out); p.Next != ""; p.printRows(out) {
 		path := proposalPath(c.Proposal) + "?after=" + url.QueryEscape(p.Next)

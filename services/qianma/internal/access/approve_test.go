@@ -153,3 +153,22 @@ func TestAnApprovalThatOneCarrierHoldsSaysSo(t *testing.T) {
 		}
 	}
 }
+
+func TestAProposalAboutATubeIsShownWithTheColoursOfTheRulesInForce(t *testing.T) {
+	command := proposalCommand{Proposal: "q_1"}
+	for subsystem, route := range map[string][2]string{
+		"nucleic": {"GET /v1/approvals/q_1", `{"proposal":"q_1","facts":[{"kind":"outcome","finding_from":"pool_positive","finding_to":"none"}]}`},
+		"display": {"GET /v1/rule-sets", `{"rule_sets":[{"active":true,"rule_set":{"pool_positive":{"level":"purple"},"display":{"purple":{"colour":"red"}}}},
+			{"rule_set":{"pool_positive":{"level":"orange"}}}]}`},
+	} {
+		mux := http.NewServeMux()
+		mux.HandleFunc(route[0], func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, route[1]) })
+		server := httptest.NewServer(mux)
+		t.Cleanup(server.Close)
+		command.Endpoint = append(command.Endpoint, "unicom/"+subsystem+"="+server.URL)
+	}
+	var got strings.Builder
+	if err := command.Run(t.Context(), term.New(&got, &got)); err != nil || !strings.Contains(got.String(), "by this swab alone: red (purple) → green") {
+		t.Errorf("%v after\n%s", err, &got)
+	}
+}

@@ -44,6 +44,10 @@ type proposedRow struct {
 	LevelTo     string `json:"level_to"`
 	OtherFrom   string `json:"other_colour_from"`
 	OtherTo     string `json:"other_colour_to"`
+	FindingFrom string `json:"finding_from"`
+	FindingTo   string `json:"finding_to"`
+
+	bySwab string // from which colour to which the findings lead
 }
 
 // printHead says whose a proposal is, where it stands, and what its rows come to.
@@ -100,6 +104,9 @@ func (p *proposal) printRows(out *term.Output) {
 		}
 		for _, c := range r.Changes {
 			out.Printf("    %s: %s\n", c.Path, turn(cmp.Or(c.From, "-"), cmp.Or(c.To, "-")))
+		}
+		if r.bySwab != "" {
+			out.Printf("    by this swab alone: %s\n", r.bySwab)
 		}
 	}
 }
