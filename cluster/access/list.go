@@ -79,6 +79,22 @@ func (g *Grants) List(principal string) []Grant {
 	return all
 }
 
+// Granted reports whether a grant in force gives a role to a name: to its unit where byUnit is set and
+// it has one, else to its principal. Where grants are not kept, or not all are held yet, it may be so.
+func (v *Visit) Granted(role Role, name string, byUnit bool) bool {
+	if v == nil || v.door == nil || v.door.guard.cfg.Grants == nil {
+		return true
+	}
+	g, now := v.door.guard.cfg.Grants, v.door.guard.cfg.Clock.Now()
+	g.mu.RLock()
+	defer g.mu.RUnlock()
+	holds := func(e *entry) bool {
+		return e.grant != nil && (strings.EqualFold(e.grant.Subject, name) && (!byUnit || e.grant.Unit == "") || byUnit && strings.EqualFold(e.grant.Unit, name)) &&
+			e.grant.roles().Has(role) && g.inForce(e, now)
+	}
+	return slices.ContainsFunc(g.named(name), holds) || byUnit && slices.ContainsFunc(g.named(""), holds) || g.Sync != nil && !g.Sync.Settled()
+}
+
 // named are the grant with this id, or else those of this principal; "": all.
 func (g *Grants) named(what string) (all []*entry) {
 	if e := g.byID[what]; e.terms() != nil {

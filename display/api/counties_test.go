@@ -3,6 +3,7 @@ package api
 import (
 	"fmt"
 	"path"
+	"strings"
 	"testing"
 	"time"
 
@@ -173,4 +174,33 @@ func TestAnApproverLearnsWhoIsInATube(t *testing.T) {
 	g.told(first, "/v1/persons/names", fmt.Sprintf(`"name":"测**","number":"110***********002X"},{"person":%q}]`, somebody(1)), ask, p, somebody(1))
 	g.told(first, "/v1/persons/names", "invalid_person", ask, p, "somebody")
 	g.told(phoneOf(p), "/v1/persons/names", forbidden, ask, p, p)
+}
+
+func TestATownshipIsToldWhatIsItsCountys(t *testing.T) {
+	g, township := newGate(t), caller("xu", "520103001", access.Officer)
+	p, _ := g.resident()
+	g.answers(township, "/v1/discharges", dischargeJSON(p, "TUBE1", g.clock.Now()), "county_matter")
+	g.answers(township, "/v1/joins", joinJSON(p, somebody(1)), "county_matter")
+}
+
+func TestAConsentToANameThatNobodyHasSaysSo(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	for _, wish := range []access.Wish{{Principal: "Chen", Roles: []string{"community"}}, {Principal: "head", Roles: []string{"group"}, Unit: "School-1"}} {
+		line, _, _, err := g.grants.Grant(wish, nil, g.clock.Now())
+		if err == nil {
+			_, err = g.grants.Take(line)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	for holder, known := range map[string]bool{
+		`"community":"chen"`: true, `"community":"chenn"`: false, `"community":"head"`: false,
+		`"group":"school-1"`: true, `"group":"school-2"`: false, `"group":"head"`: false,
+	} {
+		status, body, _ := g.as(phoneOf(p), "POST", "/v1/consents", fmt.Sprintf(`{"person":%q,%s}`, p, holder))
+		if status != 200 || strings.Contains(body, "holder_unknown") == known {
+			t.Errorf("%s: %d %s", holder, status, body)
+		}
+	}
 }

@@ -528,7 +528,8 @@ paths:
       summary: Consent to a guardian, a community worker or a group, or renew that
       description: >
         Exactly one of guardian, community and group (else consent_invalid). The person gives it, or their guardian, or an officer who names the
-        signed form in evidence. A worker acts for 200 people, and a person has 32 consents (consent_limit).
+        signed form in evidence. A worker acts for 200 people, and a person has 32 consents (consent_limit). One to a worker
+        or a group that has no grant is stored, with the remark holder_unknown.
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
         - $ref: "#/components/parameters/Ack"

@@ -46,6 +46,7 @@ const (
 	codeInvalid = "consent_invalid"
 	codeTooMany = "consent_limit"
 	codeMissing = "consent_missing"
+	codeNobody  = "holder_unknown" // a remark
 )
 
 // Kinds are the kinds of fact of this package.
@@ -56,6 +57,7 @@ var Kinds = []*kinds.Kind{kinds.Declare(kinds.Of[*displaypb.Consented]{
 	Refusals: []machine.Refusal{
 		{Code: codeInvalid, Message: "the consent names no holder or more than one, or lasts too long", Fix: "send one of guardian, community (for at most 90 days) and group (for at most 30 days)"},
 		{Code: codeTooMany, Message: "the community worker acts for 200 people already, or the person has given 32 consents", Fix: "end one that is no longer needed, with POST /v1/consents/end"},
+		{Code: codeNobody, Message: "the consent is stored, and nobody can use it: no community worker or group has a grant under this name", Fix: "check the spelling; if it is wrong, end this consent and give it again, else have an operator grant the role"},
 		{Code: codeMissing, Message: "this person has given no such consent, or it has ended", Fix: "GET /v1/consents shows those that count; the person gives one with POST /v1/consents"},
 	},
 })}

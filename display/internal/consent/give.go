@@ -187,5 +187,19 @@ func (h *Handler) submit(req *office.Request, f *displaypb.Consented, did string
 	if receipt.Rows[0].Status == machine.Accepted {
 		req.Visit.Did(did+": "+f.Role, identity.Person(f.Person))
 	}
+	if receipt.Rows[0].Status != machine.Rejected && !f.Ended && !granted(req.Visit, holderOf(f)) {
+		receipt.Rows = []machine.Row{{Status: receipt.Rows[0].Status, Code: codeNobody}}
+	}
 	return web.WriteOne(req.Writer, receipt, h.Explain)
+}
+
+// granted reports whether somebody can act as a holder. A guardian needs no grant.
+func granted(v *access.Visit, to holder) bool {
+	switch to.role {
+	case community:
+		return v.Granted(access.Community, to.name, false)
+	case group:
+		return v.Granted(access.Group, to.name, true)
+	}
+	return true
 }

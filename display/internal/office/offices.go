@@ -75,9 +75,15 @@ func (req *Request) Concerns(p identity.Person, doc *identity.Document, source s
 	if own < 0 {
 		own = max(0, slices.IndexFunc(counties, req.Visit.Covers))
 	}
+	if v := req.Visit; v.Enforced() && v.Caller != nil && access.Above(counties[own], v.Home()) && v.Over(counties[own]) != nil {
+		return true, errCountyMatter
+	}
 	req.Offices = append(req.Offices, counties[own])
 	return true, nil
 }
+
+var errCountyMatter = problem.New(problem.ScopeForbidden, "this is for the person's county to decide, not for a township; nothing was done",
+	"have an officer of the county send it, or of an office above it").With("cause", "county_matter")
 
 // InCounty refuses a caller who is neither of one of a person's counties, nor above one. Where none
 // is known, it refuses nobody.

@@ -46,8 +46,8 @@ type parties struct {
 	Group     string `help:"The unit of a school's or an employer's pass." xor:"holder" required:"" placeholder:"UNIT"`
 }
 
-// send posts the parties with more fields.
-func (p *parties) send(ctx context.Context, path string, more map[string]any) error {
+// send posts the parties with more fields, and says that it is done, or what the province remarks instead.
+func (p *parties) send(ctx context.Context, out *term.Output, done, path string, more map[string]any) error {
 	client, err := p.client(ctx)
 	if err != nil {
 		return err
@@ -62,8 +62,21 @@ func (p *parties) send(ctx context.Context, path string, more map[string]any) er
 	default:
 		body["group"] = p.Group
 	}
-	_, err = client.ask(ctx, path+both, body)
-	return err
+	answer, err := client.ask(ctx, path+both, body)
+	if err != nil {
+		return err
+	}
+	var told struct {
+		Rows []struct{ Message, Fix string }
+	}
+	if err := answer.Decode(&told); err != nil {
+		return err
+	}
+	if len(told.Rows) > 0 && told.Rows[0].Message != "" {
+		done = told.Rows[0].Message + "\n  " + told.Rows[0].Fix
+	}
+	out.Println(done)
+	return nil
 }
 
 type consentGive struct {
@@ -73,21 +86,13 @@ type consentGive struct {
 }
 
 func (c *consentGive) Run(ctx context.Context, out *term.Output) error {
-	if err := c.send(ctx, "/v1/consents", map[string]any{"days": c.Days, "evidence": c.Evidence}); err != nil {
-		return err
-	}
-	out.Println("the consent counts")
-	return nil
+	return c.send(ctx, out, "the consent counts", "/v1/consents", map[string]any{"days": c.Days, "evidence": c.Evidence})
 }
 
 type consentEnd struct{ parties }
 
 func (c *consentEnd) Run(ctx context.Context, out *term.Output) error {
-	if err := c.send(ctx, "/v1/consents/end", nil); err != nil {
-		return err
-	}
-	out.Println("the consent has ended")
-	return nil
+	return c.send(ctx, out, "the consent has ended", "/v1/consents/end", nil)
 }
 
 type consentList struct {

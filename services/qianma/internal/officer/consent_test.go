@@ -75,3 +75,12 @@ func TestFiguresHideSmallCountsInTotalsToo(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestAConsentThatNobodyCanUseIsNotSaidToCount(t *testing.T) {
+	at, _ := answering(t, map[string]string{"/v1/consents" + both: `{"accepted":1,"rows":[{"code":"holder_unknown","message":"nobody can use it"}]}`})
+	var said bytes.Buffer
+	c := consentGive{parties: parties{options: at, Who: "p_a", Community: "chenn"}}
+	if err := c.Run(t.Context(), term.New(&said, &said)); err != nil || !strings.HasPrefix(said.String(), "nobody can use it") {
+		t.Errorf("%v after %s", err, &said)
+	}
+}
