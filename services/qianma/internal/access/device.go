@@ -14,6 +14,7 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/access/desk"
 	"qianma/cluster/atomicfile"
+	"qianma/cluster/moment"
 	"qianma/cluster/problem"
 	"qianma/services/qianma/internal/province"
 	"qianma/services/qianma/internal/term"
@@ -95,7 +96,7 @@ func write(out *term.Output, dir, pass string) error {
 	if err != nil {
 		return err
 	}
-	out.Println(path + "  good until " + ends.Local().Format(time.DateTime) + "; send it with --pass, or QIANMA_PASS")
+	out.Println(path + "  good until " + ends.In(moment.Zone).Format(time.DateTime) + "; send it with --pass, or QIANMA_PASS")
 	return nil
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/audit"
+	"qianma/cluster/moment"
 	"qianma/services/client"
 	"qianma/services/qianma/internal/province"
 	"qianma/services/qianma/internal/term"
@@ -96,7 +97,7 @@ func (c *searchCommand) show(out *term.Output, raw []byte) error {
 		return err
 	}
 	for _, e := range told.Entries {
-		what := []string{e.At.Local().Format(time.DateTime), e.By, e.Did, e.Person, e.Why}
+		what := []string{e.At.In(moment.Zone).Format(time.DateTime), e.By, e.Did, e.Person, e.Why}
 		if e.Code != "" {
 			what = append(what, e.Code)
 		}
@@ -120,7 +121,7 @@ func (a *answer) gaps() []audit.Gap {
 }
 
 func describe(g audit.Gap) string {
-	local := func(t time.Time) string { return t.Local().Format(time.DateTime) }
+	local := func(t time.Time) string { return t.In(moment.Zone).Format(time.DateTime) }
 	switch {
 	case !g.Before.IsZero() && g.After.IsZero():
 		return fmt.Sprintf("%s lost a log before %s, whose copy was not complete: entries are missing", g.Process, local(g.Before))

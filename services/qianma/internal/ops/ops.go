@@ -12,6 +12,7 @@ import (
 	"os"
 	"time"
 
+	"qianma/cluster/moment"
 	"qianma/cluster/problem"
 	"qianma/services/qianma/internal/control"
 	"qianma/services/qianma/internal/fleet"
@@ -214,7 +215,7 @@ func HoldWords(holds []control.Hold) string {
 	for _, h := range holds {
 		s += " " + h.String()
 		if !h.Until.IsZero() {
-			s += fmt.Sprintf(" (until %s)", h.Until.Local().Format(time.TimeOnly))
+			s += fmt.Sprintf(" (until %s)", h.Until.In(moment.Zone).Format(time.TimeOnly))
 		}
 	}
 	return s

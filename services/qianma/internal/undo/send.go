@@ -47,7 +47,7 @@ func showWaiting(out *term.Output, proposals []string) {
 		return
 	}
 	out.Printf("for %d the correction waits for a second person; they count until it is approved:\n", len(proposals))
-	slices.Sort(proposals)
+	proposals = slices.Compact(slices.Sorted(slices.Values(proposals))) // a person's rows in one tube share theirs
 	for _, id := range proposals[:min(samples, len(proposals))] {
 		out.Printf("  qianma access approve %s\n", id)
 	}

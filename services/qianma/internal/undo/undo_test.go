@@ -250,3 +250,11 @@ func TestASourceHasToBeNamed(t *testing.T) {
 		t.Errorf("a span that ends before it begins: %v", err)
 	}
 }
+
+func TestAProposalOfTwoRowsIsNamedOnce(t *testing.T) {
+	var said bytes.Buffer
+	showWaiting(term.New(&said, &said), []string{"q_1", "q_2", "q_1"})
+	if got := said.String(); !strings.HasPrefix(got, "for 3 ") || strings.Count(got, "q_1") != 1 || strings.Count(got, "q_2") != 1 {
+		t.Error(got)
+	}
+}
