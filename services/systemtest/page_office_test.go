@@ -403,6 +403,52 @@ func (b *browser) county(w *world) {
 	b.decide("#approve", "approved")
 	b.view("approvals", "nothing is left", `!$("proposals").tBodies[0].rows.length`)
 	w.token(listed, "red")
+	o.be("zhou")
+	o.voidResult()
+	o.joinAndPart(listed)
+}
+
+// approveInCounty has qian approve what zhou has just proposed, once the page shows something of it.
+func (o officePage) approveInCounty(text, shows string) {
+	o.t.Helper()
+	o.be("qian")
+	eventually(o.t, "the approver is shown "+shows, func() bool {
+		o.review(text)
+		return eval[bool](o.browser, "Boolean("+shows+")")
+	})
+	o.look("office-review-" + text)
+	o.decide("#approve", "approved")
+	o.be("zhou")
+}
+
+// voidResult opens a site whose id names no county, which makes its positive the county's to void.
+func (o officePage) voidResult() {
+	o.view("sites", "a site can be opened", `$("openSite")`)
+	o.decide("#openSite", "officeDone", "gym-7", "体育馆")
+	o.look("office-sites")
+	var receipt any
+	d, now := newResident(), time.Now().UTC().Format(time.RFC3339Nano)
+	o.w.post("unicom-nucleic-1", "/v1/registrations", map[string]any{"tube": "COUNTY-VOID", "pool": 1, "site": "gym-7", "sampled_at": now, "document": d.json()}, &receipt)
+	o.w.post("unicom-nucleic-1", "/v1/results?ack=replicated&wait=20s", map[string]any{"tube": "COUNTY-VOID", "lab": "lab-1", "outcome": "positive", "tested_at": now, "reported_at": now}, &receipt)
+	o.findPerson(d.number, `document.querySelector("#shown [data-colour=red]") && $("showReports")`)
+	o.holds("the tube's report is shown", `document.querySelector("#reports form") || ($("showReports").requestSubmit(), false)`)
+	o.look("office-void")
+	o.decide("#reports form", "awaits", "contaminated")
+	o.approveInCounty("contaminated", `Array.from(document.querySelectorAll(".by-swab [data-colour]"), (tag) => tag.dataset.colour).join() === "red,green"`)
+	o.findPerson(d.number, `document.querySelector("#shown [data-colour=green]")`)
+}
+
+// joinAndPart joins a passport to the card of somebody whom the county restricts, and parts them again.
+func (o officePage) joinAndPart(card document) {
+	o.findPerson(card.number, `$("join")`)
+	eval[bool](o.browser, `{ const kind = $("join").querySelector("select"); kind.value = "passport"; kind.onchange(); } true`)
+	o.decide("#join", "awaits", "M87654321", "kor", "naturalised")
+	o.approveInCounty("naturalised", `$("proposedRows").textContent.includes(word("proposedKinds", "join"))`)
+	o.findPerson(card.number, `document.querySelectorAll("#joins form").length === 2`)
+	o.look("office-joined")
+	o.decide("#joins form", "awaits", "namesake")
+	o.approveInCounty("namesake", `$("proposedRows").textContent.includes(word("proposedKinds", "parting"))`)
+	o.findPerson(card.number, `document.querySelectorAll("#joins form").length === 1`)
 }
 
 // doubleClick sends what a mouse does.

@@ -44,6 +44,7 @@ function proposedEffect(f) {
     (f.lifts || []).map((r) => ui.el("div", {}, ui.t("lifts", dotted(reasonWord(r.reason), placeName(r.source))))),
     (f.remains || []).map((r) => ui.el("div", {}, ui.tag("warn", ui.t("remains", dotted(reasonWord(r.reason), r.source && placeName(r.source)))))),
     (f.changes || []).map((c) => ui.el("div", {}, `${settingName(c.path)}: ${value(c.from)} → ${value(c.to)}`)),
+    f.swabTo && ui.el("div", { class: "by-swab" }, ui.t("bySwab"), levelTag(f.swabFrom), " → ", levelTag(f.swabTo)),
     (f.marks || []).map((mark) => [ui.tag("bad", word("marks", mark)), " "]),
     f.rejected && ui.tag("bad", faultOf({ code: f.rejected })),
   ];
@@ -58,8 +59,18 @@ async function withNames(p) {
   return p;
 }
 
+// withLevels adds what the rules in force give each finding of a proposal about a tube: nucleic knows no colours.
+async function withLevels(p) {
+  const sets = await read("/v1/rule-sets", null, { limit: 4000 }).then((got) => got.rule_sets, () => []);
+  const rules = (sets.find((s) => s.active) || {}).rule_set;
+  const level = (finding) => ({ negative: "green", none: rules.unproven || "green" })[finding] || (rules[finding] || {}).level;
+  if (rules) for (const f of p.facts) Object.assign(f, { swabFrom: level(f.finding_from), swabTo: level(f.finding_to) });
+  return p;
+}
+
 async function proposalDetails(subsystem, id) {
-  const page = (after) => read("/v1/approvals/" + encodeURIComponent(id), { after }, { subsystem }).then((got) => subsystem === "nucleic" ? withNames(got) : got);
+  const page = (after) => read("/v1/approvals/" + encodeURIComponent(id), { after }, { subsystem })
+    .then((got) => subsystem === "nucleic" ? Promise.all([withNames(got), withLevels(got)]).then(() => got) : got);
   const p = await page("");
   const waits = p.state === "waiting", state = ui.el("span", { id: "proposalState" }, proposalProgress(p));
   const decide = (more) => async (values) => {

@@ -78,6 +78,7 @@ function rowsOutcome(receipt, done) {
   if (receipt.rejected && !taken) throw trouble("refused", refused);
   if (receipt.rejected) return { tone: "warn", text: ui.t("partlyDone", taken, receipt.rejected) + faultOf(refused) };
   if (rows.some((row) => row.code === "unconfirmed")) return { tone: "warn", text: dotted(ui.t(done || "officeDone"), ui.t("endUnconfirmed")) };
+  if (rows.some((row) => row.code === "still_joined")) return { tone: "warn", text: ui.t("stillJoined") };
   const left = ["still_restricted", "colour_unknown"].find((code) => rows.some((row) => row.code === code));
   if (left) return { tone: "warn", text: ui.t(left === "still_restricted" ? "stillRestricted" : "colourUnknown") };
   const waits = rows.filter((row) => row.code === "awaits_approval");

@@ -53,10 +53,8 @@ function taskDecisions(task, storeNote = async () => {}) {
   if (task.kind !== "lead") return [decision({ id: "settle", label: ui.t("settled"), kind: "main", run: act("done") }), handOn];
   const match = (v) => storeNote().then(() =>
     write("/v1/leads/match", { task: task.task, document: documentOf(v.kind, v.number, v.country), operator: me.operator, approver: v.approver }));
-  const kind = input("documentKind", { options: choices("documentKinds"), maxlength: null, onchange: () => { country.hidden = kind.input.value !== "passport"; } });
-  const country = Object.assign(input("issuedBy", { required: false, maxlength: 3, placeholder: "KOR" }), { hidden: true });
   return [
-    decision({ label: ui.t("isPerson"), kind: "main", fields: { kind, number: input("documentNumber"), country, approver: approverField({ required: false }) }, run: match }),
+    decision({ label: ui.t("isPerson"), kind: "main", fields: Object.assign(documentFields(), { approver: approverField({ required: false }) }), run: match }),
     decision({ label: ui.t("giveBack"), fields: { reason: input("reasonWhy", { options: choices("returns"), maxlength: null }) }, run: act("returned") }),
     handOn,
   ];
