@@ -24,9 +24,13 @@ var themes = []string{
 func Draw(seed uint64, steps int) (history []Step) {
 	d := &dice{Rand: rand.New(rand.NewPCG(seed, 0)), m: oracle.New(homes)}
 	// Beside its theme each seed favours some verbs and some people, so that their steps meet often.
-	var bag []*verb
+	var bag, idle []*verb
 	theme := strings.Fields(themes[seed%uint64(len(themes))])
 	for i, v := range verbs {
+		if v.weight == 0 {
+			idle = append(idle, &verbs[i])
+			continue
+		}
 		weight := v.weight * pick(d, 1, 1, 1, 3)
 		if slices.Contains(theme, v.name) {
 			weight = 5 * max(v.weight, 6)
@@ -35,7 +39,13 @@ func Draw(seed uint64, steps int) (history []Step) {
 	}
 	d.people = append(slices.Repeat([]oracle.Person{pick(d, people...)}, 3), people...)
 	d.offices = append(slices.Repeat([]oracle.Office{pick(d, offices...)}, 4), offices...)
+	// Verbs without a weight change nothing. They have dice of their own, and so leave a seed's other steps as they are.
+	aside := &dice{Rand: rand.New(rand.NewPCG(seed, 1)), m: d.m}
 	for now := time.Unix(0, 0); len(history) < steps; now = now.Add(time.Second) {
+		d, bag := d, bag
+		if aside.oneIn(40) {
+			d, bag = aside, idle
+		}
 		v := pick(d, bag...)
 		s := Step{N: len(history) + 1, Carrier: d.IntN(2), Verb: v.name, Args: Args{}}
 		d.m.At(s.N, now, s.Carrier)

@@ -138,8 +138,8 @@ var restrictionVerbs = []verb{{
 		return c.display("/v1/restrictions", first.body)
 	},
 }, {
-	name: "repeat-rule", weight: 2, needs: "of",
-	draw: about("of", (*oracle.Model).RuleRows, func(*dice, Args, oracle.Matter) string { return "rule-service" }),
+	name: "repeat-rule", needs: "of",
+	draw: about("of", (*oracle.Model).RuleRows, func(d *dice, _ Args, _ oracle.Matter) string { return pick(d, "rule-service", "rule-service", "lab-1") }),
 	model: func(m *oracle.Model, by oracle.Hand, a Args) oracle.Answer {
 		return m.RepeatRule(by, a.number("of"))
 	},

@@ -237,18 +237,21 @@ func (m *Model) restrictByRule(by Hand, r *row) Answer {
 // RepeatRule sends a rule service's row once more, as a request of its own. It says nothing new,
 // whatever has replaced it, and so changes nothing.
 func (m *Model) RepeatRule(by Hand, n int) Answer {
-	if !by.Is("rules") || !slices.ContainsFunc(m.RuleRows(), func(x Matter) bool { return x.N == n }) {
+	switch {
+	case by.Is("officer") || !slices.ContainsFunc(m.RuleRows(), func(x Matter) bool { return x.N == n }):
 		return Unspecified
+	case !by.Is("rules"):
+		return Refused
 	}
 	return Done
 }
 
 // RuleRows are the rows under an open reference that the rules in force have imposed, and that have
-// not run out. Those that were replaced are the current matter.
+// not run out.
 func (m *Model) RuleRows() (out []Matter) {
 	for _, r := range where(m.rows, func(r *row) bool { return r.byRule && r.Reference != "" && m.decided(r) }) {
 		if r.cites == m.RulesInForce() && m.now.Before(r.until) && !m.closed(r) {
-			out = append(out, Matter{N: r.n, Office: r.Source, Person: r.person, Current: !m.newest(r)})
+			out = append(out, Matter{N: r.n, Office: r.Source, Person: r.person, Current: true})
 		}
 	}
 	return out
