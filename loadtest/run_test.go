@@ -316,6 +316,14 @@ func TestASaturatedGeneratorMakesTheRunInvalid(t *testing.T) {
 	}
 }
 
+func TestASurgeSaysWhoGotOnlyAnOldCode(t *testing.T) {
+	t.Parallel()
+	res := load(t, options(t, fake.New(t, fake.Lies{Stale: true}), "surge", 50, 5*time.Second))
+	if text := res.Text(false); res.Surge.DisplayOld == 0 || !strings.Contains(text, "displays got only an old code") {
+		t.Errorf("%+v: %s", res.Surge, text)
+	}
+}
+
 func TestRefusalsOfASurgeAreCountedAndTimed(t *testing.T) {
 	t.Parallel()
 	surge := func() *report.Result {

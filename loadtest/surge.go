@@ -28,6 +28,7 @@ func (r *run) surge() *report.Surge {
 			switch drive.Kind(k) {
 			case drive.Display:
 				out.DisplayRefused += t.Refused
+				out.DisplayOld += t.Stale
 			case drive.Register:
 				out.BindingRefused += t.Refused
 			}

@@ -100,6 +100,7 @@ func (r *Result) mergeSurge(parts []*Result) *Surge {
 		out.BindingRefused += s.BindingRefused
 		out.DisplayUnserved += s.DisplayUnserved
 		out.BindingUnserved += s.BindingUnserved
+		out.DisplayOld += s.DisplayOld
 		if s.RecoveryS < 0 || out.RecoveryS < 0 {
 			out.RecoveryS = -1
 		} else {

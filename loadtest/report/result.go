@@ -190,6 +190,7 @@ type Surge struct {
 	// answered after the client's patience.
 	DisplayUnserved int64 `json:"display_unserved"`
 	BindingUnserved int64 `json:"binding_unserved"`
+	DisplayOld      int64 `json:"display_old"` // answered, with an old code
 }
 
 // Machine is where the run took place.

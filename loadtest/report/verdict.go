@@ -309,7 +309,8 @@ func (r *Result) shownText(b *strings.Builder) {
 	}
 	if s := r.Surge; s != nil {
 		fmt.Fprintf(b, "at the height %s were done\n", s.heightText())
-		fmt.Fprintf(b, "never served in the crowd's patience: %s displays, %s bindings\n", count(s.DisplayUnserved), count(s.BindingUnserved))
+		fmt.Fprintf(b, "never served in the crowd's patience: %s displays, %s bindings; %s displays got only an old code\n",
+			count(s.DisplayUnserved), count(s.BindingUnserved), count(s.DisplayOld))
 	}
 }
 
