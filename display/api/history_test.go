@@ -12,6 +12,26 @@ import (
 	"qianma/display/minutes"
 )
 
+// Goal: no count is said to be newer than the tests that it rests on.
+func TestCountsAreAsOldAsTheirStore(t *testing.T) {
+	log := minutes.Open(t.TempDir())
+	defer log.Close()
+	h := newHouse(t, 1, func(c *Config) { c.Minutes = log })
+	h.population()
+	behind := now.Add(-3 * time.Hour)
+	h.stores.mu.Lock()
+	h.stores.fresh = freshAsOf(behind)
+	h.stores.mu.Unlock()
+	h.mustPass("count")
+	h.mustPass("minutes")
+	h.clock.Advance(time.Minute)
+	for _, path := range []string{"/v1/figures", "/v1/figures/history"} {
+		if r := h.get(path); !strings.Contains(string(r.raw), `"as_of":"`+behind.UTC().Format(time.RFC3339)) {
+			t.Errorf("%s: %.200s", path, r.raw)
+		}
+	}
+}
+
 // TestFiguresAreKeptByTheMinute: what the door counts is what codes say, small counts are
 // nowhere, and a day later the minutes are still told.
 func TestFiguresAreKeptByTheMinute(t *testing.T) {

@@ -1667,7 +1667,7 @@ paths:
                       required: [at, as_of, counts]
                       properties:
                         at: {type: string, format: date-time}
-                        as_of: {type: string, format: date-time, description: when the count began}
+                        as_of: {type: string, format: date-time, description: "when the count began, or its test data ends if that is earlier"}
                         counts:
                           type: array
                           items:

@@ -34,8 +34,8 @@ func pageAfter(r *http.Request) (after identity.Person, err error) {
 }
 
 // fill says how many people were looked at, up to whom.
-func (p *page) fill(n int, last identity.Person, now int64) {
-	p.People, p.AsOf = n, rest.FormatTime(now)
+func (p *page) fill(n int, last identity.Person, asOf int64) {
+	p.People, p.AsOf = n, rest.FormatTime(asOf)
 	if n == pagePeople {
 		p.Next = last.String()
 	}
@@ -59,6 +59,7 @@ func (h *Handler) showFigures(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	now, count, shown := h.Now(), map[Figure]int{}, disclosureOf(r)
+	var tests dataAge
 	swabs, byDay := days{}, r.URL.Query().Get("days") == "true"
 	n, last, err := h.Codes.EvaluateAll(r.Context(), after, pagePeople, h.RuleSets.Active(now), now, func(who *rules.Entry, c *code.Evaluation) {
 		c.Judge(now, h.Division, "")
@@ -66,6 +67,7 @@ func (h *Handler) showFigures(w http.ResponseWriter, r *http.Request) error {
 			swabs.add(core.County(who.Division), c.Input.Tests)
 		}
 		v := &c.Verdict
+		tests.take(v)
 		count[Figure{Division: core.County(who.Division), Colour: v.Colour.String(), Level: v.Level.String(), Reason: string(v.Reasons[0].Code), Nucleic: v.Status.String(), Dosed: c.Person != nil && c.Person.Doses.Count > 0}]++
 	})
 	if err != nil {
@@ -77,7 +79,7 @@ func (h *Handler) showFigures(w http.ResponseWriter, r *http.Request) error {
 		Figures []Figure `json:"figures"`
 		Days    []Day    `json:"days,omitempty"`
 	}{Least: shown.least(), Figures: []Figure{}, Days: swabs.sorted(shown.exact)}
-	out.fill(n, last, now)
+	out.fill(n, last, tests.limit(now))
 	for f, n := range count {
 		if f.People = n; n >= leastShown || shown.exact(f.Division) {
 			out.Figures = append(out.Figures, f)
@@ -134,11 +136,13 @@ func (h *Handler) whatIf(w http.ResponseWriter, r *http.Request) error {
 	if draft.Reach() > active.Reach() {
 		longer = draft
 	}
+	var tests dataAge
 	count, colours := map[Turn]int{}, [colour.ShowRed + 1]int{}
 	n, last, err := h.Codes.EvaluateAll(r.Context(), after, pagePeople, longer, now, func(who *rules.Entry, c *code.Evaluation) {
 		v := &c.Verdict
 		c.Rules = active
 		c.Judge(now, h.Division, "")
+		tests.take(v)
 		from, level := v.Colour, v.Level
 		if c.Rules = draft; c.Shorten(draft, now) {
 			c.Judge(now, h.Division, "")
@@ -157,7 +161,7 @@ func (h *Handler) whatIf(w http.ResponseWriter, r *http.Request) error {
 		Turned  []Turn         `json:"turned"`
 		Colours map[string]int `json:"colours"` // of everybody, under the draft
 	}{Turned: []Turn{}, Colours: map[string]int{}}
-	out.fill(n, last, now)
+	out.fill(n, last, tests.limit(now))
 	for shown, n := range colours {
 		if n > 0 {
 			out.Colours[colour.Colour(shown).String()] = n

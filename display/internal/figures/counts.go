@@ -1,6 +1,7 @@
 package figures
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"maps"
@@ -62,8 +63,26 @@ type counts struct {
 }
 
 type counted struct {
-	asOf int64
-	of   minutes.Counts
+	asOf  int64
+	of    minutes.Counts
+	tests dataAge
+}
+
+// dataAge is how far the tests reach of all who were judged, in Unix ms; 0: not known.
+type dataAge int64
+
+func (a *dataAge) take(v *colour.Verdict) {
+	if at := dataAge(v.AsOf); at != 0 {
+		*a = min(at, cmp.Or(*a, at))
+	}
+}
+
+// limit is a moment, unless the tests end over a minute before it: every store is a little behind.
+func (a dataAge) limit(at int64) int64 {
+	if a != 0 && at-int64(a) > time.Minute.Milliseconds() {
+		return int64(a)
+	}
+	return at
 }
 
 // place is how far a count has come. Its small counts are whole, so it is never stored or shown.
@@ -107,7 +126,7 @@ func (s *counts) minuteJobs() []jobs.Job {
 // knows them far sooner than everybody is counted. nil: nothing is known.
 func (s *counts) latest() (asOf int64, of minutes.Counts) {
 	if held := s.held.Load(); held != nil {
-		asOf, of = held.asOf, maps.Clone(held.of)
+		asOf, of = held.tests.limit(held.asOf), maps.Clone(held.of)
 	}
 	found := s.survey.held.Load()
 	if found == nil {
@@ -131,7 +150,7 @@ func (s *counts) restore() {
 	err := s.Minutes.Each(now.Add(-countLasts), now.Add(time.Hour), time.Minute, func(r minutes.Row) bool { last = r; return true })
 	if err == nil && last.Counts != nil && now.Sub(last.AsOf) < countLasts {
 		maps.DeleteFunc(last.Counts, func(name string, _ int) bool { return countOf(name, 0).What == countRestricted })
-		s.held.CompareAndSwap(nil, &counted{last.AsOf.UnixMilli(), last.Counts})
+		s.held.CompareAndSwap(nil, &counted{asOf: last.AsOf.UnixMilli(), of: last.Counts})
 	}
 }
 
@@ -141,7 +160,7 @@ func (s *counts) step(ctx context.Context) (done bool, err error) {
 	if at == nil {
 		at = &place{sharedCounts: sharedCounts{AsOf: s.Now()}}
 	}
-	found := &counted{asOf: at.AsOf, of: minutes.Counts{}}
+	found := &counted{asOf: at.AsOf, of: minutes.Counts{}, tests: at.Tests}
 	maps.Copy(found.of, at.Of)
 	last, more, err := s.part(ctx, found, at.After)
 	if err == nil && !more {
@@ -151,7 +170,7 @@ func (s *counts) step(ctx context.Context) (done bool, err error) {
 		return false, err
 	}
 	if more {
-		s.place.Store(&place{sharedCounts{found.asOf, found.of}, last})
+		s.place.Store(&place{sharedCounts{found.asOf, found.of, found.tests}, last})
 		return false, nil
 	}
 	maps.DeleteFunc(found.of, func(_ string, n int) bool { return n < leastShown })
@@ -166,6 +185,7 @@ func (s *counts) part(ctx context.Context, into *counted, after identity.Person)
 		mishap.InScan()
 		c.Judge(now, s.Division, "")
 		v, home := &c.Verdict, core.County(who.Division)
+		into.tests.take(v)
 		found[count{Division: home, What: v.Colour.String(), Reason: string(v.Reasons[0].Code)}]++
 		also := func(what string, is bool) {
 			if is {

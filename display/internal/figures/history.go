@@ -27,7 +27,7 @@ const (
 
 type HistoryRow struct {
 	At     string  `json:"at"`
-	AsOf   string  `json:"as_of"` // when the count of everybody began
+	AsOf   string  `json:"as_of"` // when the count of everybody began, or its tests end if that is earlier
 	Counts []count `json:"counts"`
 }
 

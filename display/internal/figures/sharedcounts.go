@@ -16,8 +16,9 @@ import (
 
 // sharedCounts is a count between two processes. It is empty before the first is over.
 type sharedCounts struct {
-	AsOf int64          `json:"as_of"`
-	Of   minutes.Counts `json:"of"`
+	AsOf  int64          `json:"as_of"` // when it began
+	Of    minutes.Counts `json:"of"`
+	Tests dataAge        `json:"tests_as_of,omitempty"`
 }
 
 func (c *sharedCounts) valid() bool {
@@ -42,7 +43,7 @@ func (h *Handler) TellCounts() ([]byte, error) {
 	}
 	out := told{Place: h.counts.place.Load()}
 	if held := h.counts.held.Load(); held != nil {
-		out.sharedCounts = sharedCounts{held.asOf, held.of}
+		out.sharedCounts = sharedCounts{held.asOf, held.of, held.tests}
 	}
 	return json.Marshal(out)
 }
@@ -81,7 +82,7 @@ func (s *counts) copy(ctx context.Context) bool {
 	s.place.Store(told.Place)
 	// A count from the future is of a clock that was wrong, and gives way to any other.
 	if held := s.held.Load(); told.Of != nil && (held == nil || told.AsOf > held.asOf || held.asOf > s.Now()) {
-		s.held.Store(&counted{told.AsOf, told.Of})
+		s.held.Store(&counted{told.AsOf, told.Of, told.Tests})
 	}
 	return true
 }

@@ -65,7 +65,7 @@ func (c *Client) everybody(ctx context.Context, path string, q url.Values, body 
 		if err != nil {
 			return nil, err
 		}
-		out.People, out.AsOf, out.guarded = out.People+page.People, cmp.Or(out.AsOf, page.AsOf), page.Least > 0
+		out.People, out.AsOf, out.guarded = out.People+page.People, min(cmp.Or(out.AsOf, page.AsOf), page.AsOf), page.Least > 0
 		for colour, n := range page.Colours {
 			out.Colours[colour] += n
 		}

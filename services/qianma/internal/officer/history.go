@@ -91,7 +91,7 @@ func (c *Figures) history(ctx context.Context, client *Client, out *term.Output)
 		out.Println("nothing was counted in this time")
 		return nil
 	}
-	out.Printf("\n-: below %d in each county. The last count was begun at %s\n", p.Least, inChina(p.Rows[len(p.Rows)-1].AsOf))
+	out.Printf("\n-: below %d in each county. The last count is as of %s\n", p.Least, inChina(p.Rows[len(p.Rows)-1].AsOf))
 	return nil
 }
 
