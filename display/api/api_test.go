@@ -86,6 +86,7 @@ type stores struct {
 	epoch  atomic.Uint64 // not 0: the stores say that nothing changes
 
 	lastCall int     // not 0: the calls after it run out of time
+	lateCall int     // not 0: this call runs out of time
 	frozen   *stores // what "own" holds; nil: the same as "other"
 }
 
@@ -110,7 +111,7 @@ func (s *stores) Call(_ context.Context, peer, method string, raw []byte) ([]byt
 		s.late--
 		return nil, context.DeadlineExceeded
 	}
-	if s.lastCall != 0 && s.calls > s.lastCall {
+	if s.lastCall != 0 && s.calls > s.lastCall || s.calls == s.lateCall {
 		return nil, context.DeadlineExceeded
 	}
 	if s.dead[peer] {

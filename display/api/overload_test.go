@@ -127,7 +127,7 @@ func TestTheCopyHasWhatAGateSawAndAllDocuments(t *testing.T) {
 		},
 		"a joined document": func(h *house, p identity.Person) {
 			h.stores.know(somebody(2), pb.Person{Tubes: []pb.Tube{tested(pb.OutcomePositive, 1, time.Minute)}})
-			h.accept("/v1/joins", fmt.Sprintf(`{"person":%q,"other":{"person":%q},"evidence":"seen","operator":"n17","approver":"n18","source":"520103"}`, p, somebody(2)))
+			h.join(p, somebody(2))
 			h.show(p, "")
 		},
 	} {
@@ -196,5 +196,69 @@ func TestACodeWithoutItsOlderTestsIsStale(t *testing.T) {
 	h.stores.mu.Unlock()
 	if now := h.atGate(p); now.Colour != "red" || !now.Stale {
 		t.Errorf("the second question is late: %+v", now)
+	}
+}
+
+func (h *house) join(p, other identity.Person) {
+	h.accept("/v1/joins", fmt.Sprintf(`{"person":%q,"other":{"person":%q},"evidence":"seen","operator":"n17","approver":"n18","source":"520103"}`, p, other))
+}
+
+// Goal: what a phone has seen counts under all of the person's documents.
+// Method: another display has shown the positive of a joined document; this one's own store is behind.
+func TestAStoreThatIsBehindTakesBackNothingOfAJoinedDocument(t *testing.T) {
+	p, other := somebody(1), somebody(2)
+	display := func() *house {
+		h := newHouse(t, 1)
+		h.join(p, other)
+		h.stores.know(p, pb.Person{Tubes: []pb.Tube{tested(pb.OutcomeNegative, 10, time.Hour)}})
+		h.stores.freeze()
+		h.stores.know(other, pb.Person{Tubes: []pb.Tube{tested(pb.OutcomePositive, 1, time.Minute)}})
+		return h
+	}
+	first := display()
+	first.stores.kill("own")
+	red := first.show(p, "")
+	if red.Colour != "red" {
+		t.Fatalf("at the first display: %+v", red)
+	}
+	if a := display().show(p, "&seen="+red.Seen); a.Colour != "red" {
+		t.Errorf("at the second: %+v", a)
+	}
+}
+
+// Goal: a code says that it is old when only a joined document's tests come from the copy.
+func TestTheCopyOfAJoinedDocumentIsMarked(t *testing.T) {
+	h := newHouse(t, 1)
+	p, other := somebody(1), somebody(2)
+	h.join(p, other)
+	h.stores.know(other, pb.Person{Tubes: []pb.Tube{tested(pb.OutcomeNegative, 10, time.Hour)}})
+	h.show(p, "")
+	h.stores.kill("own", "other")
+	h.lastKnown(p, "green")
+	h.stores.revive("own")
+	h.stores.mu.Lock()
+	h.stores.lastCall = h.stores.calls + 1
+	h.stores.mu.Unlock()
+	if a := h.show(p, ""); a.Colour != "green" || a.Data.Source != "middle_store" || !a.Data.Stale {
+		t.Errorf("%+v", a)
+	}
+}
+
+// Goal: a positive that only the question for older tests has brought is not taken back either.
+// Method: the own store is behind, and answers the first question alone.
+func TestAFindingAmongOlderTestsIsRemembered(t *testing.T) {
+	h := newHouse(t, 1)
+	p, freeing := somebody(1), tested(pb.OutcomeNegative, 1, 15*24*time.Hour)
+	h.accept("/v1/restrictions", restrictionJSON(p, `,"from":"2022-02-13T12:00:00Z"`+byOneTest))
+	h.stores.know(p, pb.Person{Tubes: []pb.Tube{freeing}})
+	h.stores.freeze()
+	h.stores.know(p, pb.Person{Tubes: []pb.Tube{tested(pb.OutcomePositive, 1, time.Minute), freeing}})
+	h.stores.mu.Lock()
+	h.stores.lateCall = h.stores.calls + 2
+	h.stores.mu.Unlock()
+	for _, when := range []string{"the other carrier answers the second question", "the own store answers both"} {
+		if now := h.atGate(p); now.Instruction != "stop" {
+			t.Fatalf("%s: %+v", when, now)
+		}
 	}
 }

@@ -113,9 +113,14 @@ func (s *Source) NotBehind(ctx context.Context, person pb.PersonID, a Answer) An
 		}
 		a = s.insist(ctx, person, t.marks, a)
 	}
-	if a.Kind == LastKnown || t.missedBy(&a) {
-		return a
+	if a.Kind != LastKnown && !t.missedBy(&a) {
+		s.note(person, t, &a)
 	}
+	return a
+}
+
+// note takes in the findings of a store's answer that is not behind t, or that they are corrected.
+func (s *Source) note(person pb.PersonID, t told, a *Answer) {
 	switch has := findingsOf(a.Person); {
 	case len(has) > 0:
 		if !slices.Equal(has, t.findings) {
@@ -123,10 +128,9 @@ func (s *Source) NotBehind(ctx context.Context, person pb.PersonID, a Answer) An
 		}
 		t.at = s.cfg.Clock.Elapsed()
 		s.remember(person, t)
-		s.Keep(person, &a)
-	case known:
+		s.Keep(person, a)
+	case len(t.findings) > 0:
 		s.told.Drop(person)
-		s.Keep(person, &a)
+		s.Keep(person, a)
 	}
-	return a
 }

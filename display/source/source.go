@@ -19,6 +19,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -154,19 +155,26 @@ func (s *Source) insist(ctx context.Context, person pb.PersonID, seen pb.Marks, 
 // Since asks for all tubes of a person that were sampled from a moment on. It is for
 // the few of whom more is to be known than Reach says.
 func (s *Source) Since(ctx context.Context, person pb.PersonID, since int64) (*pb.Person, bool) {
-	return s.Extend(ctx, person, since, nil)
+	a, ok := s.Extend(ctx, person, since, nil)
+	return a.Person, ok
 }
 
 // Extend is Since in the place of an earlier answer, whose marks it has: no store answers that is behind them.
-func (s *Source) Extend(ctx context.Context, person pb.PersonID, since int64, marks pb.Marks) (*pb.Person, bool) {
+func (s *Source) Extend(ctx context.Context, person pb.PersonID, since int64, marks pb.Marks) (Answer, bool) {
 	if ctx.Err() != nil {
-		return nil, false
+		return Answer{}, false
 	}
-	resp, _, err := s.chain.ask(&pb.LookupRequest{Persons: []pb.PersonID{person}, Tubes: Tubes, Since: since, Seen: marks, StaleOK: len(marks) == 0})
+	resp, kind, err := s.chain.ask(&pb.LookupRequest{Persons: []pb.PersonID{person}, Tubes: Tubes, Since: since, Seen: marks, StaleOK: len(marks) == 0})
 	if err != nil || len(resp.Persons) != 1 {
-		return nil, false
+		return Answer{}, false
 	}
-	return &resp.Persons[0], true
+	a := Answer{Kind: kind, Person: &resp.Persons[0], Batch: resp}
+	// This store may be ahead of the first. A finding beyond reach is not remembered: other answers lack it.
+	inReach := func(f finding) bool { return resp.AnsweredAt-f.sampled <= s.reach.Load() }
+	if t, _ := s.recall(person); !t.missedBy(&a) && slices.ContainsFunc(findingsOf(a.Person), inReach) {
+		s.note(person, t, &a)
+	}
+	return a, true
 }
 
 func (s *Source) lastKnown(person pb.PersonID) Answer {

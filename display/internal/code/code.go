@@ -93,6 +93,9 @@ func (c *Evaluation) appendSeen(dst []byte, before seen) []byte {
 			marks = marks.Merge(before.marks)
 		}
 	}
+	if !marks.Covers(c.further) {
+		marks = marks.Merge(c.further)
+	}
 	return appendSeen(dst, marks, max(c.state.Facts, before.facts))
 }
 

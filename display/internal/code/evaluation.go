@@ -51,6 +51,7 @@ type Evaluation struct {
 	Person   *pb.Person // tests and doses: the source's, or those of joined documents too
 	others   []rules.State
 	joined   []source.Answer // about the other documents
+	further  pb.Marks        // of those answers, and of those with older tests
 	room     pb.Person       // for the source
 	applied  bool            // the person applied for a code; looked up only where nothing else is known of them
 	brief    pb.Person       // for the last-known copy
@@ -73,8 +74,8 @@ func (c *Evaluation) Judge(now int64, province, place string) {
 		Known: c.source.Kind != source.None, LastKnown: c.source.Kind == source.LastKnown,
 		Behind: c.behind || c.source.Behind, RestrictionsAsOf: c.basis.AsOf, OthersAsOf: min(c.basis.OthersAsOf, now),
 	}
-	for i := range c.joined {
-		in.Behind = in.Behind || c.joined[i].Behind
+	for i := range c.joined { // an answer names one source, so it cannot say that a part is from the copy
+		in.Behind = in.Behind || c.joined[i].Behind || c.joined[i].Kind == source.LastKnown && !in.LastKnown
 	}
 	in.Restrictions = core.AppendRestrictions(in.Restrictions, &c.state, province, place)
 	for i := range c.others {

@@ -33,15 +33,15 @@ func (h *Handler) findHeld(ctx context.Context, c *Evaluation, q *query, now int
 	c.state.Lists, c.state.Editions = &c.lists, h.RuleSets
 	c.basis = c.basis.And(h.readState(ctx, &c.state, q))
 	c.behind = c.state.Facts < q.seen.facts
-	h.findRest(ctx, c, q.person, now)
+	h.findRest(ctx, c, q.person, q.seen.marks, now)
 }
 
 // findRest is find once what this replica holds is known too.
-func (h *Handler) findRest(ctx context.Context, c *Evaluation, p identity.Person, now int64) {
-	c.Person, c.others, c.joined, c.Input.Cut, c.applied = c.source.Person, c.others[:0], nil, false, false
+func (h *Handler) findRest(ctx context.Context, c *Evaluation, p identity.Person, seen pb.Marks, now int64) {
+	c.Person, c.others, c.joined, c.further, c.Input.Cut, c.applied = c.source.Person, c.others[:0], nil, nil, false, false
 	var others []identity.Person
 	if len(c.state.Joins) > 0 {
-		others = h.findJoined(ctx, c, p)
+		others = h.findJoined(ctx, c, p, seen)
 	}
 	if c.lists.MayRestrict(&c.state, now) || slices.ContainsFunc(c.others, func(s rules.State) bool { return c.lists.MayRestrict(&s, now) }) {
 		c.basis = core.Basis{}

@@ -16,7 +16,7 @@ import (
 // findJoined adds what is known under the person's other documents: restrictions and
 // declarations, tests and doses. What is not known of one is not known of the person.
 // It returns those documents.
-func (h *Handler) findJoined(ctx context.Context, c *Evaluation, p identity.Person) []identity.Person {
+func (h *Handler) findJoined(ctx context.Context, c *Evaluation, p identity.Person, seen pb.Marks) []identity.Person {
 	found := h.Joined(p, &c.state, c.basis)
 	c.others, c.basis, c.Input.Cut = append(c.others, found.States...), found.Basis, found.Cut
 	if len(found.Persons) == 0 {
@@ -26,7 +26,7 @@ func (h *Handler) findJoined(ctx context.Context, c *Evaluation, p identity.Pers
 	var wait sync.WaitGroup
 	for i, other := range found.Persons {
 		wait.Go(func() {
-			answers[i] = h.Source.Get(ctx, pb.PersonID(other), nil)
+			answers[i] = h.Source.Get(ctx, pb.PersonID(other), seen)
 			h.Source.Keep(pb.PersonID(other), &answers[i])
 		})
 	}
@@ -38,6 +38,7 @@ func (h *Handler) findJoined(ctx context.Context, c *Evaluation, p identity.Pers
 			continue
 		}
 		merge(merged, one.Person)
+		c.further = c.further.Merge(one.Batch.Marks)
 	}
 	slices.SortStableFunc(merged.Tubes, newestFirst)
 	slices.SortStableFunc(merged.Doses.Doses, func(a, b pb.Dose) int { return cmp.Compare(a.Day, b.Day) })
@@ -79,8 +80,11 @@ func (h *Handler) findOlder(ctx context.Context, c *Evaluation, p identity.Perso
 	}
 	extend := func(document identity.Person, first *source.Answer) (*pb.Person, bool) {
 		all, ok := h.Source.Extend(ctx, pb.PersonID(document), oldest, first.Batch.Marks)
+		if ok {
+			c.further = c.further.Merge(all.Batch.Marks)
+		}
 		c.behind = c.behind || !ok && c.Person.MoreTubes
-		return all, ok
+		return all.Person, ok
 	}
 	all, ok := extend(p, &c.source)
 	if !ok {

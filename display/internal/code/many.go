@@ -81,7 +81,7 @@ func (h *Handler) EvaluateAll(ctx context.Context, after identity.Person, limit 
 		c.lists.Reset(h.Lists, true)
 		c.state.Lists, c.state.Editions = &c.lists, h.RuleSets
 		one.Fill(&c.state)
-		h.findRest(ctx, c, last, now)
+		h.findRest(ctx, c, last, nil, now)
 		fn(&one.Entry, c)
 	}
 	return n, last, ctx.Err()

@@ -56,7 +56,7 @@ func (h *Handler) showVaccinations(w http.ResponseWriter, r *http.Request) error
 	}
 	c := Evaluation{source: got, Person: got.Person}
 	if c.state.Peek(h.Proposer, h.ShardOf(q.person), displaypb.Person(q.person)) == nil && len(c.state.Joins) > 0 {
-		h.findJoined(r.Context(), &c, q.person)
+		h.findJoined(r.Context(), &c, q.person, q.seen.marks)
 	}
 	d := &c.Person.Doses
 	out := Vaccinations{Person: q.person.String(), Count: d.Count, Conflict: d.Conflict, Doses: []Dose{}}

@@ -71,7 +71,7 @@ func (h *Handler) checkGroup(w http.ResponseWriter, r *http.Request) error {
 		c.Judge(now, h.Division, "")
 		row := &rows[places[i]]
 		if row.Result = "ask"; c.Verdict.Colour == colour.ShowGreen && !c.Verdict.Managed {
-			row.Result, row.Stale = "pass", c.Verdict.Stale
+			row.Result, row.Stale = "pass", c.Verdict.Stale || c.Input.LastKnown
 		}
 	})
 	if err != nil {
