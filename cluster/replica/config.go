@@ -107,7 +107,7 @@ type Tuning struct {
 	Inflight   int // entries (or forwarded calls) under way; 4
 	// Gather is the least time between two entries (or forwarded calls) of one
 	// process: what arrives in between travels together. A call that finds
-	// nothing sent lately leaves at once. 80 ms.
+	// nothing sent lately leaves at once, and so do a few batches. 80 ms.
 	Gather     time.Duration
 	QueueCalls int // callers that may wait in one group; 8192
 	QueueBytes int // and the bytes they may hold; 32 MiB

@@ -36,8 +36,15 @@ func (w *writer) dispatch() {
 // whether it carries one fact or a hundred.
 func (w *writer) gather(sent time.Time) {
 	wait := w.cfg.Tuning.Gather - time.Since(sent)
-	if wait > 0 && !w.queue.holds(w.cfg.Tuning.EntryBytes/4) {
-		pause(w.ctx, wait)
+	if wait <= 0 || w.queue.holds(w.cfg.Tuning.EntryBytes/4) {
+		return
+	}
+	t := time.NewTimer(wait)
+	defer t.Stop()
+	select {
+	case <-t.C:
+	case <-w.queue.ripe:
+	case <-w.ctx.Done():
 	}
 }
 

@@ -45,12 +45,21 @@ type callQueue struct {
 	tail   *call
 	calls  int
 	bytes  int
+	bulk   int // commands of the calls that are batches
 	closed bool
 	wake   chan struct{} // holds one
+	ripe   chan struct{} // holds one while bulk is enough for an entry
 }
 
+// A call of batchCommands or more is a batch. Its sender has few in flight, so gathering would
+// limit its rate: batches leave as soon as they come to ripeCommands.
+const (
+	batchCommands = 50
+	ripeCommands  = 300
+)
+
 func newQueue(maxCalls, maxBytes int) *callQueue {
-	return &callQueue{maxCalls: maxCalls, maxBytes: maxBytes, wake: make(chan struct{}, 1)}
+	return &callQueue{maxCalls: maxCalls, maxBytes: maxBytes, wake: make(chan struct{}, 1), ripe: make(chan struct{}, 1)}
 }
 
 // told is what a caller may be told when a try ended so: that nothing was written
@@ -108,6 +117,7 @@ func (q *callQueue) link(c, prev, next *call) {
 	}
 	q.calls++
 	q.bytes += c.size
+	q.ripen(c, 1)
 }
 
 func (q *callQueue) unlink(c *call) {
@@ -124,6 +134,22 @@ func (q *callQueue) unlink(c *call) {
 	c.prev, c.next, c.queued = nil, nil, false
 	q.calls--
 	q.bytes -= c.size
+	q.ripen(c, -1)
+}
+
+// ripen counts a call in or out of the bulk.
+func (q *callQueue) ripen(c *call, sign int) {
+	n := len(c.proposal.Commands)
+	if n < batchCommands {
+		return
+	}
+	select {
+	case <-q.ripe:
+	default:
+	}
+	if q.bulk += sign * n; q.bulk >= ripeCommands {
+		q.ripe <- struct{}{}
+	}
 }
 
 func (q *callQueue) signal() {

@@ -84,3 +84,30 @@ func TestNobodyIsServedWhoHasLeft(t *testing.T) {
 		t.Errorf("%v, want unknown", v.err)
 	}
 }
+
+func TestOnlyEnoughBatchesEndTheGathering(t *testing.T) {
+	for _, c := range []struct {
+		calls, rows int
+		ripe        bool
+	}{{100, 20, false}, {2, 100, false}, {3, 100, true}, {1, 1000, true}} {
+		w := &writer{shared: &shared{process: &process{}, tasks: &tasks{ctx: t.Context()}}, queue: newQueue(1000, 1<<20)}
+		w.cfg.Tuning = Tuning{Gather: time.Hour, EntryBytes: 1 << 20}
+		enter := func() {
+			for range c.calls {
+				if _, err := w.queue.enter(machine.Proposal{Commands: make([][]byte, c.rows)}, false); err != nil {
+					t.Fatal(err)
+				}
+			}
+		}
+		if enter(); len(w.queue.ripe) > 0 != c.ripe {
+			t.Fatalf("%d calls of %d rows: ripe is not %v", c.calls, c.rows, c.ripe)
+		}
+		if c.ripe {
+			w.gather(time.Now())
+		}
+		enter()
+		if w.queue.take(1<<20, entryCommands); len(w.queue.ripe) > 0 {
+			t.Errorf("%d calls of %d rows have left, and the next would not gather", c.calls, c.rows)
+		}
+	}
+}
