@@ -42,6 +42,9 @@ func TestOverloadTurnsNobodyYellow(t *testing.T) {
 	if r := h.get("/v1/code?person=" + stranger.String()); r.status != http.StatusTooManyRequests || r.header.Get("Retry-After") == "" {
 		t.Errorf("somebody of whom nothing was heard: %d %s", r.status, r.raw)
 	}
+	if r := h.post("/v1/codes/batch", "", fmt.Sprintf(`{"rows":[{"person":%q}]}`, stranger)); r.status < 400 || r.header.Get("Retry-After") == "" {
+		t.Errorf("a group: %d %s", r.status, r.raw)
+	}
 	if a := h.show(restricted, ""); a.Colour != "red" {
 		t.Errorf("somebody who is restricted: %+v", a)
 	}
@@ -259,6 +262,51 @@ func TestAFindingAmongOlderTestsIsRemembered(t *testing.T) {
 	for _, when := range []string{"the other carrier answers the second question", "the own store answers both"} {
 		if now := h.atGate(p); now.Instruction != "stop" {
 			t.Fatalf("%s: %+v", when, now)
+		}
+	}
+}
+
+// Goal: an answer from before a finding does not take its place in the copy, though nobody knew it to be behind.
+// Method: the own store is behind, and answers the first question alone; then all stores die.
+func TestTheCopyKeepsAFindingAmongOlderTests(t *testing.T) {
+	h := newHouse(t, 1)
+	p, later, freeing := somebody(1), somebody(2), tested(pb.OutcomeNegative, 1, 15*24*time.Hour)
+	h.accept("/v1/restrictions", restrictionJSON(p, `,"from":"2022-02-13T12:00:00Z"`+byOneTest))
+	h.stores.know(p, pb.Person{Tubes: []pb.Tube{freeing}})
+	h.stores.know(later, negative())
+	h.stores.freeze()
+	h.stores.know(p, pb.Person{Tubes: []pb.Tube{tested(pb.OutcomePositive, 1, time.Minute), freeing}})
+	h.stores.mu.Lock()
+	h.stores.lateCall = h.stores.calls + 2
+	h.stores.mu.Unlock()
+	if now := h.atGate(p); now.Instruction != "stop" {
+		t.Fatalf("the other carrier answers the second question: %+v", now)
+	}
+	h.show(later, "")
+	h.stores.kill("own", "other")
+	h.lastKnown(later, "green") // the copy is written in order
+	if now := h.atGate(p); now.Instruction != "stop" {
+		t.Errorf("from the copy: %+v", now)
+	}
+}
+
+func TestWhomAJoinedDocumentColoursIsShedLast(t *testing.T) {
+	p, other := somebody(1), somebody(2)
+	for name, colour := range map[string]func(h *house){
+		"a restriction": func(h *house) { h.accept("/v1/restrictions", restrictionJSON(other, "")) },
+		"a positive": func(h *house) {
+			h.stores.know(other, pb.Person{Tubes: []pb.Tube{tested(pb.OutcomePositive, 1, time.Minute)}})
+			h.atGate(other)
+		},
+	} {
+		h := newHouse(t, 1)
+		h.join(p, other)
+		const all = 100 // the phone has seen every fact about the person
+		if h.show(p, ""); h.api.codes.Urgent(p, all) {
+			t.Errorf("urgent before %s", name)
+		}
+		if colour(h); !h.api.codes.Urgent(p, all) {
+			t.Errorf("not urgent after %s", name)
 		}
 	}
 }

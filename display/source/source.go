@@ -191,12 +191,10 @@ func (s *Source) lastKnown(person pb.PersonID) Answer {
 // Keep writes what a store answered about a person to the last-known copy,
 // some time soon, unless the answer is from before a finding.
 func (s *Source) Keep(person pb.PersonID, a *Answer) {
-	if a.Behind && a.Batch != nil {
-		if t, _ := s.recall(person); t.missedBy(a) {
-			return
-		}
+	if s.cfg.Copy == nil || a.Kind != MiddleStore && a.Kind != OtherCarrier {
+		return
 	}
-	if s.cfg.Copy != nil && (a.Kind == MiddleStore || a.Kind == OtherCarrier) {
+	if t, _ := s.recall(person); !t.missedBy(a) { // the finding may have come after the answer
 		s.cfg.Copy.Put(person, a.Person, a.Batch)
 	}
 }

@@ -64,7 +64,15 @@ func (h *Handler) Urgent(p identity.Person, facts int) bool {
 		return false
 	}
 	now := h.Now()
-	return s.Facts > facts || lists.MayRestrict(&s, now) || slices.ContainsFunc(s.Held, func(held rules.Held) bool { return core.InForce(&held, now) })
+	restricted := func(s rules.State) bool {
+		return lists.MayRestrict(&s, now) || slices.ContainsFunc(s.Held, func(held rules.Held) bool { return core.InForce(&held, now) })
+	}
+	if urgent := s.Facts > facts || restricted(s); urgent || len(s.Joins) == 0 {
+		return urgent
+	}
+	joined := h.Joined(p, &s, core.Basis{})
+	return slices.ContainsFunc(joined.States, restricted) ||
+		slices.ContainsFunc(joined.Persons, func(other identity.Person) bool { return h.Source.HasFinding(pb.PersonID(other)) })
 }
 
 // refresh is when to ask again. Only a green code is stretched: the others wait to be freed.

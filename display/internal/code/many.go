@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"qianma/cluster/identity"
 	"qianma/cluster/problem"
@@ -30,6 +31,9 @@ func (h *Handler) EvaluateMany(ctx context.Context, people []identity.Person, no
 	return evaluateMany(ctx, h, h.Source.Many, people, now, fn)
 }
 
+// errNoStore is also what an overload comes to, so it says when to ask again.
+var errNoStore error = problem.New(problem.Unavailable, "no middle store answers, and without tests nobody can be judged", "try again in a moment").After(time.Second)
+
 // lookup asks the middle stores about people.
 type lookup func(ctx context.Context, persons []pb.PersonID, since int64) (*pb.LookupResponse, source.Kind, error)
 
@@ -46,7 +50,7 @@ func evaluateMany(ctx context.Context, h *Handler, ask lookup, people []identity
 		}
 		resp, kind, err := ask(ctx, ids, now-rs.Reach().Milliseconds())
 		if err != nil {
-			return cmp.Or(ctx.Err(), error(problem.New(problem.Unavailable, "no middle store answers, and without tests nobody can be judged", "try again in a moment")))
+			return cmp.Or(ctx.Err(), errNoStore)
 		}
 		for i := range part {
 			q := query{person: part[i]}

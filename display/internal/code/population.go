@@ -8,7 +8,6 @@ import (
 
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
-	"qianma/cluster/problem"
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
 	"qianma/display/rules"
@@ -107,7 +106,7 @@ func (r *population) next(ctx context.Context) (*resident, error) {
 func (r *population) read(ctx context.Context) (err error) {
 	if r.at == len(r.tested.Who) && !r.whole {
 		if r.kind, err = r.h.Source.People(ctx, pb.PersonID(r.until), r.h.PerLookup, r.since, &r.tested); err != nil {
-			return cmp.Or(ctx.Err(), error(problem.New(problem.Unavailable, "no middle store answers, and without tests nobody can be judged", "try again in a moment")))
+			return cmp.Or(ctx.Err(), errNoStore)
 		}
 		r.at, r.whole = 0, len(r.tested.Who) < r.h.PerLookup
 	}
