@@ -32,6 +32,27 @@ func TestCountsAreAsOldAsTheirStore(t *testing.T) {
 	}
 }
 
+// Goal: a restart loses no counts because a carrier has long been silent.
+func TestCountsOfOldTestsOutliveARestart(t *testing.T) {
+	log := minutes.Open(t.TempDir())
+	defer log.Close()
+	withLog := func(c *Config) { c.Minutes = log }
+	h := newHouse(t, 1, withLog)
+	h.population()
+	behind := now.Add(-7 * time.Hour)
+	h.stores.mu.Lock()
+	h.stores.fresh = freshAsOf(behind)
+	h.stores.mu.Unlock()
+	h.mustPass("count")
+	h.mustPass("minutes")
+	restarted := newHouse(t, 1, withLog)
+	restarted.clock.Advance(2 * time.Minute)
+	restarted.mustPass("restore")
+	if again := restarted.counts(); !maps.Equal(again.Of, h.counts().Of) || again.AsOf != behind.UnixMilli() {
+		t.Errorf("it begins with %+v", again)
+	}
+}
+
 // TestFiguresAreKeptByTheMinute: what the door counts is what codes say, small counts are
 // nowhere, and a day later the minutes are still told.
 func TestFiguresAreKeptByTheMinute(t *testing.T) {

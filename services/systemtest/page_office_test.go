@@ -518,6 +518,8 @@ func (o officePage) answerAppeal(d document) {
 func (o officePage) readFigures() {
 	o.view("figures", "counties and days are counted", `$("places").tBodies[0].rows.length > 0 && document.querySelector("#positivesByDay svg")`)
 	o.holds("every display tells of its codes", `$("shownCurve") && shownChart("hour").then(([, missing]) => !missing)`)
+	o.holds("curves say how old their count is",
+		`ui.el("div", {}, curves({ rows: [{ at: "2022-03-02T04:00:00Z", as_of: "2022-03-01T04:34:00Z", counts: [] }] }, [])).textContent.includes("12:34")`)
 	o.look("office-figures")
 	o.view("report", "the evening report is there", `$("saveReport")`)
 	o.holds("the report has a word for each kind of task", `Object.keys(T().taskKinds).every((kind) => T().workKinds[kind + "s"])`)

@@ -49,7 +49,7 @@ const (
 	countPeople = 2000 // that one step looks at, a tenth of a second
 	countShare  = 0.01 // of a processor, unless that would take longer than countWithin
 	countWithin = time.Hour
-	countLasts  = 6 * time.Hour // so long a count is told that a process finds from before it was restarted
+	countLasts  = 6 * time.Hour // so long after it was stored is a count taken up by a process that starts
 )
 
 // counts are what the last look at everybody has found. Counts below leastShown are in none
@@ -148,7 +148,7 @@ func (s *counts) latest() (asOf int64, of minutes.Counts) {
 func (s *counts) restore() {
 	now, last := s.Clock.Now(), minutes.Row{}
 	err := s.Minutes.Each(now.Add(-countLasts), now.Add(time.Hour), time.Minute, func(r minutes.Row) bool { last = r; return true })
-	if err == nil && last.Counts != nil && now.Sub(last.AsOf) < countLasts {
+	if err == nil && last.Counts != nil { // its as_of may be far older: that of a silent carrier
 		maps.DeleteFunc(last.Counts, func(name string, _ int) bool { return countOf(name, 0).What == countRestricted })
 		s.held.CompareAndSwap(nil, &counted{asOf: last.AsOf.UnixMilli(), of: last.Counts})
 	}

@@ -53,10 +53,12 @@ function shownPanel(period) {
 function curves(history, names) {
   const sums = history.rows.map((row) => row.counts.reduce((sum, c) => addTo(sum, { [c.what]: c.count }), {}));
   const series = (what) => ({ name: word("counted", what), colour: COLOURS.includes(what) && what, values: sums.map((sum) => sum[what] || null) });
-  return chartGrid(names.map((name) => ui.chart({
+  const charts = chartGrid(names.map((name) => ui.chart({
     id: name, title: ui.t(name), x: history.rows.map((row) => Date.parse(row.at)), step: history.step, series: CURVES[name].map(series),
     empty: ui.t("nothingCounted"),
   })));
+  // While nobody can be counted, the last count is stored again each minute.
+  return [charts, ui.el("p", { id: "countedAt", class: "hint" }, ui.t("countedAt", ui.when(history.rows[history.rows.length - 1].as_of)))];
 }
 
 // chartGrid sets charts two to a row.

@@ -185,6 +185,7 @@ Object.assign(TEXTS.zh, {
     hour: "最近一小时", day: "最近一天", week: "最近七天", month: "最近三十天",
   },
   smallCountsHidden: (n) => `每分钟记录一次；各区县不足 ${n} 人的不计入。`, nothingCounted: "还没有记录，或人数太少",
+  countedAt: (at) => `曲线最后一点的数据截至 ${at}`,
   restrictedCurve: "管控和阳性人数", testedCurve: "检测人数", colourCurve: "黄码、橙码、红码人数",
   appliedCurve: "申领和接种人数", shownCurve: "全省亮码次数", displaysUnseen: (n) => `有 ${n} 台亮码服务器没有答复，它们的次数没有计入。`,
   perStep: {
@@ -429,6 +430,7 @@ Object.assign(TEXTS.en, {
     hour: "Last hour", day: "Last day", week: "Last seven days", month: "Last thirty days",
   },
   smallCountsHidden: (n) => `Recorded every minute. A county's counts below ${n} are left out.`, nothingCounted: "None recorded, or too few to show",
+  countedAt: (at) => `The last point of the curves is as of ${at}`,
   restrictedCurve: "Restricted and positive people", testedCurve: "Tested people", colourCurve: "People who are not green",
   appliedCurve: "Applicants and vaccinated people", shownCurve: "Codes shown in the province",
   displaysUnseen: (n) => `${n} of the displays did not answer. Their codes are missing.`,

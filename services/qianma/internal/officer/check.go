@@ -76,6 +76,9 @@ func (c *Check) Run(ctx context.Context, out *term.Output) error {
 		}
 		return err
 	}
+	if w.stale > 0 {
+		fmt.Fprintf(out.Err, "the province's data may be out of date for %d of them: ask again\n", w.stale)
+	}
 	if before != nil {
 		return c.turnRound(next, before, out)
 	}
@@ -119,6 +122,7 @@ type checker struct {
 	out     *csv.Writer
 	rows    []sheet.Row
 	colours map[string]int
+	stale   int // answers
 }
 
 // write puts the answers about all rows of a table into a file.
@@ -202,6 +206,9 @@ func (c *checker) ask(ctx context.Context) error {
 			return err
 		}
 		c.colours[answers[i].Colour+answers[i].Result]++
+		if answers[i].Stale {
+			c.stale++
+		}
 	}
 	c.rows = c.rows[:0]
 	c.out.Flush()

@@ -48,6 +48,22 @@ func TestAGroupsCheckHasPassOrAsk(t *testing.T) {
 	}
 }
 
+// Goal: who reads only the totals, or that nobody has changed, learns that the data was old.
+func TestACheckSaysHowManyAnswersAreOld(t *testing.T) {
+	at, _ := answering(t, map[string]string{"/v1/groups/check": `{"rows":[{"row":0,"result":"pass","stale":true}]}`})
+	table := filepath.Join(t.TempDir(), "class.csv")
+	if err := os.WriteFile(table, []byte("姓名,证件号码\n王,11010519491231002X\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for _, changed := range []bool{false, true} {
+		var said bytes.Buffer
+		c := Check{options: at, File: table, Group: true, Changed: changed}
+		if err := c.Run(t.Context(), term.New(&said, &said)); err != nil || !strings.Contains(said.String(), "out of date for 1 of them") {
+			t.Errorf("--changed=%v: %v: %s", changed, err, &said)
+		}
+	}
+}
+
 func TestAConsentNamesItsParties(t *testing.T) {
 	at, body := answering(t, map[string]string{"/v1/consents" + both: `{"accepted":1}`})
 	c := consentGive{parties: parties{options: at, Who: "E1234567", documentFlags: documentFlags{"passport", "KOR"}, Guardian: "p_a"}, Evidence: "form 12"}
