@@ -1,6 +1,7 @@
 package main
 
 import (
+	"io"
 	"math"
 	"slices"
 	"strings"
@@ -158,6 +159,22 @@ func TestHistoryIsOfCodesAlone(t *testing.T) {
 		"without tests":   {[]load{wave(2), wave(2, func(r *report.Result) { r.FoundShare = .9 })}, missed, "90.0%"},
 	} {
 		expect(t, what, judgeHistory(c.long, []load{wave(2), wave(2)}), c.want, c.text)
+	}
+}
+
+func TestWavesThatWereShedAreRepeatedOnce(t *testing.T) {
+	for _, c := range []struct {
+		acked []int64 // of 100, in each try
+		want  int64
+	}{{[]int64{100}, 100}, {[]int64{94, 99}, 99}, {[]int64{94, 95}, 95}} {
+		r, tries := &stepRun{proof: &proof{log: io.Discard}}, 0
+		waves, err := r.servedWhole(func() ([]load, error) {
+			tries++
+			return []load{good(10, func(r *report.Result) { r.Main().Units.Asked, r.Acked = 100, c.acked[tries-1] })}, nil
+		})
+		if err != nil || waves[0].Acked != c.want || tries != len(c.acked) || len(r.notes) != tries-1 {
+			t.Errorf("%v: %d after %d tries, notes %q, %v", c.acked, waves[0].Acked, tries, r.notes, err)
+		}
 	}
 }
 

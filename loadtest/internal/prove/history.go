@@ -44,20 +44,44 @@ func (r *stepRun) history(ctx context.Context) error {
 		}
 		waves := map[int][]load{}
 		for _, order := range [][]int{{many, 1}, {1, many}} { // each is first once
-			if err := r.restartDisplays(ctx); err != nil {
+			pair, err := r.servedWhole(func() (pair []load, err error) {
+				if err := r.restartDisplays(ctx); err != nil {
+					return nil, err
+				}
+				for _, tests := range order {
+					l, err := r.evenIfLate(ask(tests, quiet))
+					if err != nil {
+						return nil, err
+					}
+					pair = append(pair, l)
+				}
+				return pair, nil
+			})
+			if err != nil {
 				return err
 			}
-			for _, tests := range order {
-				l, err := r.evenIfLate(ask(tests, quiet))
-				if err != nil {
-					return err
-				}
-				waves[tests] = append(waves[tests], l)
+			for i, tests := range order {
+				waves[tests] = append(waves[tests], pair[i])
 			}
 		}
 		r.record(history, judgeHistory(waves[many], waves[1]))
 		return nil
 	})
+}
+
+// servedWhole plays some waves once more if codes were shed in one: a stall of a second does that.
+func (r *stepRun) servedWhole(play func() ([]load, error)) ([]load, error) {
+	waves, err := play()
+	if err != nil || !slices.ContainsFunc(waves, shed) {
+		return waves, err
+	}
+	r.note("two waves were repeated: too many codes were refused or old")
+	return play()
+}
+
+// shed reports whether too few of a wave's codes were fresh to tell their cost.
+func shed(l load) bool {
+	return l.Acked == 0 || float64(l.Acked)*(1-max(0, l.StaleShare)) < keptUp*float64(l.Main().Units.Asked)
 }
 
 // readPath are the roles that work on a code.
@@ -100,7 +124,7 @@ func codeCPU(waves []load, idle float64) (mean float64, doubt string) {
 				used += u.CPU
 			}
 		}
-		if fresh := float64(l.Acked) * (1 - max(0, l.StaleShare)); l.Acked == 0 || fresh < keptUp*float64(l.Main().Units.Asked) {
+		if shed(l) {
 			return 0, "too many codes were refused or old, and those cost less"
 		}
 		if idle*l.DurationS >= idleMost*used {
