@@ -532,3 +532,24 @@ func TestATownshipProposesAndItsCountyApproves(t *testing.T) {
 	c.approver.atOnce("/v1/approvals", m{"proposal": id})
 	c.outcome("pending")
 }
+
+func TestNoCountyTakesOverASiteByOpeningIt(t *testing.T) {
+	c := newCarrier(t, access.Enforce)
+	c.as("gy", countyB, "gy-001", access.Booth).atOnce("/v1/registrations", c.swab(1, "site", "gy-001"))
+	c.officerA.refused(403, "scope_forbidden", "POST", "/v1/sites", m{"site": "gy-001"})
+	c.officerA.refused(403, "scope_forbidden", "GET", "/v1/tubes/TUBE1", nil)
+	c.officerA.atOnce("/v1/sites", m{"site": "gy-002"})
+	c.officer.atOnce("/v1/sites", m{"site": "gy-001"})
+}
+
+func TestASiteThatACityOpensStaysItsCountys(t *testing.T) {
+	for site, division := range map[string]string{siteB: "", "gy-001": countyB} {
+		c := newCarrier(t, access.Enforce)
+		c.as("city", "520100", "", access.Officer).atOnce("/v1/sites", m{"site": site})
+		c.as("gy", division, site, access.Booth).atOnce("/v1/registrations", c.swab(1, "site", site))
+		c.officer.shows("/v1/tubes/TUBE1", true, c.someone(1))
+		if raw, err := c.api.Swabs(t.Context(), []byte(`["TUBE1"]`)); err != nil || !strings.Contains(string(raw), `"`+countyB+`"`) {
+			t.Errorf("%s: the swab is %s, %v", site, raw, err)
+		}
+	}
+}

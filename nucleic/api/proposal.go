@@ -135,7 +135,7 @@ func finding(o nucleicpb.Outcome, pool nucleicpb.Pool) string {
 // officesOf lists the counties where the people concerned were swabbed.
 func (q *query) officesOf(p *proposal) []string {
 	offices := each(p.swabs, func(m *rules.Member) string {
-		office := cmp.Or(q.officeOf(m.Site), string(m.Division))
+		office := q.countyOf(&m.Registered)
 		return cmp.Or(office[:min(len(office), countyDigits)], "province")
 	})
 	if len(offices) == 0 {

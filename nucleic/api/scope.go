@@ -27,7 +27,20 @@ var countyInID = regexp.MustCompile(`^(1[1-5]|2[1-3]|3[1-7]|4[1-6]|5[0-4]|6[1-5]
 // officeOf is the division of a site; "": it has none, and is the province's.
 func (q *query) officeOf(site []byte) string {
 	opened, _ := rules.ReadSite(q.view(q.api.shardOf(site)), site)
-	return cmp.Or(string(opened.Division), string(countyInID.Find(site)))
+	return narrowed(string(opened.Division), string(countyInID.Find(site)))
+}
+
+// countyOf is the office that is told of a swab: that of its site, else its own.
+func (q *query) countyOf(m *nucleicpb.Registered) string {
+	return narrowed(q.officeOf(m.Site), string(m.Division))
+}
+
+// narrowed is an office or, where that is none or a whole city or province, another inside it.
+func narrowed(office, inside string) string {
+	if (len(office) < countyDigits || office[4:countyDigits] == "00") && access.Above(office, inside) {
+		return cmp.Or(inside, office)
+	}
+	return office
 }
 
 // covers reports whether a swab lies in the caller's territory.
@@ -123,7 +136,33 @@ func (q *query) mayOpen(site []byte) error {
 	if office := q.officeOf(site); office != "" {
 		return asError(q.visit.Over(office))
 	}
+	if other := q.otherCountyAt(site); other != "" && q.visit.Over(other) != nil {
+		return errSiteInUse
+	}
 	return nil
+}
+
+var errSiteInUse = problem.New(problem.ScopeForbidden, "booths of another county register swabs under this site's id; nothing was done",
+	"give your site another id, such as one that begins with your county's code, or have an office above both counties open it").With("cause", "site_in_use")
+
+// Whose a site is that nobody has opened is told by the first siteTubes of each of its last siteDays.
+const siteDays, siteTubes = 14, 8
+
+// otherCountyAt is a division apart from the caller's that recent swabs of a site name; "": none does.
+func (q *query) otherCountyAt(site []byte) string {
+	home, now := q.visit.Home(), q.api.clock.Now()
+	for day := range siteDays {
+		entries, _ := q.page(rules.SiteTubes(site, now.AddDate(0, 0, -day).UnixMilli()), page{limit: siteTubes}, nil)
+		for _, e := range entries {
+			t, ok := q.tube(e.Tube)
+			for i := 0; ok && i < len(t.Members); i++ {
+				if at := string(t.Members[i].Division); bytes.Equal(t.Members[i].Site, site) && !access.Above(at, home) && !q.visit.Covers(at) {
+					return at
+				}
+			}
+		}
+	}
+	return ""
 }
 
 // mayCorrect checks a booth's or an officer's correction. One of a swab reaches that person in

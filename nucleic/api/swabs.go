@@ -1,7 +1,6 @@
 package api
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 
@@ -25,7 +24,7 @@ func (a *API) Swabs(ctx context.Context, request []byte) ([]byte, error) {
 		}
 		for _, m := range t.Members {
 			if m.Live {
-				swabs = append(swabs, nucleicpb.Swab{Tube: code, Person: m.Person, SampledAt: m.SampledAt, Division: cmp.Or(q.officeOf(m.Site), string(m.Division))})
+				swabs = append(swabs, nucleicpb.Swab{Tube: code, Person: m.Person, SampledAt: m.SampledAt, Division: q.countyOf(&m.Registered)})
 			}
 		}
 	}

@@ -38,7 +38,7 @@ Object.assign(TEXTS.zh, {
     scope_forbidden: "这件事不归本单位管：请交给作出决定的单位或其上级", role_forbidden: "您的角色不能办理这项业务",
     own_proposal: "不能审批自己提交、参与或涉及本人及被监护人的事项",
     county_matter: "这件事由区县办理，乡镇不能办：请交给区县", join_unknown: "这两个证件没有直接关联：请重新查看此人的记录",
-    result_ambiguous: "有几份报告分不清：请检测机构更正",
+    result_ambiguous: "有几份报告分不清：请检测机构更正", site_in_use: "别的区县在用这个采样点编号：请换一个，如以本县区划代码开头的",
     test_unknown: "查不到这次阳性结果，可能已被更正：请重新查看此人的记录",
     proposal_outdated: "提交之后情况有变：请驳回，由提交人重新提交",
     proposal_closed: "此事项已办结或已过期", proposal_ended: "此事项已办结或已过期", not_found: "没有找到，或已经办结",
@@ -274,6 +274,7 @@ Object.assign(TEXTS.en, {
   refusals: {
     scope_forbidden: "This is another office's matter. Hand it to the office that decided or one above it", role_forbidden: "Your role may not do this",
     own_proposal: "Nobody decides on what they had a part in, or on themselves or their wards",
+    site_in_use: "Another county uses this id. Choose another, such as one that begins with your county's code",
     county_matter: "This is for the county and not for a township. Hand it to the county",
     join_unknown: "These two documents are not joined directly. Open the record again", result_ambiguous: "Several reports cannot be told apart. Ask the lab to correct them",
     test_unknown: "This test is not known as a positive, and may have been corrected. Open the record again",
