@@ -429,7 +429,9 @@ func (o officePage) voidResult() {
 	var receipt any
 	d, now := newResident(), time.Now().UTC().Format(time.RFC3339Nano)
 	o.w.post("unicom-nucleic-1", "/v1/registrations", map[string]any{"tube": "COUNTY-VOID", "pool": 1, "site": "gym-7", "sampled_at": now, "document": d.json()}, &receipt)
-	o.w.post("unicom-nucleic-1", "/v1/results?ack=replicated&wait=20s", map[string]any{"tube": "COUNTY-VOID", "lab": "lab-1", "outcome": "positive", "tested_at": now, "reported_at": now}, &receipt)
+	for _, reported := range []string{now, time.Now().UTC().Add(time.Second).Format(time.RFC3339Nano)} { // the lab exports it twice
+		o.w.post("unicom-nucleic-1", "/v1/results?ack=replicated&wait=20s", map[string]any{"tube": "COUNTY-VOID", "lab": "lab-1", "outcome": "positive", "tested_at": now, "reported_at": reported}, &receipt)
+	}
 	o.findPerson(d.number, `document.querySelector("#shown [data-colour=red]") && $("showReports")`)
 	o.holds("the tube's report is shown", `document.querySelector("#reports form") || ($("showReports").requestSubmit(), false)`)
 	o.look("office-void")

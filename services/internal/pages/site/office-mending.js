@@ -26,11 +26,14 @@ async function joinsPanel({ person, documents }) {
     })));
 }
 
+// A lab may export one result many times. A void that names no time of reporting takes all those copies.
+const sameResult = (a, b) => ["lab", "revision", "status", "outcome", "tested_at"].every((key) => a[key] === b[key]);
+
 const heldResult = (tube, { lab, revision, status, outcome, tested_at, reported_at }) => ui.el("div", { class: "held" },
   ui.el("h3", {}, dotted(word("outcomes", outcome), lab)), ui.el("p", {}, ui.t("tubeReport", tube, revision, ui.when(reported_at))),
   decision({
     label: word("proposedKinds", "voided_result"), fields: { reason: input("voidWhy") }, confirm: !signIn.enforced() && ui.t("sure"),
-    run: ({ reason }) => writeToBoth("/v1/corrections", { tube, lab, revision, status, outcome, tested_at, reported_at, reason, operator: me.operator }, "nucleic"),
+    run: ({ reason }) => writeToBoth("/v1/corrections", { tube, lab, revision, status, outcome, tested_at, reason, operator: me.operator }, "nucleic"),
   }));
 
 // resultsPanel asks nucleic for a tube's results only when it is pressed: a look is on record.
@@ -39,7 +42,8 @@ function resultsPanel(entries) {
   const show = async ({ tube }) => {
     ui.put(place);
     await endpointsKnown;
-    const results = (await read("/v1/tubes/" + encodeURIComponent(tube), null, { subsystem: "nucleic" })).results.filter((r) => !r.voided);
+    const results = (await read("/v1/tubes/" + encodeURIComponent(tube), null, { subsystem: "nucleic" })).results.filter((r) => !r.voided)
+      .filter((r, i, all) => all.findIndex((first) => sameResult(first, r)) === i);
     ui.put(place, results.length ? results.map((r) => heldResult(tube, r)) : ui.empty(ui.t("noReports")));
   };
   const options = tests.map((e) => [e.test.tube, dotted(e.test.tube, word("outcomes", e.test.outcome), ui.when(e.at))]);
