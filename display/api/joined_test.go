@@ -149,3 +149,12 @@ func TestAMilderEditionThatMetAnotherUnderAJoinedDocumentIsATask(t *testing.T) {
 	exchange(g, other)
 	g.wantConflict(maker, milder, "milder_unseen")
 }
+
+func TestAnEditionUnderAJoinedDocumentKeepsWhereThePersonLives(t *testing.T) {
+	g, old, renewed := newGate(t), somebody(1), somebody(2)
+	g.imposes("first", `,"division":"520102"`, old)
+	g.mustDecide(cityApprover, g.proposeAs(city, "/v1/joins", joinJSON(old, renewed)), false)
+	g.imposes("second", "", renewed)
+	g.later(time.Second)
+	g.told(neighbour, "/v1/restricted?division=520102", renewed.String(), "")
+}

@@ -310,9 +310,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	if continued != nil && in.Until.IsZero() {
 		references.LeaveToRules(rec.Editions, f, continued)
 	}
-	if len(own) > 0 && in.Division == "" {
-		in.Division = rules.RowDivision(rec.Reader, own[0])
-	}
+	in.Division = cmp.Or(in.Division, b.snap.ListedDivision(references.LastEdition(last, f), own))
 	onList, _ := ownRows(b.h.Core, &rec.State, &d.list)
 	twice := b.seen[listedPerson{d.list.ID, f.Person}] || len(onList) > 0
 	b.seen[listedPerson{d.list.ID, f.Person}] = true

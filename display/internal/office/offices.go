@@ -144,3 +144,16 @@ func (s *Snapshot) counties(p identity.Person, doc *identity.Document, province 
 	}
 	return nil, nil
 }
+
+// ListedDivision is where the first of some editions that says so has its person live; "": none does.
+func (s *Snapshot) ListedDivision(editions ...[]*rules.Held) (division string) {
+	for _, rows := range editions {
+		if len(rows) == 0 || division != "" {
+			continue
+		}
+		if v, err := s.ViewOf(identity.Person(rows[0].Fact.Person)); err == nil { // the rows were read from it
+			division = rules.RowDivision(v, rows[0])
+		}
+	}
+	return division
+}
