@@ -3167,6 +3167,7 @@ components:
         number: {type: string, description: "of the document, masked; absent where none is held"}
         other_name: {type: string}
         other_number: {type: string}
+        doubtful: {type: boolean, description: the check digit or date of birth of one of the numbers is impossible}
         colour_from: {type: string, description: now}
         colour_to: {type: string, description: if all rows were approved now}
         level_from: {type: string}

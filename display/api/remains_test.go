@@ -207,3 +207,20 @@ func TestAnAppealDoesNotReachALaterExposure(t *testing.T) {
 	g.accepted(a)
 	g.colours("red", p)
 }
+
+// Goal: a slip of the keyboard restricts or joins no stranger unnoticed.
+func TestMakerAndApproverAreToldOfADoubtfulNumber(t *testing.T) {
+	for path, body := range map[string]string{
+		"/v1/restrictions": `{"document":%s,"reason":"close_contact","evidence":"seat 12"}`,
+		"/v1/joins":        `{"person":"` + somebody(1).String() + `","other":{"document":%s},"evidence":"renewed"}`,
+	} {
+		for number, doubtful := range map[string]bool{"11010519491231002X": false, "110105194912310021": true} {
+			g := newGate(t)
+			_, told, _ := g.as(maker, "POST", path, fmt.Sprintf(body, resident(number)))
+			_, shown, _ := g.as(first, "GET", "/v1/approvals/"+g.waiting()[0], "")
+			if strings.Contains(told, `"remark":"doubtful"`) != doubtful || strings.Contains(shown, `"doubtful":true`) != doubtful {
+				t.Errorf("%s of %s is answered %s\nand shown as %s", path, number, told, shown)
+			}
+		}
+	}
+}

@@ -172,11 +172,20 @@ func (s *Service) propose(r *http.Request, o web.Options, rows []Row, outcomes [
 	}
 	for i := range outcomes {
 		if !rejected(outcomes[i]) {
-			outcomes[i] = taken
+			outcomes[i] = withDoubt(taken, rows[i].Doubt, s.cfg.Explain)
 		}
 	}
 	s.cfg.Preview.Remark(ctx, intakeRows(rows), outcomes)
 	return out, err
+}
+
+// withDoubt adds what is odd about a row to the answer that it waits: its approval will not say it.
+func withDoubt(out web.Outcome, doubt string, explain func(string) *problem.Problem) web.Outcome {
+	if out.Problem != nil && doubt != "" {
+		out.Problem = out.Problem.With("remark", doubt)
+		out.Problem.Message += " (" + explain(doubt).Message + ")"
+	}
+	return out
 }
 
 // awaits says that a row waits, and who can approve it.

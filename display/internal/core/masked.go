@@ -3,6 +3,7 @@ package core
 import (
 	"strings"
 
+	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/rules"
@@ -23,6 +24,13 @@ func (c *Core) Holder(r machine.Reader, p displaypb.Person) vault.Citizen {
 func (c *Core) Masked(r machine.Reader, p displaypb.Person) (name, number string) {
 	holder, _ := c.Contact(r, p, "") // under a key that has not arrived, nothing is known
 	return holder.Masked(), MaskNumber(holder.Number)
+}
+
+// Doubtful reports whether the number that is held of a person cannot be right, which its masked form hides.
+func (c *Core) Doubtful(r machine.Reader, p displaypb.Person) bool {
+	kind, _, _, _ := rules.DocumentOf(r, p)
+	_, flags, err := (&identity.Document{Kind: identity.Kind(kind), Number: c.Holder(r, p).Number}).Normalize()
+	return err == nil && flags.Doubt() != ""
 }
 
 // MaskNumber hides the middle of a document number: of a resident's, the county and the birthday.

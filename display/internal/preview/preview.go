@@ -37,6 +37,7 @@ type Row struct {
 	Number      string            `json:"number,omitempty"`
 	OtherName   string            `json:"other_name,omitempty"`
 	OtherNumber string            `json:"other_number,omitempty"`
+	Doubtful    bool              `json:"doubtful,omitempty"` // one of the numbers cannot be right
 	ColourFrom  string            `json:"colour_from,omitempty"`
 	ColourTo    string            `json:"colour_to,omitempty"`
 	LevelFrom   string            `json:"level_from,omitempty"`
@@ -264,6 +265,7 @@ func (s *scenario) complete(ctx context.Context, rows []Row, waits bool) {
 		row := &rows[i]
 		for n, p := range row.People() {
 			name, number := s.Codes.Masked(s.held.Reader(displaypb.Person(p)), displaypb.Person(p))
+			row.Doubtful = row.Doubtful || s.Codes.Doubtful(s.held.Reader(displaypb.Person(p)), displaypb.Person(p))
 			set := row.setColours
 			if n == 0 {
 				row.Name, row.Number = name, number

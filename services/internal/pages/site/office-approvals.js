@@ -46,7 +46,7 @@ function proposedEffect(f) {
     (f.changes || []).map((c) => ui.el("div", {}, `${settingName(c.path)}: ${value(c.from)} → ${value(c.to)}`)),
     f.swabTo && ui.el("div", { class: "by-swab" }, ui.t("bySwab"), levelTag(f.swabFrom), " → ", levelTag(f.swabTo)),
     (f.marks || []).map((mark) => [ui.tag("bad", word("marks", mark)), " "]),
-    f.rejected && ui.tag("bad", faultOf({ code: f.rejected })),
+    f.doubtful && ui.tag("warn", ui.t("doubtfulNumber")), f.rejected && ui.tag("bad", faultOf({ code: f.rejected })),
   ];
 }
 

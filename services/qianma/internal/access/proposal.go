@@ -31,6 +31,7 @@ type proposedRow struct {
 	Kind, List, Person, Name, Number, Other, Level, Reason, Evidence string
 	From, Until, Source, Scope, Reference, Tube, Rejected            string
 	Negatives                                                        int
+	Doubtful                                                         bool
 	Restrictions, Marks                                              []string
 	Lifts, Remains                                                   []proposedRow
 	Changes                                                          []struct{ Path, From, To string }
@@ -96,6 +97,9 @@ func (p *proposal) printRows(out *term.Output) {
 			marks = out.Paint(term.Warn, strings.ToUpper(strings.Join(r.Marks, " and "))+" than the rules")
 		}
 		out.Printf("  %s: %s\n", words(r.Kind, r.RuleSet, r.List, who, other), words(r.terms(), marks, out.Paint(term.Bad, named("refused:", r.Rejected))))
+		if r.Doubtful {
+			out.Printf("    %s\n", out.Paint(term.Warn, "a number cannot be right: have it compared with the document"))
+		}
 		for _, lifted := range r.Lifts {
 			out.Printf("    ends %s\n", words(lifted.terms(), named("of", lifted.Source)))
 		}
