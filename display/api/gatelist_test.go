@@ -79,6 +79,42 @@ func TestTheListOfTheDay(t *testing.T) {
 	}
 }
 
+func TestTheListOfTheDayGoesByTheWorklist(t *testing.T) {
+	for name, c := range map[string]struct {
+		restrict func(g *gate, p identity.Person, document string)
+		want     map[string]int
+	}{
+		"a row names another county than the application": {func(g *gate, p identity.Person, _ string) {
+			g.house.inForce(`,"division":"520102"`, p)
+		}, map[string]int{"520102": 1, "520103": 0}},
+		"a row names another township": {func(g *gate, p identity.Person, _ string) {
+			g.house.inForce(`,"division":"520103002"`, p)
+		}, map[string]int{"520103002": 1, "520103": 1}},
+		"the person applies again": {func(g *gate, p identity.Person, document string) {
+			g.restrict(p, "")
+			g.later(time.Hour)
+			g.told(phoneOf(p), "/v1/citizens", taken, `{"document":%s,"name":"Wang","division":"520102"}`, document)
+		}, map[string]int{"520103001": 1, "520102": 0}},
+		"two restrictions have two homes": {func(g *gate, p identity.Person, _ string) {
+			g.restrict(p, "")
+			g.house.inForce(`,"division":"520102"`, p)
+		}, map[string]int{"520102": 1, "520103": 1, "520100": 1}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := newGate(t)
+			p, document := g.resident()
+			c.restrict(g, p, document)
+			g.surveyed(time.Minute)
+			for division, want := range c.want {
+				var l token.GateList
+				if g.read(g.get("/v1/gate-list?division="+division), &l); l.People != want {
+					t.Errorf("the list of %s has %d people, want %d", division, l.People, want)
+				}
+			}
+		})
+	}
+}
+
 // damagedReplica panics when a key of one person is looked up.
 type damagedReplica struct {
 	*machinetest.Proposer

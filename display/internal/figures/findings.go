@@ -51,7 +51,7 @@ type findings struct {
 	asOf    int64
 	tasks   tasks.Agenda                  // people to be followed up
 	people  map[[2]string]int             // restricted, by county and level
-	listed  map[string][]displaypb.Person // the same people, by county: for lists of the day
+	listed  map[string][]displaypb.Person // the same people, by the home of each restriction: for lists of the day
 	offices map[officeCause]int           // people whom an office restricts for a cause
 	unequal []Unequal
 	skipped int // people whose records panicked: any of them may be restricted, anywhere
@@ -79,6 +79,7 @@ func (s *findings) take(snap *office.Snapshot, p displaypb.Person, held []rules.
 			continue
 		}
 		worst = max(worst, h.Fact.Level)
+		s.list(p, division)
 		offices = s.office(officeCause{h.Fact.Source, h.Fact.Cause.String()}, offices)
 		if snap.Office.RuleSets.Marks(&h.Fact) != nil {
 			offices = s.office(officeCause{h.Fact.Source, beyondRules}, offices)
@@ -104,7 +105,6 @@ func (s *findings) take(snap *office.Snapshot, p displaypb.Person, held []rules.
 	}
 	if worst != 0 {
 		s.people[[2]string{core.County(homes[0]), colour.Level(worst).String()}]++
-		s.list(p, homes[0])
 	}
 }
 
@@ -115,10 +115,11 @@ func (s *findings) softened(snap *office.Snapshot, state *rules.State, h *rules.
 	}
 }
 
-// list puts a person on the gates' list of their county.
-func (s *findings) list(p displaypb.Person, division string) {
-	home := core.County(division)
-	s.listed[home] = append(s.listed[home], p)
+// list puts a person on the gates' list of a division that follows them up.
+func (s *findings) list(p displaypb.Person, home string) {
+	if all := s.listed[home]; len(all) == 0 || all[len(all)-1] != p {
+		s.listed[home] = append(all, p)
+	}
 }
 
 // addTask notes a task, and where it stands.

@@ -1,9 +1,11 @@
 package figures
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"net/http"
+	"slices"
 	"time"
 
 	"qianma/cluster/identity"
@@ -11,7 +13,6 @@ import (
 	"qianma/cluster/web"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
-	"qianma/display/internal/core"
 	"qianma/display/internal/jobs"
 	"qianma/display/internal/office"
 	"qianma/display/internal/rest"
@@ -60,7 +61,8 @@ func (h *Handler) makeGateList(ctx context.Context, division string) ([]byte, er
 			people = append(people, all...)
 		}
 	}
-	if len(people) > gateListMost {
+	slices.SortFunc(people, func(a, b displaypb.Person) int { return bytes.Compare(a[:], b[:]) })
+	if people = slices.Compact(people); len(people) > gateListMost {
 		return nil, problem.New(problem.TooLarge, "more than "+rest.People(gateListMost)+" are restricted there", "ask for the list of one county")
 	}
 	snap := h.Open(ctx)
@@ -74,11 +76,11 @@ func (h *Handler) makeGateList(ctx context.Context, division string) ([]byte, er
 			}
 			began = h.Clock.Elapsed()
 		}
-		known, here, err := documentsOf(snap, identity.Person(p), division)
+		known, err := documentsOf(snap, identity.Person(p))
 		if err != nil {
 			return nil, err
 		}
-		if documents = append(documents, known...); here && len(known) == 0 {
+		if documents = append(documents, known...); len(known) == 0 {
 			missing++
 		}
 	}
@@ -89,34 +91,30 @@ func (h *Handler) makeGateList(ctx context.Context, division string) ([]byte, er
 	return json.Marshal(made)
 }
 
-// documentsOf are the numbers that are held of somebody, joined documents too. here:
-// they may live in the division.
-func documentsOf(snap *office.Snapshot, p identity.Person, division string) (out []string, here bool, err error) {
+// documentsOf are the numbers that are held of somebody, joined documents too.
+func documentsOf(snap *office.Snapshot, p identity.Person) (out []string, err error) {
 	v, err := snap.ViewOf(p)
 	if err != nil {
-		return nil, false, err
+		return nil, err
 	}
 	snap.State.Read(v, displaypb.Person(p))
-	if home := core.Residence(v, &snap.State, displaypb.Person(p)); home != "" && !colour.Meet(home, division) {
-		return nil, false, nil
-	}
 	all := []identity.Person{p}
 	if len(snap.State.Joins) > 0 {
 		found := snap.Office.Joined(p, &snap.State, snap.Office.BasisOf(snap.Office.ShardOf(p)))
 		if !found.Basis.Known() {
-			return nil, true, errUnknown
+			return nil, errUnknown
 		}
 		all = append(all, found.Persons...)
 	}
 	for _, one := range all {
 		if v, err = snap.ViewOf(one); err != nil {
-			return nil, true, err
+			return nil, err
 		}
 		if kind, key, sealed, ok := rules.DocumentOf(v, displaypb.Person(one)); ok {
 			out = addDocument(snap.Office.Vault, out, one, kind, key, sealed)
 		}
 	}
-	return out, true, nil
+	return out, nil
 }
 
 // addDocument adds a number that was sealed. One that does not open any more is as good as
