@@ -82,7 +82,7 @@ func New(c Config) *API {
 	o.Approvals = approvals.New(approvals.Config{
 		Carrier: c.Carrier, Kinds: allKinds, Intake: shared.Intake, Vault: c.Vault, Gossip: c.Proposals, Lists: listPart.ForApprovals(), Clock: c.Clock, Logger: c.Logger,
 		Version: c.Version, Explain: o.Explain, Lookup: shared.OpenLookup, Preview: &preview.Previewer{Codes: codes, Kinds: allKinds}, AcquireBulk: shared.AcquireBulkSlot, Remote: o.Remote,
-		Recheck: o.Recheck(restrictions.Recheck, restrictions.RecheckReleases, appeals.Recheck, lists.Recheck(listPart)),
+		Recheck: o.Recheck(restrictions.Recheck, restrictions.RecheckReleases, appeals.Recheck, rulesets.Recheck, lists.Recheck(listPart)),
 	})
 	a := &API{Config: c, core: shared, codes: codes, runner: jobs.NewRunner(c.Clock, c.Logger)}
 	a.figures = figures.New(o, figures.Config{Codes: a.codes, Tasks: taskPart, Minutes: c.Minutes, AskCounts: c.AskCounts})

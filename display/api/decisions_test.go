@@ -199,6 +199,60 @@ func TestARuleServicesRepeatOutweighsNobody(t *testing.T) {
 	g.colours("red", byRule, byPeople)
 }
 
+// rulesJSON publishes a version of the rules from a moment on.
+func rulesJSON(t *testing.T, version int, from time.Time, change ...string) string {
+	return strings.NewReplacer(`"version": 1`, fmt.Sprintf(`"version": %d`, version), "2022-03-01T12:00:05Z", from.UTC().Format(time.RFC3339)).Replace(ruleSetJSON(t, change...))
+}
+
+func TestARuleServicesRepeatUnderNewRulesRestartsNoClock(t *testing.T) {
+	const day = 24 * time.Hour
+	for name, c := range map[string]struct {
+		change []string
+		answer string
+		ends   time.Duration // after the first row
+	}{
+		"shortened": {[]string{`"hours": 504`, `"hours": 192`, `"unproven":`, `"shorten":{"close_contact":192},"unproven":`}, `"duplicate":1`, 0},
+		"shorter":   {[]string{`"hours": 504`, `"hours": 336`}, `"duplicate":1`, 21 * day},
+		"longer":    {[]string{`"hours": 504`, `"hours": 672`}, taken, 28 * day},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g, p := newGate(t), somebody(1)
+			row := contactJSON(p, `,"reference":"R1","operator":"rules-1","rule":"guizhou","rule_version":%d`)
+			g.told(ruleService, "/v1/restrictions", taken, row, 0)
+			g.later(10 * day)
+			g.accept("/v1/rule-sets", rulesJSON(t, 1, g.clock.Now(), c.change...))
+			g.later(time.Hour)
+			g.told(ruleService, "/v1/restrictions", c.answer, row, 1)
+			g.later(time.Hour)
+			g.told(ruleService, "/v1/restrictions", `"duplicate":1`, row, 1)
+			if c.ends != 0 {
+				g.later(now.Add(c.ends - time.Minute).Sub(g.clock.Now()))
+				g.colours("red", p)
+				g.later(2 * time.Minute)
+			}
+			g.colours("green", p)
+		})
+	}
+}
+
+func TestRulesThatWouldNeverBeInForceAreRefused(t *testing.T) {
+	g := newGate(t)
+	one, other := caller("op-1", "520000", access.Operator), caller("op-2", "520000", access.Operator)
+	draft := func(version int, from time.Time) string {
+		return strings.Replace(rulesJSON(t, version, from), `"operator":"n17","approver":"n18",`, "", 1)
+	}
+	g.accept("/v1/rule-sets", rulesJSON(t, 1, now.Add(time.Hour)))
+	id := g.proposeAs(one, "/v1/rule-sets", draft(2, now))
+	g.later(2 * time.Hour)
+	g.told(other, "/v1/approvals", "proposal_outdated", `{"proposal":%q}`, id)
+	g.answers(one, "/v1/rule-sets", draft(3, now), "would never be in force")
+	g.mustDecide(other, g.proposeAs(one, "/v1/rule-sets", draft(3, now.Add(time.Hour))), false)
+	g.later(time.Second)
+	if in := g.show(somebody(1), "").RuleSet; in != "guizhou@3" {
+		t.Errorf("%s is in force", in)
+	}
+}
+
 func TestARowOfAListDoesNotOutlastIt(t *testing.T) {
 	g, p := newGate(t), identity.Person{1}
 	list := g.waitingList("G1", p)

@@ -76,7 +76,11 @@ func (m *Model) rule(reason string) Rule {
 // Publish proposes a rule set.
 func (m *Model) Publish(by Hand, rules RuleSet) Answer {
 	s, n := &ruleSet{RuleSet: rules, begins: m.now.Add(hours(rules.Delay))}, m.step
-	return m.changeRules(by, func() {
+	overtaken := func() bool {
+		in := m.ruleSets[m.RulesInForce()]
+		return in != nil && in.begins.After(s.begins)
+	}
+	return m.changeRules(by, overtaken, func() {
 		m.record(&s.published)
 		m.ruleSets[n] = s
 	})
@@ -91,14 +95,14 @@ func (m *Model) TakeBack(by Hand, n int) Answer {
 	if m.begun(s) && m.RulesInForce() != n {
 		return Refused // another has followed it
 	}
-	return m.changeRules(by, func() { m.record(&s.takenBack) })
+	return m.changeRules(by, nil, func() { m.record(&s.takenBack) })
 }
 
-func (m *Model) changeRules(by Hand, change func()) Answer {
+func (m *Model) changeRules(by Hand, outdated func() bool, change func()) Answer {
 	if by.Is("operator", Province) && (m.pending("rules") || m.contested("rules")) {
 		return Unspecified
 	}
-	return m.propose(by, "operator", proposal{offices: []Office{Province}, subject: "rules", commit: func() Answer {
+	return m.propose(by, "operator", proposal{offices: []Office{Province}, subject: "rules", outdated: outdated, commit: func() Answer {
 		change()
 		return Done
 	}})

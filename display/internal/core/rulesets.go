@@ -119,6 +119,18 @@ func (s *RuleSets) TakenBack(rs *colour.RuleSet) bool {
 	return colour.TakenBack(s.last.Load().sets, rs)
 }
 
+// Overtaking is the rule set that would keep a new one from ever being in force; nil: none would.
+// One that takes another back has its effect in any case.
+func (s *RuleSets) Overtaking(rs *colour.RuleSet, now int64) *colour.RuleSet {
+	if rs.TakesBack != "" || s.Named(rs.Name, rs.Version) != nil {
+		return nil
+	}
+	if in := colour.Active(append(slices.Clone(s.last.Load().sets), rs), max(now, rs.Begins())); in != rs {
+		return in
+	}
+	return nil
+}
+
 // Marks of a restriction that exceeds the rules.
 const (
 	MarkGraver = "graver"

@@ -58,6 +58,25 @@ func checkRuleService(snap *office.Snapshot, in *Input, row *office.Row) *proble
 	return nil
 }
 
+// saidBefore reports whether a rule's row that leaves its times to the rules is about the event of an
+// earlier one that has not run out. It may cite other rules, which give another level or term.
+func saidBefore(in *Input, f, held *displaypb.Restricted, now int64) bool {
+	return in.From.IsZero() && in.Until.IsZero() && decisions.ByRule(f) && decisions.ByRule(held) && now < held.Until &&
+		f.Reference != "" && decisions.SameReference(held, f) && held.Cause == f.Cause && held.Evidence == f.Evidence && held.Scope == f.Scope
+}
+
+// keepBeginning gives such a row the beginning of its event, so that new rules restart no clock.
+func keepBeginning(snap *office.Snapshot, in *Input, f *displaypb.Restricted) {
+	if f.Reference == "" || !decisions.ByRule(f) {
+		return
+	}
+	for _, h := range snap.StateOf(identity.Person(f.Person)).Held {
+		if held := &h.Fact; held.From < f.From && saidBefore(in, f, held, snap.At) {
+			f.From, f.Until = held.From, f.Until-f.From+held.From
+		}
+	}
+}
+
 // FindRepeat is the restriction that the row repeats, if it says nothing new under its
 // reference; refused is why the row cannot be taken.
 func FindRepeat(snap *office.Snapshot, in *Input, f *displaypb.Restricted) (same *displaypb.Restricted, refused *problem.Problem) {
@@ -82,7 +101,9 @@ func FindRepeat(snap *office.Snapshot, in *Input, f *displaypb.Restricted) (same
 	}
 	// One hand may not: what was said before is no news because it has been replaced since.
 	for i := range s.Held {
-		if held := &s.Held[i].Fact; decisions.SameReference(held, f) && snap.At < held.Until && Repeats(in, f, held) {
+		held := &s.Held[i].Fact
+		covered := saidBefore(in, f, held, snap.At) && f.Level <= held.Level && f.Until <= held.Until
+		if covered || decisions.SameReference(held, f) && snap.At < held.Until && Repeats(in, f, held) {
 			return held, nil
 		}
 	}

@@ -66,6 +66,7 @@ func Impose(snap *office.Snapshot, in *Input, f *displaypb.Restricted, person id
 	if bad := checkRule(snap, f); bad != nil {
 		return office.Refused(bad)
 	}
+	keepBeginning(snap, in, f)
 	if closedElsewhere(snap, f) {
 		return office.Refused(rest.Explain(rest.CodeReferenceClosed))
 	}

@@ -63,11 +63,33 @@ func (h *Handler) publishSet(req *office.Request, document jsontext.Value, by *p
 	if err := rs.Names(); err != nil {
 		return problem.New(rules.CodeDocument, "the rule set has faults: "+err.Error(), "correct them; /openapi.yaml lists the causes")
 	}
+	if later := h.RuleSets.Overtaking(rs, req.At); later != nil && req.Visit.Enforced() {
+		return problem.New(rules.CodeDocument, "the rule set would never be in force: "+later.Ref()+" holds instead, from "+rest.FormatTime(later.Begins())+" on",
+			"give it a later effective_from, such as now")
+	}
 	f := &displaypb.RuleSetPublished{
 		Name: rs.Name, Version: rs.Version, EffectiveFrom: rs.EffectiveFrom.UnixMilli(), At: rest.TimeOr(by.At, req.At),
 		Operator: by.Operator, Approver: by.Approver, Source: by.Source, Document: document,
 	}
 	return req.SubmitOne(h.RowIn(rules.RuleSetShard, f))
+}
+
+// Recheck is an office.Check: no later rules have begun while a rule set waited.
+func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
+	for _, fact := range facts {
+		f, ok := fact.(*displaypb.RuleSetPublished)
+		if !ok {
+			continue
+		}
+		rs, err := colour.ParseRuleSet(f.Document)
+		if err != nil {
+			return nil // the judge refuses it
+		}
+		if later := snap.Office.RuleSets.Overtaking(rs, snap.At); later != nil {
+			return office.Outdated(later.Ref() + " has followed these rules, which would never be in force")
+		}
+	}
+	return nil
 }
 
 type takeBackInput struct {
