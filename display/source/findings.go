@@ -104,7 +104,7 @@ func (s *Source) NotBehind(ctx context.Context, person pb.PersonID, a Answer) An
 	}
 	t, known := s.recall(person)
 	if !known {
-		t, known = s.restore(person, &a)
+		t, _ = s.restore(person, &a)
 	}
 	if t.missedBy(&a) {
 		if a.Kind == LastKnown { // the stores have just been asked
