@@ -219,6 +219,53 @@ func TestAnAppealUnderAJoinedDocument(t *testing.T) {
 	}
 }
 
+// Goal: somebody who was wrongly joined to a case keeps their appeal after the parting, and the case
+// neither reads it nor is freed by it, whether the acceptance is proposed before the parting or after.
+func TestAnAppealStaysWithWhoeverMadeIt(t *testing.T) {
+	for _, against := range []string{"all", "restriction", "test", "all, without details"} {
+		for _, waits := range []bool{false, true} {
+			t.Run(fmt.Sprint(against, " ", waits), func(t *testing.T) {
+				g, sick, more := newGate(t), somebody(1), ""
+				p, _ := g.resident()
+				pair := fmt.Sprintf(`{"person":%q,"other":{"person":%q},"evidence":"seen","operator":"n17","approver":"n18","source":"520103"}`, sick, p)
+				g.accept("/v1/joins", pair)
+				phone := g
+				switch against {
+				case "test":
+					g.stores.know(sick, pb.Person{Tubes: []pb.Tube{{Tube: "T0001", Pool: 1, SampledAt: now.Add(-time.Hour).UnixMilli(), Outcome: pb.OutcomePositive}}})
+				case "restriction":
+					more = fmt.Sprintf(`,"restriction":%q`, restrictionID(g.accept("/v1/restrictions", restrictionJSON(sick, ""))))
+				case "all, without details":
+					phone = g.peer(func(c *Config) { c.Version = func(int) uint32 { return 5 } })
+					fallthrough
+				default:
+					g.imposed(sick, "520103", "confirmed", "")
+				}
+				a := phone.appealed(p, more)[0]
+				if len(a.Against) != 1 {
+					t.Fatalf("%+v", a)
+				}
+				var early string
+				if waits {
+					early = g.proposeAcceptance(a)
+				}
+				g.later(time.Second)
+				g.accept("/v1/partings", pair)
+				g.told(phoneOf(sick), "/v1/appeals?person="+sick.String(), `"appeals":[]`, "")
+				g.told(phoneOf(p), "/v1/appeals?person="+p.String(), "not me", "")
+				g.told(maker, answerPath(a), "appeal_unknown", `{"person":%q,"outcome":"accepted","reason":"seen"}`, sick)
+				if waits {
+					g.approves(early, "proposal_outdated")
+				} else {
+					g.accepted(a)
+				}
+				g.colours("green", p)
+				g.colours("red", sick)
+			})
+		}
+	}
+}
+
 func TestAnApplicantIsKnown(t *testing.T) {
 	h := newHouse(t, 2)
 	if p, _ := h.resident(); !h.show(p, "").Known || h.show(somebody(1), "").Known {

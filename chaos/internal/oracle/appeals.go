@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// appeal is against what one office has to answer for under one document.
+// appeal is against what one office has to answer for. Its person is who made it.
 type appeal struct {
 	n           int
 	person      Person
@@ -30,30 +30,27 @@ func (m *Model) answered(a *appeal) bool {
 func (m *Model) Appeal(by Hand, p Person, step int, joined Person) Answer {
 	all := step == 0 && joined == ""
 	var made []*appeal
-	to := func(document Person, office Office) *appeal {
-		at := slices.IndexFunc(made, func(a *appeal) bool { return a.person == document && a.office == office })
+	to := func(office Office) *appeal {
+		at := slices.IndexFunc(made, func(a *appeal) bool { return a.office == office })
 		if at < 0 {
-			at, made = len(made), append(made, &appeal{n: m.step, person: document, office: office, made: m.recorded()})
+			at, made = len(made), append(made, &appeal{n: m.step, person: p, office: office, made: m.recorded()})
 		}
 		return made[at]
 	}
 	for _, r := range where(m.restrictions(p), func(r *row) bool { return all || r.n == step }) {
-		a := to(r.person, r.Source)
+		a := to(r.Source)
 		a.rows = append(a.rows, r)
 	}
 	for _, t := range where(m.colouring(p), func(t test) bool { return all || t.n == step }) {
-		a := to(p, m.home(p))
+		a := to(m.home(p))
 		a.findings = append(a.findings, t)
 	}
 	if j := m.joinOf(p, joined); j != nil {
-		to(p, j.office).join = j
+		to(j.office).join = j
 	}
 	open := where(m.appeals, func(a *appeal) bool { return slices.Contains(m.documents(p), a.person) && !m.answered(a) })
-	twice := slices.ContainsFunc(made, func(a *appeal) bool { // under two documents: a story cannot tell them apart
-		return slices.ContainsFunc(made, func(b *appeal) bool { return a != b && a.office == b.office })
-	})
 	switch {
-	case twice, len(m.colouring(p)) > 0 && m.home(p) == unsure, len(open) > 3, !all && (len(made) != 1 || len(made[0].rows) > 1), by.Is("officer"):
+	case len(m.colouring(p)) > 0 && m.home(p) == unsure, len(open) > 3, !all && (len(made) != 1 || len(made[0].rows) > 1), by.Is("officer"):
 		return Unspecified
 	case len(made) == 0, !by.isPerson(p):
 		return Refused
@@ -82,11 +79,21 @@ func (m *Model) Answer(by Hand, n int, p Person, office Office, outcome string) 
 	return Done
 }
 
+// reaches reports whether a document is the appellant's now.
+func (m *Model) reaches(a *appeal, document Person) bool {
+	return slices.Contains(m.documents(a.person), document)
+}
+
+// against are the rows of an appeal, without those that a parting has taken away.
+func (m *Model) against(a *appeal) []*row {
+	return where(a.rows, func(r *row) bool { return m.reaches(a, r.person) })
+}
+
 // accept proposes the answer and its releases as one step. An appeal follows its rows through
 // their editions, and reaches no other later fact.
 func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 	var lifts []*row
-	for _, r := range a.rows {
+	for _, r := range m.against(a) {
 		now := where(m.following(r), m.restricts)
 		if len(now) == 0 {
 			return Unspecified // it has ended by itself
@@ -94,7 +101,7 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 		lifts = append(lifts, now...)
 	}
 	spared := where(where(m.rows, m.runs), func(e *row) bool {
-		return !slices.Contains(lifts, e) && slices.ContainsFunc(a.rows, func(was *row) bool {
+		return !slices.Contains(lifts, e) && slices.ContainsFunc(m.against(a), func(was *row) bool {
 			return slices.Contains(m.allEditions(was), e) && (e.Reason == was.Reason || e.Level <= was.Level) && m.laterEvent(e, was)
 		})
 	})
@@ -115,7 +122,11 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 	}
 	findings := where(a.findings, func(t test) bool { return m.unchanged(a.person, t) })
 	outdated := func() bool {
-		return slices.ContainsFunc(findings, func(t test) bool { return !m.unchanged(t.person, t) }) || m.open(a) && m.overtaken(a, horizons)
+		parted := slices.ContainsFunc(findings, func(t test) bool { return !m.reaches(a, t.person) })
+		for r := range horizons {
+			parted = parted || !m.reaches(a, r.person)
+		}
+		return slices.ContainsFunc(findings, func(t test) bool { return !m.unchanged(t.person, t) }) || m.open(a) && (parted || m.overtaken(a, horizons))
 	}
 	return m.propose(by, "officer", proposal{offices: offices, subject: subject, undoable: true, outdated: outdated, commit: func() Answer {
 		if !m.open(a) {
@@ -164,7 +175,7 @@ func (m *Model) overtaken(a *appeal, lifts map[*row]time.Time) bool {
 				ended = ended || l == e || l.Level >= e.Level && m.saw(horizon, e)
 			}
 		}
-		if slices.ContainsFunc(a.rows, func(r *row) bool { return slices.Contains(m.following(r), e) }) {
+		if slices.ContainsFunc(m.against(a), func(r *row) bool { return slices.Contains(m.following(r), e) }) {
 			return !ended
 		}
 		return isNew && closed

@@ -38,7 +38,7 @@ type appealInput struct {
 	At       web.Time `json:"at"`
 }
 
-// draft is what one office has to answer for under one document.
+// draft is what one office has to answer for.
 type draft struct {
 	displaypb.AppealDetailed
 	office string
@@ -47,15 +47,15 @@ type draft struct {
 // drafts are the appeals that one request makes.
 type drafts []*draft
 
-// of finds or adds the draft for a document and an office.
-func (all *drafts) of(p identity.Person, office string) *draft {
+// of finds or adds the draft for an office.
+func (all *drafts) of(office string) *draft {
 	for _, d := range *all {
-		if d.Person == displaypb.Person(p) && decisions.Office(d.office) == decisions.Office(office) {
+		if decisions.Office(d.office) == decisions.Office(office) {
 			return d
 		}
 	}
 	d := &draft{office: office}
-	d.Person, *all = displaypb.Person(p), append(*all, d)
+	*all = append(*all, d)
 	return d
 }
 
@@ -63,7 +63,8 @@ var errOffice = problem.New(problem.ScopeForbidden, "that division cannot lift w
 	"name the office that imposed it, for a test the person's county, or one above that")
 
 // file is POST /v1/appeals: a person, or who acts for them, holds what restricts them to be
-// wrong. Each office answers for its own, so there is one appeal for each.
+// wrong. Each office answers for its own, so there is one appeal for each. All are kept under the
+// appellant's document, whichever holds what they are against: a join may turn out to be wrong.
 func (h *Handler) file(req *office.Request, in *appealInput) error {
 	person, _, bad := h.Identify(&in.Who)
 	if bad != nil {
@@ -88,8 +89,11 @@ func (h *Handler) file(req *office.Request, in *appealInput) error {
 		if req.Visit.Enforced() && in.Division != "" && !access.Above(in.Division, d.office) {
 			return errOffice
 		}
+		d.Person = displaypb.Person(person)
+		detailed := h.Version(h.ShardOf(person)) >= versionDetails
 		f := &displaypb.Appealed{Person: d.Person, Division: cmp.Or(in.Division, d.office), Reference: in.Reference, At: rest.TimeOr(in.At, req.At)}
-		if in.Restriction != "" {
+		// Without details, one that names nothing is against what its own document holds.
+		if in.Restriction != "" || !detailed && len(d.Restrictions) > 0 && req.Restriction(person, d.Restrictions[0]) == nil {
 			f.Restriction = d.Restrictions[0]
 		}
 		if f.KeyID, f.Sealed, err = h.Vault.Seal(d.Person, vault.Citizen{Name: in.Declarant, Note: in.Text}); err != nil {
@@ -98,7 +102,7 @@ func (h *Handler) file(req *office.Request, in *appealInput) error {
 		row := h.RowOf(f)
 		d.Appeal, d.Urgent = displaypb.IDOf(row.Command), in.Urgent
 		rows, first = append(rows, row), cmp.Or(first, d.Appeal)
-		if h.Version(row.Shard) >= versionDetails {
+		if detailed {
 			rows = append(rows, h.RowOf(&d.AppealDetailed))
 		} else if d.Urgent || len(d.Tests)+len(d.Joins) > 0 {
 			return rest.Explain(rules.CodeUnsupported)
@@ -140,7 +144,7 @@ func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appe
 		if len(named) > 0 && !strings.EqualFold(in.Tube, t.Tube) {
 			continue
 		}
-		if d := all.of(person, county(req.Swabbed(person, t.Tube)...)); len(d.Tests) < maxAgainst && !slices.Contains(d.Tests, t) {
+		if d := all.of(county(req.Swabbed(person, t.Tube)...)); len(d.Tests) < maxAgainst && !slices.Contains(d.Tests, t) {
 			d.Tests = append(d.Tests, t)
 		}
 	}
@@ -154,7 +158,7 @@ func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appe
 		}
 	}
 	if len(joins) > 0 {
-		all.of(person, cmp.Or(joiner, county())).Joins = joins
+		all.of(cmp.Or(joiner, county())).Joins = joins
 	}
 	switch {
 	case err != nil || len(all) > 0:
@@ -197,7 +201,7 @@ func (all *drafts) addRestrictions(snap *office.Snapshot, person identity.Person
 		found = slices.DeleteFunc(found, func(h *rules.Held) bool { return roster.Freed(&h.Fact, tests, snap.At) })
 		slices.SortStableFunc(found, func(a, b *rules.Held) int { return cmp.Compare(b.Fact.Level, a.Fact.Level) })
 		for _, h := range found {
-			if d := all.of(identity.Person(h.Fact.Person), h.Fact.Source); len(d.Restrictions) < maxAgainst {
+			if d := all.of(h.Fact.Source); len(d.Restrictions) < maxAgainst {
 				d.Restrictions = append(d.Restrictions, h.ID)
 			}
 		}

@@ -13,15 +13,19 @@ import (
 
 // Recheck is an office.Check: the release of an acceptance still ends every restriction that its
 // appeal is against, and no later event. Otherwise its person would stay restricted, or be freed unseen.
+// And it frees no document that has been parted from the appellant's.
 func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 	var answer *displaypb.AppealAnswered
+	var freed []displaypb.Person
 	released := map[displaypb.Person][]displaypb.ID{}
 	for _, fact := range facts {
 		switch f := fact.(type) {
 		case *displaypb.AppealAnswered:
 			answer = f
 		case *displaypb.Released:
-			released[f.Person] = f.Restrictions
+			released[f.Person], freed = f.Restrictions, append(freed, f.Person)
+		case *displaypb.Discharged:
+			freed = append(freed, f.Person)
 		}
 	}
 	if answer == nil {
@@ -31,6 +35,10 @@ func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 	i := slices.IndexFunc(all, func(a Appeal) bool { return a.ID == answer.Appeal && a.Closed == nil })
 	if i < 0 {
 		return err // the judge refuses the answer
+	}
+	documents := snap.Documents(all[i].person())
+	if slices.ContainsFunc(freed, func(p displaypb.Person) bool { return !slices.Contains(documents, identity.Person(p)) }) {
+		return office.Outdated("it would free a document that is no longer joined to the appellant's")
 	}
 	against, err := all[i].against(snap)
 	if err != nil {

@@ -199,16 +199,19 @@ func (a Appeal) show(snap *office.Snapshot) (Answer, error) {
 	out.Hours = float64(max(0, until-f.At)/360_000) / 10
 	against, err := a.against(snap)
 	if err == nil {
-		out.Against = targets(snap.StateOf(a.person()), against)
+		out.Against = targets(snap.StatesOf(a.person()), against)
 	}
 	return out, err
 }
 
-func targets(s *rules.State, against *displaypb.AppealDetailed) []Target {
-	out := []Target{}
-	for i := range s.Held {
-		if h := &s.Held[i]; slices.ContainsFunc(against.Restrictions, h.Is) {
-			out = append(out, Target{Kind: "restriction", Restriction: h.ID.String(), Reason: h.Fact.Cause.String(), Level: colour.Level(h.Fact.Level).String()})
+// targets takes the states of the appellant's documents, first that which has the appeal.
+func targets(states []*rules.State, against *displaypb.AppealDetailed) []Target {
+	out, s := []Target{}, states[0]
+	for _, document := range states {
+		for i := range document.Held {
+			if h := &document.Held[i]; slices.ContainsFunc(against.Restrictions, h.Is) {
+				out = append(out, Target{Kind: "restriction", Restriction: h.ID.String(), Reason: h.Fact.Cause.String(), Level: colour.Level(h.Fact.Level).String()})
+			}
 		}
 	}
 	for _, t := range against.Tests {
