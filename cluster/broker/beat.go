@@ -43,6 +43,9 @@ func (j *JetStream) BeatOf(ctx context.Context, carrier string) (uint64, error) 
 // Remake deletes a stream and makes it anew. What it held is pulled by whoever
 // still needs it.
 func (j *JetStream) Remake(ctx context.Context, stream string) error {
+	// A server that is asked to make a stream while it deletes it may delete the new one's files.
+	j.ensuring.Lock()
+	defer j.ensuring.Unlock()
 	if err := j.js.DeleteStream(ctx, stream); err != nil && !errors.Is(err, jetstream.ErrStreamNotFound) {
 		return fmt.Errorf("broker: delete stream %s: %w", stream, err)
 	}
