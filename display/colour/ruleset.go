@@ -242,6 +242,26 @@ func Shortening(sets []*RuleSet) (out []*RuleSet) {
 	return out
 }
 
+// Undone is the rule set whose act a new one would undo by taking its place at its beginning: it
+// shortens more, or took rules back. nil: there is none.
+func Undone(sets []*RuleSet, next *RuleSet) *RuleSet {
+	old := Active(sets, next.Begins())
+	if old == nil || old.Begins() != next.Begins() || order(old, next) >= 0 {
+		return nil
+	}
+	if old.TakesBack != "" {
+		return old
+	}
+	if slices.Contains(Shortening(sets), old) {
+		for cause, hours := range old.Shorten {
+			if kept, ok := next.Shorten[cause]; !ok || kept > hours {
+				return old
+			}
+		}
+	}
+	return nil
+}
+
 func began(sets []*RuleSet, rs *RuleSet) bool { return Active(sets, rs.ready.effectiveFrom) == rs }
 
 // stands reports whether a rule set begins and is no mistake. A copy that is one takes with it

@@ -131,6 +131,14 @@ func (s *RuleSets) Overtaking(rs *colour.RuleSet, now int64) *colour.RuleSet {
 	return nil
 }
 
+// Undone is the rule set whose shortening or taking back a new one would undo; nil: there is none.
+func (s *RuleSets) Undone(rs *colour.RuleSet) *colour.RuleSet {
+	if rs.TakesBack != "" || s.Named(rs.Name, rs.Version) != nil {
+		return nil
+	}
+	return colour.Undone(s.last.Load().sets, rs)
+}
+
 // Marks of a restriction that exceeds the rules.
 const (
 	MarkGraver = "graver"

@@ -67,6 +67,10 @@ func (h *Handler) publishSet(req *office.Request, document jsontext.Value, by *p
 		return problem.New(rules.CodeDocument, "the rule set would never be in force: "+later.Ref()+" holds instead, from "+rest.FormatTime(later.Begins())+" on",
 			"give it a later effective_from, such as now")
 	}
+	if old := h.RuleSets.Undone(rs); old != nil && req.Visit.Enforced() {
+		return problem.New(rules.CodeDocument, "the rule set begins at the same moment as "+old.Ref()+", and would undo what that shortens or takes back",
+			"give it a later effective_from; if "+old.Ref()+" is a mistake, take it back first")
+	}
 	f := &displaypb.RuleSetPublished{
 		Name: rs.Name, Version: rs.Version, EffectiveFrom: rs.EffectiveFrom.UnixMilli(), At: rest.TimeOr(by.At, req.At),
 		Operator: by.Operator, Approver: by.Approver, Source: by.Source, Document: document,
@@ -74,7 +78,7 @@ func (h *Handler) publishSet(req *office.Request, document jsontext.Value, by *p
 	return req.SubmitOne(h.RowIn(rules.RuleSetShard, f))
 }
 
-// Recheck is an office.Check: no later rules have begun while a rule set waited.
+// Recheck is an office.Check: no rules have come while a rule set waited that overtake it, or that it would undo.
 func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 	for _, fact := range facts {
 		f, ok := fact.(*displaypb.RuleSetPublished)
@@ -87,6 +91,9 @@ func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 		}
 		if later := snap.Office.RuleSets.Overtaking(rs, snap.At); later != nil {
 			return office.Outdated(later.Ref() + " has followed these rules, which would never be in force")
+		}
+		if old := snap.Office.RuleSets.Undone(rs); old != nil {
+			return office.Outdated(old.Ref() + " begins at the same moment, and these rules would undo what it shortens or takes back")
 		}
 	}
 	return nil
