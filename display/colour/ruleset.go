@@ -233,9 +233,8 @@ func callsOff(sets []*RuleSet, rs, planned *RuleSet) bool {
 // Shortening are the rule sets that shorten what was in force when they began. One that
 // another took the place of at that moment never began.
 func Shortening(sets []*RuleSet) (out []*RuleSet) {
-	takenBack := func(rs *RuleSet) bool { return TakenBack(sets, rs) }
-	for _, rs := range sets {
-		if len(rs.Shorten) > 0 && stands(sets, rs, takenBack) {
+	for _, rs := range upheld(sets, nil) {
+		if len(rs.Shorten) > 0 {
 			out = append(out, rs)
 		}
 	}
@@ -264,12 +263,37 @@ func Undone(sets []*RuleSet, next *RuleSet) *RuleSet {
 
 func began(sets []*RuleSet, rs *RuleSet) bool { return Active(sets, rs.ready.effectiveFrom) == rs }
 
-// stands reports whether a rule set begins and is no mistake. A copy that is one takes with it
-// the rules that it restored.
-func stands(sets []*RuleSet, rs *RuleSet, mistaken func(*RuleSet) bool) bool {
-	return began(sets, rs) && !mistaken(rs) && !slices.ContainsFunc(sets, func(o *RuleSet) bool {
-		return o.TakesBack != "" && o.ready.rules == rs.ready.rules && order(rs, o) < 0 && mistaken(o)
-	})
+// upheld are the rule sets that begin and are no mistake, in their order. A copy that is one takes
+// with it the rule set that it restored, and no other that happens to say the same. mistake is about
+// to be taken back, or nil.
+func upheld(sets []*RuleSet, mistake *RuleSet) (out []*RuleSet) {
+	original := map[*RuleSet]*RuleSet{}
+	drop := func(ref string) {
+		for rs, of := range original {
+			if rs.Ref() == ref {
+				out = slices.DeleteFunc(out, func(o *RuleSet) bool { return original[o] == of })
+			}
+		}
+	}
+	for _, rs := range slices.SortedStableFunc(slices.Values(sets), order) {
+		if !began(sets, rs) {
+			continue
+		}
+		original[rs] = rs
+		if rs.TakesBack != "" {
+			drop(rs.TakesBack)
+			for _, o := range out {
+				if o.ready.rules == rs.ready.rules {
+					original[rs] = original[o]
+				}
+			}
+		}
+		out = append(out, rs)
+	}
+	if mistake != nil {
+		drop(mistake.Ref())
+	}
+	return slices.DeleteFunc(out, func(rs *RuleSet) bool { return TakenBack(sets, rs) })
 }
 
 // TakenBack reports whether another rule set says that this one was a mistake.
@@ -286,11 +310,12 @@ func TakeBack(sets []*RuleSet, ref string, now int64) *RuleSet {
 		return nil
 	}
 	named, version := sets[at], uint32(0)
-	mistaken := func(rs *RuleSet) bool { return rs == named || TakenBack(sets, rs) }
-	var before *RuleSet
 	for _, rs := range sets {
 		version = max(version, rs.Version)
-		if order(rs, named) < 0 && (before == nil || order(rs, before) > 0) && stands(sets, rs, mistaken) {
+	}
+	var before *RuleSet
+	for _, rs := range upheld(sets, named) {
+		if order(rs, named) < 0 {
 			before = rs
 		}
 	}
