@@ -40,3 +40,32 @@ func TestRulesWithTheSameStartUndoNoShortening(t *testing.T) {
 		})
 	}
 }
+
+func TestARuleServicesRepeatWithItsBeginningOutweighsNobody(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	row := contactJSON(p, `,"from":"2022-03-01T12:00:00Z","reference":"R1","operator":"rules-1","rule":"guizhou","rule_version":%d`)
+	g.told(ruleService, "/v1/restrictions", taken, row, 0)
+	g.later(24 * time.Hour)
+	g.restrict(p, `,"reference":"R1","level":"yellow","until":"2022-03-08T12:00:00Z"`)
+	g.accept("/v1/rule-sets", rulesJSON(t, 1, g.clock.Now(), eightDays...))
+	g.later(time.Hour)
+	g.told(ruleService, "/v1/restrictions", `"duplicate":1`, row, 1)
+	g.later(3 * time.Second)
+	g.colours("green", p)
+}
+
+func TestARuleServicesRepeatUnderAJoinedDocumentOutweighsNobody(t *testing.T) {
+	const byRule = `,"reference":"R1","operator":"rules-1","rule":"guizhou"`
+	g, passport, card := newGate(t), somebody(1), somebody(2)
+	g.told(ruleService, "/v1/restrictions", taken, contactJSON(passport, byRule))
+	g.later(24 * time.Hour)
+	g.restrict(passport, `,"reference":"R1","level":"yellow"`)
+	g.join(passport, card)
+	g.later(24 * time.Hour)
+	g.told(ruleService, "/v1/restrictions", `"duplicate":1`, contactJSON(card, byRule))
+	g.later(3 * time.Second)
+	g.colours("green", passport, card)
+	g.told(ruleService, "/v1/restrictions", taken, strings.Replace(contactJSON(card, byRule), "seat 12", "another train", 1))
+	g.later(3 * time.Second)
+	g.colours("red", passport, card)
+}

@@ -58,23 +58,45 @@ func checkRuleService(snap *office.Snapshot, in *Input, row *office.Row) *proble
 	return nil
 }
 
-// saidBefore reports whether a rule's row that leaves its times to the rules is about the event of an
-// earlier one that has not run out. It may cite other rules, which give another level or term.
+// saidBefore reports whether a rule's row is about the event of an earlier one that has not run out: it has
+// that beginning, or leaves its times to the rules. It may cite other rules, which give another level or term.
 func saidBefore(in *Input, f, held *displaypb.Restricted, now int64) bool {
-	return in.From.IsZero() && in.Until.IsZero() && decisions.ByRule(f) && decisions.ByRule(held) && now < held.Until &&
+	return (f.From == held.From || in.From.IsZero() && in.Until.IsZero()) && decisions.ByRule(f) && decisions.ByRule(held) && now < held.Until &&
 		f.Reference != "" && decisions.SameReference(held, f) && held.Cause == f.Cause && held.Evidence == f.Evidence && held.Scope == f.Scope
 }
 
-// keepBeginning gives such a row the beginning of its event, so that new rules restart no clock.
-func keepBeginning(snap *office.Snapshot, in *Input, f *displaypb.Restricted) {
+// earlierRows are the rows that have said so, under any of the person's documents.
+func earlierRows(snap *office.Snapshot, in *Input, f *displaypb.Restricted) (out []displaypb.Restricted) {
 	if f.Reference == "" || !decisions.ByRule(f) {
-		return
+		return nil
 	}
-	for _, h := range snap.StateOf(identity.Person(f.Person)).Held {
-		if held := &h.Fact; held.From < f.From && saidBefore(in, f, held, snap.At) {
+	person := identity.Person(f.Person)
+	states := []*rules.State{snap.StateOf(person)}
+	if len(states[0].Joins) > 0 {
+		states = snap.StatesOf(person)
+	}
+	for _, s := range states {
+		for i := range s.Held {
+			if held := &s.Held[i].Fact; saidBefore(in, f, held, snap.At) {
+				out = append(out, *held)
+			}
+		}
+	}
+	return out
+}
+
+// keepBeginning gives a row the beginning of its event, so that new rules restart no clock.
+func keepBeginning(f *displaypb.Restricted, earlier []displaypb.Restricted) {
+	for i := range earlier {
+		if held := &earlier[i]; held.From < f.From {
 			f.From, f.Until = held.From, f.Until-f.From+held.From
 		}
 	}
+}
+
+// givesNoMore reports whether a row is no graver than another, and ends no later.
+func givesNoMore(f, held *displaypb.Restricted) bool {
+	return f.Level <= held.Level && f.Until <= held.Until
 }
 
 // FindRepeat is the restriction that the row repeats, if it says nothing new under its
@@ -102,7 +124,7 @@ func FindRepeat(snap *office.Snapshot, in *Input, f *displaypb.Restricted) (same
 	// One hand may not: what was said before is no news because it has been replaced since.
 	for i := range s.Held {
 		held := &s.Held[i].Fact
-		covered := saidBefore(in, f, held, snap.At) && f.Level <= held.Level && f.Until <= held.Until
+		covered := saidBefore(in, f, held, snap.At) && givesNoMore(f, held)
 		if covered || decisions.SameReference(held, f) && snap.At < held.Until && Repeats(in, f, held) {
 			return held, nil
 		}

@@ -66,13 +66,17 @@ func Impose(snap *office.Snapshot, in *Input, f *displaypb.Restricted, person id
 	if bad := checkRule(snap, f); bad != nil {
 		return office.Refused(bad)
 	}
-	keepBeginning(snap, in, f)
+	earlier := earlierRows(snap, in, f)
+	keepBeginning(f, earlier)
 	if closedElsewhere(snap, f) {
 		return office.Refused(rest.Explain(rest.CodeReferenceClosed))
 	}
 	same, bad := FindRepeat(snap, in, f)
 	if bad != nil {
 		return office.Refused(bad)
+	}
+	if same == nil && slices.ContainsFunc(earlier, func(held displaypb.Restricted) bool { return givesNoMore(f, &held) }) {
+		return office.Held() // under a joined document
 	}
 	if same != nil {
 		// A row of a list is no fact by itself: as one it would outlast the list.
