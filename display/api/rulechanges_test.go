@@ -69,3 +69,18 @@ func TestARuleServicesRepeatUnderAJoinedDocumentOutweighsNobody(t *testing.T) {
 	g.later(3 * time.Second)
 	g.colours("red", passport, card)
 }
+
+func TestAnAppealDoesNotFollowASingleNewContact(t *testing.T) {
+	for evidence, want := range map[string]string{"seat 12": "green", "household of case 42": "red"} {
+		g, p := newGate(t), somebody(1)
+		g.restrict(p, `,"reference":"R1"`)
+		appeal := g.appealed(p, "")[0]
+		g.later(24 * time.Hour)
+		row := contactJSON(p, `,"reference":"R1","from":"`+g.clock.Now().UTC().Format(time.RFC3339)+`"`)
+		g.mustDecide(first, g.propose("/v1/restrictions", strings.Replace(row, "seat 12", evidence, 1)), false)
+		g.later(time.Hour)
+		g.accepted(appeal)
+		g.later(3 * time.Second)
+		g.colours(want, p)
+	}
+}

@@ -144,12 +144,12 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 	}})
 }
 
-// laterEvent reports whether a row is about a new event: another file begins later, for the same reason
+// laterEvent reports whether a row is about a new event: another file or restriction begins later, for the same reason
 // or an exposure; or a later row has another reason at the same level, and is no milder exposure.
 // A list that said the same while the row's own still waited could inherit no beginning, and is none.
 func (m *Model) laterEvent(e, was *row) bool {
-	anew := e.list != nil && e.from.After(was.from) && !slices.ContainsFunc(m.allEditions(was), func(first *row) bool {
-		return was.list != nil && (m.stored(first) || m.decided(first)) && first.from.Equal(e.from) && first.from.Equal(first.at) &&
+	anew := e.from.After(was.from) && !slices.ContainsFunc(m.allEditions(was), func(first *row) bool {
+		return e.list != nil && was.list != nil && (m.stored(first) || m.decided(first)) && first.from.Equal(e.from) && first.from.Equal(first.at) &&
 			first.at.Before(m.first(was.list.approved)) && first.Reason == was.Reason &&
 			(!first.until.After(was.until) || first.until.Sub(first.from) == was.until.Sub(was.from))
 	})

@@ -169,13 +169,14 @@ func (x *history) standing(named []displaypb.ID) []*rules.Held {
 
 // laterEvent reports whether a row that is not of the same file is about a new event. One of a list is
 // if it begins later, for the same cause or an exposure: an edition keeps the beginning of whatever it
-// continues. Any later one is if it has another cause at the same level, other than a milder exposure.
+// continues. A single one needs other evidence too. Any later one is if it has another cause at the same level,
+// other than a milder exposure.
 func (x *history) laterEvent(h, was *rules.Held) bool {
 	f, old, listed := &h.Fact, &was.Fact, h.List != displaypb.ID{}
 	if listed && (h.List == was.List || rowset.SameFile(x.lists, h.List, was.List)) {
 		return false
 	}
-	anew := listed && f.From > old.From && !x.beganUnaware(h, was)
+	anew := f.From > old.From && (listed && !x.beganUnaware(h, was) || !listed && f.Evidence != old.Evidence)
 	if f.Cause == old.Cause {
 		return anew
 	}
