@@ -478,12 +478,13 @@ func (o officePage) seeTakenBack() {
 	o.w.post("unicom-nucleic-1", "/v1/results", map[string]any{"tube": "OFFICE-BACK", "lab": "lab-1", "outcome": "positive", "tested_at": now, "reported_at": now}, &receipt)
 	o.w.post("unicom-nucleic-1", "/v1/results", map[string]any{"tube": "OFFICE-BACK", "lab": "lab-1", "status": "withdrawn"}, &receipt)
 	o.view("today", "Today lists the tube, and a press names its person", `(async () => {
-		const place = $("takenBack"), shown = async (selector) => { // an empty list shows nothing, so Today is opened again after a while
-			for (let i = 0; i < 250 && place.isConnected && !place.querySelector(selector); i++) await new Promise((next) => setTimeout(next, 20));
-			return place.querySelector(selector);
+		const place = $("takenBack"), own = (selector) => Array.from(place.querySelectorAll(selector)).find((e) => e.closest("tr").textContent.includes("OFFICE-BACK"));
+		const shown = async (selector) => { // an empty list shows nothing, so Today is opened again after a while
+			for (let i = 0; i < 250 && place.isConnected && !own(selector); i++) await new Promise((next) => setTimeout(next, 20));
+			return own(selector);
 		};
 		const button = await shown("td button");
-		return Boolean(button && (button.click(), await shown("td button.quiet")) && place.textContent.includes("OFFICE-BACK"));
+		return Boolean(button && (button.click(), await shown("td button.quiet")));
 	})()`)
 	o.look("office-taken-back")
 }
