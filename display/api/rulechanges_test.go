@@ -57,15 +57,15 @@ func TestARuleServicesRepeatWithItsBeginningOutweighsNobody(t *testing.T) {
 func TestARuleServicesRepeatUnderAJoinedDocumentOutweighsNobody(t *testing.T) {
 	const byRule = `,"reference":"R1","operator":"rules-1","rule":"guizhou"`
 	g, passport, card := newGate(t), somebody(1), somebody(2)
-	g.told(ruleService, "/v1/restrictions", taken, contactJSON(passport, byRule))
+	g.told(ruleService, "/v1/restrictions", taken, "%s", contactJSON(passport, byRule))
 	g.later(24 * time.Hour)
 	g.restrict(passport, `,"reference":"R1","level":"yellow"`)
 	g.join(passport, card)
 	g.later(24 * time.Hour)
-	g.told(ruleService, "/v1/restrictions", `"duplicate":1`, contactJSON(card, byRule))
+	g.told(ruleService, "/v1/restrictions", `"duplicate":1`, "%s", contactJSON(card, byRule))
 	g.later(3 * time.Second)
 	g.colours("green", passport, card)
-	g.told(ruleService, "/v1/restrictions", taken, strings.Replace(contactJSON(card, byRule), "seat 12", "another train", 1))
+	g.told(ruleService, "/v1/restrictions", taken, "%s", strings.Replace(contactJSON(card, byRule), "seat 12", "another train", 1))
 	g.later(3 * time.Second)
 	g.colours("red", passport, card)
 }
