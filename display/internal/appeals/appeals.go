@@ -169,14 +169,14 @@ func (x *history) standing(named []displaypb.ID) []*rules.Held {
 
 // laterEvent reports whether a row that is not of the same file is about a new event. One of a list is
 // if it begins later, for the same cause or an exposure: an edition keeps the beginning of whatever it
-// continues. A single one needs other evidence too. Any later one is if it has another cause at the same level,
+// continues. A single one needs other evidence or another lead too. Any later one is if it has another cause at the same level,
 // other than a milder exposure.
 func (x *history) laterEvent(h, was *rules.Held) bool {
 	f, old, listed := &h.Fact, &was.Fact, h.List != displaypb.ID{}
 	if listed && (h.List == was.List || rowset.SameFile(x.lists, h.List, was.List)) {
 		return false
 	}
-	anew := f.From > old.From && (listed && !x.beganUnaware(h, was) || !listed && f.Evidence != old.Evidence)
+	anew := f.From > old.From && (listed && !x.beganUnaware(h, was) || !listed && (f.Evidence != old.Evidence || h.Matched != was.Matched))
 	if f.Cause == old.Cause {
 		return anew
 	}
