@@ -1,6 +1,7 @@
 package api
 
 import (
+	"encoding/json"
 	"strings"
 	"testing"
 	"time"
@@ -83,4 +84,128 @@ func TestAnAppealDoesNotFollowASingleNewContact(t *testing.T) {
 		g.later(3 * time.Second)
 		g.colours(want, p)
 	}
+}
+
+func TestRulesShortenWhatWasImposedWhileTheyWaited(t *testing.T) {
+	const day = 24 * time.Hour
+	g, listed, added, single, afterwards := newGate(t), somebody(1), somebody(2), somebody(3), somebody(4)
+	g.imposes("d1", "", listed)
+	g.later(10 * day)
+	id := g.proposeAs(rulesMaker, "/v1/rule-sets", rulesDraft(t, 1, g.clock.Now(), eightDaysForAll...))
+	g.later(time.Hour)
+	edition := g.sent("d2", "", listed)
+	g.says(maker, rowsPath, rowsJSON(edition, "", added), `"rejected":0`)
+	g.approveList(first, edition, 1, oneTaken)
+	g.restrict(single, "")
+	g.later(time.Hour)
+	g.mustDecide(rulesApprover, id, false)
+	g.later(3 * time.Second)
+	g.restrict(afterwards, `,"until":"2022-04-01T12:00:00Z"`)
+	g.later(3 * time.Second)
+	g.colours("green", listed)
+	g.colours("red", added, single, afterwards)
+	g.later(8 * day)
+	g.colours("green", listed, added, single)
+	g.colours("red", afterwards)
+}
+
+var fourWeeks = []string{`"hours": 504`, `"hours": 672`}
+
+// Goal: the same cells say the same, whatever the rules have become since.
+func TestAnUnchangedContactIsNoNewsUnderOtherRules(t *testing.T) {
+	const day = 24 * time.Hour
+	for name, change := range map[string][]string{"longer": fourWeeks, "shorter": eightDays} {
+		t.Run(name, func(t *testing.T) {
+			g, tested, untested := newGate(t), somebody(1), somebody(2)
+			const cells = `,"last_contact":"2022-03-01T15:59:59Z"` + byOneTest
+			g.imposes("d0", cells, tested)
+			g.imposes("d1", cells, untested)
+			g.later(2 * day)
+			g.negativeNow(tested)
+			g.accept("/v1/rule-sets", rulesJSON(t, 1, g.clock.Now(), change...))
+			g.later(time.Hour)
+			edition := g.listOf(`,"upload":"d2"`)
+			g.says(maker, rowsPath, rowsJSON(edition, cells, tested), "already_ended")
+			g.says(maker, rowsPath, rowsJSON(edition, cells, untested), `"duplicate":1`)
+		})
+	}
+}
+
+// Goal: a table that gains its column of contacts tells of no new one, unless that was after the first day.
+func TestAContactOnTheFirstDayIsKnownWithoutBeingStated(t *testing.T) {
+	for contact, want := range map[string]string{"2022-03-01T15:59:59Z": "already_ended", "2022-03-02T15:59:59Z": `"accepted":1`} {
+		g, p := newGate(t), somebody(1)
+		g.imposes("d1", byOneTest, p)
+		g.later(time.Hour)
+		g.negativeNow(p)
+		g.later(48 * time.Hour)
+		g.says(maker, rowsPath, rowsJSON(g.listOf(`,"upload":"d2"`), `,"last_contact":"`+contact+`"`+byOneTest, p), want)
+	}
+}
+
+const citingRules = `,"reference":"R1","operator":"rules-1","rule":"guizhou","rule_version":%d`
+
+func TestLongerRulesDoNotBringBackWhatWasEndedOrSoftened(t *testing.T) {
+	g, softened, shortened := newGate(t), somebody(1), somebody(2)
+	g.told(ruleService, "/v1/restrictions", taken, contactJSON(softened, citingRules), 0)
+	g.later(time.Hour)
+	g.restrict(softened, `,"reference":"R1","level":"yellow"`)
+	g.accept("/v1/rule-sets", rulesJSON(t, 1, g.clock.Now(), fourWeeks...))
+	g.later(time.Hour)
+	g.told(ruleService, "/v1/restrictions", `"duplicate":1`, contactJSON(softened, citingRules), 1)
+	g.told(ruleService, "/v1/restrictions", taken, contactJSON(shortened, citingRules), 0)
+	g.later(3 * time.Second)
+	g.colours("green", softened)
+	g.later(10 * 24 * time.Hour)
+	g.accept("/v1/rule-sets", rulesJSON(t, 2, g.clock.Now(), eightDaysForAll...))
+	g.accept("/v1/rule-sets", rulesJSON(t, 3, g.clock.Now().Add(time.Minute), fourWeeks...))
+	g.later(time.Hour)
+	g.told(ruleService, "/v1/restrictions", `"duplicate":1`, contactJSON(shortened, citingRules), 3)
+	g.later(3 * time.Second)
+	g.colours("green", shortened)
+}
+
+func TestARuleServicesRepeatCorrectsWhatMistakenRulesGave(t *testing.T) {
+	const day = 24 * time.Hour
+	g, p := newGate(t), somebody(1)
+	row := contactJSON(p, citingRules)
+	g.told(ruleService, "/v1/restrictions", taken, row, 0)
+	g.later(10 * day)
+	g.accept("/v1/rule-sets", rulesJSON(t, 1, g.clock.Now(), `"hours": 504`, `"hours": 5040`))
+	g.later(time.Minute)
+	g.told(ruleService, "/v1/restrictions", taken, row, 1)
+	g.later(time.Hour)
+	g.mustDecide(rulesApprover, g.proposeAs(rulesMaker, "/v1/rule-sets/withdrawal", `{"rule_set":"guizhou@1"}`), false)
+	g.later(time.Hour)
+	g.told(ruleService, "/v1/restrictions", taken, row, 2)
+	g.later(time.Hour)
+	g.told(ruleService, "/v1/restrictions", `"duplicate":1`, row, 2)
+	g.later(10 * day)
+	g.colours("red", p)
+	g.later(day)
+	g.colours("green", p)
+}
+
+func TestRowsWithoutEffectSaySo(t *testing.T) {
+	g, overtaken, shortened := newGate(t), somebody(1), somebody(2)
+	g.told(ruleService, "/v1/restrictions", taken, strings.Replace(contactJSON(overtaken, citingRules), "close_contact", "spacetime", 1), 0)
+	g.told(ruleService, "/v1/restrictions", "restriction_replaced", contactJSON(overtaken, citingRules+`,"at":"2022-03-01T08:00:00Z"`), 0)
+	id := g.propose("/v1/restrictions", contactJSON(shortened, ""))
+	g.later(time.Hour)
+	g.accept("/v1/rule-sets", rulesJSON(t, 1, g.clock.Now(), `"unproven":`, `"shorten":{"close_contact":0},"unproven":`))
+	g.later(time.Hour)
+	g.told(first, "/v1/approvals", "outside_period", `{"proposal":%q}`, id)
+}
+
+func TestReleasingAListReleasesWhatHasNotBegun(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.imposes("d1", `,"from":"2022-03-03T00:00:00Z"`, p)
+	var sent struct{ Waiting []string }
+	said := g.says(maker, "/v1/releases/matching", `{"match":{"source":"520103"},"people":1,"reason":"mistake","evidence":"wrong train"}`, `"waiting"`)
+	if err := json.Unmarshal([]byte(said), &sent); err != nil {
+		t.Fatal(err)
+	}
+	g.mustDecide(first, sent.Waiting[0], false)
+	g.later(72 * time.Hour)
+	g.colours("green", p)
 }

@@ -752,7 +752,8 @@ type Restricted struct {
 	Request ID
 	// Of a single one under a reference: `at` of the newest row that its carrier held there, 1 if it held
 	// none; 0: not known. From version 6 of the rules.
-	Follows int64
+	Follows     int64
+	LastContact int64 // as the row of a list states it; 0: not stated. From version 6 of the rules.
 }
 
 // Reset empties the message and keeps its memory.
@@ -818,6 +819,9 @@ func (m *Restricted) Append(dst []byte) []byte {
 	if m.Follows != 0 {
 		dst = protowire.AppendVarint(append(dst, 0xa0, 0x1), uint64(m.Follows))
 	}
+	if m.LastContact != 0 {
+		dst = protowire.AppendVarint(append(dst, 0xa8, 0x1), uint64(m.LastContact))
+	}
 	return dst
 }
 
@@ -873,8 +877,10 @@ func (m *Restricted) read(r reader) bool {
 			r.fill(m.Request[:])
 		case 20<<3 | varint:
 			m.Follows = int64(r.v)
+		case 21<<3 | varint:
+			m.LastContact = int64(r.v)
 		default:
-			r.skip(0x1ffffe)
+			r.skip(0x3ffffe)
 		}
 	}
 	return !r.bad
@@ -1029,6 +1035,9 @@ type RuleSetPublished struct {
 	Approver      string
 	Source        string
 	Document      []byte // JSON, see display/colour
+	// Of one that shortens and was proposed: when it was approved; while it waits, when it was proposed. From
+	// version 6 of the rules.
+	ApprovedAt int64
 }
 
 // Reset empties the message and keeps its memory.
@@ -1059,6 +1068,9 @@ func (m *RuleSetPublished) Append(dst []byte) []byte {
 	}
 	if len(m.Document) > 0 {
 		dst = protowire.AppendBytes(append(dst, 0x42), m.Document)
+	}
+	if m.ApprovedAt != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x48), uint64(m.ApprovedAt))
 	}
 	return dst
 }
@@ -1091,8 +1103,10 @@ func (m *RuleSetPublished) read(r reader) bool {
 			m.Source = r.string()
 		case 8<<3 | length:
 			m.Document = r.bytes()
+		case 9<<3 | varint:
+			m.ApprovedAt = int64(r.v)
 		default:
-			r.skip(0x1fe)
+			r.skip(0x3fe)
 		}
 	}
 	return !r.bad

@@ -33,7 +33,7 @@ func (a Args) order() oracle.Order {
 	return oracle.Order{
 		Source: oracle.Office(a["source"]), Reference: a["reference"], Reason: a["reason"],
 		Level: levelOf(a["level"]), Hours: a.number("hours"), Negatives: a.number("negatives"),
-		Anew: a["anew"] != "", Adds: a["adds"] != "", Territory: a["territory"] != "",
+		Contact: a.number("contact"), Anew: a["anew"] != "", Adds: a["adds"] != "", Territory: a["territory"] != "",
 	}
 }
 
@@ -68,6 +68,9 @@ func (c *client) row(p oracle.Person, o oracle.Order) object {
 	}
 	if o.Anew {
 		row["from"] = c.now()
+	}
+	if o.Contact != 0 {
+		row["last_contact"] = c.model.EndOfDay(o.Contact)
 	}
 	if o.Adds {
 		row["adds"] = true
@@ -223,11 +226,16 @@ var listVerbs = []verb{{
 		a["people"] = d.several(3)
 		d.sometimes(3, a, "evidence", "bus")
 		d.sometimes(5, a, "territory", "yes")
+		today := d.m.Today()
+		d.sometimes(3, a, "contact", today, today, today-1, today-6)
 		if before := pick(d, d.m.Lists(d.oneIn(4))...); before.N != 0 && !d.oneIn(3) { // its next edition, also while it waits
 			order, people := d.m.OrderOf(before.N)
 			a["source"], a["reference"], a["reason"] = string(order.Source), order.Reference, order.Reason
 			if p := string(pick(d, d.m.Documents(pick(d, people...))...)); p != "" && !strings.Contains(a["people"]+",", p+",") {
 				a["people"] += "," + p
+			}
+			if order.Contact != 0 && !d.oneIn(4) {
+				a["contact"] = fmt.Sprint(order.Contact)
 			}
 			d.sometimes(4, a, "anew", "yes")
 			d.sometimes(4, a, "adds", "yes")

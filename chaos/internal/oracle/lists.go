@@ -54,6 +54,9 @@ func (m *Model) Upload(by Hand, people []Person, o Order) Answer {
 	if !by.Is("officer", o.Source) {
 		return Refused
 	}
+	if r := m.newRow(by, "", o); o.Contact > m.Today() || !r.until.After(m.now) && o.Territory {
+		return Unspecified
+	}
 	foreign := where(people, func(p Person) bool {
 		return o.Territory && !o.Source.Covers(m.homes[p]) && !m.homes[p].Covers(o.Source)
 	})
@@ -153,11 +156,11 @@ func (m *Model) send(by Hand, l *list, people []Person, o Order) Answer {
 		r := m.newRow(by, p, o)
 		r.n, r.list, r.sender, r.sent = l.n, l, by.Name, m.recorded()
 		continued, closed := m.continued(r), m.closed(r) || m.repeatsReleased(m.asListed(r))
-		kept := m.kept(r)
+		kept, expired := m.kept(r), !r.until.After(m.now)
 		for _, before := range continued {
 			m.inherit(r, before)
 		}
-		if closed && (len(continued) == 0 || m.released(r)) {
+		if expired || closed && (len(continued) == 0 || m.released(r)) {
 			answer = Refused
 			continue
 		}
@@ -170,7 +173,7 @@ func (m *Model) send(by Hand, l *list, people []Person, o Order) Answer {
 func (m *Model) repeatsReleased(r *row) bool {
 	decided := where(m.editions(r), m.decided)
 	return slices.ContainsFunc(where(decided, m.newest), func(last *row) bool {
-		return m.released(last) && slices.ContainsFunc(decided, func(e *row) bool { return e.Level >= r.Level && sameEvent(last, e) && continues(r, e) })
+		return m.released(last) && slices.ContainsFunc(decided, func(e *row) bool { return e.Level >= r.Level && sameEvent(last, e) && m.continues(r, e) })
 	})
 }
 
@@ -272,15 +275,16 @@ func milderExposure(r, than *row) bool {
 }
 
 // continued are the rows in force that are about the same event as a new one. A graver kind of
-// exposure is a new event, and so is any other reason or beginning.
+// exposure is a new event, and so is any other reason or beginning, or a later contact.
 func (m *Model) continued(r *row) []*row {
 	return where(m.editions(m.asListed(r)), func(before *row) bool {
-		return m.newest(before) && !m.released(before) && continues(r, before)
+		return m.newest(before) && !m.released(before) && m.continues(r, before)
 	})
 }
 
-func continues(r, before *row) bool {
-	return !r.Anew && (before.Reason == r.Reason || milderExposure(r, before) && r.Level <= before.Level)
+func (m *Model) continues(r, before *row) bool {
+	laterContact := r.Contact > before.Contact && r.Contact >= m.dayOf(before.from) && (before.Contact != 0 || r.Contact > m.dayOf(before.from))
+	return !r.Anew && !laterContact && (before.Reason == r.Reason || milderExposure(r, before) && r.Level <= before.Level)
 }
 
 // sameEvent reports whether a row has continued another.
@@ -299,19 +303,21 @@ func (m *Model) inherit(r, before *row) {
 	switch r.from = before.from; {
 	case m.testedFree(before):
 		r.Order, r.until = before.Order, m.endUnder(before, m.begun)
-	case r.Hours != 0:
+	case r.Hours != 0, r.fromContact() && r.Contact != before.Contact:
 	case r.Reason == before.Reason:
 		r.until = m.endUnder(before, m.begun)
+	case r.fromContact():
+		r.until = earlier(m.end(before), r.until)
 	default:
 		r.until = earlier(m.end(before), r.from.Add(hours(m.rule(r.Reason).Hours)))
 	}
-	r.Negatives = cmp.Or(r.Negatives, before.Negatives)
+	r.Negatives, r.Contact = cmp.Or(r.Negatives, before.Negatives), cmp.Or(r.Contact, before.Contact)
 }
 
 // news reports whether a waiting row would restrict its person anew or otherwise.
 func (m *Model) news(r *row) bool {
 	return m.now.Before(m.end(r)) && !m.released(r) && !m.testedFree(r) && !slices.ContainsFunc(where(m.editions(r), m.newest), func(e *row) bool {
-		return e.at.After(r.at) || e.Reason == r.Reason && e.Level == r.Level && e.Negatives == r.Negatives && m.end(e).Equal(m.end(r))
+		return e.at.After(r.at) || e.Reason == r.Reason && e.Level == r.Level && e.Negatives == r.Negatives && e.from.Equal(r.from) && m.end(e).Equal(m.end(r))
 	})
 }
 

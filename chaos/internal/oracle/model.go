@@ -70,6 +70,7 @@ type Model struct {
 	homes map[Person]Office
 
 	step    int
+	start   time.Time // of the first step
 	now     time.Time
 	carrier int
 	cutAt   time.Time      // zero: the carriers are connected
@@ -95,7 +96,28 @@ func New(homes map[Person]Office) *Model {
 // At says when, and at which carrier, the following calls happen.
 func (m *Model) At(step int, now time.Time, carrier int) {
 	m.step, m.now, m.carrier = step, now, carrier
+	if m.start.IsZero() {
+		m.start = now
+	}
 }
+
+// firstDay is the number of the day of the first step. Contacts may have been before it.
+const firstDay = 100
+
+// dayOf numbers the days in China.
+func (m *Model) dayOf(t time.Time) int {
+	return firstDay + int(midnight(t).Sub(midnight(m.start))/hours(24))
+}
+
+// Today is the number of the day.
+func (m *Model) Today() int { return m.dayOf(m.now) }
+
+// EndOfDay is the last second of a numbered day.
+func (m *Model) EndOfDay(n int) time.Time {
+	return midnight(m.start).Add(hours(24*(n-firstDay+1)) - time.Second)
+}
+
+func midnight(t time.Time) time.Time { return t.Add(hours(8)).Truncate(hours(24)).Add(-hours(8)) }
 
 // event is the times at which something happened: during a cut it can at each carrier.
 type event []occurrence

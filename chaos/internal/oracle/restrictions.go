@@ -15,6 +15,7 @@ type Order struct {
 	Hours     int
 	Negatives int  // so many single negative tests end it
 	Anew      bool // of a list: it states a beginning of its own, as after a new contact
+	Contact   int  // of a list: the day of the last contact, as Today numbers them; 0: not stated
 	Adds      bool // of a list: its rows join those of the reference, and replace none
 	Territory bool // of a list: people who live outside its office are handed to their county
 }
@@ -53,7 +54,15 @@ func (m *Model) newRow(by Hand, p Person, o Order) *row {
 	rule := m.rule(o.Reason)
 	r := &row{Order: o, n: m.step, person: p, at: m.now, from: m.now, until: m.now.Add(hours(cmp.Or(o.Hours, rule.Hours)))}
 	r.Source, r.Level = cmp.Or(o.Source, by.Office), cmp.Or(o.Level, rule.Level)
+	if r.fromContact() {
+		r.until = m.EndOfDay(o.Contact).Add(hours(rule.Hours))
+	}
 	return r
+}
+
+// fromContact reports whether a row's term is counted from its last contact.
+func (r *row) fromContact() bool {
+	return r.Contact != 0 && r.Hours == 0 && slices.Contains(exposures, r.Reason)
 }
 
 // editions are the rows that stand under a row's reference.
@@ -123,7 +132,7 @@ func (m *Model) end(r *row) time.Time { return m.endUnder(r, m.published) }
 func (m *Model) endUnder(r *row, counts func(*ruleSet) bool) time.Time {
 	end := r.until
 	for _, s := range m.ruleSets {
-		if h, ok := s.Shorten[r.Reason]; ok && counts(s) && r.at.Before(s.begins) {
+		if h, ok := s.Shorten[r.Reason]; ok && counts(s) && r.at.Before(later(s.begins, m.first(s.published))) {
 			end = earlier(end, later(r.from.Add(hours(h)), s.begins))
 		}
 	}

@@ -25,6 +25,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
+	"qianma/display/internal/acts"
 	"qianma/display/internal/core"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/preview"
@@ -69,6 +70,8 @@ type Config struct {
 
 // Service takes proposals and decisions.
 type Service struct {
+	Acts acts.Log
+
 	cfg Config
 	// sources are asked in this order: a fact counts before the line that it was carried over from.
 	sources []source

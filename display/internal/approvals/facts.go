@@ -73,7 +73,8 @@ func (s factSource) decide(ctx context.Context, o web.Options, p *proposal, d de
 			return result{}, lostTo(p, err)
 		}
 	}
-	receipt, row, err := s.commit(ctx, &displaypb.ProposalDecided{Proposal: p.id, Made: p.version, Approved: d.approve, By: d.by, At: s.now(), Carrier: s.cfg.Carrier, Reason: d.reason, Key: d.key})
+	now := s.now()
+	receipt, row, err := s.commit(ctx, &displaypb.ProposalDecided{Proposal: p.id, Made: p.version, Approved: d.approve, By: d.by, At: now, Carrier: s.cfg.Carrier, Reason: d.reason, Key: d.key})
 	switch {
 	case err != nil:
 		return result{}, err
@@ -84,7 +85,7 @@ func (s factSource) decide(ctx context.Context, o web.Options, p *proposal, d de
 	case !d.approve:
 		return s.withdrew(ctx, o, p, receipt)
 	}
-	p.approvedBy = d.by
+	p.approvedBy, p.decidedAt = d.by, now
 	res, err := s.apply(ctx, o, p)
 	if res.decided = true; err != nil {
 		return res, problem.Wrap(err, problem.Unknown, "the approval is committed, and its rows are not known to be: they follow by themselves as soon as they can",
@@ -102,7 +103,7 @@ func (s factSource) apply(ctx context.Context, o web.Options, p *proposal) (res 
 			return res, err
 		}
 	}
-	if res, err = s.commitRows(ctx, keyed(o, "rows of "+p.id, p.id), p.rows, p.approvedBy); err != nil {
+	if res, err = s.commitRows(ctx, keyed(o, "rows of "+p.id, p.id), p.rows, p.approvedBy, p.decidedAt); err != nil {
 		return res, err
 	}
 	done := &displaypb.ProposalApplied{Proposal: p.id, Refused: res.refused(), Contested: p.state == contested, Answer: res.answer().Append(nil)}

@@ -205,7 +205,7 @@ func (s gossipSource) decide(ctx context.Context, o web.Options, p *proposal, d 
 	end := &line{ID: p.id, By: strings.TrimPrefix(d.by, access.Proven), Reason: d.reason, At: time.UnixMilli(p.at + 1).UTC()} // it outlasts the proposal's line
 	if d.approve {
 		end.Ended = endApproved
-		res, err = s.commitRows(ctx, decisionKey(o, p, d), p.rows, d.by) // that takes the key
+		res, err = s.commitRows(ctx, decisionKey(o, p, d), p.rows, d.by, 0) // that takes the key
 		end.Refused, end.Answer = res.refused(), res.answer().Append(nil)
 	} else {
 		end.Ended, err = endWithdrawn, s.claim(ctx, p, d)

@@ -92,7 +92,7 @@ func (s *Service) decide(w http.ResponseWriter, r *http.Request) error {
 	}
 	res, err := p.source.decide(r.Context(), o, p, d)
 	if res.decided {
-		s.audit(r.Context(), visit, d.words(p), p.facts, p.list)
+		s.Acts.Record(r.Context(), visit, d.words(p), p.facts, p.list)
 	}
 	if err != nil {
 		return err

@@ -228,7 +228,7 @@ func (s *Service) ApproveList(w http.ResponseWriter, r *http.Request, o web.Opti
 		return err
 	}
 	if receipt.Rows[0].Status == machine.Accepted && !receipt.Replayed {
-		s.audit(r.Context(), visit, d.words(p), nil, l.ID)
+		s.Acts.Record(r.Context(), visit, d.words(p), nil, l.ID)
 	}
 	return web.WriteOne(w, receipt, s.cfg.Explain)
 }

@@ -133,7 +133,7 @@ func (s *Service) judge(ctx context.Context, o web.Options, rows []intake.Row) (
 		if rows[i].Problem != nil {
 			continue
 		}
-		if rows[i].Command, err = s.signed(rows[i].Command, anyApprover); err != nil {
+		if rows[i].Command, err = s.signed(rows[i].Command, anyApprover, 0); err != nil {
 			return nil, err
 		}
 	}
@@ -163,7 +163,7 @@ func (s *Service) propose(r *http.Request, o web.Options, rows []Row, outcomes [
 		err = gossipSource{s}.store(ctx, made, content)
 	}
 	if before == nil && err == nil {
-		s.audit(ctx, visit, "proposed "+id, p.facts, p.list)
+		s.Acts.Record(ctx, visit, "proposed "+id, p.facts, p.list)
 	}
 	taken := web.Outcome{Status: machine.Duplicate} // a repeat of what was approved
 	if before == nil || before.state == waiting {

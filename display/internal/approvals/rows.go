@@ -30,14 +30,17 @@ func (s *Service) decode(command []byte) (displaypb.Body, *kinds.Kind, error) {
 	return f, k, nil
 }
 
-// signed is a proposed command with its approver's name; nothing else of it changes.
-func (s *Service) signed(command []byte, approver string) ([]byte, error) {
+// signed is a proposed command with its approver's name, and the time where it keeps that; nothing else of it changes.
+func (s *Service) signed(command []byte, approver string, at int64) ([]byte, error) {
 	f, k, err := s.decode(command)
 	if err != nil {
 		return nil, err
 	}
 	if name := k.Approver(f); name != nil && *name == kinds.Awaited {
 		*name = approver
+	}
+	if set, ok := f.(*displaypb.RuleSetPublished); ok && set.ApprovedAt != 0 {
+		set.ApprovedAt = max(set.ApprovedAt, at)
 	}
 	return displaypb.Append(nil, f), nil
 }
@@ -74,13 +77,13 @@ func keyed(o web.Options, key, body string) web.Options {
 // commitRows signs and commits what was approved. What was right when it was proposed may be
 // refused by now, and then so are the rows that belong with it: all are judged first, and the
 // others are committed only after the first, which a concurrent request may still refuse.
-func (s *Service) commitRows(ctx context.Context, o web.Options, proposed []displaypb.ProposedRow, approver string) (res result, err error) {
+func (s *Service) commitRows(ctx context.Context, o web.Options, proposed []displaypb.ProposedRow, approver string, at int64) (res result, err error) {
 	rows := make([]intake.Row, len(proposed))
 	for i, row := range proposed {
 		if rows[i].Shard = int(row.Shard); rows[i].Shard >= s.cfg.Intake.Proposer.Shards() {
 			return res, errors.New("approvals: the proposal was made in a province with more shards")
 		}
-		if rows[i].Command, err = s.signed(row.Command, approver); err != nil {
+		if rows[i].Command, err = s.signed(row.Command, approver, at); err != nil {
 			return res, err
 		}
 	}

@@ -27,7 +27,7 @@ type RuleSets struct {
 // reading is one reading of the replica.
 type reading struct {
 	sets       []*colour.RuleSet
-	shortening []*colour.RuleSet                // those that end what was in force before
+	shortening []shortening
 	byID       map[displaypb.ID]*colour.RuleSet // nil for one that this build cannot read
 	unreadable []displaypb.RuleSetPublished
 	basis      Basis
@@ -35,12 +35,22 @@ type reading struct {
 	changes    int64 // that had been told by then
 }
 
+// shortening is a rule set that ends what was in force before it.
+type shortening struct {
+	*colour.RuleSet
+	approvedAt int64 // Unix ms; 0: it did not wait
+}
+
 var _ rules.Editions = (*RuleSets)(nil)
 
 // ShortenedTo implements rules.Editions.
 func (s *RuleSets) ShortenedTo(f *displaypb.Restricted) (at int64) {
 	for _, rs := range s.last.Load().shortening {
-		if end, ok := rs.Ends(f.Cause.String(), f.At, f.From, rs.Begins()); ok && (at == 0 || end < at) {
+		imposed := f.At
+		if imposed < rs.approvedAt { // the earlier rules held while these waited, whenever they say that they began
+			imposed = min(imposed, rs.Begins()-1)
+		}
+		if end, ok := rs.Ends(f.Cause.String(), imposed, f.From, rs.Begins()); ok && (at == 0 || end < at) {
 			at = end
 		}
 	}
@@ -244,5 +254,9 @@ func (r *reading) parse(published []rules.Published, log *slog.Logger) {
 			r.sets = append(r.sets, rs)
 		}
 	}
-	r.shortening = colour.Shortening(r.sets)
+	r.shortening = nil
+	for _, rs := range colour.Shortening(r.sets) {
+		i := slices.IndexFunc(published, func(p rules.Published) bool { return r.byID[p.ID] == rs })
+		r.shortening = append(r.shortening, shortening{rs, published[i].Fact.ApprovedAt}) // the built-in one shortens nothing
+	}
 }

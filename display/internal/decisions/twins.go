@@ -34,7 +34,7 @@ func TwinRestrictions(a, b *displaypb.Restricted) bool {
 
 // TwinRuleSets reports the same of two rule sets.
 func TwinRuleSets(a, b *displaypb.RuleSetPublished) bool {
-	return twoApprovers(a.Approver, b.Approver) && a.At == b.At && a.Operator == b.Operator && bytes.Equal(a.Document, b.Document)
+	return (twoApprovers(a.Approver, b.Approver) || a.ApprovedAt != b.ApprovedAt) && a.At == b.At && a.Operator == b.Operator && bytes.Equal(a.Document, b.Document)
 }
 
 // Earlier is the first of two withdrawals of a list. Either may be nil.

@@ -18,6 +18,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
 	"qianma/display/internal/decisions"
+	"qianma/display/internal/editions"
 	"qianma/display/internal/office"
 	"qianma/display/internal/references"
 	"qianma/display/internal/rest"
@@ -46,7 +47,12 @@ type RowInput struct {
 	// Adds has the row join what is in force under its reference, instead of replacing it.
 	Adds bool `json:"adds"`
 
-	contactEnd int64 // when the rules' time from the last contact is over; 0: none runs from it
+	contact int64 // LastContact in Unix ms; 0: there is none, or it lies in the future
+	counted bool  // Until is not stated, and follows from it
+}
+
+func (in *RowInput) stated() editions.Stated {
+	return editions.Stated{From: !in.From.IsZero(), Until: !in.Until.IsZero(), EndsWith: in.EndsWith != nil, Contact: in.contact, Counted: in.counted}
 }
 
 // listRows is POST /v1/lists/rows/batch.
@@ -255,6 +261,9 @@ func (b *batch) parse(d *draft) *problem.Problem {
 	if d.fact, _, d.flags, bad = restrictions.Parse(b.snap, &in.Input); bad != nil {
 		return bad
 	}
+	if restrictions.MarksKnown(b.snap, d.fact.Person) {
+		d.fact.LastContact = in.contact
+	}
 	if in.LevelAtLeast != "" {
 		least, ok := colour.ParseLevel(in.LevelAtLeast)
 		if !ok {
@@ -280,7 +289,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	in, f, now := d.in, d.fact, b.snap.At
 	own := references.LastEdition(&rec.State, f)
 	edition, last, closed := b.lastEdition(rec, f, own)
-	if f.Until > now && keepsBeginning(in, f, last) {
+	if f.Until > now && editions.KeepsBeginning(in.stated(), f, last) {
 		in.From, f.From = web.Time{}, now
 	}
 	var pending []*rules.Held
@@ -293,11 +302,11 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	for _, h := range slices.Concat(edition, pending) {
 		f.At = max(f.At, h.Fact.At+1)
 	}
-	f, continued := succeed(in, f, last, edition)
+	f, continued := editions.Succeed(in.stated(), f, last, edition)
 	if continued != nil { // which a release has spared, if there was one
 		closed = closed && rec.Ends(&rules.Held{Fact: *f, List: d.list.ID})
 	} else {
-		closed = closed || repeatsReleased(in, f, last, edition)
+		closed = closed || editions.RepeatsReleased(in.stated(), f, last, edition)
 	}
 	if closed {
 		return office.Refused(rest.Explain(rest.CodeReferenceClosed)), saysNew
@@ -307,7 +316,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	} else if continued != nil && mayBeFreed(rec, continued, now) && core.RestrictionOf(f).Ends != core.RestrictionOf(&continued.Fact).Ends {
 		return office.Refused(office.ErrTestsUnknown), saysNew // other terms could restrict somebody who is free
 	}
-	if continued != nil && in.Until.IsZero() {
+	if continued != nil && editions.LeavesEnd(in.stated(), continued) {
 		references.LeaveToRules(rec.Editions, f, continued)
 	}
 	in.Division = cmp.Or(in.Division, b.snap.ListedDivision(references.LastEdition(last, f), own))
@@ -355,6 +364,11 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		b.first = append(b.first, b.h.contactRow(in, rec.Reader, f.Person, f.Source)...)
 	}
 	return out, known
+}
+
+// proposedRow is the row of a list that holds a restriction.
+func proposedRow(f *displaypb.Restricted, list displaypb.ID, division string) *displaypb.Proposed {
+	return &displaypb.Proposed{Person: f.Person, List: list, At: f.At, Division: division, Restriction: displaypb.Append(nil, f)}
 }
 
 // lastEdition is the newest edition of a row's reference under any of the person's documents, as if it
@@ -463,15 +477,16 @@ const contactAhead = 24*time.Hour + rules.Skew
 func (in *RowInput) countFromContact(rs *colour.RuleSet, now int64) *problem.Problem {
 	cause, _ := displaypb.ParseCause(in.Reason)
 	_, lasts, stated := rs.For(in.Reason)
-	if in.LastContact.IsZero() || !stated || !decisions.IsExposure(cause) {
+	ahead := in.LastContact.UnixMilli() > now+contactAhead.Milliseconds()
+	if !ahead {
+		in.contact = rest.TimeOr(in.LastContact, 0)
+	}
+	if in.LastContact.IsZero() || !in.Until.IsZero() || !stated || !decisions.IsExposure(cause) {
 		return nil
 	}
-	if in.contactEnd = in.LastContact.Add(lasts).UnixMilli(); !in.Until.IsZero() {
-		return nil
-	}
-	in.Until.Time = in.LastContact.Add(lasts)
+	in.Until.Time, in.counted = in.LastContact.Add(lasts), true
 	switch {
-	case in.LastContact.UnixMilli() > now+contactAhead.Milliseconds():
+	case ahead:
 		return rest.Explain(rest.CodeContactAhead)
 	case in.Until.UnixMilli() <= now:
 		return rest.Explain(rest.CodeContactOver)

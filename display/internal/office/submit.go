@@ -132,7 +132,7 @@ func (req *Request) record(rows []Row, outcomes []web.Outcome) {
 			facts = append(facts, row.fact)
 		}
 	}
-	req.Office.Approvals.Record(req.HTTP, "decided", facts)
+	req.Office.Approvals.Acts.Record(req.Context, req.Visit, "decided", facts, displaypb.ID{})
 }
 
 // Batch is the handler of a write whose body has many T.

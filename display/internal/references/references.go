@@ -87,7 +87,8 @@ func Restated(h *rules.Held, row *displaypb.Restricted) *displaypb.Restricted {
 // Restates reports whether a row says what a restriction says.
 func Restates(row *displaypb.Restricted, h *rules.Held) bool {
 	same := Restated(h, row)
-	if row.Until == h.Fact.Until { // later rules shorten both
+	same.LastContact = row.LastContact // it matters only by the times that follow from it
+	if row.Until == h.Fact.Until {     // later rules shorten both
 		same.Until = row.Until
 	}
 	return *same == *row

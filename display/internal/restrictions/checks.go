@@ -10,6 +10,7 @@ import (
 	"qianma/display/internal/core"
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/office"
+	"qianma/display/internal/references"
 	"qianma/display/internal/rest"
 	"qianma/display/rules"
 )
@@ -65,38 +66,70 @@ func saidBefore(in *Input, f, held *displaypb.Restricted, now int64) bool {
 		f.Reference != "" && decisions.SameReference(held, f) && held.Cause == f.Cause && held.Evidence == f.Evidence && held.Scope == f.Scope
 }
 
-// earlierRows are the rows that have said so, under any of the person's documents.
-func earlierRows(snap *office.Snapshot, in *Input, f *displaypb.Restricted) (out []displaypb.Restricted) {
+// event is what a rule's row has been said before, under any of the person's documents.
+type event struct {
+	rows    []rules.Held
+	settled bool // people or later rules have ended or changed it, so that no repeat does
+}
+
+func eventOf(snap *office.Snapshot, in *Input, f *displaypb.Restricted) (e event) {
 	if f.Reference == "" || !decisions.ByRule(f) {
-		return nil
+		return e
 	}
 	person := identity.Person(f.Person)
 	states := []*rules.State{snap.StateOf(person)}
 	if len(states[0].Joins) > 0 {
 		states = snap.StatesOf(person)
 	}
+	var held []rules.Held
 	for _, s := range states {
-		for i := range s.Held {
-			if held := &s.Held[i].Fact; saidBefore(in, f, held, snap.At) {
-				out = append(out, *held)
-			}
-		}
+		held = append(held, s.Held...)
 	}
-	return out
+	for _, h := range held {
+		if !saidBefore(in, f, &h.Fact, snap.At) {
+			continue
+		}
+		e.rows = append(e.rows, h)
+		e.settled = e.settled || references.OwnEnd(&h) < h.Fact.Until || slices.ContainsFunc(held, func(later rules.Held) bool {
+			return later.Fact.At > h.Fact.At && decisions.SameReference(&later.Fact, f) && !decisions.ByRule(&later.Fact) && later.Matched == displaypb.ID{}
+		})
+	}
+	return e
 }
 
 // keepBeginning gives a row the beginning of its event, so that new rules restart no clock.
-func keepBeginning(f *displaypb.Restricted, earlier []displaypb.Restricted) {
-	for i := range earlier {
-		if held := &earlier[i]; held.From < f.From {
+func (e event) keepBeginning(f *displaypb.Restricted) {
+	for i := range e.rows {
+		if held := &e.rows[i].Fact; held.From < f.From {
 			f.From, f.Until = held.From, f.Until-f.From+held.From
 		}
 	}
 }
 
+// covers reports whether a row adds nothing to its event.
+func (e event) covers(f *displaypb.Restricted) bool {
+	return e.settled || slices.ContainsFunc(e.rows, func(h rules.Held) bool { return givesNoMore(f, &h.Fact) })
+}
+
+// correctedBy reports whether a row would replace what a rule set has given its event that was taken back since.
+func (e event) correctedBy(sets *core.RuleSets, f *displaypb.Restricted) bool {
+	return !e.settled && slices.ContainsFunc(e.rows, func(h rules.Held) bool {
+		was := &h.Fact
+		cited := sets.Named(was.Rule, was.RuleVersion)
+		return was.Person == f.Person && h.ReplacedAt == 0 && (was.Level != f.Level || was.Until != f.Until) && cited != nil && sets.TakenBack(cited)
+	})
+}
+
 // givesNoMore reports whether a row is no graver than another, and ends no later.
 func givesNoMore(f, held *displaypb.Restricted) bool {
 	return f.Level <= held.Level && f.Until <= held.Until
+}
+
+// isOvertaken reports whether a row is dated before one of its reference that takes its place.
+func isOvertaken(snap *office.Snapshot, f *displaypb.Restricted) bool {
+	return f.Reference != "" && slices.ContainsFunc(snap.StateOf(identity.Person(f.Person)).Held, func(h rules.Held) bool {
+		return h.Fact.At > f.At && h.Fact.From <= snap.At && h.Matched == displaypb.ID{} && decisions.SameReference(&h.Fact, f)
+	})
 }
 
 // FindRepeat is the restriction that the row repeats, if it says nothing new under its
@@ -139,7 +172,7 @@ func Repeats(in *Input, f, held *displaypb.Restricted) bool {
 		as.Source = held.Source
 	}
 	as.At, as.Rule, as.RuleVersion, as.Operator, as.Approver = held.At, held.Rule, held.RuleVersion, held.Operator, held.Approver
-	as.Follows = held.Follows
+	as.Follows, as.LastContact = held.Follows, held.LastContact
 	if in.From.IsZero() {
 		as.From = held.From
 		if in.Until.IsZero() {

@@ -59,11 +59,11 @@ func (m *match) check() error {
 	return nil
 }
 
-// fits reports whether a restriction of one person is in force and has the list, source and
+// fits reports whether a restriction of one person is in force or going to be, and has the list, source and
 // reference of the match.
 func (m *match) fits(documents []*rules.State, h *rules.Held, now int64) bool {
 	standsOn := func(s *rules.State) bool { return roster.StandsOn(s, h, m.filter.List) }
-	return core.InForce(h, now) && (m.List == "" || slices.ContainsFunc(documents, standsOn)) &&
+	return core.InForce(h, max(now, h.Fact.From)) && (m.List == "" || slices.ContainsFunc(documents, standsOn)) &&
 		(m.Source == "" || decisions.Office(h.Fact.Source) == decisions.Office(m.Source)) && (m.Reference == "" || h.Fact.Reference == m.Reference)
 }
 

@@ -79,7 +79,7 @@ func together(rows []office.Row) office.Row {
 
 func releaseOf(snap *office.Snapshot, f *displaypb.Released, spared ...displaypb.ID) office.Row {
 	here := closeReferences(snap, f, spared)
-	if f.Approver == kinds.Awaited && marksKnown(snap, f.Person) {
+	if f.Approver == kinds.Awaited && MarksKnown(snap, f.Person) {
 		f.ProposedAt = snap.At
 	}
 	slices.SortFunc(f.Restrictions, func(a, b displaypb.ID) int { return bytes.Compare(a[:], b[:]) })
@@ -237,7 +237,7 @@ func (h *Handler) releaseMatching(req *office.Request, in *releaseMatchingInput)
 
 // findMatches finds the restrictions that a match fits and that are the caller's to release.
 func (h *Handler) findMatches(req *office.Request, m *match) (out []documentIDs, err error) {
-	if req.Visit.Waits() {
+	if m.filter.Coming = true; req.Visit.Waits() {
 		m.filter.Under = req.Visit.Home()
 	}
 	_, err = h.roster.Find(req.Context, m.filter, identity.Person{}, roster.Everybody, func(f *roster.Found) bool {

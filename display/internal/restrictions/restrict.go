@@ -36,12 +36,12 @@ func restrictRow(req *office.Request, in *Input) office.Row {
 	if bad != nil {
 		return office.Refused(bad)
 	}
-	if o := req.Options; o.HasKey && req.Visit.Enforced() && f.Reference == "" && in.At.IsZero() && marksKnown(req.Snapshot, f.Person) {
+	if o := req.Options; o.HasKey && req.Visit.Enforced() && f.Reference == "" && in.At.IsZero() && MarksKnown(req.Snapshot, f.Person) {
 		said := *f // without the times that this carrier has chosen
 		said.At, said.From, said.Until = 0, rest.TimeOr(in.From, 0), rest.TimeOr(in.Until, 0)
 		f.Request = displaypb.IDOf(displaypb.Append(slices.Concat(o.Key[:], o.Body[:]), &said))
 	}
-	if req.Visit.Enforced() && f.Reference != "" && in.At.IsZero() && marksKnown(req.Snapshot, f.Person) {
+	if req.Visit.Enforced() && f.Reference != "" && in.At.IsZero() && MarksKnown(req.Snapshot, f.Person) {
 		f.Follows = references.Newest(req.StateOf(person), f)
 	}
 	row := Impose(req.Snapshot, in, f, person, flags)
@@ -53,10 +53,11 @@ func restrictRow(req *office.Request, in *Input) office.Row {
 	return row
 }
 
-// versionMarks is the version of the rules from which facts have Request, Follows and ProposedAt.
+// versionMarks is the version of the rules from which facts have Request, Follows, LastContact and ProposedAt.
 const versionMarks = 6
 
-func marksKnown(snap *office.Snapshot, p displaypb.Person) bool {
+// MarksKnown reports whether the shard of a person is at that version.
+func MarksKnown(snap *office.Snapshot, p displaypb.Person) bool {
 	return snap.Office.Version(snap.Office.ShardOf(identity.Person(p))) >= versionMarks
 }
 
@@ -66,8 +67,8 @@ func Impose(snap *office.Snapshot, in *Input, f *displaypb.Restricted, person id
 	if bad := checkRule(snap, f); bad != nil {
 		return office.Refused(bad)
 	}
-	earlier := earlierRows(snap, in, f)
-	keepBeginning(f, earlier)
+	earlier := eventOf(snap, in, f)
+	earlier.keepBeginning(f)
 	if closedElsewhere(snap, f) {
 		return office.Refused(rest.Explain(rest.CodeReferenceClosed))
 	}
@@ -75,8 +76,11 @@ func Impose(snap *office.Snapshot, in *Input, f *displaypb.Restricted, person id
 	if bad != nil {
 		return office.Refused(bad)
 	}
-	if same == nil && slices.ContainsFunc(earlier, func(held displaypb.Restricted) bool { return givesNoMore(f, &held) }) {
-		return office.Held() // under a joined document
+	corrects := earlier.correctedBy(snap.Office.RuleSets, f)
+	if corrects {
+		same = nil
+	} else if same == nil && earlier.covers(f) {
+		return office.Held()
 	}
 	if same != nil {
 		// A row of a list is no fact by itself: as one it would outlast the list.
@@ -87,7 +91,10 @@ func Impose(snap *office.Snapshot, in *Input, f *displaypb.Restricted, person id
 		f = &held
 	}
 	out := snap.Office.RowOf(f)
-	out.Softens = same == nil && softens(snap, f)
+	out.Softens = same == nil && !corrects && softens(snap, f)
+	if same == nil && decisions.ByRule(f) && isOvertaken(snap, f) {
+		out.Doubt = rules.CodeReplaced
+	}
 	out.Document = snap.DocumentFact(person, in.Document)
 	if f.Rule != "" {
 		if err := snap.Office.RuleSets.Copy(snap.Context, out.Shard, f.Rule, f.RuleVersion); err != nil {

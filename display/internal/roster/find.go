@@ -26,6 +26,7 @@ type Filter struct {
 	Division  string // in which the person's Home lies
 	Under     string // the office that imposed it, or one above that
 	Office    string // that imposed it or follows the person up, or one above such an office
+	Coming    bool   // also those that have not begun
 }
 
 func (f *Filter) fits(t traits) bool {
@@ -66,7 +67,11 @@ func (r *Roster) Find(ctx context.Context, f Filter, after identity.Person, limi
 		take := func(s *rules.State, elsewhere bool) {
 			for i := range s.Held {
 				h := &s.Held[i]
-				if !rec.Restricts(h, now) || list != nil && !list.has(rec, h) || elsewhere && StandsOn(s, h, list.ID) {
+				at := now
+				if f.Coming {
+					at = max(now, h.Fact.From)
+				}
+				if !rec.Restricts(h, at) || list != nil && !list.has(rec, h) || elsewhere && StandsOn(s, h, list.ID) {
 					continue
 				}
 				var home string

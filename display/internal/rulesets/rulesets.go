@@ -18,6 +18,9 @@ import (
 	"qianma/display/rules"
 )
 
+// versionApprovedAt is the version of the rules from which a rule set can say when it was approved.
+const versionApprovedAt = 6
+
 type publishInput struct {
 	RuleSet jsontext.Value `json:"rule_set"`
 	publisher
@@ -74,6 +77,9 @@ func (h *Handler) publishSet(req *office.Request, document jsontext.Value, by *p
 	f := &displaypb.RuleSetPublished{
 		Name: rs.Name, Version: rs.Version, EffectiveFrom: rs.EffectiveFrom.UnixMilli(), At: rest.TimeOr(by.At, req.At),
 		Operator: by.Operator, Approver: by.Approver, Source: by.Source, Document: document,
+	}
+	if len(rs.Shorten) > 0 && h.Awaits(f) && h.Version(rules.RuleSetShard) >= versionApprovedAt {
+		f.ApprovedAt = req.At
 	}
 	return req.SubmitOne(h.RowIn(rules.RuleSetShard, f))
 }

@@ -1,0 +1,65 @@
+// Package acts writes decisions into the audit log, so that each person concerned finds them. It does
+// not know how a decision is made.
+package acts
+
+import (
+	"context"
+	"log/slog"
+	"strings"
+
+	"qianma/cluster/access"
+	"qianma/cluster/identity"
+	"qianma/display/displaypb"
+	"qianma/display/internal/preview"
+)
+
+// Log records acts. It is safe for concurrent use.
+type Log struct {
+	Preview *preview.Previewer
+	Lists   Lists
+	Logger  *slog.Logger
+}
+
+// Lists knows who is on a list.
+type Lists interface {
+	// EachPerson calls fn with the people of a list after a place, until fn returns false.
+	EachPerson(ctx context.Context, list displaypb.ID, after string, fn func(p displaypb.Person, place string) bool) error
+}
+
+// Record records an act once for each person whom the facts concern, and for each on the list, if there is one.
+func (l *Log) Record(ctx context.Context, v *access.Visit, did string, facts []displaypb.Body, list displaypb.ID) {
+	if v.Caller == nil {
+		return
+	}
+	type entry struct {
+		what   string
+		person identity.Person
+	}
+	written, what := map[entry]bool{}, did+": list"
+	for _, f := range facts {
+		row := l.Preview.Brief(f)
+		what = strings.TrimSpace(did + ": " + row.Kind + " " + row.Level + row.RuleSet)
+		if len(row.People()) == 0 && list == (displaypb.ID{}) {
+			v.Did(what)
+		}
+		for _, p := range row.People() {
+			if !written[entry{what, p}] {
+				written[entry{what, p}] = true
+				v.Did(what, p)
+			}
+		}
+	}
+	if list == (displaypb.ID{}) {
+		return
+	}
+	what += " " + list.String()
+	v.Did(what)
+	// The act stands also if its request has gone.
+	err := l.Lists.EachPerson(context.WithoutCancel(ctx), list, "", func(p displaypb.Person, _ string) bool {
+		v.Did(what, identity.Person(p))
+		return true
+	})
+	if err != nil {
+		l.Logger.Error("a decision about a list is not in the audit log for each of its people", "list", list.String(), "error", err)
+	}
+}

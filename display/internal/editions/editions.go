@@ -1,0 +1,111 @@
+// Package editions says how a row of a list follows the edition before it: whether it tells of the same
+// event, and what it then inherits. It only reads the states that it is given.
+package editions
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"qianma/cluster/moment"
+	"qianma/display/displaypb"
+	"qianma/display/internal/core"
+	"qianma/display/internal/decisions"
+	"qianma/display/internal/references"
+	"qianma/display/rules"
+)
+
+// Stated is what a row says by itself. The rest of its restriction comes from the rules.
+type Stated struct {
+	From, Until, EndsWith bool
+	Contact               int64 // the last one, Unix ms; 0: none
+	Counted               bool  // Until follows from Contact
+}
+
+// contactDay numbers the days in China. Contacts are told apart by their day alone.
+func contactDay(at int64) int64 {
+	_, east := time.UnixMilli(at).In(moment.Zone).Zone()
+	return (at/1000 + int64(east)) / (24 * 3600)
+}
+
+// KeepsBeginning reports whether a row states the beginning of an earlier edition beside a contact
+// on a later day. Its table has kept that cell, which says nothing of the contact.
+func KeepsBeginning(in Stated, f *displaypb.Restricted, s *rules.State) bool {
+	return in.From && decisions.IsExposure(f.Cause) && contactDay(in.Contact) > contactDay(f.From) &&
+		slices.ContainsFunc(s.Held, func(h rules.Held) bool {
+			return h.Fact.From == f.From && decisions.Under(&h.Fact, f.Source, f.Reference)
+		})
+}
+
+// laterContact reports whether a row tells of a contact after a restriction began, on a later day than that
+// knew of. One that states no contact knew of all up to its first day.
+func laterContact(in Stated, f *displaypb.Restricted, s *rules.State, h *rules.Held) bool {
+	known := cmp.Or(h.Fact.LastContact, core.Began(s, h))
+	return in.Contact > h.Fact.From && contactDay(in.Contact) > contactDay(known) && f.From > h.Fact.From && f.Until > f.From
+}
+
+// LeavesEnd reports whether a row says nothing new of the end of a restriction that it continues.
+func LeavesEnd(in Stated, h *rules.Held) bool {
+	return !in.Until || in.Counted && contactDay(in.Contact) == contactDay(h.Fact.LastContact)
+}
+
+// continues reports whether a row is about the same event as an earlier restriction. Another
+// beginning, a later contact, a graver exposure and any other cause are new events.
+func continues(in Stated, f *displaypb.Restricted, s *rules.State, h *rules.Held) bool {
+	was := &h.Fact
+	if in.From && f.From != was.From || laterContact(in, f, s, h) {
+		return false
+	}
+	return f.Cause == was.Cause || decisions.MilderExposure(f.Cause, was.Cause) && f.Level <= was.Level
+}
+
+// inherit is a row with what it leaves out taken from the restriction that it continues.
+func inherit(in Stated, f displaypb.Restricted, h *rules.Held) *displaypb.Restricted {
+	was := &h.Fact
+	switch {
+	case f.Until == was.Until, LeavesEnd(in, h) && f.Cause == was.Cause:
+		f.Until = references.OwnEnd(h)
+	case !in.Until:
+		f.Until = min(f.Until-f.From+was.From, references.OwnEnd(h))
+	case LeavesEnd(in, h):
+		f.Until = min(f.Until, references.OwnEnd(h))
+	}
+	f.From, f.LastContact = was.From, cmp.Or(f.LastContact, was.LastContact)
+	if !in.EndsWith {
+		f.Negatives, f.HoursApart, f.PoolsCount = was.Negatives, was.HoursApart, was.PoolsCount
+	}
+	if f.Negatives > 0 && f.NegativesAfter == 0 {
+		f.NegativesAfter = was.NegativesAfter
+	}
+	return &f
+}
+
+// Succeed is a row as it follows the previous edition, and the restriction that it continues; nil: none.
+func Succeed(in Stated, f *displaypb.Restricted, s *rules.State, edition []*rules.Held) (next *displaypb.Restricted, continued *rules.Held) {
+	next = f
+	for _, h := range edition {
+		if h.ReleasedAt != 0 || !continues(in, f, s, h) {
+			continue
+		}
+		one := inherit(in, *f, h)
+		if f.Until == references.WholeTerm(s, h) {
+			one.Until = references.OwnEnd(h)
+		}
+		if references.Restates(one, h) {
+			return one, h
+		}
+		if continued == nil || h.Fact.Cause == f.Cause && (continued.Fact.Cause != f.Cause || references.OwnEnd(h) > references.OwnEnd(continued)) {
+			next, continued = one, h
+		}
+	}
+	return next, continued
+}
+
+// RepeatsReleased reports whether a row tells again of an event that was released at a milder level than it once had.
+func RepeatsReleased(in Stated, f *displaypb.Restricted, s *rules.State, edition []*rules.Held) bool {
+	return slices.ContainsFunc(edition, func(last *rules.Held) bool {
+		return last.ReleasedAt != 0 && slices.ContainsFunc(s.Held, func(h rules.Held) bool {
+			return decisions.Under(&h.Fact, f.Source, f.Reference) && h.Fact.Level >= f.Level && decisions.SameEvent(&last.Fact, true, &h.Fact) && continues(in, f, s, &h)
+		})
+	})
+}
