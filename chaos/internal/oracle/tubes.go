@@ -277,9 +277,11 @@ func (m *Model) positives(p Person) []test {
 	return where(m.colouring(p), func(t test) bool { return t.outcome == Positive })
 }
 
-// unchanged reports whether a test is still the person's, with the same outcome.
+// unchanged reports whether a test is still the person's under any document, with the same outcome.
 func (m *Model) unchanged(p Person, t test) bool {
-	return slices.ContainsFunc(m.tests(p), func(now test) bool { return now.tube == t.tube && now.person == t.person && now.outcome == t.outcome })
+	return slices.ContainsFunc(m.tests(p), func(now test) bool {
+		return now.tube == t.tube && slices.Contains(m.documents(t.person), now.person) && now.outcome == t.outcome
+	})
 }
 
 // Discharge proposes that a positive test colours no more. That is for the county where the
