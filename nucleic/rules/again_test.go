@@ -112,3 +112,58 @@ func TestUsesDoNotMindOrder(t *testing.T) {
 		}
 	})
 }
+
+// swabsIn lists the people whose swabs count in each use of TUBE1, the oldest use first.
+func (d *door) swabsIn() (uses [][]int) {
+	t := d.tube("TUBE1")
+	uses = make([][]int, len(t.Uses))
+	for who := range 10 {
+		for _, m := range t.Members {
+			if use := nucleicpb.UseAt(t.Uses, m.SampledAt); m.Live && slices.Equal(m.Person, person(who)) {
+				uses[use] = append(uses[use], who)
+			}
+		}
+	}
+	return uses
+}
+
+// Goal: a rebinding under a label that came again moves the latest swab, or the one whose time it
+// states, in any order of the facts; and a swab that it voids besides is named.
+func TestARebindingUnderAReusedLabel(t *testing.T) {
+	keepYesterdays := correction("TUBE1", func(m *nucleicpb.Corrected) {
+		var swab nucleicpb.Fact
+		_, _ = swab.Decode(reg("TUBE1", 1, onDay(1)))
+		m.Revision = 1
+		m.Person, m.Rebind = person(1), (&nucleicpb.Registered{Person: person(1), SampledAt: swab.Registered.SampledAt}).Append([]byte{})
+	})
+	for name, c := range map[string]struct {
+		correction []byte
+		code       string
+		want       [][]int
+	}{
+		"to somebody of the day before": {rebindPerson("TUBE1", 3, 2), "", [][]int{{1, 2}, {1, 2}}},
+		"to somebody of both days":      {rebindPerson("TUBE1", 3, 1), "", [][]int{{1, 2}, {1}}},
+		"from somebody of both days":    {rebindPerson("TUBE1", 1, 4), OtherSwabsVoided, [][]int{{2}, {3, 4}}},
+		"to nobody":                     {voidPerson("TUBE1", 1), OtherSwabsVoided, [][]int{{2}, {3}}},
+		"to one of their own swabs":     {keepYesterdays, "", [][]int{{1, 2}, {3}}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := newDoor(t)
+			var facts [][]byte
+			for i, command := range [][]byte{reg("TUBE1", 1, onDay(1)), reg("TUBE1", 2, onDay(1)), reg("TUBE1", 1), reg("TUBE1", 3), c.correction} {
+				facts = append(facts, slices.Clone(d.m.Decide(d.mem, noon.UnixNano(), command).Fact))
+				if i < 4 {
+					d.accept(command)
+				}
+			}
+			d.want(machine.Accepted, c.code, c.correction)
+			d.want(machine.Duplicate, "", c.correction)
+			if got := d.swabsIn(); !slices.EqualFunc(got, c.want, slices.Equal) {
+				t.Errorf("the uses hold %v, want %v", got, c.want)
+			}
+			mixed := slices.Concat(facts, facts)
+			slices.Reverse(mixed)
+			machinetest.SameState(t, newMachine, facts, mixed, nil)
+		})
+	}
+}

@@ -39,6 +39,7 @@ const (
 	ResultSuperseded  = "result_superseded"   // with Accepted
 	NothingWithdrawn  = "nothing_withdrawn"   // with Accepted
 	NothingCorrected  = "nothing_corrected"   // with Accepted
+	OtherSwabsVoided  = "other_swabs_voided"  // with Accepted
 	TubeUnknown       = "tube_unknown"        // from here on: what is held says no
 	TubeFull          = "tube_full"           // one swab more than the pool
 	TubeSealed        = "tube_sealed"         // no more swabs
@@ -72,6 +73,6 @@ var Codes = []string{
 	TimesOutOfOrder, PoolOfPools, ReceptionOfWhat, CorrectionOfWhat, SampledAfterTest, TestedBeforeSwab,
 	ResultConflict, TubeUsedAgain, TubeUnregistered, TubeUnknown, TubeFull, TubeSealed, TubeCrowded, PoolMismatch, CountMismatch, BoxFull,
 	RegistrationVoid, RegistrationNone, ResultVoid, ResultNone, ResultAmbiguous, AlreadyCorrected, RebindWithoutBind,
-	InvalidStatus, ResultSuperseded, NothingWithdrawn, WithdrawalUnclear, UpgradeUnfinished, NothingCorrected, CorrectionUnclear,
+	InvalidStatus, ResultSuperseded, NothingWithdrawn, WithdrawalUnclear, UpgradeUnfinished, NothingCorrected, CorrectionUnclear, OtherSwabsVoided,
 	AwaitsApproval, InvalidDecision, ProposalEnded, ProposalOutdated, OwnProposal,
 }

@@ -2,6 +2,8 @@ package rules
 
 import (
 	"bytes"
+	"cmp"
+	"math"
 	"slices"
 
 	"qianma/cluster/machine"
@@ -32,15 +34,21 @@ func (m *Machine) decideCorrected(r machine.Reader, c *nucleicpb.Corrected) mach
 }
 
 func (m *Machine) voidRegistration(r machine.Reader, t *tube, c *nucleicpb.Corrected) machine.Decision {
-	held, ok := t.binding(r, c.Person)
+	bound, rebinds := c.Bound()
+	swabs := t.swabsOf(r, c.Person)
+	held, ok := meant(swabs, bound.SampledAt)
 	if !ok || c.Revision > held.Rev() {
 		return rejected(RegistrationNone)
 	}
 	if c.Revision == 0 {
 		c.Revision = held.Rev()
 	}
-	if bound, ok := c.Bound(); ok {
-		c.Rebind = completed(t, c, held, bound).Append(nil)
+	if rebinds {
+		next := completed(t, c, held, bound)
+		if m.version >= versionAmendments && !bytes.Equal(next.Person, c.Person) && t.placedElsewhere(r, next) {
+			next.Again = 1
+		}
+		c.Rebind = next.Append(nil)
 	}
 	if known, _ := lookup(t.head, m.fact.AppendIdentity(nil)); known {
 		return duplicate
@@ -48,20 +56,54 @@ func (m *Machine) voidRegistration(r machine.Reader, t *tube, c *nucleicpb.Corre
 	if t.voided(c.Person) >= c.Revision {
 		return rejected(AlreadyCorrected)
 	}
-	return accepted(c.AppendFact(nil))
+	d := accepted(c.AppendFact(nil))
+	lost := slices.DeleteFunc(swabs, func(s nucleicpb.Registered) bool {
+		kept := bytes.Equal(bound.Person, c.Person) && bound.SampledAt == s.SampledAt
+		return kept || s.Rev() <= t.voided(c.Person) || s.Rev() > c.Revision
+	})
+	if len(lost) > 1 {
+		d.Code = OtherSwabsVoided
+	}
+	return d
 }
 
-// binding is the registration of a person that a correction is about: that of the highest
-// revision, from the latest use that has a row of its own.
-func (t *tube) binding(r machine.Reader, person []byte) (held nucleicpb.Registered, ok bool) {
-	body := t.registration(person)
-	ok = body != nil && held.Decode(body) == nil
-	for reg := range t.overflow(r) {
-		if bytes.Equal(reg.Person, person) && reg.Rev() >= held.Rev() {
-			return reg, true
+// swabsOf lists a person's registrations in all uses of a label, void ones too.
+func (t *tube) swabsOf(r machine.Reader, person []byte) []nucleicpb.Registered {
+	swabs := slices.Collect(t.overflow(r))
+	readVerdicts(t.head, func(f *nucleicpb.Fact) {
+		if f.Kind == nucleicpb.KindRegistered {
+			swabs = append(swabs, f.Registered)
 		}
+	})
+	var first nucleicpb.Registered
+	if body := t.registration(person); body != nil && first.Decode(body) == nil {
+		swabs = append(swabs, first)
 	}
-	return held, ok
+	return slices.DeleteFunc(swabs, func(s nucleicpb.Registered) bool { return !bytes.Equal(s.Person, person) })
+}
+
+// meant is the swab that a correction is about: of those with the highest revision the one
+// nearest to the time that it states, or else the latest.
+func meant(swabs []nucleicpb.Registered, at int64) (_ nucleicpb.Registered, ok bool) {
+	if len(swabs) == 0 {
+		return nucleicpb.Registered{}, false
+	}
+	at = cmp.Or(at, math.MaxInt64)
+	off := func(s *nucleicpb.Registered) int64 { return max(at, s.SampledAt) - min(at, s.SampledAt) }
+	return slices.MaxFunc(swabs, func(a, b nucleicpb.Registered) int {
+		return cmp.Or(cmp.Compare(a.Rev(), b.Rev()), cmp.Compare(off(&b), off(&a)))
+	}), true
+}
+
+// placedElsewhere reports whether the place of a swab's person in the roster is taken by their
+// swab of another use, and they have none in this one.
+func (t *tube) placedElsewhere(r machine.Reader, reg *nucleicpb.Registered) bool {
+	if !t.holds([personSize]byte(reg.Person)) {
+		return false
+	}
+	l := lifeOf(r, t, reg.SampledAt)
+	l.work(reg.SampledAt, nil)
+	return !slices.ContainsFunc(l.in(nucleicpb.UseAt(l.uses, reg.SampledAt)), func(s nucleicpb.Registered) bool { return bytes.Equal(s.Person, reg.Person) })
 }
 
 // completed fills in what a rebinding leaves unsaid from the registration it

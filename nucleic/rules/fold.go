@@ -166,7 +166,9 @@ func (m *Machine) foldCorrected(tx machine.Tx, f *nucleicpb.Fact, raw []byte) {
 	changed := t.merge(f, raw)
 	if len(c.Person) > 0 {
 		m.void(tx, t, c)
-		if bound, ok := c.Bound(); ok {
+		if bound, ok := c.Bound(); ok && bound.Again != 0 { // as a swab of a later use
+			changed = t.merge(&nucleicpb.Fact{Kind: nucleicpb.KindRegistered, Registered: bound}, bound.AppendFact(nil)) || changed
+		} else if ok {
 			m.bind(tx, t, &bound, c.Rebind)
 		}
 	}

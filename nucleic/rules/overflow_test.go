@@ -39,7 +39,8 @@ func TestALabelIsUsedEveryDay(t *testing.T) {
 	for _, c := range []struct {
 		name       string
 		days, step int
-	}{{"by other people for a year", 365, 5}, {"by one household", 40, 0}} {
+		remark     string // on a rebinding
+	}{{"by other people for a year", 365, 5, ""}, {"by one household", 40, 0, OtherSwabsVoided}} {
 		t.Run(c.name, func(t *testing.T) {
 			d := newDoor(t)
 			for day := c.days - 1; day >= 0; day-- {
@@ -66,7 +67,7 @@ func TestALabelIsUsedEveryDay(t *testing.T) {
 				t.Fatalf("the rows that are written whole hold %d people and %d facts", len(held.members), held.sum.facts)
 			}
 
-			d.accept(rebindPerson("TUBE1", 0, 9999))
+			d.want(machine.Accepted, c.remark, rebindPerson("TUBE1", 0, 9999))
 			d.reject(RegistrationVoid, reg("TUBE1", 0, pool(nucleicpb.PoolFive)))
 			for _, m := range d.tube("TUBE1").Members {
 				if slices.Equal(m.Person, person(0)) && m.Live || slices.Equal(m.Person, person(9999)) && m.SampledAt != ms(-5*time.Hour) {
