@@ -42,7 +42,7 @@ func (a *API) record(r *http.Request, rows []row, outcomes []web.Outcome) {
 		if kind, _, _ := nucleicpb.Split(raw); o.Status != machine.Accepted && o.Status != machine.Conflicts || kind == nucleicpb.KindRegistered && !waits {
 			continue
 		}
-		if _, err := f.Decode(raw); err != nil || !waits && isRoutine(&f) {
+		if _, err := f.Decode(raw); err != nil || !waits && o.Code != rules.ResultConflict && isRoutine(&f) {
 			continue
 		}
 		what := describe(&f)

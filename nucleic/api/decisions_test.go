@@ -553,3 +553,14 @@ func TestASiteThatACityOpensStaysItsCountys(t *testing.T) {
 		}
 	}
 }
+
+// Goal: a negative that makes a positive a conflict is on record for its person.
+func TestAContradictingNegativeIsAudited(t *testing.T) {
+	c := newCarrier(t, access.Enforce)
+	c.test("positive")
+	c.notes = nil
+	c.lab.refused(409, "result_conflict", "POST", "/v1/results", result("TUBE1"))
+	if !slices.ContainsFunc(c.notes, func(n access.Note) bool { return n.Person == c.someone(1) && n.Why == "result of tube TUBE1" }) {
+		t.Errorf("the audit has %+v", c.notes)
+	}
+}

@@ -31,6 +31,7 @@ func (a *API) judge(w http.ResponseWriter, r *http.Request, kind nucleicpb.Kind,
 	if err != nil {
 		return err
 	}
+	a.markSuperseded(r, rows, outcomes)
 	for i := range outcomes {
 		if _, waits := rules.Awaited(outcomes[i].Code); waits {
 			outcomes[i].Problem = explain(rules.AwaitsApproval) // no proposal has that id yet

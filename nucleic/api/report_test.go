@@ -90,3 +90,30 @@ func TestARepeatTakesBackNothingThatFollowsItsWithdrawal(t *testing.T) {
 		}
 	}
 }
+
+// Goal: a lab that sends a positive again to restore it is told that it does not count.
+func TestAPositiveThatWasTakenBackIsNoPlainDuplicate(t *testing.T) {
+	for _, status := range []string{"withdrawn", "corrected"} {
+		d := newDoor(t, 2)
+		positive := result("TUBE1", "outcome", "positive")
+		amendment := m{"tube": "TUBE1", "lab": "lab-1", "status": status, "tested_at": stamp(-2 * time.Hour), "reported_at": stamp(-time.Minute)}
+		if status == "corrected" {
+			amendment["outcome"] = "negative"
+		}
+		d.ok("POST", "/v1/registrations", d.registration("TUBE1", 1))
+		d.ok("POST", "/v1/results", positive)
+		if a := d.ok("POST", "/v1/results", positive); a.str("duplicate") != "1" {
+			t.Errorf("while it counts: %s", a.body)
+		}
+		d.ok("POST", "/v1/results", amendment)
+		alone := m{"rows": []m{positive}}
+		for path, body := range map[string]m{"/v1/results": positive, "/v1/results/batch": alone, "/v1/results/check": alone} {
+			if a := d.ok("POST", path, body); !strings.Contains(a.str("rows"), "result_superseded") {
+				t.Errorf("%s, %s: %s", status, path, a.body)
+			}
+		}
+		if a := d.ok("POST", "/v1/results/batch", m{"rows": []m{positive, amendment}}); a.str("duplicate") != "2" {
+			t.Errorf("%s in the same request: %s", status, a.body)
+		}
+	}
+}

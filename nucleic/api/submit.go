@@ -6,6 +6,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/intake"
+	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/nucleic/nucleicpb"
@@ -134,6 +135,9 @@ func (a *API) submitOne(w http.ResponseWriter, r *http.Request, o web.Options, o
 	outcomes := []web.Outcome{{Status: receipt.Rows[0].Status, Code: receipt.Rows[0].Code}}
 	a.record(r, rows, outcomes)
 	announce(w, outcomes)
+	if a.markSuperseded(r, rows, outcomes) {
+		receipt.Rows = []machine.Row{{Status: outcomes[0].Status, Code: outcomes[0].Code}}
+	}
 	a.lead(w, one.Shard)
 	return web.WriteOne(w, receipt, explain)
 }
@@ -150,6 +154,7 @@ func (a *API) submit(w http.ResponseWriter, r *http.Request, o web.Options, rows
 	}
 	a.record(r, rows, outcomes)
 	announce(w, outcomes)
+	a.markSuperseded(r, rows, outcomes)
 	if a.proposer.Shards() == 1 {
 		a.lead(w, 0)
 	}
