@@ -107,7 +107,7 @@ func (p *proposal) printRows(out *term.Output) {
 			out.Printf("    %s\n", out.Paint(term.Warn, words("leaves", left.terms(), named("of", left.Source))))
 		}
 		for _, c := range r.Changes {
-			out.Printf("    %s: %s\n", c.Path, turn(cmp.Or(c.From, "-"), cmp.Or(c.To, "-")))
+			out.Printf("    %s: %s\n", c.Path, turn(cmp.Or(local(c.From), "-"), cmp.Or(local(c.To), "-")))
 		}
 		if r.bySwab != "" {
 			out.Printf("    by this swab alone: %s\n", r.bySwab)

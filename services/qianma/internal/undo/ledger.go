@@ -68,6 +68,26 @@ type correction struct {
 	Fact       string `json:"fact,omitempty"`
 	Operator   string `json:"operator,omitempty"`
 	Reason     string `json:"reason"`
+
+	Rebind *rebinding `json:"rebind,omitempty"`
+}
+
+// rebinding is the swab that a person keeps: a correction voids them in every use of a label.
+type rebinding struct {
+	Person    string `json:"person"`
+	SampledAt string `json:"sampled_at"`
+}
+
+// binding names the swabs that one correction voids.
+type binding struct {
+	tube, person string
+	revision     uint32
+}
+
+// spared is a swab that is not meant.
+type spared struct {
+	identity  string
+	sampledAt int64
 }
 
 // picker knows which rows are meant.
@@ -91,6 +111,7 @@ type ledger struct {
 	kind string
 	rows map[string]row // by the fact's identity: both carriers may have taken it in
 
+	again    map[binding]spared               // the latest, where a person came under a label again
 	bindings map[string]uint32                // tube and person -> revision up to which it is void
 	results  map[string][]nucleicpb.Corrected // by tube
 	repeated map[string]bool                  // tubes of which a result may have been reported more than once
@@ -98,7 +119,7 @@ type ledger struct {
 }
 
 func newLedger(kind string, p picker) *ledger {
-	return &ledger{picker: p, kind: kind, rows: map[string]row{}, bindings: map[string]uint32{}, results: map[string][]nucleicpb.Corrected{}, repeated: map[string]bool{}, doses: map[vaccinepb.ID][]vaccinepb.ID{}}
+	return &ledger{picker: p, kind: kind, rows: map[string]row{}, again: map[binding]spared{}, bindings: map[string]uint32{}, results: map[string][]nucleicpb.Corrected{}, repeated: map[string]bool{}, doses: map[vaccinepb.ID][]vaccinepb.ID{}}
 }
 
 // fold takes a fact in. What only a newer build knows is none of these.
@@ -135,6 +156,9 @@ func (l *ledger) corrected(m *nucleicpb.Corrected) {
 func (l *ledger) registered(o fact.Origin, at time.Time, f *nucleicpb.Fact) {
 	m := &f.Registered
 	if !l.picks(at, map[string]string{"site": string(m.Site), "operator": string(m.Operator), "device": string(m.Device)}) || len(m.Person) != nucleicpb.PersonSize {
+		if b := (binding{string(m.Tube), string(m.Person), m.Rev()}); f.Again() && m.SampledAt > l.again[b].sampledAt {
+			l.again[b] = spared{string(f.AppendIdentity(nil)), m.SampledAt}
+		}
 		return
 	}
 	l.keep(f.AppendIdentity(nil), row{
@@ -212,6 +236,10 @@ func (l *ledger) left() (rows []row, before int) {
 		// Only where it tells reports apart: a process of release 0.2 does not know the field.
 		if r.result != nil && (r.body.Status != "" || l.repeated[r.body.Tube]) {
 			r.body.ReportedAt = instant(r.result.ReportedAt)
+		}
+		other, has := l.again[binding{r.body.Tube, string(r.person[:]), r.body.Revision}]
+		if _, meant := l.rows[other.identity]; has && !meant {
+			r.body.Rebind = &rebinding{r.body.Person, instant(other.sampledAt)}
 		}
 		rows = append(rows, r)
 	}

@@ -32,6 +32,10 @@ func (c *Command) takeBack(ctx context.Context, out *term.Output, p *province.Pr
 	}
 	out.Printf("%d of %d %s are taken back\n", len(rows)-left-len(s.waiting), len(rows), c.Kind)
 	showWaiting(out, s.waiting)
+	if len(s.beyond) > 0 {
+		out.Printf("%d people had further swabs under the same label, which are void too; upload those that were right with --set revision=2. The labels: %s\n",
+			len(s.beyond), strings.Join(slices.Compact(slices.Sorted(slices.Values(s.beyond))), " "))
+	}
 	if left == 0 {
 		return nil
 	}
@@ -62,6 +66,7 @@ type sender struct {
 
 	mu      sync.Mutex
 	waiting []string // proposals
+	beyond  []string // tubes, once for each person who lost more than one swab
 }
 
 // workers is how many corrections are under way at once: they share the syncs of a few disks,
@@ -103,10 +108,13 @@ func (s *sender) one(ctx context.Context, r *row) error {
 		}
 		return err
 	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	if _, id, waits := strings.Cut(res.Header.Get("Location"), "proposal="); waits {
-		s.mu.Lock()
-		defer s.mu.Unlock()
 		s.waiting = append(s.waiting, id)
+	}
+	if receipt, _ := res.Receipt(1); len(receipt.Rows) > 0 && receipt.Rows[0].Code == "other_swabs_voided" {
+		s.beyond = append(s.beyond, r.body.Tube)
 	}
 	return nil
 }

@@ -258,3 +258,31 @@ func TestAProposalOfTwoRowsIsNamedOnce(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+// TestTheMendedUploadOutlastsTheUndo: a table came with a wrong day, and then with the right one.
+func TestTheMendedUploadOutlastsTheUndo(t *testing.T) {
+	l := newLedger("registrations", picker{source: map[string]string{"site": "gy-1"}, from: noon, to: noon.Add(time.Hour)})
+	right := nucleicpb.Registered{Tube: []byte("T001"), Person: person(1), Site: []byte("gy-1"), SampledAt: noon.AddDate(0, 0, 1).UnixMilli(), Again: 1}
+	for i, raw := range [][]byte{registered("T001", "gy-1", 1), registered("T002", "gy-1", 2), right.AppendFact(nil)} {
+		if err := l.fold(fact.Origin{}, noon.Add(time.Duration(i)*time.Hour), raw); err != nil {
+			t.Fatal(err)
+		}
+	}
+	rows, _ := l.left()
+	want := rebinding{identity.Person(person(1)).String(), "2022-03-13T12:00:00Z"}
+	if len(rows) != 2 || rows[0].body.Rebind == nil || *rows[0].body.Rebind != want || rows[1].body.Rebind != nil {
+		t.Errorf("%+v", rows)
+	}
+}
+
+// TestSwabsThatAreVoidBesidesAreNamed by their labels.
+func TestSwabsThatAreVoidBesidesAreNamed(t *testing.T) {
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprint(w, `{"receipt":{"level":"committed"},"accepted":1,"rows":[{"status":"accepted","code":"other_swabs_voided"}]}`)
+	}))
+	defer s.Close()
+	send := &sender{api: &client.Client{HTTP: s.Client(), Endpoints: client.Endpoints{"unicom": {"nucleic": {s.URL}}}}, wait: time.Minute}
+	if failed := send.all(t.Context(), []row{{body: correction{Tube: "T001"}}}); len(failed) > 0 || !slices.Equal(send.beyond, []string{"T001"}) {
+		t.Errorf("left: %v; named: %v", failed, send.beyond)
+	}
+}
