@@ -61,6 +61,11 @@ func (b *browser) lab(w *world) {
 		showSingle();
 		const said = $("onePreview").textContent;
 		return said.includes(ui.t("ifSent")) && !said.includes("已收下") && remarkOf(remark, true) === faultOf(remark) })()`)
+	b.holds("a correction is about the newest use of a label, also where its result was taken back", `(() => {
+		const day = (n, hour) => "2022-03-0" + n + "T" + hour + ":00:00Z", uses = [{ opened_at: day(1, 10) }, { opened_at: day(3, 10) }];
+		const results = [{ lab, tested_at: day(1, 12) }, { lab, tested_at: day(3, 12), voided: true }];
+		return newestTest({ results, uses }) === day(3, 12) && newestTest({ results }) === day(1, 12) &&
+			newestTest({ results: results.slice(1) }) === day(3, 12) && !newestTest({ results: [] }) })()`)
 	b.holds("a missing column is named", `readText(new Blob(["试管编号,检测结果,检测时间\nT0001,阴性,2022-03-01 10:00\n"]))
 		.then(() => false, (e) => e.problem.details.columns === "报告时间")`)
 	eval[bool](b, `$("oneOutcome").dispatchEvent(new Event("input", { bubbles: true })); true`)

@@ -79,7 +79,17 @@ function showSingle() {
     held && [ui.t("outcomeNow"), outcomeTag(held.outcome)],
     [ui.t("outcomeToSend"), resultTags(result)],
     [ui.t("fields.tested_at"), ui.when(result.tested_at)],
-  ]), remark && ui.notice("warn", "", remarkOf(remark, false)));
+  ]), held && usesOpened(held).slice(1).some((at) => at > Date.parse(result.tested_at)) && ui.notice("warn", "", ui.t("earlierUse")),
+  remark && ui.notice("warn", "", remarkOf(remark, false)));
+}
+
+const usesOpened = (held) => (held.uses || []).map((use) => Date.parse(use.opened_at));
+
+// newestTest is when this lab last tested a tube. What it has taken back yields only to a result of the same use.
+function newestTest(held) {
+  const tested = (r) => Date.parse(r.tested_at), own = held.results.filter((r) => r.lab === lab).sort((a, b) => tested(b) - tested(a));
+  const since = own.length && Math.max(0, ...usesOpened(held).filter((at) => at <= tested(own[0])));
+  return (own.find((r) => !r.voided && tested(r) >= since) || own[0] || {}).tested_at;
 }
 
 // checkSingle previews a result. A correction keeps the time of the test that it corrects: tubes are used again.
@@ -90,9 +100,8 @@ async function checkSingle() {
   if (!/^[0-9A-Za-z-]{4,32}$/.test(tube)) return ui.invalid($("oneTube"), ui.t("tubeForm"));
   const held = await getJSON("/v1/tubes/" + tube).catch(orNothing);
   if (status !== "final") {
-    const own = (held ? held.results : []).filter((r) => r.lab === lab && !r.voided).sort((a, b) => Date.parse(b.tested_at) - Date.parse(a.tested_at));
-    if (!own.length) return { tone: "bad", text: ui.t("nothingToCorrect") };
-    result.tested_at = own[0].tested_at;
+    result.tested_at = held && newestTest(held);
+    if (!result.tested_at) return { tone: "bad", text: ui.t("nothingToCorrect") };
   }
   const remark = (await patient("/v1/results/check", { body: { rows: [result] } })).rows[0];
   if (remark && remark.status === "rejected") return { tone: "bad", text: faultOf(remark) };
