@@ -50,9 +50,7 @@ func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 		for i := range s.Held {
 			h := &s.Held[i]
 			named := released[h.Fact.Person]
-			isNew := core.InForce(h, snap.At) && slices.ContainsFunc(s.Held, func(was rules.Held) bool {
-				return slices.ContainsFunc(named, was.Is) && x.laterEvent(h, &was)
-			})
+			isNew := core.InForce(h, snap.At) && x.anyNamed(named, func(was *rules.Held) bool { return x.laterEvent(h, was) })
 			closed, ended := reach(s, named, h)
 			if meant := slices.Contains(stands, h); meant && !ended || !meant && isNew && closed {
 				return office.Outdated("another edition has changed the restriction that the appeal is against")
