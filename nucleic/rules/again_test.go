@@ -167,3 +167,17 @@ func TestARebindingUnderAReusedLabel(t *testing.T) {
 		})
 	}
 }
+
+func TestAVoidWithoutATimeSparesLaterUses(t *testing.T) {
+	d := newDoor(t)
+	d.accept(reg("TUBE1", 1, onDay(1)))
+	d.accept(res("TUBE1", 1, nucleicpb.OutcomePositive, foundOn(1)))
+	d.accept(voidResult("TUBE1", 1, nucleicpb.OutcomePositive))
+	d.reject(ResultVoid, res("TUBE1", 1, nucleicpb.OutcomePositive, foundOn(1)))
+	d.accept(reg("TUBE1", 2))
+	d.accept(res("TUBE1", 1, nucleicpb.OutcomePositive))
+	d.reject(ResultAmbiguous, voidResult("TUBE1", 1, nucleicpb.OutcomePositive))
+	if uses := d.tube("TUBE1").Uses; len(uses) != 2 || uses[0].Verdict.Outcome != nucleicpb.OutcomePending || uses[1].Verdict.Outcome != nucleicpb.OutcomePositive {
+		t.Fatalf("%+v", uses)
+	}
+}

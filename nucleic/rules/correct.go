@@ -144,14 +144,13 @@ func (m *Machine) voidResult(t *tube, c *nucleicpb.Corrected) machine.Decision {
 	anyStatus := c.Status == nucleicpb.StatusFinal && !slices.ContainsFunc(v.results, func(r nucleicpb.Resulted) bool {
 		return r.Status == nucleicpb.StatusFinal && names(c, &r)
 	})
-	var found *nucleicpb.Resulted
-	void := false
+	var found, void *nucleicpb.Resulted
 	for i := range v.results {
 		held := &v.results[i]
 		switch {
 		case !names(c, held), !anyStatus && held.Status != c.Status:
 		case v.void(held):
-			void = true
+			void = held
 		case found == nil:
 			found = held
 		case found.Outcome != held.Outcome || found.Status != held.Status || found.TestedAt != held.TestedAt || !bytes.Equal(found.Lab, held.Lab):
@@ -159,10 +158,15 @@ func (m *Machine) voidResult(t *tube, c *nucleicpb.Corrected) machine.Decision {
 		}
 	}
 	switch {
-	case found == nil && void:
+	case found == nil && void != nil:
 		return duplicate
 	case found == nil:
 		return rejected(ResultNone)
+	case m.version < versionAmendments || found.Again == 0 && found.Status == nucleicpb.StatusFinal: // its copy at the other carrier may have another time
+	case void != nil && apart(void.TestedAt, found.TestedAt): // it may be a repeat of an earlier use's
+		return rejected(ResultAmbiguous)
+	default:
+		c.TestedAt = found.TestedAt // so that it spares later uses of the label
 	}
 	c.Lab, c.Outcome, c.Status = found.Lab, found.Outcome, found.Status
 	return accepted(c.AppendFact(nil))

@@ -200,7 +200,9 @@ func TestAResultThatAnOlderVoidCoversIsRefused(t *testing.T) {
 	d := newDoor(t)
 	d.accept(reg("TUBE1", 1, onDay(1)))
 	d.accept(report(final, positive, 10, foundOn(1)))
+	d.m.UseRules(versionUses) // which stored it without a time
 	d.accept(voidResult("TUBE1", 1, positive))
+	d.m.UseRules(d.m.RulesNewest())
 	d.accept(reg("TUBE1", 2))
 	d.reject(ResultVoid, report(final, positive, 10))
 	d.accept(res("TUBE1", 2, positive))
