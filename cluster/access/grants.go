@@ -78,6 +78,7 @@ func name(s string) bool {
 // Grant signs a grant, or the request for one where it takes a second operator, and gives
 // the one-time code that a device enrols with.
 func (g *Grants) Grant(w Wish, by *Caller, now time.Time) (line, id, code string, err error) {
+	w.Unit = strings.TrimSpace(w.Unit) // no row names one with blanks around it
 	if err := w.check(g.Policy); err != nil {
 		return "", "", "", err
 	}

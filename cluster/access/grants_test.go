@@ -350,3 +350,11 @@ func TestARefusalByNameWinsOverAConfirmation(t *testing.T) {
 	h.take(h.grants.Countersign(again, wu, h.clock.Now()))
 	h.wantFault(h.passOf(again), fine)
 }
+
+func TestAUnitIsGrantedWithoutBlanksAroundIt(t *testing.T) {
+	h := open(t, Enforce)
+	h.give(Wish{Principal: "lis", Roles: []string{"lab"}, Unit: " lab-a "}, nil)
+	if found, _ := h.grants.Find(Filter{Principal: "lis"}, h.clock.Now()); found[0].Unit != "lab-a" {
+		t.Errorf("the unit is %q", found[0].Unit)
+	}
+}

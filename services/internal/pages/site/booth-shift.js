@@ -82,7 +82,7 @@ async function whoIs(t, p) {
 
 // correctSwab has the province void a swab or give it to who, and returns the id of that entry.
 async function correctSwab(t, p, who) {
-  const reason = who ? "wrong person at the booth" : "undone at the booth";
+  const reason = ui.t(who ? "whyRebound" : "whyUndone");
   const body = Object.assign({ tube: t.code, operator: place.operator, reason, corrected_at: stamp() }, await whoIs(t, p), who && { rebind: who });
   const revision = p.revision || t.voids[p.mark] || 0;
   if (revision) body.revision = revision;
