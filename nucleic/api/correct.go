@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"qianma/cluster/access"
+	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/nucleic/nucleicpb"
@@ -57,7 +58,10 @@ func (a *API) correct(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 	}
-	return a.submitOne(w, r, o, a.rowIn(s, m.Tube, m))
+	one := a.rowIn(s, m.Tube, m)
+	bound, _ := m.Bound()
+	one.Doubt = identity.Flags(bound.Flags).Doubt()
+	return a.submitOne(w, r, o, one)
 }
 
 // mayCorrect: a booth corrects registrations, a lab its own results, an officer both.

@@ -564,3 +564,35 @@ func TestAContradictingNegativeIsAudited(t *testing.T) {
 		t.Errorf("the audit has %+v", c.notes)
 	}
 }
+
+func TestARenamedSiteKeepsItsOffice(t *testing.T) {
+	c := newCarrier(t, access.Enforce)
+	c.officer.atOnce("/v1/sites", m{"site": "gy-001", "name": "gym"})
+	c.as("gy", "", "gy-001", access.Booth).atOnce("/v1/registrations", c.swab(1, "site", "gy-001"))
+	for _, above := range []string{"520100", ""} {
+		c.as("sun", above, "", access.Officer).atOnce("/v1/sites", m{"site": "gy-001", "name": "gym of " + above})
+		if got := c.ok("GET", "/v1/sites/gy-001", nil); got.str("division") != countyB || got.str("name") != "gym of "+above {
+			t.Fatalf("%s", got.body)
+		}
+		c.officer.get("/v1/tubes/TUBE1")
+	}
+	c.as("sun", "520100", "", access.Officer).atOnce("/v1/sites", m{"site": "gy-001", "division": countyA})
+	c.officerA.get("/v1/tubes/TUBE1")
+}
+
+func TestARebindingToAMistypedNumberIsSaid(t *testing.T) {
+	to := m{"document": m{"kind": "resident", "number": "110101202311012175"}}
+	c := newCarrier(t, access.Enforce)
+	c.test("")
+	if a := c.booth.ok("POST", "/v1/corrections", c.void(1, "rebind", to)); !slices.Equal(told(a), []string{"0 accepted check_digit"}) {
+		t.Errorf("%s", a.body)
+	}
+	c = newCarrier(t, access.Enforce)
+	c.test("positive")
+	if a := c.booth.ok("POST", "/v1/corrections", c.void(1, "rebind", to)); !strings.Contains(string(a.body), `"remark":"doubtful"`) {
+		t.Errorf("its maker is told %s", a.body)
+	}
+	if shown := c.approver.get("/v1/approvals"); !strings.Contains(shown, `"doubtful":true`) {
+		t.Errorf("its approver is shown %s", shown)
+	}
+}

@@ -25,6 +25,7 @@ paths:
       x-roles: [officer]
       x-scope: division
       summary: Make a testing site known, or rename it
+      description: Without a division the site keeps its own, and a new one gets that of the pass.
       parameters: [{$ref: '#/components/parameters/Key'}, {$ref: '#/components/parameters/Ack'}, {$ref: '#/components/parameters/Wait'}]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/SiteOpening'}}}}
       responses: &write
@@ -786,6 +787,7 @@ components:
               other: {$ref: '#/components/schemas/Person'}
               source: {type: string, description: the site or lab}
               evidence: {type: string, description: the reason of a correction}
+              doubtful: {type: boolean, description: the number of who gets the swab cannot be right}
               finding_from: {type: string, description: "as finding_to, without the change"}
               finding_to:
                 type: string

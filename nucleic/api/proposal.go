@@ -47,6 +47,7 @@ type factAnswer struct {
 	Other    string         `json:"other,omitempty"`    // who gets a swab
 	Source   string         `json:"source,omitempty"`   // the site or lab
 	Evidence string         `json:"evidence,omitempty"` // why
+	Doubtful bool           `json:"doubtful,omitzero"`  // the number of who gets a swab cannot be right
 	Changes  []changeAnswer `json:"changes"`
 
 	// Of an outcome, while the proposal waits.
@@ -172,7 +173,7 @@ func answerChange(p *proposal) factAnswer {
 		state("reported_at", "", momentText(res.ReportedAt))
 	case p.change.Kind == nucleicpb.KindRegistered:
 		reg := &p.change.Registered
-		out.Person, out.Source = personOf(reg.Person), string(reg.Site)
+		out.Person, out.Source, out.Doubtful = personOf(reg.Person), string(reg.Site), identity.Flags(reg.Flags).Doubt() != ""
 		state("sampled_at", "", momentText(reg.SampledAt))
 	case len(c.Person) == 0:
 		out.Source, out.Evidence = string(c.Lab), string(c.Reason)
@@ -185,7 +186,7 @@ func answerChange(p *proposal) factAnswer {
 				swab(&rows[0].Registered, &bound)
 			}
 		}
-		out.Other = personOf(bound.Person)
+		out.Other, out.Doubtful = personOf(bound.Person), identity.Flags(bound.Flags).Doubt() != ""
 	}
 	return out
 }

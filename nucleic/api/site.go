@@ -1,6 +1,7 @@
 package api
 
 import (
+	"bytes"
 	"net/http"
 	"time"
 
@@ -20,7 +21,7 @@ type site struct {
 	Operator string   `json:"operator"`
 }
 
-// openSite makes a testing site known, or renames it.
+// openSite makes a testing site known, or renames it. It keeps its division unless another is named.
 func (a *API) openSite(w http.ResponseWriter, r *http.Request) error {
 	var in site
 	o, err := write(r, &in)
@@ -31,7 +32,6 @@ func (a *API) openSite(w http.ResponseWriter, r *http.Request) error {
 	if bad := v.Place("", in.Division); bad != nil {
 		return bad
 	}
-	in.Division = spaceOf(r).division(in.Division)
 	if err := v.Named(&in.Operator); err != nil {
 		return err
 	}
@@ -39,13 +39,19 @@ func (a *API) openSite(w http.ResponseWriter, r *http.Request) error {
 	f := nucleicpb.Fact{Kind: nucleicpb.KindSiteOpened}
 	m := &f.SiteOpened
 	*m = nucleicpb.SiteOpened{
-		Site: []byte(in.Site), Name: []byte(in.Name), Division: []byte(in.Division), OpenedAt: or(in.OpenedAt, now),
+		Site: []byte(in.Site), Name: []byte(in.Name), Division: []byte(spaceOf(r).division(in.Division)), OpenedAt: or(in.OpenedAt, now),
 		Operator: []byte(in.Operator), DoorAt: now,
 	}
 	if bad := check(&f); bad != nil {
 		return bad
 	}
-	if err := a.read(r, func(q *query) error { return q.mayOpen(m.Site) }); err != nil {
+	err = a.read(r, func(q *query) error {
+		if was, _ := rules.ReadSite(q.view(a.shardOf(m.Site)), m.Site); in.Division == "" && len(was.Division) > 0 {
+			m.Division = bytes.Clone(was.Division)
+		}
+		return q.mayOpen(m.Site)
+	})
+	if err != nil {
 		return err
 	}
 	return a.submitOne(w, r, o, a.rowOf(m.Site, m))

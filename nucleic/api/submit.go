@@ -139,7 +139,17 @@ func (a *API) submitOne(w http.ResponseWriter, r *http.Request, o web.Options, o
 		receipt.Rows = []machine.Row{{Status: outcomes[0].Status, Code: outcomes[0].Code}}
 	}
 	a.lead(w, one.Shard)
+	if _, waits := rules.Awaited(outcomes[0].Code); waits && one.Doubt != "" {
+		return web.WriteOne(w, receipt, explainDoubtful)
+	}
 	return web.WriteOne(w, receipt, explain)
+}
+
+// explainDoubtful is explain for a row that waits with a number that cannot be right: its approval will not say it.
+func explainDoubtful(code string) *problem.Problem {
+	p := explain(code).With("remark", "doubtful")
+	p.Message += " (the document's number is doubtful: its check digit or its birth date cannot be right)"
+	return p
 }
 
 // submit answers a batch. Rows that cannot become commands are told so in
