@@ -62,7 +62,7 @@ var refusals = [numFaults]*problem.Problem{
 	wrongName: problem.New(problem.NameContradicts, "the operator that is named is not whom the pass belongs to",
 		"leave the operator out: the pass says who it is"),
 	ownProposal: problem.New(problem.OwnProposal, "nobody approves what they proposed themselves",
-		"have another person with the role approver approve it"),
+		"have another person approve it: an approver or, for a rule set, an operator"),
 	tooFast: problem.New(problem.RateExceeded, "this pass, or all passes at this address, have looked up as many people as they may in a minute",
 		"wait as long as Retry-After says, then go on"),
 }

@@ -654,6 +654,7 @@ paths:
                         row: {type: integer}
                         result: {type: string, enum: [pass, ask], description: "pass: green and not under management"}
                         stale: {type: boolean, description: "with pass: the newest tests or restrictions may be missing"}
+                        doubtful: {type: boolean, description: the number of the document cannot be right}
                         code: {type: string}
                         message: {type: string}
                         fix: {type: string}
@@ -687,6 +688,7 @@ paths:
                 properties:
                   name: {type: string, example: "张**"}
                   red: {type: boolean}
+                  doubtful: {type: boolean, description: the number of the document cannot be right}
                   stale: {type: boolean, description: the newest tests or restrictions may be missing}
         default: {$ref: "#/components/responses/Problem"}
   /v1/gates/looks:
@@ -2020,6 +2022,7 @@ paths:
                 properties:
                   person: {$ref: "#/components/schemas/Person"}
                   slip: {type: string, example: 0412-7730-5518-2096}
+                  doubtful: {type: boolean, description: the number of the document cannot be right}
                   until: {$ref: "#/components/schemas/Time"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/sessions:
@@ -2137,6 +2140,7 @@ paths:
                 required: [ended]
                 properties:
                   ended: {type: integer}
+                  doubtful: {type: boolean, description: the number of the document cannot be right}
                   unconfirmed: {type: boolean, description: 'the other carrier has not confirmed it: sessions may still count there'}
         default: {$ref: "#/components/responses/Problem"}
   /plain/sign-in:
@@ -2470,6 +2474,7 @@ components:
         reason: {type: string, enum: [malformed, unknown_key, bad_signature, expired, not_yet_valid]}
         message: {type: string}
         belongs: {type: boolean, description: "to the person that was asked about"}
+        doubtful: {type: boolean, description: the number of the document cannot be right}
         present: {$ref: "#/components/schemas/Presence"}
         claims:
           type: object

@@ -209,3 +209,15 @@ func TestReleasingAListReleasesWhatHasNotBegun(t *testing.T) {
 	g.later(72 * time.Hour)
 	g.colours("green", p)
 }
+
+func TestARuleServiceNeedNotNameAnOperator(t *testing.T) {
+	g := newGate(t)
+	g.told(ruleService, "/v1/restrictions", taken, `{"person":%q,"reason":"close_contact","evidence":"case 7","source":"520103","rule":"guizhou","rule_version":0}`, somebody(1))
+	g.colours("red", somebody(1))
+}
+
+func TestTheMakerOfRulesIsSentToAnOperator(t *testing.T) {
+	g := newGate(t)
+	id := g.proposeAs(rulesMaker, "/v1/rule-sets", rulesDraft(t, 1, now.Add(time.Hour)))
+	g.told(rulesMaker, "/v1/approvals", "for a rule set, an operator", `{"proposal":%q}`, id)
+}

@@ -26,6 +26,7 @@ type Citizen struct {
 	Number string `json:"number,omitempty"`
 	Phone  string `json:"phone,omitempty"`
 	Note   string `json:"note,omitempty"` // what a person says, as in an appeal
+	By     string `json:"by,omitempty"`   // the principal who sent an appeal for the person
 }
 
 // Format implements fmt.Formatter: no verb shows anything.

@@ -87,3 +87,11 @@ func FuzzOpen(f *testing.F) {
 		}
 	})
 }
+
+func TestAnAppealSaysWhoSentIt(t *testing.T) {
+	v := open(t)
+	key, sealed := v.SealBytes(string(who[:]), []byte(`{"note":"not her","by":"chen"}`))
+	if got, err := v.Open(who, key, sealed); err != nil || got != (vault.Citizen{Note: "not her", By: "chen"}) {
+		t.Errorf("the sample opens as something else: %v", err)
+	}
+}

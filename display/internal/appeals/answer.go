@@ -10,7 +10,6 @@ import (
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
-	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
 	"qianma/display/internal/decisions"
@@ -91,6 +90,11 @@ func decide(req *office.Request, a Appeal, in *answerInput, f *displaypb.AppealA
 	if bad := v.Over(a.Division); bad != nil {
 		return nil, bad
 	}
+	if f.Outcome != displaypb.AppealWithdrawn {
+		if err := checkImpartial(req, a); err != nil {
+			return nil, err
+		}
+	}
 	source, bad := v.Office(in.Source)
 	if bad != nil {
 		return nil, bad
@@ -127,6 +131,23 @@ func decide(req *office.Request, a Appeal, in *answerInput, f *displaypb.AppealA
 		}
 	}
 	return effectsOf(req.Snapshot, f, against)
+}
+
+// checkImpartial refuses an officer who filed an appeal, is its person, or acts for them.
+func checkImpartial(req *office.Request, a Appeal) error {
+	c := req.Visit.Caller
+	if c == nil {
+		return nil
+	}
+	held := req.Office.OpenLookup(req.Context)
+	own := req.Office.Filed(c, a.Fact) || slices.Contains(req.Office.Interests(held, c), a.person())
+	if err := held.Close(); err != nil || !own {
+		return err
+	}
+	if bad := req.Visit.Approve(c.Principal, nil); bad != nil { // counted, and let in where access is observed
+		return problem.New(bad.Code, "nobody answers an appeal that they filed, or that is about themselves or somebody for whom they act; nothing was done", "have another officer answer it")
+	}
+	return nil
 }
 
 // mayLift checks that an office could lift all that an appeal is against by itself: it is over
@@ -217,7 +238,7 @@ func (h *Handler) conclude(req *office.Request, a Appeal, f *displaypb.AppealAns
 		return err
 	}
 	if receipt.Rows[0].Status == machine.Rejected {
-		return web.WriteOne(req.Writer, receipt, h.Explain)
+		return req.WriteOne(receipt)
 	}
 	req.Visit.Did("appeal "+f.Outcome.String(), a.person())
 	if len(effects) > 0 {
@@ -232,5 +253,5 @@ func (h *Handler) conclude(req *office.Request, a Appeal, f *displaypb.AppealAns
 		}
 		receipt = lifted
 	}
-	return web.WriteOne(req.Writer, receipt, h.Explain)
+	return req.WriteOne(receipt)
 }

@@ -83,6 +83,10 @@ func (h *Handler) file(req *office.Request, in *appealInput) error {
 	if err != nil {
 		return err
 	}
+	said := vault.Citizen{Name: in.Declarant, Note: in.Text}
+	if c := req.Visit.Caller; c != nil && !core.Owns(req.Visit, person) {
+		said.By = c.Principal
+	}
 	var rows []office.Row
 	var first displaypb.ID
 	for _, d := range all {
@@ -96,7 +100,7 @@ func (h *Handler) file(req *office.Request, in *appealInput) error {
 		if in.Restriction != "" || !detailed && len(d.Restrictions) > 0 && req.Restriction(person, d.Restrictions[0]) == nil {
 			f.Restriction = d.Restrictions[0]
 		}
-		if f.KeyID, f.Sealed, err = h.Vault.Seal(d.Person, vault.Citizen{Name: in.Declarant, Note: in.Text}); err != nil {
+		if f.KeyID, f.Sealed, err = h.Vault.Seal(d.Person, said); err != nil {
 			return err
 		}
 		row := h.RowOf(f)
@@ -118,7 +122,7 @@ func (h *Handler) file(req *office.Request, in *appealInput) error {
 		req.Visit.Did("appealed", person)
 		req.Writer.Header().Set("Location", "/v1/appeals?person="+person.String()+"#"+first.String())
 	}
-	return web.WriteOne(req.Writer, receipt, h.Explain)
+	return req.WriteOne(receipt)
 }
 
 // draftsOf is what a request is against; never nothing.

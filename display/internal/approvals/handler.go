@@ -140,7 +140,7 @@ func (s *Service) authorize(ctx context.Context, v *access.Visit, p *proposal, a
 	if samePerson(p.by, approver) {
 		return errOnePerson
 	}
-	if concerned, err := s.cfg.Preview.Concerns(ctx, v.Caller.Persons, p.facts, p.list); err != nil || !concerned {
+	if concerned, err := s.cfg.Preview.Concerns(ctx, v.Caller, p.facts, p.list); err != nil || !concerned {
 		return err
 	}
 	return refuseOwn(v)
@@ -149,7 +149,7 @@ func (s *Service) authorize(ctx context.Context, v *access.Visit, p *proposal, a
 // refuseOwn refuses a decision as that of one's own proposal, where access is enforced.
 func refuseOwn(v *access.Visit) error {
 	if bad := v.Approve(v.Caller.Principal, nil); bad != nil {
-		return problem.New(bad.Code, "nobody decides on what they had a part in, or on what is about themselves or their wards", bad.Fix)
+		return problem.New(bad.Code, "nobody decides on what they had a part in, or on what is about themselves or somebody for whom they act", bad.Fix)
 	}
 	return nil
 }

@@ -156,7 +156,7 @@ const listWithdrawal = "withdrawn before its approval"
 // tookPart reports whether a proposal is about the caller, or they sent rows of the list that it
 // puts in force.
 func (s listSource) tookPart(ctx context.Context, p *proposal, c *access.Caller) (bool, error) {
-	concerned, err := s.cfg.Preview.Concerns(ctx, c.Persons, p.facts, p.list)
+	concerned, err := s.cfg.Preview.Concerns(ctx, c, p.facts, p.list)
 	if concerned || err != nil || p.heading == nil {
 		return concerned, err
 	}

@@ -50,6 +50,9 @@ type application struct {
 	At       web.Time           `json:"at"`
 }
 
+// Doubtful reports whether the applicant's or the guardian's number cannot be right.
+func (a *application) Doubtful() bool { return rest.Doubtful(a.Document) || a.Guardian.Doubtful() }
+
 func (h *Handler) apply(req *office.Request, in *application) error {
 	person, flags, bad := h.Identify(&rest.Who{Document: in.Document})
 	if bad != nil {
@@ -166,6 +169,9 @@ type bindInput struct {
 	Operator string   `json:"operator"`
 	At       web.Time `json:"at"`
 }
+
+// Doubtful reports whether either number cannot be right.
+func (b *bindInput) Doubtful() bool { return b.Who.Doubtful() || b.Guardian.Doubtful() }
 
 // bind is POST /v1/guardians: a guardian may show the child's code.
 func (h *Handler) bind(req *office.Request, in *bindInput) error {

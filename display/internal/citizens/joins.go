@@ -25,9 +25,10 @@ type pair struct {
 	Approver string   `json:"approver"`
 	Source   string   `json:"source"`
 	At       web.Time `json:"at"`
-
-	doubt string // about one of the numbers
 }
+
+// Doubtful reports whether either number cannot be right.
+func (p *pair) Doubtful() bool { return p.Who.Doubtful() || p.Other.Doubtful() }
 
 // persons are the two, the smaller first: a join said from either side is one. It signs the
 // request, and makes it a matter of the counties of both.
@@ -38,16 +39,13 @@ func (h *Handler) persons(req *office.Request, in *pair) (one, other displaypb.P
 	if bad := req.Source(&in.Source); bad != nil {
 		return one, other, bad
 	}
-	p, flags, bad := h.Identify(&in.Who)
+	p, _, bad := h.Identify(&in.Who)
 	if bad != nil {
 		return one, other, bad
 	}
-	q, otherFlags, bad := h.Identify(&in.Other)
+	q, _, bad := h.Identify(&in.Other)
 	if bad != nil {
 		return one, other, bad
-	}
-	if (flags | otherFlags).Doubt() != "" {
-		in.doubt = rest.CodeDoubtful
 	}
 	if p == q {
 		return one, other, rest.Explain(rules.CodeJoin)
@@ -90,7 +88,7 @@ func (h *Handler) part(req *office.Request, in *pair) error {
 	if len(f.Joins) == 0 {
 		return rest.Explain(rest.CodeJoinUnknown)
 	}
-	in.doubt = "" // a mistyped number is a reason to part
+	req.Doubt = "" // a mistyped number is a reason to part
 	slices.SortFunc(f.Joins, func(a, b displaypb.ID) int { return bytes.Compare(a[:], b[:]) })
 	return h.submitBoth(req, in, one, other, f)
 }
@@ -98,7 +96,7 @@ func (h *Handler) part(req *office.Request, in *pair) error {
 // submitBoth commits a fact in the shards of both persons and answers for one row.
 func (h *Handler) submitBoth(req *office.Request, in *pair, one, other displaypb.Person, f displaypb.Body) error {
 	rows := []office.Row{h.RowOf(f), h.RowOf(f)}
-	rows[0].Doubt, rows[1].Shard = in.doubt, h.ShardOf(identity.Person(other))
+	rows[1].Shard = h.ShardOf(identity.Person(other))
 	if h.Awaits(f) {
 		if rows[0].Shard == rows[1].Shard {
 			rows = rows[:1]
@@ -123,7 +121,7 @@ func (h *Handler) submitBoth(req *office.Request, in *pair, one, other displaypb
 			answer.Rows[0] = machine.Row{Status: out.Status, Code: out.Code}
 		}
 	}
-	return web.WriteOne(req.Writer, answer, h.Explain)
+	return req.WriteOne(answer)
 }
 
 // joinAnswer is a join with what became of it.

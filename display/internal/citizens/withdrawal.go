@@ -119,7 +119,7 @@ func (h *Handler) withdraw(req *office.Request, in *rest.Who) error {
 	if receipt.Rows[0].Status == machine.Accepted {
 		req.Visit.Did("declaration withdrawn", person)
 	}
-	return web.WriteOne(req.Writer, receipt, h.Explain)
+	return req.WriteOne(receipt)
 }
 
 // newestWithdrawal takes back a person's newest declaration, and says when that was made. After another

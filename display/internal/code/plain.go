@@ -40,6 +40,9 @@ type PlainPage struct {
 // PlainBadDocument is the notice for a number that cannot be.
 const PlainBadDocument = "证件号码有误，请核对后再试。The number does not fit this kind of document: check it and try again."
 
+// plainDoubtful stands above the code of a number that cannot be right.
+const plainDoubtful = "这个号码像是有误，请与证件核对。The number looks mistyped: compare it with the document."
+
 // plainView is what the template shows.
 type plainView struct {
 	PlainPage
@@ -83,7 +86,11 @@ func (h *Handler) showPlainCode(w http.ResponseWriter, r *http.Request) error {
 	if bad := web.Visit(r).Person(person); bad != nil {
 		return bad
 	}
-	return h.WritePlain(w, r, PlainPage{Status: http.StatusOK, Person: person})
+	page := PlainPage{Status: http.StatusOK, Person: person}
+	if rest.Doubtful(document) {
+		page.Notice = plainDoubtful
+	}
+	return h.WritePlain(w, r, page)
 }
 
 // WritePlain answers with the page. Whether the caller may see the person is not checked here.

@@ -36,6 +36,8 @@ type Verification struct {
 	Message string  `json:"message,omitempty"`
 	Belongs *bool   `json:"belongs,omitempty"`
 	Claims  *claims `json:"claims,omitempty"`
+	// Doubtful says that the document's number cannot be right: Present may be nobody's code.
+	Doubtful bool `json:"doubtful,omitzero"`
 	// Present is the code of the person who was named, as it is now: a token says what
 	// it was.
 	Present *Presence `json:"present,omitempty"`
@@ -93,7 +95,7 @@ func (h *Handler) verify(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 		belongs := out.Claims != nil && c.Belongs(p)
-		out.Belongs = &belongs
+		out.Belongs, out.Doubtful = &belongs, rest.Doubtful(in.Document)
 		if out.Present, err = h.lookUp(r, p, in.Place); err != nil {
 			return err
 		}

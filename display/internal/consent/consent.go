@@ -2,7 +2,8 @@
 // worker act for them, and a school or an employer learns whether they may pass.
 //
 // It promises that a consent counts only until its day or its end, whichever is first, and that a
-// guardian's counts only beside a binding. All consents lie in one shard, whose leader can so
+// guardian's counts only beside a binding. A consent is kept under the document that it was given
+// with, and counts for those that are joined to it. All consents lie in one shard, whose leader can so
 // count those of a holder.
 package consent
 
@@ -12,6 +13,7 @@ import (
 	"slices"
 	"time"
 
+	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/internal/kinds"
@@ -86,13 +88,28 @@ func decode(raw []byte) *displaypb.Consented {
 	return c
 }
 
-// newest is what a person last said to a holder; nil: nothing.
-func (h holder) newest(r machine.Reader, p displaypb.Person) *displaypb.Consented {
+// getter reads single keys of the shard.
+type getter interface {
+	Get(key []byte) ([]byte, bool)
+}
+
+// newest is what a person last said to a holder under one document; nil: nothing.
+func (h holder) newest(r getter, p displaypb.Person) *displaypb.Consented {
 	raw, ok := r.Get(h.key(p))
 	if !ok {
 		return nil
 	}
 	return decode(raw)
+}
+
+// lastWord is the newest of what a person said to a holder under some documents; nil: nothing.
+func (h holder) lastWord(r getter, documents []identity.Person) (last *displaypb.Consented) {
+	for _, p := range documents {
+		if f := h.newest(r, displaypb.Person(p)); f != nil && (last == nil || cmp.Or(cmp.Compare(f.At, last.At), bytes.Compare(f.Person[:], last.Person[:])) > 0) {
+			last = f
+		}
+	}
+	return last
 }
 
 // counts reports whether a consent, which may be nil, counts at a moment.

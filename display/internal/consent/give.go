@@ -27,6 +27,9 @@ type parties struct {
 	Group     string    `json:"group"`
 }
 
+// Doubtful reports whether the number of either party cannot be right.
+func (p *parties) Doubtful() bool { return p.Who.Doubtful() || p.Guardian.Doubtful() }
+
 type giveInput struct {
 	parties
 	Days     int    `json:"days"` // 0: as long as the role allows
@@ -36,32 +39,37 @@ type giveInput struct {
 // maxDays bounds what a request may ask for: until a newborn is of age.
 const maxDays = 18 * 366
 
-// draft is the fact about two parties, dated after the last one about them.
-func (h *Handler) draft(req *office.Request, in *parties) (*displaypb.Consented, error) {
+// draft is the fact about two parties, dated after the last one about them. said are the person's
+// documents under which there is one.
+func (h *Handler) draft(req *office.Request, in *parties) (f *displaypb.Consented, said []displaypb.Person, err error) {
 	person, _, bad := h.Identify(&in.Who)
 	if bad != nil {
-		return nil, bad
+		return nil, nil, bad
 	}
 	all := []holder{named(community, in.Community), named(group, in.Group)}
 	if in.Guardian != nil {
 		g, _, bad := h.Identify(in.Guardian)
 		if bad != nil {
-			return nil, bad
+			return nil, nil, bad
 		}
 		all = append(all, holder{guardian, g.String()})
 	}
 	if all = slices.DeleteFunc(all, func(to holder) bool { return to.name == "" }); len(all) != 1 {
-		return nil, h.Explain(codeInvalid)
+		return nil, nil, h.Explain(codeInvalid)
 	}
-	f := &displaypb.Consented{Person: displaypb.Person(person), Role: all[0].role, Holder: all[0].name, At: req.At}
+	f = &displaypb.Consented{Person: displaypb.Person(person), Role: all[0].role, Holder: all[0].name, At: req.At}
 	if c := req.Visit.Caller; c != nil && !core.Owns(req.Visit, person) {
 		f.By = access.Proven + c.Principal
 	}
-	return f, h.ReadNewest(req.Context, shard, func(v machine.View) {
-		if was := all[0].newest(v, f.Person); was != nil {
-			f.At = max(f.At, was.At+1)
+	documents := req.Documents(person)
+	err = h.ReadNewest(req.Context, shard, func(v machine.View) {
+		for _, document := range documents {
+			if was := all[0].newest(v, displaypb.Person(document)); was != nil {
+				f.At, said = max(f.At, was.At+1), append(said, was.Person)
+			}
 		}
 	})
+	return f, said, err
 }
 
 // mayDecide checks that the caller is the person, an officer of where the person lives who is not
@@ -107,7 +115,7 @@ func asOfficer(v *access.Visit, p identity.Person) *problem.Problem {
 
 // give is POST /v1/consents. Giving it again renews it.
 func (h *Handler) give(req *office.Request, in *giveInput) error {
-	f, err := h.draft(req, &in.parties)
+	f, _, err := h.draft(req, &in.parties)
 	if err != nil {
 		return err
 	}
@@ -132,12 +140,15 @@ func (h *Handler) give(req *office.Request, in *giveInput) error {
 			return err
 		}
 	}
+	if by := h.mandate(req.Visit.Caller, person); by != nil && by.Role == guardian && f.Role != guardian && !core.Owns(req.Visit, person) {
+		f.Person = by.Person // the ward's own document: a join may turn out to be wrong
+	}
 	if !h.bound(holderOf(f), person) {
 		if err := h.bind(req, f); err != nil {
 			return err
 		}
 	}
-	return h.submit(req, f, "consent given")
+	return h.submit(req, "consent given", f)
 }
 
 // mayHandOn checks that the caller could take back every declaration that colours a person's code.
@@ -164,9 +175,10 @@ func (h *Handler) bind(req *office.Request, f *displaypb.Consented) error {
 	return err
 }
 
-// end is POST /v1/consents/end. The holder may give a consent up too.
+// end is POST /v1/consents/end. It ends the consent under each joined document, so that no parting
+// brings it back. The holder may give a consent up too.
 func (h *Handler) end(req *office.Request, in *parties) error {
-	f, err := h.draft(req, in)
+	f, said, err := h.draft(req, in)
 	if err != nil {
 		return err
 	}
@@ -176,21 +188,38 @@ func (h *Handler) end(req *office.Request, in *parties) error {
 			return err
 		}
 	}
-	return h.submit(req, f, "consent ended")
+	if len(said) == 0 {
+		said = append(said, f.Person) // the judge refuses it
+	}
+	all := make([]*displaypb.Consented, len(said))
+	for i := range said {
+		all[i] = new(*f)
+		all[i].Person = said[i]
+	}
+	return h.submit(req, "consent ended", all...)
 }
 
-func (h *Handler) submit(req *office.Request, f *displaypb.Consented, did string) error {
-	receipt, err := h.Intake.One(req.Context, req.Options, h.RowIn(shard, f).Row)
+// submit commits facts about one person and holder together, and answers for the first.
+func (h *Handler) submit(req *office.Request, did string, facts ...*displaypb.Consented) error {
+	var rows []office.Row
+	for _, f := range facts {
+		rows = append(rows, h.RowIn(shard, f))
+	}
+	receipts, _, err := h.Intake.Many(req.Context, req.Options, office.IntakeRows(rows))
 	if err != nil {
 		return err
 	}
-	if receipt.Rows[0].Status == machine.Accepted {
-		req.Visit.Did(did+": "+f.Role, identity.Person(f.Person))
+	f, receipt := facts[0], receipts[0]
+	for i, row := range receipt.Rows {
+		if row.Status == machine.Accepted {
+			req.Visit.Did(did+": "+f.Role, identity.Person(facts[i].Person))
+		}
 	}
+	receipt.Rows = receipt.Rows[:1]
 	if receipt.Rows[0].Status != machine.Rejected && !f.Ended && !granted(req.Visit, holderOf(f)) {
 		receipt.Rows = []machine.Row{{Status: receipt.Rows[0].Status, Code: codeNobody}}
 	}
-	return web.WriteOne(req.Writer, receipt, h.Explain)
+	return req.WriteOne(receipt)
 }
 
 // granted reports whether somebody can act as a holder. A guardian needs no grant.

@@ -8,19 +8,19 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/colour"
-	"qianma/display/displaypb"
 	"qianma/display/internal/code"
 	"qianma/display/internal/rest"
 )
 
 // Checked is all that a group learns of one member.
 type Checked struct {
-	Row     int    `json:"row"`
-	Result  string `json:"result,omitempty"` // pass, or ask the person
-	Stale   bool   `json:"stale,omitzero"`   // the newest tests or restrictions may be missing
-	Code    string `json:"code,omitempty"`   // why there is no result
-	Message string `json:"message,omitempty"`
-	Fix     string `json:"fix,omitempty"`
+	Row      int    `json:"row"`
+	Result   string `json:"result,omitempty"`  // pass, or ask the person
+	Stale    bool   `json:"stale,omitzero"`    // the newest tests or restrictions may be missing
+	Doubtful bool   `json:"doubtful,omitzero"` // the document's number cannot be right
+	Code     string `json:"code,omitempty"`    // why there is no result
+	Message  string `json:"message,omitempty"`
+	Fix      string `json:"fix,omitempty"`
 }
 
 func (c *Checked) refuse(why *problem.Problem) {
@@ -38,7 +38,7 @@ func (h *Handler) checkGroup(w http.ResponseWriter, r *http.Request) error {
 		if bad == nil {
 			p, _, bad = h.Identify(&who)
 		}
-		if rows, asked = append(rows, Checked{Row: i}), append(asked, p); bad != nil {
+		if rows, asked = append(rows, Checked{Row: i, Doubtful: who.Doubtful()}), append(asked, p); bad != nil {
 			rows[i].refuse(bad)
 		}
 		return nil
@@ -54,7 +54,7 @@ func (h *Handler) checkGroup(w http.ResponseWriter, r *http.Request) error {
 		for i, p := range asked {
 			switch {
 			case rows[i].Code != "":
-			case counts(to.newest(view, displaypb.Person(p)), now):
+			case counts(to.lastWord(view, h.documents(p)), now):
 				members, places = append(members, p), append(places, i)
 			default:
 				rows[i].refuse(h.Explain(codeMissing))

@@ -1,11 +1,13 @@
 package consent
 
 import (
+	"math"
 	"slices"
 	"strings"
 
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
+	"qianma/cluster/machine"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/code"
@@ -67,16 +69,61 @@ func groupOf(c *access.Caller) holder {
 // RoleOf is as what a caller may act for a person: "guardian", "community", or "" for not at
 // all. It reads this replica alone, as a code does.
 func (h *Handler) RoleOf(c *access.Caller, p identity.Person) string {
-	for _, to := range holdersOf(c) {
-		if to.role == group {
-			continue
-		}
-		raw, ok, err := h.Proposer.Peek(shard, to.key(displaypb.Person(p)))
-		if err == nil && ok && counts(decode(raw), h.Now()) && h.bound(to, p) {
-			return to.role
-		}
+	if f := h.mandate(c, p); f != nil {
+		return f.Role
 	}
 	return ""
+}
+
+// mandate is the consent by which a caller acts for a person; nil: there is none.
+func (h *Handler) mandate(c *access.Caller, p identity.Person) *displaypb.Consented {
+	documents := h.documents(p)
+	for _, to := range holdersOf(c) {
+		if f := to.lastWord(replica{h.Proposer}, documents); to.role != group && counts(f, h.Now()) && h.bound(to, identity.Person(f.Person)) {
+			return f
+		}
+	}
+	return nil
+}
+
+// Wards are those for whom somebody acts: as a community worker of a name, or as a guardian with one
+// of some documents. The roles of a pass do not matter, since one person may have several passes.
+func (h *Handler) Wards(held *core.Lookup, name string, own []identity.Person) (wards []identity.Person) {
+	all := []holder{named(community, name)}
+	for _, p := range own {
+		all = append(all, holder{guardian, p.String()})
+	}
+	r := held.Shard(shard)
+	for _, to := range all {
+		for _, f := range current(r, to.prefix(), nil, h.Now(), math.MaxInt) {
+			if h.stands(r, f) {
+				wards = append(wards, identity.Person(f.Person))
+			}
+		}
+	}
+	return wards
+}
+
+// replica reads the shard as this process has it. What cannot be read is not there.
+type replica struct{ machine.Proposer }
+
+func (r replica) Get(key []byte) ([]byte, bool) {
+	raw, ok, err := r.Peek(shard, key)
+	return raw, ok && err == nil
+}
+
+// documents are a person's own and those that this replica has as joined to it.
+func (h *Handler) documents(p identity.Person) []identity.Person {
+	var s rules.State
+	_ = s.Peek(h.Proposer, h.ShardOf(p), displaypb.Person(p)) // what cannot be read joins nothing
+	return append([]identity.Person{p}, h.Joined(p, &s, core.Basis{}).Persons...)
+}
+
+// stands reports whether a consent has its binding, and no later word under a joined document.
+func (h *Handler) stands(r getter, f *displaypb.Consented) bool {
+	to, p := holderOf(f), identity.Person(f.Person)
+	last := to.lastWord(r, h.documents(p))
+	return last != nil && last.Person == f.Person && h.bound(to, p)
 }
 
 // bound reports whether a holder needs no binding to a person, or has one.

@@ -47,7 +47,9 @@ func (h *Handler) show(w http.ResponseWriter, r *http.Request) error {
 		if err := h.maySee(v, person); err != nil {
 			return err
 		}
-		prefixes = append(prefixes, personPrefix(displaypb.Person(person)))
+		for _, document := range h.documents(person) {
+			prefixes = append(prefixes, personPrefix(displaypb.Person(document)))
+		}
 	} else {
 		for _, to := range holdersOf(v.Caller) {
 			prefixes = append(prefixes, to.prefix())
@@ -99,7 +101,7 @@ func (h *Handler) pageOf(snap *office.Snapshot, found []*displaypb.Consented, of
 	}
 	for _, f := range found {
 		p := identity.Person(f.Person)
-		if !h.bound(holderOf(f), p) {
+		if !h.stands(replica{h.Proposer}, f) {
 			continue
 		}
 		one := Answer{Person: p.String(), Role: f.Role, Holder: f.Holder, At: rest.FormatTime(f.At)}

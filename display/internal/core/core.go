@@ -25,6 +25,9 @@ type Core struct {
 	// Delegation is as what a caller may act for a person who consented; "": not at all. It is
 	// set once, before anything is served.
 	Delegation func(*access.Caller, identity.Person) string
+	// Wards are those for whom somebody of a name, or with one of some documents, acts by consent. It
+	// is set like Delegation.
+	Wards func(held *Lookup, name string, own []identity.Person) []identity.Person
 	// SlipOf is the slip by which the caller's device came to speak for a person; the zero Slip: it
 	// rests on none. It is set like Delegation.
 	SlipOf func(context.Context, *access.Caller, identity.Person) (Slip, error)

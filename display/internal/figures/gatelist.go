@@ -49,16 +49,18 @@ func (h *Handler) showGateList(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// makeGateList lists the documents of whom the survey has found restricted.
+// makeGateList lists the documents of whom the survey has found restricted, and of those who are positive.
 func (h *Handler) makeGateList(ctx context.Context, division string) ([]byte, error) {
 	found := h.survey.held.Load()
 	if found == nil {
 		return nil, errUnknown
 	}
 	var people []displaypb.Person
-	for home, all := range found.listed {
-		if colour.Meet(home, division) {
-			people = append(people, all...)
+	for _, listed := range []map[string][]displaypb.Person{found.listed, h.Tasks.Positives()} {
+		for home, all := range listed {
+			if colour.Meet(home, division) {
+				people = append(people, all...)
+			}
 		}
 	}
 	slices.SortFunc(people, func(a, b displaypb.Person) int { return bytes.Compare(a[:], b[:]) })

@@ -15,9 +15,10 @@ import (
 
 // BoothLook is all that a booth learns of the person it swabs.
 type BoothLook struct {
-	Name  string `json:"name,omitempty"` // masked
-	Red   bool   `json:"red"`
-	Stale bool   `json:"stale"` // the newest tests or restrictions may be missing
+	Name     string `json:"name,omitempty"` // masked
+	Red      bool   `json:"red"`
+	Stale    bool   `json:"stale"`             // the newest tests or restrictions may be missing
+	Doubtful bool   `json:"doubtful,omitzero"` // the document's number cannot be right
 }
 
 // BoothPart is POST /v1/booths/looks. Its looks are bounded and recorded as a gate's are.
@@ -34,7 +35,7 @@ func (s *Service) BoothPart(codes *code.Handler) core.Part {
 		if err := s.Take(web.Visit(r), p, ""); err != nil {
 			return err
 		}
-		var out BoothLook
+		out := BoothLook{Doubtful: who.Doubtful()}
 		codes.Evaluate(r.Context(), p, func(c *code.Evaluation) {
 			now := c.Presence(colour.ZH)
 			out.Red, out.Stale = now.Colour == "red", now.Stale

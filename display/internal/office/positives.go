@@ -55,7 +55,7 @@ func (s *Snapshot) FindingsIn(p identity.Person, tube string, sampledAt int64, d
 }
 
 // Swabbed is where a person was swabbed into some tubes. A decision does not wait for nucleic: while
-// that does not answer, no place is known.
+// that does not answer, no place is known, and SwabsUnknown is set.
 func (s *Snapshot) Swabbed(p identity.Person, tubes ...string) (divisions []string) {
 	if len(tubes) == 0 {
 		return nil
@@ -64,7 +64,8 @@ func (s *Snapshot) Swabbed(p identity.Person, tubes ...string) (divisions []stri
 	for i := range asked {
 		asked[i].Tube = tubes[i]
 	}
-	swabs, _ := s.Office.Source.Swabs(s.Context, asked)
+	swabs, err := s.Office.Source.Swabs(s.Context, asked)
+	s.SwabsUnknown = s.SwabsUnknown || err != nil
 	documents := s.Documents(p)
 	for _, swab := range swabs {
 		if slices.Contains(documents, identity.Person(swab.Person)) && slices.Contains(tubes, swab.Tube) {

@@ -23,6 +23,17 @@ type Request struct {
 	Offices []string
 	// Delegated is an office that has handed the matter down to Offices, and has no say.
 	Delegated string
+	// Doubt is the remark on a request of one row that is taken and has no other; "": none.
+	Doubt string
+}
+
+// doubtOf is the remark on an input with a number that cannot be right. One that embeds rest.Who has the
+// method; one with a second document has its own.
+func doubtOf(in any) string {
+	if typed, ok := in.(interface{ Doubtful() bool }); ok && typed.Doubtful() {
+		return rest.CodeDoubtful
+	}
+	return ""
 }
 
 func newRequest(w http.ResponseWriter, r *http.Request) (*Request, error) {
@@ -32,6 +43,9 @@ func newRequest(w http.ResponseWriter, r *http.Request) (*Request, error) {
 
 // Sign puts whom the passes prove into what two people answer for.
 func (req *Request) Sign(operator, approver *string) error {
+	if v := req.Visit; v.ByRule() && *operator == "" { // a service may name its staff, and need not
+		*operator = v.Caller.Principal
+	}
 	return approvals.Sign(req.HTTP, operator, approver)
 }
 
@@ -46,7 +60,7 @@ func Write[T any](o *Office, handle func(*Request, *T) error) web.HandlerFunc {
 		if err := web.ReadJSON(r, &in); err != nil {
 			return err
 		}
-		req.Snapshot = o.Open(r.Context())
+		req.Snapshot, req.Doubt = o.Open(r.Context()), doubtOf(&in)
 		defer req.Close()
 		return handle(req, &in)
 	}
@@ -83,7 +97,11 @@ func ReadBatch[T any](o *Office, w http.ResponseWriter, r *http.Request, p Prior
 			return nil
 		}
 		req.Index = i
-		rows = append(rows, rowOf(req, &in))
+		row := rowOf(req, &in)
+		if row.Doubt == "" {
+			row.Doubt = doubtOf(&in)
+		}
+		rows = append(rows, row)
 		return nil
 	})
 	return req, rows, err

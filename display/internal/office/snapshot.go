@@ -23,6 +23,8 @@ type Snapshot struct {
 	lists   map[displaypb.ID]rules.List // that rows belong to
 
 	Conflicts map[displaypb.ID]approvals.Conflict // by their tasks; nil: not read yet
+
+	SwabsUnknown bool // it was asked in vain where somebody was swabbed
 }
 
 // Open takes a snapshot, which has to be closed.

@@ -42,6 +42,26 @@ func (req *Request) SubmitOne(one Row) error {
 	if one.Location != "" && receipt.Rows[0].Status != machine.Rejected {
 		req.Writer.Header().Set("Location", one.Location)
 	}
+	return req.WriteOne(receipt)
+}
+
+// SubmitHeld answers a row that says nothing new as a duplicate, if the caller could have proposed it.
+func (req *Request) SubmitHeld(one Row) error {
+	rows := []Row{one}
+	if err := req.authorize(rows); err != nil {
+		return err
+	}
+	if bad := rows[0].Problem; bad != nil {
+		return bad
+	}
+	return req.Submit([]Row{Held()})
+}
+
+// WriteOne answers with the receipt of one row, and the request's Doubt.
+func (req *Request) WriteOne(receipt machine.Receipt) error {
+	if row := receipt.Rows[0]; row.Status == machine.Accepted && row.Code == "" && req.Doubt != "" {
+		receipt.Rows = []machine.Row{{Status: row.Status, Code: req.Doubt}}
+	}
 	return web.WriteOne(req.Writer, receipt, req.Office.Explain)
 }
 
@@ -85,6 +105,7 @@ func (req *Request) Send(rows []Row) (p approvals.Proposed, receipts []machine.R
 	if err := req.authorize(rows); err != nil {
 		return p, nil, err
 	}
+	req.doubt(rows)
 	if slices.ContainsFunc(rows, Row.Awaits) {
 		p, err = req.Office.Approvals.Propose(req.HTTP, req.Options, proposedRows(rows))
 	} else if receipts, p.Outcomes, err = req.Office.Intake.Many(req.Context, req.Options, IntakeRows(rows)); err == nil {
@@ -113,6 +134,7 @@ func (req *Request) Propose(rows []Row, documents ...*displaypb.Documented) erro
 	if err := req.authorize(rows); err != nil {
 		return err
 	}
+	req.doubt(rows)
 	p, err := req.Office.Approvals.ProposeAll(req.HTTP, req.Options, proposedRows(rows))
 	if err != nil {
 		return err
@@ -122,6 +144,13 @@ func (req *Request) Propose(rows []Row, documents ...*displaypb.Documented) erro
 	}
 	req.Office.CommitDocuments(req.Context, rows)
 	return req.Office.Approvals.Answer(req.Writer, req.HTTP, req.Options, p)
+}
+
+// doubt gives the request's Doubt to the first of its rows.
+func (req *Request) doubt(rows []Row) {
+	if len(rows) > 0 && rows[0].Doubt == "" {
+		rows[0].Doubt = req.Doubt
+	}
 }
 
 // record writes the decisions that were committed without a proposal into the audit log.

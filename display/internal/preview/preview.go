@@ -7,6 +7,7 @@ import (
 	"errors"
 	"slices"
 
+	"qianma/cluster/access"
 	"qianma/cluster/identity"
 	"qianma/cluster/jsondiff"
 	"qianma/cluster/machine"
@@ -126,16 +127,19 @@ func Listed(held *core.Lookup, list displaypb.ID, p displaypb.Person) (rows []*d
 	return rows
 }
 
-// Concerns reports whether facts, or a list, are about one of some people, under any joined document.
-func (p *Previewer) Concerns(ctx context.Context, pseudonyms []string, facts []displaypb.Body, list displaypb.ID) (concerns bool, err error) {
+// Concerns reports whether facts, or a list, are about one of a caller's Interests, or answer an appeal
+// that the caller filed.
+func (p *Previewer) Concerns(ctx context.Context, c *access.Caller, facts []displaypb.Body, list displaypb.ID) (concerns bool, err error) {
 	held := p.Codes.OpenLookup(ctx)
 	defer func() { err = held.Close() }()
-	var own []identity.Person
-	for _, name := range pseudonyms {
-		if person, err := identity.ParsePerson(name); err == nil {
-			own = append(append(own, person), p.Codes.Joined(person, held.State(displaypb.Person(person)), core.Basis{}).Persons...)
+	for _, f := range facts {
+		if answer, ok := f.(*displaypb.AppealAnswered); ok {
+			if a := rules.AppealOf(held.Reader(answer.Person), answer.Person, answer.Appeal); a != nil && p.Codes.Filed(c, a.Fact) {
+				return true, nil
+			}
 		}
 	}
+	own := p.Codes.Interests(held, c)
 	listed := func(person identity.Person) bool {
 		return list != displaypb.ID{} && len(Listed(held, list, displaypb.Person(person))) > 0
 	}

@@ -16,6 +16,18 @@ type Who struct {
 	Document *identity.Document `json:"document"`
 }
 
+// Doubtful reports whether the row has a number that cannot be right. w may be nil.
+func (w *Who) Doubtful() bool { return w != nil && Doubtful(w.Document) }
+
+// Doubtful reports whether a document, which may be nil, has an impossible check digit or date of birth.
+func Doubtful(d *identity.Document) bool {
+	if d == nil {
+		return false
+	}
+	_, flags, err := d.Normalize()
+	return err == nil && flags.Doubt() != ""
+}
+
 // WithCode gives a problem of package identity this subsystem's code for it.
 func WithCode(err error, code problem.Code) *problem.Problem {
 	p := *problem.From(err)

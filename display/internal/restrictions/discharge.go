@@ -23,6 +23,9 @@ type dischargeInput struct {
 	At        web.Time `json:"at"`
 }
 
+var errPlaceUnknown = problem.New(problem.Unavailable, "it cannot be found out now where this person was swabbed, and so whose decision it is; nothing was done",
+	"try again in a moment")
+
 // discharge is POST /v1/discharges: a person has recovered from what a test found. The
 // result stays what it is, and colours no more.
 func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
@@ -44,6 +47,9 @@ func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
 	if err != nil {
 		return err
 	}
+	if v := req.Visit; req.SwabsUnknown && v.Enforced() && !v.Covers(kinds.Province) && (!known || !v.Covers(req.Offices[0])) {
+		return errPlaceUnknown // it may be this county's after all
+	}
 	if !known {
 		if bad := req.Visit.Over(kinds.Province); bad != nil {
 			return problem.New(bad.Code, "it is not known in which county this person lives or was swabbed, so the province discharges them", "name them by their resident's number, or have an officer of the province send it")
@@ -62,6 +68,9 @@ func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
 		return cmp.Or(err, error(rest.Explain(rest.CodeTestUnknown)))
 	}
 	row := h.RowOf(f)
+	if row.Awaits() && req.StateOf(identity.Person(f.Person)).Discharged(f.Tube, f.SampledAt) {
+		return req.SubmitHeld(row)
+	}
 	if len(found) == 0 { // where access is observed, a discharge may come before its result
 		row.Doubt = rest.CodeTestUnknown
 	}

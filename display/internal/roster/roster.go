@@ -132,9 +132,11 @@ func (r *Roster) Tests(ctx context.Context, people []identity.Person) []Tested {
 
 // Home is the division that follows a restricted person up: where the row of the list says that
 // they live, else where they lived when it began (core.Began), else the office that imposed it.
+// A place outside the province counts as none.
 func Home(c *core.Core, r machine.Reader, s *rules.State, h *rules.Held) string {
 	if h.List != (displaypb.ID{}) {
-		if division := rules.RowDivision(r, h); division != "" {
+		province := cmp.Or(c.Division, h.Fact.Source)
+		if division := rules.RowDivision(r, h); division != "" && (SameProvince(division, province) || !rules.IsDivision(province)) {
 			return division
 		}
 	}

@@ -104,6 +104,7 @@ func (h *Handler) signOut(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	done.Doubtful = in.Doubtful()
 	return web.WriteJSON(w, http.StatusOK, &done)
 }
 
@@ -115,6 +116,8 @@ type ending struct {
 	Ended int `json:"ended"`
 	// Unconfirmed: at the other carrier they may still count, and it may have more.
 	Unconfirmed bool `json:"unconfirmed,omitempty"`
+	// Doubtful: the document's number cannot be right.
+	Doubtful bool `json:"doubtful,omitzero"`
 }
 
 // shutOut is end for other devices. A replica that may lack sessions ends those that it has, and

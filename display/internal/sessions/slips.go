@@ -73,10 +73,11 @@ func (h *Handler) issueSlip(req *office.Request, in *slipInput) error {
 	v.Did("issued a slip", p)
 	w.Header().Set("Cache-Control", "no-store")
 	return web.WriteJSON(w, http.StatusOK, struct {
-		Person string `json:"person"`
-		Slip   string `json:"slip"`
-		Until  string `json:"until"`
-	}{p.String(), slip, rest.FormatTime(f.Until)})
+		Person   string `json:"person"`
+		Slip     string `json:"slip"`
+		Until    string `json:"until"`
+		Doubtful bool   `json:"doubtful,omitzero"`
+	}{p.String(), slip, rest.FormatTime(f.Until), rest.Doubtful(in.Document)})
 }
 
 const maxOperator = 64

@@ -10,6 +10,7 @@ import (
 	"context"
 	"iter"
 
+	"qianma/display/displaypb"
 	"qianma/display/internal/code"
 	"qianma/display/internal/lists"
 	"qianma/display/internal/office"
@@ -97,4 +98,20 @@ func (h *Handler) eachQueue(snap *office.Snapshot, division string, fn func(queu
 		}
 	}
 	return nil
+}
+
+// Positives are those whose own tube is positive or in conflict, called or not, by the division that
+// follows them up, as of the last time that their tubes were read.
+func (h *Handler) Positives() map[string][]displaypb.Person {
+	h.board.mu.Lock()
+	defer h.board.mu.Unlock()
+	all := map[string][]displaypb.Person{}
+	for _, tasks := range h.board.counties {
+		for _, c := range tasks {
+			if c.Kind == KindPositive {
+				all[c.Division] = append(all[c.Division], c.Person)
+			}
+		}
+	}
+	return all
 }

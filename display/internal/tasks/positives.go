@@ -18,6 +18,7 @@ import (
 	"qianma/display/internal/office"
 	"qianma/display/internal/rest"
 	"qianma/display/internal/roster"
+	"qianma/display/internal/stored"
 	"qianma/display/rules"
 	pb "qianma/middle-store/middlestorepb"
 )
@@ -199,8 +200,47 @@ func (p *positives) taskOf(snap *office.Snapshot, s *pb.Swab, e *code.Evaluation
 	}
 	c.Division = roster.HomeAt(p.Core, v, snap.StateOf(identity.Person(person)), person, s.SampledAt, swabbed)
 	c.Due = c.Since + callWithin.Milliseconds()
+	if c.Kind == KindPositive && t.DoneAt == 0 {
+		called, err := calledBefore(snap, identity.Person(person), e, at)
+		if err != nil {
+			return nil, err
+		}
+		t = cmp.Or(called, t)
+	}
 	c.stand(t)
 	return c, nil
+}
+
+// calledBefore is the task that was done about an earlier positive of the same case; nil: none was. A
+// positive is of the case of an earlier one that still coloured the code when it was reported.
+func calledBefore(snap *office.Snapshot, p identity.Person, e *code.Evaluation, at int) (*rules.Task, error) {
+	tests, next := e.Input.Tests, &e.Input.Tests[at]
+	for i := at + 1; i < len(tests); i++ {
+		t, tube := &tests[i], e.Person.Tubes[i].Tube
+		reported := max(next.Reported, next.Sampled)
+		if !t.Single || t.Outcome != colour.OutcomePositive || reported-t.Sampled >= (time.Duration(e.Rules.Positive.Hours)*time.Hour).Milliseconds() {
+			continue
+		}
+		var done *rules.Task
+		coloured := !t.Discharged
+		for _, document := range snap.Documents(p) {
+			v, err := snap.ViewOf(document)
+			if err != nil {
+				return nil, err
+			}
+			coloured = coloured || stored.RecordOf(v, displaypb.Person(document)).DischargedAt(tube, t.Sampled) > reported
+			if task := rules.TaskOf(v, displaypb.TestID(tube, t.Sampled), displaypb.Person(document)); task.DoneAt != 0 {
+				done = task
+			}
+		}
+		if coloured && done != nil {
+			return done, nil
+		}
+		if coloured {
+			next = t
+		}
+	}
+	return nil, nil
 }
 
 func (p *Pool) count(called, retested bool) {

@@ -1,0 +1,132 @@
+package api
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"qianma/cluster/identity"
+	"qianma/display/internal/figures"
+	"qianma/display/internal/tasks"
+	"qianma/display/token"
+	pb "qianma/middle-store/middlestorepb"
+)
+
+// foundPositive adds an own positive tube of now to a person's tests, and returns when it was sampled.
+func (h *house) foundPositive(p identity.Person, tube string) time.Time {
+	at := h.clock.Now()
+	one := pb.Tube{Tube: tube, Pool: 1, Outcome: pb.OutcomePositive, SampledAt: at.UnixMilli(), ReportedAt: at.UnixMilli()}
+	h.stores.know(p, pb.Person{Tubes: slices.Concat([]pb.Tube{one}, h.stores.people[pb.PersonID(p)].Tubes)})
+	h.later(time.Minute)
+	return at
+}
+
+func TestACaseIsCalledOnce(t *testing.T) {
+	const day = 24 * time.Hour
+	for name, c := range map[string]struct {
+		story []string
+		owed  int
+	}{
+		"the first positive is discharged": {[]string{"call", "positive", "discharge"}, 0},
+		"the first positives grow old":     {[]string{"call", "ten days", "positive", "ten days", "positive", "ten days"}, 0},
+		"nobody has called":                {[]string{"positive", "discharge"}, 1},
+		"positive after the discharge":     {[]string{"call", "discharge", "positive"}, 1},
+		"positive again after weeks":       {[]string{"call", "ten days", "ten days", "positive"}, 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g, p := newGate(t), somebody(1)
+			sampled := g.foundPositive(p, "TUBE1")
+			owed := func() []tasks.Answer {
+				g.later(time.Minute)
+				g.mustPass("positives")
+				return g.tasks("520103&kind=" + tasks.KindPositive).Tasks
+			}
+			for i, step := range c.story {
+				switch before := owed(); step {
+				case "call":
+					g.accept("/v1/tasks/batch", actJSON(before[0].Task, "claimed", "n20", ""))
+					g.accept("/v1/tasks/batch", actJSON(before[0].Task, "done", "n20", ""))
+				case "positive":
+					g.foundPositive(p, fmt.Sprint("LATER", i))
+				case "discharge":
+					g.approves(g.propose("/v1/discharges", dischargeJSON(p, "TUBE1", sampled)), taken)
+				case "ten days":
+					g.later(10 * day)
+				}
+			}
+			if got := owed(); len(got) != c.owed {
+				t.Errorf("want %d tasks: %+v", c.owed, got)
+			}
+		})
+	}
+}
+
+func TestADischargeThatStandsIsNotProposedAgain(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	discharge := dischargeJSON(p, "TUBE1", g.foundPositive(p, "TUBE1"))
+	g.approves(g.propose("/v1/discharges", discharge), taken)
+	g.answers(maker, "/v1/discharges", discharge, `"duplicate":1`)
+	g.answers(neighbour, "/v1/discharges", discharge, forbidden)
+	if ids := g.waiting(); len(ids) > 0 {
+		t.Errorf("%v wait", ids)
+	}
+}
+
+func TestWithoutStoresADischargeIsUnavailableAndNotForbidden(t *testing.T) {
+	g := newGate(t)
+	for _, p := range people(1, 3) {
+		g.foundPositive(p, "TUBE1")
+	}
+	g.imposed(somebody(2), "520102", "close_contact", "") // which is then all that is known of a county
+	g.stores.kill("own", "other")
+	for _, p := range people(1, 3) {
+		g.told(maker, "/v1/discharges", `"unavailable"`, `{"person":%q,"tube":"TUBE1","evidence":"form 9"}`, p)
+	}
+}
+
+func (h *house) gateList(division string) (l token.GateList) {
+	h.t.Helper()
+	h.read(h.get("/v1/gate-list?division="+division), &l)
+	return l
+}
+
+func TestPositivesAreOnTheListOfTheDayUntilTheirDischarge(t *testing.T) {
+	g := newGate(t)
+	p, _ := g.resident()
+	sampled := g.foundPositive(p, "TUBE1")
+	g.foundPositive(somebody(1), "TUBE2") // whose document is not known
+	want := func(division string, people, missing int) {
+		t.Helper()
+		g.later(time.Minute)
+		g.mustPass("positives")
+		g.surveyed(figures.GateListPace)
+		if l := g.gateList(division); l.People != people || l.Missing != missing {
+			t.Fatalf("%s: %+v; want %d people, and %d missing", division, l, people, missing)
+		}
+	}
+	want("520102", 0, 0)
+	for _, task := range g.tasks("520103").Tasks {
+		g.accept("/v1/tasks/batch", actJSON(task.Task, "claimed", "n20", ""))
+		g.accept("/v1/tasks/batch", actJSON(task.Task, "done", "n20", ""))
+	}
+	want("520103", 1, 1)
+	g.approves(g.propose("/v1/discharges", dischargeJSON(p, "TUBE1", sampled)), taken)
+	want("520103", 0, 1)
+}
+
+func TestAVisitorIsFollowedUpByTheOfficeThatRestrictsThem(t *testing.T) {
+	const number = "11010519491231002X"
+	g := newGate(t)
+	list, visitor := g.listOf(""), g.personOf(number).String()
+	g.told(maker, rowsPath, taken, `{"rows":[{"document":%s,"list":%q,"division":"510104"}]}`, resident(number), list)
+	g.approveList(first, list, 1, taken)
+	g.surveyed(20*24*time.Hour + time.Hour) // the last day
+	for _, division := range []string{"520103", "520000"} {
+		if l := g.gateList(division); l.People != 1 {
+			t.Errorf("%s: %+v", division, l)
+		}
+		g.told(provincial, "/v1/restricted?division="+division, visitor, "")
+		g.told(provincial, "/v1/tasks?division="+division, visitor, "")
+	}
+}

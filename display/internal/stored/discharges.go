@@ -1,0 +1,24 @@
+package stored
+
+import (
+	"encoding/binary"
+
+	"qianma/cluster/machine"
+	"qianma/display/displaypb"
+)
+
+// RecordOf reads the record that package rules keeps under 'p' and a person.
+func RecordOf(r machine.Reader, p displaypb.Person) Record {
+	raw, _ := r.Get(append([]byte{'p'}, p[:]...))
+	return raw
+}
+
+// DischargedAt is the time of the first discharge from a positive test; 0: there is none, or an
+// accepted appeal brought it.
+func (r Record) DischargedAt(tube string, sampledAt int64) int64 {
+	test := TestID(tube, sampledAt, 0)
+	if first := r.Get(TagDischarged, test[:]); len(first) >= 8 {
+		return int64(binary.BigEndian.Uint64(first))
+	}
+	return 0
+}
