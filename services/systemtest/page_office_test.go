@@ -405,6 +405,7 @@ func (b *browser) county(w *world) {
 	w.token(listed, "red")
 	o.be("zhou")
 	o.voidResult()
+	o.mendSwab()
 	o.joinAndPart(listed)
 }
 
@@ -438,6 +439,22 @@ func (o officePage) voidResult() {
 	o.decide("#reports form", "awaits", "contaminated")
 	o.approveInCounty("contaminated", `Array.from(document.querySelectorAll(".by-swab [data-colour]"), (tag) => tag.dataset.colour).join() === "red,green"`)
 	o.findPerson(d.number, `document.querySelector("#shown [data-colour=green]")`)
+}
+
+// mendSwab gives a positive swab to whose it is, and then voids it there.
+func (o officePage) mendSwab() {
+	var receipt any
+	wrong, right, now := newResident(), newResident(), time.Now().UTC().Format(time.RFC3339Nano)
+	o.w.post("unicom-nucleic-1", "/v1/registrations", map[string]any{"tube": "COUNTY-SWAB", "pool": 1, "site": "gym-7", "sampled_at": now, "document": wrong.json()}, &receipt)
+	o.w.post("unicom-nucleic-1", "/v1/results?ack=replicated&wait=20s", map[string]any{"tube": "COUNTY-SWAB", "lab": "lab-1", "outcome": "positive", "tested_at": now, "reported_at": now}, &receipt)
+	o.findPerson(wrong.number, `document.querySelector("#shown [data-colour=red]") && $("rebindSwab")`)
+	o.look("office-swab")
+	o.decide("#rebindSwab", "awaits", right.number, "", "swapped")
+	o.approveInCounty("swapped", `$("proposedRows").textContent.includes(word("proposedKinds", "rebound_swab"))`)
+	o.findPerson(right.number, `document.querySelector("#shown [data-colour=red]") && $("voidSwab")`)
+	o.decide("#voidSwab", "awaits", "absent")
+	o.approveInCounty("absent", `$("proposedRows").textContent.includes(word("proposedKinds", "voided_swab"))`)
+	o.findPerson(right.number, `!document.querySelector("#shown [data-colour=red]") && $("shown")`)
 }
 
 // joinAndPart joins a passport to the card of somebody whom the county restricts, and parts them again.

@@ -1,4 +1,4 @@
-// What an officer mends from a person's record: which documents are theirs, and a result that is wrong.
+// What an officer mends from a person's record: which documents are theirs, and a result or a swab that is wrong.
 "use strict";
 
 // documentFields ask for a document of any kind; documentOf reads their values.
@@ -49,4 +49,21 @@ function resultsPanel(entries) {
   const options = tests.map((e) => [e.test.tube, dotted(e.test.tube, word("outcomes", e.test.outcome), ui.when(e.at))]);
   return tests.length > 0 && ui.panel({ id: "results", title: ui.t("wrongResult"), hint: ui.t("voidHint") },
     inlineForm({ id: "showReports", label: ui.t("showReports"), fields: { tube: input("takenBackTube", { options, maxlength: null }) }, run: show }), place);
+}
+
+// swabsPanel voids a swab that is not the person's or, with a document, gives it to whose it is.
+function swabsPanel(entries) {
+  const tests = entries.filter((e) => e.test);
+  const options = tests.map((e, i) => [String(i), dotted(e.test.tube, word("outcomes", e.test.outcome), ui.when(e.at))]);
+  const form = (id, kind, more) => decision({
+    id, label: word("proposedKinds", kind), confirm: ui.t("sure"),
+    fields: Object.assign({ test: input("takenBackTube", { options, maxlength: null }) }, more, { reason: input("swabWhy") }),
+    run: async (v) => {
+      await endpointsKnown;
+      const { person, test } = tests[v.test], rebind = more && { document: documentOf(v.kind, v.number, v.country) };
+      return writeToBoth("/v1/corrections", { tube: test.tube, person, rebind, reason: v.reason, operator: me.operator }, "nucleic");
+    },
+  });
+  return tests.length > 0 && ui.panel({ id: "swabs", title: ui.t("wrongSwab"), hint: ui.t("swabHint") },
+    ui.el("div", { class: "held" }, form("voidSwab", "voided_swab")), ui.el("div", { class: "held" }, form("rebindSwab", "rebound_swab", documentFields())));
 }

@@ -98,7 +98,7 @@ views.person = async () => {
           [word("documentKinds", d.kind) || ui.t("documentNumber"), dotted(d.number, d.division && placeName(d.division))]))),
       entries.filter((e) => e.appeal && e.appeal.state === "open").map((e) => appealPanel(e.appeal)),
       held.length > 0 && ui.panel({ id: "held", title: ui.t("inForceNow") }, held),
-      resultsPanel(entries), await joinsPanel(record)),
+      resultsPanel(entries), swabsPanel(entries), await joinsPanel(record)),
     ui.panel({ id: "events", title: ui.t("history") }, !record.whole && ui.notice("warn", "", ui.t("recordNotWhole")),
       events.length ? ui.timeline(events) : ui.empty(ui.t("nothingHappened"))));
 };

@@ -3,7 +3,7 @@
 
 views.sites = () => ui.panel({ title: ui.t("openSite"), hint: ui.t("siteHint") }, inlineForm({
   id: "openSite", label: ui.t("openSite"), kind: "main",
-  fields: { site: input("siteId"), name: input("siteName"), division: input("sitePlace", { value: /^\d{4}00$/.test(me.source) || wholeProvince() ? "" : me.source }) },
+  fields: { site: input("siteId"), name: input("siteName"), division: input("sitePlace", { required: /^\d{4}00$/.test(me.source) || wholeProvince() || !signIn.enforced() }) },
   run: async (v) => {
     await endpointsKnown;
     return outcome(await writeToBoth("/v1/sites", Object.assign(v, { division: codeOf(v.division), operator: me.operator }), "nucleic"));

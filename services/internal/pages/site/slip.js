@@ -18,6 +18,7 @@ function buildSlipPart(parent) {
     say("");
     ask(path, { body: Object.assign({ document }, more), limit: 8000 }).then((r) => r.json()).then((answer) => {
       answered(answer, plainNumber(document.kind, document.number).slice(-4));
+      if (answer.doubtful) said.textContent = spoken(T().slipDoubtful) + " " + said.textContent;
       form.reset();
       number.blur(); // the next scan is a swab again
       kind.onchange();

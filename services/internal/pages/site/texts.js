@@ -40,6 +40,7 @@ const TEXTS = {
     apply: "申领健康码", addName: "填写姓名和手机号", fullName: "姓名", mobile: "手机号", homeCounty: "居住的区县", applySend: "申领",
     slipTitle: "手机登录条", slipHint: "请先核对证件原件和本人。每次开具都有记录。", issueSlip: "开具登录条", lostPhone: "手机丢了：退出此人的所有设备", shutOutAll: (n) => `已退出 ${n} 台设备，15 分钟内生效`,
     shutOutUnconfirmed: "另一运营商尚未确认，丢失的手机可能仍能亮码，请稍后再查看",
+    slipDoubtful: "号码像是有误，请与证件核对。",
     slipFor: (tail, host, t) => `给证件尾号 ${tail} 的人：用手机打开 ${host}，输入证件号码和这 16 位数字。只能用一次，${t} 前有效。`,
     errors: {
       invalid_document: "证件号码与证件类型不符，请核对后再试", invalid_person: "链接中的编码有误，请重新查询", not_found: "没有找到", country_missing: "请填护照上的签发国代码，三个字母，如 KOR", place_unknown: "没有这个地名，或有好几个：请写全，或填区划代码", too_large: "输入太长",
@@ -92,6 +93,7 @@ const TEXTS = {
     apply: "Apply for a code", addName: "Add your name and telephone", fullName: "Name", mobile: "Mobile number", homeCounty: "County where you live", applySend: "Apply",
     slipTitle: "Slip for a phone", slipHint: "First compare the original document with the person. Every slip is on record.", issueSlip: "Issue a slip", lostPhone: "Lost phone, shut all of this person's devices out", shutOutAll: (n) => `Devices shut out within 15 minutes, ${n} in all`,
     shutOutUnconfirmed: "The other carrier has not confirmed it: a lost phone may still show codes. Look again later",
+    slipDoubtful: "The number looks wrong. Compare it with the document.",
     slipFor: (tail, host, t) => `For the document ending in ${tail}. Open ${host} on the phone, and type the document's number and these digits. Once, until ${t}.`,
     errors: {
       invalid_document: "The number does not fit the kind of document: check both", invalid_person: "The link is damaged: look the code up again", not_found: "Not found", country_missing: "Fill in the three letters of the issuing country, as on the passport, such as KOR", place_unknown: "No such place, or several: write it in full, or its code", too_large: "That is too long",
