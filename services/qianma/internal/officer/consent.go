@@ -67,12 +67,15 @@ func (p *parties) send(ctx context.Context, out *term.Output, done, path string,
 		return err
 	}
 	var told struct {
-		Rows []struct{ Message, Fix string }
+		Rows []struct{ Code, Message, Fix string }
 	}
 	if err := answer.Decode(&told); err != nil {
 		return err
 	}
 	if len(told.Rows) > 0 && told.Rows[0].Message != "" {
+		if told.Rows[0].Code == "doubtful" { // which does not say that it was taken
+			out.Println(done)
+		}
 		done = told.Rows[0].Message + "\n  " + told.Rows[0].Fix
 	}
 	out.Println(done)
