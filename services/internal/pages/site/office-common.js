@@ -80,6 +80,7 @@ function rowsOutcome(receipt, done) {
   if (rows.some((row) => row.code === "unconfirmed")) return { tone: "warn", text: dotted(ui.t(done || "officeDone"), ui.t("endUnconfirmed")) };
   const doubted = rows.find((row) => /^(doubtful|check_digit|birth_date)$/.test(row.code) || (row.details || {}).remark === "doubtful");
   if (doubted) return { tone: "warn", text: dotted(ui.t("doubtfulNumber"), ui.t(doubted.code === "awaits_approval" ? "awaits" : done || "officeDone")) };
+  if (rows.some((row) => row.code === "other_swabs_voided")) return { tone: "warn", text: ui.t("otherSwabsVoided") };
   if (rows.some((row) => row.code === "still_joined")) return { tone: "warn", text: ui.t("stillJoined") };
   const left = ["still_restricted", "colour_unknown"].find((code) => rows.some((row) => row.code === code));
   if (left) return { tone: "warn", text: ui.t(left === "still_restricted" ? "stillRestricted" : "colourUnknown") };

@@ -60,7 +60,7 @@ function swabsPanel(entries) {
     fields: Object.assign({ test: input("takenBackTube", { options, maxlength: null }) }, more, { reason: input("swabWhy") }),
     run: async (v) => {
       await endpointsKnown;
-      const { person, test } = tests[v.test], rebind = more && { document: documentOf(v.kind, v.number, v.country) };
+      const { person, at, test } = tests[v.test], rebind = more && { document: documentOf(v.kind, v.number, v.country), sampled_at: at };
       return writeToBoth("/v1/corrections", { tube: test.tube, person, rebind, reason: v.reason, operator: me.operator }, "nucleic");
     },
   });
