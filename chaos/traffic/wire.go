@@ -93,7 +93,7 @@ func (c *probe) settle(op *model.Op, err error) bool {
 // ask makes one request of one node.
 func (p *Probes) ask(ctx context.Context, node topology.Process, method, path string, body []byte, key string) ([]byte, error) {
 	caller := p.http
-	if strings.HasPrefix(path, "/v1/code") || method == http.MethodPost && path == "/v1/appeals"+replicated { // who files one cannot answer it
+	if strings.HasPrefix(path, "/v1/code") {
 		caller = p.phones
 	}
 	r := client.Request{Method: method, Path: path, Key: key}

@@ -94,15 +94,18 @@ func TestNobodyDecidesForWhomTheyAct(t *testing.T) {
 			g.restrict(ward, "")
 			involve(g)
 			appeal := g.appealsOf(ward)[0]
-			for _, outcome := range []string{"accepted", "refused"} {
-				g.told(chen, answerPath(appeal), "own_proposal", `{"person":%q,"outcome":%q,"reason":"seen"}`, ward, outcome)
+			const answer = `{"person":%q,"outcome":%q,"reason":"seen"}`
+			acts := strings.HasPrefix(name, "a ")
+			if acts {
+				g.told(chen, answerPath(appeal), "own_proposal", answer, ward, "accepted")
+				g.told(chen, answerPath(appeal), "own_proposal", answer, ward, "refused")
 			}
 			id := g.proposeAcceptance(appeal)
 			g.told(chen, "/v1/approvals/"+id, `"may_approve":false`, "")
 			g.told(chen, "/v1/approvals", "own_proposal", `{"proposal":%q}`, id)
 			g.approves(id, `"rejected":0`)
 
-			acts, list := strings.HasPrefix(name, "a "), g.listOf("")
+			list := g.listOf("")
 			g.says(maker, rowsPath, rowsJSON(list, "", ward), taken)
 			g.approveList(chen, list, 1, map[bool]string{true: "own_proposal", false: taken}[acts])
 		})

@@ -382,7 +382,7 @@ func TestAnApprovalUnderItsKeyAnswersAsTheFirstDid(t *testing.T) {
 func TestAnAnswerAndItsReleaseAreAllOrNothing(t *testing.T) {
 	g, p := newGate(t), identity.Person{1}
 	g.restrict(p, "")
-	_, _, head := g.as(phoneOf(p), "POST", "/v1/appeals", fmt.Sprintf(`{"person":%q,"text":"another seat"}`, p))
+	_, _, head := g.as(maker, "POST", "/v1/appeals", fmt.Sprintf(`{"person":%q,"text":"another seat"}`, p))
 	_, appeal, _ := strings.Cut(head.Get("Location"), "#")
 	path, answer := "/v1/appeals/"+appeal+"/answer", `{"person":%q,"outcome":%q,"reason":"ticket","source":"520103"}`
 	id := g.propose(path, fmt.Sprintf(answer, p, "accepted"))

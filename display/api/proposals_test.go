@@ -473,7 +473,7 @@ func TestARepeatOfAnApprovedRuleSetIsADuplicate(t *testing.T) {
 func TestRowsThatAJobCouldNotCommitAreTold(t *testing.T) {
 	g, p := newGate(t), identity.Person{1, 1}
 	g.mustDecide(first, g.propose("/v1/restrictions", contactJSON(p, "")), false)
-	_, _, head := g.as(phoneOf(p), "POST", "/v1/appeals", fmt.Sprintf(`{"person":%q,"text":"another seat"}`, p))
+	_, _, head := g.as(maker, "POST", "/v1/appeals", fmt.Sprintf(`{"person":%q,"text":"another seat"}`, p))
 	_, appeal, _ := strings.Cut(head.Get("Location"), "#")
 	path, answer := "/v1/appeals/"+appeal+"/answer", `{"person":%q,"outcome":%q,"reason":"ticket","source":"520103"}`
 	id := g.propose(path, fmt.Sprintf(answer, p, "accepted"))

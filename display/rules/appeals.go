@@ -92,7 +92,7 @@ func EachAppeal(r machine.Reader, of displaypb.Person, fn func(*Appeal) bool) {
 // what it brings. It does not count then, and the appeal is open.
 func isContested(r machine.Reader, f *displaypb.AppealAnswered) bool {
 	id := decisions.AcceptanceID(*f)
-	return recordOf(r, f.Person).Has(stored.TagWithdrawn, id[:])
+	return stored.RecordOf(r, f.Person).Has(stored.TagWithdrawn, id[:])
 }
 
 // AppealOf is one appeal of a person; nil: it is not held.

@@ -68,9 +68,9 @@ func Withdraw(tx machine.Tx, p displaypb.Person, id displaypb.ID) {
 }
 
 func add(tx machine.Tx, p displaypb.Person, tag byte, key, value []byte) {
-	rec := recordOf(tx, p)
+	rec := stored.RecordOf(tx, p)
 	if next, changed := rec.With(stored.Entry{Tag: tag, Key: key, Value: value}); changed {
-		tx.Set(personKey(p), next)
+		tx.Set(stored.PersonKey(p), next)
 	}
 }
 

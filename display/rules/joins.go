@@ -29,7 +29,7 @@ func (j *judge) joined(f *displaypb.Joined) (machine.Status, string) {
 	if code := j.answerFor(f.Evidence, f.Source, f.At, f.Operator, f.Approver); code != "" {
 		return machine.Rejected, code
 	}
-	a, b, id := recordOf(j.r, f.Person), recordOf(j.r, f.Other), stored.JoinID(*f, j.id)
+	a, b, id := stored.RecordOf(j.r, f.Person), stored.RecordOf(j.r, f.Other), stored.JoinID(*f, j.id)
 	switch {
 	case a.Has(stored.TagJoined, id[:]):
 		return machine.Duplicate, ""
@@ -49,7 +49,7 @@ func (j *judge) parted(f *displaypb.Parted) (machine.Status, string) {
 	if code := j.answerFor(f.Evidence, f.Source, f.At, f.Operator, f.Approver); code != "" {
 		return machine.Rejected, code
 	}
-	rec := recordOf(j.r, f.Person)
+	rec := stored.RecordOf(j.r, f.Person)
 	status, code := machine.Duplicate, ""
 	for _, id := range f.Joins {
 		if !rec.HasEnding(stored.TagParted, id, f.Acceptance) {
@@ -72,7 +72,7 @@ func (j *judge) discharged(f *displaypb.Discharged) (machine.Status, string) {
 	if code := j.answerFor(f.Evidence, f.Source, f.At, f.Operator, f.Approver); code != "" {
 		return machine.Rejected, code
 	}
-	rec, test := recordOf(j.r, f.Person), stored.TestID(f.Tube, f.SampledAt, f.Doubt)
+	rec, test := stored.RecordOf(j.r, f.Person), stored.TestID(f.Tube, f.SampledAt, f.Doubt)
 	switch {
 	case rec.HasEnding(stored.TagDischarged, test, f.Acceptance):
 		return machine.Duplicate, ""

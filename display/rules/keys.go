@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 
 	"qianma/display/displaypb"
+	"qianma/display/internal/stored"
 )
 
 // The keys of a shard:
@@ -21,7 +22,7 @@ import (
 //
 // Other packages have their own: appeals 'A', approvals 'q', citizens 'D', consent 'k' and 'K', core 'L', help 'H', rowset 'g', sessions 'i'.
 const (
-	spacePerson  = 'p'
+	spacePerson  = stored.SpacePerson
 	spaceCitizen = 'c'
 	spaceRuleSet = 's'
 	spaceList    = 'h'
@@ -34,10 +35,6 @@ const (
 
 // RuleSetShard is the shard every rule set belongs to.
 const RuleSetShard = 0
-
-func personKey(p displaypb.Person) []byte {
-	return append(append(make([]byte, 0, 17), spacePerson), p[:]...)
-}
 
 func homeKey(p displaypb.Person) []byte {
 	return append(append(make([]byte, 0, 17), spaceHome), p[:]...)

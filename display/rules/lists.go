@@ -144,7 +144,7 @@ func (j *judge) proposed(f *displaypb.Proposed) (machine.Status, string) {
 		return machine.Rejected, CodeTime
 	case !text(r.Operator, 1, MaxText) || r.Approver != "" || r.Rule != "":
 		return machine.Rejected, CodeText
-	case recordOf(j.r, f.Person).Count(stored.TagProposed) >= MaxProposed:
+	case stored.RecordOf(j.r, f.Person).Count(stored.TagProposed) >= MaxProposed:
 		return machine.Rejected, CodeTooMany
 	}
 	return machine.Accepted, ""
@@ -304,7 +304,7 @@ func EachRow(r machine.Reader, list displaypb.ID, behind []byte, fn func(Row) bo
 func EachPerson(r machine.Reader, behind displaypb.Person, fn func(p displaypb.Person, fill func(*State)) bool) {
 	start := []byte{spacePerson}
 	if behind != (displaypb.Person{}) {
-		start = append(personKey(behind), 0)
+		start = append(stored.PersonKey(behind), 0)
 	}
 	r.Scan(start, []byte{spacePerson + 1}, func(key, value []byte) bool {
 		return fn(displaypb.Person(key[1:]), func(s *State) { s.fill(value) })

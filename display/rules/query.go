@@ -105,12 +105,12 @@ func (s *State) Reset() {
 }
 
 // Read fills s with what is held about a person.
-func (s *State) Read(r machine.Reader, p displaypb.Person) { s.fill(recordOf(r, p)) }
+func (s *State) Read(r machine.Reader, p displaypb.Person) { s.fill(stored.RecordOf(r, p)) }
 
 // Peek fills s with what this replica holds about a person, without a view of it:
 // there is but one key to read.
 func (s *State) Peek(from machine.Proposer, shard int, p displaypb.Person) error {
-	raw, _, err := from.Peek(shard, personKey(p))
+	raw, _, err := from.Peek(shard, stored.PersonKey(p))
 	s.fill(raw)
 	return err
 }
@@ -218,7 +218,7 @@ func Citizen(r machine.Reader, p displaypb.Person) (citizen *displaypb.CitizenAp
 
 // EachApplication calls fn with a person's applications that were not withdrawn, the oldest first.
 func EachApplication(r machine.Reader, p displaypb.Person, fn func(*displaypb.CitizenApplied, displaypb.ID)) {
-	rec, prefix := recordOf(r, p), citizenPrefix(p)
+	rec, prefix := stored.RecordOf(r, p), citizenPrefix(p)
 	r.Scan(prefix, stored.After(prefix), func(key, value []byte) bool {
 		f, _ := displaypb.Decode(value)
 		if c, ok := f.(*displaypb.CitizenApplied); ok && !rec.Has(stored.TagWithdrawn, key[len(key)-16:]) {

@@ -20,15 +20,10 @@ func names(r stored.Record, id displaypb.ID) bool {
 
 // IsDeclaration reports whether an id is that of one of a person's declarations.
 func IsDeclaration(r machine.Reader, p displaypb.Person, id displaypb.ID) bool {
-	for e, rest, ok := recordOf(r, p).Next(); ok; e, rest, ok = rest.Next() {
+	for e, rest, ok := stored.RecordOf(r, p).Next(); ok; e, rest, ok = rest.Next() {
 		if (e.Tag == stored.TagIll || e.Tag == stored.TagWell) && bytes.Equal(e.Key[8:], id[:]) {
 			return true
 		}
 	}
 	return false
-}
-
-func recordOf(r machine.Reader, p displaypb.Person) stored.Record {
-	raw, _ := r.Get(personKey(p))
-	return raw
 }

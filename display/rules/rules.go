@@ -141,7 +141,7 @@ func (j *judge) declared(f *displaypb.Declared) (machine.Status, string) {
 	case !text(f.Declarant, 0, MaxText):
 		return machine.Rejected, CodeText
 	}
-	if recordOf(j.r, f.Person).Has(declaredTag(f), stored.OrderedKey(f.At, j.id)) {
+	if stored.RecordOf(j.r, f.Person).Has(declaredTag(f), stored.OrderedKey(f.At, j.id)) {
 		return machine.Duplicate, ""
 	}
 	return machine.Accepted, ""
@@ -157,7 +157,7 @@ func (j *judge) restricted(f *displaypb.Restricted) (machine.Status, string) {
 	if code := j.hands(f.Operator, f.Approver, f.Rule, f.RuleVersion); code != "" {
 		return machine.Rejected, code
 	}
-	rec := recordOf(j.r, f.Person)
+	rec := stored.RecordOf(j.r, f.Person)
 	switch {
 	case rec.Has(stored.TagRestricted, j.id[:]):
 		return machine.Duplicate, ""
@@ -216,7 +216,7 @@ func (j *judge) released(f *displaypb.Released) (machine.Status, string) {
 	if code := j.hands(f.Operator, f.Approver, f.Rule, f.RuleVersion); code != "" {
 		return machine.Rejected, code
 	}
-	rec := recordOf(j.r, f.Person)
+	rec := stored.RecordOf(j.r, f.Person)
 	status, code := machine.Duplicate, ""
 	for _, id := range named {
 		if !rec.Has(stored.TagReleased, id[:]) {
@@ -262,7 +262,7 @@ func (j *judge) guardian(f *displaypb.GuardianBound) (machine.Status, string) {
 		return machine.Rejected, CodeTime
 	case !text(f.Operator, 0, MaxText):
 		return machine.Rejected, CodeText
-	case recordOf(j.r, f.Person).Has(stored.TagGuardian, stored.OrderedKey(f.At, j.id)):
+	case stored.RecordOf(j.r, f.Person).Has(stored.TagGuardian, stored.OrderedKey(f.At, j.id)):
 		return machine.Duplicate, ""
 	}
 	return machine.Accepted, ""
@@ -275,7 +275,7 @@ func (j *judge) corrected(f *displaypb.Corrected) (machine.Status, string) {
 	case !j.time(f.At):
 		return machine.Rejected, CodeTime
 	}
-	rec := recordOf(j.r, f.Person)
+	rec := stored.RecordOf(j.r, f.Person)
 	switch {
 	case rec.Has(stored.TagWithdrawn, f.Target[:]):
 		return machine.Duplicate, ""

@@ -133,19 +133,19 @@ func decide(req *office.Request, a Appeal, in *answerInput, f *displaypb.AppealA
 	return effectsOf(req.Snapshot, f, against)
 }
 
-// checkImpartial refuses an officer who filed an appeal, is its person, or acts for them.
+// checkImpartial refuses an officer who is an appeal's person, or acts for them. One who only entered it may answer.
 func checkImpartial(req *office.Request, a Appeal) error {
 	c := req.Visit.Caller
 	if c == nil {
 		return nil
 	}
 	held := req.Office.OpenLookup(req.Context)
-	own := req.Office.Filed(c, a.Fact) || slices.Contains(req.Office.Interests(held, c), a.person())
+	own := slices.Contains(req.Office.Interests(held, c), a.person())
 	if err := held.Close(); err != nil || !own {
 		return err
 	}
 	if bad := req.Visit.Approve(c.Principal, nil); bad != nil { // counted, and let in where access is observed
-		return problem.New(bad.Code, "nobody answers an appeal that they filed, or that is about themselves or somebody for whom they act; nothing was done", "have another officer answer it")
+		return problem.New(bad.Code, "nobody answers an appeal that is about themselves or somebody for whom they act; nothing was done", "have another officer answer it")
 	}
 	return nil
 }

@@ -1,17 +1,6 @@
 package stored
 
-import (
-	"encoding/binary"
-
-	"qianma/cluster/machine"
-	"qianma/display/displaypb"
-)
-
-// RecordOf reads the record that package rules keeps under 'p' and a person.
-func RecordOf(r machine.Reader, p displaypb.Person) Record {
-	raw, _ := r.Get(append([]byte{'p'}, p[:]...))
-	return raw
-}
+import "encoding/binary"
 
 // DischargedAt is the time of the first discharge from a positive test; 0: there is none, or an
 // accepted appeal brought it.
