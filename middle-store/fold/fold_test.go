@@ -398,19 +398,22 @@ func dumb(entries []entry, who int) middlestorepb.Person {
 			bindings = append(bindings, bound)
 		}
 	}
-	type use struct { // the days lie further apart than two swabs of one use
+	own := slices.DeleteFunc(slices.Clone(bindings), func(b nucleicpb.Registered) bool { return !bytes.Equal(b.Person, person(who)) || isVoid(facts, &b) })
+	type place struct {
 		tube string
-		day  int64
+		at   int64
 	}
-	stands := map[use]nucleicpb.Registered{}
-	for _, b := range bindings {
-		if !bytes.Equal(b.Person, person(who)) || isVoid(facts, &b) {
-			continue
-		}
-		in := use{string(b.Tube), (b.SampledAt - noon) / (24 * hour)}
-		held, ok := stands[in]
-		if !ok || b.Rev() > held.Rev() || b.Rev() == held.Rev() && (b.SampledAt < held.SampledAt || b.SampledAt == held.SampledAt && b.Pool < held.Pool) {
-			stands[in] = b
+	stands := map[place]nucleicpb.Registered{}
+	for _, b := range own {
+		if !slices.ContainsFunc(own, func(o nucleicpb.Registered) bool {
+			if !bytes.Equal(o.Tube, b.Tube) || (o.SampledAt-noon)/(24*hour) != (b.SampledAt-noon)/(24*hour) { // the days lie Apart
+				return false
+			}
+			uses := dumbUses(facts, bindings, b.Tube, o.SampledAt, b.SampledAt)
+			return o.Rev() > b.Rev() || o.Rev() == b.Rev() && nucleicpb.UseAt(uses, o.SampledAt) == nucleicpb.UseAt(uses, b.SampledAt) &&
+				(o.SampledAt < b.SampledAt || o.SampledAt == b.SampledAt && o.Pool < b.Pool)
+		}) {
+			stands[place{string(b.Tube), b.SampledAt}] = b
 		}
 	}
 	var tests []nucleicpb.Test
@@ -444,39 +447,48 @@ func isVoid(facts []nucleicpb.Fact, b *nucleicpb.Registered) bool {
 	})
 }
 
-// dumbSwabs is when the tube of a binding was swabbed into. An hour in which
-// somebody's swab is void, and none of theirs counts, is none but for who asks.
-func dumbSwabs(facts []nucleicpb.Fact, bindings []nucleicpb.Registered, b nucleicpb.Registered) (swabs []int64) {
-	void := func(at int64) bool {
-		counts := map[string]bool{}
-		for _, o := range bindings {
-			if bytes.Equal(o.Tube, b.Tube) && o.SampledAt == at {
-				counts[string(o.Person)] = counts[string(o.Person)] || !isVoid(facts, &o)
-			}
+// dumbUses is the uses of a tube for who was swabbed at some times. An hour in which somebody's
+// swab is void, and none of theirs counts, is none but for who asks, unless it has a first
+// result that is nobody else's.
+func dumbUses(facts []nucleicpb.Fact, bindings []nucleicpb.Registered, tube []byte, own ...int64) []nucleicpb.Use {
+	var results []nucleicpb.Resulted
+	for _, f := range facts {
+		if f.Kind == nucleicpb.KindResulted && bytes.Equal(f.Resulted.Tube, tube) && !slices.ContainsFunc(facts, func(c nucleicpb.Fact) bool {
+			return c.Kind == nucleicpb.KindCorrected && c.Corrected.Voids(&f.Resulted)
+		}) {
+			results = append(results, f.Resulted)
 		}
-		return slices.Contains(slices.Collect(maps.Values(counts)), false)
 	}
+	counts := map[int64]map[string]bool{}
 	for _, o := range bindings {
-		if bytes.Equal(o.Tube, b.Tube) && (o.SampledAt == b.SampledAt || !void(o.SampledAt)) {
-			swabs = append(swabs, o.SampledAt)
+		if bytes.Equal(o.Tube, tube) {
+			if counts[o.SampledAt] == nil {
+				counts[o.SampledAt] = map[string]bool{}
+			}
+			counts[o.SampledAt][string(o.Person)] = counts[o.SampledAt][string(o.Person)] || !isVoid(facts, &o)
 		}
 	}
+	live := func(at int64) bool { return !slices.Contains(slices.Collect(maps.Values(counts[at])), false) }
+	hours := slices.Sorted(maps.Keys(counts))
+	var swabs []int64
+	for _, at := range hours {
+		free := len(swabs) == 0 || slices.ContainsFunc(results, func(r nucleicpb.Resulted) bool { return slices.Max(swabs) <= r.TestedAt && r.TestedAt < at })
+		if live(at) || free && slices.ContainsFunc(results, func(r nucleicpb.Resulted) bool {
+			return r.Revision == 1 && at <= r.TestedAt && !slices.ContainsFunc(hours, func(h int64) bool { return live(h) && at < h && h <= r.TestedAt })
+		}) {
+			swabs = append(swabs, at)
+		}
+	}
+	swabs = append(swabs, own...)
 	slices.Sort(swabs)
-	return slices.Compact(swabs)
+	return nucleicpb.AppendUses(nil, slices.Compact(swabs), results)
 }
 
 func dumbTest(facts []nucleicpb.Fact, bindings []nucleicpb.Registered, b nucleicpb.Registered) nucleicpb.Test {
-	var results []nucleicpb.Resulted
 	var receptions []int64
 	earlier := func(at int64) { receptions = append(receptions, at) }
 	for _, f := range facts {
 		switch {
-		case f.Kind == nucleicpb.KindResulted && bytes.Equal(f.Resulted.Tube, b.Tube):
-			if !slices.ContainsFunc(facts, func(c nucleicpb.Fact) bool {
-				return c.Kind == nucleicpb.KindCorrected && c.Corrected.Voids(&f.Resulted)
-			}) {
-				results = append(results, f.Resulted)
-			}
 		case f.Kind == nucleicpb.KindLabReceived && bytes.Equal(f.LabReceived.Tube, b.Tube):
 			earlier(f.LabReceived.ReceivedAt)
 		case f.Kind == nucleicpb.KindBoxed && bytes.Equal(f.Boxed.Tube, b.Tube):
@@ -487,7 +499,7 @@ func dumbTest(facts []nucleicpb.Fact, bindings []nucleicpb.Registered, b nucleic
 			}
 		}
 	}
-	uses := nucleicpb.AppendUses(nil, dumbSwabs(facts, bindings, b), results)
+	uses := dumbUses(facts, bindings, b.Tube, b.SampledAt)
 	k := nucleicpb.UseAt(uses, b.SampledAt)
 	v, received := uses[k].Verdict, uses[k].Verdict.ReceivedAt
 	for _, at := range receptions {

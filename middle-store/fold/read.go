@@ -98,6 +98,7 @@ type swab struct {
 	sampledAt int64
 	revision  uint32
 	pool      byte
+	repeat    bool   // another registration of the person stands for it
 	tube      int32  // index of its tube
 	result    uint32 // revision of the result that counts
 }
@@ -220,8 +221,7 @@ func (r *Reader) addFact(id row, value []byte) {
 	}
 }
 
-// addSwab takes in a registration unless it is void. Of several registrations
-// in one use of a tube the highest revision stands, then the one sampled first.
+// addSwab takes in a registration unless it is void.
 // One tube more than wanted says that there are more.
 func (r *Reader) addSwab(p *person, rest row) {
 	var s swab
@@ -233,23 +233,30 @@ func (r *Reader) addSwab(p *person, rest row) {
 			return
 		}
 	}
-	for i := p.swab; i < int32(len(r.swabs)); i++ {
-		held := &r.swabs[i]
-		if held.sampledAt-s.sampledAt >= nucleicpb.Apart.Milliseconds() || !bytes.Equal(r.text(held.name), rest) {
-			continue
-		}
-		if s.before(held) {
-			s.name = held.name
-			*held = s
-		}
-		return
-	}
 	if len(r.swabs)-int(p.swab) >= standTubes && s.sampledAt < r.window.Since {
 		p.more = true
 		return
 	}
 	s.name = r.keep(rest)
 	r.swabs = append(r.swabs, s)
+}
+
+// dropRepeats leaves one of a person's registrations in each use of a tube: the highest
+// revision, which may move a swab by less than Apart, then the one sampled first.
+func (r *Reader) dropRepeats(swabs []swab) []swab {
+	for i := range swabs { // the newest first
+		for j := i + 1; j < len(swabs) && swabs[i].sampledAt-swabs[j].sampledAt < nucleicpb.Apart.Milliseconds(); j++ {
+			a, b := &swabs[i], &swabs[j]
+			if !bytes.Equal(r.text(a.name), r.text(b.name)) {
+				continue
+			}
+			uses := r.held.usesFor(&r.tubes[a.tube], a.sampledAt, b.sampledAt)
+			if a.revision != b.revision || nucleicpb.UseAt(uses, a.sampledAt) == nucleicpb.UseAt(uses, b.sampledAt) {
+				a.repeat, b.repeat = a.repeat || b.before(a), b.repeat || !b.before(a)
+			}
+		}
+	}
+	return slices.DeleteFunc(swabs, func(s swab) bool { return s.repeat })
 }
 
 // before reports whether s stands where t was registered in the same tube.
@@ -268,7 +275,8 @@ func (r *Reader) text(n name) []byte { return r.arena[n.at:n.end] }
 // join puts a person's swabs, their tubes and the doses together into out.
 func (r *Reader) join(p *person, names string) {
 	r.out.Reset()
-	swabs := r.swabs[p.swab:p.swabEnd]
+	swabs := r.dropRepeats(r.swabs[p.swab:p.swabEnd])
+	p.swabEnd = p.swab + int32(len(swabs))
 	slices.SortFunc(swabs, func(a, b swab) int {
 		return cmp.Or(cmp.Compare(b.sampledAt, a.sampledAt), bytes.Compare(r.text(a.name), r.text(b.name)))
 	})

@@ -197,21 +197,39 @@ func (h *tubeRows) isVoid(m *nucleicpb.Resulted) bool {
 
 // dropVoid takes the spans of void registrations out of a tube, so that a tube
 // scanned by mistake is not used again by it. Somebody else may have been swabbed
-// in the same span: whoever asks brings their own back (usesFor).
+// in the same span, which no row tells: it stays where a result shows that, and
+// whoever asks brings their own back (usesFor).
 func (r *Reader) dropVoid(it Iterator, text []byte, t *tube) {
 	h := &r.held
 	h.void = h.void[:0]
 	for i := range h.gone {
 		r.readVoid(it, text, &h.gone[i])
 	}
-	kept := h.spans[:t.spans.at]
-	for _, s := range of(h.spans, t.spans) {
-		if !slices.Contains(h.void, s) {
-			kept = append(kept, s)
+	live := func(s int64) bool { return !slices.Contains(h.void, s) }
+	kept, spans, last := h.spans[:t.spans.at], of(h.spans, t.spans), int64(0)
+	for i, s := range spans {
+		if live(s) || wasUsed(of(h.results, t.results), last, s, spans[i+1:], live) {
+			kept, last = append(kept, s), s
 		}
 	}
 	h.spans = kept
 	t.spans.until(len(kept))
+}
+
+// wasUsed reports whether a span has a first result of its own: one that was tested before
+// the next live span, while the span before it (0: none) had been tested already.
+func wasUsed(results []nucleicpb.Resulted, before, at int64, later []int64, live func(int64) bool) bool {
+	next := int64(math.MaxInt64)
+	if i := slices.IndexFunc(later, live); i >= 0 {
+		next = later[i]
+	}
+	ended, own := before == 0, false
+	for i := range results {
+		m := &results[i]
+		ended = ended || before <= m.TestedAt && m.TestedAt < at
+		own = own || at <= m.TestedAt && m.TestedAt < next && m.Revision == 1 && m.Status == nucleicpb.StatusFinal
+	}
+	return ended && own
 }
 
 // readVoid adds the spans in which a person's swabs in the tube are void and none
@@ -280,12 +298,15 @@ func (r *Reader) test(s *swab) nucleicpb.Test {
 	return out
 }
 
-// usesFor is the uses of a tube for who was swabbed at a time.
-func (h *tubeRows) usesFor(t *tube, sampledAt int64) []nucleicpb.Use {
+// usesFor is the uses of a tube for who was swabbed at these times.
+func (h *tubeRows) usesFor(t *tube, sampledAt ...int64) []nucleicpb.Use {
 	if !t.unbound {
 		return of(h.uses, t.uses)
 	}
-	h.own = append(append(h.own[:0], of(h.spans, t.spans)...), int64(spanOf(sampledAt))*span)
+	h.own = append(h.own[:0], of(h.spans, t.spans)...)
+	for _, at := range sampledAt {
+		h.own = append(h.own, int64(spanOf(at))*span)
+	}
 	slices.Sort(h.own)
 	h.ownUses = nucleicpb.AppendUses(h.ownUses[:0], slices.Compact(h.own), of(h.results, t.results))
 	return h.ownUses

@@ -69,3 +69,38 @@ func TestALabelOfManyUses(t *testing.T) {
 		t.Errorf("an answer from a part of the rows is told as whole: %v", got.Status)
 	}
 }
+
+// Goal: a void swab does not take its whole use out of a label's history. Others may have been
+// swabbed in the same minutes, or have been given the swab.
+func TestAVoidSwabLeavesEachUseItsResult(t *testing.T) {
+	const next = noon + 20*hour
+	void := func(who int) entry { return corrected(7, func(c *nucleicpb.Corrected) { c.Person = person(who) }) }
+	rebind := func(who, to int, at int64) entry {
+		bound := nucleicpb.Registered{Tube: tubeName(7), Person: person(to), Pool: nucleicpb.PoolTen, SampledAt: at}
+		return corrected(7, func(c *nucleicpb.Corrected) { c.Person, c.Rebind = person(who), bound.Append(nil) })
+	}
+	for name, mends := range map[string][]entry{
+		"taken out of the second": {registered(2, 7, next+1), registered(3, 7, next), void(3)},
+		"rebound in the second":   {registered(3, 7, next), rebind(3, 2, next)},
+		"taken out of the first":  {registered(2, 7, next), registered(3, 7, noon+1), void(3)},
+		"taken out of both":       {registered(2, 7, next), registered(3, 7, noon+1), void(3), registered(4, 7, next+1), void(4)},
+	} {
+		got := askMany(folded(t, append(mends, registered(1, 7, noon),
+			resulted(7, 1, nucleicpb.OutcomeNegative, noon+10*hour), resulted(7, 1, nucleicpb.OutcomePositive, next+6*hour))...), 6, 1, 2)
+		if got[0].Status != middlestorepb.StatusNegative || got[1].Status != middlestorepb.StatusPoolPositiveRetest {
+			t.Errorf("%s: the first use is %v, the second %v", name, got[0].Status, got[1].Status)
+		}
+	}
+}
+
+// Goal: somebody who comes under a label again after its result has two tests, however soon that is.
+func TestOnePersonTwiceUnderALabelInADay(t *testing.T) {
+	swabs := []entry{registered(1, 7, noon, single), registered(1, 7, noon+10*hour, single)}
+	if got := ask(folded(t, swabs...), 1); len(got.Tubes) != 1 {
+		t.Errorf("without a result between them: %+v", got.Tubes)
+	}
+	got := ask(folded(t, append(swabs, resulted(7, 1, nucleicpb.OutcomeNegative, noon+4*hour), resulted(7, 1, nucleicpb.OutcomePositive, noon+14*hour))...), 1)
+	if got.Status != middlestorepb.StatusPositive || len(got.Tubes) != 2 {
+		t.Errorf("%v: %+v", got.Status, got.Tubes)
+	}
+}
