@@ -144,6 +144,7 @@ func show(out *term.Output, kind string, rows []row, before int) {
 		lines = append(lines, rows[i*(len(rows)-1)/max(1, min(samples, len(rows))-1)].shown)
 	}
 	out.Table(heads[kind], lines)
+	out.Println("rows that a later upload repeated as duplicates are among them: afterwards upload the right file again, then its rejected rows with --set revision=2")
 }
 
 func clock(t time.Time) string { return t.In(moment.Zone).Format("2006-01-02 15:04:05") }
