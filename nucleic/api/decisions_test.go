@@ -596,3 +596,33 @@ func TestARebindingToAMistypedNumberIsSaid(t *testing.T) {
 		t.Errorf("its approver is shown %s", shown)
 	}
 }
+
+// Goal: no approver is shown that a swab leaves a result which its code would keep: the middle
+// store takes a row of another day for another swab, whatever its revision.
+func TestARevisionMovesNoSwabToAnotherDay(t *testing.T) {
+	c := newCarrier(t, access.Enforce)
+	c.test("positive")
+	moved := c.swab(1, "revision", 2, "sampled_at", stamp(-29*time.Hour))
+	if a := c.booth.do("POST", "/v1/registrations", moved); !strings.Contains(string(a.body), "revision_unclear") {
+		t.Errorf("%s", a.body)
+	}
+}
+
+// Goal: a swab that waited for its owner does not displace the one that they have had under the label since.
+func TestARebindingThatWaitedKeepsALaterSwab(t *testing.T) {
+	c := newCarrier(t, access.Enforce)
+	c.booth.atOnce("/v1/registrations", c.swab(1, "sampled_at", stamp(-29*time.Hour)))
+	c.lab.atOnce("/v1/results", result("TUBE1", "received_at", nil, "tested_at", stamp(-26*time.Hour), "reported_at", stamp(-25*time.Hour)))
+	rebind := c.void(1, "rebind", m{"person": c.someone(2)})
+	waited := c.booth.waits("/v1/corrections", rebind)
+	c.booth.atOnce("/v1/registrations", c.swab(2))
+	if a := c.approver.do("POST", "/v1/approvals", m{"proposal": waited}); !strings.Contains(string(a.body), rules.ProposalOutdated) {
+		t.Errorf("%s", a.body)
+	} else {
+		c.booth.ok("POST", "/v1/approvals", m{"proposal": waited, "withdraw": true})
+		c.approver.atOnce("/v1/approvals", m{"proposal": c.booth.waits("/v1/corrections", rebind)})
+	}
+	if members := c.get("/v1/tubes/TUBE1"); strings.Count(members, `"live":true`) != 2 {
+		t.Errorf("they have not both swabs: %s", members)
+	}
+}

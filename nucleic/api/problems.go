@@ -63,7 +63,7 @@ var table = map[string]words{
 	rules.ResultConflict:   {"another result of this tube and revision has a different outcome", "ask the lab which is right, then void the wrong one with a correction or report a higher revision"},
 
 	rules.TubeUsedAgain:     {"the tube was tested before, too long ago for one use: its number may have come again. A result that is not negative holds the earlier people until that is settled", "register who was swabbed into it since, and the result is theirs; if it is about the earlier swabs, report it with a higher revision. GET /v1/tubes shows both"},
-	rules.ResultSuperseded:  {"the result is kept and does not count: its lab has corrected or withdrawn it in a report that is not older", "nothing, if that is right; if this result is the newer one, send it with the time at which it was reported"},
+	rules.ResultSuperseded:  {"the result is kept and does not count: its lab has corrected or withdrawn it in a report that is not older, or a higher revision stands", "nothing, if that is right; if this result is the newer one, send it as corrected, with a later reported_at"},
 	rules.NothingWithdrawn:  {"the withdrawal is kept, but takes nothing back: no result of this lab and test counts here that was reported before it", "compare tube, lab, outcome and times with the result; if that is still to come, it will not count"},
 	rules.CorrectionUnclear: {"by its time of testing this corrects nothing: the tube was used again after the lab's last result", "send it with tested_at of the result that it corrects; if it is about the new swabs, send it as final"},
 	rules.NothingCorrected:  {"the result counts for the tube's new swabs, and the lab's result of the use before stands", "if it is to correct that one, withdraw it, and send it with tested_at of that result"},
@@ -79,6 +79,7 @@ var table = map[string]words{
 	rules.CountMismatch:     {"the number of swabs counted is not the number of people registered", "find the registration that is missing or too many, then seal; or seal without a count"},
 	rules.BoxFull:           {"the box already holds 1000 tubes", "take the next box"},
 	rules.RegistrationVoid:  {"this registration was voided by a correction", "if the person's swab is in the tube after all, send the row again with revision one higher"},
+	rules.RevisionUnclear:   {"the row has a higher revision than a swab of this person that counts under this label on another day", "if it is a new swab, send it with that swab's revision; to move that swab, send a correction with rebind and sampled_at"},
 	rules.RegistrationNone:  {"this person is not registered in this tube here", "check tube and person; if it was registered at the other carrier a moment ago, try again in a minute"},
 	rules.ResultVoid:        {"this result was voided by a correction", "report again with a higher revision"},
 	rules.ResultNone:        {"this tube has no such result here", "check tube, revision, lab and outcome"},

@@ -117,3 +117,19 @@ func TestAPositiveThatWasTakenBackIsNoPlainDuplicate(t *testing.T) {
 		}
 	}
 }
+
+// Goal: a lab is told when its newest report does not count because of its number.
+func TestANewerResultOfALowerRevisionIsSaidNotToCount(t *testing.T) {
+	d := newDoor(t, 2)
+	d.ok("POST", "/v1/registrations", d.registration("TUBE1", 1))
+	d.ok("POST", "/v1/results", result("TUBE1", "revision", 2))
+	positive := result("TUBE1", "outcome", "positive", "reported_at", stamp(-30*time.Minute))
+	if a := d.ok("POST", "/v1/results", positive); !strings.Contains(a.str("rows"), "result_superseded") {
+		t.Errorf("%s", a.body)
+	}
+	d.ok("POST", "/v1/results", with(positive, "status", "corrected", "reported_at", stamp(-time.Minute)))
+	d.shows("/v1/tubes/TUBE1", false, `"outcome":"conflict"`)
+	if got := d.ok("GET", "/v1/tubes/TUBE1", nil).str("outcome"); got != "positive" {
+		t.Errorf("sent as a correction: %s", got)
+	}
+}

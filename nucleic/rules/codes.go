@@ -54,6 +54,7 @@ const (
 	ResultAmbiguous   = "result_ambiguous"
 	WithdrawalUnclear = "withdrawal_unclear"
 	CorrectionUnclear = "correction_unclear"
+	RevisionUnclear   = "revision_unclear"
 	AlreadyCorrected  = "already_corrected"
 	RebindWithoutBind = "rebind_of_result"
 	UpgradeUnfinished = "upgrade_unfinished"
@@ -73,6 +74,6 @@ var Codes = []string{
 	TimesOutOfOrder, PoolOfPools, ReceptionOfWhat, CorrectionOfWhat, SampledAfterTest, TestedBeforeSwab,
 	ResultConflict, TubeUsedAgain, TubeUnregistered, TubeUnknown, TubeFull, TubeSealed, TubeCrowded, PoolMismatch, CountMismatch, BoxFull,
 	RegistrationVoid, RegistrationNone, ResultVoid, ResultNone, ResultAmbiguous, AlreadyCorrected, RebindWithoutBind,
-	InvalidStatus, ResultSuperseded, NothingWithdrawn, WithdrawalUnclear, UpgradeUnfinished, NothingCorrected, CorrectionUnclear, OtherSwabsVoided,
+	InvalidStatus, ResultSuperseded, NothingWithdrawn, WithdrawalUnclear, UpgradeUnfinished, NothingCorrected, CorrectionUnclear, RevisionUnclear, OtherSwabsVoided,
 	AwaitsApproval, InvalidDecision, ProposalEnded, ProposalOutdated, OwnProposal,
 }

@@ -41,6 +41,8 @@ func (m *Machine) decideSubmitted(r machine.Reader, at int64, s nucleicpb.Submit
 	}
 	w := weigh(r, m.tube(r, f.Tube()), f)
 	switch waits := w.takesTwo(f, s.AsLab != 0); {
+	case f.Kind == nucleicpb.KindRegistered && w.before.revisesAnotherDay(&f.Registered):
+		return rejected(RevisionUnclear)
 	case waits && m.version < VersionProposals:
 		return rejected(UpgradeUnfinished)
 	case waits:
@@ -56,6 +58,15 @@ func (m *Machine) decideSubmitted(r machine.Reader, at int64, s nucleicpb.Submit
 		d.Fact = f.Append(nil)
 	}
 	return d
+}
+
+// revisesAnotherDay reports whether a row would replace a swab that lies Apart from it, which
+// whoever reads the feed would keep beside it.
+func (l *life) revisesAnotherDay(reg *nucleicpb.Registered) bool {
+	return slices.ContainsFunc(l.swabs, func(old nucleicpb.Registered) bool {
+		return bytes.Equal(old.Person, reg.Person) && old.Rev() < reg.Rev() &&
+			max(old.SampledAt-reg.SampledAt, reg.SampledAt-old.SampledAt) >= nucleicpb.Apart.Milliseconds()
+	})
 }
 
 func mayOverrule(res *nucleicpb.Resulted) bool {
@@ -112,10 +123,21 @@ func (m *Machine) decideDecided(r machine.Reader, f *nucleicpb.Fact, command []b
 		return rejected(OwnProposal)
 	}
 	change, ok := p.Fact()
-	if !ok || !bytes.Equal(appendEffects(nil, weigh(r, m.tube(r, p.Tube), change).effects), p.Effect) {
+	if t := m.tube(r, p.Tube); !ok || t.lostPlace(change) || !bytes.Equal(appendEffects(nil, weigh(r, t, change).effects), p.Effect) {
 		return rejected(ProposalOutdated)
 	}
 	return accepted(command)
+}
+
+// lostPlace reports whether the swab that a change binds has lost its place in the roster while
+// it waited: to a void, or to its person's swab of another use.
+func (t *tube) lostPlace(change *nucleicpb.Fact) bool {
+	reg := change.Registered
+	if change.Kind == nucleicpb.KindCorrected {
+		reg, _ = change.Corrected.Bound()
+	}
+	held := t.find(reg.Person)
+	return held != nil && (held.voided >= reg.Rev() || reg.Again == 0 && held.revision >= reg.Rev() && apart(held.sampledAt, reg.SampledAt))
 }
 
 // approvedChange is the change of a proposal, if this very approval was taken.

@@ -142,6 +142,8 @@ func (l *life) effect(before []nucleicpb.Resulted) machine.Decision {
 		return conflicts(TubeUsedAgain, nil)
 	case nucleicpb.Stale(l.uses[use].Opened, res.TestedAt):
 		return conflicts(TestedBeforeSwab, nil)
+	case res.Outcome != l.uses[use].Verdict.Outcome && res.ReportedAt > l.uses[use].Verdict.ReportedAt: // under a higher revision
+		return noted(ResultSuperseded)
 	}
 	return accepted(nil)
 }
