@@ -1006,6 +1006,7 @@ paths:
       description: >
         Takes what `qianma upload restrictions` takes, up to 4 MiB and 10,000 rows. Each row is answered as a `row` for
         /v1/lists/rows/batch, as a `lead` if it has a telephone and no document, or with the reason why it is neither.
+        A lead has the code `lead_terms` where its row's own colour, days or tests will not count.
         Files are read one at a time; one that has not had its turn after 10 s is answered with 429.
       parameters:
         - {name: source, in: query, description: where the file does not say, schema: {type: string}}

@@ -33,8 +33,9 @@ func readList(file []byte, asked api.ListOptions) (*api.ListFile, error) {
 		if size += r.Size(); len(out.Rows) == maxRows || size > maxAnswer {
 			return errLong
 		}
-		row := api.ListFileRow{Line: r.Line, Sheet: r.Sheet, Row: r.JSON, Lead: leadOf(&r, f.Summary().Fields)}
-		if bad := r.Reject; bad != nil && row.Lead == nil {
+		row := api.ListFileRow{Line: r.Line, Sheet: r.Sheet, Row: r.JSON}
+		var bad *sheet.Reject
+		if row.Lead, bad = leadOf(&r, f.Summary().Fields, asked.Reason); bad != nil {
 			row.Code, row.Message, row.Fix, row.Omitted = bad.Code, bad.Message, strings.ReplaceAll(bad.Fix, "--hidden ", "hidden="), bad.Omitted
 			row.Field, row.Subject = bad.Field, bad.Subject
 		}
@@ -56,8 +57,16 @@ func readList(file []byte, asked api.ListOptions) (*api.ListFile, error) {
 	return out, nil
 }
 
-// leadOf is whom a row names that has a telephone and no document.
-func leadOf(r *sheet.Row, fields []string) *api.ListLead {
+// A lead is restricted for the reason of its list, as the rules say, whatever its row said.
+var (
+	leadReason = &sheet.Reject{Code: "lead_reason", Message: "the row has a telephone alone, and another reason than the list, which a lead would get",
+		Fix: "send the row on a list of its own reason"}
+	leadTerms = &sheet.Reject{Code: "lead_terms", Message: "the row has a telephone alone: once found, the person gets the level and the term of the rules, and not the row's",
+		Fix: "put their number into the next edition"}
+)
+
+// leadOf is whom a row names that has a telephone and no document, and what is to be said of the row.
+func leadOf(r *sheet.Row, fields []string, listReason string) (*api.ListLead, *sheet.Reject) {
 	cell := func(field string) string {
 		if i := slices.Index(fields, field); i >= 0 && i < len(r.Cells) {
 			return strings.TrimSpace(r.Cells[i])
@@ -65,7 +74,15 @@ func leadOf(r *sheet.Row, fields []string) *api.ListLead {
 		return ""
 	}
 	if r.Reject == nil || r.Reject.Code != string(problem.Invalid) || r.Reject.Omitted || cell("document.number")+cell("person") != "" || cell("phone") == "" {
-		return nil
+		return nil, r.Reject
 	}
-	return &api.ListLead{Name: cell("name"), Phone: cell("phone")}
+	reason, _ := sheet.Cause(listReason, nil)
+	if own, _ := sheet.Cause(cell("reason"), nil); reason != "" && own != reason && strings.Trim(cell("reason"), "-/无") != "" {
+		return nil, leadReason
+	}
+	lead := &api.ListLead{Name: cell("name"), Phone: cell("phone")}
+	if sheet.OrdersMore(reason, cell) {
+		return lead, leadTerms
+	}
+	return lead, nil
 }

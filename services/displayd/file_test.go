@@ -31,6 +31,28 @@ func TestEveryRowOfAListIsTakenOrNamed(t *testing.T) {
 	}
 }
 
+// Goal: a lead gets the reason of its list, so what else its row says is never dropped unsaid.
+func TestALeadLosesNothingUnsaid(t *testing.T) {
+	const head = "姓名,证件号码,手机号,人员类别,赋码颜色,应解除观察日期\n甲,110101199003070855,,,,\n"
+	for rows, want := range map[string]string{
+		"乙,,13985550123,,,\n":               "",
+		"乙,,13985550123,密接,红码,/\n":          "",
+		"乙,,13985550123,时空伴随,,\n":           "lead_reason",
+		"乙,,13985550123,一般接触者,,\n":          "lead_reason",
+		"二、次密接人员,,,,,\n乙,,13985550123,,,\n": "lead_reason",
+		"乙,,13985550123,,黄码,\n":             "lead_terms",
+		"乙,,13985550123,,,2022-03-09\n":     "lead_terms",
+	} {
+		got, err := readList([]byte(head+rows), contacts)
+		if err != nil || len(got.Rows) != 2 {
+			t.Fatalf("%s: %+v, %v", rows, got, err)
+		}
+		if r := got.Rows[1]; r.Code != want || (r.Lead == nil) != (want == "lead_reason") {
+			t.Errorf("%s: %+v, want %q", rows, r, want)
+		}
+	}
+}
+
 func TestALongListIsRefused(t *testing.T) {
 	_, err := readList([]byte("证件号码\n"+strings.Repeat("110101199003070855\n", maxRows+1)), contacts)
 	if !problem.Is(err, problem.TooLarge) {
