@@ -133,7 +133,11 @@ func TestAnUnchangedContactIsNoNewsUnderOtherRules(t *testing.T) {
 
 // Goal: a table that gains its column of contacts tells of no new one, unless that was after the first day.
 func TestAContactOnTheFirstDayIsKnownWithoutBeingStated(t *testing.T) {
-	for contact, want := range map[string]string{"2022-03-01T15:59:59Z": "already_ended", "2022-03-02T15:59:59Z": `"accepted":1`} {
+	for contact, want := range map[string]string{
+		"2022-03-01T15:59:59Z": "already_ended",
+		"2022-03-01T16:00:00Z": "already_ended", // as the reader of tables writes the same day
+		"2022-03-02T15:59:59Z": `"accepted":1`,
+	} {
 		g, p := newGate(t), somebody(1)
 		g.imposes("d1", byOneTest, p)
 		g.later(time.Hour)

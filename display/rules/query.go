@@ -134,9 +134,11 @@ func (s *State) fill(rec stored.Record) {
 			lists.ReplaceJoined(s)
 		}
 	}
-	for i := range s.Held {
-		if s.Editions != nil {
-			s.Held[i].ShortenedTo = s.Editions.ShortenedTo(&s.Held[i].Fact)
+	for _, rows := range [...][]Held{s.Held, s.Waiting} {
+		for i := range rows {
+			if s.Editions != nil {
+				rows[i].ShortenedTo = s.Editions.ShortenedTo(&rows[i].Fact)
+			}
 		}
 	}
 }

@@ -300,18 +300,27 @@ func (m *Model) ambiguous(by Hand, people []Person, o Order) bool {
 // inherit keeps what a row leaves out as it was: no clock starts again, and whom tests have freed
 // stays free.
 func (m *Model) inherit(r, before *row) {
+	end, corrected := m.endUnder(before, m.begun), r.fromContact() && r.Contact != before.Contact
 	switch r.from = before.from; {
 	case m.testedFree(before):
-		r.Order, r.until = before.Order, m.endUnder(before, m.begun)
-	case r.Hours != 0, r.fromContact() && r.Contact != before.Contact:
-	case r.Reason == before.Reason:
-		r.until = m.endUnder(before, m.begun)
+		r.Order, r.until = before.Order, end
+	case r.Hours != 0, corrected && !m.shortened(before):
+	case r.Reason == before.Reason && !corrected:
+		r.until = end
 	case r.fromContact():
-		r.until = earlier(m.end(before), r.until)
+		r.until = earlier(end, r.until)
 	default:
-		r.until = earlier(m.end(before), r.from.Add(hours(m.rule(r.Reason).Hours)))
+		r.until = earlier(end, r.from.Add(hours(m.rule(r.Reason).Hours)))
 	}
 	r.Negatives, r.Contact = cmp.Or(r.Negatives, before.Negatives), cmp.Or(r.Contact, before.Contact)
+}
+
+// shortened reports whether rules have shortened a row, or an edition from which it has its end.
+func (m *Model) shortened(r *row) bool {
+	byThen := func(s *ruleSet) bool { return m.published(s) && !r.at.Before(later(s.begins, m.first(s.published))) }
+	return m.endUnder(r, m.begun).Before(r.until) || slices.ContainsFunc(m.allEditions(r), func(e *row) bool {
+		return m.decided(e) && e.at.Before(r.at) && sameEvent(r, e) && e.until.After(r.until) && m.endUnder(e, byThen).Equal(r.until)
+	})
 }
 
 // news reports whether a waiting row would restrict its person anew or otherwise.

@@ -112,9 +112,9 @@ func (m *Model) dayOf(t time.Time) int {
 // Today is the number of the day.
 func (m *Model) Today() int { return m.dayOf(m.now) }
 
-// EndOfDay is the last second of a numbered day.
+// EndOfDay is the midnight that ends a numbered day, as the reader of tables sends it.
 func (m *Model) EndOfDay(n int) time.Time {
-	return midnight(m.start).Add(hours(24*(n-firstDay+1)) - time.Second)
+	return midnight(m.start).Add(hours(24 * (n - firstDay + 1)))
 }
 
 func midnight(t time.Time) time.Time { return t.Add(hours(8)).Truncate(hours(24)).Add(-hours(8)) }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"log/slog"
+	"math"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -44,13 +45,16 @@ type shortening struct {
 var _ rules.Editions = (*RuleSets)(nil)
 
 // ShortenedTo implements rules.Editions.
-func (s *RuleSets) ShortenedTo(f *displaypb.Restricted) (at int64) {
+func (s *RuleSets) ShortenedTo(f *displaypb.Restricted) int64 { return s.ShortenedBy(f, math.MaxInt64) }
+
+// ShortenedBy is ShortenedTo under the rule sets that had begun, and were approved, at a moment.
+func (s *RuleSets) ShortenedBy(f *displaypb.Restricted, moment int64) (at int64) {
 	for _, rs := range s.last.Load().shortening {
-		imposed := f.At
-		if imposed < rs.approvedAt { // the earlier rules held while these waited, whenever they say that they began
-			imposed = min(imposed, rs.Begins()-1)
+		came := max(rs.Begins(), rs.approvedAt) // the earlier rules held while these waited, whenever they say that they began
+		if f.At >= came || came > moment {
+			continue
 		}
-		if end, ok := rs.Ends(f.Cause.String(), imposed, f.From, rs.Begins()); ok && (at == 0 || end < at) {
+		if end, ok := rs.Ends(f.Cause.String(), min(f.At, rs.Begins()-1), f.From, rs.Begins()); ok && (at == 0 || end < at) {
 			at = end
 		}
 	}

@@ -22,16 +22,19 @@ type Stated struct {
 	Counted               bool  // Until follows from Contact
 }
 
-// contactDay numbers the days in China. Contacts are told apart by their day alone.
-func contactDay(at int64) int64 {
+// dayOf numbers the days in China.
+func dayOf(at int64) int64 {
 	_, east := time.UnixMilli(at).In(moment.Zone).Zone()
 	return (at/1000 + int64(east)) / (24 * 3600)
 }
 
+// contactDay is the day by which contacts are told apart. A table's day comes as the midnight that ends it.
+func contactDay(contact int64) int64 { return dayOf(contact - 1) }
+
 // KeepsBeginning reports whether a row states the beginning of an earlier edition beside a contact
 // on a later day. Its table has kept that cell, which says nothing of the contact.
 func KeepsBeginning(in Stated, f *displaypb.Restricted, s *rules.State) bool {
-	return in.From && decisions.IsExposure(f.Cause) && contactDay(in.Contact) > contactDay(f.From) &&
+	return in.From && decisions.IsExposure(f.Cause) && contactDay(in.Contact) > dayOf(f.From) &&
 		slices.ContainsFunc(s.Held, func(h rules.Held) bool {
 			return h.Fact.From == f.From && decisions.Under(&h.Fact, f.Source, f.Reference)
 		})
@@ -40,12 +43,15 @@ func KeepsBeginning(in Stated, f *displaypb.Restricted, s *rules.State) bool {
 // laterContact reports whether a row tells of a contact after a restriction began, on a later day than that
 // knew of. One that states no contact knew of all up to its first day.
 func laterContact(in Stated, f *displaypb.Restricted, s *rules.State, h *rules.Held) bool {
-	known := cmp.Or(h.Fact.LastContact, core.Began(s, h))
-	return in.Contact > h.Fact.From && contactDay(in.Contact) > contactDay(known) && f.From > h.Fact.From && f.Until > f.From
+	known := contactDay(h.Fact.LastContact)
+	if h.Fact.LastContact == 0 {
+		known = dayOf(core.Began(s, h))
+	}
+	return in.Contact > h.Fact.From && contactDay(in.Contact) > known && f.From > h.Fact.From && f.Until > f.From
 }
 
-// LeavesEnd reports whether a row says nothing new of the end of a restriction that it continues.
-func LeavesEnd(in Stated, h *rules.Held) bool {
+// leavesEnd reports whether a row says nothing new of the end of a restriction that it continues.
+func leavesEnd(in Stated, h *rules.Held) bool {
 	return !in.Until || in.Counted && contactDay(in.Contact) == contactDay(h.Fact.LastContact)
 }
 
@@ -59,16 +65,52 @@ func continues(in Stated, f *displaypb.Restricted, s *rules.State, h *rules.Held
 	return f.Cause == was.Cause || decisions.MilderExposure(f.Cause, was.Cause) && f.Level <= was.Level
 }
 
+// History is what the rows of a person, and the rules, have made of ends.
+type History struct {
+	Rules  *core.RuleSets
+	States []*rules.State // of all documents
+}
+
+// Before is rows as an edition that is sent at a moment finds them: shortened by the rules that have come by then.
+// Later ones shorten that edition by themselves, and leave no trace in it if they are called off.
+func (x History) Before(moment int64, rows ...*rules.Held) (out []*rules.Held) {
+	for _, h := range rows {
+		then := *h
+		then.ShortenedTo = x.Rules.ShortenedBy(&h.Fact, moment)
+		out = append(out, &then)
+	}
+	return out
+}
+
+// wholeTerm is the end that a restriction's table gives it. Where it has its end from an earlier edition
+// that rules have shortened, that is the end which this one stated.
+func (x History) wholeTerm(h *rules.Held) int64 {
+	var earlier *rules.Held
+	for _, s := range x.States {
+		for i := range s.Held {
+			was := &s.Held[i]
+			if was.Fact.Until > h.Fact.Until && references.Follows(h, was) && (earlier == nil || was.Fact.At > earlier.Fact.At) &&
+				references.OwnEnd(x.Before(h.Fact.At, was)[0]) == h.Fact.Until {
+				earlier = was
+			}
+		}
+	}
+	if earlier == nil {
+		return h.Fact.Until
+	}
+	return x.wholeTerm(earlier) // rules may have shortened it twice
+}
+
 // inherit is a row with what it leaves out taken from the restriction that it continues.
-func inherit(in Stated, f displaypb.Restricted, h *rules.Held) *displaypb.Restricted {
-	was := &h.Fact
+func (x History) inherit(in Stated, f displaypb.Restricted, h *rules.Held) *displaypb.Restricted {
+	was, end, whole := &h.Fact, references.OwnEnd(h), x.wholeTerm(h)
 	switch {
-	case f.Until == was.Until, LeavesEnd(in, h) && f.Cause == was.Cause:
-		f.Until = references.OwnEnd(h)
+	case f.Until == was.Until, f.Until == whole, leavesEnd(in, h) && f.Cause == was.Cause:
+		f.Until = end
 	case !in.Until:
-		f.Until = min(f.Until-f.From+was.From, references.OwnEnd(h))
-	case LeavesEnd(in, h):
-		f.Until = min(f.Until, references.OwnEnd(h))
+		f.Until = min(f.Until-f.From+was.From, end)
+	case leavesEnd(in, h), in.Counted && end < whole: // rules shorten from the beginning, whatever the contact
+		f.Until = min(f.Until, end)
 	}
 	f.From, f.LastContact = was.From, cmp.Or(f.LastContact, was.LastContact)
 	if !in.EndsWith {
@@ -81,16 +123,13 @@ func inherit(in Stated, f displaypb.Restricted, h *rules.Held) *displaypb.Restri
 }
 
 // Succeed is a row as it follows the previous edition, and the restriction that it continues; nil: none.
-func Succeed(in Stated, f *displaypb.Restricted, s *rules.State, edition []*rules.Held) (next *displaypb.Restricted, continued *rules.Held) {
+func (x History) Succeed(in Stated, f *displaypb.Restricted, s *rules.State, edition []*rules.Held) (next *displaypb.Restricted, continued *rules.Held) {
 	next = f
 	for _, h := range edition {
 		if h.ReleasedAt != 0 || !continues(in, f, s, h) {
 			continue
 		}
-		one := inherit(in, *f, h)
-		if f.Until == references.WholeTerm(s, h) {
-			one.Until = references.OwnEnd(h)
-		}
+		one := x.inherit(in, *f, h)
 		if references.Restates(one, h) {
 			return one, h
 		}

@@ -302,7 +302,12 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	for _, h := range slices.Concat(edition, pending) {
 		f.At = max(f.At, h.Fact.At+1)
 	}
-	f, continued := editions.Succeed(in.stated(), f, last, edition)
+	past := editions.History{Rules: b.h.RuleSets, States: []*rules.State{&rec.State}}
+	if len(rec.Joins) > 0 {
+		past.States = b.snap.StatesOf(rec.Person)
+	}
+	own, edition, pending = past.Before(f.At, own...), past.Before(f.At, edition...), past.Before(f.At, pending...)
+	f, continued := past.Succeed(in.stated(), f, last, edition)
 	if continued != nil { // which a release has spared, if there was one
 		closed = closed && rec.Ends(&rules.Held{Fact: *f, List: d.list.ID})
 	} else {
@@ -315,9 +320,6 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		f = references.Restated(continued, f)
 	} else if continued != nil && mayBeFreed(rec, continued, now) && core.RestrictionOf(f).Ends != core.RestrictionOf(&continued.Fact).Ends {
 		return office.Refused(office.ErrTestsUnknown), saysNew // other terms could restrict somebody who is free
-	}
-	if continued != nil && editions.LeavesEnd(in.stated(), continued) {
-		references.LeaveToRules(rec.Editions, f, continued)
 	}
 	in.Division = cmp.Or(in.Division, b.snap.ListedDivision(references.LastEdition(last, f), own))
 	onList, _ := ownRows(b.h.Core, &rec.State, &d.list)
@@ -332,7 +334,10 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		twice = b.keep(d, slices.Concat(live, unreplaced, slices.DeleteFunc(pending, ended)), onList) || twice
 	}
 	over := f.Until <= now || roster.Freed(f, rec.Tests, now)
-	if i := slices.IndexFunc(onList, func(h *rules.Held) bool { return restrictions.Repeats(&in.Input, f, &h.Fact) }); i >= 0 {
+	repeated := func(h *rules.Held) bool {
+		return restrictions.Repeats(&in.Input, f, &h.Fact) && f.LastContact <= h.Fact.LastContact
+	}
+	if i := slices.IndexFunc(onList, repeated); i >= 0 {
 		sent := onList[i].Fact
 		sent.Approver = ""
 		f, known = &sent, isOnList
@@ -432,7 +437,6 @@ func (b *batch) keep(d *draft, live, onList []*rules.Held) bool {
 	for _, h := range live {
 		if !slices.ContainsFunc(onList, func(row *rules.Held) bool { return references.Restates(&row.Fact, h) }) {
 			again := &rules.Held{Fact: *references.Restated(h, d.fact)}
-			references.LeaveToRules(b.h.RuleSets, &again.Fact, h)
 			b.first, onList = append(b.first, b.h.RowOf(proposedRow(&again.Fact, d.list.ID, d.in.Division))), append(slices.Clip(onList), again)
 		}
 	}

@@ -60,22 +60,6 @@ func OwnEnd(h *rules.Held) int64 {
 	return h.Fact.Until
 }
 
-// WholeTerm is the end that a restriction's table gives it. Where it has its end from an earlier edition
-// that rules have shortened, that is the end which this one stated.
-func WholeTerm(s *rules.State, h *rules.Held) int64 {
-	var earlier *rules.Held
-	for i := range s.Held {
-		was := &s.Held[i]
-		if was.Fact.Until > h.Fact.Until && OwnEnd(was) == h.Fact.Until && Follows(h, was) && (earlier == nil || was.Fact.At > earlier.Fact.At) {
-			earlier = was
-		}
-	}
-	if earlier == nil {
-		return h.Fact.Until
-	}
-	return WholeTerm(s, earlier) // rules may have shortened it twice
-}
-
 // Restated is a restriction that is held, as the sender of a row says it again.
 func Restated(h *rules.Held, row *displaypb.Restricted) *displaypb.Restricted {
 	f := h.Fact
@@ -92,16 +76,6 @@ func Restates(row *displaypb.Restricted, h *rules.Held) bool {
 		same.Until = row.Until
 	}
 	return *same == *row
-}
-
-// LeaveToRules gives a row the whole term of the restriction that it continues, if the rules that
-// shorten that one shorten the row as well. They have not begun then, and may still be called off.
-func LeaveToRules(editions rules.Editions, f *displaypb.Restricted, h *rules.Held) {
-	whole := *f
-	whole.Until = h.Fact.Until
-	if h.ShortenedTo != 0 && f.Until == OwnEnd(h) && editions.ShortenedTo(&whole) == h.ShortenedTo {
-		*f = whole
-	}
 }
 
 // Covers reports whether a restriction is as grave as another, and ends no sooner.

@@ -59,10 +59,10 @@ func checkRuleService(snap *office.Snapshot, in *Input, row *office.Row) *proble
 	return nil
 }
 
-// saidBefore reports whether a rule's row is about the event of an earlier one that has not run out: it has
-// that beginning, or leaves its times to the rules. It may cite other rules, which give another level or term.
+// saidBefore reports whether a rule's row is about the event of an earlier one: it has that beginning, or
+// leaves its times to the rules before that one has run out. It may cite other rules, which give another level or term.
 func saidBefore(in *Input, f, held *displaypb.Restricted, now int64) bool {
-	return (f.From == held.From || in.From.IsZero() && in.Until.IsZero()) && decisions.ByRule(f) && decisions.ByRule(held) && now < held.Until &&
+	return (f.From == held.From || in.From.IsZero() && in.Until.IsZero() && now < held.Until) && decisions.ByRule(f) && decisions.ByRule(held) &&
 		f.Reference != "" && decisions.SameReference(held, f) && held.Cause == f.Cause && held.Evidence == f.Evidence && held.Scope == f.Scope
 }
 
@@ -147,7 +147,11 @@ func FindRepeat(snap *office.Snapshot, in *Input, f *displaypb.Restricted) (same
 		}
 	}
 	for _, h := range speakers {
-		if Repeats(in, f, &h.Fact) {
+		said := *f
+		if in.Until.IsZero() && references.OwnEnd(h) < h.Fact.Until { // the rules that shortened it may give another term
+			said.Until = f.From + h.Fact.Until - h.Fact.From
+		}
+		if Repeats(in, &said, &h.Fact) {
 			return &h.Fact, nil
 		}
 	}

@@ -1,0 +1,148 @@
+package api
+
+import (
+	"fmt"
+	"testing"
+	"time"
+)
+
+// shorten has rules end close contacts after so many hours, from a time on. New ones keep their term.
+func (g *gate) shorten(version, hours int, from time.Time) {
+	g.t.Helper()
+	g.accept("/v1/rule-sets", rulesJSON(g.t.(*testing.T), version, from, `"unproven":`, fmt.Sprintf(`"shorten":{"close_contact":%d},"unproven":`, hours)))
+	g.later(time.Hour)
+}
+
+// nextEdition is imposes for a row that may change nothing: somebody new makes the edition count.
+func (g *gate) nextEdition(n int, more string, who int) {
+	g.t.Helper()
+	list := g.sent(fmt.Sprint("d", n), more, somebody(who))
+	g.says(maker, rowsPath, rowsJSON(list, "", somebody(100+n)), taken)
+	var shown struct{ Rows int }
+	g.decoded(maker, "/v1/lists/"+list, &shown)
+	g.approveList(first, list, shown.Rows, oneTaken)
+}
+
+const wholeDay = 24 * time.Hour
+
+func TestRulesThatAreCalledOffLeaveNoTraceInAnEdition(t *testing.T) {
+	for name, cells := range map[string][2]string{
+		"no end":            {},
+		"a stated end":      {longerTerm, longerTerm},
+		"a milder exposure": {"", `,"reason":"secondary_contact"`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := newGate(t)
+			g.imposes("d1", cells[0], somebody(1))
+			g.shorten(1, 72, g.clock.Now().Add(2*wholeDay))
+			g.nextEdition(2, cells[1], 1)
+			g.mustDecide(rulesApprover, g.proposeAs(rulesMaker, "/v1/rule-sets/withdrawal", `{"rule_set":"guizhou@1"}`), false)
+			g.later(5 * wholeDay)
+			g.colours("red", somebody(1))
+		})
+	}
+}
+
+func TestCallingOffRulesKeepsWhatEarlierOnesShortened(t *testing.T) {
+	g := newGate(t)
+	g.imposes("d1", "", somebody(1))
+	g.later(time.Hour)
+	g.shorten(1, 192, g.clock.Now())
+	g.shorten(2, 120, g.clock.Now().Add(2*wholeDay))
+	g.nextEdition(2, "", 1)
+	g.mustDecide(rulesApprover, g.proposeAs(rulesMaker, "/v1/rule-sets/withdrawal", `{"rule_set":"guizhou@2"}`), false)
+	g.later(7 * wholeDay)
+	g.colours("red", somebody(1))
+	g.later(2 * wholeDay)
+	g.colours("green", somebody(1))
+}
+
+func TestATablesOldEndOutlastsNoShortening(t *testing.T) {
+	for name, between := range map[string]func(*gate) (listedAs int){
+		"shortened twice": func(g *gate) int {
+			g.nextEdition(2, longerTerm, 1)
+			g.later(time.Hour)
+			g.shorten(2, 120, g.clock.Now())
+			return 1
+		},
+		"under a joined document": func(g *gate) int {
+			g.join(somebody(1), somebody(2))
+			return 2
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := newGate(t)
+			g.imposes("d1", longerTerm, somebody(1))
+			g.later(time.Hour)
+			g.shorten(1, 192, g.clock.Now())
+			who := between(g)
+			g.later(9 * wholeDay)
+			for n := range 3 {
+				g.nextEdition(3+n, longerTerm, who)
+				g.colours("green", somebody(1))
+			}
+		})
+	}
+}
+
+func TestACorrectedContactUndoesNoShortening(t *testing.T) {
+	const earlier, later = `,"last_contact":"2022-02-26T16:00:00Z"`, `,"last_contact":"2022-02-27T16:00:00Z"`
+	for name, cells := range map[string][2]string{"filled in": {"", later}, "earlier": {later, earlier}, "later": {earlier, later}} {
+		t.Run(name, func(t *testing.T) {
+			g := newGate(t)
+			g.imposes("d1", cells[0], somebody(1))
+			g.later(wholeDay)
+			g.shorten(1, 0, g.clock.Now())
+			g.nextEdition(2, cells[0], 1)
+			g.nextEdition(3, cells[1], 1)
+			g.colours("green", somebody(1))
+			g.nextEdition(4, `,"last_contact":"2022-03-02T16:00:00Z"`, 1)
+			g.colours("red", somebody(1))
+		})
+	}
+}
+
+func TestWhatRulesShortenedWhileItWaitedStaysSo(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	list := g.sent("d1", "", p)
+	g.says(maker, rowsPath, rowsJSON(list, `,"reason":"confirmed"`, somebody(2)), taken)
+	g.later(time.Hour)
+	g.shorten(1, 0, g.clock.Now())
+	t.Run("a mended file", func(t *testing.T) {
+		g.imposes("mended", `,"adds":true,"reason":"spacetime"`, p)
+		g.colours("green", p)
+	})
+	g.approveList(first, list, 1, oneTaken)
+}
+
+func TestAnOfficersRepeatUndoesNoShortening(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.restrict(p, `,"reference":"R1"`)
+	g.later(10 * wholeDay)
+	g.accept("/v1/rule-sets", rulesJSON(t, 1, g.clock.Now(), eightDaysForAll...))
+	g.later(time.Hour)
+	g.says(maker, "/v1/restrictions", contactJSON(p, `,"reference":"R1"`), `"duplicate":1`)
+}
+
+func TestARuleServicesRepeatOutweighsNobodyAfterItsFirstTerm(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	row := contactJSON(p, statedFrom+citingRules)
+	g.told(ruleService, "/v1/restrictions", taken, row, 0)
+	g.later(time.Hour)
+	g.restrict(p, `,"reference":"R1","level":"yellow","until":"2022-03-08T12:00:00Z"`)
+	g.accept("/v1/rule-sets", rulesJSON(t, 1, g.clock.Now(), fourWeeks...))
+	g.later(22 * wholeDay)
+	g.told(ruleService, "/v1/restrictions", `"duplicate":1`, row, 1)
+}
+
+// Goal: of two rows that differ in their contact alone, the list knows the later.
+func TestASecondContactOfOnePersonIsNoNewsTheNextDay(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	const same = statedFrom + longerTerm + byOneTest
+	list := g.sent("d1", same+`,"last_contact":"2022-02-26T16:00:00Z"`, p)
+	g.says(maker, rowsPath, rowsJSON(list, same+contactToday, p), `"rejected":0`)
+	g.approveList(first, list, 1, oneTaken)
+	g.later(wholeDay)
+	g.negativeNow(p)
+	g.says(maker, rowsPath, rowsJSON(g.listOf(`,"upload":"d2"`), longerTerm+byOneTest+contactToday, p), "already_ended")
+}
