@@ -146,3 +146,25 @@ func TestASecondContactOfOnePersonIsNoNewsTheNextDay(t *testing.T) {
 	g.negativeNow(p)
 	g.says(maker, rowsPath, rowsJSON(g.listOf(`,"upload":"d2"`), longerTerm+byOneTest+contactToday, p), "already_ended")
 }
+
+// Goal: an edition that could not know of the rules says nothing new of its people.
+func TestAnEditionBehindACutUndoesNoShortening(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	other := g.otherCarrier()
+	g.imposes("d1", longerTerm, p)
+	exchange(g, other)
+	g.later(10 * wholeDay)
+	g.shorten(1, 192, g.clock.Now())
+	other.nextEdition(2, longerTerm, 1)
+	exchange(g, other)
+	g.later(time.Minute)
+	g.colours("green", p)
+	other.colours("green", p)
+	for n := range 2 {
+		g.nextEdition(3+n, longerTerm, 1)
+		g.colours("green", p)
+	}
+	g.nextEdition(5, `,"until":"2022-04-05T00:00:00Z"`, 1)
+	g.nextEdition(6, longerTerm, 1) // the office has extended it, and now only a little less
+	g.colours("red", p)
+}

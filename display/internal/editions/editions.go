@@ -75,8 +75,9 @@ type History struct {
 // Later ones shorten that edition by themselves, and leave no trace in it if they are called off.
 func (x History) Before(moment int64, rows ...*rules.Held) (out []*rules.Held) {
 	for _, h := range rows {
-		then := *h
-		then.ShortenedTo = x.Rules.ShortenedBy(&h.Fact, moment)
+		then, first := *h, h.Fact
+		first.At = cmp.Or(h.FirstAt, first.At)
+		then.ShortenedTo = x.Rules.ShortenedBy(&first, moment)
 		out = append(out, &then)
 	}
 	return out
