@@ -196,3 +196,21 @@ func TestEditionsKeepWhatRulesHaveShortened(t *testing.T) {
 		h.colours("red", p)
 	}
 }
+
+// Goal: a first row that began before its upload is ended by no test before its contact, and says so if others have ended it.
+func TestTestsBeforeARowWasSent(t *testing.T) {
+	const cells = statedFrom + byOneTest
+	g, exposedSince, freed := newGate(t), somebody(1), somebody(2)
+	g.negativeNow(exposedSince)
+	g.negativeNow(freed)
+	g.later(48 * time.Hour)
+	list := g.sent("first", cells+newContact, exposedSince)
+	g.says(maker, rowsPath, rowsJSON(list, cells+newContact, exposedSince), `"duplicate":1`)
+	g.says(maker, rowsPath, rowsJSON(list, cells, freed), "outside_period")
+	g.approveList(first, list, 1, oneTaken)
+	g.colours("red", exposedSince)
+	g.says(maker, rowsPath, rowsJSON(g.listOf(`,"upload":"second"`), cells+newContact, exposedSince), `"duplicate":1`)
+	g.negativeNow(exposedSince)
+	g.later(7 * time.Hour)
+	g.colours("green", exposedSince, freed)
+}

@@ -138,7 +138,19 @@ func (x History) Succeed(in Stated, f *displaypb.Restricted, s *rules.State, edi
 			next, continued = one, h
 		}
 	}
+	if continued == nil || continued.Fact.Negatives == 0 {
+		next = testedSinceContact(in, *next)
+	}
 	return next, continued
+}
+
+// testedSinceContact is a row that no test ends which was taken before the day of its contact.
+func testedSinceContact(in Stated, f displaypb.Restricted) *displaypb.Restricted {
+	if f.Negatives > 0 && f.NegativesAfter == 0 && decisions.IsExposure(f.Cause) && contactDay(in.Contact) > dayOf(f.From) {
+		y, m, d := time.UnixMilli(in.Contact - 1).In(moment.Zone).Date()
+		f.NegativesAfter = time.Date(y, m, d, 0, 0, 0, 0, moment.Zone).UnixMilli()
+	}
+	return &f
 }
 
 // RepeatsReleased reports whether a row tells again of an event that was released at a milder level than it once had.

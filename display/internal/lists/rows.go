@@ -183,6 +183,10 @@ type draft struct {
 	handed bool // to another county
 }
 
+func (d *draft) countsPastTests(now int64) bool {
+	return d.fact.Negatives > 0 && cmp.Or(d.fact.NegativesAfter, d.fact.From) < now
+}
+
 func (h *Handler) newBatch(req *office.Request, rows []office.Row, check bool) *batch {
 	return &batch{h: h, req: req, snap: req.Snapshot, check: check, rows: rows, known: make([]standing, len(rows)), opened: map[displaypb.ID]bool{}, seen: map[listedPerson]bool{}}
 }
@@ -202,8 +206,18 @@ func (b *batch) read(inputs map[int]*RowInput) error {
 			return bad
 		}
 	}
+	var backdated []identity.Person // tests may have ended their rows already
+	for _, d := range drafts {
+		if d.countsPastTests(b.snap.At) {
+			backdated = append(backdated, identity.Person(d.fact.Person))
+		}
+	}
+	tested := b.h.roster.Tests(b.snap.Context, backdated)
 	return b.h.roster.Each(b.snap.Context, slices.Values(people), func(rec *roster.Record) bool {
 		d := &drafts[0]
+		if d.countsPastTests(b.snap.At) {
+			rec.Tested, tested = tested[0], tested[1:]
+		}
 		b.rows[d.index], b.known[d.index] = b.place(d, rec)
 		drafts = drafts[1:]
 		return true
@@ -351,7 +365,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		out.Doubt = rest.CodeHandedOver
 	case over && continued != nil && !slices.Contains(live, continued):
 		out.Doubt = rest.CodeAlreadyEnded
-	case f.Until <= now || f.From > now+rules.Skew.Milliseconds():
+	case over || f.From > now+rules.Skew.Milliseconds():
 		out.Doubt = rest.CodeOutsidePeriod
 	case d.flags.Doubt() != "":
 		out.Doubt = rest.CodeDoubtful

@@ -77,7 +77,7 @@ var table = map[string]words{
 	CodeAlready:       {"the person is restricted as gravely for another reason already", "nothing needs to be done: each reason ends by itself"},
 	CodeBelowRules:    {"the row's level is milder than the one that the rules give its reason", "if the level is the colour that the person had before, withdraw the list and send it without levels"},
 	CodeListedTwice:   {"the person stands on this list more than once", "nothing needs to be done: the graver level and the later end count. While the list waits, qianma list withdraw LIST --person takes a person's rows back"},
-	CodeOutsidePeriod: {"the row has ended or has not begun, so it does not restrict the person now", "if its days are those of a stay, a journey or an earlier code, withdraw the list and send it without from and until (--ignore HEADER)"},
+	CodeOutsidePeriod: {"time or tests have ended the row, or it has not begun, so it does not restrict the person now", "if its days are those of a stay, a journey or an earlier code, withdraw the list and send it without from and until (--ignore HEADER)"},
 	CodeAlreadyEnded:  {"the person's restriction under this reference has ended, and an edition does not begin it again", "to restrict the person anew, state from or a later last contact, or send a list with a reference of its own"},
 	CodeHandedOver:    {"the person lives outside the territory of the list, so the row waits on a list of their own county", "nothing needs to be done: that county approves it, and the list shows whether it has"},
 	CodeSuperseded:    {"a later edition, sent with release 0.2, rests on the rows of this list", "withdraw the later edition first, or release the people who are missing from it"},
