@@ -168,3 +168,35 @@ func TestAnEditionBehindACutUndoesNoShortening(t *testing.T) {
 	g.nextEdition(6, longerTerm, 1) // the office has extended it, and now only a little less
 	g.colours("red", p)
 }
+
+func TestTakingRulesBackRestoresWhatDailyEditionsHaveRepeated(t *testing.T) {
+	for name, cells := range map[string]string{"no end": "", "a stated end": longerTerm, "a contact": contactToday} {
+		t.Run(name, func(t *testing.T) {
+			g := newGate(t)
+			g.imposes("d1", cells, somebody(1))
+			g.later(wholeDay)
+			g.shorten(1, 48, g.clock.Now())
+			g.nextEdition(2, cells, 1)
+			g.later(wholeDay)
+			g.nextEdition(3, cells, 1)
+			g.colours("green", somebody(1))
+			g.mustDecide(rulesApprover, g.proposeAs(rulesMaker, "/v1/rule-sets/withdrawal", `{"rule_set":"guizhou@1"}`), false)
+			g.later(time.Minute)
+			g.colours("red", somebody(1))
+		})
+	}
+}
+
+func TestAnEarlierEndOrAMilderReasonRestrictsNobodyWhomRulesHaveFreed(t *testing.T) {
+	for _, cells := range []string{`,"until":"2022-03-20T00:00:00Z"`, longerTerm + `,"reason":"secondary_contact"`} {
+		g := newGate(t)
+		g.imposes("d1", longerTerm, somebody(1))
+		g.later(wholeDay)
+		g.shorten(1, 0, g.clock.Now())
+		g.says(maker, rowsPath, rowsJSON(g.listOf(`,"upload":"look"`), cells, somebody(1)), "already_ended")
+		for n := range 2 {
+			g.nextEdition(2+n, cells, 1)
+			g.colours("green", somebody(1))
+		}
+	}
+}

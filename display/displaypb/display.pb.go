@@ -753,7 +753,10 @@ type Restricted struct {
 	// Of a single one under a reference: `at` of the newest row that its carrier held there, 1 if it held
 	// none; 0: not known. From version 6 of the rules.
 	Follows     int64
-	LastContact int64 // as the row of a list states it; 0: not stated. From version 6 of the rules.
+	LastContact int64 // as the row of a list states it; 0: not stated
+	// Of a list's row that keeps the term of an earlier edition: when that term was imposed, so that rules
+	// shorten both alike; 0: with this row.
+	TermAt int64
 }
 
 // Reset empties the message and keeps its memory.
@@ -822,6 +825,9 @@ func (m *Restricted) Append(dst []byte) []byte {
 	if m.LastContact != 0 {
 		dst = protowire.AppendVarint(append(dst, 0xa8, 0x1), uint64(m.LastContact))
 	}
+	if m.TermAt != 0 {
+		dst = protowire.AppendVarint(append(dst, 0xb0, 0x1), uint64(m.TermAt))
+	}
 	return dst
 }
 
@@ -879,8 +885,10 @@ func (m *Restricted) read(r reader) bool {
 			m.Follows = int64(r.v)
 		case 21<<3 | varint:
 			m.LastContact = int64(r.v)
+		case 22<<3 | varint:
+			m.TermAt = int64(r.v)
 		default:
-			r.skip(0x3ffffe)
+			r.skip(0x7ffffe)
 		}
 	}
 	return !r.bad

@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"cmp"
 	"encoding/binary"
 	"slices"
 
@@ -25,12 +24,10 @@ type Held struct {
 	ReplacedAt int64
 	// ShortenedTo is when later rules end it; Unix ms, 0: none do.
 	ShortenedTo int64
-	// FirstAt is the time of the earlier edition with which they shorten it; 0: it goes by its own.
-	FirstAt int64
-	List    displaypb.ID // it is a row of; zero: imposed by itself
-	Row     displaypb.ID // the Proposed fact that it came with
-	Matched displaypb.ID // the list whose lead the person was found by; zero: none
-	Twin    displaypb.ID // its second id, where both carriers approved it; zero: none
+	List        displaypb.ID // it is a row of; zero: imposed by itself
+	Row         displaypb.ID // the Proposed fact that it came with
+	Matched     displaypb.ID // the list whose lead the person was found by; zero: none
+	Twin        displaypb.ID // its second id, where both carriers approved it; zero: none
 }
 
 // Is reports whether an id names the restriction.
@@ -137,40 +134,13 @@ func (s *State) fill(rec stored.Record) {
 			lists.ReplaceJoined(s)
 		}
 	}
-	if s.Editions != nil {
-		s.shorten(s.Held)
-		s.shorten(s.Waiting)
-	}
-}
-
-// shorten works out what later rules make of some rows. An edition that only says again what they
-// shorten was sent without knowing them, as behind a cut, and is shortened too.
-func (s *State) shorten(rows []Held) {
-	for i := range rows {
-		rows[i].ShortenedTo = s.Editions.ShortenedTo(&rows[i].Fact)
-	}
-	for i := range s.Held {
-		if s.Held[i].ShortenedTo == 0 {
-			continue
-		}
-		was := &s.Held[i].Fact
-		for j := range rows {
-			h, f := &rows[j], &rows[j].Fact
-			if h.List != (displaypb.ID{}) && was.At < cmp.Or(h.FirstAt, f.At) && s.saysAgain(f, was) {
-				h.FirstAt, h.ShortenedTo = was.At, s.Held[i].ShortenedTo
+	for _, rows := range [...][]Held{s.Held, s.Waiting} {
+		for i := range rows {
+			if s.Editions != nil {
+				rows[i].ShortenedTo = s.Editions.ShortenedTo(&rows[i].Fact)
 			}
 		}
 	}
-}
-
-// saysAgain reports whether a row has the event and the end of an earlier one, and none between them has extended that.
-func (s *State) saysAgain(f, was *displaypb.Restricted) bool {
-	sameEvent := func(r *displaypb.Restricted) bool {
-		return r.From == was.From && r.Cause == was.Cause && decisions.SameReference(r, was)
-	}
-	return f.Until == was.Until && sameEvent(f) && !slices.ContainsFunc(s.Held, func(h Held) bool {
-		return h.Fact.Until > was.Until && h.Fact.At > was.At && h.Fact.At < f.At && sameEvent(&h.Fact)
-	})
 }
 
 func (s *State) take(rec stored.Record, e stored.Entry) {

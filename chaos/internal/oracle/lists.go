@@ -193,7 +193,7 @@ func (m *Model) kept(r *row) (again []*row) {
 	for _, e := range where(m.allEditions(r), func(e *row) bool { return e.person == r.person || e.person == listed.person }) {
 		if m.restricts(e) || waiting != nil && e.person == r.person && e.list == waiting.list && m.stored(e) && m.now.Before(m.end(e)) && !m.testedFree(e) {
 			one := *r
-			one.Order, one.from, one.until, one.sent = e.Order, e.from, m.endUnder(e, m.begun), m.recorded()
+			one.Order, one.from, one.until, one.termAt, one.sent = e.Order, e.from, e.until, e.termAt, m.recorded()
 			again = append(again, &one)
 		}
 	}
@@ -301,26 +301,22 @@ func (m *Model) ambiguous(by Hand, people []Person, o Order) bool {
 // stays free.
 func (m *Model) inherit(r, before *row) {
 	end, corrected := m.endUnder(before, m.begun), r.fromContact() && r.Contact != before.Contact
+	freedByRules := end.Before(before.until) && !end.After(m.now) && (r.Hours == 0 || !r.until.After(before.until))
 	switch r.from = before.from; {
-	case m.testedFree(before):
-		r.Order, r.until = before.Order, end
-	case r.Hours != 0, corrected && !m.shortened(before):
-	case r.Reason == before.Reason && !corrected:
-		r.until = end
+	case m.testedFree(before), freedByRules:
+		r.Order, r.until, r.termAt = before.Order, before.until, before.termAt
+	case r.Hours != 0:
+	case r.Reason == before.Reason:
+		if r.termAt = before.termAt; !corrected {
+			r.until = before.until
+		}
+	case corrected && end.Equal(before.until):
 	case r.fromContact():
 		r.until = earlier(end, r.until)
 	default:
 		r.until = earlier(end, r.from.Add(hours(m.rule(r.Reason).Hours)))
 	}
 	r.Negatives, r.Contact = cmp.Or(r.Negatives, before.Negatives), cmp.Or(r.Contact, before.Contact)
-}
-
-// shortened reports whether rules have shortened a row, or an edition from which it has its end.
-func (m *Model) shortened(r *row) bool {
-	byThen := func(s *ruleSet) bool { return m.published(s) && !r.at.Before(later(s.begins, m.first(s.published))) }
-	return m.endUnder(r, m.begun).Before(r.until) || slices.ContainsFunc(m.allEditions(r), func(e *row) bool {
-		return m.decided(e) && e.at.Before(r.at) && sameEvent(r, e) && e.until.After(r.until) && m.endUnder(e, byThen).Equal(r.until)
-	})
 }
 
 // news reports whether a waiting row would restrict its person anew or otherwise.

@@ -26,6 +26,7 @@ type row struct {
 	n           int // the step of the restriction, or of its list
 	person      Person
 	at          time.Time // of its edition
+	termAt      time.Time // of the edition that imposed its term
 	from, until time.Time
 	byRule      bool
 	cites       int // the rule set of a row by rule
@@ -52,7 +53,7 @@ func (m *Model) counts(x release) bool {
 
 func (m *Model) newRow(by Hand, p Person, o Order) *row {
 	rule := m.rule(o.Reason)
-	r := &row{Order: o, n: m.step, person: p, at: m.now, from: m.now, until: m.now.Add(hours(cmp.Or(o.Hours, rule.Hours)))}
+	r := &row{Order: o, n: m.step, person: p, at: m.now, termAt: m.now, from: m.now, until: m.now.Add(hours(cmp.Or(o.Hours, rule.Hours)))}
 	r.Source, r.Level = cmp.Or(o.Source, by.Office), cmp.Or(o.Level, rule.Level)
 	if r.fromContact() {
 		r.until = m.EndOfDay(o.Contact).Add(hours(rule.Hours))
@@ -132,25 +133,11 @@ func (m *Model) end(r *row) time.Time { return m.endUnder(r, m.published) }
 func (m *Model) endUnder(r *row, counts func(*ruleSet) bool) time.Time {
 	end := r.until
 	for _, s := range m.ruleSets {
-		if h, ok := s.Shorten[r.Reason]; ok && counts(s) && m.firstSaid(r).Before(later(s.begins, m.first(s.published))) {
+		if h, ok := s.Shorten[r.Reason]; ok && counts(s) && r.termAt.Before(later(s.begins, m.first(s.published))) {
 			end = earlier(end, later(r.from.Add(hours(h)), s.begins))
 		}
 	}
 	return end
-}
-
-// firstSaid is the time of the first edition that says of an event what a list's row says again,
-// with no extension in between.
-func (m *Model) firstSaid(r *row) time.Time {
-	at := r.at
-	event := where(m.editions(r), func(e *row) bool { return m.decided(e) && e.Reason == r.Reason && e.from.Equal(r.from) })
-	for _, e := range event {
-		extends := func(x *row) bool { return x.until.After(e.until) && x.at.After(e.at) && x.at.Before(r.at) }
-		if r.list != nil && e.until.Equal(r.until) && !slices.ContainsFunc(event, extends) {
-			at = earlier(at, e.at)
-		}
-	}
-	return at
 }
 
 // testedFree reports whether enough single negatives in a row have followed its beginning.

@@ -14,6 +14,8 @@ import (
 	"qianma/cluster/machine"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
+	"qianma/display/internal/decisions"
+	"qianma/display/internal/references"
 	"qianma/display/rules"
 )
 
@@ -45,16 +47,21 @@ type shortening struct {
 var _ rules.Editions = (*RuleSets)(nil)
 
 // ShortenedTo implements rules.Editions.
-func (s *RuleSets) ShortenedTo(f *displaypb.Restricted) int64 { return s.ShortenedBy(f, math.MaxInt64) }
+func (s *RuleSets) ShortenedTo(f *displaypb.Restricted) int64 { return s.shortenedBy(f, math.MaxInt64) }
 
-// ShortenedBy is ShortenedTo under the rule sets that had begun, and were approved, at a moment.
-func (s *RuleSets) ShortenedBy(f *displaypb.Restricted, moment int64) (at int64) {
+// EndBy is when a restriction ends by itself, or by the rule sets that had come at a moment.
+func (s *RuleSets) EndBy(f *displaypb.Restricted, moment int64) int64 {
+	return references.OwnEnd(&rules.Held{Fact: *f, ShortenedTo: s.shortenedBy(f, moment)})
+}
+
+func (s *RuleSets) shortenedBy(f *displaypb.Restricted, moment int64) (at int64) {
+	imposed := decisions.TermAt(f)
 	for _, rs := range s.last.Load().shortening {
 		came := max(rs.Begins(), rs.approvedAt) // the earlier rules held while these waited, whenever they say that they began
-		if f.At >= came || came > moment {
+		if imposed >= came || came > moment {
 			continue
 		}
-		if end, ok := rs.Ends(f.Cause.String(), min(f.At, rs.Begins()-1), f.From, rs.Begins()); ok && (at == 0 || end < at) {
+		if end, ok := rs.Ends(f.Cause.String(), min(imposed, rs.Begins()-1), f.From, rs.Begins()); ok && (at == 0 || end < at) {
 			at = end
 		}
 	}
@@ -165,7 +172,7 @@ const RuleSlack = 3600_000
 // Marks say how a restriction exceeds what the rules gave its cause when it was made. A cause of
 // which they say nothing is given nothing.
 func (s *RuleSets) Marks(f *displaypb.Restricted) (marks []string) {
-	rs := cmp.Or(colour.Active(s.last.Load().sets, f.At), Builtin)
+	rs := cmp.Or(colour.Active(s.last.Load().sets, decisions.TermAt(f)), Builtin)
 	level, lasts, _ := rs.For(f.Cause.String())
 	if colour.Level(f.Level) > level {
 		marks = append(marks, MarkGraver)

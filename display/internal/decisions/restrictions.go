@@ -1,6 +1,7 @@
 package decisions
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -149,6 +150,9 @@ func contestBrought(acceptance displaypb.ID, documents ...displaypb.Person) (out
 
 // ByRule reports whether a restriction rests on a published rule alone.
 func ByRule(f *displaypb.Restricted) bool { return f.Rule != "" && f.Approver == "" }
+
+// TermAt is when the term of a restriction was imposed. Editions that keep the term keep that too.
+func TermAt(f *displaypb.Restricted) int64 { return cmp.Or(f.TermAt, f.At) }
 
 // Milder reports whether a restriction falls short of another in level, end or scope.
 func Milder(f, other *displaypb.Restricted) bool {

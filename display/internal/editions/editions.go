@@ -65,52 +65,20 @@ func continues(in Stated, f *displaypb.Restricted, s *rules.State, h *rules.Held
 	return f.Cause == was.Cause || decisions.MilderExposure(f.Cause, was.Cause) && f.Level <= was.Level
 }
 
-// History is what the rows of a person, and the rules, have made of ends.
-type History struct {
-	Rules  *core.RuleSets
-	States []*rules.State // of all documents
-}
-
-// Before is rows as an edition that is sent at a moment finds them: shortened by the rules that have come by then.
-// Later ones shorten that edition by themselves, and leave no trace in it if they are called off.
-func (x History) Before(moment int64, rows ...*rules.Held) (out []*rules.Held) {
-	for _, h := range rows {
-		then, first := *h, h.Fact
-		first.At = cmp.Or(h.FirstAt, first.At)
-		then.ShortenedTo = x.Rules.ShortenedBy(&first, moment)
-		out = append(out, &then)
-	}
-	return out
-}
-
-// wholeTerm is the end that a restriction's table gives it. Where it has its end from an earlier edition
-// that rules have shortened, that is the end which this one stated.
-func (x History) wholeTerm(h *rules.Held) int64 {
-	var earlier *rules.Held
-	for _, s := range x.States {
-		for i := range s.Held {
-			was := &s.Held[i]
-			if was.Fact.Until > h.Fact.Until && references.Follows(h, was) && (earlier == nil || was.Fact.At > earlier.Fact.At) &&
-				references.OwnEnd(x.Before(h.Fact.At, was)[0]) == h.Fact.Until {
-				earlier = was
-			}
-		}
-	}
-	if earlier == nil {
-		return h.Fact.Until
-	}
-	return x.wholeTerm(earlier) // rules may have shortened it twice
-}
-
-// inherit is a row with what it leaves out taken from the restriction that it continues.
-func (x History) inherit(in Stated, f displaypb.Restricted, h *rules.Held) *displaypb.Restricted {
-	was, end, whole := &h.Fact, references.OwnEnd(h), x.wholeTerm(h)
+// inherit is a row with what it leaves out taken from the restriction that it continues. It keeps the
+// whole term and when that was imposed, so that rules shorten it as they do the first, or cease to.
+func inherit(sets *core.RuleSets, in Stated, f displaypb.Restricted, h *rules.Held) *displaypb.Restricted {
+	was, end, stated := &h.Fact, sets.EndBy(&h.Fact, f.At), in.Until && !in.Counted
 	switch {
-	case f.Until == was.Until, f.Until == whole, leavesEnd(in, h) && f.Cause == was.Cause:
-		f.Until = end
+	case end < was.Until && end <= f.At && (!stated || f.Until <= was.Until): // rules have freed the person
+		return references.Restated(h, &f)
+	case f.Cause == was.Cause && (leavesEnd(in, h) || f.Until == was.Until):
+		f.Until, f.TermAt = was.Until, decisions.TermAt(was)
+	case f.Cause == was.Cause && in.Counted: // from a corrected contact
+		f.TermAt = decisions.TermAt(was)
 	case !in.Until:
 		f.Until = min(f.Until-f.From+was.From, end)
-	case leavesEnd(in, h), in.Counted && end < whole: // rules shorten from the beginning, whatever the contact
+	case leavesEnd(in, h), in.Counted && end < was.Until:
 		f.Until = min(f.Until, end)
 	}
 	f.From, f.LastContact = was.From, cmp.Or(f.LastContact, was.LastContact)
@@ -124,13 +92,13 @@ func (x History) inherit(in Stated, f displaypb.Restricted, h *rules.Held) *disp
 }
 
 // Succeed is a row as it follows the previous edition, and the restriction that it continues; nil: none.
-func (x History) Succeed(in Stated, f *displaypb.Restricted, s *rules.State, edition []*rules.Held) (next *displaypb.Restricted, continued *rules.Held) {
+func Succeed(sets *core.RuleSets, in Stated, f *displaypb.Restricted, s *rules.State, edition []*rules.Held) (next *displaypb.Restricted, continued *rules.Held) {
 	next = f
 	for _, h := range edition {
 		if h.ReleasedAt != 0 || !continues(in, f, s, h) {
 			continue
 		}
-		one := x.inherit(in, *f, h)
+		one := inherit(sets, in, *f, h)
 		if references.Restates(one, h) {
 			return one, h
 		}

@@ -140,7 +140,7 @@ func (h *Handler) rowAnswerOf(rec *roster.Record, l *rules.List, r *rules.Row, n
 	}
 	row := all[i]
 	rows, _ := ownRows(h.Core, &rec.State, l)
-	out.Level, out.Reason, out.Until, out.Restriction = colour.Level(row.Fact.Level).String(), row.Fact.Cause.String(), rest.FormatTime(row.Fact.Until), row.ID.String()
+	out.Level, out.Reason, out.Until, out.Restriction = colour.Level(row.Fact.Level).String(), row.Fact.Cause.String(), rest.FormatTime(references.OwnEnd(row)), row.ID.String()
 	switch e, _ := effectOf(rec, l, rows, false, now); {
 	case row.Fact.Approver != "":
 		out.State = restrictions.AnswerWithTests(row, rec.Tested, now).State

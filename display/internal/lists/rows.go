@@ -275,9 +275,7 @@ func (b *batch) parse(d *draft) *problem.Problem {
 	if d.fact, _, d.flags, bad = restrictions.Parse(b.snap, &in.Input); bad != nil {
 		return bad
 	}
-	if restrictions.MarksKnown(b.snap, d.fact.Person) {
-		d.fact.LastContact = in.contact
-	}
+	d.fact.LastContact = in.contact
 	if in.LevelAtLeast != "" {
 		least, ok := colour.ParseLevel(in.LevelAtLeast)
 		if !ok {
@@ -316,12 +314,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	for _, h := range slices.Concat(edition, pending) {
 		f.At = max(f.At, h.Fact.At+1)
 	}
-	past := editions.History{Rules: b.h.RuleSets, States: []*rules.State{&rec.State}}
-	if len(rec.Joins) > 0 {
-		past.States = b.snap.StatesOf(rec.Person)
-	}
-	own, edition, pending = past.Before(f.At, own...), past.Before(f.At, edition...), past.Before(f.At, pending...)
-	f, continued := past.Succeed(in.stated(), f, last, edition)
+	f, continued := editions.Succeed(b.h.RuleSets, in.stated(), f, last, edition)
 	if continued != nil { // which a release has spared, if there was one
 		closed = closed && rec.Ends(&rules.Held{Fact: *f, List: d.list.ID})
 	} else {
@@ -347,7 +340,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		unreplaced := slices.DeleteFunc(own, func(h *rules.Held) bool { return last == &rec.State || h.ReplacedAt != 0 || ended(h) })
 		twice = b.keep(d, slices.Concat(live, unreplaced, slices.DeleteFunc(pending, ended)), onList) || twice
 	}
-	over := f.Until <= now || roster.Freed(f, rec.Tests, now)
+	over := b.h.RuleSets.EndBy(f, now) <= now || roster.Freed(f, rec.Tests, now)
 	repeated := func(h *rules.Held) bool {
 		return restrictions.Repeats(&in.Input, f, &h.Fact) && f.LastContact <= h.Fact.LastContact
 	}

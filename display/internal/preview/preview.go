@@ -5,6 +5,7 @@ package preview
 import (
 	"context"
 	"errors"
+	"math"
 	"slices"
 
 	"qianma/cluster/access"
@@ -56,6 +57,9 @@ func (p *Previewer) Brief(f displaypb.Body) Row {
 	var row Row
 	if k, ok := p.Kinds.Lookup(uint8(f.Kind())); ok {
 		row.Summary = k.Summarize(f)
+		if r, ok := f.(*displaypb.Restricted); ok {
+			row.Until = kinds.Time(p.Codes.RuleSets.EndBy(r, math.MaxInt64))
+		}
 	}
 	if r, ok := f.(*displaypb.Restricted); ok {
 		row.Marks = p.Codes.RuleSets.Marks(r)

@@ -15,7 +15,6 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
 	"qianma/display/internal/rest"
-	"qianma/display/rules"
 )
 
 // frees reports whether rows of a kind, as summaries name it, are meant to free their person.
@@ -60,12 +59,13 @@ func (p *Previewer) Remark(ctx context.Context, rows []intake.Row, outcomes []we
 	var facts []displaypb.Body
 	var people []identity.Person
 	var freeing []*web.Outcome
+	now := p.Codes.Now()
 	for i, row := range rows {
 		f, err := displaypb.Decode(row.Command)
 		if err != nil || outcomes[i].Status != machine.Accepted {
 			continue
 		}
-		if r, ok := f.(*displaypb.Restricted); ok && p.hasEnded(r) && outcomes[i].Code == "" && outcomes[i].Problem == nil {
+		if r, ok := f.(*displaypb.Restricted); ok && p.Codes.RuleSets.EndBy(r, now) <= now && outcomes[i].Code == "" && outcomes[i].Problem == nil {
 			outcomes[i].Code, outcomes[i].Problem = rest.CodeOutsidePeriod, errEnded
 		}
 		if parted, ok := f.(*displaypb.Parted); ok && p.staysJoined(ctx, parted) {
@@ -95,12 +95,6 @@ func (p *Previewer) Remark(ctx context.Context, rows []intake.Row, outcomes []we
 			out.Problem = problem.New(rest.CodeStillRestricted, "it is in force, and the person is not free: "+describe(v), rest.Explain(out.Code).Fix)
 		}
 	}
-}
-
-// hasEnded reports whether a restriction is over, by its own end or that of later rules.
-func (p *Previewer) hasEnded(f *displaypb.Restricted) bool {
-	h := rules.Held{Fact: *f, ShortenedTo: p.Codes.RuleSets.ShortenedTo(f)}
-	return h.End() <= p.Codes.Now()
 }
 
 // staysJoined reports whether joins that a parting does not name lead from one of its documents to the other.

@@ -63,7 +63,7 @@ func OwnEnd(h *rules.Held) int64 {
 // Restated is a restriction that is held, as the sender of a row says it again.
 func Restated(h *rules.Held, row *displaypb.Restricted) *displaypb.Restricted {
 	f := h.Fact
-	f.Until, f.At, f.Operator, f.Approver, f.Rule, f.RuleVersion = OwnEnd(h), row.At, row.Operator, "", "", 0
+	f.TermAt, f.At, f.Operator, f.Approver, f.Rule, f.RuleVersion = decisions.TermAt(&f), row.At, row.Operator, "", "", 0
 	f.Source, f.Follows = row.Source, row.Follows // a township has two spellings
 	return &f
 }
@@ -72,8 +72,8 @@ func Restated(h *rules.Held, row *displaypb.Restricted) *displaypb.Restricted {
 func Restates(row *displaypb.Restricted, h *rules.Held) bool {
 	same := Restated(h, row)
 	same.LastContact = row.LastContact // it matters only by the times that follow from it
-	if row.Until == h.Fact.Until {     // later rules shorten both
-		same.Until = row.Until
+	if row.Until == OwnEnd(h) {        // as it is now, whenever it was imposed
+		same.Until, same.TermAt = row.Until, row.TermAt
 	}
 	return *same == *row
 }

@@ -79,7 +79,7 @@ func together(rows []office.Row) office.Row {
 
 func releaseOf(snap *office.Snapshot, f *displaypb.Released, spared ...displaypb.ID) office.Row {
 	here := closeReferences(snap, f, spared)
-	if f.Approver == kinds.Awaited && MarksKnown(snap, f.Person) {
+	if f.Approver == kinds.Awaited && marksKnown(snap, f.Person) {
 		f.ProposedAt = snap.At
 	}
 	slices.SortFunc(f.Restrictions, func(a, b displaypb.ID) int { return bytes.Compare(a[:], b[:]) })
