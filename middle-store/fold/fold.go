@@ -126,10 +126,10 @@ func (f *Folder) resulted(w Writer, kind byte, m *nucleicpb.Resulted) error {
 		f.key = append(f.key, byte(m.Status))
 	}
 	if m.Alone != 0 {
-		f.key = append(f.key, 1)
+		f.key = append(f.key, byte(m.Alone))
 	}
 	w.Set(f.key, nil)
-	if m.Outcome == nucleicpb.OutcomePositive {
+	if m.Outcome == nucleicpb.OutcomePositive || m.Outcome == nucleicpb.OutcomeInconclusive { // which a negative turns into a conflict
 		f.key = positiveKey(f.key[:0], m.ReportedAt, m.Tube)
 		w.Set(f.key, nil)
 	}

@@ -35,6 +35,7 @@ func TestAPersonHasWhatTheLabMeant(t *testing.T) {
 		"corrected":                 {[]entry{amended(nucleicpb.StatusCorrected, nucleicpb.OutcomePositive, at, "L1"), negative}, middlestorepb.StatusPositive},
 		"corrected by another lab":  {[]entry{amended(nucleicpb.StatusCorrected, nucleicpb.OutcomeNegative, at, "L2"), positive}, middlestorepb.StatusConflict},
 		"overruled by two people":   {[]entry{overruling("L2", 0), positive}, middlestorepb.StatusNegative},
+		"by two who did not see it": {[]entry{overruling("L2", nucleicpb.NoPositiveSeen), positive}, middlestorepb.StatusConflict},
 		"by another lab alone":      {[]entry{overruling("L2", 1), positive}, middlestorepb.StatusConflict},
 		"by its own lab alone":      {[]entry{overruling("L1", 1), positive}, middlestorepb.StatusNegative},
 		"withdrawn":                 {[]entry{withdrawal, positive}, middlestorepb.StatusPending},

@@ -438,6 +438,48 @@ func TestCarriersThatWereCutApart(t *testing.T) {
 	})
 }
 
+func TestAnApprovalClearsNoPositiveThatItCouldNotSee(t *testing.T) {
+	for name, c := range map[string]struct {
+		seen, want string
+		void       bool
+	}{
+		"a higher revision of no result":           {want: "conflict"},
+		"a higher revision of an inconclusive one": {seen: "inconclusive", want: "conflict"},
+		"a void of a negative swab":                {seen: "negative", void: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			here, there := newCarrier(t, access.Enforce), newCarrier(t, access.Enforce)
+			there.proposer.Origin = fact.Origin{Carrier: "mobile", Subsystem: "nucleic", Incarnation: 1}
+			here.test(c.seen)
+			there.heal(here)
+			by, path, change := here.lab2, "/v1/results", result("TUBE1", "lab", "lab-2", "revision", 2, "reported_at", stamp(0))
+			if c.void {
+				by, path, change = here.booth, "/v1/corrections", here.void(1)
+			}
+			id := by.waits(path, change)
+			there.clock.Advance(time.Minute)
+			positive := result("TUBE1", "outcome", "positive")
+			if c.seen != "" {
+				positive = with(positive, "status", "corrected", "reported_at", stamp(-time.Minute))
+			}
+			there.lab.atOnce("/v1/results", positive)
+			here.clock.Advance(2 * time.Minute)
+			here.approver.atOnce("/v1/approvals", m{"proposal": id})
+			if !c.void {
+				here.outcome("negative")
+				if a := by.ok("POST", path, change); a.str("duplicate") != "1" {
+					t.Errorf("the approved row again: %s", a.body)
+				}
+			}
+			here.officer.shows(takenBack, false, "TUBE1")
+			if here.heal(there); !c.void {
+				here.outcome(c.want)
+			}
+			here.officer.shows(takenBack, true, "TUBE1")
+		})
+	}
+}
+
 // Goal: a withdrawal or refusal is answered 200 only if the other carrier, which can be asked,
 // has taken no approval.
 func TestADecisionThatCameTooLateSaysSo(t *testing.T) {

@@ -55,7 +55,7 @@ func (f *Fact) AppendIdentity(dst []byte) []byte {
 		dst = protowire.AppendVarint(dst, uint64(f.At()))
 	}
 	if m := f.Result(); m != nil && m.Alone != 0 {
-		dst = append(dst, 1)
+		dst = append(dst, byte(m.Alone))
 	}
 	return dst
 }

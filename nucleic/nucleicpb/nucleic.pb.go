@@ -843,6 +843,7 @@ type Resulted struct {
 	Status     Status // final, except inside Amended
 	// 1: no second person has seen it, though it may overrule others. It then answers no
 	// other lab's result, which its carrier may not have held.
+	// 2: it was approved while the tube had no positive, and answers no other lab's positive.
 	Alone  uint32
 	Again  uint32
 	DoorAt int64
@@ -1100,7 +1101,7 @@ type Corrected struct {
 	TestedAt    int64  // of the result that is void; 0: every one that the rest names
 	ReportedAt  int64  // likewise
 	Status      Status // of the result that is void
-	Alone       uint32 // 1: no second person has seen it
+	Alone       uint32 // 1: no second person has seen it; 2: they saw no positive
 	DoorAt      int64
 }
 

@@ -106,17 +106,21 @@ func claims(uses []Use, results []Resulted) iter.Seq2[*Resulted, int] {
 
 func (m *Resulted) isResult() bool { return m.Outcome != OutcomePending && m.Status != StatusWithdrawn }
 
+// NoPositiveSeen is the Alone of a change that was approved while its tube had no positive.
+const NoPositiveSeen = 2
+
 // contests reports whether a result that is not negative stands against the verdict of its
 // use. Only a higher revision answers a result: one that was reported after it, or the same
-// lab's of the same test. What a lab reported alone answers only its own results.
+// lab's of the same test. What a lab reported alone answers only its own results, and
+// what was approved no positive that its approver could not see.
 func contests(uses []Use, k int, r *Resulted, results []Resulted) bool {
 	u := &uses[k]
 	if r.Outcome == OutcomeNegative || r.Outcome == u.Verdict.Outcome || u.Verdict.Outcome == OutcomePositive {
 		return false
 	}
 	return !slices.ContainsFunc(results, func(o Resulted) bool {
-		own := bytes.Equal(o.Lab, r.Lab)
-		return o.isResult() && o.Revision > r.Revision && UseOf(uses, &o) == k && (own || o.Alone == 0) &&
+		own, seen := bytes.Equal(o.Lab, r.Lab), o.Alone == 0 || o.Alone == NoPositiveSeen && r.Outcome != OutcomePositive
+		return o.isResult() && o.Revision > r.Revision && UseOf(uses, &o) == k && (own || seen) &&
 			(o.ReportedAt >= r.ReportedAt || !u.late(r) && own)
 	})
 }

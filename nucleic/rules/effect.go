@@ -228,7 +228,11 @@ func (v *verdicts) takenBack() (at int64) {
 			}
 		}
 		for j := range v.results {
-			if o := &v.results[j]; o.Alone != 0 && (o.Revision > p.Revision || o.Status != nucleicpb.StatusFinal && o.ReportedAt >= p.ReportedAt) {
+			o, revision := &v.results[j], p.Revision
+			if p.Status == nucleicpb.StatusCorrected && o.Status == nucleicpb.StatusFinal && !bytes.Equal(o.Lab, p.Lab) {
+				revision = 1 // a correction's own number outranks no other lab
+			}
+			if o.Alone != 0 && (o.Revision > revision || o.Status != nucleicpb.StatusFinal && o.ReportedAt >= p.ReportedAt) {
 				at = max(at, o.DoorAt, p.DoorAt)
 			}
 		}

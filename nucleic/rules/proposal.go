@@ -30,7 +30,7 @@ func (m *Machine) decideSubmitted(r machine.Reader, at int64, s nucleicpb.Submit
 		return rejected(Malformed)
 	}
 	if f.Kind == nucleicpb.KindDecided {
-		return approvedChange(r, &f.Decided)
+		return m.approvedChange(r, &f.Decided)
 	}
 	d := m.decide(r, at, f, s.Fact)
 	if d.Fact == nil || !m.needsWeighing(r, f) {
@@ -49,15 +49,23 @@ func (m *Machine) decideSubmitted(r machine.Reader, at int64, s nucleicpb.Submit
 		return propose(r, f, nucleicpb.Proposed{
 			Tube: f.Tube(), Change: d.Fact, Effect: appendEffects(nil, w.effects), By: s.By, ProposedAt: at / int64(time.Millisecond),
 		})
-	case m.version < VersionProposals:
-	case f.Kind == nucleicpb.KindCorrected:
-		f.Corrected.Alone = 1
-		d.Fact = f.Append(nil)
-	case mayOverrule(f.Result()) && (f.Result().Outcome != nucleicpb.OutcomePositive || f.Result().Status == nucleicpb.StatusWithdrawn):
-		f.Result().Alone = 1
+	case m.version >= VersionProposals && markUnseen(f, 1):
 		d.Fact = f.Append(nil)
 	}
 	return d
+}
+
+// markUnseen sets Alone in a fact that may take away a finding of the other carrier, and reports whether it is one.
+func markUnseen(f *nucleicpb.Fact, alone uint32) bool {
+	switch res := f.Result(); {
+	case f.Kind == nucleicpb.KindCorrected:
+		f.Corrected.Alone = alone
+	case mayOverrule(res) && (res.Outcome != nucleicpb.OutcomePositive || res.Status == nucleicpb.StatusWithdrawn):
+		res.Alone = alone
+	default:
+		return false
+	}
+	return true
 }
 
 // revisesAnotherDay reports whether a row would replace a swab that lies Apart from it, which
@@ -140,13 +148,21 @@ func (t *tube) lostPlace(change *nucleicpb.Fact) bool {
 	return held != nil && (held.voided >= reg.Rev() || reg.Again == 0 && held.revision >= reg.Rev() && apart(held.sampledAt, reg.SampledAt))
 }
 
-// approvedChange is the change of a proposal, if this very approval was taken.
-func approvedChange(r machine.Reader, d *nucleicpb.Decided) machine.Decision {
+// approvedChange is the change of a proposal, if this very approval was taken. An approver answers
+// for no positive that the tube did not have.
+func (m *Machine) approvedChange(r machine.Reader, d *nucleicpb.Decided) machine.Decision {
 	p := readProposal(r, d.ID)
-	if held := p.Decision(nucleicpb.DecisionApproved); held != nil && held.DecidedAt == d.DecidedAt && bytes.Equal(held.By, d.By) && p.ID != nil {
+	if held := p.Decision(nucleicpb.DecisionApproved); held == nil || held.DecidedAt != d.DecidedAt || !bytes.Equal(held.By, d.By) || p.ID == nil {
+		return duplicate
+	}
+	seen := readVerdicts(m.tube(r, p.Tube).head, func(*nucleicpb.Fact) {}).results
+	positive := func(res nucleicpb.Resulted) bool { return res.Outcome == nucleicpb.OutcomePositive }
+	change, ok := p.Fact()
+	if !ok || slices.ContainsFunc(seen, positive) || !markUnseen(change, nucleicpb.NoPositiveSeen) {
 		return accepted(p.Change)
 	}
-	return duplicate
+	change.Corrected.DoorAt = d.DecidedAt // a void takes back the positives that came before its approval
+	return accepted(change.Append(nil))
 }
 
 // foldProposal folds a proposal or its decision, which may come first.
