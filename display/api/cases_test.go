@@ -62,6 +62,49 @@ func TestACaseIsCalledOnce(t *testing.T) {
 	}
 }
 
+func TestAPositiveAfterTheTermOfTheFirstIsCalledAgain(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.accept("/v1/rule-sets", rulesJSON(t, 1, g.clock.Now(), `"positive": {"level": "red", "hours": 336}`, `"positive": {"level": "red", "hours": 168}`))
+	for _, tube := range []string{"TUBE1", "TUBE2"} {
+		g.foundPositive(p, tube)
+		g.mustPass("positives")
+		owed := g.tasks("520103").Tasks
+		if len(owed) != 1 || owed[0].Tube != tube {
+			t.Fatalf("want a task about %s: %+v", tube, owed)
+		}
+		g.accept("/v1/tasks/batch", actJSON(owed[0].Task, "claimed", "n20", ""))
+		g.accept("/v1/tasks/batch", actJSON(owed[0].Task, "done", "n20", ""))
+		g.later(10 * 24 * time.Hour)
+	}
+}
+
+func TestATaskStaysInItsProvinceAndFindsAJoinedTelephone(t *testing.T) {
+	g, passport := newGate(t), somebody(1)
+	card, _ := g.resident()
+	g.join(card, passport)
+	g.foundPositive(passport, "TUBE1")
+	g.mustPass("positives")
+	task := g.tasks("520103").Tasks[0].Task
+	g.answers(maker, "/v1/tasks/batch", actJSON(task, "handed_on", "", `,"division":"510104"`), "out_of_territory")
+	g.answers(maker, "/v1/tasks/batch", actJSON(task, "claimed", "", ""), taken)
+	g.told(maker, "/v1/tasks/contact", "13800000000", `{"task":%q}`, task)
+	g.answers(maker, "/v1/tasks/batch", actJSON(task, "handed_on", "", `,"division":"520102"`), taken)
+}
+
+func TestTheListOfTheDayCountsPositivesThatCannotBeRead(t *testing.T) {
+	g := newGate(t)
+	p, _ := g.resident()
+	g.foundPositive(p, "TUBE1")
+	g.stores.kill("nucleic")
+	if g.api.jobsNamed("positives")[0].Begin().Finish(t.Context()) == nil {
+		t.Fatal("the tube was read")
+	}
+	g.surveyed(time.Minute)
+	if l := g.gateList("520103"); l.People != 0 || l.Missing != 1 {
+		t.Errorf("%+v", l)
+	}
+}
+
 func TestADischargeThatStandsIsNotProposedAgain(t *testing.T) {
 	g, p := newGate(t), somebody(1)
 	discharge := dischargeJSON(p, "TUBE1", g.foundPositive(p, "TUBE1"))

@@ -19,7 +19,7 @@ import (
 func (s *stores) positives(peer, method string) ([]byte, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.dead[peer] {
+	if s.dead[peer] || s.dead["nucleic"] && method == pb.MethodSwabs {
 		return nil, errors.New("refused")
 	}
 	var tubes pb.PositivesResponse

@@ -25,9 +25,10 @@ func (nucleic) Call(_ context.Context, peer, _ string, request []byte) ([]byte, 
 
 func TestPositivesAndTheirPeopleOverTheWire(t *testing.T) {
 	h := newHouse(t, calm)
-	positive := func(tube string, at int64) []byte {
-		return (&nucleicpb.Resulted{Tube: []byte(tube), Lab: []byte("L1"), Revision: 1, Outcome: nucleicpb.OutcomePositive, TestedAt: noon, ReportedAt: at}).AppendFact(nil)
+	found := func(tube string, at int64, o nucleicpb.Outcome) []byte {
+		return (&nucleicpb.Resulted{Tube: []byte(tube), Lab: []byte("L1"), Revision: 1, Outcome: o, TestedAt: noon, ReportedAt: at}).AppendFact(nil)
 	}
+	positive := func(tube string, at int64) []byte { return found(tube, at, nucleicpb.OutcomePositive) }
 	call := func(method string, request []byte, decode func([]byte) error) {
 		t.Helper()
 		raw, err := h.pool.Call(ctx, "unicom-middlestore-1", method, request)
@@ -35,10 +36,10 @@ func TestPositivesAndTheirPeopleOverTheWire(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	h.fold(t, "unicom", "nucleic", positive("T1", noon+9), negative("T2"), positive("T3", noon+5), positive("T4", noon+5))
+	h.fold(t, "unicom", "nucleic", positive("T1", noon+9), negative("T2"), positive("T3", noon+5), positive("T4", noon+5), found("T5", noon+10, nucleicpb.OutcomeInconclusive))
 	var tubes middlestorepb.PositivesResponse
 	call(middlestorepb.MethodPositives, (&middlestorepb.PositivesRequest{ReportedAt: noon + 5, Tube: "T3"}).Append(nil), tubes.Decode)
-	if !slices.Equal(tubes.Positives, []middlestorepb.Positive{{ReportedAt: noon + 5, Tube: "T4"}, {ReportedAt: noon + 9, Tube: "T1"}}) {
+	if !slices.Equal(tubes.Positives, []middlestorepb.Positive{{ReportedAt: noon + 5, Tube: "T4"}, {ReportedAt: noon + 9, Tube: "T1"}, {ReportedAt: noon + 10, Tube: "T5"}}) {
 		t.Fatalf("%+v", tubes)
 	}
 	var swabs middlestorepb.SwabsResponse

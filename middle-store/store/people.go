@@ -18,7 +18,7 @@ func (s *Store) People(after middlestorepb.PersonID, limit int, w fold.Window, e
 	})
 }
 
-// Positives calls fn with the tubes that were ever reported positive, in the order of their
+// Positives calls fn with the tubes that were ever reported positive or inconclusive, in the order of their
 // reports and from after one, until fn returns false.
 func (s *Store) Positives(afterAt int64, afterTube string, fn func(reportedAt int64, tube []byte) bool) error {
 	_, err := s.read(func(_ *fold.Reader, it *rows) error {

@@ -56,7 +56,8 @@ func (h *Handler) makeGateList(ctx context.Context, division string) ([]byte, er
 		return nil, errUnknown
 	}
 	var people []displaypb.Person
-	for _, listed := range []map[string][]displaypb.Person{found.listed, h.Tasks.Positives()} {
+	positives, unread := h.Tasks.Positives()
+	for _, listed := range []map[string][]displaypb.Person{found.listed, positives} {
 		for home, all := range listed {
 			if colour.Meet(home, division) {
 				people = append(people, all...)
@@ -70,7 +71,7 @@ func (h *Handler) makeGateList(ctx context.Context, division string) ([]byte, er
 	snap := h.Open(ctx)
 	defer snap.Close()
 	var documents []string
-	missing, began := found.skipped, h.Clock.Elapsed()
+	missing, began := found.skipped+unread, h.Clock.Elapsed()
 	for i, p := range people {
 		if i%gateListPart == gateListPart-1 { // codes go first
 			if !jobs.Sleep(ctx, h.Clock, gateListShare*(h.Clock.Elapsed()-began)) {

@@ -101,11 +101,11 @@ func (h *Handler) eachQueue(snap *office.Snapshot, division string, fn func(queu
 }
 
 // Positives are those whose own tube is positive or in conflict, called or not, by the division that
-// follows them up, as of the last time that their tubes were read.
-func (h *Handler) Positives() map[string][]displaypb.Person {
+// follows them up, as of the last time that their tubes were read. unread tubes may have more, anywhere.
+func (h *Handler) Positives() (all map[string][]displaypb.Person, unread int) {
+	all, unread = map[string][]displaypb.Person{}, int(h.positives.unread.Load())
 	h.board.mu.Lock()
 	defer h.board.mu.Unlock()
-	all := map[string][]displaypb.Person{}
 	for _, tasks := range h.board.counties {
 		for _, c := range tasks {
 			if c.Kind == KindPositive {
@@ -113,5 +113,5 @@ func (h *Handler) Positives() map[string][]displaypb.Person {
 			}
 		}
 	}
-	return all
+	return all, unread
 }

@@ -34,6 +34,7 @@ type positives struct {
 	started bool // all tubes have been listed once
 	// current says that a pass has ended, and no step has failed since. Requests read it.
 	current atomic.Bool
+	unread  atomic.Int64 // tubes whose people were never judged, as of the last step
 }
 
 // tube is one that was reported positive.
@@ -62,7 +63,10 @@ func (p *positives) job() jobs.Job {
 		after, listed := pb.Positive{ReportedAt: p.Now() - p.RuleSets.Active(p.Now()).Reach().Milliseconds()}, false
 		since := after.ReportedAt
 		return func(ctx context.Context) (done bool, err error) {
-			defer func() { p.current.Store(err == nil && (done || p.current.Load())) }()
+			defer func() {
+				p.current.Store(err == nil && (done || p.current.Load()))
+				p.countUnread()
+			}()
 			if !listed {
 				if after, listed, err = p.list(ctx, after); !listed {
 					return false, err
@@ -77,6 +81,16 @@ func (p *positives) job() jobs.Job {
 			return len(due) == 0, nil
 		}
 	}}
+}
+
+func (p *positives) countUnread() {
+	var n int64
+	for _, t := range p.tubes {
+		if t.read == 0 {
+			n++
+		}
+	}
+	p.unread.Store(n)
 }
 
 // list notes the next positive tubes.
@@ -218,7 +232,7 @@ func calledBefore(snap *office.Snapshot, p identity.Person, e *code.Evaluation, 
 	for i := at + 1; i < len(tests); i++ {
 		t, tube := &tests[i], e.Person.Tubes[i].Tube
 		reported := max(next.Reported, next.Sampled)
-		if !t.Single || t.Outcome != colour.OutcomePositive || reported-t.Sampled >= (time.Duration(e.Rules.Positive.Hours)*time.Hour).Milliseconds() {
+		if !t.Single || t.Outcome != colour.OutcomePositive || reported-t.Sampled >= positiveLasts(e) {
 			continue
 		}
 		var done *rules.Task
@@ -243,6 +257,11 @@ func calledBefore(snap *office.Snapshot, p identity.Person, e *code.Evaluation, 
 	return nil, nil
 }
 
+// positiveLasts is for how many milliseconds after its swab a positive colours.
+func positiveLasts(e *code.Evaluation) int64 {
+	return int64(e.Rules.Positive.Hours) * time.Hour.Milliseconds()
+}
+
 func (p *Pool) count(called, retested bool) {
 	if p.People++; called {
 		p.Called++
@@ -258,7 +277,7 @@ func decides(e *code.Evaluation, test *colour.Test) bool {
 	switch e.Verdict.Status {
 	case colour.StatusPositive:
 		for i := range slices.Backward(e.Input.Tests) {
-			if t := &e.Input.Tests[i]; t.Single && t.Outcome == colour.OutcomePositive && !t.Discharged && e.Input.Now-t.Sampled < e.Rules.Reach().Milliseconds() {
+			if t := &e.Input.Tests[i]; t.Single && t.Outcome == colour.OutcomePositive && !t.Discharged && e.Input.Now-t.Sampled < positiveLasts(e) {
 				return t == test
 			}
 		}

@@ -11,6 +11,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/office"
 	"qianma/display/internal/rest"
+	"qianma/display/internal/roster"
 	"qianma/display/rules"
 	"qianma/display/vault"
 )
@@ -84,11 +85,14 @@ type actInput struct {
 	Operator string `json:"operator"`
 }
 
+var errOtherProvince = problem.New(rest.CodeTerritory, "no office of another province sees these tasks; nothing was done",
+	"tell that office yourself, and note it on the task")
+
 func (h *Handler) actRow(req *office.Request, in *actInput) office.Row {
 	if err := req.Visit.Named(&in.Operator); err != nil {
 		return office.Refused(problem.From(err))
 	}
-	_, t, err := h.findTask(req.Snapshot, req.HTTP, in.Task)
+	c, t, err := h.findTask(req.Snapshot, req.HTTP, in.Task)
 	if err != nil {
 		return office.Refused(problem.From(err))
 	}
@@ -96,6 +100,9 @@ func (h *Handler) actRow(req *office.Request, in *actInput) office.Row {
 	ok := false
 	if f.Act, ok = displaypb.ParseAct(in.Act); !ok || f.Act == displaypb.Matched {
 		return office.Refused(rest.Explain(rules.CodeAct))
+	}
+	if home := cmp.Or(h.Division, c.Division); f.Act == displaypb.HandedOn && req.Visit.Waits() && rules.IsDivision(in.Division) && rules.IsDivision(home) && !roster.SameProvince(in.Division, home) {
+		return office.Refused(errOtherProvince)
 	}
 	if in.Reason != "" {
 		if f.Returned, ok = displaypb.ParseReturnReason(in.Reason); !ok {
@@ -171,14 +178,20 @@ func (h *Handler) openContact(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
 
-// contactOf is what is known of whom a task is about.
-func (h *Handler) contactOf(snap *office.Snapshot, c *Task, t *rules.Task) (vault.Citizen, error) {
+// contactOf is what is known of whom a task is about. Joined documents fill in what the own one lacks.
+func (h *Handler) contactOf(snap *office.Snapshot, c *Task, t *rules.Task) (out vault.Citizen, err error) {
 	if t.Lead != nil {
 		return h.Unseal(t.Person, t.Lead.KeyID, t.Lead.Sealed)
 	}
-	v, err := snap.ViewOf(identity.Person(t.Person))
-	if err != nil {
-		return vault.Citizen{}, err
+	for _, document := range snap.Documents(identity.Person(t.Person)) {
+		v, err := snap.ViewOf(document)
+		if err != nil {
+			return out, err
+		}
+		said, err := h.Contact(v, displaypb.Person(document), c.Details.Source)
+		if out.Name, out.Phone = cmp.Or(out.Name, said.Name), cmp.Or(out.Phone, said.Phone); err != nil || out.Name != "" && out.Phone != "" {
+			return out, err
+		}
 	}
-	return h.Contact(v, t.Person, c.Details.Source)
+	return out, nil
 }

@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"strings"
 
+	"qianma/services/qianma/internal/province"
 	"qianma/services/qianma/internal/term"
 )
 
@@ -66,6 +67,7 @@ func (p *parties) send(ctx context.Context, out *term.Output, done, path string,
 	if err != nil {
 		return err
 	}
+	defer province.WarnUnshared(out.Err, answer)
 	var told struct {
 		Rows []struct{ Code, Message, Fix string }
 	}

@@ -100,3 +100,12 @@ func TestAConsentThatNobodyCanUseIsNotSaidToCount(t *testing.T) {
 		t.Errorf("%v after %s", err, &said)
 	}
 }
+
+func TestAConsentThatHasEndedAtOneCarrierSaysSo(t *testing.T) {
+	at, _ := answering(t, map[string]string{"/v1/consents/end" + both: `{"accepted":1,"receipt":{"level":"committed"}}`})
+	var said bytes.Buffer
+	c := consentEnd{parties{options: at, Who: "p_a", Community: "chen"}}
+	if err := c.Run(t.Context(), term.New(&said, &said)); err != nil || !strings.Contains(said.String(), "the other carrier") {
+		t.Errorf("%v after %s", err, &said)
+	}
+}
