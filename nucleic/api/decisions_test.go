@@ -442,15 +442,19 @@ func TestAnApprovalClearsNoPositiveThatItCouldNotSee(t *testing.T) {
 	for name, c := range map[string]struct {
 		seen, want string
 		void       bool
+		earlier    bool // a positive, which its lab has corrected
 	}{
-		"a higher revision of no result":           {want: "conflict"},
-		"a higher revision of an inconclusive one": {seen: "inconclusive", want: "conflict"},
-		"a void of a negative swab":                {seen: "negative", void: true},
+		"a higher revision of a corrected positive": {seen: "positive", earlier: true, want: "conflict"},
+		"a higher revision of no result":            {want: "conflict"},
+		"a higher revision of an inconclusive one":  {seen: "inconclusive", want: "conflict"},
+		"a void of a negative swab":                 {seen: "negative", void: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			here, there := newCarrier(t, access.Enforce), newCarrier(t, access.Enforce)
 			there.proposer.Origin = fact.Origin{Carrier: "mobile", Subsystem: "nucleic", Incarnation: 1}
-			here.test(c.seen)
+			if here.test(c.seen); c.earlier {
+				here.lab.atOnce("/v1/results", result("TUBE1", "outcome", "inconclusive", "status", "corrected", "reported_at", stamp(-30*time.Minute)))
+			}
 			there.heal(here)
 			by, path, change := here.lab2, "/v1/results", result("TUBE1", "lab", "lab-2", "revision", 2, "reported_at", stamp(0))
 			if c.void {
@@ -471,7 +475,7 @@ func TestAnApprovalClearsNoPositiveThatItCouldNotSee(t *testing.T) {
 					t.Errorf("the approved row again: %s", a.body)
 				}
 			}
-			here.officer.shows(takenBack, false, "TUBE1")
+			here.officer.shows(takenBack, c.earlier, "TUBE1")
 			if here.heal(there); !c.void {
 				here.outcome(c.want)
 			}

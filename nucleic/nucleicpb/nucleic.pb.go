@@ -843,7 +843,7 @@ type Resulted struct {
 	Status     Status // final, except inside Amended
 	// 1: no second person has seen it, though it may overrule others. It then answers no
 	// other lab's result, which its carrier may not have held.
-	// 2: it was approved while the tube had no positive, and answers no other lab's positive.
+	// 2: its approver was shown no positive, so it answers no other lab's positive.
 	Alone  uint32
 	Again  uint32
 	DoorAt int64

@@ -106,7 +106,7 @@ func claims(uses []Use, results []Resulted) iter.Seq2[*Resulted, int] {
 
 func (m *Resulted) isResult() bool { return m.Outcome != OutcomePending && m.Status != StatusWithdrawn }
 
-// NoPositiveSeen is the Alone of a change that was approved while its tube had no positive.
+// NoPositiveSeen is the Alone of a change whose approver was shown no positive.
 const NoPositiveSeen = 2
 
 // contests reports whether a result that is not negative stands against the verdict of its

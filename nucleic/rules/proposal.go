@@ -149,16 +149,19 @@ func (t *tube) lostPlace(change *nucleicpb.Fact) bool {
 }
 
 // approvedChange is the change of a proposal, if this very approval was taken. An approver answers
-// for no positive that the tube did not have.
+// for no positive that they were not shown.
 func (m *Machine) approvedChange(r machine.Reader, d *nucleicpb.Decided) machine.Decision {
 	p := readProposal(r, d.ID)
 	if held := p.Decision(nucleicpb.DecisionApproved); held == nil || held.DecidedAt != d.DecidedAt || !bytes.Equal(held.By, d.By) || p.ID == nil {
 		return duplicate
 	}
-	seen := readVerdicts(m.tube(r, p.Tube).head, func(*nucleicpb.Fact) {}).results
-	positive := func(res nucleicpb.Resulted) bool { return res.Outcome == nucleicpb.OutcomePositive }
+	results := readVerdicts(m.tube(r, p.Tube).head, func(*nucleicpb.Fact) {}).results
+	held := slices.ContainsFunc(results, func(res nucleicpb.Resulted) bool { return res.Outcome == nucleicpb.OutcomePositive })
+	shown := slices.ContainsFunc(readEffects(p.Effect), func(e Effect) bool {
+		return e.Was == nucleicpb.OutcomePositive || e.Was == nucleicpb.OutcomeConflict && held
+	})
 	change, ok := p.Fact()
-	if !ok || slices.ContainsFunc(seen, positive) || !markUnseen(change, nucleicpb.NoPositiveSeen) {
+	if !ok || shown || !markUnseen(change, nucleicpb.NoPositiveSeen) {
 		return accepted(p.Change)
 	}
 	change.Corrected.DoorAt = d.DecidedAt // a void takes back the positives that came before its approval
