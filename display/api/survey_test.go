@@ -73,6 +73,13 @@ func TestWhoIsToBeFollowedUp(t *testing.T) {
 	if got := h.tasks("520103&kind=test"); len(got.Tasks) != 1 || got.Tasks[0].Task != missed {
 		t.Fatalf("the next test was missed, and nobody is told: %+v", got.Tasks)
 	}
+	h.accept("/v1/tasks/batch", actJSON(missed, "claimed", "n20", ""))
+	h.accept("/v1/tasks/batch", actJSON(missed, "done", "n20", ""))
+	for _, owed := range []int{0, 1} { // the call brings no swab
+		if h.surveyed(13 * time.Hour); len(h.tasks("520103&kind=test").Tasks) != owed {
+			t.Fatalf("want %d: %+v", owed, h.tasks("520103&kind=test").Tasks)
+		}
+	}
 }
 
 // TestUnequalLevelsRaiseAnAlarm, unless the evidence says why they differ. Metrics tell no

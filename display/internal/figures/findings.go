@@ -126,6 +126,9 @@ func (s *findings) list(p displaypb.Person, home string) {
 func (s *findings) addTask(snap *office.Snapshot, c tasks.Task) {
 	if v, err := snap.ViewOf(identity.Person(c.Person)); err == nil {
 		t := rules.TaskOf(v, c.About, c.Person)
+		if again := t.DoneAt + testEvery; c.Kind == tasks.KindTest && t.DoneAt >= c.Since && again < s.asOf { // the call has brought no swab
+			c.Since, c.Due = again, again+testEvery
+		}
 		if t.DoneAt >= c.Since {
 			return
 		}
