@@ -200,3 +200,84 @@ func TestAnEarlierEndOrAMilderReasonRestrictsNobodyWhomRulesHaveFreed(t *testing
 		}
 	}
 }
+
+// Goal: a milder exposure stays shortened as the graver was, for as long as those rules stand.
+func TestAMilderExposureKeepsAShorteningAndLosesItWithItsRules(t *testing.T) {
+	const milder, mildest = `,"reason":"secondary_contact"`, `,"reason":"spacetime"`
+	for name, cells := range map[string]string{"no end": "", "a stated end": longerTerm, "a contact": contactToday} {
+		for _, cut := range []bool{false, true} {
+			t.Run(fmt.Sprint(name, ", cut ", cut), func(t *testing.T) {
+				g, p := newGate(t), somebody(1)
+				other, office := g.otherCarrier(), g
+				if cut {
+					office = other
+				}
+				g.imposes("d1", cells, p)
+				exchange(g, other)
+				g.later(time.Hour)
+				g.shorten(1, 24, g.clock.Now())
+				for n, reason := range []string{milder, milder, mildest} {
+					office.nextEdition(2+n, cells+reason, 1)
+				}
+				exchange(g, other)
+				g.later(wholeDay)
+				wantRestrictions(0, p, g, other)
+				g.nextEdition(5, cells+mildest, 1)
+				wantRestrictions(0, p, g)
+				g.mustDecide(rulesApprover, g.proposeAs(rulesMaker, "/v1/rule-sets/withdrawal", `{"rule_set":"guizhou@1"}`), false)
+				g.later(time.Minute)
+				wantRestrictions(1, p, g)
+			})
+		}
+	}
+}
+
+func TestTakingRulesBackRestoresTheTermOfACorrectedContact(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.imposes("d1", `,"last_contact":"2022-02-27T16:00:00Z"`, p)
+	g.later(time.Hour)
+	g.accept("/v1/rule-sets", rulesJSON(t, 1, g.clock.Now(), eightDaysForAll...))
+	g.later(time.Hour)
+	g.nextEdition(2, `,"last_contact":"2022-02-28T16:00:00Z"`, 1)
+	g.later(9 * wholeDay)
+	g.colours("green", p)
+	g.mustDecide(rulesApprover, g.proposeAs(rulesMaker, "/v1/rule-sets/withdrawal", `{"rule_set":"guizhou@1"}`), false)
+	g.later(11 * wholeDay) // the last day of the corrected term
+	g.colours("red", p)
+	g.later(wholeDay)
+	g.colours("green", p)
+}
+
+func TestAnApproverIsShownWhatTheRulesOfTodayMakeOfAnEdition(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	type row struct {
+		Marks []string
+		Lifts []struct{ Until string }
+	}
+	shown := func(upload, cells string) row {
+		g.t.Helper()
+		list := g.sent(upload, cells, p)
+		var waiting struct {
+			Proposals []struct {
+				Proposal string
+				Facts    []row // the list, and its people
+			}
+		}
+		g.decoded(first, "/v1/approvals", &waiting)
+		g.decoded(first, "/v1/approvals?proposal="+waiting.Proposals[0].Proposal, &waiting)
+		g.says(maker, "/v1/lists/"+list+"/withdrawal", `{"reason":"a look"}`, taken)
+		return waiting.Proposals[0].Facts[1]
+	}
+	g.imposes("d1", `,"reason":"spacetime"`, p)
+	g.later(time.Hour)
+	g.accept("/v1/rule-sets", rulesJSON(t, 1, g.clock.Now(), `"spacetime": {"level": "yellow"`, `"spacetime": {"level": "orange"`, `"unproven":`, `"shorten":{"spacetime":72},"unproven":`))
+	if row := shown("same", `,"reason":"spacetime"`); len(row.Marks) > 0 {
+		t.Errorf("the level that the rules give is marked %v", row.Marks)
+	}
+	if row := shown("longer", `,"reason":"spacetime","until":"2022-03-10T00:00:00Z"`); len(row.Lifts) > 0 {
+		t.Errorf("a later end lifts %v", row.Lifts)
+	}
+	if row := shown("shorter", `,"reason":"spacetime","until":"2022-03-03T00:00:00Z"`); len(row.Lifts) != 1 || row.Lifts[0].Until != "2022-03-04T12:01:00Z" {
+		t.Errorf("an earlier end lifts %v, want the shortened term", row.Lifts)
+	}
+}

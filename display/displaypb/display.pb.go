@@ -757,6 +757,10 @@ type Restricted struct {
 	// Of a list's row that keeps the term of an earlier edition: when that term was imposed, so that rules
 	// shorten both alike; 0: with this row.
 	TermAt int64
+	// Of a list's row that was a graver exposure before term_at: a bit for each such cause, and when the
+	// first was imposed. Rules that came in between shorten it by those causes.
+	FormerCauses uint32
+	FormerAt     int64
 }
 
 // Reset empties the message and keeps its memory.
@@ -828,6 +832,12 @@ func (m *Restricted) Append(dst []byte) []byte {
 	if m.TermAt != 0 {
 		dst = protowire.AppendVarint(append(dst, 0xb0, 0x1), uint64(m.TermAt))
 	}
+	if m.FormerCauses != 0 {
+		dst = protowire.AppendVarint(append(dst, 0xb8, 0x1), uint64(m.FormerCauses))
+	}
+	if m.FormerAt != 0 {
+		dst = protowire.AppendVarint(append(dst, 0xc0, 0x1), uint64(m.FormerAt))
+	}
 	return dst
 }
 
@@ -887,8 +897,12 @@ func (m *Restricted) read(r reader) bool {
 			m.LastContact = int64(r.v)
 		case 22<<3 | varint:
 			m.TermAt = int64(r.v)
+		case 23<<3 | varint:
+			m.FormerCauses = uint32(r.v)
+		case 24<<3 | varint:
+			m.FormerAt = int64(r.v)
 		default:
-			r.skip(0x7ffffe)
+			r.skip(0x1fffffe)
 		}
 	}
 	return !r.bad

@@ -193,7 +193,8 @@ func (m *Model) kept(r *row) (again []*row) {
 	for _, e := range where(m.allEditions(r), func(e *row) bool { return e.person == r.person || e.person == listed.person }) {
 		if m.restricts(e) || waiting != nil && e.person == r.person && e.list == waiting.list && m.stored(e) && m.now.Before(m.end(e)) && !m.testedFree(e) {
 			one := *r
-			one.Order, one.from, one.until, one.termAt, one.sent = e.Order, e.from, e.until, e.termAt, m.recorded()
+			one.Order, one.from, one.sent = e.Order, e.from, m.recorded()
+			one.keepTerm(e)
 			again = append(again, &one)
 		}
 	}
@@ -304,17 +305,27 @@ func (m *Model) inherit(r, before *row) {
 	freedByRules := end.Before(before.until) && !end.After(m.now) && (r.Hours == 0 || !r.until.After(before.until))
 	switch r.from = before.from; {
 	case m.testedFree(before), freedByRules:
-		r.Order, r.until, r.termAt = before.Order, before.until, before.termAt
+		r.Order = before.Order
+		r.keepTerm(before)
 	case r.Hours != 0:
 	case r.Reason == before.Reason:
-		if r.termAt = before.termAt; !corrected {
-			r.until = before.until
+		counted, known := r.until, before.from
+		if before.Contact != 0 {
+			known = m.EndOfDay(before.Contact)
 		}
-	case corrected && end.Equal(before.until):
-	case r.fromContact():
-		r.until = earlier(end, r.until)
+		if r.keepTerm(before); corrected && end.Equal(before.until) {
+			r.until = counted
+		} else if corrected {
+			r.until = r.until.Add(m.EndOfDay(r.Contact).Sub(known))
+		}
 	default:
-		r.until = earlier(end, r.from.Add(hours(m.rule(r.Reason).Hours)))
+		r.former, r.formerAt = append(slices.Clip(before.former), before.Reason), cmp.Or(before.formerAt, before.termAt)
+		if !r.fromContact() {
+			r.until = r.from.Add(hours(m.rule(r.Reason).Hours))
+		}
+		if !corrected {
+			r.until = earlier(r.until, before.until)
+		}
 	}
 	r.Negatives, r.Contact = cmp.Or(r.Negatives, before.Negatives), cmp.Or(r.Contact, before.Contact)
 }

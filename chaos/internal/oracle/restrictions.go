@@ -27,6 +27,8 @@ type row struct {
 	person      Person
 	at          time.Time // of its edition
 	termAt      time.Time // of the edition that imposed its term
+	former      []string  // the graver exposures that it was before that, since formerAt
+	formerAt    time.Time
 	from, until time.Time
 	byRule      bool
 	cites       int // the rule set of a row by rule
@@ -59,6 +61,11 @@ func (m *Model) newRow(by Hand, p Person, o Order) *row {
 		r.until = m.EndOfDay(o.Contact).Add(hours(rule.Hours))
 	}
 	return r
+}
+
+// keepTerm gives a row the whole term of another, for rules to shorten alike.
+func (r *row) keepTerm(of *row) {
+	r.until, r.termAt, r.former, r.formerAt = of.until, of.termAt, of.former, of.formerAt
 }
 
 // fromContact reports whether a row's term is counted from its last contact.
@@ -133,8 +140,18 @@ func (m *Model) end(r *row) time.Time { return m.endUnder(r, m.published) }
 func (m *Model) endUnder(r *row, counts func(*ruleSet) bool) time.Time {
 	end := r.until
 	for _, s := range m.ruleSets {
-		if h, ok := s.Shorten[r.Reason]; ok && counts(s) && r.termAt.Before(later(s.begins, m.first(s.published))) {
-			end = earlier(end, later(r.from.Add(hours(h)), s.begins))
+		if !counts(s) {
+			continue
+		}
+		came := later(s.begins, m.first(s.published))
+		for reason, h := range s.Shorten {
+			applies := reason == r.Reason
+			if !r.termAt.Before(came) {
+				applies = slices.Contains(r.former, reason) && r.formerAt.Before(came)
+			}
+			if applies {
+				end = earlier(end, later(r.from.Add(hours(h)), s.begins))
+			}
 		}
 	}
 	return end

@@ -23,6 +23,7 @@ type Lookup struct {
 
 // OpenLookup returns a Lookup, which has to be closed.
 func (c *Core) OpenLookup(ctx context.Context) *Lookup {
+	c.RuleSets.Refresh()
 	return &Lookup{core: c, ctx: ctx, views: map[int]machine.View{}, state: c.NewState()}
 }
 

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"log/slog"
 	"math"
+	"math/bits"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -55,14 +56,13 @@ func (s *RuleSets) EndBy(f *displaypb.Restricted, moment int64) int64 {
 }
 
 func (s *RuleSets) shortenedBy(f *displaypb.Restricted, moment int64) (at int64) {
-	imposed := decisions.TermAt(f)
 	for _, rs := range s.last.Load().shortening {
 		came := max(rs.Begins(), rs.approvedAt) // the earlier rules held while these waited, whenever they say that they began
-		if imposed >= came || came > moment {
-			continue
-		}
-		if end, ok := rs.Ends(f.Cause.String(), min(imposed, rs.Begins()-1), f.From, rs.Begins()); ok && (at == 0 || end < at) {
-			at = end
+		for causes := decisions.CausesAt(f, came); causes != 0 && came <= moment; causes &= causes - 1 {
+			cause := displaypb.Cause(bits.TrailingZeros32(causes))
+			if end, ok := rs.Ends(cause.String(), rs.Begins()-1, f.From, rs.Begins()); ok && (at == 0 || end < at) {
+				at = end
+			}
 		}
 	}
 	return at
@@ -97,6 +97,9 @@ func (s *RuleSets) Active(now int64) *colour.RuleSet {
 	in, _ := s.Current(now)
 	return in
 }
+
+// Refresh is for those who read restrictions and ask for no rule set: these are shortened by the last reading.
+func (s *RuleSets) Refresh() { s.recent(s.config.Now()) }
 
 // recent is a reading that nothing is known to have outdated. One that is merely due serves
 // while somebody else makes the next.
@@ -172,12 +175,11 @@ const RuleSlack = 3600_000
 // Marks say how a restriction exceeds what the rules gave its cause when it was made. A cause of
 // which they say nothing is given nothing.
 func (s *RuleSets) Marks(f *displaypb.Restricted) (marks []string) {
-	rs := cmp.Or(colour.Active(s.last.Load().sets, decisions.TermAt(f)), Builtin)
-	level, lasts, _ := rs.For(f.Cause.String())
-	if colour.Level(f.Level) > level {
+	rulesAt := func(at int64) *colour.RuleSet { return cmp.Or(colour.Active(s.last.Load().sets, at), Builtin) }
+	if level, _, _ := rulesAt(f.At).For(f.Cause.String()); colour.Level(f.Level) > level {
 		marks = append(marks, MarkGraver)
 	}
-	if f.Until-f.From > lasts.Milliseconds()+RuleSlack {
+	if _, lasts, _ := rulesAt(decisions.TermAt(f)).For(f.Cause.String()); f.Until-f.From > lasts.Milliseconds()+RuleSlack {
 		marks = append(marks, MarkLonger)
 	}
 	return marks

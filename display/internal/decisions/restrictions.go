@@ -154,6 +154,22 @@ func ByRule(f *displaypb.Restricted) bool { return f.Rule != "" && f.Approver ==
 // TermAt is when the term of a restriction was imposed. Editions that keep the term keep that too.
 func TermAt(f *displaypb.Restricted) int64 { return cmp.Or(f.TermAt, f.At) }
 
+// KeepTerm has rules shorten a restriction as they do another.
+func KeepTerm(f, was *displaypb.Restricted) {
+	f.TermAt, f.FormerCauses, f.FormerAt = was.TermAt, was.FormerCauses, was.FormerAt
+}
+
+// CausesAt has a bit for each cause by which rules that came at a moment shorten a restriction.
+func CausesAt(f *displaypb.Restricted, came int64) uint32 {
+	switch {
+	case TermAt(f) < came:
+		return 1 << f.Cause
+	case f.FormerAt < came:
+		return f.FormerCauses
+	}
+	return 0
+}
+
 // Milder reports whether a restriction falls short of another in level, end or scope.
 func Milder(f, other *displaypb.Restricted) bool {
 	endsSooner := f.Until < other.Until || f.Negatives > 0 && (other.Negatives == 0 || f.Negatives < other.Negatives)

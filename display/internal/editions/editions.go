@@ -72,14 +72,22 @@ func inherit(sets *core.RuleSets, in Stated, f displaypb.Restricted, h *rules.He
 	switch {
 	case end < was.Until && end <= f.At && (!stated || f.Until <= was.Until): // rules have freed the person
 		return references.Restated(h, &f)
-	case f.Cause == was.Cause && (leavesEnd(in, h) || f.Until == was.Until):
-		f.Until, f.TermAt = was.Until, decisions.TermAt(was)
-	case f.Cause == was.Cause && in.Counted: // from a corrected contact
-		f.TermAt = decisions.TermAt(was)
-	case !in.Until:
-		f.Until = min(f.Until-f.From+was.From, end)
-	case leavesEnd(in, h), in.Counted && end < was.Until:
-		f.Until = min(f.Until, end)
+	case stated && f.Until != was.Until: // a term of its own
+	case f.Cause == was.Cause:
+		decisions.KeepTerm(&f, references.Restated(h, &f))
+		if stated || leavesEnd(in, h) {
+			f.Until = was.Until
+		} else if end < was.Until { // the whole term moves with a corrected contact, whatever today's rules give
+			f.Until = max(was.Until+in.Contact-cmp.Or(was.LastContact, was.From), was.From+1)
+		}
+	default: // a milder exposure
+		f.FormerCauses, f.FormerAt = was.FormerCauses|1<<was.Cause, cmp.Or(was.FormerAt, decisions.TermAt(was))
+		if !in.Until {
+			f.Until += was.From - f.From
+		}
+		if leavesEnd(in, h) {
+			f.Until = min(f.Until, was.Until)
+		}
 	}
 	f.From, f.LastContact = was.From, cmp.Or(f.LastContact, was.LastContact)
 	if !in.EndsWith {

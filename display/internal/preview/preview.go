@@ -57,14 +57,18 @@ func (p *Previewer) Brief(f displaypb.Body) Row {
 	var row Row
 	if k, ok := p.Kinds.Lookup(uint8(f.Kind())); ok {
 		row.Summary = k.Summarize(f)
-		if r, ok := f.(*displaypb.Restricted); ok {
-			row.Until = kinds.Time(p.Codes.RuleSets.EndBy(r, math.MaxInt64))
-		}
 	}
 	if r, ok := f.(*displaypb.Restricted); ok {
-		row.Marks = p.Codes.RuleSets.Marks(r)
+		row.Until, row.Marks = kinds.Time(p.shortened(r).Until), p.Codes.RuleSets.Marks(r)
 	}
 	return row
+}
+
+// shortened is a restriction with the end that rules have left it.
+func (p *Previewer) shortened(f *displaypb.Restricted) *displaypb.Restricted {
+	left := *f
+	left.Until = p.Codes.RuleSets.EndBy(f, math.MaxInt64)
+	return &left
 }
 
 // Facts are the full rows of page, which is a part of all proposed facts. waits says whether those
@@ -109,7 +113,7 @@ func (p *Previewer) List(ctx context.Context, list displaypb.ID, people []displa
 		for _, f := range Listed(s.held, list, person) {
 			row := p.Brief(f)
 			if withdrawal {
-				row = Row{Summary: kinds.Summary{Kind: "list_withdrawal", Person: row.Person}, Lifts: []kinds.Summary{decisions.SummarizeRestriction(f)}}
+				row = Row{Summary: kinds.Summary{Kind: "list_withdrawal", Person: row.Person}, Lifts: []kinds.Summary{decisions.SummarizeRestriction(p.shortened(f))}}
 			} else {
 				row.Lifts = s.replaced(f, waits)
 			}
@@ -229,7 +233,7 @@ func (s *scenario) reread(p identity.Person, into *rules.State) {
 func (s *scenario) lifted(p displaypb.Person, is func(*rules.Held) bool) (lifts []kinds.Summary) {
 	for _, h := range s.held.State(p).Held {
 		if is(&h) {
-			lifts = append(lifts, decisions.SummarizeRestriction(&h.Fact))
+			lifts = append(lifts, decisions.SummarizeRestriction(s.shortened(&h.Fact)))
 		}
 	}
 	return lifts
@@ -252,7 +256,7 @@ func (s *scenario) replaced(f *displaypb.Restricted, waits bool) []kinds.Summary
 	}
 	now := s.Codes.Now()
 	softened := func(h *rules.Held) bool {
-		return decisions.Under(&h.Fact, f.Source, f.Reference) && core.InForce(h, now) && decisions.Milder(f, &h.Fact)
+		return decisions.Under(&h.Fact, f.Source, f.Reference) && core.InForce(h, now) && decisions.Milder(s.shortened(f), s.shortened(&h.Fact))
 	}
 	lifts := s.lifted(f.Person, softened)
 	if s.approved == (displaypb.ID{}) {

@@ -73,7 +73,8 @@ func Restates(row *displaypb.Restricted, h *rules.Held) bool {
 	same := Restated(h, row)
 	same.LastContact = row.LastContact // it matters only by the times that follow from it
 	if row.Until == OwnEnd(h) {        // as it is now, whenever it was imposed
-		same.Until, same.TermAt = row.Until, row.TermAt
+		same.Until = row.Until
+		decisions.KeepTerm(same, row)
 	}
 	return *same == *row
 }

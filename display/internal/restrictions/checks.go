@@ -176,7 +176,8 @@ func Repeats(in *Input, f, held *displaypb.Restricted) bool {
 		as.Source = held.Source
 	}
 	as.At, as.Rule, as.RuleVersion, as.Operator, as.Approver = held.At, held.Rule, held.RuleVersion, held.Operator, held.Approver
-	as.Follows, as.LastContact, as.TermAt = held.Follows, held.LastContact, held.TermAt
+	as.Follows, as.LastContact = held.Follows, held.LastContact
+	decisions.KeepTerm(&as, held)
 	if in.From.IsZero() {
 		as.From = held.From
 		if in.Until.IsZero() {

@@ -73,6 +73,7 @@ func (r *Roster) Each(ctx context.Context, people iter.Seq[identity.Person], fn 
 			}
 		}
 	}()
+	r.core.RuleSets.Refresh()
 	records := make([]Record, 0, chunk)
 	flush := func() bool {
 		r.readTests(ctx, records)

@@ -48,7 +48,7 @@ const EVENTS = {
   }),
   restriction: (r) => ({
     title: dotted(reasonWord(r.reason), word("listStates", r.state)), tone: r.state === "in_force" ? "bad" : "",
-    text: dotted(placeName(r.source), r.evidence, r.released_at ? ui.t("releasedAt", ui.when(r.released_at)) : ui.t("endsAt", ui.when(r.until))),
+    text: dotted(placeName(r.source), r.evidence, r.released_at ? ui.t("releasedAt", ui.when(r.released_at)) : ui.t("endsAt", ui.when(r.shortened_to || r.until))),
   }),
   appeal: (a) => ({ title: dotted(ui.t("navAppeals"), word("appealOutcomes", a.state)), text: dotted(a.text, a.reason), tone: "info" }),
 };
