@@ -281,3 +281,17 @@ func TestAnApproverIsShownWhatTheRulesOfTodayMakeOfAnEdition(t *testing.T) {
 		t.Errorf("an earlier end lifts %v, want the shortened term", row.Lifts)
 	}
 }
+
+func TestAnEarlierEndBehindACutRestrictsNobodyWhomRulesHaveFreed(t *testing.T) {
+	for _, reason := range []string{"", `,"reason":"secondary_contact"`} {
+		g, p := newGate(t), somebody(1)
+		other := g.otherCarrier()
+		g.imposes("d1", longerTerm, p)
+		exchange(g, other)
+		g.later(wholeDay)
+		g.shorten(1, 0, g.clock.Now())
+		other.nextEdition(2, `,"until":"2022-03-20T00:00:00Z"`+reason, 1)
+		exchange(g, other)
+		wantRestrictions(0, p, g, other)
+	}
+}

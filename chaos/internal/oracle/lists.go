@@ -307,20 +307,20 @@ func (m *Model) inherit(r, before *row) {
 	case m.testedFree(before), freedByRules:
 		r.Order = before.Order
 		r.keepTerm(before)
-	case r.Hours != 0:
+	case r.Hours != 0 && (r.until.After(before.until) || r.until.Before(before.until) && end.Before(before.until)):
 	case r.Reason == before.Reason:
-		counted, known := r.until, before.from
+		own, known := r.until, before.from
 		if before.Contact != 0 {
 			known = m.EndOfDay(before.Contact)
 		}
-		if r.keepTerm(before); corrected && end.Equal(before.until) {
-			r.until = counted
+		if r.keepTerm(before); r.Hours != 0 || corrected && end.Equal(before.until) {
+			r.until = own
 		} else if corrected {
 			r.until = r.until.Add(m.EndOfDay(r.Contact).Sub(known))
 		}
 	default:
 		r.former, r.formerAt = append(slices.Clip(before.former), before.Reason), cmp.Or(before.formerAt, before.termAt)
-		if !r.fromContact() {
+		if r.Hours == 0 && !r.fromContact() {
 			r.until = r.from.Add(hours(m.rule(r.Reason).Hours))
 		}
 		if !corrected {

@@ -72,12 +72,12 @@ func inherit(sets *core.RuleSets, in Stated, f displaypb.Restricted, h *rules.He
 	switch {
 	case end < was.Until && end <= f.At && (!stated || f.Until <= was.Until): // rules have freed the person
 		return references.Restated(h, &f)
-	case stated && f.Until != was.Until: // a term of its own
+	case stated && (f.Until > was.Until || f.Until < was.Until && end < was.Until): // a term of its own, whatever rules have come
 	case f.Cause == was.Cause:
 		decisions.KeepTerm(&f, references.Restated(h, &f))
-		if stated || leavesEnd(in, h) {
+		if leavesEnd(in, h) {
 			f.Until = was.Until
-		} else if end < was.Until { // the whole term moves with a corrected contact, whatever today's rules give
+		} else if !stated && end < was.Until { // the whole term moves with a corrected contact, whatever today's rules give
 			f.Until = max(was.Until+in.Contact-cmp.Or(was.LastContact, was.From), was.From+1)
 		}
 	default: // a milder exposure
