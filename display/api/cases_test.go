@@ -78,6 +78,40 @@ func TestAPositiveAfterTheTermOfTheFirstIsCalledAgain(t *testing.T) {
 	}
 }
 
+func TestEachFindingOfASwabIsATaskOfItsOwn(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	at := g.clock.Now().UnixMilli()
+	tube := func(name string, pool uint32, outcome pb.Outcome, hours int64) pb.Tube {
+		return pb.Tube{Tube: name, Pool: pool, Outcome: outcome, SampledAt: at - hours*time.Hour.Milliseconds(), ReportedAt: at}
+	}
+	owed := func(want string, tubes ...pb.Tube) []tasks.Answer {
+		t.Helper()
+		g.stores.know(p, pb.Person{Tubes: tubes})
+		g.later(time.Minute)
+		g.mustPass("positives")
+		all := g.tasks("520103").Tasks
+		var got []string
+		for _, c := range all {
+			got = append(got, fmt.Sprint(c.Tube, ":", c.ResultsConflict))
+		}
+		if slices.Sort(got); fmt.Sprint(got) != want {
+			t.Fatalf("got %v, want %s", got, want)
+		}
+		return all
+	}
+	conflict := tube("OWN", 1, pb.OutcomeInconclusive, 2)
+	conflict.Conflict = true
+	owed("[OWN:true POOL:false]", conflict, tube("POOL", 10, pb.OutcomePositive, 3))
+	owed("[OWN:true POOL:false]", tube("POOL", 10, pb.OutcomePositive, 1), conflict)
+	for _, told := range []pb.Tube{conflict, tube("OWN", 10, pb.OutcomePositive, 2)} {
+		task := owed(fmt.Sprintf("[OWN:%t]", told.Conflict), told)[0].Task
+		g.accept("/v1/tasks/batch", actJSON(task, "claimed", "n20", ""))
+		g.accept("/v1/tasks/batch", actJSON(task, "done", "n20", ""))
+		owed("[]", told)
+	}
+	owed("[OWN:false]", tube("OWN", 1, pb.OutcomePositive, 2))
+}
+
 func TestATaskStaysInItsProvinceAndFindsAJoinedTelephone(t *testing.T) {
 	g, passport := newGate(t), somebody(1)
 	card, _ := g.resident()

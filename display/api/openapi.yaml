@@ -2877,6 +2877,7 @@ components:
         tube: {type: string}
         sampled_at: {type: string, format: date-time}
         need: {type: string, enum: [medicine, food, care], description: of a request for help}
+        results_conflict: {type: boolean, description: "of a positive or pool task: the tube is not positive, its results disagree"}
         retested: {type: boolean, description: "a person from a pool has given a swab of their own since"}
         pool:
           type: object

@@ -26,7 +26,7 @@ func (s *stores) positives(peer, method string) ([]byte, error) {
 	var swabs pb.SwabsResponse
 	for p, known := range s.people {
 		for _, t := range known.Tubes {
-			if t.Outcome == pb.OutcomePositive {
+			if t.Outcome == pb.OutcomePositive || t.Outcome == pb.OutcomeInconclusive {
 				tubes.Positives = append(tubes.Positives, pb.Positive{ReportedAt: t.ReportedAt, Tube: t.Tube})
 				swabs.Swabs = append(swabs.Swabs, pb.Swab{Tube: t.Tube, Person: p, SampledAt: t.SampledAt, Division: "520103"})
 			}

@@ -36,6 +36,8 @@ type Details struct {
 	SampledAt string `json:"sampled_at,omitempty"`
 	Pool      *Pool  `json:"pool,omitempty"`
 	Retested  bool   `json:"retested,omitempty"` // a swab of the person's own waits for its result
+
+	ResultsConflict bool `json:"results_conflict,omitempty"` // the tube is not positive: its results disagree
 }
 
 // Pool says how far the people of a positive pool have been reached, in all counties.

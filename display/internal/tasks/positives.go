@@ -189,7 +189,10 @@ func (p *positives) taskOf(snap *office.Snapshot, s *pb.Swab, e *code.Evaluation
 		return nil, nil
 	}
 	person, test := displaypb.Person(s.Person), &tests[at]
-	c := &Task{Kind: KindPositive, About: displaypb.TestID(s.Tube, s.SampledAt), Person: person, Since: min(test.Reported, snap.At), Details: &Details{Tube: s.Tube, SampledAt: rest.FormatTime(s.SampledAt)}}
+	c := &Task{
+		Kind: KindPositive, About: aboutOf(s.Tube, test), Person: person, Since: min(test.Reported, snap.At),
+		Details: &Details{Tube: s.Tube, SampledAt: rest.FormatTime(s.SampledAt), ResultsConflict: test.Outcome == colour.OutcomeConflict},
+	}
 	v, err := snap.ViewOf(identity.Person(person))
 	if err != nil {
 		return nil, err
@@ -200,7 +203,7 @@ func (p *positives) taskOf(snap *office.Snapshot, s *pb.Swab, e *code.Evaluation
 		c.Details.Retested = slices.ContainsFunc(tests[:at], func(t colour.Test) bool { return t.Single && t.Outcome != colour.OutcomeInvalid })
 		pool.count(t.DoneAt != 0, c.Details.Retested)
 	}
-	if !decides(e, test) {
+	if !decides(e, at) {
 		return nil, nil
 	}
 	swabbed := cmp.Or(p.Division, s.Division)
@@ -225,6 +228,16 @@ func (p *positives) taskOf(snap *office.Snapshot, s *pb.Swab, e *code.Evaluation
 	return c, nil
 }
 
+// aboutOf names a task by what its person is told. So who was called about a conflict or a pool is
+// called again if the same swab turns out to be their own positive.
+func aboutOf(tube string, t *colour.Test) displaypb.ID {
+	if !t.Single {
+		tube += "\x00" + KindPool
+	}
+	doubt, _ := core.Finding(t.Outcome)
+	return stored.TestID(tube, t.Sampled, doubt)
+}
+
 // calledBefore is the task that was done about an earlier positive of the same case; nil: none was. A
 // positive is of the case of an earlier one that still coloured the code when it was reported.
 func calledBefore(snap *office.Snapshot, p identity.Person, e *code.Evaluation, at int) (*rules.Task, error) {
@@ -243,7 +256,7 @@ func calledBefore(snap *office.Snapshot, p identity.Person, e *code.Evaluation, 
 				return nil, err
 			}
 			coloured = coloured || stored.RecordOf(v, displaypb.Person(document)).DischargedAt(tube, t.Sampled) > reported
-			if task := rules.TaskOf(v, displaypb.TestID(tube, t.Sampled), displaypb.Person(document)); task.DoneAt != 0 {
+			if task := rules.TaskOf(v, aboutOf(tube, t), displaypb.Person(document)); task.DoneAt != 0 {
 				done = task
 			}
 		}
@@ -272,8 +285,10 @@ func (p *Pool) count(called, retested bool) {
 }
 
 // decides reports whether a person's task rests on a test: the one that their code does, or of
-// several positives of their own the first, so that a case is called once.
-func decides(e *code.Evaluation, test *colour.Test) bool {
+// several positives of their own the first, so that a case is called once. A conflict hides no other
+// tube that still counts, and is hidden by no pool.
+func decides(e *code.Evaluation, at int) bool {
+	test := &e.Input.Tests[at]
 	switch e.Verdict.Status {
 	case colour.StatusPositive:
 		for i := range slices.Backward(e.Input.Tests) {
@@ -282,6 +297,9 @@ func decides(e *code.Evaluation, test *colour.Test) bool {
 			}
 		}
 	case colour.StatusPoolPositive, colour.StatusConflict:
+		if test.Outcome == colour.OutcomeConflict || e.Verdict.Status == colour.StatusConflict {
+			return e.Rules.Colours(e.Input.Tests, at, e.Input.Now)
+		}
 		return e.Verdict.Decided == test
 	}
 	return false

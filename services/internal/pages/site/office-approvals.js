@@ -55,7 +55,8 @@ function proposedEffect(f) {
 async function withNames(p) {
   const persons = p.facts.map((f) => f.person).filter(Boolean);
   const { people } = await read("/v1/persons/names", null, { body: { persons }, limit: 4000 }).catch(() => ({ people: [] }));
-  for (const f of p.facts) Object.assign(f, people.find((who) => who.person === f.person));
+  const named = (person) => people.find((who) => who.person === person) || {};
+  for (const f of p.facts) Object.assign(f, named(f.person), { other_name: named(f.other).name, other_number: named(f.other).number });
   return p;
 }
 

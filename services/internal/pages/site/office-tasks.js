@@ -7,6 +7,7 @@ const isMine = (task) => task.state === "claimed" && isMe(task.operator);
 const telephone = (task) => task.phone && task.phone.split(" / ").map((number) => [ui.el("a", { href: "tel:" + number.replace(/[^\d+]/g, "") }, number), " "]);
 const taskPerson = (task) => task.person ? personLink(task.person, task.name) :
   task.name || (task.state === "open" && task.kind === "lead" && ui.t("shownWhenClaimed"));
+const taskTitle = (task) => task.results_conflict ? reasonWord("results_conflict") : word("taskKinds", task.kind);
 const taskSubject = (task) => dotted(word("needs", task.need), reasonWord(task.reason), task.reference, task.tube);
 const taskState = (task) => [
   task.state === "claimed" ? ui.tag("info", isMine(task) ? ui.t("mine") : staff(task.operator)) : ui.tag("", ui.t("unclaimed")), " ",
@@ -27,7 +28,7 @@ async function takeUp(task) {
 }
 
 const taskColumns = () => [
-  column("", "task", (task) => [word("taskKinds", task.kind), ui.el("div", { class: "hint" }, taskSubject(task))]),
+  column("", "task", (task) => [taskTitle(task), ui.el("div", { class: "hint" }, taskSubject(task))]),
   column("", "who", taskPerson), column("", "livesIn", (task) => placeName(task.division)),
   column("", "due", (task) => dueCell(task.due, task.overdue)), column("", "progress", taskState),
   column("", "", (task) => may("officer") && action(isMine(task) ? "carryOn" : "claim", () => takeUp(task))),
@@ -69,7 +70,7 @@ async function taskDetails(task) {
   };
   const noteForm = inlineForm({ label: ui.t("addNote"), fields: { note }, run: () => storeNote().then(redraw) });
   noteForm.classList.add("decision"); // it goes with the others
-  return [backTo("tasks"), ui.panel({ id: "task", title: word("taskKinds", task.kind), hint: taskSubject(task) },
+  return [backTo("tasks"), ui.panel({ id: "task", title: taskTitle(task), hint: taskSubject(task) },
     ui.facts([
       (task.person || contact.name) && [ui.t("who"), task.person ? personLink(task.person, contact.name) : contact.name],
       task.kind !== "conflict" && [ui.t("telephone"), telephone({ phone }) || ui.t(passed.name ? "noTelephone" : "signInForTelephone")],
