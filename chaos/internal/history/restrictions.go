@@ -302,6 +302,9 @@ var listVerbs = []verb{{
 }, {
 	name: "approve-list", weight: 14, needs: "list",
 	draw: about("list", waitingLists, func(d *dice, _ Args, l oracle.Matter) string {
+		if l.Maker != "chief-yunyan" && d.m.HasSent("chief-yunyan", l.N) && d.oneIn(2) {
+			return "chief-yunyan"
+		}
 		return pick(d, "chief-yunyan", d.hand("approver", l.Office), d.hand("approver", l.Office), d.hand("approver", l.Office))
 	}),
 	model: func(m *oracle.Model, by oracle.Hand, a Args) oracle.Answer {

@@ -58,6 +58,16 @@ func TestPlantedFaultsAreFound(t *testing.T) {
 	}
 }
 
+func TestEveryPlantHasItsPlace(t *testing.T) {
+	_, moved, err := overlay.Write(must(filepath.Abs("../../..")), t.TempDir(), plants, nil)
+	check(err)
+	for name, err := range moved {
+		if err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
 // unless takes a condition out of an if.
 func unless(file, condition string) overlay.Edit {
 	return overlay.Edit{File: file, From: condition + " {", To: condition + " && !PLANTED {"}
@@ -93,7 +103,7 @@ var plants = map[string][]overlay.Edit{
 		{File: "display/rules/reference.go", From: "byRule := decisions.ByRule(&h.Fact)", To: "byRule := decisions.ByRule(&h.Fact) && !PLANTED"},
 	},
 	"an-edition-restarts-the-clock": {
-		first("display/internal/lists/edition.go", "one := inherit(&in.Input, *f, h)", "if f.Evidence != h.Fact.Evidence {\ncontinue\n}"),
+		first("display/internal/editions/editions.go", "one := inherit(sets, in, *f, h)", "if f.Evidence != h.Fact.Evidence {\ncontinue\n}"),
 	},
 	"an-edition-rests-on-the-one-before": {
 		first("display/internal/lists/rows.go", "switch level, _, stated := b.snap.RuleSet.For(in.Reason); {",

@@ -354,6 +354,11 @@ func (m *Model) reddensHere(r *row) bool {
 	})
 }
 
+// HasSent reports whether somebody has sent a row that is on a list.
+func (m *Model) HasSent(name string, n int) bool {
+	return slices.ContainsFunc(m.rowsOf(m.lists[n]), func(r *row) bool { return r.sender == name })
+}
+
 // ApproveList puts in force the rows of a list that its carrier has. Others never are, unless the other
 // carrier approves them.
 func (m *Model) ApproveList(by Hand, n int) Answer {
@@ -363,7 +368,7 @@ func (m *Model) ApproveList(by Hand, n int) Answer {
 	}
 	rows := m.rowsOf(l)
 	switch {
-	case !m.listWaits(l), m.lapsed(l), !by.Is("approver", l.Source), by.Name == l.opener, slices.ContainsFunc(rows, func(r *row) bool { return r.sender == by.Name }):
+	case !m.listWaits(l), m.lapsed(l), !by.Is("approver", l.Source), by.Name == l.opener, m.HasSent(by.Name, n):
 		return Refused
 	case !slices.ContainsFunc(rows, m.news):
 		return Unspecified
