@@ -62,7 +62,7 @@ func (m *Model) Upload(by Hand, people []Person, o Order) Answer {
 	})
 	own, handed := where(people, func(p Person) bool { return !slices.Contains(foreign, p) }), o
 	if len(foreign) > 0 { // the cast has one other county
-		handed.Source, handed.Reference, handed.Territory = m.homes[foreign[0]], string(o.Source)+"/"+o.Reference, false
+		handed.Source, handed.Reference, handed.Territory, handed.foreign = m.homes[foreign[0]], o.handed(), false, true
 	}
 	if m.ambiguous(by, own, o) || m.ambiguous(by, foreign, handed) {
 		return Unspecified
@@ -155,8 +155,9 @@ func (m *Model) send(by Hand, l *list, people []Person, o Order) Answer {
 	for _, p := range people {
 		r := m.newRow(by, p, o)
 		r.n, r.list, r.sender, r.sent = l.n, l, by.Name, m.recorded()
-		continued, closed := m.continued(r), m.closed(r) || m.repeatsReleased(m.asListed(r))
 		kept, expired := m.kept(r), !r.until.After(m.now)
+		r = m.asMoved(r)
+		continued, closed := m.continued(r), m.closed(r) || m.repeatsReleased(m.asListed(r))
 		for _, before := range continued {
 			m.inherit(r, before)
 		}
@@ -164,10 +165,29 @@ func (m *Model) send(by Hand, l *list, people []Person, o Order) Answer {
 			answer = Refused
 			continue
 		}
+		r.Source, r.Reference = o.Source, o.Reference
 		m.rows = append(append(m.rows, kept...), r)
 	}
 	return answer
 }
+
+// asMoved is a person's first row under a reference as if it stood where its table has had them so far: with the
+// sender, or with the county that it has handed them to.
+func (m *Model) asMoved(r *row) *row {
+	if m.closed(r) || slices.ContainsFunc(m.allEditions(r), m.decided) {
+		return r
+	}
+	moved := *r
+	for _, e := range where(m.rows, func(e *row) bool { return slices.Contains(m.documents(r.person), e.person) && m.decided(e) }) {
+		if e.Reference == r.handed() && e.list != nil && e.list.parent != nil || r.foreign && r.Reference == e.handed() {
+			moved.Source, moved.Reference = e.Source, e.Reference
+		}
+	}
+	return &moved
+}
+
+// handed is the reference of the rows that an order hands to another county.
+func (o Order) handed() string { return string(o.Source) + "/" + o.Reference }
 
 // repeatsReleased reports whether a row tells again of an event that was released at a milder level than it once had.
 func (m *Model) repeatsReleased(r *row) bool {
@@ -295,7 +315,7 @@ func sameEvent(r, before *row) bool {
 
 // ambiguous reports whether somebody's new row would continue more than one.
 func (m *Model) ambiguous(by Hand, people []Person, o Order) bool {
-	return slices.ContainsFunc(people, func(p Person) bool { return len(m.continued(m.newRow(by, p, o))) > 1 })
+	return slices.ContainsFunc(people, func(p Person) bool { return len(m.continued(m.asMoved(m.newRow(by, p, o)))) > 1 })
 }
 
 // inherit keeps what a row leaves out as it was: no clock starts again, and whom tests have freed

@@ -18,6 +18,7 @@ type Order struct {
 	Contact   int  // of a list: the day of the last contact, as Today numbers them; 0: not stated
 	Adds      bool // of a list: its rows join those of the reference, and replace none
 	Territory bool // of a list: people who live outside its office are handed to their county
+	foreign   bool // of a list: it was handed over
 }
 
 // row is an order for one person.

@@ -7,7 +7,7 @@ import (
 	"qianma/cluster/mishap"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
-	"qianma/display/internal/decisions"
+	"qianma/display/internal/references"
 	"qianma/display/rules"
 )
 
@@ -58,7 +58,7 @@ func Began(s *rules.State, h *rules.Held) int64 {
 	first := h.Fact.At
 	for _, rows := range [][]rules.Held{s.Held, s.Waiting} {
 		for i := range rows {
-			if e := &rows[i].Fact; e.From == h.Fact.From && decisions.Under(e, h.Fact.Source, h.Fact.Reference) {
+			if e := &rows[i].Fact; e.From == h.Fact.From && references.OneTable(e, &h.Fact) {
 				first = min(first, e.At)
 			}
 		}

@@ -96,7 +96,7 @@ func inherit(sets *core.RuleSets, in Stated, f displaypb.Restricted, h *rules.He
 	if f.Negatives > 0 && f.NegativesAfter == 0 {
 		f.NegativesAfter = was.NegativesAfter
 	}
-	return &f
+	return testedSinceContact(in, f)
 }
 
 // Succeed is a row as it follows the previous edition, and the restriction that it continues; nil: none.
@@ -114,7 +114,7 @@ func Succeed(sets *core.RuleSets, in Stated, f *displaypb.Restricted, s *rules.S
 			next, continued = one, h
 		}
 	}
-	if continued == nil || continued.Fact.Negatives == 0 {
+	if continued == nil {
 		next = testedSinceContact(in, *next)
 	}
 	return next, continued

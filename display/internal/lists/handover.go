@@ -6,8 +6,9 @@ import (
 	"qianma/cluster/problem"
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
-	"qianma/display/internal/decisions"
+	"qianma/display/internal/references"
 	"qianma/display/internal/rest"
+	"qianma/display/internal/roster"
 	"qianma/display/rules"
 )
 
@@ -18,16 +19,6 @@ import (
 // maxHandovers is how often one list can hand rows to one county, which decides in between.
 const maxHandovers = 64
 
-// foreignReference is the reference under which an office restricts the people of another
-// office's list. It cannot meet one that the office uses for its own.
-func foreignReference(l *displaypb.ListOpened) string {
-	source := decisions.Office(l.Source)
-	if reference := source + "/" + l.Reference; len(reference) <= rules.MaxText {
-		return reference
-	}
-	return source + "/" + displaypb.IDOf([]byte(l.Reference)).String()
-}
-
 // handOver is the list of the county where the person of a row lives.
 func (b *batch) handOver(from *rules.List, in *RowInput) (rules.List, *problem.Problem) {
 	if !rules.IsDivision(in.Division) {
@@ -35,7 +26,7 @@ func (b *batch) handOver(from *rules.List, in *RowInput) (rules.List, *problem.P
 	}
 	f := *from.Opened
 	f.Source, f.Reference = cmp.Or(f.Source, in.Source), cmp.Or(f.Reference, in.Reference) // of a list that is not opened yet
-	f.Reference, f.Sender, f.Parent = foreignReference(&f), f.Source, from.ID
+	f.Reference, f.Sender, f.Parent = references.Handed(f.Source, f.Reference), f.Source, from.ID
 	f.Source, f.Territory = core.County(in.Division), core.County(in.Division)
 	for range maxHandovers {
 		opening := b.h.RowIn(rules.ListShard, &f)
@@ -53,4 +44,29 @@ func (b *batch) handOver(from *rules.List, in *RowInput) (rules.List, *problem.P
 		f.At++
 	}
 	return rules.List{}, rest.Explain(rest.CodeTerritory)
+}
+
+// movedFrom is the newest row that a draft's table has in force under another county's reference, or
+// under the sender's own; nil: none. The table has said otherwise where the person lives.
+func (b *batch) movedFrom(d *draft, rec *roster.Record) (newest *displaypb.Restricted) {
+	handed := d.fact.Reference
+	if !d.handed {
+		handed = references.Handed(d.fact.Source, d.fact.Reference)
+	}
+	for _, s := range append(b.h.JoinedStates(rec.Person, &rec.State), &rec.State) {
+		for i := range s.Held {
+			f := &s.Held[i].Fact
+			fits := f.Reference == handed && b.wasHanded(&s.Held[i]) || d.handed && references.Handed(f.Source, f.Reference) == handed
+			if fits && (newest == nil || f.At > newest.At) {
+				newest = f
+			}
+		}
+	}
+	return newest
+}
+
+// wasHanded tells a row that was handed over from one whose office has merely chosen such a reference.
+func (b *batch) wasHanded(h *rules.Held) bool {
+	l, err := b.snap.List(h.List)
+	return err == nil && l.Opened != nil && l.Opened.Parent != displaypb.ID{}
 }

@@ -301,9 +301,6 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	in, f, now := d.in, d.fact, b.snap.At
 	own := references.LastEdition(&rec.State, f)
 	edition, last, closed := b.lastEdition(rec, f, own)
-	if f.Until > now && editions.KeepsBeginning(in.stated(), f, last) {
-		in.From, f.From = web.Time{}, now
-	}
 	var pending []*rules.Held
 	if in.Adds {
 		var bad *problem.Problem
@@ -314,11 +311,22 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	for _, h := range slices.Concat(edition, pending) {
 		f.At = max(f.At, h.Fact.At+1)
 	}
-	f, continued := editions.Succeed(b.h.RuleSets, in.stated(), f, last, edition)
+	before := edition
+	if len(edition) == 0 && !closed {
+		if was := b.movedFrom(d, rec); was != nil { // it is read as if it stood there
+			there := *f
+			f, there.Source, there.Reference = &there, was.Source, was.Reference
+			before, last, closed = b.lastEdition(rec, f, references.LastEdition(&rec.State, f))
+		}
+	}
+	if f.Until > now && editions.KeepsBeginning(in.stated(), f, last) {
+		in.From, f.From = web.Time{}, now
+	}
+	f, continued := editions.Succeed(b.h.RuleSets, in.stated(), f, last, before)
 	if continued != nil { // which a release has spared, if there was one
 		closed = closed && rec.Ends(&rules.Held{Fact: *f, List: d.list.ID})
 	} else {
-		closed = closed || editions.RepeatsReleased(in.stated(), f, last, edition)
+		closed = closed || editions.RepeatsReleased(in.stated(), f, last, before)
 	}
 	if closed {
 		return office.Refused(rest.Explain(rest.CodeReferenceClosed)), saysNew
@@ -329,6 +337,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		return office.Refused(office.ErrTestsUnknown), saysNew // other terms could restrict somebody who is free
 	}
 	in.Division = cmp.Or(in.Division, b.snap.ListedDivision(references.LastEdition(last, f), own))
+	f.Source, f.Reference = d.fact.Source, d.fact.Reference
 	onList, _ := ownRows(b.h.Core, &rec.State, &d.list)
 	twice := b.seen[listedPerson{d.list.ID, f.Person}] || len(onList) > 0
 	b.seen[listedPerson{d.list.ID, f.Person}] = true

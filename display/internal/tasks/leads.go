@@ -2,6 +2,7 @@ package tasks
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"qianma/cluster/identity"
@@ -9,6 +10,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
+	"qianma/display/internal/decisions"
 	"qianma/display/internal/lists"
 	"qianma/display/internal/office"
 	"qianma/display/internal/rest"
@@ -161,5 +163,19 @@ func (h *Handler) fromLead(req *office.Request, in *leadMatch, c *Task, t *rules
 	if out = restrictions.Impose(req.Snapshot, &row.Input, f, person, flags); out.Problem != nil && !out.IsHeld() {
 		return out, out.Problem
 	}
+	if foundBefore(req.Snapshot, t, f) {
+		return office.Held(), nil
+	}
 	return out, h.lists.Attach(req, &row, l.ID, f)
+}
+
+// foundBefore reports whether a lead's telephone has led to the same restriction on another edition, and its whole
+// term has yet to run out. A daily table keeps such a row.
+func foundBefore(snap *office.Snapshot, t *rules.Task, f *displaypb.Restricted) bool {
+	v, err := snap.ViewOf(identity.Person(t.Person))
+	return err == nil && slices.ContainsFunc(snap.StateOf(identity.Person(f.Person)).Held, func(h rules.Held) bool {
+		was, list := &h.Fact, cmp.Or(h.Matched, h.List)
+		return decisions.SameReference(was, f) && was.Cause == f.Cause && was.Level >= f.Level && snap.At < was.Until &&
+			list != t.About && rules.TaskOf(v, list, t.Person).Match == f.Person
+	})
 }

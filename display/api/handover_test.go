@@ -1,0 +1,117 @@
+package api
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"qianma/cluster/access"
+	"qianma/cluster/identity"
+	"qianma/display/internal/lists"
+	"qianma/display/internal/tasks"
+	pb "qianma/middle-store/middlestorepb"
+)
+
+// editionIn sends an edition with a territory, of somebody who lives in a county, and has that county approve it.
+func (g *gate) editionIn(county string, n int, more string, p identity.Person) {
+	g.t.Helper()
+	g.later(time.Minute)
+	list := g.listOf(fmt.Sprintf(`,"upload":"d%d","territory":"520103"`, n))
+	g.says(maker, rowsPath, rowsJSON(list, fmt.Sprintf(`,"division":%q`, county)+more, p), `"rejected":0`)
+	g.says(maker, rowsPath, rowsJSON(list, fmt.Sprintf(`,"division":%q`, county), somebody(100+n)), taken)
+	approver := caller("approver-"+county, county, access.Approver)
+	var waiting struct{ Lists []lists.Answer }
+	g.decoded(approver, "/v1/lists?state=waiting&source="+county, &waiting)
+	var shown struct{ Rows int }
+	g.decoded(approver, "/v1/lists/"+waiting.Lists[0].List, &shown)
+	g.approveList(approver, waiting.Lists[0].List, shown.Rows, oneTaken)
+}
+
+// Goal: where a table says that somebody lives is no news of their exposure.
+func TestARowThatMovesToAnotherCountysListIsOfTheSameEvent(t *testing.T) {
+	p := somebody(1)
+	for _, counties := range [][2]string{{"520103", "520102"}, {"520102", "520103"}, {"520102", "520111"}} {
+		was, is := counties[0], counties[1]
+		run := func(name, cells string, story func(*gate)) {
+			t.Run(was+" to "+is+", "+name, func(t *testing.T) {
+				g := newGate(t)
+				g.editionIn(was, 1, cells, p)
+				g.later(5 * wholeDay)
+				story(g)
+			})
+		}
+		run("its clock", "", func(g *gate) {
+			g.editionIn(is, 2, "", p)
+			g.editionIn(is, 3, "", p)
+			g.later(15 * wholeDay)
+			wantRestrictions(2, p, g)
+			g.later(2 * wholeDay)
+			g.colours("green", p)
+		})
+		run("freed by a test", byOneTest, func(g *gate) {
+			g.negativeNow(p)
+			g.editionIn(is, 2, byOneTest, p)
+			g.colours("green", p)
+			g.editionIn(is, 3, byOneTest+`,"last_contact":"2022-03-05T16:00:00Z"`, p)
+			g.colours("red", p)
+		})
+		run("freed by rules", longerTerm, func(g *gate) {
+			g.shorten(1, 0, g.clock.Now())
+			g.editionIn(is, 2, longerTerm, p)
+			g.colours("green", p)
+		})
+		run("released", "", func(g *gate) {
+			release := g.proposeAs(caller("clerk", was, access.Officer), "/v1/releases/batch", fmt.Sprintf(`{"rows":[{"person":%q,"reason":"seen","evidence":"form 3"}]}`, p))
+			g.mustDecide(caller("chief", was, access.Approver), release, false)
+			list, moved := g.listOf(`,"upload":"d2","territory":"520103"`), fmt.Sprintf(`,"division":%q`, is)
+			g.says(maker, rowsPath, rowsJSON(list, moved, p), "reference_closed")
+			g.says(maker, rowsPath, rowsJSON(list, moved+`,"reason":"confirmed"`, p), taken)
+		})
+	}
+}
+
+// Goal: a daily table keeps its rows with a telephone alone, and each edition has them as leads.
+func TestALeadThatIsFoundAgainRestartsNoClock(t *testing.T) {
+	g, p := newGate(t), somebody(2)
+	edition := func(n int) string {
+		list := g.listOf(fmt.Sprintf(`,"title":"day %d"`, n))
+		g.says(maker, rowsPath, rowsJSON(list, "", somebody(100+n)), taken)
+		g.approveList(first, list, 1, oneTaken)
+		return list
+	}
+	g.mustDecide(first, g.matchLead(edition(1), 2), false)
+	g.later(5 * wholeDay)
+	g.says(maker, "/v1/leads/batch", fmt.Sprintf(`{"rows":[{"list":%q,"phone":"13900000002"}]}`, edition(2)), oneTaken)
+	g.later(time.Minute)
+	var owed struct{ Tasks []tasks.Answer }
+	g.getAs(maker, "/v1/tasks?kind=lead&state=open", &owed)
+	g.says(maker, "/v1/tasks/batch", fmt.Sprintf(`{"rows":[{"task":%q,"act":"claimed"}]}`, owed.Tasks[0].Task), oneTaken)
+	g.says(maker, "/v1/leads/match", fmt.Sprintf(`{"task":%q,"person":%q}`, owed.Tasks[0].Task, p), oneTaken)
+	g.later(17 * wholeDay)
+	g.colours("green", p)
+	g.mustDecide(first, g.matchLead(edition(3), 2), false) // its term has run out
+	g.colours("red", p)
+}
+
+func TestAContactThatIsFilledInLaterOutdatesEarlierTests(t *testing.T) {
+	for _, end := range []string{"", longerTerm} {
+		g, p := newGate(t), somebody(1)
+		cells := statedFrom + end + `,"ends_with":{"negatives":2}`
+		var tested pb.Person
+		negative := func() {
+			tube := pb.Tube{Tube: fmt.Sprint("TUBE", len(tested.Tubes)), Pool: 1, Outcome: pb.OutcomeNegative, SampledAt: g.clock.Now().UnixMilli()}
+			tested.Tubes = append([]pb.Tube{tube}, tested.Tubes...)
+			g.stores.know(p, tested)
+			g.later(time.Hour)
+		}
+		negative()
+		g.later(3 * wholeDay)
+		g.imposes("d1", cells, p)
+		g.nextEdition(2, cells+`,"last_contact":"2022-03-03T16:00:00Z"`, 1)
+		for _, want := range []string{"red", "green"} {
+			g.later(wholeDay)
+			negative()
+			g.colours(want, p)
+		}
+	}
+}

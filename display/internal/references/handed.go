@@ -1,0 +1,27 @@
+package references
+
+import (
+	"strings"
+
+	"qianma/display/displaypb"
+	"qianma/display/internal/decisions"
+	"qianma/display/rules"
+)
+
+// Handed is the reference under which an office restricts the people of another office's list.
+// It cannot meet one that the office uses for its own.
+func Handed(source, reference string) string {
+	source = decisions.Office(source)
+	if handed := source + "/" + reference; len(handed) <= rules.MaxText {
+		return handed
+	}
+	return source + "/" + displaypb.IDOf([]byte(reference)).String()
+}
+
+// OneTable reports whether two restrictions stand under one reference, or under those of a list and of what it hands over.
+func OneTable(a, b *displaypb.Restricted) bool {
+	if a.Reference == b.Reference {
+		return decisions.SameReference(a, b) || strings.Contains(a.Reference, "/")
+	}
+	return a.Reference == Handed(b.Source, b.Reference) || b.Reference == Handed(a.Source, a.Reference)
+}
