@@ -55,6 +55,18 @@ func TestARowThatMovesToAnotherCountysListIsOfTheSameEvent(t *testing.T) {
 			g.editionIn(is, 3, byOneTest+`,"last_contact":"2022-03-05T16:00:00Z"`, p)
 			g.colours("red", p)
 		})
+		run("and back after a new contact", byOneTest, func(g *gate) {
+			cells := byOneTest + `,"last_contact":"2022-03-05T16:00:00Z"`
+			g.editionIn(is, 2, cells, p)
+			g.later(wholeDay)
+			g.negativeNow(p)
+			g.colours("green", p)
+			g.editionIn(was, 3, cells, p)
+			g.colours("green", p)
+		})
+		run("is no duplicate", "", func(g *gate) {
+			g.says(maker, rowsPath, rowsJSON(g.listOf(`,"upload":"d2","territory":"520103"`), fmt.Sprintf(`,"division":%q`, is), p), taken)
+		})
 		run("freed by rules", longerTerm, func(g *gate) {
 			g.shorten(1, 0, g.clock.Now())
 			g.editionIn(is, 2, longerTerm, p)
@@ -71,26 +83,63 @@ func TestARowThatMovesToAnotherCountysListIsOfTheSameEvent(t *testing.T) {
 }
 
 // Goal: a daily table keeps its rows with a telephone alone, and each edition has them as leads.
-func TestALeadThatIsFoundAgainRestartsNoClock(t *testing.T) {
-	g, p := newGate(t), somebody(2)
-	edition := func(n int) string {
+func TestALeadThatIsFoundAgain(t *testing.T) {
+	p := somebody(2)
+	found := func(g *gate, n int) string {
 		list := g.listOf(fmt.Sprintf(`,"title":"day %d"`, n))
 		g.says(maker, rowsPath, rowsJSON(list, "", somebody(100+n)), taken)
 		g.approveList(first, list, 1, oneTaken)
+		g.mustDecide(first, g.matchLead(list, 2), false)
 		return list
 	}
-	g.mustDecide(first, g.matchLead(edition(1), 2), false)
-	g.later(5 * wholeDay)
-	g.says(maker, "/v1/leads/batch", fmt.Sprintf(`{"rows":[{"list":%q,"phone":"13900000002"}]}`, edition(2)), oneTaken)
-	g.later(time.Minute)
-	var owed struct{ Tasks []tasks.Answer }
-	g.getAs(maker, "/v1/tasks?kind=lead&state=open", &owed)
-	g.says(maker, "/v1/tasks/batch", fmt.Sprintf(`{"rows":[{"task":%q,"act":"claimed"}]}`, owed.Tasks[0].Task), oneTaken)
-	g.says(maker, "/v1/leads/match", fmt.Sprintf(`{"task":%q,"person":%q}`, owed.Tasks[0].Task, p), oneTaken)
-	g.later(17 * wholeDay)
-	g.colours("green", p)
-	g.mustDecide(first, g.matchLead(edition(3), 2), false) // its term has run out
-	g.colours("red", p)
+	run := func(name string, story func(g *gate, old, last string)) {
+		t.Run(name, func(t *testing.T) {
+			g := newGate(t)
+			old := found(g, 1)
+			g.later(5 * wholeDay)
+			last := found(g, 2)
+			wantRestrictions(1, p, g)
+			story(g, old, last)
+		})
+	}
+	run("restarts no clock", func(g *gate, _, _ string) {
+		g.later(17 * wholeDay)
+		g.colours("green", p)
+		found(g, 3) // its term has run out
+		g.colours("red", p)
+	})
+	run("stays if the old edition is withdrawn", func(g *gate, old, last string) {
+		g.undo(old)
+		g.wantConflict(maker, old, "")
+		g.colours("red", p)
+		g.undo(last)
+		g.colours("green", p)
+	})
+	run("stays if the new edition is withdrawn", func(g *gate, _, last string) {
+		withdrawal := g.propose("/v1/lists/"+last+"/withdrawal", `{"reason":"wrong train"}`)
+		if rows := g.proposal(first, withdrawal).Facts; rows[len(rows)-1].To != "red" {
+			g.t.Errorf("the approver is shown %+v", rows)
+		}
+		g.mustDecide(first, withdrawal, false)
+		g.colours("red", p)
+	})
+	run("is released with the new edition", func(g *gate, _, last string) {
+		g.says(maker, "/v1/releases/matching", fmt.Sprintf(`{"match":{"list":%q},"reason":"over","evidence":"notice 4","people":2}`, last), `"waiting"`)
+		g.mustDecide(first, g.waiting()[0], false)
+		g.colours("green", p)
+	})
+	run("is freed by rules", func(g *gate, _, _ string) {
+		g.shorten(1, 0, g.clock.Now())
+		g.colours("green", p)
+		list := g.imposes("d3", "", somebody(103))
+		g.says(maker, "/v1/leads/batch", fmt.Sprintf(`{"rows":[{"list":%q,"phone":"13900000002"}]}`, list), oneTaken)
+		g.later(time.Minute)
+		var owed struct{ Tasks []tasks.Answer }
+		g.getAs(maker, "/v1/tasks?kind=lead&state=open", &owed)
+		g.says(maker, "/v1/tasks/batch", fmt.Sprintf(`{"rows":[{"task":%q,"act":"claimed"}]}`, owed.Tasks[0].Task), oneTaken)
+		g.says(maker, "/v1/leads/match", fmt.Sprintf(`{"task":%q,"person":%q}`, owed.Tasks[0].Task, p), oneTaken)
+		g.colours("green", p)
+	})
 }
 
 func TestAContactThatIsFilledInLaterOutdatesEarlierTests(t *testing.T) {

@@ -19,7 +19,7 @@ import (
 //     were imposed at one moment. Each holds by itself, so the graver level and the
 //     later end count. An edition before it holds until the newer one begins. A row
 //     that rests on a rule alone replaces none that people decided, and one that came of a
-//     lead none at all.
+//     lead only an earlier lead's with its beginning.
 //   - A release closes the reference at the level of the row that it names and below,
 //     for every row up to its own time; and for later ones too where it says so
 //     (displaypb.ReferenceID), as this system's releases do. A graver row that is
@@ -58,6 +58,10 @@ func sameEdition(a, b *Held) bool {
 	return a.List == b.List && (a.List != displaypb.ID{} || a.Fact.At == b.Fact.At && decisions.ByRule(&a.Fact) == decisions.ByRule(&b.Fact))
 }
 
+func foundAgain(h, newer *Held) bool {
+	return newer.Matched != displaypb.ID{} && newer.Matched != h.Matched && newer.Fact.From == h.Fact.From
+}
+
 // settleReference works out the restrictions of one reference, the oldest first.
 func (s *State) settleReference(rows []int32) {
 	var begins, decided int64 // the first of the rows that are newer, and of those that people decided
@@ -71,6 +75,9 @@ func (s *State) settleReference(rows []int32) {
 			h.ReplacedAt = s.Held[rows[i+1+j]].ReplacedAt
 		}
 		if h.Matched != (displaypb.ID{}) {
+			if slices.ContainsFunc(rows[i+1:], func(newer int32) bool { return foundAgain(h, &s.Held[newer]) }) {
+				h.ReplacedAt = max(h.Fact.From, 1)
+			}
 			continue
 		}
 		from := max(h.Fact.From, 1)

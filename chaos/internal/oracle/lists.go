@@ -171,18 +171,20 @@ func (m *Model) send(by Hand, l *list, people []Person, o Order) Answer {
 	return answer
 }
 
-// asMoved is a person's first row under a reference as if it stood where its table has had them so far: with the
+// asMoved is a person's first row of an event under a reference as if it stood where its table has had them so far: with the
 // sender, or with the county that it has handed them to.
 func (m *Model) asMoved(r *row) *row {
-	if m.closed(r) || slices.ContainsFunc(m.allEditions(r), m.decided) {
+	var was *row
+	for _, e := range where(m.rows, func(e *row) bool { return slices.Contains(m.documents(r.person), e.person) && m.decided(e) }) {
+		if e.Reference == r.handed() && e.list != nil && e.list.parent != nil || r.foreign && r.Reference == e.handed() {
+			was = e
+		}
+	}
+	if was == nil || m.closed(r) || slices.ContainsFunc(where(m.editions(m.asListed(r)), m.newest), func(e *row) bool { return e.at.After(was.at) || e.from.Equal(was.from) }) {
 		return r
 	}
 	moved := *r
-	for _, e := range where(m.rows, func(e *row) bool { return slices.Contains(m.documents(r.person), e.person) && m.decided(e) }) {
-		if e.Reference == r.handed() && e.list != nil && e.list.parent != nil || r.foreign && r.Reference == e.handed() {
-			moved.Source, moved.Reference = e.Source, e.Reference
-		}
-	}
+	moved.Source, moved.Reference = was.Source, was.Reference
 	return &moved
 }
 

@@ -159,7 +159,7 @@ func (h conflictFinder) eachKeptLead(ctx context.Context, l *rules.List, fn func
 		}
 		err = state.Peek(h.Proposer, h.ShardOf(p), displaypb.Person(p))
 		for _, held := range state.Held {
-			if held.List == (displaypb.ID{}) && decisions.Under(&held.Fact, l.Opened.Source, l.Opened.Reference) && core.InForce(&held, h.Now()) {
+			if held.List == (displaypb.ID{}) && cmp.Or(held.Matched, l.ID) == l.ID && decisions.Under(&held.Fact, l.Opened.Source, l.Opened.Reference) && core.InForce(&held, h.Now()) {
 				fn(&held)
 			}
 		}

@@ -312,12 +312,12 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		f.At = max(f.At, h.Fact.At+1)
 	}
 	before := edition
-	if len(edition) == 0 && !closed {
-		if was := b.movedFrom(d, rec); was != nil { // it is read as if it stood there
-			there := *f
-			f, there.Source, there.Reference = &there, was.Source, was.Reference
-			before, last, closed = b.lastEdition(rec, f, references.LastEdition(&rec.State, f))
-		}
+	was := b.movedFrom(d, rec)
+	moved := was != nil && !closed && !slices.ContainsFunc(edition, func(h *rules.Held) bool { return h.Fact.At > was.At || h.Fact.From == was.From })
+	if moved { // it is read as if it stood there
+		there := *f
+		f, there.Source, there.Reference = &there, was.Source, was.Reference
+		before, last, closed = b.lastEdition(rec, f, references.LastEdition(&rec.State, f))
 	}
 	if f.Until > now && editions.KeepsBeginning(in.stated(), f, last) {
 		in.From, f.From = web.Time{}, now
@@ -357,7 +357,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		sent := onList[i].Fact
 		sent.Approver = ""
 		f, known = &sent, isOnList
-	} else if last == &rec.State && continued != nil && !over && references.Restates(f, continued) {
+	} else if last == &rec.State && !moved && continued != nil && !over && references.Restates(f, continued) {
 		known = isHeld
 	}
 	out = b.h.RowOf(proposedRow(f, d.list.ID, in.Division))

@@ -2,7 +2,6 @@ package tasks
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"qianma/cluster/identity"
@@ -13,6 +12,7 @@ import (
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/lists"
 	"qianma/display/internal/office"
+	"qianma/display/internal/references"
 	"qianma/display/internal/rest"
 	"qianma/display/internal/restrictions"
 	"qianma/display/internal/roster"
@@ -163,19 +163,31 @@ func (h *Handler) fromLead(req *office.Request, in *leadMatch, c *Task, t *rules
 	if out = restrictions.Impose(req.Snapshot, &row.Input, f, person, flags); out.Problem != nil && !out.IsHeld() {
 		return out, out.Problem
 	}
-	if foundBefore(req.Snapshot, t, f) {
-		return office.Held(), nil
+	if first := foundBefore(req.Snapshot, t, f); first != nil { // it is said again, so that it stands and falls with this edition too
+		was := references.Running(req.StateOf(person), first, req.At)
+		if was == nil || cmp.Or(was.Matched, was.List) == l.ID {
+			return office.Held(), nil
+		}
+		f = references.Restated(was, f)
+		f.Approver = row.Approver
+		out = h.RowOf(f)
 	}
 	return out, h.lists.Attach(req, &row, l.ID, f)
 }
 
-// foundBefore reports whether a lead's telephone has led to the same restriction on another edition, and its whole
-// term has yet to run out. A daily table keeps such a row.
-func foundBefore(snap *office.Snapshot, t *rules.Task, f *displaypb.Restricted) bool {
+// foundBefore is the like restriction to which a lead's telephone has led on another edition, if its whole
+// term has yet to run out; else nil. A daily table keeps such a row.
+func foundBefore(snap *office.Snapshot, t *rules.Task, f *displaypb.Restricted) *displaypb.Restricted {
 	v, err := snap.ViewOf(identity.Person(t.Person))
-	return err == nil && slices.ContainsFunc(snap.StateOf(identity.Person(f.Person)).Held, func(h rules.Held) bool {
+	if err != nil {
+		return nil
+	}
+	for _, h := range snap.StateOf(identity.Person(f.Person)).Held {
 		was, list := &h.Fact, cmp.Or(h.Matched, h.List)
-		return decisions.SameReference(was, f) && was.Cause == f.Cause && was.Level >= f.Level && snap.At < was.Until &&
-			list != t.About && rules.TaskOf(v, list, t.Person).Match == f.Person
-	})
+		if decisions.SameReference(was, f) && was.Cause == f.Cause && was.Level >= f.Level && snap.At < was.Until &&
+			list != t.About && rules.TaskOf(v, list, t.Person).Match == f.Person {
+			return was
+		}
+	}
+	return nil
 }
