@@ -82,13 +82,25 @@ func TestARowThatMovesToAnotherCountysListIsOfTheSameEvent(t *testing.T) {
 	}
 }
 
+func TestARowHasNotMovedBecauseItsSenderRestrictsItsPersonToo(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.editionIn("520102", 1, byOneTest, p)
+	g.later(3 * wholeDay)
+	g.mustDecide(first, g.propose("/v1/restrictions", fmt.Sprintf(`{"person":%q,"reference":"G1","reason":"spacetime","evidence":"mast 7"%s}`, p, byOneTest)), false)
+	g.negativeNow(p)
+	g.editionIn("520102", 2, byOneTest, p)
+	g.colours("green", p)
+}
+
 // Goal: a daily table keeps its rows with a telephone alone, and each edition has them as leads.
 func TestALeadThatIsFoundAgain(t *testing.T) {
 	p := somebody(2)
+	edition := func(g *gate, n int) string {
+		g.later(time.Minute)
+		return g.imposes(fmt.Sprint("day", n), "", somebody(100+n))
+	}
 	found := func(g *gate, n int) string {
-		list := g.listOf(fmt.Sprintf(`,"title":"day %d"`, n))
-		g.says(maker, rowsPath, rowsJSON(list, "", somebody(100+n)), taken)
-		g.approveList(first, list, 1, oneTaken)
+		list := edition(g, n)
 		g.mustDecide(first, g.matchLead(list, 2), false)
 		return list
 	}
@@ -123,6 +135,48 @@ func TestALeadThatIsFoundAgain(t *testing.T) {
 		g.mustDecide(first, withdrawal, false)
 		g.colours("red", p)
 	})
+	run("stays with each of two editions whose matches wait", func(g *gate, old, last string) {
+		third := edition(g, 3)
+		one := g.matchLead(third, 2)
+		fourth := edition(g, 4)
+		other := g.matchLead(fourth, 2)
+		g.mustDecide(first, one, false)
+		g.mustDecide(first, other, false)
+		wantRestrictions(1, p, g)
+		for _, list := range []string{old, last, third} {
+			g.undo(list)
+		}
+		g.colours("red", p)
+		g.undo(fourth)
+		g.colours("green", p)
+	})
+	run("gives way to a milder edition that waited", func(g *gate, _, _ string) {
+		third := edition(g, 3)
+		milder := g.sent("d4", `,"level":"orange"`, p)
+		g.later(time.Minute)
+		g.mustDecide(first, g.matchLead(third, 2), false)
+		g.approveList(first, milder, 1, oneTaken)
+		g.colours("orange", p)
+	})
+	run("keeps nothing of a withdrawn edition", func(g *gate, _, _ string) {
+		third := edition(g, 3)
+		milder := g.imposes("d4", `,"level":"orange"`, p)
+		g.later(time.Minute)
+		g.mustDecide(first, g.matchLead(third, 2), false)
+		g.colours("orange", p)
+		g.undo(milder)
+		g.colours("red", p)
+	})
+	staysFree := func(g *gate, wait time.Duration) {
+		list := edition(g, 3)
+		g.says(maker, "/v1/leads/batch", fmt.Sprintf(`{"rows":[{"list":%q,"phone":"13900000002"}]}`, list), oneTaken)
+		g.later(wait)
+		var owed struct{ Tasks []tasks.Answer }
+		g.getAs(maker, "/v1/tasks?kind=lead&state=open", &owed)
+		g.says(maker, "/v1/tasks/batch", fmt.Sprintf(`{"rows":[{"task":%q,"act":"claimed"}]}`, owed.Tasks[0].Task), oneTaken)
+		g.says(maker, "/v1/leads/match", fmt.Sprintf(`{"task":%q,"person":%q}`, owed.Tasks[0].Task, p), oneTaken)
+		g.colours("green", p)
+	}
 	run("is released with the new edition", func(g *gate, _, last string) {
 		g.says(maker, "/v1/releases/matching", fmt.Sprintf(`{"match":{"list":%q},"reason":"over","evidence":"notice 4","people":2}`, last), `"waiting"`)
 		g.mustDecide(first, g.waiting()[0], false)
@@ -130,15 +184,11 @@ func TestALeadThatIsFoundAgain(t *testing.T) {
 	})
 	run("is freed by rules", func(g *gate, _, _ string) {
 		g.shorten(1, 0, g.clock.Now())
-		g.colours("green", p)
-		list := g.imposes("d3", "", somebody(103))
-		g.says(maker, "/v1/leads/batch", fmt.Sprintf(`{"rows":[{"list":%q,"phone":"13900000002"}]}`, list), oneTaken)
-		g.later(time.Minute)
-		var owed struct{ Tasks []tasks.Answer }
-		g.getAs(maker, "/v1/tasks?kind=lead&state=open", &owed)
-		g.says(maker, "/v1/tasks/batch", fmt.Sprintf(`{"rows":[{"task":%q,"act":"claimed"}]}`, owed.Tasks[0].Task), oneTaken)
-		g.says(maker, "/v1/leads/match", fmt.Sprintf(`{"task":%q,"person":%q}`, owed.Tasks[0].Task, p), oneTaken)
-		g.colours("green", p)
+		staysFree(g, time.Minute)
+	})
+	run("is matched after its term", func(g *gate, _, _ string) {
+		g.later(15 * wholeDay)
+		staysFree(g, 2*wholeDay)
 	})
 }
 

@@ -175,8 +175,9 @@ func (m *Model) send(by Hand, l *list, people []Person, o Order) Answer {
 // sender, or with the county that it has handed them to.
 func (m *Model) asMoved(r *row) *row {
 	var was *row
+	isFirst := !slices.ContainsFunc(m.allEditions(r), m.decided)
 	for _, e := range where(m.rows, func(e *row) bool { return slices.Contains(m.documents(r.person), e.person) && m.decided(e) }) {
-		if e.Reference == r.handed() && e.list != nil && e.list.parent != nil || r.foreign && r.Reference == e.handed() {
+		if e.Reference == r.handed() && e.list != nil && e.list.parent != nil || r.foreign && r.Reference == e.handed() && (isFirst || e.list != nil) {
 			was = e
 		}
 	}

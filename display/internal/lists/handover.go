@@ -48,7 +48,8 @@ func (b *batch) handOver(from *rules.List, in *RowInput) (rules.List, *problem.P
 
 // movedFrom is the newest row that a draft's table has in force under another county's reference, or
 // under the sender's own; nil: none. The table has said otherwise where the person lives.
-func (b *batch) movedFrom(d *draft, rec *roster.Record) (newest *displaypb.Restricted) {
+// Once the person has stood here, only a list says so.
+func (b *batch) movedFrom(d *draft, rec *roster.Record, stoodHere bool) (newest *displaypb.Restricted) {
 	handed := d.fact.Reference
 	if !d.handed {
 		handed = references.Handed(d.fact.Source, d.fact.Reference)
@@ -57,7 +58,7 @@ func (b *batch) movedFrom(d *draft, rec *roster.Record) (newest *displaypb.Restr
 		for i := range s.Held {
 			f := &s.Held[i].Fact
 			fits := f.Reference == handed && b.wasHanded(&s.Held[i]) || d.handed && references.Handed(f.Source, f.Reference) == handed
-			if fits && (newest == nil || f.At > newest.At) {
+			if fits && (!stoodHere || s.Held[i].List != displaypb.ID{}) && (newest == nil || f.At > newest.At) {
 				newest = f
 			}
 		}

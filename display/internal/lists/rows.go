@@ -312,7 +312,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		f.At = max(f.At, h.Fact.At+1)
 	}
 	before := edition
-	was := b.movedFrom(d, rec)
+	was := b.movedFrom(d, rec, len(edition) > 0)
 	moved := was != nil && !closed && !slices.ContainsFunc(edition, func(h *rules.Held) bool { return h.Fact.At > was.At || h.Fact.From == was.From })
 	if moved { // it is read as if it stood there
 		there := *f

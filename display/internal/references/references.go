@@ -52,16 +52,6 @@ func LastEdition(s *rules.State, f *displaypb.Restricted) []*rules.Held {
 	return edition
 }
 
-// Running is the newest restriction with a row's reference and beginning that is neither replaced, released nor over; nil: none.
-func Running(s *rules.State, f *displaypb.Restricted, now int64) (newest *rules.Held) {
-	for _, h := range s.Speakers(f.Source, f.Reference, now) {
-		if h.Fact.From == f.From && now < h.End() && (newest == nil || h.Fact.At > newest.Fact.At) {
-			newest = h
-		}
-	}
-	return newest
-}
-
 // OwnEnd is when a restriction ends if no edition replaces it.
 func OwnEnd(h *rules.Held) int64 {
 	if h.ShortenedTo != 0 {

@@ -163,31 +163,31 @@ func (h *Handler) fromLead(req *office.Request, in *leadMatch, c *Task, t *rules
 	if out = restrictions.Impose(req.Snapshot, &row.Input, f, person, flags); out.Problem != nil && !out.IsHeld() {
 		return out, out.Problem
 	}
-	if first := foundBefore(req.Snapshot, t, f); first != nil { // it is said again, so that it stands and falls with this edition too
-		was := references.Running(req.StateOf(person), first, req.At)
-		if was == nil || cmp.Or(was.Matched, was.List) == l.ID {
+	if was := foundBefore(req.Snapshot, t, f); was != nil { // it is said again, so that it stands and falls with this edition too
+		if references.OwnEnd(was) <= req.At {
 			return office.Held(), nil
 		}
+		// It stands right behind the first, so that whatever replaces one replaces both. Follows tells two such apart.
 		f = references.Restated(was, f)
-		f.Approver = row.Approver
+		f.At, f.Follows, f.Approver = was.Fact.At+1, req.At, row.Approver
 		out = h.RowOf(f)
 	}
 	return out, h.lists.Attach(req, &row, l.ID, f)
 }
 
-// foundBefore is the like restriction to which a lead's telephone has led on another edition, if its whole
-// term has yet to run out; else nil. A daily table keeps such a row.
-func foundBefore(snap *office.Snapshot, t *rules.Task, f *displaypb.Restricted) *displaypb.Restricted {
+// foundBefore is the newest like restriction to which a lead's telephone has led on another edition, if its whole
+// term had yet to run out when the lead was sent; else nil. A daily table keeps such a row.
+func foundBefore(snap *office.Snapshot, t *rules.Task, f *displaypb.Restricted) (newest *rules.Held) {
 	v, err := snap.ViewOf(identity.Person(t.Person))
-	if err != nil {
+	if err != nil || t.Lead == nil {
 		return nil
 	}
 	for _, h := range snap.StateOf(identity.Person(f.Person)).Held {
 		was, list := &h.Fact, cmp.Or(h.Matched, h.List)
-		if decisions.SameReference(was, f) && was.Cause == f.Cause && was.Level >= f.Level && snap.At < was.Until &&
-			list != t.About && rules.TaskOf(v, list, t.Person).Match == f.Person {
-			return was
+		if decisions.SameReference(was, f) && was.Cause == f.Cause && was.Level >= f.Level && t.Lead.At < was.Until &&
+			list != t.About && rules.TaskOf(v, list, t.Person).Match == f.Person && (newest == nil || was.At > newest.Fact.At) {
+			newest = &h
 		}
 	}
-	return nil
+	return newest
 }
