@@ -2,6 +2,7 @@ package api
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -190,6 +191,61 @@ func TestALeadThatIsFoundAgain(t *testing.T) {
 		g.later(15 * wholeDay)
 		staysFree(g, 2*wholeDay)
 	})
+}
+
+// findLeads sends leads to a list that is in force, and has each that is open matched and approved as whom its masked name stands for.
+func (g *gate) findLeads(list string, who map[string]identity.Person, names ...string) {
+	g.t.Helper()
+	g.later(time.Minute)
+	var rows []string
+	for _, name := range names {
+		rows = append(rows, fmt.Sprintf(`{"list":%q,"phone":"13900000002","name":%q}`, list, name))
+	}
+	body := `{"rows":[` + strings.Join(rows, ",") + `]}`
+	g.says(maker, "/v1/leads/batch", body, fmt.Sprintf(`"accepted":%d`, len(who)))
+	g.says(maker, "/v1/leads/batch", body, fmt.Sprintf(`"duplicate":%d`, len(names)))
+	var owed struct{ Tasks []tasks.Answer }
+	g.getAs(maker, "/v1/tasks?kind=lead&state=open&names=true", &owed)
+	for _, one := range owed.Tasks {
+		g.says(maker, "/v1/tasks/batch", fmt.Sprintf(`{"rows":[{"task":%q,"act":"claimed"}]}`, one.Task), oneTaken)
+		g.mustDecide(first, g.propose("/v1/leads/match", fmt.Sprintf(`{"task":%q,"person":%q}`, one.Task, who[one.Name])), false)
+	}
+}
+
+func TestPeopleWhoShareATelephoneAreEachFound(t *testing.T) {
+	g, family := newGate(t), map[string]identity.Person{"张*": somebody(2), "李*": somebody(3)}
+	g.findLeads(g.imposes("d1", "", somebody(101)), family, "张三", "李四", "张 三", "")
+	g.later(5 * wholeDay)
+	g.findLeads(g.imposes("d2", "", somebody(102)), family, "李四", "张三")
+	g.colours("red", somebody(2), somebody(3))
+	g.later(17 * wholeDay)
+	g.colours("green", somebody(2), somebody(3))
+}
+
+func TestALeadThatIsFoundUnderAJoinedDocumentRestartsNoClock(t *testing.T) {
+	g, p, other := newGate(t), somebody(2), somebody(3)
+	old := g.imposes("d1", "", somebody(101))
+	g.findLeads(old, map[string]identity.Person{"张*": p}, "张三")
+	g.mustDecide(first, g.propose("/v1/joins", fmt.Sprintf(`{"person":%q,"other":%s,"evidence":"passport"}`, p, personJSON(other))), false)
+	g.later(5 * wholeDay)
+	g.findLeads(g.imposes("d2", "", somebody(102)), map[string]identity.Person{"张*": other}, "张三")
+	g.undo(old)
+	g.colours("red", p, other)
+	g.later(17 * wholeDay)
+	g.colours("green", p, other)
+}
+
+func TestALeadIsOfItsListThoughAnotherEditionNamesItsPerson(t *testing.T) {
+	g, p := newGate(t), somebody(2)
+	old := g.imposes("d1", "", somebody(101))
+	g.later(wholeDay)
+	named := g.imposes("d2", "", p)
+	g.mustDecide(first, g.matchLead(old, 2), false)
+	g.says(maker, "/v1/releases/matching", fmt.Sprintf(`{"match":{"list":%q},"reason":"over"}`, old), `"people":2`)
+	g.undo(named)
+	g.colours("red", p)
+	g.undo(old)
+	g.colours("green", p)
 }
 
 func TestAContactThatIsFilledInLaterOutdatesEarlierTests(t *testing.T) {

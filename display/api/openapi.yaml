@@ -1146,7 +1146,7 @@ paths:
       summary: Add up to 1000 rows that have a telephone and no document to lists
       description: >
         Such a row restricts nobody. It is a task for the division that is to find out who it is. The same telephone on
-        the same list is a duplicate.
+        the same list is a duplicate, unless it comes with another name.
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
         - $ref: "#/components/parameters/Ack"

@@ -2,6 +2,8 @@ package tasks
 
 import (
 	"cmp"
+	"net/http"
+	"slices"
 	"strings"
 
 	"qianma/cluster/identity"
@@ -35,8 +37,21 @@ type leadInput struct {
 // urgencies are the hours that officers have.
 var urgencies = map[string]uint32{"": 48, "normal": 48, "urgent": 24, "immediate": 12}
 
-// leadRow reads a row of POST /v1/leads/batch.
-func (h *Handler) leadRow(req *office.Request, in *leadInput) office.Row {
+// firstNames are the names that the telephones of a request first came with.
+type firstNames map[listedPhone]string
+
+type listedPhone struct {
+	list   displaypb.ID
+	digits string
+}
+
+// addLeads is POST /v1/leads/batch.
+func (h *Handler) addLeads(w http.ResponseWriter, r *http.Request) error {
+	names := firstNames{}
+	return office.Batch(h.Office, office.Bulk, func(req *office.Request, in *leadInput) office.Row { return h.leadRow(req, in, names) })(w, r)
+}
+
+func (h *Handler) leadRow(req *office.Request, in *leadInput, names firstNames) office.Row {
 	v := req.Visit
 	l, bad := h.lists.Find(req.Snapshot, in.List)
 	if bad == nil {
@@ -66,12 +81,14 @@ func (h *Handler) leadRow(req *office.Request, in *leadInput) office.Row {
 	if in.Name = strings.TrimSpace(in.Name); len(in.Name) > rest.MaxName || len(in.Note) > rules.MaxSentence {
 		return office.Refused(rest.Explain(rules.CodeText))
 	}
-	who := req.Office.Hasher.Person(identity.Document{Kind: telephoneKind, Number: digits})
+	who, err := h.whoseLead(req.Snapshot, listedPhone{l.ID, digits}, in.Name, names)
+	if err != nil {
+		return office.Refused(problem.From(err))
+	}
 	f := &displaypb.Lead{Person: displaypb.Person(who), List: l.ID, At: req.At, Division: in.Division, Hours: hours, Operator: in.Operator}
 	if f.Operator == "" {
 		f.Operator = l.Opened.Operator
 	}
-	var err error
 	if f.KeyID, f.Sealed, err = req.Office.Vault.Seal(who, vault.Citizen{Name: in.Name, Phone: digits, Note: in.Note}); err != nil {
 		return office.Refused(problem.From(err))
 	}
@@ -81,6 +98,36 @@ func (h *Handler) leadRow(req *office.Request, in *leadInput) office.Row {
 // telephoneKind keeps the pseudonyms of telephones apart from those of documents. It is
 // hashed, and never changes.
 const telephoneKind identity.Kind = "telephone"
+
+// pseudonym is that of a telephone, or with a name that of somebody who shares it.
+func (h *Handler) pseudonym(digits, name string) identity.Person {
+	if name = strings.Join(strings.Fields(name), ""); name != "" {
+		digits += "/" + name
+	}
+	return h.Hasher.Person(identity.Document{Kind: telephoneKind, Number: digits})
+}
+
+// whoseLead is the pseudonym of a lead. A family shares a telephone: the first on a list goes by that, the others by their names too.
+func (h *Handler) whoseLead(snap *office.Snapshot, on listedPhone, name string, names firstNames) (identity.Person, error) {
+	phone, named := h.pseudonym(on.digits, ""), h.pseudonym(on.digits, name)
+	if _, seen := names[on]; !seen {
+		v, err := snap.ViewOf(phone)
+		if err != nil {
+			return phone, err
+		}
+		first := vault.Citizen{Name: name}
+		if t := rules.TaskOf(v, on.list, displaypb.Person(phone)); t.Lead != nil {
+			if first, err = h.Unseal(t.Person, t.Lead.KeyID, t.Lead.Sealed); err != nil {
+				return phone, err
+			}
+		}
+		names[on] = first.Name
+	}
+	if named == h.pseudonym(on.digits, names[on]) {
+		return phone, nil
+	}
+	return named, nil
+}
 
 // leadMatch says who a lead is.
 type leadMatch struct {
@@ -163,31 +210,46 @@ func (h *Handler) fromLead(req *office.Request, in *leadMatch, c *Task, t *rules
 	if out = restrictions.Impose(req.Snapshot, &row.Input, f, person, flags); out.Problem != nil && !out.IsHeld() {
 		return out, out.Problem
 	}
-	if was := foundBefore(req.Snapshot, t, f); was != nil { // it is said again, so that it stands and falls with this edition too
+	leads := []identity.Person{identity.Person(t.Person), h.pseudonym(said.Phone, ""), h.pseudonym(said.Phone, said.Name)}
+	if was := foundBefore(req.Snapshot, t, leads, &row.Input, f); was != nil { // it is said again, so that it stands and falls with this edition too
 		if references.OwnEnd(was) <= req.At {
 			return office.Held(), nil
 		}
 		// It stands right behind the first, so that whatever replaces one replaces both. Follows tells two such apart.
-		f = references.Restated(was, f)
+		f = references.Restated(references.As(was, f.Person), f)
 		f.At, f.Follows, f.Approver = was.Fact.At+1, req.At, row.Approver
 		out = h.RowOf(f)
 	}
 	return out, h.lists.Attach(req, &row, l.ID, f)
 }
 
-// foundBefore is the newest like restriction to which a lead's telephone has led on another edition, if its whole
-// term had yet to run out when the lead was sent; else nil. A daily table keeps such a row.
-func foundBefore(snap *office.Snapshot, t *rules.Task, f *displaypb.Restricted) (newest *rules.Held) {
-	v, err := snap.ViewOf(identity.Person(t.Person))
-	if err != nil || t.Lead == nil {
+// foundBefore is the newest like restriction to which one of a lead's pseudonyms has led on another edition, under any
+// joined document, if its whole term had yet to run out when the lead was sent. A daily table keeps such a row.
+// Else it is the restriction that the match merely repeats; nil: none.
+func foundBefore(snap *office.Snapshot, t *rules.Task, leads []identity.Person, in *restrictions.Input, f *displaypb.Restricted) (newest *rules.Held) {
+	if t.Lead == nil {
 		return nil
 	}
-	for _, h := range snap.StateOf(identity.Person(f.Person)).Held {
-		was, list := &h.Fact, cmp.Or(h.Matched, h.List)
-		if decisions.SameReference(was, f) && was.Cause == f.Cause && was.Level >= f.Level && t.Lead.At < was.Until &&
-			list != t.About && rules.TaskOf(v, list, t.Person).Match == f.Person && (newest == nil || was.At > newest.Fact.At) {
-			newest = &h
+	var same displaypb.Restricted
+	if held, _ := restrictions.FindRepeat(snap, in, f); held != nil {
+		same = *held
+	}
+	var repeated *rules.Held
+	for _, s := range snap.StatesOf(identity.Person(f.Person)) {
+		for _, h := range s.Held {
+			was, list := &h.Fact, cmp.Or(h.Matched, h.List)
+			led := func(lead identity.Person) bool {
+				v, err := snap.ViewOf(lead)
+				return err == nil && rules.TaskOf(v, list, displaypb.Person(lead)).Match == was.Person
+			}
+			switch {
+			case list == t.About || !decisions.SameReference(was, f):
+			case was.Cause == f.Cause && was.Level >= f.Level && t.Lead.At < was.Until && (newest == nil || was.At > newest.Fact.At) && slices.ContainsFunc(leads, led):
+				newest = &h
+			case *was == same && list != displaypb.ID{}:
+				repeated = &h
+			}
 		}
 	}
-	return newest
+	return cmp.Or(newest, repeated)
 }

@@ -21,7 +21,7 @@ type leadsOfList struct {
 	Operator string        `help:"Who sends them." placeholder:"NAME"`
 }
 
-// Run sends batch after batch. The same telephone is on a list once, so the command may
+// Run sends batch after batch. The same telephone and name are on a list once, so the command may
 // be repeated.
 func (c *leadsOfList) Run(ctx context.Context, out *term.Output) error {
 	client, err := c.client(ctx)
