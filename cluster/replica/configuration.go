@@ -50,12 +50,12 @@ func (n *raftNode) bootstrap(members []Member) error {
 		id := serverID(m.Name, m.Life)
 		conf.Servers = append(conf.Servers, raft.Server{ID: id, Address: raft.ServerAddress(id)})
 	}
-	ra, done, err := n.use()
+	in, done, err := n.use()
 	if err != nil {
 		return err
 	}
 	defer done()
-	return ra.BootstrapCluster(conf).Error()
+	return in.await(in.raft.BootstrapCluster(conf))
 }
 
 // addNonvoter has a process follow without a vote.
@@ -83,7 +83,7 @@ func (n *raftNode) removeServer(name, life string) error {
 
 // change asks raft for one change of the membership and waits for its commit.
 func (n *raftNode) change(f func(*raft.Raft) raft.Future) error {
-	ra, done, err := n.use()
+	in, done, err := n.use()
 	if err != nil {
 		return err
 	}
@@ -91,7 +91,7 @@ func (n *raftNode) change(f func(*raft.Raft) raft.Future) error {
 	if !n.leads() {
 		return errNotLeader
 	}
-	switch err := f(ra).Error(); {
+	switch err := in.await(f(in.raft)); {
 	case err == nil:
 		return nil
 	case surelyNot(err):

@@ -19,14 +19,14 @@ func (n *raftNode) confirm() (index uint64, err error) {
 // moment after the call. VerifyLeader has a heartbeat sent to every follower;
 // whoever answers that, or anything later, counts.
 func (n *raftNode) confirmTerm(term uint64) error {
-	ra, done, err := n.use()
+	in, done, err := n.use()
 	if err != nil {
 		return err
 	}
 	defer done()
-	f := &n.followers
+	ra, f := in.raft, &n.followers
 	asked := f.begun()
-	if ra.VerifyLeader().Error() != nil {
+	if in.await(ra.VerifyLeader()) != nil {
 		return errNotLeader
 	}
 	patience := time.NewTimer(n.cfg.Tuning.RPCTimeout)

@@ -2,6 +2,8 @@ package replica
 
 import (
 	"context"
+	"errors"
+	"io"
 	"net"
 	"reflect"
 	"sync/atomic"
@@ -187,4 +189,29 @@ func TestASnapshotBehindAnElectionIsOfTheState(t *testing.T) {
 	}
 	w.start(first.name)
 	w.equal()
+}
+
+// Goal: nobody waits for a call that raft has queued and will never answer.
+// Method: a raft that is shut down still queues some calls, by chance.
+func TestGuardUnansweredCall(t *testing.T) {
+	t.Parallel()
+	store, conf := raft.NewInmemStore(), raftConfig(&Tuning{Heartbeat: time.Second, Lease: time.Second, CommitTimeout: time.Second}, "a")
+	conf.LogOutput = io.Discard
+	_, trans := raft.NewInmemTransport("a")
+	ra, err := raft.NewRaft(conf, new(raft.MockFSM), store, store, raft.NewInmemSnapshotStore(), trans)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := ra.Shutdown().Error(); err != nil {
+		t.Fatal(err)
+	}
+	in := &raftInstance{raft: ra, done: make(chan struct{})}
+	close(in.done)
+	for range 64 {
+		for _, f := range []raft.Future{ra.Apply(nil, 0), ra.VerifyLeader()} {
+			if err := in.await(f); !errors.Is(err, raft.ErrRaftShutdown) {
+				t.Fatal(err)
+			}
+		}
+	}
 }

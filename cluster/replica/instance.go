@@ -2,6 +2,7 @@ package replica
 
 import (
 	"fmt"
+	"reflect"
 	"sync"
 	"time"
 
@@ -64,6 +65,17 @@ func newInstance(conf *raft.Config, logs *raftlog.Group, fsm *state.FSM, l *laye
 	})
 	in.raft.RegisterObserver(in.obs)
 	return in, nil
+}
+
+// await is the error of a call, or raft.ErrRaftShutdown once the instance has ended: raft never answers
+// what is still queued then. Its futures have a field for that, which it sets for snapshots alone.
+func (in *raftInstance) await(f raft.Future) error {
+	if v := reflect.ValueOf(f); v.Kind() == reflect.Pointer {
+		if ended := v.Elem().FieldByName("ShutdownCh"); ended.CanSet() && ended.IsNil() {
+			ended.Set(reflect.ValueOf(in.done))
+		}
+	}
+	return f.Error()
 }
 
 // stop ends the instance and waits for everything it started. Nobody uses it any more.

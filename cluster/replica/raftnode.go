@@ -58,16 +58,15 @@ func seed() uint64 {
 // groupID is what this group's port is called at a process.
 func (n *raftNode) groupID(life string) string { return groupID(n.cfg.Subsystem, n.shard, life) }
 
-// use hands out the living raft for a call that waits for its answer.
-func (n *raftNode) use() (ra *raft.Raft, done func(), err error) {
+// use hands out the living instance for a call that waits for its answer.
+func (n *raftNode) use() (in *raftInstance, done func(), err error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	in := n.inst
-	if in == nil {
+	if in = n.inst; in == nil {
 		return nil, nil, errNotLeader
 	}
 	in.uses++
-	return in.raft, func() {
+	return in, func() {
 		n.mu.Lock()
 		defer n.mu.Unlock()
 		if in.uses--; in.uses == 0 && n.inst != in {
@@ -140,7 +139,7 @@ func (n *raftNode) apply(k state.Kind, payload []byte) (any, error) {
 }
 
 func (n *raftNode) applyEntry(nonce uint64, data []byte) (any, error) {
-	ra, done, err := n.use()
+	in, done, err := n.use()
 	if err != nil {
 		return nil, err
 	}
@@ -156,8 +155,8 @@ func (n *raftNode) applyEntry(nonce uint64, data []byte) (any, error) {
 	if n.reached().Format >= state.FormatCompressed {
 		data = state.Compress(data)
 	}
-	f := ra.Apply(data, n.cfg.Tuning.RPCTimeout)
-	err = f.Error()
+	f := in.raft.Apply(data, n.cfg.Tuning.RPCTimeout)
+	err = in.await(f)
 	if errors.Is(err, raft.ErrLeadershipTransferInProgress) {
 		n.stuck.CompareAndSwap(0, time.Now().UnixNano())
 	} else {
@@ -200,11 +199,12 @@ func (n *raftNode) barrier() error {
 
 // snapshot records a snapshot, and keeps so many entries behind it.
 func (n *raftNode) snapshot(trailing uint64) error {
-	ra, done, err := n.use()
+	in, done, err := n.use()
 	if err != nil {
 		return err
 	}
 	defer done()
+	ra := in.raft
 	conf := ra.ReloadableConfig()
 	conf.TrailingLogs = trailing
 	if err := errors.Join(ra.ReloadConfig(conf), ra.Snapshot().Error()); !errors.Is(err, raft.ErrNothingNewToSnapshot) {
