@@ -31,9 +31,10 @@ func (n *raftNode) isMember() bool {
 // hello is what this replica tells others of itself.
 func (n *raftNode) hello() hello {
 	h := hello{life: n.life, applied: n.applied(), members: n.members(), leads: n.leads(), knows: n.fsm.Knows()}
-	h.formed = len(h.members) > 0
 	h.leader, _ = n.leader()
 	h.last, _ = n.logs.LastIndex()
+	// While raft restarts no members are known. Peers that are told of no group then would form a new one over it.
+	h.formed = len(h.members) > 0 || h.last > 0 || n.fsm.LastSnapshot() != nil
 	if ra := n.living(); ra != nil {
 		h.term = ra.CurrentTerm()
 		if ra.State() != raft.Leader {

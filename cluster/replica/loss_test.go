@@ -51,14 +51,17 @@ func (w *world) whole() {
 func TestTheLastDiskBringsTheGroupBack(t *testing.T) {
 	t.Parallel()
 	w := three(t, func(c *Config) { c.Tuning.CommitTimeout = time.Hour })
-	for i := range uint64(20) {
-		w.leader().put(t, toyCommand(i, "x"))
-	}
-	last := w.follower()
-	logged, _ := w.leader().group0().raft.logs.LastIndex()
-	until(t, "the last write in the follower's log", func() bool {
-		has, _ := last.group0().raft.logs.LastIndex()
-		return has == logged
+	var last *node
+	var writes, logged uint64
+	until(t, "a write that is in a follower's log alone", func() bool { // one that lags hears of entry and commit together
+		w.leader().put(t, toyCommand(100+writes, "x"))
+		writes, last = writes+1, w.follower()
+		logged, _ = w.leader().group0().raft.logs.LastIndex()
+		until(t, "the last write in the follower's log", func() bool {
+			has, _ := last.group0().raft.logs.LastIndex()
+			return has >= logged
+		})
+		return writes >= 20 && raftOf(last).CommitIndex() < logged
 	})
 	if err := last.recover(t, true); !problem.Is(err, problem.Invalid) {
 		t.Errorf("a group with a leader was recovered: %v", err)
@@ -101,9 +104,9 @@ func TestTheLastDiskBringsTheGroupBack(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer v.Close()
-	for i := range uint64(20) {
-		if _, ok := v.Get(append([]byte("v"), toyCommand(i, "x")...)); !ok {
-			t.Errorf("write %d of 20 was acknowledged and is gone", i+1)
+	for i := range writes {
+		if _, ok := v.Get(append([]byte("v"), toyCommand(100+i, "x")...)); !ok {
+			t.Errorf("write %d of %d was acknowledged and is gone", i+1, writes)
 		}
 	}
 }
@@ -154,3 +157,24 @@ func TestWhatTheLastDiskLacksComesFromElsewhere(t *testing.T) {
 }
 
 func markText(m fact.Mark) string { return fmt.Sprintf("%d (%x)", m.Seq, m.Digest[:4]) }
+
+// Goal: peers that have lost their disks form no new group over the last one's, as they do when
+// all say that there is none. Method: ask a replica between two raft instances, as a recovery has it.
+func TestAReplicaWithoutRaftStillSaysThatItsGroupExists(t *testing.T) {
+	t.Parallel()
+	w := three(t, nil)
+	w.leader().put(t, toyCommand(0, "x"))
+	w.equal()
+	n, said := w.follower().group0().raft, make(chan hello)
+	n.orders <- func() {
+		n.stopInstance()
+		h := n.hello()
+		if err := n.start(); err != nil {
+			t.Error(err)
+		}
+		said <- h
+	}
+	if h := <-said; !h.formed {
+		t.Errorf("%+v", h)
+	}
+}

@@ -158,7 +158,7 @@ func (d *dec) catalog() (c fact.Catalog) {
 // hello is what a process says of one of its groups.
 type hello struct {
 	life    string // of its directory
-	formed  bool   // it has a configuration: the group exists
+	formed  bool   // it has a configuration, entries or a snapshot: the group exists
 	leader  string // process, as far as it knows
 	leads   bool   // it is the leader, and ready
 	term    uint64
