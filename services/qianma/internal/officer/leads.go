@@ -28,7 +28,12 @@ func (c *leadsOfList) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	opt, err := c.Reading.Options(map[string]string{"list": c.List, "division": c.Division, "operator": c.Operator}, sheet.Leads)
+	var l struct{ Reason string }
+	if err := client.get(ctx, "/v1/lists/"+c.List, &l); err != nil {
+		return err
+	}
+	reason, _ := sheet.Cause(l.Reason, nil) // a list may have none
+	opt, err := c.Reading.Options(map[string]string{"list": c.List, "reason": reason, "division": c.Division, "operator": c.Operator}, sheet.Leads)
 	if err != nil {
 		return err
 	}
@@ -36,7 +41,7 @@ func (c *leadsOfList) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	s := &leadSender{client: client, out: out, urgency: c.Urgency}
+	s := &leadSender{client: client, out: out}
 	err = file.Each(func(r sheet.Row) error {
 		if r.Reject != nil && r.Reject.Omitted {
 			out.Printf("  line %d is omitted: %s\n", r.Line, r.Reject.Message)
@@ -46,7 +51,16 @@ func (c *leadsOfList) Run(ctx context.Context, out *term.Output) error {
 			s.reject(r.Line, r.Reject.Message+"; "+r.Reject.Fix)
 			return ctx.Err()
 		}
-		s.rows, s.lines = append(s.rows, r.JSON), append(s.lines, r.Line)
+		row := map[string]any{"urgency": c.Urgency}
+		if err := json.Unmarshal(r.JSON, &row); err != nil { // what the row says counts before what is shared
+			return err
+		}
+		if own, said := row["reason"]; said && reason != "" && own != reason {
+			s.reject(r.Line, fmt.Sprintf("the row says %s, and whoever is found gets the list's reason, %s; send it to a list of its own reason", own, reason))
+			return ctx.Err()
+		}
+		delete(row, "reason")
+		s.rows, s.lines = append(s.rows, row), append(s.lines, r.Line)
 		if len(s.rows) < batch {
 			return ctx.Err()
 		}
@@ -78,8 +92,7 @@ func tellNotes(to io.Writer, file *sheet.File) {
 type leadSender struct {
 	client                    *Client
 	out                       *term.Output
-	urgency                   string
-	rows                      []json.RawMessage
+	rows                      []map[string]any
 	lines                     []int
 	accepted, known, rejected int
 }
@@ -92,17 +105,6 @@ func (s *leadSender) reject(line int, why string) {
 func (s *leadSender) send(ctx context.Context) error {
 	if len(s.rows) == 0 {
 		return nil
-	}
-	for i, raw := range s.rows {
-		row := map[string]any{"urgency": s.urgency}
-		if err := json.Unmarshal(raw, &row); err != nil { // what the row says counts before what is shared
-			return err
-		}
-		again, err := json.Marshal(row)
-		if err != nil {
-			return err
-		}
-		s.rows[i] = again
 	}
 	a, err := s.client.ask(ctx, "/v1/leads/batch"+both, map[string]any{"rows": s.rows})
 	if err != nil {
