@@ -248,6 +248,49 @@ func TestALeadIsOfItsListThoughAnotherEditionNamesItsPerson(t *testing.T) {
 	g.colours("green", p)
 }
 
+// Goal: a lead is older news than the edition that has filled in its document, whenever it is cleared.
+func TestALeadGivesWayToALaterEdition(t *testing.T) {
+	p := somebody(2)
+	run := func(name string, story func(g *gate, match func())) {
+		t.Run(name, func(t *testing.T) {
+			g := newGate(t)
+			g.says(maker, "/v1/leads/batch", fmt.Sprintf(`{"rows":[{"list":%q,"phone":"13900000002"}]}`, g.imposes("d1", "", somebody(101))), oneTaken)
+			g.later(wholeDay)
+			story(g, func() {
+				var owed struct{ Tasks []tasks.Answer }
+				g.getAs(maker, "/v1/tasks?kind=lead&state=open", &owed)
+				g.says(maker, "/v1/tasks/batch", fmt.Sprintf(`{"rows":[{"task":%q,"act":"claimed"}]}`, owed.Tasks[0].Task), oneTaken)
+				g.mustDecide(first, g.propose("/v1/leads/match", fmt.Sprintf(`{"task":%q,"person":%q}`, owed.Tasks[0].Task, p)), false)
+			})
+		})
+	}
+	run("whose row a test has ended", func(g *gate, match func()) {
+		g.imposes("d2", byOneTest, p)
+		g.later(8 * wholeDay)
+		g.negativeNow(p)
+		match()
+		g.colours("green", p)
+		g.nextEdition(3, byOneTest, 2)
+		g.colours("green", p)
+	})
+	run("that waits, and until it is withdrawn", func(g *gate, match func()) {
+		milder := g.sent("d2", `,"level":"orange"`, p)
+		g.later(time.Hour)
+		match()
+		g.colours("red", p)
+		g.approveList(first, milder, 1, oneTaken)
+		g.colours("orange", p)
+		g.undo(milder)
+		g.colours("red", p)
+	})
+	run("unless that has another reason", func(g *gate, match func()) {
+		g.imposes("d2", `,"reason":"confirmed","level":"orange"`, p)
+		g.later(time.Hour)
+		match()
+		g.colours("red", p)
+	})
+}
+
 func TestAContactThatIsFilledInLaterOutdatesEarlierTests(t *testing.T) {
 	for _, end := range []string{"", longerTerm} {
 		g, p := newGate(t), somebody(1)

@@ -207,6 +207,9 @@ func (h *Handler) fromLead(req *office.Request, in *leadMatch, c *Task, t *rules
 	if bad != nil {
 		return out, bad
 	}
+	if t.Lead != nil && namedSince(req.StateOf(person), t, f) { // that edition replaces it, as if it had been matched at once
+		f.At, f.TermAt = t.Lead.At, f.At
+	}
 	if out = restrictions.Impose(req.Snapshot, &row.Input, f, person, flags); out.Problem != nil && !out.IsHeld() {
 		return out, out.Problem
 	}
@@ -221,6 +224,15 @@ func (h *Handler) fromLead(req *office.Request, in *leadMatch, c *Task, t *rules
 		out = h.RowOf(f)
 	}
 	return out, h.lists.Attach(req, &row, l.ID, f)
+}
+
+// namedSince reports whether an edition that was sent after a lead has its person, for that reason or as a milder exposure.
+func namedSince(s *rules.State, t *rules.Task, f *displaypb.Restricted) bool {
+	return slices.ContainsFunc(slices.Concat(s.Held, s.Waiting), func(h rules.Held) bool {
+		row := &h.Fact
+		return h.List != displaypb.ID{} && h.List != t.About && row.At > t.Lead.At && decisions.SameReference(row, f) &&
+			(row.Cause == f.Cause || decisions.MilderExposure(row.Cause, f.Cause))
+	})
 }
 
 // foundBefore is the newest like restriction to which one of a lead's pseudonyms has led on another edition, under any
