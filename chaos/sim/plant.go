@@ -116,12 +116,12 @@ var plants = map[string]plant{
 	}},
 	"snapshot-of-an-election": {"raft's own barrier is counted by a snapshot and not by the state", []replacement{
 		{"cluster/replica/raftnode.go", "	h := n.header(state.KindRotate)\n", `	if planted("snapshot-of-an-election") {
-		ra, done, err := n.use()
+		in, done, err := n.use()
 		if err != nil {
 			return err
 		}
 		defer done()
-		return ra.Barrier(n.cfg.Tuning.RPCTimeout).Error()
+		return in.raft.Barrier(n.cfg.Tuning.RPCTimeout).Error()
 	}
 	h := n.header(state.KindRotate)
 `},
