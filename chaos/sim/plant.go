@@ -58,6 +58,7 @@ var plants = map[string]plant{
 	"callers-forgotten": {"raft is stopped under calls that wait for it", []replacement{
 		{"cluster/replica/restart.go", "	if in != nil && in.uses == 0 {", `	if in != nil && (in.uses == 0 || planted("callers-forgotten")) {
 		in.uses = -1 << 30`},
+		{"cluster/replica/instance.go", "ended.IsNil() {", `ended.IsNil() && !planted("callers-forgotten") {`},
 	}},
 	"pipeline-goes-on": {"a pipeline is used on after a refusal, whose answers nobody reads", []replacement{
 		{"cluster/replica/transport.go", "	return newPipeline(p), nil", `	if planted("pipeline-goes-on") {
