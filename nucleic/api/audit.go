@@ -2,6 +2,7 @@ package api
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"net/http"
 	"slices"
@@ -60,10 +61,10 @@ func isRoutine(f *nucleicpb.Fact) bool {
 	return f.Kind != nucleicpb.KindAmended && f.Kind != nucleicpb.KindCorrected
 }
 
-// peek reads a tube as this replica has it, without asking the others. Where it cannot, the
-// tube is empty, and the act is recorded without its people.
+// peek reads a tube as this replica has it, without asking the others, also if the caller has hung up.
+// Where it cannot, the tube is empty, and the act is recorded without its people.
 func (a *API) peek(r *http.Request, code []byte) *rules.Tube {
-	if v, err := a.proposer.View(r.Context(), a.shardOf(code), false); err == nil {
+	if v, err := a.proposer.View(context.WithoutCancel(r.Context()), a.shardOf(code), false); err == nil {
 		defer v.Close()
 		if t, ok := rules.ReadTube(v, code); ok {
 			return t

@@ -31,7 +31,9 @@ func (a *API) judge(w http.ResponseWriter, r *http.Request, kind nucleicpb.Kind,
 	if err != nil {
 		return err
 	}
-	a.markSuperseded(r, rows, outcomes)
+	if _, err := a.markSuperseded(r, rows, outcomes); err != nil {
+		return err
+	}
 	for i := range outcomes {
 		if _, waits := rules.Awaited(outcomes[i].Code); waits {
 			outcomes[i].Problem = explain(rules.AwaitsApproval) // no proposal has that id yet

@@ -135,7 +135,9 @@ func (a *API) submitOne(w http.ResponseWriter, r *http.Request, o web.Options, o
 	outcomes := []web.Outcome{{Status: receipt.Rows[0].Status, Code: receipt.Rows[0].Code}}
 	a.record(r, rows, outcomes)
 	announce(w, outcomes)
-	if a.markSuperseded(r, rows, outcomes) {
+	if changed, err := a.markSuperseded(r, rows, outcomes); err != nil {
+		return err
+	} else if changed {
 		receipt.Rows = []machine.Row{{Status: outcomes[0].Status, Code: outcomes[0].Code}}
 	}
 	a.lead(w, one.Shard)
@@ -164,7 +166,9 @@ func (a *API) submit(w http.ResponseWriter, r *http.Request, o web.Options, rows
 	}
 	a.record(r, rows, outcomes)
 	announce(w, outcomes)
-	a.markSuperseded(r, rows, outcomes)
+	if _, err := a.markSuperseded(r, rows, outcomes); err != nil {
+		return err
+	}
 	if a.proposer.Shards() == 1 {
 		a.lead(w, 0)
 	}

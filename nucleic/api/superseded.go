@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"qianma/cluster/machine"
+	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/nucleic/nucleicpb"
 	"qianma/nucleic/rules"
@@ -13,7 +14,7 @@ import (
 // markSuperseded answers a finding that is held, and that its lab has taken back, as if it had come
 // after that: whoever sends it again may mean it to count. It stays a duplicate where the request
 // itself amends its tube. It reports whether it changed an outcome.
-func (a *API) markSuperseded(r *http.Request, rows []row, outcomes []web.Outcome) (changed bool) {
+func (a *API) markSuperseded(r *http.Request, rows []row, outcomes []web.Outcome) (changed bool, _ error) {
 	findings, amendments := map[int]nucleicpb.Resulted{}, map[string]int{}
 	var f nucleicpb.Fact
 	for i := range outcomes {
@@ -31,9 +32,9 @@ func (a *API) markSuperseded(r *http.Request, rows []row, outcomes []web.Outcome
 		}
 	}
 	if len(findings) == 0 {
-		return false
+		return false, nil
 	}
-	_ = a.read(r, func(q *query) error { // a tube that cannot be read leaves a duplicate, which is true too
+	err := a.read(r, func(q *query) error {
 		for i, m := range findings {
 			others := amendments[string(m.Tube)]
 			if m.Status != nucleicpb.StatusFinal {
@@ -45,7 +46,10 @@ func (a *API) markSuperseded(r *http.Request, rows []row, outcomes []web.Outcome
 		}
 		return nil
 	})
-	return changed
+	if err != nil { // "duplicate" would pass for a finding that counts
+		return false, problem.Wrap(err, problem.Unavailable, "this process cannot read whether a repeated result still counts", "send the request again under its key: no row is stored twice")
+	}
+	return changed, nil
 }
 
 // superseded reports whether a lab has reported an outcome in a use of the tube, and no such report counts.

@@ -117,6 +117,9 @@ func (v *view) fail(err error) {
 	}
 }
 
+// Err is what Close would say of the reads so far.
+func (v *view) Err() error { return v.err }
+
 // Close implements machine.View.
 func (v *view) Close() error {
 	if v.snap == nil {

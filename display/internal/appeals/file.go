@@ -221,6 +221,9 @@ func isCopy(h, of *rules.Held) bool {
 
 // commit commits rows and answers for them as for one: the first that is refused, else the first.
 func commit(req *office.Request, o web.Options, rows []office.Row) (machine.Receipt, error) {
+	if err := req.Err(); err != nil {
+		return machine.Receipt{}, err
+	}
 	receipts, outcomes, err := req.Office.Intake.Many(req.Context, o, office.IntakeRows(rows))
 	if err != nil {
 		return machine.Receipt{}, err

@@ -84,6 +84,9 @@ func (h *Handler) showAppeals(w http.ResponseWriter, r *http.Request) error {
 	if out.Appeals, err = Of(snap, v, person); err != nil {
 		return err
 	}
+	if err := snap.Err(); err != nil {
+		return err
+	}
 	for _, a := range out.Appeals {
 		out.count(a.Due != "", a.Late)
 	}

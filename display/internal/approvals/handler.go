@@ -3,6 +3,7 @@ package approvals
 import (
 	"cmp"
 	"context"
+	"errors"
 	"net/http"
 	"strings"
 
@@ -10,6 +11,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
+	"qianma/display/internal/core"
 	"qianma/display/internal/signer"
 	"qianma/display/rules"
 )
@@ -140,7 +142,11 @@ func (s *Service) authorize(ctx context.Context, v *access.Visit, p *proposal, a
 	if samePerson(p.by, approver) {
 		return errOnePerson
 	}
-	if concerned, err := s.cfg.Preview.Concerns(ctx, v.Caller, p.facts, p.list); err != nil || !concerned {
+	concerned, err := s.cfg.Preview.Concerns(ctx, v.Caller, p.facts, p.list)
+	if errors.Is(err, core.ErrFilerUnknown) && !v.Enforced() { // the filer would be let in
+		return nil
+	}
+	if err != nil || !concerned {
 		return err
 	}
 	return refuseOwn(v)

@@ -15,6 +15,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
+	"qianma/display/internal/core"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/preview"
 )
@@ -90,7 +91,9 @@ func (s viewer) brief(ctx context.Context, v *access.Visit, p *proposal) (shown,
 		return out, nil
 	}
 	took, err := listSource(s).tookPart(ctx, p, v.Caller)
-	out.MayApprove = !took
+	if out.MayApprove = !took; errors.Is(err, core.ErrFilerUnknown) { // it stays in the inbox, and the approval says why it fails
+		err = nil
+	}
 	return out, err
 }
 

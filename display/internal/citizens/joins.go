@@ -155,5 +155,8 @@ func (h *Handler) showJoins(w http.ResponseWriter, r *http.Request) error {
 		out.Persons = append(out.Persons, p.String())
 	}
 	out.Whole = !found.Cut && found.Basis.Known()
+	if err := snap.Err(); err != nil {
+		return err
+	}
 	return web.WriteJSON(w, http.StatusOK, &out)
 }

@@ -35,15 +35,15 @@ func RestrictedSince(codes *code.Handler) func(context.Context, identity.Person)
 		held := codes.OpenLookup(ctx)
 		defer held.Close() // what cannot be read counts from its stated beginning
 		for _, r := range reasons {
-			since = min(since, cmp.Or(began(codes, held, p, r), r.Since, now))
+			since = min(since, cmp.Or(began(held, p, r), r.Since, now))
 		}
 		return since
 	}
 }
 
 // began is core.Began of the restrictions that a reason stands for; 0: it stands for none.
-func began(codes *code.Handler, held *core.Lookup, p identity.Person, r colour.Reason) (at int64) {
-	for _, document := range append([]identity.Person{p}, codes.Joined(p, held.State(displaypb.Person(p)), core.Basis{}).Persons...) {
+func began(held *core.Lookup, p identity.Person, r colour.Reason) (at int64) {
+	for _, document := range held.Documents(p) {
 		s := held.State(displaypb.Person(document))
 		for i := range s.Held {
 			if h := &s.Held[i]; h.Fact.From == r.Since && h.Fact.Source == r.Source {

@@ -109,6 +109,9 @@ func (h *Handler) withdraw(req *office.Request, in *rest.Who) error {
 			rows = append(rows, h.RowOf(&repeat))
 		}
 	}
+	if err := req.Err(); err != nil {
+		return err
+	}
 	receipt, err := h.Intake.One(req.Context, req.Options, rows[0].Row)
 	if err == nil && len(rows) > 1 && receipt.Rows[0].Status == machine.Accepted && !receipt.Replayed {
 		_, _, err = h.Intake.Many(context.WithoutCancel(req.Context), web.Options{}, office.IntakeRows(rows[1:]))

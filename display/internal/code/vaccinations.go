@@ -7,6 +7,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
+	"qianma/display/internal/core"
 	"qianma/display/internal/rest"
 	"qianma/display/source"
 	pb "qianma/middle-store/middlestorepb"
@@ -55,7 +56,10 @@ func (h *Handler) showVaccinations(w http.ResponseWriter, r *http.Request) error
 		return problem.New(problem.Unavailable, "vaccination records cannot be reached now", "try again in a minute; the code itself does not depend on them").After(retryPause)
 	}
 	c := Evaluation{source: got, Person: got.Person}
-	if c.state.Peek(h.Proposer, h.ShardOf(q.person), displaypb.Person(q.person)) == nil && len(c.state.Joins) > 0 {
+	if err := c.state.Peek(h.Proposer, h.ShardOf(q.person), displaypb.Person(q.person)); err != nil {
+		return core.Unread(err)
+	}
+	if len(c.state.Joins) > 0 {
 		h.findJoined(r.Context(), &c, q.person, q.seen.marks)
 	}
 	d := &c.Person.Doses

@@ -1,6 +1,7 @@
 package consent
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strings"
@@ -69,15 +70,18 @@ func (h *Handler) draft(req *office.Request, in *parties) (f *displaypb.Consente
 			}
 		}
 	})
-	return f, said, err
+	return f, said, cmp.Or(err, req.Err())
 }
 
 // mayDecide checks that the caller is the person, an officer of where the person lives who is not
 // the holder, or a guardian; a guardian does not decide about guardians.
 func (h *Handler) mayDecide(req *office.Request, f *displaypb.Consented, doc *identity.Document) error {
 	v, person := req.Visit, identity.Person(f.Person)
-	if core.Owns(v, person) || v.Caller == nil || f.Role != guardian && h.RoleOf(v.Caller, person) == guardian {
+	if core.Owns(v, person) || v.Caller == nil {
 		return nil
+	}
+	if role, err := h.RoleOf(v.Caller, person); err != nil || f.Role != guardian && role == guardian {
+		return err
 	}
 	if bad := asOfficer(v, person); bad != nil {
 		return bad
@@ -140,10 +144,15 @@ func (h *Handler) give(req *office.Request, in *giveInput) error {
 			return err
 		}
 	}
-	if by := h.mandate(req.Visit.Caller, person); by != nil && by.Role == guardian && f.Role != guardian && !core.Owns(req.Visit, person) {
+	local := h.replica()
+	if by := local.mandate(req.Visit.Caller, person); by != nil && by.Role == guardian && f.Role != guardian && !core.Owns(req.Visit, person) {
 		f.Person = by.Person // the ward's own document: a join may turn out to be wrong
 	}
-	if !h.bound(holderOf(f), person) {
+	bound := local.bound(holderOf(f), person)
+	if err := cmp.Or(local.err, req.Err()); err != nil {
+		return err
+	}
+	if !bound {
 		if err := h.bind(req, f); err != nil {
 			return err
 		}

@@ -1,6 +1,7 @@
 package consent
 
 import (
+	"cmp"
 	"net/http"
 
 	"qianma/cluster/identity"
@@ -46,7 +47,7 @@ func (h *Handler) checkGroup(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	v, now := web.Visit(r), h.Now()
+	v, now, local := web.Visit(r), h.Now(), h.replica()
 	var members []identity.Person
 	var places []int // of each in rows
 	err = h.ReadNewest(r.Context(), shard, func(view machine.View) {
@@ -54,14 +55,14 @@ func (h *Handler) checkGroup(w http.ResponseWriter, r *http.Request) error {
 		for i, p := range asked {
 			switch {
 			case rows[i].Code != "":
-			case counts(to.lastWord(view, h.documents(p)), now):
+			case counts(to.lastWord(view, local.documents(p)), now):
 				members, places = append(members, p), append(places, i)
 			default:
 				rows[i].refuse(h.Explain(codeMissing))
 			}
 		}
 	})
-	if err != nil {
+	if err := cmp.Or(err, local.err); err != nil {
 		return err
 	}
 	if bad := v.People(members); bad != nil {

@@ -7,7 +7,6 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
-	"qianma/cluster/machine"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/code"
@@ -68,22 +67,12 @@ func groupOf(c *access.Caller) holder {
 
 // RoleOf is as what a caller may act for a person: "guardian", "community", or "" for not at
 // all. It reads this replica alone, as a code does.
-func (h *Handler) RoleOf(c *access.Caller, p identity.Person) string {
-	if f := h.mandate(c, p); f != nil {
-		return f.Role
+func (h *Handler) RoleOf(c *access.Caller, p identity.Person) (string, error) {
+	local := h.replica()
+	if f := local.mandate(c, p); f != nil && local.err == nil {
+		return f.Role, nil
 	}
-	return ""
-}
-
-// mandate is the consent by which a caller acts for a person; nil: there is none.
-func (h *Handler) mandate(c *access.Caller, p identity.Person) *displaypb.Consented {
-	documents := h.documents(p)
-	for _, to := range holdersOf(c) {
-		if f := to.lastWord(replica{h.Proposer}, documents); to.role != group && counts(f, h.Now()) && h.bound(to, identity.Person(f.Person)) {
-			return f
-		}
-	}
-	return nil
+	return "", local.err
 }
 
 // Wards are those for whom somebody acts: as a community worker of a name, or as a guardian with one
@@ -93,45 +82,70 @@ func (h *Handler) Wards(held *core.Lookup, name string, own []identity.Person) (
 	for _, p := range own {
 		all = append(all, holder{guardian, p.String()})
 	}
-	r := held.Shard(shard)
+	r, local := held.Shard(shard), h.replica()
 	for _, to := range all {
 		for _, f := range current(r, to.prefix(), nil, h.Now(), math.MaxInt) {
-			if h.stands(r, f) {
+			if local.stands(r, f) {
 				wards = append(wards, identity.Person(f.Person))
 			}
 		}
 	}
+	held.Fail(local.err)
 	return wards
 }
 
-// replica reads the shard as this process has it. What cannot be read is not there.
-type replica struct{ machine.Proposer }
+// replica reads consents, joins and bindings as this process has them. What it says counts only
+// while err is nil.
+type replica struct {
+	core *core.Core
+	err  error // of the first read that failed
+}
 
-func (r replica) Get(key []byte) ([]byte, bool) {
-	raw, ok, err := r.Peek(shard, key)
+func (h *Handler) replica() *replica { return &replica{core: h.Core} }
+
+func (r *replica) note(err error) {
+	if r.err == nil {
+		r.err = core.Unread(err)
+	}
+}
+
+func (r *replica) Get(key []byte) ([]byte, bool) {
+	raw, ok, err := r.core.Proposer.Peek(shard, key)
+	r.note(err)
 	return raw, ok && err == nil
 }
 
-// documents are a person's own and those that this replica has as joined to it.
-func (h *Handler) documents(p identity.Person) []identity.Person {
-	var s rules.State
-	_ = s.Peek(h.Proposer, h.ShardOf(p), displaypb.Person(p)) // what cannot be read joins nothing
-	return append([]identity.Person{p}, h.Joined(p, &s, core.Basis{}).Persons...)
+// documents are a person's own and those that are joined to it.
+func (r *replica) documents(p identity.Person) []identity.Person {
+	all, err := r.core.Documents(p)
+	r.note(err)
+	return all
+}
+
+// mandate is the consent by which a caller acts for a person; nil: there is none.
+func (r *replica) mandate(c *access.Caller, p identity.Person) *displaypb.Consented {
+	documents := r.documents(p)
+	for _, to := range holdersOf(c) {
+		if f := to.lastWord(r, documents); to.role != group && counts(f, r.core.Now()) && r.bound(to, identity.Person(f.Person)) {
+			return f
+		}
+	}
+	return nil
 }
 
 // stands reports whether a consent has its binding, and no later word under a joined document.
-func (h *Handler) stands(r getter, f *displaypb.Consented) bool {
+func (r *replica) stands(consents getter, f *displaypb.Consented) bool {
 	to, p := holderOf(f), identity.Person(f.Person)
-	last := to.lastWord(r, h.documents(p))
-	return last != nil && last.Person == f.Person && h.bound(to, p)
+	last := to.lastWord(consents, r.documents(p))
+	return last != nil && last.Person == f.Person && r.bound(to, p)
 }
 
 // bound reports whether a holder needs no binding to a person, or has one.
-func (h *Handler) bound(to holder, p identity.Person) bool {
+func (r *replica) bound(to holder, p identity.Person) bool {
 	if to.role != guardian {
 		return true
 	}
 	var s rules.State
-	return s.Peek(h.Proposer, h.ShardOf(p), displaypb.Person(p)) == nil &&
-		slices.ContainsFunc(s.Guardians, func(g displaypb.Person) bool { return identity.Person(g).String() == to.name })
+	r.note(s.Peek(r.core.Proposer, r.core.ShardOf(p), displaypb.Person(p)))
+	return slices.ContainsFunc(s.Guardians, func(g displaypb.Person) bool { return identity.Person(g).String() == to.name })
 }

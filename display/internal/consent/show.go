@@ -2,6 +2,7 @@ package consent
 
 import (
 	"bytes"
+	"cmp"
 	"net/http"
 	"slices"
 
@@ -39,6 +40,7 @@ func (h *Handler) show(w http.ResponseWriter, r *http.Request) error {
 	var person identity.Person
 	var after []byte
 	var prefixes [][]byte
+	local := h.replica()
 	if q.Has("person") {
 		var err error
 		if person, err = identity.ParsePerson(q.Get("person")); err != nil {
@@ -47,7 +49,7 @@ func (h *Handler) show(w http.ResponseWriter, r *http.Request) error {
 		if err := h.maySee(v, person); err != nil {
 			return err
 		}
-		for _, document := range h.documents(person) {
+		for _, document := range local.documents(person) {
 			prefixes = append(prefixes, personPrefix(displaypb.Person(document)))
 		}
 	} else {
@@ -73,15 +75,20 @@ func (h *Handler) show(w http.ResponseWriter, r *http.Request) error {
 			found = append(found, current(view, prefix, after, snap.At, rest.PageRows+1)...)
 		}
 	})
-	if err != nil {
+	out := pageOf(snap, local, found, q.Has("person"))
+	if err := cmp.Or(err, local.err); err != nil {
 		return err
 	}
-	return web.WriteJSON(w, http.StatusOK, h.pageOf(snap, found, q.Has("person")))
+	return web.WriteJSON(w, http.StatusOK, out)
 }
 
 // maySee admits the person, a guardian and an officer: no holder learns of the others.
 func (h *Handler) maySee(v *access.Visit, p identity.Person) error {
-	if !core.Owns(v, p) && h.RoleOf(v.Caller, p) != guardian {
+	role, err := h.RoleOf(v.Caller, p)
+	if err != nil {
+		return err
+	}
+	if !core.Owns(v, p) && role != guardian {
 		if bad := asOfficer(v, p); bad != nil {
 			return bad
 		}
@@ -92,7 +99,7 @@ func (h *Handler) maySee(v *access.Visit, p identity.Person) error {
 	return nil
 }
 
-func (h *Handler) pageOf(snap *office.Snapshot, found []*displaypb.Consented, ofPerson bool) *page {
+func pageOf(snap *office.Snapshot, local *replica, found []*displaypb.Consented, ofPerson bool) *page {
 	out := &page{Consents: []Answer{}}
 	slices.SortStableFunc(found, func(a, b *displaypb.Consented) int { return bytes.Compare(a.Person[:], b.Person[:]) })
 	if len(found) > rest.PageRows {
@@ -101,7 +108,7 @@ func (h *Handler) pageOf(snap *office.Snapshot, found []*displaypb.Consented, of
 	}
 	for _, f := range found {
 		p := identity.Person(f.Person)
-		if !h.stands(replica{h.Proposer}, f) {
+		if !local.stands(local, f) {
 			continue
 		}
 		one := Answer{Person: p.String(), Role: f.Role, Holder: f.Holder, At: rest.FormatTime(f.At)}

@@ -36,7 +36,11 @@ func (c *Core) ActFor(v *access.Visit, p identity.Person) *problem.Problem {
 	if v.Caller == nil || v.Caller.Roles.Has(access.Officer) || Owns(v, p) {
 		return v.Person(p)
 	}
-	if role := c.Delegation(v.Caller, p); role != "" {
+	role, err := c.Delegation(v.Caller, p)
+	if err != nil {
+		return problem.From(err)
+	}
+	if role != "" {
 		v.Did("with consent, as "+role, p)
 		return nil
 	}

@@ -24,7 +24,7 @@ type Core struct {
 	Lists    *Lists
 	// Delegation is as what a caller may act for a person who consented; "": not at all. It is
 	// set once, before anything is served.
-	Delegation func(*access.Caller, identity.Person) string
+	Delegation func(*access.Caller, identity.Person) (string, error)
 	// Wards are those for whom somebody of a name, or with one of some documents, acts by consent. It
 	// is set like Delegation.
 	Wards func(held *Lookup, name string, own []identity.Person) []identity.Person

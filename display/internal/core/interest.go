@@ -6,6 +6,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
+	"qianma/cluster/problem"
 	"qianma/display/displaypb"
 )
 
@@ -14,7 +15,7 @@ import (
 func (c *Core) Interests(held *Lookup, caller *access.Caller) []identity.Person {
 	withJoined := func(people []identity.Person) (all []identity.Person) {
 		for _, p := range people {
-			all = append(append(all, p), c.Joined(p, held.State(displaypb.Person(p)), Basis{}).Persons...)
+			all = append(all, held.Documents(p)...)
 		}
 		return all
 	}
@@ -28,10 +29,17 @@ func (c *Core) Interests(held *Lookup, caller *access.Caller) []identity.Person 
 	return slices.Concat(own, withJoined(c.Wards(held, caller.Principal, own)))
 }
 
+// ErrFilerUnknown refuses a decision that whoever filed an appeal may not make.
+var ErrFilerUnknown = problem.New(problem.Unavailable, "this display cannot decrypt who filed the appeal, so it takes no decision about its acceptance; nothing was done",
+	"try another display, or have an operator restore contact.key and contact.key.old; an officer can also propose the release or discharge by itself")
+
 // Filed reports whether a caller sent an appeal for somebody else: under the name of the pass, or from
 // a device of a person whom it names.
-func (c *Core) Filed(caller *access.Caller, f *displaypb.Appealed) bool {
-	said, _ := c.Vault.Open(f.Person, f.KeyID, f.Sealed) // one that does not open has to be answered too
+func (c *Core) Filed(caller *access.Caller, f *displaypb.Appealed) (bool, error) {
+	said, err := c.Vault.Open(f.Person, f.KeyID, f.Sealed)
+	if err != nil && len(f.Sealed) > 0 {
+		return false, ErrFilerUnknown
+	}
 	owner, _, _ := strings.Cut(said.By, ".")
-	return said.By != "" && (strings.EqualFold(said.By, caller.Principal) || slices.Contains(caller.Persons, owner))
+	return said.By != "" && (strings.EqualFold(said.By, caller.Principal) || slices.Contains(caller.Persons, owner)), nil
 }

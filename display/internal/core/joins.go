@@ -20,7 +20,8 @@ type documents struct {
 	Persons []identity.Person
 	States  []rules.State // what is held about each
 	Basis   Basis
-	Cut     bool // there are more than MaxDocuments
+	Cut     bool  // there are more than MaxDocuments
+	Err     error // one could not be read, so there may be more
 }
 
 // Joined follows the joins of a state that was read on a basis.
@@ -32,13 +33,21 @@ func (c *Core) Joined(p identity.Person, own *rules.State, on Basis) documents {
 		}
 		s, shard := rules.State{Lists: own.Lists, Editions: own.Editions}, c.ShardOf(seen[at])
 		out.Basis = out.Basis.And(c.BasisOf(shard))
-		if s.Peek(c.Proposer, shard, displaypb.Person(seen[at])) != nil {
-			out.Basis = Basis{}
+		if err := s.Peek(c.Proposer, shard, displaypb.Person(seen[at])); err != nil {
+			out.Basis, out.Err = Basis{}, err
 		}
 		out.Persons, out.States = append(out.Persons, seen[at]), append(out.States, s)
 		seen = appendJoined(seen, &s)
 	}
 	return out
+}
+
+// Documents are a person's own and those that this replica has as joined to it.
+func (c *Core) Documents(p identity.Person) ([]identity.Person, error) {
+	var s rules.State
+	err := s.Peek(c.Proposer, c.ShardOf(p), displaypb.Person(p))
+	found := c.Joined(p, &s, Basis{})
+	return append([]identity.Person{p}, found.Persons...), Unread(cmp.Or(err, found.Err))
 }
 
 // ReplaceJoined ends the rows of a state that an edition under a joined document follows, and those that

@@ -6,10 +6,19 @@ import (
 
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
+	"qianma/cluster/problem"
 	"qianma/display/displaypb"
 	"qianma/display/internal/kinds"
 	"qianma/display/rules"
 )
+
+// Unread is the refusal of a request for which a read has failed; nil for nil.
+func Unread(err error) error {
+	if err == nil || problem.Is(err, problem.Unavailable) {
+		return err
+	}
+	return problem.Wrap(err, problem.Unavailable, "this display cannot read all that the request depends on; nothing was done", "try again in a moment, or at another display")
+}
 
 // Lookup implements kinds.Lookup, and opens each shard once. A shard that cannot be opened reads
 // as empty, and Close returns why. It belongs to one goroutine.
@@ -61,6 +70,20 @@ func (l *Lookup) Reader(p displaypb.Person) machine.Reader {
 func (l *Lookup) State(p displaypb.Person) *rules.State {
 	l.state.Read(l.Reader(p), p)
 	return &l.state
+}
+
+// Documents are a person's own and those that are joined to it.
+func (l *Lookup) Documents(p identity.Person) []identity.Person {
+	found := l.core.Joined(p, l.State(displaypb.Person(p)), Basis{})
+	l.Fail(found.Err)
+	return append([]identity.Person{p}, found.Persons...)
+}
+
+// Fail has Close return the error of a read that was made beside the views, unless that is nil.
+func (l *Lookup) Fail(err error) {
+	if l.err == nil {
+		l.err = Unread(err)
+	}
 }
 
 // Restrictions implements kinds.Lookup.

@@ -37,7 +37,7 @@ func (req *Request) Scope(scope string) *problem.Problem {
 }
 
 // authorize gives each row the offices whose decision it is, and refuses those that the caller
-// is not over.
+// is not over. It fails if something that the rows were made from could not be read.
 func (req *Request) authorize(rows []Row) error {
 	held := req.Office.OpenLookup(req.Context)
 	for i := range rows {
@@ -55,12 +55,14 @@ func (req *Request) authorize(rows []Row) error {
 			row.Problem = req.Visit.Over(row.offices[at])
 		}
 	}
-	return held.Close()
+	return cmp.Or(held.Close(), req.Err())
 }
 
 // Documents are a person's document and those that are joined to it, the own one first.
 func (s *Snapshot) Documents(p identity.Person) []identity.Person {
-	return append([]identity.Person{p}, s.Office.Joined(p, s.StateOf(p), core.Basis{}).Persons...)
+	found := s.Office.Joined(p, s.StateOf(p), core.Basis{})
+	s.fail(found.Err)
+	return append([]identity.Person{p}, found.Persons...)
 }
 
 // Concerns makes the request a matter of a person's county as well as of its source, and reports

@@ -1,6 +1,7 @@
 package office
 
 import (
+	"cmp"
 	"context"
 
 	"qianma/cluster/problem"
@@ -19,10 +20,10 @@ func (o *Office) Recheck(checks ...Check) func(context.Context, []displaypb.Body
 		defer snap.Close()
 		for _, check := range checks {
 			if err := check(snap, facts); err != nil {
-				return err
+				return cmp.Or(snap.Err(), err)
 			}
 		}
-		return nil
+		return snap.Err()
 	}
 }
 

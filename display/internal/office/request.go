@@ -1,6 +1,7 @@
 package office
 
 import (
+	"cmp"
 	"net/http"
 
 	"qianma/cluster/access"
@@ -62,7 +63,10 @@ func Write[T any](o *Office, handle func(*Request, *T) error) web.HandlerFunc {
 		}
 		req.Snapshot, req.Doubt = o.Open(r.Context()), doubtOf(&in)
 		defer req.Close()
-		return handle(req, &in)
+		if err := handle(req, &in); err != nil {
+			return cmp.Or(req.Err(), err) // a refusal may rest on what could not be read
+		}
+		return nil
 	}
 }
 

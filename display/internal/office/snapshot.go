@@ -8,6 +8,7 @@ import (
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approvals"
+	"qianma/display/internal/core"
 	"qianma/display/rules"
 )
 
@@ -25,6 +26,8 @@ type Snapshot struct {
 	Conflicts map[displaypb.ID]approvals.Conflict // by their tasks; nil: not read yet
 
 	SwabsUnknown bool // it was asked in vain where somebody was swabbed
+
+	err error // of the first read that failed
 }
 
 // Open takes a snapshot, which has to be closed.
@@ -36,12 +39,29 @@ func (o *Office) Open(ctx context.Context) *Snapshot {
 // Close closes the views.
 func (s *Snapshot) Close() {
 	for _, v := range s.views {
-		_ = v.Close()
+		s.fail(v.Close())
+	}
+}
+
+// Err says that a read has failed, which has looked like nothing being there. It is asked before
+// anything that was concluded is committed or told.
+func (s *Snapshot) Err() error {
+	for _, v := range s.views {
+		if open, ok := v.(interface{ Err() error }); ok {
+			s.fail(open.Err())
+		}
+	}
+	return s.err
+}
+
+func (s *Snapshot) fail(err error) {
+	if s.err == nil {
+		s.err = core.Unread(err)
 	}
 }
 
 // StateOf is what is held about a person, until the next call. Where that cannot be read
-// nothing is: two rows that say the same do no harm.
+// nothing is, and Err says so.
 func (s *Snapshot) StateOf(p identity.Person) *rules.State {
 	v, err := s.ViewOf(p)
 	if err != nil {
@@ -72,7 +92,7 @@ func (s *Snapshot) ViewOf(p identity.Person) (machine.View, error) {
 		return v, nil
 	}
 	v, _, err := s.Office.Intake.View(s.Context, shard)
-	if err == nil {
+	if s.fail(err); err == nil {
 		s.views[shard] = v
 	}
 	return v, err

@@ -136,14 +136,18 @@ func Listed(held *core.Lookup, list displaypb.ID, p displaypb.Person) (rows []*d
 }
 
 // Concerns reports whether facts, or a list, are about one of a caller's Interests, or answer an appeal
-// that the caller filed.
+// that the caller filed. With core.ErrFilerUnknown, it is neither as far as can be told.
 func (p *Previewer) Concerns(ctx context.Context, c *access.Caller, facts []displaypb.Body, list displaypb.ID) (concerns bool, err error) {
 	held := p.Codes.OpenLookup(ctx)
-	defer func() { err = held.Close() }()
+	defer func() {
+		if failed := held.Close(); failed != nil || concerns {
+			err = failed
+		}
+	}()
 	for _, f := range facts {
 		if answer, ok := f.(*displaypb.AppealAnswered); ok {
-			if a := rules.AppealOf(held.Reader(answer.Person), answer.Person, answer.Appeal); a != nil && p.Codes.Filed(c, a.Fact) {
-				return true, nil
+			if a := rules.AppealOf(held.Reader(answer.Person), answer.Person, answer.Appeal); a != nil && !concerns && err == nil {
+				concerns, err = p.Codes.Filed(c, a.Fact)
 			}
 		}
 	}
@@ -154,7 +158,7 @@ func (p *Previewer) Concerns(ctx context.Context, c *access.Caller, facts []disp
 	named := func(f displaypb.Body) bool {
 		return slices.ContainsFunc(p.Brief(f).People(), func(person identity.Person) bool { return slices.Contains(own, person) })
 	}
-	return len(own) > 0 && (slices.ContainsFunc(own, listed) || slices.ContainsFunc(facts, named)), nil
+	return concerns || len(own) > 0 && (slices.ContainsFunc(own, listed) || slices.ContainsFunc(facts, named)), err
 }
 
 // scenario is what would be held after an approval.
@@ -263,7 +267,7 @@ func (s *scenario) replaced(f *displaypb.Restricted, waits bool) []kinds.Summary
 		return lifts
 	}
 	row := &rules.Held{Fact: *f, List: s.approved}
-	for _, other := range s.Codes.Joined(identity.Person(f.Person), s.held.State(f.Person), core.Basis{}).Persons {
+	for _, other := range s.held.Documents(identity.Person(f.Person))[1:] {
 		lifts = append(lifts, s.lifted(displaypb.Person(other), func(h *rules.Held) bool { return softened(h) && references.Follows(row, h) })...)
 	}
 	return lifts

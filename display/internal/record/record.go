@@ -116,6 +116,9 @@ func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	if err := snap.Err(); err != nil {
+		return err
+	}
 	for i := range made {
 		out.add(made[i].MadeAt, person, Entry{Kind: "appeal", Appeal: &made[i]})
 	}

@@ -133,8 +133,10 @@ func (h *Handler) permit(read reader, d device, p identity.Person) (access.Calle
 		return owner, err
 	}
 	err := h.signedIn(read, d, p)
-	if err != nil && h.Delegation(&owner, p) != "" {
-		return owner, nil
+	if err != nil {
+		if role, unread := h.Delegation(&owner, p); role != "" || unread != nil {
+			return owner, unread
+		}
 	}
 	return d.caller(p), err
 }

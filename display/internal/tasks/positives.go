@@ -164,7 +164,7 @@ func (p *positives) read(ctx context.Context, tubes []*tube) error {
 			found[s.Tube] = append(found[s.Tube], c)
 		}
 	})
-	if err = cmp.Or(err, failed); err != nil {
+	if err = cmp.Or(err, failed, snap.Err()); err != nil {
 		return err
 	}
 	for _, t := range tubes {

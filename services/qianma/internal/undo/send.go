@@ -36,13 +36,17 @@ func (c *Command) takeBack(ctx context.Context, out *term.Output, p *province.Pr
 		out.Printf("%d people had further swabs under the same label, which are void too; upload those that were right with --set revision=2. The labels: %s\n",
 			len(s.beyond), strings.Join(slices.Compact(slices.Sorted(slices.Values(s.beyond))), " "))
 	}
+	if len(s.unread) > 0 {
+		out.Printf("%d answers could not be read; their people may have lost further swabs under the same label. Look at: %s\n",
+			len(s.unread), strings.Join(slices.Compact(slices.Sorted(slices.Values(s.unread))), " "))
+	}
 	if left == 0 {
 		return nil
 	}
 	for _, why := range slices.Sorted(maps.Keys(failed)) {
 		out.Printf("  %d are left: %s\n", failed[why], why)
 	}
-	return problem.New(problem.Unavailable, fmt.Sprintf("%d %s are as they were", left, c.Kind), "see to the reasons above, then run the same command again: it goes on with what is left")
+	return problem.New(problem.Unavailable, fmt.Sprintf("%d %s are not known to be taken back", left, c.Kind), "see to the reasons above, then run the same command again: it goes on with what is left")
 }
 
 // showWaiting names the proposals of the rows that one person may not take back.
@@ -67,6 +71,7 @@ type sender struct {
 	mu      sync.Mutex
 	waiting []string // proposals
 	beyond  []string // tubes, once for each person who lost more than one swab
+	unread  []string // tubes of which the answer did not say that
 }
 
 // workers is how many corrections are under way at once: they share the syncs of a few disks,
@@ -112,11 +117,16 @@ func (s *sender) one(ctx context.Context, r *row) error {
 	defer s.mu.Unlock()
 	if _, id, waits := strings.Cut(res.Header.Get("Location"), "proposal="); waits {
 		s.waiting = append(s.waiting, id)
+		return nil // its approver is shown every swab
 	}
-	if receipt, _ := res.Receipt(1); len(receipt.Rows) > 0 && receipt.Rows[0].Code == "other_swabs_voided" {
+	receipt, err := res.Receipt(1)
+	if err != nil && r.body.Tube != "" && r.body.Person != "" { // another run would pass the row over
+		s.unread = append(s.unread, r.body.Tube)
+	}
+	if len(receipt.Rows) > 0 && receipt.Rows[0].Code == "other_swabs_voided" {
 		s.beyond = append(s.beyond, r.body.Tube)
 	}
-	return nil
+	return err
 }
 
 // done are refusals of what was taken back already.

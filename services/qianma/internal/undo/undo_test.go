@@ -219,6 +219,8 @@ func TestARowIsSentUntilItIsAnswered(t *testing.T) {
 		case keys[r.Header.Get("Idempotency-Key")] < 3:
 			w.WriteHeader(http.StatusServiceUnavailable)
 			fmt.Fprint(w, `{"code":"unavailable","message":"no leader"}`)
+		default:
+			fmt.Fprint(w, `{"receipt":{"level":"committed"},"accepted":1}`)
 		}
 	}))
 	defer s.Close()
@@ -284,5 +286,14 @@ func TestSwabsThatAreVoidBesidesAreNamed(t *testing.T) {
 	send := &sender{api: &client.Client{HTTP: s.Client(), Endpoints: client.Endpoints{"unicom": {"nucleic": {s.URL}}}}, wait: time.Minute}
 	if failed := send.all(t.Context(), []row{{body: correction{Tube: "T001"}}}); len(failed) > 0 || !slices.Equal(send.beyond, []string{"T001"}) {
 		t.Errorf("left: %v; named: %v", failed, send.beyond)
+	}
+}
+
+func TestAnAnswerThatIsNoReceiptTakesNothingBack(t *testing.T) {
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{}`) }))
+	defer s.Close()
+	send := &sender{api: &client.Client{HTTP: s.Client(), Endpoints: client.Endpoints{"unicom": {"nucleic": {s.URL}}}}, wait: time.Minute}
+	if failed := send.all(t.Context(), []row{{body: correction{Tube: "T001", Person: "p_1"}}}); len(failed) != 1 || !slices.Equal(send.unread, []string{"T001"}) {
+		t.Errorf("left: %v; named: %v", failed, send.unread)
 	}
 }
