@@ -129,7 +129,7 @@ func (f *Folder) resulted(w Writer, kind byte, m *nucleicpb.Resulted) error {
 		f.key = append(f.key, byte(m.Alone))
 	}
 	w.Set(f.key, nil)
-	if m.Outcome == nucleicpb.OutcomePositive || m.Outcome == nucleicpb.OutcomeInconclusive { // which a negative turns into a conflict
+	if m.Outcome.Known() && m.Outcome != nucleicpb.OutcomeNegative { // beside another outcome, each is a conflict
 		f.key = positiveKey(f.key[:0], m.ReportedAt, m.Tube)
 		w.Set(f.key, nil)
 	}

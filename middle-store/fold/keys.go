@@ -26,7 +26,7 @@ const Layout = 2
 //	't' tube 6 revision person                                   a registration is void
 //	't' tube 7 revision outcome lab reported tested received status   a result is corrected or withdrawn
 //	'b' box 1 at                                                 a lab took the box in
-//	'x' reported tube                                            index of positive and inconclusive results; no answer about a person reads it
+//	'x' reported tube                                            index of results that are not negative; no answer about a person reads it
 //
 // A result that its lab reported alone ends in its status and a 1, in rows 2 and 7.
 //

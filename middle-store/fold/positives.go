@@ -6,7 +6,7 @@ func positiveKey(dst []byte, reportedAt int64, tube []byte) []byte {
 	return append(binary.BigEndian.AppendUint64(append(dst, tagPositive), ordered(reportedAt)), tube...)
 }
 
-// PositiveRows is the range of the index of positive and inconclusive results.
+// PositiveRows is the range of the index of results that are not negative.
 func PositiveRows() (first, end []byte) { return []byte{tagPositive}, []byte{tagPositive + 1} }
 
 // Positives walks that index from after a report, until fn returns false. A result stays in it when

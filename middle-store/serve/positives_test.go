@@ -36,10 +36,10 @@ func TestPositivesAndTheirPeopleOverTheWire(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	h.fold(t, "unicom", "nucleic", positive("T1", noon+9), negative("T2"), positive("T3", noon+5), positive("T4", noon+5), found("T5", noon+10, nucleicpb.OutcomeInconclusive))
+	h.fold(t, "unicom", "nucleic", positive("T1", noon+9), negative("T2"), positive("T3", noon+5), positive("T4", noon+5), found("T5", noon+10, nucleicpb.OutcomeInconclusive), found("T6", noon+11, nucleicpb.OutcomeInvalid))
 	var tubes middlestorepb.PositivesResponse
 	call(middlestorepb.MethodPositives, (&middlestorepb.PositivesRequest{ReportedAt: noon + 5, Tube: "T3"}).Append(nil), tubes.Decode)
-	if !slices.Equal(tubes.Positives, []middlestorepb.Positive{{ReportedAt: noon + 5, Tube: "T4"}, {ReportedAt: noon + 9, Tube: "T1"}, {ReportedAt: noon + 10, Tube: "T5"}}) {
+	if !slices.Equal(tubes.Positives, []middlestorepb.Positive{{ReportedAt: noon + 5, Tube: "T4"}, {ReportedAt: noon + 9, Tube: "T1"}, {ReportedAt: noon + 10, Tube: "T5"}, {ReportedAt: noon + 11, Tube: "T6"}}) {
 		t.Fatalf("%+v", tubes)
 	}
 	var swabs middlestorepb.SwabsResponse
