@@ -371,6 +371,8 @@ func TestAGroupLearnsPassOrAsk(t *testing.T) {
 			t.Fatal(said)
 		}
 	}
+	check("ask ask consent_missing person_missing") // nothing is known of the first
+	g.stores.know(somebody(1), pb.Person{Tubes: []pb.Tube{tested(pb.OutcomeNegative, 10, 8*time.Hour)}})
 	check("pass ask consent_missing person_missing")
 	g.told(school, "/v1/code?person="+somebody(1).String(), forbidden, "")
 	g.told(school, "/v1/consents?person="+somebody(1).String(), forbidden, "")
@@ -380,7 +382,8 @@ func TestAGroupLearnsPassOrAsk(t *testing.T) {
 
 func TestAGroupIsToldOfOldData(t *testing.T) {
 	g := newGate(t)
-	school, p := access.Caller{Principal: "office", Roles: access.RolesOf(access.Group), Unit: "school-1"}, somebody(1)
+	school := access.Caller{Principal: "office", Roles: access.RolesOf(access.Group), Unit: "school-1"}
+	p, _ := g.resident() // an application is all that is known
 	g.told(phoneOf(p), "/v1/consents", taken, `{"person":%q,"group":"school-1"}`, p)
 	g.told(school, "/v1/groups/check", `"result":"pass"}`, `{"rows":[{"person":%q}]}`, p)
 	g.stores.mu.Lock()

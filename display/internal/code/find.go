@@ -22,9 +22,16 @@ func (h *Handler) find(ctx context.Context, c *Evaluation, q *query, now int64) 
 	c.Rules, c.basis = h.RuleSets.Current(now)
 	c.source = h.Source.GetInto(ctx, pb.PersonID(q.person), q.seen.marks, &c.room)
 	h.findHeld(ctx, c, q, now)
-	if !c.known() { // an application is not in the person's record, and costs a scan
-		_ = h.ReadLocal(h.ShardOf(q.person), func(r machine.Reader) { _, _, c.applied = rules.Citizen(r, displaypb.Person(q.person)) }) // unread, it is no record
+	c.Known(h, q.person)
+}
+
+// Known reports whether anything was ever said of an evaluation's person. It is asked before Judge.
+func (c *Evaluation) Known(h *Handler, p identity.Person) bool {
+	// An application is not in the person's record, and costs a scan.
+	if !c.known() && h.ReadLocal(h.ShardOf(p), func(r machine.Reader) { _, _, c.applied = rules.Citizen(r, displaypb.Person(p)) }) != nil {
+		c.basis = core.Basis{}
 	}
+	return c.known()
 }
 
 // findHeld is find once the rules, the tests and the doses are known.

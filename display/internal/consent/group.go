@@ -69,9 +69,10 @@ func (h *Handler) checkGroup(w http.ResponseWriter, r *http.Request) error {
 		return bad
 	}
 	err = h.codes.EvaluateMany(r.Context(), members, now, func(i int, c *code.Evaluation) {
+		known := c.Known(h.codes, members[i]) // a mistyped number is green too
 		c.Judge(now, h.Division, "")
 		row := &rows[places[i]]
-		if row.Result = "ask"; c.Verdict.Colour == colour.ShowGreen && !c.Verdict.Managed {
+		if row.Result = "ask"; known && c.Verdict.Colour == colour.ShowGreen && !c.Verdict.Managed {
 			row.Result, row.Stale = "pass", c.Verdict.Stale || c.Input.LastKnown
 		}
 	})
