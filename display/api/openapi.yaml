@@ -1762,7 +1762,7 @@ paths:
                       required: [division, kind, open, overdue, returned]
                       properties:
                         division: {type: string}
-                        kind: {type: string, enum: [appeals, leads, positives, pools, handovers, spareds, softeneds, tests, endings, conflicts, helps], description: "tests: people who missed one; endings: restrictions that end within a day"}
+                        kind: {type: string, enum: [appeals, leads, positives, pools, strays, handovers, spareds, softeneds, tests, endings, conflicts, helps], description: "tests: people who missed one; endings: restrictions that end within a day"}
                         open: {type: integer}
                         overdue: {type: integer, description: of those that are open}
                         returned: {type: integer, description: "leads that lead to nobody"}
@@ -2845,10 +2845,10 @@ components:
         tasks: {type: array, items: {$ref: "#/components/schemas/TaskRow"}}
     TaskKind:
       type: string
-      enum: [lead, positive, pool, handover, spared, softened, test, ending, conflict, help]
+      enum: [lead, positive, pool, stray, handover, spared, softened, test, ending, conflict, help]
       description: >
         lead: find out who is behind a telephone; positive: a person's own tube is positive; pool: a person in a positive pool has to be
-        tested alone; handover: another county restricts somebody who lives here;
+        tested alone; stray: void swabs leave in doubt whose a positive of the tube is; handover: another county restricts somebody who lives here;
         spared: a release has left a new event under its reference in force; softened: a restriction has replaced a graver one that
         its maker did not see; test: a person whom tests free has missed one;
         ending: what restricts a person ends within a day; conflict: a proposal was approved at one carrier and withdrawn at the other,

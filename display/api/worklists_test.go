@@ -80,6 +80,25 @@ func TestAPositivePoolIsFollowedUpUntilItsRetests(t *testing.T) {
 	}
 }
 
+func TestAPositiveThatIsNobodysIsATaskOfItsCounty(t *testing.T) {
+	h, tube := newHouse(t, 4), tested(pb.OutcomePositive, 1, 8*time.Hour)
+	h.stores.know(identity.Person{}, pb.Person{Tubes: []pb.Tube{tube}}) // so its swab has no person
+	owed := func() []tasks.Answer {
+		h.later(time.Second)
+		h.mustPass("positives")
+		return h.tasks("520103").Tasks
+	}
+	got := owed()
+	if len(got) != 1 || got[0].Kind != tasks.KindStray || got[0].Tube != tube.Tube || got[0].Person != "" {
+		t.Fatalf("%+v", got)
+	}
+	h.accept("/v1/tasks/batch", actJSON(got[0].Task, "claimed", "n20", ""))
+	h.accept("/v1/tasks/batch", actJSON(got[0].Task, "done", "n20", ""))
+	if got := owed(); len(got) != 0 {
+		t.Errorf("it is done: %+v", got)
+	}
+}
+
 func TestAWorklistSaysWhenPositivesMayBeMissing(t *testing.T) {
 	h := newHouse(t, 1)
 	want := func(when string, unknown bool) {

@@ -166,6 +166,8 @@ func (f *Folder) corrected(w Writer, m *nucleicpb.Corrected) error {
 		if err := f.registered(w, &bound); err != nil {
 			return err
 		}
+		f.key = reboundKey(f.key[:0], &bound)
+		w.Set(f.key, nil)
 	}
 	f.key = voidKey(f.key[:0], m.Person, max(1, m.Revision), m.Tube)
 	w.Set(f.key, nil)

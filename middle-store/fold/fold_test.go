@@ -449,7 +449,7 @@ func isVoid(facts []nucleicpb.Fact, b *nucleicpb.Registered) bool {
 
 // dumbUses is the uses of a tube for who was swabbed at some times. An hour in which somebody's
 // swab is void, and none of theirs counts, is none but for who asks, unless it has a first
-// result that is nobody else's.
+// result that is nobody else's, or a swab that was given to somebody.
 func dumbUses(facts []nucleicpb.Fact, bindings []nucleicpb.Registered, tube []byte, own ...int64) []nucleicpb.Use {
 	var results []nucleicpb.Resulted
 	for _, f := range facts {
@@ -468,7 +468,12 @@ func dumbUses(facts []nucleicpb.Fact, bindings []nucleicpb.Registered, tube []by
 			counts[o.SampledAt][string(o.Person)] = counts[o.SampledAt][string(o.Person)] || !isVoid(facts, &o)
 		}
 	}
-	live := func(at int64) bool { return !slices.Contains(slices.Collect(maps.Values(counts[at])), false) }
+	live := func(at int64) bool {
+		return !slices.Contains(slices.Collect(maps.Values(counts[at])), false) || slices.ContainsFunc(facts, func(f nucleicpb.Fact) bool {
+			given, ok := f.Corrected.Bound()
+			return ok && bytes.Equal(given.Tube, tube) && given.SampledAt == at && !isVoid(facts, &given)
+		})
+	}
 	hours := slices.Sorted(maps.Keys(counts))
 	var swabs []int64
 	for _, at := range hours {

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/cespare/xxhash/v2"
+
+	"qianma/nucleic/nucleicpb"
 )
 
 // Layout numbers the meaning of the keys below. A store of another layout is
@@ -25,6 +27,7 @@ const Layout = 2
 //	't' tube 5 span                                              swabs went into the tube within it
 //	't' tube 6 revision person                                   a registration is void
 //	't' tube 7 revision outcome lab reported tested received status   a result is corrected or withdrawn
+//	't' tube 8 span revision person                              a swab of the span was given to the person
 //	'b' box 1 at                                                 a lab took the box in
 //	'x' reported tube                                            index of results that are not negative; no answer about a person reads it
 //
@@ -54,6 +57,7 @@ const (
 	tubeSwabbed  = 5
 	tubeUnbound  = 6
 	tubeAmended  = 7
+	tubeRebound  = 8
 
 	boxReceived = 1
 )
@@ -126,6 +130,11 @@ func swabbedKey(dst, tube []byte, sampledAt int64) []byte {
 func unboundKey(dst, person []byte, revision uint32, tube []byte) []byte {
 	dst = append(nameKey(dst, tagTube, tube), tubeUnbound)
 	return append(binary.BigEndian.AppendUint32(dst, revision), person...)
+}
+
+func reboundKey(dst []byte, m *nucleicpb.Registered) []byte {
+	dst = binary.BigEndian.AppendUint32(append(nameKey(dst, tagTube, m.Tube), tubeRebound), spanOf(m.SampledAt))
+	return append(binary.BigEndian.AppendUint32(dst, m.Rev()), m.Person...)
 }
 
 func resultKey(dst []byte, kind byte, tube []byte, revision uint32, outcome byte, lab []byte) []byte {

@@ -33,10 +33,11 @@ type tubeRows struct {
 	uses       []nucleicpb.Use      // none where unbound
 	receptions []int64              // when labs took the tube in, or a box it was in
 
-	voids    []nucleicpb.Corrected // of the tube being read, as are the next four
+	voids    []nucleicpb.Corrected // of the tube being read, as are the next five
 	boxes    []byte
 	boxCount int
 	gone     []unbound
+	given    []int64 // spans with a swab that was given to somebody, and counts
 	void     []int64 // spans in which only what is void went in, as far as is known
 
 	own     []int64         // of the swab being worked out, as is the next
@@ -122,7 +123,7 @@ func (r *Reader) CacheResulted(it Iterator, key []byte) {
 func (r *Reader) readTube(it Iterator, text []byte) tube {
 	h := &r.held
 	t := tube{results: from(len(h.results)), spans: from(len(h.spans)), uses: from(len(h.uses)), receptions: from(len(h.receptions)), rests: from(len(r.rests))}
-	h.voids, h.boxes, h.boxCount, h.gone = h.voids[:0], h.boxes[:0], 0, h.gone[:0]
+	h.voids, h.boxes, h.boxCount, h.gone, h.given = h.voids[:0], h.boxes[:0], 0, h.gone[:0], h.given[:0]
 	r.prefix = nameKey(r.prefix[:0], tagTube, text)
 	n := len(r.prefix)
 	r.rests = append(r.rests, Subject(r.prefix))
@@ -179,6 +180,11 @@ func (h *tubeRows) take(kind byte, rest row) {
 		u := unbound{revision: rest.uint32()} // ascending, so the last row of a person counts
 		copy(u.person[:], rest)
 		h.gone = append(slices.DeleteFunc(h.gone, func(o unbound) bool { return o.person == u.person }), u)
+	case tubeRebound:
+		at, revision := int64(rest.uint32())*span, rest.uint32()
+		if !slices.ContainsFunc(h.gone, func(u unbound) bool { return u.revision >= revision && bytes.Equal(u.person[:], rest) }) {
+			h.given = append(h.given, at)
+		}
 	}
 }
 
@@ -197,7 +203,7 @@ func (h *tubeRows) isVoid(m *nucleicpb.Resulted) bool {
 
 // dropVoid takes the spans of void registrations out of a tube, so that a tube
 // scanned by mistake is not used again by it. Somebody else may have been swabbed
-// in the same span, which no row tells: it stays where a result shows that, and
+// in the same span, which a row tells only of a rebinding: it stays where a result shows that, and
 // whoever asks brings their own back (usesFor).
 func (r *Reader) dropVoid(it Iterator, text []byte, t *tube) {
 	h := &r.held
@@ -205,7 +211,7 @@ func (r *Reader) dropVoid(it Iterator, text []byte, t *tube) {
 	for i := range h.gone {
 		r.readVoid(it, text, &h.gone[i])
 	}
-	live := func(s int64) bool { return !slices.Contains(h.void, s) }
+	live := func(s int64) bool { return !slices.Contains(h.void, s) || slices.Contains(h.given, s) }
 	kept, spans, last := h.spans[:t.spans.at], of(h.spans, t.spans), int64(0)
 	for i, s := range spans {
 		if live(s) || wasUsed(of(h.results, t.results), last, s, spans[i+1:], live) {

@@ -105,3 +105,15 @@ func TestOnePersonTwiceUnderALabelInADay(t *testing.T) {
 		t.Errorf("%v: %+v", got.Status, got.Tubes)
 	}
 }
+
+// Goal: a swab that is given to its owner still begins a use, so the result reaches nobody of an
+// earlier use that was never tested.
+func TestAReboundSwabKeepsItsResultFromAnUntestedUse(t *testing.T) {
+	const next = noon + 20*hour
+	bound := nucleicpb.Registered{Tube: tubeName(7), Person: person(2), Pool: nucleicpb.PoolSingle, SampledAt: next}
+	got := askMany(folded(t, registered(1, 7, noon, single), registered(3, 7, next, single), resulted(7, 1, nucleicpb.OutcomePositive, next+6*hour),
+		corrected(7, func(c *nucleicpb.Corrected) { c.Person, c.Rebind = person(3), bound.Append(nil) })), 6, 1, 2)
+	if got[0].Status != middlestorepb.StatusPending || got[1].Status != middlestorepb.StatusPositive {
+		t.Errorf("the first use is %v, the second %v", got[0].Status, got[1].Status)
+	}
+}

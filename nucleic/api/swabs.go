@@ -27,6 +27,9 @@ func (a *API) Swabs(ctx context.Context, request []byte) ([]byte, error) {
 				swabs = append(swabs, nucleicpb.Swab{Tube: code, Person: m.Person, SampledAt: m.SampledAt, Division: q.countyOf(&m.Registered)})
 			}
 		}
+		for _, m := range t.Strays() {
+			swabs = append(swabs, nucleicpb.Swab{Tube: code, Person: make([]byte, nucleicpb.PersonSize), SampledAt: m.SampledAt, Division: q.countyOf(&m)})
+		}
 	}
 	if err := q.close(); err != nil {
 		return nil, err

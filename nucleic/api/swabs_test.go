@@ -2,7 +2,9 @@ package api_test
 
 import (
 	"encoding/json"
+	"slices"
 	"testing"
+	"time"
 
 	"qianma/cluster/identity"
 	"qianma/nucleic/nucleicpb"
@@ -18,5 +20,61 @@ func TestSwabsSayWhoIsInATubeAndWhere(t *testing.T) {
 	}
 	if s := swabs[0]; s.Tube != "TUBE1" || identity.Person(s.Person).String() != d.someone(1) || s.Division != "520102" {
 		t.Errorf("%+v", s)
+	}
+}
+
+// Goal: a county is told where void swabs leave in doubt whose a positive is, and nowhere else.
+// Method: a label is used in 520102 yesterday, and in 520103 today, where a swab is corrected.
+func TestAPositiveBehindVoidSwabsIsAStray(t *testing.T) {
+	for name, c := range map[string]struct {
+		tested  bool          // yesterday's use was
+		mate    time.Duration // so much later somebody else was swabbed today; 0: nobody
+		rebind  bool
+		outcome string
+		want    []string
+	}{
+		"it is nobody's":                {tested: true, outcome: "positive", want: []string{"520103"}},
+		"it may be yesterday's":         {outcome: "positive", want: []string{"520102", "520103"}},
+		"yesterday's are shown it too":  {mate: time.Second, outcome: "positive", want: []string{"520102"}},
+		"a later swab tells them apart": {mate: 10 * time.Minute, outcome: "positive"},
+		"a result tells them apart":     {tested: true, mate: time.Second, outcome: "positive"},
+		"the swab has its owner":        {rebind: true, outcome: "positive"},
+		"a negative":                    {tested: true, outcome: "negative"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := newDoor(t, 4)
+			swab := func(n int, site string, at time.Duration) {
+				d.ok("POST", "/v1/registrations", d.registration("TUBE1", n, "site", site, "sampled_at", stamp(at), "pool", "10"))
+			}
+			report := func(outcome string, at time.Duration) {
+				d.ok("POST", "/v1/results", result("TUBE1", "outcome", outcome, "received_at", stamp(at), "tested_at", stamp(at), "reported_at", stamp(at)))
+			}
+			if swab(1, "520102-01", -30*time.Hour); c.tested {
+				report("negative", -26*time.Hour)
+			}
+			if swab(2, "520103-01", -6*time.Hour); c.mate != 0 {
+				swab(3, "520103-01", c.mate-6*time.Hour)
+			}
+			report(c.outcome, -2*time.Hour)
+			void := m{"tube": "TUBE1", "person": d.someone(2), "reason": "wrong card", "operator": "op-1"}
+			if c.rebind {
+				void["rebind"] = m{"person": d.someone(4)}
+			}
+			d.ok("POST", "/v1/corrections", void)
+			raw, err := d.api.Swabs(t.Context(), []byte(`["TUBE1"]`))
+			var swabs []nucleicpb.Swab
+			if err != nil || json.Unmarshal(raw, &swabs) != nil {
+				t.Fatalf("%s, %v", raw, err)
+			}
+			var got []string
+			for _, s := range swabs {
+				if identity.Person(s.Person) == (identity.Person{}) {
+					got = append(got, s.Division)
+				}
+			}
+			if !slices.Equal(got, c.want) {
+				t.Errorf("strays in %v, want %v", got, c.want)
+			}
+		})
 	}
 }

@@ -179,6 +179,9 @@ func (p *positives) read(ctx context.Context, tubes []*tube) error {
 
 // taskOf is the task that a swab calls for; nil: none. It counts the person in their pool.
 func (p *positives) taskOf(snap *office.Snapshot, s *pb.Swab, e *code.Evaluation, pool *Pool) (*Task, error) {
+	if s.Person == (pb.PersonID{}) {
+		return p.strayTask(snap, s)
+	}
 	tests, at := e.Input.Tests, -1
 	for i := range tests {
 		if e.Person.Tubes[i].Tube == s.Tube && tests[i].Sampled == s.SampledAt && (tests[i].Outcome == colour.OutcomePositive || tests[i].Outcome == colour.OutcomeConflict) {
@@ -206,10 +209,7 @@ func (p *positives) taskOf(snap *office.Snapshot, s *pb.Swab, e *code.Evaluation
 	if !decides(e, at) {
 		return nil, nil
 	}
-	swabbed := cmp.Or(p.Division, s.Division)
-	if rules.IsDivision(s.Division) && roster.SameProvince(s.Division, swabbed) {
-		swabbed = s.Division
-	}
+	swabbed := p.placeOf(s)
 	if _, _, applied := rules.Citizen(v, person); !applied {
 		if listed := core.Residence(v, snap.StateOf(identity.Person(person)), person); roster.SameProvince(listed, swabbed) {
 			swabbed = listed
@@ -223,6 +223,33 @@ func (p *positives) taskOf(snap *office.Snapshot, s *pb.Swab, e *code.Evaluation
 			return nil, err
 		}
 		t = cmp.Or(called, t)
+	}
+	c.stand(t)
+	return c, nil
+}
+
+// placeOf is where a swab was taken; the province, if that is not known to be in it.
+func (p *positives) placeOf(s *pb.Swab) string {
+	if rules.IsDivision(s.Division) && roster.SameProvince(s.Division, p.Division) {
+		return s.Division
+	}
+	return cmp.Or(p.Division, s.Division)
+}
+
+// strayTask is that of a swab without a person, as nucleic marks a positive whose people are in doubt.
+// Its id stands for the person too.
+func (p *positives) strayTask(snap *office.Snapshot, s *pb.Swab) (*Task, error) {
+	about, since := stored.TestID(s.Tube+"\x00"+KindStray, s.SampledAt, 0), snap.At
+	if t := p.tubes[s.Tube]; t != nil {
+		since = min(t.ReportedAt, since)
+	}
+	t, err := taskOf(snap, taskKey{about, displaypb.Person(about)})
+	if err != nil {
+		return nil, err
+	}
+	c := &Task{
+		Kind: KindStray, About: about, Person: displaypb.Person(about), Division: p.placeOf(s), Since: since, Due: since + callWithin.Milliseconds(),
+		Details: &Details{Tube: s.Tube, SampledAt: rest.FormatTime(s.SampledAt)},
 	}
 	c.stand(t)
 	return c, nil

@@ -261,7 +261,7 @@ func answerOf(was, c *Task, t *rules.Task, now int64) Answer {
 		Task: ID(c.About, c.Person), Kind: was.Kind, State: taskStates[t.State], Division: c.Division, Operator: t.Operator,
 		Due: rest.FormatTime(was.Due), Overdue: now > was.Due, Details: *c.Details, task: c, acts: t,
 	}
-	if was.Kind != KindLead && was.Kind != KindConflict {
+	if was.Kind != KindLead && was.Kind != KindConflict && was.Kind != KindStray {
 		out.Person = identity.Person(c.Person).String()
 	}
 	if t.State == rules.TaskReturned {

@@ -9,6 +9,7 @@ const taskPerson = (task) => task.person ? personLink(task.person, task.name) :
   task.name || (task.state === "open" && task.kind === "lead" && ui.t("shownWhenClaimed"));
 const taskTitle = (task) => task.results_conflict ? reasonWord("results_conflict") : word("taskKinds", task.kind);
 const taskSubject = (task) => dotted(word("needs", task.need), reasonWord(task.reason), task.reference, task.tube);
+const aboutNobody = (task) => task.kind === "conflict" || task.kind === "stray";
 const taskState = (task) => [
   task.state === "claimed" ? ui.tag("info", isMine(task) ? ui.t("mine") : staff(task.operator)) : ui.tag("", ui.t("unclaimed")), " ",
   task.retested && ui.tag("good", ui.t("retested")), testsUnknown(task),
@@ -34,10 +35,10 @@ const taskColumns = () => [
   column("", "", (task) => may("officer") && action(isMine(task) ? "carryOn" : "claim", () => takeUp(task))),
 ];
 
-// contactOf is what the officer in charge is told; a conflict is about nobody.
+// contactOf is what the officer in charge is told.
 async function contactOf(task) {
   const nobody = { notes: [] };
-  if (task.kind === "conflict" || !passed.name) return nobody;
+  if (aboutNobody(task) || !passed.name) return nobody;
   return write("/v1/tasks/contact", { task: task.task, operator: me.operator }).catch((e) => e.code === "not_found" ? nobody : Promise.reject(e));
 }
 
@@ -73,8 +74,9 @@ async function taskDetails(task) {
   return [backTo("tasks"), ui.panel({ id: "task", title: taskTitle(task), hint: taskSubject(task) },
     ui.facts([
       (task.person || contact.name) && [ui.t("who"), task.person ? personLink(task.person, contact.name) : contact.name],
-      task.kind !== "conflict" && [ui.t("telephone"), telephone({ phone }) || ui.t(passed.name ? "noTelephone" : "signInForTelephone")],
+      !aboutNobody(task) && [ui.t("telephone"), telephone({ phone }) || ui.t(passed.name ? "noTelephone" : "signInForTelephone")],
       request.need && [ui.t("askedFor"), [request.urgent && ui.tag("bad", ui.t("urgent")), " ", dotted(word("needs", request.need), request.text)]],
+      task.kind === "stray" && [ui.t("tubeOf", task.tube, ui.when(task.sampled_at)), [ui.t("strayHint"), peopleOfTube(task.tube)]],
       task.why && [ui.t("listName"), link("lists/" + task.list, word("conflictWhys", task.why))],
       task.proposal && !task.why && [ui.t("proposal"), link("approvals/display." + task.proposal, ui.t("read"))],
       contact.note && [ui.t("note"), contact.note], [ui.t("livesIn"), placeName(task.division)], [ui.t("due"), dueCell(task.due, task.overdue)],

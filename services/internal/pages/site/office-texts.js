@@ -50,6 +50,7 @@ Object.assign(TEXTS.zh, {
   // Today and tasks.
   positivesToCall: "阳性待联系", poolsToCall: "混管待通知", tasksOverdue: "超时待办", appealsOpen: "待答复申诉",
   waitsForMe: "等我审批", listsWaiting: "待审批名单", ofOpen: (n) => `待办共 ${n} 件`, nOverdue: (n) => `${n} 件已超时`,
+  strayHint: "这个条码下有采样被撤销，阳性结果可能无人对应，或算到了上一次使用该条码的人身上。请向采样点和检测机构核实。",
   takenBack: "检测机构撤回或改掉的阳性（14 天内）", takenBackTube: "试管", takenBackAt: "撤回时间",
   toCall: "新增阳性和阳性混管", nobodyToCall: "没有需要联系的人", positivesAppear: "检测机构上报阳性后，几秒内出现在这里。",
   tubeOf: (tube, at) => `试管 ${tube}，${at} 采样`, poolState: (p) => `同管 ${p.people} 人，已通知 ${p.called} 人，已单采 ${p.retested} 人`,
@@ -59,7 +60,7 @@ Object.assign(TEXTS.zh, {
   askedFor: "求助内容", carryOn: "办理", note: "备注", addNote: "添加备注", settled: "办结", handOn: "转派", toDivision: "转往哪里（地名或代码）",
   isPerson: "确认是此人", giveBack: "退回",
   taskKinds: {
-    positive: "核酸阳性", pool: "混管阳性", help: "居民求助", lead: "凭电话找人", handover: "外区县转来",
+    positive: "核酸阳性", pool: "混管阳性", stray: "阳性归属待核查", help: "居民求助", lead: "凭电话找人", handover: "外区县转来",
     spared: "解除后仍有新的管控", softened: "管控变轻待核查", test: "应检未检", ending: "一天内到期", conflict: "审批冲突待核查",
   },
   needs: {
@@ -206,7 +207,7 @@ Object.assign(TEXTS.zh, {
   },
   workKinds: {
     appeals: "申诉", leads: "凭电话找人", positives: "核酸阳性", pools: "混管阳性", helps: "居民求助",
-    handovers: "外区县转来", conflicts: "审批冲突", tests: "应检未检", endings: "即将到期", spareds: "解除后仍有新的管控", softeneds: "管控变轻待核查",
+    strays: "阳性归属待核查", handovers: "外区县转来", conflicts: "审批冲突", tests: "应检未检", endings: "即将到期", spareds: "解除后仍有新的管控", softeneds: "管控变轻待核查",
   },
   // Rules.
   ruleSets: "现行和历次规则", version: "版本", whatChanged: "改动", builtIn: "初始规则", takeBack: "撤回这套规则",
@@ -291,6 +292,7 @@ Object.assign(TEXTS.en, {
   // Today and tasks.
   positivesToCall: "Positives to call", poolsToCall: "Pool members to call", tasksOverdue: "Overdue tasks", appealsOpen: "Appeals to answer",
   waitsForMe: "Waiting for me", listsWaiting: "Lists awaiting approval", ofOpen: (n) => `of ${n} open`, nOverdue: (n) => `${n} overdue`,
+  strayHint: "Swabs under this label are void, so its positive may reach nobody, or the people of an earlier use. Ask the site and the lab.",
   takenBack: "Positives that labs took back (14 days)", takenBackTube: "Tube", takenBackAt: "Taken back",
   toCall: "New positives and pools", nobodyToCall: "Nobody has to be called", positivesAppear: "A positive appears here within seconds of the lab's report.",
   tubeOf: (tube, at) => `tube ${tube} sampled ${at}`, poolState: (p) => `${p.people} in the pool, ${p.called} called, ${p.retested} retested`,
@@ -301,7 +303,7 @@ Object.assign(TEXTS.en, {
   isPerson: "It is this person", giveBack: "Returned",
   taskKinds: {
     positive: "Tested positive", pool: "Positive pool", help: "Request for help", lead: "Find by telephone", handover: "Restricted by another county",
-    spared: "Released, and restricted anew", softened: "Replaced a graver restriction unseen", test: "Missed a test", ending: "Ends within a day", conflict: "Decisions disagree",
+    stray: "Whose is this positive?", spared: "Released, and restricted anew", softened: "Replaced a graver restriction unseen", test: "Missed a test", ending: "Ends within a day", conflict: "Decisions disagree",
   },
   needs: {
     medicine: "Needs medicine", food: "Needs food", care: "Needs care",
@@ -456,7 +458,7 @@ Object.assign(TEXTS.en, {
   },
   workKinds: {
     appeals: "Appeals", leads: "Telephones to trace", positives: "Positives", pools: "Positive pools", helps: "Requests for help",
-    handovers: "From other counties", conflicts: "Contested proposals", tests: "Missed tests", endings: "Ending soon", spareds: "Restricted anew", softeneds: "Softened unseen",
+    strays: "Positives in doubt", handovers: "From other counties", conflicts: "Contested proposals", tests: "Missed tests", endings: "Ending soon", spareds: "Restricted anew", softeneds: "Softened unseen",
   },
   // Rules.
   ruleSets: "Rules now and before", version: "Version", whatChanged: "What changed", builtIn: "The first rules", takeBack: "Take these rules back",
