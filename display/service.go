@@ -127,6 +127,7 @@ func OpenWithReader(cfg node.Config, pages *web.Static, lists api.ListReader) (*
 	n.RPC.Handle(methodCounts, door.TellCounts)
 	n.RPC.Handle(methodLooks, door.TellLooks)
 	n.OnOwnSearch(door.LooksAt)
+	n.OnJoined(door.Documents)
 	s.api = door
 	n.Serve()
 	var ctx context.Context

@@ -38,6 +38,7 @@ type auditing struct {
 	copying sync.WaitGroup            // of copyLog, which alone uses held while it runs
 	held    map[string]audit.Position // where each holder's copy of this log was last known to end
 	own     OwnSearch
+	joined  func(identity.Person) ([]identity.Person, error)
 }
 
 // openAudit begins to write down what callers do.
@@ -95,6 +96,12 @@ type OwnSearch func(context.Context, audit.Query) (entries []audit.Entry, silent
 // OnOwnSearch adds entries to GET /v1/audit where a citizen asks about a person in the
 // pass. Auditors never get them. It is called before Serve.
 func (b *Base) OnOwnSearch(search OwnSearch) { b.audit.own = search }
+
+// OnJoined has a search by person follow the pseudonyms that joined returns, the person's own among
+// them. It is called before Serve.
+func (b *Base) OnJoined(joined func(identity.Person) ([]identity.Person, error)) {
+	b.audit.joined = joined
+}
 
 // writeDown is what the guard tells.
 func (b *Base) writeDown(n access.Note) {
@@ -209,6 +216,8 @@ type AuditAnswer struct {
 	Entries []audit.Entry `json:"entries"`
 	Silent  []string      `json:"silent"` // processes that did not answer: their entries come from copies
 	Missing []audit.Gap   `json:"missing"`
+	// Persons are those that a search by person has covered; none where this process knows no joins.
+	Persons []string `json:"persons,omitempty"`
 }
 
 // showAudit is GET /v1/audit. To look is written down as well. A citizen sees who looked
@@ -219,6 +228,7 @@ func (b *Base) showAudit(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	v := web.Visit(r)
+	var persons []string
 	if q.Person != "" {
 		person, err := identity.ParsePerson(q.Person)
 		if err != nil {
@@ -227,12 +237,15 @@ func (b *Base) showAudit(w http.ResponseWriter, r *http.Request) error {
 		if bad := v.Person(person); bad != nil {
 			return bad
 		}
+		if persons, err = b.joinedTo(person); err != nil {
+			return err
+		}
 	} else if bad := v.As(access.Auditor); bad != nil {
 		return bad
 	}
 	v.Wrote(q.String())
 	q.By = b.access.Grants.Spelling(q.By)
-	out := b.searchAll(r.Context(), q)
+	out := b.searchJoined(r.Context(), q, persons)
 	if b.audit.own != nil && v.Caller != nil && slices.Contains(v.Caller.Persons, q.Person) {
 		entries, silent := b.audit.own(r.Context(), q)
 		out.Entries = audit.Newest(append(out.Entries, entries...), q.Most())
@@ -241,6 +254,44 @@ func (b *Base) showAudit(w http.ResponseWriter, r *http.Request) error {
 		out.Silent = slices.Compact(out.Silent)
 	}
 	return web.WriteJSON(w, http.StatusOK, &out)
+}
+
+func (b *Base) joinedTo(p identity.Person) (persons []string, err error) {
+	if b.audit.joined == nil {
+		return nil, nil
+	}
+	all, err := b.audit.joined(p)
+	for _, one := range all {
+		persons = append(persons, one.String())
+	}
+	return persons, err
+}
+
+// searchJoined is searchAll for each of some persons in place of the query's, if there are any.
+func (b *Base) searchJoined(ctx context.Context, q audit.Query, persons []string) AuditAnswer {
+	if len(persons) == 0 {
+		return b.searchAll(ctx, q)
+	}
+	found := make([]AuditAnswer, len(persons))
+	var wg sync.WaitGroup
+	for i := range persons {
+		one := q
+		one.Person = persons[i]
+		wg.Go(func() { found[i] = b.searchAll(ctx, one) })
+	}
+	wg.Wait()
+	out := found[0]
+	for _, more := range found[1:] {
+		out.Entries, out.Silent = append(out.Entries, more.Entries...), append(out.Silent, more.Silent...)
+		for _, gap := range more.Missing { // those of one process differ by how far its copy had come
+			if !slices.ContainsFunc(out.Missing, func(g audit.Gap) bool { return g.Process == gap.Process }) {
+				out.Missing = append(out.Missing, gap)
+			}
+		}
+	}
+	slices.Sort(out.Silent)
+	out.Entries, out.Silent, out.Persons = audit.Newest(out.Entries, q.Most()), slices.Compact(out.Silent), persons
+	return out
 }
 
 func auditQuery(given url.Values) (q audit.Query, err error) {

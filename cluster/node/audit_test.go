@@ -8,6 +8,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/audit"
+	"qianma/cluster/identity"
 )
 
 // A process logs a look and stops. The look is found while the process is down, and after it
@@ -50,4 +51,26 @@ func TestAnAuditEntryOutlivesItsDisk(t *testing.T) {
 	wait("the lost log is named", func(a AuditAnswer, gap audit.Gap) bool {
 		return !slices.Contains(a.Silent, writer.Name) && !gap.Before.IsZero()
 	})
+}
+
+func TestASearchFollowsJoinedPersons(t *testing.T) {
+	p := newPair(t)
+	process, _ := p.top.Find("unicom-words-1")
+	p.openOne(process)
+	n, card, passport := p.nodes[process.Name], identity.Person{1}, identity.Person{2}
+	n.OnJoined(func(identity.Person) ([]identity.Person, error) { return []identity.Person{card, passport}, nil })
+	for _, who := range []identity.Person{{3}, card, passport} {
+		n.writeDown(access.Note{Route: "GET /v1/code", Person: who.String()})
+	}
+	persons, err := n.joinedTo(card)
+	must(t, err)
+	for deadline := time.Now().Add(time.Minute); ; <-time.After(20 * time.Millisecond) {
+		a := n.searchJoined(t.Context(), audit.Query{Person: card.String()}, persons)
+		if len(a.Entries) == 2 && len(a.Persons) == 2 && slices.ContainsFunc(a.Entries, func(e audit.Entry) bool { return e.Person == passport.String() }) {
+			return
+		}
+		if time.Now().After(deadline) {
+			t.Fatalf("%+v", a)
+		}
+	}
 }

@@ -290,6 +290,7 @@ paths:
                 properties:
                   entries: {type: array, items: {type: object}}
                   silent: {type: array, items: {type: string}, description: processes that did not answer; their copies were searched}
+                  persons: {type: array, items: {type: string}, description: 'of a search by person at a display: that person and the documents that are joined to it, all of which were searched'}
                   missing:
                     type: array
                     description: times in which entries of a process, if it wrote any, are in no log or copy that was searched

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"qianma/cluster/audit"
+	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
@@ -186,6 +187,9 @@ func (a *API) TellLooks(ctx context.Context, question []byte) ([]byte, error) {
 func (a *API) LooksAt(ctx context.Context, q audit.Query) ([]audit.Entry, []string) {
 	return a.looks.Entries(ctx, q)
 }
+
+// Documents are a person's own and those that are joined to it.
+func (a *API) Documents(p identity.Person) ([]identity.Person, error) { return a.core.Documents(p) }
 
 // Close writes what waits for the disk. It is called when no request is left.
 func (a *API) Close() error { return a.looks.Flush() }

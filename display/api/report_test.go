@@ -89,3 +89,19 @@ func TestTheEveningReportSaysHowPeopleCameAndWent(t *testing.T) {
 		t.Fatalf("an edition that has not closed: %s", r.raw)
 	}
 }
+
+// Goal: a person is in the report once, at the gravest level of all documents, and where any says that they live.
+func TestTheEveningReportFollowsJoinedDocuments(t *testing.T) {
+	h := newHouse(t, 4)
+	card, _ := h.resident()
+	h.accept("/v1/restrictions", restrictionJSON(somebody(1), `,"level":"orange"`))
+	h.accept("/v1/restrictions", restrictionJSON(somebody(2), ""))
+	h.join(somebody(1), somebody(2))
+	h.join(somebody(2), card)
+	h.later(24 * time.Hour)
+	var got evening
+	h.read(h.get("/v1/reports/evening"), &got)
+	if len(got.Lines) != 1 || got.Lines[0].Division != "520103" || got.Lines[0].Level != "red" || got.Lines[0].Now != 1 || !closes(&got.Lines[0]) {
+		t.Fatalf("%+v", got.Lines)
+	}
+}

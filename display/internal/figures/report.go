@@ -123,6 +123,8 @@ func (h *Handler) showReport(w http.ResponseWriter, r *http.Request) error {
 // of them where there are more.
 func (h *Handler) tallyPeople(ctx context.Context, e *edition, t *tally) (next string, err error) {
 	x := newMeasurer(t, h.Lists.AsOf, h.RuleSets, h.Division)
+	other, held := newMeasurer(t, h.Lists.AsOf, h.RuleSets, h.Division), h.OpenLookup(ctx)
+	defer func() { err = cmp.Or(err, held.Close()) }()
 	var later []measured // whom tests may have freed
 	var people []identity.Person
 	seen := 0
@@ -135,7 +137,11 @@ func (h *Handler) tallyPeople(ctx context.Context, e *edition, t *tally) (next s
 			next = identity.Person(p).String()
 		}
 		var asked bool
-		if len(m.before)+len(m.after) > 0 {
+		if len(x.after.Joins) > 0 {
+			if documents := held.Documents(identity.Person(p)); other.join(&m, held, documents) {
+				m.division, asked = e.place(divisionOf(held, documents))
+			}
+		} else if len(m.before)+len(m.after) > 0 {
 			m.division, asked = e.place(rules.DivisionOf(v, p))
 		}
 		switch {
@@ -155,6 +161,20 @@ func (h *Handler) tallyPeople(ctx context.Context, e *edition, t *tally) (next s
 		c.Judge(now, h.Division, "")
 		t.take(&later[i], c.Input.Tests)
 	})
+}
+
+// divisionOf is rules.DivisionOf for all of a person's documents.
+func divisionOf(held *core.Lookup, documents []identity.Person) (division string) {
+	var applied int64
+	for _, document := range documents {
+		p := displaypb.Person(document)
+		if c, _, ok := rules.Citizen(held.Reader(p), p); ok && c.At > applied {
+			division, applied = c.Division, c.At
+		} else if division == "" {
+			division = rules.DivisionOf(held.Reader(p), p)
+		}
+	}
+	return division
 }
 
 // openWork is what waits for officers now, by the division that owes it.

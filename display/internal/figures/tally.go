@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
@@ -67,14 +68,36 @@ func (x *measurer) measure(r machine.Reader, p displaypb.Person, fill func(*rule
 	fill(&x.before)
 	m.before, m.after = x.here(x.before.Held), x.here(x.after.Held)
 	if slices.ContainsFunc(m.after, func(h rules.Held) bool { return h.ReleasedAt > x.before.Until }) {
-		rules.EachAppeal(r, p, func(a *rules.Appeal) bool {
-			if a.Closed != nil && a.Closed.Outcome == displaypb.AppealAccepted {
-				m.appealed = append(m.appealed, a.Closed.At)
-			}
-			return true
-		})
+		m.addAppeals(r, p)
 	}
 	return m, true
+}
+
+func (m *measured) addAppeals(r machine.Reader, p displaypb.Person) {
+	rules.EachAppeal(r, p, func(a *rules.Appeal) bool {
+		if a.Closed != nil && a.Closed.Outcome == displaypb.AppealAccepted {
+			m.appealed = append(m.appealed, a.Closed.At)
+		}
+		return true
+	})
+}
+
+// join adds a person's other documents to what was measured of the first. A person counts under the
+// lowest of their documents on which something was imposed: join reports whether that is the first.
+func (x *measurer) join(m *measured, held *core.Lookup, documents []identity.Person) bool {
+	m.keep()
+	m.addAppeals(held.Reader(displaypb.Person(documents[0])), displaypb.Person(documents[0]))
+	for _, document := range documents[1:] {
+		p := displaypb.Person(document)
+		r := held.Reader(p)
+		more, known := x.measure(r, p, func(s *rules.State) { s.Read(r, p) })
+		if known && bytes.Compare(p[:], documents[0][:]) < 0 {
+			return false
+		}
+		m.before, m.after = append(m.before, more.before...), append(m.after, more.after...)
+		m.addAppeals(r, p)
+	}
+	return true
 }
 
 // here leaves out what holds elsewhere, and colours nobody in the province.

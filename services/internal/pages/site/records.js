@@ -36,7 +36,7 @@ timelineIn("records", async (t, person) => {
 });
 
 timelineIn("looks", async (t, person) => {
-  const log = await readAbout("/v1/audit", person), others = log.entries.filter((e) => e.by && !e.by.startsWith(person));
+  const log = await readAbout("/v1/audit", person), others = log.entries.filter((e) => e.by && !(log.persons || [person]).some((own) => e.by.startsWith(own)));
   const row = (e) => {
     const who = (e.roles || []).map((role) => t.roles[role]).filter(Boolean).slice(0, 1).concat(e.by.startsWith("p_") ? [] : e.by).join(" ");
     return [dated(e.at), who + t.colon + (e.code && !e.let ? t.wasRefused : /^GET|verify|resolve/.test(e.did) ? t.lookedAt : t.actedOn)];

@@ -73,7 +73,13 @@ func open(ctx context.Context, f province.Flags) (*house, error) {
 
 // search is the answer to GET /v1/audit.
 func (h *house) search(ctx context.Context, q url.Values) ([]byte, error) {
-	res, err := h.api.Try(ctx, client.Request{Path: "/v1/audit?" + q.Encode()})
+	r := client.Request{Path: "/v1/audit?" + q.Encode()}
+	if q.Has("person") { // only a display knows which documents are joined
+		if res, err := h.api.Try(ctx, client.Request{Subsystem: "display", Path: r.Path}); err == nil {
+			return res.Body, nil
+		}
+	}
+	res, err := h.api.Try(ctx, r)
 	if err != nil {
 		return nil, err
 	}
@@ -83,6 +89,7 @@ func (h *house) search(ctx context.Context, q url.Values) ([]byte, error) {
 // answer is the part of GET /v1/audit that commands read.
 type answer struct {
 	Entries []audit.Entry
+	Persons []string
 	Silent  []string
 	Missing []audit.Gap // nil: the process does not say
 }
@@ -108,6 +115,9 @@ func (c *searchCommand) show(out *term.Output, raw []byte) error {
 	}
 	for _, gap := range told.gaps() {
 		out.Println(describe(gap))
+	}
+	if c.Person != "" && told.Persons == nil {
+		out.Println("no display has said which documents are joined to this one: entries under those are missing")
 	}
 	return nil
 }

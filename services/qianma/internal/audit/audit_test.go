@@ -15,3 +15,12 @@ func TestEntriesAreShownInTheProvincesTime(t *testing.T) {
 		t.Errorf("%v after %s", err, &got)
 	}
 }
+
+func TestASearchThatFollowedNoJoinsSaysSo(t *testing.T) {
+	for answer, want := range map[string]bool{`{}`: true, `{"persons":["p_1"]}`: false} {
+		var got strings.Builder
+		if err := (&searchCommand{Person: "p_1"}).show(term.New(&got, &got), []byte(answer)); err != nil || strings.Contains(got.String(), "joined") != want {
+			t.Errorf("%s: %v after %s", answer, err, &got)
+		}
+	}
+}
