@@ -57,7 +57,7 @@ func (c *Core) ReadNewest(ctx context.Context, shard int, fn func(machine.View))
 	if err != nil {
 		return err
 	}
-	defer func() { err = v.Close() }()
+	defer func() { err = Unread(v.Close()) }()
 	fn(v)
 	return nil
 }

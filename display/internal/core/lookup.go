@@ -39,7 +39,7 @@ func (c *Core) OpenLookup(ctx context.Context) *Lookup {
 // Close closes the views. What was read counts only if it returns nil.
 func (l *Lookup) Close() error {
 	for _, v := range l.views {
-		l.err = errors.Join(l.err, v.Close())
+		l.err = errors.Join(l.err, Unread(v.Close()))
 	}
 	return l.err
 }

@@ -63,10 +63,10 @@ func Write[T any](o *Office, handle func(*Request, *T) error) web.HandlerFunc {
 		}
 		req.Snapshot, req.Doubt = o.Open(r.Context()), doubtOf(&in)
 		defer req.Close()
-		if err := handle(req, &in); err != nil {
-			return cmp.Or(req.Err(), err) // a refusal may rest on what could not be read
+		if err = handle(req, &in); err == nil || problem.Is(err, problem.Unknown) {
+			return err
 		}
-		return nil
+		return cmp.Or(req.Err(), err) // a refusal may rest on what could not be read
 	}
 }
 
