@@ -111,6 +111,9 @@ type ledger struct {
 	kind string
 	rows map[string]row // by the fact's identity: both carriers may have taken it in
 
+	right map[string]bool // what the mended files say
+	kept  map[string]bool // those of it that would have been taken back
+
 	again    map[binding]spared               // the latest, where a person came under a label again
 	bindings map[string]uint32                // tube and person -> revision up to which it is void
 	results  map[string][]nucleicpb.Corrected // by tube
@@ -119,7 +122,7 @@ type ledger struct {
 }
 
 func newLedger(kind string, p picker) *ledger {
-	return &ledger{picker: p, kind: kind, rows: map[string]row{}, again: map[binding]spared{}, bindings: map[string]uint32{}, results: map[string][]nucleicpb.Corrected{}, repeated: map[string]bool{}, doses: map[vaccinepb.ID][]vaccinepb.ID{}}
+	return &ledger{picker: p, kind: kind, kept: map[string]bool{}, rows: map[string]row{}, again: map[binding]spared{}, bindings: map[string]uint32{}, results: map[string][]nucleicpb.Corrected{}, repeated: map[string]bool{}, doses: map[vaccinepb.ID][]vaccinepb.ID{}}
 }
 
 // fold takes a fact in. What only a newer build knows is none of these.
@@ -155,8 +158,9 @@ func (l *ledger) corrected(m *nucleicpb.Corrected) {
 
 func (l *ledger) registered(o fact.Origin, at time.Time, f *nucleicpb.Fact) {
 	m := &f.Registered
-	if !l.picks(at, map[string]string{"site": string(m.Site), "operator": string(m.Operator), "device": string(m.Device)}) || len(m.Person) != nucleicpb.PersonSize {
-		if b := (binding{string(m.Tube), string(m.Person), m.Rev()}); f.Again() && m.SampledAt > l.again[b].sampledAt {
+	picked := l.picks(at, map[string]string{"site": string(m.Site), "operator": string(m.Operator), "device": string(m.Device)})
+	if !picked || len(m.Person) != nucleicpb.PersonSize || l.spares(saidOfSwab(m)) {
+		if b := (binding{string(m.Tube), string(m.Person), m.Rev()}); (f.Again() || picked) && m.SampledAt > l.again[b].sampledAt {
 			l.again[b] = spared{string(f.AppendIdentity(nil)), m.SampledAt}
 		}
 		return
@@ -173,7 +177,7 @@ func (l *ledger) resulted(o fact.Origin, at time.Time, f *nucleicpb.Fact) {
 	if f.Again() {
 		l.repeated[string(m.Tube)] = true
 	}
-	if !l.picks(at, map[string]string{"lab": string(m.Lab), "operator": string(m.Operator)}) {
+	if !l.picks(at, map[string]string{"lab": string(m.Lab), "operator": string(m.Operator)}) || l.spares(saidOfResult(m)) {
 		return
 	}
 	tested, outcome, said := time.UnixMilli(m.TestedAt), m.Outcome.String(), m.Outcome.String()
@@ -208,7 +212,7 @@ func (l *ledger) vaccine(o fact.Origin, at time.Time, raw []byte) error {
 		return nil
 	}
 	m := &f.DoseGiven
-	if l.picks(at, map[string]string{"site": m.Site, "operator": m.Operator, "batch": m.Batch}) {
+	if l.picks(at, map[string]string{"site": m.Site, "operator": m.Operator, "batch": m.Batch}) && !l.spares(saidOfDose(m, dayOf(m))) {
 		l.keep(id[:], row{
 			at: at, carrier: o.Carrier, person: m.Person,
 			shown: []string{m.Site, m.Product, m.Batch, strconv.Itoa(int(m.Dose))},
@@ -216,6 +220,14 @@ func (l *ledger) vaccine(o fact.Origin, at time.Time, raw []byte) error {
 		})
 	}
 	return nil
+}
+
+// spares reports whether a mended file repeats a row, and counts it.
+func (l *ledger) spares(said string) bool {
+	if l.right[said] {
+		l.kept[said] = true
+	}
+	return l.right[said]
 }
 
 // keep remembers a row as the carrier told it that took it in first.

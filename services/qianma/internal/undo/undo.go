@@ -21,6 +21,7 @@ import (
 	"qianma/cluster/moment"
 	"qianma/cluster/problem"
 	"qianma/services/qianma/internal/province"
+	"qianma/services/qianma/internal/reading"
 	"qianma/services/qianma/internal/term"
 )
 
@@ -35,6 +36,9 @@ type Command struct {
 	By   string        `help:"Who says so, where no pass proves it." placeholder:"NAME"`
 	Yes  bool          `short:"y" help:"Do it without asking."`
 	Wait time.Duration `help:"Longest wait for an answer to one row." default:"1m"`
+
+	Keep    []string      `help:"The mended file: rows that it repeats stay. --set, --column and the like say how it is read. May be repeated." type:"existingfile" sep:"none" placeholder:"FILE"`
+	Reading reading.Flags `embed:""`
 }
 
 // Validate wants a source: a span of time alone would take everybody's rows.
@@ -69,6 +73,7 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	if len(rows) == 0 {
 		return nil
 	}
+	out.Println(c.duplicates())
 	if err := c.agree(out); err != nil {
 		return err
 	}
@@ -106,6 +111,10 @@ func (c *Command) find(ctx context.Context, out *term.Output, from, to time.Time
 	calls := w.Calls()
 	defer calls.Close()
 	l := newLedger(c.Kind, picker{source: c.said(), from: from, to: to})
+	var unread int
+	if l.right, unread, err = c.readKept(); err != nil {
+		return nil, 0, err
+	}
 	r := &reader{w: w, calls: calls, since: from, heard: map[string]bool{}}
 	if err := r.read(ctx, subsystems[c.Kind], l.fold); err != nil {
 		return nil, 0, err
@@ -114,6 +123,12 @@ func (c *Command) find(ctx context.Context, out *term.Output, from, to time.Time
 		if !heard {
 			out.Printf("%s does not answer: rows that only it holds are not seen; run the same command again when it is back\n", carrier)
 		}
+	}
+	if len(c.Keep) > 0 {
+		out.Printf("%d %s stay, because --keep repeats them\n", len(l.kept), c.Kind)
+	}
+	if unread > 0 {
+		out.Printf("%d rows of --keep cannot be read, and keep nothing: qianma upload %s FILE --check says why\n", unread, c.Kind)
 	}
 	rows, before = l.left()
 	return rows, before, nil
@@ -144,7 +159,14 @@ func show(out *term.Output, kind string, rows []row, before int) {
 		lines = append(lines, rows[i*(len(rows)-1)/max(1, min(samples, len(rows))-1)].shown)
 	}
 	out.Table(heads[kind], lines)
-	out.Println("rows that a later upload repeated as duplicates are among them: afterwards upload the right file again, then its rejected rows with --set revision=2")
+}
+
+// duplicates says what becomes of rows that a later upload repeated.
+func (c *Command) duplicates() string {
+	if len(c.Keep) == 0 {
+		return "rows that a later upload repeated as duplicates are among them: name the mended file with --keep FILE, and they stay"
+	}
+	return "a row that was mended only in its time or pool may have been a duplicate: afterwards upload the mended file again, then its rejected rows with --set revision=2"
 }
 
 func clock(t time.Time) string { return t.In(moment.Zone).Format("2006-01-02 15:04:05") }

@@ -1,0 +1,118 @@
+package undo
+
+import (
+	"encoding/json"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"qianma/cluster/identity"
+	"qianma/cluster/problem"
+	"qianma/cluster/web"
+	"qianma/nucleic/nucleicpb"
+	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/province"
+	"qianma/vaccine/vaccinepb"
+)
+
+// The province keeps nothing of a duplicate, so only the mended file can tell which rows of the wrong
+// one were right. A row is right if that file says the same: these are what is compared.
+
+func saidOfSwab(m *nucleicpb.Registered) string {
+	return fmt.Sprintf("%q %x %d %q %d", m.Tube, m.Person, m.Pool, m.Site, m.SampledAt)
+}
+
+func saidOfResult(m *nucleicpb.Resulted) string {
+	return fmt.Sprintf("%q %q %d %d %d %d %d", m.Tube, m.Lab, m.Outcome, m.Status, m.ReceivedAt, m.TestedAt, m.ReportedAt)
+}
+
+func saidOfDose(m *vaccinepb.DoseGiven, day string) string {
+	return fmt.Sprintf("%x %q %q %d %q %s", m.Person[:], m.Product, m.Batch, m.Dose, m.Site, day)
+}
+
+func dayOf(m *vaccinepb.DoseGiven) string {
+	return time.Unix(0, 0).UTC().AddDate(0, 0, int(m.Day)).Format(time.DateOnly)
+}
+
+// fileRow is a row of any kind, as an upload sends it.
+type fileRow struct {
+	Person, Tube, Site, Lab, Outcome, Status, Product, Batch, Day string
+
+	Document   *identity.Document
+	Pool       json.RawMessage
+	Dose       uint32
+	SampledAt  web.Time `json:"sampled_at"`
+	ReceivedAt web.Time `json:"received_at"`
+	TestedAt   web.Time `json:"tested_at"`
+	ReportedAt web.Time `json:"reported_at"`
+}
+
+// readKept reads the files of --keep, and counts the rows that cannot be read.
+func (c *Command) readKept() (kept map[string]bool, unread int, err error) {
+	if len(c.Keep) == 0 {
+		return nil, 0, nil
+	}
+	kind := sheet.Kinds[c.Kind]
+	options, err := c.Reading.Options(nil, kind)
+	if err != nil {
+		return nil, 0, err
+	}
+	hasher, err := identity.LoadHasher(filepath.Join(province.Layout(c.Data).Secrets(), "person.key"))
+	if err != nil {
+		return nil, 0, problem.Wrap(err, problem.NotFound, "without the province's person.key the rows of --keep cannot be recognized; nothing was taken back", "run the command where the data directory has its secrets")
+	}
+	kept = map[string]bool{}
+	for _, path := range c.Keep {
+		f, err := sheet.Open(path, kind, options)
+		if err != nil {
+			return nil, 0, err
+		}
+		err = f.Each(func(row sheet.Row) error {
+			var in fileRow
+			if row.Reject != nil && row.Reject.Omitted {
+				return nil
+			}
+			if row.Reject != nil || json.Unmarshal(row.JSON, &in) != nil {
+				unread++
+			} else {
+				kept[in.said(c.Kind, hasher)] = true
+			}
+			return nil
+		})
+		if err != nil {
+			return nil, 0, err
+		}
+	}
+	return kept, unread, nil
+}
+
+// said is what the row says. One that the province would refuse says what no fact does.
+func (in *fileRow) said(kind string, hasher *identity.Hasher) string {
+	if kind == "results" {
+		outcome, _ := nucleicpb.ParseOutcome(in.Outcome)
+		status, _ := nucleicpb.ParseStatus(in.Status)
+		return saidOfResult(&nucleicpb.Resulted{
+			Tube: []byte(in.Tube), Lab: []byte(in.Lab), Outcome: outcome, Status: status,
+			ReceivedAt: millis(in.ReceivedAt), TestedAt: millis(in.TestedAt), ReportedAt: millis(in.ReportedAt),
+		})
+	}
+	person, _ := identity.ParsePerson(in.Person)
+	if in.Document != nil {
+		if doc, _, err := in.Document.Normalize(); err == nil {
+			person = hasher.Person(doc)
+		}
+	}
+	if kind == "doses" {
+		return saidOfDose(&vaccinepb.DoseGiven{Person: vaccinepb.Person(person), Product: in.Product, Batch: in.Batch, Dose: in.Dose, Site: in.Site}, in.Day)
+	}
+	pool, _ := nucleicpb.ParsePool(strings.Trim(string(in.Pool), `"`))
+	return saidOfSwab(&nucleicpb.Registered{Tube: []byte(in.Tube), Person: person[:], Pool: pool, Site: []byte(in.Site), SampledAt: millis(in.SampledAt)})
+}
+
+func millis(t web.Time) int64 {
+	if t.IsZero() {
+		return 0
+	}
+	return t.UnixMilli()
+}

@@ -1,0 +1,71 @@
+package undo
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"qianma/cluster/fact"
+	"qianma/cluster/identity"
+	"qianma/nucleic/nucleicpb"
+	"qianma/services/qianma/internal/province"
+	"qianma/vaccine/vaccinepb"
+)
+
+// Goal: of a wrong upload, the rows stay that the mended file repeats.
+// Method: of two rows that came in, the file has the first as it was, and the second mended.
+func TestRowsThatTheMendedFileRepeatsStay(t *testing.T) {
+	const number = "11010519491231002X"
+	data := t.TempDir()
+	key := filepath.Join(province.Layout(data).Secrets(), "person.key")
+	if err := errors.Join(os.MkdirAll(filepath.Dir(key), 0o700), identity.NewKey(key)); err != nil {
+		t.Fatal(err)
+	}
+	hasher, err := identity.LoadHasher(key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	p, at := hasher.Person(identity.Document{Kind: identity.Resident, Number: number}), noon.UnixMilli()
+	for kind, c := range map[string]struct {
+		file string
+		fact func(name string) []byte
+	}{
+		"registrations": {
+			"tube,pool,site,sampled_at,证件号码\nT001,10,gy-1,2022-03-12 20:00," + number + "\nT003,10,gy-1,2022-03-12 20:00," + number,
+			func(tube string) []byte {
+				return (&nucleicpb.Registered{Tube: []byte(tube), Person: p[:], Pool: nucleicpb.PoolTen, Site: []byte("gy-1"), SampledAt: at}).AppendFact(nil)
+			},
+		},
+		"results": {
+			"tube,lab,outcome,tested_at,reported_at\nT001,lab-1,阳性,2022-03-12 20:00,2022-03-12 20:00\nT002,lab-1,阴性,2022-03-12 20:00,2022-03-12 20:00",
+			func(tube string) []byte {
+				return (&nucleicpb.Resulted{Tube: []byte(tube), Lab: []byte("lab-1"), Revision: 1, Outcome: nucleicpb.OutcomePositive, TestedAt: at, ReportedAt: at}).AppendFact(nil)
+			},
+		},
+		"doses": {
+			"product,batch,dose,site,day,证件号码\nx,T001,1,s,2022/1/8," + number + "\nx,T002,2,s,2022/1/8," + number,
+			func(batch string) []byte {
+				return (&vaccinepb.DoseGiven{Person: vaccinepb.Person(p), Product: "x", Batch: batch, Dose: 1, Site: "s", Day: 19000}).AppendFact(nil)
+			},
+		},
+	} {
+		t.Run(kind, func(t *testing.T) {
+			command := &Command{Flags: province.Flags{Data: data}, Kind: kind, Keep: []string{filepath.Join(t.TempDir(), "mended.csv")}}
+			if err := os.WriteFile(command.Keep[0], []byte(c.file), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			right, unread, err := command.readKept()
+			l := newLedger(kind, picker{from: noon, to: noon.Add(time.Hour)})
+			l.right = right
+			if err = errors.Join(err, l.fold(fact.Origin{}, noon, c.fact("T001")), l.fold(fact.Origin{}, noon, c.fact("T002"))); err != nil || unread > 0 {
+				t.Fatal(unread, err)
+			}
+			if rows, _ := l.left(); len(rows) != 1 || len(l.kept) != 1 || !slices.Contains(rows[0].shown, "T002") {
+				t.Errorf("taken back: %+v; the file says %v", rows, right)
+			}
+		})
+	}
+}
