@@ -3,6 +3,7 @@ package api_test
 import (
 	"context"
 	"encoding/binary"
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -671,4 +672,19 @@ func TestARebindingThatWaitedKeepsALaterSwab(t *testing.T) {
 	if members := c.get("/v1/tubes/TUBE1"); strings.Count(members, `"live":true`) != 2 {
 		t.Errorf("they have not both swabs: %s", members)
 	}
+}
+
+// blind commits, and reads nothing.
+type blind struct{ machine.Proposer }
+
+func (blind) View(context.Context, int, bool) (machine.View, error) {
+	return nil, errors.New("input/output error")
+}
+
+// Goal: "duplicate" is not said of a positive that may have been withdrawn since.
+func TestARepeatedPositiveWhoseTubeCannotBeReadIsRefused(t *testing.T) {
+	d, positive := newDoor(t, 1), result("TUBE1", "outcome", "positive")
+	d.ok("POST", "/v1/results", positive)
+	d.server = newServer(t, api.New(api.Config{Proposer: blind{d.proposer}, Hasher: d.hasher, Clock: d.clock}))
+	d.refused(503, "unavailable", "POST", "/v1/results", positive)
 }

@@ -36,6 +36,7 @@ func (b *browser) office(w *world) {
 	o.answerAppeal(second)
 	o.discharge()
 	o.seeTakenBack()
+	o.settleStray()
 	o.correctDeclaration()
 	o.readFigures()
 	o.changeRules()
@@ -485,6 +486,19 @@ func (o officePage) discharge() {
 	o.decide("#held form", "awaits", "discharge paper 12")
 	o.approve("discharge paper 12")
 	o.findPerson(d.number, `document.querySelector("#shown [data-colour=green]") && !$("held")`)
+}
+
+// settleStray takes up the task of a positive whose only swab is void.
+func (o officePage) settleStray() {
+	var receipt any
+	d, now := newResident(), time.Now().UTC().Format(time.RFC3339)
+	o.w.post("unicom-nucleic-1", "/v1/registrations", map[string]any{"tube": "OFFICE-STRAY", "pool": 1, "site": "gy-001", "sampled_at": now, "document": d.json()}, &receipt)
+	o.w.post("unicom-nucleic-1", "/v1/corrections", map[string]any{"tube": "OFFICE-STRAY", "person": o.w.person(d), "reason": "wrong card", "operator": "op-1"}, &receipt)
+	o.w.post("unicom-nucleic-1", "/v1/results", map[string]any{"tube": "OFFICE-STRAY", "lab": "lab-1", "outcome": "positive", "tested_at": now, "reported_at": now}, &receipt)
+	o.holds("the task is taken up", `read("/v1/tasks", { division: me.source, kind: "stray" })
+		.then((page) => takeUp(page.tasks.find((task) => task.tube === "OFFICE-STRAY"))).then(() => true, () => false)`)
+	o.holds("it says what to find out", `$("task") && ["OFFICE-STRAY", ui.t("strayHint")].every((text) => $("task").textContent.includes(text)) || redraw().then(() => false)`)
+	o.decide("#settle", "officeDone")
 }
 
 // seeTakenBack finds on Today whose positive a lab has withdrawn.
