@@ -2,6 +2,7 @@ package api
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -73,6 +74,16 @@ func TestARowThatMovesToAnotherCountysListIsOfTheSameEvent(t *testing.T) {
 			g.editionIn(is, 2, longerTerm, p)
 			g.colours("green", p)
 		})
+		run("released while it waits", "", func(g *gate) {
+			g.says(maker, rowsPath, rowsJSON(g.listOf(`,"upload":"d2","territory":"520103"`), fmt.Sprintf(`,"division":%q`, is), p), taken)
+			release := g.proposeAs(caller("clerk", was, access.Officer), "/v1/releases/batch", fmt.Sprintf(`{"rows":[{"person":%q,"reason":"seen","evidence":"form 3"}]}`, p))
+			g.mustDecide(caller("chief", was, access.Approver), release, false)
+			approver := caller("approver-"+is, is, access.Approver)
+			var waiting struct{ Lists []lists.Answer }
+			g.decoded(approver, "/v1/lists?state=waiting&source="+is, &waiting)
+			g.approveList(approver, waiting.Lists[0].List, 1, "proposal_outdated")
+			g.colours("green", p)
+		})
 		run("released", "", func(g *gate) {
 			release := g.proposeAs(caller("clerk", was, access.Officer), "/v1/releases/batch", fmt.Sprintf(`{"rows":[{"person":%q,"reason":"seen","evidence":"form 3"}]}`, p))
 			g.mustDecide(caller("chief", was, access.Approver), release, false)
@@ -115,12 +126,6 @@ func TestALeadThatIsFoundAgain(t *testing.T) {
 			story(g, old, last)
 		})
 	}
-	run("restarts no clock", func(g *gate, _, _ string) {
-		g.later(17 * wholeDay)
-		g.colours("green", p)
-		found(g, 3) // its term has run out
-		g.colours("red", p)
-	})
 	run("stays if the old edition is withdrawn", func(g *gate, old, last string) {
 		g.undo(old)
 		g.wantConflict(maker, old, "")
@@ -175,9 +180,14 @@ func TestALeadThatIsFoundAgain(t *testing.T) {
 		var owed struct{ Tasks []tasks.Answer }
 		g.getAs(maker, "/v1/tasks?kind=lead&state=open", &owed)
 		g.says(maker, "/v1/tasks/batch", fmt.Sprintf(`{"rows":[{"task":%q,"act":"claimed"}]}`, owed.Tasks[0].Task), oneTaken)
-		g.says(maker, "/v1/leads/match", fmt.Sprintf(`{"task":%q,"person":%q}`, owed.Tasks[0].Task, p), oneTaken)
+		g.says(maker, "/v1/leads/match", fmt.Sprintf(`{"task":%q,"person":%q}`, owed.Tasks[0].Task, p), `"status":"accepted","code":"already_ended"`)
 		g.colours("green", p)
 	}
+	run("restarts no clock", func(g *gate, _, _ string) {
+		g.later(17 * wholeDay)
+		g.colours("green", p)
+		staysFree(g, time.Minute)
+	})
 	run("is released with the new edition", func(g *gate, _, last string) {
 		g.says(maker, "/v1/releases/matching", fmt.Sprintf(`{"match":{"list":%q},"reason":"over","evidence":"notice 4","people":2}`, last), `"waiting"`)
 		g.mustDecide(first, g.waiting()[0], false)
@@ -310,6 +320,72 @@ func TestAContactThatIsFilledInLaterOutdatesEarlierTests(t *testing.T) {
 			g.later(wholeDay)
 			negative()
 			g.colours(want, p)
+		}
+	}
+}
+
+// Goal: however a table has named somebody, a lead to them is no news of their exposure.
+func TestALeadIsReadAsARowOfItsTable(t *testing.T) {
+	p, other := somebody(2), somebody(3)
+	names := map[string]func(g *gate, n int){
+		"by the document": func(g *gate, n int) { g.imposes(fmt.Sprint("d", n), byOneTest, p) },
+		"by a joined one": func(g *gate, n int) { g.imposes(fmt.Sprint("d", n), byOneTest, other) },
+		"and handed over": func(g *gate, n int) { g.editionIn("520102", n, byOneTest, p) },
+	}
+	for how, name := range names {
+		for when, day := range map[string]int{"before": 1, "after": 3} {
+			run := func(what string, story func(g *gate, match func() string)) {
+				t.Run("named "+when+" "+how+", "+what, func(t *testing.T) {
+					g := newGate(t)
+					g.mustDecide(first, g.propose("/v1/joins", fmt.Sprintf(`{"person":%q,"other":%s,"evidence":"passport"}`, p, personJSON(other))), false)
+					for n := 1; n <= 3; n++ {
+						if n == day {
+							name(g, n)
+						} else if n == 2 {
+							g.says(maker, "/v1/leads/batch", fmt.Sprintf(`{"rows":[{"list":%q,"phone":"13900000002"}]}`, g.imposes("d2", "", somebody(102))), oneTaken)
+						}
+					}
+					g.later(5 * wholeDay)
+					story(g, func() string {
+						var owed struct{ Tasks []tasks.Answer }
+						g.getAs(maker, "/v1/tasks?kind=lead&state=open", &owed)
+						g.says(maker, "/v1/tasks/batch", fmt.Sprintf(`{"rows":[{"task":%q,"act":"claimed"}]}`, owed.Tasks[0].Task), oneTaken)
+						_, said, _ := g.as(maker, "POST", "/v1/leads/match", fmt.Sprintf(`{"task":%q,"person":%q}`, owed.Tasks[0].Task, p))
+						if strings.Contains(said, "awaits_approval") {
+							g.mustDecide(first, g.waiting()[len(g.waiting())-1], false)
+						}
+						if g.getAs(maker, "/v1/tasks?kind=lead", &owed); len(owed.Tasks) > 0 {
+							g.t.Errorf("the lead is still a task: %s", said)
+						}
+						return said
+					})
+				})
+			}
+			run("it restarts no clock", func(g *gate, match func() string) {
+				match()
+				g.later(15 * wholeDay)
+				g.colours("red", p)
+				g.later(2 * wholeDay)
+				g.colours("green", p)
+			})
+			run("it reddens nobody whom a test has freed", func(g *gate, match func() string) {
+				g.negativeNow(p)
+				if said := match(); day == 1 && !strings.Contains(said, "already_ended") {
+					g.t.Errorf("the officer is told %s", said)
+				}
+				g.colours("green", p)
+			})
+			if how != "and handed over" { // there each office ends its own
+				run("it ends with that row", func(g *gate, match func() string) {
+					match()
+					named := map[bool]identity.Person{true: p, false: other}[how == "by the document"]
+					var held struct{ Restrictions []struct{ ID, List string } }
+					g.getAs(maker, "/v1/restrictions?person="+named.String(), &held)
+					row := held.Restrictions[slices.IndexFunc(held.Restrictions, func(r struct{ ID, List string }) bool { return r.List != "" })]
+					g.mustDecide(first, g.propose("/v1/releases", fmt.Sprintf(`{"person":%q,"restrictions":[%q],"reason":"seen","evidence":"form 3"}`, named, row.ID)), false)
+					g.colours("green", p)
+				})
+			}
 		}
 	}
 }

@@ -1173,7 +1173,8 @@ paths:
       summary: Say who a lead is
       description: >
         The officer in charge does this. While a list of their own office waits, the person becomes a row of it. Otherwise the
-        person is restricted under its reference, and two people answer for that.
+        person is restricted under its reference, and two people answer for that. A restriction that has ended there does not
+        begin again: the lead is closed with already_ended.
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
         - $ref: "#/components/parameters/Ack"

@@ -19,7 +19,7 @@ import (
 //     were imposed at one moment. Each holds by itself, so the graver level and the
 //     later end count. An edition before it holds until the newer one begins. A row
 //     that rests on a rule alone replaces none that people decided, and one that came of a
-//     lead only an earlier lead's with its beginning.
+//     lead only an earlier lead's that says no more.
 //   - A release closes the reference at the level of the row that it names and below,
 //     for every row up to its own time; and for later ones too where it says so
 //     (displaypb.ReferenceID), as this system's releases do. A graver row that is
@@ -59,7 +59,7 @@ func sameEdition(a, b *Held) bool {
 }
 
 func foundAgain(h, newer *Held) bool {
-	return newer.Matched != displaypb.ID{} && newer.Matched != h.Matched && newer.Fact.From == h.Fact.From
+	return newer.Matched != displaypb.ID{} && newer.Matched != h.Matched && decisions.SaysAgain(&newer.Fact, &h.Fact)
 }
 
 // settleReference works out the restrictions of one reference, the oldest first.

@@ -43,6 +43,7 @@ type client struct {
 	proposals  map[int]proposal
 	lists      map[int]string
 	sent       map[int]request      // by the steps that restrict
+	leads      map[int]string       // their tasks
 	matches    map[int]oracle.Order // of the lists whose leads steps have matched
 	swabs      map[int]swabbing
 	reports    map[int]object
@@ -67,7 +68,7 @@ type proposal struct{ subsystem, id string }
 func newClient(p Province, cast uint64, m *oracle.Model) (*client, error) {
 	c := &client{
 		province: p, model: m, cast: cast, passes: map[string]pass{}, pseudonyms: map[oracle.Person]string{},
-		shown: [2]map[oracle.Person]oracle.Code{{}, {}}, proposals: map[int]proposal{}, lists: map[int]string{}, sent: map[int]request{}, matches: map[int]oracle.Order{},
+		shown: [2]map[oracle.Person]oracle.Code{{}, {}}, proposals: map[int]proposal{}, lists: map[int]string{}, sent: map[int]request{}, leads: map[int]string{}, matches: map[int]oracle.Order{},
 		swabs: map[int]swabbing{}, reports: map[int]object{},
 	}
 	for _, person := range people {

@@ -18,6 +18,7 @@ var themes = []string{
 	"restrict appeal answer approve",
 	"publish take-back wait approve declare retract",
 	"swab receive report report-again void-result void-swab discharge approve",
+	"upload approve-list lead match approve",
 }
 
 // Draw is the history of a seed. It needs no province: the model says what there is to act on.

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"path"
+	"slices"
 	"strings"
 	"time"
 
@@ -196,24 +198,40 @@ func (c *client) upload(file int, o oracle.Order, people []oracle.Person, eviden
 }
 
 // match gives a list a lead, which the step's hand claims and finds to be a person.
-func (c *client) match(a Args) reply {
+// lead sends a lead for the step, and keeps its task.
+func (c *client) lead(a Args, send func(object) reply) reply {
 	list := c.lists[a.number("list")]
-	c.matches[c.step.N], _ = c.model.OrderOf(a.number("list"))
-	lead := object{"list": list, "phone": fmt.Sprint(13900000000 + c.step.N), "division": a["in"]}
-	c.must(c.send(clerk, catalog.Display, "/v1/leads/batch", object{"rows": []object{lead}}))
-	var task string
+	sent := send(object{"rows": []object{{"list": list, "phone": fmt.Sprint(13900000000 + c.step.N), "division": a["in"]}}})
+	if sent.answer() == oracle.Done {
+		c.leads[c.step.N] = c.openLead(a, func(task string) bool { return !slices.Contains(slices.Collect(maps.Values(c.leads)), task) })
+	}
+	return sent
+}
+
+// openLead waits until the step's carrier lists a lead that fits.
+func (c *client) openLead(a Args, fits func(task string) bool) (task string) {
 	c.err = cmp.Or(c.err, c.province.Until(func() error {
 		var owed struct {
 			Tasks []struct{ Task, List, Division string }
 		}
 		c.lookUp("/v1/tasks?kind=lead&state=open&division="+a["in"], &owed)
 		for _, t := range owed.Tasks {
-			if task = t.Task; t.List == list && t.Division == a["in"] {
+			if task = t.Task; t.List == c.lists[a.number("list")] && t.Division == a["in"] && fits(task) {
 				return nil
 			}
 		}
 		return cmp.Or(c.err, errors.New("GET /v1/tasks lacks the lead"))
 	}))
+	return task
+}
+
+// match has the step's officer claim a lead and say who it is. Without a lead in the step, one is sent first.
+func (c *client) match(a Args) reply {
+	c.matches[c.step.N], _ = c.model.OrderOf(a.number("list"))
+	if a["lead"] == "" {
+		c.must(c.lead(a, func(body object) reply { return c.send(clerk, catalog.Display, "/v1/leads/batch", body) }))
+	}
+	task := c.openLead(a, func(task string) bool { return task == c.leads[cmp.Or(a.number("lead"), c.step.N)] })
 	if claimed := c.display("/v1/tasks/batch", object{"rows": []object{{"task": task, "act": "claimed"}}}); claimed.answer() == oracle.Refused {
 		return claimed
 	}
@@ -285,18 +303,37 @@ var listVerbs = []verb{{
 	},
 	send: func(c *client, a Args) reply { return c.sendRows(a.number("list"), a.people(), "") },
 }, {
-	name: "match", weight: 3, needs: "list in person",
+	name: "lead", weight: 2, needs: "list in",
 	draw: func(d *dice, a Args) string {
 		return about("list", pick(d, waitingLists, listsInForce), func(d *dice, a Args, l oracle.Matter) string {
-			_, people := d.m.OrderOf(l.N)
-			in := pick(d, l.Office, yunyan, nanming)
-			a["in"], a["person"] = string(in), cmp.Or(string(pick(d, append(people, "", "")...)), d.person())
-			d.sometimes(3, a, "level", oracle.Yellow, oracle.Purple)
-			return d.hand("officer", in)
+			a["in"] = string(pick(d, l.Office, l.Office, yunyan, nanming))
+			return d.hand("officer", l.Office)
 		})(d, a)
 	},
 	model: func(m *oracle.Model, by oracle.Hand, a Args) oracle.Answer {
-		return m.Match(by, a.number("list"), oracle.Office(a["in"]), a.person(), levelOf(a["level"]))
+		return m.Lead(by, a.number("list"), oracle.Office(a["in"]))
+	},
+	send: func(c *client, a Args) reply {
+		return c.lead(a, func(body object) reply { return c.display("/v1/leads/batch", body) })
+	},
+}, {
+	name: "match", weight: 3, needs: "list in person",
+	draw: func(d *dice, a Args) string {
+		if x, ok := d.matter(a, "lead", d.m.Leads()); ok && !d.oneIn(4) {
+			a["list"], a["in"] = fmt.Sprint(d.m.ListOf(x.N)), string(x.Office)
+		} else if l, ok := d.matter(a, "list", pick(d, waitingLists, listsInForce)(d.m)); ok {
+			delete(a, "lead")
+			a["in"] = string(pick(d, l.Office, yunyan, nanming))
+		} else {
+			return ""
+		}
+		_, people := d.m.OrderOf(a.number("list"))
+		a["person"] = cmp.Or(string(pick(d, append(people, "", "", "")...)), d.person())
+		d.sometimes(4, a, "level", oracle.Yellow, oracle.Purple)
+		return d.hand("officer", oracle.Office(a["in"]))
+	},
+	model: func(m *oracle.Model, by oracle.Hand, a Args) oracle.Answer {
+		return m.Match(by, a.number("list"), oracle.Office(a["in"]), a.number("lead"), a.person(), levelOf(a["level"]))
 	},
 	send: (*client).match,
 }, {

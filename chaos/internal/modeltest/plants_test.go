@@ -103,7 +103,7 @@ var plants = map[string][]overlay.Edit{
 		{File: "display/rules/reference.go", From: "byRule := decisions.ByRule(&h.Fact)", To: "byRule := decisions.ByRule(&h.Fact) && !PLANTED"},
 	},
 	"an-edition-restarts-the-clock": {
-		first("display/internal/editions/editions.go", "one := inherit(sets, in, *f, h)", "if f.Evidence != h.Fact.Evidence {\ncontinue\n}"),
+		first("display/internal/editions/editions.go", "one := inherit(t.Sets, in, *f, h)", "if f.Evidence != h.Fact.Evidence {\ncontinue\n}"),
 	},
 	"an-edition-rests-on-the-one-before": {
 		first("display/internal/lists/rows.go", "switch level, _, stated := b.snap.RuleSet.For(in.Reason); {",

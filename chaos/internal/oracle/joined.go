@@ -54,7 +54,12 @@ func (m *Model) asListed(r *row) *row {
 
 // follows reports whether a row is a later list's word on the event of another.
 func follows(e, r *row) bool {
-	return e.list != nil && e.list != r.list && e.at.After(r.at) && sameEvent(e, r)
+	return e.list != nil && tellsMore(e, r)
+}
+
+// tellsMore is follows, or the same of a lead.
+func tellsMore(e, r *row) bool {
+	return (e.lead != nil || e.list != nil && e.list != r.list) && e.at.After(r.at) && sameEvent(e, r)
 }
 
 // superseded reports whether an edition under a joined document has taken a row's place.
@@ -65,7 +70,7 @@ func (m *Model) superseded(r *row) bool {
 // released reports whether a release has ended a row, or the one under a joined document that it follows.
 func (m *Model) released(r *row) bool {
 	return m.releasedHere(r) || m.decided(r) && slices.ContainsFunc(m.allEditions(r), func(e *row) bool {
-		return e.person != r.person && r.Level <= e.Level && follows(r, e) && m.decided(e) && m.releasedHere(e)
+		return e.person != r.person && r.Level <= e.Level && tellsMore(r, e) && m.decided(e) && m.releasedHere(e)
 	})
 }
 
@@ -83,7 +88,7 @@ func (m *Model) endingWith(named map[*row]time.Time, spared []*row) map[*row]tim
 	all := map[*row]time.Time{}
 	for r := range named {
 		for _, e := range m.allEditions(r) {
-			ends := follows(r, e) || e.Level <= r.Level && (follows(e, r) || e.list != nil && e.list == r.list)
+			ends := follows(r, e) || e.Level <= r.Level && (tellsMore(e, r) || tellsMore(r, e) || e.list != nil && e.list == r.list)
 			if e.person != r.person && ends && m.decided(e) && !m.released(e) && !slices.Contains(spared, e) {
 				all[e] = m.horizon(e)
 			}

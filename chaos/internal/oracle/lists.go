@@ -158,8 +158,8 @@ func (m *Model) send(by Hand, l *list, people []Person, o Order) Answer {
 		kept, expired := m.kept(r), !r.until.After(m.now)
 		r = m.asMoved(r)
 		continued, closed := m.continued(r), m.closed(r) || m.repeatsReleased(m.asListed(r))
-		for _, before := range continued {
-			m.inherit(r, before)
+		if len(continued) > 0 {
+			m.inherit(r, continued[0])
 		}
 		if expired || closed && (len(continued) == 0 || m.released(r)) {
 			answer = Refused
@@ -178,7 +178,9 @@ func (m *Model) asMoved(r *row) *row {
 	isFirst := !slices.ContainsFunc(m.allEditions(r), m.decided)
 	for _, e := range where(m.rows, func(e *row) bool { return slices.Contains(m.documents(r.person), e.person) && m.decided(e) }) {
 		if e.Reference == r.handed() && e.list != nil && e.list.parent != nil || r.foreign && r.Reference == e.handed() && (isFirst || e.list != nil) {
-			was = e
+			if was == nil || e.at.After(was.at) || e.at.Equal(was.at) && e.person == r.person {
+				was = e
+			}
 		}
 	}
 	if was == nil || m.closed(r) || slices.ContainsFunc(where(m.editions(m.asListed(r)), m.newest), func(e *row) bool { return e.at.After(was.at) || e.from.Equal(was.from) }) {
@@ -222,42 +224,6 @@ func (m *Model) kept(r *row) (again []*row) {
 		}
 	}
 	return again
-}
-
-// Match has an officer find out that a lead of a list, which was given to an office, is a person. They
-// become a row of it while it waits and is the officer's own. Otherwise two people restrict them under its
-// reference; those of the list's office, if it has restricted them more gravely there.
-func (m *Model) Match(by Hand, n int, in Office, p Person, level Level) Answer {
-	l := m.lists[n]
-	if l == nil || !m.knows(l.opened) || m.withdrawn(l) || !m.within(29*24, l.at) || l.parent != nil {
-		return Unspecified
-	}
-	if !by.Is("officer", in) {
-		return Refused
-	}
-	o := Order{Source: l.Source, Reference: l.Reference, Reason: l.Reason, Level: level}
-	r, subject := m.newRow(by, p, o), fmt.Sprint("lead ", p, l.Source, l.Reference)
-	if m.matched[subject] || m.ambiguous(by, []Person{p}, o) { // two would have the same evidence
-		return Unspecified
-	}
-	if m.listWaits(l) && !m.lapsed(l) && by.Is("officer", l.Source) {
-		if m.hasRowOf(l, p) {
-			return Unspecified
-		}
-		m.matched[subject] = true
-		return m.send(by, l, []Person{p}, o)
-	}
-	if m.closed(r) {
-		return Refused
-	}
-	office := by.Office
-	if slices.ContainsFunc(where(m.editions(r), m.newest), func(e *row) bool {
-		return !m.released(e) && !m.superseded(e) && m.now.Before(e.until) && (e.Level > r.Level || m.end(e).After(r.until))
-	}) {
-		office = l.Source
-	}
-	r.lead, m.matched[subject] = l, true
-	return m.proposeRow(by, r, proposal{offices: []Office{office}, outdated: func() bool { return m.withdrawn(l) }})
 }
 
 // Drop takes a person off a list that waits, and off its twin. That is for who opened it or sent the row.
@@ -316,9 +282,21 @@ func sameEvent(r, before *row) bool {
 	return r.from.Equal(before.from) && (r.Reason == before.Reason || milderExposure(r, before))
 }
 
-// ambiguous reports whether somebody's new row would continue more than one.
+// ambiguous reports whether somebody's new row would continue two that differ, or follow one list under two other documents.
 func (m *Model) ambiguous(by Hand, people []Person, o Order) bool {
-	return slices.ContainsFunc(people, func(p Person) bool { return len(m.continued(m.asMoved(m.newRow(by, p, o)))) > 1 })
+	return slices.ContainsFunc(people, func(p Person) bool {
+		r := m.asMoved(m.newRow(by, p, o))
+		listed := m.last(m.asListed(r))
+		alike := where(m.everywhere(r), func(one *row) bool { return listed != nil && m.last(one) != nil && m.last(one).at.Equal(listed.at) })
+		return differ(m.continued(r)) || len(alike) > 1 && listed.person != p
+	})
+}
+
+func differ(rows []*row) bool {
+	terms := func(r *row) string {
+		return fmt.Sprint(r.Reason, r.Level, r.Negatives, r.Contact, r.from, r.until, r.termAt, r.former)
+	}
+	return slices.ContainsFunc(rows, func(r *row) bool { return terms(r) != terms(rows[0]) })
 }
 
 // inherit keeps what a row leaves out as it was: no clock starts again, and whom tests have freed
@@ -364,9 +342,19 @@ func (m *Model) news(r *row) bool {
 // before it, whose beginning it has or could not know; or whom a release has freed under another document.
 func (m *Model) reddens(r *row) bool {
 	own := m.last(r)
-	return m.reddensHere(r) || m.news(r) && slices.ContainsFunc(m.everywhere(r)[1:], func(there *row) bool {
+	return m.reddensHere(r) || m.news(r) && m.releasedBeforeItMoved(r) || m.news(r) && slices.ContainsFunc(m.everywhere(r)[1:], func(there *row) bool {
 		e := m.last(there)
 		return e != nil && (own == nil || e.at.After(own.at)) && (m.released(there) || m.reddensHere(there))
+	})
+}
+
+// releasedBeforeItMoved reports whether a waiting row brings an event from the other county's list, which has released it.
+func (m *Model) releasedBeforeItMoved(r *row) bool {
+	event := where(m.rows, func(e *row) bool {
+		return slices.Contains(m.documents(r.person), e.person) && m.decided(e) && e.from.Equal(r.from)
+	})
+	return !slices.ContainsFunc(event, func(e *row) bool { return e.Source == r.Source && e.Reference == r.Reference }) && slices.ContainsFunc(event, func(e *row) bool {
+		return (e.Reference == r.handed() || r.Reference == e.handed()) && m.released(e) && e.at.Before(r.at) && e.Level >= r.Level && sameEvent(r, e)
 	})
 }
 

@@ -76,7 +76,7 @@ type Model struct {
 	cutAt   time.Time      // zero: the carriers are connected
 	changed map[string]int // which carrier has changed what during the cut
 
-	matched      map[string]bool // who was found by a lead, under which reference
+	leads        map[int]*lead
 	proposals    map[int]*proposal
 	lists        map[int]*list
 	tubes        map[int]*tube
@@ -90,7 +90,7 @@ type Model struct {
 
 // New is a province in which nothing has happened to these people.
 func New(homes map[Person]Office) *Model {
-	return &Model{homes: homes, matched: map[string]bool{}, proposals: map[int]*proposal{}, lists: map[int]*list{}, tubes: map[int]*tube{}, ruleSets: map[int]*ruleSet{}}
+	return &Model{homes: homes, leads: map[int]*lead{}, proposals: map[int]*proposal{}, lists: map[int]*list{}, tubes: map[int]*tube{}, ruleSets: map[int]*ruleSet{}}
 }
 
 // At says when, and at which carrier, the following calls happen.

@@ -86,11 +86,15 @@ func (m *Model) decided(r *row) bool {
 	return m.knows(r.imposed) && (r.list == nil || !m.withdrawn(r.list)) && (r.lead == nil || !m.knows(r.lead.undone) || !m.knows(r.lead.approved))
 }
 
-// newest reports whether a row is decided and no later edition replaces it. A rule service
-// replaces nothing that people decided, and a lead nothing at all.
-func (m *Model) newest(r *row) bool {
-	return m.decided(r) && !slices.ContainsFunc(m.editions(r), func(e *row) bool {
-		return m.decided(e) && e.at.After(r.at) && (r.byRule || !e.byRule) && e.lead == nil
+// newest reports whether a row is decided and no later edition replaces it. A rule service replaces
+// nothing that people decided, and a lead only that of another edition which says no more.
+func (m *Model) newest(r *row) bool { return m.newestAt(r, m.now.Add(time.Hour)) }
+
+// newestAt is newest among the rows that are dated up to a moment.
+func (m *Model) newestAt(r *row, at time.Time) bool {
+	return m.decided(r) && !r.at.After(at) && !slices.ContainsFunc(m.editions(r), func(e *row) bool {
+		again := r.lead != nil && e.lead != r.lead && e.from.Equal(r.from) && e.Reason == r.Reason && e.Level >= r.Level
+		return m.decided(e) && e.at.After(r.at) && !e.at.After(at) && (r.byRule || !e.byRule) && (e.lead == nil || again)
 	})
 }
 
@@ -288,8 +292,8 @@ func (m *Model) RuleRows() (out []Matter) {
 // Release proposes to end the restriction that a step has imposed on a person.
 func (m *Model) Release(by Hand, p Person, n int) Answer {
 	found := where(m.restrictions(p), func(r *row) bool { return r.n == n })
-	if len(found) != 1 {
-		return Unspecified
+	if len(found) != 1 || found[0].lead != nil && len(where(m.editions(found[0]), func(e *row) bool { return e.lead != nil && m.runs(e) })) > 1 {
+		return Unspecified // the restrictions of two leads look alike
 	}
 	r, step := found[0], m.step
 	lifts := m.endingWith(map[*row]time.Time{r: m.horizon(r)}, nil)

@@ -82,7 +82,7 @@ func (l *Lists) ReplaceJoinedBy(s *rules.State, read func(identity.Person, *rule
 				if references.Follows(&row, h) && !l.Find(row.List, false).byTime() {
 					h.ReplacedAt = min(from, cmp.Or(h.ReplacedAt, from))
 				}
-				if row.ReleasedAt != 0 && h.ReleasedAt == 0 && h.Fact.Level <= row.Fact.Level && references.Follows(h, &row) && !l.Find(h.List, false).byTime() {
+				if row.ReleasedAt != 0 && h.ReleasedAt == 0 && h.Fact.Level <= row.Fact.Level && references.Continues(h, &row) && (h.List == displaypb.ID{} || !l.Find(h.List, false).byTime()) {
 					h.ReleasedAt, h.ReleasedBy = row.ReleasedAt, row.ReleasedBy
 				}
 			}

@@ -52,3 +52,8 @@ func SameEvent(f *displaypb.Restricted, listed bool, was *displaypb.Restricted) 
 	}
 	return f.From == was.From || !listed && f.Evidence == was.Evidence
 }
+
+// SaysAgain reports whether a restriction has the reference, reason and beginning of another, and is no milder in level.
+func SaysAgain(f, was *displaypb.Restricted) bool {
+	return f.From == was.From && f.Cause == was.Cause && f.Level >= was.Level && SameReference(f, was)
+}

@@ -4,6 +4,7 @@ package editions
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"time"
 
@@ -31,9 +32,9 @@ func dayOf(at int64) int64 {
 // contactDay is the day by which contacts are told apart. A table's day comes as the midnight that ends it.
 func contactDay(contact int64) int64 { return dayOf(contact - 1) }
 
-// KeepsBeginning reports whether a row states the beginning of an earlier edition beside a contact
+// keepsBeginning reports whether a row states the beginning of an earlier edition beside a contact
 // on a later day. Its table has kept that cell, which says nothing of the contact.
-func KeepsBeginning(in Stated, f *displaypb.Restricted, s *rules.State) bool {
+func keepsBeginning(in Stated, f *displaypb.Restricted, s *rules.State) bool {
 	return in.From && decisions.IsExposure(f.Cause) && contactDay(in.Contact) > dayOf(f.From) &&
 		slices.ContainsFunc(s.Held, func(h rules.Held) bool {
 			return h.Fact.From == f.From && decisions.Under(&h.Fact, f.Source, f.Reference)
@@ -42,10 +43,13 @@ func KeepsBeginning(in Stated, f *displaypb.Restricted, s *rules.State) bool {
 
 // laterContact reports whether a row tells of a contact after a restriction began, on a later day than that
 // knew of. One that states no contact knew of all up to its first day.
-func laterContact(in Stated, f *displaypb.Restricted, s *rules.State, h *rules.Held) bool {
+func (t *Table) laterContact(in Stated, f *displaypb.Restricted, h *rules.Held) bool {
 	known := contactDay(h.Fact.LastContact)
 	if h.Fact.LastContact == 0 {
-		known = dayOf(core.Began(s, h))
+		known = math.MaxInt64
+		for _, s := range t.States {
+			known = min(known, dayOf(core.Began(s, h)))
+		}
 	}
 	return in.Contact > h.Fact.From && contactDay(in.Contact) > known && f.From > h.Fact.From && f.Until > f.From
 }
@@ -57,9 +61,9 @@ func leavesEnd(in Stated, h *rules.Held) bool {
 
 // continues reports whether a row is about the same event as an earlier restriction. Another
 // beginning, a later contact, a graver exposure and any other cause are new events.
-func continues(in Stated, f *displaypb.Restricted, s *rules.State, h *rules.Held) bool {
+func (t *Table) continues(in Stated, f *displaypb.Restricted, h *rules.Held) bool {
 	was := &h.Fact
-	if in.From && f.From != was.From || laterContact(in, f, s, h) {
+	if in.From && f.From != was.From || t.laterContact(in, f, h) {
 		return false
 	}
 	return f.Cause == was.Cause || decisions.MilderExposure(f.Cause, was.Cause) && f.Level <= was.Level
@@ -99,14 +103,14 @@ func inherit(sets *core.RuleSets, in Stated, f displaypb.Restricted, h *rules.He
 	return testedSinceContact(in, f)
 }
 
-// Succeed is a row as it follows the previous edition, and the restriction that it continues; nil: none.
-func Succeed(sets *core.RuleSets, in Stated, f *displaypb.Restricted, s *rules.State, edition []*rules.Held) (next *displaypb.Restricted, continued *rules.Held) {
+// succeed is a row as it follows the previous edition, and the restriction that it continues; nil: none.
+func (t *Table) succeed(in Stated, f *displaypb.Restricted, edition []*rules.Held) (next *displaypb.Restricted, continued *rules.Held) {
 	next = f
 	for _, h := range edition {
-		if h.ReleasedAt != 0 || !continues(in, f, s, h) {
+		if h.ReleasedAt != 0 || !t.continues(in, f, h) {
 			continue
 		}
-		one := inherit(sets, in, *f, h)
+		one := inherit(t.Sets, in, *f, h)
 		if references.Restates(one, h) {
 			return one, h
 		}
@@ -129,11 +133,11 @@ func testedSinceContact(in Stated, f displaypb.Restricted) *displaypb.Restricted
 	return &f
 }
 
-// RepeatsReleased reports whether a row tells again of an event that was released at a milder level than it once had.
-func RepeatsReleased(in Stated, f *displaypb.Restricted, s *rules.State, edition []*rules.Held) bool {
+// repeatsReleased reports whether a row tells again of an event that was released at a milder level than it once had.
+func (t *Table) repeatsReleased(in Stated, f *displaypb.Restricted, s *rules.State, edition []*rules.Held) bool {
 	return slices.ContainsFunc(edition, func(last *rules.Held) bool {
 		return last.ReleasedAt != 0 && slices.ContainsFunc(s.Held, func(h rules.Held) bool {
-			return decisions.Under(&h.Fact, f.Source, f.Reference) && h.Fact.Level >= f.Level && decisions.SameEvent(&last.Fact, true, &h.Fact) && continues(in, f, s, &h)
+			return decisions.Under(&h.Fact, f.Source, f.Reference) && h.Fact.Level >= f.Level && decisions.SameEvent(&last.Fact, true, &h.Fact) && t.continues(in, f, &h)
 		})
 	})
 }

@@ -13,6 +13,7 @@ import (
 	"qianma/display/internal/approvals"
 	"qianma/display/internal/core"
 	"qianma/display/internal/decisions"
+	"qianma/display/internal/editions"
 	"qianma/display/internal/references"
 	"qianma/display/internal/roster"
 	"qianma/display/internal/rowset"
@@ -140,7 +141,8 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 				c.testsUnknown++
 			}
 			if waits(l) && slices.ContainsFunc(rows, func(row *rules.Held) bool {
-				return reddens(h.Core, rec, row, at) || reddensJoined(h.Core, rec, others, row, at)
+				return reddens(h.Core, rec, row, at) || reddensJoined(h.Core, rec, others, row, at) ||
+					editions.ReleasedBeforeItMoved(append(others, &rec.State), &row.Fact)
 			}) {
 				c.reddened++
 			}

@@ -8,7 +8,6 @@ import (
 	"qianma/display/internal/core"
 	"qianma/display/internal/references"
 	"qianma/display/internal/rest"
-	"qianma/display/internal/roster"
 	"qianma/display/rules"
 )
 
@@ -44,30 +43,4 @@ func (b *batch) handOver(from *rules.List, in *RowInput) (rules.List, *problem.P
 		f.At++
 	}
 	return rules.List{}, rest.Explain(rest.CodeTerritory)
-}
-
-// movedFrom is the newest row that a draft's table has in force under another county's reference, or
-// under the sender's own; nil: none. The table has said otherwise where the person lives.
-// Once the person has stood here, only a list says so.
-func (b *batch) movedFrom(d *draft, rec *roster.Record, stoodHere bool) (newest *displaypb.Restricted) {
-	handed := d.fact.Reference
-	if !d.handed {
-		handed = references.Handed(d.fact.Source, d.fact.Reference)
-	}
-	for _, s := range append(b.h.JoinedStates(rec.Person, &rec.State), &rec.State) {
-		for i := range s.Held {
-			f := &s.Held[i].Fact
-			fits := f.Reference == handed && b.wasHanded(&s.Held[i]) || d.handed && references.Handed(f.Source, f.Reference) == handed
-			if fits && (!stoodHere || s.Held[i].List != displaypb.ID{}) && (newest == nil || f.At > newest.At) {
-				newest = f
-			}
-		}
-	}
-	return newest
-}
-
-// wasHanded tells a row that was handed over from one whose office has merely chosen such a reference.
-func (b *batch) wasHanded(h *rules.Held) bool {
-	l, err := b.snap.List(h.List)
-	return err == nil && l.Opened != nil && l.Opened.Parent != displaypb.ID{}
 }

@@ -300,7 +300,8 @@ func (b *batch) parse(d *draft) *problem.Problem {
 func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known standing) {
 	in, f, now := d.in, d.fact, b.snap.At
 	own := references.LastEdition(&rec.State, f)
-	edition, last, closed := b.lastEdition(rec, f, own)
+	table := b.h.tableOf(b.snap, rec)
+	edition, _, _ := table.Last(f)
 	var pending []*rules.Held
 	if in.Adds {
 		var bad *problem.Problem
@@ -311,26 +312,14 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	for _, h := range slices.Concat(edition, pending) {
 		f.At = max(f.At, h.Fact.At+1)
 	}
-	before := edition
-	was := b.movedFrom(d, rec, len(edition) > 0)
-	moved := was != nil && !closed && !slices.ContainsFunc(edition, func(h *rules.Held) bool { return h.Fact.At > was.At || h.Fact.From == was.From })
-	if moved { // it is read as if it stood there
-		there := *f
-		f, there.Source, there.Reference = &there, was.Source, was.Reference
-		before, last, closed = b.lastEdition(rec, f, references.LastEdition(&rec.State, f))
-	}
-	if f.Until > now && editions.KeepsBeginning(in.stated(), f, last) {
-		in.From, f.From = web.Time{}, now
-	}
-	f, continued := editions.Succeed(b.h.RuleSets, in.stated(), f, last, before)
-	if continued != nil { // which a release has spared, if there was one
-		closed = closed && rec.Ends(&rules.Held{Fact: *f, List: d.list.ID})
-	} else {
-		closed = closed || editions.RepeatsReleased(in.stated(), f, last, before)
-	}
-	if closed {
+	read := table.Follow(in.stated(), *f, d.list.ID, d.handed)
+	if read.Closed {
 		return office.Refused(rest.Explain(rest.CodeReferenceClosed)), saysNew
 	}
+	if read.Anew {
+		in.From = web.Time{}
+	}
+	f, continued, last := read.Fact, read.Continued, read.Last
 	if continued != nil && roster.Freed(&continued.Fact, rec.Tests, now) {
 		f = references.Restated(continued, f)
 	} else if continued != nil && mayBeFreed(rec, continued, now) && core.RestrictionOf(f).Ends != core.RestrictionOf(&continued.Fact).Ends {
@@ -357,7 +346,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		sent := onList[i].Fact
 		sent.Approver = ""
 		f, known = &sent, isOnList
-	} else if last == &rec.State && !moved && continued != nil && !over && references.Restates(f, continued) {
+	} else if last == &rec.State && !read.Moved && continued != nil && !over && references.Restates(f, continued) {
 		known = isHeld
 	}
 	out = b.h.RowOf(proposedRow(f, d.list.ID, in.Division))
@@ -392,34 +381,16 @@ func proposedRow(f *displaypb.Restricted, list displaypb.ID, division string) *d
 	return &displaypb.Proposed{Person: f.Person, List: list, At: f.At, Division: division, Restriction: displaypb.Append(nil, f)}
 }
 
-// lastEdition is the newest edition of a row's reference under any of the person's documents, as if it
-// were under the row's, the state that holds it, and whether a release has closed the reference under any.
-// own is the edition of the row's document.
-func (b *batch) lastEdition(rec *roster.Record, f *displaypb.Restricted, own []*rules.Held) (edition []*rules.Held, last *rules.State, closed bool) {
-	edition, last, closed = own, &rec.State, rec.Closed(f.Source, f.Reference, f.Level)
-	if len(rec.Joins) == 0 || f.Reference == "" {
-		return edition, last, closed
+// tableOf is where the rows of a record's person find the edition before them.
+func (h *Handler) tableOf(snap *office.Snapshot, rec *roster.Record) *editions.Table {
+	t := &editions.Table{Sets: h.RuleSets, States: []*rules.State{&rec.State}, Now: snap.At, Handed: func(id displaypb.ID) bool {
+		l, err := snap.List(id)
+		return err == nil && l.Opened != nil && l.Opened.Parent != displaypb.ID{}
+	}}
+	if len(rec.Joins) > 0 {
+		t.States = append(t.States, snap.StatesOf(rec.Person)[1:]...)
 	}
-	newest := func(rows []*rules.Held) (list displaypb.ID, at int64) {
-		for _, h := range rows {
-			if h.Fact.At > at {
-				list, at = h.List, h.Fact.At
-			}
-		}
-		return list, at
-	}
-	ownList, newestAt := newest(own)
-	for _, s := range b.snap.StatesOf(rec.Person)[1:] {
-		closed = closed || s.Closed(f.Source, f.Reference, f.Level)
-		rows := references.LastEdition(s, f)
-		if list, at := newest(rows); at > newestAt && (list != ownList || list == displaypb.ID{}) { // one list may have both documents
-			edition, last, newestAt = nil, s, at
-			for _, h := range rows {
-				edition = append(edition, references.As(h, f.Person))
-			}
-		}
-	}
-	return edition, last, closed
+	return t
 }
 
 // pending are a person's rows of the newest other edition that waits, if that would follow the one in force.
@@ -457,17 +428,6 @@ func (b *batch) keep(d *draft, live, onList []*rules.Held) bool {
 		}
 	}
 	return len(live) > 0
-}
-
-// Attach commits what has to stand before the restriction of somebody who was found by a lead and
-// goes on no list: name and telephone, and that it ends if the lead's list is undone.
-func (h *Handler) Attach(req *office.Request, in *RowInput, list displaypb.ID, f *displaypb.Restricted) error {
-	v, err := req.ViewOf(identity.Person(f.Person))
-	if err != nil {
-		return err
-	}
-	matched := h.RowOf(&displaypb.LeadMatched{Person: f.Person, List: list, Restriction: rowset.Unsigned(*f)})
-	return h.commit(req.Context, append(h.contactRow(in, v, f.Person, in.Source), matched))
 }
 
 // contactRow seals a row's name and telephone, if they are new to its office. Neither costs a

@@ -1,6 +1,7 @@
 package references
 
 import (
+	"cmp"
 	"slices"
 
 	"qianma/display/displaypb"
@@ -11,15 +12,23 @@ import (
 // Follows reports whether a row is a later edition's word on the event of an earlier one. Under a
 // joined document it takes that one's place, and no other's.
 func Follows(row, was *rules.Held) bool {
-	return row.List != displaypb.ID{} && row.List != was.List && row.Fact.At > was.Fact.At && was.Fact.Reference != "" &&
+	return row.List != displaypb.ID{} && Continues(row, was)
+}
+
+// Continues is Follows, or the same of a lead, which takes the place of nothing.
+func Continues(row, was *rules.Held) bool {
+	return ListOf(row) != displaypb.ID{} && (row.List != was.List || row.List == displaypb.ID{}) && row.Fact.At > was.Fact.At && was.Fact.Reference != "" &&
 		decisions.SameReference(&row.Fact, &was.Fact) && decisions.SameEvent(&row.Fact, true, &was.Fact)
 }
+
+// ListOf is the list that a restriction is a row of, or came of by a lead; zero: none.
+func ListOf(h *rules.Held) displaypb.ID { return cmp.Or(h.List, h.Matched) }
 
 // EndsWith reports whether the release of a row is also for one under a joined document: an earlier
 // edition of its event, or a later one or a row of its list that is no graver.
 func EndsWith(h, named *rules.Held) bool {
 	sameList := h.List != displaypb.ID{} && h.List == named.List && decisions.SameReference(&h.Fact, &named.Fact)
-	return Follows(named, h) || h.Fact.Level <= named.Fact.Level && (sameList || Follows(h, named))
+	return Follows(named, h) || h.Fact.Level <= named.Fact.Level && (sameList || Continues(h, named) || Continues(named, h))
 }
 
 // Rows are those of all states, in force or not.

@@ -5,6 +5,7 @@ package references
 
 import (
 	"math"
+	"slices"
 
 	"qianma/display/displaypb"
 	"qianma/display/internal/decisions"
@@ -35,7 +36,9 @@ func Previous(s *rules.State, row *rules.Held) (edition []*rules.Held, overtaken
 	for i := range s.Held {
 		h := &s.Held[i]
 		if other(h) && h.Matched != (displaypb.ID{}) && h.Fact.At <= row.Fact.At && (newest == nil || h.Fact.At > newest.Fact.At) {
-			edition = append(edition, h)
+			if !slices.ContainsFunc(s.Held, func(again rules.Held) bool { return again.Fact.At <= row.Fact.At && foundAgain(h, &again) }) {
+				edition = append(edition, h)
+			}
 		} else if newest != nil && other(h) && h.List == newest.List && (h.List != displaypb.ID{} || h.Fact.At == newest.Fact.At) {
 			edition = append(edition, h)
 		}
@@ -44,6 +47,11 @@ func Previous(s *rules.State, row *rules.Held) (edition []*rules.Held, overtaken
 		edition = append(edition, byRule)
 	}
 	return edition, overtaken
+}
+
+// foundAgain reports whether a lead of another edition has taken the place of a lead.
+func foundAgain(h, again *rules.Held) bool {
+	return again.Matched != displaypb.ID{} && again.Matched != h.Matched && again.Fact.At > h.Fact.At && decisions.SaysAgain(&again.Fact, &h.Fact)
 }
 
 // LastEdition is the one that a row would replace if it were approved now.

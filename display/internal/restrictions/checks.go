@@ -39,8 +39,8 @@ func checkRule(snap *office.Snapshot, f *displaypb.Restricted) *problem.Problem 
 
 const twoPeople = "send an approver who is not the operator"
 
-// softens reports whether a restriction would take the place of a graver one of its reference.
-func softens(snap *office.Snapshot, f *displaypb.Restricted) bool {
+// Softens reports whether a restriction would take the place of a graver one of its reference.
+func Softens(snap *office.Snapshot, f *displaypb.Restricted) bool {
 	return f.Reference != "" && slices.ContainsFunc(snap.StateOf(identity.Person(f.Person)).Speakers(f.Source, f.Reference, snap.At), func(h *rules.Held) bool {
 		held := h.Fact
 		held.Until = h.End()

@@ -90,7 +90,7 @@ func Impose(snap *office.Snapshot, in *Input, f *displaypb.Restricted, person id
 		f = &held
 	}
 	out := snap.Office.RowOf(f)
-	out.Softens = same == nil && !corrects && softens(snap, f)
+	out.Softens = same == nil && !corrects && Softens(snap, f)
 	if same == nil && decisions.ByRule(f) && isOvertaken(snap, f) {
 		out.Doubt = rules.CodeReplaced
 	}

@@ -3,7 +3,6 @@ package tasks
 import (
 	"cmp"
 	"net/http"
-	"slices"
 	"strings"
 
 	"qianma/cluster/identity"
@@ -11,10 +10,8 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
-	"qianma/display/internal/decisions"
 	"qianma/display/internal/lists"
 	"qianma/display/internal/office"
-	"qianma/display/internal/references"
 	"qianma/display/internal/rest"
 	"qianma/display/internal/restrictions"
 	"qianma/display/internal/roster"
@@ -154,21 +151,28 @@ func (h *Handler) matchLead(req *office.Request, in *leadMatch) error {
 		return bad
 	}
 	f := &displaypb.FollowedUp{Person: t.Person, About: t.About, Act: displaypb.Matched, Match: displaypb.Person(person), Operator: in.Operator, At: req.At}
-	if code := t.Refuses(f, req.At); code != "" && !t.Repeats(f) {
+	if t.Repeats(f) {
+		return req.SubmitOne(h.RowOf(f))
+	}
+	if code := t.Refuses(f, req.At); code != "" {
 		return rest.Explain(code)
 	}
 	imposed, err := h.fromLead(req, in, c, t)
 	if err != nil {
 		return err
 	}
+	closes := h.RowOf(f)
+	if imposed.Doubt == rest.CodeAlreadyEnded { // the officer expects a restriction
+		closes.Doubt = imposed.Doubt
+	}
 	if imposed.IsHeld() {
-		return req.SubmitOne(h.RowOf(f))
+		return req.SubmitOne(closes)
 	}
 	if imposed.Awaits() {
 		if l, err := req.List(t.About); err == nil && !imposed.Softens { // the list's office has handed the lead down
 			req.Delegated, req.Offices = l.Opened.Source, []string{req.Visit.Home()}
 		}
-		return req.Propose([]office.Row{imposed, h.RowOf(f)})
+		return req.Propose([]office.Row{imposed, closes})
 	}
 	// The two lie in different shards. The restriction comes first: what breaks off between
 	// them is sent again, and nobody is taken for matched whom nothing restricts.
@@ -183,7 +187,7 @@ func (h *Handler) matchLead(req *office.Request, in *leadMatch) error {
 	if req.Options.HasKey {
 		req.Options.Key = machine.KeyOf(string(req.Options.Key[:]) + " and the lead")
 	}
-	return req.SubmitOne(h.RowOf(f))
+	return req.SubmitOne(closes)
 }
 
 // fromLead is the row that restricts whom a lead was found to be.
@@ -203,65 +207,5 @@ func (h *Handler) fromLead(req *office.Request, in *leadMatch, c *Task, t *rules
 	}
 	row.Fill(l.Opened)
 	row.Approver = in.Approver
-	f, person, flags, bad := restrictions.Parse(req.Snapshot, &row.Input)
-	if bad != nil {
-		return out, bad
-	}
-	if t.Lead != nil && namedSince(req.StateOf(person), t, f) { // that edition replaces it, as if it had been matched at once
-		f.At, f.TermAt = t.Lead.At, f.At
-	}
-	if out = restrictions.Impose(req.Snapshot, &row.Input, f, person, flags); out.Problem != nil && !out.IsHeld() {
-		return out, out.Problem
-	}
-	leads := []identity.Person{identity.Person(t.Person), h.pseudonym(said.Phone, ""), h.pseudonym(said.Phone, said.Name)}
-	if was := foundBefore(req.Snapshot, t, leads, &row.Input, f); was != nil { // it is said again, so that it stands and falls with this edition too
-		if references.OwnEnd(was) <= req.At {
-			return office.Held(), nil
-		}
-		// It stands right behind the first, so that whatever replaces one replaces both. Follows tells two such apart.
-		f = references.Restated(references.As(was, f.Person), f)
-		f.At, f.Follows, f.Approver = was.Fact.At+1, req.At, row.Approver
-		out = h.RowOf(f)
-	}
-	return out, h.lists.Attach(req, &row, l.ID, f)
-}
-
-// namedSince reports whether an edition that was sent after a lead has its person, for that reason or as a milder exposure.
-func namedSince(s *rules.State, t *rules.Task, f *displaypb.Restricted) bool {
-	return slices.ContainsFunc(slices.Concat(s.Held, s.Waiting), func(h rules.Held) bool {
-		row := &h.Fact
-		return h.List != displaypb.ID{} && h.List != t.About && row.At > t.Lead.At && decisions.SameReference(row, f) &&
-			(row.Cause == f.Cause || decisions.MilderExposure(row.Cause, f.Cause))
-	})
-}
-
-// foundBefore is the newest like restriction to which one of a lead's pseudonyms has led on another edition, under any
-// joined document, if its whole term had yet to run out when the lead was sent. A daily table keeps such a row.
-// Else it is the restriction that the match merely repeats; nil: none.
-func foundBefore(snap *office.Snapshot, t *rules.Task, leads []identity.Person, in *restrictions.Input, f *displaypb.Restricted) (newest *rules.Held) {
-	if t.Lead == nil {
-		return nil
-	}
-	var same displaypb.Restricted
-	if held, _ := restrictions.FindRepeat(snap, in, f); held != nil {
-		same = *held
-	}
-	var repeated *rules.Held
-	for _, s := range snap.StatesOf(identity.Person(f.Person)) {
-		for _, h := range s.Held {
-			was, list := &h.Fact, cmp.Or(h.Matched, h.List)
-			led := func(lead identity.Person) bool {
-				v, err := snap.ViewOf(lead)
-				return err == nil && rules.TaskOf(v, list, displaypb.Person(lead)).Match == was.Person
-			}
-			switch {
-			case list == t.About || !decisions.SameReference(was, f):
-			case was.Cause == f.Cause && was.Level >= f.Level && t.Lead.At < was.Until && (newest == nil || was.At > newest.Fact.At) && slices.ContainsFunc(leads, led):
-				newest = &h
-			case *was == same && list != displaypb.ID{}:
-				repeated = &h
-			}
-		}
-	}
-	return cmp.Or(newest, repeated)
+	return h.lists.Found(req, &row, &l, t.Lead.At)
 }

@@ -82,6 +82,7 @@ function rowsOutcome(receipt, done) {
   if (doubted) return { tone: "warn", text: dotted(ui.t("doubtfulNumber"), ui.t(doubted.code === "awaits_approval" ? "awaits" : done || "officeDone")) };
   if (rows.some((row) => row.code === "other_swabs_voided")) return { tone: "warn", text: ui.t("otherSwabsVoided") };
   if (rows.some((row) => row.code === "still_joined")) return { tone: "warn", text: ui.t("stillJoined") };
+  if (rows.some((row) => row.code === "already_ended")) return { tone: "warn", text: word("refusals", "already_ended") };
   const left = ["still_restricted", "colour_unknown"].find((code) => rows.some((row) => row.code === code));
   if (left) return { tone: "warn", text: ui.t(left === "still_restricted" ? "stillRestricted" : "colourUnknown") };
   const waits = rows.filter((row) => row.code === "awaits_approval");

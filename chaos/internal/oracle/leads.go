@@ -1,0 +1,152 @@
+package oracle
+
+import (
+	"slices"
+	"time"
+)
+
+// lead is a row of a list that has a telephone alone.
+type lead struct {
+	list  *list
+	in    Office // that finds out who it is
+	at    time.Time
+	sent  event
+	taken bool // an officer has claimed it
+}
+
+func (m *Model) takesLeads(l *list) bool {
+	return l != nil && m.knows(l.opened) && !m.withdrawn(l) && m.within(29*24, l.at) && l.parent == nil
+}
+
+// Lead adds a lead to a list, for an office to find. It restricts nobody.
+func (m *Model) Lead(by Hand, n int, in Office) Answer {
+	switch l := m.lists[n]; {
+	case !m.takesLeads(l):
+		return Unspecified
+	case !by.Is("officer", l.Source):
+		return Refused
+	default:
+		m.leads[m.step] = &lead{list: l, in: in, at: m.now, sent: m.recorded()}
+		return Done
+	}
+}
+
+// Leads are those that nobody has claimed, with the office that is to find them.
+func (m *Model) Leads() (out []Matter) {
+	for n, x := range m.leads {
+		if !x.taken {
+			out = append(out, Matter{N: n, Office: x.in, Current: m.takesLeads(x.list)})
+		}
+	}
+	return sorted(out)
+}
+
+// ListOf is the list of a lead.
+func (m *Model) ListOf(lead int) int { return m.leads[lead].list.n }
+
+// Match has an officer find out that a lead of a list, which was given to an office, is a person. The lead is that
+// of a step, or with 0 is sent now. They become a row of the list while it waits and is the officer's own. Otherwise
+// two people restrict them under its reference; those of the list's office, if it has restricted them more gravely there.
+func (m *Model) Match(by Hand, n int, in Office, sent int, p Person, level Level) Answer {
+	l, x := m.lists[n], m.leads[sent]
+	if sent == 0 {
+		x = &lead{list: l, in: in, at: m.now, sent: m.recorded()}
+	}
+	if !m.takesLeads(l) || x == nil || x.list != l || x.in != in || x.taken || !m.knows(x.sent) {
+		return Unspecified
+	}
+	if !by.Is("officer", in) {
+		return Refused
+	}
+	o := Order{Source: l.Source, Reference: l.Reference, Reason: l.Reason, Level: level}
+	if m.ambiguous(by, []Person{p}, o) {
+		return Unspecified
+	}
+	if m.listWaits(l) && !m.lapsed(l) && by.Is("officer", l.Source) {
+		if m.hasRowOf(l, p) {
+			return Unspecified
+		}
+		x.taken = true
+		return m.send(by, l, []Person{p}, o)
+	}
+	r, answer := x.found(m, m.newRow(by, p, o))
+	if x.taken = answer != Unspecified; answer != Waits {
+		return answer
+	}
+	office := by.Office
+	if slices.ContainsFunc(where(m.editions(r), m.newest), func(e *row) bool {
+		fewerTests := r.Negatives > 0 && (e.Negatives == 0 || r.Negatives < e.Negatives)
+		return !m.released(e) && !m.superseded(e) && m.now.Before(e.until) && (e.Level > r.Level || m.end(e).After(r.until) || fewerTests)
+	}) {
+		office = l.Source
+	}
+	return m.proposeRow(by, r, proposal{offices: []Office{office}, outdated: func() bool { return m.withdrawn(l) }})
+}
+
+// found is the restriction that a lead comes to, where the rules give fresh. It is read as a row that was sent with
+// the lead. The answer is Done if that adds nothing.
+func (x *lead) found(m *Model, fresh *row) (*row, Answer) {
+	at, asRow := x.date(m, fresh), *m.asMoved(fresh)
+	continued, closed := m.continued(&asRow), m.closed(&asRow) || m.repeatsReleased(m.asListed(&asRow))
+	if len(continued) > 0 {
+		m.inherit(&asRow, continued[0])
+	}
+	if closed && (len(continued) == 0 || m.released(&asRow)) {
+		return nil, Refused
+	}
+	if closed && m.hasRowOf(x.list, m.documents(fresh.person)...) {
+		return nil, Unspecified // whether the release has seen its file
+	}
+	if len(continued) == 0 || asRow.Reference == fresh.Reference && continued[0].at.After(at) && replacesLead(continued[0], fresh.person) {
+		continued = where(m.allEditions(fresh), func(e *row) bool { return m.newestAt(e, at) && !m.released(e) && m.continues(fresh, e) })
+	}
+	r := *fresh
+	switch {
+	case differ(continued):
+		return nil, Unspecified
+	case len(continued) > 0:
+		m.inherit(&r, continued[0])
+	default:
+		r.from = x.beginning(m, fresh, at)
+		r.until = r.from.Add(fresh.until.Sub(fresh.from))
+	}
+	r.Source, r.Reference, r.at, r.lead = fresh.Source, fresh.Reference, at, x.list
+	own := where(continued, func(e *row) bool { return (e.list == x.list || e.lead == x.list) && e.Level >= r.Level })
+	switch {
+	case !m.now.Before(m.endUnder(&r, m.begun)) || m.testedFree(&r):
+		return nil, Done
+	case len(own) > 0 && len(own) < len(continued):
+		return nil, Unspecified // which of them it repeats
+	case len(own) > 0:
+		return nil, Done
+	}
+	return &r, Waits
+}
+
+func replacesLead(e *row, document Person) bool {
+	return e.list != nil || e.person == document && e.lead == nil && !e.byRule
+}
+
+// date is that of the lead's list, but after the rows of that list, those about something else, and those that had
+// another reason before the lead came.
+func (x *lead) date(m *Model, r *row) time.Time {
+	at := x.list.at.Add(-time.Microsecond) // it was opened before its rows came
+	for _, e := range where(m.allEditions(r), func(e *row) bool { return m.stored(e) || m.knows(e.imposed) }) {
+		replaces := e.Reason == r.Reason || e.at.After(x.at) && slices.Contains(exposures, e.Reason) && slices.Contains(exposures, r.Reason)
+		if e.list == x.list || !replaces {
+			at = later(at, e.at.Add(time.Millisecond))
+		}
+	}
+	return at
+}
+
+// beginning is that of the first later edition that would have continued the lead, or now. One in force goes first.
+func (x *lead) beginning(m *Model, r *row, at time.Time) time.Time {
+	rows := where(m.allEditions(r), func(e *row) bool {
+		return e.list != nil && m.stored(e) && e.at.After(at) && e.from.After(at) && (e.Reason == r.Reason || milderExposure(e, r))
+	})
+	if rows = append(where(rows, m.decided), rows...); len(rows) > 0 {
+		return rows[0].from
+	}
+	return m.now
+}

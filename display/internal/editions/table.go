@@ -1,0 +1,123 @@
+package editions
+
+import (
+	"slices"
+
+	"qianma/display/displaypb"
+	"qianma/display/internal/core"
+	"qianma/display/internal/decisions"
+	"qianma/display/internal/references"
+	"qianma/display/rules"
+)
+
+// Table finds the edition that a row follows. Its office's table may have had the person under
+// another joined document, or have handed them to another county.
+type Table struct {
+	Sets   *core.RuleSets
+	States []*rules.State               // of the person's documents, the row's own first
+	Handed func(list displaypb.ID) bool // whether a list was handed over
+	Now    int64
+}
+
+// Reading is a row as it follows its table.
+type Reading struct {
+	Fact      *displaypb.Restricted // under the reference of the edition that it follows
+	Continued *rules.Held           // nil: it is a new event
+	Last      *rules.State          // that holds the edition
+	Moved     bool                  // the edition is another county's
+	Closed    bool                  // a release keeps it out
+	Anew      bool                  // it begins now, whatever it states: see keepsBeginning
+}
+
+// Last is the newest edition of a row's reference under any of the person's documents, as if it were
+// under the row's, the state that holds it, and whether a release has closed the reference under any.
+func (t *Table) Last(f *displaypb.Restricted) (edition []*rules.Held, last *rules.State, closed bool) {
+	last = t.States[0]
+	edition, closed = references.LastEdition(last, f), last.Closed(f.Source, f.Reference, f.Level)
+	if f.Reference == "" {
+		return edition, last, closed
+	}
+	ownList, newestAt := newest(edition)
+	for _, s := range t.States[1:] {
+		closed = closed || s.Closed(f.Source, f.Reference, f.Level)
+		rows := references.LastEdition(s, f)
+		if list, at := newest(rows); at > newestAt && (list != ownList || list == displaypb.ID{}) { // one list may have both documents
+			edition, last, newestAt = under(rows, f.Person), s, at
+		}
+	}
+	return edition, last, closed
+}
+
+func newest(rows []*rules.Held) (list displaypb.ID, at int64) {
+	for _, h := range rows {
+		if h.Fact.At > at {
+			list, at = h.List, h.Fact.At
+		}
+	}
+	return list, at
+}
+
+func under(rows []*rules.Held, document displaypb.Person) (out []*rules.Held) {
+	for _, h := range rows {
+		out = append(out, references.As(h, document))
+	}
+	return out
+}
+
+// Follow reads a row of a list. handed: the row has gone to that list from another office's.
+func (t *Table) Follow(in Stated, f displaypb.Restricted, list displaypb.ID, handed bool) (r Reading) {
+	edition, last, closed := t.Last(&f)
+	was := t.movedFrom(&f, handed, len(edition) > 0)
+	r.Moved = was != nil && !closed && !slices.ContainsFunc(edition, func(h *rules.Held) bool { return h.Fact.At > was.At || h.Fact.From == was.From })
+	if r.Moved { // it is read as if it stood there
+		f.Source, f.Reference = was.Source, was.Reference
+		edition, last, closed = t.Last(&f)
+	}
+	if r.Anew = f.Until > t.Now && keepsBeginning(in, &f, last); r.Anew {
+		in.From, f.From = false, t.Now
+	}
+	r.Last = last
+	if r.Fact, r.Continued = t.succeed(in, &f, edition); r.Continued != nil { // which a release has spared, if there was one
+		r.Closed = closed && t.States[0].Ends(&rules.Held{Fact: *r.Fact, List: list})
+	} else {
+		r.Closed = closed || t.repeatsReleased(in, r.Fact, last, edition)
+	}
+	return r
+}
+
+// movedFrom is the newest row that a table has in force under another county's reference, or
+// under the sender's own; nil: none. The table has said otherwise where the person lives.
+// Once the person has stood here, only a list says so.
+func (t *Table) movedFrom(row *displaypb.Restricted, handed, stoodHere bool) (newest *displaypb.Restricted) {
+	reference := row.Reference
+	if !handed {
+		reference = references.Handed(row.Source, row.Reference)
+	}
+	for _, s := range t.States {
+		for i := range s.Held {
+			f, list := &s.Held[i].Fact, s.Held[i].List
+			fits := f.Reference == reference && t.Handed(list) || handed && references.Handed(f.Source, f.Reference) == reference
+			if fits && (!stoodHere || list != displaypb.ID{}) && (newest == nil || f.At > newest.At) {
+				newest = f
+			}
+		}
+	}
+	return newest
+}
+
+// ReleasedBeforeItMoved reports whether a row that waits is the first of its event under its reference, and
+// the office that had the person until then has released them.
+func ReleasedBeforeItMoved(states []*rules.State, row *displaypb.Restricted) (released bool) {
+	for _, s := range states {
+		for i := range s.Held {
+			switch h := &s.Held[i]; {
+			case h.Fact.From != row.From || !references.OneTable(&h.Fact, row):
+			case decisions.SameReference(&h.Fact, row):
+				return false
+			case h.ReleasedAt != 0 && h.Fact.At < row.At && h.Fact.Level >= row.Level && decisions.SameEvent(row, true, &h.Fact):
+				released = true
+			}
+		}
+	}
+	return released
+}

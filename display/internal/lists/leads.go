@@ -1,0 +1,51 @@
+package lists
+
+import (
+	"slices"
+
+	"qianma/cluster/identity"
+	"qianma/display/displaypb"
+	"qianma/display/internal/office"
+	"qianma/display/internal/references"
+	"qianma/display/internal/rest"
+	"qianma/display/internal/restrictions"
+	"qianma/display/internal/roster"
+	"qianma/display/internal/rowset"
+	"qianma/display/rules"
+)
+
+// Found is the restriction of somebody who was found by a lead and goes on no list; the row is held if that
+// says nothing new. It commits what has to stand before: name and telephone, and that the restriction ends
+// if the lead's list is undone.
+func (h *Handler) Found(req *office.Request, in *RowInput, l *rules.List, sent int64) (out office.Row, err error) {
+	f, person, _, bad := restrictions.Parse(req.Snapshot, &in.Input)
+	if bad != nil {
+		return out, bad
+	}
+	var first []office.Row
+	err = h.roster.Each(req.Context, slices.Values([]identity.Person{person}), func(rec *roster.Record) bool {
+		read := h.tableOf(req.Snapshot, rec).Found(*f, l, sent)
+		f = read.Fact
+		switch was := read.Continued; {
+		case read.Closed:
+			out = office.Refused(rest.Explain(rest.CodeReferenceClosed))
+		case h.RuleSets.EndBy(f, req.At) <= req.At || roster.Freed(f, rec.Tests, req.At):
+			out = office.Held()
+			out.Doubt = rest.CodeAlreadyEnded
+		case was != nil && references.ListOf(was) == l.ID && references.Covers(&was.Fact, &rules.Held{Fact: *f}):
+			out = office.Held()
+		default:
+			out = h.RowOf(f)
+			out.Softens, out.Document = restrictions.Softens(req.Snapshot, f), req.DocumentFact(person, in.Document)
+			first = append(h.contactRow(in, rec.Reader, f.Person, in.Source), h.RowOf(&displaypb.LeadMatched{Person: f.Person, List: l.ID, Restriction: rowset.Unsigned(*f)}))
+		}
+		return true
+	})
+	switch {
+	case err != nil:
+		return out, err
+	case out.Problem != nil && !out.IsHeld():
+		return out, out.Problem
+	}
+	return out, h.commit(req.Context, first)
+}
