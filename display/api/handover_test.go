@@ -389,3 +389,19 @@ func TestALeadIsReadAsARowOfItsTable(t *testing.T) {
 		}
 	}
 }
+
+func TestWhoIsFoundByALeadIsNotMissingFromItsEdition(t *testing.T) {
+	g := newGate(t)
+	g.imposes("d1", "", somebody(2))
+	list := g.imposes("d2", "", somebody(102))
+	wantMissing := func(want int) {
+		t.Helper()
+		var shown lists.Answer
+		if g.getAs(maker, "/v1/lists/"+list, &shown); *shown.Missing != want {
+			t.Errorf("%d are missing, want %d", *shown.Missing, want)
+		}
+	}
+	wantMissing(1)
+	g.mustDecide(first, g.matchLead(list, 2), false)
+	wantMissing(0)
+}

@@ -94,8 +94,8 @@ func (x *lead) found(m *Model, fresh *row) (*row, Answer) {
 	if closed && (len(continued) == 0 || m.released(&asRow)) {
 		return nil, Refused
 	}
-	if closed && m.hasRowOf(x.list, m.documents(fresh.person)...) {
-		return nil, Unspecified // whether the release has seen its file
+	if closed {
+		return nil, Unspecified // whether the release spares it, as it has what it continues
 	}
 	if len(continued) == 0 || asRow.Reference == fresh.Reference && continued[0].at.After(at) && replacesLead(continued[0], fresh.person) {
 		continued = where(m.allEditions(fresh), func(e *row) bool { return m.newestAt(e, at) && !m.released(e) && m.continues(fresh, e) })
@@ -119,6 +119,8 @@ func (x *lead) found(m *Model, fresh *row) (*row, Answer) {
 		return nil, Unspecified // which of them it repeats
 	case len(own) > 0:
 		return nil, Done
+	case slices.ContainsFunc(m.editions(fresh), func(e *row) bool { return e.lead != nil && e.at.Equal(at) && e.Level != r.Level }):
+		return nil, Unspecified // which of two leads is the later
 	}
 	return &r, Waits
 }

@@ -173,7 +173,7 @@ func (h *Handler) showList(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
 
-// findMissing are the people whom an earlier edition restricts and who stand on a list under no document.
+// findMissing are the people whom an earlier edition restricts and who stand on a list under no document, nor by a lead.
 // Nothing frees them but a release.
 func (h *Handler) findMissing(ctx context.Context, l *rules.List, on map[identity.Person]effect) (missing []identity.Person, err error) {
 	editions, err := h.editions(ctx, l.Opened.Source, l.Opened.Reference)
@@ -190,7 +190,7 @@ func (h *Handler) findMissing(ctx context.Context, l *rules.List, on map[identit
 		return nil, nil
 	}
 	_, err = h.roster.Find(ctx, roster.Filter{Source: l.Opened.Source, Reference: l.Opened.Reference}, identity.Person{}, roster.Everybody, func(f *roster.Found) bool {
-		if on[f.Person] == absent && slices.ContainsFunc(f.Fitting, func(h rules.Held) bool { return earlier[h.List] }) &&
+		if on[f.Person] == absent && slices.ContainsFunc(f.Fitting, func(h rules.Held) bool { return earlier[h.List] }) && !roster.StandsOn(&f.State, &f.Fitting[0], l.ID) &&
 			(len(f.Joins) == 0 || !slices.ContainsFunc(h.Joined(f.Person, &f.State, core.Basis{}).Persons, func(p identity.Person) bool { return on[p] != absent })) {
 			missing = append(missing, f.Person)
 		}

@@ -300,7 +300,7 @@ func (b *batch) parse(d *draft) *problem.Problem {
 func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known standing) {
 	in, f, now := d.in, d.fact, b.snap.At
 	own := references.LastEdition(&rec.State, f)
-	table := b.h.tableOf(b.snap, rec)
+	table := tableOf(b.snap, rec)
 	edition, _, _ := table.Last(f)
 	var pending []*rules.Held
 	if in.Adds {
@@ -382,8 +382,8 @@ func proposedRow(f *displaypb.Restricted, list displaypb.ID, division string) *d
 }
 
 // tableOf is where the rows of a record's person find the edition before them.
-func (h *Handler) tableOf(snap *office.Snapshot, rec *roster.Record) *editions.Table {
-	t := &editions.Table{Sets: h.RuleSets, States: []*rules.State{&rec.State}, Now: snap.At, Handed: func(id displaypb.ID) bool {
+func tableOf(snap *office.Snapshot, rec *roster.Record) *editions.Table {
+	t := &editions.Table{Sets: snap.Office.RuleSets, States: []*rules.State{&rec.State}, Now: snap.At, Handed: func(id displaypb.ID) bool {
 		l, err := snap.List(id)
 		return err == nil && l.Opened != nil && l.Opened.Parent != displaypb.ID{}
 	}}
