@@ -61,6 +61,7 @@ func TestWhatCannotBeReadIsNotNothing(t *testing.T) {
 	}
 	g.join(card, passport)
 	id := g.propose("/v1/restrictions", contactJSON(passport, ""))
+	list := g.listOf("")
 	g = g.peer(func(c *Config) { c.Proposer = failingReplica{g.proposer, passport} })
 	const refused = `"code":"unavailable"`
 	for _, p := range []identity.Person{card, passport} {
@@ -71,6 +72,7 @@ func TestWhatCannotBeReadIsNotNothing(t *testing.T) {
 		g.told(phoneOf(p), "/v1/consents?person="+p.String(), refused, "")
 		g.told(maker, "/v1/record?person="+p.String(), refused, "")
 	}
+	g.told(maker, rowsPath, refused, "%s", rowsJSON(list, "", card))
 	g.told(maker, "/v1/joins?person="+passport.String(), refused, "")
 	g.told(worker, "/v1/approvals", refused, `{"proposal":%q}`, id)
 }

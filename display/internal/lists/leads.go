@@ -1,6 +1,7 @@
 package lists
 
 import (
+	"cmp"
 	"slices"
 
 	"qianma/cluster/identity"
@@ -41,7 +42,7 @@ func (h *Handler) Found(req *office.Request, in *RowInput, l *rules.List, sent i
 		}
 		return true
 	})
-	switch {
+	switch err := cmp.Or(err, req.Err()); {
 	case err != nil:
 		return out, err
 	case out.Problem != nil && !out.IsHeld():

@@ -213,7 +213,7 @@ func (b *batch) read(inputs map[int]*RowInput) error {
 		}
 	}
 	tested := b.h.roster.Tests(b.snap.Context, backdated)
-	return b.h.roster.Each(b.snap.Context, slices.Values(people), func(rec *roster.Record) bool {
+	err := b.h.roster.Each(b.snap.Context, slices.Values(people), func(rec *roster.Record) bool {
 		d := &drafts[0]
 		if d.countsPastTests(b.snap.At) {
 			rec.Tested, tested = tested[0], tested[1:]
@@ -222,6 +222,7 @@ func (b *batch) read(inputs map[int]*RowInput) error {
 		drafts = drafts[1:]
 		return true
 	})
+	return cmp.Or(err, b.snap.Err())
 }
 
 // repeats tells of rows that say nothing new that they are duplicates. A request that is

@@ -223,6 +223,9 @@ func (h *Handler) withdrawRows(req *office.Request, in *withdrawRowsInput) error
 	if len(rows) == 0 {
 		return problem.New(problem.NotFound, "the list has no row of this person, or no longer", "GET /v1/lists/{list}/rows shows those that it has")
 	}
+	if err := req.Err(); err != nil {
+		return err
+	}
 	receipts, outcomes, err := h.Intake.Many(req.Context, req.Options, office.IntakeRows(rows))
 	if err != nil {
 		return err

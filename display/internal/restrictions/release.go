@@ -263,7 +263,9 @@ func (h *Handler) releaseAll(req *office.Request, in *Release, people []document
 		for i, p := range part {
 			rows[i] = together(ReleaseRows(snap, in, p.person, p.named))
 		}
-		snap.Close()
+		if snap.Close(); snap.Err() != nil {
+			return snap.Err()
+		}
 		sent, _, err := req.SendAll(rows)
 		if err != nil {
 			return err // whoever asks again frees those who are left
