@@ -225,3 +225,25 @@ func TestTheMakerOfRulesIsSentToAnOperator(t *testing.T) {
 	id := g.proposeAs(rulesMaker, "/v1/rule-sets", rulesDraft(t, 1, now.Add(time.Hour)))
 	g.told(rulesMaker, "/v1/approvals", "for a rule set, an operator", `{"proposal":%q}`, id)
 }
+
+// Goal: the carriers have published one version behind a cut, each from its own moment.
+func TestOfContestedRulesTheLaterAreShownAndCited(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	other := g.otherCarrier()
+	g.accept("/v1/rule-sets", rulesJSON(t, 1, g.clock.Now(), `"hours": 504`, `"hours": 19`))
+	g.later(time.Hour)
+	other.mustDecide(rulesApprover, other.proposeAs(rulesMaker, "/v1/rule-sets", rulesDraft(t, 1, g.clock.Now(), eightDays...)), false)
+	exchange(g, other)
+	g.later(time.Hour)
+	g.says(rulesMaker, "/v1/rule-sets", "", `"effective_from":"2022-03-01T13:00:00Z","state":"in_force"`)
+	g.told(ruleService, "/v1/restrictions", taken, contactJSON(p, citingRules), 1)
+	g.later(wholeDay)
+	g.colours("red", p)
+}
+
+func TestTheApproverOfATakingBackSeesTheShorteningGo(t *testing.T) {
+	g := newGate(t)
+	g.shorten(1, 0, g.clock.Now())
+	id := g.proposeAs(rulesMaker, "/v1/rule-sets/withdrawal", `{"rule_set":"guizhou@1"}`)
+	g.says(rulesApprover, "/v1/approvals/"+id, "", `"path":"shorten`)
+}

@@ -200,7 +200,7 @@ func (rs *RuleSet) For(cause string) (Level, time.Duration, bool) {
 
 // Active is the rule set in force at a moment (Unix milliseconds): of those
 // that have begun, the one that began last; of those, the highest version. One that was
-// called off never begins, and neither does the one that called it off. The
+// called off never begins, and neither does the one that called it off, nor one whose place it had taken. The
 // sets come ordered by nothing; the answer does not depend on their order as
 // long as no two share both a beginning and a version.
 func Active(sets []*RuleSet, now int64) *RuleSet {
@@ -208,7 +208,7 @@ func Active(sets []*RuleSet, now int64) *RuleSet {
 	for {
 		var best *RuleSet
 		for _, rs := range sets {
-			if rs.ready.effectiveFrom <= now && (skipped == nil || order(rs, skipped) < 0) && (best == nil || order(rs, best) > 0) {
+			if rs.ready.effectiveFrom <= now && (skipped == nil || rs.Begins() < skipped.Begins()) && (best == nil || order(rs, best) > 0) {
 				best = rs
 			}
 		}

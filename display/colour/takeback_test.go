@@ -65,6 +65,10 @@ func TestRulesThatWereTakenBackNeverReturn(t *testing.T) {
 			e.takeBack(e.publish(101, 10, ""), 1)
 			e.publish(102, 10, "")
 		}, 102},
+		"a plan whose correction was called off": {func(e *editions) {
+			e.publish(101, 10, "")
+			e.takeBack(e.publish(102, 10, ""), 1)
+		}, builtin},
 		"a correction that names the plan": {func(e *editions) { e.publish(102, 10, e.publish(101, 10, "")) }, 102},
 	} {
 		e := &editions{t, []*RuleSet{Builtin()}}

@@ -122,14 +122,13 @@ func (s *RuleSets) serves(r *reading, now, age int64) bool {
 	return max(now-r.at, r.at-now) < age && r.changes == s.config.Changes.Shared.Load() && (r.basis.Known() || s.config.IsUnknown(rules.RuleSetShard))
 }
 
-// Named is a rule set that this process knows; nil: it does not.
+// Named is a rule set that this process knows; nil: it does not. Of contested ones it is that which began last.
 func (s *RuleSets) Named(name string, version uint32) *colour.RuleSet {
 	ref := RuleRef(name, version)
 	for range 2 {
-		for _, rs := range s.last.Load().sets {
-			if rs.Ref() == ref {
-				return rs
-			}
+		named := slices.DeleteFunc(slices.Clone(s.last.Load().sets), func(rs *colour.RuleSet) bool { return rs.Ref() != ref })
+		if len(named) > 0 {
+			return cmp.Or(colour.Active(named, s.config.Now()), named[0])
 		}
 		s.mu.Lock() // it may have been published a moment ago
 		s.read(s.config.Now())
@@ -195,7 +194,9 @@ func (s *RuleSets) Changes(f *displaypb.RuleSetPublished) []jsondiff.Change {
 		return nil
 	}
 	before := *cmp.Or(colour.Active(others, max(f.EffectiveFrom, f.At)), Builtin)
-	before.Shorten, before.TakesBack = nil, "" // these were acts of its own day
+	if before.TakesBack = ""; next.TakesBack != before.Ref() {
+		before.Shorten = nil // an act of its own day, which only taking it back undoes
+	}
 	// Both were read from JSON, and are written alike.
 	from, _ := json.Marshal(&before)
 	to, _ := json.Marshal(next)

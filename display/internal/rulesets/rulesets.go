@@ -190,13 +190,14 @@ func (h *Handler) showRuleSets(w http.ResponseWriter, r *http.Request) error {
 			Operator: p.Fact.Operator, Approver: p.Fact.Approver, Source: p.Fact.Source, PublishedAt: rest.FormatTime(p.Fact.At), RuleSet: p.Fact.Document,
 		})
 	}
-	now, seen := h.Now(), map[string]bool{}
+	now, seen := h.Now(), map[[2]string]bool{}
 	for i := range shown {
 		one := &shown[i]
-		if one.State = ruleSetPast; !seen[one.Ref] { // of contested ones, the first is in force
-			one.State = stateOf(sets, one.Ref, now)
+		which := [2]string{one.Ref, one.EffectiveFrom}
+		if one.State = ruleSetPast; !seen[which] { // of contested ones with one start, the first is in force
+			one.State = stateOf(sets, one, now)
 		}
-		one.Active, seen[one.Ref] = one.State == ruleSetActive, true
+		one.Active, seen[which] = one.State == ruleSetActive, true
 	}
 	return web.WriteJSON(w, http.StatusOK, struct {
 		RuleSets []Answer `json:"rule_sets"`
@@ -204,8 +205,10 @@ func (h *Handler) showRuleSets(w http.ResponseWriter, r *http.Request) error {
 	}{shown, stale})
 }
 
-func stateOf(sets []*colour.RuleSet, ref string, now int64) string {
-	i := slices.IndexFunc(sets, func(rs *colour.RuleSet) bool { return rs.Ref() == ref })
+func stateOf(sets []*colour.RuleSet, shown *Answer, now int64) string {
+	i := slices.IndexFunc(sets, func(rs *colour.RuleSet) bool {
+		return rs.Ref() == shown.Ref && rest.FormatTime(rs.Begins()) == shown.EffectiveFrom
+	})
 	switch {
 	case i < 0:
 		return ruleSetUnknown
