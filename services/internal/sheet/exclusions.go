@@ -125,6 +125,8 @@ var (
 		true:  regexp.MustCompile(`^(?:[是对有已√✓✔☑●]|(?:y|yes|t|true|1|1\.0)(?:$|[ (,-]))`),
 		false: regexp.MustCompile(`^(?:[否不未没非×✗✘]|(?:n|no|f|false|0|0\.0)(?:$|[ (,-]))`),
 	}
+	// partOfCause names only some of the people with a reason: who is no 核心密接 is a close contact still.
+	partOfCause = regexp.MustCompile(`^(?:核心|一般|[高中]风险|重点|发热)`)
 	// legend says in a header what its digits stand for: "状态(1在管 2已解除)".
 	legend    = regexp.MustCompile(`([0-9])[ =:.-]*([^0-9 =:.,;、/)\]】-]+)`)
 	camelCase = regexp.MustCompile(`([a-z])([A-Z])`)
@@ -244,7 +246,7 @@ func (m *meaning) statusColumn(header string) *statusColumn {
 	}
 	bare := strings.Replace(h, "是否", "", 1)
 	subject, _ := strings.CutPrefix(strings.TrimPrefix(strings.TrimPrefix(bare, "is "), "判定"), "为")
-	if cause, err := Cause(subject, nil); err == nil && bare != h && c.reason >= 0 {
+	if cause, err := Cause(subject, nil); err == nil && bare != h && c.reason >= 0 && !partOfCause.MatchString(subject) {
 		c.cause = cause
 	}
 	if cause, err := Cause(becomes.ReplaceAllString(subject, ""), nil); err == nil && c.reason >= 0 {
