@@ -68,3 +68,77 @@ func TestAnAcceptedAppealFrees(t *testing.T) {
 		}
 	}
 }
+
+// Goal: what an accepted appeal was against does not return, though it had ended when the appeal was answered.
+func TestAnAcceptanceReleasesWhatMayReturn(t *testing.T) {
+	p := somebody(1)
+	mistaken := func(reason string) func(*gate) func() {
+		return func(g *gate) func() {
+			list := g.imposes("d2", `,"reason":"`+reason+`"`, p)
+			return func() { wantRestrictions(1, p, g); g.undo(list) }
+		}
+	}
+	for name, ends := range map[string]func(*gate) (returns func()){
+		"replaced by a graver reason": mistaken("confirmed"),
+		"replaced at its level":       mistaken("initial_positive"),
+		"shortened": func(g *gate) func() {
+			g.shorten(1, 0, g.clock.Now())
+			return func() {
+				g.mustDecide(rulesApprover, g.proposeAs(rulesMaker, "/v1/rule-sets/withdrawal", `{"rule_set":"guizhou@1"}`), false)
+			}
+		},
+		"run out": func(g *gate) func() {
+			g.later(21 * wholeDay)
+			return func() {
+				g.says(maker, rowsPath, rowsJSON(g.listOf(`,"upload":"d2"`), longerTerm, p), rest.CodeReferenceClosed)
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := newGate(t)
+			g.imposes("d1", "", p)
+			a := g.appealed(p, "")[0]
+			g.later(time.Hour)
+			returns := ends(g)
+			g.accepted(a)
+			returns()
+			wantRestrictions(0, p, g)
+		})
+	}
+}
+
+func TestAnAcceptanceLeavesEveryLaterEvent(t *testing.T) {
+	p := somebody(1)
+	editions := func(cells ...string) func(*gate) {
+		return func(g *gate) {
+			for i, more := range cells {
+				g.nextEdition(i, more, 1)
+			}
+		}
+	}
+	for name, c := range map[string]struct {
+		comes func(*gate)
+		want  string
+	}{
+		"a milder reason beside it":      {editions(`,"reason":"control_zone","adds":true`), "control_zone"},
+		"a milder reason after a graver": {editions(`,"reason":"confirmed"`, `,"reason":"recovered"`), "recovered"},
+		"one that has yet to begin":      {editions(`,"reason":"sealed_zone","from":"2022-03-04T00:00:00Z"`), "sealed_zone"},
+		"one in its second edition":      {editions(`,"reason":"sealed_zone","adds":true`, `,"reason":"sealed_zone","adds":true`), "sealed_zone"},
+		"a rule service's beside it": {func(g *gate) {
+			g.told(ruleService, "/v1/restrictions", taken, "%s", contactJSON(p, `,"reference":"G1","rule":"guizhou"`))
+		}, "close_contact"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := newGate(t)
+			g.imposes("first", "", p)
+			a := g.appealed(p, "")[0]
+			g.later(2 * wholeDay)
+			c.comes(g)
+			g.accepted(a)
+			g.later(wholeDay)
+			if got := reasonsOf(g.show(p, "")); got != c.want+" never_tested" {
+				t.Errorf("the code rests on %s", got)
+			}
+		})
+	}
+}

@@ -175,9 +175,9 @@ func (b *browser) phoneAppeals(w *world) {
 	b.ask(d, w.slip(d))
 	b.holds("a positive can be appealed against", `people.length === 2 && refresh().then(() => !$("appeal").hidden && !$("appealtext").value)`)
 	b.holds("so can a doubtful result", `["inconclusive_retest", "results_conflict"].every((code) => appealable({ last: { answer: { reasons: [{ code }] } } })[0] === "test")`)
-	eval[bool](b, `$("appealtext").value = "I was not tested"; $("appealSend").click(); true`)
+	eval[bool](b, `$("appealtext").value = "I was not tested"; $("appealUrgent").checked = true; $("appealSend").click(); true`)
 	b.holds("the appeal waits for its answer", `readAppeals(current()).then(() => $("appeal").hidden && $("appealed").children.length === 1 &&
-		appeals.list[0].against[0].tube === "PHONE-POSITIVE")`)
+		appeals.list[0].urgent && appeals.list[0].against[0].tube === "PHONE-POSITIVE")`)
 
 	second := b.tab()
 	second.open(w.url("unicom-display-1") + "/")

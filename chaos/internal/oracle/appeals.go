@@ -100,12 +100,12 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 		}
 		lifts = append(lifts, now...)
 	}
-	spared := where(where(m.rows, m.runs), func(e *row) bool {
-		return !slices.Contains(lifts, e) && slices.ContainsFunc(m.against(a), func(was *row) bool {
-			return slices.Contains(m.allEditions(was), e) && (e.Reason == was.Reason || e.Level <= was.Level) && m.laterEvent(e, was)
+	spared := where(where(m.rows, m.decided), func(e *row) bool {
+		return !m.released(e) && !m.meant(a, e) && slices.ContainsFunc(m.against(a), func(was *row) bool {
+			return slices.Contains(m.allEditions(was), e) && (m.runs(e) || e.at.After(was.at)) && (e.Reason == was.Reason || e.Level <= was.Level) && m.laterEvent(e, was)
 		})
 	})
-	horizons, step := map[*row]time.Time{}, m.step
+	horizons, step, proposed := map[*row]time.Time{}, m.step, m.now
 	for _, r := range lifts {
 		horizons[r] = m.horizon(r)
 		for _, e := range where(spared, func(e *row) bool { return slices.Contains(m.editions(r), e) }) {
@@ -126,7 +126,7 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 		for r := range horizons {
 			parted = parted || !m.reaches(a, r.person)
 		}
-		return slices.ContainsFunc(findings, func(t test) bool { return !m.unchanged(t.person, t) }) || m.open(a) && (parted || m.overtaken(a, horizons))
+		return slices.ContainsFunc(findings, func(t test) bool { return !m.unchanged(t.person, t) }) || m.open(a) && (parted || m.overtaken(a, horizons, proposed))
 	}
 	return m.propose(by, "officer", proposal{offices: offices, subject: subject, undoable: true, outdated: outdated, commit: func() Answer {
 		if !m.open(a) {
@@ -145,7 +145,7 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 }
 
 // laterEvent reports whether a row is about a new event: another file or restriction begins later, for the same reason
-// or an exposure; or a later row has another reason at the same level, and is no milder exposure.
+// or an exposure; or a later row has another reason at the same level, or a milder one that did not take the row's place, and is no milder exposure.
 // A list that said the same while the row's own still waited could inherit no beginning, and is none.
 func (m *Model) laterEvent(e, was *row) bool {
 	anew := e.from.After(was.from) && !slices.ContainsFunc(m.allEditions(was), func(first *row) bool {
@@ -156,7 +156,13 @@ func (m *Model) laterEvent(e, was *row) bool {
 	if sameFile(e, was) || e.Reason == was.Reason {
 		return anew && !sameFile(e, was)
 	}
-	return e.at.After(was.at) && (anew && slices.Contains(exposures, e.Reason) || e.Level == was.Level && !milderExposure(e, was))
+	apart := slices.ContainsFunc(where(m.allEditions(was), m.decided), func(third *row) bool {
+		beside := third.Reason == was.Reason && e.list != nil && third.list == e.list
+		between := third.Reason != was.Reason && third.at.Before(e.at) && third.Level >= was.Level && !milderExposure(third, was)
+		return third.at.After(was.at) && (beside || between)
+	})
+	other := (e.Level == was.Level || e.Level < was.Level && apart) && !milderExposure(e, was)
+	return e.at.After(was.at) && (anew && slices.Contains(exposures, e.Reason) || other)
 }
 
 // following are the editions of a row that an appeal against it follows.
@@ -164,9 +170,14 @@ func (m *Model) following(r *row) []*row {
 	return where(m.allEditions(r), func(e *row) bool { return (e.Reason == r.Reason || e.Level <= r.Level) && !m.laterEvent(e, r) })
 }
 
+// meant reports whether an appeal follows one of its rows to another.
+func (m *Model) meant(a *appeal, e *row) bool {
+	return slices.ContainsFunc(m.against(a), func(r *row) bool { return slices.Contains(m.following(r), e) })
+}
+
 // overtaken reports whether an acceptance, which releases some rows with their horizons, would leave an
-// edition that its appeal follows, or close the reference of a later event.
-func (m *Model) overtaken(a *appeal, lifts map[*row]time.Time) bool {
+// edition that its appeal follows, end a later event, or close the reference of one that was sent after it was proposed.
+func (m *Model) overtaken(a *appeal, lifts map[*row]time.Time, proposed time.Time) bool {
 	return slices.ContainsFunc(where(m.rows, m.runs), func(e *row) bool {
 		var closed, ended, isNew bool
 		for l, horizon := range lifts {
@@ -175,10 +186,10 @@ func (m *Model) overtaken(a *appeal, lifts map[*row]time.Time) bool {
 				ended = ended || l == e || l.Level >= e.Level && m.saw(horizon, e)
 			}
 		}
-		if slices.ContainsFunc(m.against(a), func(r *row) bool { return slices.Contains(m.following(r), e) }) {
+		if m.meant(a, e) {
 			return !ended
 		}
-		return isNew && closed
+		return isNew && (ended || closed && e.at.After(proposed))
 	})
 }
 

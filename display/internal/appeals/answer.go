@@ -178,12 +178,12 @@ func standingJoins(s *rules.State, against *displaypb.AppealDetailed) []rules.Jo
 	return slices.DeleteFunc(slices.Clone(s.Joins), func(j rules.Join) bool { return j.Parted || !slices.Contains(against.Joins, j.ID) })
 }
 
-// effectsOf is what an acceptance brings: a release of the restrictions that stand, a discharge of
+// effectsOf is what an acceptance brings: a release of its restrictions, a discharge of
 // each test that still has its outcome, and the parting of a joined document.
 func effectsOf(snap *office.Snapshot, f *displaypb.AppealAnswered, against *displaypb.AppealDetailed) (rows []office.Row, err error) {
 	o, person, evidence := snap.Office, identity.Person(f.Person), "appeal "+f.Appeal.String()
 	x := historyOf(snap, person)
-	if named := idsOf(x.standing(against.Restrictions)); len(named) > 0 {
+	if named := idsOf(x.lifted(against.Restrictions)); len(named) > 0 {
 		why := &restrictions.Release{Reason: f.Reason, Evidence: evidence, Operator: f.Operator, Approver: f.Approver, Source: f.Source}
 		rows = restrictions.ReleaseRows(snap, why, person, named, x.laterEvents(against.Restrictions)...)
 	}

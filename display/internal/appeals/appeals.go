@@ -156,21 +156,38 @@ func (x *history) anyNamed(named []displaypb.ID, fits func(was *rules.Held) bool
 	return slices.ContainsFunc(x.rows, func(was rules.Held) bool { return slices.ContainsFunc(named, was.Is) && fits(&was) })
 }
 
-// standing is what still stands of the named restrictions: each itself, and what other editions
-// make of it. An edition with another cause and a graver level is a new decision, and so is a later event.
-func (x *history) standing(named []displaypb.ID) []*rules.Held {
-	out := x.held(func(h *rules.Held) bool {
-		return h.ReleasedAt == 0 && h.End() > x.now && x.anyNamed(named, func(was *rules.Held) bool {
+// following are the named restrictions and what other editions make of them, ended or not, unless they are
+// released. An edition with another cause and a graver level is a new decision, and so is a later event.
+func (x *history) following(named []displaypb.ID) []*rules.Held {
+	return x.held(func(h *rules.Held) bool {
+		return h.ReleasedAt == 0 && x.anyNamed(named, func(was *rules.Held) bool {
 			return was.ID == h.ID || continues(&h.Fact, &was.Fact) && !x.laterEvent(h, was)
 		})
 	})
+}
+
+// standing are those of them that have not ended.
+func (x *history) standing(named []displaypb.ID) []*rules.Held {
+	out := slices.DeleteFunc(x.following(named), func(h *rules.Held) bool { return h.End() <= x.now })
+	return out[:min(len(out), maxAgainst)]
+}
+
+// lifted is what an acceptance releases: what stands, and the rows of a restriction of which nothing does. That
+// may return, when it is extended, or the edition or the rules that ended it are taken back.
+func (x *history) lifted(named []displaypb.ID) []*rules.Held {
+	out := x.standing(named)
+	for id := range slices.Chunk(named, 1) {
+		if len(x.standing(id)) == 0 {
+			out = append(out, slices.DeleteFunc(x.following(id), func(h *rules.Held) bool { return slices.Contains(out, h) })...)
+		}
+	}
 	return out[:min(len(out), maxAgainst)]
 }
 
 // laterEvent reports whether a row that is not of the same file is about a new event. One of a list is
 // if it begins later, for the same cause or an exposure: an edition keeps the beginning of whatever it
 // continues. A single one needs other evidence or another lead too. Any later one is if it has another cause at the same level,
-// other than a milder exposure.
+// or at a milder one without taking the earlier row's place, other than a milder exposure.
 func (x *history) laterEvent(h, was *rules.Held) bool {
 	f, old, listed := &h.Fact, &was.Fact, h.List != displaypb.ID{}
 	if listed && (h.List == was.List || rowset.SameFile(x.lists, h.List, was.List)) {
@@ -180,7 +197,24 @@ func (x *history) laterEvent(h, was *rules.Held) bool {
 	if f.Cause == old.Cause {
 		return anew
 	}
-	return f.At > old.At && (anew && decisions.IsExposure(f.Cause) || f.Level == old.Level && !decisions.MilderExposure(f.Cause, old.Cause))
+	other := !decisions.MilderExposure(f.Cause, old.Cause) && (f.Level == old.Level || f.Level < old.Level && x.apart(h, was))
+	return f.At > old.At && (anew && decisions.IsExposure(f.Cause) || other)
+}
+
+// apart reports whether a row did not take the place of an earlier one: its edition has that one's cause too,
+// or a new event of another cause came between them.
+func (x *history) apart(h, was *rules.Held) bool {
+	old := &was.Fact
+	return len(x.held(func(third *rules.Held) bool {
+		f := &third.Fact
+		if !decisions.SameReference(f, old) || f.At <= old.At {
+			return false
+		}
+		if f.Cause == old.Cause {
+			return third.List == h.List && h.List != displaypb.ID{}
+		}
+		return f.At < h.Fact.At && f.Level >= old.Level && !decisions.MilderExposure(f.Cause, old.Cause)
+	})) > 0
 }
 
 // beganUnaware reports whether a row has its beginning from an edition that said what an earlier row says while
@@ -197,12 +231,13 @@ func (x *history) beganUnaware(h, was *rules.Held) bool {
 	})
 }
 
-// laterEvents are the restrictions in force that are such to one of the named, and no edition of another.
+// laterEvents are the restrictions that are such to one of the named, and no edition of another. Those that were
+// sent after it count though they are not in force: they may have yet to begin, or be the first edition of one that is.
 func (x *history) laterEvents(named []displaypb.ID) []displaypb.ID {
-	stands := x.standing(named)
+	meant := x.following(named)
 	return idsOf(x.held(func(h *rules.Held) bool {
-		return core.InForce(h, x.now) && !slices.Contains(stands, h) && x.anyNamed(named, func(was *rules.Held) bool {
-			return continues(&h.Fact, &was.Fact) && x.laterEvent(h, was)
+		return h.ReleasedAt == 0 && !slices.Contains(meant, h) && x.anyNamed(named, func(was *rules.Held) bool {
+			return (core.InForce(h, x.now) || h.Fact.At > was.Fact.At) && continues(&h.Fact, &was.Fact) && x.laterEvent(h, was)
 		})
 	}))
 }

@@ -13,7 +13,7 @@ import (
 
 // Recheck is an office.Check: the release of an acceptance still ends every restriction that its
 // appeal is against, and no later event. Otherwise its person would stay restricted, or be freed unseen.
-// And it frees no document that has been parted from the appellant's.
+// None has been sent since under a reference that it closes. And it frees no document that has been parted from the appellant's.
 func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 	var answer *displaypb.AppealAnswered
 	var freed []displaypb.Person
@@ -52,7 +52,8 @@ func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 			named := released[h.Fact.Person]
 			isNew := core.InForce(h, snap.At) && x.anyNamed(named, func(was *rules.Held) bool { return x.laterEvent(h, was) })
 			closed, ended := reach(s, named, h)
-			if meant := slices.Contains(stands, h); meant && !ended || !meant && isNew && closed {
+			unseen := ended || closed && h.Fact.At > answer.At
+			if meant := slices.Contains(stands, h); meant && !ended || !meant && isNew && unseen {
 				return office.Outdated("another edition has changed the restriction that the appeal is against")
 			}
 		}

@@ -41,7 +41,7 @@ function showAppeal(p) {
 }
 
 $("testing").ontoggle = () => showAppeal(current());
-$("appealform").onsubmit = submitWith($("appealSend"), () => ({ path: "/v1/appeals", body: { text: $("appealtext").value } }));
+$("appealform").onsubmit = submitWith($("appealSend"), () => ({ path: "/v1/appeals", body: { text: $("appealtext").value, urgent: $("appealUrgent").checked || undefined } }));
 
 if (current() && current().last) {
   showAppeal(current());
