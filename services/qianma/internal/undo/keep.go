@@ -27,6 +27,19 @@ func saidOfResult(m *nucleicpb.Resulted) string {
 	return fmt.Sprintf("%q %q %d %d %d %d %d", m.Tube, m.Lab, m.Outcome, m.Status, m.ReceivedAt, m.TestedAt, m.ReportedAt)
 }
 
+// wordings are the ways in which a file may have said a result: the province fills in the times that a withdrawal lacks.
+func wordings(m nucleicpb.Resulted) []string {
+	if m.Status != nucleicpb.StatusWithdrawn {
+		return []string{saidOfResult(&m)}
+	}
+	var all []string
+	for _, times := range [][2]int64{{m.TestedAt, m.ReportedAt}, {m.TestedAt, 0}, {0, m.ReportedAt}, {0, 0}} {
+		m.TestedAt, m.ReportedAt = times[0], times[1]
+		all = append(all, saidOfResult(&m))
+	}
+	return all
+}
+
 func saidOfDose(m *vaccinepb.DoseGiven, day string) string {
 	return fmt.Sprintf("%x %q %q %d %q %s", m.Person[:], m.Product, m.Batch, m.Dose, m.Site, day)
 }

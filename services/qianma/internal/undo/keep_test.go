@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -45,6 +46,13 @@ func TestRowsThatTheMendedFileRepeatsStay(t *testing.T) {
 				return (&nucleicpb.Resulted{Tube: []byte(tube), Lab: []byte("lab-1"), Revision: 1, Outcome: nucleicpb.OutcomePositive, TestedAt: at, ReportedAt: at}).AppendFact(nil)
 			},
 		},
+		"results withdrawn without times": {
+			"tube,lab,outcome,tested_at,reported_at,status\nT001,lab-1,,,,withdrawn",
+			func(tube string) []byte {
+				m := nucleicpb.Resulted{Tube: []byte(tube), Lab: []byte("lab-1"), Revision: 2, Status: nucleicpb.StatusWithdrawn, TestedAt: at, ReportedAt: at + 1}
+				return (&nucleicpb.Amended{Result: m}).AppendFact(nil)
+			},
+		},
 		"doses": {
 			"product,batch,dose,site,day,证件号码\nx,T001,1,s,2022/1/8," + number + "\nx,T002,2,s,2022/1/8," + number,
 			func(batch string) []byte {
@@ -53,6 +61,7 @@ func TestRowsThatTheMendedFileRepeatsStay(t *testing.T) {
 		},
 	} {
 		t.Run(kind, func(t *testing.T) {
+			kind, _, _ := strings.Cut(kind, " ")
 			command := &Command{Flags: province.Flags{Data: data}, Kind: kind, Keep: []string{filepath.Join(t.TempDir(), "mended.csv")}}
 			if err := os.WriteFile(command.Keep[0], []byte(c.file), 0o600); err != nil {
 				t.Fatal(err)

@@ -177,7 +177,7 @@ func (l *ledger) resulted(o fact.Origin, at time.Time, f *nucleicpb.Fact) {
 	if f.Again() {
 		l.repeated[string(m.Tube)] = true
 	}
-	if !l.picks(at, map[string]string{"lab": string(m.Lab), "operator": string(m.Operator)}) || l.spares(saidOfResult(m)) {
+	if !l.picks(at, map[string]string{"lab": string(m.Lab), "operator": string(m.Operator)}) || slices.ContainsFunc(wordings(*m), l.spares) {
 		return
 	}
 	tested, outcome, said := time.UnixMilli(m.TestedAt), m.Outcome.String(), m.Outcome.String()

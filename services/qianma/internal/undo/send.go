@@ -59,6 +59,7 @@ func showWaiting(out *term.Output, proposals []string) {
 	for _, id := range proposals[:min(samples, len(proposals))] {
 		out.Printf("  qianma access approve %s\n", id)
 	}
+	out.Println("upload the mended file again only after the approvals: until then these rows are duplicates, and are void afterwards")
 	out.Println("qianma access waiting lists them all. A lab takes back the results of its own tubes alone, with --pass FILE --by NAME")
 }
 

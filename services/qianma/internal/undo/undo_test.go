@@ -261,6 +261,13 @@ func TestAProposalOfTwoRowsIsNamedOnce(t *testing.T) {
 	}
 }
 
+func TestTheMendedFileIsToWaitForTheApprovals(t *testing.T) {
+	var said bytes.Buffer
+	if showWaiting(term.New(&said, &said), []string{"q_1"}); !strings.Contains(said.String(), "again only after the approvals") {
+		t.Error(&said)
+	}
+}
+
 // TestTheMendedUploadOutlastsTheUndo: a table came with a wrong day, and then with the right one.
 func TestTheMendedUploadOutlastsTheUndo(t *testing.T) {
 	l := newLedger("registrations", picker{source: map[string]string{"site": "gy-1"}, from: noon, to: noon.Add(time.Hour)})
