@@ -43,6 +43,9 @@ func (c *leadsOfList) Run(ctx context.Context, out *term.Output) error {
 	}
 	s := &leadSender{client: client, out: out}
 	err = file.Each(func(r sheet.Row) error {
+		if r.Reject == nil {
+			r.Reject = file.NoLead(&r)
+		}
 		if r.Reject != nil && r.Reject.Omitted {
 			out.Printf("  line %d is omitted: %s\n", r.Line, r.Reject.Message)
 			return ctx.Err()
@@ -58,6 +61,9 @@ func (c *leadsOfList) Run(ctx context.Context, out *term.Output) error {
 		if own, said := row["reason"]; said && reason != "" && own != reason {
 			s.reject(r.Line, fmt.Sprintf("the row says %s, and whoever is found gets the list's reason, %s; send it to a list of its own reason", own, reason))
 			return ctx.Err()
+		}
+		if sheet.OrdersMore(reason, file.Listed(&r)) {
+			out.Printf("  look at line %d: once found, the person gets the level and the term of the rules, and not the row's; put their number into the next edition\n", r.Line)
 		}
 		delete(row, "reason")
 		s.rows, s.lines = append(s.rows, row), append(s.lines, r.Line)

@@ -42,3 +42,42 @@ func TestARowOfAnotherReasonBecomesNoLead(t *testing.T) {
 		}
 	}
 }
+
+// Goal: the rows that a list has refused, or that its table rules out, do not come back as leads.
+func TestOnlyRowsWithoutADocumentBecomeLeads(t *testing.T) {
+	sent := make(chan string, 1)
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodPost {
+			body, _ := io.ReadAll(r.Body)
+			sent <- string(body)
+		}
+		_, _ = io.WriteString(w, `{"reason":"close_contact","accepted":3}`)
+	}))
+	t.Cleanup(s.Close)
+	c := &leadsOfList{options: options{Flags: province.Flags{Endpoint: []string{"unicom/display=" + s.URL}}}, List: "f_1", Urgency: "normal", File: filepath.Join(t.TempDir(), "leads.csv")}
+	table := `姓名,身份证号,手机号码,最后接触日期,备注
+赵,"=""11010519491231002X""",13985550001,2022-01-01,
+钱,,13985550002,,已排除
+孙,1.10105E+17,13985550003,,两次阴性后解除
+李,110105194912310021,13985550004,,
+周,,13985550005,2022-01-01,
+`
+	if err := os.WriteFile(c.File, []byte(table), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	var b bytes.Buffer
+	if err := c.Run(t.Context(), term.New(&b, &b)); err != nil || len(sent) == 0 {
+		t.Fatalf("%v\n%s", err, &b)
+	}
+	body := <-sent
+	for name, want := range map[string]bool{"赵": false, "钱": false, "孙": true, "李": true, "周": true} {
+		if strings.Contains(body, name) != want {
+			t.Errorf("%s is a lead: want %v in %s", name, want, body)
+		}
+	}
+	for _, want := range []string{"line 2 is omitted", "line 3 is omitted", "look at line 6"} {
+		if !strings.Contains(b.String(), want) || strings.Count(b.String(), "look at line") != 1 {
+			t.Errorf("want %q in\n%s", want, &b)
+		}
+	}
+}

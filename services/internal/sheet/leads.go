@@ -1,0 +1,41 @@
+package sheet
+
+import (
+	"fmt"
+	"slices"
+
+	"qianma/cluster/identity"
+)
+
+// A file of leads is often a list's table, or its rejected rows. A lead takes none of a list's cells
+// with it, but they say whether the row is one.
+
+// Listed gives the cells of a row of leads by the fields of a list. A column that options name says nothing.
+func (f *File) Listed(r *Row) func(field string) string {
+	return func(field string) string {
+		c := &Restrictions.columns[Restrictions.at(field)]
+		for i, header := range f.summary.Header {
+			key := f.meaning.key(header)
+			if cell := clean(r.Cells[i]); cell != "" && !f.meaning.isSilenced(header) && slices.ContainsFunc(c.headers, func(h string) bool { return headerKey(h) == key }) {
+				return cell
+			}
+		}
+		return ""
+	}
+}
+
+// NoLead says why a row that was read is no lead; nil: it is one.
+func (f *File) NoLead(r *Row) *Reject {
+	for i, header := range f.summary.Header {
+		if f.summary.Fields[i] != "note" || f.meaning.isSilenced(header) {
+			continue
+		}
+		if v := f.meaning.exclusions().text(clean(r.Cells[i])); v != counts {
+			return v.reject("its note", fmt.Sprintf("add --column %q", clip(header)+"=note"))
+		}
+	}
+	if _, flags, err := (identity.Document{Kind: identity.Resident, Number: f.Listed(r)(documentNumber)}).Normalize(); err == nil && flags.Doubt() == "" {
+		return &Reject{Code: "not_a_lead", Message: "it has a document, so it goes on the list with qianma upload restrictions", Omitted: true}
+	}
+	return nil
+}
