@@ -247,3 +247,22 @@ func TestTheApproverOfATakingBackSeesTheShorteningGo(t *testing.T) {
 	id := g.proposeAs(rulesMaker, "/v1/rule-sets/withdrawal", `{"rule_set":"guizhou@1"}`)
 	g.says(rulesApprover, "/v1/approvals/"+id, "", `"path":"shorten`)
 }
+
+// Goal: rules are changed with the start that they have, and the change is taken back. They return if they were in force.
+func TestTakingBackAChangeWithTheSameStart(t *testing.T) {
+	for wait, want := range map[time.Duration]string{time.Minute: "red", 2 * time.Hour: "green"} {
+		g, p := newGate(t), somebody(1)
+		start := g.clock.Now().Add(time.Hour)
+		g.accept("/v1/rule-sets", rulesJSON(t, 1, start, eightDays...))
+		g.later(wait)
+		g.accept("/v1/rule-sets", rulesJSON(t, 2, start, `"hours": 504`, `"hours": 19`))
+		g.later(2 * time.Hour)
+		g.mustDecide(rulesApprover, g.proposeAs(rulesMaker, "/v1/rule-sets/withdrawal", `{"rule_set":"guizhou@2"}`), false)
+		g.later(time.Hour)
+		g.restrict(p, "")
+		g.later(7 * wholeDay)
+		g.colours("red", p)
+		g.later(2 * wholeDay)
+		g.colours(want, p)
+	}
+}

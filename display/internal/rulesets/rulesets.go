@@ -116,7 +116,7 @@ func (h *Handler) takeBack(req *office.Request, in *takeBackInput) error {
 	if err := in.sign(req); err != nil {
 		return err
 	}
-	_, sets, _, err := h.published(req.Context)
+	all, sets, _, err := h.published(req.Context)
 	if err != nil {
 		return err
 	}
@@ -124,11 +124,29 @@ func (h *Handler) takeBack(req *office.Request, in *takeBackInput) error {
 	if rs == nil {
 		return rest.Invalid("that rule set is neither in force nor going to be, or there are no earlier rules that were not taken back", "GET /v1/rule-sets lists them with their states")
 	}
+	if held := heldUntil(all, sets, in.RuleSet); held != nil {
+		restored := *held
+		restored.Version, restored.EffectiveFrom, restored.TakesBack, restored.Shorten = rs.Version, rs.EffectiveFrom, rs.TakesBack, nil
+		rs = &restored
+	}
 	document, err := json.Marshal(rs)
 	if err != nil {
 		return err
 	}
 	return h.publishSet(req, document, &in.publisher)
+}
+
+// heldUntil is the rule set that was in force until the named one was published with the same start; nil: there is none.
+func heldUntil(all []rules.Published, sets []*colour.RuleSet, ref string) *colour.RuleSet {
+	others := slices.DeleteFunc(slices.Clone(sets), func(rs *colour.RuleSet) bool { return rs.Ref() == ref })
+	for _, p := range all {
+		if f := &p.Fact; core.RuleRef(f.Name, f.Version) == ref && f.At > f.EffectiveFrom {
+			if rs := colour.Active(others, f.At); rs != nil && rs.Begins() == f.EffectiveFrom && !colour.TakenBack(sets, rs) {
+				return rs
+			}
+		}
+	}
+	return nil
 }
 
 // Answer is a rule set with who published it.
