@@ -142,3 +142,62 @@ func TestAnAcceptanceLeavesEveryLaterEvent(t *testing.T) {
 		})
 	}
 }
+
+// Goal: an edition was a mistake, and is withdrawn before the appeal against it is accepted.
+func TestAnAcceptanceLeavesWhatAMistakeHadReplaced(t *testing.T) {
+	for cells, want := range map[string]int{
+		`,"reason":"confirmed"`: 1, `,"reason":"initial_positive"`: 1, `,"last_contact":"2022-03-03T00:00:00Z"`: 1,
+		longerTerm: 0, // the same event
+	} {
+		t.Run(cells, func(t *testing.T) {
+			g, p := newGate(t), somebody(1)
+			g.imposes("first", "", p)
+			g.later(2 * wholeDay)
+			mistake := g.imposes("second", cells, p)
+			a := g.appealed(p, "")[0]
+			g.undo(mistake)
+			g.accepted(a)
+			wantRestrictions(want, p, g)
+		})
+	}
+}
+
+func TestNobodyIsFreedOfAnotherReasonThatWaits(t *testing.T) {
+	p := somebody(1)
+	for name, frees := range map[string]func(*gate){
+		"release": func(g *gate) { g.frees(p) },
+		"appeal":  func(g *gate) { g.accepted(g.appealed(p, "")[0]) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := newGate(t)
+			contact, positive := g.sent("first", "", p), g.sent("second", `,"reason":"initial_positive"`, p)
+			g.approveList(first, contact, 1, oneTaken)
+			frees(g)
+			wantRestrictions(0, p, g)
+			g.approveList(first, positive, 1, oneTaken)
+			wantRestrictions(1, p, g)
+		})
+	}
+}
+
+func TestAnAppealIsHandedOnOnlyToAnotherOfficeThatCanLift(t *testing.T) {
+	const handsOn = `{"person":%q,"outcome":"handed_on","reason":"not ours","division":%q}`
+	g, p := newGate(t), somebody(1)
+	g.imposes("first", "", p)
+	a := g.appealed(p, `,"urgent":true`)[0]
+	if got := a.Against[0]; got.Source != "520103" || got.From != g.restrictions(p)[0].From {
+		t.Errorf("the appeal is against %+v", got)
+	}
+	acceptance := g.proposeAcceptance(a)
+	g.later(50 * time.Minute)
+	g.told(maker, answerPath(a), `"duplicate":1`, handsOn, p, "520103")
+	if due := g.appealsOf(p)[0].Due; due != a.Due {
+		t.Errorf("it is due at %s, and was at %s", due, a.Due)
+	}
+	g.imposes("second", `,"reason":"confirmed"`, p)
+	g.told(maker, answerPath(a), forbidden, handsOn, p, "520102")
+	g.mustDecide(first, acceptance, false)
+	if state := g.appealsOf(p)[0].State; state != "accepted" {
+		t.Errorf("it is %s", state)
+	}
+}

@@ -3312,6 +3312,8 @@ components:
               restriction: {$ref: "#/components/schemas/FactID"}
               reason: {type: string}
               level: {$ref: "#/components/schemas/Level"}
+              source: {type: string}
+              from: {type: string, format: date-time}
               tube: {type: string}
               sampled_at: {type: string, format: date-time}
               joined: {$ref: "#/components/schemas/Person"}

@@ -178,6 +178,13 @@ func (b *browser) phoneAppeals(w *world) {
 	eval[bool](b, `$("appealtext").value = "I was not tested"; $("appealUrgent").checked = true; $("appealSend").click(); true`)
 	b.holds("the appeal waits for its answer", `readAppeals(current()).then(() => $("appeal").hidden && $("appealed").children.length === 1 &&
 		appeals.list[0].urgent && appeals.list[0].against[0].tube === "PHONE-POSITIVE")`)
+	b.holds("what came after it can be appealed against", `[["positive", "2022-03-02T00:00:00Z"], ["close_contact", "2022-03-02T00:00:00Z"], ["close_contact", "2022-03-01T00:00:00Z"]].map(([code, since]) => {
+		const held = appeals, first = { kind: "restriction", reason: "close_contact", source: "520103", from: "2022-03-01T00:00:00Z" };
+		appeals = { person: held.person, list: held.list.map((a) => Object.assign({}, a, { against: a.against.concat(first) })) };
+		showAppeal({ person: held.person, last: { answer: { reasons: [{ code, since, level: "red", source: code === "positive" ? undefined : "520103" }] } } });
+		appeals = held;
+		return $("appeal").hidden;
+	}).join() === "false,false,true"`)
 
 	second := b.tab()
 	second.open(w.url("unicom-display-1") + "/")

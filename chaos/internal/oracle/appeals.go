@@ -167,7 +167,10 @@ func (m *Model) laterEvent(e, was *row) bool {
 
 // following are the editions of a row that an appeal against it follows.
 func (m *Model) following(r *row) []*row {
-	return where(m.allEditions(r), func(e *row) bool { return (e.Reason == r.Reason || e.Level <= r.Level) && !m.laterEvent(e, r) })
+	follows := func(e, was *row) bool {
+		return (e.Reason == was.Reason || e.Level <= was.Level) && !m.laterEvent(e, was)
+	}
+	return where(m.allEditions(r), func(e *row) bool { return follows(e, r) && (!e.at.Before(r.at) || m.decided(e) && follows(r, e)) })
 }
 
 // meant reports whether an appeal follows one of its rows to another.

@@ -128,11 +128,12 @@ func (m *Model) anyRelease(r *row, fits func(named *row, x release) bool) bool {
 }
 
 // horizon is the time of the newest row that a release of a row sees now: one in force, or one that
-// was sent before an edition in force was approved.
+// was sent before an edition in force was approved, and has no other reason.
 func (m *Model) horizon(r *row) (newest time.Time) {
 	decided := where(m.editions(r), m.decided)
 	for _, e := range m.editions(r) {
-		if m.decided(e) || m.stored(e) && slices.ContainsFunc(decided, func(d *row) bool { return d.list != nil && e.at.Before(m.first(d.list.approved)) }) {
+		continues := slices.ContainsFunc(decided, func(d *row) bool { return e.Reason == d.Reason || milderExposure(e, d) })
+		if m.decided(e) || continues && m.stored(e) && slices.ContainsFunc(decided, func(d *row) bool { return d.list != nil && e.at.Before(m.first(d.list.approved)) }) {
 			newest = later(newest, e.at)
 		}
 	}

@@ -65,6 +65,9 @@ func (h *Handler) answer(req *office.Request, in *answerInput) error {
 	} else if effects, err = decide(req, a, in, f); err != nil {
 		return err
 	}
+	if outcome == displaypb.AppealHandedOn && a.Closed == nil && decisions.Office(f.Division) == decisions.Office(a.Division) {
+		return req.SubmitHeld(h.RowOf(f)) // it is there already, and gets no more time
+	}
 	if h.Awaits(f) {
 		return req.Propose(append([]office.Row{h.RowOf(f)}, effects...))
 	}
@@ -155,7 +158,7 @@ func checkImpartial(req *office.Request, a Appeal) error {
 func mayLift(snap *office.Snapshot, by string, a Appeal, against *displaypb.AppealDetailed) error {
 	over := func(office string) bool { return access.Above(by, office) }
 	s := snap.StateOf(a.person())
-	if slices.ContainsFunc(historyOf(snap, a.person()).standing(against.Restrictions), func(h *rules.Held) bool { return !over(h.Fact.Source) }) ||
+	if slices.ContainsFunc(historyOf(snap, a.person()).lifted(against.Restrictions), func(h *rules.Held) bool { return !over(h.Fact.Source) }) ||
 		slices.ContainsFunc(standingJoins(s, against), func(j rules.Join) bool { return j.Source != "" && !over(j.Source) }) {
 		return errOffice
 	}

@@ -157,13 +157,19 @@ func (x *history) anyNamed(named []displaypb.ID, fits func(was *rules.Held) bool
 }
 
 // following are the named restrictions and what other editions make of them, ended or not, unless they are
-// released. An edition with another cause and a graver level is a new decision, and so is a later event.
+// released. Nor does an appeal against a new event reach back to the row that this has replaced.
 func (x *history) following(named []displaypb.ID) []*rules.Held {
 	return x.held(func(h *rules.Held) bool {
 		return h.ReleasedAt == 0 && x.anyNamed(named, func(was *rules.Held) bool {
-			return was.ID == h.ID || continues(&h.Fact, &was.Fact) && !x.laterEvent(h, was)
+			return was.ID == h.ID || x.follows(h, was) && (h.Fact.At >= was.Fact.At || x.follows(was, h))
 		})
 	})
+}
+
+// follows reports whether a row is an edition of another. One with another cause and a graver level is a
+// new decision, and so is a later event.
+func (x *history) follows(h, was *rules.Held) bool {
+	return continues(&h.Fact, &was.Fact) && !x.laterEvent(h, was)
 }
 
 // standing are those of them that have not ended.

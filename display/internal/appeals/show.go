@@ -48,6 +48,8 @@ type Target struct {
 	Restriction string `json:"restriction,omitempty"`
 	Reason      string `json:"reason,omitempty"`
 	Level       string `json:"level,omitempty"`
+	Source      string `json:"source,omitempty"`
+	From        string `json:"from,omitempty"`
 	Tube        string `json:"tube,omitempty"`
 	SampledAt   string `json:"sampled_at,omitempty"`
 	Joined      string `json:"joined,omitempty"`
@@ -213,7 +215,10 @@ func targets(states []*rules.State, against *displaypb.AppealDetailed) []Target 
 	for _, document := range states {
 		for i := range document.Held {
 			if h := &document.Held[i]; slices.ContainsFunc(against.Restrictions, h.Is) {
-				out = append(out, Target{Kind: "restriction", Restriction: h.ID.String(), Reason: h.Fact.Cause.String(), Level: colour.Level(h.Fact.Level).String()})
+				out = append(out, Target{
+					Kind: "restriction", Restriction: h.ID.String(), Reason: h.Fact.Cause.String(), Level: colour.Level(h.Fact.Level).String(),
+					Source: h.Fact.Source, From: rest.FormatTime(h.Fact.From),
+				})
 			}
 		}
 	}

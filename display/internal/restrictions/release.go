@@ -381,7 +381,7 @@ func successors(s *rules.State, f *displaypb.Released, named *rules.Held, now in
 
 // horizonOf is the time of the newest row that a release sees under a restriction's reference. A row
 // that waits counts if it was sent before an edition was approved: it could inherit no beginning,
-// and would look like a new event.
+// and would look like a new event. One with another cause is that in any case.
 func horizonOf(snap *office.Snapshot, s *rules.State, r *displaypb.Restricted, spared []displaypb.ID) (horizon int64) {
 	approved, limit := int64(0), int64(math.MaxInt64)
 	for i := range s.Held {
@@ -400,7 +400,11 @@ func horizonOf(snap *office.Snapshot, s *rules.State, r *displaypb.Restricted, s
 		}
 	}
 	for i := range s.Waiting {
-		if w := &s.Waiting[i].Fact; decisions.Under(w, r.Source, r.Reference) && w.At <= approved {
+		w := &s.Waiting[i].Fact
+		continued := func(h rules.Held) bool {
+			return decisions.SameReference(&h.Fact, w) && (w.Cause == h.Fact.Cause || decisions.MilderExposure(w.Cause, h.Fact.Cause))
+		}
+		if decisions.Under(w, r.Source, r.Reference) && w.At <= approved && slices.ContainsFunc(s.Held, continued) {
 			horizon = max(horizon, w.At)
 		}
 	}

@@ -12,6 +12,13 @@ const appealable = (p) => [p.last.answer.reasons.some(isRestriction) && "restric
 const appealsOf = (p) => appeals.person === p.person ? appeals.list : [];
 const openAppeals = (p) => appealsOf(p).filter((a) => a.state === "open");
 
+// isAgainst reports whether an appeal is against a reason of the code. A display of 0.2 names no targets, and knows only restrictions.
+function isAgainst(a, r) {
+  const began = (at) => Math.abs(Date.parse(at) - Date.parse(r.since)) < 1000;
+  return !a.against ? isRestriction(r) : a.against.some((t) => t.kind === "test" ?
+    began(t.sampled_at) && r.code.includes(t.reason || "positive") : began(t.from) && t.source === r.source && t.reason === r.code);
+}
+
 async function readAppeals(p) {
   if (!p.last || !(appealable(p).length || openAppeals(p).length)) return;
   const list = (await readAbout("/v1/appeals", p.person)).appeals;
@@ -35,8 +42,7 @@ function showAppeal(p) {
   fill($("inCharge"), !why ? [] : [element("span", spoken(t.decidedBy(why.office ? why.office.name : placeOf(why.source))) + " ")].concat(call || []));
   const shown = open.length ? open : appealsOf(p).slice().sort((a, b) => Date.parse(a.answered_at) - Date.parse(b.answered_at)).slice(-1);
   fill($("appealed"), shown.map((a) => element("p", appealLine(a))));
-  const targets = [].concat(...open.map((a) => a.against || { kind: "restriction" })); // a display of 0.2 knows no other
-  $("appeal").hidden = appealable(p).every((kind) => targets.some((target) => target.kind === kind));
+  $("appeal").hidden = p.last.answer.reasons.filter((r) => isRestriction(r) || isFinding(r)).every((r) => open.some((a) => isAgainst(a, r)));
   if ($("appeal").hidden) fill($("appealfault"), []);
 }
 
