@@ -61,7 +61,7 @@ func TestWhatCannotBeReadIsNotNothing(t *testing.T) {
 	}
 	g.join(card, passport)
 	id := g.propose("/v1/restrictions", contactJSON(passport, ""))
-	list := g.listOf("")
+	list := g.sent("d1", "", card)
 	g = g.peer(func(c *Config) { c.Proposer = failingReplica{g.proposer, passport} })
 	const refused = `"code":"unavailable"`
 	for _, p := range []identity.Person{card, passport} {
@@ -73,6 +73,7 @@ func TestWhatCannotBeReadIsNotNothing(t *testing.T) {
 		g.told(maker, "/v1/record?person="+p.String(), refused, "")
 	}
 	g.told(maker, rowsPath, refused, "%s", rowsJSON(list, "", card))
+	g.told(first, "/v1/lists/"+list+"/approval", refused, `{"rows":1}`)
 	g.told(maker, "/v1/joins?person="+passport.String(), refused, "")
 	g.told(worker, "/v1/approvals", refused, `{"proposal":%q}`, id)
 }

@@ -100,6 +100,11 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 		}
 		lifts = append(lifts, now...)
 	}
+	for _, l := range where(lifts, func(l *row) bool { return l.at.Before(m.first(a.made)) }) {
+		if slices.ContainsFunc(where(m.following(l), m.restricts), func(e *row) bool { return !slices.Contains(lifts, e) }) {
+			return Unspecified // whether the appeal is against all that stood with its row, and what follows that
+		}
+	}
 	spared := where(where(m.rows, m.decided), func(e *row) bool {
 		return !m.released(e) && !m.meant(a, e) && slices.ContainsFunc(m.against(a), func(was *row) bool {
 			return slices.Contains(m.allEditions(was), e) && (m.runs(e) || e.at.After(was.at)) && (e.Reason == was.Reason || e.Level <= was.Level) && m.laterEvent(e, was)

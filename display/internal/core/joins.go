@@ -101,12 +101,13 @@ func appendJoined(seen []identity.Person, s *rules.State) []identity.Person {
 }
 
 // JoinedStates are those of a person's other documents.
-func (c *Core) JoinedStates(p identity.Person, own *rules.State) (all []*rules.State) {
+func (c *Core) JoinedStates(p identity.Person, own *rules.State) (all []*rules.State, err error) {
 	if len(own.Joins) == 0 {
-		return nil
+		return nil, nil
 	}
-	for _, s := range c.Joined(p, own, Basis{}).States {
+	found := c.Joined(p, own, Basis{})
+	for _, s := range found.States {
 		all = append(all, &s)
 	}
-	return all
+	return all, Unread(found.Err)
 }

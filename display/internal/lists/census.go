@@ -1,6 +1,7 @@
 package lists
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"slices"
@@ -112,6 +113,7 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 	}
 	c.live.Sort()
 	at := h.decidedAt(l)
+	var unread error // a joined document
 	err = h.roster.Each(ctx, slices.Values(people), func(rec *roster.Record) bool {
 		rows, late := ownRows(h.Core, &rec.State, l)
 		if late {
@@ -123,7 +125,8 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 			}
 		}
 		e, kept := effectOf(rec, l, rows, unstated[rec.Person], at)
-		others := h.JoinedStates(rec.Person, &rec.State)
+		others, err := h.JoinedStates(rec.Person, &rec.State)
+		unread = cmp.Or(unread, err)
 		e = max(e, effectOnJoined(rec, others, l, rows, at))
 		c.effects[rec.Person], c.kept = e, append(c.kept, kept...)
 		if waits(l) && unstated[rec.Person] && orphaned(h.Core, rec, l, at) {
@@ -149,7 +152,7 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 		}
 		return true
 	})
-	if err == nil {
+	if err = cmp.Or(err, unread); err == nil {
 		c.missing, err = h.findMissing(ctx, l, c.effects)
 	}
 	return c, err

@@ -86,7 +86,9 @@ func (r *Roster) Find(ctx context.Context, f Filter, after identity.Person, limi
 			}
 		}
 		if take(&rec.State, false); list != nil { // a later edition may name them by another document
-			for _, s := range r.core.JoinedStates(rec.Person, &rec.State) {
+			others, err := r.core.JoinedStates(rec.Person, &rec.State)
+			failed = cmp.Or(failed, err)
+			for _, s := range others {
 				take(s, true)
 			}
 		}
