@@ -150,7 +150,7 @@ func (s *State) Beyond(h *Held, horizon int64) bool {
 		return row.Fact.At <= horizon || slices.ContainsFunc(rows, func(was Held) bool { return was.Fact.At <= horizon && rowset.SameFile(s.Lists, row.List, was.List) })
 	}
 	return !seen(*h) && !slices.ContainsFunc(rows, func(was Held) bool {
-		return decisions.SameEvent(&h.Fact, h.List != displaypb.ID{}, &was.Fact) && seen(was)
+		return decisions.SameEvent(&h.Fact, cmp.Or(h.List, h.Matched) != displaypb.ID{}, &was.Fact) && seen(was)
 	})
 }
 

@@ -115,7 +115,9 @@ func (m *Model) releasedHere(r *row) bool {
 // saw reports whether a row's event, or a file that tells of it, lies within a horizon.
 func (m *Model) saw(horizon time.Time, r *row) bool {
 	rows := where(m.editions(r), m.stored)
-	began := !r.at.After(horizon) || slices.ContainsFunc(m.editions(r), func(e *row) bool { return e.from.Equal(r.from) && !e.at.After(horizon) })
+	began := !r.at.After(horizon) || slices.ContainsFunc(m.editions(r), func(e *row) bool {
+		return (e.list == nil || m.stored(e)) && e.from.Equal(r.from) && !e.at.After(horizon)
+	})
 	return began || slices.ContainsFunc(rows, func(told *row) bool {
 		return told.from.Equal(r.from) && slices.ContainsFunc(rows, func(e *row) bool { return sameFile(e, told) && !e.at.After(horizon) })
 	})

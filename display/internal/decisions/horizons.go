@@ -44,7 +44,7 @@ func MilderExposure(c, than displaypb.Cause) bool {
 }
 
 // SameEvent reports whether a row says more about the event of an earlier one of its reference. A row
-// of a list inherits the beginning of what it continues. Any other has the same cause and evidence.
+// of a list, or a lead, inherits the beginning of what it continues. Any other has the same cause and evidence.
 // Another cause is a new event whatever beginning is stated, unless it is a milder exposure.
 func SameEvent(f *displaypb.Restricted, listed bool, was *displaypb.Restricted) bool {
 	if f.Cause != was.Cause {

@@ -37,7 +37,7 @@ func (t *Table) Found(f displaypb.Restricted, l *rules.List, sent int64) Reading
 		found.TermAt = term
 	}
 	found.At = at
-	r.Closed = r.Closed || t.States[0].Ends(&rules.Held{Fact: *found})
+	r.Closed = r.Closed || t.States[0].Ends(&rules.Held{Fact: *found, Matched: l.ID})
 	return r
 }
 

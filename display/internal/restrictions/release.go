@@ -372,7 +372,7 @@ func successors(s *rules.State, f *displaypb.Released, named *rules.Held, now in
 		return nil
 	}
 	for _, h := range s.Held {
-		if h.Fact.At > named.Fact.At && decisions.SameReference(&h.Fact, &named.Fact) && !decisions.SameEvent(&h.Fact, h.List != displaypb.ID{}, &named.Fact) {
+		if h.Fact.At > named.Fact.At && decisions.SameReference(&h.Fact, &named.Fact) && !decisions.SameEvent(&h.Fact, references.ListOf(&h) != displaypb.ID{}, &named.Fact) {
 			out = append(out, h.ID)
 		}
 	}
