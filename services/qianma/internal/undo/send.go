@@ -31,6 +31,7 @@ func (c *Command) takeBack(ctx context.Context, out *term.Output, p *province.Pr
 		left += n
 	}
 	out.Printf("%d of %d %s are taken back\n", len(rows)-left-len(s.waiting), len(rows), c.Kind)
+	fmt.Fprint(out.Err, s.unshared.String())
 	showWaiting(out, s.waiting)
 	if len(s.beyond) > 0 {
 		out.Printf("%d people had further swabs under the same label, which are void too; upload those that were right with --set revision=2. The labels: %s\n",
@@ -73,6 +74,8 @@ type sender struct {
 	waiting []string // proposals
 	beyond  []string // tubes, once for each person who lost more than one swab
 	unread  []string // tubes of which the answer did not say that
+
+	unshared strings.Builder // the warning that one carrier alone holds the corrections
 }
 
 // workers is how many corrections are under way at once: they share the syncs of a few disks,
@@ -87,7 +90,7 @@ func (s *sender) all(ctx context.Context, rows []row) map[string]int {
 	for range min(workers, len(rows)) {
 		work.Go(func() {
 			for i := range turn {
-				if err := s.one(ctx, &rows[i]); err != nil {
+				if err := s.one(ctx, &rows[i], i >= len(rows)-workers); err != nil {
 					s.mu.Lock()
 					failed[problem.From(err).Message]++
 					s.mu.Unlock()
@@ -103,11 +106,16 @@ func (s *sender) all(ctx context.Context, rows []row) map[string]int {
 	return failed
 }
 
-// one asks the carrier that took the row in, then the other, until one answers.
-func (s *sender) one(ctx context.Context, r *row) error {
+// one asks the carrier that took the row in, then the other, until one answers. The last rows wait
+// for the other carrier, which gets each log in order.
+func (s *sender) one(ctx context.Context, r *row, last bool) error {
 	ctx, cancel := context.WithTimeout(ctx, s.wait)
 	defer cancel()
-	res, err := s.api.Do(ctx, client.Request{Subsystem: s.subsystem, Prefer: r.carrier, Path: "/v1/corrections", Body: r.body})
+	path := "/v1/corrections"
+	if last {
+		path += fmt.Sprintf("?ack=replicated&wait=%dms", (min(s.wait, askMax) / 2).Milliseconds())
+	}
+	res, err := s.api.Do(ctx, client.Request{Subsystem: s.subsystem, Prefer: r.carrier, Path: path, Body: r.body})
 	if err != nil {
 		if slices.Contains(done, problem.From(err).Code) {
 			return nil
@@ -116,6 +124,9 @@ func (s *sender) one(ctx context.Context, r *row) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if last && s.unshared.Len() == 0 {
+		province.WarnUnshared(&s.unshared, res)
+	}
 	if _, id, waits := strings.Cut(res.Header.Get("Location"), "proposal="); waits {
 		s.waiting = append(s.waiting, id)
 		return nil // its approver is shown every swab

@@ -304,3 +304,20 @@ func TestAnAnswerThatIsNoReceiptTakesNothingBack(t *testing.T) {
 		t.Errorf("left: %v; named: %v", failed, send.unread)
 	}
 }
+
+func TestAnUndoThatOneCarrierHoldsSaysSoOnce(t *testing.T) {
+	for reaches, warnings := range map[string]int{"replicated": 0, "committed": 1} {
+		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			level := "committed"
+			if r.URL.Query().Get("ack") == "replicated" {
+				level = reaches
+			}
+			fmt.Fprintf(w, `{"receipt":{"level":%q},"accepted":1}`, level)
+		}))
+		t.Cleanup(s.Close)
+		send := &sender{api: &client.Client{HTTP: s.Client(), Endpoints: client.Endpoints{"unicom": {"nucleic": {s.URL}}}}, wait: time.Minute}
+		if failed := send.all(t.Context(), make([]row, workers+2)); len(failed) > 0 || strings.Count(send.unshared.String(), "only unicom") != warnings {
+			t.Errorf("%s: left: %v; said: %q", reaches, failed, &send.unshared)
+		}
+	}
+}
