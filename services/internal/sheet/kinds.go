@@ -91,7 +91,7 @@ var personColumns = []column{
 	{field: documentNumber, headers: []string{"document_number", "document", "number", "证件号码", "证件号", "证件编号", "身份证号", "身份证号码", "身份证", "身份证件号码", "居民身份证号", "居民身份证号码", "公民身份号码", "身份号码", "证号", "身份证id", "有效证件号码", "护照号", "护照号码", "身份证护照号", "身份证护照号码", "身份证号护照号", "身份证号码护照号码", "id number", "id no", "id card", "id card number", "id card no", "passport", "passport number", "passport no", "document no", "certificate no", "certificate number", "cert no"}, read: code},
 	{field: documentCountry, headers: []string{"document_country", "country", "签发国家", "签发国", "签发国家地区", "国籍", "国家", "国家地区", "国籍地区", "nationality"}, read: text},
 	{field: "person", headers: []string{"person", "人员编码", "人员编号"}, read: text},
-	{field: dropped, headers: []string{"name", "姓名", "受检人", "受检者", "受检人姓名", "受检者姓名", "被采样人", "接种者姓名", "受种者", "受种者姓名", "full name", "patient name", "patient"}},
+	{field: dropped, headers: []string{"name", "姓名", "名字", "受检人", "受检者", "受检人姓名", "受检者姓名", "被采样人", "接种者姓名", "受种者", "受种者姓名", "full name", "patient name", "patient"}},
 }
 
 const (

@@ -3,6 +3,7 @@ package sheet
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"qianma/cluster/identity"
 )
@@ -22,6 +23,19 @@ func (f *File) Listed(r *Row) func(field string) string {
 		}
 		return ""
 	}
+}
+
+// NamesGraverColour reports whether any cell of a row of leads names a graver colour than a reason has.
+// A list reads such a cell under any header.
+func (f *File) NamesGraverColour(r *Row, reason string) bool {
+	for i, header := range f.summary.Header {
+		cell := clean(r.Cells[i])
+		colour := colourIn(label{colour: strings.HasSuffix(cell, "码")}, cell)
+		if !f.meaning.isSilenced(header) && isGraver(colour, usualLevel(reason)) {
+			return true
+		}
+	}
+	return false
 }
 
 // NoLead says why a row that was read is no lead; nil: it is one.

@@ -183,7 +183,7 @@ var People = Kind{"people", "display", "/v1/codes/batch", personColumns}
 var Leads = Kind{"leads", "display", "/v1/leads/batch", []column{
 	{field: "list", headers: []string{"list"}, required: true, read: text},
 	{field: "phone", headers: phoneHeaders, required: true, read: code},
-	{field: "name", headers: []string{"name", "姓名", "full name"}, read: text},
+	{field: "name", headers: []string{"name", "姓名", "名字", "full name"}, read: text},
 	{field: "reason", headers: reasonHeaders, read: Cause}, // for the sender to compare with the list's; no route takes it
 	{field: "note", headers: []string{"note", "备注", "地址", "remark"}, read: text},
 	{field: "division", headers: []string{"division", "行政区划代码", "行政区划", "区划代码", "现住地区划代码"}, read: code},

@@ -167,6 +167,8 @@ func (t *tableRows) statusColumns() []*statusColumn {
 			}
 		} else if isName(t.field(i)) {
 			out[i] = t.meaning.nameColumn(header)
+		} else if t.field(i) == "note" { // of a lead: it says of its row what it says in the list's table
+			out[i] = t.meaning.statusColumn(header)
 		}
 	}
 	return append(out, t.meaning.statusColumn(""))

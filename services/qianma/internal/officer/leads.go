@@ -42,6 +42,7 @@ func (c *leadsOfList) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	s := &leadSender{client: client, out: out}
+	firstLine := map[[2]any]int{} // by telephone and name
 	err = file.Each(func(r sheet.Row) error {
 		if r.Reject == nil {
 			r.Reject = file.NoLead(&r)
@@ -62,8 +63,13 @@ func (c *leadsOfList) Run(ctx context.Context, out *term.Output) error {
 			s.reject(r.Line, fmt.Sprintf("the row says %s, and whoever is found gets the list's reason, %s; send it to a list of its own reason", own, reason))
 			return ctx.Err()
 		}
-		if sheet.OrdersMore(reason, file.Listed(&r)) {
+		if sheet.OrdersMore(reason, file.Listed(&r)) || file.NamesGraverColour(&r, reason) {
 			out.Printf("  look at line %d: once found, the person gets the level and the term of the rules, and not the row's; put their number into the next edition\n", r.Line)
+		}
+		if who := [2]any{row["phone"], row["name"]}; firstLine[who] == 0 {
+			firstLine[who] = r.Line
+		} else {
+			out.Printf("  look at line %d: it has the telephone of line %d and no other name, so they are one task; if they are two people, name both\n", r.Line, firstLine[who])
 		}
 		delete(row, "reason")
 		s.rows, s.lines = append(s.rows, row), append(s.lines, r.Line)
@@ -79,6 +85,7 @@ func (c *leadsOfList) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	tellNotes(out.Out, file)
+	out.Println("  whoever is found gets the level and the term of the rules, also where the list was sent with --level, --until or the like")
 	out.Printf("%d people are to be found, %d were known already, %d rows cannot be used\n", s.accepted, s.known, s.rejected)
 	if s.rejected > 0 {
 		return fmt.Errorf("%d rows cannot be used; their lines are named above", s.rejected)

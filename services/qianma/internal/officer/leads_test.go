@@ -19,6 +19,7 @@ func TestARowOfAnotherReasonBecomesNoLead(t *testing.T) {
 	for name, table := range map[string]string{
 		"a cell":    "姓名,手机号码,人员类别\n王,13985550001,时空伴随\n李,13985550002,密接\n",
 		"a heading": "姓名,手机号码\n王,13985550001\n二、密接人员（共1人）\n李,13985550002\n",
+		"a note":    "姓名,手机号码,备注\n王,13985550001,\n李,13985550002,密接\n",
 		"a tick":    "姓名,手机号码,是否密接\n王,13985550001,否\n李,13985550002,是\n",
 	} {
 		sent := make(chan string, 1)
@@ -78,6 +79,35 @@ func TestOnlyRowsWithoutADocumentBecomeLeads(t *testing.T) {
 	for _, want := range []string{"line 2 is omitted", "line 3 is omitted", "look at line 6"} {
 		if !strings.Contains(b.String(), want) || strings.Count(b.String(), "look at line") != 1 {
 			t.Errorf("want %q in\n%s", want, &b)
+		}
+	}
+}
+
+// Goal: two people who share a telephone do not become one task unsaid.
+func TestRowsThatAreOneLeadAreNamed(t *testing.T) {
+	at, _ := answering(t, map[string]string{"/v1/lists/f_1": `{"reason":"close_contact"}`, "/v1/leads/batch" + both: `{}`})
+	for header, named := range map[string]bool{"名字": false, "称呼": true} {
+		c := &leadsOfList{options: at, List: "f_1", File: filepath.Join(t.TempDir(), "leads.csv")}
+		if err := os.WriteFile(c.File, []byte(header+",手机号码\n王,13985550001\n李,13985550001\n"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		var b bytes.Buffer
+		if err := c.Run(t.Context(), term.New(&b, &b)); err != nil || strings.Contains(b.String(), "line 3: it has the telephone of line 2") != named {
+			t.Errorf("%s: %v\n%s", header, err, &b)
+		}
+	}
+}
+
+func TestAGraverColourOfALeadIsPointedOutInAnyColumn(t *testing.T) {
+	at, _ := answering(t, map[string]string{"/v1/lists/f_1": `{"reason":"spacetime"}`, "/v1/leads/batch" + both: `{}`})
+	for header, cell := range map[string]string{"备注": "赋红码", "现状": "红码"} {
+		c := &leadsOfList{options: at, List: "f_1", File: filepath.Join(t.TempDir(), "leads.csv")}
+		if err := os.WriteFile(c.File, []byte("姓名,手机号码,"+header+"\n王,13985550001,黄码\n李,13985550002,"+cell+"\n"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		var b bytes.Buffer
+		if err := c.Run(t.Context(), term.New(&b, &b)); err != nil || !strings.Contains(b.String(), "look at line 3") || strings.Contains(b.String(), "look at line 2") {
+			t.Errorf("%s: %v\n%s", header, err, &b)
 		}
 	}
 }
