@@ -160,6 +160,22 @@ func TestUploadsNeverRunTogether(t *testing.T) {
 	}
 }
 
+// Goal: who withdraws a list learns that rows which came after its approval stay.
+func TestAListNamesTheLaterOnesThatAreApproved(t *testing.T) {
+	h := newHouse(t, 1)
+	var ids []string
+	for i := range 3 {
+		r := h.post("/v1/lists", "", fmt.Sprintf(`{"source":"520103","reference":"G1","reason":"close_contact","operator":"n17","upload":"file %d"}`, i))
+		ids = append(ids, strings.TrimPrefix(r.header.Get("Location"), "/v1/lists/"))
+		if h.post("/v1/lists/rows/batch", "", rowsJSON(ids[i], "", somebody(i+1))); i < 2 {
+			h.accept("/v1/lists/"+ids[i]+"/approval", `{"approver":"n18","rows":1}`)
+		}
+	}
+	if later := h.list(ids[0]).Later; len(later) != 1 || later[0].List != ids[1] || len(h.list(ids[1]).Later) > 0 {
+		t.Errorf("%+v", later)
+	}
+}
+
 func TestADatedOpeningIsTheSameListAgain(t *testing.T) {
 	h := newHouse(t, 1)
 	open := func() string {

@@ -2732,6 +2732,7 @@ components:
         lapsed: {type: boolean, description: "it has waited for seven days where access is enforced, and can no longer be approved"}
         handed_over: {type: array, items: {$ref: "#/components/schemas/RelatedList"}, description: lists of the counties that rows were handed to}
         also_waiting: {type: array, items: {$ref: "#/components/schemas/RelatedList"}, description: other editions}
+        later: {type: array, items: {$ref: "#/components/schemas/RelatedList"}, description: "later editions that are approved, whose people stay restricted if this list is withdrawn"}
         rows: {type: integer, description: people whom it restricts anew or otherwise}
         known: {type: integer, description: for whom nothing changes}
         missing: {type: integer, description: who are restricted by an earlier edition and do not stand on this one}

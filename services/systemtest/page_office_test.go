@@ -499,6 +499,11 @@ func (o officePage) settleStray() {
 		.then((page) => takeUp(page.tasks.find((task) => task.tube === "OFFICE-STRAY"))).then(() => true, () => false)`)
 	o.holds("it says what to find out", `$("task") && ["OFFICE-STRAY", ui.t("strayHint")].every((text) => $("task").textContent.includes(text)) || redraw().then(() => false)`)
 	o.decide("#settle", "officeDone")
+	o.holds("leads that come to one task are named", `(() => {
+		const entries = ["王", "李", "王"].map((name, i) => ({ line: i + 1, lead: { name, phone: "13985550001" } }));
+		markSameLeads(entries);
+		return !entries[0].said && !entries[1].said && entries[2].said === ui.t("sameLead", 1);
+	})()`)
 }
 
 // seeTakenBack finds on Today whose positive a lab has withdrawn.

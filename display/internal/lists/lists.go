@@ -49,6 +49,7 @@ type Answer struct {
 	TestsUnknown int       `json:"tests_unknown,omitempty"` // of Rows, whom tests may have freed
 	HandedOver   []related `json:"handed_over,omitempty"`
 	AlsoWaiting  []related `json:"also_waiting,omitempty"` // editions
+	Later        []related `json:"later,omitempty"`        // editions that are approved: their people outlast this list
 }
 
 // related is another list, as the answer about one names it.
@@ -168,6 +169,8 @@ func (h *Handler) showList(w http.ResponseWriter, r *http.Request) error {
 			out.HandedOver = append(out.HandedOver, related{other.ID.String(), h.Lists.StateOf(&other), other.Opened.Source, lapsed(web.Visit(r), &other, h.Now())})
 		} else if other.ID != l.ID && awaited(web.Visit(r), &other, h.Now()) && !sameOpening(&l, &other) { // the withdrawal of a twin would be this list's
 			out.AlsoWaiting = append(out.AlsoWaiting, related{other.ID.String(), core.ListWaiting, other.Opened.Source, false})
+		} else if other.Approved != nil && other.Withdrawn == nil && other.Opened.At > l.Opened.At && !sameOpening(&l, &other) {
+			out.Later = append(out.Later, related{other.ID.String(), h.Lists.StateOf(&other), other.Opened.Source, false})
 		}
 	}
 	return web.WriteJSON(w, http.StatusOK, &out)

@@ -37,6 +37,8 @@ function todayFigures(unknown) {
 // tubeCard is the people of one tube. One press claims them all and shows their telephones.
 function tubeCard(tasks) {
   const first = tasks[0], open = tasks.filter((task) => task.state === "open");
+  const ownTime = (task) => Math.abs(Date.parse(task.sampled_at) - Date.parse(first.sampled_at)) > 3600e3 && // the label was used again
+    ui.el("div", { class: "hint" }, ui.t("tubeOf", task.tube, ui.when(task.sampled_at)));
   const claimAll = () => actOn(open, "claimed").then(redraw);
   const called = (task) => action("called", () => actOn([task], "done").then(() => { lookAgain(); return ui.t("officeDone"); }));
   return ui.el("div", { class: "tube", "data-tube": first.tube, "data-tone": first.pool ? "warn" : "bad" },
@@ -44,7 +46,8 @@ function tubeCard(tasks) {
     first.pool && ui.el("p", {}, ui.t("poolState", first.pool)),
     open.length > 0 && may("officer") && action("claimAll", claimAll, { kind: "main", label: ui.t("claimAll", open.length) }),
     ui.table({ caption: first.tube, rows: tasks, columns: [
-      column("", "who", taskPerson), column("", "telephone", (task) => telephone(task) || ui.el("span", { class: "hint" }, whyNoTelephone(task))),
+      column("", "who", (task) => [taskPerson(task), ownTime(task)]),
+      column("", "telephone", (task) => telephone(task) || ui.el("span", { class: "hint" }, whyNoTelephone(task))),
       column("", "livesIn", (task) => placeName(task.division)), column("", "due", (task) => dueCell(task.due, task.overdue)),
       column("", "progress", taskState), column("", "", (task) => isMine(task) && called(task)),
     ] }));
@@ -64,7 +67,8 @@ function peopleOfTube(tube) {
   const cell = ui.el("div", {}, action("read", async () => {
     const { members } = await read("/v1/tubes/" + encodeURIComponent(tube), null, { subsystem: "nucleic" });
     const { facts } = await withNames({ facts: members.map((m) => ({ person: m.person })) });
-    ui.put(cell, facts.map((f) => ui.el("div", {}, personLink(f.person, f.name, f.number))));
+    ui.put(cell, facts.map((f, i) => ui.el("div", {}, personLink(f.person, f.name, f.number), " ",
+      members[i].sampled_at && ui.time(members[i].sampled_at), " ", !members[i].live && ui.tag("warn", ui.t("swabVoid")))));
   }));
   return cell;
 }

@@ -75,6 +75,16 @@ function uploadName(rows) {
   }).join("-");
 }
 
+// markSameLeads names the lines that come to one task: they may be two people whose names were not read.
+function markSameLeads(entries) {
+  const firstLine = new Map();
+  for (const e of entries.filter((e) => e.lead)) {
+    const who = dotted(e.lead.phone, e.lead.name);
+    if (firstLine.has(who)) e.said = dotted(e.said, ui.t("sameLead", firstLine.get(who)));
+    else firstLine.set(who, e.line);
+  }
+}
+
 async function preview() {
   forgetPreview();
   if (!$("file").files.length && !$("numbers").value.trim()) return ui.invalid($("numbers"), ui.t("giveList"));
@@ -85,6 +95,7 @@ async function preview() {
     line: r.line, sheet: r.sheet, lead: r.lead, bad: !r.row && !r.lead, said: r.said || (r.code && rowFault(r)),
     row: r.row && Object.assign({ evidence: head.title || head.reference }, r.row, { operator: head.operator }),
   }));
+  markSameLeads(entries);
   const sum = await checkRows(entries);
   if (asked !== edits) return;
   previewed = { head, entries, news: sum.news };

@@ -59,6 +59,9 @@ func (c *freeMatching) Run(ctx context.Context, out *term.Output) error {
 	if err := json.Unmarshal(a.Body, &done); err != nil {
 		return err
 	}
+	if c.List != "" {
+		defer client.tellLater(ctx, out, c.List)
+	}
 	if c.People < 0 {
 		out.Printf("%d people would be freed; free them with --people %d\n", done.People, done.People)
 		return nil

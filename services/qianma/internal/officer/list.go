@@ -60,6 +60,7 @@ type shown struct {
 	TestsUnknown int     `json:"tests_unknown"`
 	HandedOver   []shown `json:"handed_over"`
 	AlsoWaiting  []shown `json:"also_waiting"`
+	Later        []shown `json:"later"`
 	Lapsed       bool    `json:"lapsed"`
 }
 
@@ -151,7 +152,7 @@ func (c *Client) Tell(ctx context.Context, out *term.Output, list string) error 
 		out.Printf("  %s\n", out.Paint(term.Warn, fmt.Sprintf("tests may have freed %d of them: no middle store answers", l.TestsUnknown)))
 	}
 	if l.Late > 0 {
-		out.Printf("  %s: send them again\n", out.Paint(term.Warn, fmt.Sprintf("rows of %d people missed the approval, and are not in force", l.Late)))
+		out.Printf("  %s: send them again; write in the number of whoever was found by a lead\n", out.Paint(term.Warn, fmt.Sprintf("rows of %d people missed the approval, and are not in force", l.Late)))
 	}
 	for _, other := range l.HandedOver {
 		out.Printf("  people who live in %s were handed over to it, on list %s: %s\n", other.Source, other.List, other.standing())
@@ -277,5 +278,21 @@ func (c *withdrawList) Run(ctx context.Context, out *term.Output) error {
 	if c.Approver != "" {
 		body["approver"] = c.Approver
 	}
-	return client.decide(ctx, out, "/v1/lists/"+c.List+"/withdrawal", body, fmt.Sprintf("list %s is withdrawn: what it had replaced is in force again", c.List))
+	if err := client.decide(ctx, out, "/v1/lists/"+c.List+"/withdrawal", body, fmt.Sprintf("list %s is withdrawn: what it had replaced is in force again", c.List)); err != nil {
+		return err
+	}
+	client.tellLater(ctx, out, c.List)
+	return nil
+}
+
+// tellLater names the lists whose people the end of a list does not reach. It fails no decision: who
+// has handed a list over may withdraw it, and not read it.
+func (c *Client) tellLater(ctx context.Context, out *term.Output, list string) {
+	var l shown
+	if c.get(ctx, "/v1/lists/"+list, &l) != nil {
+		return
+	}
+	for _, other := range l.Later {
+		out.Printf("  a later edition, or a file of mended rows, has a list of its own, and may keep people restricted: qianma list rows %s\n", other.List)
+	}
 }

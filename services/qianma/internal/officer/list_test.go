@@ -35,3 +35,13 @@ func TestWhatWaitsIsNotCalledDone(t *testing.T) {
 		}
 	}
 }
+
+func TestTheEndOfAListNamesLaterOnes(t *testing.T) {
+	at, _ := answering(t, map[string]string{"/v1/lists/f_1": `{"later":[{"list":"f_2"}]}`, "/v1/lists/f_1/withdrawal" + both: `{}`, "/v1/releases/matching": `{}`})
+	for _, run := range []func(context.Context, *term.Output) error{(&withdrawList{options: at, List: "f_1"}).Run, (&freeMatching{options: at, List: "f_1", People: -1}).Run} {
+		var b bytes.Buffer
+		if err := run(t.Context(), term.New(&b, &b)); err != nil || !strings.Contains(b.String(), "qianma list rows f_2") {
+			t.Errorf("%v: %s", err, &b)
+		}
+	}
+}
