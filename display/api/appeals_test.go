@@ -201,3 +201,35 @@ func TestAnAppealIsHandedOnOnlyToAnotherOfficeThatCanLift(t *testing.T) {
 		t.Errorf("it is %s", state)
 	}
 }
+
+// Goal: the restriction that a mistaken edition had replaced stays, however it came back.
+func TestAnAcceptanceLeavesTheEventThatIsBack(t *testing.T) {
+	const from = `,"from":"2022-03-01T00:00:00Z"`
+	p := somebody(1)
+	for name, mends := range map[string]func(g *gate, mistake string, a appeals.Answer){
+		"withdrawn while the acceptance waits": func(g *gate, mistake string, a appeals.Answer) {
+			acceptance := g.proposeAcceptance(a)
+			g.undo(mistake)
+			g.approves(acceptance, "proposal_outdated")
+			g.mustDecide(maker, acceptance, true)
+		},
+		"withdrawn before the next edition": func(g *gate, mistake string, _ appeals.Answer) {
+			g.undo(mistake)
+			g.nextEdition(1, "", 1)
+		},
+		"put right by the next edition": func(g *gate, _ string, _ appeals.Answer) { g.nextEdition(1, from, 1) },
+	} {
+		for _, cells := range []string{`,"reason":"confirmed"`, `,"reason":"initial_positive"`, `,"last_contact":"2022-03-03T00:00:00Z"`} {
+			t.Run(name+cells, func(t *testing.T) {
+				g := newGate(t)
+				g.imposes("first", from, p)
+				g.later(2 * wholeDay)
+				mistake := g.imposes("second", from+cells, p)
+				a := g.appealed(p, "")[0]
+				mends(g, mistake, a)
+				g.accepted(a)
+				wantRestrictions(1, p, g)
+			})
+		}
+	}
+}

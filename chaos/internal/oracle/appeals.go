@@ -172,10 +172,20 @@ func (m *Model) laterEvent(e, was *row) bool {
 
 // following are the editions of a row that an appeal against it follows.
 func (m *Model) following(r *row) []*row {
-	follows := func(e, was *row) bool {
-		return (e.Reason == was.Reason || e.Level <= was.Level) && !m.laterEvent(e, was)
-	}
-	return where(m.allEditions(r), func(e *row) bool { return follows(e, r) && (!e.at.Before(r.at) || m.decided(e) && follows(r, e)) })
+	return where(m.allEditions(r), func(e *row) bool {
+		return m.follows(e, r) && (!e.at.Before(r.at) || m.decided(e) && m.follows(r, e)) && !m.resumes(e, r)
+	})
+}
+
+func (m *Model) follows(e, was *row) bool {
+	return (e.Reason == was.Reason || e.Level <= was.Level) && !m.laterEvent(e, was)
+}
+
+// resumes reports whether a row of another edition tells of an event that a new one, was, had replaced.
+func (m *Model) resumes(e, was *row) bool {
+	return (e.list != was.list || e.list == nil) && slices.ContainsFunc(where(m.allEditions(was), m.decided), func(first *row) bool {
+		return first.at.Before(was.at) && sameEvent(e, first) && !sameEvent(was, first) && !m.follows(was, first)
+	})
 }
 
 // meant reports whether an appeal follows one of its rows to another.
@@ -184,20 +194,21 @@ func (m *Model) meant(a *appeal, e *row) bool {
 }
 
 // overtaken reports whether an acceptance, which releases some rows with their horizons, would leave an
-// edition that its appeal follows, end a later event, or close the reference of one that was sent after it was proposed.
+// edition that its appeal follows, end a later event or an earlier one that is back, or close the reference of one that was sent after it was proposed.
 func (m *Model) overtaken(a *appeal, lifts map[*row]time.Time, proposed time.Time) bool {
 	return slices.ContainsFunc(where(m.rows, m.runs), func(e *row) bool {
-		var closed, ended, isNew bool
+		var closed, ended, isNew, isBack bool
 		for l, horizon := range lifts {
 			if slices.Contains(m.editions(e), l) {
 				closed, isNew = closed || l.Level >= e.Level, isNew || m.laterEvent(e, l)
+				isBack = isBack || !m.runs(l) && m.resumes(e, l)
 				ended = ended || l == e || l.Level >= e.Level && m.saw(horizon, e)
 			}
 		}
 		if m.meant(a, e) {
 			return !ended
 		}
-		return isNew && (ended || closed && e.at.After(proposed))
+		return isNew && (ended || closed && e.at.After(proposed)) || isBack && ended
 	})
 }
 

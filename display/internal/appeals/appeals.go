@@ -157,11 +157,11 @@ func (x *history) anyNamed(named []displaypb.ID, fits func(was *rules.Held) bool
 }
 
 // following are the named restrictions and what other editions make of them, ended or not, unless they are
-// released. Nor does an appeal against a new event reach back to the row that this has replaced.
+// released. Nor does an appeal against a new event reach back to the event that this has replaced.
 func (x *history) following(named []displaypb.ID) []*rules.Held {
 	return x.held(func(h *rules.Held) bool {
 		return h.ReleasedAt == 0 && x.anyNamed(named, func(was *rules.Held) bool {
-			return was.ID == h.ID || x.follows(h, was) && (h.Fact.At >= was.Fact.At || x.follows(was, h))
+			return was.ID == h.ID || x.follows(h, was) && (h.Fact.At >= was.Fact.At || x.follows(was, h)) && !x.resumes(h, was)
 		})
 	})
 }
@@ -172,6 +172,20 @@ func (x *history) follows(h, was *rules.Held) bool {
 	return continues(&h.Fact, &was.Fact) && !x.laterEvent(h, was)
 }
 
+// resumes reports whether a row of another edition tells of an event that a new one, was, had replaced.
+func (x *history) resumes(h, was *rules.Held) bool {
+	f, old := &h.Fact, &was.Fact
+	return old.Reference != "" && decisions.SameReference(f, old) && (h.List != was.List || h.List == displaypb.ID{}) && len(x.held(func(before *rules.Held) bool {
+		first := &before.Fact
+		return first.At < old.At && decisions.SameReference(first, old) && decisions.SameEvent(f, true, first) && !decisions.SameEvent(old, true, first) && !x.follows(was, before)
+	})) > 0
+}
+
+// gaveWay reports whether the event that a row had replaced is in force again.
+func (x *history) gaveWay(was *rules.Held) bool {
+	return len(x.held(func(h *rules.Held) bool { return core.InForce(h, x.now) && x.resumes(h, was) })) > 0
+}
+
 // standing are those of them that have not ended.
 func (x *history) standing(named []displaypb.ID) []*rules.Held {
 	out := slices.DeleteFunc(x.following(named), func(h *rules.Held) bool { return h.End() <= x.now })
@@ -179,12 +193,13 @@ func (x *history) standing(named []displaypb.ID) []*rules.Held {
 }
 
 // lifted is what an acceptance releases: what stands, and the rows of a restriction of which nothing does. That
-// may return, when it is extended, or the edition or the rules that ended it are taken back.
+// may return, when it is extended, or the edition or the rules that ended it are taken back. A row that gave way is left:
+// its release would end the earlier event too.
 func (x *history) lifted(named []displaypb.ID) []*rules.Held {
 	out := x.standing(named)
 	for id := range slices.Chunk(named, 1) {
 		if len(x.standing(id)) == 0 {
-			out = append(out, slices.DeleteFunc(x.following(id), func(h *rules.Held) bool { return slices.Contains(out, h) })...)
+			out = append(out, slices.DeleteFunc(x.following(id), func(h *rules.Held) bool { return slices.Contains(out, h) || x.gaveWay(h) })...)
 		}
 	}
 	return out[:min(len(out), maxAgainst)]

@@ -12,7 +12,7 @@ import (
 )
 
 // Recheck is an office.Check: the release of an acceptance still ends every restriction that its
-// appeal is against, and no later event. Otherwise its person would stay restricted, or be freed unseen.
+// appeal is against, and no later event, nor an earlier one that is back. Otherwise its person would stay restricted, or be freed unseen.
 // None has been sent since under a reference that it closes. And it frees no document that has been parted from the appellant's.
 func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 	var answer *displaypb.AppealAnswered
@@ -51,9 +51,12 @@ func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 			h := &s.Held[i]
 			named := released[h.Fact.Person]
 			isNew := core.InForce(h, snap.At) && x.anyNamed(named, func(was *rules.Held) bool { return x.laterEvent(h, was) })
+			isBack := core.InForce(h, snap.At) && x.anyNamed(named, func(was *rules.Held) bool {
+				return !slices.Contains(idsOf(stands), was.ID) && x.resumes(h, was)
+			})
 			closed, ended := reach(s, named, h)
 			unseen := ended || closed && h.Fact.At > answer.At
-			if meant := slices.Contains(stands, h); meant && !ended || !meant && isNew && unseen {
+			if meant := slices.Contains(stands, h); meant && !ended || !meant && (isNew && unseen || isBack && ended) {
 				return office.Outdated("another edition has changed the restriction that the appeal is against")
 			}
 		}
