@@ -2,6 +2,7 @@ package api
 
 import (
 	"encoding/json"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -265,4 +266,34 @@ func TestTakingBackAChangeWithTheSameStart(t *testing.T) {
 		g.later(2 * wholeDay)
 		g.colours(want, p)
 	}
+}
+
+func TestTakingBackTwiceReachesRulesWithTheSameStart(t *testing.T) {
+	for _, third := range []time.Duration{0, 2 * time.Hour} {
+		g, p := newGate(t), somebody(1)
+		start := g.clock.Now()
+		for i, hours := range []int{192, 19, 18} {
+			g.later(time.Hour)
+			g.accept("/v1/rule-sets", rulesJSON(t, i+1, start.Add(third*time.Duration(i/2)), `"hours": 504`, fmt.Sprintf(`"hours": %d`, hours)))
+		}
+		for _, ref := range []string{"guizhou@3", "guizhou@4"} {
+			g.later(time.Hour)
+			g.mustDecide(rulesApprover, g.proposeAs(rulesMaker, "/v1/rule-sets/withdrawal", `{"rule_set":"`+ref+`"}`), false)
+		}
+		g.later(time.Hour)
+		g.restrict(p, "")
+		g.later(7 * wholeDay)
+		g.colours("red", p)
+		g.later(2 * wholeDay)
+		g.colours("green", p)
+	}
+}
+
+func TestARuleServiceCitesNoRulesThatHaveNotBegun(t *testing.T) {
+	g := newGate(t)
+	row := contactJSON(somebody(1), `,"rule":"guizhou","rule_version":1`)
+	g.accept("/v1/rule-sets", rulesJSON(t, 1, g.clock.Now().Add(time.Hour), eightDays...))
+	g.says(ruleService, "/v1/restrictions", row, "has not begun")
+	g.later(time.Hour)
+	g.says(ruleService, "/v1/restrictions", row, taken)
 }

@@ -53,8 +53,13 @@ func checkRuleService(snap *office.Snapshot, in *Input, row *office.Row) *proble
 	if row.Softens {
 		return problem.New(rules.CodeTwoPeople, "a graver restriction holds under this reference: a milder one needs two people", "send it under a reference of its own, or have an officer propose it")
 	}
-	if named := snap.Office.RuleSets.Named(in.Rule, in.RuleVersion); named != nil && snap.Office.RuleSets.TakenBack(named) {
-		return problem.New(rules.CodeRule, "the rule set "+named.Ref()+" was taken back", "cite the one that GET /v1/rule-sets shows in force")
+	const citeInForce = "cite the one that GET /v1/rule-sets shows in force"
+	switch named := snap.Office.RuleSets.Named(in.Rule, in.RuleVersion); {
+	case named == nil:
+	case snap.Office.RuleSets.TakenBack(named):
+		return problem.New(rules.CodeRule, "the rule set "+named.Ref()+" was taken back", citeInForce)
+	case named.Begins() > snap.At:
+		return problem.New(rules.CodeRule, "the rule set "+named.Ref()+" has not begun", citeInForce)
 	}
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"encoding/json/jsontext"
 	"net/http"
 	"slices"
+	"time"
 
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
@@ -120,14 +121,12 @@ func (h *Handler) takeBack(req *office.Request, in *takeBackInput) error {
 	if err != nil {
 		return err
 	}
+	if err := spreadStarts(all, sets); err != nil {
+		return err
+	}
 	rs := colour.TakeBack(sets, in.RuleSet, req.At)
 	if rs == nil {
 		return rest.Invalid("that rule set is neither in force nor going to be, or there are no earlier rules that were not taken back", "GET /v1/rule-sets lists them with their states")
-	}
-	if held := heldUntil(all, sets, in.RuleSet); held != nil {
-		restored := *held
-		restored.Version, restored.EffectiveFrom, restored.TakesBack, restored.Shorten = rs.Version, rs.EffectiveFrom, rs.TakesBack, nil
-		rs = &restored
 	}
 	document, err := json.Marshal(rs)
 	if err != nil {
@@ -136,14 +135,25 @@ func (h *Handler) takeBack(req *office.Request, in *takeBackInput) error {
 	return h.publishSet(req, document, &in.publisher)
 }
 
-// heldUntil is the rule set that was in force until the named one was published with the same start; nil: there is none.
-func heldUntil(all []rules.Published, sets []*colour.RuleSet, ref string) *colour.RuleSet {
-	others := slices.DeleteFunc(slices.Clone(sets), func(rs *colour.RuleSet) bool { return rs.Ref() == ref })
+// spreadStarts moves each rule set that was in force until another was published with the same start to just
+// before that start. So it counts as having begun, and can be restored.
+func spreadStarts(all []rules.Published, sets []*colour.RuleSet) error {
+	published := slices.Clone(sets)
 	for _, p := range all {
-		if f := &p.Fact; core.RuleRef(f.Name, f.Version) == ref && f.At > f.EffectiveFrom {
-			if rs := colour.Active(others, f.At); rs != nil && rs.Begins() == f.EffectiveFrom && !colour.TakenBack(sets, rs) {
-				return rs
-			}
+		f := &p.Fact
+		earlier := slices.DeleteFunc(slices.Clone(published), func(rs *colour.RuleSet) bool { return rs.Version >= f.Version })
+		held := colour.Active(earlier, f.EffectiveFrom)
+		if f.At <= f.EffectiveFrom || held == nil || held.Begins() != f.EffectiveFrom {
+			continue
+		}
+		moved := *held
+		moved.EffectiveFrom = moved.EffectiveFrom.Add(-time.Duration(len(published)-len(earlier)) * time.Millisecond)
+		document, err := json.Marshal(&moved)
+		if err != nil {
+			return err
+		}
+		if sets[slices.Index(published, held)], err = colour.ParseRuleSet(document); err != nil {
+			return err
 		}
 	}
 	return nil
