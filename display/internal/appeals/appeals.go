@@ -2,6 +2,7 @@ package appeals
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 	"time"
 
@@ -207,14 +208,14 @@ func (x *history) lifted(named []displaypb.ID) []*rules.Held {
 
 // laterEvent reports whether a row that is not of the same file is about a new event. One of a list is
 // if it begins later, for the same cause or an exposure: an edition keeps the beginning of whatever it
-// continues. A single one needs other evidence or another lead too. Any later one is if it has another cause at the same level,
+// continues. A single one needs other evidence or a lead too. Any later one is if it has another cause at the same level,
 // or at a milder one without taking the earlier row's place, other than a milder exposure.
 func (x *history) laterEvent(h, was *rules.Held) bool {
 	f, old, listed := &h.Fact, &was.Fact, h.List != displaypb.ID{}
 	if listed && (h.List == was.List || rowset.SameFile(x.lists, h.List, was.List)) {
 		return false
 	}
-	anew := f.From > old.From && (listed && !x.beganUnaware(h, was) || !listed && (f.Evidence != old.Evidence || h.Matched != was.Matched))
+	anew := f.From > old.From && (listed && !x.beganUnaware(h, was) || !listed && (f.Evidence != old.Evidence || cmp.Or(h.Matched, was.Matched) != displaypb.ID{}))
 	if f.Cause == old.Cause {
 		return anew
 	}
