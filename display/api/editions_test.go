@@ -176,6 +176,25 @@ func TestAListNamesTheLaterOnesThatAreApproved(t *testing.T) {
 	}
 }
 
+// Goal: an edition that only says where somebody lives can be approved, so that their county gets them.
+func TestAnotherDivisionIsAChange(t *testing.T) {
+	h := newHouse(t, 1)
+	for i, edition := range []struct {
+		cells   string
+		changed int
+	}{{"", 1}, {`,"division":"520102"`, 1}, {`,"division":"520102"`, 0}, {"", 0}, {`,"division":"520103"`, 1}} {
+		r := h.post("/v1/lists", "", fmt.Sprintf(`{"source":"520103","reference":"G1","reason":"close_contact","operator":"n17","upload":"file %d"}`, i))
+		id := strings.TrimPrefix(r.header.Get("Location"), "/v1/lists/")
+		r = h.post("/v1/lists/rows/batch", "", rowsJSON(id, edition.cells, somebody(1)))
+		if l := h.list(id); r.body.Accepted != edition.changed || *l.Rows != edition.changed || l.Milder != 0 {
+			t.Fatalf("edition %d: %d to restrict, %d milder, after %s", i, *l.Rows, l.Milder, r.raw)
+		}
+		if edition.changed > 0 {
+			h.accept("/v1/lists/"+id+"/approval", `{"approver":"n18","rows":1}`)
+		}
+	}
+}
+
 func TestADatedOpeningIsTheSameListAgain(t *testing.T) {
 	h := newHouse(t, 1)
 	open := func() string {

@@ -278,7 +278,8 @@ func effectOf(rec *roster.Record, l *rules.List, rows []*rules.Held, unstated bo
 		if overtaken && l.Approved == nil {
 			continue
 		}
-		if holds(row) && !slices.ContainsFunc(edition, func(h *rules.Held) bool { return references.Restates(&row.Fact, h) }) {
+		repeats := slices.ContainsFunc(edition, func(h *rules.Held) bool { return references.Restates(&row.Fact, h) })
+		if holds(row) && (!repeats || relocates(rec, rules.RowDivision(rec.Reader, row), edition)) {
 			e = max(e, changed)
 		}
 		for _, h := range edition {

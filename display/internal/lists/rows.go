@@ -347,7 +347,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		sent := onList[i].Fact
 		sent.Approver = ""
 		f, known = &sent, isOnList
-	} else if last == &rec.State && !read.Moved && continued != nil && !over && references.Restates(f, continued) {
+	} else if last == &rec.State && !read.Moved && continued != nil && !over && references.Restates(f, continued) && !relocates(rec, in.Division, edition) {
 		known = isHeld
 	}
 	out = b.h.RowOf(proposedRow(f, d.list.ID, in.Division))
@@ -375,6 +375,13 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		b.first = append(b.first, b.h.contactRow(in, rec.Reader, f.Person, f.Source)...)
 	}
 	return out, known
+}
+
+// relocates reports whether a row has its person live elsewhere than any row of the edition before it did.
+func relocates(rec *roster.Record, division string, edition []*rules.Held) bool {
+	return division != "" && !slices.ContainsFunc(edition, func(h *rules.Held) bool {
+		return h.List == displaypb.ID{} || rules.RowDivision(rec.Reader, h) == division
+	})
 }
 
 // proposedRow is the row of a list that holds a restriction.
