@@ -499,6 +499,8 @@ func (o officePage) settleStray() {
 		.then((page) => takeUp(page.tasks.find((task) => task.tube === "OFFICE-STRAY"))).then(() => true, () => false)`)
 	o.holds("it says what to find out", `$("task") && ["OFFICE-STRAY", ui.t("strayHint")].every((text) => $("task").textContent.includes(text)) || redraw().then(() => false)`)
 	o.decide("#settle", "officeDone")
+	o.holds("a list in force names the editions that are not approved", `ui.el("div", {}, otherEditions({ state: "in_force", also_waiting: [{ list: "f_2" }] }))
+		.textContent.includes(ui.t("waitingEditions"))`)
 	o.holds("leads that come to one task are named", `(() => {
 		const entries = ["王", "李", "王"].map((name, i) => ({ line: i + 1, lead: { name, phone: "13985550001" } }));
 		markSameLeads(entries);

@@ -9,8 +9,11 @@ const listProgress = (l) => [listState(l), " ", dotted(staff(l.refused_by || l.a
 const handedOver = (l) => (l.handed_over || []).map((other) => ui.notice(other.state === "in_force" ? "info" : "warn", "",
   ui.t("handedTo", placeName(other.source)), " ", other.state === "withdrawn" ? ui.tag("bad", ui.t("handedInVain")) : listState(other)));
 
-const laterEditions = (l) => l.later && ui.notice("warn", "", ui.t("laterEditions"),
-  l.later.map((other, i) => [" ", link("lists/" + other.list, `${ui.t("seeList")} ${i + 1}`)]));
+const editionsNotice = (text, lists) => lists && ui.notice("warn", "", text,
+  lists.map((other, i) => [" ", link("lists/" + other.list, `${ui.t("seeList")} ${i + 1}`)]));
+
+// otherEditions says what the withdrawal of a list does to their people.
+const otherEditions = (l) => [editionsNotice(ui.t("laterEditions"), l.later), l.state === "in_force" && editionsNotice(ui.t("waitingEditions"), l.also_waiting)];
 
 function listPeople(l, id, query) {
   const takeOff = (row) => action("takeOff", async () => {
@@ -56,7 +59,7 @@ async function listDetails(id) {
       [ui.t("people"), ui.t(l.state === "waiting" ? "listWould" : "listDoes", l)],
     ]), l.milder > 0 && ui.notice("warn", "", ui.t("listMilder", l.milder)),
     l.tests_unknown > 0 && ui.notice("warn", "", ui.t("listTestsUnknown", l.tests_unknown)),
-    l.late > 0 && ui.notice("warn", "", ui.t("listLate", l.late)), handedOver(l), listPeople(l, "listRows"), laterEditions(l), listDecisions(l, progress)),
+    l.late > 0 && ui.notice("warn", "", ui.t("listLate", l.late)), handedOver(l), listPeople(l, "listRows"), otherEditions(l), listDecisions(l, progress)),
     l.missing > 0 && ui.panel({ title: ui.t("missingPeople"), hint: ui.t("missingStay") }, listPeople(l, "missingRows", { missing: true })),
   ];
 }

@@ -129,6 +129,7 @@ Object.assign(TEXTS.zh, {
   handedTo: (place) => `住在${place}的人已转给当地审批：`, handedInVain: "已驳回或撤回，没有管控",
   listLate: (n) => `${n} 人未赶上审批，没有生效，请重新上传；凭电话找到的人，要先把证件号码写进表格。`,
   laterEditions: "同一编号后来提交的名单（新版或补传的行）已生效。撤回本名单不会解除那些名单上的人：",
+  waitingEditions: "同一编号还有未批准的名单，它不管控任何人：撤回本名单，两份名单上都有的人也会解除。它转给其他区县的人、按它的线索查到的人，不随本名单解除：",
   sameLead: (line) => `电话与第 ${line} 行相同，又没有不同的姓名，只生成一条待办：是两个人的，请在“姓名”一列写明`,
   conflictWhys: {
     rows_late: "有人未赶上审批，没有生效，请重新上传。", rows_kept: "有人已从名单去掉，但审批在先，仍然生效；如有误请解除。",
@@ -375,6 +376,7 @@ Object.assign(TEXTS.en, {
   handedTo: (place) => `Those who live in ${place} went to that office for approval:`, handedInVain: "Refused or withdrawn, and not in force",
   listLate: (n) => `Rows of ${n} people missed the approval and are not in force. Send them again; write in the number of whoever was found by a lead.`,
   laterEditions: "Later lists of this reference (editions, or mended rows) are in force. Withdrawing this one leaves their people restricted:",
+  waitingEditions: "Other lists of this reference are not approved, so withdrawing this one also frees the people who stand on both. It does not free whom they handed over, or whom their leads found:",
   sameLead: (line) => `It has the telephone of line ${line} and no other name, so they are one task: if they are two people, name both`,
   conflictWhys: {
     rows_late: "Rows missed the approval and are not in force. Send them again.",

@@ -60,7 +60,13 @@ func (c *freeMatching) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	if c.List != "" {
-		defer client.tellLater(ctx, out, c.List)
+		defer func() {
+			for _, other := range client.tellOthers(ctx, out, c.List).HandedOver {
+				if other.State != "withdrawn" && !other.Lapsed {
+					out.Printf("  this does not free the people who were handed over to %s: tell that county, whose list is %s\n", other.Source, other.List)
+				}
+			}
+		}()
 	}
 	if c.People < 0 {
 		out.Printf("%d people would be freed; free them with --people %d\n", done.People, done.People)

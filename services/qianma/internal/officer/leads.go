@@ -5,8 +5,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"strings"
 
 	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/province"
 	"qianma/services/qianma/internal/reading"
 	"qianma/services/qianma/internal/term"
 )
@@ -84,6 +86,7 @@ func (c *leadsOfList) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
+	defer fmt.Fprint(out.Err, s.unshared.String())
 	tellNotes(out.Out, file)
 	out.Println("  whoever is found gets the level and the term of the rules, also where the list was sent with --level, --until or the like")
 	out.Printf("%d people are to be found, %d were known already, %d rows cannot be used\n", s.accepted, s.known, s.rejected)
@@ -108,6 +111,7 @@ type leadSender struct {
 	rows                      []map[string]any
 	lines                     []int
 	accepted, known, rejected int
+	unshared                  strings.Builder // the warning that one carrier alone holds leads
 }
 
 func (s *leadSender) reject(line int, why string) {
@@ -122,6 +126,9 @@ func (s *leadSender) send(ctx context.Context) error {
 	a, err := s.client.ask(ctx, "/v1/leads/batch"+both, map[string]any{"rows": s.rows})
 	if err != nil {
 		return err
+	}
+	if s.unshared.Len() == 0 {
+		province.WarnUnshared(&s.unshared, a)
 	}
 	var told struct {
 		Accepted, Duplicate int

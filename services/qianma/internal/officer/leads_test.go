@@ -111,3 +111,18 @@ func TestAGraverColourOfALeadIsPointedOutInAnyColumn(t *testing.T) {
 		}
 	}
 }
+
+func TestLeadsAtOneCarrierAreCalledSo(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "leads.csv")
+	if err := os.WriteFile(file, []byte("姓名,手机号码\n王,13985550001\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for level, warned := range map[string]bool{"committed": true, "replicated": false} {
+		at, _ := answering(t, map[string]string{"/v1/lists/f_1": `{}`, "/v1/leads/batch" + both: `{"accepted":1,"receipts":[{"level":"` + level + `"}]}`})
+		var b bytes.Buffer
+		err := (&leadsOfList{options: at, List: "f_1", File: file}).Run(t.Context(), term.New(&b, &b))
+		if err != nil || strings.Contains(b.String(), "is known to hold this") != warned {
+			t.Errorf("%s: %v\n%s", level, err, &b)
+		}
+	}
+}

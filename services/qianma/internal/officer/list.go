@@ -167,6 +167,9 @@ func (c *Client) Tell(ctx context.Context, out *term.Output, list string) error 
 	case l.standing() != "waiting":
 	case l.Rows == 0:
 		out.Println("  nothing is new: there is nothing to approve")
+		if l.Known > 0 {
+			out.Println("  it keeps nobody restricted: its people are freed if the edition in force is withdrawn")
+		}
 	default:
 		who := "--approver NAME"
 		if strings.HasPrefix(l.Operator, access.Proven) { // a name would prove nobody
@@ -281,18 +284,23 @@ func (c *withdrawList) Run(ctx context.Context, out *term.Output) error {
 	if err := client.decide(ctx, out, "/v1/lists/"+c.List+"/withdrawal", body, fmt.Sprintf("list %s is withdrawn: what it had replaced is in force again", c.List)); err != nil {
 		return err
 	}
-	client.tellLater(ctx, out, c.List)
+	if l := client.tellOthers(ctx, out, c.List); l.State == "in_force" && len(l.AlsoWaiting) > 0 {
+		out.Printf("  %s: to free only some, release them instead\n", out.Paint(term.Warn, "this withdrawal also frees the people who stand on an edition that is not approved"))
+	}
 	return nil
 }
 
-// tellLater names the lists whose people the end of a list does not reach. It fails no decision: who
-// has handed a list over may withdraw it, and not read it.
-func (c *Client) tellLater(ctx context.Context, out *term.Output, list string) {
-	var l shown
+// tellOthers names the lists whose people the end of a list does not reach, and returns the list. It fails
+// no decision: who has handed a list over may withdraw it, and not read it.
+func (c *Client) tellOthers(ctx context.Context, out *term.Output, list string) (l shown) {
 	if c.get(ctx, "/v1/lists/"+list, &l) != nil {
-		return
+		return shown{}
+	}
+	for _, other := range l.AlsoWaiting {
+		out.Printf("  another edition is not approved, so its rows keep nobody restricted; other counties may restrict whom it handed over, or whom its leads found: qianma list show %s\n", other.List)
 	}
 	for _, other := range l.Later {
 		out.Printf("  a later edition, or a file of mended rows, has a list of its own, and may keep people restricted: qianma list rows %s\n", other.List)
 	}
+	return l
 }

@@ -45,3 +45,23 @@ func TestTheEndOfAListNamesLaterOnes(t *testing.T) {
 		}
 	}
 }
+
+// Goal: nobody takes an edition that had nothing to approve for one that is in force, or for one without effect.
+func TestTheEndOfAListNamesWhatWaitsOrWasHandedOver(t *testing.T) {
+	at, _ := answering(t, map[string]string{
+		"/v1/lists/f_1": `{"state":"in_force","also_waiting":[{"list":"f_2"}],"handed_over":[{"list":"f_3","source":"520102","state":"in_force"}]}`,
+		"/v1/lists/f_2": `{"state":"waiting","known":2}`, "/v1/lists/f_1/withdrawal" + both: `{}`, "/v1/releases/matching": `{}`,
+	})
+	withdraw := (&withdrawList{options: at, List: "f_1"}).Run
+	for want, run := range map[string]func(context.Context, *term.Output) error{
+		"also frees the people":   withdraw,
+		"qianma list show f_2":    withdraw,
+		"whose list is f_3":       (&freeMatching{options: at, List: "f_1", People: -1}).Run,
+		"keeps nobody restricted": (&showList{options: at, List: "f_2", Output: "text"}).Run,
+	} {
+		var b bytes.Buffer
+		if err := run(t.Context(), term.New(&b, &b)); err != nil || !strings.Contains(b.String(), want) {
+			t.Errorf("no %q: %v: %s", want, err, &b)
+		}
+	}
+}
