@@ -177,6 +177,16 @@ func TestNobodyIsFreedOfAnotherReasonThatWaits(t *testing.T) {
 			g.approveList(first, positive, 1, oneTaken)
 			wantRestrictions(1, p, g)
 		})
+		t.Run(name+", beside the old reason", func(t *testing.T) {
+			g := newGate(t)
+			contact, both := g.sent("first", "", p), g.sent("second", `,"reason":"initial_positive"`, p)
+			g.says(maker, rowsPath, rowsJSON(both, "", p), oneTaken)
+			g.approveList(first, contact, 1, oneTaken)
+			frees(g)
+			g.colours("green", p)
+			g.approveList(first, both, 1, oneTaken)
+			g.colours("red", p)
+		})
 	}
 }
 

@@ -130,16 +130,20 @@ func (m *Model) anyRelease(r *row, fits func(named *row, x release) bool) bool {
 }
 
 // horizon is the time of the newest row that a release of a row sees now: one in force, or one that
-// was sent before an edition in force was approved, and has no other reason.
+// was sent before an edition in force was approved, and has no other reason. It stays before a row of another reason that waits.
 func (m *Model) horizon(r *row) (newest time.Time) {
-	decided := where(m.editions(r), m.decided)
+	decided, limit := where(m.editions(r), m.decided), m.now
 	for _, e := range m.editions(r) {
 		continues := slices.ContainsFunc(decided, func(d *row) bool { return e.Reason == d.Reason || milderExposure(e, d) })
 		if m.decided(e) || continues && m.stored(e) && slices.ContainsFunc(decided, func(d *row) bool { return d.list != nil && e.at.Before(m.first(d.list.approved)) }) {
 			newest = later(newest, e.at)
 		}
+		overtaken := slices.ContainsFunc(decided, func(d *row) bool { return d.at.After(e.at) && !d.byRule && d.lead == nil })
+		if !continues && !overtaken && e.list != nil && m.stored(e) && m.listWaits(e.list) && !m.lapsed(e.list) {
+			limit = earlier(limit, e.at.Add(-time.Millisecond))
+		}
 	}
-	return newest
+	return earlier(newest, limit)
 }
 
 // end is when a row expires, after what rule sets have shortened.

@@ -381,7 +381,7 @@ func successors(s *rules.State, f *displaypb.Released, named *rules.Held, now in
 
 // horizonOf is the time of the newest row that a release sees under a restriction's reference. A row
 // that waits counts if it was sent before an edition was approved: it could inherit no beginning,
-// and would look like a new event. One with another cause is that in any case.
+// and would look like a new event. One with another cause is that in any case, so the horizon stays before it.
 func horizonOf(snap *office.Snapshot, s *rules.State, r *displaypb.Restricted, spared []displaypb.ID) (horizon int64) {
 	approved, limit := int64(0), int64(math.MaxInt64)
 	for i := range s.Held {
@@ -404,11 +404,24 @@ func horizonOf(snap *office.Snapshot, s *rules.State, r *displaypb.Restricted, s
 		continued := func(h rules.Held) bool {
 			return decisions.SameReference(&h.Fact, w) && (w.Cause == h.Fact.Cause || decisions.MilderExposure(w.Cause, h.Fact.Cause))
 		}
-		if decisions.Under(w, r.Source, r.Reference) && w.At <= approved && slices.ContainsFunc(s.Held, continued) {
+		switch {
+		case !decisions.Under(w, r.Source, r.Reference):
+		case !slices.ContainsFunc(s.Held, continued):
+			if mayComeIntoForce(snap, s, &s.Waiting[i]) {
+				limit = min(limit, w.At-1)
+			}
+		case w.At <= approved:
 			horizon = max(horizon, w.At)
 		}
 	}
 	return min(horizon, limit)
+}
+
+// mayComeIntoForce reports whether a row's list can still be approved, and no later edition is.
+func mayComeIntoForce(snap *office.Snapshot, s *rules.State, row *rules.Held) bool {
+	l := snap.Office.Lists.Find(row.List, true).List
+	_, overtaken := references.Previous(s, row)
+	return !overtaken && l.Opened != nil && l.Approved == nil && l.Withdrawn == nil && !approvals.Lapsed(&l, snap.At)
 }
 
 // RecheckReleases is an office.Check: a release ends no new event that came while it waited. One
