@@ -63,7 +63,7 @@ func (m *Model) Match(by Hand, n int, in Office, sent int, p Person, level Level
 		return Unspecified
 	}
 	if m.listWaits(l) && !m.lapsed(l) && by.Is("officer", l.Source) {
-		if m.hasRowOf(l, p) {
+		if m.hasRowOf(l, m.documents(p)...) {
 			return Unspecified
 		}
 		x.taken = true

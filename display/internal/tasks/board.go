@@ -124,9 +124,10 @@ func (b *board) readLeads(ctx context.Context) error {
 	return cmp.Or(err, ctx.Err())
 }
 
-// hasLeads reports whether the leads of a list are tasks. Those of one that is not here yet are.
+// hasLeads reports whether the leads of a list belong on the board. Those of one that is not here yet do, and
+// those of a withdrawn one: the other carrier may have approved it.
 func (b *board) hasLeads(l *rules.List) bool {
-	return l.Withdrawn == nil && (l.Opened == nil || l.Opened.At >= b.office.Now()-leadsLast.Milliseconds())
+	return l.Opened == nil || l.Opened.At >= b.office.Now()-leadsLast.Milliseconds()
 }
 
 func (b *board) Tasks(snap *office.Snapshot, division string) (iter.Seq[*Task], error) {
@@ -134,19 +135,20 @@ func (b *board) Tasks(snap *office.Snapshot, division string) (iter.Seq[*Task], 
 	return func(yield func(*Task) bool) {
 		b.mu.Lock()
 		defer b.mu.Unlock()
-		listed := map[displaypb.ID]bool{}
+		lists := map[displaypb.ID]rules.List{}
 		for county, tasks := range b.counties {
 			if !mayHave(county, division) {
 				continue
 			}
 			for k, c := range tasks {
-				if _, known := listed[c.About]; c.Kind == KindLead && !known {
-					l := b.office.Lists.Find(c.About, false)
-					listed[c.About] = b.hasLeads(&l.List)
+				l, known := lists[c.About]
+				if c.Kind == KindLead && !known {
+					l = b.office.Lists.Find(c.About, false).List
+					lists[c.About] = l
 				}
-				if c.Kind == KindLead && !listed[c.About] {
+				if c.Kind == KindLead && !b.hasLeads(&l) {
 					b.remove(k)
-				} else if (c.Kind == KindLead || c.Since <= snap.At) && c.in(division) && !yield(c) {
+				} else if (c.Kind == KindLead && l.Withdrawn == nil || c.Kind != KindLead && c.Since <= snap.At) && c.in(division) && !yield(c) {
 					return
 				}
 			}
