@@ -405,3 +405,18 @@ func TestWhoIsFoundByALeadIsNotMissingFromItsEdition(t *testing.T) {
 	g.mustDecide(first, g.matchLead(list, 2), false)
 	wantMissing(0)
 }
+
+func TestAnEditionThatOnlyDropsSomebodyStandsForTheOthers(t *testing.T) {
+	g, right, wrong := newGate(t), somebody(1), somebody(2)
+	old := g.sent("d1", "", right)
+	g.says(maker, rowsPath, rowsJSON(old, "", wrong), oneTaken)
+	g.approveList(first, old, 2, oneTaken)
+	g.later(wholeDay)
+	g.approveList(first, g.listOf(`,"upload":"empty"`), 0, "list_empty")
+	g.approveList(first, g.sent("d2", "", right), 0, oneTaken)
+	g.undo(old)
+	g.colours("red", right)
+	g.colours("green", wrong)
+	g.later(20*wholeDay + time.Hour)
+	g.colours("green", right)
+}

@@ -381,7 +381,7 @@ func (m *Model) ApproveList(by Hand, n int) Answer {
 	switch {
 	case !m.listWaits(l), m.lapsed(l), !by.Is("approver", l.Source), by.Name == l.opener, m.HasSent(by.Name, n):
 		return Refused
-	case !slices.ContainsFunc(rows, m.news):
+	case len(rows) == 0:
 		return Unspecified
 	case slices.ContainsFunc(rows, m.reddens):
 		return Refused

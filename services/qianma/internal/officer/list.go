@@ -165,11 +165,11 @@ func (c *Client) Tell(ctx context.Context, out *term.Output, list string) error 
 	}
 	switch {
 	case l.standing() != "waiting":
-	case l.Rows == 0:
+	case l.Rows == 0 && l.Known == 0:
 		out.Println("  nothing is new: there is nothing to approve")
-		if l.Known > 0 {
-			out.Println("  it keeps nobody restricted: its people are freed if the edition in force is withdrawn")
-		}
+	case l.Rows == 0:
+		out.Println("  nothing is new. Until it is approved it keeps nobody restricted: its people are freed if the edition in force is withdrawn")
+		out.Printf("  where access is enforced, a second person makes it the edition in force: qianma list approve %s --rows 0 --pass FILE\n", l.List)
 	default:
 		who := "--approver NAME"
 		if strings.HasPrefix(l.Operator, access.Proven) { // a name would prove nobody
@@ -240,6 +240,10 @@ func (c *approveList) Run(ctx context.Context, out *term.Output) error {
 		out.Printf("in force: it was approved before; qianma list show %s says whom it restricts\n", c.List)
 		return nil
 	}
+	if c.Rows == 0 {
+		out.Println("in force: nobody's restriction changes")
+		return nil
+	}
 	out.Printf("in force: %d people are restricted\n", c.Rows)
 	return nil
 }
@@ -285,7 +289,7 @@ func (c *withdrawList) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	if l := client.tellOthers(ctx, out, c.List); l.State == "in_force" && len(l.AlsoWaiting) > 0 {
-		out.Printf("  %s: to free only some, release them instead\n", out.Paint(term.Warn, "this withdrawal also frees the people who stand on an edition that is not approved"))
+		out.Printf("  %s: have that approved first, or release those who are to be freed\n", out.Paint(term.Warn, "this withdrawal also frees the people who stand on an edition that is not approved"))
 	}
 	return nil
 }

@@ -46,7 +46,7 @@ func TestTheEndOfAListNamesLaterOnes(t *testing.T) {
 	}
 }
 
-// Goal: nobody takes an edition that had nothing to approve for one that is in force, or for one without effect.
+// Goal: nobody takes an edition that has nothing new for one that is in force, or for one without effect.
 func TestTheEndOfAListNamesWhatWaitsOrWasHandedOver(t *testing.T) {
 	at, _ := answering(t, map[string]string{
 		"/v1/lists/f_1": `{"state":"in_force","also_waiting":[{"list":"f_2"}],"handed_over":[{"list":"f_3","source":"520102","state":"in_force"}]}`,
