@@ -420,3 +420,29 @@ func TestAnEditionThatOnlyDropsSomebodyStandsForTheOthers(t *testing.T) {
 	g.later(20*wholeDay + time.Hour)
 	g.colours("green", right)
 }
+
+// Goal: the approver finds an unchanged edition, and none that a later edition or its twin has made needless.
+func TestAnUnchangedEditionWaitsInTheInbox(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	wantWaiting := func(n int) []string {
+		t.Helper()
+		ids := g.waiting()
+		if len(ids) != n {
+			t.Fatalf("%d proposals wait, want %d", len(ids), n)
+		}
+		return ids
+	}
+	const from = `,"from":"2022-03-01T00:00:00Z"`
+	other := g.otherCarrier()
+	old := g.imposes("d1", from, p)
+	other.later(time.Second)
+	other.sent("d1", from, p)
+	exchange(g, other)
+	wantWaiting(0)
+	g.sent("d2", "", p)
+	g.sent("d3", "", p)
+	g.mustDecide(first, wantWaiting(2)[1], false)
+	wantWaiting(0)
+	g.undo(old)
+	g.colours("red", p)
+}

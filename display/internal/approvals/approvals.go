@@ -245,6 +245,8 @@ type Lists interface {
 	Changes() int64
 	// Census is how a list that waits stands, and who sent rows of it.
 	Census(ctx context.Context, list displaypb.ID) (now Seen, senders []string, err error)
+	// Renews reports whether a list that waits and changes nothing would become somebody's edition in force.
+	Renews(ctx context.Context, list displaypb.ID) (bool, error)
 	// Shown notes that the caller is shown the rows of a list.
 	Shown(ctx context.Context, v *access.Visit, list displaypb.ID) error
 	// EachPerson calls fn with everybody of whom a list says something, from after a place that

@@ -2,6 +2,7 @@ package approvals
 
 import (
 	"cmp"
+	"context"
 	"net/http"
 	"net/url"
 	"slices"
@@ -111,7 +112,12 @@ func (s viewer) fillPage(r *http.Request, q listQuery, out *page) error {
 			if err != nil {
 				return err
 			}
-			if p == nil || !visible(visit, p) || p.state == waiting && p.count == 0 || p.state != waiting && !q.mine {
+			if p == nil || !visible(visit, p) || p.state != waiting && !q.mine {
+				continue
+			}
+			if idle, err := s.isIdle(ctx, visit, p); err != nil {
+				return err
+			} else if idle {
 				continue
 			}
 			one, err := s.brief(ctx, visit, p)
@@ -124,6 +130,15 @@ func (s viewer) fillPage(r *http.Request, q listQuery, out *page) error {
 		}
 		return nil
 	})
+}
+
+// isIdle reports whether a proposal waits, and its approval would decide nothing.
+func (s viewer) isIdle(ctx context.Context, v *access.Visit, p *proposal) (bool, error) {
+	if idle := p.state == waiting && p.count == 0; !idle || p.heading == nil || !v.Enforced() {
+		return idle, nil
+	}
+	renews, err := s.cfg.Lists.Renews(ctx, p.list)
+	return !renews, err
 }
 
 // positions are those that a query may list: what may wait, the oldest first, or the caller's own,

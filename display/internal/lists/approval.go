@@ -68,6 +68,19 @@ func (h listApprovals) Census(ctx context.Context, id displaypb.ID) (approvals.S
 	return c.seen(), c.senders, nil
 }
 
+func (h listApprovals) Renews(ctx context.Context, id displaypb.ID) (bool, error) {
+	list, err := h.list(ctx, id)
+	if err != nil {
+		return false, err
+	}
+	c, err := h.recentCensus(ctx, &list)
+	if err != nil || !c.renews {
+		return false, err
+	}
+	twins, err := h.withTwins(ctx, &list)
+	return !slices.ContainsFunc(twins, func(l rules.List) bool { return l.Approved != nil }), err
+}
+
 func (h listApprovals) Shown(ctx context.Context, v *access.Visit, id displaypb.ID) error {
 	list, err := h.list(ctx, id)
 	if err != nil {

@@ -36,6 +36,7 @@ type census struct {
 	effects        map[identity.Person]effect
 	changed, known int // people
 	milder         int
+	renews         bool       // some unchanged person would be restricted by this list instead of an earlier one
 	testsUnknown   int        // changed people whom tests that are not known may have freed
 	reddened       int        // changed people whom tests or a release have freed from the same event
 	orphaned       int        // people whom release 0.2 left unstated, for a row that is withdrawn since
@@ -135,6 +136,10 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 		switch e {
 		case unchanged:
 			c.known++
+			c.renews = c.renews || slices.ContainsFunc(rows, func(row *rules.Held) bool {
+				_, overtaken := references.Previous(&rec.State, row)
+				return !overtaken && !rec.Ends(row) && references.OwnEnd(row) > at && !roster.Freed(&row.Fact, rec.Tests, at)
+			})
 		case milder:
 			c.milder++
 			fallthrough
