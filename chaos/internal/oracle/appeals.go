@@ -50,7 +50,7 @@ func (m *Model) Appeal(by Hand, p Person, step int, joined Person) Answer {
 	}
 	open := where(m.appeals, func(a *appeal) bool { return slices.Contains(m.documents(p), a.person) && !m.answered(a) })
 	switch {
-	case len(m.colouring(p)) > 0 && m.home(p) == unsure, len(open) > 3, !all && (len(made) != 1 || len(made[0].rows) > 1), by.Is("officer"):
+	case len(m.colouring(p)) > 0 && m.home(p) == unsure, len(open) > 3, !all && (len(made) != 1 || len(made[0].rows) > 1 || slices.ContainsFunc(made[0].rows, m.oneOfLeads)), by.Is("officer"):
 		return Unspecified
 	case len(made) == 0, !by.isPerson(p):
 		return Refused

@@ -152,3 +152,8 @@ func (x *lead) beginning(m *Model, r *row, at time.Time) time.Time {
 	}
 	return m.now
 }
+
+// oneOfLeads reports whether a row came of a lead beside another. A step cannot name it: the two look alike.
+func (m *Model) oneOfLeads(r *row) bool {
+	return r.lead != nil && len(where(m.editions(r), func(e *row) bool { return e.lead != nil && m.runs(e) })) > 1
+}

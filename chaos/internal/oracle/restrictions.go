@@ -299,8 +299,8 @@ func (m *Model) RuleRows() (out []Matter) {
 // Release proposes to end the restriction that a step has imposed on a person.
 func (m *Model) Release(by Hand, p Person, n int) Answer {
 	found := where(m.restrictions(p), func(r *row) bool { return r.n == n })
-	if len(found) != 1 || found[0].lead != nil && len(where(m.editions(found[0]), func(e *row) bool { return e.lead != nil && m.runs(e) })) > 1 {
-		return Unspecified // the restrictions of two leads look alike
+	if len(found) != 1 || m.oneOfLeads(found[0]) {
+		return Unspecified
 	}
 	r, step := found[0], m.step
 	lifts := m.endingWith(map[*row]time.Time{r: m.horizon(r)}, nil)

@@ -50,7 +50,9 @@ func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 		for i := range s.Held {
 			h := &s.Held[i]
 			named := released[h.Fact.Person]
-			isNew := core.InForce(h, snap.At) && x.anyNamed(named, func(was *rules.Held) bool { return x.laterEvent(h, was) })
+			isNew := core.InForce(h, snap.At) && x.anyNamed(named, func(was *rules.Held) bool {
+				return decisions.SameReference(&h.Fact, &was.Fact) && x.laterEvent(h, was)
+			})
 			isBack := core.InForce(h, snap.At) && x.anyNamed(named, func(was *rules.Held) bool {
 				return !slices.Contains(idsOf(stands), was.ID) && x.resumes(h, was)
 			})
