@@ -80,7 +80,11 @@ func leadOf(r *sheet.Row, fields []string, listReason string) (*api.ListLead, *s
 	if own, _ := sheet.Cause(cell("reason"), nil); reason != "" && own != reason && strings.Trim(cell("reason"), "-/无") != "" {
 		return nil, leadReason
 	}
-	lead := &api.ListLead{Name: cell("name"), Phone: cell("phone")}
+	division, err := sheet.Division(cell("division"))
+	if err != nil {
+		division = cell("division") // the lead is refused for it
+	}
+	lead := &api.ListLead{Name: cell("name"), Phone: cell("phone"), Division: division}
 	if sheet.OrdersMore(reason, cell) {
 		return lead, leadTerms
 	}

@@ -59,3 +59,12 @@ func TestALongListIsRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 }
+
+func TestALeadKeepsTheDivisionOfItsRow(t *testing.T) {
+	for cell, want := range map[string]string{"520102": "520102", "520102.0": "520102", "": "", "/": ""} {
+		got, err := readList([]byte("证件号码,手机号,行政区划代码\n110101199003070855,,\n,13985550123,"+cell+"\n"), contacts)
+		if err != nil || len(got.Rows) != 2 || got.Rows[1].Lead == nil || got.Rows[1].Lead.Division != want {
+			t.Errorf("%q: %+v, %v", cell, got, err)
+		}
+	}
+}

@@ -63,8 +63,9 @@ type Row struct {
 
 // Lead is somebody with a telephone and no document.
 type Lead struct {
-	Name  string `json:"name"`
-	Phone string `json:"phone"`
+	Name     string `json:"name"`
+	Phone    string `json:"phone"`
+	Division string `json:"division,omitempty"` // that is to find the person, if the row says
 }
 
 const (

@@ -97,6 +97,17 @@ var level = choice(map[string][]string{
 }, map[string]string{"灰": "a grey code is none here", "灰码": "a grey code is none here", "绿": "nobody is restricted to green", "绿码": "nobody is restricted to green", "1": "systems number the colours differently", "2": "systems number the colours differently", "3": "systems number the colours differently"},
 	"黄码, 橙码 or 红码")
 
+// Level reads a risk level.
+func Level(s string) (string, error) { return level(s, nil) }
+
+// Division reads the code of a division.
+func Division(s string) (string, error) {
+	if s = clean(s); isNothing(s) {
+		return "", nil
+	}
+	return code(s, nil)
+}
+
 // leastLevel is the field of a colour that may be the order, or the one that the person had
 // when the table was made. The province takes it only where it is graver.
 const leastLevel = "level_at_least"
