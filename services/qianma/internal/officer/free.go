@@ -1,12 +1,14 @@
 package officer
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
 
+	"qianma/services/internal/sheet"
 	"qianma/services/qianma/internal/term"
 )
 
@@ -15,8 +17,8 @@ type freeMatching struct {
 	List      string `help:"What came with this list (f_…)." placeholder:"ID"`
 	Source    string `help:"What this division imposed." placeholder:"CODE"`
 	Reference string `help:"What has this reference." placeholder:"NAME"`
-	Reason    string `help:"What was imposed for this reason, such as close_contact." placeholder:"REASON"`
-	Level     string `help:"What imposes this level." placeholder:"LEVEL"`
+	Reason    string `help:"What was imposed for this reason, such as close_contact or 密接." placeholder:"REASON"`
+	Level     string `help:"What imposes this level, such as red or 红码." placeholder:"LEVEL"`
 	Division  string `help:"People who live there." placeholder:"CODE"`
 
 	People   int    `help:"How many are to be freed, as the command says without it. Another number is refused." default:"-1" placeholder:"N"`
@@ -33,8 +35,10 @@ func (c *freeMatching) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
+	reason, _ := sheet.Cause(c.Reason, nil) // the province judges a word that an upload does not know
+	level, _ := sheet.Level(c.Level)
 	match := map[string]string{}
-	for name, value := range map[string]string{"list": c.List, "source": c.Source, "reference": c.Reference, "reason": c.Reason, "level": c.Level, "division": c.Division} {
+	for name, value := range map[string]string{"list": c.List, "source": c.Source, "reference": c.Reference, "reason": cmp.Or(reason, c.Reason), "level": cmp.Or(level, c.Level), "division": c.Division} {
 		if value != "" {
 			match[name] = value
 		}
