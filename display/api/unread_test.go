@@ -96,3 +96,35 @@ func TestAnAppealThatDoesNotOpenIsNotApproved(t *testing.T) {
 	g.told(chen, "/v1/approvals", id, "")
 	g.told(chen, "/v1/approvals", "who filed the appeal", `{"proposal":%q}`, id)
 }
+
+// peekless is a replica whose views work, and that fails to peek at one person.
+type peekless struct{ failingReplica }
+
+func (u peekless) View(ctx context.Context, shard int, linearizable bool) (machine.View, error) {
+	return u.Proposer.View(ctx, shard, linearizable)
+}
+
+// Goal: no county takes somebody over because what restricts them cannot be read.
+func TestAnUnreadRestrictionMovesNobody(t *testing.T) {
+	g := newGate(t)
+	p, document := g.resident()
+	g.restrict(p, "")
+	g = g.peer(func(c *Config) { c.Proposer = peekless{failingReplica{g.proposer, p}} })
+	const refused, application = `"code":"unavailable"`, `{"document":%s,"name":"王","division":"520102"%s}`
+	g.told(caller("zhou", "520102", access.Officer), "/v1/citizens", refused, application, document, "")
+	g.told(phoneOf(p), "/v1/citizens", refused, application, document, `,"at":"2022-02-01T00:00:00Z"`)
+}
+
+// Goal: nobody is left out of a county's people because the document that says where they live cannot be read.
+func TestAnUnreadHomeIsNotTheOfficeThatRestricts(t *testing.T) {
+	for _, indexed := range []bool{false, true} {
+		g, card, passport := newGate(t), identity.Person{7, 7, 7}, identity.Person{8, 8, 8}
+		g.join(card, passport)
+		g.restrict(card, "")
+		g = g.peer(func(c *Config) { c.Proposer = peekless{failingReplica{g.proposer, passport}} })
+		if indexed {
+			g.mustPass("roster")
+		}
+		g.told(maker, "/v1/releases/matching", `"code":"unavailable"`, "%s", `{"match":{"division":"520103"}}`)
+	}
+}

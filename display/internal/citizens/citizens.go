@@ -75,7 +75,7 @@ func MayApplyFor(req *office.Request, p identity.Person, doc *identity.Document)
 		return nil
 	}
 	home, err := req.HomeOf(p)
-	if err != nil || !roster.SameProvince(home, v.Home()) && req.Office.RestrictedSince(req.Context, p) == never {
+	if err != nil || !roster.SameProvince(home, v.Home()) && req.RestrictedSince(p) == never {
 		return err
 	}
 	return req.InCounty(p, doc)
@@ -86,7 +86,7 @@ func MayApplyFor(req *office.Request, p identity.Person, doc *identity.Document)
 func appliedAt(req *office.Request, p identity.Person, stated web.Time) int64 {
 	at := rest.TimeOr(stated, req.At)
 	if at < req.At && req.Visit.Enforced() {
-		if since := req.Office.RestrictedSince(req.Context, p); since != never && at <= since {
+		if since := req.RestrictedSince(p); since != never && at <= since {
 			return req.At
 		}
 	}

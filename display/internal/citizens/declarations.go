@@ -128,7 +128,7 @@ func (h *Handler) correct(req *office.Request, in *correctInput) error {
 	}
 	moves := false
 	rules.EachApplication(held, displaypb.Person(person), func(_ *displaypb.CitizenApplied, id displaypb.ID) { moves = moves || id == target })
-	if req.Visit.Waits() && (rules.IsDeclaration(held, displaypb.Person(person), target) || moves && h.RestrictedSince(req.Context, person) != never) {
+	if req.Visit.Waits() && (rules.IsDeclaration(held, displaypb.Person(person), target) || moves && req.RestrictedSince(person) != never) {
 		return req.Propose([]office.Row{row})
 	}
 	return req.SubmitOne(row)

@@ -17,11 +17,13 @@ const never = math.MaxInt64
 
 // RestrictedSince is core.Core.RestrictedSince. A positive counts from its result, and a
 // restriction from no earlier than it was sent.
-func RestrictedSince(codes *code.Handler) func(context.Context, identity.Person) int64 {
-	return func(ctx context.Context, p identity.Person) int64 {
+func RestrictedSince(codes *code.Handler) func(context.Context, identity.Person) (int64, error) {
+	return func(ctx context.Context, p identity.Person) (int64, error) {
+		held := codes.OpenLookup(ctx)
 		since, now := int64(never), codes.Now()
 		var reasons []colour.Reason
 		codes.Evaluate(ctx, p, func(c *code.Evaluation) {
+			held.Fail(c.Unread)
 			for _, r := range c.Verdict.Reasons {
 				if restricts(r) && r.Code != colour.Positive && r.Code != colour.PoolPositive {
 					reasons = append(reasons, r)
@@ -32,12 +34,10 @@ func RestrictedSince(codes *code.Handler) func(context.Context, identity.Person)
 			}
 			since = min(since, DeclaredSince(c, now))
 		})
-		held := codes.OpenLookup(ctx)
-		defer held.Close() // what cannot be read counts from its stated beginning
 		for _, r := range reasons {
 			since = min(since, cmp.Or(began(held, p, r), r.Since, now))
 		}
-		return since
+		return since, held.Close()
 	}
 }
 

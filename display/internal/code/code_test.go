@@ -136,7 +136,7 @@ func TestWhatCannotBeReadIsNotTakenForNothing(t *testing.T) {
 			Proposer: new(ending), Heard: func(int) time.Time { return time.Unix(1, 0) },
 			Others: func(int) (time.Time, bool) { return time.Time{}, false }, CatchingUp: func(int) bool { return false },
 		}}}
-		if on := h.readState(t.Context(), new(rules.State), &query{seen: seen{facts: facts}}); on.Known() != want {
+		if on, _ := h.readState(t.Context(), new(rules.State), &query{seen: seen{facts: facts}}); on.Known() != want {
 			t.Errorf("for a reader who has seen %d facts: %+v", facts, on)
 		}
 	}

@@ -40,6 +40,7 @@ type Evaluation struct {
 	lists    core.ListReader
 	basis    core.Basis // of the rules, the state, the lists and the joined documents
 	behind   bool       // the reader has seen more of the state elsewhere, or older tests could not be had
+	Unread   error      // why the state of one of the documents could not be read
 	Input    colour.Input
 	Verdict  colour.Verdict
 	online   signed

@@ -38,7 +38,8 @@ func (c *Evaluation) Known(h *Handler, p identity.Person) bool {
 func (h *Handler) findHeld(ctx context.Context, c *Evaluation, q *query, now int64) {
 	c.lists.Reset(h.Lists, false)
 	c.state.Lists, c.state.Editions = &c.lists, h.RuleSets
-	c.basis = c.basis.And(h.readState(ctx, &c.state, q))
+	on, err := h.readState(ctx, &c.state, q)
+	c.basis, c.Unread = c.basis.And(on), err
 	c.behind = c.state.Facts < q.seen.facts
 	h.findRest(ctx, c, q.person, q.seen.marks, now)
 }
@@ -58,7 +59,7 @@ func (h *Handler) findRest(ctx context.Context, c *Evaluation, p identity.Person
 
 // readState reads what this replica holds about a person; the newest, if the reader has seen
 // more of it elsewhere.
-func (h *Handler) readState(ctx context.Context, s *rules.State, q *query) core.Basis {
+func (h *Handler) readState(ctx context.Context, s *rules.State, q *query) (core.Basis, error) {
 	shard := h.ShardOf(q.person)
 	b := h.BasisOf(shard)
 	err := s.Peek(h.Proposer, shard, displaypb.Person(q.person))
@@ -70,9 +71,9 @@ func (h *Handler) readState(ctx context.Context, s *rules.State, q *query) core.
 		}
 	}
 	if err != nil {
-		return core.Basis{}
+		return core.Basis{}, err
 	}
-	return b
+	return b, nil
 }
 
 // readNewest reads every acknowledged write, or says that it cannot.

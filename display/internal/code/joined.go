@@ -19,7 +19,7 @@ import (
 func (h *Handler) findJoined(ctx context.Context, c *Evaluation, p identity.Person, seen pb.Marks) []identity.Person {
 	found := h.Joined(p, &c.state, c.basis)
 	c.others, c.basis, c.Input.Cut = append(c.others, found.States...), found.Basis, found.Cut
-	if len(found.Persons) == 0 {
+	if c.Unread = cmp.Or(c.Unread, found.Err); len(found.Persons) == 0 {
 		return nil
 	}
 	answers := make([]source.Answer, len(found.Persons))

@@ -81,7 +81,7 @@ func (h *Handler) EvaluateAll(ctx context.Context, after identity.Person, limit 
 			return n, last, err
 		}
 		last, c.Rules, c.source = identity.Person(one.Person), rs, one.answer
-		c.basis, c.behind = all.shards[h.ShardOf(last)].basis.And(all.shards[rules.RuleSetShard].basis), false
+		c.basis, c.behind, c.Unread = all.shards[h.ShardOf(last)].basis.And(all.shards[rules.RuleSetShard].basis), false, nil
 		c.lists.Reset(h.Lists, true)
 		c.state.Lists, c.state.Editions = &c.lists, h.RuleSets
 		one.Fill(&c.state)

@@ -32,8 +32,9 @@ type Core struct {
 	// rests on none. It is set like Delegation.
 	SlipOf func(context.Context, *access.Caller, identity.Person) (Slip, error)
 	// RestrictedSince is when the oldest of what restricts a person now began, under any of their
-	// documents, in Unix ms; math.MaxInt64: nothing does. It is set like Delegation.
-	RestrictedSince func(context.Context, identity.Person) int64
+	// documents, in Unix ms; math.MaxInt64: nothing does. It fails where a document cannot be read, and
+	// is set like Delegation.
+	RestrictedSince func(context.Context, identity.Person) (int64, error)
 
 	bulk      chan struct{} // slots for requests about many people
 	readiness readiness

@@ -123,7 +123,7 @@ func (s *surveyPass) readRecords(ctx context.Context, snap *office.Snapshot) err
 			var homes []string
 			for i := range state.Held { // while the earlier editions are still there
 				if h := &state.Held[i]; !idle(*h) {
-					home := roster.Home(s.Core, v, &state, h)
+					home, _ := roster.Home(s.Core, v, &state, h) // a guess, rather than no list for any gate
 					homes = append(homes, home)
 					s.found.softened(snap, &state, h, home)
 				}
@@ -135,7 +135,8 @@ func (s *surveyPass) readRecords(ctx context.Context, snap *office.Snapshot) err
 			case len(held) > 0:
 				s.found.take(snap, p, held, homes, nil)
 			case lists.MayRestrict(&state, s.found.asOf): // a gate is told to ask
-				s.found.list(p, roster.Home(s.Core, v, &state, &state.Waiting[0]))
+				home, _ := roster.Home(s.Core, v, &state, &state.Waiting[0])
+				s.found.list(p, home)
 			}
 			restricted += min(len(held), 1)
 		})

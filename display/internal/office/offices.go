@@ -116,7 +116,10 @@ func (s *Snapshot) counties(p identity.Person, doc *identity.Document, province 
 			}
 		}
 	}
-	since := s.Office.RestrictedSince(s.Context, p)
+	since := s.RestrictedSince(p)
+	if s.err != nil {
+		return nil, s.err
+	}
 	for _, one := range s.Documents(p) {
 		v, err := s.ViewOf(one)
 		if err != nil {

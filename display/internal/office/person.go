@@ -1,6 +1,8 @@
 package office
 
 import (
+	"cmp"
+
 	"qianma/cluster/identity"
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
@@ -23,7 +25,15 @@ func (s *Snapshot) MaskedOf(p identity.Person) (m Masked) {
 // HomeOf is the division whose offices decide about a person: where they live, or lived when what
 // restricts them began. One hand sends an application, so a later one counts once they are free.
 func (s *Snapshot) HomeOf(p identity.Person) (string, error) {
-	return s.ResidenceAt(p, s.Office.RestrictedSince(s.Context, p))
+	home, err := s.ResidenceAt(p, s.RestrictedSince(p))
+	return home, cmp.Or(err, s.err)
+}
+
+// RestrictedSince is core.Core.RestrictedSince. Where that fails, Err says so.
+func (s *Snapshot) RestrictedSince(p identity.Person) int64 {
+	since, err := s.Office.RestrictedSince(s.Context, p)
+	s.fail(err)
+	return since
 }
 
 // ResidenceAt is where a person lived at a moment, as any of their documents says it; "": none does.

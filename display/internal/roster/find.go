@@ -11,6 +11,7 @@ import (
 	"qianma/cluster/machine"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
+	"qianma/display/internal/core"
 	"qianma/display/internal/decisions"
 	"qianma/display/rules"
 )
@@ -26,12 +27,13 @@ type Filter struct {
 	Division  string // in which the person's Home lies
 	Under     string // the office that imposed it, or one above that
 	Office    string // that imposed it or follows the person up, or one above such an office
+	Table     string // a list's reference: who has no row on any of its editions may be passed over
 	Coming    bool   // also those that have not begun
 }
 
 func (f *Filter) fits(t traits) bool {
 	return (f.Source == "" || decisions.Office(t.source) == decisions.Office(f.Source)) && (f.Reference == "" || t.reference == f.Reference) &&
-		(f.Cause == 0 || t.cause == f.Cause) && (f.Level == 0 || t.level == f.Level) &&
+		(f.Table == "" || t.table == anywhere || t.table == f.Table) && (f.Cause == 0 || t.cause == f.Cause) && (f.Level == 0 || t.level == f.Level) &&
 		(f.Division == "" || t.home == anywhere || colour.Within(t.home, f.Division)) && (f.Under == "" || access.Above(f.Under, t.source)) &&
 		(f.Office == "" || t.home == anywhere || access.Above(f.Office, t.source) || access.Above(f.Office, t.home))
 }
@@ -75,10 +77,15 @@ func (r *Roster) Find(ctx context.Context, f Filter, after identity.Person, limi
 					continue
 				}
 				var home string
+				read := func(v machine.Reader) {
+					var err error
+					home, err = Home(r.core, v, s, h)
+					failed = cmp.Or(failed, err)
+				}
 				if !elsewhere {
-					home = Home(r.core, rec.Reader, s, h)
-				} else if r.core.ReadLocal(r.core.ShardOf(identity.Person(h.Fact.Person)), func(v machine.Reader) { home = Home(r.core, v, s, h) }) != nil {
-					home = h.Fact.Source
+					read(rec.Reader)
+				} else if err := r.core.ReadLocal(r.core.ShardOf(identity.Person(h.Fact.Person)), read); err != nil {
+					failed = core.Unread(err)
 				}
 				if t := traitsOf(h, home); f.fits(t) {
 					one.Home, one.Fitting = cmp.Or(one.Home, t.home), append(one.Fitting, *h)
@@ -153,6 +160,7 @@ func (r *Roster) candidates(ctx context.Context, f *Filter, after identity.Perso
 		return indexed
 	}
 	return func(yield func(identity.Person) bool) {
-		*failed = r.core.EachPerson(ctx, after, func(_ machine.View, p displaypb.Person, _ func(*rules.State)) bool { return yield(identity.Person(p)) })
+		err := r.core.EachPerson(ctx, after, func(_ machine.View, p displaypb.Person, _ func(*rules.State)) bool { return yield(identity.Person(p)) })
+		*failed = cmp.Or(*failed, err)
 	}
 }

@@ -41,6 +41,7 @@ type entry struct {
 // traits are what a filter can ask of a restriction.
 type traits struct {
 	source, reference, home string
+	table                   string // the reference of its list, which a row need not have
 	cause                   displaypb.Cause
 	level                   displaypb.Level
 	list                    displaypb.ID // that it depends on; zero: none, or several
@@ -197,7 +198,12 @@ func (r *Roster) entriesOf(v machine.Reader, p identity.Person, s *rules.State) 
 		}
 		t := traitsOf(&h, anywhere) // the application of a joined document changes unseen
 		if len(s.Joins) == 0 {
-			t.home = Home(r.core, v, s, &h)
+			t.home, _ = Home(r.core, v, s, &h) // it fails for joined documents alone
+		}
+		if h.List == (displaypb.ID{}) {
+			t.table = ""
+		} else if l := r.core.Lists.Find(h.List, false); l.Opened != nil {
+			t.table = l.Opened.Reference
 		}
 		i := slices.IndexFunc(out, func(e entry) bool { other := e.traits.Value(); other.list = t.list; return other == t })
 		if i < 0 {
@@ -212,11 +218,11 @@ func (r *Roster) entriesOf(v machine.Reader, p identity.Person, s *rules.State) 
 	return out
 }
 
-// anywhere is a home that fits every filter.
+// anywhere is a home or a table that fits every filter.
 const anywhere = "*"
 
 func traitsOf(h *rules.Held, home string) traits {
-	return traits{h.Fact.Source, h.Fact.Reference, home, h.Fact.Cause, h.Fact.Level, h.List}
+	return traits{h.Fact.Source, h.Fact.Reference, home, anywhere, h.Fact.Cause, h.Fact.Level, h.List}
 }
 
 // replace gives people new entries, and drops those beside them that have run out. Only the job

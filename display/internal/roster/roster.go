@@ -134,11 +134,11 @@ func (r *Roster) Tests(ctx context.Context, people []identity.Person) []Tested {
 // Home is the division that follows a restricted person up: where the row of the list says that
 // they live, else where they lived when it began (core.Began), else the office that imposed it.
 // A place outside the province counts as none.
-func Home(c *core.Core, r machine.Reader, s *rules.State, h *rules.Held) string {
+func Home(c *core.Core, r machine.Reader, s *rules.State, h *rules.Held) (string, error) {
 	if h.List != (displaypb.ID{}) {
 		province := cmp.Or(c.Division, h.Fact.Source)
 		if division := rules.RowDivision(r, h); division != "" && (SameProvince(division, province) || !rules.IsDivision(province)) {
-			return division
+			return division, nil
 		}
 	}
 	return HomeAt(c, r, s, h.Fact.Person, core.Began(s, h), h.Fact.Source)
@@ -146,8 +146,9 @@ func Home(c *core.Core, r machine.Reader, s *rules.State, h *rules.Held) string 
 
 // HomeAt is where a person lived at a moment by their application, else a division of the province.
 // The first application after that can only narrow it, so nobody leaves a worklist by applying again.
-// Joined documents are asked where the own one had none by then.
-func HomeAt(c *core.Core, r machine.Reader, s *rules.State, p displaypb.Person, at int64, home string) string {
+// Joined documents are asked where the own one had none by then. Where one cannot be read, the
+// division is a guess, and comes with the error.
+func HomeAt(c *core.Core, r machine.Reader, s *rules.State, p displaypb.Person, at int64, home string) (_ string, err error) {
 	var before, after string
 	read := func(r machine.Reader, p displaypb.Person) {
 		rules.EachApplication(r, p, func(c *displaypb.CitizenApplied, _ displaypb.ID) {
@@ -159,8 +160,10 @@ func HomeAt(c *core.Core, r machine.Reader, s *rules.State, p displaypb.Person, 
 		})
 	}
 	if read(r, p); before == "" && len(s.Joins) > 0 {
-		for _, other := range c.Joined(identity.Person(p), s, core.Basis{}).Persons {
-			_ = c.ReadLocal(c.ShardOf(other), func(r machine.Reader) { read(r, displaypb.Person(other)) }) // what cannot be read says nothing
+		joined := c.Joined(identity.Person(p), s, core.Basis{})
+		err = joined.Err
+		for _, other := range joined.Persons {
+			err = cmp.Or(err, c.ReadLocal(c.ShardOf(other), func(r machine.Reader) { read(r, displaypb.Person(other)) }))
 			if before != "" {
 				break
 			}
@@ -170,9 +173,9 @@ func HomeAt(c *core.Core, r machine.Reader, s *rules.State, p displaypb.Person, 
 		home = before
 	}
 	if after != "" && colour.Within(after, home) {
-		return after
+		home = after
 	}
-	return home
+	return home, core.Unread(err)
 }
 
 // SameProvince reports whether two divisions lie in one province.

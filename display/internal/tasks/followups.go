@@ -85,6 +85,10 @@ func (*followUps) Find(snap *office.Snapshot, t *rules.Task) (*Task, error) {
 	if h == nil {
 		return nil, nil
 	}
+	home, err := roster.Home(snap.Office.Core, v, s, h)
+	if err != nil {
+		return nil, err
+	}
 	details := &Details{Source: h.Fact.Source, Reference: h.Fact.Reference, Reason: h.Fact.Cause.String()}
-	return &Task{About: About(s, h), Person: t.Person, Division: roster.Home(snap.Office.Core, v, s, h), Details: details}, nil
+	return &Task{About: About(s, h), Person: t.Person, Division: home, Details: details}, nil
 }

@@ -215,7 +215,9 @@ func (p *positives) taskOf(snap *office.Snapshot, s *pb.Swab, e *code.Evaluation
 			swabbed = listed
 		}
 	}
-	c.Division = roster.HomeAt(p.Core, v, snap.StateOf(identity.Person(person)), person, s.SampledAt, swabbed)
+	if c.Division, err = roster.HomeAt(p.Core, v, snap.StateOf(identity.Person(person)), person, s.SampledAt, swabbed); err != nil {
+		return nil, err
+	}
 	c.Due = c.Since + callWithin.Milliseconds()
 	if c.Kind == KindPositive && t.DoneAt == 0 {
 		called, err := calledBefore(snap, identity.Person(person), e, at)
