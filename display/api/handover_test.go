@@ -446,3 +446,75 @@ func TestAnUnchangedEditionWaitsInTheInbox(t *testing.T) {
 	g.undo(old)
 	g.colours("red", p)
 }
+
+// Goal: no row is signed that restricts nobody, and would come into force unseen.
+func TestAListThatWouldRestrictNobodyIsNotApproved(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	wantEmpty := func(list string) {
+		t.Helper()
+		if shown := g.says(maker, "/v1/lists/"+list, "", `"rows":0`); strings.Contains(shown, `"renews":true`) {
+			t.Error(shown)
+		}
+		g.approveList(first, list, 0, "list_empty")
+	}
+	wantEmpty(g.sent("over", `,"from":"2022-02-01T00:00:00Z","until":"2022-02-10T00:00:00Z"`, somebody(2)))
+	g.imposes("d1", "", p)
+	milder := g.sent("d2", `,"level":"yellow"`, p)
+	last := g.imposes("d3", `,"level":"purple"`, p)
+	wantEmpty(milder)
+	g.undo(last)
+	g.colours("red", p)
+	g.says(first, "/v1/lists/"+milder, "", `"milder":1`)
+}
+
+func TestAnUnchangedEditionKeepsItsCountsWhenItIsApproved(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.imposes("d1", "", p)
+	same := g.sent("d2", "", p)
+	g.says(maker, "/v1/lists/"+same, "", `"renews":true`)
+	g.approveList(first, same, 0, oneTaken)
+	g.says(maker, "/v1/lists/"+same, "", `"rows":0,"known":1`)
+}
+
+func TestAMendedFileGoesOnAnUnchangedEdition(t *testing.T) {
+	const mended = `,"upload":"mended","adds":true`
+	g, p := newGate(t), somebody(1)
+	g.imposes("d1", "", p)
+	if same := g.sent("d2", "", p); g.listOf(mended) != same {
+		t.Error("it has a list of its own")
+	}
+	g = newGate(t)
+	other := g.otherCarrier()
+	g.imposes("d1", `,"from":"2022-03-01T00:00:00Z"`, p)
+	other.later(time.Second)
+	twin := other.sent("d1", `,"from":"2022-03-01T00:00:00Z"`, p)
+	if exchange(g, other); g.listOf(mended) == twin {
+		t.Error("it goes on a twin, whose withdrawal is that of the list in force")
+	}
+}
+
+func TestWhoseRowHasItsOwnReferenceIsMissedToo(t *testing.T) {
+	for _, indexed := range []bool{false, true} {
+		g := newGate(t)
+		g.imposes("d1", `,"reference":"letter 1"`, somebody(1))
+		g.imposes("d2", `,"reference":"letter 2"`, somebody(2))
+		g.approveList(first, g.waitingList("G2", somebody(3)), 1, oneTaken)
+		next := g.sent("d3", `,"reference":"letter 2"`, somebody(2))
+		if indexed {
+			g.mustPass("roster")
+		}
+		g.says(maker, "/v1/lists/"+next, "", `"missing":1`)
+		g.says(maker, "/v1/lists/"+next+"/rows?missing=true", "", somebody(1).String())
+	}
+}
+
+func TestAWithdrawnListIsNotProposedForWithdrawal(t *testing.T) {
+	g := newGate(t)
+	list := g.imposes("d1", "", somebody(1))
+	g.undo(list)
+	g.says(maker, "/v1/lists/"+list+"/withdrawal", `{"reason":"again"}`, `"duplicate":1`)
+	g.says(caller("zhou", "520102", access.Officer), "/v1/lists/"+list+"/withdrawal", `{"reason":"again"}`, "scope_forbidden")
+	if ids := g.waiting(); len(ids) > 0 {
+		t.Errorf("%d proposals wait", len(ids))
+	}
+}

@@ -1039,7 +1039,7 @@ paths:
                         line: {type: integer}
                         sheet: {type: string}
                         row: {$ref: "#/components/schemas/ListRow"}
-                        lead: {type: object, properties: {name: {type: string}, phone: {type: string}}}
+                        lead: {type: object, properties: {name: {type: string}, phone: {type: string}, division: {type: string}}}
                         code: {type: string}
                         message: {type: string}
                         fix: {type: string}
@@ -2739,6 +2739,7 @@ components:
         late: {type: integer, description: "people with a row that missed the approval, and is not in force"}
         tests_unknown: {type: integer, description: "of rows, whom tests may have freed, while no middle store answers"}
         milder: {type: integer, description: who lose a level or time when this edition is approved}
+        renews: {type: boolean, description: "it waits with nothing new, and its approval would make it somebody's edition in force"}
     RelatedList:
       type: object
       additionalProperties: false

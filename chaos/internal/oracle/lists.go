@@ -331,10 +331,15 @@ func (m *Model) inherit(r, before *row) {
 	r.Negatives, r.Contact = cmp.Or(r.Negatives, before.Negatives), cmp.Or(r.Contact, before.Contact)
 }
 
+// wouldRestrict reports whether a waiting row has not ended, and no later edition is in force.
+func (m *Model) wouldRestrict(r *row) bool {
+	return m.now.Before(m.end(r)) && !m.released(r) && !m.testedFree(r) && !slices.ContainsFunc(where(m.editions(r), m.newest), func(e *row) bool { return e.at.After(r.at) })
+}
+
 // news reports whether a waiting row would restrict its person anew or otherwise.
 func (m *Model) news(r *row) bool {
-	return m.now.Before(m.end(r)) && !m.released(r) && !m.testedFree(r) && !slices.ContainsFunc(where(m.editions(r), m.newest), func(e *row) bool {
-		return e.at.After(r.at) || e.Reason == r.Reason && e.Level == r.Level && e.Negatives == r.Negatives && e.from.Equal(r.from) && m.end(e).Equal(m.end(r))
+	return m.wouldRestrict(r) && !slices.ContainsFunc(where(m.editions(r), m.newest), func(e *row) bool {
+		return e.Reason == r.Reason && e.Level == r.Level && e.Negatives == r.Negatives && e.from.Equal(r.from) && m.end(e).Equal(m.end(r))
 	})
 }
 
@@ -381,7 +386,7 @@ func (m *Model) ApproveList(by Hand, n int) Answer {
 	switch {
 	case !m.listWaits(l), m.lapsed(l), !by.Is("approver", l.Source), by.Name == l.opener, m.HasSent(by.Name, n):
 		return Refused
-	case len(rows) == 0:
+	case !slices.ContainsFunc(rows, m.wouldRestrict):
 		return Unspecified
 	case slices.ContainsFunc(rows, m.reddens):
 		return Refused

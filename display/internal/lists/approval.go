@@ -129,7 +129,7 @@ func (h listApprovals) Approval(ctx context.Context, id displaypb.ID, seen appro
 		return nil, problem.New(rest.CodeOutdated, "release 0.2 stored the rows of "+rest.People(c.orphaned)+" as unchanged, and the edition that had them is withdrawn; nothing was approved",
 			"refuse it, or have its maker withdraw it, and have the file sent again")
 	}
-	if err != nil || c.changed == 0 && (!enforced || len(c.live) == 0) { // the judge refuses it, as release 0.2 did whatever changes nothing
+	if err != nil || c.changed == 0 && (!enforced || !c.renews) { // the judge refuses it, as release 0.2 did whatever changes nothing
 		return f, err
 	}
 	if err := h.checkSeen(ctx, id, approver, seen, c.seen()); err != nil {

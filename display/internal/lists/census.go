@@ -242,7 +242,7 @@ func effectOnJoined(rec *roster.Record, others []*rules.State, l *rules.List, ro
 				h.ReplacedAt = 0 // as it was before the approval
 			}
 			switch {
-			case l.Withdrawn != nil || !rec.Restricts(h, at) || some(references.Restates):
+			case l.Withdrawn != nil || !rec.Restricts(h, at) || some(restates):
 			case !slices.ContainsFunc(rows, func(row *rules.Held) bool { return references.Follows(row, h) }):
 			case some(references.Covers):
 				e = max(e, changed)
@@ -283,13 +283,13 @@ func effectOf(rec *roster.Record, l *rules.List, rows []*rules.Held, unstated bo
 		if overtaken && l.Approved == nil {
 			continue
 		}
-		repeats := slices.ContainsFunc(edition, func(h *rules.Held) bool { return references.Restates(&row.Fact, h) })
+		repeats := slices.ContainsFunc(edition, func(h *rules.Held) bool { return restates(&row.Fact, h) })
 		if holds(row) && (!repeats || relocates(rec, rules.RowDivision(rec.Reader, row), edition)) {
 			e = max(e, changed)
 		}
 		for _, h := range edition {
 			switch {
-			case !holds(h) || slices.ContainsFunc(rows, func(r *rules.Held) bool { return references.Restates(&r.Fact, h) }):
+			case !holds(h) || slices.ContainsFunc(rows, func(r *rules.Held) bool { return restates(&r.Fact, h) }):
 			case unstated && i == 0:
 				kept = append(kept, proposedRow(references.Restated(h, &row.Fact), l.ID, ""))
 			case unstated:
@@ -301,6 +301,13 @@ func effectOf(rec *roster.Record, l *rules.List, rows []*rules.Held, unstated bo
 		}
 	}
 	return e, kept
+}
+
+// restates is references.Restates of a row as it was sent, also once it is approved.
+func restates(row *displaypb.Restricted, h *rules.Held) bool {
+	sent := *row
+	sent.Approver = ""
+	return references.Restates(&sent, h)
 }
 
 // counts remembers the census of lists that are costly to read, so that pages which ask again and

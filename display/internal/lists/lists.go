@@ -45,6 +45,7 @@ type Answer struct {
 	Missing *int `json:"missing,omitempty"`
 	// Milder people lose a level or time when the list is approved.
 	Milder       int       `json:"milder,omitempty"`
+	Renews       bool      `json:"renews,omitempty"`        // it waits with nothing new, and would become somebody's edition in force
 	Late         int       `json:"late,omitempty"`          // people with a row that missed the approval
 	TestsUnknown int       `json:"tests_unknown,omitempty"` // of Rows, whom tests may have freed
 	HandedOver   []related `json:"handed_over,omitempty"`
@@ -158,6 +159,11 @@ func (h *Handler) showList(w http.ResponseWriter, r *http.Request) error {
 	if out.Late, out.TestsUnknown = c.late, c.testsUnknown; isDeciding(web.Visit(r), &l) {
 		listApprovals{h}.noteShown(r.Context(), web.Visit(r), &l, c, false)
 	}
+	if waits(&l) && c.changed == 0 {
+		if out.Renews, err = (listApprovals{h}).Renews(r.Context(), l.ID); err != nil {
+			return err
+		}
+	}
 	others, err := h.newest(r.Context(), func(f *displaypb.ListOpened) bool {
 		return f.Parent == l.ID || isEdition(f, l.Opened.Source, l.Opened.Reference)
 	})
@@ -177,7 +183,7 @@ func (h *Handler) showList(w http.ResponseWriter, r *http.Request) error {
 }
 
 // findMissing are the people whom an earlier edition restricts and who stand on a list under no document, nor by a lead.
-// Nothing frees them but a release.
+// Their rows may have references of their own. Nothing frees them but a release.
 func (h *Handler) findMissing(ctx context.Context, l *rules.List, on map[identity.Person]effect) (missing []identity.Person, err error) {
 	editions, err := h.editions(ctx, l.Opened.Source, l.Opened.Reference)
 	if err != nil {
@@ -192,8 +198,8 @@ func (h *Handler) findMissing(ctx context.Context, l *rules.List, on map[identit
 	if len(earlier) == 0 {
 		return nil, nil
 	}
-	_, err = h.roster.Find(ctx, roster.Filter{Source: l.Opened.Source, Reference: l.Opened.Reference}, identity.Person{}, roster.Everybody, func(f *roster.Found) bool {
-		if on[f.Person] == absent && slices.ContainsFunc(f.Fitting, func(h rules.Held) bool { return earlier[h.List] }) && !roster.StandsOn(&f.State, &f.Fitting[0], l.ID) &&
+	_, err = h.roster.Find(ctx, roster.Filter{Under: l.Opened.Source, Table: l.Opened.Reference}, identity.Person{}, roster.Everybody, func(f *roster.Found) bool {
+		if on[f.Person] == absent && slices.ContainsFunc(f.Fitting, func(h rules.Held) bool { return earlier[h.List] && !roster.StandsOn(&f.State, &h, l.ID) }) &&
 			(len(f.Joins) == 0 || !slices.ContainsFunc(h.Joined(f.Person, &f.State, core.Basis{}).Persons, func(p identity.Person) bool { return on[p] != absent })) {
 			missing = append(missing, f.Person)
 		}

@@ -68,7 +68,8 @@ func (h *Handler) openList(req *office.Request, in *openListInput) error {
 
 // resume is the list that an opening goes on with, or else the opening itself. A named upload
 // goes on with its own list, unless that is withdrawn or has lapsed, or a later edition is in force.
-// One that adds or has no name goes on with its sender's newest list, while that waits and is no mere repeat.
+// One that adds or has no name goes on with its sender's newest list, while that waits. Where nothing
+// on it is new, only one that adds does, and only if the list is still to be approved.
 func (h *Handler) resume(req *office.Request, f *displaypb.ListOpened, dated, adds bool) (*displaypb.ListOpened, error) {
 	editions, err := h.editions(req.Context, f.Source, f.Reference)
 	if err != nil {
@@ -89,6 +90,9 @@ func (h *Handler) resume(req *office.Request, f *displaypb.ListOpened, dated, ad
 		case same == *l.Opened && l.Approved == nil:
 			c, err := h.recentCensus(req.Context, &l)
 			if err != nil || c.changed > 0 || c.known == 0 {
+				return l.Opened, err
+			}
+			if renews, err := (listApprovals{h}).Renews(req.Context, l.ID); err != nil || renews && adds {
 				return l.Opened, err
 			}
 		case l.Approved == nil:

@@ -60,7 +60,9 @@ func (h *Handler) withdrawList(req *office.Request, in *withdrawListInput) error
 		rows = append(rows, h.RowIn(rules.ListShard, &one))
 	}
 	last := len(rows) - 1
-	if rows[last].Awaits() {
+	if rows[last].Awaits() && all[last].Withdrawn != nil { // and so are its twins
+		return req.SubmitHeld(rows[last])
+	} else if rows[last].Awaits() {
 		return req.Propose(rows)
 	}
 	if err := h.commit(req.Context, rows[:last]); err != nil {

@@ -61,6 +61,7 @@ type shown struct {
 	HandedOver   []shown `json:"handed_over"`
 	AlsoWaiting  []shown `json:"also_waiting"`
 	Later        []shown `json:"later"`
+	Renews       bool    `json:"renews"`
 	Lapsed       bool    `json:"lapsed"`
 }
 
@@ -167,6 +168,8 @@ func (c *Client) Tell(ctx context.Context, out *term.Output, list string) error 
 	case l.standing() != "waiting":
 	case l.Rows == 0 && l.Known == 0:
 		out.Println("  nothing is new: there is nothing to approve")
+	case l.Rows == 0 && !l.Renews:
+		out.Println("  there is nothing to approve: its rows have ended, or another edition is in force in their place")
 	case l.Rows == 0:
 		out.Println("  nothing is new. Until it is approved it keeps nobody restricted: its people are freed if the edition in force is withdrawn")
 		out.Printf("  where access is enforced, a second person makes it the edition in force: qianma list approve %s --rows 0 --pass FILE\n", l.List)

@@ -50,7 +50,7 @@ func TestTheEndOfAListNamesLaterOnes(t *testing.T) {
 func TestTheEndOfAListNamesWhatWaitsOrWasHandedOver(t *testing.T) {
 	at, _ := answering(t, map[string]string{
 		"/v1/lists/f_1": `{"state":"in_force","also_waiting":[{"list":"f_2"}],"handed_over":[{"list":"f_3","source":"520102","state":"in_force"}]}`,
-		"/v1/lists/f_2": `{"state":"waiting","known":2}`, "/v1/lists/f_1/withdrawal" + both: `{}`, "/v1/releases/matching": `{}`,
+		"/v1/lists/f_2": `{"state":"waiting","known":2,"renews":true}`, "/v1/lists/f_1/withdrawal" + both: `{}`, "/v1/releases/matching": `{}`,
 	})
 	withdraw := (&withdrawList{options: at, List: "f_1"}).Run
 	for want, run := range map[string]func(context.Context, *term.Output) error{
@@ -62,6 +62,29 @@ func TestTheEndOfAListNamesWhatWaitsOrWasHandedOver(t *testing.T) {
 		var b bytes.Buffer
 		if err := run(t.Context(), term.New(&b, &b)); err != nil || !strings.Contains(b.String(), want) {
 			t.Errorf("no %q: %v: %s", want, err, &b)
+		}
+	}
+}
+
+func TestAListThatWouldRestrictNobodyInvitesNoApproval(t *testing.T) {
+	at, _ := answering(t, map[string]string{"/v1/lists/f_1": `{"state":"waiting","known":2}`})
+	var b bytes.Buffer
+	err := (&showList{options: at, List: "f_1", Output: "text"}).Run(t.Context(), term.New(&b, &b))
+	if got := b.String(); err != nil || !strings.Contains(got, "nothing to approve") || strings.Contains(got, "--rows") || strings.Contains(got, "freed") {
+		t.Errorf("%v: %s", err, got)
+	}
+}
+
+func TestFreeTakesTheWordsOfAnUpload(t *testing.T) {
+	at, sent := answering(t, map[string]string{"/v1/releases/matching": `{}`})
+	for want, c := range map[string]freeMatching{
+		`{"level":"red","reason":"close_contact"}`: {Reason: "密接", Level: "红码"},
+		`{"level":"绿码","reason":"其他"}`:             {Reason: "其他", Level: "绿码"}, // left out, they would fit everybody
+		`{"source":"520103"}`:                      {Source: "520103"},
+	} {
+		c.options, c.People = at, -1
+		if err := c.Run(t.Context(), term.New(io.Discard, io.Discard)); err != nil || !strings.Contains(*sent, want) {
+			t.Errorf("%v: %s, want %s", err, *sent, want)
 		}
 	}
 }
