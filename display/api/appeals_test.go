@@ -3,12 +3,15 @@ package api
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"qianma/cluster/identity"
 	"qianma/display/internal/appeals"
 	"qianma/display/internal/rest"
+	"qianma/display/internal/restrictions"
 	"qianma/display/rules"
 )
 
@@ -185,7 +188,59 @@ func TestNobodyIsFreedOfAnotherReasonThatWaits(t *testing.T) {
 			frees(g)
 			g.colours("green", p)
 			g.approveList(first, both, 1, oneTaken)
-			g.colours("red", p)
+			wantReasons("initial_positive", p, g)
+		})
+	}
+}
+
+func wantReasons(want string, p identity.Person, g *gate) {
+	g.t.Helper()
+	if got := strings.TrimSuffix(reasonsOf(g.show(p, "")), " never_tested"); got != want {
+		g.t.Errorf("the code has the reasons %q, want %q", got, want)
+	}
+}
+
+func TestAnAppealLeavesThePersonsOtherRowsOfItsList(t *testing.T) {
+	for _, zone := range []string{"sealed_zone", "control_zone"} {
+		t.Run(zone, func(t *testing.T) {
+			g, p, cells := newGate(t), somebody(1), `,"reason":"`+zone+`"`
+			both := g.sent("first", "", p)
+			g.says(maker, rowsPath, rowsJSON(both, cells, p), oneTaken)
+			g.approveList(first, both, 1, oneTaken)
+			rows := g.restrictions(p)
+			contact := rows[slices.IndexFunc(rows, func(r restrictions.Answer) bool { return r.Reason == "close_contact" })]
+			g.accepted(g.appealed(p, `,"restriction":"`+contact.ID+`"`)[0])
+			wantReasons(zone, p, g)
+
+			g.later(wholeDay)
+			again := g.sent("second", cells, p)
+			g.says(maker, rowsPath, rowsJSON(again, "", p), "reference_closed")
+			g.approveList(first, again, 0, oneTaken)
+			wantReasons(zone, p, g)
+		})
+	}
+}
+
+func TestAnAcceptedAppealKeepsOutItsEventAlone(t *testing.T) {
+	for cells, want := range map[string]string{
+		"":                                       "reference_closed",
+		`,"reason":"secondary_contact"`:          "reference_closed",
+		`,"from":"2022-02-28T00:00:00Z"`:         "reference_closed",
+		`,"last_contact":"2022-02-28T00:00:00Z"`: "reference_closed",
+		`,"last_contact":"2022-03-03T00:00:00Z"`: oneTaken,
+		`,"reason":"sealed_zone"`:                oneTaken,
+	} {
+		t.Run(cells, func(t *testing.T) {
+			g, p := newGate(t), somebody(1)
+			g.imposes("first", "", p)
+			g.accepted(g.appealed(p, "")[0])
+			g.later(2 * wholeDay)
+			next := g.sent("second", "", somebody(2))
+			g.says(maker, rowsPath, rowsJSON(next, cells, p), want)
+			if want == oneTaken {
+				g.approveList(first, next, 2, oneTaken)
+				g.colours("red", p)
+			}
 		})
 	}
 }
@@ -220,14 +275,21 @@ func TestAnAcceptanceLeavesTheEventThatIsBack(t *testing.T) {
 		"withdrawn while the acceptance waits": func(g *gate, mistake string, a appeals.Answer) {
 			acceptance := g.proposeAcceptance(a)
 			g.undo(mistake)
-			g.approves(acceptance, "proposal_outdated")
-			g.mustDecide(maker, acceptance, true)
+			g.approves(acceptance, "still_restricted")
 		},
-		"withdrawn before the next edition": func(g *gate, mistake string, _ appeals.Answer) {
+		"withdrawn after the acceptance": func(g *gate, mistake string, a appeals.Answer) {
+			g.accepted(a)
+			g.undo(mistake)
+		},
+		"withdrawn before the next edition": func(g *gate, mistake string, a appeals.Answer) {
 			g.undo(mistake)
 			g.nextEdition(1, "", 1)
+			g.accepted(a)
 		},
-		"put right by the next edition": func(g *gate, _ string, _ appeals.Answer) { g.nextEdition(1, from, 1) },
+		"put right by the next edition": func(g *gate, _ string, a appeals.Answer) {
+			g.nextEdition(1, from, 1)
+			g.accepted(a)
+		},
 	} {
 		for _, cells := range []string{`,"reason":"confirmed"`, `,"reason":"initial_positive"`, `,"last_contact":"2022-03-03T00:00:00Z"`} {
 			t.Run(name+cells, func(t *testing.T) {
@@ -237,7 +299,6 @@ func TestAnAcceptanceLeavesTheEventThatIsBack(t *testing.T) {
 				mistake := g.imposes("second", from+cells, p)
 				a := g.appealed(p, "")[0]
 				mends(g, mistake, a)
-				g.accepted(a)
 				wantRestrictions(1, p, g)
 			})
 		}

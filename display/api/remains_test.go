@@ -203,8 +203,7 @@ func TestAnAppealDoesNotReachALaterExposure(t *testing.T) {
 	id := g.proposeAcceptance(a)
 	g.later(48 * time.Hour)
 	g.house.inForce(`,"last_contact":"`+g.clock.Now().Format(time.RFC3339)+`"`, p)
-	g.approves(id, "proposal_outdated")
-	g.accepted(a)
+	g.approves(id, "still_restricted")
 	g.colours("red", p)
 }
 

@@ -23,7 +23,7 @@ import (
 //   - A release closes the reference at the level of the row that it names and below,
 //     for every row up to its own time; and for later ones too where it says so
 //     (displaypb.ReferenceID), as this system's releases do. A graver row that is
-//     newer stands, and so does a new event beyond the release's horizon.
+//     newer stands, and so does an event that it neither names nor has within its horizon.
 //   - A release outlasts the withdrawal of the edition that it named: the same event
 //     does not return with an earlier one, however grave.
 //
@@ -132,25 +132,35 @@ func (s *State) endEarlier(named *Held, rows []int32) {
 
 // spared reports whether a row is a new event to the releases of its reference at a level.
 func (s *State) spared(h *Held, level displaypb.Level) bool {
-	like, horizon := decisions.HorizonID(&h.Fact, level, 0), int64(0)
+	return s.Beyond(h, s.horizon(&h.Fact, level))
+}
+
+// horizon is the latest of the releases of a row's reference at a level.
+func (s *State) horizon(f *displaypb.Restricted, level displaypb.Level) (horizon int64) {
+	like := decisions.HorizonID(f, level, 0)
 	for i := range s.closed {
 		horizon = max(horizon, decisions.HorizonOf(s.closed[i].what, like))
 	}
-	return s.Beyond(h, horizon)
+	return horizon
 }
 
-// Beyond reports whether a row came after a horizon, and continues no row up to it, nor one of the
-// same file as such a row. 0 is no horizon.
+// Beyond reports whether a row came after a horizon, and continues no row that lies within it or that a release
+// names, nor one of the same file as such a row. 0 is no horizon.
 func (s *State) Beyond(h *Held, horizon int64) bool {
 	if horizon == 0 || h.Fact.At <= horizon {
 		return false
 	}
 	rows := slices.DeleteFunc(slices.Concat(s.Held, s.Waiting), func(row Held) bool { return !decisions.SameReference(&row.Fact, &h.Fact) })
-	seen := func(row Held) bool {
-		return row.Fact.At <= horizon || slices.ContainsFunc(rows, func(was Held) bool { return was.Fact.At <= horizon && rowset.SameFile(s.Lists, row.List, was.List) })
+	known := slices.DeleteFunc(slices.Clone(rows), func(row Held) bool {
+		return row.Fact.At > horizon && (row.Fact.Level < h.Fact.Level || !slices.ContainsFunc(s.closed, func(l lift) bool { return row.Is(l.what) }))
+	})
+	seen := func(row *Held) bool {
+		return slices.ContainsFunc(known, func(was Held) bool {
+			return was.ID == row.ID || rowset.SameFile(s.Lists, row.List, was.List) && (was.Fact.At <= horizon || row.List != was.List && row.Fact.Cause == was.Fact.Cause)
+		})
 	}
-	return !seen(*h) && !slices.ContainsFunc(rows, func(was Held) bool {
-		return decisions.SameEvent(&h.Fact, cmp.Or(h.List, h.Matched) != displaypb.ID{}, &was.Fact) && seen(was)
+	return !seen(h) && !slices.ContainsFunc(rows, func(was Held) bool {
+		return decisions.SameEvent(&h.Fact, cmp.Or(h.List, h.Matched) != displaypb.ID{}, &was.Fact) && seen(&was)
 	})
 }
 
@@ -215,6 +225,16 @@ const CodeReplaced = decisions.CodeReplaced
 func (s *State) Closed(source, reference string, level displaypb.Level) bool {
 	for l := level; l <= displaypb.Purple; l++ {
 		if s.closing(source, reference, l) != nil {
+			return true
+		}
+	}
+	return false
+}
+
+// ClosedToNew reports whether a row's reference is Closed to new events too. An accepted appeal leaves it open to those.
+func (s *State) ClosedToNew(f *displaypb.Restricted) bool {
+	for l := f.Level; l <= displaypb.Purple; l++ {
+		if s.closing(f.Source, f.Reference, l) != nil && s.horizon(f, l) != decisions.NamedOnly {
 			return true
 		}
 	}

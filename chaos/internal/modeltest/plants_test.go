@@ -111,7 +111,7 @@ var plants = map[string][]overlay.Edit{
 		unless("display/internal/lists/withdraw.go", "if rests"),
 	},
 	"an-appeal-lifts-what-came-later": {
-		{File: "display/internal/appeals/appeals.go", From: "return was.ID == h.ID ||", To: "return PLANTED || was.ID == h.ID ||"},
+		{File: "display/internal/appeals/history.go", From: "return was.ID == h.ID ||", To: "return PLANTED || was.ID == h.ID ||"},
 	},
 	"rules-that-were-called-off-return": {
 		{File: "display/colour/ruleset.go", From: "if best == nil || !slices.ContainsFunc(sets,", To: "if best == nil || PLANTED || !slices.ContainsFunc(sets,"},

@@ -92,32 +92,24 @@ func (m *Model) against(a *appeal) []*row {
 // accept proposes the answer and its releases as one step. An appeal follows its rows through
 // their editions, and reaches no other later fact.
 func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
-	var lifts []*row
+	horizons, step := map[*row]time.Time{}, m.step // it sees the events of its rows alone
 	for _, r := range m.against(a) {
-		now := where(m.following(r), m.restricts)
-		if len(now) == 0 {
+		following := where(m.following(r), func(e *row) bool { return m.decided(e) && !m.released(e) })
+		if !slices.ContainsFunc(following, m.restricts) {
 			return Unspecified // it has ended by itself
 		}
-		lifts = append(lifts, now...)
+		for _, e := range where(m.allEditions(r), m.decided) {
+			if slices.ContainsFunc(following, func(l *row) bool { return l == e || l.person != e.person && follows(l, e) && !m.released(e) }) {
+				horizons[e] = time.Time{}
+			}
+		}
 	}
-	for _, l := range where(lifts, func(l *row) bool { return l.at.Before(m.first(a.made)) }) {
-		if slices.ContainsFunc(where(m.following(l), m.restricts), func(e *row) bool { return !slices.Contains(lifts, e) }) {
+	for l := range horizons {
+		if m.restricts(l) && l.at.Before(m.first(a.made)) && slices.ContainsFunc(where(m.following(l), m.restricts), func(e *row) bool { _, is := horizons[e]; return !is }) {
 			return Unspecified // whether the appeal is against all that stood with its row, and what follows that
 		}
 	}
-	spared := where(where(m.rows, m.decided), func(e *row) bool {
-		return !m.released(e) && !m.meant(a, e) && slices.ContainsFunc(m.against(a), func(was *row) bool {
-			return slices.Contains(m.allEditions(was), e) && (m.runs(e) || e.at.After(was.at)) && (e.Reason == was.Reason || e.Level <= was.Level) && m.laterEvent(e, was)
-		})
-	})
-	horizons, step, proposed := map[*row]time.Time{}, m.step, m.now
-	for _, r := range lifts {
-		horizons[r] = m.horizon(r)
-		for _, e := range where(spared, func(e *row) bool { return slices.Contains(m.editions(r), e) }) {
-			horizons[r] = earlier(horizons[r], e.at.Add(-time.Millisecond))
-		}
-	}
-	horizons = m.endingWith(horizons, spared)
+	horizons = m.withUnaware(horizons)
 	offices := []Office{by.Office, a.office}
 	if a.join != nil {
 		if !m.stands(a.join) {
@@ -131,7 +123,7 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 		for r := range horizons {
 			parted = parted || !m.reaches(a, r.person)
 		}
-		return slices.ContainsFunc(findings, func(t test) bool { return !m.unchanged(t.person, t) }) || m.open(a) && (parted || m.overtaken(a, horizons, proposed))
+		return slices.ContainsFunc(findings, func(t test) bool { return !m.unchanged(t.person, t) }) || m.open(a) && (parted || m.overtaken(a, horizons))
 	}
 	return m.propose(by, "officer", proposal{offices: offices, subject: subject, undoable: true, outdated: outdated, commit: func() Answer {
 		if !m.open(a) {
@@ -149,17 +141,20 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 	}})
 }
 
-// laterEvent reports whether a row is about a new event: another file or restriction begins later, for the same reason
+// otherEvent reports whether a row is about another event: the same file has another reason or beginning; another file or restriction begins later, for the same reason
 // or an exposure; or a later row has another reason at the same level, or a milder one that did not take the row's place, and is no milder exposure.
 // A list that said the same while the row's own still waited could inherit no beginning, and is none.
-func (m *Model) laterEvent(e, was *row) bool {
+func (m *Model) otherEvent(e, was *row) bool {
+	if sameFile(e, was) {
+		return !aboutSame(e, was) || e.list == was.list && !e.from.Equal(was.from) && !(e.from.Equal(e.at) && was.from.Equal(was.at))
+	}
 	anew := e.from.After(was.from) && !slices.ContainsFunc(m.allEditions(was), func(first *row) bool {
 		return e.list != nil && was.list != nil && (m.stored(first) || m.decided(first)) && first.from.Equal(e.from) && first.from.Equal(first.at) &&
 			first.at.Before(m.first(was.list.approved)) && first.Reason == was.Reason &&
 			(!first.until.After(was.until) || first.until.Sub(first.from) == was.until.Sub(was.from))
 	})
-	if sameFile(e, was) || e.Reason == was.Reason {
-		return anew && !sameFile(e, was)
+	if e.Reason == was.Reason {
+		return anew
 	}
 	apart := slices.ContainsFunc(where(m.allEditions(was), m.decided), func(third *row) bool {
 		beside := third.Reason == was.Reason && e.list != nil && third.list == e.list
@@ -178,37 +173,29 @@ func (m *Model) following(r *row) []*row {
 }
 
 func (m *Model) follows(e, was *row) bool {
-	return (e.Reason == was.Reason || e.Level <= was.Level) && !m.laterEvent(e, was)
+	return (e.Reason == was.Reason || e.Level <= was.Level) && !m.otherEvent(e, was)
 }
 
-// resumes reports whether a row of another edition tells of an event that a new one, was, had replaced.
+// resumes reports whether a row tells of another event than was, which stood before that or beside it.
 func (m *Model) resumes(e, was *row) bool {
-	return (e.list != was.list || e.list == nil) && slices.ContainsFunc(where(m.allEditions(was), m.decided), func(first *row) bool {
-		return first.at.Before(was.at) && sameEvent(e, first) && !sameEvent(was, first) && !m.follows(was, first)
+	return slices.ContainsFunc(where(m.allEditions(was), m.decided), func(first *row) bool {
+		stood := first.at.Before(was.at)
+		if sameFile(first, was) {
+			stood = !m.follows(first, was)
+		}
+		return stood && sameEvent(e, first) && !sameEvent(was, first) && !m.follows(was, first)
 	})
 }
 
-// meant reports whether an appeal follows one of its rows to another.
-func (m *Model) meant(a *appeal, e *row) bool {
-	return slices.ContainsFunc(m.against(a), func(r *row) bool { return slices.Contains(m.following(r), e) })
-}
-
-// overtaken reports whether an acceptance, which releases some rows with their horizons, would leave an
-// edition that its appeal follows, end a later event or an earlier one that is back, or close the reference of one that was sent after it was proposed.
-func (m *Model) overtaken(a *appeal, lifts map[*row]time.Time, proposed time.Time) bool {
-	return slices.ContainsFunc(where(m.rows, m.runs), func(e *row) bool {
-		var closed, ended, isNew, isBack bool
-		for l, horizon := range lifts {
-			if slices.Contains(m.editions(e), l) {
-				closed, isNew = closed || l.Level >= e.Level, isNew || m.laterEvent(e, l)
-				isBack = isBack || !m.runs(l) && m.resumes(e, l)
-				ended = ended || l == e || l.Level >= e.Level && m.saw(horizon, e)
-			}
-		}
-		if m.meant(a, e) {
-			return !ended
-		}
-		return isNew && (ended || closed && e.at.After(proposed)) || isBack && ended
+// overtaken reports whether an acceptance, which releases some rows, would leave an edition that its appeal follows.
+func (m *Model) overtaken(a *appeal, lifts map[*row]time.Time) bool {
+	return slices.ContainsFunc(m.against(a), func(r *row) bool {
+		return slices.ContainsFunc(where(m.following(r), m.runs), func(e *row) bool {
+			return !slices.ContainsFunc(m.editions(e), func(l *row) bool {
+				_, named := lifts[l]
+				return named && l.Level >= e.Level && sameEvent(e, l)
+			})
+		})
 	})
 }
 

@@ -83,13 +83,13 @@ func (m *Model) beganApart(r *row) bool {
 }
 
 // endingWith adds to the rows of a release, with their horizons, those of their events under joined documents.
-// Another event there stays, and so do the spared rows.
-func (m *Model) endingWith(named map[*row]time.Time, spared []*row) map[*row]time.Time {
+// Another event there stays.
+func (m *Model) endingWith(named map[*row]time.Time) map[*row]time.Time {
 	all := map[*row]time.Time{}
 	for r := range named {
 		for _, e := range m.allEditions(r) {
 			ends := follows(r, e) || e.Level <= r.Level && (tellsMore(e, r) || tellsMore(r, e) || e.list != nil && e.list == r.list)
-			if e.person != r.person && ends && m.decided(e) && !m.released(e) && !slices.Contains(spared, e) {
+			if e.person != r.person && ends && m.decided(e) && !m.released(e) {
 				all[e] = m.horizon(e)
 			}
 		}
@@ -99,7 +99,7 @@ func (m *Model) endingWith(named map[*row]time.Time, spared []*row) map[*row]tim
 		for _, e := range where(m.editions(r), m.decided) {
 			_, ends := all[e]
 			stays := !asked && !ends && m.newest(e) && !m.superseded(e) && !m.released(e)
-			if stays || slices.Contains(spared, e) || (!m.newest(r) || m.superseded(r)) && e.at.After(r.at) && !sameEvent(e, r) {
+			if stays || (!m.newest(r) || m.superseded(r)) && e.at.After(r.at) && !sameEvent(e, r) {
 				all[r] = earlier(all[r], e.at.Add(-time.Millisecond))
 			}
 		}

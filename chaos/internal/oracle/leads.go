@@ -87,14 +87,11 @@ func (m *Model) Match(by Hand, n int, in Office, sent int, p Person, level Level
 // the lead. The answer is Done if that adds nothing.
 func (x *lead) found(m *Model, fresh *row) (*row, Answer) {
 	at, asRow := x.date(m, fresh), *m.asMoved(fresh)
-	continued, closed := m.continued(&asRow), m.closed(&asRow) || m.repeatsReleased(m.asListed(&asRow))
-	if len(continued) > 0 {
-		m.inherit(&asRow, continued[0])
-	}
-	if closed && (len(continued) == 0 || m.released(&asRow)) {
+	continued, closed := m.follow(&asRow)
+	if closed {
 		return nil, Refused
 	}
-	if closed {
+	if m.closed(&asRow) {
 		return nil, Unspecified // whether the release spares it, as it has what it continues
 	}
 	if len(continued) == 0 || asRow.Reference == fresh.Reference && continued[0].at.After(at) && replacesLead(continued[0], fresh.person) {

@@ -157,11 +157,7 @@ func (m *Model) send(by Hand, l *list, people []Person, o Order) Answer {
 		r.n, r.list, r.sender, r.sent = l.n, l, by.Name, m.recorded()
 		kept, expired := m.kept(r), !r.until.After(m.now)
 		r = m.asMoved(r)
-		continued, closed := m.continued(r), m.closed(r) || m.repeatsReleased(m.asListed(r))
-		if len(continued) > 0 {
-			m.inherit(r, continued[0])
-		}
-		if expired || closed && (len(continued) == 0 || m.released(r)) {
+		if _, closed := m.follow(r); expired || closed {
 			answer = Refused
 			continue
 		}
@@ -169,6 +165,19 @@ func (m *Model) send(by Hand, l *list, people []Person, o Order) Answer {
 		m.rows = append(append(m.rows, kept...), r)
 	}
 	return answer
+}
+
+// follow has a row of a list inherit from those that it continues, and reports whether a release keeps it out.
+func (m *Model) follow(r *row) (continued []*row, closed bool) {
+	if continued = m.continued(r); len(continued) > 0 {
+		m.inherit(r, continued[0])
+		return continued, m.closed(r) && m.released(r)
+	}
+	toNew := slices.ContainsFunc(m.everywhere(r), func(one *row) bool {
+		return m.anyRelease(one, func(_ *row, x release) bool { return !x.horizon.IsZero() })
+	})
+	again := slices.ContainsFunc(m.allEditions(r), func(e *row) bool { return (m.stored(e) || m.knows(e.imposed)) && m.released(e) && m.continues(r, e) })
+	return nil, toNew || m.closed(r) && again || m.repeatsReleased(m.asListed(r))
 }
 
 // asMoved is a person's first row of an event under a reference as if it stood where its table has had them so far: with the
@@ -264,6 +273,8 @@ func milderExposure(r, than *row) bool {
 	return is >= 0 && is < slices.Index(exposures, than.Reason)
 }
 
+func aboutSame(r, before *row) bool { return r.Reason == before.Reason || milderExposure(r, before) }
+
 // continued are the rows in force that are about the same event as a new one. A graver kind of
 // exposure is a new event, and so is any other reason or beginning, or a later contact.
 func (m *Model) continued(r *row) []*row {
@@ -279,7 +290,7 @@ func (m *Model) continues(r, before *row) bool {
 
 // sameEvent reports whether a row has continued another.
 func sameEvent(r, before *row) bool {
-	return r.from.Equal(before.from) && (r.Reason == before.Reason || milderExposure(r, before))
+	return r.from.Equal(before.from) && aboutSame(r, before)
 }
 
 // ambiguous reports whether somebody's new row would continue two that differ, or follow one list under two other documents.

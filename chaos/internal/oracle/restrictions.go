@@ -2,6 +2,7 @@ package oracle
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 )
@@ -43,7 +44,8 @@ type row struct {
 	releases      []release
 }
 
-// release closes a reference. It reaches no event that began after the newest row that it saw.
+// release closes a reference. It reaches no event that began after the newest row that it saw,
+// unless it names that. One without a horizon is an appeal's.
 type release struct {
 	event
 	horizon time.Time
@@ -106,7 +108,12 @@ func (m *Model) closed(r *row) bool {
 // releasedHere reports whether a release under its document has ended the row. That of a later edition of
 // its event has at any level, also if that edition is withdrawn.
 func (m *Model) releasedHere(r *row) bool {
-	return m.anyRelease(r, func(named *row, x release) bool { return named == r || m.saw(x.horizon, r) }) ||
+	return m.anyRelease(r, func(named *row, x release) bool {
+		return named == r || m.saw(x.horizon, r) || slices.ContainsFunc(m.editions(r), func(e *row) bool {
+			twin := e.list != named.list && sameFile(e, named) && e.Reason == named.Reason && m.stored(e)
+			return (e == named || twin) && sameEvent(r, e)
+		})
+	}) ||
 		slices.ContainsFunc(m.editions(r), func(e *row) bool {
 			return e.list != nil && m.withdrawn(e.list) && e.at.After(r.at) && sameEvent(e, r) && slices.ContainsFunc(e.releases, m.counts)
 		})
@@ -134,16 +141,37 @@ func (m *Model) anyRelease(r *row, fits func(named *row, x release) bool) bool {
 func (m *Model) horizon(r *row) (newest time.Time) {
 	decided, limit := where(m.editions(r), m.decided), m.now
 	for _, e := range m.editions(r) {
-		continues := slices.ContainsFunc(decided, func(d *row) bool { return e.Reason == d.Reason || milderExposure(e, d) })
-		if m.decided(e) || continues && m.stored(e) && slices.ContainsFunc(decided, func(d *row) bool { return d.list != nil && e.at.Before(m.first(d.list.approved)) }) {
+		continues := slices.ContainsFunc(decided, func(d *row) bool { return aboutSame(e, d) })
+		if m.decided(e) || continues && m.sentUnaware(e) {
 			newest = later(newest, e.at)
 		}
-		overtaken := slices.ContainsFunc(decided, func(d *row) bool { return d.at.After(e.at) && !d.byRule && d.lead == nil })
-		if !continues && !overtaken && e.list != nil && m.stored(e) && m.listWaits(e.list) && !m.lapsed(e.list) {
+		if !continues && m.mayComeIntoForce(e) {
 			limit = earlier(limit, e.at.Add(-time.Millisecond))
 		}
 	}
 	return earlier(newest, limit)
+}
+
+func (m *Model) sentUnaware(r *row) bool {
+	return m.stored(r) && slices.ContainsFunc(where(m.editions(r), m.decided), func(d *row) bool { return d.list != nil && r.at.Before(m.first(d.list.approved)) })
+}
+
+func (m *Model) mayComeIntoForce(r *row) bool {
+	overtaken := slices.ContainsFunc(where(m.editions(r), m.decided), func(d *row) bool { return d.at.After(r.at) && !d.byRule && d.lead == nil })
+	return !overtaken && r.list != nil && m.stored(r) && m.listWaits(r.list) && !m.lapsed(r.list)
+}
+
+// withUnaware adds to the rows of a release those that wait and say no more, but could inherit no beginning.
+func (m *Model) withUnaware(named map[*row]time.Time) map[*row]time.Time {
+	all := maps.Clone(named)
+	for r, horizon := range named {
+		for _, e := range where(m.editions(r), m.mayComeIntoForce) {
+			if m.sentUnaware(e) && e.at.After(horizon) && !e.from.Equal(r.from) && e.Level <= r.Level && aboutSame(e, r) {
+				all[e] = later(all[e], horizon)
+			}
+		}
+	}
+	return all
 }
 
 // end is when a row expires, after what rule sets have shortened.
@@ -303,7 +331,7 @@ func (m *Model) Release(by Hand, p Person, n int) Answer {
 		return Unspecified
 	}
 	r, step := found[0], m.step
-	lifts := m.endingWith(map[*row]time.Time{r: m.horizon(r)}, nil)
+	lifts := m.withUnaware(m.endingWith(map[*row]time.Time{r: m.horizon(r)}))
 	return m.propose(by, "officer", proposal{offices: []Office{by.Office, r.Source}, commit: func() Answer {
 		m.release(lifts, m.proposals[step])
 		return Done

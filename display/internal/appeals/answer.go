@@ -185,11 +185,8 @@ func standingJoins(s *rules.State, against *displaypb.AppealDetailed) []rules.Jo
 // each test that still has its outcome, and the parting of a joined document.
 func effectsOf(snap *office.Snapshot, f *displaypb.AppealAnswered, against *displaypb.AppealDetailed) (rows []office.Row, err error) {
 	o, person, evidence := snap.Office, identity.Person(f.Person), "appeal "+f.Appeal.String()
-	x := historyOf(snap, person)
-	if named := idsOf(x.lifted(against.Restrictions)); len(named) > 0 {
-		why := &restrictions.Release{Reason: f.Reason, Evidence: evidence, Operator: f.Operator, Approver: f.Approver, Source: f.Source}
-		rows = restrictions.ReleaseRows(snap, why, person, named, x.laterEvents(against.Restrictions)...)
-	}
+	why := &restrictions.Release{Reason: f.Reason, Evidence: evidence, Operator: f.Operator, Approver: f.Approver, Source: f.Source}
+	rows = restrictions.ReleaseEvents(snap, why, person, historyOf(snap, person).lifted(against.Restrictions))
 	for _, test := range against.Tests {
 		found, err := snap.FindingsIn(person, test.Tube, test.SampledAt, test.Doubt)
 		if err != nil {

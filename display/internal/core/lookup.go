@@ -3,6 +3,7 @@ package core
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
@@ -88,7 +89,7 @@ func (l *Lookup) Fail(err error) {
 
 // Restrictions implements kinds.Lookup.
 func (l *Lookup) Restrictions(p displaypb.Person) (held []kinds.Restriction) {
-	for _, h := range l.State(p).Held {
+	for _, h := range slices.Concat(l.State(p).Held, l.State(p).Waiting) {
 		one := kinds.Restriction{ID: h.ID, Fact: h.Fact, ReleasedAt: h.ReleasedAt, ReplacedAt: h.ReplacedAt}
 		held = append(held, one)
 		if one.ID = h.Twin; h.Is(one.ID) {

@@ -11,6 +11,9 @@ import (
 // reference it names its horizon: the time of the newest row that it saw there. The horizon is
 // written as an id, which release 0.2 keeps and ignores. A release without one ends every row.
 
+// NamedOnly is the horizon of a release that ends the events of the rows which it names, and no other.
+const NamedOnly = 1
+
 // horizonName is how many bytes of a horizon's id name the reference. The rest is the time, in Unix ms.
 const horizonName = 10
 
@@ -41,6 +44,11 @@ func IsExposure(c displaypb.Cause) bool { return slices.Contains(exposures, c) }
 // MilderExposure reports whether two causes are exposures, and the first is the milder.
 func MilderExposure(c, than displaypb.Cause) bool {
 	return IsExposure(c) && slices.Index(exposures, c) < slices.Index(exposures, than)
+}
+
+// AboutSame reports whether a row has the cause of an earlier one, or is a milder exposure.
+func AboutSame(f, was *displaypb.Restricted) bool {
+	return f.Cause == was.Cause || MilderExposure(f.Cause, was.Cause)
 }
 
 // SameEvent reports whether a row says more about the event of an earlier one of its reference. A row

@@ -80,9 +80,21 @@ func (t *Table) Follow(in Stated, f displaypb.Restricted, list displaypb.ID, han
 	if r.Fact, r.Continued = t.succeed(in, &f, edition); r.Continued != nil { // which a release has spared, if there was one
 		r.Closed = closed && t.States[0].Ends(&rules.Held{Fact: *r.Fact, List: list})
 	} else {
-		r.Closed = closed || t.repeatsReleased(in, r.Fact, last, edition)
+		r.Closed = closed && t.keptOut(in, r.Fact) || t.repeatsReleased(in, r.Fact, last, edition)
 	}
 	return r
+}
+
+// keptOut reports whether a row that continues nothing in force is refused under a reference that is closed: it is
+// closed to new events, or the row tells again of a released one. A beginning that is no later than that one's is no news.
+func (t *Table) keptOut(in Stated, f *displaypb.Restricted) bool {
+	return slices.ContainsFunc(t.States, func(s *rules.State) bool {
+		return s.ClosedToNew(f) || slices.ContainsFunc(slices.Concat(s.Held, s.Waiting), func(h rules.Held) bool {
+			said := in
+			said.From = in.From && f.From > h.Fact.From
+			return decisions.SameReference(&h.Fact, f) && (h.ReleasedAt != 0 || s.Ends(&h)) && t.continues(said, f, &h)
+		})
+	})
 }
 
 // movedFrom is the newest row that a table has in force under another county's reference, or

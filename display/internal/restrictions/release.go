@@ -2,7 +2,6 @@ package restrictions
 
 import (
 	"bytes"
-	"math"
 	"net/http"
 	"slices"
 
@@ -30,15 +29,35 @@ type Release struct {
 	Source   string `json:"source"`
 }
 
-// ReleaseRows lift restrictions of a person, for good under their references: a row for each document that
-// has any. They leave the spared ones, which are about later events.
-func ReleaseRows(snap *office.Snapshot, in *Release, p identity.Person, named []displaypb.ID, spared ...displaypb.ID) []office.Row {
-	return releasesOf(snap, displaypb.Released{Reason: in.Reason, Evidence: in.Evidence, Operator: in.Operator, Approver: in.Approver, Source: in.Source, At: snap.At}, p, named, spared)
+func (in *Release) fact(snap *office.Snapshot) displaypb.Released {
+	return displaypb.Released{Reason: in.Reason, Evidence: in.Evidence, Operator: in.Operator, Approver: in.Approver, Source: in.Source, At: snap.At}
+}
+
+// releaseRows lift restrictions of a person, for good under their references: a row for each document that has any.
+func releaseRows(snap *office.Snapshot, in *Release, p identity.Person, named []displaypb.ID) []office.Row {
+	return releasesOf(snap, in.fact(snap), p, named)
+}
+
+// ReleaseEvents lifts the events of some restrictions, and nothing else of their references: a row for each document that has any.
+func ReleaseEvents(snap *office.Snapshot, in *Release, p identity.Person, named []*rules.Held) (rows []office.Row) {
+	for _, document := range snap.Documents(p) {
+		f := in.fact(snap)
+		f.Person = displaypb.Person(document)
+		for _, h := range named {
+			if h.Fact.Person == f.Person {
+				f.Restrictions = append(f.Restrictions, h.ID)
+			}
+		}
+		if len(f.Restrictions) > 0 {
+			rows = append(rows, releaseOf(snap, &f, func(*rules.State, *rules.Held) int64 { return decisions.NamedOnly }))
+		}
+	}
+	return rows
 }
 
 // releasesOf sorts ids by the document that holds them, and adds what ends with them under the others. Those
 // that are not held go with the named document.
-func releasesOf(snap *office.Snapshot, like displaypb.Released, p identity.Person, ids, spared []displaypb.ID) (rows []office.Row) {
+func releasesOf(snap *office.Snapshot, like displaypb.Released, p identity.Person, ids []displaypb.ID) (rows []office.Row) {
 	documents := snap.Documents(p)
 	named, states := []rules.Held(nil), []*rules.State{{}}
 	if len(documents) > 1 {
@@ -46,7 +65,7 @@ func releasesOf(snap *office.Snapshot, like displaypb.Released, p identity.Perso
 		named = slices.DeleteFunc(references.Rows(states), func(h rules.Held) bool { return !slices.ContainsFunc(ids, h.Is) })
 	}
 	for i, s := range states[:min(len(states), len(documents))] {
-		f, left := like, slices.Clone(spared)
+		f, left := like, []displaypb.ID(nil)
 		f.Person = displaypb.Person(documents[i])
 		for _, id := range ids {
 			if at := slices.IndexFunc(named, func(h rules.Held) bool { return h.Is(id) }); at < 0 && i == 0 || at >= 0 && named[at].Fact.Person == f.Person {
@@ -56,7 +75,7 @@ func releasesOf(snap *office.Snapshot, like displaypb.Released, p identity.Perso
 		asked := slices.Clone(f.Restrictions)
 		for _, h := range s.Held {
 			switch some := func(fits func(rules.Held) bool) bool { return slices.ContainsFunc(named, fits) }; {
-			case h.ReleasedAt != 0 || slices.ContainsFunc(ids, h.Is) || slices.Contains(spared, h.ID):
+			case h.ReleasedAt != 0 || slices.ContainsFunc(ids, h.Is):
 			case len(f.Restrictions) < rules.MaxNamed/2 && some(func(n rules.Held) bool { return n.Fact.Person != f.Person && references.EndsWith(&h, &n) }):
 				f.Restrictions = append(f.Restrictions, h.ID)
 			case len(asked) == 0 && h.ReplacedAt == 0: // another event, which nobody has named
@@ -64,7 +83,9 @@ func releasesOf(snap *office.Snapshot, like displaypb.Released, p identity.Perso
 			}
 		}
 		if len(f.Restrictions) > 0 {
-			rows = append(rows, releaseOf(snap, &f, left...))
+			rows = append(rows, releaseOf(snap, &f, func(s *rules.State, h *rules.Held) int64 {
+				return horizonOf(snap, s, &h.Fact, slices.Concat(left, successors(s, &f, h, snap.At)))
+			}))
 		}
 	}
 	return rows
@@ -77,8 +98,8 @@ func together(rows []office.Row) office.Row {
 	return one
 }
 
-func releaseOf(snap *office.Snapshot, f *displaypb.Released, spared ...displaypb.ID) office.Row {
-	here := closeReferences(snap, f, spared)
+func releaseOf(snap *office.Snapshot, f *displaypb.Released, horizon func(*rules.State, *rules.Held) int64) office.Row {
+	here := closeReferences(snap, f, horizon)
 	if f.Approver == kinds.Awaited && marksKnown(snap, f.Person) {
 		f.ProposedAt = snap.At
 	}
@@ -149,7 +170,7 @@ func releaseRow(req *office.Request, in *releaseRowInput) office.Row {
 		if bad != nil {
 			return office.Refused(bad)
 		}
-		return together(ReleaseRows(req.Snapshot, &in.Release, person, ids))
+		return together(releaseRows(req.Snapshot, &in.Release, person, ids))
 	}
 	m := match{List: in.List, Source: in.Source, Reference: in.Reference}
 	if err := m.check(); err != nil {
@@ -168,7 +189,7 @@ func releaseRow(req *office.Request, in *releaseRowInput) office.Row {
 	if len(named) == 0 {
 		return office.Refused(errNotBySource)
 	}
-	return together(ReleaseRows(req.Snapshot, &in.Release, person, named))
+	return together(releaseRows(req.Snapshot, &in.Release, person, named))
 }
 
 var errNotBySource = problem.New(rest.CodeNotRestricted, "nothing that is meant restricts this person; a row without ids means only what its source itself has imposed",
@@ -261,7 +282,7 @@ func (h *Handler) releaseAll(req *office.Request, in *Release, people []document
 		snap := h.Open(req.Context)
 		rows := make([]office.Row, len(part))
 		for i, p := range part {
-			rows[i] = together(ReleaseRows(snap, in, p.person, p.named))
+			rows[i] = together(releaseRows(snap, in, p.person, p.named))
 		}
 		if snap.Close(); snap.Err() != nil {
 			return snap.Err()
@@ -325,7 +346,7 @@ func (h *Handler) release(req *office.Request, in *releaseInput) error {
 	}
 	rows := releasesOf(req.Snapshot, displaypb.Released{
 		Reason: in.Reason, Evidence: in.Evidence, Rule: in.Rule, RuleVersion: in.RuleVersion, Operator: in.Operator, Approver: in.Approver, Source: in.Source, At: rest.TimeOr(in.At, req.At),
-	}, person, ids, nil)
+	}, person, ids)
 	for i := range rows {
 		if in.Rule != "" {
 			if err := h.RuleSets.Copy(req.Context, rows[i].Shard, in.Rule, in.RuleVersion); err != nil {
@@ -340,136 +361,4 @@ func (h *Handler) release(req *office.Request, in *releaseInput) error {
 		return req.Propose(rows)
 	}
 	return req.Submit(rows)
-}
-
-// closeReferences adds to a release the references of what it names, so that a list that is sent
-// once more brings nothing back, and then their horizons. It reports whether all that is named is held.
-func closeReferences(snap *office.Snapshot, f *displaypb.Released, spared []displaypb.ID) (here bool) {
-	s := snap.StateOf(identity.Person(f.Person))
-	var closed, horizons []displaypb.ID
-	here = true
-	for _, id := range f.Restrictions {
-		i := slices.IndexFunc(s.Held, func(h rules.Held) bool { return h.Is(id) })
-		if i < 0 {
-			here = false
-		} else if r := &s.Held[i].Fact; r.Reference != "" {
-			closed = append(closed, displaypb.ReferenceID(r.Source, r.Reference, r.Level))
-			horizons = append(horizons, decisions.HorizonID(r, r.Level, horizonOf(snap, s, r, slices.Concat(spared, successors(s, f, &s.Held[i], snap.At)))))
-		}
-	}
-	for _, id := range slices.Concat(closed, horizons) {
-		if len(f.Restrictions) < rules.MaxNamed && !slices.Contains(f.Restrictions, id) {
-			f.Restrictions = append(f.Restrictions, id)
-		}
-	}
-	return here
-}
-
-// successors are the new events that have taken the place of a restriction which a proposal names. Its
-// maker has looked at an older state, and means none of them.
-func successors(s *rules.State, f *displaypb.Released, named *rules.Held, now int64) (out []displaypb.ID) {
-	if f.Approver != kinds.Awaited || named.ReplacedAt == 0 || named.ReplacedAt > now {
-		return nil
-	}
-	for _, h := range s.Held {
-		if h.Fact.At > named.Fact.At && decisions.SameReference(&h.Fact, &named.Fact) && !decisions.SameEvent(&h.Fact, references.ListOf(&h) != displaypb.ID{}, &named.Fact) {
-			out = append(out, h.ID)
-		}
-	}
-	return out
-}
-
-// horizonOf is the time of the newest row that a release sees under a restriction's reference. A row
-// that waits counts if it was sent before an edition was approved: it could inherit no beginning,
-// and would look like a new event. One with another cause is that in any case, so the horizon stays before it.
-func horizonOf(snap *office.Snapshot, s *rules.State, r *displaypb.Restricted, spared []displaypb.ID) (horizon int64) {
-	approved, limit := int64(0), int64(math.MaxInt64)
-	for i := range s.Held {
-		h := &s.Held[i]
-		if !decisions.Under(&h.Fact, r.Source, r.Reference) {
-			continue
-		}
-		if horizon = max(horizon, h.Fact.At); slices.Contains(spared, h.ID) {
-			limit = min(limit, h.Fact.At-1)
-		}
-		if h.List == (displaypb.ID{}) {
-			continue
-		}
-		if a := snap.Office.Lists.Find(h.List, true).Approved; a != nil {
-			approved = max(approved, a.At)
-		}
-	}
-	for i := range s.Waiting {
-		w := &s.Waiting[i].Fact
-		continued := func(h rules.Held) bool {
-			return decisions.SameReference(&h.Fact, w) && (w.Cause == h.Fact.Cause || decisions.MilderExposure(w.Cause, h.Fact.Cause))
-		}
-		switch {
-		case !decisions.Under(w, r.Source, r.Reference):
-		case !slices.ContainsFunc(s.Held, continued):
-			if mayComeIntoForce(snap, s, &s.Waiting[i]) {
-				limit = min(limit, w.At-1)
-			}
-		case w.At <= approved:
-			horizon = max(horizon, w.At)
-		}
-	}
-	return min(horizon, limit)
-}
-
-// mayComeIntoForce reports whether a row's list can still be approved, and no later edition is.
-func mayComeIntoForce(snap *office.Snapshot, s *rules.State, row *rules.Held) bool {
-	l := snap.Office.Lists.Find(row.List, true).List
-	_, overtaken := references.Previous(s, row)
-	return !overtaken && l.Opened != nil && l.Approved == nil && l.Withdrawn == nil && !approvals.Lapsed(&l, snap.At)
-}
-
-// RecheckReleases is an office.Check: a release ends no new event that came while it waited. One
-// that release 0.2 proposed has no horizon, and would end every row of its references.
-func RecheckReleases(snap *office.Snapshot, facts []displaypb.Body) error {
-	for _, fact := range facts {
-		f, ok := fact.(*displaypb.Released)
-		if !ok {
-			continue
-		}
-		person := identity.Person(f.Person)
-		if _, err := snap.ViewOf(person); err != nil {
-			return err
-		}
-		if endsUnseen(snap, snap.StateOf(person), f) {
-			return office.Outdated(person.String() + " has a new restriction under a reference that the release would close")
-		}
-	}
-	return nil
-}
-
-// endsUnseen reports whether a release closes a reference without a horizon, and a new event has
-// come there since. It may be on a list that waits.
-func endsUnseen(snap *office.Snapshot, s *rules.State, f *displaypb.Released) bool {
-	rows, seen := slices.Concat(s.Held, s.Waiting), f.At
-	for _, h := range rows {
-		if slices.ContainsFunc(f.Restrictions, h.Is) {
-			seen = max(seen, h.Fact.At) // the release may be dated before what it names
-		}
-	}
-	return slices.ContainsFunc(rows, func(h rules.Held) bool {
-		if h.ReleasedAt != 0 || h.End() <= snap.At || !closesWithoutHorizon(f, &h.Fact) || !s.Beyond(&h, seen) {
-			return false
-		}
-		return h.List == displaypb.ID{} || !snap.Office.Lists.Undone(h.List)
-	})
-}
-
-func closesWithoutHorizon(f *displaypb.Released, r *displaypb.Restricted) bool {
-	source := decisions.Office(r.Source) // release 0.2 closed a township's reference under either spelling
-	for level := r.Level; level <= displaypb.Purple && r.Reference != ""; level++ {
-		closes := func(id displaypb.ID) bool {
-			return id == displaypb.ReferenceID(source, r.Reference, level) || len(source) == 9 && id == displaypb.ReferenceID(source+"000", r.Reference, level)
-		}
-		bounds := func(id displaypb.ID) bool { return decisions.HorizonOf(id, decisions.HorizonID(r, level, 0)) != 0 }
-		if slices.ContainsFunc(f.Restrictions, closes) && !slices.ContainsFunc(f.Restrictions, bounds) {
-			return true
-		}
-	}
-	return false
 }

@@ -1,0 +1,154 @@
+package appeals
+
+import (
+	"cmp"
+	"slices"
+
+	"qianma/cluster/identity"
+	"qianma/display/displaypb"
+	"qianma/display/internal/core"
+	"qianma/display/internal/decisions"
+	"qianma/display/internal/office"
+	"qianma/display/internal/references"
+	"qianma/display/internal/rowset"
+	"qianma/display/rules"
+)
+
+// history is the rows of a person under all documents.
+type history struct {
+	states []*rules.State
+	rows   []rules.Held // also those that are not in force: a named row's edition may have been withdrawn since
+	lists  *core.Lists
+	now    int64
+}
+
+func historyOf(snap *office.Snapshot, p identity.Person) *history {
+	states := snap.StatesOf(p)
+	return &history{states, references.Rows(states), snap.Office.Lists, snap.At}
+}
+
+// held are the rows that were put in force, and fit.
+func (x *history) held(fits func(*rules.Held) bool) (out []*rules.Held) {
+	for _, s := range x.states {
+		for i := range s.Held {
+			if fits(&s.Held[i]) {
+				out = append(out, &s.Held[i])
+			}
+		}
+	}
+	return out
+}
+
+// anyNamed reports whether one of the named rows fits.
+func (x *history) anyNamed(named []displaypb.ID, fits func(was *rules.Held) bool) bool {
+	return slices.ContainsFunc(x.rows, func(was rules.Held) bool { return slices.ContainsFunc(named, was.Is) && fits(&was) })
+}
+
+// following are the named restrictions and what other editions make of them, ended or not, unless they are
+// released. Nor does an appeal against a new event reach back to the event that this has replaced.
+func (x *history) following(named []displaypb.ID) []*rules.Held {
+	return x.held(func(h *rules.Held) bool {
+		return h.ReleasedAt == 0 && x.anyNamed(named, func(was *rules.Held) bool {
+			return was.ID == h.ID || x.follows(h, was) && (h.Fact.At >= was.Fact.At || x.follows(was, h)) && !x.resumes(h, was)
+		})
+	})
+}
+
+// follows reports whether a row is an edition of another. One with another cause and a graver level is a
+// new decision, and so is a later event.
+func (x *history) follows(h, was *rules.Held) bool {
+	return continues(&h.Fact, &was.Fact) && !x.otherEvent(h, was)
+}
+
+// resumes reports whether a row tells of another event than was, which stood before that or beside it.
+func (x *history) resumes(h, was *rules.Held) bool {
+	f, old := &h.Fact, &was.Fact
+	return old.Reference != "" && decisions.SameReference(f, old) && len(x.held(func(before *rules.Held) bool {
+		first := &before.Fact
+		return (first.At < old.At || x.sameFile(before, was)) && decisions.SameReference(first, old) && decisions.SameEvent(f, true, first) &&
+			!decisions.SameEvent(old, true, first) && !x.follows(was, before) && !(x.sameFile(before, was) && x.follows(before, was))
+	})) > 0
+}
+
+func (x *history) sameFile(a, b *rules.Held) bool {
+	return a.List != displaypb.ID{} && (a.List == b.List || rowset.SameFile(x.lists, a.List, b.List))
+}
+
+// standing are those of them that have not ended.
+func (x *history) standing(named []displaypb.ID) []*rules.Held {
+	out := slices.DeleteFunc(x.following(named), func(h *rules.Held) bool { return h.End() <= x.now })
+	return out[:min(len(out), maxAgainst)]
+}
+
+// lifted is what an acceptance names in its release: what stands, and a row of each other beginning or level that
+// it has had. That may return, when it is extended, or the edition or the rules that ended it are taken back.
+func (x *history) lifted(named []displaypb.ID) []*rules.Held {
+	out, following := x.standing(named), x.following(named)
+	earlier := x.held(func(h *rules.Held) bool { // a release reaches no other document by itself
+		return h.ReleasedAt == 0 && slices.ContainsFunc(following, func(row *rules.Held) bool { return row.Fact.Person != h.Fact.Person && references.Follows(row, h) })
+	})
+	for _, h := range slices.Concat(following, earlier) {
+		if !slices.ContainsFunc(out, func(row *rules.Held) bool { return ends(row, h) }) {
+			out = append(out, h)
+		}
+	}
+	return out[:min(len(out), maxAgainst)]
+}
+
+// ends reports whether the release of a row's event ends another row.
+func ends(named, h *rules.Held) bool {
+	f, was := &h.Fact, &named.Fact
+	return h.ID == named.ID || f.Person == was.Person && f.Reference != "" && decisions.SameReference(f, was) && f.Level <= was.Level &&
+		decisions.SameEvent(f, references.ListOf(h) != displaypb.ID{}, was)
+}
+
+// otherEvent reports whether a row is about another event than was. One of the same file is if it has another cause, or a
+// beginning of its own. One of another list is if it begins later, for the same cause or an exposure: an edition keeps the beginning of whatever it
+// continues. A single one needs other evidence or a lead too. Any later one is if it has another cause at the same level,
+// or at a milder one without taking the earlier row's place, other than a milder exposure.
+func (x *history) otherEvent(h, was *rules.Held) bool {
+	f, old, listed := &h.Fact, &was.Fact, h.List != displaypb.ID{}
+	if x.sameFile(h, was) {
+		return !decisions.AboutSame(f, old) || h.List == was.List && f.From != old.From && (f.From != f.At || old.From != old.At)
+	}
+	anew := f.From > old.From && (listed && !x.beganUnaware(h, was) || !listed && (f.Evidence != old.Evidence || cmp.Or(h.Matched, was.Matched) != displaypb.ID{}))
+	if f.Cause == old.Cause {
+		return anew
+	}
+	other := !decisions.MilderExposure(f.Cause, old.Cause) && (f.Level == old.Level || f.Level < old.Level && x.apart(h, was))
+	return f.At > old.At && (anew && decisions.IsExposure(f.Cause) || other)
+}
+
+// apart reports whether a row did not take the place of an earlier one: its edition has that one's cause too,
+// or a new event of another cause came between them.
+func (x *history) apart(h, was *rules.Held) bool {
+	old := &was.Fact
+	return len(x.held(func(third *rules.Held) bool {
+		f := &third.Fact
+		if !decisions.SameReference(f, old) || f.At <= old.At {
+			return false
+		}
+		if f.Cause == old.Cause {
+			return third.List == h.List && h.List != displaypb.ID{}
+		}
+		return f.At < h.Fact.At && f.Level >= old.Level && !decisions.MilderExposure(f.Cause, old.Cause)
+	})) > 0
+}
+
+// beganUnaware reports whether a row has its beginning from an edition that said what an earlier row says while
+// that still waited. It could inherit nothing, and so began at its own upload.
+func (x *history) beganUnaware(h, was *rules.Held) bool {
+	if was.List == (displaypb.ID{}) {
+		return false
+	}
+	approved, old := x.lists.Find(was.List, true).Approved, &was.Fact
+	return approved != nil && slices.ContainsFunc(x.rows, func(first rules.Held) bool {
+		f := &first.Fact
+		return decisions.SameReference(f, old) && f.From == h.Fact.From && f.From == f.At && f.At <= approved.At &&
+			f.Cause == old.Cause && (f.Until <= old.Until || f.Until-f.From == old.Until-old.From)
+	})
+}
+
+func continues(f, was *displaypb.Restricted) bool {
+	return f.Reference != "" && decisions.Under(f, was.Source, was.Reference) && (f.Cause == was.Cause || f.Level <= was.Level)
+}

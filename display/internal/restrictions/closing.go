@@ -1,0 +1,156 @@
+package restrictions
+
+import (
+	"math"
+	"slices"
+
+	"qianma/cluster/identity"
+	"qianma/display/displaypb"
+	"qianma/display/internal/approvals"
+	"qianma/display/internal/decisions"
+	"qianma/display/internal/kinds"
+	"qianma/display/internal/office"
+	"qianma/display/internal/references"
+	"qianma/display/rules"
+)
+
+// closeReferences adds to a release the references of what it names, so that a list that is sent
+// once more brings nothing back, and then their horizons. It reports whether all that is named is held.
+func closeReferences(snap *office.Snapshot, f *displaypb.Released, horizonOf func(*rules.State, *rules.Held) int64) (here bool) {
+	s := snap.StateOf(identity.Person(f.Person))
+	var closed, waiting []displaypb.ID
+	here = true
+	for _, id := range f.Restrictions {
+		i := slices.IndexFunc(s.Held, func(h rules.Held) bool { return h.Is(id) })
+		if here = here && i >= 0; i < 0 || s.Held[i].Fact.Reference == "" {
+			continue
+		}
+		r, horizon := &s.Held[i].Fact, horizonOf(s, &s.Held[i])
+		closing := func(level displaypb.Level) []displaypb.ID {
+			return []displaypb.ID{displaypb.ReferenceID(r.Source, r.Reference, level), decisions.HorizonID(r, level, horizon)}
+		}
+		closed = append(closed, closing(r.Level)...)
+		for _, w := range sentUnaware(snap, s, r) {
+			if w.Fact.At > horizon && w.Fact.From != r.From && w.Fact.Level <= r.Level && decisions.AboutSame(&w.Fact, r) && mayComeIntoForce(snap, s, &w) {
+				waiting = append(append(waiting, closing(w.Fact.Level)...), w.ID)
+			}
+		}
+	}
+	for _, id := range slices.Concat(closed, waiting) {
+		if len(f.Restrictions) < rules.MaxNamed && !slices.Contains(f.Restrictions, id) {
+			f.Restrictions = append(f.Restrictions, id)
+		}
+	}
+	return here
+}
+
+// sentUnaware are the rows of a restriction's reference that wait, and were sent before an edition in force was approved.
+// They could inherit no beginning, and look like new events.
+func sentUnaware(snap *office.Snapshot, s *rules.State, r *displaypb.Restricted) []rules.Held {
+	var approved int64
+	for i := range s.Held {
+		if h := &s.Held[i]; h.List != (displaypb.ID{}) && decisions.SameReference(&h.Fact, r) {
+			if a := snap.Office.Lists.Find(h.List, true).Approved; a != nil {
+				approved = max(approved, a.At)
+			}
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(s.Waiting), func(w rules.Held) bool { return w.Fact.At > approved || !decisions.SameReference(&w.Fact, r) })
+}
+
+// successors are the new events that have taken the place of a restriction which a proposal names. Its
+// maker has looked at an older state, and means none of them.
+func successors(s *rules.State, f *displaypb.Released, named *rules.Held, now int64) (out []displaypb.ID) {
+	if f.Approver != kinds.Awaited || named.ReplacedAt == 0 || named.ReplacedAt > now {
+		return nil
+	}
+	for _, h := range s.Held {
+		if h.Fact.At > named.Fact.At && decisions.SameReference(&h.Fact, &named.Fact) && !decisions.SameEvent(&h.Fact, references.ListOf(&h) != displaypb.ID{}, &named.Fact) {
+			out = append(out, h.ID)
+		}
+	}
+	return out
+}
+
+// horizonOf is the time of the newest row that a release sees under a restriction's reference: in force, or sentUnaware.
+// It stays before the spared rows, and before one that waits with another cause.
+func horizonOf(snap *office.Snapshot, s *rules.State, r *displaypb.Restricted, spared []displaypb.ID) (horizon int64) {
+	limit := int64(math.MaxInt64)
+	held := slices.DeleteFunc(slices.Clone(s.Held), func(h rules.Held) bool { return !decisions.SameReference(&h.Fact, r) })
+	for _, h := range held {
+		if horizon = max(horizon, h.Fact.At); slices.Contains(spared, h.ID) {
+			limit = min(limit, h.Fact.At-1)
+		}
+	}
+	continues := func(w *rules.Held) bool {
+		return slices.ContainsFunc(held, func(h rules.Held) bool { return decisions.AboutSame(&w.Fact, &h.Fact) })
+	}
+	for _, w := range sentUnaware(snap, s, r) {
+		if continues(&w) {
+			horizon = max(horizon, w.Fact.At)
+		}
+	}
+	for _, w := range s.Waiting {
+		if decisions.SameReference(&w.Fact, r) && !continues(&w) && mayComeIntoForce(snap, s, &w) {
+			limit = min(limit, w.Fact.At-1)
+		}
+	}
+	return min(horizon, limit)
+}
+
+// mayComeIntoForce reports whether a row's list can still be approved, and no later edition is.
+func mayComeIntoForce(snap *office.Snapshot, s *rules.State, row *rules.Held) bool {
+	l := snap.Office.Lists.Find(row.List, true).List
+	_, overtaken := references.Previous(s, row)
+	return !overtaken && l.Opened != nil && l.Approved == nil && l.Withdrawn == nil && !approvals.Lapsed(&l, snap.At)
+}
+
+// RecheckReleases is an office.Check: a release ends no new event that came while it waited. One
+// that release 0.2 proposed has no horizon, and would end every row of its references.
+func RecheckReleases(snap *office.Snapshot, facts []displaypb.Body) error {
+	for _, fact := range facts {
+		f, ok := fact.(*displaypb.Released)
+		if !ok {
+			continue
+		}
+		person := identity.Person(f.Person)
+		if _, err := snap.ViewOf(person); err != nil {
+			return err
+		}
+		if endsUnseen(snap, snap.StateOf(person), f) {
+			return office.Outdated(person.String() + " has a new restriction under a reference that the release would close")
+		}
+	}
+	return nil
+}
+
+// endsUnseen reports whether a release closes a reference without a horizon, and a new event has
+// come there since. It may be on a list that waits.
+func endsUnseen(snap *office.Snapshot, s *rules.State, f *displaypb.Released) bool {
+	rows, seen := slices.Concat(s.Held, s.Waiting), f.At
+	for _, h := range rows {
+		if slices.ContainsFunc(f.Restrictions, h.Is) {
+			seen = max(seen, h.Fact.At) // the release may be dated before what it names
+		}
+	}
+	return slices.ContainsFunc(rows, func(h rules.Held) bool {
+		if h.ReleasedAt != 0 || h.End() <= snap.At || !closesWithoutHorizon(f, &h.Fact) || !s.Beyond(&h, seen) {
+			return false
+		}
+		return h.List == displaypb.ID{} || !snap.Office.Lists.Undone(h.List)
+	})
+}
+
+func closesWithoutHorizon(f *displaypb.Released, r *displaypb.Restricted) bool {
+	source := decisions.Office(r.Source) // release 0.2 closed a township's reference under either spelling
+	for level := r.Level; level <= displaypb.Purple && r.Reference != ""; level++ {
+		closes := func(id displaypb.ID) bool {
+			return id == displaypb.ReferenceID(source, r.Reference, level) || len(source) == 9 && id == displaypb.ReferenceID(source+"000", r.Reference, level)
+		}
+		bounds := func(id displaypb.ID) bool { return decisions.HorizonOf(id, decisions.HorizonID(r, level, 0)) != 0 }
+		if slices.ContainsFunc(f.Restrictions, closes) && !slices.ContainsFunc(f.Restrictions, bounds) {
+			return true
+		}
+	}
+	return false
+}
