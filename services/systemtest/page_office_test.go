@@ -408,6 +408,7 @@ func (b *browser) county(w *world) {
 	o.voidResult()
 	o.mendSwab()
 	o.joinAndPart(listed)
+	o.joinStranger()
 }
 
 // approveInCounty has qian approve what zhou has just proposed, once the page shows something of it.
@@ -469,6 +470,13 @@ func (o officePage) joinAndPart(card document) {
 	o.decide("#joins form", "awaits", "namesake")
 	o.approveInCounty("namesake", `$("proposedRows").textContent.includes(word("proposedKinds", "parting"))`)
 	o.findPerson(card.number, `document.querySelectorAll("#joins form").length === 1`)
+}
+
+// joinStranger tries to join a passport to the card of another county's resident who has not applied.
+func (o officePage) joinStranger() {
+	o.findPerson(newResident().number, `$("join")`)
+	eval[bool](o.browser, `{ const kind = $("join").querySelector("select"); kind.value = "passport"; kind.onchange(); } true`)
+	o.submit("#join", `word("refusals", "scope_forbidden")`, "M11223344", "kor", "namesake")
 }
 
 // doubleClick sends what a mouse does.
@@ -572,6 +580,8 @@ func (o officePage) changeRules() {
 	eval[bool](o.browser, `$("validity").value = 1; $("whatIf").requestSubmit(); true`)
 	o.decide("#publish", "awaits")
 	o.approve("→ 1")
+	o.holds("an approval whose rows were refused is not shown as plainly approved",
+		`ui.el("p", {}, proposalState({ state: "approved", rejected: 1 })).querySelector("[data-tone=bad]").textContent === ui.t("approvedInVain", 1)`)
 	o.view("rules", "the draft is in force", `document.querySelector("#sets [data-state=in_force]").textContent.includes("→ 1")`)
 	o.decide("#sets form", "awaits")
 	o.approve("1 →")
@@ -580,6 +590,8 @@ func (o officePage) changeRules() {
 
 func (o officePage) grantAndRevoke() {
 	o.view("grants", "grants are listed", `$("grant")`)
+	o.holds("a township is not shown as its county", `["520000", "520100", "520103", "520103001000", "520199"]
+		.map((code) => grantedPlace(code).includes(code)).join() === "false,false,false,true,true"`)
 	eval[bool](o.browser, `$("grantName").value = "gate-north"; $("grantRole").value = "gate"; $("grant").requestSubmit(); true`)
 	o.holds("the code is shown", `/^([A-Z2-7]{4}-){3}[A-Z2-7]{4}$/.test($("grantCode").textContent) && $("grantLink").textContent.includes("/gate#code=")`)
 	eval[bool](o.browser, `$("grantsOf").value = "gate-north"; $("findGrants").requestSubmit(); true`)

@@ -23,7 +23,8 @@ function proposalSummary(p) {
 }
 
 const PROPOSAL_TONES = { waiting: "warn", approved: "good", refused: "bad", contested: "bad" };
-const proposalState = (p) => [ui.tag(PROPOSAL_TONES[p.state], word("proposalStates", p.state)), " ", p.state === "refused" && p.reason];
+const proposalState = (p) => p.rejected > 0 ? ui.tag("bad", ui.t("approvedInVain", p.rejected)) :
+  [ui.tag(PROPOSAL_TONES[p.state], word("proposalStates", p.state)), " ", p.state === "refused" && p.reason];
 const proposalProgress = (p) => [proposalState(p), " ", p.state === "waiting" ? ui.t("lapses", ui.when(p.until)) :
   dotted(staff(p.approved_by || p.refused_by || p.withdrawn_by), p.decided_at && ui.when(p.decided_at))];
 

@@ -13,7 +13,7 @@ const documentName = (d) => dotted(word("documentKinds", d.kind), d.name, d.numb
 // joinsPanel offers to part what is joined to the record's own document, and to join another.
 async function joinsPanel({ person, documents }) {
   const { joins } = documents.length > 1 ? await read("/v1/joins", { person }) : { joins: [] };
-  const send = (path, other, v) => writeToBoth(path, signed({ person, other, evidence: v.evidence, approver: v.approver }));
+  const send = (path, other, v) => writeToBoth(path, signed(Object.assign(partyOf(person), { other, evidence: v.evidence, approver: v.approver })));
   const joined = (d) => ui.el("div", { class: "held" }, ui.el("h3", {}, personLink(d.person, documentName(d))),
     !joins.some((j) => j.other === d.person && !j.parted) ? ui.el("p", {}, ui.t("joinedThrough")) : decision({
       label: word("proposedKinds", "parting"), fields: { evidence: input("partWhy"), approver: approverField() },

@@ -2,6 +2,11 @@
 "use strict";
 
 let shownPerson = ""; // kept here, since the address goes into the browser's history
+let typedFor = {};    // {person, document} of the last search
+
+// partyOf names a person in a decision, by the document if it was typed: a pseudonym tells neither the
+// county of somebody who has not applied, nor an approver the number.
+const partyOf = (person) => person === typedFor.person ? { document: typedFor.document } : { person };
 
 function openPerson(person) {
   shownPerson = person;
@@ -22,10 +27,11 @@ async function find() {
   const typed = () => [$("documentKind").value, $("number").value, $("issuedBy").value], asked = typed();
   shownPerson = "";
   await redraw();
-  const found = await read("/v1/persons/resolve", null, { body: { document: documentOf(...asked) } });
+  const body = { document: documentOf(...asked) }, found = await read("/v1/persons/resolve", null, { body });
   const stands = () => typed().join() === asked.join();
   if (stands()) {
     shownPerson = found.person;
+    typedFor = Object.assign({ person: found.person }, body);
     await redraw();
   }
   if (!stands()) return $("number").value && find();
@@ -67,7 +73,7 @@ const heldPositive = ({ person, at, test }) => ui.el("div", { class: "held" },
   ui.el("h3", {}, reasonWord("positive")), ui.el("p", {}, ui.t("tubeOf", test.tube, ui.when(at))),
   decision({
     label: ui.t("discharge"), fields: { evidence: input("dischargeWhy"), approver: approverField() },
-    run: (values) => writeToBoth("/v1/discharges", signed(Object.assign({ person, tube: test.tube, sampled_at: at }, values))),
+    run: (values) => writeToBoth("/v1/discharges", signed(Object.assign(partyOf(person), { tube: test.tube, sampled_at: at }, values))),
   }));
 
 // stillColours reports whether a declaration counts: its reason says how long one lasts.
@@ -78,7 +84,7 @@ const heldDeclaration = ({ person, at, declaration }) => ui.el("div", { class: "
   ui.el("h3", {}, EVENTS.declaration(declaration).text), ui.el("p", {}, ui.when(at)),
   decision({
     label: ui.t("correctDeclaration"), fields: { reason: input("correctWhy") },
-    run: (values) => writeToBoth("/v1/corrections", Object.assign({ person, fact: declaration.id, operator: me.operator }, values)),
+    run: (values) => writeToBoth("/v1/corrections", Object.assign(partyOf(person), { fact: declaration.id, operator: me.operator }, values)),
   }));
 
 views.person = async () => {

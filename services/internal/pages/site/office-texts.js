@@ -77,7 +77,7 @@ Object.assign(TEXTS.zh, {
   nRows: (n) => `${n} 条`, nBeyondRules: (n) => `${n} 条超出规则`, lifts: (what) => `解除：${what}`,
   endUnconfirmed: "只在一个运营商生效，另一个尚未确认；那边若已批准，以批准为准。请稍后再查看。",
   awaitsNotFree: "已提交，另一人批准后生效。但当事人还有其他限制，批准后也不会恢复正常绿码。",
-  stillJoined: "已生效，但两个证件还通过其他证件关联：请查看此人的记录。",
+  stillJoined: "已生效，但两个证件之间还有另一条关联：请查看此人的记录。",
   remains: (what) => `仍有：${what}`, stillRestricted: "已生效，但当事人还有其他限制，没有恢复正常绿码：请查看此人的记录。",
   colourUnknown: "已生效，但现在查不到当事人的码色：请稍后查看此人的记录。", testsUnknown: "查不到检测结果，可能已解除",
   lapses: (at) => `${at} 前没有批准即作废`, makerRevoked: "提交人的授权已被收回，请特别核对",
@@ -86,6 +86,7 @@ Object.assign(TEXTS.zh, {
   marks: {
     graver: "比规则更重", longer: "比规则更长",
   },
+  approvedInVain: (n) => `已批准，但 ${n} 条没有生效`,
   proposalStates: {
     waiting: "待审批", approved: "已批准", refused: "已驳回", withdrawn: "已撤回", expired: "已过期", contested: "既被批准又被撤回",
   },
@@ -321,7 +322,7 @@ Object.assign(TEXTS.en, {
   oldestFirst: "Many are waiting. The oldest are shown first.", review: "Review", whatIsSigned: "Check what is decided", effect: "Effect", period: "Period",
   nRows: (n) => `${n} ${n === 1 ? "row" : "rows"}`, nBeyondRules: (n) => `${n} beyond the rules`, lifts: (what) => `Lifts ${what}`,
   endUnconfirmed: "It holds at one carrier only. An approval at the other would stand: look again later.",
-  stillJoined: "It is in force, and another document still connects the two. Open the record.",
+  stillJoined: "It is in force, and another join still connects the two. Open the record.",
   awaitsNotFree: "Sent. It counts once another person has approved it, and something else will still restrict the person.",
   remains: (what) => `Leaves ${what}`, stillRestricted: "It is in force, but something else still restricts the person. Look at their record.",
   colourUnknown: "It is in force, but the person's colour is not known now. Look at their record later.", testsUnknown: "Tests unknown: may be free",
@@ -331,6 +332,7 @@ Object.assign(TEXTS.en, {
   marks: {
     graver: "Graver than the rules", longer: "Longer than the rules",
   },
+  approvedInVain: (n) => `Approved, with ${n} not in force`,
   proposalStates: {
     waiting: "Waiting", approved: "Approved", refused: "Refused", withdrawn: "Withdrawn", expired: "Expired", contested: "Approved and withdrawn at once",
   },

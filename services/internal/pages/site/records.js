@@ -39,7 +39,7 @@ timelineIn("looks", async (t, person) => {
   const log = await readAbout("/v1/audit", person), others = log.entries.filter((e) => e.by && !(log.persons || [person]).some((own) => e.by.startsWith(own)));
   const row = (e) => {
     const who = (e.roles || []).map((role) => t.roles[role]).filter(Boolean).slice(0, 1).concat(e.by.startsWith("p_") ? [] : e.by).join(" ");
-    return [dated(e.at), who + t.colon + (e.code && !e.let ? t.wasRefused : /^GET|verify|resolve/.test(e.did) ? t.lookedAt : t.actedOn)];
+    return [dated(e.at), who + t.colon + (e.code && !e.let ? t.wasRefused : /^GET|verify|resolve|looks|groups|names|codes|contact/.test(e.did) ? t.lookedAt : t.actedOn)];
   };
   others.sort((a, b) => Date.parse(b.at) - Date.parse(a.at));
   return { rows: others.map(row), whole: !(log.silent || []).length && !(log.missing || []).length };
