@@ -41,6 +41,27 @@ func TestNoCountyTakesOverAPositiveByAJoin(t *testing.T) {
 	g.answers(neighbour, "/v1/joins", joinJSON(visitor, g.personOf(numberNextTo)), scopeRefusal)
 }
 
+func TestAPseudonymHidesNoCountyFromAJoin(t *testing.T) {
+	g, stranger := newGate(t), somebody(1)
+	g.negativeNow(stranger)
+	g.answers(neighbour, "/v1/citizens", applicationJSON(numberNextTo, "520102"), taken)
+	join := joinJSON(stranger, g.personOf(numberNextTo))
+	g.answers(neighbour, "/v1/joins", join, scopeRefusal)
+	g.proposeAs(city, "/v1/joins", join)
+}
+
+func TestAJoinOfWhatIsJoinedIsNotProposed(t *testing.T) {
+	g := newGate(t)
+	p, _ := g.resident()
+	join := joinJSON(somebody(1), p)
+	g.mustDecide(first, g.propose("/v1/joins", join), false)
+	g.later(time.Minute)
+	parting := g.propose("/v1/partings", join)
+	g.told(maker, "/v1/joins", `"duplicate":1`, "%s", join)
+	g.mustDecide(first, parting, false)
+	g.told(maker, "/v1/joins?person="+p.String(), `"persons":[]`, "")
+}
+
 func TestNobodyLeavesAWorklistByABackdatedApplication(t *testing.T) {
 	g := newGate(t)
 	p := g.personOf(numberHere)

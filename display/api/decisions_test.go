@@ -159,6 +159,9 @@ func TestCorrectingADeclarationTakesTwoOfThePersonsCounty(t *testing.T) {
 	correction := fmt.Sprintf(`{"document":%s,"fact":%q,"reason":"typed for another"}`, resident(numberHere), displaypb.IDOf(fact))
 	g.answers(neighbour, "/v1/corrections", correction, scopeRefusal)
 	id := g.propose("/v1/corrections", correction)
+	if lifts := g.proposal(first, id).Facts[0].Lifts; len(lifts) != 1 || lifts[0].Reason != "declared_symptoms" {
+		t.Errorf("the approver is shown that it ends %v", lifts)
+	}
 	before := g.show(p, "").Level
 	if g.mustDecide(first, id, false); before != "yellow" || g.show(p, "").Level != "green" {
 		t.Errorf("%s while it waits, then %s", before, g.show(p, "").Level)

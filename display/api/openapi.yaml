@@ -3184,7 +3184,7 @@ components:
         level_to: {type: string}
         other_colour_from: {type: string}
         other_colour_to: {type: string}
-        lifts: {type: array, items: {type: object}, description: "the restrictions that it ends or makes milder, as rows"}
+        lifts: {type: array, items: {type: object}, description: "the restrictions that it ends or makes milder, or the declaration that it corrects, as rows"}
         remains:
           type: array
           description: of a row that is meant to free somebody, what restricts them after the approval

@@ -28,8 +28,8 @@ func (s *stores) positives(peer, method string) ([]byte, error) {
 		for _, t := range known.Tubes {
 			if t.Outcome == pb.OutcomePositive || t.Outcome == pb.OutcomeInconclusive {
 				tubes.Positives = append(tubes.Positives, pb.Positive{ReportedAt: t.ReportedAt, Tube: t.Tube})
-				swabs.Swabs = append(swabs.Swabs, pb.Swab{Tube: t.Tube, Person: p, SampledAt: t.SampledAt, Division: "520103"})
 			}
+			swabs.Swabs = append(swabs.Swabs, pb.Swab{Tube: t.Tube, Person: p, SampledAt: t.SampledAt, Division: "520103"})
 		}
 	}
 	if method == pb.MethodSwabs {

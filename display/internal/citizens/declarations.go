@@ -111,7 +111,7 @@ func (h *Handler) correct(req *office.Request, in *correctInput) error {
 	if bad := req.Source(&source); bad != nil {
 		return bad
 	}
-	if known, err := req.Concerns(person, in.Document, source); err != nil {
+	if known, err := req.ConcernsDocument(person, in.Document, source); err != nil {
 		return err
 	} else if !known {
 		req.Offices = []string{req.Visit.Home()}

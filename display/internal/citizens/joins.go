@@ -53,8 +53,8 @@ func (h *Handler) persons(req *office.Request, in *pair) (one, other displaypb.P
 	if bytes.Compare(p[:], q[:]) > 0 {
 		p, q, in.Who, in.Other = q, p, in.Other, in.Who
 	}
-	if _, err = req.Concerns(p, in.Document, in.Source); err == nil {
-		_, err = req.Concerns(q, in.Other.Document, in.Source)
+	if _, err = req.ConcernsDocument(p, in.Document, in.Source); err == nil {
+		_, err = req.ConcernsDocument(q, in.Other.Document, in.Source)
 	}
 	return displaypb.Person(p), displaypb.Person(q), err
 }
@@ -65,10 +65,19 @@ func (h *Handler) join(req *office.Request, in *pair) error {
 	if err != nil {
 		return err
 	}
-	return h.submitBoth(req, in, one, other, &displaypb.Joined{
+	f := &displaypb.Joined{
 		Person: one, Other: other, Evidence: in.Evidence, Operator: in.Operator, Approver: in.Approver, Source: in.Source, At: rest.TimeOr(in.At, req.At),
 		Owned: min(h.Version(h.ShardOf(identity.Person(one))), h.Version(h.ShardOf(identity.Person(other)))) >= versionMarks,
-	})
+	}
+	if h.Awaits(f) && standsAt(req, one, other) && standsAt(req, other, one) { // a second one would outlast a parting that waits
+		return req.SubmitHeld(h.RowOf(f))
+	}
+	return h.submitBoth(req, in, one, other, f)
+}
+
+// standsAt reports whether a document's record has a join with another that is not parted.
+func standsAt(req *office.Request, document, other displaypb.Person) bool {
+	return slices.ContainsFunc(req.StateOf(identity.Person(document)).Joins, func(j rules.Join) bool { return j.Other == other && !j.Parted })
 }
 
 // part is POST /v1/partings: they are not. The office that joined them has a say too.

@@ -84,6 +84,15 @@ func (req *Request) Concerns(p identity.Person, doc *identity.Document, source s
 	return true, nil
 }
 
+// ConcernsDocument is Concerns for a decision that is about no test. A pseudonym hides the county in a number,
+// so where nothing else is known of it, the last swab counts.
+func (req *Request) ConcernsDocument(p identity.Person, doc *identity.Document, source string) (known bool, err error) {
+	if known, err = req.Concerns(p, doc, source); known || err != nil || doc != nil || req.Visit.Caller == nil {
+		return known, err
+	}
+	return req.Concerns(p, nil, source, req.LastSwabbed(p)...)
+}
+
 var errCountyMatter = problem.New(problem.ScopeForbidden, "this is for the person's county to decide, not for a township; nothing was done",
 	"have an officer of the county send it, or of an office above it").With("cause", "county_matter")
 

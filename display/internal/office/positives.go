@@ -84,3 +84,12 @@ func (s *Snapshot) foundPositive(document identity.Person) []string {
 	}
 	return s.Swabbed(document, tubes...)
 }
+
+// LastSwabbed is where the newest swab under a document was taken.
+func (s *Snapshot) LastSwabbed(document identity.Person) []string {
+	tested := s.Office.Source.Get(s.Context, pb.PersonID(document), nil).Person
+	if tested == nil || len(tested.Tubes) == 0 {
+		return nil
+	}
+	return s.Swabbed(document, slices.MaxFunc(tested.Tubes, func(a, b pb.Tube) int { return cmp.Compare(a.SampledAt, b.SampledAt) }).Tube)
+}

@@ -46,7 +46,7 @@ type Row struct {
 	LevelTo     string            `json:"level_to,omitempty"`
 	OtherFrom   string            `json:"other_colour_from,omitempty"`
 	OtherTo     string            `json:"other_colour_to,omitempty"`
-	Lifts       []kinds.Summary   `json:"lifts,omitempty"`   // the restrictions that it ends or replaces
+	Lifts       []kinds.Summary   `json:"lifts,omitempty"`   // the restrictions or declarations that it ends or replaces
 	Remains     []Remainder       `json:"remains,omitempty"` // of a row that frees: what restricts the person after it
 	Changes     []jsondiff.Change `json:"changes,omitempty"`
 	Rejected    string            `json:"rejected,omitempty"` // the code that it was refused with after its approval
@@ -88,6 +88,8 @@ func (p *Previewer) Facts(ctx context.Context, all, page []displaypb.Body, waits
 			row.Lifts = s.released(f, waits)
 		case *displaypb.Restricted:
 			row.Lifts = s.replaced(f, waits)
+		case *displaypb.Corrected:
+			row.Lifts = s.declared(f)
 		}
 		rows = append(rows, row)
 	}
@@ -251,6 +253,23 @@ func (s *scenario) released(f *displaypb.Released, waits bool) []kinds.Summary {
 		return slices.ContainsFunc(f.Restrictions, h.Is) || waits && h.ReleasedAt == 0 && now < h.End() &&
 			slices.ContainsFunc(after.Held, func(then rules.Held) bool { return then.ID == h.ID && then.ReleasedAt != 0 })
 	})
+}
+
+// declared is what the declaration says that a correction would take back.
+func (s *scenario) declared(f *displaypb.Corrected) (lifts []kinds.Summary) {
+	state := s.held.State(f.Person)
+	i := slices.Index(state.Ill, f.Target)
+	if i < 0 {
+		return nil
+	}
+	d := state.Declarations[i]
+	if d.Symptoms {
+		lifts = append(lifts, kinds.Summary{Kind: "declaration", Reason: string(colour.DeclaredSymptoms), From: kinds.Time(d.At)})
+	}
+	if d.Contact {
+		lifts = append(lifts, kinds.Summary{Kind: "declaration", Reason: string(colour.DeclaredContact), From: kinds.Time(d.At)})
+	}
+	return lifts
 }
 
 // replaced are the restrictions in force whose place a milder one that waits would take.
