@@ -125,6 +125,8 @@ func TestAnAcceptanceLeavesEveryLaterEvent(t *testing.T) {
 	}{
 		"a milder reason beside it":      {editions(`,"reason":"control_zone","adds":true`), "control_zone"},
 		"a milder reason after a graver": {editions(`,"reason":"confirmed"`, `,"reason":"recovered"`), "recovered"},
+		"one that was beside it":         {editions(`,"reason":"control_zone","adds":true`, `,"reason":"control_zone"`), "control_zone"},
+		"one after a new contact":        {editions(newContact, `,"reason":"control_zone"`), "control_zone"},
 		"one that has yet to begin":      {editions(`,"reason":"sealed_zone","from":"2022-03-04T00:00:00Z"`), "sealed_zone"},
 		"one in its second edition":      {editions(`,"reason":"sealed_zone","adds":true`, `,"reason":"sealed_zone","adds":true`), "sealed_zone"},
 		"a rule service's beside it": {func(g *gate) {
@@ -303,4 +305,85 @@ func TestAnAcceptanceLeavesTheEventThatIsBack(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestAnAcceptanceLeavesTheMilderReasonThatAMistakeHadReplaced(t *testing.T) {
+	p := somebody(1)
+	for _, from := range []string{"", `,"from":"2022-03-01T00:00:00Z"`} {
+		for right, wrong := range map[string]string{"sealed_zone": "confirmed", "secondary_contact": "close_contact", "spacetime": "close_contact"} {
+			for _, how := range []string{"put right", "withdrawn before", "withdrawn after"} {
+				t.Run(right+", "+how+from, func(t *testing.T) {
+					g, cells := newGate(t), from+`,"reason":"`+right+`"`
+					g.imposes("first", cells, p)
+					g.later(wholeDay)
+					mistake := g.imposes("second", from+`,"reason":"`+wrong+`"`, p)
+					a := g.appealed(p, "")[0]
+					switch how {
+					case "put right":
+						g.nextEdition(1, cells, 1)
+					case "withdrawn before":
+						g.undo(mistake)
+					}
+					if g.accepted(a); how == "withdrawn after" {
+						g.undo(mistake)
+					}
+					g.nextEdition(2, cells, 1)
+					wantReasons(right, p, g)
+
+					for _, second := range g.appealed(p, "") {
+						if second.State == "open" {
+							g.accepted(second)
+						}
+					}
+					g.colours("green", p)
+				})
+			}
+		}
+	}
+}
+
+func TestNobodyIsFreedOfANewContactThatWaits(t *testing.T) {
+	p := somebody(1)
+	for name, frees := range map[string]func(*gate){
+		"release": func(g *gate) { g.frees(p) },
+		"appeal":  func(g *gate) { g.accepted(g.appealed(p, "")[0]) },
+	} {
+		for _, cells := range []string{newContact, `,"from":"2022-03-03T00:00:00Z"`} {
+			t.Run(name+cells, func(t *testing.T) {
+				g := newGate(t)
+				g.imposes("first", "", p)
+				g.later(2 * wholeDay)
+				daily, contact := g.sent("second", "", p), g.sent("third", cells, p)
+				g.approveList(first, daily, 0, oneTaken)
+				frees(g)
+				wantRestrictions(0, p, g)
+				g.approveList(first, contact, 1, oneTaken)
+				wantRestrictions(1, p, g)
+			})
+		}
+	}
+}
+
+func TestAnAcceptanceReachesTheUploadThatItsListHadOvertaken(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	overtaken := g.sent("first", "", p)
+	g.says(maker, rowsPath, rowsJSON(overtaken, "", somebody(2)), taken)
+	list := g.imposes("second", "", p)
+	g.accepted(g.appealed(p, "")[0])
+	g.undo(list)
+	g.approveList(first, overtaken, 1, oneTaken)
+	g.colours("green", p)
+}
+
+func TestARowThatReturnsAfterAnAcceptanceKeepsItsNewEvent(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.editionIn("520103", 1, byOneTest, p)
+	g.accepted(g.appealed(p, "")[0])
+	g.later(5 * wholeDay)
+	cells := byOneTest + `,"last_contact":"2022-03-05T16:00:00Z"`
+	g.editionIn("520102", 2, cells, p)
+	g.later(wholeDay)
+	g.negativeNow(p)
+	g.editionIn("520103", 3, cells, p)
+	g.colours("green", p)
 }

@@ -152,7 +152,7 @@ func (s *State) Beyond(h *Held, horizon int64) bool {
 	}
 	rows := slices.DeleteFunc(slices.Concat(s.Held, s.Waiting), func(row Held) bool { return !decisions.SameReference(&row.Fact, &h.Fact) })
 	known := slices.DeleteFunc(slices.Clone(rows), func(row Held) bool {
-		return row.Fact.At > horizon && (row.Fact.Level < h.Fact.Level || !slices.ContainsFunc(s.closed, func(l lift) bool { return row.Is(l.what) }))
+		return row.Fact.At > horizon && (row.Fact.Level < h.Fact.Level || !s.names(&row))
 	})
 	seen := func(row *Held) bool {
 		return slices.ContainsFunc(known, func(was Held) bool {
@@ -160,8 +160,40 @@ func (s *State) Beyond(h *Held, horizon int64) bool {
 		})
 	}
 	return !seen(h) && !slices.ContainsFunc(rows, func(was Held) bool {
-		return decisions.SameEvent(&h.Fact, cmp.Or(h.List, h.Matched) != displaypb.ID{}, &was.Fact) && seen(&was)
+		return decisions.SameEvent(&h.Fact, cmp.Or(h.List, h.Matched) != displaypb.ID{}, &was.Fact) && seen(&was) &&
+			(was.Fact.At <= horizon || !StoodBefore(&h.Fact, &was.Fact, s))
 	})
+}
+
+// StoodBefore reports whether a row has another cause than was, for which its reference restricted the
+// person when was's event came. It then tells of what that had replaced, and is no milder edition of it.
+func StoodBefore(f, was *displaypb.Restricted, documents ...*State) bool {
+	if f.Cause == was.Cause || was.Reference == "" {
+		return false
+	}
+	came := was.At
+	var earlier, named []*displaypb.Restricted
+	for _, s := range documents {
+		for i := range s.Held {
+			switch h := &s.Held[i]; {
+			case !decisions.SameReference(&h.Fact, was):
+			case h.Fact.Cause == was.Cause && h.Fact.From == was.From:
+				came = min(came, h.Fact.At)
+			case h.Fact.Cause == f.Cause && s.names(h):
+				named = append(named, &h.Fact)
+			case h.Fact.Cause == f.Cause:
+				earlier = append(earlier, &h.Fact)
+			}
+		}
+	}
+	return slices.ContainsFunc(earlier, func(e *displaypb.Restricted) bool {
+		return e.At < came && came < e.Until && !slices.ContainsFunc(named, func(n *displaypb.Restricted) bool { return n.From == e.From })
+	})
+}
+
+// names reports whether a release names a row.
+func (s *State) names(h *Held) bool {
+	return slices.ContainsFunc(s.closed, func(l lift) bool { return h.Is(l.what) })
 }
 
 // Ends reports whether a release has ended a row before it is in force.

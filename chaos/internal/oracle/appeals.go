@@ -157,9 +157,16 @@ func (m *Model) otherEvent(e, was *row) bool {
 		return anew
 	}
 	apart := slices.ContainsFunc(where(m.allEditions(was), m.decided), func(third *row) bool {
-		beside := third.Reason == was.Reason && e.list != nil && third.list == e.list
-		between := third.Reason != was.Reason && third.at.Before(e.at) && third.Level >= was.Level && !milderExposure(third, was)
-		return third.at.After(was.at) && (beside || between)
+		if !third.at.After(was.at) {
+			return false
+		}
+		if third.Reason != was.Reason {
+			return third.at.Before(e.at) && third.Level >= was.Level && !milderExposure(third, was)
+		}
+		beside := third.list != nil && slices.ContainsFunc(where(m.allEditions(was), m.decided), func(x *row) bool {
+			return x.list == third.list && x.Reason == e.Reason && !x.at.After(e.at)
+		})
+		return beside || third.at.Before(e.at) && m.otherEvent(third, was)
 	})
 	other := (e.Level == was.Level || e.Level < was.Level && apart) && !milderExposure(e, was)
 	return e.at.After(was.at) && (anew && slices.Contains(exposures, e.Reason) || other)
@@ -178,7 +185,7 @@ func (m *Model) follows(e, was *row) bool {
 
 // resumes reports whether a row tells of another event than was, which stood before that or beside it.
 func (m *Model) resumes(e, was *row) bool {
-	return slices.ContainsFunc(where(m.allEditions(was), m.decided), func(first *row) bool {
+	return m.stoodBefore(e, was, m.allEditions(was)) || slices.ContainsFunc(where(m.allEditions(was), m.decided), func(first *row) bool {
 		stood := first.at.Before(was.at)
 		if sameFile(first, was) {
 			stood = !m.follows(first, was)

@@ -173,11 +173,16 @@ func (m *Model) follow(r *row) (continued []*row, closed bool) {
 		m.inherit(r, continued[0])
 		return continued, m.closed(r) && m.released(r)
 	}
+	return nil, m.keptOut(r) || m.repeatsReleased(m.asListed(r))
+}
+
+// keptOut reports whether a row's reference is closed to new events, or the row tells again of a released one.
+func (m *Model) keptOut(r *row) bool {
 	toNew := slices.ContainsFunc(m.everywhere(r), func(one *row) bool {
 		return m.anyRelease(one, func(_ *row, x release) bool { return !x.horizon.IsZero() })
 	})
 	again := slices.ContainsFunc(m.allEditions(r), func(e *row) bool { return (m.stored(e) || m.knows(e.imposed)) && m.released(e) && m.continues(r, e) })
-	return nil, toNew || m.closed(r) && again || m.repeatsReleased(m.asListed(r))
+	return toNew || m.closed(r) && again
 }
 
 // asMoved is a person's first row of an event under a reference as if it stood where its table has had them so far: with the
@@ -192,7 +197,7 @@ func (m *Model) asMoved(r *row) *row {
 			}
 		}
 	}
-	if was == nil || m.closed(r) || slices.ContainsFunc(where(m.editions(m.asListed(r)), m.newest), func(e *row) bool { return e.at.After(was.at) || e.from.Equal(was.from) }) {
+	if was == nil || m.keptOut(r) || slices.ContainsFunc(where(m.editions(m.asListed(r)), m.newest), func(e *row) bool { return e.at.After(was.at) || e.from.Equal(was.from) }) {
 		return r
 	}
 	moved := *r
@@ -283,9 +288,12 @@ func (m *Model) continued(r *row) []*row {
 	})
 }
 
+func (m *Model) laterContact(r, before *row) bool {
+	return r.Contact > before.Contact && r.Contact >= m.dayOf(before.from) && (before.Contact != 0 || r.Contact > m.dayOf(before.from))
+}
+
 func (m *Model) continues(r, before *row) bool {
-	laterContact := r.Contact > before.Contact && r.Contact >= m.dayOf(before.from) && (before.Contact != 0 || r.Contact > m.dayOf(before.from))
-	return !r.Anew && !laterContact && (before.Reason == r.Reason || milderExposure(r, before) && r.Level <= before.Level)
+	return !r.Anew && !m.laterContact(r, before) && (before.Reason == r.Reason || milderExposure(r, before) && r.Level <= before.Level)
 }
 
 // sameEvent reports whether a row has continued another.

@@ -111,12 +111,26 @@ func (m *Model) releasedHere(r *row) bool {
 	return m.anyRelease(r, func(named *row, x release) bool {
 		return named == r || m.saw(x.horizon, r) || slices.ContainsFunc(m.editions(r), func(e *row) bool {
 			twin := e.list != named.list && sameFile(e, named) && e.Reason == named.Reason && m.stored(e)
-			return (e == named || twin) && sameEvent(r, e)
+			return (e == named || twin) && sameEvent(r, e) && !m.stoodBefore(r, e, m.editions(r))
 		})
 	}) ||
 		slices.ContainsFunc(m.editions(r), func(e *row) bool {
 			return e.list != nil && m.withdrawn(e.list) && e.at.After(r.at) && sameEvent(e, r) && slices.ContainsFunc(e.releases, m.counts)
 		})
+}
+
+// stoodBefore reports whether a row has another reason than was, for which one of some rows restricted the person when was's event came.
+func (m *Model) stoodBefore(r, was *row, rows []*row) bool {
+	rows, came := where(rows, m.decided), was.at
+	for _, e := range where(rows, func(e *row) bool { return e.Reason == was.Reason && e.from.Equal(was.from) }) {
+		came = earlier(came, e.at)
+	}
+	rows = where(rows, func(e *row) bool { return e.Reason == r.Reason })
+	return r.Reason != was.Reason && slices.ContainsFunc(rows, func(e *row) bool {
+		return e.at.Before(came) && came.Before(e.until) && !slices.ContainsFunc(rows, func(named *row) bool {
+			return named.from.Equal(e.from) && slices.ContainsFunc(named.releases, m.counts)
+		})
+	})
 }
 
 // saw reports whether a row's event, or a file that tells of it, lies within a horizon.
@@ -137,11 +151,11 @@ func (m *Model) anyRelease(r *row, fits func(named *row, x release) bool) bool {
 }
 
 // horizon is the time of the newest row that a release of a row sees now: one in force, or one that
-// was sent before an edition in force was approved, and has no other reason. It stays before a row of another reason that waits.
+// was sent before an edition in force was approved, and says no more. It stays before a new event that waits.
 func (m *Model) horizon(r *row) (newest time.Time) {
 	decided, limit := where(m.editions(r), m.decided), m.now
 	for _, e := range m.editions(r) {
-		continues := slices.ContainsFunc(decided, func(d *row) bool { return aboutSame(e, d) })
+		continues := slices.ContainsFunc(decided, func(d *row) bool { return m.saysNoMore(e, d) })
 		if m.decided(e) || continues && m.sentUnaware(e) {
 			newest = later(newest, e.at)
 		}
@@ -158,15 +172,24 @@ func (m *Model) sentUnaware(r *row) bool {
 
 func (m *Model) mayComeIntoForce(r *row) bool {
 	overtaken := slices.ContainsFunc(where(m.editions(r), m.decided), func(d *row) bool { return d.at.After(r.at) && !d.byRule && d.lead == nil })
-	return !overtaken && r.list != nil && m.stored(r) && m.listWaits(r.list) && !m.lapsed(r.list)
+	return !overtaken && m.rowWaits(r)
+}
+
+func (m *Model) rowWaits(r *row) bool {
+	return r.list != nil && m.stored(r) && m.listWaits(r.list) && !m.lapsed(r.list)
+}
+
+// saysNoMore reports whether a row is about the event of another, or would be if it could have inherited from that.
+func (m *Model) saysNoMore(r, was *row) bool {
+	return aboutSame(r, was) && (r.from.Equal(was.from) || r.from.Equal(r.at) && !m.laterContact(r, was))
 }
 
 // withUnaware adds to the rows of a release those that wait and say no more, but could inherit no beginning.
 func (m *Model) withUnaware(named map[*row]time.Time) map[*row]time.Time {
 	all := maps.Clone(named)
 	for r, horizon := range named {
-		for _, e := range where(m.editions(r), m.mayComeIntoForce) {
-			if m.sentUnaware(e) && e.at.After(horizon) && !e.from.Equal(r.from) && e.Level <= r.Level && aboutSame(e, r) {
+		for _, e := range where(m.editions(r), func(e *row) bool { return m.mayComeIntoForce(e) || m.rowWaits(e) && m.saysNoMore(r, e) }) {
+			if m.sentUnaware(e) && e.at.After(horizon) && !e.from.Equal(r.from) && e.Level <= r.Level && m.saysNoMore(e, r) {
 				all[e] = later(all[e], horizon)
 			}
 		}

@@ -63,7 +63,7 @@ func (x *history) follows(h, was *rules.Held) bool {
 // resumes reports whether a row tells of another event than was, which stood before that or beside it.
 func (x *history) resumes(h, was *rules.Held) bool {
 	f, old := &h.Fact, &was.Fact
-	return old.Reference != "" && decisions.SameReference(f, old) && len(x.held(func(before *rules.Held) bool {
+	return rules.StoodBefore(f, old, x.states...) || old.Reference != "" && decisions.SameReference(f, old) && len(x.held(func(before *rules.Held) bool {
 		first := &before.Fact
 		return (first.At < old.At || x.sameFile(before, was)) && decisions.SameReference(first, old) && decisions.SameEvent(f, true, first) &&
 			!decisions.SameEvent(old, true, first) && !x.follows(was, before) && !(x.sameFile(before, was) && x.follows(before, was))
@@ -119,8 +119,8 @@ func (x *history) otherEvent(h, was *rules.Held) bool {
 	return f.At > old.At && (anew && decisions.IsExposure(f.Cause) || other)
 }
 
-// apart reports whether a row did not take the place of an earlier one: its edition has that one's cause too,
-// or a new event of another cause came between them.
+// apart reports whether a row did not take the place of an earlier one: an edition has had both causes,
+// or a new event came between them.
 func (x *history) apart(h, was *rules.Held) bool {
 	old := &was.Fact
 	return len(x.held(func(third *rules.Held) bool {
@@ -129,7 +129,10 @@ func (x *history) apart(h, was *rules.Held) bool {
 			return false
 		}
 		if f.Cause == old.Cause {
-			return third.List == h.List && h.List != displaypb.ID{}
+			beside := x.held(func(row *rules.Held) bool {
+				return row.List == third.List && row.Fact.Cause == h.Fact.Cause && row.Fact.At <= h.Fact.At && decisions.SameReference(&row.Fact, old)
+			})
+			return third.List != displaypb.ID{} && len(beside) > 0 || f.At < h.Fact.At && x.otherEvent(third, was)
 		}
 		return f.At < h.Fact.At && f.Level >= old.Level && !decisions.MilderExposure(f.Cause, old.Cause)
 	})) > 0

@@ -68,7 +68,7 @@ func under(rows []*rules.Held, document displaypb.Person) (out []*rules.Held) {
 func (t *Table) Follow(in Stated, f displaypb.Restricted, list displaypb.ID, handed bool) (r Reading) {
 	edition, last, closed := t.Last(&f)
 	was := t.movedFrom(&f, handed, len(edition) > 0)
-	r.Moved = was != nil && !closed && !slices.ContainsFunc(edition, func(h *rules.Held) bool { return h.Fact.At > was.At || h.Fact.From == was.From })
+	r.Moved = was != nil && !(closed && t.keptOut(in, &f)) && !slices.ContainsFunc(edition, func(h *rules.Held) bool { return h.Fact.At > was.At || h.Fact.From == was.From })
 	if r.Moved { // it is read as if it stood there
 		f.Source, f.Reference = was.Source, was.Reference
 		edition, last, closed = t.Last(&f)

@@ -8,6 +8,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/approvals"
 	"qianma/display/internal/decisions"
+	"qianma/display/internal/editions"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/office"
 	"qianma/display/internal/references"
@@ -31,7 +32,8 @@ func closeReferences(snap *office.Snapshot, f *displaypb.Released, horizonOf fun
 		}
 		closed = append(closed, closing(r.Level)...)
 		for _, w := range sentUnaware(snap, s, r) {
-			if w.Fact.At > horizon && w.Fact.From != r.From && w.Fact.Level <= r.Level && decisions.AboutSame(&w.Fact, r) && mayComeIntoForce(snap, s, &w) {
+			mayApply := mayComeIntoForce(snap, s, &w) || waits(snap, &w) && editions.SaysNoMore(r, &w.Fact) // once r is withdrawn
+			if w.Fact.At > horizon && w.Fact.From != r.From && w.Fact.Level <= r.Level && editions.SaysNoMore(&w.Fact, r) && mayApply {
 				waiting = append(append(waiting, closing(w.Fact.Level)...), w.ID)
 			}
 		}
@@ -73,7 +75,7 @@ func successors(s *rules.State, f *displaypb.Released, named *rules.Held, now in
 }
 
 // horizonOf is the time of the newest row that a release sees under a restriction's reference: in force, or sentUnaware.
-// It stays before the spared rows, and before one that waits with another cause.
+// It stays before the spared rows, and before one that waits with a new event.
 func horizonOf(snap *office.Snapshot, s *rules.State, r *displaypb.Restricted, spared []displaypb.ID) (horizon int64) {
 	limit := int64(math.MaxInt64)
 	held := slices.DeleteFunc(slices.Clone(s.Held), func(h rules.Held) bool { return !decisions.SameReference(&h.Fact, r) })
@@ -83,7 +85,7 @@ func horizonOf(snap *office.Snapshot, s *rules.State, r *displaypb.Restricted, s
 		}
 	}
 	continues := func(w *rules.Held) bool {
-		return slices.ContainsFunc(held, func(h rules.Held) bool { return decisions.AboutSame(&w.Fact, &h.Fact) })
+		return slices.ContainsFunc(held, func(h rules.Held) bool { return editions.SaysNoMore(&w.Fact, &h.Fact) })
 	}
 	for _, w := range sentUnaware(snap, s, r) {
 		if continues(&w) {
@@ -100,9 +102,14 @@ func horizonOf(snap *office.Snapshot, s *rules.State, r *displaypb.Restricted, s
 
 // mayComeIntoForce reports whether a row's list can still be approved, and no later edition is.
 func mayComeIntoForce(snap *office.Snapshot, s *rules.State, row *rules.Held) bool {
-	l := snap.Office.Lists.Find(row.List, true).List
 	_, overtaken := references.Previous(s, row)
-	return !overtaken && l.Opened != nil && l.Approved == nil && l.Withdrawn == nil && !approvals.Lapsed(&l, snap.At)
+	return !overtaken && waits(snap, row)
+}
+
+// waits reports whether a row's list is neither decided nor lapsed.
+func waits(snap *office.Snapshot, row *rules.Held) bool {
+	l := snap.Office.Lists.Find(row.List, true).List
+	return l.Opened != nil && l.Approved == nil && l.Withdrawn == nil && !approvals.Lapsed(&l, snap.At)
 }
 
 // RecheckReleases is an office.Check: a release ends no new event that came while it waited. One
