@@ -242,6 +242,8 @@ func TestAnAcceptedAppealKeepsOutItsEventAlone(t *testing.T) {
 			if want == oneTaken {
 				g.approveList(first, next, 2, oneTaken)
 				g.colours("red", p)
+				g.surveyed(time.Minute)
+				g.told(maker, "/v1/tasks?division=520103&kind=spared", `"tasks":[]`, "")
 			}
 		})
 	}
@@ -386,4 +388,22 @@ func TestARowThatReturnsAfterAnAcceptanceKeepsItsNewEvent(t *testing.T) {
 	g.negativeNow(p)
 	g.editionIn("520103", 3, cells, p)
 	g.colours("green", p)
+}
+
+func TestAnAppealLeavesTheOtherContactOfItsList(t *testing.T) {
+	const wrong, right = `,"last_contact":"2022-02-27T16:00:00Z","evidence":"case 1"`, `,"last_contact":"2022-02-25T16:00:00Z","evidence":"case 2"`
+	g, p := newGate(t), somebody(1)
+	both := g.sent("first", wrong, p)
+	g.says(maker, rowsPath, rowsJSON(both, right, p), oneTaken)
+	g.approveList(first, both, 1, oneTaken)
+	rows := g.restrictions(p)
+	named := rows[slices.IndexFunc(rows, func(r restrictions.Answer) bool { return r.Evidence == "case 1" })]
+	g.accepted(g.appealed(p, `,"restriction":"`+named.ID+`"`)[0])
+	wantRestrictions(1, p, g)
+
+	g.later(wholeDay)
+	again := g.sent("second", right, p)
+	g.says(maker, rowsPath, rowsJSON(again, wrong, p), "reference_closed")
+	g.approveList(first, again, 0, oneTaken)
+	wantRestrictions(1, p, g)
 }

@@ -108,7 +108,9 @@ func (s *State) settleReference(rows []int32) {
 			switch {
 			case by == nil:
 			case s.spared(h, level):
-				h.SparedAt = max(h.SparedAt, by.at)
+				if h.Fact.At < by.at || s.horizon(f, level) != decisions.NamedOnly { // else it came to an open reference
+					h.SparedAt = max(h.SparedAt, by.at)
+				}
 			default:
 				h.ReleasedAt, h.ReleasedBy = by.at, by.by
 			}
@@ -161,13 +163,25 @@ func (s *State) Beyond(h *Held, horizon int64) bool {
 	}
 	return !seen(h) && !slices.ContainsFunc(rows, func(was Held) bool {
 		return decisions.SameEvent(&h.Fact, cmp.Or(h.List, h.Matched) != displaypb.ID{}, &was.Fact) && seen(&was) &&
-			(was.Fact.At <= horizon || !StoodBefore(&h.Fact, &was.Fact, s))
+			(was.Fact.At <= horizon || !Apart(&h.Fact, &was, s))
 	})
 }
 
-// StoodBefore reports whether a row has another cause than was, for which its reference restricted the
+// Apart reports whether a row tells of an event that stood before another row or beside it, however alike the two begin.
+func Apart(f *displaypb.Restricted, was *Held, documents ...*State) bool {
+	return stoodBefore(f, &was.Fact, documents) || slices.ContainsFunc(documents, func(s *State) bool { return s.listedBeside(f, was) })
+}
+
+// listedBeside reports whether a row tells of another contact than was, which was's list has too.
+func (s *State) listedBeside(f *displaypb.Restricted, was *Held) bool {
+	return was.List != displaypb.ID{} && min(f.LastContact, was.Fact.LastContact) > 0 && f.LastContact != was.Fact.LastContact && slices.ContainsFunc(s.Held, func(h Held) bool {
+		return h.List == was.List && h.Fact.Cause == f.Cause && h.Fact.LastContact == f.LastContact && decisions.SameReference(&h.Fact, f)
+	})
+}
+
+// stoodBefore reports whether a row has another cause than was, for which its reference restricted the
 // person when was's event came. It then tells of what that had replaced, and is no milder edition of it.
-func StoodBefore(f, was *displaypb.Restricted, documents ...*State) bool {
+func stoodBefore(f, was *displaypb.Restricted, documents []*State) bool {
 	if f.Cause == was.Cause || was.Reference == "" {
 		return false
 	}

@@ -185,7 +185,7 @@ func (m *Model) follows(e, was *row) bool {
 
 // resumes reports whether a row tells of another event than was, which stood before that or beside it.
 func (m *Model) resumes(e, was *row) bool {
-	return m.stoodBefore(e, was, m.allEditions(was)) || slices.ContainsFunc(where(m.allEditions(was), m.decided), func(first *row) bool {
+	return m.apart(e, was, m.allEditions(was)) || slices.ContainsFunc(where(m.allEditions(was), m.decided), func(first *row) bool {
 		stood := first.at.Before(was.at)
 		if sameFile(first, was) {
 			stood = !m.follows(first, was)

@@ -111,12 +111,18 @@ func (m *Model) releasedHere(r *row) bool {
 	return m.anyRelease(r, func(named *row, x release) bool {
 		return named == r || m.saw(x.horizon, r) || slices.ContainsFunc(m.editions(r), func(e *row) bool {
 			twin := e.list != named.list && sameFile(e, named) && e.Reason == named.Reason && m.stored(e)
-			return (e == named || twin) && sameEvent(r, e) && !m.stoodBefore(r, e, m.editions(r))
+			return (e == named || twin) && sameEvent(r, e) && !m.apart(r, e, m.editions(r))
 		})
 	}) ||
 		slices.ContainsFunc(m.editions(r), func(e *row) bool {
 			return e.list != nil && m.withdrawn(e.list) && e.at.After(r.at) && sameEvent(e, r) && slices.ContainsFunc(e.releases, m.counts)
 		})
+}
+
+// apart reports whether a row tells of an event that one of some rows had before was, or of another contact on was's list.
+func (m *Model) apart(r, was *row, rows []*row) bool {
+	return m.stoodBefore(r, was, rows) || was.list != nil && min(r.Contact, was.Contact) > 0 && r.Contact != was.Contact &&
+		slices.ContainsFunc(where(rows, m.decided), func(e *row) bool { return e.list == was.list && e.Reason == r.Reason && e.Contact == r.Contact })
 }
 
 // stoodBefore reports whether a row has another reason than was, for which one of some rows restricted the person when was's event came.

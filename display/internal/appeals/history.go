@@ -63,7 +63,7 @@ func (x *history) follows(h, was *rules.Held) bool {
 // resumes reports whether a row tells of another event than was, which stood before that or beside it.
 func (x *history) resumes(h, was *rules.Held) bool {
 	f, old := &h.Fact, &was.Fact
-	return rules.StoodBefore(f, old, x.states...) || old.Reference != "" && decisions.SameReference(f, old) && len(x.held(func(before *rules.Held) bool {
+	return rules.Apart(f, was, x.states...) || old.Reference != "" && decisions.SameReference(f, old) && len(x.held(func(before *rules.Held) bool {
 		first := &before.Fact
 		return (first.At < old.At || x.sameFile(before, was)) && decisions.SameReference(first, old) && decisions.SameEvent(f, true, first) &&
 			!decisions.SameEvent(old, true, first) && !x.follows(was, before) && !(x.sameFile(before, was) && x.follows(before, was))
