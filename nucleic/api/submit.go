@@ -2,6 +2,7 @@ package api
 
 import (
 	"net/http"
+	"regexp"
 	"strings"
 
 	"qianma/cluster/access"
@@ -141,11 +142,22 @@ func (a *API) submitOne(w http.ResponseWriter, r *http.Request, o web.Options, o
 		receipt.Rows = []machine.Row{{Status: outcomes[0].Status, Code: outcomes[0].Code}}
 	}
 	a.lead(w, one.Shard)
-	if _, waits := rules.Awaited(outcomes[0].Code); waits && one.Doubt != "" {
+	switch _, waits := rules.Awaited(outcomes[0].Code); {
+	case waits && isOlderUndo(r):
+		return explain(rules.AwaitsApproval)
+	case waits && one.Doubt != "":
 		return web.WriteOne(w, receipt, explainDoubtful)
 	}
 	return web.WriteOne(w, receipt, explain)
 }
+
+// isOlderUndo knows `qianma upload undo` of release 0.2 by its keys. It reads no answer but an error,
+// and would call a row that waits taken back.
+func isOlderUndo(r *http.Request) bool {
+	return olderUndoKey.MatchString(r.Header.Get("Idempotency-Key"))
+}
+
+var olderUndoKey = regexp.MustCompile(`^undo-[A-Z2-7]{26}-[0-9]+$`)
 
 // explainDoubtful is explain for a row that waits with a number that cannot be right: its approval will not say it.
 func explainDoubtful(code string) *problem.Problem {
