@@ -150,6 +150,29 @@ func TestADischargeThatStandsIsNotProposedAgain(t *testing.T) {
 	}
 }
 
+func TestAnAppealAgainstAPoolLiftsNoOwnPositive(t *testing.T) {
+	g := newGate(t)
+	p, _ := g.resident()
+	at := g.clock.Now().UnixMilli()
+	swabbed := func(pool uint32) {
+		g.stores.know(p, pb.Person{Tubes: []pb.Tube{{Tube: "TUBE1", Pool: pool, Outcome: pb.OutcomePositive, SampledAt: at - time.Hour.Milliseconds(), ReportedAt: at}}})
+		g.later(time.Minute)
+	}
+	swabbed(10)
+	acceptance := g.proposeAcceptance(g.appealed(p, "")[0])
+	swabbed(1)
+	g.approves(acceptance, "proposal_outdated")
+	swabbed(10)
+	g.approves(acceptance, noRemark)
+	g.colours("green", p)
+	discharge := fmt.Sprintf(`{"person":%q,"tube":"TUBE1","evidence":"form 9"}`, p)
+	g.answers(maker, "/v1/discharges", discharge, `"duplicate":1`)
+	swabbed(1)
+	g.colours("red", p)
+	g.approves(g.propose("/v1/discharges", discharge), noRemark)
+	g.colours("green", p)
+}
+
 func TestWithoutStoresADischargeIsUnavailableAndNotForbidden(t *testing.T) {
 	g := newGate(t)
 	for _, p := range people(1, 3) {

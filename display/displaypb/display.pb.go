@@ -2193,7 +2193,7 @@ func (m *AppealDetailed) read(r reader) bool {
 type AppealedTest struct {
 	Tube      string
 	SampledAt int64
-	Doubt     uint32 // 0: it is positive; 3: inconclusive; 5: its results contradict each other
+	Doubt     uint32 // 0: it is positive; 3: inconclusive; 5: its results contradict each other; 6: its pool is positive
 }
 
 // Reset empties the message and keeps its memory.

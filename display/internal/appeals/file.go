@@ -176,7 +176,7 @@ func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appe
 // findingsOf are the tests that count against a person: positive, inconclusive or contradictory.
 func findingsOf(c *code.Evaluation) (out []displaypb.AppealedTest) {
 	for i, t := range c.Input.Tests {
-		if doubt, found := core.Finding(t.Outcome); found && c.Rules.Colours(c.Input.Tests, i, c.Input.Now) {
+		if doubt, found := core.AppealedAs(t); found && c.Rules.Colours(c.Input.Tests, i, c.Input.Now) {
 			out = append(out, displaypb.AppealedTest{Tube: c.Person.Tubes[i].Tube, SampledAt: t.Sampled, Doubt: doubt})
 		}
 	}

@@ -88,9 +88,7 @@ func (c *Evaluation) Judge(now int64, province, place string) {
 		for i := range c.Person.Tubes {
 			t := &c.Person.Tubes[i]
 			in.Tests = append(in.Tests, core.TestOf(t))
-			if doubt, found := core.Finding(in.Tests[i].Outcome); found {
-				in.Tests[i].Discharged = c.discharged(t, doubt)
-			}
+			in.Tests[i].Discharged = core.Discharged(in.Tests[i], func(doubt uint32) bool { return c.discharged(t, doubt) })
 		}
 		for i := range c.source.Batch.Freshness {
 			if f := &c.source.Batch.Freshness[i]; f.Subsystem == "nucleic" {

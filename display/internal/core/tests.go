@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"qianma/display/colour"
+	"qianma/display/internal/stored"
 	pb "qianma/middle-store/middlestorepb"
 )
 
@@ -25,10 +26,26 @@ func TestOf(t *pb.Tube) colour.Test {
 	return out
 }
 
-// Finding reports whether an outcome can colour a code, and how appeals and discharges number it.
+// Finding reports whether an outcome can colour a code, and how discharges number it.
 func Finding(o colour.Outcome) (doubt uint32, found bool) {
 	if o == colour.OutcomeInconclusive || o == colour.OutcomeConflict {
 		return uint32(o), true
 	}
 	return 0, o == colour.OutcomePositive
+}
+
+// AppealedAs is Finding for an appeal. One against a pool does not reach the positive of the same
+// swab, should that turn out to be a single one.
+func AppealedAs(t colour.Test) (doubt uint32, found bool) {
+	if t.Outcome == colour.OutcomePositive && !t.Single {
+		return stored.DoubtPool, true
+	}
+	return Finding(t.Outcome)
+}
+
+// Discharged reports whether a test colours no more. held says whether it has a discharge of a number.
+func Discharged(t colour.Test, held func(doubt uint32) bool) bool {
+	doubt, found := Finding(t.Outcome)
+	appealed, _ := AppealedAs(t)
+	return found && (held(doubt) || held(appealed))
 }

@@ -11,6 +11,7 @@ import (
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/kinds"
+	"qianma/display/internal/stored"
 )
 
 // Discharge is how a discharge is approved. The handler adds the person's county.
@@ -33,6 +34,8 @@ func DoubtName(doubt uint32) string {
 		return string(colour.Inconclusive)
 	case colour.OutcomeConflict:
 		return string(colour.ResultsConflict)
+	case stored.DoubtPool:
+		return string(colour.PoolPositive)
 	}
 	return ""
 }

@@ -15,6 +15,7 @@ type Finding struct {
 	Person    identity.Person // the document that was swabbed
 	Tube      string
 	SampledAt int64
+	Appealed  uint32 // as an appeal numbers it
 }
 
 // ErrTestsUnknown refuses what cannot be decided without a person's tests.
@@ -30,8 +31,8 @@ func (s *Snapshot) findingsOf(document identity.Person, since int64, doubt uint3
 		}
 	}
 	for _, t := range tested.Tubes {
-		if doubt == 0 && t.Outcome == pb.OutcomePositive || doubt != 0 && uint32(core.TestOf(&t).Outcome) == doubt {
-			out = append(out, Finding{document, t.Tube, t.SampledAt})
+		if appealed, _ := core.AppealedAs(core.TestOf(&t)); doubt == 0 && t.Outcome == pb.OutcomePositive || doubt != 0 && appealed == doubt {
+			out = append(out, Finding{document, t.Tube, t.SampledAt, appealed})
 		}
 	}
 	return out, true

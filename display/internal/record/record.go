@@ -165,9 +165,9 @@ func (r *Record) addTestsAndDoses(snap *office.Snapshot, p identity.Person, docu
 		if t.Conflict {
 			test.Outcome = "conflict"
 		}
-		doubt, found := core.Finding(core.TestOf(&t).Outcome)
-		test.Discharged = found &&
-			slices.ContainsFunc(documents, func(d identity.Person) bool { return snap.StateOf(d).DischargedOf(t.Tube, t.SampledAt, doubt) })
+		test.Discharged = core.Discharged(core.TestOf(&t), func(doubt uint32) bool {
+			return slices.ContainsFunc(documents, func(d identity.Person) bool { return snap.StateOf(d).DischargedOf(t.Tube, t.SampledAt, doubt) })
+		})
 		r.add(t.SampledAt, p, Entry{Kind: "test", Test: test})
 	}
 	for _, d := range got.Doses.Doses {

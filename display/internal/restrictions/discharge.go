@@ -61,14 +61,15 @@ func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
 		Operator: in.Operator, Approver: in.Approver, Source: in.Source, At: rest.TimeOr(in.At, req.At),
 	}
 	found, err := req.FindingsIn(person, in.Tube, f.SampledAt, 0)
+	var appealed uint32
 	switch {
 	case len(found) > 0: // under the document that was swabbed, so that it outlasts a parting
-		f.Person, f.SampledAt = displaypb.Person(found[0].Person), found[0].SampledAt
+		f.Person, f.SampledAt, appealed = displaypb.Person(found[0].Person), found[0].SampledAt, found[0].Appealed
 	case f.SampledAt == 0 || req.Visit.Enforced():
 		return cmp.Or(err, error(rest.Explain(rest.CodeTestUnknown)))
 	}
 	row := h.RowOf(f)
-	if row.Awaits() && req.StateOf(identity.Person(f.Person)).Discharged(f.Tube, f.SampledAt) {
+	if s := req.StateOf(identity.Person(f.Person)); row.Awaits() && (s.Discharged(f.Tube, f.SampledAt) || s.DischargedOf(f.Tube, f.SampledAt, appealed)) {
 		return req.SubmitHeld(row)
 	}
 	if len(found) == 0 { // where access is observed, a discharge may come before its result
