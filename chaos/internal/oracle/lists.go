@@ -283,9 +283,22 @@ func aboutSame(r, before *row) bool { return r.Reason == before.Reason || milder
 // continued are the rows in force that are about the same event as a new one. A graver kind of
 // exposure is a new event, and so is any other reason or beginning, or a later contact.
 func (m *Model) continued(r *row) []*row {
-	return where(m.editions(m.asListed(r)), func(before *row) bool {
-		return m.newest(before) && !m.released(before) && m.continues(r, before)
-	})
+	followed := where(m.editions(m.asListed(r)), m.newest)
+	if told := m.sameContact(r); told != nil && !slices.ContainsFunc(followed, func(e *row) bool { return sameEvent(e, told) }) {
+		followed = []*row{told}
+	}
+	return where(followed, func(before *row) bool { return !m.released(before) && m.continues(r, before) })
+}
+
+// sameContact is the newest row of any edition that has a row's exposure and day of contact; nil: there is none.
+func (m *Model) sameContact(r *row) (told *row) {
+	for _, e := range where(m.allEditions(r), m.decided) {
+		same := r.Contact != 0 && e.Contact == r.Contact && e.Reason == r.Reason && slices.Contains(exposures, r.Reason)
+		if same && m.continues(r, e) && (told == nil || e.at.After(told.at)) {
+			told = e
+		}
+	}
+	return told
 }
 
 func (m *Model) laterContact(r, before *row) bool {

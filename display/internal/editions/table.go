@@ -77,7 +77,7 @@ func (t *Table) Follow(in Stated, f displaypb.Restricted, list displaypb.ID, han
 		in.From, f.From = false, t.Now
 	}
 	r.Last = last
-	if r.Fact, r.Continued = t.succeed(in, &f, edition); r.Continued != nil { // which a release has spared, if there was one
+	if r.Fact, r.Continued = t.succeed(in, &f, t.followed(in, &f, edition)); r.Continued != nil { // which a release has spared, if there was one
 		r.Closed = closed && t.States[0].Ends(&rules.Held{Fact: *r.Fact, List: list})
 	} else {
 		r.Closed = closed && t.keptOut(in, r.Fact) || t.repeatsReleased(in, r.Fact, last, edition)
@@ -85,13 +85,35 @@ func (t *Table) Follow(in Stated, f displaypb.Restricted, list displaypb.ID, han
 	return r
 }
 
+// followed is what a row may continue: the last edition, unless the row has the exposure and the day of contact
+// of an event that this no longer tells of. It then returns to that event, and corrects no other.
+func (t *Table) followed(in Stated, f *displaypb.Restricted, last []*rules.Held) []*rules.Held {
+	if in.Contact == 0 || !decisions.IsExposure(f.Cause) {
+		return last
+	}
+	var told *rules.Held
+	for _, s := range t.States {
+		for i := range s.Held {
+			h := &s.Held[i]
+			same := decisions.SameReference(&h.Fact, f) && h.Fact.Cause == f.Cause && contactDay(h.Fact.LastContact) == contactDay(in.Contact)
+			if same && t.continues(in, f, h) && (told == nil || h.Fact.At > told.Fact.At) {
+				told = h
+			}
+		}
+	}
+	if told == nil || slices.ContainsFunc(last, func(h *rules.Held) bool { return decisions.SameEvent(&h.Fact, true, &told.Fact) }) {
+		return last
+	}
+	return []*rules.Held{references.As(told, f.Person)}
+}
+
 // keptOut reports whether a row that continues nothing in force is refused under a reference that is closed: it is
-// closed to new events, or the row tells again of a released one. A beginning that is no later than that one's is no news.
+// closed to new events, or the row tells again of a released one. A beginning before that one's release is no news.
 func (t *Table) keptOut(in Stated, f *displaypb.Restricted) bool {
 	return slices.ContainsFunc(t.States, func(s *rules.State) bool {
 		return s.ClosedToNew(f) || slices.ContainsFunc(slices.Concat(s.Held, s.Waiting), func(h rules.Held) bool {
 			said := in
-			said.From = in.From && f.From > h.Fact.From
+			said.From = in.From && f.From > h.Fact.From && f.From >= h.ReleasedAt
 			return decisions.SameReference(&h.Fact, f) && (h.ReleasedAt != 0 || s.Ends(&h)) && t.continues(said, f, &h)
 		})
 	})

@@ -347,7 +347,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		sent := onList[i].Fact
 		sent.Approver = ""
 		f, known = &sent, isOnList
-	} else if last == &rec.State && !read.Moved && continued != nil && !over && references.Restates(f, continued) && !relocates(rec, in.Division, edition) {
+	} else if slices.Contains(edition, continued) && !over && references.Restates(f, continued) && !relocates(rec, in.Division, edition) {
 		known = isHeld
 	}
 	out = b.h.RowOf(proposedRow(f, d.list.ID, in.Division))

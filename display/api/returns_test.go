@@ -1,0 +1,67 @@
+package api
+
+import (
+	"testing"
+	"time"
+)
+
+const firstContact = `,"last_contact":"2022-02-28T16:00:00Z"`
+
+// Goal: a released contact passes for no correction of a newer one.
+func TestATableThatKeepsAnAppealedContactIsRefusedItEveryDay(t *testing.T) {
+	for name, cells := range map[string][2]string{
+		"a new contact":     {firstContact, newContact},
+		"a graver exposure": {firstContact + `,"reason":"secondary_contact"`, firstContact},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g, p := newGate(t), somebody(1)
+			g.imposes("first", cells[0], p)
+			g.accepted(g.appealed(p, "")[0])
+			g.later(3 * wholeDay)
+			g.imposes("second", cells[1], p)
+			g.later(wholeDay)
+			g.says(maker, rowsPath, rowsJSON(g.listOf(`,"upload":"third"`), cells[0], p), "reference_closed")
+		})
+	}
+}
+
+func TestARowThatReturnsToItsContactReddensNobodyWhoWasFreed(t *testing.T) {
+	for name, mistake := range map[string]string{"a later day": newContact, "another reason": `,"reason":"control_zone"`} {
+		t.Run(name, func(t *testing.T) {
+			g, p := newGate(t), somebody(1)
+			g.imposes("first", firstContact+byOneTest, p)
+			g.later(wholeDay)
+			g.negativeNow(p)
+			g.later(2 * wholeDay)
+			g.imposes("second", mistake, p)
+			g.later(wholeDay)
+			g.imposes("third", firstContact+byOneTest, p)
+			g.colours("green", p)
+		})
+	}
+}
+
+func TestAnAppealAgainstAWrongContactLeavesTheRightOne(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.imposes("first", firstContact, p)
+	g.later(3 * wholeDay)
+	g.imposes("second", newContact, p)
+	a := g.appealed(p, "")[0]
+	g.later(wholeDay)
+	third := g.listOf(`,"upload":"third"`)
+	g.says(maker, rowsPath, rowsJSON(third, firstContact, p), `"changed"`)
+	g.approveList(first, third, 1, oneTaken)
+	g.accepted(a)
+	g.colours("red", p)
+}
+
+func TestABeginningThatIsFilledInUndoesNoAcceptance(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.imposes("first", "", p)
+	g.later(wholeDay)
+	g.accepted(g.appealed(p, "")[0])
+	g.later(wholeDay + time.Hour)
+	g.says(maker, rowsPath, rowsJSON(g.listOf(`,"upload":"second"`), `,"from":"2022-03-01T14:00:00Z"`, p), "reference_closed")
+	g.imposes("third", `,"from":"2022-03-03T12:00:00Z"`, p)
+	g.colours("red", p)
+}
