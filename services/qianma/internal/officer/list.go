@@ -282,7 +282,8 @@ func (c *withdrawList) Run(ctx context.Context, out *term.Output) error {
 		if err := client.decide(ctx, out, "/v1/lists/"+c.List+"/rows/withdrawal", body, "the person is taken off the list"); err != nil {
 			return err
 		}
-		return client.Tell(ctx, out, c.List)
+		_ = client.Tell(ctx, out, c.List) // who has handed a list over may not read it
+		return nil
 	}
 	body := map[string]any{"reason": c.Reason, "operator": c.Operator}
 	if c.Approver != "" {

@@ -88,3 +88,18 @@ func TestFreeTakesTheWordsOfAnUpload(t *testing.T) {
 		}
 	}
 }
+
+func TestTakingSomebodyOffAHandedListNeedsNoLookAtIt(t *testing.T) {
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodGet {
+			w.WriteHeader(http.StatusForbidden)
+		}
+		_, _ = io.WriteString(w, `{}`)
+	}))
+	t.Cleanup(s.Close)
+	c := &withdrawList{options: options{Flags: province.Flags{Endpoint: []string{"unicom/display=" + s.URL}}}, List: "f_1", Person: "p_1"}
+	var b bytes.Buffer
+	if err := c.Run(t.Context(), term.New(&b, &b)); err != nil || !strings.Contains(b.String(), "taken off") {
+		t.Errorf("%v: %s", err, &b)
+	}
+}

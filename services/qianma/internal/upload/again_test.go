@@ -239,3 +239,23 @@ func TestResumeWithAnotherPass(t *testing.T) {
 		t.Errorf("with its own pass: %+v, %v", got.Totals, err)
 	}
 }
+
+func TestAResumedListIsSaidToWait(t *testing.T) {
+	alone, other, dir := newSite(t), newSite(t), t.TempDir()
+	alone.level = levelCommitted
+	put(t, dir, "a.csv", "document,reason,source,reference,evidence,list\n11010519491231002X,close_contact,520103,G1,train,f_1\n")
+	cfg := config(t.TempDir(), alone)
+	cfg.Kind, cfg.Settle = sheet.Restrictions, 1
+	if _, err := Run(t.Context(), cfg, source(filepath.Join(dir, "a.csv"))); !errors.Is(err, ErrSpooled) {
+		t.Fatal(err)
+	}
+	find := func(string) []Carrier { return config("", other).Carriers }
+	files, err := Resume(t.Context(), config(cfg.Spool), find, func(r *Report, err error) {
+		if err != nil || !strings.Contains(strings.Join(r.Notes, " "), "until a second person approves") {
+			t.Errorf("%+v, %v", r, err)
+		}
+	})
+	if err != nil || files != 1 {
+		t.Errorf("%d files, %v", files, err)
+	}
+}

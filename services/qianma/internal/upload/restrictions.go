@@ -73,10 +73,10 @@ func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	list, err := c.send(ctx, out, client, opening)
-	if err != nil {
+	if err != nil && !errors.Is(err, ErrSpooled) { // one carrier is enough to approve the list
 		return err
 	}
-	return client.Tell(ctx, out, list)
+	return errors.Join(err, client.Tell(ctx, out, list))
 }
 
 // send uploads the rows, and returns the list that has them. Files that were approved before are

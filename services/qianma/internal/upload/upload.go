@@ -126,7 +126,12 @@ func resume(ctx context.Context, cfg Config, carriers func(subsystem string) []C
 	if e.blocks == nil {
 		return nil, e.close()
 	}
-	return drain(ctx, cfg, e)
+	r, err := drain(ctx, cfg, e)
+	if r != nil && kind.Path == sheet.Restrictions.Path {
+		r.Notes = append(r.Notes, "these rows restrict nobody until a second person approves their list: qianma list show --state waiting",
+			"if it was approved meanwhile, rows that are in force can be rejected here (list_closed): upload the same file again, which compares it with its list")
+	}
+	return r, err
 }
 
 // drain sends every batch of the entry, and closes it.
