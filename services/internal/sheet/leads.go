@@ -40,6 +40,9 @@ func (f *File) NamesGraverColour(r *Row, reason string) bool {
 
 // NoLead says why a row that was read is no lead; nil: it is one.
 func (f *File) NoLead(r *Row) *Reject {
+	if len(r.Cells) < len(f.summary.Header) { // it could not be read
+		return nil
+	}
 	for i, header := range f.summary.Header {
 		if f.summary.Fields[i] != "note" || f.meaning.isSilenced(header) {
 			continue

@@ -72,6 +72,9 @@ func (c *freeMatching) Run(ctx context.Context, out *term.Output) error {
 			}
 		}()
 	}
+	if c.List == "" && c.Reference != "" {
+		defer out.Println("  people whom a list has handed over stand under their county's reference, and are not among these")
+	}
 	if c.People < 0 {
 		out.Printf("%d people would be freed; free them with --people %d\n", done.People, done.People)
 		return nil

@@ -46,8 +46,8 @@ func (c *leadsOfList) Run(ctx context.Context, out *term.Output) error {
 	s := &leadSender{client: client, out: out}
 	firstLine := map[[2]any]int{} // by telephone and name
 	err = file.Each(func(r sheet.Row) error {
-		if r.Reject == nil {
-			r.Reject = file.NoLead(&r)
+		if no := file.NoLead(&r); no != nil && (r.Reject == nil || no.Omitted) {
+			r.Reject = no
 		}
 		if r.Reject != nil && r.Reject.Omitted {
 			out.Printf("  line %d is omitted: %s\n", r.Line, r.Reject.Message)

@@ -62,6 +62,7 @@ func TestOnlyRowsWithoutADocumentBecomeLeads(t *testing.T) {
 孙,1.10105E+17,13985550003,,两次阴性后解除
 李,110105194912310021,13985550004,,
 周,,13985550005,2022-01-01,
+吴,"=""440524198001010013""",,,
 `
 	if err := os.WriteFile(c.File, []byte(table), 0o600); err != nil {
 		t.Fatal(err)
@@ -76,7 +77,7 @@ func TestOnlyRowsWithoutADocumentBecomeLeads(t *testing.T) {
 			t.Errorf("%s is a lead: want %v in %s", name, want, body)
 		}
 	}
-	for _, want := range []string{"line 2 is omitted", "line 3 is omitted", "look at line 6"} {
+	for _, want := range []string{"line 2 is omitted", "line 3 is omitted", "line 7 is omitted", "look at line 6"} {
 		if !strings.Contains(b.String(), want) || strings.Count(b.String(), "look at line") != 1 {
 			t.Errorf("want %q in\n%s", want, &b)
 		}
