@@ -52,7 +52,7 @@ func TestAPersonTwiceOnAList(t *testing.T) {
 			t.Errorf("answered %v", codes)
 		}
 		h.colours("orange", somebody(1))
-		if _, codes := h.edition(1, asContact); fmt.Sprint(codes) != "[changed]" {
+		if _, codes := h.edition(1, asContact); fmt.Sprint(codes) != "[begins_again]" {
 			t.Errorf("answered %v", codes)
 		}
 		h.edition(1, both...) // the graver row says nothing new

@@ -65,3 +65,19 @@ func TestABeginningThatIsFilledInUndoesNoAcceptance(t *testing.T) {
 	g.imposes("third", `,"from":"2022-03-03T12:00:00Z"`, p)
 	g.colours("red", p)
 }
+
+func TestAReturnToAnEarlierReasonIsSaidToBeginAgain(t *testing.T) {
+	for right, between := range map[string]string{"close_contact": "initial_positive", "secondary_contact": "close_contact", "confirmed": "recovered"} {
+		t.Run(right, func(t *testing.T) {
+			g, p, cells := newGate(t), somebody(1), `,"reason":"`+right+`"`
+			g.imposes("first", cells, p)
+			g.later(wholeDay)
+			g.imposes("second", `,"reason":"`+between+`"`, p)
+			g.later(wholeDay)
+			third := g.listOf(`,"upload":"third"`)
+			g.says(maker, rowsPath, rowsJSON(third, cells, p), "begins_again")
+			g.approveList(first, third, 1, oneTaken)
+			g.says(maker, rowsPath, rowsJSON(g.listOf(`,"upload":"fourth"`), cells, p), `"duplicate":1`)
+		})
+	}
+}

@@ -26,6 +26,7 @@ type Reading struct {
 	Last      *rules.State          // that holds the edition
 	Moved     bool                  // the edition is another county's
 	Closed    bool                  // a release keeps it out
+	Again     bool                  // it begins later than an earlier event of its cause, and nothing in it says why
 	Anew      bool                  // it begins now, whatever it states: see keepsBeginning
 }
 
@@ -82,6 +83,11 @@ func (t *Table) Follow(in Stated, f displaypb.Restricted, list displaypb.ID, han
 	} else {
 		r.Closed = closed && t.keptOut(in, r.Fact) || t.repeatsReleased(in, r.Fact, last, edition)
 	}
+	r.Again = (r.Continued == nil || r.Continued.Fact.Cause != f.Cause) && slices.ContainsFunc(t.States, func(s *rules.State) bool {
+		return slices.ContainsFunc(s.Held, func(h rules.Held) bool {
+			return decisions.SameReference(&h.Fact, &f) && h.Fact.Cause == f.Cause && h.Fact.From < r.Fact.From && t.continues(in, &f, &h)
+		})
+	})
 	return r
 }
 

@@ -361,6 +361,8 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		out.Doubt = rest.CodeOutsidePeriod
 	case d.flags.Doubt() != "":
 		out.Doubt = rest.CodeDoubtful
+	case read.Again:
+		out.Doubt = rest.CodeBeginsAgain
 	case stated && f.Level < displaypb.Level(level):
 		out.Doubt = rest.CodeBelowRules
 	case twice:

@@ -36,6 +36,7 @@ const (
 	CodeBelowRules    = "below_rules"        // accepted; the rules give the cause a graver level
 	CodeListedTwice   = "listed_twice"       // accepted; the list has another row of the person
 	CodeOutsidePeriod = "outside_period"     // accepted; the row has ended, or has not begun
+	CodeBeginsAgain   = "begins_again"       // accepted; it returns to an earlier reason, with a new term
 	CodeAlreadyEnded  = "already_ended"      // accepted; time or tests have ended it, and it does not begin again
 	CodeHandedOver    = "handed_over"        // accepted; the row waits on a list of the county where the person lives
 	CodeSuperseded    = "list_superseded"
@@ -78,6 +79,7 @@ var table = map[string]words{
 	CodeBelowRules:    {"the row's level is milder than the one that the rules give its reason", "if the level is the colour that the person had before, withdraw the list and send it without levels"},
 	CodeListedTwice:   {"the person stands on this list more than once", "nothing needs to be done: the graver level and the later end count. While the list waits, qianma list withdraw LIST --person takes a person's rows back"},
 	CodeOutsidePeriod: {"time or tests have ended the row, or it has not begun, so it does not restrict the person now", "if its days are those of a stay, a journey or an earlier code, withdraw the list and send it without from and until (--ignore HEADER)"},
+	CodeBeginsAgain:   {"the person had this reason under this reference before, and another since; the row begins a new term, also where they had been freed", "if the edition in between was a mistake, take the person off this list and withdraw that edition"},
 	CodeAlreadyEnded:  {"the person's restriction under this reference has ended, and an edition does not begin it again", "to restrict the person anew, state from or a later last contact, or send a list with a reference of its own"},
 	CodeHandedOver:    {"the person lives outside the territory of the list, so the row waits on a list of their own county", "nothing needs to be done: that county approves it, and the list shows whether it has"},
 	CodeSuperseded:    {"a later edition, sent with release 0.2, rests on the rows of this list", "withdraw the later edition first, or release the people who are missing from it"},
