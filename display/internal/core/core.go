@@ -121,7 +121,7 @@ func (c *Core) EachPerson(ctx context.Context, after identity.Person, fn func(v 
 		goOn := true
 		err := c.ReadNewest(ctx, shard, func(v machine.View) {
 			rules.EachPerson(v, displaypb.Person(after), func(p displaypb.Person, fill func(*rules.State)) bool {
-				goOn = fn(v, p, fill)
+				goOn = c.ShardOf(identity.Person(p)) != shard || fn(v, p, fill) // a join leaves a record in the other document's shard too
 				return goOn && ctx.Err() == nil
 			})
 		})
