@@ -12,7 +12,7 @@ async function readProposals(query) {
 }
 
 // A restriction has a cause; the reason of any other decision is its maker's own text.
-const proposedReason = (f) => T().causes[f.reason] ? word("causes", f.reason) : f.reason;
+const proposedReason = (f) => T().causes[f.reason] || f.kind === "discharge" && f.reason ? reasonWord(f.reason) : f.reason;
 
 function proposalSummary(p) {
   const totals = (p.totals || []).length ? p.totals : p.facts.slice(0, 1);
