@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"qianma/display/internal/rest"
 	"qianma/display/internal/restrictions"
@@ -68,5 +69,41 @@ func TestRowsAreFreedOneByOne(t *testing.T) {
 	}
 	if r := h.get("/v1/restricted?reason=close_contact"); json.Unmarshal(r.raw, &who) != nil || len(who.People) != 1 || who.People[0].Person != somebody(2).String() {
 		t.Fatalf("%s", r.raw)
+	}
+}
+
+func TestFreeingOneReasonLeavesAnotherOfTheSameList(t *testing.T) {
+	for freed, left := range map[string]string{"secondary_contact": "close_contact", "close_contact": "sealed_zone"} {
+		for _, documents := range []int{1, 2} {
+			t.Run(fmt.Sprint(freed, documents), func(t *testing.T) {
+				g, p, other := newGate(t), somebody(1), somebody(documents)
+				if other != p {
+					g.join(p, other)
+				}
+				edition := func(upload, answer string, people int) {
+					g.later(wholeDay)
+					list := g.listOf(`,"upload":"` + upload + `"`)
+					g.says(maker, rowsPath, rowsJSON(list, `,"reason":"`+freed+`"`, p), answer)
+					g.says(maker, rowsPath, rowsJSON(list, `,"reason":"`+left+`"`, other), `"rejected":0`)
+					g.approveList(first, list, people, oneTaken)
+				}
+				free := func(reason, remark string) {
+					g.later(time.Minute)
+					var got restrictions.ReleaseResult
+					said := g.says(maker, "/v1/releases/matching", `{"match":{"reason":"`+reason+`"},"people":1,"reason":"ruled out","evidence":"form 4"}`, "waiting")
+					if err := json.Unmarshal([]byte(said), &got); err != nil {
+						t.Fatal(err)
+					}
+					g.approves(got.Waiting[0], remark)
+				}
+				edition("first", `"rejected":0`, documents)
+				free(freed, "still_restricted")
+				g.colours("red", p)
+				edition("second", "reference_closed", 0)
+				g.colours("red", p)
+				free(left, noRemark)
+				g.colours("green", p)
+			})
+		}
 	}
 }

@@ -83,12 +83,12 @@ func (m *Model) beganApart(r *row) bool {
 }
 
 // endingWith adds to the rows of a release, with their horizons, those of their events under joined documents.
-// Another event there stays.
+// Another event there stays, and so does another reason beside a row.
 func (m *Model) endingWith(named map[*row]time.Time) map[*row]time.Time {
 	all := map[*row]time.Time{}
 	for r := range named {
 		for _, e := range m.allEditions(r) {
-			ends := follows(r, e) || e.Level <= r.Level && (tellsMore(e, r) || tellsMore(r, e) || e.list != nil && e.list == r.list)
+			ends := follows(r, e) || e.Level <= r.Level && (tellsMore(e, r) || tellsMore(r, e) || e.list != nil && e.list == r.list && e.Reason == r.Reason)
 			if e.person != r.person && ends && m.decided(e) && !m.released(e) {
 				all[e] = m.horizon(e)
 			}
@@ -106,6 +106,14 @@ func (m *Model) endingWith(named map[*row]time.Time) map[*row]time.Time {
 	}
 	for r, horizon := range named {
 		all[r] = horizon
+	}
+	for r := range all {
+		if m.newest(r) && !m.superseded(r) && slices.ContainsFunc(where(m.editions(r), m.runs), func(e *row) bool {
+			_, ends := all[e]
+			return !ends && e.Reason != r.Reason && e.Level <= r.Level
+		}) {
+			all[r] = time.Time{}
+		}
 	}
 	return all
 }

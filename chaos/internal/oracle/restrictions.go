@@ -45,7 +45,7 @@ type row struct {
 }
 
 // release closes a reference. It reaches no event that began after the newest row that it saw,
-// unless it names that. One without a horizon is an appeal's.
+// unless it names that. One without a horizon is an appeal's, or leaves another reason.
 type release struct {
 	event
 	horizon time.Time

@@ -25,9 +25,9 @@ func Continues(row, was *rules.Held) bool {
 func ListOf(h *rules.Held) displaypb.ID { return cmp.Or(h.List, h.Matched) }
 
 // EndsWith reports whether the release of a row is also for one under a joined document: an earlier
-// edition of its event, or a later one or a row of its list that is no graver.
+// edition of its event, or a later one or a row of its list and reason that is no graver.
 func EndsWith(h, named *rules.Held) bool {
-	sameList := h.List != displaypb.ID{} && h.List == named.List && decisions.SameReference(&h.Fact, &named.Fact)
+	sameList := h.List != displaypb.ID{} && h.List == named.List && h.Fact.Cause == named.Fact.Cause && decisions.SameReference(&h.Fact, &named.Fact)
 	return Follows(named, h) || h.Fact.Level <= named.Fact.Level && (sameList || Continues(h, named) || Continues(named, h))
 }
 
