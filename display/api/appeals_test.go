@@ -390,20 +390,29 @@ func TestARowThatReturnsAfterAnAcceptanceKeepsItsNewEvent(t *testing.T) {
 	g.colours("green", p)
 }
 
-func TestAnAppealLeavesTheOtherContactOfItsList(t *testing.T) {
+func TestNobodyIsFreedOfTheOtherContactOfTheirList(t *testing.T) {
 	const wrong, right = `,"last_contact":"2022-02-27T16:00:00Z","evidence":"case 1"`, `,"last_contact":"2022-02-25T16:00:00Z","evidence":"case 2"`
-	g, p := newGate(t), somebody(1)
-	both := g.sent("first", wrong, p)
-	g.says(maker, rowsPath, rowsJSON(both, right, p), oneTaken)
-	g.approveList(first, both, 1, oneTaken)
-	rows := g.restrictions(p)
-	named := rows[slices.IndexFunc(rows, func(r restrictions.Answer) bool { return r.Evidence == "case 1" })]
-	g.accepted(g.appealed(p, `,"restriction":"`+named.ID+`"`)[0])
-	wantRestrictions(1, p, g)
+	p := somebody(1)
+	for name, frees := range map[string]func(g *gate, id string){
+		"appeal": func(g *gate, id string) { g.accepted(g.appealed(p, `,"restriction":"`+id+`"`)[0]) },
+		"release": func(g *gate, id string) {
+			g.approves(g.propose("/v1/releases", `{"person":"`+p.String()+`","restrictions":["`+id+`"],"reason":"ruled out","evidence":"form 4"}`), "still_restricted")
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := newGate(t)
+			both := g.sent("first", wrong, p)
+			g.says(maker, rowsPath, rowsJSON(both, right, p), oneTaken)
+			g.approveList(first, both, 1, oneTaken)
+			rows := g.restrictions(p)
+			frees(g, rows[slices.IndexFunc(rows, func(r restrictions.Answer) bool { return r.Evidence == "case 1" })].ID)
+			wantRestrictions(1, p, g)
 
-	g.later(wholeDay)
-	again := g.sent("second", right, p)
-	g.says(maker, rowsPath, rowsJSON(again, wrong, p), "reference_closed")
-	g.approveList(first, again, 0, oneTaken)
-	wantRestrictions(1, p, g)
+			g.later(wholeDay)
+			again := g.sent("second", right, p)
+			g.says(maker, rowsPath, rowsJSON(again, wrong, p), "reference_closed")
+			g.approveList(first, again, 0, oneTaken)
+			wantRestrictions(1, p, g)
+		})
+	}
 }

@@ -74,12 +74,13 @@ func successors(s *rules.State, f *displaypb.Released, named *rules.Held, now in
 	return out
 }
 
-// leavesReason reports whether a proposal names a row, and not one of another reason that stands beside it and
+// leavesOther reports whether a proposal names a row, and not one of another reason or contact that stands beside it and
 // would end with their reference. Its maker does not mean that one.
-func leavesReason(s *rules.State, f *displaypb.Released, named *rules.Held, now int64) bool {
+func leavesOther(s *rules.State, f *displaypb.Released, named *rules.Held, now int64) bool {
 	return f.Approver == kinds.Awaited && named.ReplacedAt == 0 && slices.ContainsFunc(s.Held, func(h rules.Held) bool {
 		beside := h.ReplacedAt == 0 && h.ReleasedAt == 0 && now < h.End() && decisions.SameReference(&h.Fact, &named.Fact)
-		return beside && h.Fact.Cause != named.Fact.Cause && h.Fact.Level <= named.Fact.Level && !slices.ContainsFunc(f.Restrictions, h.Is)
+		other := h.Fact.Cause != named.Fact.Cause || rules.Apart(&h.Fact, named, s)
+		return beside && other && h.Fact.Level <= named.Fact.Level && !slices.ContainsFunc(f.Restrictions, h.Is)
 	})
 }
 

@@ -84,7 +84,7 @@ func releasesOf(snap *office.Snapshot, like displaypb.Released, p identity.Perso
 		}
 		if len(f.Restrictions) > 0 {
 			rows = append(rows, releaseOf(snap, &f, func(s *rules.State, h *rules.Held) int64 {
-				if leavesReason(s, &f, h, snap.At) {
+				if leavesOther(s, &f, h, snap.At) {
 					return decisions.NamedOnly
 				}
 				return horizonOf(snap, s, &h.Fact, slices.Concat(left, successors(s, &f, h, snap.At)))
