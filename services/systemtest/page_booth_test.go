@@ -162,6 +162,15 @@ func (b *browser) boothShift(w *world) {
 	do(`await dismiss(queue.entries.find(needsAttention))`)
 	b.holds("the first person is in the tube again", `tubeOf("BOOTH-0003").people.length === 2 && `+first+` && !queue.entries.some(awaitsApproval)`)
 
+	do(`beginMending(tubeOf("BOOTH-0003"), %s); await take(%q)`, first, newResident().number)
+	b.holds("another change waits", `waitingIn("BOOTH-0003").length === 1`)
+	do(`await changeSwab(tubeOf("BOOTH-0003"), tubeOf("BOOTH-0003").people.find((p) => p.id === waitingIn("BOOTH-0003")[0].id))`)
+	b.holds("taking its person out does not undo it, and the page says so", `$("faults").textContent.includes(ui.t("behindProposal"))`)
+	b.holds("the booth withdraws it", `followProposals().then(() => !waitingIn("BOOTH-0003").length ||
+		(Array.from($("faults").querySelectorAll("button")).find((e) => e.textContent.startsWith(ui.t("withdrawChange", ""))).click(), false))`)
+	do(`for (const e of queue.entries.filter(needsAttention)) await dismiss(e)`)
+	b.holds("the tube is as it was", `tubeOf("BOOTH-0003").people.length === 2 && Boolean(`+first+`)`)
+
 	do(`await take("BOOTH-HALF"); await take(%q); nav.go("tubes")`, newResident().number)
 	b.holds("the page says why a half-full tube stays out of the box", `!toPack().includes(tube) && $("packing").textContent.includes("BOOTH-HALF")`)
 	b.press(`#day [aria-label$="BOOTH-HALF"]`)

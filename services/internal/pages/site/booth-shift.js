@@ -19,6 +19,8 @@ const tubeOf = (code) => allTubes().find((t) => t.code.toUpperCase() === code.to
 const newTube = (code, pool) => ({ code, pool, at: time.now(), people: [], voids: {} });
 const isRefused = (p) => (entryOf(p.id) || {}).state === "refused";
 const awaitsApproval = (e) => e.code === "awaits_approval" && !e.approved;
+const mayWithdraw = (e) => awaitsApproval(e) && Boolean(e.proposal);
+const waitingIn = (code) => queue.entries.filter((e) => mayWithdraw(e) && e.body.tube === code);
 const nameOf = (p) => [p.name, p.tail ? "…" + p.tail : ui.t("otherDevice")].filter(Boolean).join(" ");
 
 if (tube && !tube.at) { // as 0.2 kept it, with whole numbers as marks

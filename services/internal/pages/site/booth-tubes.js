@@ -58,7 +58,7 @@ function showTubes() {
       { cell: (p) => rowActions(t, p) },
     ],
   }), ui.el("div", { class: "actions" },
-    !t.sealed && canPack(t) && press("sealTube", () => sealTube(t)), press("closeRows", () => { chosen = ""; })));
+    waitingIn(t.code).map(withdrawal), !t.sealed && canPack(t) && press("sealTube", () => sealTube(t)), press("closeRows", () => { chosen = ""; })));
 }
 
 function deliveryTag(p) {
@@ -100,8 +100,18 @@ ui.act($("pack"), async () => {
 });
 
 // needsAttention holds for an entry that was refused, or taken with a remark that nobody has read.
-const isIdle = (e) => e.path === "/v1/corrections" && e.code === "registration_unknown"; // what it voids had never arrived
 const needsAttention = (e) => e.state === "refused" ? !isIdle(e) || Boolean(e.body.rebind) : Boolean(e.code) && !e.read;
+const isIdle = (e) => e.path === "/v1/corrections" && e.code === "registration_unknown" && !e.behindProposal; // what it voids had never arrived
+
+// withdrawal takes a change back that waits for an approver. Until then it can be approved, whatever is scanned after it.
+const withdrawal = (e) => ui.action({
+  label: ui.t("withdrawChange", e.note || ""),
+  async run() {
+    const answer = await ask("/v1/approvals", { subsystem: "nucleic", body: { proposal: e.proposal, withdraw: true }, key: newKey(), limit: 8000 }).then((r) => r.json());
+    if (answer.rows.some((r) => r.code === "unconfirmed")) return { tone: "warn", text: ui.t("withdrawalUnconfirmed") };
+    await followProposals();
+  },
+});
 
 // dismiss forgets a refused entry, and what this device had assumed of it.
 async function dismiss(e) {
@@ -143,6 +153,7 @@ async function resend(e) {
 
 function entryFault(e) {
   if (e.code === "not_approved") return ui.t("notApproved", e.text);
+  if (e.behindProposal) return ui.t("behindProposal");
   if (e.code === "in_tube_already") return ui.t("inTubeAlready");
   const fault = faultOf({ code: e.code, message: e.text });
   if (e.state === "refused") return e.code === "dose_differs" ? ui.t("doseHeldBack") : fault;
@@ -161,6 +172,7 @@ function showAttention() {
       refused && e.mayBeHeld && ui.el("div", {}, ui.t("mayBeHeld")),
       ui.el("div", { class: "actions" }, p && !(refused && e.before) && press("mendRow", () => beginMending(t, p)), refused && press("resend", () => resend(e)),
         p && e.code === "sampled_after_test" && press("removeRow", () => changeSwab(t, p).then(() => dismiss(e))),
+        (e.behindProposal ? waitingIn(e.body.tube) : [e].filter(mayWithdraw)).map(withdrawal),
         press(refused ? "dropRow" : "understood", () => dismiss(e))));
   }));
 }
