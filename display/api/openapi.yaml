@@ -3192,6 +3192,7 @@ components:
             type: object
             required: [reason, level]
             properties: {reason: {type: string}, level: {type: string}, source: {type: string}}
+        replaced_by: {type: string, example: guizhou@2, description: "of a rule set, the scheduled one that takes its place at until; its maker gets details.replaced_by"}
         changes:
           type: array
           description: how a rule set differs from the one that it replaces

@@ -43,6 +43,22 @@ func TestRulesWithTheSameStartUndoNoShortening(t *testing.T) {
 	}
 }
 
+func TestRulesThatScheduledOnesWillReplaceSaySo(t *testing.T) {
+	const replaced, takeBack = `"replaced_by":"guizhou@2"`, "/v1/rule-sets/withdrawal"
+	g := newGate(t)
+	g.accept("/v1/rule-sets", rulesJSON(t, 1, g.clock.Now(), eightDays...))
+	g.accept("/v1/rule-sets", rulesJSON(t, 2, g.clock.Now().Add(24*time.Hour), eightDays...))
+	g.later(time.Hour)
+	for path, body := range map[string]string{"/v1/rule-sets": rulesDraft(t, 3, g.clock.Now(), fourWeeks...), takeBack: `{"rule_set":"guizhou@1"}`} {
+		g.says(rulesMaker, path, body, replaced)
+		g.says(rulesApprover, "/v1/approvals/"+g.proposeAs(rulesMaker, path, body), "", replaced)
+	}
+	g.mustDecide(rulesApprover, g.proposeAs(rulesMaker, takeBack, `{"rule_set":"guizhou@2"}`), false)
+	if said := g.says(rulesMaker, takeBack, `{"rule_set":"guizhou@1"}`, "awaits_approval"); strings.Contains(said, "replaced_by") {
+		t.Errorf("rules that were called off replace nothing: %s", said)
+	}
+}
+
 func TestARuleServicesRepeatWithItsBeginningOutweighsNobody(t *testing.T) {
 	g, p := newGate(t), somebody(1)
 	row := contactJSON(p, `,"from":"2022-03-01T12:00:00Z","reference":"R1","operator":"rules-1","rule":"guizhou","rule_version":%d`)

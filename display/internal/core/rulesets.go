@@ -162,6 +162,25 @@ func (s *RuleSets) Undone(rs *colour.RuleSet) *colour.RuleSet {
 	return colour.Undone(s.last.Load().sets, rs)
 }
 
+// Successor is the scheduled rule set that will replace a proposed one, with all that this changes or
+// takes back; nil: there is none.
+func (s *RuleSets) Successor(f *displaypb.RuleSetPublished, now int64) (next *colour.RuleSet) {
+	proposed, err := colour.ParseRuleSet(f.Document)
+	if err != nil {
+		return nil
+	}
+	sets, from := append(slices.Clone(s.recent(now).sets), proposed), max(now, proposed.Begins())
+	if in := colour.Active(sets, from); in == nil || in.Ref() != proposed.Ref() {
+		return nil // it calls a plan off, or is overtaken
+	}
+	for _, rs := range sets {
+		if rs.Begins() > from && colour.Active(sets, rs.Begins()) == rs && (next == nil || rs.Begins() < next.Begins()) {
+			next = rs
+		}
+	}
+	return next
+}
+
 // Marks of a restriction that exceeds the rules.
 const (
 	MarkGraver = "graver"

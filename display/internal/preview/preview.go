@@ -49,7 +49,8 @@ type Row struct {
 	Lifts       []kinds.Summary   `json:"lifts,omitempty"`   // the restrictions or declarations that it ends or replaces
 	Remains     []Remainder       `json:"remains,omitempty"` // of a row that frees: what restricts the person after it
 	Changes     []jsondiff.Change `json:"changes,omitempty"`
-	Rejected    string            `json:"rejected,omitempty"` // the code that it was refused with after its approval
+	ReplacedBy  string            `json:"replaced_by,omitempty"` // of a rule set: the scheduled one that takes its place at Until
+	Rejected    string            `json:"rejected,omitempty"`    // the code that it was refused with after its approval
 }
 
 // Brief is a fact's row without what has to be looked up.
@@ -84,6 +85,9 @@ func (p *Previewer) Facts(ctx context.Context, all, page []displaypb.Body, waits
 		switch f := f.(type) {
 		case *displaypb.RuleSetPublished:
 			row.Changes = p.Codes.RuleSets.Changes(f)
+			if next := p.Codes.RuleSets.Successor(f, p.Codes.Now()); next != nil {
+				row.ReplacedBy, row.Until = next.Ref(), kinds.Time(next.Begins())
+			}
 		case *displaypb.Released:
 			row.Lifts = s.released(f, waits)
 		case *displaypb.Restricted:

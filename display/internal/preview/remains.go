@@ -54,7 +54,8 @@ var errEnded = problem.New(rest.CodeOutsidePeriod, "the restriction had ended be
 // Remark adds to the outcome of each row that is meant to free somebody what still restricts them
 // once all rows that were not refused count. So a committed row without a remark has made its person
 // plain green. The rows may be committed, or wait; an outcome that has words of its own waits.
-// A restriction that has ended while it waited gets a remark too, and so does a parting that parts nobody.
+// A restriction that has ended while it waited gets a remark too, and so do a parting that parts nobody
+// and a rule set that waits and will give way to a scheduled one.
 func (p *Previewer) Remark(ctx context.Context, rows []intake.Row, outcomes []web.Outcome) {
 	var facts []displaypb.Body
 	var people []identity.Person
@@ -70,6 +71,9 @@ func (p *Previewer) Remark(ctx context.Context, rows []intake.Row, outcomes []we
 		}
 		if parted, ok := f.(*displaypb.Parted); ok && p.staysJoined(ctx, parted) {
 			remarkJoined(&outcomes[i])
+		}
+		if published, ok := f.(*displaypb.RuleSetPublished); ok && outcomes[i].Problem != nil {
+			remarkReplaced(&outcomes[i], p.Codes.RuleSets.Successor(published, now))
 		}
 		facts = append(facts, f)
 		if brief := p.Brief(f); frees(brief.Kind) && brief.Person != "" {
@@ -95,6 +99,15 @@ func (p *Previewer) Remark(ctx context.Context, rows []intake.Row, outcomes []we
 			out.Problem = problem.New(rest.CodeStillRestricted, "it is in force, and the person is not free: "+describe(v), rest.Explain(out.Code).Fix)
 		}
 	}
+}
+
+func remarkReplaced(out *web.Outcome, next *colour.RuleSet) {
+	if next == nil {
+		return
+	}
+	out.Problem = out.Problem.With("replaced_by", next.Ref())
+	out.Problem.Message += " (" + next.Ref() + " is scheduled, and replaces all of these rules at " + rest.FormatTime(next.Begins()) +
+		": to keep this change, take " + next.Ref() + " back and publish it again with the change)"
 }
 
 // staysJoined reports whether joins that a parting does not name lead from one of its documents to the other.

@@ -37,6 +37,7 @@ type proposedRow struct {
 	Changes                                                          []struct{ Path, From, To string }
 
 	RuleSet     string `json:"rule_set"`
+	ReplacedBy  string `json:"replaced_by"`
 	OtherName   string `json:"other_name"`
 	OtherNumber string `json:"other_number"`
 	ColourFrom  string `json:"colour_from"`
@@ -108,6 +109,9 @@ func (p *proposal) printRows(out *term.Output) {
 		}
 		for _, c := range r.Changes {
 			out.Printf("    %s: %s\n", c.Path, turn(cmp.Or(local(c.From), "-"), cmp.Or(local(c.To), "-")))
+		}
+		if r.ReplacedBy != "" {
+			out.Printf("    %s\n", out.Paint(term.Warn, r.ReplacedBy+" is scheduled and replaces all of these rules: these changes end then, unless it has them too"))
 		}
 		if r.bySwab != "" {
 			out.Printf("    by this swab alone: %s\n", r.bySwab)
