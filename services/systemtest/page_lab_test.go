@@ -77,6 +77,7 @@ func (b *browser) lab(w *world) {
 	eval[bool](b, `nav.go("receipts"); true`)
 	b.holds("receipts outlive the page", `["LAB7-BOX", "day.csv", "LAB7-0002"].every((name) => $("receipts").textContent.includes(name))`)
 	b.look("lab-receipts")
+	b.labWithdraws(w)
 	eval[bool](b, `nav.go("file"); true`)
 	file = "<table><tr><td>样本编号<td>检测结果<td>检测时间<td>报告时间<tr hidden><td>LAB7-0004<td>阳性<td>" + at + "<td>" + at + "</table>"
 	eval[bool](b, fmt.Sprintf(`working(() => open(new File([%q], "filtered.xls")))(); true`, file))
@@ -99,4 +100,21 @@ func (b *browser) lab(w *world) {
 			return len(tube.Results) == 1 && tube.Results[0].Lab == "lab-7" && tube.Results[0].Outcome == "negative"
 		})
 	}
+}
+
+// labWithdraws takes back a negative for another lab's positive, which waits for an approver.
+func (b *browser) labWithdraws(w *world) {
+	const tube, atBoth = "LAB8-0001", "?ack=replicated&wait=20s"
+	var receipt any
+	tested := time.Now().Add(-time.Minute).UTC().Truncate(time.Second)
+	w.post("unicom-nucleic-1", "/v1/registrations"+atBoth, map[string]any{"tube": tube, "pool": 1, "site": "gy-001", "sampled_at": tested.Add(-time.Hour), "document": newResident().json()}, &receipt)
+	w.post("unicom-nucleic-1", "/v1/results"+atBoth, map[string]any{"tube": tube, "lab": "lab-8", "outcome": "positive", "tested_at": tested, "reported_at": tested}, &receipt)
+	b.run(`await ask("/v1/results", { subsystem: "nucleic", key: newKey(), limit: 20000,
+		body: { tube: %q, lab, outcome: "negative", revision: 2, tested_at: %[2]q, reported_at: %[2]q } })`, tube, tested.Format(time.RFC3339))
+	says := func(state string) string {
+		return fmt.Sprintf(`showReceipts().then(() => $("proposals").textContent.includes(ui.t("proposalStates.%s")))`, state)
+	}
+	b.holds("the result waits", says("waiting"))
+	b.press("#proposals tbody button")
+	b.holds("it is withdrawn", says("withdrawn"))
 }

@@ -55,6 +55,16 @@ const receiptTable = $("receipts").appendChild(ui.table({
   ],
 }));
 
+// withdrawal takes a result back that waits for an approver.
+const withdrawal = (p) => ui.action({
+  label: ui.t("withdrawProposal"), why: whyRefused,
+  async run() {
+    const answer = await ask("/v1/approvals", { subsystem: "nucleic", body: { proposal: p.proposal, withdraw: true }, key: newKey(), limit: 8000 }).then((r) => r.json());
+    if (answer.rows.some((r) => r.code === "unconfirmed")) return { tone: "warn", text: ui.t("withdrawalUnconfirmed") };
+    await proposalTable.reload(true);
+  },
+});
+
 let proposalTable = null;
 function showReceipts() {
   receiptTable.set(keptReceipts());
@@ -70,6 +80,7 @@ function showReceipts() {
       { label: () => ui.t("sentAt"), cell: (p) => ui.time(p.at) },
       { label: () => ui.t("tubeCode"), cell: (p) => p.facts.map((f) => f.tube).join(" ") },
       { label: () => ui.t("remark"), cell: (p) => [ui.tag(p.state === "approved" ? "good" : "warn", ui.t("proposalStates." + p.state)), " ", p.reason] },
+      { cell: (p) => p.state === "waiting" && withdrawal(p) },
     ],
   }));
 }
