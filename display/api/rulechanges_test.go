@@ -313,3 +313,26 @@ func TestARuleServiceCitesNoRulesThatHaveNotBegun(t *testing.T) {
 	g.later(time.Hour)
 	g.says(ruleService, "/v1/restrictions", row, taken)
 }
+
+func TestTakingBackACopyTakesItsOriginalWithOpenEyes(t *testing.T) {
+	g := newGate(t)
+	g.shorten(1, 0, g.clock.Now())
+	g.accept("/v1/rule-sets", rulesJSON(t, 2, g.clock.Now(), eightDays...))
+	for _, step := range []struct {
+		ref   string
+		shown bool
+		cited string
+	}{{"guizhou@2", false, taken}, {"guizhou@3", true, "was taken back"}} {
+		g.later(time.Hour)
+		id := g.proposeAs(rulesMaker, "/v1/rule-sets/withdrawal", `{"rule_set":"`+step.ref+`"}`)
+		if said := g.says(rulesApprover, "/v1/approvals/"+id, "", "changes"); strings.Contains(said, `"path":"shorten`) != step.shown {
+			t.Errorf("%s: %s", step.ref, said)
+		}
+		g.mustDecide(rulesApprover, id, false)
+		g.later(time.Hour)
+		g.told(ruleService, "/v1/restrictions", step.cited, contactJSON(somebody(1), citingRules), 1)
+	}
+	if said := g.says(rulesMaker, "/v1/rule-sets", "", "rule_sets"); strings.Count(said, `"taken_back"`) != 3 {
+		t.Errorf("want three taken back: %s", said)
+	}
+}

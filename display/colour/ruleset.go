@@ -301,6 +301,12 @@ func TakenBack(sets []*RuleSet, rs *RuleSet) bool {
 	return slices.ContainsFunc(sets, func(o *RuleSet) bool { return o.TakesBack == rs.Ref() && (began(sets, o) || callsOff(sets, o, rs)) })
 }
 
+// Mistaken reports whether a rule set was taken back, by its own name or by that of a copy which had restored it.
+func Mistaken(sets []*RuleSet, rs *RuleSet) bool {
+	return TakenBack(sets, rs) || slices.ContainsFunc(sets, func(o *RuleSet) bool { return o.TakesBack != "" && order(rs, o) < 0 }) &&
+		began(sets, rs) && !slices.Contains(upheld(sets, nil), rs)
+}
+
 // TakeBack makes the rule set that puts in force the newest rules before the named one that were
 // never taken back: from now on, or from when that one was to begin. nil: it is not in force and is
 // not going to be, or there are no such rules.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"log/slog"
+	"maps"
 	"math"
 	"math/bits"
 	"slices"
@@ -139,7 +140,7 @@ func (s *RuleSets) Named(name string, version uint32) *colour.RuleSet {
 
 // TakenBack reports whether a rule set was declared a mistake.
 func (s *RuleSets) TakenBack(rs *colour.RuleSet) bool {
-	return colour.TakenBack(s.last.Load().sets, rs)
+	return colour.Mistaken(s.last.Load().sets, rs)
 }
 
 // Overtaking is the rule set that would keep a new one from ever being in force; nil: none would.
@@ -216,11 +217,29 @@ func (s *RuleSets) Changes(f *displaypb.RuleSetPublished) []jsondiff.Change {
 	if before.TakesBack = ""; next.TakesBack != before.Ref() {
 		before.Shorten = nil // an act of its own day, which only taking it back undoes
 	}
+	if next.TakesBack != "" {
+		before.Shorten = withUndone(before.Shorten, others, next)
+	}
 	// Both were read from JSON, and are written alike.
 	from, _ := json.Marshal(&before)
 	to, _ := json.Marshal(next)
 	changes, _ := jsondiff.Changes(from, to)
 	return changes
+}
+
+// withUndone adds to a shortening those that go when a rule set takes another back: a copy takes its original with it.
+func withUndone(shorten map[string]int, sets []*colour.RuleSet, next *colour.RuleSet) map[string]int {
+	out, kept := map[string]int{}, colour.Shortening(append(slices.Clone(sets), next))
+	for _, rs := range colour.Shortening(sets) {
+		if !slices.Contains(kept, rs) {
+			maps.Copy(out, rs.Shorten)
+		}
+	}
+	if len(out) == 0 {
+		return shorten
+	}
+	maps.Copy(out, shorten)
+	return out
 }
 
 // Copy has a shard hold a rule set that is published: rows that name it are judged

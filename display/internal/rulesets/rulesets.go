@@ -242,7 +242,7 @@ func stateOf(sets []*colour.RuleSet, shown *Answer, now int64) string {
 		return ruleSetUnknown
 	case colour.Active(sets, now) == sets[i]:
 		return ruleSetActive
-	case colour.TakenBack(sets, sets[i]):
+	case colour.Mistaken(sets, sets[i]):
 		return ruleSetTakenBack
 	case sets[i].Begins() > now && colour.Active(sets, sets[i].Begins()) == sets[i]:
 		return ruleSetScheduled
