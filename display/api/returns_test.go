@@ -81,3 +81,17 @@ func TestAReturnToAnEarlierReasonIsSaidToBeginAgain(t *testing.T) {
 		})
 	}
 }
+
+func TestAnEditionThatIsSpeltAlmostTheSameIsRefused(t *testing.T) {
+	const opening, refused = `{"source":%q,"reference":%q,"reason":"close_contact"}`, "spelt almost the same"
+	g := newGate(t)
+	list := g.imposes("first", "", somebody(1))
+	for _, reference := range []string{"g1", "G1 ", "Ｇ 1"} {
+		g.told(maker, "/v1/lists", refused, opening, "520103", reference)
+	}
+	g.told(maker, "/v1/lists", refused, opening, "520103000000", "G1")
+	g.told(maker, "/v1/lists", taken, opening, "520103001", "g1")
+	g.told(maker, "/v1/lists", taken, opening, "520103", "G1")
+	g.undo(list)
+	g.told(maker, "/v1/lists", taken, opening, "520103", "g1")
+}

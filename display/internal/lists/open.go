@@ -14,6 +14,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/approvals"
 	"qianma/display/internal/decisions"
+	"qianma/display/internal/editions"
 	"qianma/display/internal/office"
 	"qianma/display/internal/rest"
 	"qianma/display/rules"
@@ -71,11 +72,12 @@ func (h *Handler) openList(req *office.Request, in *openListInput) error {
 // One that adds or has no name goes on with its sender's newest list, while that waits. Where nothing
 // on it is new, only one that adds does, and only if the list is still to be approved.
 func (h *Handler) resume(req *office.Request, f *displaypb.ListOpened, dated, adds bool) (*displaypb.ListOpened, error) {
-	editions, err := h.editions(req.Context, f.Source, f.Reference)
-	if err != nil {
+	alike, err := h.newest(req.Context, func(l *displaypb.ListOpened) bool { return editions.Alike(l, f) })
+	earlier, misspelt := editions.SpeltAs(alike, f, req.Visit.Enforced())
+	if err := cmp.Or(err, misspelt); err != nil {
 		return nil, err
 	}
-	for _, l := range editions {
+	for _, l := range earlier {
 		same, named := *f, f.Upload != displaypb.ID{} && (!adds || f.Upload == l.Opened.Upload)
 		if same.At = l.Opened.At; named {
 			same.Operator = l.Opened.Operator
@@ -100,8 +102,8 @@ func (h *Handler) resume(req *office.Request, f *displaypb.ListOpened, dated, ad
 		}
 		break
 	}
-	if len(editions) > 0 && !dated { // editions are ordered by their times; a stated one is the sender's to choose
-		f.At = max(f.At, editions[0].Opened.At+1)
+	if len(earlier) > 0 && !dated { // editions are ordered by their times; a stated one is the sender's to choose
+		f.At = max(f.At, earlier[0].Opened.At+1)
 	}
 	return f, nil
 }
