@@ -95,3 +95,49 @@ func TestAnEditionThatIsSpeltAlmostTheSameIsRefused(t *testing.T) {
 	g.undo(list)
 	g.told(maker, "/v1/lists", taken, opening, "520103", "g1")
 }
+
+// Goal: whom people have freed stays free, whatever level their row would get today.
+func TestAGraverLevelReturnsNoReleasedEvent(t *testing.T) {
+	const spacetime = `,"reason":"spacetime"`
+	p := somebody(1)
+	graverRules := func(t *testing.T, g *gate) {
+		g.later(wholeDay)
+		g.accept("/v1/rule-sets", rulesJSON(t, 1, g.clock.Now(), `"spacetime": {"level": "yellow"`, `"spacetime": {"level": "orange"`))
+		g.later(time.Hour)
+	}
+	for how, free := range map[string]func(*gate){
+		"released": func(g *gate) { g.frees(p) },
+		"appealed": func(g *gate) { g.accepted(g.appealed(p, "")[0]) },
+	} {
+		t.Run(how+", by a rule service", func(t *testing.T) {
+			const row = `{"person":%q,"reason":"spacetime","evidence":%q,"reference":"R1","rule":"guizhou","rule_version":%d,"source":"520103"}`
+			g := newGate(t)
+			g.told(ruleService, "/v1/restrictions", taken, row, p, "cell 7", 0)
+			free(g)
+			graverRules(t, g)
+			g.told(ruleService, "/v1/restrictions", "reference_closed", row, p, "cell 7", 1)
+			g.told(ruleService, "/v1/restrictions", taken, row, p, "cell 8", 1)
+			g.colours("orange", p)
+		})
+		t.Run(how+", by an edition", func(t *testing.T) {
+			g := newGate(t)
+			g.imposes("first", spacetime, p)
+			free(g)
+			graverRules(t, g)
+			for _, cells := range []string{"", `,"level":"red"`, `,"level_at_least":"red"`} {
+				g.says(maker, rowsPath, rowsJSON(g.listOf(`,"upload":"second"`), spacetime+cells, p), "reference_closed")
+			}
+			g.imposes("third", "", p)
+			g.colours("red", p)
+		})
+		t.Run(how+", by an edition that waited", func(t *testing.T) {
+			g := newGate(t)
+			g.imposes("first", spacetime, p)
+			graverRules(t, g)
+			second := g.sent("second", spacetime, p)
+			free(g)
+			g.approveList(first, second, 1, "proposal_outdated")
+			g.colours("green", p)
+		})
+	}
+}

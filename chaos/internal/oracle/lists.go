@@ -176,13 +176,15 @@ func (m *Model) follow(r *row) (continued []*row, closed bool) {
 	return nil, m.keptOut(r) || m.repeatsReleased(m.asListed(r))
 }
 
-// keptOut reports whether a row's reference is closed to new events, or the row tells again of a released one.
+// keptOut reports whether a row's reference is closed to new events, or the row tells again of a released one, at any level.
 func (m *Model) keptOut(r *row) bool {
 	toNew := slices.ContainsFunc(m.everywhere(r), func(one *row) bool {
 		return m.anyRelease(one, func(_ *row, x release) bool { return !x.horizon.IsZero() })
 	})
 	again := slices.ContainsFunc(m.allEditions(r), func(e *row) bool { return (m.stored(e) || m.knows(e.imposed)) && m.released(e) && m.continues(r, e) })
-	return toNew || m.closed(r) && again
+	mildest := *r
+	mildest.Level = Yellow
+	return toNew || m.closed(&mildest) && again
 }
 
 // asMoved is a person's first row of an event under a reference as if it stood where its table has had them so far: with the
@@ -391,11 +393,15 @@ func (m *Model) releasedBeforeItMoved(r *row) bool {
 		return slices.Contains(m.documents(r.person), e.person) && m.decided(e) && e.from.Equal(r.from)
 	})
 	return !slices.ContainsFunc(event, func(e *row) bool { return e.Source == r.Source && e.Reference == r.Reference }) && slices.ContainsFunc(event, func(e *row) bool {
-		return (e.Reference == r.handed() || r.Reference == e.handed()) && m.released(e) && e.at.Before(r.at) && e.Level >= r.Level && sameEvent(r, e)
+		return (e.Reference == r.handed() || r.Reference == e.handed()) && m.released(e) && e.at.Before(r.at) && (e.Level >= r.Level || e.Reason == r.Reason) && sameEvent(r, e)
 	})
 }
 
 func (m *Model) reddensHere(r *row) bool {
+	event := where(m.editions(r), func(e *row) bool { return m.newest(e) && e.Reason == r.Reason && e.from.Equal(r.from) })
+	if len(event) > 0 && m.news(r) && !slices.ContainsFunc(event, func(e *row) bool { return !m.released(e) || e.Level >= r.Level }) {
+		return true
+	}
 	return m.news(r) && slices.ContainsFunc(where(m.editions(r), m.newest), func(e *row) bool {
 		return m.testedFree(e) && !m.released(e) && (e.Reason == r.Reason || milderExposure(r, e)) &&
 			(e.from.Equal(r.from) || e.list != nil && r.at.Before(m.first(e.list.approved)))

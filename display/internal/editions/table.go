@@ -17,6 +17,7 @@ type Table struct {
 	States []*rules.State               // of the person's documents, the row's own first
 	Handed func(list displaypb.ID) bool // whether a list was handed over
 	Now    int64
+	Strict bool // access is enforced: a released event returns at no level
 }
 
 // Reading is a row as it follows its table.
@@ -33,14 +34,18 @@ type Reading struct {
 // Last is the newest edition of a row's reference under any of the person's documents, as if it were
 // under the row's, the state that holds it, and whether a release has closed the reference under any.
 func (t *Table) Last(f *displaypb.Restricted) (edition []*rules.Held, last *rules.State, closed bool) {
+	level := f.Level
+	if t.Strict {
+		level = displaypb.Yellow
+	}
 	last = t.States[0]
-	edition, closed = references.LastEdition(last, f), last.Closed(f.Source, f.Reference, f.Level)
+	edition, closed = references.LastEdition(last, f), last.Closed(f.Source, f.Reference, level)
 	if f.Reference == "" {
 		return edition, last, closed
 	}
 	ownList, newestAt := newest(edition)
 	for _, s := range t.States[1:] {
-		closed = closed || s.Closed(f.Source, f.Reference, f.Level)
+		closed = closed || s.Closed(f.Source, f.Reference, level)
 		rows := references.LastEdition(s, f)
 		if list, at := newest(rows); at > newestAt && (list != ownList || list == displaypb.ID{}) { // one list may have both documents
 			edition, last, newestAt = under(rows, f.Person), s, at
@@ -154,10 +159,23 @@ func ReleasedBeforeItMoved(states []*rules.State, row *displaypb.Restricted) (re
 			case h.Fact.From != row.From || !references.OneTable(&h.Fact, row):
 			case decisions.SameReference(&h.Fact, row):
 				return false
-			case h.ReleasedAt != 0 && h.Fact.At < row.At && h.Fact.Level >= row.Level && decisions.SameEvent(row, true, &h.Fact):
+			case h.ReleasedAt != 0 && h.Fact.At < row.At && (h.Fact.Level >= row.Level || h.Fact.Cause == row.Cause) && decisions.SameEvent(row, true, &h.Fact):
 				released = true
 			}
 		}
 	}
 	return released
+}
+
+// RaisesReleased reports whether a row that waits gives a graver level to an event of the edition before it, which
+// has been released since.
+func RaisesReleased(edition []*rules.Held, row *displaypb.Restricted) (raises bool) {
+	for _, h := range edition {
+		if h.Fact.From == row.From && h.Fact.Cause == row.Cause {
+			if raises = h.ReleasedAt != 0 && h.Fact.Level < row.Level; !raises {
+				break
+			}
+		}
+	}
+	return raises
 }

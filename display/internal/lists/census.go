@@ -168,8 +168,8 @@ func mayBeFreed(rec *roster.Record, h *rules.Held, at int64) bool {
 	return rec.TestsUnknown && h.Fact.Negatives > 0 && references.OwnEnd(h) > at
 }
 
-// reddens reports whether a row that waits would restrict somebody again whom tests have freed from the
-// edition before it. They came after the row was sent, or that edition still waited and gave it no beginning.
+// reddens reports whether a row that waits would restrict somebody again whom tests or a release have freed from the
+// edition before it. These came after the row was sent, or that edition still waited and gave it no beginning.
 func reddens(c *core.Core, rec *roster.Record, row *rules.Held, at int64) bool {
 	edition, overtaken := references.Previous(&rec.State, row)
 	f := &row.Fact
@@ -189,7 +189,7 @@ func reddens(c *core.Core, rec *roster.Record, row *rules.Held, at int64) bool {
 			freed = a != nil && f.At < a.At
 		}
 	}
-	return freed
+	return freed || editions.RaisesReleased(edition, f)
 }
 
 // orphaned reports whether a row of a list's reference would still restrict a person, but has been

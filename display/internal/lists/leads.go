@@ -25,7 +25,7 @@ func (h *Handler) Found(req *office.Request, in *RowInput, l *rules.List, sent i
 	}
 	var first []office.Row
 	err = h.roster.Each(req.Context, slices.Values([]identity.Person{person}), func(rec *roster.Record) bool {
-		read := tableOf(req.Snapshot, rec).Found(*f, l, sent)
+		read := tableOf(req.Snapshot, rec, req.Visit.Enforced()).Found(*f, l, sent)
 		f = read.Fact
 		switch was := read.Continued; {
 		case read.Closed:

@@ -301,7 +301,7 @@ func (b *batch) parse(d *draft) *problem.Problem {
 func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known standing) {
 	in, f, now := d.in, d.fact, b.snap.At
 	own := references.LastEdition(&rec.State, f)
-	table := tableOf(b.snap, rec)
+	table := tableOf(b.snap, rec, b.req.Visit.Enforced())
 	edition, _, _ := table.Last(f)
 	var pending []*rules.Held
 	if in.Adds {
@@ -392,8 +392,8 @@ func proposedRow(f *displaypb.Restricted, list displaypb.ID, division string) *d
 }
 
 // tableOf is where the rows of a record's person find the edition before them.
-func tableOf(snap *office.Snapshot, rec *roster.Record) *editions.Table {
-	t := &editions.Table{Sets: snap.Office.RuleSets, States: []*rules.State{&rec.State}, Now: snap.At, Handed: func(id displaypb.ID) bool {
+func tableOf(snap *office.Snapshot, rec *roster.Record, enforced bool) *editions.Table {
+	t := &editions.Table{Sets: snap.Office.RuleSets, States: []*rules.State{&rec.State}, Now: snap.At, Strict: enforced, Handed: func(id displaypb.ID) bool {
 		l, err := snap.List(id)
 		return err == nil && l.Opened != nil && l.Opened.Parent != displaypb.ID{}
 	}}

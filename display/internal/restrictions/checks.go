@@ -111,6 +111,11 @@ func (e event) keepBeginning(f *displaypb.Restricted) {
 	}
 }
 
+// released reports whether people have ended the event.
+func (e event) released() bool {
+	return len(e.rows) > 0 && !slices.ContainsFunc(e.rows, func(h rules.Held) bool { return h.ReleasedAt == 0 })
+}
+
 // covers reports whether a row adds nothing to its event.
 func (e event) covers(f *displaypb.Restricted) bool {
 	return e.settled || slices.ContainsFunc(e.rows, func(h rules.Held) bool { return givesNoMore(f, &h.Fact) })

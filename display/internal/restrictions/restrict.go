@@ -44,6 +44,9 @@ func restrictRow(req *office.Request, in *Input) office.Row {
 	if req.Visit.Enforced() && f.Reference != "" && in.At.IsZero() && marksKnown(req.Snapshot, f.Person) {
 		f.Follows = references.Newest(req.StateOf(person), f)
 	}
+	if req.Visit.Enforced() && eventOf(req.Snapshot, in, f).released() { // at any level: other rules are no news
+		return office.Refused(rest.Explain(rest.CodeReferenceClosed))
+	}
 	row := Impose(req.Snapshot, in, f, person, flags)
 	if row.Problem == nil && req.Visit.ByRule() {
 		if row.Problem = checkRuleService(req.Snapshot, in, &row); f.Until <= req.At {
