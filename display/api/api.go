@@ -20,6 +20,7 @@ import (
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
+	"qianma/display/displaypb"
 	"qianma/display/internal/appeals"
 	"qianma/display/internal/approvals"
 	"qianma/display/internal/citizens"
@@ -83,7 +84,9 @@ func New(c Config) *API {
 	o.Approvals = approvals.New(approvals.Config{
 		Carrier: c.Carrier, Kinds: allKinds, Intake: shared.Intake, Vault: c.Vault, Gossip: c.Proposals, Lists: listPart.ForApprovals(), Clock: c.Clock, Logger: c.Logger,
 		Version: c.Version, Explain: o.Explain, Lookup: shared.OpenLookup, Preview: &preview.Previewer{Codes: codes, Kinds: allKinds}, AcquireBulk: shared.AcquireBulkSlot, Remote: o.Remote,
-		Recheck: o.Recheck(restrictions.Recheck, restrictions.RecheckReleases, appeals.Recheck, rulesets.Recheck, lists.Recheck(listPart)),
+		Recheck: func(ctx context.Context, facts []displaypb.Body, made int64) error {
+			return o.Recheck(restrictions.Recheck, restrictions.RecheckReleases, appeals.Recheck, rulesets.Recheck(made), lists.Recheck(listPart))(ctx, facts)
+		},
 	})
 	a := &API{Config: c, core: shared, codes: codes, runner: jobs.NewRunner(c.Clock, c.Logger)}
 	a.figures = figures.New(o, figures.Config{Codes: a.codes, Tasks: taskPart, Minutes: c.Minutes, AskCounts: c.AskCounts})

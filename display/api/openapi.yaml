@@ -1520,7 +1520,8 @@ paths:
       summary: Take a rule set back that was a mistake
       description: >
         The newest rules before it that were never taken back are published anew. One that has not begun is called off, and
-        leaves no trace. Two people answer for it. What it shortened is as long as before.
+        leaves no trace. Two people answer for it. What it shortened is as long as before. Under enforce the same proposal calls off
+        every later scheduled rule set that has one of its changes (details.calls_off).
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
         - $ref: "#/components/parameters/Ack"
@@ -3192,6 +3193,7 @@ components:
             type: object
             required: [reason, level]
             properties: {reason: {type: string}, level: {type: string}, source: {type: string}}
+        calls_off: {type: string, example: guizhou@2, description: "of a rule set, the scheduled one that it keeps from beginning; the maker of a taking back gets the further ones as details.calls_off"}
         replaced_by: {type: string, example: guizhou@2, description: "of a rule set, the scheduled one that takes its place at until; its maker gets details.replaced_by"}
         changes:
           type: array

@@ -47,7 +47,7 @@ func TestRulesThatScheduledOnesWillReplaceSaySo(t *testing.T) {
 	const replaced, takeBack = `"replaced_by":"guizhou@2"`, "/v1/rule-sets/withdrawal"
 	g := newGate(t)
 	g.accept("/v1/rule-sets", rulesJSON(t, 1, g.clock.Now(), eightDays...))
-	g.accept("/v1/rule-sets", rulesJSON(t, 2, g.clock.Now().Add(24*time.Hour), eightDays...))
+	g.accept("/v1/rule-sets", rulesJSON(t, 2, g.clock.Now().Add(24*time.Hour), twoDaysValid...))
 	g.later(time.Hour)
 	for path, body := range map[string]string{"/v1/rule-sets": rulesDraft(t, 3, g.clock.Now(), fourWeeks...), takeBack: `{"rule_set":"guizhou@1"}`} {
 		g.says(rulesMaker, path, body, replaced)

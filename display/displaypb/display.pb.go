@@ -1057,7 +1057,7 @@ type RuleSetPublished struct {
 	Approver      string
 	Source        string
 	Document      []byte // JSON, see display/colour
-	// Of one that shortens and was proposed: when it was approved; while it waits, when it was proposed. From
+	// Of one that was proposed: when it was approved; while it waits, when it was proposed. From
 	// version 6 of the rules.
 	ApprovedAt int64
 }

@@ -81,6 +81,7 @@ type Model struct {
 	lists        map[int]*list
 	tubes        map[int]*tube
 	ruleSets     map[int]*ruleSet
+	takingsBack  []takingBack
 	rows         []*row
 	appeals      []*appeal
 	joins        []*join

@@ -2,6 +2,8 @@ package oracle
 
 import (
 	"cmp"
+	"maps"
+	"slices"
 	"time"
 )
 
@@ -49,6 +51,33 @@ type ruleSet struct {
 	published, takenBack event
 }
 
+// rule is what a rule set gives a reason. nil is the built-in one.
+func (s *ruleSet) rule(reason string) Rule {
+	if s == nil {
+		return builtin[reason]
+	}
+	return cmp.Or(s.Changes[reason], builtin[reason])
+}
+
+// carries reports whether a rule set has a level, a term or a shortening by which a mistake differs from the restored rules.
+func (s *ruleSet) carries(mistake, restored *ruleSet) bool {
+	for reason := range builtin {
+		is, wrong, right := s.rule(reason), mistake.rule(reason), restored.rule(reason)
+		cut, shortens := s.Shorten[reason]
+		wrongCut, shortened := mistake.Shorten[reason]
+		if is.Level == wrong.Level && is.Level != right.Level || is.Hours == wrong.Hours && is.Hours != right.Hours || shortens && shortened && cut == wrongCut {
+			return true
+		}
+	}
+	return false
+}
+
+// takingBack is a proposal to take a rule set back, with those that it calls off.
+type takingBack struct {
+	*proposal
+	mistakes map[*ruleSet]*ruleSet // the rules from before each; nil: the built-in ones
+}
+
 func (m *Model) published(s *ruleSet) bool { return m.knows(s.published) && !m.knows(s.takenBack) }
 
 func (m *Model) begun(s *ruleSet) bool { return m.published(s) && !m.now.Before(s.begins) }
@@ -66,27 +95,41 @@ func (m *Model) RulesInForce() (newest int) {
 // RuleFor is what the rules in force give a reason.
 func (m *Model) RuleFor(reason string) Rule { return m.rule(reason) }
 
-func (m *Model) rule(reason string) Rule {
-	if s := m.ruleSets[m.RulesInForce()]; s != nil {
-		return cmp.Or(s.Changes[reason], builtin[reason])
-	}
-	return builtin[reason]
-}
+func (m *Model) rule(reason string) Rule { return m.ruleSets[m.RulesInForce()].rule(reason) }
 
 // Publish proposes a rule set.
 func (m *Model) Publish(by Hand, rules RuleSet) Answer {
-	s, n := &ruleSet{RuleSet: rules, begins: m.now.Add(hours(rules.Delay))}, m.step
-	overtaken := func() bool {
+	s, n, made := &ruleSet{RuleSet: rules, begins: m.now.Add(hours(rules.Delay))}, m.step, m.now
+	if by.Is("operator", Province) && (m.pending("rules") || m.contested("rules")) {
+		return Unspecified
+	}
+	since := func() []takingBack {
+		return where(m.takingsBack, func(t takingBack) bool {
+			return t.at.After(made) && (m.waits(t.proposal) || m.knows(t.ended) && !m.knows(t.stopped))
+		})
+	}
+	outdated := func() bool {
+		for _, t := range since() {
+			for mistake, restored := range t.mistakes {
+				if s.carries(mistake, restored) {
+					return true
+				}
+			}
+		}
 		in := m.ruleSets[m.RulesInForce()]
 		return in != nil && in.begins.After(s.begins)
 	}
-	return m.changeRules(by, overtaken, func() {
+	return m.propose(by, "operator", proposal{offices: []Office{Province}, subject: "rules", outdated: outdated, commit: func() Answer {
+		if slices.ContainsFunc(since(), func(t takingBack) bool { return m.waits(t.proposal) || !s.begins.After(t.at) }) {
+			return Unspecified // which of the two holds
+		}
 		m.record(&s.published)
 		m.ruleSets[n] = s
-	})
+		return Done
+	}})
 }
 
-// TakeBack proposes that a rule set was a mistake.
+// TakeBack proposes that a rule set was a mistake, and calls off the later ones that would bring a change of it back.
 func (m *Model) TakeBack(by Hand, n int) Answer {
 	s := m.ruleSets[n]
 	if s == nil || !m.published(s) {
@@ -95,17 +138,30 @@ func (m *Model) TakeBack(by Hand, n int) Answer {
 	if m.begun(s) && m.RulesInForce() != n {
 		return Refused // another has followed it
 	}
-	return m.changeRules(by, nil, func() { m.record(&s.takenBack) })
-}
-
-func (m *Model) changeRules(by Hand, outdated func() bool, change func()) Answer {
-	if by.Is("operator", Province) && (m.pending("rules") || m.contested("rules")) {
+	if by.Is("operator", Province) && (slices.ContainsFunc(m.takingsBack, func(t takingBack) bool { return m.waits(t.proposal) }) || m.contested("rules")) {
 		return Unspecified
 	}
-	return m.propose(by, "operator", proposal{offices: []Office{Province}, subject: "rules", outdated: outdated, commit: func() Answer {
-		change()
+	mistakes := map[*ruleSet]*ruleSet{}
+	var last *ruleSet
+	for _, o := range slices.SortedFunc(maps.Values(m.ruleSets), func(a, b *ruleSet) int { return a.begins.Compare(b.begins) }) {
+		switch {
+		case !m.published(o):
+		case o == s, o.begins.After(s.begins) && o.carries(s, mistakes[s]):
+			mistakes[o] = last
+		default:
+			last = o
+		}
+	}
+	answer := m.propose(by, "operator", proposal{offices: []Office{Province}, subject: "rules", commit: func() Answer {
+		for o := range mistakes {
+			m.record(&o.takenBack)
+		}
 		return Done
 	}})
+	if answer == Waits {
+		m.takingsBack = append(m.takingsBack, takingBack{m.proposals[m.step], mistakes})
+	}
+	return answer
 }
 
 // RuleSets are all that were published.

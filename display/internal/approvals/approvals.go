@@ -62,8 +62,8 @@ type Config struct {
 	Explain func(code string) *problem.Problem
 	// Lookup opens one over all shards.
 	Lookup func(context.Context) *core.Lookup
-	// Recheck refuses the approval of facts that would no longer do what they were proposed for.
-	Recheck func(context.Context, []displaypb.Body) error
+	// Recheck refuses the approval of facts that would no longer do what they were proposed for at a moment.
+	Recheck func(ctx context.Context, facts []displaypb.Body, made int64) error
 	// AcquireBulk waits for a turn among the requests that read many rows.
 	AcquireBulk func(context.Context) (release func(), err error)
 }

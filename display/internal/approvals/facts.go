@@ -5,6 +5,7 @@ import (
 	"iter"
 	"slices"
 
+	"qianma/cluster/access"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
@@ -164,4 +165,19 @@ func (s *Service) refusal(code string) *problem.Problem {
 		return p
 	}
 	return problem.New(problem.Code(code), "the request breaks a rule", "look the code up in /openapi.yaml")
+}
+
+// WaitingFor are the facts of all proposals that a role has yet to decide. It opens every one that waits.
+func (s *Service) WaitingFor(ctx context.Context, role access.Role) (facts []displaypb.Body, err error) {
+	err = s.read(ctx, func(v view) error {
+		for id := range indexWaiting.since(v, s.now()-lifetime+1) {
+			if p, err := (factSource{s}).find(ctx, v, id); err != nil {
+				return err
+			} else if p != nil && p.state == waiting && p.role == role {
+				facts = append(facts, p.facts...)
+			}
+		}
+		return nil
+	})
+	return facts, err
 }

@@ -88,7 +88,7 @@ func (s *Service) decide(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	if d.approve && p.state == waiting {
-		if err := cmp.Or(s.cfg.Recheck(r.Context(), p.facts), s.checkLeads(r.Context(), p)); err != nil {
+		if err := cmp.Or(s.cfg.Recheck(r.Context(), p.facts, p.at), s.checkLeads(r.Context(), p)); err != nil {
 			return err
 		}
 	}

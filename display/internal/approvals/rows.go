@@ -119,7 +119,7 @@ func (s *Service) commitRows(ctx context.Context, o web.Options, proposed []disp
 }
 
 // belongTogether reports whether rows are one decision and not a batch: they are of several kinds,
-// or one fact in two shards.
+// rule sets, or one fact in two shards.
 func belongTogether(rows []intake.Row) bool {
 	kinds := map[displaypb.Kind]bool{}
 	for _, row := range rows {
@@ -127,7 +127,8 @@ func belongTogether(rows []intake.Row) bool {
 			kinds[f.Kind()] = true
 		}
 	}
-	return len(kinds) > 1 || len(rows) == 2 && bytes.Equal(rows[0].Command, rows[1].Command) && rows[0].Shard != rows[1].Shard
+	return len(kinds) > 1 || len(rows) > 1 && kinds[displaypb.KindRuleSetPublished] ||
+		len(rows) == 2 && bytes.Equal(rows[0].Command, rows[1].Command) && rows[0].Shard != rows[1].Shard
 }
 
 // judgeNow says what would become of signed rows if they were committed now.

@@ -3,7 +3,6 @@ package core
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"log/slog"
 	"maps"
 	"math"
@@ -34,6 +33,7 @@ type reading struct {
 	sets       []*colour.RuleSet
 	shortening []shortening
 	byID       map[displaypb.ID]*colour.RuleSet // nil for one that this build cannot read
+	came       map[*colour.RuleSet]int64        // when each was published, or approved if it waited; Unix ms
 	unreadable []displaypb.RuleSetPublished
 	basis      Basis
 	at         int64 // Unix ms
@@ -163,23 +163,39 @@ func (s *RuleSets) Undone(rs *colour.RuleSet) *colour.RuleSet {
 	return colour.Undone(s.last.Load().sets, rs)
 }
 
-// Successor is the scheduled rule set that will replace a proposed one, with all that this changes or
-// takes back; nil: there is none.
-func (s *RuleSets) Successor(f *displaypb.RuleSetPublished, now int64) (next *colour.RuleSet) {
+// Outlook says of a proposed rule set, beside all facts of its proposal, which scheduled one it calls off ("": none),
+// and which will replace it with all that it changes or takes back (nil: none).
+func (s *RuleSets) Outlook(f *displaypb.RuleSetPublished, all []displaypb.Body, now int64) (callsOff string, next *colour.RuleSet) {
 	proposed, err := colour.ParseRuleSet(f.Document)
 	if err != nil {
-		return nil
+		return "", nil
 	}
-	sets, from := append(slices.Clone(s.recent(now).sets), proposed), max(now, proposed.Begins())
-	if in := colour.Active(sets, from); in == nil || in.Ref() != proposed.Ref() {
-		return nil // it calls a plan off, or is overtaken
+	sets, from := slices.Concat(s.recent(now).sets, RuleSetsOf(all)), max(now, proposed.Begins())
+	in := func(at int64) bool { rs := colour.Active(sets, at); return rs != nil && rs.Ref() == proposed.Ref() }
+	switch {
+	case !in(proposed.Begins()):
+		return proposed.TakesBack, nil
+	case !in(from):
+		return "", nil // it is overtaken
 	}
 	for _, rs := range sets {
 		if rs.Begins() > from && colour.Active(sets, rs.Begins()) == rs && (next == nil || rs.Begins() < next.Begins()) {
 			next = rs
 		}
 	}
-	return next
+	return "", next
+}
+
+// RuleSetsOf are the rule sets among facts, as far as this build can read them.
+func RuleSetsOf(facts []displaypb.Body) (sets []*colour.RuleSet) {
+	for _, fact := range facts {
+		if f, ok := fact.(*displaypb.RuleSetPublished); ok {
+			if rs, err := colour.ParseRuleSet(f.Document); err == nil {
+				sets = append(sets, rs)
+			}
+		}
+	}
+	return sets
 }
 
 // Marks of a restriction that exceeds the rules.
@@ -220,11 +236,7 @@ func (s *RuleSets) Changes(f *displaypb.RuleSetPublished) []jsondiff.Change {
 	if next.TakesBack != "" {
 		before.Shorten = withUndone(before.Shorten, others, next)
 	}
-	// Both were read from JSON, and are written alike.
-	from, _ := json.Marshal(&before)
-	to, _ := json.Marshal(next)
-	changes, _ := jsondiff.Changes(from, to)
-	return changes
+	return differences(&before, next)
 }
 
 // withUndone adds to a shortening those that go when a rule set takes another back: a copy takes its original with it.
@@ -290,6 +302,7 @@ func (s *RuleSets) read(now int64) *reading {
 func (r *reading) parse(published []rules.Published, log *slog.Logger) {
 	parsed := r.byID
 	r.sets, r.unreadable, r.byID = []*colour.RuleSet{Builtin}, nil, make(map[displaypb.ID]*colour.RuleSet, len(published))
+	r.came = make(map[*colour.RuleSet]int64, len(published))
 	for i := range published {
 		p := &published[i]
 		rs, ok := parsed[p.ID]
@@ -303,7 +316,7 @@ func (r *reading) parse(published []rules.Published, log *slog.Logger) {
 		if r.byID[p.ID] = rs; rs == nil {
 			r.unreadable = append(r.unreadable, p.Fact)
 		} else {
-			r.sets = append(r.sets, rs)
+			r.sets, r.came[rs] = append(r.sets, rs), cmp.Or(p.Fact.ApprovedAt, p.Fact.At)
 		}
 	}
 	r.shortening = nil

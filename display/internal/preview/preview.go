@@ -50,6 +50,7 @@ type Row struct {
 	Remains     []Remainder       `json:"remains,omitempty"` // of a row that frees: what restricts the person after it
 	Changes     []jsondiff.Change `json:"changes,omitempty"`
 	ReplacedBy  string            `json:"replaced_by,omitempty"` // of a rule set: the scheduled one that takes its place at Until
+	CallsOff    string            `json:"calls_off,omitempty"`   // of a rule set: the scheduled one that it keeps from beginning
 	Rejected    string            `json:"rejected,omitempty"`    // the code that it was refused with after its approval
 }
 
@@ -85,7 +86,8 @@ func (p *Previewer) Facts(ctx context.Context, all, page []displaypb.Body, waits
 		switch f := f.(type) {
 		case *displaypb.RuleSetPublished:
 			row.Changes = p.Codes.RuleSets.Changes(f)
-			if next := p.Codes.RuleSets.Successor(f, p.Codes.Now()); next != nil {
+			var next *colour.RuleSet
+			if row.CallsOff, next = p.Codes.RuleSets.Outlook(f, all, p.Codes.Now()); next != nil {
 				row.ReplacedBy, row.Until = next.Ref(), kinds.Time(next.Begins())
 			}
 		case *displaypb.Released:

@@ -55,7 +55,7 @@ var errEnded = problem.New(rest.CodeOutsidePeriod, "the restriction had ended be
 // once all rows that were not refused count. So a committed row without a remark has made its person
 // plain green. The rows may be committed, or wait; an outcome that has words of its own waits.
 // A restriction that has ended while it waited gets a remark too, and so do a parting that parts nobody
-// and a rule set that waits and will give way to a scheduled one.
+// and a rule set that waits and calls scheduled ones off, or will give way to one.
 func (p *Previewer) Remark(ctx context.Context, rows []intake.Row, outcomes []web.Outcome) {
 	var facts []displaypb.Body
 	var people []identity.Person
@@ -72,13 +72,13 @@ func (p *Previewer) Remark(ctx context.Context, rows []intake.Row, outcomes []we
 		if parted, ok := f.(*displaypb.Parted); ok && p.staysJoined(ctx, parted) {
 			remarkJoined(&outcomes[i])
 		}
-		if published, ok := f.(*displaypb.RuleSetPublished); ok && outcomes[i].Problem != nil {
-			remarkReplaced(&outcomes[i], p.Codes.RuleSets.Successor(published, now))
-		}
 		facts = append(facts, f)
 		if brief := p.Brief(f); frees(brief.Kind) && brief.Person != "" {
 			people, freeing = append(people, identity.Person(f.PersonOf())), append(freeing, &outcomes[i])
 		}
+	}
+	if len(facts) > 0 && outcomes[0].Problem != nil {
+		p.remarkScheduled(&outcomes[0], facts, now)
 	}
 	if len(people) == 0 {
 		return
@@ -101,7 +101,22 @@ func (p *Previewer) Remark(ctx context.Context, rows []intake.Row, outcomes []we
 	}
 }
 
-func remarkReplaced(out *web.Outcome, next *colour.RuleSet) {
+// remarkScheduled tells the maker of a rule set, the first of facts, which scheduled ones the others call off,
+// and which will replace it.
+func (p *Previewer) remarkScheduled(out *web.Outcome, facts []displaypb.Body, now int64) {
+	f, ok := facts[0].(*displaypb.RuleSetPublished)
+	if !ok {
+		return
+	}
+	var off []string
+	for _, rs := range core.RuleSetsOf(facts[1:]) {
+		off = append(off, rs.TakesBack)
+	}
+	if names := strings.Join(off, ", "); names != "" {
+		out.Problem = out.Problem.With("calls_off", names)
+		out.Problem.Message += " (it also calls off " + names + ", scheduled with a change that is taken back: publish again what is still wanted)"
+	}
+	_, next := p.Codes.RuleSets.Outlook(f, facts, now)
 	if next == nil {
 		return
 	}

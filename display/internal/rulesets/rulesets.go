@@ -1,6 +1,7 @@
 package rulesets
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"encoding/json/jsontext"
@@ -75,35 +76,50 @@ func (h *Handler) publishSet(req *office.Request, document jsontext.Value, by *p
 		return problem.New(rules.CodeDocument, "the rule set begins at the same moment as "+old.Ref()+", and would undo what that shortens or takes back",
 			"give it a later effective_from; if "+old.Ref()+" is a mistake, take it back first")
 	}
+	rows := []office.Row{h.rowOf(req, rs, document, by)}
+	if rs.TakesBack == "" || !rows[0].Awaits() {
+		return req.SubmitOne(rows[0])
+	}
+	more, err := h.callOffs(req, rs, by)
+	if err != nil {
+		return err
+	}
+	return req.Propose(append(rows, more...))
+}
+
+func (h *Handler) rowOf(req *office.Request, rs *colour.RuleSet, document jsontext.Value, by *publisher) office.Row {
 	f := &displaypb.RuleSetPublished{
 		Name: rs.Name, Version: rs.Version, EffectiveFrom: rs.EffectiveFrom.UnixMilli(), At: rest.TimeOr(by.At, req.At),
 		Operator: by.Operator, Approver: by.Approver, Source: by.Source, Document: document,
 	}
-	if len(rs.Shorten) > 0 && h.Awaits(f) && h.Version(rules.RuleSetShard) >= versionApprovedAt {
+	if h.Awaits(f) && h.Version(rules.RuleSetShard) >= versionApprovedAt {
 		f.ApprovedAt = req.At
 	}
-	return req.SubmitOne(h.RowIn(rules.RuleSetShard, f))
+	return h.RowIn(rules.RuleSetShard, f)
 }
 
-// Recheck is an office.Check: no rules have come while a rule set waited that overtake it, or that it would undo.
-func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
-	for _, fact := range facts {
-		f, ok := fact.(*displaypb.RuleSetPublished)
-		if !ok {
+// callOffs are the rows that call off the scheduled rule sets which would bring back a change that back takes back.
+func (h *Handler) callOffs(req *office.Request, back *colour.RuleSet, by *publisher) (rows []office.Row, err error) {
+	_, published, _, err := h.published(req.Context)
+	if err != nil {
+		return nil, err
+	}
+	sets := append(slices.Clone(published), back)
+	for _, rs := range published { // by their starts, so that no row is a copy of one that is called off
+		if rs.Begins() <= max(req.At, back.Begins()) || colour.Active(sets, rs.Begins()) != rs || !core.Carries(published, rs, back) {
 			continue
 		}
-		rs, err := colour.ParseRuleSet(f.Document)
-		if err != nil {
-			return nil // the judge refuses it
+		var document jsontext.Value
+		if document, err = json.Marshal(colour.TakeBack(sets, rs.Ref(), req.At)); err != nil {
+			return nil, err
 		}
-		if later := snap.Office.RuleSets.Overtaking(rs, snap.At); later != nil {
-			return office.Outdated(later.Ref() + " has followed these rules, which would never be in force")
+		off, err := colour.ParseRuleSet(document)
+		if err = cmp.Or(err, document.Canonicalize()); err != nil {
+			return nil, err
 		}
-		if old := snap.Office.RuleSets.Undone(rs); old != nil {
-			return office.Outdated(old.Ref() + " begins at the same moment, and these rules would undo what it shortens or takes back")
-		}
+		sets, rows = append(sets, off), append(rows, h.rowOf(req, off, document, by))
 	}
-	return nil
+	return rows, nil
 }
 
 type takeBackInput struct {

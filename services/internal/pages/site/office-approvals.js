@@ -45,6 +45,7 @@ function proposedEffect(f) {
     (f.lifts || []).map((r) => ui.el("div", {}, ui.t("lifts", dotted(reasonWord(r.reason), r.source && placeName(r.source), r.from && ui.when(r.from))))),
     (f.remains || []).map((r) => ui.el("div", {}, ui.tag("warn", ui.t("remains", dotted(reasonWord(r.reason), r.source && placeName(r.source)))))),
     (f.changes || []).map((c) => ui.el("div", {}, `${settingName(c.path)}: ${value(c.from)} → ${value(c.to)}`)),
+    f.calls_off && ui.notice("warn", "", ui.t("rulesCalledOff", f.calls_off)),
     f.replaced_by && ui.notice("warn", "", ui.t("rulesReplaced", f.replaced_by)),
     f.swabTo && ui.el("div", { class: "by-swab" }, ui.t("bySwab"), levelTag(f.swabFrom), " → ", levelTag(f.swabTo)),
     (f.marks || []).map((mark) => [ui.tag("bad", word("marks", mark)), " "]),

@@ -79,8 +79,8 @@ function rowsOutcome(receipt, done) {
   if (receipt.rejected) return { tone: "warn", text: ui.t("partlyDone", taken, receipt.rejected) + faultOf(refused) };
   if (rows.some((row) => row.code === "unconfirmed")) return { tone: "warn", text: dotted(ui.t(done || "officeDone"), ui.t("endUnconfirmed")) };
   const doubted = rows.find((row) => /^(doubtful|check_digit|birth_date)$/.test(row.code) || (row.details || {}).remark === "doubtful");
-  const replacedBy = rows.map((r) => (r.details || {}).replaced_by).find(Boolean);
-  if (replacedBy) return { tone: "warn", text: dotted(ui.t("awaits"), ui.t("rulesReplaced", replacedBy)) };
+  const { calls_off: off, replaced_by: next } = (rows[0] || {}).details || {};
+  if (off || next) return { tone: "warn", text: dotted(ui.t("awaits"), off && ui.t("rulesCalledOff", off), next && ui.t("rulesReplaced", next)) };
   if (doubted) return { tone: "warn", text: dotted(ui.t("doubtfulNumber"), ui.t(doubted.code === "awaits_approval" ? "awaits" : done || "officeDone")) };
   if (rows.some((row) => row.code === "other_swabs_voided")) return { tone: "warn", text: ui.t("otherSwabsVoided") };
   if (rows.some((row) => row.code === "still_joined")) return { tone: "warn", text: ui.t("stillJoined") };

@@ -38,6 +38,7 @@ type proposedRow struct {
 
 	RuleSet     string `json:"rule_set"`
 	ReplacedBy  string `json:"replaced_by"`
+	CallsOff    string `json:"calls_off"`
 	OtherName   string `json:"other_name"`
 	OtherNumber string `json:"other_number"`
 	ColourFrom  string `json:"colour_from"`
@@ -109,6 +110,9 @@ func (p *proposal) printRows(out *term.Output) {
 		}
 		for _, c := range r.Changes {
 			out.Printf("    %s: %s\n", c.Path, turn(cmp.Or(local(c.From), "-"), cmp.Or(local(c.To), "-")))
+		}
+		if r.CallsOff != "" {
+			out.Printf("    %s\n", out.Paint(term.Warn, "calls off "+r.CallsOff+", which is scheduled: none of its changes begins"))
 		}
 		if r.ReplacedBy != "" {
 			out.Printf("    %s\n", out.Paint(term.Warn, r.ReplacedBy+" is scheduled and replaces all of these rules: these changes end then, unless it has them too"))

@@ -1,0 +1,61 @@
+package core
+
+import (
+	"encoding/json"
+	"slices"
+
+	"qianma/cluster/jsondiff"
+	"qianma/display/colour"
+)
+
+// Carries reports whether a rule set would bring back a change of the one that back takes back: it has one of
+// the values in which that differs from the restored rules, or its shortening. sets may hold either, or neither.
+func Carries(sets []*colour.RuleSet, rs, back *colour.RuleSet) bool {
+	others := slices.DeleteFunc(slices.Clone(sets), func(o *colour.RuleSet) bool { return o.Ref() == back.Ref() })
+	named := slices.DeleteFunc(slices.Clone(others), func(o *colour.RuleSet) bool { return o.Ref() != back.TakesBack })
+	if len(named) == 0 {
+		return false
+	}
+	own, undone := departures(back, *rs), withUndone(nil, others, back)
+	return slices.ContainsFunc(named, func(o *colour.RuleSet) bool { // several, if they are contested
+		mistake := *o
+		if len(undone) > 0 {
+			mistake.Shorten = undone
+		}
+		return slices.ContainsFunc(departures(back, mistake), func(c jsondiff.Change) bool { return slices.Contains(own, c) })
+	})
+}
+
+// departures are the values in which a rule set orders something else than the restored rules.
+func departures(restored *colour.RuleSet, rs colour.RuleSet) []jsondiff.Change {
+	rs.Name, rs.Version, rs.EffectiveFrom, rs.TakesBack = restored.Name, restored.Version, restored.EffectiveFrom, restored.TakesBack
+	return differences(restored, &rs)
+}
+
+func differences(a, b *colour.RuleSet) []jsondiff.Change {
+	// Both were read from JSON, and are written alike.
+	from, _ := json.Marshal(a)
+	to, _ := json.Marshal(b)
+	changes, _ := jsondiff.Changes(from, to)
+	return changes
+}
+
+// Revives names a rule set that was taken back after another was proposed, and of which that one would bring back
+// a change; "": there is none.
+func (s *RuleSets) Revives(rs *colour.RuleSet, made int64) string {
+	read := s.last.Load()
+	if colour.Active(append(slices.Clone(read.sets), rs), rs.Begins()) != rs {
+		return "" // it never begins
+	}
+	for _, back := range read.sets {
+		if read.came[back] > made && Carries(read.sets, rs, back) {
+			return back.TakesBack
+		}
+	}
+	return ""
+}
+
+// Defies reports whether a rule set has a change that a proposed one, which can still be published, would take back.
+func (s *RuleSets) Defies(rs, back *colour.RuleSet) bool {
+	return Carries(s.last.Load().sets, rs, back) && s.Named(back.Name, back.Version) == nil
+}

@@ -1,0 +1,48 @@
+package rulesets
+
+import (
+	"slices"
+
+	"qianma/cluster/access"
+	"qianma/cluster/problem"
+	"qianma/display/colour"
+	"qianma/display/displaypb"
+	"qianma/display/internal/core"
+	"qianma/display/internal/office"
+	"qianma/display/internal/rest"
+)
+
+// Recheck checks a proposal against what has become of the rules since it was made.
+func Recheck(made int64) office.Check {
+	return func(snap *office.Snapshot, facts []displaypb.Body) error {
+		if sets := core.RuleSetsOf(facts); len(sets) > 0 { // any others call scheduled ones off
+			return recheckSet(snap, sets[0], made)
+		}
+		return nil
+	}
+}
+
+// recheckSet refuses a rule set that is overtaken, would undo another, or would bring back what was taken back.
+func recheckSet(snap *office.Snapshot, rs *colour.RuleSet, made int64) error {
+	sets := snap.Office.RuleSets
+	if later := sets.Overtaking(rs, snap.At); later != nil {
+		return office.Outdated(later.Ref() + " has followed these rules, which would never be in force")
+	}
+	if old := sets.Undone(rs); old != nil {
+		return office.Outdated(old.Ref() + " begins at the same moment, and these rules would undo what it shortens or takes back")
+	}
+	if ref := sets.Revives(rs, made); ref != "" {
+		return office.Outdated(ref + " was taken back, and these rules would bring back a change of it")
+	}
+	if rs.TakesBack != "" {
+		return nil
+	}
+	// A taking back calls off only what its approver is shown, so it is these rules that yield.
+	facts, err := snap.Office.Approvals.WaitingFor(snap.Context, access.Operator)
+	waiting := core.RuleSetsOf(facts)
+	if i := slices.IndexFunc(waiting, func(back *colour.RuleSet) bool { return sets.Defies(rs, back) }); i >= 0 {
+		return problem.New(rest.CodeOutdated, "a proposal to take "+waiting[i].TakesBack+" back waits, and these rules have a change of that; nothing was done",
+			"decide that one first: if it is refused or withdrawn, these rules can be approved")
+	}
+	return err
+}
