@@ -272,19 +272,23 @@ func newHouse(t testing.TB, shards int, options ...func(*Config)) *house {
 
 func described(t testing.TB) routers.Router {
 	t.Helper()
-	doc, err := openapi3.NewLoader().LoadFromData(openAPI)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := doc.Validate(context.Background()); err != nil {
-		t.Fatal(err)
-	}
-	router, err := legacy.NewRouter(doc)
+	router, err := describedOnce()
 	if err != nil {
 		t.Fatal(err)
 	}
 	return router
 }
+
+var describedOnce = sync.OnceValues(func() (routers.Router, error) {
+	doc, err := openapi3.NewLoader().LoadFromData(openAPI)
+	if err != nil {
+		return nil, err
+	}
+	if err := doc.Validate(context.Background()); err != nil {
+		return nil, err
+	}
+	return legacy.NewRouter(doc)
+})
 
 type reply struct {
 	status int

@@ -155,14 +155,13 @@ func TestAnEditionThatWaitedReddensNobodyWhoWasFreed(t *testing.T) {
 			g.negativeNow(p)
 			return list, byTwoTests
 		},
-		"the first one still waited": func(g *gate) (string, string) {
-			earlier := g.sent("first", byOneTest, p)
-			g.says(maker, rowsPath, rowsJSON(earlier, "", somebody(2)), taken)
+		"the first one was behind a cut": func(g *gate) (string, string) {
+			other := g.otherCarrier()
+			other.imposes("first", byOneTest, p)
 			g.later(time.Hour)
 			g.negativeNow(p)
 			list := g.sent("second", byOneTest, p)
-			g.later(time.Minute)
-			g.approveList(first, earlier, 1, oneTaken)
+			exchange(g, other)
 			return list, byOneTest
 		},
 	} {
@@ -174,6 +173,36 @@ func TestAnEditionThatWaitedReddensNobodyWhoWasFreed(t *testing.T) {
 			g.later(time.Minute)
 			g.says(maker, rowsPath, rowsJSON(g.listOf(`,"upload":"second"`), more, p), "already_ended")
 			g.colours("green", p)
+		})
+	}
+}
+
+// Goal: an edition restarts no clock, also where the one before it still waits.
+func TestEditionsThatWaitTogetherBeginTogether(t *testing.T) {
+	p := somebody(1)
+	for name, c := range map[string]struct {
+		first, second string
+		together      bool
+	}{
+		"the same row":       {"", "", true},
+		"a milder exposure":  {"", `,"reason":"secondary_contact"`, true},
+		"a new contact":      {"", newContact, false},
+		"a stated beginning": {`,"from":"2022-02-27T00:00:00Z"`, "", false}, // which nobody has approved
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := newGate(t)
+			earlier := g.sent("first", c.first, p)
+			want := g.clock.Now()
+			g.later(48 * time.Hour)
+			list := g.sent("second", c.second, p)
+			if !c.together {
+				want = g.clock.Now()
+			}
+			g.says(maker, "/v1/lists/"+earlier+"/withdrawal", `{"reason":"old"}`, oneTaken)
+			g.approveList(first, list, 1, oneTaken)
+			if got, err := time.Parse(time.RFC3339, g.restrictions(p)[0].From); err != nil || !got.Equal(want) {
+				t.Errorf("it begins at %v (%v), want %v", got, err, want)
+			}
 		})
 	}
 }

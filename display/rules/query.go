@@ -120,12 +120,14 @@ func (s *State) fill(rec stored.Record) {
 	for e, rest, ok := rec.Next(); ok; e, rest, ok = rest.Next() {
 		s.take(rec, e)
 	}
-	if len(s.Held) > 0 {
-		for i := range s.Held {
-			if l := s.liftOf(s.Held[i].ID); l != nil {
-				s.Held[i].ReleasedAt, s.Held[i].ReleasedBy = l.at, l.by
+	for _, rows := range [...][]Held{s.Held, s.Waiting} {
+		for i := range rows {
+			if l := s.liftOf(rows[i].ID); l != nil {
+				rows[i].ReleasedAt, rows[i].ReleasedBy = l.at, l.by
 			}
 		}
+	}
+	if len(s.Held) > 0 {
 		s.mergeTwins()
 		s.settleReferences()
 	}

@@ -123,11 +123,10 @@ func (s *State) settleReference(rows []int32) {
 
 // endEarlier ends the rows that a released row continued, whose list is withdrawn.
 func (s *State) endEarlier(named *Held, rows []int32) {
-	by := s.liftOf(named.ID)
 	for _, i := range rows {
 		h := &s.Held[i]
-		if by != nil && h.ReleasedAt == 0 && h.Fact.At < named.Fact.At && decisions.SameReference(&h.Fact, &named.Fact) && decisions.SameEvent(&named.Fact, true, &h.Fact) {
-			h.ReleasedAt, h.ReleasedBy = by.at, by.by
+		if named.ReleasedAt != 0 && h.ReleasedAt == 0 && h.Fact.At < named.Fact.At && decisions.SameReference(&h.Fact, &named.Fact) && decisions.SameEvent(&named.Fact, true, &h.Fact) {
+			h.ReleasedAt, h.ReleasedBy = named.ReleasedAt, named.ReleasedBy
 		}
 	}
 }

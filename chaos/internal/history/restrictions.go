@@ -69,7 +69,7 @@ func (c *client) row(p oracle.Person, o oracle.Order) object {
 		row["until"] = c.province.Now().Add(time.Duration(o.Hours) * time.Hour)
 	}
 	if o.Anew {
-		row["from"] = c.now()
+		row["from"] = c.province.Now().Add(-time.Millisecond) // one that is the moment of the upload counts as left out
 	}
 	if o.Contact != 0 {
 		row["last_contact"] = c.model.EndOfDay(o.Contact)

@@ -109,7 +109,6 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 			return Unspecified // whether the appeal is against all that stood with its row, and what follows that
 		}
 	}
-	horizons = m.withUnaware(horizons)
 	offices := []Office{by.Office, a.office}
 	if a.join != nil {
 		if !m.stands(a.join) {
@@ -143,16 +142,11 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 
 // otherEvent reports whether a row is about another event: the same file has another reason or beginning; another file or restriction begins later, for the same reason
 // or an exposure; or a later row has another reason at the same level, or a milder one that did not take the row's place, and is no milder exposure.
-// A list that said the same while the row's own still waited could inherit no beginning, and is none.
 func (m *Model) otherEvent(e, was *row) bool {
 	if sameFile(e, was) {
 		return !aboutSame(e, was) || e.list == was.list && !e.from.Equal(was.from) && !(e.from.Equal(e.at) && was.from.Equal(was.at))
 	}
-	anew := e.from.After(was.from) && !slices.ContainsFunc(m.allEditions(was), func(first *row) bool {
-		return e.list != nil && was.list != nil && (m.stored(first) || m.decided(first)) && first.from.Equal(e.from) && first.from.Equal(first.at) &&
-			first.at.Before(m.first(was.list.approved)) && first.Reason == was.Reason &&
-			(!first.until.After(was.until) || first.until.Sub(first.from) == was.until.Sub(was.from))
-	})
+	anew := e.from.After(was.from)
 	if e.Reason == was.Reason {
 		return anew
 	}

@@ -70,15 +70,7 @@ func (m *Model) superseded(r *row) bool {
 // released reports whether a release has ended a row, or the one under a joined document that it follows.
 func (m *Model) released(r *row) bool {
 	return m.releasedHere(r) || m.decided(r) && slices.ContainsFunc(m.allEditions(r), func(e *row) bool {
-		return e.person != r.person && r.Level <= e.Level && tellsMore(r, e) && m.decided(e) && m.releasedHere(e)
-	})
-}
-
-// beganApart reports whether a waiting row begins at its own upload beside one that has ended under a joined
-// document. Whether it is a new event then turns on the millisecond.
-func (m *Model) beganApart(r *row) bool {
-	return r.from.Equal(r.at) && m.last(r) == nil && slices.ContainsFunc(where(m.allEditions(r), m.decided), func(e *row) bool {
-		return r.Level <= e.Level && (r.Reason == e.Reason || milderExposure(r, e)) && !m.restricts(e)
+		return e.person != r.person && r.Level <= e.Level && tellsMore(r, e) && (m.decided(e) && m.releasedHere(e) || slices.ContainsFunc(e.releases, m.counts))
 	})
 }
 

@@ -157,11 +157,14 @@ func (m *Model) send(by Hand, l *list, people []Person, o Order) Answer {
 		r.n, r.list, r.sender, r.sent = l.n, l, by.Name, m.recorded()
 		kept, expired := m.kept(r), !r.until.After(m.now)
 		r = m.asMoved(r)
-		if _, closed := m.follow(r); expired || closed {
+		continued, closed := m.follow(r)
+		if expired || closed {
 			answer = Refused
 			continue
 		}
-		r.Source, r.Reference = o.Source, o.Reference
+		if r.Source, r.Reference = o.Source, o.Reference; len(continued) == 0 {
+			m.beginAsWaiting(r)
+		}
 		m.rows = append(append(m.rows, kept...), r)
 	}
 	return answer
@@ -174,6 +177,33 @@ func (m *Model) follow(r *row) (continued []*row, closed bool) {
 		return continued, m.closed(r) && m.released(r)
 	}
 	return nil, m.keptOut(r) || m.repeatsReleased(m.asListed(r))
+}
+
+// table are the rows of a row's person under its reference, and under that of a list and what it hands over.
+func (m *Model) table(r *row) []*row {
+	return where(m.rows, func(e *row) bool {
+		handed := e.Reference == r.handed() || r.Reference == e.handed() || r.foreign && e.Reference == r.Reference
+		return slices.Contains(m.documents(r.person), e.person) && (handed || e.Source == r.Source && e.Reference == r.Reference)
+	})
+}
+
+// beginsAtUpload reports whether a row began when it or another was sent.
+func (m *Model) beginsAtUpload(r *row) bool {
+	return slices.ContainsFunc(m.table(r), func(e *row) bool { return !e.Anew && e.at.Equal(r.from) && (m.stored(e) || m.decided(e)) })
+}
+
+// beginAsWaiting gives a new event the beginning that it has on an edition which waits.
+func (m *Model) beginAsWaiting(r *row) {
+	from, last := r.from, m.last(m.asListed(r))
+	for _, e := range where(m.table(r), m.rowWaits) {
+		if e.list != r.list && (last == nil || e.at.After(last.at)) && m.continues(r, e) && m.beginsAtUpload(e) {
+			from = earlier(from, e.from)
+		}
+	}
+	if r.Hours == 0 && !r.fromContact() {
+		r.until = r.until.Add(from.Sub(r.from))
+	}
+	r.from = from
 }
 
 // keptOut reports whether a row's reference is closed to new events, or the row tells again of a released one, at any level.
@@ -308,7 +338,7 @@ func (m *Model) laterContact(r, before *row) bool {
 }
 
 func (m *Model) continues(r, before *row) bool {
-	return !r.Anew && !m.laterContact(r, before) && (before.Reason == r.Reason || milderExposure(r, before) && r.Level <= before.Level)
+	return !r.Anew && !m.laterContact(r, before) && aboutSame(r, before)
 }
 
 // sameEvent reports whether a row has continued another.
@@ -370,42 +400,17 @@ func (m *Model) wouldRestrict(r *row) bool {
 	return m.now.Before(m.end(r)) && !m.released(r) && !m.testedFree(r) && !slices.ContainsFunc(where(m.editions(r), m.newest), func(e *row) bool { return e.at.After(r.at) })
 }
 
-// news reports whether a waiting row would restrict its person anew or otherwise.
-func (m *Model) news(r *row) bool {
-	return m.wouldRestrict(r) && !slices.ContainsFunc(where(m.editions(r), m.newest), func(e *row) bool {
-		return e.Reason == r.Reason && e.Level == r.Level && e.Negatives == r.Negatives && e.from.Equal(r.from) && m.end(e).Equal(m.end(r))
-	})
-}
-
-// reddens reports whether a waiting row would restrict somebody whom tests have freed from the edition
-// before it, whose beginning it has or could not know; or whom a release has freed under another document.
+// reddens reports whether a waiting row tells of an event that has ended. One with its beginning may extend what has only run out.
 func (m *Model) reddens(r *row) bool {
-	own := m.last(r)
-	return m.reddensHere(r) || m.news(r) && m.releasedBeforeItMoved(r) || m.news(r) && slices.ContainsFunc(m.everywhere(r)[1:], func(there *row) bool {
-		e := m.last(there)
-		return e != nil && (own == nil || e.at.After(own.at)) && (m.released(there) || m.reddensHere(there))
-	})
-}
-
-// releasedBeforeItMoved reports whether a waiting row brings an event from the other county's list, which has released it.
-func (m *Model) releasedBeforeItMoved(r *row) bool {
-	event := where(m.rows, func(e *row) bool {
-		return slices.Contains(m.documents(r.person), e.person) && m.decided(e) && e.from.Equal(r.from)
-	})
-	return !slices.ContainsFunc(event, func(e *row) bool { return e.Source == r.Source && e.Reference == r.Reference }) && slices.ContainsFunc(event, func(e *row) bool {
-		return (e.Reference == r.handed() || r.Reference == e.handed()) && m.released(e) && e.at.Before(r.at) && (e.Level >= r.Level || e.Reason == r.Reason) && sameEvent(r, e)
-	})
-}
-
-func (m *Model) reddensHere(r *row) bool {
-	event := where(m.editions(r), func(e *row) bool { return m.newest(e) && e.Reason == r.Reason && e.from.Equal(r.from) })
-	if len(event) > 0 && m.news(r) && !slices.ContainsFunc(event, func(e *row) bool { return !m.released(e) || e.Level >= r.Level }) {
-		return true
+	if !m.now.Before(m.end(r)) || m.releasedHere(r) || m.testedFree(r) {
+		return false
 	}
-	return m.news(r) && slices.ContainsFunc(where(m.editions(r), m.newest), func(e *row) bool {
-		return m.testedFree(e) && !m.released(e) && (e.Reason == r.Reason || milderExposure(r, e)) &&
-			(e.from.Equal(r.from) || e.list != nil && r.at.Before(m.first(e.list.approved)))
-	})
+	if event := where(m.editions(m.asListed(r)), func(e *row) bool { return m.newest(e) && !e.at.After(r.at) && m.saysNoMore(r, e) }); len(event) > 0 {
+		return !slices.ContainsFunc(event, func(e *row) bool {
+			return !m.released(e) && !m.testedFree(e) && (e.from.Equal(r.from) || m.now.Before(m.end(e)))
+		})
+	}
+	return slices.ContainsFunc(m.table(r), func(e *row) bool { return (m.stored(e) || m.decided(e)) && sameEvent(r, e) && m.released(e) })
 }
 
 // HasSent reports whether somebody has sent a row that is on a list.
@@ -428,8 +433,6 @@ func (m *Model) ApproveList(by Hand, n int) Answer {
 		return Unspecified
 	case slices.ContainsFunc(rows, m.reddens):
 		return Refused
-	case slices.ContainsFunc(rows, m.beganApart):
-		return Unspecified
 	}
 	m.record(&l.approved)
 	for _, r := range rows {

@@ -2,7 +2,6 @@ package oracle
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"time"
 )
@@ -156,13 +155,13 @@ func (m *Model) anyRelease(r *row, fits func(named *row, x release) bool) bool {
 	})
 }
 
-// horizon is the time of the newest row that a release of a row sees now: one in force, or one that
-// was sent before an edition in force was approved, and says no more. It stays before a new event that waits.
+// horizon is the time of the newest row that a release of a row sees now in force.
+// It stays before a new event that waits.
 func (m *Model) horizon(r *row) (newest time.Time) {
 	decided, limit := where(m.editions(r), m.decided), m.now
 	for _, e := range m.editions(r) {
 		continues := slices.ContainsFunc(decided, func(d *row) bool { return m.saysNoMore(e, d) })
-		if m.decided(e) || continues && m.sentUnaware(e) {
+		if m.decided(e) {
 			newest = later(newest, e.at)
 		}
 		if !continues && m.mayComeIntoForce(e) {
@@ -170,10 +169,6 @@ func (m *Model) horizon(r *row) (newest time.Time) {
 		}
 	}
 	return earlier(newest, limit)
-}
-
-func (m *Model) sentUnaware(r *row) bool {
-	return m.stored(r) && slices.ContainsFunc(where(m.editions(r), m.decided), func(d *row) bool { return d.list != nil && r.at.Before(m.first(d.list.approved)) })
 }
 
 func (m *Model) mayComeIntoForce(r *row) bool {
@@ -187,20 +182,7 @@ func (m *Model) rowWaits(r *row) bool {
 
 // saysNoMore reports whether a row is about the event of another, or would be if it could have inherited from that.
 func (m *Model) saysNoMore(r, was *row) bool {
-	return aboutSame(r, was) && (r.from.Equal(was.from) || r.from.Equal(r.at) && !m.laterContact(r, was))
-}
-
-// withUnaware adds to the rows of a release those that wait and say no more, but could inherit no beginning.
-func (m *Model) withUnaware(named map[*row]time.Time) map[*row]time.Time {
-	all := maps.Clone(named)
-	for r, horizon := range named {
-		for _, e := range where(m.editions(r), func(e *row) bool { return m.mayComeIntoForce(e) || m.rowWaits(e) && m.saysNoMore(r, e) }) {
-			if m.sentUnaware(e) && e.at.After(horizon) && !e.from.Equal(r.from) && e.Level <= r.Level && m.saysNoMore(e, r) {
-				all[e] = later(all[e], horizon)
-			}
-		}
-	}
-	return all
+	return aboutSame(r, was) && (r.from.Equal(was.from) || r.from.After(was.from) && m.beginsAtUpload(r) && !m.laterContact(r, was))
 }
 
 // end is when a row expires, after what rule sets have shortened.
@@ -360,7 +342,7 @@ func (m *Model) Release(by Hand, p Person, n int) Answer {
 		return Unspecified
 	}
 	r, step := found[0], m.step
-	lifts := m.withUnaware(m.endingWith(map[*row]time.Time{r: m.horizon(r)}))
+	lifts := m.endingWith(map[*row]time.Time{r: m.horizon(r)})
 	return m.propose(by, "officer", proposal{offices: []Office{by.Office, r.Source}, commit: func() Answer {
 		m.release(lifts, m.proposals[step])
 		return Done

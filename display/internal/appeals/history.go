@@ -111,7 +111,7 @@ func (x *history) otherEvent(h, was *rules.Held) bool {
 	if x.sameFile(h, was) {
 		return !decisions.AboutSame(f, old) || h.List == was.List && f.From != old.From && (f.From != f.At || old.From != old.At)
 	}
-	anew := f.From > old.From && (listed && !x.beganUnaware(h, was) || !listed && (f.Evidence != old.Evidence || cmp.Or(h.Matched, was.Matched) != displaypb.ID{}))
+	anew := f.From > old.From && (listed || f.Evidence != old.Evidence || cmp.Or(h.Matched, was.Matched) != displaypb.ID{})
 	if f.Cause == old.Cause {
 		return anew
 	}
@@ -136,20 +136,6 @@ func (x *history) apart(h, was *rules.Held) bool {
 		}
 		return f.At < h.Fact.At && f.Level >= old.Level && !decisions.MilderExposure(f.Cause, old.Cause)
 	})) > 0
-}
-
-// beganUnaware reports whether a row has its beginning from an edition that said what an earlier row says while
-// that still waited. It could inherit nothing, and so began at its own upload.
-func (x *history) beganUnaware(h, was *rules.Held) bool {
-	if was.List == (displaypb.ID{}) {
-		return false
-	}
-	approved, old := x.lists.Find(was.List, true).Approved, &was.Fact
-	return approved != nil && slices.ContainsFunc(x.rows, func(first rules.Held) bool {
-		f := &first.Fact
-		return decisions.SameReference(f, old) && f.From == h.Fact.From && f.From == f.At && f.At <= approved.At &&
-			f.Cause == old.Cause && (f.Until <= old.Until || f.Until-f.From == old.Until-old.From)
-	})
 }
 
 func continues(f, was *displaypb.Restricted) bool {

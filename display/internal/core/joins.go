@@ -76,10 +76,10 @@ func (l *Lists) ReplaceJoinedBy(s *rules.State, read func(identity.Person, *rule
 	for at := 1; at < min(len(seen), MaxDocuments); at++ {
 		read(seen[at], &other)
 		seen = appendJoined(seen, &other)
-		for _, row := range other.Held {
+		for n, row := range slices.Concat(other.Held, other.Waiting) { // a release outlasts the withdrawal of the edition that it named
 			for i := range s.Held {
 				h, from := &s.Held[i], max(row.Fact.From, 1)
-				if references.Follows(&row, h) && !l.Find(row.List, false).byTime() {
+				if n < len(other.Held) && references.Follows(&row, h) && !l.Find(row.List, false).byTime() {
 					h.ReplacedAt = min(from, cmp.Or(h.ReplacedAt, from))
 				}
 				if row.ReleasedAt != 0 && h.ReleasedAt == 0 && h.Fact.Level <= row.Fact.Level && references.Continues(h, &row) && (h.List == displaypb.ID{} || !l.Find(h.List, false).byTime()) {

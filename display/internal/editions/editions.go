@@ -54,17 +54,6 @@ func (t *Table) laterContact(in Stated, f *displaypb.Restricted, h *rules.Held) 
 	return in.Contact > h.Fact.From && contactDay(in.Contact) > known && f.From > h.Fact.From && f.Until > f.From
 }
 
-// SaysNoMore reports whether a row is about the event of a restriction, or would be if it could have
-// inherited from that: it begins at its own upload, and tells of no later contact.
-func SaysNoMore(f, was *displaypb.Restricted) bool {
-	known := dayOf(was.From)
-	if was.LastContact != 0 {
-		known = contactDay(was.LastContact)
-	}
-	later := f.LastContact > was.From && contactDay(f.LastContact) > known
-	return decisions.AboutSame(f, was) && (f.From == was.From || f.From == f.At && !later)
-}
-
 // leavesEnd reports whether a row says nothing new of the end of a restriction that it continues.
 func leavesEnd(in Stated, h *rules.Held) bool {
 	return !in.Until || in.Counted && contactDay(in.Contact) == contactDay(h.Fact.LastContact)
@@ -77,7 +66,7 @@ func (t *Table) continues(in Stated, f *displaypb.Restricted, h *rules.Held) boo
 	if in.From && f.From != was.From || t.laterContact(in, f, h) {
 		return false
 	}
-	return f.Cause == was.Cause || decisions.MilderExposure(f.Cause, was.Cause) && f.Level <= was.Level
+	return decisions.AboutSame(f, was)
 }
 
 // inherit is a row with what it leaves out taken from the restriction that it continues. It keeps the

@@ -18,7 +18,7 @@ import (
 // rules give now. The reading's is under the list's reference.
 func (t *Table) Found(f displaypb.Restricted, l *rules.List, sent int64) Reading {
 	at := t.dateOf(&f, l, sent)
-	r := t.Follow(Stated{}, f, l.ID, t.Handed(l.ID))
+	r := t.followInForce(Stated{}, f, l.ID, t.Handed(l.ID))
 	if h := r.Continued; h == nil || !r.Moved && h.Fact.At > at && replacesLead(h, r.Last == t.States[0]) {
 		var before []*rules.Held
 		for _, s := range t.States {
@@ -66,7 +66,7 @@ func (t *Table) beginningOf(f *displaypb.Restricted, at int64) int64 {
 	other := func(h rules.Held) bool {
 		row := &h.Fact
 		later := h.List != displaypb.ID{} && decisions.SameReference(row, f) && row.At > at && row.From > at && row.From < f.From
-		return !later || row.Cause != f.Cause && !decisions.MilderExposure(row.Cause, f.Cause)
+		return !later || !decisions.AboutSame(row, f)
 	}
 	var inForce, waiting []rules.Held
 	for _, s := range t.States {

@@ -16,6 +16,7 @@ type Table struct {
 	Sets   *core.RuleSets
 	States []*rules.State               // of the person's documents, the row's own first
 	Handed func(list displaypb.ID) bool // whether a list was handed over
+	Waits  func(list displaypb.ID) bool // whether a list can still be approved
 	Now    int64
 	Strict bool // access is enforced: a released event returns at no level
 }
@@ -71,7 +72,17 @@ func under(rows []*rules.Held, document displaypb.Person) (out []*rules.Held) {
 }
 
 // Follow reads a row of a list. handed: the row has gone to that list from another office's.
-func (t *Table) Follow(in Stated, f displaypb.Restricted, list displaypb.ID, handed bool) (r Reading) {
+func (t *Table) Follow(in Stated, f displaypb.Restricted, list displaypb.ID, handed bool) Reading {
+	r := t.followInForce(in, f, list, handed)
+	if in.From = in.From && !r.Anew; r.Continued == nil && !in.From {
+		f.From = r.Fact.From
+		r.Fact = testedSinceContact(in, t.beginAsWaiting(in, f, list))
+	}
+	return r
+}
+
+// followInForce is Follow, without regard to editions that wait.
+func (t *Table) followInForce(in Stated, f displaypb.Restricted, list displaypb.ID, handed bool) (r Reading) {
 	edition, last, closed := t.Last(&f)
 	was := t.movedFrom(&f, handed, len(edition) > 0)
 	r.Moved = was != nil && !(closed && t.keptOut(in, &f)) && !slices.ContainsFunc(edition, func(h *rules.Held) bool { return h.Fact.At > was.At || h.Fact.From == was.From })
@@ -148,34 +159,4 @@ func (t *Table) movedFrom(row *displaypb.Restricted, handed, stoodHere bool) (ne
 		}
 	}
 	return newest
-}
-
-// ReleasedBeforeItMoved reports whether a row that waits is the first of its event under its reference, and
-// the office that had the person until then has released them.
-func ReleasedBeforeItMoved(states []*rules.State, row *displaypb.Restricted) (released bool) {
-	for _, s := range states {
-		for i := range s.Held {
-			switch h := &s.Held[i]; {
-			case h.Fact.From != row.From || !references.OneTable(&h.Fact, row):
-			case decisions.SameReference(&h.Fact, row):
-				return false
-			case h.ReleasedAt != 0 && h.Fact.At < row.At && (h.Fact.Level >= row.Level || h.Fact.Cause == row.Cause) && decisions.SameEvent(row, true, &h.Fact):
-				released = true
-			}
-		}
-	}
-	return released
-}
-
-// RaisesReleased reports whether a row that waits gives a graver level to an event of the edition before it, which
-// has been released since.
-func RaisesReleased(edition []*rules.Held, row *displaypb.Restricted) (raises bool) {
-	for _, h := range edition {
-		if h.Fact.From == row.From && h.Fact.Cause == row.Cause {
-			if raises = h.ReleasedAt != 0 && h.Fact.Level < row.Level; !raises {
-				break
-			}
-		}
-	}
-	return raises
 }

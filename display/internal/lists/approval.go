@@ -139,7 +139,7 @@ func (h listApprovals) Approval(ctx context.Context, id displaypb.ID, seen appro
 		return nil, err
 	}
 	if enforced && c.reddened > 0 {
-		return nil, problem.New(rest.CodeOutdated, "the list would restrict "+rest.People(c.reddened)+" again whom tests or a release have freed from the edition before it; nothing was approved",
+		return nil, problem.New(rest.CodeOutdated, "the list would restrict "+rest.People(c.reddened)+" again, for an event that has ended; nothing was approved",
 			"refuse it, or have its maker withdraw it, and have the file sent again: they stay free then")
 	}
 	f.Rows, f.At = uint32(c.rows+len(c.kept)), max(f.At, c.last)

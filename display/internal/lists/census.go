@@ -38,7 +38,7 @@ type census struct {
 	milder         int
 	renews         bool       // some unchanged person would be restricted by this list instead of an earlier one
 	testsUnknown   int        // changed people whom tests that are not known may have freed
-	reddened       int        // changed people whom tests or a release have freed from the same event
+	reddened       int        // people whom it would restrict for an event that has ended
 	orphaned       int        // people whom release 0.2 left unstated, for a row that is withdrawn since
 	late           int        // people with a row that missed the approval
 	live           rowset.Set // the rows that hold a restriction, and are not withdrawn
@@ -133,12 +133,15 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 		if waits(l) && unstated[rec.Person] && orphaned(h.Core, rec, l, at) {
 			c.orphaned++
 		}
+		if waits(l) && slices.ContainsFunc(rows, func(row *rules.Held) bool { return reddens(rec, others, row, at) }) {
+			c.reddened++
+		}
 		switch e {
 		case unchanged:
 			c.known++
 			c.renews = c.renews || slices.ContainsFunc(rows, func(row *rules.Held) bool {
 				_, overtaken := references.Previous(&rec.State, row)
-				return !overtaken && !rec.Ends(row) && references.OwnEnd(row) > at && !roster.Freed(&row.Fact, rec.Tests, at)
+				return !overtaken && runs(rec, row, at)
 			})
 		case milder:
 			c.milder++
@@ -147,12 +150,6 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 			c.changed++
 			if slices.ContainsFunc(rows, func(h *rules.Held) bool { return mayBeFreed(rec, h, at) }) {
 				c.testsUnknown++
-			}
-			if waits(l) && slices.ContainsFunc(rows, func(row *rules.Held) bool {
-				return reddens(h.Core, rec, row, at) || reddensJoined(h.Core, rec, others, row, at) ||
-					editions.ReleasedBeforeItMoved(append(others, &rec.State), &row.Fact)
-			}) {
-				c.reddened++
 			}
 		}
 		return true
@@ -168,28 +165,17 @@ func mayBeFreed(rec *roster.Record, h *rules.Held, at int64) bool {
 	return rec.TestsUnknown && h.Fact.Negatives > 0 && references.OwnEnd(h) > at
 }
 
-// reddens reports whether a row that waits would restrict somebody again whom tests or a release have freed from the
-// edition before it. These came after the row was sent, or that edition still waited and gave it no beginning.
-func reddens(c *core.Core, rec *roster.Record, row *rules.Held, at int64) bool {
-	edition, overtaken := references.Previous(&rec.State, row)
-	f := &row.Fact
-	if overtaken || rec.Ends(row) || references.OwnEnd(row) <= at || roster.Freed(f, rec.Tests, at) {
-		return false
-	}
-	var freed bool
-	for _, was := range edition {
-		if references.Restates(f, was) {
-			return false
-		}
-		if was.ReleasedAt != 0 || !roster.Freed(&was.Fact, rec.Tests, at) || f.Cause != was.Fact.Cause && !decisions.MilderExposure(f.Cause, was.Fact.Cause) {
-			continue
-		}
-		if freed = freed || f.From == was.Fact.From; !freed && was.List != (displaypb.ID{}) {
-			a := c.Lists.Find(was.List, true).Approved
-			freed = a != nil && f.At < a.At
-		}
-	}
-	return freed || editions.RaisesReleased(edition, f)
+// reddens reports whether a row that waits would restrict somebody again who is free of its event: now, or
+// once a later edition is withdrawn.
+func reddens(rec *roster.Record, others []*rules.State, row *rules.Held, at int64) bool {
+	freed := func(f *displaypb.Restricted) bool { return roster.Freed(f, rec.Tests, at) }
+	table := editions.Table{States: append([]*rules.State{&rec.State}, others...), Now: at}
+	return runs(rec, row, at) && table.Reddens(&row.Fact, freed)
+}
+
+// runs reports whether a row that waits has not ended.
+func runs(rec *roster.Record, row *rules.Held, at int64) bool {
+	return !rec.Ends(row) && references.OwnEnd(row) > at && !roster.Freed(&row.Fact, rec.Tests, at)
 }
 
 // orphaned reports whether a row of a list's reference would still restrict a person, but has been
@@ -203,30 +189,6 @@ func orphaned(c *core.Core, rec *roster.Record, l *rules.List, at int64) bool {
 		return before.Approved != nil && before.Withdrawn != nil && !slices.ContainsFunc(rec.Held, func(h rules.Held) bool {
 			return decisions.SameReference(&h.Fact, &was.Fact) && (h.Fact.At > was.Fact.At || references.Restates(&was.Fact, &h))
 		})
-	})
-}
-
-// reddensJoined reports whether a row that waits follows an edition under another document of its person,
-// and its event has ended there: since the row was sent, or before the two were joined.
-func reddensJoined(c *core.Core, rec *roster.Record, others []*rules.State, row *rules.Held, at int64) bool {
-	return slices.ContainsFunc(others, func(s *rules.State) bool {
-		there := s.Speaks(row.Fact.Source, row.Fact.Reference)
-		if there == nil || rec.Ends(row) {
-			return false
-		}
-		own := rec.Speaks(row.Fact.Source, row.Fact.Reference)
-		if own != nil && own.Fact.At >= there.Fact.At {
-			return false
-		}
-		ended := func(h *rules.Held) bool {
-			return h.ReleasedAt != 0 || references.OwnEnd(h) <= at || roster.Freed(&h.Fact, rec.Tests, at)
-		}
-		if own == nil && !ended(row) && slices.ContainsFunc(references.LastEdition(s, &row.Fact), func(was *rules.Held) bool {
-			return ended(was) && references.BeganUnaware(&row.Fact, &was.Fact)
-		}) {
-			return true
-		}
-		return s.Ends(row) || reddens(c, &roster.Record{State: *s, Tested: rec.Tested}, references.As(row, there.Fact.Person), at)
 	})
 }
 

@@ -397,6 +397,7 @@ func tableOf(snap *office.Snapshot, rec *roster.Record, enforced bool) *editions
 		l, err := snap.List(id)
 		return err == nil && l.Opened != nil && l.Opened.Parent != displaypb.ID{}
 	}}
+	t.Waits = func(id displaypb.ID) bool { return restrictions.ListWaits(snap, id) }
 	if len(rec.Joins) > 0 {
 		t.States = append(t.States, snap.StatesOf(rec.Person)[1:]...)
 	}

@@ -45,10 +45,3 @@ func As(h *rules.Held, document displaypb.Person) *rules.Held {
 	moved.Fact.Person = document
 	return &moved
 }
-
-// BeganUnaware reports whether a row says no more than an earlier one under another document, and yet begins
-// at its own upload: the two were not joined then.
-func BeganUnaware(f, was *displaypb.Restricted) bool {
-	return f.From == f.At && f.At > was.At && f.Level <= was.Level && (f.Cause == was.Cause || decisions.MilderExposure(f.Cause, was.Cause)) &&
-		(f.Until <= was.Until || f.Until-f.From == was.Until-was.From)
-}

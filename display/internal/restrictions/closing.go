@@ -19,45 +19,22 @@ import (
 // once more brings nothing back, and then their horizons. It reports whether all that is named is held.
 func closeReferences(snap *office.Snapshot, f *displaypb.Released, horizonOf func(*rules.State, *rules.Held) int64) (here bool) {
 	s := snap.StateOf(identity.Person(f.Person))
-	var closed, waiting []displaypb.ID
+	var closed []displaypb.ID
 	here = true
 	for _, id := range f.Restrictions {
 		i := slices.IndexFunc(s.Held, func(h rules.Held) bool { return h.Is(id) })
 		if here = here && i >= 0; i < 0 || s.Held[i].Fact.Reference == "" {
 			continue
 		}
-		r, horizon := &s.Held[i].Fact, horizonOf(s, &s.Held[i])
-		closing := func(level displaypb.Level) []displaypb.ID {
-			return []displaypb.ID{displaypb.ReferenceID(r.Source, r.Reference, level), decisions.HorizonID(r, level, horizon)}
-		}
-		closed = append(closed, closing(r.Level)...)
-		for _, w := range sentUnaware(snap, s, r) {
-			mayApply := mayComeIntoForce(snap, s, &w) || waits(snap, &w) && editions.SaysNoMore(r, &w.Fact) // once r is withdrawn
-			if w.Fact.At > horizon && w.Fact.From != r.From && w.Fact.Level <= r.Level && editions.SaysNoMore(&w.Fact, r) && mayApply {
-				waiting = append(append(waiting, closing(w.Fact.Level)...), w.ID)
-			}
-		}
+		r := &s.Held[i].Fact
+		closed = append(closed, displaypb.ReferenceID(r.Source, r.Reference, r.Level), decisions.HorizonID(r, r.Level, horizonOf(s, &s.Held[i])))
 	}
-	for _, id := range slices.Concat(closed, waiting) {
+	for _, id := range closed {
 		if len(f.Restrictions) < rules.MaxNamed && !slices.Contains(f.Restrictions, id) {
 			f.Restrictions = append(f.Restrictions, id)
 		}
 	}
 	return here
-}
-
-// sentUnaware are the rows of a restriction's reference that wait, and were sent before an edition in force was approved.
-// They could inherit no beginning, and look like new events.
-func sentUnaware(snap *office.Snapshot, s *rules.State, r *displaypb.Restricted) []rules.Held {
-	var approved int64
-	for i := range s.Held {
-		if h := &s.Held[i]; h.List != (displaypb.ID{}) && decisions.SameReference(&h.Fact, r) {
-			if a := snap.Office.Lists.Find(h.List, true).Approved; a != nil {
-				approved = max(approved, a.At)
-			}
-		}
-	}
-	return slices.DeleteFunc(slices.Clone(s.Waiting), func(w rules.Held) bool { return w.Fact.At > approved || !decisions.SameReference(&w.Fact, r) })
 }
 
 // successors are the new events that have taken the place of a restriction which a proposal names. Its
@@ -84,7 +61,7 @@ func leavesOther(s *rules.State, f *displaypb.Released, named *rules.Held, now i
 	})
 }
 
-// horizonOf is the time of the newest row that a release sees under a restriction's reference: in force, or sentUnaware.
+// horizonOf is the time of the newest row in force under a restriction's reference.
 // It stays before the spared rows, and before one that waits with a new event.
 func horizonOf(snap *office.Snapshot, s *rules.State, r *displaypb.Restricted, spared []displaypb.ID) (horizon int64) {
 	limit := int64(math.MaxInt64)
@@ -94,13 +71,9 @@ func horizonOf(snap *office.Snapshot, s *rules.State, r *displaypb.Restricted, s
 			limit = min(limit, h.Fact.At-1)
 		}
 	}
+	table := editions.Table{States: []*rules.State{s}}
 	continues := func(w *rules.Held) bool {
-		return slices.ContainsFunc(held, func(h rules.Held) bool { return editions.SaysNoMore(&w.Fact, &h.Fact) })
-	}
-	for _, w := range sentUnaware(snap, s, r) {
-		if continues(&w) {
-			horizon = max(horizon, w.Fact.At)
-		}
+		return slices.ContainsFunc(held, func(h rules.Held) bool { return table.SaysNoMore(&w.Fact, &h) })
 	}
 	for _, w := range s.Waiting {
 		if decisions.SameReference(&w.Fact, r) && !continues(&w) && mayComeIntoForce(snap, s, &w) {
@@ -113,12 +86,12 @@ func horizonOf(snap *office.Snapshot, s *rules.State, r *displaypb.Restricted, s
 // mayComeIntoForce reports whether a row's list can still be approved, and no later edition is.
 func mayComeIntoForce(snap *office.Snapshot, s *rules.State, row *rules.Held) bool {
 	_, overtaken := references.Previous(s, row)
-	return !overtaken && waits(snap, row)
+	return !overtaken && ListWaits(snap, row.List)
 }
 
-// waits reports whether a row's list is neither decided nor lapsed.
-func waits(snap *office.Snapshot, row *rules.Held) bool {
-	l := snap.Office.Lists.Find(row.List, true).List
+// ListWaits reports whether a list is neither decided nor lapsed.
+func ListWaits(snap *office.Snapshot, list displaypb.ID) bool {
+	l := snap.Office.Lists.Find(list, true).List
 	return l.Opened != nil && l.Approved == nil && l.Withdrawn == nil && !approvals.Lapsed(&l, snap.At)
 }
 

@@ -1,0 +1,324 @@
+package api
+
+import (
+	"encoding/json"
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"qianma/cluster/identity"
+	"qianma/display/internal/appeals"
+	"qianma/display/internal/restrictions"
+	pb "qianma/middle-store/middlestorepb"
+)
+
+var tableStories = flag.Int("table-stories", 60, "how many stories TestATableAgreesWithWhatHappened plays")
+
+// Goal: display tells the events of a table apart as they happened, whatever waits meanwhile.
+// Method: a seeded story makes up the events of one person, and so needs no rule to recognise them in the
+// editions that it sends. The person is restricted while the newest edition tells of an event that nobody has ended.
+func TestATableAgreesWithWhatHappened(t *testing.T) {
+	for seed := range uint64(*tableStories) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			t.Parallel()
+			s := &tableStory{colour: "green", gate: newGate(t), Rand: rand.New(rand.NewPCG(seed, 1)), documents: []identity.Person{somebody(1)}}
+			defer func() {
+				if t.Failed() {
+					t.Log("story:", strings.Join(s.steps, "; "))
+				}
+			}()
+			s.happen()
+			steps := []func(){
+				s.send, s.send, s.send, s.approve, s.approve, s.approve, s.withdraw, s.happen, s.reclassify,
+				s.release, s.appeal, s.accept, s.sign, s.sign, s.test, s.join,
+			}
+			for range 60 {
+				s.later(time.Hour)
+				s.check(steps[s.IntN(len(steps))])
+			}
+		})
+	}
+}
+
+// happened is an event of the person.
+type happened struct {
+	reason, contact string
+	byTests         bool // an edition has let tests end it
+	undone          int  // the step that last withdrew all its editions
+	freed           bool // by two people
+	unspecified     bool // whether they have
+}
+
+var storyLevels = []string{"orange", "red", "purple"}
+
+type toldEdition struct {
+	*happened
+	list                string
+	level               int // of storyLevels
+	document            identity.Person
+	approved, withdrawn bool
+}
+
+// proposedFreeing is a release or an acceptance that waits.
+type proposedFreeing struct {
+	id            string
+	ends, perhaps []*happened
+	step          int
+	level         map[*happened]int
+}
+
+type tableStory struct {
+	*gate
+	*rand.Rand
+	steps     []string
+	colour    string // of the person, after the last step
+	documents []identity.Person
+	events    []*happened
+	editions  []*toldEdition
+	open      *appeals.Answer
+	against   []*happened
+	freeings  []proposedFreeing
+	tubes     []pb.Tube
+}
+
+func (s *tableStory) say(format string, args ...any) {
+	s.steps = append(s.steps, fmt.Sprintf(format, args...))
+}
+
+func oneOf[T any](s *tableStory, all ...T) T { return all[s.IntN(len(all))] }
+
+func (s *tableStory) editionsThat(fit func(*toldEdition) bool) []*toldEdition {
+	return slices.DeleteFunc(slices.Clone(s.editions), func(e *toldEdition) bool { return e.withdrawn || !fit(e) })
+}
+
+// speakers are the newest edition in force, and before it any of another event that stands beside it under another document.
+func (s *tableStory) speakers() (out []*toldEdition) {
+	for _, e := range s.editionsThat(func(e *toldEdition) bool { return e.approved }) {
+		out = append(slices.DeleteFunc(out, func(was *toldEdition) bool { return was.document == e.document || was.happened == e.happened }), e)
+	}
+	return out
+}
+
+func (s *tableStory) eventsInForce() (out []*happened) {
+	for _, e := range s.speakers() {
+		out = append(out, e.happened)
+	}
+	return out
+}
+
+// check takes a step, and holds the person's colour against what has happened.
+func (s *tableStory) check(step func()) {
+	done := len(s.steps)
+	before, told, standing := s.colour, s.eventsInForce(), len(s.editionsThat(func(e *toldEdition) bool { return e.approved }))
+	if step(); len(s.steps) == done {
+		return
+	}
+	s.later(time.Second)
+	s.colour = s.show(s.documents[0], "").Colour
+	got, want := s.colour, "green"
+	withdrew := len(s.editionsThat(func(e *toldEdition) bool { return e.approved })) < standing
+	if before == "green" && got != "green" && !withdrew && !slices.ContainsFunc(s.eventsInForce(), func(e *happened) bool { return !slices.Contains(told, e) }) {
+		s.t.Fatalf("the person was free, and is %s for the same event", got)
+	}
+	for _, e := range s.speakers() {
+		switch {
+		case e.freed:
+		case e.unspecified || e.byTests && len(s.tubes) > 0:
+			return
+		case e.level > 0:
+			want = "red"
+		case want == "green":
+			want = "orange"
+		}
+	}
+	if got != want {
+		s.t.Fatalf("the person is %s, want %s", got, want)
+	}
+}
+
+// happen is an event that a table can tell from all before it: by its day of contact, or as a case.
+func (s *tableStory) happen() {
+	if len(s.events) > 2 || len(s.events) > 0 && s.events[len(s.events)-1].reason == "confirmed" {
+		return
+	}
+	s.later(30 * time.Hour)
+	e := &happened{reason: oneOf(s, "close_contact", "close_contact", "secondary_contact", "confirmed")}
+	if e.reason != "confirmed" && (len(s.events) > 0 || s.IntN(2) == 0) {
+		e.contact = fmt.Sprintf(`,"last_contact":%q`, s.clock.Now().Add(-time.Minute).Format(time.RFC3339))
+	}
+	s.events = append(s.events, e)
+	s.say("event %d: %s%s", len(s.events), e.reason, e.contact)
+}
+
+func (s *tableStory) reclassify() {
+	if e := s.events[len(s.events)-1]; e.reason == "close_contact" {
+		e.reason = "secondary_contact"
+		s.say("reclassify")
+	}
+}
+
+func (s *tableStory) join() {
+	if len(s.documents) == 1 && s.IntN(3) == 0 {
+		card, _ := s.resident()
+		s.mustDecide(first, s.propose("/v1/joins", joinJSON(card, s.documents[0])), false)
+		s.documents = append(s.documents, card)
+		s.say("join")
+	}
+}
+
+func (s *tableStory) send() {
+	e := &toldEdition{happened: s.events[len(s.events)-1], document: oneOf(s, s.documents...), level: s.IntN(len(storyLevels))}
+	cells := fmt.Sprintf(`,"level":%q`, storyLevels[e.level])
+	if ending := oneOf(s, 0, 0, 0, 1, 2); ending > 0 {
+		cells, e.byTests = cells+fmt.Sprintf(`,"ends_with":{"negatives":%d}`, ending), true
+	}
+	e.list = s.listOf(fmt.Sprintf(`,"upload":"step %d"`, len(s.steps)))
+	said := s.says(maker, rowsPath, rowsJSON(e.list, fmt.Sprintf(`,"reason":%q`, e.reason)+e.contact+cells, e.document), "")
+	s.says(maker, rowsPath, rowsJSON(e.list, "", somebody(100+len(s.steps))), taken) // so that the edition has news
+	s.say("send %d (document %d%s)", len(s.editions), slices.Index(s.documents, e.document), cells)
+	if strings.Contains(said, `"rejected":0`) {
+		s.editions = append(s.editions, e)
+		return
+	}
+	s.say("refused")
+	if !strings.Contains(said, "reference_closed") || !slices.ContainsFunc(s.events, func(e *happened) bool { return e.freed || e.unspecified }) {
+		s.t.Fatal(said)
+	}
+}
+
+func (s *tableStory) approve() {
+	waiting := s.editionsThat(func(e *toldEdition) bool { return !e.approved })
+	if len(waiting) == 0 {
+		return
+	}
+	e := oneOf(s, waiting...)
+	var shown struct{ Rows int }
+	s.says(first, "/v1/lists/"+e.list+"/rows", "", "")
+	s.decoded(first, "/v1/lists/"+e.list, &shown)
+	said := s.says(first, "/v1/lists/"+e.list+"/approval", fmt.Sprintf(`{"rows":%d}`, shown.Rows), "")
+	s.say("approve %d", slices.Index(s.editions, e))
+	if e.approved = strings.Contains(said, oneTaken); e.approved {
+		return
+	}
+	s.say("refused")
+	if ended := e.freed || e.unspecified || e.byTests && len(s.tubes) > 0; !strings.Contains(said, "list_closed") && !(ended && strings.Contains(said, "proposal_outdated")) {
+		s.t.Fatal(said)
+	}
+}
+
+func (s *tableStory) withdraw() {
+	standing := s.editionsThat(func(*toldEdition) bool { return true })
+	if len(standing) == 0 {
+		return
+	}
+	e := oneOf(s, standing...)
+	s.say("withdraw %d", slices.Index(s.editions, e))
+	if e.withdrawn = true; e.approved {
+		s.undo(e.list)
+	} else {
+		s.says(maker, "/v1/lists/"+e.list+"/withdrawal", `{"reason":"wrong train"}`, oneTaken)
+	}
+	if len(s.editionsThat(func(x *toldEdition) bool { return x.approved && x.happened == e.happened })) == 0 {
+		e.undone = len(s.steps)
+	}
+}
+
+// release proposes to end what restricts the person. That closes the reference for the events before it too, up to its level.
+func (s *tableStory) release() {
+	var held struct{ Restrictions []restrictions.Answer }
+	s.decoded(first, "/v1/restrictions?person="+s.documents[0].String(), &held)
+	ids := []string{}
+	for _, r := range held.Restrictions {
+		if r.State == "in_force" {
+			ids = append(ids, r.ID)
+		}
+	}
+	if len(ids) == 0 {
+		return
+	}
+	named, _ := json.Marshal(ids)
+	id := s.propose("/v1/releases", fmt.Sprintf(`{"person":%q,"restrictions":%s,"reason":"step %d","evidence":"ticket"}`, s.documents[0], named, len(s.steps)))
+	s.freeings = append(s.freeings, proposedFreeing{id, s.restricting(), s.upTo(s.eventsInForce()), len(s.steps), s.levels()})
+	s.say("release")
+}
+
+// restricting are the events in force that certainly restrict the person.
+func (s *tableStory) restricting() []*happened {
+	all := s.eventsInForce()
+	return slices.DeleteFunc(slices.Clone(all), func(e *happened) bool { return len(all) > 1 && (e.unspecified || e.byTests && len(s.tubes) > 0) })
+}
+
+// levels are those of the events in force.
+func (s *tableStory) levels() map[*happened]int {
+	out := map[*happened]int{}
+	for _, e := range s.speakers() {
+		out[e.happened] = e.level
+	}
+	return out
+}
+
+// upTo are some events and all before them.
+func (s *tableStory) upTo(some []*happened) []*happened {
+	last := -1
+	for _, e := range some {
+		last = max(last, slices.Index(s.events, e))
+	}
+	return s.events[:last+1]
+}
+
+func (s *tableStory) appeal() {
+	if s.open == nil && len(s.freeings) == 0 && s.colour != "green" {
+		known := s.appealsOf(s.documents[0])
+		all := slices.DeleteFunc(s.appealed(s.documents[0], ""), func(a appeals.Answer) bool {
+			return slices.ContainsFunc(known, func(k appeals.Answer) bool { return k.Appeal == a.Appeal })
+		})
+		s.open, s.against = &all[0], s.eventsInForce()
+		s.say("appeal")
+	}
+}
+
+// accept proposes the acceptance of the appeal. It releases no event whose editions are all withdrawn.
+func (s *tableStory) accept() {
+	if s.open == nil {
+		return
+	}
+	s.say("accept")
+	ends := slices.DeleteFunc(slices.Clone(s.against), func(e *happened) bool {
+		return len(s.against) > 1 && (e.unspecified || e.byTests && len(s.tubes) > 0) || len(s.editionsThat(func(x *toldEdition) bool { return x.approved && x.happened == e })) == 0
+	})
+	s.freeings = append(s.freeings, proposedFreeing{s.proposeAcceptance(*s.open), ends, s.against, len(s.steps), s.levels()})
+	s.open = nil
+}
+
+func (s *tableStory) sign() {
+	if len(s.freeings) == 0 {
+		return
+	}
+	f := s.freeings[0]
+	s.freeings = s.freeings[1:]
+	_, said := s.decide(first, f.id, false)
+	s.say("sign")
+	if strings.Contains(said, "proposal_outdated") {
+		s.say("refused")
+		return
+	}
+	for _, e := range f.perhaps {
+		e.unspecified = true
+	}
+	for _, e := range f.ends {
+		graver := s.editionsThat(func(x *toldEdition) bool { return x.approved && x.happened == e && x.level > f.level[e] })
+		e.freed = e.freed || len(graver) == 0 && e.undone <= f.step // either is a decision that nobody has released
+	}
+}
+
+func (s *tableStory) test() {
+	if s.IntN(2) == 0 {
+		s.tubes = append(s.tubes, pb.Tube{Tube: fmt.Sprint("TUBE", len(s.tubes)), Pool: 1, Outcome: pb.OutcomeNegative, SampledAt: s.clock.Now().UnixMilli()})
+		s.stores.know(s.documents[0], pb.Person{Tubes: s.tubes})
+		s.say("negative")
+	}
+}
