@@ -77,8 +77,10 @@ func (g group) String() string {
 // tally counts the filled cells of a column, and its first maxSeen values.
 type tally struct {
 	otherColumn
-	filled int
-	groups []group
+	filled  int
+	groups  []group
+	first   string // of the cells
+	differs bool   // another is not like it, though they may be of one group
 }
 
 // Bounds of a note.
@@ -118,6 +120,10 @@ func (b *breakdown) add(row *Row) {
 }
 
 func (t *tally) add(cell string, row *Row) {
+	if t.filled == 0 {
+		t.first = strings.Clone(cell)
+	}
+	t.differs = t.differs || cell != t.first
 	if cell = cell[:min(len(cell), maxSeenBytes)]; len(cell) > len("1.0") && cell[0] <= '9' && hasCode(cell) {
 		cell = "" // numbers and times are one value
 	}
@@ -152,8 +158,10 @@ func (b *breakdown) note(s *Summary) {
 			continue
 		case aboutRow.MatchString(h), apart > 0 && channelHeader.MatchString(h), t.name == "": // no other note names a column without a header
 		case apart == 0 && (channelHeader.MatchString(h) || !b.meaning.isRoutine(t.name, t.groups[0].value)):
-			constant = append(constant, fmt.Sprintf("%q", clip(t.name)))
-			continue
+			if !t.differs {
+				constant = append(constant, fmt.Sprintf("%q", clip(t.name)))
+				continue
+			}
 		case apart == 0 || varied:
 			continue
 		}
@@ -164,6 +172,9 @@ func (b *breakdown) note(s *Summary) {
 		}
 		if rest > 0 {
 			parts = append(parts, fmt.Sprintf("and %d more", rest))
+		}
+		if len(t.groups) == 1 && t.differs {
+			parts = []string{fmt.Sprintf("they differ, and begin in line %d", t.groups[0].line)}
 		}
 		s.Unread = true
 		s.warn("column_unread", "%s is not read, and is filled in %d of the %d rows that were taken: %s", t, t.filled, b.rows, strings.Join(parts, ", "))

@@ -75,3 +75,30 @@ func TestCommentsOfHL7AreNamed(t *testing.T) {
 		}
 	}
 }
+
+func TestDaysUnderTheHeadersOfForms(t *testing.T) {
+	const day, none = "2022-03-09T00:00:00+08:00", "<nil>"
+	for header, want := range map[string][2]string{
+		"判定表-末次接触时间": {day, none}, "关联病例-末次接触时间": {day, none}, "解除隔离时间（格式：yyyy-MM-dd": {none, day}, "隔离信息_预计解除日期": {none, day},
+		"关联病例-解除隔离时间": {none, none}, "关联病例-首次接触时间": {none, none}, "配偶-末次接触时间": {none, none}, "解除隔离时间（UTC": {none, none},
+	} {
+		if got, notes := says(sheet.Restrictions, lines("姓名,身份证号,"+header+"\n甲,<A>,2022-03-08"), listOptions(), "last_contact", "until"); got != "ok:"+want[0]+":"+want[1] {
+			t.Errorf("%s: %s\n%s", header, got, notes)
+		}
+	}
+}
+
+func TestDaysThatDifferAreNotCalledTheSame(t *testing.T) {
+	for second, want := range map[string]string{"2022-03-08": "say the same", "2022-03-04": "they differ"} {
+		_, notes := says(sheet.Restrictions, lines("身份证号,配偶-末次接触时间\n<A>,2022-03-08\n<B>,"+second), listOptions())
+		if !strings.Contains(notes, want) || strings.Count(notes, "not read") != 1 {
+			t.Errorf("no %q alone: %s", want, notes)
+		}
+	}
+}
+
+func TestAWordForNothingCountsAsAnEmptyCell(t *testing.T) {
+	if _, notes := says(sheet.Restrictions, lines("身份证号,密接类型\n<A>,次密接\n<B>,\n<C>,无"), listOptions()); !strings.Contains(notes, "2 empty cells") {
+		t.Error(notes)
+	}
+}

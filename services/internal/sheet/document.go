@@ -1,6 +1,7 @@
 package sheet
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -62,6 +63,9 @@ func document(kind, number, country string) (d identity.Document, field string, 
 		if d.Kind = kindOf(number); d.Kind == "" && word == "" && isAbroad(d.Country) {
 			d.Kind = identity.Passport
 		}
+	}
+	if n := len(number); d.Kind == "" && (word == "" || isDigits(word)) && n >= 14 && n != 15 && n != 18 && isDigits(number[:n-1]) { // no other document's is as long
+		return d, documentNumber, invalid(fmt.Sprintf("the number has %d characters, and a resident's has 18", n), "take the whole number from its source")
 	}
 	if d.Kind == "" {
 		return d, documentKind, invalid("this does not say what kind of document it is", "write 居民身份证, 护照, 港澳居民来往内地通行证, 台湾居民来往大陆通行证 or 港澳台居民居住证")

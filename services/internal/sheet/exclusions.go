@@ -189,7 +189,8 @@ type statusColumn struct {
 	ticked   sense                     // what a yes in it says
 	ownWords bool                      // its words for a class of people may be about the row
 
-	amends func(values []string) bool // it tells why such a row was corrected; may be nil
+	infected func(cell string) bool     // a spaced cell says that the person became a case; may be nil
+	amends   func(values []string) bool // it tells why such a row was corrected; may be nil
 
 	numbers *lateNumbers       // nil: documents in it leave no doubt
 	verdict verdict            // of the cell above
@@ -229,7 +230,10 @@ func (m *meaning) statusColumn(header string) *statusColumn {
 	if c.label = labelOf(header); !elsewhereHeader.MatchString(h) && (!m.kind.tested() || c.label.zone) { // resultRows weighs the tests of results
 		c.meaning = m
 	}
-	if c.reason = m.kind.at("reason"); c.reason >= 0 && diagnosis.MatchString(h) {
+	if c.reason = m.kind.at("reason"); c.reason >= 0 && m.presetReason() != "recovered" {
+		c.infected = infectedBy(h)
+	}
+	if c.reason >= 0 && diagnosis.MatchString(h) {
 		c.ownWords, c.weigh = true, func(string) verdict { return counts }
 		return c
 	}

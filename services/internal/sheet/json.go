@@ -358,6 +358,11 @@ func (o *objects) excluded() (bad *Reject) {
 			bad = firmer(bad, secondNumber(f.String()))
 		}
 	}
+	for _, f := range o.others {
+		if c := o.statuses[f.name]; c != nil {
+			bad = c.doubtOmission(bad, f.cell, o.values)
+		}
+	}
 	return bad
 }
 

@@ -32,7 +32,10 @@ func (t *tableRows) fill(r *record) {
 		if c < 0 {
 			continue
 		}
+		preset := t.judge.fixed[c] != "" && (t.sectionReason() == "" || t.field(i) != "reason")
 		switch cell := clean(r.cells[i]); {
+		case preset && isNothing(cell) && t.field(i) != "outcome": // as encode has it
+			t.preset[c]++
 		case cell != "":
 			if follows && isDitto(cell) && !t.judge.kind.isPersonal(c) {
 				r.cells[i] = t.above[i]
@@ -40,7 +43,7 @@ func (t *tableRows) fill(r *record) {
 		case follows && t.judge.kind.repeats(c) && clean(t.above[i]) != "" && (shared || t.fills(c)):
 			r.cells[i] = t.above[i]
 			t.filled[c]++
-		case t.judge.fixed[c] != "" && (t.sectionReason() == "" || t.field(i) != "reason"):
+		case preset:
 			t.preset[c]++
 		}
 	}

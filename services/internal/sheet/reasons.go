@@ -86,8 +86,8 @@ func headedReason(heading string) string {
 	return ""
 }
 
-// findReason takes a column that classifies people by reasons for theirs, and one of the colours
-// of codes for their least level.
+// findReason takes a column that classifies people by reasons for theirs, one of the colours
+// of codes for their least level, and those that say when a term begins or ends.
 func (m *meaning) findReason(l *layout, s *sample) {
 	c := m.kind.at("reason")
 	for i, key := range l.keys {
@@ -100,7 +100,9 @@ func (m *meaning) findReason(l *layout, s *sample) {
 			_, err := presentLevel(cell, nil)
 			return err == nil && (strings.HasSuffix(cell, "码") || about.colour && !about.foreign)
 		})
-		switch {
+		switch day := m.dayColumn(l.head[i]); {
+		case day >= 0:
+			m.take(l, i, day, m.kind.columns[day].called())
 		case causes > 0 && 2*causes >= filled && !slices.Contains(l.columns, c) && !notReason.MatchString(key) && (l.headless || classifies.MatchString(key)):
 			m.take(l, i, c, "the reasons")
 		case laterEnd.MatchString(key) && slices.Contains(l.columns, m.kind.at("until")):
@@ -109,6 +111,34 @@ func (m *meaning) findReason(l *layout, s *sample) {
 			m.take(l, i, m.kind.at(leastLevel), "the colours of their codes")
 		}
 	}
+}
+
+var (
+	// unclosed is a remark at the end of a header whose bracket was left open.
+	unclosed = regexp.MustCompile(`[(\[【][^()\[\]【】]*$`)
+	// ownForm begins a header with the part of a form that is about the row's person.
+	ownForm = regexp.MustCompile(`^(?:本人|密接|密切接触者?|判定|流调|调查|登记|管控|隔离|(?:医学)?观察)(?:信息|情况)?表?`)
+	// metCase begins it with the case whom they met: the last contact is one of both.
+	metCase = regexp.MustCompile(`^与?(?:关联|确诊|阳性|指示)?(?:病例|感染者)(?:信息)?的?`)
+)
+
+// dayColumn is the column for the end or the last contact that a header means in other words
+// than the kind's own; -1: neither.
+func (m *meaning) dayColumn(header string) int {
+	if _, zone := cutZone(header + ")"); zone != nil { // its times would be read in another
+		return -1
+	}
+	key := headerKey(unclosed.ReplaceAllString(plain(header), ""))
+	until, contact := m.kind.at("until"), m.kind.at("last_contact")
+	for _, key := range []string{key, ownForm.ReplaceAllString(key, "")} {
+		if c, ok := m.words[key]; ok && (c == until || c == contact) {
+			return c
+		}
+	}
+	if c, ok := m.words[metCase.ReplaceAllString(key, "")]; ok && c == contact {
+		return c
+	}
+	return -1
 }
 
 // reasonColumn is the header under which rows keep the reason of their section, where the

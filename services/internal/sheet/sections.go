@@ -191,6 +191,11 @@ func (t *tableRows) excluded(r *record) *Reject {
 	if bad == nil || t.meaning.isWithdrawal(t.values) {
 		return nil
 	}
+	for i, cell := range r.cells {
+		if c := t.statuses[min(i, len(t.statuses)-1)]; c != nil {
+			bad = c.doubtOmission(bad, cell, t.values)
+		}
+	}
 	own := *bad // each row's has its number
 	return &own
 }
