@@ -194,3 +194,12 @@ func PassEnds(raw string) (time.Time, error) {
 	}
 	return c.ExpiresAt.Time, nil
 }
+
+// PassOffice is the office that a pass says it is of, without checking it; "": none below the province.
+func PassOffice(raw string) string {
+	var c claims
+	if _, _, err := parser.ParseUnverified(raw, &c); err != nil || len(territory(c.Division)) <= 2 {
+		return ""
+	}
+	return (&Visit{Caller: &Caller{Division: territory(c.Division)}}).Home()
+}

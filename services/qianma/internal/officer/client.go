@@ -51,14 +51,23 @@ type Opening struct {
 // both has a write wait until both carriers hold it, as long as that is worth it.
 const both = "?ack=replicated&wait=5s"
 
-// Open begins a list, or goes on with that of the same upload; carrier is where.
-func (c *Client) Open(ctx context.Context, o Opening) (list, carrier string, err error) {
+// Opened is a list that was begun.
+type Opened struct {
+	List    string
+	Carrier string // that knows it
+	Before  bool   // an earlier upload began it
+}
+
+// Open begins a list, or goes on with that of the same upload.
+func (c *Client) Open(ctx context.Context, o Opening) (Opened, error) {
 	a, err := c.ask(ctx, "/v1/lists"+both, o)
 	if err != nil {
-		return "", "", err
+		return Opened{}, err
 	}
 	c.api.Prefer = a.Carrier // the other one may not know the list yet
-	return strings.TrimPrefix(a.Header.Get("Location"), "/v1/lists/"), a.Carrier, nil
+	var got struct{ Duplicate int }
+	err = a.Decode(&got)
+	return Opened{List: strings.TrimPrefix(a.Header.Get("Location"), "/v1/lists/"), Carrier: a.Carrier, Before: got.Duplicate > 0}, err
 }
 
 // Waits reports whether a list waits for its approval, and so takes rows.

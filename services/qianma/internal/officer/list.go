@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"qianma/cluster/access"
+	"qianma/cluster/problem"
 	"qianma/services/qianma/internal/province"
 	"qianma/services/qianma/internal/term"
 )
@@ -253,9 +254,10 @@ func (c *approveList) Run(ctx context.Context, out *term.Output) error {
 
 type withdrawList struct {
 	options
-	List     string `arg:"" help:"Id of a list (f_…)."`
-	Reason   string `help:"Why the whole list is withdrawn." placeholder:"TEXT"`
-	Person   string `help:"Only this person's rows, while the list waits: a pseudonym, or the number of a resident's card." placeholder:"WHO"`
+	List   string `arg:"" help:"Id of a list (f_…)."`
+	Reason string `help:"Why the whole list is withdrawn." placeholder:"TEXT"`
+	Person string `help:"Only this person's rows, while the list waits: a pseudonym, or the number of their document." placeholder:"WHO"`
+	documentFlags
 	Operator string `help:"Who withdraws it; a pass says it where access is enforced." placeholder:"NAME"`
 	Approver string `help:"A second person, where the list is in force." placeholder:"NAME"`
 }
@@ -275,15 +277,7 @@ func (c *withdrawList) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	if c.Person != "" {
-		body := map[string]any{"person": c.Person, "operator": c.Operator}
-		if !strings.HasPrefix(c.Person, "p_") {
-			body = map[string]any{"document": map[string]string{"kind": "resident", "number": c.Person}, "operator": c.Operator}
-		}
-		if err := client.decide(ctx, out, "/v1/lists/"+c.List+"/rows/withdrawal", body, "the person is taken off the list"); err != nil {
-			return err
-		}
-		_ = client.Tell(ctx, out, c.List) // who has handed a list over may not read it
-		return nil
+		return c.takeOff(ctx, out, client)
 	}
 	body := map[string]any{"reason": c.Reason, "operator": c.Operator}
 	if c.Approver != "" {
@@ -298,10 +292,44 @@ func (c *withdrawList) Run(ctx context.Context, out *term.Output) error {
 	return nil
 }
 
+// takeOff withdraws a person's rows.
+func (c *withdrawList) takeOff(ctx context.Context, out *term.Output, client *Client) error {
+	body := c.name(c.Person)
+	body["operator"] = c.Operator
+	if err := client.decide(ctx, out, "/v1/lists/"+c.List+"/rows/withdrawal", body, "the person is taken off the list"); err != nil {
+		return client.withHandedOver(ctx, c.List, err)
+	}
+	if err := client.Tell(ctx, out, c.List); !problem.Is(err, problem.ScopeForbidden) { // who has handed a list over may not read it
+		return err
+	}
+	return nil
+}
+
+// withHandedOver adds to the refusal to take a person off a list where else their row may be.
+func (c *Client) withHandedOver(ctx context.Context, list string, refusal error) error {
+	p := *problem.From(refusal)
+	var l shown
+	if p.Code != problem.NotFound && p.Code != "list_closed" || c.get(ctx, "/v1/lists/"+list, &l) != nil {
+		return refusal
+	}
+	for _, other := range l.HandedOver {
+		switch other.standing() {
+		case "waiting":
+			p.Fix += fmt.Sprintf("\n  if they live in %s, their row was handed over: qianma list withdraw %s --person WHO", other.Source, other.List)
+		case "arriving", "in_force":
+			p.Fix += fmt.Sprintf("\n  if they live in %s, their row was handed over on list %s, which is approved: ask that county to release them", other.Source, other.List)
+		}
+	}
+	return &p
+}
+
 // tellOthers names the lists whose people the end of a list does not reach, and returns the list. It fails
 // no decision: who has handed a list over may withdraw it, and not read it.
 func (c *Client) tellOthers(ctx context.Context, out *term.Output, list string) (l shown) {
-	if c.get(ctx, "/v1/lists/"+list, &l) != nil {
+	if err := c.get(ctx, "/v1/lists/"+list, &l); err != nil {
+		if !problem.Is(err, problem.ScopeForbidden) {
+			fmt.Fprintf(out.Err, "it is not known whether other editions keep people restricted (%s): qianma list show %s\n", problem.From(err).Code, list)
+		}
 		return shown{}
 	}
 	for _, other := range l.AlsoWaiting {

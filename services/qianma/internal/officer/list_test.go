@@ -3,12 +3,14 @@ package officer
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
 
+	"qianma/cluster/problem"
 	"qianma/services/qianma/internal/province"
 	"qianma/services/qianma/internal/term"
 )
@@ -89,17 +91,57 @@ func TestFreeTakesTheWordsOfAnUpload(t *testing.T) {
 	}
 }
 
-func TestTakingSomebodyOffAHandedListNeedsNoLookAtIt(t *testing.T) {
+// refusing answers requests of one method with a problem, and others with a body.
+func refusing(t *testing.T, method string, code problem.Code, body string) options {
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.Method == http.MethodGet {
-			w.WriteHeader(http.StatusForbidden)
+		if r.Method == method {
+			p := problem.New(code, "no", "look")
+			w.Header().Set("Content-Type", "application/problem+json")
+			w.WriteHeader(p.Status())
+			_ = json.NewEncoder(w).Encode(p)
+			return
+		}
+		_, _ = io.WriteString(w, body)
+	}))
+	t.Cleanup(s.Close)
+	return options{Flags: province.Flags{Endpoint: []string{"unicom/display=" + s.URL}}}
+}
+
+// Goal: a list that was handed over needs no look afterwards, and no other failure of the look is hidden.
+func TestTheLookAfterAWithdrawal(t *testing.T) {
+	for code, said := range map[problem.Code]bool{problem.ScopeForbidden: false, problem.NotFound: true} {
+		c := &withdrawList{options: refusing(t, http.MethodGet, code, `{}`), List: "f_1", Person: "p_1"}
+		var b bytes.Buffer
+		if err := c.Run(t.Context(), term.New(&b, &b)); (err != nil) != said || !strings.Contains(b.String(), "taken off") {
+			t.Errorf("%s: %v: %s", code, err, &b)
+		}
+		c.Person = ""
+		if err := c.Run(t.Context(), term.New(&b, &b)); err != nil || strings.Contains(b.String(), "is not known whether") != said {
+			t.Errorf("%s, the whole list: %v: %s", code, err, &b)
+		}
+	}
+}
+
+func TestWhoIsNotOnAListMayHaveBeenHandedOver(t *testing.T) {
+	at := refusing(t, http.MethodPost, problem.NotFound, `{"handed_over":[{"list":"f_2","state":"waiting"},{"list":"f_3","state":"in_force"},{"list":"f_4","state":"withdrawn"}]}`)
+	err := (&withdrawList{options: at, List: "f_1", Person: "p_1"}).Run(t.Context(), term.New(io.Discard, io.Discard))
+	if fix := problem.From(err).Fix; !strings.Contains(fix, "withdraw f_2 --person") || !strings.Contains(fix, "f_3, which is approved") || strings.Contains(fix, "f_4") {
+		t.Error(fix)
+	}
+}
+
+func TestAPassportIsTakenOffAList(t *testing.T) {
+	var sent []byte
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodPost {
+			sent, _ = io.ReadAll(r.Body)
 		}
 		_, _ = io.WriteString(w, `{}`)
 	}))
 	t.Cleanup(s.Close)
-	c := &withdrawList{options: options{Flags: province.Flags{Endpoint: []string{"unicom/display=" + s.URL}}}, List: "f_1", Person: "p_1"}
-	var b bytes.Buffer
-	if err := c.Run(t.Context(), term.New(&b, &b)); err != nil || !strings.Contains(b.String(), "taken off") {
-		t.Errorf("%v: %s", err, &b)
+	c := &withdrawList{List: "f_1", Person: "M12345678", documentFlags: documentFlags{Kind: "passport", Country: "KOR"}}
+	c.Endpoint = []string{"unicom/display=" + s.URL}
+	if err := c.Run(t.Context(), term.New(io.Discard, io.Discard)); err != nil || !bytes.Contains(sent, []byte(`{"country":"KOR","kind":"passport","number":"M12345678"}`)) {
+		t.Errorf("%v: %s", err, sent)
 	}
 }

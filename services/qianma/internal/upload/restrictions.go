@@ -1,6 +1,7 @@
 package upload
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
@@ -11,8 +12,12 @@ import (
 	"io"
 	"maps"
 	"os"
+	"regexp"
+	"slices"
 	"time"
 
+	"qianma/cluster/access"
+	"qianma/cluster/problem"
 	"qianma/services/internal/sheet"
 	"qianma/services/qianma/internal/officer"
 	"qianma/services/qianma/internal/term"
@@ -22,9 +27,9 @@ import (
 // approves the list.
 type listCommand struct {
 	fileCommand
-	Source    string `help:"Code of the division that restricts (GB/T 2260)." required:"" placeholder:"CODE"`
+	Source    string `help:"Code of the division that restricts (GB/T 2260); default: that of the pass, below the province." placeholder:"CODE"`
 	Reference string `help:"The source's own name of the list. Its next edition has the same." required:"" placeholder:"NAME"`
-	Reason    string `help:"Why these people are restricted, such as close_contact or 密接." required:"" placeholder:"REASON"`
+	Reason    string `help:"Why these people are restricted, such as close_contact or 密接; default: the one that all rows have." placeholder:"REASON"`
 	Operator  string `help:"Who sends the list; a pass says it where access is enforced." placeholder:"NAME"`
 	Title     string `help:"What the list rests on, such as a flight or a place." placeholder:"TEXT"`
 	Sender    string `help:"Who handed the list down." placeholder:"TEXT"`
@@ -39,11 +44,22 @@ type listCommand struct {
 	Preview bool `help:"Say how each row stands to what is in force, and change nothing; the same as --check."`
 }
 
-// Run opens the list and uploads its rows.
+// Run opens the list and uploads its rows. What can be refused without the province is refused first,
+// so that no list is opened for nothing.
 func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
-	reason, err := sheet.Cause(c.Reason, time.Local)
+	p, err := c.Find(ctx)
 	if err != nil {
-		return fmt.Errorf("--reason: %w", err)
+		return err
+	}
+	c.Source = cmp.Or(c.Source, access.PassOffice(p.Passes.For(access.Officer)))
+	if err := c.checkDivisions(); err != nil {
+		return err
+	}
+	var reason string
+	if c.Reason != "" {
+		if reason, err = sheet.Cause(c.Reason, time.Local); err != nil {
+			return fmt.Errorf("--reason: %w", err)
+		}
 	}
 	c.kind = sheet.Restrictions
 	c.Check = c.Check || c.Preview
@@ -54,8 +70,13 @@ func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
 		}
 	}
 	opt, err := c.Reading.Options(c.shared, c.kind)
-	if err != nil { // before a list is opened for nothing
+	if err != nil {
 		return err
+	}
+	if reason == "" || !c.Check {
+		if reason, err = c.survey(ctx, opt, reason); err != nil {
+			return err
+		}
 	}
 	if c.Check {
 		if c.Title == "" {
@@ -63,44 +84,116 @@ func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
 		}
 		return c.fileCommand.Run(ctx, out)
 	}
-	p, err := c.Find(ctx)
-	if err != nil {
-		return err
-	}
 	client := officer.NewClient(p, c.Carrier)
 	opening := officer.Opening{Source: c.Source, Reference: c.Reference, Reason: reason, Title: c.Title, Sender: c.Sender, Territory: c.Territory, Operator: c.Operator}
 	if opening.Upload, opening.Adds, err = c.name(opt); err != nil {
 		return err
 	}
 	list, err := c.send(ctx, out, client, opening)
-	if err != nil && !errors.Is(err, ErrSpooled) { // one carrier is enough to approve the list
+	if list == "" {
 		return err
 	}
-	return errors.Join(err, client.Tell(ctx, out, list))
+	return errors.Join(err, client.Tell(ctx, out, list)) // it has the rows that were taken, whatever became of others
+}
+
+var divisionCode = regexp.MustCompile(`^[1-9][0-9]{5}(?:[0-9]{3}){0,2}$`)
+
+// checkDivisions refuses a list without an office, and a territory that would hand the office's own people over.
+func (c *listCommand) checkDivisions() error {
+	switch {
+	case c.Source == "":
+		return problem.New(problem.Invalid, "the list needs an office, and there is no pass of a city or county to name it", "add --source CODE")
+	case c.Territory == "":
+	case !divisionCode.MatchString(c.Territory):
+		return problem.New(problem.Invalid, "--territory is not the code of a division", "write its 6, 9 or 12 digits, such as 520103")
+	case !access.Above(c.Source, c.Territory) && !access.Above(c.Territory, c.Source):
+		return problem.New(problem.Invalid, fmt.Sprintf("--territory %s lies outside the list's office, %s", c.Territory, c.Source),
+			"name the division whose people stay on the list: the office's own, one inside it or one around it")
+	}
+	return nil
+}
+
+// survey reads the files, and fails if none can be read. It returns the list's reason: the given one,
+// or else the only one that the rows have.
+func (c *listCommand) survey(ctx context.Context, opt sheet.Options, given string) (string, error) {
+	sources, err := sourcesOf(c.Files, io.Discard)
+	if err != nil {
+		return "", err
+	}
+	reasons := map[string]bool{}
+	var unread []error
+	for _, source := range sources {
+		if !isRegular(source.Path) {
+			reasons[""] = true
+			continue
+		}
+		f, err := sheet.Open(source.Path, sheet.Restrictions, opt)
+		if err == nil {
+			err = f.Each(func(r sheet.Row) error {
+				var row struct{ Reason string }
+				if given == "" && r.Reject == nil && json.Unmarshal(r.JSON, &row) == nil {
+					reasons[row.Reason] = true
+				}
+				return ctx.Err()
+			})
+		}
+		if err != nil {
+			unread = append(unread, named(err, source, len(sources)))
+		} else if given != "" { // the upload tells what is wrong with the others
+			break
+		}
+	}
+	switch own := slices.Collect(maps.Keys(reasons)); {
+	case len(unread) == len(sources):
+		return "", errors.Join(unread...)
+	case given != "":
+		return given, nil
+	case len(own) == 1 && own[0] != "":
+		return own[0], nil
+	}
+	return "", problem.New(problem.Invalid, "the list needs a reason, and its rows have several, or none that can be read beforehand", "add --reason; rows that have their own keep it")
+}
+
+// isRegular reports whether a file can be read more than once.
+func isRegular(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.Mode().IsRegular()
 }
 
 // send uploads the rows, and returns the list that has them. Files that were approved before are
 // only compared with their list, unless it lacks some of their rows.
-func (c *listCommand) send(ctx context.Context, out *term.Output, client *officer.Client, opening officer.Opening) (list string, err error) {
-	if list, c.Carrier, err = client.Open(ctx, opening); err != nil { // the other carrier may not know the list yet
+func (c *listCommand) send(ctx context.Context, out *term.Output, client *officer.Client, opening officer.Opening) (string, error) {
+	opened, err := client.Open(ctx, opening)
+	if err != nil {
 		return "", err
 	}
-	c.shared["list"] = list
+	list := opened.List
+	c.shared["list"], c.Carrier = list, opened.Carrier // the other carrier may not know the list yet
 	waits, err := client.Waits(ctx, list)
 	if err != nil {
 		return "", err
 	}
-	if !waits {
-		check := c.fileCommand
-		check.Check, check.Strict = true, false
-		if err := check.Run(ctx, out); err != nil || check.news == 0 {
-			return list, err
+	if waits {
+		err := c.fileCommand.Run(ctx, out)
+		if opened.Before && !opening.Adds && c.news > 0 {
+			warnReturned(out, "this upload was sent before, and its list lacked "+plural(c.news, "row")+" of it")
 		}
-		out.Println("this upload was approved before, and its list lacks some of these rows: they go on a new edition")
-		opening.Upload += " after " + list
-		return c.send(ctx, out, client, opening)
+		return list, err
 	}
-	return list, c.fileCommand.Run(ctx, out)
+	check := c.fileCommand
+	check.Check, check.Strict = true, false
+	if err := check.Run(ctx, out); err != nil || check.news == 0 {
+		return list, err
+	}
+	warnReturned(out, "this upload was approved before, and its list lacks some of these rows: they go on a new edition")
+	opening.Upload += " after " + list
+	return c.send(ctx, out, client, opening)
+}
+
+// warnReturned says that a file which is sent again undoes removals. The province's answer does not tell
+// such rows from those that never arrived.
+func warnReturned(out *term.Output, what string) {
+	out.Printf("%s\n  %s: take them out of the file, and off the list with qianma list withdraw LIST --person\n", what, out.Paint(term.Warn, "whoever was taken off the list is on it again"))
 }
 
 // name tells an upload from others: by its files, and by how they are read. It also reports whether its
@@ -115,7 +208,7 @@ func (c *listCommand) name(opt sheet.Options) (string, bool, error) {
 	sum, adds := sha256.New(), true
 	fmt.Fprintf(sum, "%q %q %v\n", opt.Columns, opt.Set, opt.Hidden)
 	for _, source := range sources {
-		if info, err := os.Stat(source.Path); err != nil || !info.Mode().IsRegular() { // it can be read only once
+		if !isRegular(source.Path) {
 			return rand.Text(), false, nil
 		}
 		f, err := os.Open(source.Path)

@@ -1,0 +1,96 @@
+package upload
+
+import (
+	"bytes"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"qianma/cluster/problem"
+	"qianma/services/qianma/internal/term"
+)
+
+const contacts = "身份证号,人员类别\n110101199003070011,密接\n"
+
+// sendList uploads a table to a stand-in that takes every row, and answers the opening as told.
+func sendList(t *testing.T, table, answer string, change func(*listCommand)) (opening, said string, err error) {
+	rows := newSite(t)
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch r.URL.Path {
+		case "/v1/lists":
+			raw, _ := io.ReadAll(r.Body)
+			opening = string(raw)
+			w.Header().Set("Location", "/v1/lists/f_1")
+			fmt.Fprint(w, answer)
+		case "/v1/lists/f_1":
+			fmt.Fprint(w, `{"list":"f_1","state":"waiting","rows":1}`)
+		default:
+			rows.serve(w, r)
+		}
+	}))
+	defer s.Close()
+	dir := t.TempDir()
+	put(t, dir, "a.csv", table)
+	c := &listCommand{Source: "520103", Reference: "G1", Reason: "密接"}
+	c.Files, c.Spool, c.Workers, c.Endpoint = []string{filepath.Join(dir, "a.csv")}, t.TempDir(), 1, []string{"unicom/display=" + s.URL}
+	c.Settle = config(c.Spool, rows).Settle
+	change(c)
+	var b bytes.Buffer
+	if err = c.Run(t.Context(), term.New(&b, &b)); err != nil {
+		if fmt.Fprintln(&b, err); problem.From(err).Code != problem.Internal {
+			fmt.Fprintln(&b, problem.From(err).Fix)
+		}
+	}
+	return opening, b.String(), err
+}
+
+func TestNoListIsOpenedForNothing(t *testing.T) {
+	for want, c := range map[string]struct {
+		table  string
+		change func(*listCommand)
+	}{
+		"no row names the columns": {"a,b\n1,2\n", func(*listCommand) {}},
+		"not the code":             {contacts, func(c *listCommand) { c.Territory, c.Preview = "云岩区", true }},
+		"lies outside":             {contacts, func(c *listCommand) { c.Territory = "520102" }},
+		"add --source":             {contacts, func(c *listCommand) { c.Source = "" }},
+		"add --reason":             {contacts + "110101199003070038,次密接\n", func(c *listCommand) { c.Reason = "" }},
+	} {
+		if opening, said, err := sendList(t, c.table, `{}`, c.change); err == nil || opening != "" || !strings.Contains(said, want) {
+			t.Errorf("no %q: %s\n%s", want, opening, said)
+		}
+	}
+}
+
+func TestThePassAndTheRowsDescribeAList(t *testing.T) {
+	dir, part := t.TempDir(), base64.RawURLEncoding.EncodeToString
+	put(t, dir, "pass", part([]byte(`{"alg":"EdDSA"}`))+"."+part([]byte(`{"division":"520102","exp":9999999999}`))+".c2ln")
+	for _, territory := range []string{"", "520100", "520102", "520102001"} {
+		opening, said, err := sendList(t, contacts, `{}`, func(c *listCommand) {
+			c.Source, c.Reason, c.Territory, c.Pass = "", "", territory, filepath.Join(dir, "pass")
+		})
+		if err != nil || !strings.Contains(opening, `"source":"520102","reference":"G1","reason":"close_contact"`) {
+			t.Errorf("%s\n%s", opening, said)
+		}
+	}
+}
+
+func TestAStrictUploadSaysThatItsListWaits(t *testing.T) {
+	_, said, err := sendList(t, contacts+"1101011990030700,密接\n", `{}`, func(c *listCommand) { c.Strict = true })
+	if !errors.Is(err, refusedRows{}) || !strings.Contains(said, "qianma list approve f_1") {
+		t.Error(said)
+	}
+}
+
+func TestAFileThatIsSentAgainSaysThatItUndoesRemovals(t *testing.T) {
+	for answer, warns := range map[string]bool{`{"accepted":1}`: false, `{"duplicate":1}`: true} {
+		if _, said, err := sendList(t, contacts, answer, func(*listCommand) {}); err != nil || strings.Contains(said, "is on it again") != warns {
+			t.Errorf("%s: %s", answer, said)
+		}
+	}
+}
