@@ -117,3 +117,38 @@ func TestAReboundSwabKeepsItsResultFromAnUntestedUse(t *testing.T) {
 		t.Errorf("the first use is %v, the second %v", got[0].Status, got[1].Status)
 	}
 }
+
+// Goal: the people of a use that was never tested are shown the next one's result only where the
+// times do not tell the two apart, as docs/codes.md lists it.
+func TestWhenAnUntestedUseGetsTheNextResult(t *testing.T) {
+	const next = noon + 72*hour
+	positive := func(testedAt int64) entry { return resulted(7, 1, nucleicpb.OutcomePositive, testedAt+hour/2) }
+	revised := func(m *nucleicpb.Registered) { m.Revision = 2 }
+	for name, c := range map[string]struct {
+		entries []entry
+		gets    bool
+	}{
+		"days later":                  {[]entry{registered(2, 7, next), positive(next + hour)}, false},
+		"12 hours later":              {[]entry{registered(2, 7, noon+12*hour), positive(noon + 15*hour)}, false},
+		"tested as it is swabbed":     {[]entry{registered(2, 7, next+1), positive(next + 1)}, false},
+		"11 hours later":              {[]entry{registered(2, 7, noon+11*hour), positive(noon + 15*hour)}, true},
+		"its swab has not arrived":    {[]entry{positive(next + hour)}, true},
+		"tested before its swab":      {[]entry{registered(2, 7, next), positive(next - hour/2)}, true},
+		"moved away by a revision":    {[]entry{registered(2, 7, noon+11*hour), registered(2, 7, noon+13*hour, revised), positive(noon + 15*hour)}, true},
+		"and then rebound":            {[]entry{registered(2, 7, noon+11*hour), registered(2, 7, noon+13*hour, revised), moved(2, 2, noon+13*hour), positive(noon + 15*hour)}, false},
+		"moved away by its rebinding": {[]entry{registered(2, 7, noon+11*hour), moved(2, 1, noon+13*hour), positive(noon + 15*hour)}, false},
+	} {
+		got := ask(folded(t, append(c.entries, registered(1, 7, noon, single))...), 1).Status
+		if want := map[bool]middlestorepb.Status{false: middlestorepb.StatusPending, true: middlestorepb.StatusPositive}[c.gets]; got != want {
+			t.Errorf("%s: %v, want %v", name, got, want)
+		}
+	}
+}
+
+// moved corrects the time of a person's swab in tube 7.
+func moved(who int, revision uint32, to int64) entry {
+	bound := nucleicpb.Registered{Tube: tubeName(7), Person: person(who), Pool: nucleicpb.PoolTen, SampledAt: to, Revision: revision + 1}
+	return corrected(7, func(c *nucleicpb.Corrected) {
+		c.Person, c.Revision, c.Rebind = person(who), revision, bound.Append(nil)
+	})
+}
