@@ -1358,6 +1358,8 @@ type Discharged struct {
 	Doubt     uint32 // as in AppealedTest: it is for that outcome alone; from version 6 of the rules
 	// The proposed acceptance of an appeal that brings it. It does not count if that is contested. From version 6 of the rules.
 	Acceptance ID
+	// When the result was tested: it stays discharged if the time of the swab is corrected. From version 6 of the rules.
+	TestedAt int64
 }
 
 // Reset empties the message and keeps its memory.
@@ -1392,6 +1394,9 @@ func (m *Discharged) Append(dst []byte) []byte {
 	}
 	if m.Acceptance != (ID{}) {
 		dst = protowire.AppendBytes(append(dst, 0x52), m.Acceptance[:])
+	}
+	if m.TestedAt != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x58), uint64(m.TestedAt))
 	}
 	return dst
 }
@@ -1428,8 +1433,10 @@ func (m *Discharged) read(r reader) bool {
 			m.Doubt = uint32(r.v)
 		case 10<<3 | length:
 			r.fill(m.Acceptance[:])
+		case 11<<3 | varint:
+			m.TestedAt = int64(r.v)
 		default:
-			r.skip(0x7fe)
+			r.skip(0xffe)
 		}
 	}
 	return !r.bad

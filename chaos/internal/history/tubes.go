@@ -18,6 +18,10 @@ func (a Args) report() oracle.Report {
 	return oracle.Report{Outcome: oracle.Outcome(max(0, slices.Index(oracle.Outcomes, a["outcome"]))), Revision: cmp.Or(a.number("revision"), 1), Status: a["status"]}
 }
 
+func (a Args) rebinding() oracle.Rebinding {
+	return oracle.Rebinding{Owner: oracle.Person(a["rebind"]), Earlier: time.Duration(a.number("earlier")) * time.Minute, Single: a.number("pool") == 1}
+}
+
 func swabs(with ...oracle.Outcome) func(*oracle.Model) []oracle.Matter {
 	return func(m *oracle.Model) []oracle.Matter { return m.Swabs(with...) }
 }
@@ -106,12 +110,12 @@ var tubeVerbs = []verb{{
 		return pick(d, d.mostly(t.Maker, "booth"), d.hand("officer", t.Office))
 	}),
 	model: func(m *oracle.Model, by oracle.Hand, a Args) oracle.Answer {
-		return m.VoidSwab(by, a.number("tube"), a.person(), oracle.Person(a["rebind"]))
+		return m.VoidSwab(by, a.number("tube"), a.person(), a.rebinding())
 	},
 	send: func(c *client, a Args) reply {
 		body := object{"tube": c.name(a["tube"]), "person": c.who(a["person"]), "reason": c.evidence(), "operator": c.step.By}
 		if s := c.swabs[a.number("tube")]; a["rebind"] != "" {
-			body["rebind"] = object{"person": c.who(a["rebind"]), "pool": s.pool, "sampled_at": s.at}
+			body["rebind"] = object{"person": c.who(a["rebind"]), "pool": cmp.Or(a.number("pool"), s.pool), "sampled_at": s.at.Add(-a.rebinding().Earlier)}
 		}
 		return c.nucleic("/v1/corrections", body)
 	},

@@ -37,8 +37,11 @@ type result struct {
 	made, voided event
 }
 
+// swab is a registration. A correction voids it, and makes another.
 type swab struct {
 	person       Person
+	sampled      time.Time
+	single       bool
 	made, voided event
 	discharged   [Positive + 1]event     // from each outcome by itself
 	appealed     [Positive + 1][]release // the acceptances that discharge from it
@@ -47,8 +50,8 @@ type swab struct {
 type tube struct {
 	n       int
 	booth   Hand
-	sampled time.Time
-	single  bool
+	opened  time.Time
+	pooled  bool
 	made    event
 	swabs   []*swab
 	results []*result // in the order in which they came
@@ -122,9 +125,9 @@ func (m *Model) Swab(by Hand, site string, people []Person) Answer {
 	if !by.Is("booth") || site != by.Unit {
 		return Refused
 	}
-	t := &tube{n: m.step, booth: by, sampled: m.now, single: len(people) == 1, made: m.recorded()}
+	t := &tube{n: m.step, booth: by, opened: m.now, pooled: len(people) > 1, made: m.recorded()}
 	for _, p := range people {
-		t.swabs = append(t.swabs, &swab{person: p, made: t.made})
+		t.swabs = append(t.swabs, &swab{person: p, sampled: t.opened, single: !t.pooled, made: t.made})
 	}
 	m.tubes[m.step] = t
 	m.contested(t.subject())
@@ -245,42 +248,58 @@ func (m *Model) swabs(t *tube) []*swab {
 	return where(t.swabs, func(s *swab) bool { return !m.knows(s.voided) })
 }
 
-// VoidSwab takes a person out of a tube, and gives the swab to its owner if one is named.
-func (m *Model) VoidSwab(by Hand, n int, p, owner Person) Answer {
+// Rebinding is whose a swab really is, and what else the booth got wrong.
+type Rebinding struct {
+	Owner   Person // "": nobody's
+	Earlier time.Duration
+	Single  bool
+}
+
+// VoidSwab takes a person out of a tube, and gives the swab to its owner if one is named. That may be the same person.
+func (m *Model) VoidSwab(by Hand, n int, p Person, to Rebinding) Answer {
 	t := m.tube(n)
-	if t == nil || slices.ContainsFunc(t.swabs, func(s *swab) bool { return s.person == owner }) {
+	if t == nil || to.Owner != p && slices.ContainsFunc(t.swabs, func(s *swab) bool { return s.person == to.Owner }) {
 		return Unspecified
 	}
+	next := &swab{person: to.Owner, sampled: t.opened.Add(-to.Earlier), single: to.Single || !t.pooled}
 	found := where(m.swabs(t), func(s *swab) bool { return s.person == p })
 	switch {
-	case len(found) == 0:
+	case len(found) == 0, to.Owner == p && found[0].sampled.Equal(next.sampled) && found[0].single == next.single:
 		return Unspecified
 	case !(by.Is("booth") && by.Unit == t.booth.Unit) && !by.Is("officer", t.booth.Office):
 		return Refused
 	}
 	return m.changeTube(by, t, m.outcome(t.results) == Pending, func() {
-		if m.record(&found[0].voided); owner != "" {
-			t.swabs = append(t.swabs, &swab{person: owner, made: m.recorded()})
+		if m.record(&found[0].voided); to.Owner != "" {
+			next.made = m.recorded()
+			t.swabs = append(t.swabs, next)
 		}
 	})
 }
 
 // discharged reports whether a person is discharged from what a tube has come to, under any document.
+// An officer's discharge outlasts a correction of the swab's time.
 func (m *Model) discharged(p Person, t test) bool {
 	return slices.ContainsFunc(t.swabs, func(s *swab) bool {
-		return (m.knows(s.discharged[t.outcome]) || slices.ContainsFunc(s.appealed[t.outcome], m.counts)) && slices.Contains(m.documents(p), s.person)
+		appealed := s.sampled.Equal(t.sampled) && slices.ContainsFunc(s.appealed[t.outcome], m.counts)
+		return (m.knows(s.discharged[t.outcome]) || appealed) && s.reaches(t) && slices.Contains(m.documents(p), s.person)
 	})
 }
+
+// reaches reports whether a decision about a swab is also about a test of its tube. One about a
+// positive pool is not about the person's own positive.
+func (s *swab) reaches(t test) bool { return s.single || t.reason() != "positive" }
 
 // positives are the positive tests, own and pooled, that colour a person now.
 func (m *Model) positives(p Person) []test {
 	return where(m.colouring(p), func(t test) bool { return t.outcome == Positive })
 }
 
-// unchanged reports whether a test is still the person's under any document, with the same outcome.
+// unchanged reports whether a test is still the person's under any document, with the same time and outcome.
 func (m *Model) unchanged(p Person, t test) bool {
 	return slices.ContainsFunc(m.tests(p), func(now test) bool {
-		return now.tube == t.tube && slices.Contains(m.documents(t.person), now.person) && now.outcome == t.outcome
+		return now.tube == t.tube && slices.Contains(m.documents(t.person), now.person) && now.outcome == t.outcome &&
+			now.sampled.Equal(t.sampled) && t.reaches(now)
 	})
 }
 
@@ -288,8 +307,8 @@ func (m *Model) unchanged(p Person, t test) bool {
 // person lives or was swabbed.
 func (m *Model) Discharge(by Hand, p Person, n int) Answer {
 	found := where(m.positives(p), func(t test) bool { return t.n == n && t.person == p })
-	if len(found) == 0 {
-		return Unspecified
+	if len(found) == 0 || slices.ContainsFunc(m.tests(p), func(t test) bool { return t.n == n && t.sampled.After(found[0].sampled) }) {
+		return Unspecified // a request without a time means the newest swab
 	}
 	t, county := found[0], m.home(p)
 	if county != unsure && !by.Office.Covers(county) {
@@ -306,7 +325,7 @@ func (m *Model) Swabs(with ...Outcome) (out []Matter) {
 	for n, t := range m.tubes {
 		for _, s := range m.swabs(t) {
 			if len(with) == 0 || slices.Contains(with, m.outcome(t.results)) {
-				out = append(out, Matter{N: n, Office: t.booth.Office, Person: s.person, Maker: t.booth.Name, Current: m.within(7*24, t.sampled)})
+				out = append(out, Matter{N: n, Office: t.booth.Office, Person: s.person, Maker: t.booth.Name, Current: m.within(7*24, t.opened)})
 			}
 		}
 	}

@@ -88,7 +88,7 @@ func (c *Evaluation) Judge(now int64, province, place string) {
 		for i := range c.Person.Tubes {
 			t := &c.Person.Tubes[i]
 			in.Tests = append(in.Tests, core.TestOf(t))
-			in.Tests[i].Discharged = core.Discharged(in.Tests[i], func(doubt uint32) bool { return c.discharged(t, doubt) })
+			in.Tests[i].Discharged = core.Discharged(t, c.discharged)
 		}
 		for i := range c.source.Batch.Freshness {
 			if f := &c.source.Batch.Freshness[i]; f.Subsystem == "nucleic" {
@@ -116,13 +116,13 @@ func (c *Evaluation) Positives() (out []pb.Tube) {
 }
 
 // discharged reports whether two people have said that a finding colours no more.
-func (c *Evaluation) discharged(t *pb.Tube, doubt uint32) bool {
+func (c *Evaluation) discharged(tube string, at int64, doubt uint32) bool {
 	for i := range c.others {
-		if c.others[i].DischargedOf(t.Tube, t.SampledAt, doubt) {
+		if c.others[i].DischargedOf(tube, at, doubt) {
 			return true
 		}
 	}
-	return c.state.DischargedOf(t.Tube, t.SampledAt, doubt)
+	return c.state.DischargedOf(tube, at, doubt)
 }
 
 // Shorten does to what restricts a person what a draft would if it began now, and reports

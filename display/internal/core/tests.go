@@ -1,6 +1,7 @@
 package core
 
 import (
+	"cmp"
 	"time"
 
 	"qianma/display/colour"
@@ -43,9 +44,17 @@ func AppealedAs(t colour.Test) (doubt uint32, found bool) {
 	return Finding(t.Outcome)
 }
 
-// Discharged reports whether a test colours no more. held says whether it has a discharge of a number.
-func Discharged(t colour.Test, held func(doubt uint32) bool) bool {
-	doubt, found := Finding(t.Outcome)
-	appealed, _ := AppealedAs(t)
-	return found && (held(doubt) || held(appealed))
+// TestedAt tells the results of a barcode apart: each moment belongs to one use of it.
+func TestedAt(t *pb.Tube) int64 { return cmp.Or(t.TestedAt, t.ReportedAt) }
+
+// Discharged reports whether a test colours no more: held has a discharge of its swab or, since the
+// time of that may be corrected, of its result.
+func Discharged(t *pb.Tube, held func(tube string, at int64, doubt uint32) bool) bool {
+	test := TestOf(t)
+	doubt, found := Finding(test.Outcome)
+	appealed, _ := AppealedAs(test)
+	of := func(doubt uint32) bool {
+		return held(t.Tube, t.SampledAt, doubt) || held(t.Tube, TestedAt(t), doubt|stored.ByResult)
+	}
+	return found && (of(doubt) || of(appealed))
 }

@@ -85,12 +85,21 @@ func (req *Request) Concerns(p identity.Person, doc *identity.Document, source s
 }
 
 // ConcernsDocument is Concerns for a decision that is about no test. A pseudonym hides the county in a number,
-// so where nothing else is known of it, the last swab counts.
+// so where nothing else is known of it, the last swab counts. While a swab that would say the county
+// cannot be read, only the province decides.
 func (req *Request) ConcernsDocument(p identity.Person, doc *identity.Document, source string) (known bool, err error) {
-	if known, err = req.Concerns(p, doc, source); known || err != nil || doc != nil || req.Visit.Caller == nil {
-		return known, err
+	v := req.Visit
+	if known, err = req.Concerns(p, doc, source); !known && err == nil && doc == nil && v.Caller != nil {
+		known, err = req.Concerns(p, nil, source, req.LastSwabbed(p)...)
 	}
-	return req.Concerns(p, nil, source, req.LastSwabbed(p)...)
+	switch {
+	case !req.SwabsUnknown || !v.Enforced():
+		return known, err
+	case !v.Covers(kinds.Province):
+		return false, ErrPlaceUnknown
+	}
+	req.Offices = append(req.Offices, kinds.Province)
+	return true, err
 }
 
 var errCountyMatter = problem.New(problem.ScopeForbidden, "this is for the person's county to decide, not for a township; nothing was done",

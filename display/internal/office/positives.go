@@ -7,6 +7,7 @@ import (
 	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/display/internal/core"
+	"qianma/display/source"
 	pb "qianma/middle-store/middlestorepb"
 )
 
@@ -15,11 +16,15 @@ type Finding struct {
 	Person    identity.Person // the document that was swabbed
 	Tube      string
 	SampledAt int64
-	Appealed  uint32 // as an appeal numbers it
+	Test      pb.Tube
 }
 
 // ErrTestsUnknown refuses what cannot be decided without a person's tests.
 var ErrTestsUnknown = problem.New(problem.Unavailable, "no middle store answers, so the person's tests are not known; nothing was done", "try again in a moment")
+
+// ErrPlaceUnknown refuses a decision whose office depends on a swab that cannot be read.
+var ErrPlaceUnknown = problem.New(problem.Unavailable, "it cannot be found out now where this person was swabbed, and so whose decision it is; nothing was done",
+	"try again in a moment")
 
 // findingsOf are the positives under one document, or its tests with a doubtful outcome, as far back as the
 // rules look or to a moment before that. Where no middle store answers they are the last known ones.
@@ -32,7 +37,7 @@ func (s *Snapshot) findingsOf(document identity.Person, since int64, doubt uint3
 	}
 	for _, t := range tested.Tubes {
 		if appealed, _ := core.AppealedAs(core.TestOf(&t)); doubt == 0 && t.Outcome == pb.OutcomePositive || doubt != 0 && appealed == doubt {
-			out = append(out, Finding{document, t.Tube, t.SampledAt, appealed})
+			out = append(out, Finding{document, t.Tube, t.SampledAt, t})
 		}
 	}
 	return out, true
@@ -78,7 +83,8 @@ func (s *Snapshot) Swabbed(p identity.Person, tubes ...string) (divisions []stri
 
 // foundPositive is where the positives under one document were swabbed.
 func (s *Snapshot) foundPositive(document identity.Person) []string {
-	positives, _ := s.findingsOf(document, s.At, 0)
+	positives, known := s.findingsOf(document, s.At, 0)
+	s.SwabsUnknown = s.SwabsUnknown || !known
 	tubes := make([]string, len(positives))
 	for i, t := range positives {
 		tubes[i] = t.Tube
@@ -86,9 +92,12 @@ func (s *Snapshot) foundPositive(document identity.Person) []string {
 	return s.Swabbed(document, tubes...)
 }
 
-// LastSwabbed is where the newest swab under a document was taken.
+// LastSwabbed is where the newest swab under a document was taken. A last-known copy may lack that
+// swab, so it leaves the place unknown.
 func (s *Snapshot) LastSwabbed(document identity.Person) []string {
-	tested := s.Office.Source.Get(s.Context, pb.PersonID(document), nil).Person
+	answer := s.Office.Source.Get(s.Context, pb.PersonID(document), nil)
+	s.SwabsUnknown = s.SwabsUnknown || answer.Kind == source.None || answer.Kind == source.LastKnown
+	tested := answer.Person
 	if tested == nil || len(tested.Tubes) == 0 {
 		return nil
 	}

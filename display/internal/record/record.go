@@ -165,8 +165,8 @@ func (r *Record) addTestsAndDoses(snap *office.Snapshot, p identity.Person, docu
 		if t.Conflict {
 			test.Outcome = "conflict"
 		}
-		test.Discharged = core.Discharged(core.TestOf(&t), func(doubt uint32) bool {
-			return slices.ContainsFunc(documents, func(d identity.Person) bool { return snap.StateOf(d).DischargedOf(t.Tube, t.SampledAt, doubt) })
+		test.Discharged = core.Discharged(&t, func(tube string, at int64, doubt uint32) bool {
+			return slices.ContainsFunc(documents, func(d identity.Person) bool { return snap.StateOf(d).DischargedOf(tube, at, doubt) })
 		})
 		r.add(t.SampledAt, p, Entry{Kind: "test", Test: test})
 	}

@@ -7,6 +7,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
+	"qianma/display/internal/core"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/office"
 	"qianma/display/internal/rest"
@@ -22,9 +23,6 @@ type dischargeInput struct {
 	Source    string   `json:"source"`
 	At        web.Time `json:"at"`
 }
-
-var errPlaceUnknown = problem.New(problem.Unavailable, "it cannot be found out now where this person was swabbed, and so whose decision it is; nothing was done",
-	"try again in a moment")
 
 // discharge is POST /v1/discharges: a person has recovered from what a test found. The
 // result stays what it is, and colours no more.
@@ -48,7 +46,7 @@ func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
 		return err
 	}
 	if v := req.Visit; req.SwabsUnknown && v.Enforced() && !v.Covers(kinds.Province) && (!known || !v.Covers(req.Offices[0])) {
-		return errPlaceUnknown // it may be this county's after all
+		return office.ErrPlaceUnknown // it may be this county's after all
 	}
 	if !known {
 		if bad := req.Visit.Over(kinds.Province); bad != nil {
@@ -61,15 +59,25 @@ func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
 		Operator: in.Operator, Approver: in.Approver, Source: in.Source, At: rest.TimeOr(in.At, req.At),
 	}
 	found, err := req.FindingsIn(person, in.Tube, f.SampledAt, 0)
-	var appealed uint32
+	var stands bool
 	switch {
 	case len(found) > 0: // under the document that was swabbed, so that it outlasts a parting
-		f.Person, f.SampledAt, appealed = displaypb.Person(found[0].Person), found[0].SampledAt, found[0].Appealed
+		t := &found[0].Test
+		f.Person, f.SampledAt = displaypb.Person(found[0].Person), t.SampledAt
+		stands = core.Discharged(t, req.StateOf(found[0].Person).DischargedOf)
+		if marksKnown(req.Snapshot, f.Person) {
+			f.TestedAt = core.TestedAt(t)
+			if req.Visit.Enforced() { // that of a pool lifts no positive of the person's own
+				f.Doubt, _ = core.AppealedAs(core.TestOf(t))
+			}
+		}
 	case f.SampledAt == 0 || req.Visit.Enforced():
 		return cmp.Or(err, error(rest.Explain(rest.CodeTestUnknown)))
+	default:
+		stands = req.StateOf(person).Discharged(f.Tube, f.SampledAt)
 	}
 	row := h.RowOf(f)
-	if s := req.StateOf(identity.Person(f.Person)); row.Awaits() && (s.Discharged(f.Tube, f.SampledAt) || s.DischargedOf(f.Tube, f.SampledAt, appealed)) {
+	if row.Awaits() && stands {
 		return req.SubmitHeld(row)
 	}
 	if len(found) == 0 { // where access is observed, a discharge may come before its result

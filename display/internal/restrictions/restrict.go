@@ -56,7 +56,7 @@ func restrictRow(req *office.Request, in *Input) office.Row {
 	return row
 }
 
-// versionMarks is the version of the rules from which facts have Request, Follows and ProposedAt.
+// versionMarks is the version of the rules from which facts have Request, Follows, ProposedAt, Doubt and TestedAt.
 const versionMarks = 6
 
 func marksKnown(snap *office.Snapshot, p displaypb.Person) bool {

@@ -21,6 +21,9 @@ func JoinID(f displaypb.Joined, fact displaypb.ID) displaypb.ID {
 // DoubtPool numbers a positive pool in an appeal and its discharge, beside the outcomes of package colour.
 const DoubtPool = 6
 
+// ByResult is added to a doubt where a test is named by the time of its result, not of its swab.
+const ByResult = 0x80
+
 // TestID is what a discharge is kept under. That of a doubtful outcome reaches no other outcome of the test.
 func TestID(tube string, sampledAt int64, doubt uint32) displaypb.ID {
 	id := displaypb.TestID(tube, sampledAt)

@@ -284,7 +284,7 @@ func calledBefore(snap *office.Snapshot, p identity.Person, e *code.Evaluation, 
 			if err != nil {
 				return nil, err
 			}
-			coloured = coloured || stored.RecordOf(v, displaypb.Person(document)).DischargedAt(tube, t.Sampled) > reported
+			coloured = coloured || stored.RecordOf(v, displaypb.Person(document)).DischargedAt(tube, t.Sampled, core.TestedAt(&e.Person.Tubes[i])) > reported
 			if task := rules.TaskOf(v, aboutOf(tube, t), displaypb.Person(document)); task.DoneAt != 0 {
 				done = task
 			}

@@ -1,0 +1,78 @@
+package api
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"qianma/cluster/identity"
+	"qianma/display/displaypb"
+	pb "qianma/middle-store/middlestorepb"
+)
+
+// positiveUse is a positive in TUBE1, swabbed and tested so many hours ago.
+func positiveUse(pool uint32, swabbed, tested time.Duration) pb.Tube {
+	ago := func(hours time.Duration) int64 { return now.Add(-hours * time.Hour).UnixMilli() }
+	return pb.Tube{Tube: "TUBE1", Pool: pool, Outcome: pb.OutcomePositive, SampledAt: ago(swabbed), TestedAt: ago(tested), ReportedAt: ago(tested)}
+}
+
+func (h *house) uses(p identity.Person, tubes ...pb.Tube) {
+	h.stores.know(p, pb.Person{Tubes: tubes})
+	h.later(time.Minute)
+}
+
+func dischargeOfNewest(p identity.Person) string {
+	return fmt.Sprintf(`{"person":%q,"tube":"TUBE1","evidence":"form 9"}`, p)
+}
+
+// Goal: a discharge stays with its result, however far the swab is moved, and reaches no other use
+// of the barcode, however near.
+func TestADischargeOutlastsACorrectedTimeAndReachesNoOtherUse(t *testing.T) {
+	g := newGate(t)
+	p, _ := g.resident()
+	g.uses(p, positiveUse(1, 9, 7))
+	g.approves(g.propose("/v1/discharges", dischargeOfNewest(p)), noRemark)
+	for _, same := range []pb.Tube{positiveUse(1, 8, 7), positiveUse(1, 33, 7), positiveUse(10, 8, 7), positiveUse(1, 9, 2)} {
+		g.uses(p, same)
+		g.colours("green", p)
+		g.answers(maker, "/v1/discharges", dischargeOfNewest(p), `"duplicate":1`)
+	}
+	for _, two := range [][]pb.Tube{{positiveUse(1, 5, 3), positiveUse(1, 8, 7)}, {positiveUse(1, 8, 7), positiveUse(1, 13, 11)}} {
+		g.uses(p, two...)
+		g.colours("red", p)
+	}
+}
+
+func TestADischargeFromAPoolLiftsNoOwnPositive(t *testing.T) {
+	g := newGate(t)
+	p, _ := g.resident()
+	pool, own := positiveUse(10, 9, 7), positiveUse(1, 9, 7)
+	g.uses(p, pool)
+	id := g.propose("/v1/discharges", dischargeOfNewest(p))
+	g.uses(p, own)
+	g.approves(id, "proposal_outdated")
+	g.uses(p, pool)
+	g.approves(id, noRemark)
+	g.colours("green", p)
+	g.uses(p, own)
+	g.colours("red", p)
+	g.approves(g.propose("/v1/discharges", dischargeOfNewest(p)), noRemark)
+	g.colours("green", p)
+}
+
+// Goal: a swab that cannot be read makes nobody a person without a county.
+func TestWhileASwabCannotBeReadNoCountyDecidesAboutItsPerson(t *testing.T) {
+	for _, dead := range [][]string{{"nucleic"}, {"own", "other"}} {
+		for _, outcome := range []pb.Outcome{pb.OutcomeNegative, pb.OutcomePositive} {
+			g, stranger := newGate(t), somebody(1)
+			g.swab(stranger, outcome)
+			g.stores.kill(dead...)
+			join := joinJSON(stranger, somebody(2))
+			g.answers(neighbour, "/v1/joins", join, `"unavailable"`)
+			g.told(neighbour, "/v1/corrections", `"unavailable"`, `{"person":%q,"fact":%q,"reason":"mistake"}`, stranger, displaypb.ID{1})
+			id := g.proposeAs(provincial, "/v1/joins", strings.Replace(join, "{", `{"source":"520102",`, 1))
+			g.told(approverB, "/v1/approvals", scopeRefusal, `{"proposal":%q}`, id)
+		}
+	}
+}
