@@ -44,6 +44,15 @@ func TestADischargeOutlastsACorrectedTimeAndReachesNoOtherUse(t *testing.T) {
 	}
 }
 
+func TestAnAcceptedAppealOutlastsACorrectedTime(t *testing.T) {
+	g := newGate(t)
+	p, _ := g.resident()
+	g.uses(p, positiveUse(1, 9, 7))
+	g.accepted(g.appealed(p, "")[0])
+	g.uses(p, positiveUse(1, 8, 7))
+	g.colours("green", p)
+}
+
 func TestADischargeFromAPoolLiftsNoOwnPositive(t *testing.T) {
 	g := newGate(t)
 	p, _ := g.resident()

@@ -278,10 +278,10 @@ func (m *Model) VoidSwab(by Hand, n int, p Person, to Rebinding) Answer {
 }
 
 // discharged reports whether a person is discharged from what a tube has come to, under any document.
-// An officer's discharge outlasts a correction of the swab's time.
+// A discharge outlasts a correction of the swab's time.
 func (m *Model) discharged(p Person, t test) bool {
 	return slices.ContainsFunc(t.swabs, func(s *swab) bool {
-		appealed := s.sampled.Equal(t.sampled) && slices.ContainsFunc(s.appealed[t.outcome], m.counts)
+		appealed := slices.ContainsFunc(s.appealed[t.outcome], m.counts)
 		return (m.knows(s.discharged[t.outcome]) || appealed) && s.reaches(t) && slices.Contains(m.documents(p), s.person)
 	})
 }

@@ -193,10 +193,14 @@ func effectsOf(snap *office.Snapshot, f *displaypb.AppealAnswered, against *disp
 			return nil, err
 		}
 		for _, t := range found {
-			rows = append(rows, o.RowOf(&displaypb.Discharged{
+			discharge := &displaypb.Discharged{
 				Person: displaypb.Person(t.Person), Tube: t.Tube, SampledAt: t.SampledAt, Doubt: test.Doubt, Evidence: evidence, Operator: f.Operator, Approver: f.Approver, Source: f.Source, At: f.At,
 				Acceptance: acceptanceFor(o, f, displaypb.Person(t.Person)),
-			}))
+			}
+			if restrictions.MarksKnown(snap, discharge.Person) {
+				discharge.TestedAt = core.TestedAt(&t.Test)
+			}
+			rows = append(rows, o.RowOf(discharge))
 		}
 	}
 	parted := &displaypb.Parted{Person: f.Person, Evidence: evidence, Operator: f.Operator, Approver: f.Approver, Source: f.Source, At: f.At}

@@ -65,7 +65,7 @@ func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
 		t := &found[0].Test
 		f.Person, f.SampledAt = displaypb.Person(found[0].Person), t.SampledAt
 		stands = core.Discharged(t, req.StateOf(found[0].Person).DischargedOf)
-		if marksKnown(req.Snapshot, f.Person) {
+		if MarksKnown(req.Snapshot, f.Person) {
 			f.TestedAt = core.TestedAt(t)
 			if req.Visit.Enforced() { // that of a pool lifts no positive of the person's own
 				f.Doubt, _ = core.AppealedAs(core.TestOf(t))

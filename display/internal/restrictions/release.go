@@ -103,7 +103,7 @@ func together(rows []office.Row) office.Row {
 
 func releaseOf(snap *office.Snapshot, f *displaypb.Released, horizon func(*rules.State, *rules.Held) int64) office.Row {
 	here := closeReferences(snap, f, horizon)
-	if f.Approver == kinds.Awaited && marksKnown(snap, f.Person) {
+	if f.Approver == kinds.Awaited && MarksKnown(snap, f.Person) {
 		f.ProposedAt = snap.At
 	}
 	slices.SortFunc(f.Restrictions, func(a, b displaypb.ID) int { return bytes.Compare(a[:], b[:]) })

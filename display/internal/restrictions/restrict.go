@@ -36,12 +36,12 @@ func restrictRow(req *office.Request, in *Input) office.Row {
 	if bad != nil {
 		return office.Refused(bad)
 	}
-	if o := req.Options; o.HasKey && req.Visit.Enforced() && f.Reference == "" && in.At.IsZero() && marksKnown(req.Snapshot, f.Person) {
+	if o := req.Options; o.HasKey && req.Visit.Enforced() && f.Reference == "" && in.At.IsZero() && MarksKnown(req.Snapshot, f.Person) {
 		said := *f // without the times that this carrier has chosen
 		said.At, said.From, said.Until = 0, rest.TimeOr(in.From, 0), rest.TimeOr(in.Until, 0)
 		f.Request = displaypb.IDOf(displaypb.Append(slices.Concat(o.Key[:], o.Body[:]), &said))
 	}
-	if req.Visit.Enforced() && f.Reference != "" && in.At.IsZero() && marksKnown(req.Snapshot, f.Person) {
+	if req.Visit.Enforced() && f.Reference != "" && in.At.IsZero() && MarksKnown(req.Snapshot, f.Person) {
 		f.Follows = references.Newest(req.StateOf(person), f)
 	}
 	if req.Visit.Enforced() && eventOf(req.Snapshot, in, f).released() { // at any level: other rules are no news
@@ -59,7 +59,8 @@ func restrictRow(req *office.Request, in *Input) office.Row {
 // versionMarks is the version of the rules from which facts have Request, Follows, ProposedAt, Doubt and TestedAt.
 const versionMarks = 6
 
-func marksKnown(snap *office.Snapshot, p displaypb.Person) bool {
+// MarksKnown reports whether the facts of a person may have those.
+func MarksKnown(snap *office.Snapshot, p displaypb.Person) bool {
 	return snap.Office.Version(snap.Office.ShardOf(identity.Person(p))) >= versionMarks
 }
 
