@@ -34,7 +34,7 @@ func TestATableAgreesWithWhatHappened(t *testing.T) {
 			s.happen()
 			steps := []func(){
 				s.send, s.send, s.send, s.approve, s.approve, s.approve, s.withdraw, s.happen, s.reclassify,
-				s.release, s.appeal, s.accept, s.sign, s.sign, s.test, s.join,
+				s.release, s.appeal, s.accept, s.sign, s.sign, s.test, s.join, s.resend,
 			}
 			for range 60 {
 				s.later(time.Hour)
@@ -57,7 +57,7 @@ var storyLevels = []string{"orange", "red", "purple"}
 
 type toldEdition struct {
 	*happened
-	list                string
+	list, reason        string
 	level               int // of storyLevels
 	document            identity.Person
 	approved, withdrawn bool
@@ -170,8 +170,19 @@ func (s *tableStory) join() {
 	}
 }
 
-func (s *tableStory) send() {
-	e := &toldEdition{happened: s.events[len(s.events)-1], document: oneOf(s, s.documents...), level: s.IntN(len(storyLevels))}
+func (s *tableStory) send() { s.sendOf(s.events[len(s.events)-1]) }
+
+// resend sends an old file. Its day of contact tells which event it is of, if an edition of that is in force.
+func (s *tableStory) resend() {
+	e := oneOf(s, s.events...)
+	if e.contact != "" && len(s.editionsThat(func(x *toldEdition) bool { return x.approved && x.happened == e && x.reason == e.reason })) > 0 {
+		s.say("of event %d", slices.Index(s.events, e)+1)
+		s.sendOf(e)
+	}
+}
+
+func (s *tableStory) sendOf(event *happened) {
+	e := &toldEdition{happened: event, reason: event.reason, document: oneOf(s, s.documents...), level: s.IntN(len(storyLevels))}
 	cells := fmt.Sprintf(`,"level":%q`, storyLevels[e.level])
 	if ending := oneOf(s, 0, 0, 0, 1, 2); ending > 0 {
 		cells, e.byTests = cells+fmt.Sprintf(`,"ends_with":{"negatives":%d}`, ending), true
@@ -242,7 +253,7 @@ func (s *tableStory) release() {
 	}
 	named, _ := json.Marshal(ids)
 	id := s.propose("/v1/releases", fmt.Sprintf(`{"person":%q,"restrictions":%s,"reason":"step %d","evidence":"ticket"}`, s.documents[0], named, len(s.steps)))
-	s.freeings = append(s.freeings, proposedFreeing{id, s.restricting(), s.upTo(s.eventsInForce()), len(s.steps), s.levels()})
+	s.freeings = append(s.freeings, proposedFreeing{id, s.restricting(), s.everInForce(), len(s.steps), s.levels()})
 	s.say("release")
 }
 
@@ -261,13 +272,13 @@ func (s *tableStory) levels() map[*happened]int {
 	return out
 }
 
-// upTo are some events and all before them.
-func (s *tableStory) upTo(some []*happened) []*happened {
-	last := -1
-	for _, e := range some {
-		last = max(last, slices.Index(s.events, e))
+// everInForce are the events that an edition has told of by the time of the newest in force.
+func (s *tableStory) everInForce() (out []*happened) {
+	speakers := s.speakers()
+	for _, e := range s.editions[:slices.Index(s.editions, speakers[len(speakers)-1])+1] {
+		out = append(out, e.happened)
 	}
-	return s.events[:last+1]
+	return out
 }
 
 func (s *tableStory) appeal() {
