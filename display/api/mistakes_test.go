@@ -1,6 +1,7 @@
 package api
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -110,4 +111,108 @@ func TestATakingBackThatIsWithdrawnHoldsNoRulesUp(t *testing.T) {
 	g.accept("/v1/rule-sets", rulesJSON(t, 1, g.clock.Now(), eightDays...))
 	g.mustDecide(rulesMaker, g.proposeTakingBack("guizhou@1"), true)
 	g.approveRules(g.proposeAs(rulesMaker, "/v1/rule-sets", rulesDraft(t, 2, g.clock.Now().Add(wholeDay), eightDays...)))
+}
+
+// Mistakes in what the rules give close contacts.
+var mistakenContacts = map[string][]string{
+	"level": {`"close_contact": {"level": "red"`, `"close_contact": {"level": "yellow"`},
+	"term":  eightDays,
+}
+
+// mistake puts rules in force, and proposes to take them back.
+func (g *gate) mistake(t *testing.T, change ...string) (takingBack string) {
+	g.t.Helper()
+	g.later(time.Minute)
+	g.accept("/v1/rule-sets", rulesJSON(t, 1, g.clock.Now(), change...))
+	takingBack = g.proposeTakingBack("guizhou@1")
+	g.later(time.Minute)
+	return takingBack
+}
+
+// Goal: what was sent under a mistake, even while its taking back waited, is not approved; sent again, it is.
+func TestWhatMistakenRulesGaveIsNotApproved(t *testing.T) {
+	for name, change := range mistakenContacts {
+		t.Run(name, func(t *testing.T) {
+			g := newGate(t)
+			leads := g.imposes("d0", "", somebody(9))
+			back := g.mistake(t, change...)
+			rows := map[int]string{1: "", 2: `,"last_contact":"2022-02-28T16:00:00Z"`}
+			lists := map[int]string{1: g.sent("d1", rows[1], somebody(1)), 2: g.sent("d2", rows[2], somebody(2))}
+			single, match := g.propose("/v1/restrictions", contactJSON(somebody(3), "")), g.matchLead(leads, 4)
+			g.approveRules(back)
+
+			for n, list := range lists {
+				g.approveList(first, list, 1, "proposal_outdated")
+				g.says(maker, "/v1/lists/"+list+"/withdrawal", `{"reason":"wrong rules"}`, oneTaken)
+				g.imposes(fmt.Sprint("d", n), rows[n], somebody(n))
+			}
+			for _, id := range []string{single, match} {
+				g.told(first, "/v1/approvals", "proposal_outdated", `{"proposal":%q}`, id)
+				g.told(first, "/v1/approvals", `"rejected":0`, `{"proposal":%q,"refuse":true,"reason":"wrong rules"}`, id)
+			}
+			g.mustDecide(first, g.propose("/v1/restrictions", contactJSON(somebody(3), "")), false)
+			var owed struct{ Tasks []struct{ Task string } }
+			g.getAs(maker, "/v1/tasks?kind=lead", &owed)
+			g.mustDecide(first, g.propose("/v1/leads/match", fmt.Sprintf(`{"task":%q,"person":%q}`, owed.Tasks[0].Task, somebody(4))), false)
+			g.later(10 * wholeDay)
+			g.colours("red", people(1, 5)...)
+		})
+	}
+}
+
+func TestAListWhoseMistakenTermHasRunOutIsSentAgain(t *testing.T) {
+	g := newGate(t)
+	back := g.mistake(t, `"hours": 504`, `"hours": 5`)
+	list := g.sent("d1", "", somebody(1))
+	g.approveRules(back)
+	g.later(wholeDay)
+	g.approveList(first, list, 1, "proposal_outdated")
+}
+
+func TestWhatAMistakeDidNotTouchIsApproved(t *testing.T) {
+	for name, c := range map[string]struct {
+		mistake []string
+		row     string
+		next    []string // rules that follow the taking back
+	}{
+		"another reason":               {eightDays, `,"reason":"spacetime"`, nil},
+		"its own end":                  {eightDays, `,"until":"2022-03-20T00:00:00Z"`, nil},
+		"its own level":                {mistakenContacts["level"], `,"level":"purple"`, nil},
+		"changed by later rules alone": {twoDaysValid, "", fourWeeks},
+		"decided anew":                 {eightDays, "", eightDays},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := newGate(t)
+			back := g.mistake(t, c.mistake...)
+			list := g.sent("d1", c.row, somebody(1))
+			g.approveRules(back)
+			if c.next != nil {
+				g.accept("/v1/rule-sets", rulesJSON(t, 3, g.clock.Now(), c.next...))
+			}
+			g.approveList(first, list, 1, oneTaken)
+		})
+	}
+}
+
+func TestRulesThatOnlyChangeOutdateNoRow(t *testing.T) {
+	g := newGate(t)
+	g.accept("/v1/rule-sets", rulesJSON(t, 1, g.clock.Now(), eightDays...))
+	list := g.sent("d1", "", somebody(1))
+	g.later(time.Minute)
+	g.accept("/v1/rule-sets", rulesJSON(t, 2, g.clock.Now(), fourWeeks...))
+	g.approveList(first, list, 1, oneTaken)
+}
+
+func TestAnEditionMayRepeatWhatAMistakePutInForce(t *testing.T) {
+	for name, change := range mistakenContacts {
+		t.Run(name, func(t *testing.T) {
+			g := newGate(t)
+			back := g.mistake(t, change...)
+			g.imposes("d1", "", somebody(1))
+			list := g.sent("d2", "", somebody(1))
+			g.says(maker, rowsPath, rowsJSON(list, `,"reason":"spacetime"`, somebody(2)), oneTaken)
+			g.approveRules(back)
+			g.approveList(first, list, 1, oneTaken)
+		})
+	}
 }

@@ -429,6 +429,8 @@ func (m *Model) ApproveList(by Hand, n int) Answer {
 	switch {
 	case !m.listWaits(l), m.lapsed(l), !by.Is("approver", l.Source), by.Name == l.opener, m.HasSent(by.Name, n):
 		return Refused
+	case slices.ContainsFunc(rows, func(r *row) bool { return m.misled(r, r.at) }):
+		return Refused
 	case !slices.ContainsFunc(rows, m.wouldRestrict):
 		return Unspecified
 	case slices.ContainsFunc(rows, m.reddens):

@@ -69,6 +69,8 @@ func (m *Model) Decide(by Hand, n int, how string) Answer {
 		return Unspecified
 	case how == "approve" && p.outdated != nil && p.outdated():
 		return Refused
+	case how == "approve" && slices.ContainsFunc(m.rows, func(r *row) bool { return r.n == n && r.list == nil && m.misled(r, p.at) }):
+		return Refused
 	}
 	answer := Done
 	if how == "approve" {

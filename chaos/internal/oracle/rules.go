@@ -97,6 +97,32 @@ func (m *Model) RuleFor(reason string) Rule { return m.rule(reason) }
 
 func (m *Model) rule(reason string) Rule { return m.ruleSets[m.RulesInForce()].rule(reason) }
 
+// rulesAt are those that were in force at a moment, of the rule sets that count; nil: the built-in ones.
+func (m *Model) rulesAt(at time.Time, counts func(*ruleSet) bool) (in *ruleSet) {
+	for _, s := range m.ruleSets {
+		if m.knows(s.published) && !m.first(s.published).After(at) && !s.begins.After(at) && counts(s) && (in == nil || s.begins.After(in.begins)) {
+			in = s
+		}
+	}
+	return in
+}
+
+// misled reports whether a waiting row has a level or a term that only a mistake gave it: neither the rules before that
+// nor today's give it, and its event does not have it already.
+func (m *Model) misled(r *row, sent time.Time) bool {
+	wrong := m.rulesAt(sent, func(s *ruleSet) bool { return m.published(s) || m.first(s.takenBack).After(sent) }).rule(r.Reason)
+	before, today := m.rulesAt(sent, m.published).rule(r.Reason), m.rule(r.Reason)
+	level := r.Level == wrong.Level && wrong.Level != before.Level && wrong.Level != today.Level
+	term := r.until.Equal(r.from.Add(hours(wrong.Hours))) || r.Contact != 0 && r.until.Equal(m.EndOfDay(r.Contact).Add(hours(wrong.Hours)))
+	term = term && wrong.Hours != before.Hours && wrong.Hours != today.Hours
+	for _, e := range m.rows {
+		if e.Reason == r.Reason && e.from.Equal(r.from) && slices.Contains(m.documents(r.person), e.person) && m.newest(e) {
+			level, term = level && e.Level != r.Level, term && !e.until.Equal(r.until)
+		}
+	}
+	return level || term
+}
+
 // Publish proposes a rule set.
 func (m *Model) Publish(by Hand, rules RuleSet) Answer {
 	s, n, made := &ruleSet{RuleSet: rules, begins: m.now.Add(hours(rules.Delay))}, m.step, m.now

@@ -1,11 +1,14 @@
 package core
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 
 	"qianma/cluster/jsondiff"
 	"qianma/display/colour"
+	"qianma/display/displaypb"
+	"qianma/display/rules"
 )
 
 // Carries reports whether a rule set would bring back a change of the one that back takes back: it has one of
@@ -58,4 +61,36 @@ func (s *RuleSets) Revives(rs *colour.RuleSet, made int64) string {
 // Defies reports whether a rule set has a change that a proposed one, which can still be published, would take back.
 func (s *RuleSets) Defies(rs, back *colour.RuleSet) bool {
 	return Carries(s.last.Load().sets, rs, back) && s.Named(back.Name, back.Version) == nil
+}
+
+// Misled reports whether a row that waits has a level or a term by which the rules that it was sent under differ from
+// those before them and from today's, and they were taken back since. states are of its person's documents: a value
+// that the row's event has there already is no news.
+func (s *RuleSets) Misled(f *displaypb.Restricted, states []*rules.State, sent, now int64) bool {
+	read := s.recent(now)
+	known := slices.DeleteFunc(slices.Clone(read.sets), func(rs *colour.RuleSet) bool { return read.came[rs] > sent })
+	then, today := cmp.Or(colour.Active(known, sent), Builtin), cmp.Or(colour.Active(read.sets, now), Builtin)
+	level, lasts, _ := then.For(f.Cause.String())
+	hasLevel := colour.Level(f.Level) == level
+	hasTerm := f.Until == f.From+lasts.Milliseconds() || f.Until == f.LastContact+lasts.Milliseconds()
+	differs := func(rs *colour.RuleSet) bool {
+		otherLevel, otherLasts, _ := rs.For(f.Cause.String())
+		hasLevel, hasTerm = hasLevel && otherLevel != level, hasTerm && otherLasts != lasts
+		return hasLevel || hasTerm
+	}
+	if !differs(today) {
+		return false
+	}
+	sound := then
+	for sound != Builtin && colour.Mistaken(read.sets, sound) {
+		sound = cmp.Or(colour.Active(known, sound.Begins()-1), Builtin)
+	}
+	for _, state := range states {
+		for i := range state.Held {
+			if h := &state.Held[i]; h.ReplacedAt == 0 && h.Fact.Cause == f.Cause && h.Fact.From == f.From {
+				hasLevel, hasTerm = hasLevel && h.Fact.Level != f.Level, hasTerm && h.Fact.Until != f.Until
+			}
+		}
+	}
+	return differs(sound)
 }

@@ -129,6 +129,10 @@ func (h listApprovals) Approval(ctx context.Context, id displaypb.ID, seen appro
 		return nil, problem.New(rest.CodeOutdated, "release 0.2 stored the rows of "+rest.People(c.orphaned)+" as unchanged, and the edition that had them is withdrawn; nothing was approved",
 			"refuse it, or have its maker withdraw it, and have the file sent again")
 	}
+	if err == nil && enforced && c.misled > 0 { // also where a mistaken term has run out, so that nothing would change
+		return nil, problem.New(rest.CodeOutdated, "the rules that gave "+rest.People(c.misled)+" of the list their level or term were taken back; nothing was approved",
+			"refuse it, or have its maker withdraw it, and have the file sent again")
+	}
 	if err != nil || c.changed == 0 && (!enforced || !c.renews) { // the judge refuses it, as release 0.2 did whatever changes nothing
 		return f, err
 	}

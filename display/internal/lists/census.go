@@ -40,6 +40,7 @@ type census struct {
 	testsUnknown   int        // changed people whom tests that are not known may have freed
 	reddened       int        // people whom it would restrict for an event that has ended
 	orphaned       int        // people whom release 0.2 left unstated, for a row that is withdrawn since
+	misled         int        // people with a level or a term from rules that were taken back since
 	late           int        // people with a row that missed the approval
 	live           rowset.Set // the rows that hold a restriction, and are not withdrawn
 	missing        []identity.Person
@@ -135,6 +136,11 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 		}
 		if waits(l) && slices.ContainsFunc(rows, func(row *rules.Held) bool { return reddens(rec, others, row, at) }) {
 			c.reddened++
+		}
+		if waits(l) && slices.ContainsFunc(rows, func(row *rules.Held) bool {
+			return h.RuleSets.Misled(&row.Fact, append(others, &rec.State), row.Fact.At, at)
+		}) {
+			c.misled++
 		}
 		switch e {
 		case unchanged:

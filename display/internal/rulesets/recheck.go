@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"qianma/cluster/access"
+	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
@@ -17,6 +18,11 @@ func Recheck(made int64) office.Check {
 	return func(snap *office.Snapshot, facts []displaypb.Body) error {
 		if sets := core.RuleSetsOf(facts); len(sets) > 0 { // any others call scheduled ones off
 			return recheckSet(snap, sets[0], made)
+		}
+		for _, fact := range facts { // by the proposal's time: a restriction may be dated earlier, as a lead's match is
+			if f, ok := fact.(*displaypb.Restricted); ok && snap.Office.RuleSets.Misled(f, snap.StatesOf(identity.Person(f.Person)), made, snap.At) {
+				return office.Outdated("the rules that gave a restriction its level or term were taken back")
+			}
 		}
 		return nil
 	}
