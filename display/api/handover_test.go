@@ -66,6 +66,18 @@ func TestARowThatMovesToAnotherCountysListIsOfTheSameEvent(t *testing.T) {
 			g.editionIn(was, 3, cells, p)
 			g.colours("green", p)
 		})
+		run("released and withdrawn", "", func(g *gate) {
+			g.mustDecide(cityApprover, g.proposeAs(city, "/v1/releases", fmt.Sprintf(`{"person":%q,"restrictions":[%q],"reason":"over","evidence":"call"}`, p, g.inForce(p)[0])), false)
+			g.mustDecide(cityApprover, g.proposeAs(city, "/v1/lists/"+g.restrictions(p)[0].List+"/withdrawal", `{"reason":"wrong train"}`), false)
+			g.says(maker, rowsPath, rowsJSON(g.listOf(`,"upload":"d2","territory":"520103"`), fmt.Sprintf(`,"division":%q`, is), p), "reference_closed")
+		})
+		run("freed by a test while it waits", byOneTest, func(g *gate) {
+			g.says(maker, rowsPath, rowsJSON(g.listOf(`,"upload":"d2","territory":"520103"`), fmt.Sprintf(`,"division":%q,"ends_with":{"negatives":2}`, is), p), taken)
+			g.negativeNow(p)
+			var waiting struct{ Lists []lists.Answer }
+			g.decoded(cityApprover, "/v1/lists?state=waiting&source="+is, &waiting)
+			g.approveList(cityApprover, waiting.Lists[0].List, 1, "proposal_outdated")
+		})
 		run("is no duplicate", "", func(g *gate) {
 			g.says(maker, rowsPath, rowsJSON(g.listOf(`,"upload":"d2","territory":"520103"`), fmt.Sprintf(`,"division":%q`, is), p), taken)
 		})

@@ -12,6 +12,7 @@ import (
 
 	"qianma/cluster/identity"
 	"qianma/display/internal/appeals"
+	"qianma/display/internal/lists"
 	"qianma/display/internal/restrictions"
 	pb "qianma/middle-store/middlestorepb"
 )
@@ -26,6 +27,7 @@ func TestATableAgreesWithWhatHappened(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			s := &tableStory{colour: "green", gate: newGate(t), Rand: rand.New(rand.NewPCG(seed, 1)), documents: []identity.Person{somebody(1)}}
+			s.counties = oneOf(s, []string{"520103"}, []string{"520103", "520102"})
 			defer func() {
 				if t.Failed() {
 					t.Log("story:", strings.Join(s.steps, "; "))
@@ -47,20 +49,21 @@ func TestATableAgreesWithWhatHappened(t *testing.T) {
 // happened is an event of the person.
 type happened struct {
 	reason, contact string
-	byTests         bool // an edition has let tests end it
-	undone          int  // the step that last withdrew all its editions
-	freed           bool // by two people
-	unspecified     bool // whether they have
+	period          string // the cells that state its beginning and end
+	byTests         bool   // an edition has let tests end it
+	undone          int    // the step that last withdrew all its editions
+	freed           bool   // by two people
+	unspecified     bool   // whether they have
 }
 
 var storyLevels = []string{"orange", "red", "purple"}
 
 type toldEdition struct {
 	*happened
-	list, reason        string
-	level               int // of storyLevels
-	document            identity.Person
-	approved, withdrawn bool
+	list, reason, county string
+	level                int // of storyLevels
+	document             identity.Person
+	approved, withdrawn  bool
 }
 
 // proposedFreeing is a release or an acceptance that waits.
@@ -68,7 +71,7 @@ type proposedFreeing struct {
 	id            string
 	ends, perhaps []*happened
 	step          int
-	level         map[*happened]int
+	named         []*toldEdition
 }
 
 type tableStory struct {
@@ -77,9 +80,11 @@ type tableStory struct {
 	steps     []string
 	colour    string // of the person, after the last step
 	documents []identity.Person
+	counties  []string // where the table says that the person lives
 	events    []*happened
 	editions  []*toldEdition
 	open      *appeals.Answer
+	filed     int // the step of the open appeal
 	against   []*happened
 	freeings  []proposedFreeing
 	tubes     []pb.Tube
@@ -95,10 +100,12 @@ func (s *tableStory) editionsThat(fit func(*toldEdition) bool) []*toldEdition {
 	return slices.DeleteFunc(slices.Clone(s.editions), func(e *toldEdition) bool { return e.withdrawn || !fit(e) })
 }
 
-// speakers are the newest edition in force, and before it any of another event that stands beside it under another document.
+// speakers are the newest edition in force, and those that stand beside it: of another county, or of another event under another document.
 func (s *tableStory) speakers() (out []*toldEdition) {
 	for _, e := range s.editionsThat(func(e *toldEdition) bool { return e.approved }) {
-		out = append(slices.DeleteFunc(out, func(was *toldEdition) bool { return was.document == e.document || was.happened == e.happened }), e)
+		out = append(slices.DeleteFunc(out, func(was *toldEdition) bool {
+			return was.county == e.county && (was.document == e.document || was.happened == e.happened)
+		}), e)
 	}
 	return out
 }
@@ -150,8 +157,13 @@ func (s *tableStory) happen() {
 	if e.reason != "confirmed" && (len(s.events) > 0 || s.IntN(2) == 0) {
 		e.contact = fmt.Sprintf(`,"last_contact":%q`, s.clock.Now().Add(-time.Minute).Format(time.RFC3339))
 	}
+	for cell, after := range []time.Duration{-time.Hour, 20 * wholeDay} {
+		if s.IntN(3) == 0 {
+			e.period += fmt.Sprintf(`,%q:%q`, []string{"from", "until"}[cell], s.clock.Now().Add(after).Format(time.RFC3339))
+		}
+	}
 	s.events = append(s.events, e)
-	s.say("event %d: %s%s", len(s.events), e.reason, e.contact)
+	s.say("event %d: %s%s", len(s.events), e.reason, e.contact+e.period)
 }
 
 func (s *tableStory) reclassify() {
@@ -164,7 +176,7 @@ func (s *tableStory) reclassify() {
 func (s *tableStory) join() {
 	if len(s.documents) == 1 && s.IntN(3) == 0 {
 		card, _ := s.resident()
-		s.mustDecide(first, s.propose("/v1/joins", joinJSON(card, s.documents[0])), false)
+		s.mustDecide(cityApprover, s.proposeAs(city, "/v1/joins", joinJSON(card, s.documents[0])), false)
 		s.documents = append(s.documents, card)
 		s.say("join")
 	}
@@ -175,22 +187,28 @@ func (s *tableStory) send() { s.sendOf(s.events[len(s.events)-1]) }
 // resend sends an old file. Its day of contact tells which event it is of, if an edition of that is in force.
 func (s *tableStory) resend() {
 	e := oneOf(s, s.events...)
-	if e.contact != "" && len(s.editionsThat(func(x *toldEdition) bool { return x.approved && x.happened == e && x.reason == e.reason })) > 0 {
+	if e.contact != "" && len(s.counties) == 1 && len(s.editionsThat(func(x *toldEdition) bool { return x.approved && x.happened == e && x.reason == e.reason })) > 0 {
 		s.say("of event %d", slices.Index(s.events, e)+1)
 		s.sendOf(e)
 	}
 }
 
 func (s *tableStory) sendOf(event *happened) {
-	e := &toldEdition{happened: event, reason: event.reason, document: oneOf(s, s.documents...), level: s.IntN(len(storyLevels))}
+	e := &toldEdition{happened: event, reason: event.reason, county: oneOf(s, s.counties...), document: oneOf(s, s.documents...), level: s.IntN(len(storyLevels))}
 	cells := fmt.Sprintf(`,"level":%q`, storyLevels[e.level])
 	if ending := oneOf(s, 0, 0, 0, 1, 2); ending > 0 {
 		cells, e.byTests = cells+fmt.Sprintf(`,"ends_with":{"negatives":%d}`, ending), true
 	}
-	e.list = s.listOf(fmt.Sprintf(`,"upload":"step %d"`, len(s.steps)))
-	said := s.says(maker, rowsPath, rowsJSON(e.list, fmt.Sprintf(`,"reason":%q`, e.reason)+e.contact+cells, e.document), "")
-	s.says(maker, rowsPath, rowsJSON(e.list, "", somebody(100+len(s.steps))), taken) // so that the edition has news
-	s.say("send %d (document %d%s)", len(s.editions), slices.Index(s.documents, e.document), cells)
+	e.list = s.listOf(fmt.Sprintf(`,"upload":"step %d","territory":"520103"`, len(s.steps)))
+	county := fmt.Sprintf(`,"division":%q`, e.county)
+	said := s.says(maker, rowsPath, rowsJSON(e.list, fmt.Sprintf(`,"reason":%q`, e.reason)+e.contact+e.period+cells+county, e.document), "")
+	s.says(maker, rowsPath, rowsJSON(e.list, county, somebody(100+len(s.steps))), taken) // so that the edition has news
+	if e.county != "520103" {
+		var handed struct{ Lists []lists.Answer }
+		s.decoded(cityApprover, "/v1/lists?state=waiting&source="+e.county, &handed)
+		e.list = handed.Lists[0].List
+	}
+	s.say("send %d (document %d, %s%s)", len(s.editions), slices.Index(s.documents, e.document), e.county, cells)
 	if strings.Contains(said, `"rejected":0`) {
 		s.editions = append(s.editions, e)
 		return
@@ -208,9 +226,9 @@ func (s *tableStory) approve() {
 	}
 	e := oneOf(s, waiting...)
 	var shown struct{ Rows int }
-	s.says(first, "/v1/lists/"+e.list+"/rows", "", "")
-	s.decoded(first, "/v1/lists/"+e.list, &shown)
-	said := s.says(first, "/v1/lists/"+e.list+"/approval", fmt.Sprintf(`{"rows":%d}`, shown.Rows), "")
+	s.says(cityApprover, "/v1/lists/"+e.list+"/rows", "", "")
+	s.decoded(cityApprover, "/v1/lists/"+e.list, &shown)
+	said := s.says(cityApprover, "/v1/lists/"+e.list+"/approval", fmt.Sprintf(`{"rows":%d}`, shown.Rows), "")
 	s.say("approve %d", slices.Index(s.editions, e))
 	if e.approved = strings.Contains(said, oneTaken); e.approved {
 		return
@@ -228,8 +246,8 @@ func (s *tableStory) withdraw() {
 	}
 	e := oneOf(s, standing...)
 	s.say("withdraw %d", slices.Index(s.editions, e))
-	if e.withdrawn = true; e.approved {
-		s.undo(e.list)
+	if e.withdrawn = true; e.approved || e.county != "520103" {
+		s.mustDecide(cityApprover, s.proposeAs(city, "/v1/lists/"+e.list+"/withdrawal", `{"reason":"wrong train"}`), false)
 	} else {
 		s.says(maker, "/v1/lists/"+e.list+"/withdrawal", `{"reason":"wrong train"}`, oneTaken)
 	}
@@ -241,7 +259,7 @@ func (s *tableStory) withdraw() {
 // release proposes to end what restricts the person. That closes the reference for the events before it too, up to its level.
 func (s *tableStory) release() {
 	var held struct{ Restrictions []restrictions.Answer }
-	s.decoded(first, "/v1/restrictions?person="+s.documents[0].String(), &held)
+	s.decoded(cityApprover, "/v1/restrictions?person="+s.documents[0].String(), &held)
 	ids := []string{}
 	for _, r := range held.Restrictions {
 		if r.State == "in_force" {
@@ -252,8 +270,8 @@ func (s *tableStory) release() {
 		return
 	}
 	named, _ := json.Marshal(ids)
-	id := s.propose("/v1/releases", fmt.Sprintf(`{"person":%q,"restrictions":%s,"reason":"step %d","evidence":"ticket"}`, s.documents[0], named, len(s.steps)))
-	s.freeings = append(s.freeings, proposedFreeing{id, s.restricting(), s.everInForce(), len(s.steps), s.levels()})
+	id := s.proposeAs(city, "/v1/releases", fmt.Sprintf(`{"person":%q,"restrictions":%s,"reason":"step %d","evidence":"ticket"}`, s.documents[0], named, len(s.steps)))
+	s.freeings = append(s.freeings, proposedFreeing{id, s.restricting(), s.everInForce(), len(s.steps), s.speakers()})
 	s.say("release")
 }
 
@@ -261,15 +279,6 @@ func (s *tableStory) release() {
 func (s *tableStory) restricting() []*happened {
 	all := s.eventsInForce()
 	return slices.DeleteFunc(slices.Clone(all), func(e *happened) bool { return len(all) > 1 && (e.unspecified || e.byTests && len(s.tubes) > 0) })
-}
-
-// levels are those of the events in force.
-func (s *tableStory) levels() map[*happened]int {
-	out := map[*happened]int{}
-	for _, e := range s.speakers() {
-		out[e.happened] = e.level
-	}
-	return out
 }
 
 // everInForce are the events that an edition has told of by the time of the newest in force.
@@ -282,12 +291,12 @@ func (s *tableStory) everInForce() (out []*happened) {
 }
 
 func (s *tableStory) appeal() {
-	if s.open == nil && len(s.freeings) == 0 && s.colour != "green" {
+	if s.open == nil && len(s.freeings) == 0 && s.colour != "green" && len(s.counties) == 1 {
 		known := s.appealsOf(s.documents[0])
 		all := slices.DeleteFunc(s.appealed(s.documents[0], ""), func(a appeals.Answer) bool {
 			return slices.ContainsFunc(known, func(k appeals.Answer) bool { return k.Appeal == a.Appeal })
 		})
-		s.open, s.against = &all[0], s.eventsInForce()
+		s.open, s.against, s.filed = &all[0], s.eventsInForce(), len(s.steps)
 		s.say("appeal")
 	}
 }
@@ -301,7 +310,7 @@ func (s *tableStory) accept() {
 	ends := slices.DeleteFunc(slices.Clone(s.against), func(e *happened) bool {
 		return len(s.against) > 1 && (e.unspecified || e.byTests && len(s.tubes) > 0) || len(s.editionsThat(func(x *toldEdition) bool { return x.approved && x.happened == e })) == 0
 	})
-	s.freeings = append(s.freeings, proposedFreeing{s.proposeAcceptance(*s.open), ends, s.against, len(s.steps), s.levels()})
+	s.freeings = append(s.freeings, proposedFreeing{s.proposeAcceptance(*s.open), ends, s.against, s.filed, s.speakers()})
 	s.open = nil
 }
 
@@ -311,7 +320,7 @@ func (s *tableStory) sign() {
 	}
 	f := s.freeings[0]
 	s.freeings = s.freeings[1:]
-	_, said := s.decide(first, f.id, false)
+	_, said := s.decide(cityApprover, f.id, false)
 	s.say("sign")
 	if strings.Contains(said, "proposal_outdated") {
 		s.say("refused")
@@ -321,8 +330,12 @@ func (s *tableStory) sign() {
 		e.unspecified = true
 	}
 	for _, e := range f.ends {
-		graver := s.editionsThat(func(x *toldEdition) bool { return x.approved && x.happened == e && x.level > f.level[e] })
-		e.freed = e.freed || len(graver) == 0 && e.undone <= f.step // either is a decision that nobody has released
+		unnamed := s.editionsThat(func(x *toldEdition) bool { // a graver one, or another county's
+			return x.approved && x.happened == e && !slices.ContainsFunc(f.named, func(n *toldEdition) bool {
+				return n.happened == e && n.county == x.county && n.level >= x.level
+			})
+		})
+		e.freed = e.freed || len(unnamed) == 0 && e.undone <= f.step
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -176,20 +177,20 @@ func (m *Model) follow(r *row) (continued []*row, closed bool) {
 		m.inherit(r, continued[0])
 		return continued, m.closed(r) && m.released(r)
 	}
-	return nil, m.keptOut(r) || m.repeatsReleased(m.asListed(r))
+	return nil, m.keptOut(r) || m.retells(r, m.table(r)) || m.repeatsReleased(m.asListed(r))
 }
 
 // table are the rows of a row's person under its reference, and under that of a list and what it hands over.
 func (m *Model) table(r *row) []*row {
 	return where(m.rows, func(e *row) bool {
-		handed := e.Reference == r.handed() || r.Reference == e.handed() || r.foreign && e.Reference == r.Reference
+		handed := e.Reference == r.handed() || r.Reference == e.handed() || e.Reference == r.Reference && strings.Contains(r.Reference, "/")
 		return slices.Contains(m.documents(r.person), e.person) && (handed || e.Source == r.Source && e.Reference == r.Reference)
 	})
 }
 
 // beginsAtUpload reports whether a row began when it or another was sent.
 func (m *Model) beginsAtUpload(r *row) bool {
-	return slices.ContainsFunc(m.table(r), func(e *row) bool { return !e.Anew && e.at.Equal(r.from) && (m.stored(e) || m.decided(e)) })
+	return slices.ContainsFunc(m.table(r), func(e *row) bool { return !e.Anew && e.at.Equal(r.from) && e.from.Equal(r.from) && (m.stored(e) || m.decided(e)) })
 }
 
 // beginAsWaiting gives a new event the beginning that it has on an edition which waits.
@@ -211,10 +212,14 @@ func (m *Model) keptOut(r *row) bool {
 	toNew := slices.ContainsFunc(m.everywhere(r), func(one *row) bool {
 		return m.anyRelease(one, func(_ *row, x release) bool { return !x.horizon.IsZero() })
 	})
-	again := slices.ContainsFunc(m.allEditions(r), func(e *row) bool { return (m.stored(e) || m.knows(e.imposed)) && m.released(e) && m.continues(r, e) })
 	mildest := *r
 	mildest.Level = Yellow
-	return toNew || m.closed(&mildest) && again
+	return toNew || m.closed(&mildest) && m.retells(r, m.allEditions(r))
+}
+
+// retells reports whether a row tells again of one of some rows that is released.
+func (m *Model) retells(r *row, rows []*row) bool {
+	return slices.ContainsFunc(rows, func(e *row) bool { return (m.stored(e) || m.knows(e.imposed)) && m.released(e) && m.continues(r, e) })
 }
 
 // asMoved is a person's first row of an event under a reference as if it stood where its table has had them so far: with the
@@ -410,7 +415,9 @@ func (m *Model) reddens(r *row) bool {
 			return !m.released(e) && !m.testedFree(e) && (e.from.Equal(r.from) || m.now.Before(m.end(e)))
 		})
 	}
-	return slices.ContainsFunc(m.table(r), func(e *row) bool { return (m.stored(e) || m.decided(e)) && sameEvent(r, e) && m.released(e) })
+	return slices.ContainsFunc(m.table(r), func(e *row) bool {
+		return (m.stored(e) || m.decided(e)) && m.saysNoMore(r, e) && m.released(e) || m.newest(e) && !m.superseded(e) && sameEvent(r, e) && m.testedFree(e)
+	})
 }
 
 // HasSent reports whether somebody has sent a row that is on a list.

@@ -97,7 +97,7 @@ func (t *Table) followInForce(in Stated, f displaypb.Restricted, list displaypb.
 	if r.Fact, r.Continued = t.succeed(in, &f, t.followed(in, &f, edition)); r.Continued != nil { // which a release has spared, if there was one
 		r.Closed = closed && t.States[0].Ends(&rules.Held{Fact: *r.Fact, List: list})
 	} else {
-		r.Closed = closed && t.keptOut(in, r.Fact) || t.repeatsReleased(in, r.Fact, last, edition)
+		r.Closed = closed && t.keptOut(in, r.Fact) || t.Strict && t.retells(in, r.Fact, references.OneTable) || t.repeatsReleased(in, r.Fact, last, edition)
 	}
 	r.Again = (r.Continued == nil || r.Continued.Fact.Cause != f.Cause) && slices.ContainsFunc(t.States, func(s *rules.State) bool {
 		return slices.ContainsFunc(s.Held, func(h rules.Held) bool {
@@ -130,14 +130,24 @@ func (t *Table) followed(in Stated, f *displaypb.Restricted, last []*rules.Held)
 }
 
 // keptOut reports whether a row that continues nothing in force is refused under a reference that is closed: it is
-// closed to new events, or the row tells again of a released one. A beginning before that one's release is no news.
+// closed to new events, or the row tells again of a released one.
 func (t *Table) keptOut(in Stated, f *displaypb.Restricted) bool {
+	return slices.ContainsFunc(t.States, func(s *rules.State) bool { return s.ClosedToNew(f) }) || t.retells(in, f, decisions.SameReference)
+}
+
+// retells reports whether a row tells again of a released one that is near it. A beginning before that one's release is no news.
+func (t *Table) retells(in Stated, f *displaypb.Restricted, near func(a, b *displaypb.Restricted) bool) bool {
+	return t.anyReleased(func(h *rules.Held) bool {
+		said := in
+		said.From = in.From && f.From > h.Fact.From && f.From >= h.ReleasedAt
+		return near(&h.Fact, f) && t.continues(said, f, h)
+	})
+}
+
+// anyReleased reports whether a row fits that a release has ended, whether its edition is in force or not.
+func (t *Table) anyReleased(fits func(*rules.Held) bool) bool {
 	return slices.ContainsFunc(t.States, func(s *rules.State) bool {
-		return s.ClosedToNew(f) || slices.ContainsFunc(slices.Concat(s.Held, s.Waiting), func(h rules.Held) bool {
-			said := in
-			said.From = in.From && f.From > h.Fact.From && f.From >= h.ReleasedAt
-			return decisions.SameReference(&h.Fact, f) && (h.ReleasedAt != 0 || s.Ends(&h)) && t.continues(said, f, &h)
-		})
+		return slices.ContainsFunc(slices.Concat(s.Held, s.Waiting), func(h rules.Held) bool { return (h.ReleasedAt != 0 || s.Ends(&h)) && fits(&h) })
 	})
 }
 

@@ -55,9 +55,10 @@ func (t *Table) Reddens(f *displaypb.Restricted, freedByTests func(*displaypb.Re
 			return h.ReleasedAt == 0 && !freedByTests(&h.Fact) && (h.Fact.From == f.From || references.OwnEnd(h) > t.Now)
 		})
 	}
-	return slices.ContainsFunc(t.States, func(s *rules.State) bool { // another county had it, or the last edition does not
-		return slices.ContainsFunc(slices.Concat(s.Held, s.Waiting), func(h rules.Held) bool {
-			return references.OneTable(&h.Fact, f) && h.Fact.From == f.From && decisions.AboutSame(f, &h.Fact) && (h.ReleasedAt != 0 || s.Ends(&h))
-		})
-	})
+	testedElsewhere := func(h rules.Held) bool {
+		return h.ReplacedAt == 0 && references.OneTable(&h.Fact, f) && decisions.SameEvent(f, true, &h.Fact) && freedByTests(&h.Fact)
+	}
+	// Another county had the event, or the last edition does not.
+	return t.anyReleased(func(h *rules.Held) bool { return references.OneTable(&h.Fact, f) && t.SaysNoMore(f, h) }) ||
+		slices.ContainsFunc(t.States, func(s *rules.State) bool { return slices.ContainsFunc(s.Held, testedElsewhere) })
 }
