@@ -190,7 +190,9 @@ func (m *Model) table(r *row) []*row {
 
 // beginsAtUpload reports whether a row began when it or another was sent.
 func (m *Model) beginsAtUpload(r *row) bool {
-	return slices.ContainsFunc(m.table(r), func(e *row) bool { return !e.Anew && e.at.Equal(r.from) && e.from.Equal(r.from) && (m.stored(e) || m.decided(e)) })
+	return slices.ContainsFunc(m.table(r), func(e *row) bool {
+		return !e.Anew && e.at.Equal(r.from) && e.from.Equal(r.from) && (m.stored(e) || m.decided(e))
+	})
 }
 
 // beginAsWaiting gives a new event the beginning that it has on an edition which waits.
