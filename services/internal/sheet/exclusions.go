@@ -231,7 +231,7 @@ func (m *meaning) statusColumn(header string) *statusColumn {
 		c.meaning = m
 	}
 	if c.reason = m.kind.at("reason"); c.reason >= 0 && m.presetReason() != "recovered" {
-		c.infected = infectedBy(h)
+		c.infected = m.infectedBy(h)
 	}
 	if c.reason >= 0 && diagnosis.MatchString(h) {
 		c.ownWords, c.weigh = true, func(string) verdict { return counts }
