@@ -171,6 +171,14 @@ func (b *browser) boothShift(w *world) {
 	do(`for (const e of queue.entries.filter(needsAttention)) await dismiss(e)`)
 	b.holds("the tube is as it was", `tubeOf("BOOTH-0003").people.length === 2 && Boolean(`+first+`)`)
 
+	do(`switchTube(tubeOf("BOOTH-0003")); await inTurn(undo)`)
+	b.holds("whoever waits to be taken out is still in the tube", `$("said").textContent.includes(ui.t("delivery.waits")) &&
+		document.querySelectorAll("#slots li.in").length === 2 && $("filled").textContent.startsWith("2 /") && $("slots").textContent.includes(ui.t("delivery.waits"))`)
+	b.holds("both carriers have that proposal", arrived)
+	w.post("unicom-nucleic-1", "/v1/approvals", map[string]any{"proposal": eval[string](b, `waitingIn("BOOTH-0003")[0].proposal`), "refuse": true, "reason": "they were swabbed"}, &receipt)
+	b.holds("and stays if that is refused", `followProposals().then(() => $("said").textContent.includes(ui.t("delivery.refused")) && $("filled").textContent.startsWith("2 /"))`)
+	do(`await dismiss(queue.entries.find(needsAttention)); switchTube(null)`)
+
 	do(`await take("BOOTH-HALF"); await take(%q); nav.go("tubes")`, newResident().number)
 	b.holds("the page says why a half-full tube stays out of the box", `!toPack().includes(tube) && $("packing").textContent.includes("BOOTH-HALF")`)
 	b.press(`#day [aria-label$="BOOTH-HALF"]`)

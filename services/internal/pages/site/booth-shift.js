@@ -21,6 +21,11 @@ const isRefused = (p) => (entryOf(p.id) || {}).state === "refused";
 const awaitsApproval = (e) => e.code === "awaits_approval" && !e.approved;
 const mayWithdraw = (e) => awaitsApproval(e) && Boolean(e.proposal);
 const waitingIn = (code) => queue.entries.filter((e) => mayWithdraw(e) && e.body.tube === code);
+const isHeldUp = (e) => Boolean(e && e.before) && (awaitsApproval(e) || e.state === "refused" && !isIdle(e)); // a change that the province has not made
+// stayingIn are those whom this device took out of a tube, and the province has not.
+const stayingIn = (t) => queue.entries.filter((e) => isHeldUp(e) && e.body.tube === t.code && !t.people.some((p) => p.at === e.before.person.at))
+  .map((e) => Object.assign({}, e.before.person, { id: e.id })).filter((p, i, all) => all.findIndex((other) => other.at === p.at) === i);
+const everybodyIn = (t) => t.people.concat(stayingIn(t)).sort((a, b) => a.at - b.at);
 const nameOf = (p) => [p.name, p.tail ? "…" + p.tail : ui.t("otherDevice")].filter(Boolean).join(" ");
 
 if (tube && !tube.at) { // as 0.2 kept it, with whole numbers as marks
@@ -33,7 +38,7 @@ if (tube && !tube.at) { // as 0.2 kept it, with whole numbers as marks
 function keepShift() {
   if (queue.superseded()) return;
   const recent = (x) => time.now() - x.at < SHIFT;
-  shift.tubes = shift.tubes.filter((t) => t.people.length && (recent(t) || t.people.some((p) => entryOf(p.id))));
+  shift.tubes = shift.tubes.filter((t) => everybodyIn(t).length && (recent(t) || t.people.some((p) => entryOf(p.id))));
   shift.doses = shift.doses.filter(recent);
   store.write("tube", tube);
   store.write("shift", shift);

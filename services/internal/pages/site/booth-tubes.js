@@ -29,14 +29,14 @@ const dayTable = $("day").appendChild(ui.table({
       ui.el("button", { type: "button", class: "quiet", onclick: () => { chosen = t.code; show(); $("chosen").focus(); } }, t.code),
       ui.el("div", { class: "hint" }, ui.when(t.at)),
     ] },
-    { label: () => ui.t("peopleWord"), cell: (t) => t.people.length + "/" + t.pool },
+    { label: () => ui.t("peopleWord"), cell: (t) => everybodyIn(t).length + "/" + t.pool },
     { label: () => ui.t("stateWord"), cell: tubeTag },
   ],
 }));
 
 function showPacking() {
   const tubes = toPack();
-  ui.put($("packing"), ui.t("packing", tubes.length, tubes.reduce((n, t) => n + t.people.length, 0)),
+  ui.put($("packing"), ui.t("packing", tubes.length, tubes.reduce((n, t) => n + everybodyIn(t).length, 0)),
     isFilling(tube) && canPack(tube) && !isTicked(tube) && [" ", ui.el("strong", {}, ui.t("stillFilling", tube.code))]);
 }
 
@@ -51,11 +51,11 @@ function showTubes() {
   if (!t) return;
   const elsewhere = (p) => p.again || (p.person && allTubes().some((other) => other !== t && other.people.some((q) => q.person === p.person)));
   ui.put($("chosen"), ui.el("h2", {}, t.code, " ", tubeTag(t)), ui.table({
-    caption: t.code, rows: t.people, columns: [
+    caption: t.code, rows: everybodyIn(t), columns: [
       { label: ui.t("personWord"), cell: (p) =>
         [nameOf(p), " ", p.red && ui.colour("red", ui.t("redWord")), elsewhere(p) && ui.tag("warn", ui.t("againWord"))] },
       { label: ui.t("stateWord"), cell: (p) => [p.at && clock(p.at), " ", deliveryTag(p)] },
-      { cell: (p) => rowActions(t, p) },
+      { cell: (p) => t.people.includes(p) && rowActions(t, p) },
     ],
   }), ui.el("div", { class: "actions" },
     waitingIn(t.code).map(withdrawal), !t.sealed && canPack(t) && press("sealTube", () => sealTube(t)), press("closeRows", () => { chosen = ""; })));

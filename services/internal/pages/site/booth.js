@@ -10,7 +10,9 @@ let offered = "";   // a text that is a tube's code only if somebody says so
 let doubted = "";   // a code that came while a tube was half full
 let mending = null; // {t, p}: the row that the next scan mends
 
-const hasRoom = (t) => Boolean(t) && t.people.length < t.pool;
+const hasRoom = (t) => Boolean(t) && everybodyIn(t).length < t.pool;
+
+const heldUpWord = (e) => isHeldUp(e) ? " · " + ui.t(awaitsApproval(e) ? "delivery.waits" : "delivery.refused") : "";
 
 // kind is "good", "ask" or "bad".
 function tell(kind, text) {
@@ -65,7 +67,7 @@ function swabbed(t, p, who) {
   const before = allTubes().find((other) => other !== t && other.people.some((q) => q.mark === p.mark && civilDay(q.at || 0) === today()));
   if (before) p.again = before.code;
   keepShift();
-  readBack(p, who, () => ui.t(t === tube && !hasRoom(t) ? "boundLast" : "bound", nameOf(p)), p.again || !hasRoom(t));
+  readBack(p, who, () => ui.t(t === tube && !hasRoom(t) ? "boundLast" : "bound", nameOf(p)) + heldUpWord(entryOf(p.id)), p.again || !hasRoom(t));
 }
 
 // readBack answers a scan at once, and again with the name when that has come. A red code is
@@ -109,7 +111,8 @@ async function undo() {
   const last = tube && tube.people[tube.people.length - 1];
   if (!last) return;
   await changeSwab(tube, last);
-  say("ask", "undone", nameOf(last));
+  const change = queue.entries.filter((e) => e.before && e.before.person === last).pop();
+  tell("ask", () => ui.t(isHeldUp(change) ? "stillIn" : change && change.state === "here" ? "undoing" : "undone", nameOf(last)) + heldUpWord(change));
 }
 
 // tidy forgets rows that both carriers have, but for those of the open tube and those that somebody has to read.
@@ -149,10 +152,11 @@ function show() {
 
 function showTube() {
   $("code").textContent = tube ? tube.code : ui.t("noTubeYet");
-  $("filled").textContent = tube ? tube.people.length + " / " + tube.pool : "";
+  const people = tube ? everybodyIn(tube) : [];
+  $("filled").textContent = tube ? people.length + " / " + tube.pool : "";
   ui.put($("slots"), tube && Array.from({ length: tube.pool }, (_, i) => {
-    const p = tube.people[i];
-    return p ? ui.el("li", { class: isRefused(p) ? "refused" : p.red ? "in red" : "in" }, p.tail || "✓", ui.el("small", {}, p.name)) : ui.el("li");
+    const p = people[i], waits = p && awaitsApproval(entryOf(p.id) || {});
+    return p ? ui.el("li", { class: isRefused(p) ? "refused" : p.red ? "in red" : "in" }, p.tail || "✓", ui.el("small", {}, waits ? ui.t("delivery.waits") : p.name)) : ui.el("li");
   }));
 }
 
