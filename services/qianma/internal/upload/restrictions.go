@@ -20,6 +20,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/services/internal/sheet"
 	"qianma/services/qianma/internal/officer"
+	"qianma/services/qianma/internal/reading"
 	"qianma/services/qianma/internal/term"
 )
 
@@ -73,8 +74,9 @@ func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
+	var anybody bool
 	if reason == "" || !c.Check {
-		if reason, err = c.survey(ctx, opt, reason); err != nil {
+		if reason, anybody, err = c.survey(ctx, opt, reason); err != nil {
 			return err
 		}
 	}
@@ -82,6 +84,11 @@ func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
 		if c.Title == "" {
 			c.shared["evidence"] = c.Reference
 		}
+		return c.fileCommand.Run(ctx, out)
+	}
+	if !anybody {
+		c.shared["list"] = unopened // should a file have gained a row meanwhile, the province refuses it
+		defer out.Println("no list is opened: no row can be sent")
 		return c.fileCommand.Run(ctx, out)
 	}
 	client := officer.NewClient(p, c.Carrier)
@@ -95,6 +102,9 @@ func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
 	}
 	return errors.Join(err, client.Tell(ctx, out, list)) // it has the rows that were taken, whatever became of others
 }
+
+// unopened stands for the id of a list that there is not.
+const unopened = "unopened"
 
 var divisionCode = regexp.MustCompile(`^[1-9][0-9]{5}(?:[0-9]{3}){0,2}$`)
 
@@ -114,13 +124,13 @@ func (c *listCommand) checkDivisions() error {
 }
 
 // survey reads the files, and fails if none can be read. It returns the list's reason: the given one,
-// or else the only one that the rows have.
-func (c *listCommand) survey(ctx context.Context, opt sheet.Options, given string) (string, error) {
+// or else the only one that the rows have; and whether the list may get anybody, by a row or as a lead.
+func (c *listCommand) survey(ctx context.Context, opt sheet.Options, given string) (reason string, anybody bool, err error) {
 	sources, err := sourcesOf(c.Files, io.Discard)
 	if err != nil {
-		return "", err
+		return "", false, err
 	}
-	reasons := map[string]bool{}
+	reasons, adds := map[string]bool{}, false
 	var unread []error
 	for _, source := range sources {
 		if !isRegular(source.Path) {
@@ -130,28 +140,50 @@ func (c *listCommand) survey(ctx context.Context, opt sheet.Options, given strin
 		f, err := sheet.Open(source.Path, sheet.Restrictions, opt)
 		if err == nil {
 			err = f.Each(func(r sheet.Row) error {
-				var row struct{ Reason string }
-				if given == "" && r.Reject == nil && json.Unmarshal(r.JSON, &row) == nil {
-					reasons[row.Reason] = true
+				var row struct {
+					Reason string
+					Adds   bool
+				}
+				if (given == "" || len(reasons) == 0) && r.Reject == nil && json.Unmarshal(r.JSON, &row) == nil {
+					reasons[row.Reason], adds = true, adds || row.Adds
 				}
 				return ctx.Err()
 			})
 		}
 		if err != nil {
 			unread = append(unread, named(err, source, len(sources)))
-		} else if given != "" { // the upload tells what is wrong with the others
-			break
+		} else if given != "" && (len(reasons) > 0 || c.hasLeads(source.Path)) { // the upload tells what is wrong with the others
+			return given, true, nil
 		}
 	}
 	switch own := slices.Collect(maps.Keys(reasons)); {
 	case len(unread) == len(sources):
-		return "", errors.Join(unread...)
+		return "", false, errors.Join(unread...)
 	case given != "":
-		return given, nil
+		return given, len(own) > 0, nil
+	case adds: // a list is known by its reason too
+		return "", false, problem.New(problem.Invalid, "mended rows add to their list, and do not say what its reason is",
+			"add --reason with that of the list, which qianma list show names; rows that have their own keep it")
 	case len(own) == 1 && own[0] != "":
-		return own[0], nil
+		return own[0], true, nil
 	}
-	return "", problem.New(problem.Invalid, "the list needs a reason, and its rows have several, or none that can be read beforehand", "add --reason; rows that have their own keep it")
+	return "", false, problem.New(problem.Invalid, "the list needs a reason, and its rows have several, or none that can be read beforehand", "add --reason; rows that have their own keep it")
+}
+
+// hasLeads reports whether a file has a row for qianma list leads, which needs a list.
+func (c *listCommand) hasLeads(path string) (found bool) {
+	shared := map[string]string{"list": unopened}
+	opt, err := c.Reading.Options(shared, sheet.Leads)
+	if err != nil { // some are for a list alone
+		opt, _ = new(reading.Flags).Options(shared, sheet.Leads)
+	}
+	if f, err := sheet.Open(path, sheet.Leads, opt); err == nil {
+		_ = f.Each(func(r sheet.Row) error { // the upload tells what is wrong with the file
+			found = found || r.Reject == nil && f.NoLead(&r) == nil
+			return nil
+		})
+	}
+	return found
 }
 
 // isRegular reports whether a file can be read more than once.

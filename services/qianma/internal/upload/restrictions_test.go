@@ -58,11 +58,30 @@ func TestNoListIsOpenedForNothing(t *testing.T) {
 		"no row names the columns": {"a,b\n1,2\n", func(*listCommand) {}},
 		"not the code":             {contacts, func(c *listCommand) { c.Territory, c.Preview = "云岩区", true }},
 		"lies outside":             {contacts, func(c *listCommand) { c.Territory = "520102" }},
+		"what its reason is":       {"身份证号,人员类别,row,code,message,fix\n110101199003070011,确诊,3,invalid,,\n", func(c *listCommand) { c.Reason = "" }},
 		"add --source":             {contacts, func(c *listCommand) { c.Source = "" }},
 		"add --reason":             {contacts + "110101199003070038,次密接\n", func(c *listCommand) { c.Reason = "" }},
 	} {
 		if opening, said, err := sendList(t, c.table, `{}`, c.change); err == nil || opening != "" || !strings.Contains(said, want) {
 			t.Errorf("no %q: %s\n%s", want, opening, said)
+		}
+	}
+}
+
+// Goal: a list is opened for a row or a lead, and not for a file that has neither.
+func TestAListNeedsSomebody(t *testing.T) {
+	const head = "姓名,身份证号,手机号,是否解除隔离\n"
+	for rows, want := range map[string]string{
+		"":                       "no list is opened",
+		"甲,1101011990030700,,\n": "a.csv.rejected.csv",
+		"甲,110101199003070011,13800138000,是\n": "no list is opened",
+		"甲,,13800138000,\n":                    "list f_1",
+	} {
+		for _, level := range []string{"", "red"} {
+			opening, said, _ := sendList(t, head+rows, `{}`, func(c *listCommand) { c.Level = level })
+			if (opening != "") != (want == "list f_1") || !strings.Contains(said, want) {
+				t.Errorf("%q: no %q: %s\n%s", rows, want, opening, said)
+			}
 		}
 	}
 }
