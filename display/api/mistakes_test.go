@@ -216,3 +216,16 @@ func TestAnEditionMayRepeatWhatAMistakePutInForce(t *testing.T) {
 		})
 	}
 }
+
+// Goal: the advice that goes with a taking back can be followed, and asks for nothing needless.
+func TestTakingBackSaysTheWay(t *testing.T) {
+	g := newGate(t)
+	g.shorten(1, 0, g.clock.Now())
+	g.accept("/v1/rule-sets", rulesJSON(t, 2, g.clock.Now(), eightDays...))
+	g.accept("/v1/rule-sets", rulesJSON(t, 3, g.clock.Now().Add(wholeDay), twoDaysValid...))
+	g.later(time.Minute)
+	g.says(rulesMaker, takeBackPath, `{"rule_set":"guizhou@1"}`, "take back guizhou@2, and then each copy")
+	if said := g.says(rulesMaker, takeBackPath, `{"rule_set":"guizhou@2"}`, "and can stay"); strings.Contains(said, "publish it again") {
+		t.Error(said)
+	}
+}

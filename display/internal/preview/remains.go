@@ -120,9 +120,12 @@ func (p *Previewer) remarkScheduled(out *web.Outcome, facts []displaypb.Body, no
 	if next == nil {
 		return
 	}
+	advice := "to keep this change, take " + next.Ref() + " back and publish it again with the change"
+	if own := core.RuleSetsOf(facts[:1]); len(own) > 0 && own[0].TakesBack != "" { // one with the mistake is called off
+		advice = "it has none of the changes that are taken back, and can stay"
+	}
 	out.Problem = out.Problem.With("replaced_by", next.Ref())
-	out.Problem.Message += " (" + next.Ref() + " is scheduled, and replaces all of these rules at " + rest.FormatTime(next.Begins()) +
-		": to keep this change, take " + next.Ref() + " back and publish it again with the change)"
+	out.Problem.Message += " (" + next.Ref() + " is scheduled, and replaces all of these rules at " + rest.FormatTime(next.Begins()) + ": " + advice + ")"
 }
 
 // staysJoined reports whether joins that a parting does not name lead from one of its documents to the other.

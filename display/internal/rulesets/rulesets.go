@@ -142,6 +142,10 @@ func (h *Handler) takeBack(req *office.Request, in *takeBackInput) error {
 	}
 	rs := colour.TakeBack(sets, in.RuleSet, req.At)
 	if rs == nil {
+		if way := replacing(sets, in.RuleSet, req.At); way != "" {
+			return rest.Invalid("that rule set was replaced by later ones, and only the one in force or a scheduled one is taken back",
+				"take back "+way+", and then each copy that this puts in force, until the copy of "+in.RuleSet+" is taken back too: that undoes its shorten. Then publish again what is still wanted")
+		}
 		return rest.Invalid("that rule set is neither in force nor going to be, or there are no earlier rules that were not taken back", "GET /v1/rule-sets lists them with their states")
 	}
 	document, err := json.Marshal(rs)
@@ -149,6 +153,17 @@ func (h *Handler) takeBack(req *office.Request, in *takeBackInput) error {
 		return err
 	}
 	return h.publishSet(req, document, &in.publisher)
+}
+
+// replacing names the rule set in force, if the named one was in force before it and still stands; else it is "".
+func replacing(sets []*colour.RuleSet, ref string, now int64) string {
+	active := colour.Active(sets, now)
+	if active == nil || !slices.ContainsFunc(sets, func(rs *colour.RuleSet) bool {
+		return rs.Ref() == ref && rs != core.Builtin && rs.TakesBack == "" && rs.Begins() < active.Begins() && colour.Active(sets, rs.Begins()) == rs && !colour.Mistaken(sets, rs)
+	}) {
+		return ""
+	}
+	return active.Ref()
 }
 
 // spreadStarts moves each rule set that was in force until another was published with the same start to just

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"net/url"
+	"slices"
 	"strconv"
 	"time"
 
@@ -35,6 +36,18 @@ type ruleSet struct {
 	Operator      string          `json:"operator"`
 	Approver      string          `json:"approver"`
 	RuleSet       json.RawMessage `json:"rule_set"`
+}
+
+// standing is the state, or that the rule set only keeps a scheduled one from beginning.
+func (rs ruleSet) standing(all []ruleSet) string {
+	var own struct {
+		TakesBack string `json:"takes_back"`
+	}
+	if rs.State == "past" && json.Unmarshal(rs.RuleSet, &own) == nil &&
+		slices.ContainsFunc(all, func(o ruleSet) bool { return o.Ref == own.TakesBack && o.EffectiveFrom == rs.EffectiveFrom }) {
+		return "calls off " + own.TakesBack
+	}
+	return rs.State
 }
 
 func (c *Client) ruleSets(ctx context.Context) ([]ruleSet, error) {
@@ -84,7 +97,7 @@ func (c *showRules) Run(ctx context.Context, out *term.Output) error {
 	}
 	rows := make([][]string, len(all))
 	for i, rs := range all {
-		rows[i] = []string{rs.Ref, rs.State, inChina(rs.EffectiveFrom), rs.Operator, rs.Approver}
+		rows[i] = []string{rs.Ref, rs.standing(all), inChina(rs.EffectiveFrom), rs.Operator, rs.Approver}
 	}
 	out.Table([]string{"RULE SET", "STATE", "FROM", "OPERATOR", "APPROVER"}, rows)
 	return nil

@@ -54,3 +54,12 @@ func TestADraftBecomesTheNextVersion(t *testing.T) {
 		t.Errorf("%v", published)
 	}
 }
+
+func TestACallingOffIsNotShownAsPast(t *testing.T) {
+	at := refusing(t, http.MethodPost, "invalid", `{"rule_sets":[{"ref":"guizhou@1","state":"taken_back","effective_from":"2022-11-10T16:00:00Z"},
+		{"ref":"guizhou@2","state":"past","effective_from":"2022-11-10T16:00:00Z","rule_set":{"takes_back":"guizhou@1"}}]}`)
+	var b bytes.Buffer
+	if err := (&showRules{options: at}).Run(t.Context(), term.New(&b, &b)); err != nil || !strings.Contains(b.String(), "calls off guizhou@1") || strings.Contains(b.String(), "past") {
+		t.Errorf("%v: %s", err, &b)
+	}
+}
