@@ -238,7 +238,7 @@ var appealKinds = []*kinds.Kind{
 			Restore: decisions.ContestAcceptance,
 		},
 		Summary: func(f *displaypb.AppealAnswered) kinds.Summary {
-			return kinds.Summary{Kind: "appeal", Reason: f.Reason}
+			return kinds.Summary{Kind: "appeal", Reason: f.Reason, Appeal: f.Appeal.String()}
 		},
 		Refusals: []machine.Refusal{
 			{Code: CodeAppealUnknown, Message: "no such appeal of this person is known here", Fix: "GET /v1/appeals?person=… shows them; one that was made at the other carrier a moment ago is on its way"},

@@ -560,6 +560,8 @@ func (o officePage) answerAppeal(d document) {
 	o.findPerson(d.number, `document.querySelector(".appeal blockquote").textContent === "I was not on that train"`)
 	o.look("office-person")
 	o.decide(".appeal form", "awaits", "the list was wrong")
+	o.view("appeals", "its acceptance waits", `document.querySelector("#appeals a[href*='approvals/display.']")`)
+	o.findPerson(d.number, `document.querySelector(".appeal a[href*='approvals/display.']") && !document.querySelector(".appeal form")`)
 	o.approve("the list was wrong")
 	o.findPerson(d.number, `!$("held") && !document.querySelector(".appeal")`)
 }

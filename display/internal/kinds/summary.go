@@ -24,6 +24,7 @@ type Summary struct {
 	Reference    string   `json:"reference,omitempty"`
 	Negatives    uint32   `json:"negatives,omitempty"` // that end it early
 	Tube         string   `json:"tube,omitempty"`
+	Appeal       string   `json:"appeal,omitempty"` // that it answers
 }
 
 // People are those whom the fact concerns: Person, then Other.

@@ -4,7 +4,14 @@
 const appealedAgainst = (a) => dotted(...(a.against || []).map((target) =>
   target.kind === "restriction" ? reasonWord(target.reason) : [word("appealTargets", target.kind), target.tube].join(" ")));
 
-function appealPanel(a) {
+// waitingAnswers are the proposals that answer appeals, by the appeal, among the oldest 500. Without an answer there are none.
+async function waitingAnswers() {
+  const { proposals } = await read("/v1/approvals", null, { limit: 4000 }).catch(() => ({ proposals: [] }));
+  return new Map([].concat(...proposals.map((p) => p.facts.filter((f) => f.appeal).map((f) => [f.appeal, p]))));
+}
+const answerLink = (p) => link("approvals/display." + p.proposal, ui.t("answerWaits", staff(p.by)));
+
+function appealPanel(a, waiting) {
   const answer = (result, values) => writeToBoth(`/v1/appeals/${a.appeal}/answer`, signed(Object.assign({ person: a.person, outcome: result }, values)));
   const option = (id, label, fields, run) =>
     decision({ id: id + "-" + a.appeal, label: ui.t(label), fields: Object.assign({ reason: input(label + "Why") }, fields), run });
@@ -13,17 +20,21 @@ function appealPanel(a) {
       [ui.t("against"), appealedAgainst(a)], [ui.t("due"), dueCell(a.due, a.late)], [ui.t("answeredBy"), placeName(a.division)],
       a.declarant && [ui.t("proposedBy"), a.declarant],
     ]),
-    option("accept", "appealYes", { approver: approverField() }, (v) => answer("accepted", v)),
-    option("refuse", "appealNo", {}, (v) => answer("refused", v)),
-    option("hand", "handUp", { to: input("toDivision") }, (v) => answer("handed_on", { reason: v.reason, division: codeOf(v.to) })));
+    waiting ? ui.notice("info", "", answerLink(waiting)) : [
+      option("accept", "appealYes", { approver: approverField() }, (v) => answer("accepted", v)),
+      option("refuse", "appealNo", {}, (v) => answer("refused", v)),
+      option("hand", "handUp", { to: input("toDivision") }, (v) => answer("handed_on", { reason: v.reason, division: codeOf(v.to) })),
+    ]);
 }
 
-views.appeals = () => ui.el("div", { class: "panel" }, pagedTable("/v1/appeals", { division: me.source }, "appeals", {
+const appealsTable = (waiting) => ui.el("div", { class: "panel" }, pagedTable("/v1/appeals", { division: me.source }, "appeals", {
   id: "appeals", caption: ui.t("navAppeals"), empty: ui.t("noAppeals"),
   columns: [
     column("", "who", (a) => personLink(a.person, a.name, a.number)),
     column("", "against", (a) => [a.urgent && ui.tag("bad", ui.t("urgent")), " ", appealedAgainst(a)]), column("", "answeredBy", (a) => placeName(a.division)),
     column("", "proposedAt", (a) => ui.time(a.at)), column("", "due", (a) => dueCell(a.due, a.late)),
-    column("", "", (a) => may("officer") && action("readAndAnswer", () => openPerson(a.person))),
+    column("", "", (a) => waiting.has(a.appeal) ? answerLink(waiting.get(a.appeal)) : may("officer") && action("readAndAnswer", () => openPerson(a.person))),
   ],
 }));
+
+views.appeals = () => waitingAnswers().then(appealsTable);

@@ -94,6 +94,7 @@ views.person = async () => {
   const held = entries.filter((e) => e.restriction && e.restriction.state === "in_force").map(heldRestriction)
     .concat(entries.filter((e) => positive && e.test && e.test.outcome === "positive" && isSingle(e.test) && !e.test.discharged).map(heldPositive))
     .concat(entries.filter((e) => e.declaration && e.declaration.id && stillColours(code, e)).map(heldDeclaration));
+  const appeals = entries.map((e) => e.appeal).filter((a) => a && a.state === "open"), waiting = appeals.length && await waitingAnswers();
   const events = entries.filter((e) => EVENTS[e.kind]).map((e) => Object.assign({ at: e.at }, EVENTS[e.kind](e[e.kind])));
   return ui.el("div", { class: "columns" },
     ui.el("div", {},
@@ -102,7 +103,7 @@ views.person = async () => {
         code.known && ui.el("ul", { id: "reasons" }, code.reasons.map((r) => ui.el("li", {}, spoken(r.text)))),
         ui.facts(record.documents.filter((d) => d.number).map((d) =>
           [word("documentKinds", d.kind) || ui.t("documentNumber"), dotted(d.number, d.division && placeName(d.division))]))),
-      entries.filter((e) => e.appeal && e.appeal.state === "open").map((e) => appealPanel(e.appeal)),
+      appeals.map((a) => appealPanel(a, waiting.get(a.appeal))),
       held.length > 0 && ui.panel({ id: "held", title: ui.t("inForceNow") }, held),
       resultsPanel(entries), swabsPanel(entries), await joinsPanel(record)),
     ui.panel({ id: "events", title: ui.t("history") }, !record.whole && ui.notice("warn", "", ui.t("recordNotWhole")),

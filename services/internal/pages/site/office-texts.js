@@ -167,6 +167,7 @@ Object.assign(TEXTS.zh, {
   declarationEvent: "健康申报", declaredWell: "没有症状，没有接触", single: "单采", pooled: "混采", discharged: "已解除",
   endsAt: (at) => `${at} 截止`, releasedAt: (at) => `${at} 解除`, release: "解除", releaseWhy: "解除理由", discharge: "解除阳性",
   dischargeWhy: "依据（如出院证明编号）", noAppeals: "没有待答复的申诉", against: "申诉事项", answeredBy: "答复单位",
+  answerWaits: (by) => `${by} 已认定成立，等待审批`,
   urgent: "紧急", readAndAnswer: "查看并答复", appealToAnswer: "待答复的申诉", appealYes: "成立，解除限制", appealYesWhy: "成立的理由",
   appealNo: "不成立", appealNoWhy: "不成立的理由（本人会看到）", handUp: "转给上级", handUpWhy: "转交的理由",
   appealTargets: {
@@ -422,6 +423,7 @@ Object.assign(TEXTS.en, {
   declarationEvent: "Health declaration", declaredWell: "No symptoms and no contact", single: "taken alone", pooled: "in a pool", discharged: "discharged",
   endsAt: (at) => `ends ${at}`, releasedAt: (at) => `released ${at}`, release: "Release", releaseWhy: "Why it is lifted", discharge: "Discharge",
   dischargeWhy: "Evidence (such as the discharge paper)", noAppeals: "No appeal waits for an answer", against: "Against", answeredBy: "Office to answer",
+  answerWaits: (by) => `Accepted by ${by}; it waits for approval`,
   urgent: "Urgent", readAndAnswer: "Read and answer", appealToAnswer: "Appeal to answer", appealYes: "Accept and lift", appealYesWhy: "Why it is accepted",
   appealNo: "Refuse", appealNoWhy: "Why it is refused (the person reads it)", handUp: "Hand up", handUpWhy: "Why it is handed up",
   appealTargets: {
