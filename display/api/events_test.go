@@ -177,34 +177,71 @@ func TestAnEditionThatWaitedReddensNobodyWhoWasFreed(t *testing.T) {
 	}
 }
 
-// Goal: an edition restarts no clock, also where the one before it still waits.
-func TestEditionsThatWaitTogetherBeginTogether(t *testing.T) {
+// Goal: an edition that is sent while the first waits restarts no clock if that is approved, and has its own term if not.
+func TestAnEditionThatIsSentWhileTheFirstWaits(t *testing.T) {
 	p := somebody(1)
 	for name, c := range map[string]struct {
 		first, second string
+		after         time.Duration
 		together      bool
 	}{
-		"the same row":       {"", "", true},
-		"a milder exposure":  {"", `,"reason":"secondary_contact"`, true},
-		"a new contact":      {"", newContact, false},
-		"a stated beginning": {`,"from":"2022-02-27T00:00:00Z"`, "", false}, // which nobody has approved
+		"the same row":       {"", "", time.Hour, true},
+		"a milder exposure":  {"", `,"reason":"secondary_contact"`, time.Hour, true},
+		"tests that end it":  {"", byOneTest, time.Hour, true},
+		"days later":         {"", `,"level":"orange"`, 4 * wholeDay, false},
+		"without its tests":  {byOneTest, "", time.Hour, false},
+		"without its end":    {longerTerm, "", time.Hour, false},
+		"without its from":   {`,"from":"2022-03-01T11:00:00Z"`, "", time.Hour, false},
+		"rules that shorten": {"", "", 0, false},
 	} {
-		t.Run(name, func(t *testing.T) {
-			g := newGate(t)
-			earlier := g.sent("first", c.first, p)
-			want := g.clock.Now()
-			g.later(48 * time.Hour)
-			list := g.sent("second", c.second, p)
-			if !c.together {
-				want = g.clock.Now()
+		send := func(t *testing.T) (g *gate, earlier, list string, began time.Time) {
+			g = newGate(t)
+			earlier, began = g.sent("first", c.first, p), g.clock.Now()
+			if g.later(c.after + time.Minute); c.after == 0 {
+				g.shorten(1, 48, g.clock.Now())
 			}
-			g.says(maker, "/v1/lists/"+earlier+"/withdrawal", `{"reason":"old"}`, oneTaken)
+			if list = g.sent("second", c.second, p); !c.together {
+				began = g.clock.Now()
+			}
+			return g, earlier, list, began
+		}
+		t.Run(name+", alone", func(t *testing.T) {
+			g, _, list, want := send(t)
 			g.approveList(first, list, 1, oneTaken)
 			if got, err := time.Parse(time.RFC3339, g.restrictions(p)[0].From); err != nil || !got.Equal(want) {
 				t.Errorf("it begins at %v (%v), want %v", got, err, want)
 			}
 		})
+		t.Run(name+", after the first", func(t *testing.T) {
+			g, earlier, list, _ := send(t)
+			g.approveList(first, earlier, 1, oneTaken)
+			a := g.appealed(p, "")[0]
+			approve := func(list, want string) {
+				var shown struct{ Rows int }
+				g.decoded(first, "/v1/lists/"+list, &shown)
+				g.approveList(first, list, shown.Rows, want)
+			}
+			if !c.together {
+				approve(list, "proposal_outdated")
+				g.says(maker, "/v1/lists/"+list+"/withdrawal", `{"reason":"outdated"}`, oneTaken)
+				list = g.sent("second", c.second, p)
+			}
+			approve(list, oneTaken)
+			g.accepted(a)
+			g.colours("green", p)
+		})
 	}
+}
+
+func TestAnEditionThatWaitedDoesNotRenewWhatTheFirstLetRunOut(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.imposes("first", "", p)
+	shorter, list := g.sent("second", `,"until":"2022-03-03T00:00:00Z"`, p), g.sent("third", "", p)
+	g.later(time.Minute)
+	g.approveList(first, shorter, 1, oneTaken)
+	g.later(3 * wholeDay)
+	g.approveList(first, list, 1, "proposal_outdated")
+	g.colours("green", p)
 }
 
 // Goal: a table that goes on stating its first end brings back nobody whom rules have freed, however often it is sent.

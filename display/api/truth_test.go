@@ -64,6 +64,7 @@ type toldEdition struct {
 	level                int // of storyLevels
 	document             identity.Person
 	approved, withdrawn  bool
+	unaware              bool // another of its event was approved while it waited
 }
 
 // proposedFreeing is a release or an acceptance that waits.
@@ -231,10 +232,13 @@ func (s *tableStory) approve() {
 	said := s.says(cityApprover, "/v1/lists/"+e.list+"/approval", fmt.Sprintf(`{"rows":%d}`, shown.Rows), "")
 	s.say("approve %d", slices.Index(s.editions, e))
 	if e.approved = strings.Contains(said, oneTaken); e.approved {
+		for _, other := range waiting {
+			other.unaware = other.unaware || other.happened == e.happened
+		}
 		return
 	}
 	s.say("refused")
-	if ended := e.freed || e.unspecified || e.byTests && len(s.tubes) > 0; !strings.Contains(said, "list_closed") && !(ended && strings.Contains(said, "proposal_outdated")) {
+	if outdated := e.unaware || e.freed || e.unspecified || e.byTests && len(s.tubes) > 0; !strings.Contains(said, "list_closed") && !(outdated && strings.Contains(said, "proposal_outdated")) {
 		s.t.Fatal(said)
 	}
 }

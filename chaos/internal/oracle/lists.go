@@ -195,18 +195,25 @@ func (m *Model) beginsAtUpload(r *row) bool {
 	})
 }
 
-// beginAsWaiting gives a new event the beginning that it has on an edition which waits.
+// beginAsWaiting gives a new event the beginning that it has on an edition which has waited for twelve hours at most,
+// where the row is then the same whether that is approved or not.
 func (m *Model) beginAsWaiting(r *row) {
-	from, last := r.from, m.last(m.asListed(r))
+	sent, last := *r, m.last(m.asListed(r))
 	for _, e := range where(m.table(r), m.rowWaits) {
-		if e.list != r.list && (last == nil || e.at.After(last.at)) && m.continues(r, e) && m.beginsAtUpload(e) {
-			from = earlier(from, e.from)
+		recent := (last == nil || e.at.After(last.at)) && e.from.Before(r.from) && m.now.Sub(e.from) <= hours(12)
+		if !recent || e.list == r.list || !m.continues(&sent, e) || !m.beginsAtUpload(e) || !m.endUnder(e, m.begun).Equal(e.until) {
+			continue
+		}
+		alone, following, untested := sent, sent, *e
+		if alone.from = e.from; r.Hours == 0 && !r.fromContact() {
+			alone.until = sent.until.Add(e.from.Sub(sent.from))
+		}
+		untested.person = "" // what tests have done is seen at the approval
+		m.inherit(&following, &untested)
+		if following.until.Equal(alone.until) && following.Order == alone.Order && alone.until.After(m.now) {
+			*r = alone
 		}
 	}
-	if r.Hours == 0 && !r.fromContact() {
-		r.until = r.until.Add(from.Sub(r.from))
-	}
-	r.from = from
 }
 
 // keptOut reports whether a row's reference is closed to new events, or the row tells again of a released one, at any level.
@@ -407,14 +414,21 @@ func (m *Model) wouldRestrict(r *row) bool {
 	return m.now.Before(m.end(r)) && !m.released(r) && !m.testedFree(r) && !slices.ContainsFunc(where(m.editions(r), m.newest), func(e *row) bool { return e.at.After(r.at) })
 }
 
-// reddens reports whether a waiting row tells of an event that has ended. One with its beginning may extend what has only run out.
-func (m *Model) reddens(r *row) bool {
+// beginsAgain reports whether a waiting row would restart the clock of its event, or that has ended. It may extend
+// what has only run out, if that was in force when it was sent.
+func (m *Model) beginsAgain(r *row) bool {
 	if !m.now.Before(m.end(r)) || m.releasedHere(r) || m.testedFree(r) {
 		return false
 	}
+	if slices.ContainsFunc(m.table(r), func(e *row) bool {
+		return !slices.Contains(m.editions(r), e) && m.newest(e) && !m.superseded(e) && e.at.After(r.at) && !e.from.Equal(r.from) && aboutSame(e, r) && e.Contact <= r.Contact
+	}) {
+		return true
+	}
 	if event := where(m.editions(m.asListed(r)), func(e *row) bool { return m.newest(e) && !e.at.After(r.at) && m.saysNoMore(r, e) }); len(event) > 0 {
 		return !slices.ContainsFunc(event, func(e *row) bool {
-			return !m.released(e) && !m.testedFree(e) && (e.from.Equal(r.from) || m.now.Before(m.end(e)))
+			extends := m.now.Before(m.end(e)) || e.list == nil || m.first(e.list.approved).Before(r.at)
+			return (e.from.Equal(r.from) || sameFile(e, r)) && extends && !m.released(e) && !m.testedFree(e)
 		})
 	}
 	return slices.ContainsFunc(m.table(r), func(e *row) bool {
@@ -442,7 +456,7 @@ func (m *Model) ApproveList(by Hand, n int) Answer {
 		return Refused
 	case !slices.ContainsFunc(rows, m.wouldRestrict):
 		return Unspecified
-	case slices.ContainsFunc(rows, m.reddens):
+	case slices.ContainsFunc(rows, m.beginsAgain):
 		return Refused
 	}
 	m.record(&l.approved)

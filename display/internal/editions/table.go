@@ -76,7 +76,7 @@ func (t *Table) Follow(in Stated, f displaypb.Restricted, list displaypb.ID, han
 	r := t.followInForce(in, f, list, handed)
 	if in.From = in.From && !r.Anew; r.Continued == nil && !in.From {
 		f.From = r.Fact.From
-		r.Fact = testedSinceContact(in, t.beginAsWaiting(in, f, list))
+		r.Fact = t.beginAsWaiting(in, f, list)
 	}
 	return r
 }

@@ -2,35 +2,45 @@ package editions
 
 import (
 	"slices"
+	"time"
 
 	"qianma/display/displaypb"
+	"qianma/display/internal/core"
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/references"
+	"qianma/display/internal/rowset"
 	"qianma/display/rules"
 )
 
-// An event is known by its beginning. So editions that wait together have to agree on one, and a row
-// that has waited is held against the table once more when it is approved.
+// An event is known by its beginning. A row takes that from the edition in force, and cannot know which of
+// those that wait will be. So it is held against the table once more when it is approved.
 
-// beginAsWaiting gives a new event the beginning that it has on an edition which waits. It takes nothing
-// that such an edition states, since nobody has approved that.
-func (t *Table) beginAsWaiting(in Stated, f displaypb.Restricted, list displaypb.ID) displaypb.Restricted {
+// together is how long after one another two editions can be sent and still begin together.
+const together = 12 * time.Hour
+
+// beginAsWaiting gives a new event the beginning that it has on an edition which waits, where the row is then the same
+// whether that one is approved or not. So it takes nothing else from it, and loses only hours of its term.
+func (t *Table) beginAsWaiting(in Stated, f displaypb.Restricted, list displaypb.ID) *displaypb.Restricted {
 	edition, _, _ := t.Last(&f)
 	_, overtakes := newest(edition)
-	from := f.From
-	for _, s := range t.States {
-		for i := range s.Waiting {
-			w := &s.Waiting[i]
-			if w.List != list && w.Fact.At > overtakes && references.OneTable(&w.Fact, &f) && t.continues(in, &f, w) && t.beginsAtUpload(&w.Fact) && t.Waits(w.List) {
-				from = min(from, w.Fact.From)
-			}
+	best := testedSinceContact(in, f)
+	for _, w := range references.Rows(t.States) {
+		was := &w.Fact
+		recent := was.At > overtakes && was.From < best.From && t.Now-was.From <= together.Milliseconds()
+		if !recent || w.List == list || !references.OneTable(was, &f) || !t.continues(in, &f, &w) || !t.beginsAtUpload(was) || !t.Waits(w.List) {
+			continue
+		}
+		alone := f
+		if alone.From = was.From; !in.Until {
+			alone.Until += was.From - f.From
+		}
+		following := inherit(t.Sets, in, f, &w)
+		decisions.KeepTerm(following, &alone)
+		if *following == *testedSinceContact(in, alone) && t.Sets.EndBy(was, t.Now) == was.Until && alone.Until > t.Now {
+			best = following
 		}
 	}
-	if !in.Until {
-		f.Until += from - f.From
-	}
-	f.From = from
-	return f
+	return best
 }
 
 // beginsAtUpload reports whether a row began when it or another was sent, and so at no stated time.
@@ -46,19 +56,32 @@ func (t *Table) SaysNoMore(f *displaypb.Restricted, h *rules.Held) bool {
 	return f.From >= h.Fact.From && t.continues(Stated{From: !t.beginsAtUpload(f), Contact: f.LastContact}, f, h)
 }
 
-// Reddens reports whether a row that waits tells of an event that has ended: it was sent before that, or
-// could not know of it. A row with the event's beginning may extend one that has only run out.
-func (t *Table) Reddens(f *displaypb.Restricted, freedByTests func(*displaypb.Restricted) bool) bool {
+// Outdated reports whether a row that waits would restart the clock of its event, or restrict somebody who is free
+// of that. It may extend an event that has only run out, if it was sent to follow the edition that has.
+func (t *Table) Outdated(row *rules.Held, lists *core.Lists, freedByTests func(*displaypb.Restricted) bool) bool {
+	f := &row.Fact
+	if t.anyCurrent(f, func(later *displaypb.Restricted) bool { // it would stand beside that, as another event
+		elsewhere := later.Person != f.Person || !decisions.SameReference(later, f)
+		return elsewhere && later.At > f.At && later.From != f.From && decisions.AboutSame(later, f) && later.LastContact <= f.LastContact
+	}) {
+		return true
+	}
 	edition, _, _ := t.Last(f)
 	if event := slices.DeleteFunc(edition, func(h *rules.Held) bool { return h.Fact.At > f.At || !t.SaysNoMore(f, h) }); len(event) > 0 {
 		return !slices.ContainsFunc(event, func(h *rules.Held) bool {
-			return h.ReleasedAt == 0 && !freedByTests(&h.Fact) && (h.Fact.From == f.From || references.OwnEnd(h) > t.Now)
+			approved := lists.Find(h.List, true).Approved
+			extends := references.OwnEnd(h) > t.Now || approved == nil || approved.At <= f.At
+			return (h.Fact.From == f.From || rowset.SameFile(lists, h.List, row.List)) && extends && h.ReleasedAt == 0 && !freedByTests(&h.Fact)
 		})
-	}
-	testedElsewhere := func(h rules.Held) bool {
-		return h.ReplacedAt == 0 && references.OneTable(&h.Fact, f) && decisions.SameEvent(f, true, &h.Fact) && freedByTests(&h.Fact)
 	}
 	// Another county had the event, or the last edition does not.
 	return t.anyReleased(func(h *rules.Held) bool { return references.OneTable(&h.Fact, f) && t.SaysNoMore(f, h) }) ||
-		slices.ContainsFunc(t.States, func(s *rules.State) bool { return slices.ContainsFunc(s.Held, testedElsewhere) })
+		t.anyCurrent(f, func(was *displaypb.Restricted) bool { return decisions.SameEvent(f, true, was) && freedByTests(was) })
+}
+
+// anyCurrent reports whether a restriction of a row's table fits that no edition has replaced.
+func (t *Table) anyCurrent(f *displaypb.Restricted, fits func(*displaypb.Restricted) bool) bool {
+	return slices.ContainsFunc(t.States, func(s *rules.State) bool {
+		return slices.ContainsFunc(s.Held, func(h rules.Held) bool { return h.ReplacedAt == 0 && references.OneTable(&h.Fact, f) && fits(&h.Fact) })
+	})
 }

@@ -142,9 +142,9 @@ func (h listApprovals) Approval(ctx context.Context, id displaypb.ID, seen appro
 	if err := allow(c.senders); err != nil {
 		return nil, err
 	}
-	if enforced && c.reddened > 0 {
-		return nil, problem.New(rest.CodeOutdated, "the list would restrict "+rest.People(c.reddened)+" again, for an event that has ended; nothing was approved",
-			"refuse it, or have its maker withdraw it, and have the file sent again: they stay free then")
+	if enforced && c.outdated > 0 {
+		return nil, problem.New(rest.CodeOutdated, "since the list was sent, another edition, a release or tests have come for "+rest.People(c.outdated)+", and it would restrict them anew; nothing was approved",
+			"refuse it, or have its maker withdraw it, and have the file sent again: they then keep their term, or stay free")
 	}
 	f.Rows, f.At = uint32(c.rows+len(c.kept)), max(f.At, c.last)
 	if !waits(&list) || !rules.TwoPeople(list.Opened.Operator, approver) { // the judge says so

@@ -38,7 +38,7 @@ type census struct {
 	milder         int
 	renews         bool       // some unchanged person would be restricted by this list instead of an earlier one
 	testsUnknown   int        // changed people whom tests that are not known may have freed
-	reddened       int        // people whom it would restrict for an event that has ended
+	outdated       int        // people whose event it would begin again
 	orphaned       int        // people whom release 0.2 left unstated, for a row that is withdrawn since
 	misled         int        // people with a level or a term from rules that were taken back since
 	late           int        // people with a row that missed the approval
@@ -134,8 +134,8 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 		if waits(l) && unstated[rec.Person] && orphaned(h.Core, rec, l, at) {
 			c.orphaned++
 		}
-		if waits(l) && slices.ContainsFunc(rows, func(row *rules.Held) bool { return reddens(rec, others, row, at) }) {
-			c.reddened++
+		if waits(l) && slices.ContainsFunc(rows, func(row *rules.Held) bool { return outdated(h.Core, rec, others, row, at) }) {
+			c.outdated++
 		}
 		if waits(l) && slices.ContainsFunc(rows, func(row *rules.Held) bool {
 			return h.RuleSets.Misled(&row.Fact, append(others, &rec.State), row.Fact.At, at)
@@ -171,12 +171,11 @@ func mayBeFreed(rec *roster.Record, h *rules.Held, at int64) bool {
 	return rec.TestsUnknown && h.Fact.Negatives > 0 && references.OwnEnd(h) > at
 }
 
-// reddens reports whether a row that waits would restrict somebody again who is free of its event: now, or
-// once a later edition is withdrawn.
-func reddens(rec *roster.Record, others []*rules.State, row *rules.Held, at int64) bool {
+// outdated reports whether a row that waits would begin its event again: now, or once a later edition is withdrawn.
+func outdated(c *core.Core, rec *roster.Record, others []*rules.State, row *rules.Held, at int64) bool {
 	freed := func(f *displaypb.Restricted) bool { return roster.Freed(f, rec.Tests, at) }
 	table := editions.Table{States: append([]*rules.State{&rec.State}, others...), Now: at}
-	return runs(rec, row, at) && table.Reddens(&row.Fact, freed)
+	return runs(rec, row, at) && table.Outdated(row, c.Lists, freed)
 }
 
 // runs reports whether a row that waits has not ended.
