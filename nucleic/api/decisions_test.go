@@ -577,6 +577,17 @@ func TestAProposalSaysWhatEachOutcomeMeans(t *testing.T) {
 	}
 }
 
+func TestACorrectedTimeOrPoolIsOneRow(t *testing.T) {
+	for becomes, rebind := range map[string][]any{"positive": {"pool", 1}, "pool_positive": {"sampled_at", stamp(-307 * time.Minute)}} {
+		c := newCarrier(t, access.Enforce)
+		c.booth.atOnce("/v1/registrations", c.swab(1, "pool", 10))
+		c.lab.atOnce("/v1/results", result("TUBE1", "outcome", "positive"))
+		path := "/v1/approvals/" + c.booth.waits("/v1/corrections", c.void(1, "rebind", m{"person": c.someone(1), rebind[0].(string): rebind[1]}))
+		c.approver.shows(path, true, `"count":2`, `"finding_from":"pool_positive","finding_to":"`+becomes+`"`)
+		c.approver.shows(path, false, "not_in_tube", `"other"`)
+	}
+}
+
 func TestATownshipProposesAndItsCountyApproves(t *testing.T) {
 	c, township := newCarrier(t, access.Enforce), countyB+"001"
 	c.booth.atOnce("/v1/registrations", c.swab(1, "division", township))

@@ -44,7 +44,7 @@ type factAnswer struct {
 	Kind     string         `json:"kind"`
 	Tube     string         `json:"tube"`
 	Person   string         `json:"person,omitempty"`
-	Other    string         `json:"other,omitempty"`    // who gets a swab
+	Other    string         `json:"other,omitempty"`    // who gets a swab from the person
 	Source   string         `json:"source,omitempty"`   // the site or lab
 	Evidence string         `json:"evidence,omitempty"` // why
 	Doubtful bool           `json:"doubtful,omitzero"`  // the number of who gets a swab cannot be right
@@ -78,7 +78,7 @@ func (q *query) answerProposal(p *proposal, now int64) proposalAnswer {
 	}
 	out.ByRevoked = out.State == rules.Waiting && q.visit.RevokedSince(out.By, time.UnixMilli(p.ProposedAt))
 	shown := q.shownOf(p)
-	for _, e := range p.Effects() {
+	for _, e := range joinMoves(p.Effects()) {
 		if slices.Contains(shown, e.Person) {
 			one := factAnswer{
 				Kind: "outcome", Tube: string(p.Tube), Person: personOf(e.Person[:]),
@@ -104,6 +104,19 @@ func (q *query) answerProposal(p *proposal, now int64) proposalAnswer {
 		}
 	}
 	return out
+}
+
+// joinMoves makes one effect of two where a person loses a swab and gains one, as a correction of its time or pool has it.
+func joinMoves(effects []rules.Effect) []rules.Effect {
+	for i := len(effects) - 1; i >= 0; i-- {
+		gained := effects[i]
+		lost := slices.IndexFunc(effects, func(e rules.Effect) bool { return e.Person == gained.Person && e.Becomes == rules.NotInTube })
+		if gained.Was == rules.NotInTube && lost >= 0 {
+			effects[lost].Becomes = gained.Becomes
+			effects = slices.Delete(effects, i, i+1)
+		}
+	}
+	return effects
 }
 
 // poolsOf is the pool of a person's swab without the change, and with it.
@@ -186,7 +199,9 @@ func answerChange(p *proposal) factAnswer {
 				swab(&rows[0].Registered, &bound)
 			}
 		}
-		out.Other, out.Doubtful = personOf(bound.Person), identity.Flags(bound.Flags).Doubt() != ""
+		if out.Doubtful = identity.Flags(bound.Flags).Doubt() != ""; !bytes.Equal(bound.Person, c.Person) {
+			out.Other = personOf(bound.Person)
+		}
 	}
 	return out
 }
