@@ -2,12 +2,15 @@ package api
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"qianma/cluster/identity"
 	"qianma/display/displaypb"
+	"qianma/display/internal/appeals"
+	"qianma/display/internal/tasks"
 	pb "qianma/middle-store/middlestorepb"
 )
 
@@ -51,6 +54,64 @@ func TestAnAcceptedAppealOutlastsACorrectedTime(t *testing.T) {
 	g.accepted(g.appealed(p, "")[0])
 	g.uses(p, positiveUse(1, 8, 7))
 	g.colours("green", p)
+}
+
+// foundBy is a positive of the person's own that rests on some results.
+func foundBy(results string, swabbed, tested time.Duration) pb.Tube {
+	t := positiveUse(1, swabbed, tested)
+	t.Findings = results
+	return t
+}
+
+func TestAnAppealFindsItsResultAfterACorrectedTime(t *testing.T) {
+	g := newGate(t)
+	p, _ := g.resident()
+	g.uses(p, foundBy("a", 9, 7))
+	appeal := g.appealed(p, "")[0]
+	g.uses(p, foundBy("b", 3, 2), foundBy("a", 8, 7))
+	g.accepted(appeal)
+	g.colours("red", p)
+	g.uses(p, foundBy("a", 8, 7))
+	g.colours("green", p)
+}
+
+// Goal: a result that comes after the appeal counts, before or after the acceptance, and its person is called again.
+func TestAnAcceptanceLiftsNoLaterResultOfItsTube(t *testing.T) {
+	for _, before := range []bool{true, false} {
+		g, p := newGate(t), somebody(1)
+		sampled := g.foundPositive(p, "TUBE1")
+		found := func(results string) {
+			g.uses(p, pb.Tube{Tube: "TUBE1", Pool: 1, Outcome: pb.OutcomePositive, SampledAt: sampled.UnixMilli(), ReportedAt: sampled.UnixMilli() + 1, Findings: results})
+		}
+		owed := func(want int) []tasks.Answer {
+			t.Helper()
+			g.mustPass("positives")
+			got := g.tasks("520103&kind=" + tasks.KindPositive).Tasks
+			if len(got) != want {
+				t.Fatalf("want %d tasks: %+v", want, got)
+			}
+			return got
+		}
+		found("a")
+		call := owed(1)[0].Task
+		g.accept("/v1/tasks/batch", actJSON(call, "claimed", "n20", ""))
+		g.accept("/v1/tasks/batch", actJSON(call, "done", "n20", ""))
+		appeal := g.appealed(p, "")[0]
+		if before {
+			found("a b")
+		}
+		g.accepted(appeal)
+		found("a b")
+		g.colours("red", p)
+		owed(1)
+		found("a") // the later one is voided
+		g.colours("green", p)
+		owed(0)
+		found("a b")
+		all := g.appealed(p, "")
+		g.accepted(all[slices.IndexFunc(all, func(a appeals.Answer) bool { return a.Appeal != appeal.Appeal })])
+		g.colours("green", p)
+	}
 }
 
 func TestADischargeFromAPoolLiftsNoOwnPositive(t *testing.T) {

@@ -1360,6 +1360,9 @@ type Discharged struct {
 	Acceptance ID
 	// When the result was tested: it stays discharged if the time of the swab is corrected. From version 6 of the rules.
 	TestedAt int64
+	// Of an accepted appeal: the results that it was against, as in AppealedTest. It then reaches these alone,
+	// whatever the time of the swab. From version 6 of the rules.
+	Findings string
 }
 
 // Reset empties the message and keeps its memory.
@@ -1398,6 +1401,9 @@ func (m *Discharged) Append(dst []byte) []byte {
 	if m.TestedAt != 0 {
 		dst = protowire.AppendVarint(append(dst, 0x58), uint64(m.TestedAt))
 	}
+	if len(m.Findings) > 0 {
+		dst = protowire.AppendString(append(dst, 0x62), m.Findings)
+	}
 	return dst
 }
 
@@ -1435,8 +1441,10 @@ func (m *Discharged) read(r reader) bool {
 			r.fill(m.Acceptance[:])
 		case 11<<3 | varint:
 			m.TestedAt = int64(r.v)
+		case 12<<3 | length:
+			m.Findings = r.string()
 		default:
-			r.skip(0xffe)
+			r.skip(0x1ffe)
 		}
 	}
 	return !r.bad
@@ -2201,6 +2209,7 @@ type AppealedTest struct {
 	Tube      string
 	SampledAt int64
 	Doubt     uint32 // 0: it is positive; 3: inconclusive; 5: its results contradict each other; 6: its pool is positive
+	Findings  string // the names of the results that stood then, with spaces between
 }
 
 // Reset empties the message and keeps its memory.
@@ -2216,6 +2225,9 @@ func (m *AppealedTest) Append(dst []byte) []byte {
 	}
 	if m.Doubt != 0 {
 		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.Doubt))
+	}
+	if len(m.Findings) > 0 {
+		dst = protowire.AppendString(append(dst, 0x22), m.Findings)
 	}
 	return dst
 }
@@ -2238,8 +2250,10 @@ func (m *AppealedTest) read(r reader) bool {
 			m.SampledAt = int64(r.v)
 		case 3<<3 | varint:
 			m.Doubt = uint32(r.v)
+		case 4<<3 | length:
+			m.Findings = r.string()
 		default:
-			r.skip(0xe)
+			r.skip(0x1e)
 		}
 	}
 	return !r.bad

@@ -53,13 +53,9 @@ func foldParted(c kinds.Change, f *displaypb.Parted) {
 }
 
 func foldDischarged(c kinds.Change, f *displaypb.Discharged) {
-	keep := func(at int64, doubt uint32) {
-		e := stored.Ending(stored.TagDischarged, stored.TestID(f.Tube, at, doubt), f.Acceptance, stored.OrderedKey(f.At, c.ID))
+	for _, test := range stored.DischargedTests(f) {
+		e := stored.Ending(stored.TagDischarged, test, f.Acceptance, stored.OrderedKey(f.At, c.ID))
 		add(c.Tx, f.Person, e.Tag, e.Key, e.Value)
-	}
-	keep(f.SampledAt, f.Doubt)
-	if f.TestedAt != 0 {
-		keep(f.TestedAt, f.Doubt|stored.ByResult)
 	}
 }
 

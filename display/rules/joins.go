@@ -1,6 +1,8 @@
 package rules
 
 import (
+	"slices"
+
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/internal/stored"
@@ -72,9 +74,12 @@ func (j *judge) discharged(f *displaypb.Discharged) (machine.Status, string) {
 	if code := j.answerFor(f.Evidence, f.Source, f.At, f.Operator, f.Approver); code != "" {
 		return machine.Rejected, code
 	}
-	rec, test := stored.RecordOf(j.r, f.Person), stored.TestID(f.Tube, f.SampledAt, f.Doubt)
+	rec, tests := stored.RecordOf(j.r, f.Person), stored.DischargedTests(f)
+	if f.Findings == "" {
+		tests = tests[:1] // the swab
+	}
 	switch {
-	case rec.HasEnding(stored.TagDischarged, test, f.Acceptance):
+	case !slices.ContainsFunc(tests, func(test displaypb.ID) bool { return !rec.HasEnding(stored.TagDischarged, test, f.Acceptance) }):
 		return machine.Duplicate, ""
 	case rec.Count(stored.TagDischarged)+rec.Count(stored.TagAccepted) >= MaxRestrictions:
 		return machine.Rejected, CodeTooMany

@@ -24,6 +24,7 @@ type finding struct {
 	sampled  int64
 	outcome  pb.Outcome
 	conflict bool
+	results  string
 }
 
 // told is what stores have told this process of one person's findings.
@@ -37,7 +38,7 @@ func findingsOf(p *pb.Person) (out []finding) {
 	for i := range p.Tubes {
 		t := &p.Tubes[i]
 		if t.Conflict || t.Outcome != pb.OutcomePending && t.Outcome != pb.OutcomeNegative && t.Outcome != pb.OutcomeInvalid {
-			out = append(out, finding{t.SampledAt, t.Outcome, t.Conflict})
+			out = append(out, finding{t.SampledAt, t.Outcome, t.Conflict, t.Findings})
 		}
 	}
 	return out
@@ -83,7 +84,7 @@ func (s *Source) restore(person pb.PersonID, a *Answer) (told, bool) {
 }
 
 func (s *Source) remember(person pb.PersonID, t told) {
-	s.told.Put(person, t, 16*(len(t.findings)+len(t.marks)))
+	s.told.Put(person, t, 64*len(t.findings)+16*len(t.marks))
 }
 
 // HasFinding reports whether a store has lately told of a test of the person that is positive or in doubt.

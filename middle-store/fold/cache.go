@@ -10,7 +10,7 @@ import (
 )
 
 // TubeCache keeps what the rows of recent tubes come to, so that a person's tubes cost a
-// memory access each and not a seek. It holds only tubes with one use, no void registration
+// memory access each and not a seek. It holds only tubes with one use, no finding, no void registration
 // and at most one box, which nearly all are. An answer is the same with and without it.
 //
 // It is safe for concurrent use by readers and one writer of rows.

@@ -430,6 +430,10 @@ func dumb(entries []entry, who int) middlestorepb.Person {
 	p := middlestorepb.Person{Status: middlestorepb.Status(standing)}
 	for _, x := range tests {
 		shown := middlestorepb.Tube{Tube: string(x.Tube), Pool: uint32(x.Pool), SampledAt: x.SampledAt, ReceivedAt: x.ReceivedAt, TestedAt: x.TestedAt, ReportedAt: x.ReportedAt}
+		uses := dumbUses(facts, bindings, x.Tube, x.SampledAt)
+		if k := nucleicpb.UseAt(uses, x.SampledAt); k >= 0 {
+			shown.Findings = uses[k].Findings()
+		}
 		if o := x.Counts(); o == nucleicpb.OutcomeConflict {
 			shown.Conflict = true
 		} else {

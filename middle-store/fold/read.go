@@ -101,6 +101,7 @@ type swab struct {
 	repeat    bool   // another registration of the person stands for it
 	tube      int32  // index of its tube
 	result    uint32 // revision of the result that counts
+	findings  string // of its use
 }
 
 // name is a part of the arena.
@@ -312,7 +313,7 @@ func (r *Reader) addTube(names string, i int, s *swab, by int) {
 	shown := middlestorepb.Tube{
 		Tube: names[s.name.at:s.name.end], Pool: uint32(s.pool), SampledAt: t.SampledAt,
 		ReceivedAt: t.ReceivedAt, TestedAt: t.TestedAt, ReportedAt: t.ReportedAt,
-		Revision: s.result,
+		Revision: s.result, Findings: s.findings,
 	}
 	if o := t.Counts(); o == nucleicpb.OutcomeConflict {
 		shown.Conflict = true

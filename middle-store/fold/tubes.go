@@ -100,7 +100,7 @@ func (r *Reader) fromCache(s *swab) bool {
 // toCache keeps a tube that was read, if one use and one box say all about it.
 func (r *Reader) toCache(text []byte, t *tube) {
 	uses, rests := of(r.held.uses, t.uses), of(r.rests, t.rests)
-	if t.unbound || t.cut || len(uses) != 1 || len(rests) > 2 {
+	if t.unbound || t.cut || len(uses) != 1 || len(rests) > 2 || uses[0].Findings() != "" {
 		return
 	}
 	r.prefix = nameKey(r.prefix[:0], tagTube, text)
@@ -294,6 +294,7 @@ func (r *Reader) test(s *swab) nucleicpb.Test {
 	}
 	v := &uses[k].Verdict
 	out.ReceivedAt, out.TestedAt, out.ReportedAt, out.Outcome, s.result = v.ReceivedAt, v.TestedAt, v.ReportedAt, v.Outcome, v.Revision
+	s.findings = uses[k].Findings()
 	if out.ReceivedAt == 0 {
 		until := int64(math.MaxInt64)
 		if k+1 < len(uses) {

@@ -719,6 +719,9 @@ type Tube struct {
 	// then pending.
 	Conflict bool
 	Revision uint32 // of the result that counts; 0: none
+	// Opaque names of the results that the outcome rests on, with spaces between; none
+	// where it is pending or negative. The times above are those of one result alone.
+	Findings string
 }
 
 // Reset empties the message and keeps its memory.
@@ -753,6 +756,9 @@ func (m *Tube) Append(dst []byte) []byte {
 	if m.Revision != 0 {
 		dst = protowire.AppendVarint(append(dst, 0x48), uint64(m.Revision))
 	}
+	if len(m.Findings) > 0 {
+		dst = protowire.AppendString(append(dst, 0x52), m.Findings)
+	}
 	return dst
 }
 
@@ -786,8 +792,10 @@ func (m *Tube) read(r reader) bool {
 			m.Conflict = r.v != 0
 		case 9<<3 | varint:
 			m.Revision = uint32(r.v)
+		case 10<<3 | length:
+			m.Findings = r.string()
 		default:
-			r.skip(0x3fe)
+			r.skip(0x7fe)
 		}
 	}
 	return !r.bad

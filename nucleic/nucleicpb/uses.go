@@ -16,10 +16,11 @@ const Apart = 12 * time.Hour
 // roll of labels, or on a tube that was washed. Uses are worked out from times,
 // never stored, so they do not depend on the order in which facts arrive.
 type Use struct {
-	Opened  int64   // its first swab
-	Verdict Verdict // of the results that are about it
-	tested  int64   // its first result; 0: none
-	settled uint32  // the highest revision reported within Apart of that
+	Opened   int64   // its first swab
+	Verdict  Verdict // of the results that are about it
+	tested   int64   // its first result; 0: none
+	settled  uint32  // the highest revision reported within Apart of that
+	findings string
 }
 
 // AppendUses works out the uses of one tube behind dst, the oldest first. swabs
@@ -57,6 +58,9 @@ func AppendUses(dst []Use, swabs []int64, results []Resulted) []Use {
 				uses[k].Verdict.Revision = max(uses[k].Verdict.Revision, results[i].Revision)
 			}
 		}
+	}
+	for k := range uses {
+		uses[k].findings = findingsOf(uses, k, results, amended)
 	}
 	return dst
 }

@@ -116,7 +116,10 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 		}
 		offices = append(offices, m.home(a.join.a), m.home(a.join.b))
 	}
-	findings := where(a.findings, func(t test) bool { return m.unchanged(a.person, t) })
+	var findings []test
+	for _, t := range a.findings {
+		findings = append(findings, m.stillFound(a.person, t)...)
+	}
 	outdated := func() bool {
 		parted := slices.ContainsFunc(findings, func(t test) bool { return !m.reaches(a, t.person) })
 		for r := range horizons {
@@ -134,7 +137,7 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 			a.join.appealed = append(a.join.appealed, acceptance)
 		}
 		for _, t := range findings {
-			t.appealed[t.outcome] = append(t.appealed[t.outcome], acceptance)
+			t.appealed[t.outcome] = append(t.appealed[t.outcome], lifting{acceptance, t.found})
 		}
 		return Done
 	}})

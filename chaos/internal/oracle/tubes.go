@@ -44,7 +44,13 @@ type swab struct {
 	single       bool
 	made, voided event
 	discharged   [Positive + 1]event     // from each outcome by itself
-	appealed     [Positive + 1][]release // the acceptances that discharge from it
+	appealed     [Positive + 1][]lifting // the acceptances that discharge from it
+}
+
+// lifting is an acceptance, with the results that stood when its appeal was made.
+type lifting struct {
+	release
+	results []*result
 }
 
 type tube struct {
@@ -104,6 +110,13 @@ type test struct {
 	*tube
 	*swab
 	outcome Outcome
+	found   []*result // what the outcome rests on
+}
+
+// found are the results with a tube's outcome or, in a conflict, all but the negatives.
+func (m *Model) found(t *tube) []*result {
+	outcome := m.outcome(t.results)
+	return where(m.counting(t.results), func(r *result) bool { return r.Outcome == outcome || outcome == Conflict && r.Outcome != Negative })
 }
 
 // tests are those of all of a person's documents, the oldest first.
@@ -112,7 +125,7 @@ func (m *Model) tests(p Person) (out []test) {
 	for _, t := range m.tubes {
 		for _, s := range t.swabs {
 			if slices.Contains(documents, s.person) && m.knows(s.made) && !m.knows(s.voided) {
-				out = append(out, test{t, s, m.outcome(t.results)})
+				out = append(out, test{t, s, m.outcome(t.results), m.found(t)})
 			}
 		}
 	}
@@ -278,12 +291,31 @@ func (m *Model) VoidSwab(by Hand, n int, p Person, to Rebinding) Answer {
 }
 
 // discharged reports whether a person is discharged from what a tube has come to, under any document.
-// A discharge outlasts a correction of the swab's time.
+// A discharge outlasts a correction of the swab's time. That of an appeal is from its results alone.
 func (m *Model) discharged(p Person, t test) bool {
-	return slices.ContainsFunc(t.swabs, func(s *swab) bool {
-		appealed := slices.ContainsFunc(s.appealed[t.outcome], m.counts)
-		return (m.knows(s.discharged[t.outcome]) || appealed) && s.reaches(t) && slices.Contains(m.documents(p), s.person)
-	})
+	left := t.found
+	for _, s := range where(t.swabs, func(s *swab) bool { return s.reaches(t) && slices.Contains(m.documents(p), s.person) }) {
+		if m.knows(s.discharged[t.outcome]) {
+			return true
+		}
+		for _, l := range s.appealed[t.outcome] {
+			left = where(left, func(r *result) bool { return !m.counts(l.release) || !slices.Contains(l.results, r) })
+		}
+	}
+	return len(t.found) > 0 && len(left) == 0
+}
+
+// stillFound are the swabs that have an appealed test's outcome by one of its results, whatever their time is now.
+// Each is given with the results that were appealed.
+func (m *Model) stillFound(p Person, t test) (out []test) {
+	for _, now := range m.tests(p) {
+		same := slices.ContainsFunc(now.found, func(r *result) bool { return slices.Contains(t.found, r) })
+		if same && now.outcome == t.outcome && t.reaches(now) {
+			now.found = t.found
+			out = append(out, now)
+		}
+	}
+	return out
 }
 
 // reaches reports whether a decision about a swab is also about a test of its tube. One about a

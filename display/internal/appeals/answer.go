@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
@@ -181,14 +182,14 @@ func standingJoins(s *rules.State, against *displaypb.AppealDetailed) []rules.Jo
 	return slices.DeleteFunc(slices.Clone(s.Joins), func(j rules.Join) bool { return j.Parted || !slices.Contains(against.Joins, j.ID) })
 }
 
-// effectsOf is what an acceptance brings: a release of its restrictions, a discharge of
-// each test that still has its outcome, and the parting of a joined document.
+// effectsOf is what an acceptance brings: a release of its restrictions, a discharge from
+// its results in each test that still has their outcome, and the parting of a joined document.
 func effectsOf(snap *office.Snapshot, f *displaypb.AppealAnswered, against *displaypb.AppealDetailed) (rows []office.Row, err error) {
 	o, person, evidence := snap.Office, identity.Person(f.Person), "appeal "+f.Appeal.String()
 	why := &restrictions.Release{Reason: f.Reason, Evidence: evidence, Operator: f.Operator, Approver: f.Approver, Source: f.Source}
 	rows = restrictions.ReleaseEvents(snap, why, person, historyOf(snap, person).lifted(against.Restrictions))
 	for _, test := range against.Tests {
-		found, err := snap.FindingsIn(person, test.Tube, test.SampledAt, test.Doubt)
+		found, err := stillFound(snap, person, test)
 		if err != nil {
 			return nil, err
 		}
@@ -198,7 +199,7 @@ func effectsOf(snap *office.Snapshot, f *displaypb.AppealAnswered, against *disp
 				Acceptance: acceptanceFor(o, f, displaypb.Person(t.Person)),
 			}
 			if restrictions.MarksKnown(snap, discharge.Person) {
-				discharge.TestedAt = core.TestedAt(&t.Test)
+				discharge.Findings = cmp.Or(test.Findings, core.Findings(&t.Test))
 			}
 			rows = append(rows, o.RowOf(discharge))
 		}
@@ -218,6 +219,19 @@ func effectsOf(snap *office.Snapshot, f *displaypb.AppealAnswered, against *disp
 		rows = append(rows, o.RowIn(shard, parted))
 	}
 	return rows, nil
+}
+
+// stillFound are the swabs that have an appealed outcome by one of the appealed results. Those tell
+// the uses of a barcode apart, and stay when the time of a swab is corrected.
+func stillFound(snap *office.Snapshot, person identity.Person, test displaypb.AppealedTest) ([]office.Finding, error) {
+	names := strings.Fields(test.Findings)
+	if len(names) == 0 {
+		return snap.FindingsIn(person, test.Tube, test.SampledAt, test.Doubt)
+	}
+	found, err := snap.FindingsIn(person, test.Tube, 0, test.Doubt)
+	return slices.DeleteFunc(found, func(t office.Finding) bool {
+		return !slices.ContainsFunc(strings.Fields(core.Findings(&t.Test)), func(name string) bool { return slices.Contains(names, name) })
+	}), err
 }
 
 // acceptanceFor names an acceptance in the facts that it brings for some documents. It is zero where

@@ -177,7 +177,7 @@ func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appe
 func findingsOf(c *code.Evaluation) (out []displaypb.AppealedTest) {
 	for i, t := range c.Input.Tests {
 		if doubt, found := core.AppealedAs(t); found && c.Rules.Colours(c.Input.Tests, i, c.Input.Now) {
-			out = append(out, displaypb.AppealedTest{Tube: c.Person.Tubes[i].Tube, SampledAt: t.Sampled, Doubt: doubt})
+			out = append(out, displaypb.AppealedTest{Tube: c.Person.Tubes[i].Tube, SampledAt: t.Sampled, Doubt: doubt, Findings: core.Findings(&c.Person.Tubes[i])})
 		}
 	}
 	return out

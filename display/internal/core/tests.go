@@ -2,6 +2,9 @@ package core
 
 import (
 	"cmp"
+	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"qianma/display/colour"
@@ -47,8 +50,30 @@ func AppealedAs(t colour.Test) (doubt uint32, found bool) {
 // TestedAt tells the results of a barcode apart: each moment belongs to one use of it.
 func TestedAt(t *pb.Tube) int64 { return cmp.Or(t.TestedAt, t.ReportedAt) }
 
+// Findings names the results that a test rests on, with spaces between. Where the middle store
+// names none, the time of the result does.
+func Findings(t *pb.Tube) string {
+	if t.Findings != "" {
+		return t.Findings
+	}
+	return strconv.FormatInt(TestedAt(t), 10)
+}
+
+// Lifted are those of a test's Findings against which an appeal was accepted, and whether that is all.
+func Lifted(t *pb.Tube, held func(tube string, at int64, doubt uint32) bool) (names []string, all bool) {
+	test := TestOf(t)
+	doubt, _ := Finding(test.Outcome)
+	appealed, _ := AppealedAs(test)
+	found := strings.Fields(Findings(t))
+	names = slices.DeleteFunc(found, func(name string) bool {
+		result := stored.FindingOf(t.Tube, name)
+		return !held(result, 0, doubt) && !held(result, 0, appealed)
+	})
+	return names, len(names) == len(found)
+}
+
 // Discharged reports whether a test colours no more: held has a discharge of its swab or, since the
-// time of that may be corrected, of its result.
+// time of that may be corrected, of its result; or all that was found in it is Lifted.
 func Discharged(t *pb.Tube, held func(tube string, at int64, doubt uint32) bool) bool {
 	test := TestOf(t)
 	doubt, found := Finding(test.Outcome)
@@ -56,5 +81,9 @@ func Discharged(t *pb.Tube, held func(tube string, at int64, doubt uint32) bool)
 	of := func(doubt uint32) bool {
 		return held(t.Tube, t.SampledAt, doubt) || held(t.Tube, TestedAt(t), doubt|stored.ByResult)
 	}
-	return found && (of(doubt) || of(appealed))
+	if !found || of(doubt) || of(appealed) {
+		return found
+	}
+	_, all := Lifted(t, held)
+	return all
 }

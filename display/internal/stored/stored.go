@@ -31,6 +31,9 @@ func TestID(tube string, sampledAt int64, doubt uint32) displaypb.ID {
 	return id
 }
 
+// FindingOf stands for the tube in the TestID of one named result, whose time is 0.
+func FindingOf(tube, name string) string { return tube + "\x00" + name }
+
 // Flags of a declaration as the record keeps it.
 const (
 	FlagSymptoms = 1

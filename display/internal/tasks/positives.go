@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -192,8 +193,12 @@ func (p *positives) taskOf(snap *office.Snapshot, s *pb.Swab, e *code.Evaluation
 		return nil, nil
 	}
 	person, test := displaypb.Person(s.Person), &tests[at]
+	lifted, reported := liftedIn(snap, identity.Person(person), &e.Person.Tubes[at]), test.Reported
+	if t := p.tubes[s.Tube]; t != nil && lifted != "" {
+		reported = max(reported, t.ReportedAt)
+	}
 	c := &Task{
-		Kind: KindPositive, About: aboutOf(s.Tube, test), Person: person, Since: min(test.Reported, snap.At),
+		Kind: KindPositive, About: aboutOf(s.Tube+lifted, test), Person: person, Since: min(reported, snap.At),
 		Details: &Details{Tube: s.Tube, SampledAt: rest.FormatTime(s.SampledAt), ResultsConflict: test.Outcome == colour.OutcomeConflict},
 	}
 	v, err := snap.ViewOf(identity.Person(person))
@@ -267,6 +272,18 @@ func aboutOf(tube string, t *colour.Test) displaypb.ID {
 	return stored.TestID(tube, t.Sampled, doubt)
 }
 
+// liftedIn names the results that appeals have lifted from a test that has others too. It is part of
+// the task's name: who was told that a result was wrong is called again about the next.
+func liftedIn(snap *office.Snapshot, p identity.Person, t *pb.Tube) string {
+	names, all := core.Lifted(t, func(tube string, at int64, doubt uint32) bool {
+		return slices.ContainsFunc(snap.Documents(p), func(d identity.Person) bool { return snap.StateOf(d).DischargedOf(tube, at, doubt) })
+	})
+	if all || len(names) == 0 {
+		return ""
+	}
+	return stored.FindingOf("", strings.Join(names, " "))
+}
+
 // calledBefore is the task that was done about an earlier positive of the same case; nil: none was. A
 // positive is of the case of an earlier one that still coloured the code when it was reported.
 func calledBefore(snap *office.Snapshot, p identity.Person, e *code.Evaluation, at int) (*rules.Task, error) {
@@ -285,7 +302,7 @@ func calledBefore(snap *office.Snapshot, p identity.Person, e *code.Evaluation, 
 				return nil, err
 			}
 			coloured = coloured || stored.RecordOf(v, displaypb.Person(document)).DischargedAt(tube, t.Sampled, core.TestedAt(&e.Person.Tubes[i])) > reported
-			if task := rules.TaskOf(v, aboutOf(tube, t), displaypb.Person(document)); task.DoneAt != 0 {
+			if task := rules.TaskOf(v, aboutOf(tube+liftedIn(snap, p, &e.Person.Tubes[i]), t), displaypb.Person(document)); task.DoneAt != 0 {
 				done = task
 			}
 		}
