@@ -51,9 +51,10 @@ type fileCommand struct {
 	Rejected string        `help:"Where to write the rows to mend; default: FILE.rejected.csv, or .xlsx for a workbook." type:"path" placeholder:"FILE"`
 	Check    bool          `help:"Read and judge every row, and change nothing."`
 
-	kind   sheet.Kind
-	shared map[string]string // values of fields that other flags give
-	news   int               // rows that the province took, or would take, as new
+	kind     sheet.Kind
+	shared   map[string]string // values of fields that other flags give
+	news     int               // rows that the province took, or would take, as new
+	rejected int
 }
 
 // BeforeApply tells the three uploads apart by the place they stand at.
@@ -109,7 +110,7 @@ func (c *fileCommand) Run(ctx context.Context, out *term.Output) error {
 			r.Notes = append(r.Notes, "the file has changed since it was read: what is new in it goes up with the next upload")
 		}
 		if r != nil {
-			c.news += r.Accepted
+			c.news, c.rejected = c.news+r.Accepted, c.rejected+r.Rejected
 		}
 		told.add(r, named(err, source, len(sources)))
 	}

@@ -100,7 +100,11 @@ func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
 	if list == "" {
 		return err
 	}
-	return errors.Join(err, client.Tell(ctx, out, list)) // it has the rows that were taken, whatever became of others
+	err = errors.Join(err, client.Tell(ctx, out, list)) // it has the rows that were taken, whatever became of others
+	if c.rejected > 0 && slices.ContainsFunc(c.Files, func(path string) bool { return isRegular(path) && c.hasLeads(path) }) {
+		out.Printf("  rows with a telephone and no usable document become tasks: qianma list leads %s FILE\n", list)
+	}
+	return err
 }
 
 // unopened stands for the id of a list that there is not.
@@ -208,7 +212,7 @@ func (c *listCommand) send(ctx context.Context, out *term.Output, client *office
 	if waits {
 		err := c.fileCommand.Run(ctx, out)
 		if opened.Before && !opening.Adds && c.news > 0 {
-			warnReturned(out, "this upload was sent before, and its list lacked "+plural(c.news, "row")+" of it")
+			warnReturned(out, "this upload was sent before, and its list may have lacked some of its rows")
 		}
 		return list, err
 	}
@@ -225,7 +229,7 @@ func (c *listCommand) send(ctx context.Context, out *term.Output, client *office
 // warnReturned says that a file which is sent again undoes removals. The province's answer does not tell
 // such rows from those that never arrived.
 func warnReturned(out *term.Output, what string) {
-	out.Printf("%s\n  %s: take them out of the file, and off the list with qianma list withdraw LIST --person\n", what, out.Paint(term.Warn, "whoever was taken off the list is on it again"))
+	out.Printf("%s\n  %s: take them out of the file, and off the list with qianma list withdraw LIST --person\n", what, out.Paint(term.Warn, "anybody whom you took off the list is on it again"))
 }
 
 // name tells an upload from others: by its files, and by how they are read. It also reports whether its

@@ -106,6 +106,15 @@ func TestAStrictUploadSaysThatItsListWaits(t *testing.T) {
 	}
 }
 
+func TestAnUploadPointsToTheLeadsOfItsFile(t *testing.T) {
+	const table = "身份证号,手机号\n110101199003070011,13900000001\n"
+	for rows, points := range map[string]bool{"": false, ",13900000002\n": true} {
+		if _, said, _ := sendList(t, table+rows, `{}`, func(*listCommand) {}); strings.Contains(said, "qianma list leads f_1") != points {
+			t.Errorf("%q: %s", rows, said)
+		}
+	}
+}
+
 func TestAFileThatIsSentAgainSaysThatItUndoesRemovals(t *testing.T) {
 	for answer, warns := range map[string]bool{`{"accepted":1}`: false, `{"duplicate":1}`: true} {
 		if _, said, err := sendList(t, contacts, answer, func(*listCommand) {}); err != nil || strings.Contains(said, "is on it again") != warns {
