@@ -1,6 +1,7 @@
 package api
 
 import (
+	"fmt"
 	"path"
 	"strings"
 	"testing"
@@ -230,6 +231,50 @@ func TestAnEditionThatIsSentWhileTheFirstWaits(t *testing.T) {
 			g.accepted(a)
 			g.colours("green", p)
 		})
+	}
+}
+
+// Goal: a row that only repeats a person undoes nothing, whenever the edition before it is approved. Its file mends its list.
+func TestAnEditionUndoesNoneThatWaitedBeforeIt(t *testing.T) {
+	for _, change := range []string{newContact, longerTerm, byOneTest} {
+		g, p := newGate(t), somebody(1)
+		g.imposes("first", "", p)
+		g.later(48 * time.Hour)
+		second, third := g.sent("second", change, p), g.sent("third", "", p)
+		g.says(maker, rowsPath, rowsJSON(third, "", somebody(2)), taken)
+		g.later(time.Minute)
+		g.approveList(first, second, 1, oneTaken)
+		g.approveList(first, third, 2, "proposal_outdated")
+		if again := g.sent("third", "", p); again != third {
+			t.Fatal("the file has another list")
+		}
+		g.approveList(first, third, 1, oneTaken)
+		of := map[string]string{}
+		for _, r := range g.restrictions(p) {
+			of[r.List] += fmt.Sprint(r.From, r.Until, r.EndsWith)
+		}
+		if of[third] != of[second] {
+			t.Errorf("%s: it is %s, and was %s", change, of[third], of[second])
+		}
+	}
+}
+
+// Goal: an event is ended under both beginnings that editions which waited together have given it.
+func TestAnAppealOutlastsTheNewerOfTwoEditions(t *testing.T) {
+	for _, olderFirst := range []bool{true, false} {
+		g, p := newGate(t), somebody(1)
+		older := g.sent("first", "", p)
+		g.says(maker, rowsPath, rowsJSON(older, "", somebody(2)), taken)
+		g.later(wholeDay)
+		newer := g.imposes("second", "", p)
+		if g.later(time.Minute); olderFirst {
+			g.approveList(first, older, 1, oneTaken)
+		}
+		if g.accepted(g.appealed(p, "")[0]); !olderFirst {
+			g.approveList(first, older, 1, "proposal_outdated")
+		}
+		g.undo(newer)
+		g.colours("green", p)
 	}
 }
 

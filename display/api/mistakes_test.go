@@ -130,6 +130,16 @@ func (g *gate) mistake(t *testing.T, change ...string) (takingBack string) {
 }
 
 // Goal: what was sent under a mistake, even while its taking back waited, is not approved; sent again, it is.
+func TestALevelThatAMistakeLetThroughIsNotApproved(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	back := g.mistake(t, `"close_contact": {"level": "red"`, `"close_contact": {"level": "yellow"`)
+	list := g.sent("d1", `,"level_at_least":"orange"`, p)
+	g.approveRules(back)
+	g.approveList(first, list, 1, "proposal_outdated")
+	g.approveList(first, g.sent("d1", `,"level_at_least":"orange"`, p), 1, oneTaken)
+	g.colours("red", p)
+}
+
 func TestWhatMistakenRulesGaveIsNotApproved(t *testing.T) {
 	for name, change := range mistakenContacts {
 		t.Run(name, func(t *testing.T) {

@@ -64,7 +64,7 @@ type toldEdition struct {
 	level                int // of storyLevels
 	document             identity.Person
 	approved, withdrawn  bool
-	unaware              bool // another of its event was approved while it waited
+	unaware              bool // another was approved while it waited
 }
 
 // proposedFreeing is a release or an acceptance that waits.
@@ -233,7 +233,7 @@ func (s *tableStory) approve() {
 	s.say("approve %d", slices.Index(s.editions, e))
 	if e.approved = strings.Contains(said, oneTaken); e.approved {
 		for _, other := range waiting {
-			other.unaware = other.unaware || other.happened == e.happened
+			other.unaware = true
 		}
 		return
 	}

@@ -414,8 +414,8 @@ func (m *Model) wouldRestrict(r *row) bool {
 	return m.now.Before(m.end(r)) && !m.released(r) && !m.testedFree(r) && !slices.ContainsFunc(where(m.editions(r), m.newest), func(e *row) bool { return e.at.After(r.at) })
 }
 
-// beginsAgain reports whether a waiting row would restart the clock of its event, or that has ended. It may extend
-// what has only run out, if that was in force when it was sent.
+// beginsAgain reports whether a waiting row would restart the clock of its event, that has ended, or it would
+// undo an edition that it could not follow.
 func (m *Model) beginsAgain(r *row) bool {
 	if !m.now.Before(m.end(r)) || m.releasedHere(r) || m.testedFree(r) {
 		return false
@@ -425,14 +425,33 @@ func (m *Model) beginsAgain(r *row) bool {
 	}) {
 		return true
 	}
+	if slices.ContainsFunc(where(m.editions(m.asListed(r)), m.newest), func(e *row) bool { return m.sentBefore(r, e) && m.undoes(r, e) }) {
+		return true
+	}
 	if event := where(m.editions(m.asListed(r)), func(e *row) bool { return m.newest(e) && !e.at.After(r.at) && m.saysNoMore(r, e) }); len(event) > 0 {
 		return !slices.ContainsFunc(event, func(e *row) bool {
-			extends := m.now.Before(m.end(e)) || e.list == nil || m.first(e.list.approved).Before(r.at)
-			return (e.from.Equal(r.from) || sameFile(e, r)) && extends && !m.released(e) && !m.testedFree(e)
+			return (e.from.Equal(r.from) || sameFile(e, r)) && !m.released(e) && !m.testedFree(e)
 		})
 	}
 	return slices.ContainsFunc(m.table(r), func(e *row) bool {
-		return (m.stored(e) || m.decided(e)) && m.saysNoMore(r, e) && m.released(e) || m.newest(e) && !m.superseded(e) && sameEvent(r, e) && m.testedFree(e)
+		same := m.saysNoMore(r, e) || e.from.After(r.from) && m.saysNoMore(e, r)
+		return (m.stored(e) || m.decided(e)) && same && m.released(e) || m.newest(e) && !m.superseded(e) && sameEvent(r, e) && m.testedFree(e)
+	})
+}
+
+// sentBefore reports whether a row was sent while the list of an earlier one waited.
+func (m *Model) sentBefore(r, e *row) bool {
+	return e.list != nil && !e.at.After(r.at) && r.at.Before(m.first(e.list.approved))
+}
+
+// undoes reports whether a row has kept from an older edition what e has changed: the event, its end or its tests.
+func (m *Model) undoes(r, e *row) bool {
+	repeated := slices.ContainsFunc(where(m.allEditions(r), m.stored), func(beside *row) bool {
+		return beside.list == r.list && beside.from.Equal(e.from) && beside.until.Equal(e.until) && beside.Negatives == e.Negatives
+	})
+	return aboutSame(r, e) && !sameFile(r, e) && !repeated && slices.ContainsFunc(where(m.allEditions(r), m.decided), func(old *row) bool {
+		kept := r.until.Equal(old.until) && !r.until.Equal(e.until) || r.Negatives == old.Negatives && r.Negatives != e.Negatives
+		return !old.byRule && old.at.Before(e.at) && old.from.Equal(r.from) && (r.from.Before(e.from) || r.from.Equal(e.from) && kept)
 	})
 }
 

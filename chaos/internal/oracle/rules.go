@@ -113,6 +113,9 @@ func (m *Model) misled(r *row, sent time.Time) bool {
 	wrong := m.rulesAt(sent, func(s *ruleSet) bool { return m.published(s) || m.first(s.takenBack).After(sent) }).rule(r.Reason)
 	before, today := m.rulesAt(sent, m.published).rule(r.Reason), m.rule(r.Reason)
 	level := r.Level == wrong.Level && wrong.Level != before.Level && wrong.Level != today.Level
+	if r.Level > wrong.Level {
+		level = r.Level < min(before.Level, today.Level)
+	}
 	term := r.until.Equal(r.from.Add(hours(wrong.Hours))) || r.Contact != 0 && r.until.Equal(m.EndOfDay(r.Contact).Add(hours(wrong.Hours)))
 	term = term && wrong.Hours != before.Hours && wrong.Hours != today.Hours
 	for _, e := range m.rows {

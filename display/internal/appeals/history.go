@@ -8,6 +8,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
 	"qianma/display/internal/decisions"
+	"qianma/display/internal/editions"
 	"qianma/display/internal/office"
 	"qianma/display/internal/references"
 	"qianma/display/internal/rowset"
@@ -84,8 +85,11 @@ func (x *history) standing(named []displaypb.ID) []*rules.Held {
 // it has had. That may return, when it is extended, or the edition or the rules that ended it are taken back.
 func (x *history) lifted(named []displaypb.ID) []*rules.Held {
 	out, following := x.standing(named), x.following(named)
-	earlier := x.held(func(h *rules.Held) bool { // a release reaches no other document by itself
-		return h.ReleasedAt == 0 && slices.ContainsFunc(following, func(row *rules.Held) bool { return row.Fact.Person != h.Fact.Person && references.Follows(row, h) })
+	table := editions.Table{States: x.states}
+	earlier := x.held(func(h *rules.Held) bool { // a release reaches no other document or beginning by itself
+		return h.ReleasedAt == 0 && slices.ContainsFunc(following, func(row *rules.Held) bool {
+			return row.Fact.Person != h.Fact.Person && references.Follows(row, h) || row.Fact.From != h.Fact.From && table.Unaware(&row.Fact, h, x.lists)
+		})
 	})
 	for _, h := range slices.Concat(following, earlier) {
 		if !slices.ContainsFunc(out, func(row *rules.Held) bool { return ends(row, h) }) {

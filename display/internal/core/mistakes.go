@@ -71,11 +71,11 @@ func (s *RuleSets) Misled(f *displaypb.Restricted, states []*rules.State, sent, 
 	known := slices.DeleteFunc(slices.Clone(read.sets), func(rs *colour.RuleSet) bool { return read.came[rs] > sent })
 	then, today := cmp.Or(colour.Active(known, sent), Builtin), cmp.Or(colour.Active(read.sets, now), Builtin)
 	level, lasts, _ := then.For(f.Cause.String())
-	hasLevel := colour.Level(f.Level) == level
+	own, hasLevel := colour.Level(f.Level), colour.Level(f.Level) >= level // a column of colours may have raised it
 	hasTerm := f.Until == f.From+lasts.Milliseconds() || f.Until == f.LastContact+lasts.Milliseconds()
 	differs := func(rs *colour.RuleSet) bool {
 		otherLevel, otherLasts, _ := rs.For(f.Cause.String())
-		hasLevel, hasTerm = hasLevel && otherLevel != level, hasTerm && otherLasts != lasts
+		hasLevel, hasTerm = hasLevel && (otherLevel > own || own == level && otherLevel != level), hasTerm && otherLasts != lasts
 		return hasLevel || hasTerm
 	}
 	if !differs(today) {

@@ -56,8 +56,8 @@ func (t *Table) SaysNoMore(f *displaypb.Restricted, h *rules.Held) bool {
 	return f.From >= h.Fact.From && t.continues(Stated{From: !t.beginsAtUpload(f), Contact: f.LastContact}, f, h)
 }
 
-// Outdated reports whether a row that waits would restart the clock of its event, or restrict somebody who is free
-// of that. It may extend an event that has only run out, if it was sent to follow the edition that has.
+// Outdated reports whether a row that waits would restart the clock of its event, restrict somebody who is free
+// of that, or undo an edition that it could not follow.
 func (t *Table) Outdated(row *rules.Held, lists *core.Lists, freedByTests func(*displaypb.Restricted) bool) bool {
 	f := &row.Fact
 	if t.anyCurrent(f, func(later *displaypb.Restricted) bool { // it would stand beside that, as another event
@@ -67,16 +67,47 @@ func (t *Table) Outdated(row *rules.Held, lists *core.Lists, freedByTests func(*
 		return true
 	}
 	edition, _, _ := t.Last(f)
+	if slices.ContainsFunc(edition, func(h *rules.Held) bool { return sentBefore(f, h, lists) && t.undoes(row, h, lists) }) {
+		return true
+	}
 	if event := slices.DeleteFunc(edition, func(h *rules.Held) bool { return h.Fact.At > f.At || !t.SaysNoMore(f, h) }); len(event) > 0 {
 		return !slices.ContainsFunc(event, func(h *rules.Held) bool {
-			approved := lists.Find(h.List, true).Approved
-			extends := references.OwnEnd(h) > t.Now || approved == nil || approved.At <= f.At
-			return (h.Fact.From == f.From || rowset.SameFile(lists, h.List, row.List)) && extends && h.ReleasedAt == 0 && !freedByTests(&h.Fact)
+			return (h.Fact.From == f.From || rowset.SameFile(lists, h.List, row.List)) && h.ReleasedAt == 0 && !freedByTests(&h.Fact)
 		})
 	}
-	// Another county had the event, or the last edition does not.
-	return t.anyReleased(func(h *rules.Held) bool { return references.OneTable(&h.Fact, f) && t.SaysNoMore(f, h) }) ||
-		t.anyCurrent(f, func(was *displaypb.Restricted) bool { return decisions.SameEvent(f, true, was) && freedByTests(was) })
+	// Another county had the event, or the last edition does not, or is later than the row.
+	return t.anyReleased(func(h *rules.Held) bool {
+		return references.OneTable(&h.Fact, f) && (t.SaysNoMore(f, h) || h.Fact.From > f.From && t.SaysNoMore(&h.Fact, row))
+	}) || t.anyCurrent(f, func(was *displaypb.Restricted) bool { return decisions.SameEvent(f, true, was) && freedByTests(was) })
+}
+
+// sentBefore reports whether a row was sent while the edition of an earlier one waited.
+func sentBefore(f *displaypb.Restricted, h *rules.Held, lists *core.Lists) bool {
+	approved := lists.Find(h.List, true).Approved
+	return approved != nil && h.Fact.At <= f.At && f.At < approved.At
+}
+
+// Unaware reports whether a row says no more than an earlier one that it could not follow, since that still waited or
+// came of a lead. They are one event with two beginnings.
+func (t *Table) Unaware(f *displaypb.Restricted, h *rules.Held, lists *core.Lists) bool {
+	return decisions.SameReference(f, &h.Fact) && (sentBefore(f, h, lists) || h.Matched != displaypb.ID{} && h.Fact.At < f.At) && t.SaysNoMore(f, h)
+}
+
+// undoes reports whether a row has kept from an older edition what h has changed: the event, its end or its tests.
+func (t *Table) undoes(row, h *rules.Held, lists *core.Lists) bool {
+	f, rows := &row.Fact, references.Rows(t.States)
+	hasTerms := func(a, b *displaypb.Restricted) bool {
+		return a.From == b.From && a.Until == b.Until && a.Negatives == b.Negatives
+	}
+	if !decisions.AboutSame(f, &h.Fact) || rowset.SameFile(lists, h.List, row.List) ||
+		slices.ContainsFunc(rows, func(beside rules.Held) bool { return beside.List == row.List && hasTerms(&beside.Fact, &h.Fact) }) {
+		return false
+	}
+	return slices.ContainsFunc(rows, func(old rules.Held) bool {
+		was := &old.Fact
+		kept := f.From < h.Fact.From || f.From == h.Fact.From && (f.Until == was.Until && f.Until != h.Fact.Until || f.Negatives == was.Negatives && f.Negatives != h.Fact.Negatives)
+		return kept && was.Approver != "" && was.At < h.Fact.At && was.From == f.From && decisions.SameReference(was, f)
+	})
 }
 
 // anyCurrent reports whether a restriction of a row's table fits that no edition has replaced.

@@ -313,6 +313,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	for _, h := range slices.Concat(edition, pending) {
 		f.At = max(f.At, h.Fact.At+1)
 	}
+	onList := b.withdrawOutdated(d, rec, table)
 	read := table.Follow(in.stated(), *f, d.list.ID, d.handed)
 	if read.Closed {
 		return office.Refused(rest.Explain(rest.CodeReferenceClosed)), saysNew
@@ -328,7 +329,6 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	}
 	in.Division = cmp.Or(in.Division, b.snap.ListedDivision(references.LastEdition(last, f), own))
 	f.Source, f.Reference = d.fact.Source, d.fact.Reference
-	onList, _ := ownRows(b.h.Core, &rec.State, &d.list)
 	twice := b.seen[listedPerson{d.list.ID, f.Person}] || len(onList) > 0
 	b.seen[listedPerson{d.list.ID, f.Person}] = true
 	ended := func(h *rules.Held) bool {
@@ -377,6 +377,19 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		b.first = append(b.first, b.h.contactRow(in, rec.Reader, f.Person, f.Source)...)
 	}
 	return out, known
+}
+
+// withdrawOutdated takes a person's rows off a list that could not be approved with them, and returns the others.
+// So the same file mends its list, which keeps its leads and mended rows.
+func (b *batch) withdrawOutdated(d *draft, rec *roster.Record, t *editions.Table) []*rules.Held {
+	rows, _ := ownRows(b.h.Core, &rec.State, &d.list)
+	return slices.DeleteFunc(rows, func(row *rules.Held) bool {
+		if !t.Strict || !waits(&d.list) || !outdated(b.h.Core, rec, t.States[1:], row, t.Now) && !b.h.RuleSets.Misled(&row.Fact, t.States, row.Fact.At, t.Now) {
+			return false
+		}
+		b.first = append(b.first, b.h.RowOf(&displaypb.RowWithdrawn{Person: row.Fact.Person, List: d.list.ID, Row: row.Row, Operator: d.in.Operator, At: t.Now}))
+		return true
+	})
 }
 
 // relocates reports whether a row has its person live elsewhere than any row of the edition before it did.
