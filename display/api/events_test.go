@@ -236,9 +236,9 @@ func TestAnEditionThatIsSentWhileTheFirstWaits(t *testing.T) {
 
 // Goal: a row that only repeats a person undoes nothing, whenever the edition before it is approved. Its file mends its list.
 func TestAnEditionUndoesNoneThatWaitedBeforeIt(t *testing.T) {
-	for _, change := range []string{newContact, longerTerm, byOneTest} {
+	for _, change := range []string{newContact, longerTerm, byOneTest, `,"ends_with":{"negatives":2,"hours_apart":72}`} {
 		g, p := newGate(t), somebody(1)
-		g.imposes("first", "", p)
+		g.imposes("first", `,"ends_with":{"negatives":2}`, p)
 		g.later(48 * time.Hour)
 		second, third := g.sent("second", change, p), g.sent("third", "", p)
 		g.says(maker, rowsPath, rowsJSON(third, "", somebody(2)), taken)
@@ -276,6 +276,19 @@ func TestAnAppealOutlastsTheNewerOfTwoEditions(t *testing.T) {
 		g.undo(newer)
 		g.colours("green", p)
 	}
+}
+
+func TestAnAppealLeavesTheGraverExposureBeneathItsRow(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	older := g.sent("first", "", p)
+	g.says(maker, rowsPath, rowsJSON(older, "", somebody(2)), taken)
+	g.later(wholeDay)
+	newer := g.imposes("second", `,"reason":"secondary_contact"`, p)
+	g.later(time.Minute)
+	g.approveList(first, older, 1, oneTaken)
+	g.accepted(g.appealed(p, "")[0])
+	g.undo(newer)
+	g.colours("red", p)
 }
 
 func TestAnEditionThatWaitedDoesNotRenewWhatTheFirstLetRunOut(t *testing.T) {

@@ -140,6 +140,18 @@ func TestALevelThatAMistakeLetThroughIsNotApproved(t *testing.T) {
 	g.colours("red", p)
 }
 
+// Goal: a row replaces no outdated one but itself.
+func TestAnotherRowOfThePersonMendsNoList(t *testing.T) {
+	for _, other := range []string{`,"reason":"spacetime"`, `,"adds":true,"level":"orange"`} {
+		g, p := newGate(t), somebody(1)
+		back := g.mistake(t, mistakenContacts["level"]...)
+		list := g.sent("d1", "", p)
+		g.approveRules(back)
+		g.sent("d1", other, p)
+		g.approveList(first, list, 1, p.String())
+	}
+}
+
 func TestWhatMistakenRulesGaveIsNotApproved(t *testing.T) {
 	for name, change := range mistakenContacts {
 		t.Run(name, func(t *testing.T) {

@@ -100,7 +100,7 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 		}
 		for _, e := range where(m.allEditions(r), m.decided) {
 			if slices.ContainsFunc(following, func(l *row) bool {
-				unaware := !l.from.Equal(e.from) && (m.sentBefore(l, e) || e.lead != nil && e.at.Before(l.at)) && m.saysNoMore(l, e)
+				unaware := l.Reason == e.Reason && !l.from.Equal(e.from) && (m.sentBefore(l, e) || e.lead != nil && e.at.Before(l.at)) && m.saysNoMore(l, e)
 				return l == e || (unaware || l.person != e.person && follows(l, e)) && !m.released(e)
 			}) {
 				horizons[e] = time.Time{}

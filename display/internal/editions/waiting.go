@@ -90,14 +90,14 @@ func sentBefore(f *displaypb.Restricted, h *rules.Held, lists *core.Lists) bool 
 // Unaware reports whether a row says no more than an earlier one that it could not follow, since that still waited or
 // came of a lead. They are one event with two beginnings.
 func (t *Table) Unaware(f *displaypb.Restricted, h *rules.Held, lists *core.Lists) bool {
-	return decisions.SameReference(f, &h.Fact) && (sentBefore(f, h, lists) || h.Matched != displaypb.ID{} && h.Fact.At < f.At) && t.SaysNoMore(f, h)
+	return f.Cause == h.Fact.Cause && decisions.SameReference(f, &h.Fact) && (sentBefore(f, h, lists) || h.Matched != displaypb.ID{} && h.Fact.At < f.At) && t.SaysNoMore(f, h)
 }
 
 // undoes reports whether a row has kept from an older edition what h has changed: the event, its end or its tests.
 func (t *Table) undoes(row, h *rules.Held, lists *core.Lists) bool {
 	f, rows := &row.Fact, references.Rows(t.States)
 	hasTerms := func(a, b *displaypb.Restricted) bool {
-		return a.From == b.From && a.Until == b.Until && a.Negatives == b.Negatives
+		return a.From == b.From && a.Until == b.Until && sameTests(a, b)
 	}
 	if !decisions.AboutSame(f, &h.Fact) || rowset.SameFile(lists, h.List, row.List) ||
 		slices.ContainsFunc(rows, func(beside rules.Held) bool { return beside.List == row.List && hasTerms(&beside.Fact, &h.Fact) }) {
@@ -105,9 +105,14 @@ func (t *Table) undoes(row, h *rules.Held, lists *core.Lists) bool {
 	}
 	return slices.ContainsFunc(rows, func(old rules.Held) bool {
 		was := &old.Fact
-		kept := f.From < h.Fact.From || f.From == h.Fact.From && (f.Until == was.Until && f.Until != h.Fact.Until || f.Negatives == was.Negatives && f.Negatives != h.Fact.Negatives)
+		kept := f.From < h.Fact.From || f.From == h.Fact.From && (f.Until == was.Until && f.Until != h.Fact.Until || sameTests(f, was) && !sameTests(f, &h.Fact))
 		return kept && was.Approver != "" && was.At < h.Fact.At && was.From == f.From && decisions.SameReference(was, f)
 	})
+}
+
+// sameTests reports whether the same tests end two restrictions.
+func sameTests(a, b *displaypb.Restricted) bool {
+	return a.Negatives == b.Negatives && a.HoursApart == b.HoursApart && a.NegativesAfter == b.NegativesAfter && a.PoolsCount == b.PoolsCount
 }
 
 // anyCurrent reports whether a restriction of a row's table fits that no edition has replaced.

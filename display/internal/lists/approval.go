@@ -115,7 +115,10 @@ func (h listApprovals) EachPerson(ctx context.Context, list displaypb.ID, after 
 	return err
 }
 
-const sendAgain = "have its maker send the same file again, which mends those rows; withdrawing or refusing the list would also drop its leads, whom they found, and mended rows"
+func sendAgain(people []string) string {
+	return "have its maker send the same file again. Who then still holds it up was found by a lead or has several rows: take them off the list, and send all their rows with their number. " +
+		"Withdrawing or refusing the list would drop its leads, whom they found, and mended rows. The first concerned: " + strings.Join(people[:min(len(people), 5)], ", ")
+}
 
 var errRowsChanged = problem.New(rest.CodeRowsDiffer, "the list has changed since you looked at it; nothing was approved",
 	"read its rows again (qianma list rows), then send the approval again, or approve the id that GET /v1/approvals (qianma access waiting) gives it now")
@@ -131,8 +134,8 @@ func (h listApprovals) Approval(ctx context.Context, id displaypb.ID, seen appro
 		return nil, problem.New(rest.CodeOutdated, "release 0.2 stored the rows of "+rest.People(c.orphaned)+" as unchanged, and the edition that had them is withdrawn; nothing was approved",
 			"refuse it, or have its maker withdraw it, and have the file sent again")
 	}
-	if err == nil && enforced && c.misled > 0 { // also where a mistaken term has run out, so that nothing would change
-		return nil, problem.New(rest.CodeOutdated, "the rules that gave "+rest.People(c.misled)+" of the list their level or term were taken back; nothing was approved", sendAgain)
+	if err == nil && enforced && len(c.misled) > 0 { // also where a mistaken term has run out, so that nothing would change
+		return nil, problem.New(rest.CodeOutdated, "the rules that gave "+rest.People(len(c.misled))+" of the list their level or term were taken back; nothing was approved", sendAgain(c.misled))
 	}
 	if err != nil || c.changed == 0 && (!enforced || !c.renews) { // the judge refuses it, as release 0.2 did whatever changes nothing
 		return f, err
@@ -143,8 +146,8 @@ func (h listApprovals) Approval(ctx context.Context, id displaypb.ID, seen appro
 	if err := allow(c.senders); err != nil {
 		return nil, err
 	}
-	if enforced && c.outdated > 0 {
-		return nil, problem.New(rest.CodeOutdated, "since the list was sent, another edition, a release or tests have come for "+rest.People(c.outdated)+", and its rows do not follow that; nothing was approved", sendAgain)
+	if enforced && len(c.outdated) > 0 {
+		return nil, problem.New(rest.CodeOutdated, "since the list was sent, another edition, a release or tests have come for "+rest.People(len(c.outdated))+", and its rows do not follow that; nothing was approved", sendAgain(c.outdated))
 	}
 	f.Rows, f.At = uint32(c.rows+len(c.kept)), max(f.At, c.last)
 	if !waits(&list) || !rules.TwoPeople(list.Opened.Operator, approver) { // the judge says so

@@ -38,9 +38,9 @@ type census struct {
 	milder         int
 	renews         bool       // some unchanged person would be restricted by this list instead of an earlier one
 	testsUnknown   int        // changed people whom tests that are not known may have freed
-	outdated       int        // people whose event it would begin again
+	outdated       []string   // people whose event it would begin again
 	orphaned       int        // people whom release 0.2 left unstated, for a row that is withdrawn since
-	misled         int        // people with a level or a term from rules that were taken back since
+	misled         []string   // people with a level or a term from rules that were taken back since
 	late           int        // people with a row that missed the approval
 	live           rowset.Set // the rows that hold a restriction, and are not withdrawn
 	missing        []identity.Person
@@ -135,12 +135,12 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 			c.orphaned++
 		}
 		if waits(l) && slices.ContainsFunc(rows, func(row *rules.Held) bool { return outdated(h.Core, rec, others, row, at) }) {
-			c.outdated++
+			c.outdated = append(c.outdated, rec.Person.String())
 		}
 		if waits(l) && slices.ContainsFunc(rows, func(row *rules.Held) bool {
 			return h.RuleSets.Misled(&row.Fact, append(others, &rec.State), row.Fact.At, at)
 		}) {
-			c.misled++
+			c.misled = append(c.misled, rec.Person.String())
 		}
 		switch e {
 		case unchanged:

@@ -118,6 +118,7 @@ func (h *Handler) readRows(w http.ResponseWriter, r *http.Request, check bool) (
 // Row is one row for a list that waits. What has to stand before it is committed.
 func (h *Handler) Row(req *office.Request, in *RowInput) (office.Row, error) {
 	b := h.newBatch(req, make([]office.Row, 1), false)
+	b.match = true
 	if err := b.read(map[int]*RowInput{0: in}); err != nil {
 		return office.Row{}, err
 	}
@@ -157,6 +158,7 @@ type batch struct {
 	req   *office.Request
 	snap  *office.Snapshot
 	check bool // they are only judged, perhaps before their list is opened
+	match bool // it is the row of a lead, and of no file
 
 	rows  []office.Row
 	known []standing
@@ -379,17 +381,19 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	return out, known
 }
 
-// withdrawOutdated takes a person's rows off a list that could not be approved with them, and returns the others.
-// So the same file mends its list, which keeps its leads and mended rows.
+// withdrawOutdated takes a row off a list that could not be approved with it, where a draft says it again, and returns the
+// person's other rows. So the same file mends its list. Of several rows it is not known which the draft is.
 func (b *batch) withdrawOutdated(d *draft, rec *roster.Record, t *editions.Table) []*rules.Held {
 	rows, _ := ownRows(b.h.Core, &rec.State, &d.list)
-	return slices.DeleteFunc(rows, func(row *rules.Held) bool {
-		if !t.Strict || !waits(&d.list) || !outdated(b.h.Core, rec, t.States[1:], row, t.Now) && !b.h.RuleSets.Misled(&row.Fact, t.States, row.Fact.At, t.Now) {
-			return false
-		}
-		b.first = append(b.first, b.h.RowOf(&displaypb.RowWithdrawn{Person: row.Fact.Person, List: d.list.ID, Row: row.Row, Operator: d.in.Operator, At: t.Now}))
-		return true
-	})
+	if !t.Strict || b.match || d.in.Adds || !waits(&d.list) || len(rows) != 1 || rows[0].Fact.Cause != d.fact.Cause || d.in.contact != 0 && rows[0].Fact.LastContact != d.in.contact {
+		return rows
+	}
+	row := rows[0]
+	if !outdated(b.h.Core, rec, t.States[1:], row, t.Now) && !b.h.RuleSets.Misled(&row.Fact, t.States, row.Fact.At, t.Now) {
+		return rows
+	}
+	b.first = append(b.first, b.h.RowOf(&displaypb.RowWithdrawn{Person: row.Fact.Person, List: d.list.ID, Row: row.Row, Operator: d.in.Operator, At: t.Now}))
+	return nil
 }
 
 // relocates reports whether a row has its person live elsewhere than any row of the edition before it did.
