@@ -53,7 +53,7 @@ type house struct {
 	proposer *machinetest.Proposer
 	stores   *stores
 	clock    *clock.Manual
-	heard    *time.Time
+	heard    *atomic.Pointer[time.Time] // nil inside: just now
 	secrets  string
 	server   *web.Server
 	api      *API
@@ -161,6 +161,16 @@ func (s *stores) everybody(peer string, raw []byte) ([]byte, error) {
 	return out.Append(nil), nil
 }
 
+// change changes the stores, which a background job may be asking.
+func (s *stores) change(do func(*stores)) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	do(s)
+}
+
+// freshTo has the stores know all that happened until a moment.
+func (s *stores) freshTo(at time.Time) { s.change(func(s *stores) { s.fresh = freshAsOf(at) }) }
+
 // know sets what the stores hold about a person.
 func (s *stores) know(p identity.Person, x pb.Person) {
 	s.mu.Lock()
@@ -208,7 +218,7 @@ func freshAsOf(at time.Time) []pb.Freshness {
 
 func newHouse(t testing.TB, shards int, options ...func(*Config)) *house {
 	t.Helper()
-	h := &house{t: t, clock: clock.NewManual(now), heard: new(time.Time), secrets: t.TempDir(), router: described(t)}
+	h := &house{t: t, clock: clock.NewManual(now), heard: new(atomic.Pointer[time.Time]), secrets: t.TempDir(), router: described(t)}
 	h.stores = &stores{people: map[pb.PersonID]pb.Person{}, fresh: freshAsOf(now.Add(-time.Second)), dead: map[string]bool{}}
 	must := func(err error) {
 		t.Helper()
@@ -241,10 +251,10 @@ func newHouse(t testing.TB, shards int, options ...func(*Config)) *house {
 	h.server, err = web.New(web.Config{Addr: "127.0.0.1:0", Name: "unicom-display-1", Clock: clock.NewManual(now)})
 	must(err)
 	heard := func(int) time.Time {
-		if h.heard.IsZero() {
-			return h.clock.Now()
+		if at := h.heard.Load(); at != nil {
+			return *at
 		}
-		return *h.heard
+		return h.clock.Now()
 	}
 	pages, err := web.NewStatic(fstest.MapFS{
 		"index.html": {Data: []byte("<p>phone")}, "gate.html": {Data: []byte("<p>gate")}, "booth.html": {Data: []byte("<p>booth")}, "lab.html": {Data: []byte("<p>lab")}, "office.html": {Data: []byte("<p>office")}, "ops.html": {Data: []byte("<p>ops")},

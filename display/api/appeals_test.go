@@ -42,7 +42,7 @@ func TestAnAcceptedAppealFrees(t *testing.T) {
 			Open, Late int
 		}
 		h.clock.Advance(49 * time.Hour)
-		h.stores.fresh = freshAsOf(h.clock.Now())
+		h.stores.freshTo(h.clock.Now())
 		if h.read(h.get("/v1/appeals?division=520100"), &got); got.Open != 1 || got.Late != 1 || got.Appeals[0].Division != "520103" || got.Appeals[0].Text+got.Appeals[0].Declarant != "" || got.Appeals[0].Hours != 49 {
 			t.Fatalf("%+v", got)
 		}

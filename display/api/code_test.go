@@ -280,9 +280,9 @@ func TestWithoutAQuorum(t *testing.T) {
 	p := somebody(1)
 	h.stores.know(p, pb.Person{Tubes: []pb.Tube{tested(pb.OutcomeNegative, 1, time.Hour)}})
 	h.accept("/v1/restrictions", restrictionJSON(p, ""))
-	*h.heard = now
+	h.heard.Store(new(now))
 	h.clock.Advance(time.Hour)
-	h.stores.fresh = freshAsOf(h.clock.Now())
+	h.stores.freshTo(h.clock.Now())
 	a := h.show(p, "")
 	if a.Colour != "red" || !a.Data.Stale || *a.Data.RestrictionsAsOf != "2022-03-01T12:00:00Z" || !strings.Contains(reasonsOf(a), "restrictions_stale") {
 		t.Fatalf("%+v", a)

@@ -153,7 +153,7 @@ func TestVerifyTellsThePresentCode(t *testing.T) {
 	}
 	paper := h.show(p, "&include=offline").OfflineToken
 	h.clock.Advance(time.Hour)
-	h.stores.fresh = freshAsOf(h.clock.Now())
+	h.stores.freshTo(h.clock.Now())
 	h.accept("/v1/restrictions", strings.Replace(restrictionJSON(p, ""), "close_contact", "confirmed", 1))
 	for _, named := range []string{fmt.Sprintf(`"person":%q`, p), `"document":` + document} {
 		var v code.Verification

@@ -14,7 +14,7 @@ import (
 func (h *house) edition(people int, requests ...string) (list string, codes []string) {
 	h.t.Helper()
 	h.clock.Advance(time.Hour)
-	h.stores.fresh = freshAsOf(h.clock.Now())
+	h.stores.freshTo(h.clock.Now())
 	list = h.openedList("G1")
 	for _, more := range requests {
 		h.clock.Advance(time.Second)
@@ -101,7 +101,7 @@ func TestTwoEndsInOneRequest(t *testing.T) {
 	}
 	h.accept("/v1/lists/"+list+"/approval", `{"approver":"n18","rows":12}`)
 	h.clock.Advance(5 * 24 * time.Hour)
-	h.stores.fresh = freshAsOf(h.clock.Now())
+	h.stores.freshTo(h.clock.Now())
 	h.colours("red", all...)
 }
 

@@ -113,7 +113,7 @@ func TestAListInForceByOneApproval(t *testing.T) {
 		h.colours("red", all...)
 
 		h.clock.Advance(24 * time.Hour)
-		h.stores.fresh = freshAsOf(h.clock.Now())
+		h.stores.freshTo(h.clock.Now())
 		next := h.openedList("G1")
 		changed := h.post("/v1/lists/rows/batch", "", rowsJSON(next, `,"level":"orange"`, all[0]))
 		if changed.body.Accepted != 1 || changed.body.Rows[0].Code != rest.CodeBelowRules {

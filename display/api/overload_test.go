@@ -194,9 +194,7 @@ func TestACodeWithoutItsOlderTestsIsStale(t *testing.T) {
 	if now := h.atGate(p); now.Stale {
 		t.Fatalf("while the stores answer: %+v", now)
 	}
-	h.stores.mu.Lock()
-	h.stores.lastCall = h.stores.calls + 1
-	h.stores.mu.Unlock()
+	h.stores.change(func(s *stores) { s.lastCall = s.calls + 1 })
 	if now := h.atGate(p); now.Colour != "red" || !now.Stale {
 		t.Errorf("the second question is late: %+v", now)
 	}
@@ -239,9 +237,7 @@ func TestTheCopyOfAJoinedDocumentIsMarked(t *testing.T) {
 	h.stores.kill("own", "other")
 	h.lastKnown(p, "green")
 	h.stores.revive("own")
-	h.stores.mu.Lock()
-	h.stores.lastCall = h.stores.calls + 1
-	h.stores.mu.Unlock()
+	h.stores.change(func(s *stores) { s.lastCall = s.calls + 1 })
 	if a := h.show(p, ""); a.Colour != "green" || a.Data.Source != "middle_store" || !a.Data.Stale {
 		t.Errorf("%+v", a)
 	}
@@ -256,9 +252,7 @@ func TestAFindingAmongOlderTestsIsRemembered(t *testing.T) {
 	h.stores.know(p, pb.Person{Tubes: []pb.Tube{freeing}})
 	h.stores.freeze()
 	h.stores.know(p, pb.Person{Tubes: []pb.Tube{tested(pb.OutcomePositive, 1, time.Minute), freeing}})
-	h.stores.mu.Lock()
-	h.stores.lateCall = h.stores.calls + 2
-	h.stores.mu.Unlock()
+	h.stores.change(func(s *stores) { s.lateCall = s.calls + 2 })
 	for _, when := range []string{"the other carrier answers the second question", "the own store answers both"} {
 		if now := h.atGate(p); now.Instruction != "stop" {
 			t.Fatalf("%s: %+v", when, now)
@@ -276,9 +270,7 @@ func TestTheCopyKeepsAFindingAmongOlderTests(t *testing.T) {
 	h.stores.know(later, negative())
 	h.stores.freeze()
 	h.stores.know(p, pb.Person{Tubes: []pb.Tube{tested(pb.OutcomePositive, 1, time.Minute), freeing}})
-	h.stores.mu.Lock()
-	h.stores.lateCall = h.stores.calls + 2
-	h.stores.mu.Unlock()
+	h.stores.change(func(s *stores) { s.lateCall = s.calls + 2 })
 	if now := h.atGate(p); now.Instruction != "stop" {
 		t.Fatalf("the other carrier answers the second question: %+v", now)
 	}

@@ -42,9 +42,7 @@ const (
 // later lets time pass, with test data that stays fresh.
 func (h *house) later(d time.Duration) {
 	h.clock.Advance(d)
-	h.stores.mu.Lock()
-	defer h.stores.mu.Unlock()
-	h.stores.fresh = freshAsOf(h.clock.Now())
+	h.stores.freshTo(h.clock.Now())
 }
 
 // imposed puts a restriction in force by two names, as where access is observed.
@@ -386,9 +384,7 @@ func TestAGroupIsToldOfOldData(t *testing.T) {
 	p, _ := g.resident() // an application is all that is known
 	g.told(phoneOf(p), "/v1/consents", taken, `{"person":%q,"group":"school-1"}`, p)
 	g.told(school, "/v1/groups/check", `"result":"pass"}`, `{"rows":[{"person":%q}]}`, p)
-	g.stores.mu.Lock()
-	g.stores.fresh = freshAsOf(now.Add(-5 * time.Hour))
-	g.stores.mu.Unlock()
+	g.stores.freshTo(now.Add(-5 * time.Hour))
 	g.told(school, "/v1/groups/check", `"result":"pass","stale":true`, `{"rows":[{"person":%q}]}`, p)
 }
 

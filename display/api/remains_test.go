@@ -148,9 +148,7 @@ func TestADecisionOutwaitsSlowStores(t *testing.T) {
 	g, p := newGate(t), somebody(1)
 	g.restrict(p, "")
 	id := g.propose("/v1/releases", liftJSON(p, g.inForce(p)[0]))
-	g.stores.mu.Lock()
-	g.stores.late = 2
-	g.stores.mu.Unlock()
+	g.stores.change(func(s *stores) { s.late = 2 })
 	g.approves(id, noRemark)
 }
 

@@ -33,7 +33,7 @@ func TestTheEveningReportSaysHowPeopleCameAndWent(t *testing.T) {
 	h := newHouse(t, 4)
 	day := func() {
 		h.clock.Advance(24 * time.Hour)
-		h.stores.fresh = freshAsOf(h.clock.Now())
+		h.stores.freshTo(h.clock.Now())
 	}
 	h.accept("/v1/restrictions", restrictionJSON(somebody(1), ""))
 	h.accept("/v1/restrictions", restrictionJSON(somebody(2), ""))

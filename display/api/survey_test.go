@@ -17,7 +17,7 @@ import (
 func (h *house) surveyed(after time.Duration) {
 	h.t.Helper()
 	h.clock.Advance(after)
-	h.stores.fresh = freshAsOf(h.clock.Now())
+	h.stores.freshTo(h.clock.Now())
 	h.mustPass("survey")
 }
 

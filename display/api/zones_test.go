@@ -31,9 +31,7 @@ func TestAnUnknownCountyIsNobodysHome(t *testing.T) {
 			return somebody(1)
 		},
 		"a site": func(g *gate) identity.Person {
-			g.stores.mu.Lock()
-			g.stores.site = "520199"
-			g.stores.mu.Unlock()
+			g.stores.change(func(s *stores) { s.site = "520199" })
 			g.imposed(somebody(1), "520103", "close_contact", "")
 			return somebody(1)
 		},
