@@ -27,6 +27,7 @@ import (
 	"qianma/display/internal/code"
 	"qianma/display/internal/consent"
 	"qianma/display/internal/core"
+	"qianma/display/internal/editions"
 	"qianma/display/internal/figures"
 	"qianma/display/internal/help"
 	"qianma/display/internal/jobs"
@@ -50,7 +51,7 @@ import (
 var openAPI []byte
 
 // allKinds is every kind of fact of display. A part that declares kinds is listed here.
-var allKinds = rules.Table(approvals.Kinds, lists.Kinds, appeals.Kinds, citizens.Kinds, consent.Kinds, help.Kinds, sessions.Kinds)
+var allKinds = rules.Table(approvals.Kinds, lists.Kinds, restrictions.Kinds, appeals.Kinds, citizens.Kinds, consent.Kinds, help.Kinds, sessions.Kinds)
 
 // Machines makes the machine of each shard, with all kinds of fact. The watcher may be nil.
 func Machines(w rules.Watcher) func(shard int) machine.Machine {
@@ -83,7 +84,7 @@ func New(c Config) *API {
 	taskPart := tasks.New(listPart, restricted, codes, &c.Cache.activity)
 	o.Approvals = approvals.New(approvals.Config{
 		Carrier: c.Carrier, Kinds: allKinds, Intake: shared.Intake, Vault: c.Vault, Gossip: c.Proposals, Lists: listPart.ForApprovals(), Clock: c.Clock, Logger: c.Logger,
-		Version: c.Version, Explain: o.Explain, Lookup: shared.OpenLookup, Preview: &preview.Previewer{Codes: codes, Kinds: allKinds}, AcquireBulk: shared.AcquireBulkSlot, Remote: o.Remote,
+		Version: c.Version, Explain: o.Explain, Lookup: shared.OpenLookup, Preview: &preview.Previewer{Codes: codes, Kinds: allKinds, Undo: editions.Undoer{Office: o, Roster: restricted}.Revisions}, AcquireBulk: shared.AcquireBulkSlot, Remote: o.Remote,
 		CheckNew: appeals.CheckNew(o), Moot: appeals.Moot(o),
 		Recheck: func(ctx context.Context, facts []displaypb.Body, made int64) error {
 			return o.Recheck(restrictions.Recheck, restrictions.RecheckReleases, appeals.Recheck, rulesets.Recheck(made), lists.Recheck(listPart))(ctx, facts)

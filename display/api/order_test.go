@@ -108,7 +108,7 @@ func TestAnOlderEditionBringsItsNewContact(t *testing.T) {
 		want string
 	}{
 		"approved":                  {func(*gate, string, string) {}, "red"},
-		"withdrawn":                 {func(g *gate, second, _ string) { g.undo(second) }, "red"},
+		"withdrawn":                 {func(g *gate, second, _ string) { g.undo(second) }, "green"},
 		"the later one withdrawn":   {func(g *gate, _, third string) { g.undo(third) }, "red"},
 		"repeated by a further one": {func(g *gate, _, _ string) { g.approveAsShown(g.sent("fourth", "", p)) }, "red"},
 	} {

@@ -44,6 +44,7 @@ const (
 	KindListSeen             Kind = 44
 	KindLeadMatched          Kind = 45
 	KindRowsRevised          Kind = 46
+	KindReadAlone            Kind = 47
 	KindAppealDetailed       Kind = 50
 	KindDeclarationWithdrawn Kind = 51
 	KindConsented            Kind = 52
@@ -55,7 +56,7 @@ const (
 	kindLast = KindSessionEnded
 )
 
-var kindNames = [...]string{"unknown", "citizen_applied", "declared", "restricted", "released", "rule_set_published", "guardian_bound", "corrected", "joined", "parted", "discharged", "list_opened", "proposed", "list_approved", "list_withdrawn", "appealed", "appeal_answered", "lead", "followed_up", "documented", "proposal_made", "proposal_decided", "proposal_applied", "release_contested", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "contact_listed", "row_withdrawn", "rows_signed", "list_seen", "lead_matched", "rows_revised", "unknown", "unknown", "unknown", "appeal_detailed", "declaration_withdrawn", "consented", "help_requested", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "slip_issued", "session_opened", "session_ended"}
+var kindNames = [...]string{"unknown", "citizen_applied", "declared", "restricted", "released", "rule_set_published", "guardian_bound", "corrected", "joined", "parted", "discharged", "list_opened", "proposed", "list_approved", "list_withdrawn", "appealed", "appeal_answered", "lead", "followed_up", "documented", "proposal_made", "proposal_decided", "proposal_applied", "release_contested", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "contact_listed", "row_withdrawn", "rows_signed", "list_seen", "lead_matched", "rows_revised", "read_alone", "unknown", "unknown", "appeal_detailed", "declaration_withdrawn", "consented", "help_requested", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "slip_issued", "session_opened", "session_ended"}
 
 // String is the kind's name in the contract.
 func (k Kind) String() string {
@@ -256,6 +257,12 @@ func (m *RowsRevised) AppendFact(dst []byte) []byte {
 }
 
 // AppendFact encodes the message as a whole Fact behind dst.
+func (m *ReadAlone) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 47)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
 func (m *AppealDetailed) AppendFact(dst []byte) []byte {
 	dst, start := open(dst, 50)
 	return shut(m.Append(dst), start)
@@ -358,6 +365,8 @@ func newBody(kind Kind) Body {
 		return new(LeadMatched)
 	case KindRowsRevised:
 		return new(RowsRevised)
+	case KindReadAlone:
+		return new(ReadAlone)
 	case KindAppealDetailed:
 		return new(AppealDetailed)
 	case KindDeclarationWithdrawn:
@@ -549,6 +558,12 @@ func (*RowsRevised) Kind() Kind { return KindRowsRevised }
 
 // PersonOf is whom the message is about.
 func (m *RowsRevised) PersonOf() Person { return m.Person }
+
+// Kind is the number of the message.
+func (*ReadAlone) Kind() Kind { return KindReadAlone }
+
+// PersonOf is whom the message is about.
+func (m *ReadAlone) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*AppealDetailed) Kind() Kind { return KindAppealDetailed }
@@ -940,6 +955,8 @@ type Released struct {
 	// When it was proposed. Such a release is kept by itself, so that a ReleaseContested can undo it. From
 	// version 6 of the rules.
 	ProposedAt int64
+	// The joined document that such a release was asked for. It counts while the two are joined. From version 6 of the rules.
+	Through Person
 }
 
 // Reset empties the message and keeps its memory.
@@ -977,6 +994,9 @@ func (m *Released) Append(dst []byte) []byte {
 	}
 	if m.ProposedAt != 0 {
 		dst = protowire.AppendVarint(append(dst, 0x58), uint64(m.ProposedAt))
+	}
+	if m.Through != (Person{}) {
+		dst = protowire.AppendBytes(append(dst, 0x62), m.Through[:])
 	}
 	return dst
 }
@@ -1016,8 +1036,10 @@ func (m *Released) read(r reader) bool {
 			m.At = int64(r.v)
 		case 11<<3 | varint:
 			m.ProposedAt = int64(r.v)
+		case 12<<3 | length:
+			r.fill(m.Through[:])
 		default:
-			r.skip(0xffe)
+			r.skip(0x1ffe)
 		}
 	}
 	return !r.bad
@@ -1378,6 +1400,8 @@ type Discharged struct {
 	// The results that it is from, as in AppealedTest, whatever the time of the swab and the outcome of the tube.
 	// Without tested_at it reaches these alone. From version 6 of the rules.
 	Findings string
+	// The joined document with which the appeal was made. It counts while the two are joined. From version 6 of the rules.
+	Through Person
 }
 
 // Reset empties the message and keeps its memory.
@@ -1419,6 +1443,9 @@ func (m *Discharged) Append(dst []byte) []byte {
 	if len(m.Findings) > 0 {
 		dst = protowire.AppendString(append(dst, 0x62), m.Findings)
 	}
+	if m.Through != (Person{}) {
+		dst = protowire.AppendBytes(append(dst, 0x6a), m.Through[:])
+	}
 	return dst
 }
 
@@ -1458,8 +1485,10 @@ func (m *Discharged) read(r reader) bool {
 			m.TestedAt = int64(r.v)
 		case 12<<3 | length:
 			m.Findings = r.string()
+		case 13<<3 | length:
+			r.fill(m.Through[:])
 		default:
-			r.skip(0x1ffe)
+			r.skip(0x3ffe)
 		}
 	}
 	return !r.bad
@@ -1784,6 +1813,7 @@ type RowsRevised struct {
 	Revision  uint32
 	Rows      []RevisedRow
 	Documents []ID // the joined ones whose rows were read with these
+	Undoes    bool // it comes with the withdrawal of list, and counts once two people have decided that
 }
 
 // Reset empties the message and keeps its memory.
@@ -1803,6 +1833,9 @@ func (m *RowsRevised) Append(dst []byte) []byte {
 	}
 	for i := range m.Documents {
 		dst = protowire.AppendBytes(append(dst, 0x32), m.Documents[i][:])
+	}
+	if m.Undoes {
+		dst = append(dst, 0x38, 1)
 	}
 	return dst
 }
@@ -1834,8 +1867,70 @@ func (m *RowsRevised) read(r reader) bool {
 		case 6<<3 | length:
 			m.Documents = grow(m.Documents)
 			r.fill(m.Documents[len(m.Documents)-1][:])
+		case 7<<3 | varint:
+			m.Undoes = r.v != 0
 		default:
-			r.skip(0x7e)
+			r.skip(0xfe)
+		}
+	}
+	return !r.bad
+}
+
+// A restriction as it reads without the joined documents that it was read with. It counts while the
+// person is parted from one of them. From version 6 of the rules.
+type ReadAlone struct {
+	Person      Person
+	Documents   []ID
+	Restriction []byte // a Fact with a Restricted
+	Event       ID     // of several with the same, the earliest counts
+	// The restriction that was stored, without its approver. Without one, a rule's row repeated one of a joined document.
+	InPlaceOf ID
+}
+
+// Reset empties the message and keeps its memory.
+func (m *ReadAlone) Reset() { *m = ReadAlone{Documents: m.Documents[:0]} }
+
+// Append encodes the message behind dst.
+func (m *ReadAlone) Append(dst []byte) []byte {
+	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
+	for i := range m.Documents {
+		dst = protowire.AppendBytes(append(dst, 0x12), m.Documents[i][:])
+	}
+	if len(m.Restriction) > 0 {
+		dst = protowire.AppendBytes(append(dst, 0x1a), m.Restriction)
+	}
+	dst = protowire.AppendBytes(append(dst, 0x22), m.Event[:])
+	if m.InPlaceOf != (ID{}) {
+		dst = protowire.AppendBytes(append(dst, 0x2a), m.InPlaceOf[:])
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *ReadAlone) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *ReadAlone) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			r.fill(m.Person[:])
+		case 2<<3 | length:
+			m.Documents = grow(m.Documents)
+			r.fill(m.Documents[len(m.Documents)-1][:])
+		case 3<<3 | length:
+			m.Restriction = r.bytes()
+		case 4<<3 | length:
+			r.fill(m.Event[:])
+		case 5<<3 | length:
+			r.fill(m.InPlaceOf[:])
+		default:
+			r.skip(0x3e)
 		}
 	}
 	return !r.bad

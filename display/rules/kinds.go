@@ -122,7 +122,7 @@ var restrictionKinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.Released]{
 		About: kinds.Person, Signers: machine.TwoPeople, Retention: machine.Forever,
 		Judge:    judged((*judge).released),
-		Fold:     foldReleased,
+		Fold:     decisions.FoldReleased,
 		Approval: decisions.Release,
 		Summary:  decisions.SummarizeRelease,
 		Refusals: []machine.Refusal{
@@ -132,7 +132,7 @@ var restrictionKinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.Discharged]{
 		Since: versionJoins, About: kinds.Person, Signers: machine.TwoPeople, Retention: machine.Forever,
 		Judge:    judged((*judge).discharged),
-		Fold:     foldDischarged,
+		Fold:     decisions.FoldDischarged,
 		Approval: decisions.Discharge,
 		Summary:  decisions.SummarizeDischarge,
 		Refusals: []machine.Refusal{
@@ -158,7 +158,7 @@ var joinKinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.Joined]{
 		Since: versionJoins, About: kinds.Person, Signers: machine.TwoPeople, Retention: machine.Forever,
 		Judge:    judged((*judge).joined),
-		Fold:     foldJoined,
+		Fold:     decisions.FoldJoined,
 		Approval: decisions.Join,
 		Summary:  decisions.SummarizeJoin,
 		Refusals: []machine.Refusal{
@@ -168,7 +168,7 @@ var joinKinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.Parted]{
 		Since: versionJoins, About: kinds.Person, Signers: machine.TwoPeople, Retention: machine.Forever,
 		Judge:    judged((*judge).parted),
-		Fold:     foldParted,
+		Fold:     decisions.FoldParted,
 		Approval: decisions.Parting,
 		Summary:  decisions.SummarizeParting,
 		Refusals: []machine.Refusal{

@@ -8,6 +8,7 @@ import (
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/decisions"
+	"qianma/display/internal/rowset"
 	"qianma/display/internal/stored"
 )
 
@@ -84,7 +85,7 @@ type State struct {
 	Facts        int                // how many entries there are; it only grows
 	Joins        []Join
 	Waiting      []Held         // rows of lists that are not in force, and what came of their leads
-	Otherwise    []Held         // rows as they are read after another decision about a list
+	Otherwise    []Held         // rows as they are read after another decision about a list or a join
 	Lists        Lists          // says which are; nil: none. Reset leaves it
 	Editions     Editions       // of the rules; nil: none. Reset leaves it
 	Until        int64          // restrictions and releases of later than that are left out; 0: none. Reset leaves it
@@ -123,12 +124,16 @@ func (s *State) Peek(from machine.Proposer, shard int, p displaypb.Person) error
 func (s *State) fill(rec stored.Record) {
 	s.Reset()
 	var revisions []stored.Entry
+	joined := rowset.Joined{Alone: s.Alone}
+	if len(rec) > 0 {
+		joined.Lists, _ = s.Lists.(rowset.Lists)
+	}
 	for e, rest, ok := rec.Next(); ok; e, rest, ok = rest.Next() {
-		if s.take(rec, e); e.Tag == stored.TagRevised {
+		if s.take(rec, e, &joined); e.Tag == stored.TagRevised {
 			revisions = append(revisions, e)
 		}
 	}
-	s.takeRevisions(revisions)
+	s.takeRevisions(revisions, &joined)
 	for _, rows := range [...][]Held{s.Held, s.Waiting} {
 		for i := range rows {
 			if l := s.liftOf(rows[i].ID); l != nil {
@@ -154,11 +159,11 @@ func (s *State) fill(rec stored.Record) {
 	}
 }
 
-func (s *State) take(rec stored.Record, e stored.Entry) {
+func (s *State) take(rec stored.Record, e stored.Entry, joined *rowset.Joined) {
 	s.Facts++
 	if e.Tag == stored.TagAccepted {
 		brought, counts := rec.Brought(e)
-		if !counts {
+		if !counts || brought.Tag == stored.TagDischarged && !joined.Reaches(rec, e.Value[:len(displaypb.ID{})]) {
 			return
 		}
 		e = brought
@@ -171,7 +176,7 @@ func (s *State) take(rec stored.Record, e stored.Entry) {
 	case stored.TagReleased:
 		s.takeLift(displaypb.ID(e.Key), e.Value)
 	case stored.TagRelease:
-		if !rec.Has(stored.TagWithdrawn, e.Key) {
+		if !rec.Has(stored.TagWithdrawn, e.Key) && joined.Reaches(rec, e.Key) {
 			for what := range slices.Chunk(e.Value[24:], len(displaypb.ID{})) {
 				s.takeLift(displaypb.ID(what), e.Value)
 			}
@@ -200,6 +205,8 @@ func (s *State) take(rec stored.Record, e stored.Entry) {
 		s.takeProposed(displaypb.ID(e.Key), e.Value, rec.Get(stored.TagRetracted, e.Key))
 	case stored.TagMatched:
 		s.takeMatched(displaypb.ID(e.Key), displaypb.ID(e.Value))
+	case stored.TagAlone:
+		s.takeAlone(joined.ReadAlone(e))
 	}
 }
 

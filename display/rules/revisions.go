@@ -8,12 +8,29 @@ import (
 	"qianma/display/internal/stored"
 )
 
-func (s *State) takeRevisions(entries []stored.Entry) {
-	lists, exact := s.Lists.(rowset.Lists)
-	if len(entries) == 0 || !exact {
+// takeAlone takes in a restriction as it reads without joined documents.
+func (s *State) takeAlone(f *displaypb.ReadAlone, r *displaypb.Restricted, counts bool) {
+	if r == nil || s.later(r.At) || slices.ContainsFunc(s.Held, func(h Held) bool { return h.Fact == *r }) { // it was sent again since
 		return
 	}
-	all, counting := rowset.Revisions(entries, lists, s.Alone)
+	alone := Held{ID: displaypb.IDOf(f.Restriction), Fact: *r}
+	i := slices.IndexFunc(s.Held, func(h Held) bool { return rowset.Unsigned(h.Fact) == f.InPlaceOf })
+	switch {
+	case counts && f.InPlaceOf == displaypb.ID{}:
+		s.Held = append(s.Held, alone)
+	case counts && i >= 0:
+		r.Approver = s.Held[i].Fact.Approver
+		s.Otherwise, s.Held[i].Fact = append(s.Otherwise, s.Held[i]), *r
+	default:
+		s.Otherwise = append(s.Otherwise, alone)
+	}
+}
+
+func (s *State) takeRevisions(entries []stored.Entry, joined *rowset.Joined) {
+	if len(entries) == 0 || joined.Lists == nil {
+		return
+	}
+	all, counting := rowset.Revisions(entries, joined)
 	for _, f := range all {
 		s.Otherwise = append(s.Otherwise, s.revised(f)...)
 	}

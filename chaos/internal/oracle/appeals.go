@@ -147,11 +147,12 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 		}
 		acceptance := release{event: m.recorded(), stopped: &m.proposals[step].stopped}
 		a.acceptances = append(a.acceptances, acceptance)
-		if m.release(horizons, m.proposals[step]); a.join != nil {
+		if m.release(a.person, horizons, m.proposals[step]); a.join != nil {
 			a.join.appealed = append(a.join.appealed, acceptance)
 		}
 		for s, appealed := range findings {
 			for _, t := range appealed {
+				acceptance.asked, acceptance.reached = a.person, s.person
 				s.lifted = append(s.lifted, lifting{acceptance, t.found, t.single || t.outcome == Inconclusive})
 			}
 		}

@@ -73,6 +73,10 @@ func (m *Model) Match(by Hand, n int, in Office, sent int, p Person, level Level
 	if x.taken = answer != Unspecified; answer != Waits {
 		return answer
 	}
+	if !x.keepAlone(m, r, m.newRow(by, p, o)) {
+		x.taken = false
+		return Unspecified
+	}
 	office := by.Office
 	if slices.ContainsFunc(where(m.editions(r), m.newest), func(e *row) bool {
 		fewerTests := r.Negatives > 0 && (e.Negatives == 0 || r.Negatives < e.Negatives)
@@ -81,6 +85,24 @@ func (m *Model) Match(by Hand, n int, in Office, sent int, p Person, level Level
 		office = l.Source
 	}
 	return m.proposeRow(by, r, proposal{offices: []Office{office}, outdated: func() bool { return m.withdrawn(l) }})
+}
+
+// keepAlone stores beneath a match how it reads after a parting, and reports whether the model says so.
+func (x *lead) keepAlone(m *Model, r, fresh *row) bool {
+	others := where(m.telling(r), func(p Person) bool { return p != r.person })
+	if len(others) == 0 {
+		return true
+	}
+	m.alone = true
+	m.settle()
+	alone, answer := x.found(m, fresh)
+	m.alone = false
+	m.settle()
+	if answer != Waits || !alone.at.Equal(r.at) {
+		return false
+	}
+	r.asSent, r.revisions = alone.reading, []revision{{r.reading, m.recorded(), others}}
+	return true
 }
 
 // found is the restriction that a lead comes to, where the rules give fresh. It is read as a row that was sent with

@@ -434,6 +434,12 @@ func (m *Model) WithdrawList(by Hand, n int) Answer {
 	switch {
 	case slices.ContainsFunc(all, func(l *list) bool { return m.knows(l.approved) }), !by.Is("officer", l.Source) && by.Name != l.opener:
 		return m.propose(by, "officer", proposal{offices: []Office{l.Source}, subject: l.subject(), commit: func() Answer {
+			defer m.settle()
+			changed, specified := m.undo(all)
+			if !specified {
+				return Unspecified
+			}
+			m.keepReadings(m.readings(), changed, func(*row) []Person { return nil })
 			for _, l := range all {
 				m.record(&l.undone)
 				l.withdrawnAt = asked

@@ -60,12 +60,13 @@ type row struct {
 // unless it names that. One without a horizon is an appeal's, or leaves another reason.
 type release struct {
 	event
-	horizon time.Time
-	stopped *event // the withdrawal of its proposal, which undoes it
+	horizon        time.Time
+	stopped        *event // the withdrawal of its proposal, which undoes it
+	asked, reached Person // the document that it was decided about, and that which it frees: it counts while they are joined
 }
 
 func (m *Model) counts(x release) bool {
-	return m.knows(x.event) && !m.knows(*x.stopped)
+	return m.knows(x.event) && !m.knows(*x.stopped) && (x.asked == x.reached || slices.Contains(m.papers(x.reached), x.asked))
 }
 
 func (m *Model) newRow(by Hand, p Person, o Order) *row {
@@ -355,15 +356,15 @@ func (m *Model) Release(by Hand, p Person, n int) Answer {
 	r, step := found[0], m.step
 	lifts := m.endingWith(map[*row]time.Time{r: m.horizon(r)})
 	return m.propose(by, "officer", proposal{offices: []Office{by.Office, r.Source}, commit: func() Answer {
-		m.release(lifts, m.proposals[step])
+		m.release(p, lifts, m.proposals[step])
 		return Done
 	}})
 }
 
 // release records a proposal's release of rows, which have their horizons.
-func (m *Model) release(lifts map[*row]time.Time, by *proposal) {
+func (m *Model) release(asked Person, lifts map[*row]time.Time, by *proposal) {
 	for r, horizon := range lifts {
-		r.releases = append(r.releases, release{m.recorded(), horizon, &by.stopped})
+		r.releases = append(r.releases, release{m.recorded(), horizon, &by.stopped, asked, r.person})
 	}
 }
 

@@ -16,7 +16,7 @@ type revision struct {
 // settle has each row read by its last revision that counts.
 func (m *Model) settle() {
 	all := slices.Concat(m.rows, m.absent)
-	for _, r := range where(all, func(r *row) bool { return r.list != nil }) {
+	for _, r := range where(all, func(r *row) bool { return r.list != nil || len(r.revisions) > 0 }) {
 		r.reading = r.asSent
 		for _, x := range r.revisions {
 			if m.knows(x.event) && !slices.ContainsFunc(x.documents, func(p Person) bool { return !slices.Contains(m.papers(r.person), p) }) {

@@ -200,10 +200,14 @@ func effectsOf(snap *office.Snapshot, f *displaypb.AppealAnswered, against *disp
 			if !restrictions.MarksKnown(snap, displaypb.Person(t.Person)) {
 				return nil, rest.Explain(rules.CodeUnsupported)
 			}
-			rows = append(rows, o.RowOf(&displaypb.Discharged{
+			lifted := &displaypb.Discharged{
 				Person: displaypb.Person(t.Person), Tube: t.Tube, SampledAt: t.SampledAt, Doubt: test.Doubt, Findings: cmp.Or(test.Findings, core.Findings(&t.Test)),
 				Evidence: evidence, Operator: f.Operator, Approver: f.Approver, Source: f.Source, At: f.At, Acceptance: acceptanceFor(o, f, displaypb.Person(t.Person)),
-			}))
+			}
+			if lifted.Person != f.Person && lifted.Acceptance != (displaypb.ID{}) {
+				lifted.Through = f.Person
+			}
+			rows = append(rows, o.RowOf(lifted))
 		}
 	}
 	parted := &displaypb.Parted{Person: f.Person, Evidence: evidence, Operator: f.Operator, Approver: f.Approver, Source: f.Source, At: f.At}

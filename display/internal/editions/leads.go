@@ -7,6 +7,8 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/references"
+	"qianma/display/internal/roster"
+	"qianma/display/internal/rowset"
 	"qianma/display/rules"
 )
 
@@ -39,6 +41,21 @@ func (t *Table) Found(f displaypb.Restricted, l *rules.List, sent int64) Reading
 	found.At = at
 	r.Closed = r.Closed || t.States[0].Ends(&rules.Held{Fact: *found, Matched: l.ID})
 	return r
+}
+
+// FoundAlone is how a match that was found as f reads after a parting; nil: the same.
+func (t *Table) FoundAlone(rec *roster.Record, given displaypb.Restricted, l *rules.List, sent int64, f *displaypb.Restricted) *displaypb.ReadAlone {
+	if len(t.States) == 1 {
+		return nil
+	}
+	own := *t
+	own.States = []*rules.State{readAlone(rec)}
+	alone := own.Found(given, l, sent).Fact
+	if *alone == *f {
+		return nil
+	}
+	id := rowset.Unsigned(*f)
+	return &displaypb.ReadAlone{Person: f.Person, Documents: withRows(t.States[1:]), Restriction: displaypb.Append(nil, alone), Event: id, InPlaceOf: id}
 }
 
 // replacesLead reports whether a later row takes the place of a lead's restriction.

@@ -24,8 +24,12 @@ type pass struct {
 
 func (v *Reviser) pass(rec *roster.Record, list displaypb.ID, states []*rules.State) *pass {
 	p := &pass{Reviser: v, rec: rec, list: list, states: states}
-	for _, row := range p.order(references.RowsOn(states[0], list)) {
-		p.read(row.state, row.Held)
+	for _, row := range p.order(v.decided(states[0], list)) {
+		if len(v.undone) == 0 {
+			p.read(row.state, row.Held)
+		} else if !v.isUndone(row.Held) && row.ReleasedAt == 0 {
+			p.readWithout(row.state, row.Held)
+		}
 	}
 	return p
 }
@@ -80,21 +84,19 @@ func (p *pass) said(s *rules.State, h *rules.Held) (said Said, ok bool) {
 
 // tableBefore is the table as a row finds it, with the row's own document first. Of what came later it
 // knows only the releases of restrictions that will not follow the row.
-func (p *pass) tableBefore(own *rules.State, row *rules.Held) *Table {
-	t := &Table{Sets: p.office.RuleSets, Handed: p.office.Lists.IsHanded, stored: true}
+func (p *pass) tableBefore(own *rules.State, row *rules.Held, said *Said, withRemnants bool) *Table {
+	t := &Table{Sets: p.office.RuleSets, Handed: p.office.Lists.IsHanded, Strict: said.Enforced, stored: true}
 	for _, s := range p.states {
 		before := *s
-		before.Held, before.Waiting = nil, nil
-		for _, h := range s.Waiting {
-			if h.Fact.At <= row.Fact.At && p.isInherited(&h, row) {
-				before.Held = append(before.Held, h)
-			} else if h.List != p.list {
-				before.Waiting = append(before.Waiting, h)
-			}
+		before.Held, before.Waiting = nil, slices.DeleteFunc(slices.Clone(s.Waiting), func(h rules.Held) bool { return h.List == p.list })
+		if withRemnants {
+			before.Held = p.remnants(s, row, said)
 		}
 		for _, h := range s.Held {
 			switch {
 			case h.List == row.List, slices.ContainsFunc(p.changes, func(c Change) bool { return isSame(&c.Now, &h) }):
+			case p.isUndone(&h):
+				before.Waiting = append(before.Waiting, h)
 			case h.Fact.At <= row.Fact.At:
 				before.Held = append(before.Held, h)
 			case h.List == displaypb.ID{} || !isAfter(&h, &row.Fact):
@@ -120,11 +122,14 @@ func (p *pass) tableBefore(own *rules.State, row *rules.Held) *Table {
 	return t
 }
 
-// isInherited reports whether a row is of an edition that was withdrawn, and lives on in one in force that is no earlier than another row.
-func (p *pass) isInherited(was, row *rules.Held) bool {
-	return !was.KeptOut && p.office.Lists.Undone(references.ListOf(was)) && p.anyInForce(func(h *rules.Held) bool {
-		return h.Fact.At >= row.Fact.At && references.Follows(h, was)
-	}) != nil
+// follow reads a row against the editions in force before it, and else against what is left of withdrawn ones.
+func (p *pass) follow(s *rules.State, h *rules.Held, said *Said) (t *Table, r Reading) {
+	t = p.tableBefore(s, h, said, false)
+	r = t.Follow(said.Stated(), said.Fact, h.List, t.Handed(h.List))
+	if r.Continued == nil && !r.Closed && slices.ContainsFunc(p.states, func(s *rules.State) bool { return len(p.remnants(s, h, said)) > 0 }) {
+		r = p.tableBefore(s, h, said, true).Follow(said.Stated(), said.Fact, h.List, t.Handed(h.List))
+	}
+	return t, r
 }
 
 // anyInForce is the earliest restriction that was put in force and fits; nil: none does.
@@ -168,16 +173,12 @@ func (p *pass) read(s *rules.State, h *rules.Held) {
 	if !ok {
 		return
 	}
-	t, own, at := p.tableBefore(s, h), h.List == p.list, h.Fact.At
-	if t.Strict = said.Enforced; own {
+	own, at := h.List == p.list, h.Fact.At
+	if own {
 		at = p.now
 	}
-	r := t.Follow(said.Stated(), said.Fact, h.List, t.Handed(h.List))
-	f := r.Fact
-	if was := r.Continued; was != nil && (roster.Freed(&was.Fact, p.rec.Tests, at) || keptTests(&h.Fact, f, &was.Fact)) {
-		f = references.Restated(was, f)
-	}
-	f.Source, f.Reference = h.Fact.Source, h.Fact.Reference
+	t, r := p.follow(s, h, &said)
+	f := p.unlessFreed(h, r, at)
 	if later := p.unfollowing(f); own && later != nil { // so that the two are one event
 		same := later.Fact.Cause == f.Cause // what has ended a milder exposure says nothing of the graver
 		r.Closed = r.Closed || same && later.ReleasedAt != 0 && t.Strict
@@ -192,15 +193,13 @@ func (p *pass) read(s *rules.State, h *rules.Held) {
 			f.From = begins
 		}
 	}
-	last, _, _ := t.Last(f)
-	follows := slices.ContainsFunc(last, p.isFresh) || r.Continued != nil && p.isFresh(r.Continued)
 	switch f.Until = max(f.Until, f.From+1); {
 	case own && r.Closed && !s.Ends(&rules.Held{Fact: *f, List: h.List}):
 		p.keepOut(h)
 		return
 	case own:
 		p.set(h, f)
-	case !follows:
+	case !p.followsFresh(t, r, f):
 	case h.ReleasedAt != 0 && r.Continued == nil && f.From > h.Fact.From: // a released event does not begin again
 		p.keepOut(h)
 		return
@@ -215,6 +214,22 @@ func (p *pass) read(s *rules.State, h *rules.Held) {
 	}
 }
 
+// unlessFreed is the restriction of a reading. Whom tests had freed at a moment stays free.
+func (p *pass) unlessFreed(h *rules.Held, r Reading, at int64) *displaypb.Restricted {
+	f := r.Fact
+	if was := r.Continued; was != nil && (roster.Freed(&was.Fact, p.rec.Tests, at) || keptTests(&h.Fact, f, &was.Fact)) {
+		f = references.Restated(was, f)
+	}
+	f.Source, f.Reference = h.Fact.Source, h.Fact.Reference
+	return f
+}
+
+// followsFresh reports whether this pass has read the edition before a row.
+func (p *pass) followsFresh(t *Table, r Reading, f *displaypb.Restricted) bool {
+	last, _, _ := t.Last(f)
+	return slices.ContainsFunc(last, p.isFresh) || r.Continued != nil && p.isFresh(r.Continued)
+}
+
 // keptTests reports whether a row has the tests of its event although it states others. Those had freed the
 // person when it was last read, which may not be known now.
 func keptTests(row, reading, was *displaypb.Restricted) bool {
@@ -226,7 +241,7 @@ func keptTests(row, reading, was *displaypb.Restricted) bool {
 func (p *pass) keep(s *rules.State, h *rules.Held, t *Table, at int64) {
 	for _, was := range t.Live(&h.Fact, p.rec.Tests, at) {
 		restated := func(row rules.Held) bool { return row.List == h.List && references.Restates(&row.Fact, was) }
-		if (h.List == p.list || p.isFresh(was)) && !slices.ContainsFunc(p.fresh, restated) {
+		if (h.List == p.list || p.isFresh(was) || len(p.undone) > 0) && !slices.ContainsFunc(p.fresh, restated) {
 			f := references.Restated(was, &h.Fact)
 			if kept := p.beside(s, h, f); kept != nil {
 				p.set(kept, f)

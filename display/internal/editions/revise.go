@@ -21,6 +21,7 @@ type Reviser struct {
 	held     *core.Lookup
 	now      int64
 	mistaken map[ruleSet]bool
+	undone   []displaypb.ID // the lists that are being withdrawn; none: one is being approved
 }
 
 type ruleSet struct {
@@ -30,7 +31,7 @@ type ruleSet struct {
 
 // NewReviser returns one that reads joined documents from held.
 func NewReviser(o *office.Office, held *core.Lookup, now int64) *Reviser {
-	return &Reviser{o, held, now, map[ruleSet]bool{}}
+	return &Reviser{office: o, held: held, now: now, mistaken: map[ruleSet]bool{}}
 }
 
 // Revision is what the approval of a list has to say of one person beside their rows.
@@ -47,17 +48,15 @@ type Change struct {
 
 // Revise has a record's rows of a list that waits read as they would be in force.
 func (v *Reviser) Revise(rec *roster.Record, list displaypb.ID) (out Revision) {
-	if len(references.RowsOn(&rec.State, list)) == 0 || !v.office.KnowsMarks(rec.Person) {
+	if len(v.decided(&rec.State, list)) == 0 || !v.office.KnowsMarks(rec.Person) {
 		return out
 	}
 	others, err := v.office.JoinedStates(rec.Person, &rec.State)
 	v.held.Fail(err)
 	p := v.pass(rec, list, append([]*rules.State{&rec.State}, others...))
-	revised, documents := p.revised(nil), telling(p.states)
+	revised, documents := p.revised(nil), v.telling(rec, p.states)
 	if len(documents) > 0 { // a join may be wrong: what holds after a parting is stored beneath
-		s := rules.State{Lists: rec.Lists, Editions: rec.Editions, Alone: true}
-		s.Read(rec.Reader, displaypb.Person(rec.Person))
-		alone := v.pass(rec, list, []*rules.State{&s})
+		alone := v.pass(rec, list, []*rules.State{readAlone(rec)})
 		for _, rows := range alone.revised(nil) {
 			out.Facts = append(out.Facts, alone.fact(rows, nil))
 		}
@@ -79,16 +78,42 @@ func (v *Reviser) Revise(rec *roster.Record, list displaypb.ID) (out Revision) {
 	return out
 }
 
-// telling are the documents that have rows, if several do.
-func telling(states []*rules.State) (documents []displaypb.ID) {
+// decided are a state's rows that are being approved or withdrawn.
+func (v *Reviser) decided(s *rules.State, list displaypb.ID) []*rules.Held {
+	if len(v.undone) > 0 {
+		return v.undoneRows(s)
+	}
+	return references.RowsOn(s, list)
+}
+
+// readAlone is a record as it reads if every join is parted.
+func readAlone(rec *roster.Record) *rules.State {
+	s := &rules.State{Lists: rec.Lists, Editions: rec.Editions, Alone: true}
+	s.Read(rec.Reader, displaypb.Person(rec.Person))
+	return s
+}
+
+// telling are the joined documents that a reading rests on: those with rows or, where only its own has any, all, since a
+// release may have come through one.
+func (v *Reviser) telling(rec *roster.Record, states []*rules.State) (documents []displaypb.ID) {
+	if len(states) == 1 {
+		return nil
+	}
+	if documents = withRows(states); len(documents) == 1 {
+		for _, other := range v.held.Documents(rec.Person)[1:] {
+			documents = append(documents, displaypb.ID(other))
+		}
+	}
+	return documents
+}
+
+// withRows are the documents that have rows.
+func withRows(states []*rules.State) (documents []displaypb.ID) {
 	for _, h := range references.Rows(states) {
 		documents = append(documents, displaypb.ID(h.Fact.Person))
 	}
 	slices.SortFunc(documents, func(a, b displaypb.ID) int { return bytes.Compare(a[:], b[:]) })
-	if documents = slices.Compact(documents); len(documents) == 1 {
-		return nil
-	}
-	return documents
+	return slices.Compact(documents)
 }
 
 // rowsOf names a document's rows of a list.
@@ -113,8 +138,8 @@ func (p *pass) fact(of rowsOf, documents []displaypb.ID) *displaypb.RowsRevised 
 	for _, s := range p.states {
 		rows = append(rows, slices.DeleteFunc(references.RowsOn(s, of.list), func(h *rules.Held) bool { return h.Fact.Person != of.person })...)
 	}
-	f := &displaypb.RowsRevised{Person: of.person, List: p.list, Of: of.list, Documents: documents}
-	for _, h := range slices.Concat(references.RowsOn(&p.rec.State, of.list), rows) {
+	f := &displaypb.RowsRevised{Person: of.person, List: p.list, Of: of.list, Documents: documents, Undoes: len(p.undone) > 0}
+	for _, h := range slices.Concat(references.RowsOn(&p.rec.State, of.list), rows, p.dormant(of)) {
 		f.Revision = max(f.Revision, h.Revision+1+uint32(min(len(documents), 1)))
 	}
 	for i := range p.changes {
@@ -130,4 +155,17 @@ func (p *pass) fact(of rowsOf, documents []displaypb.ID) *displaypb.RowsRevised 
 		f.Rows = append(f.Rows, displaypb.RevisedRow{Row: h.Row, ID: h.ID, Restriction: displaypb.Append(nil, new(unsigned(h))), Beside: h.Beside, KeptOut: h.KeptOut})
 	}
 	return f
+}
+
+// dormant are the readings of some rows that do not count now. An earlier attempt at a withdrawal may have left
+// them, and they would count with this one.
+func (p *pass) dormant(of rowsOf) (rows []*rules.Held) {
+	for _, s := range p.states {
+		for i := range s.Otherwise {
+			if h := &s.Otherwise[i]; len(p.undone) > 0 && of == (rowsOf{h.Fact.Person, h.List}) {
+				rows = append(rows, h)
+			}
+		}
+	}
+	return rows
 }

@@ -139,7 +139,12 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 		e, kept := effectOf(rec, l, rows, unstated[rec.Person], at)
 		others, err := h.JoinedStates(rec.Person, &rec.State)
 		held.Fail(err)
-		e = max(e, effectOnJoined(rec, others, l, rows, at), effectOnLater(rec, revision.Later, at))
+		e = max(e, effectOnJoined(rec, others, l, rows, at))
+		if differs, softens := revision.OnLater(rec, at); softens {
+			e = milder
+		} else if differs {
+			e = max(e, changed)
+		}
 		c.effects[rec.Person], c.kept = e, append(c.kept, kept...)
 		if waits(l) && unstated[rec.Person] && orphaned(h.Core, rec, l, at) {
 			c.orphaned++
@@ -172,24 +177,6 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 // mayBeFreed reports whether tests that are not known could have ended a restriction.
 func mayBeFreed(rec *roster.Record, h *rules.Held, at int64) bool {
 	return rec.TestsUnknown && h.Fact.Negatives > 0 && references.OwnEnd(h) > at
-}
-
-// effectOnLater is what a list does to a person through the later editions that come to follow it.
-func effectOnLater(rec *roster.Record, changes []editions.Change, at int64) (e effect) {
-	holds := func(h *rules.Held) bool {
-		return !h.KeptOut && h.ReplacedAt == 0 && h.ReleasedAt == 0 && references.OwnEnd(h) > at && !roster.Freed(&h.Fact, rec.Tests, at)
-	}
-	for _, c := range changes {
-		covers := func(other editions.Change) bool {
-			return holds(&other.Now) && references.Covers(&other.Now.Fact, c.Was) && other.Now.Fact.From <= max(at, c.Was.Fact.From)
-		}
-		if c.Was != nil && holds(c.Was) && !slices.ContainsFunc(changes, covers) {
-			return milder
-		} else if holds(&c.Now) || c.Now.KeptOut { // the list may speak in its place
-			e = changed
-		}
-	}
-	return e
 }
 
 // runs reports whether a row that waits has not ended.
@@ -261,7 +248,7 @@ func effectOf(rec *roster.Record, l *rules.List, rows []*rules.Held, unstated bo
 	}
 	for i, row := range rows {
 		edition, overtaken := references.Previous(&rec.State, row)
-		if overtaken && l.Approved == nil && !row.KeptOut && holds(row) && givesWayToMilder(&rec.State, row) {
+		if overtaken && l.Approved == nil && !row.KeptOut && holds(row) && editions.GivesWayToMilder(&rec.State, row) {
 			e = milder
 		}
 		if overtaken && l.Approved == nil || row.KeptOut {
@@ -285,13 +272,6 @@ func effectOf(rec *roster.Record, l *rules.List, rows []*rules.Held, unstated bo
 		}
 	}
 	return e, kept
-}
-
-// givesWayToMilder reports whether a later edition is in force that has a row's person for another reason, and less gravely or long.
-func givesWayToMilder(s *rules.State, row *rules.Held) bool {
-	return !slices.ContainsFunc(references.LastEdition(s, &row.Fact), func(h *rules.Held) bool {
-		return h.Fact.Cause == row.Fact.Cause || references.Covers(&h.Fact, row)
-	})
 }
 
 // restates is references.Restates of a row as it was sent, also once it is approved.

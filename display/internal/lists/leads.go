@@ -25,7 +25,8 @@ func (h *Handler) Found(req *office.Request, in *RowInput, l *rules.List, sent i
 	}
 	var first []office.Row
 	err = h.roster.Each(req.Context, slices.Values([]identity.Person{person}), func(rec *roster.Record) bool {
-		read := tableOf(req.Snapshot, rec, req.Visit.Enforced()).Found(*f, l, sent)
+		table, given := tableOf(req.Snapshot, rec, req.Visit.Enforced()), *f
+		read := table.Found(given, l, sent)
 		f = read.Fact
 		switch was := read.Continued; {
 		case read.Closed:
@@ -39,6 +40,9 @@ func (h *Handler) Found(req *office.Request, in *RowInput, l *rules.List, sent i
 			out = h.RowOf(f)
 			out.Softens, out.Document = restrictions.Softens(req.Snapshot, f), req.DocumentFact(person, in.Document)
 			first = append(h.contactRow(in, rec.Reader, f.Person, in.Source), h.RowOf(&displaypb.LeadMatched{Person: f.Person, List: l.ID, Restriction: rowset.Unsigned(*f)}))
+			if alone := table.FoundAlone(rec, given, l, sent, f); alone != nil {
+				first = append(first, h.RowOf(alone))
+			}
 		}
 		return true
 	})

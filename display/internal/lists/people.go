@@ -149,6 +149,7 @@ func (h *Handler) rowAnswerOf(reviser *editions.Reviser, rec *roster.Record, l *
 	row := all[i]
 	rows, _ := ownRows(h.Core, &rec.State, l)
 	out.Level, out.Reason, out.Until, out.Restriction = colour.Level(row.Fact.Level).String(), row.Fact.Cause.String(), rest.FormatTime(references.OwnEnd(row)), row.ID.String()
+	changesLater, _ := revision.OnLater(rec, now)
 	switch e, _ := effectOf(rec, l, rows, false, now); {
 	case row.KeptOut:
 		out.State = "released"
@@ -156,7 +157,7 @@ func (h *Handler) rowAnswerOf(reviser *editions.Reviser, rec *roster.Record, l *
 		out.State = restrictions.AnswerWithTests(row, rec.Tested, now).State
 	case !slices.ContainsFunc(rows, is):
 		out.State = "late"
-	case max(e, effectOnLater(rec, revision.Later, now)) != unchanged:
+	case e != unchanged || changesLater:
 		out.State = core.ListWaiting
 	}
 	return out, true

@@ -1,6 +1,7 @@
 package lists
 
 import (
+	"context"
 	"slices"
 	"strings"
 
@@ -12,6 +13,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/approvals"
 	"qianma/display/internal/core"
+	"qianma/display/internal/editions"
 	"qianma/display/internal/office"
 	"qianma/display/internal/references"
 	"qianma/display/internal/rest"
@@ -51,13 +53,14 @@ func (h *Handler) withdrawList(req *office.Request, in *withdrawListInput) error
 		return bad
 	}
 	var rows []office.Row
+	var ids []displaypb.ID
 	for i := range all {
 		if err := h.checkLaterEditions(req.Snapshot, &all[i]); err != nil {
 			return err
 		}
 		one := f
 		one.List = all[i].ID
-		rows = append(rows, h.RowIn(rules.ListShard, &one))
+		rows, ids = append(rows, h.RowIn(rules.ListShard, &one)), append(ids, one.List)
 	}
 	last := len(rows) - 1
 	if rows[last].Awaits() && all[last].Withdrawn != nil { // and so are its twins
@@ -65,7 +68,7 @@ func (h *Handler) withdrawList(req *office.Request, in *withdrawListInput) error
 	} else if rows[last].Awaits() {
 		return req.Propose(rows)
 	}
-	if err := h.commit(req.Context, rows[:last]); err != nil {
+	if err := reviseLater(req.Context, h, ids, rows[:last]...); err != nil {
 		return err
 	}
 	return req.SubmitOne(rows[last])
@@ -112,22 +115,35 @@ func (h *Handler) withdrawOwn(req *office.Request, all []rules.List, f displaypb
 	return h.withdrawOwn(req, all[1:], f)
 }
 
-// Recheck checks that no later edition rests on a list that is to be withdrawn. Release 0.2
-// proposed such withdrawals, and may have stored the edition while one waited.
+// reviseLater commits how later editions read once some lists are withdrawn, and then more rows.
+func reviseLater(ctx context.Context, h *Handler, lists []displaypb.ID, more ...office.Row) error {
+	rows, err := editions.Undoer{Office: h.Office, Roster: h.roster}.Rows(ctx, lists)
+	if err == nil {
+		err = h.commit(ctx, rows)
+	}
+	if err != nil {
+		return err
+	}
+	return h.commit(ctx, more)
+}
+
+// Recheck checks that no later edition of release 0.2 rests on a list that is to be withdrawn, and revises the others.
+// That release proposed such withdrawals, and may have stored the edition while one waited.
 func Recheck(h *Handler) office.Check {
 	return func(snap *office.Snapshot, facts []displaypb.Body) error {
+		var lists []displaypb.ID
 		for _, fact := range facts {
 			if f, ok := fact.(*displaypb.ListWithdrawn); ok {
 				l, err := snap.List(f.List)
 				if err == nil && l.Opened != nil {
 					err = h.checkLaterEditions(snap, &l)
 				}
-				if err != nil {
+				if lists = append(lists, f.List); err != nil {
 					return err
 				}
 			}
 		}
-		return nil
+		return reviseLater(snap.Context, h, lists)
 	}
 }
 
@@ -136,11 +152,11 @@ func (h *Handler) checkLaterEditions(snap *office.Snapshot, l *rules.List) error
 	if l.Approved == nil || l.Withdrawn != nil {
 		return nil
 	}
-	editions, err := h.editions(snap.Context, l.Opened.Source, l.Opened.Reference)
+	others, err := h.editions(snap.Context, l.Opened.Source, l.Opened.Reference)
 	if err != nil {
 		return err
 	}
-	for _, later := range editions {
+	for _, later := range others {
 		if later.Opened.At <= l.Opened.At || later.Approved == nil || later.Withdrawn != nil {
 			continue
 		}

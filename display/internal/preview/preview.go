@@ -27,6 +27,8 @@ import (
 type Previewer struct {
 	Codes *code.Handler
 	Kinds *kinds.Table // all of display
+	// Undo finds how some people's rows of later editions read once a list and its twins are withdrawn.
+	Undo func(ctx context.Context, lists []displaypb.ID, people []displaypb.Person) ([]*displaypb.RowsRevised, error)
 }
 
 // Row is one proposed fact as an approver sees it.
@@ -120,6 +122,11 @@ func (p *Previewer) List(ctx context.Context, list displaypb.ID, people []displa
 			s.withdrawn = append(s.withdrawn, w.List)
 		}
 	}
+	if withdrawal && waits {
+		if err := s.undo(ctx, people); err != nil {
+			return nil, err
+		}
+	}
 	for _, person := range people {
 		for _, f := range revisions[person] {
 			s.revised = append(s.revised, displaypb.IDOf(displaypb.Append(nil, f)))
@@ -135,6 +142,9 @@ func (p *Previewer) List(ctx context.Context, list displaypb.ID, people []displa
 				row.Lifts = s.replaced(f, waits)
 			}
 			rows = append(rows, row)
+		}
+		if withdrawal && waits {
+			rows = append(rows, s.reverted(person)...)
 		}
 	}
 	s.complete(ctx, rows, waits)

@@ -49,7 +49,7 @@ func ReleaseEvents(snap *office.Snapshot, in *Release, p identity.Person, named 
 			}
 		}
 		if len(f.Restrictions) > 0 {
-			rows = append(rows, releaseOf(snap, &f, func(*rules.State, *rules.Held) int64 { return decisions.NamedOnly }))
+			rows = append(rows, releaseOf(snap, p, &f, func(*rules.State, *rules.Held) int64 { return decisions.NamedOnly }))
 		}
 	}
 	return rows
@@ -83,7 +83,7 @@ func releasesOf(snap *office.Snapshot, like displaypb.Released, p identity.Perso
 			}
 		}
 		if len(f.Restrictions) > 0 {
-			rows = append(rows, releaseOf(snap, &f, func(s *rules.State, h *rules.Held) int64 {
+			rows = append(rows, releaseOf(snap, p, &f, func(s *rules.State, h *rules.Held) int64 {
 				if leavesOther(s, &f, h, snap.At) {
 					return decisions.NamedOnly
 				}
@@ -101,10 +101,13 @@ func together(rows []office.Row) office.Row {
 	return one
 }
 
-func releaseOf(snap *office.Snapshot, f *displaypb.Released, horizon func(*rules.State, *rules.Held) int64) office.Row {
+// releaseOf is the row of a release that was asked for a document, which may be a joined one.
+func releaseOf(snap *office.Snapshot, asked identity.Person, f *displaypb.Released, horizon func(*rules.State, *rules.Held) int64) office.Row {
 	here := closeReferences(snap, f, horizon)
 	if f.Approver == kinds.Awaited && MarksKnown(snap, f.Person) {
-		f.ProposedAt = snap.At
+		if f.ProposedAt = snap.At; f.Person != displaypb.Person(asked) {
+			f.Through = displaypb.Person(asked)
+		}
 	}
 	slices.SortFunc(f.Restrictions, func(a, b displaypb.ID) int { return bytes.Compare(a[:], b[:]) })
 	one := snap.Office.RowOf(f)

@@ -47,11 +47,15 @@ func restrictRow(req *office.Request, in *Input) office.Row {
 	if req.Visit.Enforced() && eventOf(req.Snapshot, in, f).released() { // at any level: other rules are no news
 		return office.Refused(rest.Explain(rest.CodeReferenceClosed))
 	}
+	said := *f
 	row := Impose(req.Snapshot, in, f, person, flags)
 	if row.Problem == nil && req.Visit.ByRule() {
 		if row.Problem = checkRuleService(req.Snapshot, in, &row); f.Until <= req.At {
 			row.Doubt = rest.CodeOutsidePeriod
 		}
+	}
+	if err := keepAlone(req, in, &said, f, &row); err != nil {
+		return office.Refused(problem.From(err))
 	}
 	return row
 }

@@ -147,7 +147,7 @@ func (b *build) step(ctx context.Context) (done bool, err error) {
 	state, read, last, seen := b.core.NewState(), map[identity.Person][]entry{}, b.after, 0
 	err = b.core.EachPerson(ctx, b.after, func(v machine.View, p displaypb.Person, fill func(*rules.State)) bool {
 		fill(&state)
-		if last = identity.Person(p); len(state.Held)+len(state.Waiting) > 0 {
+		if last = identity.Person(p); len(state.Held)+len(state.Waiting)+len(state.Otherwise) > 0 {
 			read[last] = b.entriesOf(v, last, &state)
 		}
 		seen++
@@ -190,11 +190,11 @@ func (r *Roster) update(ctx context.Context) (done bool, err error) {
 	return done, nil
 }
 
-// entriesOf has an entry for whatever restricts a person, or would after a decision about a list.
+// entriesOf has an entry for whatever restricts a person, or would after a decision about a list or a join.
 func (r *Roster) entriesOf(v machine.Reader, p identity.Person, s *rules.State) (out []entry) {
 	now := r.core.Now()
 	for _, h := range slices.Concat(s.Held, s.Waiting, s.Otherwise) {
-		if h.Fact.Until <= now || h.ReleasedAt != 0 {
+		if h.Fact.Until <= now || h.ReleasedAt != 0 && len(s.Joins) == 0 {
 			continue
 		}
 		t := traitsOf(&h, anywhere) // the application of a joined document changes unseen

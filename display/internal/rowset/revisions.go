@@ -14,7 +14,9 @@ import (
 // FoldRevised stores a revision with its person, and notes it under the list whose approval it is for.
 func FoldRevised(tx machine.Tx, f *displaypb.RowsRevised, id displaypb.ID, fact []byte) {
 	stored.Add(tx, f.Person, stored.TagRevised, id[:], fact)
-	tx.Set(key('v', f.List, id[:]), []byte{1})
+	if !f.Undoes {
+		tx.Set(key('v', f.List, id[:]), []byte{1})
+	}
 }
 
 // EachRevision calls fn with the revisions in a shard that were made for the approval of a list.
@@ -23,9 +25,8 @@ func EachRevision(r machine.Reader, list displaypb.ID, fn func(Row)) {
 }
 
 // Revisions decodes a record's, and picks the one that counts for each list. One whose list is undone still does,
-// as a row keeps what it took from an edition at its upload.
-func Revisions(entries []stored.Entry, lists Lists, alone bool) (all, counting []*displaypb.RowsRevised) {
-	var joined []displaypb.Person
+// until the revision of that withdrawal takes its place.
+func Revisions(entries []stored.Entry, joined *Joined) (all, counting []*displaypb.RowsRevised) {
 	for _, e := range entries {
 		body, _ := displaypb.Decode(e.Value)
 		f, ok := body.(*displaypb.RowsRevised)
@@ -33,11 +34,7 @@ func Revisions(entries []stored.Entry, lists Lists, alone bool) (all, counting [
 			continue
 		}
 		all = append(all, f)
-		if len(f.Documents) > 0 && joined == nil && !alone {
-			joined = lists.Documents(f.Person)
-		}
-		parted := func(document displaypb.ID) bool { return !slices.Contains(joined, displaypb.Person(document)) }
-		if _, inForce := lists.RowInForce(Row{List: f.List, ID: displaypb.ID(e.Key), Revises: true}); !inForce || slices.ContainsFunc(f.Documents, parted) {
+		if !isDecided(f, displaypb.ID(e.Key), joined.Lists) || !joined.Has(f.Person, f.Documents...) {
 			continue
 		}
 		if i := slices.IndexFunc(counting, func(other *displaypb.RowsRevised) bool { return other.Of == f.Of }); i < 0 {
@@ -47,4 +44,12 @@ func Revisions(entries []stored.Entry, lists Lists, alone bool) (all, counting [
 		}
 	}
 	return all, counting
+}
+
+func isDecided(f *displaypb.RowsRevised, id displaypb.ID, lists Lists) bool {
+	if f.Undoes {
+		return lists.Undone(f.List)
+	}
+	_, inForce := lists.RowInForce(Row{List: f.List, ID: id, Revises: true})
+	return inForce
 }

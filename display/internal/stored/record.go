@@ -30,6 +30,8 @@ const (
 	TagRelease    = 14 // id of a proposed release without its approver -> its time and id, and the ids that it names
 	TagAccepted   = 15 // digest of the value -> id of an appeal's acceptance, and tag and key of the parting or discharge that it brings
 	TagRevised    = 20 // id -> RowsRevised fact
+	TagThrough    = 21 // id of a proposed release or of an acceptance -> the joined document that it was decided about, and the record's own
+	TagAlone      = 22 // id of an event -> time and ReadAlone fact
 )
 
 // newest is how many entries of a kind stay, where only the newest matter. Of

@@ -42,7 +42,7 @@ function proposedEffect(f) {
   const value = (v) => named(String(v || "").replace(/^"|"$/g, "")) || "—";
   return [
     turn(f.level_from || f.colour_from, f.level_to || f.colour_to || f.level), turn(f.other_colour_from, f.other_colour_to),
-    (f.lifts || []).map((r) => ui.el("div", {}, ui.t("lifts", dotted(reasonWord(r.reason), r.source && placeName(r.source), r.from && ui.when(r.from))))),
+    (f.lifts || []).map((r) => ui.el("div", {}, ui.t("lifts", dotted(reasonWord(r.reason), r.source && placeName(r.source), r.from && ui.when(r.from), r.until && ui.when(r.until))))),
     (f.remains || []).map((r) => ui.el("div", {}, ui.tag("warn", ui.t("remains", dotted(reasonWord(r.reason), r.source && placeName(r.source)))))),
     (f.changes || []).map((c) => ui.el("div", {}, `${settingName(c.path)}: ${value(c.from)} → ${value(c.to)}`)),
     f.calls_off && ui.notice("warn", "", ui.t("rulesCalledOff", f.calls_off)),

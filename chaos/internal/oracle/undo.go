@@ -1,0 +1,83 @@
+package oracle
+
+import (
+	"reflect"
+	"slices"
+)
+
+// undo reads the later editions of some lists again without them, as their withdrawal does. It returns the rows
+// that have changed.
+func (m *Model) undo(lists []*list) (changed []*row, specified bool) {
+	isGone := func(e *row) bool { return slices.Contains(lists, e.list) || slices.Contains(lists, e.lead) }
+	gone := where(m.rows, func(e *row) bool { return isGone(e) && m.decided(e) && (e.lead == nil || m.knows(e.lead.approved)) })
+	rows := where(m.rows, func(e *row) bool {
+		return e.list != nil && !isGone(e) && m.decided(e) && !m.released(e) && slices.ContainsFunc(gone, func(x *row) bool {
+			return e.at.After(x.at) && slices.Contains(m.allEditions(x), e)
+		})
+	})
+	slices.SortStableFunc(rows, func(a, b *row) int { return a.at.Compare(b.at) })
+	m.revising = true
+	defer func() { m.revising = false }()
+	for _, r := range rows {
+		if r.said.Adds || slices.ContainsFunc(m.table(r), func(e *row) bool { return e.person != r.person || e.Source != r.Source || m.released(e) }) {
+			return nil, false
+		}
+		again, touched, specified := m.without(r, gone, changed)
+		if !specified {
+			return nil, false
+		}
+		if touched && !reflect.DeepEqual(r.reading, again) {
+			r.reading, changed = again, append(changed, r)
+		}
+	}
+	return changed, true
+}
+
+// without is how a row reads without some others, and whether it had followed one of those, or a changed one.
+func (m *Model) without(r *row, gone, changed []*row) (_ reading, touched, specified bool) {
+	hide := func(rows []*row) {
+		for _, e := range m.rows {
+			e.unseen = e.list == r.list || e.at.After(r.at) || slices.Contains(rows, e)
+		}
+	}
+	defer func() {
+		for _, e := range m.rows {
+			e.unseen = false
+		}
+	}()
+	hide(nil)
+	touched = slices.ContainsFunc(m.editions(r), func(e *row) bool { return slices.Contains(gone, e) && (follows(r, e) || m.newest(e)) })
+	hide(gone)
+	again := *r
+	again.reading, again.releases = m.statement(r), nil
+	continued, _ := m.read(&again)
+	touched = touched || slices.ContainsFunc(append(where(m.editions(r), m.newest), continued...), func(e *row) bool { return slices.Contains(changed, e) })
+	left := where(m.editions(r), func(e *row) bool {
+		return m.knows(e.imposed) && !e.out && follows(r, e) && (slices.Contains(gone, e) || e.list != nil && m.withdrawn(e.list))
+	})
+	if len(continued) == 0 && len(left) > 0 {
+		if was := m.remnant(left[len(left)-1], &again); len(left) > 1 || slices.ContainsFunc(where(m.editions(r), m.decided), func(e *row) bool { return !e.at.Before(was.at) }) {
+			return reading{}, false, false
+		} else if m.continues(&again, was) {
+			m.inherit(&again, was)
+		}
+	}
+	return again.reading, touched, !differ(continued) && !slices.ContainsFunc(continued, m.testedFree)
+}
+
+// remnant is a withdrawn row without its tests, and without the contact and the end that another leaves out.
+func (m *Model) remnant(was, by *row) *row {
+	left, from := *was, was.from
+	if left.Negatives = 0; by.fromContact() && by.Contact == was.Contact {
+		from = m.EndOfDay(was.Contact)
+	} else {
+		left.Contact = 0
+	}
+	if by.Hours == 0 {
+		if len(was.former) == 0 {
+			left.termAt = earlier(left.from, left.at)
+		}
+		left.until = from.Add(hours(m.rulesAt(left.termAt, m.published).rule(was.Reason).Hours))
+	}
+	return &left
+}

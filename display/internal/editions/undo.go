@@ -1,0 +1,202 @@
+package editions
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"qianma/cluster/identity"
+	"qianma/cluster/machine"
+	"qianma/display/displaypb"
+	"qianma/display/internal/decisions"
+	"qianma/display/internal/office"
+	"qianma/display/internal/references"
+	"qianma/display/internal/roster"
+	"qianma/display/rules"
+)
+
+// A withdrawal takes back what only its edition has stated: later ones that followed it are read again.
+// They keep the moment at which it first listed the person, so that no clock restarts.
+
+// Undoer finds the revisions that a withdrawal comes with.
+type Undoer struct {
+	Office *office.Office
+	Roster *roster.Roster
+}
+
+// Revisions are those of some people, for a list and its twins.
+func (u Undoer) Revisions(ctx context.Context, lists []displaypb.ID, people []displaypb.Person) (facts []*displaypb.RowsRevised, err error) {
+	lists = slices.DeleteFunc(slices.Clone(lists), func(id displaypb.ID) bool {
+		l := u.Office.Lists.Find(id, true)
+		return l.Approved == nil || l.Withdrawn != nil
+	})
+	if len(lists) == 0 {
+		return nil, nil
+	}
+	held := u.Office.OpenLookup(ctx)
+	v := NewReviser(u.Office, held, u.Office.Now())
+	v.undone = lists
+	each := func(yield func(identity.Person) bool) {
+		_ = slices.ContainsFunc(people, func(p displaypb.Person) bool { return !yield(identity.Person(p)) })
+	}
+	err = u.Roster.Each(ctx, each, func(rec *roster.Record) bool {
+		facts = append(facts, v.Revise(rec, lists[0]).Facts...)
+		return true
+	})
+	return facts, cmp.Or(err, held.Close())
+}
+
+// Rows are the revisions of everybody, to be committed before the withdrawal.
+func (u Undoer) Rows(ctx context.Context, lists []displaypb.ID) (rows []office.Row, err error) {
+	var people []displaypb.Person
+	seen := map[displaypb.Person]bool{}
+	note := func(p displaypb.Person) bool {
+		if !seen[p] {
+			seen[p], people = true, append(people, p)
+		}
+		return true
+	}
+	for _, id := range lists {
+		followed, err := u.isFollowed(ctx, id)
+		var matched []identity.Person
+		if followed {
+			matched, err = u.Office.Matched(id, u.Office.Newest(ctx))
+			err = cmp.Or(err, u.Office.EachRow(ctx, id, "", func(r rules.Row, _ int) bool { return note(r.Person) }))
+		}
+		if err != nil {
+			return nil, err
+		}
+		for _, p := range matched {
+			note(displaypb.Person(p))
+		}
+	}
+	facts, err := u.Revisions(ctx, lists, people)
+	for _, f := range facts {
+		rows = append(rows, u.Office.RowOf(f))
+	}
+	return rows, err
+}
+
+// isFollowed reports whether a list is approved, and another of its office is in force. Rows may have references of their own.
+func (u Undoer) isFollowed(ctx context.Context, id displaypb.ID) (followed bool, err error) {
+	err = u.Office.ReadNewest(ctx, rules.ListShard, func(v machine.View) {
+		l := rules.ListOf(v, id)
+		if l.Opened == nil || l.Approved == nil {
+			return
+		}
+		rules.EachList(v, func(other rules.List) {
+			followed = followed || other.ID != id && other.Opened != nil && other.Approved != nil && other.Withdrawn == nil && other.Approved.At >= l.Opened.At &&
+				decisions.Office(other.Opened.Source) == decisions.Office(l.Opened.Source)
+		})
+	})
+	return followed, err
+}
+
+// isUndone reports whether a restriction is of a list that is being withdrawn.
+func (v *Reviser) isUndone(h *rules.Held) bool {
+	return slices.Contains(v.undone, references.ListOf(h))
+}
+
+// undoneRows are those of a state.
+func (v *Reviser) undoneRows(s *rules.State) (rows []*rules.Held) {
+	for i := range s.Held {
+		if v.isUndone(&s.Held[i]) {
+			rows = append(rows, &s.Held[i])
+		}
+	}
+	return rows
+}
+
+// readWithout reads a row of a later edition without the lists that are being withdrawn. It keeps its id.
+func (p *pass) readWithout(s *rules.State, h *rules.Held) {
+	said, ok := p.said(s, h)
+	if !ok {
+		return
+	}
+	t, r := p.follow(s, h, &said)
+	f := p.unlessFreed(h, r, h.Fact.At)
+	if !p.followsUndone(h) && !p.followsFresh(t, r, f) {
+		return
+	}
+	if f.Until = max(f.Until, f.From+1); r.Closed && r.Continued == nil {
+		p.keepOut(h)
+	} else {
+		p.set(h, f)
+	}
+	if said.Adds {
+		p.keep(s, h, t, h.Fact.At)
+		live := t.Live(&h.Fact, p.rec.Tests, h.Fact.At)
+		for i := range s.Held {
+			kept := &s.Held[i]
+			if kept.Beside && kept.Row == h.Row && !slices.ContainsFunc(live, func(was *rules.Held) bool { return decisions.SameEvent(&was.Fact, true, &kept.Fact) }) {
+				p.keepOut(kept)
+			}
+		}
+	}
+	stale := func(other *rules.Held) bool { return other.Revision > h.Revision }
+	if !slices.ContainsFunc(p.changes, func(c Change) bool { return isSame(&c.Now, h) }) && slices.ContainsFunc(p.dormant(rowsOf{h.Fact.Person, h.List}), stale) {
+		p.changes = append(p.changes, Change{h, *h})
+	}
+}
+
+// followsUndone reports whether a row has continued or replaced one that is being withdrawn.
+func (p *pass) followsUndone(row *rules.Held) bool {
+	return slices.ContainsFunc(p.states, func(s *rules.State) bool {
+		before, _ := references.Previous(s, row)
+		return slices.ContainsFunc(p.undoneRows(s), func(was *rules.Held) bool { return references.Follows(row, was) || slices.Contains(before, was) })
+	})
+}
+
+// remnants are what is left of the withdrawn rows of a state that an edition in force has continued, for a row that states some things.
+func (p *pass) remnants(s *rules.State, row *rules.Held, said *Said) (left []rules.Held) {
+	for _, was := range slices.Concat(s.Held, s.Waiting) {
+		if was.KeptOut || was.Fact.At > row.Fact.At || !p.isUndone(&was) && !p.office.Lists.Undone(references.ListOf(&was)) {
+			continue
+		}
+		bare := p.remnant(was, &Said{})
+		if p.anyInForce(func(h *rules.Held) bool {
+			return h.Fact.At >= row.Fact.At && (references.Follows(h, &was) || references.Follows(h, &bare))
+		}) != nil {
+			left = append(left, p.remnant(was, said))
+		}
+	}
+	return left
+}
+
+// remnant is a withdrawn row without the beginning, the contact and the end that another leaves out, and without its tests.
+func (p *pass) remnant(was rules.Held, said *Said) rules.Held {
+	first := p.firstListed(&was)
+	bare := Said{displaypb.Statement{Level: true, Until: said.Until && !said.Counted}, was.Fact}
+	f := &bare.Fact
+	f.Negatives, f.HoursApart, f.PoolsCount, f.NegativesAfter = 0, 0, false, 0
+	if !said.From {
+		f.From = first
+	}
+	if bare.Counted = said.Counted && contactDay(said.Fact.LastContact) == contactDay(f.LastContact); !bare.Counted {
+		f.LastContact = 0
+	}
+	if !bare.Until && f.FormerCauses == 0 && first < f.At {
+		f.TermAt = first
+	}
+	bare.Under(p.office.RuleSets.Active(decisions.TermAt(f)))
+	was.Fact, was.ShortenedTo = *f, p.office.RuleSets.ShortenedTo(f)
+	return was
+}
+
+// firstListed is when a row's event was first sent, or its lead matched: its beginning, unless that was stated.
+func (p *pass) firstListed(was *rules.Held) int64 {
+	first := was
+	for _, h := range references.Rows(p.states) {
+		switch decided := h.Fact.Approver != "" || p.office.Lists.Undone(h.List); {
+		case !decisions.SameReference(&h.Fact, &was.Fact):
+		case h.Fact.At == was.Fact.From:
+			return was.Fact.From
+		case decided && h.Fact.From == was.Fact.From && h.Fact.At < first.Fact.At:
+			first = &h
+		}
+	}
+	if first.Matched != (displaypb.ID{}) {
+		return first.Fact.From
+	}
+	return first.Fact.At
+}
