@@ -336,3 +336,18 @@ func TestTakingBackACopyTakesItsOriginalWithOpenEyes(t *testing.T) {
 		t.Errorf("want three taken back: %s", said)
 	}
 }
+
+func TestARuleServiceDoesNotUndoAnAppealByARepeat(t *testing.T) {
+	const byRule = `,"operator":"rules-1","rule":"guizhou"`
+	g, p := newGate(t), somebody(1)
+	stated := contactJSON(p, byRule+g.cell("from", 0))
+	g.told(ruleService, "/v1/restrictions", taken, "%s", stated)
+	g.accepted(g.appealed(p, "")[0])
+	g.later(wholeDay)
+	for _, row := range []string{stated, contactJSON(p, byRule)} {
+		g.told(ruleService, "/v1/restrictions", "reference_closed", "%s", row)
+	}
+	g.colours("green", p)
+	g.told(ruleService, "/v1/restrictions", taken, "%s", contactJSON(p, byRule+g.cell("from", 0)))
+	g.colours("red", p)
+}

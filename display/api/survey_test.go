@@ -121,3 +121,15 @@ func TestUnequalLevelsRaiseAnAlarm(t *testing.T) {
 		t.Fatalf("%s", said)
 	}
 }
+
+func TestReportsKeepToTheTerritoryOfThePass(t *testing.T) {
+	g := newGate(t)
+	g.restrict(somebody(1), "")
+	g.restrict(somebody(2), `,"level":"orange"`)
+	g.surveyed(time.Minute)
+	g.says(city, "/v1/reports/unequal", "", `"source":"520103"`)
+	g.says(neighbour, "/v1/reports/unequal", "", `"groups":[]`)
+	g.told(neighbour, "/v1/reports/evening?exact=true&division=520103", "scope_forbidden", "")
+	g.says(neighbour, "/v1/reports/evening?division=520103", "", `"lines"`)
+	g.says(city, "/v1/reports/evening?exact=true&division=520103", "", `"lines"`)
+}

@@ -13,6 +13,7 @@ import (
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	calendar "qianma/cluster/moment"
+	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
@@ -99,6 +100,9 @@ func (h *Handler) showReport(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	t, shown := newTally(e.at-editionEvery.Milliseconds(), e.at), disclosureOf(r)
+	if shown.asked && e.division != "" && shown.visit.Enforced() && !shown.visit.Covers(e.division) {
+		return problem.New(problem.ScopeForbidden, "exact counts are for the territory of your pass, and this division is not within it", "ask for your own division, or without exact for counts that are rounded down to tens")
+	}
 	next, err := h.tallyPeople(r.Context(), &e, t)
 	if err != nil {
 		return err

@@ -210,6 +210,9 @@ func (b *batch) read(inputs map[int]*RowInput) error {
 			return bad
 		}
 	}
+	if b.check && len(people) > 0 { // the answers tell who is restricted
+		b.req.Visit.Did("compared with a list", people...)
+	}
 	var backdated []identity.Person // tests may have ended their rows already
 	for _, d := range drafts {
 		if d.countsPastTests(b.snap.At) {

@@ -47,6 +47,9 @@ func restrictRow(req *office.Request, in *Input) office.Row {
 	if req.Visit.Enforced() && eventOf(req.Snapshot, in, f).released() { // at any level: other rules are no news
 		return office.Refused(rest.Explain(rest.CodeReferenceClosed))
 	}
+	if req.Visit.Enforced() && repeatsReleased(req.Snapshot, in, f) {
+		return office.Refused(errReleased)
+	}
 	said := *f
 	row := Impose(req.Snapshot, in, f, person, flags)
 	if row.Problem == nil && req.Visit.ByRule() {
