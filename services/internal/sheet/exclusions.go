@@ -189,11 +189,12 @@ type statusColumn struct {
 	ticked   sense                     // what a yes in it says
 	ownWords bool                      // its words for a class of people may be about the row
 
-	infected func(cell, reason string) bool // a spaced cell says that the person became a case; may be nil
-	amends   func(values []string) bool     // it tells why such a row was corrected; may be nil
+	of        *meaning                       // of its file, where keepsOpen is set
+	keepsOpen func(cell, reason string) bool // a spaced cell may say that the person is still to be restricted; may be nil
+	amends    func(values []string) bool     // it tells why such a row was corrected; may be nil
 
 	numbers *lateNumbers       // nil: documents in it leave no doubt
-	above   string             // the last cell that was no ditto mark, where infected is set
+	above   string             // the last cell that was no ditto mark, where keepsOpen is set
 	verdict verdict            // of the cell above
 	seen    map[string]verdict // most columns have few words
 }
@@ -235,8 +236,8 @@ func (m *meaning) statusColumn(header string) *statusColumn {
 	for _, said := range legend.FindAllStringSubmatch(strings.Join(brackets.FindAllString(plain(header), -1), ""), 10) {
 		c.words[said[1]] = said[2]
 	}
-	if c.reason = m.kind.at("reason"); c.reason >= 0 && m.presetReason() != "recovered" {
-		c.infected = m.infectedBy(h)
+	if c.reason = m.kind.at("reason"); c.reason >= 0 && m.presetReason() != "recovered" && (m.kind.Name != Leads.Name || !isListHeader(m.key(header))) {
+		c.of, c.keepsOpen = m, m.keepsOpenBy(h)
 	}
 	if c.reason >= 0 && diagnosis.MatchString(h) {
 		c.ownWords, c.weigh = true, func(string) verdict { return counts }
@@ -387,7 +388,7 @@ func (e *exclusions) answer(cell string, out, strict bool) verdict {
 
 // reject is what a cell makes of a row whose values have been read; nil: the row counts.
 func (c *statusColumn) reject(cell string, values []string) *Reject {
-	if s := clean(cell); c.infected != nil && s != c.above && !isDitto(s) {
+	if s := clean(cell); c.keepsOpen != nil && s != c.above && !isDitto(s) {
 		c.above = strings.Clone(s)
 	}
 	bad := c.takesOut(cell, values)

@@ -363,7 +363,7 @@ func (o *objects) excluded() (bad *Reject) {
 			bad = c.doubtOmission(bad, f.cell, o.values)
 		}
 	}
-	return bad
+	return o.meaning.doubtOmission(bad, o.values)
 }
 
 // ready is the room for a row's values.

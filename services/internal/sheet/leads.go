@@ -25,6 +25,13 @@ func (f *File) Listed(r *Row) func(field string) string {
 	}
 }
 
+// isListHeader reports whether a list reads the column with this key.
+func isListHeader(key string) bool {
+	return slices.ContainsFunc(Restrictions.columns, func(c column) bool {
+		return slices.ContainsFunc(c.headers, func(h string) bool { return headerKey(h) == key })
+	})
+}
+
 // NamesGraverColour reports whether any cell of a row of leads names a graver colour than a reason has.
 // A list reads such a cell under any header.
 func (f *File) NamesGraverColour(r *Row, reason string) bool {

@@ -251,7 +251,7 @@ func TestWhatAListSays(t *testing.T) {
 		"no rows":                    {file: lines("身份证号"), notes: "no rows"},
 		"under a title":              {file: lines("名单\n序号;document\n1;<A>"), field: "document", rows: "ok:<A>"},
 		"without a header":           {file: lines("11010119900307\n<A>\n<B>"), field: "document", rows: "invalid ok:<A> ok:<B>"},
-		"with names, without header": {file: lines("甲\t<A>\n乙\t<B>\t已排除"), field: "document", rows: "ok:<A> " + omitted},
+		"with names, without header": {file: lines("甲\t<A>\n乙\t<B>\t已排除"), field: "document", rows: "ok:<A> " + doubted},
 		"two without a header":       {file: lines("<A>,<B>"), rows: "refused"},
 		"bare numbers beside a list": {file: worksheets(t, "名单", "身份证号\n<A>", "草稿", "<B>"), rows: "ok", notes: "left out: 草稿"},
 		"no numbers at all":          {file: lines("甲\n乙"), rows: "refused", notes: "such as 证件号码"},

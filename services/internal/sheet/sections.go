@@ -196,7 +196,7 @@ func (t *tableRows) excluded(r *record) *Reject {
 			bad = c.doubtOmission(bad, cell, t.values)
 		}
 	}
-	own := *bad // each row's has its number
+	own := *t.meaning.doubtOmission(bad, t.values, r.comments...) // each row's has its number
 	return &own
 }
 
