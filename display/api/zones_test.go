@@ -57,6 +57,34 @@ func TestAnUnknownCountyIsNobodysHome(t *testing.T) {
 	}
 }
 
+// Goal: nor does the code of a city or of the province, which names no county.
+func TestACityIsNobodysCounty(t *testing.T) {
+	const number = "11010519491231002X"
+	for _, division := range []string{"520100", "520200", "520000"} {
+		for _, by := range []string{"row", "application"} {
+			t.Run(by+division, func(t *testing.T) {
+				g, p := newGate(t), somebody(1)
+				if by == "row" {
+					list := g.listOf("")
+					g.says(maker, rowsPath, rowsJSON(list, `,"division":"`+division+`"`, p), taken)
+					g.approveList(first, list, 1, taken)
+				} else {
+					g.accept("/v1/citizens", applicationJSON(number, division))
+					p = g.personOf(number)
+					g.imposed(p, "520103", "close_contact", "")
+				}
+				g.mustPass("roster")
+				g.told(maker, "/v1/restricted?division=520103", p.String(), "")
+				g.told(phoneOf(p), "/v1/help", taken, `{"person":%q,"need":"medicine","urgent":true}`, p)
+				g.told(maker, "/v1/tasks?kind=help", p.String(), "")
+				g.foundPositive(p, "TUBE1")
+				g.mustPass("positives")
+				g.told(maker, "/v1/tasks?kind=positive", p.String(), "")
+			})
+		}
+	}
+}
+
 // Goal: a zone has its people, in worklists that were made before too, once somebody there can see to them.
 func TestAZoneIsKnownByItsOfficers(t *testing.T) {
 	g, p := newGate(t), somebody(1)

@@ -3,6 +3,7 @@ package desk
 import (
 	"fmt"
 	"net/http"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -42,6 +43,9 @@ func (d *Desk) list(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
 
+// countyOfUnit finds the county that a unit's id begins with, as in 520103-01.
+var countyOfUnit = regexp.MustCompile(`^[0-9]{6}\b`)
+
 func (d *Desk) grant(w http.ResponseWriter, r *http.Request) error {
 	var in access.Wish
 	if err := web.ReadJSON(r, &in); err != nil {
@@ -53,6 +57,10 @@ func (d *Desk) grant(w http.ResponseWriter, r *http.Request) error {
 	}
 	if !in.NewDivision && !web.Visit(r).Knows(in.Division) {
 		return problem.New(problem.Invalid, "the province has no prefecture or county with this code",
+			"correct it; for a new county or zone add --new-division, or send new_division: true")
+	}
+	if !in.NewDivision && !web.Visit(r).Knows(countyOfUnit.FindString(strings.TrimSpace(in.Unit))) {
+		return problem.New(problem.Invalid, "the unit's id begins with a code that no prefecture or county of the province has",
 			"correct it; for a new county or zone add --new-division, or send new_division: true")
 	}
 	return d.give(w, r, "grant", line, &Shared{Grant: id, Code: code})

@@ -377,7 +377,7 @@ func (c *Core) Matched(id displaypb.ID, read ReadShard) (people []identity.Perso
 
 // Residence is where a person lives by their application, else by the newest row of a list in
 // force; "": neither says it. A list that waits or is withdrawn gives nobody a say about them.
-// An application or a row with a county that is not known is passed over.
+// An application or a row that names no county, or one that is not known, is passed over.
 func (c *Core) Residence(r machine.Reader, s *rules.State, p displaypb.Person) string {
 	return c.ResidenceAt(r, s, p, math.MaxInt64)
 }
@@ -385,7 +385,7 @@ func (c *Core) Residence(r machine.Reader, s *rules.State, p displaypb.Person) s
 // ResidenceAt is Residence without the applications and the restrictions that begin after a moment.
 func (c *Core) ResidenceAt(r machine.Reader, s *rules.State, p displaypb.Person, at int64) (division string) {
 	rules.EachApplication(r, p, func(a *displaypb.CitizenApplied, _ displaypb.ID) {
-		if a.At <= at && c.Knows(a.Division) {
+		if a.At <= at && NamesCounty(a.Division) && c.Knows(a.Division) {
 			division = a.Division
 		}
 	})
@@ -395,7 +395,7 @@ func (c *Core) ResidenceAt(r machine.Reader, s *rules.State, p displaypb.Person,
 	var newest int64
 	for i := range s.Held {
 		if h := &s.Held[i]; h.List != (displaypb.ID{}) && h.Fact.At > newest && (at == math.MaxInt64 || Began(s, h) <= at) {
-			if said := rules.RowDivision(r, h); said != "" && c.Knows(said) {
+			if said := rules.RowDivision(r, h); NamesCounty(said) && c.Knows(said) {
 				division, newest = said, h.Fact.At
 			}
 		}

@@ -1,6 +1,8 @@
 package core
 
 import (
+	"strings"
+
 	"strconv"
 	"time"
 
@@ -13,6 +15,9 @@ import (
 
 // County is the division that figures are told by.
 func County(division string) string { return division[:min(len(division), 6)] }
+
+// NamesCounty reports whether a division is a county or lies in one: the code of a city or province names none.
+func NamesCounty(division string) bool { return len(strings.TrimRight(division, "0")) > 4 }
 
 // Elsewhere reports whether a restriction does not hold where the code is shown: at the
 // place that the question names, else in the province.

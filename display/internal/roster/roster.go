@@ -134,18 +134,31 @@ func (r *Roster) Tests(ctx context.Context, people []identity.Person) []Tested {
 // Home is the division that follows a restricted person up: where the row of the list says that
 // they live, else where they lived when it began (core.Began), else the office that imposed it.
 // A place outside the province counts as none, and so does a county that is not known.
+// The code of a city or province names no county, so it can only narrow the office.
 func Home(c *core.Core, r machine.Reader, s *rules.State, h *rules.Held) (string, error) {
 	return homeBy(c, c.Knows, r, s, h)
 }
 
 func homeBy(c *core.Core, knows func(string) bool, r machine.Reader, s *rules.State, h *rules.Held) (string, error) {
+	office := h.Fact.Source
 	if h.List != (displaypb.ID{}) {
 		province := cmp.Or(c.Division, h.Fact.Source)
 		if division := rules.RowDivision(r, h); division != "" && knows(division) && (SameProvince(division, province) || !rules.IsDivision(province)) {
-			return division, nil
+			if core.NamesCounty(division) {
+				return division, nil
+			}
+			office = narrowed(office, division)
 		}
 	}
-	return homeAtBy(c, knows, r, s, h.Fact.Person, core.Began(s, h), h.Fact.Source)
+	return homeAtBy(c, knows, r, s, h.Fact.Person, core.Began(s, h), office)
+}
+
+// narrowed is a division, or another of its province that lies in it.
+func narrowed(division, inside string) string {
+	if SameProvince(division, inside) && colour.Within(inside, division) {
+		return inside
+	}
+	return division
 }
 
 // HomeAt is where a person lived at a moment by their application, else a division of the province.
@@ -162,6 +175,8 @@ func homeAtBy(c *core.Core, knows func(string) bool, r machine.Reader, s *rules.
 		rules.EachApplication(r, p, func(c *displaypb.CitizenApplied, _ displaypb.ID) {
 			switch {
 			case !knows(c.Division):
+			case !core.NamesCounty(c.Division):
+				home = narrowed(home, c.Division)
 			case c.At <= at:
 				before = c.Division
 			default:

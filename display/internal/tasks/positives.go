@@ -216,7 +216,7 @@ func (p *positives) taskOf(snap *office.Snapshot, s *pb.Swab, e *code.Evaluation
 	}
 	swabbed := p.placeOf(s)
 	for _, h := range snap.StateOf(identity.Person(person)).Held { // an office that restricts them stands in for a county that is not known
-		if !p.Knows(swabbed) && core.InForce(&h, snap.At) && len(strings.TrimRight(h.Fact.Source, "0")) > 4 && roster.SameProvince(h.Fact.Source, swabbed) {
+		if !p.Knows(swabbed) && core.InForce(&h, snap.At) && core.NamesCounty(h.Fact.Source) && roster.SameProvince(h.Fact.Source, swabbed) {
 			swabbed = h.Fact.Source
 		}
 	}
