@@ -50,6 +50,8 @@ type factAnswer struct {
 	Doubtful bool           `json:"doubtful,omitzero"`  // the number of who gets a swab cannot be right
 	Changes  []changeAnswer `json:"changes"`
 
+	SampledAt string `json:"sampled_at,omitempty"` // of a swab that is voided or given to another
+
 	// Of an outcome, while the proposal waits.
 	FindingFrom string `json:"finding_from,omitempty"`
 	FindingTo   string `json:"finding_to,omitempty"`
@@ -195,7 +197,7 @@ func answerChange(p *proposal) factAnswer {
 		out.Person, out.Evidence = personOf(c.Person), string(c.Reason)
 		bound, rebinds := c.Bound()
 		if rows := rowsOf(p.tube, c.Person); len(rows) > 0 {
-			if out.Source = string(rows[0].Site); rebinds {
+			if out.Source, out.SampledAt = string(rows[0].Site), momentText(rows[0].SampledAt); rebinds {
 				swab(&rows[0].Registered, &bound)
 			}
 		}

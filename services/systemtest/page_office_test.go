@@ -456,7 +456,8 @@ func (o officePage) mendSwab() {
 	o.approveInCounty("swapped", `$("proposedRows").textContent.includes(word("proposedKinds", "rebound_swab"))`)
 	o.findPerson(right.number, `document.querySelector("#shown [data-colour=red]") && $("voidSwab")`)
 	o.decide("#voidSwab", "awaits", "absent")
-	o.approveInCounty("absent", `$("proposedRows").textContent.includes(word("proposedKinds", "voided_swab"))`)
+	o.approveInCounty("absent", `$("proposedRows").textContent.includes(word("proposedKinds", "voided_swab")) &&
+		["gym-7", ui.t("noNameHeld")].every((text) => $("proposedRows").textContent.includes(text))`)
 	o.findPerson(right.number, `!document.querySelector("#shown [data-colour=red]") && $("shown")`)
 }
 

@@ -47,6 +47,8 @@ function proposedEffect(f) {
     (f.changes || []).map((c) => ui.el("div", {}, `${settingName(c.path)}: ${value(c.from)} → ${value(c.to)}`)),
     f.calls_off && ui.notice("warn", "", ui.t("rulesCalledOff", f.calls_off)),
     f.replaced_by && ui.notice("warn", "", ui.t("rulesReplaced", f.replaced_by)),
+    f.sampled_at && ui.el("div", {}, ui.t("swabTaken", dotted(f.source, ui.when(f.sampled_at)))),
+    f.unnamed && ui.notice("warn", "", f.unnamed),
     f.swabTo && ui.el("div", { class: "by-swab" }, ui.t("bySwab"), levelTag(f.swabFrom), " → ", levelTag(f.swabTo)),
     (f.marks || []).map((mark) => [ui.tag("bad", word("marks", mark)), " "]),
     f.doubtful && ui.tag("warn", ui.t("doubtfulNumber")), f.rejected && ui.tag("bad", faultOf({ code: f.rejected })),
@@ -54,12 +56,14 @@ function proposedEffect(f) {
 }
 
 // withNames asks display who the people of a proposal about a tube are: nucleic keeps no names.
-// Without an answer they stay pseudonyms.
+// The change's row says why any of its people stays a pseudonym.
 async function withNames(p) {
-  const persons = p.facts.map((f) => f.person).filter(Boolean);
+  const persons = [].concat(...p.facts.map((f) => [f.person, f.other])).filter(Boolean);
   const { people } = await read("/v1/persons/names", null, { body: { persons }, limit: 4000 }).catch(() => ({ people: [] }));
   const named = (person) => people.find((who) => who.person === person) || {};
   for (const f of p.facts) Object.assign(f, named(f.person), { other_name: named(f.other).name, other_number: named(f.other).number });
+  const bare = (person) => person && !named(person).name && !named(person).number;
+  for (const f of p.facts) if (f.kind !== "outcome" && [f.person, f.other].some(bare)) f.unnamed = people.length ? ui.t("noNameHeld") : ui.t("noNameRead");
   return p;
 }
 

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"slices"
+	"strings"
 
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
@@ -152,22 +152,30 @@ func (a *approvals) list(ctx context.Context, out *term.Output, subsystem string
 	}
 }
 
-// addNames asks display who the people of a proposal about a tube are: nucleic keeps no names. Where
-// display does not answer, or not to this pass, they stay pseudonyms.
+// addNames asks display who the people of a proposal about a tube are: nucleic keeps no names. The
+// change's row says why any of its people stays a pseudonym.
 func (a *approvals) addNames(ctx context.Context, subsystem string, p *proposal) {
 	var persons []string
 	for _, row := range p.Facts {
-		if row.Person != "" {
-			persons = append(persons, row.Person)
-		}
+		persons = append(persons, strings.Fields(row.Person+" "+row.Other)...)
 	}
-	var told struct{ People []proposedRow }
-	if subsystem != "nucleic" || len(persons) == 0 || a.askOf(ctx, "display", "", http.MethodPost, "/v1/persons/names", map[string]any{"persons": persons}, &told) != nil {
+	if subsystem != "nucleic" || len(persons) == 0 {
 		return
 	}
+	var told struct{ People []proposedRow }
+	why := "no name or number is held, since a swab keeps none: ask the site who it was, by tube and time"
+	if a.askOf(ctx, "display", "", http.MethodPost, "/v1/persons/names", map[string]any{"persons": persons}, &told) != nil {
+		why = "display did not tell this pass the name and number: look again, or ask the site who it was"
+	}
+	known := map[string]proposedRow{}
+	for _, who := range told.People {
+		known[who.Person] = who
+	}
 	for i := range p.Facts {
-		if at := slices.IndexFunc(told.People, func(who proposedRow) bool { return who.Person == p.Facts[i].Person }); at >= 0 {
-			p.Facts[i].Name, p.Facts[i].Number = told.People[at].Name, told.People[at].Number
+		r := &p.Facts[i]
+		r.Name, r.Number, r.OtherName, r.OtherNumber = known[r.Person].Name, known[r.Person].Number, known[r.Other].Name, known[r.Other].Number
+		if r.Kind != "outcome" && (r.Person != "" && r.Name+r.Number == "" || r.Other != "" && r.OtherName+r.OtherNumber == "") {
+			r.nameless = why
 		}
 	}
 }

@@ -176,3 +176,30 @@ func TestAProposalAboutATubeIsShownWithTheColoursOfTheRulesInForce(t *testing.T)
 		t.Errorf("%v after\n%s", err, &got)
 	}
 }
+
+// Goal: an approver who is shown a bare pseudonym is told why, and what to ask the site about.
+func TestASwabWithoutANameSaysSo(t *testing.T) {
+	for people, want := range map[string]string{
+		`{"people":[{"person":"p_1"},{"person":"p_2","number":"520*1"}]}`:                  "no name or number is held",
+		`{"people":[{"person":"p_1","number":"520*2"},{"person":"p_2","number":"520*1"}]}`: "and 520*1 p_2",
+		`no answer`: "display did not tell",
+	} {
+		command := proposalCommand{Proposal: "q_1"}
+		for subsystem, route := range map[string][2]string{
+			"nucleic": {"GET /v1/approvals/q_1", `{"facts":[{"kind":"rebound_swab","tube":"T1","person":"p_1","other":"p_2","source":"gym-7","sampled_at":"2022-03-05T01:30:00Z"}]}`},
+			"display": {"POST /v1/persons/names", people},
+		} {
+			mux := http.NewServeMux()
+			mux.HandleFunc(route[0], func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, route[1]) })
+			server := httptest.NewServer(mux)
+			t.Cleanup(server.Close)
+			command.Endpoint = append(command.Endpoint, "unicom/"+subsystem+"="+server.URL)
+		}
+		var got strings.Builder
+		err := command.Run(t.Context(), term.New(&got, &got))
+		if said := got.String(); err != nil || !strings.Contains(said, want) || !strings.Contains(said, "swabbed at site gym-7 on 2022-03-05 09:30") ||
+			strings.Contains(said, "ask the site") == strings.Contains(people, "520*2") {
+			t.Errorf("%s: %v after\n%s", people, err, said)
+		}
+	}
+}

@@ -36,6 +36,7 @@ type proposedRow struct {
 	Lifts, Remains                                                   []proposedRow
 	Changes                                                          []struct{ Path, From, To string }
 
+	SampledAt   string `json:"sampled_at"`
 	RuleSet     string `json:"rule_set"`
 	ReplacedBy  string `json:"replaced_by"`
 	CallsOff    string `json:"calls_off"`
@@ -50,7 +51,8 @@ type proposedRow struct {
 	FindingFrom string `json:"finding_from"`
 	FindingTo   string `json:"finding_to"`
 
-	bySwab string // from which colour to which the findings lead
+	nameless string // why a person of the row is shown by pseudonym alone
+	bySwab   string // from which colour to which the findings lead
 }
 
 // printHead says whose a proposal is, where it stands, and what its rows come to.
@@ -99,6 +101,12 @@ func (p *proposal) printRows(out *term.Output) {
 			marks = out.Paint(term.Warn, strings.ToUpper(strings.Join(r.Marks, " and "))+" than the rules")
 		}
 		out.Printf("  %s: %s\n", words(r.Kind, r.RuleSet, r.List, who, other), words(r.terms(), marks, out.Paint(term.Bad, named("refused:", r.Rejected))))
+		if r.SampledAt != "" {
+			out.Printf("    swabbed %s\n", words(named("at site", r.Source), "on", local(r.SampledAt)))
+		}
+		if r.nameless != "" {
+			out.Printf("    %s\n", out.Paint(term.Warn, r.nameless))
+		}
 		if r.Doubtful {
 			out.Printf("    %s\n", out.Paint(term.Warn, "a number cannot be right: have it compared with the document"))
 		}
