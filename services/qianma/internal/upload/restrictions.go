@@ -90,11 +90,13 @@ func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
 		}
 		return c.fileCommand.Run(ctx, out)
 	}
-	leads := sync.OnceValue(func() bool { return c.anyLeads(out, found.read) })
-	if !found.rows && !found.piped && !leads() {
-		c.shared["list"] = unopened // should a file have gained a row meanwhile, the province refuses it
-		defer out.Println("no list is opened: no row can be sent")
-		return c.fileCommand.Run(ctx, out)
+	leads := sync.OnceValues(func() (bool, error) { return c.anyLeads(found.read) })
+	if !found.rows && !found.piped {
+		if some, unknown := leads(); !some {
+			c.shared["list"] = unopened // should a file have gained a row meanwhile, the province refuses it
+			defer out.Println("no list is opened: no row can be sent")
+			return errors.Join(unknown, c.fileCommand.Run(ctx, out))
+		}
 	}
 	client := officer.NewClient(p, c.Carrier)
 	opening := officer.Opening{Source: c.Source, Reference: c.Reference, Reason: found.reason, Title: c.Title, Sender: c.Sender, Territory: c.Territory, Operator: c.Operator, Adds: found.adds}
@@ -106,7 +108,17 @@ func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
 	if list == "" {
 		return err
 	}
-	if ended := err == nil || errors.Is(err, refusedRows{}); ended && !opened.Before && c.kept == 0 && c.rejected > 0 && !found.piped && !leads() {
+	ended := err == nil || errors.Is(err, refusedRows{})
+	var some bool
+	var unknown error
+	if c.rejected > 0 {
+		some, unknown = leads()
+	}
+	if unknown != nil && c.kept > 0 { // the list stays for its rows, whatever the leads
+		fmt.Fprintln(out.Err, unknown)
+		unknown = nil
+	}
+	if ended && !opened.Before && c.kept == 0 && c.rejected > 0 && !found.piped && !some && unknown == nil {
 		failed := client.Withdraw(ctx, list, c.Operator, "none of its rows was taken")
 		if failed == nil {
 			out.Printf("list %s got nobody, and is withdrawn\n", list)
@@ -114,8 +126,8 @@ func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
 		}
 		err = errors.Join(err, fmt.Errorf("the list got nobody, and could not be withdrawn: %w", failed))
 	}
-	err = errors.Join(err, client.Tell(ctx, out, list)) // it has the rows that were taken, whatever became of others
-	if c.rejected > 0 && leads() {
+	err = errors.Join(unknown, err, client.Tell(ctx, out, list)) // it has the rows that were taken, whatever became of others
+	if some {
 		out.Printf("  rows with a telephone and no usable document become tasks: qianma list leads %s FILE\n", list)
 	}
 	return err
@@ -200,15 +212,19 @@ func survey(ctx context.Context, sources []Source, opt sheet.Options, given stri
 // errEnough ends the reading of a file that has said what was asked.
 var errEnough = errors.New("enough is read")
 
-// anyLeads reports whether a file has a row for qianma list leads, which needs a list. It says of which that is not known.
-func (c *listCommand) anyLeads(out *term.Output, sources []Source) bool {
-	return slices.ContainsFunc(sources, func(s Source) bool {
+// anyLeads reports whether a file has a row for qianma list leads, which needs a list. It fails where that is not known.
+func (c *listCommand) anyLeads(sources []Source) (_ bool, unknown error) {
+	for _, s := range sources {
 		found, err := c.hasLeads(s.Path)
-		if err != nil {
-			fmt.Fprintf(out.Err, "it is not known whether %s has rows for qianma list leads: %v\n", s.Name, err)
+		if found {
+			return true, nil
 		}
-		return found
-	})
+		if err != nil && unknown == nil {
+			unknown = problem.New(problem.Invalid, fmt.Sprintf("it is not known whether %s has rows with only a telephone, since it cannot be read as leads: %v", s.Name, err),
+				"mend the file and upload it again: such rows need a list, and become tasks with qianma list leads")
+		}
+	}
+	return false, unknown
 }
 
 func (c *listCommand) hasLeads(path string) (bool, error) {

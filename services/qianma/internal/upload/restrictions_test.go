@@ -158,3 +158,18 @@ func TestLeadsThatCannotBeReadAreAnError(t *testing.T) {
 		}
 	}
 }
+
+// Goal: where a list depends on leads that cannot be read, the command fails, and withdraws nothing.
+func TestUnknownLeadsFailTheUpload(t *testing.T) {
+	const table = "姓名,身份证号,手机号,联系电话\n甲,,13900000002,\n" // a lead has one telephone
+	for rows, want := range map[string]struct{ opens, fails bool }{
+		"":                                 {false, true},
+		"refuse-me,110101199003070011,,\n": {true, true},
+		"乙,110101199003070011,,\n":         {true, false},
+	} {
+		opening, said, err := sendList(t, table+rows, `{"accepted":1}`, func(*listCommand) {})
+		if (err != nil) != want.fails || (opening != "") != want.opens || !strings.Contains(said, "2 columns mean phone") || strings.Contains(said, "POST withdrawal") {
+			t.Errorf("%q: %v: %s\n%s", rows, err, opening, said)
+		}
+	}
+}
