@@ -15,30 +15,29 @@ import (
 // never is the beginning of what restricts a person whom nothing does.
 const never = math.MaxInt64
 
-// RestrictedSince is core.Core.RestrictedSince. A positive counts from its result, and a
-// restriction from no earlier than it was sent.
+// RestrictedSince is core.Core.RestrictedSince.
 func RestrictedSince(codes *code.Handler) func(context.Context, identity.Person) (int64, error) {
-	return func(ctx context.Context, p identity.Person) (int64, error) {
+	return func(ctx context.Context, p identity.Person) (since int64, _ error) {
 		held := codes.OpenLookup(ctx)
-		since, now := int64(never), codes.Now()
-		var reasons []colour.Reason
-		codes.Evaluate(ctx, p, func(c *code.Evaluation) {
-			held.Fail(c.Unread)
-			for _, r := range c.Verdict.Reasons {
-				if restricts(r) && r.Code != colour.Positive && r.Code != colour.PoolPositive {
-					reasons = append(reasons, r)
-				}
-			}
-			for _, t := range c.Positives() { // a reason tells of one alone
-				since = min(since, max(t.SampledAt, t.ReportedAt))
-			}
-			since = min(since, DeclaredSince(c, now))
-		})
-		for _, r := range reasons {
-			since = min(since, cmp.Or(began(held, p, r), r.Since, now))
-		}
+		codes.Evaluate(ctx, p, func(c *code.Evaluation) { since = ColouredSince(held, p, c) })
 		return since, held.Close()
 	}
+}
+
+// ColouredSince is RestrictedSince of a judged code. A positive counts from its result, and a
+// restriction from no earlier than it was sent.
+func ColouredSince(held *core.Lookup, p identity.Person, c *code.Evaluation) int64 {
+	held.Fail(c.Unread)
+	since := DeclaredSince(c, c.Input.Now)
+	for _, r := range c.Verdict.Reasons {
+		if restricts(r) && r.Code != colour.Positive && r.Code != colour.PoolPositive {
+			since = min(since, cmp.Or(began(held, p, r), r.Since, c.Input.Now))
+		}
+	}
+	for _, t := range c.Positives() { // a reason tells of one alone
+		since = min(since, max(t.SampledAt, t.ReportedAt))
+	}
+	return since
 }
 
 // began is core.Began of the restrictions that a reason stands for; 0: it stands for none.

@@ -11,8 +11,10 @@ import (
 	"time"
 
 	"qianma/cluster/identity"
+	"qianma/cluster/machine"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
+	"qianma/display/internal/citizens"
 	"qianma/display/internal/code"
 	"qianma/display/internal/core"
 	"qianma/display/internal/jobs"
@@ -156,16 +158,17 @@ func (p *positives) read(ctx context.Context, tubes []*tube) error {
 	}
 	found, pools := map[string][]*Task{}, map[string]*Pool{}
 	var failed error
+	held := p.OpenLookup(ctx)
 	err = p.codes.EvaluateMany(ctx, people, snap.At, func(i int, e *code.Evaluation) {
 		e.Judge(snap.At, p.Division, "")
 		s := &swabs[i]
 		pools[s.Tube] = cmp.Or(pools[s.Tube], new(Pool))
-		c, err := p.taskOf(snap, s, e, pools[s.Tube])
+		c, err := p.taskOf(snap, held, s, e, pools[s.Tube])
 		if failed = cmp.Or(failed, err); c != nil {
 			found[s.Tube] = append(found[s.Tube], c)
 		}
 	})
-	if err = cmp.Or(err, failed, snap.Err()); err != nil {
+	if err = cmp.Or(err, failed, held.Close(), snap.Err()); err != nil {
 		return err
 	}
 	for _, t := range tubes {
@@ -179,7 +182,7 @@ func (p *positives) read(ctx context.Context, tubes []*tube) error {
 }
 
 // taskOf is the task that a swab calls for; nil: none. It counts the person in their pool.
-func (p *positives) taskOf(snap *office.Snapshot, s *pb.Swab, e *code.Evaluation, pool *Pool) (*Task, error) {
+func (p *positives) taskOf(snap *office.Snapshot, held *core.Lookup, s *pb.Swab, e *code.Evaluation, pool *Pool) (*Task, error) {
 	if s.Person == (pb.PersonID{}) {
 		return p.strayTask(snap, s)
 	}
@@ -214,18 +217,8 @@ func (p *positives) taskOf(snap *office.Snapshot, s *pb.Swab, e *code.Evaluation
 	if !decides(e, at) {
 		return nil, nil
 	}
-	swabbed := p.placeOf(s)
-	for _, h := range snap.StateOf(identity.Person(person)).Held { // an office that restricts them stands in for a county that is not known
-		if !p.Knows(swabbed) && core.InForce(&h, snap.At) && core.NamesCounty(h.Fact.Source) && roster.SameProvince(h.Fact.Source, swabbed) {
-			swabbed = h.Fact.Source
-		}
-	}
-	if _, _, applied := rules.Citizen(v, person); !applied {
-		if listed := p.Residence(v, snap.StateOf(identity.Person(person)), person); roster.SameProvince(listed, swabbed) {
-			swabbed = listed
-		}
-	}
-	if c.Division, err = roster.HomeAt(p.Core, v, snap.StateOf(identity.Person(person)), person, s.SampledAt, swabbed); err != nil {
+	since := min(citizens.ColouredSince(held, identity.Person(person), e), max(test.Sampled, test.Reported))
+	if c.Division, err = p.homeOf(snap, v, s, since); err != nil {
 		return nil, err
 	}
 	c.Due = c.Since + callWithin.Milliseconds()
@@ -238,6 +231,22 @@ func (p *positives) taskOf(snap *office.Snapshot, s *pb.Swab, e *code.Evaluation
 	}
 	c.stand(t)
 	return c, nil
+}
+
+// homeOf is where the person of a swab lived when what colours their code began, else where they were swabbed.
+// Appeals and discharges go by the same moment.
+func (p *positives) homeOf(snap *office.Snapshot, v machine.Reader, s *pb.Swab, since int64) (string, error) {
+	person, home := identity.Person(s.Person), p.placeOf(s)
+	for _, h := range snap.StateOf(person).Held { // an office that restricts them stands in for a county that is not known
+		if !p.Knows(home) && core.InForce(&h, snap.At) && core.NamesCounty(h.Fact.Source) && roster.SameProvince(h.Fact.Source, home) {
+			home = h.Fact.Source
+		}
+	}
+	lived, err := snap.ResidenceAt(person, since)
+	if err != nil || roster.SameProvince(lived, home) {
+		return lived, err
+	}
+	return roster.HomeAt(p.Core, v, snap.StateOf(person), displaypb.Person(person), since, home)
 }
 
 // placeOf is where a swab was taken; the province, if that is not known to be in it.
