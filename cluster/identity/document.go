@@ -337,3 +337,10 @@ func guardianChild(n string) (string, Flags, bool) {
 	ok := len(n) >= 6 && len(n) <= 24 && n[len(n)-1] >= '1' && n[len(n)-1] <= '9'
 	return n, 0, ok
 }
+
+// MaskNumber hides the middle of a document number: of a resident's, the county and the birthday.
+func MaskNumber(number string) string {
+	all := []rune(number)
+	head, tail := min(3, len(all)/6), min(4, len(all)/3)
+	return string(all[:head]) + strings.Repeat("*", len(all)-head-tail) + string(all[len(all)-tail:])
+}

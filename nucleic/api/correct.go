@@ -58,10 +58,22 @@ func (a *API) correct(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 	}
+	if s.asks.Number = in.masked(); in.Rebind != nil {
+		s.asks.OtherNumber = in.Rebind.masked()
+	}
 	one := a.rowIn(s, m.Tube, m)
 	bound, _ := m.Bound()
 	one.Doubt = identity.Flags(bound.Flags).Doubt()
 	return a.submitOne(w, r, o, one)
+}
+
+// masked is what an approver may see of the document's number; nil: the person is named by pseudonym.
+func (w *who) masked() []byte {
+	if w.Document == nil {
+		return nil
+	}
+	doc, _, _ := w.Document.Normalize() // known has taken it
+	return []byte(identity.MaskNumber(doc.Number))
 }
 
 // mayCorrect: a booth corrects registrations, a lab its own results, an officer both.

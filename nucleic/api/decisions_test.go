@@ -577,6 +577,30 @@ func TestAProposalSaysWhatEachOutcomeMeans(t *testing.T) {
 	}
 }
 
+// Goal: where the change names nobody, each outcome still says which swab it is.
+func TestAnOutcomeSaysWhereAndWhenItsSwabWasTaken(t *testing.T) {
+	c := newCarrier(t, access.Enforce)
+	c.booth.atOnce("/v1/registrations", c.swab(1, "sampled_at", stamp(-6*time.Hour)))
+	c.lab.atOnce("/v1/results", result("TUBE1", "outcome", "positive"))
+	path := "/v1/approvals/" + c.lab2.waits("/v1/results", result("TUBE1", "lab", "lab-2", "outcome", "negative", "revision", 2))
+	c.approver.shows(path, true, `"source":"`+siteB+`"`, `"sampled_at":"`+stamp(-6*time.Hour))
+}
+
+// Goal: the approver sees the numbers that a correction came with, masked, at either carrier.
+func TestACorrectionByDocumentShowsItsMaskedNumbers(t *testing.T) {
+	const wrong, right = "11010519491231002X", "110101199003070011"
+	document := func(number string) m { return m{"kind": "resident", "number": number} }
+	c, other := newCarrier(t, access.Enforce), newCarrier(t, access.Enforce)
+	c.booth.atOnce("/v1/registrations", c.swab(1, "person", nil, "document", document(wrong)))
+	c.lab.atOnce("/v1/results", result("TUBE1", "outcome", "positive"))
+	path := "/v1/approvals/" + c.booth.waits("/v1/corrections", c.void(1, "person", nil, "document", document(wrong), "rebind", m{"document": document(right)}))
+	other.heal(c)
+	for _, approver := range []*door{c.approver, other.approver} {
+		approver.shows(path, true, `"number":"110***********002X","other_number":"110***********0011"`, `"number":"110***********0011"`)
+		approver.shows(path, false, wrong, right)
+	}
+}
+
 func TestACorrectedTimeOrPoolIsOneRow(t *testing.T) {
 	for becomes, rebind := range map[string][]any{"positive": {"pool", 1}, "pool_positive": {"sampled_at", stamp(-307 * time.Minute)}} {
 		c := newCarrier(t, access.Enforce)

@@ -786,7 +786,9 @@ components:
               person: {$ref: '#/components/schemas/Person'}
               other: {$ref: '#/components/schemas/Person'}
               source: {type: string, description: the site or lab}
-              sampled_at: {type: string, format: date-time, description: of a swab that is voided or given to another person}
+              sampled_at: {type: string, format: date-time, description: "of the person's swab"}
+              number: {type: string, description: "masked, where the correction named the person by document"}
+              other_number: {type: string, description: "likewise, of who gets the swab"}
               evidence: {type: string, description: the reason of a correction}
               doubtful: {type: boolean, description: the number of who gets the swab cannot be right}
               finding_from: {type: string, description: "as finding_to, without the change"}

@@ -50,7 +50,11 @@ type factAnswer struct {
 	Doubtful bool           `json:"doubtful,omitzero"`  // the number of who gets a swab cannot be right
 	Changes  []changeAnswer `json:"changes"`
 
-	SampledAt string `json:"sampled_at,omitempty"` // of a swab that is voided or given to another
+	SampledAt string `json:"sampled_at,omitempty"` // of the person's swab
+
+	// Masked, where the correction named the person or the other by document.
+	Number      string `json:"number,omitempty"`
+	OtherNumber string `json:"other_number,omitempty"`
 
 	// Of an outcome, while the proposal waits.
 	FindingFrom string `json:"finding_from,omitempty"`
@@ -85,6 +89,16 @@ func (q *query) answerProposal(p *proposal, now int64) proposalAnswer {
 			one := factAnswer{
 				Kind: "outcome", Tube: string(p.Tube), Person: personOf(e.Person[:]),
 				Changes: []changeAnswer{{"outcome", effectName(e.Was), effectName(e.Becomes)}},
+			}
+			if rows := rowsOf(p.tube, e.Person[:]); len(rows) > 0 && e.Was != rules.NotInTube {
+				swab := &rows[len(rows)-1]
+				one.Source, one.SampledAt = string(swab.Site), momentText(swab.SampledAt)
+			}
+			switch change := &out.Facts[0]; one.Person {
+			case change.Person:
+				one.Number = change.Number
+			case change.Other:
+				one.Number = change.OtherNumber
 			}
 			if out.State == rules.Waiting { // afterwards the tube no longer says what its pools were
 				was, becomes := p.poolsOf(e.Person[:])
@@ -194,7 +208,7 @@ func answerChange(p *proposal) factAnswer {
 		out.Source, out.Evidence = string(c.Lab), string(c.Reason)
 		state(fmt.Sprint("revision ", c.Revision), cmp.Or(outcomeName(c.Outcome), c.Status.String()), "void")
 	default:
-		out.Person, out.Evidence = personOf(c.Person), string(c.Reason)
+		out.Person, out.Number, out.Evidence = personOf(c.Person), string(p.Number), string(c.Reason)
 		bound, rebinds := c.Bound()
 		if rows := rowsOf(p.tube, c.Person); len(rows) > 0 {
 			if out.Source, out.SampledAt = string(rows[0].Site), momentText(rows[0].SampledAt); rebinds {
@@ -202,7 +216,7 @@ func answerChange(p *proposal) factAnswer {
 			}
 		}
 		if out.Doubtful = identity.Flags(bound.Flags).Doubt() != ""; !bytes.Equal(bound.Person, c.Person) {
-			out.Other = personOf(bound.Person)
+			out.Other, out.OtherNumber = personOf(bound.Person), string(p.OtherNumber)
 		}
 	}
 	return out

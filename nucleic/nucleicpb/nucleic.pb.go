@@ -1213,6 +1213,10 @@ type Proposed struct {
 	Effect     []byte
 	By         []byte
 	ProposedAt int64
+	// Masked, for the approver, where the correction named them by document: the number of its
+	// person, and of who gets the swab.
+	Number      []byte
+	OtherNumber []byte
 }
 
 // Reset empties the message and keeps its memory.
@@ -1237,6 +1241,12 @@ func (m *Proposed) Append(dst []byte) []byte {
 	}
 	if m.ProposedAt != 0 {
 		dst = protowire.AppendVarint(append(dst, 0x30), uint64(m.ProposedAt))
+	}
+	if len(m.Number) > 0 {
+		dst = protowire.AppendBytes(append(dst, 0x3a), m.Number)
+	}
+	if len(m.OtherNumber) > 0 {
+		dst = protowire.AppendBytes(append(dst, 0x42), m.OtherNumber)
 	}
 	return dst
 }
@@ -1265,8 +1275,12 @@ func (m *Proposed) read(r reader) bool {
 			m.By = r.text()
 		case 6<<3 | varint:
 			m.ProposedAt = int64(r.v)
+		case 7<<3 | length:
+			m.Number = r.text()
+		case 8<<3 | length:
+			m.OtherNumber = r.text()
 		default:
-			r.skip(0x7e)
+			r.skip(0x1fe)
 		}
 	}
 	return !r.bad
@@ -1342,9 +1356,11 @@ func (m *Decided) read(r reader) bool {
 // One person asks for a fact where access is enforced. It becomes that fact, or a Proposed.
 // Around an approval it asks for the change that was approved.
 type Submitted struct {
-	Fact  []byte // an encoded Fact
-	By    []byte
-	AsLab uint32 // 1: the lab itself voids its result
+	Fact        []byte // an encoded Fact
+	By          []byte
+	AsLab       uint32 // 1: the lab itself voids its result
+	Number      []byte // as in Proposed, and kept only there
+	OtherNumber []byte
 }
 
 // Reset empties the message and keeps its memory.
@@ -1360,6 +1376,12 @@ func (m *Submitted) Append(dst []byte) []byte {
 	}
 	if m.AsLab != 0 {
 		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.AsLab))
+	}
+	if len(m.Number) > 0 {
+		dst = protowire.AppendBytes(append(dst, 0x22), m.Number)
+	}
+	if len(m.OtherNumber) > 0 {
+		dst = protowire.AppendBytes(append(dst, 0x2a), m.OtherNumber)
 	}
 	return dst
 }
@@ -1382,8 +1404,12 @@ func (m *Submitted) read(r reader) bool {
 			m.By = r.text()
 		case 3<<3 | varint:
 			m.AsLab = uint32(r.v)
+		case 4<<3 | length:
+			m.Number = r.text()
+		case 5<<3 | length:
+			m.OtherNumber = r.text()
 		default:
-			r.skip(0xe)
+			r.skip(0x3e)
 		}
 	}
 	return !r.bad

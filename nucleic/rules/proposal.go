@@ -48,6 +48,7 @@ func (m *Machine) decideSubmitted(r machine.Reader, at int64, s nucleicpb.Submit
 	case waits:
 		return propose(r, f, nucleicpb.Proposed{
 			Tube: f.Tube(), Change: d.Fact, Effect: appendEffects(nil, w.effects), By: s.By, ProposedAt: at / int64(time.Millisecond),
+			Number: s.Number, OtherNumber: s.OtherNumber,
 		})
 	case m.version >= VersionProposals && markUnseen(f, 1):
 		d.Fact = f.Append(nil)

@@ -440,7 +440,8 @@ func (o officePage) voidResult() {
 	o.holds("the tube's report is shown", `document.querySelector("#reports form") || ($("showReports").requestSubmit(), false)`)
 	o.look("office-void")
 	o.decide("#reports form", "awaits", "contaminated")
-	o.approveInCounty("contaminated", `Array.from(document.querySelectorAll(".by-swab [data-colour]"), (tag) => tag.dataset.colour).join() === "red,green"`)
+	o.approveInCounty("contaminated", `Array.from(document.querySelectorAll(".by-swab [data-colour]"), (tag) => tag.dataset.colour).join() === "red,green" &&
+		$("proposedRows").textContent.includes(ui.t("swabTaken", ""))`)
 	o.findPerson(d.number, `document.querySelector("#shown [data-colour=green]")`)
 }
 
@@ -453,7 +454,7 @@ func (o officePage) mendSwab() {
 	o.findPerson(wrong.number, `document.querySelector("#shown [data-colour=red]") && $("rebindSwab")`)
 	o.look("office-swab")
 	o.decide("#rebindSwab", "awaits", right.number, "", "swapped")
-	o.approveInCounty("swapped", `$("proposedRows").textContent.includes(word("proposedKinds", "rebound_swab"))`)
+	o.approveInCounty("swapped", `[word("proposedKinds", "rebound_swab"), "***`+right.number[14:]+`"].every((text) => $("proposedRows").textContent.includes(text))`)
 	o.findPerson(right.number, `document.querySelector("#shown [data-colour=red]") && $("voidSwab")`)
 	o.decide("#voidSwab", "awaits", "absent")
 	o.approveInCounty("absent", `$("proposedRows").textContent.includes(word("proposedKinds", "voided_swab")) &&

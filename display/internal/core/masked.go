@@ -1,8 +1,6 @@
 package core
 
 import (
-	"strings"
-
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
@@ -23,7 +21,7 @@ func (c *Core) Holder(r machine.Reader, p displaypb.Person) vault.Citizen {
 // Masked is enough of a person's name and document number to recognise them on a paper.
 func (c *Core) Masked(r machine.Reader, p displaypb.Person) (name, number string) {
 	holder, _ := c.Contact(r, p, "") // under a key that has not arrived, nothing is known
-	return holder.Masked(), MaskNumber(holder.Number)
+	return holder.Masked(), identity.MaskNumber(holder.Number)
 }
 
 // Doubtful reports whether the number that is held of a person cannot be right, which its masked form hides.
@@ -33,9 +31,5 @@ func (c *Core) Doubtful(r machine.Reader, p displaypb.Person) bool {
 	return err == nil && flags.Doubt() != ""
 }
 
-// MaskNumber hides the middle of a document number: of a resident's, the county and the birthday.
-func MaskNumber(number string) string {
-	all := []rune(number)
-	head, tail := min(3, len(all)/6), min(4, len(all)/3)
-	return string(all[:head]) + strings.Repeat("*", len(all)-head-tail) + string(all[len(all)-tail:])
-}
+// MaskNumber is identity.MaskNumber.
+func MaskNumber(number string) string { return identity.MaskNumber(number) }

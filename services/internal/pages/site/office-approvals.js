@@ -55,15 +55,19 @@ function proposedEffect(f) {
   ];
 }
 
-// withNames asks display who the people of a proposal about a tube are: nucleic keeps no names.
-// The change's row says why any of its people stays a pseudonym.
+// withNames asks display who the people of a proposal about a tube are: nucleic keeps no names, and a
+// masked number only from a correction. The first row of somebody who stays a pseudonym says why.
 async function withNames(p) {
   const persons = [].concat(...p.facts.map((f) => [f.person, f.other])).filter(Boolean);
   const { people } = await read("/v1/persons/names", null, { body: { persons }, limit: 4000 }).catch(() => ({ people: [] }));
   const named = (person) => people.find((who) => who.person === person) || {};
-  for (const f of p.facts) Object.assign(f, named(f.person), { other_name: named(f.other).name, other_number: named(f.other).number });
-  const bare = (person) => person && !named(person).name && !named(person).number;
-  for (const f of p.facts) if (f.kind !== "outcome" && [f.person, f.other].some(bare)) f.unnamed = people.length ? ui.t("noNameHeld") : ui.t("noNameRead");
+  const seen = new Set(), bare = (person, name, number) => person && !seen.has(person) && !name && !number;
+  for (const f of p.facts) {
+    const other = named(f.other);
+    Object.assign(f, named(f.person), { other_name: other.name, other_number: other.number || f.other_number });
+    if (bare(f.person, f.name, f.number) || bare(f.other, f.other_name, f.other_number)) f.unnamed = people.length ? ui.t("noNameHeld") : ui.t("noNameRead");
+    seen.add(f.person).add(f.other);
+  }
   return p;
 }
 

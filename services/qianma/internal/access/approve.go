@@ -152,8 +152,8 @@ func (a *approvals) list(ctx context.Context, out *term.Output, subsystem string
 	}
 }
 
-// addNames asks display who the people of a proposal about a tube are: nucleic keeps no names. The
-// change's row says why any of its people stays a pseudonym.
+// addNames asks display who the people of a proposal about a tube are: nucleic keeps no names, and a
+// masked number only from a correction. The first row of somebody who stays a pseudonym says why.
 func (a *approvals) addNames(ctx context.Context, subsystem string, p *proposal) {
 	var persons []string
 	for _, row := range p.Facts {
@@ -171,12 +171,15 @@ func (a *approvals) addNames(ctx context.Context, subsystem string, p *proposal)
 	for _, who := range told.People {
 		known[who.Person] = who
 	}
+	seen := map[string]bool{"": true}
 	for i := range p.Facts {
 		r := &p.Facts[i]
-		r.Name, r.Number, r.OtherName, r.OtherNumber = known[r.Person].Name, known[r.Person].Number, known[r.Other].Name, known[r.Other].Number
-		if r.Kind != "outcome" && (r.Person != "" && r.Name+r.Number == "" || r.Other != "" && r.OtherName+r.OtherNumber == "") {
+		r.Name, r.Number = known[r.Person].Name, cmp.Or(known[r.Person].Number, r.Number)
+		r.OtherName, r.OtherNumber = known[r.Other].Name, cmp.Or(known[r.Other].Number, r.OtherNumber)
+		if !seen[r.Person] && r.Name+r.Number == "" || !seen[r.Other] && r.OtherName+r.OtherNumber == "" {
 			r.nameless = why
 		}
+		seen[r.Person], seen[r.Other] = true, true
 	}
 }
 

@@ -203,3 +203,33 @@ func TestASwabWithoutANameSaysSo(t *testing.T) {
 		}
 	}
 }
+
+// Goal: so is one who overrules a result, once for each person; and a number that came with a correction is shown.
+func TestEverybodyOfAProposalCanBeFound(t *testing.T) {
+	const outcome = `{"kind":"outcome","tube":"T1","person":"p_1","source":"gym-7","sampled_at":"2022-03-05T01:30:00Z"}`
+	for change, want := range map[string]struct {
+		text string
+		asks int
+	}{
+		`{"kind":"result"}`:                     {"swabbed at site gym-7 on 2022-03-05 09:30", 1},
+		`{"kind":"voided_swab","person":"p_1"}`: {"no name or number is held", 1},
+		`{"kind":"rebound_swab","person":"p_1","number":"520*1","other":"p_2","other_number":"520*2"}`: {"520*1 p_1 and 520*2 p_2", 0},
+	} {
+		command := proposalCommand{Proposal: "q_1"}
+		for subsystem, route := range map[string][2]string{
+			"nucleic": {"GET /v1/approvals/q_1", `{"facts":[` + change + "," + outcome + `]}`},
+			"display": {"POST /v1/persons/names", `{"people":[{"person":"p_1"},{"person":"p_2"}]}`},
+		} {
+			mux := http.NewServeMux()
+			mux.HandleFunc(route[0], func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, route[1]) })
+			server := httptest.NewServer(mux)
+			t.Cleanup(server.Close)
+			command.Endpoint = append(command.Endpoint, "unicom/"+subsystem+"="+server.URL)
+		}
+		var got strings.Builder
+		err := command.Run(t.Context(), term.New(&got, &got))
+		if said := got.String(); err != nil || !strings.Contains(said, want.text) || strings.Count(said, "ask the site") != want.asks {
+			t.Errorf("%s: %v after\n%s", change, err, said)
+		}
+	}
+}
