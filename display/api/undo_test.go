@@ -153,3 +153,38 @@ func TestARowThatAddsLosesTheRowsOfAWithdrawnList(t *testing.T) {
 	g.undo(mistaken)
 	g.colours("orange", p)
 }
+
+// Goal: an appeal and a release follow their row into an edition whose beginning a withdrawal has moved.
+func TestADecisionFollowsItsRowThroughAWithdrawal(t *testing.T) {
+	p := somebody(1)
+	for name, ask := range map[string]func(*gate) (decide func()){
+		"an appeal": func(g *gate) func() {
+			appeal := g.appealed(p, "")[0]
+			return func() { g.accepted(appeal) }
+		},
+		"a release": func(g *gate) func() {
+			release := g.propose("/v1/releases/batch", releasesJSON(p))
+			return func() { g.mustDecide(first, release, false) }
+		},
+	} {
+		for named := range 2 { // the edition that is in force when it is asked for
+			t.Run(fmt.Sprint(name, named), func(t *testing.T) {
+				g := newGate(t)
+				var lists []string
+				var decide func()
+				for i, more := range []string{g.cell("from", -5*wholeDay), "", ""} {
+					lists = append(lists, g.sent(fmt.Sprint(i), more, p))
+					if g.approveAsShown(lists[i]); i == named {
+						decide = ask(g)
+					}
+					g.later(time.Hour)
+				}
+				g.undo(lists[1])
+				g.undo(lists[0])
+				g.colours("red", p)
+				decide()
+				g.colours("green", p)
+			})
+		}
+	}
+}

@@ -190,7 +190,7 @@ func standingJoins(s *rules.State, against *displaypb.AppealDetailed) []rules.Jo
 func effectsOf(snap *office.Snapshot, f *displaypb.AppealAnswered, against *displaypb.AppealDetailed) (rows []office.Row, err error) {
 	o, person, evidence := snap.Office, identity.Person(f.Person), "appeal "+f.Appeal.String()
 	why := &restrictions.Release{Reason: f.Reason, Evidence: evidence, Operator: f.Operator, Approver: f.Approver, Source: f.Source}
-	rows = restrictions.ReleaseEvents(snap, why, person, historyOf(snap, person).lifted(against.Restrictions))
+	rows = restrictions.ReleaseEvents(snap, why, person, liftedBy(snap, person, against.Restrictions))
 	for _, test := range against.Tests {
 		found, err := swabsOf(snap, person, test)
 		if err != nil {

@@ -100,6 +100,26 @@ func (x *history) lifted(named []displaypb.ID) []*rules.Held {
 	return out[:min(len(out), maxAgainst)]
 }
 
+// liftedBy is lifted, with those of the appellant's own rows that only a joined document's release has ended: the join may be wrong.
+func liftedBy(snap *office.Snapshot, p identity.Person, named []displaypb.ID) []*rules.Held {
+	x := historyOf(snap, p)
+	out := x.lifted(named)
+	v, err := snap.ViewOf(p)
+	if err != nil || len(x.states) == 1 {
+		return out // the snapshot has the error
+	}
+	own := snap.Office.NewState()
+	own.Alone = true
+	own.Read(v, displaypb.Person(p))
+	alone := history{[]*rules.State{&own}, slices.Concat(own.Held, own.Waiting), x.lists, x.now}
+	for _, h := range alone.lifted(named) {
+		if len(x.held(func(row *rules.Held) bool { return row.ID == h.ID && row.ReleasedAt != 0 })) > 0 {
+			out = append(out, h)
+		}
+	}
+	return out[:min(len(out), maxAgainst)]
+}
+
 // ends reports whether the release of a row's event ends another row.
 func ends(named, h *rules.Held) bool {
 	f, was := &h.Fact, &named.Fact

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"qianma/cluster/identity"
+	"qianma/display/colour"
 	"qianma/display/internal/core"
 	"qianma/display/rules"
 	"qianma/display/source"
@@ -44,6 +45,22 @@ func (h *Handler) findJoined(ctx context.Context, c *Evaluation, p identity.Pers
 	slices.SortStableFunc(merged.Doses.Doses, func(a, b pb.Dose) int { return cmp.Compare(a.Day, b.Day) })
 	c.Person, c.joined = merged, answers
 	return found.Persons
+}
+
+// OwnTests are the tests of a judged code without those of its joined documents; nil where it has none of those.
+func (c *Evaluation) OwnTests() (own []colour.Test) {
+	if len(c.joined) == 0 {
+		return nil
+	}
+	for i, test := range c.Input.Tests {
+		has := func(a source.Answer) bool {
+			return a.Kind != source.None && slices.ContainsFunc(a.Person.Tubes, func(t pb.Tube) bool { return t.Tube == c.Person.Tubes[i].Tube })
+		}
+		if has(c.source) || !slices.ContainsFunc(c.joined, has) {
+			own = append(own, test)
+		}
+	}
+	return own
 }
 
 func newestFirst(a, b pb.Tube) int { return cmp.Compare(b.SampledAt, a.SampledAt) }

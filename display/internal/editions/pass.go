@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
 	"qianma/display/internal/decisions"
@@ -18,12 +19,16 @@ type pass struct {
 	rec     *roster.Record
 	list    displaypb.ID
 	states  []*rules.State
-	fresh   []rules.Held // the list's rows as they are read, and what they have changed
+	tests   []colour.Test // under the documents of states
+	fresh   []rules.Held  // the list's rows as they are read, and what they have changed
 	changes []Change
 }
 
 func (v *Reviser) pass(rec *roster.Record, list displaypb.ID, states []*rules.State) *pass {
-	p := &pass{Reviser: v, rec: rec, list: list, states: states}
+	p := &pass{Reviser: v, rec: rec, list: list, states: states, tests: rec.Tests}
+	if states[0].Alone {
+		p.tests = rec.OwnTests
+	}
 	for _, row := range p.order(v.decided(states[0], list)) {
 		if len(v.undone) == 0 {
 			p.read(row.state, row.Held)
@@ -31,6 +36,7 @@ func (v *Reviser) pass(rec *roster.Record, list displaypb.ID, states []*rules.St
 			p.readWithout(row.state, row.Held)
 		}
 	}
+	p.moveWithdrawn()
 	return p
 }
 
@@ -183,7 +189,7 @@ func (p *pass) read(s *rules.State, h *rules.Held) {
 		same := later.Fact.Cause == f.Cause // what has ended a milder exposure says nothing of the graver
 		r.Closed = r.Closed || same && later.ReleasedAt != 0 && t.Strict
 		switch begins := later.Fact.From; {
-		case same && roster.Freed(&later.Fact, p.rec.Tests, at):
+		case same && roster.Freed(&later.Fact, p.tests, at):
 			f = references.Restated(references.As(later, f.Person), f)
 			f.Reference = h.Fact.Reference
 		case r.Continued != nil || said.From:
@@ -216,8 +222,8 @@ func (p *pass) read(s *rules.State, h *rules.Held) {
 
 // unlessFreed is the restriction of a reading. Whom tests had freed at a moment stays free.
 func (p *pass) unlessFreed(h *rules.Held, r Reading, at int64) *displaypb.Restricted {
-	f := r.Fact
-	if was := r.Continued; was != nil && (roster.Freed(&was.Fact, p.rec.Tests, at) || keptTests(&h.Fact, f, &was.Fact)) {
+	f, allCount := r.Fact, len(p.tests) == len(p.rec.Tests)
+	if was := r.Continued; was != nil && (roster.Freed(&was.Fact, p.tests, at) || allCount && keptTests(&h.Fact, f, &was.Fact)) {
 		f = references.Restated(was, f)
 	}
 	f.Source, f.Reference = h.Fact.Source, h.Fact.Reference
@@ -239,7 +245,7 @@ func keptTests(row, reading, was *displaypb.Restricted) bool {
 
 // keep has a row that adds say again what restricts its person under its reference.
 func (p *pass) keep(s *rules.State, h *rules.Held, t *Table, at int64) {
-	for _, was := range t.Live(&h.Fact, p.rec.Tests, at) {
+	for _, was := range t.Live(&h.Fact, p.tests, at) {
 		restated := func(row rules.Held) bool { return row.List == h.List && references.Restates(&row.Fact, was) }
 		if (h.List == p.list || p.isFresh(was) || len(p.undone) > 0) && !slices.ContainsFunc(p.fresh, restated) {
 			f := references.Restated(was, &h.Fact)

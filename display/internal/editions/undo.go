@@ -125,7 +125,7 @@ func (p *pass) readWithout(s *rules.State, h *rules.Held) {
 	}
 	if said.Adds {
 		p.keep(s, h, t, h.Fact.At)
-		live := t.Live(&h.Fact, p.rec.Tests, h.Fact.At)
+		live := t.Live(&h.Fact, p.tests, h.Fact.At)
 		for i := range s.Held {
 			kept := &s.Held[i]
 			if kept.Beside && kept.Row == h.Row && !slices.ContainsFunc(live, func(was *rules.Held) bool { return decisions.SameEvent(&was.Fact, true, &kept.Fact) }) {
@@ -139,6 +139,30 @@ func (p *pass) readWithout(s *rules.State, h *rules.Held) {
 	}
 }
 
+// moveWithdrawn has withdrawn rows begin with their event, where this pass has moved that to the moment at which it
+// was first listed. So an appeal or a release that names one still reaches the event.
+func (p *pass) moveWithdrawn() {
+	later := slices.Clone(p.changes)
+	for _, was := range references.Rows(p.states) {
+		if len(p.undone) == 0 || was.List == (displaypb.ID{}) || was.KeptOut || !p.isWithdrawn(&was) {
+			continue
+		}
+		first := p.firstListed(&was)
+		if first != was.Fact.From && slices.ContainsFunc(later, func(c Change) bool {
+			return c.Was != nil && c.Now.Fact.From == first && references.Follows(c.Was, &was)
+		}) {
+			f := unsigned(&was)
+			f.From, f.Until = first, max(f.Until, first+1)
+			p.set(&was, &f)
+		}
+	}
+}
+
+// isWithdrawn reports whether a restriction is of a list that was withdrawn, or is being so.
+func (p *pass) isWithdrawn(h *rules.Held) bool {
+	return p.isUndone(h) || p.office.Lists.Undone(references.ListOf(h))
+}
+
 // followsUndone reports whether a row has continued or replaced one that is being withdrawn.
 func (p *pass) followsUndone(row *rules.Held) bool {
 	return slices.ContainsFunc(p.states, func(s *rules.State) bool {
@@ -150,7 +174,7 @@ func (p *pass) followsUndone(row *rules.Held) bool {
 // remnants are what is left of the withdrawn rows of a state that an edition in force has continued, for a row that states some things.
 func (p *pass) remnants(s *rules.State, row *rules.Held, said *Said) (left []rules.Held) {
 	for _, was := range slices.Concat(s.Held, s.Waiting) {
-		if was.KeptOut || was.Fact.At > row.Fact.At || !p.isUndone(&was) && !p.office.Lists.Undone(references.ListOf(&was)) {
+		if was.KeptOut || was.Fact.At > row.Fact.At || !p.isWithdrawn(&was) {
 			continue
 		}
 		bare := p.remnant(was, &Said{})

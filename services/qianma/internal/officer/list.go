@@ -336,7 +336,7 @@ func (c *Client) tellOthers(ctx context.Context, out *term.Output, list string) 
 		out.Printf("  another edition is not approved, so its rows keep nobody restricted; other counties may restrict whom it handed over, or whom its leads found: qianma list show %s\n", other.List)
 	}
 	for _, other := range l.Later {
-		out.Printf("  a later edition, or a file of mended rows, has a list of its own, and may keep people restricted, or keep the beginning, end and tests that it took from this one: qianma list rows %s\n", other.List)
+		out.Printf("  a later edition, or a file of mended rows, has a list of its own, and may keep people restricted: qianma list rows %s\n", other.List)
 	}
 	return l
 }
