@@ -140,24 +140,3 @@ func TestAnAppealIsAcceptedAlthoughAJoinedDocumentsHasFreedItsPerson(t *testing.
 	g.decides("/v1/partings", other, p)
 	g.colours("green", other, p)
 }
-
-// Goal: an edition that met somebody freed by another person's test says what it states once the two are parted.
-func TestAnotherPersonsTestsKeepNoEditionOut(t *testing.T) {
-	const byThreeTests = `,"ends_with":{"negatives":3}`
-	for tested, want := range map[identity.Person]string{somebody(1): "red", somebody(2): "green"} {
-		g, other, p := newGate(t), somebody(1), somebody(2)
-		g.imposes("first", byOneTest, p)
-		g.decides("/v1/joins", other, p)
-		g.later(time.Hour)
-		g.negativeNow(tested)
-		second := g.sent("second", byThreeTests+g.cell("until", 30*wholeDay), p)
-		g.says(maker, rowsPath, rowsJSON(second, "", somebody(3)), taken)
-		g.approveAsShown(second)
-		g.colours("green", p)
-		g.decides("/v1/partings", other, p)
-		g.later(time.Hour)
-		g.negativeNow(p)
-		g.later(25 * wholeDay)
-		g.colours(want, p)
-	}
-}

@@ -337,7 +337,7 @@ func (m *Model) ambiguous(by Hand, people []Person, o Order) bool {
 
 func differ(rows []*row) bool {
 	terms := func(r *row) string {
-		return fmt.Sprint(r.Reason, r.Level, r.Negatives, r.Contact, r.from, r.until, r.termAt, r.former)
+		return fmt.Sprint(r.Reason, r.Level, r.Negatives, r.Contact, r.from, r.until, r.termAt, r.former, r.ended)
 	}
 	return slices.ContainsFunc(rows, func(r *row) bool { return terms(r) != terms(rows[0]) })
 }
@@ -352,10 +352,10 @@ func (m *Model) inherit(r, before *row) {
 	freedByRules := end.Before(before.until) && !end.After(r.at) && (r.Hours == 0 || !r.until.After(before.until))
 	term := r.until.Sub(r.from)
 	switch r.from = before.from; {
-	case m.testedFree(before), freedByRules:
+	case freedByRules && r.Reason != before.Reason:
 		r.Order = before.Order
 		r.keepTerm(before)
-	case r.Hours != 0 && (r.until.After(before.until) || r.until.Before(before.until) && end.Before(before.until)):
+	case !freedByRules && r.Hours != 0 && (r.until.After(before.until) || r.until.Before(before.until) && end.Before(before.until)):
 	case r.Reason == before.Reason:
 		own, known := r.until, before.from
 		if before.Contact != 0 {
@@ -376,6 +376,10 @@ func (m *Model) inherit(r, before *row) {
 		}
 	}
 	r.Negatives, r.Contact = cmp.Or(r.Negatives, before.Negatives), cmp.Or(r.Contact, before.Contact)
+	r.ended = before.ended
+	if at := m.met(before, ending{before.Negatives, m.now}); !at.IsZero() && r.Negatives != before.Negatives && m.met(before, before.ended).IsZero() {
+		r.ended = ending{before.Negatives, slices.MaxFunc([]time.Time{at, r.at}, time.Time.Compare)}
+	}
 }
 
 // wouldRestrict reports whether a waiting row has not ended, and no later edition is in force.

@@ -27,9 +27,16 @@ type reading struct {
 	termAt      time.Time // of the edition that imposed its term
 	former      []string  // the graver exposures that it was before that, since formerAt
 	formerAt    time.Time
+	ended       ending // of an earlier edition, by which tests had freed the person
 	from, until time.Time
 	out         bool // an approval has kept it out of force
 	absent      bool // it is only there by an approval that does not count
+}
+
+// ending is how many negatives end a row, of swabs up to a moment.
+type ending struct {
+	negatives int
+	by        time.Time
 }
 
 // row is an order for one person.
@@ -222,19 +229,24 @@ func (m *Model) endUnder(r *row, counts func(*ruleSet) bool) time.Time {
 
 // testedFree reports whether enough single negatives in a row have followed its beginning.
 func (m *Model) testedFree(r *row) bool {
+	return !m.met(r, ending{r.Negatives, m.now}).IsZero() || !m.met(r, r.ended).IsZero()
+}
+
+// met is when the swab was taken that met an ending; zero: none has.
+func (m *Model) met(r *row, e ending) (at time.Time) {
 	negatives := 0
 	for _, t := range m.tests(r.person) {
 		switch {
-		case t.sampled.Before(r.from), m.discharged(r.person, t):
+		case t.sampled.Before(r.from), t.sampled.After(e.by), m.discharged(r.person, t):
 		case t.outcome >= Inconclusive:
 			negatives = 0
 		case t.outcome == Negative && t.single:
-			if negatives++; negatives == r.Negatives {
-				return true
+			if negatives++; negatives == e.negatives {
+				return t.sampled
 			}
 		}
 	}
-	return false
+	return at
 }
 
 // runs reports whether a row is in force as far as time and decisions say.

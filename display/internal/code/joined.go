@@ -7,7 +7,6 @@ import (
 	"sync"
 
 	"qianma/cluster/identity"
-	"qianma/display/colour"
 	"qianma/display/internal/core"
 	"qianma/display/rules"
 	"qianma/display/source"
@@ -45,22 +44,6 @@ func (h *Handler) findJoined(ctx context.Context, c *Evaluation, p identity.Pers
 	slices.SortStableFunc(merged.Doses.Doses, func(a, b pb.Dose) int { return cmp.Compare(a.Day, b.Day) })
 	c.Person, c.joined = merged, answers
 	return found.Persons
-}
-
-// OwnTests are the tests of a judged code without those of its joined documents; nil where it has none of those.
-func (c *Evaluation) OwnTests() (own []colour.Test) {
-	if len(c.joined) == 0 {
-		return nil
-	}
-	for i, test := range c.Input.Tests {
-		has := func(a source.Answer) bool {
-			return a.Kind != source.None && slices.ContainsFunc(a.Person.Tubes, func(t pb.Tube) bool { return t.Tube == c.Person.Tubes[i].Tube })
-		}
-		if has(c.source) || !slices.ContainsFunc(c.joined, has) {
-			own = append(own, test)
-		}
-	}
-	return own
 }
 
 func newestFirst(a, b pb.Tube) int { return cmp.Compare(b.SampledAt, a.SampledAt) }
@@ -127,7 +110,7 @@ func (h *Handler) findOlder(ctx context.Context, c *Evaluation, p identity.Perso
 func countsFrom(s *rules.State, oldest, now int64) int64 {
 	for i := range s.Held {
 		if h := &s.Held[i]; h.Fact.Negatives > 0 && core.InForce(h, now) {
-			oldest = min(oldest, cmp.Or(h.Fact.NegativesAfter, h.Fact.From))
+			oldest = min(oldest, cmp.Or(h.Fact.NegativesAfter, h.Fact.From), cmp.Or(h.Fact.EndedAfter, oldest))
 		}
 	}
 	return oldest

@@ -39,6 +39,8 @@ func RestrictionOf(f *displaypb.Restricted) colour.Restriction {
 		if f.NegativesAfter != 0 {
 			r.Ends.After = f.NegativesAfter
 		}
+		earlier := colour.Ending{Negatives: int(f.EndedNegatives), After: f.EndedAfter, Apart: int64(f.EndedHoursApart) * time.Hour.Milliseconds(), Pools: f.EndedPoolsCount}
+		r.Ends.Earlier = earlier.Until(f.EndedBy)
 	}
 	if f.Rule != "" {
 		r.Rule = RuleRef(f.Rule, f.RuleVersion)

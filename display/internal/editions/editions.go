@@ -73,15 +73,16 @@ func (t *Table) continues(in Stated, f *displaypb.Restricted, h *rules.Held) boo
 // whole term and when that was imposed, so that rules shorten it as they do the first, or cease to.
 func inherit(sets *core.RuleSets, in Stated, f displaypb.Restricted, h *rules.Held) *displaypb.Restricted {
 	was, end, stated := &h.Fact, sets.EndBy(&h.Fact, f.At), in.Until && !in.Counted
+	shortened, over := end < was.Until, end <= f.At
 	switch {
-	case end < was.Until && end <= f.At && (!stated || f.Until <= was.Until): // rules have freed the person
+	case stated && (f.Until > was.Until || f.Until < was.Until && shortened && !over): // a term of its own, whatever rules have come
+	case shortened && over && f.Cause != was.Cause: // rules have freed the person
 		return references.Restated(h, &f)
-	case stated && (f.Until > was.Until || f.Until < was.Until && end < was.Until): // a term of its own, whatever rules have come
 	case f.Cause == was.Cause:
 		decisions.KeepTerm(&f, references.Restated(h, &f))
 		if leavesEnd(in, h) {
 			f.Until = was.Until
-		} else if !stated && end < was.Until { // the whole term moves with a corrected contact, whatever today's rules give
+		} else if !stated && shortened { // the whole term moves with a corrected contact, whatever today's rules give
 			f.Until = max(was.Until+in.Contact-cmp.Or(was.LastContact, was.From), was.From+1)
 		}
 	default: // a milder exposure
@@ -100,6 +101,7 @@ func inherit(sets *core.RuleSets, in Stated, f displaypb.Restricted, h *rules.He
 	if f.Negatives > 0 && f.NegativesAfter == 0 {
 		f.NegativesAfter = was.NegativesAfter
 	}
+	copyEnded(&f, was)
 	return testedSinceContact(in, f)
 }
 

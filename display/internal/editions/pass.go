@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"qianma/display/colour"
 	"qianma/display/displaypb"
-	"qianma/display/internal/core"
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/references"
 	"qianma/display/internal/roster"
@@ -19,16 +17,12 @@ type pass struct {
 	rec     *roster.Record
 	list    displaypb.ID
 	states  []*rules.State
-	tests   []colour.Test // under the documents of states
-	fresh   []rules.Held  // the list's rows as they are read, and what they have changed
+	fresh   []rules.Held // the list's rows as they are read, and what they have changed
 	changes []Change
 }
 
 func (v *Reviser) pass(rec *roster.Record, list displaypb.ID, states []*rules.State) *pass {
-	p := &pass{Reviser: v, rec: rec, list: list, states: states, tests: rec.Tests}
-	if states[0].Alone {
-		p.tests = rec.OwnTests
-	}
+	p := &pass{Reviser: v, rec: rec, list: list, states: states}
 	for _, row := range p.order(v.decided(states[0], list)) {
 		if len(v.undone) == 0 {
 			p.read(row.state, row.Held)
@@ -189,7 +183,7 @@ func (p *pass) read(s *rules.State, h *rules.Held) {
 		same := later.Fact.Cause == f.Cause // what has ended a milder exposure says nothing of the graver
 		r.Closed = r.Closed || same && later.ReleasedAt != 0 && t.Strict
 		switch begins := later.Fact.From; {
-		case same && roster.Freed(&later.Fact, p.tests, at):
+		case same && roster.Freed(&later.Fact, p.rec.Tests, at):
 			f = references.Restated(references.As(later, f.Person), f)
 			f.Reference = h.Fact.Reference
 		case r.Continued != nil || said.From:
@@ -222,9 +216,10 @@ func (p *pass) read(s *rules.State, h *rules.Held) {
 
 // unlessFreed is the restriction of a reading. Whom tests had freed at a moment stays free.
 func (p *pass) unlessFreed(h *rules.Held, r Reading, at int64) *displaypb.Restricted {
-	f, allCount := r.Fact, len(p.tests) == len(p.rec.Tests)
-	if was := r.Continued; was != nil && (roster.Freed(&was.Fact, p.tests, at) || allCount && keptTests(&h.Fact, f, &was.Fact)) {
-		f = references.Restated(was, f)
+	f := r.Fact
+	if was := r.Continued; was != nil {
+		KeepFree(f, &was.Fact, p.rec.Tests, at)
+		keepEnded(f, &h.Fact, &was.Fact)
 	}
 	f.Source, f.Reference = h.Fact.Source, h.Fact.Reference
 	return f
@@ -236,16 +231,9 @@ func (p *pass) followsFresh(t *Table, r Reading, f *displaypb.Restricted) bool {
 	return slices.ContainsFunc(last, p.isFresh) || r.Continued != nil && p.isFresh(r.Continued)
 }
 
-// keptTests reports whether a row has the tests of its event although it states others. Those had freed the
-// person when it was last read, which may not be known now.
-func keptTests(row, reading, was *displaypb.Restricted) bool {
-	ends := core.RestrictionOf(was).Ends
-	return was.Negatives > 0 && row.From == was.From && core.RestrictionOf(row).Ends == ends && core.RestrictionOf(reading).Ends != ends
-}
-
 // keep has a row that adds say again what restricts its person under its reference.
 func (p *pass) keep(s *rules.State, h *rules.Held, t *Table, at int64) {
-	for _, was := range t.Live(&h.Fact, p.tests, at) {
+	for _, was := range t.Live(&h.Fact, p.rec.Tests, at) {
 		restated := func(row rules.Held) bool { return row.List == h.List && references.Restates(&row.Fact, was) }
 		if (h.List == p.list || p.isFresh(was) || len(p.undone) > 0) && !slices.ContainsFunc(p.fresh, restated) {
 			f := references.Restated(was, &h.Fact)

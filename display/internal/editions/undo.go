@@ -125,7 +125,7 @@ func (p *pass) readWithout(s *rules.State, h *rules.Held) {
 	}
 	if said.Adds {
 		p.keep(s, h, t, h.Fact.At)
-		live := t.Live(&h.Fact, p.tests, h.Fact.At)
+		live := t.Live(&h.Fact, p.rec.Tests, h.Fact.At)
 		for i := range s.Held {
 			kept := &s.Held[i]
 			if kept.Beside && kept.Row == h.Row && !slices.ContainsFunc(live, func(was *rules.Held) bool { return decisions.SameEvent(&was.Fact, true, &kept.Fact) }) {
@@ -193,6 +193,7 @@ func (p *pass) remnant(was rules.Held, said *Said) rules.Held {
 	bare := Said{displaypb.Statement{Level: true, Until: said.Until && !said.Counted}, was.Fact}
 	f := &bare.Fact
 	f.Negatives, f.HoursApart, f.PoolsCount, f.NegativesAfter = 0, 0, false, 0
+	copyEnded(f, &displaypb.Restricted{})
 	if !said.From {
 		f.From = first
 	}

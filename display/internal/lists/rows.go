@@ -325,7 +325,9 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		return office.Refused(rest.Explain(rest.CodeReferenceClosed)), saysNew
 	}
 	f, continued, last := read.Fact, read.Continued, read.Last
-	if continued != nil && roster.Freed(&continued.Fact, rec.Tests, now) {
+	if freed := continued != nil && roster.Freed(&continued.Fact, rec.Tests, now); freed && revisable {
+		editions.KeepFree(f, &continued.Fact, rec.Tests, now)
+	} else if freed { // release 0.2 knows one condition
 		f = references.Restated(continued, f)
 	} else if continued != nil && mayBeFreed(rec, continued, now) && core.RestrictionOf(f).Ends != core.RestrictionOf(&continued.Fact).Ends {
 		return office.Refused(office.ErrTestsUnknown), saysNew // other terms could restrict somebody who is free

@@ -41,13 +41,12 @@ type Record struct {
 // Tested is a person's tests under all joined documents.
 type Tested struct {
 	Tests        []colour.Test // newest first
-	OwnTests     []colour.Test // those of the document itself, if it is joined to others
 	TestsUnknown bool          // there may be others: no middle store has told them all
 }
 
 // TestedOf copies the tests of a judged code.
 func TestedOf(c *code.Evaluation) Tested {
-	return Tested{slices.Clone(c.Input.Tests), c.OwnTests(), !c.Input.Known || c.Input.LastKnown || c.Input.Cut}
+	return Tested{slices.Clone(c.Input.Tests), !c.Input.Known || c.Input.LastKnown || c.Input.Cut}
 }
 
 // Freed reports whether tests had ended a restriction at a moment.

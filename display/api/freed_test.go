@@ -1,0 +1,75 @@
+package api
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"qianma/cluster/identity"
+	pb "qianma/middle-store/middlestorepb"
+)
+
+const byThreeTests = `,"ends_with":{"negatives":3}`
+
+// sentWithAnother sends person 1's row beside one that is new, so that there is something to approve.
+func (g *gate) sentWithAnother(upload, more string, other int) string {
+	g.t.Helper()
+	list := g.sent(upload, more, somebody(1))
+	g.says(maker, rowsPath, rowsJSON(list, "", somebody(other)), taken)
+	return list
+}
+
+// Goal: an edition reddens nobody whom a test has freed, and applies with all that it states once that test is not theirs.
+func TestAnEditionOutlastsTheTestThatHadFreedItsPerson(t *testing.T) {
+	p, other := somebody(1), somebody(2)
+	for _, own := range []bool{true, false} {
+		for _, waits := range []bool{true, false} { // the edition, when the test is taken
+			t.Run(fmt.Sprint(own, waits), func(t *testing.T) {
+				g, tested, want := newGate(t), other, "red"
+				if own {
+					tested, want = p, "green"
+				}
+				g.imposes("first", `,"level":"yellow"`+byOneTest, p)
+				g.decides("/v1/joins", other, p)
+				tubes := map[identity.Person][]pb.Tube{}
+				negative := func(who identity.Person) {
+					g.later(time.Hour)
+					at := g.clock.Now().UnixMilli()
+					tubes[who] = slices.Insert(tubes[who], 0, pb.Tube{Tube: fmt.Sprint("T", at), Pool: 1, Outcome: pb.OutcomeNegative, SampledAt: at})
+					g.stores.know(who, pb.Person{Tubes: slices.Clone(tubes[who])})
+					g.later(time.Hour)
+				}
+				if !waits {
+					negative(tested)
+				}
+				second := g.sentWithAnother("second", byThreeTests+g.cell("until", 30*wholeDay), 3)
+				if waits {
+					negative(tested)
+				}
+				g.approveAsShown(second)
+				g.approveAsShown(g.sentWithAnother("third", "", 4))
+				g.colours("green", p)
+				g.onWorklist(false, p)
+				g.decides("/v1/partings", other, p)
+				negative(p) // one of three
+				g.later(25 * wholeDay)
+				g.colours(want, p)
+				g.onWorklist(!own, p)
+			})
+		}
+	}
+}
+
+func TestAnEditionOutlastsTheRulesThatHadFreedItsPerson(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.imposes("first", `,"level":"orange"`, p)
+	g.later(10 * wholeDay)
+	g.shorten(1, 192, g.clock.Now())
+	g.approveAsShown(g.sentWithAnother("second", `,"level":"red"`, 2))
+	g.colours("green", p)
+	g.approveRules(g.proposeTakingBack("guizhou@1"))
+	g.colours("red", p)
+	g.later(12 * wholeDay)
+	g.colours("green", p)
+}
