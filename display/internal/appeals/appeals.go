@@ -2,7 +2,6 @@ package appeals
 
 import (
 	"bytes"
-	"slices"
 	"time"
 
 	"qianma/cluster/identity"
@@ -11,6 +10,7 @@ import (
 	"qianma/display/internal/core"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/office"
+	"qianma/display/internal/stored"
 	"qianma/display/rules"
 )
 
@@ -26,20 +26,15 @@ var Kinds = []*kinds.Kind{kinds.Declare(kinds.Of[*displaypb.AppealDetailed]{
 	Since: versionDetails, About: kinds.Person, Signers: machine.OnePerson, Retention: machine.Forever,
 	Judge: judgeDetail,
 	Fold: func(c kinds.Change, f *displaypb.AppealDetailed) {
-		key := detailKey(f.Person, f.Appeal)
+		key := stored.AppealDetailKey(f.Person, f.Appeal)
 		if held, ok := c.Tx.Get(key); !ok || bytes.Compare(c.Fact, held) < 0 {
 			c.Tx.Set(key, c.Fact)
 		}
 	},
 })}
 
-// detailKey is 'A', person, appeal; it holds the AppealDetailed.
-func detailKey(p displaypb.Person, appeal displaypb.ID) []byte {
-	return slices.Concat([]byte{'A'}, p[:], appeal[:])
-}
-
 func judgeDetail(c *kinds.Command, f *displaypb.AppealDetailed) (machine.Status, string) {
-	if _, held := c.Get(detailKey(f.Person, f.Appeal)); held {
+	if _, held := c.Get(stored.AppealDetailKey(f.Person, f.Appeal)); held {
 		return machine.Duplicate, ""
 	}
 	if most := max(len(f.Restrictions), len(f.Tests), len(f.Joins)); most == 0 || most > maxAgainst {
@@ -60,12 +55,7 @@ type Appeal struct {
 // Each calls fn with the appeals of a shard, or of one document, until fn returns false.
 func Each(r machine.Reader, of displaypb.Person, fn func(Appeal) bool) {
 	rules.EachAppeal(r, of, func(x *rules.Appeal) bool {
-		a := Appeal{Appeal: x}
-		if raw, ok := r.Get(detailKey(x.Fact.Person, x.ID)); ok {
-			f, _ := displaypb.Decode(raw) // it was decoded before it was stored
-			a.detail, _ = f.(*displaypb.AppealDetailed)
-		}
-		return fn(a)
+		return fn(Appeal{x, stored.AppealDetail(r, x.Fact.Person, x.ID)})
 	})
 }
 

@@ -199,7 +199,7 @@ func (all *drafts) addRestrictions(snap *office.Snapshot, person identity.Person
 			return h.Fact.Person != stands[first].Fact.Person || !slices.ContainsFunc(s.Held, func(own rules.Held) bool { return own.ID == h.ID })
 		})
 		for i := range s.Held {
-			if h := &s.Held[i]; core.InForce(h, snap.At) && (name == "" || len(found) > 0 && isCopy(h, found[0])) {
+			if h := &s.Held[i]; name == "" && core.InForce(h, snap.At) {
 				found = append(found, h)
 			}
 		}
@@ -212,12 +212,6 @@ func (all *drafts) addRestrictions(snap *office.Snapshot, person identity.Person
 		}
 	}
 	return nil
-}
-
-// isCopy reports whether a restriction without a reference was imposed once more, on the same evidence.
-func isCopy(h, of *rules.Held) bool {
-	a, b := &h.Fact, &of.Fact
-	return h != of && b.Reference == "" && decisions.Under(a, b.Source, "") && a.Cause == b.Cause && a.Level == b.Level && a.Evidence == b.Evidence
 }
 
 // commit commits rows and answers for them as for one: the first that is refused, else the first.

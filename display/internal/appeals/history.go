@@ -17,15 +17,16 @@ import (
 
 // history is the rows of a person under all documents.
 type history struct {
-	states []*rules.State
-	rows   []rules.Held // also those that are not in force: a named row's edition may have been withdrawn since
-	lists  *core.Lists
-	now    int64
+	states   []*rules.State
+	rows     []rules.Held // also those that are not in force: a named row's edition may have been withdrawn since
+	lists    *core.Lists
+	now      int64
+	answered int64 // when the acceptance is proposed
 }
 
 func historyOf(snap *office.Snapshot, p identity.Person) *history {
 	states := snap.StatesOf(p)
-	return &history{states, references.Rows(states), snap.Office.Lists, snap.At}
+	return &history{states, references.Rows(states), snap.Office.Lists, snap.At, snap.At}
 }
 
 // held are the rows that were put in force, and fit.
@@ -45,15 +46,20 @@ func (x *history) anyNamed(named []displaypb.ID, fits func(was *rules.Held) bool
 	return slices.ContainsFunc(x.rows, func(was rules.Held) bool { return slices.ContainsFunc(named, was.Is) && fits(&was) })
 }
 
-// following are the named restrictions and what other editions make of them, ended or not, unless they are
+// following are the named restrictions, their copies and what other editions make of them, ended or not, unless they are
 // released. Nor does an appeal against a new event reach back to the event that this has replaced,
 // or one against a milder exposure to the graver.
 func (x *history) following(named []displaypb.ID) []*rules.Held {
 	return x.held(func(h *rules.Held) bool {
 		return h.ReleasedAt == 0 && x.anyNamed(named, func(was *rules.Held) bool {
-			return was.ID == h.ID || x.follows(h, was) && (h.Fact.At >= was.Fact.At || h.Fact.Cause == was.Fact.Cause && x.follows(was, h)) && !x.resumes(h, was)
+			return was.ID == h.ID || x.copies(&h.Fact, &was.Fact) || x.follows(h, was) && (h.Fact.At >= was.Fact.At || h.Fact.Cause == was.Fact.Cause && x.follows(was, h)) && !x.resumes(h, was)
 		})
 	})
+}
+
+// copies reports whether a row is a copy of another and no other event: it runs beside that, and began before the acceptance.
+func (x *history) copies(f, was *displaypb.Restricted) bool {
+	return decisions.IsCopy(f, was) && f.From < was.Until && was.From < f.Until && (f.From == was.From || f.From <= x.answered)
 }
 
 // follows reports whether a row is an edition of another. One with another cause and a graver level is a
@@ -111,7 +117,7 @@ func liftedBy(snap *office.Snapshot, p identity.Person, named []displaypb.ID) []
 	own := snap.Office.NewState()
 	own.Alone = true
 	own.Read(v, displaypb.Person(p))
-	alone := history{[]*rules.State{&own}, slices.Concat(own.Held, own.Waiting), x.lists, x.now}
+	alone := history{[]*rules.State{&own}, slices.Concat(own.Held, own.Waiting), x.lists, x.now, x.answered}
 	for _, h := range alone.lifted(named) {
 		if len(x.held(func(row *rules.Held) bool { return row.ID == h.ID && row.ReleasedAt != 0 })) > 0 {
 			out = append(out, h)

@@ -42,9 +42,10 @@ func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 		return err
 	}
 	x := historyOf(snap, all[i].person())
+	x.answered = answer.At
 	for _, h := range x.standing(against.Restrictions) {
 		if !x.anyNamed(released, func(named *rules.Held) bool { return ends(named, h) }) {
-			return office.Outdated("another edition has changed the restriction that the appeal is against")
+			return office.Outdated("another edition or a copy has changed the restriction that the appeal is against")
 		}
 	}
 	return nil

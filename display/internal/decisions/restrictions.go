@@ -191,3 +191,17 @@ func Under(f *displaypb.Restricted, source, reference string) bool {
 
 // SameReference reports whether two restrictions were imposed under one.
 func SameReference(a, b *displaypb.Restricted) bool { return Under(a, b.Source, b.Reference) }
+
+// IsCopy reports whether a restriction without a reference has the office, reason, level and evidence of another.
+// Between two that rules gave, the level is no difference: other rules are no news.
+func IsCopy(f, of *displaypb.Restricted) bool {
+	return f.Reference == "" && SameReference(f, of) && f.Cause == of.Cause && f.Evidence == of.Evidence && (f.Level == of.Level || ByRule(f) && ByRule(of))
+}
+
+// Scope is a scope in one spelling: the province has a code too.
+func Scope(scope string) string {
+	if access.IsDivision(scope) && access.Above(scope, kinds.Province) {
+		return "province"
+	}
+	return scope
+}

@@ -44,12 +44,12 @@ func judgeAlone(c *kinds.Command, f *displaypb.ReadAlone) (machine.Status, strin
 
 // keepAlone commits a rule's row as it was said, where it is taken for a repeat of an event that only joined documents
 // have. So it counts after a parting. f is what the row came to.
-func keepAlone(req *office.Request, in *Input, said, f *displaypb.Restricted, row *office.Row) error {
+func keepAlone(req *office.Request, in *Input, said, f *displaypb.Restricted, row *office.Row, repeated []rules.Held) error {
 	if !req.Visit.Enforced() || row.Problem != nil && !row.IsHeld() || !row.IsHeld() && *said == *f {
 		return nil
 	}
 	alone, first := &displaypb.ReadAlone{Person: said.Person, Restriction: displaypb.Append(nil, said)}, *said
-	for _, h := range eventOf(req.Snapshot, in, said).rows {
+	for _, h := range repeated {
 		if h.Fact.Person == said.Person {
 			return nil
 		}

@@ -68,17 +68,7 @@ func checkRuleService(snap *office.Snapshot, in *Input, row *office.Row) *proble
 // leaves its times to the rules before that one has run out. It may cite other rules, which give another level or term.
 func saidBefore(in *Input, f, held *displaypb.Restricted, now int64) bool {
 	return (f.From == held.From || in.From.IsZero() && in.Until.IsZero() && now < held.Until) && decisions.ByRule(f) && decisions.ByRule(held) &&
-		decisions.SameReference(held, f) && held.Cause == f.Cause && held.Evidence == f.Evidence && held.Scope == f.Scope
-}
-
-var errReleased = problem.New(rest.CodeReferenceClosed, "two people have released the person from the same restriction; nothing was done",
-	"send a new event with its own from or evidence, or have an officer propose it")
-
-// repeatsReleased reports whether a rule's row without a reference says again what people have ended.
-func repeatsReleased(snap *office.Snapshot, in *Input, f *displaypb.Restricted) bool {
-	return f.Reference == "" && decisions.ByRule(f) && slices.ContainsFunc(snap.StatesOf(identity.Person(f.Person)), func(s *rules.State) bool {
-		return slices.ContainsFunc(s.Held, func(h rules.Held) bool { return h.ReleasedAt != 0 && saidBefore(in, f, &h.Fact, snap.At) })
-	})
+		decisions.SameReference(held, f) && held.Cause == f.Cause && held.Evidence == f.Evidence && decisions.Scope(held.Scope) == decisions.Scope(f.Scope)
 }
 
 // event is what a rule's row has been said before, under any of the person's documents.

@@ -44,20 +44,28 @@ func restrictRow(req *office.Request, in *Input) office.Row {
 	if req.Visit.Enforced() && f.Reference != "" && in.At.IsZero() && MarksKnown(req.Snapshot, f.Person) {
 		f.Follows = references.Newest(req.StateOf(person), f)
 	}
-	if req.Visit.Enforced() && eventOf(req.Snapshot, in, f).released() { // at any level: other rules are no news
+	var earlier, originals event
+	if req.Visit.Enforced() {
+		earlier, originals = eventOf(req.Snapshot, in, f), originalsOf(req.Snapshot, in, f)
+	}
+	if earlier.released() { // at any level: other rules are no news
 		return office.Refused(rest.Explain(rest.CodeReferenceClosed))
 	}
-	if req.Visit.Enforced() && repeatsReleased(req.Snapshot, in, f) {
+	if slices.ContainsFunc(originals.rows, func(h rules.Held) bool { return h.ReleasedAt != 0 }) {
 		return office.Refused(errReleased)
 	}
 	said := *f
+	originals.keepBeginning(f)
 	row := Impose(req.Snapshot, in, f, person, flags)
 	if row.Problem == nil && req.Visit.ByRule() {
 		if row.Problem = checkRuleService(req.Snapshot, in, &row); f.Until <= req.At {
 			row.Doubt = rest.CodeOutsidePeriod
 		}
 	}
-	if err := keepAlone(req, in, &said, f, &row); err != nil {
+	if row.Problem == nil && originals.covers(f) {
+		row = office.Held()
+	}
+	if err := keepAlone(req, in, &said, f, &row, slices.Concat(earlier.rows, originals.rows)); err != nil {
 		return office.Refused(problem.From(err))
 	}
 	return row

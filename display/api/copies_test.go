@@ -1,0 +1,92 @@
+package api
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"qianma/cluster/identity"
+)
+
+const duplicated = `"duplicate":1`
+
+// byService has the rule service send a row without a reference, a minute later.
+func (g *gate) byService(want string, p identity.Person, more string) {
+	g.t.Helper()
+	g.later(time.Minute)
+	g.told(ruleService, "/v1/restrictions", want, "%s", contactJSON(p, `,"rule":"guizhou"`+more))
+}
+
+// Goal: however a rule service spells the times of its repeat, and whenever it sends it, the acceptance stands.
+func TestARuleServicesCopyOutweighsNoAppeal(t *testing.T) {
+	for name, times := range map[string]func(*gate) string{
+		"no times": func(*gate) string { return "" },
+		"from":     func(g *gate) string { return g.cell("from", -time.Hour) },
+		"until":    func(g *gate) string { return g.cell("until", 21*wholeDay) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			g, p := newGate(t), somebody(1)
+			row := times(g)
+			g.byService(taken, p, row)
+			appeal := g.appealed(p, "")[0]
+			g.byService(duplicated, p, row)
+			g.byService(taken, p, g.cell("from", 0))
+			acceptance := g.proposeAcceptance(appeal)
+			g.byService(duplicated, p, row)
+			g.mustDecide(first, acceptance, false)
+			for _, again := range []string{row, row + `,"scope":"520000"`, g.cell("from", -2*time.Hour)} {
+				g.byService("reference_closed", p, again)
+			}
+			g.colours("green", p)
+			g.byService(taken, p, g.cell("from", 0))
+			g.colours("red", p)
+		})
+	}
+}
+
+func TestAnAcceptanceLeavesWhatIsNoCopy(t *testing.T) {
+	g, p, q := newGate(t), somebody(1), somebody(2)
+	g.byService(taken, p, "")
+	appeal := g.appealed(p, "")[0]
+	g.told(ruleService, "/v1/restrictions", taken, "%s", strings.Replace(contactJSON(p, `,"rule":"guizhou"`), "seat 12", "another train", 1))
+	g.accepted(appeal)
+
+	g.byService(taken, q, "")
+	acceptance := g.proposeAcceptance(g.appealed(q, "")[0])
+	g.byService(taken, q, g.cell("from", time.Second))
+	g.mustDecide(first, acceptance, false)
+	g.colours("red", p, q)
+}
+
+func TestAnAcceptanceReachesACopyUnderGraverRules(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.accept("/v1/rule-sets", rulesJSON(t, 1, g.clock.Now(), eightDays...))
+	g.byService(taken, p, `,"rule_version":1`)
+	appeal := g.appealed(p, "")[0]
+	acceptance := g.proposeAcceptance(appeal)
+	g.accept("/v1/rule-sets", rulesJSON(t, 2, g.clock.Now(), fourWeeks...))
+	g.byService(taken, p, `,"rule_version":2`)
+	g.byService(duplicated, p, `,"rule_version":2`)
+	g.told(first, "/v1/approvals", "proposal_outdated", `{"proposal":%q}`, acceptance)
+	g.accepted(appeal)
+	g.colours("green", p)
+}
+
+func TestARuleServicesCopyUndoesNoShortening(t *testing.T) {
+	g, p, joined, referenced := newGate(t), somebody(1), somebody(2), somebody(3)
+	from := g.cell("from", -time.Hour)
+	g.byService(taken, p, from)
+	g.byService(taken, referenced, from+`,"reference":"R1"`)
+	g.decides("/v1/joins", p, joined)
+	g.later(10 * wholeDay)
+	g.shorten(1, 192, g.clock.Now())
+	g.byService(duplicated, p, from)
+	g.byService(duplicated, p, "")
+	g.byService(duplicated, joined, "")
+	g.byService(duplicated, referenced, from+`,"reference":"R1","scope":"520000"`)
+	g.colours("green", p, joined, referenced)
+	g.decides("/v1/partings", p, joined)
+	g.colours("red", joined)
+	g.byService(taken, p, g.cell("from", 0))
+	g.colours("red", p)
+}
