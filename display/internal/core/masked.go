@@ -30,6 +30,3 @@ func (c *Core) Doubtful(r machine.Reader, p displaypb.Person) bool {
 	_, flags, err := (&identity.Document{Kind: identity.Kind(kind), Number: c.Holder(r, p).Number}).Normalize()
 	return err == nil && flags.Doubt() != ""
 }
-
-// MaskNumber is identity.MaskNumber.
-func MaskNumber(number string) string { return identity.MaskNumber(number) }

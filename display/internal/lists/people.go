@@ -170,7 +170,7 @@ func (h *Handler) name(out *RowAnswer, v *access.Visit, rec *roster.Record, sour
 		return
 	}
 	said, _ := h.Contact(rec.Reader, displaypb.Person(rec.Person), source) // a row is shown without what cannot be opened
-	if out.Name, out.Number = said.Masked(), core.MaskNumber(said.Number); v.Caller.Roles.Has(access.Officer) {
+	if out.Name, out.Number = said.Masked(), identity.MaskNumber(said.Number); v.Caller.Roles.Has(access.Officer) {
 		out.Name, out.Phone = said.Name, said.Phone
 	}
 }
