@@ -391,7 +391,7 @@ func (b *browser) county(w *world) {
 	o := officePage{b, w}
 	b.sendList("T-COUNTY", listed)
 	b.holds("it is offered to release its own restrictions alone", `["520111", "520111001", "520112", "520100"]
-		.map((source) => heldRestriction({ restriction: { source } }).querySelectorAll("form").length).join() === "1,1,0,0"`)
+		.map((source) => heldRestriction({ restriction: { source } }, { documents: [] }).querySelectorAll("form").length).join() === "1,1,0,0"`)
 	b.view("figures", "its figures say whom they leave out", `$("residentsOnly")`)
 	o.be("qian")
 	b.view("approvals", "the inbox has the county's two", `$("proposals").tBodies[0].rows.length === 2 && $("proposals").textContent.includes("COUNTY-OWN")`)
@@ -463,6 +463,7 @@ func (o officePage) mendSwab() {
 }
 
 // joinAndPart joins a passport to the card of somebody whom the county restricts, and parts them again.
+// A release on the passport's record frees the card only until then.
 func (o officePage) joinAndPart(card document) {
 	o.findPerson(card.number, `$("join")`)
 	eval[bool](o.browser, `{ const kind = $("join").querySelector("select"); kind.value = "passport"; kind.onchange(); } true`)
@@ -470,9 +471,19 @@ func (o officePage) joinAndPart(card document) {
 	o.approveInCounty("naturalised", `$("proposedRows").textContent.includes(word("proposedKinds", "join"))`)
 	o.findPerson(card.number, `document.querySelectorAll("#joins form").length === 2`)
 	o.look("office-joined")
+	o.press("#joins h3 > *")
+	o.holds("the passport's record says that the restriction is the card's", `$("held").textContent.includes(ui.t("underJoined", "")) &&
+		$("held").textContent.includes("`+card.number[14:]+`")`)
+	o.look("office-joined-restriction")
+	o.decide("#held form", "awaits", "no contact")
+	o.approveInCounty("no contact", "true")
+	o.findPerson(card.number, `!$("held") && document.querySelectorAll("#joins form").length === 2`)
+	var receipt any // a free person is the county's to part only if they live there
+	o.w.post("unicom-display-2", "/v1/citizens", map[string]any{"document": card.json(), "name": "王小明", "phone": "13985550177", "division": "520111"}, &receipt)
+	o.findPerson(card.number, `record.documents[0].division === "520111"`)
 	o.decide("#joins form", "awaits", "namesake")
 	o.approveInCounty("namesake", `$("proposedRows").textContent.includes(word("proposedKinds", "parting"))`)
-	o.findPerson(card.number, `document.querySelectorAll("#joins form").length === 1`)
+	o.findPerson(card.number, `document.querySelectorAll("#joins form").length === 1 && document.querySelector("#shown [data-colour=red]")`)
 }
 
 // joinStranger tries to join a passport to the card of another county's resident who has not applied.

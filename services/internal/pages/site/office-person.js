@@ -61,19 +61,27 @@ const EVENTS = {
 
 const isSingle = (test) => test.tube_pool === "1";
 
-const heldRestriction = ({ person, restriction: r }) => ui.el("div", { class: "held" },
-  ui.el("h3", {}, levelTag(r.level), " ", reasonWord(r.reason), testsUnknown(r)),
+// underDocument says, in the record of joined documents, which of them an entry is held under.
+const underDocument = (entry, record) => record.documents.length > 1 &&
+  ui.t(entry.person === record.person ? "underOwn" : "underJoined", documentName(record.documents.find((d) => d.person === entry.person)));
+
+const heldUnder = (entry, record) => record.documents.length > 1 && (entry.person === record.person ?
+  ui.el("p", {}, underDocument(entry, record)) : ui.notice("warn", underDocument(entry, record), ui.t("partIfWrong")));
+
+// A release names the document that was looked up, so that it frees a joined one only while the join stands.
+const heldRestriction = ({ person, restriction: r }, record) => ui.el("div", { class: "held" },
+  ui.el("h3", {}, levelTag(r.level), " ", reasonWord(r.reason), testsUnknown(r)), heldUnder({ person }, record),
   ui.el("p", {}, dotted(placeName(r.source), r.evidence, ui.t("endsAt", ui.when(r.shortened_to || r.until)))),
   signIn.enforced() && !inTerritory(r.source) ? ui.notice("info", "", ui.t("whoReleases", placeName(r.source))) : decision({
     label: ui.t("release"), fields: { reason: input("releaseWhy"), approver: approverField() },
-    run: (values) => writeToBoth("/v1/releases", signed(Object.assign({ person, restrictions: [r.id], evidence: r.evidence }, values))),
+    run: (values) => writeToBoth("/v1/releases", signed(Object.assign({ person: record.person, restrictions: [r.id], evidence: r.evidence }, values))),
   }));
 
 // findingOf is the reason that a test gives and a discharge ends, if any.
 const findingOf = (test) => test.outcome === "conflict" ? "results_conflict" : test.outcome === "positive" && isSingle(test) && "positive";
 
-const heldPositive = ({ person, at, test }) => ui.el("div", { class: "held" },
-  ui.el("h3", {}, reasonWord(findingOf(test))), ui.el("p", {}, ui.t("tubeOf", test.tube, ui.when(at))),
+const heldPositive = ({ person, at, test }, record) => ui.el("div", { class: "held" },
+  ui.el("h3", {}, reasonWord(findingOf(test))), heldUnder({ person }, record), ui.el("p", {}, ui.t("tubeOf", test.tube, ui.when(at))),
   decision({
     label: ui.t("discharge"), fields: { evidence: input("dischargeWhy"), approver: approverField() },
     run: (values) => writeToBoth("/v1/discharges", signed(Object.assign(partyOf(person), { tube: test.tube, sampled_at: at }, values))),
@@ -83,8 +91,8 @@ const heldPositive = ({ person, at, test }) => ui.el("div", { class: "held" },
 const stillColours = (code, { at, declaration }) => code.reasons.some((r) => declaration[r.code.replace(/^declared_/, "")] &&
   Date.parse(at) + Date.parse(r.until) - Date.parse(r.since) > time.now());
 
-const heldDeclaration = ({ person, at, declaration }) => ui.el("div", { class: "held" },
-  ui.el("h3", {}, EVENTS.declaration(declaration).text), ui.el("p", {}, ui.when(at)),
+const heldDeclaration = ({ person, at, declaration }, record) => ui.el("div", { class: "held" },
+  ui.el("h3", {}, EVENTS.declaration(declaration).text), heldUnder({ person }, record), ui.el("p", {}, ui.when(at)),
   decision({
     label: ui.t("correctDeclaration"), fields: { reason: input("correctWhy") },
     run: (values) => writeToBoth("/v1/corrections", Object.assign(partyOf(person), { fact: declaration.id, operator: me.operator }, values)),
@@ -93,11 +101,14 @@ const heldDeclaration = ({ person, at, declaration }) => ui.el("div", { class: "
 views.person = async () => {
   if (!shownPerson) return [];
   const record = await read("/v1/record", { person: shownPerson, lang: apiLang() }), code = record.code, entries = record.entries;
-  const held = entries.filter((e) => e.restriction && e.restriction.state === "in_force").map(heldRestriction)
-    .concat(entries.filter((e) => e.test && !e.test.discharged && code.reasons.some((r) => r.code === findingOf(e.test))).map(heldPositive))
-    .concat(entries.filter((e) => e.declaration && e.declaration.id && stillColours(code, e)).map(heldDeclaration));
+  const held = entries.filter((e) => e.restriction && e.restriction.state === "in_force").map((e) => heldRestriction(e, record))
+    .concat(entries.filter((e) => e.test && !e.test.discharged && code.reasons.some((r) => r.code === findingOf(e.test))).map((e) => heldPositive(e, record)))
+    .concat(entries.filter((e) => e.declaration && e.declaration.id && stillColours(code, e)).map((e) => heldDeclaration(e, record)));
   const appeals = entries.map((e) => e.appeal).filter((a) => a && a.state === "open"), waiting = appeals.length && await waitingAnswers();
-  const events = entries.filter((e) => EVENTS[e.kind]).map((e) => Object.assign({ at: e.at }, EVENTS[e.kind](e[e.kind])));
+  const events = entries.filter((e) => EVENTS[e.kind]).map((e) => {
+    const event = EVENTS[e.kind](e[e.kind]);
+    return Object.assign(event, { at: e.at, text: dotted(event.text, e.person !== record.person && underDocument(e, record)) });
+  });
   return ui.el("div", { class: "columns" },
     ui.el("div", {},
       ui.panel({ title: record.documents.map((d) => d.name).find(Boolean) || ui.t("noName") },
