@@ -1,9 +1,11 @@
 package api
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
+	"qianma/cluster/access"
 	"qianma/cluster/identity"
 )
 
@@ -137,6 +139,20 @@ func TestAnAppealIsAcceptedAlthoughAJoinedDocumentsHasFreedItsPerson(t *testing.
 	g.frees(other)
 	g.accepted(others)
 	g.accepted(own)
+	g.decides("/v1/partings", other, p)
+	g.colours("green", other, p)
+}
+
+func TestADischargeIsStoredAlthoughAJoinedDocumentsAppealHasFreedItsPerson(t *testing.T) {
+	g, p, officer := newGate(t), somebody(1), caller("prov", "520000", access.Officer)
+	other, _ := g.resident()
+	g.positive(p)
+	g.decides("/v1/joins", other, p)
+	g.accepted(g.appealed(other, "")[0])
+	discharge := fmt.Sprintf(`{"person":%q,"tube":"TUBE1","evidence":"recovered"}`, p)
+	g.mustDecide(caller("prov-2", "520000", access.Approver), g.proposeAs(officer, "/v1/discharges", discharge), false)
+	g.later(time.Minute)
+	g.says(officer, "/v1/discharges", discharge, duplicated)
 	g.decides("/v1/partings", other, p)
 	g.colours("green", other, p)
 }

@@ -110,14 +110,11 @@ func (x *history) lifted(named []displaypb.ID) []*rules.Held {
 func liftedBy(snap *office.Snapshot, p identity.Person, named []displaypb.ID) []*rules.Held {
 	x := historyOf(snap, p)
 	out := x.lifted(named)
-	v, err := snap.ViewOf(p)
-	if err != nil || len(x.states) == 1 {
-		return out // the snapshot has the error
+	if len(x.states) == 1 {
+		return out
 	}
-	own := snap.Office.NewState()
-	own.Alone = true
-	own.Read(v, displaypb.Person(p))
-	alone := history{[]*rules.State{&own}, slices.Concat(own.Held, own.Waiting), x.lists, x.now, x.answered}
+	own := snap.StateAlone(p)
+	alone := history{[]*rules.State{own}, slices.Concat(own.Held, own.Waiting), x.lists, x.now, x.answered}
 	for _, h := range alone.lifted(named) {
 		if len(x.held(func(row *rules.Held) bool { return row.ID == h.ID && row.ReleasedAt != 0 })) > 0 {
 			out = append(out, h)

@@ -72,6 +72,16 @@ func (s *Snapshot) StateOf(p identity.Person) *rules.State {
 	return &s.State
 }
 
+// StateAlone is what a document holds if every join is parted. The caller may keep it.
+func (s *Snapshot) StateAlone(p identity.Person) *rules.State {
+	own := s.Office.NewState()
+	own.Alone = true
+	if v, err := s.ViewOf(p); err == nil { // else the snapshot has the error
+		own.Read(v, displaypb.Person(p))
+	}
+	return &own
+}
+
 // StatesOf are what is held under each of a person's documents, the named one first. They stay valid.
 func (s *Snapshot) StatesOf(p identity.Person) (all []*rules.State) {
 	for _, document := range s.Documents(p) {

@@ -68,7 +68,7 @@ func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
 	case len(found) > 0: // under the document that was swabbed, so that it outlasts a parting
 		t := &found[0].Test
 		f.Person, f.SampledAt = displaypb.Person(found[0].Person), t.SampledAt
-		stands = core.Discharged(t, req.StateOf(found[0].Person).DischargedOf)
+		stands = core.Discharged(t, req.StateAlone(found[0].Person).DischargedOf) // a joined document's appeal lasts only until a parting
 		if MarksKnown(req.Snapshot, f.Person) {
 			f.Findings = core.Findings(t)
 			if !t.Conflict { // that of a conflict is from its results alone: a positive that comes later is news
