@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"qianma/cluster/identity"
 )
 
 const takeBackPath = "/v1/rule-sets/withdrawal"
@@ -267,5 +269,32 @@ func TestTakingBackSaysTheWay(t *testing.T) {
 	g.says(rulesMaker, takeBackPath, `{"rule_set":"guizhou@1"}`, "take back guizhou@2, and then each copy")
 	if said := g.says(rulesMaker, takeBackPath, `{"rule_set":"guizhou@2"}`, "and can stay"); strings.Contains(said, "publish it again") {
 		t.Error(said)
+	}
+}
+
+// Goal: a list that waited under mistaken rules gets today's level and term, and is not marked for that. One that
+// exceeds both is.
+func TestRulesThatWereTakenBackMarkNobody(t *testing.T) {
+	milder := []string{`"close_contact": {"level": "red", "hours": 504`, `"close_contact": {"level": "orange", "hours": 192`}
+	for stated, marked := range map[string]bool{"": false, `,"level":"purple"`: true} {
+		g := newGate(t)
+		g.accept("/v1/rule-sets", rulesJSON(t, 1, g.clock.Now(), milder...))
+		g.later(time.Hour)
+		var people []identity.Person
+		for i := range 11 {
+			people = append(people, somebody(i+1))
+		}
+		list := g.sent("d1", stated, people[0])
+		g.says(maker, rowsPath, rowsJSON(list, stated, people[1:]...), `"rejected":0`)
+		g.approveRules(g.proposeTakingBack("guizhou@1"))
+		if shown := g.says(first, "/v1/approvals/"+g.waiting()[0], "", `"facts"`); strings.Contains(shown, `"marks"`) != marked {
+			t.Errorf("%q: the approver sees %s", stated, shown)
+		}
+		g.approveAsShown(list)
+		g.colours("red", people...)
+		g.surveyed(time.Minute)
+		if public := g.says(maker, "/v1/reports/offices", "", `"people":11`); strings.Contains(public, `"marked":[]`) == marked {
+			t.Errorf("%q: the public sees %s", stated, public)
+		}
 	}
 }

@@ -210,14 +210,31 @@ const RuleSlack = 3600_000
 // Marks say how a restriction exceeds what the rules gave its cause when it was made. A cause of
 // which they say nothing is given nothing.
 func (s *RuleSets) Marks(f *displaypb.Restricted) (marks []string) {
-	rulesAt := func(at int64) *colour.RuleSet { return cmp.Or(colour.Active(s.last.Load().sets, at), Builtin) }
-	if level, _, _ := rulesAt(f.At).For(f.Cause.String()); colour.Level(f.Level) > level {
+	graver := func(rs *colour.RuleSet) bool {
+		level, _, _ := rs.For(f.Cause.String())
+		return colour.Level(f.Level) > level
+	}
+	longer := func(rs *colour.RuleSet) bool {
+		_, lasts, _ := rs.For(f.Cause.String())
+		return f.Until-f.From > lasts.Milliseconds()+RuleSlack
+	}
+	if s.exceeded(f.At, graver) {
 		marks = append(marks, MarkGraver)
 	}
-	if _, lasts, _ := rulesAt(decisions.TermAt(f)).For(f.Cause.String()); f.Until-f.From > lasts.Milliseconds()+RuleSlack {
+	if s.exceeded(decisions.TermAt(f), longer) {
 		marks = append(marks, MarkLonger)
 	}
 	return marks
+}
+
+// exceeded reports whether something exceeds the rules of a moment. Rules that were taken back count against
+// nobody by themselves: it has to exceed the sound ones since too, from which a list that waited takes its terms.
+func (s *RuleSets) exceeded(at int64, exceeds func(*colour.RuleSet) bool) bool {
+	sets := s.last.Load().sets
+	then := cmp.Or(colour.Active(sets, at), Builtin)
+	return exceeds(then) && !(colour.Mistaken(sets, then) && slices.ContainsFunc(sets, func(rs *colour.RuleSet) bool {
+		return rs.Begins() >= then.Begins() && rs.Begins() <= s.config.Now() && !exceeds(rs) && !colour.Mistaken(sets, rs)
+	}))
 }
 
 // Changes is how a rule set differs from the one that would be in force without it.
