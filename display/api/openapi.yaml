@@ -3193,6 +3193,7 @@ components:
             type: object
             required: [reason, level]
             properties: {reason: {type: string}, level: {type: string}, source: {type: string}}
+        takes_back: {type: string, example: guizhou@1, description: "of a rule set, the one that it takes back"}
         calls_off: {type: string, example: guizhou@2, description: "of a rule set, the scheduled one that it keeps from beginning; the maker of a taking back gets the further ones as details.calls_off"}
         appeal: {type: string, description: "of an answer, its appeal"}
         replaced_by: {type: string, example: guizhou@2, description: "of a rule set, the scheduled one that takes its place at until; its maker gets details.replaced_by"}

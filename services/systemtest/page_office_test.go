@@ -615,7 +615,13 @@ func (o officePage) changeRules() {
 		`ui.el("p", {}, proposalState({ state: "approved", rejected: 1 })).querySelector("[data-tone=bad]").textContent === ui.t("approvedInVain", 1)`)
 	o.view("rules", "the draft is in force", `document.querySelector("#sets [data-state=in_force]").textContent.includes("→ 1")`)
 	o.decide("#sets form", "awaits")
-	o.approve("1 →")
+	o.be("li")
+	o.view("approvals", "the inbox names a taking back", `$("proposals").textContent.includes(ui.t("takesBack", ""))`)
+	o.review("1 →")
+	o.holds("it is not shown as a publication", `$("proposedRows").textContent.includes(ui.t("takesBack", "")) &&
+		!["takes_back", word("proposedKinds", "rule_set")].some((text) => $("proposal").textContent.includes(text))`)
+	o.decide("#approve", "approved")
+	o.be("wang")
 	o.view("rules", "it is taken back", `document.querySelector("#sets [data-state=taken_back]")`)
 }
 

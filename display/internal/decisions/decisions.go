@@ -74,5 +74,9 @@ var RuleSet = &kinds.Approval[*displaypb.RuleSetPublished]{
 
 // SummarizeRuleSet is the summary of a rule set.
 func SummarizeRuleSet(f *displaypb.RuleSetPublished) kinds.Summary {
-	return kinds.Summary{Kind: "rule_set", RuleSet: f.Name + "@" + strconv.FormatUint(uint64(f.Version), 10), From: kinds.Time(f.EffectiveFrom), Source: f.Source}
+	s := kinds.Summary{Kind: "rule_set", RuleSet: f.Name + "@" + strconv.FormatUint(uint64(f.Version), 10), From: kinds.Time(f.EffectiveFrom), Source: f.Source}
+	if rs, err := colour.ParseRuleSet(f.Document); err == nil {
+		s.TakesBack = rs.TakesBack
+	}
+	return s
 }

@@ -18,6 +18,7 @@ type Summary struct {
 	Until        Time     `json:"until,omitzero"`
 	Restrictions []string `json:"restrictions,omitempty"`
 	RuleSet      string   `json:"rule_set,omitempty"`
+	TakesBack    string   `json:"takes_back,omitempty"` // the rule set that it declares a mistake
 	List         string   `json:"list,omitempty"`
 	Source       string   `json:"source,omitempty"`
 	Scope        string   `json:"scope,omitempty"`

@@ -14,10 +14,12 @@ async function readProposals(query) {
 // A restriction has a cause; the reason of any other decision is its maker's own text.
 const proposedReason = (f) => T().causes[f.reason] || f.kind === "discharge" && f.reason ? reasonWord(f.reason) : f.reason;
 
+const proposedKind = (f) => f.takes_back ? ui.t("takesBack", f.takes_back) : word("proposedKinds", f.kind);
+
 function proposalSummary(p) {
   const totals = (p.totals || []).length ? p.totals : p.facts.slice(0, 1);
   return totals.map((t) => ui.el("span", { class: "own-line" },
-    ui.el("strong", {}, word("proposedKinds", t.kind)), " ", levelTag(t.level), " ",
+    ui.el("strong", {}, proposedKind(p.facts.find((f) => f.takes_back) || t)), " ", levelTag(t.level), " ",
     dotted(proposedReason(t), t.reference, t.tube || (p.facts[0] || {}).tube, t.count && ui.t("nRows", t.count)), " ",
     t.marked > 0 && ui.tag("bad", ui.t("nBeyondRules", t.marked))));
 }
@@ -44,7 +46,7 @@ function proposedEffect(f) {
     turn(f.level_from || f.colour_from, f.level_to || f.colour_to || f.level), turn(f.other_colour_from, f.other_colour_to),
     (f.lifts || []).map((r) => ui.el("div", {}, ui.t("lifts", dotted(reasonWord(r.reason), r.source && placeName(r.source), r.from && ui.when(r.from), r.until && ui.when(r.until))))),
     (f.remains || []).map((r) => ui.el("div", {}, ui.tag("warn", ui.t("remains", dotted(reasonWord(r.reason), r.source && placeName(r.source)))))),
-    (f.changes || []).map((c) => ui.el("div", {}, `${settingName(c.path)}: ${value(c.from)} → ${value(c.to)}`)),
+    (f.changes || []).filter((c) => c.path !== "takes_back").map((c) => ui.el("div", {}, `${settingName(c.path)}: ${value(c.from)} → ${value(c.to)}`)),
     f.calls_off && ui.notice("warn", "", ui.t("rulesCalledOff", f.calls_off)),
     f.replaced_by && ui.notice("warn", "", ui.t("rulesReplaced", f.replaced_by)),
     f.sampled_at && ui.el("div", {}, ui.t("swabTaken", dotted(f.source, ui.when(f.sampled_at)))),
@@ -94,7 +96,7 @@ async function proposalDetails(subsystem, id) {
     id: "proposedRows", caption: ui.t("proposal"), why: refusal,
     load: async (after) => { const got = after ? await page(after) : p; return { rows: got.facts, next: got.next }; },
     columns: [
-      column("", "proposal", (f) => dotted(word("proposedKinds", f.kind), f.tube, f.reference, f.rule_set)),
+      column("", "proposal", (f) => dotted(proposedKind(f), f.tube, f.reference, !f.takes_back && f.rule_set)),
       column("", "who", (f) => [f.person && personLink(f.person, f.name, f.number), f.other && [" → ", personLink(f.other, f.other_name, f.other_number)]]),
       column("", "effect", proposedEffect), column("", "reasonWhy", (f) => dotted(proposedReason(f), f.evidence !== f.reason && f.evidence)),
       column("", "period", (f) => [f.from && ui.time(f.from), f.until && [" – ", ui.time(f.until)]]),

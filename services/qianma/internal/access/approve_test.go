@@ -21,7 +21,7 @@ func TestWhatWaitsIsShownWholeAndAsText(t *testing.T) {
 			"level":"purple","reason":"spacetime","scope":"province","until":"2022-03-02T16:00:00Z","marks":["graver"]},
 		{"kind":"join","person":"p_1","other":"p_2","evidence":"同一\u001b[2K\n人"},
 		{"kind":"rule_set","rule_set":"guizhou@2","replaced_by":"guizhou@1","from":"2022-03-02T16:00:00Z","changes":[{"path":"validity.hours","from":"48","to":"72"}]},
-		{"kind":"rule_set","rule_set":"guizhou@4","calls_off":"guizhou@3","from":"2022-03-04T16:00:00Z"},
+		{"kind":"rule_set","rule_set":"guizhou@4","calls_off":"guizhou@3","takes_back":"guizhou@3","changes":[{"path":"takes_back","to":"guizhou@3"}],"from":"2022-03-04T16:00:00Z"},
 		{"kind":"release","person":"p_1","reason":"wrong seat","restrictions":["f_1"],"lifts":[{"level":"red","reason":"entrant","source":"520102"}],
 			"remains":[{"level":"red","reason":"positive"}]}]}`), &p); err != nil {
 		t.Fatal(err)
@@ -38,7 +38,7 @@ func TestWhatWaitsIsShownWholeAndAsText(t *testing.T) {
   rule_set guizhou@2: from 2022-03-03 00:00
     validity.hours: 48 → 72
     guizhou@1 is scheduled and replaces all of these rules: these changes end then, unless it has them too
-  rule_set guizhou@4: from 2022-03-05 00:00
+  rule_set guizhou@4 takes back guizhou@3: from 2022-03-05 00:00
     calls off guizhou@3, which is scheduled: none of its changes begins
   release p_1: wrong seat
     ends red entrant of 520102

@@ -38,6 +38,7 @@ type proposedRow struct {
 
 	SampledAt   string `json:"sampled_at"`
 	RuleSet     string `json:"rule_set"`
+	TakesBack   string `json:"takes_back"`
 	ReplacedBy  string `json:"replaced_by"`
 	CallsOff    string `json:"calls_off"`
 	OtherName   string `json:"other_name"`
@@ -100,7 +101,7 @@ func (p *proposal) printRows(out *term.Output) {
 		if len(r.Marks) > 0 {
 			marks = out.Paint(term.Warn, strings.ToUpper(strings.Join(r.Marks, " and "))+" than the rules")
 		}
-		out.Printf("  %s: %s\n", words(r.Kind, r.RuleSet, r.List, who, other), words(r.terms(), marks, out.Paint(term.Bad, named("refused:", r.Rejected))))
+		out.Printf("  %s: %s\n", words(r.Kind, r.RuleSet, named("takes back", r.TakesBack), r.List, who, other), words(r.terms(), marks, out.Paint(term.Bad, named("refused:", r.Rejected))))
 		if r.SampledAt != "" {
 			out.Printf("    swabbed %s\n", words(named("at site", r.Source), "on", local(r.SampledAt)))
 		}
@@ -117,7 +118,9 @@ func (p *proposal) printRows(out *term.Output) {
 			out.Printf("    %s\n", out.Paint(term.Warn, words("leaves", left.terms(), named("of", left.Source))))
 		}
 		for _, c := range r.Changes {
-			out.Printf("    %s: %s\n", c.Path, turn(cmp.Or(local(c.From), "-"), cmp.Or(local(c.To), "-")))
+			if c.Path != "takes_back" || r.TakesBack == "" {
+				out.Printf("    %s: %s\n", c.Path, turn(cmp.Or(local(c.From), "-"), cmp.Or(local(c.To), "-")))
+			}
 		}
 		if r.CallsOff != "" {
 			out.Printf("    %s\n", out.Paint(term.Warn, "calls off "+r.CallsOff+", which is scheduled: none of its changes begins"))
