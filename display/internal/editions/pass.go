@@ -30,7 +30,9 @@ func (v *Reviser) pass(rec *roster.Record, list displaypb.ID, states []*rules.St
 			p.readWithout(row.state, row.Held)
 		}
 	}
-	p.moveWithdrawn()
+	if len(v.undone) > 0 {
+		p.moveWithdrawn()
+	}
 	return p
 }
 

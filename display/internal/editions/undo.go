@@ -144,7 +144,7 @@ func (p *pass) readWithout(s *rules.State, h *rules.Held) {
 func (p *pass) moveWithdrawn() {
 	later := slices.Clone(p.changes)
 	for _, was := range references.Rows(p.states) {
-		if len(p.undone) == 0 || was.List == (displaypb.ID{}) || was.KeptOut || !p.isWithdrawn(&was) {
+		if was.List == (displaypb.ID{}) || was.KeptOut || !p.isWithdrawn(&was) {
 			continue
 		}
 		first := p.firstListed(&was)
