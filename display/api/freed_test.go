@@ -73,3 +73,17 @@ func TestAnEditionOutlastsTheRulesThatHadFreedItsPerson(t *testing.T) {
 	g.later(12 * wholeDay)
 	g.colours("green", p)
 }
+
+// Goal: a row that adds keeps a restriction which a negative has ended, since that may be voided.
+func TestARowThatAddsKeepsWhatANegativeHasEnded(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.imposes("first", byOneTest, p)
+	g.later(time.Hour)
+	g.negativeNow(p)
+	g.approveAsShown(g.sent("mended", `,"adds":true,"reason":"control_zone"`+g.cell("until", wholeDay), p))
+	g.later(2 * wholeDay)
+	g.colours("green", p)
+	g.stores.know(p, pb.Person{})
+	g.later(time.Hour)
+	g.colours("red", p)
+}
