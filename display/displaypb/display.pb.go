@@ -791,13 +791,10 @@ type Restricted struct {
 	// first was imposed. Rules that came in between shorten it by those causes.
 	FormerCauses uint32
 	FormerAt     int64
-	// Of a list's row that asks for other tests than an earlier edition, whose tests had freed the person: that
-	// condition, which swabs up to ended_by still meet. From version 6 of the rules.
-	EndedNegatives  uint32
-	EndedAfter      int64
-	EndedHoursApart uint32
-	EndedPoolsCount bool
-	EndedBy         int64
+	// Of a list's row: the other conditions, of earlier editions, that tests had met. Each is
+	// "negatives,after,milliseconds apart,pools count,last swab that counts", with spaces between.
+	// From version 6 of the rules.
+	Met string
 }
 
 // Reset empties the message and keeps its memory.
@@ -875,20 +872,8 @@ func (m *Restricted) Append(dst []byte) []byte {
 	if m.FormerAt != 0 {
 		dst = protowire.AppendVarint(append(dst, 0xc0, 0x1), uint64(m.FormerAt))
 	}
-	if m.EndedNegatives != 0 {
-		dst = protowire.AppendVarint(append(dst, 0xc8, 0x1), uint64(m.EndedNegatives))
-	}
-	if m.EndedAfter != 0 {
-		dst = protowire.AppendVarint(append(dst, 0xd0, 0x1), uint64(m.EndedAfter))
-	}
-	if m.EndedHoursApart != 0 {
-		dst = protowire.AppendVarint(append(dst, 0xd8, 0x1), uint64(m.EndedHoursApart))
-	}
-	if m.EndedPoolsCount {
-		dst = append(dst, 0xe0, 0x1, 1)
-	}
-	if m.EndedBy != 0 {
-		dst = protowire.AppendVarint(append(dst, 0xe8, 0x1), uint64(m.EndedBy))
+	if len(m.Met) > 0 {
+		dst = protowire.AppendString(append(dst, 0xf2, 0x1), m.Met)
 	}
 	return dst
 }
@@ -953,18 +938,10 @@ func (m *Restricted) read(r reader) bool {
 			m.FormerCauses = uint32(r.v)
 		case 24<<3 | varint:
 			m.FormerAt = int64(r.v)
-		case 25<<3 | varint:
-			m.EndedNegatives = uint32(r.v)
-		case 26<<3 | varint:
-			m.EndedAfter = int64(r.v)
-		case 27<<3 | varint:
-			m.EndedHoursApart = uint32(r.v)
-		case 28<<3 | varint:
-			m.EndedPoolsCount = r.v != 0
-		case 29<<3 | varint:
-			m.EndedBy = int64(r.v)
+		case 30<<3 | length:
+			m.Met = r.string()
 		default:
-			r.skip(0x3ffffffe)
+			r.skip(0x41fffffe)
 		}
 	}
 	return !r.bad

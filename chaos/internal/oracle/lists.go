@@ -377,8 +377,14 @@ func (m *Model) inherit(r, before *row) {
 	}
 	r.Negatives, r.Contact = cmp.Or(r.Negatives, before.Negatives), cmp.Or(r.Contact, before.Contact)
 	r.ended = before.ended
-	if at := m.met(before, ending{before.Negatives, m.now}); !at.IsZero() && r.Negatives != before.Negatives && m.met(before, before.ended).IsZero() {
-		r.ended = ending{before.Negatives, slices.MaxFunc([]time.Time{at, r.at}, time.Time.Compare)}
+	tookOver := m.now
+	for _, e := range m.table(r) {
+		if e.list != nil && e.Source == r.Source && e.at.After(r.at) && m.knows(e.list.approved) && !m.withdrawn(e.list) {
+			tookOver = earlier(tookOver, m.first(e.list.approved))
+		}
+	}
+	if e := (ending{before.Negatives, tookOver}); r.Negatives != before.Negatives && m.met(before, e) {
+		r.ended = append(slices.Clip(r.ended), e)
 	}
 }
 

@@ -27,7 +27,7 @@ type reading struct {
 	termAt      time.Time // of the edition that imposed its term
 	former      []string  // the graver exposures that it was before that, since formerAt
 	formerAt    time.Time
-	ended       ending // of an earlier edition, by which tests had freed the person
+	ended       []ending // of earlier editions, by which tests had freed the person
 	from, until time.Time
 	out         bool // an approval has kept it out of force
 	absent      bool // it is only there by an approval that does not count
@@ -229,11 +229,10 @@ func (m *Model) endUnder(r *row, counts func(*ruleSet) bool) time.Time {
 
 // testedFree reports whether enough single negatives in a row have followed its beginning.
 func (m *Model) testedFree(r *row) bool {
-	return !m.met(r, ending{r.Negatives, m.now}).IsZero() || !m.met(r, r.ended).IsZero()
+	return m.met(r, ending{r.Negatives, m.now}) || slices.ContainsFunc(r.ended, func(e ending) bool { return m.met(r, e) })
 }
 
-// met is when the swab was taken that met an ending; zero: none has.
-func (m *Model) met(r *row, e ending) (at time.Time) {
+func (m *Model) met(r *row, e ending) bool {
 	negatives := 0
 	for _, t := range m.tests(r.person) {
 		switch {
@@ -242,11 +241,11 @@ func (m *Model) met(r *row, e ending) (at time.Time) {
 			negatives = 0
 		case t.outcome == Negative && t.single:
 			if negatives++; negatives == e.negatives {
-				return t.sampled
+				return true
 			}
 		}
 	}
-	return at
+	return false
 }
 
 // runs reports whether a row is in force as far as time and decisions say.

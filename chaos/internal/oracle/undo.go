@@ -68,7 +68,7 @@ func (m *Model) without(r *row, gone, changed []*row) (_ reading, touched, speci
 // remnant is a withdrawn row without its tests, and without the contact and the end that another leaves out.
 func (m *Model) remnant(was, by *row) *row {
 	left, from := *was, was.from
-	if left.Negatives, left.ended = 0, (ending{}); by.fromContact() && by.Contact == was.Contact {
+	if left.Negatives, left.ended = 0, nil; by.fromContact() && by.Contact == was.Contact {
 		from = m.EndOfDay(was.Contact)
 	} else {
 		left.Contact = 0

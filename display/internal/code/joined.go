@@ -110,7 +110,9 @@ func (h *Handler) findOlder(ctx context.Context, c *Evaluation, p identity.Perso
 func countsFrom(s *rules.State, oldest, now int64) int64 {
 	for i := range s.Held {
 		if h := &s.Held[i]; h.Fact.Negatives > 0 && core.InForce(h, now) {
-			oldest = min(oldest, cmp.Or(h.Fact.NegativesAfter, h.Fact.From), cmp.Or(h.Fact.EndedAfter, oldest))
+			for e := new(core.EndingOf(&h.Fact)); e != nil; e = e.Or {
+				oldest = min(oldest, e.After)
+			}
 		}
 	}
 	return oldest

@@ -1,10 +1,8 @@
 package core
 
 import (
-	"strings"
-
 	"strconv"
-	"time"
+	"strings"
 
 	"qianma/cluster/mishap"
 	"qianma/display/colour"
@@ -33,15 +31,7 @@ func Elsewhere(scope, province, place string) bool {
 
 // RestrictionOf is a restriction as package colour takes it.
 func RestrictionOf(f *displaypb.Restricted) colour.Restriction {
-	r := colour.Restriction{Cause: colour.Code(f.Cause.String()), Level: colour.Level(f.Level), From: f.From, Until: f.Until, Source: f.Source}
-	if f.Negatives > 0 {
-		r.Ends = colour.Ending{Negatives: int(f.Negatives), After: f.From, Apart: int64(f.HoursApart) * time.Hour.Milliseconds(), Pools: f.PoolsCount}
-		if f.NegativesAfter != 0 {
-			r.Ends.After = f.NegativesAfter
-		}
-		earlier := colour.Ending{Negatives: int(f.EndedNegatives), After: f.EndedAfter, Apart: int64(f.EndedHoursApart) * time.Hour.Milliseconds(), Pools: f.EndedPoolsCount}
-		r.Ends.Earlier = earlier.Until(f.EndedBy)
-	}
+	r := colour.Restriction{Cause: colour.Code(f.Cause.String()), Level: colour.Level(f.Level), From: f.From, Until: f.Until, Source: f.Source, Ends: EndingOf(f)}
 	if f.Rule != "" {
 		r.Rule = RuleRef(f.Rule, f.RuleVersion)
 	}

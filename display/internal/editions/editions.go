@@ -101,7 +101,7 @@ func inherit(sets *core.RuleSets, in Stated, f displaypb.Restricted, h *rules.He
 	if f.Negatives > 0 && f.NegativesAfter == 0 {
 		f.NegativesAfter = was.NegativesAfter
 	}
-	copyEnded(&f, was)
+	f.Met = was.Met
 	return testedSinceContact(in, f)
 }
 

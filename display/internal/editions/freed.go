@@ -1,32 +1,47 @@
 package editions
 
 import (
+	"slices"
+
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
 )
 
 // An edition restricts nobody again whom tests have freed, and loses nothing that it states: a negative may be voided, or be
-// another person's. So a row that asks for other tests carries the condition that was met beside its own.
+// another person's. So a row that asks for other tests carries every condition that was met beside its own.
 
-// KeepFree gives a row the condition of the restriction that it continues, if tests had met that at a moment.
+// KeepFree gives a row the condition of the restriction that it continues, if tests had met that at a moment. All negatives
+// until then count for it, since any of them may be the one that stays.
 func KeepFree(f, was *displaypb.Restricted, tests []colour.Test, at int64) {
-	ends := core.RestrictionOf(was).Ends
-	if last, met := ends.MetAt(tests, at); met && ends != core.RestrictionOf(f).Ends && !ends.Earlier.Reached(tests, at) {
-		f.EndedNegatives, f.EndedHoursApart, f.EndedPoolsCount = was.Negatives, was.HoursApart, was.PoolsCount
-		f.EndedAfter, f.EndedBy = ends.After, max(last, f.At)
+	if ends := core.OwnEnding(was); ends.Reached(tests, at) {
+		ends.By = tests[slices.IndexFunc(tests, func(t colour.Test) bool { return t.Outcome == colour.OutcomeNegative && t.Sampled <= at })].Sampled
+		addMet(f, ends)
 	}
 }
 
-// keepEnded leaves a row that is read again the condition that it has from a restriction. The tests may not be known now.
-func keepEnded(reading, row, was *displaypb.Restricted) {
-	ends, kept := core.RestrictionOf(was).Ends, core.RestrictionOf(row).Ends.Earlier
-	if row.EndedBy > reading.EndedBy && kept == ends.Until(row.EndedBy) {
-		copyEnded(reading, row)
+// keepMet leaves a row that is read again the condition that it has from a restriction. The tests may not be known now.
+func keepMet(reading, row, was *displaypb.Restricted) {
+	for _, met := range core.MetEndings(row) {
+		if sameCondition(met, core.OwnEnding(was)) {
+			addMet(reading, met)
+		}
 	}
 }
 
-func copyEnded(to, from *displaypb.Restricted) {
-	to.EndedNegatives, to.EndedHoursApart, to.EndedPoolsCount = from.EndedNegatives, from.EndedHoursApart, from.EndedPoolsCount
-	to.EndedAfter, to.EndedBy = from.EndedAfter, from.EndedBy
+func addMet(f *displaypb.Restricted, met colour.Ending) {
+	all := core.MetEndings(f)
+	if i := slices.IndexFunc(all, func(e colour.Ending) bool { return sameCondition(e, met) }); i >= 0 {
+		all[i].By = max(all[i].By, met.By)
+	} else {
+		all = append(all, met)
+	}
+	if !sameCondition(met, core.OwnEnding(f)) {
+		core.SetMetEndings(f, all)
+	}
+}
+
+func sameCondition(a, b colour.Ending) bool {
+	a.By = b.By
+	return a == b
 }

@@ -180,7 +180,7 @@ func (p *pass) read(s *rules.State, h *rules.Held) {
 		at = p.now
 	}
 	t, r := p.follow(s, h, &said)
-	f := p.unlessFreed(h, r, at)
+	f := p.unlessFreed(h, r)
 	if later := p.unfollowing(f); own && later != nil { // so that the two are one event
 		same := later.Fact.Cause == f.Cause // what has ended a milder exposure says nothing of the graver
 		r.Closed = r.Closed || same && later.ReleasedAt != 0 && t.Strict
@@ -216,15 +216,32 @@ func (p *pass) read(s *rules.State, h *rules.Held) {
 	}
 }
 
-// unlessFreed is the restriction of a reading. Whom tests had freed at a moment stays free.
-func (p *pass) unlessFreed(h *rules.Held, r Reading, at int64) *displaypb.Restricted {
+// unlessFreed is the restriction of a reading. Whom tests had freed when it took over stays free.
+func (p *pass) unlessFreed(h *rules.Held, r Reading) *displaypb.Restricted {
 	f := r.Fact
 	if was := r.Continued; was != nil {
-		KeepFree(f, &was.Fact, p.rec.Tests, at)
-		keepEnded(f, &h.Fact, &was.Fact)
+		KeepFree(f, &was.Fact, p.rec.Tests, p.tookOver(h))
+		keepMet(f, &h.Fact, &was.Fact)
 	}
 	f.Source, f.Reference = h.Fact.Source, h.Fact.Reference
 	return f
+}
+
+// tookOver is when the editions before a row ceased to apply: at its approval, or that of a later one.
+func (p *pass) tookOver(row *rules.Held) int64 {
+	at := p.now
+	for _, s := range p.states {
+		for i := range s.Held {
+			h := &s.Held[i]
+			if h.List == (displaypb.ID{}) || !isSame(h, row) && !isAfter(h, &row.Fact) {
+				continue
+			}
+			if approved := p.office.Lists.Find(h.List, true).Approved; approved != nil {
+				at = min(at, approved.At)
+			}
+		}
+	}
+	return at
 }
 
 // followsFresh reports whether this pass has read the edition before a row.

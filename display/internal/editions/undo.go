@@ -114,7 +114,7 @@ func (p *pass) readWithout(s *rules.State, h *rules.Held) {
 		return
 	}
 	t, r := p.follow(s, h, &said)
-	f := p.unlessFreed(h, r, h.Fact.At)
+	f := p.unlessFreed(h, r)
 	if !p.followsUndone(h) && !p.followsFresh(t, r, f) {
 		return
 	}
@@ -192,8 +192,7 @@ func (p *pass) remnant(was rules.Held, said *Said) rules.Held {
 	first := p.firstListed(&was)
 	bare := Said{displaypb.Statement{Level: true, Until: said.Until && !said.Counted}, was.Fact}
 	f := &bare.Fact
-	f.Negatives, f.HoursApart, f.PoolsCount, f.NegativesAfter = 0, 0, false, 0
-	copyEnded(f, &displaypb.Restricted{})
+	f.Negatives, f.HoursApart, f.PoolsCount, f.NegativesAfter, f.Met = 0, 0, false, 0, ""
 	if !said.From {
 		f.From = first
 	}

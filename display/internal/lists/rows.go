@@ -329,7 +329,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		editions.KeepFree(f, &continued.Fact, rec.Tests, now)
 	} else if freed { // release 0.2 knows one condition
 		f = references.Restated(continued, f)
-	} else if continued != nil && mayBeFreed(rec, continued, now) && core.RestrictionOf(f).Ends != core.RestrictionOf(&continued.Fact).Ends {
+	} else if continued != nil && mayBeFreed(rec, continued, now) && core.OwnEnding(f) != core.OwnEnding(&continued.Fact) {
 		return office.Refused(office.ErrTestsUnknown), saysNew // other terms could restrict somebody who is free
 	}
 	in.Division = cmp.Or(in.Division, b.snap.ListedDivision(references.LastEdition(last, f), own))

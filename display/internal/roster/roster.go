@@ -51,7 +51,7 @@ func TestedOf(c *code.Evaluation) Tested {
 
 // Freed reports whether tests had ended a restriction at a moment.
 func Freed(f *displaypb.Restricted, tests []colour.Test, at int64) bool {
-	ends := core.RestrictionOf(f).Ends
+	ends := core.EndingOf(f)
 	return ends.Reached(tests, at)
 }
 
