@@ -43,27 +43,29 @@ func NewCode() string { return codeOf(NewID()) }
 var codeForm = regexp.MustCompile(`^[a-z2-7]{16}-[a-z2-7]{16}$`)
 
 func (w *Wish) check(p Policy) error {
-	invalid := func(message, fix string) error { return problem.New(problem.Invalid, message, fix) }
+	invalid := func(cause, message, fix string) error {
+		return problem.New(problem.Invalid, message, fix).With("cause", cause)
+	}
 	roles, ok := ParseRoles(w.Roles)
 	switch {
 	case !ok:
-		return invalid("a role is missing or not known", "the roles are "+Roles(1<<numRoles-1).String())
+		return invalid("role_unknown", "a role is missing or not known", "the roles are "+Roles(1<<numRoles-1).String())
 	case !roles.Compatible():
-		return invalid("one principal cannot have these roles", "operator, sre and auditor exclude one another")
+		return invalid("roles_exclusive", "one principal cannot have these roles", "operator, sre and auditor exclude one another")
 	case !name(w.Principal):
-		return invalid("the principal is not a name of 1 to 63 letters, digits, dots, dashes and underscores", "send one that stays the same for this person or device")
+		return invalid("name_form", "the principal is not a name of 1 to 63 letters, digits, dots, dashes and underscores", "send one that stays the same for this person or device")
 	case IsLocal(w.Principal):
-		return invalid("this name belongs to a pass of the data directory", "choose another")
+		return invalid("name_reserved", "this name belongs to a pass of the data directory", "choose another")
 	case w.Division != "" && !p.knows(w.Division):
-		return invalid("the division is not the code of one in this province", "send its 6 digits of GB/T 2260, such as 520103, or the 9 or 12 of a township")
+		return invalid("territory_form", "the division is not the code of one in this province", "send its 6 digits of GB/T 2260, such as 520103, or the 9 or 12 of a township")
 	case len(w.Unit) > maxUnit || strings.ContainsFunc(w.Unit, unicode.IsControl):
-		return invalid("the unit is not one line of at most 200 bytes", "send the id by which rows name the unit")
+		return invalid("unit_form", "the unit is not one line of at most 200 bytes", "send the id by which rows name the unit")
 	case w.Code != "" && !codeForm.MatchString(w.Code):
-		return invalid("the one-time code is not of its form", "leave it out: the answer has one")
+		return invalid("code_unusable", "the one-time code is not of its form", "leave it out: the answer has one")
 	case w.Days < 0 || w.Days > maxDays:
-		return invalid("a grant lasts for 1 to 1098 days", "send fewer days; a grant can be given again")
+		return invalid("days_range", "a grant lasts for 1 to 1098 days", "send fewer days; a grant can be given again")
 	case roles.Has(Self) && !fitPass(w.Persons) || !roles.Has(Self) && len(w.Persons) > 0:
-		return invalid("persons go with the role "+Self.String(), "send the pseudonyms of the "+Self.String()+" and the wards, 32 at most, for this role alone")
+		return invalid("persons_role", "persons go with the role "+Self.String(), "send the pseudonyms of the "+Self.String()+" and the wards, 32 at most, for this role alone")
 	}
 	return nil
 }
@@ -97,7 +99,7 @@ func (g *Grants) Grant(w Wish, by *Caller, now time.Time) (line, id, code string
 		return "", "", "", err
 	}
 	if old := g.byID[id].terms(); old != nil && !old.sameTerms(&r) {
-		return "", "", "", problem.New(problem.Conflict, "the one-time code is that of another grant", "leave it out: the answer has one")
+		return "", "", "", problem.New(problem.Conflict, "the one-time code is that of another grant", "leave it out: the answer has one").With("cause", "code_unusable")
 	}
 	now = g.afterRevocation(r.Subject, now)
 	if g.waits(&r, by, now) {
@@ -125,7 +127,8 @@ func (g *Grants) Countersign(id string, by *Caller, now time.Time) (line string,
 	defer g.mu.RUnlock()
 	e := g.byID[id]
 	if e.terms() == nil {
-		return "", g.unknown(problem.New(problem.NotFound, "there is no grant with this id", "see what waits with: qianma access list --state waiting"))
+		return "", g.unknown(problem.New(problem.NotFound, "there is no grant with this id", "see what waits with: qianma access list --state waiting").
+			With("cause", "grant_unknown"))
 	}
 	r := *cmp.Or(e.request, e.grant)
 	if err := g.mayGive(&r, by, now); err != nil {
@@ -133,11 +136,14 @@ func (g *Grants) Countersign(id string, by *Caller, now time.Time) (line string,
 	}
 	switch state := g.state(e, now); {
 	case e.request == nil || state != Waiting && !g.inForce(e, now):
-		return "", problem.New(problem.Conflict, "the grant does not wait for a second operator: it is "+state, "grant it anew if it is needed")
+		return "", problem.New(problem.Conflict, "the grant does not wait for a second operator: it is "+state, "grant it anew if it is needed").
+			With("cause", "grant_not_waiting")
 	case strings.EqualFold(by.Principal, r.By):
-		return "", problem.New(problem.OwnProposal, "nobody confirms a grant that they asked for", "have another operator confirm it, with their own pass")
+		return "", problem.New(problem.OwnProposal, "nobody confirms a grant that they asked for", "have another operator confirm it, with their own pass").
+			With("cause", "own_request")
 	case state == Waiting && g.revokedSince(r.By, r.at()):
-		return "", problem.New(problem.Conflict, r.By+" asked for this grant, and was revoked since", "revoke the grant, and grant it anew if it is needed")
+		return "", problem.New(problem.Conflict, r.By+" asked for this grant, and was revoked since", "revoke the grant, and grant it anew if it is needed").
+			With("cause", "grantor_revoked")
 	}
 	r.ConfirmedBy, r.Requested = by.Principal, r.at().Unix()
 	return g.give(r, g.afterRevocation(r.Subject, now))
@@ -155,7 +161,8 @@ func (g *Grants) unknown(refusal error) error {
 // without a grant in force is the province's to revoke.
 func (g *Grants) Revoke(what, reason string, by *Caller, now time.Time) (string, error) {
 	if !name(what) || len(reason) > maxReason {
-		return "", problem.New(problem.Invalid, "it is not said what is revoked, or the reason is too long", "send a grant or a principal, and a reason of at most 300 bytes")
+		return "", problem.New(problem.Invalid, "it is not said what is revoked, or the reason is too long", "send a grant or a principal, and a reason of at most 300 bytes").
+			With("cause", "revocation_form")
 	}
 	g.mu.RLock()
 	defer g.mu.RUnlock()
@@ -175,7 +182,7 @@ func (g *Grants) Revoke(what, reason string, by *Caller, now time.Time) (string,
 	}
 	if !own {
 		return "", problem.New(problem.ScopeForbidden, "this would end what was not granted within your territory",
-			"revoke a grant of your territory by its id, or ask an operator of the whole province")
+			"revoke a grant of your territory by its id, or ask an operator of the whole province").With("cause", "revocation_beyond")
 	}
 	return g.sign(r, subject, at, at.AddDate(0, 0, maxDays))
 }

@@ -58,7 +58,7 @@ func (p Policy) knows(division string) bool {
 // mayGive says why a caller cannot give or confirm a grant with these terms.
 func (g *Grants) mayGive(r *record, by *Caller, now time.Time) error {
 	if by != nil && strings.EqualFold(by.Principal, r.Subject) {
-		return problem.New(problem.OwnProposal, "nobody grants roles to themselves", "ask another operator")
+		return problem.New(problem.OwnProposal, "nobody grants roles to themselves", "ask another operator").With("cause", "own_grant")
 	}
 	if !by.administers("") {
 		if err := g.mayGiveLocally(r, by, now); err != nil {
@@ -66,12 +66,12 @@ func (g *Grants) mayGive(r *record, by *Caller, now time.Time) error {
 		}
 	}
 	if !by.administers(r.Division) {
-		return refusals[wrongScope]
+		return refusals[wrongScope].With("cause", "territory_beyond")
 	}
 	for _, held := range g.live(r.Subject, now) {
 		if !(held.roles() | r.roles()).Compatible() {
 			return problem.New(problem.Conflict, fmt.Sprintf("%s has the role %s, and nobody holds two of operator, sre and auditor", r.Subject, held.roles()&administrators),
-				"revoke that first: qianma access revoke "+held.Grant)
+				"revoke that first: qianma access revoke "+held.Grant).With("cause", "roles_exclusive")
 		}
 	}
 	return nil
@@ -80,27 +80,27 @@ func (g *Grants) mayGive(r *record, by *Caller, now time.Time) error {
 // mayGiveLocally is what holds for the operator of a prefecture, county or township alone.
 func (g *Grants) mayGiveLocally(r *record, by *Caller, now time.Time) error {
 	foreign := func(held *record) bool { return !by.administers(held.Division) }
-	refuse := func(why string) error {
-		return problem.New(problem.ScopeForbidden, why, "ask an operator of the whole province")
+	refuse := func(cause, why string) error {
+		return problem.New(problem.ScopeForbidden, why, "ask an operator of the whole province").With("cause", cause)
 	}
 	switch roles := r.roles(); {
 	case foreign(r):
-		return problem.New(problem.ScopeForbidden, "the grant reaches beyond your territory", "name a division within it")
+		return problem.New(problem.ScopeForbidden, "the grant reaches beyond your territory", "name a division within it").With("cause", "territory_beyond")
 	case roles&provinceWide != 0:
-		return refuse("the role " + (roles & provinceWide).String() + " reads of the whole province")
+		return refuse("role_provincial", "the role "+(roles&provinceWide).String()+" reads of the whole province")
 	case roles&unitBound != 0 && r.Unit == "":
-		return refuse("without a unit, the role " + (roles & unitBound).String() + " is good for every one in the province")
+		return refuse("unit_missing", "without a unit, the role "+(roles&unitBound).String()+" is good for every one in the province")
 	case slices.ContainsFunc(g.live(r.Subject, now), foreign):
-		return refuse("the name " + r.Subject + " has a grant outside your territory")
+		return refuse("name_taken", "the name "+r.Subject+" has a grant outside your territory")
 	case r.unit() == "":
 		return nil
 	}
 	if code := divisionInUnit.FindString(r.Unit); strings.HasPrefix(code, by.Division[:2]) && !covers(by.Division, code) && !strings.HasPrefix(by.Division, territory(code)) {
-		return refuse("the unit " + r.Unit + " begins with a division outside your territory")
+		return refuse("unit_beyond", "the unit "+r.Unit+" begins with a division outside your territory")
 	}
 	for _, e := range g.byID {
 		if held := e.grant; held != nil && strings.EqualFold(held.unit(), r.unit()) && foreign(held) && g.ownState(e, now) == Granted {
-			return refuse("the unit " + r.unit() + " has a grant outside your territory")
+			return refuse("unit_taken", "the unit "+r.unit()+" has a grant outside your territory")
 		}
 	}
 	return nil

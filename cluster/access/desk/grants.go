@@ -27,15 +27,17 @@ func (d *Desk) list(w http.ResponseWriter, r *http.Request) error {
 	q := r.URL.Query()
 	f := access.Filter{Principal: q.Get("principal"), State: q.Get("state"), Role: q.Get("role"), After: q.Get("after"), For: web.Visit(r).Caller}
 	if _, known := access.ParseRole(f.Role); f.Role != "" && !known {
-		return problem.New(problem.Invalid, "the parameter role is no role", "the roles are "+access.RolesOf(access.AllRoles()...).String())
+		return problem.New(problem.Invalid, "the parameter role is no role", "the roles are "+access.RolesOf(access.AllRoles()...).String()).With("cause", "role_unknown")
 	}
 	if f.State != "" && !slices.Contains(access.States(), f.State) {
-		return problem.New(problem.Invalid, "the parameter state is no state of a grant", "the states are "+strings.Join(access.States(), ", "))
+		return problem.New(problem.Invalid, "the parameter state is no state of a grant", "the states are "+strings.Join(access.States(), ", ")).
+			With("cause", "filter_form")
 	}
 	if s := q.Get("limit"); s != "" {
 		var err error
 		if f.Limit, err = strconv.Atoi(s); err != nil || f.Limit < 1 || f.Limit > MaxPage {
-			return problem.New(problem.Invalid, "the parameter limit is not a number from 1 to 1000", "send fewer, and go on with after= the field next")
+			return problem.New(problem.Invalid, "the parameter limit is not a number from 1 to 1000", "send fewer, and go on with after= the field next").
+				With("cause", "filter_form")
 		}
 	}
 	var out Page
@@ -57,11 +59,11 @@ func (d *Desk) grant(w http.ResponseWriter, r *http.Request) error {
 	}
 	if !in.NewDivision && !web.Visit(r).Knows(in.Division) {
 		return problem.New(problem.Invalid, "the province has no prefecture or county with this code",
-			"correct it; for a new county or zone add --new-division, or send new_division: true")
+			"correct it; for a new county or zone add --new-division, or send new_division: true").With("cause", "territory_unknown")
 	}
 	if !in.NewDivision && !web.Visit(r).Knows(countyOfUnit.FindString(strings.TrimSpace(in.Unit))) {
 		return problem.New(problem.Invalid, "the unit's id begins with a code that no prefecture or county of the province has",
-			"correct it; for a new county or zone add --new-division, or send new_division: true")
+			"correct it; for a new county or zone add --new-division, or send new_division: true").With("cause", "unit_unknown")
 	}
 	return d.give(w, r, "grant", line, &Shared{Grant: id, Code: code})
 }
@@ -126,7 +128,7 @@ type Revoked struct {
 
 // ErrNoGrant refuses the revocation of a name that may be misspelt.
 var ErrNoGrant = problem.New(problem.NotFound, "no grant has this id or principal",
-	"look it up with qianma access list; the passes of somebody without a grant are ended with --no-grant")
+	"look it up with qianma access list; the passes of somebody without a grant are ended with --no-grant").With("cause", "grant_unknown")
 
 // revocationRounds is how often a revocation is sent before the answer names who lacks it.
 const revocationRounds = 3

@@ -267,3 +267,28 @@ func TestNotesAreWorded(t *testing.T) {
 		}
 	}
 }
+
+// Every refusal of a grant, a confirmation or a revocation names its cause, and the office's page
+// has Chinese for it that says what to do. Its code alone would be worded as that of a decision.
+func TestRefusalsOfGrantsAreWorded(t *testing.T) {
+	worded, err := files.ReadFile("site/office-texts.js")
+	if err != nil {
+		t.Fatal(err)
+	}
+	cause := regexp.MustCompile(`(?:With\("cause", |\binvalid\(|\brefuse\()"([^"]+)"`)
+	for name, notOfThePage := range map[string]int{"grants.go": 0, "desk/grants.go": 0, "policy.go": 1} { // that of the setting
+		raw, err := os.ReadFile("../../../cluster/access/" + name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		made := bytes.Count(raw, []byte("problem.New(")) + bytes.Count(raw, []byte("refusals[wrong"))
+		if bare := made - notOfThePage - bytes.Count(raw, []byte(`With("cause", `)); bare != 0 {
+			t.Errorf("%d refusals of %s name no cause", bare, name)
+		}
+		for _, m := range cause.FindAllSubmatch(raw, -1) {
+			if !regexp.MustCompile(`\n    ` + regexp.QuoteMeta(string(m[1])) + `: "\p{Han}[^"]*：请`).Match(worded) {
+				t.Errorf("office-texts.js does not say in Chinese what to do about %q of %s", m[1], name)
+			}
+		}
+	}
+}

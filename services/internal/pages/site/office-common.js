@@ -62,8 +62,8 @@ async function writeToBoth(path, body, subsystem) {
 // refusal words what the province refused.
 function refusal(e) {
   if (e.kind !== "refused") return e.kind && ui.t("notDone");
-  const code = (e.problem.details || {}).cause || e.code;
-  return T().refusals[code] ? word("refusals", code) : !T().errors[e.code] && e.problem.message && faultOf(e.problem);
+  const code = (e.problem.details || {}).cause || e.code, table = ["refusals", "grantRefusals"].find((name) => T()[name][code]);
+  return table ? word(table, code) : !T().errors[e.code] && e.problem.message && faultOf(e.problem);
 }
 
 // outcome says what a receipt says: a row may be refused, wait for a second person, or leave its person restricted.

@@ -19,7 +19,7 @@ function grantForm(granted) {
   const fields = {
     principal: input("account", { id: "grantName", maxlength: 64 }), role: ui.field({ id: "grantRole", label: ui.t("role"), options: roles }),
     division: input("territory", { id: "grantPlace", required: false, value: passed.division, placeholder: ui.t("nameOrCode") }),
-    unit: input("unit", { id: "grantUnit", required: false }), days: input("days", { type: "number", min: 1, maxlength: null, value: 365 }),
+    unit: input("unit", { id: "grantUnit", required: false }), days: input("days", { type: "number", min: 1, max: 1098, maxlength: null, value: 365 }),
   };
   const run = async (v) => {
     const wish = { principal: v.principal, roles: [v.role], division: codeOf(v.division), unit: v.unit, days: Number(v.days) };
