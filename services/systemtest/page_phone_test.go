@@ -22,6 +22,11 @@ func (b *browser) phone(w *world) {
 	}
 
 	b.holds("the hours since the test are shown", `!$("tested").hidden && $("hours").textContent === "0"`)
+	b.holds("a swab that counts no more is not called no test", `[["never_tested", T().untested], ["no_valid_result", T().noResult]].every(([code, text]) => {
+		badges(T(), { nucleic: { status: "none" }, reasons: [{ code }] }, true, 0);
+		return $("badges").textContent === text;
+	})`)
+	eval[bool](b, `refresh().then(() => true)`)
 	eval[bool](b, `$("records").open = true`)
 	b.holds("the test is on record", `$("records").querySelector("li[data-tone=good]")`)
 	b.holds("the paper card is drawn", `!$("print").hidden && $("paperqr").src`)

@@ -196,7 +196,7 @@ function badges(t, a, known, h) {
   if (known && n) {
     if (n.status === "negative") list.push(h < 24 ? [t.within(24), "good"] : h < 48 ? [t.within(48), "good"] : h < 72 ? [t.within(72), "good"] : [t.expired, "old"]);
     else if (n.status === "pending") list.push([t.pending, "wait"]);
-    else if (n.status === "none") list.push([t.untested, "old"]);
+    else if (n.status === "none") list.push([a.reasons.some((r) => r.code === "never_tested") ? t.untested : t.noResult, "old"]);
   }
   if (known && a.doses) list.push([t.doses(a.doses.count), a.doses.count ? "good" : "old"]);
   fill($("badges"), list.map((b) => element("span", spoken(b[0]), { class: b[1] })));
