@@ -2750,6 +2750,9 @@ components:
         state: {type: string}
         source: {type: string}
         lapsed: {type: boolean}
+        refused: {type: boolean, description: "it is withdrawn because an approver of its own office refused it"}
+        refused_by: {type: string, description: "told to who sent the list, and to its office and those above it"}
+        withdrawn_for: {type: string, description: "the reason of the refusal, told as refused_by is"}
     Lists:
       type: object
       additionalProperties: false

@@ -309,7 +309,9 @@ func (o officePage) wordAnswers() {
 	})()`)
 	o.holds("one with a refused row is not called refused", `outcome({ accepted: 9, duplicate: 0, rejected: 1, rows: [{ status: "rejected", code: "too_many" }] })
 		.text.startsWith(ui.t("partlyDone", 9, 1))`)
-	o.holds("a sender is told that another county refused its rows", `handedOver({ handed_over: [{ source: "520102", state: "withdrawn" }] })[0]
+	o.holds("a sender is told that another county refused its rows, and why", `handedOver({ handed_over: [{ source: "520102", state: "withdrawn", refused: true, withdrawn_for: "not ours" }] })[0]
+		.textContent.endsWith(ui.t("refused") + " not ours")`)
+	o.holds("a sender is told that its rows were withdrawn", `handedOver({ handed_over: [{ source: "520102", state: "withdrawn" }] })[0]
 		.textContent.includes(ui.t("handedInVain"))`)
 }
 

@@ -9,78 +9,21 @@ import (
 	"qianma/cluster/identity"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
-	"qianma/display/internal/approvals"
 	"qianma/display/internal/core"
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/editions"
+	"qianma/display/internal/listview"
 	"qianma/display/internal/rest"
 	"qianma/display/internal/roster"
 	"qianma/display/rules"
 )
 
 // Answer is a list as answers have it.
-type Answer struct {
-	List        string `json:"list"`
-	State       string `json:"state"`
-	Source      string `json:"source"`
-	Reference   string `json:"reference"`
-	Reason      string `json:"reason"`
-	Title       string `json:"title,omitempty"`
-	Sender      string `json:"sender,omitempty"`
-	Territory   string `json:"territory,omitempty"`
-	Operator    string `json:"operator"`
-	At          string `json:"at"`
-	Approver    string `json:"approver,omitempty"`
-	ApprovedAt  string `json:"approved_at,omitempty"`
-	WithdrawnAt string `json:"withdrawn_at,omitempty"`
-	Withdrawn   string `json:"withdrawn_for,omitempty"`
-	RefusedBy   string `json:"refused_by,omitempty"`
-	HandedFrom  string `json:"handed_from,omitempty"` // a list of another office
-	Lapsed      bool   `json:"lapsed,omitempty"`      // it has waited for seven days, and cannot be approved
+type Answer = listview.Answer
 
-	// The rest is told of one list alone. Rows is how many people it restricts anew or otherwise;
-	// for Known people nothing changes. Missing ones are restricted by an earlier edition, and
-	// not on this.
-	Rows    *int `json:"rows,omitempty"`
-	Known   *int `json:"known,omitempty"`
-	Missing *int `json:"missing,omitempty"`
-	// Milder people lose a level or time when the list is approved.
-	Milder       int       `json:"milder,omitempty"`
-	Renews       bool      `json:"renews,omitempty"`        // it waits with nothing new, and would become somebody's edition in force
-	Late         int       `json:"late,omitempty"`          // people with a row that missed the approval
-	TestsUnknown int       `json:"tests_unknown,omitempty"` // of Rows, whom tests may have freed
-	HandedOver   []related `json:"handed_over,omitempty"`
-	AlsoWaiting  []related `json:"also_waiting,omitempty"` // editions
-	Later        []related `json:"later,omitempty"`        // editions that are approved: their people outlast this list
-}
-
-// related is another list, as the answer about one names it.
-type related struct {
-	List   string `json:"list"`
-	State  string `json:"state"`
-	Source string `json:"source"`
-	Lapsed bool   `json:"lapsed,omitempty"`
-}
-
-func (h *Handler) answerOf(v *access.Visit, l *rules.List) Answer {
-	f := l.Opened
-	out := Answer{
-		List: l.ID.String(), State: h.Lists.StateOf(l), Source: f.Source, Reference: f.Reference, Reason: f.Cause.String(), Title: f.Title,
-		Sender: f.Sender, Territory: f.Territory, Operator: f.Operator, At: rest.FormatTime(f.At), Lapsed: lapsed(v, l, h.Now()),
-	}
-	if l.Approved != nil {
-		out.Approver, out.ApprovedAt = l.Approved.Approver, rest.FormatTime(l.Approved.At)
-	}
-	if l.Withdrawn != nil {
-		out.WithdrawnAt, out.Withdrawn = rest.FormatTime(l.Withdrawn.At), l.Withdrawn.Reason
-	}
-	if approvals.IsRefused(l) {
-		out.RefusedBy = l.Withdrawn.Operator
-	}
-	if f.Parent != (displaypb.ID{}) {
-		out.HandedFrom = f.Parent.String()
-	}
-	return out
+// view shows lists to a caller.
+func (h *Handler) view(v *access.Visit) *listview.View {
+	return &listview.View{Visit: v, Now: h.Now(), Lists: h.Lists}
 }
 
 // maxLists is how many lists one answer has.
@@ -111,32 +54,29 @@ func (h *Handler) showLists(w http.ResponseWriter, r *http.Request) error {
 		Lists []Answer `json:"lists"`
 		Next  string   `json:"next,omitempty"` // for ?after=; none: these were the last
 	}{Lists: []Answer{}}
+	view := h.view(v)
 	for i := range all {
 		if len(out.Lists) == limit {
 			out.Next = out.Lists[limit-1].List
 			break
 		}
-		if state == core.ListWaiting && !awaited(v, &all[i], h.Now()) { // without counting its rows
+		if state == core.ListWaiting && !view.Awaited(&all[i]) { // without counting its rows
 			continue
 		}
-		if one := h.answerOf(v, &all[i]); state == "" || state == one.State {
+		if one := view.Answer(&all[i]); state == "" || state == one.State {
 			out.Lists = append(out.Lists, one)
 		}
 	}
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
 
-// awaited reports whether a list waits, and can still be approved.
-func awaited(v *access.Visit, l *rules.List, now int64) bool {
-	return waits(l) && !lapsed(v, l, now)
-}
-
 // Waiting are the newest lists of an office and those below it that wait, and how many do in all.
 func (h *Handler) Waiting(ctx context.Context, v *access.Visit, office string, limit int) (newest []Answer, count int, err error) {
 	all, err := h.newest(ctx, func(l *displaypb.ListOpened) bool { return access.Above(office, l.Source) })
-	all, newest = slices.DeleteFunc(all, func(l rules.List) bool { return !awaited(v, &l, h.Now()) }), []Answer{}
+	view := h.view(v)
+	all, newest = slices.DeleteFunc(all, func(l rules.List) bool { return !view.Awaited(&l) }), []Answer{}
 	for i := range all[:min(len(all), limit)] {
-		newest = append(newest, h.answerOf(v, &all[i]))
+		newest = append(newest, view.Answer(&all[i]))
 	}
 	return newest, len(all), err
 }
@@ -153,7 +93,8 @@ func (h *Handler) showList(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	out := h.answerOf(web.Visit(r), &l)
+	view := h.view(web.Visit(r))
+	out := view.Answer(&l)
 	if out.Rows, out.Known, out.Missing = &c.changed, &c.known, new(len(c.missing)); waits(&l) {
 		out.Milder = c.milder
 	}
@@ -171,15 +112,7 @@ func (h *Handler) showList(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	for _, other := range others {
-		if other.Opened.Parent == l.ID {
-			out.HandedOver = append(out.HandedOver, related{other.ID.String(), h.Lists.StateOf(&other), other.Opened.Source, lapsed(web.Visit(r), &other, h.Now())})
-		} else if other.ID != l.ID && awaited(web.Visit(r), &other, h.Now()) && !editions.SameOpening(&l, &other) { // the withdrawal of a twin would be this list's
-			out.AlsoWaiting = append(out.AlsoWaiting, related{other.ID.String(), core.ListWaiting, other.Opened.Source, false})
-		} else if other.Approved != nil && other.Withdrawn == nil && other.Opened.At > l.Opened.At && !editions.SameOpening(&l, &other) {
-			out.Later = append(out.Later, related{other.ID.String(), h.Lists.StateOf(&other), other.Opened.Source, false})
-		}
-	}
+	view.Relate(&out, &l, others)
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
 

@@ -6,14 +6,13 @@ import (
 	"net/http"
 	"slices"
 
-	"qianma/cluster/access"
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
-	"qianma/display/internal/approvals"
 	"qianma/display/internal/editions"
+	"qianma/display/internal/listview"
 	"qianma/display/internal/office"
 	"qianma/display/internal/rest"
 	"qianma/display/rules"
@@ -176,8 +175,4 @@ func (h *Handler) ownInPath(snap *office.Snapshot, r *http.Request) (rules.List,
 func waits(l *rules.List) bool { return l.Approved == nil && l.Withdrawn == nil }
 
 // Lapsed reports whether a list can no longer be approved. Where access is observed, none lapses.
-func Lapsed(req *office.Request, l *rules.List) bool { return lapsed(req.Visit, l, req.At) }
-
-func lapsed(v *access.Visit, l *rules.List, now int64) bool {
-	return v.Enforced() && approvals.Lapsed(l, now)
-}
+func Lapsed(req *office.Request, l *rules.List) bool { return listview.Lapsed(req.Visit, l, req.At) }

@@ -1,13 +1,13 @@
 // The lists of an office, and one list with its people.
 "use strict";
 
-const listState = (l) => l.refused_by ? ui.tag("bad", ui.t("refused")) : l.lapsed ? ui.tag("bad", word("listStates", "lapsed")) :
+const listState = (l) => l.refused || l.refused_by ? ui.tag("bad", ui.t("refused")) : l.lapsed ? ui.tag("bad", word("listStates", "lapsed")) :
   ui.tag({ waiting: "warn", arriving: "info", in_force: "good" }[l.state], word("listStates", l.state));
 const listProgress = (l) => [listState(l), " ", dotted(staff(l.refused_by || l.approver), l.withdrawn_for)];
 
 // handedOver says what became of the people of other counties: this list restricts none of them.
 const handedOver = (l) => (l.handed_over || []).map((other) => ui.notice(other.state === "in_force" ? "info" : "warn", "",
-  ui.t("handedTo", placeName(other.source)), " ", other.state === "withdrawn" ? ui.tag("bad", ui.t("handedInVain")) : listState(other)));
+  ui.t("handedTo", placeName(other.source)), " ", other.state === "withdrawn" && !other.refused ? ui.tag("bad", ui.t("handedInVain")) : listProgress(other)));
 
 const editionsNotice = (text, lists) => lists && ui.notice("warn", "", text,
   lists.map((other, i) => [" ", link("lists/" + other.list, `${ui.t("seeList")} ${i + 1}`)]));

@@ -64,20 +64,33 @@ type shown struct {
 	Later        []shown `json:"later"`
 	Renews       bool    `json:"renews"`
 	Lapsed       bool    `json:"lapsed"`
+	Refused      bool    `json:"refused"`
+	RefusedBy    string  `json:"refused_by"`
 }
 
 // standing is the state in a word: a list that has lapsed waits for nobody.
 func (l *shown) standing() string {
-	if l.Lapsed {
+	switch {
+	case l.Refused || l.RefusedBy != "":
+		return "refused"
+	case l.Lapsed:
 		return "lapsed"
 	}
 	return l.State
 }
 
+// outcome is standing with who refused the list and why, where the caller is told that.
+func (l *shown) outcome() string {
+	if l.RefusedBy == "" {
+		return l.standing()
+	}
+	return "refused by " + l.RefusedBy + ": " + l.Withdrawn
+}
+
 type showList struct {
 	options
 	List   string `arg:"" optional:"" help:"Id of a list (f_…)."`
-	State  string `help:"Only those that are waiting, arriving, in_force or withdrawn." enum:",waiting,arriving,in_force,withdrawn" default:""`
+	State  string `help:"Only those that are waiting, arriving, in_force or withdrawn, which includes refused." enum:",waiting,arriving,in_force,withdrawn" default:""`
 	Output string `short:"o" help:"text or json." enum:"text,json" default:"text"`
 }
 
@@ -143,7 +156,7 @@ func (c *Client) Tell(ctx context.Context, out *term.Output, list string) error 
 	if err := c.get(ctx, "/v1/lists/"+list, &l); err != nil {
 		return err
 	}
-	out.Printf("list %s (%s of %s, %s): %s\n  %d to restrict, %d already are, %d are missing from it\n", l.List, l.Reference, l.Source, l.Reason, l.standing(), l.Rows, l.Known, l.Missing)
+	out.Printf("list %s (%s of %s, %s): %s\n  %d to restrict, %d already are, %d are missing from it\n", l.List, l.Reference, l.Source, l.Reason, l.outcome(), l.Rows, l.Known, l.Missing)
 	if l.Missing > 0 {
 		out.Printf("  who is missing stays restricted: qianma list rows %s --missing\n", l.List)
 	}
@@ -157,7 +170,7 @@ func (c *Client) Tell(ctx context.Context, out *term.Output, list string) error 
 		out.Printf("  %s: send them again; write in the number of whoever was found by a lead\n", out.Paint(term.Warn, fmt.Sprintf("rows of %d people missed the approval, and are not in force", l.Late)))
 	}
 	for _, other := range l.HandedOver {
-		out.Printf("  people who live in %s were handed over to it, on list %s: %s\n", other.Source, other.List, other.standing())
+		out.Printf("  people who live in %s were handed over to it, on list %s: %s\n", other.Source, other.List, other.outcome())
 	}
 	for _, other := range l.AlsoWaiting {
 		out.Printf("  another edition waits too; if it is wrong: qianma list withdraw %s --reason TEXT\n", other.List)

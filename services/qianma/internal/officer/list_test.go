@@ -38,6 +38,20 @@ func TestWhatWaitsIsNotCalledDone(t *testing.T) {
 	}
 }
 
+func TestARefusedListIsNotCalledWithdrawn(t *testing.T) {
+	const refused = `"state":"withdrawn","refused_by":"@li","withdrawn_for":"not ours"`
+	at, _ := answering(t, map[string]string{
+		"/v1/lists/f_1": `{"state":"in_force","handed_over":[{"list":"f_2","refused":true,` + refused + `},{"list":"f_3","state":"withdrawn","refused":true},{"list":"f_4","state":"withdrawn"}]}`,
+		"/v1/lists/f_2": `{` + refused + `}`,
+	})
+	for want, list := range map[string]string{"f_2: refused by @li: not ours\n": "f_1", "f_3: refused\n": "f_1", "f_4: withdrawn\n": "f_1", "): refused by @li: not ours\n": "f_2"} {
+		var b bytes.Buffer
+		if err := (&showList{options: at, List: list, Output: "text"}).Run(t.Context(), term.New(&b, &b)); err != nil || !strings.Contains(b.String(), want) {
+			t.Errorf("no %q: %v: %s", want, err, &b)
+		}
+	}
+}
+
 func TestTheEndOfAListNamesLaterOnes(t *testing.T) {
 	at, _ := answering(t, map[string]string{"/v1/lists/f_1": `{"later":[{"list":"f_2"}]}`, "/v1/lists/f_1/withdrawal" + both: `{}`, "/v1/releases/matching": `{}`})
 	for _, run := range []func(context.Context, *term.Output) error{(&withdrawList{options: at, List: "f_1"}).Run, (&freeMatching{options: at, List: "f_1", People: -1}).Run} {

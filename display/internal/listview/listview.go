@@ -1,0 +1,127 @@
+// Package listview says how a list stands, and what became of its other editions and of the rows
+// that it handed over. It decides nothing and writes nothing.
+package listview
+
+import (
+	"strings"
+
+	"qianma/cluster/access"
+	"qianma/display/displaypb"
+	"qianma/display/internal/approvals"
+	"qianma/display/internal/core"
+	"qianma/display/internal/editions"
+	"qianma/display/internal/rest"
+	"qianma/display/rules"
+)
+
+// Answer is a list as answers have it.
+type Answer struct {
+	List        string `json:"list"`
+	State       string `json:"state"`
+	Source      string `json:"source"`
+	Reference   string `json:"reference"`
+	Reason      string `json:"reason"`
+	Title       string `json:"title,omitempty"`
+	Sender      string `json:"sender,omitempty"`
+	Territory   string `json:"territory,omitempty"`
+	Operator    string `json:"operator"`
+	At          string `json:"at"`
+	Approver    string `json:"approver,omitempty"`
+	ApprovedAt  string `json:"approved_at,omitempty"`
+	WithdrawnAt string `json:"withdrawn_at,omitempty"`
+	Withdrawn   string `json:"withdrawn_for,omitempty"`
+	RefusedBy   string `json:"refused_by,omitempty"`
+	HandedFrom  string `json:"handed_from,omitempty"` // a list of another office
+	Lapsed      bool   `json:"lapsed,omitempty"`      // it has waited for seven days, and cannot be approved
+
+	// The rest is told of one list alone. Rows is how many people it restricts anew or otherwise;
+	// for Known people nothing changes. Missing ones are restricted by an earlier edition, and
+	// not on this.
+	Rows    *int `json:"rows,omitempty"`
+	Known   *int `json:"known,omitempty"`
+	Missing *int `json:"missing,omitempty"`
+	// Milder people lose a level or time when the list is approved.
+	Milder       int       `json:"milder,omitempty"`
+	Renews       bool      `json:"renews,omitempty"`        // it waits with nothing new, and would become somebody's edition in force
+	Late         int       `json:"late,omitempty"`          // people with a row that missed the approval
+	TestsUnknown int       `json:"tests_unknown,omitempty"` // of Rows, whom tests may have freed
+	HandedOver   []Related `json:"handed_over,omitempty"`
+	AlsoWaiting  []Related `json:"also_waiting,omitempty"` // editions
+	Later        []Related `json:"later,omitempty"`        // editions that are approved: their people outlast this list
+}
+
+// Related is another list, as the answer about one names it.
+type Related struct {
+	List   string `json:"list"`
+	State  string `json:"state"`
+	Source string `json:"source"`
+	Lapsed bool   `json:"lapsed,omitempty"`
+	// Refused says that an approver of its own office refused it. By whom and why is told to that office and to who sent it.
+	Refused   bool   `json:"refused,omitempty"`
+	RefusedBy string `json:"refused_by,omitempty"`
+	Withdrawn string `json:"withdrawn_for,omitempty"`
+}
+
+// View shows lists to one caller at one moment. It serves one request.
+type View struct {
+	Visit *access.Visit
+	Now   int64
+	Lists *core.Lists
+}
+
+// Answer is a list without its counts and its related lists.
+func (v *View) Answer(l *rules.List) Answer {
+	f := l.Opened
+	out := Answer{
+		List: l.ID.String(), State: v.Lists.StateOf(l), Source: f.Source, Reference: f.Reference, Reason: f.Cause.String(), Title: f.Title,
+		Sender: f.Sender, Territory: f.Territory, Operator: f.Operator, At: rest.FormatTime(f.At), Lapsed: Lapsed(v.Visit, l, v.Now),
+	}
+	if l.Approved != nil {
+		out.Approver, out.ApprovedAt = l.Approved.Approver, rest.FormatTime(l.Approved.At)
+	}
+	if l.Withdrawn != nil {
+		out.WithdrawnAt, out.Withdrawn = rest.FormatTime(l.Withdrawn.At), l.Withdrawn.Reason
+	}
+	if approvals.IsRefused(l) {
+		out.RefusedBy = l.Withdrawn.Operator
+	}
+	if f.Parent != (displaypb.ID{}) {
+		out.HandedFrom = f.Parent.String()
+	}
+	return out
+}
+
+// Relate adds to the answer about a list its editions and the lists that it handed over.
+func (v *View) Relate(out *Answer, l *rules.List, others []rules.List) {
+	for i := range others {
+		switch other := &others[i]; {
+		case other.Opened.Parent == l.ID:
+			out.HandedOver = append(out.HandedOver, v.related(other))
+		case other.ID == l.ID, editions.SameOpening(l, other): // the withdrawal of a twin would be this list's
+		case v.Awaited(other):
+			out.AlsoWaiting = append(out.AlsoWaiting, v.related(other))
+		case other.Approved != nil && other.Withdrawn == nil && other.Opened.At > l.Opened.At:
+			out.Later = append(out.Later, v.related(other))
+		}
+	}
+}
+
+func (v *View) related(l *rules.List) Related {
+	a := v.Answer(l)
+	out := Related{List: a.List, State: a.State, Source: a.Source, Lapsed: a.Lapsed}
+	out.Refused = a.RefusedBy != "" && l.Withdrawn.List == l.ID // else it went with the sender's list
+	if out.Refused && (v.Visit.Covers(a.Source) || strings.EqualFold(v.Visit.Caller.Principal, strings.TrimLeft(a.Operator, access.Proven))) {
+		out.RefusedBy, out.Withdrawn = a.RefusedBy, a.Withdrawn
+	}
+	return out
+}
+
+// Awaited reports whether a list waits, and can still be approved.
+func (v *View) Awaited(l *rules.List) bool {
+	return l.Approved == nil && l.Withdrawn == nil && !Lapsed(v.Visit, l, v.Now)
+}
+
+// Lapsed reports whether a list can no longer be approved. Where access is observed, none lapses.
+func Lapsed(v *access.Visit, l *rules.List, now int64) bool {
+	return v.Enforced() && approvals.Lapsed(l, now)
+}
