@@ -2731,6 +2731,7 @@ components:
         refused_by: {type: string, description: the approver whose refusal withdrew it}
         handed_from: {$ref: "#/components/schemas/FactID"}
         lapsed: {type: boolean, description: "it has waited for seven days where access is enforced, and can no longer be approved"}
+        all_handed_over: {type: boolean, description: "all its people went to other counties. Its state is waiting, but it needs no approval, is not among those that wait, and is not shown as lapsed"}
         handed_over: {type: array, items: {$ref: "#/components/schemas/RelatedList"}, description: lists of the counties that rows were handed to}
         also_waiting: {type: array, items: {$ref: "#/components/schemas/RelatedList"}, description: other editions}
         later: {type: array, items: {$ref: "#/components/schemas/RelatedList"}, description: "later editions that are approved, whose people stay restricted if this list is withdrawn"}
@@ -2750,6 +2751,7 @@ components:
         state: {type: string}
         source: {type: string}
         lapsed: {type: boolean}
+        all_handed_over: {type: boolean, description: "this edition is named for the lists that it handed over, which wait or are approved"}
         refused: {type: boolean, description: "it is withdrawn because an approver of its own office refused it"}
         refused_by: {type: string, description: "told to who sent the list, and to its office and those above it"}
         withdrawn_for: {type: string, description: "the reason of the refusal, told as refused_by is"}

@@ -311,6 +311,7 @@ func (o officePage) wordAnswers() {
 		.text.startsWith(ui.t("partlyDone", 9, 1))`)
 	o.holds("a sender is told that another county refused its rows, and why", `handedOver({ handed_over: [{ source: "520102", state: "withdrawn", refused: true, withdrawn_for: "not ours" }] })[0]
 		.textContent.endsWith(ui.t("refused") + " not ours")`)
+	o.holds("a list that handed everybody over is not called waiting", `listState({ state: "waiting", all_handed_over: true }).textContent === word("listStates", "handed_over")`)
 	o.holds("a sender is told that its rows were withdrawn", `handedOver({ handed_over: [{ source: "520102", state: "withdrawn" }] })[0]
 		.textContent.includes(ui.t("handedInVain"))`)
 }

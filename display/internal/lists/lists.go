@@ -21,9 +21,14 @@ import (
 // Answer is a list as answers have it.
 type Answer = listview.Answer
 
-// view shows lists to a caller.
-func (h *Handler) view(v *access.Visit) *listview.View {
-	return &listview.View{Visit: v, Now: h.Now(), Lists: h.Lists}
+// view is the lists that fit, the newest first, and what shows them to a caller.
+func (h *Handler) view(ctx context.Context, v *access.Visit, fits func(*displaypb.ListOpened) bool) (*listview.View, []rules.List, error) {
+	all, err := h.newest(ctx, func(f *displaypb.ListOpened) bool { return f.Parent != displaypb.ID{} || fits(f) })
+	view := listview.New(v, h.Now(), h.Lists, all, func(id displaypb.ID) (found bool, err error) {
+		err = listApprovals{h}.EachPerson(ctx, id, "", func(displaypb.Person, string) bool { found = true; return false })
+		return found, err
+	})
+	return view, slices.DeleteFunc(all, func(l rules.List) bool { return !fits(l.Opened) }), err
 }
 
 // maxLists is how many lists one answer has.
@@ -37,7 +42,7 @@ func (h *Handler) showLists(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	source, state := q.Get("source"), q.Get("state")
-	all, err := h.newest(r.Context(), func(l *displaypb.ListOpened) bool {
+	view, all, err := h.view(r.Context(), v, func(l *displaypb.ListOpened) bool {
 		return (source == "" || decisions.Office(source) == decisions.Office(l.Source)) && (!v.Waits() || v.Covers(l.Source))
 	})
 	if err != nil {
@@ -54,7 +59,6 @@ func (h *Handler) showLists(w http.ResponseWriter, r *http.Request) error {
 		Lists []Answer `json:"lists"`
 		Next  string   `json:"next,omitempty"` // for ?after=; none: these were the last
 	}{Lists: []Answer{}}
-	view := h.view(v)
 	for i := range all {
 		if len(out.Lists) == limit {
 			out.Next = out.Lists[limit-1].List
@@ -72,8 +76,7 @@ func (h *Handler) showLists(w http.ResponseWriter, r *http.Request) error {
 
 // Waiting are the newest lists of an office and those below it that wait, and how many do in all.
 func (h *Handler) Waiting(ctx context.Context, v *access.Visit, office string, limit int) (newest []Answer, count int, err error) {
-	all, err := h.newest(ctx, func(l *displaypb.ListOpened) bool { return access.Above(office, l.Source) })
-	view := h.view(v)
+	view, all, err := h.view(ctx, v, func(l *displaypb.ListOpened) bool { return access.Above(office, l.Source) })
 	all, newest = slices.DeleteFunc(all, func(l rules.List) bool { return !view.Awaited(&l) }), []Answer{}
 	for i := range all[:min(len(all), limit)] {
 		newest = append(newest, view.Answer(&all[i]))
@@ -93,7 +96,10 @@ func (h *Handler) showList(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	view := h.view(web.Visit(r))
+	view, others, err := h.view(r.Context(), web.Visit(r), func(f *displaypb.ListOpened) bool { return editions.Of(f, l.Opened.Source, l.Opened.Reference) })
+	if err != nil {
+		return err
+	}
 	out := view.Answer(&l)
 	if out.Rows, out.Known, out.Missing = &c.changed, &c.known, new(len(c.missing)); waits(&l) {
 		out.Milder = c.milder
@@ -105,12 +111,6 @@ func (h *Handler) showList(w http.ResponseWriter, r *http.Request) error {
 		if out.Renews, err = (listApprovals{h}).Renews(r.Context(), l.ID); err != nil {
 			return err
 		}
-	}
-	others, err := h.newest(r.Context(), func(f *displaypb.ListOpened) bool {
-		return f.Parent == l.ID || editions.Of(f, l.Opened.Source, l.Opened.Reference)
-	})
-	if err != nil {
-		return err
 	}
 	view.Relate(&out, &l, others)
 	return web.WriteJSON(w, http.StatusOK, &out)

@@ -2,6 +2,7 @@
 "use strict";
 
 const listState = (l) => l.refused || l.refused_by ? ui.tag("bad", ui.t("refused")) : l.lapsed ? ui.tag("bad", word("listStates", "lapsed")) :
+  l.all_handed_over ? ui.tag("info", word("listStates", "handed_over")) :
   ui.tag({ waiting: "warn", arriving: "info", in_force: "good" }[l.state], word("listStates", l.state));
 const listProgress = (l) => [listState(l), " ", dotted(staff(l.refused_by || l.approver), l.withdrawn_for)];
 
@@ -30,7 +31,7 @@ function listPeople(l, id, query) {
 }
 
 function listDecisions(l, progress) {
-  const waits = l.state === "waiting", open = waits && !l.lapsed, approves = open && may("approver") && !isMe(l.operator);
+  const waits = l.state === "waiting", open = waits && !l.lapsed && !l.all_handed_over, approves = open && may("approver") && !isMe(l.operator);
   const decide = async (what, body) => {
     const receipt = await writeToBoth(`/v1/lists/${l.list}/${what}`, body);
     ui.put(progress, await read("/v1/lists/" + l.list).then(listProgress, () => "—"));

@@ -127,7 +127,7 @@ Object.assign(TEXTS.zh, {
   },
   listStates: {
     waiting: "待审批", arriving: "正在同步", in_force: "已生效", withdrawn: "已撤回", known: "不变", not_begun: "尚未开始",
-    ended: "已结束", released: "已解除", missing: "不在新版中", late: "未赶上审批", lapsed: "已过期，请重新提交",
+    ended: "已结束", released: "已解除", missing: "不在新版中", late: "未赶上审批", lapsed: "已过期，请重新提交", handed_over: "已全部转出",
   },
   handedTo: (place) => `住在${place}的人已转给当地审批：`, handedInVain: "已撤回，没有管控",
   listLate: (n) => `${n} 人未赶上审批，没有生效，请重新上传；凭电话找到的人，要先把证件号码写进表格。`,
@@ -410,7 +410,7 @@ Object.assign(TEXTS.en, {
   },
   listStates: {
     waiting: "Awaiting approval", arriving: "Arriving", in_force: "In force", withdrawn: "Withdrawn", known: "Unchanged", not_begun: "Not begun",
-    ended: "Ended", released: "Released", missing: "Not in this edition", late: "Missed the approval", lapsed: "Lapsed: send it again",
+    ended: "Ended", released: "Released", missing: "Not in this edition", late: "Missed the approval", lapsed: "Lapsed: send it again", handed_over: "All handed over",
   },
   handedTo: (place) => `Those who live in ${place} went to that office for approval:`, handedInVain: "Withdrawn, and not in force",
   listLate: (n) => `Rows of ${n} people missed the approval and are not in force. Send them again; write in the number of whoever was found by a lead.`,

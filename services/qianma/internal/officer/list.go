@@ -39,33 +39,34 @@ func (o *options) client(ctx context.Context) (*Client, error) {
 
 // shown is a list as the province answers.
 type shown struct {
-	List         string  `json:"list"`
-	State        string  `json:"state"`
-	Source       string  `json:"source"`
-	Reference    string  `json:"reference"`
-	Reason       string  `json:"reason"`
-	Title        string  `json:"title"`
-	Sender       string  `json:"sender"`
-	Territory    string  `json:"territory"`
-	Operator     string  `json:"operator"`
-	At           string  `json:"at"`
-	Approver     string  `json:"approver"`
-	ApprovedAt   string  `json:"approved_at"`
-	WithdrawnAt  string  `json:"withdrawn_at"`
-	Withdrawn    string  `json:"withdrawn_for"`
-	Rows         int     `json:"rows"`
-	Known        int     `json:"known"`
-	Missing      int     `json:"missing"`
-	Milder       int     `json:"milder"`
-	Late         int     `json:"late"`
-	TestsUnknown int     `json:"tests_unknown"`
-	HandedOver   []shown `json:"handed_over"`
-	AlsoWaiting  []shown `json:"also_waiting"`
-	Later        []shown `json:"later"`
-	Renews       bool    `json:"renews"`
-	Lapsed       bool    `json:"lapsed"`
-	Refused      bool    `json:"refused"`
-	RefusedBy    string  `json:"refused_by"`
+	List          string  `json:"list"`
+	State         string  `json:"state"`
+	Source        string  `json:"source"`
+	Reference     string  `json:"reference"`
+	Reason        string  `json:"reason"`
+	Title         string  `json:"title"`
+	Sender        string  `json:"sender"`
+	Territory     string  `json:"territory"`
+	Operator      string  `json:"operator"`
+	At            string  `json:"at"`
+	Approver      string  `json:"approver"`
+	ApprovedAt    string  `json:"approved_at"`
+	WithdrawnAt   string  `json:"withdrawn_at"`
+	Withdrawn     string  `json:"withdrawn_for"`
+	Rows          int     `json:"rows"`
+	Known         int     `json:"known"`
+	Missing       int     `json:"missing"`
+	Milder        int     `json:"milder"`
+	Late          int     `json:"late"`
+	TestsUnknown  int     `json:"tests_unknown"`
+	HandedOver    []shown `json:"handed_over"`
+	AlsoWaiting   []shown `json:"also_waiting"`
+	Later         []shown `json:"later"`
+	Renews        bool    `json:"renews"`
+	Lapsed        bool    `json:"lapsed"`
+	Refused       bool    `json:"refused"`
+	RefusedBy     string  `json:"refused_by"`
+	AllHandedOver bool    `json:"all_handed_over"`
 }
 
 // standing is the state in a word: a list that has lapsed waits for nobody.
@@ -73,6 +74,8 @@ func (l *shown) standing() string {
 	switch {
 	case l.Refused || l.RefusedBy != "":
 		return "refused"
+	case l.AllHandedOver:
+		return "handed_over"
 	case l.Lapsed:
 		return "lapsed"
 	}
@@ -173,12 +176,18 @@ func (c *Client) Tell(ctx context.Context, out *term.Output, list string) error 
 		out.Printf("  people who live in %s were handed over to it, on list %s: %s\n", other.Source, other.List, other.outcome())
 	}
 	for _, other := range l.AlsoWaiting {
-		out.Printf("  another edition waits too; if it is wrong: qianma list withdraw %s --reason TEXT\n", other.List)
+		what := "another edition waits too"
+		if other.AllHandedOver {
+			what = "what another edition handed over still waits in its county"
+		}
+		out.Printf("  %s; if it is wrong: qianma list withdraw %s --reason TEXT\n", what, other.List)
 	}
 	if l.Lapsed || slices.ContainsFunc(l.HandedOver, func(other shown) bool { return other.Lapsed }) {
 		out.Printf("  %s: send the file again\n", out.Paint(term.Warn, "a list that nobody approved within seven days restricts nobody"))
 	}
 	switch {
+	case l.AllHandedOver:
+		out.Println("  everybody on it lives in another county: nothing waits for an approver of this office")
 	case l.standing() != "waiting":
 	case l.Rows == 0 && l.Known == 0:
 		out.Println("  nothing is new: there is nothing to approve")
@@ -349,6 +358,10 @@ func (c *Client) tellOthers(ctx context.Context, out *term.Output, list string) 
 		out.Printf("  another edition is not approved, so its rows keep nobody restricted; other counties may restrict whom it handed over, or whom its leads found: qianma list show %s\n", other.List)
 	}
 	for _, other := range l.Later {
+		if other.AllHandedOver {
+			out.Printf("  a later edition has handed its people over, and other counties may keep them restricted: qianma list show %s\n", other.List)
+			continue
+		}
 		out.Printf("  a later edition, or a file of mended rows, has a list of its own, and may keep people restricted: qianma list rows %s\n", other.List)
 	}
 	return l

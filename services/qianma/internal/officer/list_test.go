@@ -52,6 +52,23 @@ func TestARefusedListIsNotCalledWithdrawn(t *testing.T) {
 	}
 }
 
+func TestAListThatHandedEverybodyOverIsNotCalledWaiting(t *testing.T) {
+	const others = `[{"list":"f_2","all_handed_over":true}]`
+	at, _ := answering(t, map[string]string{
+		"/v1/lists/f_1": `{"state":"waiting","all_handed_over":true,"also_waiting":` + others + `,"later":` + others + `}`, "/v1/lists/f_1/withdrawal" + both: `{}`,
+	})
+	show := (&showList{options: at, List: "f_1", Output: "text"}).Run
+	for want, run := range map[string]func(context.Context, *term.Output) error{
+		"): handed_over\n": show, "nothing waits for an approver": show, "still waits in its county": show,
+		"may keep them restricted: qianma list show f_2": (&withdrawList{options: at, List: "f_1"}).Run,
+	} {
+		var b bytes.Buffer
+		if err := run(t.Context(), term.New(&b, &b)); err != nil || !strings.Contains(b.String(), want) {
+			t.Errorf("no %q: %v: %s", want, err, &b)
+		}
+	}
+}
+
 func TestTheEndOfAListNamesLaterOnes(t *testing.T) {
 	at, _ := answering(t, map[string]string{"/v1/lists/f_1": `{"later":[{"list":"f_2"}]}`, "/v1/lists/f_1/withdrawal" + both: `{}`, "/v1/releases/matching": `{}`})
 	for _, run := range []func(context.Context, *term.Output) error{(&withdrawList{options: at, List: "f_1"}).Run, (&freeMatching{options: at, List: "f_1", People: -1}).Run} {
