@@ -29,6 +29,11 @@ func TestAGateIsToldAColourAndNoReason(t *testing.T) {
 	if err := json.Unmarshal([]byte(said), &got); err != nil || got.Present.Name != "测**" || got.Present.Level != "red" || len(got.Present.Reasons) > 0 {
 		t.Fatal(said)
 	}
+	if got.Valid || got.Reason != "malformed" || !strings.HasPrefix(got.Message, "no token was sent") {
+		t.Error("a card alone keeps the fields of release 0.2, and is not called refused:", said)
+	}
+	g.told(maker, "/v1/verify", "no token was sent", `{"document":%s}`, document)
+	g.told(maker, "/v1/verify", "the token is refused", `{"token":"x","document":%s}`, document)
 	g.told(maker, "/v1/verify", "confirmed", card, document)
 
 	g.later(time.Minute)

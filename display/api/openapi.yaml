@@ -63,9 +63,8 @@ paths:
             schema:
               type: object
               additionalProperties: false
-              required: [token]
               properties:
-                token: {type: string}
+                token: {type: string, description: "empty or left out for a look-up by card alone"}
                 person: {$ref: "#/components/schemas/Person"}
                 document: {$ref: "#/components/schemas/Document"}
                 place: {$ref: "#/components/schemas/Division"}
@@ -2473,7 +2472,7 @@ components:
       additionalProperties: false
       required: [valid]
       properties:
-        valid: {type: boolean}
+        valid: {type: boolean, description: "of the token alone. Without one it is false, with the reason malformed, and present is the answer"}
         reason: {type: string, enum: [malformed, unknown_key, bad_signature, expired, not_yet_valid]}
         message: {type: string}
         belongs: {type: boolean, description: "to the person that was asked about"}

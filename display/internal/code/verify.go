@@ -99,7 +99,9 @@ func (h *Handler) verify(w http.ResponseWriter, r *http.Request) error {
 		if out.Present, err = h.lookUp(r, p, in.Place); err != nil {
 			return err
 		}
-		if out.Valid && out.Present.Colour != out.Claims.Colour {
+		if in.Token == "" { // valid and reason stay as programs know them
+			out.Message = "no token was sent, so valid and belongs say nothing of the person: present is their code"
+		} else if out.Valid && out.Present.Colour != out.Claims.Colour {
 			out.Message = "the code was " + out.Claims.Colour + " when this was issued; now it is " + out.Present.Colour
 		}
 	}
