@@ -352,9 +352,6 @@ func (m *Model) inherit(r, before *row) {
 	freedByRules := end.Before(before.until) && !end.After(r.at) && (r.Hours == 0 || !r.until.After(before.until))
 	term := r.until.Sub(r.from)
 	switch r.from = before.from; {
-	case freedByRules && r.Reason != before.Reason:
-		r.Order = before.Order
-		r.keepTerm(before)
 	case !freedByRules && r.Hours != 0 && (r.until.After(before.until) || r.until.Before(before.until) && end.Before(before.until)):
 	case r.Reason == before.Reason:
 		own, known := r.until, before.from

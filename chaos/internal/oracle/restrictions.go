@@ -249,9 +249,9 @@ func (m *Model) met(r *row, e ending) bool {
 }
 
 // runs reports whether a row is in force as far as time and decisions say.
-func (m *Model) runs(r *row) bool {
-	return m.now.Before(m.end(r)) && m.newest(r) && !m.released(r) && !m.superseded(r)
-}
+func (m *Model) runs(r *row) bool { return m.now.Before(m.end(r)) && m.applies(r) }
+
+func (m *Model) applies(r *row) bool { return m.newest(r) && !m.released(r) && !m.superseded(r) }
 
 func (m *Model) restricts(r *row) bool { return m.runs(r) && !m.testedFree(r) }
 

@@ -116,7 +116,7 @@ func (m *Model) revise(l *list) (changed []*row, specified bool) {
 			r.reading, changed = again.reading, append(changed, r)
 		}
 		for _, e := range where(m.allEditions(r), func(e *row) bool { return e.person == r.person || e.person == m.asListed(&again).person }) {
-			if r.said.Adds && m.runs(e) && !reflect.DeepEqual(e.reading, r.reading) {
+			if r.said.Adds && m.now.Before(e.until) && m.applies(e) && !reflect.DeepEqual(e.reading, r.reading) {
 				kept := again
 				kept.reading, kept.beside = e.reading, true
 				changed = append(changed, m.add(kept))

@@ -76,8 +76,6 @@ func inherit(sets *core.RuleSets, in Stated, f displaypb.Restricted, h *rules.He
 	shortened, over := end < was.Until, end <= f.At
 	switch {
 	case stated && (f.Until > was.Until || f.Until < was.Until && shortened && !over): // a term of its own, whatever rules have come
-	case shortened && over && f.Cause != was.Cause: // rules have freed the person
-		return references.Restated(h, &f)
 	case f.Cause == was.Cause:
 		decisions.KeepTerm(&f, references.Restated(h, &f))
 		if leavesEnd(in, h) {

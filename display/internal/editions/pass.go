@@ -250,9 +250,9 @@ func (p *pass) followsFresh(t *Table, r Reading, f *displaypb.Restricted) bool {
 	return slices.ContainsFunc(last, p.isFresh) || r.Continued != nil && p.isFresh(r.Continued)
 }
 
-// keep has a row that adds say again what restricts its person under its reference, and what only tests have ended: a negative may be voided.
+// keep has a row that adds say again what stands under its reference.
 func (p *pass) keep(s *rules.State, h *rules.Held, t *Table, at int64) {
-	for _, was := range t.Live(&h.Fact, nil, at) {
+	for _, was := range t.unexpired(&h.Fact, at) {
 		restated := func(row rules.Held) bool { return row.List == h.List && references.Restates(&row.Fact, was) }
 		if (h.List == p.list || p.isFresh(was) || len(p.undone) > 0) && !slices.ContainsFunc(p.fresh, restated) {
 			f := references.Restated(was, &h.Fact)

@@ -58,11 +58,14 @@ func (t *Table) Last(f *displaypb.Restricted) (edition []*rules.Held, last *rule
 
 // Live are the restrictions of a row's reference that it would replace, and that have not ended.
 func (t *Table) Live(f *displaypb.Restricted, tests []colour.Test, at int64) []*rules.Held {
+	return slices.DeleteFunc(t.unexpired(f, at), func(h *rules.Held) bool { return references.OwnEnd(h) <= at || roster.Freed(&h.Fact, tests, at) })
+}
+
+// unexpired also has those that tests or rules have ended: a negative may be voided, and rules taken back.
+func (t *Table) unexpired(f *displaypb.Restricted, at int64) []*rules.Held {
 	_, last, _ := t.Last(f)
 	edition := t.standing(f, slices.Compact([]*rules.State{last, t.States[0]})...)
-	return slices.DeleteFunc(edition, func(h *rules.Held) bool {
-		return h.ReleasedAt != 0 || references.OwnEnd(h) <= at || roster.Freed(&h.Fact, tests, at)
-	})
+	return slices.DeleteFunc(edition, func(h *rules.Held) bool { return h.ReleasedAt != 0 || h.Fact.Until <= at })
 }
 
 // standing are the last editions of a row's reference under some documents, as if they were under the

@@ -125,7 +125,7 @@ func (p *pass) readWithout(s *rules.State, h *rules.Held) {
 	}
 	if said.Adds {
 		p.keep(s, h, t, h.Fact.At)
-		live := t.Live(&h.Fact, nil, h.Fact.At)
+		live := t.unexpired(&h.Fact, h.Fact.At)
 		for i := range s.Held {
 			kept := &s.Held[i]
 			if kept.Beside && kept.Row == h.Row && !slices.ContainsFunc(live, func(was *rules.Held) bool { return decisions.SameEvent(&was.Fact, true, &kept.Fact) }) {

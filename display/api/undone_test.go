@@ -1,0 +1,124 @@
+package api
+
+import (
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"qianma/cluster/identity"
+	pb "qianma/middle-store/middlestorepb"
+)
+
+var undoneStories = flag.Int("undone-stories", 8, "stories of TestAMistakeThatIsUndoneLeavesNoTrace")
+
+// story is what happens to person 1: editions, their approvals in any order, withdrawals and negatives.
+type story struct {
+	*gate
+	tubes            map[identity.Person][]pb.Tube
+	waiting, inForce []string
+	told             []string
+}
+
+func (s *story) negative(name string, p identity.Person) {
+	at := s.clock.Now().UnixMilli()
+	s.tubes[p] = slices.Insert(s.tubes[p], 0, pb.Tube{Tube: fmt.Sprint(name, at), Pool: 1, Outcome: pb.OutcomeNegative, SampledAt: at})
+	s.stores.know(p, pb.Person{Tubes: slices.Clone(s.tubes[p])})
+}
+
+// edition is the cells of a row.
+func (s *story) edition(r *rand.Rand) (cells string) {
+	for _, choices := range [][]string{
+		{"", "", `,"level":"yellow"`, `,"level":"orange"`},
+		{"", "", "", `,"reason":"secondary_contact"`},
+		{"", byOneTest, `,"ends_with":{"negatives":2}`, byThreeTests},
+		{"", "", s.cell("until", 5*wholeDay), s.cell("until", 24*wholeDay)},
+		{"", "", "", "", `,"adds":true`},
+	} {
+		cells += choices[r.IntN(len(choices))]
+	}
+	return cells
+}
+
+func (s *story) step(n int, r *rand.Rand) {
+	take := func(lists *[]string) (int, string) {
+		i := r.IntN(len(*lists))
+		list := (*lists)[i]
+		*lists = slices.Delete(*lists, i, i+1)
+		return i, list
+	}
+	switch what := r.IntN(10); {
+	case what < 5 && len(s.waiting) > 0:
+		i, list := take(&s.waiting)
+		s.approveAsShown(list)
+		s.inForce, s.told = append(s.inForce, list), append(s.told, fmt.Sprint("approve ", i))
+	case what < 7 || n == 0:
+		cells := s.edition(r)
+		list := s.sent(fmt.Sprint("edition", n), cells, somebody(1))
+		s.says(maker, rowsPath, rowsJSON(list, `,"reason":"control_zone"`, somebody(10+n)), taken) // something to approve, under any rules
+		s.waiting, s.told = append(s.waiting, list), append(s.told, "send "+cells)
+	case what == 7 && len(s.inForce) > 1:
+		i, list := take(&s.inForce)
+		s.undo(list)
+		s.told = append(s.told, fmt.Sprint("withdraw ", i))
+	default:
+		s.negative("own", somebody(1))
+		s.told = append(s.told, "negative")
+	}
+}
+
+// Goal: once a mistake is put right, a person's colours are those that they would have had without it.
+// Method: a random story is played without the mistake, and with it between two of its steps.
+func TestAMistakeThatIsUndoneLeavesNoTrace(t *testing.T) {
+	p, other := somebody(1), somebody(2)
+	type mistake struct{ make, undo func(*story) }
+	mistakes := map[string]mistake{
+		"a negative is voided": {func(s *story) { s.negative("wrong", p) }, func(s *story) {
+			s.tubes[p] = slices.DeleteFunc(s.tubes[p], func(t pb.Tube) bool { return strings.HasPrefix(t.Tube, "wrong") })
+			s.stores.know(p, pb.Person{Tubes: slices.Clone(s.tubes[p])})
+		}},
+		"a join is parted":     {func(s *story) { s.negative("wrong", other); s.decides("/v1/joins", other, p) }, func(s *story) { s.decides("/v1/partings", other, p) }},
+		"rules are taken back": {func(s *story) { s.shorten(1, 6, s.clock.Now()) }, func(s *story) { s.approveRules(s.proposeTakingBack("guizhou@1")) }},
+	}
+	play := func(t *testing.T, seed uint64, m mistake) (levels string, told []string) {
+		const steps = 10
+		s, r := &story{gate: newGate(t), tubes: map[identity.Person][]pb.Tube{}}, rand.New(rand.NewPCG(seed, 3))
+		made, began := 2+r.IntN(steps-4), s.clock.Now()
+		undone := made + 1 + r.IntN(steps-made)
+		until := func(hours int) { s.later(began.Add(time.Duration(hours) * time.Hour).Sub(s.clock.Now())) }
+		for n := range steps + 1 {
+			if until(4 * n); n == made {
+				m.make(s)
+				s.told = append(s.told, "the mistake")
+			} else if n == undone {
+				m.undo(s)
+				s.told = append(s.told, "put right")
+			}
+			until(4*n + 2)
+			s.step(n, r)
+		}
+		for day := range 27 {
+			until(48 + 24*day)
+			levels += s.show(p, "").Level[:1]
+		}
+		return levels, s.told
+	}
+	seeds := []uint64{81, 100, 151, 160} // a milder exposure, or a row that adds, while rules have freed the person
+	for seed := range uint64(*undoneStories) {
+		seeds = append(seeds, seed)
+	}
+	for _, seed := range seeds {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			t.Parallel()
+			want, _ := play(t, seed, mistake{func(*story) {}, func(*story) {}})
+			for name, m := range mistakes {
+				if got, told := play(t, seed, m); got != want {
+					t.Errorf("%s: day by day\n%s, want\n%s, after\n%s", name, got, want, strings.Join(told, "\n"))
+				}
+			}
+		})
+	}
+}
