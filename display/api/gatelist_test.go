@@ -13,6 +13,7 @@ import (
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
+	"qianma/cluster/moment"
 	"qianma/display/internal/code"
 	"qianma/display/internal/figures"
 	"qianma/display/token"
@@ -197,5 +198,17 @@ func TestTheFirstGateBeginsTheSurvey(t *testing.T) {
 		if tries == 40 { // each waits for some seconds
 			t.Fatal("there is no list")
 		}
+	}
+}
+
+// Goal: a gate, which discards its list at midnight, gets the new day's as soon as there is a scan of that day.
+func TestTheListOfTheDayIsRenewedAfterMidnight(t *testing.T) {
+	g := newGate(t)
+	y, m, d := g.clock.Now().In(moment.Zone).Date()
+	g.surveyed(time.Date(y, m, d, 23, 59, 40, 0, moment.Zone).Sub(g.clock.Now()))
+	g.gateList("520103")
+	g.surveyed(time.Minute)
+	if l := g.gateList("520103"); l.Verify(g.publishedKeys(), g.clock.Now()) != nil {
+		t.Errorf("at %v the list is of %s", g.clock.Now(), l.AsOf)
 	}
 }

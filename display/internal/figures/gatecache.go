@@ -14,6 +14,7 @@ type gateLists struct {
 
 type gateList struct {
 	at  int64 // Unix ms
+	day int   // of the survey that it was made from: a gate discards it after that day
 	raw []byte
 }
 
@@ -25,10 +26,10 @@ const (
 	gateListShare = 3               // so many times what a part took is rested after it
 )
 
-func (l *gateLists) get(division string, now int64) []byte {
+func (l *gateLists) get(division string, now int64, day int) []byte {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if made := l.made[division]; now-made.at < GateListPace.Milliseconds() {
+	if made := l.made[division]; now-made.at < GateListPace.Milliseconds() && made.day == day {
 		return made.raw
 	}
 	return nil

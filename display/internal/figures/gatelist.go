@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"qianma/cluster/identity"
+	"qianma/cluster/moment"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/colour"
@@ -30,7 +31,7 @@ func (h *Handler) showGateList(w http.ResponseWriter, r *http.Request) error {
 	if bad := web.Visit(r).Reach(division); bad != nil {
 		return bad
 	}
-	raw := h.gateLists.get(division, h.Now())
+	raw := h.gateLists.get(division, h.Now(), h.surveyDay())
 	if raw == nil {
 		h.survey.await(r.Context())
 		release, err := h.AcquireBulkSlot(r.Context())
@@ -38,15 +39,24 @@ func (h *Handler) showGateList(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 		defer release()
-		if raw = h.gateLists.get(division, h.Now()); raw == nil { // nobody made it meanwhile
+		day := h.surveyDay()
+		if raw = h.gateLists.get(division, h.Now(), day); raw == nil { // nobody made it meanwhile
 			if raw, err = h.makeGateList(r.Context(), division); err != nil {
 				return err
 			}
-			h.gateLists.put(division, gateList{h.Now(), raw})
+			h.gateLists.put(division, gateList{h.Now(), day, raw})
 		}
 	}
 	web.WriteRaw(w, http.StatusOK, raw)
 	return nil
+}
+
+// surveyDay is the day of the year of the last survey; 0: there was none.
+func (h *Handler) surveyDay() int {
+	if found := h.survey.held.Load(); found != nil {
+		return time.UnixMilli(found.asOf).In(moment.Zone).YearDay()
+	}
+	return 0
 }
 
 // makeGateList lists the documents of whom the survey has found restricted, and of those who are positive.
