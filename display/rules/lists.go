@@ -106,6 +106,8 @@ func (s *State) takeProposed(row displaypb.ID, value, withdrawn []byte) {
 	if !ok {
 		if withdrawn == nil {
 			s.Waiting = append(s.Waiting, h)
+		} else {
+			s.TakenOff = append(s.TakenOff, h)
 		}
 		return
 	}

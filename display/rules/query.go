@@ -86,6 +86,7 @@ type State struct {
 	Joins        []Join
 	Waiting      []Held         // rows of lists that are not in force, and what came of their leads
 	Otherwise    []Held         // rows as they are read after another decision about a list or a join
+	TakenOff     []Held         // rows that were withdrawn while their list waited
 	Lists        Lists          // says which are; nil: none. Reset leaves it
 	Editions     Editions       // of the rules; nil: none. Reset leaves it
 	Until        int64          // restrictions and releases of later than that are left out; 0: none. Reset leaves it
@@ -107,7 +108,7 @@ func (s *State) DischargedOf(tube string, sampledAt int64, doubt uint32) bool {
 
 // Reset empties the state and keeps its memory.
 func (s *State) Reset() {
-	*s = State{Lists: s.Lists, Editions: s.Editions, Until: s.Until, Alone: s.Alone, Waiting: s.Waiting[:0], Otherwise: s.Otherwise[:0], Held: s.Held[:0], Declarations: s.Declarations[:0], Guardians: s.Guardians[:0], Ill: s.Ill[:0], Joins: s.Joins[:0], discharged: s.discharged[:0], closed: s.closed[:0], order: s.order[:0]}
+	*s = State{Lists: s.Lists, Editions: s.Editions, Until: s.Until, Alone: s.Alone, Waiting: s.Waiting[:0], Otherwise: s.Otherwise[:0], TakenOff: s.TakenOff[:0], Held: s.Held[:0], Declarations: s.Declarations[:0], Guardians: s.Guardians[:0], Ill: s.Ill[:0], Joins: s.Joins[:0], discharged: s.discharged[:0], closed: s.closed[:0], order: s.order[:0]}
 }
 
 // Read fills s with what is held about a person.

@@ -1,6 +1,10 @@
 package editions
 
 import (
+	"reflect"
+	"slices"
+
+	"qianma/cluster/machine"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/decisions"
@@ -43,6 +47,27 @@ func SaidOf(s *rules.State, h *rules.Held, statement []byte) (said Said, ok bool
 	}
 	said.Fact.Approver = ""
 	return said, true
+}
+
+// IsSaid reports whether one of some rows states what a row does, whenever it was sent.
+func IsSaid(r machine.Reader, s *rules.State, row *rules.Held, by []*rules.Held) bool {
+	stated := func(h *rules.Held) (Said, bool) {
+		said, ok := SaidOf(s, h, rules.RowStatement(r, h))
+		f := &said.Fact
+		f.At, f.Operator, said.Restriction = 0, "", nil
+		if !said.From {
+			f.From = 0
+		}
+		if !said.Until {
+			f.Until = 0
+		}
+		return said, ok && !h.Beside
+	}
+	said, ok := stated(row)
+	return ok && slices.ContainsFunc(by, func(h *rules.Held) bool {
+		other, ok := stated(h)
+		return ok && reflect.DeepEqual(said, other) && rules.RowDivision(r, h) == rules.RowDivision(r, row)
+	})
 }
 
 // presumed is what a row is taken to say that was stored without its statement, as by release 0.2.

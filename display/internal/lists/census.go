@@ -84,13 +84,18 @@ func hasRows(ctx context.Context, c *core.Core, list displaypb.ID, rows rowset.S
 	return same && live == len(rows), err
 }
 
-// ownRows are a person's rows of a list, without those that missed its approval.
-func ownRows(c *core.Core, s *rules.State, l *rules.List) (rows []*rules.Held, late bool) {
-	all := references.RowsOn(s, l.ID)
-	rows = slices.DeleteFunc(all, func(row *rules.Held) bool {
-		return l.Approved != nil && row.Fact.Approver == "" && c.Lists.Find(l.ID, true).Omits(rowset.Row{ID: row.Row, At: row.Fact.At})
-	})
-	return rows, len(rows) < len(all)
+// ownRows are a person's rows of a list, without those that missed its approval. late: one of those says what no other
+// does. An upload that went on at the other carrier has sent some rows twice.
+func ownRows(c *core.Core, r machine.Reader, s *rules.State, l *rules.List) (rows []*rules.Held, late bool) {
+	var missed []*rules.Held
+	for _, row := range references.RowsOn(s, l.ID) {
+		if l.Approved != nil && row.Fact.Approver == "" && c.Lists.Find(l.ID, true).Omits(rowset.Row{ID: row.Row, At: row.Fact.At}) {
+			missed = append(missed, row)
+		} else {
+			rows = append(rows, row)
+		}
+	}
+	return rows, slices.ContainsFunc(missed, func(row *rules.Held) bool { return !editions.IsSaid(r, s, row, rows) })
 }
 
 // takeCensus reads all people of a list.
@@ -127,7 +132,7 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 			c.revisions[displaypb.Person(rec.Person)] = revision.Facts
 			c.revised.Add(displaypb.IDOf(displaypb.Append(nil, f)))
 		}
-		rows, late := ownRows(h.Core, &rec.State, l)
+		rows, late := ownRows(h.Core, rec.Reader, &rec.State, l)
 		if late {
 			c.late++
 		}

@@ -126,6 +126,12 @@ func (h conflictFinder) conflictsOf(ctx context.Context, l *rules.List, parent *
 				note(whyRowsKept, row.ID, max(row.WithdrawnAt, l.Approved.At))
 			}
 		})
+		if err == nil && found[whyRowsLate] != nil {
+			var c *census
+			if c, err = h.recentCensus(ctx, l); err == nil && c.late == 0 {
+				delete(found, whyRowsLate)
+			}
+		}
 	}
 	if parent != nil && l.Approved != nil && l.Withdrawn == nil {
 		note(whySenderWithdrew, parent.List, max(parent.At, l.Approved.At))

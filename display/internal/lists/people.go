@@ -147,7 +147,7 @@ func (h *Handler) rowAnswerOf(reviser *editions.Reviser, rec *roster.Record, l *
 		return out, !r.Says
 	}
 	row := all[i]
-	rows, _ := ownRows(h.Core, &rec.State, l)
+	rows, late := ownRows(h.Core, rec.Reader, &rec.State, l)
 	out.Level, out.Reason, out.Until, out.Restriction = colour.Level(row.Fact.Level).String(), row.Fact.Cause.String(), rest.FormatTime(references.OwnEnd(row)), row.ID.String()
 	changesLater, _ := revision.OnLater(rec, now)
 	switch e, _ := effectOf(rec, l, rows, false, now); {
@@ -157,6 +157,7 @@ func (h *Handler) rowAnswerOf(reviser *editions.Reviser, rec *roster.Record, l *
 		out.State = restrictions.AnswerWithTests(row, rec.Tested, now).State
 	case !slices.ContainsFunc(rows, is):
 		out.State = "late"
+		return out, late // else the approval has its copy
 	case e != unchanged || changesLater:
 		out.State = core.ListWaiting
 	}

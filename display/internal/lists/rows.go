@@ -121,6 +121,7 @@ func (h *Handler) readRows(w http.ResponseWriter, r *http.Request, check bool) (
 // Row is one row for a list that waits. What has to stand before it is committed.
 func (h *Handler) Row(req *office.Request, in *RowInput) (office.Row, error) {
 	b := h.newBatch(req, make([]office.Row, 1), false)
+	b.matched = true
 	if err := b.read(map[int]*RowInput{0: in}); err != nil {
 		return office.Row{}, err
 	}
@@ -156,10 +157,11 @@ const (
 
 // batch reads the rows of one request.
 type batch struct {
-	h     *Handler
-	req   *office.Request
-	snap  *office.Snapshot
-	check bool // they are only judged, perhaps before their list is opened
+	h       *Handler
+	req     *office.Request
+	snap    *office.Snapshot
+	check   bool // they are only judged, perhaps before their list is opened
+	matched bool // the row comes of a lead
 
 	rows  []office.Row
 	known []standing
@@ -319,7 +321,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		f.At = max(f.At, h.Fact.At+1)
 	}
 	said, revisable := in.said(f, d.least, b.snap.RuleSet, table.Strict), b.h.KnowsMarks(rec.Person)
-	onList, _ := ownRows(b.h.Core, &rec.State, &d.list)
+	onList, _ := ownRows(b.h.Core, rec.Reader, &rec.State, &d.list)
 	read := table.Follow(said.Stated(), *f, d.list.ID, d.handed)
 	if read.Closed {
 		return office.Refused(rest.Explain(rest.CodeReferenceClosed)), saysNew
@@ -351,6 +353,8 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		sent.Approver = ""
 		row, known = proposedRow(&sent, d.list.ID, in.Division), isOnList
 		row.Statement = rules.RowStatement(rec.Reader, h)
+	} else if table.Strict && !b.matched && b.repeatedOn(takenOff(&rec.State, d.list.ID), rec, in, &said, f) != nil {
+		return office.Refused(rest.Explain(rest.CodeTakenOff)), saysNew // an upload that is resumed undoes no decision
 	} else if slices.Contains(edition, continued) && !over && references.Restates(f, continued) && !relocates(rec, in.Division, edition) {
 		known = isHeld
 	}
@@ -398,6 +402,11 @@ func (b *batch) repeatedOn(onList []*rules.Held, rec *roster.Record, in *RowInpu
 		}
 	}
 	return nil
+}
+
+// takenOff are a person's rows that were withdrawn from a list.
+func takenOff(s *rules.State, list displaypb.ID) []*rules.Held {
+	return references.RowsOn(&rules.State{Waiting: s.TakenOff}, list)
 }
 
 // relocates reports whether a row has its person live elsewhere than any row of the edition before it did.

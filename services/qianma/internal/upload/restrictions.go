@@ -287,10 +287,9 @@ func (c *listCommand) send(ctx context.Context, out *term.Output, client *office
 	return c.send(ctx, out, client, opening)
 }
 
-// warnReturned says that a file which is sent again undoes removals. The province's answer does not tell
-// such rows from those that never arrived.
+// warnReturned says that a file which is sent again can undo removals: on a new edition, or where access is observed.
 func warnReturned(out *term.Output, what string) {
-	out.Printf("%s\n  %s: take them out of the file, and off the list with qianma list withdraw LIST --person\n", what, out.Paint(term.Warn, "anybody whom you took off the list is on it again"))
+	out.Printf("%s\n  %s: take them out of the file, and off the list with qianma list withdraw LIST --person\n", what, out.Paint(term.Warn, "anybody whom you took off the list is on it again, unless their row is rejected (taken_off)"))
 }
 
 // uploadName tells an upload from others: by its files, and by how they are read.
