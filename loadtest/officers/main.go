@@ -155,6 +155,12 @@ func (b *bench) next(n int) (first int) {
 	return first
 }
 
+// untested takes people who stand on no list yet and whom preload does not swab.
+func (b *bench) untested(n int) (first int) {
+	b.used = max(b.used, b.options.people)
+	return b.next(n)
+}
+
 // ids are the pseudonyms of people.
 func (b *bench) ids(first, n int) []string {
 	out := make([]string, n)

@@ -16,7 +16,7 @@ func (b *bench) worklist() error {
 	from := time.Now().Add(-72 * time.Hour).UTC().Format(time.RFC3339)
 	for at := 0; at < b.tasks; at += 100_000 {
 		n := min(100_000, b.tasks-at)
-		if err := b.restrict(fmt.Sprintf("T%d", at), b.next(n), n, 0, object{"from": from, "ends_with": object{"negatives": 2, "hours_apart": 24}}); err != nil {
+		if err := b.restrict(fmt.Sprintf("T%d", at), b.untested(n), n, 0, object{"from": from, "ends_with": object{"negatives": 2, "hours_apart": 24}}); err != nil {
 			return err
 		}
 	}
