@@ -91,25 +91,42 @@ func TestARowThatAddsKeepsWhatANegativeHasEnded(t *testing.T) {
 // Goal: true negatives free whom they had freed, whichever wrong one came before, and those that came too late for an edition free nobody.
 func TestNegativesAreJudgedByTheEditionOfTheirTime(t *testing.T) {
 	for _, c := range []struct{ story, want string }{
-		// A digit sends an edition that asks for so many negatives; "." approves the last that waits. "w" is a wrong negative, "n" a true one.
+		// A digit sends an edition that asks for so many negatives; "." approves the last that waits. "n" is a negative.
+		// At the end "w", a negative, and "p", a positive, are voided; "f", a positive, is corrected to a negative; "t" is dated a minute later.
 		{"1.w2.nn3.", "green"},
 		{"1.w2.n3.n", "red"},
 		{"1.w3n.", "green"},
 		{"1.w3.n", "red"},
 		{"2.wn3.n", "red"},
 		{"1.w2.n1.n3.", "green"},
+		{"2.npn3.", "green"},
+		{"2.nf3.", "green"},
+		{"2.np3.n", "red"},
+		{"1.t3.", "green"},
+		{"1.3t.", "green"},
 		{"1.23.n.", "red"},
 		{"1.23n..", "green"},
 	} {
 		t.Run(c.story, func(t *testing.T) {
 			g, p := newGate(t), somebody(1)
-			var tubes []pb.Tube
+			var tubes, corrected []pb.Tube
 			var waiting []string
 			for i, step := range c.story {
 				g.later(time.Hour)
 				switch step {
-				case 'w', 'n':
-					tubes = slices.Insert(tubes, 0, pb.Tube{Tube: fmt.Sprintf("%c%d", step, i), Pool: 1, Outcome: pb.OutcomeNegative, SampledAt: g.clock.Now().UnixMilli()})
+				case 'n', 'w', 'p', 'f', 't':
+					now := g.clock.Now().UnixMilli()
+					tube := pb.Tube{Tube: fmt.Sprint("T", i), Pool: 1, Outcome: pb.OutcomeNegative, SampledAt: now - time.Hour.Milliseconds()/2, ReportedAt: now}
+					if right := tube; step != 'w' && step != 'p' {
+						if step == 't' {
+							right.SampledAt += time.Minute.Milliseconds()
+						}
+						corrected = slices.Insert(corrected, 0, right)
+					}
+					if step == 'p' || step == 'f' {
+						tube.Outcome = pb.OutcomePositive
+					}
+					tubes = slices.Insert(tubes, 0, tube)
 					g.stores.know(p, pb.Person{Tubes: slices.Clone(tubes)})
 				case '.':
 					g.approveAsShown(waiting[len(waiting)-1])
@@ -118,7 +135,7 @@ func TestNegativesAreJudgedByTheEditionOfTheirTime(t *testing.T) {
 					waiting = append(waiting, g.sentWithAnother(fmt.Sprint("edition", i), fmt.Sprintf(`,"ends_with":{"negatives":%c}`, step), 10+i))
 				}
 			}
-			g.stores.know(p, pb.Person{Tubes: slices.DeleteFunc(tubes, func(t pb.Tube) bool { return t.Tube[0] == 'w' })})
+			g.stores.know(p, pb.Person{Tubes: corrected})
 			g.later(time.Hour)
 			g.colours(c.want, p)
 			g.onWorklist(c.want == "red", p)

@@ -23,9 +23,9 @@ type story struct {
 	told             []string
 }
 
-func (s *story) negative(name string, p identity.Person) {
+func (s *story) tested(name string, p identity.Person, outcome pb.Outcome) {
 	at := s.clock.Now().UnixMilli()
-	s.tubes[p] = slices.Insert(s.tubes[p], 0, pb.Tube{Tube: fmt.Sprint(name, at), Pool: 1, Outcome: pb.OutcomeNegative, SampledAt: at})
+	s.tubes[p] = slices.Insert(s.tubes[p], 0, pb.Tube{Tube: fmt.Sprint(name, at), Pool: 1, Outcome: outcome, SampledAt: at})
 	s.stores.know(p, pb.Person{Tubes: slices.Clone(s.tubes[p])})
 }
 
@@ -65,7 +65,7 @@ func (s *story) step(n int, r *rand.Rand) {
 		s.undo(list)
 		s.told = append(s.told, fmt.Sprint("withdraw ", i))
 	default:
-		s.negative("own", somebody(1))
+		s.tested("own", somebody(1), pb.OutcomeNegative)
 		s.told = append(s.told, "negative")
 	}
 }
@@ -75,12 +75,14 @@ func (s *story) step(n int, r *rand.Rand) {
 func TestAMistakeThatIsUndoneLeavesNoTrace(t *testing.T) {
 	p, other := somebody(1), somebody(2)
 	type mistake struct{ make, undo func(*story) }
+	void := func(s *story) {
+		s.tubes[p] = slices.DeleteFunc(s.tubes[p], func(t pb.Tube) bool { return strings.HasPrefix(t.Tube, "wrong") })
+		s.stores.know(p, pb.Person{Tubes: slices.Clone(s.tubes[p])})
+	}
 	mistakes := map[string]mistake{
-		"a negative is voided": {func(s *story) { s.negative("wrong", p) }, func(s *story) {
-			s.tubes[p] = slices.DeleteFunc(s.tubes[p], func(t pb.Tube) bool { return strings.HasPrefix(t.Tube, "wrong") })
-			s.stores.know(p, pb.Person{Tubes: slices.Clone(s.tubes[p])})
-		}},
-		"a join is parted":     {func(s *story) { s.negative("wrong", other); s.decides("/v1/joins", other, p) }, func(s *story) { s.decides("/v1/partings", other, p) }},
+		"a negative is voided": {func(s *story) { s.tested("wrong", p, pb.OutcomeNegative) }, void},
+		"a positive is voided": {func(s *story) { s.tested("wrong", p, pb.OutcomePositive) }, void},
+		"a join is parted":     {func(s *story) { s.tested("wrong", other, pb.OutcomeNegative); s.decides("/v1/joins", other, p) }, func(s *story) { s.decides("/v1/partings", other, p) }},
 		"rules are taken back": {func(s *story) { s.shorten(1, 6, s.clock.Now()) }, func(s *story) { s.approveRules(s.proposeTakingBack("guizhou@1")) }},
 	}
 	play := func(t *testing.T, seed uint64, m mistake) (levels string, told []string) {

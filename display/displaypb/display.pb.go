@@ -791,7 +791,7 @@ type Restricted struct {
 	// first was imposed. Rules that came in between shorten it by those causes.
 	FormerCauses uint32
 	FormerAt     int64
-	// Of a list's row: the other conditions, of earlier editions, that tests had met. Each is
+	// Of a list's row: the other conditions, of earlier editions, that its results could meet. Each is
 	// "negatives,after,milliseconds apart,pools count,last swab that counts", with spaces between.
 	// From version 6 of the rules.
 	Met string

@@ -380,7 +380,10 @@ func (m *Model) inherit(r, before *row) {
 			tookOver = earlier(tookOver, m.first(e.list.approved))
 		}
 	}
-	if e := (ending{before.Negatives, tookOver}); r.Negatives != before.Negatives && m.met(before, e) {
+	counts := func(t test) bool {
+		return t.single && t.outcome != Pending && !t.sampled.Before(before.from) && !t.sampled.After(tookOver)
+	}
+	if e := (ending{before.Negatives, tookOver}); r.Negatives != before.Negatives && len(where(m.tests(before.person), counts)) >= e.negatives && e.negatives > 0 {
 		r.ended = append(slices.Clip(r.ended), e)
 	}
 }

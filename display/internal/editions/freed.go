@@ -11,11 +11,20 @@ import (
 // An edition restricts nobody again whom tests have freed, and loses nothing that it states: a negative may be voided, or be
 // another person's. So a row that asks for other tests carries every condition that was met beside its own.
 
-// KeepFree gives a row the condition of the restriction that it continues, if tests had met that at a moment. All negatives
-// until then count for it, since any of them may be the one that stays.
+// KeepFree gives a row the condition of the restriction that it continues, if the results that had come at a moment could meet
+// that. Which of them are negative, and the person's, may still be put right; so may the time of a swab, up to its result.
 func KeepFree(f, was *displaypb.Restricted, tests []colour.Test, at int64) {
-	if ends := core.OwnEnding(was); ends.Reached(tests, at) {
-		ends.By = tests[slices.IndexFunc(tests, func(t colour.Test) bool { return t.Outcome == colour.OutcomeNegative && t.Sampled <= at })].Sampled
+	ends, by, atBest := core.OwnEnding(was), f.At, slices.Clone(tests)
+	for i, t := range tests {
+		if t.Outcome != colour.OutcomeNone {
+			atBest[i].Outcome, atBest[i].Discharged = colour.OutcomeNegative, false
+		}
+		if t.Sampled <= at {
+			by = max(by, t.Sampled, min(t.Reported, at))
+		}
+	}
+	if ends.Reached(atBest, at) {
+		ends.By = by
 		addMet(f, ends)
 	}
 }

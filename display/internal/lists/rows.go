@@ -327,12 +327,14 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		return office.Refused(rest.Explain(rest.CodeReferenceClosed)), saysNew
 	}
 	f, continued, last := read.Fact, read.Continued, read.Last
-	if freed := continued != nil && roster.Freed(&continued.Fact, rec.Tests, now); freed && revisable {
-		editions.KeepFree(f, &continued.Fact, rec.Tests, now)
-	} else if freed { // release 0.2 knows one condition
-		f = references.Restated(continued, f)
-	} else if continued != nil && mayBeFreed(rec, continued, now) && core.OwnEnding(f) != core.OwnEnding(&continued.Fact) {
+	switch {
+	case continued == nil:
+	case mayBeFreed(rec, continued, now) && !roster.Freed(&continued.Fact, rec.Tests, now) && core.OwnEnding(f) != core.OwnEnding(&continued.Fact):
 		return office.Refused(office.ErrTestsUnknown), saysNew // other terms could restrict somebody who is free
+	case revisable:
+		editions.KeepFree(f, &continued.Fact, rec.Tests, now)
+	case roster.Freed(&continued.Fact, rec.Tests, now): // release 0.2 knows one condition
+		f = references.Restated(continued, f)
 	}
 	in.Division = cmp.Or(in.Division, b.snap.ListedDivision(references.LastEdition(last, f), own))
 	f.Source, f.Reference = d.fact.Source, d.fact.Reference
