@@ -44,3 +44,26 @@ func TestARowAtBothCarriersIsNotLate(t *testing.T) {
 		g.wantConflict(maker, list, strings.Repeat("rows_late", late))
 	}
 }
+
+// Goal: a carrier that was away does not bring back its copy of a row that was taken off the list.
+func TestARemovalReachesTheRowOfACarrierThatWasAway(t *testing.T) {
+	g := newGate(t)
+	other, list := g.otherCarrier(), g.listOf("")
+	exchange(g, other)
+	other.says(maker, rowsPath, rowsJSON(list, "", people(1, 3)...), `"accepted":2`)
+	g.later(time.Minute)
+	g.says(maker, rowsPath, rowsJSON(list, "", people(1, 3)...), `"accepted":2`)
+	g.says(maker, "/v1/lists/"+list+"/rows/withdrawal", fmt.Sprintf(`{"person":%q}`, somebody(1)), oneTaken)
+	exchange(g, other)
+	if rows := other.says(maker, "/v1/lists/"+list+"/rows", "", ""); strings.Contains(rows, somebody(1).String()) {
+		t.Errorf("the person is on the list again: %s", rows)
+	}
+	other.approveList(first, list, 1, oneTaken)
+	exchange(g, other)
+	g.later(time.Minute)
+	for _, at := range []*gate{g, other} {
+		wantRestrictions(0, somebody(1), at)
+		at.wantConflict(maker, list, "")
+	}
+	g.colours("red", somebody(2))
+}

@@ -107,12 +107,20 @@ func (s *State) takeProposed(row displaypb.ID, value, withdrawn []byte) {
 		if withdrawn == nil {
 			s.Waiting = append(s.Waiting, h)
 		} else {
+			h.ReleasedAt = sent.WithdrawnAt
 			s.TakenOff = append(s.TakenOff, h)
 		}
 		return
 	}
 	h.Fact.Approver = by
 	s.Held = append(s.Held, h)
+}
+
+// takeOff has a person's removal from a list reach all rows that were sent until then: a carrier that was away may have one too.
+func (s *State) takeOff() {
+	for _, off := range s.TakenOff {
+		s.Waiting = slices.DeleteFunc(s.Waiting, func(h Held) bool { return h.List == off.List && h.Fact.At < off.ReleasedAt })
+	}
 }
 
 func (s *State) takeMatched(restriction, list displaypb.ID) {

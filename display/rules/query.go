@@ -86,7 +86,7 @@ type State struct {
 	Joins        []Join
 	Waiting      []Held         // rows of lists that are not in force, and what came of their leads
 	Otherwise    []Held         // rows as they are read after another decision about a list or a join
-	TakenOff     []Held         // rows that were withdrawn while their list waited
+	TakenOff     []Held         // rows that were withdrawn, at ReleasedAt, while their list waited
 	Lists        Lists          // says which are; nil: none. Reset leaves it
 	Editions     Editions       // of the rules; nil: none. Reset leaves it
 	Until        int64          // restrictions and releases of later than that are left out; 0: none. Reset leaves it
@@ -134,6 +134,7 @@ func (s *State) fill(rec stored.Record) {
 			revisions = append(revisions, e)
 		}
 	}
+	s.takeOff()
 	s.takeRevisions(revisions, &joined)
 	for _, rows := range [...][]Held{s.Held, s.Waiting} {
 		for i := range rows {

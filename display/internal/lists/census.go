@@ -63,9 +63,15 @@ func (c *census) seen() approvals.Seen {
 func eachSent(c *core.Core, list displaypb.ID, read core.ReadShard, fn func(rules.Row, rowset.Row)) (err error) {
 	for shard := 0; shard < c.Proposer.Shards() && err == nil; shard++ {
 		err = read(shard, func(v machine.Reader) {
-			withdrawn := rowset.Withdrawn(v, list)
+			withdrawn, off := rowset.Withdrawn(v, list), map[displaypb.Person]int64{}
 			rules.EachRow(v, list, nil, func(r rules.Row) bool {
-				fn(r, rowset.Row{List: list, ID: r.ID, At: r.At, WithdrawnAt: withdrawn[r.ID]})
+				if at, ok := withdrawn[r.ID]; ok {
+					off[r.Person] = max(off[r.Person], at)
+				}
+				return len(withdrawn) > 0
+			})
+			rules.EachRow(v, list, nil, func(r rules.Row) bool {
+				fn(r, rowset.Row{List: list, ID: r.ID, At: r.At, WithdrawnAt: withdrawn[r.ID], TakenOff: withdrawn[r.ID] != 0 || r.At < off[r.Person]})
 				return true
 			})
 		})
@@ -77,7 +83,7 @@ func eachSent(c *core.Core, list displaypb.ID, read core.ReadShard, fn func(rule
 func hasRows(ctx context.Context, c *core.Core, list displaypb.ID, rows rowset.Set) (bool, error) {
 	live, same := 0, true
 	err := eachSent(c, list, c.Newest(ctx), func(r rules.Row, row rowset.Row) {
-		if r.Says && row.WithdrawnAt == 0 {
+		if r.Says && !row.TakenOff {
 			live, same = live+1, same && rows.Has(r.ID)
 		}
 	})
@@ -112,7 +118,7 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 			unstated[p] = true
 			return
 		}
-		if c.rows, c.last = c.rows+1, max(c.last, r.At); row.WithdrawnAt == 0 {
+		if c.rows, c.last = c.rows+1, max(c.last, r.At); !row.TakenOff {
 			c.live.Add(r.ID)
 		}
 	})

@@ -320,6 +320,9 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	for _, h := range edition {
 		f.At = max(f.At, h.Fact.At+1)
 	}
+	for _, h := range takenOff(&rec.State, d.list.ID) { // whatever this display's clock says
+		f.At = max(f.At, h.ReleasedAt)
+	}
 	said, revisable := in.said(f, d.least, b.snap.RuleSet, table.Strict), b.h.KnowsMarks(rec.Person)
 	onList, _ := ownRows(b.h.Core, rec.Reader, &rec.State, &d.list)
 	read := table.Follow(said.Stated(), *f, d.list.ID, d.handed)

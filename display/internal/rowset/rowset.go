@@ -46,6 +46,7 @@ type Row struct {
 	ID          displaypb.ID // zero: any row of its time
 	At          int64
 	WithdrawnAt int64 // 0: it was not
+	TakenOff    bool  // it was withdrawn, or another row of its person was after it had been sent
 	Revises     bool  // it is a revision of rows, which only an approval that names it is for, and no withdrawal ends
 }
 
