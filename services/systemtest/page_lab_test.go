@@ -84,6 +84,8 @@ func (b *browser) lab(w *world) {
 	b.holds("a hidden row is asked about", `!busy && file.name === "filtered.xls" && !document.getElementById("unsettled").hidden && !good().length && !bad().length`)
 	eval[bool](b, `document.getElementById("take").click(); true`)
 	b.holds("the hidden row is taken", `!busy && good().length === 1 && document.getElementById("unsettled").hidden`)
+	b.run(`await working(() => open(new File([%q], "next.xls")))()`, file)
+	b.holds("the next file is asked about again", `file.name === "next.xls" && unsettled().length === 1 && !good().length`)
 	file = "样本编号,检测结果,检测时间,报告时间\nLAB7-0005,阴性," + at + "," + at + "\nLAB7-0006,=1+1," + at + "," + at + "\n"
 	b.run(`await working(() => open(new File([%q], "faulty.csv")))(); document.querySelector("#bad button").click()`, file)
 	b.holds("a faulty row is left out, and named", `$("mend").hidden && $("causes").textContent.includes("LAB7-0006") && good().length === 1`)

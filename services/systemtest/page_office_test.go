@@ -24,6 +24,7 @@ func (b *browser) office(w *world) {
 	first, second := newResident(), newResident()
 	o.pasteList(first, second)
 	o.readLooseLines()
+	o.chooseHidden()
 	o.refuseFile()
 	o.matchPassport()
 	o.answerHelp(first)
@@ -229,16 +230,32 @@ func (o officePage) readLooseLines() {
 	}
 }
 
+func (o officePage) previewFile(text string) {
+	o.run(`const given = new DataTransfer();
+		given.items.add(new File([%q], "list.csv"));
+		nav.go("upload"); $("reference").value = "T-2"; $("title").value = ""; $("file").files = given.files;
+		$("file").dispatchEvent(new Event("input", {bubbles: true}))`, text)
+	o.press("#preview")
+}
+
+// chooseHidden wants to be asked about the hidden rows of each file, and told why one is left out.
+func (o officePage) chooseHidden() {
+	for _, choice := range []struct{ value, shows string }{
+		{"read", `!previewed.entries[1].bad`},
+		{"skip", `previewed.entries[1].bad && previewed.entries[1].said !== word("lineFaults", "out")`},
+	} {
+		o.previewFile("<table><tr><td>姓名<td>身份证号<td>备注<tr><td>赵六<td>" + newResident().number + "<td>已排除<tr hidden><td>钱七<td>" + newResident().number + "<td></table>")
+		o.holds("a hidden row is asked about", `previewed.entries[1].bad && !$("hiddenLine").hidden && !$("hiddenRows").value`)
+		o.run(`$("hiddenRows").value = %q; $("hiddenRows").dispatchEvent(new Event("input", {bubbles: true}))`, choice.value)
+		o.press("#preview")
+		o.holds("the choice is "+choice.value, choice.shows+` && previewed.entries[0].said === word("lineFaults", "out")`)
+	}
+}
+
 // refuseFile sends a list from a file. The approver refuses it, and its maker reads why.
 func (o officePage) refuseFile() {
 	d := newResident()
-	eval[bool](o.browser, fmt.Sprintf(`{
-		const given = new DataTransfer();
-		given.items.add(new File([%q], "list.csv"));
-		nav.go("upload"); $("reference").value = "T-2"; $("title").value = ""; $("file").files = given.files;
-		$("file").dispatchEvent(new Event("input", {bubbles: true}));
-	} true`, "姓名,身份证号\n赵六,"+d.number+"\n合计,1\n"))
-	o.press("#preview")
+	o.previewFile("姓名,身份证号\n赵六," + d.number + "\n合计,1\n")
 	o.holds("the file is previewed, and its total is named", `previewed.entries.length === 1 && $("odd").textContent.includes(
 		notesOf({ notes: ["line 3 is a total"], note_details: [{ code: "remark", values: ["3"] }] })[0])`)
 	o.holds("the reader's notes and faults are worded in Chinese by their codes", `(async () => {

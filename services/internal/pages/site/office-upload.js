@@ -13,7 +13,7 @@ function forgetPreview() {
   ui.answer($("send"), "", "");
 }
 
-const rowFault = (r) => r.omitted ? word("lineFaults", "out") : T().refusals[r.code] ? word("refusals", r.code) : faultOf(r);
+const rowFault = (r) => r.omitted && r.code === "row_excluded" ? word("lineFaults", "out") : T().refusals[r.code] ? word("refusals", r.code) : faultOf(r);
 
 // sendEntries sends a row for each entry, notes on the entries what is said of them, and returns the receipts.
 async function sendEntries(path, entries, rowOf) {
@@ -139,6 +139,10 @@ async function send() {
 ui.act($("list"), preview, { why: refusal });
 ui.act($("send"), send, { why: refusal });
 $("list").oninput = (event) => {
+  if (event.target === $("numbers") || event.target === $("file")) { // the choice about hidden rows is of one file
+    $("hiddenRows").value = "";
+    $("hiddenLine").hidden = true;
+  }
   if (event.target === $("numbers")) $("file").value = ""; // a list is one or the other
   if (event.target === $("file") && $("file").files.length) $("numbers").value = "";
   forgetPreview();
