@@ -3415,5 +3415,5 @@ components:
         side: {type: string, enum: [client, server]}
         retry_after_ms: {type: integer}
         request_id: {type: string}
-        details: {type: object, additionalProperties: {type: string}, description: "for programs; of unreadable_file: columns, those that the first row has to name; of not_found: cause, which is proposal_ended where a decision comes too late"}
+        details: {type: object, additionalProperties: {type: string}, description: "for programs; of unreadable_file: columns, those that the first row has to name, or rivals, those of which only one may stay; of not_found: cause, which is proposal_ended where a decision comes too late"}
         receipt: {$ref: "#/components/schemas/Receipt"}

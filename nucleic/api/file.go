@@ -156,12 +156,17 @@ func (s *fileService) answer(ctx context.Context, file []byte, opt FileOptions) 
 	return raw, err
 }
 
-// unreadable is the problem of a reader's error, which may know the columns that it wanted.
+// unreadable is the problem of a reader's error, which may know the columns that it wanted, or could not choose between.
 func unreadable(err error) *problem.Problem {
 	p := problem.New(unreadableFile, "the file cannot be read: "+err.Error(), "save it as xlsx or CSV with a row that names the columns")
 	var headless interface{ Columns() []string }
 	if errors.As(err, &headless) {
 		return p.With("columns", strings.Join(headless.Columns(), ","))
+	}
+	var several interface{ Rivals() []string }
+	if errors.As(err, &several) {
+		p.Fix = "keep one of these columns"
+		return p.With("rivals", strings.Join(several.Rivals(), ","))
 	}
 	return p
 }

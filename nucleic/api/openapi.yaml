@@ -603,7 +603,7 @@ components:
         side: {type: string, enum: [client, server]}
         retry_after_ms: {type: integer}
         request_id: {type: string}
-        details: {type: object, additionalProperties: {type: string}, description: "for programs; of unreadable_file: columns, those that the first row has to name"}
+        details: {type: object, additionalProperties: {type: string}, description: "for programs; of unreadable_file: columns, those that the first row has to name, or rivals, those of which only one may stay"}
         receipt: {$ref: '#/components/schemas/Receipt'}
     Site:
       type: object

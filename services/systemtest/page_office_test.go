@@ -25,6 +25,7 @@ func (b *browser) office(w *world) {
 	o.pasteList(first, second)
 	o.readLooseLines()
 	o.chooseHidden()
+	o.nameUnreadable()
 	o.refuseFile()
 	o.matchPassport()
 	o.answerHelp(first)
@@ -249,6 +250,24 @@ func (o officePage) chooseHidden() {
 		o.run(`$("hiddenRows").value = %q; $("hiddenRows").dispatchEvent(new Event("input", {bubbles: true}))`, choice.value)
 		o.press("#preview")
 		o.holds("the choice is "+choice.value, choice.shows+` && previewed.entries[0].said === word("lineFaults", "out")`)
+	}
+}
+
+// nameUnreadable wants the reason why a file is refused, since saving it again mends few.
+func (o officePage) nameUnreadable() {
+	a, b := newResident().number, newResident().number
+	for file, want := range map[string]string{
+		"姓名,身份证号,密接身份证号\n赵六," + a + "," + b + "\n": `^不能确定以哪一列为准[^a-z]*身份证号、密接身份证号$`,
+		"姓名,身份证号,身份证号\n赵六," + a + "," + b + "\n":   `^不能确定以哪一列为准[^a-z]*身份证号、身份证号$`,
+		"%PDF-1.7\n": `^读不了这个文件.*PDF`,
+	} {
+		o.holds("the refusal matches "+want, fmt.Sprintf(`read("/v1/lists/file", { source: "520000", reference: "T-0", reason: "close_contact" }, { file: %q }).then(() => false, (e) => {
+			const was = lang;
+			lang = "zh";
+			const said = refusal(e);
+			lang = was;
+			return new RegExp(%q).test(said) || Promise.reject(said);
+		})`, file, want))
 	}
 }
 

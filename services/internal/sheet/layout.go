@@ -1,6 +1,7 @@
 package sheet
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -294,6 +295,23 @@ type columnMissing struct {
 // Columns is the Chinese header of that column.
 func (e columnMissing) Columns() []string { return []string{e.header} }
 
+// rivalColumns is the error of a table with several columns for one field.
+type rivalColumns struct {
+	error
+	headers []string
+}
+
+// Rivals are their headers, or the numbers of those without one.
+func (e rivalColumns) Rivals() []string { return e.headers }
+
+func (l *layout) rivals(err error, cells []int) error {
+	e := rivalColumns{error: err}
+	for _, i := range cells {
+		e.headers = append(e.headers, cmp.Or(clip(l.column(i).name), fmt.Sprint("#", i+1)))
+	}
+	return e
+}
+
 // check refuses two columns of one meaning, and a table without what every row
 // needs.
 func (m *meaning) check(l *layout) error {
@@ -303,9 +321,10 @@ func (m *meaning) check(l *layout) error {
 	for c := range m.kind.columns {
 		col := &m.kind.columns[c]
 		var names []string
+		var cells []int
 		for i, at := range l.columns {
 			if at == c && col.field != dropped {
-				names = append(names, fmt.Sprintf("%q", clip(l.head[i])))
+				names, cells = append(names, fmt.Sprintf("%q", clip(l.head[i]))), append(cells, i)
 			}
 		}
 		switch {
@@ -314,7 +333,7 @@ func (m *meaning) check(l *layout) error {
 			if names[0] == names[1] {
 				way = "give the other its own name"
 			}
-			return fmt.Errorf("%d columns mean %s: %s; leave one, or %s", len(names), col.called(), strings.Join(names, " and "), way)
+			return l.rivals(fmt.Errorf("%d columns mean %s: %s; leave one, or %s", len(names), col.called(), strings.Join(names, " and "), way), cells)
 		case len(names) == 0 && m.onlyWithdraws(l) && col.field != "tube" && col.field != "lab":
 		case len(names) == 0 && col.required && m.fixed[c] == "" && (col.field != "outcome" || !m.hasFindings(l)):
 			way := "name it with --column HEADER=" + col.field

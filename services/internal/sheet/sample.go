@@ -173,7 +173,7 @@ func (m *meaning) findDocument(l *layout, s *sample) error {
 	switch {
 	case len(found) > 1:
 		a, b := l.called(found[0]), l.called(found[1])
-		return fmt.Errorf("%s and %s both hold numbers of documents; say whose the rows are with --column HEADER=document, or take the other column out", a, b)
+		return l.rivals(fmt.Errorf("%s and %s both hold numbers of documents; say whose the rows are with --column HEADER=document, or take the other column out", a, b), found)
 	case len(found) == 1 && m.namesCases(l, found[0]):
 		return fmt.Errorf("%s may hold the numbers of the cases and not of their contacts; if it holds the contacts', say so with --column HEADER=document", l.called(found[0]))
 	case len(found) == 1 && own < 0:

@@ -3,7 +3,7 @@
 "use strict";
 
 const FAULTS = {
-  unreadable_file: "读不了这个文件：请用表格软件打开，另存为 Excel（.xlsx）或 CSV 再试",
+  unreadable_file: "读不了这个文件。格式不对的，请另存为 Excel（.xlsx）或 CSV 再试。原因：",
   invalid_tube: "试管编号缺失或不对（4 到 32 个字母、数字或短横），请重新扫码", invalid_person: "人员编码不对，请改填证件号码", invalid_pool: "混采人数只能是 1、5、10、20 或家庭",
   invalid_site: "采样点编号缺失或太长", invalid_division: "区划代码不对，请填 6 到 12 位数字", invalid_operator: "工号缺失或太长", invalid_device: "设备编号太长", invalid_lab: "检测机构缺失或太长",
   invalid_revision: "报告版本应在 1 到 1000 之间", invalid_outcome: "结果只能是阴性、阳性、可疑或无效", invalid_method: "检测方法太长", time_missing: "缺少时间", time_too_old: "时间太早，请核对日期",
@@ -41,8 +41,10 @@ const FAULTS = {
 // the Chinese words or the time that the fix gives as examples.
 function faultOf(r) {
   if (lang === "en") return [r.message, r.fix].filter(Boolean).join(". ");
-  const columns = (r.details || {}).columns, subject = r.subject ? r.subject + "：" : "";
+  const { columns, rivals } = r.details || {}, subject = r.subject ? r.subject + "：" : "";
   if (columns) return spoken("没有找到列名。文件里应有这些列：") + columns.split(",").join("、");
+  if (rivals) return spoken("不能确定以哪一列为准，请只留一列：") + rivals.split(",").join("、");
+  if (r.code === "unreadable_file") return spoken(FAULTS[r.code]) + r.message;
   if (r.code !== "invalid" || !r.field) return subject + spoken(FAULTS[r.code] || r.message || r.code);
   const may = (r.fix || "").match(/[\u4e00-\u9fff]+|\d{4}-\d\d-\d\d[ \d:]*/g);
   return subject + spoken("缺失或认不出" + (may ? "，可以写：" + may.join("、") : ""));
