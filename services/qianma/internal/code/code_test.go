@@ -211,7 +211,16 @@ func TestAListOfTheDayIsKeptAndAsked(t *testing.T) {
 		t.Errorf("somebody else: %q, %v", out, err)
 	}
 	asOf(now.Add(-24 * time.Hour))
-	fetch()
+	err = (&gateList{Flags: at(s.URL), Division: "520103", Out: file}).Run(t.Context(), term.New(os.Stdout, os.Stderr))
+	if err == nil || !strings.Contains(err.Error(), "has expired") {
+		t.Errorf("fetching yesterday's list: %v", err)
+	}
+	if out, err := check("520103199003074514"); err != nil || !strings.HasPrefix(out, "ASK") {
+		t.Errorf("the list that was there: %q, %v", out, err)
+	}
+	if err := os.WriteFile(file, list, 0o600); err != nil {
+		t.Fatal(err)
+	}
 	if _, err := check("520103199003074514"); err == nil || !strings.Contains(err.Error(), "another day") {
 		t.Errorf("yesterday's list: %v", err)
 	}

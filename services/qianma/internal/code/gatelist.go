@@ -12,6 +12,7 @@ import (
 
 	"qianma/cluster/atomicfile"
 	"qianma/cluster/identity"
+	"qianma/cluster/moment"
 	"qianma/cluster/problem"
 	"qianma/display/token"
 	"qianma/services/qianma/internal/province"
@@ -48,6 +49,11 @@ func (c *gateList) keep(out *term.Output, raw []byte) error {
 	var l token.GateList
 	if err := json.Unmarshal(raw, &l); err != nil {
 		return err
+	}
+	day := func(t time.Time) string { return t.In(moment.Zone).Format(time.DateOnly) }
+	if at, err := time.Parse(time.RFC3339, l.AsOf); err != nil || day(at) < day(time.Now()) {
+		return problem.New(problem.Unavailable, "the display's list, as of "+local(l.AsOf)+", has expired by this device's clock; nothing was saved",
+			"fetch it again in a minute; if that goes on, check this device's date, then tell the province's operators")
 	}
 	if err := atomicfile.Replace(c.Out, raw, 0o600); err != nil {
 		return err
