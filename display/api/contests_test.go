@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"qianma/display/internal/lists"
+	"qianma/display/internal/tasks"
 )
 
 // Goal: whichever carrier hears of the other first, and whichever undoes the contested release.
@@ -71,6 +72,47 @@ func TestARowOfAJoinedPassportIsOnTheHomeWorklist(t *testing.T) {
 	g.says(clerkB, "/v1/restricted?division=520102", "", `"people":[]`)
 	g.surveyed(time.Minute)
 	g.says(maker, "/v1/tasks?division=520103&kind=handover", "", passport.String())
+}
+
+// Goal: a task stays done while editions follow each other, and is new for somebody who was free in between.
+func TestATaskOutlastsTheWithdrawalOfOlderEditions(t *testing.T) {
+	for _, statesFrom := range []bool{false, true} {
+		g, p, home := newGate(t), somebody(1), `,"division":"520102"`
+		if statesFrom {
+			home += g.cell("from", -time.Hour)
+		}
+		edition := func(n int) string {
+			list := g.sentWithAnother(fmt.Sprint("edition ", n), home, n+1)
+			g.approveAsShown(list)
+			return list
+		}
+		owed := func(state string, want int) []tasks.Answer {
+			t.Helper()
+			var got struct{ Tasks []tasks.Answer }
+			g.surveyed(time.Minute)
+			if g.getAs(clerkB, "/v1/tasks?kind=handover&state="+state, &got); len(got.Tasks) != want {
+				t.Fatalf("from stated: %v; %s: %+v, want %d", statesFrom, state, got.Tasks, want)
+			}
+			return got.Tasks
+		}
+		last := edition(1)
+		task := owed("open", 1)[0].Task
+		for i, step := range []struct {
+			act     string
+			claimed int
+		}{{"claimed", 1}, {"done", 0}} {
+			g.says(clerkB, "/v1/tasks/batch", actJSON(task, step.act, "", ""), oneTaken)
+			next := edition(i + 2)
+			g.undo(last)
+			last = next
+			owed("open", 0)
+			owed("claimed", step.claimed)
+		}
+		g.undo(last)
+		g.colours("green", p)
+		edition(4)
+		owed("open", 1)
+	}
 }
 
 func TestAListLapsesAndItsFileIsANewOne(t *testing.T) {

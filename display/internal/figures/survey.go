@@ -115,7 +115,7 @@ func (s *surveyPass) readRecords(ctx context.Context, snap *office.Snapshot) err
 			lists.Reset(s.Lists, true)
 			fill(&state)
 			for i := range state.Held {
-				state.Held[i].ID = tasks.About(&state, &state.Held[i])
+				state.Held[i].ID = tasks.About(s.Lists, &state, &state.Held[i])
 			}
 			idle := func(h rules.Held) bool {
 				return !core.InForce(&h, s.found.asOf) || core.Elsewhere(h.Fact.Scope, s.Division, "")

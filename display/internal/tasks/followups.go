@@ -2,6 +2,7 @@ package tasks
 
 import (
 	"iter"
+	"slices"
 	"sync/atomic"
 
 	"qianma/cluster/identity"
@@ -9,6 +10,7 @@ import (
 	"qianma/display/internal/core"
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/office"
+	"qianma/display/internal/references"
 	"qianma/display/internal/roster"
 	"qianma/display/rules"
 )
@@ -17,15 +19,33 @@ import (
 type followUps struct{ atomic.Pointer[[]queue] }
 
 // About is what the tasks of a restriction are about: its row in the first edition, so that a
-// claim and its notes outlast the next one.
-func About(s *rules.State, h *rules.Held) displaypb.ID {
+// claim and its notes outlast the next one. A withdrawn edition counts if the person was not free in between.
+func About(lists *core.Lists, s *rules.State, h *rules.Held) displaypb.ID {
 	first := h
 	for i := range s.Held {
 		if other := &s.Held[i]; sameEvent(&other.Fact, &h.Fact) && other.Fact.At < first.Fact.At {
 			first = other
 		}
 	}
-	return first.ID
+	for {
+		i := slices.IndexFunc(s.Waiting, func(was rules.Held) bool {
+			return !was.KeptOut && sameEvent(&was.Fact, &h.Fact) && was.Fact.At < first.Fact.At && withdrawnAfter(lists, &was, first)
+		})
+		if i < 0 {
+			return first.ID
+		}
+		first = &s.Waiting[i]
+	}
+}
+
+// withdrawnAfter reports whether a row's list was withdrawn after a later row had come into force.
+func withdrawnAfter(lists *core.Lists, was, later *rules.Held) bool {
+	since := later.Fact.At
+	if l := lists.Find(later.List, false); l.Approved != nil {
+		since = l.Approved.At
+	}
+	l := lists.Find(references.ListOf(was), false)
+	return l.Approved != nil && l.Withdrawn != nil && l.Withdrawn.At >= since
 }
 
 func sameEvent(a, b *displaypb.Restricted) bool {
@@ -34,12 +54,12 @@ func sameEvent(a, b *displaypb.Restricted) bool {
 
 // speaking is the restriction in force that an id of any of its editions names; nil: there is none.
 func speaking(s *rules.State, id displaypb.ID, now int64) *rules.Held {
-	for i := range s.Held {
-		if !s.Held[i].Is(id) {
+	for i, named := range slices.Concat(s.Held, s.Waiting) {
+		if !named.Is(id) {
 			continue
 		}
 		for j := range s.Held {
-			if h := &s.Held[j]; (i == j || sameEvent(&h.Fact, &s.Held[i].Fact)) && core.InForce(h, now) {
+			if h := &s.Held[j]; (i == j || sameEvent(&h.Fact, &named.Fact)) && core.InForce(h, now) {
 				return h
 			}
 		}
@@ -90,5 +110,5 @@ func (*followUps) Find(snap *office.Snapshot, t *rules.Task) (*Task, error) {
 		return nil, err
 	}
 	details := &Details{Source: h.Fact.Source, Reference: h.Fact.Reference, Reason: h.Fact.Cause.String()}
-	return &Task{About: About(s, h), Person: t.Person, Division: home, Details: details}, nil
+	return &Task{About: About(snap.Office.Lists, s, h), Person: t.Person, Division: home, Details: details}, nil
 }
