@@ -700,6 +700,16 @@ func TestARevisionMovesNoSwabToAnotherDay(t *testing.T) {
 	}
 }
 
+func TestARevisionInAFullTubeWaits(t *testing.T) {
+	c := newCarrier(t, access.Enforce)
+	c.booth.atOnce("/v1/registrations", c.swab(1, "pool", 1))
+	c.lab.atOnce("/v1/results", result("TUBE1"))
+	moved := c.swab(1, "pool", 1, "revision", 2, "sampled_at", stamp(-5*time.Hour+time.Minute))
+	if a := c.booth.do("POST", "/v1/registrations", moved); !strings.Contains(string(a.body), "awaits_approval") {
+		t.Errorf("%s", a.body)
+	}
+}
+
 // Goal: a swab that waited for its owner does not displace the one that they have had under the label since.
 func TestARebindingThatWaitedKeepsALaterSwab(t *testing.T) {
 	c := newCarrier(t, access.Enforce)

@@ -150,6 +150,9 @@ func (m *Machine) registeredAgain(r machine.Reader, f *nucleicpb.Fact, command [
 	} else if len(mates) > 0 {
 		pool = mates[0].Pool
 	}
+	if m.version >= versionAmendments { // a revision takes its own place
+		mates = slices.DeleteFunc(mates, func(o nucleicpb.Registered) bool { return bytes.Equal(o.Person, reg.Person) })
+	}
 	offline := reg.Channel == nucleicpb.ChannelOffline
 	switch sealed := l.said(nucleicpb.KindTubeSealed, use); {
 	case sealed != nil && !(offline && reg.SampledAt <= sealed.TubeSealed.SealedAt+Ahead.Milliseconds()):

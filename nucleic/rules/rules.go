@@ -154,21 +154,24 @@ func (m *Machine) decideTubeOpened(r machine.Reader, f *nucleicpb.Fact, command 
 // person is, or how the person was read, is never a reason to refuse a swab.
 func (m *Machine) decideRegistered(r machine.Reader, reg *nucleicpb.Registered, command []byte) machine.Decision {
 	t := m.tube(r, reg.Tube)
+	c := t.crowd
+	others := c.live
 	if held := t.find(reg.Person); held != nil {
 		switch {
 		case held.voided >= reg.Rev():
 			return rejected(RegistrationVoid)
 		case held.revision >= reg.Rev():
 			return duplicate
+		case held.live() && m.version >= versionAmendments: // a revision takes its own place
+			others--
 		}
 	}
-	c := t.crowd
 	switch {
 	case !t.takes(reg):
 		return rejected(TubeSealed)
 	case t.poolFor(&c, reg.Pool) != reg.Pool:
 		return rejected(PoolMismatch)
-	case c.live >= reg.Pool.Cap():
+	case others >= reg.Pool.Cap():
 		return rejected(TubeFull)
 	case len(t.members) >= MaxMembers:
 		return rejected(TubeCrowded)

@@ -293,6 +293,26 @@ func TestACorrectionSettlesAConflict(t *testing.T) {
 	}
 }
 
+// Goal: a swab's revision takes that swab's place, in any use of a label; logs of earlier rules are judged as they were.
+func TestARevisionNeedsNoRoomInItsTube(t *testing.T) {
+	for days := 1; days <= 2; days++ {
+		d, single := newDoor(t), pool(nucleicpb.PoolSingle)
+		for day := days; day > 0; day-- {
+			d.accept(reg("TUBE1", day, single, onDay(day)))
+			d.accept(res("TUBE1", 1, nucleicpb.OutcomeNegative, foundOn(day)))
+		}
+		later := func(m *nucleicpb.Registered) { m.Revision, m.SampledAt = 2, m.SampledAt+time.Minute.Milliseconds() }
+		d.m.UseRules(versionUses)
+		d.reject(TubeFull, reg("TUBE1", 1, single, onDay(1), later))
+		d.m.UseRules(versionAmendments)
+		d.reject(TubeFull, reg("TUBE1", 9, single, onDay(1), later))
+		if days == 2 {
+			d.reject(TubeFull, reg("TUBE1", 2, single, onDay(1), later)) // its place is in the other use
+		}
+		d.accept(reg("TUBE1", 1, single, onDay(1), later))
+	}
+}
+
 func TestAVoidedRegistrationLeavesTheTubeAndMayReturn(t *testing.T) {
 	d := newDoor(t)
 	d.reject(RegistrationNone, voidPerson("TUBE1", 1))
