@@ -90,3 +90,19 @@ func TestARuleServicesCopyUndoesNoShortening(t *testing.T) {
 	g.byService(taken, p, g.cell("from", 0))
 	g.colours("red", p)
 }
+
+// Goal: a rule service does not undo a release by spelling its office otherwise, or by leaving out the reference.
+func TestARuleServiceRespellsNoReleasedRow(t *testing.T) {
+	const reference = `,"reference":"R1"`
+	for _, c := range []struct{ first, again, source string }{
+		{"", "", "520103000000"}, {reference, reference, "520103000"}, {reference, "", "520103"},
+	} {
+		g, p := newGate(t), somebody(1)
+		from := g.cell("from", -time.Hour)
+		g.byService(taken, p, from+c.first)
+		g.accepted(g.appealed(p, "")[0])
+		row := strings.Replace(contactJSON(p, `,"rule":"guizhou"`+from+c.again), `"source":"520103",`, "", 1)
+		g.told(ruleService, "/v1/restrictions", "reference_closed", `%s,"source":%q}`, strings.TrimSuffix(row, "}"), c.source)
+		g.colours("green", p)
+	}
+}

@@ -89,7 +89,8 @@ func TestAnEditionThatIsSpeltAlmostTheSameIsRefused(t *testing.T) {
 	for _, reference := range []string{"g1", "G1 ", "Ｇ 1"} {
 		g.told(maker, "/v1/lists", refused, opening, "520103", reference)
 	}
-	g.told(maker, "/v1/lists", refused, opening, "520103000000", "G1")
+	g.later(time.Hour)
+	g.says(maker, rowsPath, rowsJSON(g.listOf(`,"source":"520103000000"`), "", somebody(1)), duplicated) // the same office
 	g.told(maker, "/v1/lists", taken, opening, "520103001", "g1")
 	g.told(maker, "/v1/lists", taken, opening, "520103", "G1")
 	g.undo(list)

@@ -226,12 +226,12 @@ func (s *State) closing(source, reference string, level displaypb.Level) *lift {
 	if len(s.closed) == 0 {
 		return nil
 	}
-	source = decisions.Office(source)
-	l := s.liftOf(displaypb.ReferenceID(source, reference, level))
-	if l == nil && len(source) == 9 {
-		return s.liftOf(displaypb.ReferenceID(source+"000", reference, level))
+	for _, id := range decisions.ReferenceIDs(source, reference, level) {
+		if l := s.liftOf(id); l != nil {
+			return l
+		}
 	}
-	return l
+	return nil
 }
 
 // Speakers are the restrictions of a reference's newest edition that are neither released

@@ -176,12 +176,23 @@ func Milder(f, other *displaypb.Restricted) bool {
 	return f.Level < other.Level || endsSooner || !access.Above(f.Scope, other.Scope)
 }
 
-// Office is a source in one spelling: a township's code may have 9 digits or 12.
+// Office is a source in one spelling: a county's or a township's code may be filled with zeros to 9 digits or 12.
 func Office(source string) string {
-	if len(source) == 12 {
-		return strings.TrimSuffix(source, "000")
+	for (len(source) == 12 || len(source) == 9) && strings.HasSuffix(source, "000") {
+		source = source[:len(source)-3]
 	}
 	return source
+}
+
+// ReferenceIDs name a reference under each spelling of its source. Release 0.2 closed it under the one that it was given.
+func ReferenceIDs(source, reference string, level displaypb.Level) []displaypb.ID {
+	source = Office(source)
+	ids := append(make([]displaypb.ID, 0, 3), displaypb.ReferenceID(source, reference, level))
+	for len(source) == 6 || len(source) == 9 {
+		source += "000"
+		ids = append(ids, displaypb.ReferenceID(source, reference, level))
+	}
+	return ids
 }
 
 // Under reports whether a restriction was imposed under a source's reference.
@@ -193,9 +204,11 @@ func Under(f *displaypb.Restricted, source, reference string) bool {
 func SameReference(a, b *displaypb.Restricted) bool { return Under(a, b.Source, b.Reference) }
 
 // IsCopy reports whether a restriction without a reference has the office, reason, level and evidence of another.
-// Between two that rules gave, the level is no difference: other rules are no news.
+// Between two that rules gave, the level is no difference: other rules are no news. Only a rule service's is a copy of one
+// that has a reference.
 func IsCopy(f, of *displaypb.Restricted) bool {
-	return f.Reference == "" && SameReference(f, of) && f.Cause == of.Cause && f.Evidence == of.Evidence && (f.Level == of.Level || ByRule(f) && ByRule(of))
+	return f.Reference == "" && (of.Reference == "" || ByRule(f)) && Office(f.Source) == Office(of.Source) &&
+		f.Cause == of.Cause && f.Evidence == of.Evidence && (f.Level == of.Level || ByRule(f) && ByRule(of))
 }
 
 // Scope is a scope in one spelling: the province has a code too.

@@ -126,11 +126,9 @@ func endsUnseen(snap *office.Snapshot, s *rules.State, f *displaypb.Released) bo
 }
 
 func closesWithoutHorizon(f *displaypb.Released, r *displaypb.Restricted) bool {
-	source := decisions.Office(r.Source) // release 0.2 closed a township's reference under either spelling
 	for level := r.Level; level <= displaypb.Purple && r.Reference != ""; level++ {
-		closes := func(id displaypb.ID) bool {
-			return id == displaypb.ReferenceID(source, r.Reference, level) || len(source) == 9 && id == displaypb.ReferenceID(source+"000", r.Reference, level)
-		}
+		ids := decisions.ReferenceIDs(r.Source, r.Reference, level)
+		closes := func(id displaypb.ID) bool { return slices.Contains(ids, id) }
 		bounds := func(id displaypb.ID) bool { return decisions.HorizonOf(id, decisions.HorizonID(r, level, 0)) != 0 }
 		if slices.ContainsFunc(f.Restrictions, closes) && !slices.ContainsFunc(f.Restrictions, bounds) {
 			return true
