@@ -142,3 +142,16 @@ func TestNegativesAreJudgedByTheEditionOfTheirTime(t *testing.T) {
 		})
 	}
 }
+
+func TestALabsClockThatIsAheadHoldsUpNoEdition(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.imposes("first", byOneTest, p)
+	second := g.sentWithAnother("second", byThreeTests, 2)
+	g.later(time.Hour)
+	now := g.clock.Now()
+	g.stores.know(p, pb.Person{Tubes: []pb.Tube{{Tube: "T", Pool: 1, Outcome: pb.OutcomeNegative, SampledAt: now.UnixMilli(), ReportedAt: now.Add(9 * time.Minute).UnixMilli()}}})
+	g.says(first, "/v1/lists/"+second+"/rows", "", "")
+	g.later(time.Minute)
+	g.approveList(first, second, 1, oneTaken)
+	g.colours("green", p)
+}

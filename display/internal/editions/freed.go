@@ -2,6 +2,7 @@ package editions
 
 import (
 	"slices"
+	"time"
 
 	"qianma/display/colour"
 	"qianma/display/displaypb"
@@ -10,6 +11,9 @@ import (
 
 // An edition restricts nobody again whom tests have freed, and loses nothing that it states: a negative may be voided, or be
 // another person's. So a row that asks for other tests carries every condition that was met beside its own.
+
+// nucleicSkew is how far ahead a lab's clock may be. Within it a row reads the same whenever it is read.
+const nucleicSkew = int64(time.Hour / time.Millisecond)
 
 // KeepFree gives a row the condition of the restriction that it continues, if the results that had come at a moment could meet
 // that. Which of them are negative, and the person's, may still be put right; so may the time of a swab, up to its result.
@@ -20,7 +24,7 @@ func KeepFree(f, was *displaypb.Restricted, tests []colour.Test, at int64) {
 			atBest[i].Outcome, atBest[i].Discharged = colour.OutcomeNegative, false
 		}
 		if t.Sampled <= at {
-			by = max(by, t.Sampled, min(t.Reported, at))
+			by = max(by, t.Sampled, min(t.Reported, at+nucleicSkew))
 		}
 	}
 	if ends.Reached(atBest, at) {
