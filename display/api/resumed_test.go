@@ -53,6 +53,7 @@ func TestARemovalReachesTheRowOfACarrierThatWasAway(t *testing.T) {
 	other.says(maker, rowsPath, rowsJSON(list, "", people(1, 3)...), `"accepted":2`)
 	g.later(time.Minute)
 	g.says(maker, rowsPath, rowsJSON(list, "", people(1, 3)...), `"accepted":2`)
+	g.later(time.Minute)
 	g.says(maker, "/v1/lists/"+list+"/rows/withdrawal", fmt.Sprintf(`{"person":%q}`, somebody(1)), oneTaken)
 	exchange(g, other)
 	if rows := other.says(maker, "/v1/lists/"+list+"/rows", "", ""); strings.Contains(rows, somebody(1).String()) {
@@ -66,4 +67,18 @@ func TestARemovalReachesTheRowOfACarrierThatWasAway(t *testing.T) {
 		at.wantConflict(maker, list, "")
 	}
 	g.colours("red", somebody(2))
+}
+
+func TestARemovalThatAnApprovalOfTheOtherRowOverrulesIsATask(t *testing.T) {
+	g := newGate(t)
+	other, list := g.otherCarrier(), g.listOf("")
+	exchange(g, other)
+	other.says(maker, rowsPath, rowsJSON(list, "", somebody(1)), oneTaken)
+	g.later(time.Minute)
+	g.says(maker, rowsPath, rowsJSON(list, "", somebody(1)), oneTaken)
+	g.later(time.Minute)
+	g.says(maker, "/v1/lists/"+list+"/rows/withdrawal", fmt.Sprintf(`{"person":%q}`, somebody(1)), oneTaken)
+	other.approveList(first, list, 1, oneTaken)
+	exchange(g, other)
+	g.wantConflict(maker, list, "rows_kept")
 }

@@ -65,7 +65,7 @@ func eachSent(c *core.Core, list displaypb.ID, read core.ReadShard, fn func(rule
 		err = read(shard, func(v machine.Reader) {
 			withdrawn, off := rowset.Withdrawn(v, list), map[displaypb.Person]int64{}
 			rules.EachRow(v, list, nil, func(r rules.Row) bool {
-				if at, ok := withdrawn[r.ID]; ok {
+				if at := withdrawn[r.ID]; at > r.At {
 					off[r.Person] = max(off[r.Person], at)
 				}
 				return len(withdrawn) > 0

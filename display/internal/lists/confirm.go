@@ -108,6 +108,7 @@ type confirmation struct {
 	ctx   context.Context
 	lists map[displaypb.ID]rules.List
 	// withdrawals are of the rows that missed an approval. Their sender is told, so they are no task.
+	// Each has the time of its row, so it reaches no other.
 	withdrawals []office.Row
 	err         error
 }
@@ -131,6 +132,6 @@ func (c *confirmation) missed(row office.Row) bool {
 	if !c.h.Lists.Find(l.ID, true).Omits(rowset.Row{ID: id, At: f.At}) {
 		return false
 	}
-	c.withdrawals = append(c.withdrawals, c.h.RowOf(&displaypb.RowWithdrawn{Person: f.Person, List: l.ID, Row: id, Operator: l.Opened.Operator, At: max(f.At, c.h.Now())}))
+	c.withdrawals = append(c.withdrawals, c.h.RowOf(&displaypb.RowWithdrawn{Person: f.Person, List: l.ID, Row: id, Operator: l.Opened.Operator, At: f.At}))
 	return true
 }

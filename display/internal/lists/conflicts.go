@@ -122,7 +122,7 @@ func (h conflictFinder) conflictsOf(ctx context.Context, l *rules.List, parent *
 			case !r.Says:
 			case row.WithdrawnAt == 0 && approved.Omits(row):
 				note(whyRowsLate, row.ID, max(row.At, l.Approved.At))
-			case row.WithdrawnAt != 0 && approved.Includes(row):
+			case row.TakenOff && approved.Includes(row):
 				note(whyRowsKept, row.ID, max(row.WithdrawnAt, l.Approved.At))
 			}
 		})

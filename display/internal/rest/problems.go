@@ -89,7 +89,7 @@ var table = map[string]words{
 	CodeAlreadyEnded:  {"the person's restriction under this reference has ended, and an edition does not begin it again", "to restrict the person anew, state from or a later last contact, or send a list with a reference of its own"},
 	CodeHomeUnknown:   {"the province has no county with this code, so the person is followed up as if the row named none", "correct the code in the next edition; a new county or zone is known once it has an officer or approver"},
 	CodeHandedOver:    {"the person lives outside the territory of the list, so the row waits on a list of their own county", "nothing needs to be done: that county approves it, and the list shows whether it has"},
-	CodeTakenOff:      {"this row was taken off the list, and sending it again does not put it back", "nothing needs to be done; to restrict the person after all, send the file of rejected rows, or a new edition"},
+	CodeTakenOff:      {"this row was taken off the list, and sending it again does not put it back", "nothing needs to be done; to restrict the person after all, send them on a new edition"},
 	CodeSuperseded:    {"a later edition, sent with release 0.2, rests on the rows of this list", "withdraw the later edition first, or release the people who are missing from it"},
 	CodeContactOver:   {"the time that the rules give this reason has run out since the last contact, so the row restricts nobody", "check the day of the last contact; to restrict the person all the same, state until"},
 	CodeContactAhead:  {"the last contact lies in the future", "check the day of the last contact"},
