@@ -668,6 +668,7 @@ func (o officePage) grantAndRevoke() {
 	o.view("grants", "grants are listed", `$("grant")`)
 	o.holds("a township is not shown as its county", `["520000", "520100", "520103", "520103001000", "520199"]
 		.map((code) => grantedPlace(code).includes(code)).join() === "false,false,false,true,true"`)
+	o.holds("a grant that waits shows its term", `grantEnd({state: "waiting", days: 365, until: "2022-03-08T00:00:00Z"}).includes("365")`)
 	for cause, wish := range map[string][2]string{"name_form": {"张三", "520103"}, "territory_unknown": {"zhao", "520199"}, "own_grant": {"wang", "520103"}} {
 		eval[bool](o.browser, fmt.Sprintf(`$("grantName").value = %q; $("grantPlace").value = %q; $("grant").requestSubmit(); true`, wish[0], wish[1]))
 		o.holds("a grant is refused in the page's words for "+cause, fmt.Sprintf(`$("grant").querySelector(".answer").textContent === ui.t("grantRefusals.%s")`, cause))

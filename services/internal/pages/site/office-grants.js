@@ -7,6 +7,9 @@ const GRANT_TONES = { waiting: "warn", granted: "info", enrolled: "good", revoke
 // grantedPlace adds the code of a division that has no name of its own, such as a township.
 const grantedPlace = (code) => !code ? placeName("province") : dotted(placeName(code), !PLACES[code.replace(/(00)+$/, "")] && code);
 
+// grantEnd is the term of a grant that waits: until it is confirmed, its end is that of the request.
+const grantEnd = (g) => g.state === "waiting" ? ui.t("daysOnceConfirmed", g.days) : ui.time(g.until, { day: true });
+
 function issuedCode(wish, issued) {
   const page = ROLE_PAGES[wish.roles[0]], short = issued.code.split("-").pop().toUpperCase().replace(/(.{4})(?=.)/g, "$1-");
   return ui.notice(issued.waits ? "warn" : "good", ui.t(issued.waits ? "codeWaits" : "codeFor", wish.principal),
@@ -49,7 +52,7 @@ views.grants = () => {
   const options = { id: "grants", caption: ui.t("navGrants"), empty: ui.t("nobodyFits"), attrs: (g) => ({ "data-state": g.state }), columns: [
     column("principal", "account"), column("", "role", (g) => dotted(...g.roles.map((role) => word("staffRoles", role)))),
     column("", "territory", (g) => dotted(grantedPlace(g.division), g.unit)), column("", "grantedBy", (g) => dotted(g.by, g.confirmed_by)),
-    column("", "ends", (g) => ui.time(g.until, { day: true })),
+    column("", "ends", grantEnd),
     column("", "progress", (g) => [ui.tag(GRANT_TONES[g.state], word("grantStates", g.state)), " ", g.reason]),
     column("", "", (g) => [g.state === "waiting" && !isMe(g.by) && confirm(g), ["waiting", "granted", "enrolled"].includes(g.state) && revocation(g, list)]),
   ] };

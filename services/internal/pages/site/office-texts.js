@@ -241,7 +241,7 @@ Object.assign(TEXTS.zh, {
   newGrant: "新增授权", allGrants: "已有授权", account: "账号", role: "角色", territory: "辖区", unit: "采样点、机构或单位编号",
   grantIt: "授权并生成登录码", grantedBy: "授权人", codeFor: (name) => `${name} 的一次性登录码`,
   codeWaits: (name) => `${name} 的一次性登录码：另一位管理员确认后才能用`,
-  codeOnce: "只显示这一次，一天内有效。请直接交给本人。", confirmGrant: "确认授权", revoke: "收回", revokeNow: "立即收回",
+  codeOnce: "只显示这一次，一天内有效。请直接交给本人。", confirmGrant: "确认授权", daysOnceConfirmed: (n) => `确认后 ${n} 天`, revoke: "收回", revokeNow: "立即收回",
   revokedNotAll: (n) => `已收回；还有 ${n} 个进程没有收到，连上后生效`,
   staffRoles: {
     officer: "防疫人员", approver: "审批人", booth: "采样点", lab: "检测机构", gate: "查验点", community: "社区工作者", group: "学校或单位",
@@ -531,7 +531,7 @@ Object.assign(TEXTS.en, {
   newGrant: "New grant", allGrants: "Grants", account: "Account", role: "Role", territory: "Territory", unit: "Site, lab or group",
   grantIt: "Grant and make a code", grantedBy: "Granted by", codeFor: (name) => `One-time code of ${name}`,
   codeWaits: (name) => `One-time code of ${name}. It counts once a second operator has confirmed the grant`,
-  codeOnce: "It is shown this once and lasts a day. Give it to its owner alone.", confirmGrant: "Confirm", revoke: "Revoke", revokeNow: "Revoke now",
+  codeOnce: "It is shown this once and lasts a day. Give it to its owner alone.", confirmGrant: "Confirm", daysOnceConfirmed: (n) => `${n} days once confirmed`, revoke: "Revoke", revokeNow: "Revoke now",
   revokedNotAll: (n) => `Revoked. ${n} processes have not heard of it yet`,
   staffRoles: {
     officer: "officer", approver: "approver", booth: "testing site", lab: "lab", gate: "gate", community: "community worker", group: "school or employer",
