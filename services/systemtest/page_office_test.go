@@ -668,7 +668,17 @@ func (o officePage) grantAndRevoke() {
 	o.view("grants", "grants are listed", `$("grant")`)
 	o.holds("a township is not shown as its county", `["520000", "520100", "520103", "520103001000", "520199"]
 		.map((code) => grantedPlace(code).includes(code)).join() === "false,false,false,true,true"`)
-	o.holds("a grant that waits shows its term", `grantEnd({state: "waiting", days: 365, until: "2022-03-08T00:00:00Z"}).includes("365")`)
+	o.holds("a grant that waits is among the approvals, with its term, and counts for the other operator alone", `(async () => {
+		const asks = ask, grant = (by) => ({ grant: "g", principal: "zhao", roles: ["officer"], by, state: "waiting", days: 365, until: "2022-03-08T00:00:00Z" });
+		ask = async (path, o) => path.includes("state=waiting") ? new Response(JSON.stringify({ grants: [grant("li"), grant("Wang")] })) : asks(path, o);
+		try {
+			const drawn = ui.el("div", {}, await views.approvals(""));
+			while (!drawn.querySelector("#waitingGrants [data-state]")) await new Promise((next) => setTimeout(next, 20));
+			const rows = [...drawn.querySelectorAll("#waitingGrants [data-state]")].map((row) => row.textContent);
+			return (await readWaitingGrants()).length === 1 && rows[0].includes(ui.t("daysOnceConfirmed", 365)) &&
+				rows.map((row) => row.includes(ui.t("confirmGrant"))).join() === "true,false";
+		} finally { ask = asks; }
+	})()`)
 	for cause, wish := range map[string][2]string{"name_form": {"张三", "520103"}, "territory_unknown": {"zhao", "520199"}, "own_grant": {"wang", "520103"}} {
 		eval[bool](o.browser, fmt.Sprintf(`$("grantName").value = %q; $("grantPlace").value = %q; $("grant").requestSubmit(); true`, wish[0], wish[1]))
 		o.holds("a grant is refused in the page's words for "+cause, fmt.Sprintf(`$("grant").querySelector(".answer").textContent === ui.t("grantRefusals.%s")`, cause))

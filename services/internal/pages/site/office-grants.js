@@ -33,6 +33,11 @@ function grantForm(granted) {
   return ui.panel({ title: ui.t("newGrant") }, inlineForm({ id: "grant", label: ui.t("grantIt"), kind: "main", fields, run }), place);
 }
 
+const mayConfirm = (g) => g.state === "waiting" && !isMe(g.by) && !isMe(g.principal);
+
+const confirmation = (g, changed) => action("confirmGrant", () => write("/v1/access/confirmations", { grant: g.grant }).then(changed),
+  { kind: "main", confirm: ui.t("sure") });
+
 // revocation says which processes have not heard of it yet: a pass still counts there.
 function revocation(g, changed) {
   const run = async (v) => {
@@ -44,18 +49,22 @@ function revocation(g, changed) {
     inlineForm({ label: ui.t("revokeNow"), kind: "danger", fields: { reason: input("reasonWhy") }, run }));
 }
 
-views.grants = () => {
-  const found = ui.el("div"), query = {};
-  const list = () => { ui.put(found, pagedTable("/v1/access/grants", query, "grants", options)); };
-  const confirm = (g) => action("confirmGrant", () => write("/v1/access/confirmations", { grant: g.grant }).then(list),
-    { kind: "main", confirm: ui.t("sure") });
-  const options = { id: "grants", caption: ui.t("navGrants"), empty: ui.t("nobodyFits"), attrs: (g) => ({ "data-state": g.state }), columns: [
+const grantTable = (id, query, changed) => pagedTable("/v1/access/grants", query, "grants", {
+  id, caption: ui.t("navGrants"), empty: ui.t("nobodyFits"), attrs: (g) => ({ "data-state": g.state }), columns: [
     column("principal", "account"), column("", "role", (g) => dotted(...g.roles.map((role) => word("staffRoles", role)))),
     column("", "territory", (g) => dotted(grantedPlace(g.division), g.unit)), column("", "grantedBy", (g) => dotted(g.by, g.confirmed_by)),
     column("", "ends", grantEnd),
     column("", "progress", (g) => [ui.tag(GRANT_TONES[g.state], word("grantStates", g.state)), " ", g.reason]),
-    column("", "", (g) => [g.state === "waiting" && !isMe(g.by) && confirm(g), ["waiting", "granted", "enrolled"].includes(g.state) && revocation(g, list)]),
-  ] };
+    column("", "", (g) => [mayConfirm(g) && confirmation(g, changed), ["waiting", "granted", "enrolled"].includes(g.state) && revocation(g, changed)]),
+  ],
+});
+
+// readWaitingGrants are the grants that wait for the operator who is signed in.
+const readWaitingGrants = async () => passed.name && may("operator") ? (await read("/v1/access/grants", { state: "waiting" })).grants.filter(mayConfirm) : [];
+
+views.grants = () => {
+  const found = ui.el("div"), query = {};
+  const list = () => { ui.put(found, grantTable("grants", query, list)); };
   const fields = {
     principal: input("account", { id: "grantsOf", required: false }),
     state: ui.field({ label: ui.t("progress"), options: [["", ui.t("allKinds")]].concat(choices("grantStates")) }),

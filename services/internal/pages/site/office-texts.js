@@ -238,7 +238,7 @@ Object.assign(TEXTS.zh, {
   turns: (n, all) => `${all} 人中有 ${n} 人会变色`, saveDraft: "下载草案", beginsAt: "生效时间（不填则批准后即生效）",
   publishDraft: "发布这份草案",
   // Accounts.
-  newGrant: "新增授权", allGrants: "已有授权", account: "账号", role: "角色", territory: "辖区", unit: "采样点、机构或单位编号",
+  newGrant: "新增授权", allGrants: "已有授权", grantsWaiting: "待确认的授权", account: "账号", role: "角色", territory: "辖区", unit: "采样点、机构或单位编号",
   grantIt: "授权并生成登录码", grantedBy: "授权人", codeFor: (name) => `${name} 的一次性登录码`,
   codeWaits: (name) => `${name} 的一次性登录码：另一位管理员确认后才能用`,
   codeOnce: "只显示这一次，一天内有效。请直接交给本人。", confirmGrant: "确认授权", daysOnceConfirmed: (n) => `确认后 ${n} 天`, revoke: "收回", revokeNow: "立即收回",
@@ -528,7 +528,7 @@ Object.assign(TEXTS.en, {
   turns: (n, all) => `The colour of ${n} in ${all} people would change`, saveDraft: "Download the draft", beginsAt: "In force from (empty for at once)",
   publishDraft: "Publish this draft",
   // Accounts.
-  newGrant: "New grant", allGrants: "Grants", account: "Account", role: "Role", territory: "Territory", unit: "Site, lab or group",
+  newGrant: "New grant", allGrants: "Grants", grantsWaiting: "Grants awaiting confirmation", account: "Account", role: "Role", territory: "Territory", unit: "Site, lab or group",
   grantIt: "Grant and make a code", grantedBy: "Granted by", codeFor: (name) => `One-time code of ${name}`,
   codeWaits: (name) => `One-time code of ${name}. It counts once a second operator has confirmed the grant`,
   codeOnce: "It is shown this once and lasts a day. Give it to its owner alone.", confirmGrant: "Confirm", daysOnceConfirmed: (n) => `${n} days once confirmed`, revoke: "Revoke", revokeNow: "Revoke now",
