@@ -11,6 +11,9 @@ import (
 // maxFindings bounds the names in Use.Findings. The last one stands for all the rest.
 const maxFindings = 8
 
+// findingPrecision is that of the times in a name, in milliseconds: a spreadsheet that is saved again drops the seconds.
+const findingPrecision = 60_000
+
 // Findings names each result that the verdict rests on, with spaces between: those with its outcome or,
 // in a conflict, with one of those that are in dispute. A name is opaque, and no correction of a swab changes it.
 // A use that is pending or negative has none.
@@ -36,7 +39,7 @@ func findingsOf(uses []Use, k int, results, amended []Resulted) string {
 		if sent.Status != StatusFinal {
 			reported = sent.ReportedAt
 		}
-		names = append(names, findingName(fmt.Sprintf("%x %d %d %d %d", sent.Lab, sent.Revision, sent.Outcome, sent.TestedAt, reported)))
+		names = append(names, findingName(fmt.Sprintf("%x %d %d %d %d", sent.Lab, sent.Revision, sent.Outcome, sent.TestedAt/findingPrecision, reported/findingPrecision)))
 	}
 	slices.Sort(names)
 	if names = slices.Compact(names); len(names) > maxFindings {
