@@ -1504,6 +1504,8 @@ paths:
       operationId: showRuleSets
       x-roles: [anyone]
       summary: All rule sets, in the order in which they come into force
+      parameters:
+        - {name: changes, in: query, schema: {type: boolean}, description: "say how each differs from the rules that it replaces"}
       responses:
         "200":
           description: the rule sets; exactly one is active
@@ -1535,6 +1537,7 @@ paths:
               required: [rule_set]
               properties:
                 rule_set: {type: string, example: guizhou@3, description: "in force, or going to be"}
+                effective_from: {type: string, format: date-time, description: "its start; under enforce needed where two of a contested version could be meant"}
                 operator: {$ref: "#/components/schemas/Operator"}
                 approver: {$ref: "#/components/schemas/Operator"}
                 source: {$ref: "#/components/schemas/Division"}
@@ -3197,6 +3200,7 @@ components:
             type: object
             required: [reason, level]
             properties: {reason: {type: string}, level: {type: string}, source: {type: string}}
+        last_contact: {type: string, format: date-time, description: "of a list's row that states it, the end of the day of last contact"}
         takes_back: {type: string, example: guizhou@1, description: "of a rule set, the one that it takes back"}
         calls_off: {type: string, example: guizhou@2, description: "of a rule set, the scheduled one that it keeps from beginning; the maker of a taking back gets the further ones as details.calls_off"}
         appeal: {type: string, description: "of an answer, its appeal"}
@@ -3235,6 +3239,8 @@ components:
               approver: {type: string}
               source: {type: string}
               published_at: {type: string, format: date-time}
+              revives: {type: string, example: guizhou@1, description: "of one in force or scheduled, a rule set that the other carrier took back behind a cut, and of which this has a change"}
+              changes: {type: array, items: {type: object}, description: "with changes=true, as in a proposal"}
               rule_set: {$ref: "#/components/schemas/RuleSet"}
     Receipt:
       type: object

@@ -70,6 +70,9 @@ type RuleSet struct {
 	// TakesBack names a rule set that was a mistake ("guizhou@3"). What that one shortened is
 	// as long as before.
 	TakesBack string `json:"takes_back,omitempty"`
+	// TakesBackFrom is when that one begins, Unix ms: a contested version has several. It is no part of
+	// the document.
+	TakesBackFrom int64 `json:"-"`
 
 	Display map[string]Display `json:"display"` // by level
 	Words   map[Code]Text      `json:"words"`   // sentences by reason; missing ones are the built-in ones
@@ -223,10 +226,17 @@ func order(a, b *RuleSet) int {
 	return cmp.Or(cmp.Compare(a.ready.effectiveFrom, b.ready.effectiveFrom), cmp.Compare(a.Version, b.Version))
 }
 
+// Retracts reports whether back says that rs was a mistake. Where it tells none of a contested version
+// apart, it says so of all.
+func Retracts(sets []*RuleSet, back, rs *RuleSet) bool {
+	return back.TakesBack == rs.Ref() && (rs.Begins() == back.TakesBackFrom ||
+		!slices.ContainsFunc(sets, func(o *RuleSet) bool { return o.Ref() == rs.Ref() && o.Begins() == back.TakesBackFrom }))
+}
+
 // callsOff reports whether rs took planned back before that began: it is a copy of earlier rules
 // for the very same moment.
 func callsOff(sets []*RuleSet, rs, planned *RuleSet) bool {
-	return rs.TakesBack != "" && rs.ready.effectiveFrom == planned.ready.effectiveFrom && rs.TakesBack == planned.Ref() && order(planned, rs) < 0 &&
+	return rs.TakesBack != "" && rs.ready.effectiveFrom == planned.ready.effectiveFrom && Retracts(sets, rs, planned) && order(planned, rs) < 0 &&
 		slices.ContainsFunc(sets, func(o *RuleSet) bool { return order(o, planned) < 0 && o.ready.rules == rs.ready.rules })
 }
 
@@ -268,9 +278,9 @@ func began(sets []*RuleSet, rs *RuleSet) bool { return Active(sets, rs.ready.eff
 // to be taken back, or nil.
 func upheld(sets []*RuleSet, mistake *RuleSet) (out []*RuleSet) {
 	original := map[*RuleSet]*RuleSet{}
-	drop := func(ref string) {
+	drop := func(back *RuleSet) {
 		for rs, of := range original {
-			if rs.Ref() == ref {
+			if Retracts(sets, back, rs) {
 				out = slices.DeleteFunc(out, func(o *RuleSet) bool { return original[o] == of })
 			}
 		}
@@ -281,7 +291,7 @@ func upheld(sets []*RuleSet, mistake *RuleSet) (out []*RuleSet) {
 		}
 		original[rs] = rs
 		if rs.TakesBack != "" {
-			drop(rs.TakesBack)
+			drop(rs)
 			for _, o := range out {
 				if o.ready.rules == rs.ready.rules {
 					original[rs] = original[o]
@@ -291,14 +301,14 @@ func upheld(sets []*RuleSet, mistake *RuleSet) (out []*RuleSet) {
 		out = append(out, rs)
 	}
 	if mistake != nil {
-		drop(mistake.Ref())
+		drop(&RuleSet{TakesBack: mistake.Ref(), TakesBackFrom: mistake.Begins()})
 	}
 	return slices.DeleteFunc(out, func(rs *RuleSet) bool { return TakenBack(sets, rs) })
 }
 
 // TakenBack reports whether another rule set says that this one was a mistake.
 func TakenBack(sets []*RuleSet, rs *RuleSet) bool {
-	return slices.ContainsFunc(sets, func(o *RuleSet) bool { return o.TakesBack == rs.Ref() && (began(sets, o) || callsOff(sets, o, rs)) })
+	return slices.ContainsFunc(sets, func(o *RuleSet) bool { return Retracts(sets, o, rs) && (began(sets, o) || callsOff(sets, o, rs)) })
 }
 
 // Mistaken reports whether a rule set was taken back, by its own name or by that of a copy which had restored it.
@@ -315,7 +325,12 @@ func TakeBack(sets []*RuleSet, ref string, now int64) *RuleSet {
 	if at < 0 {
 		return nil
 	}
-	named, version := sets[at], uint32(0)
+	return Retraction(sets, sets[at], now)
+}
+
+// Retraction is TakeBack for a rule set that is in force or going to be.
+func Retraction(sets []*RuleSet, named *RuleSet, now int64) *RuleSet {
+	var version uint32
 	for _, rs := range sets {
 		version = max(version, rs.Version)
 	}
@@ -330,7 +345,8 @@ func TakeBack(sets []*RuleSet, ref string, now int64) *RuleSet {
 	}
 	begins := max(now, named.Begins())
 	out := *before
-	out.Version, out.EffectiveFrom, out.TakesBack = version+1, time.UnixMilli(begins).UTC(), ref
+	out.Version, out.EffectiveFrom = version+1, time.UnixMilli(begins).UTC()
+	out.TakesBack, out.TakesBackFrom = named.Ref(), named.Begins()
 	out.Shorten = nil // it has done so when it began
 	return &out
 }

@@ -781,7 +781,8 @@ type Restricted struct {
 	// body and what the row says. From version 6 of the rules.
 	Request ID
 	// Of a single one under a reference: `at` of the newest row that its carrier held there, 1 if it held
-	// none; 0: not known. From version 6 of the rules.
+	// none; 0: not known. Of a rule service's without a reference: `at` of the newest row that it corrects.
+	// From version 6 of the rules.
 	Follows     int64
 	LastContact int64 // as the row of a list states it; 0: not stated
 	// Of a list's row that keeps the term of an earlier edition: when that term was imposed, so that rules
@@ -1106,6 +1107,9 @@ type RuleSetPublished struct {
 	// Of one that was proposed: when it was approved; while it waits, when it was proposed. From
 	// version 6 of the rules.
 	ApprovedAt int64
+	// Of one that takes another back: when that one begins, since carriers that are cut apart may each use
+	// its version; 0: not said. From version 6 of the rules.
+	TakesBackFrom int64
 }
 
 // Reset empties the message and keeps its memory.
@@ -1140,6 +1144,9 @@ func (m *RuleSetPublished) Append(dst []byte) []byte {
 	if m.ApprovedAt != 0 {
 		dst = protowire.AppendVarint(append(dst, 0x48), uint64(m.ApprovedAt))
 	}
+	if m.TakesBackFrom != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x50), uint64(m.TakesBackFrom))
+	}
 	return dst
 }
 
@@ -1173,8 +1180,10 @@ func (m *RuleSetPublished) read(r reader) bool {
 			m.Document = r.bytes()
 		case 9<<3 | varint:
 			m.ApprovedAt = int64(r.v)
+		case 10<<3 | varint:
+			m.TakesBackFrom = int64(r.v)
 		default:
-			r.skip(0x3fe)
+			r.skip(0x7fe)
 		}
 	}
 	return !r.bad

@@ -303,12 +303,7 @@ var builtin = colour.Builtin()
 
 // KnowsRule reports whether a shard holds a rule set: a restriction that names it is
 // judged there.
-func KnowsRule(r machine.Reader, name string, version uint32) bool {
-	return knowsRule(r, name, version)
-}
-
-// knowsRule reports whether a rule set of that name and version is held.
-func knowsRule(r machine.Reader, name string, version uint32) (known bool) {
+func KnowsRule(r machine.Reader, name string, version uint32) (known bool) {
 	if name == builtin.Name && version == builtin.Version {
 		return true
 	}

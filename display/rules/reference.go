@@ -27,13 +27,19 @@ import (
 //   - A release outlasts the withdrawal of the edition that it named: the same event
 //     does not return with an earlier one, however grave.
 //
-// Restrictions without a reference each stand alone.
+// Restrictions without a reference each stand alone, unless a rule service has corrected its own.
 
 // settleReferences works out which restrictions are replaced or closed by others.
 func (s *State) settleReferences() {
 	for i := range s.Held {
-		if s.Held[i].Fact.Reference != "" {
+		if f := &s.Held[i].Fact; f.Reference != "" {
 			s.order = append(s.order, int32(i))
+		} else if f.Follows != 0 {
+			for j := range s.Held {
+				if h := &s.Held[j]; decisions.Corrects(f, &h.Fact) {
+					h.ReplacedAt = max(f.From, 1)
+				}
+			}
 		}
 	}
 	if len(s.order) == 0 || len(s.order) == 1 && len(s.closed) == 0 {

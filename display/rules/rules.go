@@ -107,7 +107,7 @@ func (j *judge) hands(operator, approver, rule string, version uint32) string {
 		return CodeText
 	case rule == "" && !TwoPeople(operator, approver):
 		return CodeTwoPeople
-	case rule != "" && !knowsRule(j.r, rule, version):
+	case rule != "" && !KnowsRule(j.r, rule, version):
 		return CodeRule
 	}
 	return ""
@@ -248,7 +248,7 @@ func (j *judge) ruleSet(f *displaypb.RuleSetPublished) (machine.Status, string) 
 	if _, ok := j.r.Get(ruleSetKey(f.EffectiveFrom, f.Version, j.id)); ok {
 		return machine.Duplicate, ""
 	}
-	if knowsRule(j.r, f.Name, f.Version) {
+	if KnowsRule(j.r, f.Name, f.Version) {
 		return machine.Rejected, CodeVersionTaken
 	}
 	return machine.Accepted, ""

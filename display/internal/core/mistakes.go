@@ -14,8 +14,8 @@ import (
 // Carries reports whether a rule set would bring back a change of the one that back takes back: it has one of
 // the values in which that differs from the restored rules, or its shortening. sets may hold either, or neither.
 func Carries(sets []*colour.RuleSet, rs, back *colour.RuleSet) bool {
-	others := slices.DeleteFunc(slices.Clone(sets), func(o *colour.RuleSet) bool { return o.Ref() == back.Ref() })
-	named := slices.DeleteFunc(slices.Clone(others), func(o *colour.RuleSet) bool { return o.Ref() != back.TakesBack })
+	others := slices.DeleteFunc(slices.Clone(sets), func(o *colour.RuleSet) bool { return same(o, back) })
+	named := slices.DeleteFunc(slices.Clone(others), func(o *colour.RuleSet) bool { return !colour.Retracts(others, back, o) })
 	if len(named) == 0 {
 		return false
 	}
@@ -27,6 +27,17 @@ func Carries(sets []*colour.RuleSet, rs, back *colour.RuleSet) bool {
 		}
 		return slices.ContainsFunc(departures(back, mistake), func(c jsondiff.Change) bool { return slices.Contains(own, c) })
 	})
+}
+
+// Revived names a rule set that was taken back, and of which a later one has a change because its carrier had not heard
+// of that: it has no higher version than the taking back. "": there is none.
+func Revived(sets []*colour.RuleSet, rs *colour.RuleSet) string {
+	for _, back := range sets {
+		if back.TakesBack != "" && back != rs && back.Version >= rs.Version && back.Begins() <= rs.Begins() && Carries(sets, rs, back) {
+			return back.TakesBack
+		}
+	}
+	return ""
 }
 
 // departures are the values in which a rule set orders something else than the restored rules.

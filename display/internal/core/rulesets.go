@@ -123,19 +123,28 @@ func (s *RuleSets) serves(r *reading, now, age int64) bool {
 	return max(now-r.at, r.at-now) < age && r.changes == s.config.Changes.Shared.Load() && (r.basis.Known() || s.config.IsUnknown(rules.RuleSetShard))
 }
 
-// Named is a rule set that this process knows; nil: it does not. Of contested ones it is that which began last.
+// Named is a rule set that this process knows; nil: it does not. Of contested ones it is that which was in force last.
 func (s *RuleSets) Named(name string, version uint32) *colour.RuleSet {
 	ref := RuleRef(name, version)
 	for range 2 {
 		named := slices.DeleteFunc(slices.Clone(s.last.Load().sets), func(rs *colour.RuleSet) bool { return rs.Ref() != ref })
-		if len(named) > 0 {
-			return cmp.Or(colour.Active(named, s.config.Now()), named[0])
+		if len(named) == 1 {
+			return named[0]
+		}
+		if len(named) > 1 {
+			held := slices.DeleteFunc(slices.Clone(named), func(rs *colour.RuleSet) bool { return !s.Begins(rs) })
+			return cmp.Or(colour.Active(held, s.config.Now()), named[0])
 		}
 		s.mu.Lock() // it may have been published a moment ago
 		s.read(s.config.Now())
 		s.mu.Unlock()
 	}
 	return nil
+}
+
+// Begins reports whether a rule set is in force at its start: it is not called off, and no other takes its place.
+func (s *RuleSets) Begins(rs *colour.RuleSet) bool {
+	return colour.Active(s.last.Load().sets, rs.Begins()) == rs
 }
 
 // TakenBack reports whether a rule set was declared a mistake.
@@ -166,17 +175,17 @@ func (s *RuleSets) Undone(rs *colour.RuleSet) *colour.RuleSet {
 // Outlook says of a proposed rule set, beside all facts of its proposal, which scheduled one it calls off ("": none),
 // and which will replace it with all that it changes or takes back (nil: none).
 func (s *RuleSets) Outlook(f *displaypb.RuleSetPublished, all []displaypb.Body, now int64) (callsOff string, next *colour.RuleSet) {
-	proposed, err := colour.ParseRuleSet(f.Document)
+	proposed, err := RuleSetOf(f)
 	if err != nil {
 		return "", nil
 	}
 	sets, from := slices.Concat(s.recent(now).sets, RuleSetsOf(all)), max(now, proposed.Begins())
-	in := func(at int64) bool { rs := colour.Active(sets, at); return rs != nil && rs.Ref() == proposed.Ref() }
+	in := func(at int64) bool { rs := colour.Active(sets, at); return rs != nil && same(rs, proposed) }
 	switch {
-	case !in(proposed.Begins()):
+	case proposed.Begins() > now && !in(proposed.Begins()):
 		return proposed.TakesBack, nil
 	case !in(from):
-		return "", nil // it is overtaken
+		return "", nil // it is overtaken, or what it was to call off has begun
 	}
 	for _, rs := range sets {
 		if rs.Begins() > from && colour.Active(sets, rs.Begins()) == rs && (next == nil || rs.Begins() < next.Begins()) {
@@ -186,11 +195,23 @@ func (s *RuleSets) Outlook(f *displaypb.RuleSetPublished, all []displaypb.Body, 
 	return "", next
 }
 
+// same reports whether two readings are of one rule set.
+func same(a, b *colour.RuleSet) bool { return a.Ref() == b.Ref() && a.Begins() == b.Begins() }
+
+// RuleSetOf is the rule set that a fact publishes.
+func RuleSetOf(f *displaypb.RuleSetPublished) (*colour.RuleSet, error) {
+	rs, err := colour.ParseRuleSet(f.Document)
+	if err == nil {
+		rs.TakesBackFrom = f.TakesBackFrom
+	}
+	return rs, err
+}
+
 // RuleSetsOf are the rule sets among facts, as far as this build can read them.
 func RuleSetsOf(facts []displaypb.Body) (sets []*colour.RuleSet) {
 	for _, fact := range facts {
 		if f, ok := fact.(*displaypb.RuleSetPublished); ok {
-			if rs, err := colour.ParseRuleSet(f.Document); err == nil {
+			if rs, err := RuleSetOf(f); err == nil {
 				sets = append(sets, rs)
 			}
 		}
@@ -216,7 +237,11 @@ func (s *RuleSets) Marks(f *displaypb.Restricted) (marks []string) {
 	}
 	longer := func(rs *colour.RuleSet) bool {
 		_, lasts, _ := rs.For(f.Cause.String())
-		return f.Until-f.From > lasts.Milliseconds()+RuleSlack
+		since := f.From
+		if f.LastContact != 0 && decisions.IsExposure(f.Cause) && f.Until != f.From+lasts.Milliseconds() { // the rules' own term, where the contact was not used
+			since = f.LastContact
+		}
+		return f.Until-since > lasts.Milliseconds()+RuleSlack
 	}
 	if s.exceeded(f.At, graver) {
 		marks = append(marks, MarkGraver)
@@ -242,12 +267,12 @@ func (s *RuleSets) Changes(f *displaypb.RuleSetPublished) []jsondiff.Change {
 	others := slices.DeleteFunc(slices.Clone(s.recent(s.config.Now()).sets), func(rs *colour.RuleSet) bool {
 		return rs.Name == f.Name && rs.Version >= f.Version && rs.Begins() >= f.EffectiveFrom
 	})
-	next, err := colour.ParseRuleSet(f.Document)
+	next, err := RuleSetOf(f)
 	if err != nil {
 		return nil
 	}
 	before := *cmp.Or(colour.Active(others, max(f.EffectiveFrom, f.At)), Builtin)
-	if before.TakesBack = ""; next.TakesBack != before.Ref() {
+	if before.TakesBack = ""; !colour.Retracts(others, next, &before) {
 		before.Shorten = nil // an act of its own day, which only taking it back undoes
 	}
 	if next.TakesBack != "" {
@@ -325,7 +350,7 @@ func (r *reading) parse(published []rules.Published, log *slog.Logger) {
 		rs, ok := parsed[p.ID]
 		if !ok {
 			var err error
-			if rs, err = colour.ParseRuleSet(p.Fact.Document); err != nil {
+			if rs, err = RuleSetOf(&p.Fact); err != nil {
 				rs = nil
 				log.Error("this build cannot read a published rule set, and shows nobody green while that is in force: upgrade it", "fact", p.ID.String(), "error", err)
 			}

@@ -32,7 +32,7 @@ var Restriction = &kinds.Approval[*displaypb.Restricted]{
 func SummarizeRestriction(f *displaypb.Restricted) kinds.Summary {
 	return kinds.Summary{
 		Kind: "restriction", Level: colour.Level(f.Level).String(), Reason: f.Cause.String(), Evidence: f.Evidence, From: kinds.Time(f.From), Until: kinds.Time(f.Until),
-		Source: f.Source, Scope: f.Scope, Reference: f.Reference, Negatives: f.Negatives,
+		Source: f.Source, Scope: f.Scope, Reference: f.Reference, Negatives: f.Negatives, LastContact: kinds.Time(f.LastContact),
 	}
 }
 
@@ -209,6 +209,13 @@ func SameReference(a, b *displaypb.Restricted) bool { return Under(a, b.Source, 
 func IsCopy(f, of *displaypb.Restricted) bool {
 	return f.Reference == "" && (of.Reference == "" || ByRule(f)) && Office(f.Source) == Office(of.Source) &&
 		f.Cause == of.Cause && f.Evidence == of.Evidence && (f.Level == of.Level || ByRule(f) && ByRule(of))
+}
+
+// Corrects reports whether a rule service's row without a reference takes the place of an earlier copy that other rules gave:
+// one with its beginning, or a repeat of that which stated none.
+func Corrects(f, was *displaypb.Restricted) bool {
+	return f.Follows >= was.At && was.Reference == "" && ByRule(f) && ByRule(was) && IsCopy(f, was) && Scope(f.Scope) == Scope(was.Scope) &&
+		(was.From == f.From || was.From > f.From && was.From == was.At) && (was.Level != f.Level || was.Until-was.From != f.Until-f.From)
 }
 
 // Scope is a scope in one spelling: the province has a code too.

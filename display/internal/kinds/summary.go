@@ -16,6 +16,7 @@ type Summary struct {
 	Evidence     string   `json:"evidence,omitempty"`
 	From         Time     `json:"from,omitzero"`
 	Until        Time     `json:"until,omitzero"`
+	LastContact  Time     `json:"last_contact,omitzero"` // the end of its day, where a list states it
 	Restrictions []string `json:"restrictions,omitempty"`
 	RuleSet      string   `json:"rule_set,omitempty"`
 	TakesBack    string   `json:"takes_back,omitempty"` // the rule set that it declares a mistake

@@ -60,6 +60,8 @@ func checkRuleService(snap *office.Snapshot, in *Input, row *office.Row) *proble
 		return problem.New(rules.CodeRule, "the rule set "+named.Ref()+" was taken back", citeInForce)
 	case named.Begins() > snap.At:
 		return problem.New(rules.CodeRule, "the rule set "+named.Ref()+" has not begun", citeInForce)
+	case !snap.Office.RuleSets.Begins(named):
+		return problem.New(rules.CodeRule, "another rule set has taken the place of "+named.Ref()+" from its start", citeInForce)
 	}
 	return nil
 }
@@ -124,10 +126,31 @@ func (e event) covers(f *displaypb.Restricted) bool {
 // correctedBy reports whether a row would replace what a rule set has given its event that was taken back since.
 func (e event) correctedBy(sets *core.RuleSets, f *displaypb.Restricted) bool {
 	return !e.settled && slices.ContainsFunc(e.rows, func(h rules.Held) bool {
-		was := &h.Fact
-		cited := sets.Named(was.Rule, was.RuleVersion)
-		return was.Person == f.Person && h.ReplacedAt == 0 && (was.Level != f.Level || was.Until != f.Until) && cited != nil && sets.TakenBack(cited)
+		return (h.Fact.Level != f.Level || h.Fact.Until != f.Until) && mistaken(sets, &h, f)
 	})
+}
+
+// mistaken reports whether a row of a restriction's own document cites a rule set that was taken back, and stands.
+func mistaken(sets *core.RuleSets, h *rules.Held, f *displaypb.Restricted) bool {
+	if h.Fact.Person != f.Person || h.ReplacedAt != 0 {
+		return false
+	}
+	cited := sets.Named(h.Fact.Rule, h.Fact.RuleVersion)
+	return cited != nil && sets.TakenBack(cited)
+}
+
+// checkDate refuses a date by which a restriction would be judged against earlier rules that give more: it would not be marked.
+func checkDate(snap *office.Snapshot, f *displaypb.Restricted) *problem.Problem {
+	today := *f
+	today.At = snap.At
+	sets := snap.Office.RuleSets
+	if f.At >= snap.At || len(sets.Marks(&today)) <= len(sets.Marks(f)) ||
+		slices.ContainsFunc(snap.StateOf(identity.Person(f.Person)).Held, func(h rules.Held) bool {
+			return h.Fact.At == f.At && h.Fact.Cause == f.Cause && h.Fact.Until == f.Until
+		}) {
+		return nil
+	}
+	return rest.Invalid("the restriction is dated before the rules in force, and exceeds them; nothing was done", "leave out at: it is then marked as beyond the rules")
 }
 
 // givesNoMore reports whether a row is no graver than another, and ends no later.

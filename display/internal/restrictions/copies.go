@@ -20,8 +20,8 @@ import (
 var errReleased = problem.New(rest.CodeReferenceClosed, "two people have released the person from the same restriction; nothing was done",
 	"send a new event with other evidence or a from after the release, or have an officer propose it")
 
-// originalsOf is the event that a rule's row without a reference repeats, if that is released, shortened or
-// appealed against. The row has its beginning or one before its release, or states none before it has run out.
+// originalsOf is the event that a rule's row without a reference repeats, if that is released, shortened,
+// appealed against, or cites rules that were taken back. The row has its beginning or one before its release, or states none before it has run out.
 func originalsOf(snap *office.Snapshot, in *Input, f *displaypb.Restricted) (e event) {
 	if f.Reference != "" || !decisions.ByRule(f) {
 		return e
@@ -29,16 +29,34 @@ func originalsOf(snap *office.Snapshot, in *Input, f *displaypb.Restricted) (e e
 	person := identity.Person(f.Person)
 	for _, s := range snap.StatesOf(person) {
 		for _, h := range s.Held {
-			if decisions.IsCopy(f, &h.Fact) && (f.From == h.Fact.From || f.From <= h.ReleasedAt || in.From.IsZero() && snap.At < h.Fact.Until) {
+			corrected := h.Fact.Reference == "" && h.ReplacedAt != 0 && h.ReleasedAt == 0
+			if !corrected && decisions.IsCopy(f, &h.Fact) && (f.From == h.Fact.From || f.From <= h.ReleasedAt || in.From.IsZero() && snap.At < h.Fact.Until) {
 				e.rows = append(e.rows, h)
 				e.settled = e.settled || h.ReleasedAt != 0 || references.OwnEnd(&h) < h.Fact.Until
 			}
 		}
 	}
-	if len(e.rows) > 0 && !e.settled && !appealed(snap, person, e.rows) {
+	misled := slices.ContainsFunc(e.rows, func(h rules.Held) bool {
+		return h.Fact.Follows != 0 && h.Fact.Reference == "" || decisions.ByRule(&h.Fact) && mistaken(snap.Office.RuleSets, &h, f)
+	})
+	if len(e.rows) > 0 && !e.settled && !misled && !appealed(snap, person, e.rows) {
 		return event{}
 	}
 	return e
+}
+
+// correct has a row take the place of the originals that cite rules which were taken back, and reports whether there are any.
+func (e event) correct(snap *office.Snapshot, f *displaypb.Restricted) bool {
+	if len(e.rows) == 0 || e.settled || !MarksKnown(snap, f.Person) {
+		return false
+	}
+	for _, h := range e.rows {
+		as := *f
+		if as.Follows = h.Fact.At; decisions.Corrects(&as, &h.Fact) && mistaken(snap.Office.RuleSets, &h, f) {
+			f.Follows = max(f.Follows, as.Follows)
+		}
+	}
+	return f.Follows != 0
 }
 
 // appealed reports whether an open appeal, under any of a person's documents, names one of some rows.

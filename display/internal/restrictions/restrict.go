@@ -46,6 +46,9 @@ func restrictRow(req *office.Request, in *Input) office.Row {
 	}
 	var earlier, originals event
 	if req.Visit.Enforced() {
+		if bad := checkDate(req.Snapshot, f); bad != nil {
+			return office.Refused(bad)
+		}
 		earlier, originals = eventOf(req.Snapshot, in, f), originalsOf(req.Snapshot, in, f)
 	}
 	if earlier.released() { // at any level: other rules are no news
@@ -56,13 +59,14 @@ func restrictRow(req *office.Request, in *Input) office.Row {
 	}
 	said := *f
 	originals.keepBeginning(f)
+	corrects := originals.correct(req.Snapshot, f)
 	row := Impose(req.Snapshot, in, f, person, flags)
 	if row.Problem == nil && req.Visit.ByRule() {
 		if row.Problem = checkRuleService(req.Snapshot, in, &row); f.Until <= req.At {
 			row.Doubt = rest.CodeOutsidePeriod
 		}
 	}
-	if row.Problem == nil && originals.covers(f) {
+	if row.Problem == nil && !corrects && originals.covers(f) {
 		row = office.Held()
 	}
 	if err := keepAlone(req, in, &said, f, &row, slices.Concat(earlier.rows, originals.rows)); err != nil {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"qianma/cluster/jsondiff"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/colour"
@@ -20,7 +21,8 @@ import (
 	"qianma/display/rules"
 )
 
-// versionApprovedAt is the version of the rules from which a rule set can say when it was approved.
+// versionApprovedAt is the version of the rules from which a rule set can say when it was approved, and which
+// of a contested version it takes back.
 const versionApprovedAt = 6
 
 type publishInput struct {
@@ -34,7 +36,7 @@ func (h *Handler) publish(req *office.Request, in *publishInput) error {
 	if err := in.sign(req); err != nil {
 		return err
 	}
-	return h.publishSet(req, in.RuleSet, &in.publisher)
+	return h.publishSet(req, in.RuleSet, 0, &in.publisher)
 }
 
 // publisher is who publishes rules.
@@ -48,7 +50,7 @@ type publisher struct {
 // sign fills in who acts. Rules are the province's.
 func (by *publisher) sign(req *office.Request) error {
 	if bad := req.Visit.Over(kinds.Province); bad != nil {
-		return bad
+		return problem.New(bad.Code, "rules are the province's, and this pass is for a part of it; nothing was done", "give the draft to an operator of the whole province")
 	}
 	if bad := req.Source(&by.Source); bad != nil {
 		return bad
@@ -56,7 +58,7 @@ func (by *publisher) sign(req *office.Request) error {
 	return req.Sign(&by.Operator, &by.Approver)
 }
 
-func (h *Handler) publishSet(req *office.Request, document jsontext.Value, by *publisher) error {
+func (h *Handler) publishSet(req *office.Request, document jsontext.Value, takesBackFrom int64, by *publisher) error {
 	document = document.Clone()
 	if err := document.Canonicalize(); err != nil { // one set of rules, one fact, however it was spaced
 		return problem.New(problem.Malformed, "the rule set is not JSON", "see GET /v1/rule-sets for one that is")
@@ -65,6 +67,7 @@ func (h *Handler) publishSet(req *office.Request, document jsontext.Value, by *p
 	if err != nil {
 		return problem.New(rules.CodeDocument, "the rule set has faults: "+err.Error(), "correct them; GET /v1/rule-sets shows one that is in force")
 	}
+	rs.TakesBackFrom = takesBackFrom
 	if err := rs.Names(); err != nil {
 		return problem.New(rules.CodeDocument, "the rule set has faults: "+err.Error(), "correct them; /openapi.yaml lists the causes")
 	}
@@ -92,8 +95,10 @@ func (h *Handler) rowOf(req *office.Request, rs *colour.RuleSet, document jsonte
 		Name: rs.Name, Version: rs.Version, EffectiveFrom: rs.EffectiveFrom.UnixMilli(), At: rest.TimeOr(by.At, req.At),
 		Operator: by.Operator, Approver: by.Approver, Source: by.Source, Document: document,
 	}
-	if h.Awaits(f) && h.Version(rules.RuleSetShard) >= versionApprovedAt {
-		f.ApprovedAt = req.At
+	if h.Version(rules.RuleSetShard) >= versionApprovedAt {
+		if f.TakesBackFrom = rs.TakesBackFrom; h.Awaits(f) {
+			f.ApprovedAt = req.At
+		}
 	}
 	return h.RowIn(rules.RuleSetShard, f)
 }
@@ -110,20 +115,22 @@ func (h *Handler) callOffs(req *office.Request, back *colour.RuleSet, by *publis
 			continue
 		}
 		var document jsontext.Value
-		if document, err = json.Marshal(colour.TakeBack(sets, rs.Ref(), req.At)); err != nil {
+		if document, err = json.Marshal(colour.Retraction(sets, rs, req.At)); err != nil {
 			return nil, err
 		}
 		off, err := colour.ParseRuleSet(document)
 		if err = cmp.Or(err, document.Canonicalize()); err != nil {
 			return nil, err
 		}
+		off.TakesBackFrom = rs.Begins()
 		sets, rows = append(sets, off), append(rows, h.rowOf(req, off, document, by))
 	}
 	return rows, nil
 }
 
 type takeBackInput struct {
-	RuleSet string `json:"rule_set"`
+	RuleSet       string   `json:"rule_set"`
+	EffectiveFrom web.Time `json:"effective_from"` // tells those of a contested version apart
 	publisher
 }
 
@@ -140,7 +147,17 @@ func (h *Handler) takeBack(req *office.Request, in *takeBackInput) error {
 	if err := spreadStarts(all, sets); err != nil {
 		return err
 	}
-	rs := colour.TakeBack(sets, in.RuleSet, req.At)
+	named := slices.DeleteFunc(slices.Clone(sets), func(rs *colour.RuleSet) bool {
+		return rs.Ref() != in.RuleSet || rs.Begins() != rest.TimeOr(in.EffectiveFrom, rs.Begins()) || colour.Active(sets, max(req.At, rs.Begins())) != rs
+	})
+	if len(named) > 1 && req.Visit.Enforced() {
+		return rest.Invalid("each carrier has published a rule set "+in.RuleSet+", from "+rest.FormatTime(named[0].Begins())+" and from "+rest.FormatTime(named[1].Begins())+"; nothing was done",
+			"say which with effective_from, or --from of qianma rules take-back").With("cause", "contested")
+	}
+	var rs *colour.RuleSet
+	if len(named) > 0 {
+		rs = colour.Retraction(sets, named[0], req.At)
+	}
 	if rs == nil {
 		if way := replacing(sets, in.RuleSet, req.At); way != "" {
 			return rest.Invalid("that rule set was replaced by later ones, and only the one in force or a scheduled one is taken back",
@@ -152,7 +169,7 @@ func (h *Handler) takeBack(req *office.Request, in *takeBackInput) error {
 	if err != nil {
 		return err
 	}
-	return h.publishSet(req, document, &in.publisher)
+	return h.publishSet(req, document, rs.TakesBackFrom, &in.publisher)
 }
 
 // replacing names the rule set in force, if the named one was in force before it and still stands; else it is "".
@@ -183,7 +200,7 @@ func spreadStarts(all []rules.Published, sets []*colour.RuleSet) error {
 		if err != nil {
 			return err
 		}
-		if sets[slices.Index(published, held)], err = colour.ParseRuleSet(document); err != nil {
+		if sets[slices.Index(published, held)], err = core.RuleSetOf(&displaypb.RuleSetPublished{Document: document, TakesBackFrom: held.TakesBackFrom}); err != nil {
 			return err
 		}
 	}
@@ -203,6 +220,9 @@ type Answer struct {
 	Source        string          `json:"source,omitempty"`
 	PublishedAt   string          `json:"published_at,omitempty"`
 	RuleSet       json.RawMessage `json:"rule_set"`
+
+	Revives string            `json:"revives,omitempty"` // a rule set that was taken back, and of which this has a change
+	Changes []jsondiff.Change `json:"changes,omitempty"` // on request
 }
 
 // States of a rule set.
@@ -224,7 +244,7 @@ func (h *Handler) published(ctx context.Context) (all []rules.Published, sets []
 	all = rules.RuleSets(v)
 	sets = []*colour.RuleSet{core.Builtin}
 	for _, p := range all {
-		if rs, err := colour.ParseRuleSet(p.Fact.Document); err == nil {
+		if rs, err := core.RuleSetOf(&p.Fact); err == nil {
 			sets = append(sets, rs)
 		}
 	}
@@ -248,13 +268,16 @@ func (h *Handler) showRuleSets(w http.ResponseWriter, r *http.Request) error {
 			ID: p.ID.String(), Ref: core.RuleRef(p.Fact.Name, p.Fact.Version), EffectiveFrom: rest.FormatTime(p.Fact.EffectiveFrom), Contested: p.Contested,
 			Operator: p.Fact.Operator, Approver: p.Fact.Approver, Source: p.Fact.Source, PublishedAt: rest.FormatTime(p.Fact.At), RuleSet: p.Fact.Document,
 		})
+		if r.URL.Query().Get("changes") == "true" {
+			shown[len(shown)-1].Changes = h.RuleSets.Changes(&p.Fact)
+		}
 	}
 	now, seen := h.Now(), map[[2]string]bool{}
 	for i := range shown {
 		one := &shown[i]
 		which := [2]string{one.Ref, one.EffectiveFrom}
 		if one.State = ruleSetPast; !seen[which] { // of contested ones with one start, the first is in force
-			one.State = stateOf(sets, one, now)
+			one.State, one.Revives = stateOf(sets, one, now)
 		}
 		one.Active, seen[which] = one.State == ruleSetActive, true
 	}
@@ -264,19 +287,19 @@ func (h *Handler) showRuleSets(w http.ResponseWriter, r *http.Request) error {
 	}{shown, stale})
 }
 
-func stateOf(sets []*colour.RuleSet, shown *Answer, now int64) string {
+func stateOf(sets []*colour.RuleSet, shown *Answer, now int64) (state, revives string) {
 	i := slices.IndexFunc(sets, func(rs *colour.RuleSet) bool {
 		return rs.Ref() == shown.Ref && rest.FormatTime(rs.Begins()) == shown.EffectiveFrom
 	})
 	switch {
 	case i < 0:
-		return ruleSetUnknown
+		return ruleSetUnknown, ""
 	case colour.Active(sets, now) == sets[i]:
-		return ruleSetActive
+		return ruleSetActive, core.Revived(sets, sets[i])
 	case colour.Mistaken(sets, sets[i]):
-		return ruleSetTakenBack
+		return ruleSetTakenBack, ""
 	case sets[i].Begins() > now && colour.Active(sets, sets[i].Begins()) == sets[i]:
-		return ruleSetScheduled
+		return ruleSetScheduled, core.Revived(sets, sets[i])
 	}
-	return ruleSetPast
+	return ruleSetPast, ""
 }

@@ -47,6 +47,7 @@ function proposedEffect(f) {
     (f.lifts || []).map((r) => ui.el("div", {}, ui.t("lifts", dotted(reasonWord(r.reason), r.source && placeName(r.source), r.from && ui.when(r.from), r.until && ui.when(r.until))))),
     (f.remains || []).map((r) => ui.el("div", {}, ui.tag("warn", ui.t("remains", dotted(reasonWord(r.reason), r.source && placeName(r.source)))))),
     (f.changes || []).filter((c) => c.path !== "takes_back").map((c) => ui.el("div", {}, `${settingName(c.path)}: ${value(c.from)} → ${value(c.to)}`)),
+    f.last_contact && ui.el("div", {}, ui.t("contactOn", ui.when(new Date(f.last_contact) - 1, { day: true }))),
     f.calls_off && ui.notice("warn", "", ui.t("rulesCalledOff", f.calls_off)),
     f.replaced_by && ui.notice("warn", "", ui.t("rulesReplaced", f.replaced_by)),
     f.sampled_at && ui.el("div", {}, ui.t("swabTaken", dotted(f.source, ui.when(f.sampled_at)))),

@@ -4,18 +4,8 @@
 const settingWord = (part) => T().causes[part] ? reasonWord(part) : word("settings", { zh: "chinese", en: "english" }[part] || part);
 const settingName = (path) => dotted(...path.split(/[./ ]/).map(settingWord));
 
-// leaves gives each value of a document the path that leads to it.
-function leaves(value, path, into) {
-  if (value && typeof value === "object" && !Array.isArray(value)) for (const k of Object.keys(value)) leaves(value[k], path.concat(k), into);
-  else into[path.join(".")] = typeof value === "string" ? word("levels", value) : JSON.stringify(value);
-  return into;
-}
-
-function differences(from, to) {
-  const a = leaves(from, [], {}), b = leaves(to, [], {}), always = ["version", "effective_from", "takes_back"];
-  return Object.keys(Object.assign({}, a, b)).filter((k) => a[k] !== b[k] && !always.includes(k))
-    .map((k) => ui.el("div", {}, `${settingName(k)}: ${a[k] || "—"} → ${b[k] || "—"}`));
-}
+// Rules are the province's.
+const mayChangeRules = () => may("operator") && /^(\d\d(0000)?)?$/.test(passed.division || "");
 
 // trial counts whose colour a draft would change, and offers that same draft for publishing.
 async function trial(draft, progress) {
@@ -33,7 +23,7 @@ async function trial(draft, progress) {
       column("", "county", (r) => amounts(r.places, placeName)),
     ] }),
     action("saveDraft", () => download("rules-draft.json", JSON.stringify(draft, null, 2), "application/json"), { id: "saveDraft" }),
-    may("operator") && decision({
+    mayChangeRules() && decision({
       id: "publish", label: ui.t("publishDraft"), kind: "main",
       fields: { from: input("beginsAt", { type: "datetime-local", required: false, maxlength: null }), approver: approverField() },
       run: (v) => writeToBoth("/v1/rule-sets", signed({ rule_set: Object.assign({}, draft, from(v.from)), approver: v.approver })),
@@ -75,18 +65,24 @@ function draftPanel(sets) {
 function setsPanel(sets) {
   const takeBack = (s) => decision({
     label: ui.t("takeBack"), confirm: ui.t("sure"), fields: { approver: approverField() },
-    run: (v) => writeToBoth("/v1/rule-sets/withdrawal", signed({ rule_set: s.ref, approver: v.approver })),
+    run: (v) => writeToBoth("/v1/rule-sets/withdrawal", signed({ rule_set: s.ref, effective_from: s.contested ? s.effective_from : undefined, approver: v.approver })),
   });
-  const rows = sets.map((s, i) => Object.assign({ before: sets[i - 1] }, s)).reverse();
+  const callsOff = (s) => s.state === "past" && sets.some((o) => o.ref === s.rule_set.takes_back && o.effective_from === s.effective_from);
+  const standing = (s) => [
+    ui.tag({ in_force: "good", scheduled: "warn" }[s.state], callsOff(s) ? ui.t("callsOff") : word("setStates", s.state)), " ",
+    s.contested && ui.tag("warn", ui.t("rulesContested")), s.revives && ui.notice("bad", "", ui.t("rulesRevive", s.revives)),
+  ];
+  const changed = (s) => [s.rule_set.takes_back && ui.el("strong", {}, ui.t("takesBack", s.rule_set.takes_back)), proposedEffect({ changes: s.changes })];
+  const rows = sets.slice().reverse();
   return ui.panel({ title: ui.t("ruleSets") }, ui.table({ id: "sets", caption: ui.t("ruleSets"), rows, attrs: (s) => ({ "data-state": s.state }), columns: [
-    column("", "version", (s) => s.ref), column("", "progress", (s) => ui.tag({ in_force: "good", scheduled: "warn" }[s.state], word("setStates", s.state))),
-    column("", "proposedBy", (s) => s.before && dotted(staff(s.operator), staff(s.approver), ui.when(s.effective_from))),
-    column("", "whatChanged", (s) => s.before ? differences(s.before.rule_set, s.rule_set) : ui.t("builtIn")),
-    column("", "", (s) => s.before && may("operator") && ["in_force", "scheduled"].includes(s.state) && takeBack(s)),
+    column("", "version", (s) => s.ref), column("", "progress", standing),
+    column("", "proposedBy", (s) => s.id && dotted(staff(s.operator), staff(s.approver), ui.when(s.effective_from))),
+    column("", "whatChanged", (s) => s.id ? changed(s) : ui.t("builtIn")),
+    column("", "", (s) => s.id && mayChangeRules() && ["in_force", "scheduled"].includes(s.state) && takeBack(s)),
   ] }));
 }
 
 views.rules = async () => {
-  const sets = (await read("/v1/rule-sets")).rule_sets;
+  const sets = (await read("/v1/rule-sets", { changes: true })).rule_sets;
   return [setsPanel(sets), may("officer", "operator") && draftPanel(sets)];
 };

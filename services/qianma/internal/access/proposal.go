@@ -37,6 +37,7 @@ type proposedRow struct {
 	Changes                                                          []struct{ Path, From, To string }
 
 	SampledAt   string `json:"sampled_at"`
+	LastContact string `json:"last_contact"`
 	RuleSet     string `json:"rule_set"`
 	TakesBack   string `json:"takes_back"`
 	ReplacedBy  string `json:"replaced_by"`
@@ -150,7 +151,7 @@ func (r *proposedRow) terms() string {
 		scope = r.Scope
 	}
 	return words(r.Level, r.Reason, evidence, named("tube", r.Tube), named("reference", r.Reference), named("in", scope),
-		named("from", local(r.From)), named("until", local(r.Until)), negatives, named("lifts", lifts))
+		named("last contact before", local(r.LastContact)), named("from", local(r.From)), named("until", local(r.Until)), negatives, named("lifts", lifts))
 }
 
 // words joins those that are not empty.

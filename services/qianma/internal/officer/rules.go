@@ -35,6 +35,8 @@ type ruleSet struct {
 	EffectiveFrom string          `json:"effective_from"`
 	Operator      string          `json:"operator"`
 	Approver      string          `json:"approver"`
+	Contested     bool            `json:"contested"`
+	Revives       string          `json:"revives"`
 	RuleSet       json.RawMessage `json:"rule_set"`
 }
 
@@ -46,6 +48,9 @@ func (rs ruleSet) standing(all []ruleSet) string {
 	if rs.State == "past" && json.Unmarshal(rs.RuleSet, &own) == nil &&
 		slices.ContainsFunc(all, func(o ruleSet) bool { return o.Ref == own.TakesBack && o.EffectiveFrom == rs.EffectiveFrom }) {
 		return "calls off " + own.TakesBack
+	}
+	if rs.Contested {
+		return rs.State + ", contested"
 	}
 	return rs.State
 }
@@ -100,6 +105,11 @@ func (c *showRules) Run(ctx context.Context, out *term.Output) error {
 		rows[i] = []string{rs.Ref, rs.standing(all), inChina(rs.EffectiveFrom), rs.Operator, rs.Approver}
 	}
 	out.Table([]string{"RULE SET", "STATE", "FROM", "OPERATOR", "APPROVER"}, rows)
+	for _, rs := range all {
+		if rs.Revives != "" {
+			out.Printf("%s\n", out.Paint(term.Warn, rs.Ref+" from "+inChina(rs.EffectiveFrom)+" has a change of "+rs.Revives+", which was taken back: take it back too, unless that is meant"))
+		}
+	}
 	return nil
 }
 
@@ -265,6 +275,7 @@ type takeBack struct {
 	options
 	signed
 	RuleSet string `arg:"" help:"The rule set: guizhou@3."`
+	From    string `help:"Its start as 'qianma rules show' prints it, where the version is contested." placeholder:"TIME"`
 }
 
 // Run takes a rule set back.
@@ -273,5 +284,19 @@ func (c *takeBack) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	return client.decide(ctx, out, "/v1/rule-sets/withdrawal", c.body(map[string]any{"rule_set": c.RuleSet}), "taken back: the rules from before it hold")
+	body := map[string]any{"rule_set": c.RuleSet}
+	if c.From != "" {
+		all, err := client.ruleSets(ctx)
+		if err != nil {
+			return err
+		}
+		at := slices.IndexFunc(all, func(rs ruleSet) bool {
+			return rs.Ref == c.RuleSet && (inChina(rs.EffectiveFrom) == c.From || rs.EffectiveFrom == c.From) && (rs.State == "in_force" || rs.State == "scheduled")
+		})
+		if at < 0 {
+			return problem.New(problem.NotFound, "no rule set of that version and start is in force or scheduled", "look at: qianma rules show")
+		}
+		body["effective_from"] = all[at].EffectiveFrom
+	}
+	return client.decide(ctx, out, "/v1/rule-sets/withdrawal", c.body(body), "taken back: the rules from before it hold")
 }

@@ -1,0 +1,130 @@
+package api
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+)
+
+var (
+	orangeContacts  = []string{`"close_contact": {"level": "red"`, `"close_contact": {"level": "orange"`}
+	contactsAreFree = []string{`"unproven":`, `"shorten":{"close_contact":0},"unproven":`}
+)
+
+func (g *gate) publishes(t *testing.T, version int, from time.Time, change ...string) {
+	t.Helper()
+	g.approveRules(g.proposeAs(rulesMaker, "/v1/rule-sets", rulesDraft(t, version, from, change...)))
+}
+
+// Goal: of two rule sets with one version only the named one goes, also where it is taken back before the carriers meet.
+func TestTakingBackAContestedVersionLeavesTheOther(t *testing.T) {
+	for _, met := range []bool{true, false} {
+		g, p := newGate(t), somebody(1)
+		other := g.otherCarrier()
+		g.restrict(p, "")
+		g.later(time.Minute)
+		tomorrow := g.clock.Now().Add(wholeDay)
+		g.publishes(t, 1, g.clock.Now(), contactsAreFree...)
+		other.publishes(t, 1, tomorrow, twoDaysValid...)
+		which := `{"rule_set":"guizhou@1"}`
+		if met {
+			exchange(g, other)
+			other.answers(rulesMaker, takeBackPath, which, `"cause":"contested"`)
+			which = fmt.Sprintf(`{"rule_set":"guizhou@1","effective_from":%q}`, tomorrow.UTC().Format(time.RFC3339Nano))
+		}
+		other.approveRules(other.proposeAs(rulesMaker, takeBackPath, which))
+		exchange(g, other)
+		g.later(2 * wholeDay)
+		g.wantRuleSets("@1 in_force, @1 taken_back")
+		g.colours("green", p)
+		g.told(ruleService, "/v1/restrictions", taken, contactJSON(somebody(2), citingRules), 1)
+	}
+}
+
+// Goal: one carrier takes a mistake back, and the other publishes a draft of it under the same version.
+func TestRulesThatReviveAMistakeSaySoAndGoAlone(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.restrict(p, "")
+	g.later(time.Minute)
+	g.publishes(t, 1, g.clock.Now(), contactsAreFree...)
+	g.publishes(t, 2, g.clock.Now(), twoDaysValid...)
+	other := g.otherCarrier()
+	exchange(g, other)
+	g.approveRules(g.proposeTakingBack("guizhou@2"))
+	other.publishes(t, 3, g.clock.Now(), append(twoDaysValid, eightDays...)...)
+	exchange(g, other)
+	g.later(time.Minute)
+	g.says(rulesMaker, "/v1/rule-sets", "", `"revives":"guizhou@2"`)
+	g.approveRules(g.proposeTakingBack("guizhou@3"))
+	g.wantRuleSets("@2 taken_back, @3 taken_back, @4 in_force")
+	g.colours("green", p)
+	if shown := g.says(rulesMaker, "/v1/rule-sets?changes=true", "", `"path":"shorten.close_contact"`); strings.Count(shown, `"path":"shorten`) != 1 || strings.Contains(shown, "revives") {
+		t.Errorf("one rule set shortens, none undoes that, and none revives another: %s", shown)
+	}
+}
+
+func TestARuleServiceCitesNoRulesThatWereNeverInForce(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	start := g.clock.Now().Add(time.Hour)
+	g.publishes(t, 1, start, orangeContacts...)
+	g.publishes(t, 2, start, eightDays...)
+	g.later(2 * time.Hour)
+	g.told(ruleService, "/v1/restrictions", "rule_unknown", contactJSON(p, citingRules), 1)
+	g.told(ruleService, "/v1/restrictions", taken, contactJSON(p, citingRules), 2)
+}
+
+func TestACallOffThatComesLateIsShownAsATakingBack(t *testing.T) {
+	g := newGate(t)
+	g.publishes(t, 1, g.clock.Now().Add(time.Hour), contactsAreFree...)
+	path := "/v1/approvals/" + g.proposeTakingBack("guizhou@1")
+	g.says(rulesApprover, path, "", `"calls_off"`)
+	g.later(2 * time.Hour)
+	if shown := g.says(rulesApprover, path, "", `"path":"shorten`); strings.Contains(shown, "calls_off") {
+		t.Errorf("the rules are in force: %s", shown)
+	}
+}
+
+// Goal: the service has sent its row twice under a mistake, with or without a beginning.
+func TestARuleServiceCorrectsARowWithoutAReference(t *testing.T) {
+	for _, from := range []string{"", `,"from":"2022-03-01T12:00:00Z"`} {
+		g, p := newGate(t), somebody(1)
+		g.publishes(t, 1, g.clock.Now(), append(orangeContacts, eightDays...)...)
+		g.publishes(t, 2, g.clock.Now())
+		g.byService(taken, p, from+`,"rule_version":2`)
+		g.later(wholeDay)
+		g.byService(taken, p, from+`,"rule_version":2`)
+		g.approveRules(g.proposeTakingBack("guizhou@2"))
+		g.colours("red", p)
+		g.byService(taken, p, from+`,"rule_version":3`)
+		g.byService(duplicated, p, from+`,"rule_version":3`)
+		g.later(6 * wholeDay)
+		g.colours("orange", p)
+		g.later(wholeDay)
+		g.colours("green", p)
+	}
+}
+
+func TestAnEarlierDateHidesNoMark(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	const long, dated = `,"until":"2022-03-20T00:00:00Z"`, `,"at":"2022-03-01T12:00:00Z"`
+	g.later(time.Hour)
+	g.publishes(t, 1, g.clock.Now(), eightDays...)
+	g.answers(maker, "/v1/restrictions", contactJSON(p, long+dated), "dated before the rules in force")
+	g.says(first, "/v1/approvals/"+g.propose("/v1/restrictions", contactJSON(p, long)), "", `"marks":["longer"]`)
+	g.propose("/v1/restrictions", contactJSON(p, dated))
+}
+
+func TestATermIsMarkedFromTheLastContact(t *testing.T) {
+	for stated, marked := range map[string]bool{
+		`,"last_contact":"2022-02-20T16:00:00Z","until":"2022-03-20T16:00:00Z"`: true,
+		`,"last_contact":"2022-02-20T16:00:00Z","until":"2022-03-13T16:00:00Z"`: false,
+		`,"last_contact":"2022-03-01T16:00:00Z"`:                                false,
+	} {
+		g := newGate(t)
+		g.sent("d1", stated, somebody(1))
+		if shown := g.says(first, "/v1/approvals/"+g.waiting()[0], "", `"last_contact"`); strings.Contains(shown, `"longer"`) != marked {
+			t.Errorf("%s: the approver sees %s", stated, shown)
+		}
+	}
+}
