@@ -19,7 +19,7 @@ import (
 	"qianma/display/token"
 )
 
-// TestTheListOfTheDay holds who is restricted in the division and no one else, and says
+// TestTheListOfTheDay holds who is restricted in the division or by it and no one else, and says
 // whom it cannot hold.
 func TestTheListOfTheDay(t *testing.T) {
 	h := newHouse(t, 4)
@@ -56,17 +56,17 @@ func TestTheListOfTheDay(t *testing.T) {
 		return l
 	}
 	l := list("520103")
-	if !l.Has("resident:"+here) || !l.Has("resident:"+card) || !l.Has("resident:"+row) || l.People != 3 || l.Missing != 1 || l.AsOf != h.clock.Now().Format(time.RFC3339) {
+	if !l.Has("resident:"+here) || !l.Has("resident:"+card) || !l.Has("resident:"+row) || !l.Has("resident:"+there) || l.People != 4 || l.Missing != 1 || l.AsOf != h.clock.Now().Format(time.RFC3339) {
 		t.Fatalf("%+v", l)
 	}
-	if l.Has("resident:"+there) && l.Has("resident:"+free) {
-		t.Error("others are on the list")
+	if l := list("520302"); l.People != 1 || !l.Has("resident:"+there) {
+		t.Errorf("where the visitor lives: %+v", l)
 	}
 	if l := list("520000"); l.People != 4 || !l.Has("resident:"+there) {
 		t.Errorf("the province's: %+v", l)
 	}
-	if l := list("520103002"); l.People != 1 || !l.Has("resident:"+row) {
-		t.Errorf("another township's has who may live there: %+v", l)
+	if l := list("520103002"); l.People != 2 || !l.Has("resident:"+row) || !l.Has("resident:"+there) {
+		t.Errorf("another township's has who may live or stay there: %+v", l)
 	}
 	if again := list("520103"); again != l {
 		t.Error("a list is made anew for each gate")
@@ -87,7 +87,7 @@ func TestTheListOfTheDayGoesByTheWorklist(t *testing.T) {
 	}{
 		"a row names another county than the application": {func(g *gate, p identity.Person, _ string) {
 			g.house.inForce(`,"division":"520102"`, p)
-		}, map[string]int{"520102": 1, "520103": 0}},
+		}, map[string]int{"520102": 1, "520103": 1, "520111": 0}},
 		"a row names another township": {func(g *gate, p identity.Person, _ string) {
 			g.house.inForce(`,"division":"520103002"`, p)
 		}, map[string]int{"520103002": 1, "520103": 1}},

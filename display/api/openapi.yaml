@@ -1261,7 +1261,8 @@ paths:
       summary: Say what was done about up to 1000 tasks
       description: >
         Whoever claims a task is in charge until it is handed on or returned, and for a day after the last
-        thing that was done about it.
+        thing that was done about it. Where access is enforced it can be claimed sooner: by an office above its county, once the officer is
+        revoked, and once it is overdue and has lain for 15 minutes. A task that is handed on is open there, also if it was done.
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
         - $ref: "#/components/parameters/Ack"
@@ -1552,6 +1553,7 @@ paths:
       summary: What a draft of the rules would change if it were in force now
       description: >
         Nothing is changed. One answer is about 20000 people; ask again with next until there is none, and add up.
+        Where access is enforced, counts are exact for an officer's own territory, and else rounded down to tens.
       parameters:
         - {name: after, in: query, schema: {$ref: "#/components/schemas/Person"}, description: "next of the answer before"}
       requestBody:
@@ -1577,6 +1579,7 @@ paths:
                   people: {type: integer, description: in this answer}
                   next: {$ref: "#/components/schemas/Person"}
                   as_of: {type: string, format: date-time}
+                  least: {type: integer, description: "where access is enforced: no count below this is to be published"}
                   colours: {type: object, additionalProperties: {type: integer}, description: "of everybody, under the draft"}
                   turned:
                     type: array
@@ -1585,7 +1588,7 @@ paths:
                       additionalProperties: false
                       required: [division, reason, from, from_level, to, to_level, people]
                       properties:
-                        division: {type: string, description: "county; empty where it is not known"}
+                        division: {type: string, description: "county; empty where it is not known, and for the sum of what is rounded off the counties"}
                         reason: {$ref: "#/components/schemas/ReasonCode"}
                         from: {$ref: "#/components/schemas/Colour"}
                         from_level: {$ref: "#/components/schemas/Level"}
@@ -1655,6 +1658,7 @@ paths:
         - {name: until, in: query, schema: {type: string}, description: now unless it is said}
         - {name: step, in: query, schema: {type: string, example: 5m}, description: "1m, 24h; a minute unless it is said"}
         - {name: division, in: query, schema: {$ref: "#/components/schemas/Division"}, description: "its counties, each by itself; without one they are added up"}
+        - {name: exact, in: query, schema: {type: boolean}, description: "for an officer or approver: the counts of their territory are not rounded. Where access is enforced, others are rounded down to tens"}
       responses:
         "200":
           description: a row for each step
@@ -1810,7 +1814,7 @@ paths:
       operationId: showOffices
       x-roles: [anyone]
       summary: How many people each office restricts, by reason
-      description: Public, so that anybody sees what offices restrict people for.
+      description: Public, so that anybody sees what offices restrict people for. Where access is enforced, counts are rounded down to tens.
       responses:
         "200":
           description: as of the last time that everybody was looked at
@@ -2859,7 +2863,7 @@ components:
       enum: [lead, positive, pool, stray, handover, spared, softened, test, ending, conflict, help]
       description: >
         lead: find out who is behind a telephone; positive: a person's own tube is positive; pool: a person in a positive pool has to be
-        tested alone; stray: it is in doubt whose a positive of the tube is; handover: another county restricts somebody who lives here;
+        tested alone; stray: it is in doubt whose a positive of the tube is; handover: another county restricts somebody who lives here, or has handed them on;
         spared: a release has left a new event under its reference in force; softened: a restriction has replaced a graver one that
         its maker did not see; test: a person whom tests free has missed one;
         ending: what restricts a person ends within a day; conflict: a proposal was approved at one carrier and withdrawn at the other,
@@ -2880,6 +2884,7 @@ components:
         overdue: {type: boolean}
         tests_unknown: {type: boolean, description: "tests may have freed the person, and no middle store answers"}
         operator: {type: string, description: in charge}
+        claimable: {type: boolean, description: "the caller may claim it, although another officer is in charge"}
         returned: {type: string, description: why}
         list: {$ref: "#/components/schemas/FactID"}
         source: {type: string}
@@ -2889,7 +2894,7 @@ components:
         sampled_at: {type: string, format: date-time}
         need: {type: string, enum: [medicine, food, care], description: of a request for help}
         results_conflict: {type: boolean, description: "of a positive or pool task: the tube is not positive, its results disagree"}
-        retested: {type: boolean, description: "a person from a pool has given a swab of their own since"}
+        retested: {type: boolean, description: "a person from a pool has given a swab of their own since, which is not inconclusive, invalid or a day without a result"}
         pool:
           type: object
           description: the people of the tube, in all counties

@@ -2970,7 +2970,7 @@ type FollowedUp struct {
 	About    ID     // the lead's list, or the id of the Restricted fact
 	Act      Act
 	Returned ReturnReason // why a lead is returned
-	Division string       // that it is handed on to
+	Division string       // that it is handed on to; of another act, where the task lay, if that is said
 	Match    Person       // who the lead is
 	Operator string
 	KeyID    string // of the key that sealed

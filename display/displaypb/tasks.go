@@ -13,9 +13,11 @@ const (
 	Matched  Act = 4 // the lead is this person
 	Noted    Act = 5
 	Done     Act = 6 // nothing is left to do until the person is due again
+
+	TakenOver Act = 7 // claimed, in spite of another officer's claim
 )
 
-var acts = []string{"", "claimed", "handed_on", "returned", "matched", "noted", "done"}
+var acts = []string{"", "claimed", "handed_on", "returned", "matched", "noted", "done", "taken_over"}
 
 // String is the act as the API has it.
 func (a Act) String() string { return nameOf(acts, uint32(a)) }

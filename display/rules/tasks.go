@@ -50,7 +50,8 @@ type Task struct {
 	Since    int64  // from when the time of the division runs
 	Returned displaypb.ReturnReason
 	Match    displaypb.Person
-	DoneAt   int64
+	DoneAt   int64 // 0: the division that owes it has not done it
+	handedOn bool
 }
 
 // Due is until when a lead is to be matched.
@@ -77,24 +78,30 @@ func (t *Task) settle() {
 	slices.SortFunc(t.Acts, func(x, y displaypb.FollowedUp) int {
 		return cmp.Or(cmp.Compare(x.At, y.At), cmp.Compare(x.Act, y.Act), bytes.Compare(displaypb.Append(nil, &x), displaypb.Append(nil, &y)))
 	})
-	for i := range t.Acts {
-		x := &t.Acts[i]
-		switch x.Act {
-		case displaypb.Claimed:
+	for _, x := range t.Acts {
+		switch act := x.Act; {
+		case t.hasLeft(&x):
+		case act == displaypb.Claimed || act == displaypb.TakenOver:
 			if t.State != TaskReturned {
 				t.State, t.Operator = TaskClaimed, x.Operator
 			}
-		case displaypb.HandedOn:
+		case act == displaypb.HandedOn:
 			t.State, t.Operator, t.Division, t.Since = TaskOpen, "", x.Division, max(t.Since, x.At)
-		case displaypb.Returned:
+			t.DoneAt, t.handedOn = 0, true
+		case act == displaypb.Returned:
 			t.State, t.Returned = TaskReturned, x.Returned
-		case displaypb.Matched:
+		case act == displaypb.Matched:
 			t.State, t.Match, t.Operator = TaskMatched, x.Match, x.Operator
 			return
-		case displaypb.Done:
+		case act == displaypb.Done:
 			t.State, t.Operator, t.DoneAt = TaskOpen, "", x.At
 		}
 	}
+}
+
+// hasLeft reports whether an act was made where the task no longer lay, as behind a cut. It does not count.
+func (t *Task) hasLeft(x *displaypb.FollowedUp) bool {
+	return t.handedOn && x.Act != displaypb.HandedOn && x.Act != displaypb.Matched && x.Division != "" && x.Division != t.Division
 }
 
 // TaskOf is a task, whether or not anything was done about it.
@@ -170,6 +177,8 @@ func (j *judge) followedUp(f *displaypb.FollowedUp) (machine.Status, string) {
 		return machine.Rejected, CodeDivision
 	case f.Act == displaypb.Matched && (f.Match == displaypb.Person{} || f.Match == f.Person):
 		return machine.Rejected, CodePerson
+	case f.Act == displaypb.TakenOver && j.version <= versionNumbers: // release 0.2 would not count it
+		return machine.Rejected, CodeTaskTaken
 	}
 	t := TaskOf(j.r, f.About, f.Person)
 	if t.Repeats(f) {
@@ -185,10 +194,10 @@ func (j *judge) followedUp(f *displaypb.FollowedUp) (machine.Status, string) {
 func (t *Task) Repeats(f *displaypb.FollowedUp) bool {
 	same := f.Operator == t.Operator
 	switch f.Act {
-	case displaypb.Claimed:
+	case displaypb.Claimed, displaypb.TakenOver:
 		return same && t.State == TaskClaimed
 	case displaypb.HandedOn:
-		return t.State == TaskOpen && len(t.Acts) > 0 && f.Division == t.Division
+		return t.State == TaskOpen && t.DoneAt == 0 && len(t.Acts) > 0 && f.Division == t.Division
 	case displaypb.Returned:
 		return same && t.State == TaskReturned && f.Returned == t.Returned
 	case displaypb.Matched:
@@ -212,10 +221,9 @@ func (t *Task) Refuses(f *displaypb.FollowedUp, now int64) string {
 		return CodeTaskClosed
 	case len(t.Acts) >= MaxActs:
 		return CodeTooMany
-	case f.Act == displaypb.Claimed:
-		if t.State == TaskClaimed && now <= t.Acts[len(t.Acts)-1].At+claimLasts { // nobody has heard of the officer since
-			return CodeTaskTaken
-		}
+	case t.hasLeft(f), f.Act == displaypb.Claimed && t.State == TaskClaimed && now <= t.Acts[len(t.Acts)-1].At+claimLasts:
+		return CodeTaskTaken
+	case f.Act == displaypb.Claimed, f.Act == displaypb.TakenOver: // the door has judged who may take over
 	case t.State == TaskClaimed && f.Operator != t.Operator, t.State == TaskOpen && f.Act != displaypb.HandedOn:
 		return CodeNotInCharge
 	}

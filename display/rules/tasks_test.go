@@ -97,7 +97,7 @@ func TestWhereATaskStandsDoesNotDependOnOrder(t *testing.T) {
 		rng := rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "seed"), 1))
 		all := [][]byte{displaypb.Append(nil, lead()), displaypb.Append(nil, lead(func(f *displaypb.Lead) { f.Division, f.At = "520115", now+rng.Int64N(2) }))}
 		for range rng.IntN(12) {
-			all = append(all, displaypb.Append(nil, did(displaypb.Act(1+rng.IntN(6)), fmt.Sprint("n", rng.IntN(3)), func(f *displaypb.FollowedUp) {
+			all = append(all, displaypb.Append(nil, did(displaypb.Act(1+rng.IntN(7)), fmt.Sprint("n", rng.IntN(3)), func(f *displaypb.FollowedUp) {
 				f.At, f.Division, f.Match = now+rng.Int64N(4), []string{"520103", "520115"}[rng.IntN(2)], displaypb.Person{byte(rng.IntN(2) + 5)}
 			})))
 		}

@@ -51,7 +51,7 @@ type findings struct {
 	asOf    int64
 	tasks   tasks.Agenda                  // people to be followed up
 	people  map[[2]string]int             // restricted, by county and level
-	listed  map[string][]displaypb.Person // the same people, by the home of each restriction: for lists of the day
+	listed  map[string][]displaypb.Person // the same people, by each division whose list of the day has them
 	offices map[officeCause]int           // people whom an office restricts for a cause
 	unequal []Unequal
 	skipped int // people whose records panicked: any of them may be restricted, anywhere
@@ -79,62 +79,96 @@ func (s *findings) take(snap *office.Snapshot, p displaypb.Person, held []rules.
 			continue
 		}
 		worst = max(worst, h.Fact.Level)
-		s.list(p, division)
+		s.listRestricted(p, h, division)
 		offices = s.office(officeCause{h.Fact.Source, h.Fact.Cause.String()}, offices)
 		if snap.Office.RuleSets.Marks(&h.Fact) != nil {
 			offices = s.office(officeCause{h.Fact.Source, beyondRules}, offices)
 		}
 		s.compare(h, p)
-		if !colour.Meet(division, h.Fact.Source) {
-			s.addTask(snap, tasks.Task{Kind: tasks.KindHandover, About: h.ID, Person: p, Division: division, Since: h.Fact.From, Due: h.Fact.From + testEvery})
-		}
-		if h.SparedAt != 0 { // the person may take themselves for free
-			since := max(h.SparedAt, h.Fact.From)
-			s.addTask(snap, tasks.Task{Kind: tasks.KindSpared, About: h.ID, Person: p, Division: division, Since: since, Due: since + sparedTime})
-		}
-		if end := h.End(); end-s.asOf <= endsSoon {
-			s.addTask(snap, tasks.Task{Kind: tasks.KindEnding, About: h.ID, Person: p, Division: division, Since: end - endsSoon, Due: end})
-		}
-		due := owesTest(&ends, h.Fact.From, tests)
-		if m := testDays(snap, h); m != nil {
-			due = m.NextTest(h.Fact.From, h.End(), s.asOf, tests)
-		}
-		if due != 0 && due < s.asOf {
-			s.addTask(snap, tasks.Task{Kind: tasks.KindTest, About: h.ID, Person: p, Division: division, Since: due, Due: due + testEvery})
-		}
+		s.followUp(snap, p, h, division, tests)
 	}
 	if worst != 0 {
 		s.people[[2]string{core.County(homes[0]), colour.Level(worst).String()}]++
 	}
 }
 
+// followUp notes the tasks of a restriction. Whom it was handed on to has one, also if nothing else is due.
+func (s *findings) followUp(snap *office.Snapshot, p displaypb.Person, h *rules.Held, home string, tests []colour.Test) {
+	t, owed := taskOf(snap, h.ID, p), false
+	add := func(kind string, since, due int64) {
+		owed = s.addTask(t, tasks.Task{Kind: kind, Division: home, Since: since, Due: due}) || owed
+	}
+	if !colour.Meet(home, h.Fact.Source) {
+		add(tasks.KindHandover, h.Fact.From, h.Fact.From+testEvery)
+	}
+	if h.SparedAt != 0 { // the person may take themselves for free
+		since := max(h.SparedAt, h.Fact.From)
+		add(tasks.KindSpared, since, since+sparedTime)
+	}
+	if end := h.End(); end-s.asOf <= endsSoon {
+		add(tasks.KindEnding, end-endsSoon, end)
+	}
+	ends := core.RestrictionOf(&h.Fact).Ends
+	due := owesTest(&ends, h.Fact.From, tests)
+	if m := testDays(snap, h); m != nil {
+		due = m.NextTest(h.Fact.From, h.End(), s.asOf, tests)
+	}
+	if due != 0 && due < s.asOf {
+		add(tasks.KindTest, due, due+testEvery)
+	}
+	if !owed && t.Division != "" && t.DoneAt == 0 {
+		add(tasks.KindHandover, t.Since, t.Since+testEvery)
+	}
+	for _, division := range tasks.HandedTo(t) {
+		s.list(p, division)
+	}
+}
+
 // softened notes the task of a restriction that has replaced a graver one unseen.
 func (s *findings) softened(snap *office.Snapshot, state *rules.State, h *rules.Held, home string) {
 	if references.SoftensUnseen(state, h, s.asOf) {
-		s.addTask(snap, tasks.Task{Kind: tasks.KindSoftened, About: h.ID, Person: h.Fact.Person, Division: home, Since: h.Fact.At, Due: h.Fact.At + sparedTime})
+		s.addTask(taskOf(snap, h.ID, h.Fact.Person), tasks.Task{Kind: tasks.KindSoftened, Division: home, Since: h.Fact.At, Due: h.Fact.At + sparedTime})
 	}
 }
 
-// list puts a person on the gates' list of a division that follows them up.
-func (s *findings) list(p displaypb.Person, home string) {
-	if all := s.listed[home]; len(all) == 0 || all[len(all)-1] != p {
-		s.listed[home] = append(all, p)
+// listRestricted puts a person on the gates' list of their home, and of the county that restricts them or in
+// which that holds. A city's or the province's restriction does not put them on the list of each county.
+func (s *findings) listRestricted(p displaypb.Person, h *rules.Held, home string) {
+	s.list(p, home)
+	for _, division := range []string{h.Fact.Source, h.Fact.Scope} {
+		if rules.IsDivision(division) && core.NamesCounty(division) && !colour.Meet(division, home) {
+			s.list(p, division)
+		}
 	}
 }
 
-// addTask notes a task, and where it stands.
-func (s *findings) addTask(snap *office.Snapshot, c tasks.Task) {
-	if v, err := snap.ViewOf(identity.Person(c.Person)); err == nil {
-		t := rules.TaskOf(v, c.About, c.Person)
-		if again := t.DoneAt + testEvery; c.Kind == tasks.KindTest && t.DoneAt >= c.Since && again < s.asOf { // the call has brought no swab
-			c.Since, c.Due = again, again+testEvery
-		}
-		if t.DoneAt >= c.Since {
-			return
-		}
-		c.State, c.Division = t.State, cmp.Or(t.Division, c.Division)
+// list puts a person on the gates' list of a division.
+func (s *findings) list(p displaypb.Person, division string) {
+	if all := s.listed[division]; len(all) == 0 || all[len(all)-1] != p {
+		s.listed[division] = append(all, p)
 	}
+}
+
+// taskOf is what was done about a task: nothing, where that cannot be read.
+func taskOf(snap *office.Snapshot, about displaypb.ID, p displaypb.Person) *rules.Task {
+	v, err := snap.ViewOf(identity.Person(p))
+	if err != nil {
+		return &rules.Task{About: about, Person: p}
+	}
+	return rules.TaskOf(v, about, p)
+}
+
+// addTask notes a task and where it stands, unless it is done.
+func (s *findings) addTask(t *rules.Task, c tasks.Task) (added bool) {
+	if again := t.DoneAt + testEvery; c.Kind == tasks.KindTest && t.DoneAt >= c.Since && again < s.asOf { // the call has brought no swab
+		c.Since, c.Due = again, again+testEvery
+	}
+	if t.DoneAt >= c.Since {
+		return false
+	}
+	c.About, c.Person, c.State, c.Division = t.About, t.Person, t.State, cmp.Or(t.Division, c.Division)
 	s.tasks.Add(c)
+	return true
 }
 
 // testDays is the measure that names the days on which a restriction asks for tests; nil:

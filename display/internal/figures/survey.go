@@ -136,7 +136,7 @@ func (s *surveyPass) readRecords(ctx context.Context, snap *office.Snapshot) err
 				s.found.take(snap, p, held, homes, nil)
 			case lists.MayRestrict(&state, s.found.asOf): // a gate is told to ask
 				home, _ := roster.Home(s.Core, v, &state, &state.Waiting[0])
-				s.found.list(p, home)
+				s.found.listRestricted(p, &state.Waiting[0], home)
 			}
 			restricted += min(len(held), 1)
 		})

@@ -21,6 +21,8 @@ type Task struct {
 	Due      int64
 	State    rules.TaskState
 	Details  *Details // may be nil
+
+	call *call // of a positive, pool or stray task
 }
 
 // Details say what a task is about.
@@ -35,7 +37,7 @@ type Details struct {
 	Tube      string `json:"tube,omitempty"`
 	SampledAt string `json:"sampled_at,omitempty"`
 	Pool      *Pool  `json:"pool,omitempty"`
-	Retested  bool   `json:"retested,omitempty"` // a swab of the person's own waits for its result
+	Retested  bool   `json:"retested,omitempty"` // a later swab of the person's own has a clear result, or waits for one
 
 	ResultsConflict bool `json:"results_conflict,omitempty"` // the tube is not positive: its results disagree
 }
@@ -44,7 +46,7 @@ type Details struct {
 type Pool struct {
 	People   int `json:"people"`
 	Called   int `json:"called"`   // their task was done
-	Retested int `json:"retested"` // they have given a swab of their own since
+	Retested int `json:"retested"` // as in Details
 }
 
 // Agenda is tasks by county.

@@ -55,5 +55,8 @@ func conflictTask(snap *office.Snapshot, t *rules.Task) *Task {
 	if !ok {
 		return nil
 	}
-	return &Task{KindConflict, t.About, t.Person, c.Office, c.At, c.At + conflictTime.Milliseconds(), t.State, &Details{Proposal: c.Proposal, List: c.List, Why: c.Why}}
+	return &Task{
+		Kind: KindConflict, About: t.About, Person: t.Person, Division: c.Office, Since: c.At, Due: c.At + conflictTime.Milliseconds(),
+		State: t.State, Details: &Details{Proposal: c.Proposal, List: c.List, Why: c.Why},
+	}
 }

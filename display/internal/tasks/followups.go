@@ -2,6 +2,7 @@ package tasks
 
 import (
 	"iter"
+	"math"
 	"slices"
 	"sync/atomic"
 
@@ -92,6 +93,20 @@ func (f *followUps) queues(division string) iter.Seq[queue] {
 			}
 		}
 	}
+}
+
+// due is the deadline of a task that a source has found: of a restriction, the first that the survey has.
+func (f *followUps) due(c *Task) int64 {
+	if c.Kind != "" {
+		return c.Due
+	}
+	first := int64(math.MaxInt64)
+	for q := range f.queues(c.Division) {
+		if i := slices.IndexFunc(q, func(x Task) bool { return x.About == c.About && x.Person == c.Person }); i >= 0 {
+			first = min(first, q[i].Due)
+		}
+	}
+	return first
 }
 
 // Find leaves kind and times open: a restriction may give rise to several, and the survey has them.

@@ -100,8 +100,8 @@ func (h *Handler) eachQueue(snap *office.Snapshot, division string, fn func(queu
 	return nil
 }
 
-// Positives are those whose own tube is positive or in conflict, called or not, by the division that
-// follows them up, as of the last time that their tubes were read. unread tubes may have more, anywhere.
+// Positives are those whose own tube is positive or in conflict, called or not, by their home and by each division
+// that their task was handed on to, as of the last time that their tubes were read. unread tubes may have more, anywhere.
 func (h *Handler) Positives() (all map[string][]displaypb.Person, unread int) {
 	all, unread = map[string][]displaypb.Person{}, int(h.positives.unread.Load())
 	h.board.mu.Lock()
@@ -109,7 +109,9 @@ func (h *Handler) Positives() (all map[string][]displaypb.Person, unread int) {
 	for _, tasks := range h.board.counties {
 		for _, c := range tasks {
 			if c.Kind == KindPositive {
-				all[c.Division] = append(all[c.Division], c.Person)
+				for _, division := range append([]string{c.call.home}, c.call.handedTo...) {
+					all[division] = append(all[division], c.Person)
+				}
 			}
 		}
 	}

@@ -165,6 +165,12 @@ func (h *Handler) matchLead(req *office.Request, in *leadMatch) error {
 		return err
 	}
 	closes := h.RowOf(f)
+	closes.Confirm = func(r *machine.Receipt) error {
+		if r.Rows[0].Status == machine.Accepted {
+			record(req.Visit, f, "")
+		}
+		return nil
+	}
 	if imposed.Doubt == rest.CodeAlreadyEnded { // the officer expects a restriction
 		closes.Doubt = imposed.Doubt
 	}

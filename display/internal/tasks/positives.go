@@ -58,6 +58,7 @@ const (
 
 	callWithin   = 2 * time.Hour  // of the report
 	retestWithin = 12 * time.Hour // of the call; then the task is open again
+	resultWithin = 24 * time.Hour // of a retest's swab; then it is taken for lost
 )
 
 func (p *positives) job() jobs.Job {
@@ -201,7 +202,7 @@ func (p *positives) taskOf(snap *office.Snapshot, held *core.Lookup, s *pb.Swab,
 		reported = max(reported, t.ReportedAt)
 	}
 	c := &Task{
-		Kind: KindPositive, About: aboutOf(s.Tube+lifted, test), Person: person, Since: min(reported, snap.At),
+		Kind: KindPositive, About: aboutOf(s.Tube+lifted, test), Person: person, call: &call{since: min(reported, snap.At)},
 		Details: &Details{Tube: s.Tube, SampledAt: rest.FormatTime(s.SampledAt), ResultsConflict: test.Outcome == colour.OutcomeConflict},
 	}
 	v, err := snap.ViewOf(identity.Person(person))
@@ -211,23 +212,20 @@ func (p *positives) taskOf(snap *office.Snapshot, held *core.Lookup, s *pb.Swab,
 	t := rules.TaskOf(v, c.About, person)
 	if !test.Single {
 		c.Kind, c.Details.Pool = KindPool, pool
-		c.Details.Retested = slices.ContainsFunc(tests[:at], func(t colour.Test) bool { return t.Single && t.Outcome != colour.OutcomeInvalid })
+		c.Details.Retested, c.call.failed = retested(tests[:at], snap.At)
 		pool.count(t.DoneAt != 0, c.Details.Retested)
 	}
 	if !decides(e, at) {
 		return nil, nil
 	}
 	since := min(citizens.ColouredSince(held, identity.Person(person), e), max(test.Sampled, test.Reported))
-	if c.Division, err = p.homeOf(snap, v, s, since); err != nil {
+	if c.call.home, err = p.homeOf(snap, v, s, since); err != nil {
 		return nil, err
 	}
-	c.Due = c.Since + callWithin.Milliseconds()
 	if c.Kind == KindPositive && t.DoneAt == 0 {
-		called, err := calledBefore(snap, identity.Person(person), e, at)
-		if err != nil {
+		if c.call.before, err = calledBefore(snap, identity.Person(person), e, at); err != nil {
 			return nil, err
 		}
-		t = cmp.Or(called, t)
 	}
 	c.stand(t)
 	return c, nil
@@ -269,7 +267,7 @@ func (p *positives) strayTask(snap *office.Snapshot, s *pb.Swab) (*Task, error) 
 		return nil, err
 	}
 	c := &Task{
-		Kind: KindStray, About: about, Person: displaypb.Person(about), Division: p.placeOf(s), Since: since, Due: since + callWithin.Milliseconds(),
+		Kind: KindStray, About: about, Person: displaypb.Person(about), call: &call{home: p.placeOf(s), since: since},
 		Details: &Details{Tube: s.Tube, SampledAt: rest.FormatTime(s.SampledAt)},
 	}
 	c.stand(t)
@@ -365,16 +363,59 @@ func decides(e *code.Evaluation, at int) bool {
 	return false
 }
 
+// retested reports whether a swab of the person's own, among those after a pool, settles it or still may.
+// If none does, failed is when the last of them was reported inconclusive or invalid, or given up; 0: there is none.
+func retested(later []colour.Test, now int64) (is bool, failed int64) {
+	for i := range later {
+		switch t := &later[i]; {
+		case !t.Single:
+		case t.Outcome == colour.OutcomeInconclusive || t.Outcome == colour.OutcomeInvalid:
+			failed = max(failed, min(now, max(t.Sampled, t.Reported)))
+		case t.Outcome == colour.OutcomeNone && now-t.Sampled >= resultWithin.Milliseconds():
+			failed = max(failed, t.Sampled+resultWithin.Milliseconds())
+		default:
+			return true, 0
+		}
+	}
+	return false, failed
+}
+
+// call is what the task of a positive is before anything is done about it.
+type call struct {
+	home     string
+	since    int64
+	failed   int64       // when a retest came to nothing; 0: none did
+	before   *rules.Task // that was done about an earlier positive of the case; nil: none was
+	handedTo []string    // every division that it was handed on to
+}
+
 // stand takes in what was done about the task of a positive. One that is done rests: for good, or
-// until a person from a pool should have been tested again.
+// until a person from a pool should have been tested again, or their retest has come to nothing.
 func (c *Task) stand(t *rules.Task) {
-	c.State, c.Division = t.State, cmp.Or(t.Division, c.Division)
+	call := *c.call // copies of the task share it
+	if t.DoneAt == 0 && t.Division == "" {
+		t = cmp.Or(call.before, t)
+	}
+	call.handedTo = HandedTo(t)
+	c.call, c.State, c.Division, c.Since = &call, t.State, cmp.Or(t.Division, call.home), call.since
+	again := c.Kind == KindPool && !c.Details.Retested
 	switch {
-	case t.DoneAt == 0:
-	case c.Kind == KindPool && !c.Details.Retested:
+	case again && call.failed > t.DoneAt && t.DoneAt != 0:
+		c.Since = call.failed
+	case again && t.DoneAt != 0:
 		c.Since = t.DoneAt + retestWithin.Milliseconds()
-		c.Due = c.Since + callWithin.Milliseconds()
-	default:
+	}
+	if c.Due = c.Since + callWithin.Milliseconds(); t.DoneAt != 0 && !again {
 		c.Since = math.MaxInt64
 	}
+}
+
+// HandedTo are the divisions that a task was handed on to.
+func HandedTo(t *rules.Task) (all []string) {
+	for i := range t.Acts {
+		if x := &t.Acts[i]; x.Act == displaypb.HandedOn {
+			all = append(all, x.Division)
+		}
+	}
+	return all
 }

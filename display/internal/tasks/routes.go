@@ -17,7 +17,7 @@ func (h *Handler) Part() core.Part {
 			{Pattern: "POST /v1/leads/match", Class: web.Normal, Access: access.Only(access.Officer), Handler: office.Write(h.Office, h.matchLead)},
 			{Pattern: "GET /v1/tasks", Class: web.Normal, Access: access.Only(access.Officer, access.Approver).Within(access.ScopeDivision), Handler: h.showTasks},
 			{Pattern: "GET /v1/today", Class: web.Normal, Access: access.Only(access.Officer, access.Approver).Within(access.ScopeDivision), Handler: h.showToday},
-			{Pattern: "POST /v1/tasks/batch", Class: web.Normal, Access: access.Only(access.Officer), Handler: office.Batch(h.Office, office.Interactive, h.actRow)},
+			{Pattern: "POST /v1/tasks/batch", Class: web.Normal, Access: access.Only(access.Officer), Handler: h.act},
 			{Pattern: "POST /v1/tasks/contact", Class: web.Normal, Access: access.Only(access.Officer).Strict(), Handler: h.openContact},
 		},
 	}

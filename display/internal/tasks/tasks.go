@@ -11,7 +11,6 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/office"
 	"qianma/display/internal/rest"
-	"qianma/display/internal/roster"
 	"qianma/display/rules"
 	"qianma/display/vault"
 )
@@ -73,57 +72,6 @@ func (h *Handler) findTask(snap *office.Snapshot, r *http.Request, name string) 
 		return nil, nil, bad
 	}
 	return c, t, nil
-}
-
-// actInput is a row of POST /v1/tasks/batch.
-type actInput struct {
-	Task     string `json:"task"`
-	Act      string `json:"act"`
-	Reason   string `json:"reason"`   // of a lead that is returned
-	Division string `json:"division"` // of a task that is handed on
-	Note     string `json:"note"`
-	Operator string `json:"operator"`
-}
-
-var errOtherProvince = problem.New(rest.CodeTerritory, "no office of another province sees these tasks; nothing was done",
-	"tell that office yourself, and note it on the task")
-
-func (h *Handler) actRow(req *office.Request, in *actInput) office.Row {
-	if err := req.Visit.Named(&in.Operator); err != nil {
-		return office.Refused(problem.From(err))
-	}
-	c, t, err := h.findTask(req.Snapshot, req.HTTP, in.Task)
-	if err != nil {
-		return office.Refused(problem.From(err))
-	}
-	f := &displaypb.FollowedUp{Person: t.Person, About: t.About, Division: in.Division, Operator: in.Operator, At: req.At}
-	ok := false
-	if f.Act, ok = displaypb.ParseAct(in.Act); !ok || f.Act == displaypb.Matched {
-		return office.Refused(rest.Explain(rules.CodeAct))
-	}
-	if home := cmp.Or(h.Division, c.Division); f.Act == displaypb.HandedOn && req.Visit.Waits() && rules.IsDivision(in.Division) && rules.IsDivision(home) && !roster.SameProvince(in.Division, home) {
-		return office.Refused(errOtherProvince)
-	}
-	if f.Act == displaypb.HandedOn {
-		if bad := req.Recipient(in.Division); bad != nil {
-			return office.Refused(bad)
-		}
-	}
-	if in.Reason != "" {
-		if f.Returned, ok = displaypb.ParseReturnReason(in.Reason); !ok {
-			return office.Refused(rest.Explain(rules.CodeAct))
-		}
-	}
-	if len(in.Note) > rules.MaxSentence {
-		return office.Refused(rest.Explain(rules.CodeText))
-	}
-	if in.Note = strings.TrimSpace(in.Note); in.Note != "" {
-		var err error
-		if f.KeyID, f.Sealed, err = req.Office.Vault.Seal(t.Person, vault.Citizen{Note: in.Note}); err != nil {
-			return office.Refused(problem.From(err))
-		}
-	}
-	return req.Office.RowOf(f)
 }
 
 // Contact is what the officer in charge is told of whom a task is about.

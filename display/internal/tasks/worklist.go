@@ -29,6 +29,8 @@ type Answer struct {
 	Overdue  bool   `json:"overdue,omitempty"`
 	Operator string `json:"operator,omitempty"` // in charge
 	Returned string `json:"returned,omitempty"` // why
+	// Claimable says that the caller may claim it, although another officer is in charge.
+	Claimable bool `json:"claimable,omitempty"`
 	Details
 	TestsUnknown bool `json:"tests_unknown,omitempty"` // tests may have freed the person, and no middle store answers
 	// Where names are asked for: the name is masked, and the telephone left out, but for the officer in charge.
@@ -37,6 +39,7 @@ type Answer struct {
 
 	task *Task
 	acts *rules.Task
+	due  int64
 }
 
 var taskStates = []string{"open", "claimed", "returned", "matched"}
@@ -178,6 +181,10 @@ func (h *Handler) worklist(r *http.Request, q *query) (*worklist, error) {
 			out.Next = strconv.FormatInt(last.Due, 10) + "." + ID(last.About, last.Person)
 		}
 	}
+	for i := range out.Tasks {
+		a := &out.Tasks[i]
+		a.Claimable = mayTakeOver(web.Visit(r), a.Division, a.due, a.acts, snap.At)
+	}
 	if q.names {
 		return out, h.name(snap, web.Visit(r), out.Tasks)
 	}
@@ -259,7 +266,7 @@ func (h *Handler) answersOf(snap *office.Snapshot, tasks []Task, q *query) (out 
 func answerOf(was, c *Task, t *rules.Task, now int64) Answer {
 	out := Answer{
 		Task: ID(c.About, c.Person), Kind: was.Kind, State: taskStates[t.State], Division: c.Division, Operator: t.Operator,
-		Due: rest.FormatTime(was.Due), Overdue: now > was.Due, Details: *c.Details, task: c, acts: t,
+		Due: rest.FormatTime(was.Due), Overdue: now > was.Due, Details: *c.Details, task: c, acts: t, due: was.Due,
 	}
 	if was.Kind != KindLead && was.Kind != KindConflict && was.Kind != KindStray {
 		out.Person = identity.Person(c.Person).String()

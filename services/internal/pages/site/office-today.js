@@ -40,6 +40,7 @@ function tubeCard(tasks) {
   const ownTime = (task) => Math.abs(Date.parse(task.sampled_at) - Date.parse(first.sampled_at)) > 3600e3 && // the label was used again
     ui.el("div", { class: "hint" }, ui.t("tubeOf", task.tube, ui.when(task.sampled_at)));
   const claimAll = () => actOn(open, "claimed").then(redraw);
+  const takeOver = (task) => task.claimable && may("officer") && action("claim", () => actOn([task], "claimed").then(redraw));
   const called = (task) => action("called", () => actOn([task], "done").then(() => { lookAgain(); return ui.t("officeDone"); }));
   return ui.el("div", { class: "tube", "data-tube": first.tube, "data-tone": first.pool ? "warn" : "bad" },
     ui.el("h3", {}, taskTitle(first), " ", ui.el("span", { class: "hint" }, ui.t("tubeOf", first.tube, ui.when(first.sampled_at)))),
@@ -49,7 +50,7 @@ function tubeCard(tasks) {
       column("", "who", (task) => [taskPerson(task), ownTime(task)]),
       column("", "telephone", (task) => telephone(task) || ui.el("span", { class: "hint" }, whyNoTelephone(task))),
       column("", "livesIn", (task) => placeName(task.division)), column("", "due", (task) => dueCell(task.due, task.overdue)),
-      column("", "progress", taskState), column("", "", (task) => isMine(task) && called(task)),
+      column("", "progress", taskState), column("", "", (task) => isMine(task) ? called(task) : takeOver(task)),
     ] }));
 }
 
