@@ -48,5 +48,8 @@ func (s *Server) ruled() error {
 // good for. It is the handler's until it returns.
 func Visit(r *http.Request) *access.Visit { return &bodyOf(r).visit }
 
+// Enforced reports whether the server enforces access.
+func (s *Server) Enforced() bool { return s.cfg.Guard != nil && s.cfg.Guard.Mode() == access.Enforce }
+
 // Knows is access.Guard.Knows. A server without a guard knows every division.
 func (s *Server) Knows(division string) bool { return s.cfg.Guard.Knows(division) }

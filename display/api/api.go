@@ -161,7 +161,7 @@ const atWork = 128
 func (a *API) Register(s *web.Server) {
 	s.Bound(web.Vital, atWork)
 	s.Mount(a.routes()...)
-	a.runner.Overloaded, a.core.Knows = s.Overloaded, s.Knows
+	a.runner.Overloaded, a.core.Knows, a.figures.Enforced = s.Overloaded, s.Knows, s.Enforced()
 	s.Metrics().MustRegister(a.runner)
 	for _, p := range a.parts {
 		s.Metrics().MustRegister(p.Metrics...)

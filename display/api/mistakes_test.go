@@ -293,7 +293,7 @@ func TestRulesThatWereTakenBackMarkNobody(t *testing.T) {
 		g.approveAsShown(list)
 		g.colours("red", people...)
 		g.surveyed(time.Minute)
-		if public := g.says(maker, "/v1/reports/offices", "", `"people":11`); strings.Contains(public, `"marked":[]`) == marked {
+		if public := g.says(maker, "/v1/reports/offices", "", `"people":10`); strings.Contains(public, `"marked":[]`) == marked {
 			t.Errorf("%q: the public sees %s", stated, public)
 		}
 	}

@@ -3,7 +3,6 @@ package figures
 import (
 	"cmp"
 	"encoding/json/jsontext"
-	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -78,7 +77,7 @@ func (h *Handler) showFigures(w http.ResponseWriter, r *http.Request) error {
 		Least   int      `json:"least,omitempty"`
 		Figures []Figure `json:"figures"`
 		Days    []Day    `json:"days,omitempty"`
-	}{Least: shown.least(), Figures: []Figure{}, Days: swabs.sorted(shown.exact)}
+	}{Least: shown.least(), Figures: []Figure{}, Days: swabs.sorted(shown)}
 	out.fill(n, last, tests.limit(now))
 	for f, n := range count {
 		if f.People = n; n >= leastShown || shown.exact(f.Division) {
@@ -96,8 +95,8 @@ func (h *Handler) showFigures(w http.ResponseWriter, r *http.Request) error {
 // Turn is how many people of a county a draft of the rules turns from one colour to
 // another.
 type Turn struct {
-	Division  string `json:"division"`
-	Reason    string `json:"reason"` // the gravest under the draft
+	Division  string `json:"division"` // "": not known, or what is rounded off the counties
+	Reason    string `json:"reason"`   // the gravest under the draft
 	From      string `json:"from"`
 	FromLevel string `json:"from_level"`
 	To        string `json:"to"`
@@ -137,7 +136,9 @@ func (h *Handler) whatIf(w http.ResponseWriter, r *http.Request) error {
 		longer = draft
 	}
 	var tests dataAge
-	count, colours := map[Turn]int{}, [colour.ShowRed + 1]int{}
+	shown := disclosureTo(web.Visit(r), true) // a trial is no publication
+	count := map[Turn]int{}
+	var exact, others [colour.ShowRed + 1]int
 	n, last, err := h.Codes.EvaluateAll(r.Context(), after, pagePeople, longer, now, func(who *rules.Entry, c *code.Evaluation) {
 		v := &c.Verdict
 		c.Rules = active
@@ -149,8 +150,14 @@ func (h *Handler) whatIf(w http.ResponseWriter, r *http.Request) error {
 		} else { // both rule sets look at the same
 			draft.Evaluate(&c.Input, v)
 		}
-		if colours[v.Colour]++; v.Colour != from || v.Level != level {
-			count[Turn{Division: core.County(who.Division), Reason: string(v.Reasons[0].Code), From: from.String(), FromLevel: level.String(), To: v.Colour.String(), ToLevel: v.Level.String()}]++
+		home := core.County(who.Division)
+		if shown.exact(home) {
+			exact[v.Colour]++
+		} else {
+			others[v.Colour]++
+		}
+		if v.Colour != from || v.Level != level {
+			count[Turn{Division: home, Reason: string(v.Reasons[0].Code), From: from.String(), FromLevel: level.String(), To: v.Colour.String(), ToLevel: v.Level.String()}]++
 		}
 	})
 	if err != nil {
@@ -158,19 +165,17 @@ func (h *Handler) whatIf(w http.ResponseWriter, r *http.Request) error {
 	}
 	out := struct {
 		page
+		Least   int            `json:"least,omitempty"`
 		Turned  []Turn         `json:"turned"`
 		Colours map[string]int `json:"colours"` // of everybody, under the draft
-	}{Turned: []Turn{}, Colours: map[string]int{}}
+	}{Least: shown.least(), Turned: shown.turns(count), Colours: map[string]int{}}
 	out.fill(n, last, tests.limit(now))
-	for shown, n := range colours {
-		if n > 0 {
-			out.Colours[colour.Colour(shown).String()] = n
+	out.People = 0 // else the total would tell what is rounded off
+	for c := range exact {
+		if n := exact[c] + rounded(others[c]); n > 0 {
+			out.Colours[colour.Colour(c).String()] = n
+			out.People += n
 		}
-	}
-	for t := range maps.Keys(count) {
-		n := count[t]
-		t.People = n
-		out.Turned = append(out.Turned, t)
 	}
 	slices.SortFunc(out.Turned, func(a, b Turn) int {
 		return cmp.Or(strings.Compare(a.Division, b.Division), b.People-a.People, strings.Compare(a.Reason, b.Reason), strings.Compare(a.From+a.FromLevel, b.From+b.FromLevel), strings.Compare(a.ToLevel, b.ToLevel))

@@ -36,10 +36,10 @@ func (d days) add(county string, tests []colour.Test) {
 	}
 }
 
-// sorted leaves out small counts of counties whose exact ones the caller may not see.
-func (d days) sorted(exact func(county string) bool) (out []Day) {
+// sorted is the counts as the caller is told them.
+func (d days) sorted(shown disclosure) (out []Day) {
 	for day, n := range d {
-		if day.Count = n; n >= leastShown || exact(day.Division) {
+		if day.Count = shown.count(day.Division, n); day.Count > 0 {
 			out = append(out, day)
 		}
 	}

@@ -18,9 +18,12 @@ type disclosure struct {
 }
 
 func disclosureOf(r *http.Request) disclosure {
-	v := web.Visit(r)
+	return disclosureTo(web.Visit(r), r.URL.Query().Get("exact") == "true")
+}
+
+func disclosureTo(v *access.Visit, asked bool) disclosure {
 	staff := v.Caller != nil && v.Caller.Roles&access.RolesOf(access.Officer, access.Approver) != 0
-	return disclosure{v, staff && r.URL.Query().Get("exact") == "true"}
+	return disclosure{v, staff && asked}
 }
 
 // least is the count below which none is published; 0: access is observed, and all are exact.
@@ -35,9 +38,39 @@ func (d disclosure) exact(division string) bool {
 	return d.least() == 0 || d.asked && d.visit.Covers(division)
 }
 
-// The counts of the report add up, so one that is left out could be worked out from the others.
+// Counts that overlap tell a small one by their difference: 13 have applied, and 12 are green.
 // They are rounded down instead: then no sum or difference of them is a count below leastShown.
 func rounded(n int) int { return n - n%leastShown }
+
+// count is a count of a division as the caller is told it.
+func (d disclosure) count(division string, n int) int {
+	if d.exact(division) {
+		return n
+	}
+	return rounded(n)
+}
+
+// turns are the counts of a draft as the caller is told them. What is rounded off counties is added up
+// under no division, or a change that touches a few people in each would seem to touch nobody.
+func (d disclosure) turns(counts map[Turn]int) []Turn {
+	told, rest := map[Turn]int{}, map[Turn]int{}
+	for t, n := range counts {
+		told[t] = d.count(t.Division, n)
+		left := n - told[t]
+		t.Division = ""
+		rest[t] += left
+	}
+	for t, n := range rest {
+		told[t] += rounded(n)
+	}
+	out := []Turn{}
+	for t, n := range told {
+		if t.People = n; n > 0 {
+			out = append(out, t)
+		}
+	}
+	return out
+}
 
 func (d disclosure) lines(all []ReportLine) []ReportLine {
 	for i := range all {

@@ -17,7 +17,7 @@ type Handler struct {
 
 // New returns the handler.
 func New(o *office.Office, c Config) *Handler {
-	from := &sources{o, c}
+	from := &sources{Office: o, Config: c}
 	s := &survey{sources: from, wanted: make(chan struct{}), first: make(chan struct{})}
 	return &Handler{sources: from, survey: s, counts: &counts{sources: from, survey: s}}
 }

@@ -69,10 +69,10 @@ func (h *Handler) showHistory(w http.ResponseWriter, r *http.Request) error {
 		Least int          `json:"least"` // counts below this are left out
 		Rows  []HistoryRow `json:"rows"`
 	}{leastShown, []HistoryRow{}}
-	total := 0
+	total, shown := 0, disclosureOf(r)
 	if h.Minutes != nil {
 		err = h.Minutes.Each(s.from, s.until, s.step, func(m minutes.Row) bool {
-			row := HistoryRow{rest.FormatTime(m.At.UnixMilli()), rest.FormatTime(m.AsOf.UnixMilli()), s.counts(m.Counts)}
+			row := HistoryRow{rest.FormatTime(m.At.UnixMilli()), rest.FormatTime(m.AsOf.UnixMilli()), s.counts(m.Counts, shown)}
 			out.Rows = append(out.Rows, row)
 			total += len(row.Counts)
 			return total <= historyMost && r.Context().Err() == nil
@@ -88,11 +88,11 @@ func (h *Handler) showHistory(w http.ResponseWriter, r *http.Request) error {
 }
 
 // counts are those of the counties of a division, or all together where none was asked for.
-func (s *span) counts(all minutes.Counts) []count {
+func (s *span) counts(all minutes.Counts, shown disclosure) []count {
 	sums := map[count]int{}
 	for name, n := range all {
 		c := countOf(name, 0)
-		if s.division == "" {
+		if n = shown.count(c.Division, n); s.division == "" {
 			c.Division = ""
 		} else if c.Division == "" || !colour.Within(c.Division, s.division) {
 			continue

@@ -17,7 +17,7 @@ type OfficeCount struct {
 }
 
 // showOffices is GET /v1/reports/offices.
-func (h *Handler) showOffices(w http.ResponseWriter, _ *http.Request) error {
+func (h *Handler) showOffices(w http.ResponseWriter, r *http.Request) error {
 	out := struct {
 		AsOf    *string       `json:"as_of"` // null: this process has not seen everybody yet
 		Least   int           `json:"least"`
@@ -27,8 +27,9 @@ func (h *Handler) showOffices(w http.ResponseWriter, _ *http.Request) error {
 	if s := h.survey.held.Load(); s != nil {
 		at := rest.FormatTime(s.asOf)
 		out.AsOf = &at
+		shown := disclosureTo(web.Visit(r), false)
 		for of, n := range s.offices {
-			switch count := (OfficeCount{of.office, of.cause, n}); {
+			switch count := (OfficeCount{of.office, of.cause, shown.count(of.office, n)}); {
 			case n < leastShown:
 			case of.cause == beyondRules:
 				out.Marked = append(out.Marked, count)

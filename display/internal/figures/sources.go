@@ -25,6 +25,17 @@ type Config struct {
 type sources struct {
 	*office.Office
 	Config
+
+	// Enforced says that access is. It is set before the first request.
+	Enforced bool
+}
+
+// gauge is a count as metrics tell it.
+func (s *sources) gauge(n int) float64 {
+	if s.Enforced {
+		n = rounded(n)
+	}
+	return float64(n)
 }
 
 // pagePeople is how many people one request about everybody looks at. Whoever asks goes on

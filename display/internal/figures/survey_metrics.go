@@ -3,7 +3,7 @@ package figures
 import "github.com/prometheus/client_golang/prometheus"
 
 var (
-	restrictedPeople = prometheus.NewDesc("qianma_display_restricted_people", "People who are restricted, by county and gravest level. Counts below 10 are left out.", []string{"division", "level"}, nil)
+	restrictedPeople = prometheus.NewDesc("qianma_display_restricted_people", "People who are restricted, by county and gravest level. Counts below 10 are left out; under enforce the others are rounded down to tens.", []string{"division", "level"}, nil)
 	unequalGroups    = prometheus.NewDesc("qianma_display_unequal_groups", "Groups of people under different levels whom nothing recorded tells apart.", nil, nil)
 )
 
@@ -23,7 +23,7 @@ func (s *survey) Collect(to chan<- prometheus.Metric) {
 	}
 	for of, n := range held.people {
 		if n >= leastShown {
-			to <- prometheus.MustNewConstMetric(restrictedPeople, prometheus.GaugeValue, float64(n), of[0], of[1])
+			to <- prometheus.MustNewConstMetric(restrictedPeople, prometheus.GaugeValue, s.gauge(n), of[0], of[1])
 		}
 	}
 	to <- prometheus.MustNewConstMetric(unequalGroups, prometheus.GaugeValue, float64(len(held.unequal)))
