@@ -199,6 +199,7 @@ func (b *browser) boothShift(w *world) {
 	b.holds("and undoing it voids nothing", `inTurn(undo).then(() => tube.people.length === 1 && queue.entries.every((e) => e.body.tube !== tube.code || e.id === tube.people[0].id))`)
 	do(`$("next").click()`)
 
+	b.boothRebound(w)
 	b.boothSecondRows(w)
 	b.boothConflicts(w, right)
 	b.boothOutages(w)
@@ -227,6 +228,33 @@ func (b *browser) run(script string, args ...any) {
 
 // boothSettled holds when nothing is on its way, and nothing waits for the nurse.
 const boothSettled = `queue.entries.every((e) => e.state === "both") && $("refused").hidden`
+
+// boothRebound has swabs given to other people behind the page's back. No row keeps the digits of
+// the first person, and none voids the second.
+func (b *browser) boothRebound(w *world) {
+	const code, tails = "BOOTH-REBOUND", `tubeOf("BOOTH-REBOUND").people.map((p) => p.tail || nameOf(p)).join() === `
+	first, second, third, mended := newResident(), newResident(), newResident(), newResident()
+	rebind := func(from document) {
+		var receipt any
+		w.post("unicom-nucleic-1", "/v1/corrections?ack=replicated&wait=20s", map[string]any{"tube": code, "document": from.json(), "operator": "o-1", "reason": "another card",
+			"rebind": map[string]any{"document": newResident().json()}}, &receipt)
+	}
+	b.run(`await take(%q); await take(%q); await take(%q); await take(%q)`, code, first.number, second.number, third.number)
+	b.holds("three people are in a tube", boothSettled)
+	b.run(`beginMending(tube, tube.people[2]); await take(%q)`, mended.number)
+	b.holds("the third is mended", boothSettled)
+	b.run(`$("next").click()`)
+	rebind(first)
+	b.run(`const t = tubeOf(%q); await inTurn(() => changeSwab(t, t.people[0]).catch(() => {}))`, code)
+	b.holds("taking out the first person voids nobody else", boothSettled+` && ask("/v1/tubes/`+code+`", { subsystem: "nucleic" }).then((r) => r.json())
+		.then((held) => held.members.filter((m) => m.live).length === 3)`)
+	b.holds("and their row says what became of it", tails+fmt.Sprintf(`[ui.t("changedElsewhere"), %q, %q].join()`, second.number[14:], mended.number[14:]))
+	rebind(mended)
+	b.run(`await take(%q); await learnTubes()`, code)
+	b.holds("so does one of the open tube", tails+fmt.Sprintf(`[ui.t("changedElsewhere"), %q, ui.t("changedElsewhere")].join()`, second.number[14:]))
+	b.holds("which is not undone", `inTurn(undo).then(() => tube.people.length === 3)`)
+	b.run(`$("next").click()`)
+}
 
 // boothSecondRows enters one person by code and by card, in each order of events that can void the wrong row.
 func (b *browser) boothSecondRows(w *world) {

@@ -46,6 +46,7 @@ async function refuseSecondRow(e) {
     const body = Object.assign({}, e.body, { person: undefined, document: undefined, revision: undefined }, rebind, t && t.sealed && { channel: "offline" });
     Object.assign(next, { path: e.path, body, note: tailOf(rebind), before: null, after: "" });
   }
+  if (t) for (const p of t.people) if (p.id === next.id) p.since = next.body.corrected_at;
   const gone = e.before || rebind ? [e] : [e, next];
   queue.entries = queue.entries.filter((other) => !gone.includes(other));
   await queue.write((entries) => { entries.put(next); for (const one of gone) entries.delete(one.id); });

@@ -7,7 +7,8 @@ const SHIFT = 24 * 3600e3;
 const TUBE_IDLE = 6 * 3600e3; // a tube that nobody touched for so long is no longer the open one
 
 // A tube: {code, pool, at, touchedAt (by the device's clock), people, voids: {mark: times}, sealed, box}.
-// A person in it: {id (of the queue's entry), at, tail, mark, name, red, again, person and revision (as the province has them)}.
+// A person in it: {id (of the queue's entry), at, tail, mark, name, red, again, person and revision (as the province has them),
+// since (the time of the correction by which this device gave them the swab), changed (it was one of this device's, and is somebody else's now)}.
 const shift = store.read("shift", { tubes: [], doses: [] });
 let tube = store.read("tube", null); // the open one; it is not among shift.tubes
 
@@ -26,7 +27,7 @@ const isHeldUp = (e) => Boolean(e && e.before) && (awaitsApproval(e) || e.state 
 const stayingIn = (t) => queue.entries.filter((e) => isHeldUp(e) && e.body.tube === t.code && !t.people.some((p) => p.at === e.before.person.at))
   .map((e) => Object.assign({}, e.before.person, { id: e.id })).filter((p, i, all) => all.findIndex((other) => other.at === p.at) === i);
 const everybodyIn = (t) => t.people.concat(stayingIn(t)).sort((a, b) => a.at - b.at);
-const nameOf = (p) => [p.name, p.tail ? "…" + p.tail : ui.t("otherDevice")].filter(Boolean).join(" ");
+const nameOf = (p) => [p.name, p.tail ? "…" + p.tail : ui.t(p.changed ? "changedElsewhere" : "otherDevice")].filter(Boolean).join(" ");
 
 if (tube && !tube.at) { // as 0.2 kept it, with whole numbers as marks
   const mark = (old) => markOf(JSON.parse(old));
@@ -82,12 +83,14 @@ async function addSwab(t, who, at) {
 async function whoIs(t, p) {
   const entry = entryOf(p.id), body = entry && (entry.body.rebind || entry.body);
   if (body) return body.person ? { person: body.person } : { document: body.document };
-  if (!p.person) matchMembers(t, await ask("/v1/tubes/" + t.code, { subsystem: "nucleic", limit: 4000 }).then((r) => r.json()));
-  if (!p.person) throw trouble("refused", { code: "not_found" });
-  return { person: p.person };
+  if (!p.person) followMembers(t, await ask("/v1/tubes/" + t.code, { subsystem: "nucleic", limit: 4000 }).then((r) => r.json()));
+  if (p.person) return { person: p.person };
+  keepShift();
+  show(); // whose the swab is now
+  throw trouble("refused", { code: "not_found" });
 }
 
-// correctSwab has the province void a swab or give it to who, and returns the id of that entry.
+// correctSwab has the province void a swab or give it to who, and returns that entry.
 async function correctSwab(t, p, who) {
   const reason = ui.t(who ? "whyRebound" : "whyUndone");
   const body = Object.assign({ tube: t.code, operator: place.operator, reason, corrected_at: stamp() }, await whoIs(t, p), who && { rebind: who });
@@ -95,7 +98,7 @@ async function correctSwab(t, p, who) {
   if (revision) body.revision = revision;
   const entry = await enqueue("/v1/corrections", body, { note: p.tail, after: p.id, before: { person: p, voids: t.voids[p.mark] || 0 } });
   if (p.mark) t.voids[p.mark] = Math.max(revision, 1) + 1; // a row without a revision has the first
-  return entry.id;
+  return entry;
 }
 
 // changeSwab takes a person out of a tube or, given who, gives the swab to that person, whom it returns.
@@ -114,8 +117,8 @@ async function changeSwab(t, p, who) {
     p.id = ""; // if it is put back, no receipt speaks for it
     if (who) next = await addSwab(t, who, p.at);
   } else {
-    const id = await correctSwab(t, p, who);
-    if (who) t.people.push(next = { id, at: p.at, tail: tailOf(who), mark: markOf(who) });
+    const { id, body } = await correctSwab(t, p, who);
+    if (who) t.people.push(next = { id, at: p.at, since: body.corrected_at, tail: tailOf(who), mark: markOf(who) });
   }
   t.people = t.people.filter((other) => other !== p).sort((a, b) => a.at - b.at);
   keepShift();
@@ -148,19 +151,38 @@ async function packTubes(tubes, box) {
   keepShift();
 }
 
-// matchMembers tells this device's rows by their times among the province's, and returns all of this use of the tube.
+// isRowOf reports whether a member of a tube is the person of a row. A swab keeps its time when it is given to
+// somebody else, so its time tells only where it came to them as the row did: by a scan, or by this device's correction.
+function isRowOf(p, m, held) {
+  if (p.person) return p.person === m.person;
+  const at = Date.parse(m.sampled_at), times = held.corrections.filter((c) => c.rebind_to === m.person && c.person !== m.person).map((c) => Date.parse(c.corrected_at));
+  if (p.at !== at || held.members.some((other) => other !== m && other.live && other.sampled_at === m.sampled_at)) return false;
+  return p.since ? times.includes(Date.parse(p.since)) : times.every((given) => m.voided_revision > 0 && given < at);
+}
+
+// matchMembers tells this device's rows among the province's, and returns all of this use of the tube.
 function matchMembers(t, held) {
   const mine = t.people.slice();
   return held.members.filter((m) => m.live && time.now() - Date.parse(m.sampled_at) < SHIFT).map((m) => {
-    const at = Date.parse(m.sampled_at), i = mine.findIndex((p) => p.person ? p.person === m.person : p.at === at);
-    return Object.assign(i < 0 ? { at } : mine.splice(i, 1)[0], { person: m.person, revision: m.revision });
+    const at = Date.parse(m.sampled_at), open = mine.findIndex((p) => p.at === at && isUndecided(entryOf(p.id)));
+    if (open >= 0) return mine.splice(open, 1)[0]; // the member may be the one whom it is to replace
+    const i = mine.findIndex((p) => isRowOf(p, m, held));
+    return Object.assign(i < 0 ? { at, changed: t.people.some((p) => p.at === at && p.mark) } : mine.splice(i, 1)[0], { person: m.person, revision: m.revision });
   }).sort((a, b) => a.at - b.at);
 }
 
-const unsettledTubes = () => new Set([].concat(...queue.entries.filter((e) => e.state !== "both").map(tubesOfEntry)));
+// followMembers replaces the rows whose swabs are somebody else's by now, and adds none.
+function followMembers(t, held) {
+  const rows = matchMembers(t, held);
+  t.people = t.people.map((p) => (!rows.includes(p) && !isUndecided(entryOf(p.id)) && rows.find((other) => other.at === p.at && !t.people.includes(other))) || p);
+}
 
-// learnTubes takes over what the province has of this site's day, from all its devices, but for tubes
-// with rows on their way. It reports whether that was all.
+const isOnItsWay = (e) => Boolean(e) && e.state !== "both";
+const isUndecided = (e) => isOnItsWay(e) || isHeldUp(e);
+const unsettledTubes = () => new Set([].concat(...queue.entries.filter(isOnItsWay).map(tubesOfEntry)));
+
+// learnTubes takes over what the province has of this site's day, from all its devices. The open tube, and those
+// with rows on their way, gain and lose no rows. It reports whether that was all.
 async function learnTubes() {
   const began = performance.now(), pending = unsettledTubes(), path = `/v1/sites/${encodeURIComponent(place.site)}/tubes?limit=200`;
   let after = "";
@@ -168,7 +190,11 @@ async function learnTubes() {
     const page = await ask(path + (after && "&after=" + encodeURIComponent(after)), { subsystem: "nucleic", limit: 8000 }).then((r) => r.json());
     for (const held of page.tubes) {
       let t = tubeOf(held.tube);
-      if (t && (t === tube || pending.has(t.code) || writtenAt.get(t.code) >= began)) continue;
+      if (t && writtenAt.get(t.code) >= began) continue;
+      if (t && (t === tube || pending.has(t.code))) {
+        followMembers(t, held);
+        continue;
+      }
       if (!t) shift.tubes.push(t = newTube(held.tube, Number(held.pool) || 20));
       t.people = matchMembers(t, held);
       const thisUse = (at) => t.people.length > 0 && Date.parse(at) >= t.people[0].at;

@@ -106,9 +106,12 @@ async function mend(scan) {
   swabbed(to, next, who);
 }
 
+// lastScanned is the open tube's last row, unless this device cannot show whose it is.
+const lastScanned = () => tube && tube.people.slice(-1).find((p) => p.mark);
+
 async function undo() {
   if (nav.current === "doses") return undoDose(shift.doses[shift.doses.length - 1]);
-  const last = tube && tube.people[tube.people.length - 1];
+  const last = lastScanned();
   if (!last) return;
   await changeSwab(tube, last);
   const change = queue.entries.filter((e) => e.before && e.before.person === last).pop();
@@ -172,7 +175,7 @@ function showScanner() {
   if ($("said").textContent !== text) $("said").textContent = text; // or a screen reader says it again
   ui.put($("offer"), offered && press("itIsATube", () => { learnForm(doubted = offered); return enter(offered); }, "quiet"),
     mending && press("stopMending", () => { mending = said = null; }));
-  $("undo").disabled = doses ? !canUndoDose(shift.doses[shift.doses.length - 1]) : !tube || !tube.people.length;
+  $("undo").disabled = doses ? !canUndoDose(shift.doses[shift.doses.length - 1]) : !lastScanned();
   $("next").hidden = doses;
   $("next").disabled = !tube;
 }
