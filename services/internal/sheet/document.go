@@ -1,6 +1,7 @@
 package sheet
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -63,6 +64,10 @@ func document(kind, number, country string) (d identity.Document, field string, 
 		if d.Kind = kindOf(number); d.Kind == "" && word == "" && isAbroad(d.Country) {
 			d.Kind = identity.Passport
 		}
+	}
+	// A column of kinds is often filled down. The number knows better, as on the pages.
+	if d.Kind == identity.Resident || d.Kind != "" && d.Kind != identity.GuardianChild && isResident(number) {
+		d.Kind = cmp.Or(kindOf(number), d.Kind)
 	}
 	if n := len(number); d.Kind == "" && (word == "" || isDigits(word)) && n >= 14 && n != 15 && n != 18 && isDigits(number[:n-1]) { // no other document's is as long
 		return d, documentNumber, invalid(fmt.Sprintf("the number has %d characters, and a resident's has 18", n), "take the whole number from its source")
