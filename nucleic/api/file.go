@@ -79,6 +79,7 @@ type FileRow struct {
 	Field   string          `json:"field,omitempty"`   // whose cell is at fault
 	Subject string          `json:"subject,omitempty"` // that field's Chinese header, or a test as the file names it
 	Omitted bool            `json:"omitted,omitempty"` // it is not meant for the province, and needs no mending
+	Held    string          `json:"held,omitempty"`    // the code with which something outside the row keeps it back, however its cells are mended
 	Cells   []string        `json:"cells"`
 }
 

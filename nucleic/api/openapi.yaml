@@ -429,6 +429,7 @@ components:
               field: {type: string, description: whose cell is at fault}
               subject: {type: string, description: 'what the message is about: that field''s Chinese header, or a test as the file names it'}
               omitted: {type: boolean, description: 'the row is not meant for the province, such as a result of another test, and needs no mending; code and message say why'}
+              held: {type: string, enum: [unknown_test, results_differ, row_in_doubt], description: 'a title, a heading, a comment or another row keeps the row back with this code, whatever else is wrong with it. To have a mended row read again, send its code and message with it, in the columns row, code, message and fix; an empty code lifts the hold'}
               cells: {type: array, items: {type: string}}
     SiteOpening:
       type: object

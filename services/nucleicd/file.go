@@ -42,7 +42,7 @@ func readFile(file []byte, asked api.FileOptions) (*api.FileRead, error) {
 		row := api.FileRow{Line: r.Line, Sheet: r.Sheet, Result: r.JSON, Cells: r.Cells}
 		if r.Reject != nil {
 			row.Code, row.Message, row.Fix = r.Reject.Code, r.Reject.Message, strings.ReplaceAll(r.Reject.Fix, "--hidden ", "hidden=")
-			row.Field, row.Subject = r.Reject.Field, r.Reject.Subject
+			row.Field, row.Subject, row.Held = r.Reject.Field, r.Reject.Subject, r.Reject.Held
 			if row.Omitted = r.Reject.Omitted; row.Omitted {
 				out.Omitted++
 			}

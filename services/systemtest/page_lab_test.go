@@ -78,6 +78,7 @@ func (b *browser) lab(w *world) {
 	b.holds("receipts outlive the page", `["LAB7-BOX", "day.csv", "LAB7-0002"].every((name) => $("receipts").textContent.includes(name))`)
 	b.look("lab-receipts")
 	b.labWithdraws(w)
+	b.labHolds(at)
 	eval[bool](b, `nav.go("file"); true`)
 	file = "<table><tr><td>样本编号<td>检测结果<td>检测时间<td>报告时间<tr hidden><td>LAB7-0004<td>阳性<td>" + at + "<td>" + at + "</table>"
 	eval[bool](b, fmt.Sprintf(`working(() => open(new File([%q], "filtered.xls")))(); true`, file))
@@ -103,6 +104,30 @@ func (b *browser) lab(w *world) {
 			w.get(process, "/v1/tubes/LAB7-0003", &tube)
 			return len(tube.Results) == 1 && tube.Results[0].Lab == "lab-7" && tube.Results[0].Outcome == "negative"
 		})
+	}
+}
+
+// labHolds checks rows again that something outside them holds back. They stay out until each is ticked.
+func (b *browser) labHolds(at string) {
+	const head = "样本编号,检测结果,检测时间,报告时间\n"
+	late, sound := "LAB9-0001,阴性,昨天,"+at+"\n", "LAB9-0002,阴性,"+at+","+at+"\n"
+	object := `{"tube":"LAB9-0002","outcome":"negative","tested_at":"` + at + `","reported_at":"` + at + `"}`
+	for _, c := range []struct {
+		file       string
+		good, held int
+	}{
+		{head + late + "以下为抗原检测结果\n" + sound, 1, 1},
+		{head + late + "以下样本复检阳性\n" + sound, 1, 1},
+		{`{"title":"抗原检测结果","rows":[` + object + `]}`, 0, 1},
+		{"质控结果：失控\n" + head + late + sound, 0, 2},
+	} {
+		b.run(`nav.go("file"); await working(() => open(new File([%q], "held.txt")))();
+			for (const input of document.querySelectorAll("#bad input")) if (input.value === "昨天") { input.value = %q; input.oninput(); }
+			await working(readAgain)(); await working(readAgain)()`, c.file, at)
+		b.holds("rows that nobody lifted stay out: "+c.file, fmt.Sprintf(`good().length === %d && document.querySelectorAll("#bad [type=checkbox]").length === %d`, c.good, c.held))
+		b.look("lab-held")
+		b.run(`document.querySelector("#bad [type=checkbox]").click(); await working(readAgain)()`)
+		b.holds("the one that is ticked is taken", fmt.Sprintf(`good().length === %d && bad().length === %d`, c.good+1, c.held-1))
 	}
 }
 

@@ -19,10 +19,6 @@ type aside struct {
 	sense
 }
 
-// outside is in the message of a row that an aside keeps back. A file of rejected rows has lost
-// the aside, and keeps the row back by that.
-const outside = ", which is no cell of the row, "
-
 // reading is what a text comes to.
 type reading struct {
 	sense
@@ -83,6 +79,7 @@ type asides struct {
 	known   map[asideText]reading
 
 	negatives bool // a result so far may be one
+	zoned     bool // the headers name a zone
 }
 
 type asideText struct {
@@ -191,25 +188,56 @@ func isTitle(text string) bool {
 
 // hold keeps a row back where an aside is against it, and tells resultRows what is theirs to weigh.
 func (a *asides) hold(row *Row, values []string, lists ...[]aside) (bad *Reject) {
-	if m := a.meaning; m.kind.tested() && !a.negatives {
+	m, negative := a.meaning, false
+	if m.kind.tested() && (!a.negatives || slices.ContainsFunc(lists, func(l []aside) bool { return len(l) > 0 })) {
 		outcome, _ := m.lexicon.outcome(values[m.kind.at("outcome")]) // genes may stand for it
-		a.negatives = outcome == "" || outcome == "negative"
+		negative = outcome == "" || outcome == "negative"
+		a.negatives = a.negatives || negative
 	}
 	bad = a.holdVaccine(row, values)
 	for _, list := range lists {
 		for _, b := range list {
 			if b.other {
-				row.heading = cmp.Or(row.heading, b.place+strings.TrimRight(outside, " "))
+				row.heading = cmp.Or(row.heading, b.place)
 			}
-			if b.contrary {
-				row.contrary = cmp.Or(row.contrary, b.place)
+			if b.contrary && negative {
+				row.hold(b.place, saysContrary)
 			}
-			if says, fix := a.meaning.against(b.sense, values); says != "" && bad == nil && !a.meaning.isWithdrawal(values) {
-				bad = &Reject{Code: codeInDoubt, Message: b.place + outside + says, Fix: fix + "; " + ignoreIt}
+			switch says, fix := m.against(b.sense, values); {
+			case m.isWithdrawal(values):
+			case says != "":
+				row.hold(b.place, says)
+				bad = cmp.Or(bad, &Reject{Code: codeInDoubt, Message: hold{b.place, says}.String(), Fix: fix + "; " + ignoreIt})
+			default:
+				if says := a.unweighed(b.sense, values); says != "" {
+					row.hold(b.place, says)
+				}
 			}
 		}
 	}
 	return bad
+}
+
+// unweighed is what a sense may say against a row once the cell that it is to be held against can be read.
+func (a *asides) unweighed(s sense, values []string) string {
+	m := a.meaning
+	if m.kind.at("level") >= 0 {
+		c := m.kind.at("reason")
+		_, unread := Cause(cmp.Or(values[c], m.fixed[c]), nil)
+		graver := s.level != "" || s.graver || s.longer || s.reason != "" && isGraver(usualLevel(s.reason), usualLevel(m.presetReason()))
+		if graver && (unread != nil || !slices.ContainsFunc(values, func(v string) bool { return v != "" })) {
+			return "may order more than the row does"
+		}
+		return ""
+	}
+	for c := range m.kind.columns {
+		if col := &m.kind.columns[c]; s.zone != nil && !a.zoned && col.isTime() && col.required {
+			if _, err := instant(cmp.Or(values[c], m.fixed[c]), s.zone); err != nil {
+				return "names a time zone"
+			}
+		}
+	}
+	return ""
 }
 
 const ignoreIt = "if it is about something else, name its text or its label with --ignore"

@@ -136,8 +136,12 @@ func (r *resultRows) contraryColumn(concluded bool) *Reject {
 		if o.test.class == control || o.status == withdrawn {
 			continue
 		}
-		if place := r.rows[o.row].contrary; place != "" {
-			return &Reject{Code: "results_differ", Message: place + outside + "does not fit a negative result", Fix: "ask the lab, and mend the row; " + ignoreIt}
+		if place := r.rows[o.row].heldBy(saysContrary); place != "" {
+			fix := ignoreIt
+			if place == firstFile {
+				fix = emptyCode
+			}
+			return &Reject{Code: "results_differ", Message: hold{place, saysContrary}.String(), Fix: "ask the lab, and mend the row; " + fix}
 		}
 		signals := 0 // one may be the internal control
 		for _, f := range r.rows[o.row].others {

@@ -121,6 +121,7 @@ var (
 	asks      = regexp.MustCompile(`是否|与否|^(?:is|was|has) |标[记志识]$| flag$`)
 	explains  = regexp.MustCompile(`原因|理由|实际|(?:作废|[删排剔]除|[撤注]销|撤回|取消)(?:时间|日期|人)$|\b(?:reason|actual)\b|(?:void|cancel|delet|exclu)\w* (?:at|on|by|date|time)$`)
 	becomes   = regexp.MustCompile(`^(?:已?(?:转|升级|判定)[为成]?|已)`)
+	liesIn    = regexp.MustCompile(`^(?:(?:居住|住|处)?[在于]|[位属]于|来自)`)
 	answers   = map[bool]*regexp.Regexp{
 		true:  regexp.MustCompile(`^(?:[是对有已√✓✔☑●]|(?:y|yes|t|true|1|1\.0)(?:$|[ (,-]))`),
 		false: regexp.MustCompile(`^(?:[否不未没非×✗✘]|(?:n|no|f|false|0|0\.0)(?:$|[ (,-]))`),
@@ -255,9 +256,9 @@ func (m *meaning) statusColumn(header string) *statusColumn {
 	if cause, err := Cause(subject, nil); err == nil && bare != h && c.reason >= 0 && !partOfCause.MatchString(subject) {
 		c.cause = cause
 	}
-	if cause, err := Cause(becomes.ReplaceAllString(subject, ""), nil); err == nil && c.reason >= 0 {
+	if cause, err := Cause(liesIn.ReplaceAllString(becomes.ReplaceAllString(subject, ""), ""), nil); err == nil && c.reason >= 0 {
 		c.raises = slices.Contains(gravest, cause) && cause != "asymptomatic" // 是否无症状 asks how somebody feels
-		if cause == "secondary_contact" {
+		if !slices.Contains(gravest, cause) {
 			c.ticked.level = usualLevel(cause)
 		}
 	}
@@ -265,7 +266,7 @@ func (m *meaning) statusColumn(header string) *statusColumn {
 		c.ticked.level = colour
 	}
 	c.ticked.longer = c.reason >= 0 && prolongs(bare)
-	c.ownWords = c.reason >= 0 && !notReason.MatchString(h) && !relation.MatchString(h)
+	c.ownWords = c.reason >= 0 && !relation.MatchString(h)
 	isQuestion := asks.MatchString(h)
 	switch excludes := e.text(bare) != counts; {
 	case c.cause != "" || e.question.MatchString(h):
@@ -417,7 +418,7 @@ func (c *statusColumn) takesOut(cell string, values []string) *Reject {
 		c.verdict = c.verdictOf(cell)
 	}
 	switch {
-	case (c.raises && answers[true].MatchString(spaced(cmp.Or(c.words[cell], cell))) || c.ownWords && namesGravest(cell)) && isMild(values[c.reason]):
+	case c.raises && answers[true].MatchString(spaced(cmp.Or(c.words[cell], cell))) && isMild(values[c.reason]), c.ownWords && c.namesGraver(cell, values[c.reason]):
 		return &Reject{Code: codeInDoubt, Message: fmt.Sprintf("the column %q names a graver reason than the row has", c.header),
 			Fix: "write the row's reason into a column 人员类别, or " + silence(c.header)}
 	case c.verdict == counts, c.cause != "" && c.cause != values[c.reason], c.amends != nil && c.amends(values):
@@ -426,6 +427,12 @@ func (c *statusColumn) takesOut(cell string, values []string) *Reject {
 		return c.verdict.reject("a cell without a header", "empty that cell")
 	}
 	return c.verdict.reject(fmt.Sprintf("the column %q", c.header), fmt.Sprintf("empty that cell, or add --ignore %q", c.header))
+}
+
+// namesGraver reports whether a cell gives its row a graver reason than the one that it is listed for.
+func (c *statusColumn) namesGraver(cell, listed string) bool {
+	reason, _ := ownReason(c.header, cmp.Or(c.words[cell], cell), listed)
+	return reason != "" && outweighs(reason, listed)
 }
 
 // reject words a verdict. It does not repeat the cell, which may be anything about anybody.
@@ -497,8 +504,9 @@ func (m *meaning) heading(text string, line int) *Reject {
 		return nil
 	}
 	v := max(m.titleVerdict(text), doubtIf(!m.kind.tested() && m.cellSense(label{}, text).other))
+	where := strings.TrimRight(outside, " ")
 	if line == 0 {
-		return v.reject(fmt.Sprintf("%s %q", byWorksheet, text), fmt.Sprintf("rename the worksheet, or add --ignore %q", text))
+		return v.reject(fmt.Sprintf("%s %q%s", byWorksheet, text, where), fmt.Sprintf("rename the worksheet, or add --ignore %q", text))
 	}
-	return min(v, inDoubt).reject(fmt.Sprintf("%s in line %d", byHeading, line), "take that line out, or name its text with --ignore")
+	return min(v, inDoubt).reject(fmt.Sprintf("%s in line %d%s", byHeading, line, where), "take that line out, or name its text with --ignore")
 }

@@ -54,12 +54,12 @@ type Row struct {
 	Reject *Reject
 
 	others []otherCell // that were not read
+	holds  []hold      // what is against it from outside
 
 	// Of a result that is still to be judged:
 	values   []string      // by the kind's columns
 	findings []observation // of fields whose names say the test
 	heading  string        // what names another test above it
-	contrary string        // the place of an aside that does not fit a negative
 }
 
 // Reject is a row that was not taken, with the reason in words.
@@ -74,6 +74,7 @@ type Reject struct {
 
 	Field   string `json:"-"` // whose cell is at fault
 	Subject string `json:"-"` // that field's Chinese header, or a test as the file names it
+	Held    string `json:"-"` // the code with which something outside the row keeps it back, however it is mended; "": nothing does
 }
 
 // Summary is what the file as a whole says. Format, Encoding, Header and
@@ -226,6 +227,7 @@ func (f *File) Each(fn func(Row) error) error {
 		if row.Reject == nil && changes {
 			taken.add(&row)
 		}
+		row.tellHolds()
 		return fn(row)
 	}))
 	if err != nil {

@@ -78,3 +78,13 @@ func (h Hidden) reject(message string) *Reject {
 	}
 	return new(why)
 }
+
+// withholdUnseen keeps a row back that nobody saw, unless it is omitted anyway.
+func (r *Row) withholdUnseen(why *Reject) {
+	if why == nil {
+		return
+	}
+	if r.hold("the workbook", saysHidden); r.Reject == nil || !r.Reject.Omitted {
+		r.JSON, r.Reject = nil, why
+	}
+}

@@ -3,6 +3,7 @@ package sheet
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"encoding/json/jsontext"
 	"errors"
 	"fmt"
@@ -22,6 +23,7 @@ type objects struct {
 	summary *Summary
 	byLine  bool // a broken line then costs no other row
 	whole   bool // the first object is a row, so lists within one hold no rows
+	hidden  Hidden
 
 	asides   asides
 	envelope []aside  // the fields beside the list at hand, as far as they were read
@@ -36,6 +38,7 @@ type objects struct {
 	names  fieldNames // of the row at hand
 
 	others   []otherCell              // of the row at hand
+	told     map[string]string        // the fields of it that an earlier upload added
 	name     otherCell                // its person's
 	statuses map[string]*statusColumn // by the names of such fields
 }
@@ -51,7 +54,8 @@ func (o *opener) json(in input, how script, begins string) (rows, error) {
 	}
 	begins = strings.TrimLeftFunc(string(strict), invisible)
 	byLine := strings.HasPrefix(begins, "{") && oneByLine(begins)
-	rows := &objects{in: in, script: how, meaning: o.meaning, judge: o.judge, summary: o.summary, byLine: byLine, asides: asides{meaning: o.meaning, summary: o.summary}}
+	rows := &objects{in: in, script: how, meaning: o.meaning, judge: o.judge, summary: o.summary, byLine: byLine, hidden: o.hidden, told: map[string]string{},
+		asides: asides{meaning: o.meaning, summary: o.summary}}
 	first, err := jsontext.NewDecoder(strings.NewReader(begins), jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true)).ReadValue()
 	rows.whole = err == nil && first.Kind() == '{' && rows.isRow(first)
 	return rows, nil
@@ -302,6 +306,7 @@ func (o *objects) hand(raw []byte, line int, fn func(Row) error) error {
 	o.summary.Lines++
 	o.summary.Rows++
 	row := Row{Number: o.summary.Rows, Line: line, Cells: []string{string(raw)}}
+	clear(o.told)
 	row.JSON, row.Reject = o.read(raw)
 	for _, f := range o.others {
 		if !o.meaning.mended && slices.Contains(told, f.name) {
@@ -309,9 +314,11 @@ func (o *objects) hand(raw []byte, line int, fn func(Row) error) error {
 		}
 	}
 	o.last = append(o.last[:0], o.values...)
-	if bad := o.asides.hold(&row, o.values, o.envelope, o.named, o.own); bad != nil {
-		row.JSON, row.Reject = nil, firmer(row.Reject, bad)
+	unseen, before := o.meaning.holdAgain(&row, o.told["code"], o.told["message"], o.hidden)
+	if bad := firmer(before, o.asides.hold(&row, o.values, o.envelope, o.named, o.own)); bad != nil {
+		row.JSON, row.Reject = nil, firmer(bad, row.Reject)
 	}
+	row.withholdUnseen(unseen)
 	if row.others = o.others; row.Reject != nil {
 		row.Reject.Row = row.Number
 	} else if o.judge.deferred {
@@ -330,11 +337,24 @@ func (o *objects) read(raw []byte) ([]byte, *Reject) {
 		return o.read([]byte(inner))
 	}
 	o.names.zones.apply(o.judge.kind, o.values)
-	encoded, bad := o.judge.encode(o.values)
+	var encoded []byte
+	if bad = o.otherPeople(); bad == nil {
+		encoded, bad = o.judge.encode(o.values)
+	}
 	if out := o.excluded(); out != nil && !o.meaning.isWithdrawal(o.values) {
 		return nil, firmer(out, bad)
 	}
 	return encoded, bad
+}
+
+// otherPeople is what a field has against the reason of the options, in a row without one.
+func (o *objects) otherPeople() (bad *Reject) {
+	if c := o.judge.kind.at("reason"); c >= 0 && (o.values[c] == "" || isNothing(o.values[c])) {
+		for _, f := range o.others {
+			bad = cmp.Or(bad, o.meaning.otherPeople(f.otherColumn, f.cell))
+		}
+	}
+	return bad
 }
 
 // maxStatuses bounds the names of fields whose meaning is kept from row to row.
@@ -457,6 +477,8 @@ func (o *objects) set(name, cell string) *Reject {
 		}
 		if o.meaning.mended = o.meaning.mended || name == "fix"; !slices.Contains(told, name) {
 			o.summary.ignore(name)
+		} else {
+			o.told[name] = cell
 		}
 	case cell == "" || o.judge.kind.columns[at].field == dropped:
 	case o.values[at] != "" && o.judge.kind.columns[at].many && len(o.values[at]) <= maxNameBytes:

@@ -343,7 +343,12 @@ func TestRejectedRowsKeepTheirMeaning(t *testing.T) {
 // rejectsOf writes all rows of a list as a file of rejected rows.
 func rejectsOf(t *testing.T, file []byte) []byte {
 	t.Helper()
-	f, err := sheet.OpenBytes(file, sheet.Restrictions, listOptions())
+	return rejectsOfKind(t, sheet.Restrictions, file, listOptions())
+}
+
+func rejectsOfKind(t *testing.T, kind sheet.Kind, file []byte, opt sheet.Options) []byte {
+	t.Helper()
+	f, err := sheet.OpenBytes(file, kind, opt)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -30,6 +30,9 @@ func (t *tableRows) fill(r *record) {
 	shared := follows && tube >= 0 && (isDitto(clean(r.cells[tube])) || clean(r.cells[tube]) == "" && t.fills(t.layout.columns[tube]))
 	for i, c := range t.layout.columns {
 		if c < 0 {
+			if follows && isDitto(clean(r.cells[i])) {
+				r.cells[i] = t.above[i]
+			}
 			continue
 		}
 		preset := t.judge.fixed[c] != "" && (t.sectionReason() == "" || t.field(i) != "reason")
@@ -101,9 +104,10 @@ func (k *Kind) isPersonal(c int) bool {
 
 // fills reports whether an empty cell of a column has the value above it. What was
 // found in which tube and why somebody is restricted are never taken from another row, and
-// neither is the tube of somebody who has one alone, nor what an option says.
+// neither is the tube of somebody who has one alone, nor what an option says. Rejected rows were no
+// neighbours in their first file.
 func (t *tableRows) fills(c int) bool {
-	if t.judge.fixed[c] != "" {
+	if t.judge.fixed[c] != "" || t.told >= 0 {
 		return false
 	}
 	switch t.judge.kind.columns[c].field {

@@ -150,6 +150,6 @@ func (o *opener) table(t table, l *layout) rows {
 	if c := o.meaning.kind.at(adds); c >= 0 && toldAt(l.keys) >= 0 && o.judge.fixed[c] == "" {
 		o.judge.fixed[c] = "true"
 	}
-	return &tableRows{table: t, meaning: o.meaning, layout: l, judge: o.judge, summary: o.summary, asides: asides{meaning: o.meaning, summary: o.summary},
+	return &tableRows{table: t, meaning: o.meaning, layout: l, judge: o.judge, summary: o.summary, asides: asides{meaning: o.meaning, summary: o.summary, zoned: len(l.zones) > 0},
 		hidden: o.hidden, told: toldAt(l.keys), presetReason: o.meaning.presetReason()}
 }

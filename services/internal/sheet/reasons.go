@@ -18,10 +18,15 @@ var (
 	// category is a word for a class of people. 发热, 无症状 and 中风险区 are none: they are
 	// also what is noted about a contact.
 	category = regexp.MustCompile(`密接的密接|密切接触者的密切接触者|次密切接触者|次密接?|密切接触者?|密接|一般接触者|时空伴随|确诊(?:病例)?|无症状感染者|初筛阳性|入境人员`)
-	// Headers: of a column that classifies people, and of one whose words are about somebody
-	// or something else.
+	// Headers: of a column that classifies people or says why they are listed; of one that may tell of the
+	// case whom they met; of what they were; and of what is noted about a contact too.
 	classifies = regexp.MustCompile(`类[别型]|[分种]类|[判认]定|研判|甄别|性质|属性|身份$|人群|category|type|class|kind`)
-	notReason  = regexp.MustCompile(`病例|患者|关联|对象|源|症状|临床|健康|风险|[地住]|区|原|曾|case|source|symptom|risk|area|former`)
+	whyListed  = regexp.MustCompile(`(?:^|隔离|管控|赋码|观察|[纳列]入|风险)(?:原因|[理事]由)|(?:人员|对象)(?:类[别型]|分类)`)
+	ofSource   = regexp.MustCompile(`病例|患者|关联|[触随]对象|源|上级|同住|家[属人]|配偶|case|source`)
+	ofPast     = regexp.MustCompile(`^(?:原[^因]|曾|既往|former|previous)`)
+	ofState    = regexp.MustCompile(`症状|临床|健康|风险|对象|[地住]|区|symptom|risk|area`)
+	// gradesPlace is a header under which 中风险区 says where somebody was.
+	gradesPlace = regexp.MustCompile(`等级|级别|[地住区]|level|area`)
 	// otherColour is a header of the colour that somebody else has, or that the person had.
 	otherColour = regexp.MustCompile(`病例|患者|关联|源|同|配偶|家属|曾|(?:^|[^目当])前|case|source`)
 	// relation is a header of how a person stands to another, or stood at first.
@@ -42,11 +47,84 @@ func isMild(word string) bool {
 
 // namesGravest reports whether a cell says nothing but one of those reasons: 密接, 已转为确诊病例.
 func namesGravest(cell string) bool {
-	if !strings.ContainsAny(cell, "密诊染筛") {
+	reason, _ := reasonNamed(cell)
+	return slices.Contains(gravest, reason)
+}
+
+// notRestricted stands for the reason of a class of people who have none: 一般接触者.
+const notRestricted = "none"
+
+// reasonNamed is the reason that a cell begins with, if any: 密接, 已转为确诊病例, 次密接(同事).
+// class: its word is one for people, and not for a place or a state that a contact may be in too.
+func reasonNamed(cell string) (reason string, class bool) {
+	if len(cell) > maxSeenBytes || cell == "" || cell[0] <= '9' || !isASCII(cell) && !strings.ContainsAny(cell, "密触伴诊染筛阳境区场热症检院复") {
+		return "", false
+	}
+	word := becomes.ReplaceAllString(plain(cell), "")
+	if at := strings.IndexAny(word, "([-—/,;、:"); at > 0 {
+		word = word[:at]
+	}
+	word = strings.TrimSpace(word)
+	short := strings.TrimSuffix(word, "人员")
+	if reason, _ = Cause(word, nil); reason == "" {
+		reason, _ = Cause(short, nil)
+	}
+	switch {
+	case reason == "" && (short == "一般接触者" || short == "一般接触" || short == "防范区"):
+		return notRestricted, short != "防范区"
+	case reason == "", word == "无症状": // that is how somebody feels
+		return "", false
+	}
+	return reason, short != word || strings.HasSuffix(word, "居民") || slices.Contains(gravest, reason) || reason == "secondary_contact" || reason == "spacetime"
+}
+
+// ownReason is reasonNamed for a cell that may speak of its row's person. Under 隔离原因 any reason is a class.
+// A header alone rules out nothing but the past: one about somebody else also needs a cell that they may have.
+func ownReason(header, cell, listed string) (reason string, class bool) {
+	if reason, class = reasonNamed(cell); reason == "" {
+		return "", false
+	}
+	h := spaced(header)
+	source := slices.Contains(gravest, reason) && (reason != "close_contact" || listed == "secondary_contact") || !class
+	if ofPast.MatchString(h) || source && ofSource.MatchString(h) && !diagnosis.MatchString(h) || reason == "risk_area" && !class && gradesPlace.MatchString(h) {
+		return "", false
+	}
+	return reason, class || whyListed.MatchString(h)
+}
+
+// outweighs reports whether a reason is graver than the one that a row is listed for.
+func outweighs(reason, listed string) bool {
+	own, _ := Cause(listed, nil) // a word that is not known is not mild
+	return isMild(listed) && reason != "" && reason != notRestricted && (slices.Contains(gravest, reason) || isGraver(usualLevel(reason), usualLevel(own)))
+}
+
+// otherPeople rejects a row that has the reason of the options, where a cell that is not read names another.
+func (m *meaning) otherPeople(column otherColumn, cell string) *Reject {
+	preset := m.presetReason()
+	reason, class := ownReason(column.name, cell, preset)
+	zones := isZone(preset) && (isZone(reason) || reason == notRestricted)
+	if reason == "" || reason == preset || !class && !zones || slices.Contains(gravest, reason) && slices.Contains(gravest, preset) || m.isSilenced(column.name) {
+		return nil
+	}
+	return &Reject{Code: codeInDoubt, Message: column.String() + " names other people than --reason does",
+		Fix: "write the row's reason into a column 人员类别, or " + silence(column.name)}
+}
+
+func isZone(reason string) bool { return reason == "sealed_zone" || reason == "control_zone" }
+
+// holdsReasons reports whether a column says why each person is listed. Under a header that may be about
+// their health or their place, it takes a class of contacts to tell.
+func (m *meaning) holdsReasons(l *layout, s *sample, i int) bool {
+	key := l.keys[i]
+	if !l.headless && !classifies.MatchString(key) && !whyListed.MatchString(key) || ofSource.MatchString(key) || ofPast.MatchString(key) {
 		return false
 	}
-	reason, _ := Cause(becomes.ReplaceAllString(cell, ""), nil)
-	return slices.Contains(gravest, reason)
+	filled, causes := s.count(l, i, func(_ int, cell string) bool { _, err := Cause(cell, nil); return err == nil })
+	_, contacts := s.count(l, i, func(_ int, cell string) bool {
+		reason, _ := Cause(cell, nil) // a word that is not known is none of them
+		return reason == "close_contact" || reason == "secondary_contact" || reason == "spacetime"
+	})
+	return causes > 0 && 2*causes >= filled && (contacts > 0 || !ofState.MatchString(key) && classifies.MatchString(key) || key == "")
 }
 
 // contradicts reports whether words for classes of people all name others than the options do.
@@ -94,16 +172,15 @@ func (m *meaning) findReason(l *layout, s *sample) {
 		if c < 0 || l.columns[i] >= 0 || m.isSilenced(l.head[i]) {
 			continue
 		}
-		filled, causes := s.count(l, i, func(_ int, cell string) bool { _, err := Cause(cell, nil); return err == nil })
 		about := labelOf(l.head[i])
-		_, colours := s.count(l, i, func(_ int, cell string) bool {
+		filled, colours := s.count(l, i, func(_ int, cell string) bool {
 			_, err := presentLevel(cell, nil)
 			return err == nil && (strings.HasSuffix(cell, "码") || about.colour && !about.foreign)
 		})
 		switch day := m.dayColumn(l.head[i]); {
 		case day >= 0:
 			m.take(l, i, day, m.kind.columns[day].called())
-		case causes > 0 && 2*causes >= filled && !slices.Contains(l.columns, c) && !notReason.MatchString(key) && (l.headless || classifies.MatchString(key)):
+		case !slices.Contains(l.columns, c) && m.holdsReasons(l, s, i):
 			m.take(l, i, c, "the reasons")
 		case laterEnd.MatchString(key) && slices.Contains(l.columns, m.kind.at("until")):
 			m.take(l, i, m.kind.at("until"), "later ends")
@@ -177,14 +254,12 @@ func (t *tableRows) fillReason(r *record) *Reject {
 	if t.sectionReason() != "" {
 		return nil
 	}
-	for i, header := range t.layout.head {
-		cell := clean(r.cells[i])
-		if t.isKnown(i) || !strings.ContainsAny(cell, "密触伴诊染筛境") || category.FindString(cell) != strings.TrimSuffix(cell, "人员") && category.FindString(cell) != cell {
+	for i, cell := range r.cells {
+		if t.isKnown(i) {
 			continue
 		}
-		if t.meaning.contradicts(cell) && !notReason.MatchString(t.layout.keys[i]) && !t.meaning.isSilenced(header) {
-			return &Reject{Code: codeInDoubt, Message: t.layout.called(i) + " names other people than --reason does",
-				Fix: "write the row's reason into a column 人员类别, or " + silence(header)}
+		if bad := t.meaning.otherPeople(t.layout.column(i), clean(cell)); bad != nil {
+			return bad
 		}
 	}
 	return nil

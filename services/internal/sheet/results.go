@@ -126,6 +126,9 @@ func (r *resultRows) each(fn func(Row) error) error {
 func (r *resultRows) observe(row *Row, seen []observation) []observation {
 	v := row.values
 	if v == nil {
+		if place := cmp.Or(row.heading, r.otherAbove()); place != "" { // it could not be read, and may name no test
+			row.hold(place, saysOtherTest)
+		}
 		return seen
 	}
 	for i := range v {
@@ -224,7 +227,16 @@ func (r *resultRows) identify(row *Row) (observation, *Reject) {
 		}
 	}
 	immuno := r.lexicon.test(method).class >= immunoassay && nucleicpb.NotNucleicAcid(method) // the first is remembered, and rarely true
-	unsaid := r.table != nil && r.foreign && o.name == "" && v[r.at.order] == ""
+	elsewhere := ""                                                                           // what names another test for a row that names none
+	switch {
+	case open && o.test.class == unnamed && row.heading != "" && (r.outcome >= 0 || r.table == nil && o.value != ""): // a doubt and no more: it may say why people were tested
+		elsewhere = row.heading
+	case o.name == "" && v[r.at.order] == "":
+		elsewhere = cmp.Or(row.heldBy(saysOtherTest), r.otherAbove())
+	}
+	if row.holds = slices.DeleteFunc(row.holds, func(h hold) bool { return h.says == saysOtherTest }); elsewhere != "" {
+		row.hold(elsewhere, saysOtherTest)
+	}
 	if o.name != "" {
 		r.foreign = o.test.isForeign()
 	}
@@ -242,10 +254,9 @@ func (r *resultRows) identify(row *Row) (observation, *Reject) {
 		return o, &Reject{Code: codeUnknownTest, Message: "the method " + named(method) + " is not known as one for nucleic acid", Fix: "where it is SARS-CoV-2 nucleic acid, write 新冠核酸 in a column 检测项目"}
 	case o.test.class == unidentified, o.test.class == ambiguous, o.test.doubt == unexplained:
 		return o, unknownTest(name)
-	case open && o.test.class == unnamed && row.heading != "" && (r.outcome >= 0 || r.table == nil && o.value != ""): // a doubt and no more: it may say why people were tested
-		return o, &Reject{Code: codeUnknownTest, Message: row.heading + " names another test, and the row names none", Fix: "where it is SARS-CoV-2 nucleic acid, write 新冠核酸 in a column 检测项目, or add --set test=新冠核酸"}
-	case unsaid:
-		return o, &Reject{Code: codeUnknownTest, Message: "the row names no test, and stands below one of another test", Fix: "write the test into every row, such as 新冠核酸"}
+	case elsewhere != "":
+		return o, &Reject{Code: codeUnknownTest, Message: hold{elsewhere, saysOtherTest}.String() + ", and the row names none",
+			Fix: "where it is SARS-CoV-2 nucleic acid, write 新冠核酸 in a column 检测项目, or add --set test=新冠核酸"}
 	case err != nil:
 		return o, r.results.kind.columns[r.at.status].rejects(err)
 	}
@@ -258,6 +269,14 @@ func (r *resultRows) identify(row *Row) (observation, *Reject) {
 		return o, r.otherTestColumn(row)
 	}
 	return o, nil
+}
+
+// otherAbove is the place of another test that a row of a table may leave out as said; "": there is none.
+func (r *resultRows) otherAbove() string {
+	if r.table != nil && r.foreign {
+		return "a row above"
+	}
+	return ""
 }
 
 // methodDoubt remembers the last answer: most files have one method.

@@ -54,15 +54,12 @@ func (t *tableRows) each(fn func(Row) error) error {
 		number++
 		t.summary.Rows = number
 		row := Row{Number: number, Sheet: r.sheet, Line: r.line}
-		if row.JSON, row.Reject = t.read(r); row.Reject == nil && t.judge.deferred {
-			row.values, row.heading = t.values, t.otherHeading(r)
+		if row.JSON, row.Reject = t.read(r); t.judge.deferred {
+			if row.heading = t.otherHeading(r); row.Reject == nil {
+				row.values = t.values
+			}
 		}
-		if bad := firmer(t.excluded(r), t.asides.hold(&row, t.values, t.section.asides, t.section.boxed, own)); bad != nil {
-			row.JSON, row.Reject = nil, firmer(bad, row.Reject)
-		}
-		if r.withheld != nil && (row.Reject == nil || !row.Reject.Omitted) {
-			row.JSON, row.Reject = nil, r.withheld
-		}
+		t.withhold(&row, r, own)
 		row.Cells, row.others = t.cellsOf(r), t.othersOf(r)
 		if row.Reject != nil {
 			row.Reject.Row = number
@@ -346,13 +343,15 @@ func (t *tableRows) fit(r *record) *Reject {
 		}
 		return malformed(fmt.Sprintf("the row has %d cells, the header %d", cells, width), fix)
 	case cells < width && r.cut:
-		return malformed("the file ends in the middle of this row", "export the file again, and compare how many rows it has")
+		return malformed(endsInRow, "export the file again, and compare how many rows it has")
 	case r.loose:
 		t.summary.note("quote_open", "line %d has a quotation mark that is not closed; it was read as a character", r.line)
 	}
 	t.fill(r)
 	return nil
 }
+
+const endsInRow = "the file ends in the middle of this row"
 
 func malformed(message, fix string) *Reject {
 	return &Reject{Code: string(problem.Malformed), Message: message, Fix: fix}

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"qianma/cluster/problem"
 )
 
 // section is what holds for the rows at hand because of where they stand.
@@ -113,7 +115,7 @@ func (t *tableRows) beginsTable(r *record) bool {
 		return false
 	}
 	if t.section.foreign = nil; differs {
-		t.section.foreign = &Reject{Code: codeInDoubt, Message: fmt.Sprintf("%s in line %d names other columns than the first header", byHeading, r.line),
+		t.section.foreign = &Reject{Code: codeInDoubt, Message: hold{fmt.Sprintf("%s in line %d", byHeading, r.line), "names other columns than the first header"}.String(),
 			Fix: "move the table that begins there to a worksheet or a file of its own"}
 	}
 	return true
@@ -140,8 +142,6 @@ func (t *tableRows) otherHeading(r *record) string {
 		return fmt.Sprintf("%s or worksheet %s", byHeading, named(sheet))
 	case t.section.test > 0:
 		return fmt.Sprintf("%s in line %d", byHeading, t.section.test)
-	case t.told >= 0 && clean(r.cells[t.told+1]) == codeUnknownTest && (strings.HasPrefix(r.cells[t.told+2], byHeading) || strings.Contains(r.cells[t.told+2], outside)):
-		return byHeading + " or worksheet in the first file"
 	}
 	return ""
 }
@@ -174,12 +174,36 @@ func (t *tableRows) statusColumns() []*statusColumn {
 	return append(out, t.meaning.statusColumn(""))
 }
 
+// withhold keeps a row that has been read back for what its other cells say, and for where it stands.
+func (t *tableRows) withhold(row *Row, r *record, own []aside) {
+	unseen, before := t.meaning.holdAgain(row, t.toldCell(r, "code"), t.toldCell(r, "message"), t.hidden)
+	for _, bad := range []*Reject{t.section.foreign, t.section.named, t.section.below} {
+		if bad != nil && (bad == t.section.foreign || !t.meaning.isWithdrawal(t.values)) {
+			place, _, _ := strings.Cut(bad.Message, outside)
+			row.hold(place, holdsOf(bad.Code, bad.Message)[0])
+		}
+	}
+	if bad := row.Reject; bad != nil && bad.Code == string(problem.Malformed) {
+		if bad.Message == endsInRow {
+			row.hold("the end of the file", saysCut)
+		}
+		if t.sectionReason() != "" && t.place("reason") >= 0 { // it is not known which cell that is
+			row.hold(byHeading+" or worksheet", "names another reason than the options do")
+		}
+	}
+	if bad := firmer(t.excluded(r, before), t.asides.hold(row, t.values, t.section.asides, t.section.boxed, own)); bad != nil {
+		row.JSON, row.Reject = nil, firmer(bad, row.Reject)
+	}
+	row.withholdUnseen(cmp.Or(r.withheld, unseen))
+}
+
 // excluded is why a record that has been read does not count, or may not; nil: it counts.
-func (t *tableRows) excluded(r *record) *Reject {
+// before is what its first file had against it.
+func (t *tableRows) excluded(r *record, before *Reject) *Reject {
 	if t.section.foreign != nil {
 		return new(*t.section.foreign)
 	}
-	bad := firmer(firmer(t.section.named, t.section.below), t.withheldBefore(r))
+	bad := firmer(firmer(t.section.named, t.section.below), before)
 	for i, cell := range r.cells {
 		if c := t.statuses[min(i, len(t.statuses)-1)]; c != nil {
 			bad = firmer(bad, c.reject(cell, t.values))
@@ -200,6 +224,15 @@ func (t *tableRows) excluded(r *record) *Reject {
 	return &own
 }
 
+// toldCell is what an earlier upload wrote into one of its columns, wherever that was moved since.
+func (t *tableRows) toldCell(r *record, name string) string {
+	from := max(t.told, 0)
+	if i := slices.Index(t.layout.keys[from:], name); i >= 0 {
+		return r.cells[from+i]
+	}
+	return ""
+}
+
 // toldAt is where the columns begin that an earlier upload added; -1: the file has none.
 func toldAt(keys []string) int {
 	for i := range keys {
@@ -208,22 +241,4 @@ func toldAt(keys []string) int {
 		}
 	}
 	return -1
-}
-
-// withheldBefore is what a row of a file of rejected rows was withheld for, where its cells do
-// not show that: it was hidden, or stood under a heading. Mending its neighbours settles neither.
-func (t *tableRows) withheldBefore(r *record) *Reject {
-	if t.told < 0 {
-		return nil
-	}
-	code, message := clean(r.cells[t.told+1]), r.cells[t.told+2]
-	switch {
-	case code == codeHidden:
-		return t.hidden.reject("the row was hidden, filtered out or struck through in the first file")
-	case code != "" && strings.Contains(message, outside) && code != codeUnknownTest:
-		return inDoubt.reject("a text"+outside+"in the first file", "empty its cell in the column code")
-	case (code == codeInDoubt || code == codeExcluded) && (strings.Contains(message, byHeading) || strings.Contains(message, byWorksheet)):
-		return inDoubt.reject(byHeading+" or worksheet in the first file", "empty its cell in the column code")
-	}
-	return nil
 }

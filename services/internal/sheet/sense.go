@@ -146,6 +146,9 @@ func (m *meaning) senseOf(name, text string, own bool) sense {
 	case own:
 		s.out, s.contrary, s.graver = m.titleVerdict(text) != counts, speaksAgainstNegative(text), namesGravest(text)
 		s.longer = prolongs(text)
+		if reason, class := reasonNamed(text); m.kind.at("level") >= 0 && !s.graver && reason != notRestricted && (class || isZone(reason)) {
+			s.level = cmp.Or(s.level, usualLevel(reason))
+		}
 	case strings.Contains(text, "含"), free && (someRows.MatchString(text) || length > maxHeading/3 && !allRows.MatchString(spaced(text))):
 		return sense{}
 	case name == "" && length > maxHeading && !allRows.MatchString(spaced(text)):

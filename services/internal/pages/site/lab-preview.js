@@ -68,8 +68,12 @@ function rowToMend(r) {
     input.value = r.cells[c.i] || "";
     return ui.el("label", {}, c.name, input);
   });
-  return ui.el("li", {}, ui.el("strong", {}, placeOf(r)), " ", faultOf(r), ui.el("div", { class: "cells" }, cells), dropButton(r));
+  return ui.el("li", {}, ui.el("strong", {}, placeOf(r)), " ", (r.code !== r.held || lang === "en") && faultOf(r), r.held && holdOf(r), ui.el("div", { class: "cells" }, cells), dropButton(r));
 }
+
+// holdOf says what keeps a row back from outside it. No mending of its neighbours lifts that: the lab does, row by row.
+const holdOf = (r) => ui.el("div", {}, ui.el("p", {}, ui.t("held." + r.held)),
+  ui.el("label", {}, ui.el("input", { type: "checkbox", checked: Boolean(r.lifted), onchange: (event) => { r.lifted = event.target.checked; } }), ui.t("liftHold")));
 
 // dropButton leaves a faulty row out, such as a control's, or takes it back among those to mend.
 const dropButton = (r) => ui.el("button", { type: "button", class: "quiet", disabled: busy, onclick: () => { r.dropped = !r.dropped; show(); } },

@@ -6,10 +6,11 @@
 const PART = 500;    // rows in a request
 const SHOWN = 50;    // rows to mend at a time
 const TEMPLATE = ["试管编号", "检测结果", "检测时间", "报告时间", "报告状态"];
+const TOLD = ["row", "code", "message", "fix"]; // the columns that a file of rejected rows adds
 const RETRY = 2000;  // milliseconds after nobody answered
 
 let lab = passClaims().unit || store.get("lab") || "";
-let file = null; // {name, source, format, columns, notes, rows}; a row: {line, sheet, cells, result, code, message, fix, field, subject, omitted, dropped, odd, sent}
+let file = null; // {name, source, format, columns, notes, rows}; a row: {line, sheet, cells, result, code, message, fix, field, subject, omitted, held, lifted, dropped, odd, sent}
 let busy = false, said = null; // said: () => {tone, text}, what came of the file so far
 
 const good = () => file.rows.filter((r) => r.result && !r.code && !r.sent);
@@ -81,15 +82,25 @@ async function settle(hidden) {
   await judge();
 }
 
+// rejectedTable is a file of rejected rows. Its codes and messages carry what holds a row back from outside it.
+function rejectedTable(rows, numberOf, cell) {
+  const names = file.columns.length ? file.columns.map((c) => c.name) : ["input"];
+  const earlier = names.findIndex((_, i) => TOLD.every((name, k) => names[i + k] === name)); // the file may be such a one itself
+  const own = (cells) => names.map((_, i) => cells[i] || "").filter((_, i) => earlier < 0 || i < earlier || i >= earlier + TOLD.length);
+  return [own(names).concat(TOLD)].concat(rows.map((r, i) =>
+    own(r.cells).map(cell).concat(String(numberOf(r, i)), heldCode(r), r.message || "", r.fix || "", r.cells.slice(names.length).map(cell))));
+}
+const heldCode = (r) => r.lifted ? "" : r.code;
+
 // The rows to mend are read again by themselves; all of them, because those of a tube are
 // weighed together.
 async function readAgain() {
-  const rows = bad(), columns = file.columns.map((c) => c.name);
-  const text = columns.length ? table([columns].concat(rows.map((r) => r.cells))) : rows.map((r) => r.cells[0].replace(/[\r\n]+/g, " ")).join("\n");
-  const answer = await readText(new Blob([text]));
+  const rows = bad(), cells = rejectedTable(rows, (_, i) => i, String), numbered = cells[0].length - TOLD.length;
+  const asJSON = (r) => JSON.stringify({ fix: "", code: heldCode(r), message: r.message, input: r.cells[0].trim() });
+  const answer = await readText(new Blob([file.columns.length ? table(cells) : rows.map(asJSON).join("\n")]));
   for (const r of answer.rows) {
-    const row = rows[r.line - (columns.length ? 2 : 1)];
-    if (row) Object.assign(row, { result: r.result, code: r.code, message: r.message, fix: r.fix, field: r.field, subject: r.subject, omitted: r.omitted });
+    const row = rows[file.columns.length ? r.cells[numbered] : r.line - 1];
+    if (row) Object.assign(row, { result: r.result, code: r.code, message: r.message, fix: r.fix, field: r.field, subject: r.subject, omitted: r.omitted, held: r.held, lifted: false });
   }
   await judge();
 }
@@ -113,9 +124,7 @@ async function send() {
 }
 
 function saveBad() {
-  const names = file.columns.length ? file.columns.map((c) => c.name) : ["input"];
-  const rows = bad().map((r) => names.map((_, i) => asText(r.cells[i] || "")).concat([r.line, r.code, r.message, r.fix].map(String)));
-  download(file.name.replace(/(\.rejected)?\.[^.]*$/, "") + ".rejected.csv", table([names.concat(["row", "code", "message", "fix"])].concat(rows)));
+  download(file.name.replace(/(\.rejected)?\.[^.]*$/, "") + ".rejected.csv", table(rejectedTable(bad(), (r) => r.line, asText)));
 }
 
 function show() {
