@@ -63,6 +63,9 @@ const (
 	BirthDate
 	// OldForm: a form that is no longer issued (15 digits, for instance).
 	OldForm
+	// OtherKind: the number can only be that of another kind of document, under which
+	// its holder has another pseudonym.
+	OtherKind
 )
 
 // Has reports whether every flag of g is set.
@@ -71,7 +74,7 @@ func (f Flags) Has(g Flags) bool { return f&g == g }
 // Strings names the flags, as answers show them.
 func (f Flags) Strings() []string {
 	var out []string
-	for i, name := range [...]string{"check_digit", "birth_date", "old_form"} {
+	for i, name := range [...]string{"check_digit", "birth_date", "old_form", "other_kind"} {
 		if f.Has(1 << i) {
 			out = append(out, name)
 		}
@@ -229,6 +232,9 @@ func resident(n string) (string, Flags, bool) {
 		long := n[:6] + "19" + n[6:]
 		return long + string(mod11Digit(long)), OldForm | day(long[6:]), true
 	case mod11Form(n) && n[0] != '0':
+		if _, _, permit := residencePermit(n); permit || n[0] == '9' {
+			return n, mod11(n) | day(n[6:]) | OtherKind, true
+		}
 		return n, mod11(n) | day(n[6:]), true
 	}
 	return "", 0, false
@@ -326,7 +332,12 @@ func foreignPermanent(n string) (string, Flags, bool) {
 	return "", 0, false
 }
 
-func passport(n string) (string, Flags, bool) { return n, 0, len(n) >= 5 && len(n) <= 20 }
+func passport(n string) (string, Flags, bool) {
+	if mod11Form(n) && mod11(n)|day(n[6:]) == 0 {
+		return n, OtherKind, true
+	}
+	return n, 0, len(n) >= 5 && len(n) <= 20
+}
 
 func birthCertificate(n string) (string, Flags, bool) {
 	return n, 0, len(n) == 10 && letter(n[0]) && digits(n[1:])

@@ -573,7 +573,7 @@ components:
           description: |
             the rows that were neither plainly accepted nor held already. An
             accepted row stands here where something about it is odd:
-            check_digit and birth_date name a document's number to compare,
+            check_digit, birth_date and other_kind name a document's number to compare,
             awaits_approval a row that is not in force until a second person approves it
             unconfirmed a withdrawal or refusal that the other carrier has not confirmed
             tube_unregistered a result in whose tube nobody is registered
@@ -679,7 +679,7 @@ components:
               operator: {type: string}
               device: {type: string}
               division: {type: string}
-              flags: {type: array, description: what is odd about the document, items: {type: string, enum: [check_digit, birth_date, old_form]}}
+              flags: {type: array, description: what is odd about the document, items: {type: string, enum: [check_digit, birth_date, old_form, other_kind]}}
         results:
           type: array
           items: {$ref: '#/components/schemas/TubeResult'}

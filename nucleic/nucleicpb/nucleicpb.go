@@ -22,6 +22,7 @@ const (
 	FlagCheckDigit uint32 = 1 << 0
 	FlagBirthDate  uint32 = 1 << 1
 	FlagOldForm    uint32 = 1 << 2
+	FlagOtherKind  uint32 = 1 << 3
 )
 
 // Rev is the revision of the binding; the contract lets 0 stand for 1.

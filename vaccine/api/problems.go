@@ -10,11 +10,13 @@ import (
 const (
 	codeCheckDigit = "check_digit"
 	codeBirthDate  = "birth_date"
+	codeOtherKind  = "other_kind"
 )
 
 // words are what each of those codes means, and what to do.
 var words = map[string][2]string{
 	codeCheckDigit: {"the row was accepted, but the document's check digit does not fit its number", "compare the number with the document; if it was typed wrong, correct this dose and send it again"},
+	codeOtherKind:  {"the row was accepted, but the number is that of another kind of document", "compare the kind with the document; if it is wrong, correct this dose and send it again"},
 	codeBirthDate:  {"the row was accepted, but the document's number names a birthday that no calendar has", "compare the number with the document; if it was typed wrong, correct this dose and send it again"},
 }
 

@@ -63,7 +63,7 @@ var table = map[string]words{
 	CodeInvalidFact:     {"that is not the id of a fact", "send it as answers of this system give it: f_ and 26 characters"},
 	CodeNameOrPhone:     {"the name is missing or too long, or the telephone number is", "send a name of at most 150 bytes and a number of at most 32"},
 
-	CodeDoubtful:        {"the document's number is doubtful: its check digit or its birth date cannot be right", "compare it with the document; a spreadsheet makes zeros of the last digits. If it is wrong, release this restriction and impose it on the right number"},
+	CodeDoubtful:        {"the document's number is doubtful: its check digit, its birth date or its kind cannot be right", "compare it with the document; a spreadsheet makes zeros of the last digits. If it is wrong, release this restriction and impose it on the right number"},
 	rules.CodeReplaced:  {"a newer restriction under this reference was approved first, and holds instead from its beginning", "GET /v1/restrictions shows which; if this one is right, propose it again under a new Idempotency-Key"},
 	CodeReferenceClosed: {"what was imposed under this reference has been released", "if the person is to be restricted again, send a reference of its own"},
 	CodeEnding:          {"the tests that end the restriction cannot be read", "send 1 to 10 negatives, at most 336 hours apart"},

@@ -78,7 +78,7 @@ function rowsOutcome(receipt, done) {
   if (receipt.rejected && !taken) throw trouble("refused", refused);
   if (receipt.rejected) return { tone: "warn", text: ui.t("partlyDone", taken, receipt.rejected) + faultOf(refused) };
   if (rows.some((row) => row.code === "unconfirmed")) return { tone: "warn", text: dotted(ui.t(done || "officeDone"), ui.t("endUnconfirmed")) };
-  const doubted = rows.find((row) => /^(doubtful|check_digit|birth_date)$/.test(row.code) || (row.details || {}).remark === "doubtful");
+  const doubted = rows.find((row) => /^(doubtful|check_digit|birth_date|other_kind)$/.test(row.code) || (row.details || {}).remark === "doubtful");
   const { calls_off: off, replaced_by: next } = (rows[0] || {}).details || {};
   if (off || next) return { tone: "warn", text: dotted(ui.t("awaits"), off && ui.t("rulesCalledOff", off), next && ui.t("rulesReplaced", next)) };
   if (doubted) return { tone: "warn", text: dotted(ui.t("doubtfulNumber"), ui.t(doubted.code === "awaits_approval" ? "awaits" : done || "officeDone")) };
