@@ -218,6 +218,8 @@ type AuditAnswer struct {
 	Missing []audit.Gap   `json:"missing"`
 	// Persons are those that a search by person has covered; none where this process knows no joins.
 	Persons []string `json:"persons,omitempty"`
+	// Next is the value of the parameter "to" that finds older entries; zero: there are none.
+	Next time.Time `json:"next,omitzero"`
 }
 
 // showAudit is GET /v1/audit. To look is written down as well. A citizen sees who looked
@@ -245,15 +247,47 @@ func (b *Base) showAudit(w http.ResponseWriter, r *http.Request) error {
 	}
 	v.Wrote(q.String())
 	q.By = b.access.Grants.Spelling(q.By)
-	out := b.searchJoined(r.Context(), q, persons)
-	if b.audit.own != nil && v.Caller != nil && slices.Contains(v.Caller.Persons, q.Person) {
-		entries, silent := b.audit.own(r.Context(), q)
-		out.Entries = audit.Newest(append(out.Entries, entries...), q.Most())
-		out.Silent = append(out.Silent, silent...)
-		slices.Sort(out.Silent)
-		out.Silent = slices.Compact(out.Silent)
-	}
+	out := auditPage(q, func(q audit.Query) AuditAnswer {
+		found := b.searchJoined(r.Context(), q, persons)
+		if b.audit.own != nil && v.Caller != nil && slices.Contains(v.Caller.Persons, q.Person) {
+			entries, silent := b.audit.own(r.Context(), q)
+			found.add(AuditAnswer{Entries: entries, Silent: silent}, q.Most())
+		}
+		return found
+	})
 	return web.WriteJSON(w, http.StatusOK, &out)
+}
+
+// auditPage is what a search finds, and where it goes on. The next page begins before a time, so
+// this one has all entries of its last moment, also beyond the limit.
+func auditPage(q audit.Query, search func(audit.Query) AuditAnswer) AuditAnswer {
+	most := q.Most()
+	q.Limit = most + 1 // one more than is shown says whether there are more
+	out := search(q)
+	if len(out.Entries) < q.Most() {
+		return out
+	}
+	last := out.Entries[most-1].At
+	if len(out.Entries) > most && out.Entries[most].At.Before(last) {
+		out.Entries = out.Entries[:most]
+	} else {
+		q.From, q.To, q.Limit = last, last.Add(1), audit.MaxFound
+		out.add(search(q), most+audit.MaxFound)
+	}
+	out.Next = last
+	return out
+}
+
+// add takes in what another search has found, and keeps so many entries.
+func (a *AuditAnswer) add(more AuditAnswer, most int) {
+	a.Entries, a.Silent = audit.Newest(append(a.Entries, more.Entries...), most), append(a.Silent, more.Silent...)
+	slices.Sort(a.Silent)
+	a.Silent = slices.Compact(a.Silent)
+	for _, gap := range more.Missing { // those of one process differ by how far its copy had come
+		if !slices.ContainsFunc(a.Missing, func(g audit.Gap) bool { return g.Process == gap.Process }) {
+			a.Missing = append(a.Missing, gap)
+		}
+	}
 }
 
 func (b *Base) joinedTo(p identity.Person) (persons []string, err error) {
@@ -282,15 +316,9 @@ func (b *Base) searchJoined(ctx context.Context, q audit.Query, persons []string
 	wg.Wait()
 	out := found[0]
 	for _, more := range found[1:] {
-		out.Entries, out.Silent = append(out.Entries, more.Entries...), append(out.Silent, more.Silent...)
-		for _, gap := range more.Missing { // those of one process differ by how far its copy had come
-			if !slices.ContainsFunc(out.Missing, func(g audit.Gap) bool { return g.Process == gap.Process }) {
-				out.Missing = append(out.Missing, gap)
-			}
-		}
+		out.add(more, q.Most())
 	}
-	slices.Sort(out.Silent)
-	out.Entries, out.Silent, out.Persons = audit.Newest(out.Entries, q.Most()), slices.Compact(out.Silent), persons
+	out.Persons = persons
 	return out
 }
 
@@ -305,7 +333,7 @@ func auditQuery(given url.Values) (q audit.Query, err error) {
 	}
 	if s := given.Get("limit"); s != "" {
 		if q.Limit, err = strconv.Atoi(s); err != nil || q.Limit < 1 || q.Limit > audit.MaxFound {
-			return q, problem.New(problem.Invalid, "the parameter limit is not a number from 1 to 1000", "send fewer, and go on with to= the time of the last entry")
+			return q, problem.New(problem.Invalid, "the parameter limit is not a number from 1 to 1000", "send fewer, and go on with to= the field next")
 		}
 	}
 	return q, nil

@@ -1,8 +1,10 @@
 package node
 
 import (
+	"maps"
 	"os"
 	"slices"
+	"strconv"
 	"testing"
 	"time"
 
@@ -71,6 +73,35 @@ func TestASearchFollowsJoinedPersons(t *testing.T) {
 		}
 		if time.Now().After(deadline) {
 			t.Fatalf("%+v", a)
+		}
+	}
+}
+
+// Goal: whoever follows next gets every entry once, whatever the limit, also where some are of one moment.
+func TestPagesOfASearchHaveEveryEntryOnce(t *testing.T) {
+	var log []audit.Entry
+	for i := range 2100 {
+		log = append(log, audit.Entry{At: time.Unix(int64(9000-i/3), 0), By: strconv.Itoa(i)})
+	}
+	search := func(q audit.Query) (a AuditAnswer) {
+		for _, e := range log {
+			if len(a.Entries) < q.Most() && !e.At.Before(q.From) && (q.To.IsZero() || e.At.Before(q.To)) {
+				a.Entries = append(a.Entries, e)
+			}
+		}
+		return a
+	}
+	for _, limit := range []int{0, 1, 3, 500, 999, audit.MaxFound} {
+		seen := map[string]int{}
+		for q, more := (audit.Query{Limit: limit}), true; more; more = !q.To.IsZero() {
+			a := auditPage(q, search)
+			for _, e := range a.Entries {
+				seen[e.By]++
+			}
+			q.To = a.Next
+		}
+		if len(seen) != len(log) || slices.Max(slices.Collect(maps.Values(seen))) != 1 {
+			t.Errorf("limit %d: %d of %d entries, or some twice", limit, len(seen), len(log))
 		}
 	}
 }

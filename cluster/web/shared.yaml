@@ -290,6 +290,7 @@ paths:
                 required: [entries, silent]
                 properties:
                   entries: {type: array, items: {type: object}}
+                  next: {type: string, format: date-time, description: 'there may be older entries: send it as to. Entries of that very moment are all here, also beyond limit'}
                   silent: {type: array, items: {type: string}, description: processes that did not answer; their copies were searched}
                   persons: {type: array, items: {type: string}, description: 'of a search by person at a display: that person and the documents that are joined to it, all of which were searched'}
                   missing:

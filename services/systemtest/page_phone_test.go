@@ -118,6 +118,16 @@ func (b *browser) phone(w *world) {
 		return lost === T().unanswered && await said() === lost;
 	})`)
 	b.holds("the officer is among those who looked", `$("looks").querySelector("li")`)
+	b.holds("older entries are offered, until there are none", `(async () => {
+		const asks = ask, entry = (by) => ({ at: "2022-09-05T04:00:00Z", by, roles: ["officer"], did: "GET /v1/code" }), older = $("looks").querySelector("button");
+		ask = async (path, options) => !path.startsWith("/v1/audit") ? asks(path, options) :
+			new Response(JSON.stringify(path.includes("to=") ? { entries: [entry("older")] } : { entries: [entry("newer")], next: "2022-09-05T04:00:00Z" }));
+		await $("looks").ontoggle();
+		const offered = !older.hidden && older.textContent === T().olderLooks;
+		await older.onclick();
+		ask = asks;
+		return offered && older.hidden && /newer.*older/.test($("looks").querySelector("ol").textContent);
+	})()`)
 	eval[bool](b, `$("contact").checked = true; $("declareSend").click(); true`)
 	b.holds("the declaration counts", `refresh().then(() => !$("undeclare").hidden)`)
 	b.look("phone-red")

@@ -31,6 +31,7 @@ type searchCommand struct {
 	Person string        `help:"Who was looked at: a pseudonym." placeholder:"P"`
 	By     string        `help:"Who did it: a principal." placeholder:"NAME"`
 	Since  time.Duration `help:"How far back." placeholder:"24h"`
+	Before time.Time     `help:"Only entries before this time, as the last line of a search gives it." placeholder:"TIME"`
 	Limit  int           `help:"Most entries." default:"100"`
 	Output string        `short:"o" help:"text or json." enum:"text,json" default:"text"`
 }
@@ -49,6 +50,9 @@ func (c *searchCommand) Run(ctx context.Context, out *term.Output) error {
 	}
 	if c.Since > 0 {
 		q.Set("from", time.Now().Add(-c.Since).UTC().Format(time.RFC3339))
+	}
+	if !c.Before.IsZero() {
+		q.Set("to", c.Before.Format(time.RFC3339Nano))
 	}
 	raw, err := h.search(ctx, q)
 	if err != nil {
@@ -89,6 +93,7 @@ func (h *house) search(ctx context.Context, q url.Values) ([]byte, error) {
 // answer is the part of GET /v1/audit that commands read.
 type answer struct {
 	Entries []audit.Entry
+	Next    string
 	Persons []string
 	Silent  []string
 	Missing []audit.Gap // nil: the process does not say
@@ -118,6 +123,9 @@ func (c *searchCommand) show(out *term.Output, raw []byte) error {
 	}
 	if c.Person != "" && told.Persons == nil {
 		out.Println("no display has said which documents are joined to this one: entries under those are missing")
+	}
+	if told.Next != "" {
+		out.Println("the list is cut here; for older entries add: --before " + told.Next)
 	}
 	return nil
 }

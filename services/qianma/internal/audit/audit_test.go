@@ -24,3 +24,11 @@ func TestASearchThatFollowedNoJoinsSaysSo(t *testing.T) {
 		}
 	}
 }
+
+func TestASearchThatIsCutSaysHowToGoOn(t *testing.T) {
+	var got strings.Builder
+	err := new(searchCommand).show(term.New(&got, &got), []byte(`{"next":"2022-03-01T20:00:00.5Z"}`))
+	if err != nil || !strings.Contains(got.String(), "--before 2022-03-01T20:00:00.5Z") {
+		t.Errorf("%v after %s", err, &got)
+	}
+}
