@@ -376,3 +376,43 @@ func TestTheCountiesAreThoseOfTheSampleDay(t *testing.T) {
 		t.Errorf("%v, want %v", counties, want)
 	}
 }
+
+func TestANameStaysWithTheTerritoryThatHadItLast(t *testing.T) {
+	h, a, b := open(t, Enforce), operatorOf("wu", "520103"), operatorOf("li", "520102")
+	for _, w := range []Wish{{Principal: "chen", Roles: []string{"community"}}, {Principal: "head", Roles: []string{"group"}, Unit: "school"}} {
+		may := func(by *Caller, want problem.Code) {
+			t.Helper()
+			again := w
+			if again.Division = by.Division; w.Unit != "" {
+				again.Principal = "another"
+			}
+			if _, _, _, err := h.grants.Grant(again, by, h.clock.Now()); codeOfError(err) != want {
+				t.Errorf("%s grants %+v: %v, want %q", by.Principal, again, err, want)
+			}
+		}
+		w.Division, w.Days = a.Division, 1
+		h.give(w, a)
+		h.take(h.grants.Revoke(w.Principal, "left", a, h.clock.Now()))
+		may(b, problem.ScopeForbidden)
+		may(a, "")
+		h.clock.Advance(time.Minute)
+		w.Division = b.Division
+		h.give(w, operatorOf("zhao", ""))
+		h.clock.Advance(48 * time.Hour)
+		may(a, problem.ScopeForbidden)
+		may(b, "")
+	}
+}
+
+func TestNoOperatorAloneMakesSomebodyAnotherPerson(t *testing.T) {
+	h, w := open(t, Enforce), wish("cit", "citizen", "520102")
+	h.grants.Policy.TwoOperators, w.Persons = true, []string{"p_" + strings.Repeat("a", 26)}
+	county := operatorOf("li", "520102")
+	if _, _, _, err := h.grants.Grant(w, county, noon); codeOfError(err) != problem.ScopeForbidden {
+		t.Errorf("a county grants it: %v", err)
+	}
+	id, _ := h.give(w, operatorOf("zhao", ""))
+	if _, err := h.grants.Countersign(id, county, noon); codeOfError(err) != problem.ScopeForbidden || h.stateOf(id) != Waiting {
+		t.Errorf("it is %s, and a county confirms it: %v", h.stateOf(id), err)
+	}
+}

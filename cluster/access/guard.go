@@ -150,6 +150,7 @@ func (g *Guard) verify(raw string) (*verified, fault) {
 		if why != fine {
 			return nil, why
 		}
+		c.guard = g
 		v = &verified{caller: c}
 	}
 	g.mu.Lock()

@@ -27,6 +27,7 @@ type Caller struct {
 	Grant     string // what the pass was issued for
 	Issued    time.Time
 	Ends      time.Time
+	guard     *Guard // that read the pass; nil: none did
 }
 
 // Types of what issuers sign: none can be taken for the other.

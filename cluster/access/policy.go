@@ -87,23 +87,46 @@ func (g *Grants) mayGiveLocally(r *record, by *Caller, now time.Time) error {
 	case foreign(r):
 		return problem.New(problem.ScopeForbidden, "the grant reaches beyond your territory", "name a division within it").With("cause", "territory_beyond")
 	case roles&provinceWide != 0:
-		return refuse("role_provincial", "the role "+(roles&provinceWide).String()+" reads of the whole province")
+		return refuse("role_provincial", "the role "+(roles&provinceWide).String()+" reaches people of the whole province")
 	case roles&unitBound != 0 && r.Unit == "":
 		return refuse("unit_missing", "without a unit, the role "+(roles&unitBound).String()+" is good for every one in the province")
-	case slices.ContainsFunc(g.live(r.Subject, now), foreign):
-		return refuse("name_taken", "the name "+r.Subject+" has a grant outside your territory")
+	case slices.ContainsFunc(g.lastHolders(g.byName[fold(r.Subject)], now), foreign):
+		return refuse("name_taken", "the name "+r.Subject+" has a grant outside your territory, or last had one there")
 	case r.unit() == "":
 		return nil
 	}
 	if code := divisionInUnit.FindString(r.Unit); strings.HasPrefix(code, by.Division[:2]) && !covers(by.Division, code) && !strings.HasPrefix(by.Division, territory(code)) {
 		return refuse("unit_beyond", "the unit "+r.Unit+" begins with a division outside your territory")
 	}
-	for _, e := range g.byID {
-		if held := e.grant; held != nil && strings.EqualFold(held.unit(), r.unit()) && foreign(held) && g.ownState(e, now) == Granted {
-			return refuse("unit_taken", "the unit "+r.unit()+" has a grant outside your territory")
-		}
+	same := slices.DeleteFunc(g.named(""), func(e *entry) bool { return !strings.EqualFold(e.terms().unit(), r.unit()) })
+	if slices.ContainsFunc(g.lastHolders(same, now), foreign) {
+		return refuse("unit_taken", "the unit "+r.unit()+" has a grant outside your territory, or last had one there")
 	}
 	return nil
+}
+
+// lastHolders are the terms of those grants that are in force or may come to be, or else of those
+// that ended last. Facts and logs go by names, so one stays with its territory.
+func (g *Grants) lastHolders(among []*entry, now time.Time) (last []*record) {
+	var ended time.Time
+	for _, e := range among {
+		end := now
+		if state := g.ownState(e, now); state != Granted && state != Waiting {
+			if e.grant == nil {
+				continue
+			}
+			if end = g.end(e); !end.Before(now) {
+				end = now.Add(-1) // distrusted, or by another process's clock
+			}
+		}
+		if end.After(ended) {
+			last, ended = nil, end
+		}
+		if end.Equal(ended) {
+			last = append(last, e.terms())
+		}
+	}
+	return last
 }
 
 // divisionInUnit finds the division that a unit's id begins with, as in 520103-01.

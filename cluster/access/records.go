@@ -127,6 +127,9 @@ func (g *Grants) Take(line string) (until time.Time, err error) {
 	defer g.mu.Unlock()
 	g.add(r)
 	g.changes.Add(1)
+	if r.Kind == granted && r.roles()&consented != 0 {
+		return r.ExpiresAt.Add(consentMax), nil
+	}
 	return r.ExpiresAt.Time, nil
 }
 

@@ -154,9 +154,9 @@ var administrators = RolesOf(Operator, SRE, Auditor)
 
 // The roles that the policy of grants tells apart.
 var (
-	deciders     = RolesOf(Officer, Approver, Operator, RuleService)
-	provinceWide = RolesOf(Auditor, SRE, Metrics) // no territory bounds what they read
-	unitBound    = RolesOf(Lab)                   // a unit bounds them, and no territory
+	deciders     = RolesOf(Officer, Approver, Operator, RuleService, Self)
+	provinceWide = RolesOf(Auditor, SRE, Metrics, Self) // no territory bounds what they read
+	unitBound    = RolesOf(Lab)                         // a unit bounds them, and no territory
 )
 
 // Compatible reports whether one principal may have all roles of the set.

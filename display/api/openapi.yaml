@@ -500,7 +500,7 @@ paths:
       summary: Take back the newest declaration of symptoms or contact
       description: >
         Once in 24 hours (once_a_day); declaration_unknown where there is none; signed_in_later from a
-        device that a slip signed in after the declaration.
+        device that a slip or a grant signed in after the declaration.
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
         - $ref: "#/components/parameters/Ack"
@@ -528,7 +528,7 @@ paths:
       description: >
         Exactly one of guardian, community and group (else consent_invalid). The person gives it, or their guardian, or an officer who names the
         signed form in evidence. A worker acts for 200 people, and a person has 32 consents (consent_limit). One to a worker
-        or a group that has no grant is stored, with the remark holder_unknown.
+        or a group that has no grant is stored, with the remark holder_unknown; it does not pass to who is granted the name later.
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
         - $ref: "#/components/parameters/Ack"
@@ -595,7 +595,8 @@ paths:
       x-scope: person
       summary: End a consent
       description: >
-        Whoever may give it may end it, and so may its holder. consent_missing where none was given.
+        Whoever may give it may end it, and so may its holder. consent_missing where none was given. Where the other carrier
+        cannot be asked, the ending is stored in any case, with the remark end_unconfirmed.
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
         - $ref: "#/components/parameters/Ack"

@@ -64,7 +64,15 @@ func (h *Handler) apply(req *office.Request, in *application) error {
 	if err := MayApplyFor(req, person, in.Document); err != nil {
 		return err
 	}
-	return req.SubmitOne(h.application(in, person, flags, appliedAt(req, person, in.At)))
+	row := h.application(in, person, flags, appliedAt(req, person, in.At))
+	if core.Owns(req.Visit, person) {
+		slip, err := h.SlipUnder(req.Context, req.Visit, person)
+		if err != nil {
+			return err
+		}
+		row.Confirm = onRecord(req, "applied", slip, person)
+	}
+	return req.SubmitOne(row)
 }
 
 // MayApplyFor checks an application that an officer enters. It says which county decides about the

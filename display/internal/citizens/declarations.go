@@ -75,13 +75,22 @@ func (h *Handler) declare(req *office.Request, in *declareInput) error {
 		f.At = max(f.At, slip.UsedAt) // else the person's older devices could not take it back
 	}
 	row := h.RowOf(f)
-	row.Confirm = func(r *machine.Receipt) error {
+	row.Confirm = onRecord(req, "declared", slip, person)
+	return req.SubmitOne(row)
+}
+
+// onRecord tells a person what a device did in their name, and which member of staff let it in.
+func onRecord(req *office.Request, did string, slip core.Slip, person identity.Person) func(*machine.Receipt) error {
+	return func(r *machine.Receipt) error {
 		if slip.Issuer != "" && r.Rows[0].Status == machine.Accepted && !r.Replayed {
-			req.Visit.Did("declared on a device that a slip of "+slip.Issuer+" signed in", person)
+			by := "slip"
+			if req.Visit.Caller.Grant != "" {
+				by = "grant"
+			}
+			req.Visit.Did(did+" on a device that a "+by+" of "+slip.Issuer+" signed in", person)
 		}
 		return nil
 	}
-	return req.SubmitOne(row)
 }
 
 type correctInput struct {

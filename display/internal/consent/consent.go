@@ -2,7 +2,10 @@
 // worker act for them, and a school or an employer learns whether they may pass.
 //
 // It promises that a consent counts only until its day or its end, whichever is first, and that a
-// guardian's counts only beside a binding. A consent is kept under the document that it was given
+// guardian's counts only beside a binding. One that a guardian gave counts only beside the guardian's
+// own, and none passes to somebody who is granted its holder's name later.
+//
+// A consent is kept under the document that it was given
 // with, and counts for those that are joined to it. All consents lie in one shard, whose leader can so
 // count those of a holder.
 package consent
@@ -48,7 +51,8 @@ const (
 	codeInvalid = "consent_invalid"
 	codeTooMany = "consent_limit"
 	codeMissing = "consent_missing"
-	codeNobody  = "holder_unknown" // a remark
+	codeNobody  = "holder_unknown"  // a remark
+	codeUnheard = "end_unconfirmed" // a remark
 )
 
 // Kinds are the kinds of fact of this package.
@@ -59,7 +63,8 @@ var Kinds = []*kinds.Kind{kinds.Declare(kinds.Of[*displaypb.Consented]{
 	Refusals: []machine.Refusal{
 		{Code: codeInvalid, Message: "the consent names no holder or more than one, or lasts too long", Fix: "send one of guardian, community (for at most 90 days) and group (for at most 30 days)"},
 		{Code: codeTooMany, Message: "the community worker acts for 200 people already, or the person has given 32 consents", Fix: "end one that is no longer needed, with POST /v1/consents/end"},
-		{Code: codeNobody, Message: "the consent is stored, and nobody can use it: no community worker or group has a grant under this name", Fix: "check the spelling; if it is wrong, end this consent and give it again, else have an operator grant the role"},
+		{Code: codeNobody, Message: "the consent is stored, and nobody can use it: no community worker or group has a grant under this name", Fix: "check the spelling; if it is wrong, end this consent and give it again, else have an operator grant the role, and then give it again"},
+		{Code: codeUnheard, Message: "the ending is stored, and the other carrier could not be asked: a consent that it has counts there until the carriers meet, and then ends", Fix: "check the holder's name, and look at GET /v1/consents when the carriers are in touch"},
 		{Code: codeMissing, Message: "this person has given no such consent, or it has ended", Fix: "GET /v1/consents shows those that count; the person gives one with POST /v1/consents"},
 	},
 })}
@@ -153,9 +158,7 @@ func judge(c *kinds.Command, f *displaypb.Consented) (machine.Status, string) {
 	switch {
 	case was != nil && *was == *f:
 		return machine.Duplicate, ""
-	case f.Ended && was == nil:
-		return machine.Rejected, codeMissing
-	case f.Ended:
+	case f.Ended: // also of one that has not arrived from the other carrier
 	case t.days > 0 && (f.Until <= f.At || f.Until > f.At+int64(t.days)*day):
 		return machine.Rejected, codeInvalid
 	case !counts(was, c.Now) && (full(h.prefix(), t.people) || full(personPrefix(f.Person), maxHolders)):

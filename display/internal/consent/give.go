@@ -2,9 +2,11 @@ package consent
 
 import (
 	"cmp"
+	"context"
 	"math"
 	"slices"
 	"strings"
+	"time"
 
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
@@ -40,23 +42,22 @@ type giveInput struct {
 // maxDays bounds what a request may ask for: until a newborn is of age.
 const maxDays = 18 * 366
 
-// draft is the fact about two parties, dated after the last one about them. said are the person's
-// documents under which there is one.
-func (h *Handler) draft(req *office.Request, in *parties) (f *displaypb.Consented, said []displaypb.Person, err error) {
+// draft is the fact about two parties, dated after the last one about them, if there is one: said.
+func (h *Handler) draft(req *office.Request, in *parties) (f *displaypb.Consented, said bool, err error) {
 	person, _, bad := h.Identify(&in.Who)
 	if bad != nil {
-		return nil, nil, bad
+		return nil, false, bad
 	}
 	all := []holder{named(community, in.Community), named(group, in.Group)}
 	if in.Guardian != nil {
 		g, _, bad := h.Identify(in.Guardian)
 		if bad != nil {
-			return nil, nil, bad
+			return nil, false, bad
 		}
 		all = append(all, holder{guardian, g.String()})
 	}
 	if all = slices.DeleteFunc(all, func(to holder) bool { return to.name == "" }); len(all) != 1 {
-		return nil, nil, h.Explain(codeInvalid)
+		return nil, false, h.Explain(codeInvalid)
 	}
 	f = &displaypb.Consented{Person: displaypb.Person(person), Role: all[0].role, Holder: all[0].name, At: req.At}
 	if c := req.Visit.Caller; c != nil && !core.Owns(req.Visit, person) {
@@ -66,7 +67,7 @@ func (h *Handler) draft(req *office.Request, in *parties) (f *displaypb.Consente
 	err = h.ReadNewest(req.Context, shard, func(v machine.View) {
 		for _, document := range documents {
 			if was := all[0].newest(v, displaypb.Person(document)); was != nil {
-				f.At, said = max(f.At, was.At+1), append(said, was.Person)
+				f.At, said = max(f.At, was.At+1), true
 			}
 		}
 	})
@@ -77,10 +78,15 @@ func (h *Handler) draft(req *office.Request, in *parties) (f *displaypb.Consente
 // the holder, or a guardian; a guardian does not decide about guardians.
 func (h *Handler) mayDecide(req *office.Request, f *displaypb.Consented, doc *identity.Document) error {
 	v, person := req.Visit, identity.Person(f.Person)
-	if core.Owns(v, person) || v.Caller == nil {
+	if v.Caller == nil {
 		return nil
 	}
-	if role, err := h.RoleOf(v.Caller, person); err != nil || f.Role != guardian && role == guardian {
+	role, err := h.RoleOf(v.Caller, person)
+	if err != nil {
+		return err
+	}
+	if core.Owns(v, person) || f.Role != guardian && role == guardian {
+		_, err := h.SlipUnder(req.Context, v, person) // refuses a device that no longer speaks for the person
 		return err
 	}
 	if bad := asOfficer(v, person); bad != nil {
@@ -136,6 +142,7 @@ func (h *Handler) give(req *office.Request, in *giveInput) error {
 	if in.Days == 0 {
 		in.Days = terms[f.Role].days
 	}
+	f.At = max(f.At, heldSince(req.Visit.Caller, holderOf(f))) // a grant of this second, or by another clock
 	if in.Days > 0 {
 		f.Until = f.At + int64(in.Days)*day
 	}
@@ -147,6 +154,7 @@ func (h *Handler) give(req *office.Request, in *giveInput) error {
 	local := h.replica()
 	if by := local.mandate(req.Visit.Caller, person); by != nil && by.Role == guardian && f.Role != guardian && !core.Owns(req.Visit, person) {
 		f.Person = by.Person // the ward's own document: a join may turn out to be wrong
+		f.By = access.Proven + by.Holder
 	}
 	bound := local.bound(holderOf(f), person)
 	if err := cmp.Or(local.err, req.Err()); err != nil {
@@ -157,7 +165,11 @@ func (h *Handler) give(req *office.Request, in *giveInput) error {
 			return err
 		}
 	}
-	return h.submit(req, "consent given", f)
+	remark := ""
+	if !granted(req.Visit, holderOf(f)) {
+		remark = codeNobody
+	}
+	return h.submit(req, "consent given", remark, f)
 }
 
 // mayHandOn checks that the caller could take back every declaration that colours a person's code.
@@ -185,8 +197,13 @@ func (h *Handler) bind(req *office.Request, f *displaypb.Consented) error {
 }
 
 // end is POST /v1/consents/end. It ends the consent under each joined document, so that no parting
-// brings it back. The holder may give a consent up too.
+// brings it back. The holder may give a consent up too. Where the other carrier cannot be asked, it may
+// have one that is not known here: the ending is stored all the same, and wins as the newer word.
 func (h *Handler) end(req *office.Request, in *parties) error {
+	remark := ""
+	if !h.holdsAll(req.Context) {
+		remark = codeUnheard
+	}
 	f, said, err := h.draft(req, in)
 	if err != nil {
 		return err
@@ -197,19 +214,34 @@ func (h *Handler) end(req *office.Request, in *parties) error {
 			return err
 		}
 	}
-	if len(said) == 0 {
-		said = append(said, f.Person) // the judge refuses it
+	if !said && remark == "" {
+		return h.Explain(codeMissing)
 	}
-	all := make([]*displaypb.Consented, len(said))
-	for i := range said {
-		all[i] = new(*f)
-		all[i].Person = said[i]
+	var all []*displaypb.Consented
+	for _, document := range req.Documents(identity.Person(f.Person)) {
+		one := *f
+		one.Person = displaypb.Person(document)
+		all = append(all, &one)
 	}
-	return h.submit(req, "consent ended", all...)
+	if err := req.Err(); err != nil {
+		return err
+	}
+	return h.submit(req, "consent ended", remark, all...)
 }
 
-// submit commits facts about one person and holder together, and answers for the first.
-func (h *Handler) submit(req *office.Request, did string, facts ...*displaypb.Consented) error {
+// syncWait bounds how long an ending waits for the consents of the other carrier.
+const syncWait = 2 * time.Second
+
+// holdsAll reports whether this process has come to hold every consent that was given so far.
+func (h *Handler) holdsAll(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, syncWait)
+	defer cancel()
+	return h.Alone() || h.Linked() && h.Remote.Sync(ctx, shard)
+}
+
+// submit commits facts about one person and holder together, and answers for the first, with a remark
+// if there is one.
+func (h *Handler) submit(req *office.Request, did, remark string, facts ...*displaypb.Consented) error {
 	var rows []office.Row
 	for _, f := range facts {
 		rows = append(rows, h.RowIn(shard, f))
@@ -225,8 +257,8 @@ func (h *Handler) submit(req *office.Request, did string, facts ...*displaypb.Co
 		}
 	}
 	receipt.Rows = receipt.Rows[:1]
-	if receipt.Rows[0].Status != machine.Rejected && !f.Ended && !granted(req.Visit, holderOf(f)) {
-		receipt.Rows = []machine.Row{{Status: receipt.Rows[0].Status, Code: codeNobody}}
+	if receipt.Rows[0].Status != machine.Rejected && remark != "" {
+		receipt.Rows = []machine.Row{{Status: receipt.Rows[0].Status, Code: remark}}
 	}
 	return req.WriteOne(receipt)
 }

@@ -126,18 +126,46 @@ func (r *replica) documents(p identity.Person) []identity.Person {
 func (r *replica) mandate(c *access.Caller, p identity.Person) *displaypb.Consented {
 	documents := r.documents(p)
 	for _, to := range holdersOf(c) {
-		if f := to.lastWord(r, documents); to.role != group && counts(f, r.core.Now()) && r.bound(to, identity.Person(f.Person)) {
+		if f := to.lastWord(r, documents); to.role != group && r.backed(f) && f.At >= heldSince(c, to) {
 			return f
 		}
 	}
 	return nil
 }
 
-// stands reports whether a consent has its binding, and no later word under a joined document.
+// heldSince is from when on the consents to a name are those of who has it now, in Unix ms.
+func heldSince(c *access.Caller, to holder) int64 {
+	role, granted := map[string]access.Role{community: access.Community, group: access.Group}[to.role]
+	if !granted {
+		return 0
+	}
+	return max(0, c.HeldSince(role, to.name).UnixMilli())
+}
+
+// backed reports whether a consent, which may be nil, counts now and has what it rests on: a guardian's
+// its binding, and one that a guardian gave that guardian's own.
+func (r *replica) backed(f *displaypb.Consented) bool {
+	if !counts(f, r.core.Now()) {
+		return false
+	}
+	p := identity.Person(f.Person)
+	if giver, ok := giverOf(f); ok {
+		return r.backed(giver.lastWord(r, r.documents(p)))
+	}
+	return r.bound(holderOf(f), p)
+}
+
+// giverOf is the guardian who gave a consent to a worker or a group, if one did.
+func giverOf(f *displaypb.Consented) (holder, bool) {
+	name, _, _ := strings.Cut(strings.TrimPrefix(f.By, access.Proven), ".")
+	_, err := identity.ParsePerson(name)
+	return holder{guardian, name}, err == nil && f.Role != guardian
+}
+
+// stands reports whether a consent is backed, and has no later word under a joined document.
 func (r *replica) stands(consents getter, f *displaypb.Consented) bool {
-	to, p := holderOf(f), identity.Person(f.Person)
-	last := to.lastWord(consents, r.documents(p))
-	return last != nil && last.Person == f.Person && r.bound(to, p)
+	last := holderOf(f).lastWord(consents, r.documents(identity.Person(f.Person)))
+	return last != nil && last.Person == f.Person && r.backed(f)
 }
 
 // bound reports whether a holder needs no binding to a person, or has one.

@@ -75,7 +75,7 @@ func (h *Handler) show(w http.ResponseWriter, r *http.Request) error {
 			found = append(found, current(view, prefix, after, snap.At, rest.PageRows+1)...)
 		}
 	})
-	out := pageOf(snap, local, found, q.Has("person"))
+	out := pageOf(snap, local, v.Caller, found, q.Has("person"))
 	if err := cmp.Or(err, local.err); err != nil {
 		return err
 	}
@@ -99,16 +99,20 @@ func (h *Handler) maySee(v *access.Visit, p identity.Person) error {
 	return nil
 }
 
-func pageOf(snap *office.Snapshot, local *replica, found []*displaypb.Consented, ofPerson bool) *page {
+func pageOf(snap *office.Snapshot, local *replica, c *access.Caller, found []*displaypb.Consented, ofPerson bool) *page {
 	out := &page{Consents: []Answer{}}
 	slices.SortStableFunc(found, func(a, b *displaypb.Consented) int { return bytes.Compare(a.Person[:], b.Person[:]) })
 	if len(found) > rest.PageRows {
 		found = found[:rest.PageRows]
 		out.Next = identity.Person(found[len(found)-1].Person).String()
 	}
+	since := map[holder]int64{}
 	for _, f := range found {
-		p := identity.Person(f.Person)
-		if !local.stands(local, f) {
+		p, to := identity.Person(f.Person), holderOf(f)
+		if _, known := since[to]; !known {
+			since[to] = heldSince(c, to)
+		}
+		if f.At < since[to] || !local.stands(local, f) {
 			continue
 		}
 		one := Answer{Person: p.String(), Role: f.Role, Holder: f.Holder, At: rest.FormatTime(f.At)}

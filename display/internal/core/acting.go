@@ -53,22 +53,27 @@ func (c *Core) ActFor(v *access.Visit, p identity.Person) *problem.Problem {
 	return nil
 }
 
-// Slip is one that has signed a device in.
+// Slip is one that has signed a device in, or a grant of the role citizen, which counts as one.
 type Slip struct {
 	UsedAt int64  // Unix ms
 	Issuer string // the principal
 }
 
-var errSignedInLater = problem.New("signed_in_later", "this device signed in with a slip after the declaration, so it neither takes that back nor lets anybody else; nothing was done",
+var errSignedInLater = problem.New("signed_in_later", "this device signed in with a slip or a grant after the declaration, so it neither takes that back nor lets anybody else; nothing was done",
 	"use a device that was signed in then, or ask an officer of the person's county, who corrects a declaration and enters a consent")
+
+// SlipUnder is SlipOf where access is enforced, and else the zero Slip.
+func (c *Core) SlipUnder(ctx context.Context, v *access.Visit, p identity.Person) (Slip, error) {
+	if v.Caller == nil || !v.Enforced() {
+		return Slip{}, nil
+	}
+	return c.SlipOf(ctx, v.Caller, p)
+}
 
 // MayTakeBack refuses a device that a slip signed in after a person's declaration. One member of
 // staff issues a slip and can use it, so it gives no say about what the person said before.
 func (c *Core) MayTakeBack(ctx context.Context, v *access.Visit, p identity.Person, declaredAt int64) error {
-	if v.Caller == nil || !v.Enforced() {
-		return nil
-	}
-	slip, err := c.SlipOf(ctx, v.Caller, p)
+	slip, err := c.SlipUnder(ctx, v, p)
 	if err == nil && slip.UsedAt > declaredAt {
 		return errSignedInLater
 	}

@@ -84,7 +84,7 @@ func judgeOpening(r machine.Reader, f *displaypb.SessionOpened, now int64) (mach
 	if f.Device == (displaypb.ID{}) || f.Until <= f.At {
 		return machine.Rejected, rules.CodeMalformed
 	}
-	if slices.ContainsFunc(live(r, f.Person, f.Device[:], now), func(s session) bool { return s.Slip == f.Slip }) {
+	if slices.ContainsFunc(live(r, f.Person, f.Device[:], now), func(s session) bool { return s.Slip == f.Slip && s.Proof == f.Proof }) {
 		return machine.Duplicate, ""
 	}
 	if f.Slip == (displaypb.ID{}) {

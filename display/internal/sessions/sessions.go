@@ -7,8 +7,10 @@
 package sessions
 
 import (
+	"cmp"
 	"context"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -112,10 +114,16 @@ func (h *Handler) newest(ctx context.Context) reader {
 	}
 }
 
-// signedIn returns nil if a person has a session on a device.
+// signedIn returns nil if a person has a session on a device. That of a child who is known by the
+// owner's number counts only while no other guardian is on record.
 func (h *Handler) signedIn(read reader, d device, p identity.Person) error {
-	shard, ok := h.ShardOf(p), false
-	err := read(shard, func(r machine.Reader) { ok = len(live(r, displaypb.Person(p), d.id[:], h.Now())) > 0 })
+	var all []session
+	shard := h.ShardOf(p)
+	err := read(shard, func(r machine.Reader) { all = live(r, displaypb.Person(p), d.id[:], h.Now()) })
+	ok := slices.ContainsFunc(all, func(s session) bool { return s.Proof != byGuardian })
+	if err == nil && !ok && len(all) > 0 {
+		ok, err = h.soleGuardian(read, d.owner, p)
+	}
 	switch {
 	case err != nil || ok:
 		return err
@@ -142,15 +150,21 @@ func (h *Handler) permit(read reader, d device, p identity.Person) (access.Calle
 }
 
 // SlipOf is the slip that last signed in a person, or the owner, on the device of a pass. A device
-// that was shut out is refused, though its pass has minutes left.
+// that no longer has what its pass says is refused, though that has minutes left.
 func (h *Handler) SlipOf(ctx context.Context, c *access.Caller, p identity.Person) (last core.Slip, err error) {
+	if c.Grant != "" && c.Roles.Has(access.Citizen) {
+		by, at := c.Origin()
+		return core.Slip{UsedAt: at.UnixMilli(), Issuer: by}, nil
+	}
 	d, ok := deviceIn(c)
 	if !ok {
 		return last, nil
 	}
 	read := h.newest(ctx)
-	if _, err := h.permit(read, d, p); err != nil {
+	if as, err := h.permit(read, d, p); err != nil {
 		return last, err
+	} else if slices.Contains(c.Persons, p.String()) && !slices.Contains(as.Persons, p.String()) {
+		return last, errEnded
 	}
 	for _, one := range []identity.Person{d.owner, p} {
 		err := read(h.ShardOf(one), func(r machine.Reader) {
@@ -171,11 +185,22 @@ func (h *Handler) SlipOf(ctx context.Context, c *access.Caller, p identity.Perso
 	return last, nil
 }
 
-// guardianOf is the zero Person for somebody who has none.
-func guardianOf(r machine.Reader, p identity.Person) identity.Person {
-	var s rules.State
-	s.Read(r, displaypb.Person(p))
-	return identity.Person(s.Guardian)
+// soleGuardian reports whether a child has no guardian on record but a device's owner, under any
+// document of either.
+func (h *Handler) soleGuardian(read reader, owner, child identity.Person) (bool, error) {
+	own, unread := h.Documents(owner)
+	documents, err := h.Documents(child)
+	if err := cmp.Or(err, unread); err != nil {
+		return false, err
+	}
+	for _, p := range documents {
+		var s rules.State
+		err := read(h.ShardOf(p), func(r machine.Reader) { s.Read(r, displaypb.Person(p)) })
+		if err != nil || slices.ContainsFunc(s.Guardians, func(g displaypb.Person) bool { return !slices.Contains(own, identity.Person(g)) }) {
+			return false, err
+		}
+	}
+	return true, nil
 }
 
 // replicaWait is how long an answer waits for the other carrier, where the next request may go.

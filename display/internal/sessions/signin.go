@@ -72,6 +72,12 @@ func (h *Handler) open(r *http.Request, in *opening) (d device, p identity.Perso
 			return d, p, err
 		}
 	}
+	child := h.childOf(owner, in.Document)
+	if child {
+		if child, err = h.soleGuardian(read, owner, p); err != nil {
+			return d, p, err
+		}
+	}
 	now, v := h.Now(), web.Visit(r)
 	f := &displaypb.SessionOpened{Person: displaypb.Person(p), Device: d.id, Platform: platformOf(r.UserAgent()), At: now, Until: now + sessionLife.Milliseconds()}
 	switch {
@@ -79,7 +85,7 @@ func (h *Handler) open(r *http.Request, in *opening) (d device, p identity.Perso
 		f.Proof, f.Slip = bySlip, slipDigest(p, in.Slip)
 	case h.vouched(v.Caller, p):
 		f.Proof = byProvider
-	case h.childOf(owner, in.Document):
+	case child:
 		f.Proof = byGuardian
 	default: // a ward, or somebody who is signed in here
 		if _, err = h.permit(read, d, p); errors.Is(err, errEnded) {
@@ -88,7 +94,7 @@ func (h *Handler) open(r *http.Request, in *opening) (d device, p identity.Perso
 		return d, p, err
 	}
 	// Judged here first, so that whoever guesses writes nothing to the log.
-	status, refusal, guardian := machine.Accepted, "", identity.Person{}
+	status, refusal := machine.Accepted, ""
 	behind := h.IsUnknown(h.ShardOf(p))
 	err = read(h.ShardOf(p), func(r machine.Reader) {
 		status, refusal = judgeOpening(r, f, now)
@@ -96,7 +102,6 @@ func (h *Handler) open(r *http.Request, in *opening) (d device, p identity.Perso
 		if slip := slipOf(r, f.Person, f.Slip); status == machine.Accepted && slip != nil && v.RevokedSince(slip.Issuer, time.UnixMilli(slip.At)) {
 			status, refusal = machine.Rejected, codeSlip
 		}
-		guardian = guardianOf(r, p)
 	})
 	switch {
 	case err != nil || status == machine.Duplicate:
@@ -105,8 +110,6 @@ func (h *Handler) open(r *http.Request, in *opening) (d device, p identity.Perso
 		return d, p, errBehind
 	case status == machine.Rejected:
 		return d, p, h.Explain(refusal)
-	case f.Proof == byGuardian && guardian != identity.Person{} && guardian != owner:
-		return d, p, errProof
 	}
 	if _, err := h.commit(r.Context(), f); err != nil {
 		return d, p, err

@@ -1,0 +1,161 @@
+package api
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"qianma/cluster/access"
+)
+
+// granted is a caller who has just been given a grant for what its pass says.
+func (g *gate) granted(c access.Caller) access.Caller {
+	g.t.Helper()
+	w := access.Wish{Principal: c.Principal, Roles: c.Roles.Names(), Division: c.Division, Unit: c.Unit, Persons: c.Persons}
+	line, id, _, err := g.grants.Grant(w, new(caller("li", "", access.Operator)), g.clock.Now())
+	if err == nil {
+		_, err = g.grants.Take(line)
+	}
+	if err != nil {
+		g.t.Fatal(err)
+	}
+	c.Grant = id
+	return c
+}
+
+func (g *gate) revoked(c access.Caller) {
+	g.t.Helper()
+	line, err := g.grants.Revoke(c.Grant, "left", nil, g.clock.Now())
+	if err == nil {
+		_, err = g.grants.Take(line)
+	}
+	if err != nil {
+		g.t.Fatal(err)
+	}
+}
+
+// Goal: a consent stays over a renewal, and goes to nobody else who is granted its holder's name.
+func TestAConsentDoesNotPassToTheNextHolderOfAName(t *testing.T) {
+	for name, c := range map[string]struct {
+		county        string
+		revoke, keeps bool
+		pause         time.Duration
+	}{
+		"renewed":                      {"520103", false, true, time.Minute},
+		"beside it in another county":  {"520102", false, false, time.Minute},
+		"revoked and granted again":    {"520103", true, false, time.Minute},
+		"the same, all in that second": {"520103", true, false, 0},
+	} {
+		for role, to := range map[access.Role]string{access.Community: `"community":"chen"`, access.Group: `"group":"chen"`} {
+			t.Run(name+"/"+role.String(), func(t *testing.T) {
+				g, p := newGate(t), somebody(1)
+				has := func(holder access.Caller, want bool) {
+					t.Helper()
+					if role == access.Group {
+						g.told(holder, "/v1/groups/check", map[bool]string{true: `"result"`, false: "consent_missing"}[want], `{"rows":[{"person":%q}]}`, p)
+					} else {
+						g.told(holder, "/v1/code?person="+p.String(), map[bool]string{true: `"colour"`, false: forbidden}[want], "")
+					}
+					if said := g.told(holder, "/v1/consents", "consents", ""); strings.Contains(said, p.String()) != want {
+						t.Errorf("it lists %s", said)
+					}
+				}
+				first := g.granted(caller("chen", "520103", role))
+				g.told(phoneOf(p), "/v1/consents", taken, `{"person":%q,%s}`, p, to)
+				has(first, true)
+				if g.later(c.pause); c.revoke {
+					g.revoked(first)
+				}
+				next := g.granted(caller("chen", c.county, role))
+				if !c.revoke {
+					g.revoked(first)
+				}
+				has(next, c.keeps)
+				if said := g.told(phoneOf(p), "/v1/consents?person="+p.String(), "consents", ""); strings.Contains(said, "chen") != c.keeps {
+					t.Errorf("the person sees %s", said)
+				}
+				g.told(phoneOf(p), "/v1/consents", taken, `{"person":%q,%s}`, p, to)
+				has(next, true)
+			})
+		}
+	}
+}
+
+func TestWhatAGuardianGaveEndsWithTheGuardiansConsent(t *testing.T) {
+	for _, ended := range []bool{true, false} {
+		g, ward, mother := newGate(t), somebody(1), phoneOf(somebody(2))
+		mother.Principal = "named-by-the-provider"
+		worker, school := caller("chen", "520103", access.Community), caller("school", "520103", access.Group)
+		g.told(phoneOf(ward), "/v1/consents", taken, `{"person":%q,"guardian":%s,"days":1}`, ward, personJSON(somebody(2)))
+		g.told(mother, "/v1/consents", taken, `{"person":%q,"community":"chen"}`, ward)
+		g.told(mother, "/v1/consents", taken, `{"person":%q,"group":"school"}`, ward)
+		g.told(worker, "/v1/code?person="+ward.String(), `"colour"`, "")
+		if ended {
+			g.told(phoneOf(ward), "/v1/consents/end", taken, `{"person":%q,"guardian":%s}`, ward, personJSON(somebody(2)))
+		} else {
+			g.later(25 * time.Hour)
+		}
+		g.told(worker, "/v1/code?person="+ward.String(), forbidden, "")
+		g.told(school, "/v1/groups/check", "consent_missing", `{"rows":[{"person":%q}]}`, ward)
+		g.told(phoneOf(ward), "/v1/consents?person="+ward.String(), `"consents":[]`, "")
+	}
+}
+
+// Goal: behind a cut an ending is stored and says so; it is refused only where both carriers know of no consent.
+func TestAConsentThatIsNotHereYetCanBeEnded(t *testing.T) {
+	cut, p := false, somebody(1)
+	s := newSignIns(t, func(c *Config) {
+		c.Others = func(int) (time.Time, bool) { return c.Clock.Now(), true }
+		c.Sync = func(context.Context, int) bool { return !cut }
+	})
+	const consent = `{"person":%q,"community":"chen"}`
+	s.told(phoneOf(p), "/v1/consents/end", "consent_missing", consent, p)
+	cut = true
+	if said := s.told(phoneOf(p), "/v1/consents/end", "end_unconfirmed", consent, p); !strings.Contains(said, taken) {
+		t.Error(said)
+	}
+	cut = false
+	s.told(phoneOf(p), "/v1/consents/end", taken, consent, p) // the ending is known
+}
+
+// Goal: a phone loses a child, with the pass that it still holds, once another guardian is bound.
+func TestAChildLeavesThePhoneOfAReplacedGuardian(t *testing.T) {
+	s, own := newSignIns(t), newPhone("a")
+	father := s.open("", own, residentCard(fatherID), s.slip(fatherID), "").Person
+	document := `"document":{"kind":"guardian_child","number":"` + fatherID + `1"}`
+	child, officer := s.open("", own, document, "", ""), s.pass(caller("wang", "", access.Officer))
+	pair := func(guardian string) string {
+		return fmt.Sprintf(`{"person":%q,"guardian":{%s},"evidence":"court 1"}`, child.Person, residentCard(guardian))
+	}
+	s.call("", officer, "POST", "/v1/consents", pair(motherID))
+	s.renew("pass_revoked", own, child.Person)
+	s.renew("", own, father)
+	s.open("slip_needed", own, document, "", "")
+	s.call("pass_revoked", child.Pass, "POST", "/v1/consents/end", strings.Replace(pair(motherID), `,"evidence":"court 1"`, "", 1))
+	s.call("pass_revoked", child.Pass, "POST", "/v1/consents", pair(fatherID))
+	s.call("pass_revoked", child.Pass, "POST", "/v1/citizens", "{"+document+`,"name":"Wang","division":"520102"}`)
+
+	s.clock.Advance(time.Second)
+	s.call("", officer, "POST", "/v1/consents", pair(fatherID)) // one guardian of two
+	s.call("pass_revoked", child.Pass, "POST", "/v1/consents", pair(motherID))
+	pass := s.open("", own, document, "", "").Pass
+	s.call("", pass, "GET", "/v1/code?person="+child.Person, "")
+	s.call("scope_forbidden", pass, "POST", "/v1/consents", pair(motherID))
+}
+
+func TestAGrantForAPersonGivesNoMoreThanASlip(t *testing.T) {
+	s, p := newSignIns(t), somebody(1)
+	s.told(phoneOf(p), "/v1/declarations", taken, `{"person":%q,"contact":true}`, p)
+	device := phoneOf(p)
+	device.Principal = "cit"
+	device = s.granted(device)
+	s.told(device, "/v1/declarations/withdrawal", "signed_in_later", `{"person":%q}`, p)
+	s.told(device, "/v1/consents", "signed_in_later", `{"person":%q,"community":"chen"}`, p)
+	s.told(device, "/v1/declarations", taken, `{"person":%q,"symptoms":["cough"]}`, p)
+	if last := s.notes[len(s.notes)-1]; last.Person != p.String() || last.Why != "declared on a device that a grant of li signed in" {
+		t.Errorf("on record is %+v", last)
+	}
+	s.told(device, "/v1/declarations/withdrawal", taken, `{"person":%q}`, p) // its own
+}
