@@ -31,6 +31,7 @@ import (
 	"qianma/display/internal/figures"
 	"qianma/display/internal/help"
 	"qianma/display/internal/jobs"
+	"qianma/display/internal/leads"
 	"qianma/display/internal/listfile"
 	"qianma/display/internal/lists"
 	"qianma/display/internal/looks"
@@ -107,6 +108,7 @@ func New(c Config) *API {
 		restrictions.New(o, restricted).Part(),
 		{Jobs: []jobs.Job{restricted.Job()}},
 		listPart.Part(),
+		leads.Part(listPart),
 		listfile.Part(c.ListReader),
 		taskPart.Part(),
 		appeals.New(o, a.codes).Part(),

@@ -80,7 +80,7 @@ func TestARowThatAddsMakesNobodyMilder(t *testing.T) {
 	h := newHouse(t, 4)
 	h.edition(1, asContact)
 	added, codes := h.edition(1, asBystander+adds)
-	if fmt.Sprint(codes) != "[listed_twice]" {
+	if fmt.Sprint(codes) != "[added]" {
 		t.Errorf("answered %v", codes)
 	}
 	h.colours("red", somebody(1))

@@ -973,7 +973,7 @@ paths:
       x-scope: division
       summary: Add up to 1000 rows to lists, each answered by itself
       description: >
-        A row is accepted when it says something new, with handed_over, already_ended, outside_period, begins_again, below_rules, listed_twice, home_unknown, changed or
+        A row is accepted when it says something new, with handed_over, already_ended, outside_period, begins_again, below_rules, listed_twice, added, home_unknown, changed or
         already_restricted where that is so, and a duplicate when it is in force or waits already.
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
@@ -1039,13 +1039,28 @@ paths:
                         line: {type: integer}
                         sheet: {type: string}
                         row: {$ref: "#/components/schemas/ListRow"}
-                        lead: {type: object, properties: {name: {type: string}, phone: {type: string}, division: {type: string}}}
+                        lead: {type: object, properties: {name: {type: string}, phone: {type: string}, note: {type: string}, division: {type: string}}}
                         code: {type: string}
                         message: {type: string}
                         fix: {type: string}
                         field: {type: string, description: whose cell is at fault}
                         subject: {type: string, description: that field's Chinese header}
                         omitted: {type: boolean, description: the file rules the person out}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/lists/check:
+    post:
+      operationId: checkList
+      x-roles: [officer]
+      x-scope: division
+      summary: What beginning a list would be answered; nothing is changed
+      description: If the upload would go on with a list, it is a duplicate, and the header Location names that list.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/ListOpening"}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/lists/rows/check:
     post:
@@ -1166,13 +1181,51 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Written"}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/leads/check:
+    post:
+      operationId: checkLeads
+      x-roles: [officer]
+      x-scope: division
+      summary: Which leads would be rejected; nothing is changed
+      description: One that its list has already is counted as accepted.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [rows]
+              properties:
+                rows:
+                  type: array
+                  minItems: 1
+                  maxItems: 1000
+                  items:
+                    type: object
+                    additionalProperties: false
+                    required: [phone]
+                    properties:
+                      list: {$ref: "#/components/schemas/FactID"}
+                      source: {type: string, pattern: '^[1-9][0-9]*$', maxLength: 12, description: of a list that is not opened yet}
+                      phone: {type: string, maxLength: 64}
+                      name: {type: string, maxLength: 150}
+                      note: {type: string, maxLength: 300}
+                      division: {type: string}
+                      urgency: {type: string, enum: [normal, urgent, immediate]}
+                      operator: {$ref: "#/components/schemas/Operator"}
+          application/x-ndjson:
+            schema: {type: string, description: "one row a line"}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/leads/match:
     post:
       operationId: matchLead
       x-roles: [officer]
       summary: Say who a lead is
       description: >
-        The officer in charge does this. While a list of their own office waits, the person becomes a row of it. Otherwise the
+        The officer in charge does this. While a list of their own office waits, the person becomes a row of it (list_waits). Otherwise the
         person is restricted under its reference, and two people answer for that. A restriction that has ended there does not
         begin again: the lead is closed with already_ended.
       parameters:
@@ -2674,6 +2727,7 @@ components:
             pools: {type: boolean, description: "a negative pool counts too"}
         level_at_least: {type: string, enum: [yellow, orange, red, purple], description: "counts where it is graver than the level that the row would have"}
         adds: {type: boolean, description: "the row joins what is in force for the person under its reference, instead of replacing it"}
+        mends: {type: string, description: "with adds: the list that has rejected the row. The row replaces the editions before that list, unless the person has a row on it or a later one"}
         last_contact:
           type: string
           format: date-time
@@ -2744,6 +2798,7 @@ components:
         later: {type: array, items: {$ref: "#/components/schemas/RelatedList"}, description: "later editions that are approved, whose people stay restricted if this list is withdrawn"}
         rows: {type: integer, description: people whom it restricts anew or otherwise}
         known: {type: integer, description: for whom nothing changes}
+        ended: {type: integer, description: "of known, whom it does not restrict: time, tests or a release have ended their rows"}
         missing: {type: integer, description: who are restricted by an earlier edition and do not stand on this one}
         late: {type: integer, description: "people with a row that missed the approval, and is not in force"}
         tests_unknown: {type: integer, description: "of rows, whom tests may have freed, while no middle store answers"}
@@ -3292,7 +3347,7 @@ components:
         the same), reference_closed, awaits_approval, proposal_unknown, proposal_closed, proposal_outdated, other_row_refused, restriction_unknown,
         ending_invalid, test_invalid, test_unknown,
         join_invalid, join_unknown, list_unknown, list_closed, taken_off, list_withdrawn, list_empty,
-        rows_differ, appeal_unknown, appeal_closed, task_unknown, task_closed, task_taken, not_in_charge, act_invalid, invalid_phone, not_restricted, task_still_open, out_of_territory, division_unknown, list_superseded, handed_over, already_ended, begins_again, contact_expired, contact_in_future, outside_period, below_rules, listed_twice, home_unknown, changed and already_restricted (accepted all the same), malformed,
+        rows_differ, appeal_unknown, appeal_closed, task_unknown, task_closed, task_taken, not_in_charge, act_invalid, invalid_phone, not_restricted, task_still_open, out_of_territory, division_unknown, list_superseded, handed_over, already_ended, begins_again, contact_expired, contact_in_future, outside_period, below_rules, listed_twice, added, list_waits, home_unknown, changed and already_restricted (accepted all the same), malformed,
         unsupported, person_missing, person_twice, invalid_person,
         invalid_document, invalid_fact, invalid_name, text_length,
         division_invalid, time_out_of_range, period_invalid, level_invalid,

@@ -8,6 +8,7 @@ import (
 
 	"qianma/cluster/problem"
 	"qianma/display/api"
+	"qianma/services/internal/listrows"
 	"qianma/services/internal/sheet"
 )
 
@@ -33,6 +34,7 @@ func readList(file []byte, asked api.ListOptions) (*api.ListFile, error) {
 		if size += r.Size(); len(out.Rows) == maxRows || size > maxAnswer {
 			return errLong
 		}
+		listrows.MarkMended(&r)
 		row := api.ListFileRow{Line: r.Line, Sheet: r.Sheet, Row: r.JSON}
 		var bad *sheet.Reject
 		if row.Lead, bad = leadOf(&r, f.Summary().Fields, asked.Reason); bad != nil {
@@ -84,7 +86,8 @@ func leadOf(r *sheet.Row, fields []string, listReason string) (*api.ListLead, *s
 	if err != nil {
 		division = cell("division") // the lead is refused for it
 	}
-	lead := &api.ListLead{Name: cell("name"), Phone: cell("phone"), Division: division}
+	lead := &api.ListLead{Name: cell("name"), Division: division}
+	lead.Phone, lead.Note = listrows.Telephone(cell("phone"))
 	if sheet.OrdersMore(reason, cell) {
 		return lead, leadTerms
 	}

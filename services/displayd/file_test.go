@@ -68,3 +68,18 @@ func TestALeadKeepsTheDivisionOfItsRow(t *testing.T) {
 		}
 	}
 }
+
+func TestALeadMayHaveTwoTelephones(t *testing.T) {
+	const both = "13800000044/13800000045"
+	got, err := readList([]byte("证件号码,手机号\n110101199003070855,\n,"+both+"\n"), contacts)
+	if err != nil || got.Rows[1].Lead.Phone != "13800000044" || got.Rows[1].Lead.Note != both {
+		t.Errorf("%+v, %v", got, err)
+	}
+}
+
+func TestAMendedRowNamesItsList(t *testing.T) {
+	got, err := readList([]byte("证件号码,row,code,message,fix\n110101199003070855,2,invalid,,type it again (a row of list f_1)\n"), contacts)
+	if err != nil || !strings.Contains(string(got.Rows[0].Row), `"mends":"f_1"`) {
+		t.Errorf("%+v, %v", got, err)
+	}
+}

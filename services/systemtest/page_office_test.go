@@ -27,6 +27,7 @@ func (b *browser) office(w *world) {
 	o.chooseHidden()
 	o.nameUnreadable()
 	o.refuseFile()
+	o.previewAsSent()
 	o.matchPassport()
 	o.answerHelp(first)
 	o.wordAnswers()
@@ -298,6 +299,28 @@ func (o officePage) refuseFile() {
 	o.findPerson(d.number, `$("shown") && !$("held") && !document.querySelector("#shown [data-colour=red]")`)
 }
 
+// previewAsSent wants a preview to refuse what the sending does, and releases a row of that list before it begins.
+func (o officePage) previewAsSent() {
+	off, later := newResident(), newResident()
+	file := "姓名,身份证号,联系电话,行政区划代码,管控开始日期\n甲," + off.number + ",,,\n乙," + later.number + ",,," + time.Now().Add(72*time.Hour).Format(time.DateOnly) +
+		"\n丙,,13800000043,110101,\n丁,,13800000044/13800000045,,\n"
+	fates := func(want string) string {
+		return fmt.Sprintf(`previewed && previewed.entries.map((e) => e.bad ? "no" : "yes").join() === %q`, want)
+	}
+	o.previewFile(file)
+	o.holds("a lead of another province is refused", fates("yes,yes,no,yes"))
+	o.press("#send")
+	o.holds("the others are sent", `$("answer").textContent.includes(ui.t("sent", 2, 1, 1))`)
+	o.holds("one is taken off", fmt.Sprintf(`write("/v1/lists/" + $("answer").querySelector("a").hash.split("/").pop() + "/rows/withdrawal", { person: %q }).then(() => true)`, o.w.person(off)))
+	o.previewFile(file)
+	o.holds("who was taken off is refused", fates("no,yes,no,yes"))
+	o.approve("T-2")
+	o.findPerson(later.number, `document.querySelector("#held form")`)
+	o.decide("#held form", "awaits", "not coming")
+	o.approve("not coming")
+	o.findPerson(later.number, `$("shown") && !$("held")`)
+}
+
 // matchPassport fills a lead's form, and looks at the document that it would send.
 func (o officePage) matchPassport() {
 	o.holds("a lead can be a passport's holder", `new Promise((done) => {
@@ -333,6 +356,9 @@ func (o officePage) answerHelp(d document) {
 }
 
 func (o officePage) wordAnswers() {
+	o.holds("a match is not called done while its list waits", `outcome({ rows: [{ code: "list_waits" }] }).text === ui.t("listWaits") &&
+		outcome({ rows: [{ code: "list_waits", details: { remark: "doubtful" } }] }).text === dotted(ui.t("doubtfulNumber"), ui.t("listWaits"))`)
+	o.holds("a refusal names the office", `refusal(trouble("refused", { code: "scope_forbidden", details: { office: "520102" } })).includes(placeName("520102"))`)
 	o.holds("a maker is told of a release that would not free", `outcome({ rows: [{ code: "awaits_approval", details: { level_after: "red" } }] }).text === ui.t("awaitsNotFree")`)
 	o.holds("an approval that one carrier holds says so", `(async () => {
 		const writes = write, said = (level) => {

@@ -61,6 +61,14 @@ func (t *Table) Live(f *displaypb.Restricted, tests []colour.Test, at int64) []*
 	return slices.DeleteFunc(t.unexpired(f, at), func(h *rules.Held) bool { return references.OwnEnd(h) <= at || roster.Freed(&h.Fact, tests, at) })
 }
 
+// IsOlder reports whether all that a row's table says of its person, beside the row's own list, is older than
+// an edition. A row of that edition would then have replaced it all.
+func (t *Table) IsOlder(f *displaypb.Restricted, edition *rules.List, own displaypb.ID) bool {
+	return !slices.ContainsFunc(references.Rows(t.States), func(h rules.Held) bool {
+		return h.List != own && references.OneTable(&h.Fact, f) && (h.List == edition.ID || h.Fact.At >= edition.Opened.At)
+	})
+}
+
 // unexpired also has those that tests or rules have ended: a negative may be voided, and rules taken back.
 func (t *Table) unexpired(f *displaypb.Restricted, at int64) []*rules.Held {
 	_, last, _ := t.Last(f)

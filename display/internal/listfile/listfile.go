@@ -65,6 +65,7 @@ type Row struct {
 type Lead struct {
 	Name     string `json:"name"`
 	Phone    string `json:"phone"`
+	Note     string `json:"note,omitempty"`     // all telephones, if the row has several
 	Division string `json:"division,omitempty"` // that is to find the person, if the row says
 }
 

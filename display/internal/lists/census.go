@@ -37,6 +37,7 @@ type census struct {
 	effects        map[identity.Person]effect
 	changed, known int // people
 	milder         int
+	ended          int        // known people whom its reference does not restrict
 	renews         bool       // some unchanged person would be restricted by this list instead of an earlier one
 	testsUnknown   int        // changed people whom tests that are not known may have freed
 	orphaned       int        // people whom release 0.2 left unstated, for a row that is withdrawn since
@@ -163,10 +164,15 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 		switch e {
 		case unchanged:
 			c.known++
-			c.renews = c.renews || slices.ContainsFunc(rows, func(row *rules.Held) bool {
+			renews := slices.ContainsFunc(rows, func(row *rules.Held) bool {
 				_, overtaken := references.Previous(&rec.State, row)
 				return !overtaken && runs(rec, row, at)
 			})
+			if c.renews = c.renews || renews; !renews && !slices.ContainsFunc(rec.Held, func(h rules.Held) bool {
+				return decisions.Under(&h.Fact, l.Opened.Source, l.Opened.Reference) && rec.Restricts(&h, at)
+			}) {
+				c.ended++
+			}
 		case milder:
 			c.milder++
 			fallthrough

@@ -104,7 +104,7 @@ func (h *Handler) showList(w http.ResponseWriter, r *http.Request) error {
 	if out.Rows, out.Known, out.Missing = &c.changed, &c.known, new(len(c.missing)); waits(&l) {
 		out.Milder = c.milder
 	}
-	if out.Late, out.TestsUnknown = c.late, c.testsUnknown; isDeciding(web.Visit(r), &l) {
+	if out.Ended, out.Late, out.TestsUnknown = c.ended, c.late, c.testsUnknown; isDeciding(web.Visit(r), &l) {
 		listApprovals{h}.noteShown(r.Context(), web.Visit(r), &l, c, false)
 	}
 	if waits(&l) && c.changed == 0 {

@@ -37,17 +37,17 @@ type openListInput struct {
 // file would give its people away, so it is keyed as they are. It never changes.
 const uploadKind identity.Kind = "upload"
 
-// openList is POST /v1/lists.
-func (h *Handler) openList(req *office.Request, in *openListInput) error {
+// opening is the row that opens a list, or goes on with one. Its id is in the header Location.
+func (h *Handler) opening(req *office.Request, in *openListInput) (one office.Row, err error) {
 	cause, ok := displaypb.ParseCause(in.Reason)
 	if !ok {
-		return rest.Explain(rules.CodeCause)
+		return one, rest.Explain(rules.CodeCause)
 	}
 	if err := req.Visit.Named(&in.Operator); err != nil {
-		return err
+		return one, err
 	}
 	if bad := req.Source(&in.Source); bad != nil {
-		return bad
+		return one, bad
 	}
 	f := &displaypb.ListOpened{
 		Source: in.Source, Reference: in.Reference, Cause: cause, Title: in.Title, Sender: in.Sender, Territory: in.Territory, Operator: in.Operator, At: rest.TimeOr(in.At, req.At),
@@ -55,14 +55,24 @@ func (h *Handler) openList(req *office.Request, in *openListInput) error {
 	if in.Upload != "" {
 		f.Upload = displaypb.ID(h.Hasher.Person(identity.Document{Kind: uploadKind, Number: in.Upload}))
 	}
-	f, err := h.resume(req, f, !in.At.IsZero(), in.Adds)
-	if err != nil {
-		return err
+	if f, err = h.resume(req, f, !in.At.IsZero(), in.Adds); err != nil {
+		return one, err
 	}
-	one := h.RowIn(rules.ListShard, f)
+	one = h.RowIn(rules.ListShard, f)
 	one.Location = "/v1/lists/" + displaypb.IDOf(one.Command).String()
 	req.Writer.Header().Add("Access-Control-Expose-Headers", "Location") // to the other carrier's page, which has no other way to the id
-	return req.SubmitOne(one)
+	return one, nil
+}
+
+// opens is the handler of POST /v1/lists, or of /v1/lists/check, by what is done with the opening.
+func opens(h *Handler, submit func(*office.Request, office.Row) error) web.HandlerFunc {
+	return office.Write(h.Office, func(req *office.Request, in *openListInput) error {
+		one, err := h.opening(req, in)
+		if err != nil {
+			return err
+		}
+		return submit(req, one)
+	})
 }
 
 // resume is the list that an opening goes on with, or else the opening itself. A named upload

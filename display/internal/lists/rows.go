@@ -10,7 +10,6 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
-	"qianma/cluster/intake"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
@@ -45,6 +44,8 @@ type RowInput struct {
 	LastContact web.Time `json:"last_contact"`
 	// Adds has the row join what is in force under its reference, instead of replacing it.
 	Adds bool `json:"adds"`
+	// Mends is the list that has rejected a row which adds. The row is read as one of that edition.
+	Mends string `json:"mends"`
 
 	contact int64 // LastContact in Unix ms; 0: there is none, or it lies in the future
 	counted bool  // Until is not stated, and follows from it
@@ -83,15 +84,7 @@ func (h *Handler) checkListRows(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	newest := func() machine.Machine {
-		m := rules.New(nil)
-		m.UseRules(m.RulesNewest())
-		return m
-	}
-	outcomes, err := intake.Judge(r.Context(), office.IntakeRows(b.rows), h.Clock.Now().UnixNano(), newest, func(ctx context.Context, shard int) (machine.View, error) {
-		v, _, err := h.Intake.View(ctx, shard)
-		return v, err
-	})
+	outcomes, err := h.Judge(r.Context(), b.rows)
 	if err != nil {
 		return err
 	}
@@ -121,7 +114,7 @@ func (h *Handler) readRows(w http.ResponseWriter, r *http.Request, check bool) (
 // Row is one row for a list that waits. What has to stand before it is committed.
 func (h *Handler) Row(req *office.Request, in *RowInput) (office.Row, error) {
 	b := h.newBatch(req, make([]office.Row, 1), false)
-	b.matched = true
+	b.matched, req.Waits = true, rest.Explain(rest.CodeListWaits).With("list", in.List)
 	if err := b.read(map[int]*RowInput{0: in}); err != nil {
 		return office.Row{}, err
 	}
@@ -323,6 +316,9 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	for _, h := range takenOff(&rec.State, d.list.ID) { // whatever this display's clock says
 		f.At = max(f.At, h.ReleasedAt)
 	}
+	if m := b.mended(in); m != nil && table.IsOlder(f, m, d.list.ID) {
+		in.Adds = false
+	}
 	said, revisable := in.said(f, d.least, b.snap.RuleSet, table.Strict), b.h.KnowsMarks(rec.Person)
 	onList, _ := ownRows(b.h.Core, rec.Reader, &rec.State, &d.list)
 	read := table.Follow(said.Stated(), *f, d.list.ID, d.handed)
@@ -347,7 +343,6 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	if in.Adds && len(live) > 0 && !revisable {
 		return office.Refused(b.h.Explain(rules.CodeUnsupported)), saysNew
 	}
-	twice = twice || in.Adds && len(live) > 0
 	over := b.h.RuleSets.EndBy(f, now) <= now || roster.Freed(f, rec.Tests, now)
 	row := proposedRow(f, d.list.ID, in.Division)
 	if revisable {
@@ -380,6 +375,8 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		out.Doubt = rest.CodeBelowRules
 	case twice:
 		out.Doubt = rest.CodeListedTwice
+	case len(live) > 0 && in.Adds:
+		out.Doubt = rest.CodeAdded
 	case len(live) > 0:
 		out.Doubt = rest.CodeChanged
 	case !b.req.Visit.Knows(in.Division):
@@ -392,6 +389,18 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		b.first = append(b.first, b.h.contactRow(in, rec.Reader, f.Person, f.Source)...)
 	}
 	return out, known
+}
+
+// mended is the list that a row mends; nil: none that still counts, or one of another table.
+func (b *batch) mended(in *RowInput) *rules.List {
+	if in.Mends == "" {
+		return nil
+	}
+	l, bad := b.h.Find(b.snap, in.Mends)
+	if bad != nil || l.Withdrawn != nil || Lapsed(b.req, &l) || in.Mends != in.List && !editions.Of(l.Opened, in.Source, in.Reference) {
+		return nil
+	}
+	return &l
 }
 
 // repeatedOn is the row of a list that says what a new one does, which is read as f; nil: none does.

@@ -45,6 +45,7 @@ type Answer struct {
 	Missing *int `json:"missing,omitempty"`
 	// Milder people lose a level or time when the list is approved.
 	Milder       int       `json:"milder,omitempty"`
+	Ended        int       `json:"ended,omitempty"`         // of Known, whom it does not restrict: time, tests or a release have ended their rows
 	Renews       bool      `json:"renews,omitempty"`        // it waits with nothing new, and would become somebody's edition in force
 	Late         int       `json:"late,omitempty"`          // people with a row that missed the approval
 	TestsUnknown int       `json:"tests_unknown,omitempty"` // of Rows, whom tests may have freed

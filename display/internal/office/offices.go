@@ -64,10 +64,24 @@ func (req *Request) authorize(rows []Row) error {
 		}
 		row.offices = append(row.offices, req.Offices...)
 		if at := slices.IndexFunc(row.offices, func(o string) bool { return !req.Visit.Covers(o) }); at >= 0 {
-			row.Problem = req.Visit.Over(row.offices[at])
+			row.Problem = req.matterOf(row.offices[at])
 		}
 	}
 	return cmp.Or(held.Close(), req.Err())
+}
+
+// matterOf refuses a caller who is not over an office. An officer is told which it is: anybody's
+// record shows them where the person lives, and who restricts them.
+func (req *Request) matterOf(office string) *problem.Problem {
+	bad := req.Visit.Over(office)
+	if bad == nil || !req.Visit.Caller.Roles.Has(access.Officer) {
+		return bad
+	}
+	who := "office " + office + " or one above it"
+	if office == kinds.Province {
+		who = "the province"
+	}
+	return problem.New(bad.Code, "this is for "+who+" to decide; nothing was done", "have an officer of "+who+" send it").With("office", office)
 }
 
 // Documents are a person's document and those that are joined to it, the own one first.
@@ -131,10 +145,15 @@ func (req *Request) InCounty(p identity.Person, doc *identity.Document) error {
 	if len(counties) == 0 || slices.ContainsFunc(counties, func(c string) bool { return v.Covers(c) || access.Above(c, v.Home()) }) {
 		return err
 	}
-	if bad := v.Over(counties[0]); bad != nil {
+	bad := req.matterOf(counties[0])
+	switch {
+	case bad == nil:
+		return nil
+	case !v.Caller.Roles.Has(access.Officer):
 		return problem.New(bad.Code, "another county answers for this person; nothing was done", "have the person send it, or an officer of their county or of one above it")
 	}
-	return nil
+	return problem.New(bad.Code, "another county, "+counties[0]+", answers for this person; nothing was done",
+		"have the person send it, or an officer of their county or of one above it").With("office", counties[0])
 }
 
 // counties are those of a province where a person is at home (HomeOf), and where they were swabbed. Where

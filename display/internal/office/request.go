@@ -29,6 +29,8 @@ type Request struct {
 	Delegated string
 	// Doubt is the remark on a request of one row that is taken and has no other; "": none.
 	Doubt string
+	// Waits says of a request of one row that it is taken, and does nothing until something else is approved; nil: it is in force.
+	Waits *problem.Problem
 }
 
 // doubtOf is the remark on an input with a number that cannot be right. One that embeds rest.Who has the

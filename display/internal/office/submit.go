@@ -1,9 +1,11 @@
 package office
 
 import (
+	"context"
 	"net/http"
 	"slices"
 
+	"qianma/cluster/intake"
 	"qianma/cluster/machine"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
@@ -45,6 +47,34 @@ func (req *Request) SubmitOne(one Row) error {
 	return req.WriteOne(receipt)
 }
 
+// CheckOne answers as SubmitOne would for a row that takes one person, and commits nothing. Only a
+// duplicate has a location: nothing else is there to look at.
+func (req *Request) CheckOne(one Row) error {
+	outcomes, err := req.Office.Judge(req.Context, []Row{one})
+	switch {
+	case err != nil:
+		return err
+	case outcomes[0].Status == machine.Rejected:
+		return req.Office.Explain(outcomes[0].Code)
+	case outcomes[0].Status == machine.Duplicate:
+		req.Writer.Header().Set("Location", one.Location)
+	}
+	return web.WriteRows(req.Writer, nil, outcomes, req.Office.Explain)
+}
+
+// Judge says what rows would be answered, and commits nothing.
+func (o *Office) Judge(ctx context.Context, rows []Row) ([]web.Outcome, error) {
+	newest := func() machine.Machine {
+		m := rules.New(nil)
+		m.UseRules(m.RulesNewest())
+		return m
+	}
+	return intake.Judge(ctx, IntakeRows(rows), o.Clock.Now().UnixNano(), newest, func(ctx context.Context, shard int) (machine.View, error) {
+		v, _, err := o.Intake.View(ctx, shard)
+		return v, err
+	})
+}
+
 // SubmitHeld answers a row that says nothing new as a duplicate, if the caller could have proposed it.
 func (req *Request) SubmitHeld(one Row) error {
 	rows := []Row{one}
@@ -57,9 +87,17 @@ func (req *Request) SubmitHeld(one Row) error {
 	return req.Submit([]Row{Held()})
 }
 
-// WriteOne answers with the receipt of one row, and the request's Doubt.
+// WriteOne answers with the receipt of one row, and the request's Waits and Doubt.
 func (req *Request) WriteOne(receipt machine.Receipt) error {
-	if row := receipt.Rows[0]; row.Status == machine.Accepted && row.Code == "" && req.Doubt != "" {
+	switch row, waits := receipt.Rows[0], req.Waits; {
+	case row.Status != machine.Accepted || row.Code != "":
+	case waits != nil:
+		if req.Doubt != "" {
+			waits = waits.With("remark", req.Doubt)
+			waits.Message += " (" + req.Office.Explain(req.Doubt).Message + ")"
+		}
+		return web.WriteRows(req.Writer, []machine.Receipt{receipt}, []web.Outcome{{Status: row.Status, Code: string(waits.Code), Problem: waits}}, req.Office.Explain)
+	case req.Doubt != "":
 		receipt.Rows = []machine.Row{{Status: row.Status, Code: req.Doubt}}
 	}
 	return web.WriteOne(req.Writer, receipt, req.Office.Explain)

@@ -42,6 +42,8 @@ const (
 	CodeAlreadyEnded  = "already_ended"      // accepted; time or tests have ended it, and it does not begin again
 	CodeHomeUnknown   = "home_unknown"       // accepted; the province has no such county as the row names
 	CodeHandedOver    = "handed_over"        // accepted; the row waits on a list of the county where the person lives
+	CodeAdded         = "added"              // accepted; the row joins what is in force under its reference, which stays
+	CodeListWaits     = "list_waits"         // accepted; the person is a row of a list that is not approved yet
 	CodeTakenOff      = "taken_off"
 	CodeSuperseded    = "list_superseded"
 	CodeContactOver   = "contact_expired"
@@ -89,6 +91,8 @@ var table = map[string]words{
 	CodeAlreadyEnded:  {"the person's restriction under this reference has ended, and an edition does not begin it again", "to restrict the person anew, state from or a later last contact, or send a list with a reference of its own"},
 	CodeHomeUnknown:   {"the province has no county with this code, so the person is followed up as if the row named none", "correct the code in the next edition; a new county or zone is known once it has an officer or approver"},
 	CodeHandedOver:    {"the person lives outside the territory of the list, so the row waits on a list of their own county", "nothing needs to be done: that county approves it, and the list shows whether it has"},
+	CodeAdded:         {"the row joins what is in force for the person under this reference, and that stays: the graver level and the later end count", "if this row alone is to count, send it in the file of a new edition"},
+	CodeListWaits:     {"the person is on the list now, which waits: it restricts nobody until a second person approves it", "have an approver of its office approve the list; qianma list show LIST says how"},
 	CodeTakenOff:      {"this row was taken off the list, and sending it again does not put it back", "nothing needs to be done; to restrict the person after all, send them on a new edition"},
 	CodeSuperseded:    {"a later edition, sent with release 0.2, rests on the rows of this list", "withdraw the later edition first, or release the people who are missing from it"},
 	CodeContactOver:   {"the time that the rules give this reason has run out since the last contact, so the row restricts nobody", "check the day of the last contact; to restrict the person all the same, state until"},

@@ -62,6 +62,8 @@ async function writeToBoth(path, body, subsystem) {
 // refusal words what the province refused.
 function refusal(e) {
   if (e.kind !== "refused") return e.kind && ui.t("notDone");
+  const { office } = e.problem.details || {};
+  if (office) return ui.t("matterOf", placeName(office));
   const code = (e.problem.details || {}).cause || e.code, table = ["refusals", "grantRefusals"].find((name) => T()[name][code]);
   return table ? word(table, code) : !T().errors[e.code] && e.problem.message && faultOf(e.problem);
 }
@@ -79,6 +81,8 @@ function rowsOutcome(receipt, done) {
   if (receipt.rejected) return { tone: "warn", text: ui.t("partlyDone", taken, receipt.rejected) + faultOf(refused) };
   if (rows.some((row) => row.code === "unconfirmed")) return { tone: "warn", text: dotted(ui.t(done || "officeDone"), ui.t("endUnconfirmed")) };
   const doubted = rows.find((row) => /^(doubtful|check_digit|birth_date|other_kind)$/.test(row.code) || (row.details || {}).remark === "doubtful");
+  const onList = rows.some((row) => row.code === "list_waits");
+  if (onList) return { tone: doubted ? "warn" : "info", text: dotted(doubted && ui.t("doubtfulNumber"), ui.t("listWaits")) };
   const { calls_off: off, replaced_by: next } = (rows[0] || {}).details || {};
   if (off || next) return { tone: "warn", text: dotted(ui.t("awaits"), off && ui.t("rulesCalledOff", off), next && ui.t("rulesReplaced", next)) };
   if (doubted) return { tone: "warn", text: dotted(ui.t("doubtfulNumber"), ui.t(doubted.code === "awaits_approval" ? "awaits" : done || "officeDone")) };

@@ -71,6 +71,7 @@ const heldUnder = (entry, record) => record.documents.length > 1 && (entry.perso
 // A release names the document that was looked up, so that it frees a joined one only while the join stands.
 const heldRestriction = ({ person, restriction: r }, record) => ui.el("div", { class: "held" },
   ui.el("h3", {}, levelTag(r.level), " ", reasonWord(r.reason), testsUnknown(r)), heldUnder({ person }, record),
+  r.state === "not_begun" && ui.notice("info", "", ui.t("notBegunUntil", ui.when(r.from))),
   ui.el("p", {}, dotted(placeName(r.source), r.evidence, ui.t("endsAt", ui.when(r.shortened_to || r.until)))),
   signIn.enforced() && !inTerritory(r.source) ? ui.notice("info", "", ui.t("whoReleases", placeName(r.source))) : decision({
     label: ui.t("release"), fields: { reason: input("releaseWhy"), approver: approverField() },
@@ -101,7 +102,7 @@ const heldDeclaration = ({ person, at, declaration }, record) => ui.el("div", { 
 views.person = async () => {
   if (!shownPerson) return [];
   const record = await read("/v1/record", { person: shownPerson, lang: apiLang() }), code = record.code, entries = record.entries;
-  const held = entries.filter((e) => e.restriction && e.restriction.state === "in_force").map((e) => heldRestriction(e, record))
+  const held = entries.filter((e) => e.restriction && /^(in_force|not_begun)$/.test(e.restriction.state)).map((e) => heldRestriction(e, record))
     .concat(entries.filter((e) => e.test && !e.test.discharged && code.reasons.some((r) => r.code === findingOf(e.test))).map((e) => heldPositive(e, record)))
     .concat(entries.filter((e) => e.declaration && e.declaration.id && stillColours(code, e)).map((e) => heldDeclaration(e, record)));
   const appeals = entries.map((e) => e.appeal).filter((a) => a && a.state === "open"), waiting = appeals.length && await waitingAnswers();

@@ -12,6 +12,9 @@ Object.assign(TEXTS.zh, {
   oneCarrier: "目前只有一个运营商确认，另一个运营商可能仍显示原来的码。请稍后再查看。",
   partlyDone: (taken, refused) => `只办成 ${taken} 条，另有 ${refused} 条没有生效：`,
   positivesUnknown: "现在读不到检测结果", askTheLabs: "新的阳性不会出现在这里，不能当作没有阳性。请直接联系检测机构，并通知运维。",
+  matterOf: (place) => `这件事不归本单位管：请交给${place}或其上级`, notBegunUntil: (at) => `尚未开始：${at} 起生效，现在就可以解除。`,
+  listWaits: "已加入名单，另一人批准这份名单后生效：请通知审批人",
+  listEnded: (n) => `不变的人里有 ${n} 人不受本名单管控：期限已过、检测已达标或已解除。`,
   whoReleases: (place) => `须由${place}或其上级解除。`,
   underOwn: (name) => `记在所查证件下：${name}`, underJoined: (name) => `记在关联的证件下：${name}`,
   partIfWrong: "如果不是同一人，请取消关联，不要解除。",
@@ -46,6 +49,7 @@ Object.assign(TEXTS.zh, {
     proposal_closed: "此事项已办结或已过期", proposal_ended: "此事项已办结或已过期", not_found: "没有找到，或已经办结",
     too_large: "内容太多：页面最多读 4 MB、一万行，更大的名单请分批",
     handed_over: "此人住在其他区县，将转给当地审批",
+    added: "此人在本编号下已有的管控继续有效，按较高级别、较晚期限执行；只按此行的，请写进新版名单",
     already_ended: "此人在本名单下的管控已结束，不会重新开始",
     rows_differ: "查看之后人员有变，没有办理：请从列表重新打开，或重新统计", conflict: "与现有的记录冲突，请刷新后核对",
   },
@@ -112,6 +116,7 @@ Object.assign(TEXTS.zh, {
   },
   preview: "预览", send: "提交审批",
   previewed: (r, n) => `共 ${n} 行：新增 ${r.fresh} 人，${r.known} 行不变，${r.bad} 行不能收` +
+    (r.changed ? `，${r.changed} 人的管控有变` : "") + (r.idle ? `，${r.idle} 行现在不起作用` : "") +
     (r.leads ? `，${r.leads} 行只有电话（先找人，不赋码）` : "") + (r.doubt ? `。${r.doubt} 个号码存疑` : ""),
   sent: (n, leads, left) =>
     [n && `已提交 ${n} 行，等待另一人审批`, leads && `${leads} 个电话已列入待办`, left && `下面 ${left} 行没有提交`].filter(Boolean).join("；"),
@@ -293,6 +298,10 @@ Object.assign(TEXTS.en, {
   oneCarrier: "Only one carrier has confirmed it. The other may still show the old codes. Look again later.",
   partlyDone: (taken, refused) => `Only ${taken} rows were taken, and ${refused} are not in force. `,
   positivesUnknown: "Results cannot be read now", askTheLabs: "New positives do not appear here, and there may be some. Ask the labs, and tell the operators.",
+  matterOf: (place) => `This is another office's matter. Hand it to ${place} or an office above it`,
+  notBegunUntil: (at) => `It begins at ${at}, and can be released before that.`,
+  listWaits: "The person is on the list, which is in force once a second person approves it. Tell an approver",
+  listEnded: (n) => `The list does not restrict ${n} of the unchanged. Time or tests or a release have ended their rows.`,
   whoReleases: (place) => `${place} or an office above it can release this.`,
   underOwn: (name) => `Under the document that was looked up: ${name}`, underJoined: (name) => `Under a joined document: ${name}`,
   partIfWrong: "If they are two people, part the documents instead.",
@@ -329,6 +338,7 @@ Object.assign(TEXTS.en, {
     not_found: "It is not known or was settled before",
     too_large: "That is too much. The page reads up to 4 MB and 10000 rows",
     handed_over: "The person lives in another county. That county is asked to approve",
+    added: "What is in force under this reference stays beside this row. If the row alone is to count, send it in a new edition",
     already_ended: "The person's restriction under this list has ended and does not begin again",
     rows_differ: "The people have changed since you looked, and nothing was done. Open it from the table again, or count again", conflict: "That contradicts what is on record. Reload and check",
   },
@@ -395,6 +405,7 @@ Object.assign(TEXTS.en, {
   },
   preview: "Preview", send: "Send for approval",
   previewed: (r, n) => `Of ${n} lines, ${r.fresh} new, ${r.known} without change, ${r.bad} cannot be taken` +
+    (r.changed ? `, ${r.changed} changed` : "") + (r.idle ? `, ${r.idle} without effect now` : "") +
     (r.leads ? `, ${r.leads} with a telephone alone (to be found first)` : "") + (r.doubt ? `. ${r.doubt} numbers are doubtful` : ""),
   sent: (n, leads, left) => [n && `${n} rows wait for the approval of a second person`, leads && `${leads} telephones became tasks`,
     left && `the ${left} lines below were not sent`].filter(Boolean).join("; "),

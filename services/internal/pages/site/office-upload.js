@@ -32,13 +32,33 @@ function readList(head) {
   return $("file").files.length ? readTable($("file").files[0]) : readPaste($("numbers").value, readTable);
 }
 
-// checkRows marks the entries by what sending them would be answered, and counts them.
-async function checkRows(entries) {
-  const sum = { fresh: 0, known: 0, doubt: 0, news: 0 };
-  for (const receipt of await sendEntries("/v1/lists/rows/check", entries.filter((e) => e.row), (e) => e.row)) {
+const sendable = (entries, part) => entries.filter((e) => e[part] && !e.bad);
+const leadOf = (e, head, more) => Object.assign({ division: head.source, operator: head.operator }, more, e.lead);
+const nextEdition = (head, list) => Object.assign({}, head, { upload: head.upload + " after " + list });
+const stillWaits = async (list) => (await read("/v1/lists/" + list)).state === "waiting";
+
+// orTooOld lets a display that has no such route yet say nothing.
+const orTooOld = (e) => e.kind === "refused" && /^(not_found|method_not_allowed)$/.test(e.code) ? null : Promise.reject(e);
+
+// waitingList is the list that an upload goes on with, and the head that opens it; null where it gets a new one.
+async function waitingList(head) {
+  const response = await ask("/v1/lists/check", { body: head, limit: 15000 }).catch(orTooOld), place = response && response.headers.get("Location");
+  if (!place) return null;
+  const list = place.split("/").pop();
+  return await stillWaits(list) ? { list, head } : waitingList(nextEdition(head, list));
+}
+
+// checkRows marks the entries by what sending them to a list, or to a new one, would be answered, and counts them.
+async function checkRows(entries, head, list) {
+  const sum = { fresh: 0, known: 0, changed: 0, idle: 0, doubt: 0, news: 0 };
+  await sendEntries("/v1/leads/check", sendable(entries, "lead"), (e) => leadOf(e, head, { list, source: head.source })).catch(orTooOld);
+  for (const receipt of await sendEntries("/v1/lists/rows/check", sendable(entries, "row"), (e) => Object.assign({}, e.row, { list }))) {
     const withCode = (...codes) => (receipt.rows || []).filter((r) => r.status === "accepted" && codes.includes(r.code)).length;
-    const unchanged = withCode("already_restricted", "already_ended", "listed_twice");
-    addTo(sum, { fresh: receipt.accepted - unchanged, known: receipt.duplicate + unchanged, doubt: withCode("doubtful"), news: receipt.accepted - withCode("already_ended") });
+    const unchanged = withCode("already_restricted", "listed_twice"), changed = withCode("changed", "added"), idle = withCode("already_ended", "outside_period");
+    addTo(sum, {
+      fresh: receipt.accepted - unchanged - changed - idle, known: receipt.duplicate + unchanged, changed, idle,
+      doubt: withCode("doubtful"), news: receipt.accepted - withCode("already_ended"),
+    });
   }
   return Object.assign(sum, { leads: entries.filter((e) => e.lead && !e.bad).length, bad: entries.filter((e) => e.bad).length });
 }
@@ -96,9 +116,9 @@ async function preview() {
     row: r.row && Object.assign({ evidence: head.title || head.reference }, r.row, { operator: head.operator }),
   }));
   markSameLeads(entries);
-  const sum = await checkRows(entries);
+  const open = await waitingList(head), sum = await checkRows(entries, head, open ? open.list : undefined);
   if (asked !== edits) return;
-  previewed = { head, entries, news: sum.news };
+  previewed = { head: open ? open.head : head, entries, news: sum.news };
   if (file.rows.some((r) => r.code === "hidden")) $("hiddenLine").hidden = false;
   ui.put($("answer"), ui.t("previewed", sum, entries.length));
   showEntries(entries, notesOf(file).concat(ignored.length ? ui.t("columnsIgnored", ignored.join(", ")) : []));
@@ -119,15 +139,15 @@ async function openList(head) {
 
 // listFor is the list of an upload. One that was approved before gets a new edition if the preview found news.
 async function listFor(head, news) {
-  const list = await openList(head), waits = (await read("/v1/lists/" + list)).state === "waiting";
-  return waits || !news ? { list, waits } : listFor(Object.assign({}, head, { upload: head.upload + " after " + list }), news);
+  const list = await openList(head), waits = await stillWaits(list);
+  return waits || !news ? { list, waits } : listFor(nextEdition(head, list), news);
 }
 
 async function send() {
   if (!previewed) return;
-  const { head, entries, news } = previewed, { list, waits } = await listFor(head, news), good = (part) => entries.filter((e) => e[part] && !e.bad);
+  const { head, entries, news } = previewed, { list, waits } = await listFor(head, news), good = (part) => sendable(entries, part);
   if (waits) await sendEntries("/v1/lists/rows/batch", good("row"), (e) => Object.assign({}, e.row, { list }));
-  await sendEntries("/v1/leads/batch", good("lead"), (e) => Object.assign({ list, division: head.source, operator: head.operator }, e.lead));
+  await sendEntries("/v1/leads/batch", good("lead"), (e) => leadOf(e, head, { list }));
   const left = entries.filter((e) => e.bad);
   if (!left.length && previewed && previewed.head === head) $("numbers").value = $("file").value = "";
   forgetPreview();

@@ -60,7 +60,16 @@ type Opened struct {
 
 // Open begins a list, or goes on with that of the same upload.
 func (c *Client) Open(ctx context.Context, o Opening) (Opened, error) {
-	a, err := c.ask(ctx, "/v1/lists"+both, o)
+	return c.open(ctx, "/v1/lists"+both, o)
+}
+
+// WouldOpen is Open that changes nothing. It names no list where Open would begin one.
+func (c *Client) WouldOpen(ctx context.Context, o Opening) (Opened, error) {
+	return c.open(ctx, "/v1/lists/check", o)
+}
+
+func (c *Client) open(ctx context.Context, path string, o Opening) (Opened, error) {
+	a, err := c.ask(ctx, path, o)
 	if err != nil {
 		return Opened{}, err
 	}

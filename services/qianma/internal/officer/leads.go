@@ -5,8 +5,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
+	"qianma/services/internal/listrows"
 	"qianma/services/internal/sheet"
 	"qianma/services/qianma/internal/province"
 	"qianma/services/qianma/internal/reading"
@@ -68,6 +70,10 @@ func (c *leadsOfList) Run(ctx context.Context, out *term.Output) error {
 		if sheet.OrdersMore(reason, file.Listed(&r)) || file.NamesGraverColour(&r, reason) {
 			out.Printf("  look at line %d: once found, the person gets the level and the term of the rules, and not the row's; put their number into the next edition\n", r.Line)
 		}
+		if phone, all := listrows.Telephone(phoneCell(file, &r)); all != "" {
+			note, _ := row["note"].(string)
+			row["phone"], row["note"] = phone, strings.TrimSpace(all+" "+note)
+		}
 		if who := [2]any{row["phone"], row["name"]}; firstLine[who] == 0 {
 			firstLine[who] = r.Line
 		} else {
@@ -94,6 +100,14 @@ func (c *leadsOfList) Run(ctx context.Context, out *term.Output) error {
 		return fmt.Errorf("%d rows cannot be used; their lines are named above", s.rejected)
 	}
 	return nil
+}
+
+// phoneCell is a row's telephone as it was typed: the reader takes the blanks out of it.
+func phoneCell(file *sheet.File, r *sheet.Row) string {
+	if i := slices.Index(file.Summary().Fields, "phone"); i >= 0 && i < len(r.Cells) {
+		return r.Cells[i]
+	}
+	return ""
 }
 
 // tellNotes prints what was not read of a file, and whatever else its reader says of it.

@@ -127,3 +127,16 @@ func TestLeadsAtOneCarrierAreCalledSo(t *testing.T) {
 		}
 	}
 }
+
+func TestALeadMayHaveTwoTelephones(t *testing.T) {
+	at, sent := answering(t, map[string]string{"/v1/lists/f_1": `{}`, "/v1/leads/batch" + both: `{}`})
+	for _, cell := range []string{"13800000044/13800000045", "13800000044 13800000045"} {
+		c := &leadsOfList{options: at, List: "f_1", File: filepath.Join(t.TempDir(), "leads.csv")}
+		if err := os.WriteFile(c.File, []byte("姓名,手机号码\n王,"+cell+"\n"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if err := c.Run(t.Context(), term.New(io.Discard, io.Discard)); err != nil || !strings.Contains(*sent, `"note":"`+cell+`","phone":"13800000044"`) {
+			t.Errorf("%v: %s", err, *sent)
+		}
+	}
+}

@@ -55,6 +55,7 @@ type shown struct {
 	Withdrawn     string  `json:"withdrawn_for"`
 	Rows          int     `json:"rows"`
 	Known         int     `json:"known"`
+	Ended         int     `json:"ended"`
 	Missing       int     `json:"missing"`
 	Milder        int     `json:"milder"`
 	Late          int     `json:"late"`
@@ -159,7 +160,10 @@ func (c *Client) Tell(ctx context.Context, out *term.Output, list string) error 
 	if err := c.get(ctx, "/v1/lists/"+list, &l); err != nil {
 		return err
 	}
-	out.Printf("list %s (%s of %s, %s): %s\n  %d to restrict, %d already are, %d are missing from it\n", l.List, l.Reference, l.Source, l.Reason, l.outcome(), l.Rows, l.Known, l.Missing)
+	out.Printf("list %s (%s of %s, %s): %s\n  %d to restrict, %d already are, %d are missing from it\n", l.List, l.Reference, l.Source, l.Reason, l.outcome(), l.Rows, l.Known-l.Ended, l.Missing)
+	if l.Ended > 0 {
+		out.Printf("  it does not restrict %d more: time, tests or a release have ended their rows\n", l.Ended)
+	}
 	if l.Missing > 0 {
 		out.Printf("  who is missing stays restricted: qianma list rows %s --missing\n", l.List)
 	}

@@ -27,6 +27,8 @@ func TestWhatWaitsIsNotCalledDone(t *testing.T) {
 		"approved before":     (&approveList{options: answer(`{"duplicate":1}`), List: "f_1", Rows: 999}).Run,
 		"not in force":        (&withdrawList{options: answer(`{"rows":[{"code":"awaits_approval","message":"not in force"}]}`), List: "f_1"}).Run,
 		"on list f_2: lapsed": (&showList{options: answer(`{"state":"in_force","handed_over":[{"list":"f_2","state":"waiting","lapsed":true}]}`), List: "f_1", Output: "text"}).Run,
+		"1 to restrict, 1 already are, 0 are missing from it\n  it does not restrict 2 more": (&showList{options: answer(`{"rows":1,"known":3,"ended":2}`), List: "f_1", Output: "text"}).Run,
+
 		"send the file again": (&showList{options: answer(`{"state":"waiting","lapsed":true,"rows":1}`), List: "f_1", Output: "text"}).Run,
 		"access approve q_1":  (&freeMatching{options: answer(`{"people":2,"waiting":["q_1"]}`), People: 2, Why: "w", Evidence: "e", Operator: "wang", Approver: "li", Office: "520103"}).Run,
 	} {

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"qianma/cluster/problem"
+	"qianma/services/internal/listrows"
 	"qianma/services/internal/sheet"
 	"qianma/services/qianma/internal/workbook"
 )
@@ -29,6 +30,7 @@ type rejects struct {
 	columns []int  // of the file that are kept; nil: rows are JSON, and have fields in place of cells
 	width   int    // cells that the file's header names
 	private string // directory for what must not lie open
+	list    string // see meta
 	table   table
 	temp    string
 }
@@ -41,7 +43,7 @@ type table interface {
 
 // rejects prepares a file beside the source. kind is "" for the rows to mend.
 func (e *entry) rejects(kind string, header []string) *rejects {
-	r := &rejects{path: e.meta.rejectedPath(), header: header, private: e.dir}
+	r := &rejects{path: e.meta.rejectedPath(), header: header, private: e.dir, list: e.meta.List}
 	if kind != "" {
 		ext := filepath.Ext(r.path)
 		r.path = strings.TrimSuffix(strings.TrimSuffix(r.path, ext), ".rejected") + "." + kind + ext
@@ -88,7 +90,7 @@ func (r *rejects) add(row *sheet.Row, t *Told) error {
 			return r.failed(err)
 		}
 	}
-	cells := append(r.own(row), strconv.Itoa(row.Number), t.Code, t.Message, t.Fix)
+	cells := append(r.own(row), strconv.Itoa(row.Number), t.Code, t.Message, listrows.Fix(row, t.Fix, r.list))
 	if r.columns != nil && len(row.Cells) > r.width {
 		cells = append(cells, row.Cells[r.width:]...) // more than the header names: it stays in sight
 	}

@@ -11,13 +11,17 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"net/http"
 	"os"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
+	"qianma/cluster/web"
+	"qianma/services/internal/listrows"
 	"qianma/services/internal/sheet"
 	"qianma/services/qianma/internal/officer"
 	"qianma/services/qianma/internal/reading"
@@ -78,17 +82,17 @@ func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	var found surveyed
-	if reason == "" || !c.Check {
-		if found, err = survey(ctx, sources, opt, reason); err != nil {
-			return err
-		}
+	found, err := survey(ctx, sources, opt, reason)
+	if err != nil {
+		return err
+	}
+	client := officer.NewClient(p, c.Carrier)
+	opening := officer.Opening{Source: c.Source, Reference: c.Reference, Reason: found.reason, Title: c.Title, Sender: c.Sender, Territory: c.Territory, Operator: c.Operator, Adds: found.adds}
+	if opening.Upload, err = uploadName(sources, opt); err != nil {
+		return err
 	}
 	if c.Check {
-		if c.Title == "" {
-			c.shared["evidence"] = c.Reference
-		}
-		return c.fileCommand.Run(ctx, out)
+		return c.preview(ctx, out, client, opening)
 	}
 	leads := sync.OnceValues(func() (bool, error) { return c.anyLeads(found.read) })
 	if !found.rows && !found.piped {
@@ -97,11 +101,6 @@ func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
 			defer out.Println("no list is opened: no row can be sent")
 			return errors.Join(unknown, c.fileCommand.Run(ctx, out))
 		}
-	}
-	client := officer.NewClient(p, c.Carrier)
-	opening := officer.Opening{Source: c.Source, Reference: c.Reference, Reason: found.reason, Title: c.Title, Sender: c.Sender, Territory: c.Territory, Operator: c.Operator, Adds: found.adds}
-	if opening.Upload, err = uploadName(sources, opt); err != nil {
-		return err
 	}
 	opened, err := c.send(ctx, out, client, opening)
 	list := opened.List
@@ -285,6 +284,57 @@ func (c *listCommand) send(ctx context.Context, out *term.Output, client *office
 	warnReturned(out, "this upload was approved before, and its list lacks some of these rows: they go on a new edition")
 	opening.Upload += " after " + list
 	return c.send(ctx, out, client, opening)
+}
+
+// preview judges the rows for the list that send would put them on. An opening that would be refused fails it;
+// a province that is away, or too old to say, does not.
+func (c *listCommand) preview(ctx context.Context, out *term.Output, client *officer.Client, opening officer.Opening) error {
+	opened, err := waitingList(ctx, client, opening)
+	if err != nil {
+		if p := problem.From(err); p.Status() >= http.StatusInternalServerError || p.Code == problem.NotFound || p.Code == web.MethodNotAllowed {
+			fmt.Fprintf(out.Err, "it is not known whether this upload goes on with a list (%s): its rows are judged as for a new one\n", p.Code)
+			err = nil
+		}
+	} else if opened.List != "" {
+		c.shared["list"], c.Carrier = opened.List, opened.Carrier
+		out.Printf("this upload goes on with list %s, which waits\n", opened.List)
+	}
+	if c.Title == "" {
+		c.shared["evidence"] = c.Reference
+	}
+	return errors.Join(err, c.fileCommand.Run(ctx, out))
+}
+
+// waitingList is the list that an upload goes on with; none where it gets a new one.
+func waitingList(ctx context.Context, client *officer.Client, opening officer.Opening) (officer.Opened, error) {
+	for {
+		opened, err := client.WouldOpen(ctx, opening)
+		if err != nil || opened.List == "" {
+			return opened, err
+		}
+		if waits, err := client.Waits(ctx, opened.List); err != nil || waits {
+			return opened, err
+		}
+		opening.Upload += " after " + opened.List
+	}
+}
+
+// markMended has a mended row name its list, unless an option says whether it adds.
+func (cfg *Config) markMended(r *sheet.Row) {
+	if cfg.Kind.Path == sheet.Restrictions.Path && cfg.Reading.Set["adds"] == "" {
+		listrows.MarkMended(r)
+	}
+}
+
+// editionOf is the list of an upload whose rows replace earlier editions; "": it has none, or some may add.
+func (cfg *Config) editionOf(s *sheet.Summary) string {
+	if cfg.Reading.Set["adds"] != "" || cfg.Reading.Columns["adds"] != "" || slices.Contains(s.Fields, "adds") || s.Header == nil || slices.Contains(s.Header, "fix") {
+		return ""
+	}
+	if list := strings.TrimPrefix(cfg.Reading.Columns["list"], "="); strings.HasPrefix(list, "f_") {
+		return list
+	}
+	return ""
 }
 
 // warnReturned says that a file which is sent again can undo removals: on a new edition, or where access is observed.

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"qianma/cluster/problem"
+	"qianma/services/internal/sheet"
 	"qianma/services/qianma/internal/term"
 )
 
@@ -170,6 +171,55 @@ func TestUnknownLeadsFailTheUpload(t *testing.T) {
 		opening, said, err := sendList(t, table+rows, `{"accepted":1}`, func(*listCommand) {})
 		if (err != nil) != want.fails || (opening != "") != want.opens || !strings.Contains(said, "2 columns mean phone") || strings.Contains(said, "POST withdrawal") {
 			t.Errorf("%q: %v: %s\n%s", rows, err, opening, said)
+		}
+	}
+}
+
+// Goal: a preview has its rows judged for the list that the upload goes on with, and fails where the opening would.
+func TestAPreviewIsOfTheListThatWaits(t *testing.T) {
+	for _, refused := range []bool{false, true} {
+		checked := make(chan string, 1)
+		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			raw, _ := io.ReadAll(r.Body)
+			switch path := r.URL.Path; {
+			case path == "/v1/lists/check" && refused:
+				w.WriteHeader(http.StatusBadRequest)
+				fmt.Fprint(w, `{"code":"invalid","message":"the reference is spelt otherwise"}`)
+			case path == "/v1/lists/check":
+				w.Header().Set("Location", fmt.Sprint("/v1/lists/f_", 1+bytes.Count(raw, []byte(" after f_1"))))
+				fmt.Fprint(w, `{"duplicate":1}`)
+			case path == "/v1/lists/f_1":
+				fmt.Fprint(w, `{"state":"in_force"}`)
+			case path == "/v1/lists/f_2":
+				fmt.Fprint(w, `{"state":"waiting"}`)
+			case path == "/v1/lists/rows/check":
+				checked <- string(raw)
+				fmt.Fprint(w, `{"accepted":1}`)
+			default:
+				t.Errorf("a preview asks for %s", path)
+			}
+		}))
+		_, said, err := sendList(t, contacts, "", func(c *listCommand) { c.Preview, c.Endpoint = true, []string{"unicom/display=" + s.URL} })
+		s.Close()
+		if close(checked); strings.Contains(<-checked, `"list":"f_2"`) == refused || (err != nil) != refused {
+			t.Errorf("refused %v: %s", refused, said)
+		}
+	}
+}
+
+// Goal: a rejected row names its list when it comes back, however often it was rejected, unless it was to add.
+func TestAMendedRowNamesItsList(t *testing.T) {
+	for _, set := range []map[string]string{nil, {"adds": "yes"}} {
+		s, path := newSite(t), write(t, "a.csv", contacts+"5.2E+17,密接\n")
+		send := func(list, path string, set map[string]string) string {
+			cfg := config(t.TempDir(), s)
+			cfg.Kind, cfg.Reading = sheet.Restrictions, sheet.Options{Set: set, Columns: map[string]string{"list": "=" + list, "source": "=520103", "reference": "=G1"}}
+			return upload(t, cfg, path).Mend
+		}
+		again := send("f_2", send("f_1", path, set), nil)
+		send("f_3", write(t, "b.csv", strings.Replace(text(t, again), "5.2E+17", "110101199003070038", 1)), nil)
+		if held := fmt.Sprint(s.rows); !strings.Contains(held, "110101199003070038") || strings.Contains(held, `"mends":"f_1"`) != (set == nil) || strings.Contains(held, "f_2") {
+			t.Errorf("%v: %s", set, held)
 		}
 	}
 }

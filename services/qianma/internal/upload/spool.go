@@ -48,6 +48,7 @@ type meta struct {
 	Type     string   `json:"type"`              // of the file, as sheet calls it
 	Rejected string   `json:"rejected,omitzero"` // where rows to mend are to be written
 	Beside   string   `json:"beside"`            // the file, beside which they are written else
+	List     string   `json:"list,omitzero"`     // that rejected rows name, so that they are mended as rows of it
 	Notes    []string `json:"notes,omitzero"`
 	Unread   bool     `json:"unread,omitzero"` // see Report
 }

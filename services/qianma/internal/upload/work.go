@@ -175,6 +175,7 @@ func (w *work) read(cfg *Config, entry string, m *meta) (err error) {
 	err = f.Each(func(r sheet.Row) error {
 		m.Rows++
 		cfg.reading(m.Rows)
+		cfg.markMended(&r)
 		full = b.add(&r)
 		return full
 	})
@@ -185,7 +186,7 @@ func (w *work) read(cfg *Config, entry string, m *meta) (err error) {
 		return err
 	}
 	s := f.Summary()
-	m.Header, m.Type = s.Header, s.Format
+	m.Header, m.Type, m.List = s.Header, s.Format, cfg.editionOf(&s)
 	m.Notes, m.Unread = s.Told(), s.Unread
 	return nil
 }
