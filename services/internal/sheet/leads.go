@@ -58,7 +58,7 @@ func (f *File) NoLead(r *Row) *Reject {
 			return v.reject("its note", fmt.Sprintf("add --column %q", clip(header)+"=note"))
 		}
 	}
-	if _, flags, err := (identity.Document{Kind: identity.Resident, Number: f.Listed(r)(documentNumber)}).Normalize(); err == nil && (flags &^ identity.OtherKind).Doubt() == "" {
+	if _, flags, err := (identity.Document{Kind: identity.Resident, Number: f.Listed(r)(documentNumber)}).Normalize(); err == nil && (flags&^identity.OtherKind).Doubt() == "" {
 		return &Reject{Code: "not_a_lead", Message: "it has a document, so it goes on the list with qianma upload restrictions", Omitted: true}
 	}
 	return nil

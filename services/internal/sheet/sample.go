@@ -67,7 +67,7 @@ func isResident(cell string) bool {
 		return false
 	}
 	_, flags, err := identity.Document{Kind: identity.Resident, Number: number}.Normalize()
-	return err == nil && (flags &^ identity.OtherKind).Doubt() == ""
+	return err == nil && (flags&^identity.OtherKind).Doubt() == ""
 }
 
 // hasCode reports whether a cell may be a document, a tube or a telephone, however mistyped.
