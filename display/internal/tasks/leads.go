@@ -1,7 +1,6 @@
 package tasks
 
 import (
-	"cmp"
 	"net/http"
 	"strings"
 
@@ -10,29 +9,14 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
+	"qianma/display/internal/leads"
 	"qianma/display/internal/lists"
 	"qianma/display/internal/office"
 	"qianma/display/internal/rest"
 	"qianma/display/internal/restrictions"
-	"qianma/display/internal/roster"
 	"qianma/display/rules"
 	"qianma/display/vault"
 )
-
-// leadInput is a row of POST /v1/leads/batch: a telephone, and perhaps a name, of somebody on
-// a list of whom no document is known.
-type leadInput struct {
-	List     string `json:"list"`
-	Phone    string `json:"phone"`
-	Name     string `json:"name"`
-	Note     string `json:"note"`
-	Division string `json:"division"` // that finds out who it is; "": the list's territory, or its office
-	Urgency  string `json:"urgency"`
-	Operator string `json:"operator"`
-}
-
-// urgencies are the hours that officers have.
-var urgencies = map[string]uint32{"": 48, "normal": 48, "urgent": 24, "immediate": 12}
 
 // firstNames are the names that the telephones of a request first came with.
 type firstNames map[listedPhone]string
@@ -45,51 +29,24 @@ type listedPhone struct {
 // addLeads is POST /v1/leads/batch.
 func (h *Handler) addLeads(w http.ResponseWriter, r *http.Request) error {
 	names := firstNames{}
-	return office.Batch(h.Office, office.Bulk, func(req *office.Request, in *leadInput) office.Row { return h.leadRow(req, in, names) })(w, r)
+	return office.Batch(h.Office, office.Bulk, func(req *office.Request, in *leads.Input) office.Row { return h.leadRow(req, in, names) })(w, r)
 }
 
-func (h *Handler) leadRow(req *office.Request, in *leadInput, names firstNames) office.Row {
-	v := req.Visit
+func (h *Handler) leadRow(req *office.Request, in *leads.Input, names firstNames) office.Row {
 	l, bad := h.lists.Find(req.Snapshot, in.List)
-	if bad == nil {
-		bad = v.Over(l.Opened.Source)
-	}
-	switch {
-	case bad != nil:
+	if bad != nil {
 		return office.Refused(bad)
-	case l.Withdrawn != nil:
-		return office.Refused(rest.Explain(rest.CodeListClosed))
 	}
-	if rules.IsDivision(in.Division) && !v.Knows(in.Division) {
-		return office.Refused(rest.Explain(rest.CodeDivisionUnknown))
+	hours, bad := in.Read(req.Visit, &l)
+	if bad != nil {
+		return office.Refused(bad)
 	}
-	in.Division = cmp.Or(in.Division, l.Opened.Territory, l.Opened.Source)
-	if rules.IsDivision(in.Division) && v.Waits() && !roster.SameProvince(in.Division, l.Opened.Source) {
-		return office.Refused(rest.Explain(rest.CodeTerritory))
-	}
-	if err := v.Named(&in.Operator); err != nil {
-		return office.Refused(problem.From(err))
-	}
-	hours, ok := urgencies[in.Urgency]
-	if !ok {
-		return office.Refused(rest.Invalid("the urgency is not one", "send normal, urgent or immediate"))
-	}
-	digits := rest.Telephone(in.Phone)
-	if digits == "" {
-		return office.Refused(rest.Explain(rest.CodePhone))
-	}
-	if in.Name = strings.TrimSpace(in.Name); len(in.Name) > rest.MaxName || len(in.Note) > rules.MaxSentence {
-		return office.Refused(rest.Explain(rules.CodeText))
-	}
-	who, err := h.whoseLead(req.Snapshot, listedPhone{l.ID, digits}, in.Name, names)
+	who, err := h.whoseLead(req.Snapshot, listedPhone{l.ID, in.Phone}, in.Name, names)
 	if err != nil {
 		return office.Refused(problem.From(err))
 	}
 	f := &displaypb.Lead{Person: displaypb.Person(who), List: l.ID, At: req.At, Division: in.Division, Hours: hours, Operator: in.Operator}
-	if f.Operator == "" {
-		f.Operator = l.Opened.Operator
-	}
-	if f.KeyID, f.Sealed, err = req.Office.Vault.Seal(who, vault.Citizen{Name: in.Name, Phone: digits, Note: in.Note}); err != nil {
+	if f.KeyID, f.Sealed, err = req.Office.Vault.Seal(who, vault.Citizen{Name: in.Name, Phone: in.Phone, Note: in.Note}); err != nil {
 		return office.Refused(problem.From(err))
 	}
 	return req.Office.RowOf(f)

@@ -13,7 +13,7 @@ const CURVES = {
 async function readHistory(period) {
   const [hours, step] = PERIODS[period], now = time.now();
   const history = await read("/v1/figures/history", {
-    step, from: new Date(now - hours * 3600e3).toISOString(), until: new Date(now).toISOString(), division: !wholeProvince() && me.source,
+    step, from: new Date(now - hours * 3600e3).toISOString(), until: new Date(now).toISOString(), division: !wholeProvince() && me.source, exact: true,
   });
   return Object.assign(history, { period, step: hours > 24 ? "day" : "hour" });
 }

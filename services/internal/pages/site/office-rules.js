@@ -5,7 +5,7 @@ const settingWord = (part) => T().causes[part] ? reasonWord(part) : word("settin
 const settingName = (path) => dotted(...path.split(/[./ ]/).map(settingWord));
 
 // Rules are the province's.
-const mayChangeRules = () => may("operator") && /^(\d\d(0000)?)?$/.test(passed.division || "");
+const mayChangeRules = () => may("operator") && (!passed.division || wholeProvince());
 
 // trial counts whose colour a draft would change, and offers that same draft for publishing.
 async function trial(draft, progress) {

@@ -139,8 +139,11 @@ func (s *sum) print(out *term.Output, form string, least int, head []string, cel
 	}
 	out.Table(head, rows)
 	out.Printf("\n%d people as of %s", s.People, s.AsOf)
-	if s.guarded && least > 1 {
+	switch {
+	case s.guarded && least > 1:
 		out.Printf(", without counts below %d", least)
+	case s.guarded:
+		out.Printf(", without small counts outside an officer's own territory")
 	}
 	var totals []string
 	for _, colour := range []string{"red", "orange", "yellow", "green"} {
