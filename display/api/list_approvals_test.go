@@ -304,6 +304,18 @@ func TestWhatWasHandedOverFollowsItsList(t *testing.T) {
 	g.undo(list)
 	g.colours("red", somebody(2))
 	g.wantConflict(clerkB, handed, "sender_withdrew")
+	for _, refused := range []bool{true, false} {
+		g, list, _ = handOver()
+		g.approveList(first, list, 1, oneTaken)
+		g.wantConflict(maker, "", "")
+		var inbox struct{ Proposals []struct{ Proposal string } }
+		if g.getAs(approverB, "/v1/approvals", &inbox); refused {
+			g.told(approverB, "/v1/approvals", `"rejected":0`, `{"proposal":%q,"refuse":true,"reason":"no"}`, inbox.Proposals[0].Proposal)
+		} else {
+			g.later(7 * wholeDay)
+		}
+		g.wantConflict(maker, list, "not_taken")
+	}
 }
 
 // Goal: an office gains no say about a person by a list that nobody has approved.

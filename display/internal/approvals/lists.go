@@ -141,6 +141,17 @@ func Lapsed(l *rules.List, now int64) bool {
 	return l.Opened != nil && l.Approved == nil && l.Withdrawn == nil && now >= l.Opened.At+lifetime
 }
 
+// DeclinedAt is when a list that was never approved was refused, or lapsed; 0: neither.
+func DeclinedAt(l *rules.List, now int64) int64 {
+	switch {
+	case l.Approved == nil && IsRefused(l):
+		return l.Withdrawn.At
+	case Lapsed(l, now):
+		return l.Opened.At + lifetime
+	}
+	return 0
+}
+
 // IsRefused reports whether a list was withdrawn by an approver's refusal.
 func IsRefused(l *rules.List) bool {
 	if l.Withdrawn == nil {

@@ -24,6 +24,7 @@ const (
 	whyRowsLate       = "rows_late"       // rows were accepted, and no approval is for them
 	whyRowsKept       = "rows_kept"       // rows were withdrawn, and an approval is for them
 	whySenderWithdrew = "sender_withdrew" // it is in force, and the list that handed it over is withdrawn
+	whyNotTaken       = "not_taken"       // it has handed people over, and their county has refused them or let them lapse
 	whyLeadsKept      = "leads_kept"      // it is withdrawn, and people who were found by its leads are restricted
 	whyTwinWithdrawn  = "twin_withdrawn"  // it is in force, and the list that the other carrier opened for its upload is withdrawn
 	whyMilderUnseen   = "milder_unseen"   // it makes people milder, and follows an edition that was not in force for its approver
@@ -74,11 +75,21 @@ func (h conflictFinder) job() jobs.Job {
 			if err != nil {
 				return false, err
 			}
-			h.conflicts.set(left[0].ID, found)
+			h.conflicts.set(left[0].ID, append(found, notTaken(&left[0], &parent, h.Now())...))
 			left = left[1:]
 			return len(left) == 0, nil
 		}
 	}}
+}
+
+// notTaken tells the sender of a list that was handed over that nobody restricts its people.
+func notTaken(l, parent *rules.List, now int64) []approvals.Conflict {
+	at := approvals.DeclinedAt(l, now)
+	if parent.Opened == nil || parent.Withdrawn != nil || at == 0 {
+		return nil
+	}
+	id := approvals.ListID(parent.ID, approvals.Seen{Digest: shortDigest(l.ID)})
+	return []approvals.Conflict{{Proposal: id, List: parent.ID.String(), Why: whyNotTaken, Office: parent.Opened.Source, At: at}}
 }
 
 // finding is what one conflict is about. More of it is another conflict, and so a new task.
