@@ -105,6 +105,66 @@ func TestARuleServiceCorrectsARowWithoutAReference(t *testing.T) {
 	}
 }
 
+// Goal: a rule service softens only what the mistake gave, and only to what is in force.
+func TestATakingBackLetsARuleServiceSoftenNothingElse(t *testing.T) {
+	for _, reference := range []string{"", `,"reference":"R1"`} {
+		g, p := newGate(t), somebody(1)
+		send := func(version int) {
+			g.later(time.Minute)
+			g.as(ruleService, "POST", "/v1/restrictions", contactJSON(p, fmt.Sprintf(`,"rule":"guizhou","rule_version":%d%s`, version, reference)))
+			g.later(time.Minute)
+		}
+		g.publishes(t, 1, g.clock.Now(), orangeContacts...)
+		g.publishes(t, 2, g.clock.Now())
+		g.publishes(t, 3, g.clock.Now(), twoDaysValid...)
+		send(3)
+		g.approveRules(g.proposeTakingBack("guizhou@3"))
+		send(1)
+		g.publishes(t, 5, g.clock.Now(), orangeContacts...)
+		send(5)
+		g.colours("red", p)
+
+		p = somebody(2)
+		g.publishes(t, 6, g.clock.Now())
+		send(6)
+		g.approveRules(g.proposeTakingBack("guizhou@6"))
+		send(1)
+		g.colours("red", p)
+		send(7)
+		g.colours("orange", p)
+		g.publishes(t, 8, g.clock.Now())
+		send(8)
+		g.colours("red", p)
+	}
+}
+
+// Goal: of two rows of one batch the mistake gave one, and the batch is sent again.
+func TestACorrectionLeavesThePersonsOtherRow(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	batch := func(version int) string {
+		contact := fmt.Sprintf(contactJSON(p, citingRules), version)
+		return `{"rows":[` + contact + "," + strings.Replace(contact, "close_contact", "control_zone", 1) + "]}"
+	}
+	g.publishes(t, 1, g.clock.Now(), `"control_zone": {"level": "orange", "hours": 336`, `"control_zone": {"level": "orange", "hours": 3360`)
+	g.says(ruleService, "/v1/restrictions/batch", batch(1), `"accepted":2`)
+	g.approveRules(g.proposeTakingBack("guizhou@1"))
+	g.says(ruleService, "/v1/restrictions/batch", batch(2), `"accepted":1`)
+	g.later(20 * wholeDay)
+	g.colours("red", p)
+	g.later(wholeDay)
+	g.colours("green", p)
+}
+
+func TestADraftOfACopyIsNoCopy(t *testing.T) {
+	g := newGate(t)
+	g.publishes(t, 1, g.clock.Now(), eightDays...)
+	g.publishes(t, 2, g.clock.Now(), twoDaysValid...)
+	g.approveRules(g.proposeTakingBack("guizhou@2"))
+	g.publishes(t, 4, g.clock.Now(), append(eightDays, `"unproven":`, `"takes_back":"guizhou@2","shorten":{"risk_area":0},"unproven":`)...)
+	g.approveRules(g.proposeTakingBack("guizhou@4"))
+	g.wantRuleSets("@2 taken_back, @4 taken_back, @5 in_force")
+}
+
 func TestAnEarlierDateHidesNoMark(t *testing.T) {
 	g, p := newGate(t), somebody(1)
 	const long, dated = `,"until":"2022-03-20T00:00:00Z"`, `,"at":"2022-03-01T12:00:00Z"`
@@ -117,12 +177,18 @@ func TestAnEarlierDateHidesNoMark(t *testing.T) {
 
 func TestATermIsMarkedFromTheLastContact(t *testing.T) {
 	for stated, marked := range map[string]bool{
-		`,"last_contact":"2022-02-20T16:00:00Z","until":"2022-03-20T16:00:00Z"`: true,
-		`,"last_contact":"2022-02-20T16:00:00Z","until":"2022-03-13T16:00:00Z"`: false,
-		`,"last_contact":"2022-03-01T16:00:00Z"`:                                false,
+		`,"last_contact":"2022-02-20T16:00:00Z","until":"2022-03-20T16:00:00Z"`:                               true,
+		`,"last_contact":"2022-02-20T16:00:00Z","until":"2022-03-13T16:00:00Z"`:                               false,
+		`,"last_contact":"2022-02-20T16:00:00Z","from":"2022-03-01T00:00:00Z","until":"2022-03-22T00:00:00Z"`: true,
+		`,"last_contact":"2022-03-01T16:00:00Z"`:                                                              false,
 	} {
 		g := newGate(t)
-		g.sent("d1", stated, somebody(1))
+		list := g.sent("d1", stated, somebody(1))
+		for path, mark := range map[string]string{"": `"marked":1`, "/rows": `"longer"`} {
+			if shown := g.says(first, "/v1/lists/"+list+path, "", ""); strings.Contains(shown, mark) != marked {
+				t.Errorf("%s: the list shows %s", stated, shown)
+			}
+		}
 		if shown := g.says(first, "/v1/approvals/"+g.waiting()[0], "", `"last_contact"`); strings.Contains(shown, `"longer"`) != marked {
 			t.Errorf("%s: the approver sees %s", stated, shown)
 		}

@@ -2802,6 +2802,7 @@ components:
         missing: {type: integer, description: who are restricted by an earlier edition and do not stand on this one}
         late: {type: integer, description: "people with a row that missed the approval, and is not in force"}
         tests_unknown: {type: integer, description: "of rows, whom tests may have freed, while no middle store answers"}
+        marked: {type: integer, description: "who get a graver level or a longer term than the rules give, when it is approved"}
         milder: {type: integer, description: who lose a level or time when this edition is approved}
         renews: {type: boolean, description: "it waits with nothing new, and its approval would make it somebody's edition in force"}
     RelatedList:
@@ -2844,6 +2845,7 @@ components:
               reason: {type: string}
               until: {type: string, format: date-time}
               restriction: {$ref: "#/components/schemas/FactID"}
+              marks: {type: array, items: {type: string, enum: [graver, longer]}, description: how it exceeds the rules}
               name: {type: string}
               number: {type: string, description: "of the document, masked"}
               phone: {type: string}

@@ -73,6 +73,14 @@ func withTask(t *testing.T, kind string) (g *gate, p identity.Person, task strin
 	return g, p, owed[0].Task
 }
 
+func TestACallOfTheNextDayIsNoRepeat(t *testing.T) {
+	g, _, task := withTask(t, "pool")
+	g.does(maker, task, "claimed done", taken)
+	g.does(maker, task, "done", duplicated)
+	g.later(wholeDay)
+	g.does(maker, task, "done", "not_in_charge")
+}
+
 // Goal: a handing on that is acknowledged gives the other county an open task, whatever the first did about it.
 func TestWhatIsHandedOnIsOpenThere(t *testing.T) {
 	for kind := range taskMakers {

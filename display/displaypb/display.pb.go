@@ -781,8 +781,7 @@ type Restricted struct {
 	// body and what the row says. From version 6 of the rules.
 	Request ID
 	// Of a single one under a reference: `at` of the newest row that its carrier held there, 1 if it held
-	// none; 0: not known. Of a rule service's without a reference: `at` of the newest row that it corrects.
-	// From version 6 of the rules.
+	// none; 0: not known. From version 6 of the rules.
 	Follows     int64
 	LastContact int64 // as the row of a list states it; 0: not stated
 	// Of a list's row that keeps the term of an earlier edition: when that term was imposed, so that rules
@@ -796,6 +795,9 @@ type Restricted struct {
 	// "negatives,after,milliseconds apart,pools count,last swab that counts", with spaces between.
 	// From version 6 of the rules.
 	Met string
+	// Of a rule service's row that corrects what rules gave which were taken back: `at` of the newest row that
+	// it replaces. It is no edition of its reference. From version 6 of the rules.
+	Corrects int64
 }
 
 // Reset empties the message and keeps its memory.
@@ -876,6 +878,9 @@ func (m *Restricted) Append(dst []byte) []byte {
 	if len(m.Met) > 0 {
 		dst = protowire.AppendString(append(dst, 0xf2, 0x1), m.Met)
 	}
+	if m.Corrects != 0 {
+		dst = protowire.AppendVarint(append(dst, 0xf8, 0x1), uint64(m.Corrects))
+	}
 	return dst
 }
 
@@ -941,8 +946,10 @@ func (m *Restricted) read(r reader) bool {
 			m.FormerAt = int64(r.v)
 		case 30<<3 | length:
 			m.Met = r.string()
+		case 31<<3 | varint:
+			m.Corrects = int64(r.v)
 		default:
-			r.skip(0x41fffffe)
+			r.skip(0xc1fffffe)
 		}
 	}
 	return !r.bad

@@ -143,9 +143,14 @@ func (s *State) fill(rec stored.Record) {
 			}
 		}
 	}
-	if len(s.Held) > 0 {
-		s.mergeTwins()
-		s.settleReferences()
+	s.mergeTwins()
+	s.settleReferences()
+	for i := range s.Held {
+		for j := 0; s.Held[i].Fact.Corrects != 0 && j < len(s.Held); j++ {
+			if by := &s.Held[i].Fact; decisions.Corrects(by, &s.Held[j].Fact) {
+				s.Held[j].ReplacedAt = max(by.From, 1)
+			}
+		}
 	}
 	if len(s.Joins) > 0 && len(s.order) > 0 && !s.Alone {
 		if lists, ok := s.Lists.(joinedLists); ok {

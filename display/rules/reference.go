@@ -27,19 +27,13 @@ import (
 //   - A release outlasts the withdrawal of the edition that it named: the same event
 //     does not return with an earlier one, however grave.
 //
-// Restrictions without a reference each stand alone, unless a rule service has corrected its own.
+// Restrictions without a reference each stand alone. A rule service's correction replaces the rows of its event alone.
 
 // settleReferences works out which restrictions are replaced or closed by others.
 func (s *State) settleReferences() {
 	for i := range s.Held {
-		if f := &s.Held[i].Fact; f.Reference != "" {
+		if s.Held[i].Fact.Reference != "" {
 			s.order = append(s.order, int32(i))
-		} else if f.Follows != 0 {
-			for j := range s.Held {
-				if h := &s.Held[j]; decisions.Corrects(f, &h.Fact) {
-					h.ReplacedAt = max(f.From, 1)
-				}
-			}
 		}
 	}
 	if len(s.order) == 0 || len(s.order) == 1 && len(s.closed) == 0 {
@@ -80,8 +74,8 @@ func (s *State) settleReference(rows []int32) {
 		if j := slices.IndexFunc(rows[i+1:], func(newer int32) bool { return sameEdition(h, &s.Held[newer]) }); j >= 0 {
 			h.ReplacedAt = s.Held[rows[i+1+j]].ReplacedAt
 		}
-		if h.Matched != (displaypb.ID{}) {
-			if slices.ContainsFunc(rows[i+1:], func(newer int32) bool { return foundAgain(h, &s.Held[newer]) }) {
+		if h.Matched != (displaypb.ID{}) || h.Fact.Corrects != 0 {
+			if h.Fact.Corrects == 0 && slices.ContainsFunc(rows[i+1:], func(newer int32) bool { return foundAgain(h, &s.Held[newer]) }) {
 				h.ReplacedAt = max(h.Fact.From, 1)
 			}
 			continue

@@ -203,7 +203,7 @@ func (t *Task) Repeats(f *displaypb.FollowedUp) bool {
 	case displaypb.Matched:
 		return t.State == TaskMatched && f.Match == t.Match
 	case displaypb.Done:
-		return t.State == TaskOpen && t.DoneAt != 0 && t.Acts[len(t.Acts)-1].Operator == f.Operator
+		return t.State == TaskOpen && t.DoneAt != 0 && f.At-t.DoneAt <= Skew.Milliseconds() && t.Acts[len(t.Acts)-1].Operator == f.Operator // later it may be due again
 	}
 	raw := displaypb.Append(nil, f)
 	return slices.ContainsFunc(t.Acts, func(x displaypb.FollowedUp) bool { return bytes.Equal(displaypb.Append(nil, &x), raw) })

@@ -29,6 +29,13 @@ func Carries(sets []*colour.RuleSet, rs, back *colour.RuleSet) bool {
 	})
 }
 
+// RepeatsTakingBack reports whether an earlier version has taken back what a rule set does.
+func (s *RuleSets) RepeatsTakingBack(rs *colour.RuleSet) bool {
+	return rs.TakesBack != "" && slices.ContainsFunc(s.recent(s.config.Now()).sets, func(o *colour.RuleSet) bool {
+		return o.TakesBack == rs.TakesBack && o.Version < rs.Version
+	})
+}
+
 // Revived names a rule set that was taken back, and of which a later one has a change because its carrier had not heard
 // of that: it has no higher version than the taking back. "": there is none.
 func Revived(sets []*colour.RuleSet, rs *colour.RuleSet) string {
@@ -92,10 +99,6 @@ func (s *RuleSets) Misled(f *displaypb.Restricted, states []*rules.State, sent, 
 	if !differs(today) {
 		return false
 	}
-	sound := then
-	for sound != Builtin && colour.Mistaken(read.sets, sound) {
-		sound = cmp.Or(colour.Active(known, sound.Begins()-1), Builtin)
-	}
 	for _, state := range states {
 		for i := range state.Held {
 			if h := &state.Held[i]; h.ReplacedAt == 0 && h.Fact.Cause == f.Cause && h.Fact.From == f.From {
@@ -103,5 +106,23 @@ func (s *RuleSets) Misled(f *displaypb.Restricted, states []*rules.State, sent, 
 			}
 		}
 	}
-	return differs(sound)
+	return differs(soundBefore(read.sets, known, then))
+}
+
+// soundBefore is a rule set if it is no mistake, else the newest of the known ones before it that is none.
+func soundBefore(sets, known []*colour.RuleSet, rs *colour.RuleSet) *colour.RuleSet {
+	for rs != Builtin && colour.Mistaken(sets, rs) {
+		rs = cmp.Or(colour.Active(known, rs.Begins()-1), Builtin)
+	}
+	return rs
+}
+
+// Misruled reports whether a rule's row has its level or term from a change that was taken back.
+func (s *RuleSets) Misruled(f *displaypb.Restricted) bool {
+	cited := s.Named(f.Rule, f.RuleVersion)
+	if cited == nil {
+		return false
+	}
+	sets := s.last.Load().sets
+	return soundBefore(sets, sets, cited).Restrictions[f.Cause.String()] != cited.Restrictions[f.Cause.String()]
 }

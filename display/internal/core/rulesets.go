@@ -238,7 +238,7 @@ func (s *RuleSets) Marks(f *displaypb.Restricted) (marks []string) {
 	longer := func(rs *colour.RuleSet) bool {
 		_, lasts, _ := rs.For(f.Cause.String())
 		since := f.From
-		if f.LastContact != 0 && decisions.IsExposure(f.Cause) && f.Until != f.From+lasts.Milliseconds() { // the rules' own term, where the contact was not used
+		if f.LastContact != 0 && decisions.IsExposure(f.Cause) && (f.FormerCauses == 0 || f.Until != f.From+lasts.Milliseconds()) { // a milder exposure runs from the old beginning
 			since = f.LastContact
 		}
 		return f.Until-since > lasts.Milliseconds()+RuleSlack

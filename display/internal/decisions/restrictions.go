@@ -211,10 +211,10 @@ func IsCopy(f, of *displaypb.Restricted) bool {
 		f.Cause == of.Cause && f.Evidence == of.Evidence && (f.Level == of.Level || ByRule(f) && ByRule(of))
 }
 
-// Corrects reports whether a rule service's row without a reference takes the place of an earlier copy that other rules gave:
+// Corrects reports whether a rule service's row takes the place of an earlier one about its event that other rules gave:
 // one with its beginning, or a repeat of that which stated none.
 func Corrects(f, was *displaypb.Restricted) bool {
-	return f.Follows >= was.At && was.Reference == "" && ByRule(f) && ByRule(was) && IsCopy(f, was) && Scope(f.Scope) == Scope(was.Scope) &&
+	return f.Corrects >= was.At && ByRule(f) && ByRule(was) && SameReference(f, was) && f.Cause == was.Cause && f.Evidence == was.Evidence && Scope(f.Scope) == Scope(was.Scope) &&
 		(was.From == f.From || was.From > f.From && was.From == was.At) && (was.Level != f.Level || was.Until-was.From != f.Until-f.From)
 }
 

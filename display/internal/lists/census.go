@@ -36,7 +36,7 @@ const (
 type census struct {
 	effects        map[identity.Person]effect
 	changed, known int // people
-	milder         int
+	milder, marked int
 	ended          int        // known people whom its reference does not restrict
 	renews         bool       // some unchanged person would be restricted by this list instead of an earlier one
 	testsUnknown   int        // changed people whom tests that are not known may have freed
@@ -177,7 +177,9 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 			c.milder++
 			fallthrough
 		case changed:
-			c.changed++
+			if c.changed++; slices.ContainsFunc(rows, func(row *rules.Held) bool { return h.RuleSets.Marks(&row.Fact) != nil }) {
+				c.marked++
+			}
 			if slices.ContainsFunc(rows, func(h *rules.Held) bool { return mayBeFreed(rec, h, at) }) {
 				c.testsUnknown++
 			}

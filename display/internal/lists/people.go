@@ -22,16 +22,17 @@ import (
 
 // RowAnswer is a row of a list as answers have it.
 type RowAnswer struct {
-	Person      string `json:"person"`
-	Division    string `json:"division,omitempty"`
-	State       string `json:"state"` // known, waiting, late, in_force, not_begun, ended, released, missing
-	Level       string `json:"level,omitempty"`
-	Reason      string `json:"reason,omitempty"`
-	Until       string `json:"until,omitempty"`
-	Restriction string `json:"restriction,omitempty"`
-	Name        string `json:"name,omitempty"`
-	Number      string `json:"number,omitempty"` // of the document, masked
-	Phone       string `json:"phone,omitempty"`
+	Person      string   `json:"person"`
+	Division    string   `json:"division,omitempty"`
+	State       string   `json:"state"` // known, waiting, late, in_force, not_begun, ended, released, missing
+	Level       string   `json:"level,omitempty"`
+	Reason      string   `json:"reason,omitempty"`
+	Until       string   `json:"until,omitempty"`
+	Restriction string   `json:"restriction,omitempty"`
+	Marks       []string `json:"marks,omitempty"`
+	Name        string   `json:"name,omitempty"`
+	Number      string   `json:"number,omitempty"` // of the document, masked
+	Phone       string   `json:"phone,omitempty"`
 }
 
 // page is some rows of a list, or of people who are missing from it.
@@ -149,6 +150,7 @@ func (h *Handler) rowAnswerOf(reviser *editions.Reviser, rec *roster.Record, l *
 	row := all[i]
 	rows, late := ownRows(h.Core, rec.Reader, &rec.State, l)
 	out.Level, out.Reason, out.Until, out.Restriction = colour.Level(row.Fact.Level).String(), row.Fact.Cause.String(), rest.FormatTime(references.OwnEnd(row)), row.ID.String()
+	out.Marks = h.RuleSets.Marks(&row.Fact)
 	changesLater, _ := revision.OnLater(rec, now)
 	switch e, _ := effectOf(rec, l, rows, false, now); {
 	case row.KeptOut:

@@ -43,6 +43,8 @@ type Answer struct {
 	Rows    *int `json:"rows,omitempty"`
 	Known   *int `json:"known,omitempty"`
 	Missing *int `json:"missing,omitempty"`
+	// Marked people get more than the rules give their reason.
+	Marked int `json:"marked,omitempty"`
 	// Milder people lose a level or time when the list is approved.
 	Milder       int       `json:"milder,omitempty"`
 	Ended        int       `json:"ended,omitempty"`         // of Known, whom it does not restrict: time, tests or a release have ended their rows

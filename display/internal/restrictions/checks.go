@@ -119,24 +119,33 @@ func (e event) released() bool {
 }
 
 // covers reports whether a row adds nothing to its event.
-func (e event) covers(f *displaypb.Restricted) bool {
-	return e.settled || slices.ContainsFunc(e.rows, func(h rules.Held) bool { return givesNoMore(f, &h.Fact) })
+func (e event) covers(snap *office.Snapshot, f *displaypb.Restricted) bool {
+	return e.settled || slices.ContainsFunc(e.rows, func(h rules.Held) bool { return givesNoMore(f, &h.Fact) && !isCorrected(snap, &h) })
 }
 
-// correctedBy reports whether a row would replace what a rule set has given its event that was taken back since.
-func (e event) correctedBy(sets *core.RuleSets, f *displaypb.Restricted) bool {
-	return !e.settled && slices.ContainsFunc(e.rows, func(h rules.Held) bool {
-		return (h.Fact.Level != f.Level || h.Fact.Until != f.Until) && mistaken(sets, &h, f)
-	})
-}
-
-// mistaken reports whether a row of a restriction's own document cites a rule set that was taken back, and stands.
-func mistaken(sets *core.RuleSets, h *rules.Held, f *displaypb.Restricted) bool {
-	if h.Fact.Person != f.Person || h.ReplacedAt != 0 {
+// correct has a row take the place of those of its event that a mistake gave, and reports whether there are any.
+func (e event) correct(snap *office.Snapshot, f *displaypb.Restricted) bool {
+	if len(e.rows) == 0 || e.settled || !MarksKnown(snap, f.Person) {
 		return false
 	}
-	cited := sets.Named(h.Fact.Rule, h.Fact.RuleVersion)
-	return cited != nil && sets.TakenBack(cited)
+	for _, h := range e.rows {
+		as := *f
+		if as.Corrects = h.Fact.At; decisions.Corrects(&as, &h.Fact) && mistaken(snap, &h, f) {
+			f.Corrects = max(f.Corrects, as.Corrects)
+		}
+	}
+	return f.Corrects != 0
+}
+
+// mistaken reports whether a restriction that cites the rules in force may correct a row: that is of its own
+// document, stands, and has its level or term from a change that was taken back.
+func mistaken(snap *office.Snapshot, h *rules.Held, f *displaypb.Restricted) bool {
+	return h.Fact.Person == f.Person && h.ReplacedAt == 0 && core.RuleRef(f.Rule, f.RuleVersion) == snap.RuleSet.Ref() && snap.Office.RuleSets.Misruled(&h.Fact)
+}
+
+// isCorrected reports whether a row that a mistake gave has been replaced. It makes no later one a repeat.
+func isCorrected(snap *office.Snapshot, h *rules.Held) bool {
+	return h.ReplacedAt != 0 && decisions.ByRule(&h.Fact) && snap.Office.RuleSets.Misruled(&h.Fact)
 }
 
 // checkDate refuses a date by which a restriction would be judged against earlier rules that give more: it would not be marked.
@@ -195,7 +204,7 @@ func FindRepeat(snap *office.Snapshot, in *Input, f *displaypb.Restricted) (same
 	for i := range s.Held {
 		held := &s.Held[i].Fact
 		covered := saidBefore(in, f, held, snap.At) && givesNoMore(f, held)
-		if covered || decisions.SameReference(held, f) && snap.At < held.Until && Repeats(in, f, held) {
+		if (covered || decisions.SameReference(held, f) && snap.At < held.Until && Repeats(in, f, held)) && !isCorrected(snap, &s.Held[i]) {
 			return held, nil
 		}
 	}
@@ -209,7 +218,7 @@ func Repeats(in *Input, f, held *displaypb.Restricted) bool {
 		as.Source = held.Source
 	}
 	as.At, as.Rule, as.RuleVersion, as.Operator, as.Approver = held.At, held.Rule, held.RuleVersion, held.Operator, held.Approver
-	as.Follows, as.LastContact = held.Follows, held.LastContact
+	as.Follows, as.Corrects, as.LastContact = held.Follows, held.Corrects, held.LastContact
 	decisions.KeepTerm(&as, held)
 	if in.From.IsZero() {
 		as.From = held.From

@@ -29,34 +29,19 @@ func originalsOf(snap *office.Snapshot, in *Input, f *displaypb.Restricted) (e e
 	person := identity.Person(f.Person)
 	for _, s := range snap.StatesOf(person) {
 		for _, h := range s.Held {
-			corrected := h.Fact.Reference == "" && h.ReplacedAt != 0 && h.ReleasedAt == 0
-			if !corrected && decisions.IsCopy(f, &h.Fact) && (f.From == h.Fact.From || f.From <= h.ReleasedAt || in.From.IsZero() && snap.At < h.Fact.Until) {
+			if decisions.IsCopy(f, &h.Fact) && (f.From == h.Fact.From || f.From <= h.ReleasedAt || in.From.IsZero() && snap.At < h.Fact.Until) {
 				e.rows = append(e.rows, h)
 				e.settled = e.settled || h.ReleasedAt != 0 || references.OwnEnd(&h) < h.Fact.Until
 			}
 		}
 	}
 	misled := slices.ContainsFunc(e.rows, func(h rules.Held) bool {
-		return h.Fact.Follows != 0 && h.Fact.Reference == "" || decisions.ByRule(&h.Fact) && mistaken(snap.Office.RuleSets, &h, f)
+		return h.Fact.Corrects != 0 || decisions.ByRule(&h.Fact) && mistaken(snap, &h, f)
 	})
 	if len(e.rows) > 0 && !e.settled && !misled && !appealed(snap, person, e.rows) {
 		return event{}
 	}
 	return e
-}
-
-// correct has a row take the place of the originals that cite rules which were taken back, and reports whether there are any.
-func (e event) correct(snap *office.Snapshot, f *displaypb.Restricted) bool {
-	if len(e.rows) == 0 || e.settled || !MarksKnown(snap, f.Person) {
-		return false
-	}
-	for _, h := range e.rows {
-		as := *f
-		if as.Follows = h.Fact.At; decisions.Corrects(&as, &h.Fact) && mistaken(snap.Office.RuleSets, &h, f) {
-			f.Follows = max(f.Follows, as.Follows)
-		}
-	}
-	return f.Follows != 0
 }
 
 // appealed reports whether an open appeal, under any of a person's documents, names one of some rows.

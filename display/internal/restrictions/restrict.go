@@ -66,7 +66,7 @@ func restrictRow(req *office.Request, in *Input) office.Row {
 			row.Doubt = rest.CodeOutsidePeriod
 		}
 	}
-	if row.Problem == nil && !corrects && originals.covers(f) {
+	if row.Problem == nil && !corrects && originals.covers(req.Snapshot, f) {
 		row = office.Held()
 	}
 	if err := keepAlone(req, in, &said, f, &row, slices.Concat(earlier.rows, originals.rows)); err != nil {
@@ -95,10 +95,10 @@ func Impose(snap *office.Snapshot, in *Input, f *displaypb.Restricted, person id
 	if bad != nil {
 		return office.Refused(bad)
 	}
-	corrects := earlier.correctedBy(snap.Office.RuleSets, f)
+	corrects := earlier.correct(snap, f)
 	if corrects {
 		same = nil
-	} else if same == nil && earlier.covers(f) {
+	} else if same == nil && earlier.covers(snap, f) {
 		return office.Held()
 	}
 	if same != nil {

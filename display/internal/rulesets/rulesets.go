@@ -36,7 +36,23 @@ func (h *Handler) publish(req *office.Request, in *publishInput) error {
 	if err := in.sign(req); err != nil {
 		return err
 	}
-	return h.publishSet(req, in.RuleSet, 0, &in.publisher)
+	document, err := h.withoutOldTakingBack(in.RuleSet)
+	if err != nil {
+		return err
+	}
+	return h.publishSet(req, document, 0, &in.publisher)
+}
+
+// withoutOldTakingBack is a draft without the takes_back that it has from the copy that it was made of. It
+// would count as such a copy too, and take the restored rules with it if it were taken back.
+func (h *Handler) withoutOldTakingBack(draft jsontext.Value) (jsontext.Value, error) {
+	var fields map[string]json.RawMessage
+	rs, err := colour.ParseRuleSet(draft)
+	if err != nil || !h.RuleSets.RepeatsTakingBack(rs) || json.Unmarshal(draft, &fields) != nil {
+		return draft, nil
+	}
+	delete(fields, "takes_back")
+	return json.Marshal(fields)
 }
 
 // publisher is who publishes rules.

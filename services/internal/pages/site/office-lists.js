@@ -59,6 +59,7 @@ async function listDetails(id) {
       [ui.t("cause"), reasonWord(l.reason)], [ui.t("proposedBy"), dotted(staff(l.operator), placeName(l.source), ui.when(l.at))],
       [ui.t("people"), ui.t(l.state === "waiting" ? "listWould" : "listDoes", l)],
     ]), l.milder > 0 && ui.notice("warn", "", ui.t("listMilder", l.milder)),
+    l.marked > 0 && ui.notice("warn", "", ui.t("nBeyondRules", l.marked)),
     l.ended > 0 && ui.notice("info", "", ui.t("listEnded", l.ended)),
     l.tests_unknown > 0 && ui.notice("warn", "", ui.t("listTestsUnknown", l.tests_unknown)),
     l.late > 0 && ui.notice("warn", "", ui.t("listLate", l.late)), handedOver(l), listPeople(l, "listRows"), otherEditions(l), listDecisions(l, progress)),

@@ -58,6 +58,7 @@ type shown struct {
 	Ended         int     `json:"ended"`
 	Missing       int     `json:"missing"`
 	Milder        int     `json:"milder"`
+	Marked        int     `json:"marked"`
 	Late          int     `json:"late"`
 	TestsUnknown  int     `json:"tests_unknown"`
 	HandedOver    []shown `json:"handed_over"`
@@ -169,6 +170,9 @@ func (c *Client) Tell(ctx context.Context, out *term.Output, list string) error 
 	}
 	if l.Milder > 0 {
 		out.Printf("  %s: qianma list rows %s --milder\n", out.Paint(term.Warn, fmt.Sprintf("its approval gives %d of them a milder level or an earlier end", l.Milder)), l.List)
+	}
+	if l.Marked > 0 {
+		out.Printf("  %s: see marks in qianma list rows %s\n", out.Paint(term.Warn, fmt.Sprintf("%d of them get a graver level or a longer term than the rules give", l.Marked)), l.List)
 	}
 	if l.TestsUnknown > 0 {
 		out.Printf("  %s\n", out.Paint(term.Warn, fmt.Sprintf("tests may have freed %d of them: no middle store answers", l.TestsUnknown)))
