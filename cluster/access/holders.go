@@ -1,9 +1,12 @@
 package access
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
+
+	"qianma/cluster/problem"
 )
 
 // consented are the roles that people give their consent to, by a name.
@@ -21,18 +24,64 @@ func holderName(role Role, principal, unit string) string {
 	return principal
 }
 
-// holders are the grants, of any state, that give a role under such a name.
-func (g *Grants) holders(role Role, name string) (all []*entry) {
-	among := g.byName[fold(name)]
-	if role == Group {
-		among = g.named("")
-	}
-	for _, e := range among {
-		if r := e.grant; r != nil && r.roles().Has(role) && strings.EqualFold(holderName(role, r.Subject, r.Unit), name) {
-			all = append(all, e)
+// holder is what consents are given to.
+type holder struct {
+	role Role
+	name string // folded
+}
+
+// holds is what a grant makes its principal the holder of.
+func (r *record) holds() (all []holder) {
+	for _, role := range []Role{Community, Group} {
+		if r.roles().Has(role) {
+			all = append(all, holder{role, fold(holderName(role, r.Subject, r.Unit))})
 		}
 	}
 	return all
+}
+
+// near reports whether one of two grants lies in the territory of the other.
+func (r *record) near(o *record) bool {
+	return strings.HasPrefix(o.Division, r.Division) || strings.HasPrefix(r.Division, o.Division)
+}
+
+// stands reports whether a grant was neither revoked nor has run out. One of a distrusted key does:
+// it is to be given again, and nothing says since when it has not counted.
+func (g *Grants) stands(e *entry, now time.Time) bool {
+	return g.revocation(e) == nil && now.Before(e.grant.ExpiresAt.Time)
+}
+
+// rivals are those of a name's grants, of any state, that had it before one, in another territory.
+func (g *Grants) rivals(e *entry, all []*entry) []*entry {
+	return slices.DeleteFunc(slices.Clone(all), func(o *entry) bool {
+		if o.grant.near(e.grant) {
+			return true
+		}
+		theirs, own := g.tenure(o, all), g.tenure(e, all)
+		return !theirs.before(own) && (theirs != own || !o.grant.before(e.grant))
+	})
+}
+
+// displaced reports whether the name of a grant's consents is somebody else's, as after both carriers
+// gave it while they were cut apart.
+func (g *Grants) displaced(e *entry, now time.Time) bool {
+	return slices.ContainsFunc(e.grant.holds(), func(h holder) bool {
+		return slices.ContainsFunc(g.rivals(e, g.byHolder[h]), func(o *entry) bool { return g.stands(o, now) })
+	})
+}
+
+// mayHold refuses a grant that would share its consents with one of another territory.
+func (g *Grants) mayHold(r *record, now time.Time) error {
+	for _, h := range r.holds() {
+		for _, o := range g.byHolder[h] {
+			if !o.grant.near(r) && g.stands(o, now) {
+				return problem.New(problem.Conflict, "consents to the "+h.role.String()+" "+h.name+" go to its grant in another territory, and a consent has one holder",
+					"choose another name or unit, such as one that begins with the county's code; if it is the same holder, grant a territory that contains both, or first: qianma access revoke "+o.grant.Grant).
+					With("cause", "holder_taken")
+			}
+		}
+	}
+	return nil
 }
 
 // end is when a grant ceased to count, or will.
@@ -45,7 +94,7 @@ func (g *Grants) end(e *entry) time.Time {
 
 // HeldSince is since when the name of a community worker or a group has been in its present hands:
 // the caller's, if it has that name. A name can be granted again, so what was given to it
-// before is not theirs. It is zero where no grant has the name.
+// before is not theirs. Where it is in nobody's hands, it is since when; zero: it never was.
 func (c *Caller) HeldSince(role Role, name string) (since time.Time) {
 	if c == nil || c.guard == nil || c.guard.cfg.Grants == nil {
 		return since
@@ -53,47 +102,65 @@ func (c *Caller) HeldSince(role Role, name string) (since time.Time) {
 	g, now := c.guard.cfg.Grants, c.guard.cfg.Clock.Now()
 	g.mu.RLock()
 	defer g.mu.RUnlock()
-	all := g.holders(role, name)
+	all := g.byHolder[holder{role, fold(name)}]
 	if own := g.byID[c.Grant]; slices.Contains(all, own) {
-		return g.tenure(own, all)
+		return g.heldSince(own, all)
 	}
 	if c.Grant != "" && c.Roles.Has(role) && strings.EqualFold(holderName(role, c.Principal, c.Unit), name) {
 		return c.Issued // its grant is on the way here
 	}
+	var vacant time.Time
 	for _, e := range all {
-		if at := g.tenure(e, all); g.inForce(e, now) && (since.IsZero() || at.Before(since)) {
-			since = at
+		if g.inForce(e, now) {
+			if at := g.heldSince(e, all); since.IsZero() || at.Before(since) {
+				since = at
+			}
+		} else if !g.stands(e, now) && g.after(e).After(vacant) {
+			vacant = g.after(e)
+		}
+	}
+	if since.IsZero() && slices.ContainsFunc(all, func(e *entry) bool { return g.stands(e, now) }) {
+		return since // its key is distrusted: the consents return with the grant
+	}
+	return cmp.Or(since, vacant)
+}
+
+// after is the first moment that is surely not a grant's: records count whole seconds.
+func (g *Grants) after(e *entry) time.Time { return g.end(e).Add(time.Second) }
+
+// heldSince is when a grant's tenure began, or else when the last rival left the name to it.
+func (g *Grants) heldSince(e *entry, all []*entry) time.Time {
+	since := g.tenure(e, all).at()
+	for _, o := range g.rivals(e, all) {
+		if g.after(o).After(since) {
+			since = g.after(o)
 		}
 	}
 	return since
 }
 
-// tenure is when a run of grants began that leads to one, each given while the one before still counted,
+// tenure is the first of a run of grants that leads to one, each given while the one before still counted,
 // and in its territory or one above or below that.
-func (g *Grants) tenure(e *entry, all []*entry) time.Time {
+func (g *Grants) tenure(e *entry, all []*entry) *record {
 	first := e.grant
 	for longer := true; longer; {
 		longer = false
 		for _, o := range all {
-			near := strings.HasPrefix(o.grant.Division, e.grant.Division) || strings.HasPrefix(e.grant.Division, o.grant.Division)
-			if near && o.grant.at().Before(first.at()) && !g.end(o).Before(first.at()) {
+			if o.grant.near(e.grant) && o.grant.before(first) && !g.end(o).Before(first.at()) {
 				first, longer = o.grant, true
 			}
 		}
 	}
-	return first.at()
+	return first
 }
 
 // afterHolders is the time that a new grant bears. Records count whole seconds, and one that follows
 // the revocation of its name's holder must not seem to continue that one.
 func (g *Grants) afterHolders(r *record, now time.Time) time.Time {
-	for _, role := range []Role{Community, Group} {
-		if !r.roles().Has(role) {
-			continue
-		}
-		for _, e := range g.holders(role, holderName(role, r.Subject, r.Unit)) {
+	for _, h := range r.holds() {
+		for _, e := range g.byHolder[h] {
 			if g.revocation(e) != nil && !g.end(e).Before(now.Truncate(time.Second)) {
-				now = g.end(e).Add(time.Second)
+				now = g.after(e)
 			}
 		}
 	}

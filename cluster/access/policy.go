@@ -74,7 +74,7 @@ func (g *Grants) mayGive(r *record, by *Caller, now time.Time) error {
 				"revoke that first: qianma access revoke "+held.Grant).With("cause", "roles_exclusive")
 		}
 	}
-	return nil
+	return g.mayHold(r, now)
 }
 
 // mayGiveLocally is what holds for the operator of a prefecture, county or township alone.

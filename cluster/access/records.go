@@ -97,17 +97,18 @@ type Grants struct {
 	keys     *Keys
 	province string
 
-	mu      sync.RWMutex
-	byID    map[string]*entry
-	byName  map[string][]*entry // by folded principal
-	ended   map[string]*record  // the latest revocation of a whole principal, by its folded name
-	changes atomic.Uint64       // records taken
-	zones   atomic.Pointer[zones]
+	mu       sync.RWMutex
+	byID     map[string]*entry
+	byName   map[string][]*entry // by folded principal
+	byHolder map[holder][]*entry // those with a grant
+	ended    map[string]*record  // the latest revocation of a whole principal, by its folded name
+	changes  atomic.Uint64       // records taken
+	zones    atomic.Pointer[zones]
 }
 
 // NewGrants is an empty table.
 func NewGrants(keys *Keys, province string) *Grants {
-	return &Grants{keys: keys, province: province, byID: map[string]*entry{}, byName: map[string][]*entry{}, ended: map[string]*record{}}
+	return &Grants{keys: keys, province: province, byID: map[string]*entry{}, byName: map[string][]*entry{}, byHolder: map[holder][]*entry{}, ended: map[string]*record{}}
 }
 
 // fold is the form in which names are compared.
@@ -148,7 +149,7 @@ func (g *Grants) add(r *record) {
 	}
 	switch r.Kind {
 	case granted:
-		e.grant = g.first(e.grant, r)
+		g.setGrant(e, g.first(e.grant, r))
 	case requested:
 		e.request = g.first(e.request, r)
 	case revoking: // also of a distrusted key: to believe it is the safe side
@@ -158,6 +159,18 @@ func (g *Grants) add(r *record) {
 	}
 	if (r.Kind == granted || r.Kind == requested) && !slices.Contains(g.byName[name], e) {
 		g.byName[name] = append(g.byName[name], e)
+	}
+}
+
+func (g *Grants) setGrant(e *entry, r *record) {
+	if e.grant != nil {
+		for _, h := range e.grant.holds() {
+			g.byHolder[h] = slices.DeleteFunc(g.byHolder[h], func(o *entry) bool { return o == e })
+		}
+	}
+	e.grant = r
+	for _, h := range r.holds() {
+		g.byHolder[h] = append(g.byHolder[h], e)
 	}
 }
 
@@ -183,7 +196,7 @@ const (
 	Ended      = "ended"
 	Revoked    = "revoked"
 	Distrusted = "distrusted" // the key that signed it is
-	Excluded   = "excluded"   // the principal has an earlier grant of another administrator's role
+	Excluded   = "excluded"   // an earlier grant has another administrator's role of the principal, or the name of its consents
 )
 
 // state is that of an entry with terms. The caller holds mu, as for all that reads entries.
@@ -193,7 +206,7 @@ func (g *Grants) state(e *entry, now time.Time) string {
 		return state
 	case slices.ContainsFunc(g.byName[fold(e.grant.Subject)], func(o *entry) bool {
 		return g.ownState(o, now) == Granted && o.grant.before(e.grant) && !(o.grant.roles() | e.grant.roles()).Compatible()
-	}):
+	}), g.displaced(e, now):
 		return Excluded
 	case g.deviceKey(e) != nil:
 		return Enrolled

@@ -94,7 +94,7 @@ func New(c Config) *API {
 	a := &API{Config: c, core: shared, codes: codes, runner: jobs.NewRunner(c.Clock, c.Logger)}
 	a.figures = figures.New(o, figures.Config{Codes: a.codes, Tasks: taskPart, Minutes: c.Minutes, AskCounts: c.AskCounts})
 	consents := consent.New(o, a.codes)
-	shared.Delegation, shared.Wards = consents.RoleOf, consents.Wards
+	shared.Delegation, shared.Wards = consents.MandateOf, consents.Wards
 	signIns := sessions.New(o, a.codes, c.IssuePass)
 	shared.SlipOf, shared.RestrictedSince = signIns.SlipOf, citizens.RestrictedSince(codes)
 	a.looks = looks.New(shared, looks.Config{Dir: c.LooksDir, AskOthers: c.AskLooks})

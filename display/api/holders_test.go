@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -13,16 +14,25 @@ import (
 // granted is a caller who has just been given a grant for what its pass says.
 func (g *gate) granted(c access.Caller) access.Caller {
 	g.t.Helper()
+	return g.signed(c)()
+}
+
+// signed gives a grant as a carrier does that is cut off, and returns what lets it arrive.
+func (g *gate) signed(c access.Caller) (arrive func() access.Caller) {
+	g.t.Helper()
 	w := access.Wish{Principal: c.Principal, Roles: c.Roles.Names(), Division: c.Division, Unit: c.Unit, Persons: c.Persons}
 	line, id, _, err := g.grants.Grant(w, new(caller("li", "", access.Operator)), g.clock.Now())
-	if err == nil {
-		_, err = g.grants.Take(line)
+	return func() access.Caller {
+		g.t.Helper()
+		if err == nil {
+			_, err = g.grants.Take(line)
+		}
+		if err != nil {
+			g.t.Fatal(err)
+		}
+		c.Grant = id
+		return c
 	}
-	if err != nil {
-		g.t.Fatal(err)
-	}
-	c.Grant = id
-	return c
 }
 
 func (g *gate) revoked(c access.Caller) {
@@ -44,7 +54,7 @@ func TestAConsentDoesNotPassToTheNextHolderOfAName(t *testing.T) {
 		pause         time.Duration
 	}{
 		"renewed":                      {"520103", false, true, time.Minute},
-		"beside it in another county":  {"520102", false, false, time.Minute},
+		"next in another county":       {"520102", true, false, time.Minute},
 		"revoked and granted again":    {"520103", true, false, time.Minute},
 		"the same, all in that second": {"520103", true, false, 0},
 	} {
@@ -158,4 +168,105 @@ func TestAGrantForAPersonGivesNoMoreThanASlip(t *testing.T) {
 		t.Errorf("on record is %+v", last)
 	}
 	s.told(device, "/v1/declarations/withdrawal", taken, `{"person":%q}`, p) // its own
+}
+
+// Goal: of two counties that gave one name behind a cut the later learns nothing, and inherits nothing.
+func TestAConsentHasOneHolder(t *testing.T) {
+	for role, to := range map[access.Role]string{access.Community: `"community":"chen"`, access.Group: `"group":"chen"`} {
+		g, p := newGate(t), somebody(1)
+		here := g.signed(caller("chen", "520103", role))
+		g.later(time.Minute)
+		second := g.granted(caller("chen", "520102", role))
+		first := here()
+		g.later(time.Minute)
+		g.told(phoneOf(p), "/v1/consents", taken, `{"person":%q,%s}`, p, to)
+		g.told(first, "/v1/consents", p.String(), "")
+		g.told(second, "/v1/consents", "pass_revoked", "")
+		g.revoked(first)
+		g.told(second, "/v1/consents", `"consents":[]`, "")
+		g.told(phoneOf(p), "/v1/consents", taken, `{"person":%q,%s}`, p, to)
+		g.told(second, "/v1/consents", p.String(), "")
+	}
+}
+
+func TestLapsedConsentsAreNeitherShownNorCounted(t *testing.T) {
+	g, worker := newGate(t), caller("chen", "520103", access.Community)
+	give := func(n int, want string) {
+		t.Helper()
+		g.told(phoneOf(somebody(n)), "/v1/consents", want, `{"person":%q,"community":"chen"}`, somebody(n))
+	}
+	first := g.granted(worker)
+	for n := 1; n <= 200; n++ {
+		give(n, taken)
+	}
+	give(201, "consent_limit")
+	give(200, taken) // a renewal
+	g.revoked(first)
+	g.told(phoneOf(somebody(1)), "/v1/consents?person="+somebody(1).String(), `"consents":[]`, "")
+	g.granted(worker)
+	for n := 201; n > 1; n-- {
+		give(n, taken)
+	}
+	give(1, "consent_limit") // no renewal
+}
+
+func TestAPersonHas32Consents(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	const consent = `{"person":%q,"group":"school-%d"}`
+	school := g.granted(caller("school-0", "520103", access.Group))
+	for n := range 32 {
+		g.told(phoneOf(p), "/v1/consents", taken, consent, p, n)
+	}
+	g.told(phoneOf(p), "/v1/consents", "consent_limit", consent, p, 32)
+	g.revoked(school)
+	g.told(phoneOf(p), "/v1/consents", taken, consent, p, 32)
+}
+
+func TestWhatAGuardianGaveDoesNotReturn(t *testing.T) {
+	for _, how := range []string{"renewed", "ended", "run out"} {
+		g, ward, mother, worker := newGate(t), somebody(1), somebody(2), caller("chen", "520103", access.Community)
+		const consent, toWorker = `{"person":%q,"guardian":%s,"days":1}`, `{"person":%q,"community":"chen"}`
+		g.told(phoneOf(ward), "/v1/consents", taken, consent, ward, personJSON(mother))
+		g.told(phoneOf(mother), "/v1/consents", taken, toWorker, ward)
+		want := forbidden
+		switch g.later(time.Minute); how {
+		case "renewed":
+			want = `"colour"`
+		case "ended":
+			g.told(phoneOf(ward), "/v1/consents/end", taken, `{"person":%q,"guardian":%s}`, ward, personJSON(mother))
+		default:
+			g.later(25 * time.Hour)
+		}
+		g.told(phoneOf(ward), "/v1/consents", taken, consent, ward, personJSON(mother))
+		g.told(worker, "/v1/code?person="+ward.String(), want, "")
+		g.told(phoneOf(mother), "/v1/consents", taken, toWorker, ward)
+		g.told(worker, "/v1/code?person="+ward.String(), `"colour"`, "")
+	}
+}
+
+func TestAConsentThatAnOfficerEnteredGivesNoMoreThanASlip(t *testing.T) {
+	const takeBack, who = "/v1/declarations/withdrawal", `{"person":%q}`
+	p, guardian := somebody(1), somebody(2)
+	for to, holder := range map[string]access.Caller{
+		`"guardian":` + personJSON(guardian): phoneOf(guardian),
+		`"community":"chen"`:                 caller("chen", "520103", access.Community),
+	} {
+		s := newSignIns(t)
+		s.told(phoneOf(p), "/v1/declarations", taken, `{"person":%q,"contact":true}`, p)
+		s.later(time.Minute)
+		s.told(caller("wang", "", access.Officer), "/v1/consents", taken, `{"person":%q,%s,"evidence":"form 1"}`, p, to)
+		s.told(holder, takeBack, "signed_in_later", who, p)
+		if !slices.ContainsFunc(s.notes, func(n access.Note) bool { return strings.HasSuffix(n.Why, "entered by wang") }) {
+			t.Errorf("on record is %+v", s.notes)
+		}
+		if holder.Roles.Has(access.Citizen) {
+			s.told(holder, "/v1/consents", "signed_in_later", `{"person":%q,"community":"zhou"}`, p)
+		}
+		s.told(holder, "/v1/declarations", taken, `{"person":%q,"symptoms":["cough"]}`, p)
+		s.told(holder, takeBack, taken, who, p) // its own
+
+		s.later(25 * time.Hour)
+		s.told(phoneOf(p), "/v1/consents", taken, `{"person":%q,%s}`, p, to)
+		s.told(holder, takeBack, taken, who, p)
+	}
 }

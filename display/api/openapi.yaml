@@ -500,7 +500,7 @@ paths:
       summary: Take back the newest declaration of symptoms or contact
       description: >
         Once in 24 hours (once_a_day); declaration_unknown where there is none; signed_in_later from a
-        device that a slip or a grant signed in after the declaration.
+        device that a slip or a grant signed in after the declaration, and by a consent that an officer entered after it.
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
         - $ref: "#/components/parameters/Ack"
@@ -2140,6 +2140,8 @@ paths:
                 type: object
                 required: [sessions]
                 properties:
+                  more: {type: integer, description: how many older sessions are left out; ending others ends them too}
+                  unconfirmed: {type: boolean, description: 'the other carrier was not heard lately, and may have sessions that are missing here'}
                   sessions:
                     type: array
                     items:

@@ -52,7 +52,7 @@ func newSignIns(t *testing.T, options ...func(*Config)) *signIns {
 // signedIn is any answer of these routes.
 type signedIn struct {
 	Code, Slip, Owner, Person, Pass string
-	Ended                           int
+	Ended, More                     int
 	Unconfirmed                     bool
 	Sessions                        []struct {
 		Session, Issuer string
@@ -227,6 +227,21 @@ func TestAnEndingSaysThatItIsNotConfirmed(t *testing.T) {
 	}
 }
 
+func TestAListOfSessionsSaysWhatItLacks(t *testing.T) {
+	for n, cut := range map[int]bool{100: true, 102: false} {
+		s, person := newSignIns(t, func(c *Config) {
+			c.Others = func(int) (time.Time, bool) { return c.Clock.Now().Add(-time.Minute), cut }
+		}), somebody(1).String()
+		pass := s.pass(phoneOf(somebody(1)))
+		for i := range n {
+			s.open("", &phone{secret: fmt.Sprintf("%026d", i)}, fmt.Sprintf(`"person":%q`, person), "", pass)
+		}
+		if got := s.call("", pass, "GET", "/v1/sessions?person="+person, ""); len(got.Sessions) != 100 || got.More != n-100 || got.Unconfirmed != cut {
+			t.Errorf("of %d: %d, %d more, unconfirmed: %v", n, len(got.Sessions), got.More, got.Unconfirmed)
+		}
+	}
+}
+
 // Goal: only the provider's fresh word about this very person opens a session without a slip.
 func TestTheProviderOpensASession(t *testing.T) {
 	s, person := newSignIns(t), identity.Person{7}.String()
@@ -284,6 +299,11 @@ func TestPlainSignsIn(t *testing.T) {
 	own := cookie.Value
 	cookie.Value = own + "." + identity.Person{7}.String()
 	visit("GET", "/plain?n=2", nil, 401, "no longer signed in")
+	s.told(caller("wang", "", access.Officer), "/v1/consents", taken, `{"person":%q,"guardian":{"person":%q},"evidence":"form 1"}`, identity.Person{7}, mother)
+	visit("GET", "/plain?n=2", nil, 200, "Ask again")
+	if last := s.notes[len(s.notes)-1]; last.Why != "with consent, as guardian, entered by wang" {
+		t.Errorf("on record is %+v", last)
+	}
 	cookie.Value = own
 	s.call("", s.pass(caller("wang", "", access.Officer)), "POST", "/v1/sessions/endings", "{"+residentCard(motherID)+`,"session":"others"}`)
 	visit("GET", "/plain", nil, 401, "no longer signed in")

@@ -67,9 +67,9 @@ func (h *Handler) declare(req *office.Request, in *declareInput) error {
 	}
 	f.Apart = f.Ill() && h.Version(h.ShardOf(person)) >= versionMarks
 	var slip core.Slip
-	if f.Ill() && req.Visit.Caller != nil && req.Visit.Enforced() {
+	if f.Ill() {
 		var err error
-		if slip, err = h.SlipOf(req.Context, req.Visit.Caller, person); err != nil {
+		if slip, err = h.SlipUnder(req.Context, req.Visit, person); err != nil {
 			return err
 		}
 		f.At = max(f.At, slip.UsedAt) // else the person's older devices could not take it back

@@ -6,8 +6,8 @@
 // own, and none passes to somebody who is granted its holder's name later.
 //
 // A consent is kept under the document that it was given
-// with, and counts for those that are joined to it. All consents lie in one shard, whose leader can so
-// count those of a holder.
+// with, and counts for those that are joined to it. All consents lie in one shard, so that one read
+// finds those of a holder.
 package consent
 
 import (
@@ -150,19 +150,12 @@ func judge(c *kinds.Command, f *displaypb.Consented) (machine.Status, string) {
 	case f.At <= 0 || f.At > c.Now+rules.Skew.Milliseconds():
 		return machine.Rejected, rules.CodeTime
 	}
-	h := holderOf(f)
-	was := h.newest(c, f.Person)
-	full := func(prefix []byte, most int) bool {
-		return most > 0 && len(current(c, prefix, nil, c.Now, most)) == most
-	}
-	switch {
+	switch was := holderOf(f).newest(c, f.Person); {
 	case was != nil && *was == *f:
 		return machine.Duplicate, ""
 	case f.Ended: // also of one that has not arrived from the other carrier
 	case t.days > 0 && (f.Until <= f.At || f.Until > f.At+int64(t.days)*day):
 		return machine.Rejected, codeInvalid
-	case !counts(was, c.Now) && (full(h.prefix(), t.people) || full(personPrefix(f.Person), maxHolders)):
-		return machine.Rejected, codeTooMany
 	}
 	return machine.Accepted, ""
 }

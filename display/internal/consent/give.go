@@ -81,11 +81,11 @@ func (h *Handler) mayDecide(req *office.Request, f *displaypb.Consented, doc *id
 	if v.Caller == nil {
 		return nil
 	}
-	role, err := h.RoleOf(v.Caller, person)
+	m, err := h.MandateOf(v.Caller, person)
 	if err != nil {
 		return err
 	}
-	if core.Owns(v, person) || f.Role != guardian && role == guardian {
+	if core.Owns(v, person) || f.Role != guardian && m.Role == guardian {
 		_, err := h.SlipUnder(req.Context, v, person) // refuses a device that no longer speaks for the person
 		return err
 	}
@@ -156,8 +156,11 @@ func (h *Handler) give(req *office.Request, in *giveInput) error {
 		f.Person = by.Person // the ward's own document: a join may turn out to be wrong
 		f.By = access.Proven + by.Holder
 	}
+	defer h.turn(f)()
+	lapsed, err := h.lapsedWith(req, local, f)
+	err = cmp.Or(err, h.hasRoom(req, local, f))
 	bound := local.bound(holderOf(f), person)
-	if err := cmp.Or(local.err, req.Err()); err != nil {
+	if err := cmp.Or(local.err, req.Err(), err); err != nil {
 		return err
 	}
 	if !bound {
@@ -169,7 +172,7 @@ func (h *Handler) give(req *office.Request, in *giveInput) error {
 	if !granted(req.Visit, holderOf(f)) {
 		remark = codeNobody
 	}
-	return h.submit(req, "consent given", remark, f)
+	return h.submit(req, remark, append([]*displaypb.Consented{f}, lapsed...)...)
 }
 
 // mayHandOn checks that the caller could take back every declaration that colours a person's code.
@@ -226,7 +229,7 @@ func (h *Handler) end(req *office.Request, in *parties) error {
 	if err := req.Err(); err != nil {
 		return err
 	}
-	return h.submit(req, "consent ended", remark, all...)
+	return h.submit(req, remark, all...)
 }
 
 // syncWait bounds how long an ending waits for the consents of the other carrier.
@@ -239,9 +242,9 @@ func (h *Handler) holdsAll(ctx context.Context) bool {
 	return h.Alone() || h.Linked() && h.Remote.Sync(ctx, shard)
 }
 
-// submit commits facts about one person and holder together, and answers for the first, with a remark
+// submit commits facts about one person together, and answers for the first, with a remark
 // if there is one.
-func (h *Handler) submit(req *office.Request, did, remark string, facts ...*displaypb.Consented) error {
+func (h *Handler) submit(req *office.Request, remark string, facts ...*displaypb.Consented) error {
 	var rows []office.Row
 	for _, f := range facts {
 		rows = append(rows, h.RowIn(shard, f))
@@ -250,10 +253,14 @@ func (h *Handler) submit(req *office.Request, did, remark string, facts ...*disp
 	if err != nil {
 		return err
 	}
-	f, receipt := facts[0], receipts[0]
+	receipt := receipts[0]
 	for i, row := range receipt.Rows {
 		if row.Status == machine.Accepted {
-			req.Visit.Did(did+": "+f.Role, identity.Person(facts[i].Person))
+			did := "consent given: "
+			if facts[i].Ended {
+				did = "consent ended: "
+			}
+			req.Visit.Did(did+facts[i].Role, identity.Person(facts[i].Person))
 		}
 	}
 	receipt.Rows = receipt.Rows[:1]

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"sync"
 
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
@@ -19,10 +20,11 @@ import (
 type Handler struct {
 	*office.Office
 	codes *code.Handler
+	turns [256]sync.Mutex // see turn
 }
 
 // New returns the handler.
-func New(o *office.Office, codes *code.Handler) *Handler { return &Handler{o, codes} }
+func New(o *office.Office, codes *code.Handler) *Handler { return &Handler{Office: o, codes: codes} }
 
 // Part is the routes.
 func (h *Handler) Part() core.Part {
@@ -65,14 +67,24 @@ func groupOf(c *access.Caller) holder {
 	return named(group, c.Unit)
 }
 
-// RoleOf is as what a caller may act for a person: "guardian", "community", or "" for not at
-// all. It reads this replica alone, as a code does.
-func (h *Handler) RoleOf(c *access.Caller, p identity.Person) (string, error) {
+// MandateOf is as what a caller may act for a person. It reads this replica alone, as a code does.
+func (h *Handler) MandateOf(c *access.Caller, p identity.Person) (core.Mandate, error) {
 	local := h.replica()
-	if f := local.mandate(c, p); f != nil && local.err == nil {
-		return f.Role, nil
+	f := local.mandate(c, p)
+	if f == nil {
+		return core.Mandate{}, local.err
 	}
-	return "", local.err
+	m := core.Mandate{Role: f.Role}
+	if giver, ok := giverOf(f); ok {
+		f = giver.lastWord(local, local.documents(p))
+	}
+	if f == nil || local.err != nil {
+		return core.Mandate{}, local.err
+	}
+	if f.By != "" {
+		m.Officer, m.EnteredAt = strings.TrimPrefix(f.By, access.Proven), f.At
+	}
+	return m, nil
 }
 
 // Wards are those for whom somebody acts: as a community worker of a name, or as a guardian with one
@@ -166,6 +178,11 @@ func giverOf(f *displaypb.Consented) (holder, bool) {
 func (r *replica) stands(consents getter, f *displaypb.Consented) bool {
 	last := holderOf(f).lastWord(consents, r.documents(identity.Person(f.Person)))
 	return last != nil && last.Person == f.Person && r.backed(f)
+}
+
+// usable reports whether a consent stands, and is to who has its holder's name now.
+func (r *replica) usable(c *access.Caller, f *displaypb.Consented) bool {
+	return f.At >= heldSince(c, holderOf(f)) && r.stands(r, f)
 }
 
 // bound reports whether a holder needs no binding to a person, or has one.

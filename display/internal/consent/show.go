@@ -84,11 +84,11 @@ func (h *Handler) show(w http.ResponseWriter, r *http.Request) error {
 
 // maySee admits the person, a guardian and an officer: no holder learns of the others.
 func (h *Handler) maySee(v *access.Visit, p identity.Person) error {
-	role, err := h.RoleOf(v.Caller, p)
+	m, err := h.MandateOf(v.Caller, p)
 	if err != nil {
 		return err
 	}
-	if !core.Owns(v, p) && role != guardian {
+	if !core.Owns(v, p) && m.Role != guardian {
 		if bad := asOfficer(v, p); bad != nil {
 			return bad
 		}
@@ -106,13 +106,9 @@ func pageOf(snap *office.Snapshot, local *replica, c *access.Caller, found []*di
 		found = found[:rest.PageRows]
 		out.Next = identity.Person(found[len(found)-1].Person).String()
 	}
-	since := map[holder]int64{}
 	for _, f := range found {
-		p, to := identity.Person(f.Person), holderOf(f)
-		if _, known := since[to]; !known {
-			since[to] = heldSince(c, to)
-		}
-		if f.At < since[to] || !local.stands(local, f) {
+		p := identity.Person(f.Person)
+		if !local.usable(c, f) {
 			continue
 		}
 		one := Answer{Person: p.String(), Role: f.Role, Holder: f.Holder, At: rest.FormatTime(f.At)}

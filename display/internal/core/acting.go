@@ -30,18 +30,30 @@ func ByOfficer(v *access.Visit, p identity.Person) bool {
 	return v.Caller == nil || v.Caller.Roles&access.RolesOf(access.Officer, access.Approver) != 0 && !Owns(v, p)
 }
 
+// Mandate is the consent by which somebody acts for a person.
+type Mandate struct {
+	Role string // "guardian" or "community"; "": there is none
+	// Officer entered it, or the guardian's that it rests on, at EnteredAt (Unix ms); "": the person did.
+	Officer   string
+	EnteredAt int64
+}
+
 // ActFor is Visit.Person, and also admits a guardian or a community worker who has the person's
 // consent. A route that is open to community workers has to use it.
 func (c *Core) ActFor(v *access.Visit, p identity.Person) *problem.Problem {
 	if v.Caller == nil || v.Caller.Roles.Has(access.Officer) || Owns(v, p) {
 		return v.Person(p)
 	}
-	role, err := c.Delegation(v.Caller, p)
+	m, err := c.Delegation(v.Caller, p)
 	if err != nil {
 		return problem.From(err)
 	}
-	if role != "" {
-		v.Did("with consent, as "+role, p)
+	if m.Role != "" {
+		did := "with consent, as " + m.Role
+		if m.Officer != "" {
+			did += ", entered by " + m.Officer
+		}
+		v.Did(did, p)
 		return nil
 	}
 	if !v.Caller.Roles.Has(access.Community) {
@@ -59,15 +71,22 @@ type Slip struct {
 	Issuer string // the principal
 }
 
-var errSignedInLater = problem.New("signed_in_later", "this device signed in with a slip or a grant after the declaration, so it neither takes that back nor lets anybody else; nothing was done",
+var errSignedInLater = problem.New("signed_in_later", "this device signed in with a slip or a grant after the declaration, or acts by a consent that an officer entered after it, so it neither takes that back nor lets anybody else; nothing was done",
 	"use a device that was signed in then, or ask an officer of the person's county, who corrects a declaration and enters a consent")
 
-// SlipUnder is SlipOf where access is enforced, and else the zero Slip.
+// SlipUnder is SlipOf where access is enforced, and else the zero Slip. A consent that an officer
+// entered counts as a slip that was used then: one member of staff can bring about either.
 func (c *Core) SlipUnder(ctx context.Context, v *access.Visit, p identity.Person) (Slip, error) {
 	if v.Caller == nil || !v.Enforced() {
 		return Slip{}, nil
 	}
-	return c.SlipOf(ctx, v.Caller, p)
+	slip, err := c.SlipOf(ctx, v.Caller, p)
+	if err != nil || Owns(v, p) {
+		return slip, err
+	}
+	m, err := c.Delegation(v.Caller, p)
+	slip.UsedAt = max(slip.UsedAt, m.EnteredAt)
+	return slip, err
 }
 
 // MayTakeBack refuses a device that a slip signed in after a person's declaration. One member of

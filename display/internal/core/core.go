@@ -22,9 +22,9 @@ type Core struct {
 	Intake   *intake.Intake
 	RuleSets *RuleSets
 	Lists    *Lists
-	// Delegation is as what a caller may act for a person who consented; "": not at all. It is
+	// Delegation is as what a caller may act for a person who consented. It is
 	// set once, before anything is served.
-	Delegation func(*access.Caller, identity.Person) (string, error)
+	Delegation func(*access.Caller, identity.Person) (Mandate, error)
 	// Wards are those for whom somebody of a name, or with one of some documents, acts by consent. It
 	// is set like Delegation.
 	Wards func(held *Lookup, name string, own []identity.Person) []identity.Person

@@ -126,7 +126,9 @@ func (h *Handler) showPlain(w http.ResponseWriter, r *http.Request) error {
 	}
 	if v := web.Visit(r); !slices.Contains(as.Persons, page.Person.String()) {
 		v.Caller = &as // proved by the cookie
-		v.Did("with consent, as guardian", page.Person)
+		if bad := h.ActFor(v, page.Person); bad != nil {
+			return h.refuse(w, r, c, bad)
+		}
 	}
 	return h.codes.WritePlain(w, r, page)
 }

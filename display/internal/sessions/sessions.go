@@ -142,7 +142,7 @@ func (h *Handler) permit(read reader, d device, p identity.Person) (access.Calle
 	}
 	err := h.signedIn(read, d, p)
 	if err != nil {
-		if role, unread := h.Delegation(&owner, p); role != "" || unread != nil {
+		if m, unread := h.Delegation(&owner, p); m.Role != "" || unread != nil {
 			return owner, unread
 		}
 	}

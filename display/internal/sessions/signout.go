@@ -39,6 +39,13 @@ type listed struct {
 	Until    string `json:"until"`
 }
 
+// listing is a person's newest sessions, and what it leaves out.
+type listing struct {
+	Sessions    []listed `json:"sessions"`
+	More        int      `json:"more,omitzero"`        // how many older ones there are
+	Unconfirmed bool     `json:"unconfirmed,omitzero"` // the other carrier may have others
+}
+
 // maxListed bounds an answer. Ending all sessions takes the older ones too.
 const maxListed = 100
 
@@ -55,22 +62,23 @@ func (h *Handler) list(w http.ResponseWriter, r *http.Request) error {
 	if h.IsUnknown(h.ShardOf(p)) {
 		return errBehind
 	}
-	out := []listed{}
+	out := listing{Sessions: []listed{}, Unconfirmed: !h.Alone() && !h.Linked()}
 	err = h.ReadNewest(r.Context(), h.ShardOf(p), func(v machine.View) {
 		all := live(v, displaypb.Person(p), nil, h.Now())
 		slices.SortStableFunc(all, func(a, b session) int { return cmp.Compare(b.At, a.At) })
+		out.More = max(0, len(all)-maxListed)
 		for _, s := range all[:min(len(all), maxListed)] {
 			one := listed{Session: s.id.String(), Current: s.Device == d.id, Platform: s.Platform, Proof: s.Proof, At: rest.FormatTime(s.At), Until: rest.FormatTime(s.Until)}
 			if slip := slipOf(v, s.Person, s.Slip); slip != nil {
 				one.Issuer = slip.Issuer
 			}
-			out = append(out, one)
+			out.Sessions = append(out.Sessions, one)
 		}
 	})
 	if err != nil {
 		return err
 	}
-	return web.WriteJSON(w, http.StatusOK, map[string]any{"sessions": out})
+	return web.WriteJSON(w, http.StatusOK, &out)
 }
 
 // signOut is POST /v1/sessions/endings.

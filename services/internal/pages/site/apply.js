@@ -39,12 +39,13 @@ async function showDevices(act) {
   const t = T(), person = current().person;
   try {
     const done = act ? await (await act()).json() : {};
-    fill($("deviceList"), (await session.list(person)).map((s) => {
+    const listed = await session.list(person);
+    fill($("deviceList"), listed.sessions.map((s) => {
       const item = element("li", [s.current ? spoken(t.thisPhone) : s.platform, spoken(t.since(s.at.slice(0, 10))), s.issuer].filter(Boolean).join(" · ") + " ");
       if (!s.current) item.appendChild(confirming(element("button", spoken(t.shutOut), { type: "button" }), () => t.sure, () => showDevices(() => session.end(person, s.session))));
       return item;
     }));
-    $("deviceFault").textContent = done.unconfirmed ? spoken(t.shutOutUnconfirmed) : "";
+    $("deviceFault").textContent = done.unconfirmed ? spoken(t.shutOutUnconfirmed) : listed.more || listed.unconfirmed ? spoken(t.moreDevices) : "";
   } catch (e) { $("deviceFault").textContent = signInForm.why(e); }
 }
 

@@ -257,12 +257,13 @@ Object.assign(TEXTS.zh, {
   },
   grantStates: {
     waiting: "待确认", refused: "已驳回", granted: "尚未登录", enrolled: "使用中", ended: "已到期", revoked: "已收回",
-    distrusted: "因授权人被收回而失效", excluded: "与其他角色冲突",
+    distrusted: "因授权人被收回而失效", excluded: "与先前的授权冲突",
   },
   grantRefusals: {
     name_form: "账号只能用字母、数字和 . - _，最多 63 个，不能用汉字：请改用拼音或工号",
     name_reserved: "这个账号是系统保留的：请换一个",
     name_taken: "这个账号在您的辖区之外有或曾有授权：请换一个账号；确是同一人的，请找省级管理员",
+    holder_taken: "别的辖区已有同名的社区工作者或单位，居民的授权只能给一方：请换一个账号或单位编号；确是同一方的，请先收回原授权，或填包含两地的辖区",
     own_grant: "不能给自己授权，也不能确认给自己的授权：请另一位管理员办理",
     own_request: "不能确认自己提交的授权：请另一位管理员登录后确认",
     role_unknown: "没有这个角色：请刷新后重新选择",
@@ -556,7 +557,7 @@ Object.assign(TEXTS.en, {
   },
   grantStates: {
     waiting: "Awaiting confirmation", refused: "Refused", granted: "Not signed in yet", enrolled: "In use", ended: "Ended", revoked: "Revoked",
-    distrusted: "Void with its grantor", excluded: "Excluded by another role",
+    distrusted: "Void with its grantor", excluded: "Excluded by an earlier grant",
   },
   grantRefusals: {
     name_form: "An account has up to 63 letters, digits, dots, dashes and underscores. Use pinyin or a staff number",
@@ -575,6 +576,7 @@ Object.assign(TEXTS.en, {
     unit_missing: "Without a unit this role is good for all in the province. Fill in its id",
     unit_unknown: "The id begins with a code that the province does not have. Check it, or for a new county use qianma access grant --new-division",
     unit_beyond: "The id begins with the code of another territory. Begin it with yours, or ask an operator of the province",
+    holder_taken: "A worker or group of another territory has this name, and a consent has one holder. Choose another, or for the same holder revoke that grant or name a territory that contains both",
     unit_taken: "This id has or last had a grant outside your territory. Choose another, such as one that begins with your code, or ask an operator of the province",
     days_range: "A grant lasts for up to 1098 days. Give fewer, and grant it again later",
     code_unusable: "This one-time code cannot be used. Grant it anew",

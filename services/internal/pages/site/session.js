@@ -54,7 +54,7 @@ const session = {
     return claims.persons;
   },
 
-  list: async (person) => (await (await ask("/v1/sessions?" + new URLSearchParams({ person }), { person })).json()).sessions,
+  list: async (person) => (await ask("/v1/sessions?" + new URLSearchParams({ person }), { person })).json(),
 
   // end ends a person's session: which is its id, "others" or "current".
   end: (person, which) => ask("/v1/sessions/endings", { person, body: { person, session: which }, limit: 8000 }),

@@ -79,14 +79,22 @@ func (c *sessionsCommand) Run(ctx context.Context, out *term.Output) error {
 		}
 	}
 	var told struct {
-		Sessions []struct{ Session, Platform, Proof, Issuer, At string }
+		Sessions    []struct{ Session, Platform, Proof, Issuer, At string }
+		More        int
+		Unconfirmed bool
 	}
 	if err := h.askOf(ctx, "display", "", http.MethodGet, "/v1/sessions?"+url.Values{"person": {who.Person}}.Encode(), nil, &told); err != nil {
 		return err
 	}
-	out.Println(fmt.Sprintf("sessions: %d", len(told.Sessions)))
+	out.Println(fmt.Sprintf("sessions: %d", len(told.Sessions)+told.More))
 	for _, s := range told.Sessions {
 		out.Println(fmt.Sprintf("%s  %s  %-9s  %s %s", s.Session, s.At, s.Platform, s.Proof, s.Issuer))
+	}
+	if told.More > 0 {
+		out.Println(fmt.Sprintf("  and %d older ones, which --end all ends too", told.More))
+	}
+	if told.Unconfirmed {
+		out.Println("  the other carrier is not in touch, and may have more")
 	}
 	return nil
 }
