@@ -224,7 +224,7 @@ func (a *asides) unweighed(s sense, values []string) string {
 	if m.kind.at("level") >= 0 {
 		c := m.kind.at("reason")
 		_, unread := Cause(cmp.Or(values[c], m.fixed[c]), nil)
-		graver := s.level != "" || s.graver || s.longer || s.reason != "" && isGraver(usualLevel(s.reason), usualLevel(m.presetReason()))
+		graver := s.level != "" || s.named != "" || s.longer || s.reason != "" && isGraver(usualLevel(s.reason), usualLevel(m.presetReason()))
 		if graver && (unread != nil || !slices.ContainsFunc(values, func(v string) bool { return v != "" })) {
 			return "may order more than the row does"
 		}
@@ -325,6 +325,9 @@ func (t *tableRows) weighLine(cells []string, place func() string, heads bool) e
 	}
 	if rowsAbove.MatchString(text) {
 		return t.holdAbove(back)
+	}
+	if err := t.holdAbove(slices.DeleteFunc(slices.Clone(said), func(a aside) bool { return !a.tube })); err != nil {
+		return err
 	}
 	heads = heads || enumerated.MatchString(plain(text)) || colourIn(label{}, text) != ""
 	line := plain(strings.Join(cells, " "))

@@ -27,7 +27,35 @@ func (r *resultRows) doubt(values []string) rank {
 	if len(r.doubts) == 0 {
 		return rankNone
 	}
-	return r.doubts[r.report(values)]
+	return max(r.doubts[r.report(values)], r.doubts[anyReport(values[r.at.tube])])
+}
+
+// anyReport stands for all reports of a tube.
+func anyReport(cell string) uint64 {
+	tube, _ := code(clean(cell), nil) // what is no tube matches none
+	return maphash.Comparable(doubtSeed, tube)
+}
+
+// noteUnreadable looks at a row of a table whose cells have moved. Any of them may be its tube or its test,
+// and it may hold a finding.
+func (r *resultRows) noteUnreadable(row *Row) {
+	if r.table == nil || !slices.Contains(r.summary.Fields, "test") {
+		return
+	}
+	r.foreign = r.foreign || slices.ContainsFunc(row.Cells, func(cell string) bool { return r.lexicon.test(clean(cell)).isForeign() })
+	if !r.surveying {
+		return
+	}
+	tube := slices.Index(r.summary.Fields, "tube")
+	if tube < 0 {
+		return
+	}
+	for _, cell := range row.Cells[tube:min(len(row.Cells), tube+1+max(0, len(row.Cells)-len(r.table.head)))] {
+		if cell = clean(cell); (cell == "" || isDitto(cell)) && len(r.observations) > 0 {
+			cell = r.rows[r.observations[0].row].values[r.at.tube]
+		}
+		r.doubts[anyReport(cell)] = rankVerdict
+	}
 }
 
 // survey reads the file for its doubts, once. fn sees the rows unjudged.

@@ -88,6 +88,9 @@ var happened = regexp.MustCompile(`^(?:接种|注射|采样|采集|留观)?已?(
 	`|^(?:留观|全程|部分接种|加强|补种|第?[0-9一二两三四]+[针剂]|(?:无|未见|未[发出][生现])(?:异常|不良|不适)|[阴阳]性)` +
 	`|^(?:[是√✓✔]|接种|采样|y|yes|true|1|1\.0|ok|done|completed?|success(?:ful)?|valid|active|normal|given|administered|(?:fully |partially )?vaccinated|collected|sampled|received)$`)
 
+// absent is a remark on a roll of people that one of them may not have come.
+var absent = regexp.MustCompile(`[请病事休]假|缺[检席勤采测]|旷[课工]|[未没]有?(?:来|做|到[校岗]|返[校岗]|在)|[未没][检测](?:$|\PL)|不在|在外|^外[出地]$|出差|离[校职]|[别他]处|[免漏][检采]|\bon leave\b`)
+
 // exclusions are those of the file. People who have recovered are on a list because they were
 // released.
 func (m *meaning) exclusions() *exclusions {
@@ -179,16 +182,15 @@ func (e *exclusions) text(s string) verdict {
 
 // statusColumn is an ignored column, with what its header makes of its cells.
 type statusColumn struct {
-	header   string
-	meaning  *meaning // nil: its cells have no sense
-	label    label
-	words    map[string]string         // that its digits stand for
-	weigh    func(cell string) verdict // of a cell that is not empty; nil: it says nothing
-	cause    string                    // it speaks of rows with this reason alone: 是否密接
-	reason   int                       // the place of that among a row's values
-	raises   bool                      // a yes in it gives a row one of the gravest reasons
-	ticked   sense                     // what a yes in it says
-	ownWords bool                      // its words for a class of people may be about the row
+	header  string
+	meaning *meaning // nil: its cells have no sense
+	label   label
+	words   map[string]string         // that its digits stand for
+	weigh   func(cell string) verdict // of a cell that is not empty; nil: it says nothing
+	cause   string                    // it speaks of rows with this reason alone: 是否密接
+	reason  int                       // the place of that among a row's values
+	ticked  sense                     // what a yes in it says
+	witness *witness                  // nil: the kinds of people that it mentions say nothing of the row
 
 	of        *meaning                       // of its file, where keepsOpen is set
 	keepsOpen func(cell, reason string) bool // a spaced cell may say that the person is still to be restricted; may be nil
@@ -240,8 +242,10 @@ func (m *meaning) statusColumn(header string) *statusColumn {
 	if c.reason = m.kind.at("reason"); c.reason >= 0 && m.presetReason() != "recovered" && (m.kind.Name != Leads.Name || !isListHeader(m.key(header))) {
 		c.of, c.keepsOpen = m, m.keepsOpenBy(h)
 	}
+	if c.reason >= 0 && (m.kind.Name != Leads.Name || !isListHeader(m.key(header))) {
+		c.witness = witnessOf(header)
+	}
 	if c.reason >= 0 && diagnosis.MatchString(h) {
-		c.ownWords, c.weigh = true, func(string) verdict { return counts }
 		return c
 	}
 	if e.foreign.MatchString(h) {
@@ -256,17 +260,13 @@ func (m *meaning) statusColumn(header string) *statusColumn {
 	if cause, err := Cause(subject, nil); err == nil && bare != h && c.reason >= 0 && !partOfCause.MatchString(subject) {
 		c.cause = cause
 	}
-	if cause, err := Cause(liesIn.ReplaceAllString(becomes.ReplaceAllString(subject, ""), ""), nil); err == nil && c.reason >= 0 {
-		c.raises = slices.Contains(gravest, cause) && cause != "asymptomatic" // 是否无症状 asks how somebody feels
-		if !slices.Contains(gravest, cause) {
-			c.ticked.level = usualLevel(cause)
-		}
+	if cause, err := Cause(liesIn.ReplaceAllString(becomes.ReplaceAllString(subject, ""), ""), nil); err == nil && c.reason >= 0 && !slices.Contains(gravest, cause) {
+		c.ticked.level = usualLevel(cause)
 	}
 	if colour, err := level(strings.TrimPrefix(subject, "赋"), nil); err == nil {
 		c.ticked.level = colour
 	}
 	c.ticked.longer = c.reason >= 0 && prolongs(bare)
-	c.ownWords = c.reason >= 0 && !relation.MatchString(h)
 	isQuestion := asks.MatchString(h)
 	switch excludes := e.text(bare) != counts; {
 	case c.cause != "" || e.question.MatchString(h):
@@ -298,6 +298,8 @@ func (m *meaning) statusColumn(header string) *statusColumn {
 	}
 	if e.act != nil && e.act.MatchString(h) {
 		c.weigh = e.actStatus
+	} else if other := c.weigh; e.act != nil && (h == "" || aboutRow.MatchString(h)) {
+		c.weigh = func(cell string) verdict { return max(other(cell), doubtIf(absent.MatchString(spaced(cell)))) }
 	}
 	if other := c.weigh; m.kind.at("tube") >= 0 && specimenHeader.MatchString(h) {
 		c.weigh = func(cell string) verdict { return max(other(cell), specimenType(cell)) }
@@ -393,6 +395,9 @@ func (c *statusColumn) reject(cell string, values []string) *Reject {
 		c.above = strings.Clone(s)
 	}
 	bad := c.takesOut(cell, values)
+	if bad == nil && c.otherKind(clean(cell), values) != "" {
+		return c.rejectOtherKind()
+	}
 	if bad != nil || c.meaning == nil {
 		return bad
 	}
@@ -418,21 +423,12 @@ func (c *statusColumn) takesOut(cell string, values []string) *Reject {
 		c.verdict = c.verdictOf(cell)
 	}
 	switch {
-	case c.raises && answers[true].MatchString(spaced(cmp.Or(c.words[cell], cell))) && isMild(values[c.reason]), c.ownWords && c.namesGraver(cell, values[c.reason]):
-		return &Reject{Code: codeInDoubt, Message: fmt.Sprintf("the column %q names a graver reason than the row has", c.header),
-			Fix: "write the row's reason into a column 人员类别, or " + silence(c.header)}
 	case c.verdict == counts, c.cause != "" && c.cause != values[c.reason], c.amends != nil && c.amends(values):
 		return nil
 	case c.header == "":
 		return c.verdict.reject("a cell without a header", "empty that cell")
 	}
 	return c.verdict.reject(fmt.Sprintf("the column %q", c.header), fmt.Sprintf("empty that cell, or add --ignore %q", c.header))
-}
-
-// namesGraver reports whether a cell gives its row a graver reason than the one that it is listed for.
-func (c *statusColumn) namesGraver(cell, listed string) bool {
-	reason, _ := ownReason(c.header, cmp.Or(c.words[cell], cell), listed)
-	return reason != "" && outweighs(reason, listed)
 }
 
 // reject words a verdict. It does not repeat the cell, which may be anything about anybody.

@@ -136,6 +136,9 @@ func (c *statusColumn) doubtOmission(bad *Reject, cell string, values []string) 
 		reason, _ = Cause(values[c.reason], nil) // one that is not known covers nothing
 	}
 	said := spaced(cmp.Or(c.words[cell], cell))
+	if other := c.otherKind(cell, values); other != "" && other != notRestricted && other != unzoned && !isInfection(reason) {
+		return c.stillOpen(bad)
+	}
 	if c.weigh != nil && c.verdictOf(cell) == excluded && (c.cause == "" || c.cause == reason) { // it takes the row out: only what it adds is weighed
 		if said = strings.TrimPrefix(said, bareAnswer.FindString(said)); c.of.exclusions().phrase.MatchString(said) || c.of.isHarmless(said, reason) {
 			return bad
@@ -143,11 +146,20 @@ func (c *statusColumn) doubtOmission(bad *Reject, cell string, values []string) 
 	} else if !c.keepsOpen(said, reason) {
 		return bad
 	}
-	where := "a cell without a header"
-	if c.header != "" {
-		where = fmt.Sprintf("the column %q", c.header)
+	return c.stillOpen(bad)
+}
+
+func (c *statusColumn) stillOpen(omission *Reject) *Reject {
+	bad := stillOpen(omission, c.place(), silence(c.header))
+	bad.Subject = c.header
+	return bad
+}
+
+func (c *statusColumn) place() string {
+	if c.header == "" {
+		return "a cell without a header"
 	}
-	return stillOpen(bad, where, silence(c.header))
+	return fmt.Sprintf("the column %q", c.header)
 }
 
 // doubtOmission is the same for what else a row says: the comments on its cells, and a reason that is none, or graver than the list's.

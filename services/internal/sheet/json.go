@@ -3,7 +3,6 @@ package sheet
 import (
 	"bufio"
 	"bytes"
-	"cmp"
 	"encoding/json/jsontext"
 	"errors"
 	"fmt"
@@ -337,24 +336,11 @@ func (o *objects) read(raw []byte) ([]byte, *Reject) {
 		return o.read([]byte(inner))
 	}
 	o.names.zones.apply(o.judge.kind, o.values)
-	var encoded []byte
-	if bad = o.otherPeople(); bad == nil {
-		encoded, bad = o.judge.encode(o.values)
-	}
+	encoded, bad := o.judge.encode(o.values)
 	if out := o.excluded(); out != nil && !o.meaning.isWithdrawal(o.values) {
 		return nil, firmer(out, bad)
 	}
 	return encoded, bad
-}
-
-// otherPeople is what a field has against the reason of the options, in a row without one.
-func (o *objects) otherPeople() (bad *Reject) {
-	if c := o.judge.kind.at("reason"); c >= 0 && (o.values[c] == "" || isNothing(o.values[c])) {
-		for _, f := range o.others {
-			bad = cmp.Or(bad, o.meaning.otherPeople(f.otherColumn, f.cell))
-		}
-	}
-	return bad
 }
 
 // maxStatuses bounds the names of fields whose meaning is kept from row to row.

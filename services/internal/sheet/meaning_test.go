@@ -104,9 +104,9 @@ func TestColumnsThatTakeARowOut(t *testing.T) {
 	for name, cases := range map[string]map[string][]string{
 		"restrictions": {
 			omitted: {"是否排除密接/次密=是", "是否解除隔离=Y", "是否已解除=是(3月5日)", "转归=解除观察", "处置=已排除", "甄别=非密接", "是否密接=否", "是否需要赋码=否", "删除标志=1", "excluded=true", "isReleased=yes", "status=Ruled out", "解除状态=已解除", "是否有效=否", "是否排除(0是 1否)=0", "状态(1:在管 2:已解除)=2", "状态=结束观察", "状态=已转绿码", "狀態=已作廢", "是否密切接触=否", "备注=不属于密接", "是否仍需隔离=否"},
-			doubted: {"备注=经复核已排除", "实际解除日期=2022-03-05", "排除原因=未同乘", "是否排除=2", "remark=released on Monday", "状态=隔离期满", "状态=核酸阴性解除隔离",
+			doubted: {"转归=转为确诊", "备注=经复核已排除", "实际解除日期=2022-03-05", "排除原因=未同乘", "是否排除=2", "remark=released on Monday", "状态=隔离期满", "状态=核酸阴性解除隔离",
 				"去向=取消", "是否排除=已核实", "预约状态=已取消", "是否解除集中隔离=是", "状态=解除集中隔离", "管控状态=已结束"},
-			taken: {"是否排除密接/次密=否", "是否核心密接=否", "是否一般密接=否", "是否排除=", "是否解除=未解除", "转归=继续观察", "转归=转为确诊", "状态=未解除", "状态=待排除", "备注=两次阴性后解除", "备注=不排除同乘", "备注=隔离至3月8日解除", "是否密接=是", "是否次密接=否",
+			taken: {"是否排除密接/次密=否", "是否核心密接=否", "是否一般密接=否", "是否排除=", "是否解除=未解除", "转归=继续观察", "状态=未解除", "状态=待排除", "备注=两次阴性后解除", "备注=不排除同乘", "备注=隔离至3月8日解除", "是否密接=是", "是否次密接=否",
 				"是否管控=否", "是否接种=否", "是否可解除=是", "关联病例状态=已解除隔离", "核酸结果=无效", "删除标志=0", "remark=avoid crowds", "remark=not released", "住址=解放路1号", "是否排除(0是 1否)=1", "是否排除(1是 2否)=2", "解封时间=2022-03-08", "备注=航班取消", "排除原因=无", "解除状态=隔离中",
 				"联系情况=无效", "转运状态=取消", "证件状态=失效", "户籍状态=注销", "抗原结果=无效", "最终诊断=排除", "是否排除感染=是", "管控状态=未结束", "解除状态=已隔离"},
 		},
@@ -269,8 +269,8 @@ func TestWhatAListSays(t *testing.T) {
 		"one exception":                 {file: lines("身份证号,人员类别\n<A>,时空伴随\n<B>,\n<C>,"), field: "reason", rows: "ok:spacetime ok:close_contact ok:close_contact", notes: "2 empty cells"},
 
 		"what is noted about contacts": {file: lines("身份证号,健康状况,备注,风险等级,接触对象\n<A>,无症状,发热,中风险区,确诊病例"), field: "reason", rows: "ok:close_contact"},
-		"other people in a remark":     {file: lines("姓名,身份证号,备注\n甲,<A>,时空伴随人员\n乙,<B>,一般接触者\n丙,<C>,确诊\n甲,<A>,密接的同事"), field: "reason", rows: doubted + " " + doubted + " ok:close_contact ok:close_contact"},
-		"a row's own reason":           {file: lines("身份证号,人员类别,初判\n<A>,密接,次密接"), field: "reason", rows: "ok:close_contact"},
+		"other people in a remark":     {file: lines("姓名,身份证号,备注\n甲,<A>,时空伴随人员\n乙,<B>,一般接触者\n丙,<C>,确诊\n甲,<A>,密接的同事"), field: "reason", rows: doubted + " " + doubted + " " + doubted + " ok:close_contact"},
+		"two reasons in a row":         {file: lines("身份证号,人员类别,初判\n<A>,密接,次密接"), field: "reason", rows: doubted},
 		"a reason far down":            {file: lines("姓名,身份证号,判定" + strings.Repeat("\n甲,<A>,", 300) + "\n乙,<B>,时空伴随"), rows: strings.Repeat("ok ", 300) + doubted},
 		"a heading ends the last": {file: lines("一、时空伴随\n姓名,身份证号\n甲,<A>\n二、密接人员（共3人）\n乙,<B>\n三、一般接触者\n丙,<C>\n四、其余\n甲,<A>"), field: "reason",
 			rows: "ok:spacetime ok:close_contact " + doubted + " ok:close_contact"},
@@ -419,9 +419,9 @@ func TestRowsAreReadAsTheirOwnLinesSay(t *testing.T) {
 		{"a column that excludes", "密接", first + "姓名,身份证号,解除日期,是否排除\n乙,<B>,,是", "ok row_in_doubt"},
 		{"the same columns in other words", "密接", first + "姓名,证件号码,解除时间,住址\n乙,<B>,2022-03-15,", "ok ok"},
 		{"a graver reason", "时空伴随", "身份证号,是否密接,是否转为密接\n<A>,是,\n<B>,否,是\n<C>,否,否", "row_in_doubt row_in_doubt ok"},
-		{"a graver reason in words", "次密接", "身份证号,人员类别,最终判定,接触类型\n<A>,次密接,密接,\n<B>,,已转为确诊病例,\n<C>,次密接,次密接,密接", "row_in_doubt row_in_doubt ok"},
+		{"a graver reason in words", "次密接", "身份证号,人员类别,最终判定,接触类型\n<A>,次密接,密接,\n<B>,,已转为确诊病例,\n<C>,次密接,次密接,密接", "row_in_doubt row_in_doubt row_in_doubt"},
 		{"a word after a name", "密接", "姓名,身份证号\n甲 已排除,<A>\nMaria Del Rio,<B>", "row_in_doubt ok"},
-		{"a reason as grave", "密接", "身份证号,是否确诊\n<A>,是", "ok"},
+		{"a contact who is a case", "密接", "身份证号,是否确诊\n<A>,是", "row_in_doubt"},
 		{"numbers among words", "密接", "<A>、<B>\n<C>\n<A>\n<B>\n乙：<B>", "invalid ok ok ok invalid"},
 		{"values that are headers too", "密接", "姓名,证件类型,证件号码,备注\n甲,身份证,<A>,\n乙,身份证,,健康码\n丙,身份证,<B>,", "ok invalid ok"},
 	} {

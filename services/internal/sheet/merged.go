@@ -2,6 +2,7 @@ package sheet
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -27,6 +28,9 @@ func (r *record) unmerge(wanted func(column int) bool) {
 func (t *tableRows) fill(r *record) {
 	r.unmerge(func(cell int) bool { return cell < len(t.layout.head) })
 	tube, follows := t.place("tube"), t.above != nil
+	if t.beginsGroup(r) && follows && clean(r.cells[tube]) == "" {
+		t.above[tube] = ""
+	}
 	shared := follows && tube >= 0 && (isDitto(clean(r.cells[tube])) || clean(r.cells[tube]) == "" && t.fills(t.layout.columns[tube]))
 	for i, c := range t.layout.columns {
 		if c < 0 {
@@ -51,6 +55,40 @@ func (t *tableRows) fill(r *record) {
 		}
 	}
 	t.above = append(t.above[:0], r.cells...)
+}
+
+// runningNumber is the key of a header over the numbers that count rows, or the people of a tube.
+var runningNumber = regexp.MustCompile(`序号?$|^(?:编号|号|位次|no|seq|sn)$`)
+
+// beginsGroup reports whether a row is the first of a tube's people: it counts from 1 again, or says
+// the pool or the time that the row above left out. It is asked once for each row.
+func (t *tableRows) beginsGroup(r *record) (begins bool) {
+	if t.place("tube") < 0 || t.judge.kind.at("pool") < 0 {
+		return false
+	}
+	for n, field := range []string{"pool", "sampled_at"} {
+		i := t.place(field)
+		left := i >= 0 && clean(r.cells[i]) == ""
+		begins = begins || t.leftOut[n] && !left && !isDitto(clean(r.cells[i]))
+		t.leftOut[n] = left
+	}
+	for i, key := range t.layout.keys {
+		begins = begins || t.above != nil && !t.isKnown(i) && isFirst(r.cells[i]) && !isFirst(t.above[i]) && runningNumber.MatchString(key)
+	}
+	return begins
+}
+
+func isFirst(cell string) bool {
+	return strings.TrimLeft(strings.TrimSuffix(clean(cell), ".0"), "0") == "1"
+}
+
+// forget keeps the rows below one whose cells have moved from taking what that one may have replaced.
+func (t *tableRows) forget(r *record, moved int) {
+	for i := range min(len(t.above), len(t.layout.head)) {
+		if moved < 0 || !isBlank(r.cells[i:i+moved+1]) {
+			t.above[i] = ""
+		}
+	}
 }
 
 // noteFilled says what empty cells were taken for.

@@ -23,94 +23,19 @@ var (
 	classifies = regexp.MustCompile(`类[别型]|[分种]类|[判认]定|研判|甄别|性质|属性|身份$|人群|category|type|class|kind`)
 	whyListed  = regexp.MustCompile(`(?:^|隔离|管控|赋码|观察|[纳列]入|风险)(?:原因|[理事]由)|(?:人员|对象)(?:类[别型]|分类)`)
 	ofSource   = regexp.MustCompile(`病例|患者|关联|[触随]对象|源|上级|同住|家[属人]|配偶|case|source`)
-	ofPast     = regexp.MustCompile(`^(?:原[^因]|曾|既往|former|previous)`)
+	ofPast     = regexp.MustCompile(`^(?:原[^因始]|曾|既往|former|previous)`)
 	ofState    = regexp.MustCompile(`症状|临床|健康|风险|对象|[地住]|区|symptom|risk|area`)
 	// gradesPlace is a header under which 中风险区 says where somebody was.
 	gradesPlace = regexp.MustCompile(`等级|级别|[地住区]|level|area`)
 	// otherColour is a header of the colour that somebody else has, or that the person had.
 	otherColour = regexp.MustCompile(`病例|患者|关联|源|同|配偶|家属|曾|(?:^|[^目当])前|case|source`)
-	// relation is a header of how a person stands to another, or stood at first.
-	relation = regexp.MustCompile(`关系|接触[类方]|初`)
 	// What stands around a reason that heads rows: "二、3月5日新增次密接人员名单(共12人)".
 	enumerated  = regexp.MustCompile(`^(?:[一二三四五六七八九十0-9]+[、.]|\([一二三四五六七八九十0-9]+\))[^0-9]`)
 	headingRest = regexp.MustCompile(`\([^()]*\)|第.批|^[一二三四五六七八九十]+、|^(?:以下|下列)(?:人员)?[为是]?|新增|名单|名册|信息|登记|汇总|统计|一览|明细|台账|[0-9]+人?|[年月日表共、.:_-]`)
 )
 
-// gravest are reasons between which a row is not doubted: each keeps a person in isolation.
+// gravest are reasons between which a heading leaves no doubt: each keeps a person in isolation.
 var gravest = []string{"confirmed", "asymptomatic", "initial_positive", "close_contact", "entrant"}
-
-// isMild reports whether a reason is known, and less grave than those. Who has recovered had one of them.
-func isMild(word string) bool {
-	reason, err := Cause(word, nil)
-	return err == nil && reason != "recovered" && !slices.Contains(gravest, reason)
-}
-
-// namesGravest reports whether a cell says nothing but one of those reasons: 密接, 已转为确诊病例.
-func namesGravest(cell string) bool {
-	reason, _ := reasonNamed(cell)
-	return slices.Contains(gravest, reason)
-}
-
-// notRestricted stands for the reason of a class of people who have none: 一般接触者.
-const notRestricted = "none"
-
-// reasonNamed is the reason that a cell begins with, if any: 密接, 已转为确诊病例, 次密接(同事).
-// class: its word is one for people, and not for a place or a state that a contact may be in too.
-func reasonNamed(cell string) (reason string, class bool) {
-	if len(cell) > maxSeenBytes || cell == "" || cell[0] <= '9' || !isASCII(cell) && !strings.ContainsAny(cell, "密触伴诊染筛阳境区场热症检院复") {
-		return "", false
-	}
-	word := becomes.ReplaceAllString(plain(cell), "")
-	if at := strings.IndexAny(word, "([-—/,;、:"); at > 0 {
-		word = word[:at]
-	}
-	word = strings.TrimSpace(word)
-	short := strings.TrimSuffix(word, "人员")
-	if reason, _ = Cause(word, nil); reason == "" {
-		reason, _ = Cause(short, nil)
-	}
-	switch {
-	case reason == "" && (short == "一般接触者" || short == "一般接触" || short == "防范区"):
-		return notRestricted, short != "防范区"
-	case reason == "", word == "无症状": // that is how somebody feels
-		return "", false
-	}
-	return reason, short != word || strings.HasSuffix(word, "居民") || slices.Contains(gravest, reason) || reason == "secondary_contact" || reason == "spacetime"
-}
-
-// ownReason is reasonNamed for a cell that may speak of its row's person. Under 隔离原因 any reason is a class.
-// A header alone rules out nothing but the past: one about somebody else also needs a cell that they may have.
-func ownReason(header, cell, listed string) (reason string, class bool) {
-	if reason, class = reasonNamed(cell); reason == "" {
-		return "", false
-	}
-	h := spaced(header)
-	source := slices.Contains(gravest, reason) && (reason != "close_contact" || listed == "secondary_contact") || !class
-	if ofPast.MatchString(h) || source && ofSource.MatchString(h) && !diagnosis.MatchString(h) || reason == "risk_area" && !class && gradesPlace.MatchString(h) {
-		return "", false
-	}
-	return reason, class || whyListed.MatchString(h)
-}
-
-// outweighs reports whether a reason is graver than the one that a row is listed for.
-func outweighs(reason, listed string) bool {
-	own, _ := Cause(listed, nil) // a word that is not known is not mild
-	return isMild(listed) && reason != "" && reason != notRestricted && (slices.Contains(gravest, reason) || isGraver(usualLevel(reason), usualLevel(own)))
-}
-
-// otherPeople rejects a row that has the reason of the options, where a cell that is not read names another.
-func (m *meaning) otherPeople(column otherColumn, cell string) *Reject {
-	preset := m.presetReason()
-	reason, class := ownReason(column.name, cell, preset)
-	zones := isZone(preset) && (isZone(reason) || reason == notRestricted)
-	if reason == "" || reason == preset || !class && !zones || slices.Contains(gravest, reason) && slices.Contains(gravest, preset) || m.isSilenced(column.name) {
-		return nil
-	}
-	return &Reject{Code: codeInDoubt, Message: column.String() + " names other people than --reason does",
-		Fix: "write the row's reason into a column 人员类别, or " + silence(column.name)}
-}
-
-func isZone(reason string) bool { return reason == "sealed_zone" || reason == "control_zone" }
 
 // holdsReasons reports whether a column says why each person is listed. Under a header that may be about
 // their health or their place, it takes a class of contacts to tell.
@@ -236,8 +161,7 @@ func (t *tableRows) sectionReason() string {
 	return ""
 }
 
-// fillReason gives a row without a reason that of its section, or says what is against the
-// one of the options.
+// fillReason gives a row without a reason that of its section.
 func (t *tableRows) fillReason(r *record) *Reject {
 	c := t.judge.kind.at("reason")
 	if c < 0 || t.values[c] != "" && !isNothing(t.values[c]) && t.values[c] != unclearReason {
@@ -250,17 +174,6 @@ func (t *tableRows) fillReason(r *record) *Reject {
 	if t.values[c] == unclearReason {
 		return &Reject{Code: codeInDoubt, Message: "a heading or the worksheet's name speaks of other people than --reason does",
 			Fix: "write the row's reason into its cell, or name that text with --ignore"}
-	}
-	if t.sectionReason() != "" {
-		return nil
-	}
-	for i, cell := range r.cells {
-		if t.isKnown(i) {
-			continue
-		}
-		if bad := t.meaning.otherPeople(t.layout.column(i), clean(cell)); bad != nil {
-			return bad
-		}
 	}
 	return nil
 }

@@ -2,6 +2,7 @@ package sheet
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -146,8 +147,11 @@ func lastDay(s string, zone *time.Location) (string, error) {
 	if slices.Contains([]string{"待定", "未定", "不详", "未知", "暂无", "待通知", "另行通知", "未解除", "tbd"}, strings.ToLower(s)) {
 		return "", nil
 	}
-	return dayOr(s, zone, 1)
+	return dayOr(noTimeOfDay.ReplaceAllString(s, "$1"), zone, 1)
 }
+
+// noTimeOfDay is how a column for times exports a day. Midnight with a zone, 0时 and 24:00 are meant as they stand.
+var noTimeOfDay = regexp.MustCompile(`(?i)(?:[ T]+0?0:00(?::00(?:\.0+)?)?| 12:00(?::00)? ?AM|^([0-9]{8})000000)$`)
 
 // latest reads the times of several columns. The latest restricts longest.
 func latest(read func(string, *time.Location) (string, error)) func(string, *time.Location) (string, error) {

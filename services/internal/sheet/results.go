@@ -129,6 +129,7 @@ func (r *resultRows) observe(row *Row, seen []observation) []observation {
 		if place := cmp.Or(row.heading, r.otherAbove()); place != "" { // it could not be read, and may name no test
 			row.hold(place, saysOtherTest)
 		}
+		r.noteUnreadable(row)
 		return seen
 	}
 	for i := range v {

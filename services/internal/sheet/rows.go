@@ -21,12 +21,13 @@ type tableRows struct {
 	judge   judge
 	summary *Summary
 
-	values []string // by the kind's columns
-	above  []string // cells of the last row, for those that stand for them
-	merged []bool   // by the kind's columns, whether their cells are merged; nil: not known yet
-	filled []int    // by the kind's columns, rows whose empty cell was given the value above
-	preset []int    // and rows whose empty cell was given that of an option
-	unused span     // lines of a form that nobody filled in
+	values  []string // by the kind's columns
+	above   []string // cells of the last row, for those that stand for them
+	leftOut [2]bool  // it had no pool, no time of its own
+	merged  []bool   // by the kind's columns, whether their cells are merged; nil: not known yet
+	filled  []int    // by the kind's columns, rows whose empty cell was given the value above
+	preset  []int    // and rows whose empty cell was given that of an option
+	unused  span     // lines of a form that nobody filled in
 
 	statuses []*statusColumn // by cells, and one for those beside the table; nil for cells that mean a field
 	section  section
@@ -341,6 +342,7 @@ func (t *tableRows) fit(r *record) *Reject {
 		if r.loose {
 			fix = "close the quotation mark, or take it out"
 		}
+		t.forget(r, cells-width)
 		return malformed(fmt.Sprintf("the row has %d cells, the header %d", cells, width), fix)
 	case cells < width && r.cut:
 		return malformed(endsInRow, "export the file again, and compare how many rows it has")

@@ -20,7 +20,8 @@ type sense struct {
 	out      bool           // they may not count
 	other    bool           // they are of another test or vaccine
 	contrary bool           // it does not fit a negative
-	graver   bool           // it names one of the gravest reasons
+	tube     bool           // and it names the tube, which may stand anywhere
+	named    string         // the kinds of people that it mentions, with blanks between them
 	longer   bool           // it puts off the end of a restriction
 	reason   string         // that it gives to a whole table
 	level    string         // the colour that it orders
@@ -134,6 +135,16 @@ func (e *exclusions) isOfOthers(text string) bool {
 	})
 }
 
+// tubeLabel may be the barcode of a tube.
+var tubeLabel = regexp.MustCompile(`[A-Za-z0-9-]*[0-9][A-Za-z0-9-]*`)
+
+// noTube are the other words with digits in a lab's notice.
+var noTube = regexp.MustCompile(`(?i)^(?:orf ?1.*|.*(?:cov|covid).*|c[tq][0-9-]*|[0-9]{1,2}-[0-9]{1,2}|20[0-9]{2}(?:-[0-9]{1,2}){0,2})$`)
+
+func namesTube(text string) bool {
+	return slices.ContainsFunc(tubeLabel.FindAllString(plain(text), -1), func(word string) bool { return len(word) >= 4 && !noTube.MatchString(word) })
+}
+
 // senseOf weighs a text with its label, which may be empty. own: it stands by one row.
 func (m *meaning) senseOf(name, text string, own bool) sense {
 	l, h, e := labelOf(name), spaced(name), m.exclusions()
@@ -144,11 +155,12 @@ func (m *meaning) senseOf(name, text string, own bool) sense {
 	length := utf8.RuneCountInString(text)
 	switch free := freeLabel.MatchString(h); {
 	case own:
-		s.out, s.contrary, s.graver = m.titleVerdict(text) != counts, speaksAgainstNegative(text), namesGravest(text)
-		s.longer = prolongs(text)
-		if reason, class := reasonNamed(text); m.kind.at("level") >= 0 && !s.graver && reason != notRestricted && (class || isZone(reason)) {
-			s.level = cmp.Or(s.level, usualLevel(reason))
+		s.out, s.contrary, s.longer = m.titleVerdict(text) != counts, speaksAgainstNegative(text), prolongs(text)
+		if m.kind.at("reason") >= 0 {
+			s.named = strings.Join(mentions(text), " ")
 		}
+	case m.kind.tested() && namesTube(text) && speaksAgainstNegative(tubeLabel.ReplaceAllString(text, " ")):
+		s.contrary, s.tube = true, true
 	case strings.Contains(text, "含"), free && (someRows.MatchString(text) || length > maxHeading/3 && !allRows.MatchString(spaced(text))):
 		return sense{}
 	case name == "" && length > maxHeading && !allRows.MatchString(spaced(text)):
@@ -238,7 +250,9 @@ func (m *meaning) against(s sense, values []string) (says, fix string) {
 		return "may put off the row's end", "write the later day as its end"
 	case isGraver(s.level, has) && isGraver(s.level, value(leastLevel)):
 		return "orders a graver colour than the row has", "add --level " + s.level + " or write the colour into a column 赋码颜色"
-	case s.graver && isMild(reason), s.reason != "" && reason == m.presetReason() && isGraver(usualLevel(s.reason), usualLevel(reason)):
+	case slices.ContainsFunc(strings.Fields(s.named), func(named string) bool { return differs(named, reason, false) }):
+		return "names another kind of person than the row's reason", "write what the person is now in a column 人员类别"
+	case s.reason != "" && reason == m.presetReason() && isGraver(usualLevel(s.reason), usualLevel(reason)):
 		return "names a graver reason than the row has", "give that reason with --reason or in a column 人员类别"
 	}
 	return "", ""

@@ -21,7 +21,7 @@ const FAULTS = {
   sampled_after_test: "此管在采样前已有检测结果：请核对试管条码是否用了两次",
   dose_differs: "此人这一剂已有不同的记录，请核对剂次", dose_voided: "此人这一剂的记录已被撤销", result_ambiguous: "此管有多个结果，不能确定是哪一个",
   hidden: "此行被隐藏、筛掉或有删除线", garbled: "有乱码，请重新输入，或另存为 UTF-8", malformed: "此行的格式不对，请核对分隔符、引号和列数",
-  row_excluded: "文件注明此行已排除或作废", row_in_doubt: "备注、标题或其他列与此行有出入，不能确定是否算数：请核对后修改文件",
+  row_excluded: "文件注明此行已排除或作废", row_in_doubt: "备注、标题或其他列与此行有出入，不能确定是否算数。请核对：属实的，改正此行（如“人员类别”）；与此人无关的，清空那一格，或删去那一列、那行文字，再上传",
   unsupported_message: "不读这类消息，请用 ORU^R01 或 OUL^R22", not_a_result: "这是应答消息，不是结果", batch_count: "消息条数与 BTS-1 不符，请重新导出",
   person_missing: "没有写是谁", invalid_document: "证件号码与证件类型不符，请核对", doubtful: "已收下，但证件号码存疑：请与证件核对（表格会把末几位变成零）", rounded: "表格把号码的末几位变成了零，请重新输入",
   reference_closed: "此名单编号下的管控已解除：需要再管控的，请用新编号", out_of_territory: "此人住在别处，请转给居住地；外省的请另行通知", changed: "此人已在名单中，审批后以新内容为准", already_restricted: "此人已因其他原因受同级管控",
