@@ -47,6 +47,10 @@ func (b *browser) lab(w *world) {
 	b.holds("all are reported", `!busy && file.rows.every((r) => r.sent)`)
 	b.holds("nothing is owed", `findOwed().then(() => owed && !document.querySelector("#tubes li"))`)
 	b.look("lab-done")
+	b.run(`await working(() => open(new File(["样本编号,检测结果,检测时间,报告时间,备注\nLAB7-0008,阳性,%[1]s,%[1]s,Ct35,x\n"], "comma.csv")))()`, at)
+	b.holds("a row that is downloaded keeps its lab", `rejectedTable(bad(), (r) => r.line, String)[1].join().includes('{"lab":"lab-7"}')`)
+	b.run(`const cell = document.querySelector("#bad [aria-invalid=true]"); cell.value = ""; cell.oninput(); $("again").click()`)
+	b.holds("a cell too many is emptied on the page", `!busy && good().length === 1 && good()[0].result.outcome === "positive"`)
 	b.holds("what is said follows the receipt", `(() => {
 		const answer = (level, rows) => ({ receipt: { level }, accepted: 1, duplicate: 0, conflict: 0, rejected: 0, rows });
 		const says = (a) => receiptStatus(addToReceipt(newReceipt("final", "LAB7-0009"), a, [{ tube: "LAB7-0009" }])).text;

@@ -92,6 +92,7 @@ type Summary struct {
 	Unread   bool     // text that is not read may say something of rows that were taken
 
 	NoteDetails []NoteDetail // one for each note
+	Carried     Carried      // the options that it is read with
 
 	opened []note   // from before the first row
 	places []string // of asides that are pointed out
@@ -148,6 +149,7 @@ type File struct {
 	meaning *meaning
 	judge   judge
 	limits  limits
+	carried string // the options that its rows brought along
 }
 
 // rows hands out the rows of a file in order, as often as it is asked to.
@@ -189,10 +191,8 @@ func openInput(in input, kind Kind, opt Options) (*File, error) {
 	return nil, err
 }
 
-func open(in input, kind Kind, opt Options) (*File, error) {
-	if opt.Zone == nil {
-		opt.Zone = moment.Zone
-	}
+// openWith returns the File also with an error of the file's own: its rows may carry what was missing.
+func openWith(in input, kind Kind, opt Options) (*File, error) {
 	m, err := newMeaning(&kind, opt.Columns)
 	if err != nil {
 		return nil, err
@@ -201,6 +201,7 @@ func open(in input, kind Kind, opt Options) (*File, error) {
 		return nil, err
 	}
 	f := &File{meaning: m, limits: in.limits, judge: newJudge(m, opt.Zone)}
+	f.summary.Carried = m.carry(opt)
 	o := opener{meaning: m, judge: f.judge, summary: &f.summary, hidden: opt.Hidden, columns: opt.Columns}
 	if f.rows, err = o.open(in); err == nil && kind.tested() {
 		f.rows = o.results(f.rows)
@@ -224,7 +225,7 @@ func (f *File) Each(fn func(Row) error) error {
 	taken := breakdown{meaning: f.meaning, tallies: map[otherColumn]*tally{}}
 	changes := f.meaning.exclusions() != nil // asking for codes changes nothing
 	err := f.rows.each(limitRows(f.limits.rows, func(row Row) error {
-		if row.Reject == nil && changes {
+		if f.keepApart(&row); row.Reject == nil && changes {
 			taken.add(&row)
 		}
 		row.tellHolds()

@@ -56,6 +56,7 @@ func findLayout(t table, m *meaning) (*layout, error) {
 	err := t.each(func(r *record) error {
 		n++
 		s.add(r.cells)
+		m.carried = cmp.Or(m.carried, carriedIn(r.cells))
 		if found != nil && n == found.skip+1 {
 			if head := m.bothRows(found, r.cells); head != nil {
 				found, best = nil, nil
@@ -134,6 +135,7 @@ type meaning struct {
 	given         []string        // likewise, as it is sent, where Options.Set gives it
 	loose         map[string]int  // the words without their differences, once they are needed
 	mended        bool            // the file is one of rejected rows, with the columns that an upload adds
+	carried       string          // the first options that such a file has; see Carried
 	lexicon       lexicon
 }
 

@@ -60,11 +60,14 @@ function showFile() {
 }
 
 // rowToMend has a field for each cell that counts, and marks the one that the fault names. A Chinese header is its own label.
+// Where a row has more cells than the header, any may have slipped, so all are shown.
 function rowToMend(r) {
-  const used = file.columns.map((c, i) => ({ name: /\p{Script=Han}/u.test(c.name) ? c.name : fieldName(c.field), field: c.field, i })).filter((c) => c.field);
+  const surplus = r.cells.map((_, i) => ({ name: ui.t("surplusCell"), surplus: true, i })).filter((c) => file.columns.length && c.i >= file.columns.length && r.cells[c.i].trim());
+  const used = file.columns.map((c, i) => ({ name: /\p{Script=Han}/u.test(c.name) || !c.field ? c.name : fieldName(c.field), field: c.field, i }))
+    .filter((c) => c.field || surplus.length && !TOLD.includes(c.name)).concat(surplus);
   const wrong = r.field || FAULTY_FIELDS[r.code];
   const cells = (used.length ? used : [{ name: "JSON", i: 0 }]).map((c) => {
-    const input = ui.el("input", { autocomplete: "off", spellcheck: false, "aria-invalid": c.field === wrong, oninput: () => { r.cells[c.i] = input.value; } });
+    const input = ui.el("input", { autocomplete: "off", spellcheck: false, "aria-invalid": Boolean(c.surplus) || c.field === wrong, oninput: () => { r.cells[c.i] = input.value; } });
     input.value = r.cells[c.i] || "";
     return ui.el("label", {}, c.name, input);
   });

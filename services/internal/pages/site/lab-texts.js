@@ -4,6 +4,7 @@
 Object.assign(TEXTS.zh, {
   lab: "检测结果", labName: "检测机构名称（文件里没有这一列时使用）", begin: "开始", change: "更改",
   labViews: { file: "上报结果", receive: "收样", single: "单管与更正", receipts: "回执" },
+  surplusCell: "多出的一格：移到应在的栏，再清空",
   reportFile: "上报结果文件", template: "下载模板", choose: "选择文件", giveFile: "把文件拖到这里（Excel、CSV 等，最多一万行）。先核对，再上报。",
   columns: "各列的含义", notUsed: "不使用", allRows: "全部结果", oddRows: "请留意这些试管", inFile: "位置", fileLine: (n) => `第 ${n} 行`,
   tubeCode: "试管编号", outcome: "结果", remark: "说明", nobodyInTube: "此管没有登记任何人，结果到不了任何人：请核对试管编号",
@@ -46,6 +47,7 @@ Object.assign(TEXTS.zh, {
 Object.assign(TEXTS.en, {
   lab: "Lab results", labName: "Name of the lab (used where the file has no such column)", begin: "Begin", change: "Change",
   labViews: { file: "Report", receive: "Receive", single: "One tube", receipts: "Receipts" },
+  surplusCell: "A cell too many: move its text, then empty it",
   reportFile: "Report a file of results", template: "Download a template", choose: "Choose a file",
   giveFile: "Drop a file here (Excel, CSV and others, up to 10,000 rows). You check it before it is sent.",
   columns: "What the columns mean", notUsed: "not used", allRows: "All results", oddRows: "Tubes to look at", inFile: "Where", fileLine: (n) => `Line ${n}`,

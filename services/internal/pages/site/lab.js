@@ -7,6 +7,7 @@ const PART = 500;    // rows in a request
 const SHOWN = 50;    // rows to mend at a time
 const TEMPLATE = ["试管编号", "检测结果", "检测时间", "报告时间", "报告状态"];
 const TOLD = ["row", "code", "message", "fix"]; // the columns that a file of rejected rows adds
+const CARRIED = /\(read with \{.*\}\)/; // in such a file's fix: the options of the row's first upload
 const RETRY = 2000;  // milliseconds after nobody answered
 
 let lab = passClaims().unit || store.get("lab") || "";
@@ -87,8 +88,11 @@ function rejectedTable(rows, numberOf, cell) {
   const names = file.columns.length ? file.columns.map((c) => c.name) : ["input"];
   const earlier = names.findIndex((_, i) => TOLD.every((name, k) => names[i + k] === name)); // the file may be such a one itself
   const own = (cells) => names.map((_, i) => cells[i] || "").filter((_, i) => earlier < 0 || i < earlier || i >= earlier + TOLD.length);
+  const carriedBy = (r) => earlier < 0 ? null : CARRIED.exec(r.cells[earlier + TOLD.length - 1] || "");
+  const usual = file.rows.map(carriedBy).find(Boolean) || [`(read with ${JSON.stringify({ set: { lab } })})`];
+  const fix = (r) => ((r.fix || "") + " " + (carriedBy(r) || (r.code === "other_options" ? [""] : usual))[0]).trim();
   return [own(names).concat(TOLD)].concat(rows.map((r, i) =>
-    own(r.cells).map(cell).concat(String(numberOf(r, i)), heldCode(r), r.message || "", r.fix || "", r.cells.slice(names.length).map(cell))));
+    own(r.cells).map(cell).concat(String(numberOf(r, i)), heldCode(r), r.message || "", fix(r), r.cells.slice(names.length).map(cell))));
 }
 const heldCode = (r) => r.lifted ? "" : r.code;
 

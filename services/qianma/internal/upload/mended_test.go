@@ -1,10 +1,13 @@
 package upload
 
 import (
+	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"qianma/services/internal/sheet"
 )
 
 // Goal: rejected rows are mended where they are and uploaded as they are, until all
@@ -75,5 +78,70 @@ func TestRejectedJSONIsATable(t *testing.T) {
 	s.with(func() { s.judge = func(string) string { return "" } })
 	if again := upload(t, config(spool, s), got.Mend); again.Accepted != 1 || again.Rejected != 0 {
 		t.Errorf("%+v, said %q", again.Totals, said(again))
+	}
+}
+
+// Goal: a mended row is sent as its neighbour was, with no option said again. Another option is pointed out,
+// and the rows of two uploads are not read as one's.
+func TestMendedRowsKeepTheirOptions(t *testing.T) {
+	s := newSite(t)
+	send := func(path string, opt sheet.Options) *Report {
+		cfg := config(t.TempDir(), s)
+		cfg.Reading = opt
+		return upload(t, cfg, path)
+	}
+	rejected := func(tube, site string) string {
+		first := send(write(t, "a.csv", "甲栏,证件号码,采样时间,设备\n"+tube+",5.2E+17,2022-01-10 08:30,x\n"),
+			sheet.Options{Columns: map[string]string{"甲栏": "tube", "设备": ""}, Set: map[string]string{"混采方式": "10", "site": site}})
+		again := send(first.Mend, sheet.Options{})
+		return strings.Replace(text(t, again.Mend), "5.2E+17", "110101199003070038", 1)
+	}
+	_, second, _ := strings.Cut(rejected("T0002", "s2"), "\n")
+	both := send(write(t, "b.csv", rejected("T0001", "s1")+second), sheet.Options{})
+	if want := []string{"rejected other_options 1"}; both.Accepted != 1 || !slices.Equal(said(both), want) {
+		t.Fatalf("%+v, said %q", both.Totals, said(both))
+	}
+	send(both.Mend, sheet.Options{})
+	other := send(write(t, "c.csv", rejected("T0003", "s1")), sheet.Options{Set: map[string]string{"site": "s3", "pool": "10混1"}})
+	if !strings.Contains(fmt.Sprint(other.Notes), "another site than") || len(s.rows) != 3 {
+		t.Errorf("%q; the province holds %v", other.Notes, s.rows)
+	}
+	for row := range s.rows {
+		_, tube, _ := strings.Cut(row, `"tube":"T000`)
+		if !strings.Contains(row, `"site":"s`+tube[:1]+`"`) || !strings.Contains(row, `"pool":"10"`) || strings.Contains(row, "device") {
+			t.Errorf("the province holds %s", row)
+		}
+	}
+}
+
+// Goal: a mended row of a list has the terms and the description of its list, and no other reason.
+func TestMendedRowsKeepTheTermsOfTheirList(t *testing.T) {
+	mend := filepath.Join(t.TempDir(), "mend.csv")
+	first, _, _ := sendList(t, "姓名,身份证号\n甲,110101199003070011\n乙,5.2E+17\n", `{}`, func(c *listCommand) {
+		c.Reason, c.Level, c.LastContact, c.Negatives, c.Title, c.Sender, c.Rejected = "时空伴随", "红码", "2022-01-10", "2", "确诊病例同乘 <G1>", "市疾控", mend
+	})
+	mended := strings.Replace(text(t, mend), "5.2E+17", "110101199003070038", 1)
+	described, _, _ := strings.Cut(first, `"upload"`)
+	opening, said, err := sendList(t, mended, `{}`, func(c *listCommand) { c.Reason, c.Source = "", "" })
+	if err != nil || !strings.HasPrefix(opening, described) || !strings.Contains(opening, "市疾控") || !strings.Contains(said, "accepted 1") || strings.Contains(said, "another") {
+		t.Errorf("%s\n%s\n%s", first, opening, said)
+	}
+	if opening, said, _ := sendList(t, mended, `{}`, func(*listCommand) {}); opening != "" || !strings.Contains(said, "a list of the reason spacetime") {
+		t.Errorf("as close contacts: %s\n%s", opening, said)
+	}
+	f, err := sheet.OpenBytes([]byte(mended), sheet.Restrictions, sheet.Options{}) // as the office's page has it read
+	if err != nil {
+		t.Fatal(err)
+	}
+	err = f.Each(func(r sheet.Row) error {
+		for _, want := range []string{`"level":"red"`, `"reason":"spacetime"`, `"negatives":2`, `"last_contact":"2022-01-11`} {
+			if !strings.Contains(string(r.JSON), want) {
+				t.Errorf("no %s in %s: %v", want, r.JSON, r.Reject)
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		t.Error(err)
 	}
 }

@@ -31,6 +31,7 @@ type rejects struct {
 	width   int    // cells that the file's header names
 	private string // directory for what must not lie open
 	list    string // see meta
+	options string // likewise
 	table   table
 	temp    string
 }
@@ -43,7 +44,7 @@ type table interface {
 
 // rejects prepares a file beside the source. kind is "" for the rows to mend.
 func (e *entry) rejects(kind string, header []string) *rejects {
-	r := &rejects{path: e.meta.rejectedPath(), header: header, private: e.dir, list: e.meta.List}
+	r := &rejects{path: e.meta.rejectedPath(), header: header, private: e.dir, list: e.meta.List, options: e.meta.Options}
 	if kind != "" {
 		ext := filepath.Ext(r.path)
 		r.path = strings.TrimSuffix(strings.TrimSuffix(r.path, ext), ".rejected") + "." + kind + ext
@@ -90,7 +91,7 @@ func (r *rejects) add(row *sheet.Row, t *Told) error {
 			return r.failed(err)
 		}
 	}
-	cells := append(r.own(row), strconv.Itoa(row.Number), t.Code, t.Message, listrows.Fix(row, t.Fix, r.list))
+	cells := append(r.own(row), strconv.Itoa(row.Number), t.Code, t.Message, listrows.Fix(row, sheet.Carry(row, t.Code, t.Fix, r.options), r.list))
 	if r.columns != nil && len(row.Cells) > r.width {
 		cells = append(cells, row.Cells[r.width:]...) // more than the header names: it stays in sight
 	}

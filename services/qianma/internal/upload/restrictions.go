@@ -56,7 +56,13 @@ func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	c.Source = cmp.Or(c.Source, access.PassOffice(p.Passes.For(access.Officer)))
+	sources, err := sourcesOf(c.Files, io.Discard)
+	if err != nil {
+		return err
+	}
+	first := carriedByAll(sources)
+	c.Title, c.Sender, c.Territory = cmp.Or(c.Title, first.List["title"]), cmp.Or(c.Sender, first.List["sender"]), cmp.Or(c.Territory, first.Set["territory"])
+	c.Source = cmp.Or(c.Source, first.Set["source"], access.PassOffice(p.Passes.For(access.Officer)))
 	if err := c.checkDivisions(); err != nil {
 		return err
 	}
@@ -78,14 +84,12 @@ func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	sources, err := sourcesOf(c.Files, io.Discard)
+	found, err := survey(ctx, sources, opt, cmp.Or(reason, first.List["reason"]))
 	if err != nil {
 		return err
 	}
-	found, err := survey(ctx, sources, opt, reason)
-	if err != nil {
-		return err
-	}
+	c.list = map[string]string{"reason": found.reason, "title": c.Title, "sender": c.Sender}
+	maps.DeleteFunc(c.list, func(_, value string) bool { return value == "" })
 	client := officer.NewClient(p, c.Carrier)
 	opening := officer.Opening{Source: c.Source, Reference: c.Reference, Reason: found.reason, Title: c.Title, Sender: c.Sender, Territory: c.Territory, Operator: c.Operator, Adds: found.adds}
 	if opening.Upload, err = uploadName(sources, opt); err != nil {
@@ -130,6 +134,18 @@ func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
 		out.Printf("  rows with a telephone and no usable document become tasks: qianma list leads %s FILE\n", list)
 	}
 	return err
+}
+
+// carriedByAll are the options of the upload that rejected the rows of all these files; none where they are of several.
+func carriedByAll(sources []Source) (first sheet.Carried) {
+	for i, s := range sources {
+		own := sheet.CarriedBy(s.Path, sheet.Restrictions)
+		if own.List == nil || i > 0 && own.String() != first.String() {
+			return sheet.Carried{}
+		}
+		first = own
+	}
+	return first
 }
 
 // unopened stands for the id of a list that there is not.

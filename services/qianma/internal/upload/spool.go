@@ -49,6 +49,7 @@ type meta struct {
 	Rejected string   `json:"rejected,omitzero"` // where rows to mend are to be written
 	Beside   string   `json:"beside"`            // the file, beside which they are written else
 	List     string   `json:"list,omitzero"`     // that rejected rows name, so that they are mended as rows of it
+	Options  string   `json:"options,omitzero"`  // that they carry; see sheet.Carried
 	Notes    []string `json:"notes,omitzero"`
 	Unread   bool     `json:"unread,omitzero"` // see Report
 }

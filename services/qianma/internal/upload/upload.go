@@ -16,8 +16,9 @@ import (
 type Config struct {
 	Kind     sheet.Kind
 	Reading  sheet.Options
-	Spool    string // directory
-	Rejected string // file for the rows to mend; "": beside the source, if it has a place
+	List     map[string]string // describes the list of the rows, for those that are rejected; see sheet.Carried
+	Spool    string            // directory
+	Rejected string            // file for the rows to mend; "": beside the source, if it has a place
 	Carriers []Carrier
 	Passes   *access.Passes // what requests carry; nil: nothing
 	Workers  int            // batches under way at once; at most MaxWorkers

@@ -187,6 +187,10 @@ func (w *work) read(cfg *Config, entry string, m *meta) (err error) {
 	}
 	s := f.Summary()
 	m.Header, m.Type, m.List = s.Header, s.Format, cfg.editionOf(&s)
+	if cfg.List != nil {
+		s.Carried.List = cfg.List
+	}
+	m.Options = s.Carried.String()
 	m.Notes, m.Unread = s.Told(), s.Unread
 	return nil
 }
