@@ -200,6 +200,7 @@ func (b *browser) boothShift(w *world) {
 	do(`$("next").click()`)
 
 	b.boothRebound(w)
+	b.boothOvertaken(w)
 	b.boothSecondRows(w)
 	b.boothConflicts(w, right)
 	b.boothOutages(w)
@@ -253,6 +254,43 @@ func (b *browser) boothRebound(w *world) {
 	b.run(`await take(%q); await learnTubes()`, code)
 	b.holds("so does one of the open tube", tails+fmt.Sprintf(`[ui.t("changedElsewhere"), %q, ui.t("changedElsewhere")].join()`, second.number[14:]))
 	b.holds("which is not undone", `inTurn(undo).then(() => tube.people.length === 3)`)
+	b.run(`$("next").click()`)
+}
+
+// boothOvertaken has the open tube changed behind the page's back. However the page learns of it, it follows.
+func (b *browser) boothOvertaken(w *world) {
+	const code = "BOOTH-OVERTAKEN"
+	first, second := newResident(), newResident()
+	correct := func(rebind any) {
+		var receipt any
+		w.post("unicom-nucleic-1", "/v1/corrections?ack=replicated&wait=20s", map[string]any{"tube": code, "document": second.json(), "operator": "o-1", "reason": "not theirs", "rebind": rebind}, &receipt)
+	}
+	bothIn := func(what string) {
+		b.t.Helper()
+		b.holds(what, boothSettled+` && tube.people.length === 2 && !$("warnings").textContent.includes(ui.t("lostSwab")) &&
+			ask("/v1/tubes/`+code+`", { subsystem: "nucleic" }).then((r) => r.json()).then((held) => held.members.filter((m) => m.live).length === 2)`)
+	}
+	b.run(`await take(%q); await take(%q); await take(%q)`, code, first.number, second.number)
+	bothIn("two people are in the open tube")
+	correct(nil)
+	b.holds("whoever was taken out elsewhere leaves it, and is named", `refreshTubes().then(() => tube.people.length === 1 && $("warnings").textContent.includes(ui.t("lostSwab")))`)
+	b.run(`await take(%q)`, second.number)
+	bothIn("a scan puts them back")
+	correct(nil)
+	b.run(`await take(%q)`, second.number)
+	bothIn("also where the page had not looked")
+	correct(nil)
+	b.run(`const real = ask; ask = (path, o) => path.startsWith("/v1/tubes/") ? (ask = real, Promise.reject(trouble("silent"))) : real(path, o); await take(%q)`, second.number)
+	b.holds("where it cannot look, the scan is refused in the end", `$("said").textContent === ui.t("twiceRefused")`)
+	b.run(`await inTurn(() => resend(queue.entries.find(needsAttention)))`)
+	bothIn("and counts when it is sent again")
+
+	correct(map[string]any{"document": newResident().json()})
+	b.run(`await inTurn(undo)`)
+	b.holds("an undo that comes too late says so, and the slot has the new person", fmt.Sprintf(`$("said").textContent.startsWith(ui.t("overtaken", "|").split("|")[0]) &&
+		!$("slots").textContent.includes(%q) && tube.people[1].changed && tube.people[1].person`, second.number[14:]))
+	b.run(`await inTurn(undo); await dismiss(queue.entries.find(needsAttention))`)
+	bothIn("a second press voids nobody")
 	b.run(`$("next").click()`)
 }
 

@@ -6,7 +6,7 @@ const UNDO = 5000; // a row is sent after so long, and until then undone without
 const SHIFT = 24 * 3600e3;
 const TUBE_IDLE = 6 * 3600e3; // a tube that nobody touched for so long is no longer the open one
 
-// A tube: {code, pool, at, touchedAt (by the device's clock), people, voids: {mark: times}, sealed, box}.
+// A tube: {code, pool, at, touchedAt (by the device's clock), people, voids: {mark: times}, lost (rows of this device that the province has no more), sealed, box}.
 // A person in it: {id (of the queue's entry), at, tail, mark, name, red, again, person and revision (as the province has them),
 // since (the time of the correction by which this device gave them the swab), changed (it was one of this device's, and is somebody else's now)}.
 const shift = store.read("shift", { tubes: [], doses: [] });
@@ -22,7 +22,8 @@ const isRefused = (p) => (entryOf(p.id) || {}).state === "refused";
 const awaitsApproval = (e) => e.code === "awaits_approval" && !e.approved;
 const mayWithdraw = (e) => awaitsApproval(e) && Boolean(e.proposal);
 const waitingIn = (code) => queue.entries.filter((e) => mayWithdraw(e) && e.body.tube === code);
-const isHeldUp = (e) => Boolean(e && e.before) && (awaitsApproval(e) || e.state === "refused" && !isIdle(e)); // a change that the province has not made
+const isOvertaken = (e) => Boolean(e && e.before) && e.code === "already_corrected"; // somebody else has changed its swab first
+const isHeldUp = (e) => Boolean(e && e.before) && (awaitsApproval(e) || e.state === "refused" && !isIdle(e) && !isOvertaken(e)); // a change that the province has not made
 // stayingIn are those whom this device took out of a tube, and the province has not.
 const stayingIn = (t) => queue.entries.filter((e) => isHeldUp(e) && e.body.tube === t.code && !t.people.some((p) => p.at === e.before.person.at))
   .map((e) => Object.assign({}, e.before.person, { id: e.id })).filter((p, i, all) => all.findIndex((other) => other.at === p.at) === i);
@@ -39,7 +40,7 @@ if (tube && !tube.at) { // as 0.2 kept it, with whole numbers as marks
 function keepShift() {
   if (queue.superseded()) return;
   const recent = (x) => time.now() - x.at < SHIFT;
-  shift.tubes = shift.tubes.filter((t) => everybodyIn(t).length && (recent(t) || t.people.some((p) => entryOf(p.id))));
+  shift.tubes = shift.tubes.filter((t) => everybodyIn(t).concat(t.lost || []).length && (recent(t) || t.people.some((p) => entryOf(p.id))));
   shift.doses = shift.doses.filter(recent);
   store.write("tube", tube);
   store.write("shift", shift);
@@ -66,26 +67,40 @@ function enqueue(path, body, more) {
   return queue.add(entry);
 }
 
+function swabBody(t, p, who) {
+  const body = Object.assign({ tube: t.code, pool: t.pool, site: place.site, sampled_at: stamp(p.at), operator: place.operator }, who);
+  body.channel = t.sealed ? "offline" : who.person ? "code" : "manual";
+  const revision = p.revision || t.voids[p.mark];
+  return Object.assign(body, revision && { revision });
+}
+
 async function addSwab(t, who, at) {
   at = at || Math.max(time.now(), ...t.people.map((other) => (other.at || 0) + 1)); // a row is known by its time, which can step back
   const p = { at: Math.round(at), tail: tailOf(who), mark: markOf(who) };
-  const body = Object.assign({ tube: t.code, pool: t.pool, site: place.site, sampled_at: stamp(p.at), operator: place.operator }, who);
-  body.channel = t.sealed ? "offline" : who.person ? "code" : "manual";
-  if (t.voids[p.mark]) body.revision = t.voids[p.mark];
-  p.id = (await enqueue("/v1/registrations", body, { due: Date.now() + UNDO, note: p.tail })).id;
+  p.id = (await enqueue("/v1/registrations", swabBody(t, p, who), { due: Date.now() + UNDO, note: p.tail })).id;
   t.people.push(p);
+  t.lost = (t.lost || []).filter((other) => other.mark !== p.mark);
   t.touchedAt = Date.now();
   keepShift();
   return p;
+}
+
+// confirmSwab asks whether somebody who is scanned again is still in a tube. Where nobody answers, their row
+// is sent once more: that changes nothing if it stands, and is refused if it does not.
+async function confirmSwab(t, who) {
+  const p = t.people.find((other) => other.mark === markOf(who));
+  if (!p || isUndecided(entryOf(p.id))) return;
+  if (!line.kind && await readTube(t).catch(() => false)) return;
+  p.id = (await enqueue("/v1/registrations", swabBody(t, p, who), { note: p.tail, tried: true, repeated: true })).id;
+  keepShift();
 }
 
 // whoIs names a swab's person to the province. Where the number is forgotten, that takes a network.
 async function whoIs(t, p) {
   const entry = entryOf(p.id), body = entry && (entry.body.rebind || entry.body);
   if (body) return body.person ? { person: body.person } : { document: body.document };
-  if (!p.person) followMembers(t, await ask("/v1/tubes/" + t.code, { subsystem: "nucleic", limit: 4000 }).then((r) => r.json()));
+  if (!p.person) await readTube(t);
   if (p.person) return { person: p.person };
-  keepShift();
   show(); // whose the swab is now
   throw trouble("refused", { code: "not_found" });
 }
@@ -160,43 +175,63 @@ function isRowOf(p, m, held) {
   return p.since ? times.includes(Date.parse(p.since)) : times.every((given) => m.voided_revision > 0 && given < at);
 }
 
-// matchMembers tells this device's rows among the province's, and returns all of this use of the tube.
-function matchMembers(t, held) {
-  const mine = t.people.slice();
-  return held.members.filter((m) => m.live && time.now() - Date.parse(m.sampled_at) < SHIFT).map((m) => {
-    const at = Date.parse(m.sampled_at), open = mine.findIndex((p) => p.at === at && isUndecided(entryOf(p.id)));
-    if (open >= 0) return mine.splice(open, 1)[0]; // the member may be the one whom it is to replace
-    const i = mine.findIndex((p) => isRowOf(p, m, held));
-    return Object.assign(i < 0 ? { at, changed: t.people.some((p) => p.at === at && p.mark) } : mine.splice(i, 1)[0], { person: m.person, revision: m.revision });
-  }).sort((a, b) => a.at - b.at);
-}
-
-// followMembers replaces the rows whose swabs are somebody else's by now, and adds none.
-function followMembers(t, held) {
-  const rows = matchMembers(t, held);
-  t.people = t.people.map((p) => (!rows.includes(p) && !isUndecided(entryOf(p.id)) && rows.find((other) => other.at === p.at && !t.people.includes(other))) || p);
-}
-
 const isOnItsWay = (e) => Boolean(e) && e.state !== "both";
 const isUndecided = (e) => isOnItsWay(e) || isHeldUp(e);
-const unsettledTubes = () => new Set([].concat(...queue.entries.filter(isOnItsWay).map(tubesOfEntry)));
 
-// learnTubes takes over what the province has of this site's day, from all its devices. The open tube, and those
-// with rows on their way, gain and lose no rows. It reports whether that was all.
+// beginReading notes what an answer that is asked for now may not know yet.
+const beginReading = () => ({ at: performance.now(), undecided: queue.entries.filter(isUndecided) });
+
+// followMembers makes a tube's rows those of the province, but for swabs that a write of this device is still
+// about. It reports whether the answer was new enough for that.
+function followMembers(t, held, reading) {
+  if (writtenAt.get(t.code) >= reading.at) return false;
+  const writes = reading.undecided.concat(queue.entries.filter(isUndecided)).filter((e) => e.body.tube === t.code && !isOvertaken(e));
+  const own = t.people.filter((p) => writes.some((e) => e.id === p.id)), rest = t.people.filter((p) => !own.includes(p));
+  const spared = own.concat(writes.filter((e) => e.before && !isIdle(e)).map((e) => e.before.person)).map((p) => p.at);
+  const recent = (at) => time.now() - at < SHIFT;
+  const rows = held.members.filter((m) => m.live && recent(Date.parse(m.sampled_at))).map((m) => {
+    const at = Date.parse(m.sampled_at), i = rest.findIndex((p) => isRowOf(p, m, held));
+    if (i < 0 && spared.includes(at)) return null;
+    return Object.assign(i < 0 ? { at, changed: t.people.some((p) => p.at === at && (p.mark || p.changed)) } : rest.splice(i, 1)[0], { person: m.person, revision: m.revision });
+  }).filter(Boolean);
+  for (const p of rest.filter((gone) => gone.mark && recent(gone.at))) {
+    const m = held.members.find((other) => !other.live && (p.person ? other.person === p.person : Date.parse(other.sampled_at) === p.at));
+    if (m) t.voids[p.mark] = m.voided_revision + 1;
+    if (!rows.some((other) => other.at === p.at && other.changed)) t.lost = (t.lost || []).concat(p);
+  }
+  t.people = own.concat(rows).sort((a, b) => a.at - b.at);
+  return true;
+}
+
+async function readTube(t) {
+  const reading = beginReading(), unknown = (e) => e.code === "not_found" ? { members: [] } : Promise.reject(e);
+  const followed = followMembers(t, await ask("/v1/tubes/" + t.code, { subsystem: "nucleic", limit: 4000 }).then((r) => r.json(), unknown), reading);
+  keepShift();
+  return followed;
+}
+
+// followRefusal gives up what this device believed of a swab that was changed elsewhere. Until the tube is read, the swab is nobody's that it knows.
+function followRefusal(e) {
+  const t = isOvertaken(e) && tubeOf(e.body.tube);
+  if (!t) return;
+  const at = e.before.person.at;
+  t.people = t.people.filter((p) => p.at !== at).concat({ at, changed: true }).sort((a, b) => a.at - b.at);
+  keepShift();
+  readTube(t).then(show, () => { /* the next reading will do */ });
+}
+
+// learnTubes takes over what the province has of this site's day, from all its devices. It reports whether that was all.
 async function learnTubes() {
-  const began = performance.now(), pending = unsettledTubes(), path = `/v1/sites/${encodeURIComponent(place.site)}/tubes?limit=200`;
+  const reading = beginReading(), pending = new Set([].concat(...queue.entries.filter(isOnItsWay).map(tubesOfEntry)));
+  const path = `/v1/sites/${encodeURIComponent(place.site)}/tubes?limit=200`, unlisted = new Set(allTubes());
   let after = "";
   for (let pages = 0; pages < 5 && (!pages || after); pages++) {
     const page = await ask(path + (after && "&after=" + encodeURIComponent(after)), { subsystem: "nucleic", limit: 8000 }).then((r) => r.json());
     for (const held of page.tubes) {
       let t = tubeOf(held.tube);
-      if (t && writtenAt.get(t.code) >= began) continue;
-      if (t && (t === tube || pending.has(t.code))) {
-        followMembers(t, held);
-        continue;
-      }
       if (!t) shift.tubes.push(t = newTube(held.tube, Number(held.pool) || 20));
-      t.people = matchMembers(t, held);
+      unlisted.delete(t);
+      if (!followMembers(t, held, reading) || t === tube || pending.has(t.code)) continue;
       const thisUse = (at) => t.people.length > 0 && Date.parse(at) >= t.people[0].at;
       t.at = t.people.length ? t.people[0].at : t.at;
       t.sealed = Boolean(held.sealed) && thisUse(held.sealed.sealed_at);
@@ -204,6 +239,7 @@ async function learnTubes() {
     }
     after = page.next || "";
   }
+  if (unlisted.has(tube) && tube.people.some((p) => !isUndecided(entryOf(p.id)))) await readTube(tube).catch(() => {});
   keepShift();
   return !after;
 }

@@ -120,14 +120,14 @@ async function dismiss(e) {
     await queue.write((entries) => entries.put(e));
     return tidy();
   }
-  const own = e.mayBeHeld && e.path === "/v1/registrations" && tubeOf(e.body.tube), swab = own && own.people.find((p) => p.id === e.id);
+  const own = e.mayBeHeld && !e.repeated && e.path === "/v1/registrations" && tubeOf(e.body.tube), swab = own && own.people.find((p) => p.id === e.id);
   if (swab) return changeSwab(own, swab);
   const codes = tubesOfEntry(e).filter((_, i) => !e.rejected || !e.rejected.length || e.rejected.includes(i));
   for (const t of codes.map(tubeOf).filter(Boolean)) {
     if (e.body.box) t.box = "";
     if (e.tube) t.sealed = false;
     t.people = t.people.filter((p) => p.id !== e.id);
-    if (e.before && !isIdle(e)) restoreSwab(t, e.before);
+    if (isHeldUp(e)) restoreSwab(t, e.before);
   }
   shift.doses = shift.doses.filter((d) => d.id !== e.id);
   await queue.drop(e);
@@ -153,6 +153,7 @@ async function resend(e) {
 
 function entryFault(e) {
   if (e.code === "not_approved") return ui.t("notApproved", e.text);
+  if (isOvertaken(e)) return ui.t("overtaken", nameOf(e.before.person));
   if (e.behindProposal) return ui.t("behindProposal");
   if (e.code === "in_tube_already") return ui.t("inTubeAlready");
   const fault = faultOf({ code: e.code, message: e.text });
@@ -169,18 +170,22 @@ function showAttention() {
     const title = [ui.t("entryKinds." + e.path.split("/")[2]), e.body.box].concat(codes, e.note && "…" + e.note).filter(Boolean).join(" ");
     return ui.el("li", {}, ui.el("strong", {}, title), " ", refused && ui.tag("bad", ui.t("delivery.refused")),
       ui.el("div", {}, entryFault(e)),
-      refused && e.mayBeHeld && ui.el("div", {}, ui.t("mayBeHeld")),
-      ui.el("div", { class: "actions" }, p && !(refused && e.before) && press("mendRow", () => beginMending(t, p)), refused && press("resend", () => resend(e)),
+      refused && e.mayBeHeld && !e.repeated && ui.el("div", {}, ui.t("mayBeHeld")),
+      ui.el("div", { class: "actions" }, p && !(refused && e.before) && press("mendRow", () => beginMending(t, p)), refused && !isOvertaken(e) && press("resend", () => resend(e)),
         p && e.code === "sampled_after_test" && press("removeRow", () => changeSwab(t, p).then(() => dismiss(e))),
         (e.behindProposal ? waitingIn(e.body.tube) : [e].filter(mayWithdraw)).map(withdrawal),
-        press(refused ? "dropRow" : "understood", () => dismiss(e))));
+        press(refused && !isOvertaken(e) ? "dropRow" : "understood", () => dismiss(e))));
   }));
 }
 
-// showWarnings names red people in pools and second swabs, until somebody has acted or read it.
+// showWarnings names red people in pools, second swabs and people who were taken out elsewhere, until somebody has acted or read it.
 function showWarnings() {
   const warnings = [];
   for (const t of allTubes()) {
+    for (const p of t.lost || []) {
+      warnings.push(ui.notice("warn", nameOf(p) + " · " + t.code, ui.t("lostSwab"),
+        ui.el("div", { class: "actions" }, press("understood", () => { t.lost = t.lost.filter((other) => other !== p); keepShift(); }))));
+    }
     for (const p of t.people) {
       const red = p.red && t.pool > 1;
       if (p.read || !(red || p.again)) continue;

@@ -12,7 +12,7 @@ let mending = null; // {t, p}: the row that the next scan mends
 
 const hasRoom = (t) => Boolean(t) && everybodyIn(t).length < t.pool;
 
-const heldUpWord = (e) => isHeldUp(e) ? " · " + ui.t(awaitsApproval(e) ? "delivery.waits" : "delivery.refused") : "";
+const heldUpWord = (e) => isHeldUp(e) || isOvertaken(e) ? " · " + ui.t(awaitsApproval(e) ? "delivery.waits" : "delivery.refused") : "";
 
 // kind is "good", "ask" or "bad".
 function tell(kind, text) {
@@ -36,6 +36,7 @@ async function enter(text) {
   if (queue.superseded()) return signal("bad");
   closeIdleTube();
   const scan = readScan(text, $("kind").value, $("country").value.trim().toUpperCase()), doses = nav.current === "doses";
+  if (scan.who && !doses && (mending || tube)) await confirmSwab(mending ? mending.t : tube, scan.who);
   const placeless = scan.who && !doses && !mending && !hasRoom(tube);
   offered = scan.maybeTube && !doses && (scan.fault || placeless) ? text : "";
   if (scan.fault === "errors.country_missing") return lacksCountry(text, () => say("bad", scan.fault));
@@ -44,8 +45,17 @@ async function enter(text) {
   if (doses) return scan.who ? addDose(scan.who) : say("bad", "scanPerson");
   if (mending) return mend(scan);
   if (scan.tube) return openTube(scan.tube);
-  if (tube.people.some((p) => p.mark === markOf(scan.who))) return say("bad", "twice");
+  const earlier = tube.people.find((p) => p.mark === markOf(scan.who));
+  if (earlier) return sayTwice(earlier);
   swabbed(tube, await addSwab(tube, scan.who), scan.who);
+}
+
+// sayTwice answers a second scan by what has become of the first, also when that is known later.
+function sayTwice(p) {
+  tell("bad", () => {
+    const e = entryOf(p.id) || {};
+    return ui.t(e.state === "refused" ? "twiceRefused" : e.repeated && e.state === "here" ? "twiceUnchecked" : "twice") + (awaitsApproval(e) ? heldUpWord(e) : "");
+  });
 }
 
 function openTube(code) {
@@ -97,7 +107,8 @@ async function mend(scan) {
   if (!t.people.includes(p)) { mending = null; return say("bad", "errors.not_found"); }
   if (scan.tube && !isRefused(p)) return say("bad", "scanRight", nameOf(p));
   const to = scan.tube ? tubeOf(scan.tube) || newTube(scan.tube, Number($("pool").value)) : t, who = scan.who || await whoIs(t, p);
-  if (to.people.some((other) => other.mark === markOf(who) && (other !== p || !isRefused(p)))) return say("bad", "twice");
+  const earlier = to.people.find((other) => other.mark === markOf(who) && (other !== p || !isRefused(p)));
+  if (earlier) return sayTwice(earlier);
   if (to !== t && (to.sealed || !hasRoom(to))) return say("bad", to.sealed ? "tubeSealed" : "tubeFullRefused");
   const next = to === t ? await changeSwab(t, p, who) : await addSwab(to, who, p.at);
   if (!allTubes().includes(to)) shift.tubes.push(to);
@@ -115,7 +126,8 @@ async function undo() {
   if (!last) return;
   await changeSwab(tube, last);
   const change = queue.entries.filter((e) => e.before && e.before.person === last).pop();
-  tell("ask", () => ui.t(isHeldUp(change) ? "stillIn" : change && change.state === "here" ? "undoing" : "undone", nameOf(last)) + heldUpWord(change));
+  tell("ask", () => isOvertaken(change) ? ui.t("overtaken", nameOf(last)) :
+    ui.t(isHeldUp(change) ? "stillIn" : change && change.state === "here" ? "undoing" : "undone", nameOf(last)) + heldUpWord(change));
 }
 
 // tidy forgets rows that both carriers have, but for those of the open tube and those that somebody has to read.
@@ -130,7 +142,7 @@ function tidy() {
     queue.drop(e).catch(() => { /* it is dropped at the next start */ });
   }
 }
-const isRow = (e) => e.path === "/v1/registrations" || e.path === "/v1/doses";
+const isRow = (e) => !e.repeated && (e.path === "/v1/registrations" || e.path === "/v1/doses");
 
 function show() {
   const f = line.kind ? { kind: line.kind } : queue.fault;
@@ -159,7 +171,7 @@ function showTube() {
   $("filled").textContent = tube ? people.length + " / " + tube.pool : "";
   ui.put($("slots"), tube && Array.from({ length: tube.pool }, (_, i) => {
     const p = people[i], waits = p && awaitsApproval(entryOf(p.id) || {});
-    return p ? ui.el("li", { class: isRefused(p) ? "refused" : p.red ? "in red" : "in" }, p.tail || "✓", ui.el("small", {}, waits ? ui.t("delivery.waits") : p.name)) : ui.el("li");
+    return p ? ui.el("li", { class: isRefused(p) ? "refused" : p.red ? "in red" : "in" }, p.tail || "✓", ui.el("small", {}, waits ? ui.t("delivery.waits") : p.changed ? ui.t("changedElsewhere") : p.name)) : ui.el("li");
   }));
 }
 

@@ -7,6 +7,7 @@ const PAUSE = [1000, 2000, 5000, 10000, 30000]; // after so many failures in a r
 // An entry: {id, due, subsystem, path, body, tube, state, tried, mayBeHeld, meant, after, key, carrier, code, text, proposal, note}.
 // mayBeHeld: a carrier may have it although its last try was refused. after: the id of the entry that it corrects.
 // meant: it was sent again in spite of an objection. behindProposal: it was refused while a change of its tube waited for an approver.
+// repeated: its row was uploaded before.
 // state: "here", on this device alone; "safe", one carrier has it; "both"; "refused".
 const queue = {
   entries: [], // in the order in which they are sent
@@ -145,6 +146,7 @@ const queue = {
     const early = entry.code === "registration_unknown" && queue.entries.some((e) => e.id === entry.after && e.state === "safe");
     entry.behindProposal = /^(registration_unknown|in_tube_already|tube_full)$/.test(entry.code) && waitingIn(entry.body.tube).length > 0;
     Object.assign(entry, early ? { state: "here", key: newKey(), due: Date.now() + 2000, code: "", text: "" } : { state: "refused", mayBeHeld });
+    followRefusal(entry);
   },
 };
 
