@@ -146,7 +146,7 @@ async function resend(e) {
   if (e.code === "registration_voided") body.revision = (body.revision || 1) + 1; // taken out by code and scanned by card, or at another device
   const next = await enqueue(e.path, body,
     { subsystem: e.subsystem, tube: e.tube, note: e.note, before: e.before, after: e.after, tried: e.mayBeHeld, meant: e.code === "dose_differs" });
-  for (const p of shift.doses.concat(...allTubes().map((t) => t.people))) if (p.id === e.id) p.id = next.id;
+  for (const p of shift.doses.concat(...allTubes().map((t) => t.people))) if (p.id === e.id) Object.assign(p, { id: next.id }, !e.before && { revision: body.revision });
   await queue.drop(e);
   keepShift();
 }

@@ -63,7 +63,7 @@ function showFile() {
 // Where a row has more cells than the header, any may have slipped, so all are shown.
 function rowToMend(r) {
   const surplus = r.cells.map((_, i) => ({ name: ui.t("surplusCell"), surplus: true, i })).filter((c) => file.columns.length && c.i >= file.columns.length && r.cells[c.i].trim());
-  const used = file.columns.map((c, i) => ({ name: /\p{Script=Han}/u.test(c.name) || !c.field ? c.name : fieldName(c.field), field: c.field, i }))
+  const used = file.columns.map((c, i) => ({ name: /\p{Script=Han}/u.test(c.name) || !c.field ? c.name : fieldName(c.field), field: c.field || "", i }))
     .filter((c) => c.field || surplus.length && !TOLD.includes(c.name)).concat(surplus);
   const wrong = r.field || FAULTY_FIELDS[r.code];
   const cells = (used.length ? used : [{ name: "JSON", i: 0 }]).map((c) => {
