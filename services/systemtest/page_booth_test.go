@@ -289,7 +289,7 @@ func (b *browser) boothOvertaken(w *world) {
 	b.run(`await inTurn(undo)`)
 	b.holds("an undo that comes too late says so, and the slot has the new person", fmt.Sprintf(`$("said").textContent.startsWith(ui.t("overtaken", "|").split("|")[0]) &&
 		!$("slots").textContent.includes(%q) && tube.people[1].changed && tube.people[1].person`, second.number[14:]))
-	b.run(`await inTurn(undo); await dismiss(queue.entries.find(needsAttention))`)
+	b.run(`await inTurn(undo); $("faults").querySelector("button").click()`)
 	bothIn("a second press voids nobody")
 	b.run(`$("next").click()`)
 }
