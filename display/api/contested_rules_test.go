@@ -155,6 +155,60 @@ func TestACorrectionLeavesThePersonsOtherRow(t *testing.T) {
 	g.colours("green", p)
 }
 
+// Goal: a row of another reason is made graver than the contact, and then corrected or shortened.
+func TestARuleServicesRowReplacesNoOtherReason(t *testing.T) {
+	for _, mistake := range []bool{true, false} {
+		g, p := newGate(t), somebody(1)
+		zone := strings.Replace(contactJSON(p, citingRules), "close_contact", "control_zone", 1)
+		g.told(ruleService, "/v1/restrictions", taken, contactJSON(p, citingRules), 0)
+		g.publishes(t, 1, g.clock.Now(), `"control_zone": {"level": "orange", "hours": 336`, `"control_zone": {"level": "red", "hours": 3360`)
+		g.told(ruleService, "/v1/restrictions", taken, zone, 1)
+		if mistake {
+			g.approveRules(g.proposeTakingBack("guizhou@1"))
+			g.told(ruleService, "/v1/restrictions", taken, zone, 2)
+		} else {
+			g.later(time.Minute)
+			g.publishes(t, 2, g.clock.Now(), `"unproven":`, `"shorten":{"control_zone":0},"unproven":`)
+		}
+		g.later(20 * wholeDay)
+		g.colours("red", p)
+		g.later(wholeDay)
+		g.colours("green", p)
+	}
+}
+
+// Goal: a sound row is repeated under a mistake, and corrected under rules that have become shorter since.
+func TestACorrectionLeavesWhatSoundRulesGave(t *testing.T) {
+	for _, reference := range []string{"", `,"reference":"R1"`} {
+		g, p := newGate(t), somebody(1)
+		row := reference + `,"from":"2022-03-01T12:00:00Z","rule_version":`
+		g.byService(taken, p, row+"0")
+		g.publishes(t, 1, g.clock.Now(), `"hours": 504`, `"hours": 5040`)
+		g.byService(taken, p, row+"1")
+		g.approveRules(g.proposeTakingBack("guizhou@1"))
+		g.publishes(t, 3, g.clock.Now(), eightDays...)
+		g.byService(taken, p, row+"3")
+		g.later(20 * wholeDay)
+		g.colours("red", p)
+		g.later(wholeDay)
+		g.colours("green", p)
+	}
+}
+
+func TestAReleaseBehindACutEndsTheCorrectionToo(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.publishes(t, 1, g.clock.Now(), `"hours": 504`, `"hours": 5040`)
+	g.byService(taken, p, `,"rule_version":1`)
+	g.approveRules(g.proposeTakingBack("guizhou@1"))
+	other := g.otherCarrier()
+	exchange(g, other)
+	g.byService(taken, p, `,"rule_version":2`)
+	other.frees(p)
+	exchange(g, other)
+	g.later(time.Minute)
+	g.colours("green", p)
+}
+
 func TestADraftOfACopyIsNoCopy(t *testing.T) {
 	g := newGate(t)
 	g.publishes(t, 1, g.clock.Now(), eightDays...)

@@ -795,8 +795,8 @@ type Restricted struct {
 	// "negatives,after,milliseconds apart,pools count,last swab that counts", with spaces between.
 	// From version 6 of the rules.
 	Met string
-	// Of a rule service's row that corrects what rules gave which were taken back: `at` of the newest row that
-	// it replaces. It is no edition of its reference. From version 6 of the rules.
+	// Of a rule service's row that corrects what rules gave which were taken back: the lowest version of the rules
+	// among the rows that it replaces. It is no edition of its reference. From version 6 of the rules.
 	Corrects int64
 }
 

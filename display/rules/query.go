@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"encoding/binary"
 	"slices"
 
@@ -144,14 +145,14 @@ func (s *State) fill(rec stored.Record) {
 		}
 	}
 	s.mergeTwins()
-	s.settleReferences()
 	for i := range s.Held {
 		for j := 0; s.Held[i].Fact.Corrects != 0 && j < len(s.Held); j++ {
-			if by := &s.Held[i].Fact; decisions.Corrects(by, &s.Held[j].Fact) {
-				s.Held[j].ReplacedAt = max(by.From, 1)
+			if by, was := &s.Held[i], &s.Held[j]; decisions.Corrects(&by.Fact, &was.Fact) { // a release of that is one of this
+				was.ReplacedAt, by.ReleasedAt, by.ReleasedBy = max(by.Fact.From, 1), cmp.Or(by.ReleasedAt, was.ReleasedAt), cmp.Or(by.ReleasedBy, was.ReleasedBy)
 			}
 		}
 	}
+	s.settleReferences()
 	if len(s.Joins) > 0 && len(s.order) > 0 && !s.Alone {
 		if lists, ok := s.Lists.(joinedLists); ok {
 			lists.ReplaceJoined(s)

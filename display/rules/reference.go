@@ -27,7 +27,7 @@ import (
 //   - A release outlasts the withdrawal of the edition that it named: the same event
 //     does not return with an earlier one, however grave.
 //
-// Restrictions without a reference each stand alone. A rule service's correction replaces the rows of its event alone.
+// Restrictions without a reference each stand alone. A row that a rule service has corrected is as if it had never come.
 
 // settleReferences works out which restrictions are replaced or closed by others.
 func (s *State) settleReferences() {
@@ -62,28 +62,26 @@ func foundAgain(h, newer *Held) bool {
 	return newer.Matched != displaypb.ID{} && newer.Matched != h.Matched && decisions.SaysAgain(&newer.Fact, &h.Fact)
 }
 
-// settleReference works out the restrictions of one reference, the oldest first.
+// replaces reports whether a row takes the place of one of an earlier edition.
+func replaces(newer, h *Held) bool {
+	return newer.Matched == displaypb.ID{} && newer.ReplacedAt == 0 && decisions.Supersedes(&newer.Fact, &h.Fact)
+}
+
+// settleReference works out the restrictions of one reference, the oldest first. Only corrected ones are replaced yet.
 func (s *State) settleReference(rows []int32) {
-	var begins, decided int64 // the first of the rows that are newer, and of those that people decided
-	for i, row := range slices.Backward(rows) {
-		h := &s.Held[row]
-		byRule := decisions.ByRule(&h.Fact)
-		if h.ReplacedAt = decided; byRule {
-			h.ReplacedAt = begins
-		}
-		if j := slices.IndexFunc(rows[i+1:], func(newer int32) bool { return sameEdition(h, &s.Held[newer]) }); j >= 0 {
-			h.ReplacedAt = s.Held[rows[i+1+j]].ReplacedAt
-		}
-		if h.Matched != (displaypb.ID{}) || h.Fact.Corrects != 0 {
-			if h.Fact.Corrects == 0 && slices.ContainsFunc(rows[i+1:], func(newer int32) bool { return foundAgain(h, &s.Held[newer]) }) {
+	for i, row := range rows {
+		h, at := &s.Held[row], int64(0)
+		for _, later := range rows[i+1:] {
+			switch newer := &s.Held[later]; {
+			case h.Matched != displaypb.ID{} && foundAgain(h, newer):
 				h.ReplacedAt = max(h.Fact.From, 1)
+			case sameEdition(h, newer): // an edition is as new as its last row
+				at = 0
+			case replaces(newer, h):
+				at = max(min(newer.Fact.From, cmp.Or(at, newer.Fact.From)), 1)
 			}
-			continue
 		}
-		from := max(h.Fact.From, 1)
-		if begins = min(from, cmp.Or(begins, from)); !byRule {
-			decided = min(from, cmp.Or(decided, from))
-		}
+		h.ReplacedAt = cmp.Or(h.ReplacedAt, at)
 	}
 	var closings [displaypb.Purple + 1]lift // by level: what was said of the rows themselves
 	for _, i := range rows {

@@ -109,14 +109,14 @@ func (m *Model) decided(r *row) bool {
 }
 
 // newest reports whether a row is decided and no later edition replaces it. A rule service replaces
-// nothing that people decided, and a lead only that of another edition which says no more.
+// nothing, since each step has evidence of its own, and a lead only that of another edition which says no more.
 func (m *Model) newest(r *row) bool { return m.newestAt(r, m.now.Add(time.Hour)) }
 
 // newestAt is newest among the rows that are dated up to a moment.
 func (m *Model) newestAt(r *row, at time.Time) bool {
 	return m.decided(r) && !r.at.After(at) && !slices.ContainsFunc(m.editions(r), func(e *row) bool {
 		again := r.lead != nil && e.lead != r.lead && e.from.Equal(r.from) && e.Reason == r.Reason && e.Level >= r.Level
-		return m.decided(e) && e.at.After(r.at) && !e.at.After(at) && (r.byRule || !e.byRule) && (e.lead == nil || again)
+		return m.decided(e) && e.at.After(r.at) && !e.at.After(at) && !e.byRule && (e.lead == nil || again)
 	})
 }
 

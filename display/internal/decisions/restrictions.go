@@ -211,10 +211,16 @@ func IsCopy(f, of *displaypb.Restricted) bool {
 		f.Cause == of.Cause && f.Evidence == of.Evidence && (f.Level == of.Level || ByRule(f) && ByRule(of))
 }
 
+// Supersedes reports whether a row can replace an earlier one of its reference. A rule's row replaces none that people
+// decided; where access is enforced, and so it says what it follows, none of another cause or evidence either.
+func Supersedes(f, was *displaypb.Restricted) bool {
+	return !ByRule(f) || f.Corrects == 0 && ByRule(was) && (f.Follows == 0 || f.Cause == was.Cause && f.Evidence == was.Evidence)
+}
+
 // Corrects reports whether a rule service's row takes the place of an earlier one about its event that other rules gave:
 // one with its beginning, or a repeat of that which stated none.
 func Corrects(f, was *displaypb.Restricted) bool {
-	return f.Corrects >= was.At && ByRule(f) && ByRule(was) && SameReference(f, was) && f.Cause == was.Cause && f.Evidence == was.Evidence && Scope(f.Scope) == Scope(was.Scope) &&
+	return f.Corrects != 0 && f.Corrects <= int64(was.RuleVersion) && was.At <= f.At && ByRule(f) && ByRule(was) && SameReference(f, was) && f.Cause == was.Cause && f.Evidence == was.Evidence && Scope(f.Scope) == Scope(was.Scope) &&
 		(was.From == f.From || was.From > f.From && was.From == was.At) && (was.Level != f.Level || was.Until-was.From != f.Until-f.From)
 }
 

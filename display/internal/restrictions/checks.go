@@ -1,6 +1,7 @@
 package restrictions
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -130,8 +131,8 @@ func (e event) correct(snap *office.Snapshot, f *displaypb.Restricted) bool {
 	}
 	for _, h := range e.rows {
 		as := *f
-		if as.Corrects = h.Fact.At; decisions.Corrects(&as, &h.Fact) && mistaken(snap, &h, f) {
-			f.Corrects = max(f.Corrects, as.Corrects)
+		if as.Corrects = int64(h.Fact.RuleVersion); decisions.Corrects(&as, &h.Fact) && mistaken(snap, &h, f) {
+			f.Corrects = min(cmp.Or(f.Corrects, as.Corrects), as.Corrects)
 		}
 	}
 	return f.Corrects != 0

@@ -103,7 +103,7 @@ function dayCharts(days) {
   const DAY = 86400e3, now = time.now(), none = passed.name && !may("officer", "approver") ? null : 0; // others are told no small count
   const x = Array.from({ length: 14 }, (_, i) => now - (13 - i) * DAY).filter((t, i) => i >= 7 || Object.keys(days).some((day) => day <= civilDay(t)));
   const series = (what, tone) => ({ name: word("swabKinds", what), tone, values: x.map((t) => (days[civilDay(t)] || {})[what] || none) });
-  const chart = (id, all) => ui.chart({ id, title: ui.t(id), kind: "bar", step: "day", x, series: all });
+  const chart = (id, all) => ui.chart({ id, title: ui.t(id), kind: "bar", step: "day", x, series: all, empty: ui.t("nothingCounted") });
   return chartGrid([chart("swabsByDay", [series("swabs")]), chart("positivesByDay", [series("positive", "bad"), series("pool_positive", "warn")])]);
 }
 

@@ -55,7 +55,7 @@ const grantTable = (id, query, changed) => pagedTable("/v1/access/grants", query
     column("", "territory", (g) => dotted(grantedPlace(g.division), g.unit)), column("", "grantedBy", (g) => dotted(g.by, g.confirmed_by)),
     column("", "ends", grantEnd),
     column("", "progress", (g) => [ui.tag(GRANT_TONES[g.state], word("grantStates", g.state)), " ", g.reason]),
-    column("", "", (g) => [mayConfirm(g) && confirmation(g, changed), ["waiting", "granted", "enrolled"].includes(g.state) && revocation(g, changed)]),
+    column("", "", (g) => [mayConfirm(g) && confirmation(g, changed), ["waiting", "granted", "enrolled", "excluded"].includes(g.state) && revocation(g, changed)]),
   ],
 });
 
