@@ -3446,6 +3446,10 @@ components:
               name: {type: string, description: masked}
               number: {type: string, description: masked}
               division: {type: string, description: where the person lives}
+              guardians:
+                type: array
+                description: the bindings of POST /v1/guardians and of consents; POST /v1/corrections takes one back by its id
+                items: {type: object, required: [id, guardian], properties: {id: {$ref: "#/components/schemas/FactID"}, guardian: {$ref: "#/components/schemas/Person"}}}
         entries:
           type: array
           description: the newest first; each has the field that its kind names

@@ -12,6 +12,7 @@ import (
 	"qianma/cluster/identity"
 	"qianma/display/internal/appeals"
 	"qianma/display/internal/consent"
+	"qianma/display/internal/record"
 	pb "qianma/middle-store/middlestorepb"
 )
 
@@ -294,6 +295,30 @@ func TestADeclarationIsThePersonsOwn(t *testing.T) {
 	g.later(time.Hour)
 	g.told(phoneOf(p), withdrawal, taken, who, p)
 	declared(false)
+}
+
+func TestAWrongBindingIsOnRecordAndCanBeCorrected(t *testing.T) {
+	g, stranger := newGate(t), somebody(2)
+	child, _ := g.resident()
+	noted := map[string]bool{}
+	g.guard.Listen(func(n access.Note) { noted[n.Person] = noted[n.Person] || n.Why == "guardian bound" })
+	g.told(maker, "/v1/guardians", taken, `{"person":%q,"guardian":{"person":%q}}`, child, stranger)
+	if !noted[child.String()] || !noted[stranger.String()] {
+		t.Errorf("on the record of %v", noted)
+	}
+	bindings := func() []record.Binding {
+		var shown record.Record
+		g.getAs(maker, "/v1/record?person="+child.String(), &shown)
+		return shown.Documents[0].Guardians
+	}
+	bound := bindings()
+	if len(bound) != 1 || bound[0].Guardian != stranger.String() {
+		t.Fatalf("bindings %v", bound)
+	}
+	g.told(maker, "/v1/corrections", taken, `{"person":%q,"fact":%q,"reason":"another adult"}`, child, bound[0].ID)
+	if bound = bindings(); len(bound) != 0 {
+		t.Errorf("after the correction: %v", bound)
+	}
 }
 
 func TestAGuardianActsWithConsent(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"qianma/cluster/identity"
+	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
@@ -71,6 +72,8 @@ func (h *Handler) apply(req *office.Request, in *application) error {
 			return err
 		}
 		row.Confirm = onRecord(req, "applied", slip, person)
+	} else if core.ByOfficer(req.Visit, person) {
+		row = audited(req, row, "application entered", person)
 	}
 	return req.SubmitOne(row)
 }
@@ -197,7 +200,17 @@ func (h *Handler) bind(req *office.Request, in *bindInput) error {
 	if err := req.InCounty(child, in.Document); err != nil {
 		return err
 	}
-	return req.SubmitOne(h.RowOf(&displaypb.GuardianBound{
-		Person: displaypb.Person(child), Guardian: displaypb.Person(guardian), At: rest.TimeOr(in.At, req.At), Operator: in.Operator,
-	}))
+	f := &displaypb.GuardianBound{Person: displaypb.Person(child), Guardian: displaypb.Person(guardian), At: rest.TimeOr(in.At, req.At), Operator: in.Operator}
+	return req.SubmitOne(audited(req, h.RowOf(f), "guardian bound", child, guardian))
+}
+
+// audited has a row that one officer commits entered in the audit log of some people, once it is accepted.
+func audited(req *office.Request, row office.Row, did string, people ...identity.Person) office.Row {
+	row.Confirm = func(receipt *machine.Receipt) error {
+		if receipt.Rows[0].Status == machine.Accepted && !receipt.Replayed {
+			req.Visit.Did(did, people...)
+		}
+		return nil
+	}
+	return row
 }

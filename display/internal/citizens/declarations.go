@@ -141,5 +141,5 @@ func (h *Handler) correct(req *office.Request, in *correctInput) error {
 	if req.Visit.Waits() && (stored.IsDeclaration(held, displaypb.Person(person), target) || moves && req.RestrictedSince(person) != never) {
 		return req.Propose([]office.Row{row})
 	}
-	return req.SubmitOne(row)
+	return req.SubmitOne(audited(req, row, "corrected", person))
 }

@@ -19,6 +19,7 @@ import (
 	"qianma/display/internal/rest"
 	"qianma/display/internal/restrictions"
 	"qianma/display/internal/roster"
+	"qianma/display/internal/stored"
 	"qianma/display/rules"
 	pb "qianma/middle-store/middlestorepb"
 )
@@ -42,7 +43,24 @@ type Document struct {
 	Person string `json:"person"`
 	Kind   string `json:"kind,omitempty"`
 	office.Masked
-	Division string `json:"division,omitempty"`
+	Division  string    `json:"division,omitempty"`
+	Guardians []Binding `json:"guardians,omitempty"`
+}
+
+// Binding says that somebody is a person's guardian.
+type Binding struct {
+	ID       string `json:"id"` // a correction needs it
+	Guardian string `json:"guardian"`
+}
+
+// bindings are those of a record that no correction has taken back, the oldest first.
+func bindings(rec stored.Record) (all []Binding) {
+	for e, left, ok := rec.Next(); ok; e, left, ok = left.Next() {
+		if e.Tag == stored.TagGuardian && !rec.Has(stored.TagWithdrawn, e.Key[8:]) {
+			all = append(all, Binding{displaypb.ID(e.Key[8:]).String(), identity.Person(e.Value).String()})
+		}
+	}
+	return all
 }
 
 // Entry is one thing that happened. It has the field that its kind names.
@@ -139,7 +157,7 @@ func (r *Record) addHeld(snap *office.Snapshot, p identity.Person, tests roster.
 	}
 	kind, _, _, _ := rules.DocumentOf(v, displaypb.Person(p))
 	s := snap.StateOf(p)
-	r.Documents = append(r.Documents, Document{p.String(), kind, snap.MaskedOf(p), snap.Office.Residence(v, s, displaypb.Person(p))})
+	r.Documents = append(r.Documents, Document{p.String(), kind, snap.MaskedOf(p), snap.Office.Residence(v, s, displaypb.Person(p)), bindings(stored.RecordOf(v, displaypb.Person(p)))})
 	for i := range s.Held {
 		one := restrictions.AnswerWithTests(&s.Held[i], tests, snap.At)
 		r.add(s.Held[i].Fact.At, p, Entry{Kind: "restriction", Restriction: &one})
