@@ -99,6 +99,9 @@ func (a *asides) add(to []aside, name, text string, own bool, place func() strin
 		short := strings.ToValidUTF8(text[:min(len(text), maxNameBytes)], "")
 		if r.routine = true; !m.isIgnored(name) && !m.isIgnored(text) {
 			r.sense = m.senseOf(name, short, own)
+			if m.kind.tested() && !own {
+				m.noteRemarked(name, text, place)
+			}
 			r.routine = r.sense == sense{reason: r.reason} && short == text && m.isRoutine(name, text)
 		}
 		if a.known == nil || len(a.known) > maxNames {

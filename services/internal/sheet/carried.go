@@ -142,7 +142,8 @@ func open(in input, kind Kind, opt Options) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
-	opt, changed, err := f.meaning.merged(first, opt)
+	given := f.meaning
+	opt, changed, err := given.merged(first, opt)
 	if err != nil {
 		return nil, err
 	}
@@ -156,10 +157,77 @@ func open(in input, kind Kind, opt Options) (*File, error) {
 		return nil, err
 	}
 	f.carried, f.summary.Carried.List = text, first.List
+	f.noteCarried(given, first)
 	if len(changed) > 0 {
 		(&opener{summary: &f.summary}).noteOpened("options_changed", "the rows are sent with another %s than in their first upload; leave the option out to have them as they were", strings.Join(changed, ", "))
 	}
 	return f, nil
+}
+
+// carriedTerms are the colour and the end that an upload chose for the reason of its list.
+type carriedTerms struct {
+	reason  string // "": the list had several
+	columns []int  // of the kind, whose values are carried and not given anew
+	left    bool   // a row did not get them
+}
+
+// noteCarried finds the options that a mended row may have outgrown. given has those that were named anew.
+func (f *File) noteCarried(given *meaning, first Carried) {
+	m, terms := f.meaning, f.judge.terms
+	if m.kind.at("reason") < 0 {
+		return
+	}
+	terms.reason, _ = Cause(cmp.Or(first.List["reason"], first.Set["reason"]), nil) // a list may have none
+	for i, c := range m.kind.columns {
+		isTerm := c.field == "level" || c.field == "until" || c.field == "last_contact" || strings.HasPrefix(c.field, endsWith)
+		if isTerm && m.fixed[i] != "" && given.fixed[i] == "" {
+			terms.columns = append(terms.columns, i)
+		}
+	}
+	for i, header := range f.summary.Header {
+		if at, known := given.words[given.key(header)]; known && at == m.kind.at("reason") && m.isIgnored(header) {
+			f.muted = append(f.muted, i)
+		}
+	}
+}
+
+// fit reports whether the terms may be those of a row: it has the list's reason, or a milder one.
+func (t *carriedTerms) fit(reason string) bool {
+	if t.reason == "" {
+		return !isInfection(reason)
+	}
+	return reason == t.reason || isGraver(usualLevel(t.reason), usualLevel(reason)) || t.reason == "close_contact" && reason == "secondary_contact"
+}
+
+// leavesOut reports whether a row, whose reason has been read, does not get the carried value of a column.
+// A colour remains as its least one.
+func (j *judge) leavesOut(column int, values []string) bool {
+	if !slices.Contains(j.terms.columns, column) || j.terms.fit(values[j.kind.at("reason")]) {
+		return false
+	}
+	if least := j.kind.at(leastLevel); column == j.kind.at("level") {
+		values[least] = strings.TrimPrefix(cmp.Or(values[least], j.fixed[least])+partsApart+j.fixed[column], partsApart)
+	}
+	j.terms.left = true
+	return true
+}
+
+// doubtMuted rejects a row that may have been given its reason in a column which the first upload ignored.
+func (f *File) doubtMuted(row *Row) {
+	for _, i := range f.muted {
+		if row.Reject != nil || i >= len(row.Cells) {
+			return
+		}
+		var sent struct {
+			Reason string `json:"reason"`
+		}
+		if reason, err := Cause(clean(row.Cells[i]), nil); err == nil && (json.Unmarshal(row.JSON, &sent) != nil || sent.Reason != reason) {
+			header := clip(f.summary.Header[i])
+			row.JSON, row.Reject = nil, &Reject{Row: row.Number, Code: codeInDoubt, Subject: header,
+				Message: fmt.Sprintf("the column %q, which the first upload ignored, names another reason than the row has", header),
+				Fix:     "if that is what the person is now, write it in the column reason, or a new one 赋码原因; if not, empty that cell"}
+		}
+	}
 }
 
 // Carry is a rejected row's fix with the options of its upload. A row that stood among those of another keeps its own.

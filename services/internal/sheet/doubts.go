@@ -7,7 +7,7 @@ import (
 
 // Instruments often export by target: ORF1ab of all tubes, then N, then the control. The
 // province weighs the outcomes that it is sent, but it never hears of a Ct value, a failed
-// control or an unknown word. So a file that names tests is first read for those.
+// control or an unknown word. Nor does it hear of a positive whose row is rejected. So a file is first read for those.
 
 // doubts are the reports, by their hashes, with a rejected finding that does not fit a negative,
 // and the highest rank of negative that it keeps back.
@@ -24,7 +24,7 @@ func (r *resultRows) report(values []string) uint64 {
 }
 
 func (r *resultRows) doubt(values []string) rank {
-	if len(r.doubts) == 0 {
+	if len(r.doubts) == 0 || anyReport(values[r.at.tube]) == anyReport("") {
 		return rankNone
 	}
 	return max(r.doubts[r.report(values)], r.doubts[anyReport(values[r.at.tube])])
@@ -39,10 +39,10 @@ func anyReport(cell string) uint64 {
 // noteUnreadable looks at a row of a table whose cells have moved. Any of them may be its tube or its test,
 // and it may hold a finding.
 func (r *resultRows) noteUnreadable(row *Row) {
-	if r.table == nil || !slices.Contains(r.summary.Fields, "test") {
+	if r.table == nil {
 		return
 	}
-	r.foreign = r.foreign || slices.ContainsFunc(row.Cells, func(cell string) bool { return r.lexicon.test(clean(cell)).isForeign() })
+	r.foreign = r.foreign || slices.Contains(r.summary.Fields, "test") && slices.ContainsFunc(row.Cells, func(cell string) bool { return r.lexicon.test(clean(cell)).isForeign() })
 	if !r.surveying {
 		return
 	}
@@ -60,7 +60,7 @@ func (r *resultRows) noteUnreadable(row *Row) {
 
 // survey reads the file for its doubts, once. fn sees the rows unjudged.
 func (r *resultRows) survey(fn func(Row) error) error {
-	if r.doubts != nil || r.table != nil && !slices.Contains(r.summary.Fields, "test") {
+	if r.doubts != nil {
 		return nil
 	}
 	r.doubts, r.surveying = doubts{}, true
@@ -88,6 +88,28 @@ func (r *resultRows) noteDoubt() {
 	if _, bad := conclude(r.observations); bad != nil && row.values[r.at.test] != "" {
 		report := r.report(row.values)
 		r.doubts[report] = max(r.doubts[report], limit)
+	}
+}
+
+// mayBeFinding reports whether this is the lab's word on a tube, and not known to be a negative.
+func (o *observation) mayBeFinding() bool {
+	return o.value != "" && o.outcome != "negative" && o.status <= corrected && o.rank() == rankVerdict
+}
+
+// noteRejected judges a specimen that may have a finding. If the row of that is rejected, for whatever
+// fault, no negative of its tube goes without it.
+func (r *resultRows) noteRejected() {
+	i := slices.IndexFunc(r.observations, func(o observation) bool { return o.mayBeFinding() })
+	if i < 0 {
+		return
+	}
+	tube := anyReport(r.rows[r.observations[0].row].values[r.at.tube])
+	r.judge()
+	if slices.ContainsFunc(r.observations[i:], func(o observation) bool {
+		bad := r.rows[o.row].Reject
+		return o.mayBeFinding() && bad != nil && !bad.Omitted
+	}) {
+		r.doubts[tube] = rankVerdict
 	}
 }
 

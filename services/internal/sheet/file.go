@@ -150,6 +150,7 @@ type File struct {
 	judge   judge
 	limits  limits
 	carried string // the options that its rows brought along
+	muted   []int  // cells under a header for reasons, which only those options have ignored
 }
 
 // rows hands out the rows of a file in order, as often as it is asked to.
@@ -222,10 +223,12 @@ func (f *File) Each(fn func(Row) error) error {
 	f.summary.Unread, f.summary.places, f.summary.names, f.summary.warned = false, nil, nil, 0
 	clear(f.judge.unread)
 	clear(f.judge.kept)
+	f.judge.terms.left = false
 	taken := breakdown{meaning: f.meaning, tallies: map[otherColumn]*tally{}}
 	changes := f.meaning.exclusions() != nil // asking for codes changes nothing
 	err := f.rows.each(limitRows(f.limits.rows, func(row Row) error {
-		if f.keepApart(&row); row.Reject == nil && changes {
+		f.keepApart(&row)
+		if f.doubtMuted(&row); row.Reject == nil && changes {
 			taken.add(&row)
 		}
 		row.tellHolds()
@@ -243,6 +246,9 @@ func (f *File) Each(fn func(Row) error) error {
 		if rows > 0 {
 			f.summary.note("own_values", "%d rows have their own %s, and keep it; to replace it with that of --set, ignore its column with --ignore", rows, &f.judge.kind.columns[c])
 		}
+	}
+	if f.judge.terms.left {
+		f.summary.note("terms_left", "rows of another reason than their list's get the term of the rules, and at least its colour, not those of the first upload; to give them others, name the options again or write them into the rows")
 	}
 	f.summary.notePlaces()
 	taken.note(&f.summary)

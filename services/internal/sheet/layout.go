@@ -77,7 +77,7 @@ func findLayout(t table, m *meaning) (*layout, error) {
 		if found != nil && n == found.skip && m.kind.tested() { // the header may go on
 			return nil
 		}
-		if (found != nil || n >= maxTitle) && (!people || s.isFull()) {
+		if (found != nil || n >= maxTitle) && (!people && (!m.mended || m.carried != "") || s.isFull()) {
 			return errFound
 		}
 		return nil
@@ -128,14 +128,15 @@ type meaning struct {
 	kind          *Kind
 	words         map[string]int // the kind's column; -1: to be ignored
 	standIns      map[string]int
-	saved         map[string]bool // words that the sender has explained
-	documentNamed bool            // one of them means the document
-	exact         []string        // wordKeys of such words that only their brackets tell from the kind's own: 身份证号(病例)
-	fixed         []string        // by the kind's columns: the value where a row has none
-	given         []string        // likewise, as it is sent, where Options.Set gives it
-	loose         map[string]int  // the words without their differences, once they are needed
-	mended        bool            // the file is one of rejected rows, with the columns that an upload adds
-	carried       string          // the first options that such a file has; see Carried
+	saved         map[string]bool   // words that the sender has explained
+	documentNamed bool              // one of them means the document
+	exact         []string          // wordKeys of such words that only their brackets tell from the kind's own: 身份证号(病例)
+	fixed         []string          // by the kind's columns: the value where a row has none
+	given         []string          // likewise, as it is sent, where Options.Set gives it
+	loose         map[string]int    // the words without their differences, once they are needed
+	mended        bool              // the file is one of rejected rows, with the columns that an upload adds
+	carried       string            // the first options that such a file has; see Carried
+	remarked      map[uint64]string // places of the remarks that name a tube, by anyReport
 	lexicon       lexicon
 }
 

@@ -22,7 +22,8 @@ const (
 	aContact = `密切?接触?者?`
 	aKind    = `(?:` + aCase + `|次密切?接?触?者?|` + aContact + `|入境(?:人员)?|境外|时空伴随(?:人员|者)?|封控区?|管控区|[中高]+风险地?区)`
 	aPerson  = `(?:(?:确诊|阳性|(?:无症状)?感染|疑似)+(?:病例|患者|病人|人员|者)|入境人员|次?` + aContact + `)`
-	kin      = `(?:同[住事学车乘行餐班楼机]|家[人属]|亲[属戚]|朋友|邻居|室友|配偶|丈夫|妻子|[父母]亲?|儿子|女儿)`
+	kin      = `(?:同[住车乘行餐班楼机]|` + relative + `)`
+	relative = `(?:同[事学]|同[住车乘行餐班楼机](?:人员?|者)|家[人属]|亲[属戚]|朋友|邻居|室友|配偶|丈夫|妻子|[父母]亲?|儿子|女儿)`
 	whoseOf  = `(?:[0-9a-z#号]*[^\P{Han}后的转为]{0,3}的)` // a number or a name, and 的
 )
 
@@ -48,9 +49,12 @@ var mentionWords = []struct {
 var (
 	simplified      = strings.NewReplacer("確", "确", "診", "诊", "陽", "阳", "觸", "触", "區", "区", "隨", "随", "不排除", "?", "未排除", "?", "不能排除", "?", "待排除", "?")
 	contactsContact = regexp.MustCompile(aContact + whoseOf + aContact)
+	// shortFinding and shortContact are how a hurried hand writes 阳性 and 密接.
+	shortFinding = regexp.MustCompile(`(?:核酸|抗原|[混单]管|复[核检查测]|初筛|拭子|pcr)(?:检测)?(?:结果)?[ :为呈]*(?:阳性?|检出|异常|可疑|\++(?:$|[,;。)]))|[两二双2][道条]杠`)
+	shortContact = regexp.MustCompile(`([转升]级?[为成]?密)($|[^切接云码])`)
 	// notOwn is a mention that is denied, plainly of another person, or of no kind of person.
 	notOwn = regexp.MustCompile(`(?:[未不没无非]|[排解]除)(?:[有是见]|属于)?(?:发现|检出|转为?)?` + aKind + `|` + aKind + `已?[排解]除` +
-		`|(?:接触过?|关联|与|(?:^|曾)和)` + aPerson + `|` + aPerson + whoseOf + kin + `|(?:其|` + kin + `)[为是系]` + aPerson + `|(?:其` + kin + `|家[人属])已?` + aCase +
+		`|(?:接触过?|关联|与|(?:^|曾)和)` + aPerson + `|` + aPerson + whoseOf + kin + `|(?:(?:^|[ ,;。、(其])` + relative + `|其[夫妻子女兄弟姐妹])[为是系]` + aPerson + `|(?:其` + kin + `|家[人属])已?` + aCase +
 		`|\b(?:not?|never|contact (?:of|with)(?: an?)?) ` + aCase + `|感染科|呼吸道感染|出入境`)
 	// ofCase is the case before what the row's person is to them; changed is what they were before what they are.
 	ofCase  = regexp.MustCompile(`(?:确诊|阳性|(?:无症状)?感染)+(?:病例|患者|病人|人员|者)(?:` + whoseOf + `|[^\P{Han}后的转为]{2,3})??(次?密[切接]|时空伴随|一般接触|同[住事学车乘行餐班楼机])`)
@@ -62,16 +66,26 @@ var (
 	bothContacts = regexp.MustCompile(aContact + `[/、或及和]次密|次密切?接?触?者?[/、或及和]密`)
 	// verdictHeader is one under which any word for a reason is meant as one: 无症状, 发热.
 	verdictHeader = regexp.MustCompile(whyListed.String() + `|转归|诊断|[判认]定|研判`)
-	denial        = regexp.MustCompile(`^(?:阴性?|正常|(?:否|无|没有|不是|不详|不适用|未\p{Han}{0,3}|非\p{Han}{0,5}|[×✗✘]|n|no|f|false|0|0\.0|neg|negative)(?:\(.*\))?)$`)
+	// planHeader is about tests, and not about what they found; noFinding are the words of one that found nothing, or nothing yet.
+	planHeader = regexp.MustCompile(`要求|频[率次]|类[型别]|方案|项目|计划|安排|周期|天数|间隔|地址|地点|部位|对象|原因|试剂|姓名|电话|编号|条码`)
+	noFinding  = regexp.MustCompile(`(?:未|没有?|无)(?:检出|见?异常)|(?:复[核检查测])?阴性?|正常|合格|无效|[未待已无]需?(?:出|[采检测做查送]+样?|完成|回报)|[检采][测样]中|暂[无未]|等待|待定|不详|未知|结果|报告|核酸|抗原|[鼻咽口]+拭子|[单混][采检管]|[均为全部第共]|连续|[一二两三四五六七0-9]+ ?(?:[年月日号天次检轮时]|小时|h)|` +
+		`[0-9]{4}[ ./][0-9]+[ ./][0-9]+|\b(?:1[0-2]|0?[1-9])[ ./][0-9]{1,2}\b|[0-9]+:[0-9:]+|\b(?:neg(?:ative)?|not detected|normal|pending|n/a)\b|[ ,;:.。、/()—]`)
+	denial = regexp.MustCompile(`^(?:阴性?|正常|(?:否|无|没有|不是|不详|不适用|未\p{Han}{0,3}|非\p{Han}{0,5}|[×✗✘]|n|no|f|false|0|0\.0|neg|negative)(?:\(.*\))?)$`)
 )
 
 // mentions are the kinds of people that a text names anywhere, as far as they may be its row's person.
 func mentions(text string) (reasons []string) {
-	if !strings.ContainsAny(text, "密诊診染境伴封疑舱陽+") && !strings.HasSuffix(text, "阳") && // as nearly every cell
-		!containsAny(strings.ToLower(text), "阳性", "转阳", "初阳", "复阳", "弱阳", "酸阳", "原阳", "病例", "接触", "控区", "防范", "风险", "定点", "症状", "时空", "回国", "归国", "con", "pos", "infected", "entrant") {
+	if !strings.ContainsAny(text, "密诊診染境伴封疑舱陽+＋杠") && !strings.HasSuffix(text, "阳") && // as nearly every cell
+		!containsAny(strings.ToLower(text), "阳性", "转阳", "初阳", "复阳", "弱阳", "酸阳", "原阳", "管阳", "核阳", "检阳", "筛阳", "果阳", "检出", "异常", "病例", "接触", "控区", "防范", "风险", "定点", "症状", "时空", "回国", "归国", "con", "pos", "infected", "entrant") {
 		return nil
 	}
-	s := contactsContact.ReplaceAllString(simplified.Replace(spaced(text)), "次密接")
+	s := shortFinding.ReplaceAllStringFunc(simplified.Replace(spaced(text)), func(said string) string {
+		if strings.HasSuffix(said, "阳性") {
+			return said
+		}
+		return "阳性"
+	})
+	s = contactsContact.ReplaceAllString(shortContact.ReplaceAllString(s, "${1}接$2"), "次密接")
 	s = notOwn.ReplaceAllString(ofCase.ReplaceAllString(changed.ReplaceAllString(s, "转为$1"), "_$1"), "_")
 	for _, w := range mentionWords {
 		if w.words.MatchString(s) {
@@ -112,6 +126,7 @@ type witness struct {
 	named                  []string // by the header: a filled cell affirms them
 	source, stated, graded bool
 	either                 bool // the header is for close and secondary contacts alike
+	tests                  bool // it holds what tests found
 }
 
 // witnessOf is nil for a column about the past.
@@ -129,6 +144,8 @@ func witnessOf(header string) *witness {
 		graded: gradesPlace.MatchString(h), either: bothContacts.MatchString(h)}
 	if !w.source && !whoHeader.MatchString(h) {
 		w.named = mentions(strings.Replace(h, "是否", " ", 1))
+		w.tests = testHeader.MatchString(h) && !circumstanceHeader.MatchString(h) && !planHeader.MatchString(h) && !othersHeader.MatchString(h) &&
+			(!asks.MatchString(h) || containsAny(h, "异常", "检出"))
 	}
 	return w
 }
@@ -147,6 +164,9 @@ func (w *witness) other(cell, listed string) string {
 	affirmed := len(named) == 0 && len(w.named) > 0 && !denial.MatchString(spaced(cell))
 	if affirmed {
 		named = w.named
+	}
+	if s := spaced(cell); len(named) == 0 && w.tests && !denial.MatchString(s) && noFinding.ReplaceAllString(s, "") != "" {
+		named = []string{someInfection}
 	}
 	if len(named) == 0 {
 		return ""

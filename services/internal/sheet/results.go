@@ -139,6 +139,7 @@ func (r *resultRows) observe(row *Row, seen []observation) []observation {
 		v[i] = cmp.Or(v[i], r.fixed[i])
 	}
 	r.noteOtherLab(row)
+	r.holdRemarked(row)
 	own, bad := r.identify(row)
 	if bad != nil && bad.Omitted || row.Reject == nil {
 		row.Reject = bad
@@ -146,6 +147,11 @@ func (r *resultRows) observe(row *Row, seen []observation) []observation {
 	if row.Reject != nil {
 		if r.surveying && row.Reject == bad && !bad.Omitted && own.status != withdrawn {
 			r.noteUnknown(v, own.value)
+		}
+		if r.surveying && !row.Reject.Omitted && (bad == nil || bad.Field == "status") {
+			if own.outcome, _ = r.lexicon.outcome(own.value); own.mayBeFinding() { // a word that is not known may be one
+				r.doubts[anyReport(v[r.at.tube])] = rankVerdict
+			}
 		}
 		return seen
 	}
@@ -340,11 +346,12 @@ func (r *resultRows) flush(fn func(Row) error) error {
 	case len(r.observations) == 0:
 	case r.surveying:
 		r.noteDoubt()
+		r.noteRejected()
 	default:
 		r.judge()
 	}
-	if len(r.doubts) > maxDoubts {
-		return pastLimit("more than %d tubes have genes, controls or unknown tests that come to no conclusion; sort the file by tube, add the lab's conclusions, and name its tests with --columns", maxDoubts)
+	if max(len(r.doubts), len(r.meaning.remarked)) > maxDoubts {
+		return pastLimit("more than %d tubes have rows that cannot be read, or genes, controls or unknown tests that come to no conclusion; mend the rows, sort the file by tube, add the lab's conclusions, and name its tests with --columns", maxDoubts)
 	}
 	for _, row := range r.rows {
 		if row.values, row.findings = nil, nil; row.Reject != nil {

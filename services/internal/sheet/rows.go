@@ -379,13 +379,15 @@ type judge struct {
 	given  []string    // for each column, what Options.Set gives it
 	kept   []int       // and the rows that have another value
 
+	terms *carriedTerms
+
 	deferred bool // encode leaves the values as they are: resultRows judges them beside their neighbours
 }
 
 func newJudge(m *meaning, zone *time.Location) judge {
 	k := m.kind
 	j := judge{kind: k, deferred: k.tested(), zone: zone, fixed: m.fixed, last: make([][2]string, len(k.columns)), unread: make([]int, len(k.columns)),
-		given: m.given, kept: make([]int, len(k.columns))}
+		given: m.given, kept: make([]int, len(k.columns)), terms: &carriedTerms{}}
 	for i := range k.columns {
 		if k.columns[i].field != dropped {
 			j.order = append(j.order, i)
@@ -413,7 +415,7 @@ func (j *judge) encode(values []string) ([]byte, *Reject) {
 				values[i] = size
 			}
 		}
-		if values[i] == "" && (!endsUnread || !strings.HasPrefix(c.field, endsWith)) {
+		if values[i] == "" && (!endsUnread || !strings.HasPrefix(c.field, endsWith)) && !j.leavesOut(i, values) {
 			values[i] = j.fixed[i]
 		}
 		if untilUnread && c.field == "last_contact" {

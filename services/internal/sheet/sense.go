@@ -135,16 +135,6 @@ func (e *exclusions) isOfOthers(text string) bool {
 	})
 }
 
-// tubeLabel may be the barcode of a tube.
-var tubeLabel = regexp.MustCompile(`[A-Za-z0-9-]*[0-9][A-Za-z0-9-]*`)
-
-// noTube are the other words with digits in a lab's notice.
-var noTube = regexp.MustCompile(`(?i)^(?:orf ?1.*|.*(?:cov|covid).*|c[tq][0-9-]*|[0-9]{1,2}-[0-9]{1,2}|20[0-9]{2}(?:-[0-9]{1,2}){0,2})$`)
-
-func namesTube(text string) bool {
-	return slices.ContainsFunc(tubeLabel.FindAllString(plain(text), -1), func(word string) bool { return len(word) >= 4 && !noTube.MatchString(word) })
-}
-
 // senseOf weighs a text with its label, which may be empty. own: it stands by one row.
 func (m *meaning) senseOf(name, text string, own bool) sense {
 	l, h, e := labelOf(name), spaced(name), m.exclusions()
@@ -159,7 +149,7 @@ func (m *meaning) senseOf(name, text string, own bool) sense {
 		if m.kind.at("reason") >= 0 {
 			s.named = strings.Join(mentions(text), " ")
 		}
-	case m.kind.tested() && namesTube(text) && speaksAgainstNegative(tubeLabel.ReplaceAllString(text, " ")):
+	case m.kind.tested() && tellsOfTube(text, free):
 		s.contrary, s.tube = true, true
 	case strings.Contains(text, "含"), free && (someRows.MatchString(text) || length > maxHeading/3 && !allRows.MatchString(spaced(text))):
 		return sense{}
