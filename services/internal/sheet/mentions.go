@@ -54,14 +54,14 @@ var (
 	shortContact = regexp.MustCompile(`([转升]级?[为成]?密)($|[^切接云码])`)
 	// notOwn is a mention that is denied, plainly of another person, or of no kind of person.
 	notOwn = regexp.MustCompile(`(?:[未不没无非]|[排解]除)(?:[有是见]|属于)?(?:发现|检出|转为?)?` + aKind + `|` + aKind + `已?[排解]除` +
-		`|(?:接触过?|关联|与|(?:^|曾)和)` + aPerson + `|` + aPerson + whoseOf + kin + `|(?:(?:^|[ ,;。、(其])` + relative + `|其[夫妻子女兄弟姐妹])[为是系]` + aPerson + `|(?:其` + kin + `|家[人属])已?` + aCase +
+		`|(?:接触过?|关联|与|(?:^|曾)和)` + aPerson + `|` + aPerson + `(?:` + whoseOf + kin + `|(?:\p{Han}{2,3}之|之)(?:[夫妻子女父母]|` + relative + `)|` + relative + `)|(?:(?:^|[ ,;。、(其])` + relative + `|其[夫妻子女兄弟姐妹])[为是系]` + aPerson + `|(?:其` + kin + `|家[人属])已?` + aCase +
 		`|\b(?:not?|never|contact (?:of|with)(?: an?)?) ` + aCase + `|感染科|呼吸道感染|出入境`)
 	// ofCase is the case before what the row's person is to them; changed is what they were before what they are.
 	ofCase  = regexp.MustCompile(`(?:确诊|阳性|(?:无症状)?感染)+(?:病例|患者|病人|人员|者)(?:` + whoseOf + `|[^\P{Han}后的转为]{2,3})??(次?密[切接]|时空伴随|一般接触|同[住事学车乘行餐班楼机])`)
 	changed = regexp.MustCompile(`(?:次密切?接?触?者?|` + aContact + `|时空伴随|一般接触者?)\(?已?(?:转|升级|调整|改判?|→)[为成]?(` + aKind + `)`)
 
 	// Headers: certainly of whom the person met or lives with; of who somebody is; of either kind of contact.
-	sourceHeader = regexp.MustCompile(`^(?:(?:关联|指示|源头)的?(?:确诊|阳性|病例|感染者|患者|密接|密切接触者|对象|人员)|(?:接触的?|来源|上一?[级代])(?:确诊|阳性)?病例|病例信息|传染源|感染来?源|(?:接触|伴随)对象|同住人|家属|配偶|(?:index|source|related) case)[^及和/]*$`)
+	sourceHeader = regexp.MustCompile(`^(?:(?:关联|指示|源头)的?(?:确诊|阳性|病例|感染者|患者|密接|密切接触者|对象|人员)|(?:接触的?|来源|上一?[级代])(?:确诊|阳性)?病例|对应的?(?:病例|密接)|病例信息|传染源|感染来?源|(?:接触|伴随)对象|同住人|家属|配偶|(?:index|source|related) case)[^及和/]*$`)
 	whoHeader    = regexp.MustCompile(`(?:姓名|电话|性别|年龄|[住地]址|关系|证号|号码)$`)
 	bothContacts = regexp.MustCompile(aContact + `[/、或及和]次密|次密切?接?触?者?[/、或及和]密`)
 	// verdictHeader is one under which any word for a reason is meant as one: 无症状, 发热.
