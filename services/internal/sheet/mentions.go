@@ -127,6 +127,8 @@ type witness struct {
 	source, stated, graded bool
 	either                 bool // the header is for close and secondary contacts alike
 	tests                  bool // it holds what tests found
+
+	read map[[2]string]string // what other has said of the first cells and reasons: most columns have few
 }
 
 // witnessOf is nil for a column about the past.
@@ -141,7 +143,7 @@ func witnessOf(header string) *witness {
 		return nil
 	}
 	w := &witness{source: sourceHeader.MatchString(h), stated: verdictHeader.MatchString(h) || classifies.MatchString(h) && !ofState.MatchString(h),
-		graded: gradesPlace.MatchString(h), either: bothContacts.MatchString(h)}
+		graded: gradesPlace.MatchString(h), either: bothContacts.MatchString(h), read: map[[2]string]string{}}
 	if !w.source && !whoHeader.MatchString(h) {
 		w.named = mentions(strings.Replace(h, "是否", " ", 1))
 		w.tests = testHeader.MatchString(h) && !circumstanceHeader.MatchString(h) && !planHeader.MatchString(h) && !othersHeader.MatchString(h) &&
@@ -155,6 +157,20 @@ func (w *witness) other(cell, listed string) string {
 	if w == nil || cell == "" || isNothing(cell) {
 		return ""
 	}
+	key := [2]string{cell, listed}
+	other, known := w.read[key]
+	if !known {
+		if other = w.judge(cell, listed); len(w.read) < maxRead && len(cell) <= maxRead {
+			w.read[[2]string{strings.Clone(cell), strings.Clone(listed)}] = other
+		}
+	}
+	return other
+}
+
+// maxRead bounds the cells that a witness remembers, and the length of each.
+const maxRead = 256
+
+func (w *witness) judge(cell, listed string) string {
 	named := mentions(cell)
 	if len(named) == 0 && w.stated {
 		if reason, err := Cause(cell, nil); err == nil {
