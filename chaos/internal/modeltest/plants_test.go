@@ -100,7 +100,7 @@ var plants = map[string][]overlay.Edit{
 	},
 	"a-rule-service-softens-a-decision": {
 		unless("display/internal/restrictions/checks.go", "if row.Softens"),
-		{File: "display/rules/reference.go", From: "byRule := decisions.ByRule(&h.Fact)", To: "byRule := decisions.ByRule(&h.Fact) && !PLANTED"},
+		{File: "display/rules/reference.go", From: "decisions.Supersedes(&newer.Fact, &h.Fact)", To: "(PLANTED || decisions.Supersedes(&newer.Fact, &h.Fact))"},
 	},
 	"an-edition-restarts-the-clock": {
 		first("display/internal/editions/editions.go", "one := inherit(t.Sets, in, *f, h)", "if f.Evidence != h.Fact.Evidence {\ncontinue\n}"),
