@@ -555,7 +555,7 @@ func (o officePage) joinAndPart(card document) {
 func (o officePage) joinStranger() {
 	o.findPerson(newResident().number, `$("join")`)
 	eval[bool](o.browser, `{ const kind = $("join").querySelector("select"); kind.value = "passport"; kind.onchange(); } true`)
-	o.submit("#join", `word("refusals", "scope_forbidden")`, "M11223344", "kor", "namesake")
+	o.submit("#join", `ui.t("matterOf", placeName("529900"))`, "M11223344", "kor", "namesake")
 }
 
 // doubleClick sends what a mouse does.
