@@ -204,3 +204,21 @@ func TestVersion1JudgesAsRelease02(t *testing.T) {
 	d.reject(TubeFull, reg("TUBE1", 2, pool(nucleicpb.PoolSingle))) // 12 hours later only if times are rounded
 	d.want(machine.Duplicate, "", reg("TUBE1", 1, pool(nucleicpb.PoolSingle), sampled(-10*time.Hour)))
 }
+
+// Goal: under version 0 every replica may judge for itself, so a correction becomes the very fact that
+// releases 0.1 and 0.2 make of it. The other carrier may be a version ahead.
+func TestVersion0CorrectsAsTheEarlierReleases(t *testing.T) {
+	d := newDoor(t)
+	county := func(m *nucleicpb.Registered) { m.Division = []byte("520103") }
+	d.mem = machinetest.FoldAll(newMachine(), [][]byte{
+		reg("TUBE1", 1, onDay(1), county), reg("TUBE1", 1, county, func(m *nucleicpb.Registered) { m.Again = 1 }),
+		res("TUBE1", 1, negative), res("TUBE1", 1, negative, func(m *nucleicpb.Resulted) { m.Again = 1 }),
+	}, nil)
+	d.m.UseRules(0)
+	d.reject(ResultAmbiguous, correction("TUBE1", func(m *nucleicpb.Corrected) { m.Revision = 1 }))
+	d.accept(rebindPerson("TUBE1", 1, 2))
+	got, _ := d.tube("TUBE1").Corrections[0].Bound()
+	if want := reg("TUBE1", 2, onDay(1), func(m *nucleicpb.Registered) { m.Revision = 1 }); !slices.Equal(got.AppendFact(nil), want) {
+		t.Errorf("rebound as %+v", got)
+	}
+}

@@ -36,6 +36,9 @@ func (m *Machine) decideCorrected(r machine.Reader, c *nucleicpb.Corrected) mach
 func (m *Machine) voidRegistration(r machine.Reader, t *tube, c *nucleicpb.Corrected) machine.Decision {
 	bound, rebinds := c.Bound()
 	swabs := t.swabsOf(r, c.Person)
+	if m.version < versionUses {
+		swabs = slices.DeleteFunc(swabs, func(s nucleicpb.Registered) bool { return s.Again != 0 })
+	}
 	held, ok := meant(swabs, bound.SampledAt)
 	if !ok || c.Revision > held.Rev() {
 		return rejected(RegistrationNone)
@@ -44,7 +47,7 @@ func (m *Machine) voidRegistration(r machine.Reader, t *tube, c *nucleicpb.Corre
 		c.Revision = held.Rev()
 	}
 	var twin *nucleicpb.Registered
-	next := completed(t, c, held, bound)
+	next := m.completed(t, c, held, bound)
 	if rebinds {
 		if m.version >= versionAmendments && !bytes.Equal(next.Person, c.Person) && t.holds([personSize]byte(next.Person)) {
 			if twin = t.twin(r, next); twin == nil || twin.Again != 0 { // their place in the roster is taken by a swab of another use
@@ -123,11 +126,11 @@ func (t *tube) reboundAs(c *nucleicpb.Corrected, stated *nucleicpb.Registered) b
 
 // completed fills in what a rebinding leaves unsaid from the registration it
 // replaces, and gives it the revision at which it holds.
-func completed(t *tube, c *nucleicpb.Corrected, old, bound nucleicpb.Registered) *nucleicpb.Registered {
+func (m *Machine) completed(t *tube, c *nucleicpb.Corrected, old, bound nucleicpb.Registered) *nucleicpb.Registered {
 	next := old
 	next.Tube, next.Person, next.Again, next.DoorAt = t.code, bound.Person, 0, c.DoorAt
 	next.Flags, next.Recalls = bound.Flags, nil
-	if len(bound.Division) > 0 { // else the swab stays its county's
+	if len(bound.Division) > 0 || m.version < versionUses { // else the swab stays its county's
 		next.Division = bound.Division
 	}
 	if bound.Pool != nucleicpb.PoolUnknown {
@@ -168,7 +171,7 @@ func (m *Machine) voidResult(t *tube, c *nucleicpb.Corrected) machine.Decision {
 			void = held
 		case found == nil:
 			found = held
-		case found.Outcome != held.Outcome || found.Status != held.Status || found.TestedAt != held.TestedAt || !bytes.Equal(found.Lab, held.Lab):
+		case m.version < versionUses, found.Outcome != held.Outcome || found.Status != held.Status || found.TestedAt != held.TestedAt || !bytes.Equal(found.Lab, held.Lab):
 			return rejected(ResultAmbiguous)
 		}
 	}

@@ -28,7 +28,7 @@ var (
 
 // Versions of the rules.
 const (
-	// 0: as the first release judged.
+	// 0: as the first release judged, byte for byte: before log format 2 every replica judges for itself.
 	versionUses       = 1 // a tube's number may come again; results of tubes that nobody knows are said to be so
 	versionAmendments = 2 // labs correct and withdraw results; changes wait for a second person; the bounds of a tube count for each use
 )
