@@ -128,9 +128,10 @@ func (l *life) counts(m *nucleicpb.Resulted) bool {
 
 // in lists the swabs of a use, but no recalled one that repeats another.
 func (l *life) in(use int) (out []nucleicpb.Registered) {
+	recalled := idsOf(l.recalled)
 	for _, m := range l.swabs {
 		repeats := func(o nucleicpb.Registered) bool { return bytes.Equal(o.Person, m.Person) && o.Rev() >= m.Rev() }
-		if nucleicpb.UseAt(l.uses, m.SampledAt) == use && !(hasSwab(l.recalled, &m) && slices.ContainsFunc(out, repeats)) {
+		if nucleicpb.UseAt(l.uses, m.SampledAt) == use && !(recalled[idOf(&m)] && slices.ContainsFunc(out, repeats)) {
 			out = append(out, m)
 		}
 	}

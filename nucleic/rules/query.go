@@ -134,8 +134,12 @@ func ReadTube(r machine.Reader, code []byte) (*Tube, bool) {
 // addRecalled lists the swabs that have lost their place in the roster, and still count in a use of their own.
 func (t *Tube) addRecalled(held *tube) {
 	l := t.life
+	if len(l.recalled) == 0 {
+		return
+	}
+	counts := idsOf(l.swabs)
 	for _, s := range l.recalled {
-		if hasSwab(l.swabs, &s) && !slices.ContainsFunc(t.Members, func(m Member) bool {
+		if counts[idOf(&s)] && !slices.ContainsFunc(t.Members, func(m Member) bool {
 			return m.Live && bytes.Equal(m.Person, s.Person) && nucleicpb.UseAt(l.uses, m.SampledAt) == nucleicpb.UseAt(l.uses, s.SampledAt)
 		}) {
 			t.Members = append(t.Members, Member{s, held.voided(s.Person), true})

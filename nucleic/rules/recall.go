@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"bytes"
 	"slices"
 
 	"qianma/cluster/machine"
@@ -38,7 +37,7 @@ func (t *tube) recalls(r machine.Reader, f *nucleicpb.Fact) (out []byte) {
 	}
 	var loser nucleicpb.Registered
 	reg := swabOf(f)
-	if body := t.registration(reg.Person); reg.Again == 0 && body != nil && loser.Decode(body) == nil && !sameSwab(&reg, &loser) {
+	if body := t.registration(reg.Person); reg.Again == 0 && body != nil && loser.Decode(body) == nil && idOf(&reg) != idOf(&loser) {
 		if loser.StandsOver(nil, &reg, nil) {
 			loser = reg
 		}
@@ -49,26 +48,44 @@ func (t *tube) recalls(r machine.Reader, f *nucleicpb.Fact) (out []byte) {
 
 // besideVoid lists the swabs that share a span with a void one, and that no fact has named to a middle store.
 func (l *life) besideVoid() []nucleicpb.Registered {
-	void := appendSpans(nil, l.unbound)
+	void, named := appendSpans(nil, l.unbound), l.named()
 	return slices.DeleteFunc(slices.Concat(l.swabs, l.revised), func(s nucleicpb.Registered) bool {
-		return !slices.Contains(void, spanOf(s.SampledAt)) || l.named(&s)
+		return !slices.Contains(void, spanOf(s.SampledAt)) || named[idOf(&s)]
 	})
 }
 
-// named reports whether a swab was recalled, or came by a rebinding.
-func (l *life) named(s *nucleicpb.Registered) bool {
-	return hasSwab(l.recalled, s) || slices.ContainsFunc(l.voids, func(c nucleicpb.Corrected) bool {
-		b, _ := c.Bound()
-		return sameSwab(&b, s)
-	})
+// named are the swabs that were recalled, or came by a rebinding.
+func (l *life) named() map[swabID]bool {
+	ids := idsOf(l.recalled)
+	for i := range l.voids {
+		if b, ok := l.voids[i].Bound(); ok {
+			ids[idOf(&b)] = true
+		}
+	}
+	return ids
 }
 
-func sameSwab(a, b *nucleicpb.Registered) bool {
-	return a.SampledAt == b.SampledAt && a.Rev() == b.Rev() && bytes.Equal(a.Person, b.Person)
+// swabID tells the registrations of a tube apart.
+type swabID struct {
+	person    [personSize]byte
+	sampledAt int64
+	revision  uint32
 }
 
-func hasSwab(swabs []nucleicpb.Registered, s *nucleicpb.Registered) bool {
-	return slices.ContainsFunc(swabs, func(o nucleicpb.Registered) bool { return sameSwab(&o, s) })
+func idOf(s *nucleicpb.Registered) swabID {
+	id := swabID{sampledAt: s.SampledAt, revision: s.Rev()}
+	copy(id.person[:], s.Person)
+	return id
+}
+
+func idsOf(lists ...[]nucleicpb.Registered) map[swabID]bool {
+	ids := map[swabID]bool{}
+	for _, swabs := range lists {
+		for i := range swabs {
+			ids[idOf(&swabs[i])] = true
+		}
+	}
+	return ids
 }
 
 func (m *Machine) foldRecalls(tx machine.Tx, tube, recalls []byte) {
@@ -77,16 +94,14 @@ func (m *Machine) foldRecalls(tx machine.Tx, tube, recalls []byte) {
 	}
 }
 
-// maxRecalled bounds the recalled swabs that a judgement reads, the newest first.
-const maxRecalled = 8 * MaxMembers
-
 // addRecalled adds the swabs that are held nowhere else. Only a correction, a revision or a swab that waited recalls any.
 func (l *life) addRecalled(r machine.Reader, t *tube) {
 	if !t.sum.corrected && !t.sum.found && !slices.ContainsFunc(t.members, func(m member) bool { return m.revision > 1 }) {
 		return
 	}
+	held := idsOf(l.swabs, l.unbound)
 	for s := range t.swabRows(r, tableRecalled) {
-		if s.SampledAt < l.since || len(l.recalled) == maxRecalled {
+		if s.SampledAt < l.since {
 			return
 		}
 		s.Again = 1 // it has no place in the roster
@@ -94,7 +109,7 @@ func (l *life) addRecalled(r machine.Reader, t *tube) {
 		if s.Rev() <= t.voided(s.Person) {
 			list = &l.unbound
 		}
-		if l.recalled = append(l.recalled, s); !hasSwab(*list, &s) {
+		if l.recalled = append(l.recalled, s); !held[idOf(&s)] {
 			*list = append(*list, s)
 		}
 	}

@@ -46,3 +46,18 @@ func TestAMovedSwabKeepsItsFormerTime(t *testing.T) {
 		machinetest.SameState(t, newMachine, facts, mixed, nil)
 	}
 }
+
+func TestNoNumberOfLaterRecallsHidesASwab(t *testing.T) {
+	d := newDoor(t)
+	revision := func(n int) func(*nucleicpb.Registered) {
+		return func(m *nucleicpb.Registered) { m.Revision = uint32(n) }
+	}
+	d.accept(reg("TUBE1", 1, onDay(2)))
+	d.accept(reg("TUBE1", 1, onDay(1), revision(2))) // both times count
+	for n := range 520 {
+		d.accept(reg("TUBE1", 2, revision(n+1)))
+	}
+	if got, want := d.swabsIn(), [][]int{{1}, {1}, {2}}; !slices.EqualFunc(got, want, slices.Equal) {
+		t.Errorf("the uses hold %v, want %v", got, want)
+	}
+}

@@ -48,12 +48,12 @@ func (l *life) times(swab int64) (at []int64) {
 // hiddenSpans are those that a void swab shares with others. A middle store knows of those others only when it
 // answers for them, or where a fact named one: none did before the upgrade, or across a cut between the carriers.
 func (l *life) hiddenSpans() (hidden []int64) {
-	swabs := slices.Concat(l.swabs, l.revised)
+	swabs, named := slices.Concat(l.swabs, l.revised), l.named()
 	for _, void := range l.unbound {
 		span, shared, known := spanOf(void.SampledAt), false, false
 		for i := range swabs {
 			if s := &swabs[i]; spanOf(s.SampledAt) == span {
-				shared, known = true, known || bytes.Equal(s.Person, void.Person) || l.named(s)
+				shared, known = true, known || bytes.Equal(s.Person, void.Person) || named[idOf(s)]
 			}
 		}
 		if shared && !known {
@@ -103,11 +103,15 @@ func (l *life) wasUsed(earlier []int64, span int64, later []int64) bool {
 
 // dropRevised sets aside the swabs whose person has a higher revision within Apart.
 func (l *life) dropRevised() {
-	revisions := slices.DeleteFunc(slices.Clone(l.swabs), func(s nucleicpb.Registered) bool { return s.Rev() == 1 })
+	revisions := map[[personSize]byte][]swabID{}
+	for i := range l.swabs {
+		if id := idOf(&l.swabs[i]); id.revision > 1 {
+			revisions[id.person] = append(revisions[id.person], id)
+		}
+	}
 	moveSwabs(&l.swabs, &l.revised, func(old nucleicpb.Registered) bool {
-		return slices.ContainsFunc(revisions, func(s nucleicpb.Registered) bool {
-			return bytes.Equal(s.Person, old.Person) && s.Rev() > old.Rev() &&
-				max(s.SampledAt-old.SampledAt, old.SampledAt-s.SampledAt) < nucleicpb.Apart.Milliseconds()
+		return slices.ContainsFunc(revisions[idOf(&old).person], func(s swabID) bool {
+			return s.revision > old.Rev() && max(s.sampledAt-old.SampledAt, old.SampledAt-s.sampledAt) < nucleicpb.Apart.Milliseconds()
 		})
 	})
 }
