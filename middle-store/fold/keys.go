@@ -119,7 +119,7 @@ func voidKey(dst, person []byte, revision uint32, tube []byte) []byte {
 
 // span is the time in which swabs that go into one tube are one row: fine enough
 // to tell the uses of a tube apart, and a pool of twenty costs few rows.
-const span = int64(5 * time.Minute / time.Millisecond)
+const span = int64(nucleicpb.Span / time.Millisecond)
 
 func spanOf(sampledAt int64) uint32 { return uint32(min(max(sampledAt/span, 0), math.MaxUint32)) }
 

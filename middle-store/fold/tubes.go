@@ -212,30 +212,9 @@ func (r *Reader) dropVoid(it Iterator, text []byte, t *tube) {
 		r.readVoid(it, text, &h.gone[i])
 	}
 	live := func(s int64) bool { return !slices.Contains(h.void, s) || slices.Contains(h.given, s) }
-	kept, spans, last := h.spans[:t.spans.at], of(h.spans, t.spans), int64(0)
-	for i, s := range spans {
-		if live(s) || wasUsed(of(h.results, t.results), last, s, spans[i+1:], live) {
-			kept, last = append(kept, s), s
-		}
-	}
-	h.spans = kept
-	t.spans.until(len(kept))
-}
-
-// wasUsed reports whether a span has a first result of its own: one that was tested before
-// the next live span, while the span before it (0: none) had been tested already.
-func wasUsed(results []nucleicpb.Resulted, before, at int64, later []int64, live func(int64) bool) bool {
-	next := int64(math.MaxInt64)
-	if i := slices.IndexFunc(later, live); i >= 0 {
-		next = later[i]
-	}
-	ended, own := before == 0, false
-	for i := range results {
-		m := &results[i]
-		ended = ended || before <= m.TestedAt && m.TestedAt < at
-		own = own || at <= m.TestedAt && m.TestedAt < next && m.Revision == 1 && m.Status == nucleicpb.StatusFinal
-	}
-	return ended && own
+	kept := nucleicpb.DropWrongScans(of(h.spans, t.spans), live, of(h.results, t.results))
+	h.spans = h.spans[:int(t.spans.at)+len(kept)]
+	t.spans.until(len(h.spans))
 }
 
 // readVoid adds the spans in which a person's swabs in the tube are void and none
@@ -252,7 +231,7 @@ func (r *Reader) readVoid(it Iterator, text []byte, u *unbound) {
 			continue
 		}
 		rest := row(key[n:])
-		at, revision, _ := int64(spanOf(rest.newest()))*span, rest.uint32(), rest.byte()
+		at, revision, _ := nucleicpb.SpanOf(rest.newest()), rest.uint32(), rest.byte()
 		switch {
 		case !bytes.Equal(rest, text):
 		case revision <= u.revision:
@@ -315,7 +294,7 @@ func (h *tubeRows) usesFor(t *tube, sampledAt ...int64) []nucleicpb.Use {
 	}
 	h.own = append(h.own[:0], of(h.spans, t.spans)...)
 	for _, at := range sampledAt {
-		h.own = append(h.own, int64(spanOf(at))*span)
+		h.own = append(h.own, nucleicpb.SpanOf(at))
 	}
 	slices.Sort(h.own)
 	h.ownUses = nucleicpb.AppendUses(h.ownUses[:0], slices.Compact(h.own), of(h.results, t.results))

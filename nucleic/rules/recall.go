@@ -50,7 +50,7 @@ func (t *tube) recalls(r machine.Reader, f *nucleicpb.Fact) (out []byte) {
 func (l *life) besideVoid() []nucleicpb.Registered {
 	void, named := appendSpans(nil, l.unbound), l.named()
 	return slices.DeleteFunc(slices.Concat(l.swabs, l.revised), func(s nucleicpb.Registered) bool {
-		return !slices.Contains(void, spanOf(s.SampledAt)) || named[idOf(&s)]
+		return !slices.Contains(void, nucleicpb.SpanOf(s.SampledAt)) || named[idOf(&s)]
 	})
 }
 

@@ -2,9 +2,7 @@ package rules
 
 import (
 	"bytes"
-	"math"
 	"slices"
-	"time"
 
 	"qianma/nucleic/nucleicpb"
 )
@@ -12,25 +10,20 @@ import (
 // Colours follow from the uses that a middle store sees (middle-store/fold/tubes.go), so nucleic has to weigh
 // a fact by the same ones. chaos/internal/modeltest/labels_test.go compares the two.
 
-// spanOf rounds the time of a swab down, as a middle store does.
-func spanOf(sampledAt int64) int64 { return sampledAt - sampledAt%(5*time.Minute).Milliseconds() }
-
 // spans are the times that tell uses apart, ascending, with that of one more swab; 0: none.
 // The hidden ones are taken for void.
 func (l *life) spans(swab int64, hidden []int64) []int64 {
 	at := slices.DeleteFunc(appendSpans(appendSpans(nil, l.swabs), l.revised), func(span int64) bool { return slices.Contains(hidden, span) })
 	if swab != 0 {
-		at = append(at, spanOf(swab))
+		at = append(at, nucleicpb.SpanOf(swab))
 	}
 	slices.Sort(at)
-	void := appendSpans(nil, l.unbound)
-	slices.Sort(void)
-	for _, span := range void {
-		if i, held := slices.BinarySearch(at, span); !held && l.wasUsed(at[:i], span, at[i:]) {
-			at = slices.Insert(at, i, span)
-		}
-	}
-	return at
+	all := appendSpans(slices.Clone(at), l.unbound)
+	slices.Sort(all)
+	return nucleicpb.DropWrongScans(slices.Compact(all), func(span int64) bool {
+		_, live := slices.BinarySearch(at, span)
+		return live
+	}, l.reported)
 }
 
 // times is spans as release 0.2 has them: exact, and of the swabs that are not void.
@@ -50,9 +43,9 @@ func (l *life) times(swab int64) (at []int64) {
 func (l *life) hiddenSpans() (hidden []int64) {
 	swabs, named := slices.Concat(l.swabs, l.revised), l.named()
 	for _, void := range l.unbound {
-		span, shared, known := spanOf(void.SampledAt), false, false
+		span, shared, known := nucleicpb.SpanOf(void.SampledAt), false, false
 		for i := range swabs {
-			if s := &swabs[i]; spanOf(s.SampledAt) == span {
+			if s := &swabs[i]; nucleicpb.SpanOf(s.SampledAt) == span {
 				shared, known = true, known || bytes.Equal(s.Person, void.Person) || named[idOf(s)]
 			}
 		}
@@ -72,33 +65,19 @@ func (l *life) usesBySwab() func(sampledAt int64) []nucleicpb.Use {
 	at := l.spans(0, hidden)
 	common := nucleicpb.AppendUses(nil, at, l.reported)
 	return func(sampledAt int64) []nucleicpb.Use {
-		i, held := slices.BinarySearch(at, spanOf(sampledAt))
+		i, held := slices.BinarySearch(at, nucleicpb.SpanOf(sampledAt))
 		if held {
 			return common
 		}
-		return nucleicpb.AppendUses(nil, slices.Insert(slices.Clone(at), i, spanOf(sampledAt)), l.reported)
+		return nucleicpb.AppendUses(nil, slices.Insert(slices.Clone(at), i, nucleicpb.SpanOf(sampledAt)), l.reported)
 	}
 }
 
 func appendSpans(dst []int64, swabs []nucleicpb.Registered) []int64 {
 	for i := range swabs {
-		dst = append(dst, spanOf(swabs[i].SampledAt))
+		dst = append(dst, nucleicpb.SpanOf(swabs[i].SampledAt))
 	}
 	return dst
-}
-
-// wasUsed reports whether a void swab was no wrong scan: it has a first result of its own, and the swab before it was tested.
-func (l *life) wasUsed(earlier []int64, span int64, later []int64) bool {
-	next, ended, own := int64(math.MaxInt64), len(earlier) == 0, false
-	if len(later) > 0 {
-		next = later[0]
-	}
-	for i := range l.reported {
-		r := &l.reported[i]
-		ended = ended || earlier[len(earlier)-1] <= r.TestedAt && r.TestedAt < span
-		own = own || span <= r.TestedAt && r.TestedAt < next && r.Revision == 1 && r.Status == nucleicpb.StatusFinal
-	}
-	return ended && own
 }
 
 // dropRevised sets aside the swabs whose person has a higher revision within Apart.

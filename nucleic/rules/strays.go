@@ -17,7 +17,7 @@ func (t *Tube) Strays() (strays []nucleicpb.Registered) {
 	slices.SortStableFunc(swabs, func(a, b Member) int { return cmp.Compare(a.SampledAt, b.SampledAt) })
 	times := make([]int64, len(swabs))
 	for i := range swabs {
-		times[i] = spanOf(swabs[i].SampledAt)
+		times[i] = nucleicpb.SpanOf(swabs[i].SampledAt)
 	}
 	results := t.life.reported
 	uses := nucleicpb.AppendUses(nil, times, results) // as if no swab were void
@@ -38,7 +38,7 @@ func (t *Tube) Strays() (strays []nucleicpb.Registered) {
 		outcome, live := uses[k].Verdict.Outcome, slices.IndexFunc(in[k], func(m Member) bool { return m.Live })
 		if outcome == nucleicpb.OutcomePositive || outcome == nucleicpb.OutcomeConflict {
 			first := slices.ContainsFunc(results, func(r nucleicpb.Resulted) bool { // and no mere correction of an earlier use's
-				return r.Revision == 1 && r.Status == nucleicpb.StatusFinal && nucleicpb.UseOf(uses, &r) == k
+				return r.IsFirst() && nucleicpb.UseOf(uses, &r) == k
 			})
 			for _, j := range rivals(uses, k, times, results) {
 				if live >= 0 || uses[j].Verdict.Outcome == nucleicpb.OutcomePending { // else the rerun has stayed theirs
