@@ -108,6 +108,9 @@ func (q *query) worklistFilter(list rules.Worklist, lab string) func(*rules.Entr
 	}
 	return func(e *rules.Entry) bool {
 		t, ok := q.tube(e.Tube)
+		if ok {
+			t.Narrow(list, e)
+		}
 		return ok && (list != rules.PositivesTakenBack || t.TakenBack()) && q.trim(t) &&
 			(lab == "" || slices.ContainsFunc(t.Receptions, func(l nucleicpb.LabReceived) bool { return string(l.Lab) == lab }))
 	}

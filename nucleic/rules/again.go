@@ -22,7 +22,8 @@ type life struct {
 	revised, unbound []nucleicpb.Registered // that do not, as far as they are still held
 	recalled         []nucleicpb.Registered // of all three
 	verdicts
-	rest       []nucleicpb.Fact // openings, seals
+	rest       []handling
+	boxes      []nucleicpb.Boxed
 	receptions []nucleicpb.LabReceived
 	since      int64 // what lies before was left out; 0: nothing was
 
@@ -30,6 +31,13 @@ type life struct {
 
 	// The results that are not void, as reported and as they count (nucleicpb.Amend).
 	reported, amended []nucleicpb.Resulted
+}
+
+// handling is an opening or a seal.
+type handling struct {
+	kind nucleicpb.Kind
+	at   int64
+	pool nucleicpb.Pool // of an opening
 }
 
 // lifeOf reads what a tube went through from well before a time on; 0: all of it. It is
@@ -45,7 +53,6 @@ func (l *life) read(r machine.Reader, t *tube, at int64) *life {
 	if at == 0 || t.overflows() {
 		l.swabs, l.unbound, l.since = t.recentSwabs(r, at)
 	}
-	var boxes []nucleicpb.Boxed
 	l.verdicts = readVerdicts(t.head, func(f *nucleicpb.Fact) {
 		switch f.Kind {
 		case nucleicpb.KindRegistered:
@@ -55,12 +62,12 @@ func (l *life) read(r machine.Reader, t *tube, at int64) *life {
 				l.unbound = append(l.unbound, f.Registered)
 			}
 		case nucleicpb.KindBoxed:
-			boxes = append(boxes, f.Boxed)
+			l.boxes = append(l.boxes, f.Boxed)
 		case nucleicpb.KindLabReceived:
 			l.receptions = append(l.receptions, f.LabReceived)
 		case nucleicpb.KindTubeOpened, nucleicpb.KindTubeSealed:
 			if l.since == 0 || f.At() >= l.since {
-				l.rest = append(l.rest, *f)
+				l.rest = append(l.rest, handling{f.Kind, f.At(), f.TubeOpened.Pool})
 			}
 		}
 	})
@@ -78,14 +85,14 @@ func (l *life) read(r machine.Reader, t *tube, at int64) *life {
 		l.addRecalled(r, t)
 		l.dropRevised()
 	}
-	l.dropEarlierTrips(boxes)
+	l.dropEarlierTrips()
 	return l
 }
 
 // dropEarlierTrips leaves out the receptions of a box from before the tube was in it. A packing that
 // bears the time of its arrival may have been long before.
-func (l *life) dropEarlierTrips(boxes []nucleicpb.Boxed) {
-	if len(boxes) == 0 {
+func (l *life) dropEarlierTrips() {
+	if len(l.boxes) == 0 {
 		return
 	}
 	first, packed := int64(0), map[string]int64{}
@@ -94,7 +101,7 @@ func (l *life) dropEarlierTrips(boxes []nucleicpb.Boxed) {
 			first = at
 		}
 	}
-	for _, b := range boxes {
+	for _, b := range l.boxes {
 		if b.PackedAt != b.DoorAt {
 			packed[string(b.Box)] = b.PackedAt
 		}
@@ -139,9 +146,9 @@ func (l *life) in(use int) (out []nucleicpb.Registered) {
 }
 
 // said is the fact of a kind that was said of a use; nil: none was.
-func (l *life) said(kind nucleicpb.Kind, use int) *nucleicpb.Fact {
+func (l *life) said(kind nucleicpb.Kind, use int) *handling {
 	for i := range l.rest {
-		if f := &l.rest[i]; f.Kind == kind && max(0, nucleicpb.UseAt(l.uses, f.At())) == use {
+		if f := &l.rest[i]; f.kind == kind && l.useAround(f.at) == use {
 			return f
 		}
 	}
@@ -190,7 +197,7 @@ func (m *Machine) registeredAgain(r machine.Reader, f *nucleicpb.Fact, command [
 	}
 	pool := reg.Pool
 	if opened := l.said(nucleicpb.KindTubeOpened, use); opened != nil {
-		pool = opened.TubeOpened.Pool
+		pool = opened.pool
 	} else if len(mates) > 0 {
 		pool = mates[0].Pool
 	}
@@ -199,7 +206,7 @@ func (m *Machine) registeredAgain(r machine.Reader, f *nucleicpb.Fact, command [
 	}
 	offline := reg.Channel == nucleicpb.ChannelOffline
 	switch sealed := l.said(nucleicpb.KindTubeSealed, use); {
-	case sealed != nil && !(offline && reg.SampledAt <= sealed.TubeSealed.SealedAt+Ahead.Milliseconds()):
+	case sealed != nil && !(offline && reg.SampledAt <= sealed.at+Ahead.Milliseconds()):
 		return rejected(TubeSealed)
 	case pool != reg.Pool:
 		return rejected(PoolMismatch)
@@ -299,7 +306,7 @@ func (m *Machine) openedAgain(r machine.Reader, f *nucleicpb.Fact, plain machine
 	use := nucleicpb.UseAt(l.uses, at)
 	held := l.said(nucleicpb.KindTubeOpened, use)
 	switch {
-	case use < 1 || held != nil && held.TubeOpened.Pool != f.TubeOpened.Pool:
+	case use < 1 || held != nil && held.pool != f.TubeOpened.Pool:
 		return plain
 	case held != nil:
 		return duplicate

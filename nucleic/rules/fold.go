@@ -149,7 +149,7 @@ func (m *Machine) foldHead(tx machine.Tx, t *tube, f *nucleicpb.Fact, raw []byte
 func (t *tube) merge(f *nucleicpb.Fact, raw []byte) bool {
 	if len(t.head) == 0 && f.Kind == nucleicpb.KindResulted { // of most tubes nothing else is ever said
 		t.head = append(binary.AppendUvarint(make([]byte, 0, len(raw)+2), uint64(len(raw))), raw...)
-		t.sum = summary{facts: 1, reported: true, found: f.Resulted.Outcome != nucleicpb.OutcomeNegative}
+		t.sum = summary{facts: 1, results: 1, upgraded: isUpgraded(f.Resulted), found: f.Resulted.Outcome != nucleicpb.OutcomeNegative}
 		t.sum.count(&f.Resulted)
 		return true
 	}
@@ -270,15 +270,17 @@ func (m *Machine) settle(tx machine.Tx, t *tube, changed bool) {
 		t.exists = true
 		tx.Set(plainKey(m.key[:], tableHead, t.code), t.head)
 	}
-	next, last := t.derive(), t.index
+	next, last := t.nextIndex(tx), t.index
 	if next == last {
 		return
 	}
 	t.index = next
+	t.rowsByUse(last, func(key, _ []byte) { tx.Delete(key) })
 	m.move(tx, t, tableWaiting, last.waiting, last.waitingAt, next.waiting, next.waitingAt)
 	m.move(tx, t, tableUnregistered, last.unregistered, last.unregisteredAt, next.unregistered, next.unregisteredAt)
 	m.move(tx, t, tablePacked, last.packed, last.packedAt, next.packed, next.packedAt)
 	m.move(tx, t, tableTakenBack, last.takenBackAt != 0, last.takenBackAt, next.takenBackAt != 0, next.takenBackAt)
+	t.rowsByUse(next, tx.Set)
 	if next.conflicts != last.conflicts {
 		m.mark(tx, t, next.conflicts)
 	}

@@ -24,6 +24,7 @@ import (
 //	p packed tube           worklist: packed but not received (no value)
 //	c tube                  worklist: conflicts, with their kinds as bits
 //	t taken tube            worklist: positives that one person took back (no value)
+//	i tube                  where the uses of a label stand on the worklists (index.go)
 //	l len site day tube     a site's tubes of a day (no value)
 //	q id                    proposal: its facts, as in a head
 //	a proposed id           proposals that nobody has decided, or two in different ways (no value)
@@ -44,6 +45,7 @@ const (
 	tablePacked       = 'p'
 	tableConflict     = 'c'
 	tableTakenBack    = 't'
+	tableByUse        = 'i'
 	tableSiteTubes    = 'l'
 
 	tableProposal  = 'q'

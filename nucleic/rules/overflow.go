@@ -21,8 +21,8 @@ const againOverflow = 2
 func (t *tube) overflows() bool { return len(t.members) >= MaxMembers || t.sum.facts >= MaxTubeFacts/2 }
 
 func (m *Machine) foldOverflow(tx machine.Tx, reg *nucleicpb.Registered, body []byte) {
-	m.settle(tx, m.tube(tx, reg.Tube), false) // it may be the first that is heard of the tube
 	m.storeSwab(tx, tableOverflow, reg, body)
+	m.settle(tx, m.tube(tx, reg.Tube), false)
 }
 
 func (m *Machine) storeSwab(tx machine.Tx, table byte, reg *nucleicpb.Registered, body []byte) {
@@ -48,6 +48,9 @@ func (t *tube) swabRows(r machine.Reader, table byte) iter.Seq[nucleicpb.Registe
 // since is where that ends; 0: they are all.
 func (t *tube) recentSwabs(r machine.Reader, at int64) (swabs, void []nucleicpb.Registered, since int64) {
 	earlier := 0
+	if at == 0 && t.overflows() {
+		swabs = make([]nucleicpb.Registered, 0, t.sum.facts+2*MaxMembers) // about as many: growing costs more than reading
+	}
 	for reg := range t.swabRows(r, tableOverflow) {
 		if reg.Rev() <= t.voided(reg.Person) {
 			void = append(void, reg)

@@ -110,7 +110,7 @@ func (m *Machine) needsWeighing(r machine.Reader, f *nucleicpb.Fact) bool {
 		return m.tube(r, f.Tube()).sum.found || f.Registered.Rev() > 1
 	case nucleicpb.KindResulted:
 		s := &m.tube(r, f.Tube()).sum
-		return s.reported || mayOverrule(&f.Resulted) || s.received && !bytes.Equal(s.receiver, f.Resulted.Lab)
+		return s.results > 0 || mayOverrule(&f.Resulted) || s.received && !bytes.Equal(s.receiver, f.Resulted.Lab)
 	}
 	return f.Kind == nucleicpb.KindAmended || f.Kind == nucleicpb.KindCorrected
 }

@@ -42,7 +42,8 @@ type Tube struct {
 	Conflicts   uint64            // bits, see ConflictNames
 	Uses        []nucleicpb.Use   // the oldest first
 
-	life *life
+	life  *life
+	byUse bool // as it stands on the worklists
 }
 
 // KnownTo reports whether a lab has reported on the tube, or has received it in time to have it.
@@ -100,7 +101,7 @@ func ReadTube(r machine.Reader, code []byte) (*Tube, bool) {
 	if !held.exists {
 		return nil, false
 	}
-	t := &Tube{Code: held.code, Verdict: held.sum.verdict, Conflicts: held.index.conflicts}
+	t := &Tube{Code: held.code, Verdict: held.sum.verdict, Conflicts: held.index.conflicts, byUse: held.index.byUse != ""}
 	v := readVerdicts(held.head, t.add)
 	t.Corrections = v.voids
 	for reg := range held.swabRows(r, tableOverflow) {

@@ -14,7 +14,7 @@ import (
 func (m *Machine) withRecalls(r machine.Reader, raw []byte) []byte {
 	switch f := &m.fact; {
 	case f.Kind == nucleicpb.KindCorrected, f.Kind == nucleicpb.KindDecided:
-	case f.Kind != nucleicpb.KindRegistered, f.Registered.Rev() == 1 && !m.tube(r, f.Registered.Tube).sum.corrected:
+	case f.Kind != nucleicpb.KindRegistered, !m.tube(r, f.Registered.Tube).mayRecall(r, &f.Registered):
 		return raw
 	}
 	var f nucleicpb.Fact
@@ -27,6 +27,16 @@ func (m *Machine) withRecalls(r machine.Reader, raw []byte) []byte {
 		return raw
 	}
 	return f.Append(nil)
+}
+
+func (t *tube) mayRecall(r machine.Reader, reg *nucleicpb.Registered) bool {
+	return reg.Rev() > 1 || t.sum.corrected || t.awaitsUpgrade(r, reg)
+}
+
+// awaitsUpgrade reports whether a swab may begin another use of a label that has no fact of
+// versionAmendments. It then recalls itself, and so is one: see index.go.
+func (t *tube) awaitsUpgrade(r machine.Reader, reg *nucleicpb.Registered) bool {
+	return reg.Person != nil && (t.mayOpenUse(reg.SampledAt) || t.sum.results > 1) && !t.upgraded(r)
 }
 
 // recalls names the swab that a fact leaves out of the roster, and those that it leaves in the span of a void one.
@@ -42,6 +52,9 @@ func (t *tube) recalls(r machine.Reader, f *nucleicpb.Fact) (out []byte) {
 			loser = reg
 		}
 		out = nucleicpb.AppendRecalled(out, loser)
+	}
+	if out == nil && t.awaitsUpgrade(r, &reg) {
+		return nucleicpb.AppendRecalled(nil, reg)
 	}
 	return out
 }
@@ -94,7 +107,7 @@ func (m *Machine) foldRecalls(tx machine.Tx, tube, recalls []byte) {
 	}
 }
 
-// addRecalled adds the swabs that are held nowhere else. Only a correction, a revision or a swab that waited recalls any.
+// addRecalled adds the swabs that are held nowhere else. Only a correction, a revision or a swab that waited recalls such.
 func (l *life) addRecalled(r machine.Reader, t *tube) {
 	if !t.sum.corrected && !t.sum.found && !slices.ContainsFunc(t.members, func(m member) bool { return m.revision > 1 }) {
 		return

@@ -106,7 +106,7 @@ func (m *Machine) decide(r machine.Reader, at int64, f *nucleicpb.Fact, command 
 }
 
 // eventful reports whether a result has more to be judged by than who is in the roster.
-func (t *tube) eventful() bool { return t.sum.reported || t.overflows() }
+func (t *tube) eventful() bool { return t.sum.results > 0 || t.overflows() }
 
 func rejected(code string) machine.Decision {
 	return machine.Decision{Status: machine.Rejected, Code: code}

@@ -38,13 +38,16 @@ type summary struct {
 	receiver    []byte            // the one lab that did; nil: none or several
 	found       bool              // a result is held that is not negative, void or not
 	takenBackAt int64             // see verdicts.takenBack
-	reported    bool              // a result or an amendment is held, void or not
-	amended     bool              // an amendment is
+	amended     bool              // an amendment is held
 	resulted    bool              // some result is not void
 	reportedAt  int64             // earliest of those
 	verdict     nucleicpb.Verdict // of those
 	corrected   bool              // a correction is held
 	rebinds     []rebind
+
+	results      int  // and amendments, void or not
+	upgraded     bool // one of them was taken under versionAmendments
+	swabbedAgain bool // a swab of a later use is held
 }
 
 // rebind is one correction that put another person in a member's place.
@@ -84,6 +87,7 @@ type index struct {
 	waitingAt, unregisteredAt, packedAt int64
 	takenBackAt                         int64 // 0: not on that list
 	conflicts                           uint64
+	byUse                               string // the row of a label that is listed by use (index.go)
 }
 
 func (t *tube) find(person []byte) *member {
@@ -121,6 +125,7 @@ type crowd struct {
 	first, last int64          // sampling times
 	pool        nucleicpb.Pool // the largest named
 	mixed       bool           // they name different pools
+	revised     bool           // one has a later revision
 }
 
 // recount works the crowd out anew, after a member has changed.
@@ -141,7 +146,7 @@ func (c *crowd) add(m *member) {
 	c.live++
 	c.first, c.last = min(c.first, m.sampledAt), max(c.last, m.sampledAt)
 	c.mixed = c.mixed || m.pool != c.pool
-	c.pool = max(c.pool, m.pool)
+	c.pool, c.revised = max(c.pool, m.pool), c.revised || m.revision > 1
 }
 
 // derive works the index (on which worklists the tube stands) out of the set of its
@@ -302,6 +307,7 @@ func summarise(head []byte) summary {
 // add counts a fact that stands by itself.
 func (s *summary) add(f *nucleicpb.Fact) {
 	if f.Again() && f.Kind != nucleicpb.KindLabReceived {
+		s.swabbedAgain = s.swabbedAgain || f.Kind == nucleicpb.KindRegistered
 		return // of a later use: judgeAgain reads those
 	}
 	switch f.Kind {
@@ -338,7 +344,7 @@ func (s *summary) correct(voids []nucleicpb.Corrected) {
 // judge counts the results that are neither void nor superseded. A head knows no swabs, so
 // amendments find their results by the times of testing alone.
 func (s *summary) judge(v *verdicts) {
-	s.reported, s.takenBackAt = len(v.results) > 0, v.takenBack()
+	s.results, s.upgraded, s.takenBackAt = len(v.results), slices.ContainsFunc(v.results, isUpgraded), v.takenBack()
 	s.found = slices.ContainsFunc(v.results, func(r nucleicpb.Resulted) bool { return r.Outcome != nucleicpb.OutcomeNegative })
 	for _, r := range nucleicpb.Amend(nil, v.valid()) {
 		s.amended = s.amended || r.Status != nucleicpb.StatusFinal
@@ -346,6 +352,10 @@ func (s *summary) judge(v *verdicts) {
 			s.count(&r)
 		}
 	}
+}
+
+func isUpgraded(r nucleicpb.Resulted) bool {
+	return r.Again == nucleicpb.AgainByTest || r.Status != nucleicpb.StatusFinal
 }
 
 func (s *summary) count(r *nucleicpb.Resulted) {
@@ -370,5 +380,5 @@ func (t *tube) load(r machine.Reader, code, key []byte) {
 		t.members = append(t.members, m)
 	}
 	t.recount()
-	t.index = t.derive()
+	t.index = t.storedIndex(r, key)
 }

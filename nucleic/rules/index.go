@@ -1,0 +1,162 @@
+package rules
+
+import (
+	"cmp"
+	"encoding/binary"
+	"math"
+	"slices"
+
+	"qianma/cluster/machine"
+	"qianma/nucleic/nucleicpb"
+)
+
+// Each use of a label stands on the worklists by itself. Working that out reads the whole label, so it is
+// done only where there may be several, and kept in a row: the conflicts, then each entry's table and time.
+// Release 0.2 takes all uses for one tube, and has to fold to the same rows. So a label is listed by use
+// only once it has a fact of versionAmendments.
+
+const entrySize = 1 + 8
+
+// mayBeReused is false for nearly all tubes, and only for those with one use.
+func (t *tube) mayBeReused() bool {
+	c, s := &t.crowd, &t.sum
+	return s.results > 1 || s.corrected || s.swabbedAgain || c.revised || t.overflows() || c.live > 0 && t.mayOpenUse(c.last)
+}
+
+// mayOpenUse reports whether a swab may be of another use than the roster's people or the result.
+func (t *tube) mayOpenUse(at int64) bool {
+	c := &t.crowd
+	return c.live > 0 && max(at-c.first, c.last-at) >= (nucleicpb.Apart-nucleicpb.Span).Milliseconds() || nucleicpb.Stale(at, t.sum.verdict.TestedAt)
+}
+
+// upgraded reports whether the tube has a result or a swab that only versionAmendments makes.
+func (t *tube) upgraded(r machine.Reader) bool {
+	if t.sum.upgraded || t.index.byUse != "" {
+		return true
+	}
+	for _, table := range []byte{tableRecalled, tableOverflow} {
+		for range t.swabRows(r, table) {
+			return true
+		}
+	}
+	return false
+}
+
+// storedIndex is what nextIndex gave when the tube last changed.
+func (t *tube) storedIndex(r machine.Reader, key []byte) index {
+	if t.mayBeReused() {
+		if row, ok := r.Get(plainKey(key, tableByUse, t.code)); ok {
+			return t.indexOf(row)
+		}
+	}
+	return t.derive()
+}
+
+func (t *tube) nextIndex(r machine.Reader) index {
+	if !t.mayBeReused() || !t.upgraded(r) {
+		return t.derive()
+	}
+	l := lifeOf(r, t, 0)
+	l.work(0, nil)
+	// ConflictStale over all uses is how people learn that a barcode was used twice.
+	bits := t.conflicts(&t.crowd) & (ConflictRebound | ConflictStale)
+	var entries []byte
+	for _, u := range l.tubes() {
+		x := u.derive()
+		bits |= x.conflicts
+		entries = appendEntry(entries, x.waiting, tableWaiting, x.waitingAt)
+		entries = appendEntry(entries, x.unregistered, tableUnregistered, x.unregisteredAt)
+		entries = appendEntry(entries, x.packed, tablePacked, x.packedAt)
+	}
+	return t.indexOf(append(binary.AppendUvarint(nil, bits), entries...))
+}
+
+func appendEntry(dst []byte, listed bool, table byte, at int64) []byte {
+	if !listed {
+		return dst
+	}
+	return appendPlace(append(dst, table), at, nil)
+}
+
+func (t *tube) indexOf(row []byte) index {
+	bits, _ := binary.Uvarint(row)
+	return index{byUse: string(row), conflicts: bits, takenBackAt: t.sum.takenBackAt}
+}
+
+// rowsByUse calls fn with each row that the index of a label stands for.
+func (t *tube) rowsByUse(x index, fn func(key, value []byte)) {
+	if x.byUse == "" {
+		return
+	}
+	row := []byte(x.byUse)
+	fn(plainKey(nil, tableByUse, t.code), row)
+	_, n := binary.Uvarint(row)
+	for entry := range slices.Chunk(row[n:], entrySize) {
+		fn(slices.Concat(entry, t.code), nil)
+	}
+}
+
+// useAround is the use that something at a time is counted to.
+func (l *life) useAround(at int64) int { return max(0, nucleicpb.UseAt(l.uses, at)) }
+
+// tubes sums each use up as a tube of its own, and last the results that wait for a swab.
+func (l *life) tubes() []tube {
+	out := make([]tube, len(l.uses)+1)
+	for i := range l.swabs {
+		s := &l.swabs[i]
+		if u := &out[l.useAround(s.SampledAt)]; u.find(s.Person) == nil {
+			m := u.add(s.Person, s.Pool.Cap())
+			m.set(s)
+			u.crowd.add(m)
+		}
+	}
+	for i := range l.amended {
+		if r := &l.amended[i]; r.Outcome != nucleicpb.OutcomePending {
+			k := nucleicpb.UseOf(l.uses, r)
+			if k < 0 {
+				k = len(l.uses)
+			}
+			out[k].sum.count(r)
+		}
+	}
+	for k := range l.uses {
+		out[k].sum.verdict = l.uses[k].Verdict
+	}
+	l.addTransport(out)
+	return out
+}
+
+// addTransport gives each use its seal, packing and reception.
+func (l *life) addTransport(uses []tube) {
+	for _, f := range l.rest {
+		if f.kind == nucleicpb.KindTubeSealed {
+			s := &uses[l.useAround(f.at)].sum
+			s.sealed, s.sealedAt = true, min(cmp.Or(s.sealedAt, math.MaxInt64), f.at)
+		}
+	}
+	arrived := map[string]bool{}
+	for i := range l.receptions {
+		h := &l.receptions[i]
+		if arrived[string(h.Box)] = true; len(h.Box) == 0 {
+			uses[l.useAround(h.ReceivedAt)].sum.received = true
+		}
+	}
+	for _, b := range l.boxes {
+		s := &uses[l.useAround(b.PackedAt)].sum
+		s.packed, s.packedAt = true, min(cmp.Or(s.packedAt, math.MaxInt64), b.PackedAt)
+		s.received = s.received || arrived[string(b.Box)]
+	}
+}
+
+// Narrow leaves the people and labs of the use that an entry of a worklist is about.
+func (t *Tube) Narrow(list Worklist, e *Entry) {
+	if !t.byUse || len(t.Uses) < 2 || list != RegistrationsWithoutResult && list != PackedNotReceived {
+		return
+	}
+	l := t.life
+	use := l.useAround(e.Since)
+	t.Members = slices.DeleteFunc(t.Members, func(m Member) bool { return l.useAround(m.SampledAt) != use })
+	l.results = slices.DeleteFunc(l.results, func(r nucleicpb.Resulted) bool { return nucleicpb.UseOf(l.uses, &r) != use })
+	l.receptions = slices.DeleteFunc(l.receptions, func(h nucleicpb.LabReceived) bool { return l.useAround(h.ReceivedAt) != use })
+	t.Receptions, t.Opened = l.receptions, nil
+}
