@@ -62,6 +62,42 @@ func TestARerunOfAUseWithItsOwnResultIsNoStray(t *testing.T) {
 	}
 }
 
+func TestTheNextUsesOwnResultLeavesARerunInDoubt(t *testing.T) {
+	for name, rerun := range map[string]m{
+		"tested before it":         resultAt("positive", -4, "revision", 2),
+		"a correction":             resultAt("positive", -4, "status", "corrected"),
+		"received before the swab": resultAt("positive", -2, "revision", 2, "received_at", stamp(-29*time.Hour)),
+	} {
+		c := newCarrier(t, access.Enforce)
+		c.booth.atOnce("/v1/registrations", c.swabAt(1, -30))
+		c.lab.atOnce("/v1/results", resultAt("negative", -28))
+		c.boothA.atOnce("/v1/registrations", c.swabAt(2, -6, "site", siteA))
+		c.lab.do("POST", "/v1/results", rerun)
+		c.lab.do("POST", "/v1/results", resultAt("negative", -3))
+		if got := strayCounties(t, c.door); !slices.Equal(got, []string{countyB}) {
+			t.Errorf("%s: strays in %v", name, got)
+		}
+	}
+}
+
+func TestARerunIsItsLabsWhileAnotherHasTheNextUse(t *testing.T) {
+	c, received := newCarrier(t, access.Enforce), stamp(-29*time.Hour)
+	c.booth.atOnce("/v1/registrations", c.swabAt(1, -30))
+	c.lab.atOnce("/v1/results", resultAt("positive", -28, "received_at", received))
+	c.boothA.atOnce("/v1/registrations", c.swabAt(2, -6, "site", siteA))
+	c.lab.atOnce("/v1/results", resultAt("negative", -5, "received_at", received, "status", "corrected"))
+	c.officer.lists(takenBack, 1)
+	c.lab.atOnce("/v1/results", resultAt("positive", -4, "received_at", received, "status", "corrected"))
+	c.officerA.lists(withoutResult, 1)
+	if got := strayCounties(t, c.door); !slices.Equal(got, []string{countyA}) {
+		t.Errorf("while the next use has no result: strays in %v", got)
+	}
+	c.lab2.atOnce("/v1/results", resultAt("negative", -3, "lab", "lab-2"))
+	if got := strayCounties(t, c.door); got != nil {
+		t.Errorf("strays in %v", got)
+	}
+}
+
 func TestAPositiveWithTheWrongDayIsAStray(t *testing.T) {
 	for reported, want := range map[time.Duration][]string{-1: {countyB}, -26: nil} {
 		c := newCarrier(t, access.Enforce)

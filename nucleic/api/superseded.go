@@ -54,9 +54,10 @@ func (a *API) markSuperseded(r *http.Request, rows []row, outcomes []web.Outcome
 
 // superseded reports whether a lab has reported an outcome in a use of the tube, and no such report counts.
 func superseded(t *rules.Tube, m *nucleicpb.Resulted) (held bool) {
+	use := func(r *nucleicpb.Resulted) int { return nucleicpb.UseAt(t.Uses, nucleicpb.PlacedAt(t.Uses, r)) }
 	for i := range t.Results {
 		h := &t.Results[i]
-		if bytes.Equal(h.Lab, m.Lab) && h.Outcome == m.Outcome && nucleicpb.UseAt(t.Uses, h.TestedAt) == nucleicpb.UseAt(t.Uses, m.TestedAt) {
+		if bytes.Equal(h.Lab, m.Lab) && h.Outcome == m.Outcome && use(&h.Resulted) == use(m) {
 			if !h.Voided {
 				return false
 			}

@@ -26,7 +26,7 @@ func Amend(swabs []int64, results []Resulted) []Resulted {
 	}
 	groups := map[group][]int{}
 	for i := range results {
-		g := group{string(results[i].Lab), claimant(uses, results[i].testedAt())}
+		g := group{string(results[i].Lab), claimant(uses, &results[i])}
 		groups[g] = append(groups[g], i)
 	}
 	amended := slices.Clone(results)

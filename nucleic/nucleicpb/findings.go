@@ -32,7 +32,7 @@ func findingsOf(uses []Use, k int, results, amended []Resulted) string {
 	var names []string
 	for i := range amended {
 		r, sent := &amended[i], &results[i]
-		if !slices.Contains(outcomes, r.Outcome) || !r.isResult() || claimant(uses, r.testedAt()) != k {
+		if !slices.Contains(outcomes, r.Outcome) || !r.isResult() || claimant(uses, r) != k {
 			continue
 		}
 		var reported int64 // of a result that is sent twice it may differ

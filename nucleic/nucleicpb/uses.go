@@ -21,6 +21,7 @@ type Use struct {
 	tested   int64   // its first result; 0: none
 	settled  uint32  // the highest revision reported within Apart of that
 	findings string
+	reruns   *rerun // of the whole tube, in its first use
 }
 
 // AppendUses works out the uses of one tube behind dst, the oldest first. swabs
@@ -28,7 +29,7 @@ type Use struct {
 //
 // A swab opens a new use when it comes Apart after the one before it, or Skew
 // after a result of the use before. A result is about the last use that was
-// opened before it. One that was tested Apart after the first result of its use
+// opened before it (PlacedAt). One that was tested Apart after the first result of its use
 // is about it only with a higher revision than was told till then: else the tube
 // was used again, and the result waits for a swab. While one waits that is not
 // negative, the use before it is in conflict: the tube may have been run again.
@@ -68,9 +69,18 @@ func AppendUses(dst []Use, swabs []int64, results []Resulted) []Use {
 // appendOpened appends the uses, without their results. A test that was corrected or
 // withdrawn since still ends a use: the swabs after it are not those that it was about.
 func appendOpened(dst []Use, swabs []int64, results []Resulted) []Use {
+	out := appendSplit(dst, swabs, results, nil)
+	if reruns := findReruns(out[len(dst):], results); reruns != nil { // these end no use
+		out = appendSplit(dst, swabs, results, reruns)
+		out[len(dst)].reruns = reruns
+	}
+	return out
+}
+
+func appendSplit(dst []Use, swabs []int64, results []Resulted, reruns *rerun) []Use {
 	tests := make([]int64, 0, 8)
 	for i := range results {
-		if results[i].Status != StatusWithdrawn {
+		if results[i].Status != StatusWithdrawn && reruns.find(&results[i]) == nil {
 			tests = append(tests, results[i].testedAt())
 		}
 	}
@@ -90,7 +100,7 @@ func appendOpened(dst []Use, swabs []int64, results []Resulted) []Use {
 func findFirstTests(uses []Use, results []Resulted) {
 	for i := range results {
 		t := results[i].testedAt()
-		if k := useOf(uses, t); k >= 0 && results[i].isResult() && (uses[k].tested == 0 || t < uses[k].tested) {
+		if k := useOf(uses, PlacedAt(uses, &results[i])); k >= 0 && results[i].isResult() && (uses[k].tested == 0 || t < uses[k].tested) {
 			uses[k].tested = t
 		}
 	}
@@ -101,7 +111,7 @@ func claims(uses []Use, results []Resulted) iter.Seq2[*Resulted, int] {
 	return func(yield func(*Resulted, int) bool) {
 		for i := range results {
 			r := &results[i]
-			if k := claimant(uses, r.testedAt()); k >= 0 && r.isResult() && !yield(r, k) {
+			if k := claimant(uses, r); k >= 0 && r.isResult() && !yield(r, k) {
 				return
 			}
 		}
@@ -134,7 +144,7 @@ func answered(uses []Use, k int, r *Resulted, results []Resulted) bool {
 // UseOf is the index of the use that a result is about; -1: it waits for a swab, or for
 // an operator.
 func UseOf(uses []Use, r *Resulted) int {
-	if k := claimant(uses, r.testedAt()); k >= 0 && uses[k].counts(r) {
+	if k := claimant(uses, r); k >= 0 && uses[k].counts(r) {
 		return k
 	}
 	return -1
@@ -170,7 +180,8 @@ func useOf(uses []Use, testedAt int64) int {
 
 // claimant is useOf, but a use that was opened within Skew behind the test claims
 // a result that comes too late for the use before.
-func claimant(uses []Use, testedAt int64) int {
+func claimant(uses []Use, r *Resulted) int {
+	testedAt := PlacedAt(uses, r)
 	k := useOf(uses, testedAt)
 	if k >= 0 && k+1 < len(uses) && testedAt-uses[k].tested > Apart.Milliseconds() && !Stale(uses[k+1].Opened, testedAt) {
 		return k + 1

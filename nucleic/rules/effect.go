@@ -67,6 +67,9 @@ func (l *life) weigh(f *nucleicpb.Fact) *weighing {
 		after.recalled = slices.Concat(l.recalled, after.besideVoid())
 	}
 	was, becomes := l.outcomes(), after.outcomes()
+	if res := f.Result(); res != nil { // the uses without it do not know it for a rerun
+		w.reports[0].TestedAt = nucleicpb.PlacedAt(after.uses, res)
+	}
 	for key := range becomes {
 		if _, held := was[key]; !held {
 			was[key] = NotInTube
@@ -179,7 +182,7 @@ func (w *weighing) weakens(lab []byte) bool {
 	uses := w.before.uses
 	for _, e := range w.effects {
 		against := func(res nucleicpb.Resulted) bool {
-			late := len(w.reports) > 0 && nucleicpb.UseOf(uses, &res) < 0 && nucleicpb.UseAt(uses, res.TestedAt) == nucleicpb.UseAt(uses, e.SampledAt)
+			late := len(w.reports) > 0 && nucleicpb.UseOf(uses, &res) < 0 && w.before.placeOf(&res) == nucleicpb.UseAt(uses, e.SampledAt)
 			return gravity(res.Outcome) > 0 && !bytes.Equal(res.Lab, lab) && (late || w.before.isAbout(&res, e.SampledAt))
 		}
 		if gravity(e.Becomes) < gravity(e.Was) && slices.ContainsFunc(w.before.amended, against) {
@@ -203,7 +206,7 @@ func (l *life) has(lab []byte, res *nucleicpb.Resulted) bool {
 	own, others := int64(math.MaxInt64), int64(math.MaxInt64)
 	for i := range l.results {
 		switch h := &l.results[i]; {
-		case !sameUse(h.TestedAt):
+		case !sameUse(nucleicpb.PlacedAt(l.uses, h)):
 		case bytes.Equal(h.Lab, lab):
 			own = min(own, h.DoorAt)
 		case l.counts(h):

@@ -65,7 +65,8 @@ func (t *Tube) TakenBack() bool {
 			return false
 		}
 		otherUse := func(o nucleicpb.Resulted) bool {
-			first, last := min(o.TestedAt, p.TestedAt)+nucleicpb.Skew.Milliseconds(), max(o.TestedAt, p.TestedAt)
+			a, b := nucleicpb.PlacedAt(t.Uses, &o), nucleicpb.PlacedAt(t.Uses, &p)
+			first, last := min(a, b)+nucleicpb.Skew.Milliseconds(), max(a, b)
 			return max(0, nucleicpb.UseAt(t.Uses, first)) < nucleicpb.UseAt(t.Uses, last)
 		}
 		laterSwab := func(c nucleicpb.Corrected) bool { // a newer revision hides when the void swab was taken

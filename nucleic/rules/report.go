@@ -81,13 +81,13 @@ func (l *life) repeated(res *nucleicpb.Resulted) (d machine.Decision, ok bool) {
 // strays reports whether a correction finds nothing of its lab in its use of the tube,
 // while a result of that lab counts in the use before: it may bear the time of a rerun.
 func (l *life) strays(res *nucleicpb.Resulted) bool {
-	use, before := nucleicpb.UseAt(l.uses, res.TestedAt), false
+	use, before := l.placeOf(res), false
 	if res.Status != nucleicpb.StatusCorrected || use < 1 {
 		return false
 	}
 	for i := range l.results {
 		if h := &l.results[i]; bytes.Equal(h.Lab, res.Lab) {
-			at := nucleicpb.UseAt(l.uses, h.TestedAt)
+			at := l.placeOf(h)
 			if at == use {
 				return false
 			}
@@ -95,6 +95,11 @@ func (l *life) strays(res *nucleicpb.Resulted) bool {
 		}
 	}
 	return before
+}
+
+// placeOf is the use that a result falls into, whether or not it counts there; -1: before all.
+func (l *life) placeOf(res *nucleicpb.Resulted) int {
+	return nucleicpb.UseAt(l.uses, nucleicpb.PlacedAt(l.uses, res))
 }
 
 // together reports whether two results are about one use, or wait for the same one.
@@ -106,9 +111,9 @@ func (l *life) together(a, b *nucleicpb.Resulted) bool {
 // nextRevision is the number of an amendment: one more than its lab has given in its use.
 // It names the amendment, and decides nothing.
 func (l *life) nextRevision(res *nucleicpb.Resulted) uint32 {
-	next, use := res.Revision, nucleicpb.UseAt(l.uses, res.TestedAt)
+	next, use := res.Revision, l.placeOf(res)
 	for i := range l.results {
-		if h := &l.results[i]; bytes.Equal(h.Lab, res.Lab) && nucleicpb.UseAt(l.uses, h.TestedAt) == use {
+		if h := &l.results[i]; bytes.Equal(h.Lab, res.Lab) && l.placeOf(h) == use {
 			next = max(next, h.Revision+1)
 		}
 	}
@@ -161,7 +166,7 @@ func (l *life) completeWithdrawal(w *nucleicpb.Resulted, now int64) (d machine.D
 		h := &l.results[i]
 		switch {
 		case !bytes.Equal(h.Lab, w.Lab) || l.void(h) || w.ReportedAt != 0 && h.ReportedAt > w.ReportedAt:
-		case w.TestedAt != 0 && (apart(h.TestedAt, w.TestedAt) || nucleicpb.UseAt(l.uses, h.TestedAt) != nucleicpb.UseAt(l.uses, w.TestedAt)):
+		case w.TestedAt != 0 && (apart(h.TestedAt, w.TestedAt) || l.placeOf(h) != l.placeOf(w)):
 		case h.Status == nucleicpb.StatusWithdrawn:
 			withdrawn = true
 		default:

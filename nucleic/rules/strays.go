@@ -40,7 +40,7 @@ func (t *Tube) Strays() (strays []nucleicpb.Registered) {
 			first := slices.ContainsFunc(results, func(r nucleicpb.Resulted) bool { // and no mere correction of an earlier use's
 				return r.IsFirst() && nucleicpb.UseOf(uses, &r) == k
 			})
-			for _, j := range rivals(uses, k, times, results) {
+			for _, j := range append(rivals(uses, k, times, results), passedOver(uses, k, results)...) {
 				if live >= 0 || uses[j].Verdict.Outcome == nucleicpb.OutcomePending { // else the rerun has stayed theirs
 					strays = append(strays, firstOfEachSite(in[j])...)
 				}
@@ -83,10 +83,34 @@ func rivals(uses []nucleicpb.Use, k int, swabs []int64, results []nucleicpb.Resu
 		return out
 	}
 	without := nucleicpb.AppendUses(nil, swabs[:slices.Index(swabs, uses[j+1].Opened)], results)
-	if !slices.ContainsFunc(results, func(r nucleicpb.Resulted) bool {
+	if hasLooseRerun(uses, k, results) || !slices.ContainsFunc(results, func(r nucleicpb.Resulted) bool {
 		return r.Status == nucleicpb.StatusFinal && nucleicpb.UseOf(uses, &r) == k && nucleicpb.UseOf(without, &r) != j
 	}) {
 		out = append(out, j)
+	}
+	return out
+}
+
+// hasLooseRerun reports whether a use has a positive correction or revision that continues none of its first results:
+// it was tested before them, or its tube was received before the swabs.
+func hasLooseRerun(uses []nucleicpb.Use, k int, results []nucleicpb.Resulted) bool {
+	own := slices.DeleteFunc(slices.Clone(results), func(r nucleicpb.Resulted) bool { return nucleicpb.UseOf(uses, &r) != k })
+	return slices.ContainsFunc(own, func(r nucleicpb.Resulted) bool {
+		continued := func(o nucleicpb.Resulted) bool {
+			return o.IsFirst() && o.TestedAt <= r.TestedAt && (o.ReceivedAt == r.ReceivedAt || !nucleicpb.Stale(uses[k].Opened, r.ReceivedAt))
+		}
+		return r.Outcome == nucleicpb.OutcomePositive && r.Status != nucleicpb.StatusWithdrawn && !slices.ContainsFunc(own, continued)
+	})
+}
+
+// passedOver are the later uses without a result during which a use's tube was run again: a lab that keeps
+// one record for a barcode reports their tests so.
+func passedOver(uses []nucleicpb.Use, k int, results []nucleicpb.Resulted) (out []int) {
+	for i := range results {
+		j := nucleicpb.UseAt(uses, results[i].TestedAt)
+		if j > k && nucleicpb.UseOf(uses, &results[i]) == k && uses[j].Verdict.Outcome == nucleicpb.OutcomePending && !slices.Contains(out, j) {
+			out = append(out, j)
+		}
 	}
 	return out
 }

@@ -77,6 +77,43 @@ func TestAVoidInAPoolGivesItsPositiveToNobodyElse(t *testing.T) {
 	}
 }
 
+// Goal: a rerun that names the reception of an earlier result stays with that result's people, in any order.
+func TestARerunStaysWithTheTubeThatWasReceived(t *testing.T) {
+	old := func(outcome, status string, tested, revision int) labelRow {
+		row := resultRow("lab-1", outcome, status, tested, tested+30, revision)
+		row.body["received_at"] = labelTime(1500)
+		return row
+	}
+	own := func(outcome string, tested int) labelRow {
+		return resultRow("lab-1", outcome, "final", tested, tested+30, 1)
+	}
+	rerun, r := old("positive", "final", 3100, 2), rand.New(rand.NewPCG(1, 0))
+	for _, c := range []struct {
+		name, first, next string
+		rows              []labelRow
+	}{
+		{"a revision", "positive", "none", []labelRow{rerun}},
+		{"a correction", "positive", "none", []labelRow{old("positive", "corrected", 3100, 1)}},
+		{"just before the next swab", "positive", "none", []labelRow{old("positive", "final", 2990, 2)}},
+		{"before the next use's result", "positive", "negative", []labelRow{rerun, own("negative", 3300)}},
+		{"after it", "positive", "negative", []labelRow{rerun, own("negative", 3050)}},
+		{"a negative", "negative", "positive", []labelRow{old("negative", "final", 3100, 2), own("positive", 3050)}},
+		{"withdrawn", "none", "negative", []labelRow{rerun, own("negative", 3050), resultRow("lab-1", "positive", "withdrawn", 3100, 3400, 1)}},
+		{"a lab that keeps one reception for a barcode", "inconclusive", "positive", []labelRow{rerun, old("negative", "final", 3050, 1)}},
+	} {
+		rows := append(c.rows, swabRow(labelSites[0], 0, 1, 1440, 1), old("inconclusive", "final", 1600, 1), swabRow(labelSites[1], 1, 1, 3000, 1))
+		h, truth := newLabelHands(t), findings{{labelPerson(0), labelTime(1440)}: c.first, {labelPerson(1), labelTime(3000)}: c.next}
+		for range 12 {
+			r.Shuffle(len(rows), func(i, j int) { rows[i], rows[j] = rows[j], rows[i] })
+			approval := []labelRow{{by: "approver"}} // what was outdated meanwhile is sent again
+			if fault, log := h.play(labelStory{rows: slices.Concat(rows, approval, rows, approval)}); fault != "" || !maps.Equal(h.findings(), truth) {
+				t.Errorf("%s: %s\n%s", c.name, fault, strings.Join(log, "\n"))
+				break
+			}
+		}
+	}
+}
+
 // Times are minutes since labelEpoch.
 var labelEpoch = time.Date(2022, 1, 10, 0, 0, 0, 0, time.UTC)
 
