@@ -106,3 +106,51 @@ func TestARuleServiceRespellsNoReleasedRow(t *testing.T) {
 		g.colours("green", p)
 	}
 }
+
+func TestAnAppealAgainstACopyFollowsTheEditionsOfItsEvent(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.serviceSends(taken, serviceRow(p, "close_contact", "seat 12", 0, ""))
+	a := g.appealAgainst(p, g.rowWith(p, "seat 12"))
+	g.serviceSends(taken, serviceRow(p, "close_contact", "seat 12", 0, `,"reference":"R1"`))
+	g.later(time.Minute)
+	g.restrict(p, `,"reference":"R1","level":"orange"`)
+	g.colours("orange", p)
+	g.accepted(a)
+	g.colours("green", p)
+}
+
+func TestAnAppealAgainstAJoinedCopyFreesTheAppellantForGood(t *testing.T) {
+	g, p, q := newGate(t), somebody(1), somebody(2)
+	from := g.cell("from", 0)
+	g.serviceSends(taken, serviceRow(p, "close_contact", "train", 0, from+`,"reference":"R1"`))
+	g.serviceSends(taken, serviceRow(q, "close_contact", "train", 0, from))
+	copied := g.rowWith(q, "train")
+	g.decides("/v1/joins", p, q)
+	g.accepted(g.appealAgainst(p, copied))
+	g.decides("/v1/partings", p, q)
+	g.colours("green", p)
+	g.colours("red", q)
+}
+
+func TestARepeatOfAJoinedDocumentsDecisionOutlastsAParting(t *testing.T) {
+	g, p, q := newGate(t), somebody(1), somebody(2)
+	g.decides("/v1/joins", p, q)
+	g.restrict(p, `,"reference":"R1"`)
+	g.later(time.Minute)
+	g.restrict(p, `,"reference":"R1","level":"orange"`)
+	g.serviceSends(duplicated, serviceRow(q, "close_contact", "seat 12", 0, `,"reference":"R1"`))
+	g.colours("orange", p, q)
+	g.decides("/v1/partings", p, q)
+	g.colours("orange", p)
+	g.colours("red", q)
+}
+
+func TestAnAppealLeavesARuleServicesOtherReason(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.serviceSends(taken, serviceRow(p, "secondary_contact", "bus", 0, ""))
+	g.later(time.Minute)
+	g.restrict(p, `,"reference":"R1"`)
+	g.serviceSends(taken, serviceRow(p, "secondary_contact", "bus", 0, `,"reference":"R1"`))
+	g.accepted(g.appealAgainst(p, g.rowWith(p, "seat 12")))
+	g.colours("red", p)
+}

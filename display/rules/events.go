@@ -39,11 +39,11 @@ func (h *Held) releaseWith(row *Held) {
 }
 
 // Overrules reports whether people have put a restriction in the place of a rule service's row. Under a joined
-// document it has to tell of the same event, and the maker of a single one has to have seen the row.
+// document a list's has to tell of the same event, and the maker of a single one has to have seen the row.
 func (h *Held) Overrules(row *Held) bool {
 	f, was, listed := &h.Fact, &row.Fact, h.List != displaypb.ID{}
 	return !decisions.ByRule(f) && h.Matched == displaypb.ID{} && f.Reference != "" && decisions.SameReference(f, was) && f.At > decisions.EditionAt(was) &&
-		(f.Person == was.Person || decisions.SameEvent(f, listed, was) && (listed || decisions.EditionAt(was) <= f.FollowsJoined))
+		(f.Person == was.Person || listed && decisions.SameEvent(f, true, was) || !listed && decisions.EditionAt(was) <= f.FollowsJoined)
 }
 
 // FactOf is the fact of a row.

@@ -64,7 +64,9 @@ func tellsMore(e, r *row) bool {
 
 // superseded reports whether an edition under a joined document has taken a row's place.
 func (m *Model) superseded(r *row) bool {
-	return slices.ContainsFunc(m.allEditions(r), func(e *row) bool { return e.person != r.person && m.decided(e) && follows(e, r) })
+	return slices.ContainsFunc(m.allEditions(r), func(e *row) bool {
+		return e.person != r.person && m.decided(e) && (follows(e, r) || !r.at.After(e.sawJoined))
+	})
 }
 
 // released reports whether a release has ended a row, or the one under a joined document that it follows.
@@ -80,7 +82,7 @@ func (m *Model) endingWith(named map[*row]time.Time) map[*row]time.Time {
 	all := map[*row]time.Time{}
 	for r := range named {
 		for _, e := range m.allEditions(r) {
-			ends := follows(r, e) || e.Level <= r.Level && (tellsMore(e, r) || tellsMore(r, e) || e.list != nil && e.list == r.list && e.Reason == r.Reason)
+			ends := follows(r, e) || e.Level <= r.Level && (!e.at.After(r.sawJoined) || tellsMore(e, r) || tellsMore(r, e) || e.list != nil && e.list == r.list && e.Reason == r.Reason)
 			if e.person != r.person && ends && m.decided(e) && !m.released(e) {
 				all[e] = m.horizon(e)
 			}

@@ -56,7 +56,8 @@ type row struct {
 	beside       bool // its row adds to it
 	unseen       bool // by the row that is being read again
 
-	sender string
+	sender    string
+	sawJoined time.Time // of an officer's single row: the newest of its reference under a joined document
 
 	sent, dropped event // of a list's row
 	imposed       event
@@ -270,6 +271,9 @@ func (m *Model) Restrict(by Hand, p Person, o Order) Answer {
 	}
 	if m.closed(r) {
 		return Refused
+	}
+	for _, e := range where(m.allEditions(r), func(e *row) bool { return e.person != p && m.decided(e) }) {
+		r.sawJoined = later(r.sawJoined, e.at)
 	}
 	return m.proposeRow(by, r, proposal{offices: []Office{r.Source}})
 }

@@ -98,7 +98,8 @@ func (h *Handler) file(req *office.Request, in *appealInput) error {
 		f := &displaypb.Appealed{Person: d.Person, Division: cmp.Or(in.Division, d.office), Reference: in.Reference, At: rest.TimeOr(in.At, req.At)}
 		// Without details, one that names nothing is against what its own document holds.
 		if in.Restriction != "" || !detailed && len(d.Restrictions) > 0 && req.Restriction(person, d.Restrictions[0]) == nil {
-			f.Restriction = d.Restrictions[0]
+			named, _ := displaypb.ParseID(in.Restriction) // which may have copies, or a later edition in its place
+			f.Restriction = d.Restrictions[max(0, slices.Index(d.Restrictions, named))]
 		}
 		if f.KeyID, f.Sealed, err = h.Vault.Seal(d.Person, said); err != nil {
 			return err

@@ -52,6 +52,7 @@ func (x *history) anyNamed(named []displaypb.ID, fits func(was *rules.Held) bool
 func (x *history) following(named []displaypb.ID) []*rules.Held {
 	return x.held(func(h *rules.Held) bool {
 		return h.ReleasedAt == 0 && x.anyNamed(named, func(was *rules.Held) bool {
+			was.Fact.Reference = x.referenceOf(&was.Fact) // a copy has the editions of its event
 			return was.ID == h.ID || x.copies(&h.Fact, &was.Fact) || x.follows(h, was) && (h.Fact.At >= was.Fact.At || h.Fact.Cause == was.Fact.Cause && x.follows(was, h)) && !x.resumes(h, was)
 		})
 	})
@@ -148,6 +149,9 @@ func (x *history) otherEvent(h, was *rules.Held) bool {
 	anew := f.From > old.From && (listed || f.Evidence != old.Evidence || decisions.BeginsAnew(f, old) || cmp.Or(h.Matched, was.Matched) != displaypb.ID{})
 	if f.Cause == old.Cause {
 		return anew
+	}
+	if decisions.ByRule(f) && f.Follows != 0 && f.At > old.At { // it took the place of nothing
+		return true
 	}
 	other := !decisions.MilderExposure(f.Cause, old.Cause) && (f.Level == old.Level || f.Level < old.Level && x.apart(h, was))
 	return f.At > old.At && (anew && decisions.IsExposure(f.Cause) || other)

@@ -95,7 +95,7 @@ func (l *Lists) ReplaceJoinedBy(s *rules.State, read func(identity.Person, *rule
 		for n, row := range slices.Concat(other.Held, other.Waiting) { // a release outlasts the withdrawal of the edition that it named
 			for i := range s.Held {
 				h, from := &s.Held[i], max(row.Fact.From, 1)
-				if n < len(other.Held) && references.Follows(&row, h) && (row.List == displaypb.ID{} || !l.Find(row.List, false).byTime()) {
+				if n < len(other.Held) && references.Replaces(&row, h) && (row.List == displaypb.ID{} || !l.Find(row.List, false).byTime()) {
 					h.ReplacedAt = min(from, cmp.Or(h.ReplacedAt, from))
 				}
 				if row.ReleasedAt != 0 && h.ReleasedAt == 0 && h.Fact.Level <= row.Fact.Level && references.Continues(h, &row) && (h.List == displaypb.ID{} || !l.Find(h.List, false).byTime()) {

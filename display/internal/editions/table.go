@@ -91,7 +91,7 @@ func (t *Table) standing(f *displaypb.Restricted, documents ...*rules.State) (ro
 	}
 	return slices.DeleteFunc(rows, func(h *rules.Held) bool {
 		return slices.ContainsFunc(t.States, func(s *rules.State) bool {
-			return slices.ContainsFunc(s.Held, func(row rules.Held) bool { return references.Follows(&row, h) })
+			return slices.ContainsFunc(s.Held, func(row rules.Held) bool { return references.Replaces(&row, h) })
 		})
 	})
 }

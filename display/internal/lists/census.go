@@ -230,7 +230,7 @@ func effectOnJoined(rec *roster.Record, others []*rules.State, l *rules.List, ro
 			}
 			switch {
 			case l.Withdrawn != nil || !rec.Restricts(h, at) || some(restates):
-			case !slices.ContainsFunc(rows, func(row *rules.Held) bool { return references.Follows(row, h) }):
+			case !slices.ContainsFunc(rows, func(row *rules.Held) bool { return references.Replaces(row, h) }):
 			case some(references.Covers):
 				e = max(e, changed)
 			default:
@@ -245,7 +245,7 @@ func effectOnJoined(rec *roster.Record, others []*rules.State, l *rules.List, ro
 func isPrevious(rec *roster.Record, s *rules.State, h, row *rules.Held) bool {
 	there, _ := references.Previous(s, row)
 	own, _ := references.Previous(&rec.State, row)
-	return slices.Contains(there, h) && !slices.ContainsFunc(own, func(was *rules.Held) bool { return references.Follows(was, h) })
+	return slices.Contains(there, h) && !slices.ContainsFunc(own, func(was *rules.Held) bool { return references.Replaces(was, h) })
 }
 
 // decidedAt is the moment for which the effect of a list is told: that of its approval, or now.

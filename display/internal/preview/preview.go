@@ -333,7 +333,7 @@ func (s *scenario) replaced(f *displaypb.Restricted, waits bool) (lifts []kinds.
 		lifts = append(lifts, s.lifted(displaypb.Person(p), func(h *rules.Held) bool {
 			under := decisions.SameReference(&h.Fact, f)
 			return core.InForce(h, now) && decisions.Milder(s.shortened(f), s.shortened(&h.Fact)) &&
-				(under && (i == 0 || references.Follows(row, h)) || (under || h.Fact.Reference == "") && decisions.ByRule(&h.Fact) && s.ends(h))
+				(under && (i == 0 || references.Replaces(row, h)) || (under || h.Fact.Reference == "") && decisions.ByRule(&h.Fact) && s.ends(h))
 		})...)
 	}
 	return lifts

@@ -9,11 +9,16 @@ import (
 	"qianma/display/rules"
 )
 
-// Follows reports whether a row is a later edition's word on the event of an earlier one. Under a
-// joined document it takes that one's place, and no other's. An officer's single row is so only for what its maker saw.
+// Follows reports whether a row is a later edition's word on the event of one under a joined document.
 func Follows(row, was *rules.Held) bool {
+	return Replaces(row, was) && decisions.SameEvent(&row.Fact, ListOf(row) != displaypb.ID{}, &was.Fact)
+}
+
+// Replaces reports whether a row takes the place of one under a joined document. A list's does so for its own
+// event, and an officer's single one for all that its maker saw under its reference.
+func Replaces(row, was *rules.Held) bool {
 	if f, old := &row.Fact, &was.Fact; ListOf(row) == (displaypb.ID{}) {
-		return old.At <= f.FollowsJoined && old.At < f.At && decisions.SameReference(f, old) && decisions.SameEvent(f, false, old)
+		return old.At <= f.FollowsJoined && old.At < f.At && decisions.SameReference(f, old)
 	}
 	return row.List != displaypb.ID{} && Continues(row, was)
 }
@@ -27,11 +32,11 @@ func Continues(row, was *rules.Held) bool {
 // ListOf is the list that a restriction is a row of, or came of by a lead; zero: none.
 func ListOf(h *rules.Held) displaypb.ID { return cmp.Or(h.List, h.Matched) }
 
-// EndsWith reports whether the release of a row is also for one under a joined document: an earlier
-// edition of its event, or a later one or a row of its list and reason that is no graver.
+// EndsWith reports whether the release of a row is also for one under a joined document: an earlier edition of a list's event,
+// which would return at a withdrawal; or, if it is no graver, what the row has replaced, a later edition, or a row of its list and reason.
 func EndsWith(h, named *rules.Held) bool {
 	sameList := h.List != displaypb.ID{} && h.List == named.List && h.Fact.Cause == named.Fact.Cause && decisions.SameReference(&h.Fact, &named.Fact)
-	return Follows(named, h) || h.Fact.Level <= named.Fact.Level && (sameList || Continues(h, named) || Continues(named, h))
+	return named.List != displaypb.ID{} && Replaces(named, h) || h.Fact.Level <= named.Fact.Level && (sameList || Replaces(named, h) || Continues(h, named) || Continues(named, h))
 }
 
 // Rows are those of all states, in force or not.

@@ -34,9 +34,9 @@ func Newest(s *rules.State, f *displaypb.Restricted) int64 {
 // NewestJoined is what it says in FollowsJoined, given the states of all documents, its own first.
 func NewestJoined(states []*rules.State, f *displaypb.Restricted) (newest int64) {
 	for _, s := range states[1:] {
-		for _, h := range editions(s, f) {
-			if !decisions.ByRule(f) && decisions.SameEvent(f, false, &h.Fact) {
-				newest = max(newest, h.Fact.At)
+		for i := range s.Held {
+			if was := &s.Held[i].Fact; !decisions.ByRule(f) && decisions.SameReference(f, was) {
+				newest = max(newest, was.At)
 			}
 		}
 	}

@@ -56,7 +56,7 @@ func softens(snap *office.Snapshot, f *displaypb.Restricted, counts func(*rules.
 func softensJoined(snap *office.Snapshot, f *displaypb.Restricted) bool {
 	return f.FollowsJoined != 0 && slices.ContainsFunc(snap.StatesOf(identity.Person(f.Person))[1:], func(s *rules.State) bool {
 		return slices.ContainsFunc(s.Speakers(f.Source, f.Reference, snap.At), func(h *rules.Held) bool {
-			return references.Follows(&rules.Held{Fact: *f}, h) && decisions.Milder(f, &h.Fact)
+			return references.Replaces(&rules.Held{Fact: *f}, h) && decisions.Milder(f, &h.Fact)
 		})
 	})
 }
@@ -120,11 +120,8 @@ func findRepeat(snap *office.Snapshot, in *Input, f *displaypb.Restricted) (same
 	}
 	s := snap.StateOf(identity.Person(f.Person))
 	speakers := s.Speakers(f.Source, f.Reference, snap.At)
-	if s.Closed(f.Source, f.Reference, f.Level) {
-		spared := slices.ContainsFunc(speakers, func(h *rules.Held) bool { return decisions.SameEvent(f, false, &h.Fact) })
-		if !spared || s.Ends(&rules.Held{Fact: *f}) {
-			return nil, rest.Explain(rest.CodeReferenceClosed)
-		}
+	if s.Closed(f.Source, f.Reference, f.Level) && (!continuesEvent(snap, f) || s.Ends(&rules.Held{Fact: *f})) {
+		return nil, rest.Explain(rest.CodeReferenceClosed)
 	}
 	repeats := func(said *displaypb.Restricted, h *rules.Held) bool { // "from now on" says more than a row that has not begun
 		return h.Fact.From <= f.From+core.RuleSlack && Repeats(in, said, &h.Fact)

@@ -39,7 +39,7 @@ func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, states ...
 	undated := in.From.IsZero() && (enforced || in.Until.IsZero())
 	var repeated, released []int64 // beginnings
 	for _, h := range e.all {
-		about := decisions.SameMatter(f, &h.Fact) && (enforced || f.Reference != "" && samePlace(f, &h.Fact)) || enforced && copiesDecision(req.Snapshot, f, &h)
+		about := decisions.SameMatter(f, &h.Fact) && (enforced || f.Reference != "" && samePlace(f, &h.Fact)) || enforced && (copiesDecision(req.Snapshot, f, &h) || repeatsJoined(in, f, &h))
 		if !about || h.Corrected || f.Reference != "" && cmp.Or(decisions.EventReference(&h.Fact, e.all, rules.FactOf), f.Reference) != f.Reference {
 			continue
 		}
@@ -54,6 +54,9 @@ func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, states ...
 	e.rows = slices.DeleteFunc(e.rows, func(h rules.Held) bool {
 		return h.ReleasedAt != 0 || !slices.Contains(repeated, h.Fact.From) || slices.Contains(released, h.Fact.From)
 	})
+	if f.Reference != "" && slices.ContainsFunc(e.rows, func(h rules.Held) bool { return decisions.ByRule(&h.Fact) }) { // those may lack the reference
+		e.rows = slices.DeleteFunc(e.rows, func(h rules.Held) bool { return !decisions.ByRule(&h.Fact) })
+	}
 	slices.SortStableFunc(e.rows, func(a, b rules.Held) int { return cmp.Compare(a.Fact.From, b.Fact.From) })
 	e.released = enforced && len(released) > 0 && len(e.rows) == 0
 	return e
@@ -62,6 +65,11 @@ func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, states ...
 // copiesDecision reports whether a row is a copy of one that people imposed, and would outweigh its release, shortening or appeal.
 func copiesDecision(snap *office.Snapshot, f *displaypb.Restricted, h *rules.Held) bool {
 	return !decisions.ByRule(&h.Fact) && decisions.IsCopy(f, &h.Fact) && (h.ReleasedAt != 0 || shortened(h) || appealed(snap, h))
+}
+
+// repeatsJoined reports whether a row says what people have imposed under its reference and a joined document.
+func repeatsJoined(in *Input, f *displaypb.Restricted, h *rules.Held) bool {
+	return f.Reference != "" && h.Fact.Person != f.Person && Repeats(in, f, &references.As(h, f.Person).Fact)
 }
 
 func sameScope(a, b *displaypb.Restricted) bool {

@@ -158,15 +158,21 @@ func rowOf(snap *office.Snapshot, f *displaypb.Restricted) office.Row {
 }
 
 // closedElsewhere reports whether a release under a joined document has closed a restriction's reference,
-// and the restriction is about no event that is still in force under its own.
+// and the restriction is about no event that is still in force.
 func closedElsewhere(snap *office.Snapshot, f *displaypb.Restricted) bool {
 	person := identity.Person(f.Person)
 	if f.Reference == "" || len(snap.StateOf(person).Joins) == 0 {
 		return false
 	}
 	states := snap.StatesOf(person)
-	return slices.ContainsFunc(states[1:], func(s *rules.State) bool { return s.Closed(f.Source, f.Reference, f.Level) }) &&
-		!slices.ContainsFunc(states[0].Speakers(f.Source, f.Reference, snap.At), func(h *rules.Held) bool { return decisions.SameEvent(f, false, &h.Fact) })
+	return slices.ContainsFunc(states[1:], func(s *rules.State) bool { return s.Closed(f.Source, f.Reference, f.Level) }) && !continuesEvent(snap, f)
+}
+
+// continuesEvent reports whether a restriction tells of an event that is in force under its reference and any document.
+func continuesEvent(snap *office.Snapshot, f *displaypb.Restricted) bool {
+	return slices.ContainsFunc(snap.StatesOf(identity.Person(f.Person)), func(s *rules.State) bool {
+		return slices.ContainsFunc(s.Speakers(f.Source, f.Reference, snap.At), func(h *rules.Held) bool { return decisions.SameEvent(f, false, &h.Fact) })
+	})
 }
 
 // showRestrictions is GET /v1/restrictions: everything that was ever imposed

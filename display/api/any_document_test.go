@@ -1,0 +1,106 @@
+package api
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"qianma/cluster/identity"
+	"qianma/display/internal/appeals"
+	"qianma/display/internal/restrictions"
+)
+
+// Goal: single restrictions, releases and appeals come to the same whichever joined document they name.
+// Method: one story is played for a person with one document, and for a person with two.
+func TestTheDocumentThatARowNamesDecidesNothing(t *testing.T) {
+	for seed := range uint64(30) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			g, dice := newGate(t), rand.New(rand.NewPCG(seed, 1))
+			g.decides("/v1/joins", somebody(2), somebody(3))
+			for range 14 {
+				g.later(time.Minute)
+				what, step := g.singleStep(dice)
+				document := 2 + dice.IntN(2)
+				alone := step(somebody(1))
+				if alone == "approver_missing" || alone == duplicated && strings.HasPrefix(what, "officer") {
+					continue // under the other document it is a decision of its own, which has to outlast a parting
+				}
+				t.Log(what, "under", document, alone, step(somebody(document)))
+				g.later([]time.Duration{time.Minute, time.Hour, 2 * wholeDay}[dice.IntN(3)])
+				if want, got := g.standing(somebody(1)), g.standing(somebody(2)); !slices.Equal(got, want) {
+					t.Fatalf("in force under two documents: %q, under one: %q", got, want)
+				}
+			}
+		})
+	}
+}
+
+var answerWords = regexp.MustCompile(`reference_closed|approver_missing|"duplicate":1`)
+
+// singleStep is one decision about a person. It returns why it had no effect.
+func (g *gate) singleStep(dice *rand.Rand) (what string, step func(identity.Person) string) {
+	pick := func(all ...string) string { return all[dice.IntN(len(all))] }
+	reason, evidence := pick("close_contact", "close_contact", "secondary_contact", "confirmed"), pick("train", "bus")
+	more, rows := pick(`,"reference":"R1"`, `,"reference":"R1"`, ""), g.standing(somebody(1))
+	switch n := dice.IntN(10); {
+	case n < 4:
+		return fmt.Sprint("service ", reason, " ", evidence, more), func(p identity.Person) string {
+			_, said, _ := g.as(ruleService, "POST", "/v1/restrictions", serviceRow(p, reason, evidence, 0, more))
+			return answerWords.FindString(said)
+		}
+	case n < 8 || len(rows) == 0:
+		more += pick("", "", `,"level":"orange"`)
+		return fmt.Sprint("officer ", reason, " ", evidence, more), func(p identity.Person) string {
+			_, said, _ := g.as(maker, "POST", "/v1/restrictions", strings.NewReplacer("close_contact", reason, "seat 12", evidence).Replace(contactJSON(p, more)))
+			for _, id := range g.waiting() {
+				g.mustDecide(first, id, false)
+			}
+			return answerWords.FindString(said)
+		}
+	case n < 9:
+		row := pick(rows...)
+		return "release " + row, func(p identity.Person) string {
+			g.mustDecide(first, g.proposeReleaseOf(p, g.rowsInForce(p)[row]), false)
+			return ""
+		}
+	}
+	row := pick(rows...)
+	return "appeal " + row, func(p identity.Person) string {
+		id := g.rowsInForce(p)[row]
+		g.accepted(g.appealAgainst(p, id))
+		return ""
+	}
+}
+
+func (g *gate) appealAgainst(p identity.Person, id string) appeals.Answer {
+	g.t.Helper()
+	for _, a := range g.appealed(p, fmt.Sprintf(`,"restriction":%q`, id)) {
+		if a.Restriction == id {
+			return a
+		}
+	}
+	g.t.Fatal("no appeal names", id)
+	return appeals.Answer{}
+}
+
+// rowsInForce are the ids of a person's restrictions, by what each says.
+func (g *gate) rowsInForce(p identity.Person) map[string]string {
+	var all struct{ Restrictions []restrictions.Answer }
+	g.getAs(maker, "/v1/restrictions?person="+p.String(), &all)
+	ids := map[string]string{}
+	for _, r := range all.Restrictions {
+		if r.State == "in_force" {
+			ids[strings.Join([]string{r.Reason, r.Evidence, r.Level, r.Reference, r.Rule, r.Until}, " ")] = r.ID
+		}
+	}
+	return ids
+}
+
+func (g *gate) standing(p identity.Person) []string {
+	return slices.Sorted(maps.Keys(g.rowsInForce(p)))
+}
