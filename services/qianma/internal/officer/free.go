@@ -7,9 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 
 	"github.com/alecthomas/kong"
 
+	"qianma/cluster/access"
+	"qianma/cluster/problem"
 	"qianma/services/internal/sheet"
 	"qianma/services/qianma/internal/term"
 )
@@ -29,6 +32,8 @@ type freeMatching struct {
 	Operator string `help:"Who frees them; a pass says it where access is enforced." placeholder:"NAME"`
 	Approver string `help:"A second person; where access is enforced, they approve it themselves." placeholder:"NAME"`
 	Office   string `help:"Code of the division that frees them; by default that of the pass." placeholder:"CODE"`
+
+	empty []string // filters
 }
 
 func (c *freeMatching) filters() map[string]string {
@@ -37,12 +42,28 @@ func (c *freeMatching) filters() map[string]string {
 	return map[string]string{"list": c.List, "source": c.Source, "reference": c.Reference, "reason": cmp.Or(reason, c.Reason), "level": cmp.Or(level, c.Level), "division": c.Division}
 }
 
-// Validate refuses an empty filter, which would free more people than were meant.
+// Validate notes the filters that are given without a value.
 func (c *freeMatching) Validate(parsed *kong.Context) error {
-	for name, value := range c.filters() {
-		if value == "" && isGiven(parsed, name) {
-			return fmt.Errorf("--%s is empty: give it a value, or leave it out to free people of any %[1]s", name)
+	filters := c.filters()
+	c.empty = slices.DeleteFunc(slices.Sorted(maps.Keys(filters)), func(name string) bool { return filters[name] != "" || !isGiven(parsed, name) })
+	return nil
+}
+
+// checkEmpty refuses an empty filter, which may free more people than were meant. Where access is observed
+// it only warns: scripts of release 0.2 leave a filter out that way.
+func (c *freeMatching) checkEmpty(ctx context.Context, client *Client, out *term.Output) error {
+	if len(c.empty) == 0 {
+		return nil
+	}
+	var judged struct{ Mode access.Mode }
+	if err := client.get(ctx, "/v1/access", &judged); err != nil {
+		return err
+	}
+	for _, name := range c.empty {
+		if judged.Mode == access.Enforce {
+			return problem.New(problem.Invalid, "--"+name+" is empty", "give it a value, or leave it out to free people of any "+name)
 		}
+		fmt.Fprintf(out.Err, "warning: --%s is empty, so people of any %[1]s match\n", name)
 	}
 	return nil
 }
@@ -51,6 +72,9 @@ func (c *freeMatching) Validate(parsed *kong.Context) error {
 func (c *freeMatching) Run(ctx context.Context, out *term.Output) error {
 	client, err := c.client(ctx)
 	if err != nil {
+		return err
+	}
+	if err := c.checkEmpty(ctx, client, out); err != nil {
 		return err
 	}
 	match := c.filters()

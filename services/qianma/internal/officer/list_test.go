@@ -194,11 +194,30 @@ func TestAWithdrawalPromisesNoReturn(t *testing.T) {
 // Goal: a script whose variable is empty does not withdraw the whole list.
 func TestAnEmptyOptionDoesNotMeanEverybody(t *testing.T) {
 	for _, value := range []string{"", "x"} {
-		if _, err := kong.Must(new(List)).Parse([]string{"free", "--division", "520103", "--list", value}); (err != nil) != (value == "") {
-			t.Errorf("free, %q: %v", value, err)
-		}
 		if _, err := kong.Must(new(List)).Parse([]string{"withdraw", "f_1", "--reason", "wrong", "--person", value}); (err != nil) != (value == "") {
 			t.Errorf("%q: %v", value, err)
+		}
+	}
+}
+
+// Goal: under observe an empty filter is none, as in release 0.2, with a warning; under enforce it is refused.
+func TestAnEmptyFilter(t *testing.T) {
+	for _, mode := range []string{"observe", "enforce"} {
+		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			_, _ = io.WriteString(w, `{"people":2,"mode":"`+mode+`"}`)
+		}))
+		t.Cleanup(s.Close)
+		for _, level := range []string{"", "red"} {
+			var c List
+			if _, err := kong.Must(&c).Parse([]string{"free", "--endpoint", "unicom/display=" + s.URL, "--division", "520103", "--level", level}); err != nil {
+				t.Fatal(err)
+			}
+			var out, warned bytes.Buffer
+			err := c.Free.Run(t.Context(), term.New(&out, &warned))
+			refused := level == "" && mode == "enforce"
+			if (err != nil) != refused || strings.HasPrefix(out.String(), "2 people") == refused || (warned.Len() > 0) != (level == "" && !refused) {
+				t.Errorf("%s, %q: %v, %q, %q", mode, level, err, &out, &warned)
+			}
 		}
 	}
 }
