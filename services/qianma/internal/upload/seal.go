@@ -1,6 +1,7 @@
 package upload
 
 import (
+	"encoding/json"
 	"errors"
 	"io/fs"
 	"path/filepath"
@@ -42,4 +43,47 @@ const Sealed problem.Code = "upload_sealed"
 func errSealed(err error) error {
 	return problem.Wrap(err, Sealed, "the rows in the spool were sealed with a key that is not there",
 		"put secrets/"+KeyFile+" back from a copy, or upload the same file again")
+}
+
+// texts are the fields of meta that quote the file or the options, and so may name somebody.
+type texts struct {
+	Header  []string `json:"header,omitzero"`
+	Options string   `json:"options,omitzero"`
+	Notes   []string `json:"notes,omitzero"`
+}
+
+func (m *meta) place() []byte { return []byte("meta " + m.Nonce) }
+
+// sealTexts takes the texts out of an entry's meta, until openTexts.
+func (e *entry) sealTexts() error {
+	m := &e.meta
+	if m.Sealed != nil {
+		return nil
+	}
+	ring, err := openRing(filepath.Dir(e.dir))
+	if err != nil {
+		return err
+	}
+	raw, err := json.Marshal(texts{m.Header, m.Options, m.Notes})
+	if err != nil {
+		return err
+	}
+	m.Key, m.Sealed = ring.Seal(raw, m.place())
+	m.Header, m.Options, m.Notes = nil, "", nil
+	return nil
+}
+
+// openTexts puts the texts back. Earlier builds left them in place.
+func (m *meta) openTexts(ring *seal.Ring) error {
+	if m.Sealed == nil {
+		return nil
+	}
+	raw, err := ring.Open(m.Key, m.Sealed, m.place())
+	if err != nil {
+		return errSealed(err)
+	}
+	var t texts
+	err = json.Unmarshal(raw, &t)
+	m.Header, m.Options, m.Notes, m.Key, m.Sealed = t.Header, t.Options, t.Notes, "", nil
+	return err
 }

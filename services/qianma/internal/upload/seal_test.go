@@ -186,3 +186,35 @@ func must(t *testing.T, err error) {
 		t.Fatal(err)
 	}
 }
+
+// Goal: a text that is ignored, which may name somebody, is sealed, and a resumed upload still has it.
+func TestWhatIsIgnoredIsSealed(t *testing.T) {
+	const private = "张三13800000000"
+	s := newSite(t)
+	spool, _ := home(t)
+	s.before = down(0)
+	cfg := config(spool, s)
+	cfg.GiveUp, cfg.Reading.Columns = time.Nanosecond, map[string]string{private: ""}
+	header, rows, _ := strings.Cut(strings.ReplaceAll(text(t, file(t, 2)), "\r", ""), "\n")
+	path := write(t, "a.csv", header+","+private+"\n"+rows)
+	if _, err := Run(t.Context(), cfg, source(path)); !errors.Is(err, ErrSpooled) {
+		t.Fatal(err)
+	}
+	files, err := filepath.Glob(filepath.Join(spool, "*", "*"))
+	must(t, err)
+	for _, name := range files {
+		if strings.Contains(text(t, name), private) {
+			t.Errorf("it stands in %s", name)
+		}
+	}
+	s.with(func() { s.before = nil })
+	n, err := Resume(t.Context(), config(spool), func(string) []Carrier { return cfg.Carriers }, func(got *Report, err error) {
+		must(t, err)
+		if mend := text(t, got.Mend); strings.Count(mend, private) != 3 { // the header, and the options of two rows
+			t.Errorf("to mend: %s", mend)
+		}
+	})
+	if err != nil || n != 1 {
+		t.Error(n, err)
+	}
+}

@@ -52,6 +52,8 @@ type meta struct {
 	Options  string   `json:"options,omitzero"`  // that they carry; see sheet.Carried
 	Notes    []string `json:"notes,omitzero"`
 	Unread   bool     `json:"unread,omitzero"` // see Report
+	Key      string   `json:"key,omitzero"`    // that sealed
+	Sealed   []byte   `json:"sealed,omitzero"` // in place of the texts
 }
 
 const format = 4
@@ -249,6 +251,9 @@ func (e *entry) fill(cfg *Config, work *work, source Source) error {
 }
 
 func (e *entry) keepMeta() error {
+	if err := e.sealTexts(); err != nil {
+		return err
+	}
 	raw, err := json.Marshal(e.meta)
 	if err != nil {
 		return err

@@ -141,6 +141,9 @@ func drain(ctx context.Context, cfg Config, e *entry) (r *Report, err error) {
 	if len(e.blocks.at)*batchRows < e.meta.Rows {
 		return nil, fmt.Errorf("%s: %w", e.meta.Source, errDamaged)
 	}
+	if err := e.meta.openTexts(e.blocks.ring); err != nil {
+		return nil, fmt.Errorf("%s: %w", e.meta.Source, err)
+	}
 	r = &Report{File: e.meta.Source, Notes: e.meta.Notes, Unread: e.meta.Unread}
 	stopped := newRun(cfg, e).run(ctx)
 	r.Totals = e.totals()
