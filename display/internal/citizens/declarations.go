@@ -145,6 +145,9 @@ func (h *Handler) correct(req *office.Request, in *correctInput) error {
 	if err != nil {
 		return err
 	}
+	if req.Visit.Waits() && stored.IsDeclaration(held, displaypb.Person(person), target) && stored.RecordOf(held, displaypb.Person(person)).Has(stored.TagWithdrawn, target[:]) {
+		return req.SubmitHeld(row)
+	}
 	moves := false
 	rules.EachApplication(held, displaypb.Person(person), func(_ *displaypb.CitizenApplied, id displaypb.ID) { moves = moves || id == target })
 	if req.Visit.Waits() && (stored.IsDeclaration(held, displaypb.Person(person), target) || moves && req.RestrictedSince(person) != never) {

@@ -118,6 +118,9 @@ func (h *Handler) part(req *office.Request, in *pair) error {
 	}
 	req.Doubt = "" // a mistyped number is a reason to part
 	slices.SortFunc(f.Joins, func(a, b displaypb.ID) int { return bytes.Compare(a[:], b[:]) })
+	if h.Awaits(f) && !standsAt(req, one, other) && !standsAt(req, other, one) {
+		return req.SubmitHeld(h.RowOf(f))
+	}
 	return h.submitBoth(req, in, one, other, f)
 }
 
