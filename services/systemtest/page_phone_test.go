@@ -221,6 +221,21 @@ func (b *browser) phoneAppeals(w *world) {
 		b.t.Error("a page that is opened anew on a green code does not ask what became of the appeal")
 	}
 
+	if !eval[bool](b, `{
+		const p = current(), kept = localStorage.people;
+		localStorage.people = '[{"person":"' + p.person + '","tail":"002X","name":"","appealed":true,"last":{"answer":{"reasons":[]},"at":1}}]';
+		const [stored] = store.read("people"), asks = ask;
+		localStorage.people = kept;
+		let asked = "";
+		ask = async (path) => (asked = path, new Response("{}"));
+		appeals = { person: "", list: [] };
+		readAppeals(stored);
+		ask = asks;
+		asked.startsWith("/v1/appeals");
+	}`) {
+		b.t.Error("an appeal that the page of release 0.3 has stored is not asked for")
+	}
+
 	second := b.tab()
 	second.open(w.url("unicom-display-1") + "/")
 	second.holds("a second tab has both people", `people.length === 2 && current().last`)
