@@ -116,6 +116,7 @@ func (r *record) sameTerms(o *record) bool {
 
 // give signs the grant that a request asks for.
 func (g *Grants) give(r record, now time.Time) (string, error) {
+	r.NamedBy = g.namedBy(&r, now)
 	now = g.afterHolders(&r, now)
 	until := now.AddDate(0, 0, r.Days)
 	r.Kind, r.Days = granted, 0

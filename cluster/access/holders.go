@@ -45,16 +45,35 @@ func (r *record) near(o *record) bool {
 	return strings.HasPrefix(o.Division, r.Division) || strings.HasPrefix(r.Division, o.Division)
 }
 
+// sameHands reports whether two grants of a name can be one holder's. Two operators who each gave
+// a worker's name without seeing the other's grant have named two people.
+func (r *record) sameHands(o *record) bool {
+	return r.near(o) && (r.NamedBy == o.NamedBy || r.NamedBy == "" || o.NamedBy == "" || fold(r.Subject) != fold(o.Subject))
+}
+
+// namedBy is the NamedBy of a new grant.
+func (g *Grants) namedBy(r *record, now time.Time) string {
+	if !r.roles().Has(Community) {
+		return ""
+	}
+	for _, o := range g.byHolder[holder{Community, fold(r.Subject)}] {
+		if g.stands(o, now) && !g.displaced(o, now) {
+			return o.grant.NamedBy
+		}
+	}
+	return fold(r.By)
+}
+
 // stands reports whether a grant was neither revoked nor has run out. One of a distrusted key does:
 // it is to be given again, and nothing says since when it has not counted.
 func (g *Grants) stands(e *entry, now time.Time) bool {
 	return g.revocation(e) == nil && now.Before(e.grant.ExpiresAt.Time)
 }
 
-// rivals are those of a name's grants, of any state, that had it before one, in another territory.
+// rivals are those of a name's grants, of any state, that had it before one, in other hands.
 func (g *Grants) rivals(e *entry, all []*entry) []*entry {
 	return slices.DeleteFunc(slices.Clone(all), func(o *entry) bool {
-		if o.grant.near(e.grant) {
+		if o.grant.sameHands(e.grant) {
 			return true
 		}
 		theirs, own := g.tenure(o, all), g.tenure(e, all)
@@ -125,6 +144,28 @@ func (c *Caller) HeldSince(role Role, name string) (since time.Time) {
 	return cmp.Or(since, vacant)
 }
 
+// HeldBy are the grants of a worker's or a group's name, by id: one that is in force, if any is, and those that
+// are or were in other hands than all in force. What was given to those, as behind a cut, is not the holder's.
+func (c *Caller) HeldBy(role Role, name string) (grant string, others []string) {
+	if c == nil || c.guard == nil || c.guard.cfg.Grants == nil {
+		return "", nil
+	}
+	g, now := c.guard.cfg.Grants, c.guard.cfg.Clock.Now()
+	g.mu.RLock()
+	defer g.mu.RUnlock()
+	all := g.byHolder[holder{role, fold(name)}]
+	i := slices.IndexFunc(all, func(e *entry) bool { return g.inForce(e, now) })
+	if i < 0 {
+		return "", nil
+	}
+	for _, o := range all {
+		if !o.grant.sameHands(all[i].grant) && !slices.ContainsFunc(all, func(e *entry) bool { return o.grant.sameHands(e.grant) && g.inForce(e, now) }) {
+			others = append(others, o.grant.Grant)
+		}
+	}
+	return all[i].grant.Grant, others
+}
+
 // after is the first moment that is surely not a grant's: records count whole seconds.
 func (g *Grants) after(e *entry) time.Time { return g.end(e).Add(time.Second) }
 
@@ -140,13 +181,13 @@ func (g *Grants) heldSince(e *entry, all []*entry) time.Time {
 }
 
 // tenure is the first of a run of grants that leads to one, each given while the one before still counted,
-// and in its territory or one above or below that.
+// and in the same hands.
 func (g *Grants) tenure(e *entry, all []*entry) *record {
 	first := e.grant
 	for longer := true; longer; {
 		longer = false
 		for _, o := range all {
-			if o.grant.near(e.grant) && o.grant.before(first) && !g.end(o).Before(first.at()) {
+			if o.grant.sameHands(e.grant) && o.grant.before(first) && !g.end(o).Before(first.at()) {
 				first, longer = o.grant, true
 			}
 		}

@@ -51,3 +51,31 @@ func TestTwoTerritoriesDoNotShareAHolder(t *testing.T) {
 		})
 	}
 }
+
+// Goal: two operators who each give a worker's name behind a cut have named two people, also in one county.
+// A grant that was given in sight of another continues it, whoever gave it.
+func TestTwoOperatorsDoNotShareAWorkerBehindACut(t *testing.T) {
+	for _, division := range []string{"520103", "520103001", "520100"} {
+		h := open(t, Enforce)
+		sign := func(by, division string) (line, id string) {
+			line, id, _, err := h.grants.Grant(wish("chen", "community", division), operatorOf(by, ""), h.clock.Now())
+			if h.clock.Advance(time.Minute); err != nil {
+				t.Fatal(err)
+			}
+			return line, id
+		}
+		give := func(by, division string) string {
+			line, id := sign(by, division)
+			h.take(line, nil)
+			return id
+		}
+		line, first := sign("li", "520103")
+		second, secondRenewed := give("wu", division), give("li", division)
+		h.take(line, nil)
+		firstRenewed := give("wu", "520103")
+		h.take(h.grants.Revoke(first, "renewed", nil, h.clock.Now()))
+		if a, b, c := h.stateOf(firstRenewed), h.stateOf(second), h.stateOf(secondRenewed); a != Granted || b != Excluded || c != Excluded {
+			t.Errorf("%s: the first's renewal is %s, the second %s, its renewal %s", division, a, b, c)
+		}
+	}
+}

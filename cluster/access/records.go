@@ -35,7 +35,8 @@ type record struct {
 	By          string   `json:"by"`
 	Requested   int64    `json:"requested,omitempty"` // of a confirmed grant: when it was asked for, in Unix seconds
 	ConfirmedBy string   `json:"confirmed_by,omitempty"`
-	Code        string   `json:"code,omitempty"` // digest of the one-time code
+	NamedBy     string   `json:"named_by,omitempty"` // of a community worker: the operator who began the run of grants that this continues
+	Code        string   `json:"code,omitempty"`     // digest of the one-time code
 	Key         []byte   `json:"key,omitempty"`
 	Reason      string   `json:"reason,omitempty"`
 

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// The sample has the four records of one grant, and keys that were made for it alone.
+// The sample has the four records of one grant, a worker's grant, and keys that were made for it alone.
 func TestRecordsOfRelease03AreRead(t *testing.T) {
 	keys, err := OpenKeys("testdata/0.3", "unicom")
 	if err != nil {
@@ -30,6 +30,9 @@ func TestRecordsOfRelease03AreRead(t *testing.T) {
 	if r := e.grant; r.Subject != "zhang" || r.roles() != RolesOf(Officer) || r.Division != "520103" || r.Unit != "520103-01" || r.Code != "c0de" ||
 		r.By != "li" || r.ConfirmedBy != "wu" || !r.began().Equal(noon.Add(-time.Hour)) {
 		t.Errorf("the grant: %+v", r)
+	}
+	if r := g.byID["g2"].terms(); r == nil || r.NamedBy != "li" {
+		t.Errorf("the worker's grant: %+v", r)
 	}
 	if e.request.Days != 9 || e.revocation.Reason != "left" || len(e.enrolments[0].Key) != 32 {
 		t.Errorf("%+v, %+v, %+v", e.request, e.revocation, e.enrolments[0])
