@@ -99,6 +99,7 @@ func New(c Config) *API {
 	consents := consent.New(o, a.codes)
 	shared.Delegation, shared.Wards = consents.MandateOf, consents.Wards
 	signIns := sessions.New(o, a.codes, c.IssuePass)
+	shared.SignedInBy = sessions.SignedInBy
 	shared.SlipOf, shared.RestrictedSince = signIns.SlipOf, citizens.RestrictedSince(codes)
 	a.looks = looks.New(shared, looks.Config{Dir: c.LooksDir, AskOthers: c.AskLooks, TrailFrom: signIns.TrailFrom})
 	a.codes.GateLooks = a.looks.Take

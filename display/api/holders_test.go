@@ -275,3 +275,25 @@ func TestAConsentThatAnOfficerEnteredGivesNoMoreThanASlip(t *testing.T) {
 		s.told(holder, takeBack, taken, who, p)
 	}
 }
+
+// Goal: what was given behind a cut to the later holder of a name does not go to the earlier.
+func TestAConsentStaysWithItsSideOfACut(t *testing.T) {
+	for role, to := range map[access.Role]string{access.Community: `"community":"chen"`, access.Group: `"group":"chen"`} {
+		g, p := newGate(t), somebody(1)
+		here := g.signed(caller("chen", "520103", role))
+		g.later(time.Minute)
+		second := g.granted(caller("chen", "520102", role))
+		g.told(phoneOf(p), "/v1/consents", taken, `{"person":%q,%s}`, p, to)
+		g.told(second, "/v1/consents", p.String(), "")
+		first := here()
+		g.told(first, "/v1/consents", `"consents":[]`, "")
+		g.told(phoneOf(p), "/v1/consents?person="+p.String(), `"consents":[]`, "")
+		if role == access.Group {
+			g.told(first, "/v1/groups/check", "consent_missing", `{"rows":[{"person":%q}]}`, p)
+		} else {
+			g.told(first, "/v1/code?person="+p.String(), forbidden, "")
+		}
+		g.told(phoneOf(p), "/v1/consents", taken, `{"person":%q,%s}`, p, to)
+		g.told(first, "/v1/consents", p.String(), "")
+	}
+}

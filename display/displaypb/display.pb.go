@@ -49,6 +49,7 @@ const (
 	KindDeclarationWithdrawn Kind = 51
 	KindConsented            Kind = 52
 	KindHelpRequested        Kind = 53
+	KindDeclarationDetailed  Kind = 54
 	KindSlipIssued           Kind = 60
 	KindSessionOpened        Kind = 61
 	KindSessionEnded         Kind = 62
@@ -56,7 +57,7 @@ const (
 	kindLast = KindSessionEnded
 )
 
-var kindNames = [...]string{"unknown", "citizen_applied", "declared", "restricted", "released", "rule_set_published", "guardian_bound", "corrected", "joined", "parted", "discharged", "list_opened", "proposed", "list_approved", "list_withdrawn", "appealed", "appeal_answered", "lead", "followed_up", "documented", "proposal_made", "proposal_decided", "proposal_applied", "release_contested", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "contact_listed", "row_withdrawn", "rows_signed", "list_seen", "lead_matched", "rows_revised", "read_alone", "unknown", "unknown", "appeal_detailed", "declaration_withdrawn", "consented", "help_requested", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "slip_issued", "session_opened", "session_ended"}
+var kindNames = [...]string{"unknown", "citizen_applied", "declared", "restricted", "released", "rule_set_published", "guardian_bound", "corrected", "joined", "parted", "discharged", "list_opened", "proposed", "list_approved", "list_withdrawn", "appealed", "appeal_answered", "lead", "followed_up", "documented", "proposal_made", "proposal_decided", "proposal_applied", "release_contested", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "contact_listed", "row_withdrawn", "rows_signed", "list_seen", "lead_matched", "rows_revised", "read_alone", "unknown", "unknown", "appeal_detailed", "declaration_withdrawn", "consented", "help_requested", "declaration_detailed", "unknown", "unknown", "unknown", "unknown", "unknown", "slip_issued", "session_opened", "session_ended"}
 
 // String is the kind's name in the contract.
 func (k Kind) String() string {
@@ -287,6 +288,12 @@ func (m *HelpRequested) AppendFact(dst []byte) []byte {
 }
 
 // AppendFact encodes the message as a whole Fact behind dst.
+func (m *DeclarationDetailed) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 54)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
 func (m *SlipIssued) AppendFact(dst []byte) []byte {
 	dst, start := open(dst, 60)
 	return shut(m.Append(dst), start)
@@ -375,6 +382,8 @@ func newBody(kind Kind) Body {
 		return new(Consented)
 	case KindHelpRequested:
 		return new(HelpRequested)
+	case KindDeclarationDetailed:
+		return new(DeclarationDetailed)
 	case KindSlipIssued:
 		return new(SlipIssued)
 	case KindSessionOpened:
@@ -588,6 +597,12 @@ func (*HelpRequested) Kind() Kind { return KindHelpRequested }
 
 // PersonOf is whom the message is about.
 func (m *HelpRequested) PersonOf() Person { return m.Person }
+
+// Kind is the number of the message.
+func (*DeclarationDetailed) Kind() Kind { return KindDeclarationDetailed }
+
+// PersonOf is whom the message is about.
+func (m *DeclarationDetailed) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*SlipIssued) Kind() Kind { return KindSlipIssued }
@@ -2701,6 +2716,7 @@ type Consented struct {
 	Ended    bool
 	By       string // who entered it; empty: the person
 	Evidence string // the signed form, where an officer entered it
+	Grant    string // one that had the name of the worker or group then; empty: none was known
 }
 
 // Reset empties the message and keeps its memory.
@@ -2729,6 +2745,9 @@ func (m *Consented) Append(dst []byte) []byte {
 	}
 	if len(m.Evidence) > 0 {
 		dst = protowire.AppendString(append(dst, 0x42), m.Evidence)
+	}
+	if len(m.Grant) > 0 {
+		dst = protowire.AppendString(append(dst, 0x4a), m.Grant)
 	}
 	return dst
 }
@@ -2761,8 +2780,55 @@ func (m *Consented) read(r reader) bool {
 			m.By = r.string()
 		case 8<<3 | length:
 			m.Evidence = r.string()
+		case 9<<3 | length:
+			m.Grant = r.string()
 		default:
-			r.skip(0x1fe)
+			r.skip(0x3fe)
+		}
+	}
+	return !r.bad
+}
+
+// A declaration comes from a device of the person's own. It is stored before the declaration.
+type DeclarationDetailed struct {
+	Person      Person
+	Declaration ID
+	SignedInAt  int64 // by a slip or a grant; 0: by the identity provider
+}
+
+// Reset empties the message and keeps its memory.
+func (m *DeclarationDetailed) Reset() { *m = DeclarationDetailed{} }
+
+// Append encodes the message behind dst.
+func (m *DeclarationDetailed) Append(dst []byte) []byte {
+	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
+	dst = protowire.AppendBytes(append(dst, 0x12), m.Declaration[:])
+	if m.SignedInAt != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.SignedInAt))
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *DeclarationDetailed) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *DeclarationDetailed) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			r.fill(m.Person[:])
+		case 2<<3 | length:
+			r.fill(m.Declaration[:])
+		case 3<<3 | varint:
+			m.SignedInAt = int64(r.v)
+		default:
+			r.skip(0xe)
 		}
 	}
 	return !r.bad

@@ -76,6 +76,12 @@ func (h *Handler) declare(req *office.Request, in *declareInput) error {
 		f.At = max(f.At, slip.UsedAt) // else the person's older devices could not take it back
 	}
 	row := h.RowOf(f)
+	if f.Apart && slip.Device && core.Owns(req.Visit, person) {
+		detail := &displaypb.DeclarationDetailed{Person: f.Person, Declaration: displaypb.IDOf(row.Command), SignedInAt: slip.UsedAt}
+		if _, err := h.Intake.One(req.Context, web.Options{}, h.RowOf(detail).Row); err != nil {
+			return err
+		}
+	}
 	row.Confirm = onRecord(req, "declared", slip, person)
 	return req.SubmitOne(row)
 }

@@ -45,7 +45,7 @@ var withdrawalKind = kinds.Declare(kinds.Of[*displaypb.DeclarationWithdrawn]{
 })
 
 // Kinds are the kinds of fact of this package.
-var Kinds = []*kinds.Kind{withdrawalKind}
+var Kinds = []*kinds.Kind{withdrawalKind, detailKind}
 
 // withdrawalKey is 'D', person, time.
 func withdrawalKey(p displaypb.Person, at int64) []byte {
@@ -96,18 +96,18 @@ func (h *Handler) withdraw(req *office.Request, in *rest.Who) error {
 		return errNotOwn
 	}
 	f, at, err := newestWithdrawal(req, person)
-	if err == nil && at != 0 {
-		err = h.MayTakeBack(req.Context, req.Visit, person, at)
-	}
 	if err != nil {
 		return err
 	}
-	rows := []office.Row{h.RowOf(f)}
-	for id, at := range repeatsOf(req.StateOf(identity.Person(f.Person)), f.Declaration) {
-		repeat := *f
-		if repeat.Declaration = id; h.MayTakeBack(req.Context, req.Visit, person, at) == nil {
-			rows = append(rows, h.RowOf(&repeat))
+	ids := []displaypb.ID{f.Declaration}
+	if at != 0 {
+		if ids, err = h.takenBack(req, person, f, at); err != nil {
+			return err
 		}
+	}
+	var rows []office.Row
+	for _, id := range ids {
+		rows = append(rows, h.RowOf(&displaypb.DeclarationWithdrawn{Person: f.Person, Declaration: id, At: f.At}))
 	}
 	if err := req.Err(); err != nil {
 		return err

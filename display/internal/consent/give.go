@@ -144,7 +144,8 @@ func (h *Handler) give(req *office.Request, in *giveInput) error {
 	if in.Days == 0 {
 		in.Days = terms[f.Role].days
 	}
-	f.At = max(f.At, heldSince(req.Visit.Caller, holderOf(f))) // a grant of this second, or by another clock
+	held := tenureOf(req.Visit.Caller, holderOf(f))
+	f.Grant, f.At = held.grant, max(f.At, held.since) // a grant of this second, or by another clock
 	if in.Days > 0 {
 		f.Until = f.At + int64(in.Days)*day
 	}

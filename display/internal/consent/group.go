@@ -52,12 +52,12 @@ func (h *Handler) checkGroup(w http.ResponseWriter, r *http.Request) error {
 	var places []int // of each in rows
 	err = h.ReadNewest(r.Context(), shard, func(view machine.View) {
 		to := groupOf(v.Caller)
-		since := heldSince(v.Caller, to)
+		held := tenureOf(v.Caller, to)
 		for i, p := range asked {
 			if rows[i].Code != "" {
 				continue
 			}
-			if f := to.lastWord(view, local.documents(p)); local.backed(f) && f.At >= since {
+			if f := to.lastWord(view, local.documents(p)); local.backed(f) && held.has(f) {
 				members, places = append(members, p), append(places, i)
 			} else {
 				rows[i].refuse(h.Explain(codeMissing))

@@ -74,7 +74,7 @@ func (h *Handler) MandateOf(c *access.Caller, p identity.Person) (core.Mandate, 
 	if f == nil {
 		return core.Mandate{}, local.err
 	}
-	m := core.Mandate{Role: f.Role}
+	m := core.Mandate{Role: f.Role, GivenAt: f.At}
 	if giver, ok := giverOf(f); ok {
 		f = giver.lastWord(local, local.documents(p))
 	}
@@ -138,20 +138,31 @@ func (r *replica) documents(p identity.Person) []identity.Person {
 func (r *replica) mandate(c *access.Caller, p identity.Person) *displaypb.Consented {
 	documents := r.documents(p)
 	for _, to := range holdersOf(c) {
-		if f := to.lastWord(r, documents); to.role != group && r.backed(f) && f.At >= heldSince(c, to) {
+		if f := to.lastWord(r, documents); to.role != group && r.backed(f) && tenureOf(c, to).has(f) {
 			return f
 		}
 	}
 	return nil
 }
 
-// heldSince is from when on the consents to a name are those of who has it now, in Unix ms.
-func heldSince(c *access.Caller, to holder) int64 {
-	role, granted := map[string]access.Role{community: access.Community, group: access.Group}[to.role]
-	if !granted {
-		return 0
+// tenure is in whose hands a holder's name is now. That of a guardian is zero.
+type tenure struct {
+	since  int64 // Unix ms
+	grant  string
+	others []string // see access.Caller.HeldBy
+}
+
+func tenureOf(c *access.Caller, to holder) (t tenure) {
+	if role, granted := map[string]access.Role{community: access.Community, group: access.Group}[to.role]; granted {
+		t.since = max(0, c.HeldSince(role, to.name).UnixMilli())
+		t.grant, t.others = c.HeldBy(role, to.name)
 	}
-	return max(0, c.HeldSince(role, to.name).UnixMilli())
+	return t
+}
+
+// has reports whether a consent to the name was given to these hands.
+func (t tenure) has(f *displaypb.Consented) bool {
+	return f.At >= t.since && !slices.Contains(t.others, f.Grant)
 }
 
 // backed reports whether a consent, which may be nil, counts now and has what it rests on: a guardian's
@@ -182,7 +193,7 @@ func (r *replica) stands(consents getter, f *displaypb.Consented) bool {
 
 // usable reports whether a consent stands, and is to who has its holder's name now.
 func (r *replica) usable(c *access.Caller, f *displaypb.Consented) bool {
-	return f.At >= heldSince(c, holderOf(f)) && r.stands(r, f)
+	return tenureOf(c, holderOf(f)).has(f) && r.stands(r, f)
 }
 
 // bound reports whether a holder needs no binding to a person, or has one.

@@ -32,7 +32,8 @@ func ByOfficer(v *access.Visit, p identity.Person) bool {
 
 // Mandate is the consent by which somebody acts for a person.
 type Mandate struct {
-	Role string // "guardian" or "community"; "": there is none
+	Role    string // "guardian" or "community"; "": there is none
+	GivenAt int64  // Unix ms
 	// Officer entered it, or the guardian's that it rests on, at EnteredAt (Unix ms); "": the person did.
 	Officer   string
 	EnteredAt int64
@@ -69,10 +70,15 @@ func (c *Core) ActFor(v *access.Visit, p identity.Person) *problem.Problem {
 type Slip struct {
 	UsedAt int64  // Unix ms
 	Issuer string // the principal
+	// Device says that the pass is that of a session or a grant. One that the provider signed in has no UsedAt.
+	Device bool
+	// Since is from when on the caller has spoken for the person: UsedAt, or the time of a later consent.
+	Since int64
 }
 
-var errSignedInLater = problem.New("signed_in_later", "this device signed in with a slip or a grant after the declaration, or acts by a consent that an officer entered after it, so it neither takes that back nor lets anybody else; nothing was done",
-	"use a device that was signed in then, or ask an officer of the person's county, who corrects a declaration and enters a consent")
+// ErrSignedInLater refuses to take back a declaration that may be somebody else's.
+var ErrSignedInLater = problem.New("signed_in_later", "this device signed in, or got its consent, later than the declaration or the device that made it, so it neither takes that back nor lets anybody else; nothing was done",
+	"use the device that declared, or ask an officer of the person's county, who corrects a declaration and enters a consent")
 
 // SlipUnder is SlipOf where access is enforced, and else the zero Slip. A consent that an officer
 // entered counts as a slip that was used then: one member of staff can bring about either.
@@ -81,11 +87,12 @@ func (c *Core) SlipUnder(ctx context.Context, v *access.Visit, p identity.Person
 		return Slip{}, nil
 	}
 	slip, err := c.SlipOf(ctx, v.Caller, p)
-	if err != nil || Owns(v, p) {
+	if slip.Since = slip.UsedAt; err != nil || Owns(v, p) {
 		return slip, err
 	}
 	m, err := c.Delegation(v.Caller, p)
 	slip.UsedAt = max(slip.UsedAt, m.EnteredAt)
+	slip.Since = max(slip.UsedAt, m.GivenAt)
 	return slip, err
 }
 
@@ -94,7 +101,7 @@ func (c *Core) SlipUnder(ctx context.Context, v *access.Visit, p identity.Person
 func (c *Core) MayTakeBack(ctx context.Context, v *access.Visit, p identity.Person, declaredAt int64) error {
 	slip, err := c.SlipUnder(ctx, v, p)
 	if err == nil && slip.UsedAt > declaredAt {
-		return errSignedInLater
+		return ErrSignedInLater
 	}
 	return err
 }

@@ -34,12 +34,17 @@ var ErrFilerUnknown = problem.New(problem.Unavailable, "this display cannot decr
 	"try another display, or have an operator restore contact.key and contact.key.old; an officer can also propose the release or discharge by itself")
 
 // Filed reports whether a caller sent an appeal for somebody else: under the name of the pass, or from
-// a device of a person whom it names.
-func (c *Core) Filed(caller *access.Caller, f *displaypb.Appealed) (bool, error) {
+// a device of a person whom it names. Who issued the slip of a device could have sent what comes from one.
+func (c *Core) Filed(held *Lookup, caller *access.Caller, f *displaypb.Appealed) (bool, error) {
 	said, err := c.Vault.Open(f.Person, f.KeyID, f.Sealed)
 	if err != nil && len(f.Sealed) > 0 {
 		return false, ErrFilerUnknown
 	}
 	owner, _, _ := strings.Cut(said.By, ".")
+	guardian, err := identity.ParsePerson(owner)
+	letIn := func(p identity.Person) bool { return c.SignedInBy(held, caller.Principal, p, f.At) }
+	if (said.By == "" || err == nil) && letIn(identity.Person(f.Person)) || err == nil && letIn(guardian) {
+		return true, nil
+	}
 	return said.By != "" && (strings.EqualFold(said.By, caller.Principal) || slices.Contains(caller.Persons, owner)), nil
 }

@@ -176,7 +176,7 @@ func (p *Previewer) Concerns(ctx context.Context, c *access.Caller, facts []disp
 	for _, f := range facts {
 		if answer, ok := f.(*displaypb.AppealAnswered); ok {
 			if a := rules.AppealOf(held.Reader(answer.Person), answer.Person, answer.Appeal); a != nil && !concerns && err == nil {
-				concerns, err = p.Codes.Filed(c, a.Fact)
+				concerns, err = p.Codes.Filed(held, c, a.Fact)
 			}
 		}
 	}

@@ -154,7 +154,7 @@ func (h *Handler) permit(read reader, d device, p identity.Person) (access.Calle
 func (h *Handler) SlipOf(ctx context.Context, c *access.Caller, p identity.Person) (last core.Slip, err error) {
 	if c.Grant != "" && c.Roles.Has(access.Citizen) {
 		by, at := c.Origin()
-		return core.Slip{UsedAt: at.UnixMilli(), Issuer: by}, nil
+		return core.Slip{UsedAt: at.UnixMilli(), Issuer: by, Device: true}, nil
 	}
 	d, ok := deviceIn(c)
 	if !ok {
@@ -182,6 +182,7 @@ func (h *Handler) SlipOf(ctx context.Context, c *access.Caller, p identity.Perso
 			return last, err
 		}
 	}
+	last.Device = true
 	return last, nil
 }
 

@@ -2,6 +2,7 @@ package stored
 
 import (
 	"bytes"
+	"slices"
 
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
@@ -32,6 +33,23 @@ func (r Record) Names(id displaypb.ID) bool { return r.tagOf(id) != 0 }
 func IsDeclaration(r machine.Reader, p displaypb.Person, id displaypb.ID) bool {
 	tag := RecordOf(r, p).tagOf(id)
 	return tag == TagIll || tag == TagWell
+}
+
+// EmptiedBy reports whether some declarations are the last that count of a full class, which may have pushed out others.
+func (r Record) EmptiedBy(ids []displaypb.ID) bool {
+	var gone [256]int
+	var named []byte
+	for e, rest, ok := r.Next(); ok; e, rest, ok = rest.Next() {
+		switch {
+		case e.Tag != TagIll:
+		case slices.Contains(ids, displaypb.ID(e.Key[8:])):
+			named = append(named, e.class())
+			gone[e.class()]++
+		case r.Has(TagWithdrawn, e.Key[8:]):
+			gone[e.class()]++
+		}
+	}
+	return slices.ContainsFunc(named, func(class byte) bool { return gone[class] == newest })
 }
 
 func (r Record) tagOf(id displaypb.ID) byte {

@@ -12,7 +12,7 @@ Object.assign(TEXTS.zh, {
   fever: "发热", cough: "咳嗽", fatigue: "乏力", sore_throat: "咽痛", loss_of_taste: "味觉、嗅觉减退", breathless: "呼吸困难", diarrhoea: "腹泻", metCase: "接触过感染者",
   askHelp: "求助：药品、食物、照护", need: "需要什么", medicine: "药品", food: "食物", care: "照护", helpText: "说明和住址", urgentHelp: "紧急（有生命危险请打 120）",
   helpDone: "已办结", helpOpen: (p, t, claimed) => `${p}${claimed ? "正在办理" : "已收到"}，最迟 ${t} 处理`,
-  refusals: { once_a_day: "24 小时内只能撤回一次", signed_in_later: "申报在本机登录或登记授权之前，请找防疫部门更正", not_restricted: "现在没有可以申诉的管控或检测结果",
+  refusals: { once_a_day: "24 小时内只能撤回一次", signed_in_later: "本机不能撤回这条申报。请用更早登录的手机，或找防疫部门更正", not_restricted: "现在没有可以申诉的管控或检测结果",
     invalid_phone: "没有提交：电话号码不全", too_many_requests_for_help: "没有提交：24 小时内最多求助六次。急事请打 12345 或 120" },
 });
 
@@ -33,6 +33,6 @@ Object.assign(TEXTS.en, {
   askHelp: "Ask for medicine, food or care", need: "What you need", medicine: "Medicine", food: "Food", care: "Care", helpText: "Details and address",
   urgentHelp: "Urgent (if life is at risk, call 120)",
   helpDone: "done", helpOpen: (p, t, claimed) => `${p} ${claimed ? "is working on it" : "has it"}, due by ${t}`,
-  refusals: { once_a_day: "That can be done once in 24 hours", signed_in_later: "It was declared before this phone signed in or got consent. Ask an office to correct it", not_restricted: "There is no restriction or test result to appeal against now",
+  refusals: { once_a_day: "That can be done once in 24 hours", signed_in_later: "This phone cannot take that back. Use one that signed in earlier, or ask an office to correct it", not_restricted: "There is no restriction or test result to appeal against now",
     invalid_phone: "Not sent. The telephone number is incomplete", too_many_requests_for_help: "Not sent. You can ask six times in 24 hours. If it is urgent, call 12345 or 120" },
 });
