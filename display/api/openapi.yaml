@@ -501,6 +501,7 @@ paths:
       description: >
         Once in 24 hours (once_a_day); declaration_unknown where there is none; signed_in_later from a
         device that a slip or a grant signed in after the declaration, and by a consent that an officer entered after it.
+        So too where the device or the consent is newer than the device that declared, and for the last of eight that say the same.
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
         - $ref: "#/components/parameters/Ack"
