@@ -2,6 +2,7 @@ package sheet
 
 import (
 	"regexp"
+	"strconv"
 	"strings"
 	"time"
 
@@ -37,7 +38,7 @@ func parseEnding(s string) (count, hours string, ok bool) {
 }
 
 // splitEnding moves words for tests, in their own column or in that of the end, to the
-// fields that the province reads.
+// fields that the province reads. Where cells differ, the most tests and the most hours count.
 func (k *Kind) splitEnding(values []string) {
 	if k.Name != Restrictions.Name {
 		return
@@ -50,9 +51,18 @@ func (k *Kind) splitEnding(values []string) {
 		if !ok {
 			continue
 		}
-		if values[c], values[k.at(endsNegatives)] = "", count; hours != "" {
-			values[k.at(endsApart)] = hours
-		}
+		values[c] = ""
+		raiseTo(&values[k.at(endsNegatives)], count)
+		raiseTo(&values[k.at(endsApart)], hours)
+	}
+}
+
+// raiseTo puts a number in a cell that has none, or a smaller one.
+func raiseTo(cell *string, number string) {
+	own, _ := ordinal(*cell, nil)
+	has, _ := strconv.Atoi(own)
+	if n, _ := strconv.Atoi(number); n > has {
+		*cell = number
 	}
 }
 

@@ -60,3 +60,20 @@ func TestALeadNeedsATelephoneAlone(t *testing.T) {
 		t.Errorf("%v\n%s\n%s", err, got, want)
 	}
 }
+
+func TestTheStrictestOfARowsConditionsCounts(t *testing.T) {
+	for _, cells := range []string{"一次阴性,,3,48", "三天两检,3次阴性(间隔48小时),,", "3次阴性(间隔48小时),,1,24"} {
+		path := filepath.Join(t.TempDir(), "list.csv")
+		if err := os.WriteFile(path, []byte("证件号,解除条件,解除日期,所需阴性次数,间隔小时数\n11010519491231002X,"+cells+"\n"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		f, err := Open(path, Restrictions, Options{Columns: map[string]string{"source": "=520100", "reference": "=G1", "reason": "=密接"}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var got string
+		if err := f.Each(func(r Row) error { got = string(r.JSON); return nil }); err != nil || !strings.Contains(got, `{"hours_apart":48,"negatives":3}`) {
+			t.Errorf("%s: %s, %v", cells, got, err)
+		}
+	}
+}
