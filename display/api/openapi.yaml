@@ -2876,7 +2876,7 @@ components:
             properties:
               person: {$ref: "#/components/schemas/Person"}
               division: {type: string}
-              state: {type: string, enum: [known, missing, waiting, late, in_force, not_begun, ended, released]}
+              state: {type: string, enum: [known, missing, waiting, late, in_force, not_begun, ended, released, withdrawn]}
               level: {$ref: "#/components/schemas/Level"}
               reason: {type: string}
               until: {type: string, format: date-time}

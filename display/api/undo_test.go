@@ -188,3 +188,10 @@ func TestADecisionFollowsItsRowThroughAWithdrawal(t *testing.T) {
 		}
 	}
 }
+
+func TestNoRowOfAWithdrawnListIsShownToWait(t *testing.T) {
+	g := newGate(t)
+	list := g.imposes("file", "", somebody(1))
+	g.undo(list)
+	g.says(maker, "/v1/lists/"+list+"/rows", "", `"state":"withdrawn"`)
+}

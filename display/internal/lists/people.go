@@ -24,7 +24,7 @@ import (
 type RowAnswer struct {
 	Person      string   `json:"person"`
 	Division    string   `json:"division,omitempty"`
-	State       string   `json:"state"` // known, waiting, late, in_force, not_begun, ended, released, missing
+	State       string   `json:"state"` // known, waiting, late, in_force, not_begun, ended, released, withdrawn, missing
 	Level       string   `json:"level,omitempty"`
 	Reason      string   `json:"reason,omitempty"`
 	Until       string   `json:"until,omitempty"`
@@ -153,6 +153,8 @@ func (h *Handler) rowAnswerOf(reviser *editions.Reviser, rec *roster.Record, l *
 	out.Marks = h.RuleSets.Marks(&row.Fact)
 	changesLater, _ := revision.OnLater(rec, now)
 	switch e, _ := effectOf(rec, l, rows, false, now); {
+	case l.Withdrawn != nil:
+		out.State = core.ListWithdrawn
 	case row.KeptOut:
 		out.State = "released"
 	case row.Fact.Approver != "":

@@ -26,7 +26,7 @@ function listPeople(l, id, query) {
     column("", "who", (row) => personLink(row.person, row.name, row.number)), column("", "telephone", telephone),
     column("", "cause", (row) => [levelTag(row.level), " ", reasonWord(row.reason)]), column("", "ends", (row) => row.until && ui.time(row.until)),
     column("", "progress", (row) => word("listStates", l.lapsed && row.state === "waiting" ? "lapsed" : row.state)),
-    column("", "", (row) => row.state === "waiting" && isMe(l.operator) && takeOff(row)),
+    column("", "", (row) => l.state === "waiting" && row.restriction && isMe(l.operator) && takeOff(row)),
   ] });
 }
 
@@ -57,7 +57,7 @@ async function listDetails(id) {
     ui.panel({ id: "oneList", title: l.title || l.reference }, ui.facts([
       [ui.t("progress"), progress], [ui.t("reference"), l.reference],
       [ui.t("cause"), reasonWord(l.reason)], [ui.t("proposedBy"), dotted(madeBy(l.operator, [l.source]), ui.when(l.at))],
-      [ui.t("people"), ui.t(l.state === "waiting" ? "listWould" : "listDoes", l)],
+      l.state !== "withdrawn" && [ui.t("people"), ui.t(l.state === "waiting" ? "listWould" : "listDoes", l)],
     ]), l.milder > 0 && ui.notice("warn", "", ui.t("listMilder", l.milder)),
     l.marked > 0 && ui.notice("warn", "", ui.t("nBeyondRules", l.marked)),
     l.ended > 0 && ui.notice("info", "", ui.t("listEnded", l.ended)),
