@@ -241,12 +241,18 @@ func TestNobodyDecidesAboutThemselves(t *testing.T) {
 // matchLead adds a lead to a list, and proposes whom it is.
 func (g *gate) matchLead(list string, n int) (proposal string) {
 	g.t.Helper()
+	return g.propose("/v1/leads/match", g.claimedLead(list, n))
+}
+
+// claimedLead is the request that matches a new lead with somebody(n).
+func (g *gate) claimedLead(list string, n int) string {
+	g.t.Helper()
 	g.says(maker, "/v1/leads/batch", fmt.Sprintf(`{"rows":[{"list":%q,"phone":"1390000000%d"}]}`, list, n), oneTaken)
 	var owed struct{ Tasks []tasks.Answer }
 	g.getAs(maker, "/v1/tasks?kind=lead&state=open", &owed)
 	task := owed.Tasks[0].Task
 	g.says(maker, "/v1/tasks/batch", fmt.Sprintf(`{"rows":[{"task":%q,"act":"claimed"}]}`, task), oneTaken)
-	return g.propose("/v1/leads/match", fmt.Sprintf(`{"task":%q,"person":%q}`, task, somebody(n)))
+	return fmt.Sprintf(`{"task":%q,"person":%q}`, task, somebody(n))
 }
 
 func TestWhoIsFoundByALeadIsOfItsList(t *testing.T) {

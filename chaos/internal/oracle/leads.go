@@ -45,8 +45,9 @@ func (m *Model) Leads() (out []Matter) {
 func (m *Model) ListOf(lead int) int { return m.leads[lead].list.n }
 
 // Match has an officer find out that a lead of a list, which was given to an office, is a person. The lead is that
-// of a step, or with 0 is sent now. They become a row of the list while it waits and is the officer's own. Otherwise
-// two people restrict them under its reference; those of the list's office, if it has restricted them more gravely there.
+// of a step, or with 0 is sent now. They become a row of the list while it waits and is the officer's own, unless a
+// later edition has them. Otherwise two people restrict them under its reference; those of the list's office,
+// if it has restricted them more gravely there.
 func (m *Model) Match(by Hand, n int, in Office, sent int, p Person, level Level) Answer {
 	l, x := m.lists[n], m.leads[sent]
 	if sent == 0 {
@@ -62,7 +63,8 @@ func (m *Model) Match(by Hand, n int, in Office, sent int, p Person, level Level
 	if m.ambiguous(by, []Person{p}, o) {
 		return Unspecified
 	}
-	if m.listWaits(l) && !m.lapsed(l) && by.Is("officer", l.Source) {
+	overtaken := slices.ContainsFunc(m.allEditions(m.newRow(by, p, o)), func(e *row) bool { return m.mayCount(e) && e.list.at.After(l.at) })
+	if m.listWaits(l) && !m.lapsed(l) && by.Is("officer", l.Source) && !overtaken {
 		if m.hasRowOf(l, m.documents(p)...) {
 			return Unspecified
 		}
@@ -85,6 +87,11 @@ func (m *Model) Match(by Hand, n int, in Office, sent int, p Person, level Level
 		office = l.Source
 	}
 	return m.proposeRow(by, r, proposal{offices: []Office{office}, outdated: func() bool { return m.withdrawn(l) || m.hasWithdrawnTerm(r) }})
+}
+
+// mayCount reports whether a row is on a list that is in force, or may come to be.
+func (m *Model) mayCount(r *row) bool {
+	return r.list != nil && m.stored(r) && !m.withdrawn(r.list) && !m.lapsed(r.list)
 }
 
 // keepAlone stores beneath a match how it reads after a parting, and reports whether the model says so.
@@ -170,7 +177,7 @@ func (x *lead) date(m *Model, r *row) time.Time {
 // beginning is that of the first later edition that would have continued the lead, or now. One in force goes first.
 func (x *lead) beginning(m *Model, r *row, at time.Time) time.Time {
 	rows := where(m.allEditions(r), func(e *row) bool {
-		return e.list != nil && m.stored(e) && e.at.After(at) && e.from.After(at) && (e.Reason == r.Reason || milderExposure(e, r))
+		return m.mayCount(e) && (m.decided(e) || m.beginsAtUpload(e)) && e.at.After(at) && e.from.After(at) && (e.Reason == r.Reason || milderExposure(e, r))
 	})
 	if rows = append(where(rows, m.decided), rows...); len(rows) > 0 {
 		return rows[0].from

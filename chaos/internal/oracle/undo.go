@@ -90,10 +90,10 @@ func (m *Model) hasWithdrawnTerm(r *row) bool {
 		return stated && same(said) && !slices.ContainsFunc(m.table(r), func(e *row) bool { return m.decided(e) && same(e.reading) })
 	}
 	return slices.ContainsFunc(m.table(r), func(e *row) bool {
-		said := row{reading: e.said}
-		return e.list != nil && m.knows(e.imposed) && m.withdrawn(e.list) && !e.at.After(r.at) &&
+		said, before := row{reading: e.said}, !e.at.After(r.at)
+		return e.list != nil && m.knows(e.imposed) && m.withdrawn(e.list) &&
 			(only(said.Anew, e.said, func(x reading) bool { return x.from.Equal(r.from) }) ||
-				only(said.Hours != 0 || said.fromContact(), e.said, func(x reading) bool { return x.until.Equal(r.until) }) ||
-				only(said.Negatives > 0, e.said, func(x reading) bool { return x.Negatives == r.Negatives }))
+				before && only(said.Hours != 0 || said.fromContact(), e.said, func(x reading) bool { return x.until.Equal(r.until) }) ||
+				before && only(said.Negatives > 0, e.said, func(x reading) bool { return x.Negatives == r.Negatives }))
 	})
 }

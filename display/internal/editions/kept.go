@@ -44,13 +44,15 @@ func sharedTerms(a, b *displaypb.Restricted) terms {
 	return termsOf(a.From == b.From, a.Until == b.Until, a.Negatives > 0 && a.Negatives == b.Negatives)
 }
 
-// statedTerms are those of a restriction that a row of its table has stated itself.
+// statedTerms are those of a restriction that a row of its table has stated itself. Of a later row
+// it can have only the beginning.
 func statedTerms(held *core.Lookup, s *rules.State, row *rules.Held, f *displaypb.Restricted) terms {
-	if row.Fact.At > f.At || !references.OneTable(&row.Fact, f) {
+	if !references.OneTable(&row.Fact, f) {
 		return 0
 	}
 	said, _ := SaidOf(s, row, rules.RowStatement(held.Reader(row.Fact.Person), row))
-	return termsOf(said.From, said.Until, said.EndsWith) & sharedTerms(&said.Fact, f)
+	before := row.Fact.At <= f.At
+	return termsOf(said.From, said.Until && before, said.EndsWith && before) & sharedTerms(&said.Fact, f)
 }
 
 // withdrawnTerms are the terms of a restriction that rows of some withdrawn lists have stated, and no row in force.

@@ -15,7 +15,7 @@ import (
 
 // A lead is a row of its list whose document came late. So its match is read as a row that states
 // nothing, and is dated by its list: it inherits from the edition before it, and a later edition
-// replaces it. It inherits nothing from that one, which may be withdrawn.
+// replaces it. It shares only its beginning with that one, which may be withdrawn.
 
 // Found reads the match of a lead that was sent to a list at a moment. f is the restriction that the
 // rules give now. The reading's is under the list's reference.
@@ -59,6 +59,13 @@ func (t *Table) FoundAlone(rec *roster.Record, given displaypb.Restricted, l *ru
 	return &displaypb.ReadAlone{Person: f.Person, Documents: withRows(t.States[1:]), Restriction: displaypb.Append(nil, alone), Event: id, InPlaceOf: id}
 }
 
+// HasRowFor reports whether a list that waits has a row to which the match f of one of its leads adds nothing.
+func (t *Table) HasRowFor(f *displaypb.Restricted, list displaypb.ID) bool {
+	return slices.ContainsFunc(references.Rows(t.States), func(h rules.Held) bool {
+		return h.List == list && h.Fact.Level >= f.Level && decisions.SameReference(&h.Fact, f) && decisions.AboutSame(f, &h.Fact)
+	})
+}
+
 // saidByMatch is a match without what it has inherited.
 func saidByMatch(f displaypb.Restricted, sets *core.RuleSets) Said {
 	f.From, f.LastContact = f.At, 0
@@ -91,7 +98,8 @@ func (t *Table) dateOf(f *displaypb.Restricted, l *rules.List, sent int64) int64
 }
 
 // beginningOf is when a new event of a lead begins: with the first later edition that would have
-// continued it, so that the two are one event under any document; else now.
+// continued it, so that the two are one event under any document; else now. A beginning that an edition
+// states counts only while that is in force.
 func (t *Table) beginningOf(f *displaypb.Restricted, at int64) int64 {
 	other := func(h rules.Held) bool {
 		row := &h.Fact
@@ -102,6 +110,7 @@ func (t *Table) beginningOf(f *displaypb.Restricted, at int64) int64 {
 	for _, s := range t.States {
 		inForce, waiting = append(inForce, s.Held...), append(waiting, s.Waiting...)
 	}
+	waiting = slices.DeleteFunc(waiting, func(h rules.Held) bool { return other(h) || !t.Waits(h.List) || !t.beginsAtUpload(&h.Fact) })
 	for _, rows := range [][]rules.Held{inForce, waiting} {
 		if rows = slices.DeleteFunc(rows, other); len(rows) > 0 {
 			return slices.MinFunc(rows, func(a, b rules.Held) int { return cmp.Compare(a.Fact.At, b.Fact.At) }).Fact.From

@@ -23,6 +23,9 @@ type pass struct {
 
 func (v *Reviser) pass(rec *roster.Record, list displaypb.ID, states []*rules.State) *pass {
 	p := &pass{Reviser: v, rec: rec, list: list, states: states}
+	if len(v.undone) > 0 {
+		p.moveMatches()
+	}
 	for _, row := range p.order(v.decided(states[0], list)) {
 		if len(v.undone) == 0 {
 			p.read(row.state, row.Held)

@@ -18,6 +18,7 @@ type Table struct {
 	Sets   *core.RuleSets
 	States []*rules.State               // of the person's documents, the row's own first
 	Handed func(list displaypb.ID) bool // whether a list was handed over
+	Waits  func(list displaypb.ID) bool // whether one can still be approved; only Found asks
 	Strict bool                         // access is enforced: a released event returns at no level
 
 	stored bool // the row was taken already, so a reference that was closed since keeps out no new event

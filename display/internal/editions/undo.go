@@ -144,6 +144,34 @@ func (p *pass) readWithout(s *rules.State, h *rules.Held) {
 	}
 }
 
+// moveMatches has the matches of earlier editions lose a beginning that only the withdrawn lists have stated.
+func (p *pass) moveMatches() {
+	for _, s := range p.states {
+		for i := range s.Held {
+			h := &s.Held[i]
+			if h.Matched == (displaypb.ID{}) || h.ReleasedAt != 0 || p.isUndone(h) {
+				continue
+			}
+			was := p.anyInForce(func(row *rules.Held) bool { return p.isUndone(row) && references.Continues(row, h) })
+			if was == nil || p.anyInForce(func(row *rules.Held) bool { return p.givesBeginning(row, h) }) != nil {
+				continue
+			}
+			f, first := unsigned(h), p.firstListed(was)
+			f.From, f.Until = first, f.Until+first-f.From
+			p.set(h, &f)
+		}
+	}
+}
+
+// givesBeginning reports whether a match has inherited its beginning from a restriction, or a later one that stays has stated it.
+func (p *pass) givesBeginning(row, match *rules.Held) bool {
+	if row.Matched != (displaypb.ID{}) || row.Fact.From != match.Fact.From || !references.OneTable(&row.Fact, &match.Fact) {
+		return false
+	}
+	said, _ := p.said(p.stateOf(row), row)
+	return row.Fact.At <= match.Fact.At || said.From && !p.isUndone(row)
+}
+
 // moveWithdrawn has withdrawn rows begin with their event, where this pass has moved that to the moment at which it
 // was first listed. So an appeal or a release that names one still reaches the event.
 func (p *pass) moveWithdrawn() {
@@ -154,7 +182,7 @@ func (p *pass) moveWithdrawn() {
 		}
 		first := p.firstListed(&was)
 		if first != was.Fact.From && slices.ContainsFunc(later, func(c Change) bool {
-			return c.Was != nil && c.Now.Fact.From == first && references.Continues(c.Was, &was)
+			return c.Was != nil && c.Now.Fact.From == first && (references.Continues(c.Was, &was) || references.Continues(&was, c.Was))
 		}) {
 			f := unsigned(&was)
 			f.From, f.Until = first, max(f.Until, first+1)
@@ -218,18 +246,23 @@ func clearTests(f *displaypb.Restricted) {
 
 // firstListed is when a row's event was first sent, or its lead matched: its beginning, unless that was stated.
 func (p *pass) firstListed(was *rules.Held) int64 {
-	first := was
+	first := listedAt(was)
 	for _, h := range references.Rows(p.states) {
 		switch decided := h.Fact.Approver != "" || p.office.Lists.Undone(h.List); {
 		case !decisions.SameReference(&h.Fact, &was.Fact):
-		case h.Fact.At == was.Fact.From:
+		case listedAt(&h) == was.Fact.From:
 			return was.Fact.From
-		case decided && h.Fact.From == was.Fact.From && h.Fact.At < first.Fact.At:
-			first = &h
+		case decided && h.Fact.From == was.Fact.From:
+			first = min(first, listedAt(&h))
 		}
 	}
-	if first.Matched != (displaypb.ID{}) {
-		return first.Fact.From
+	return first
+}
+
+// listedAt is when a row was sent, or a match was given its term.
+func listedAt(h *rules.Held) int64 {
+	if h.Matched != (displaypb.ID{}) {
+		return decisions.TermAt(&h.Fact)
 	}
-	return first.Fact.At
+	return h.Fact.At
 }

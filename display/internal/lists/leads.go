@@ -27,6 +27,10 @@ func (h *Handler) Found(req *office.Request, in *listrow.Input, l *rules.List, s
 	var first []office.Row
 	err = h.roster.Each(req.Context, slices.Values([]identity.Person{person}), func(rec *roster.Record) bool {
 		table, given := tableOf(req.Snapshot, rec, req.Visit.Enforced()), *f
+		table.Waits = func(id displaypb.ID) bool {
+			other, err := req.List(id)
+			return err == nil && waits(&other) && !Lapsed(req, &other)
+		}
 		read := table.Found(given, l, sent)
 		f = read.Fact
 		switch was := read.Continued; {

@@ -87,7 +87,7 @@ func (h *Handler) Row(req *office.Request, in *listrow.Input) (office.Row, error
 	if err := b.read(map[int]*listrow.Input{0: in}); err != nil {
 		return office.Row{}, err
 	}
-	if bad := b.rows[0].Problem; bad != nil {
+	if bad := b.rows[0].Problem; bad != nil && !b.rows[0].IsHeld() {
 		return office.Row{}, bad
 	}
 	return b.rows[0], h.commit(req.Context, b.first)
@@ -262,7 +262,7 @@ func (b *batch) parse(d *draft) *problem.Problem {
 		return bad
 	}
 	in.Fill(l.Opened)
-	d.file = resent.Row{SentTo: l, Mends: b.mended(in), Lookup: b.list}
+	d.file = resent.Row{SentTo: l, Mends: b.mended(in, l.Opened), Lookup: b.list}
 	if bad := in.CountFromContact(b.snap.RuleSet, b.snap.At); bad != nil {
 		return bad
 	}
@@ -284,7 +284,7 @@ func (b *batch) parse(d *draft) *problem.Problem {
 		if l, bad = b.handOver(&l, in); bad != nil {
 			return bad
 		}
-		d.fact.Source, d.fact.Reference, d.fact.Scope = l.Opened.Source, l.Opened.Reference, "province"
+		d.fact.Source, d.fact.Reference, d.fact.Scope = l.Opened.Source, references.Handed(in.Source, in.Reference), "province"
 	}
 	d.list = l
 	return nil
@@ -295,6 +295,9 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	in, f, now := d.in, d.fact, b.snap.At
 	own := references.LastEdition(&rec.State, f)
 	table := tableOf(b.snap, rec, b.req.Visit.Enforced())
+	if b.matched && table.HasRowFor(f, d.list.ID) {
+		return office.Held(), isOnList
+	}
 	edition, _, _ := table.Last(f)
 	for _, h := range references.Rows(table.States) { // editions are ordered by the times of their rows
 		if h.List != d.list.ID && h.List != (displaypb.ID{}) && decisions.SameReference(&h.Fact, f) {
@@ -397,8 +400,8 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	return out, known
 }
 
-// mended is the list that a row mends; none where that is unknown, or of another table.
-func (b *batch) mended(in *listrow.Input) rules.List {
+// mended is the list that a row mends; none where that is unknown, or no edition of the one that it is sent to.
+func (b *batch) mended(in *listrow.Input, to *displaypb.ListOpened) rules.List {
 	if in.Mends == "" {
 		return rules.List{}
 	}
@@ -406,7 +409,7 @@ func (b *batch) mended(in *listrow.Input) rules.List {
 	if bad != nil && bad.Status() >= http.StatusInternalServerError {
 		b.err = bad
 	}
-	if bad != nil || in.Mends != in.List && !editions.Of(l.Opened, in.Source, in.Reference) {
+	if bad != nil || !editions.Of(l.Opened, cmp.Or(to.Source, in.Source), cmp.Or(to.Reference, in.Reference)) {
 		return rules.List{}
 	}
 	return l

@@ -2,6 +2,7 @@ package tasks
 
 import (
 	"net/http"
+	"slices"
 	"strings"
 
 	"qianma/cluster/identity"
@@ -9,10 +10,12 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
+	"qianma/display/internal/decisions"
 	"qianma/display/internal/leads"
 	"qianma/display/internal/listrow"
 	"qianma/display/internal/lists"
 	"qianma/display/internal/office"
+	"qianma/display/internal/references"
 	"qianma/display/internal/rest"
 	"qianma/display/internal/restrictions"
 	"qianma/display/rules"
@@ -97,8 +100,8 @@ type leadMatch struct {
 }
 
 // matchLead is POST /v1/leads/match: an officer has found out who a lead is. While a list
-// of their own office waits, the person becomes a row of it. Otherwise the person is restricted
-// as the list's others are, and two people of the officer's office answer for that.
+// of their own office waits, the person becomes a row of it, unless a later edition has them. Otherwise
+// they are restricted as the list's others are, and two people of the officer's office answer for that.
 func (h *Handler) matchLead(req *office.Request, in *leadMatch) error {
 	if err := req.Sign(&in.Operator, &in.Approver); err != nil {
 		return err
@@ -118,7 +121,7 @@ func (h *Handler) matchLead(req *office.Request, in *leadMatch) error {
 	if code := t.Refuses(f, req.At); code != "" {
 		return rest.Explain(code)
 	}
-	imposed, err := h.fromLead(req, in, c, t)
+	imposed, err := h.fromLead(req, in, person, c, t)
 	if err != nil {
 		return err
 	}
@@ -158,7 +161,7 @@ func (h *Handler) matchLead(req *office.Request, in *leadMatch) error {
 }
 
 // fromLead is the row that restricts whom a lead was found to be.
-func (h *Handler) fromLead(req *office.Request, in *leadMatch, c *Task, t *rules.Task) (out office.Row, err error) {
+func (h *Handler) fromLead(req *office.Request, in *leadMatch, person identity.Person, c *Task, t *rules.Task) (out office.Row, err error) {
 	l, bad := h.lists.Find(req.Snapshot, t.About.String())
 	switch {
 	case bad != nil:
@@ -168,11 +171,23 @@ func (h *Handler) fromLead(req *office.Request, in *leadMatch, c *Task, t *rules
 	}
 	said, _ := h.contactOf(req.Snapshot, c, t) // the match counts without them
 	row := listrow.Input{Input: restrictions.Input{Who: in.Who, Level: in.Level, Operator: in.Operator}, List: l.ID.String(), Division: c.Division, Name: said.Name, Phone: said.Phone}
-	if v := req.Visit; l.Approved == nil && !lists.Lapsed(req, &l) && (!v.Waits() || v.Covers(l.Opened.Source)) {
+	if v := req.Visit; l.Approved == nil && !lists.Lapsed(req, &l) && (!v.Waits() || v.Covers(l.Opened.Source)) && !onLaterEdition(req, person, &l) {
 		row.Territory = c.Division // a lead that was handed on stays on its list
 		return h.lists.Row(req, &row)
 	}
 	row.Fill(l.Opened)
 	row.Approver = in.Approver
 	return h.lists.Found(req, &row, &l, t.Lead.At)
+}
+
+// onLaterEdition reports whether a person stands on an edition after a list, which is in force or may come to be.
+// A row that the list got now would be the newer, and replace that one.
+func onLaterEdition(req *office.Request, person identity.Person, l *rules.List) bool {
+	return slices.ContainsFunc(references.Rows(req.StatesOf(person)), func(h rules.Held) bool {
+		if h.List == (displaypb.ID{}) || !decisions.Under(&h.Fact, l.Opened.Source, l.Opened.Reference) {
+			return false
+		}
+		other, err := req.List(h.List)
+		return err != nil || other.Opened != nil && other.Opened.At > l.Opened.At && other.Withdrawn == nil && !lists.Lapsed(req, &other)
+	})
 }
