@@ -110,3 +110,48 @@ func TestAMatchOnAListThatWaitsReplacesNoLaterEdition(t *testing.T) {
 		g.colours("green", p)
 	}
 }
+
+// Goal: a match ends alike, whether the edition before it is approved before the match or after it.
+func TestAMatchFollowsAnEditionThatIsApprovedAfterIt(t *testing.T) {
+	p := somebody(1)
+	for document, named := range map[string]identity.Person{"own": p, "joined": somebody(2)} {
+		var g *gate
+		var old, own string
+		for name, story := range map[string]func(){
+			"approved":        func() { g.says(first, "/v1/lists/"+old, "", `"milder":1`); g.approveAsShown(old); g.redFor(2, p) },
+			"never approved":  func() { g.redFor(21, p) },
+			"withdrawn":       func() { g.approveAsShown(old); g.undo(old); g.redFor(16, p) },
+			"its own list":    func() { g.approveAsShown(old); g.undo(own); g.redFor(2, p) },
+			"followed":        func() { g.approveAsShown(g.sent("third", "", p)); g.approveAsShown(old); g.redFor(2, p) },
+			"released before": func() { g.frees(p); g.approveAsShown(old); g.colours("green", p) },
+			"appealed":        func() { a := g.appealed(p, "")[0]; g.approveAsShown(old); g.accepted(a); g.colours("green", p) },
+			"released meanwhile": func() {
+				if named != p {
+					g.t.Skip("a release names no row that still waits under a joined document")
+				}
+				release := g.propose("/v1/releases/batch", releasesJSON(p))
+				g.approveAsShown(old)
+				g.mustDecide(first, release, false)
+				g.colours("green", p)
+			},
+			"parted": func() {
+				if g.approveAsShown(old); named != p {
+					g.decides("/v1/partings", named, p)
+					g.redFor(21, p)
+				}
+			},
+		} {
+			t.Run(document+", "+name, func(t *testing.T) {
+				if g = newGate(t); named != p {
+					g.decides("/v1/joins", named, p)
+				}
+				old = g.sent("old", g.cell("until", 7*wholeDay), named)
+				g.says(maker, rowsPath, rowsJSON(old, "", somebody(8)), oneTaken)
+				g.later(5 * wholeDay)
+				own = g.imposes("own", "", somebody(9))
+				g.mustDecide(first, g.matchLead(own, 1), false)
+				story()
+			})
+		}
+	}
+}

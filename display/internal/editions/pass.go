@@ -52,14 +52,18 @@ func (p *pass) order(own []*rules.Held) (rows []heldRow) {
 	for _, s := range p.states {
 		for i := range s.Held {
 			h := &s.Held[i]
-			revisable := h.List != displaypb.ID{} || h.Matched != displaypb.ID{} && len(p.undone) > 0
-			if revisable && !h.Beside && slices.ContainsFunc(own, func(row *rules.Held) bool { return isAfter(h, &row.Fact) }) {
+			if isRevisable(h) && !h.Beside && slices.ContainsFunc(own, func(row *rules.Held) bool { return isAfter(h, &row.Fact) }) {
 				rows = append(rows, heldRow{h, s})
 			}
 		}
 	}
 	slices.SortStableFunc(rows, func(a, b heldRow) int { return cmp.Compare(a.Fact.At, b.Fact.At) })
 	return rows
+}
+
+// isRevisable reports whether a restriction is a row of a list, or a match that is not released.
+func isRevisable(h *rules.Held) bool {
+	return h.List != displaypb.ID{} || h.Matched != displaypb.ID{} && h.ReleasedAt == 0
 }
 
 func isAfter(h *rules.Held, f *displaypb.Restricted) bool {
@@ -153,11 +157,11 @@ func (p *pass) anyInForce(fits func(*rules.Held) bool) (first *rules.Held) {
 }
 
 // unfollowing is a later restriction of a row's table that would have continued it, and is not read again: it is another
-// office's, or on no list. nil: there is none.
+// office's, or not revisable. nil: there is none.
 func (p *pass) unfollowing(f *displaypb.Restricted) *rules.Held {
 	t, row := Table{States: p.states}, &rules.Held{Fact: *f}
 	return p.anyInForce(func(h *rules.Held) bool {
-		return h.Fact.At > f.At && references.OneTable(&h.Fact, f) && (h.List == displaypb.ID{} || !isAfter(h, f)) && t.SaysNoMore(&h.Fact, row)
+		return h.Fact.At > f.At && references.OneTable(&h.Fact, f) && (!isRevisable(h) || !isAfter(h, f)) && t.SaysNoMore(&h.Fact, row)
 	})
 }
 
@@ -208,6 +212,10 @@ func (p *pass) read(s *rules.State, h *rules.Held) {
 	case own:
 		p.set(h, f)
 	case !p.followsFresh(t, r, f):
+	case h.Matched != displaypb.ID{}: // it keeps its id, and stays as it is where it is an event of its own
+		if r.Continued != nil {
+			p.set(h, f)
+		}
 	case h.ReleasedAt != 0 && r.Continued == nil && f.From > h.Fact.From: // a released event does not begin again
 		p.keepOut(h)
 		return
