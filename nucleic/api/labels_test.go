@@ -66,7 +66,7 @@ func TestTheNextUsesOwnResultLeavesARerunInDoubt(t *testing.T) {
 	for name, rerun := range map[string]m{
 		"tested before it":         resultAt("positive", -4, "revision", 2),
 		"a correction":             resultAt("positive", -4, "status", "corrected"),
-		"received before the swab": resultAt("positive", -2, "revision", 2, "received_at", stamp(-29*time.Hour)),
+		"received before the swab": resultAt("positive", -2, "revision", 2, "received_at", stamp(-20*time.Hour)),
 	} {
 		c := newCarrier(t, access.Enforce)
 		c.booth.atOnce("/v1/registrations", c.swabAt(1, -30))
@@ -77,6 +77,18 @@ func TestTheNextUsesOwnResultLeavesARerunInDoubt(t *testing.T) {
 		if got := strayCounties(t, c.door); !slices.Equal(got, []string{countyB}) {
 			t.Errorf("%s: strays in %v", name, got)
 		}
+	}
+}
+
+func TestAReceptionThatNoEarlierResultRepeatsMayBeMistyped(t *testing.T) {
+	c := newCarrier(t, access.Enforce)
+	c.booth.atOnce("/v1/registrations", c.swabAt(1, -30))
+	c.lab.atOnce("/v1/results", resultAt("negative", -28))
+	c.boothA.atOnce("/v1/registrations", c.swabAt(2, -6, "site", siteA))
+	c.lab.atOnce("/v1/results", resultAt("positive", -2, "revision", 2, "received_at", stamp(-29*time.Hour)))
+	c.lab.atOnce("/v1/results", resultAt("negative", -3))
+	if got := strayCounties(t, c.door); !slices.Equal(got, []string{countyA}) {
+		t.Errorf("strays in %v", got)
 	}
 }
 
@@ -299,4 +311,16 @@ func TestAPositiveWhoseSwabIsMovedBehindItIsAStray(t *testing.T) {
 	if got := strayCounties(t, c.door); !slices.Equal(got, []string{countyB}) {
 		t.Errorf("strays in %v", got)
 	}
+}
+
+func TestARerunIsWeighedInItsUseHoweverManySwabsFollow(t *testing.T) {
+	c, received := newCarrier(t, access.Enforce), stamp(-143*time.Hour)
+	for who := range 200 { // ten days
+		c.booth.atOnce("/v1/registrations", c.swabAt(1+who, -240+24*time.Duration(who/20), "pool", 20))
+	}
+	c.lab.atOnce("/v1/results", resultAt("positive", -142, "received_at", received))
+	c.lab2.atOnce("/v1/results", resultAt("negative", -22, "lab", "lab-2"))
+	c.lab2.waits("/v1/results", resultAt("negative", -21, "lab", "lab-2", "revision", 2, "received_at", received))
+	c.lab.atOnce("/v1/results", resultAt("negative", -20, "status", "corrected", "received_at", received))
+	c.lab.atOnce("/v1/results", resultAt("negative", -20, "status", "withdrawn"))
 }

@@ -73,6 +73,9 @@ func (l *life) read(r machine.Reader, t *tube, at int64) *life {
 	})
 	if l.since != 0 {
 		l.results = slices.DeleteFunc(l.results, func(m nucleicpb.Resulted) bool { return m.TestedAt < l.since })
+		if slices.ContainsFunc(l.results, func(m nucleicpb.Resulted) bool { return reach(&m) < l.since }) {
+			return (&life{exact: l.exact}).read(r, t, 0)
+		}
 	}
 	for _, m := range t.everybody() {
 		if m.Live {

@@ -47,7 +47,7 @@ type weighing struct {
 func (m *Machine) weigh(r machine.Reader, t *tube, f *nucleicpb.Fact) *weighing {
 	at := int64(0) // a correction reaches every use
 	if res := f.Result(); res != nil {
-		at = res.TestedAt
+		at = reach(res)
 	} else if f.Kind == nucleicpb.KindRegistered {
 		at = f.Registered.SampledAt
 	}

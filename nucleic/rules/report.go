@@ -15,7 +15,7 @@ import (
 func (m *Machine) decideReport(r machine.Reader, f *nucleicpb.Fact, now int64) machine.Decision {
 	res := f.Result()
 	t := m.tube(r, res.Tube)
-	l := lifeOf(r, t, cmp.Or(res.TestedAt, res.ReportedAt, now))
+	l := lifeOf(r, t, cmp.Or(reach(res), res.ReportedAt, now))
 	if res.Status == nucleicpb.StatusWithdrawn && (res.TestedAt == 0 || res.ReportedAt == 0) {
 		if d, ok := l.completeWithdrawal(res, now); !ok {
 			return d
@@ -30,6 +30,7 @@ func (m *Machine) decideReport(r machine.Reader, f *nucleicpb.Fact, now int64) m
 	bound := MaxTubeFacts
 	if res.Status != nucleicpb.StatusFinal {
 		res.Again, res.Revision, bound = res.Revision-1, l.nextRevision(res), correctionsMost
+		res.ReceivedAt = cmp.Or(res.ReceivedAt, l.receptionOfRerun(res))
 	} else {
 		res.Again = nucleicpb.AgainByTest // the other carrier may hold an equal result, and a withdrawal between the two
 	}
@@ -48,6 +49,28 @@ func (m *Machine) decideReport(r machine.Reader, f *nucleicpb.Fact, now int64) m
 	}
 	d.Fact = f.Append(nil)
 	return d
+}
+
+// reach is the earliest time in whose use a result may count.
+func reach(res *nucleicpb.Resulted) int64 {
+	if res.IsFirst() || res.ReceivedAt == 0 {
+		return res.TestedAt
+	}
+	return min(res.TestedAt, res.ReceivedAt)
+}
+
+// receptionOfRerun is that of the rerun which a report amends; 0: it amends none. With it, the
+// report stays in its use when the rerun is voided.
+func (l *life) receptionOfRerun(res *nucleicpb.Resulted) (at int64) {
+	if nucleicpb.PlacedAt(l.uses, res) == res.TestedAt {
+		return 0
+	}
+	for i := range l.reported {
+		if h := &l.reported[i]; h.TestedAt == res.TestedAt && bytes.Equal(h.Lab, res.Lab) && l.placeOf(h) == l.placeOf(res) {
+			at = max(at, h.ReceivedAt)
+		}
+	}
+	return at
 }
 
 // maxRepeats is how often a negative may be held before it is a duplicate when it is reported

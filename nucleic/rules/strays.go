@@ -103,12 +103,17 @@ func hasLooseRerun(uses []nucleicpb.Use, k int, results []nucleicpb.Resulted) bo
 	})
 }
 
-// passedOver are the later uses without a result during which a use's tube was run again: a lab that keeps
-// one record for a barcode reports their tests so.
+// passedOver are the later uses during which a use's tube was run again, if the test may be theirs. A lab that keeps one
+// record for a barcode leaves them without a result, and a reception that no earlier result repeats may be mistyped.
 func passedOver(uses []nucleicpb.Use, k int, results []nucleicpb.Resulted) (out []int) {
 	for i := range results {
-		j := nucleicpb.UseAt(uses, results[i].TestedAt)
-		if j > k && nucleicpb.UseOf(uses, &results[i]) == k && uses[j].Verdict.Outcome == nucleicpb.OutcomePending && !slices.Contains(out, j) {
+		r := &results[i]
+		j := nucleicpb.UseAt(uses, r.TestedAt)
+		if j <= k || nucleicpb.UseOf(uses, r) != k || slices.Contains(out, j) {
+			continue
+		}
+		repeats := func(o nucleicpb.Resulted) bool { return o.ReceivedAt == r.ReceivedAt && o.TestedAt < uses[k+1].Opened }
+		if uses[j].Verdict.Outcome == nucleicpb.OutcomePending || r.ReceivedAt != 0 && !slices.ContainsFunc(results, repeats) {
 			out = append(out, j)
 		}
 	}

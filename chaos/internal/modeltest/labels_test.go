@@ -114,6 +114,43 @@ func TestARerunStaysWithTheTubeThatWasReceived(t *testing.T) {
 	}
 }
 
+// Goal: the reception tells whose a report is, also where no result that counts repeats it.
+func TestAReportOfTheEarlierTubeLeavesTheNextUseAlone(t *testing.T) {
+	row := func(outcome, status string, received, tested, revision int) labelRow {
+		row := resultRow("lab-1", outcome, status, tested, tested+30*revision, revision)
+		if received != 0 {
+			row.body["received_at"] = labelTime(received)
+		}
+		return row
+	}
+	void := func(outcome string, revision int) labelRow {
+		return labelRow{"lab-1", "/v1/corrections", labelFields{"lab": "lab-1", "outcome": outcome, "revision": revision, "reason": "wrong plate", "operator": "op"}}
+	}
+	first, own, rerun := row("inconclusive", "final", 1500, 1600, 1), row("positive", "final", 3020, 3050, 1), row("negative", "final", 1500, 3100, 2)
+	for _, c := range []struct {
+		name, first, next string
+		rows              []labelRow
+	}{
+		{"the first result is voided", "negative", "positive", []labelRow{first, own, rerun, void("inconclusive", 1)}},
+		{"it comes last", "negative", "positive", []labelRow{own, rerun, first}},
+		{"it has no reception", "negative", "positive", []labelRow{row("inconclusive", "final", 0, 1600, 1), own, rerun}},
+		{"the reception is rounded", "negative", "positive", []labelRow{first, own, row("negative", "corrected", 1499, 3100, 1)}},
+		{"both tubes in one run", "negative", "positive", []labelRow{first, own, row("negative", "final", 1500, 3050, 2)}},
+		{"the next one is corrected after that", "negative", "inconclusive", []labelRow{first, own, row("negative", "final", 1500, 3050, 2), row("inconclusive", "corrected", 0, 3050, 3)}},
+		{"a withdrawal before its rerun", "inconclusive", "positive", []labelRow{first, own, row("positive", "withdrawn", 1500, 3100, 1)}},
+		{"a withdrawn rerun is voided", "inconclusive", "positive", []labelRow{first, own, row("positive", "final", 1500, 3100, 2), row("positive", "withdrawn", 0, 3100, 3), void("positive", 2)}},
+		{"a day without a time is no earlier tube", "inconclusive", "negative", []labelRow{first, own, row("negative", "final", 2880, 3100, 2)}},
+		{"nor is a clock that is a little slow", "none", "negative", []labelRow{own, row("negative", "final", 2970, 3100, 2)}},
+		{"nor one that is always wrong", "none", "negative", []labelRow{row("positive", "final", 2540, 3050, 1), row("negative", "final", 2560, 3100, 2)}},
+	} {
+		rows := append([]labelRow{swabRow(labelSites[0], 0, 1, 1440, 1), swabRow(labelSites[1], 1, 1, 3000, 1)}, c.rows...)
+		h, truth := newLabelHands(t), findings{{labelPerson(0), labelTime(1440)}: c.first, {labelPerson(1), labelTime(3000)}: c.next}
+		if fault, log := h.play(labelStory{rows: rows}); fault != "" || !maps.Equal(h.findings(), truth) {
+			t.Errorf("%s: %s\n%s", c.name, fault, strings.Join(log, "\n"))
+		}
+	}
+}
+
 // Times are minutes since labelEpoch.
 var labelEpoch = time.Date(2022, 1, 10, 0, 0, 0, 0, time.UTC)
 
