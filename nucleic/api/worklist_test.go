@@ -61,3 +61,47 @@ func TestAResultEndsTheWaitOfItsOwnUseAlone(t *testing.T) {
 	c.booth.atOnce("/v1/registrations", c.swabAt(3, -8))
 	c.lists(withoutSwab, 0)
 }
+
+func packed(box, tube string, hours time.Duration) m {
+	return m{"box": box, "tubes": []string{tube}, "packed_at": stamp(hours * time.Hour)}
+}
+
+func boxReceived(lab, box string, hours time.Duration) m {
+	return m{"lab": lab, "box": box, "received_at": stamp(hours * time.Hour)}
+}
+
+func TestEachTripOfABoxIsAwaited(t *testing.T) {
+	for _, first := range []string{"TUBE1", "TUBE2"} { // the same label, or another
+		c := newCarrier(t, access.Enforce)
+		c.booth.atOnce("/v1/registrations", c.swabAt(1, -40, "tube", first))
+		c.booth.atOnce("/v1/boxes", packed("BOX1", first, -39))
+		c.lab.ok("POST", "/v1/receptions", boxReceived("lab-1", "BOX1", -38))
+		c.booth.ok("POST", "/v1/boxes", with(packed("BOX1", first, 0), "packed_at", nil)) // a late repeat
+		c.lists(notReceived, 0)
+		c.booth.atOnce("/v1/registrations", c.swabAt(2, -10))
+		for _, want := range []string{"accepted", "duplicate"} {
+			if a := c.booth.ok("POST", "/v1/boxes", packed("BOX1", "TUBE1", -9)); a.str(want) != "1" {
+				t.Errorf("after %s, want %s: %s", first, want, a.body)
+			}
+		}
+		c.officer.lists(notReceived, 1)
+		c.officer.lists(notReceived+"?hours=10", 0)
+		c.lab.ok("POST", "/v1/receptions", boxReceived("lab-1", "BOX1", -8))
+		c.lists(notReceived, 0)
+	}
+}
+
+func TestABoxThatTravelsOnBringsItsLabNoLaterUse(t *testing.T) {
+	c := newCarrier(t, access.Enforce)
+	c.booth.atOnce("/v1/registrations", c.swabAt(1, -40))
+	c.booth.atOnce("/v1/boxes", packed("BOX1", "TUBE1", -39))
+	c.lab.ok("POST", "/v1/receptions", boxReceived("lab-1", "BOX1", -38))
+	c.lab.atOnce("/v1/results", resultAt("negative", -37))
+	c.boothA.atOnce("/v1/registrations", c.swabAt(2, -10, "site", siteA))
+	c.boothA.atOnce("/v1/boxes", packed("BOX2", "TUBE1", -9))
+	c.lab.ok("POST", "/v1/receptions", boxReceived("lab-1", "BOX1", -8))
+	c.lab2.ok("POST", "/v1/receptions", boxReceived("lab-2", "BOX2", -8))
+	c.lab.lists(withoutResult, 0)
+	c.lab.waits("/v1/results", resultAt("negative", -7))
+	c.lab2.atOnce("/v1/results", resultAt("negative", -7, "lab", "lab-2"))
+}

@@ -76,6 +76,8 @@ func (f *Fact) Again() bool {
 		return f.Registered.Again != 0
 	case KindTubeSealed:
 		return f.TubeSealed.Again != 0
+	case KindBoxed:
+		return f.Boxed.Again != 0
 	case KindLabReceived:
 		return f.LabReceived.Again != 0
 	case KindResulted:

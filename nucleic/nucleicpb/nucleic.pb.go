@@ -710,6 +710,7 @@ type Boxed struct {
 	Tube     []byte
 	PackedAt int64
 	Operator []byte
+	Again    uint32 // also where only the box was used before
 	DoorAt   int64
 }
 
@@ -729,6 +730,9 @@ func (m *Boxed) Append(dst []byte) []byte {
 	}
 	if len(m.Operator) > 0 {
 		dst = protowire.AppendBytes(append(dst, 0x22), m.Operator)
+	}
+	if m.Again != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x70), uint64(m.Again))
 	}
 	if m.DoorAt != 0 {
 		dst = protowire.AppendVarint(append(dst, 0x78), uint64(m.DoorAt))
@@ -756,10 +760,12 @@ func (m *Boxed) read(r reader) bool {
 			m.PackedAt = int64(r.v)
 		case 4<<3 | length:
 			m.Operator = r.text()
+		case 14<<3 | varint:
+			m.Again = uint32(r.v)
 		case 15<<3 | varint:
 			m.DoorAt = int64(r.v)
 		default:
-			r.skip(0x801e)
+			r.skip(0xc01e)
 		}
 	}
 	return !r.bad

@@ -88,30 +88,7 @@ func (l *life) read(r machine.Reader, t *tube, at int64) *life {
 		l.addRecalled(r, t)
 		l.dropRevised()
 	}
-	l.dropEarlierTrips()
 	return l
-}
-
-// dropEarlierTrips leaves out the receptions of a box from before the tube was in it. A packing that
-// bears the time of its arrival may have been long before.
-func (l *life) dropEarlierTrips() {
-	if len(l.boxes) == 0 {
-		return
-	}
-	first, packed := int64(0), map[string]int64{}
-	for i := range l.swabs {
-		if at := l.swabs[i].SampledAt; i == 0 || at < first {
-			first = at
-		}
-	}
-	for _, b := range l.boxes {
-		if b.PackedAt != b.DoorAt {
-			packed[string(b.Box)] = b.PackedAt
-		}
-	}
-	l.receptions = slices.DeleteFunc(l.receptions, func(h nucleicpb.LabReceived) bool {
-		return len(h.Box) > 0 && nucleicpb.Stale(max(first, packed[string(h.Box)]), h.ReceivedAt)
-	})
 }
 
 // work works out the uses, with a swab and a result that are being judged beside what is

@@ -53,6 +53,7 @@ func (m *Machine) weigh(r machine.Reader, t *tube, f *nucleicpb.Fact) *weighing 
 	}
 	l := lifeOf(r, t, at)
 	l.recallsNone = m.version < versionAmendments
+	l.dropOtherTrips()
 	return l.weigh(f)
 }
 

@@ -17,10 +17,10 @@ import (
 
 const entrySize = 1 + 8
 
-// mayBeReused is false for nearly all tubes, and only for those with one use.
+// mayBeReused is false for nearly all tubes, and only for those with one use, on the first trip of their box.
 func (t *tube) mayBeReused() bool {
 	c, s := &t.crowd, &t.sum
-	return s.results > 1 || s.corrected || s.swabbedAgain || c.revised || t.overflows() || c.live > 0 && t.mayOpenUse(c.last)
+	return s.results > 1 || s.corrected || s.swabbedAgain || s.laterTrip || c.revised || t.overflows() || c.live > 0 && t.mayOpenUse(c.last)
 }
 
 // mayOpenUse reports whether a swab may be of another use than the roster's people or the result.
@@ -29,9 +29,9 @@ func (t *tube) mayOpenUse(at int64) bool {
 	return c.live > 0 && max(at-c.first, c.last-at) >= (nucleicpb.Apart-nucleicpb.Span).Milliseconds() || nucleicpb.Stale(at, t.sum.verdict.TestedAt)
 }
 
-// upgraded reports whether the tube has a result or a swab that only versionAmendments makes.
+// upgraded reports whether the tube has a fact that only versionAmendments makes.
 func (t *tube) upgraded(r machine.Reader) bool {
-	if t.sum.upgraded || t.index.byUse != "" {
+	if t.sum.upgraded || t.sum.laterTrip || t.index.byUse != "" {
 		return true
 	}
 	for _, table := range []byte{tableRecalled, tableOverflow} {
@@ -134,17 +134,15 @@ func (l *life) addTransport(uses []tube) {
 			s.sealed, s.sealedAt = true, min(cmp.Or(s.sealedAt, math.MaxInt64), f.at)
 		}
 	}
-	arrived := map[string]bool{}
 	for i := range l.receptions {
-		h := &l.receptions[i]
-		if arrived[string(h.Box)] = true; len(h.Box) == 0 {
+		if h := &l.receptions[i]; len(h.Box) == 0 {
 			uses[l.useAround(h.ReceivedAt)].sum.received = true
 		}
 	}
-	for _, b := range l.boxes {
+	for b, receptions := range l.arrivals {
 		s := &uses[l.useAround(b.PackedAt)].sum
 		s.packed, s.packedAt = true, min(cmp.Or(s.packedAt, math.MaxInt64), b.PackedAt)
-		s.received = s.received || arrived[string(b.Box)]
+		s.received = s.received || len(receptions) > 0
 	}
 }
 

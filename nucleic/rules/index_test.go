@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
 	"qianma/nucleic/nucleicpb"
 )
@@ -36,6 +37,32 @@ func TestAHigherRevisionHidesNoConflictOfAnotherUse(t *testing.T) {
 	}
 }
 
+func packedOn(day int) []byte {
+	return (&nucleicpb.Boxed{Box: []byte("B"), Tube: []byte("TUBE1"), PackedAt: ms(-time.Duration(4+24*day) * time.Hour)}).AppendFact(nil)
+}
+
+func arrivedOn(day int) []byte {
+	return (&nucleicpb.LabReceived{Lab: []byte("lab-1"), Box: []byte("B"), ReceivedAt: ms(-time.Duration(3+24*day) * time.Hour)}).AppendFact(nil)
+}
+
+func TestALabelIsPackedAgainOnceNoReplicaOfRelease02IsLeft(t *testing.T) {
+	d := newDoor(t)
+	d.m.UseRules(versionUses)
+	d.accept(reg("TUBE1", 1, onDay(1)))
+	d.accept(packedOn(1))
+	d.accept(arrivedOn(1))
+	d.want(machine.Duplicate, "", packedOn(0))
+	d.m.UseRules(versionAmendments)
+	if f := d.m.Decide(d.mem, noon.UnixNano(), packedOn(0)).Fact; string(f) != "*\x13\n\x01B\x12\x05TUBE1\x18\x80\x90\xe6\x8a\xe7/p\x01" {
+		t.Errorf("the fact is %+q", f)
+	}
+	d.accept(packedOn(0)) // before its swab
+	d.accept(reg("TUBE1", 2))
+	if got := d.list(PackedNotReceived); len(got) != 1 {
+		t.Errorf("the list is %v", got)
+	}
+}
+
 // Method: two carriers take rows of one label behind a cut, and finish their upgrade on the way.
 func TestTheIndexOfALabelMindsNoOrder(t *testing.T) {
 	for seed := range uint64(300) {
@@ -43,7 +70,7 @@ func TestTheIndexOfALabelMindsNoOrder(t *testing.T) {
 		var facts [][]byte
 		for i := range 4 + r.IntN(20) {
 			d, day, who := doors[r.IntN(2)], r.IntN(3), r.IntN(4)
-			commands := append(dayOfUse(day, who), voidPerson("TUBE1", who), rebindPerson("TUBE1", who, r.IntN(4)), res("TUBE1", 2, positive, foundOn(day)),
+			commands := append(dayOfUse(day, who), voidPerson("TUBE1", who), rebindPerson("TUBE1", who, r.IntN(4)), res("TUBE1", 2, positive, foundOn(day)), packedOn(day), arrivedOn(day),
 				reg("TUBE1", who, sampled(-time.Duration(r.IntN(60))*time.Hour), func(m *nucleicpb.Registered) { m.Revision = 2 }))
 			command := commands[r.IntN(len(commands))]
 			d.m.UseRules(min(versionUses+uint32(i/3), versionAmendments))

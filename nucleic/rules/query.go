@@ -116,6 +116,7 @@ func ReadTube(r machine.Reader, code []byte) (*Tube, bool) {
 	t.Members = append(t.Members, held.everybody()...)
 	l := lifeOf(r, held, 0)
 	l.work(0, nil)
+	l.dropOtherTrips()
 	t.life, t.Receptions = l, l.receptions
 	t.addRecalled(held)
 	for _, m := range v.results {

@@ -231,24 +231,6 @@ func (m *Machine) decideTubeSealed(r machine.Reader, f *nucleicpb.Fact, command 
 	return accepted(command)
 }
 
-func (m *Machine) decideBoxed(r machine.Reader, f *nucleicpb.Fact, command []byte) machine.Decision {
-	t := m.tube(r, f.Boxed.Tube)
-	if !t.exists {
-		return rejected(TubeUnknown)
-	}
-	if _, ok := r.Get(pairKey(m.key[:], tableInBox, f.Boxed.Box, f.Boxed.Tube)); ok {
-		return duplicate
-	}
-	count, _ := readBox(r, m.key[:], f.Boxed.Box)
-	switch {
-	case count >= MaxBox:
-		return rejected(BoxFull)
-	case m.crowded(t.head, t.sum.facts, f.At(), MaxTubeFacts):
-		return rejected(TubeCrowded)
-	}
-	return accepted(command)
-}
-
 // decideLabReceived takes in whatever a lab holds in its hands, known or not:
 // the registration may have gone through the other carrier.
 func (m *Machine) decideLabReceived(r machine.Reader, f *nucleicpb.Fact, command []byte) machine.Decision {

@@ -48,6 +48,7 @@ type summary struct {
 	results      int  // and amendments, void or not
 	upgraded     bool // one of them was taken under versionAmendments
 	swabbedAgain bool // a swab of a later use is held
+	laterTrip    bool // it was packed into a box that was used before
 }
 
 // rebind is one correction that put another person in a member's place.
@@ -308,6 +309,7 @@ func summarise(head []byte) summary {
 func (s *summary) add(f *nucleicpb.Fact) {
 	if f.Again() && f.Kind != nucleicpb.KindLabReceived {
 		s.swabbedAgain = s.swabbedAgain || f.Kind == nucleicpb.KindRegistered
+		s.laterTrip = s.laterTrip || f.Kind == nucleicpb.KindBoxed
 		return // of a later use: judgeAgain reads those
 	}
 	switch f.Kind {

@@ -1,0 +1,99 @@
+package rules
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+	"sort"
+
+	"qianma/cluster/machine"
+	"qianma/nucleic/nucleicpb"
+)
+
+// A box makes many trips, and a tube's head holds the receptions of all of them. Times tell which are the tube's.
+
+// decideBoxed marks a packing that a reception or a packing of an earlier trip would hide.
+func (m *Machine) decideBoxed(r machine.Reader, f *nucleicpb.Fact, command []byte) machine.Decision {
+	b := &f.Boxed
+	t := m.tube(r, b.Tube)
+	if !t.exists {
+		return rejected(TubeUnknown)
+	}
+	_, again := r.Get(pairKey(m.key[:], tableInBox, b.Box, b.Tube))
+	count, receptions := readBox(r, m.key[:], b.Box)
+	switch {
+	case again && (m.version < versionAmendments || t.repeatsPacking(r, b)):
+		return duplicate
+	case !again && count >= MaxBox:
+		return rejected(BoxFull)
+	case m.crowded(t.head, t.sum.facts, f.At(), MaxTubeFacts):
+		return rejected(TubeCrowded)
+	case m.version >= versionAmendments && (again || len(receptions) > 0):
+		b.Again = 1
+		return accepted(f.Append(nil))
+	}
+	return accepted(command)
+}
+
+// isDated is false for a packing that bears the time of its arrival, and may have been long before.
+func isDated(b *nucleicpb.Boxed) bool { return b.PackedAt != b.DoorAt }
+
+// repeatsPacking reports whether that use of the label is in the box. A packing that is dated
+// Apart from the others is of a use whose swabs have not arrived.
+func (t *tube) repeatsPacking(r machine.Reader, b *nucleicpb.Boxed) bool {
+	l := lifeOf(r, t, b.PackedAt)
+	l.work(0, nil)
+	return slices.ContainsFunc(l.boxes, func(h nucleicpb.Boxed) bool {
+		return bytes.Equal(h.Box, b.Box) && l.useAround(h.PackedAt) == l.useAround(b.PackedAt) && !(isDated(b) && apart(h.PackedAt, b.PackedAt))
+	})
+}
+
+// arrivals yields each packing with the receptions that are its own: the first since the tube
+// was in the box, and the others until the label's next use.
+func (l *life) arrivals(yield func(*nucleicpb.Boxed, []*nucleicpb.LabReceived) bool) {
+	byBox := map[string][]*nucleicpb.LabReceived{}
+	for i := range l.receptions {
+		h := &l.receptions[i]
+		byBox[string(h.Box)] = append(byBox[string(h.Box)], h)
+	}
+	for _, all := range byBox {
+		slices.SortStableFunc(all, func(a, b *nucleicpb.LabReceived) int { return cmp.Compare(a.ReceivedAt, b.ReceivedAt) })
+	}
+	for i := range l.boxes {
+		b := &l.boxes[i]
+		use, from, all := l.useAround(b.PackedAt), int64(0), byBox[string(b.Box)]
+		if len(l.uses) > 0 {
+			from = l.uses[use].Opened
+		}
+		if isDated(b) {
+			from = max(from, b.PackedAt)
+		}
+		all = all[sort.Search(len(all), func(i int) bool { return !nucleicpb.Stale(from, all[i].ReceivedAt) }):]
+		if !yield(b, all[:sort.Search(len(all), func(i int) bool { return i > 0 && l.useAround(all[i].ReceivedAt) > use })]) {
+			return
+		}
+	}
+}
+
+// dropOtherTrips leaves out the receptions of a box that the tube was not in.
+func (l *life) dropOtherTrips() {
+	if len(l.boxes) == 0 || len(l.receptions) == 0 {
+		return
+	}
+	if l.uses == nil {
+		l.work(0, nil)
+	}
+	own := map[*nucleicpb.LabReceived]bool{}
+	for _, receptions := range l.arrivals {
+		for _, h := range receptions {
+			own[h] = true
+		}
+	}
+	var kept []nucleicpb.LabReceived
+	for i := range l.receptions {
+		if h := &l.receptions[i]; len(h.Box) == 0 || own[h] {
+			kept = append(kept, *h)
+		}
+	}
+	l.receptions = kept
+}
