@@ -53,24 +53,7 @@ func (l *life) read(r machine.Reader, t *tube, at int64) *life {
 	if at == 0 || t.overflows() {
 		l.swabs, l.unbound, l.since = t.recentSwabs(r, at)
 	}
-	l.verdicts = readVerdicts(t.head, func(f *nucleicpb.Fact) {
-		switch f.Kind {
-		case nucleicpb.KindRegistered:
-			if f.Registered.Rev() > t.voided(f.Registered.Person) {
-				l.swabs = append(l.swabs, f.Registered)
-			} else {
-				l.unbound = append(l.unbound, f.Registered)
-			}
-		case nucleicpb.KindBoxed:
-			l.boxes = append(l.boxes, f.Boxed)
-		case nucleicpb.KindLabReceived:
-			l.receptions = append(l.receptions, f.LabReceived)
-		case nucleicpb.KindTubeOpened, nucleicpb.KindTubeSealed:
-			if l.since == 0 || f.At() >= l.since {
-				l.rest = append(l.rest, handling{f.Kind, f.At(), f.TubeOpened.Pool})
-			}
-		}
-	})
+	l.readHead(t)
 	if l.since != 0 {
 		l.results = slices.DeleteFunc(l.results, func(m nucleicpb.Resulted) bool { return m.TestedAt < l.since })
 		if slices.ContainsFunc(l.results, func(m nucleicpb.Resulted) bool { return reach(&m) < l.since }) {
@@ -89,6 +72,27 @@ func (l *life) read(r machine.Reader, t *tube, at int64) *life {
 		l.dropRevised()
 	}
 	return l
+}
+
+func (l *life) readHead(t *tube) {
+	l.verdicts = readVerdicts(t.head, func(f *nucleicpb.Fact) {
+		switch f.Kind {
+		case nucleicpb.KindRegistered:
+			if f.Registered.Rev() > t.voided(f.Registered.Person) {
+				l.swabs = append(l.swabs, f.Registered)
+			} else {
+				l.unbound = append(l.unbound, f.Registered)
+			}
+		case nucleicpb.KindBoxed:
+			l.boxes = append(l.boxes, f.Boxed)
+		case nucleicpb.KindLabReceived:
+			l.receptions = append(l.receptions, f.LabReceived)
+		case nucleicpb.KindTubeOpened, nucleicpb.KindTubeSealed:
+			if l.since == 0 || f.At() >= l.since {
+				l.rest = append(l.rest, handling{f.Kind, f.At(), f.TubeOpened.Pool})
+			}
+		}
+	})
 }
 
 // work works out the uses, with a swab and a result that are being judged beside what is

@@ -69,7 +69,7 @@ func (c *cache) add(t *tube) {
 // weigh counts the newest tube as it is now, and drops the oldest ones to make room for it.
 func (c *cache) weigh(t *tube) {
 	c.bytes -= t.bytes
-	t.bytes = tubeBytes + cap(t.members)*memberBytes + cap(t.roster) + len(t.head)
+	t.bytes = tubeBytes + cap(t.members)*memberBytes + cap(t.roster) + len(t.head) + t.tally.bytes()
 	c.bytes += t.bytes
 	for c.bytes > c.limit && c.oldest != t {
 		c.drop(c.oldest)

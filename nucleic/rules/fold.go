@@ -142,11 +142,17 @@ func (t *tube) yieldsTo(reg *nucleicpb.Registered, body []byte) bool {
 
 // foldHead merges a fact into a tube's head.
 func (m *Machine) foldHead(tx machine.Tx, t *tube, f *nucleicpb.Fact, raw []byte) {
-	m.settle(tx, t, t.merge(f, raw))
+	changed := t.merge(f, raw)
+	if f.Kind == nucleicpb.KindTubeOpened && t.index.byUse != "" { // no worklist depends on it
+		m.storeHead(tx, t, changed)
+		return
+	}
+	m.settle(tx, t, changed)
 }
 
 // merge puts a fact into the head and sums it up again if that changed it.
 func (t *tube) merge(f *nucleicpb.Fact, raw []byte) bool {
+	t.tally = t.tally.withFact(f.Kind)
 	if len(t.head) == 0 && f.Kind == nucleicpb.KindResulted { // of most tubes nothing else is ever said
 		t.head = append(binary.AppendUvarint(make([]byte, 0, len(raw)+2), uint64(len(raw))), raw...)
 		t.sum = summary{facts: 1, results: 1, upgraded: isUpgraded(f.Resulted), found: f.Resulted.Outcome != nucleicpb.OutcomeNegative}
@@ -266,11 +272,11 @@ func tubesOf(r machine.Reader, box []byte) (codes [][]byte) {
 // settle stores the head if it is new or changed, works the index out again
 // and writes where it differs from what is stored.
 func (m *Machine) settle(tx machine.Tx, t *tube, changed bool) {
-	if changed || !t.exists {
-		t.exists = true
-		tx.Set(plainKey(m.key[:], tableHead, t.code), t.head)
-	}
+	m.storeHead(tx, t, changed)
 	next, last := t.nextIndex(tx), t.index
+	if t.tally != nil {
+		m.cache.weigh(t)
+	}
 	if next == last {
 		return
 	}
@@ -283,6 +289,13 @@ func (m *Machine) settle(tx machine.Tx, t *tube, changed bool) {
 	t.rowsByUse(next, tx.Set)
 	if next.conflicts != last.conflicts {
 		m.mark(tx, t, next.conflicts)
+	}
+}
+
+func (m *Machine) storeHead(tx machine.Tx, t *tube, changed bool) {
+	if changed || !t.exists {
+		t.exists = true
+		tx.Set(plainKey(m.key[:], tableHead, t.code), t.head)
 	}
 }
 

@@ -56,12 +56,10 @@ func (t *tube) nextIndex(r machine.Reader) index {
 	if !t.mayBeReused() || !t.upgraded(r) {
 		return t.derive()
 	}
-	l := lifeOf(r, t, 0)
-	l.work(0, nil)
 	// ConflictStale over all uses is how people learn that a barcode was used twice.
 	bits := t.conflicts(&t.crowd) & (ConflictRebound | ConflictStale)
 	var entries []byte
-	for _, u := range l.tubes() {
+	for _, u := range t.tallied(r) {
 		x := u.derive()
 		bits |= x.conflicts
 		entries = appendEntry(entries, x.waiting, tableWaiting, x.waitingAt)
@@ -104,11 +102,7 @@ func (l *life) tubes() []tube {
 	out := make([]tube, len(l.uses)+1)
 	for i := range l.swabs {
 		s := &l.swabs[i]
-		if u := &out[l.useAround(s.SampledAt)]; u.find(s.Person) == nil {
-			m := u.add(s.Person, s.Pool.Cap())
-			m.set(s)
-			u.crowd.add(m)
-		}
+		out[l.useAround(s.SampledAt)].join(s)
 	}
 	for i := range l.amended {
 		if r := &l.amended[i]; r.Outcome != nucleicpb.OutcomePending {
@@ -122,12 +116,27 @@ func (l *life) tubes() []tube {
 	for k := range l.uses {
 		out[k].sum.verdict = l.uses[k].Verdict
 	}
-	l.addTransport(out)
+	l.setTransport(out)
 	return out
 }
 
-// addTransport gives each use its seal, packing and reception.
-func (l *life) addTransport(uses []tube) {
+// join counts a swab in a use, unless its person is there.
+func (t *tube) join(s *nucleicpb.Registered) bool {
+	if t.find(s.Person) != nil {
+		return false
+	}
+	m := t.add(s.Person, s.Pool.Cap())
+	m.set(s)
+	t.crowd.add(m)
+	return true
+}
+
+// setTransport gives each use its seal, packing and reception.
+func (l *life) setTransport(uses []tube) {
+	for k := range uses {
+		s := &uses[k].sum
+		s.sealed, s.sealedAt, s.packed, s.packedAt, s.received = false, 0, false, 0, false
+	}
 	for _, f := range l.rest {
 		if f.kind == nucleicpb.KindTubeSealed {
 			s := &uses[l.useAround(f.at)].sum

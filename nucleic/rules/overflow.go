@@ -22,7 +22,9 @@ func (t *tube) overflows() bool { return len(t.members) >= MaxMembers || t.sum.f
 
 func (m *Machine) foldOverflow(tx machine.Tx, reg *nucleicpb.Registered, body []byte) {
 	m.storeSwab(tx, tableOverflow, reg, body)
-	m.settle(tx, m.tube(tx, reg.Tube), false)
+	t := m.tube(tx, reg.Tube)
+	t.tally = t.tally.withSwab(t, reg)
+	m.settle(tx, t, false)
 }
 
 func (m *Machine) storeSwab(tx machine.Tx, table byte, reg *nucleicpb.Registered, body []byte) {

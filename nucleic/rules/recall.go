@@ -104,6 +104,7 @@ func idsOf(lists ...[]nucleicpb.Registered) map[swabID]bool {
 func (m *Machine) foldRecalls(tx machine.Tx, tube, recalls []byte) {
 	for s := range nucleicpb.Recalled(tube, recalls) {
 		m.storeSwab(tx, tableRecalled, &s, s.Append(nil))
+		m.tube(tx, tube).tally = nil
 	}
 }
 

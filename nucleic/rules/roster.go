@@ -183,6 +183,7 @@ func (m *Machine) storeMember(tx machine.Tx, t *tube, held *member, body []byte)
 		t.roster = slices.Grow(t.roster, held.pool.Cap()*(personSize+1+len(m.value)))
 	}
 	t.roster, held.stored = t.roster.add(person, m.value), true
+	t.tally = nil
 	m.cache.weigh(t)
 	if t.packed {
 		machine.SetPacked(tx, plainKey(m.key[:], tableRoster, t.code), t.roster, packRoster)

@@ -22,6 +22,7 @@ type tube struct {
 	crowd   crowd    // of the members
 	sum     summary  // of the head
 	index   index    // as stored
+	tally   *tally   // nil: not worked out, or outdated
 	newer   *tube    // neighbours in the cache
 	older   *tube
 }
