@@ -66,11 +66,14 @@ func (b *browser) lab(w *world) {
 		const said = $("onePreview").textContent;
 		return said.includes(ui.t("ifSent")) && !said.includes("已收下") && remarkOf(remark, true) === faultOf(remark) })()`)
 	b.holds("a correction is about the newest use of a label, also where its result was taken back", `(() => {
-		const day = (n, hour) => "2022-03-0" + n + "T" + hour + ":00:00Z", uses = [{ opened_at: day(1, 10) }, { opened_at: day(3, 10) }];
-		const results = [{ lab, tested_at: day(1, 12) }, { lab, tested_at: day(3, 12), voided: true }];
-		return newestTest({ results, uses }) === day(3, 12) && newestTest({ results }) === day(1, 12) &&
-			newestTest({ results: results.slice(1) }) === day(3, 12) && !newestTest({ results: [] }) })()`)
-	b.holds("a preview counts the people of one use", `peopleAt({ uses: [{ opened_at: "2022-03-01", members: [1, 2] }, { opened_at: "2022-03-03", members: [3] }] }, "2022-03-04").length === 1`)
+		const day = (n, hour) => "2022-03-0" + n + "T" + hour + ":00:00Z", members = [];
+		const results = [{ lab, tested_at: day(1, 12) }, { lab, tested_at: day(3, 12), voided: true }], uses = results.map((r) => ({ results: [r] }));
+		return newestTest({ results, uses }) === day(3, 12) && newestTest({ results, members }) === day(1, 12) &&
+			newestTest({ results: results.slice(1), members }) === day(3, 12) && !newestTest({ results: [], members }) })()`)
+	b.holds("a preview counts the people of one use: for the correction of a rerun, the earlier", `(() => {
+		const tested_at = "2022-03-04", people = (status) => useOf({ uses }, { status, tested_at }).members.length;
+		const uses = [{ opened_at: "2022-03-01", members: [1, 2], results: [{ lab, tested_at }] }, { opened_at: "2022-03-03", members: [3], results: [] }];
+		return people("final") === 1 && people("corrected") === 2 })()`)
 	b.holds("a missing column is named", `readText(new Blob(["试管编号,检测结果,检测时间\nT0001,阴性,2022-03-01 10:00\n"]))
 		.then(() => false, (e) => e.problem.details.columns === "报告时间")`)
 	eval[bool](b, `$("oneOutcome").dispatchEvent(new Event("input", { bubbles: true })); true`)

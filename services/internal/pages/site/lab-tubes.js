@@ -72,28 +72,32 @@ function showSingle() {
   $("testedLine").hidden = status !== "final";
   $("oneSend").hidden = !previewed;
   if (!previewed) return ui.put($("onePreview"));
-  const { result, held, remark } = previewed;
+  const { result, held, remark } = previewed, use = held && useOf(held, result);
   ui.put($("onePreview"), ui.facts([
     [ui.t("tubeCode"), result.tube],
-    held && [ui.t("peopleInTube"), String(peopleAt(held, result.tested_at).length)],
-    held && [ui.t("outcomeNow"), outcomeTag(held.outcome)],
+    held && [ui.t("peopleInTube"), String(use.members.length)],
+    held && [ui.t("outcomeNow"), outcomeTag(use.outcome || held.outcome)],
     [ui.t("outcomeToSend"), resultTags(result)],
     [ui.t("fields.tested_at"), ui.when(result.tested_at)],
-  ]), held && usesOpened(held).slice(1).some((at) => at > Date.parse(result.tested_at)) && ui.notice("warn", "", ui.t("earlierUse")),
+  ]), held && usesOf(held).some((next) => Date.parse(next.opened_at) > Date.parse(use.opened_at)) && ui.notice("warn", "", ui.t("earlierUse")),
   remark && ui.notice("warn", "", remarkOf(remark, false)));
 }
 
-const usesOpened = (held) => (held.uses || []).map((use) => Date.parse(use.opened_at));
+const usesOf = (held) => held.uses || [{ members: held.members.filter((m) => m.live), results: held.results }];
+const ownResults = (use) => use.results.filter((r) => r.lab === lab);
 
-// peopleAt are those of the use that a test is about.
-const peopleAt = (held, tested) => !held.uses ? held.members.filter((m) => m.live) :
-  (held.uses.filter((use) => Date.parse(use.opened_at) <= Date.parse(tested)).pop() || held.uses[0]).members;
+// testedUse is the last use that this lab has reported on. Nucleic says which that is: a rerun may be later than the next use's swabs.
+const testedUse = (held) => usesOf(held).filter((use) => ownResults(use).length).sort((a, b) => beganAt(a) - beganAt(b)).pop();
+const beganAt = (use) => Date.parse(use.opened_at) || Math.max(...ownResults(use).map((r) => Date.parse(r.tested_at)));
 
-// newestTest is when this lab last tested a tube. What it has taken back yields only to a result of the same use.
+// useOf is the use that a result is about.
+const useOf = (held, result) => (result.status !== "final" ? testedUse(held) :
+  usesOf(held).filter((use) => Date.parse(use.opened_at) <= Date.parse(result.tested_at)).pop()) || usesOf(held)[0];
+
+// newestTest is when this lab last tested that use. What it has taken back yields to any other result there.
 function newestTest(held) {
-  const tested = (r) => Date.parse(r.tested_at), own = held.results.filter((r) => r.lab === lab).sort((a, b) => tested(b) - tested(a));
-  const since = own.length && Math.max(0, ...usesOpened(held).filter((at) => at <= tested(own[0])));
-  return (own.find((r) => !r.voided && tested(r) >= since) || own[0] || {}).tested_at;
+  const own = ownResults(testedUse(held) || held).sort((a, b) => Date.parse(b.tested_at) - Date.parse(a.tested_at));
+  return (own.find((r) => !r.voided) || own[0] || {}).tested_at;
 }
 
 // checkSingle previews a result. A correction keeps the time of the test that it corrects: tubes are used again.
