@@ -28,9 +28,11 @@ func TestARuleServicesCopyOutweighsNoAppeal(t *testing.T) {
 			g, p := newGate(t), somebody(1)
 			row := times(g)
 			g.byService(taken, p, row)
-			appeal := g.appealed(p, "")[0]
-			g.byService(duplicated, p, row)
+			original := g.rowWith(p, "seat 12")
+			g.later(time.Minute)
 			g.byService(taken, p, g.cell("from", 0))
+			appeal := g.appealAgainst(p, original)
+			g.byService(duplicated, p, row)
 			acceptance := g.proposeAcceptance(appeal)
 			g.byService(duplicated, p, row)
 			g.mustDecide(first, acceptance, false)
@@ -153,4 +155,28 @@ func TestAnAppealLeavesARuleServicesOtherReason(t *testing.T) {
 	g.serviceSends(taken, serviceRow(p, "secondary_contact", "bus", 0, `,"reference":"R1"`))
 	g.accepted(g.appealAgainst(p, g.rowWith(p, "seat 12")))
 	g.colours("red", p)
+}
+
+func TestAnAppealReachesAnOfficersCopyOfARowThatGotAReference(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.byService(taken, p, "")
+	id := g.rowWith(p, "seat 12")
+	g.restrict(p, "")
+	g.byService(taken, p, underR1)
+	g.accepted(g.appealAgainst(p, id))
+	g.colours("green", p)
+}
+
+func TestARepeatedAppealPointsAtNoOther(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.restrict(p, "")
+	var places []string
+	for range 2 {
+		g.later(time.Minute)
+		_, _, header := g.as(maker, "POST", "/v1/appeals", `{"person":"`+p.String()+`","text":"not there"}`, "the-same-appeal-twice")
+		places = append(places, header.Get("Location"))
+	}
+	if places[1] == "" || !strings.HasPrefix(places[0], places[1]) {
+		t.Errorf("the appeal is said to be at %q", places)
+	}
 }

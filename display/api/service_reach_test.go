@@ -75,3 +75,16 @@ func TestAnAppealReachesNoOtherReferenceThroughACopy(t *testing.T) {
 		g.colours("red", p)
 	}
 }
+
+func TestASofteningUnderAWrongJoinReachesNoThirdDocument(t *testing.T) {
+	g, p, wrong, right := newGate(t), somebody(1), somebody(2), somebody(3)
+	g.serviceSends(taken, serviceRow(right, "confirmed", "ward 3", 0, underR1))
+	g.restrict(wrong, underR1)
+	g.decides("/v1/joins", p, wrong)
+	g.restrict(p, yellowUnderR1)
+	g.decides("/v1/partings", p, wrong)
+	g.decides("/v1/joins", p, right)
+	g.colours("red", p, wrong, right)
+	g.restrict(p, yellowUnderR1)
+	g.colours("green", p, right)
+}

@@ -813,9 +813,13 @@ type Restricted struct {
 	// Of a rule service's row that corrects what rules gave which were taken back: the lowest version of the rules
 	// among the rows that it replaces. Its term_at is theirs. From version 6 of the rules.
 	Corrects int64
-	// Of an officer's single one: `at` of the newest row of its reference and event under the documents that were
+	// Of an officer's single one: `at` of the newest row of its reference under the documents that were
 	// joined when it was proposed; 0: none. From version 6 of the rules.
 	FollowsJoined int64
+	// The pseudonyms of those of them that had such a row, with spaces between. From version 6 of the rules.
+	FollowsUnder string
+	// Of an officer's single one that continues a rule service's event: when that began. From version 6 of the rules.
+	EventFrom int64
 }
 
 // Reset empties the message and keeps its memory.
@@ -902,6 +906,12 @@ func (m *Restricted) Append(dst []byte) []byte {
 	if m.FollowsJoined != 0 {
 		dst = protowire.AppendVarint(append(dst, 0x80, 0x2), uint64(m.FollowsJoined))
 	}
+	if len(m.FollowsUnder) > 0 {
+		dst = protowire.AppendString(append(dst, 0x8a, 0x2), m.FollowsUnder)
+	}
+	if m.EventFrom != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x90, 0x2), uint64(m.EventFrom))
+	}
 	return dst
 }
 
@@ -971,8 +981,12 @@ func (m *Restricted) read(r reader) bool {
 			m.Corrects = int64(r.v)
 		case 32<<3 | varint:
 			m.FollowsJoined = int64(r.v)
+		case 33<<3 | length:
+			m.FollowsUnder = r.string()
+		case 34<<3 | varint:
+			m.EventFrom = int64(r.v)
 		default:
-			r.skip(0x1c1fffffe)
+			r.skip(0x7c1fffffe)
 		}
 	}
 	return !r.bad

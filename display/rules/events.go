@@ -43,7 +43,7 @@ func (h *Held) releaseWith(row *Held) {
 func (h *Held) Overrules(row *Held) bool {
 	f, was, listed := &h.Fact, &row.Fact, h.List != displaypb.ID{}
 	return !decisions.ByRule(f) && h.Matched == displaypb.ID{} && f.Reference != "" && decisions.SameReference(f, was) && f.At > decisions.EditionAt(was) &&
-		(f.Person == was.Person || listed && decisions.SameEvent(f, true, was) || !listed && decisions.EditionAt(was) <= f.FollowsJoined)
+		(f.Person == was.Person || listed && decisions.SameEvent(f, true, was) || !listed && decisions.SawJoined(f, was))
 }
 
 // FactOf is the fact of a row.

@@ -168,7 +168,8 @@ func (s *State) Beyond(h *Held, horizon int64) bool {
 
 // Apart reports whether a row tells of an event that stood before another row or beside it, however alike the two begin.
 func Apart(f *displaypb.Restricted, was *Held, documents ...*State) bool {
-	return decisions.Separate(f, &was.Fact) || stoodBefore(f, &was.Fact, documents) || slices.ContainsFunc(documents, func(s *State) bool { return s.listedBeside(f, was) })
+	return decisions.Separate(f, &was.Fact) || !decisions.ByRule(f) && decisions.BeginsAnew(&was.Fact, f) ||
+		stoodBefore(f, &was.Fact, documents) || slices.ContainsFunc(documents, func(s *State) bool { return s.listedBeside(f, was) })
 }
 
 // listedBeside reports whether a row tells of another contact than was, which was's list has too.

@@ -62,10 +62,14 @@ func tellsMore(e, r *row) bool {
 	return (e.lead != nil || e.list != nil && e.list != r.list) && e.at.After(r.at) && sameEvent(e, r)
 }
 
+func (r *row) saw(joined *row) bool {
+	return !joined.at.After(r.sawJoined) && slices.Contains(r.sawUnder, joined.person)
+}
+
 // superseded reports whether an edition under a joined document has taken a row's place.
 func (m *Model) superseded(r *row) bool {
 	return slices.ContainsFunc(m.allEditions(r), func(e *row) bool {
-		return e.person != r.person && m.decided(e) && (follows(e, r) || !r.at.After(e.sawJoined))
+		return e.person != r.person && m.decided(e) && (follows(e, r) || e.saw(r))
 	})
 }
 
@@ -82,7 +86,7 @@ func (m *Model) endingWith(named map[*row]time.Time) map[*row]time.Time {
 	all := map[*row]time.Time{}
 	for r := range named {
 		for _, e := range m.allEditions(r) {
-			ends := follows(r, e) || e.Level <= r.Level && (!e.at.After(r.sawJoined) || tellsMore(e, r) || tellsMore(r, e) || e.list != nil && e.list == r.list && e.Reason == r.Reason)
+			ends := follows(r, e) || e.Level <= r.Level && (r.saw(e) || tellsMore(e, r) || tellsMore(r, e) || e.list != nil && e.list == r.list && e.Reason == r.Reason)
 			if e.person != r.person && ends && m.decided(e) && !m.released(e) {
 				all[e] = m.horizon(e)
 			}

@@ -58,6 +58,7 @@ type row struct {
 
 	sender    string
 	sawJoined time.Time // of an officer's single row: the newest of its reference under a joined document
+	sawUnder  []Person  // and the documents that had one
 
 	sent, dropped event // of a list's row
 	imposed       event
@@ -273,7 +274,7 @@ func (m *Model) Restrict(by Hand, p Person, o Order) Answer {
 		return Refused
 	}
 	for _, e := range where(m.allEditions(r), func(e *row) bool { return e.person != p && m.decided(e) }) {
-		r.sawJoined = later(r.sawJoined, e.at)
+		r.sawJoined, r.sawUnder = later(r.sawJoined, e.at), append(r.sawUnder, e.person)
 	}
 	return m.proposeRow(by, r, proposal{offices: []Office{r.Source}})
 }

@@ -137,7 +137,7 @@ func decide(req *office.Request, a Appeal, in *answerInput, f *displaypb.AppealA
 			}
 		}
 	}
-	return effectsOf(req.Snapshot, f, against)
+	return effectsOf(req.Snapshot, a, f, against)
 }
 
 // checkImpartial refuses an officer who is an appeal's person, or acts for them. One who only entered it may answer.
@@ -162,7 +162,7 @@ func checkImpartial(req *office.Request, a Appeal) error {
 func mayLift(snap *office.Snapshot, by string, a Appeal, against *displaypb.AppealDetailed) error {
 	over := func(office string) bool { return access.Above(by, office) }
 	s := snap.StateOf(a.person())
-	if slices.ContainsFunc(historyOf(snap, a.person()).lifted(against.Restrictions), func(h *rules.Held) bool { return !over(h.Fact.Source) }) ||
+	if slices.ContainsFunc(historyOf(snap, a.person(), a.Fact.At).lifted(against.Restrictions), func(h *rules.Held) bool { return !over(h.Fact.Source) }) ||
 		slices.ContainsFunc(standingJoins(s, against), func(j rules.Join) bool { return j.Source != "" && !over(j.Source) }) {
 		return errOffice
 	}
@@ -187,10 +187,10 @@ func standingJoins(s *rules.State, against *displaypb.AppealDetailed) []rules.Jo
 
 // effectsOf is what an acceptance brings: a release of its restrictions, a discharge from
 // its results, whatever their tube has come to, and the parting of a joined document.
-func effectsOf(snap *office.Snapshot, f *displaypb.AppealAnswered, against *displaypb.AppealDetailed) (rows []office.Row, err error) {
+func effectsOf(snap *office.Snapshot, a Appeal, f *displaypb.AppealAnswered, against *displaypb.AppealDetailed) (rows []office.Row, err error) {
 	o, person, evidence := snap.Office, identity.Person(f.Person), "appeal "+f.Appeal.String()
 	why := &restrictions.Release{Reason: f.Reason, Evidence: evidence, Operator: f.Operator, Approver: f.Approver, Source: f.Source}
-	rows = restrictions.ReleaseEvents(snap, why, person, liftedBy(snap, person, against.Restrictions))
+	rows = restrictions.ReleaseEvents(snap, why, person, liftedBy(snap, a, against.Restrictions))
 	for _, test := range against.Tests {
 		found, err := swabsOf(snap, person, test)
 		if err != nil {

@@ -122,7 +122,11 @@ func (h *Handler) file(req *office.Request, in *appealInput) error {
 	if receipt.Rows[0].Status != machine.Rejected {
 		h.CommitDocuments(req.Context, []office.Row{{Document: req.DocumentFact(person, in.Document)}}) // a swab keeps no number
 		req.Visit.Did("appealed", person)
-		req.Writer.Header().Set("Location", "/v1/appeals?person="+person.String()+"#"+first.String())
+		place := "/v1/appeals?person=" + person.String()
+		if !receipt.Replayed { // else the appeal is the first request's, and has another id
+			place += "#" + first.String()
+		}
+		req.Writer.Header().Set("Location", place)
 	}
 	return req.WriteOne(receipt)
 }
@@ -192,7 +196,7 @@ func (all *drafts) addRestrictions(snap *office.Snapshot, person identity.Person
 	if name != "" && err != nil {
 		return rest.Explain(rest.CodeInvalidFact)
 	}
-	x := historyOf(snap, person)
+	x := historyOf(snap, person, snap.At)
 	stands := x.standing([]displaypb.ID{id})
 	first := max(0, slices.IndexFunc(stands, func(h *rules.Held) bool { return h.Is(id) }))
 	for _, s := range x.states {

@@ -21,12 +21,13 @@ type history struct {
 	rows     []rules.Held // also those that are not in force: a named row's edition may have been withdrawn since
 	lists    *core.Lists
 	now      int64
+	filed    int64 // when the appeal was
 	answered int64 // when the acceptance is proposed
 }
 
-func historyOf(snap *office.Snapshot, p identity.Person) *history {
+func historyOf(snap *office.Snapshot, p identity.Person, filed int64) *history {
 	states := snap.StatesOf(p)
-	return &history{states, references.Rows(states), snap.Office.Lists, snap.At, snap.At}
+	return &history{states, references.Rows(states), snap.Office.Lists, snap.At, filed, snap.At}
 }
 
 // held are the rows that were put in force, and fit.
@@ -52,16 +53,18 @@ func (x *history) anyNamed(named []displaypb.ID, fits func(was *rules.Held) bool
 func (x *history) following(named []displaypb.ID) []*rules.Held {
 	return x.held(func(h *rules.Held) bool {
 		return h.ReleasedAt == 0 && x.anyNamed(named, func(was *rules.Held) bool {
+			copied := x.copies(&h.Fact, &was.Fact)
 			was.Fact.Reference = x.referenceOf(&was.Fact) // a copy has the editions of its event
-			return was.ID == h.ID || x.copies(&h.Fact, &was.Fact) || x.follows(h, was) && (h.Fact.At >= was.Fact.At || h.Fact.Cause == was.Fact.Cause && x.follows(was, h)) && !x.resumes(h, was)
+			return was.ID == h.ID || copied || x.follows(h, was) && (h.Fact.At >= was.Fact.At || h.Fact.Cause == was.Fact.Cause && x.follows(was, h)) && !x.resumes(h, was)
 		})
 	})
 }
 
 // copies reports whether a row is a copy of another and no other event: it runs beside that, began before the acceptance,
-// and was not repeated with another reference.
+// was not repeated with another reference, and is no later beginning that a rule service has stated since the appeal.
 func (x *history) copies(f, was *displaypb.Restricted) bool {
-	return decisions.IsCopy(f, was) && f.From < was.Until && was.From < f.Until && (f.From == was.From || f.From <= x.answered) &&
+	later := f.At > x.filed && f.From != f.At && decisions.BeginsAnew(f, was)
+	return decisions.IsCopy(f, was) && !later && f.From < was.Until && was.From < f.Until && (f.From == was.From || f.From <= x.answered) &&
 		(x.referenceOf(f) == "" || x.referenceOf(f) == x.referenceOf(was))
 }
 
@@ -114,14 +117,14 @@ func (x *history) lifted(named []displaypb.ID) []*rules.Held {
 }
 
 // liftedBy is lifted, with those of the appellant's own rows that only a joined document's release has ended: the join may be wrong.
-func liftedBy(snap *office.Snapshot, p identity.Person, named []displaypb.ID) []*rules.Held {
-	x := historyOf(snap, p)
+func liftedBy(snap *office.Snapshot, a Appeal, named []displaypb.ID) []*rules.Held {
+	x := historyOf(snap, a.person(), a.Fact.At)
 	out := x.lifted(named)
 	if len(x.states) == 1 {
 		return out
 	}
-	own := snap.StateAlone(p)
-	alone := history{[]*rules.State{own}, slices.Concat(own.Held, own.Waiting), x.lists, x.now, x.answered}
+	own := snap.StateAlone(a.person())
+	alone := history{[]*rules.State{own}, slices.Concat(own.Held, own.Waiting), x.lists, x.now, x.filed, x.answered}
 	for _, h := range alone.lifted(named) {
 		if len(x.held(func(row *rules.Held) bool { return row.ID == h.ID && row.ReleasedAt != 0 })) > 0 {
 			out = append(out, h)
@@ -146,7 +149,7 @@ func (x *history) otherEvent(h, was *rules.Held) bool {
 	if x.sameFile(h, was) {
 		return !decisions.AboutSame(f, old) || h.List == was.List && f.From != old.From && (f.From != f.At || old.From != old.At)
 	}
-	anew := f.From > old.From && (listed || f.Evidence != old.Evidence || decisions.BeginsAnew(f, old) || cmp.Or(h.Matched, was.Matched) != displaypb.ID{})
+	anew := decisions.BeginsAnew(f, old) || f.From > old.From && (listed || f.Evidence != old.Evidence || cmp.Or(h.Matched, was.Matched) != displaypb.ID{})
 	if f.Cause == old.Cause {
 		return anew
 	}

@@ -41,7 +41,7 @@ func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 	if err != nil {
 		return err
 	}
-	x := historyOf(snap, all[i].person())
+	x := historyOf(snap, all[i].person(), all[i].Fact.At)
 	x.answered = answer.At
 	for _, h := range x.standing(against.Restrictions) {
 		if !x.anyNamed(released, func(named *rules.Held) bool { return ends(named, h) }) {

@@ -1,6 +1,7 @@
 package decisions
 
 import (
+	"cmp"
 	"encoding/binary"
 	"slices"
 
@@ -64,10 +65,14 @@ func SameEvent(f *displaypb.Restricted, listed bool, was *displaypb.Restricted) 
 	return f.From == was.From || !listed && f.Evidence == was.Evidence
 }
 
-// BeginsAnew reports whether a rule service tells of a later event than in an earlier row. Where access
-// is enforced its repeats keep their beginning.
+// BeginsAnew reports whether a row is a rule service's later event than that of another row, or an officer's edition of one.
+// Where access is enforced the service's repeats keep their beginning. After what people alone have told, it has to state one.
 func BeginsAnew(f, was *displaypb.Restricted) bool {
-	return ByRule(f) && ByRule(was) && f.Follows != 0 && f.From > was.From
+	began := f.EventFrom
+	if ByRule(f) && f.Follows != 0 && (ByRule(was) || was.EventFrom != 0 || f.From != f.At) {
+		began = f.From
+	}
+	return f.From != was.From && began > cmp.Or(was.EventFrom, was.From)
 }
 
 // SaysAgain reports whether a restriction has the reference, reason and beginning of another, and is no milder in level.

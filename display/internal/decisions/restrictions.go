@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"qianma/cluster/access"
+	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
@@ -254,6 +255,11 @@ func EditionAt(f *displaypb.Restricted) int64 {
 		return TermAt(f)
 	}
 	return f.At
+}
+
+// SawJoined reports whether the maker of a single restriction had a row of a joined document before them.
+func SawJoined(f, was *displaypb.Restricted) bool {
+	return EditionAt(was) <= f.FollowsJoined && strings.Contains(f.FollowsUnder, identity.Person(was.Person).String())
 }
 
 // Supersedes reports whether a row can replace an earlier one of its reference. A rule's row replaces none that people

@@ -18,7 +18,7 @@ func Follows(row, was *rules.Held) bool {
 // event, and an officer's single one for all that its maker saw under its reference.
 func Replaces(row, was *rules.Held) bool {
 	if f, old := &row.Fact, &was.Fact; ListOf(row) == (displaypb.ID{}) {
-		return old.At <= f.FollowsJoined && old.At < f.At && decisions.SameReference(f, old)
+		return decisions.SawJoined(f, old) && old.At < f.At && decisions.SameReference(f, old)
 	}
 	return row.List != displaypb.ID{} && Continues(row, was)
 }

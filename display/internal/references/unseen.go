@@ -3,7 +3,9 @@ package references
 import (
 	"cmp"
 	"slices"
+	"strings"
 
+	"qianma/cluster/identity"
 	"qianma/display/displaypb"
 	"qianma/display/internal/decisions"
 	"qianma/display/rules"
@@ -31,16 +33,42 @@ func Newest(s *rules.State, f *displaypb.Restricted) int64 {
 	return 1
 }
 
-// NewestJoined is what it says in FollowsJoined, given the states of all documents, its own first.
-func NewestJoined(states []*rules.State, f *displaypb.Restricted) (newest int64) {
+// NewestJoined is what it says in FollowsJoined and FollowsUnder, given the states of all documents, its own first.
+func NewestJoined(states []*rules.State, f *displaypb.Restricted) (newest int64, under string) {
+	var documents []string
 	for _, s := range states[1:] {
 		for i := range s.Held {
 			if was := &s.Held[i].Fact; !decisions.ByRule(f) && decisions.SameReference(f, was) {
-				newest = max(newest, was.At)
+				newest, documents = max(newest, was.At), append(documents, identity.Person(was.Person).String())
 			}
 		}
 	}
-	return newest
+	return newest, strings.Join(slices.Compact(documents), " ")
+}
+
+// EventFrom is what an officer's restriction says in that field: the beginning of a rule service's event with its
+// reference and evidence. That is the one which it states, else the latest. A row that only continues people's is no event.
+func EventFrom(states []*rules.State, f *displaypb.Restricted) (from int64) {
+	var earlier []*displaypb.Restricted
+	for _, s := range states {
+		for _, h := range editions(s, f) {
+			if h.Fact.At <= f.At && h.Fact.Evidence == f.Evidence && decisions.AboutSame(f, &h.Fact) {
+				earlier = append(earlier, &h.Fact)
+			}
+		}
+	}
+	for _, row := range earlier {
+		continued := func(was *displaypb.Restricted) bool {
+			return !decisions.ByRule(was) && was.At < row.At && decisions.SameEvent(row, false, was)
+		}
+		if decisions.ByRule(row) && row.Follows != 0 && !slices.ContainsFunc(earlier, continued) {
+			if row.From == f.From {
+				return row.From
+			}
+			from = max(from, row.From)
+		}
+	}
+	return from
 }
 
 // SoftensUnseen reports whether a restriction has taken the place of a graver one that would still

@@ -155,6 +155,7 @@ func Repeats(in *Input, f, held *displaypb.Restricted) bool {
 	}
 	as.At, as.Rule, as.RuleVersion, as.Operator, as.Approver = held.At, held.Rule, held.RuleVersion, held.Operator, held.Approver
 	as.Follows, as.FollowsJoined, as.Corrects, as.LastContact = held.Follows, held.FollowsJoined, held.Corrects, held.LastContact
+	as.FollowsUnder, as.EventFrom = held.FollowsUnder, held.EventFrom
 	decisions.KeepTerm(&as, held)
 	if in.From.IsZero() {
 		as.From = held.From
@@ -162,5 +163,5 @@ func Repeats(in *Input, f, held *displaypb.Restricted) bool {
 			as.Until += held.From - f.From
 		}
 	}
-	return as == *held
+	return as == *held && (f.EventFrom == 0 || !decisions.BeginsAnew(f, held))
 }

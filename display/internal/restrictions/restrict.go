@@ -53,7 +53,11 @@ func restrictRow(req *office.Request, in *Input) office.Row {
 		f.Request = displaypb.IDOf(displaypb.Append(slices.Concat(o.Key[:], o.Body[:]), &said))
 	}
 	if req.Visit.Enforced() && (f.Reference != "" && in.At.IsZero() || decisions.ByRule(f)) && MarksKnown(req.Snapshot, f.Person) {
-		f.Follows, f.FollowsJoined = references.Newest(req.StateOf(person), f), references.NewestJoined(req.StatesOf(person), f)
+		f.Follows = references.Newest(req.StateOf(person), f)
+		f.FollowsJoined, f.FollowsUnder = references.NewestJoined(req.StatesOf(person), f)
+	}
+	if req.Visit.Enforced() && f.Reference != "" && !decisions.ByRule(f) && MarksKnown(req.Snapshot, f.Person) {
+		f.EventFrom = references.EventFrom(req.StatesOf(person), f)
 	}
 	if req.Visit.Enforced() {
 		bad = checkDate(req.Snapshot, f)

@@ -1,0 +1,95 @@
+package api
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"qianma/cluster/identity"
+)
+
+const orangeUnderR1 = underR1 + `,"level":"orange"`
+
+// Goal: an appeal or a release ends no contact that a rule service reports while it waits, whatever officers make of either.
+// Method: each story is played with both, and with the later contact under the same document and under a joined one.
+func TestADecisionLeavesALaterContactWithTheSameCase(t *testing.T) {
+	for story, want := range map[string]string{
+		"service soften ask contact end":        "red",
+		"service soften ask earlier end":        "red",
+		"service ask contact soften end":        "orange",
+		"service ask contact end soften":        "orange",
+		"service soften ask contact soften end": "orange",
+		"officer ask contact end":               "red",
+		"officer ask contact soften end":        "orange",
+		"service ask bare end":                  "red",
+		"bare days ask bare end":                "red",
+		"service ask soften end":                "green",
+		"service soften ask repeat end":         "green",
+		"service contact soften ask end":        "green",
+	} {
+		for _, how := range []string{"appeal", "release"} {
+			for _, document := range people(1, 3) {
+				t.Run(how+" "+story, func(t *testing.T) {
+					g := newGate(t)
+					g.decides("/v1/joins", somebody(1), somebody(2))
+					g.playContacts(story, how, somebody(1), document)
+					g.colours(want, somebody(1))
+				})
+			}
+		}
+	}
+}
+
+func (g *gate) playContacts(story, how string, p, document identity.Person) {
+	var end func()
+	steps := map[string]func(){
+		"service": func() { g.byService(taken, p, underR1+g.cell("from", -10*wholeDay)) },
+		"officer": func() { g.restrict(p, underR1) },
+		"soften":  func() { g.restrict(p, orangeUnderR1+g.cell("until", 3*wholeDay)) },
+		"contact": func() { g.byService(taken, document, underR1+g.cell("from", 0)) },
+		"earlier": func() { g.byService(taken, document, underR1+g.cell("from", -wholeDay)) },
+		"bare":    func() { g.byService(taken, document, g.cell("from", 0)) },
+		"repeat":  func() { g.byService("", document, underR1) },
+		"days":    func() { g.later(10 * wholeDay) },
+		"end":     func() { end() },
+		"ask": func() {
+			if how == "appeal" {
+				appeal := g.appealed(p, "")[0]
+				end = func() { g.accepted(appeal) }
+				return
+			}
+			release := g.proposeReleaseOf(p, g.inForce(p)[0])
+			end = func() { g.mustDecide(first, release, false) }
+		},
+	}
+	for step := range strings.FieldsSeq(story) {
+		steps[step]()
+		g.later(time.Hour)
+	}
+}
+
+func TestARowWithoutABeginningIsNoLaterContact(t *testing.T) {
+	for _, story := range []string{"soften ask repeat end", "soften ask repeat soften end"} {
+		g, p := newGate(t), somebody(1)
+		g.playContacts(story, "appeal", p, p)
+		g.colours("green", p)
+	}
+}
+
+func TestALaterContactIsSoftenedInTheSameWords(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	for range 2 {
+		g.later(wholeDay)
+		g.byService(taken, p, underR1+g.cell("from", 0))
+		g.restrict(p, orangeUnderR1)
+		g.colours("orange", p)
+		g.answers(maker, "/v1/restrictions", contactJSON(p, orangeUnderR1), duplicated)
+	}
+}
+
+func TestAnAppealAgainstALaterContactLeavesAnOfficersRow(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.playContacts("soften contact", "", p, p)
+	g.accepted(g.appealAgainst(p, g.rowsInForce(p)[g.standing(p)[1]]))
+	g.colours("orange", p)
+}
