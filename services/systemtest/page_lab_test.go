@@ -74,6 +74,10 @@ func (b *browser) lab(w *world) {
 		const tested_at = "2022-03-04", people = (status) => useOf({ uses }, { status, tested_at }).members.length;
 		const uses = [{ opened_at: "2022-03-01", members: [1, 2], results: [{ lab, tested_at }] }, { opened_at: "2022-03-03", members: [3], results: [] }];
 		return people("final") === 1 && people("corrected") === 2 })()`)
+	b.holds("the correction of a void rerun names its reception", `(() => {
+		const rerun = { lab, received_at: "2022-03-01", tested_at: "2022-03-04", voided: true };
+		const uses = [{ opened_at: "2022-03-01", results: [rerun] }, { opened_at: "2022-03-03", results: [] }];
+		return receptionOfRerun({ uses }, rerun.tested_at) === rerun.received_at })()`)
 	b.holds("a missing column is named", `readText(new Blob(["试管编号,检测结果,检测时间\nT0001,阴性,2022-03-01 10:00\n"]))
 		.then(() => false, (e) => e.problem.details.columns === "报告时间")`)
 	eval[bool](b, `$("oneOutcome").dispatchEvent(new Event("input", { bubbles: true })); true`)

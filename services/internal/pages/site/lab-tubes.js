@@ -100,6 +100,12 @@ function newestTest(held) {
   return (own.find((r) => !r.voided) || own[0] || {}).tested_at;
 }
 
+// receptionOfRerun keeps a correction with the earlier use also where the rerun that it names is void.
+function receptionOfRerun(held, tested) {
+  const use = testedUse(held), passed = (next) => Date.parse(next.opened_at) > Date.parse(use.opened_at);
+  return use && usesOf(held).some(passed) && ownResults(use).filter((r) => r.tested_at === tested).map((r) => r.received_at).find(Boolean) || undefined;
+}
+
 // checkSingle previews a result. A correction keeps the time of the test that it corrects: tubes are used again.
 async function checkSingle() {
   const tube = $("oneTube").value.trim(), status = $("oneStatus").value, now = new Date(time.now()).toISOString(), edit = edits;
@@ -110,6 +116,7 @@ async function checkSingle() {
   if (status !== "final") {
     result.tested_at = held && newestTest(held);
     if (!result.tested_at) return { tone: "bad", text: ui.t("nothingToCorrect") };
+    result.received_at = receptionOfRerun(held, result.tested_at);
   }
   const remark = (await patient("/v1/results/check", { body: { rows: [result] } })).rows[0];
   if (remark && remark.status === "rejected") return { tone: "bad", text: faultOf(remark) };
