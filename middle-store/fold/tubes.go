@@ -11,7 +11,7 @@ import (
 
 // tube is what was read of one tube: ranges of a Reader's tubeRows.
 type tube struct {
-	results, spans, uses, receptions, rests part
+	results, voided, spans, uses, receptions, rests part
 	// unbound: a registration in it is void, so its uses are not the same for
 	// everybody.
 	unbound bool
@@ -28,6 +28,7 @@ func of[T any](list []T, p part) []T { return list[p.at:p.end] }
 // tubeRows is what was read of all tubes, one behind the other, and scratch space.
 type tubeRows struct {
 	results    []nucleicpb.Resulted // and amendments, that are not void
+	voided     []nucleicpb.Resulted // the others
 	labs       []byte               // their names
 	spans      []int64              // when swabs went in, each span once, ascending
 	uses       []nucleicpb.Use      // none where unbound
@@ -52,7 +53,7 @@ type unbound struct {
 
 func (h *tubeRows) reset() {
 	h.results, h.spans, h.uses, h.receptions = h.results[:0], h.spans[:0], h.uses[:0], h.receptions[:0]
-	h.labs = h.labs[:0]
+	h.labs, h.voided = h.labs[:0], h.voided[:0]
 }
 
 // readTubes looks each tube that is not cached up once, in key order.
@@ -123,6 +124,7 @@ func (r *Reader) CacheResulted(it Iterator, key []byte) {
 func (r *Reader) readTube(it Iterator, text []byte) tube {
 	h := &r.held
 	t := tube{results: from(len(h.results)), spans: from(len(h.spans)), uses: from(len(h.uses)), receptions: from(len(h.receptions)), rests: from(len(r.rests))}
+	t.voided = from(len(h.voided))
 	h.voids, h.boxes, h.boxCount, h.gone, h.given = h.voids[:0], h.boxes[:0], 0, h.gone[:0], h.given[:0]
 	r.prefix = nameKey(r.prefix[:0], tagTube, text)
 	n := len(r.prefix)
@@ -134,11 +136,12 @@ func (r *Reader) readTube(it Iterator, text []byte) tube {
 		}
 	}
 	t.results.until(len(h.results))
+	t.voided.until(len(h.voided))
 	t.spans.until(len(h.spans))
 	if t.unbound = len(h.gone) > 0; t.unbound {
 		r.dropVoid(it, text, &t)
 	} else {
-		h.uses = nucleicpb.AppendUses(h.uses, of(h.spans, t.spans), of(h.results, t.results))
+		h.uses = nucleicpb.AppendUsesBeside(h.uses, of(h.spans, t.spans), of(h.results, t.results), of(h.voided, t.voided))
 	}
 	t.uses.until(len(h.uses))
 	if t.unbound || slices.ContainsFunc(of(h.uses, t.uses), func(u nucleicpb.Use) bool { return u.Verdict.ReceivedAt == 0 }) {
@@ -164,9 +167,11 @@ func (h *tubeRows) take(kind byte, rest row) {
 		m := result(&rest)
 		m.ReportedAt, m.TestedAt, m.ReceivedAt = rest.time(), rest.time(), rest.time()
 		m.Status, m.Alone = nucleicpb.Status(rest.byte()), uint32(rest.byte())
-		if !h.isVoid(&m) {
-			h.labs = append(h.labs, m.Lab...) // the row is the iterator's
-			m.Lab = h.labs[len(h.labs)-len(m.Lab):]
+		h.labs = append(h.labs, m.Lab...) // the row is the iterator's
+		m.Lab = h.labs[len(h.labs)-len(m.Lab):]
+		if h.isVoid(&m) {
+			h.voided = append(h.voided, m)
+		} else {
 			h.results = append(h.results, m)
 		}
 	case tubeReceived:
@@ -297,7 +302,7 @@ func (h *tubeRows) usesFor(t *tube, sampledAt ...int64) []nucleicpb.Use {
 		h.own = append(h.own, nucleicpb.SpanOf(at))
 	}
 	slices.Sort(h.own)
-	h.ownUses = nucleicpb.AppendUses(h.ownUses[:0], slices.Compact(h.own), of(h.results, t.results))
+	h.ownUses = nucleicpb.AppendUsesBeside(h.ownUses[:0], slices.Compact(h.own), of(h.results, t.results), of(h.voided, t.voided))
 	return h.ownUses
 }
 

@@ -324,3 +324,15 @@ func TestARerunIsWeighedInItsUseHoweverManySwabsFollow(t *testing.T) {
 	c.lab.atOnce("/v1/results", resultAt("negative", -20, "status", "corrected", "received_at", received))
 	c.lab.atOnce("/v1/results", resultAt("negative", -20, "status", "withdrawn"))
 }
+
+func TestAVoidRerunIsShownInItsOwnUse(t *testing.T) {
+	c, received := newCarrier(t, access.Enforce), stamp(-29*time.Hour)
+	c.booth.atOnce("/v1/registrations", c.swabAt(1, -30))
+	c.lab.atOnce("/v1/results", resultAt("inconclusive", -28, "received_at", received))
+	c.booth.atOnce("/v1/registrations", c.swabAt(2, -6))
+	c.lab.atOnce("/v1/results", resultAt("positive", -4, "received_at", received, "revision", 2))
+	c.lab.atOnce("/v1/corrections", m{"tube": "TUBE1", "lab": "lab-1", "outcome": "positive", "revision": 2, "reason": "wrong plate", "operator": "op"})
+	c.shows("/v1/tubes/TUBE1", true, `"results":[]`)
+	c.officer.lists(takenBack, 1)
+	c.lab.refused(422, rules.CorrectionUnclear, "POST", "/v1/results", resultAt("negative", -4, "status", "corrected"))
+}

@@ -6,19 +6,19 @@ import (
 	"slices"
 )
 
-// Amend applies the corrections and withdrawals among the results of one tube; swabs and
-// results are as for AppendUses. It returns the results in their order, as they count now:
+// Amend applies the corrections and withdrawals among the results of one tube; its arguments
+// are as for AppendUsesBeside. It returns the results in their order, as they count now:
 // withdrawals and whatever is superseded have OutcomePending, and a correction has the
 // revision of the result that it replaces, so that it overrules no other lab. Where there
 // is nothing to apply it returns results itself.
 //
 // An amendment supersedes what its own lab reported earlier of the same test. That follows
 // from the times in the facts, so their order and their repetition do not matter.
-func Amend(swabs []int64, results []Resulted) []Resulted {
+func Amend(swabs []int64, results []Resulted, void ...Resulted) []Resulted {
 	if !slices.ContainsFunc(results, func(r Resulted) bool { return r.Status != StatusFinal }) {
 		return results
 	}
-	uses := appendOpened(nil, swabs, results)
+	uses := appendOpened(nil, swabs, results, void)
 	findFirstTests(uses, results)
 	type group struct {
 		lab string

@@ -34,9 +34,14 @@ type Use struct {
 // was used again, and the result waits for a swab. While one waits that is not
 // negative, the use before it is in conflict: the tube may have been run again.
 func AppendUses(dst []Use, swabs []int64, results []Resulted) []Use {
+	return AppendUsesBeside(dst, swabs, results, nil)
+}
+
+// AppendUsesBeside is AppendUses for a tube with void results. They count for nobody, but tell which use their revisions are about.
+func AppendUsesBeside(dst []Use, swabs []int64, results, void []Resulted) []Use {
 	at := len(dst)
-	dst = appendOpened(dst, swabs, results)
-	uses, amended := dst[at:], Amend(swabs, results)
+	dst = appendOpened(dst, swabs, results, void)
+	uses, amended := dst[at:], Amend(swabs, results, void...)
 	findFirstTests(uses, amended)
 	for r, k := range claims(uses, amended) {
 		if !uses[k].late(r) {
@@ -68,9 +73,9 @@ func AppendUses(dst []Use, swabs []int64, results []Resulted) []Use {
 
 // appendOpened appends the uses, without their results. A test that was corrected or
 // withdrawn since still ends a use: the swabs after it are not those that it was about.
-func appendOpened(dst []Use, swabs []int64, results []Resulted) []Use {
+func appendOpened(dst []Use, swabs []int64, results, void []Resulted) []Use {
 	out := appendSplit(dst, swabs, results, nil)
-	if reruns := findReruns(out[len(dst):], results); reruns != nil { // these end no use
+	if reruns := findReruns(out[len(dst):], results, void); reruns != nil { // these end no use
 		out = appendSplit(dst, swabs, results, reruns)
 		out[len(dst)].reruns = reruns
 	}

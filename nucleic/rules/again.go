@@ -31,6 +31,7 @@ type life struct {
 
 	// The results that are not void, as reported and as they count (nucleicpb.Amend).
 	reported, amended []nucleicpb.Resulted
+	voided            []nucleicpb.Resulted // the others
 }
 
 // handling is an opening or a seal.
@@ -101,11 +102,17 @@ func (l *life) work(swab int64, result *nucleicpb.Resulted) {
 	if l.reported = l.valid(); result != nil {
 		l.reported = append(l.reported, *result)
 	}
+	l.voided = slices.DeleteFunc(slices.Clone(l.results), func(r nucleicpb.Resulted) bool { return !l.void(&r) })
 	at := l.spans(swab, nil)
 	if l.exact {
 		at = l.times(swab)
 	}
-	l.uses, l.amended = nucleicpb.AppendUses(nil, at, l.reported), nucleicpb.Amend(at, l.reported)
+	l.uses, l.amended = l.usesWith(at), nucleicpb.Amend(at, l.reported, l.voided...)
+}
+
+// usesWith are the uses that swabs at these times would make.
+func (l *life) usesWith(swabs []int64) []nucleicpb.Use {
+	return nucleicpb.AppendUsesBeside(nil, swabs, l.reported, l.voided)
 }
 
 // counts reports whether a held result is neither void nor superseded.

@@ -63,13 +63,13 @@ func (l *life) usesBySwab() func(sampledAt int64) []nucleicpb.Use {
 		return func(int64) []nucleicpb.Use { return l.uses }
 	}
 	at := l.spans(0, hidden)
-	common := nucleicpb.AppendUses(nil, at, l.reported)
+	common := l.usesWith(at)
 	return func(sampledAt int64) []nucleicpb.Use {
 		i, held := slices.BinarySearch(at, nucleicpb.SpanOf(sampledAt))
 		if held {
 			return common
 		}
-		return nucleicpb.AppendUses(nil, slices.Insert(slices.Clone(at), i, nucleicpb.SpanOf(sampledAt)), l.reported)
+		return l.usesWith(slices.Insert(slices.Clone(at), i, nucleicpb.SpanOf(sampledAt)))
 	}
 }
 

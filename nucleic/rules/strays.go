@@ -20,7 +20,7 @@ func (t *Tube) Strays() (strays []nucleicpb.Registered) {
 		times[i] = nucleicpb.SpanOf(swabs[i].SampledAt)
 	}
 	results := t.life.reported
-	uses := nucleicpb.AppendUses(nil, times, results) // as if no swab were void
+	uses := t.life.usesWith(times) // as if no swab were void
 	in := make([][]Member, len(uses))
 	for _, m := range swabs {
 		k := nucleicpb.UseAt(uses, m.SampledAt)
@@ -40,7 +40,7 @@ func (t *Tube) Strays() (strays []nucleicpb.Registered) {
 			first := slices.ContainsFunc(results, func(r nucleicpb.Resulted) bool { // and no mere correction of an earlier use's
 				return r.IsFirst() && nucleicpb.UseOf(uses, &r) == k
 			})
-			for _, j := range append(rivals(uses, k, times, results), passedOver(uses, k, results)...) {
+			for _, j := range append(t.life.rivals(uses, k, times), passedOver(uses, k, results)...) {
 				if live >= 0 || uses[j].Verdict.Outcome == nucleicpb.OutcomePending { // else the rerun has stayed theirs
 					strays = append(strays, firstOfEachSite(in[j])...)
 				}
@@ -74,7 +74,7 @@ func firstOfEachSite(use []Member) (out []nucleicpb.Registered) {
 
 // rivals are the earlier uses for which all results of a use would count, if the later swabs were wrong scans.
 // A carrier that lacked those swabs has shown them so, and no fact says whether one did.
-func rivals(uses []nucleicpb.Use, k int, swabs []int64, results []nucleicpb.Resulted) (out []int) {
+func (l *life) rivals(uses []nucleicpb.Use, k int, swabs []int64) (out []int) {
 	j := k - 1
 	for ; j >= 0 && uses[j].Verdict.Outcome == nucleicpb.OutcomePending; j-- {
 		out = append(out, j)
@@ -82,7 +82,7 @@ func rivals(uses []nucleicpb.Use, k int, swabs []int64, results []nucleicpb.Resu
 	if j < 0 {
 		return out
 	}
-	without := nucleicpb.AppendUses(nil, swabs[:slices.Index(swabs, uses[j+1].Opened)], results)
+	results, without := l.reported, l.usesWith(swabs[:slices.Index(swabs, uses[j+1].Opened)])
 	if hasLooseRerun(uses, k, results) || !slices.ContainsFunc(results, func(r nucleicpb.Resulted) bool {
 		return r.Status == nucleicpb.StatusFinal && nucleicpb.UseOf(uses, &r) == k && nucleicpb.UseOf(without, &r) != j
 	}) {

@@ -127,6 +127,8 @@ func TestAReportOfTheEarlierTubeLeavesTheNextUseAlone(t *testing.T) {
 		return labelRow{"lab-1", "/v1/corrections", labelFields{"lab": "lab-1", "outcome": outcome, "revision": revision, "reason": "wrong plate", "operator": "op"}}
 	}
 	first, own, rerun := row("inconclusive", "final", 1500, 1600, 1), row("positive", "final", 3020, 3050, 1), row("negative", "final", 1500, 3100, 2)
+	const midnight = 2400 // in China, before the next swab
+	night, kept := row("positive", "final", 0, 2500, 1), row("invalid", "final", 1500, 3050, 1)
 	for _, c := range []struct {
 		name, first, next string
 		rows              []labelRow
@@ -142,6 +144,16 @@ func TestAReportOfTheEarlierTubeLeavesTheNextUseAlone(t *testing.T) {
 		{"a day without a time is no earlier tube", "inconclusive", "negative", []labelRow{first, own, row("negative", "final", 2880, 3100, 2)}},
 		{"nor is a clock that is a little slow", "none", "negative", []labelRow{own, row("negative", "final", 2970, 3100, 2)}},
 		{"nor one that is always wrong", "none", "negative", []labelRow{row("positive", "final", 2540, 3050, 1), row("negative", "final", 2560, 3100, 2)}},
+		{"midnight, after a night's test", "positive", "negative", []labelRow{night, own, row("negative", "final", midnight, 3100, 2)}},
+		{"midnight, in a correction of the same test", "positive", "negative", []labelRow{night, own, row("negative", "corrected", midnight, 3050, 2)}},
+		{"midnight, in a withdrawal", "positive", "none", []labelRow{night, own, row("positive", "withdrawn", midnight, 3050, 2)}},
+		{"midnight, after an untested use", "none", "positive", []labelRow{row("positive", "corrected", midnight, 3050, 1)}},
+		{"midnight of the earlier day", "negative", "positive", []labelRow{first, row("positive", "final", midnight, 3050, 1), row("negative", "final", midnight-1440, 3100, 2)}},
+		{"one day for a barcode", "inconclusive", "negative", []labelRow{first, row("positive", "final", midnight-1440, 3050, 1), row("negative", "final", midnight-1440, 3100, 2)}},
+		{"one reception for a barcode, and a void", "inconclusive", "negative", []labelRow{first, kept, rerun, void("invalid", 1)}},
+		{"which comes before the revision", "inconclusive", "negative", []labelRow{first, kept, void("invalid", 1), rerun}},
+		{"a rerun that was first sent without its revision", "negative", "positive", []labelRow{first, kept, void("invalid", 1), own, rerun}},
+		{"a mistyped reception is voided", "inconclusive", "none", []labelRow{first, own, rerun, void("negative", 2), row("invalid", "corrected", 0, 3100, 3)}},
 	} {
 		rows := append([]labelRow{swabRow(labelSites[0], 0, 1, 1440, 1), swabRow(labelSites[1], 1, 1, 3000, 1)}, c.rows...)
 		h, truth := newLabelHands(t), findings{{labelPerson(0), labelTime(1440)}: c.first, {labelPerson(1), labelTime(3000)}: c.next}
