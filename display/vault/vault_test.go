@@ -90,8 +90,10 @@ func FuzzOpen(f *testing.F) {
 
 func TestAnAppealSaysWhoSentIt(t *testing.T) {
 	v := open(t)
-	key, sealed := v.SealBytes(string(who[:]), []byte(`{"note":"not her","by":"chen"}`))
-	if got, err := v.Open(who, key, sealed); err != nil || got != (vault.Citizen{Note: "not her", By: "chen"}) {
-		t.Errorf("the sample opens as something else: %v", err)
+	for by, sample := range map[string]string{"chen": `{"note":"not her","by":"chen"}`, "cit li": `{"note":"not her","by":"cit li"}`} {
+		key, sealed := v.SealBytes(string(who[:]), []byte(sample))
+		if got, err := v.Open(who, key, sealed); err != nil || got != (vault.Citizen{Note: "not her", By: by}) {
+			t.Errorf("the sample opens as something else: %v", err)
+		}
 	}
 }

@@ -83,10 +83,7 @@ func (h *Handler) file(req *office.Request, in *appealInput) error {
 	if err != nil {
 		return err
 	}
-	said := vault.Citizen{Name: in.Declarant, Note: in.Text}
-	if c := req.Visit.Caller; c != nil && !core.Owns(req.Visit, person) {
-		said.By = c.Principal
-	}
+	said := vault.Citizen{Name: in.Declarant, Note: in.Text, By: core.Filer(req.Visit, person)}
 	var rows []office.Row
 	var first displaypb.ID
 	for _, d := range all {

@@ -38,11 +38,7 @@ var errPushedOut = problem.New(core.ErrSignedInLater.Code, "so many declarations
 
 // takenBack is the declaration that a withdrawal names, and those of its repeats that the caller may take back too.
 // Whoever issues a slip can use it, also beforehand, so nobody ends what came before them or from an older device.
-func (h *Handler) takenBack(req *office.Request, person identity.Person, f *displaypb.DeclarationWithdrawn, at int64) ([]displaypb.ID, error) {
-	slip, err := h.SlipUnder(req.Context, req.Visit, person)
-	if err != nil {
-		return nil, err
-	}
+func takenBack(req *office.Request, slip core.Slip, f *displaypb.DeclarationWithdrawn, at int64) ([]displaypb.ID, error) {
 	held, err := req.ViewOf(identity.Person(f.Person))
 	if err != nil {
 		return nil, err

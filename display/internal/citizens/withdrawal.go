@@ -95,13 +95,17 @@ func (h *Handler) withdraw(req *office.Request, in *rest.Who) error {
 	if req.Visit.Enforced() && core.ByOfficer(req.Visit, person) { // whose pass has a citizen's role too
 		return errNotOwn
 	}
+	slip, err := h.SlipUnder(req.Context, req.Visit, person)
+	if err != nil {
+		return err
+	}
 	f, at, err := newestWithdrawal(req, person)
 	if err != nil {
 		return err
 	}
 	ids := []displaypb.ID{f.Declaration}
-	if at != 0 {
-		if ids, err = h.takenBack(req, person, f, at); err != nil {
+	if f.Declaration != (displaypb.ID{}) {
+		if ids, err = takenBack(req, slip, f, at); err != nil {
 			return err
 		}
 	}
@@ -120,7 +124,7 @@ func (h *Handler) withdraw(req *office.Request, in *rest.Who) error {
 		return err
 	}
 	if receipt.Rows[0].Status == machine.Accepted {
-		req.Visit.Did("declaration withdrawn", person)
+		req.Visit.Did("declaration withdrawn"+OnDevice(req.Visit, slip), person)
 	}
 	return req.WriteOne(receipt)
 }

@@ -33,8 +33,22 @@ func (c *Core) Interests(held *Lookup, caller *access.Caller) []identity.Person 
 var ErrFilerUnknown = problem.New(problem.Unavailable, "this display cannot decrypt who filed the appeal, so it takes no decision about its acceptance; nothing was done",
 	"try another display, or have an operator restore contact.key and contact.key.old; an officer can also propose the release or discharge by itself")
 
+// Filer is what an appeal keeps of its sender, for Filed: the principal and, after a space, who gave
+// it the role citizen. "": the person sent it, on a device of their own.
+func Filer(v *access.Visit, p identity.Person) string {
+	c := v.Caller
+	if c == nil || Owns(v, p) && (!v.Enforced() || strings.HasPrefix(c.Principal, p.String()+".")) {
+		return ""
+	}
+	if c.Grant != "" && c.Roles.Has(access.Citizen) && !ByOfficer(v, p) {
+		by, _ := c.Origin()
+		return c.Principal + " " + by
+	}
+	return c.Principal
+}
+
 // Filed reports whether a caller sent an appeal for somebody else: under the name of the pass, or from
-// a device of a person whom it names. Who issued the slip of a device could have sent what comes from one.
+// a device of a person whom it names. Who issued the slip or grant of a device could have sent what comes from one.
 func (c *Core) Filed(held *Lookup, caller *access.Caller, f *displaypb.Appealed) (bool, error) {
 	said, err := c.Vault.Open(f.Person, f.KeyID, f.Sealed)
 	if err != nil && len(f.Sealed) > 0 {
@@ -46,5 +60,6 @@ func (c *Core) Filed(held *Lookup, caller *access.Caller, f *displaypb.Appealed)
 	if (said.By == "" || err == nil) && letIn(identity.Person(f.Person)) || err == nil && letIn(guardian) {
 		return true, nil
 	}
-	return said.By != "" && (strings.EqualFold(said.By, caller.Principal) || slices.Contains(caller.Persons, owner)), nil
+	isCaller := func(name string) bool { return strings.EqualFold(name, caller.Principal) }
+	return said.By != "" && (slices.ContainsFunc(strings.Fields(said.By), isCaller) || slices.Contains(caller.Persons, owner)), nil
 }

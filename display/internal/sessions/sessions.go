@@ -149,7 +149,7 @@ func (h *Handler) permit(read reader, d device, p identity.Person) (access.Calle
 	return d.caller(p), err
 }
 
-// SlipOf is the slip that last signed in a person, or the owner, on the device of a pass. A device
+// SlipOf is the later of the slips that first signed in a person and the owner on the device of a pass. A device
 // that no longer has what its pass says is refused, though that has minutes left.
 func (h *Handler) SlipOf(ctx context.Context, c *access.Caller, p identity.Person) (last core.Slip, err error) {
 	if c.Grant != "" && c.Roles.Has(access.Citizen) {
@@ -167,23 +167,41 @@ func (h *Handler) SlipOf(ctx context.Context, c *access.Caller, p identity.Perso
 		return last, errEnded
 	}
 	for _, one := range []identity.Person{d.owner, p} {
-		err := read(h.ShardOf(one), func(r machine.Reader) {
-			for _, s := range live(r, displaypb.Person(one), d.id[:], h.Now()) {
-				if s.Proof != bySlip || s.At < last.UsedAt {
-					continue
-				}
-				last = core.Slip{UsedAt: s.At}
-				if slip := slipOf(r, s.Person, s.Slip); slip != nil {
-					last.Issuer = slip.Issuer
-				}
-			}
-		})
+		slip, err := h.firstSlip(read, d, one)
 		if err != nil {
 			return last, err
+		}
+		if slip.UsedAt >= last.UsedAt {
+			last = slip
 		}
 	}
 	last.Device = true
 	return last, nil
+}
+
+// firstSlip is the oldest slip by which a person is signed in on a device; zero: the device needs none.
+// A further proof must not put it behind a device that came in between.
+func (h *Handler) firstSlip(read reader, d device, p identity.Person) (first core.Slip, err error) {
+	var vouched, child bool
+	err = read(h.ShardOf(p), func(r machine.Reader) {
+		for _, s := range live(r, displaypb.Person(p), d.id[:], h.Now()) {
+			vouched, child = vouched || s.Proof == byProvider, child || s.Proof == byGuardian
+			if s.Proof != bySlip || first.UsedAt != 0 && first.UsedAt <= s.At {
+				continue
+			}
+			first = core.Slip{UsedAt: s.At}
+			if slip := slipOf(r, s.Person, s.Slip); slip != nil {
+				first.Issuer = slip.Issuer
+			}
+		}
+	})
+	if err == nil && child {
+		child, err = h.soleGuardian(read, d.owner, p)
+	}
+	if vouched || child {
+		return core.Slip{}, err
+	}
+	return first, err
 }
 
 // soleGuardian reports whether a child has no guardian on record but a device's owner, under any
