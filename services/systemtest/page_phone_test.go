@@ -128,6 +128,31 @@ func (b *browser) phone(w *world) {
 		ask = asks;
 		return offered && older.hidden && /newer.*older/.test($("looks").querySelector("ol").textContent);
 	})()`)
+	b.holds("what another device did in the person's name is shown, with who let it in", `(async () => {
+		const asks = ask, person = current().person, at = "2022-09-05T04:00:00Z";
+		const entry = (by) => ({ at, by, roles: ["citizen"], did: "POST /v1/declarations", why: "declared on a device that a slip of wang signed in" });
+		const entries = [entry(claimsOf(session.read().passes[person]).name), entry(person + ".f_other"), { at, by: "li", roles: ["officer"], did: "POST /v1/slips" }];
+		ask = async (path, options) => path.startsWith("/v1/audit") ? new Response(JSON.stringify({ entries })) : asks(path, options);
+		await $("looks").ontoggle();
+		ask = asks;
+		const rows = Array.from($("looks").querySelectorAll("li"), (row) => row.textContent);
+		return rows.length === 2 && rows[0].includes("wang") && rows[0].endsWith(T().deeds.declared) && rows[1].endsWith(T().lookedAt);
+	})()`)
+	b.holds("a second withdrawal is not called received", withAnswers+`([[200, {}], [422, { code: "once_a_day" }]], async () => {
+		const press = submitWith($("undeclare"), () => ({ path: "/mock", body: {} }));
+		await press();
+		await press();
+		return $("declareForm").querySelector(".answer").textContent === T().refusals.once_a_day;
+	})`)
+	b.holds("nothing is offered for a ward that would be refused", `(() => {
+		const held = session.read(), p = current();
+		session.keep({ owner: held.owner, person: "p_ward", pass: held.passes[p.person] }, held.secret);
+		showApplication({ person: "p_ward", applied: false, last: p.last });
+		const hidden = $("apply").hidden && $("looks").hidden;
+		store.write("session", held);
+		showApplication(p);
+		return hidden && !$("looks").hidden;
+	})()`)
 	eval[bool](b, `$("contact").checked = true; $("declareSend").click(); true`)
 	b.holds("the declaration counts", `refresh().then(() => !$("undeclare").hidden)`)
 	b.look("phone-red")
@@ -203,6 +228,13 @@ func (b *browser) phoneAppeals(w *world) {
 	eval[bool](b, `$("appealtext").value = "I was not tested"; $("appealUrgent").checked = true; $("appealSend").click(); true`)
 	b.holds("the appeal waits for its answer", `readAppeals(current()).then(() => $("appeal").hidden && $("appealed").children.length === 1 &&
 		appeals.list[0].urgent && appeals.list[0].against[0].tube === "PHONE-POSITIVE")`)
+	b.holds("one office's acceptance hides no other's refusal", `["open", "accepted"].every((state) => {
+		const held = appeals, answer = (state, division, hours) => ({ ...held.list[0], state, division, answered_at: new Date(time.now() - hours * 3600e3).toISOString() });
+		appeals = { person: held.person, list: [answer("refused", "520102", 2), answer(state, "520103", 1), answer("accepted", "520102", 200)] };
+		showAppeal(current());
+		appeals = held;
+		return $("appealed").children.length === 2 && $("appealed").lastChild.textContent.includes(placeOf("520102") + " · " + T().appealStates.refused);
+	})`)
 	b.holds("what came after it can be appealed against", `[["positive", "2022-03-02T00:00:00Z"], ["close_contact", "2022-03-02T00:00:00Z"], ["close_contact", "2022-03-01T00:00:00Z"]].map(([code, since]) => {
 		const held = appeals, first = { kind: "restriction", reason: "close_contact", source: "520103", from: "2022-03-01T00:00:00Z" };
 		appeals = { person: held.person, list: held.list.map((a) => Object.assign({}, a, { against: a.against.concat(first) })) };

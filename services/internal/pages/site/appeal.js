@@ -38,16 +38,18 @@ async function readAppeals(p) {
 function appealLine(a) {
   const t = T();
   if (a.state === "open") return spoken(t.appealOpen(placeOf(a.division), clock(Date.parse(a.due))));
-  return civilDay(Date.parse(a.answered_at)) + " " + spoken(t.appealStates[a.state] || "") + (a.reason ? spoken(t.colon) + a.reason : "");
+  return civilDay(Date.parse(a.answered_at)) + " " + placeOf(a.division) + " · " + spoken(t.appealStates[a.state] || "") + (a.reason ? spoken(t.colon) + a.reason : "");
 }
 
-// showAppeal shows the open appeals, or else the last answer, and the form while something has no open appeal.
+// showAppeal shows the open appeals, the answers of the days before the last event, since each office gives its own,
+// and the form while something has no open appeal.
 function showAppeal(p) {
   const t = T(), why = p.last.answer.reasons.find(isRestriction), open = openAppeals(p);
   if ($("testing").open) $("testingqr").src = drawQR(p.person);
   const call = why && why.office && element("a", why.office.telephone, { href: "tel:" + why.office.telephone.replace(/ /g, "") });
   fill($("inCharge"), !why ? [] : [element("span", spoken(t.decidedBy(why.office ? why.office.name : placeOf(why.source))) + " ")].concat(call || []));
-  const shown = open.length ? open : appealsOf(p).slice().sort((a, b) => Date.parse(a.answered_at) - Date.parse(b.answered_at)).slice(-1);
+  const now = time.now(), when = (a) => a.state === "open" ? now : Date.parse(a.answered_at);
+  const shown = appealsOf(p).slice().sort((a, b) => when(b) - when(a)).filter((a, i, all) => when(all[0]) - when(a) < ANSWER_SHOWN);
   fill($("appealed"), shown.map((a) => element("p", appealLine(a))));
   $("appeal").hidden = p.last.answer.reasons.filter((r) => isRestriction(r) || isFinding(r)).every((r) => open.some((a) => isAgainst(a, r)));
   if ($("appeal").hidden) fill($("appealfault"), []);

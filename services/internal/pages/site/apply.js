@@ -5,8 +5,10 @@
 let applyFor = ""; // whom the two parts are showing
 
 function showApplication(p) {
-  $("apply").hidden = p.applied !== false;
-  $("devices").hidden = claimsOf(session.read().passes[p.person]).persons.indexOf(p.person) < 0; // not of a ward
+  const ward = session.has(p.person) && !claimsOf(session.read().passes[p.person]).persons.includes(p.person);
+  $("apply").hidden = ward || p.applied !== false;
+  $("looks").hidden = ward;
+  $("devices").hidden = ward || !session.has(p.person);
   $("applyNumberLine").hidden = Boolean(typedDocuments[p.person]);
   const hasCode = p.last.answer.known !== false; // who was tested has one without applying
   $("apply").firstChild.textContent = spoken(hasCode ? T().addName : T().apply);

@@ -48,13 +48,25 @@ timelineIn("records", async (t, person) => {
   return { rows: record.entries.filter((e) => e.test || e.dose).map(row), whole: record.whole };
 });
 
+const DEEDS = { slip: "issued a slip", signIn: "signed in", declared: "declared", undeclared: "declaration withdrawn" };
+
+// deedOf words an entry of the audit log. Asking for a slip is a look; issuing it has an entry of its own.
+function deedOf(t, e) {
+  if (e.code && !e.let) return t.wasRefused;
+  const deed = Object.keys(DEEDS).find((key) => (e.why || "").startsWith(DEEDS[key]));
+  return t.deeds[deed] || (/^GET|verify|resolve|looks|groups|names|codes|contact|slips/.test(e.did) ? t.lookedAt : t.actedOn);
+}
+
 timelineIn("looks", async (t, person, to) => {
   const log = await readAbout("/v1/audit", person, { limit: 500, ...(to && { to }) }), citizen = (e) => (e.roles || []).join() === "citizen";
   const unnamed = (e) => !e.by && (e.roles || []).length > 0;
-  const others = log.entries.filter((e) => unnamed(e) || e.by && !(citizen(e) && (log.persons || [person]).some((own) => e.by.startsWith(own))));
+  const here = claimsOf((signIn.credential(person) || {}).pass).name;
+  const others = log.entries.filter((e) => unnamed(e) || e.by && e.by !== here);
   const row = (e) => {
-    const who = (e.roles || []).map((role) => t.roles[role]).filter(Boolean).slice(0, 1).concat(citizen(e) && e.by.startsWith("p_") ? [] : e.by || []).join(" ");
-    return [dated(e.at), who + t.colon + (e.code && !e.let ? t.wasRefused : /^GET|verify|resolve|looks|groups|names|codes|contact/.test(e.did) ? t.lookedAt : t.actedOn)];
+    const own = citizen(e) && (log.persons || [person]).some((document) => e.by.startsWith(document)), issuer = / of (\S+) signed in$/.exec(e.why);
+    const role = own ? [t.otherDevice] : (e.roles || []).map((name) => t.roles[name]).filter(Boolean).slice(0, 1);
+    const who = role.concat(citizen(e) && e.by.startsWith("p_") ? [] : e.by || [], issuer ? t.letInBy(issuer[1]) : []).join(" ");
+    return [dated(e.at), who + t.colon + deedOf(t, e)];
   };
   others.sort((a, b) => Date.parse(b.at) - Date.parse(a.at));
   return { rows: others.map(row), next: log.next, hint: others.some(unnamed) && t.gatesUnnamed, whole: !(log.silent || []).length && !(log.missing || []).length };

@@ -23,7 +23,7 @@ function submitWith(button, request) {
       await ask(path + "?ack=replicated&wait=3s", { person, body: Object.assign({ person }, body), key: unanswered.key, limit: 8000 });
       unanswered = {};
       if (p === current()) form.reset();
-      form.emptied = p === current() && { sent: filled(), at: time.now() };
+      form.emptied = p === current() && button.type === "submit" && { sent: filled(), at: time.now() };
       say("good", addressed(p, spoken(T().received)));
       refresh();
     } catch (e) {
