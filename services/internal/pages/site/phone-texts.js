@@ -8,7 +8,7 @@ Object.assign(TEXTS.zh, {
   results: { negative: "阴性", positive: "阳性", inconclusive: "待复核", conflict: "待复核", invalid: "样本无效" },
   consents: "我的授权", consentTo: "授权给", giveConsent: "同意授权", gatesUnnamed: "为保护行程，部分查验点不显示名称。到另一处再领一张登录条，在“添加家人”里填本人的号码，即可看到全部。",
   looks: "谁查过我", olderLooks: "查看更早的记录", lookedAt: "查看", actedOn: "办理", wasRefused: "被拒绝",
-  otherDevice: "以本人身份登录的其他设备", letInBy: (name) => `（${name} 经办）`, deeds: { slip: "开具登录条", signIn: "登录", declared: "申报", undeclared: "撤回申报" },
+  otherDevice: "以本人身份登录的其他设备", letInBy: (name) => `（${name} 办理）`, deeds: { slip: "开具登录条", signIn: "登录", declared: "申报", undeclared: "撤回申报" },
   declare: "健康申报", declareHint: "有下列情况请选上，健康码会随即变化；都没有请直接提交。", submitForm: "提交", received: "已收到", receivedBefore: "刚才的已收到。要再提交，请重新填写", undeclare: "填错了，撤回申报",
   fever: "发热", cough: "咳嗽", fatigue: "乏力", sore_throat: "咽痛", loss_of_taste: "味觉、嗅觉减退", breathless: "呼吸困难", diarrhoea: "腹泻", metCase: "接触过感染者",
   askHelp: "求助：药品、食物、照护", need: "需要什么", medicine: "药品", food: "食物", care: "照护", helpText: "说明和住址", urgentHelp: "紧急（有生命危险请打 120）",
