@@ -11,7 +11,6 @@ package intake
 
 import (
 	"context"
-	"crypto/subtle"
 	"errors"
 	"sync"
 	"time"
@@ -59,7 +58,7 @@ func (in *Intake) One(ctx context.Context, o web.Options, row Row) (machine.Rece
 	if row.Problem != nil {
 		return machine.Receipt{}, row.Problem
 	}
-	receipt, err := in.keyed(ctx, o, row.Shard, [][]byte{row.Command})
+	receipt, err := in.keyed(ctx, o, part{shard: row.Shard, commands: [][]byte{row.Command}, rows: firstRow, whole: true})
 	if err == nil {
 		if row.Doubt != "" {
 			receipt.Rows = []machine.Row{row.doubted(receipt.Rows[0])}
@@ -107,7 +106,10 @@ type part struct {
 	shard    int
 	commands [][]byte
 	rows     []int // where each command stands in the request
+	whole    bool  // the request has no other row
 }
+
+var firstRow = []int{0}
 
 // split groups the rows by shard and keeps their order within each.
 func split(rows []Row, shards int) (parts []part) {
@@ -124,6 +126,7 @@ func split(rows []Row, shards int) (parts []part) {
 		}
 		p := &parts[place[s]-1]
 		p.commands, p.rows = append(p.commands, rows[i].Command), append(p.rows, i)
+		p.whole = len(p.rows) == len(rows)
 	}
 	return parts
 }
@@ -133,7 +136,7 @@ func split(rows []Row, shards int) (parts []part) {
 // completes it.
 func (in *Intake) all(ctx context.Context, o web.Options, parts []part) ([]machine.Receipt, error) {
 	if len(parts) == 1 {
-		receipt, err := in.keyed(ctx, o, parts[0].shard, parts[0].commands)
+		receipt, err := in.keyed(ctx, o, parts[0])
 		return []machine.Receipt{receipt}, err
 	}
 	if o.HasKey && len(parts) > 0 {
@@ -145,7 +148,7 @@ func (in *Intake) all(ctx context.Context, o web.Options, parts []part) ([]machi
 	var wg sync.WaitGroup
 	for i, p := range parts {
 		wg.Go(func() {
-			receipts[i], errs[i] = in.propose(ctx, p.shard, in.claimed(o, machine.Proposal{Commands: p.commands}))
+			receipts[i], errs[i] = in.claimed(ctx, o, p)
 		})
 	}
 	wg.Wait()
@@ -170,47 +173,21 @@ func together(errs []error) error {
 	return problem.Wrap(first, problem.Unknown, "a part of the request is committed, of the rest it is not known", "send the whole request again with the same Idempotency-Key: what is committed will not be repeated")
 }
 
-// keyed commits commands of one shard. A key is kept with the facts when it
-// belongs to the same shard, and claimed in its own shard before when not.
-func (in *Intake) keyed(ctx context.Context, o web.Options, shard int, commands [][]byte) (machine.Receipt, error) {
-	p := machine.Proposal{Commands: commands, Wait: in.Wait}
-	switch {
-	case !o.HasKey:
-	case shard == machine.ShardOfRequest(o.Key, in.Proposer.Shards()):
-		p.Key, p.Body = o.Key, o.Body
-	default:
-		short, cancel := context.WithTimeout(ctx, in.Wait)
-		defer cancel()
-		if err := in.Proposer.Claim(short, o.Key, o.Body); err != nil {
-			return machine.Receipt{}, err
-		}
-		ctx = short // both together take no longer
-		p = in.claimed(o, p)
-	}
-	return in.propose(ctx, shard, p)
-}
-
-// claimed is a proposal of a request whose key is claimed. It gets a key that is derived from
-// that one, because under the key itself it would be a repeat of the claim.
-func (in *Intake) claimed(o web.Options, p machine.Proposal) machine.Proposal {
-	if in.Replays && o.HasKey {
-		p.Key, p.Body = o.Key, o.Body
-		subtle.XORBytes(p.Key[8:], o.Key[8:], []byte("replayed")) // its beginning may be a time, which is cheap to store
-	}
-	return p
-}
-
 func (in *Intake) propose(ctx context.Context, shard int, p machine.Proposal) (machine.Receipt, error) {
 	receipt, err := in.Proposer.Propose(ctx, shard, p)
 	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) {
 		err = unknown(err)
 	}
-	if err == nil && len(receipt.Rows) != len(p.Commands) {
-		// The key's receipt is that of a build which cut this body otherwise.
-		err = problem.New(problem.Unknown, "the answer to this request was given by an older build and cannot be shown again",
-			in.Look+", or send the rows again under a new Idempotency-Key: repeats do no harm")
+	if err == nil && !receipt.Replayed && len(receipt.Rows) != len(p.Commands) {
+		err = in.otherRows()
 	}
 	return receipt, err
+}
+
+// otherRows says that the key's receipt is that of a build which cut this body otherwise.
+func (in *Intake) otherRows() error {
+	return problem.New(problem.Unknown, "the answer to this request was given by an older build and cannot be shown again",
+		in.Look+", or send the rows again under a new Idempotency-Key: repeats do no harm")
 }
 
 // unknown is a wait that ended before the answer came. A problem that knows

@@ -1,0 +1,59 @@
+package intake
+
+import (
+	"context"
+	"crypto/subtle"
+	"encoding/binary"
+	"hash/fnv"
+
+	"qianma/cluster/machine"
+	"qianma/cluster/web"
+)
+
+// A receipt answers commands by their order. Which rows of a request become commands can depend on what is held,
+// and so change before a repeat. With Replays a receipt is therefore kept for the rows that it answers, and
+// other rows are judged again.
+
+// keyed commits the only part of a request. A key is kept with the facts when it
+// belongs to the same shard, and claimed in its own shard before when not.
+func (in *Intake) keyed(ctx context.Context, o web.Options, p part) (machine.Receipt, error) {
+	if !o.HasKey {
+		return in.propose(ctx, p.shard, machine.Proposal{Commands: p.commands, Wait: in.Wait})
+	}
+	if p.shard == machine.ShardOfRequest(o.Key, in.Proposer.Shards()) {
+		first := machine.Proposal{Key: o.Key, Body: o.Body, Wait: in.Wait}
+		if p.whole || !in.Replays { // else it is a claim, which also finds the receipt of an earlier release
+			first.Commands = p.commands
+		}
+		receipt, err := in.propose(ctx, p.shard, first)
+		if err != nil || len(receipt.Rows) == len(p.commands) {
+			return receipt, err
+		}
+		if !in.Replays {
+			return receipt, in.otherRows()
+		}
+		return in.claimed(ctx, o, p)
+	}
+	short, cancel := context.WithTimeout(ctx, in.Wait) // both together take no longer
+	defer cancel()
+	if err := in.Proposer.Claim(short, o.Key, o.Body); err != nil {
+		return machine.Receipt{}, err
+	}
+	return in.claimed(short, o, p)
+}
+
+// claimed commits a part of a request whose key is claimed. It gets a key that is derived from
+// that one and its rows, because under the key itself it would be a repeat of the claim.
+func (in *Intake) claimed(ctx context.Context, o web.Options, p part) (machine.Receipt, error) {
+	proposal := machine.Proposal{Commands: p.commands, Wait: in.Wait}
+	if in.Replays && o.HasKey {
+		digest, places := fnv.New64a(), make([]byte, 0, 2*len(p.rows))
+		for _, at := range p.rows {
+			places = binary.AppendUvarint(places, uint64(at))
+		}
+		digest.Write(places)
+		proposal.Key, proposal.Body = o.Key, o.Body
+		subtle.XORBytes(proposal.Key[8:], o.Key[8:], digest.Sum(nil)) // its beginning may be a time, which is cheap to store
+	}
+	return in.propose(ctx, p.shard, proposal)
+}
