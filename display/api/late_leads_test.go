@@ -126,9 +126,6 @@ func TestAMatchFollowsAnEditionThatIsApprovedAfterIt(t *testing.T) {
 			"released before": func() { g.frees(p); g.approveAsShown(old); g.colours("green", p) },
 			"appealed":        func() { a := g.appealed(p, "")[0]; g.approveAsShown(old); g.accepted(a); g.colours("green", p) },
 			"released meanwhile": func() {
-				if named != p {
-					g.t.Skip("a release names no row that still waits under a joined document")
-				}
 				release := g.propose("/v1/releases/batch", releasesJSON(p))
 				g.approveAsShown(old)
 				g.mustDecide(first, release, false)

@@ -76,7 +76,7 @@ func (m *Model) superseded(r *row) bool {
 // released reports whether a release has ended a row, or the one under a joined document that it follows.
 func (m *Model) released(r *row) bool {
 	return m.releasedHere(r) || m.decided(r) && slices.ContainsFunc(m.allEditions(r), func(e *row) bool {
-		return e.person != r.person && r.Level <= e.Level && tellsMore(r, e) && (m.decided(e) && m.releasedHere(e) || slices.ContainsFunc(e.releases, m.counts))
+		return e.person != r.person && r.Level <= e.Level && (tellsMore(r, e) || e.lead != nil && tellsMore(e, r)) && (m.decided(e) && m.releasedHere(e) || slices.ContainsFunc(e.releases, m.counts))
 	})
 }
 

@@ -98,7 +98,8 @@ func (l *Lists) ReplaceJoinedBy(s *rules.State, read func(identity.Person, *rule
 				if n < len(other.Held) && references.Replaces(&row, h) && (row.List == displaypb.ID{} || !l.Find(row.List, false).byTime()) {
 					h.ReplacedAt = min(from, cmp.Or(h.ReplacedAt, from))
 				}
-				if row.ReleasedAt != 0 && h.ReleasedAt == 0 && h.Fact.Level <= row.Fact.Level && references.Continues(h, &row) && (h.List == displaypb.ID{} || !l.Find(h.List, false).byTime()) {
+				sameEvent := references.Continues(h, &row) || row.Matched != displaypb.ID{} && references.Continues(&row, h) // a match replaces nothing
+				if row.ReleasedAt != 0 && h.ReleasedAt == 0 && h.Fact.Level <= row.Fact.Level && sameEvent && (h.List == displaypb.ID{} || !l.Find(h.List, false).byTime()) {
 					h.ReleasedAt, h.ReleasedBy = row.ReleasedAt, row.ReleasedBy
 				}
 			}
