@@ -2,6 +2,7 @@ package api
 
 import (
 	"fmt"
+	"path"
 	"testing"
 
 	"qianma/display/internal/rest"
@@ -46,4 +47,18 @@ func TestAMendedRowWithItsOwnReferenceRunsWithItsFile(t *testing.T) {
 	g.says(maker, rowsPath, rowsJSON(mended, cells, off), rest.CodeTakenOff)
 	g.approveAsShown(mended)
 	g.redFor(18, p)
+}
+
+func TestAReleaseLeavesAnotherCountysListOfTheSameNumber(t *testing.T) {
+	for _, reference := range []string{"2022/15", "202203/15", "G1/G2"} {
+		g, p := newGate(t), somebody(1)
+		cells := fmt.Sprintf(`,"reference":%q`, reference)
+		g.imposes("first", cells, p)
+		g.frees(p)
+		_, _, header := g.as(city, "POST", "/v1/lists", `{"source":"520102","reason":"close_contact"`+cells+`}`)
+		theirs := path.Base(header.Get("Location"))
+		g.says(city, rowsPath, rowsJSON(theirs, "", p), oneTaken)
+		g.approveList(cityApprover, theirs, 1, oneTaken)
+		g.redFor(21, p)
+	}
 }

@@ -21,7 +21,8 @@ func Handed(source, reference string) string {
 // OneTable reports whether two restrictions stand under one reference, or under those of a list and of what it hands over.
 func OneTable(a, b *displaypb.Restricted) bool {
 	if a.Reference == b.Reference {
-		return decisions.SameReference(a, b) || strings.Contains(a.Reference, "/")
+		sender, _, handed := strings.Cut(a.Reference, "/") // an office's own may have a slash too; rows are handed over within a province
+		return decisions.SameReference(a, b) || handed && rules.IsDivision(sender) && strings.HasPrefix(a.Source, sender[:2])
 	}
 	return a.Reference == Handed(b.Source, b.Reference) || b.Reference == Handed(a.Source, a.Reference)
 }
