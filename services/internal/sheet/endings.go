@@ -20,6 +20,7 @@ var (
 	endingWords   = strings.NewReplacer("one", "1", "two", "2", "twice", "2", "three", "3", "four", "4", "five", "5", "双阴", "2次阴", "3天2检阴性", "2次阴间隔24h", "3天2检", "2次阴间隔24h")
 	apart         = regexp.MustCompile(`(?:每次|采样|时间)*间隔(?:至少|不少于|≥)?([0-9]{1,3})(?:小时|h)(?:以上)?|(?:atleast)?([0-9]{1,3})(?:hours|h)apart`)
 	endingFillers = regexp.MustCompile(`直[至到]|[至均为后的]|连续|新冠|核酸|检测|结果|完成|即?可|解除(?:隔离|管控)?|解码|转绿?码|转绿|until|after|consecutive|pcr|tests?|results?`)
+	period        = regexp.MustCompile(`(?i)[天日周]|期满|day|week`)
 	negatives     = regexp.MustCompile(`^(?:([1-9]|10)次?(?:阴性?|negatives?)|阴性([1-9]|10)次)$`)
 )
 
@@ -57,11 +58,23 @@ func (k *Kind) splitEnding(values []string) {
 	}
 }
 
-// raiseTo puts a number in a cell that has none, or a smaller one.
+// dropCombined takes a row's tests away where the words that splitEnding has left ask for days as well: alone they would free too early.
+func (k *Kind) dropCombined(values []string) {
+	if k.Name != Restrictions.Name || !period.MatchString(values[k.at(endsWith)]) {
+		return
+	}
+	for i := range k.columns {
+		if strings.HasPrefix(k.columns[i].field, endsWith+".") {
+			values[i] = ""
+		}
+	}
+}
+
+// raiseTo puts a number in a cell that has none, or a smaller one. What cannot be read may be more, and stays.
 func raiseTo(cell *string, number string) {
-	own, _ := ordinal(*cell, nil)
+	own, err := ordinal(*cell, nil)
 	has, _ := strconv.Atoi(own)
-	if n, _ := strconv.Atoi(number); n > has {
+	if n, _ := strconv.Atoi(number); n > has && (err == nil || *cell == "" || isNothing(*cell)) {
 		*cell = number
 	}
 }

@@ -77,3 +77,35 @@ func TestTheStrictestOfARowsConditionsCounts(t *testing.T) {
 		}
 	}
 }
+
+func TestAConditionThatIsNotReadGivesWayToNoMilderOne(t *testing.T) {
+	for cells, want := range map[string]string{
+		"一次阴性,3次以上,":     "rejected",
+		"三天两检,,48小时":     "rejected",
+		"满14天且两次阴性,2,24": "no tests",
+		"隔离期满且核酸阴性,2,":   "no tests",
+		"两次阴性,无,无":       "tests",
+		"核酸阴性,2,":        "tests",
+	} {
+		path := filepath.Join(t.TempDir(), "list.csv")
+		if err := os.WriteFile(path, []byte("证件号,解除条件,所需阴性次数,间隔小时数\n11010519491231002X,"+cells+"\n"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		f, err := Open(path, Restrictions, Options{Columns: map[string]string{"source": "=520100", "reference": "=G1", "reason": "=密接"}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := "no tests"
+		err = f.Each(func(r Row) error {
+			if r.Reject != nil {
+				got = "rejected"
+			} else if strings.Contains(string(r.JSON), endsWith) {
+				got = "tests"
+			}
+			return nil
+		})
+		if err != nil || got != want {
+			t.Errorf("%s: %s, %v; want %s", cells, got, err, want)
+		}
+	}
+}

@@ -408,6 +408,7 @@ func (j *judge) encode(values []string) ([]byte, *Reject) {
 		return nil, nil
 	}
 	j.kind.splitEnding(values)
+	j.kind.dropCombined(values)
 	endsUnread := false  // the row has a condition of its own, which no option replaces
 	untilUnread := false // it has an end of its own, which may be later than its last contact gives
 	for i := range j.kind.columns {
