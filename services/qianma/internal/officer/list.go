@@ -162,13 +162,8 @@ func (c *Client) lists(ctx context.Context, state string) ([]json.RawMessage, er
 	}
 }
 
-// Tell says how a list stands, and what can be done with it.
-func (c *Client) Tell(ctx context.Context, out *term.Output, list string) error {
-	var l shown
-	if err := c.get(ctx, "/v1/lists/"+list, &l); err != nil {
-		return err
-	}
-	out.Printf("list %s (%s of %s, %s): %s\n  %d to restrict, %d already are, %d are missing from it\n", l.List, l.Reference, l.Source, l.Reason, l.outcome(), l.Rows, l.Known-l.Ended, l.Missing)
+func (l *shown) tellCounts(out *term.Output) {
+	out.Printf("  %d to restrict, %d already are, %d are missing from it\n", l.Rows, l.Known-l.Ended, l.Missing)
 	if l.Ended > 0 {
 		out.Printf("  it does not restrict %d more: time, tests or a release have ended their rows\n", l.Ended)
 	}
@@ -186,6 +181,20 @@ func (c *Client) Tell(ctx context.Context, out *term.Output, list string) error 
 	}
 	if l.Late > 0 {
 		out.Printf("  %s: send them again; write in the number of whoever was found by a lead\n", out.Paint(term.Warn, fmt.Sprintf("rows of %d people missed the approval, and are not in force", l.Late)))
+	}
+}
+
+// Tell says how a list stands, and what can be done with it.
+func (c *Client) Tell(ctx context.Context, out *term.Output, list string) error {
+	var l shown
+	if err := c.get(ctx, "/v1/lists/"+list, &l); err != nil {
+		return err
+	}
+	out.Printf("list %s (%s of %s, %s): %s\n", l.List, l.Reference, l.Source, l.Reason, l.outcome())
+	if l.State == "withdrawn" {
+		out.Println("  none of its rows counts")
+	} else {
+		l.tellCounts(out)
 	}
 	for _, other := range l.HandedOver {
 		out.Printf("  people who live in %s were handed over to it, on list %s: %s\n", other.Source, other.List, other.outcome())

@@ -31,8 +31,9 @@ func TestWhatWaitsIsNotCalledDone(t *testing.T) {
 		"on list f_2: lapsed": (&showList{options: answer(`{"state":"in_force","handed_over":[{"list":"f_2","state":"waiting","lapsed":true}]}`), List: "f_1", Output: "text"}).Run,
 		"1 to restrict, 1 already are, 0 are missing from it\n  it does not restrict 2 more": (&showList{options: answer(`{"rows":1,"known":3,"ended":2}`), List: "f_1", Output: "text"}).Run,
 
-		"send the file again": (&showList{options: answer(`{"state":"waiting","lapsed":true,"rows":1}`), List: "f_1", Output: "text"}).Run,
-		"access approve q_1":  (&freeMatching{options: answer(`{"people":2,"waiting":["q_1"]}`), People: 2, Why: "w", Evidence: "e", Operator: "wang", Approver: "li", Office: "520103"}).Run,
+		"withdrawn\n  none of its rows counts": (&showList{options: answer(`{"state":"withdrawn","rows":1}`), List: "f_1", Output: "text"}).Run,
+		"send the file again":                  (&showList{options: answer(`{"state":"waiting","lapsed":true,"rows":1}`), List: "f_1", Output: "text"}).Run,
+		"access approve q_1":                   (&freeMatching{options: answer(`{"people":2,"waiting":["q_1"]}`), People: 2, Why: "w", Evidence: "e", Operator: "wang", Approver: "li", Office: "520103"}).Run,
 	} {
 		var b bytes.Buffer
 		err := run(t.Context(), term.New(&b, &b))
