@@ -1,6 +1,7 @@
 package oracle
 
 import (
+	"reflect"
 	"slices"
 	"time"
 )
@@ -63,6 +64,9 @@ func (m *Model) Match(by Hand, n int, in Office, sent int, p Person, level Level
 	if m.ambiguous(by, []Person{p}, o) {
 		return Unspecified
 	}
+	if slices.ContainsFunc(m.table(m.newRow(by, p, o)), func(e *row) bool { return m.mayCount(e) && e.list.parent == l && !m.decided(e) }) {
+		return Unspecified // whether it adds to the row that waits in the other county
+	}
 	overtaken := slices.ContainsFunc(m.allEditions(m.newRow(by, p, o)), func(e *row) bool { return m.mayCount(e) && e.list.at.After(l.at) })
 	if m.listWaits(l) && !m.lapsed(l) && by.Is("officer", l.Source) && !overtaken {
 		if m.hasRowOf(l, m.documents(p)...) {
@@ -86,7 +90,37 @@ func (m *Model) Match(by Hand, n int, in Office, sent int, p Person, level Level
 	}) {
 		office = l.Source
 	}
-	return m.proposeRow(by, r, proposal{offices: []Office{office}, outdated: func() bool { return m.withdrawn(l) || m.hasWithdrawnTerm(r) }})
+	answer = m.proposeRow(by, r, proposal{offices: []Office{office}, outdated: func() bool { return m.withdrawn(l) || m.hasWithdrawnTerm(r) }})
+	if answer == Waits {
+		waits := m.proposals[m.step]
+		waits.recheck = x.recheck(m, r, func() *row { return m.newRow(by, p, o) })
+	}
+	return answer
+}
+
+// recheck says at the approval of a match whether it stands. It does while its table is as it was, and is refused
+// if it would now take other terms from a row.
+func (x *lead) recheck(m *Model, r *row, fresh func() *row) func() Answer {
+	table := func() (state []any) {
+		for _, e := range where(m.table(r), func(e *row) bool { return e != r && (m.decided(e) || m.released(e)) }) {
+			state = append(state, e.n, e.reading, m.decided(e), m.released(e), m.rule(r.Reason).Hours)
+		}
+		return state
+	}
+	before := table()
+	return func() Answer {
+		if reflect.DeepEqual(before, table()) {
+			return Done
+		}
+		if now, answer := x.found(m, fresh()); answer == Waits && now.from.Equal(r.from) && now.until.Equal(r.until) && now.Negatives+r.Negatives == 0 {
+			return Done
+		}
+		continued, closed := m.follow(m.asMoved(fresh()))
+		if !closed && len(continued) == 1 && !continued[0].at.After(r.at) && !continued[0].from.Equal(r.from) {
+			return Refused
+		}
+		return Unspecified
+	}
 }
 
 // mayCount reports whether a row is on a list that is in force, or may come to be.

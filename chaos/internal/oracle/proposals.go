@@ -16,6 +16,7 @@ type proposal struct {
 	commit   func() Answer
 	// outdated reports whether it would no longer do what it was made for, and cannot be approved. It may be nil.
 	outdated func() bool
+	recheck  func() Answer // the same, where the model does not always say; Done: it stands
 
 	at          time.Time
 	made, ended event
@@ -71,6 +72,8 @@ func (m *Model) Decide(by Hand, n int, how string) Answer {
 		return Refused
 	case how == "approve" && slices.ContainsFunc(m.rows, func(r *row) bool { return r.n == n && r.list == nil && m.misled(r, p.at) }):
 		return Refused
+	case how == "approve" && p.recheck != nil && p.recheck() != Done:
+		return p.recheck()
 	}
 	answer := Done
 	if how == "approve" {

@@ -13,6 +13,7 @@ import (
 	"qianma/display/internal/office"
 	"qianma/display/internal/references"
 	"qianma/display/internal/rest"
+	"qianma/display/internal/rowset"
 	"qianma/display/rules"
 )
 
@@ -101,9 +102,14 @@ func KeptElsewhere(ctx context.Context, c *core.Core, l *rules.List, people []di
 var errMatchOutdated = problem.New(rest.CodeOutdated, "the match has its beginning, end or tests from an edition that was withdrawn while it waited; nothing was approved",
 	"refuse it, and have the lead matched again")
 
-// RecheckMatch is an office.Check: a match brings back no term that a withdrawal has taken from its table.
+var errMatchOvertaken = problem.New(rest.CodeOutdated, "while the match waited, its list's table came to have the person with other terms, or released; nothing was approved",
+	errMatchOutdated.Fix)
+
+// RecheckMatch is an office.Check: a match brings back no term that a withdrawal has taken from its table, and
+// has none of its own where it would now follow a restriction.
 func RecheckMatch(snap *office.Snapshot, facts []displaypb.Body) (err error) {
-	if !slices.ContainsFunc(facts, func(f displaypb.Body) bool { _, is := f.(*displaypb.FollowedUp); return is }) {
+	closes := slices.IndexFunc(facts, func(f displaypb.Body) bool { _, is := f.(*displaypb.FollowedUp); return is })
+	if closes < 0 {
 		return nil
 	}
 	held := snap.Office.OpenLookup(snap.Context)
@@ -125,6 +131,42 @@ func RecheckMatch(snap *office.Snapshot, facts []displaypb.Body) (err error) {
 		if gone != 0 {
 			return errMatchOutdated
 		}
+		if err := readAgain(snap, states, f, facts[closes].(*displaypb.FollowedUp)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// readAgain holds a match that waits against what its lead would come to now.
+func readAgain(snap *office.Snapshot, states []*rules.State, f *displaypb.Restricted, act *displaypb.FollowedUp) error {
+	l, err := snap.List(act.About)
+	if err != nil || l.Opened == nil {
+		return err
+	}
+	v, err := snap.ViewOf(identity.Person(act.Person))
+	if err != nil {
+		return err
+	}
+	lead := rules.TaskOf(v, act.About, act.Person).Lead
+	if lead == nil || slices.ContainsFunc(states[0].Held, func(h rules.Held) bool { return h.Row == rowset.Unsigned(*f) }) { // an approval that broke off goes on
+		return nil
+	}
+	t := Table{Sets: snap.Office.RuleSets, States: states, Handed: snap.Office.Lists.IsHanded, Waits: func(displaypb.ID) bool { return false }, Strict: true, stored: true}
+	given := *f
+	given.At, given.TermAt = snap.At, 0
+	r := t.Found(saidByMatch(given, t.Sets).Fact, &l, lead.At)
+	now, differs := r.Fact, false
+	switch {
+	case r.Closed:
+		differs = !states[0].Ends(&rules.Held{Fact: *f, Matched: l.ID})
+	case r.Continued != nil:
+		differs = now.From != f.From || now.Until != f.Until || core.OwnEnding(now) != core.OwnEnding(f)
+	case r.Last != states[0]: // a later edition under a joined document replaces only what begins with it
+		differs = now.From != snap.At && now.From != f.From
+	}
+	if differs {
+		return errMatchOvertaken
 	}
 	return nil
 }

@@ -175,7 +175,7 @@ func (h conflictFinder) termsKept(ctx context.Context, l *rules.List) (out []app
 	return out, err
 }
 
-// eachKeptLead calls fn with what restricts, under its reference, those whom the leads of a withdrawn
+// eachKeptLead calls fn with what restricts those whom the leads of a withdrawn
 // list were found to be. Such a restriction has outlasted a withdrawal by one person, or is of release 0.2.
 func (h conflictFinder) eachKeptLead(ctx context.Context, l *rules.List, fn func(*rules.Held)) error {
 	people, err := h.Matched(l.ID, h.ReadLocal)
@@ -186,7 +186,8 @@ func (h conflictFinder) eachKeptLead(ctx context.Context, l *rules.List, fn func
 		}
 		err = state.Peek(h.Proposer, h.ShardOf(p), displaypb.Person(p))
 		for _, held := range state.Held {
-			if held.List == (displaypb.ID{}) && cmp.Or(held.Matched, l.ID) == l.ID && decisions.Under(&held.Fact, l.Opened.Source, l.Opened.Reference) && core.InForce(&held, h.Now()) {
+			unmarked := cmp.Or(held.List, held.Matched) == displaypb.ID{} && decisions.Under(&held.Fact, l.Opened.Source, l.Opened.Reference)
+			if (held.Matched == l.ID || unmarked) && core.InForce(&held, h.Now()) {
 				fn(&held)
 			}
 		}

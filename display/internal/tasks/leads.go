@@ -171,20 +171,33 @@ func (h *Handler) fromLead(req *office.Request, in *leadMatch, person identity.P
 	}
 	said, _ := h.contactOf(req.Snapshot, c, t) // the match counts without them
 	row := listrow.Input{Input: restrictions.Input{Who: in.Who, Level: in.Level, Operator: in.Operator}, List: l.ID.String(), Division: c.Division, Name: said.Name, Phone: said.Phone}
-	if v := req.Visit; l.Approved == nil && !lists.Lapsed(req, &l) && (!v.Waits() || v.Covers(l.Opened.Source)) && !onLaterEdition(req, person, &l) {
+	row.Fill(l.Opened)
+	f, _, _, bad := restrictions.Parse(req.Snapshot, &row.Input)
+	if bad != nil {
+		return out, bad
+	}
+	listed, err := listingsOf(req, person, &l)
+	if err != nil {
+		return out, err
+	}
+	if handed := listed.handedOver(f, &l); handed != nil {
+		req.Waits = rest.Explain(rest.CodeListWaits).With("list", handed.List.String())
+		return office.Held(), nil
+	}
+	row.Source, row.Reference = listed.referenceFor(f)
+	if v := req.Visit; l.Approved == nil && !lists.Lapsed(req, &l) && (!v.Waits() || v.Covers(l.Opened.Source)) && !onLaterEdition(req, person, &row, &l) {
 		row.Territory = c.Division // a lead that was handed on stays on its list
 		return h.lists.Row(req, &row)
 	}
-	row.Fill(l.Opened)
 	row.Approver = in.Approver
 	return h.lists.Found(req, &row, &l, t.Lead.At)
 }
 
 // onLaterEdition reports whether a person stands on an edition after a list, which is in force or may come to be.
 // A row that the list got now would be the newer, and replace that one.
-func onLaterEdition(req *office.Request, person identity.Person, l *rules.List) bool {
+func onLaterEdition(req *office.Request, person identity.Person, row *listrow.Input, l *rules.List) bool {
 	return slices.ContainsFunc(references.Rows(req.StatesOf(person)), func(h rules.Held) bool {
-		if h.List == (displaypb.ID{}) || !decisions.Under(&h.Fact, l.Opened.Source, l.Opened.Reference) {
+		if h.List == (displaypb.ID{}) || !decisions.Under(&h.Fact, row.Source, row.Reference) {
 			return false
 		}
 		other, err := req.List(h.List)
