@@ -27,12 +27,16 @@ func saidOfResult(m *nucleicpb.Resulted) string {
 	return fmt.Sprintf("%q %q %d %d %d %d %d", m.Tube, m.Lab, m.Outcome, m.Status, m.ReceivedAt, m.TestedAt, m.ReportedAt)
 }
 
-// wordings are the ways in which a file may have said a result: the province fills in the times that a withdrawal lacks.
-func wordings(m nucleicpb.Resulted) []string {
-	if m.Status != nucleicpb.StatusWithdrawn {
-		return []string{saidOfResult(&m)}
+// wordings are the ways in which a file may have said a result: the province fills in the times that a withdrawal lacks,
+// and the reception of a rerun that is amended.
+func wordings(m nucleicpb.Resulted) (all []string) {
+	if bare := m; m.Status != nucleicpb.StatusFinal && m.ReceivedAt != 0 {
+		bare.ReceivedAt = 0
+		all = wordings(bare)
 	}
-	var all []string
+	if m.Status != nucleicpb.StatusWithdrawn {
+		return append(all, saidOfResult(&m))
+	}
 	for _, times := range [][2]int64{{m.TestedAt, m.ReportedAt}, {m.TestedAt, 0}, {0, m.ReportedAt}, {0, 0}} {
 		m.TestedAt, m.ReportedAt = times[0], times[1]
 		all = append(all, saidOfResult(&m))

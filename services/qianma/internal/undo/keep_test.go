@@ -46,6 +46,14 @@ func TestRowsThatTheMendedFileRepeatsStay(t *testing.T) {
 				return (&nucleicpb.Resulted{Tube: []byte(tube), Lab: []byte("lab-1"), Revision: 1, Outcome: nucleicpb.OutcomePositive, TestedAt: at, ReportedAt: at}).AppendFact(nil)
 			},
 		},
+		"results corrected without the reception of their rerun": {
+			"tube,lab,outcome,tested_at,reported_at,status\nT001,lab-1,阳性,2022-03-12 20:00,2022-03-12 20:00,corrected",
+			func(tube string) []byte {
+				return (&nucleicpb.Resulted{
+					Tube: []byte(tube), Lab: []byte("lab-1"), Revision: 1, Outcome: nucleicpb.OutcomePositive, Status: nucleicpb.StatusCorrected, ReceivedAt: at - 1, TestedAt: at, ReportedAt: at,
+				}).AppendFact(nil)
+			},
+		},
 		"results withdrawn without times": {
 			"tube,lab,outcome,tested_at,reported_at,status\nT001,lab-1,,,,withdrawn",
 			func(tube string) []byte {
