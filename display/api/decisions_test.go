@@ -30,11 +30,13 @@ var (
 type shownProposal struct {
 	Proposal, State, Reason, Next string
 	Totals                        []preview.Total
+	Rejected                      int
 	Facts                         []struct {
 		Kind, Person, Name, Number, Rejected string
 		From                                 string `json:"colour_from"`
 		To                                   string `json:"colour_to"`
 		OtherTo                              string `json:"other_colour_to"`
+		OtherLevel                           string `json:"other_level_to"`
 		Marks                                []string
 		Lifts                                []struct{ Reason string }
 		Changes                              []jsondiff.Change
@@ -278,7 +280,7 @@ func TestRestrictionsOfAJoinedDocumentAreFound(t *testing.T) {
 	g, old, renewed := newGate(t), identity.Person{1}, identity.Person{2}
 	g.restrict(old, "")
 	id := g.propose("/v1/joins", fmt.Sprintf(`{"person":%q,"other":{"person":%q},"evidence":"renewed"}`, old, renewed))
-	if row := g.proposal(first, id).Facts[0]; row.OtherTo != "red" {
+	if row := g.proposal(first, id).Facts[0]; row.OtherTo != "red" || row.OtherLevel != "red" {
 		t.Errorf("the join is shown as %+v", row)
 	}
 	g.mustDecide(first, id, false)

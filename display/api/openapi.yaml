@@ -3291,6 +3291,8 @@ components:
         level_to: {type: string}
         other_colour_from: {type: string}
         other_colour_to: {type: string}
+        other_level_from: {type: string}
+        other_level_to: {type: string}
         lifts: {type: array, items: {type: object}, description: "the restrictions that it ends or makes milder, or the declaration that it corrects, as rows"}
         remains:
           type: array

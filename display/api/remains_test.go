@@ -24,10 +24,15 @@ func dischargeJSON(p identity.Person, tube string, at time.Time) string {
 	return fmt.Sprintf(`{"person":%q,"tube":%q,"sampled_at":%q,"evidence":"form 9"}`, p, tube, at.Format(time.RFC3339))
 }
 
-// approves has a proposal approved, and fails unless the answer has the wanted text.
+// approves has a proposal approved, and fails unless the answer has the wanted text, and the record its count of rejected rows.
 func (g *gate) approves(id, want string) {
 	g.t.Helper()
-	g.told(first, "/v1/approvals", want, `{"proposal":%q}`, id)
+	said := g.told(first, "/v1/approvals", want, `{"proposal":%q}`, id)
+	if strings.Contains(said, `"rejected":`) {
+		if kept := g.proposal(first, id).Rejected; !strings.Contains(said, fmt.Sprintf(`"rejected":%d,`, kept)) {
+			g.t.Errorf("%d rows are on record as rejected, after %s", kept, said)
+		}
+	}
 	g.later(time.Second)
 }
 

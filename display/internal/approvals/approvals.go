@@ -279,4 +279,6 @@ type openLists struct {
 	settled bool          // they were read so long after it that the last change was in the view
 }
 
-func rejected(o web.Outcome) bool { return o.Problem != nil || o.Status == machine.Rejected }
+func rejected(o web.Outcome) bool {
+	return o.Status == machine.Rejected || o.Status == 0 && o.Problem != nil // a remark has a Problem too
+}

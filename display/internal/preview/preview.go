@@ -37,23 +37,25 @@ type Row struct {
 	Marks []string `json:"marks,omitempty"` // core.MarkGraver, core.MarkLonger
 
 	// Of a full row. The colours are absent where they are not known, or nothing waits.
-	Name        string            `json:"name,omitempty"`
-	Number      string            `json:"number,omitempty"`
-	OtherName   string            `json:"other_name,omitempty"`
-	OtherNumber string            `json:"other_number,omitempty"`
-	Doubtful    bool              `json:"doubtful,omitempty"` // one of the numbers cannot be right
-	ColourFrom  string            `json:"colour_from,omitempty"`
-	ColourTo    string            `json:"colour_to,omitempty"`
-	LevelFrom   string            `json:"level_from,omitempty"`
-	LevelTo     string            `json:"level_to,omitempty"`
-	OtherFrom   string            `json:"other_colour_from,omitempty"`
-	OtherTo     string            `json:"other_colour_to,omitempty"`
-	Lifts       []kinds.Summary   `json:"lifts,omitempty"`   // the restrictions or declarations that it ends or replaces
-	Remains     []Remainder       `json:"remains,omitempty"` // of a row that frees: what restricts the person after it
-	Changes     []jsondiff.Change `json:"changes,omitempty"`
-	ReplacedBy  string            `json:"replaced_by,omitempty"` // of a rule set: the scheduled one that takes its place at Until
-	CallsOff    string            `json:"calls_off,omitempty"`   // of a rule set: the scheduled one that it keeps from beginning
-	Rejected    string            `json:"rejected,omitempty"`    // the code that it was refused with after its approval
+	Name           string            `json:"name,omitempty"`
+	Number         string            `json:"number,omitempty"`
+	OtherName      string            `json:"other_name,omitempty"`
+	OtherNumber    string            `json:"other_number,omitempty"`
+	Doubtful       bool              `json:"doubtful,omitempty"` // one of the numbers cannot be right
+	ColourFrom     string            `json:"colour_from,omitempty"`
+	ColourTo       string            `json:"colour_to,omitempty"`
+	LevelFrom      string            `json:"level_from,omitempty"`
+	LevelTo        string            `json:"level_to,omitempty"`
+	OtherFrom      string            `json:"other_colour_from,omitempty"`
+	OtherTo        string            `json:"other_colour_to,omitempty"`
+	OtherLevelFrom string            `json:"other_level_from,omitempty"`
+	OtherLevelTo   string            `json:"other_level_to,omitempty"`
+	Lifts          []kinds.Summary   `json:"lifts,omitempty"`   // the restrictions or declarations that it ends or replaces
+	Remains        []Remainder       `json:"remains,omitempty"` // of a row that frees: what restricts the person after it
+	Changes        []jsondiff.Change `json:"changes,omitempty"`
+	ReplacedBy     string            `json:"replaced_by,omitempty"` // of a rule set: the scheduled one that takes its place at Until
+	CallsOff       string            `json:"calls_off,omitempty"`   // of a rule set: the scheduled one that it keeps from beginning
+	Rejected       string            `json:"rejected,omitempty"`    // the code that it was refused with after its approval
 }
 
 // Brief is a fact's row without what has to be looked up.
@@ -376,7 +378,7 @@ func (r *Row) setColours(before, after colour.Verdict) {
 }
 
 func (r *Row) setOtherColours(before, after colour.Verdict) {
-	r.OtherFrom, r.OtherTo = before.Colour.String(), after.Colour.String()
+	r.OtherFrom, r.OtherTo, r.OtherLevelFrom, r.OtherLevelTo = before.Colour.String(), after.Colour.String(), before.Level.String(), after.Level.String()
 }
 
 // overlay is a shard with writes that are never committed. Scans do not see them: a person's

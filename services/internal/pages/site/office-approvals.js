@@ -43,7 +43,7 @@ function proposedEffect(f) {
   const named = (v) => /^\d{4}-\d\d-\d\dT/.test(v) ? ui.when(v) : word(T().outcomes[v] ? "outcomes" : "levels", v);
   const value = (v) => named(String(v || "").replace(/^"|"$/g, "")) || "—";
   return [
-    turn(f.level_from || f.colour_from, f.level_to || f.colour_to || f.level), turn(f.other_colour_from, f.other_colour_to),
+    turn(f.level_from || f.colour_from, f.level_to || f.colour_to || f.level), turn(f.other_level_from || f.other_colour_from, f.other_level_to || f.other_colour_to),
     (f.lifts || []).map((r) => ui.el("div", {}, ui.t("lifts", dotted(reasonWord(r.reason), r.source && placeName(r.source), r.from && ui.when(r.from), r.until && ui.when(r.until))))),
     (f.remains || []).map((r) => ui.el("div", {}, ui.tag("warn", ui.t("remains", dotted(reasonWord(r.reason), r.source && placeName(r.source)))))),
     (f.changes || []).filter((c) => c.path !== "takes_back").map((c) => ui.el("div", {}, `${settingName(c.path)}: ${value(c.from)} → ${value(c.to)}`)),

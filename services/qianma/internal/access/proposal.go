@@ -36,22 +36,24 @@ type proposedRow struct {
 	Lifts, Remains                                                   []proposedRow
 	Changes                                                          []struct{ Path, From, To string }
 
-	SampledAt   string `json:"sampled_at"`
-	LastContact string `json:"last_contact"`
-	RuleSet     string `json:"rule_set"`
-	TakesBack   string `json:"takes_back"`
-	ReplacedBy  string `json:"replaced_by"`
-	CallsOff    string `json:"calls_off"`
-	OtherName   string `json:"other_name"`
-	OtherNumber string `json:"other_number"`
-	ColourFrom  string `json:"colour_from"`
-	ColourTo    string `json:"colour_to"`
-	LevelFrom   string `json:"level_from"`
-	LevelTo     string `json:"level_to"`
-	OtherFrom   string `json:"other_colour_from"`
-	OtherTo     string `json:"other_colour_to"`
-	FindingFrom string `json:"finding_from"`
-	FindingTo   string `json:"finding_to"`
+	SampledAt      string `json:"sampled_at"`
+	LastContact    string `json:"last_contact"`
+	RuleSet        string `json:"rule_set"`
+	TakesBack      string `json:"takes_back"`
+	ReplacedBy     string `json:"replaced_by"`
+	CallsOff       string `json:"calls_off"`
+	OtherName      string `json:"other_name"`
+	OtherNumber    string `json:"other_number"`
+	ColourFrom     string `json:"colour_from"`
+	ColourTo       string `json:"colour_to"`
+	LevelFrom      string `json:"level_from"`
+	LevelTo        string `json:"level_to"`
+	OtherFrom      string `json:"other_colour_from"`
+	OtherTo        string `json:"other_colour_to"`
+	OtherLevelFrom string `json:"other_level_from"`
+	OtherLevelTo   string `json:"other_level_to"`
+	FindingFrom    string `json:"finding_from"`
+	FindingTo      string `json:"finding_to"`
 
 	nameless string // why a person of the row is shown by pseudonym alone
 	bySwab   string // from which colour to which the findings lead
@@ -97,7 +99,7 @@ func (p *proposal) standing() string {
 func (p *proposal) printRows(out *term.Output) {
 	for _, r := range p.Facts {
 		who := words(r.Name, r.Number, r.Person, turn(graded(r.ColourFrom, r.LevelFrom), graded(r.ColourTo, r.LevelTo)))
-		other := named("and", words(r.OtherName, r.OtherNumber, r.Other, turn(r.OtherFrom, r.OtherTo)))
+		other := named("and", words(r.OtherName, r.OtherNumber, r.Other, turn(graded(r.OtherFrom, r.OtherLevelFrom), graded(r.OtherTo, r.OtherLevelTo))))
 		marks := ""
 		if len(r.Marks) > 0 {
 			marks = out.Paint(term.Warn, strings.ToUpper(strings.Join(r.Marks, " and "))+" than the rules")
