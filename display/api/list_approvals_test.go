@@ -247,7 +247,12 @@ func (g *gate) matchLead(list string, n int) (proposal string) {
 // claimedLead is the request that matches a new lead with somebody(n).
 func (g *gate) claimedLead(list string, n int) string {
 	g.t.Helper()
-	g.says(maker, "/v1/leads/batch", fmt.Sprintf(`{"rows":[{"list":%q,"phone":"1390000000%d"}]}`, list, n), oneTaken)
+	return g.claimedLeadWith(list, "", n)
+}
+
+func (g *gate) claimedLeadWith(list, more string, n int) string {
+	g.t.Helper()
+	g.says(maker, "/v1/leads/batch", fmt.Sprintf(`{"rows":[{"list":%q,"phone":"1390000000%d"%s}]}`, list, n, more), oneTaken)
 	var owed struct{ Tasks []tasks.Answer }
 	g.getAs(maker, "/v1/tasks?kind=lead&state=open", &owed)
 	task := owed.Tasks[0].Task

@@ -120,3 +120,81 @@ func TestAMatchAddsNothingToARowThatItsListHasHandedOver(t *testing.T) {
 		g.redFor(7, p)
 	}
 }
+
+func TestALeadWithoutAReferenceTakesOnlyThatOfWhatItContinues(t *testing.T) {
+	p := somebody(1)
+	for name, story := range map[string]func(g *gate){
+		"another reason, sent again": func(g *gate) {
+			cells := ownReference + `,"reason":"missed_test"` + g.cell("until", 3*wholeDay)
+			g.mustDecide(first, g.matchLead(g.imposes("old", cells, p), 1), false)
+			g.approveAsShown(g.sent("next", cells, p))
+			g.redFor(21, p)
+		},
+		"a case": func(g *gate) {
+			g.imposes("old", ownReference+`,"reason":"confirmed"`+g.cell("until", 28*wholeDay), p)
+			list := g.sent("next", "", somebody(9))
+			g.says(maker, "/v1/leads/match", g.claimedLead(list, 1), rest.CodeListWaits)
+			g.approveAsShown(list)
+			g.redFor(28, p)
+		},
+		"a row that waits": func(g *gate) {
+			g.imposes("old", "", p)
+			g.later(5 * wholeDay)
+			list := g.imposes("next", "", somebody(9))
+			g.sent("third", ownReference, p)
+			g.mustDecide(first, g.matchLead(list, 1), false)
+			g.redFor(16, p)
+		},
+		"a newer row has ended": func(g *gate) {
+			old := g.imposes("old", "", p)
+			g.imposes("next", ownReference+g.cell("until", 2*wholeDay), p)
+			g.later(5 * wholeDay)
+			g.mustDecide(first, g.matchLead(g.imposes("third", "", somebody(9)), 1), false)
+			g.undo(old)
+			g.redFor(16, p)
+		},
+	} {
+		t.Run(name, func(t *testing.T) { story(newGate(t)) })
+	}
+}
+
+func TestAMatchGoesUnderTheReferenceOfItsLead(t *testing.T) {
+	const otherLetter = `,"reference":"another letter"`
+	p := somebody(1)
+	var g *gate
+	var list string
+	propose := func() string {
+		list = g.imposes("own", "", somebody(9))
+		return g.propose("/v1/leads/match", g.claimedLeadWith(list, ownReference, 1))
+	}
+	match := func() { g.mustDecide(first, propose(), false) }
+	next := func(cells string) { g.later(5 * wholeDay); g.approveAsShown(g.sent("next", ownReference+cells, p)) }
+	for name, story := range map[string]func(){
+		"the next edition": func() { match(); next(""); g.redFor(16, p) },
+		"its tests": func() {
+			match()
+			next(`,"ends_with":{"negatives":1}`)
+			g.later(time.Hour)
+			g.negativeNow(p)
+			g.colours("green", p)
+		},
+		"its list waits": func() {
+			list = g.sent("own", "", somebody(9))
+			g.says(maker, "/v1/leads/match", g.claimedLeadWith(list, ownReference, 1), rest.CodeListWaits)
+			g.approveAsShown(list)
+			next("")
+			g.redFor(16, p)
+		},
+		"withdrawn":                   func() { match(); g.undo(list); g.colours("green", p) },
+		"another letter was released": func() { g.imposes("old", otherLetter, p); g.frees(p); match(); g.redFor(21, p) },
+		"another letter has run out":  func() { g.imposes("old", otherLetter, p); g.later(22 * wholeDay); match(); g.redFor(21, p) },
+		"joined meanwhile": func() {
+			g.imposes("old", ownReference, somebody(2))
+			waits := propose()
+			g.decides("/v1/joins", somebody(2), p)
+			g.says(first, "/v1/approvals", fmt.Sprintf(`{"proposal":%q}`, waits), rest.CodeOutdated)
+		},
+	} {
+		t.Run(name, func(t *testing.T) { g = newGate(t); story() })
+	}
+}

@@ -1069,7 +1069,7 @@ paths:
                         line: {type: integer}
                         sheet: {type: string}
                         row: {$ref: "#/components/schemas/ListRow"}
-                        lead: {type: object, properties: {name: {type: string}, phone: {type: string}, note: {type: string}, division: {type: string}}}
+                        lead: {type: object, properties: {name: {type: string}, phone: {type: string}, note: {type: string}, division: {type: string}, reference: {type: string}}}
                         code: {type: string}
                         message: {type: string}
                         fix: {type: string}
@@ -2929,6 +2929,7 @@ components:
         note: {type: string, maxLength: 300, description: kept sealed}
         division: {type: string, description: "that finds out who it is; the list's territory or office if it is left out"}
         urgency: {type: string, enum: [normal, urgent, immediate], description: "48, 24 or 12 hours"}
+        reference: {type: string, description: "of its row, where that has its own; the match goes under it"}
         operator: {$ref: "#/components/schemas/Operator"}
     Acted:
       type: object

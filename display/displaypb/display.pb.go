@@ -3003,14 +3003,15 @@ func (m *AppealAnswered) read(r reader) bool {
 // A row of a list that has a telephone and no document. It restricts nobody until an
 // officer has found out who it is.
 type Lead struct {
-	Person   Person // keyed hash of the telephone
-	List     ID
-	At       int64
-	Division string // that finds out who it is
-	Hours    uint32 // that it has for this
-	Operator string // who sent it
-	KeyID    string // of the key that sealed
-	Sealed   []byte // telephone, name and remark, as in CitizenApplied
+	Person    Person // keyed hash of the telephone
+	List      ID
+	At        int64
+	Division  string // that finds out who it is
+	Hours     uint32 // that it has for this
+	Operator  string // who sent it
+	KeyID     string // of the key that sealed
+	Sealed    []byte // telephone, name and remark, as in CitizenApplied
+	Reference string // of its row, where that has its own
 }
 
 // Reset empties the message and keeps its memory.
@@ -3037,6 +3038,9 @@ func (m *Lead) Append(dst []byte) []byte {
 	}
 	if len(m.Sealed) > 0 {
 		dst = protowire.AppendBytes(append(dst, 0x42), m.Sealed)
+	}
+	if len(m.Reference) > 0 {
+		dst = protowire.AppendString(append(dst, 0x4a), m.Reference)
 	}
 	return dst
 }
@@ -3069,8 +3073,10 @@ func (m *Lead) read(r reader) bool {
 			m.KeyID = r.string()
 		case 8<<3 | length:
 			m.Sealed = r.bytes()
+		case 9<<3 | length:
+			m.Reference = r.string()
 		default:
-			r.skip(0x1fe)
+			r.skip(0x3fe)
 		}
 	}
 	return !r.bad

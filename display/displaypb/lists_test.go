@@ -20,6 +20,7 @@ func TestStoredFactsOfListsAreRead(t *testing.T) {
 		"e2021b" + "0a10" + one + "12016e" + "180220092807":                        &displaypb.ListSeen{List: displaypb.ID{1}, By: "n", People: 2, Digest: 9, At: 7},
 		"ea0236" + "0a10" + one + "1210" + two + "1a10" + one:                      &displaypb.LeadMatched{Person: displaypb.Person{1}, List: displaypb.ID{2}, Restriction: displaypb.ID{1}},
 		"ea023e" + "0a10" + one + "1210" + two + "1a10" + one + "2206353230313032": &displaypb.LeadMatched{Person: displaypb.Person{1}, List: displaypb.ID{2}, Restriction: displaypb.ID{1}, Division: "520102"},
+		"8a0128" + "0a10" + one + "1210" + two + "4a024731":                        &displaypb.Lead{Person: displaypb.Person{1}, List: displaypb.ID{2}, Reference: "G1"},
 		"6a24" + "0a10" + one + "2a10" + two:                                       &displaypb.ListApproved{List: displaypb.ID{1}, Signed: displaypb.ID{2}},
 		"6a26" + "0a10" + one + "2a10" + two + "3002":                              &displaypb.ListApproved{List: displaypb.ID{1}, Signed: displaypb.ID{2}, Edition: 2},
 	} {

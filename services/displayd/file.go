@@ -162,7 +162,11 @@ func leadOf(r *sheet.Row, fields []string, listReason string) (*api.ListLead, *s
 	if err != nil {
 		division = cell("division") // the lead is refused for it
 	}
-	lead := &api.ListLead{Name: cell("name"), Division: division}
+	reference, err := sheet.Reference(cell("reference"))
+	if err != nil || r.Reject.Field == "reference" && reference != "" {
+		return nil, r.Reject
+	}
+	lead := &api.ListLead{Name: cell("name"), Division: division, Reference: reference}
 	lead.Phone, lead.Note = listrows.Telephone(cell("phone"))
 	if sheet.OrdersMore(reason, cell) {
 		return lead, leadTerms

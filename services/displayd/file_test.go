@@ -147,3 +147,12 @@ func TestMendedRowsDescribeTheirList(t *testing.T) {
 		t.Errorf("%+v, %v", got, err)
 	}
 }
+
+func TestALeadKeepsTheReferenceOfItsRow(t *testing.T) {
+	for cell, want := range map[string]string{"函9": "函9", " Ｇ９ ": "G9", "": "", "/": ""} {
+		got, err := readList([]byte("证件号码,手机号,协查函号\n110101199003070855,,函1\n,13985550123,"+cell+"\n"), contacts)
+		if err != nil || len(got.Rows) != 2 || got.Rows[1].Lead == nil || got.Rows[1].Lead.Reference != want {
+			t.Errorf("%q: %+v, %v", cell, got, err)
+		}
+	}
+}

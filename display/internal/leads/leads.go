@@ -30,6 +30,8 @@ type Input struct {
 	Division string `json:"division"` // that finds out who it is; "": the list's territory, or its office
 	Urgency  string `json:"urgency"`
 	Operator string `json:"operator"`
+
+	Reference string `json:"reference"` // of its row, where that has its own
 }
 
 // urgencies are the hours that officers have.
@@ -60,7 +62,7 @@ func (in *Input) Read(v *access.Visit, l *rules.List) (hours uint32, bad *proble
 		return 0, rest.Invalid("the urgency is not one", "send normal, urgent or immediate")
 	case in.Phone == "":
 		return 0, rest.Explain(rest.CodePhone)
-	case len(in.Name) > rest.MaxName || len(in.Note) > rules.MaxSentence:
+	case len(in.Name) > rest.MaxName || len(in.Note) > rules.MaxSentence || len(in.Reference) > rules.MaxText:
 		return 0, rest.Explain(rules.CodeText)
 	case !rules.IsDivision(in.Division):
 		return 0, rest.Explain(rules.CodeDivision)

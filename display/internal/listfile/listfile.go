@@ -99,6 +99,8 @@ type Lead struct {
 	Phone    string `json:"phone"`
 	Note     string `json:"note,omitempty"`     // all telephones, if the row has several
 	Division string `json:"division,omitempty"` // that is to find the person, if the row says
+
+	Reference string `json:"reference,omitempty"` // if the row has its own
 }
 
 const (

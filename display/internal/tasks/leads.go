@@ -49,7 +49,7 @@ func (h *Handler) leadRow(req *office.Request, in *leads.Input, names firstNames
 	if err != nil {
 		return office.Refused(problem.From(err))
 	}
-	f := &displaypb.Lead{Person: displaypb.Person(who), List: l.ID, At: req.At, Division: in.Division, Hours: hours, Operator: in.Operator}
+	f := &displaypb.Lead{Person: displaypb.Person(who), List: l.ID, At: req.At, Division: in.Division, Hours: hours, Operator: in.Operator, Reference: in.Reference}
 	if f.KeyID, f.Sealed, err = req.Office.Vault.Seal(who, vault.Citizen{Name: in.Name, Phone: in.Phone, Note: in.Note}); err != nil {
 		return office.Refused(problem.From(err))
 	}
@@ -171,6 +171,7 @@ func (h *Handler) fromLead(req *office.Request, in *leadMatch, person identity.P
 	}
 	said, _ := h.contactOf(req.Snapshot, c, t) // the match counts without them
 	row := listrow.Input{Input: restrictions.Input{Who: in.Who, Level: in.Level, Operator: in.Operator}, List: l.ID.String(), Division: c.Division, Name: said.Name, Phone: said.Phone}
+	row.Reference = t.Lead.Reference
 	row.Fill(l.Opened)
 	f, _, _, bad := restrictions.Parse(req.Snapshot, &row.Input)
 	if bad != nil {
@@ -180,11 +181,14 @@ func (h *Handler) fromLead(req *office.Request, in *leadMatch, person identity.P
 	if err != nil {
 		return out, err
 	}
+	listed = slices.DeleteFunc(listed, func(x listing) bool {
+		return !decisions.AboutSame(f, &x.Fact) || t.Lead.Reference != "" && x.reference != t.Lead.Reference
+	})
 	if handed := listed.handedOver(f, &l); handed != nil {
 		req.Waits = rest.Explain(rest.CodeListWaits).With("list", handed.List.String())
 		return office.Held(), nil
 	}
-	row.Source, row.Reference = listed.referenceFor(f)
+	row.Source, row.Reference = listed.referenceFor(f, &l)
 	if v := req.Visit; l.Approved == nil && !lists.Lapsed(req, &l) && (!v.Waits() || v.Covers(l.Opened.Source)) && !onLaterEdition(req, person, &row, &l) {
 		row.Territory = c.Division // a lead that was handed on stays on its list
 		return h.lists.Row(req, &row)

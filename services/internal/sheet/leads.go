@@ -8,7 +8,7 @@ import (
 	"qianma/cluster/identity"
 )
 
-// A file of leads is often a list's table, or its rejected rows. A lead takes none of a list's cells
+// A file of leads is often a list's table, or its rejected rows. A lead takes few of a list's cells
 // with it, but they say whether the row is one.
 
 // Listed gives the cells of a row of leads by the fields of a list. A column that options name says nothing.

@@ -14,7 +14,7 @@ import (
 // rows of one file share is said beside it, so no folder of files is searched for them.
 var Restrictions = Kind{"restrictions", "display", "/v1/lists/rows/batch", append([]column{
 	{field: "source", headers: []string{"source"}, required: true, read: code},
-	{field: "reference", headers: []string{"reference", "名单编号", "协查函号"}, required: true, read: text},
+	{field: "reference", headers: referenceHeaders, required: true, read: text},
 	{field: "reason", headers: reasonHeaders, required: true, read: Cause},
 	{field: "evidence", headers: []string{"evidence", "关联病例", "事件名称", "关联事件", "依据", "related case"}, read: text},
 	{field: "level", headers: []string{"level", "赋码颜色", "拟赋码颜色", "应赋码颜色", "拟赋码", "应赋码", "拟赋码色", "调整后码色", "调整后健康码", "转码后码色", "赋码类型", "赋码级别", "赋码等级"}, read: level},
@@ -38,6 +38,8 @@ var Restrictions = Kind{"restrictions", "display", "/v1/lists/rows/batch", appen
 	{field: "list", headers: []string{"list"}, read: text},
 	{field: "phone", headers: phoneHeaders, many: true, lenient: true, read: joined},
 }, withName(personColumns)...)}
+
+var referenceHeaders = []string{"reference", "名单编号", "协查函号"}
 
 var reasonHeaders = []string{"reason", "来源类型", "人员类型", "人员类别", "密接类型", "赋码原因", "管控原因", "类别", "contact kind"}
 
@@ -107,6 +109,14 @@ func Division(s string) (string, error) {
 		return "", nil
 	}
 	return home(s, nil)
+}
+
+// Reference reads a row's own reference.
+func Reference(s string) (string, error) {
+	if s = clean(s); isNothing(s) {
+		return "", nil
+	}
+	return text(s, nil)
 }
 
 // leastLevel is the field of a colour that may be the order, or the one that the person had
@@ -200,6 +210,7 @@ var Leads = Kind{"leads", "display", "/v1/leads/batch", []column{
 	{field: "phone", headers: phoneHeaders, required: true, read: code},
 	{field: "name", headers: []string{"name", "姓名", "名字", "full name"}, read: text},
 	{field: "reason", headers: reasonHeaders, read: Cause}, // for the sender to compare with the list's; no route takes it
+	{field: "reference", headers: referenceHeaders, read: text},
 	{field: "note", headers: []string{"note", "备注", "地址", "remark"}, read: text},
 	{field: "division", headers: []string{"division", "行政区划代码", "行政区划", "区划代码", "现住地区划代码"}, read: home},
 	{field: "urgency", headers: []string{"urgency", "紧急程度"}, read: urgency},
