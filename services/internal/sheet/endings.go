@@ -17,25 +17,44 @@ const (
 )
 
 var (
-	endingWords   = strings.NewReplacer("one", "1", "two", "2", "twice", "2", "three", "3", "four", "4", "five", "5", "双阴", "2次阴", "3天2检阴性", "2次阴间隔24h", "3天2检", "2次阴间隔24h")
-	apart         = regexp.MustCompile(`(?:每次|采样|时间)*间隔(?:至少|不少于|≥)?([0-9]{1,3})(?:小时|h)(?:以上)?|(?:atleast)?([0-9]{1,3})(?:hours|h)apart`)
-	endingFillers = regexp.MustCompile(`直[至到]|[至均为后的]|连续|新冠|核酸|检测|结果|完成|即?可|解除(?:隔离|管控)?|解码|转绿?码|转绿|until|after|consecutive|pcr|tests?|results?`)
-	period        = regexp.MustCompile(`(?i)[天日周]|期满|day|week`)
+	endingWords   = strings.NewReplacer("one", "1", "two", "2", "twice", "2", "three", "3", "four", "4", "five", "5", "间隔1天", "间隔24h", "间隔2天", "间隔48h", "双阴", "2次阴", "3天2检阴性", "2次阴间隔24h", "3天2检", "2次阴间隔24h")
+	apart         = regexp.MustCompile(`(?:且|每次|采样|时间)*间隔(?:至少|不少于|≥)?([0-9]{1,3})(?:小时|h)(?:以上)?|(?:atleast)?([0-9]{1,3})(?:hours|h)apart`)
+	endingFillers = regexp.MustCompile(`直[至到]|[至均为后的]|当[日天]|连续|新冠|核酸|检测|结果|完成|即?可|解除(?:隔离|管控)?|解码|转绿?码|转绿|until|after|consecutive|pcr|tests?|results?`)
+	furtherDemand = regexp.MustCompile(`[天日周月满且并]|小时|评估|研判|day|week|hour`)
 	negatives     = regexp.MustCompile(`^(?:([1-9]|10)次?(?:阴性?|negatives?)|阴性([1-9]|10)次)$`)
 )
 
 // parseEnding reads "两次核酸阴性(间隔24小时)", "三天两检" and "until two negatives". Words that
 // ask for anything more, such as fourteen days as well, are not read: they would free too early.
 func parseEnding(s string) (count, hours string, ok bool) {
-	s = endingWords.Replace(strings.ReplaceAll(digitsOf(wordKey(s)), "、", ""))
-	if m := apart.FindStringSubmatch(s); m != nil {
-		s, hours = strings.Replace(s, m[0], "", 1), strings.TrimLeft(m[1]+m[2], "0")
-	}
-	m := negatives.FindStringSubmatch(endingFillers.ReplaceAllString(s, ""))
+	s, hours = withoutIntervals(s)
+	m := negatives.FindStringSubmatch(s)
 	if m == nil {
 		return "", "", false
 	}
 	return m[1] + m[2], hours, true
+}
+
+// withoutIntervals is what a condition says beside fillers and the time between its tests, and the longest such time.
+func withoutIntervals(s string) (rest, hours string) {
+	s = endingWords.Replace(strings.ReplaceAll(digitsOf(wordKey(s)), "、", ""))
+	for _, m := range apart.FindAllStringSubmatch(s, -1) {
+		raiseTo(&hours, strings.TrimLeft(m[1]+m[2], "0"))
+	}
+	return endingFillers.ReplaceAllString(apart.ReplaceAllString(s, ""), ""), hours
+}
+
+func mayNameTests(cell string) bool { return strings.ContainsAny(cell, "阴检gG") }
+
+// asksMore reports whether words that are not read ask for more than tests, or for more hours between them than a cell has.
+func asksMore(words, hoursApart string) bool {
+	if words == "" {
+		return false
+	}
+	rest, hours := withoutIntervals(words)
+	raised := hoursApart
+	raiseTo(&raised, hours)
+	return raised != hoursApart || furtherDemand.MatchString(rest)
 }
 
 // splitEnding moves words for tests, in their own column or in that of the end, to the
@@ -45,7 +64,7 @@ func (k *Kind) splitEnding(values []string) {
 		return
 	}
 	for _, c := range []int{k.at("until"), k.at(endsWith)} {
-		if !strings.ContainsAny(values[c], "阴检gG") {
+		if !mayNameTests(values[c]) {
 			continue
 		}
 		count, hours, ok := parseEnding(values[c])
@@ -58,9 +77,13 @@ func (k *Kind) splitEnding(values []string) {
 	}
 }
 
-// dropCombined takes a row's tests away where the words that splitEnding has left ask for days as well: alone they would free too early.
+// dropCombined takes a row's tests away where the words that splitEnding has left ask for more: alone they would free too early.
 func (k *Kind) dropCombined(values []string) {
-	if k.Name != Restrictions.Name || !period.MatchString(values[k.at(endsWith)]) {
+	if k.Name != Restrictions.Name {
+		return
+	}
+	until, hours := values[k.at("until")], values[k.at(endsApart)]
+	if combined := asksMore(values[k.at(endsWith)], hours) || mayNameTests(until) && asksMore(until, hours); !combined {
 		return
 	}
 	for i := range k.columns {

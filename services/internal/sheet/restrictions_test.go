@@ -80,15 +80,24 @@ func TestTheStrictestOfARowsConditionsCounts(t *testing.T) {
 
 func TestAConditionThatIsNotReadGivesWayToNoMilderOne(t *testing.T) {
 	for cells, want := range map[string]string{
-		"一次阴性,3次以上,":     "rejected",
-		"三天两检,,48小时":     "rejected",
-		"满14天且两次阴性,2,24": "no tests",
-		"隔离期满且核酸阴性,2,":   "no tests",
-		"两次阴性,无,无":       "tests",
-		"核酸阴性,2,":        "tests",
+		"一次阴性,3次以上,":        "rejected",
+		"三天两检,,48小时":        "rejected",
+		"满14天且两次阴性,2,24":    "no tests",
+		"隔离期满且核酸阴性,2,":      "no tests",
+		"两次阴性,无,无":          "tests",
+		"两次阴性且经专家评估,2,":     "no tests",
+		"满72小时且两次阴性,2,":     "no tests",
+		",2,,满14天且两次阴性":     "no tests",
+		"核酸阴性(间隔48小时),2,24": "no tests",
+		",2,,3月8日":          "tests",
+		"两次阴性(间隔1天),2,24":   "tests",
+		"三天两检(间隔24小时),2,24": "tests",
+		"两次阴性且间隔24小时,2,":    "tests",
+		"核酸阴性当日解除,1,":       "tests",
+		"核酸阴性,2,":           "tests",
 	} {
 		path := filepath.Join(t.TempDir(), "list.csv")
-		if err := os.WriteFile(path, []byte("证件号,解除条件,所需阴性次数,间隔小时数\n11010519491231002X,"+cells+"\n"), 0o600); err != nil {
+		if err := os.WriteFile(path, []byte("证件号,解除条件,所需阴性次数,间隔小时数,解除日期\n11010519491231002X,"+cells+strings.Repeat(",", 3-strings.Count(cells, ","))+"\n"), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		f, err := Open(path, Restrictions, Options{Columns: map[string]string{"source": "=520100", "reference": "=G1", "reason": "=密接"}})
