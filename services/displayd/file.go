@@ -51,6 +51,7 @@ func readList(file []byte, asked api.ListOptions) (*api.ListFile, error) {
 			return errLong
 		}
 		listrows.MarkMended(&r)
+		listrows.MarkUnread(&r)
 		row := api.ListFileRow{Line: r.Line, Sheet: r.Sheet, Row: r.JSON}
 		var bad *sheet.Reject
 		if row.Lead, bad = leadOf(&r, f.Summary().Fields, asked.Reason); bad != nil {

@@ -156,3 +156,10 @@ func TestALeadKeepsTheReferenceOfItsRow(t *testing.T) {
 		}
 	}
 }
+
+func TestARowNamesItsUnreadCells(t *testing.T) {
+	got, err := readList([]byte("证件号码,解除日期\n110101199003070855,3月8日\n11010519491231002X,\n"), contacts)
+	if err != nil || !strings.Contains(string(got.Rows[0].Row), `"unread":["until"]`) || strings.Contains(string(got.Rows[1].Row), "unread") {
+		t.Errorf("%+v, %v", got, err)
+	}
+}

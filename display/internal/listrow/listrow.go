@@ -3,6 +3,7 @@ package listrow
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"qianma/cluster/problem"
@@ -35,6 +36,8 @@ type Input struct {
 	Adds bool `json:"adds"`
 	// Mends is the list that has rejected a row which adds. The row is read as one of that edition.
 	Mends string `json:"mends"`
+	// Unread are the fields that are left out since their cells could not be read.
+	Unread []string `json:"unread"`
 
 	contact int64
 	counted bool // Until is not stated, and follows from it
@@ -97,4 +100,11 @@ func (in *Input) Backdate(f *displaypb.Restricted, sent int64) {
 		f.From = sent
 	}
 	f.TermAt = sent
+}
+
+// InheritsUnread reports whether a row that continues an edition as f may free its person sooner than a cell says that was not read.
+func (in *Input) InheritsUnread(f *displaypb.Restricted) bool {
+	return slices.ContainsFunc(in.Unread, func(field string) bool {
+		return field == "from" || field == "until" || field == "last_contact" || field == "ends_with" && in.EndsWith == nil && f.Negatives > 0
+	})
 }

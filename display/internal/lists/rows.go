@@ -353,6 +353,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		row.Statement = said.Encode(f)
 	}
 	restates := slices.Contains(edition, continued) && references.Restates(f, continued) && !relocates(rec, in.Division, edition)
+	unread := continued != nil && in.InheritsUnread(f)
 	if h := b.repeatedOn(onList, rec, in, &said, f); h != nil {
 		sent := h.Fact
 		sent.Approver = ""
@@ -362,7 +363,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		known = isSettled
 	} else if d.file.MendsRemoved(table.States, f) || table.Strict && !b.matched && b.wasRemoved(d, rec, said, f) {
 		return office.Refused(rest.Explain(rest.CodeTakenOff)), isSettled
-	} else if restates && !over {
+	} else if restates && !over && !unread {
 		known = isHeld
 	}
 	if out = b.h.RowOf(row); known == isSettled {
@@ -370,6 +371,8 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	}
 	switch level, _, stated := b.snap.RuleSet.For(in.Reason); {
 	case known != saysNew:
+	case unread:
+		out.Doubt = rest.CodeCellUnread
 	case d.handed:
 		out.Doubt = rest.CodeHandedOver
 	case over && continued != nil && !slices.ContainsFunc(live, func(h *rules.Held) bool { return h.ID == continued.ID }):

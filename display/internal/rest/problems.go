@@ -38,6 +38,7 @@ const (
 	CodeBelowRules    = "below_rules"        // accepted; the rules give the cause a graver level
 	CodeListedTwice   = "listed_twice"       // accepted; the list has another row of the person
 	CodeOutsidePeriod = "outside_period"     // accepted; the row has ended, or has not begun
+	CodeCellUnread    = "cell_unread"        // accepted; an earlier edition's term counts in place of a cell
 	CodeBeginsAgain   = "begins_again"       // accepted; it returns to an earlier reason, with a new term
 	CodeAlreadyEnded  = "already_ended"      // accepted; time or tests have ended it, and it does not begin again
 	CodeHomeUnknown   = "home_unknown"       // accepted; the province has no such county as the row names
@@ -88,6 +89,7 @@ var table = map[string]words{
 	CodeBelowRules:    {"the row's level is milder than the one that the rules give its reason", "if the level is the colour that the person had before, withdraw the list and send it without levels"},
 	CodeListedTwice:   {"the person stands on this list more than once", "nothing needs to be done: the graver level and the later end count. While the list waits, qianma list withdraw LIST --person takes a person's rows back"},
 	CodeOutsidePeriod: {"time or tests have ended the row, or it has not begun, so it does not restrict the person now", "if its days are those of a stay, a journey or an earlier code, withdraw the list and send it without from and until (--ignore HEADER)"},
+	CodeCellUnread:    {"a day or condition of the row cannot be read, so that of the earlier edition stays, and may free the person too early", "if it has changed, send the file again with the whole day, such as 2022-03-08; for days as well as tests, write 两次阴性 and the first day of the tests in a column negatives_after"},
 	CodeBeginsAgain:   {"the person had this reason under this reference before, and another since; the row begins a new term, also where they had been freed", "if the edition in between was a mistake, take the person off this list and withdraw that edition"},
 	CodeAlreadyEnded:  {"the person's restriction under this reference has ended, and an edition does not begin it again", "to restrict the person anew, state from or a later last contact, or send a list with a reference of its own"},
 	CodeHomeUnknown:   {"the province has no county with this code, so the person is followed up as if the row named none", "correct the code in the next edition; a new county or zone is known once it has an officer or approver"},

@@ -47,6 +47,13 @@ func MarkMended(r *sheet.Row) {
 	}
 }
 
+// MarkUnread has a row name the cells that were left out of it, so that the province can say where an earlier edition's count in their place.
+func MarkUnread(r *sheet.Row) {
+	if len(r.JSON) > 0 && len(r.Unread) > 0 {
+		r.JSON = slices.Concat([]byte(`{"unread":["`+strings.Join(r.Unread, `","`)+`"],`), r.JSON[1:])
+	}
+}
+
 // Telephone is the number that a lead goes by. Of several in a cell it is the first, and the note has them all.
 func Telephone(cell string) (phone, note string) {
 	for _, separators := range []string{"/／、,，;；\n", " \t　"} {

@@ -52,6 +52,7 @@ type Row struct {
 	Cells  []string // as they stand in the file, at least as many as the header has, to be copied into a file of rejected rows; valid until fn returns
 	JSON   []byte   // what the batch endpoint takes; nil in a rejected row. The receiver may keep it
 	Reject *Reject
+	Unread []string // the fields of a list whose cells could not be read, and were left out
 
 	others []otherCell // that were not read
 	holds  []hold      // what is against it from outside
@@ -229,7 +230,7 @@ func (f *File) Each(fn func(Row) error) error {
 	clear(f.judge.kept)
 	f.judge.terms.left = false
 	f.meaning.texts = nil
-	unread := 0
+	unread := slices.Clone(f.judge.unread)
 	f.taken = breakdown{meaning: f.meaning, tallies: map[otherColumn]*tally{}}
 	changes := f.meaning.exclusions() != nil // asking for codes changes nothing
 	err := f.rows.each(limitRows(f.limits.rows, func(row Row) error {
@@ -237,8 +238,9 @@ func (f *File) Each(fn func(Row) error) error {
 		if f.doubtMuted(&row); row.Reject == nil && changes {
 			f.taken.add(&row)
 		}
-		if n := f.judge.cellsUnread(); n > unread && f.meaning.isList() {
-			unread = n
+		if f.meaning.isList() && !slices.Equal(unread, f.judge.unread) {
+			row.Unread = f.judge.unreadSince(unread)
+			copy(unread, f.judge.unread)
 			f.summary.pointOut(inLine("a cell in", &record{sheet: row.Sheet, line: row.Line}))
 		}
 		row.tellHolds()
@@ -268,11 +270,13 @@ func (f *File) Each(fn func(Row) error) error {
 	return nil
 }
 
-func (j *judge) cellsUnread() (n int) {
-	for _, cells := range j.unread {
-		n += cells
+func (j *judge) unreadSince(before []int) (fields []string) {
+	for c, cells := range j.unread {
+		if cells > before[c] {
+			fields = append(fields, j.kind.columns[c].field)
+		}
 	}
-	return n
+	return fields
 }
 
 // Take has the notes speak of a rejected row too, which the caller of Each makes use of.

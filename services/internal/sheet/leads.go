@@ -32,6 +32,11 @@ func isListHeader(key string) bool {
 	})
 }
 
+// headsList reports whether the header of leads' telephones stands beside another of a list, whose first rows may have none.
+func (m *meaning) headsList(cells []string, phone int) bool {
+	return m.kind.Name == Leads.Name && slices.ContainsFunc(cells, func(cell string) bool { return cell != cells[phone] && isListHeader(m.key(cell)) })
+}
+
 // NamesGraverColour reports whether any cell of a row of leads names a graver colour than a reason has.
 // A list reads such a cell under any header.
 func (f *File) NamesGraverColour(r *Row, reason string) bool {

@@ -118,3 +118,19 @@ func TestAConditionThatIsNotReadGivesWayToNoMilderOne(t *testing.T) {
 		}
 	}
 }
+
+func TestAListsTableIsReadAsLeads(t *testing.T) {
+	for table, want := range map[string]string{
+		"身份证号,手机号码\n11010519491231002X,\n,13985550001\n": `{"list":"L","phone":"13985550001"}`,
+		"姓名,手机号码,协查函号\n,13985550001,函9\n":                `{"list":"L","phone":"13985550001","reference":"函9"}`,
+	} {
+		var last string
+		f, err := OpenBytes([]byte(table), Leads, Options{Columns: map[string]string{"list": "=L"}})
+		if err == nil {
+			err = f.Each(func(r Row) error { last = string(r.JSON); return nil })
+		}
+		if err != nil || last != want {
+			t.Errorf("%s: %s, %v", table, last, err)
+		}
+	}
+}

@@ -211,7 +211,7 @@ func (m *meaning) sparseLayout(s *sample) *layout {
 		}
 		for i := range cells {
 			c, known := m.words[headerKey(cells[i])]
-			if !known || c < 0 || !m.kind.identifies(c) || len(s.records) > 1 && !hasCode(s.cell(r+1, i)) {
+			if !known || c < 0 || !m.kind.identifies(c) || len(s.records) > 1 && !hasCode(s.cell(r+1, i)) && !m.headsList(cells, i) {
 				continue
 			}
 			if l := m.sparse(cells, r+1); l != nil {

@@ -67,7 +67,7 @@ func (c *checker) add(ctx context.Context, row *sheet.Row) error {
 		c.report.add(row, unsent(bad))
 		return ctx.Err()
 	}
-	c.cfg.markMended(row)
+	c.cfg.markListed(row)
 	kept := *row
 	kept.Cells = nil
 	if c.rows = append(c.rows, kept); len(c.rows) < batchRows {

@@ -347,9 +347,13 @@ func ownList(ctx context.Context, client *officer.Client, opening officer.Openin
 	}
 }
 
-// markMended has a mended row name its list, unless an option says whether it adds.
-func (cfg *Config) markMended(r *sheet.Row) {
-	if cfg.Kind.Path == sheet.Restrictions.Path && cfg.Reading.Set["adds"] == "" {
+// markListed has a row name its unread cells, and a mended one its list, unless an option says whether it adds.
+func (cfg *Config) markListed(r *sheet.Row) {
+	if cfg.Kind.Path != sheet.Restrictions.Path {
+		return
+	}
+	listrows.MarkUnread(r)
+	if cfg.Reading.Set["adds"] == "" {
 		listrows.MarkMended(r)
 	}
 }

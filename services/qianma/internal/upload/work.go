@@ -175,7 +175,7 @@ func (w *work) read(cfg *Config, entry string, m *meta) (err error) {
 	err = f.Each(func(r sheet.Row) error {
 		m.Rows++
 		cfg.reading(m.Rows)
-		cfg.markMended(&r)
+		cfg.markListed(&r)
 		full = b.add(&r)
 		return full
 	})
