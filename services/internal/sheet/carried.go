@@ -142,6 +142,9 @@ func open(in input, kind Kind, opt Options) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
+	if kind.Name == Leads.Name { // they may go to another list
+		delete(first.Set, "reference")
+	}
 	given := f.meaning
 	opt, changed, err := given.merged(first, opt)
 	if err != nil {

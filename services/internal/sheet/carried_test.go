@@ -42,3 +42,10 @@ func TestRejectedRowsAreLeads(t *testing.T) {
 		t.Error(got, notes)
 	}
 }
+
+func TestALeadCarriesOnlyItsOwnReference(t *testing.T) {
+	file := rejectedWith(sheet.Carried{Set: map[string]string{"reference": "G1"}}, "姓名,电话,协查函号", "甲,13800000000,", "乙,13800000001,H9")
+	if got, notes := says(sheet.Leads, file, sheet.Options{Columns: map[string]string{"list": "=L"}}, "reference"); got != "ok:<nil> ok:H9" {
+		t.Error(got, notes)
+	}
+}
