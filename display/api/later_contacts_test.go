@@ -14,18 +14,29 @@ const orangeUnderR1 = underR1 + `,"level":"orange"`
 // Method: each story is played with both, and with the later contact under the same document and under a joined one.
 func TestADecisionLeavesALaterContactWithTheSameCase(t *testing.T) {
 	for story, want := range map[string]string{
-		"service soften ask contact end":        "red",
-		"service soften ask earlier end":        "red",
-		"service ask contact soften end":        "orange",
-		"service ask contact end soften":        "orange",
-		"service soften ask contact soften end": "orange",
-		"officer ask contact end":               "red",
-		"officer ask contact soften end":        "orange",
-		"service ask bare end":                  "red",
-		"bare days ask bare end":                "red",
-		"service ask soften end":                "green",
-		"service soften ask repeat end":         "green",
-		"service contact soften ask end":        "green",
+		"service soften ask contact end":             "red",
+		"service soften ask earlier end":             "red",
+		"service ask contact soften end":             "orange",
+		"service ask contact end soften":             "orange",
+		"service soften ask contact soften end":      "orange",
+		"officer ask contact end":                    "red",
+		"officer ask contact soften end":             "orange",
+		"service ask bare end":                       "red",
+		"bare days ask bare end":                     "red",
+		"service review ask earlier end":             "red",
+		"dated soften ask earlier end":               "red",
+		"dated soften soften ask earlier soften end": "orange",
+		"brief ask bus end":                          "red",
+		"brief ask bus softenBus end":                "orange",
+		"service ask late end":                       "red",
+		"service soften ask late end":                "red",
+		"dated ask late end":                         "red",
+		"brief service ask earlier end":              "red",
+		"brief service ask earlier soften end":       "orange",
+		"service earlier softenFirst ask soften end": "green",
+		"service ask soften end":                     "green",
+		"service soften ask repeat end":              "green",
+		"service contact soften ask end":             "green",
 	} {
 		for _, how := range []string{"appeal", "release"} {
 			for _, document := range people(1, 3) {
@@ -42,8 +53,22 @@ func TestADecisionLeavesALaterContactWithTheSameCase(t *testing.T) {
 
 func (g *gate) playContacts(story, how string, p, document identity.Person) {
 	var end func()
+	began := g.cell("from", -10*wholeDay)
 	steps := map[string]func(){
-		"service": func() { g.byService(taken, p, underR1+g.cell("from", -10*wholeDay)) },
+		"dated":       func() { g.restrict(p, underR1+began) },
+		"brief":       func() { g.restrict(p, underR1+g.cell("until", 5*wholeDay)) },
+		"review":      func() { g.softenWith(p, "review", "") },
+		"softenFirst": func() { g.softenWith(p, "seat 12", began) },
+		"softenBus":   func() { g.softenWith(p, "bus", "") },
+		"bus": func() {
+			g.serviceSends(taken, serviceRow(document, "close_contact", "bus", 0, underR1+g.cell("from", -wholeDay)))
+		},
+		"sameDay": func() { g.serviceSends(taken, serviceRow(document, "close_contact", "bus", 0, underR1+began)) },
+		"late":    func() { g.byService(taken, document, underR1+g.cell("from", -wholeDay)+g.cell("at", -wholeDay)) },
+		"stamped": func() { g.byService(taken, document, underR1+g.cell("at", -time.Minute)) },
+		"join":    func() { g.decides("/v1/joins", p, document) },
+		"part":    func() { g.decides("/v1/partings", p, document) },
+		"service": func() { g.byService(taken, p, underR1+began) },
 		"officer": func() { g.restrict(p, underR1) },
 		"soften":  func() { g.restrict(p, orangeUnderR1+g.cell("until", 3*wholeDay)) },
 		"contact": func() { g.byService(taken, document, underR1+g.cell("from", 0)) },
@@ -69,7 +94,7 @@ func (g *gate) playContacts(story, how string, p, document identity.Person) {
 }
 
 func TestARowWithoutABeginningIsNoLaterContact(t *testing.T) {
-	for _, story := range []string{"soften ask repeat end", "soften ask repeat soften end"} {
+	for _, story := range []string{"soften ask repeat end", "soften ask repeat soften end", "soften ask stamped end"} {
 		g, p := newGate(t), somebody(1)
 		g.playContacts(story, "appeal", p, p)
 		g.colours("green", p)
@@ -92,4 +117,56 @@ func TestAnAppealAgainstALaterContactLeavesAnOfficersRow(t *testing.T) {
 	g.playContacts("soften contact", "", p, p)
 	g.accepted(g.appealAgainst(p, g.rowsInForce(p)[g.standing(p)[1]]))
 	g.colours("orange", p)
+}
+
+func (g *gate) softenWith(p identity.Person, evidence, more string) {
+	g.t.Helper()
+	row := strings.Replace(contactJSON(p, orangeUnderR1+g.cell("until", 3*wholeDay)+more), "seat 12", evidence, 1)
+	g.mustDecide(first, g.propose("/v1/restrictions", row), false)
+}
+
+func TestAnAppealLeavesAnotherContactOfTheSameDay(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.playContacts("service softenFirst ask sameDay end", "appeal", p, p)
+	g.colours("red", p)
+}
+
+func TestAnAppealFollowsASofteningUnderAWrongJoin(t *testing.T) {
+	g, p, wrong := newGate(t), somebody(1), somebody(2)
+	g.playContacts("service ask earlier join soften part end", "appeal", p, wrong)
+	g.colours("green", p)
+	g.colours("red", wrong)
+}
+
+func TestAContactThatComesLateRunsItsTerm(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.playContacts("service late", "", p, p)
+	g.later(15 * wholeDay)
+	g.colours("red", p)
+}
+
+func TestASofteningIsRepeatedAfterARuleServicesRow(t *testing.T) {
+	for _, step := range []string{"repeat", "earlier", "bus"} {
+		g, p := newGate(t), somebody(1)
+		row := orangeUnderR1 + g.cell("until", 3*wholeDay)
+		g.restrict(p, row)
+		g.playContacts(step, "", p, p)
+		g.restrict(p, row)
+		g.colours("orange", p)
+		g.answers(maker, "/v1/restrictions", contactJSON(p, row), duplicated)
+	}
+}
+
+func TestAnOfficersRowHasEditionsAfterALaterContactIsReleased(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.playContacts("dated earlier", "", p, p)
+	g.accepted(g.appealAgainst(p, g.rowsInForce(p)[g.standing(p)[1]]))
+	g.playContacts("soften", "", p, p)
+	g.colours("orange", p)
+}
+
+func TestAnAppealEndsBothReportsThatCameBeforeIt(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.playContacts("brief service earlier ask end", "appeal", p, p)
+	g.colours("green", p)
 }

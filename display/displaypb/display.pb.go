@@ -820,6 +820,8 @@ type Restricted struct {
 	FollowsUnder string
 	// Of an officer's single one that continues a rule service's event: when that began. From version 6 of the rules.
 	EventFrom int64
+	// Of an officer's single one with neither that nor a stated beginning: when what it replaces began. From version 6 of the rules.
+	ReplacedFrom int64
 }
 
 // Reset empties the message and keeps its memory.
@@ -912,6 +914,9 @@ func (m *Restricted) Append(dst []byte) []byte {
 	if m.EventFrom != 0 {
 		dst = protowire.AppendVarint(append(dst, 0x90, 0x2), uint64(m.EventFrom))
 	}
+	if m.ReplacedFrom != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x98, 0x2), uint64(m.ReplacedFrom))
+	}
 	return dst
 }
 
@@ -985,8 +990,10 @@ func (m *Restricted) read(r reader) bool {
 			m.FollowsUnder = r.string()
 		case 34<<3 | varint:
 			m.EventFrom = int64(r.v)
+		case 35<<3 | varint:
+			m.ReplacedFrom = int64(r.v)
 		default:
-			r.skip(0x7c1fffffe)
+			r.skip(0xfc1fffffe)
 		}
 	}
 	return !r.bad

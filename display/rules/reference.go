@@ -162,14 +162,15 @@ func (s *State) Beyond(h *Held, horizon int64) bool {
 	}
 	return !seen(h) && !slices.ContainsFunc(rows, func(was Held) bool {
 		return decisions.SameEvent(&h.Fact, cmp.Or(h.List, h.Matched) != displaypb.ID{}, &was.Fact) && seen(&was) &&
-			(was.Fact.At <= horizon || !Apart(&h.Fact, &was, s))
+			!decisions.SecondReport(&h.Fact, &was.Fact, s.Held, FactOf) && (was.Fact.At <= horizon || !Apart(&h.Fact, &was, s))
 	})
 }
 
 // Apart reports whether a row tells of an event that stood before another row or beside it, however alike the two begin.
 func Apart(f *displaypb.Restricted, was *Held, documents ...*State) bool {
-	return decisions.Separate(f, &was.Fact) || !decisions.ByRule(f) && decisions.BeginsAnew(&was.Fact, f) ||
-		stoodBefore(f, &was.Fact, documents) || slices.ContainsFunc(documents, func(s *State) bool { return s.listedBeside(f, was) })
+	old := &was.Fact
+	beside := func(s *State) bool { return s.listedBeside(f, was) || decisions.SecondReport(f, old, s.Held, FactOf) }
+	return decisions.Separate(f, old) || !decisions.ByRule(f) && decisions.BeginsAnew(old, f) || stoodBefore(f, old, documents) || slices.ContainsFunc(documents, beside)
 }
 
 // listedBeside reports whether a row tells of another contact than was, which was's list has too.

@@ -149,7 +149,7 @@ func (x *history) otherEvent(h, was *rules.Held) bool {
 	if x.sameFile(h, was) {
 		return !decisions.AboutSame(f, old) || h.List == was.List && f.From != old.From && (f.From != f.At || old.From != old.At)
 	}
-	anew := decisions.BeginsAnew(f, old) || f.From > old.From && (listed || f.Evidence != old.Evidence || cmp.Or(h.Matched, was.Matched) != displaypb.ID{})
+	anew := x.reportedAnew(f, old) || f.From > old.From && (listed || f.Evidence != old.Evidence || cmp.Or(h.Matched, was.Matched) != displaypb.ID{})
 	if f.Cause == old.Cause {
 		return anew
 	}
@@ -158,6 +158,21 @@ func (x *history) otherEvent(h, was *rules.Held) bool {
 	}
 	other := !decisions.MilderExposure(f.Cause, old.Cause) && (f.Level == old.Level || f.Level < old.Level && x.apart(h, was))
 	return f.At > old.At && (anew && decisions.IsExposure(f.Cause) || other)
+}
+
+// reportedAnew reports whether a row is a rule service's new event after an old row: it begins later, or came later with a beginning
+// and evidence of its own. So is an officer's edition of that event, unless a parting has taken the event away.
+func (x *history) reportedAnew(f, old *displaypb.Restricted) bool {
+	if f.From == old.From || decisions.EventBegan(f) == decisions.EventBegan(old) {
+		return false
+	}
+	if decisions.ByRule(f) {
+		return decisions.BeginsAnew(f, old) || f.Follows != 0 && decisions.EditionAt(f) > old.At && f.Evidence != old.Evidence
+	}
+	return f.EventFrom != 0 && slices.ContainsFunc(x.rows, func(h rules.Held) bool {
+		event := &h.Fact
+		return decisions.ByRule(event) && event.From == f.EventFrom && event.Evidence == f.Evidence && decisions.SameReference(event, f) && x.reportedAnew(event, old)
+	})
 }
 
 // apart reports whether a row did not take the place of an earlier one: an edition has had both causes,

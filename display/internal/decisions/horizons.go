@@ -72,7 +72,25 @@ func BeginsAnew(f, was *displaypb.Restricted) bool {
 	if ByRule(f) && f.Follows != 0 && (ByRule(was) || was.EventFrom != 0 || f.From != f.At) {
 		began = f.From
 	}
-	return f.From != was.From && began > cmp.Or(was.EventFrom, was.From)
+	return f.From != was.From && began > EventBegan(was)
+}
+
+// EventBegan is when a row's event began. An officer's edition itself begins when it is made, unless it states a time.
+func EventBegan(f *displaypb.Restricted) int64 { return cmp.Or(f.EventFrom, f.ReplacedFrom, f.From) }
+
+// SecondReport reports whether a row is about a later event than a rule service's row that told of what people had
+// imposed. Both may begin before people's row, if that stated no beginning.
+func SecondReport[R any](f, imposed *displaypb.Restricted, all []R, fact func(*R) *displaypb.Restricted) bool {
+	if ByRule(imposed) || f.From == imposed.From || EventBegan(f) == EventBegan(imposed) {
+		return false
+	}
+	for i := range all {
+		first := fact(&all[i])
+		if ByRule(first) && imposed.At < first.At && first.At < f.At && SameReference(first, imposed) && SameEvent(first, false, imposed) && BeginsAnew(f, first) {
+			return true
+		}
+	}
+	return false
 }
 
 // SaysAgain reports whether a restriction has the reference, reason and beginning of another, and is no milder in level.

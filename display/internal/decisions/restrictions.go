@@ -244,8 +244,11 @@ func EventReference[R any](row *displaypb.Restricted, all []R, fact func(*R) *di
 }
 
 // Separate reports whether two rows of a rule service tell of different events, whatever their beginnings: they differ
-// in cause or evidence. That holds where access is enforced, and so a row says what it follows.
+// in cause or evidence. That holds where access is enforced, and so a row says what it follows. Officers' editions of them differ in evidence.
 func Separate(a, b *displaypb.Restricted) bool {
+	if a.EventFrom != 0 || b.EventFrom != 0 {
+		return (a.EventFrom != 0 || ByRule(a)) && (b.EventFrom != 0 || ByRule(b)) && a.Evidence != b.Evidence
+	}
 	return ByRule(a) && ByRule(b) && max(a.Follows, b.Follows) != 0 && (a.Cause != b.Cause || a.Evidence != b.Evidence)
 }
 

@@ -47,28 +47,44 @@ func NewestJoined(states []*rules.State, f *displaypb.Restricted) (newest int64,
 }
 
 // EventFrom is what an officer's restriction says in that field: the beginning of a rule service's event with its
-// reference and evidence. That is the one which it states, else the latest. A row that only continues people's is no event.
+// reference and evidence. That is the one which it states, else the latest that is not released. An officer's
+// edition stands for the events that it has replaced, and a row that only continues people's is no event.
 func EventFrom(states []*rules.State, f *displaypb.Restricted) (from int64) {
-	var earlier []*displaypb.Restricted
+	var earlier []*rules.Held
 	for _, s := range states {
 		for _, h := range editions(s, f) {
 			if h.Fact.At <= f.At && h.Fact.Evidence == f.Evidence && decisions.AboutSame(f, &h.Fact) {
-				earlier = append(earlier, &h.Fact)
+				earlier = append(earlier, h)
 			}
 		}
 	}
-	for _, row := range earlier {
-		continued := func(was *displaypb.Restricted) bool {
-			return !decisions.ByRule(was) && was.At < row.At && decisions.SameEvent(row, false, was)
+	for _, h := range earlier {
+		row := &h.Fact
+		isEvent := decisions.ByRule(row) && row.Follows != 0 && !slices.ContainsFunc(earlier, func(was *rules.Held) bool {
+			return !decisions.ByRule(&was.Fact) && was.Fact.At < row.At && decisions.SameEvent(row, false, &was.Fact) &&
+				!rules.Apart(row, was, states...)
+		})
+		if isEvent && row.From == f.From {
+			return row.From
 		}
-		if decisions.ByRule(row) && row.Follows != 0 && !slices.ContainsFunc(earlier, continued) {
-			if row.From == f.From {
-				return row.From
-			}
-			from = max(from, row.From)
+		edited := slices.ContainsFunc(earlier, func(later *rules.Held) bool { return later.Fact.EventFrom != 0 && later.Overrules(h) })
+		if (isEvent || row.EventFrom != 0) && !edited && h.ReleasedAt == 0 {
+			from = max(from, decisions.EventBegan(row))
 		}
 	}
 	return from
+}
+
+// ReplacedFrom is what it says in that field: the latest beginning among the events in force that it is about.
+func ReplacedFrom(states []*rules.State, f *displaypb.Restricted) (from int64) {
+	for _, s := range states {
+		for _, h := range s.Speakers(f.Source, f.Reference, f.From) {
+			if h.Fact.At <= f.At && decisions.AboutSame(f, &h.Fact) {
+				from = max(from, decisions.EventBegan(&h.Fact))
+			}
+		}
+	}
+	return min(from, f.From)
 }
 
 // SoftensUnseen reports whether a restriction has taken the place of a graver one that would still

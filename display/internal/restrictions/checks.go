@@ -52,8 +52,13 @@ func softens(snap *office.Snapshot, f *displaypb.Restricted, counts func(*rules.
 	})
 }
 
-// softensJoined reports whether an officer's row would take the place of a graver one under a joined document.
-func softensJoined(snap *office.Snapshot, f *displaypb.Restricted) bool {
+// softensOther reports whether an officer's row, which repeats one, would take the place of a graver one: under
+// a joined document, or one that a rule service or a lead has added since.
+func softensOther(snap *office.Snapshot, f *displaypb.Restricted, repeated *rules.Held) bool {
+	added := func(h *rules.Held) bool { return h.List == displaypb.ID{} && h.Fact.At > repeated.Fact.At }
+	if f.Follows != 0 && !decisions.ByRule(f) && softens(snap, f, added) {
+		return true
+	}
 	return f.FollowsJoined != 0 && slices.ContainsFunc(snap.StatesOf(identity.Person(f.Person))[1:], func(s *rules.State) bool {
 		return slices.ContainsFunc(s.Speakers(f.Source, f.Reference, snap.At), func(h *rules.Held) bool {
 			return references.Replaces(&rules.Held{Fact: *f}, h) && decisions.Milder(f, &h.Fact)
@@ -131,7 +136,7 @@ func findRepeat(snap *office.Snapshot, in *Input, f *displaypb.Restricted) (same
 		if in.Until.IsZero() && shortened(h) { // the rules that shortened it may give another term
 			said.Until = f.From + h.Fact.Until - h.Fact.From
 		}
-		if repeats(&said, h) && !softensJoined(snap, f) {
+		if repeats(&said, h) && !softensOther(snap, f, h) {
 			return h, nil
 		}
 	}
@@ -155,7 +160,7 @@ func Repeats(in *Input, f, held *displaypb.Restricted) bool {
 	}
 	as.At, as.Rule, as.RuleVersion, as.Operator, as.Approver = held.At, held.Rule, held.RuleVersion, held.Operator, held.Approver
 	as.Follows, as.FollowsJoined, as.Corrects, as.LastContact = held.Follows, held.FollowsJoined, held.Corrects, held.LastContact
-	as.FollowsUnder, as.EventFrom = held.FollowsUnder, held.EventFrom
+	as.FollowsUnder, as.EventFrom, as.ReplacedFrom = held.FollowsUnder, held.EventFrom, held.ReplacedFrom
 	decisions.KeepTerm(&as, held)
 	if in.From.IsZero() {
 		as.From = held.From

@@ -116,6 +116,20 @@ func (e event) known(f *displaypb.Restricted) bool {
 	})
 }
 
+// addsTo reports whether a row comes to others of its reference, or to those that it is a copy of. It does not
+// if it is dated before the beginning of its service's next row, or is no new event and people have decided since its date.
+func (e event) addsTo(f displaypb.Restricted, now int64) bool {
+	if f.Reference != "" && slices.ContainsFunc(e.all, func(h rules.Held) bool { return sameSeries(&f, &h.Fact) && f.At < min(h.Fact.At, h.Fact.From) }) {
+		return false
+	}
+	overruled := slices.ContainsFunc(e.all, func(h rules.Held) bool { return h.Overrules(&rules.Held{Fact: f}) })
+	f.At = now
+	return slices.ContainsFunc(e.all, func(h rules.Held) bool {
+		related := f.Reference != "" && decisions.SameReference(&f, &h.Fact) || decisions.IsCopy(&f, &h.Fact)
+		return related && (!overruled || decisions.BeginsAnew(&f, &h.Fact) || decisions.Separate(&f, &h.Fact))
+	})
+}
+
 // mayCount reports whether a row is not replaced yet, or only by a list, which may be withdrawn.
 func (e event) mayCount(h *rules.Held, now int64) bool {
 	if h.ReplacedAt == 0 || h.ReplacedAt > now+core.RuleSlack {

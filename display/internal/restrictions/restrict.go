@@ -57,7 +57,9 @@ func restrictRow(req *office.Request, in *Input) office.Row {
 		f.FollowsJoined, f.FollowsUnder = references.NewestJoined(req.StatesOf(person), f)
 	}
 	if req.Visit.Enforced() && f.Reference != "" && !decisions.ByRule(f) && MarksKnown(req.Snapshot, f.Person) {
-		f.EventFrom = references.EventFrom(req.StatesOf(person), f)
+		if f.EventFrom = references.EventFrom(req.StatesOf(person), f); f.EventFrom == 0 && in.From.IsZero() {
+			f.ReplacedFrom = references.ReplacedFrom(req.StatesOf(person), f)
+		}
 	}
 	if req.Visit.Enforced() {
 		bad = checkDate(req.Snapshot, f)
@@ -87,7 +89,7 @@ func impose(req *office.Request, in *Input, f *displaypb.Restricted) office.Row 
 	if decisions.ByRule(f) {
 		e = eventOf(req, in, f, req.StatesOf(identity.Person(f.Person))...)
 	}
-	if req.Visit.Enforced() && e.known(f) { // dated back, it would bring its event under a decision that never saw it
+	if req.Visit.Enforced() && (e.known(f) || e.addsTo(*f, req.At)) { // dated back, it would bring its event under a decision that never saw it
 		f.At = max(f.At, req.At)
 	}
 	switch {
