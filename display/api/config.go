@@ -13,8 +13,8 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/trace"
 	"qianma/cluster/web"
-	"qianma/display/internal/approvals"
 	"qianma/display/internal/code"
+	"qianma/display/internal/lines"
 	"qianma/display/minutes"
 	"qianma/display/rules"
 	"qianma/display/source"
@@ -128,7 +128,7 @@ func OpenKeyring(dir, carrier string) (*Keyring, error) { return code.OpenKeyrin
 
 // Proposals are those that displays share beside raft, until an upgrade from release 0.2 is
 // finished.
-type Proposals = approvals.Gossip
+type Proposals = lines.Gossip
 
 // NewProposals is an empty list.
-func NewProposals() *Proposals { return approvals.NewGossip() }
+func NewProposals() *Proposals { return lines.NewGossip() }

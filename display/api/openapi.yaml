@@ -3260,6 +3260,8 @@ components:
         reason: {type: string, description: of the refusal}
         decided_at: {$ref: "#/components/schemas/Time"}
         rejected: {type: integer, description: rows that were refused after the approval}
+        remarked: {type: integer, description: rows that were taken with a remark}
+        undone: {type: boolean, description: "it is contested, and its approval does not count"}
     ProposedRow:
       type: object
       required: [kind]
@@ -3319,6 +3321,8 @@ components:
               from: {type: string, description: JSON}
               to: {type: string, description: JSON}
         rejected: {type: string, description: the code that it was refused with after the approval}
+        remark: {type: string, example: restriction_replaced, description: the code that it was taken with at the approval}
+        message: {type: string, description: the sentence of rejected or remark}
     RuleSets:
       type: object
       additionalProperties: false

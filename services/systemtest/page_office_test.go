@@ -702,6 +702,12 @@ func (o officePage) changeRules() {
 	o.approve("→ 1")
 	o.holds("an approval whose rows were refused is not shown as plainly approved",
 		`ui.el("p", {}, proposalState({ state: "approved", rejected: 1 })).querySelector("[data-tone=bad]").textContent === ui.t("approvedInVain", 1)`)
+	o.holds("nor is one with remarks, or one that does not count",
+		`ui.el("p", {}, proposalState({ state: "approved", remarked: 1 })).textContent === ui.t("approvedWithRemarks", 1) &&
+		ui.el("p", {}, proposalState({ state: "contested", undone: true })).textContent.includes(ui.t("approvalUndone"))`)
+	o.holds("a row says where it holds, what ends it, and what came of it",
+		`["520103001", ui.t("endsByNegatives", 2), ui.t("stillRestricted"), "why not"].every((text) => ui.el("p", {},
+			proposedEffect({ scope: "520103001", negatives: 2, remark: "still_restricted", rejected: "x", message: "why not" })).textContent.includes(text))`)
 	o.view("rules", "the draft is in force", `document.querySelector("#sets [data-state=in_force]").textContent.includes("→ 1")`)
 	o.decide("#sets form", "awaits")
 	o.be("li")

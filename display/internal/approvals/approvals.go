@@ -28,6 +28,7 @@ import (
 	"qianma/display/internal/acts"
 	"qianma/display/internal/core"
 	"qianma/display/internal/kinds"
+	"qianma/display/internal/lines"
 	"qianma/display/internal/preview"
 	"qianma/display/internal/remote"
 	"qianma/display/rules"
@@ -38,7 +39,7 @@ const (
 	// Shard holds all proposals, beside the lists.
 	Shard = rules.ListShard
 	// lifetime is how long a proposal waits, in milliseconds.
-	lifetime = int64(7 * 24 * time.Hour / time.Millisecond)
+	lifetime = int64(lines.Lifetime / time.Millisecond)
 	// maxContent bounds the encoded rows of one proposal.
 	maxContent = 2 << 20
 )
@@ -49,7 +50,7 @@ type Config struct {
 	Kinds   *kinds.Table // all of display
 	Intake  *intake.Intake
 	Vault   *vault.Vault
-	Gossip  *Gossip
+	Gossip  *lines.Gossip
 	Lists   Lists
 	Preview *preview.Previewer
 	Remote  *remote.Carrier
@@ -132,6 +133,7 @@ type proposal struct {
 	facts   []displaypb.Body         // the rows, decoded
 	version displaypb.ID             // the ProposalMade that the rows are from
 	answer  displaypb.ProposalAnswer // once the rows are committed
+	undone  bool                     // it is contested, and of a kind that does not count then
 
 	list    displaypb.ID  // that it puts in force, or whose withdrawal is its fact
 	heading []preview.Row // of a list: what it is
@@ -152,6 +154,7 @@ type result struct {
 	decided  bool // the decision holds, whatever became of the rows
 	receipts []machine.Receipt
 	outcomes []web.Outcome
+	applied  machine.Receipt // of the fact that keeps the outcomes; zero: none was written
 }
 
 // refused is how many rows were.

@@ -29,8 +29,8 @@ func (s factSource) find(_ context.Context, v view, id string) (*proposal, error
 		return nil, nil
 	}
 	p := &proposal{id: id, by: rec.made().By, at: rec.made().At, state: rec.state(s.now()), version: rec.first}
-	if end := s.cfg.Gossip.end(id); end != nil && p.state == waiting { // it had ended when it was carried over
-		return end.proposal(), nil
+	if end := s.cfg.Gossip.End(id); end != nil && p.state == waiting { // it had ended when it was carried over
+		return proposalOf(end), nil
 	}
 	if d := rec.withdrawal; d != nil {
 		p.withdrawnBy, p.reason, p.decidedAt, p.key = d.By, d.Reason, d.At, d.Key
@@ -69,7 +69,7 @@ func (s factSource) store(ctx context.Context, made displaypb.ProposalMade, cont
 }
 
 func (s factSource) decide(ctx context.Context, o web.Options, p *proposal, d decision) (result, error) {
-	if s.cfg.Gossip.get(p.id) != nil { // a process that has not seen it carried over may be deciding too
+	if s.cfg.Gossip.Get(p.id) != nil { // a process that has not seen it carried over may be deciding too
 		if err := gossipSource(s).claim(ctx, p, d); err != nil {
 			return result{}, lostTo(p, err)
 		}
@@ -92,6 +92,9 @@ func (s factSource) decide(ctx context.Context, o web.Options, p *proposal, d de
 		return res, problem.Wrap(err, problem.Unknown, "the approval is committed, and its rows are not known to be: they follow by themselves as soon as they can",
 			"nothing needs to be done; send the approval again to see what becomes of each row")
 	}
+	if res.applied.Last > receipt.Last { // a repeat at the other carrier is answered from that
+		receipt = res.applied
+	}
 	s.cfg.Remote.Share(ctx, web.Options{}, receipt)
 	return res, nil
 }
@@ -108,7 +111,7 @@ func (s factSource) apply(ctx context.Context, o web.Options, p *proposal) (res 
 		return res, err
 	}
 	done := &displaypb.ProposalApplied{Proposal: p.id, Refused: res.refused(), Contested: p.state == contested, Answer: res.answer().Append(nil)}
-	if _, _, err := s.commit(ctx, done); err != nil {
+	if res.applied, _, err = s.commit(ctx, done); err != nil {
 		s.cfg.Logger.Info("the rows of a proposal are committed, and will be sent again", "proposal", p.id, "error", err)
 	}
 	return res, nil
@@ -130,7 +133,7 @@ func (r *result) answer() *displaypb.ProposalAnswer {
 
 // outcomes are what became of the rows of an approved proposal. A list counts as one row.
 func (p *proposal) outcomes() []web.Outcome {
-	if p.state != approved {
+	if p.state != approved && p.state != contested || p.undone {
 		return nil
 	}
 	all := slices.Repeat([]web.Outcome{{Status: machine.Accepted}}, max(len(p.rows), 1))

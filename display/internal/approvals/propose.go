@@ -1,7 +1,6 @@
 package approvals
 
 import (
-	"context"
 	"crypto/sha256"
 	"encoding/base32"
 	"net/http"
@@ -46,7 +45,7 @@ type Proposed struct {
 // Propose makes a proposal of the rows that would be accepted if they were approved now. The
 // others are refused in their places.
 func (s *Service) Propose(r *http.Request, o web.Options, rows []Row) (Proposed, error) {
-	outcomes, err := s.judge(r.Context(), o, intakeRows(rows))
+	outcomes, err := s.judge(r, o, intakeRows(rows))
 	if err != nil {
 		return Proposed{}, err
 	}
@@ -55,7 +54,7 @@ func (s *Service) Propose(r *http.Request, o web.Options, rows []Row) (Proposed,
 
 // ProposeAll is Propose for rows that belong together: if one would be refused, that is the error.
 func (s *Service) ProposeAll(r *http.Request, o web.Options, rows []Row) (Proposed, error) {
-	outcomes, err := s.judge(r.Context(), o, intakeRows(rows))
+	outcomes, err := s.judge(r, o, intakeRows(rows))
 	if err != nil {
 		return Proposed{}, err
 	}
@@ -84,7 +83,7 @@ const anyApprover = access.Proven + "(approver)"
 
 // repeated is the outcomes of a request whose rows were all approved under its key; else nil.
 // Such rows are not judged again: what they committed may stand against them now.
-func (s *Service) repeated(ctx context.Context, o web.Options, rows []intake.Row) ([]web.Outcome, error) {
+func (s *Service) repeated(r *http.Request, o web.Options, rows []intake.Row) ([]web.Outcome, error) {
 	if !o.HasKey {
 		return nil, nil
 	}
@@ -94,16 +93,26 @@ func (s *Service) repeated(ctx context.Context, o web.Options, rows []intake.Row
 			outcomes[i].Status = machine.Duplicate
 		}
 	}
-	_, before, err := s.freeID(ctx, idOf(o, nil), good)
+	_, before, err := s.freeID(r, idOf(o, nil), good)
 	if err != nil || before == nil || before.state != approved || before.count < len(good) {
 		return nil, err
 	}
 	return outcomes, nil
 }
 
+// Done reports whether a request repeats, under its key, one whose rows were all approved and taken.
+// It is for a handler that cannot make those rows a second time.
+func (s *Service) Done(r *http.Request, o web.Options) (bool, error) {
+	if !o.HasKey || !web.Visit(r).Waits() {
+		return false, nil
+	}
+	_, before, err := s.freeID(r, idOf(o, nil), nil)
+	return err == nil && before != nil && before.state == approved && before.refused == 0, err
+}
+
 // judge says what would become of rows if somebody approved them now.
-func (s *Service) judge(ctx context.Context, o web.Options, rows []intake.Row) ([]web.Outcome, error) {
-	outcomes, err := s.repeated(ctx, o, rows)
+func (s *Service) judge(r *http.Request, o web.Options, rows []intake.Row) ([]web.Outcome, error) {
+	outcomes, err := s.repeated(r, o, rows)
 	if err != nil || outcomes != nil {
 		return outcomes, err
 	}
@@ -116,7 +125,7 @@ func (s *Service) judge(ctx context.Context, o web.Options, rows []intake.Row) (
 			return nil, err
 		}
 	}
-	return s.judgeNow(ctx, rows)
+	return s.judgeNow(r.Context(), rows)
 }
 
 func (s *Service) propose(r *http.Request, o web.Options, rows []Row, outcomes []web.Outcome) (Proposed, error) {
@@ -125,7 +134,7 @@ func (s *Service) propose(r *http.Request, o web.Options, rows []Row, outcomes [
 	if err != nil || len(content.Rows) == 0 {
 		return out, err
 	}
-	id, before, err := s.freeID(ctx, idOf(o, content), content.Rows)
+	id, before, err := s.freeID(r, idOf(o, content), content.Rows)
 	if err != nil {
 		return out, err
 	}
@@ -221,10 +230,11 @@ const maxRepeats = 32
 
 // freeID is the id that a request's proposal gets, and the proposal that has it already, if any.
 // A request that the earlier proposal does not cover is a new proposal, with the next id.
-func (s *Service) freeID(ctx context.Context, id string, rows []displaypb.ProposedRow) (_ string, before *proposal, err error) {
+func (s *Service) freeID(r *http.Request, id string, rows []displaypb.ProposedRow) (_ string, before *proposal, err error) {
+	ctx := r.Context()
 	err = s.read(ctx, func(v view) (err error) {
 		for range maxRepeats {
-			if before, err = s.find(ctx, v, id); err != nil || before == nil || before.covers(rows) {
+			if before, err = s.find(ctx, v, id); err != nil || before == nil || before.covers(web.Visit(r), rows) {
 				return err
 			}
 			id = hashID([]byte(id))
@@ -237,12 +247,15 @@ func (s *Service) freeID(ctx context.Context, id string, rows []displaypb.Propos
 // covers reports whether a proposal still stands for a repeat of its request that has these good
 // rows. A row that was refused before may be good by now, also in the place of one that was good.
 // The times in a repeat differ, so rows are compared by whom they are about.
-func (p *proposal) covers(rows []displaypb.ProposedRow) bool {
-	if p.state == withdrawn || p.state == expired {
+func (p *proposal) covers(v *access.Visit, rows []displaypb.ProposedRow) bool {
+	if p.state == withdrawn || p.state == expired || p.undone {
 		return false
 	}
 	if p.rows == nil {
 		return true
+	}
+	if !samePerson(p.by, v.Caller.Principal) && !slices.Contains(p.offices, v.Home()) {
+		return false // the office comes from the pass, so the same bytes are another decision
 	}
 	held := rowsByPerson(p.rows)
 	for person, n := range rowsByPerson(rows) {

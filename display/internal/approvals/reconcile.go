@@ -12,6 +12,7 @@ import (
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/jobs"
+	"qianma/display/internal/lines"
 	"qianma/display/rules"
 )
 
@@ -100,13 +101,13 @@ func (s gossipSource) planCarryOver(v machine.Reader, now int64) (steps []step) 
 	if s.cfg.Gossip.Lines == nil || s.cfg.Gossip.Lines.Lines() == 0 {
 		return nil
 	}
-	for _, l := range s.cfg.Gossip.list(now-lifetime+1, false) {
+	for _, l := range s.cfg.Gossip.List(now-lifetime+1, false) {
 		if recordOf(v, l.ID).made() == nil {
 			steps = append(steps, step{l.ID, func(ctx context.Context) error { return s.carryOver(ctx, l) }})
 		}
 	}
 	for id := range maps.Collect(indexWaiting.since(v, now-lifetime+1)) {
-		if end := s.cfg.Gossip.end(id); end != nil {
+		if end := s.cfg.Gossip.End(id); end != nil {
 			made := recordOf(v, id).first
 			steps = append(steps, step{id, func(ctx context.Context) error { return s.carryOverEnd(ctx, end, made) }})
 		}
@@ -114,18 +115,18 @@ func (s gossipSource) planCarryOver(v machine.Reader, now int64) (steps []step) 
 	return steps
 }
 
-func (s gossipSource) carryOver(ctx context.Context, l *line) error {
+func (s gossipSource) carryOver(ctx context.Context, l *lines.Line) error {
 	made := displaypb.ProposalMade{Proposal: l.ID, By: l.By, At: l.At.UnixMilli(), Office: "province"}
 	if len(l.Scopes) == 1 && rules.IsDivision(l.Scopes[0]) {
 		made.Office = l.Scopes[0]
 	}
-	_, err := factSource(s).store(ctx, made, l.content())
+	_, err := factSource(s).store(ctx, made, l.Content())
 	return err
 }
 
-func (s gossipSource) carryOverEnd(ctx context.Context, end *line, made displaypb.ID) error {
-	facts := []displaypb.Body{&displaypb.ProposalDecided{Proposal: end.ID, Made: made, Approved: end.Ended == endApproved, By: access.Proven + end.By, At: s.now(), Carrier: s.cfg.Carrier, Reason: end.Reason}}
-	if end.Ended == endApproved { // such a line is written after the rows
+func (s gossipSource) carryOverEnd(ctx context.Context, end *lines.Line, made displaypb.ID) error {
+	facts := []displaypb.Body{&displaypb.ProposalDecided{Proposal: end.ID, Made: made, Approved: end.Ended == lines.Approved, By: access.Proven + end.By, At: s.now(), Carrier: s.cfg.Carrier, Reason: end.Reason}}
+	if end.Ended == lines.Approved { // such a line is written after the rows
 		facts = append(facts, &displaypb.ProposalApplied{Proposal: end.ID, Refused: end.Refused, Answer: end.Answer})
 	}
 	_, _, err := s.commit(ctx, facts...)

@@ -62,6 +62,7 @@ func (s *Service) describe(p *proposal, content *displaypb.ProposalContent) erro
 		if w, ok := f.(*displaypb.ListWithdrawn); ok {
 			p.list = w.List
 		}
+		p.undone = p.undone || p.state == contested && len(k.Restore(f)) > 0
 		p.facts = append(p.facts, f)
 	}
 	return nil

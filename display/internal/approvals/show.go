@@ -50,6 +50,8 @@ type shown struct {
 	Reason      string     `json:"reason,omitempty"` // of the refusal
 	DecidedAt   kinds.Time `json:"decided_at,omitzero"`
 	Rejected    int        `json:"rejected,omitempty"` // rows, after the approval
+	Remarked    int        `json:"remarked,omitempty"` // rows that were taken with a remark
+	Undone      bool       `json:"undone,omitempty"`   // it is contested, and does not count
 }
 
 var stateNames = [...]string{waiting: "waiting", committing: "approved", approved: "approved", withdrawn: "withdrawn", expired: "expired", contested: "contested"}
@@ -70,7 +72,7 @@ func (s viewer) brief(ctx context.Context, v *access.Visit, p *proposal) (shown,
 	out := shown{
 		Proposal: p.id, By: p.by, At: kinds.Time(p.at), Until: kinds.Time(p.at + lifetime), Offices: append([]string{}, p.offices...), Count: p.count,
 		Facts: append([]preview.Row{}, p.heading...), State: stateNames[p.state], Role: cmp.Or(p.role, access.Approver).String(),
-		ApprovedBy: p.approvedBy, WithdrawnBy: p.withdrawnBy, Reason: p.reason, DecidedAt: kinds.Time(p.decidedAt), Rejected: p.refused,
+		ApprovedBy: p.approvedBy, WithdrawnBy: p.withdrawnBy, Reason: p.reason, DecidedAt: kinds.Time(p.decidedAt), Rejected: p.refused, Undone: p.undone,
 	}
 	if p.state == withdrawn && p.reason != "" {
 		out.State, out.RefusedBy, out.WithdrawnBy = "refused", p.withdrawnBy, ""
@@ -82,7 +84,7 @@ func (s viewer) brief(ctx context.Context, v *access.Visit, p *proposal) (shown,
 			out.Facts = append(out.Facts, row)
 		}
 	}
-	out.Totals = totals.Sorted()
+	out.Totals, out.Remarked = totals.Sorted(), s.addOutcomes(p, out.Facts, 0)
 	if p.state != waiting {
 		return out, nil
 	}
@@ -161,13 +163,29 @@ func (s viewer) factRows(ctx context.Context, p *proposal, after string, out *sh
 	if err != nil {
 		return err
 	}
-	for i, o := range p.outcomes() {
-		if i >= from && i < to && o.Status == machine.Rejected {
-			rows[i-from].Rejected = o.Code
-		}
-	}
+	s.addOutcomes(p, rows, from)
 	out.Facts = append([]preview.Row{}, rows...)
 	return nil
+}
+
+// addOutcomes adds what the approver was told to the rows of a proposal from a place on. It counts the remarks of all rows.
+func (s viewer) addOutcomes(p *proposal, rows []preview.Row, from int) (remarked int) {
+	for i, o := range p.outcomes() {
+		if o.Code == "" {
+			continue
+		}
+		row := new(preview.Row)
+		if i >= from && i-from < len(rows) {
+			row = &rows[i-from]
+		}
+		if row.Message = s.refusal(o.Code).Message; o.Status == machine.Rejected {
+			row.Rejected = o.Code
+		} else {
+			row.Remark = o.Code
+			remarked++
+		}
+	}
+	return remarked
 }
 
 // listRows adds the rows of the list that is to come into force or to end. The first page begins

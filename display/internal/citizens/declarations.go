@@ -145,6 +145,7 @@ func (h *Handler) correct(req *office.Request, in *correctInput) error {
 	} else if !known {
 		req.Offices = []string{req.Visit.Home()}
 	}
+	document := req.DocumentFact(person, in.Document)
 	person = under
 	row := h.RowOf(&displaypb.Corrected{Person: displaypb.Person(person), Target: target, Operator: in.Operator, Reason: in.Reason, At: rest.TimeOr(in.At, req.At)})
 	held, err := req.ViewOf(person)
@@ -157,7 +158,7 @@ func (h *Handler) correct(req *office.Request, in *correctInput) error {
 	moves := false
 	rules.EachApplication(held, displaypb.Person(person), func(_ *displaypb.CitizenApplied, id displaypb.ID) { moves = moves || id == target })
 	if req.Visit.Waits() && (stored.IsDeclaration(held, displaypb.Person(person), target) || moves && req.RestrictedSince(person) != never) {
-		return req.Propose([]office.Row{row})
+		return req.Propose([]office.Row{row}, document)
 	}
 	return req.SubmitOne(audited(req, row, "corrected", person))
 }

@@ -56,6 +56,8 @@ type Row struct {
 	ReplacedBy     string            `json:"replaced_by,omitempty"` // of a rule set: the scheduled one that takes its place at Until
 	CallsOff       string            `json:"calls_off,omitempty"`   // of a rule set: the scheduled one that it keeps from beginning
 	Rejected       string            `json:"rejected,omitempty"`    // the code that it was refused with after its approval
+	Remark         string            `json:"remark,omitempty"`      // the code that it was taken with
+	Message        string            `json:"message,omitempty"`     // of either code
 }
 
 // Brief is a fact's row without what has to be looked up.

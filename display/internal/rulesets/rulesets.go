@@ -156,6 +156,11 @@ func (h *Handler) takeBack(req *office.Request, in *takeBackInput) error {
 	if err := in.sign(req); err != nil {
 		return err
 	}
+	if done, err := h.Approvals.Done(req.HTTP, req.Options); err != nil {
+		return err
+	} else if done {
+		return req.SubmitOne(office.Held())
+	}
 	all, sets, _, err := h.published(req.Context)
 	if err != nil {
 		return err

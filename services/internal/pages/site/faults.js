@@ -38,7 +38,7 @@ const FAULTS = {
   appeal_closed: "此申诉已有答复", appeal_unknown: "没有找到此申诉，请刷新", task_unknown: "没有找到此任务，请刷新", task_closed: "此任务已办结", task_taken: "已有其他人认领", not_in_charge: "请先认领", act_invalid: "此任务不能这样办理", invalid_phone: "电话号码不对",
   cell_unread: "此行的日期或解除条件无法识别，仍按上一版执行，可能提前解除。如有变化，请写成 2022-03-08、两次阴性 这样的格式后重新上传",
   begins_again: "此人曾因同一原因在本名单中，其后改过原因：期限将重新起算，已解除的也会再被管控。如果中间那一版写错了，请先撤回它",
-  version_taken: "其间已发布了另一套规则，请刷新后重新起草",
+  version_taken: "其间已发布了另一套规则，请刷新后重新起草", other_row_refused: "同一事项的另一行不能办理，此行也没有生效",
   division_invalid: "区划代码不对，请填 6、9 或 12 位数字", time_out_of_range: "时间不对，请核对日期和设备时钟", period_invalid: "期限不对：应在一年以内", text_length: "文字缺失或太长", too_many: "此人的管控记录已满",
 };
 

@@ -25,8 +25,12 @@ function proposalSummary(p) {
 }
 
 const PROPOSAL_TONES = { waiting: "warn", approved: "good", refused: "bad", contested: "bad" };
-const proposalState = (p) => p.rejected > 0 ? ui.tag("bad", ui.t("approvedInVain", p.rejected)) :
-  [ui.tag(PROPOSAL_TONES[p.state], word("proposalStates", p.state)), " ", p.state === "refused" && p.reason];
+function proposalState(p) {
+  const state = ui.tag(PROPOSAL_TONES[p.state], word("proposalStates", p.state));
+  const odd = p.rejected > 0 ? ui.tag("bad", ui.t("approvedInVain", p.rejected)) : p.remarked > 0 && ui.tag("warn", ui.t("approvedWithRemarks", p.remarked));
+  if (p.state === "contested") return [state, " ", dotted(p.reason, p.undone ? ui.t("approvalUndone") : ui.t("approvalStands")), " ", odd];
+  return odd || [state, " ", p.state === "refused" && p.reason];
+}
 const proposalProgress = (p) => [proposalState(p), " ", p.state === "waiting" ? ui.t("lapses", ui.when(p.until)) :
   dotted(staff(p.approved_by || p.refused_by || p.withdrawn_by), p.decided_at && ui.when(p.decided_at))];
 
@@ -47,6 +51,8 @@ function proposedEffect(f) {
     (f.lifts || []).map((r) => ui.el("div", {}, ui.t("lifts", dotted(reasonWord(r.reason), r.source && placeName(r.source), r.from && ui.when(r.from), r.until && ui.when(r.until))))),
     (f.remains || []).map((r) => ui.el("div", {}, ui.tag("warn", ui.t("remains", dotted(reasonWord(r.reason), r.source && placeName(r.source)))))),
     (f.changes || []).filter((c) => c.path !== "takes_back").map((c) => ui.el("div", {}, `${settingName(c.path)}: ${value(c.from)} → ${value(c.to)}`)),
+    f.scope && f.scope !== "province" && ui.notice("warn", "", f.scope === "national" ? ui.t("holdsNationally") : ui.t("holdsIn", grantedPlace(f.scope))),
+    f.negatives > 0 && ui.el("div", {}, ui.t("endsByNegatives", f.negatives)),
     f.last_contact && ui.el("div", {}, ui.t("contactOn", ui.when(new Date(f.last_contact) - 1, { day: true }))),
     f.calls_off && ui.notice("warn", "", ui.t("rulesCalledOff", f.calls_off)),
     f.replaced_by && ui.notice("warn", "", ui.t("rulesReplaced", f.replaced_by)),
@@ -54,7 +60,8 @@ function proposedEffect(f) {
     f.unnamed && ui.notice("warn", "", f.unnamed),
     f.swabTo && ui.el("div", { class: "by-swab" }, ui.t("bySwab"), levelTag(f.swabFrom), " → ", levelTag(f.swabTo)),
     (f.marks || []).map((mark) => [ui.tag("bad", word("marks", mark)), " "]),
-    f.doubtful && ui.tag("warn", ui.t("doubtfulNumber")), f.rejected && ui.tag("bad", faultOf({ code: f.rejected })),
+    f.doubtful && ui.tag("warn", ui.t("doubtfulNumber")), f.rejected && ui.tag("bad", faultOf({ code: f.rejected, message: f.message || f.rejected })),
+    f.remark && ui.notice("warn", ui.t("atApproval"), rowsOutcome({ rows: [{ status: "accepted", code: f.remark, message: f.message }] }).text),
   ];
 }
 

@@ -92,7 +92,9 @@ Object.assign(TEXTS.zh, {
   marks: {
     graver: "比规则更重", longer: "比规则更长",
   },
-  approvedInVain: (n) => `已批准，但 ${n} 条没有生效`,
+  approvedInVain: (n) => `已批准，但 ${n} 条没有生效`, approvedWithRemarks: (n) => `已批准，但 ${n} 条有提示，请查看`, atApproval: "批准时的提示",
+  approvalUndone: "批准无效，原有限制不变", approvalStands: "批准仍然有效",
+  holdsIn: (place) => `生效地区：${place}`, holdsNationally: "全国有效", endsByNegatives: (n) => `${n} 次阴性后提前解除`,
   proposalStates: {
     waiting: "待审批", approved: "已批准", refused: "已驳回", withdrawn: "已撤回", expired: "已过期", contested: "既被批准又被撤回",
   },
@@ -402,7 +404,9 @@ Object.assign(TEXTS.en, {
   marks: {
     graver: "Graver than the rules", longer: "Longer than the rules",
   },
-  approvedInVain: (n) => `Approved, with ${n} not in force`,
+  approvedInVain: (n) => `Approved, with ${n} not in force`, approvedWithRemarks: (n) => `Approved, with remarks on ${n}`, atApproval: "At its approval",
+  approvalUndone: "The approval does not count: nothing is lifted", approvalStands: "The approval stands",
+  holdsIn: (place) => `Holds in ${place} only`, holdsNationally: "Holds in the whole country", endsByNegatives: (n) => `Negative tests that end it early: ${n}`,
   proposalStates: {
     waiting: "Waiting", approved: "Approved", refused: "Refused", withdrawn: "Withdrawn", expired: "Expired", contested: "Approved and withdrawn at once",
   },

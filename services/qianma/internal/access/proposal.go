@@ -14,7 +14,8 @@ import (
 type proposal struct {
 	Proposal, By, At, Until, State, Reason, Next string
 	Scopes                                       []string
-	Count, Rejected                              int
+	Undone                                       bool
+	Count, Rejected, Remarked                    int
 	Facts                                        []proposedRow
 	Totals                                       []struct {
 		Kind, Level, Reason string
@@ -30,6 +31,7 @@ type proposal struct {
 type proposedRow struct {
 	Kind, List, Person, Name, Number, Other, Level, Reason, Evidence string
 	From, Until, Source, Scope, Reference, Tube, Rejected            string
+	Remark, Message                                                  string
 	Negatives                                                        int
 	Doubtful                                                         bool
 	Restrictions, Marks                                              []string
@@ -80,20 +82,35 @@ func (p *proposal) printHead(out *term.Output) {
 func (p *proposal) standing() string {
 	switch p.State {
 	case "approved":
-		if p.Rejected > 0 {
-			return fmt.Sprintf("approved by %s, and %d rows were refused", p.ApprovedBy, p.Rejected)
-		}
-		return "approved by " + p.ApprovedBy
+		return "approved by " + p.ApprovedBy + p.exceptions()
 	case "refused":
 		return "refused by " + p.RefusedBy + ": " + p.Reason
 	case "withdrawn":
 		return "withdrawn by " + p.WithdrawnBy
 	case "contested":
-		return "approved by " + p.ApprovedBy + " at one carrier, and withdrawn by " + p.WithdrawnBy + " at the other"
+		ended, outcome := "withdrawn by "+p.WithdrawnBy, "stands"+p.exceptions()
+		if p.Reason != "" {
+			ended = "refused by " + cmp.Or(p.RefusedBy, p.WithdrawnBy) + " (" + p.Reason + ")"
+		}
+		if p.Undone {
+			outcome = "does not count"
+		}
+		return "approved by " + p.ApprovedBy + " at one carrier, and " + ended + " at the other: the approval " + outcome
 	case "waiting", "": // release 0.2 names no state
 		return "waits until " + local(p.Until)
 	}
 	return p.State
+}
+
+// exceptions counts the rows of an approval that were not plainly taken.
+func (p *proposal) exceptions() (text string) {
+	if p.Remarked > 0 {
+		text = fmt.Sprintf(", with remarks on %d of its rows", p.Remarked)
+	}
+	if p.Rejected > 0 {
+		text += fmt.Sprintf(", and %d rows were refused", p.Rejected)
+	}
+	return text
 }
 
 func (p *proposal) printRows(out *term.Output) {
@@ -105,6 +122,9 @@ func (p *proposal) printRows(out *term.Output) {
 			marks = out.Paint(term.Warn, strings.ToUpper(strings.Join(r.Marks, " and "))+" than the rules")
 		}
 		out.Printf("  %s: %s\n", words(r.Kind, r.RuleSet, named("takes back", r.TakesBack), r.List, who, other), words(r.terms(), marks, out.Paint(term.Bad, named("refused:", r.Rejected))))
+		if r.Message != "" {
+			out.Printf("    %s\n", out.Paint(term.Warn, "at its approval: "+r.Message+" ("+cmp.Or(r.Rejected, r.Remark)+")"))
+		}
 		if r.SampledAt != "" {
 			out.Printf("    swabbed %s\n", words(named("at site", r.Source), "on", local(r.SampledAt)))
 		}

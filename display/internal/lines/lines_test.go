@@ -1,4 +1,4 @@
-package approvals
+package lines
 
 import (
 	"os"
@@ -18,10 +18,10 @@ func TestLinesOfRelease03AreRead(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if l := g.end("a"); l == nil || l.Ended != endApproved || l.By != "li" || l.Refused != 2 || string(l.Answer) != "\x01\x02" {
+	if l := g.End("a"); l == nil || l.Ended != Approved || l.By != "li" || l.Refused != 2 || string(l.Answer) != "\x01\x02" {
 		t.Errorf("the approval: %+v", l)
 	}
-	if l := g.end("b"); l == nil || l.Ended != endWithdrawn || l.Reason != "no evidence" {
+	if l := g.End("b"); l == nil || l.Ended != Withdrawn || l.Reason != "no evidence" {
 		t.Errorf("the refusal: %+v", l)
 	}
 }
