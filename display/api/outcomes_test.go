@@ -121,3 +121,17 @@ func TestACorrectionShowsTheNumberThatWasTyped(t *testing.T) {
 		t.Errorf("%+v", row)
 	}
 }
+
+func TestARowThatIsGoodByNowIsNoRepeatOfItsPersonsOther(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	row := func(reference string) string {
+		return fmt.Sprintf(`{"person":%q,"reference":%q,"reason":"well","evidence":"form 9"}`, p, reference)
+	}
+	body := `{"rows":[` + row("a") + "," + row("b") + "]}"
+	for _, reference := range []string{"a", "b"} {
+		g.restrict(p, `,"reference":"`+reference+`"`)
+		id := g.underOneKey(maker, "/v1/releases/batch", body, "awaits_approval")
+		g.mustDecide(first, g.underOneKey(maker, "/v1/releases/batch", body, id), false)
+		g.colours("green", p)
+	}
+}

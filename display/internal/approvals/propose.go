@@ -3,6 +3,7 @@ package approvals
 import (
 	"crypto/sha256"
 	"encoding/base32"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -93,7 +94,7 @@ func (s *Service) repeated(r *http.Request, o web.Options, rows []intake.Row) ([
 			outcomes[i].Status = machine.Duplicate
 		}
 	}
-	_, before, err := s.freeID(r, idOf(o, nil), good)
+	_, before, err := s.freeID(r, idOf(o, nil), good, len(rows))
 	if err != nil || before == nil || before.state != approved || before.count < len(good) {
 		return nil, err
 	}
@@ -106,7 +107,7 @@ func (s *Service) Done(r *http.Request, o web.Options) (bool, error) {
 	if !o.HasKey || !web.Visit(r).Waits() {
 		return false, nil
 	}
-	_, before, err := s.freeID(r, idOf(o, nil), nil)
+	_, before, err := s.freeID(r, idOf(o, nil), nil, 0)
 	return err == nil && before != nil && before.state == approved && before.refused == 0, err
 }
 
@@ -134,7 +135,7 @@ func (s *Service) propose(r *http.Request, o web.Options, rows []Row, outcomes [
 	if err != nil || len(content.Rows) == 0 {
 		return out, err
 	}
-	id, before, err := s.freeID(r, idOf(o, content), content.Rows)
+	id, before, err := s.freeID(r, idOf(o, content), content.Rows, len(rows))
 	if err != nil {
 		return out, err
 	}
@@ -230,11 +231,11 @@ const maxRepeats = 32
 
 // freeID is the id that a request's proposal gets, and the proposal that has it already, if any.
 // A request that the earlier proposal does not cover is a new proposal, with the next id.
-func (s *Service) freeID(r *http.Request, id string, rows []displaypb.ProposedRow) (_ string, before *proposal, err error) {
+func (s *Service) freeID(r *http.Request, id string, rows []displaypb.ProposedRow, sent int) (_ string, before *proposal, err error) {
 	ctx := r.Context()
 	err = s.read(ctx, func(v view) (err error) {
 		for range maxRepeats {
-			if before, err = s.find(ctx, v, id); err != nil || before == nil || before.covers(web.Visit(r), rows) {
+			if before, err = s.find(ctx, v, id); err != nil || before == nil || before.covers(web.Visit(r), rows, sent) {
 				return err
 			}
 			id = hashID([]byte(id))
@@ -246,8 +247,9 @@ func (s *Service) freeID(r *http.Request, id string, rows []displaypb.ProposedRo
 
 // covers reports whether a proposal still stands for a repeat of its request that has these good
 // rows. A row that was refused before may be good by now, also in the place of one that was good.
-// The times in a repeat differ, so rows are compared by whom they are about.
-func (p *proposal) covers(v *access.Visit, rows []displaypb.ProposedRow) bool {
+// The times in a repeat differ, so rows are compared by whom they are about; if the proposal
+// lacks some of the rows that were sent, also by what.
+func (p *proposal) covers(v *access.Visit, rows []displaypb.ProposedRow, sent int) bool {
 	if p.state == withdrawn || p.state == expired || p.undone {
 		return false
 	}
@@ -257,21 +259,38 @@ func (p *proposal) covers(v *access.Visit, rows []displaypb.ProposedRow) bool {
 	if !samePerson(p.by, v.Caller.Principal) && !slices.Contains(p.offices, v.Home()) {
 		return false // the office comes from the pass, so the same bytes are another decision
 	}
-	held := rowsByPerson(p.rows)
-	for person, n := range rowsByPerson(rows) {
-		if n > held[person] {
+	held := countSubjects(p.rows, sent > p.count)
+	for about, n := range countSubjects(rows, sent > p.count) {
+		if n > held[about] {
 			return false
 		}
 	}
 	return p.count-p.refused >= len(rows)
 }
 
-func rowsByPerson(rows []displaypb.ProposedRow) map[displaypb.Person]int {
-	count := map[displaypb.Person]int{}
+// subject is what a row is about.
+type subject struct {
+	person displaypb.Person
+	what   string
+}
+
+func countSubjects(rows []displaypb.ProposedRow, exact bool) map[subject]int {
+	count := map[subject]int{}
 	for _, row := range rows {
-		if f, err := displaypb.Decode(row.Command); err == nil {
-			count[f.PersonOf()]++
+		f, err := displaypb.Decode(row.Command)
+		if err != nil {
+			continue
 		}
+		about := subject{person: f.PersonOf()}
+		if exact {
+			switch f := f.(type) { // the kinds that come in batches
+			case *displaypb.Released:
+				about.what = fmt.Sprint(f.Restrictions)
+			case *displaypb.Restricted:
+				about.what = fmt.Sprintf("%q %q %q %d", f.Source, f.Reference, f.Evidence, f.Cause)
+			}
+		}
+		count[about]++
 	}
 	return count
 }
