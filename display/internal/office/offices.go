@@ -10,6 +10,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
+	"qianma/display/internal/decisions"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/rest"
 	"qianma/display/rules"
@@ -59,7 +60,7 @@ func (req *Request) authorize(rows []Row) error {
 		}
 		if row.kind != nil {
 			row.offices = slices.DeleteFunc(row.kind.Offices(held, row.fact), func(o string) bool {
-				return o == req.Delegated || o != kinds.Province && !rules.IsDivision(o) // the judge refuses what is no division
+				return decisions.Office(o) == decisions.Office(req.Delegated) || o != kinds.Province && !rules.IsDivision(o) // the judge refuses what is no division
 			})
 		}
 		row.offices = append(row.offices, req.Offices...)
