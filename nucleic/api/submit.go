@@ -3,6 +3,7 @@ package api
 import (
 	"net/http"
 	"regexp"
+	"slices"
 	"strings"
 
 	"qianma/cluster/access"
@@ -135,10 +136,15 @@ func (a *API) submitOne(w http.ResponseWriter, r *http.Request, o web.Options, o
 	}
 	outcomes := []web.Outcome{{Status: receipt.Rows[0].Status, Code: receipt.Rows[0].Code}}
 	a.record(r, rows, outcomes)
+	if receipt.Replayed {
+		if err := a.markEnded(r, rows, outcomes); err != nil {
+			return err
+		}
+	}
 	announce(w, outcomes)
 	if changed, err := a.markSuperseded(r, rows, outcomes); err != nil {
 		return err
-	} else if changed {
+	} else if changed || receipt.Replayed {
 		receipt.Rows = []machine.Row{{Status: outcomes[0].Status, Code: outcomes[0].Code}}
 	}
 	a.lead(w, one.Shard)
@@ -177,6 +183,11 @@ func (a *API) submit(w http.ResponseWriter, r *http.Request, o web.Options, rows
 		return err
 	}
 	a.record(r, rows, outcomes)
+	if slices.ContainsFunc(receipts, func(r machine.Receipt) bool { return r.Replayed }) {
+		if err := a.markEnded(r, rows, outcomes); err != nil {
+			return err
+		}
+	}
 	announce(w, outcomes)
 	if _, err := a.markSuperseded(r, rows, outcomes); err != nil {
 		return err
