@@ -58,6 +58,7 @@ type API struct {
 	sync     func(ctx context.Context, shard int) bool
 	files    fileService
 	intake   intake.Intake
+	enforced bool // by the server that it is registered with
 }
 
 // New returns the door.

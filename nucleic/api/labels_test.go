@@ -56,7 +56,7 @@ func TestARerunOfAUseWithItsOwnResultIsNoStray(t *testing.T) {
 		c.booth.atOnce("/v1/registrations", c.swabAt(n+1, hours))
 		c.lab.atOnce("/v1/results", resultAt("negative", hours+2))
 	}
-	c.lab.atOnce("/v1/results", resultAt("positive", -2, "revision", 2))
+	c.lab.atOnce("/v1/results", resultAt("positive", -2, "revision", 2, "received_at", newReception))
 	if got := strayCounties(t, c.door); got != nil {
 		t.Errorf("strays in %v", got)
 	}
@@ -97,7 +97,8 @@ func TestARerunIsItsLabsWhileAnotherHasTheNextUse(t *testing.T) {
 	c.booth.atOnce("/v1/registrations", c.swabAt(1, -30))
 	c.lab.atOnce("/v1/results", resultAt("positive", -28, "received_at", received))
 	c.boothA.atOnce("/v1/registrations", c.swabAt(2, -6, "site", siteA))
-	c.lab.atOnce("/v1/results", resultAt("negative", -5, "received_at", received, "status", "corrected"))
+	c.lab.refused(422, rules.UseUnclear, "POST", "/v1/results", resultAt("negative", -5, "received_at", received, "status", "corrected"))
+	c.lab.atOnce("/v1/results", resultAt("negative", -28, "reported_at", stamp(-5*time.Hour), "status", "corrected"))
 	c.officer.lists(takenBack, 1)
 	c.lab.atOnce("/v1/results", resultAt("positive", -4, "received_at", received, "status", "corrected"))
 	c.officerA.lists(withoutResult, 1)
@@ -105,9 +106,9 @@ func TestARerunIsItsLabsWhileAnotherHasTheNextUse(t *testing.T) {
 		t.Errorf("while the next use has no result: strays in %v", got)
 	}
 	c.lab2.atOnce("/v1/results", resultAt("negative", -3, "lab", "lab-2"))
-	if got := strayCounties(t, c.door); got != nil {
-		t.Errorf("strays in %v", got)
-	}
+	c.uses("positive negative", countyA) // lab-1 may have confirmed the next tube
+	c.approverA.atOnce("/v1/approvals", m{"proposal": c.lab.waits("/v1/results", resultAt("negative", -3))})
+	c.uses("positive negative")
 }
 
 func TestAPositiveWithTheWrongDayIsAStray(t *testing.T) {
@@ -228,7 +229,7 @@ func TestAProposalShowsTheSwabOfItsOwnUse(t *testing.T) {
 			t.Errorf("%q, want %q", got, want)
 		}
 	}
-	shown(c.lab2.waits("/v1/results", resultAt("negative", -1, "lab", "lab-2", "revision", 2)), "-5 positive negative")
+	shown(c.lab2.waits("/v1/results", resultAt("negative", -2, "lab", "lab-2", "revision", 2)), "-5 positive negative")
 	shown(c.booth.waits("/v1/corrections", c.void(1, "rebind", m{"person": c.someone(1), "pool": 5})), "-30 negative none", "-5 positive pool_positive")
 	yesterday := c.booth.waits("/v1/corrections", c.void(1, "rebind", m{"person": c.someone(2), "sampled_at": stamp(-30 * time.Hour)}))
 	c.approver.shows("/v1/approvals/"+yesterday, false, `"path":"pool"`, `"path":"sampled_at"`)
@@ -241,7 +242,7 @@ func TestCorrectionsOfALaterUseTakeNoPositiveBack(t *testing.T) {
 	c.booth.atOnce("/v1/registrations", c.swab(2))
 	c.booth.atOnce("/v1/corrections", c.void(2, "rebind", m{"person": c.someone(3)}))
 	c.lab.atOnce("/v1/results", resultAt("invalid", -3))
-	c.lab.atOnce("/v1/results", resultAt("negative", -2, "revision", 2))
+	c.lab.atOnce("/v1/results", resultAt("negative", -2, "revision", 2, "received_at", stamp(-4*time.Hour)))
 	c.officer.shows(takenBack, false, "TUBE1")
 	c.shows(takenBack, false, "TUBE1")
 	c.lab.atOnce("/v1/results", resultAt("negative", -26, "status", "corrected", "reported_at", stamp(0)))
@@ -320,6 +321,7 @@ func TestARerunIsWeighedInItsUseHoweverManySwabsFollow(t *testing.T) {
 	}
 	c.lab.atOnce("/v1/results", resultAt("positive", -142, "received_at", received))
 	c.lab2.atOnce("/v1/results", resultAt("negative", -22, "lab", "lab-2"))
+	c.approver.atOnce("/v1/approvals", m{"proposal": c.lab.waits("/v1/results", resultAt("negative", -22))})
 	c.lab2.waits("/v1/results", resultAt("negative", -21, "lab", "lab-2", "revision", 2, "received_at", received))
 	c.lab.atOnce("/v1/results", resultAt("negative", -20, "status", "corrected", "received_at", received))
 	c.lab.atOnce("/v1/results", resultAt("negative", -20, "status", "withdrawn"))

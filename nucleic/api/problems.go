@@ -68,6 +68,8 @@ var table = map[string]words{
 	rules.NothingWithdrawn:  {"the withdrawal is kept, but takes nothing back: no result of this lab and test counts here that was reported before it", "compare tube, lab, outcome and times with the result; if that is still to come, it will not count"},
 	rules.CorrectionUnclear: {"by its time of testing this corrects nothing: the tube was used again after the lab's last result", "send it with tested_at of the result that it corrects; if it is about the new swabs, send it as final"},
 	rules.NothingCorrected:  {"the result counts for the tube's new swabs, and the lab's result of the use before stands", "if it is to correct that one, withdraw it, and send it with tested_at of that result"},
+	rules.UseUnclear:        {"the label was used more than once, and the row does not say which tube it is about; it is not kept", "send it with tested_at of that tube's first result, whichever lab reported that, and without received_at; if the tube has no result yet, send it as final with revision 1"},
+	rules.UseInDoubt:        {"the result counts, but perhaps for the wrong people: the label was used more than once, and the row does not say which tube it is about. The county has a task", "see its use in GET /v1/tubes/{tube}; if that is wrong, void it and send the next revision with tested_at of the right tube's first result, or revision 1 if that has none"},
 	rules.OtherSwabsVoided:  {"the person had several swabs under this label, and a correction voids all of them", "look at the tube; send a swab that was right again, with revision one higher"},
 	rules.WithdrawalUnclear: {"it is not clear which result is withdrawn, so none is", "send it again with tested_at of the result and reported_at of the withdrawal"},
 	rules.UpgradeUnfinished: {"not every process of the province knows corrected and withdrawn results yet, or changes that wait for a second person", "finish the upgrade of both carriers, then send it again; the lab that has the tube may send a higher revision, or a correction that voids its result"},
@@ -91,7 +93,7 @@ var table = map[string]words{
 
 	rules.AwaitsApproval:   {"waits for a second person, and is not in force: it changes a result or a row that is not the sender's alone", "have an approver of the county see to it (qianma access waiting); GET /v1/approvals?mine=true says what became of it"},
 	rules.InvalidDecision:  {"a proposal is approved, refused or withdrawn, and not two of these", "send either refuse with a reason, or withdraw, or neither"},
-	rules.ProposalEnded:    {"the proposal waits no longer: it was decided, or has expired", "GET /v1/approvals/{proposal} says what became of it; send the change again if it is still wanted"},
+	rules.ProposalEnded:    {"the proposal waits no longer: it was decided, or has expired", "GET /v1/approvals/{proposal} says what became of it; send the change again, under a new key, if it is still wanted"},
 	rules.ProposalOutdated: {"the tube has changed, so the proposal would no longer do what it shows; nothing was approved", "refuse it, and have the change sent again"},
 	rules.OwnProposal:      {"nobody approves what they proposed, or a change of a tube that they had a part in", "have another approver approve it"},
 

@@ -42,7 +42,10 @@ func (a *API) routes() []web.Route {
 }
 
 // Register adds the endpoints to a server.
-func (a *API) Register(s *web.Server) { s.Mount(a.routes()...) }
+func (a *API) Register(s *web.Server) {
+	a.enforced = s.Enforced()
+	s.Mount(a.routes()...)
+}
 
 // Rules says who may use each route. openapi.yaml says the same in x-roles and x-scope.
 var Rules = web.RulesOf(new(API).routes())

@@ -27,7 +27,11 @@ func (a *API) Swabs(ctx context.Context, request []byte) ([]byte, error) {
 				swabs = append(swabs, nucleicpb.Swab{Tube: code, Person: m.Person, SampledAt: m.SampledAt, Division: q.countyOf(&m.Registered)})
 			}
 		}
-		for _, m := range t.Strays() {
+		strays := t.Strays
+		if a.enforced {
+			strays = t.StraysAndDoubts
+		}
+		for _, m := range strays() {
 			swabs = append(swabs, nucleicpb.Swab{Tube: code, Person: make([]byte, nucleicpb.PersonSize), SampledAt: m.SampledAt, Division: q.countyOf(&m)})
 		}
 	}

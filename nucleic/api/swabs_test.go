@@ -69,7 +69,7 @@ func TestAPositiveBehindVoidSwabsIsAStray(t *testing.T) {
 	}
 }
 
-func strayCounties(t *testing.T, d *door) (counties []string) {
+func strayCounties(t testing.TB, d *door) (counties []string) {
 	t.Helper()
 	raw, err := d.api.Swabs(t.Context(), []byte(`["TUBE1"]`))
 	var swabs []nucleicpb.Swab

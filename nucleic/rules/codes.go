@@ -39,6 +39,7 @@ const (
 	ResultSuperseded  = "result_superseded"   // with Accepted
 	NothingWithdrawn  = "nothing_withdrawn"   // with Accepted
 	NothingCorrected  = "nothing_corrected"   // with Accepted
+	UseInDoubt        = "use_in_doubt"        // with Accepted
 	OtherSwabsVoided  = "other_swabs_voided"  // with Accepted
 	TubeUnknown       = "tube_unknown"        // from here on: what is held says no
 	TubeFull          = "tube_full"           // one swab more than the pool
@@ -56,6 +57,7 @@ const (
 	WithdrawalUnclear = "withdrawal_unclear"
 	CorrectionUnclear = "correction_unclear"
 	RevisionUnclear   = "revision_unclear"
+	UseUnclear        = "use_unclear"
 	AlreadyCorrected  = "already_corrected"
 	RebindWithoutBind = "rebind_of_result"
 	UpgradeUnfinished = "upgrade_unfinished"
@@ -76,5 +78,5 @@ var Codes = []string{
 	ResultConflict, TubeUsedAgain, TubeUnregistered, TubeUnknown, TubeFull, TubeSealed, TubeCrowded, PoolMismatch, SwabUnclear, CountMismatch, BoxFull,
 	RegistrationVoid, RegistrationNone, ResultVoid, ResultNone, ResultAmbiguous, AlreadyCorrected, RebindWithoutBind,
 	InvalidStatus, ResultSuperseded, NothingWithdrawn, WithdrawalUnclear, UpgradeUnfinished, NothingCorrected, CorrectionUnclear, RevisionUnclear, OtherSwabsVoided,
-	AwaitsApproval, InvalidDecision, ProposalEnded, ProposalOutdated, OwnProposal,
+	UseUnclear, UseInDoubt, AwaitsApproval, InvalidDecision, ProposalEnded, ProposalOutdated, OwnProposal,
 }

@@ -165,7 +165,7 @@ func (w *weighing) takesTwo(f *nucleicpb.Fact, asLab bool) bool {
 		if w.before.has(res.Lab, &res) {
 			return w.weakens(res.Lab)
 		}
-		finds := f.Result() != nil && res.Status != nucleicpb.StatusWithdrawn && res.Outcome != nucleicpb.OutcomeNegative
+		finds := f.Result() != nil && isFinding(&res)
 		return !finds || w.weakens(nil)
 	})
 }

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"encoding/base32"
 	"fmt"
@@ -44,7 +45,15 @@ func (m *Machine) decideSubmitted(r machine.Reader, at int64, s nucleicpb.Submit
 		return rejected(Malformed)
 	}
 	w := m.weigh(r, m.tube(r, f.Tube()), f)
-	switch waits := w.takesTwo(f, s.AsLab != 0); {
+	waits := w.takesTwo(f, s.AsLab != 0)
+	if doubted, held := m.doubt(r, f.Result()); doubted {
+		finds := isFinding(f.Result())
+		if !finds && !held {
+			return rejected(UseUnclear)
+		}
+		waits, d.Code = waits || !finds || w.weakens(nil), cmp.Or(d.Code, UseInDoubt)
+	}
+	switch {
 	case f.Kind == nucleicpb.KindRegistered && w.before.revisesAnotherDay(&f.Registered):
 		return rejected(RevisionUnclear)
 	case waits && m.version < VersionProposals:

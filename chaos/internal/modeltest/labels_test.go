@@ -129,6 +129,15 @@ func TestAReportOfTheEarlierTubeLeavesTheNextUseAlone(t *testing.T) {
 	first, own, rerun := row("inconclusive", "final", 1500, 1600, 1), row("positive", "final", 3020, 3050, 1), row("negative", "final", 1500, 3100, 2)
 	const midnight = 2400 // in China, before the next swab
 	night, kept := row("positive", "final", 0, 2500, 1), row("invalid", "final", 1500, 3050, 1)
+	inDoubt := map[string]string{ // what enforce answers; the others come out alike in both modes
+		"the next one is corrected after that":    rules.AwaitsApproval,
+		"a day without a time is no earlier tube": rules.UseUnclear,
+		"midnight, after a night's test":          rules.UseUnclear,
+		"one day for a barcode":                   rules.UseUnclear,
+		"one reception for a barcode, and a void": rules.UseUnclear,
+		"which comes before the revision":         rules.UseUnclear,
+		"a mistyped reception is voided":          rules.AwaitsApproval,
+	}
 	for _, c := range []struct {
 		name, first, next string
 		rows              []labelRow
@@ -157,6 +166,12 @@ func TestAReportOfTheEarlierTubeLeavesTheNextUseAlone(t *testing.T) {
 	} {
 		rows := append([]labelRow{swabRow(labelSites[0], 0, 1, 1440, 1), swabRow(labelSites[1], 1, 1, 3000, 1)}, c.rows...)
 		h, truth := newLabelHands(t), findings{{labelPerson(0), labelTime(1440)}: c.first, {labelPerson(1), labelTime(3000)}: c.next}
+		if code := inDoubt[c.name]; code != "" {
+			if fault, log := h.play(labelStory{rows: rows}); fault != "" || !strings.Contains(fmt.Sprint(log), code) {
+				t.Errorf("%s: want %s: %s\n%s", c.name, code, fault, strings.Join(log, "\n"))
+			}
+			h = labelHandsUnder(t, access.Observe)
+		}
 		if fault, log := h.play(labelStory{rows: rows}); fault != "" || !maps.Equal(h.findings(), truth) {
 			t.Errorf("%s: %s\n%s", c.name, fault, strings.Join(log, "\n"))
 		}
@@ -286,7 +301,7 @@ func wrongRow(r *rand.Rand, times []int) labelRow {
 	return labelRow{by: "approver"}
 }
 
-// labelHands is nucleic under enforce, and the passes of those who use it.
+// labelHands is nucleic behind a guard, and the passes of those who use it.
 type labelHands struct {
 	*machinetest.Proposer // a new one for each story
 
@@ -296,7 +311,9 @@ type labelHands struct {
 	passes map[string]string
 }
 
-func newLabelHands(t *testing.T) *labelHands {
+func newLabelHands(t *testing.T) *labelHands { return labelHandsUnder(t, access.Enforce) }
+
+func labelHandsUnder(t *testing.T, mode access.Mode) *labelHands {
 	dir, now := t.TempDir(), labelEpoch.AddDate(0, 0, 9)
 	h := &labelHands{clock: clock.NewManual(now), passes: map[string]string{}}
 	h.reset()
@@ -307,7 +324,7 @@ func newLabelHands(t *testing.T) *labelHands {
 			h.passes[name] = must(keys.Issue("guizhou", access.Caller{Principal: "at-" + name, Roles: access.RolesOf(role), Unit: strings.TrimPrefix(name, "approver")}, now, 0))
 		}
 	}
-	guard := must(access.NewGuard(access.Config{Province: "guizhou", Mode: access.Enforce, Keys: keys, Grants: access.NewGrants(keys, "guizhou"), Clock: h.clock}))
+	guard := must(access.NewGuard(access.Config{Province: "guizhou", Mode: mode, Keys: keys, Grants: access.NewGrants(keys, "guizhou"), Clock: h.clock}))
 	h.server = must(web.New(web.Config{Addr: "127.0.0.1:0", Name: "test-nucleic-1", Clock: clock.NewManual(now), Guard: guard}))
 	t.Cleanup(func() { check(h.server.Close(context.Background())) })
 	hasher := must(identity.NewHasher(bytes.Repeat([]byte{7}, identity.KeySize)))
