@@ -26,6 +26,8 @@ func TestADecisionLeavesALaterContactWithTheSameCase(t *testing.T) {
 		"service review ask earlier end":             "red",
 		"dated soften ask earlier end":               "red",
 		"dated soften soften ask earlier soften end": "orange",
+		"dated ask sameDay end":                      "red",
+		"dated ask sameDay softenBus end":            "orange",
 		"brief ask bus end":                          "red",
 		"brief ask bus softenBus end":                "orange",
 		"service ask late end":                       "red",
@@ -136,6 +138,23 @@ func TestAnAppealFollowsASofteningUnderAWrongJoin(t *testing.T) {
 	g.playContacts("service ask earlier join soften part end", "appeal", p, wrong)
 	g.colours("green", p)
 	g.colours("red", wrong)
+}
+
+func TestAnAppealLeavesTheOwnContactAfterAWrongJoin(t *testing.T) {
+	g, p, wrong := newGate(t), somebody(1), somebody(2)
+	g.playContacts("service contact join soften part", "", p, wrong)
+	g.playContacts("ask earlier end", "appeal", p, p)
+	g.colours("red", p)
+}
+
+func TestAGraverContactIsTakenBesideALongerSoftening(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.playContacts("service", "", p, p)
+	g.restrict(p, orangeUnderR1+g.cell("until", 30*wholeDay))
+	g.playContacts("earlier", "", p, p)
+	g.colours("red", p)
+	g.later(25 * wholeDay)
+	g.colours("orange", p)
 }
 
 func TestAContactThatComesLateRunsItsTerm(t *testing.T) {

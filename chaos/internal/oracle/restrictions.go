@@ -329,7 +329,9 @@ func (m *Model) restrictByRule(by Hand, r *row) Answer {
 	if !by.Is("rules", r.Source) || r.Level != rule.Level || r.Hours != 0 || m.closed(r) {
 		return Refused
 	}
-	graver := where(m.editions(r), func(e *row) bool { return m.newest(e) && (e.Level > r.Level || e.until.After(r.until)) })
+	graver := where(m.editions(r), func(e *row) bool {
+		return m.newest(e) && (e.Level > r.Level || e.Level == r.Level && e.until.After(r.until))
+	})
 	if slices.ContainsFunc(graver, func(e *row) bool { return m.restricts(e) && (e.Level > r.Level || m.end(e).After(r.until)) }) {
 		return Refused
 	}

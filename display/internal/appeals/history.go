@@ -160,14 +160,11 @@ func (x *history) otherEvent(h, was *rules.Held) bool {
 	return f.At > old.At && (anew && decisions.IsExposure(f.Cause) || other)
 }
 
-// reportedAnew reports whether a row is a rule service's new event after an old row: it begins later, or came later with a beginning
-// and evidence of its own. So is an officer's edition of that event, unless a parting has taken the event away.
+// reportedAnew reports whether a row is a rule service's new event after an old row: it begins later, or came later with
+// evidence of its own. So is an officer's edition of that event, unless a parting has taken the event away.
 func (x *history) reportedAnew(f, old *displaypb.Restricted) bool {
-	if f.From == old.From || decisions.EventBegan(f) == decisions.EventBegan(old) {
-		return false
-	}
 	if decisions.ByRule(f) {
-		return decisions.BeginsAnew(f, old) || f.Follows != 0 && decisions.EditionAt(f) > old.At && f.Evidence != old.Evidence
+		return decisions.BeginsAnew(f, old) || decisions.NewEvidence(f, old)
 	}
 	return f.EventFrom != 0 && slices.ContainsFunc(x.rows, func(h rules.Held) bool {
 		event := &h.Fact

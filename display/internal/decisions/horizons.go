@@ -56,7 +56,7 @@ func AboutSame(f, was *displaypb.Restricted) bool {
 // of a list, or a lead, inherits the beginning of what it continues. Any other has the same cause and evidence.
 // Another cause is a new event whatever beginning is stated, unless it is a milder exposure.
 func SameEvent(f *displaypb.Restricted, listed bool, was *displaypb.Restricted) bool {
-	if Separate(f, was) || BeginsAnew(f, was) {
+	if Separate(f, was) || BeginsAnew(f, was) || NewEvidence(f, was) {
 		return false
 	}
 	if f.Cause != was.Cause {
@@ -69,10 +69,18 @@ func SameEvent(f *displaypb.Restricted, listed bool, was *displaypb.Restricted) 
 // Where access is enforced the service's repeats keep their beginning. After what people alone have told, it has to state one.
 func BeginsAnew(f, was *displaypb.Restricted) bool {
 	began := f.EventFrom
+	if ByRule(f) && f.Follows != 0 && was.EventFrom != 0 && EditionAt(f) > was.At { // also an earlier one: a parting may have taken was's event away
+		return f.From != was.From && f.From != was.EventFrom
+	}
 	if ByRule(f) && f.Follows != 0 && (ByRule(was) || was.EventFrom != 0 || f.From != f.At) {
 		began = f.From
 	}
 	return f.From != was.From && began > EventBegan(was)
+}
+
+// NewEvidence reports whether a rule service has sent a row after another, with evidence of its own. That is another event, whenever it begins.
+func NewEvidence(f, was *displaypb.Restricted) bool {
+	return ByRule(f) && f.Follows != 0 && EditionAt(f) > was.At && f.Evidence != was.Evidence
 }
 
 // EventBegan is when a row's event began. An officer's edition itself begins when it is made, unless it states a time.

@@ -39,9 +39,9 @@ func checkRule(snap *office.Snapshot, f *displaypb.Restricted) *problem.Problem 
 
 const twoPeople = "send an approver who is not the operator"
 
-// Softens reports whether a restriction would take the place of a graver one of its reference.
+// Softens reports whether a restriction is milder than one of its reference. A higher level is not, where both stay in force.
 func Softens(snap *office.Snapshot, f *displaypb.Restricted) bool {
-	return softens(snap, f, func(*rules.Held) bool { return true })
+	return softens(snap, f, func(h *rules.Held) bool { return f.Level <= h.Fact.Level || decisions.Supersedes(f, &h.Fact) })
 }
 
 func softens(snap *office.Snapshot, f *displaypb.Restricted, counts func(*rules.Held) bool) bool {
