@@ -58,6 +58,10 @@ func (in *Intake) One(ctx context.Context, o web.Options, row Row) (machine.Rece
 	if row.Problem != nil {
 		return machine.Receipt{}, row.Problem
 	}
+	var err error
+	if o.Key, err = in.ownKey(ctx, o); err != nil {
+		return machine.Receipt{}, err
+	}
 	receipt, err := in.keyed(ctx, o, part{shard: row.Shard, commands: [][]byte{row.Command}, rows: firstRow, whole: true})
 	if err == nil {
 		if row.Doubt != "" {
@@ -134,12 +138,18 @@ func split(rows []Row, shards int) (parts []part) {
 // all commits the parts side by side. When some are committed and others are
 // not, the outcome of the request is unknown: a repeat under the same key
 // completes it.
-func (in *Intake) all(ctx context.Context, o web.Options, parts []part) ([]machine.Receipt, error) {
+func (in *Intake) all(ctx context.Context, o web.Options, parts []part) (_ []machine.Receipt, err error) {
+	if len(parts) == 0 {
+		return []machine.Receipt{}, nil
+	}
+	if o.Key, err = in.ownKey(ctx, o); err != nil {
+		return nil, err
+	}
 	if len(parts) == 1 {
 		receipt, err := in.keyed(ctx, o, parts[0])
 		return []machine.Receipt{receipt}, err
 	}
-	if o.HasKey && len(parts) > 0 {
+	if o.HasKey {
 		if err := in.Proposer.Claim(ctx, o.Key, o.Body); err != nil {
 			return nil, err
 		}

@@ -7,8 +7,30 @@ import (
 	"hash/fnv"
 
 	"qianma/cluster/machine"
+	"qianma/cluster/problem"
 	"qianma/cluster/web"
 )
+
+// ownKey keeps apart callers who have chosen the same key. The first keeps it as it is, and so finds
+// the receipt of a release that knew no callers, as that finds this one's. The others get a derived key.
+func (in *Intake) ownKey(ctx context.Context, o web.Options) ([16]byte, error) {
+	if !o.HasKey || o.Caller == "" {
+		return o.Key, nil
+	}
+	derive := func(caller string) [16]byte {
+		key := machine.KeyOf(string(o.Key[:]) + " of " + caller)
+		copy(key[8:], o.Key[8:]) // its end chooses the shard
+		return key
+	}
+	ctx, cancel := context.WithTimeout(ctx, in.Wait)
+	defer cancel()
+	own := derive(o.Caller)
+	err := in.Proposer.Claim(ctx, derive(""), own)
+	if problem.Is(err, problem.KeyReused) {
+		return own, nil
+	}
+	return o.Key, err
+}
 
 // A receipt answers commands by their order. Which rows of a request become commands can depend on what is held,
 // and so change before a repeat. With Replays a receipt is therefore kept for the rows that it answers, and

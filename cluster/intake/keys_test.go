@@ -1,6 +1,7 @@
 package intake
 
 import (
+	"cmp"
 	"fmt"
 	"testing"
 
@@ -40,6 +41,26 @@ func TestARepeatAnswersNoRowWithTheReceiptOfAnother(t *testing.T) {
 				if err != nil || again.Rows[0].Status != machine.Duplicate {
 					t.Fatalf("shards %v, refused %03b and then %03b: row %d is answered and not stored (%v)", homes, first, second, i, err)
 				}
+			}
+		}
+	}
+}
+
+// Goal: each caller of a key gets their own receipt again, and the first shares it with a release that knows no callers.
+func TestCallersShareNoReceipt(t *testing.T) {
+	for _, order := range [][]string{{"", "a", "b", "c", "a", "b", "c"}, {"a", "b", "", "b", "a"}} {
+		for shard := range shards {
+			_, in := newDoor()
+			in.Replays = true
+			sent := map[string]bool{}
+			for i, caller := range order {
+				who := cmp.Or(caller, "a")
+				o := web.Options{HasKey: true, Key: [16]byte{1}, Body: [16]byte{2}, Caller: caller}
+				r, err := in.One(t.Context(), o, Row{Shard: shard, Command: []byte("word of " + who)})
+				if err != nil || r.Replayed != sent[who] || r.Rows[0].Status != machine.Accepted {
+					t.Fatalf("%q in shard %d: %+v, %v", order[:i+1], shard, r, err)
+				}
+				sent[who] = true
 			}
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"strings"
 	"time"
+	"uuid"
 
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
@@ -26,6 +27,8 @@ type Options struct {
 	HasKey bool
 	Ack    machine.Level // Committed unless Replicated was asked for
 	Wait   time.Duration // how long to wait for Replicated
+	// Caller is whose key it is. "": there is no pass, or the key is one that nobody else would choose.
+	Caller string
 
 	place *place
 }
@@ -60,8 +63,17 @@ func WriteOptions(r *http.Request) (Options, error) {
 			return Options{}, err
 		}
 		o.HasKey, o.Key, o.Body = true, machine.KeyOf(keys[0]), bodyDigest(r, raw)
+		if c := Visit(r).Caller; c != nil && !isUUIDv7(keys[0], o.Key) {
+			o.Caller = strings.ToLower(c.Principal) + "\x00" + Visit(r).Home() + "\x00" + c.Unit
+		}
 	}
 	return o, nil
+}
+
+// isUUIDv7 knows one by machine.KeyOf, which hashes every other text.
+func isUUIDv7(text string, key [16]byte) bool {
+	u, err := uuid.Parse(text)
+	return err == nil && u == key
 }
 
 func (o *Options) query(q url.Values) error {

@@ -71,7 +71,7 @@ func (s *Service) describe(p *proposal, content *displaypb.ProposalContent) erro
 // keyed has rows committed under a key of the proposal's, whichever the request has: whoever
 // repeats an approval gets its first answer.
 func keyed(o web.Options, key, body string) web.Options {
-	o.HasKey, o.Key, o.Body = true, machine.KeyOf(key), displaypb.IDOf([]byte(body))
+	o.HasKey, o.Caller, o.Key, o.Body = true, "", machine.KeyOf(key), displaypb.IDOf([]byte(body))
 	return o
 }
 
