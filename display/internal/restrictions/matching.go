@@ -9,6 +9,7 @@ import (
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
+	"qianma/display/displaypb"
 	"qianma/display/internal/approvals"
 	"qianma/display/internal/office"
 	"qianma/display/internal/rest"
@@ -102,10 +103,25 @@ func (h *Handler) findMatches(req *office.Request, m *match) (out []documentIDs,
 	return out, err
 }
 
+// partKey is the key of one proposal of a request. A repeat that finds other restrictions is another proposal.
+func partKey(key [16]byte, part []documentIDs) [16]byte {
+	all := key[:]
+	for _, p := range part {
+		for _, id := range p.named {
+			all = append(all, id[:]...)
+		}
+	}
+	return displaypb.IDOf(all)
+}
+
 // releaseAll commits the releases, MaxRows at a time.
 func (h *Handler) releaseAll(req *office.Request, in *Release, people []documentIDs, out *ReleaseResult) error {
-	req.Options = web.Options{Ack: machine.Committed} // one key cannot stand for several commits
+	asked := req.Options
 	for part := range slices.Chunk(people, rest.MaxRows) {
+		req.Options = web.Options{Ack: machine.Committed}
+		if asked.HasKey && req.Visit.Waits() { // who is freed at once fits no repeat
+			req.Options.HasKey, req.Options.Key, req.Options.Body = true, partKey(asked.Key, part), asked.Body
+		}
 		snap := h.Open(req.Context)
 		rows := make([]office.Row, len(part))
 		for i, p := range part {
