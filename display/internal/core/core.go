@@ -32,7 +32,8 @@ type Core struct {
 	// rests on none. It is set like Delegation.
 	SlipOf func(context.Context, *access.Caller, identity.Person) (Slip, error)
 	// SignedInBy reports whether a slip of an issuer had signed a device in for a person by some time. It is set like Delegation.
-	SignedInBy func(held *Lookup, issuer string, p identity.Person, at int64) bool
+	// It returns ErrFilerUnknown where a session or a slip cannot be read.
+	SignedInBy func(held *Lookup, issuer string, p identity.Person, at int64) (bool, error)
 	// RestrictedSince is when the oldest of what restricts a person now began, under any of their
 	// documents, in Unix ms; math.MaxInt64: nothing does. It fails where a document cannot be read, and
 	// is set like Delegation.

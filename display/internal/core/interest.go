@@ -1,6 +1,7 @@
 package core
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -30,7 +31,7 @@ func (c *Core) Interests(held *Lookup, caller *access.Caller) []identity.Person 
 }
 
 // ErrFilerUnknown refuses a decision that whoever filed an appeal may not make.
-var ErrFilerUnknown = problem.New(problem.Unavailable, "this display cannot decrypt who filed the appeal, so it takes no decision about its acceptance; nothing was done",
+var ErrFilerUnknown = problem.New(problem.Unavailable, "this display cannot decrypt who filed the appeal, or cannot read whose slip signed them in, so it takes no decision about its acceptance; nothing was done",
 	"try another display, or have an operator restore contact.key and contact.key.old; an officer can also propose the release or discharge by itself")
 
 // Filer is what an appeal keeps of its sender, for Filed: the principal and, after a space, who gave
@@ -56,10 +57,15 @@ func (c *Core) Filed(held *Lookup, caller *access.Caller, f *displaypb.Appealed)
 	}
 	owner, _, _ := strings.Cut(said.By, ".")
 	guardian, err := identity.ParsePerson(owner)
-	letIn := func(p identity.Person) bool { return c.SignedInBy(held, caller.Principal, p, f.At) }
+	var unread error
+	letIn := func(p identity.Person) bool {
+		is, err := c.SignedInBy(held, caller.Principal, p, f.At)
+		unread = cmp.Or(unread, err)
+		return is
+	}
 	if (said.By == "" || err == nil) && letIn(identity.Person(f.Person)) || err == nil && letIn(guardian) {
 		return true, nil
 	}
 	isCaller := func(name string) bool { return strings.EqualFold(name, caller.Principal) }
-	return said.By != "" && (slices.ContainsFunc(strings.Fields(said.By), isCaller) || slices.Contains(caller.Persons, owner)), nil
+	return said.By != "" && (slices.ContainsFunc(strings.Fields(said.By), isCaller) || slices.Contains(caller.Persons, owner)), unread
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math/big"
 	"net/http"
-	"slices"
 	"strings"
 
 	"golang.org/x/text/width"
@@ -85,18 +84,24 @@ func (h *Handler) issueSlip(req *office.Request, in *slipInput) error {
 const maxOperator = 64
 
 // SignedInBy is core.Core.SignedInBy. A session that was ended counts too: its device can end it.
-func SignedInBy(held *core.Lookup, issuer string, p identity.Person, at int64) bool {
+func SignedInBy(held *core.Lookup, issuer string, p identity.Person, at int64) (is bool, err error) {
 	r := held.Reader(displaypb.Person(p))
 	var slips []displaypb.ID
 	scan(r, key(displaypb.Person(p), opened), func(_ displaypb.ID, fact []byte) bool {
 		f, _ := displaypb.Decode(fact)
-		if s, ok := f.(*displaypb.SessionOpened); ok && s.Proof == bySlip && s.At <= at && at < s.Until {
+		if s, ok := f.(*displaypb.SessionOpened); !ok {
+			err = core.ErrFilerUnknown
+		} else if s.Proof == bySlip && s.At <= at && at < s.Until {
 			slips = append(slips, s.Slip)
 		}
 		return true
 	})
-	return slices.ContainsFunc(slips, func(digest displaypb.ID) bool {
-		slip := slipOf(r, displaypb.Person(p), digest)
-		return slip != nil && strings.EqualFold(slip.Issuer, issuer)
-	})
+	for _, digest := range slips {
+		if slip := slipOf(r, displaypb.Person(p), digest); slip == nil {
+			err = core.ErrFilerUnknown
+		} else if strings.EqualFold(slip.Issuer, issuer) {
+			return true, nil
+		}
+	}
+	return false, err
 }
