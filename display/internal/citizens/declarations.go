@@ -83,7 +83,11 @@ func (h *Handler) declare(req *office.Request, in *declareInput) error {
 		}
 	}
 	row.Confirm = onRecord(req, "declared", slip, person)
-	return req.SubmitOne(row)
+	err := req.SubmitOne(row)
+	if slip.Issuer != "" && problem.Is(err, problem.Unknown) { // else hanging up would hide who declared
+		req.Visit.Did("declared (outcome unknown)"+OnDevice(req.Visit, slip), person)
+	}
+	return err
 }
 
 // onRecord tells a person what a device did in their name, and which member of staff let it in.

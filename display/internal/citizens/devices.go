@@ -38,10 +38,11 @@ var errPushedOut = problem.New(core.ErrSignedInLater.Code, "so many declarations
 
 // takenBack is the declaration that a withdrawal names, and those of its repeats that the caller may take back too.
 // Whoever issues a slip can use it, also beforehand, so nobody ends what came before them or from an older device.
-func takenBack(req *office.Request, slip core.Slip, f *displaypb.DeclarationWithdrawn, at int64) ([]displaypb.ID, error) {
+// They are disowned if the caller is a device of the person's that did not make them.
+func takenBack(req *office.Request, slip core.Slip, ownDevice bool, f *displaypb.DeclarationWithdrawn, at int64) (ids []displaypb.ID, disowned bool, err error) {
 	held, err := req.ViewOf(identity.Person(f.Person))
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
 	older := func(id displaypb.ID, at int64) (is bool) {
 		held.Scan(detailKey(f.Person, id, 0), detailKey(f.Person, id, slip.Since), func(_, _ []byte) bool {
@@ -51,16 +52,20 @@ func takenBack(req *office.Request, slip core.Slip, f *displaypb.DeclarationWith
 		return is || at < slip.UsedAt
 	}
 	if older(f.Declaration, at) {
-		return nil, core.ErrSignedInLater
+		return nil, false, core.ErrSignedInLater
 	}
-	ids := []displaypb.ID{f.Declaration}
+	byOther := func(id displaypb.ID) bool {
+		_, here := held.Get(detailKey(f.Person, id, slip.UsedAt))
+		return ownDevice && !here
+	}
+	ids, disowned = []displaypb.ID{f.Declaration}, byOther(f.Declaration)
 	for id, at := range repeatsOf(req.StateOf(identity.Person(f.Person)), f.Declaration) {
-		if !older(id, at) {
+		if !older(id, at) && (!disowned || byOther(id)) {
 			ids = append(ids, id)
 		}
 	}
 	if slip.Since > 0 && stored.RecordOf(held, f.Person).EmptiedBy(ids) {
-		return nil, errPushedOut
+		return nil, disowned, errPushedOut
 	}
-	return ids, nil
+	return ids, disowned, nil
 }

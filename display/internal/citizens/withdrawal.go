@@ -1,7 +1,6 @@
 package citizens
 
 import (
-	"cmp"
 	"context"
 	"encoding/binary"
 	"slices"
@@ -24,7 +23,7 @@ const (
 	codeOnceADay      = "once_a_day"
 )
 
-// withdrawalPause is the least time between two withdrawals of one person.
+// withdrawalPause is how long after a withdrawal a person takes back only what others have declared.
 const withdrawalPause = 24 * time.Hour
 
 // repeatWithin is how soon a declaration that says the same as another is a repeat of it.
@@ -74,7 +73,7 @@ func judgeWithdrawal(c *kinds.Command, f *displaypb.DeclarationWithdrawn) (machi
 	}
 	var s rules.State
 	switch s.Read(c.Reader, f.Person); {
-	case withdrewLately(c.Reader, f.Person, f.At) && !isSameAct(c.Reader, f):
+	case !f.Disowned && withdrewLately(c.Reader, f.Person, f.At) && !isSameAct(c.Reader, f):
 		return machine.Rejected, codeOnceADay
 	case !slices.Contains(s.Ill, f.Declaration):
 		return machine.Rejected, codeNoDeclaration
@@ -99,19 +98,22 @@ func (h *Handler) withdraw(req *office.Request, in *rest.Who) error {
 	if err != nil {
 		return err
 	}
-	f, at, err := newestWithdrawal(req, person)
+	f, lately, at, err := newestWithdrawal(req, person)
 	if err != nil {
 		return err
 	}
 	ids := []displaypb.ID{f.Declaration}
 	if f.Declaration != (displaypb.ID{}) {
-		if ids, err = takenBack(req, slip, f, at); err != nil {
-			return err
-		}
+		ids, f.Disowned, err = takenBack(req, slip, slip.Device && core.Owns(req.Visit, person), f, at)
+	}
+	if lately != nil && !f.Disowned {
+		f, ids = lately, []displaypb.ID{{}}
+	} else if err != nil {
+		return err
 	}
 	var rows []office.Row
 	for _, id := range ids {
-		rows = append(rows, h.RowOf(&displaypb.DeclarationWithdrawn{Person: f.Person, Declaration: id, At: f.At}))
+		rows = append(rows, h.RowOf(&displaypb.DeclarationWithdrawn{Person: f.Person, Declaration: id, At: f.At, Disowned: f.Disowned}))
 	}
 	if err := req.Err(); err != nil {
 		return err
@@ -130,14 +132,13 @@ func (h *Handler) withdraw(req *office.Request, in *rest.Who) error {
 }
 
 // newestWithdrawal takes back a person's newest declaration, and says when that was made. After another
-// withdrawal of the last day it goes to that one's document, whose judge refuses it or knows its key.
-func newestWithdrawal(req *office.Request, person identity.Person) (f *displaypb.DeclarationWithdrawn, at int64, err error) {
+// withdrawal of the last day lately is one for that one's document, whose judge refuses it or knows its key.
+func newestWithdrawal(req *office.Request, person identity.Person) (f, lately *displaypb.DeclarationWithdrawn, at int64, err error) {
 	f = &displaypb.DeclarationWithdrawn{Person: displaypb.Person(person), At: req.At}
-	var lately *displaypb.DeclarationWithdrawn
 	for _, document := range req.Documents(person) {
 		v, err := req.ViewOf(document)
 		if err != nil {
-			return nil, 0, err
+			return nil, nil, 0, err
 		}
 		if withdrewLately(v, displaypb.Person(document), req.At) {
 			lately = &displaypb.DeclarationWithdrawn{Person: displaypb.Person(document), At: req.At}
@@ -147,7 +148,7 @@ func newestWithdrawal(req *office.Request, person identity.Person) (f *displaypb
 			f.Person, f.Declaration, at = displaypb.Person(document), s.Ill[last], s.Declarations[last].At
 		}
 	}
-	return cmp.Or(lately, f), at, nil
+	return f, lately, at, nil
 }
 
 // repeatsOf are the declarations that one has repeated, as after a second tap, with their times.
