@@ -41,6 +41,14 @@ func (o officePage) doubtRelease() {
 
 func (o officePage) hideSlip() {
 	o.run(`nav.go("person"); $("slipPart").open = true`)
+	o.holds("a refused slip names the county to ask", `(async () => {
+		const asks = ask, code = "scope_forbidden";
+		ask = () => Promise.reject(Object.assign(trouble("refused"), { code, problem: { code, details: { office: "520102" } } }));
+		$("slipNumber").form.onsubmit(new Event("submit"));
+		ask = asks;
+		await new Promise((next) => setTimeout(next));
+		return $("slipSaid").textContent.includes(placeName("520102"));
+	})()`)
 	o.findPerson(newResident().number, `$("shown")`)
 	o.expect("a slip is not shown under the next person's record", `!$("slipPart").open`)
 }

@@ -22,7 +22,7 @@ function buildSlipPart(parent) {
       form.reset();
       number.blur(); // the next scan is a swab again
       kind.onchange();
-    }, (e) => say(signInForm.why(e)));
+    }, (e) => say(((e.problem || {}).details || {}).office && window.refusal ? refusal(e) : signInForm.why(e))); // the office's page names the county
   };
   fill(kind, ["resident", "hk_macau_permit", "taiwan_permit", "residence_permit", "foreign_permanent", "passport", "birth_certificate", "guardian_child"].map((k) => element("option", "", { value: k, "data-text": k })));
   (kind.onchange = () => { countryLine.hidden = kind.value !== "passport"; })();
