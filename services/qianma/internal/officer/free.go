@@ -60,7 +60,7 @@ func (c *freeMatching) checkEmpty(ctx context.Context, client *Client, out *term
 		return err
 	}
 	for _, name := range c.empty {
-		if judged.Mode == access.Enforce {
+		if judged.Mode != access.Observe {
 			return problem.New(problem.Invalid, "--"+name+" is empty", "give it a value, or leave it out to free people of any "+name)
 		}
 		fmt.Fprintf(out.Err, "warning: --%s is empty, so people of any %[1]s match\n", name)

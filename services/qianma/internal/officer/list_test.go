@@ -201,9 +201,9 @@ func TestAnEmptyOptionDoesNotMeanEverybody(t *testing.T) {
 	}
 }
 
-// Goal: under observe an empty filter is none, as in release 0.2, with a warning; under enforce it is refused.
+// Goal: under observe an empty filter is none, as in release 0.2, with a warning; in any other mode it is refused.
 func TestAnEmptyFilter(t *testing.T) {
-	for _, mode := range []string{"observe", "enforce"} {
+	for _, mode := range []string{"observe", "enforce", "", "stricter"} {
 		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			_, _ = io.WriteString(w, `{"people":2,"mode":"`+mode+`"}`)
 		}))
@@ -215,7 +215,7 @@ func TestAnEmptyFilter(t *testing.T) {
 			}
 			var out, warned bytes.Buffer
 			err := c.Free.Run(t.Context(), term.New(&out, &warned))
-			refused := level == "" && mode == "enforce"
+			refused := level == "" && mode != "observe"
 			if (err != nil) != refused || strings.HasPrefix(out.String(), "2 people") == refused || (warned.Len() > 0) != (level == "" && !refused) {
 				t.Errorf("%s, %q: %v, %q, %q", mode, level, err, &out, &warned)
 			}
