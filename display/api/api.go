@@ -91,7 +91,7 @@ func New(c Config) *API {
 		CheckNew: appeals.CheckNew(o), Moot: appeals.Moot(o),
 		Recheck: func(ctx context.Context, facts []displaypb.Body, made int64) error {
 			return o.Recheck(restrictions.Recheck, restrictions.RecheckReleases, appeals.Recheck, citizens.Recheck,
-				consent.Recheck, rulesets.Recheck(made), editions.RecheckMatch, lists.Recheck(listPart))(ctx, facts)
+				consent.Recheck, rulesets.Recheck(made), editions.RecheckMatch(tasks.Misplaced), lists.Recheck(listPart))(ctx, facts)
 		},
 	})
 	a := &API{Config: c, core: shared, codes: codes, runner: jobs.NewRunner(c.Clock, c.Logger)}

@@ -50,15 +50,22 @@ func TestAMendedRowWithItsOwnReferenceRunsWithItsFile(t *testing.T) {
 }
 
 func TestAReleaseLeavesAnotherCountysListOfTheSameNumber(t *testing.T) {
-	for _, reference := range []string{"2022/15", "202203/15", "G1/G2"} {
-		g, p := newGate(t), somebody(1)
-		cells := fmt.Sprintf(`,"reference":%q`, reference)
-		g.imposes("first", cells, p)
-		g.frees(p)
-		_, _, header := g.as(city, "POST", "/v1/lists", `{"source":"520102","reason":"close_contact"`+cells+`}`)
-		theirs := path.Base(header.Get("Location"))
-		g.says(city, rowsPath, rowsJSON(theirs, "", p), oneTaken)
-		g.approveList(cityApprover, theirs, 1, oneTaken)
-		g.redFor(21, p)
+	for ours, reference := range map[string]string{"2022/15": "2022/15", "202203/15": "202203/15", "G1/G2": "G1/G2", "520100/15": "520100/15", "15": "520103/15", "520102/15": "15"} {
+		for _, waits := range []bool{false, true} { // theirs, during the release
+			t.Run(fmt.Sprint(ours, waits), func(t *testing.T) {
+				g, p := newGate(t), somebody(1)
+				release := func() { g.imposes("first", fmt.Sprintf(`,"reference":%q`, ours), p); g.frees(p) }
+				if !waits {
+					release()
+				}
+				_, _, header := g.as(city, "POST", "/v1/lists", fmt.Sprintf(`{"source":"520102","reason":"close_contact","reference":%q}`, reference))
+				theirs := path.Base(header.Get("Location"))
+				if g.says(city, rowsPath, rowsJSON(theirs, "", p), oneTaken); waits {
+					release()
+				}
+				g.approveList(cityApprover, theirs, 1, oneTaken)
+				g.redFor(21, p)
+			})
+		}
 	}
 }

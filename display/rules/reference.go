@@ -64,7 +64,7 @@ func foundAgain(h, newer *Held) bool {
 
 // replaces reports whether a row takes the place of one of an earlier edition.
 func replaces(newer, h *Held) bool {
-	return newer.Matched == displaypb.ID{} && newer.ReplacedAt == 0 && decisions.Supersedes(&newer.Fact, &h.Fact)
+	return newer.Matched == displaypb.ID{} && newer.ReplacedAt == 0 && decisions.Supersedes(&newer.Fact, &h.Fact) && !decisions.LeavesMatch(newer.List, h.Matched, &newer.Fact, &h.Fact)
 }
 
 // settleReference works out the restrictions of one reference, the oldest first. Only corrected ones are replaced yet.

@@ -64,7 +64,7 @@ func (m *Model) Match(by Hand, n int, in Office, sent int, p Person, level Level
 	if m.ambiguous(by, []Person{p}, o) {
 		return Unspecified
 	}
-	if slices.ContainsFunc(m.table(m.newRow(by, p, o)), func(e *row) bool { return m.mayCount(e) && e.list.parent == l && !m.decided(e) }) {
+	if x.waitsElsewhere(m, m.newRow(by, p, o)) {
 		return Unspecified // whether it adds to the row that waits in the other county
 	}
 	overtaken := slices.ContainsFunc(m.allEditions(m.newRow(by, p, o)), func(e *row) bool { return m.mayCount(e) && e.list.at.After(l.at) })
@@ -109,6 +109,9 @@ func (x *lead) recheck(m *Model, r *row, fresh func() *row) func() Answer {
 	}
 	before := table()
 	return func() Answer {
+		if x.waitsElsewhere(m, r) {
+			return Unspecified
+		}
 		if reflect.DeepEqual(before, table()) {
 			return Done
 		}
@@ -189,6 +192,20 @@ func (x *lead) found(m *Model, fresh *row) (*row, Answer) {
 		return nil, Unspecified // which of two leads is the later
 	}
 	return &r, Waits
+}
+
+// leavesMatch reports whether r is a match of which a list's row says nothing.
+func leavesMatch(e, r *row) bool {
+	return r.lead != nil && e.list != nil && e.Reason != r.Reason && !(slices.Contains(exposures, e.Reason) && slices.Contains(exposures, r.Reason))
+}
+
+// waitsElsewhere reports whether a row's table has handed its person to a county that has yet to decide: by the lead's list,
+// or by an earlier one while the row has nothing to follow.
+func (x *lead) waitsElsewhere(m *Model, r *row) bool {
+	follows := slices.ContainsFunc(m.table(r), func(e *row) bool { return e.list != nil && m.decided(e) && e.Reason == r.Reason })
+	return slices.ContainsFunc(m.table(r), func(e *row) bool {
+		return m.mayCount(e) && !m.decided(e) && (e.list.parent == x.list || e.list.parent != nil && e.list.parent.at.Before(x.list.at) && !follows)
+	})
 }
 
 func replacesLead(e *row, document Person) bool {

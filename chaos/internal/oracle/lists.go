@@ -200,7 +200,18 @@ func (m *Model) follow(r *row) (continued []*row, closed bool) {
 		m.inherit(r, continued[0])
 		return continued, m.closed(r) && m.released(r)
 	}
-	return nil, m.keptOut(r) || m.retells(r, m.table(r)) || m.repeatsReleased(m.asListed(r))
+	near := where(m.table(r), func(e *row) bool { return e.handed() == r.handed() || m.tableName(e) == m.tableName(r) })
+	return nil, m.keptOut(r) || m.retells(r, near) || m.repeatsReleased(m.asListed(r))
+}
+
+// tableName is a row's reference with its sender. An office's own may look like one that was handed over.
+func (m *Model) tableName(r *row) string {
+	if slices.ContainsFunc(append(where(m.allEditions(r), m.stored), r), func(e *row) bool {
+		return e.list != nil && e.list.parent != nil && e.list.Reference == r.Reference
+	}) {
+		return r.Reference
+	}
+	return r.handed()
 }
 
 // table are the rows of a row's person under its reference, and under that of a list and what it hands over.

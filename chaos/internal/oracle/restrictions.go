@@ -118,7 +118,7 @@ func (m *Model) newest(r *row) bool { return m.newestAt(r, m.now.Add(time.Hour))
 func (m *Model) newestAt(r *row, at time.Time) bool {
 	return m.decided(r) && !r.at.After(at) && !slices.ContainsFunc(m.editions(r), func(e *row) bool {
 		again := r.lead != nil && e.lead != r.lead && e.from.Equal(r.from) && e.Reason == r.Reason && e.Level >= r.Level
-		return m.decided(e) && e.at.After(r.at) && !e.at.After(at) && !e.byRule && (e.lead == nil || again)
+		return m.decided(e) && e.at.After(r.at) && !e.at.After(at) && !e.byRule && (e.lead == nil || again) && !leavesMatch(e, r)
 	})
 }
 

@@ -115,8 +115,12 @@ func (m *Model) revise(l *list) (changed []*row, specified bool) {
 		case !reflect.DeepEqual(r.reading, again.reading):
 			r.reading, changed = again.reading, append(changed, r)
 		}
-		for _, e := range where(m.allEditions(r), func(e *row) bool { return e.person == r.person || e.person == m.asListed(&again).person }) {
-			if r.said.Adds && m.now.Before(e.until) && m.applies(e) && !reflect.DeepEqual(e.reading, r.reading) {
+		standing := where(m.allEditions(r), func(e *row) bool {
+			return (e.person == r.person || e.person == m.asListed(&again).person) && m.now.Before(e.until) && m.applies(e)
+		})
+		for _, e := range standing {
+			stays := leavesMatch(r, e) && !slices.ContainsFunc(standing, func(other *row) bool { return other != e && !leavesMatch(other, e) })
+			if r.said.Adds && !stays && !reflect.DeepEqual(e.reading, r.reading) {
 				kept := again
 				kept.reading, kept.beside = e.reading, true
 				changed = append(changed, m.add(kept))

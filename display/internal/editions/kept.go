@@ -105,9 +105,16 @@ var errMatchOutdated = problem.New(rest.CodeOutdated, "the match has its beginni
 var errMatchOvertaken = problem.New(rest.CodeOutdated, "while the match waited, its list's table came to have the person with other terms, or released; nothing was approved",
 	errMatchOutdated.Fix)
 
+// Misplaced reports whether the match f of a lead would now go under another reference, or wait for another county.
+type Misplaced func(snap *office.Snapshot, f *displaypb.Restricted, l *rules.List, lead *displaypb.Lead) (bool, error)
+
 // RecheckMatch is an office.Check: a match brings back no term that a withdrawal has taken from its table, and
 // has none of its own where it would now follow a restriction.
-func RecheckMatch(snap *office.Snapshot, facts []displaypb.Body) (err error) {
+func RecheckMatch(misplaced Misplaced) office.Check {
+	return func(snap *office.Snapshot, facts []displaypb.Body) error { return recheckMatch(snap, facts, misplaced) }
+}
+
+func recheckMatch(snap *office.Snapshot, facts []displaypb.Body, misplaced Misplaced) (err error) {
 	closes := slices.IndexFunc(facts, func(f displaypb.Body) bool { _, is := f.(*displaypb.FollowedUp); return is })
 	if closes < 0 {
 		return nil
@@ -131,7 +138,7 @@ func RecheckMatch(snap *office.Snapshot, facts []displaypb.Body) (err error) {
 		if gone != 0 {
 			return errMatchOutdated
 		}
-		if err := readAgain(snap, states, f, facts[closes].(*displaypb.FollowedUp)); err != nil {
+		if err := readAgain(snap, states, f, facts[closes].(*displaypb.FollowedUp), misplaced); err != nil {
 			return err
 		}
 	}
@@ -139,7 +146,7 @@ func RecheckMatch(snap *office.Snapshot, facts []displaypb.Body) (err error) {
 }
 
 // readAgain holds a match that waits against what its lead would come to now.
-func readAgain(snap *office.Snapshot, states []*rules.State, f *displaypb.Restricted, act *displaypb.FollowedUp) error {
+func readAgain(snap *office.Snapshot, states []*rules.State, f *displaypb.Restricted, act *displaypb.FollowedUp, misplaced Misplaced) error {
 	l, err := snap.List(act.About)
 	if err != nil || l.Opened == nil {
 		return err
@@ -151,6 +158,9 @@ func readAgain(snap *office.Snapshot, states []*rules.State, f *displaypb.Restri
 	lead := rules.TaskOf(v, act.About, act.Person).Lead
 	if lead == nil || slices.ContainsFunc(states[0].Held, func(h rules.Held) bool { return h.Row == rowset.Unsigned(*f) }) { // an approval that broke off goes on
 		return nil
+	}
+	if moved, err := misplaced(snap, f, &l, lead); err != nil || moved {
+		return cmp.Or[error](err, errMatchOvertaken)
 	}
 	t := Table{Sets: snap.Office.RuleSets, States: states, Handed: snap.Office.Lists.IsHanded, Waits: func(displaypb.ID) bool { return false }, Strict: true, stored: true}
 	given := *f

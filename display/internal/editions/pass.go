@@ -159,9 +159,9 @@ func (p *pass) anyInForce(fits func(*rules.Held) bool) (first *rules.Held) {
 // unfollowing is a later restriction of a row's table that would have continued it, and is not read again: it is another
 // office's, or not revisable. nil: there is none.
 func (p *pass) unfollowing(f *displaypb.Restricted) *rules.Held {
-	t, row := Table{States: p.states}, &rules.Held{Fact: *f}
+	t, row := Table{States: p.states, Handed: p.office.Lists.IsHanded}, &rules.Held{Fact: *f}
 	return p.anyInForce(func(h *rules.Held) bool {
-		return h.Fact.At > f.At && references.OneTable(&h.Fact, f) && (!isRevisable(h) || !isAfter(h, f)) && t.SaysNoMore(&h.Fact, row)
+		return h.Fact.At > f.At && t.hasBoth(&h.Fact, f, false) && (!isRevisable(h) || !isAfter(h, f)) && t.SaysNoMore(&h.Fact, row)
 	})
 }
 
@@ -266,7 +266,11 @@ func (p *pass) followsFresh(t *Table, r Reading, f *displaypb.Restricted) bool {
 
 // keep has a row that adds say again what stands under its reference.
 func (p *pass) keep(s *rules.State, h *rules.Held, t *Table, at int64) {
-	for _, was := range t.unexpired(&h.Fact, at) {
+	standing := t.unexpired(&h.Fact, at)
+	for i, was := range standing {
+		if references.Outlasts(was, slices.Concat(standing[:i], standing[i+1:], []*rules.Held{h})...) {
+			continue
+		}
 		restated := func(row rules.Held) bool { return row.List == h.List && references.Restates(&row.Fact, was) }
 		if (h.List == p.list || p.isFresh(was) || len(p.undone) > 0) && !slices.ContainsFunc(p.fresh, restated) {
 			f := references.Restated(was, &h.Fact)

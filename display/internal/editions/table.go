@@ -69,11 +69,24 @@ func (t *Table) Live(f *displaypb.Restricted, tests []colour.Test, at int64) []*
 	return slices.DeleteFunc(t.unexpired(f, at), func(h *rules.Held) bool { return references.OwnEnd(h) <= at || roster.Freed(&h.Fact, tests, at) })
 }
 
+// hasBoth reports whether one table has a restriction and a row. handed: the row is being handed over.
+func (t *Table) hasBoth(was, row *displaypb.Restricted, handed bool) bool {
+	return decisions.SameReference(was, row) || references.OneTable(was, row) && t.nameOf(was, false) == t.nameOf(row, handed)
+}
+
+// nameOf is the reference of a row's table, with its sender. Only lists tell what was handed over: an office's own reference may look the same.
+func (t *Table) nameOf(f *displaypb.Restricted, handed bool) string {
+	if handed || slices.ContainsFunc(references.Rows(t.States), func(h rules.Held) bool { return decisions.SameReference(&h.Fact, f) && t.Handed(references.ListOf(&h)) }) {
+		return f.Reference
+	}
+	return references.Handed(f.Source, f.Reference)
+}
+
 // IsOlder reports whether all that a row's table says of its person, beside the row's own list, is older than
 // an edition. A row of that edition would then have replaced it all.
-func (t *Table) IsOlder(f *displaypb.Restricted, edition *rules.List, own displaypb.ID) bool {
+func (t *Table) IsOlder(f *displaypb.Restricted, edition *rules.List, own displaypb.ID, handed bool) bool {
 	return !slices.ContainsFunc(references.Rows(t.States), func(h rules.Held) bool {
-		return h.List != own && references.OneTable(&h.Fact, f) && (h.List == edition.ID || h.Fact.At >= edition.Opened.At)
+		return h.List != own && t.hasBoth(&h.Fact, f, handed) && (h.List == edition.ID || h.Fact.At >= edition.Opened.At)
 	})
 }
 
@@ -129,7 +142,8 @@ func (t *Table) Follow(in Stated, f displaypb.Restricted, list displaypb.ID, han
 	if r.Fact, r.Continued = t.succeed(in, &f, t.followed(in, &f, edition)); r.Continued != nil { // which a release has spared, if there was one
 		r.Closed = closed && t.States[0].Ends(&rules.Held{Fact: *r.Fact, List: list})
 	} else {
-		r.Closed = closed && t.keptOut(in, r.Fact) || t.Strict && t.retells(in, r.Fact, references.OneTable) || t.repeatsReleased(in, r.Fact, last, edition)
+		near := func(was, row *displaypb.Restricted) bool { return t.hasBoth(was, row, handed && !r.Moved) }
+		r.Closed = closed && t.keptOut(in, r.Fact) || t.Strict && t.retells(in, r.Fact, near) || t.repeatsReleased(in, r.Fact, last, edition)
 	}
 	r.Again = (r.Continued == nil || r.Continued.Fact.Cause != f.Cause) && slices.ContainsFunc(t.States, func(s *rules.State) bool {
 		return slices.ContainsFunc(s.Held, func(h rules.Held) bool {

@@ -279,7 +279,7 @@ func effectOf(rec *roster.Record, l *rules.List, rows []*rules.Held, unstated bo
 		}
 		for _, h := range edition {
 			switch {
-			case !holds(h) || slices.ContainsFunc(rows, func(r *rules.Held) bool { return restates(&r.Fact, h) }):
+			case !holds(h) || references.Outlasts(h, rows...) || slices.ContainsFunc(rows, func(r *rules.Held) bool { return restates(&r.Fact, h) }):
 			case unstated && i == 0:
 				kept = append(kept, proposedRow(references.Restated(h, &row.Fact), l.ID, ""))
 			case unstated:

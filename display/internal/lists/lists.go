@@ -1,6 +1,7 @@
 package lists
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"slices"
@@ -116,7 +117,7 @@ func (h *Handler) showList(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
 
-// findMissing are the people whom an earlier edition restricts and who stand on a list under no document, nor by a lead.
+// findMissing are the people whom an earlier edition or its leads restrict and who stand on a list under no document, nor by a lead.
 // Their rows may have references of their own. Nothing frees them but a release.
 func (h *Handler) findMissing(ctx context.Context, l *rules.List, on map[identity.Person]effect) (missing []identity.Person, err error) {
 	editions, err := h.editions(ctx, l.Opened.Source, l.Opened.Reference)
@@ -125,7 +126,7 @@ func (h *Handler) findMissing(ctx context.Context, l *rules.List, on map[identit
 	}
 	earlier := map[displaypb.ID]bool{}
 	for _, old := range editions {
-		if old.Opened.At <= l.Opened.At && old.ID != l.ID && old.Approved != nil && old.Withdrawn == nil {
+		if old.Opened.At <= l.Opened.At && old.ID != l.ID && old.Withdrawn == nil {
 			earlier[old.ID] = true
 		}
 	}
@@ -133,7 +134,9 @@ func (h *Handler) findMissing(ctx context.Context, l *rules.List, on map[identit
 		return nil, nil
 	}
 	_, err = h.roster.Find(ctx, roster.Filter{Under: l.Opened.Source, Table: l.Opened.Reference}, identity.Person{}, roster.Everybody, func(f *roster.Found) bool {
-		if on[f.Person] == absent && slices.ContainsFunc(f.Fitting, func(h rules.Held) bool { return earlier[h.List] && !roster.StandsOn(&f.State, &h, l.ID) }) &&
+		if on[f.Person] == absent && slices.ContainsFunc(f.Fitting, func(h rules.Held) bool {
+			return earlier[cmp.Or(h.List, h.Matched)] && !roster.StandsOn(&f.State, &h, l.ID)
+		}) &&
 			(len(f.Joins) == 0 || !slices.ContainsFunc(h.Joined(f.Person, &f.State, core.Basis{}).Persons, func(p identity.Person) bool { return on[p] != absent })) {
 			missing = append(missing, f.Person)
 		}

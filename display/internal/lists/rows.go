@@ -310,7 +310,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	for _, h := range takenOff(&rec.State, d.list.ID) { // whatever this display's clock says
 		f.At = max(f.At, h.ReleasedAt)
 	}
-	if m := &d.file.Mends; m.Opened != nil && m.Withdrawn == nil && !Lapsed(b.req, m) && table.IsOlder(f, m, d.list.ID) {
+	if m := &d.file.Mends; m.Opened != nil && m.Withdrawn == nil && !Lapsed(b.req, m) && table.IsOlder(f, m, d.list.ID, d.handed) {
 		in.Adds = false
 		in.Backdate(f, min(m.Opened.At, now))
 	}

@@ -9,7 +9,6 @@ import (
 )
 
 // Handed is the reference under which an office restricts the people of another office's list.
-// It cannot meet one that the office uses for its own.
 func Handed(source, reference string) string {
 	source = decisions.Office(source)
 	if handed := source + "/" + reference; len(handed) <= rules.MaxText {
@@ -19,6 +18,7 @@ func Handed(source, reference string) string {
 }
 
 // OneTable reports whether two restrictions stand under one reference, or under those of a list and of what it hands over.
+// It goes by their spelling alone, which an office's own reference may share.
 func OneTable(a, b *displaypb.Restricted) bool {
 	if a.Reference == b.Reference {
 		sender, _, handed := strings.Cut(a.Reference, "/") // an office's own may have a slash too; rows are handed over within a province

@@ -13,7 +13,7 @@ import (
 )
 
 // Previous are the restrictions that a row replaces: those of the newest edition of its reference
-// that people have put in force no later than the row, and what a rule service or a lead has added since.
+// that people have put in force no later than the row, what a rule service has added since, and the matches that stand.
 // They may have ended. overtaken: people have put a later one in force too.
 func Previous(s *rules.State, row *rules.Held) (edition []*rules.Held, overtaken bool) {
 	var newest *rules.Held
@@ -34,8 +34,10 @@ func Previous(s *rules.State, row *rules.Held) (edition []*rules.Held, overtaken
 	}
 	for i := range s.Held {
 		h := &s.Held[i]
-		if other(h) && h.Matched != (displaypb.ID{}) && h.Fact.At <= row.Fact.At && (newest == nil || h.Fact.At > newest.Fact.At) {
-			if !slices.ContainsFunc(s.Held, func(again rules.Held) bool { return again.Fact.At <= row.Fact.At && foundAgain(h, &again) }) {
+		if other(h) && h.Matched != (displaypb.ID{}) && h.Fact.At <= row.Fact.At {
+			if !slices.ContainsFunc(s.Held, func(next rules.Held) bool {
+				return other(&next) && next.Fact.At <= row.Fact.At && replacesMatch(&next, h)
+			}) {
 				edition = append(edition, h)
 			}
 		} else if newest != nil && other(h) && h.List == newest.List && (h.List != displaypb.ID{} || h.Fact.At == newest.Fact.At) {
@@ -53,9 +55,17 @@ func Previous(s *rules.State, row *rules.Held) (edition []*rules.Held, overtaken
 	return edition, overtaken
 }
 
-// foundAgain reports whether a lead of another edition has taken the place of a lead.
-func foundAgain(h, again *rules.Held) bool {
-	return again.Matched != displaypb.ID{} && again.Matched != h.Matched && again.Fact.At > h.Fact.At && decisions.SaysAgain(&again.Fact, &h.Fact)
+// replacesMatch reports whether a row, or a lead of another edition, has taken the place of a match.
+func replacesMatch(next, h *rules.Held) bool {
+	if next.Matched == (displaypb.ID{}) {
+		return next.Fact.At >= h.Fact.At && !decisions.ByRule(&next.Fact) && !Outlasts(h, next)
+	}
+	return next.Matched != h.Matched && next.Fact.At > h.Fact.At && decisions.SaysAgain(&next.Fact, &h.Fact)
+}
+
+// Outlasts reports whether a restriction is a match of which some later rows say nothing.
+func Outlasts(h *rules.Held, rows ...*rules.Held) bool {
+	return h.Matched != displaypb.ID{} && !slices.ContainsFunc(rows, func(row *rules.Held) bool { return !decisions.LeavesMatch(row.List, h.Matched, &row.Fact, &h.Fact) })
 }
 
 // LastEdition is the one that a row would replace if it were approved now.

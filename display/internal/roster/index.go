@@ -2,6 +2,7 @@ package roster
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"iter"
 	"maps"
@@ -209,9 +210,9 @@ func (r *Roster) entriesOf(v machine.Reader, p identity.Person, s *rules.State) 
 				t.home = home
 			}
 		}
-		if h.List == (displaypb.ID{}) {
+		if list := cmp.Or(h.List, h.Matched); list == (displaypb.ID{}) {
 			t.table = ""
-		} else if l := r.core.Lists.Find(h.List, false); l.Opened != nil {
+		} else if l := r.core.Lists.Find(list, false); l.Opened != nil {
 			t.table = l.Opened.Reference
 		}
 		i := slices.IndexFunc(out, func(e entry) bool { other := e.traits.Value(); other.list = t.list; return other == t })

@@ -177,16 +177,17 @@ func (h *Handler) fromLead(req *office.Request, in *leadMatch, person identity.P
 	if bad != nil {
 		return out, bad
 	}
-	listed, err := listingsOf(req, person, &l)
+	listed, err := listingsOf(req.Snapshot, f, &l, t.Lead, req.Visit.Enforced())
 	if err != nil {
 		return out, err
 	}
-	listed = slices.DeleteFunc(listed, func(x listing) bool {
-		return !decisions.AboutSame(f, &x.Fact) || t.Lead.Reference != "" && x.reference != t.Lead.Reference
-	})
 	if handed := listed.handedOver(f, &l); handed != nil {
 		req.Waits = rest.Explain(rest.CodeListWaits).With("list", handed.List.String())
 		return office.Held(), nil
+	}
+	if earlier := listed.undecided(f, &l); earlier != nil && req.Visit.Enforced() {
+		return out, problem.New(problem.Conflict, "an earlier edition has handed this person to "+earlier.Fact.Source+", where the list "+earlier.List.String()+" still waits; nothing was done",
+			"have that county approve or refuse it, or its sender take the person off it; then match the lead again")
 	}
 	row.Source, row.Reference = listed.referenceFor(f, &l)
 	if v := req.Visit; l.Approved == nil && !lists.Lapsed(req, &l) && (!v.Waits() || v.Covers(l.Opened.Source)) && !onLaterEdition(req, person, &row, &l) {

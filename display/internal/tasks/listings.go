@@ -7,8 +7,9 @@ import (
 
 	"qianma/cluster/identity"
 	"qianma/display/displaypb"
+	"qianma/display/internal/approvals"
+	"qianma/display/internal/decisions"
 	"qianma/display/internal/editions"
-	"qianma/display/internal/lists"
 	"qianma/display/internal/office"
 	"qianma/display/internal/references"
 	"qianma/display/rules"
@@ -32,21 +33,21 @@ func (x *listing) end() int64 {
 // listings has first what restricts longest.
 type listings []listing
 
-// listingsOf finds a person on the editions of a list, and on what those have handed over. Of a list that has
+// listingsOf finds what the match f of a lead could continue on the editions of its list, and on what those have handed over. Of a list that has
 // come to nothing only released rows count.
-func listingsOf(req *office.Request, person identity.Person, l *rules.List) (all listings, err error) {
-	for _, s := range req.StatesOf(person) {
+func listingsOf(snap *office.Snapshot, f *displaypb.Restricted, l *rules.List, lead *displaypb.Lead, enforced bool) (all listings, err error) {
+	for _, s := range snap.StatesOf(identity.Person(f.Person)) {
 		for i, h := range slices.Concat(s.Held, s.Waiting) {
-			if references.ListOf(&h) == (displaypb.ID{}) {
+			if references.ListOf(&h) == (displaypb.ID{}) || !decisions.AboutSame(f, &h.Fact) {
 				continue
 			}
-			on, err := req.List(references.ListOf(&h))
+			on, err := snap.List(references.ListOf(&h))
 			if err != nil {
 				return nil, err
 			}
 			one := listing{h, on, i < len(s.Held), h.ReleasedAt != 0 || s.Ends(&h), h.Fact.Source, h.Fact.Reference}
 			switch {
-			case on.Opened == nil, !one.released && (on.Withdrawn != nil || h.List == on.ID && lists.Lapsed(req, &on)):
+			case on.Opened == nil, !one.released && (on.Withdrawn != nil || h.List == on.ID && enforced && approvals.Lapsed(&on, snap.At)):
 			case editions.Of(on.Opened, l.Opened.Source, l.Opened.Reference):
 				all = append(all, one)
 			case on.Opened.Parent != displaypb.ID{} && on.Opened.Reference == references.Handed(l.Opened.Source, l.Opened.Reference):
@@ -57,6 +58,7 @@ func listingsOf(req *office.Request, person identity.Person, l *rules.List) (all
 			}
 		}
 	}
+	all = slices.DeleteFunc(all, func(x listing) bool { return lead.Reference != "" && x.reference != lead.Reference })
 	slices.SortStableFunc(all, func(a, b listing) int {
 		return cmp.Or(cmp.Compare(b.end(), a.end()), cmp.Compare(b.Fact.At, a.Fact.At))
 	})
@@ -71,6 +73,29 @@ func (all listings) handedOver(f *displaypb.Restricted, l *rules.List) *listing 
 		}
 	}
 	return nil
+}
+
+func (x listing) decided() bool { return x.approved || x.released }
+
+// undecided is a row of an earlier edition that waits in another county, while the match f has nothing else to follow; nil: there is none.
+// That county's approval could not revise the match, which would keep a term of its own.
+func (all listings) undecided(f *displaypb.Restricted, l *rules.List) *listing {
+	if slices.ContainsFunc(all, listing.decided) {
+		return nil
+	}
+	for _, x := range all {
+		if x.on.Opened.Parent != (displaypb.ID{}) && x.on.Opened.At < l.Opened.At && x.on.Approved == nil && !decisions.SameReference(&x.Fact, f) && x.Fact.Level >= f.Level {
+			return &x
+		}
+	}
+	return nil
+}
+
+// Misplaced is an editions.Misplaced.
+func Misplaced(snap *office.Snapshot, f *displaypb.Restricted, l *rules.List, lead *displaypb.Lead) (bool, error) {
+	all, err := listingsOf(snap, f, l, lead, true)
+	source, reference := all.referenceFor(f, l)
+	return all.handedOver(f, l) != nil || all.undecided(f, l) != nil || slices.ContainsFunc(all, listing.decided) && !decisions.Under(f, source, reference), err
 }
 
 // referenceFor is what the match f goes under: that of the row which it would continue, since rows may have their own.
