@@ -19,8 +19,9 @@ const (
 var (
 	endingWords   = strings.NewReplacer("one", "1", "two", "2", "twice", "2", "three", "3", "four", "4", "five", "5", "间隔1天", "间隔24h", "间隔2天", "间隔48h", "双阴", "2次阴", "3天2检阴性", "2次阴间隔24h", "3天2检", "2次阴间隔24h")
 	apart         = regexp.MustCompile(`(?:且|每次|采样|时间)*间隔(?:至少|不少于|≥)?([0-9]{1,3})(?:小时|h)(?:以上)?|(?:atleast)?([0-9]{1,3})(?:hours|h)apart`)
-	endingFillers = regexp.MustCompile(`直[至到]|[至均为后的]|当[日天]|连续|新冠|核酸|检测|结果|完成|即?可|解除(?:隔离|管控)?|解码|转绿?码|转绿|until|after|consecutive|pcr|tests?|results?`)
-	furtherDemand = regexp.MustCompile(`[天日周月满且并]|小时|评估|研判|day|week|hour`)
+	endingFillers = regexp.MustCompile(`直[至到]|[至均为后的]|当[日天]|连续|新冠|核酸|检测|结果|完成|即?可|(?:解除(?:隔离|管控)?|解码|转绿?码|转绿)+$|until|after|consecutive|pcr|tests?|results?`)
+	noDemand      = regexp.MustCompile(`^(?:阴性?|negatives?|暂无|没有|无要求|不适用)$`)
+	someDay       = regexp.MustCompile(`^(?:[0-9]+[-/.年月][-/.:年月日号时点分 0-9]+|待定|未定|不详|未知)$`)
 	negatives     = regexp.MustCompile(`^(?:([1-9]|10)次?(?:阴性?|negatives?)|阴性([1-9]|10)次)$`)
 )
 
@@ -46,15 +47,13 @@ func withoutIntervals(s string) (rest, hours string) {
 
 func mayNameTests(cell string) bool { return strings.ContainsAny(cell, "阴检gG") }
 
-// asksMore reports whether words that are not read ask for more than tests, or for more hours between them than a cell has.
+// asksMore reports whether words may ask for more than the row's numbers do. All do but those
+// that are wholly understood: as nothing, or as negatives without a count and no further apart.
 func asksMore(words, hoursApart string) bool {
-	if words == "" {
-		return false
-	}
 	rest, hours := withoutIntervals(words)
 	raised := hoursApart
 	raiseTo(&raised, hours)
-	return raised != hoursApart || furtherDemand.MatchString(rest)
+	return raised != hoursApart || !noDemand.MatchString(rest)
 }
 
 // splitEnding moves words for tests, in their own column or in that of the end, to the
@@ -77,13 +76,10 @@ func (k *Kind) splitEnding(values []string) {
 	}
 }
 
-// dropCombined takes a row's tests away where the words that splitEnding has left ask for more: alone they would free too early.
-func (k *Kind) dropCombined(values []string) {
-	if k.Name != Restrictions.Name {
-		return
-	}
-	until, hours := values[k.at("until")], values[k.at(endsApart)]
-	if combined := asksMore(values[k.at(endsWith)], hours) || mayNameTests(until) && asksMore(until, hours); !combined {
+// dropTests takes a row's tests away where its end or condition, in column c, is not read and may
+// ask for more: alone they would free too early.
+func (k *Kind) dropTests(values []string, c int) {
+	if k.columns[c].field == "until" && someDay.MatchString(values[c]) || !asksMore(values[c], values[k.at(endsApart)]) {
 		return
 	}
 	for i := range k.columns {

@@ -408,7 +408,6 @@ func (j *judge) encode(values []string) ([]byte, *Reject) {
 		return nil, nil
 	}
 	j.kind.splitEnding(values)
-	j.kind.dropCombined(values)
 	endsUnread := false  // the row has a condition of its own, which no option replaces
 	untilUnread := false // it has an end of its own, which may be later than its last contact gives
 	for i := range j.kind.columns {
@@ -448,6 +447,9 @@ func (j *judge) encode(values []string) ([]byte, *Reject) {
 		}
 		v, err := c.read(values[i], j.zone)
 		if err != nil && c.lenient && (c.field != "until" || !isOver(values[i])) {
+			if j.kind.Name == Restrictions.Name && (c.field == "until" || c.field == endsWith) {
+				j.kind.dropTests(values, i)
+			}
 			values[i] = ""
 			j.unread[i]++
 			untilUnread = untilUnread || c.field == "until"
