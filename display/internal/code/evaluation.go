@@ -98,6 +98,25 @@ func (c *Evaluation) Judge(now int64, province, place string) {
 	}
 	c.carriers = in.Carriers
 	c.Rules.Evaluate(in, &c.Verdict)
+	for i := range c.Verdict.Reasons {
+		if r := &c.Verdict.Reasons[i]; r.Source != "" { // a declaration has none
+			prolong(r, in)
+		}
+	}
+}
+
+// prolong moves a reason's end to that of the restrictions, no milder and yet to begin, that take
+// its place or continue its cause without a gap.
+func prolong(r *colour.Reason, in *colour.Input) {
+	for i := range in.Restrictions {
+		next := &in.Restrictions[i]
+		follows := next.From > in.Now && (next.From == r.Until || next.From < r.Until && next.Cause == r.Code)
+		if follows && next.Until > r.Until && next.Level >= r.Level && next.Scope == r.Scope && !next.Ends.Reached(in.Tests, in.Now) {
+			r.Until = next.Until
+			prolong(r, in)
+			return
+		}
+	}
 }
 
 // Positives are the positive tubes, the person's own and pools, of the kinds that colour the
