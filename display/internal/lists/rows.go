@@ -363,7 +363,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		known = isSettled
 	} else if d.file.MendsRemoved(table.States, f) || table.Strict && !b.matched && b.wasRemoved(d, rec, said, f) {
 		return office.Refused(rest.Explain(rest.CodeTakenOff)), isSettled
-	} else if restates && !over && !unread {
+	} else if restates && !over && !unread && (said.Adds || !endsOthers(f, continued, live)) {
 		known = isHeld
 	}
 	if out = b.h.RowOf(row); known == isSettled {
@@ -401,6 +401,14 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		b.first = append(b.first, b.h.contactRow(in, rec.Reader, f.Person, f.Source)...)
 	}
 	return out, known
+}
+
+// endsOthers reports whether a row that restates one restriction takes the place of a graver or longer one
+// too. Those of the same list do not count: the file may repeat them in another request.
+func endsOthers(f *displaypb.Restricted, restated *rules.Held, live []*rules.Held) bool {
+	return slices.ContainsFunc(live, func(h *rules.Held) bool {
+		return (h.List != restated.List || h.List == displaypb.ID{}) && !references.Covers(f, h)
+	})
 }
 
 // mended is the list that a row mends; none where that is unknown, or no edition of the one that it is sent to.
