@@ -83,11 +83,12 @@ func New(c Config) *API {
 	o.Remote = &remote.Carrier{Proposer: shared.Intake.Proposer, Alone: o.Alone, Linked: o.Linked, Sync: c.Sync}
 	codes := code.New(shared, c.Keys, c.Cache.codes, c.Traces)
 	restricted := roster.New(shared, codes, &c.Cache.roster)
-	listPart := lists.New(o, restricted)
+	previewer := &preview.Previewer{Codes: codes, Kinds: allKinds, Undo: editions.Undoer{Office: o, Roster: restricted}.Revisions}
+	listPart := lists.New(o, restricted, previewer)
 	taskPart := tasks.New(listPart, restricted, codes, &c.Cache.activity)
 	o.Approvals = approvals.New(approvals.Config{
 		Carrier: c.Carrier, Kinds: allKinds, Intake: shared.Intake, Vault: c.Vault, Gossip: c.Proposals, Lists: listPart.ForApprovals(), Clock: c.Clock, Logger: c.Logger,
-		Version: c.Version, Explain: o.Explain, Lookup: shared.OpenLookup, Preview: &preview.Previewer{Codes: codes, Kinds: allKinds, Undo: editions.Undoer{Office: o, Roster: restricted}.Revisions}, AcquireBulk: shared.AcquireBulkSlot, Remote: o.Remote,
+		Version: c.Version, Explain: o.Explain, Lookup: shared.OpenLookup, Preview: previewer, AcquireBulk: shared.AcquireBulkSlot, Remote: o.Remote,
 		CheckNew: appeals.CheckNew(o), Moot: appeals.Moot(o),
 		Recheck: func(ctx context.Context, facts []displaypb.Body, made int64) error {
 			return o.Recheck(restrictions.Recheck, restrictions.RecheckReleases, appeals.Recheck, citizens.Recheck,

@@ -2842,6 +2842,8 @@ components:
         missing: {type: integer, description: who are restricted by an earlier edition and do not stand on this one}
         late: {type: integer, description: "people with a row that missed the approval, and is not in force"}
         tests_unknown: {type: integer, description: "of rows, whom tests may have freed, while no middle store answers"}
+        ends_by_tests: {type: integer, description: "of rows while it waits, whom negative tests can free early"}
+        fewest_negatives: {type: integer, description: that end one of their rows}
         marked: {type: integer, description: "who get a graver level or a longer term than the rules give, when it is approved"}
         milder: {type: integer, description: who lose a level or time when this edition is approved}
         renews: {type: boolean, description: "it waits with nothing new, and its approval would make it somebody's edition in force"}
@@ -2886,6 +2888,24 @@ components:
               until: {type: string, format: date-time}
               restriction: {$ref: "#/components/schemas/FactID"}
               marks: {type: array, items: {type: string, enum: [graver, longer]}, description: how it exceeds the rules}
+              kind: {type: string}
+              evidence: {type: string}
+              source: {type: string}
+              scope: {type: string}
+              reference: {type: string}
+              from: {type: string, format: date-time}
+              last_contact: {type: string, format: date-time}
+              negatives: {type: integer, description: that end it early}
+              hours_apart: {type: integer, description: between the negatives}
+              negatives_after: {type: string, format: date-time, description: from when swabs count}
+              pools_count: {type: boolean}
+              colour_from: {type: string, description: "this and the fields up to later are given while the list waits, as in its proposal"}
+              colour_to: {type: string}
+              level_from: {type: string}
+              level_to: {type: string}
+              doubtful: {type: boolean}
+              lifts: {type: array, items: {type: object}}
+              later: {type: array, items: {type: object}, description: "the person's rows of later editions, as the approval changes them"}
               name: {type: string}
               number: {type: string, description: "of the document, masked"}
               phone: {type: string}
@@ -3285,6 +3305,9 @@ components:
         scope: {type: string}
         reference: {type: string}
         negatives: {type: integer, description: that end it early}
+        hours_apart: {type: integer, description: between the negatives}
+        negatives_after: {type: string, format: date-time, description: from when swabs count}
+        pools_count: {type: boolean}
         tube: {type: string}
         marks: {type: array, items: {type: string, enum: [graver, longer]}, description: than the rules give its reason}
         name: {type: string, description: masked; absent where none is held}

@@ -183,6 +183,7 @@ func (o officePage) pasteList(first, second document) {
 	o.look("office-list")
 	o.press("#send")
 	o.press("#answer a")
+	o.holds("the list says from which colour to which", `$("listRows").textContent.includes("→")`)
 	o.holds("the list has the last preview's people, and not its maker's approval", `$("listRows").tBodies[0].rows.length === 2 && !$("approveList")`)
 	o.be("li")
 	o.review("李*")
@@ -708,6 +709,9 @@ func (o officePage) changeRules() {
 	o.holds("a row says where it holds, what ends it, and what came of it",
 		`["520103001", ui.t("endsByNegatives", 2), ui.t("stillRestricted"), "why not"].every((text) => ui.el("p", {},
 			proposedEffect({ scope: "520103001", negatives: 2, remark: "still_restricted", rejected: "x", message: "why not" })).textContent.includes(text))`)
+	o.holds("what a row ends is shown with its evidence, contact and tests",
+		`["case B", "G7", ui.t("contactOn", ""), ui.t("endsByNegatives", 2)].every((text) => ui.el("p", {},
+			proposedEffect({ lifts: [{ evidence: "case B", reference: "G7", last_contact: "2022-03-01T16:00:00Z", negatives: 2 }] })).textContent.includes(text))`)
 	o.view("rules", "the draft is in force", `document.querySelector("#sets [data-state=in_force]").textContent.includes("→ 1")`)
 	o.decide("#sets form", "awaits")
 	o.be("li")

@@ -37,6 +37,8 @@ type census struct {
 	effects        map[identity.Person]effect
 	changed, known int // people
 	milder, marked int
+	byTests        int        // changed people with a row that tests end
+	fewest         uint32     // negatives that end such a row
 	ended          int        // known people whom its reference does not restrict
 	renews         bool       // some unchanged person would be restricted by this list instead of an earlier one
 	testsUnknown   int        // changed people whom tests that are not known may have freed
@@ -180,6 +182,7 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 			if c.changed++; slices.ContainsFunc(rows, func(row *rules.Held) bool { return h.RuleSets.Marks(&row.Fact) != nil }) {
 				c.marked++
 			}
+			c.countTests(rows)
 			if slices.ContainsFunc(rows, func(h *rules.Held) bool { return mayBeFreed(rec, h, at) }) {
 				c.testsUnknown++
 			}
@@ -191,6 +194,16 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 		c.missing, err = h.findMissing(ctx, l, c.effects)
 	}
 	return c, err
+}
+
+// countTests takes in the tests that end one person's rows.
+func (c *census) countTests(rows []*rules.Held) {
+	others := c.byTests
+	for _, row := range rows {
+		if n := row.Fact.Negatives; n > 0 {
+			c.byTests, c.fewest = others+1, min(n, cmp.Or(c.fewest, n))
+		}
+	}
 }
 
 // mayBeFreed reports whether tests that are not known could have ended a restriction.

@@ -10,6 +10,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/approvals"
 	"qianma/display/internal/office"
+	"qianma/display/internal/preview"
 	"qianma/display/internal/roster"
 )
 
@@ -17,11 +18,12 @@ import (
 type Handler struct {
 	*office.Office
 	roster    *roster.Roster
+	preview   *preview.Previewer
 	counts    counts
 	conflicts conflicts
 }
 
 // New returns the handler.
-func New(o *office.Office, r *roster.Roster) *Handler {
-	return &Handler{Office: o, roster: r, conflicts: conflicts{found: map[displaypb.ID][]approvals.Conflict{}}}
+func New(o *office.Office, r *roster.Roster, p *preview.Previewer) *Handler {
+	return &Handler{Office: o, roster: r, preview: p, conflicts: conflicts{found: map[displaypb.ID][]approvals.Conflict{}}}
 }

@@ -9,10 +9,11 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
 	"qianma/cluster/web"
-	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
 	"qianma/display/internal/editions"
+	"qianma/display/internal/listview"
+	"qianma/display/internal/preview"
 	"qianma/display/internal/references"
 	"qianma/display/internal/rest"
 	"qianma/display/internal/restrictions"
@@ -21,19 +22,7 @@ import (
 )
 
 // RowAnswer is a row of a list as answers have it.
-type RowAnswer struct {
-	Person      string   `json:"person"`
-	Division    string   `json:"division,omitempty"`
-	State       string   `json:"state"` // known, waiting, late, in_force, not_begun, ended, released, withdrawn, missing
-	Level       string   `json:"level,omitempty"`
-	Reason      string   `json:"reason,omitempty"`
-	Until       string   `json:"until,omitempty"`
-	Restriction string   `json:"restriction,omitempty"`
-	Marks       []string `json:"marks,omitempty"`
-	Name        string   `json:"name,omitempty"`
-	Number      string   `json:"number,omitempty"` // of the document, masked
-	Phone       string   `json:"phone,omitempty"`
-}
+type RowAnswer = listview.Row
 
 // page is some rows of a list, or of people who are missing from it.
 type page struct {
@@ -81,19 +70,23 @@ func (h *Handler) showListRows(w http.ResponseWriter, r *http.Request) error {
 		Next string      `json:"next,omitempty"`
 	}{[]RowAnswer{}, found.next}
 	held := h.OpenLookup(r.Context())
-	reviser := editions.NewReviser(h.Office, held, snap.At)
+	reviser, revisions := editions.NewReviser(h.Office, held, snap.At), preview.Revisions{}
 	err = h.roster.Each(r.Context(), slices.Values(people), func(rec *roster.Record) bool {
-		one, ok := RowAnswer{Person: rec.Person.String(), State: "missing"}, true
+		one, ok := RowAnswer{State: "missing"}, true
 		if !missing {
-			one, ok = h.rowAnswerOf(reviser, rec, &l, &found.rows[0], snap.At)
+			one, ok = h.rowAnswerOf(reviser, revisions, rec, &l, &found.rows[0], snap.At)
 		}
 		if found.rows = found.rows[1:]; ok {
+			one.Kind, one.Person = "restriction", rec.Person.String()
 			h.name(&one, v, rec, l.Opened.Source)
 			out.Rows = append(out.Rows, one)
 		}
 		return true
 	})
 	if err := cmp.Or(err, held.Close()); err != nil {
+		return err
+	}
+	if err := listview.AddEffects(r.Context(), h.preview, l.ID, out.Rows, revisions); err != nil {
 		return err
 	}
 	return web.WriteJSON(w, http.StatusOK, &out)
@@ -134,12 +127,13 @@ func (h *Handler) missingPage(ctx context.Context, l *rules.List, after string, 
 	return out, nil
 }
 
-// rowAnswerOf says where a row stands. ok: it was not withdrawn.
-func (h *Handler) rowAnswerOf(reviser *editions.Reviser, rec *roster.Record, l *rules.List, r *rules.Row, now int64) (out RowAnswer, ok bool) {
-	out = RowAnswer{Person: rec.Person.String(), Division: r.Division, State: "known"}
+// rowAnswerOf says where a row stands, and adds its person to revisions while it waits. ok: it was not withdrawn.
+func (h *Handler) rowAnswerOf(reviser *editions.Reviser, revisions preview.Revisions, rec *roster.Record, l *rules.List, r *rules.Row, now int64) (out RowAnswer, ok bool) {
+	out = RowAnswer{Division: r.Division, State: "known"}
 	var revision editions.Revision
 	if waits(l) {
 		revision = reviser.Revise(rec, l.ID)
+		revisions[r.Person] = revision.Facts
 	}
 	all := references.RowsOn(&rec.State, l.ID)
 	is := func(row *rules.Held) bool { return row.Row == r.ID && !row.Beside }
@@ -149,8 +143,7 @@ func (h *Handler) rowAnswerOf(reviser *editions.Reviser, rec *roster.Record, l *
 	}
 	row := all[i]
 	rows, late := ownRows(h.Core, rec.Reader, &rec.State, l)
-	out.Level, out.Reason, out.Until, out.Restriction = colour.Level(row.Fact.Level).String(), row.Fact.Cause.String(), rest.FormatTime(references.OwnEnd(row)), row.ID.String()
-	out.Marks = h.RuleSets.Marks(&row.Fact)
+	out.Row, out.Restriction = h.preview.Brief(&row.Fact), row.ID.String()
 	changesLater, _ := revision.OnLater(rec, now)
 	switch e, _ := effectOf(rec, l, rows, false, now); {
 	case l.Withdrawn != nil:

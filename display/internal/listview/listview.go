@@ -45,6 +45,9 @@ type Answer struct {
 	Missing *int `json:"missing,omitempty"`
 	// Marked people get more than the rules give their reason.
 	Marked int `json:"marked,omitempty"`
+	// EndsByTests counts those of Rows whom tests can free early; the mildest condition takes FewestNegatives.
+	EndsByTests     int    `json:"ends_by_tests,omitzero"`
+	FewestNegatives uint32 `json:"fewest_negatives,omitzero"`
 	// Milder people lose a level or time when the list is approved.
 	Milder       int       `json:"milder,omitempty"`
 	Ended        int       `json:"ended,omitempty"`         // of Known, whom it does not restrict: time, tests or a release have ended their rows

@@ -34,6 +34,7 @@ type Previewer struct {
 // Row is one proposed fact as an approver sees it.
 type Row struct {
 	kinds.Summary
+	Ending
 	Marks []string `json:"marks,omitempty"` // core.MarkGraver, core.MarkLonger
 
 	// Of a full row. The colours are absent where they are not known, or nothing waits.
@@ -41,7 +42,7 @@ type Row struct {
 	Number         string            `json:"number,omitempty"`
 	OtherName      string            `json:"other_name,omitempty"`
 	OtherNumber    string            `json:"other_number,omitempty"`
-	Doubtful       bool              `json:"doubtful,omitempty"` // one of the numbers cannot be right
+	Doubtful       bool              `json:"doubtful,omitzero"` // one of the numbers cannot be right
 	ColourFrom     string            `json:"colour_from,omitempty"`
 	ColourTo       string            `json:"colour_to,omitempty"`
 	LevelFrom      string            `json:"level_from,omitempty"`
@@ -58,6 +59,16 @@ type Row struct {
 	Rejected       string            `json:"rejected,omitempty"`    // the code that it was refused with after its approval
 	Remark         string            `json:"remark,omitempty"`      // the code that it was taken with
 	Message        string            `json:"message,omitempty"`     // of either code
+
+	// Follows is, of a later edition's row, the person on the list whose decision changes it.
+	Follows string `json:"-"`
+}
+
+// Ending says which tests count among the Negatives of a restriction.
+type Ending struct {
+	HoursApart     int        `json:"hours_apart,omitzero"`
+	NegativesAfter kinds.Time `json:"negatives_after,omitzero"`
+	PoolsCount     bool       `json:"pools_count,omitzero"`
 }
 
 // Brief is a fact's row without what has to be looked up.
@@ -68,6 +79,7 @@ func (p *Previewer) Brief(f displaypb.Body) Row {
 	}
 	if r, ok := f.(*displaypb.Restricted); ok {
 		row.Until, row.Marks = kinds.Time(p.shortened(r).Until), p.Codes.RuleSets.Marks(r)
+		row.Ending = Ending{int(r.HoursApart), kinds.Time(r.NegativesAfter), r.PoolsCount}
 	}
 	return row
 }

@@ -34,6 +34,7 @@ func (s *scenario) changed(p displaypb.Person) (rows []Row) {
 				continue
 			}
 			row := s.Brief(&h.Fact)
+			row.Follows = identity.Person(p).String()
 			for _, was := range before { // a revision may give a row another id
 				if was.ID == h.ID || h.List != (displaypb.ID{}) && was.List == h.List && was.Row == h.Row {
 					row.Lifts = append(row.Lifts, decisions.SummarizeRestriction(s.shortened(&was.Fact)))

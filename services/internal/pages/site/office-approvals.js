@@ -42,18 +42,32 @@ const proposalTable = (id, title, rows, sort, empty) => ui.panel({ title: ui.t(t
   ],
 }));
 
+const rowScope = (f) => f.scope && f.scope !== "province" && (f.scope === "national" ? ui.t("holdsNationally") : ui.t("holdsIn", grantedPlace(f.scope)));
+const rowPeriod = (f) => [f.from && ui.time(f.from), f.until && [" – ", ui.time(f.until)]];
+const rowWhy = (f) => dotted(proposedReason(f), f.evidence !== f.reason && f.evidence);
+const rowTerms = (f) => [
+  f.last_contact && ui.t("contactOn", ui.when(new Date(f.last_contact) - 1, { day: true })),
+  f.negatives > 0 && dotted(ui.t("endsByNegatives", f.negatives), f.hours_apart && ui.t("testsApart", f.hours_apart),
+    f.negatives_after && ui.t("testsAfter", ui.when(f.negatives_after)), f.pools_count && ui.t("poolsCount")),
+].filter(Boolean);
+
+// wholeRow words a restriction that a decision ends, changes or leaves.
+const wholeRow = (r) => dotted(word("levels", r.level), reasonWord(r.reason), r.evidence, ...rowTerms(r), r.source && placeName(r.source), r.reference, rowScope(r),
+  [r.from, r.until].filter(Boolean).map((at) => ui.when(at)).join(" – "));
+
 function proposedEffect(f) {
   const turn = (from, to) => to && ui.el("div", {}, from && [levelTag(from), " → "], levelTag(to));
   const named = (v) => /^\d{4}-\d\d-\d\dT/.test(v) ? ui.when(v) : word(T().outcomes[v] ? "outcomes" : "levels", v);
   const value = (v) => named(String(v || "").replace(/^"|"$/g, "")) || "—";
   return [
     turn(f.level_from || f.colour_from, f.level_to || f.colour_to || f.level), turn(f.other_level_from || f.other_colour_from, f.other_level_to || f.other_colour_to),
-    (f.lifts || []).map((r) => ui.el("div", {}, ui.t("lifts", dotted(reasonWord(r.reason), r.source && placeName(r.source), r.from && ui.when(r.from), r.until && ui.when(r.until))))),
-    (f.remains || []).map((r) => ui.el("div", {}, ui.tag("warn", ui.t("remains", dotted(reasonWord(r.reason), r.source && placeName(r.source)))))),
+    f.level && f.level_to && f.level !== f.level_to && ui.el("div", {}, ui.t("rowLevel"), levelTag(f.level)),
+    rowTerms(f).map((term) => ui.el("div", {}, term)),
+    (f.lifts || []).map((r) => ui.el("p", {}, ui.t("lifts", wholeRow(r)))),
+    (f.later || []).map((r) => ui.notice("warn", "", ui.t("laterRow", wholeRow(r)), (r.lifts || []).map((was) => ui.el("div", {}, ui.t("lifts", wholeRow(was)))))),
+    (f.remains || []).map((r) => ui.el("div", {}, ui.tag("warn", ui.t("remains", wholeRow(r))))),
     (f.changes || []).filter((c) => c.path !== "takes_back").map((c) => ui.el("div", {}, `${settingName(c.path)}: ${value(c.from)} → ${value(c.to)}`)),
-    f.scope && f.scope !== "province" && ui.notice("warn", "", f.scope === "national" ? ui.t("holdsNationally") : ui.t("holdsIn", grantedPlace(f.scope))),
-    f.negatives > 0 && ui.el("div", {}, ui.t("endsByNegatives", f.negatives)),
-    f.last_contact && ui.el("div", {}, ui.t("contactOn", ui.when(new Date(f.last_contact) - 1, { day: true }))),
+    rowScope(f) && ui.notice("warn", "", rowScope(f)),
     f.calls_off && ui.notice("warn", "", ui.t("rulesCalledOff", f.calls_off)),
     f.replaced_by && ui.notice("warn", "", ui.t("rulesReplaced", f.replaced_by)),
     f.sampled_at && ui.el("div", {}, ui.t("swabTaken", dotted(f.source, ui.when(f.sampled_at)))),
@@ -106,8 +120,8 @@ async function proposalDetails(subsystem, id) {
     columns: [
       column("", "proposal", (f) => dotted(proposedKind(f), f.tube, f.reference, !f.takes_back && f.rule_set)),
       column("", "who", (f) => [f.person && personLink(f.person, f.name, f.number), f.other && [" → ", personLink(f.other, f.other_name, f.other_number)]]),
-      column("", "effect", proposedEffect), column("", "reasonWhy", (f) => dotted(proposedReason(f), f.evidence !== f.reason && f.evidence)),
-      column("", "period", (f) => [f.from && ui.time(f.from), f.until && [" – ", ui.time(f.until)]]),
+      column("", "effect", proposedEffect), column("", "reasonWhy", rowWhy),
+      column("", "period", rowPeriod),
     ],
   });
   return [backTo("approvals"), ui.panel({ id: "proposal", title: ui.t("whatIsSigned") },

@@ -24,7 +24,7 @@ function listPeople(l, id, query) {
   });
   return pagedTable(`/v1/lists/${l.list}/rows`, query, "rows", { id, caption: ui.t("who"), empty: ui.t("nobody"), columns: [
     column("", "who", (row) => personLink(row.person, row.name, row.number)), column("", "telephone", telephone),
-    column("", "cause", (row) => [levelTag(row.level), " ", reasonWord(row.reason)]), column("", "ends", (row) => row.until && ui.time(row.until)),
+    column("", "effect", proposedEffect), column("", "cause", (row) => dotted(rowWhy(row), row.reference !== l.reference && row.reference)), column("", "period", rowPeriod),
     column("", "progress", (row) => word("listStates", l.lapsed && row.state === "waiting" ? "lapsed" : row.state)),
     column("", "", (row) => l.state === "waiting" && row.restriction && isMe(l.operator) && takeOff(row)),
   ] });
@@ -60,6 +60,7 @@ async function listDetails(id) {
       l.state !== "withdrawn" && [ui.t("people"), ui.t(l.state === "waiting" ? "listWould" : "listDoes", l)],
     ]), l.milder > 0 && ui.notice("warn", "", ui.t("listMilder", l.milder)),
     l.marked > 0 && ui.notice("warn", "", ui.t("nBeyondRules", l.marked)),
+    l.ends_by_tests > 0 && ui.notice("warn", "", ui.t("listByTests", l.ends_by_tests, l.fewest_negatives)),
     l.ended > 0 && ui.notice("info", "", ui.t("listEnded", l.ended)),
     l.tests_unknown > 0 && ui.notice("warn", "", ui.t("listTestsUnknown", l.tests_unknown)),
     l.late > 0 && ui.notice("warn", "", ui.t("listLate", l.late)), handedOver(l), listPeople(l, "listRows"), otherEditions(l), listDecisions(l, progress)),

@@ -40,6 +40,9 @@ type proposedRow struct {
 
 	SampledAt      string `json:"sampled_at"`
 	LastContact    string `json:"last_contact"`
+	HoursApart     int    `json:"hours_apart"`
+	NegativesAfter string `json:"negatives_after"`
+	PoolsCount     bool   `json:"pools_count"`
 	RuleSet        string `json:"rule_set"`
 	TakesBack      string `json:"takes_back"`
 	ReplacedBy     string `json:"replaced_by"`
@@ -165,6 +168,12 @@ func (r *proposedRow) terms() string {
 	}
 	if r.Negatives > 0 {
 		negatives = fmt.Sprintf("or %d negatives", r.Negatives)
+		if r.HoursApart > 0 {
+			negatives += fmt.Sprintf(" %d hours apart", r.HoursApart)
+		}
+		if negatives = words(negatives, named("swabbed after", local(r.NegativesAfter))); r.PoolsCount {
+			negatives += " (pools count)"
+		}
 	}
 	if len(r.Lifts) == 0 {
 		lifts = strings.Join(r.Restrictions, " ")

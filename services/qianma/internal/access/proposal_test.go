@@ -10,6 +10,8 @@ import (
 
 func TestAProposalSaysWhatCameOfIt(t *testing.T) {
 	for answer, want := range map[string]string{
+		`{"facts":[{"negatives":2,"hours_apart":24,"pools_count":true}]}`:   "or 2 negatives 24 hours apart (pools count)",
+		`{"facts":[{"negatives":1,"negatives_after":"noon"}]}`:              "swabbed after noon",
 		`{"state":"approved","remarked":1}`:                                 "remarks on 1 of its rows",
 		`{"facts":[{"remark":"still_joined","message":"another join"}]}`:    "at its approval: another join (still_joined)",
 		`{"facts":[{"rejected":"reference_closed","message":"released"}]}`:  "at its approval: released (reference_closed)",

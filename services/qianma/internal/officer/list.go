@@ -61,6 +61,8 @@ type shown struct {
 	Missing       int     `json:"missing"`
 	Milder        int     `json:"milder"`
 	Marked        int     `json:"marked"`
+	EndsByTests   int     `json:"ends_by_tests"`
+	Fewest        int     `json:"fewest_negatives"`
 	Late          int     `json:"late"`
 	TestsUnknown  int     `json:"tests_unknown"`
 	HandedOver    []shown `json:"handed_over"`
@@ -176,6 +178,9 @@ func (l *shown) tellCounts(out *term.Output) {
 	if l.Marked > 0 {
 		out.Printf("  %s: see marks in qianma list rows %s\n", out.Paint(term.Warn, fmt.Sprintf("%d of them get a graver level or a longer term than the rules give", l.Marked)), l.List)
 	}
+	if l.EndsByTests > 0 {
+		out.Printf("  %s: see negatives in qianma list rows %s\n", out.Paint(term.Warn, fmt.Sprintf("negative tests can free %d of them early, after as few as %d", l.EndsByTests, l.Fewest)), l.List)
+	}
 	if l.TestsUnknown > 0 {
 		out.Printf("  %s\n", out.Paint(term.Warn, fmt.Sprintf("tests may have freed %d of them: no middle store answers", l.TestsUnknown)))
 	}
@@ -221,6 +226,7 @@ func (c *Client) Tell(ctx context.Context, out *term.Output, list string) error 
 		out.Println("  nothing is new. Until it is approved it keeps nobody restricted: its people are freed if the edition in force is withdrawn")
 		out.Printf("  where access is enforced, a second person makes it the edition in force: qianma list approve %s --rows 0 --pass FILE\n", l.List)
 	default:
+		out.Printf("  who gets which colour, why and until when: qianma list rows %s\n", l.List)
 		who := "--approver NAME"
 		if strings.HasPrefix(l.Operator, access.Proven) { // a name would prove nobody
 			who = "--pass FILE"

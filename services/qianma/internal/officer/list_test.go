@@ -32,6 +32,7 @@ func TestWhatWaitsIsNotCalledDone(t *testing.T) {
 		"1 to restrict, 1 already are, 0 are missing from it\n  it does not restrict 2 more": (&showList{options: answer(`{"rows":1,"known":3,"ended":2}`), List: "f_1", Output: "text"}).Run,
 
 		"withdrawn\n  none of its rows counts": (&showList{options: answer(`{"state":"withdrawn","rows":1}`), List: "f_1", Output: "text"}).Run,
+		"3 of them early, after as few as 1":   (&showList{options: answer(`{"rows":3,"ends_by_tests":3,"fewest_negatives":1}`), List: "f_1", Output: "text"}).Run,
 		"send the file again":                  (&showList{options: answer(`{"state":"waiting","lapsed":true,"rows":1}`), List: "f_1", Output: "text"}).Run,
 		"access approve q_1":                   (&freeMatching{options: answer(`{"people":2,"waiting":["q_1"]}`), People: 2, Why: "w", Evidence: "e", Operator: "wang", Approver: "li", Office: "520103"}).Run,
 	} {
