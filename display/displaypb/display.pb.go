@@ -1801,6 +1801,7 @@ type Statement struct {
 	Rule        string // the rule set that gave what it does not state
 	RuleVersion uint32
 	Restriction []byte // a Fact with the Restricted that follows no edition; empty: the row's
+	OwnCase     bool   // it was a new event beside a row of another case, which may have been rejected
 }
 
 // Reset empties the message and keeps its memory.
@@ -1841,6 +1842,9 @@ func (m *Statement) Append(dst []byte) []byte {
 	if len(m.Restriction) > 0 {
 		dst = protowire.AppendBytes(append(dst, 0x5a), m.Restriction)
 	}
+	if m.OwnCase {
+		dst = append(dst, 0x60, 1)
+	}
 	return dst
 }
 
@@ -1878,8 +1882,10 @@ func (m *Statement) read(r reader) bool {
 			m.RuleVersion = uint32(r.v)
 		case 11<<3 | length:
 			m.Restriction = r.bytes()
+		case 12<<3 | varint:
+			m.OwnCase = r.v != 0
 		default:
-			r.skip(0xffe)
+			r.skip(0x1ffe)
 		}
 	}
 	return !r.bad

@@ -35,7 +35,7 @@ func (a Args) order() oracle.Order {
 	return oracle.Order{
 		Source: oracle.Office(a["source"]), Reference: a["reference"], Reason: a["reason"],
 		Level: levelOf(a["level"]), Hours: a.number("hours"), Negatives: a.number("negatives"),
-		Contact: a.number("contact"), Anew: a["anew"] != "", Adds: a["adds"] != "", Territory: a["territory"] != "",
+		Case: cmp.Or(a["evidence"], "train"), Contact: a.number("contact"), Anew: a["anew"] != "", Adds: a["adds"] != "", Territory: a["territory"] != "",
 	}
 }
 
@@ -168,23 +168,23 @@ func waitingLists(m *oracle.Model) []oracle.Matter { return m.Lists(true) }
 func listsInForce(m *oracle.Model) []oracle.Matter { return m.Lists(false) }
 
 // sendRows sends the rows of a list.
-func (c *client) sendRows(n int, people []oracle.Person, evidence string) reply {
+func (c *client) sendRows(n int, people []oracle.Person) reply {
 	order, _ := c.model.OrderOf(n)
 	var rows []object
 	for _, p := range people {
-		rows = append(rows, with(c.row(p, order), object{"list": c.lists[n], "evidence": cmp.Or(evidence, "train")}))
+		rows = append(rows, with(c.row(p, order), object{"list": c.lists[n], "evidence": order.Case}))
 	}
 	return c.display("/v1/lists/rows/batch", object{"rows": rows})
 }
 
 // upload opens the step's list for the file that a step has first sent, and sends its rows.
-func (c *client) upload(file int, o oracle.Order, people []oracle.Person, evidence string) reply {
+func (c *client) upload(file int, o oracle.Order, people []oracle.Person) reply {
 	opened := c.display("/v1/lists", with(object{"source": string(o.Source), "reference": c.reference(o.Reference), "reason": o.Reason, "upload": c.name(file)}))
 	if opened.answer() == oracle.Refused {
 		return opened
 	}
 	c.lists[c.step.N] = path.Base(opened.location)
-	sent := c.sendRows(c.step.N, people, evidence)
+	sent := c.sendRows(c.step.N, people)
 	if o.Territory {
 		var shown struct {
 			HandedOver []struct{ List string } `json:"handed_over"`
@@ -267,7 +267,7 @@ var listVerbs = []verb{{
 		return m.Upload(by, a.people(), a.order())
 	},
 	send: func(c *client, a Args) reply {
-		return c.upload(c.step.N, a.order(), a.people(), a["evidence"])
+		return c.upload(c.step.N, a.order(), a.people())
 	},
 }, {
 	name: "upload-again", weight: 12, needs: "list",
@@ -277,7 +277,7 @@ var listVerbs = []verb{{
 	},
 	send: func(c *client, a Args) reply {
 		order, people := c.model.OrderOf(a.number("list"))
-		return c.upload(a.number("list"), order, people, "")
+		return c.upload(a.number("list"), order, people)
 	},
 }, {
 	name: "drop-row", weight: 2, needs: "list person",
@@ -301,7 +301,7 @@ var listVerbs = []verb{{
 	model: func(m *oracle.Model, by oracle.Hand, a Args) oracle.Answer {
 		return m.Add(by, a.number("list"), a.people())
 	},
-	send: func(c *client, a Args) reply { return c.sendRows(a.number("list"), a.people(), "") },
+	send: func(c *client, a Args) reply { return c.sendRows(a.number("list"), a.people()) },
 }, {
 	name: "lead", weight: 2, needs: "list in",
 	draw: func(d *dice, a Args) string {

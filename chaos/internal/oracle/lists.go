@@ -324,8 +324,10 @@ func (m *Model) continued(r *row) []*row {
 	if !slices.ContainsFunc(followed, func(e *row) bool { return m.continues(r, e) }) {
 		followed = where(m.allEditions(r), func(e *row) bool { return m.newest(e) && !m.superseded(e) })
 	}
-	if told := m.sameContact(r); told != nil && !slices.ContainsFunc(followed, func(e *row) bool { return sameEvent(e, told) }) {
-		followed = []*row{told}
+	if told := m.sameContact(r); told != nil {
+		if followed = where(followed, func(e *row) bool { return sameEvent(e, told) }); len(followed) == 0 {
+			followed = []*row{told}
+		}
 	}
 	return where(followed, func(before *row) bool { return !m.released(before) && m.continues(r, before) })
 }
@@ -345,8 +347,14 @@ func (m *Model) laterContact(r, before *row) bool {
 	return r.Contact > before.Contact && r.Contact >= m.dayOf(before.from) && (before.Contact != 0 || r.Contact > m.dayOf(before.from))
 }
 
+// otherCase reports whether a row of a list names another case than an earlier one, and has a later contact or adds to it.
+func otherCase(r, before *row, adds bool) bool {
+	return before.list != nil && r.Case != before.Case && r.Case != "" && before.Case != "" && slices.Contains(exposures, r.Reason) &&
+		(adds || before.Contact != 0 && r.Contact > before.Contact)
+}
+
 func (m *Model) continues(r, before *row) bool {
-	return !r.Anew && !m.laterContact(r, before) && aboutSame(r, before)
+	return !r.Anew && !m.laterContact(r, before) && !otherCase(r, before, r.Adds) && aboutSame(r, before)
 }
 
 // sameEvent reports whether a row has continued another.

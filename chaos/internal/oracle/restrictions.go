@@ -13,12 +13,13 @@ type Order struct {
 	Reason    string
 	Level     Level
 	Hours     int
-	Negatives int  // so many single negative tests end it
-	Anew      bool // of a list: it states a beginning of its own, as after a new contact
-	Contact   int  // of a list: the day of the last contact, as Today numbers them; 0: not stated
-	Adds      bool // of a list: its rows join those of the reference, and replace none
-	Territory bool // of a list: people who live outside its office are handed to their county
-	foreign   bool // of a list: it was handed over
+	Negatives int    // so many single negative tests end it
+	Anew      bool   // of a list: it states a beginning of its own, as after a new contact
+	Contact   int    // of a list: the day of the last contact, as Today numbers them; 0: not stated
+	Case      string // of a list: with whom the contact was
+	Adds      bool   // of a list: its rows join those of the reference, and replace none
+	Territory bool   // of a list: people who live outside its office are handed to their county
+	foreign   bool   // of a list: it was handed over
 }
 
 // reading is what a row orders, and for how long.
@@ -204,7 +205,7 @@ func (m *Model) rowWaits(r *row) bool {
 
 // saysNoMore reports whether a row is about the event of another, or would be if it could have inherited from that.
 func (m *Model) saysNoMore(r, was *row) bool {
-	return aboutSame(r, was) && (r.from.Equal(was.from) || r.from.After(was.from) && m.beginsAtUpload(r) && !m.laterContact(r, was))
+	return aboutSame(r, was) && (r.from.Equal(was.from) || r.from.After(was.from) && m.beginsAtUpload(r) && !m.laterContact(r, was) && !otherCase(r, was, false))
 }
 
 // end is when a row expires, after what rule sets have shortened.

@@ -149,7 +149,7 @@ func (x *history) otherEvent(h, was *rules.Held) bool {
 	if x.sameFile(h, was) {
 		return !decisions.AboutSame(f, old) || h.List == was.List && f.From != old.From && (f.From != f.At || old.From != old.At)
 	}
-	anew := x.reportedAnew(f, old) || f.From > old.From && (listed || f.Evidence != old.Evidence || cmp.Or(h.Matched, was.Matched) != displaypb.ID{})
+	anew := x.reportedAnew(f, old) || x.tracedLate(f, old) || f.From > old.From && (listed || f.Evidence != old.Evidence || cmp.Or(h.Matched, was.Matched) != displaypb.ID{})
 	if f.Cause == old.Cause {
 		return anew
 	}
@@ -158,6 +158,12 @@ func (x *history) otherEvent(h, was *rules.Held) bool {
 	}
 	other := !decisions.MilderExposure(f.Cause, old.Cause) && (f.Level == old.Level || f.Level < old.Level && x.apart(h, was))
 	return f.At > old.At && (anew && decisions.IsExposure(f.Cause) || other)
+}
+
+// tracedLate reports whether a row came after an old one with another case and an earlier beginning of its own.
+func (x *history) tracedLate(f, old *displaypb.Restricted) bool {
+	table := editions.Table{States: x.states}
+	return f.At > old.At && f.From < old.From && f.From != decisions.EventBegan(old) && f.Evidence != old.Evidence && table.NamesCase(f)
 }
 
 // reportedAnew reports whether a row is a rule service's new event after an old row: it begins later, or came later with

@@ -21,6 +21,7 @@ type Stated struct {
 	From, Until, EndsWith bool
 	Contact               int64 // the last one, Unix ms; 0: none
 	Counted               bool  // Until follows from Contact
+	Beside                bool  // it leaves the cases of earlier rows standing
 }
 
 // dayOf numbers the days in China.
@@ -60,10 +61,10 @@ func leavesEnd(in Stated, h *rules.Held) bool {
 }
 
 // continues reports whether a row is about the same event as an earlier restriction. Another
-// beginning, a later contact, a graver exposure and any other cause are new events.
+// beginning, a later contact, another case, a graver exposure and any other cause are new events.
 func (t *Table) continues(in Stated, f *displaypb.Restricted, h *rules.Held) bool {
 	was := &h.Fact
-	if in.From && f.From != was.From || t.laterContact(in, f, h) {
+	if in.From && f.From != was.From || t.laterContact(in, f, h) || t.otherCase(in, f, h) {
 		return false
 	}
 	return decisions.AboutSame(f, was)

@@ -20,8 +20,10 @@ type Table struct {
 	Handed func(list displaypb.ID) bool // whether a list was handed over
 	Waits  func(list displaypb.ID) bool // whether one can still be approved; only Found asks
 	Strict bool                         // access is enforced: a released event returns at no level
+	Cases  []string                     // the evidence of the person's rows on the list that is read
 
-	stored bool // the row was taken already, so a reference that was closed since keeps out no new event
+	list   displaypb.ID // that is read
+	stored bool         // the row was taken already, so a reference that was closed since keeps out no new event
 }
 
 // Reading is a row as it follows its table.
@@ -128,6 +130,7 @@ func under(rows []*rules.Held, document displaypb.Person) (out []*rules.Held) {
 
 // Follow reads a row of a list. handed: the row has gone to that list from another office's.
 func (t *Table) Follow(in Stated, f displaypb.Restricted, list displaypb.ID, handed bool) (r Reading) {
+	t.list = list
 	edition, last, closed := t.Last(&f)
 	was := t.movedFrom(&f, handed, len(edition) > 0)
 	r.Moved = was != nil && !(closed && t.keptOut(in, &f)) && !slices.ContainsFunc(edition, func(h *rules.Held) bool { return h.Fact.At > was.At || h.Fact.From == was.From })
@@ -154,7 +157,7 @@ func (t *Table) Follow(in Stated, f displaypb.Restricted, list displaypb.ID, han
 }
 
 // followed is what a row may continue: the last edition, unless the row has the exposure and the day of contact
-// of an event that this no longer tells of. It then returns to that event, and corrects no other.
+// of a known event. It then tells of that event, also if the last edition did not, and corrects no other.
 func (t *Table) followed(in Stated, f *displaypb.Restricted, last []*rules.Held) []*rules.Held {
 	if len(t.States) > 1 && !slices.ContainsFunc(last, func(h *rules.Held) bool { return t.continues(in, f, h) }) {
 		last = slices.Concat(last, t.standing(f, t.States...))
@@ -172,8 +175,11 @@ func (t *Table) followed(in Stated, f *displaypb.Restricted, last []*rules.Held)
 			}
 		}
 	}
-	if told == nil || slices.ContainsFunc(last, func(h *rules.Held) bool { return decisions.SameEvent(&h.Fact, true, &told.Fact) }) {
+	if told == nil {
 		return last
+	}
+	if same := slices.DeleteFunc(slices.Clone(last), func(h *rules.Held) bool { return !decisions.SameEvent(&h.Fact, true, &told.Fact) }); len(same) > 0 {
+		return same
 	}
 	return []*rules.Held{references.As(told, f.Person)}
 }

@@ -39,7 +39,7 @@ func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, states ...
 	undated := in.From.IsZero() && (enforced || in.Until.IsZero())
 	var repeated, released []int64 // beginnings
 	for _, h := range e.all {
-		about := decisions.SameMatter(f, &h.Fact) && (enforced || f.Reference != "" && samePlace(f, &h.Fact)) || enforced && (copiesDecision(req.Snapshot, f, &h) || repeatsJoined(in, f, &h))
+		about := decisions.SameMatter(f, &h.Fact) && (enforced || f.Reference != "" && samePlace(f, &h.Fact)) || enforced && (copiesDecision(req.Snapshot, f, &h) || repeatsJoined(in, f, &h) || saysNoMore(f, &h.Fact))
 		if !about || h.Corrected || f.Reference != "" && cmp.Or(decisions.EventReference(&h.Fact, e.all, rules.FactOf), f.Reference) != f.Reference {
 			continue
 		}
@@ -70,6 +70,13 @@ func copiesDecision(snap *office.Snapshot, f *displaypb.Restricted, h *rules.Hel
 // repeatsJoined reports whether a row says what people have imposed under its reference and a joined document.
 func repeatsJoined(in *Input, f *displaypb.Restricted, h *rules.Held) bool {
 	return f.Reference != "" && h.Fact.Person != f.Person && Repeats(in, f, &references.As(h, f.Person).Fact)
+}
+
+// saysNoMore reports whether people have imposed all that a row's rule gives, for the same reason and evidence: its
+// level, and its whole term from their beginning or day of contact.
+func saysNoMore(f, was *displaypb.Restricted) bool {
+	same := f.Reference != "" && decisions.SameReference(f, was) && f.Cause == was.Cause && f.Evidence == was.Evidence
+	return same && !decisions.ByRule(was) && sameScope(f, was) && f.Level <= was.Level && lastsAsLong(was, f)
 }
 
 func sameScope(a, b *displaypb.Restricted) bool {
@@ -159,7 +166,7 @@ func (e event) covering(f *displaypb.Restricted) (found *rules.Held) {
 	filed := f.Reference == "" || slices.ContainsFunc(e.rows, func(h rules.Held) bool { return h.Fact.Reference != "" })
 	for i := range e.rows {
 		h := &e.rows[i]
-		covers := shortened(h) || filed && sameScope(f, &h.Fact) && f.Level <= h.Fact.Level && f.Until <= h.Fact.Until ||
+		covers := shortened(h) || saysNoMore(f, &h.Fact) || filed && sameScope(f, &h.Fact) && f.Level <= h.Fact.Level && f.Until <= h.Fact.Until ||
 			slices.ContainsFunc(e.all, func(later rules.Held) bool { return later.Overrules(h) })
 		if covers && (found == nil || found.ReplacedAt != 0) {
 			found = h

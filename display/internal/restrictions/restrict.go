@@ -41,6 +41,9 @@ func restrictRow(req *office.Request, in *Input) office.Row {
 	if bad != nil {
 		return office.Refused(bad)
 	}
+	if req.Visit.Enforced() && MarksKnown(req.Snapshot, f.Person) {
+		keepClock(req.Snapshot, in, f)
+	}
 	if req.Visit.Enforced() && decisions.ByRule(f) && f.Reference == "" && in.From.IsZero() && f.At <= req.At+core.RuleSlack {
 		f.At, in.At = f.From, web.Time{} // by that a correction knows the repeats that stated no beginning
 	}
