@@ -501,8 +501,7 @@ paths:
       x-scope: person
       summary: Take back the newest declaration of symptoms or contact
       description: >
-        Once in 24 hours (once_a_day), unless a device of the person's takes back what it did not declare;
-        declaration_unknown where there is none; signed_in_later from a
+        Once in 24 hours (once_a_day); declaration_unknown where there is none; signed_in_later from a
         device that a slip or a grant signed in after the declaration, and by a consent that an officer entered after it.
         So too where the device or the consent is newer than the device that declared, and for the last of eight that say the same.
       parameters:

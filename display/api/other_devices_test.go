@@ -7,52 +7,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"qianma/cluster/access"
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 )
-
-// Goal: neither the issuer of a slip nor the person uses up the taking back of what the issuer declares.
-func TestAPersonTakesBackWhatOthersDeclareAtAnyTime(t *testing.T) {
-	who := residentCard(motherID)
-	body, fever, contact := "{"+who+"}", "{"+who+`,"symptoms":["fever"]}`, "{"+who+`,"contact":true}`
-	for _, way := range []string{"directly", "as a worker", "of the provider"} {
-		t.Run(way, func(t *testing.T) {
-			s := newSignIns(t)
-			p, slip, vouched := s.personOf(motherID), s.slip(motherID), ""
-			if way == "of the provider" {
-				slip, vouched = "", s.pass(phoneOf(p))
-			}
-			own := s.open("", newPhone("a"), who, slip, vouched).Pass
-			staff := s.usedBy("wang", motherID)
-			if way == "as a worker" {
-				s.call("", staff, "POST", "/v1/consents", "{"+who+`,"community":"wang"}`)
-				staff = s.pass(caller("wang", "", access.Community))
-			}
-			send := func(want, pass, path, body string) {
-				t.Helper()
-				s.later(time.Second)
-				s.call(want, pass, "POST", path, body)
-			}
-			send("", staff, declarePath, fever)
-			send("", staff, undeclarePath, body)
-			send("", staff, declarePath, fever)
-			send("", staff, declarePath, contact)
-			send("once_a_day", staff, undeclarePath, body)
-			send("", own, undeclarePath, body)
-			send("", own, undeclarePath, body)
-			s.atLevel("green", p)
-
-			send("", own, declarePath, fever)
-			send("", staff, declarePath, fever)
-			send("", own, undeclarePath, body) // and not the person's own, which it repeats
-			send("once_a_day", own, undeclarePath, body)
-			s.atLevel("yellow", p)
-		})
-	}
-}
 
 // hangingUp commits declarations, whose sender is gone before the answer.
 type hangingUp struct{ machine.Proposer }

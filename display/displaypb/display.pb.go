@@ -2693,7 +2693,6 @@ type DeclarationWithdrawn struct {
 	Person      Person
 	Declaration ID // id of the Declared fact
 	At          int64
-	Disowned    bool // the person's device did not make it, so the daily limit does not hold
 }
 
 // Reset empties the message and keeps its memory.
@@ -2705,9 +2704,6 @@ func (m *DeclarationWithdrawn) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0x12), m.Declaration[:])
 	if m.At != 0 {
 		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.At))
-	}
-	if m.Disowned {
-		dst = append(dst, 0x20, 1)
 	}
 	return dst
 }
@@ -2730,10 +2726,8 @@ func (m *DeclarationWithdrawn) read(r reader) bool {
 			r.fill(m.Declaration[:])
 		case 3<<3 | varint:
 			m.At = int64(r.v)
-		case 4<<3 | varint:
-			m.Disowned = r.v != 0
 		default:
-			r.skip(0x1e)
+			r.skip(0xe)
 		}
 	}
 	return !r.bad

@@ -38,11 +38,10 @@ var errPushedOut = problem.New(core.ErrSignedInLater.Code, "so many declarations
 
 // takenBack is the declaration that a withdrawal names, and those of its repeats that the caller may take back too.
 // Whoever issues a slip can use it, also beforehand, so nobody ends what came before them or from an older device.
-// They are disowned if the caller is a device of the person's that did not make them.
-func takenBack(req *office.Request, slip core.Slip, ownDevice bool, f *displaypb.DeclarationWithdrawn, at int64) (ids []displaypb.ID, disowned bool, err error) {
+func takenBack(req *office.Request, slip core.Slip, f *displaypb.DeclarationWithdrawn, at int64) ([]displaypb.ID, error) {
 	held, err := req.ViewOf(identity.Person(f.Person))
 	if err != nil {
-		return nil, false, err
+		return nil, err
 	}
 	older := func(id displaypb.ID, at int64) (is bool) {
 		held.Scan(detailKey(f.Person, id, 0), detailKey(f.Person, id, slip.Since), func(_, _ []byte) bool {
@@ -52,20 +51,16 @@ func takenBack(req *office.Request, slip core.Slip, ownDevice bool, f *displaypb
 		return is || at < slip.UsedAt
 	}
 	if older(f.Declaration, at) {
-		return nil, false, core.ErrSignedInLater
+		return nil, core.ErrSignedInLater
 	}
-	byOther := func(id displaypb.ID) bool {
-		_, here := held.Get(detailKey(f.Person, id, slip.UsedAt))
-		return ownDevice && !here
-	}
-	ids, disowned = []displaypb.ID{f.Declaration}, byOther(f.Declaration)
+	ids := []displaypb.ID{f.Declaration}
 	for id, at := range repeatsOf(req.StateOf(identity.Person(f.Person)), f.Declaration) {
-		if !older(id, at) && (!disowned || byOther(id)) {
+		if !older(id, at) {
 			ids = append(ids, id)
 		}
 	}
 	if slip.Since > 0 && stored.RecordOf(held, f.Person).EmptiedBy(ids) {
-		return nil, disowned, errPushedOut
+		return nil, errPushedOut
 	}
-	return ids, disowned, nil
+	return ids, nil
 }

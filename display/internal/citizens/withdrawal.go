@@ -1,6 +1,7 @@
 package citizens
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"slices"
@@ -23,7 +24,7 @@ const (
 	codeOnceADay      = "once_a_day"
 )
 
-// withdrawalPause is how long after a withdrawal a person takes back only what others have declared.
+// withdrawalPause is the least time between two withdrawals of one person.
 const withdrawalPause = 24 * time.Hour
 
 // repeatWithin is how soon a declaration that says the same as another is a repeat of it.
@@ -73,7 +74,7 @@ func judgeWithdrawal(c *kinds.Command, f *displaypb.DeclarationWithdrawn) (machi
 	}
 	var s rules.State
 	switch s.Read(c.Reader, f.Person); {
-	case !f.Disowned && withdrewLately(c.Reader, f.Person, f.At) && !isSameAct(c.Reader, f):
+	case withdrewLately(c.Reader, f.Person, f.At) && !isSameAct(c.Reader, f):
 		return machine.Rejected, codeOnceADay
 	case !slices.Contains(s.Ill, f.Declaration):
 		return machine.Rejected, codeNoDeclaration
@@ -98,22 +99,19 @@ func (h *Handler) withdraw(req *office.Request, in *rest.Who) error {
 	if err != nil {
 		return err
 	}
-	f, lately, at, err := newestWithdrawal(req, person)
+	f, at, err := newestWithdrawal(req, person)
 	if err != nil {
 		return err
 	}
 	ids := []displaypb.ID{f.Declaration}
 	if f.Declaration != (displaypb.ID{}) {
-		ids, f.Disowned, err = takenBack(req, slip, slip.Device && core.Owns(req.Visit, person), f, at)
-	}
-	if lately != nil && !f.Disowned {
-		f, ids = lately, []displaypb.ID{{}}
-	} else if err != nil {
-		return err
+		if ids, err = takenBack(req, slip, f, at); err != nil {
+			return err
+		}
 	}
 	var rows []office.Row
 	for _, id := range ids {
-		rows = append(rows, h.RowOf(&displaypb.DeclarationWithdrawn{Person: f.Person, Declaration: id, At: f.At, Disowned: f.Disowned}))
+		rows = append(rows, h.RowOf(&displaypb.DeclarationWithdrawn{Person: f.Person, Declaration: id, At: f.At}))
 	}
 	if err := req.Err(); err != nil {
 		return err
@@ -132,13 +130,14 @@ func (h *Handler) withdraw(req *office.Request, in *rest.Who) error {
 }
 
 // newestWithdrawal takes back a person's newest declaration, and says when that was made. After another
-// withdrawal of the last day lately is one for that one's document, whose judge refuses it or knows its key.
-func newestWithdrawal(req *office.Request, person identity.Person) (f, lately *displaypb.DeclarationWithdrawn, at int64, err error) {
+// withdrawal of the last day it goes to that one's document, whose judge refuses it or knows its key.
+func newestWithdrawal(req *office.Request, person identity.Person) (f *displaypb.DeclarationWithdrawn, at int64, err error) {
 	f = &displaypb.DeclarationWithdrawn{Person: displaypb.Person(person), At: req.At}
+	var lately *displaypb.DeclarationWithdrawn
 	for _, document := range req.Documents(person) {
 		v, err := req.ViewOf(document)
 		if err != nil {
-			return nil, nil, 0, err
+			return nil, 0, err
 		}
 		if withdrewLately(v, displaypb.Person(document), req.At) {
 			lately = &displaypb.DeclarationWithdrawn{Person: displaypb.Person(document), At: req.At}
@@ -148,7 +147,7 @@ func newestWithdrawal(req *office.Request, person identity.Person) (f, lately *d
 			f.Person, f.Declaration, at = displaypb.Person(document), s.Ill[last], s.Declarations[last].At
 		}
 	}
-	return f, lately, at, nil
+	return cmp.Or(lately, f), at, nil
 }
 
 // repeatsOf are the declarations that one has repeated, as after a second tap, with their times.
