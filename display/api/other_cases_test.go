@@ -2,6 +2,8 @@ package api
 
 import (
 	"fmt"
+	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -115,8 +117,11 @@ func TestARowWithoutTimesReddensNobodyWhomTestsFreed(t *testing.T) {
 	g.byService(duplicated, p, underR1)
 	g.byService(duplicated, p, underR1+began)
 	g.answers(maker, "/v1/restrictions", contactJSON(p, underR1), duplicated)
-	g.restrict(p, orangeUnderR1)
-	g.colours("green", p)
+	for _, edition := range []string{orangeUnderR1, underR1, underR1 + g.cell("until", wholeDay)} {
+		g.later(time.Minute)
+		g.restrict(p, edition)
+		g.colours("green", p)
+	}
 }
 
 func TestASingleEditionRestartsNoClock(t *testing.T) {
@@ -133,4 +138,113 @@ func TestAMilderSingleExposureCountsFromTheOldBeginning(t *testing.T) {
 	g.later(19 * wholeDay)
 	g.mustDecide(first, g.propose("/v1/restrictions", strings.Replace(contactJSON(p, underR1), "close_", "secondary_", 1)), false)
 	g.colours("green", p)
+}
+
+// rowOfCase is the id of a person's restriction in force with some evidence.
+func (g *gate) rowOfCase(p identity.Person, evidence string) string {
+	g.t.Helper()
+	for row, id := range g.rowsInForce(p) {
+		if strings.Contains(row, evidence) {
+			return id
+		}
+	}
+	g.t.Fatalf("no row of %s is in force", evidence)
+	return ""
+}
+
+func TestAnAppealLeavesAContactThatATableAdds(t *testing.T) {
+	p := somebody(1)
+	for name, begin := range map[string]func(g *gate) []string{
+		"a single row": func(g *gate) []string { g.restrict(p, underG1); return []string{caseA, caseB} },
+		"a rule service": func(g *gate) []string {
+			g.byService(taken, p, underG1)
+			return []string{`,"evidence":"seat 12"`, caseB}
+		},
+		"no case":    func(g *gate) []string { g.editionWith("first", p, ""); return []string{caseA, caseB} },
+		"as a title": func(g *gate) []string { g.editionWith("case A", p, ""); return []string{caseA, caseB} },
+		"one case twice": func(g *gate) []string {
+			old := caseA + g.cell("last_contact", -5*wholeDay)
+			g.editionWith("first", p, old)
+			return []string{old, caseA + g.cell("last_contact", -2*wholeDay)}
+		},
+		"an earlier day": func(g *gate) []string {
+			g.editionWith("first", p, caseA+g.cell("last_contact", -2*wholeDay))
+			return []string{caseB + g.cell("last_contact", -5*wholeDay)}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := newGate(t)
+			rows := begin(g)
+			appeal := g.appealed(p, "")[0]
+			g.editionWith("second", p, rows...)
+			g.accepted(appeal)
+			g.colours("red", p)
+		})
+	}
+}
+
+// Goal: on a cumulative table each case restricts until it is decided about, whatever happens to the others.
+// Method: seeded stories add cases, correct days, drop decided rows, and end one case at a time, around an edition.
+func TestCasesOfOneTableAreIndependent(t *testing.T) {
+	for seed := range uint64(40) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			g, p, dice := newGate(t), somebody(1), rand.New(rand.NewPCG(seed, 1))
+			from, days := "", []string{""}
+			if seed%2 == 0 {
+				days = []string{g.cell("last_contact", -3*wholeDay), g.cell("last_contact", -4*wholeDay)}
+			}
+			if seed%3 == 0 {
+				from = g.cell("from", -wholeDay)
+			}
+			var table, open []string
+			cases, editions := 0, 0
+			add := func() {
+				cases++
+				table, open = append(table, fmt.Sprint("case ", cases)), append(open, fmt.Sprint("case ", cases))
+			}
+			edition := func() {
+				g.later(time.Hour)
+				editions++
+				list := g.listOf(fmt.Sprintf(`,"upload":"%d"`, editions))
+				rows := []string{fmt.Sprintf(`{"person":%q,"list":%q}`, somebody(10+editions), list)}
+				for _, i := range dice.Perm(len(table)) {
+					rows = append(rows, fmt.Sprintf(`{"person":%q,"list":%q,"evidence":%q%s%s}`, p, list, table[i], from, days[dice.IntN(len(days))]))
+				}
+				t.Log(rows[1:])
+				g.says(maker, rowsPath, `{"rows":[`+strings.Join(rows, ",")+`]}`, "")
+				g.approveAsShown(list)
+			}
+			for range 1 + dice.IntN(2) {
+				add()
+			}
+			edition()
+			for step := 0; step < 6 && len(open) > 0; step++ {
+				end, ended := func() {}, open[dice.IntN(len(open))]
+				switch how := dice.IntN(3); {
+				case how == 0:
+					appeal := g.appealAgainst(p, g.rowOfCase(p, ended))
+					end = func() { t.Log("appeal:", ended); g.accepted(appeal) }
+				case how == 1 && len(open) > 1: // that of the last row would close the reference
+					release := g.proposeReleaseOf(p, g.rowOfCase(p, ended))
+					end = func() { t.Log("release:", ended); g.mustDecide(first, release, false) }
+				default:
+					ended = ""
+				}
+				if dice.IntN(2) == 0 {
+					add()
+				} else if dice.IntN(2) == 0 {
+					table = slices.Clone(open)
+				}
+				edition()
+				end()
+				open = slices.DeleteFunc(open, func(c string) bool { return c == ended })
+				for _, c := range open {
+					g.rowOfCase(p, c)
+				}
+				if got := g.standing(p); len(got) != len(open) {
+					t.Fatalf("in force: %q, want %q", got, open)
+				}
+			}
+		})
+	}
 }

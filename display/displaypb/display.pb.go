@@ -1801,7 +1801,7 @@ type Statement struct {
 	Rule        string // the rule set that gave what it does not state
 	RuleVersion uint32
 	Restriction []byte // a Fact with the Restricted that follows no edition; empty: the row's
-	OwnCase     bool   // it was a new event beside a row of another case, which may have been rejected
+	OwnCase     bool   // it came with a row for another case of the person, which may have been rejected
 }
 
 // Reset empties the message and keeps its memory.

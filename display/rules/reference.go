@@ -169,15 +169,15 @@ func (s *State) Beyond(h *Held, horizon int64) bool {
 // Apart reports whether a row tells of an event that stood before another row or beside it, however alike the two begin.
 func Apart(f *displaypb.Restricted, was *Held, documents ...*State) bool {
 	old := &was.Fact
-	beside := func(s *State) bool { return s.listedBeside(f, was) || decisions.SecondReport(f, old, s.Held, FactOf) }
+	beside := func(s *State) bool {
+		return decisions.SideBySide(f, PlaceOf(was), s.Held, PlaceOf) || decisions.SecondReport(f, old, s.Held, FactOf)
+	}
 	return decisions.Separate(f, old) || !decisions.ByRule(f) && decisions.BeginsAnew(old, f) || stoodBefore(f, old, documents) || slices.ContainsFunc(documents, beside)
 }
 
-// listedBeside reports whether a row tells of another contact than was, which was's list has too.
-func (s *State) listedBeside(f *displaypb.Restricted, was *Held) bool {
-	return was.List != displaypb.ID{} && min(f.LastContact, was.Fact.LastContact) > 0 && f.LastContact != was.Fact.LastContact && slices.ContainsFunc(s.Held, func(h Held) bool {
-		return h.List == was.List && h.Fact.Cause == f.Cause && h.Fact.LastContact == f.LastContact && decisions.SameReference(&h.Fact, f)
-	})
+// PlaceOf is where a row stands.
+func PlaceOf(h *Held) decisions.Place {
+	return decisions.Place{Restricted: &h.Fact, List: h.List, Kept: h.Beside}
 }
 
 // stoodBefore reports whether a row has another cause than was, for which its reference restricted the

@@ -347,14 +347,27 @@ func (m *Model) laterContact(r, before *row) bool {
 	return r.Contact > before.Contact && r.Contact >= m.dayOf(before.from) && (before.Contact != 0 || r.Contact > m.dayOf(before.from))
 }
 
-// otherCase reports whether a row of a list names another case than an earlier one, and has a later contact or adds to it.
-func otherCase(r, before *row, adds bool) bool {
+// otherCase reports whether a row of a list names another case than an earlier one, and has another day of contact, adds to it, or is known as another event.
+func (m *Model) otherCase(r, before *row, adds bool) bool {
+	known := where(m.allEditions(before), func(e *row) bool { return m.decided(e) && e.Case == r.Case })
+	apart := len(known) > 0 && !slices.ContainsFunc(known, func(e *row) bool { return e.from.Equal(before.from) }) || m.bothListed(r, before)
 	return before.list != nil && r.Case != before.Case && r.Case != "" && before.Case != "" && slices.Contains(exposures, r.Reason) &&
-		(adds || before.Contact != 0 && r.Contact > before.Contact)
+		(adds || apart || min(before.Contact, r.Contact) != 0 && r.Contact != before.Contact)
+}
+
+// bothListed reports whether one edition has had the cases of two exposures, each as an event of its own.
+func (m *Model) bothListed(r, was *row) bool {
+	exposed := func(e *row) bool { return slices.Contains(exposures, e.Reason) }
+	rows := where(m.allEditions(was), func(e *row) bool { return e.list != nil && m.decided(e) && exposed(e) })
+	return r.Case != was.Case && exposed(r) && exposed(was) && slices.ContainsFunc(rows, func(a *row) bool {
+		return a.Case == r.Case && slices.ContainsFunc(rows, func(b *row) bool {
+			return b.Case == was.Case && a.list == b.list && a.person == b.person && !a.from.Equal(b.from)
+		})
+	})
 }
 
 func (m *Model) continues(r, before *row) bool {
-	return !r.Anew && !m.laterContact(r, before) && !otherCase(r, before, r.Adds) && aboutSame(r, before)
+	return !r.Anew && !m.laterContact(r, before) && !m.otherCase(r, before, r.Adds) && aboutSame(r, before)
 }
 
 // sameEvent reports whether a row has continued another.

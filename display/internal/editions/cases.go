@@ -1,6 +1,7 @@
 package editions
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -11,38 +12,93 @@ import (
 	"qianma/display/rules"
 )
 
-// otherCase reports whether a row tells of a contact with another case than an earlier row of a list. Other
-// evidence alone may be a correction: the row also has a later day of contact, or its edition keeps the earlier case.
-func (t *Table) otherCase(in Stated, f *displaypb.Restricted, h *rules.Held) bool {
-	was := &h.Fact
-	if f.Evidence == was.Evidence || h.List == (displaypb.ID{}) || !decisions.IsExposure(f.Cause) || f.From == was.From {
+// contact is what tells a person's exposures on one table apart. What a row does not state is zero.
+type contact struct {
+	with string
+	day  int64
+}
+
+func (t *Table) contactOf(f *displaypb.Restricted) (c contact) {
+	if t.NamesCase(f) {
+		c.with = f.Evidence
+	}
+	if f.LastContact != 0 {
+		c.day = contactDay(f.LastContact)
+	}
+	return c
+}
+
+// otherContact reports whether a row tells of another contact than an earlier one. Another case or another day
+// alone is a correction, unless the table has several contacts of the person.
+func (t *Table) otherContact(in Stated, f *displaypb.Restricted, h *rules.Held) bool {
+	if !decisions.IsExposure(f.Cause) || f.Evidence == h.Fact.Evidence && f.LastContact == h.Fact.LastContact {
 		return false
 	}
-	later := was.LastContact != 0 && contactDay(in.Contact) > contactDay(was.LastContact)
-	return (later || in.Beside || slices.Contains(t.Cases, was.Evidence)) && t.NamesCase(f) && t.NamesCase(was)
+	is, was := t.contactOf(f), t.contactOf(&h.Fact)
+	otherDay := min(is.day, was.day) != 0 && is.day != was.day
+	if is.with == "" || is.with == was.with {
+		return otherDay && h.ReleasedAt == 0 && t.lists(func(c contact) bool { return c == was })
+	}
+	named := was.with != "" && h.List != displaypb.ID{}
+	return in.OwnCase || t.HasOtherCase(f) || named && (otherDay || in.Adds || t.knowsApart(f, h))
+}
+
+// lists reports whether one of the person's exposures on the list that is read fits.
+func (t *Table) lists(fits func(contact) bool) bool {
+	return slices.ContainsFunc(t.Listed, func(f *displaypb.Restricted) bool { return decisions.IsExposure(f.Cause) && fits(t.contactOf(f)) })
+}
+
+// HasOtherCase reports whether the list that is read has an exposure of the person to another case than a row's.
+func (t *Table) HasOtherCase(f *displaypb.Restricted) bool {
+	return len(t.Listed) > 1 && t.lists(func(c contact) bool { return c.with != t.contactOf(f).with })
+}
+
+// knowsApart reports whether a row's case has stood beside that of an earlier one, or only in other events.
+func (t *Table) knowsApart(f *displaypb.Restricted, h *rules.Held) bool {
+	var beginnings []int64
+	for _, s := range t.States {
+		if decisions.BothListed(f, &h.Fact, s.Held, rules.PlaceOf) {
+			return true
+		}
+		for i := range s.Held {
+			if was := &s.Held[i].Fact; was.Evidence == f.Evidence && decisions.SameReference(was, &h.Fact) {
+				beginnings = append(beginnings, was.From)
+			}
+		}
+	}
+	return len(beginnings) > 0 && !slices.Contains(beginnings, h.Fact.From)
 }
 
 // NamesCase reports whether a row has evidence of its own. Without any it has the title or the reference of its list.
 func (t *Table) NamesCase(f *displaypb.Restricted) bool {
-	lists, ok := t.States[0].Lists.(rowset.Lists)
-	describes := func(list displaypb.ID) bool {
-		if list == (displaypb.ID{}) {
-			return false
+	if t.titles == nil {
+		t.titles = map[string]bool{}
+		t.noteTitle(t.list)
+		for _, h := range references.Rows(t.States) {
+			t.noteTitle(references.ListOf(&h))
 		}
-		l := lists.Opening(list)
-		return l != nil && (l.Title == f.Evidence || strings.HasSuffix("/"+l.Reference, "/"+f.Evidence))
 	}
-	return ok && !describes(t.list) && !slices.ContainsFunc(references.Rows(t.States), func(h rules.Held) bool { return describes(references.ListOf(&h)) })
+	return !t.titles[f.Evidence]
 }
 
-// CasesOn is the evidence of a person's rows of a list.
-func CasesOn(states []*rules.State, list displaypb.ID) (cases []string) {
+func (t *Table) noteTitle(list displaypb.ID) {
+	lists, ok := t.States[0].Lists.(rowset.Lists)
+	if !ok || list == (displaypb.ID{}) {
+		return
+	}
+	if l := lists.Opening(list); l != nil {
+		t.titles[cmp.Or(l.Title, strings.TrimPrefix(l.Reference, references.Handed(l.Sender, "")))] = true
+	}
+}
+
+// FactsOn are the rows that were sent for a person on a list.
+func FactsOn(states []*rules.State, list displaypb.ID) (facts []*displaypb.Restricted) {
 	for _, s := range states {
 		for _, h := range references.RowsOn(s, list) {
 			if list != (displaypb.ID{}) && !h.Beside {
-				cases = append(cases, h.Fact.Evidence)
+				facts = append(facts, &h.Fact)
 			}
 		}
 	}
-	return cases
+	return facts
 }

@@ -21,7 +21,7 @@ type Stated struct {
 	From, Until, EndsWith bool
 	Contact               int64 // the last one, Unix ms; 0: none
 	Counted               bool  // Until follows from Contact
-	Beside                bool  // it leaves the cases of earlier rows standing
+	Adds, OwnCase         bool  // as in displaypb.Statement
 }
 
 // dayOf numbers the days in China.
@@ -34,12 +34,11 @@ func dayOf(at int64) int64 {
 func contactDay(contact int64) int64 { return dayOf(contact - 1) }
 
 // keepsBeginning reports whether a row states the beginning of an earlier edition beside a contact
-// on a later day. Its table has kept that cell, which says nothing of the contact.
-func keepsBeginning(in Stated, f *displaypb.Restricted, s *rules.State) bool {
-	return in.From && decisions.IsExposure(f.Cause) && contactDay(in.Contact) > dayOf(f.From) &&
-		slices.ContainsFunc(s.Held, func(h rules.Held) bool {
-			return h.Fact.From == f.From && decisions.Under(&h.Fact, f.Source, f.Reference)
-		})
+// on a later day, or another contact. Its table has kept that cell, which says nothing of the contact.
+func (t *Table) keepsBeginning(in Stated, f *displaypb.Restricted, s *rules.State) bool {
+	return in.From && decisions.IsExposure(f.Cause) && slices.ContainsFunc(s.Held, func(h rules.Held) bool {
+		return h.Fact.From == f.From && decisions.Under(&h.Fact, f.Source, f.Reference) && (contactDay(in.Contact) > dayOf(f.From) || t.otherContact(in, f, &h))
+	})
 }
 
 // laterContact reports whether a row tells of a contact after a restriction began, on a later day than that
@@ -64,7 +63,7 @@ func leavesEnd(in Stated, h *rules.Held) bool {
 // beginning, a later contact, another case, a graver exposure and any other cause are new events.
 func (t *Table) continues(in Stated, f *displaypb.Restricted, h *rules.Held) bool {
 	was := &h.Fact
-	if in.From && f.From != was.From || t.laterContact(in, f, h) || t.otherCase(in, f, h) {
+	if in.From && f.From != was.From || t.laterContact(in, f, h) || t.otherContact(in, f, h) {
 		return false
 	}
 	return decisions.AboutSame(f, was)

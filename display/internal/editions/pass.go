@@ -97,7 +97,7 @@ func (p *pass) said(s *rules.State, h *rules.Held) (said Said, ok bool) {
 // tableBefore is the table as a row finds it, with the row's own document first. Of what came later it
 // knows only the releases of restrictions that will not follow the row.
 func (p *pass) tableBefore(own *rules.State, row *rules.Held, said *Said, withRemnants bool) *Table {
-	t := &Table{Sets: p.office.RuleSets, Handed: p.office.Lists.IsHanded, Strict: said.Enforced, Cases: CasesOn(p.states, row.List), stored: true}
+	t := &Table{Sets: p.office.RuleSets, Handed: p.office.Lists.IsHanded, Strict: said.Enforced, Listed: FactsOn(p.states, row.List), stored: true}
 	for _, s := range p.states {
 		before := *s
 		before.Held, before.Waiting = nil, slices.DeleteFunc(slices.Clone(s.Waiting), func(h rules.Held) bool { return h.List == p.list })

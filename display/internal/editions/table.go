@@ -20,10 +20,11 @@ type Table struct {
 	Handed func(list displaypb.ID) bool // whether a list was handed over
 	Waits  func(list displaypb.ID) bool // whether one can still be approved; only Found asks
 	Strict bool                         // access is enforced: a released event returns at no level
-	Cases  []string                     // the evidence of the person's rows on the list that is read
+	Listed []*displaypb.Restricted      // the person's rows on the list that is read
 
-	list   displaypb.ID // that is read
-	stored bool         // the row was taken already, so a reference that was closed since keeps out no new event
+	list   displaypb.ID    // that is read
+	titles map[string]bool // of that and the person's other lists
+	stored bool            // the row was taken already, so a reference that was closed since keeps out no new event
 }
 
 // Reading is a row as it follows its table.
@@ -130,7 +131,7 @@ func under(rows []*rules.Held, document displaypb.Person) (out []*rules.Held) {
 
 // Follow reads a row of a list. handed: the row has gone to that list from another office's.
 func (t *Table) Follow(in Stated, f displaypb.Restricted, list displaypb.ID, handed bool) (r Reading) {
-	t.list = list
+	t.list, t.titles = list, nil
 	edition, last, closed := t.Last(&f)
 	was := t.movedFrom(&f, handed, len(edition) > 0)
 	r.Moved = was != nil && !(closed && t.keptOut(in, &f)) && !slices.ContainsFunc(edition, func(h *rules.Held) bool { return h.Fact.At > was.At || h.Fact.From == was.From })
@@ -138,7 +139,7 @@ func (t *Table) Follow(in Stated, f displaypb.Restricted, list displaypb.ID, han
 		f.Source, f.Reference = was.Source, was.Reference
 		edition, last, closed = t.Last(&f)
 	}
-	if f.Until > f.At && keepsBeginning(in, &f, last) {
+	if f.Until > f.At && t.keepsBeginning(in, &f, last) {
 		in.From, f.From = false, f.At
 	}
 	r.Last = last

@@ -133,7 +133,7 @@ type batch struct {
 	first  []office.Row
 	opened map[displaypb.ID]bool
 	seen   map[listedPerson]bool
-	cases  map[listedPerson][]string // the evidence of the request's rows
+	listed map[listedPerson][]*displaypb.Restricted // by the request
 	err    error
 }
 
@@ -160,7 +160,7 @@ func (d *draft) countsPastTests(now int64) bool {
 }
 
 func (h *Handler) newBatch(req *office.Request, rows []office.Row, check bool) *batch {
-	return &batch{h: h, req: req, snap: req.Snapshot, check: check, rows: rows, known: make([]standing, len(rows)), opened: map[displaypb.ID]bool{}, seen: map[listedPerson]bool{}, cases: map[listedPerson][]string{}}
+	return &batch{h: h, req: req, snap: req.Snapshot, check: check, rows: rows, known: make([]standing, len(rows)), opened: map[displaypb.ID]bool{}, seen: map[listedPerson]bool{}, listed: map[listedPerson][]*displaypb.Restricted{}}
 }
 
 // read fills in the rows that have an input. What may pass in a moment fails the request and no row.
@@ -184,7 +184,7 @@ func (b *batch) read(inputs map[int]*listrow.Input) error {
 	var backdated []identity.Person // tests may have ended their rows already
 	for _, d := range drafts {
 		who := listedPerson{d.list.ID, d.fact.Person}
-		b.cases[who] = append(b.cases[who], d.fact.Evidence)
+		b.listed[who] = append(b.listed[who], d.fact)
 		if d.countsPastTests(b.snap.At) {
 			backdated = append(backdated, identity.Person(d.fact.Person))
 		}
@@ -322,11 +322,9 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		said.Adds = true // all rows of one file apply, whenever their county approved the first
 	}
 	onList, _ := ownRows(b.h.Core, rec.Reader, &rec.State, &d.list)
-	table.Cases = append(editions.CasesOn(table.States, d.list.ID), b.cases[listedPerson{d.list.ID, f.Person}]...)
+	table.Listed = append(editions.FactsOn(table.States, d.list.ID), b.listed[listedPerson{d.list.ID, f.Person}]...)
 	read := table.Follow(said.Stated(), *f, d.list.ID, d.handed)
-	said.OwnCase = read.Continued == nil && slices.ContainsFunc(edition, func(h *rules.Held) bool {
-		return h.Fact.Evidence != f.Evidence && slices.Contains(table.Cases, h.Fact.Evidence)
-	})
+	said.OwnCase = table.HasOtherCase(f)
 	if in.Expired(now) && !read.Closed {
 		if !read.Amends(now) {
 			return office.Refused(rest.Explain(rest.CodeContactOver)), saysNew

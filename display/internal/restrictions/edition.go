@@ -12,28 +12,37 @@ import (
 	"qianma/display/rules"
 )
 
-// keepClock has an officer's restriction that states no time begin with the one that it continues, as if it had
-// said so. A softening keeps that one's end and tests, so that it restricts nobody for longer.
+// keepClock has an officer's restriction that states no beginning begin with the one that it continues, as if it had
+// said so. It keeps that one's tests too, unless those came of a softening that had missed a graver row.
 func keepClock(snap *office.Snapshot, in *Input, f *displaypb.Restricted) {
-	if f.Reference == "" || decisions.ByRule(f) || !in.From.IsZero() || !in.Until.IsZero() {
+	if f.Reference == "" || decisions.ByRule(f) || !in.From.IsZero() {
 		return
 	}
 	h := continued(snap, f)
-	if h == nil {
+	if h == nil || !in.Until.IsZero() && h.Fact.Negatives == 0 { // nothing counts from its beginning
 		return
 	}
 	was := &h.Fact
-	f.From, f.Until, in.From.Time = was.From, was.From+term(f), time.UnixMilli(was.From)
-	keepsEnd := was.Until < f.Until // of a milder exposure
-	if f.Cause == was.Cause {
-		keepsEnd = f.Level < was.Level || lastsAsLong(was, f)
+	if in.Until.IsZero() {
+		keepEnd(snap, in, f, h)
 	}
-	if keepsEnd && !snap.Office.RuleSets.Misruled(was) {
+	f.From, in.From.Time = was.From, time.UnixMilli(was.From)
+	if in.EndsWith == nil && !references.SoftensUnseen(snap.StateOf(identity.Person(was.Person)), h, snap.At) {
+		f.Negatives, f.NegativesAfter, f.HoursApart, f.PoolsCount = was.Negatives, was.NegativesAfter, was.HoursApart, was.PoolsCount
+	}
+}
+
+// keepEnd gives a restriction the end of the one that it continues, or else its own term from that one's beginning.
+func keepEnd(snap *office.Snapshot, in *Input, f *displaypb.Restricted, h *rules.Held) {
+	was := &h.Fact
+	f.From, f.Until = was.From, was.From+term(f)
+	keeps := was.Until < f.Until // a milder exposure ends no later
+	if f.Cause == was.Cause {
+		keeps = f.Level < was.Level || lastsAsLong(was, f)
+	}
+	if keeps && !snap.Office.RuleSets.Misruled(was) {
 		f.Until, in.Until.Time = was.Until, time.UnixMilli(was.Until)
 		decisions.KeepTerm(f, references.Restated(h, f))
-	}
-	if in.EndsWith == nil && f.Level <= was.Level {
-		f.Negatives, f.NegativesAfter, f.HoursApart, f.PoolsCount = was.Negatives, was.NegativesAfter, was.HoursApart, was.PoolsCount
 	}
 }
 
