@@ -412,7 +412,7 @@ func (c *statusColumn) reject(cell string, values []string) *Reject {
 	case c.header == "":
 		return &Reject{Code: codeInDoubt, Message: "a cell without a header " + says, Fix: fix + ", or empty that cell"}
 	}
-	return &Reject{Code: codeInDoubt, Message: fmt.Sprintf("the column %q %s", c.header, says), Fix: fmt.Sprintf("%s; if it is about something else, add --ignore %q", fix, c.header)}
+	return &Reject{Code: codeInDoubt, Message: fmt.Sprintf("the column %q %s", c.header, says), Fix: fix + "; if it is about something else, " + c.remedy()}
 }
 
 func (c *statusColumn) takesOut(cell string, values []string) *Reject {
@@ -425,10 +425,8 @@ func (c *statusColumn) takesOut(cell string, values []string) *Reject {
 	switch {
 	case c.verdict == counts, c.cause != "" && c.cause != values[c.reason], c.amends != nil && c.amends(values):
 		return nil
-	case c.header == "":
-		return c.verdict.reject("a cell without a header", "empty that cell")
 	}
-	return c.verdict.reject(fmt.Sprintf("the column %q", c.header), fmt.Sprintf("empty that cell, or add --ignore %q", c.header))
+	return c.verdict.reject(c.place(), c.remedy())
 }
 
 // reject words a verdict. It does not repeat the cell, which may be anything about anybody.

@@ -101,7 +101,7 @@ func (m *meaning) keepsOpenBy(h string) func(cell, reason string) bool {
 	}
 	// Under any other header a date or a yes affirms what the header says.
 	neutral := !question && !grave && (courseHeader.MatchString(h) || testHeader.MatchString(h) || ownState.MatchString(h))
-	ill := !goodNews.MatchString(topic) && m.unknownIn(ills.ReplaceAllString(topic, "_")) == ""
+	ill := !goodNews.MatchString(topic) && (m.exclusions().phrase.MatchString(topic) || m.unknownIn(ills.ReplaceAllString(topic, "_")) == "")
 	return func(cell, reason string) bool {
 		if named, _ := Cause(cell, nil); neutral && named != "" && named == reason || isInfection(reason) && onsetHeader.MatchString(h) {
 			return false
@@ -150,9 +150,20 @@ func (c *statusColumn) doubtOmission(bad *Reject, cell string, values []string) 
 }
 
 func (c *statusColumn) stillOpen(omission *Reject) *Reject {
-	bad := stillOpen(omission, c.place(), silence(c.header))
+	bad := stillOpen(omission, c.place(), c.remedy())
 	bad.Subject = c.header
 	return bad
+}
+
+// remedy says how a cell comes to say nothing. To ignore a column that can take rows out would mend one row and spoil others.
+func (c *statusColumn) remedy() string {
+	switch {
+	case c.header == "":
+		return "empty that cell"
+	case c.weigh != nil && c.weigh("作废") == excluded:
+		return fmt.Sprintf("empty that cell (--ignore %q would also send every row that this column takes out)", c.header)
+	}
+	return "empty that cell, or " + silence(c.header)
 }
 
 func (c *statusColumn) place() string {

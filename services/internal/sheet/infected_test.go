@@ -95,7 +95,7 @@ func TestWhatIsNotKnownLeavesAReleaseInDoubt(t *testing.T) {
 		doubted: {"是否转为密接=是", "转归=继续医学观察", "转归=继续管控", "转归=在管", "转归=医学观察", "管控措施=居家健康监测", "备注=核酸阴性，集中隔离", "备注=集中隔离期满后居家监测",
 			"核酸结果=第一次阴性，第二次复核", "核酸结果=无效", "是否在管=是", "是否出舱=否", "是否解除管控=否", "是否排除=是，另行处理", "二次赋码日期=2022-03-05", "下一步=移交", "目前隔离地点=如家酒店",
 			"备注=撤销解除", "人员类别=转管", "follow_up=ongoing", "status=in quarantine"},
-		omitted: {"是否转为密接=否", "是否在管=否", "是否排除=否", "是否排除=是(3月5日)", "是否完成隔离=是", "管控措施=已解除", "解除方式=到期自动解除", "解除方式=人工解除", "实际解除日期=2022-03-05",
+		omitted: {"是否转为密接=否", "是否在管=否", "是否排除=否", "是否排除密接/次密=否", "是否排除次密=否", "是否排除=是(3月5日)", "是否完成隔离=是", "管控措施=已解除", "解除方式=到期自动解除", "解除方式=人工解除", "实际解除日期=2022-03-05",
 			"序号=1", "性别=女", "年龄=35", "国籍=中国", "区县=云岩区", "所属街道=某某", "现住址=某路1号", "与病例关系=夫妻", "接触方式=同餐", "填报人=王", "隔离开始日期=2022-03-01"},
 	} {
 		for _, pair := range cells {
@@ -128,5 +128,19 @@ func TestWhatIsNotKnownLeavesAReleaseInDoubt(t *testing.T) {
 	leads := sheet.Options{Columns: map[string]string{"list": "=f_1"}}
 	if got, _ := says(sheet.Leads, lines("姓名,电话,人员类别,是否解除隔离,应解除观察日期,转归\n甲,13900001111,密接,是,2022-03-05,在管\n乙,13900001112,密接,是,2022-03-05,正常"), leads); got != doubted+" "+omitted {
 		t.Errorf("leads: %s", got)
+	}
+}
+
+// Goal: the advice for one row does not restrict those whom its column takes out.
+func TestNoAdviceIgnoresAColumnThatTakesRowsOut(t *testing.T) {
+	for _, cells := range []string{"是,继续观察", "待定,解除观察", "否,转为确诊", "2,", "是,"} {
+		f, err := sheet.OpenBytes([]byte("身份证号,是否排除密接/次密,转归\n110101199003070011,"+cells+"\n"), sheet.Restrictions, listOptions())
+		if err != nil {
+			t.Fatal(err)
+		}
+		fix := ""
+		if err := f.Each(func(r sheet.Row) error { fix = r.Reject.Fix; return nil }); err != nil || strings.Contains(fix, "add --ignore") || !strings.Contains(fix, "empty that cell") {
+			t.Errorf("%s: %v: %s", cells, err, fix)
+		}
 	}
 }

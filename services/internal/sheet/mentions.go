@@ -211,10 +211,6 @@ func (c *statusColumn) otherKind(cell string, values []string) string {
 }
 
 func (c *statusColumn) rejectOtherKind() *Reject {
-	otherwise := "empty that cell"
-	if c.header != "" {
-		otherwise += ", or " + silence(c.header)
-	}
 	return &Reject{Code: codeInDoubt, Subject: c.header, Message: c.place() + " names another kind of person, or a finding, than the row's reason",
-		Fix: "if that is what the person is now, write it as the row's reason in a column 人员类别; if not, " + otherwise}
+		Fix: "if that is what the person is now, write it as the row's reason in a column 人员类别; if not, " + c.remedy()}
 }
