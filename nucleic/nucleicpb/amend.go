@@ -81,7 +81,7 @@ func amendedIn(results []Resulted, chain []int, i int) Resulted {
 	first := r.ReportedAt == results[chain[0]].ReportedAt
 	for _, j := range chain {
 		other := &results[j]
-		if other.supersedes(&results[i], first) {
+		if other.supersedes(&results[i], first) && !other.spares(&results[i], results, chain) {
 			r.Outcome = OutcomePending
 		}
 		if r.Status == StatusCorrected && other.Status == StatusFinal && other.ReportedAt <= r.ReportedAt {
@@ -102,8 +102,6 @@ func (m *Resulted) supersedes(r *Resulted, first bool) bool {
 		return false
 	case m.Status == StatusCorrected:
 		return m.ReportedAt > r.ReportedAt || r.Status == StatusFinal
-	case m.Outcome == OutcomeNegative && r.Outcome != OutcomeNegative:
-		return false // to take back a negative frees nobody
 	case m.ReportedAt > r.ReportedAt:
 		return true
 	}
@@ -113,6 +111,29 @@ func (m *Resulted) supersedes(r *Resulted, first bool) bool {
 		return m.Outcome == r.Outcome || m.Outcome == OutcomeUnknown
 	}
 	return m.Outcome == r.Outcome && m.TestedAt == r.TestedAt
+}
+
+// spares reports whether m is a withdrawal of something milder than r. One that states no outcome
+// is about the runs of its chain up to its time of testing or, if there is none, about all.
+func (m *Resulted) spares(r *Resulted, results []Resulted, chain []int) bool {
+	if m.Status != StatusWithdrawn {
+		return false
+	}
+	if m.Outcome != OutcomeUnknown {
+		return r.Outcome.Gravity() > m.Outcome.Gravity()
+	}
+	gravest := -1
+	for _, i := range chain {
+		if run := &results[i]; run.isResult() && run.TestedAt < m.TestedAt+findingPrecision {
+			gravest = max(gravest, run.Outcome.Gravity())
+		}
+	}
+	return gravest >= 0 && r.Outcome.Gravity() > gravest
+}
+
+// Gravity orders outcomes. Those that restrict nobody are 0.
+func (o Outcome) Gravity() int {
+	return 1 + slices.Index([]Outcome{OutcomeInvalid, OutcomeInconclusive, OutcomeConflict, OutcomePositive}, o)
 }
 
 // Result is the result, correction or withdrawal that the fact reports; nil for other kinds.

@@ -143,11 +143,6 @@ func (l *life) isAbout(res *nucleicpb.Resulted, sampledAt int64) bool {
 	return use >= 0 && use == nucleicpb.UseAt(l.uses, sampledAt)
 }
 
-// gravity orders outcomes. Those that restrict nobody are 0.
-func gravity(o nucleicpb.Outcome) int {
-	return 1 + slices.Index([]nucleicpb.Outcome{nucleicpb.OutcomeInvalid, nucleicpb.OutcomeInconclusive, nucleicpb.OutcomeConflict, nucleicpb.OutcomePositive}, o)
-}
-
 // takesTwo reports whether the fact has to wait for a second person.
 func (w *weighing) takesTwo(f *nucleicpb.Fact, asLab bool) bool {
 	switch {
@@ -184,9 +179,9 @@ func (w *weighing) weakens(lab []byte) bool {
 	for _, e := range w.effects {
 		against := func(res nucleicpb.Resulted) bool {
 			late := len(w.reports) > 0 && nucleicpb.UseOf(uses, &res) < 0 && w.before.placeOf(&res) == nucleicpb.UseAt(uses, e.SampledAt)
-			return gravity(res.Outcome) > 0 && !bytes.Equal(res.Lab, lab) && (late || w.before.isAbout(&res, e.SampledAt))
+			return res.Outcome.Gravity() > 0 && !bytes.Equal(res.Lab, lab) && (late || w.before.isAbout(&res, e.SampledAt))
 		}
-		if gravity(e.Becomes) < gravity(e.Was) && slices.ContainsFunc(w.before.amended, against) {
+		if e.Becomes.Gravity() < e.Was.Gravity() && slices.ContainsFunc(w.before.amended, against) {
 			return true
 		}
 	}
