@@ -56,7 +56,7 @@ func TestAReportThatNamesNoUseIsRefusedOrAStray(t *testing.T) {
 		"a rerun without a reception":        {next(), "lab-1", nil, countyB},
 		"one reception for a barcode":        {next("received_at", oldReception), "lab-1", oldReception, countyB},
 		"a confirming lab":                   {next(), "lab-2", stamp(-3 * time.Hour), countyB},
-		"one that copies the reception":      {next("received_at", oldReception), "lab-2", oldReception, countyA},
+		"one that copies the reception":      {next("received_at", oldReception), "lab-2", oldReception, countyB + " " + countyA},
 		"one that had the earlier tube":      {next("lab", "lab-2"), "lab-1", oldReception, countyA},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -72,7 +72,7 @@ func TestAReportThatNamesNoUseIsRefusedOrAStray(t *testing.T) {
 					t.Errorf("%s: %s", path, a.body)
 				}
 			}
-			if got := strayCounties(t, c.door); !slices.Equal(got, []string{s.passedOver}) {
+			if got := strayCounties(t, c.door); !slices.Equal(got, strings.Fields(s.passedOver)) {
 				t.Errorf("strays in %v", got)
 			}
 			lab.waits("/v1/results", row("negative", "status", "corrected", "reported_at", stamp(0)))
@@ -127,4 +127,63 @@ func TestASwabThatComesLatePutsANegativeInDoubt(t *testing.T) {
 	c.lab.atOnce("/v1/results", resultAt("negative", -2, "revision", 2, "received_at", oldReception))
 	c.boothA.atOnce("/v1/registrations", c.swabAt(2, -6, "site", siteA))
 	c.uses("negative pending", countyA)
+}
+
+func TestAReceptionBeforeItsUsePutsAnyRowInDoubt(t *testing.T) {
+	for name, s := range map[string]struct {
+		next   m
+		change []any
+	}{
+		"a rerun as revision 1":    {nil, []any{"received_at", oldReception}},
+		"a confirming lab's first": {nil, []any{"lab", "lab-2", "received_at", stamp(-20 * time.Hour)}},
+		"the next tube's lab":      {resultAt("positive", -4, "lab", "lab-2", "received_at", newReception), []any{"lab", "lab-2", "revision", 2, "received_at", stamp(-20 * time.Hour)}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c, positive := usedTwice(t, access.Enforce, s.next), resultAt("positive", -2, s.change...)
+			c.labOf(positive).refused(422, "use_unclear", "POST", "/v1/results", resultAt("negative", -2, s.change...))
+			if a := c.labOf(positive).ok("POST", "/v1/results", positive); !strings.Contains(a.str("rows"), "use_in_doubt") {
+				t.Errorf("%s", a.body)
+			}
+			c.uses("positive positive", countyB)
+		})
+	}
+}
+
+func TestARevisionOfATubeWhoseSwabIsLateFreesNobody(t *testing.T) {
+	for name, s := range map[string]struct {
+		tested   time.Duration
+		first    bool
+		received any
+	}{
+		"after its first result": {-28, true, newReception},
+		"without a reception":    {-28, true, nil},
+		"before that result":     {-28, false, newReception},
+		"on the same day":        {-9, true, newReception},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newCarrier(t, access.Enforce)
+			c.booth.atOnce("/v1/registrations", c.swabAt(1, -30))
+			c.lab.atOnce("/v1/results", resultAt("positive", s.tested, "received_at", oldReception))
+			if s.first {
+				c.lab.do("POST", "/v1/results", resultAt("inconclusive", -4, "received_at", s.received))
+			}
+			c.lab.refused(422, "use_unclear", "POST", "/v1/results", resultAt("negative", -2, "revision", 2, "received_at", s.received))
+			c.lab.atOnce("/v1/results", resultAt("negative", -2, "revision", 2, "received_at", oldReception))
+		})
+	}
+}
+
+func TestARepeatWithAnotherTubesReceptionIsNoDuplicate(t *testing.T) {
+	for _, status := range []string{"final", "corrected"} {
+		for want, received := range map[string][2]any{"inconclusive negative": {nil, oldReception}, "positive inconclusive": {oldReception, newReception}} {
+			c := usedTwice(t, access.Enforce, resultAt("negative", -4, "received_at", newReception))
+			row := resultAt("inconclusive", -2, "revision", 2, "status", status, "received_at", received[0])
+			c.lab.atOnce("/v1/results", row)
+			c.lab.ok("POST", "/v1/results", row)
+			c.lab.refused(422, "reception_differs", "POST", "/v1/results", with(row, "received_at", received[1]))
+			c.lab.atOnce("/v1/corrections", m{"tube": "TUBE1", "lab": "lab-1", "revision": 2, "reason": "the other tube", "operator": "op"})
+			c.lab.atOnce("/v1/results", with(row, "revision", 3))
+			c.uses(want)
+		}
+	}
 }

@@ -58,6 +58,7 @@ const (
 	CorrectionUnclear = "correction_unclear"
 	RevisionUnclear   = "revision_unclear"
 	UseUnclear        = "use_unclear"
+	ReceptionDiffers  = "reception_differs"
 	AlreadyCorrected  = "already_corrected"
 	RebindWithoutBind = "rebind_of_result"
 	UpgradeUnfinished = "upgrade_unfinished"
@@ -78,5 +79,5 @@ var Codes = []string{
 	ResultConflict, TubeUsedAgain, TubeUnregistered, TubeUnknown, TubeFull, TubeSealed, TubeCrowded, PoolMismatch, SwabUnclear, CountMismatch, BoxFull,
 	RegistrationVoid, RegistrationNone, ResultVoid, ResultNone, ResultAmbiguous, AlreadyCorrected, RebindWithoutBind,
 	InvalidStatus, ResultSuperseded, NothingWithdrawn, WithdrawalUnclear, UpgradeUnfinished, NothingCorrected, CorrectionUnclear, RevisionUnclear, OtherSwabsVoided,
-	UseUnclear, UseInDoubt, AwaitsApproval, InvalidDecision, ProposalEnded, ProposalOutdated, OwnProposal,
+	UseUnclear, UseInDoubt, ReceptionDiffers, AwaitsApproval, InvalidDecision, ProposalEnded, ProposalOutdated, OwnProposal,
 }

@@ -12,8 +12,9 @@ import (
 // Where access is enforced, no report that may be of another use of its label passes in silence.
 
 // doubt reports whether a result's use is in doubt, and whether its lab has reported that very test before.
-func (m *Machine) doubt(r machine.Reader, res *nucleicpb.Resulted) (doubted, held bool) {
-	if m.version < VersionProposals || !mayOverrule(res) {
+// The recent life spares an ordinary first result the reading of all.
+func (m *Machine) doubt(r machine.Reader, res *nucleicpb.Resulted, recent *life) (doubted, held bool) {
+	if m.version < VersionProposals || res == nil || res.IsFirst() && !recent.inDoubt(res) {
 		return false, false
 	}
 	l := lifeOf(r, m.tube(r, res.Tube), 0)
@@ -21,6 +22,32 @@ func (m *Machine) doubt(r machine.Reader, res *nucleicpb.Resulted) (doubted, hel
 	return l.inDoubt(res), slices.ContainsFunc(l.valid(), func(h nucleicpb.Resulted) bool {
 		return h.TestedAt == res.TestedAt && bytes.Equal(h.Lab, res.Lab) && l.placeOf(&h) == l.placeOf(res)
 	})
+}
+
+// mayPrecedeSwab reports, without reading, whether a result's tube may have been received before the label's last swab.
+func (t *tube) mayPrecedeSwab(res *nucleicpb.Resulted) bool {
+	return res.ReceivedAt != 0 && (res.ReceivedBefore(t.crowd.last) || t.sum.swabbedAgain || t.overflows())
+}
+
+// receptionDiffers reports whether a report would pass for one that is held, though its reception is of
+// another use. A reception is no part of a fact's identity, so the two cannot both be kept.
+func (m *Machine) receptionDiffers(r machine.Reader, res *nucleicpb.Resulted, status machine.Status) bool {
+	if m.version < VersionProposals || res == nil || res.ReceivedAt == 0 || status == machine.Rejected {
+		return false
+	}
+	t, repeat := m.tube(r, res.Tube), status == machine.Duplicate
+	if res.IsFirst() && !(repeat && t.mayPrecedeSwab(res)) {
+		return false
+	}
+	l := lifeOf(r, t, 0)
+	l.work(0, nil)
+	same := slices.DeleteFunc(l.valid(), func(h nucleicpb.Resulted) bool {
+		times := h.TestedAt == res.TestedAt && h.ReportedAt == res.ReportedAt || repeat && withinSkew(h.TestedAt, res.TestedAt)
+		return !times || h.Status != res.Status || h.Outcome != res.Outcome || !bytes.Equal(h.Lab, res.Lab) ||
+			res.Status == nucleicpb.StatusFinal && h.Revision != res.Revision
+	})
+	use := min(nucleicpb.ReceivedIn(l.uses, res), nucleicpb.UseAt(l.uses, res.TestedAt))
+	return len(same) > 0 && !slices.ContainsFunc(same, func(h nucleicpb.Resulted) bool { return h.ReceivedAt == res.ReceivedAt || l.placeOf(&h) == use })
 }
 
 func (l *life) inDoubt(res *nucleicpb.Resulted) bool {

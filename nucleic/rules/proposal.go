@@ -38,6 +38,9 @@ func (m *Machine) decideSubmitted(r machine.Reader, at int64, s nucleicpb.Submit
 	if m.unclear(r, f, d.Status) {
 		return rejected(SwabUnclear)
 	}
+	if m.receptionDiffers(r, f.Result(), d.Status) {
+		return rejected(ReceptionDiffers)
+	}
 	if d.Fact == nil || !m.needsWeighing(r, f) {
 		return d
 	}
@@ -46,7 +49,7 @@ func (m *Machine) decideSubmitted(r machine.Reader, at int64, s nucleicpb.Submit
 	}
 	w := m.weigh(r, m.tube(r, f.Tube()), f)
 	waits := w.takesTwo(f, s.AsLab != 0)
-	if doubted, held := m.doubt(r, f.Result()); doubted {
+	if doubted, held := m.doubt(r, f.Result(), w.before); doubted {
 		finds := isFinding(f.Result())
 		if !finds && !held {
 			return rejected(UseUnclear)
@@ -118,8 +121,8 @@ func (m *Machine) needsWeighing(r machine.Reader, f *nucleicpb.Fact) bool {
 	case nucleicpb.KindRegistered:
 		return m.tube(r, f.Tube()).sum.found || f.Registered.Rev() > 1
 	case nucleicpb.KindResulted:
-		s := &m.tube(r, f.Tube()).sum
-		return s.results > 0 || mayOverrule(&f.Resulted) || s.received && !bytes.Equal(s.receiver, f.Resulted.Lab)
+		t, res := m.tube(r, f.Tube()), &f.Resulted
+		return t.sum.results > 0 || mayOverrule(res) || t.mayPrecedeSwab(res) || t.sum.received && !bytes.Equal(t.sum.receiver, res.Lab)
 	}
 	return f.Kind == nucleicpb.KindAmended || f.Kind == nucleicpb.KindCorrected
 }

@@ -99,7 +99,7 @@ func TestARerunStaysWithTheTubeThatWasReceived(t *testing.T) {
 		{"after it", "positive", "negative", []labelRow{rerun, own("negative", 3050)}},
 		{"a negative", "negative", "positive", []labelRow{old("negative", "final", 3100, 2), own("positive", 3050)}},
 		{"withdrawn", "none", "negative", []labelRow{rerun, own("negative", 3050), resultRow("lab-1", "positive", "withdrawn", 3100, 3400, 1)}},
-		{"a lab that keeps one reception for a barcode", "inconclusive", "positive", []labelRow{rerun, old("negative", "final", 3050, 1)}},
+		{"a lab that keeps one reception for a barcode", "inconclusive", "positive", []labelRow{rerun, old("invalid", "final", 3050, 1)}},
 	} {
 		rows := append(c.rows, swabRow(labelSites[0], 0, 1, 1440, 1), old("inconclusive", "final", 1600, 1), swabRow(labelSites[1], 1, 1, 3000, 1))
 		h, truth := newLabelHands(t), findings{{labelPerson(0), labelTime(1440)}: c.first, {labelPerson(1), labelTime(3000)}: c.next}
@@ -136,6 +136,7 @@ func TestAReportOfTheEarlierTubeLeavesTheNextUseAlone(t *testing.T) {
 		"one day for a barcode":                   rules.UseUnclear,
 		"one reception for a barcode, and a void": rules.UseUnclear,
 		"which comes before the revision":         rules.UseUnclear,
+		"nor one that is always wrong":            rules.UseUnclear,
 		"a mistyped reception is voided":          rules.AwaitsApproval,
 	}
 	for _, c := range []struct {
