@@ -230,6 +230,7 @@ func (d *Door) Rule() Rule { return d.rule }
 type Visit struct {
 	Caller *Caller // nil: nobody proved who they are
 	From   Addressed
+	About  fmt.Stringer // the pseudonym that a refusal is recorded with; nil or "": none
 	door   *Door
 }
 
@@ -270,7 +271,11 @@ func (v *Visit) refuse(why fault) *problem.Problem {
 	v.door.last[why].Store(g.cfg.Clock.Now().Unix())
 	let := g.cfg.Mode != Enforce && !v.door.rule.Always
 	if v.Caller != nil || !let {
-		g.note(Note{Caller: v.Caller, Route: v.door.pattern, Code: refusals[why].Code, Let: let})
+		n := Note{Caller: v.Caller, Route: v.door.pattern, Code: refusals[why].Code, Let: let}
+		if v.About != nil {
+			n.Person = v.About.String()
+		}
+		g.note(n)
 	}
 	if let {
 		return nil

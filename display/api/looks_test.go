@@ -225,3 +225,45 @@ func TestOneSlipOpensNoTrail(t *testing.T) {
 	s.call("", s.pass(provincial), "POST", "/v1/sessions/endings", "{"+card+`,"session":"others"}`)
 	shown(newer, "", "[][]")
 }
+
+func TestAGateNamesNoPlaceOutsideItsDivision(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.restrict(p, `,"scope":"520103"`)
+	g.guard.Listen(func(n access.Note) {
+		if n.Person != "" {
+			t.Errorf("a gate leaves a trail: %+v", n)
+		}
+	})
+	for _, c := range [][3]string{
+		{"520103", "520102", "scope_forbidden"}, {"520103", "520200", "scope_forbidden"}, {"520000", "110101", "scope_forbidden"},
+		{"520103", "", "stop"}, {"520103", "520103001", "stop"}, {"520103", "520100", "stop"},
+		{"520102", "", "stop"}, {"520102", "520102", "pass"}, {"520100", "520102", "pass"}, {"", "520102", "pass"},
+	} {
+		g.told(caller("gate", c[0], access.Gate), "/v1/verify", `"`+c[2]+`"`, `{"person":%q,"place":%q}`, p, c[1])
+	}
+}
+
+func TestARefusedDecisionIsFoundByItsPerson(t *testing.T) {
+	g, p, q := newGate(t), somebody(1), somebody(2)
+	g.restrict(p, "")
+	g.restrict(q, "")
+	const release = `{"person":%q,"restrictions":[%q],"reason":"r","evidence":"e"}`
+	ofP, ofQ := fmt.Sprintf(release, p, g.inForce(p)[0]), fmt.Sprintf(release, q, g.inForce(q)[0])
+	var noted string
+	g.guard.Listen(func(n access.Note) {
+		if n.Code != "" {
+			noted += n.Person
+		}
+	})
+	for _, c := range [][3]string{
+		{"/v1/releases", ofP, p.String()},
+		{"/v1/releases/batch", `{"rows":[` + ofP + "," + ofQ + `]}`, p.String() + q.String()},
+		{"/v1/restrictions", contactJSON(p, ""), p.String()},
+		{"/v1/restrictions/batch", `{"rows":[` + contactJSON(q, "") + `]}`, q.String()},
+	} {
+		noted = ""
+		if g.says(caller("neighbour", "520102", access.Officer), c[0], c[1], "scope_forbidden"); noted != c[2] {
+			t.Errorf("%s is recorded for %q, want %s", c[0], noted, c[2])
+		}
+	}
+}

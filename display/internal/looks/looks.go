@@ -15,6 +15,7 @@ import (
 	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
+	"qianma/display/colour"
 	"qianma/display/internal/core"
 	"qianma/display/internal/jobs"
 )
@@ -66,9 +67,15 @@ func (s *Service) Flush() error {
 var errRate = problem.New(problem.RateExceeded, "this device has looked up as many people as it may in a minute",
 	"wait as long as Retry-After says, and have people show their codes; give each device a pass of its own")
 
-// Take records that the caller, a gate or booth, looks a person up. Past its rate it refuses instead,
-// where access is enforced.
+var errPlace = problem.New(problem.ScopeForbidden, "the place is outside the division of this gate's pass",
+	"name a place in that division, or leave place out")
+
+// Take records that the caller, a gate or booth, looks a person up. Past its rate, or for a place
+// outside its division, it refuses instead, where access is enforced.
 func (s *Service) Take(v *access.Visit, p identity.Person, place string) error {
+	if !colour.Meet(place, v.Caller.Division) && v.Over(place) != nil { // a place around the gate hides no restriction
+		return errPlace
+	}
 	gate := v.Caller.Principal
 	if pause := s.pause(gate); pause > 0 && v.Enforced() {
 		return errRate.After(pause)

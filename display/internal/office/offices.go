@@ -65,7 +65,12 @@ func (req *Request) authorize(rows []Row) error {
 		}
 		row.offices = append(row.offices, req.Offices...)
 		if at := slices.IndexFunc(row.offices, func(o string) bool { return !req.Visit.Covers(o) }); at >= 0 {
+			named := req.Visit.About
+			if row.fact != nil && row.fact.PersonOf() != (displaypb.Person{}) {
+				req.about(&rest.Who{Person: identity.Person(row.fact.PersonOf()).String()})
+			}
 			row.Problem = req.matterOf(row.offices[at])
+			req.Visit.About = named
 		}
 	}
 	return cmp.Or(held.Close(), req.Err())

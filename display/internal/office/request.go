@@ -42,6 +42,32 @@ func doubtOf(in any) string {
 	return ""
 }
 
+// subject is whom an input names. It is identified only for a refusal.
+type subject struct {
+	office *Office
+	who    *rest.Who
+}
+
+func (s subject) String() string {
+	p, _, bad := s.office.Identify(s.who)
+	if bad != nil {
+		return ""
+	}
+	return p.String()
+}
+
+// about has the refusals of an officer or a rule service recorded with the person of an input, if it has one.
+func (req *Request) about(in any) {
+	v := req.Visit
+	if v.Caller == nil || v.Caller.Roles&access.RolesOf(access.Officer, access.RuleService) == 0 {
+		return
+	}
+	v.About = nil
+	if named, ok := in.(interface{ Whom() *rest.Who }); ok {
+		v.About = subject{req.Office, named.Whom()}
+	}
+}
+
 func newRequest(w http.ResponseWriter, r *http.Request) (*Request, error) {
 	options, err := web.WriteOptions(r)
 	return &Request{Writer: w, HTTP: r, Visit: web.Visit(r), Options: options}, err
@@ -82,6 +108,8 @@ func Write[T any](o *Office, handle func(*Request, *T) error) web.HandlerFunc {
 		}
 		req.Snapshot, req.Doubt = o.Open(r.Context()), doubtOf(&in)
 		defer req.Close()
+		req.about(&in)
+		defer req.about(nil)
 		if err = handle(req, &in); err == nil || problem.Is(err, problem.Unknown) {
 			return err
 		}
@@ -120,7 +148,9 @@ func ReadBatch[T any](o *Office, w http.ResponseWriter, r *http.Request, p Prior
 			return nil
 		}
 		req.Index = i
+		req.about(&in)
 		row := rowOf(req, &in)
+		req.about(nil)
 		if row.Doubt == "" {
 			row.Doubt = doubtOf(&in)
 		}

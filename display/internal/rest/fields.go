@@ -16,6 +16,9 @@ type Who struct {
 	Document *identity.Document `json:"document"`
 }
 
+// Whom is the Who of an input that embeds one.
+func (w *Who) Whom() *Who { return w }
+
 // Doubtful reports whether the row has a number that cannot be right. w may be nil.
 func (w *Who) Doubtful() bool { return w != nil && Doubtful(w.Document) }
 
