@@ -2904,6 +2904,7 @@ components:
               level_to: {type: string}
               doubtful: {type: boolean}
               lifts: {type: array, items: {type: object}}
+              replaces_other: {type: boolean}
               later: {type: array, items: {type: object}, description: "the person's rows of later editions, as the approval changes them"}
               name: {type: string}
               number: {type: string, description: "of the document, masked"}
@@ -3323,6 +3324,7 @@ components:
         other_level_from: {type: string}
         other_level_to: {type: string}
         lifts: {type: array, items: {type: object}, description: "the restrictions that it ends or makes milder, or the declaration that it corrects, as rows"}
+        replaces_other: {type: boolean, description: "one of lifts has another reason or case; another reference keeps both"}
         remains:
           type: array
           description: of a row that is meant to free somebody, what restricts them after the approval

@@ -32,6 +32,7 @@ func (b *browser) office(w *world) {
 	o.matchPassport()
 	o.answerHelp(first)
 	o.wordAnswers()
+	o.nameLevels()
 	o.mishaps(first, second)
 	o.loseAnswers()
 	o.missPositives()

@@ -18,7 +18,6 @@ import (
 	"qianma/display/internal/core"
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/kinds"
-	"qianma/display/internal/references"
 	"qianma/display/internal/rowset"
 	"qianma/display/rules"
 )
@@ -59,6 +58,9 @@ type Row struct {
 	Rejected       string            `json:"rejected,omitempty"`    // the code that it was refused with after its approval
 	Remark         string            `json:"remark,omitempty"`      // the code that it was taken with
 	Message        string            `json:"message,omitempty"`     // of either code
+
+	// ReplacesOther says that one of Lifts has another reason or case, and that no row continues it.
+	ReplacesOther bool `json:"replaces_other,omitzero"`
 
 	// Follows is, of a later edition's row, the person on the list whose decision changes it.
 	Follows string `json:"-"`
@@ -111,7 +113,7 @@ func (p *Previewer) Facts(ctx context.Context, all, page []displaypb.Body, waits
 		case *displaypb.Released:
 			row.Lifts = s.released(f, waits)
 		case *displaypb.Restricted:
-			row.Lifts = s.replaced(f, waits)
+			row.Lifts, row.ReplacesOther = s.replaced(f, waits)
 		case *displaypb.Corrected:
 			row.Lifts = s.declared(f)
 		}
@@ -152,7 +154,7 @@ func (p *Previewer) List(ctx context.Context, list displaypb.ID, people []displa
 			if withdrawal {
 				row = Row{Summary: kinds.Summary{Kind: "list_withdrawal", Person: row.Person}, Lifts: []kinds.Summary{decisions.SummarizeRestriction(p.shortened(f))}}
 			} else {
-				row.Lifts = s.replaced(f, waits)
+				row.Lifts, row.ReplacesOther = s.replaced(f, waits)
 			}
 			rows = append(rows, row)
 		}
@@ -334,23 +336,6 @@ func (s *scenario) declared(f *displaypb.Corrected) (lifts []kinds.Summary) {
 	}
 	if d.Contact {
 		lifts = append(lifts, kinds.Summary{Kind: "declaration", Reason: string(colour.DeclaredContact), From: kinds.Time(d.At)})
-	}
-	return lifts
-}
-
-// replaced are the restrictions in force whose place a milder one that waits would take.
-func (s *scenario) replaced(f *displaypb.Restricted, waits bool) (lifts []kinds.Summary) {
-	if !waits || f.Reference == "" {
-		return nil
-	}
-	now := s.Codes.Now()
-	row := &rules.Held{Fact: *f, List: s.approved}
-	for i, p := range s.held.Documents(identity.Person(f.Person)) {
-		lifts = append(lifts, s.lifted(displaypb.Person(p), func(h *rules.Held) bool {
-			under := decisions.SameReference(&h.Fact, f)
-			return core.InForce(h, now) && decisions.Milder(s.shortened(f), s.shortened(&h.Fact)) &&
-				(under && (i == 0 || references.Replaces(row, h)) || (under || h.Fact.Reference == "") && decisions.ByRule(&h.Fact) && s.ends(h))
-		})...)
 	}
 	return lifts
 }

@@ -56,17 +56,19 @@ const wholeRow = (r) => dotted(word("levels", r.level), reasonWord(r.reason), r.
   [r.from, r.until].filter(Boolean).map((at) => ui.when(at)).join(" – "));
 
 function proposedEffect(f) {
-  const turn = (from, to) => to && ui.el("div", {}, from && [levelTag(from), " → "], levelTag(to));
-  const named = (v) => /^\d{4}-\d\d-\d\dT/.test(v) ? ui.when(v) : word(T().outcomes[v] ? "outcomes" : "levels", v);
-  const value = (v) => named(String(v || "").replace(/^"|"$/g, "")) || "—";
+  const turn = (from, to) => to && ui.el("div", {}, from && [from, " → "], to);
+  const named = (v, path) => /^\d{4}-\d\d-\d\dT/.test(v) ? ui.when(v) : word(T().outcomes[v] ? "outcomes" : /colour$/.test(path) ? "colours" : "levels", v);
+  const value = (v, path) => named(String(v || "").replace(/^"|"$/g, ""), path) || "—";
   return [
-    turn(f.level_from || f.colour_from, f.level_to || f.colour_to || f.level), turn(f.other_level_from || f.other_colour_from, f.other_level_to || f.other_colour_to),
+    turn(codeTag(f.colour_from, f.level_from), codeTag(f.colour_to, f.level_to || f.level)),
+    turn(codeTag(f.other_colour_from, f.other_level_from), codeTag(f.other_colour_to, f.other_level_to)),
     f.level && f.level_to && f.level !== f.level_to && ui.el("div", {}, ui.t("rowLevel"), levelTag(f.level)),
     rowTerms(f).map((term) => ui.el("div", {}, term)),
     (f.lifts || []).map((r) => ui.el("p", {}, ui.t("lifts", wholeRow(r)))),
+    f.replaces_other && ui.notice("warn", "", ui.t("replacesOther")),
     (f.later || []).map((r) => ui.notice("warn", "", ui.t("laterRow", wholeRow(r)), (r.lifts || []).map((was) => ui.el("div", {}, ui.t("lifts", wholeRow(was)))))),
     (f.remains || []).map((r) => ui.el("div", {}, ui.tag("warn", ui.t("remains", wholeRow(r))))),
-    (f.changes || []).filter((c) => c.path !== "takes_back").map((c) => ui.el("div", {}, `${settingName(c.path)}: ${value(c.from)} → ${value(c.to)}`)),
+    (f.changes || []).filter((c) => c.path !== "takes_back").map((c) => ui.el("div", {}, `${settingName(c.path)}: ${value(c.from, c.path)} → ${value(c.to, c.path)}`)),
     rowScope(f) && ui.notice("warn", "", rowScope(f)),
     f.calls_off && ui.notice("warn", "", ui.t("rulesCalledOff", f.calls_off)),
     f.replaced_by && ui.notice("warn", "", ui.t("rulesReplaced", f.replaced_by)),

@@ -29,6 +29,8 @@ const dotted = (...parts) => parts.filter(Boolean).join(" · ");
 // madeBy names a maker and the offices that decide. For rows that were handed over, these are not the maker's.
 const madeBy = (name, offices) => dotted(staff(name), ...offices.map((code) => ui.t("forOffice", placeName(code))));
 const levelTag = (level) => level && ui.colour(level === "purple" ? "red" : level, word("levels", level));
+// codeTag is what a phone shows, with the risk level where that differs.
+const codeTag = (colour, level) => colour ? ui.colour(colour, dotted(word("colours", colour), level !== colour && word("levels", level))) : levelTag(level);
 const link = (hash, ...children) => ui.el("a", { href: "#" + hash }, children);
 const backTo = (view) => ui.el("p", {}, link(view, "← ", ui.t("backToAll")));
 const dueCell = (at, late) => [ui.time(at), " ", late && ui.tag("bad", ui.t("overdue"))];

@@ -120,7 +120,7 @@ views.person = async () => {
   return ui.el("div", { class: "columns" },
     ui.el("div", {},
       ui.panel({ title: record.documents.map((d) => d.name).find(Boolean) || ui.t("noName") },
-        ui.el("p", { id: "shown" }, code.known ? ui.colour(code.colour, word("levels", code.colour)) : ui.tag("", ui.t("noRecord"))),
+        ui.el("p", { id: "shown" }, code.known ? codeTag(code.colour, code.level) : ui.tag("", ui.t("noRecord"))),
         code.known && ui.el("ul", { id: "reasons" }, code.reasons.map((r) => ui.el("li", {}, spoken(r.text)))),
         ui.facts(record.documents.filter((d) => d.number).map((d) =>
           [word("documentKinds", d.kind) || ui.t("documentNumber"), dotted(d.number, d.division && placeName(d.division))]))),

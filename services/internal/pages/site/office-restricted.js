@@ -45,7 +45,7 @@ views.restricted = async () => {
     if (v.whose === "own") match.source = me.source;
     else if (v.whose) match.list = v.whose;
     else match.division = match.division || me.source;
-    ui.put(found, ui.el("div", { class: "panel" }, restrictedTable(match)), may("officer") && freeing(match));
+    ui.put(found, ui.el("div", { class: "panel" }, ui.el("p", {}, ui.t("levelsHint")), restrictedTable(match)), may("officer") && freeing(match));
   };
   const form = inlineForm({ id: "free", label: ui.t("filter"), fields, run: filter });
   form.oninput = () => ui.put(found); // nobody is freed under a filter that is no longer the form's

@@ -19,7 +19,7 @@ async function trial(draft, progress) {
   return [
     ui.el("p", { id: "turning", role: "status" }, ui.el("strong", {}, ui.t("turns", total(rows.map((r) => r.people)), people))),
     rows.length > 0 && ui.table({ id: "turned", caption: ui.t("whoTurns"), rows, sort: "-people", columns: [
-      column("", "effect", (r) => [levelTag(r.colours[0]), " → ", levelTag(r.colours[1])]), amount("people", ui.t("people")),
+      column("", "effect", (r) => [codeTag(r.colours[0]), " → ", codeTag(r.colours[1])]), amount("people", ui.t("people")),
       column("", "county", (r) => amounts(r.places, placeName)),
     ] }),
     action("saveDraft", () => download("rules-draft.json", JSON.stringify(draft, null, 2), "application/json"), { id: "saveDraft" }),

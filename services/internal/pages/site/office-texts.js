@@ -25,7 +25,7 @@ Object.assign(TEXTS.zh, {
   people: "人数", telephone: "电话", livesIn: "现住地", county: "区县", due: "办理期限", overdue: "已超时", progress: "状态", cause: "原因",
   handledIn: "办理地", forOffice: (place) => `归${place}`, reasonWhy: "理由", ends: "截止", grade: "级别", days: "天数",
   levels: {
-    green: "绿码", yellow: "黄码", orange: "橙码", red: "红码", purple: "红码（紫级）",
+    green: "绿级", yellow: "黄级", orange: "橙级", red: "红级", purple: "紫级",
   },
   causes: {
     confirmed: "确诊", asymptomatic: "无症状感染", initial_positive: "初筛阳性", close_contact: "密接",
@@ -81,6 +81,8 @@ Object.assign(TEXTS.zh, {
   nothingProposed: "您还没有提交过", nucleicUnseen: "现在连不上核酸系统：有关试管和检测结果的事项没有列出。",
   oldestFirst: "事项较多，先列出等得最久的。", review: "审核", whatIsSigned: "请核对内容", effect: "变化", period: "期限",
   nRows: (n) => `${n} 条`, nBeyondRules: (n) => `${n} 条超出规则`, lifts: (what) => `解除：${what}`,
+  replacesOther: "本条会取代另一原因或另一病例的管控。要两条都保留，请换一个名单编号。",
+  levelsHint: "这里是每条管控的级别，不一定是手机上的码色。点姓名可看码色。",
   endUnconfirmed: "只在一个运营商生效，另一个尚未确认；那边若已批准，以批准为准。请稍后再查看。",
   awaitsNotFree: "已提交，另一人批准后生效。但当事人还有其他限制，批准后也不会恢复正常绿码。",
   stillJoined: "已生效，但两个证件之间还有另一条关联：请查看此人的记录。",
@@ -142,7 +144,7 @@ Object.assign(TEXTS.zh, {
   settleTexts: "表格下方的文字与它上面的行有出入：请改正文件，或在上方忽略那段文字，再预览",
   listFields: {
     document_number: "证件号码", document_kind: "证件类型", document_country: "签发国家", name: "姓名", phone: "电话", reason: "人员类别（原因）",
-    level: "要赋的码色", level_at_least: "现有码色（只加重）", from: "开始日期", until: "解除日期", last_contact: "最后接触日期", ends_with: "解除条件",
+    level: "要定的级别", level_at_least: "现有码色（只加重）", from: "开始日期", until: "解除日期", last_contact: "最后接触日期", ends_with: "解除条件",
     ends_with_negatives: "所需阴性次数", ends_with_hours_apart: "采样间隔小时", division: "现住地（区县名称或代码）", evidence: "依据", reference: "名单编号", person: "人员编号",
   },
   readAs: (document) => `读作“${document}”，请核对证件类型；护照请写成 KOR M12345678`,
@@ -337,7 +339,7 @@ Object.assign(TEXTS.en, {
   people: "People", telephone: "Telephone", livesIn: "Lives in", county: "County", due: "Due", overdue: "Overdue", progress: "State", cause: "Reason",
   handledIn: "Handled in", forOffice: (place) => `for ${place}`, reasonWhy: "Why", ends: "Ends", grade: "Level", days: "Days",
   levels: {
-    green: "Green", yellow: "Yellow", orange: "Orange", red: "Red", purple: "Red (purple level)",
+    green: "Green level", yellow: "Yellow level", orange: "Orange level", red: "Red level", purple: "Purple level",
   },
   causes: {
     confirmed: "Confirmed case", asymptomatic: "Infected without symptoms", initial_positive: "Initial positive", close_contact: "Close contact",
@@ -395,6 +397,8 @@ Object.assign(TEXTS.en, {
   nothingProposed: "You have proposed nothing", nucleicUnseen: "The test system does not answer. Decisions about tubes and results are missing here.",
   oldestFirst: "Many are waiting. The oldest are shown first.", review: "Review", whatIsSigned: "Check what is decided", effect: "Effect", period: "Period",
   nRows: (n) => `${n} ${n === 1 ? "row" : "rows"}`, nBeyondRules: (n) => `${n} beyond the rules`, lifts: (what) => `Lifts ${what}`,
+  replacesOther: "It replaces a restriction of another reason or case. Another reference keeps both.",
+  levelsHint: "A level may differ from the colour on the phone. Open a person to see that.",
   endUnconfirmed: "It holds at one carrier only. An approval at the other would stand: look again later.",
   stillJoined: "It is in force, and another join still connects the two. Open the record.",
   awaitsNotFree: "Sent. It counts once another person has approved it, and something else will still restrict the person.",
@@ -456,7 +460,7 @@ Object.assign(TEXTS.en, {
   settleTexts: "Text below the table speaks against its rows. Mend the file, or have that text ignored above, and preview again",
   listFields: {
     document_number: "Document number", document_kind: "Kind of document", document_country: "Issuing country", name: "Name", phone: "Telephone", reason: "Reason",
-    level: "Colour to give", level_at_least: "Present colour (if graver)", from: "First day", until: "Last day", last_contact: "Last contact", ends_with: "Tests that end it",
+    level: "Level to give", level_at_least: "Present colour (if graver)", from: "First day", until: "Last day", last_contact: "Last contact", ends_with: "Tests that end it",
     ends_with_negatives: "Negatives needed", ends_with_hours_apart: "Hours between tests", division: "Division of the home", evidence: "Evidence", reference: "Reference", person: "Person's id",
   },
   readAs: (document) => `was read as ${document}. Check the kind of document. Write a passport as in KOR M12345678`,

@@ -46,6 +46,7 @@ type proposedRow struct {
 	RuleSet        string `json:"rule_set"`
 	TakesBack      string `json:"takes_back"`
 	ReplacedBy     string `json:"replaced_by"`
+	ReplacesOther  bool   `json:"replaces_other"`
 	CallsOff       string `json:"calls_off"`
 	OtherName      string `json:"other_name"`
 	OtherNumber    string `json:"other_number"`
@@ -139,6 +140,9 @@ func (p *proposal) printRows(out *term.Output) {
 		}
 		for _, lifted := range r.Lifts {
 			out.Printf("    ends %s\n", words(lifted.terms(), named("of", lifted.Source)))
+		}
+		if r.ReplacesOther {
+			out.Printf("    %s\n", out.Paint(term.Warn, "it replaces a restriction of another reason or case: another reference keeps both"))
 		}
 		for _, left := range r.Remains {
 			out.Printf("    %s\n", out.Paint(term.Warn, words("leaves", left.terms(), named("of", left.Source))))

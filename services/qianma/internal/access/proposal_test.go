@@ -14,6 +14,7 @@ func TestAProposalSaysWhatCameOfIt(t *testing.T) {
 		`{"facts":[{"negatives":1,"negatives_after":"noon"}]}`:              "swabbed after noon",
 		`{"state":"approved","remarked":1}`:                                 "remarks on 1 of its rows",
 		`{"facts":[{"remark":"still_joined","message":"another join"}]}`:    "at its approval: another join (still_joined)",
+		`{"facts":[{"replaces_other":true}]}`:                               "another reference keeps both",
 		`{"facts":[{"rejected":"reference_closed","message":"released"}]}`:  "at its approval: released (reference_closed)",
 		`{"state":"contested","withdrawn_by":"@li","reason":"wrong train"}`: "refused by @li (wrong train) at the other: the approval stands",
 		`{"state":"contested","withdrawn_by":"@li","undone":true}`:          "withdrawn by @li at the other: the approval does not count",

@@ -1,0 +1,57 @@
+package preview
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"qianma/cluster/identity"
+	"qianma/display/displaypb"
+	"qianma/display/internal/core"
+	"qianma/display/internal/decisions"
+	"qianma/display/internal/kinds"
+	"qianma/display/internal/references"
+	"qianma/display/rules"
+)
+
+// replaced are the restrictions whose place one that waits would take, if it is milder or they
+// have another reason or case. other reports the latter.
+func (s *scenario) replaced(f *displaypb.Restricted, waits bool) (lifts []kinds.Summary, other bool) {
+	if !waits || f.Reference == "" {
+		return nil, false
+	}
+	now := s.Codes.Now()
+	row := &rules.Held{Fact: *f, List: s.approved}
+	for i, p := range s.held.Documents(identity.Person(f.Person)) {
+		lifts = append(lifts, s.lifted(displaypb.Person(p), func(h *rules.Held) bool {
+			under := decisions.SameReference(&h.Fact, f)
+			if under && s.ends(h) && !s.continued(h) {
+				other = true
+				return true
+			}
+			return core.InForce(h, now) && decisions.Milder(s.shortened(f), s.shortened(&h.Fact)) &&
+				(under && (i == 0 || references.Replaces(row, h)) || (under || h.Fact.Reference == "") && decisions.ByRule(&h.Fact) && s.ends(h))
+		})...)
+	}
+	return lifts, other
+}
+
+// continued reports whether the approval brings a row with the reference, reason and case of a restriction.
+// Between lists, a row that names no case fits any.
+func (s *scenario) continued(was *rules.Held) bool {
+	return slices.ContainsFunc(s.held.Documents(identity.Person(was.Fact.Person)), func(p identity.Person) bool {
+		after := s.Codes.NewState()
+		s.reread(p, &after)
+		return slices.ContainsFunc(after.Held, func(h rules.Held) bool {
+			listed := h.List != displaypb.ID{} && references.ListOf(was) != displaypb.ID{}
+			return h.Fact.At > was.Fact.At && h.Fact.Cause == was.Fact.Cause && decisions.SameReference(&h.Fact, &was.Fact) &&
+				(h.Fact.Evidence == was.Fact.Evidence || listed && (s.onlyTitled(&h) || s.onlyTitled(was)))
+		})
+	})
+}
+
+// onlyTitled reports whether a row's evidence is what its list gives rows that state none.
+func (s *scenario) onlyTitled(h *rules.Held) bool {
+	l := s.Opening(references.ListOf(h))
+	return l != nil && h.Fact.Evidence == cmp.Or(l.Title, strings.TrimPrefix(l.Reference, references.Handed(l.Sender, "")))
+}
