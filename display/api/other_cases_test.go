@@ -89,8 +89,7 @@ func TestEachCaseOfATableEndsByItself(t *testing.T) {
 		for i, name := range []string{"second", "third"} {
 			g.later(time.Hour)
 			list := g.listOf(fmt.Sprintf(`,"upload":%q`, name))
-			both := strings.TrimSuffix(rowsJSON(list, a, p), "]}") + "," + strings.TrimPrefix(rowsJSON(list, b, p), `{"rows":[`)
-			g.says(maker, rowsPath, both, `"rejected":1`)
+			g.says(maker, rowsPath, twoRowsJSON(list, p, a, b), `"rejected":1`)
 			g.says(maker, rowsPath, rowsJSON(list, "", somebody(2+i)), taken)
 			g.approveAsShown(list)
 			g.colours("red", p)
@@ -247,4 +246,55 @@ func TestCasesOfOneTableAreIndependent(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestACumulativeTableReddensNobodyWhoWasFreed(t *testing.T) {
+	const caseA1 = `,"evidence":"case A1"`
+	p := somebody(1)
+	for name, editions := range map[string]func(dayA, dayB string) [][]string{
+		"renamed":   func(a, b string) [][]string { return [][]string{{caseA + a, caseB + b}, {caseB + b, caseA1 + a}} },
+		"filled in": func(a, b string) [][]string { return [][]string{{a, caseB + b}, {caseA + a, caseB + b}} },
+		"left out":  func(_, _ string) [][]string { return [][]string{{caseA, caseB}, {caseB}, {caseA, caseB}} },
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := newGate(t)
+			all := editions(g.cell("last_contact", -2*wholeDay), g.cell("last_contact", -wholeDay))
+			g.editionWith("first", p, all[0][0]+byOneTest, all[0][1]+byOneTest)
+			g.hasOneNegative(p)
+			for i, rows := range all[1:] {
+				g.editionWith(fmt.Sprint("edition ", i), p, rows...)
+				g.colours("green", p)
+			}
+		})
+	}
+}
+
+func TestANewNameWithoutADayIsRemarked(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.editionWith("first", p, caseA, caseB)
+	g.says(maker, rowsPath, rowsJSON(g.sent("second", caseB, p), `,"evidence":"case A1"`, p), "begins_again")
+}
+
+func TestAMatchTiesNoCasesTogether(t *testing.T) {
+	for _, appealed := range []string{"case A", "case B"} {
+		g, p := newGate(t), somebody(1)
+		g.editionWith("first", p, caseA, caseB)
+		appeal := g.appealAgainst(p, g.rowOfCase(p, appealed))
+		g.mustDecide(first, g.matchLead(g.editionWith("second", p), 1), false)
+		g.accepted(appeal)
+		g.colours("red", p)
+	}
+}
+
+func TestASecondCaseIsHandedOverAsItsOwn(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.editionWith("first", p, caseA)
+	g.accepted(g.appealed(p, "")[0])
+	g.later(time.Hour)
+	list := g.listOf(`,"upload":"second","territory":"520103"`)
+	g.says(maker, rowsPath, twoRowsJSON(list, p, caseA, caseB+`,"division":"520102"`), "handed_over")
+}
+
+func twoRowsJSON(list string, p identity.Person, a, b string) string {
+	return fmt.Sprintf(`{"rows":[{"person":%q,"list":%q%s},{"person":%[1]q,"list":%[2]q%[4]s}]}`, p, list, a, b)
 }

@@ -325,7 +325,7 @@ func (m *Model) continued(r *row) []*row {
 		followed = where(m.allEditions(r), func(e *row) bool { return m.newest(e) && !m.superseded(e) })
 	}
 	if told := m.sameContact(r); told != nil {
-		if followed = where(followed, func(e *row) bool { return sameEvent(e, told) }); len(followed) == 0 {
+		if followed = where(followed, func(e *row) bool { return sameEvent(e, told) && !m.otherCase(r, e, r.Adds) }); len(followed) == 0 {
 			followed = []*row{told}
 		}
 	}
@@ -421,6 +421,9 @@ func (m *Model) inherit(r, before *row) {
 		if !corrected {
 			r.until = earlier(r.until, before.until)
 		}
+	}
+	if before.list != nil || before.lead != nil {
+		r.Case = cmp.Or(r.Case, before.Case)
 	}
 	r.Negatives, r.Contact = cmp.Or(r.Negatives, before.Negatives), cmp.Or(r.Contact, before.Contact)
 	r.ended = before.ended

@@ -3,6 +3,7 @@ package oracle
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"time"
 )
 
@@ -16,7 +17,7 @@ type Order struct {
 	Negatives int    // so many single negative tests end it
 	Anew      bool   // of a list: it states a beginning of its own, as after a new contact
 	Contact   int    // of a list: the day of the last contact, as Today numbers them; 0: not stated
-	Case      string // of a list: with whom the contact was
+	Case      string // with whom the contact was
 	Adds      bool   // of a list: its rows join those of the reference, and replace none
 	Territory bool   // of a list: people who live outside its office are handed to their county
 	foreign   bool   // of a list: it was handed over
@@ -267,6 +268,7 @@ func (m *Model) restrictions(p Person) []*row {
 
 // Restrict imposes an order from now on: an officer proposes it, a rule service needs nobody.
 func (m *Model) Restrict(by Hand, p Person, o Order) Answer {
+	o.Case = strconv.Itoa(m.step) // each has its own evidence
 	r := m.newRow(by, p, o)
 	if by.Is("rules") {
 		return m.restrictByRule(by, r)

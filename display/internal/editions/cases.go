@@ -40,7 +40,11 @@ func (t *Table) otherContact(in Stated, f *displaypb.Restricted, h *rules.Held) 
 		return otherDay && h.ReleasedAt == 0 && t.lists(func(c contact) bool { return c == was })
 	}
 	named := was.with != "" && h.List != displaypb.ID{}
-	return in.OwnCase || t.HasOtherCase(f) || named && (otherDay || in.Adds || t.knowsApart(f, h))
+	if in.OwnCase || t.hasOtherCase(f) {
+		renamed := t.renamed(f)
+		return in.OwnCase || in.Adds || renamed == nil || t.contactOf(renamed) != was
+	}
+	return named && (otherDay || in.Adds || t.knowsApart(f, h))
 }
 
 // lists reports whether one of the person's exposures on the list that is read fits.
@@ -48,9 +52,45 @@ func (t *Table) lists(fits func(contact) bool) bool {
 	return slices.ContainsFunc(t.Listed, func(f *displaypb.Restricted) bool { return decisions.IsExposure(f.Cause) && fits(t.contactOf(f)) })
 }
 
-// HasOtherCase reports whether the list that is read has an exposure of the person to another case than a row's.
-func (t *Table) HasOtherCase(f *displaypb.Restricted) bool {
+// hasOtherCase reports whether the list that is read has an exposure of the person to another case than a row's.
+func (t *Table) hasOtherCase(f *displaypb.Restricted) bool {
 	return len(t.Listed) > 1 && t.lists(func(c contact) bool { return c.with != t.contactOf(f).with })
+}
+
+// IsOwnCase reports whether a row can continue only its own case.
+func (t *Table) IsOwnCase(f *displaypb.Restricted) bool {
+	return t.hasOtherCase(f) && t.renamed(f) == nil
+}
+
+// renamed is the row of the last edition whose case a row corrects or fills in; nil: none. That is the only one
+// of its day whose case has left the table, and the row the only one of that day whose case has come.
+func (t *Table) renamed(f *displaypb.Restricted) *displaypb.Restricted {
+	is := t.contactOf(f)
+	last, _, _ := t.Last(f)
+	came := func(c contact) bool {
+		return c.day == is.day && !slices.ContainsFunc(t.States, func(s *rules.State) bool {
+			return slices.ContainsFunc(s.Held, func(h rules.Held) bool { return h.Fact.Evidence == c.with && decisions.SameReference(&h.Fact, f) })
+		})
+	}
+	if is.day == 0 || !came(is) || t.lists(func(c contact) bool { return c != is && came(c) }) {
+		return nil
+	}
+	left := slices.DeleteFunc(last, func(h *rules.Held) bool {
+		was := t.contactOf(&h.Fact)
+		return was.day != is.day || t.lists(func(c contact) bool { return c.with == was.with })
+	})
+	if len(left) != 1 {
+		return nil
+	}
+	return &left[0].Fact
+}
+
+// dropsCase reports whether the list that is read lacks a case of the last edition, for which a new event may be another name.
+func (t *Table) dropsCase(in Stated, f *displaypb.Restricted, last []*rules.Held) bool {
+	return slices.ContainsFunc(last, func(h *rules.Held) bool {
+		was := t.contactOf(&h.Fact)
+		return decisions.AboutSame(f, &h.Fact) && !in.Adds && !t.laterContact(in, f, h) && t.otherContact(in, f, h) && !t.lists(func(c contact) bool { return c.with == was.with })
+	})
 }
 
 // knowsApart reports whether a row's case has stood beside that of an earlier one, or only in other events.

@@ -111,6 +111,9 @@ func (t *Table) succeed(in Stated, f *displaypb.Restricted, edition []*rules.Hel
 			continue
 		}
 		one := inherit(t.Sets, in, *f, h)
+		if references.ListOf(h) != (displaypb.ID{}) && f.Evidence != h.Fact.Evidence && !t.NamesCase(f) && t.NamesCase(&h.Fact) {
+			one.Evidence = h.Fact.Evidence
+		}
 		same := references.Restates(one, h)
 		closer := continued == nil || h.Fact.Cause == f.Cause && (continued.Fact.Cause != f.Cause || references.OwnEnd(h) > references.OwnEnd(continued))
 		if same && !restates || same == restates && closer {

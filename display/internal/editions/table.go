@@ -149,7 +149,7 @@ func (t *Table) Follow(in Stated, f displaypb.Restricted, list displaypb.ID, han
 		near := func(was, row *displaypb.Restricted) bool { return t.hasBoth(was, row, handed && !r.Moved) }
 		r.Closed = closed && t.keptOut(in, r.Fact) || t.Strict && t.retells(in, r.Fact, near) || t.repeatsReleased(in, r.Fact, last, edition)
 	}
-	r.Again = (r.Continued == nil || r.Continued.Fact.Cause != f.Cause) && slices.ContainsFunc(t.States, func(s *rules.State) bool {
+	r.Again = r.Continued == nil && t.dropsCase(in, &f, edition) || (r.Continued == nil || r.Continued.Fact.Cause != f.Cause) && slices.ContainsFunc(t.States, func(s *rules.State) bool {
 		return slices.ContainsFunc(s.Held, func(h rules.Held) bool {
 			return decisions.SameReference(&h.Fact, &f) && h.Fact.Cause == f.Cause && h.Fact.From < r.Fact.From && t.continues(in, &f, &h)
 		})
@@ -158,19 +158,20 @@ func (t *Table) Follow(in Stated, f displaypb.Restricted, list displaypb.ID, han
 }
 
 // followed is what a row may continue: the last edition, unless the row has the exposure and the day of contact
-// of a known event. It then tells of that event, also if the last edition did not, and corrects no other.
+// of a known event, or no day and one of several cases. It then tells of that event, also if the last edition did not, and corrects no other.
 func (t *Table) followed(in Stated, f *displaypb.Restricted, last []*rules.Held) []*rules.Held {
 	if len(t.States) > 1 && !slices.ContainsFunc(last, func(h *rules.Held) bool { return t.continues(in, f, h) }) {
 		last = slices.Concat(last, t.standing(f, t.States...))
 	}
-	if in.Contact == 0 || !decisions.IsExposure(f.Cause) {
+	byCase := in.Contact == 0 && (in.OwnCase || t.hasOtherCase(f)) && t.NamesCase(f)
+	if in.Contact == 0 && !byCase || !decisions.IsExposure(f.Cause) {
 		return last
 	}
 	var told *rules.Held
 	for _, s := range t.States {
 		for i := range s.Held {
 			h := &s.Held[i]
-			same := decisions.SameReference(&h.Fact, f) && h.Fact.Cause == f.Cause && contactDay(h.Fact.LastContact) == contactDay(in.Contact)
+			same := decisions.SameReference(&h.Fact, f) && h.Fact.Cause == f.Cause && (byCase || contactDay(h.Fact.LastContact) == contactDay(in.Contact))
 			if same && t.continues(in, f, h) && (told == nil || h.Fact.At > told.Fact.At) {
 				told = h
 			}
@@ -179,7 +180,10 @@ func (t *Table) followed(in Stated, f *displaypb.Restricted, last []*rules.Held)
 	if told == nil {
 		return last
 	}
-	if same := slices.DeleteFunc(slices.Clone(last), func(h *rules.Held) bool { return !decisions.SameEvent(&h.Fact, true, &told.Fact) }); len(same) > 0 {
+	other := func(h *rules.Held) bool {
+		return !decisions.SameEvent(&h.Fact, true, &told.Fact) || t.otherContact(in, f, h)
+	}
+	if same := slices.DeleteFunc(slices.Clone(last), other); len(same) > 0 {
 		return same
 	}
 	return []*rules.Held{references.As(told, f.Person)}

@@ -183,7 +183,7 @@ func (b *batch) read(inputs map[int]*listrow.Input) error {
 	}
 	var backdated []identity.Person // tests may have ended their rows already
 	for _, d := range drafts {
-		who := listedPerson{d.list.ID, d.fact.Person}
+		who := listedPerson{d.file.SentTo.ID, d.fact.Person}
 		b.listed[who] = append(b.listed[who], d.fact)
 		if d.countsPastTests(b.snap.At) {
 			backdated = append(backdated, identity.Person(d.fact.Person))
@@ -322,9 +322,9 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		said.Adds = true // all rows of one file apply, whenever their county approved the first
 	}
 	onList, _ := ownRows(b.h.Core, rec.Reader, &rec.State, &d.list)
-	table.Listed = append(editions.FactsOn(table.States, d.list.ID), b.listed[listedPerson{d.list.ID, f.Person}]...)
+	table.Listed = append(editions.FactsOn(table.States, d.list.ID), b.listed[listedPerson{d.file.SentTo.ID, f.Person}]...)
 	read := table.Follow(said.Stated(), *f, d.list.ID, d.handed)
-	said.OwnCase = table.HasOtherCase(f)
+	said.OwnCase = table.IsOwnCase(f)
 	if in.Expired(now) && !read.Closed {
 		if !read.Amends(now) {
 			return office.Refused(rest.Explain(rest.CodeContactOver)), saysNew
