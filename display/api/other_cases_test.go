@@ -298,3 +298,23 @@ func TestASecondCaseIsHandedOverAsItsOwn(t *testing.T) {
 func twoRowsJSON(list string, p identity.Person, a, b string) string {
 	return fmt.Sprintf(`{"rows":[{"person":%q,"list":%q%s},{"person":%[1]q,"list":%[2]q%[4]s}]}`, p, list, a, b)
 }
+
+func TestARowWithoutACaseEndsWithTheOneThatItContinues(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.editionWith("first", p, caseA)
+	g.later(time.Hour)
+	list := g.listOf(`,"upload":"second"`)
+	g.says(maker, rowsPath, twoRowsJSON(list, p, caseA, ""), `"rejected":0`)
+	g.approveAsShown(list)
+	g.accepted(g.appealed(p, "")[0])
+	g.colours("green", p)
+}
+
+func TestATableWithoutItsCasesGoesByTheDays(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	dayA, dayB := g.cell("last_contact", -wholeDay), g.cell("last_contact", -2*wholeDay)
+	g.editionWith("first", p, caseA+dayA, caseB+dayB)
+	g.accepted(g.appealAgainst(p, g.rowOfCase(p, "case A")))
+	g.later(time.Hour)
+	g.says(maker, rowsPath, twoRowsJSON(g.listOf(`,"upload":"second"`), p, dayA, dayB), `"row":0,"status":"rejected","code":"reference_closed"`)
+}

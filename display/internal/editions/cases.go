@@ -37,7 +37,7 @@ func (t *Table) otherContact(in Stated, f *displaypb.Restricted, h *rules.Held) 
 	is, was := t.contactOf(f), t.contactOf(&h.Fact)
 	otherDay := min(is.day, was.day) != 0 && is.day != was.day
 	if is.with == "" || is.with == was.with {
-		return otherDay && h.ReleasedAt == 0 && t.lists(func(c contact) bool { return c == was })
+		return otherDay && h.ReleasedAt == 0 && t.lists(func(c contact) bool { return c == was || c == contact{day: was.day} })
 	}
 	named := was.with != "" && h.List != displaypb.ID{}
 	if in.OwnCase || t.hasOtherCase(f) {
@@ -89,7 +89,8 @@ func (t *Table) renamed(f *displaypb.Restricted) *displaypb.Restricted {
 func (t *Table) dropsCase(in Stated, f *displaypb.Restricted, last []*rules.Held) bool {
 	return slices.ContainsFunc(last, func(h *rules.Held) bool {
 		was := t.contactOf(&h.Fact)
-		return decisions.AboutSame(f, &h.Fact) && !in.Adds && !t.laterContact(in, f, h) && t.otherContact(in, f, h) && !t.lists(func(c contact) bool { return c.with == was.with })
+		return decisions.AboutSame(f, &h.Fact) && !in.Adds && !t.laterContact(in, f, h) && t.otherContact(in, f, h) &&
+			!t.lists(func(c contact) bool { return c.with == was.with || c.day == was.day && c.day != t.contactOf(f).day })
 	})
 }
 

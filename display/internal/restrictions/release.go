@@ -106,6 +106,9 @@ func releaseOf(snap *office.Snapshot, asked identity.Person, f *displaypb.Releas
 		}
 	}
 	slices.SortFunc(f.Restrictions, func(a, b displaypb.ID) int { return bytes.Compare(a[:], b[:]) })
+	if here { // two rows of a list that read alike have one id
+		f.Restrictions = slices.Compact(f.Restrictions)
+	}
 	one := snap.Office.RowOf(f)
 	one.AllKnown = here
 	return one
