@@ -89,12 +89,13 @@ func (c *client) row(p oracle.Person, o oracle.Order) object {
 // restriction is the id of what a step has imposed on a person, under any of their documents.
 func (c *client) restriction(p oracle.Person, n int) string {
 	var held struct {
-		Restrictions []struct{ ID, State, Source, Evidence, List string }
+		Restrictions []struct{ ID, State, Source, Reference, Evidence, List string }
 	}
 	c.lookUp("/v1/restrictions?person="+c.pseudonyms[c.model.DocumentOf(p, n)], &held)
 	for _, r := range held.Restrictions {
 		lead, matched := c.matches[n]
-		single := r.Evidence == c.name(n) || matched && r.Evidence == c.reference(lead.Reference) && officeOf(r.Source) == lead.Source
+		found := r.Reference == c.reference(lead.Reference) && slices.Contains([]string{r.Reference, "train", "bus"}, r.Evidence) // it keeps a list's case
+		single := r.Evidence == c.name(n) || matched && found && officeOf(r.Source) == lead.Source
 		if r.State == "in_force" && (r.List == "" && single || r.List != "" && r.List == c.lists[n]) {
 			return r.ID
 		}
