@@ -977,7 +977,7 @@ paths:
       x-scope: division
       summary: Add up to 1000 rows to lists, each answered by itself
       description: >
-        A row is accepted when it says something new, with cell_unread, handed_over, already_ended, outside_period, begins_again, below_rules, listed_twice, added, home_unknown, changed or
+        A row is accepted when it says something new, with cell_unread, handed_over, case_corrected, already_ended, outside_period, begins_again, below_rules, listed_twice, added, home_unknown, changed or
         already_restricted where that is so, and a duplicate when it is in force or waits already.
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
@@ -2765,6 +2765,16 @@ components:
         level_at_least: {type: string, enum: [yellow, orange, red, purple], description: "counts where it is graver than the level that the row would have"}
         adds: {type: boolean, description: "the row joins what is in force for the person under its reference, instead of replacing it"}
         unread: {type: array, items: {type: string}, description: "fields that are left out since their cells could not be read; the answer is cell_unread where an earlier edition's term counts in their place"}
+        other_contacts:
+          type: array
+          maxItems: 16
+          description: the person's other rows in the table, sent or not, so that a further case is not read as a correction. They restrict nobody
+          items:
+            type: object
+            properties:
+              reason: {type: string, description: "default: the row's"}
+              evidence: {type: string}
+              last_contact: {type: string, format: date-time}
         mends: {type: string, description: "with adds: the list that has rejected the row. The row replaces the editions before that list, unless the person has a row on it or a later one"}
         last_contact:
           type: string
@@ -3420,7 +3430,7 @@ components:
         the same), reference_closed, awaits_approval, proposal_unknown, proposal_closed, proposal_outdated, other_row_refused, restriction_unknown,
         ending_invalid, test_invalid, test_unknown,
         join_invalid, join_unknown, list_unknown, list_closed, taken_off, list_withdrawn, list_empty,
-        rows_differ, appeal_unknown, appeal_closed, task_unknown, task_closed, task_taken, not_in_charge, act_invalid, invalid_phone, not_restricted, task_still_open, out_of_territory, division_unknown, list_superseded, still_listed, handed_over, already_ended, begins_again, cell_unread, contact_expired, contact_in_future, outside_period, below_rules, listed_twice, added, list_waits, home_unknown, changed and already_restricted (accepted all the same), malformed,
+        rows_differ, appeal_unknown, appeal_closed, task_unknown, task_closed, task_taken, not_in_charge, act_invalid, invalid_phone, not_restricted, task_still_open, out_of_territory, division_unknown, list_superseded, still_listed, handed_over, already_ended, begins_again, case_corrected, cell_unread, contact_expired, contact_in_future, outside_period, below_rules, listed_twice, added, list_waits, home_unknown, changed and already_restricted (accepted all the same), malformed,
         unsupported, person_missing, person_twice, invalid_person,
         invalid_document, invalid_fact, invalid_name, text_length,
         division_invalid, time_out_of_range, period_invalid, level_invalid,

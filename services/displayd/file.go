@@ -45,6 +45,8 @@ func readList(file []byte, asked api.ListOptions) (*api.ListFile, error) {
 	}
 	var rows []api.ListFileRow
 	var cells cellCounts
+	var contacts listrows.Contacts
+	var entries []listrows.Entry
 	size := 0
 	err = f.Each(func(r sheet.Row) error {
 		if size += r.Size(); len(rows) == maxRows || size > maxAnswer {
@@ -62,12 +64,21 @@ func readList(file []byte, asked api.ListOptions) (*api.ListFile, error) {
 			f.Take(&r)
 		}
 		cells.add(r.Cells[:min(len(r.Cells), len(f.Summary().Header))])
-		rows = append(rows, row)
+		entry := listrows.EntryOf(f, &r)
+		contacts.Add(entry)
+		rows, entries = append(rows, row), append(entries, entry)
 		return nil
 	})
 	out := accounted(f.Account(), cells)
 	if err != nil {
 		return out, err
+	}
+	for i, entry := range entries {
+		marked := contacts.Mark(rows[i].Row, entry)
+		if size += len(marked) - len(rows[i].Row); size > maxAnswer {
+			return out, errLong
+		}
+		rows[i].Row = marked
 	}
 	s := f.Summary()
 	s.NoteIgnored()

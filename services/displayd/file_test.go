@@ -163,3 +163,25 @@ func TestARowNamesItsUnreadCells(t *testing.T) {
 		t.Errorf("%+v, %v", got, err)
 	}
 }
+
+func TestARowNamesItsPersonsOtherContacts(t *testing.T) {
+	const head = "身份证号,关联病例,最后接触日期,赋码颜色,备注\n110101199003070011,B,,,\n"
+	const caseA = `{"other_contacts":[{"reason":"close_contact","evidence":"A","last_contact":"2022-03-02T00:00:00+08:00"}],`
+	for file, named := range map[string]bool{
+		head + "110101199003070011,A,2022-03-01,,":    true,
+		head + "110101199003070011,A,2022-03-01,,已排除": true,
+		head + "110101199003070011,A,2022-03-01,灰,":   true,
+		head + "110101900307001,A,2022-03-01,,":       true,
+		head + "110101199003070038,A,2022-03-01,,":    false,
+		head + "110101199003070011,B,,,":              false,
+		`[{"身份证号":"110101199003070011","关联病例":"B"},{"身份证号":"110101199003070011","关联病例":"A","最后接触日期":"2022-03-01","备注":"已排除"}]`: true,
+	} {
+		got, err := readList([]byte(file+"\n"), contacts)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if row := string(got.Rows[0].Row); strings.HasPrefix(row, caseA) != named || strings.Contains(row, "other_contacts") != named {
+			t.Errorf("%s: %s", file, row)
+		}
+	}
+}

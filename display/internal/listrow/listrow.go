@@ -38,6 +38,8 @@ type Input struct {
 	Mends string `json:"mends"`
 	// Unread are the fields that are left out since their cells could not be read.
 	Unread []string `json:"unread"`
+	// OtherContacts keep a further case from being read as the correction of one whose row is not in the request.
+	OtherContacts []OtherContact `json:"other_contacts"`
 
 	contact int64
 	counted bool // Until is not stated, and follows from it

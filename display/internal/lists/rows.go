@@ -150,6 +150,7 @@ type draft struct {
 	file   resent.Row
 	list   rules.List // that it goes on
 	fact   *displaypb.Restricted
+	others []*displaypb.Restricted // of its person in its file
 	least  displaypb.Level
 	flags  identity.Flags
 	handed bool // to another county
@@ -272,6 +273,9 @@ func (b *batch) parse(d *draft) *problem.Problem {
 	if d.fact, _, d.flags, bad = restrictions.Parse(b.snap, &in.Input); bad != nil {
 		return bad
 	}
+	if d.others, bad = in.Others(l.Opened); bad != nil {
+		return bad
+	}
 	d.fact.LastContact = in.Contact()
 	if in.LevelAtLeast != "" {
 		least, ok := colour.ParseLevel(in.LevelAtLeast)
@@ -322,7 +326,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		said.Adds = true // all rows of one file apply, whenever their county approved the first
 	}
 	onList, _ := ownRows(b.h.Core, rec.Reader, &rec.State, &d.list)
-	table.Listed = append(editions.FactsOn(table.States, d.list.ID), b.listed[listedPerson{d.file.SentTo.ID, f.Person}]...)
+	table.Listed = slices.Concat(editions.FactsOn(table.States, d.list.ID), b.listed[listedPerson{d.file.SentTo.ID, f.Person}], d.others)
 	read := table.Follow(said.Stated(), *f, d.list.ID, d.handed)
 	said.OwnCase = table.IsOwnCase(f)
 	if in.Expired(now) && !read.Closed {
@@ -400,6 +404,9 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		out.Doubt = rest.CodeHomeUnknown
 	case slices.ContainsFunc(rec.Held, func(h rules.Held) bool { return h.Fact.Level >= f.Level && rec.Restricts(&h, now) }):
 		out.Doubt = rest.CodeAlready
+	}
+	if (out.Doubt == rest.CodeChanged || out.Doubt == rest.CodeAlreadyEnded) && !b.matched && listrow.CorrectsCase(table, &read) {
+		out.Doubt = rest.CodeCaseCorrected
 	}
 	if !b.check {
 		out.Document = b.snap.DocumentFact(rec.Person, in.Document)

@@ -55,6 +55,7 @@ type Row struct {
 	Unread []string // the fields of a list whose cells could not be read, and were left out
 
 	others []otherCell // that were not read
+	stated []string    // of a list: the values before they were judged, by the kind's columns
 	holds  []hold      // what is against it from outside
 
 	// Of a result that is still to be judged:

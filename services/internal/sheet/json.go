@@ -306,7 +306,9 @@ func (o *objects) hand(raw []byte, line int, fn func(Row) error) error {
 	o.summary.Rows++
 	row := Row{Number: o.summary.Rows, Line: line, Cells: []string{string(raw)}}
 	clear(o.told)
+	o.judge.keepStated(nil)
 	row.JSON, row.Reject = o.read(raw)
+	row.stated = o.judge.stated
 	for _, f := range o.others {
 		if !o.meaning.mended && slices.Contains(told, f.name) {
 			o.summary.ignore(f.name)
@@ -336,6 +338,7 @@ func (o *objects) read(raw []byte) ([]byte, *Reject) {
 		return o.read([]byte(inner))
 	}
 	o.names.zones.apply(o.judge.kind, o.values)
+	o.judge.keepStated(o.values)
 	encoded, bad := o.judge.encode(o.values)
 	if out := o.excluded(); out != nil && !o.meaning.isWithdrawal(o.values) {
 		return nil, firmer(out, bad)

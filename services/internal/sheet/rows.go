@@ -61,7 +61,7 @@ func (t *tableRows) each(fn func(Row) error) error {
 			}
 		}
 		t.withhold(&row, r, own)
-		row.Cells, row.others = t.cellsOf(r), t.othersOf(r)
+		row.Cells, row.others, row.stated = t.cellsOf(r), t.othersOf(r), t.judge.stated
 		if row.Reject != nil {
 			row.Reject.Row = number
 		}
@@ -310,6 +310,7 @@ func (t *tableRows) read(r *record) ([]byte, *Reject) {
 		t.values = make([]string, len(t.judge.kind.columns))
 	}
 	clear(t.values)
+	t.judge.keepStated(nil)
 	if bad := t.fit(r); bad != nil {
 		return nil, bad
 	}
@@ -326,7 +327,8 @@ func (t *tableRows) read(r *record) ([]byte, *Reject) {
 		}
 	}
 	t.layout.zones.apply(t.judge.kind, t.values)
-	if bad := t.fillReason(r); bad != nil {
+	bad := t.fillReason(r)
+	if t.judge.keepStated(t.values); bad != nil {
 		return nil, bad
 	}
 	return t.judge.encode(t.values)
@@ -384,7 +386,8 @@ type judge struct {
 	given  []string    // for each column, what Options.Set gives it
 	kept   []int       // and the rows that have another value
 
-	terms *carriedTerms
+	terms  *carriedTerms
+	stated []string // see keepStated
 
 	deferred bool // encode leaves the values as they are: resultRows judges them beside their neighbours
 }

@@ -40,6 +40,7 @@ const FAULTS = {
   list_closed: "名单已审批或撤回，请开新版", list_withdrawn: "名单已撤回，请用新编号", list_empty: "名单里没有新内容，不需要审批", rows_differ: "名单人数变了，请再看一遍后批准", approver_missing: "须有另一人审批：两个工号不能相同", not_restricted: "此人没有这项管控",
   appeal_closed: "此申诉已有答复", appeal_unknown: "没有找到此申诉，请刷新", task_unknown: "没有找到此任务，请刷新", task_closed: "此任务已办结", task_taken: "已有其他人认领", not_in_charge: "请先认领", act_invalid: "此任务不能这样办理", invalid_phone: "电话号码不对",
   cell_unread: "此行的日期或解除条件无法识别，仍按上一版执行，可能提前解除。如有变化，请写成 2022-03-08、两次阴性 这样的格式后重新上传",
+  case_corrected: "关联病例与上一版不同，按同一次接触的更正处理：沿用原期限，已结束的不会重新开始，原接触申诉成立时一并解除。如果是又一次接触，请保留原来那一行，另加一行新病例；已提交的，先撤回这一版",
   begins_again: "此人曾因同一原因在本名单中，其后改过原因或换了关联病例：期限将重新起算，已解除的也会再被管控。如果中间那一版写错了，请先撤回它；如果仍是同一病例，请沿用原来的写法",
   version_taken: "其间已发布了另一套规则，请刷新后重新起草", other_row_refused: "同一事项的另一行不能办理，此行也没有生效",
   division_invalid: "区划代码不对，请填 6、9 或 12 位数字", time_out_of_range: "时间不对，请核对日期和设备时钟", period_invalid: "期限不对：应在一年以内", text_length: "文字缺失或太长", too_many: "此人的管控记录已满",

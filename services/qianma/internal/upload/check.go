@@ -26,13 +26,13 @@ func Check(ctx context.Context, cfg Config, source Source) (*Report, error) {
 	if err := w.copyIn(source); err != nil {
 		return nil, err
 	}
-	f, err := sheet.Open(w.source, cfg.Kind, cfg.Reading)
+	f, err := cfg.open(w.source)
 	if err != nil {
 		return nil, err
 	}
 	c := &checker{cfg: &cfg, report: &Report{File: source.Name}, sender: newSender(&cfg, strings.TrimSuffix(cfg.Kind.Path, "/batch")+"/check")}
 	defer c.sender.api.HTTP.CloseIdleConnections()
-	err = f.Each(func(row sheet.Row) error { return c.add(ctx, &row) })
+	err = f.Each(func(row sheet.Row) error { return c.add(ctx, f, &row) })
 	if err == nil {
 		err = c.judge(ctx)
 	}
@@ -55,7 +55,7 @@ type checker struct {
 	why    string // of them
 }
 
-func (c *checker) add(ctx context.Context, row *sheet.Row) error {
+func (c *checker) add(ctx context.Context, f *sheet.File, row *sheet.Row) error {
 	c.report.Rows++
 	c.cfg.reading(c.report.Rows)
 	if bad := row.Reject; bad != nil {
@@ -67,7 +67,7 @@ func (c *checker) add(ctx context.Context, row *sheet.Row) error {
 		c.report.add(row, unsent(bad))
 		return ctx.Err()
 	}
-	c.cfg.markListed(row)
+	c.cfg.markListed(f, row)
 	kept := *row
 	kept.Cells = nil
 	if c.rows = append(c.rows, kept); len(c.rows) < batchRows {

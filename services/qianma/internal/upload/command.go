@@ -54,7 +54,8 @@ type fileCommand struct {
 	kind     sheet.Kind
 	shared   map[string]string // values of fields that other flags give
 	list     map[string]string // see Config
-	news     int               // rows that the province took, or would take, as new
+	surveyed surveyed
+	news     int // rows that the province took, or would take, as new
 	rejected int
 	kept     int // rows that are neither rejected nor omitted
 }
@@ -89,7 +90,7 @@ func (c *fileCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	cfg.Kind, cfg.Rejected, cfg.List = c.kind, c.Rejected, c.list
+	cfg.Kind, cfg.Rejected, cfg.List, cfg.surveyed = c.kind, c.Rejected, c.list, c.surveyed
 	cfg.Carriers = find(c.kind.Subsystem)
 	if cfg.Reading, err = c.Reading.Options(c.shared, c.kind); err != nil {
 		return err

@@ -5,6 +5,7 @@ import (
 	"encoding/json/jsontext"
 	"slices"
 
+	"qianma/services/internal/listrows"
 	"qianma/services/internal/sheet"
 )
 
@@ -27,7 +28,7 @@ func fieldsOf(row *sheet.Row) []field {
 	if !ok {
 		return []field{{inputColumn, string(raw)}}
 	}
-	return fields
+	return slices.DeleteFunc(fields, func(f field) bool { return f.name == listrows.OtherContacts })
 }
 
 func readObject(d *jsontext.Decoder, prefix string, fields []field) ([]field, bool) {

@@ -87,6 +87,7 @@ func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
+	c.surveyed = found
 	c.list = map[string]string{"reason": found.reason, "title": c.Title, "sender": c.Sender}
 	maps.DeleteFunc(c.list, func(_, value string) bool { return value == "" })
 	client := officer.NewClient(p, c.Carrier)
@@ -178,11 +179,13 @@ type surveyed struct {
 	adds   bool     // the rows of all files add to a list, as mended ones do
 	piped  bool     // a file cannot be read beforehand
 	read   []Source // the files that could be
+
+	contacts *listrows.Contacts
 }
 
 // survey reads each file once, and fails if none can be read.
 func survey(ctx context.Context, sources []Source, opt sheet.Options, given string) (surveyed, error) {
-	var found surveyed
+	found := surveyed{contacts: new(listrows.Contacts)}
 	var unread []error
 	reasons, adding := map[string]bool{}, map[string]bool{}
 	for _, source := range sources {
@@ -194,6 +197,7 @@ func survey(ctx context.Context, sources []Source, opt sheet.Options, given stri
 		f, err := sheet.Open(source.Path, sheet.Restrictions, opt)
 		if err == nil {
 			err = f.Each(func(r sheet.Row) error {
+				found.contacts.Add(listrows.EntryOf(f, &r))
 				var row struct {
 					Reason string
 					Adds   bool
@@ -347,12 +351,27 @@ func ownList(ctx context.Context, client *officer.Client, opening officer.Openin
 	}
 }
 
-// markListed has a row name its unread cells, and a mended one its list, unless an option says whether it adds.
-func (cfg *Config) markListed(r *sheet.Row) {
+// open opens the copy of a file. That of a list's pipe is read for the contacts that survey could not see.
+func (cfg *Config) open(path string) (*sheet.File, error) {
+	f, err := sheet.Open(path, cfg.Kind, cfg.Reading)
+	if err != nil || !cfg.surveyed.piped {
+		return f, err
+	}
+	return f, f.Each(func(r sheet.Row) error {
+		cfg.surveyed.contacts.Add(listrows.EntryOf(f, &r))
+		return nil
+	})
+}
+
+// markListed has a row name its unread cells and its person's other contacts, and a mended one its list, unless an option says whether it adds.
+func (cfg *Config) markListed(f *sheet.File, r *sheet.Row) {
 	if cfg.Kind.Path != sheet.Restrictions.Path {
 		return
 	}
 	listrows.MarkUnread(r)
+	if all := cfg.surveyed.contacts; all != nil {
+		r.JSON = all.Mark(r.JSON, listrows.EntryOf(f, r))
+	}
 	if cfg.Reading.Set["adds"] == "" {
 		listrows.MarkMended(r)
 	}

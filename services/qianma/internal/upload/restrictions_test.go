@@ -264,3 +264,20 @@ func TestAPreviewNamesTheLapsedListOfItsFile(t *testing.T) {
 		t.Error(said)
 	}
 }
+
+func TestARowNamesTheCaseOfOneThatIsOmitted(t *testing.T) {
+	path := write(t, "a.csv", "身份证号,关联病例,备注\n110101199003070011,B,\n110101199003070038,A,\n110101199003070011,A,已排除\n")
+	for _, seenAs := range []string{path, "-"} {
+		s := newSite(t)
+		cfg := config(t.TempDir(), s)
+		cfg.Kind, cfg.Reading = sheet.Restrictions, sheet.Options{Columns: map[string]string{"reason": "=密接", "source": "=520103", "reference": "=G1"}}
+		var err error
+		if cfg.surveyed, err = survey(t.Context(), []Source{{Path: seenAs}}, cfg.Reading, "close_contact"); err != nil {
+			t.Fatal(err)
+		}
+		upload(t, cfg, path)
+		if held := fmt.Sprint(s.rows); strings.Count(held, "other_contacts") != 1 || !strings.Contains(held, `"evidence":"A"}]`) {
+			t.Errorf("%s: %s", seenAs, held)
+		}
+	}
+}

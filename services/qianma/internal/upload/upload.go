@@ -25,6 +25,8 @@ type Config struct {
 	Settle   time.Duration  // how long to wait for `replicated` once all is committed
 	GiveUp   time.Duration  // how long to go on while no carrier answers; 0: for ever
 	Progress func(Progress)
+
+	surveyed surveyed // of a list
 }
 
 // MaxWorkers bounds the batches under way at once.

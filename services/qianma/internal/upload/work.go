@@ -157,7 +157,7 @@ func (u unreadable) Unwrap() error { return u.error }
 // read turns the copy into blocks of rows of an entry, fsynced, and completes what is
 // known of the file.
 func (w *work) read(cfg *Config, entry string, m *meta) (err error) {
-	f, err := sheet.Open(w.source, cfg.Kind, cfg.Reading)
+	f, err := cfg.open(w.source)
 	if err != nil {
 		return unreadable{err}
 	}
@@ -175,7 +175,7 @@ func (w *work) read(cfg *Config, entry string, m *meta) (err error) {
 	err = f.Each(func(r sheet.Row) error {
 		m.Rows++
 		cfg.reading(m.Rows)
-		cfg.markListed(&r)
+		cfg.markListed(f, &r)
 		full = b.add(&r)
 		return full
 	})
