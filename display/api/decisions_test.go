@@ -412,7 +412,7 @@ func TestDecisionsAreFoundByThePersonConcerned(t *testing.T) {
 	g.mustDecide(second, g.waiting()[0], false)
 	g.answers(ruleService, "/v1/restrictions", contactJSON(p, `,"rule":"guizhou","operator":"job"`), `"accepted":1`)
 	g.says(neighbour, "/v1/lists/rows/check", fmt.Sprintf(`{"rows":[{"person":%q,"source":"520102","reference":"G2","reason":"close_contact"}]}`, p), `"rejected":0`)
-	for _, want := range []string{"wu compared with a list", "zhang proposed " + id + ": restriction red", "li looked at " + id, "li refused " + id, "wang approved q_", "rules-1 decided: restriction red"} {
+	for _, want := range []string{"wu compared with a list", "zhang sent for list f_", "zhang proposed " + id + ": restriction red", "li looked at " + id, "li refused " + id, "wang approved q_", "rules-1 decided: restriction red"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("%q is not among\n%s", want, got)
 		}

@@ -185,6 +185,9 @@ func (b *batch) read(inputs map[int]*listrow.Input) error {
 	var backdated []identity.Person // tests may have ended their rows already
 	for _, d := range drafts {
 		who := listedPerson{d.file.SentTo.ID, d.fact.Person}
+		if !b.check && len(b.listed[who]) == 0 { // before the commit, whose outcome may stay unknown
+			b.req.Visit.Did("sent for list "+d.list.ID.String(), identity.Person(who.person))
+		}
 		b.listed[who] = append(b.listed[who], d.fact)
 		if d.countsPastTests(b.snap.At) {
 			backdated = append(backdated, identity.Person(d.fact.Person))
