@@ -278,6 +278,30 @@ func TestTheLabThatHasATubeActsAloneAndIsSeen(t *testing.T) {
 	}
 }
 
+func TestAPositiveThatAWithdrawalSparesIsNotTakenBack(t *testing.T) {
+	for _, named := range []any{"invalid", nil} {
+		c := newCarrier(t, access.Enforce)
+		c.test("")
+		first := func(change ...any) m {
+			return with(result("TUBE1", "outcome", "invalid", "tested_at", stamp(-2*time.Hour), "reported_at", stamp(-2*time.Hour)), change...)
+		}
+		c.lab.atOnce("/v1/results", first())
+		c.lab.atOnce("/v1/results", first("outcome", "positive", "revision", 2, "tested_at", stamp(-time.Hour), "reported_at", stamp(-time.Hour)))
+		a := c.lab.ok("POST", "/v1/results", first("status", "withdrawn", "outcome", named, "reported_at", stamp(-time.Minute)))
+		if !strings.Contains(a.str("rows"), "positive_stands") {
+			t.Errorf("outcome %v: the lab is told %s", named, a.body)
+		}
+		c.outcome("positive")
+		c.officer.shows(takenBack, false, "TUBE1")
+
+		a = c.lab.ok("POST", "/v1/results", first("status", "withdrawn", "outcome", "positive", "tested_at", stamp(-time.Hour), "reported_at", stamp(0)))
+		if strings.Contains(a.str("rows"), "positive_stands") {
+			t.Errorf("the positive is withdrawn, and the lab is told %s", a.body)
+		}
+		c.officer.shows(takenBack, true, "TUBE1")
+	}
+}
+
 func TestWhoHasATube(t *testing.T) {
 	c := newCarrier(t, access.Enforce)
 	c.test("")

@@ -38,6 +38,7 @@ const (
 	TubeUnregistered  = "tube_unregistered"   // with Accepted
 	ResultSuperseded  = "result_superseded"   // with Accepted
 	NothingWithdrawn  = "nothing_withdrawn"   // with Accepted
+	PositiveStands    = "positive_stands"     // with Accepted
 	NothingCorrected  = "nothing_corrected"   // with Accepted
 	UseInDoubt        = "use_in_doubt"        // with Accepted
 	OtherSwabsVoided  = "other_swabs_voided"  // with Accepted
@@ -79,5 +80,5 @@ var Codes = []string{
 	ResultConflict, TubeUsedAgain, TubeUnregistered, TubeUnknown, TubeFull, TubeSealed, TubeCrowded, PoolMismatch, SwabUnclear, CountMismatch, BoxFull,
 	RegistrationVoid, RegistrationNone, ResultVoid, ResultNone, ResultAmbiguous, AlreadyCorrected, RebindWithoutBind,
 	InvalidStatus, ResultSuperseded, NothingWithdrawn, WithdrawalUnclear, UpgradeUnfinished, NothingCorrected, CorrectionUnclear, RevisionUnclear, OtherSwabsVoided,
-	UseUnclear, UseInDoubt, ReceptionDiffers, AwaitsApproval, InvalidDecision, ProposalEnded, ProposalOutdated, OwnProposal,
+	UseUnclear, UseInDoubt, PositiveStands, ReceptionDiffers, AwaitsApproval, InvalidDecision, ProposalEnded, ProposalOutdated, OwnProposal,
 }

@@ -58,10 +58,10 @@ func (t *Tube) KnownTo(lab []byte) bool {
 }
 
 // TakenBack reports whether one person may have taken a positive back. Unlike the stored index, it
-// leaves out what was corrected in other uses of the label.
+// leaves out what was corrected in other uses of the label, and withdrawals that spared the positive.
 func (t *Tube) TakenBack() bool {
 	return slices.ContainsFunc(t.life.results, func(p nucleicpb.Resulted) bool {
-		if p.Outcome != nucleicpb.OutcomePositive {
+		if p.Outcome != nucleicpb.OutcomePositive || p.Status == nucleicpb.StatusWithdrawn {
 			return false
 		}
 		otherUse := func(o nucleicpb.Resulted) bool {
@@ -75,6 +75,10 @@ func (t *Tube) TakenBack() bool {
 			})
 		}
 		v := verdicts{slices.DeleteFunc(slices.Clone(t.life.results), otherUse), slices.DeleteFunc(slices.Clone(t.life.voids), laterSwab)}
+		v.results = slices.DeleteFunc(v.results, func(o nucleicpb.Resulted) bool {
+			milder := o.Outcome != nucleicpb.OutcomeUnknown && o.Outcome != p.Outcome
+			return o.Status == nucleicpb.StatusWithdrawn && (milder || t.life.counts(&p) && !t.life.void(&o))
+		})
 		return v.takenBack() != 0
 	})
 }

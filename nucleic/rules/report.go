@@ -160,6 +160,10 @@ func (l *life) effect(before []nucleicpb.Resulted) machine.Decision {
 		if slices.EqualFunc(before, others, func(a, b nucleicpb.Resulted) bool { return a.Outcome == b.Outcome }) {
 			return noted(NothingWithdrawn)
 		}
+		positive := func(h nucleicpb.Resulted) bool { return h.Outcome == nucleicpb.OutcomePositive && l.together(&h, res) }
+		if slices.ContainsFunc(others, positive) && (use < 0 || contradicted || l.uses[use].Verdict.Outcome == nucleicpb.OutcomePositive) {
+			return noted(PositiveStands)
+		}
 	case res.Outcome == nucleicpb.OutcomePending:
 		return noted(ResultSuperseded)
 	case contradicted:

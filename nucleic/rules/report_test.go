@@ -89,7 +89,7 @@ func TestAResultReportedAnewOutlastsALateWithdrawal(t *testing.T) {
 		d.accept(report(final, o, 10))
 		d.accept(report(final, o, 30))
 		d.want(machine.Duplicate, "", report(final, o, 30))
-		d.accept(report(withdrawn, o, 20))
+		d.want(machine.Accepted, map[nucleicpb.Outcome]string{positive: PositiveStands}[o], report(withdrawn, o, 20))
 		d.outcome(o, 1)
 	}
 }
