@@ -223,5 +223,9 @@ func TestAConsentToANameThatNobodyHasSaysSo(t *testing.T) {
 		if status != 200 || strings.Contains(body, "holder_unknown") == known {
 			t.Errorf("%s: %d %s", holder, status, body)
 		}
+		if _, body, _ = g.as(phoneOf(p), "GET", "/v1/consents?person="+p.String(), ""); strings.Contains(body, `"holder_unknown":true`) == known {
+			t.Errorf("%s is listed as %s", holder, body)
+		}
+		g.says(phoneOf(p), "/v1/consents/end", fmt.Sprintf(`{"person":%q,%s}`, p, holder), oneTaken)
 	}
 }

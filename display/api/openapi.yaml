@@ -587,6 +587,7 @@ paths:
                         role: {type: string, enum: [guardian, community, group]}
                         holder: {type: string}
                         holder_name: {type: string, description: "of a guardian, masked"}
+                        holder_unknown: {type: boolean, description: "no worker or group has a grant under this name, so nobody can use the consent"}
                         at: {type: string, format: date-time}
                         until: {type: string, format: date-time}
                         by: {type: string, description: "who entered it, if not the person"}

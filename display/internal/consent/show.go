@@ -27,6 +27,8 @@ type Answer struct {
 	Until      string `json:"until,omitempty"`
 	By         string `json:"by,omitempty"`       // to who asks about the person
 	Evidence   string `json:"evidence,omitempty"` // the same
+
+	HolderUnknown bool `json:"holder_unknown,omitzero"` // no grant has the holder's name, so nobody can use it
 }
 
 type page struct {
@@ -75,7 +77,7 @@ func (h *Handler) show(w http.ResponseWriter, r *http.Request) error {
 			found = append(found, current(view, prefix, after, snap.At, rest.PageRows+1)...)
 		}
 	})
-	out := pageOf(snap, local, v.Caller, found, q.Has("person"))
+	out := pageOf(snap, local, v, found, q.Has("person"))
 	if err := cmp.Or(err, local.err); err != nil {
 		return err
 	}
@@ -99,7 +101,7 @@ func (h *Handler) maySee(v *access.Visit, p identity.Person) error {
 	return nil
 }
 
-func pageOf(snap *office.Snapshot, local *replica, c *access.Caller, found []*displaypb.Consented, ofPerson bool) *page {
+func pageOf(snap *office.Snapshot, local *replica, v *access.Visit, found []*displaypb.Consented, ofPerson bool) *page {
 	out := &page{Consents: []Answer{}}
 	slices.SortStableFunc(found, func(a, b *displaypb.Consented) int { return bytes.Compare(a.Person[:], b.Person[:]) })
 	if len(found) > rest.PageRows {
@@ -108,7 +110,7 @@ func pageOf(snap *office.Snapshot, local *replica, c *access.Caller, found []*di
 	}
 	for _, f := range found {
 		p := identity.Person(f.Person)
-		if !local.usable(c, f) {
+		if !local.usable(v.Caller, f) {
 			continue
 		}
 		one := Answer{Person: p.String(), Role: f.Role, Holder: f.Holder, At: rest.FormatTime(f.At)}
@@ -116,7 +118,7 @@ func pageOf(snap *office.Snapshot, local *replica, c *access.Caller, found []*di
 			one.Until = rest.FormatTime(f.Until)
 		}
 		if ofPerson {
-			one.By, one.Evidence = f.By, f.Evidence
+			one.By, one.Evidence, one.HolderUnknown = f.By, f.Evidence, !granted(v, holderOf(f))
 		}
 		if f.Role != group {
 			one.Name = snap.MaskedOf(p).Name

@@ -15,7 +15,8 @@ function sayOfConsent(tone, text) {
 
 function consentItem(c, person) {
   const t = T(), guardian = c.role === "guardian", holder = guardian ? c.holder_name || spoken(t.namelessGuardian) : c.holder;
-  const item = element("li", [spoken(t[c.role + "Consent"]), holder, c.until && spoken(t.paperUntil(dated(c.until))), c.evidence].filter(Boolean).join(" · ") + " ");
+  const term = c.holder_unknown ? spoken(t.noHolder) : c.until && spoken(t.paperUntil(dated(c.until)));
+  const item = element("li", [spoken(t[c.role + "Consent"]), holder, term, c.evidence].filter(Boolean).join(" · ") + " ");
   const end = () => sendConsent("/v1/consents/end", { person, [c.role]: guardian ? { person: c.holder } : c.holder }, T().consentEnded);
   item.appendChild(confirming(element("button", spoken(t.endConsent), { type: "button" }), () => T().sure, end));
   return item;
