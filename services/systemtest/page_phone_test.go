@@ -16,6 +16,8 @@ func (b *browser) phone(w *world) {
 	b.ask(known, w.slip(known))
 	b.holds("the code is green", live+` === "green" && !document.getElementById("picture").hidden`)
 	b.look("phone-green")
+	b.holds("a new phone has asked for appeals", `appeals.person === current().person && !store.read("people")[at].appealed`)
+	b.holds("and does not the next morning", `(appeals = { person: "", list: [] }, readAppeals(current()).then(() => !appeals.person))`)
 	var verdict struct{ Valid bool }
 	if w.post("mobile-display-1", "/v1/verify", map[string]string{"token": b.scanned()}, &verdict); !verdict.Valid {
 		b.t.Error("the code on the screen does not count at the other carrier")
@@ -164,6 +166,7 @@ func (b *browser) phoneConsents() {
 	b.holds("the consents are loaded when they are opened", `($("consents").open = true, $("consentList").textContent === T().noRecords)`)
 	eval[bool](b, `$("consentHolder").value = "nobody"; $("consentSend").click(); true`)
 	b.holds("one to nobody is not called given", `$("consentAnswer").textContent === T().consentCodes.holder_unknown && $("consentList").querySelector("button")`)
+	b.holds("nor listed as valid", `$("consentList").textContent.includes(T().noHolder) && !$("consentList").textContent.includes(T().paperUntil(""))`)
 	b.look("phone-consents")
 	eval[bool](b, `$("consentList").querySelector("button").click(); $("consentList").querySelector("button").click(); true`)
 	b.holds("it is ended", `$("consentList").textContent === T().noRecords`)
@@ -235,6 +238,11 @@ func (b *browser) phoneAppeals(w *world) {
 		appeals = held;
 		return $("appealed").children.length === 2 && $("appealed").lastChild.textContent.includes(placeOf("520102") + " · " + T().appealStates.refused);
 	})`)
+	b.holds("each office in charge is named once", `(() => {
+		const reasons = ["520102", "520103", "520102"].map((source) => ({ code: "close_contact", level: "red", source }));
+		showAppeal({ person: current().person, last: { answer: { reasons } } });
+		return ["520102", "520103"].every((county) => $("inCharge").textContent.split(placeOf(county)).length === 2);
+	})()`)
 	b.holds("what came after it can be appealed against", `[["positive", "2022-03-02T00:00:00Z"], ["close_contact", "2022-03-02T00:00:00Z"], ["close_contact", "2022-03-01T00:00:00Z"]].map(([code, since]) => {
 		const held = appeals, first = { kind: "restriction", reason: "close_contact", source: "520103", from: "2022-03-01T00:00:00Z" };
 		appeals = { person: held.person, list: held.list.map((a) => Object.assign({}, a, { against: a.against.concat(first) })) };

@@ -34,7 +34,7 @@ function take() {
 // include makes somebody the person who is shown.
 function include(who) {
   at = people.findIndex((p) => p.person === who.person);
-  if (at < 0) at = people.push({ tail: "", name: "" }) - 1;
+  if (at < 0) at = people.push({ tail: "", name: "", appealed: true }) - 1; // perhaps on another device: readAppeals asks once
   Object.assign(people[at], who);
   if (people.length > MOST) { people.shift(); at--; }
 }

@@ -20,10 +20,13 @@ function isAgainst(a, r) {
     began(t.sampled_at) && r.code.includes(t.reason || "positive") : began(t.from) && t.source === r.source && t.reason === r.code);
 }
 
-// readAppeals costs a green code no request, unless the phone remembers an appeal: its answer may be why it is green.
+// readAppeals costs a green code no request, unless the person is new on the phone or it remembers an appeal: its answer may be why it is green.
 async function readAppeals(p) {
   if (!p.last || !(appealable(p).length || openAppeals(p).length || (p.appealed && appeals.person !== p.person))) return;
-  const list = (await readAbout("/v1/appeals", p.person)).appeals;
+  const list = await readAbout("/v1/appeals", p.person).then((got) => got.appeals, (e) => {
+    if (e.kind !== "refused") throw e;
+    return appealsOf(p); // asking again would change nothing
+  });
   if (p !== current()) return;
   appeals = { person: p.person, list };
   const appealed = list.some((a) => a.state === "open" || time.now() - Date.parse(a.answered_at) < ANSWER_SHOWN);
@@ -41,13 +44,18 @@ function appealLine(a) {
   return civilDay(Date.parse(a.answered_at)) + " " + placeOf(a.division) + " · " + spoken(t.appealStates[a.state] || "") + (a.reason ? spoken(t.colon) + a.reason : "");
 }
 
+function officeLine({ office, source }) {
+  const line = element("p", spoken(T().decidedBy(office ? office.name : placeOf(source))) + " ");
+  if (office) line.appendChild(element("a", office.telephone, { href: "tel:" + office.telephone.replace(/ /g, "") }));
+  return line;
+}
+
 // showAppeal shows the open appeals, the answers of the days before the last event, since each office gives its own,
 // and the form while something has no open appeal.
 function showAppeal(p) {
-  const t = T(), why = p.last.answer.reasons.find(isRestriction), open = openAppeals(p);
+  const offices = new Map(p.last.answer.reasons.filter(isRestriction).map((r) => [r.source, r])), open = openAppeals(p);
   if ($("testing").open) $("testingqr").src = drawQR(p.person);
-  const call = why && why.office && element("a", why.office.telephone, { href: "tel:" + why.office.telephone.replace(/ /g, "") });
-  fill($("inCharge"), !why ? [] : [element("span", spoken(t.decidedBy(why.office ? why.office.name : placeOf(why.source))) + " ")].concat(call || []));
+  fill($("inCharge"), Array.from(offices.values(), officeLine));
   const now = time.now(), when = (a) => a.state === "open" ? now : Date.parse(a.answered_at);
   const shown = appealsOf(p).slice().sort((a, b) => when(b) - when(a)).filter((a, i, all) => when(all[0]) - when(a) < ANSWER_SHOWN);
   fill($("appealed"), shown.map((a) => element("p", appealLine(a))));
