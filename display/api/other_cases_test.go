@@ -183,7 +183,7 @@ func TestAnAppealLeavesAContactThatATableAdds(t *testing.T) {
 }
 
 // Goal: on a cumulative table each case restricts until it is decided about, whatever happens to the others.
-// Method: seeded stories add cases, correct days, drop decided rows, and end one case at a time, around an edition.
+// Method: seeded stories add cases, correct days, leave rows out, and end one case at a time, around an edition.
 func TestCasesOfOneTableAreIndependent(t *testing.T) {
 	for seed := range uint64(40) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -213,6 +213,14 @@ func TestCasesOfOneTableAreIndependent(t *testing.T) {
 				g.says(maker, rowsPath, `{"rows":[`+strings.Join(rows, ",")+`]}`, "")
 				g.approveAsShown(list)
 			}
+			check := func() {
+				for _, c := range open {
+					g.rowOfCase(p, c)
+				}
+				if got := g.standing(p); len(got) != len(open) {
+					t.Fatalf("in force: %q, want %q", got, open)
+				}
+			}
 			for range 1 + dice.IntN(2) {
 				add()
 			}
@@ -233,16 +241,18 @@ func TestCasesOfOneTableAreIndependent(t *testing.T) {
 					add()
 				} else if dice.IntN(2) == 0 {
 					table = slices.Clone(open)
+				} else if len(table) > 1 { // a row goes missing
+					all, i := table, dice.IntN(len(table))
+					table = slices.Concat(all[:i], all[i+1:])
+					edition()
+					edition()
+					check()
+					table = all
 				}
 				edition()
 				end()
 				open = slices.DeleteFunc(open, func(c string) bool { return c == ended })
-				for _, c := range open {
-					g.rowOfCase(p, c)
-				}
-				if got := g.standing(p); len(got) != len(open) {
-					t.Fatalf("in force: %q, want %q", got, open)
-				}
+				check()
 			}
 		})
 	}
@@ -317,4 +327,16 @@ func TestATableWithoutItsCasesGoesByTheDays(t *testing.T) {
 	g.accepted(g.appealAgainst(p, g.rowOfCase(p, "case A")))
 	g.later(time.Hour)
 	g.says(maker, rowsPath, twoRowsJSON(g.listOf(`,"upload":"second"`), p, dayA, dayB), `"row":0,"status":"rejected","code":"reference_closed"`)
+}
+
+func TestACaseThatIsLeftOutStaysUntilItsEditionIsWithdrawn(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	const milder = caseB + `,"reason":"secondary_contact","level":"orange"`
+	day := g.cell("last_contact", -wholeDay)
+	list := g.editionWith("first", p, caseA+g.cell("last_contact", -2*wholeDay))
+	g.editionWith("second", p, milder+day)
+	g.editionWith("third", p, milder+day)
+	g.colours("red", p)
+	g.undo(list)
+	g.colours("orange", p)
 }

@@ -12,17 +12,18 @@ func TestAProposalShowsTheOtherCaseThatItReplaces(t *testing.T) {
 		was, rows    []string
 		single, ends string
 	}{
-		"single":            {was: []string{caseA}, single: underG1, ends: "case A"},
-		"single, a title":   {was: []string{""}, single: underG1, ends: "first"},
-		"single, same case": {was: []string{`,"evidence":"seat 12"`}, single: underG1 + `,"level":"purple"`},
-		"other reference":   {was: []string{caseA}, single: underR1},
-		"other case":        {was: []string{caseA}, rows: []string{caseB}, ends: "case A"},
-		"other reason":      {was: []string{caseA}, rows: []string{caseA + entrant}, ends: "case A"},
-		"one of two":        {was: []string{caseA, caseB}, rows: []string{caseA}, ends: "case B"},
-		"continued":         {was: []string{caseA}, rows: []string{caseA}},
-		"other title":       {was: []string{""}, rows: []string{""}},
-		"beside":            {was: []string{caseA}, rows: []string{caseB, caseA}},
-		"added":             {was: []string{caseA}, rows: []string{caseB + `,"adds":true`}},
+		"single":             {was: []string{caseA}, single: underG1, ends: "case A"},
+		"single, a title":    {was: []string{""}, single: underG1, ends: "first"},
+		"single, same case":  {was: []string{`,"evidence":"seat 12"`}, single: underG1 + `,"level":"purple"`},
+		"other reference":    {was: []string{caseA}, single: underR1},
+		"other case":         {was: []string{caseA}, rows: []string{caseB}, ends: "case A"},
+		"other reason":       {was: []string{caseA}, rows: []string{caseA + entrant}, ends: "case A"},
+		"one of two":         {was: []string{caseA, caseB}, rows: []string{caseA}},
+		"one of two reasons": {was: []string{caseA, caseB + entrant}, rows: []string{caseA}, ends: "case B"},
+		"continued":          {was: []string{caseA}, rows: []string{caseA}},
+		"other title":        {was: []string{""}, rows: []string{""}},
+		"beside":             {was: []string{caseA}, rows: []string{caseB, caseA}},
+		"added":              {was: []string{caseA}, rows: []string{caseB + `,"adds":true`}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			g, p := newGate(t), somebody(1)

@@ -100,7 +100,7 @@ func (m *Model) revise(l *list) (changed []*row, specified bool) {
 		again.reading, again.releases = m.statement(r), nil
 		continued, closed := m.read(&again)
 		last := where(m.editions(m.asListed(&again)), m.newest)
-		if differ(continued) || r.list != l && (r.Adds || slices.ContainsFunc(continued, m.testedFree) || slices.ContainsFunc(where(m.allEditions(r), m.decided), m.released)) {
+		if differ(continued) || r.list != l && (r.Adds || m.mayKeep(r) || slices.ContainsFunc(continued, m.testedFree) || slices.ContainsFunc(where(m.allEditions(r), m.decided), m.released)) {
 			return nil, false
 		}
 		switch {
@@ -120,7 +120,7 @@ func (m *Model) revise(l *list) (changed []*row, specified bool) {
 		})
 		for _, e := range standing {
 			stays := leavesMatch(r, e) && !slices.ContainsFunc(standing, func(other *row) bool { return other != e && !leavesMatch(other, e) })
-			if r.said.Adds && !stays && !reflect.DeepEqual(e.reading, r.reading) {
+			if (r.said.Adds && !stays || m.leavesCase(r, e)) && !reflect.DeepEqual(e.reading, r.reading) {
 				kept := again
 				kept.reading, kept.beside = e.reading, true
 				changed = append(changed, m.add(kept))
@@ -128,6 +128,19 @@ func (m *Model) revise(l *list) (changed []*row, specified bool) {
 		}
 	}
 	return changed, true
+}
+
+// leavesCase reports whether a row of a list is about another case than an earlier one, which therefore stays.
+func (m *Model) leavesCase(r, e *row) bool {
+	said := *r
+	said.reading = r.said
+	return r.list != nil && e.list != nil && e.person == r.person && said.Case != e.Case && said.Case != "" && e.Case != "" &&
+		slices.Contains(exposures, e.Reason) && slices.Contains(exposures, said.Reason) && (m.otherCase(&said, e, false) || m.laterContact(&said, e))
+}
+
+// mayKeep reports whether a case may stay beside a row.
+func (m *Model) mayKeep(r *row) bool {
+	return slices.ContainsFunc(m.editions(r), func(e *row) bool { return e.beside && e.list == r.list || e.at.Before(r.at) && m.leavesCase(r, e) })
 }
 
 // add makes a row that only a revision has.

@@ -19,7 +19,7 @@ func (m *Model) undo(lists []*list) (changed []*row, specified bool) {
 	m.revising = true
 	defer func() { m.revising = false }()
 	for _, r := range rows {
-		if r.said.Adds || slices.ContainsFunc(m.table(r), func(e *row) bool { return e.person != r.person || e.Source != r.Source || m.released(e) }) {
+		if r.said.Adds || m.mayKeep(r) || slices.ContainsFunc(m.table(r), func(e *row) bool { return e.person != r.person || e.Source != r.Source || m.released(e) }) {
 			return nil, false
 		}
 		again, touched, specified := m.without(r, gone, changed)

@@ -6,7 +6,7 @@ import "qianma/display/displaypb"
 type Place struct {
 	*displaypb.Restricted
 	List displaypb.ID // zero: none
-	Kept bool         // from an earlier edition, by a row that adds
+	Kept bool         // from an earlier edition
 }
 
 // SideBySide reports whether a row tells of another contact than was: a list has had both cases, or was's list has its day too.

@@ -94,6 +94,28 @@ func (t *Table) dropsCase(in Stated, f *displaypb.Restricted, last []*rules.Held
 	})
 }
 
+// staying are the restrictions that stay in force beside a row: all if it adds, and else those of the cases
+// that its list says nothing of. Their rows may have been rejected.
+func (t *Table) staying(said *Said, f *displaypb.Restricted, at int64) []*rules.Held {
+	if said.Adds {
+		return t.unexpired(f, at)
+	}
+	if !t.Strict || len(t.Listed) == 0 || !decisions.IsExposure(f.Cause) {
+		return nil
+	}
+	return slices.DeleteFunc(references.LastEdition(t.States[0], f), func(h *rules.Held) bool {
+		tellsOf := func(row *displaypb.Restricted) bool {
+			if row == f {
+				row = &said.Fact
+			}
+			in := Stated{Contact: row.LastContact, OwnCase: said.OwnCase && row == &said.Fact}
+			return row.Evidence == h.Fact.Evidence || decisions.IsExposure(row.Cause) && !(t.NamesCase(row) && (t.otherContact(in, row, h) || t.laterContact(in, row, h)))
+		}
+		return h.List == displaypb.ID{} || !decisions.IsExposure(h.Fact.Cause) || slices.ContainsFunc(t.Listed, tellsOf) || !t.NamesCase(&h.Fact) ||
+			!slices.ContainsFunc(t.unexpired(f, at), func(live *rules.Held) bool { return isSame(live, h) })
+	})
+}
+
 // knowsApart reports whether a row's case has stood beside that of an earlier one, or only in other events.
 func (t *Table) knowsApart(f *displaypb.Restricted, h *rules.Held) bool {
 	var beginnings []int64

@@ -225,9 +225,7 @@ func (p *pass) read(s *rules.State, h *rules.Held) {
 	default:
 		p.set(h, f)
 	}
-	if said.Adds {
-		p.keep(s, h, t, at)
-	}
+	p.keep(s, h, t.staying(&said, &h.Fact, at))
 }
 
 // unlessFreed is the restriction of a reading. Whom tests had freed when it took over stays free.
@@ -264,15 +262,15 @@ func (p *pass) followsFresh(t *Table, r Reading, f *displaypb.Restricted) bool {
 	return slices.ContainsFunc(last, p.isFresh) || r.Continued != nil && p.isFresh(r.Continued)
 }
 
-// keep has a row that adds say again what stands under its reference.
-func (p *pass) keep(s *rules.State, h *rules.Held, t *Table, at int64) {
-	standing := t.unexpired(&h.Fact, at)
+// keep has a row say again what stays beside it.
+func (p *pass) keep(s *rules.State, h *rules.Held, standing []*rules.Held) {
 	for i, was := range standing {
 		if references.Outlasts(was, slices.Concat(standing[:i], standing[i+1:], []*rules.Held{h})...) {
 			continue
 		}
 		restated := func(row rules.Held) bool { return row.List == h.List && references.Restates(&row.Fact, was) }
-		if (h.List == p.list || p.isFresh(was) || len(p.undone) > 0) && !slices.ContainsFunc(p.fresh, restated) {
+		besideOther := func(row rules.Held) bool { return row.Beside && row.Row != h.Row && restated(row) }
+		if (h.List == p.list || p.isFresh(was) || len(p.undone) > 0) && !slices.ContainsFunc(p.fresh, restated) && !slices.ContainsFunc(s.Held, besideOther) {
 			f := references.Restated(was, &h.Fact)
 			if kept := p.beside(s, h, f); kept != nil {
 				p.set(kept, f)
@@ -286,11 +284,16 @@ func (p *pass) keep(s *rules.State, h *rules.Held, t *Table, at int64) {
 // beside is the restriction of an event that stands beside a row; nil: there is none yet.
 func (p *pass) beside(s *rules.State, row *rules.Held, f *displaypb.Restricted) *rules.Held {
 	for i := range s.Held {
-		if h := &s.Held[i]; h.Beside && h.Row == row.Row && decisions.SameEvent(f, true, &h.Fact) && !p.isFresh(h) {
+		if h := &s.Held[i]; h.Beside && h.Row == row.Row && sameContact(s, f, h) && !p.isFresh(h) {
 			return h
 		}
 	}
 	return nil
+}
+
+// sameContact reports whether a restriction has the event and the case of one that is held.
+func sameContact(s *rules.State, f *displaypb.Restricted, h *rules.Held) bool {
+	return decisions.SameEvent(f, true, &h.Fact) && !decisions.BothListed(f, &h.Fact, s.Held, rules.PlaceOf)
 }
 
 // set has a restriction read as f.

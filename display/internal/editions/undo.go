@@ -120,7 +120,8 @@ func (p *pass) readWithout(s *rules.State, h *rules.Held) {
 		return
 	}
 	f := p.unlessFreed(h, r)
-	if !p.followsUndone(h) && !p.followsFresh(t, r, f) {
+	keptOut := slices.ContainsFunc(p.changes, func(c Change) bool { return c.Now.Beside && c.Now.KeptOut && isAfter(h, &c.Now.Fact) })
+	if !keptOut && !p.followsUndone(h) && !p.followsFresh(t, r, f) {
 		return
 	}
 	if f.Until = max(f.Until, f.From+1); r.Closed && r.Continued == nil {
@@ -128,14 +129,12 @@ func (p *pass) readWithout(s *rules.State, h *rules.Held) {
 	} else {
 		p.set(h, f)
 	}
-	if said.Adds {
-		p.keep(s, h, t, h.Fact.At)
-		live := t.unexpired(&h.Fact, h.Fact.At)
-		for i := range s.Held {
-			kept := &s.Held[i]
-			if kept.Beside && kept.Row == h.Row && !slices.ContainsFunc(live, func(was *rules.Held) bool { return decisions.SameEvent(&was.Fact, true, &kept.Fact) }) {
-				p.keepOut(kept)
-			}
+	staying := t.staying(&said, &h.Fact, h.Fact.At)
+	p.keep(s, h, staying)
+	for i := range s.Held {
+		kept := &s.Held[i]
+		if kept.Beside && kept.Row == h.Row && !slices.ContainsFunc(staying, func(was *rules.Held) bool { return sameContact(s, &was.Fact, kept) }) {
+			p.keepOut(kept)
 		}
 	}
 	stale := func(other *rules.Held) bool { return other.Revision > h.Revision }
