@@ -340,3 +340,17 @@ func TestACaseThatIsLeftOutStaysUntilItsEditionIsWithdrawn(t *testing.T) {
 	g.undo(list)
 	g.colours("orange", p)
 }
+
+func TestASecondDayCountsThoughTheFirstIsRefused(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	old, late := caseA+g.cell("last_contact", -5*wholeDay), caseA+g.cell("last_contact", -2*wholeDay)
+	g.editionWith("first", p, old)
+	g.accepted(g.appealed(p, "")[0])
+	for _, name := range []string{"second", "third"} {
+		g.later(time.Hour)
+		list := g.listOf(fmt.Sprintf(`,"upload":%q`, name))
+		g.says(maker, rowsPath, twoRowsJSON(list, p, old, late), `"rejected":1`)
+		g.approveAsShown(list)
+		g.colours("red", p)
+	}
+}

@@ -1802,6 +1802,7 @@ type Statement struct {
 	RuleVersion uint32
 	Restriction []byte // a Fact with the Restricted that follows no edition; empty: the row's
 	OwnCase     bool   // it came with a row for another case of the person, which may have been rejected
+	OwnDay      bool   // likewise for another day of its case, and was a new event
 }
 
 // Reset empties the message and keeps its memory.
@@ -1845,6 +1846,9 @@ func (m *Statement) Append(dst []byte) []byte {
 	if m.OwnCase {
 		dst = append(dst, 0x60, 1)
 	}
+	if m.OwnDay {
+		dst = append(dst, 0x68, 1)
+	}
 	return dst
 }
 
@@ -1884,8 +1888,10 @@ func (m *Statement) read(r reader) bool {
 			m.Restriction = r.bytes()
 		case 12<<3 | varint:
 			m.OwnCase = r.v != 0
+		case 13<<3 | varint:
+			m.OwnDay = r.v != 0
 		default:
-			r.skip(0x1ffe)
+			r.skip(0x3ffe)
 		}
 	}
 	return !r.bad

@@ -40,7 +40,7 @@ func TestAStoredStatementIsRead(t *testing.T) {
 	if err := got.Decode(raw); err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("%+v, %v", got, err)
 	}
-	if err := got.Decode(append(raw, 0x60, 1)); err != nil || !got.OwnCase {
-		t.Errorf("with own_case: %+v, %v", got, err)
+	if err := got.Decode(append(raw, 0x60, 1, 0x68, 1)); err != nil || !got.OwnCase || !got.OwnDay {
+		t.Errorf("with own_case and own_day: %+v, %v", got, err)
 	}
 }

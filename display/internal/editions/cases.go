@@ -37,7 +37,7 @@ func (t *Table) otherContact(in Stated, f *displaypb.Restricted, h *rules.Held) 
 	is, was := t.contactOf(f), t.contactOf(&h.Fact)
 	otherDay := min(is.day, was.day) != 0 && is.day != was.day
 	if is.with == "" || is.with == was.with {
-		return otherDay && h.ReleasedAt == 0 && t.lists(func(c contact) bool { return c == was || c == contact{day: was.day} })
+		return otherDay && (in.OwnDay || t.lists(func(c contact) bool { return c == was || c == contact{day: was.day} }))
 	}
 	named := was.with != "" && h.List != displaypb.ID{}
 	if in.OwnCase || t.hasOtherCase(f) {
@@ -57,9 +57,14 @@ func (t *Table) hasOtherCase(f *displaypb.Restricted) bool {
 	return len(t.Listed) > 1 && t.lists(func(c contact) bool { return c.with != t.contactOf(f).with })
 }
 
-// IsOwnCase reports whether a row can continue only its own case.
-func (t *Table) IsOwnCase(f *displaypb.Restricted) bool {
-	return t.hasOtherCase(f) && t.renamed(f) == nil
+// NoteOthers has a row's statement say what the other rows of its file have meant for its reading. They may not be stored.
+func (t *Table) NoteOthers(said *Said, read *Reading) {
+	if len(t.Listed) < 2 {
+		return
+	}
+	is := t.contactOf(&said.Fact)
+	said.OwnCase = t.hasOtherCase(&said.Fact) && t.renamed(&said.Fact) == nil
+	said.OwnDay = read.Continued == nil && t.lists(func(c contact) bool { return c.with == is.with && c.day != 0 && c.day != is.day })
 }
 
 // renamed is the row of the last edition whose case a row corrects or fills in; nil: none. That is the only one

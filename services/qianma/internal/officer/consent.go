@@ -122,13 +122,19 @@ func (c *consentList) Run(ctx context.Context, out *term.Output) error {
 	var rows [][]string
 	for more := true; more; {
 		var page struct {
-			Consents []struct{ Person, Name, Role, Holder, Until string }
-			Next     string
+			Consents []struct {
+				Person, Name, Role, Holder, Until string
+				HolderUnknown                     bool `json:"holder_unknown"`
+			}
+			Next string
 		}
 		if err := client.get(ctx, "/v1/consents?"+q.Encode(), &page); err != nil {
 			return err
 		}
 		for _, x := range page.Consents {
+			if x.HolderUnknown {
+				x.Until = "not in force: the holder is unknown"
+			}
 			rows = append(rows, []string{x.Person, cmp.Or(x.Name, "-"), x.Role, x.Holder, cmp.Or(x.Until, "-")})
 		}
 		q.Set("after", page.Next)
