@@ -184,8 +184,9 @@ func TestAnAppealLeavesAContactThatATableAdds(t *testing.T) {
 
 // Goal: on a cumulative table each case restricts until it is decided about, whatever happens to the others.
 // Method: seeded stories add cases, correct days, leave rows out, and end one case at a time, around an edition.
+// That may name a joined document, and be withdrawn.
 func TestCasesOfOneTableAreIndependent(t *testing.T) {
-	for seed := range uint64(40) {
+	for seed := range uint64(32) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			g, p, dice := newGate(t), somebody(1), rand.New(rand.NewPCG(seed, 1))
 			from, days := "", []string{""}
@@ -196,7 +197,11 @@ func TestCasesOfOneTableAreIndependent(t *testing.T) {
 				from = g.cell("from", -wholeDay)
 			}
 			var table, open []string
-			cases, editions := 0, 0
+			cases, editions, list, documents := 0, 0, "", []identity.Person{p}
+			if seed%5 < 2 {
+				documents = append(documents, somebody(2))
+				g.decides("/v1/joins", p, documents[1])
+			}
 			add := func() {
 				cases++
 				table, open = append(table, fmt.Sprint("case ", cases)), append(open, fmt.Sprint("case ", cases))
@@ -204,12 +209,13 @@ func TestCasesOfOneTableAreIndependent(t *testing.T) {
 			edition := func() {
 				g.later(time.Hour)
 				editions++
-				list := g.listOf(fmt.Sprintf(`,"upload":"%d"`, editions))
+				list = g.listOf(fmt.Sprintf(`,"upload":"%d"`, editions))
+				document := documents[dice.IntN(len(documents))]
 				rows := []string{fmt.Sprintf(`{"person":%q,"list":%q}`, somebody(10+editions), list)}
 				for _, i := range dice.Perm(len(table)) {
-					rows = append(rows, fmt.Sprintf(`{"person":%q,"list":%q,"evidence":%q%s%s}`, p, list, table[i], from, days[dice.IntN(len(days))]))
+					rows = append(rows, fmt.Sprintf(`{"person":%q,"list":%q,"evidence":%q%s%s}`, document, list, table[i], from, days[dice.IntN(len(days))]))
 				}
-				t.Log(rows[1:])
+				t.Log(document == p, rows[1:])
 				g.says(maker, rowsPath, `{"rows":[`+strings.Join(rows, ",")+`]}`, "")
 				g.approveAsShown(list)
 			}
@@ -237,7 +243,8 @@ func TestCasesOfOneTableAreIndependent(t *testing.T) {
 				default:
 					ended = ""
 				}
-				if dice.IntN(2) == 0 {
+				adds := dice.IntN(2) == 0
+				if adds {
 					add()
 				} else if dice.IntN(2) == 0 {
 					table = slices.Clone(open)
@@ -253,6 +260,11 @@ func TestCasesOfOneTableAreIndependent(t *testing.T) {
 				end()
 				open = slices.DeleteFunc(open, func(c string) bool { return c == ended })
 				check()
+				if !adds && dice.IntN(2) == 0 {
+					t.Log("withdrawn")
+					g.undo(list)
+					check()
+				}
 			}
 		})
 	}

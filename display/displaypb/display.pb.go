@@ -1800,13 +1800,12 @@ type Statement struct {
 	Least       Level  // 0: none
 	Rule        string // the rule set that gave what it does not state
 	RuleVersion uint32
-	Restriction []byte // a Fact with the Restricted that follows no edition; empty: the row's
-	OwnCase     bool   // it came with a row for another case of the person, which may have been rejected
-	OwnDay      bool   // likewise for another day of its case, and was a new event
+	Restriction []byte     // a Fact with the Restricted that follows no edition; empty: the row's
+	Others      []OtherRow // of its person in its file, which may have been rejected
 }
 
 // Reset empties the message and keeps its memory.
-func (m *Statement) Reset() { *m = Statement{} }
+func (m *Statement) Reset() { *m = Statement{Others: m.Others[:0]} }
 
 // Append encodes the message behind dst.
 func (m *Statement) Append(dst []byte) []byte {
@@ -1843,11 +1842,9 @@ func (m *Statement) Append(dst []byte) []byte {
 	if len(m.Restriction) > 0 {
 		dst = protowire.AppendBytes(append(dst, 0x5a), m.Restriction)
 	}
-	if m.OwnCase {
-		dst = append(dst, 0x60, 1)
-	}
-	if m.OwnDay {
-		dst = append(dst, 0x68, 1)
+	for i := range m.Others {
+		b, start := open(dst, 14)
+		dst = shut(m.Others[i].Append(b), start)
 	}
 	return dst
 }
@@ -1886,12 +1883,61 @@ func (m *Statement) read(r reader) bool {
 			m.RuleVersion = uint32(r.v)
 		case 11<<3 | length:
 			m.Restriction = r.bytes()
-		case 12<<3 | varint:
-			m.OwnCase = r.v != 0
-		case 13<<3 | varint:
-			m.OwnDay = r.v != 0
+		case 14<<3 | length:
+			m.Others = grow(m.Others)
+			m.Others[len(m.Others)-1].Reset()
+			r.check(m.Others[len(m.Others)-1].read(r.message()))
 		default:
-			r.skip(0x3ffe)
+			r.skip(0x4ffe)
+		}
+	}
+	return !r.bad
+}
+
+// What tells one of a person's rows from the others.
+type OtherRow struct {
+	Cause       Cause
+	Evidence    string
+	LastContact int64
+}
+
+// Reset empties the message and keeps its memory.
+func (m *OtherRow) Reset() { *m = OtherRow{} }
+
+// Append encodes the message behind dst.
+func (m *OtherRow) Append(dst []byte) []byte {
+	if m.Cause != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x8), uint64(m.Cause))
+	}
+	if len(m.Evidence) > 0 {
+		dst = protowire.AppendString(append(dst, 0x12), m.Evidence)
+	}
+	if m.LastContact != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.LastContact))
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *OtherRow) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *OtherRow) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | varint:
+			m.Cause = Cause(r.v)
+		case 2<<3 | length:
+			m.Evidence = r.string()
+		case 3<<3 | varint:
+			m.LastContact = int64(r.v)
+		default:
+			r.skip(0xe)
 		}
 	}
 	return !r.bad
@@ -2036,6 +2082,7 @@ type RevisedRow struct {
 	Restriction []byte // a Fact with a Restricted
 	Beside      bool   // it is not what the row says, but what that adds to
 	KeptOut     bool   // it is not in force: its event was released, or the row is of a newer one now
+	OwnCase     bool   // what stands beside the row was one of several cases
 }
 
 // Reset empties the message and keeps its memory.
@@ -2053,6 +2100,9 @@ func (m *RevisedRow) Append(dst []byte) []byte {
 	}
 	if m.KeptOut {
 		dst = append(dst, 0x28, 1)
+	}
+	if m.OwnCase {
+		dst = append(dst, 0x30, 1)
 	}
 	return dst
 }
@@ -2079,8 +2129,10 @@ func (m *RevisedRow) read(r reader) bool {
 			m.Beside = r.v != 0
 		case 5<<3 | varint:
 			m.KeptOut = r.v != 0
+		case 6<<3 | varint:
+			m.OwnCase = r.v != 0
 		default:
-			r.skip(0x3e)
+			r.skip(0x7e)
 		}
 	}
 	return !r.bad

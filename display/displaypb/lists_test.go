@@ -40,7 +40,14 @@ func TestAStoredStatementIsRead(t *testing.T) {
 	if err := got.Decode(raw); err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("%+v, %v", got, err)
 	}
-	if err := got.Decode(append(raw, 0x60, 1, 0x68, 1)); err != nil || !got.OwnCase || !got.OwnDay {
-		t.Errorf("with own_case and own_day: %+v, %v", got, err)
+	if err := got.Decode(append(raw, 0x72, 7, 0x08, 1, 0x12, 1, 'A', 0x18, 9)); err != nil || !reflect.DeepEqual(got.Others, []displaypb.OtherRow{{Cause: 1, Evidence: "A", LastContact: 9}}) {
+		t.Errorf("with others: %+v, %v", got, err)
+	}
+}
+
+func TestAStoredRowOfItsOwnCaseIsRead(t *testing.T) {
+	var got displaypb.RevisedRow
+	if err := got.Decode([]byte{0x30, 1}); err != nil || !got.OwnCase {
+		t.Errorf("%+v, %v", got, err)
 	}
 }

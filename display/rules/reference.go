@@ -31,6 +31,8 @@ import (
 
 // settleReferences works out which restrictions are replaced or closed by others.
 func (s *State) settleReferences() {
+	decisions.MarkSiblings(s.Held, PlaceOf)
+	decisions.MarkSiblings(s.Waiting, PlaceOf)
 	for i := range s.Held {
 		if s.Held[i].Fact.Reference != "" {
 			s.order = append(s.order, int32(i))
@@ -125,7 +127,7 @@ func (s *State) endEarlier(named *Held, rows []int32) {
 	for _, i := range rows {
 		h := &s.Held[i]
 		if named.ReleasedAt != 0 && h.ReleasedAt == 0 && h.Fact.At < named.Fact.At && decisions.SameReference(&h.Fact, &named.Fact) && decisions.SameEvent(&named.Fact, true, &h.Fact) &&
-			(named.Fact.Cause == h.Fact.Cause || s.horizon(&named.Fact, named.Fact.Level) != decisions.NamedOnly) {
+			!decisions.SideBySide(&named.Fact, PlaceOf(h), s.Held, PlaceOf) && (named.Fact.Cause == h.Fact.Cause || s.horizon(&named.Fact, named.Fact.Level) != decisions.NamedOnly) {
 			h.ReleasedAt, h.ReleasedBy = named.ReleasedAt, named.ReleasedBy
 		}
 	}
@@ -177,7 +179,7 @@ func Apart(f *displaypb.Restricted, was *Held, documents ...*State) bool {
 
 // PlaceOf is where a row stands.
 func PlaceOf(h *Held) decisions.Place {
-	return decisions.Place{Restricted: &h.Fact, List: h.List, Kept: h.Beside}
+	return decisions.Place{Restricted: &h.Fact, List: h.List, Kept: h.Beside && !h.OwnCase, Siblings: &h.Siblings}
 }
 
 // stoodBefore reports whether a row has another cause than was, for which its reference restricted the
@@ -250,15 +252,11 @@ func (s *State) Speakers(source, reference string, now int64) (out []*Held) {
 func (s *State) Speaks(source, reference string) (newest *Held) {
 	for i := range s.Held {
 		h := &s.Held[i]
-		if decisions.Under(&h.Fact, source, reference) && (newest == nil || newer(h, newest)) {
+		if decisions.Under(&h.Fact, source, reference) && (newest == nil || cmp.Or(cmp.Compare(h.Fact.At, newest.Fact.At), bytes.Compare(h.ID[:], newest.ID[:])) > 0) {
 			newest = h
 		}
 	}
 	return newest
-}
-
-func newer(a, b *Held) bool {
-	return cmp.Or(cmp.Compare(a.Fact.At, b.Fact.At), bytes.Compare(a.ID[:], b.ID[:])) > 0
 }
 
 // CodeReferenceClosed refuses a restriction under a reference that is Closed.

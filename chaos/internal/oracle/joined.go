@@ -106,7 +106,11 @@ func (m *Model) endingWith(named map[*row]time.Time) map[*row]time.Time {
 		all[r] = horizon
 	}
 	for r := range all {
-		if m.newest(r) && !m.superseded(r) && slices.ContainsFunc(where(m.editions(r), m.applies), func(e *row) bool {
+		otherCase := len(m.documents(r.person)) > 1 && slices.ContainsFunc(where(m.allEditions(r), m.runs), func(e *row) bool {
+			_, ends := named[e]
+			return !ends && e.Level <= r.Level && m.bothListed(e, r)
+		})
+		if otherCase || m.newest(r) && !m.superseded(r) && slices.ContainsFunc(where(m.editions(r), m.applies), func(e *row) bool {
 			_, ends := all[e]
 			return !ends && (e.Reason != r.Reason || m.apart(e, r, m.editions(r)) || (e.byRule || r.byRule) && !sameEvent(e, r)) && (e.byRule || m.runs(e) && e.Level <= r.Level)
 		}) {

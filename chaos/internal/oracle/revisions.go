@@ -134,13 +134,13 @@ func (m *Model) revise(l *list) (changed []*row, specified bool) {
 func (m *Model) leavesCase(r, e *row) bool {
 	said := *r
 	said.reading = r.said
-	return r.list != nil && e.list != nil && e.person == r.person && said.Case != e.Case && said.Case != "" && e.Case != "" &&
+	return r.list != nil && e.list != nil && said.Case != e.Case && said.Case != "" && e.Case != "" &&
 		slices.Contains(exposures, e.Reason) && slices.Contains(exposures, said.Reason) && (m.otherCase(&said, e, false) || m.laterContact(&said, e))
 }
 
 // mayKeep reports whether a case may stay beside a row.
 func (m *Model) mayKeep(r *row) bool {
-	return slices.ContainsFunc(m.editions(r), func(e *row) bool { return e.beside && e.list == r.list || e.at.Before(r.at) && m.leavesCase(r, e) })
+	return slices.ContainsFunc(m.allEditions(r), func(e *row) bool { return e.beside && e.list == r.list || e.at.Before(r.at) && m.leavesCase(r, e) })
 }
 
 // add makes a row that only a revision has.

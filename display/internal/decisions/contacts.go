@@ -5,9 +5,13 @@ import "qianma/display/displaypb"
 // Place is a restriction with the list that has it.
 type Place struct {
 	*displaypb.Restricted
-	List displaypb.ID // zero: none
-	Kept bool         // from an earlier edition
+	List     displaypb.ID // zero: none
+	Kept     bool         // from an earlier edition, and perhaps of its row's own case
+	Siblings *Siblings
 }
+
+// Siblings says in what a row differs from the other contacts of its list that have its beginning.
+type Siblings struct{ Case, Day bool }
 
 // SideBySide reports whether a row tells of another contact than was: a list has had both cases, or was's list has its day too.
 func SideBySide[R any](f *displaypb.Restricted, was Place, all []R, place func(*R) Place) bool {
@@ -45,4 +49,23 @@ func BothListed[R any](f, was *displaypb.Restricted, all []R, place func(*R) Pla
 		}
 	}
 	return false
+}
+
+// MarkSiblings fills in the Siblings of a person's rows.
+func MarkSiblings[R any](all []R, place func(*R) Place) {
+	for i := 1; i < len(all); i++ {
+		a := place(&all[i])
+		for j := 0; j < i && a.List != (displaypb.ID{}); j++ {
+			b := place(&all[j])
+			if a.List != b.List || a.From != b.From || !SameReference(a.Restricted, b.Restricted) {
+				continue
+			}
+			if !(a.Siblings.Case && b.Siblings.Case) && BothListed(a.Restricted, b.Restricted, all, place) {
+				a.Siblings.Case, b.Siblings.Case = true, true
+			}
+			if !a.Kept && !b.Kept && a.Evidence == b.Evidence && min(a.LastContact, b.LastContact) > 0 && a.LastContact != b.LastContact {
+				a.Siblings.Day, b.Siblings.Day = true, true
+			}
+		}
+	}
 }

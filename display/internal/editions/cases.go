@@ -37,12 +37,12 @@ func (t *Table) otherContact(in Stated, f *displaypb.Restricted, h *rules.Held) 
 	is, was := t.contactOf(f), t.contactOf(&h.Fact)
 	otherDay := min(is.day, was.day) != 0 && is.day != was.day
 	if is.with == "" || is.with == was.with {
-		return otherDay && (in.OwnDay || t.lists(func(c contact) bool { return c == was || c == contact{day: was.day} }))
+		return otherDay && t.lists(func(c contact) bool { return c == was || c == contact{day: was.day} })
 	}
 	named := was.with != "" && h.List != displaypb.ID{}
-	if in.OwnCase || t.hasOtherCase(f) {
+	if t.hasOtherCase(f) || h.Siblings.Case {
 		renamed := t.renamed(f)
-		return in.OwnCase || in.Adds || renamed == nil || t.contactOf(renamed) != was
+		return in.Adds || renamed == nil || t.contactOf(renamed) != was
 	}
 	return named && (otherDay || in.Adds || t.knowsApart(f, h))
 }
@@ -57,14 +57,29 @@ func (t *Table) hasOtherCase(f *displaypb.Restricted) bool {
 	return len(t.Listed) > 1 && t.lists(func(c contact) bool { return c.with != t.contactOf(f).with })
 }
 
-// NoteOthers has a row's statement say what the other rows of its file have meant for its reading. They may not be stored.
-func (t *Table) NoteOthers(said *Said, read *Reading) {
-	if len(t.Listed) < 2 {
-		return
+// maxOthers bounds the other rows that a statement keeps.
+const maxOthers = 32
+
+func otherRow(f *displaypb.Restricted) displaypb.OtherRow {
+	return displaypb.OtherRow{Cause: f.Cause, Evidence: f.Evidence, LastContact: f.LastContact}
+}
+
+// Others are the person's other rows, for the statement of one: its approval reads it beside them, stored or not.
+func (t *Table) Others(f *displaypb.Restricted) (others []displaypb.OtherRow) {
+	for _, row := range t.Listed {
+		if o := otherRow(row); o != otherRow(f) && len(others) < maxOthers && len(o.Evidence) <= rules.MaxSentence && !slices.Contains(others, o) {
+			others = append(others, o)
+		}
 	}
-	is := t.contactOf(&said.Fact)
-	said.OwnCase = t.hasOtherCase(&said.Fact) && t.renamed(&said.Fact) == nil
-	said.OwnDay = read.Continued == nil && t.lists(func(c contact) bool { return c.with == is.with && c.day != 0 && c.day != is.day })
+	return others
+}
+
+// withOthers adds those of a statement to some rows.
+func (s *Said) withOthers(rows []*displaypb.Restricted) []*displaypb.Restricted {
+	for _, o := range s.Others {
+		rows = append(rows, &displaypb.Restricted{Cause: o.Cause, Evidence: o.Evidence, LastContact: o.LastContact})
+	}
+	return rows
 }
 
 // renamed is the row of the last edition whose case a row corrects or fills in; nil: none. That is the only one
@@ -96,28 +111,6 @@ func (t *Table) dropsCase(in Stated, f *displaypb.Restricted, last []*rules.Held
 		was := t.contactOf(&h.Fact)
 		return decisions.AboutSame(f, &h.Fact) && !in.Adds && !t.laterContact(in, f, h) && t.otherContact(in, f, h) &&
 			!t.lists(func(c contact) bool { return c.with == was.with || c.day == was.day && c.day != t.contactOf(f).day })
-	})
-}
-
-// staying are the restrictions that stay in force beside a row: all if it adds, and else those of the cases
-// that its list says nothing of. Their rows may have been rejected.
-func (t *Table) staying(said *Said, f *displaypb.Restricted, at int64) []*rules.Held {
-	if said.Adds {
-		return t.unexpired(f, at)
-	}
-	if !t.Strict || len(t.Listed) == 0 || !decisions.IsExposure(f.Cause) {
-		return nil
-	}
-	return slices.DeleteFunc(references.LastEdition(t.States[0], f), func(h *rules.Held) bool {
-		tellsOf := func(row *displaypb.Restricted) bool {
-			if row == f {
-				row = &said.Fact
-			}
-			in := Stated{Contact: row.LastContact, OwnCase: said.OwnCase && row == &said.Fact}
-			return row.Evidence == h.Fact.Evidence || decisions.IsExposure(row.Cause) && !(t.NamesCase(row) && (t.otherContact(in, row, h) || t.laterContact(in, row, h)))
-		}
-		return h.List == displaypb.ID{} || !decisions.IsExposure(h.Fact.Cause) || slices.ContainsFunc(t.Listed, tellsOf) || !t.NamesCase(&h.Fact) ||
-			!slices.ContainsFunc(t.unexpired(f, at), func(live *rules.Held) bool { return isSame(live, h) })
 	})
 }
 

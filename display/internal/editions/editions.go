@@ -21,7 +21,7 @@ type Stated struct {
 	From, Until, EndsWith bool
 	Contact               int64 // the last one, Unix ms; 0: none
 	Counted               bool  // Until follows from Contact
-	Adds, OwnCase, OwnDay bool  // as in displaypb.Statement
+	Adds                  bool  // it joins the rows in force
 }
 
 // dayOf numbers the days in China.

@@ -29,7 +29,7 @@ func (v *Reviser) pass(rec *roster.Record, list displaypb.ID, states []*rules.St
 	for _, row := range p.order(v.decided(states[0], list)) {
 		if len(v.undone) == 0 {
 			p.read(row.state, row.Held)
-		} else if !v.isUndone(row.Held) && row.ReleasedAt == 0 {
+		} else if !v.isUndone(row.Held) {
 			p.readWithout(row.state, row.Held)
 		}
 	}
@@ -97,7 +97,7 @@ func (p *pass) said(s *rules.State, h *rules.Held) (said Said, ok bool) {
 // tableBefore is the table as a row finds it, with the row's own document first. Of what came later it
 // knows only the releases of restrictions that will not follow the row.
 func (p *pass) tableBefore(own *rules.State, row *rules.Held, said *Said, withRemnants bool) *Table {
-	t := &Table{Sets: p.office.RuleSets, Handed: p.office.Lists.IsHanded, Strict: said.Enforced, Listed: FactsOn(p.states, row.List), stored: true}
+	t := &Table{Sets: p.office.RuleSets, Handed: p.office.Lists.IsHanded, Strict: said.Enforced, Listed: said.withOthers(FactsOn(p.states, row.List)), stored: true}
 	for _, s := range p.states {
 		before := *s
 		before.Held, before.Waiting = nil, slices.DeleteFunc(slices.Clone(s.Waiting), func(h rules.Held) bool { return h.List == p.list })
@@ -225,7 +225,7 @@ func (p *pass) read(s *rules.State, h *rules.Held) {
 	default:
 		p.set(h, f)
 	}
-	p.keep(s, h, t.staying(&said, &h.Fact, at))
+	p.keep(s, h, p.staying(t, &said, h, at))
 }
 
 // unlessFreed is the restriction of a reading. Whom tests had freed when it took over stays free.
@@ -275,7 +275,9 @@ func (p *pass) keep(s *rules.State, h *rules.Held, standing []*rules.Held) {
 			if kept := p.beside(s, h, f); kept != nil {
 				p.set(kept, f)
 			} else {
-				p.add(h, f, true)
+				row := *h
+				row.OwnCase = was.Siblings.Case
+				p.add(&row, f, true)
 			}
 		}
 	}

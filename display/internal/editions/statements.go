@@ -20,7 +20,7 @@ type Said struct {
 
 // Stated is what it says by itself.
 func (s *Said) Stated() Stated {
-	return Stated{From: s.From, Until: s.Until, EndsWith: s.EndsWith, Contact: s.Fact.LastContact, Counted: s.Counted, Adds: s.Adds, OwnCase: s.OwnCase, OwnDay: s.OwnDay}
+	return Stated{From: s.From, Until: s.Until, EndsWith: s.EndsWith, Contact: s.Fact.LastContact, Counted: s.Counted, Adds: s.Adds}
 }
 
 // Encode is the statement of a row that is stored with a restriction.
@@ -54,7 +54,7 @@ func IsSaid(r machine.Reader, s *rules.State, row *rules.Held, by []*rules.Held)
 	stated := func(h *rules.Held) (Said, bool) {
 		said, ok := SaidOf(s, h, rules.RowStatement(r, h))
 		f := &said.Fact
-		f.At, f.Operator, said.Restriction, said.OwnCase, said.OwnDay = 0, "", nil, false, false
+		f.At, f.Operator, said.Restriction, said.Others = 0, "", nil, nil
 		if !said.From {
 			f.From = 0
 		}

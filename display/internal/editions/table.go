@@ -20,7 +20,7 @@ type Table struct {
 	Handed func(list displaypb.ID) bool // whether a list was handed over
 	Waits  func(list displaypb.ID) bool // whether one can still be approved; only Found asks
 	Strict bool                         // access is enforced: a released event returns at no level
-	Listed []*displaypb.Restricted      // the person's rows on the list that is read
+	Listed []*displaypb.Restricted      // the person's rows in the file that is read, stored or not
 
 	list   displaypb.ID    // that is read
 	titles map[string]bool // of that and the person's other lists
@@ -163,7 +163,7 @@ func (t *Table) followed(in Stated, f *displaypb.Restricted, last []*rules.Held)
 	if len(t.States) > 1 && !slices.ContainsFunc(last, func(h *rules.Held) bool { return t.continues(in, f, h) }) {
 		last = slices.Concat(last, t.standing(f, t.States...))
 	}
-	byCase := in.Contact == 0 && (in.OwnCase || t.hasOtherCase(f)) && t.NamesCase(f)
+	byCase := in.Contact == 0 && t.hasOtherCase(f) && t.NamesCase(f)
 	if in.Contact == 0 && !byCase || !decisions.IsExposure(f.Cause) {
 		return last
 	}

@@ -124,12 +124,14 @@ func (p *pass) readWithout(s *rules.State, h *rules.Held) {
 	if !keptOut && !p.followsUndone(h) && !p.followsFresh(t, r, f) {
 		return
 	}
-	if f.Until = max(f.Until, f.From+1); r.Closed && r.Continued == nil {
+	switch f.Until = max(f.Until, f.From+1); {
+	case h.ReleasedAt != 0: // it stays as it was released, and only what stands beside it may go
+	case r.Closed && r.Continued == nil:
 		p.keepOut(h)
-	} else {
+	default:
 		p.set(h, f)
 	}
-	staying := t.staying(&said, &h.Fact, h.Fact.At)
+	staying := p.staying(t, &said, h, h.Fact.At)
 	p.keep(s, h, staying)
 	for i := range s.Held {
 		kept := &s.Held[i]
@@ -211,7 +213,7 @@ func (p *pass) remnants(s *rules.State, row *rules.Held, said *Said) (left []rul
 		}
 		bare := p.remnant(was, &Said{})
 		if p.anyInForce(func(h *rules.Held) bool {
-			return h.Fact.At >= row.Fact.At && (h.List != displaypb.ID{} || isSame(h, row)) && (references.Continues(h, &was) || references.Continues(h, &bare))
+			return h.Fact.At >= row.Fact.At && !h.Beside && (h.List != displaypb.ID{} || isSame(h, row)) && (references.Continues(h, &was) || references.Continues(h, &bare))
 		}) != nil {
 			left = append(left, p.remnant(was, said))
 		}

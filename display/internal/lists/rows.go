@@ -331,7 +331,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	onList, _ := ownRows(b.h.Core, rec.Reader, &rec.State, &d.list)
 	table.Listed = slices.Concat(editions.FactsOn(table.States, d.list.ID), b.listed[listedPerson{d.file.SentTo.ID, f.Person}], d.others)
 	read := table.Follow(said.Stated(), *f, d.list.ID, d.handed)
-	table.NoteOthers(&said, &read)
+	said.Others = table.Others(f)
 	if in.Expired(now) && !read.Closed {
 		if !read.Amends(now) {
 			return office.Refused(rest.Explain(rest.CodeContactOver)), saysNew

@@ -26,7 +26,12 @@ func Replaces(row, was *rules.Held) bool {
 // Continues is Follows of a list's row, or the same of a lead, which takes the place of nothing.
 func Continues(row, was *rules.Held) bool {
 	return ListOf(row) != displaypb.ID{} && (row.List != was.List || row.List == displaypb.ID{}) && row.Fact.At > was.Fact.At && was.Fact.Reference != "" &&
-		decisions.SameReference(&row.Fact, &was.Fact) && decisions.SameEvent(&row.Fact, true, &was.Fact)
+		decisions.SameReference(&row.Fact, &was.Fact) && decisions.SameEvent(&row.Fact, true, &was.Fact) && !siblings(row, was)
+}
+
+// siblings reports whether two rows differ in what tells the contacts of one of their lists apart.
+func siblings(a, b *rules.Held) bool {
+	return (a.Siblings.Case || b.Siblings.Case) && a.Fact.Evidence != b.Fact.Evidence || (a.Siblings.Day || b.Siblings.Day) && a.Fact.LastContact != b.Fact.LastContact
 }
 
 // ListOf is the list that a restriction is a row of, or came of by a lead; zero: none.
@@ -35,7 +40,7 @@ func ListOf(h *rules.Held) displaypb.ID { return cmp.Or(h.List, h.Matched) }
 // EndsWith reports whether the release of a row is also for one under a joined document: an earlier edition of a list's event,
 // which would return at a withdrawal; or, if it is no graver, what the row has replaced, a later edition, or a row of its list and reason.
 func EndsWith(h, named *rules.Held) bool {
-	sameList := h.List != displaypb.ID{} && h.List == named.List && h.Fact.Cause == named.Fact.Cause && decisions.SameReference(&h.Fact, &named.Fact)
+	sameList := h.List != displaypb.ID{} && h.List == named.List && h.Fact.Cause == named.Fact.Cause && decisions.SameReference(&h.Fact, &named.Fact) && !siblings(h, named)
 	return named.List != displaypb.ID{} && Replaces(named, h) || h.Fact.Level <= named.Fact.Level && (sameList || Replaces(named, h) || Continues(h, named) || Continues(named, h))
 }
 

@@ -67,6 +67,18 @@ func leavesOther(s *rules.State, f *displaypb.Released, named *rules.Held, now i
 	})
 }
 
+// leavesCase reports whether some ids leave a contact with another case than a row's running, under any of some joined documents.
+func leavesCase(states []*rules.State, ids []displaypb.ID, named *rules.Held, now int64) bool {
+	var held []rules.Held
+	for _, s := range states {
+		held = append(held, s.Held...)
+	}
+	return slices.ContainsFunc(held, func(h rules.Held) bool {
+		runs := h.ReplacedAt == 0 && h.ReleasedAt == 0 && now < h.End() && h.Fact.Level <= named.Fact.Level
+		return runs && !slices.ContainsFunc(ids, h.Is) && decisions.SameReference(&h.Fact, &named.Fact) && decisions.BothListed(&h.Fact, &named.Fact, held, rules.PlaceOf)
+	})
+}
+
 // horizonOf is the time of the newest row in force under a restriction's reference.
 // It stays before the spared rows, and before one that waits with a new event.
 func horizonOf(snap *office.Snapshot, s *rules.State, r *displaypb.Restricted, spared []displaypb.ID) (horizon int64) {

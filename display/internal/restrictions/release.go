@@ -80,7 +80,7 @@ func releasesOf(snap *office.Snapshot, like displaypb.Released, p identity.Perso
 		}
 		if len(f.Restrictions) > 0 {
 			rows = append(rows, releaseOf(snap, p, &f, func(s *rules.State, h *rules.Held) int64 {
-				if leavesOther(s, &f, h, snap.At) {
+				if leavesOther(s, &f, h, snap.At) || f.Approver == kinds.Awaited && leavesCase(states, ids, h, snap.At) {
 					return decisions.NamedOnly
 				}
 				return horizonOf(snap, s, &h.Fact, slices.Concat(left, successors(s, &f, h, snap.At)))
