@@ -56,3 +56,36 @@ func TestAWithdrawalEndsACaseThatStaysBesideAReleasedOne(t *testing.T) {
 	g.undo(mistake)
 	g.colours("green", p)
 }
+
+func TestARowThatIsRejectedForItsNewReasonFreesNobody(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.editionWith("first", p, caseA+byOneTest, caseB+`,"reason":"confirmed"`)
+	g.hasOneNegative(p)
+	g.editionWith("second", p, caseA+`,"other_contacts":[{"evidence":"case B"}]`)
+	g.colours("red", p)
+}
+
+func TestARenamedCaseEndsAlone(t *testing.T) {
+	for _, document := range people(1, 3) {
+		g, p := newGate(t), somebody(1)
+		g.decides("/v1/joins", p, somebody(2))
+		dayA, dayB := g.cell("last_contact", -2*wholeDay), g.cell("last_contact", -wholeDay)
+		g.editionWith("first", p, caseA+dayA, caseB+dayB)
+		second := g.editionWith("second", document, `,"evidence":"case A2"`+dayA, caseB+dayB)
+		g.mustDecide(first, g.proposeReleaseOf(p, g.rowOfCase(p, "case A2")), false)
+		if got := g.standing(p); len(got) != 1 {
+			t.Errorf("in force: %q, want case B", got)
+		}
+		g.undo(second)
+		g.rowOfCase(p, "case B")
+	}
+}
+
+func TestAReleaseLeavesAnotherReasonUnderAJoinedDocument(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.editionWith("first", p, caseA, caseA+`,"reason":"confirmed"`)
+	g.decides("/v1/joins", p, somebody(2))
+	g.editionWith("second", somebody(2), caseA, caseA+`,"reason":"confirmed"`)
+	g.mustDecide(first, g.proposeReleaseOf(p, g.rowOfCase(p, "confirmed")), false)
+	g.colours("red", p)
+}

@@ -127,7 +127,7 @@ func (s *State) endEarlier(named *Held, rows []int32) {
 	for _, i := range rows {
 		h := &s.Held[i]
 		if named.ReleasedAt != 0 && h.ReleasedAt == 0 && h.Fact.At < named.Fact.At && decisions.SameReference(&h.Fact, &named.Fact) && decisions.SameEvent(&named.Fact, true, &h.Fact) &&
-			!decisions.SideBySide(&named.Fact, PlaceOf(h), s.Held, PlaceOf) && (named.Fact.Cause == h.Fact.Cause || s.horizon(&named.Fact, named.Fact.Level) != decisions.NamedOnly) {
+			!decisions.SideBySide(&named.Fact, PlaceOf(h), s.Held, PlaceOf) && !decisions.IsSibling(&h.Fact, PlaceOf(named), s.Waiting, PlaceOf) && (named.Fact.Cause == h.Fact.Cause || s.horizon(&named.Fact, named.Fact.Level) != decisions.NamedOnly) {
 			h.ReleasedAt, h.ReleasedBy = named.ReleasedAt, named.ReleasedBy
 		}
 	}
@@ -172,7 +172,7 @@ func (s *State) Beyond(h *Held, horizon int64) bool {
 func Apart(f *displaypb.Restricted, was *Held, documents ...*State) bool {
 	old := &was.Fact
 	beside := func(s *State) bool {
-		return decisions.SideBySide(f, PlaceOf(was), s.Held, PlaceOf) || decisions.SecondReport(f, old, s.Held, FactOf)
+		return decisions.SideBySide(f, PlaceOf(was), s.Held, PlaceOf) || decisions.IsSibling(f, PlaceOf(was), s.Waiting, PlaceOf) || decisions.SecondReport(f, old, s.Held, FactOf)
 	}
 	return decisions.Separate(f, old) || !decisions.ByRule(f) && decisions.BeginsAnew(old, f) || stoodBefore(f, old, documents) || slices.ContainsFunc(documents, beside)
 }

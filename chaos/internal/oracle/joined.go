@@ -117,5 +117,12 @@ func (m *Model) endingWith(named map[*row]time.Time) map[*row]time.Time {
 			all[r] = time.Time{}
 		}
 	}
+	for r := range named { // what a list's row leaves under one document, it leaves under all
+		for _, e := range m.allEditions(r) {
+			if _, ends := all[e]; ends && r.list != nil && all[r].IsZero() && len(m.documents(r.person)) > 1 {
+				all[e] = time.Time{}
+			}
+		}
+	}
 	return all
 }

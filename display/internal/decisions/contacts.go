@@ -1,6 +1,10 @@
 package decisions
 
-import "qianma/display/displaypb"
+import (
+	"slices"
+
+	"qianma/display/displaypb"
+)
 
 // Place is a restriction with the list that has it.
 type Place struct {
@@ -68,4 +72,9 @@ func MarkSiblings[R any](all []R, place func(*R) Place) {
 			}
 		}
 	}
+}
+
+// IsSibling is SideBySide by the rows of was's own list alone, which may have been withdrawn.
+func IsSibling[R any](f *displaypb.Restricted, was Place, all []R, place func(*R) Place) bool {
+	return *was.Siblings != Siblings{} && SideBySide(f, was, slices.DeleteFunc(slices.Clone(all), func(row R) bool { return place(&row).List != was.List }), place)
 }

@@ -32,7 +32,14 @@ func (t *Table) lacksRow(stored []*displaypb.Restricted, said *Said, h *rules.He
 	isFor := func(row *displaypb.Restricted) bool {
 		return row.Cause == h.Fact.Cause && t.contactOf(row).with == t.contactOf(&h.Fact).with && !t.otherContact(Stated{}, row, h)
 	}
-	return slices.ContainsFunc(said.withOthers(nil), isFor) && !slices.ContainsFunc(stored, isFor)
+	unsent := func(row *displaypb.Restricted) bool { // it may have been rejected for its new reason or day
+		return t.contactOf(row).with == t.contactOf(&h.Fact).with && !slices.ContainsFunc(stored, func(f *displaypb.Restricted) bool {
+			sent := f.Cause == row.Cause && f.Evidence == row.Evidence && (row.LastContact == 0 || f.LastContact == row.LastContact)
+			return sent || t.continues(Stated{Contact: f.LastContact}, f, h)
+		})
+	}
+	others := said.withOthers(nil)
+	return (slices.ContainsFunc(others, isFor) || slices.ContainsFunc(others, unsent)) && !slices.ContainsFunc(stored, isFor)
 }
 
 // lacksCase reports whether all exposures among the stored rows are to other cases than a restriction's.

@@ -60,6 +60,13 @@ func releasesOf(snap *office.Snapshot, like displaypb.Released, p identity.Perso
 		states = snap.StatesOf(p)
 		named = slices.DeleteFunc(references.Rows(states), func(h rules.Held) bool { return !slices.ContainsFunc(ids, h.Is) })
 	}
+	proposed := like
+	proposed.Restrictions = ids
+	partial := slices.DeleteFunc(slices.Clone(named), func(n rules.Held) bool { // rows of a list that keeps another of the person's
+		return n.List == displaypb.ID{} || !slices.ContainsFunc(states, func(s *rules.State) bool {
+			return len(s.Held) > 0 && s.Held[0].Fact.Person == n.Fact.Person && leavesOther(s, &proposed, &n, snap.At)
+		})
+	})
 	for i, s := range states[:min(len(states), len(documents))] {
 		f, left := like, []displaypb.ID(nil)
 		f.Person = displaypb.Person(documents[i])
@@ -80,7 +87,8 @@ func releasesOf(snap *office.Snapshot, like displaypb.Released, p identity.Perso
 		}
 		if len(f.Restrictions) > 0 {
 			rows = append(rows, releaseOf(snap, p, &f, func(s *rules.State, h *rules.Held) int64 {
-				if leavesOther(s, &f, h, snap.At) || f.Approver == kinds.Awaited && leavesCase(states, ids, h, snap.At) {
+				elsewhere := slices.ContainsFunc(partial, func(n rules.Held) bool { return decisions.SameReference(&n.Fact, &h.Fact) })
+				if elsewhere || leavesOther(s, &f, h, snap.At) || f.Approver == kinds.Awaited && leavesCase(states, ids, h, snap.At) {
 					return decisions.NamedOnly
 				}
 				return horizonOf(snap, s, &h.Fact, slices.Concat(left, successors(s, &f, h, snap.At)))
