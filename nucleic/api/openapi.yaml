@@ -581,6 +581,7 @@ components:
             other_swabs_voided a correction that also voids its person's swabs in other uses of the label
             nothing_withdrawn a withdrawal that takes nothing back yet
             positive_stands a withdrawal after which a positive of the tube still counts
+            positive_withdrawn a withdrawal that states no outcome and takes back a positive
             nothing_corrected a correction whose tested_at falls into a new use of the tube (a negative one is refused: correction_unclear)
             use_in_doubt a result that may be of another use of its label (a negative or a withdrawal is refused: use_unclear)
             tube_used_again (conflict) a result too long after the first one to be about the same swabs: it waits for who was swabbed into the tube since. Unless it is negative, the earlier use is in conflict meanwhile

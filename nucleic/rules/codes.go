@@ -39,6 +39,7 @@ const (
 	ResultSuperseded  = "result_superseded"   // with Accepted
 	NothingWithdrawn  = "nothing_withdrawn"   // with Accepted
 	PositiveStands    = "positive_stands"     // with Accepted
+	PositiveWithdrawn = "positive_withdrawn"  // with Accepted
 	NothingCorrected  = "nothing_corrected"   // with Accepted
 	UseInDoubt        = "use_in_doubt"        // with Accepted
 	OtherSwabsVoided  = "other_swabs_voided"  // with Accepted
@@ -80,5 +81,5 @@ var Codes = []string{
 	ResultConflict, TubeUsedAgain, TubeUnregistered, TubeUnknown, TubeFull, TubeSealed, TubeCrowded, PoolMismatch, SwabUnclear, CountMismatch, BoxFull,
 	RegistrationVoid, RegistrationNone, ResultVoid, ResultNone, ResultAmbiguous, AlreadyCorrected, RebindWithoutBind,
 	InvalidStatus, ResultSuperseded, NothingWithdrawn, WithdrawalUnclear, UpgradeUnfinished, NothingCorrected, CorrectionUnclear, RevisionUnclear, OtherSwabsVoided,
-	UseUnclear, UseInDoubt, PositiveStands, ReceptionDiffers, AwaitsApproval, InvalidDecision, ProposalEnded, ProposalOutdated, OwnProposal,
+	UseUnclear, UseInDoubt, PositiveStands, PositiveWithdrawn, ReceptionDiffers, AwaitsApproval, InvalidDecision, ProposalEnded, ProposalOutdated, OwnProposal,
 }

@@ -40,7 +40,7 @@ func (m *Machine) decideReport(r machine.Reader, f *nucleicpb.Fact, now int64) m
 	case m.crowded(t.head, t.sum.facts, res.ReportedAt, bound):
 		return rejected(TubeCrowded)
 	}
-	d := l.effect(before)
+	d := l.effect(before, res.Outcome)
 	if l.strays(res) {
 		if res.Outcome == nucleicpb.OutcomeNegative {
 			return rejected(CorrectionUnclear)
@@ -144,8 +144,8 @@ func (l *life) nextRevision(res *nucleicpb.Resulted) uint32 {
 }
 
 // effect is what the sender is told of the report that was worked in last. before is how
-// the others counted without it.
-func (l *life) effect(before []nucleicpb.Resulted) machine.Decision {
+// the others counted without it, and stated is its outcome as it was sent.
+func (l *life) effect(before []nucleicpb.Resulted, stated nucleicpb.Outcome) machine.Decision {
 	others, res := l.amended[:len(before)], &l.amended[len(before)]
 	noted := func(code string) machine.Decision { return machine.Decision{Status: machine.Accepted, Code: code} }
 	use := nucleicpb.UseOf(l.uses, res)
@@ -163,6 +163,11 @@ func (l *life) effect(before []nucleicpb.Resulted) machine.Decision {
 		positive := func(h nucleicpb.Resulted) bool { return h.Outcome == nucleicpb.OutcomePositive && l.together(&h, res) }
 		if slices.ContainsFunc(others, positive) && (use < 0 || contradicted || l.uses[use].Verdict.Outcome == nucleicpb.OutcomePositive) {
 			return noted(PositiveStands)
+		}
+		for i := range before {
+			if was := before[i].Outcome; was == nucleicpb.OutcomePositive && was != others[i].Outcome && was != stated {
+				return noted(PositiveWithdrawn)
+			}
 		}
 	case res.Outcome == nucleicpb.OutcomePending:
 		return noted(ResultSuperseded)

@@ -76,7 +76,7 @@ func TestAWithdrawalTakesBackWhatCameBeforeIt(t *testing.T) {
 	d.want(machine.Duplicate, "", report(withdrawn, positive, 20))
 	d.outcome(positive, 1)
 
-	d.accept(report(withdrawn, pending, 40))
+	d.want(machine.Accepted, PositiveWithdrawn, report(withdrawn, pending, 40))
 	d.outcome(pending, 0)
 	d.accept(voidResult("TUBE1", 2, pending)) // the withdrawal was the mistake
 	d.outcome(positive, 1)
@@ -121,7 +121,7 @@ func TestAWithdrawalWithoutTimesIsTakenOnlyWhereItIsClear(t *testing.T) {
 	d.accept(reg("TUBE1", 1, onDay(1)))
 	d.reject(WithdrawalUnclear, bare)
 	d.accept(report(final, positive, 10, foundOn(1)))
-	d.accept(bare)
+	d.want(machine.Accepted, PositiveWithdrawn, bare)
 	d.want(machine.Duplicate, "", bare)
 	d.outcome(pending, 0)
 	d.accept(report(final, positive, 30, foundOn(1)))
@@ -133,7 +133,7 @@ func TestAWithdrawalWithoutTimesIsTakenOnlyWhereItIsClear(t *testing.T) {
 	d.accept(report(final, positive, 10, foundOn(1)))
 	d.accept(reg("TUBE1", 2))
 	d.reject(WithdrawalUnclear, bare) // yesterday's result, or today's that has not come yet?
-	d.accept(report(withdrawn, pending, 0, foundOn(1), func(m *nucleicpb.Resulted) { m.ReportedAt = 0 }))
+	d.want(machine.Accepted, PositiveWithdrawn, report(withdrawn, pending, 0, foundOn(1), func(m *nucleicpb.Resulted) { m.ReportedAt = 0 }))
 }
 
 // voidReport names one report, as `qianma upload undo` does.
@@ -240,4 +240,30 @@ func TestTheLastReportCountsInAnyOrder(t *testing.T) {
 			rt.Fatalf("%v, want %v", got, want)
 		}
 	})
+}
+
+func TestAWithdrawalWithoutOutcomeSaysThatItTookAPositive(t *testing.T) {
+	for name, c := range map[string]struct {
+		held       [][]byte
+		withdrawal []byte
+		want       string
+	}{
+		"a positive":      {[][]byte{report(final, positive, 10)}, report(withdrawn, pending, 30), "positive_withdrawn"},
+		"without times":   {[][]byte{report(final, positive, 10)}, report(withdrawn, pending, 30, untimed), "positive_withdrawn"},
+		"corrected to it": {[][]byte{report(final, negative, 10), report(corrected, positive, 20)}, report(withdrawn, pending, 30), "positive_withdrawn"},
+		"corrected away":  {[][]byte{report(final, positive, 10), report(corrected, negative, 20)}, report(withdrawn, pending, 30), ""},
+		"a negative":      {[][]byte{report(final, negative, 10)}, report(withdrawn, pending, 30), ""},
+		"stated":          {[][]byte{report(final, positive, 10)}, report(withdrawn, positive, 30), ""},
+		"one of two":      {[][]byte{report(final, positive, 10), report(final, positive, 40)}, report(withdrawn, pending, 30), PositiveStands},
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := newDoor(t)
+			d.accept(reg("TUBE1", 1))
+			for _, command := range c.held {
+				d.accept(command)
+			}
+			d.want(machine.Accepted, c.want, c.withdrawal)
+			d.want(machine.Duplicate, "", c.withdrawal)
+		})
+	}
 }

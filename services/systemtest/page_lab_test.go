@@ -4,6 +4,9 @@ package systemtest
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
 	"time"
 )
 
@@ -90,6 +93,7 @@ func (b *browser) lab(w *world) {
 	b.holds("receipts outlive the page", `["LAB7-BOX", "day.csv", "LAB7-0002"].every((name) => $("receipts").textContent.includes(name))`)
 	b.look("lab-receipts")
 	b.labWithdraws(w)
+	b.labTakesPositiveBack(w)
 	b.labHolds(at)
 	eval[bool](b, `nav.go("file"); true`)
 	file = "<table><tr><td>样本编号<td>检测结果<td>检测时间<td>报告时间<tr hidden><td>LAB7-0004<td>阳性<td>" + at + "<td>" + at + "</table>"
@@ -158,4 +162,29 @@ func (b *browser) labWithdraws(w *world) {
 	b.holds("the result waits", says("waiting"))
 	b.press("#proposals tbody button")
 	b.holds("it is withdrawn", says("withdrawn"))
+}
+
+// labTakesPositiveBack sends a withdrawal that states no outcome, by the command and on the page.
+func (b *browser) labTakesPositiveBack(w *world) {
+	const tube, uploaded, atBoth = "BACK-0001", "BACK-0002", "?ack=replicated&wait=20s"
+	var receipt any
+	tested := time.Now().Add(-time.Minute).UTC().Truncate(time.Second)
+	lab := eval[string](b, "lab")
+	for _, tube := range []string{tube, uploaded} {
+		w.post("unicom-nucleic-1", "/v1/registrations"+atBoth, map[string]any{"tube": tube, "pool": 1, "site": "gy-001", "sampled_at": tested.Add(-time.Hour), "document": newResident().json()}, &receipt)
+		w.post("unicom-nucleic-1", "/v1/results"+atBoth, map[string]any{"tube": tube, "lab": lab, "outcome": "positive", "tested_at": tested, "reported_at": tested}, &receipt)
+	}
+	path := filepath.Join(b.t.TempDir(), "back.csv")
+	if err := os.WriteFile(path, []byte("tube,lab,status\n"+uploaded+","+lab+",已撤回\n"), 0o600); err != nil {
+		b.t.Fatal(err)
+	}
+	if said := w.must("upload", "results", path, "--carrier", "unicom"); !strings.Contains(said, "takes back a positive") {
+		b.t.Errorf("the command does not tell of the positive: %s", said)
+	}
+	b.run(`nav.go("file"); await working(() => open(new File([%q], "back.csv")))()`, "tube,status\n"+tube+",已撤回\n")
+	const remarked = `file.rows[0].odd.code === "positive_withdrawn" && $("odd").textContent.includes(faultOf(file.rows[0].odd))`
+	b.holds("the preview warns of the positive", remarked)
+	b.press("#send")
+	b.holds("so does the receipt", `file.rows[0].sent && $("sum").dataset.tone === "warn" && `+remarked)
+	b.look("lab-positive-withdrawn")
 }

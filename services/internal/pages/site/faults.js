@@ -19,6 +19,7 @@ const FAULTS = {
   use_in_doubt: "已收下，但分不清是该条码的哪一管：请与区县核实",
   revision_unclear: "此人在该试管另有一天的采样，版本更低：新的采样请不要提高版本", correction_unclear: "该试管已再次采样，不能确定更正哪一次：请填原结果的检测时间",
   positive_stands: "已撤回，但该试管的阳性结果仍然有效；阳性也有误的，请填上阳性和它的检测时间再撤回",
+  positive_withdrawn: "撤回的是阳性结果，管内人员不再因它赋码；撤回错了的，请用“更正”重报阳性，填上新的报告时间",
   nothing_withdrawn: "已收下，但没有可撤回的结果（阳性等更重的结果不会一并撤回）：请核对试管编号、结果和时间", withdrawal_unclear: "不能确定撤回哪个结果：请填上检测时间和报告时间",
   other_test: "不是新冠病毒核酸检测", unknown_test: "不能确定是不是新冠病毒核酸检测：是的，请写“新冠核酸”", part_of_result: "是同一试管结果的一部分，以另一行为准", not_production: "这是培训、调试或质控记录",
   results_differ: "同一试管的各项结果不一致：请核实后只留一行结论", no_conclusion: "没有新冠病毒核酸的结论：请写阴性、阳性、可疑或无效", result_not_final: "还不是正式结果，请审核后再报", several_specimens: "有多个标本，请写明是哪一管",

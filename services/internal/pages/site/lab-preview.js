@@ -32,7 +32,7 @@ const oddRows = rowTable("oddRows"), allRows = $("allRows").appendChild(rowTable
 function showFile() {
   const taken = file.rows.filter((r) => r.result && !r.code), count = (...outcomes) => taken.filter((r) => outcomes.includes(outcomeOf(r.result))).length;
   const figure = (id, value, tone) => ({ id: "count-" + id, label: ui.t("figure." + id), value, tone: value ? tone : "" });
-  const rank = (r) => outcomeOf(r.result) === "positive" ? 0 : 1;
+  const rank = (r) => outcomeOf(r.result) === "positive" || r.odd && r.odd.code === "positive_withdrawn" ? 0 : 1;
   const odd = taken.filter((r) => r.odd || outcomeOf(r.result) !== "negative" || r.result.status === "corrected");
   const ready = good(), faulty = bad(), hidden = unsettled(), omitted = file.rows.filter((r) => r.omitted), status = said ? said() : { text: "" };
   const dropped = file.rows.filter((r) => r.dropped), leftOut = omitted.length + dropped.length;

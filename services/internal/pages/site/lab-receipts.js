@@ -6,7 +6,7 @@ const REPLICATED = "?ack=replicated&wait=5s";
 const RECEIPTS_KEPT = 200, NAMED = 100; // receipts on a device, and tubes that one names
 
 // Each row that was sent counts once: as both (carriers have it), one, waits or rejected.
-const newReceipt = (kind, name) => ({ id: newKey(), at: time.now(), kind, name, both: 0, one: 0, waits: 0, rejected: 0, positive: 0, named: [], facts: [] });
+const newReceipt = (kind, name) => ({ id: newKey(), at: time.now(), kind, name, both: 0, one: 0, waits: 0, rejected: 0, takenBack: 0, positive: 0, named: [], facts: [] });
 const keptReceipts = () => store.read("receipts:" + lab, []);
 
 // addToReceipt notes the answer to some rows, each of which has a tube, and keeps the receipt.
@@ -15,6 +15,7 @@ function addToReceipt(receipt, answer, rows) {
   const waits = answer.rows.filter((r) => r.code === "awaits_approval").length;
   receipt[receipts.every((r) => r.level === "replicated") ? "both" : "one"] += answer.accepted + answer.duplicate + answer.conflict - waits;
   receipt.waits += waits;
+  receipt.takenBack += answer.rows.filter((r) => r.code === "positive_withdrawn").length;
   receipt.rejected += answer.rejected;
   receipt.facts.push(...receipts.filter((r) => r.first).map((r) => `${r.origin} ${r.first}-${r.last}`));
   rows.forEach((row, i) => {
@@ -27,8 +28,8 @@ function addToReceipt(receipt, answer, rows) {
 }
 
 function receiptStatus(r) {
-  const text = ["both", "one", "waits", "rejected"].filter((part) => r[part]).map((part) => ui.t("receipt." + part, r[part])).join(" ");
-  return { tone: r.rejected ? "bad" : r.one || r.waits ? "warn" : "good", text };
+  const text = ["both", "one", "waits", "rejected", "takenBack"].filter((part) => r[part]).map((part) => ui.t("receipt." + part, r[part])).join(" ");
+  return { tone: r.rejected ? "bad" : r.one || r.waits || r.takenBack ? "warn" : "good", text };
 }
 
 const namedTubes = (r) => r.named.length > 0 && ui.el("ul", { class: "named" }, r.named.map((n) =>
