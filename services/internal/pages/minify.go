@@ -8,10 +8,10 @@ import (
 )
 
 // unsent is what browsers do without, by the type of file: indentation, and in scripts the comments
-// that have a line to themselves. Line numbers in scripts stay those of the source. No script is parsed,
-// so none may have a string of several lines.
+// that have a line to themselves, or end one and hold nothing that could close a string, a pattern or a comment.
+// Line numbers in scripts stay those of the source. No script is parsed, so none may have a string of several lines.
 var unsent = map[string]*regexp.Regexp{
-	".js":   regexp.MustCompile(`(?m)^ *//.*|^ +`),
+	".js":   regexp.MustCompile("(?m)^ *//.*|^ +| // [^\"'`*/\n]*$"),
 	".css":  regexp.MustCompile(`(?ms) */\*.*?\*/|^ +`),
 	".html": regexp.MustCompile(`(?m)^ +`),
 }
