@@ -1046,7 +1046,8 @@ paths:
                       required: [name]
                       properties:
                         name: {type: string}
-                        field: {type: string, description: absent where it is not read}
+                        field: {type: string, description: absent where it gives none}
+                        screens: {type: boolean, description: "without a field, it is read for whether a row counts"}
                         ignored: {type: boolean, description: as the sender asked}
                         values: {type: array, description: up to five of its cells with the rarest first, items: {type: string}}
                         more: {type: boolean, description: it has other values}

@@ -121,7 +121,7 @@ func (c *cellCounts) add(cells []string) {
 func accounted(a sheet.Account, cells cellCounts) *api.ListFile {
 	out := new(api.ListFile)
 	for i, h := range a.Columns {
-		column := api.ListColumn{Name: h.Name, Field: h.Field, Ignored: h.Ignored}
+		column := api.ListColumn{Name: h.Name, Field: h.Field, Screens: h.Screens, Ignored: h.Ignored}
 		if i < len(cells) {
 			values := slices.SortedFunc(maps.Keys(cells[i]), func(a, b string) int { return cmp.Or(cells[i][a]-cells[i][b], strings.Compare(a, b)) })
 			for _, v := range values[:min(len(values), maxValues)] {

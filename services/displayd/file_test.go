@@ -185,3 +185,31 @@ func TestARowNamesItsPersonsOtherContacts(t *testing.T) {
 		}
 	}
 }
+
+func TestAColumnThatRulesRowsOutIsRead(t *testing.T) {
+	for _, c := range []struct {
+		header, first, second   string
+		ignored, screens, noted bool
+	}{
+		{header: "是否排除密接", first: "是", second: "否", screens: true},
+		{header: "是否作废", first: "否", second: "N", screens: true},
+		{header: "是否作废", first: "否", second: "再议", screens: true, noted: true},
+		{header: "排除原因", screens: true},
+		{header: "备注", first: "已排除", screens: true},
+		{header: "去向", first: "取消", screens: true},
+		{header: "备注", first: "玄", noted: true},
+		{header: "是否排除密接", first: "是", second: "否", ignored: true},
+	} {
+		meant := contacts
+		if c.ignored {
+			meant.Columns = map[string]string{c.header: ""}
+		}
+		got, err := readList([]byte("身份证号,"+c.header+"\n110101199003070855,"+c.first+"\n110101199003072519,"+c.second+"\n"), meant)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if noted := strings.Contains(strings.Join(got.Notes, " "), "not read"); got.Columns[1].Screens != c.screens || noted != c.noted {
+			t.Errorf("%+v: %+v, %q", c, got.Columns[1], got.Notes)
+		}
+	}
+}

@@ -72,7 +72,8 @@ type Note struct {
 // Column is a column of the file and the field that it was taken for.
 type Column struct {
 	Name    string `json:"name"`
-	Field   string `json:"field,omitempty"`  // absent: it is not read
+	Field   string `json:"field,omitempty"`  // absent: it gives none
+	Screens bool   `json:"screens,omitzero"` // without a field, it is read for whether a row counts
 	Ignored bool   `json:"ignored,omitzero"` // as the sender asked: it holds no row back either
 
 	Values []string `json:"values,omitempty"` // a few of its cells, the rarest first

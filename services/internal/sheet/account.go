@@ -23,7 +23,8 @@ type Account struct {
 // Heading is a column of the file.
 type Heading struct {
 	Name    string // "": it has none, and no option can name it
-	Field   string // "": it is not read
+	Field   string // "": it gives none
+	Screens bool   // without a field, it is read for whether a row counts
 	Ignored bool   // by the sender
 }
 
@@ -43,16 +44,30 @@ func (f *File) Account() Account {
 	a := Account{Texts: f.meaning.texts}
 	if l := f.meaning.shown; l != nil {
 		for i, field := range f.meaning.fieldsOf(l) {
-			if a.Columns = append(a.Columns, Heading{l.head[i], field, f.meaning.isIgnored(l.head[i])}); slices.Contains(l.unnamed, i) {
+			if a.Columns = append(a.Columns, f.meaning.headingOf(l.head[i], field)); slices.Contains(l.unnamed, i) {
 				a.Columns[i].Name = ""
 			}
 		}
 		return a
 	}
 	for _, name := range f.summary.Ignored {
-		a.Columns = append(a.Columns, Heading{Name: name, Ignored: f.meaning.isIgnored(name)})
+		a.Columns = append(a.Columns, f.meaning.headingOf(name, ""))
 	}
 	return a
+}
+
+func (m *meaning) headingOf(name, field string) Heading {
+	screens := field == "" && (m.screened[clip(name)] || m.statusColumn(name).screens)
+	return Heading{Name: name, Field: field, Screens: screens, Ignored: m.isIgnored(name)}
+}
+
+// screen is what a cell makes of its row, and notes a column that holds one back.
+func (m *meaning) screen(c *statusColumn, cell string, values []string) *Reject {
+	bad := c.reject(cell, values)
+	if bad != nil && c.header != "" && len(m.screened) < maxColumns {
+		m.screened[c.header] = true
+	}
+	return bad
 }
 
 // HeaderError refuses a list for its columns. Options may settle that.
@@ -208,7 +223,7 @@ func (t *tableRows) weighCell(c *statusColumn, cell string) *Reject {
 		m.account(named(), true)
 		return c.reject("", t.values)
 	}
-	bad := c.reject(cell, t.values)
+	bad := m.screen(c, cell, t.values)
 	if bad != nil && !bad.Omitted && !isDitto(clean(cell)) {
 		m.account(named(), false)
 	}

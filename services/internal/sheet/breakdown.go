@@ -154,7 +154,7 @@ func (b *breakdown) note(s *Summary) {
 		varied := len(t.groups) > maxGroupsNamed && 2*apart > b.rows
 		routine := t.filled == b.rows && !slices.ContainsFunc(t.groups, func(g group) bool { return !routineValue.MatchString(g.value) })
 		switch h := spaced(t.name); {
-		case t.filled == 0 || routine:
+		case t.filled == 0 || routine || b.isAnswered(t):
 			continue
 		case aboutRow.MatchString(h), apart > 0 && channelHeader.MatchString(h), t.name == "": // no other note names a column without a header
 		case apart == 0 && (channelHeader.MatchString(h) || b.meaning.isList() || !b.meaning.isRoutine(t.name, t.groups[0].value)):
@@ -183,6 +183,14 @@ func (b *breakdown) note(s *Summary) {
 		s.Unread = true
 		s.warn("columns_constant", "columns that are not read say the same of all rows: %s", strings.Join(constant[:min(len(constant), maxColumnsNamed)], ", "))
 	}
+}
+
+// isAnswered reports whether a column asks if a row counts, and has a bare yes or no in the rows that were taken.
+func (b *breakdown) isAnswered(t *tally) bool {
+	c := b.meaning.statusColumn(t.name)
+	return c.screens && c.cause == "" && len(t.groups) < maxSeen && !slices.ContainsFunc(t.groups, func(g group) bool {
+		return !slices.Contains([]string{"是", "否", "y", "n", "yes", "no", "true", "false"}, spaced(g.value)) || c.verdictOf(g.value) != counts
+	})
 }
 
 // apart is how many of the rows do not have the column's commonest value, which may be none.

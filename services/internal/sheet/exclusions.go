@@ -187,6 +187,7 @@ type statusColumn struct {
 	label   label
 	words   map[string]string         // that its digits stand for
 	weigh   func(cell string) verdict // of a cell that is not empty; nil: it says nothing
+	screens bool                      // its header asks whether a row counts
 	cause   string                    // it speaks of rows with this reason alone: 是否密接
 	reason  int                       // the place of that among a row's values
 	ticked  sense                     // what a yes in it says
@@ -268,10 +269,12 @@ func (m *meaning) statusColumn(header string) *statusColumn {
 	}
 	c.ticked.longer = c.reason >= 0 && prolongs(bare)
 	isQuestion := asks.MatchString(h)
-	switch excludes := e.text(bare) != counts; {
-	case c.cause != "" || e.question.MatchString(h):
+	excludes, confirms, orders := e.text(bare) != counts, c.cause != "" || e.question.MatchString(h), c.reason >= 0 && ordered.MatchString(h)
+	c.screens = confirms || orders || excludes && (isQuestion || explains.MatchString(h))
+	switch {
+	case confirms:
 		c.weigh = func(cell string) verdict { return e.answer(cell, false, isQuestion && c.cause == "") }
-	case c.reason >= 0 && ordered.MatchString(h): // no may also mean "not yet"
+	case orders: // no may also mean "not yet"
 		c.weigh = func(cell string) verdict { return min(e.answer(cell, false, false), inDoubt) }
 	case excludes && explains.MatchString(h) && !isQuestion:
 		c.weigh = func(cell string) verdict {

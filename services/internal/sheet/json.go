@@ -362,7 +362,7 @@ func (o *objects) excluded() (bad *Reject) {
 		if o.statuses[f.name] == nil {
 			o.statuses[f.name] = o.meaning.statusColumn(f.name)
 		}
-		bad = firmer(bad, o.statuses[f.name].reject(f.cell, o.values))
+		bad = firmer(bad, o.meaning.screen(o.statuses[f.name], f.cell, o.values))
 		if number >= 0 && !strings.EqualFold(f.cell, o.values[number]) && isResident(f.cell) && !o.meaning.isSettled(f.name) {
 			bad = firmer(bad, secondNumber(f.String()))
 		}

@@ -145,14 +145,15 @@ type meaning struct {
 	cells         map[string]bool // HEADER=CELL, of those that the sender has ignored
 
 	// For the Account:
-	shown *layout
-	texts []Text
-	sheet string // that is being read
-	line  int
+	shown    *layout
+	texts    []Text
+	screened map[string]bool // headers of the columns that have held a row back
+	sheet    string          // that is being read
+	line     int
 }
 
 func newMeaning(k *Kind, columns map[string]string) (*meaning, error) {
-	m := &meaning{kind: k, words: map[string]int{}, standIns: map[string]int{}, saved: map[string]bool{}, fixed: make([]string, len(k.columns)), given: make([]string, len(k.columns))}
+	m := &meaning{kind: k, words: map[string]int{}, standIns: map[string]int{}, saved: map[string]bool{}, screened: map[string]bool{}, fixed: make([]string, len(k.columns)), given: make([]string, len(k.columns))}
 	for i := range k.columns {
 		c := &k.columns[i]
 		if c.field != dropped {

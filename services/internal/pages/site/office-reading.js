@@ -59,7 +59,7 @@ function showReading(file) {
   ui.put($("reading"), part("fileColumns", "columnsHint", columns, [
     column("", "fileColumn", (c) => c.name || ui.t("unnamedColumn", c.number)),
     column("", "columnValues", (c) => c.values && (c.field ? c.values[0] : dotted(...c.values, c.more && "…"))),
-    column("", "columnRead", (c) => c.field ? word("listFields", c.field.replace(".", "_")) : unread(c.ignored)),
+    column("", "columnRead", (c) => c.field ? word("listFields", c.field.replace(".", "_")) : c.screens ? ui.t("columnScreens") : unread(c.ignored)),
     column("", "columnMeant", (c) => c.name ? meaningChoice(c.name, fields) : ui.t("nameColumn")),
   ]), part("fileTexts", "textsHint", texts, [
     column("", "lineColumn", (t) => t.line ? dotted(t.sheet, ui.t("lineOf", t.line)) : ui.t("besideTable")),

@@ -116,7 +116,7 @@ async function preview() {
   if (asked !== edits) return;
   showReading(file);
   if (file.refusal) return { tone: "bad", text: unsettled(file) };
-  const ignored = file.columns.filter((c) => !c.field && c.name).map((c) => c.name);
+  const ignored = file.columns.filter((c) => !c.field && !c.screens && c.name).map((c) => c.name);
   head.upload = $("file").files.length && file.upload || uploadName(file.rows); // a file has the name that the command gives it
   if (file.mends) { // mended rows go on with their list, which is known by its description
     Object.assign(head, { title: head.title || file.mends.title || "", sender: file.mends.sender, territory: file.mends.territory });
