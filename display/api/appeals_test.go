@@ -416,3 +416,18 @@ func TestNobodyIsFreedOfTheOtherContactOfTheirList(t *testing.T) {
 		})
 	}
 }
+
+func TestAnAppealNamesItsCaseToTheOfficeAlone(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.editionWith("first", p, caseA, caseB)
+	a := g.appealAgainst(p, g.rowOfCase(p, "case B"))
+	for _, path := range []string{"/v1/appeals?division=" + a.Division, "/v1/appeals?person=" + p.String()} {
+		if said := g.told(maker, path, `"evidence":"case B"`, "") + g.told(first, path, `"evidence":"case B"`, ""); strings.Contains(said, "case A") {
+			t.Errorf("%s names the other case: %s", path, said)
+		}
+	}
+	if said := g.told(phoneOf(p), "/v1/appeals?person="+p.String(), a.Appeal, ""); strings.Contains(said, "case B") {
+		t.Errorf("the person is told of the case: %s", said)
+	}
+	g.told(first, "/v1/approvals/"+g.proposeAcceptance(a), `"evidence":"case B"`, "")
+}

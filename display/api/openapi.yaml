@@ -3472,6 +3472,7 @@ components:
             required: [kind]
             properties:
               kind: {type: string, enum: [restriction, test, join]}
+              evidence: {type: string, description: "of the restriction, such as its case; to officers and approvers alone"}
               restriction: {$ref: "#/components/schemas/FactID"}
               reason: {type: string}
               level: {$ref: "#/components/schemas/Level"}

@@ -292,6 +292,11 @@ func (o officePage) explainFile() {
 	choose("管到哪天", "until")
 	o.press("#preview")
 	o.holds("the row is taken with its end", `!previewed.entries[0].bad && Boolean(previewed.entries[0].row.until)`)
+
+	o.previewFile("身份证号,是否排除密接\n" + newResident().number + ",是\n" + newResident().number + ",否\n")
+	o.holds("a column that rules a row out is read", `$("fileColumns").textContent.includes(ui.t("columnScreens")) && !$("fileColumns").textContent.includes(ui.t("columnUnread"))`)
+	o.holds("and not called ignored", `!Array.from(document.querySelectorAll(".notice")).some((n) => n.textContent.includes("是否排除密接"))`)
+	o.look("office-columns")
 }
 
 // refuseFile sends a list from a file. The approver refuses it, and its maker reads why.
@@ -677,6 +682,8 @@ func (o officePage) answerAppeal(d document) {
 	var receipt any
 	o.w.post("unicom-display-2", "/v1/appeals", map[string]any{"document": d.json(), "text": "I was not on that train"}, &receipt)
 	o.view("appeals", "an appeal waits", `$("appeals").textContent.includes("`+d.number[14:]+`")`)
+	o.holds("with the evidence of its restriction", `$("appeals").textContent.includes("Train G1")`)
+	o.look("office-appeals")
 	o.findPerson(d.number, `document.querySelector(".appeal blockquote").textContent === "I was not on that train"`)
 	o.look("office-person")
 	o.decide(".appeal form", "awaits", "the list was wrong")

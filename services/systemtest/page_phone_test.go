@@ -160,6 +160,7 @@ func (b *browser) phone(w *world) {
 	b.look("phone-red")
 	b.phoneConsents()
 	b.phoneAppeals(w)
+	b.phoneAppealsOneContact(w)
 }
 
 func (b *browser) phoneConsents() {
@@ -281,4 +282,29 @@ func (b *browser) phoneAppeals(w *world) {
 	second.holds("a second tab has both people", `people.length === 2 && current().last`)
 	eval[bool](second, `forget().then(() => true)`)
 	b.holds("who is forgotten there is not brought back", `people.length === 1 && refresh().then(() => store.read("people").length === 1)`)
+}
+
+// phoneAppealsOneContact chooses among restrictions of one reason and office, two of which began together.
+func (b *browser) phoneAppealsOneContact(w *world) {
+	d, now := newResident(), time.Now().UTC().Truncate(time.Second)
+	for evidence, ago := range map[string]time.Duration{"Zhang A": 72 * time.Hour, "Zhang B": 24 * time.Hour, "Zhang C": 24 * time.Hour} {
+		w.restrictWith("unicom-display-1", d, map[string]any{"evidence": evidence, "from": now.Add(-ago)})
+	}
+	eval[bool](b, `$("add").click(); true`)
+	b.ask(d, w.slip(d))
+	const free = `$("appealWhich").querySelectorAll("input:enabled")`
+	b.holds("each can be chosen, or all", `($("appeal").open = true, refresh().then(() => `+free+`.length === 4))`)
+	b.holds("no case is named or stored", `!(document.body.innerHTML + JSON.stringify(localStorage)).includes("Zhang")`)
+	for _, left := range []string{"3", "2"} {
+		b.run(free + `[1].click(); await refresh(); await readAppeals(current()); $("appealtext").value = "I was away"; $("appealSend").click()`)
+		b.holds("the others can still be appealed against", `readAppeals(current()).then(() => !$("appeal").hidden && !$("appealSend").disabled && `+free+`.length === `+left+`)`)
+	}
+	b.look("phone-appeal")
+	var got struct {
+		Appeals []struct{ Against []struct{ Evidence string } }
+	}
+	w.get("unicom-display-1", "/v1/appeals?person="+w.person(d), &got)
+	if a := got.Appeals; len(a) != 2 || len(a[0].Against) != 1 || len(a[1].Against) != 1 || a[0].Against[0].Evidence != "Zhang A" {
+		b.t.Errorf("the office sees %+v", a)
+	}
 }

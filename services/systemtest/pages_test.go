@@ -205,9 +205,15 @@ func (w *world) green() document {
 // restrict has an officer propose somebody as a close contact, and an approver approve that.
 func (w *world) restrict(process string, d document) {
 	w.t.Helper()
+	w.restrictWith(process, d, map[string]any{"evidence": "seat beside a case"})
+}
+
+func (w *world) restrictWith(process string, d document, row map[string]any) {
+	w.t.Helper()
 	var receipt any
 	person := w.person(d)
-	w.post(process, "/v1/restrictions", map[string]any{"document": d.json(), "reason": "close_contact", "evidence": "seat beside a case", "source": "520103"}, &receipt)
+	row["document"], row["reason"], row["source"] = d.json(), "close_contact", "520103"
+	w.post(process, "/v1/restrictions", row, &receipt)
 	var waiting struct {
 		Proposals []struct {
 			Proposal string

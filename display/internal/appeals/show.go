@@ -47,6 +47,7 @@ type Target struct {
 	Kind        string `json:"kind"` // restriction, test, join
 	Restriction string `json:"restriction,omitempty"`
 	Reason      string `json:"reason,omitempty"`
+	Evidence    string `json:"evidence,omitempty"` // to an office alone: it may name a case
 	Level       string `json:"level,omitempty"`
 	Source      string `json:"source,omitempty"`
 	From        string `json:"from,omitempty"`
@@ -117,7 +118,7 @@ func Of(snap *office.Snapshot, v *access.Visit, person identity.Person) ([]Answe
 	slices.SortFunc(all, inOrder)
 	out := make([]Answer, len(all))
 	for i, a := range all {
-		if out[i], err = a.show(snap); err != nil {
+		if out[i], err = a.show(snap, core.ByOfficer(v, person)); err != nil {
 			return nil, err
 		}
 		out[i].Person = person.String() // the document that the caller can name
@@ -162,7 +163,7 @@ func queue(snap *office.Snapshot, v *access.Visit, division, after string, onlyC
 	}
 	people := make([]identity.Person, len(open))
 	for i, a := range open {
-		one, err := a.show(snap)
+		one, err := a.show(snap, core.ByOfficer(v, a.person()))
 		if err != nil {
 			return nil, err
 		}
@@ -185,7 +186,7 @@ func (a Appeal) rank() string {
 
 func inOrder(a, b Appeal) int { return strings.Compare(a.rank(), b.rank()) }
 
-func (a Appeal) show(snap *office.Snapshot) (Answer, error) {
+func (a Appeal) show(snap *office.Snapshot, toOffice bool) (Answer, error) {
 	f := a.Fact
 	out := Answer{
 		Appeal: a.ID.String(), Person: a.person().String(), Masked: snap.MaskedOf(a.person()), State: "open", Urgent: a.urgent(),
@@ -204,13 +205,13 @@ func (a Appeal) show(snap *office.Snapshot) (Answer, error) {
 	out.Hours = float64(max(0, until-f.At)/360_000) / 10
 	against, err := a.against(snap)
 	if err == nil {
-		out.Against = targets(snap.StatesOf(a.person()), against)
+		out.Against = targets(snap.StatesOf(a.person()), against, toOffice)
 	}
 	return out, err
 }
 
 // targets takes the states of the appellant's documents, first that which has the appeal.
-func targets(states []*rules.State, against *displaypb.AppealDetailed) []Target {
+func targets(states []*rules.State, against *displaypb.AppealDetailed, toOffice bool) []Target {
 	out, s := []Target{}, states[0]
 	for _, document := range states {
 		for i := range document.Held {
@@ -219,6 +220,9 @@ func targets(states []*rules.State, against *displaypb.AppealDetailed) []Target 
 					Kind: "restriction", Restriction: h.ID.String(), Reason: h.Fact.Cause.String(), Level: colour.Level(h.Fact.Level).String(),
 					Source: h.Fact.Source, From: rest.FormatTime(h.Fact.From),
 				})
+				if toOffice {
+					out[len(out)-1].Evidence = h.Fact.Evidence
+				}
 			}
 		}
 	}

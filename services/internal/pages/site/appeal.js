@@ -13,11 +13,53 @@ const appealable = (p) => [p.last.answer.reasons.some(isRestriction) && "restric
 const appealsOf = (p) => appeals.person === p.person ? appeals.list : [];
 const openAppeals = (p) => appealsOf(p).filter((a) => a.state === "open");
 
-// isAgainst reports whether an appeal is against a reason of the code. A display of 0.2 names no targets, and knows only restrictions.
-function isAgainst(a, r) {
-  const began = (at) => Math.abs(Date.parse(at) - Date.parse(r.since)) < 1000;
-  return !a.against ? isRestriction(r) : a.against.some((t) => t.kind === "test" ?
-    began(t.sampled_at) && r.code.includes(t.reason || "positive") : began(t.from) && t.source === r.source && t.reason === r.code);
+const beganAt = (r, at) => Math.abs(Date.parse(at) - Date.parse(r.since)) < 1000;
+const isReasonOf = (t, r) => beganAt(r, t.from) && t.source === r.source && t.reason === r.code;
+const groundsOf = (p) => p.last.answer.reasons.filter((r) => isRestriction(r) || isFinding(r));
+
+// isAgainst reports whether an appeal is against a reason of the code, and all that look like it: contacts of one day do.
+// A display of 0.2 names no targets, and knows only restrictions.
+function isAgainst(a, r, reasons) {
+  if (!a.against) return isRestriction(r);
+  const rows = a.against.filter((t) => isReasonOf(t, r));
+  return rows.length ? rows.length >= reasons.filter((like) => isReasonOf(rows[0], like)).length :
+    a.against.some((t) => t.kind === "test" && beganAt(r, t.sampled_at) && r.code.includes(t.reason || "positive"));
+}
+
+// Restrictions to choose from. They are read while the form is open, once for each state of the code's reasons.
+let choice = { rows: [] };
+const chosenRow = () => ($("appealWhich").querySelector(":checked") || {}).value;
+
+async function readChoice(p) {
+  const grounds = groundsOf(p), state = JSON.stringify([p.person, grounds]);
+  if (!$("appeal").open || choice.state === state) return;
+  const entries = grounds.length > 1 ? (await readAbout("/v1/record", p.person)).entries : [];
+  const rows = entries.map((e) => e.restriction).filter((r) => r && r.state === "in_force");
+  if (p !== current()) return;
+  choice = { person: p.person, state, rows: rows.sort((a, b) => Date.parse(a.from) - Date.parse(b.from)) };
+  showChoice(p);
+}
+
+// showChoice names a restriction by its beginning, office and reason, never by its evidence, which may name a case.
+// If the chosen one has gone, nothing is chosen: the appeal does not become one against all.
+function showChoice(p) {
+  const box = $("appealWhich"), chosen = box.person === p.person ? chosenRow() : "", grounds = groundsOf(p), options = [["", T().appealAll]];
+  for (const row of choice.person === p.person ? choice.rows : []) {
+    const like = grounds.filter((r) => isReasonOf(row, r)), r = like.find((one) => one.until === (row.shortened_to || row.until)) || like[0];
+    const made = openAppeals(p).some((a) => (a.against || []).some((t) => t.restriction === row.id));
+    if (!r) continue;
+    const words = [r.text, !r.text.includes(dated(row.from)) && dated(row.from), placeOf(row.source), made && T().appealMade];
+    options.push([row.id, options.length + ". " + words.filter(Boolean).join(" · "), made]);
+  }
+  const drawn = p.person + lang + options;
+  if (box.drawn === drawn) return;
+  Object.assign(box, { drawn, person: p.person, hidden: options.length < 2 && chosen === "" });
+  box.setAttribute("aria-label", spoken(T().appealWhich));
+  fill(box, options.map(([value, text, disabled]) => {
+    const line = element("label", spoken(text), { class: "field" });
+    line.prepend(Object.assign(element("input", ""), { type: "radio", name: "restriction", value, disabled, required: true, defaultChecked: !value, checked: value === chosen }));
+    return line;
+  }));
 }
 
 // readAppeals costs a green code no request, unless the person is new on the phone or it remembers an appeal: its answer may be why it is green.
@@ -35,6 +77,7 @@ async function readAppeals(p) {
     keep();
   }
   showAppeal(p);
+  await readChoice(p);
 }
 
 // An answer has its day: it may be about an earlier restriction than today's.
@@ -59,12 +102,17 @@ function showAppeal(p) {
   const now = time.now(), when = (a) => a.state === "open" ? now : Date.parse(a.answered_at);
   const shown = appealsOf(p).slice().sort((a, b) => when(b) - when(a)).filter((a, i, all) => when(all[0]) - when(a) < ANSWER_SHOWN);
   fill($("appealed"), shown.map((a) => element("p", appealLine(a))));
-  $("appeal").hidden = p.last.answer.reasons.filter((r) => isRestriction(r) || isFinding(r)).every((r) => open.some((a) => isAgainst(a, r)));
+  $("appeal").hidden = groundsOf(p).every((r, i, all) => open.some((a) => isAgainst(a, r, all)));
+  showChoice(p);
   if ($("appeal").hidden) fill($("appealfault"), []);
 }
 
 $("testing").ontoggle = () => showAppeal(current());
-$("appealform").onsubmit = submitWith($("appealSend"), () => ({ path: "/v1/appeals", body: { text: $("appealtext").value, urgent: $("appealUrgent").checked || undefined } }));
+$("appeal").ontoggle = () => readChoice(current()).catch(() => { /* the next refresh tries again */ });
+$("appealform").onsubmit = submitWith($("appealSend"), () => ({
+  path: "/v1/appeals",
+  body: { restriction: chosenRow() || undefined, text: $("appealtext").value, urgent: $("appealUrgent").checked || undefined },
+}));
 
 if (current() && current().last) {
   showAppeal(current());

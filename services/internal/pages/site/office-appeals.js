@@ -1,8 +1,8 @@
 // Appeals that wait for an answer. One is answered in its person's record, beside all that is known.
 "use strict";
 
-const appealedAgainst = (a) => dotted(...(a.against || []).map((target) =>
-  target.kind === "restriction" ? reasonWord(target.reason) : [word("appealTargets", target.kind), target.tube].join(" ")));
+const appealedAgainst = (a) => (a.against || []).map((target) => ui.el("div", {}, target.kind === "restriction" ?
+  dotted(reasonWord(target.reason), target.evidence, ui.when(target.from)) : [word("appealTargets", target.kind), target.tube].join(" ")));
 
 // waitingAnswers are the proposals that answer appeals, by the appeal, among the oldest 500. Without an answer there are none.
 async function waitingAnswers() {
