@@ -74,3 +74,16 @@ func (g *Guard) Knows(division string) bool {
 func (v *Visit) Knows(division string) bool {
 	return !v.Enforced() || v.door.guard.Knows(division) || !v.door.guard.cfg.Grants.complete()
 }
+
+// divisionInID matches the code of a county or township. Six digits that begin with no province
+// of GB/T 2260, such as the postal code 550001, are none.
+var divisionInID = regexp.MustCompile(`^(1[1-5]|2[1-3]|3[1-7]|4[1-6]|5[0-4]|6[1-5]|71|8[12])\d{4}(\d{3}){0,2}\b`)
+
+// CountyInID is the county that the id of a site or another unit begins with, as in 520103-01
+// and 520103001000-01; "": none.
+func CountyInID(id string) string {
+	if !divisionInID.MatchString(id) {
+		return ""
+	}
+	return id[:6]
+}

@@ -77,6 +77,7 @@ func TestACountysOperatorKeepsToItsTerritory(t *testing.T) {
 	}{
 		"its own county":         {wish("x", "officer", "520103"), ""},
 		"a site of its own":      {of("booth", "520103-07"), ""},
+		"one of its townships":   {of("booth", "520102001000-07"), problem.ScopeForbidden},
 		"another county's site":  {of("booth", "520102-07"), problem.ScopeForbidden},
 		"another county's group": {of("group", "School-1"), problem.ScopeForbidden},
 		"that unit as a name":    {wish("school-1", "group", "520103"), problem.ScopeForbidden},

@@ -95,7 +95,7 @@ func (g *Grants) mayGiveLocally(r *record, by *Caller, now time.Time) error {
 	case r.unit() == "":
 		return nil
 	}
-	if code := divisionInUnit.FindString(r.Unit); strings.HasPrefix(code, by.Division[:2]) && !covers(by.Division, code) && !strings.HasPrefix(by.Division, territory(code)) {
+	if code := CountyInID(r.Unit); strings.HasPrefix(code, by.Division[:2]) && !covers(by.Division, code) && !strings.HasPrefix(by.Division, territory(code)) {
 		return refuse("unit_beyond", "the unit "+r.Unit+" begins with a division outside your territory")
 	}
 	same := slices.DeleteFunc(g.named(""), func(e *entry) bool { return !strings.EqualFold(e.terms().unit(), r.unit()) })
@@ -128,9 +128,6 @@ func (g *Grants) lastHolders(among []*entry, now time.Time) (last []*record) {
 	}
 	return last
 }
-
-// divisionInUnit finds the division that a unit's id begins with, as in 520103-01.
-var divisionInUnit = regexp.MustCompile(`^[0-9]{6}\b`)
 
 // unit is the one that a grant acts for. A group that names none goes by its principal.
 func (r *record) unit() string {

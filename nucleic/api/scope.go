@@ -3,7 +3,6 @@ package api
 import (
 	"bytes"
 	"cmp"
-	"regexp"
 	"slices"
 
 	"qianma/cluster/access"
@@ -20,14 +19,10 @@ func enforced(v *access.Visit) bool { return v.Waits() || v.ByRule() }
 // nameOf is the caller as facts name a proven person.
 func nameOf(v *access.Visit) []byte { return []byte(access.Proven + v.Caller.Principal) }
 
-// countyInID finds the county that a site's id begins with, as in 520103-01. Six digits that
-// begin with no province of GB/T 2260, such as the postal code 550001, are none.
-var countyInID = regexp.MustCompile(`^(1[1-5]|2[1-3]|3[1-7]|4[1-6]|5[0-4]|6[1-5]|71|8[12])[0-9]{4}\b`)
-
 // officeOf is the division of a site; "": it has none, and is the province's.
 func (q *query) officeOf(site []byte) string {
 	opened, _ := rules.ReadSite(q.view(q.api.shardOf(site)), site)
-	return narrowed(string(opened.Division), string(countyInID.Find(site)))
+	return narrowed(string(opened.Division), access.CountyInID(string(site)))
 }
 
 // countyOf is the office that is told of a swab: that of its site, else its own.

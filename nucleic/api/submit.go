@@ -96,7 +96,7 @@ func (s *space) place(unit, division string, operator *string) *problem.Problem 
 // begins with another county of its province.
 func (s *space) placeAtSite(site, division string, operator *string) *problem.Problem {
 	if v := s.visit; !v.Covers("") && v.Caller.Unit == "" {
-		if county := countyInID.FindString(site); strings.HasPrefix(county, v.Home()[:2]) && !access.Above(county, v.Home()) {
+		if county := access.CountyInID(site); strings.HasPrefix(county, v.Home()[:2]) && !access.Above(county, v.Home()) {
 			if bad := v.Over(county); bad != nil {
 				return bad
 			}

@@ -3,7 +3,6 @@ package desk
 import (
 	"fmt"
 	"net/http"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -45,9 +44,6 @@ func (d *Desk) list(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
 
-// countyOfUnit finds the county that a unit's id begins with, as in 520103-01.
-var countyOfUnit = regexp.MustCompile(`^[0-9]{6}\b`)
-
 func (d *Desk) grant(w http.ResponseWriter, r *http.Request) error {
 	var in access.Wish
 	if err := web.ReadJSON(r, &in); err != nil {
@@ -61,7 +57,7 @@ func (d *Desk) grant(w http.ResponseWriter, r *http.Request) error {
 		return problem.New(problem.Invalid, "the province has no prefecture or county with this code",
 			"correct it; for a new county or zone add --new-division, or send new_division: true").With("cause", "territory_unknown")
 	}
-	if !in.NewDivision && !web.Visit(r).Knows(countyOfUnit.FindString(strings.TrimSpace(in.Unit))) {
+	if !in.NewDivision && !web.Visit(r).Knows(access.CountyInID(strings.TrimSpace(in.Unit))) {
 		return problem.New(problem.Invalid, "the unit's id begins with a code that no prefecture or county of the province has",
 			"correct it; for a new county or zone add --new-division, or send new_division: true").With("cause", "unit_unknown")
 	}

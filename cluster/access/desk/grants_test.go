@@ -66,7 +66,7 @@ func TestAnUnknownDivisionIsNotGranted(t *testing.T) {
 		grant("wang", unknown, "", http.StatusUnprocessableEntity)
 	}
 	for unit, want := range map[string]int{`"520199-01"`: http.StatusUnprocessableEntity, `"520199-01", "new_division": true`: http.StatusOK,
-		`"520103-01"`: http.StatusOK, `"550001-01"`: http.StatusOK, `"5201990001"`: http.StatusOK, `"gym-7"`: http.StatusOK} {
+		`"520103-01"`: http.StatusOK, `"550001-01"`: http.StatusOK, `"5201990001"`: http.StatusOK, `"520199001-01"`: http.StatusUnprocessableEntity, `"gym-7"`: http.StatusOK} {
 		if got := r.post("/v1/access/grants", `{"principal": "gym", "roles": ["booth"], "unit": `+unit+`}`); got != want {
 			t.Errorf("a booth at %s: %d, want %d", unit, got, want)
 		}
