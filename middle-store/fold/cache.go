@@ -30,7 +30,8 @@ type bucket struct {
 type cached struct {
 	check   uint64 // tells tubes with one subject apart; 0: the entry is free
 	read    uint64 // the version at which its rows were read
-	opened  int64
+	opened  uint32 // the span
+	shared  byte   // see sharedAs
 	verdict nucleicpb.Verdict
 	subject uint32
 	box     uint32 // the subject of the tube's box; its own where it rests on none

@@ -47,8 +47,8 @@ var seed = maphash.MakeSeed()
 func (f *Folder) Forget() { f.spans = nil }
 
 // swabbed adds the row of a span, unless it was just added.
-func (f *Folder) swabbed(w Writer, tube []byte, sampledAt int64) {
-	f.key = swabbedKey(f.key[:0], tube, sampledAt)
+func (f *Folder) swabbed(w Writer, m *nucleicpb.Registered) {
+	f.key = swabbedKey(f.key[:0], m)
 	if f.spans == nil {
 		f.spans = new([recentSpans]uint64)
 	}
@@ -110,7 +110,7 @@ func (f *Folder) registered(w Writer, m *nucleicpb.Registered) error {
 	}
 	f.key = registeredKey(f.key[:0], m.Person, m.SampledAt, m.Rev(), byte(m.Pool), m.Tube)
 	w.Set(f.key, nil)
-	f.swabbed(w, m.Tube, m.SampledAt)
+	f.swabbed(w, m)
 	f.recalled(w, m.Tube, m.Recalls)
 	return nil
 }

@@ -520,7 +520,41 @@ func dumbTest(facts []nucleicpb.Fact, bindings []nucleicpb.Registered, b nucleic
 			received = at
 		}
 	}
-	return nucleicpb.Test{Tube: b.Tube, Pool: b.Pool, SampledAt: b.SampledAt, ReceivedAt: received, TestedAt: v.TestedAt, ReportedAt: v.ReportedAt, Outcome: v.Outcome}
+	test := nucleicpb.Test{Tube: b.Tube, Pool: b.Pool, SampledAt: b.SampledAt, ReceivedAt: received, TestedAt: v.TestedAt, ReportedAt: v.ReportedAt, Outcome: v.Outcome}
+	test.Pool = dumbPool(facts, bindings, b, test.Counts())
+	return test
+}
+
+// dumbPool makes a finding single if a row of its person says so, and a negative a pool's if a
+// row says so whose like is not void, or swabs were given to two people.
+func dumbPool(facts []nucleicpb.Fact, bindings []nucleicpb.Registered, b nucleicpb.Registered, outcome nucleicpb.Outcome) nucleicpb.Pool {
+	beside := func(o nucleicpb.Registered, own ...int64) bool {
+		uses := dumbUses(facts, bindings, b.Tube, append(own, b.SampledAt)...)
+		return bytes.Equal(o.Tube, b.Tube) && !isVoid(facts, &o) && nucleicpb.UseAt(uses, o.SampledAt) == nucleicpb.UseAt(uses, b.SampledAt)
+	}
+	pool, given := b.Pool, map[string]bool{}
+	for _, o := range bindings {
+		if outcome.Gravity() >= nucleicpb.OutcomeConflict.Gravity() && o.Pool.Single() && bytes.Equal(o.Person, b.Person) && beside(o, o.SampledAt) {
+			return o.Pool
+		}
+		if beside(o) && !slices.ContainsFunc(bindings, func(v nucleicpb.Registered) bool {
+			return bytes.Equal(v.Tube, o.Tube) && v.SampledAt == o.SampledAt && v.Pool == o.Pool && isVoid(facts, &v)
+		}) {
+			pool = max(pool, o.Pool)
+		}
+	}
+	for _, f := range facts {
+		if o, ok := f.Corrected.Bound(); ok && beside(o) {
+			given[string(o.Person)] = true
+		}
+	}
+	switch {
+	case outcome != nucleicpb.OutcomeNegative || !b.Pool.Single():
+		return b.Pool
+	case len(given) > 1:
+		return max(pool, nucleicpb.PoolFive)
+	}
+	return pool
 }
 
 // TestComparerKeepsItsPromises runs Pebble's own checks.

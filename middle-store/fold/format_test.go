@@ -55,3 +55,15 @@ func TestRowsOfRelease03AreRead(t *testing.T) {
 		t.Errorf("rows x are %q, want %q", index, want)
 	}
 }
+
+func TestASpanKeepsItsPool(t *testing.T) {
+	const row = "t\x0852010017\x05\x00\x53\xb9\xb0\x0a"
+	if _, ok := folded(t, registered(2, 7, noon)).rows[row]; !ok {
+		t.Errorf("a swab of a pool leaves no row %x", row)
+	}
+	stored := folded(t, registered(1, 7, noon, single), resulted(7, 1, nucleicpb.OutcomeNegative, noon+6*hour))
+	stored.Set([]byte(row), nil)
+	if got := ask(stored, 1).Tubes[0]; got.Pool != 10 {
+		t.Errorf("a single negative beside it is %+v", got)
+	}
+}

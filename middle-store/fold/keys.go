@@ -24,7 +24,7 @@ const Layout = 2
 //	't' tube 2 revision outcome lab reported tested received     a result
 //	't' tube 3 at                                                a lab took the tube in
 //	't' tube 4 box                                               the tube is in a box
-//	't' tube 5 span                                              swabs went into the tube within it
+//	't' tube 5 span [pool]                                       swabs went into the tube within it; a single one has no pool
 //	't' tube 6 revision person                                   a registration is void
 //	't' tube 7 revision outcome lab reported tested received status   a result is corrected or withdrawn
 //	't' tube 8 span revision person                              a swab of the span is the person's: it was rebound or recalled
@@ -123,8 +123,12 @@ const span = int64(nucleicpb.Span / time.Millisecond)
 
 func spanOf(sampledAt int64) uint32 { return uint32(min(max(sampledAt/span, 0), math.MaxUint32)) }
 
-func swabbedKey(dst, tube []byte, sampledAt int64) []byte {
-	return binary.BigEndian.AppendUint32(append(nameKey(dst, tagTube, tube), tubeSwabbed), spanOf(sampledAt))
+func swabbedKey(dst []byte, m *nucleicpb.Registered) []byte {
+	dst = binary.BigEndian.AppendUint32(append(nameKey(dst, tagTube, m.Tube), tubeSwabbed), spanOf(m.SampledAt))
+	if m.Pool.Single() {
+		return dst
+	}
+	return append(dst, byte(m.Pool))
 }
 
 func unboundKey(dst, person []byte, revision uint32, tube []byte) []byte {

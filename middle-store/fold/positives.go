@@ -1,6 +1,11 @@
 package fold
 
-import "encoding/binary"
+import (
+	"bytes"
+	"encoding/binary"
+
+	"qianma/nucleic/nucleicpb"
+)
 
 func positiveKey(dst []byte, reportedAt int64, tube []byte) []byte {
 	return append(binary.BigEndian.AppendUint64(append(dst, tagPositive), ordered(reportedAt)), tube...)
@@ -18,4 +23,23 @@ func Positives(walk Walker, afterAt int64, afterTube string, fn func(reportedAt 
 			return
 		}
 	}
+}
+
+// ScannedAgain reports whether a person has two registrations of one revision in a tube, within Apart of a time.
+// A carrier takes only one, and nucleic keeps only one. A void reaches both, though its maker may not have seen the other.
+func ScannedAgain(it Iterator, person, tube []byte, sampledAt int64) bool {
+	prefix, seen := append(personKey(nil, person), personRegistered), map[uint32]bool{}
+	for ok, rows := it.Seek(prefix[:len(prefix)-1]), 0; ok && rows < personRows; ok, rows = it.Next(), rows+1 {
+		key, registered := bytes.CutPrefix(it.Key(), prefix)
+		rest := row(key)
+		at, revision, _ := rest.newest(), rest.uint32(), rest.byte()
+		if !registered || !bytes.Equal(rest, tube) || max(at-sampledAt, sampledAt-at) >= nucleicpb.Apart.Milliseconds() {
+			continue
+		}
+		if seen[revision] {
+			return true
+		}
+		seen[revision] = true
+	}
+	return false
 }

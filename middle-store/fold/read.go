@@ -94,14 +94,15 @@ type person struct {
 
 // swab is a registration that is not void.
 type swab struct {
-	name      name
-	sampledAt int64
-	revision  uint32
-	pool      byte
-	repeat    bool   // another registration of the person stands for it
-	tube      int32  // index of its tube
-	result    uint32 // revision of the result that counts
-	findings  string // of its use
+	name       name
+	sampledAt  int64
+	revision   uint32
+	pool       byte
+	repeat     bool   // another registration of the person stands for it
+	alsoSingle bool   // it or another of the person in its use says single
+	tube       int32  // index of its tube
+	result     uint32 // revision of the result that counts
+	findings   string // of its use
 }
 
 // name is a part of the arena.
@@ -252,7 +253,11 @@ func (r *Reader) dropRepeats(swabs []swab) []swab {
 				continue
 			}
 			uses := r.held.usesFor(&r.tubes[a.tube], a.sampledAt, b.sampledAt)
-			if a.revision != b.revision || nucleicpb.UseAt(uses, a.sampledAt) == nucleicpb.UseAt(uses, b.sampledAt) {
+			oneUse := nucleicpb.UseAt(uses, a.sampledAt) == nucleicpb.UseAt(uses, b.sampledAt)
+			if oneUse && nucleicpb.Pool(min(a.pool, b.pool)).Single() {
+				a.alsoSingle, b.alsoSingle = true, true
+			}
+			if a.revision != b.revision || oneUse {
 				a.repeat, b.repeat = a.repeat || b.before(a), b.repeat || !b.before(a)
 			}
 		}
@@ -311,7 +316,7 @@ func (r *Reader) shown(swabs []swab) int {
 func (r *Reader) addTube(names string, i int, s *swab, by int) {
 	t := &r.tests[i]
 	shown := middlestorepb.Tube{
-		Tube: names[s.name.at:s.name.end], Pool: uint32(s.pool), SampledAt: t.SampledAt,
+		Tube: names[s.name.at:s.name.end], Pool: uint32(t.Pool), SampledAt: t.SampledAt,
 		ReceivedAt: t.ReceivedAt, TestedAt: t.TestedAt, ReportedAt: t.ReportedAt,
 		Revision: s.result, Findings: s.findings,
 	}

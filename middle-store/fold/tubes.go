@@ -11,11 +11,12 @@ import (
 
 // tube is what was read of one tube: ranges of a Reader's tubeRows.
 type tube struct {
-	results, voided, spans, uses, receptions, rests part
+	results, voided, spans, uses, receptions, occupants, rests part
 	// unbound: a registration in it is void, so its uses are not the same for
 	// everybody.
 	unbound bool
 	cut     bool // it has more rows than are looked at
+	shared  byte // of a cached tube, in the place of its occupants
 }
 
 // part is a range of a list.
@@ -33,6 +34,7 @@ type tubeRows struct {
 	spans      []int64              // when swabs went in, each span once, ascending
 	uses       []nucleicpb.Use      // none where unbound
 	receptions []int64              // when labs took the tube in, or a box it was in
+	occupants  []occupant           // that are not void
 
 	voids    []nucleicpb.Corrected // of the tube being read, as are the next five
 	boxes    []byte
@@ -53,7 +55,7 @@ type unbound struct {
 
 func (h *tubeRows) reset() {
 	h.results, h.spans, h.uses, h.receptions = h.results[:0], h.spans[:0], h.uses[:0], h.receptions[:0]
-	h.labs, h.voided = h.labs[:0], h.voided[:0]
+	h.labs, h.voided, h.occupants = h.labs[:0], h.voided[:0], h.occupants[:0]
 }
 
 // readTubes looks each tube that is not cached up once, in key order.
@@ -87,8 +89,8 @@ func (r *Reader) fromCache(s *swab) bool {
 	if !ok {
 		return false
 	}
-	t := tube{uses: from(len(r.held.uses)), rests: from(len(r.rests))}
-	r.held.uses = append(r.held.uses, nucleicpb.Use{Opened: e.opened, Verdict: e.verdict})
+	t := tube{shared: e.shared, uses: from(len(r.held.uses)), rests: from(len(r.rests))}
+	r.held.uses = append(r.held.uses, nucleicpb.Use{Opened: int64(e.opened) * span, Verdict: e.verdict})
 	if r.rests = append(r.rests, e.subject); e.box != e.subject {
 		r.rests = append(r.rests, e.box)
 	}
@@ -105,9 +107,10 @@ func (r *Reader) toCache(text []byte, t *tube) {
 		return
 	}
 	r.prefix = nameKey(r.prefix[:0], tagTube, text)
-	e := cached{check: checkOf(r.prefix), opened: uses[0].Opened, verdict: uses[0].Verdict, subject: rests[0], box: rests[len(rests)-1]}
+	e := cached{check: checkOf(r.prefix), opened: spanOf(uses[0].Opened), verdict: uses[0].Verdict, subject: rests[0], box: rests[len(rests)-1]}
+	e.shared = sharedAs(of(r.held.occupants, t.occupants), uses, 0)
 	if e.verdict.ReceivedAt == 0 {
-		e.verdict.ReceivedAt = firstWithin(of(r.held.receptions, t.receptions), e.opened, math.MaxInt64)
+		e.verdict.ReceivedAt = firstWithin(of(r.held.receptions, t.receptions), uses[0].Opened, math.MaxInt64)
 	}
 	r.Tubes.put(e)
 }
@@ -124,7 +127,7 @@ func (r *Reader) CacheResulted(it Iterator, key []byte) {
 func (r *Reader) readTube(it Iterator, text []byte) tube {
 	h := &r.held
 	t := tube{results: from(len(h.results)), spans: from(len(h.spans)), uses: from(len(h.uses)), receptions: from(len(h.receptions)), rests: from(len(r.rests))}
-	t.voided = from(len(h.voided))
+	t.voided, t.occupants = from(len(h.voided)), from(len(h.occupants))
 	h.voids, h.boxes, h.boxCount, h.gone, h.given = h.voids[:0], h.boxes[:0], 0, h.gone[:0], h.given[:0]
 	r.prefix = nameKey(r.prefix[:0], tagTube, text)
 	n := len(r.prefix)
@@ -137,6 +140,8 @@ func (r *Reader) readTube(it Iterator, text []byte) tube {
 	}
 	t.results.until(len(h.results))
 	t.voided.until(len(h.voided))
+	t.occupants.until(len(h.occupants))
+	h.spans = h.spans[:int(t.spans.at)+len(slices.Compact(h.spans[t.spans.at:]))] // a span has a row for each pool
 	t.spans.until(len(h.spans))
 	if t.unbound = len(h.gone) > 0; t.unbound {
 		r.dropVoid(it, text, &t)
@@ -180,7 +185,10 @@ func (h *tubeRows) take(kind byte, rest row) {
 		h.boxes = append(append(h.boxes, byte(len(rest))), rest...)
 		h.boxCount++
 	case tubeSwabbed:
-		h.spans = append(h.spans, int64(rest.uint32())*span)
+		at, pool := int64(rest.uint32())*span, rest.byte()
+		if h.spans = append(h.spans, at); pool != 0 {
+			h.occupants = append(h.occupants, occupant{at: at, pool: pool})
+		}
 	case tubeUnbound:
 		u := unbound{revision: rest.uint32()} // ascending, so the last row of a person counts
 		copy(u.person[:], rest)
@@ -188,7 +196,9 @@ func (h *tubeRows) take(kind byte, rest row) {
 	case tubeRebound:
 		at, revision := int64(rest.uint32())*span, rest.uint32()
 		if !slices.ContainsFunc(h.gone, func(u unbound) bool { return u.revision >= revision && bytes.Equal(u.person[:], rest) }) {
-			h.given = append(h.given, at)
+			o := occupant{at: at}
+			copy(o.person[:], rest)
+			h.given, h.occupants = append(h.given, at), append(h.occupants, o)
 		}
 	}
 }
@@ -214,7 +224,7 @@ func (r *Reader) dropVoid(it Iterator, text []byte, t *tube) {
 	h := &r.held
 	h.void = h.void[:0]
 	for i := range h.gone {
-		r.readVoid(it, text, &h.gone[i])
+		r.readVoid(it, text, t, &h.gone[i])
 	}
 	live := func(s int64) bool { return !slices.Contains(h.void, s) || slices.Contains(h.given, s) }
 	kept := nucleicpb.DropWrongScans(of(h.spans, t.spans), live, of(h.results, t.results))
@@ -224,7 +234,7 @@ func (r *Reader) dropVoid(it Iterator, text []byte, t *tube) {
 
 // readVoid adds the spans in which a person's swabs in the tube are void and none
 // of them counts.
-func (r *Reader) readVoid(it Iterator, text []byte, u *unbound) {
+func (r *Reader) readVoid(it Iterator, text []byte, t *tube, u *unbound) {
 	h := &r.held
 	var live []int64
 	r.prefix = append(personKey(r.prefix[:0], u.person[:]), personRegistered)
@@ -236,11 +246,12 @@ func (r *Reader) readVoid(it Iterator, text []byte, u *unbound) {
 			continue
 		}
 		rest := row(key[n:])
-		at, revision, _ := nucleicpb.SpanOf(rest.newest()), rest.uint32(), rest.byte()
+		at, revision, pool := nucleicpb.SpanOf(rest.newest()), rest.uint32(), rest.byte()
 		switch {
 		case !bytes.Equal(rest, text):
 		case revision <= u.revision:
 			h.void = append(h.void, at)
+			h.dropOccupant(t, occupant{at: at, pool: pool})
 		default:
 			live = append(live, at)
 		}
@@ -281,7 +292,7 @@ func (r *Reader) test(s *swab) nucleicpb.Test {
 		v = new(nucleicpb.Verdict) // it proves nothing yet
 	}
 	out.ReceivedAt, out.TestedAt, out.ReportedAt, out.Outcome, s.result = v.ReceivedAt, v.TestedAt, v.ReportedAt, v.Outcome, v.Revision
-	s.findings = uses[k].Findings()
+	s.findings, out.Pool = uses[k].Findings(), r.held.poolOf(s, t, uses, k, out.Counts())
 	if out.ReceivedAt == 0 {
 		until := int64(math.MaxInt64)
 		if k+1 < len(uses) {

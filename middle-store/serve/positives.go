@@ -59,7 +59,7 @@ func (s *Server) Swabs(ctx context.Context, raw []byte) ([]byte, error) {
 			err = json.Unmarshal(answer, &swabs)
 		}
 		if err == nil {
-			return swabsResponse(swabs).Append(nil), nil
+			return s.answerSwabs(swabs)
 		}
 		faults = errors.Join(faults, err)
 		s.replica.CompareAndSwap(at, at+1)
@@ -67,12 +67,28 @@ func (s *Server) Swabs(ctx context.Context, raw []byte) ([]byte, error) {
 	return nil, problem.Wrap(faults, problem.Unavailable, "no replica of nucleic says who is in these tubes", "try again in a moment")
 }
 
-func swabsResponse(swabs []nucleicpb.Swab) *middlestorepb.SwabsResponse {
-	out := new(middlestorepb.SwabsResponse)
-	for _, s := range swabs {
-		if len(s.Person) == len(middlestorepb.PersonID{}) {
-			out.Swabs = append(out.Swabs, middlestorepb.Swab{Tube: s.Tube, Person: middlestorepb.PersonID(s.Person), SampledAt: s.SampledAt, Division: s.Division})
+// answerSwabs passes on what nucleic said. A void swab becomes a stray if it was scanned again, and is left out if not.
+func (s *Server) answerSwabs(swabs []nucleicpb.Swab) ([]byte, error) {
+	var out middlestorepb.SwabsResponse
+	for _, m := range swabs {
+		if len(m.Person) != nucleicpb.PersonSize {
+			continue
 		}
+		if m.Void {
+			st, err := s.current()
+			if err != nil {
+				return nil, err
+			}
+			again, err := st.ScannedAgain(m.Person, m.Tube, m.SampledAt)
+			if err != nil {
+				return nil, unreadable(err)
+			}
+			if !again {
+				continue
+			}
+			clear(m.Person)
+		}
+		out.Swabs = append(out.Swabs, middlestorepb.Swab{Tube: m.Tube, Person: middlestorepb.PersonID(m.Person), SampledAt: m.SampledAt, Division: m.Division})
 	}
-	return out
+	return out.Append(nil), nil
 }

@@ -11,7 +11,7 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// nucleic plays replicas that have one person in every tube.
+// nucleic plays replicas that have one person in every tube, and a void one.
 type nucleic struct{}
 
 func (nucleic) Call(_ context.Context, peer, _ string, request []byte) ([]byte, error) {
@@ -19,8 +19,8 @@ func (nucleic) Call(_ context.Context, peer, _ string, request []byte) ([]byte, 
 	if err := json.Unmarshal(request, &tubes); err != nil || peer == "dead" {
 		return nil, errors.New("connection refused")
 	}
-	p := person(1)
-	return json.Marshal([]nucleicpb.Swab{{Tube: tubes[0], Person: p[:], SampledAt: noon, Division: "520103"}})
+	p, void := person(1), person(2)
+	return json.Marshal([]nucleicpb.Swab{{Tube: tubes[0], Person: p[:], SampledAt: noon, Division: "520103"}, {Tube: tubes[0], Person: void[:], SampledAt: noon, Void: true}})
 }
 
 func TestPositivesAndTheirPeopleOverTheWire(t *testing.T) {
@@ -46,5 +46,12 @@ func TestPositivesAndTheirPeopleOverTheWire(t *testing.T) {
 	call(middlestorepb.MethodSwabs, (&middlestorepb.SwabsRequest{Tubes: tubes.Positives}).Append(nil), swabs.Decode)
 	if !slices.Equal(swabs.Swabs, []middlestorepb.Swab{{Tube: "T4", Person: person(1), SampledAt: noon, Division: "520103"}}) {
 		t.Errorf("%+v", swabs)
+	}
+	for scans, void := 1, person(2); scans <= 2; scans++ {
+		h.fold(t, "unicom", "nucleic", (&nucleicpb.Registered{Tube: []byte("T4"), Person: void[:], Pool: nucleicpb.PoolTen, SampledAt: noon + int64(scans)}).AppendFact(nil))
+		call(middlestorepb.MethodSwabs, (&middlestorepb.SwabsRequest{Tubes: tubes.Positives}).Append(nil), swabs.Decode)
+		if len(swabs.Swabs) != scans || scans == 2 && swabs.Swabs[1] != (middlestorepb.Swab{Tube: "T4", SampledAt: noon}) {
+			t.Errorf("after %d scans of a void swab: %+v", scans, swabs)
+		}
 	}
 }

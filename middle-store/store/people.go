@@ -31,3 +31,12 @@ func (s *Store) Positives(afterAt int64, afterTube string, fn func(reportedAt in
 	})
 	return err
 }
+
+// ScannedAgain is fold.ScannedAgain.
+func (s *Store) ScannedAgain(person []byte, tube string, sampledAt int64) (again bool, err error) {
+	_, err = s.read(func(_ *fold.Reader, it *rows) error {
+		again = fold.ScannedAgain(it, person, []byte(tube), sampledAt)
+		return nil
+	})
+	return again, err
+}

@@ -463,12 +463,16 @@ func TestCarriersThatWereCutApart(t *testing.T) {
 	t.Run("an approval meets a withdrawal", func(t *testing.T) {
 		here, there := cut(t)
 		id := here.booth.waits("/v1/corrections", here.void(1))
+		here.booth.atOnce("/v1/registrations", here.swab(2))
 		there.heal(here)
 		there.clock.Advance(2 * time.Minute)
 		there.booth.atOnce("/v1/approvals", m{"proposal": there.booth.waits("/v1/corrections", there.void(1)), "withdraw": true})
 		here.approver.atOnce("/v1/approvals", m{"proposal": id})
 		there.heal(here)
 		there.officer.shows("/v1/approvals", true, id, `"contested"`)
+		if approved, contested := strayCounties(t, here.door), strayCounties(t, there.door); len(approved) != 0 || len(contested) != 1 {
+			t.Errorf("strays in %v where it is approved, and in %v where it is contested", approved, contested)
+		}
 		there.shows("/v1/tubes/TUBE1", true, `"live":false`)
 	})
 }

@@ -82,7 +82,7 @@ var table = map[string]words{
 	rules.TubeSealed:        {"the tube is sealed", "take the next tube; a swab taken before the seal and kept without network is sent with channel offline"},
 	rules.TubeCrowded:       {"more has been recorded of this tube than of any real one", "take another tube, and tell operations its code"},
 	rules.SwabUnclear:       {"this person is in the tube already, swabbed more than an hour from this time; the row was not stored", "if the label was used twice, send the row again once the earlier use has its result; to correct the time, rebind the swab to its own person"},
-	rules.PoolMismatch:      {"the tube is in use for another pool", "send the pool the tube was opened for, or take another tube; to correct the pool of a swab, rebind it to its own person"},
+	rules.PoolMismatch:      {"the tube is in use for another pool", "send the pool the tube was opened for, or take another tube; to correct the pool of a swab, rebind it to its own person, with a pool that holds everybody in the tube"},
 	rules.CountMismatch:     {"the number of swabs counted is not the number of people registered", "find the registration that is missing or too many, then seal; or seal without a count"},
 	rules.BoxFull:           {"the box already holds 1000 tubes", "take the next box"},
 	rules.RegistrationVoid:  {"this registration was voided by a correction", "if the person's swab is in the tube after all, send the row again with revision one higher"},

@@ -27,6 +27,9 @@ func (a *API) Swabs(ctx context.Context, request []byte) ([]byte, error) {
 				swabs = append(swabs, nucleicpb.Swab{Tube: code, Person: m.Person, SampledAt: m.SampledAt, Division: q.countyOf(&m.Registered)})
 			}
 		}
+		for _, m := range t.VoidInPositives() {
+			swabs = append(swabs, nucleicpb.Swab{Tube: code, Person: m.Person, SampledAt: m.SampledAt, Division: q.countyOf(&m), Void: true})
+		}
 		strays := t.Strays
 		if a.enforced {
 			strays = t.StraysAndDoubts

@@ -63,6 +63,8 @@ func (m *Machine) voidRegistration(r machine.Reader, t *tube, c *nucleicpb.Corre
 		return rejected(AlreadyCorrected)
 	case twin != nil && twin.Pool != next.Pool: // only one of the two would count
 		return rejected(PoolMismatch)
+	case rebinds && m.version >= versionAmendments && next.Pool.Cap() < held.Pool.Cap() && t.lacksRoom(r, next, c.Person):
+		return rejected(PoolMismatch)
 	}
 	d := accepted(c.AppendFact(nil))
 	lost := slices.DeleteFunc(swabs, func(s nucleicpb.Registered) bool {
@@ -113,6 +115,16 @@ func (t *tube) twin(r machine.Reader, reg *nucleicpb.Registered) *nucleicpb.Regi
 		}
 	}
 	return nil
+}
+
+// lacksRoom reports whether others fill the pool of a swab that is taken from a person. A positive is
+// exempt: a smaller pool makes it no milder, and takes an approver.
+func (t *tube) lacksRoom(r machine.Reader, reg *nucleicpb.Registered, from []byte) bool {
+	l := lifeOf(r, t, reg.SampledAt)
+	l.work(reg.SampledAt, nil)
+	return !l.graveAt(reg.SampledAt) && reg.Pool.Cap() <= len(slices.DeleteFunc(l.in(nucleicpb.UseAt(l.uses, reg.SampledAt)), func(s nucleicpb.Registered) bool {
+		return bytes.Equal(s.Person, from) || bytes.Equal(s.Person, reg.Person)
+	}))
 }
 
 // reboundAs reports whether the swab that a correction names was rebound with all that it states.

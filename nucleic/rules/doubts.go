@@ -63,13 +63,8 @@ func isFinding(res *nucleicpb.Resulted) bool {
 func (t *Tube) StraysAndDoubts() []nucleicpb.Registered {
 	strays := t.Strays()
 	for _, res := range t.life.reported {
-		if !t.life.inDoubt(&res) {
-			continue
-		}
-		for _, s := range t.otherUse(&res) {
-			if !slices.ContainsFunc(strays, func(o nucleicpb.Registered) bool { return o.SampledAt == s.SampledAt && bytes.Equal(o.Site, s.Site) }) {
-				strays = append(strays, s)
-			}
+		if t.life.inDoubt(&res) {
+			strays = addStrays(strays, t.otherUse(&res))
 		}
 	}
 	return strays

@@ -132,6 +132,9 @@ func (l *life) outcomes() map[swabKey]nucleicpb.Outcome {
 		v := &uses[nucleicpb.UseAt(uses, s.SampledAt)].Verdict
 		test := nucleicpb.Test{SampledAt: s.SampledAt, TestedAt: v.TestedAt, Outcome: v.Outcome}
 		key := swabKey{sampledAt: s.SampledAt, pool: s.Pool}
+		if isGrave(test.Counts()) && slices.ContainsFunc(l.revised, func(o nucleicpb.Registered) bool { return o.Pool.Single() && l.twins(&o, s) }) {
+			key.pool = nucleicpb.PoolSingle // as a middle store reads it
+		}
 		copy(key.person[:], s.Person)
 		out[key] = test.Counts()
 	}

@@ -30,6 +30,7 @@ import (
 //	a proposed id           proposals that nobody has decided, or two in different ways (no value)
 //	y len maker -proposed id
 //	                        proposals by their maker, newest first (no value)
+//	k len tube proposed id  contested proposals of a tube (no value)
 const (
 	tableHead     = 'h'
 	tableMember   = 'm'
@@ -51,6 +52,7 @@ const (
 	tableProposal  = 'q'
 	tableUndecided = 'a'
 	tableByMaker   = 'y'
+	tableContested = 'k'
 )
 
 func plainKey(dst []byte, table byte, id []byte) []byte {

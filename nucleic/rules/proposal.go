@@ -368,6 +368,9 @@ func (p *Proposal) indexKeys() (keys [][]byte) {
 	if state := p.State(p.ProposedAt); state == Waiting || state == Contested {
 		keys = append(keys, timeKey(nil, tableUndecided, p.ProposedAt, p.ID))
 	}
+	if p.State(p.ProposedAt) == Contested {
+		keys = append(keys, appendPlace(pairKey(nil, tableContested, p.Tube, nil), p.ProposedAt, p.ID))
+	}
 	return append(keys, appendPlace(makerPrefix(p.By), -p.ProposedAt, p.ID))
 }
 

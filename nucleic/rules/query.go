@@ -42,8 +42,9 @@ type Tube struct {
 	Conflicts   uint64            // bits, see ConflictNames
 	Uses        []nucleicpb.Use   // the oldest first
 
-	life  *life
-	byUse bool // as it stands on the worklists
+	life      *life
+	contested []nucleicpb.Registered
+	byUse     bool // as it stands on the worklists
 }
 
 // KnownTo reports whether a lab has reported on the tube, or has received it in time to have it.
@@ -123,6 +124,9 @@ func ReadTube(r machine.Reader, code []byte) (*Tube, bool) {
 	l.dropOtherTrips()
 	t.life, t.Receptions = l, l.receptions
 	t.addRecalled(held)
+	if held.sum.found {
+		t.readContested(r)
+	}
 	for _, m := range v.results {
 		if m.Status == nucleicpb.StatusWithdrawn {
 			t.Withdrawals = append(t.Withdrawals, Result{m, v.void(&m)})

@@ -9,16 +9,19 @@ import (
 
 // To keep a swab cheap, a roster holds one for each person, and a middle store does not note who was
 // swabbed in a span. Where that would lose what the uses depend on, the fact recalls the swabs, and both keep them.
+// A single swab recalls itself: the other carrier may hold a row that takes its place, or somebody else in its tube.
 
 // withRecalls completes the fact that was just judged.
 func (m *Machine) withRecalls(r machine.Reader, raw []byte) []byte {
 	switch f := &m.fact; {
 	case f.Kind == nucleicpb.KindCorrected, f.Kind == nucleicpb.KindDecided:
-	case f.Kind != nucleicpb.KindRegistered, !m.tube(r, f.Registered.Tube).mayRecall(r, &f.Registered):
+	case f.Kind != nucleicpb.KindRegistered, !f.Registered.Pool.Single() && !m.tube(r, f.Registered.Tube).mayRecall(r, &f.Registered):
 		return raw
 	}
 	var f nucleicpb.Fact
 	switch kind, _ := f.Decode(raw); {
+	case kind == nucleicpb.KindRegistered && f.Registered.Pool.Single() && len(m.tube(r, f.Tube()).members) == 0: // nothing to read
+		f.Registered.Recalls = nucleicpb.AppendRecalled(nil, f.Registered)
 	case kind == nucleicpb.KindRegistered:
 		f.Registered.Recalls = m.tube(r, f.Tube()).recalls(r, &f)
 	case kind == nucleicpb.KindCorrected && len(f.Corrected.Person) > 0:
@@ -53,8 +56,8 @@ func (t *tube) recalls(r machine.Reader, f *nucleicpb.Fact) (out []byte) {
 		}
 		out = nucleicpb.AppendRecalled(out, loser)
 	}
-	if out == nil && t.awaitsUpgrade(r, &reg) {
-		return nucleicpb.AppendRecalled(nil, reg)
+	if reg.Pool.Single() || out == nil && t.awaitsUpgrade(r, &reg) {
+		return nucleicpb.AppendRecalled(out, reg)
 	}
 	return out
 }
@@ -108,7 +111,7 @@ func (m *Machine) foldRecalls(tx machine.Tx, tube, recalls []byte) {
 	}
 }
 
-// addRecalled adds the swabs that are held nowhere else. Only a correction, a revision or a swab that waited recalls such.
+// addRecalled adds the swabs that are held nowhere else. They matter only beside a correction, a revision or a finding.
 func (l *life) addRecalled(r machine.Reader, t *tube) {
 	if !t.sum.corrected && !t.sum.found && !slices.ContainsFunc(t.members, func(m member) bool { return m.revision > 1 }) {
 		return

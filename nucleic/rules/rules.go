@@ -167,6 +167,8 @@ func (m *Machine) decideRegistered(r machine.Reader, reg *nucleicpb.Registered, 
 			return rejected(RegistrationVoid)
 		case held.revision >= reg.Rev():
 			return m.repeatedSwab(reg, held.revision, held.pool)
+		case held.live() && m.version >= versionAmendments && held.pool.Single() != reg.Pool.Single(): // both would count
+			return rejected(PoolMismatch)
 		case held.live() && m.version >= versionAmendments: // a revision takes its own place
 			others--
 		}

@@ -11,7 +11,7 @@ import (
 // Strays are the swabs whose county has to find out whose a positive or a conflict is: a label may have been
 // scanned by mistake, or used again. They are one of each use that has such a result and only void swabs,
 // one of each earlier use that would have it without the later swabs, one of each use where the clocks leave
-// the choice of two, one of each site where a use has several, and the first if a positive is dated before all.
+// the choice of two, one of each site where a use has several, the first if a positive is dated before all, and the disputed ones.
 func (t *Tube) Strays() (strays []nucleicpb.Registered) {
 	swabs := slices.DeleteFunc(slices.Clone(t.Members), func(m Member) bool { return m.SampledAt == 0 })
 	slices.SortStableFunc(swabs, func(a, b Member) int { return cmp.Compare(a.SampledAt, b.SampledAt) })
@@ -36,7 +36,7 @@ func (t *Tube) Strays() (strays []nucleicpb.Registered) {
 	peopled := false // an earlier use has people
 	for k := range uses {
 		outcome, live := uses[k].Verdict.Outcome, slices.IndexFunc(in[k], func(m Member) bool { return m.Live })
-		if outcome == nucleicpb.OutcomePositive || outcome == nucleicpb.OutcomeConflict {
+		if isGrave(outcome) {
 			first := slices.ContainsFunc(results, func(r nucleicpb.Resulted) bool { // and no mere correction of an earlier use's
 				return r.IsFirst() && nucleicpb.UseOf(uses, &r) == k
 			})
@@ -58,7 +58,7 @@ func (t *Tube) Strays() (strays []nucleicpb.Registered) {
 		}
 		peopled = peopled || live >= 0
 	}
-	return strays
+	return addStrays(strays, t.disputed())
 }
 
 // firstOfEachSite takes the swabs of a use that count.

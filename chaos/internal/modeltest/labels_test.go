@@ -439,7 +439,7 @@ func (t *telling) checkTasks() (fault string) {
 	var swabs []nucleicpb.Swab
 	check(json.Unmarshal(must(t.api.Swabs(context.Background(), []byte(`["TUBE1"]`))), &swabs))
 	for swab, finding := range t.now {
-		named := func(s nucleicpb.Swab) bool { return swab == swabKey(s.Person, s.SampledAt) }
+		named := func(s nucleicpb.Swab) bool { return !s.Void && swab == swabKey(s.Person, s.SampledAt) }
 		if gravityOf(finding) >= gravityOf("conflict") && !slices.ContainsFunc(swabs, named) {
 			return "nucleic does not name a positive's swab, so it gets no task"
 		}

@@ -296,6 +296,8 @@ func (m *Model) VoidSwab(by Hand, n int, p Person, to Rebinding) Answer {
 		return Unspecified
 	case !(by.Is("booth") && by.Unit == t.booth.Unit) && !by.Is("officer", t.booth.Office):
 		return Refused
+	case to.Owner != "" && next.single && !found[0].single && len(m.swabs(t)) > 1 && m.outcome(t.results) < Conflict:
+		return Refused
 	}
 	return m.changeTube(by, t, m.outcome(t.results) == Pending, func() {
 		if m.record(&found[0].voided); to.Owner != "" {

@@ -56,7 +56,7 @@ Object.assign(TEXTS.zh, {
   // Today and tasks.
   positivesToCall: "阳性待联系", poolsToCall: "混管待通知", tasksOverdue: "超时待办", appealsOpen: "待答复申诉",
   waitsForMe: "等我审批", listsWaiting: "待审批名单", ofOpen: (n) => `待办共 ${n} 件`, nOverdue: (n) => `${n} 件已超时`,
-  strayHint: "这个条码可能重复使用或扫错，阳性结果可能无人对应，或算到了另一次使用该条码的人身上。请向采样点和检测机构核实。",
+  strayHint: "这个条码可能重复使用或扫错，阳性结果可能无人对应，或算到了另一次使用该条码的人身上。也可能是单采、混采登记不一致，或更正的审批有分歧。请向采样点和检测机构核实。",
   takenBack: "检测机构撤回或改掉的阳性（14 天内）", swabVoid: "采样已撤销", takenBackTube: "试管", takenBackAt: "撤回时间",
   toCall: "新增阳性和阳性混管", nobodyToCall: "没有需要联系的人", positivesAppear: "检测机构上报阳性后，几秒内出现在这里。",
   tubeOf: (tube, at) => `试管 ${tube}，${at} 采样`, poolState: (p) => `同管 ${p.people} 人，已通知 ${p.called} 人，已单采 ${p.retested} 人`,
@@ -372,7 +372,7 @@ Object.assign(TEXTS.en, {
   // Today and tasks.
   positivesToCall: "Positives to call", poolsToCall: "Pool members to call", tasksOverdue: "Overdue tasks", appealsOpen: "Appeals to answer",
   waitsForMe: "Waiting for me", listsWaiting: "Lists awaiting approval", ofOpen: (n) => `of ${n} open`, nOverdue: (n) => `${n} overdue`,
-  strayHint: "This label may have been used again or scanned by mistake, so its positive may reach nobody, or the people of another use. Ask the site and the lab.",
+  strayHint: "This label may have been used again or scanned by mistake, so its positive may reach nobody, or the people of another use. Or its rows disagree on the pool, or a correction of it is contested. Ask the site and the lab.",
   takenBack: "Positives that labs took back (14 days)", swabVoid: "Void", takenBackTube: "Tube", takenBackAt: "Taken back",
   toCall: "New positives and pools", nobodyToCall: "Nobody has to be called", positivesAppear: "A positive appears here within seconds of the lab's report.",
   tubeOf: (tube, at) => `tube ${tube} sampled ${at}`, poolState: (p) => `${p.people} in the pool, ${p.called} called, ${p.retested} retested`,

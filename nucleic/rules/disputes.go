@@ -1,0 +1,96 @@
+package rules
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+
+	"qianma/cluster/machine"
+	"qianma/nucleic/nucleicpb"
+)
+
+// Carriers that are cut apart take rows and decisions that one alone would have refused. Where those
+// bear on a positive, its county is told.
+
+func isGrave(o nucleicpb.Outcome) bool {
+	return o == nucleicpb.OutcomePositive || o == nucleicpb.OutcomeConflict
+}
+
+// twins reports whether two rows are of one person in one use.
+func (l *life) twins(a, b *nucleicpb.Registered) bool {
+	return bytes.Equal(a.Person, b.Person) && l.useAround(a.SampledAt) == l.useAround(b.SampledAt)
+}
+
+func (l *life) graveAt(at int64) bool {
+	return len(l.uses) > 0 && isGrave(l.uses[l.useAround(at)].Verdict.Outcome)
+}
+
+// disputed are the swabs of positives and conflicts that say single beside a pool or somebody else, that a
+// revision may have taken out of their use, or whose proposal is contested.
+func (t *Tube) disputed() []nucleicpb.Registered {
+	l, out := t.life, slices.Clone(t.contested)
+	rows := slices.DeleteFunc(slices.Concat(l.swabs, l.revised), func(s nucleicpb.Registered) bool { return !l.graveAt(s.SampledAt) })
+	for _, s := range rows {
+		stays := func(o nucleicpb.Registered) bool { return l.twins(&s, &o) }
+		shares := func(o nucleicpb.Registered) bool {
+			return l.useAround(o.SampledAt) == l.useAround(s.SampledAt) && (!o.Pool.Single() || !bytes.Equal(o.Person, s.Person))
+		}
+		if !slices.ContainsFunc(l.swabs, stays) || s.Pool.Single() && slices.ContainsFunc(l.swabs, shares) {
+			out = append(out, s)
+		}
+	}
+	for _, blind := range l.blindRevisions() {
+		if i := slices.IndexFunc(rows, func(s nucleicpb.Registered) bool { return !apart(s.SampledAt, blind.SampledAt) }); i >= 0 {
+			out = append(out, rows[i])
+		}
+	}
+	return out
+}
+
+// blindRevisions have no positive, and revise no swab that is held. The other carrier may have had that one, in a positive pool.
+func (l *life) blindRevisions() []nucleicpb.Registered {
+	all := slices.Concat(l.swabs, l.revised, l.unbound)
+	return slices.DeleteFunc(slices.Clone(all), func(s nucleicpb.Registered) bool {
+		first := func(o nucleicpb.Registered) bool { return bytes.Equal(o.Person, s.Person) && o.Rev() == 1 }
+		positive := func(o nucleicpb.Registered) bool { return l.twins(&s, &o) && l.graveAt(o.SampledAt) }
+		return s.Rev() == 1 || slices.ContainsFunc(all, first) || slices.ContainsFunc(l.swabs, positive)
+	})
+}
+
+// VoidInPositives has a void swab of each person who is no longer in a use with a positive or a conflict.
+func (t *Tube) VoidInPositives() (out []nucleicpb.Registered) {
+	l := t.life
+	for _, s := range l.unbound {
+		twin := func(o nucleicpb.Registered) bool { return l.twins(&s, &o) }
+		if l.graveAt(s.SampledAt) && !slices.ContainsFunc(l.swabs, twin) && !slices.ContainsFunc(out, twin) {
+			out = append(out, s)
+		}
+	}
+	return out
+}
+
+// readContested notes a swab for each site that a contested proposal concerns.
+func (t *Tube) readContested(r machine.Reader) {
+	prefix := pairKey(nil, tableContested, t.Code, nil)
+	for _, e := range (Range{prefix, prefix, after(prefix)}).List(r, nil, MaxTubeFacts) {
+		effects := readProposal(r, e.Tube).Effects()
+		var concerned []Member
+		for _, m := range t.Members {
+			if m.SampledAt != 0 && slices.ContainsFunc(effects, func(e Effect) bool { return e.Person == [personSize]byte{} || bytes.Equal(e.Person[:], m.Person) }) {
+				concerned = append(concerned, Member{Registered: m.Registered, Live: true})
+			}
+		}
+		slices.SortStableFunc(concerned, func(a, b Member) int { return cmp.Compare(b.SampledAt, a.SampledAt) })
+		t.contested = append(t.contested, firstOfEachSite(concerned)...)
+	}
+}
+
+// addStrays adds the swabs that make a task of their own.
+func addStrays(strays, more []nucleicpb.Registered) []nucleicpb.Registered {
+	for _, s := range more {
+		if !slices.ContainsFunc(strays, func(o nucleicpb.Registered) bool { return o.SampledAt == s.SampledAt && bytes.Equal(o.Site, s.Site) }) {
+			strays = append(strays, s)
+		}
+	}
+	return strays
+}
