@@ -101,6 +101,9 @@ func (g *Grants) Grant(w Wish, by *Caller, now time.Time) (line, id, code string
 	if old := g.byID[id].terms(); old != nil && !old.sameTerms(&r) {
 		return "", "", "", problem.New(problem.Conflict, "the one-time code is that of another grant", "leave it out: the answer has one").With("cause", "code_unusable")
 	}
+	if e := g.byID[id]; e.terms() != nil && !slices.Contains([]string{Waiting, Granted}, g.ownState(e, now)) {
+		return "", "", "", problem.New(problem.Conflict, "the one-time code is that of a grant which is "+g.ownState(e, now)+"; nothing was granted", "leave it out: the answer has one").With("cause", "code_unusable")
+	}
 	now = g.afterRevocation(r.Subject, now)
 	if g.waits(&r, by, now) {
 		line, err = g.sign(r, r.Subject, now, now.Add(requestLasts))
@@ -111,7 +114,15 @@ func (g *Grants) Grant(w Wish, by *Caller, now time.Time) (line, id, code string
 }
 
 func (r *record) sameTerms(o *record) bool {
-	return r.Subject == o.Subject && r.roles() == o.roles() && r.Division == o.Division && r.Unit == o.Unit && r.Code == o.Code && slices.Equal(r.Persons, o.Persons)
+	return r.Subject == o.Subject && r.roles() == o.roles() && r.Division == o.Division && r.Unit == o.Unit && r.Code == o.Code && slices.Equal(r.Persons, o.Persons) && r.days() == o.days()
+}
+
+// days is how long a grant lasts, or is to last.
+func (r *record) days() int {
+	if r.Kind != granted {
+		return r.Days
+	}
+	return int(r.ExpiresAt.Sub(r.IssuedAt.Time).Round(24*time.Hour).Hours() / 24)
 }
 
 // give signs the grant that a request asks for.

@@ -417,3 +417,21 @@ func TestNoOperatorAloneMakesSomebodyAnotherPerson(t *testing.T) {
 		t.Errorf("it is %s, and a county confirms it: %v", h.stateOf(id), err)
 	}
 }
+
+func TestACodeIsRepeatedOnlyForTheSameLiveGrant(t *testing.T) {
+	for _, waits := range []bool{false, true} {
+		h, li, w := open(t, Enforce), operatorOf("li", ""), wish("zhang", "officer", "520103")
+		h.grants.Policy.TwoOperators, w.Code, w.Days = waits, NewCode(), 30
+		id, _ := h.give(w, li)
+		h.give(w, li)
+		longer := w
+		longer.Days = 90
+		if _, _, _, err := h.grants.Grant(longer, li, noon); codeOfError(err) != problem.Conflict {
+			t.Errorf("with another term: %v", err)
+		}
+		h.take(h.grants.Revoke(id, "wrong name", nil, noon))
+		if _, _, _, err := h.grants.Grant(w, li, noon); codeOfError(err) != problem.Conflict {
+			t.Errorf("after its end: %v", err)
+		}
+	}
+}

@@ -48,7 +48,7 @@ func (h *house) list(ctx context.Context, out *term.Output, q url.Values) error 
 			if g.Days > 0 {
 				until = fmt.Sprintf("for %d days", g.Days)
 			}
-			place := cmp.Or(strings.TrimSpace(g.Division+" "+g.Unit), "all")
+			place := cmp.Or(strings.TrimSpace(g.Division+" "+g.Unit+" "+strings.Join(g.Persons, " ")), "all")
 			rows = append(rows, []string{g.ID, g.Principal, strings.Join(g.Roles, ", "), place, until, state(g), strings.TrimSpace(g.By + " " + g.ConfirmedBy)})
 		}
 		if page.Next == "" {
