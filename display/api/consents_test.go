@@ -111,3 +111,11 @@ func TestNobodyDecidesForWhomTheyAct(t *testing.T) {
 		})
 	}
 }
+
+func TestAConsentIsShownToEndWithItsGivers(t *testing.T) {
+	g, ward, guardian := newGate(t), somebody(1), somebody(2)
+	school := g.granted(caller("school", "520103", access.Group))
+	g.told(phoneOf(ward), "/v1/consents", taken, `{"person":%q,"days":2,"guardian":%s}`, ward, personJSON(guardian))
+	g.told(phoneOf(guardian), "/v1/consents", taken, `{"person":%q,"group":"school"}`, ward)
+	g.says(school, "/v1/consents", "", `"until":"`+g.clock.Now().AddDate(0, 0, 2).Format(time.DateOnly))
+}

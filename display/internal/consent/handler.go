@@ -178,6 +178,16 @@ func (r *replica) backed(f *displaypb.Consented) bool {
 	return r.bound(holderOf(f), p)
 }
 
+// endOf is when a consent that is backed ends, by itself or with its giver's; 0: never.
+func (r *replica) endOf(f *displaypb.Consented) int64 {
+	if giver, ok := giverOf(f); ok {
+		if own := giver.lastWord(r, r.documents(identity.Person(f.Person))); own != nil && own.Until != 0 {
+			return min(own.Until, f.Until)
+		}
+	}
+	return f.Until
+}
+
 // giverOf is the guardian who gave a consent to a worker or a group, if one did.
 func giverOf(f *displaypb.Consented) (holder, bool) {
 	name, _, _ := strings.Cut(strings.TrimPrefix(f.By, access.Proven), ".")

@@ -114,8 +114,8 @@ func pageOf(snap *office.Snapshot, local *replica, v *access.Visit, found []*dis
 			continue
 		}
 		one := Answer{Person: p.String(), Role: f.Role, Holder: f.Holder, At: rest.FormatTime(f.At)}
-		if f.Until != 0 {
-			one.Until = rest.FormatTime(f.Until)
+		if end := local.endOf(f); end != 0 {
+			one.Until = rest.FormatTime(end)
 		}
 		if ofPerson {
 			one.By, one.Evidence, one.HolderUnknown = f.By, f.Evidence, !granted(v, holderOf(f))
