@@ -199,3 +199,12 @@ func TestNothingIsHandedToAnUnknownCounty(t *testing.T) {
 	g.says(maker, "/v1/lists/rows/batch", row, rest.CodeHandedOver)
 	g.says(maker, "/v1/tasks/batch", handOn, `"accepted":1`)
 }
+
+func TestAnUnknownCountyIsNeitherSourceNorScope(t *testing.T) {
+	g, city := newGate(t), caller("sun", "520100", access.Officer)
+	for _, field := range []string{"source", "scope"} {
+		body := fmt.Sprintf(`{"person":%q,"reason":"close_contact","evidence":"seat 12",%q:"520199"}`, somebody(1), field)
+		g.says(city, "/v1/restrictions", body, rest.CodeDivisionUnknown)
+	}
+	g.says(city, "/v1/lists", `{"reference":"G1","reason":"close_contact","source":"520199"}`, rest.CodeDivisionUnknown)
+}

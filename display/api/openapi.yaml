@@ -2853,6 +2853,7 @@ components:
         missing: {type: integer, description: who are restricted by an earlier edition and do not stand on this one}
         late: {type: integer, description: "people with a row that missed the approval, and is not in force"}
         tests_unknown: {type: integer, description: "of rows, whom tests may have freed, while no middle store answers"}
+        staying: {type: integer, description: "people, while it waits, who keep a restriction of an earlier edition beside their rows"}
         ends_by_tests: {type: integer, description: "of rows while it waits, whom negative tests can free early"}
         fewest_negatives: {type: integer, description: that end one of their rows}
         marked: {type: integer, description: "who get a graver level or a longer term than the rules give, when it is approved"}
@@ -2917,6 +2918,7 @@ components:
               doubtful: {type: boolean}
               lifts: {type: array, items: {type: object}}
               replaces_other: {type: boolean}
+              stays: {type: array, items: {type: object}, description: restrictions of earlier editions that the list keeps beside the row}
               later: {type: array, items: {type: object}, description: "the person's rows of later editions, as the approval changes them"}
               name: {type: string}
               number: {type: string, description: "of the document, masked"}

@@ -2,6 +2,7 @@ package api
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 )
@@ -88,4 +89,16 @@ func TestAReleaseLeavesAnotherReasonUnderAJoinedDocument(t *testing.T) {
 	g.editionWith("second", somebody(2), caseA, caseA+`,"reason":"confirmed"`)
 	g.mustDecide(first, g.proposeReleaseOf(p, g.rowOfCase(p, "confirmed")), false)
 	g.colours("red", p)
+}
+
+func TestSenderAndApproverAreToldWhatStays(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.editionWith("first", p, caseA+g.cell("last_contact", -wholeDay))
+	g.later(2 * wholeDay)
+	list := g.listOf(`,"upload":"second"`)
+	g.says(maker, rowsPath, rowsJSON(list, caseB+`,"reason":"secondary_contact"`+g.cell("last_contact", -time.Hour), p), `"code":"added"`)
+	g.says(first, "/v1/lists/"+list, "", `"staying":1`)
+	if rows := g.says(first, "/v1/lists/"+list+"/rows", "", "case A"); strings.Contains(rows, "lifts") {
+		t.Errorf("the approver is shown an end: %s", rows)
+	}
 }

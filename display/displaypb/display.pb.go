@@ -822,6 +822,8 @@ type Restricted struct {
 	EventFrom int64
 	// Of an officer's single one with neither that nor a stated beginning: when what it replaces began. From version 6 of the rules.
 	ReplacedFrom int64
+	// Of a list's row or a match: which of its person's rows on the table it is. Editions keep it; 0: not told apart. From version 6 of the rules.
+	Episode uint32
 }
 
 // Reset empties the message and keeps its memory.
@@ -917,6 +919,9 @@ func (m *Restricted) Append(dst []byte) []byte {
 	if m.ReplacedFrom != 0 {
 		dst = protowire.AppendVarint(append(dst, 0x98, 0x2), uint64(m.ReplacedFrom))
 	}
+	if m.Episode != 0 {
+		dst = protowire.AppendVarint(append(dst, 0xa0, 0x2), uint64(m.Episode))
+	}
 	return dst
 }
 
@@ -992,8 +997,10 @@ func (m *Restricted) read(r reader) bool {
 			m.EventFrom = int64(r.v)
 		case 35<<3 | varint:
 			m.ReplacedFrom = int64(r.v)
+		case 36<<3 | varint:
+			m.Episode = uint32(r.v)
 		default:
-			r.skip(0xfc1fffffe)
+			r.skip(0x1fc1fffffe)
 		}
 	}
 	return !r.bad
@@ -2082,7 +2089,6 @@ type RevisedRow struct {
 	Restriction []byte // a Fact with a Restricted
 	Beside      bool   // it is not what the row says, but what that adds to
 	KeptOut     bool   // it is not in force: its event was released, or the row is of a newer one now
-	OwnCase     bool   // what stands beside the row was one of several cases
 }
 
 // Reset empties the message and keeps its memory.
@@ -2100,9 +2106,6 @@ func (m *RevisedRow) Append(dst []byte) []byte {
 	}
 	if m.KeptOut {
 		dst = append(dst, 0x28, 1)
-	}
-	if m.OwnCase {
-		dst = append(dst, 0x30, 1)
 	}
 	return dst
 }
@@ -2129,10 +2132,8 @@ func (m *RevisedRow) read(r reader) bool {
 			m.Beside = r.v != 0
 		case 5<<3 | varint:
 			m.KeptOut = r.v != 0
-		case 6<<3 | varint:
-			m.OwnCase = r.v != 0
 		default:
-			r.skip(0x7e)
+			r.skip(0x3e)
 		}
 	}
 	return !r.bad

@@ -60,7 +60,7 @@ func fill(t *rapid.T, f displaypb.Body) {
 		case *[]displaypb.AppealedTest:
 			*x = []displaypb.AppealedTest{{Tube: rapid.String().Draw(t, name), SampledAt: rapid.Int64().Draw(t, name)}}
 		case *[]displaypb.RevisedRow:
-			*x = []displaypb.RevisedRow{{Row: displaypb.ID{1}, ID: displaypb.ID{2}, Restriction: rapid.SliceOfN(rapid.Byte(), 1, 40).Draw(t, name), Beside: true, OwnCase: true, KeptOut: rapid.Bool().Draw(t, name)}}
+			*x = []displaypb.RevisedRow{{Row: displaypb.ID{1}, ID: displaypb.ID{2}, Restriction: rapid.SliceOfN(rapid.Byte(), 1, 40).Draw(t, name), Beside: true, KeptOut: rapid.Bool().Draw(t, name)}}
 		case *[]byte:
 			*x = rapid.SliceOfN(rapid.Byte(), 1, 40).Draw(t, name)
 		case *string:
@@ -187,9 +187,9 @@ func plain(v reflect.Value, optional bool) any {
 		var all []any
 		for _, row := range x {
 			all = append(all, struct {
-				row, id, restriction     []byte
-				beside, keptOut, ownCase bool
-			}{row.Row[:], row.ID[:], row.Restriction, row.Beside, row.KeptOut, row.OwnCase})
+				row, id, restriction []byte
+				beside, keptOut      bool
+			}{row.Row[:], row.ID[:], row.Restriction, row.Beside, row.KeptOut})
 		}
 		return all
 	case []displaypb.ID:

@@ -44,10 +44,3 @@ func TestAStoredStatementIsRead(t *testing.T) {
 		t.Errorf("with others: %+v, %v", got, err)
 	}
 }
-
-func TestAStoredRowOfItsOwnCaseIsRead(t *testing.T) {
-	var got displaypb.RevisedRow
-	if err := got.Decode([]byte{0x30, 1}); err != nil || !got.OwnCase {
-		t.Errorf("%+v, %v", got, err)
-	}
-}

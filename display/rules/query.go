@@ -31,10 +31,8 @@ type Held struct {
 	Twin        displaypb.ID // its second id, where both carriers approved it; zero: none
 	Revision    uint32       // that it is read by; 0: it is as it was sent
 	Beside      bool         // it is what its row adds to
-	OwnCase     bool         // what stands so was one of several cases
 	Corrected   bool         // by a rule service: it is as if it had never come
 	KeptOut     bool         // a revision has it wait for good: its event was released, or its row is of a newer one
-	Siblings    decisions.Siblings
 }
 
 // Is reports whether an id names the restriction.

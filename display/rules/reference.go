@@ -31,8 +31,6 @@ import (
 
 // settleReferences works out which restrictions are replaced or closed by others.
 func (s *State) settleReferences() {
-	decisions.MarkSiblings(s.Held, PlaceOf)
-	decisions.MarkSiblings(s.Waiting, PlaceOf)
 	for i := range s.Held {
 		if s.Held[i].Fact.Reference != "" {
 			s.order = append(s.order, int32(i))
@@ -127,7 +125,7 @@ func (s *State) endEarlier(named *Held, rows []int32) {
 	for _, i := range rows {
 		h := &s.Held[i]
 		if named.ReleasedAt != 0 && h.ReleasedAt == 0 && h.Fact.At < named.Fact.At && decisions.SameReference(&h.Fact, &named.Fact) && decisions.SameEvent(&named.Fact, true, &h.Fact) &&
-			!decisions.SideBySide(&named.Fact, PlaceOf(h), s.Held, PlaceOf) && !decisions.IsSibling(&h.Fact, PlaceOf(named), s.Waiting, PlaceOf) && (named.Fact.Cause == h.Fact.Cause || s.horizon(&named.Fact, named.Fact.Level) != decisions.NamedOnly) {
+			!decisions.SideBySide(&named.Fact, PlaceOf(h), s.Held, PlaceOf) && (named.Fact.Cause == h.Fact.Cause || s.horizon(&named.Fact, named.Fact.Level) != decisions.NamedOnly) {
 			h.ReleasedAt, h.ReleasedBy = named.ReleasedAt, named.ReleasedBy
 		}
 	}
@@ -159,7 +157,7 @@ func (s *State) Beyond(h *Held, horizon int64) bool {
 	})
 	seen := func(row *Held) bool {
 		return slices.ContainsFunc(known, func(was Held) bool {
-			return was.ID == row.ID || rowset.SameFile(s.Lists, row.List, was.List) && (was.Fact.At <= horizon || row.List != was.List && row.Fact.Cause == was.Fact.Cause)
+			return was.ID == row.ID || rowset.SameFile(s.Lists, row.List, was.List) && (was.Fact.At <= horizon || row.List != was.List && row.Fact.Cause == was.Fact.Cause && !decisions.OtherEpisode(&row.Fact, &was.Fact))
 		})
 	}
 	return !seen(h) && !slices.ContainsFunc(rows, func(was Held) bool {
@@ -172,14 +170,14 @@ func (s *State) Beyond(h *Held, horizon int64) bool {
 func Apart(f *displaypb.Restricted, was *Held, documents ...*State) bool {
 	old := &was.Fact
 	beside := func(s *State) bool {
-		return decisions.SideBySide(f, PlaceOf(was), s.Held, PlaceOf) || decisions.IsSibling(f, PlaceOf(was), s.Waiting, PlaceOf) || decisions.SecondReport(f, old, s.Held, FactOf)
+		return decisions.SideBySide(f, PlaceOf(was), s.Held, PlaceOf) || decisions.SecondReport(f, old, s.Held, FactOf)
 	}
-	return decisions.Separate(f, old) || !decisions.ByRule(f) && decisions.BeginsAnew(old, f) || stoodBefore(f, old, documents) || slices.ContainsFunc(documents, beside)
+	return decisions.OtherEpisode(f, old) || decisions.Separate(f, old) || !decisions.ByRule(f) && decisions.BeginsAnew(old, f) || stoodBefore(f, old, documents) || slices.ContainsFunc(documents, beside)
 }
 
 // PlaceOf is where a row stands.
 func PlaceOf(h *Held) decisions.Place {
-	return decisions.Place{Restricted: &h.Fact, List: h.List, Kept: h.Beside && !h.OwnCase, Siblings: &h.Siblings}
+	return decisions.Place{Restricted: &h.Fact, List: h.List, Kept: h.Beside}
 }
 
 // stoodBefore reports whether a row has another cause than was, for which its reference restricted the

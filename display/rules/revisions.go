@@ -49,7 +49,7 @@ func (s *State) revised(f *displaypb.RowsRevised) (out []Held) {
 		if i < 0 || !ok {
 			continue
 		}
-		h := Held{ID: one.ID, Fact: *said, List: rows[i].List, Matched: rows[i].Matched, Row: one.Row, Revision: f.Revision, Beside: one.Beside, OwnCase: one.OwnCase, KeptOut: one.KeptOut}
+		h := Held{ID: one.ID, Fact: *said, List: rows[i].List, Matched: rows[i].Matched, Row: one.Row, Revision: f.Revision, Beside: one.Beside, KeptOut: one.KeptOut}
 		if !h.KeptOut {
 			h.Fact.Approver = rows[i].Fact.Approver
 		}

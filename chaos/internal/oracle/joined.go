@@ -108,7 +108,7 @@ func (m *Model) endingWith(named map[*row]time.Time) map[*row]time.Time {
 	for r := range all {
 		otherCase := len(m.documents(r.person)) > 1 && slices.ContainsFunc(where(m.allEditions(r), m.runs), func(e *row) bool {
 			_, ends := named[e]
-			return !ends && e.Level <= r.Level && m.bothListed(e, r)
+			return !ends && e.Level <= r.Level && otherContact(e, r)
 		})
 		if otherCase || m.newest(r) && !m.superseded(r) && slices.ContainsFunc(where(m.editions(r), m.applies), func(e *row) bool {
 			_, ends := all[e]

@@ -196,6 +196,7 @@ func (m *Model) read(r *row) (continued []*row, closed bool) {
 
 // follow has a row of a list inherit from those that it continues, and reports whether a release keeps it out.
 func (m *Model) follow(r *row) (continued []*row, closed bool) {
+	r.contact = cmp.Or(r.contact, m.contactOf(r))
 	if continued = m.continued(r); len(continued) > 0 {
 		m.inherit(r, continued[0])
 		return continued, m.closed(r) && m.released(r)
@@ -325,7 +326,7 @@ func (m *Model) continued(r *row) []*row {
 		followed = where(m.allEditions(r), func(e *row) bool { return m.newest(e) && !m.superseded(e) })
 	}
 	if told := m.sameContact(r); told != nil {
-		if followed = where(followed, func(e *row) bool { return sameEvent(e, told) && !m.otherCase(r, e, r.Adds) }); len(followed) == 0 {
+		if followed = where(followed, func(e *row) bool { return sameEvent(e, told) && !otherContact(r, e) }); len(followed) == 0 {
 			followed = []*row{told}
 		}
 	}
@@ -347,27 +348,8 @@ func (m *Model) laterContact(r, before *row) bool {
 	return r.Contact > before.Contact && r.Contact >= m.dayOf(before.from) && (before.Contact != 0 || r.Contact > m.dayOf(before.from))
 }
 
-// otherCase reports whether a row of a list names another case than an earlier one, and has another day of contact, adds to it, or is known as another event.
-func (m *Model) otherCase(r, before *row, adds bool) bool {
-	known := where(m.allEditions(before), func(e *row) bool { return m.decided(e) && e.Case == r.Case })
-	apart := len(known) > 0 && !slices.ContainsFunc(known, func(e *row) bool { return e.from.Equal(before.from) }) || m.bothListed(r, before)
-	return before.list != nil && r.Case != before.Case && r.Case != "" && before.Case != "" && slices.Contains(exposures, r.Reason) &&
-		(adds || apart || min(before.Contact, r.Contact) != 0 && r.Contact != before.Contact)
-}
-
-// bothListed reports whether one edition has had the cases of two exposures, each as an event of its own.
-func (m *Model) bothListed(r, was *row) bool {
-	exposed := func(e *row) bool { return slices.Contains(exposures, e.Reason) }
-	rows := where(m.allEditions(was), func(e *row) bool { return e.list != nil && m.decided(e) && exposed(e) })
-	return r.Case != was.Case && exposed(r) && exposed(was) && slices.ContainsFunc(rows, func(a *row) bool {
-		return a.Case == r.Case && slices.ContainsFunc(rows, func(b *row) bool {
-			return b.Case == was.Case && a.list == b.list && a.person == b.person && !a.from.Equal(b.from)
-		})
-	})
-}
-
 func (m *Model) continues(r, before *row) bool {
-	return !r.Anew && !m.laterContact(r, before) && !m.otherCase(r, before, r.Adds) && aboutSame(r, before)
+	return !r.Anew && !m.laterContact(r, before) && !otherContact(r, before) && aboutSame(r, before)
 }
 
 // sameEvent reports whether a row has continued another.
@@ -379,9 +361,10 @@ func sameEvent(r, before *row) bool {
 func (m *Model) ambiguous(by Hand, people []Person, o Order) bool {
 	return slices.ContainsFunc(people, func(p Person) bool {
 		r := m.asMoved(m.newRow(by, p, o))
+		r.contact = m.contactOf(r)
 		listed := m.last(m.asListed(r))
 		alike := where(m.everywhere(r), func(one *row) bool { return listed != nil && m.last(one) != nil && m.last(one).at.Equal(listed.at) })
-		return differ(m.continued(r)) || len(alike) > 1 && listed.person != p
+		return differ(m.continued(r)) || m.caseTwice(r) || len(alike) > 1 && listed.person != p
 	})
 }
 
@@ -423,7 +406,7 @@ func (m *Model) inherit(r, before *row) {
 		}
 	}
 	if before.list != nil || before.lead != nil {
-		r.Case = cmp.Or(r.Case, before.Case)
+		r.Case, r.contact = cmp.Or(r.Case, before.Case), cmp.Or(r.contact, before.contact)
 	}
 	r.Negatives, r.Contact = cmp.Or(r.Negatives, before.Negatives), cmp.Or(r.Contact, before.Contact)
 	r.ended = before.ended

@@ -30,6 +30,7 @@ type reading struct {
 	former      []string  // the graver exposures that it was before that, since formerAt
 	formerAt    time.Time
 	ended       []ending // of earlier editions, by which tests had freed the person
+	contact     string   // which of the table's it is; "": not told apart
 	from, until time.Time
 	out         bool // an approval has kept it out of force
 	absent      bool // it is only there by an approval that does not count
@@ -148,7 +149,7 @@ func (m *Model) releasedHere(r *row) bool {
 // apart reports whether a row tells of an event that one of some rows had before was, or of another contact on was's list.
 // Each step of a rule service has its own evidence, and so is an event.
 func (m *Model) apart(r, was *row, rows []*row) bool {
-	return r.byRule && was.byRule && r.n != was.n || m.bothListed(r, was) || m.stoodBefore(r, was, rows) || was.list != nil && min(r.Contact, was.Contact) > 0 && r.Contact != was.Contact &&
+	return r.byRule && was.byRule && r.n != was.n || otherContact(r, was) || m.stoodBefore(r, was, rows) || was.list != nil && min(r.Contact, was.Contact) > 0 && r.Contact != was.Contact &&
 		slices.ContainsFunc(where(rows, m.decided), func(e *row) bool { return e.list == was.list && e.Reason == r.Reason && e.Contact == r.Contact })
 }
 
@@ -206,7 +207,7 @@ func (m *Model) rowWaits(r *row) bool {
 
 // saysNoMore reports whether a row is about the event of another, or would be if it could have inherited from that.
 func (m *Model) saysNoMore(r, was *row) bool {
-	return aboutSame(r, was) && (r.from.Equal(was.from) || r.from.After(was.from) && m.beginsAtUpload(r) && !m.laterContact(r, was) && !m.otherCase(r, was, false))
+	return aboutSame(r, was) && (r.from.Equal(was.from) || r.from.After(was.from) && m.beginsAtUpload(r) && !m.laterContact(r, was) && !otherContact(r, was))
 }
 
 // end is when a row expires, after what rule sets have shortened.

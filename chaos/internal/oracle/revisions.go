@@ -88,7 +88,7 @@ func (m *Model) revise(l *list) (changed []*row, specified bool) {
 		for _, e := range m.rows {
 			e.unseen = false
 		}
-		if m.entangled(r, l) || r.list != l && m.released(r) {
+		if m.entangled(r, l) || m.caseTwice(r) || r.list != l && m.released(r) {
 			return nil, false
 		}
 		for _, e := range m.rows {
@@ -128,19 +128,6 @@ func (m *Model) revise(l *list) (changed []*row, specified bool) {
 		}
 	}
 	return changed, true
-}
-
-// leavesCase reports whether a row of a list is about another case than an earlier one, which therefore stays.
-func (m *Model) leavesCase(r, e *row) bool {
-	said := *r
-	said.reading = r.said
-	return r.list != nil && e.list != nil && said.Case != e.Case && said.Case != "" && e.Case != "" &&
-		slices.Contains(exposures, e.Reason) && slices.Contains(exposures, said.Reason) && (m.otherCase(&said, e, false) || m.laterContact(&said, e))
-}
-
-// mayKeep reports whether a case may stay beside a row.
-func (m *Model) mayKeep(r *row) bool {
-	return slices.ContainsFunc(m.allEditions(r), func(e *row) bool { return e.beside && e.list == r.list || e.at.Before(r.at) && m.leavesCase(r, e) })
 }
 
 // add makes a row that only a revision has.

@@ -50,6 +50,7 @@ func (m *Model) without(r *row, gone, changed []*row) (_ reading, touched, speci
 	hide(gone)
 	again := *r
 	again.reading, again.releases = m.statement(r), nil
+	again.contact = r.contact
 	continued, _ := m.read(&again)
 	touched = touched || slices.ContainsFunc(append(where(m.editions(r), m.newest), continued...), func(e *row) bool { return slices.Contains(changed, e) })
 	left := where(m.editions(r), func(e *row) bool {

@@ -56,7 +56,7 @@ func AboutSame(f, was *displaypb.Restricted) bool {
 // of a list, or a lead, inherits the beginning of what it continues. Any other has the same cause and evidence.
 // Another cause is a new event whatever beginning is stated, unless it is a milder exposure.
 func SameEvent(f *displaypb.Restricted, listed bool, was *displaypb.Restricted) bool {
-	if Separate(f, was) || BeginsAnew(f, was) || NewEvidence(f, was) {
+	if OtherEpisode(f, was) || Separate(f, was) || BeginsAnew(f, was) || NewEvidence(f, was) {
 		return false
 	}
 	if f.Cause != was.Cause {

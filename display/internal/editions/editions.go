@@ -37,7 +37,7 @@ func contactDay(contact int64) int64 { return dayOf(contact - 1) }
 // on a later day, or another contact. Its table has kept that cell, which says nothing of the contact.
 func (t *Table) keepsBeginning(in Stated, f *displaypb.Restricted, s *rules.State) bool {
 	return in.From && decisions.IsExposure(f.Cause) && slices.ContainsFunc(s.Held, func(h rules.Held) bool {
-		return h.Fact.From == f.From && decisions.Under(&h.Fact, f.Source, f.Reference) && (contactDay(in.Contact) > dayOf(f.From) || t.otherContact(in, f, &h))
+		return h.Fact.From == f.From && decisions.Under(&h.Fact, f.Source, f.Reference) && (contactDay(in.Contact) > dayOf(f.From) || t.otherContact(f, &h))
 	})
 }
 
@@ -63,7 +63,7 @@ func leavesEnd(in Stated, h *rules.Held) bool {
 // beginning, a later contact, another case, a graver exposure and any other cause are new events.
 func (t *Table) continues(in Stated, f *displaypb.Restricted, h *rules.Held) bool {
 	was := &h.Fact
-	if in.From && f.From != was.From || t.laterContact(in, f, h) || t.otherContact(in, f, h) {
+	if in.From && f.From != was.From || t.laterContact(in, f, h) || t.otherContact(f, h) {
 		return false
 	}
 	return decisions.AboutSame(f, was)
@@ -111,6 +111,7 @@ func (t *Table) succeed(in Stated, f *displaypb.Restricted, edition []*rules.Hel
 			continue
 		}
 		one := inherit(t.Sets, in, *f, h)
+		one.Episode = cmp.Or(h.Fact.Episode, one.Episode)
 		if references.ListOf(h) != (displaypb.ID{}) && f.Evidence != h.Fact.Evidence && !t.NamesCase(f) && t.NamesCase(&h.Fact) {
 			one.Evidence = h.Fact.Evidence
 		}

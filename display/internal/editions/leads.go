@@ -31,7 +31,9 @@ func (t *Table) Found(f displaypb.Restricted, l *rules.List, sent int64) Reading
 		r.Fact, r.Continued = t.succeed(Stated{}, &f, before)
 	}
 	found := r.Fact
-	if r.Continued == nil {
+	if found.Episode = 0; r.Continued != nil {
+		found.Episode = r.Continued.Fact.Episode
+	} else {
 		from := t.beginningOf(found, at)
 		found.From, found.Until = from, found.Until-found.From+from
 	}

@@ -72,15 +72,27 @@ func isAfter(h *rules.Held, f *displaypb.Restricted) bool {
 
 func isSame(a, b *rules.Held) bool { return a.List == b.List && a.Row == b.Row && a.ID == b.ID }
 
+func (p *pass) statement(h *rules.Held) []byte {
+	if h.Fact.Person == displaypb.Person(p.rec.Person) {
+		return rules.RowStatement(p.rec.Reader, h)
+	}
+	return rules.RowStatement(p.held.Reader(h.Fact.Person), h)
+}
+
+// staying is Table.Staying of a row that is read again. A match replaces nothing.
+func (p *pass) staying(t *Table, said *Said, row *rules.Held, at int64) []*rules.Held {
+	if row.List == (displaypb.ID{}) {
+		return nil
+	}
+	return t.Staying(said.Adds, &row.Fact, at)
+}
+
 // said is the statement of a row, under today's rules if its own were taken back.
 func (p *pass) said(s *rules.State, h *rules.Held) (said Said, ok bool) {
-	r, sets := p.rec.Reader, p.office.RuleSets
-	if s != p.states[0] {
-		r = p.held.Reader(h.Fact.Person)
-	}
+	sets := p.office.RuleSets
 	if h.Matched != (displaypb.ID{}) {
 		said = saidByMatch(unsigned(h), sets)
-	} else if said, ok = SaidOf(s, h, rules.RowStatement(r, h)); !ok {
+	} else if said, ok = SaidOf(s, h, p.statement(h)); !ok {
 		return presumed(h.Fact, sets.Active(h.Fact.At)), h.List == p.list
 	}
 	by := ruleSet{said.Rule, said.RuleVersion}
@@ -97,7 +109,8 @@ func (p *pass) said(s *rules.State, h *rules.Held) (said Said, ok bool) {
 // tableBefore is the table as a row finds it, with the row's own document first. Of what came later it
 // knows only the releases of restrictions that will not follow the row.
 func (p *pass) tableBefore(own *rules.State, row *rules.Held, said *Said, withRemnants bool) *Table {
-	t := &Table{Sets: p.office.RuleSets, Handed: p.office.Lists.IsHanded, Strict: said.Enforced, Listed: said.withOthers(FactsOn(p.states, row.List)), stored: true}
+	t := &Table{Sets: p.office.RuleSets, Handed: p.office.Lists.IsHanded, Strict: said.Enforced, stored: true}
+	t.Listed = WithOthers(SaidOn(p.states, row.List, p.statement, len(p.undone) > 0))
 	for _, s := range p.states {
 		before := *s
 		before.Held, before.Waiting = nil, slices.DeleteFunc(slices.Clone(s.Waiting), func(h rules.Held) bool { return h.List == p.list })
@@ -225,7 +238,20 @@ func (p *pass) read(s *rules.State, h *rules.Held) {
 	default:
 		p.set(h, f)
 	}
-	p.keep(s, h, p.staying(t, &said, h, at))
+	staying := p.staying(t, &said, h, at)
+	if p.keep(s, h, staying); !own && p.followsFresh(t, r, f) {
+		p.dropKept(s, h, staying)
+	}
+}
+
+// dropKept takes away what has stood beside a row, and stays no longer.
+func (p *pass) dropKept(s *rules.State, h *rules.Held, staying []*rules.Held) {
+	for i := range s.Held {
+		kept := &s.Held[i]
+		if kept.Beside && kept.Row == h.Row && !slices.ContainsFunc(staying, func(was *rules.Held) bool { return sameContact(s, &was.Fact, kept) }) {
+			p.keepOut(kept)
+		}
+	}
 }
 
 // unlessFreed is the restriction of a reading. Whom tests had freed when it took over stays free.
@@ -269,15 +295,15 @@ func (p *pass) keep(s *rules.State, h *rules.Held, standing []*rules.Held) {
 			continue
 		}
 		restated := func(row rules.Held) bool { return row.List == h.List && references.Restates(&row.Fact, was) }
-		besideOther := func(row rules.Held) bool { return row.Beside && row.Row != h.Row && restated(row) }
+		besideOther := func(row rules.Held) bool {
+			return row.Beside && row.List == h.List && row.Row != h.Row && sameContact(s, &was.Fact, &row)
+		}
 		if (h.List == p.list || p.isFresh(was) || len(p.undone) > 0) && !slices.ContainsFunc(p.fresh, restated) && !slices.ContainsFunc(s.Held, besideOther) {
 			f := references.Restated(was, &h.Fact)
 			if kept := p.beside(s, h, f); kept != nil {
 				p.set(kept, f)
 			} else {
-				row := *h
-				row.OwnCase = was.Siblings.Case
-				p.add(&row, f, true)
+				p.add(h, f, true)
 			}
 		}
 	}

@@ -163,7 +163,7 @@ func (p *pass) fact(of rowsOf, documents []displaypb.ID) *displaypb.RowsRevised 
 		}
 	}
 	for _, h := range rows {
-		f.Rows = append(f.Rows, displaypb.RevisedRow{Row: h.Row, ID: h.ID, Restriction: displaypb.Append(nil, new(unsigned(h))), Beside: h.Beside, OwnCase: h.OwnCase, KeptOut: h.KeptOut})
+		f.Rows = append(f.Rows, displaypb.RevisedRow{Row: h.Row, ID: h.ID, Restriction: displaypb.Append(nil, new(unsigned(h))), Beside: h.Beside, KeptOut: h.KeptOut})
 	}
 	return f
 }

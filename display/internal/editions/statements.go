@@ -25,7 +25,7 @@ func (s *Said) Stated() Stated {
 
 // Encode is the statement of a row that is stored with a restriction.
 func (s Said) Encode(row *displaypb.Restricted) []byte {
-	if s.Restriction = nil; s.Fact != *row {
+	if s.Restriction, s.Fact.Episode = nil, row.Episode; s.Fact != *row {
 		s.Restriction = displaypb.Append(nil, &s.Fact)
 	}
 	return s.Append(nil)
@@ -45,7 +45,7 @@ func SaidOf(s *rules.State, h *rules.Held, statement []byte) (said Said, ok bool
 			said.Fact = sent.Fact
 		}
 	}
-	said.Fact.Approver = ""
+	said.Fact.Approver, said.Fact.Episode = "", 0
 	return said, true
 }
 

@@ -1,6 +1,7 @@
 package editions
 
 import (
+	"cmp"
 	"slices"
 
 	"qianma/display/displaypb"
@@ -8,45 +9,41 @@ import (
 	"qianma/display/rules"
 )
 
-// staying are the restrictions that stay in force beside a row: all if it adds, and else those that
-// its list has no row for, because that was rejected or their case is left out.
-func (p *pass) staying(t *Table, said *Said, row *rules.Held, at int64) []*rules.Held {
-	f := &row.Fact
-	if said.Adds {
-		return t.unexpired(f, at)
-	}
-	stored := FactsOn(p.states, row.List)
-	i := slices.Index(stored, f)
-	if !t.Strict || i < 0 {
-		return nil
-	}
-	stored[i] = &said.Fact
-	return slices.DeleteFunc(t.unexpired(f, at), func(h *rules.Held) bool {
-		stays := h.List != displaypb.ID{} && (t.lacksRow(FactsOn(p.states, row.List), said, h) || decisions.IsExposure(f.Cause) && t.lacksCase(stored, h))
-		return !stays
-	})
+// Staying are the restrictions that stay in force beside the row that was read last: all if it adds, and else
+// those that its list has no row for, because that was not sent or their case is left out.
+func (t *Table) Staying(adds bool, f *displaypb.Restricted, at int64) []*rules.Held {
+	return slices.DeleteFunc(t.unexpired(f, at), func(h *rules.Held) bool { return !adds && !t.lacks(h) })
 }
 
-// lacksRow reports whether the file has a row for a restriction that is not among the stored ones.
-func (t *Table) lacksRow(stored []*displaypb.Restricted, said *Said, h *rules.Held) bool {
-	isFor := func(row *displaypb.Restricted) bool {
-		return row.Cause == h.Fact.Cause && t.contactOf(row).with == t.contactOf(&h.Fact).with && !t.otherContact(Stated{}, row, h)
+// isSent reports whether one of Listed is more than a note on another row.
+func isSent(row *displaypb.Restricted) bool { return row.Person != displaypb.Person{} }
+
+// lacks reports whether no row that was sent takes the place of a restriction.
+func (t *Table) lacks(h *rules.Held) bool {
+	if !t.Strict || h.List == (displaypb.ID{}) {
+		return false
 	}
-	unsent := func(row *displaypb.Restricted) bool { // it may have been rejected for its new reason or day
-		return t.contactOf(row).with == t.contactOf(&h.Fact).with && !slices.ContainsFunc(stored, func(f *displaypb.Restricted) bool {
-			sent := f.Cause == row.Cause && f.Evidence == row.Evidence && (row.LastContact == 0 || f.LastContact == row.LastContact)
-			return sent || t.continues(Stated{Contact: f.LastContact}, f, h)
-		})
+	p, was, id := t.paired, t.contactOf(&h.Fact), t.episodeOf(h)
+	if own := slices.DeleteFunc(slices.Clone(t.Listed), func(row *displaypb.Restricted) bool { return p.ids[t.contactOf(row)] != id }); len(own) > 0 {
+		return !isSent(slices.MinFunc(own, func(a, b *displaypb.Restricted) int {
+			return cmp.Or(before(t.contactOf(a) == was, t.contactOf(b) == was), before(a.Cause == h.Fact.Cause, b.Cause == h.Fact.Cause), before(isSent(a), isSent(b)))
+		}))
 	}
-	others := said.withOthers(nil)
-	return (slices.ContainsFunc(others, isFor) || slices.ContainsFunc(others, unsent)) && !slices.ContainsFunc(stored, isFor)
+	lacks := was.with != "" && cmp.Or(p.find(id), &episode{}).listed
+	for _, row := range t.Listed {
+		switch e := p.find(p.ids[t.contactOf(row)]); {
+		case e != nil && e.current:
+		case !isSent(row): // it may have been rejected for its new reason
+			lacks = lacks || e == nil || row.Evidence == h.Fact.Evidence
+		case decisions.IsExposure(row.Cause):
+		case was.with == row.Evidence, len(p.rows) == 1 && p.onlyExposure() != nil: // the contact has become something else
+			return false
+		}
+	}
+	return lacks
 }
 
-// lacksCase reports whether all exposures among the stored rows are to other cases than a restriction's.
-func (t *Table) lacksCase(stored []*displaypb.Restricted, h *rules.Held) bool {
-	tellsOf := func(row *displaypb.Restricted) bool {
-		in := Stated{Contact: row.LastContact}
-		return row.Evidence == h.Fact.Evidence || decisions.IsExposure(row.Cause) && !(t.NamesCase(row) && (t.otherContact(in, row, h) || t.laterContact(in, row, h)))
-	}
-	return decisions.IsExposure(h.Fact.Cause) && !slices.ContainsFunc(stored, tellsOf) && t.NamesCase(&h.Fact)
+// Leaves reports whether the row that was read last takes the place of none of some restrictions.
+func (t *Table) Leaves(live []*rules.Held) bool {
+	return !slices.ContainsFunc(live, func(h *rules.Held) bool { return !t.lacks(h) })
 }

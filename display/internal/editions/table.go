@@ -24,6 +24,7 @@ type Table struct {
 
 	list   displaypb.ID    // that is read
 	titles map[string]bool // of that and the person's other lists
+	paired *pairing        // of the row that was read last
 	stored bool            // the row was taken already, so a reference that was closed since keeps out no new event
 }
 
@@ -133,13 +134,16 @@ func under(rows []*rules.Held, document displaypb.Person) (out []*rules.Held) {
 func (t *Table) Follow(in Stated, f displaypb.Restricted, list displaypb.ID, handed bool) (r Reading) {
 	t.list, t.titles = list, nil
 	edition, last, closed := t.Last(&f)
+	t.pair(in, &f, edition, handed)
 	was := t.movedFrom(&f, handed, len(edition) > 0)
 	r.Moved = was != nil && !(closed && t.keptOut(in, &f)) && !slices.ContainsFunc(edition, func(h *rules.Held) bool { return h.Fact.At > was.At || h.Fact.From == was.From })
 	if r.Moved { // it is read as if it stood there
 		f.Source, f.Reference = was.Source, was.Reference
 		edition, last, closed = t.Last(&f)
+		t.pair(in, &f, edition, false)
 	}
-	if f.Until > f.At && t.keepsBeginning(in, &f, last) {
+	f.Episode = t.mark(&f)
+	if f.Until > f.At && slices.ContainsFunc(t.States, func(s *rules.State) bool { return t.keepsBeginning(in, &f, s) }) {
 		in.From, f.From = false, f.At
 	}
 	r.Last = last
@@ -149,7 +153,7 @@ func (t *Table) Follow(in Stated, f displaypb.Restricted, list displaypb.ID, han
 		near := func(was, row *displaypb.Restricted) bool { return t.hasBoth(was, row, handed && !r.Moved) }
 		r.Closed = closed && t.keptOut(in, r.Fact) || t.Strict && t.retells(in, r.Fact, near) || t.repeatsReleased(in, r.Fact, last, edition)
 	}
-	r.Again = r.Continued == nil && t.dropsCase(in, &f, edition) || (r.Continued == nil || r.Continued.Fact.Cause != f.Cause) && slices.ContainsFunc(t.States, func(s *rules.State) bool {
+	r.Again = r.Continued == nil && t.dropsCase(in, &f) || (r.Continued == nil || r.Continued.Fact.Cause != f.Cause) && slices.ContainsFunc(t.States, func(s *rules.State) bool {
 		return slices.ContainsFunc(s.Held, func(h rules.Held) bool {
 			return decisions.SameReference(&h.Fact, &f) && h.Fact.Cause == f.Cause && h.Fact.From < r.Fact.From && t.continues(in, &f, &h)
 		})
@@ -163,7 +167,7 @@ func (t *Table) followed(in Stated, f *displaypb.Restricted, last []*rules.Held)
 	if len(t.States) > 1 && !slices.ContainsFunc(last, func(h *rules.Held) bool { return t.continues(in, f, h) }) {
 		last = slices.Concat(last, t.standing(f, t.States...))
 	}
-	byCase := in.Contact == 0 && t.hasOtherCase(f) && t.NamesCase(f)
+	byCase := in.Contact == 0 && !t.paired.isOnly(t.contactOf(f)) && t.NamesCase(f)
 	if in.Contact == 0 && !byCase || !decisions.IsExposure(f.Cause) {
 		return last
 	}
@@ -181,7 +185,7 @@ func (t *Table) followed(in Stated, f *displaypb.Restricted, last []*rules.Held)
 		return last
 	}
 	other := func(h *rules.Held) bool {
-		return !decisions.SameEvent(&h.Fact, true, &told.Fact) || t.otherContact(in, f, h)
+		return !decisions.SameEvent(&h.Fact, true, &told.Fact) || t.otherContact(f, h)
 	}
 	if same := slices.DeleteFunc(slices.Clone(last), other); len(same) > 0 {
 		return same

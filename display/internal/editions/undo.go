@@ -133,12 +133,7 @@ func (p *pass) readWithout(s *rules.State, h *rules.Held) {
 	}
 	staying := p.staying(t, &said, h, h.Fact.At)
 	p.keep(s, h, staying)
-	for i := range s.Held {
-		kept := &s.Held[i]
-		if kept.Beside && kept.Row == h.Row && !slices.ContainsFunc(staying, func(was *rules.Held) bool { return sameContact(s, &was.Fact, kept) }) {
-			p.keepOut(kept)
-		}
-	}
+	p.dropKept(s, h, staying)
 	stale := func(other *rules.Held) bool { return other.Revision > h.Revision }
 	if !slices.ContainsFunc(p.changes, func(c Change) bool { return isSame(&c.Now, h) }) && slices.ContainsFunc(p.dormant(rowsWith(h)), stale) {
 		p.changes = append(p.changes, Change{h, *h})

@@ -37,6 +37,7 @@ type census struct {
 	effects        map[identity.Person]effect
 	changed, known int // people
 	milder, marked int
+	staying        int        // people who keep a restriction that it has no row for
 	byTests        int        // changed people with a row that tests end
 	fewest         uint32     // negatives that end such a row
 	ended          int        // known people whom its reference does not restrict
@@ -162,6 +163,9 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 		c.effects[rec.Person], c.kept = e, append(c.kept, kept...)
 		if waits(l) && unstated[rec.Person] && orphaned(h.Core, rec, l, at) {
 			c.orphaned++
+		}
+		if slices.ContainsFunc(rows, func(row *rules.Held) bool { return row.Beside && runs(rec, row, at) }) {
+			c.staying++
 		}
 		switch e {
 		case unchanged:

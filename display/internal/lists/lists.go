@@ -103,7 +103,7 @@ func (h *Handler) showList(w http.ResponseWriter, r *http.Request) error {
 	}
 	out := view.Answer(&l)
 	if out.Rows, out.Known, out.Missing = &c.changed, &c.known, new(len(c.missing)); waits(&l) {
-		out.Milder, out.Marked, out.EndsByTests, out.FewestNegatives = c.milder, c.marked, c.byTests, c.fewest
+		out.Milder, out.Marked, out.EndsByTests, out.FewestNegatives, out.Staying = c.milder, c.marked, c.byTests, c.fewest, c.staying
 	}
 	if out.Ended, out.Late, out.TestsUnknown = c.ended, c.late, c.testsUnknown; isDeciding(web.Visit(r), &l) {
 		listApprovals{h}.noteShown(r.Context(), web.Visit(r), &l, c, false)

@@ -47,7 +47,7 @@ func (h *Handler) opening(req *office.Request, in *openListInput) (one office.Ro
 	if err := req.Visit.Named(&in.Operator); err != nil {
 		return one, err
 	}
-	if bad := req.Source(&in.Source); bad != nil {
+	if bad := req.Imposer(&in.Source); bad != nil {
 		return one, bad
 	}
 	f := &displaypb.ListOpened{

@@ -144,6 +144,11 @@ func (h *Handler) rowAnswerOf(reviser *editions.Reviser, revisions preview.Revis
 	row := all[i]
 	rows, late := ownRows(h.Core, rec.Reader, &rec.State, l)
 	out.Row, out.Restriction = h.preview.Brief(&row.Fact), row.ID.String()
+	for _, kept := range all {
+		if kept.Row == r.ID && kept.Beside && runs(rec, kept, now) {
+			out.Stays = append(out.Stays, h.preview.Brief(&kept.Fact))
+		}
+	}
 	changesLater, _ := revision.OnLater(rec, now)
 	switch e, _ := effectOf(rec, l, rows, false, now); {
 	case l.Withdrawn != nil:

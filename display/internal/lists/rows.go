@@ -230,7 +230,7 @@ func (b *batch) list(id displaypb.ID) rules.List {
 // listOf is the list that a row names, if the caller may add to it.
 func (b *batch) listOf(in *listrow.Input) (rules.List, *problem.Problem) {
 	if in.List == "" && b.check {
-		return rules.List{ID: displaypb.ID{1}, Opened: &displaypb.ListOpened{}}, b.req.Source(&in.Source)
+		return rules.List{ID: displaypb.ID{1}, Opened: &displaypb.ListOpened{}}, b.req.Imposer(&in.Source)
 	}
 	if earlier, again := strings.CutPrefix(in.List, "after "); again && b.check { // a new list of the same file
 		l, bad := b.h.Find(b.snap, earlier)
@@ -329,9 +329,12 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		said.Adds = true // all rows of one file apply, whenever their county approved the first
 	}
 	onList, _ := ownRows(b.h.Core, rec.Reader, &rec.State, &d.list)
-	table.Listed = slices.Concat(editions.FactsOn(table.States, d.list.ID), b.listed[listedPerson{d.file.SentTo.ID, f.Person}], d.others)
+	sent, noted := editions.SaidOn(table.States, d.list.ID, func(h *rules.Held) []byte { return rules.RowStatement(rec.Reader, h) }, false)
+	table.Listed = editions.WithOthers(append(sent, b.listed[listedPerson{d.file.SentTo.ID, f.Person}]...), append(noted, d.others...))
 	read := table.Follow(said.Stated(), *f, d.list.ID, d.handed)
-	said.Others = table.Others(f)
+	if said.Others = table.Others(f); !revisable {
+		read.Fact.Episode = 0
+	}
 	if in.Expired(now) && !read.Closed {
 		if !read.Amends(now) {
 			return office.Refused(rest.Explain(rest.CodeContactOver)), saysNew
@@ -399,7 +402,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		out.Doubt = rest.CodeBelowRules
 	case twice:
 		out.Doubt = rest.CodeListedTwice
-	case len(live) > 0 && in.Adds:
+	case len(live) > 0 && (in.Adds || continued == nil && table.Leaves(live)):
 		out.Doubt = rest.CodeAdded
 	case len(live) > 0:
 		out.Doubt = rest.CodeChanged
@@ -408,7 +411,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	case slices.ContainsFunc(rec.Held, func(h rules.Held) bool { return h.Fact.Level >= f.Level && rec.Restricts(&h, now) }):
 		out.Doubt = rest.CodeAlready
 	}
-	if (out.Doubt == rest.CodeChanged || out.Doubt == rest.CodeAlreadyEnded) && !b.matched && listrow.CorrectsCase(table, &read) {
+	if slices.Contains([]string{rest.CodeChanged, rest.CodeAlreadyEnded, rest.CodeListedTwice, rest.CodeBelowRules}, out.Doubt) && !b.matched && listrow.CorrectsCase(table, &read) {
 		out.Doubt = rest.CodeCaseCorrected
 	}
 	if !b.check {

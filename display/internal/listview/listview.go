@@ -45,6 +45,8 @@ type Answer struct {
 	Missing *int `json:"missing,omitempty"`
 	// Marked people get more than the rules give their reason.
 	Marked int `json:"marked,omitempty"`
+	// Staying counts the people who keep a restriction of an earlier edition beside their rows.
+	Staying int `json:"staying,omitzero"`
 	// EndsByTests counts those of Rows whom tests can free early; the mildest condition takes FewestNegatives.
 	EndsByTests     int    `json:"ends_by_tests,omitzero"`
 	FewestNegatives uint32 `json:"fewest_negatives,omitzero"`

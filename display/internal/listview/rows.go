@@ -19,6 +19,7 @@ type Row struct {
 	Restriction string        `json:"restriction,omitempty"`
 	Phone       string        `json:"phone,omitempty"`
 	Later       []preview.Row `json:"later,omitempty"` // the person's rows of later editions, as the approval changes them
+	Stays       []preview.Row `json:"stays,omitempty"` // restrictions of earlier editions that the list keeps beside it
 }
 
 // AddEffects adds to rows of a list that waits what its approval does. revisions has an entry for each of their people.

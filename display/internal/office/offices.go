@@ -35,7 +35,23 @@ func (req *Request) Scope(scope string) *problem.Problem {
 	if scope == "" || scope == kinds.Province || rules.IsDivision(scope) && access.Above(scope, req.Visit.Home()) {
 		return nil
 	}
-	return req.Visit.Reach(scope)
+	return cmp.Or(req.Visit.Reach(scope), req.known(scope))
+}
+
+// Imposer is Source for what restricts. An office that is not known can still end what it has imposed.
+func (req *Request) Imposer(source *string) *problem.Problem {
+	if bad := req.Source(source); bad != nil {
+		return bad
+	}
+	return req.known(*source)
+}
+
+// known refuses a county that the province does not have, unless it is the caller's own.
+func (req *Request) known(division string) *problem.Problem {
+	if rules.IsDivision(division) && !req.Visit.Knows(division) && !access.Above(core.County(division), req.Visit.Home()) {
+		return rest.Explain(rest.CodeDivisionUnknown)
+	}
+	return nil
 }
 
 // Recipient checks the division that something is handed to.

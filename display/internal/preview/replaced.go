@@ -29,8 +29,8 @@ func (s *scenario) replaced(f *displaypb.Restricted, waits bool) (lifts []kinds.
 				other = true
 				return true
 			}
-			return core.InForce(h, now) && decisions.Milder(s.shortened(f), s.shortened(&h.Fact)) &&
-				(under && (i == 0 || references.Replaces(row, h)) || (under || h.Fact.Reference == "") && decisions.ByRule(&h.Fact) && s.ends(h))
+			return core.InForce(h, now) && !decisions.OtherEpisode(f, &h.Fact) && decisions.Milder(s.shortened(f), s.shortened(&h.Fact)) &&
+				(under && (i == 0 || references.Replaces(row, h)) || (under || h.Fact.Reference == "") && decisions.ByRule(&h.Fact) && s.ends(h)) && !s.stays(h)
 		})...)
 	}
 	return lifts, other
@@ -39,13 +39,26 @@ func (s *scenario) replaced(f *displaypb.Restricted, waits bool) (lifts []kinds.
 // continued reports whether the approval brings a row with the reference, reason and case of a restriction.
 // Between lists, a row that names no case fits any.
 func (s *scenario) continued(was *rules.Held) bool {
+	return s.brings(was, func(h rules.Held) bool {
+		listed := h.List != displaypb.ID{} && references.ListOf(was) != displaypb.ID{}
+		return h.Fact.Cause == was.Fact.Cause && (h.Fact.Evidence == was.Fact.Evidence || listed && (s.onlyTitled(&h) || s.onlyTitled(was)))
+	})
+}
+
+// stays reports whether the list that is approved has a row of a restriction's event that is no milder.
+func (s *scenario) stays(was *rules.Held) bool {
+	return s.approved != displaypb.ID{} && s.brings(was, func(h rules.Held) bool {
+		return h.List == s.approved && decisions.SameEvent(&h.Fact, true, &was.Fact) && !decisions.Milder(s.shortened(&h.Fact), s.shortened(&was.Fact))
+	})
+}
+
+// brings reports whether a later row of a restriction's reference fits after the approval, under any document.
+func (s *scenario) brings(was *rules.Held, fits func(rules.Held) bool) bool {
 	return slices.ContainsFunc(s.held.Documents(identity.Person(was.Fact.Person)), func(p identity.Person) bool {
 		after := s.Codes.NewState()
 		s.reread(p, &after)
 		return slices.ContainsFunc(after.Held, func(h rules.Held) bool {
-			listed := h.List != displaypb.ID{} && references.ListOf(was) != displaypb.ID{}
-			return h.Fact.At > was.Fact.At && h.Fact.Cause == was.Fact.Cause && decisions.SameReference(&h.Fact, &was.Fact) &&
-				(h.Fact.Evidence == was.Fact.Evidence || listed && (s.onlyTitled(&h) || s.onlyTitled(was)))
+			return h.Fact.At > was.Fact.At && decisions.SameReference(&h.Fact, &was.Fact) && fits(h)
 		})
 	})
 }

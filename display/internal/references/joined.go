@@ -11,7 +11,7 @@ import (
 
 // Follows reports whether a row is a later edition's word on the event of one under a joined document.
 func Follows(row, was *rules.Held) bool {
-	return Replaces(row, was) && !siblings(row, was) && decisions.SameEvent(&row.Fact, ListOf(row) != displaypb.ID{}, &was.Fact)
+	return Replaces(row, was) && decisions.SameEvent(&row.Fact, ListOf(row) != displaypb.ID{}, &was.Fact)
 }
 
 // Replaces reports whether a row takes the place of one under a joined document. A list's does so for its own
@@ -20,20 +20,13 @@ func Replaces(row, was *rules.Held) bool {
 	if f, old := &row.Fact, &was.Fact; ListOf(row) == (displaypb.ID{}) {
 		return decisions.SawJoined(f, old) && old.At < f.At && decisions.SameReference(f, old)
 	}
-	return row.List != displaypb.ID{} && sharesBeginning(row, was) // a contact that it leaves out stays on its own list
+	return row.List != displaypb.ID{} && Continues(row, was)
 }
 
 // Continues is Follows of a list's row, or the same of a lead, which takes the place of nothing.
-func Continues(row, was *rules.Held) bool { return sharesBeginning(row, was) && !siblings(row, was) }
-
-func sharesBeginning(row, was *rules.Held) bool {
+func Continues(row, was *rules.Held) bool {
 	return ListOf(row) != displaypb.ID{} && (row.List != was.List || row.List == displaypb.ID{}) && row.Fact.At > was.Fact.At && was.Fact.Reference != "" &&
 		decisions.SameReference(&row.Fact, &was.Fact) && decisions.SameEvent(&row.Fact, true, &was.Fact)
-}
-
-// siblings reports whether two rows differ in what tells the contacts of one of their lists apart.
-func siblings(a, b *rules.Held) bool {
-	return (a.Siblings.Case || b.Siblings.Case) && a.Fact.Evidence != b.Fact.Evidence || (a.Siblings.Day || b.Siblings.Day) && a.Fact.LastContact != b.Fact.LastContact
 }
 
 // ListOf is the list that a restriction is a row of, or came of by a lead; zero: none.
@@ -43,7 +36,7 @@ func ListOf(h *rules.Held) displaypb.ID { return cmp.Or(h.List, h.Matched) }
 // which would return at a withdrawal; or, if it is no graver, what the row has replaced, a later edition, or a row of its list and reason.
 func EndsWith(h, named *rules.Held) bool {
 	sameList := h.List != displaypb.ID{} && h.List == named.List && h.Fact.Cause == named.Fact.Cause && decisions.SameReference(&h.Fact, &named.Fact)
-	if named.List != (displaypb.ID{}) && siblings(h, named) {
+	if decisions.OtherEpisode(&h.Fact, &named.Fact) {
 		return false
 	}
 	return named.List != displaypb.ID{} && Replaces(named, h) || h.Fact.Level <= named.Fact.Level && (sameList || Replaces(named, h) || Continues(h, named) || Continues(named, h))

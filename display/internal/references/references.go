@@ -99,6 +99,9 @@ func Restates(row *displaypb.Restricted, h *rules.Held) bool {
 		same.Until = row.Until
 		decisions.KeepTerm(same, row)
 	}
+	if !decisions.OtherEpisode(row, same) {
+		same.Episode = row.Episode
+	}
 	return *same == *row
 }
 

@@ -81,7 +81,7 @@ var table = map[string]words{
 	CodeStillJoined:        {"the parting is in force, and the two documents still count as one person: another join connects them", "GET /v1/joins shows the joins of each; part those that are wrong too"},
 	CodeColourUnknown:      {"it is in force; the person's colour is not known, because their tests or restrictions cannot be read now", "look at GET /v1/record before telling them that they are free"},
 
-	CodeDivisionUnknown: {"the province has no county with this code, so nobody would see what is handed to it", "correct the code; a new county or zone is known once it has an officer or approver"},
+	CodeDivisionUnknown: {"the province has no county with this code; nothing was done", "correct the code; a new county or zone is known once it has an officer or approver"},
 
 	CodeListClosed:    {"the list takes no more rows: it is approved or withdrawn, or has waited for seven days", "open its next edition with POST /v1/lists, under the same reference"},
 	CodeTerritory:     {"the person lives outside the territory of the list", "hand the row to the division where the person lives"},
@@ -96,7 +96,7 @@ var table = map[string]words{
 	CodeAlreadyEnded:  {"the person's restriction under this reference has ended, and an edition does not begin it again", "to restrict the person anew, state from or a later last contact, or send a list with a reference of its own"},
 	CodeHomeUnknown:   {"the province has no county with this code, so the person is followed up as if the row named none", "correct the code in the next edition; a new county or zone is known once it has an officer or approver"},
 	CodeHandedOver:    {"the person lives outside the territory of the list, so the row waits on a list of their own county", "nothing needs to be done: that county approves it, and the list shows whether it has"},
-	CodeAdded:         {"the row joins what is in force for the person under this reference, and that stays: the graver level and the later end count", "if this row alone is to count, send it in the file of a new edition"},
+	CodeAdded:         {"the row joins what is in force for the person under this reference, and that stays: the graver level and the later end count", "if this row alone is to count, send it in the file of a new edition; a contact with another case takes a release"},
 	CodeListWaits:     {"the person is on the list now, which waits: it restricts nobody until a second person approves it", "have an approver of its office approve the list; qianma list show LIST says how"},
 	CodeStillListed:   {"the rows of one document are taken off the list, which still has the person under a joined one", "if the person is not to be restricted, take that document off too"},
 	CodeTakenOff:      {"this person was taken off the list, and neither its file nor its mended rows put them back", "nothing needs to be done; to restrict the person after all, send them in a file of their own, under the same reference"},

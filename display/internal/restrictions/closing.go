@@ -75,7 +75,8 @@ func leavesCase(states []*rules.State, ids []displaypb.ID, named *rules.Held, no
 	}
 	return slices.ContainsFunc(held, func(h rules.Held) bool {
 		runs := h.ReplacedAt == 0 && h.ReleasedAt == 0 && now < h.End() && h.Fact.Level <= named.Fact.Level
-		return runs && !slices.ContainsFunc(ids, h.Is) && decisions.SameReference(&h.Fact, &named.Fact) && decisions.BothListed(&h.Fact, &named.Fact, held, rules.PlaceOf)
+		return runs && !slices.ContainsFunc(ids, h.Is) && decisions.SameReference(&h.Fact, &named.Fact) &&
+			(decisions.OtherEpisode(&h.Fact, &named.Fact) || decisions.BothListed(&h.Fact, &named.Fact, held, rules.PlaceOf))
 	})
 }
 

@@ -34,7 +34,7 @@ func restrictRow(req *office.Request, in *Input) office.Row {
 	if err := req.Sign(&in.Operator, &in.Approver); err != nil {
 		return office.Refused(problem.From(err))
 	}
-	if bad := cmp.Or(req.Source(&in.Source), req.Scope(in.Scope)); bad != nil {
+	if bad := cmp.Or(req.Imposer(&in.Source), req.Scope(in.Scope)); bad != nil {
 		return office.Refused(bad)
 	}
 	f, person, flags, bad := Parse(req.Snapshot, in)

@@ -42,7 +42,7 @@ const proposalTable = (id, title, rows, sort, empty) => ui.panel({ title: ui.t(t
   ],
 }));
 
-const rowScope = (f) => f.scope && f.scope !== "province" && (f.scope === "national" ? ui.t("holdsNationally") : ui.t("holdsIn", grantedPlace(f.scope)));
+const rowScope = (f) => f.scope && f.scope !== "province" && (f.scope === "national" ? ui.t("holdsNationally") : ui.t("holdsIn", placeName(f.scope)));
 const rowPeriod = (f) => [f.from && ui.time(f.from), f.until && [" – ", ui.time(f.until)]];
 const rowWhy = (f) => dotted(proposedReason(f), f.evidence !== f.reason && f.evidence);
 const rowTerms = (f) => [
@@ -67,7 +67,7 @@ function proposedEffect(f) {
     (f.lifts || []).map((r) => ui.el("p", {}, ui.t("lifts", wholeRow(r)))),
     f.replaces_other && ui.notice("warn", "", ui.t("replacesOther")),
     (f.later || []).map((r) => ui.notice("warn", "", ui.t("laterRow", wholeRow(r)), (r.lifts || []).map((was) => ui.el("div", {}, ui.t("lifts", wholeRow(was)))))),
-    (f.remains || []).map((r) => ui.el("div", {}, ui.tag("warn", ui.t("remains", wholeRow(r))))),
+    (f.remains || f.stays || []).map((r) => ui.el("div", {}, ui.tag("warn", ui.t("remains", wholeRow(r))))),
     (f.changes || []).filter((c) => c.path !== "takes_back").map((c) => ui.el("div", {}, `${settingName(c.path)}: ${value(c.from, c.path)} → ${value(c.to, c.path)}`)),
     rowScope(f) && ui.notice("warn", "", rowScope(f)),
     f.calls_off && ui.notice("warn", "", ui.t("rulesCalledOff", f.calls_off)),

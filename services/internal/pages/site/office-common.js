@@ -24,7 +24,9 @@ const word = (table, code) => !code ? "" : T()[table][code] ? ui.t(table + "." +
 const choices = (table) => Object.keys(T()[table]).map((code) => [code, word(table, code)]);
 const reasonWord = (code) => word(T().causes[code] ? "causes" : "otherReasons", code);
 const testsUnknown = (row) => row.tests_unknown && [" ", ui.tag("warn", ui.t("testsUnknown"))];
-const placeName = (code) => !code ? ui.t("unknownPlace") : code === "province" ? placeOf(PROVINCE) : placeOf(code);
+// placeName adds the code of a division that has no name of its own, such as a township.
+const placeName = (code) => !code ? ui.t("unknownPlace") : code === "province" ? placeOf(PROVINCE)
+  : dotted(placeOf(code), placeOf(code) !== code && !PLACES[code.replace(/^(\d{6})000$/, "$1").replace(/(00)+$/, "")] && code);
 const dotted = (...parts) => parts.filter(Boolean).join(" · ");
 // madeBy names a maker and the offices that decide. For rows that were handed over, these are not the maker's.
 const madeBy = (name, offices) => dotted(staff(name), ...offices.map((code) => ui.t("forOffice", placeName(code))));

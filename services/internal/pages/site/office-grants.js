@@ -4,9 +4,6 @@
 const ROLE_PAGES = { booth: "/booth", lab: "/lab", gate: "/gate", sre: "/ops", officer: "/office", approver: "/office", operator: "/office" };
 const GRANT_TONES = { waiting: "warn", granted: "info", enrolled: "good", revoked: "bad", distrusted: "bad" };
 
-// grantedPlace adds the code of a division that has no name of its own, such as a township.
-const grantedPlace = (code) => !code ? placeName("province") : dotted(placeName(code), !PLACES[code.replace(/(00)+$/, "")] && code);
-
 // grantEnd is the term of a grant that waits: until it is confirmed, its end is that of the request.
 const grantEnd = (g) => g.state === "waiting" ? ui.t("daysOnceConfirmed", g.days) : ui.time(g.until, { day: true });
 
@@ -52,7 +49,7 @@ function revocation(g, changed) {
 const grantTable = (id, query, changed) => pagedTable("/v1/access/grants", query, "grants", {
   id, caption: ui.t("navGrants"), empty: ui.t("nobodyFits"), attrs: (g) => ({ "data-state": g.state }), columns: [
     column("principal", "account"), column("", "role", (g) => dotted(...g.roles.map((role) => word("staffRoles", role)))),
-    column("", "territory", (g) => dotted(grantedPlace(g.division), g.unit)), column("", "grantedBy", (g) => dotted(g.by, g.confirmed_by)),
+    column("", "territory", (g) => g.persons ? dotted(...g.persons) : dotted(placeName(g.division || "province"), g.unit)), column("", "grantedBy", (g) => dotted(g.by, g.confirmed_by)),
     column("", "ends", grantEnd),
     column("", "progress", (g) => [ui.tag(GRANT_TONES[g.state], word("grantStates", g.state)), " ", g.reason]),
     column("", "", (g) => [mayConfirm(g) && confirmation(g, changed), ["waiting", "granted", "enrolled", "excluded"].includes(g.state) && revocation(g, changed)]),

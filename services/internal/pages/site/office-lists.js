@@ -60,6 +60,7 @@ async function listDetails(id) {
       l.state !== "withdrawn" && [ui.t("people"), ui.t(l.state === "waiting" ? "listWould" : "listDoes", l)],
     ]), l.milder > 0 && ui.notice("warn", "", ui.t("listMilder", l.milder)),
     l.marked > 0 && ui.notice("warn", "", ui.t("nBeyondRules", l.marked)),
+    l.staying > 0 && ui.notice("warn", "", ui.t("listStaying", l.staying)),
     l.ends_by_tests > 0 && ui.notice("warn", "", ui.t("listByTests", l.ends_by_tests, l.fewest_negatives)),
     l.ended > 0 && ui.notice("info", "", ui.t("listEnded", l.ended)),
     l.tests_unknown > 0 && ui.notice("warn", "", ui.t("listTestsUnknown", l.tests_unknown)),

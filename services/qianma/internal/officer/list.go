@@ -61,6 +61,7 @@ type shown struct {
 	Missing       int     `json:"missing"`
 	Milder        int     `json:"milder"`
 	Marked        int     `json:"marked"`
+	Staying       int     `json:"staying"`
 	EndsByTests   int     `json:"ends_by_tests"`
 	Fewest        int     `json:"fewest_negatives"`
 	Late          int     `json:"late"`
@@ -177,6 +178,9 @@ func (l *shown) tellCounts(out *term.Output) {
 	}
 	if l.Marked > 0 {
 		out.Printf("  %s: see marks in qianma list rows %s\n", out.Paint(term.Warn, fmt.Sprintf("%d of them get a graver level or a longer term than the rules give", l.Marked)), l.List)
+	}
+	if l.Staying > 0 {
+		out.Printf("  %s: qianma list rows %s shows it; release it if it is to end\n", out.Paint(term.Warn, fmt.Sprintf("%d keep an earlier restriction that no row was sent for", l.Staying)), l.List)
 	}
 	if l.EndsByTests > 0 {
 		out.Printf("  %s: see negatives in qianma list rows %s\n", out.Paint(term.Warn, fmt.Sprintf("negative tests can free %d of them early, after as few as %d", l.EndsByTests, l.Fewest)), l.List)

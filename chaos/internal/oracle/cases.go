@@ -1,0 +1,90 @@
+package oracle
+
+import "slices"
+
+// A history has two cases. On one table they are two contacts, or two names of one.
+
+// added names a second contact that has the former name of the first.
+const added = "added"
+
+func exposed(r *row) bool { return slices.Contains(exposures, r.Reason) }
+
+// listedExposures are those that lists have stated on a row's table, the oldest first.
+func (m *Model) listedExposures(r *row) []*row {
+	rows := where(m.table(r), func(e *row) bool {
+		return e.list != nil && !e.beside && (m.decided(e) || !e.unseen && slices.ContainsFunc(e.releases, func(x release) bool { return m.knows(x.event) })) &&
+			exposed(e) && m.tableName(e) == m.tableName(r)
+	})
+	slices.SortStableFunc(rows, func(a, b *row) int { return a.at.Compare(b.at) })
+	return rows
+}
+
+// further reports whether a row is a second contact after some rows of one: it names another case and adds, or
+// its case is new and its day too.
+func (m *Model) further(r *row, rows []*row) bool {
+	if len(rows) == 0 {
+		return false
+	}
+	last, known := rows[len(rows)-1], slices.ContainsFunc(rows, func(e *row) bool { return e.Case == r.Case })
+	otherDay := min(last.Contact, r.Contact) != 0 && r.Contact != last.Contact || m.laterContact(r, last)
+	return r.Case != last.Case && r.Case != "" && last.Case != "" && (r.Adds || !known && otherDay)
+}
+
+// contactOf names the contact of a list's row by the case that it first had.
+func (m *Model) contactOf(r *row) string {
+	rows := m.listedExposures(r)
+	same := where(rows, func(e *row) bool { return e.Case == r.Case })
+	switch {
+	case !exposed(r), r.Case == "":
+		return ""
+	case len(rows) == 0:
+		return r.Case
+	case m.twoContacts(r) && len(same) > 0:
+		return same[len(same)-1].contact
+	case m.further(r, rows) && rows[0].contact == r.Case:
+		return added
+	case m.further(r, rows):
+		return r.Case
+	}
+	return rows[0].contact
+}
+
+// twoContacts reports whether a row's table has had a second contact.
+func (m *Model) twoContacts(r *row) bool {
+	rows := m.listedExposures(r)
+	return slices.ContainsFunc(rows, func(e *row) bool { return e.contact != rows[0].contact })
+}
+
+// otherContact reports whether a table has told two rows apart.
+func otherContact(r, was *row) bool {
+	return r.contact != "" && was.contact != "" && r.contact != was.contact && (r.Case != was.Case || r.contact == added || was.contact == added)
+}
+
+// leavesCase reports whether an earlier contact stays beside a row of a list: that is another contact, or
+// a reason that the contact has not become.
+func (m *Model) leavesCase(r, e *row) bool {
+	said := *r
+	if said.reading = r.said; r.list == nil || e.list == nil || e.contact == "" || !exposed(e) {
+		return false
+	}
+	if exposed(&said) {
+		return otherContact(r, e)
+	}
+	had := slices.ContainsFunc(m.allEditions(e), func(o *row) bool {
+		return o.Reason == said.Reason && o.list != r.list && m.newest(o) && !m.superseded(o)
+	})
+	return had || said.Case != e.Case && m.twoContacts(e)
+}
+
+// mayKeep reports whether a case may stay beside a row.
+func (m *Model) mayKeep(r *row) bool {
+	return slices.ContainsFunc(m.allEditions(r), func(e *row) bool { return e.beside && e.list == r.list || e.at.Before(r.at) && m.leavesCase(r, e) })
+}
+
+// caseTwice reports whether a join has left a row's table with one case as two contacts. The manual does not say which a row is.
+func (m *Model) caseTwice(r *row) bool {
+	rows := m.listedExposures(r)
+	return slices.ContainsFunc(rows, func(a *row) bool {
+		return slices.ContainsFunc(rows, func(b *row) bool { return a.person != b.person && a.Case == b.Case && a.contact != b.contact })
+	})
+}

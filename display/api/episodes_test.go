@@ -1,0 +1,288 @@
+package api
+
+import (
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"qianma/cluster/identity"
+	"qianma/display/internal/restrictions"
+	pb "qianma/middle-store/middlestorepb"
+)
+
+var episodeSeeds = flag.Uint64("episodes", 48, "seeds of TestEpisodesOfOnePersonAreIndependent")
+
+// Goal: each of a person's rows on a cumulative table keeps its beginning, and restricts until it is itself decided
+// about. Method: seeded stories that know which row is which. Each edition changes one thing.
+func TestEpisodesOfOnePersonAreIndependent(t *testing.T) {
+	for seed := range *episodeSeeds {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			t.Parallel()
+			s := newTracing(t, seed)
+			for range 14 {
+				steps := []func(){s.edition, s.edition, s.edition, s.twoEditions, s.contest, s.contest, s.decide, s.decide, s.withdraw, s.test}
+				steps[s.dice.IntN(len(steps))]()
+				s.check()
+			}
+		})
+	}
+}
+
+// tableRow is a row of the office's table. Its episode is the story's secret.
+type tableRow struct {
+	episode          int
+	reason, evidence string
+	daysAgo          int // 0: not stated
+	byTest           bool
+}
+
+type tableEdition struct {
+	list string
+	rows []tableRow
+}
+
+// tracing is the story of one person.
+type tracing struct {
+	*gate
+	dice      *rand.Rand
+	documents []identity.Person
+	start     time.Time
+	dated     bool
+	from      string // a cell of all rows
+	count     int    // numbers episodes, names and uploads
+	editions  []tableEdition
+	ended     map[int]bool
+	began     map[int]string
+	waiting   map[int]func() // decisions, by episode
+	skipped   map[int]bool   // episodes that some edition has no row for
+	tubes     []pb.Tube
+	ever      []tableRow // of all editions, withdrawn ones too
+}
+
+func newTracing(t *testing.T, seed uint64) *tracing {
+	s := &tracing{gate: newGate(t), dice: rand.New(rand.NewPCG(seed, 2)), documents: people(1, 2), dated: seed%4 != 0,
+		ended: map[int]bool{}, began: map[int]string{}, waiting: map[int]func(){}, skipped: map[int]bool{}}
+	s.start = s.clock.Now()
+	if seed%3 == 0 {
+		s.from = s.cell("from", -time.Hour)
+	}
+	if seed%5 < 2 {
+		s.documents = people(1, 3)
+		s.decides("/v1/joins", s.documents[0], s.documents[1])
+	}
+	rows := []tableRow{s.newCase()}
+	for range s.dice.IntN(3) {
+		rows = s.withEpisode(rows)
+	}
+	s.approveAsShown(s.upload(rows, -1, false))
+	s.check()
+	return s
+}
+
+func (s *tracing) next() int { s.count++; return s.count }
+
+func (s *tracing) table() []tableRow { return slices.Clone(s.editions[len(s.editions)-1].rows) }
+
+func (s *tracing) open() []tableRow {
+	return slices.DeleteFunc(s.table(), func(r tableRow) bool { return s.ended[r.episode] })
+}
+
+func (s *tracing) newCase() tableRow {
+	r := tableRow{episode: s.next(), reason: "close_contact", evidence: fmt.Sprint("case ", s.count), byTest: s.dice.IntN(3) == 0}
+	if s.dated {
+		r.daysAgo = 1 + s.dice.IntN(3)
+	}
+	return r
+}
+
+// withEpisode adds another case, another reason, or another day of a case.
+func (s *tracing) withEpisode(rows []tableRow) []tableRow {
+	r, like := s.newCase(), rows[s.dice.IntN(len(rows))]
+	switch s.dice.IntN(5) {
+	case 0:
+		r.reason, r.byTest = "confirmed", false
+	case 1:
+		r.reason, r.evidence, r.daysAgo, r.byTest = "confirmed", like.evidence, like.daysAgo, false
+	case 2:
+		r.evidence = like.evidence
+	}
+	if s.isTaken(rows, r) {
+		r = s.newCase()
+	}
+	return append(rows, r)
+}
+
+// isTaken reports whether nothing would tell a row from another episode's, now or in an earlier edition.
+func (s *tracing) isTaken(rows []tableRow, r tableRow) bool {
+	return slices.ContainsFunc(slices.Concat(rows, s.ever), func(o tableRow) bool {
+		confirmed := r.reason == "confirmed"
+		return o.episode != r.episode && (o.reason == "confirmed") == confirmed && (confirmed || o.evidence == r.evidence && o.daysAgo == r.daysAgo)
+	})
+}
+
+// send uploads the next edition.
+func (s *tracing) send() (list string) {
+	rows := s.table()
+	i, how := s.dice.IntN(len(rows)), s.dice.IntN(8)
+	r := rows[i]
+	switch {
+	case how < 2:
+		return s.upload(s.withEpisode(rows), -1, false)
+	case len(rows) > 1 && (how == 2 || how == 3 && r.reason != "confirmed"):
+		s.skipped[r.episode] = true
+		return s.upload(rows, i, how == 2)
+	case how == 4 && s.dated && !s.ended[r.episode] && !s.skipped[r.episode]:
+		r.evidence = fmt.Sprint("case ", s.next())
+	case how == 5 && s.dated && !s.ended[r.episode] && s.waiting[r.episode] == nil:
+		r.daysAgo = 1 + s.dice.IntN(5)
+	case how == 6 && r.reason == "close_contact" && s.waiting[r.episode] == nil:
+		r.reason = "secondary_contact"
+	}
+	if !s.isTaken(rows, r) {
+		rows[i] = r
+	}
+	return s.upload(rows, -1, false)
+}
+
+func (s *tracing) cells(r tableRow) string {
+	cells := fmt.Sprintf(`"reason":%q,"evidence":%q`, r.reason, r.evidence)
+	if r.daysAgo > 0 {
+		cells += fmt.Sprintf(`,"last_contact":%q`, s.start.AddDate(0, 0, -r.daysAgo).Format(time.RFC3339))
+	}
+	return cells
+}
+
+// upload sends all rows but one, which is left out of the file or cannot be sent.
+func (s *tracing) upload(rows []tableRow, but int, inFile bool) string {
+	s.later(10 * time.Minute)
+	list, document := s.listOf(fmt.Sprintf(`,"upload":"%d"`, s.next())), s.dice.IntN(len(s.documents))
+	sent := []string{fmt.Sprintf(`{"person":%q,"list":%q}`, somebody(10+s.count), list)}
+	for _, i := range s.dice.Perm(len(rows)) {
+		cells := s.cells(rows[i]) + s.from
+		if rows[i].byTest {
+			cells += byOneTest
+		}
+		if inFile {
+			cells += `,"other_contacts":[{` + s.cells(rows[but]) + `}]`
+		}
+		if i != but {
+			sent = append(sent, fmt.Sprintf(`{"person":%q,"list":%q,%s}`, s.documents[document], list, cells))
+		}
+	}
+	s.t.Log("edition under", document, rows, "but", but, inFile)
+	s.says(maker, rowsPath, `{"rows":[`+strings.Join(sent, ",")+`]}`, "")
+	s.editions, s.ever = append(s.editions, tableEdition{list, rows}), append(s.ever, rows...)
+	return list
+}
+
+func (s *tracing) edition() {
+	list := s.send()
+	if s.dice.IntN(3) == 0 {
+		s.decide()
+	}
+	s.t.Log("approved")
+	s.approveAsShown(list)
+}
+
+func (s *tracing) twoEditions() {
+	lists := []string{s.send(), s.send()}
+	for _, i := range s.dice.Perm(2) {
+		s.t.Log("approved", i)
+		s.approveAsShown(lists[i])
+	}
+}
+
+// contest appeals against an episode, or proposes its release. That of the last exposure would close the reference.
+func (s *tracing) contest() {
+	open := slices.DeleteFunc(s.open(), func(r tableRow) bool { return s.waiting[r.episode] != nil })
+	if len(open) == 0 || len(s.waiting) > 1 {
+		return
+	}
+	r, p := open[s.dice.IntN(len(open))], s.documents[0]
+	id := s.restrictionOf(r, s.held()).ID
+	if slices.ContainsFunc(open, func(o tableRow) bool { return o != r && o.reason != "confirmed" }) && s.dice.IntN(2) == 0 {
+		s.t.Log("release", r)
+		release := s.proposeReleaseOf(p, id)
+		s.waiting[r.episode] = func() { s.mustDecide(first, release, false) }
+		return
+	}
+	s.t.Log("appeal", r)
+	appeal := s.appealAgainst(p, id)
+	s.waiting[r.episode] = func() { s.accepted(appeal) }
+}
+
+func (s *tracing) decide() {
+	for _, r := range s.open() {
+		if decide := s.waiting[r.episode]; decide != nil {
+			s.t.Log("decided", r)
+			decide()
+			delete(s.waiting, r.episode)
+			s.ended[r.episode] = true
+			return
+		}
+	}
+}
+
+// withdraw takes back the last edition, or the one before it where the last has every row. An appeal
+// against a milder exposure says nothing of the graver, so an edition that softens stays.
+func (s *tracing) withdraw() {
+	n := len(s.editions) - 1
+	if n > 0 && len(s.skipped) == 0 && s.dice.IntN(2) == 0 {
+		n--
+	}
+	before := s.editions[max(n-1, 0)].rows
+	if len(s.editions) == 1 || !slices.EqualFunc(before, s.editions[n].rows[:len(before)], func(a, b tableRow) bool { return a.reason == b.reason }) {
+		return
+	}
+	s.t.Log("withdrawn", n+1, "of", len(s.editions))
+	s.undo(s.editions[n].list)
+	s.editions = slices.Delete(s.editions, n, n+1)
+}
+
+func (s *tracing) test() {
+	s.t.Log("negative")
+	s.later(10 * time.Minute)
+	s.tubes = append(s.tubes, pb.Tube{Tube: fmt.Sprint("T", s.next()), Pool: 1, Outcome: pb.OutcomeNegative, SampledAt: s.clock.Now().UnixMilli()})
+	s.stores.know(s.documents[0], pb.Person{Tubes: s.tubes})
+	s.later(10 * time.Minute)
+	for _, r := range s.open() {
+		s.ended[r.episode] = r.byTest
+	}
+}
+
+func (s *tracing) held() []restrictions.Answer {
+	var all struct{ Restrictions []restrictions.Answer }
+	s.getAs(maker, "/v1/restrictions?person="+s.documents[0].String(), &all)
+	return slices.DeleteFunc(all.Restrictions, func(r restrictions.Answer) bool { return r.State != "in_force" })
+}
+
+// restrictionOf knows the day of an exposure by its end.
+func (s *tracing) restrictionOf(r tableRow, held []restrictions.Answer) restrictions.Answer {
+	days := map[string]int{"close_contact": 21, "secondary_contact": 7}[r.reason]
+	i := slices.IndexFunc(held, func(h restrictions.Answer) bool {
+		until, _ := time.Parse(time.RFC3339, h.Until)
+		return h.Reason == r.reason && h.Evidence == r.evidence && (min(days, r.daysAgo) == 0 || until.Equal(s.start.AddDate(0, 0, days-r.daysAgo)))
+	})
+	if i < 0 {
+		s.t.Fatalf("lost: %v is not among %q", r, s.standing(s.documents[0]))
+	}
+	return held[i]
+}
+
+func (s *tracing) check() {
+	held, open := s.held(), s.open()
+	for _, r := range open {
+		from := s.restrictionOf(r, held).From
+		if began, known := s.began[r.episode]; known && began != from {
+			s.t.Fatalf("moved: %v begins at %s, want %s", r, from, began)
+		}
+		s.began[r.episode] = from
+	}
+	if len(held) != len(open) {
+		s.t.Fatalf("surplus: %d are in force, %q; want %v", len(held), s.standing(s.documents[0]), open)
+	}
+}
