@@ -19,6 +19,9 @@ type pass struct {
 	states  []*rules.State
 	fresh   []rules.Held // the list's rows as they are read, and what they have changed
 	changes []Change
+
+	listed   []*displaypb.Restricted // the Listed of the list that is being read
+	listedOn displaypb.ID
 }
 
 func (v *Reviser) pass(rec *roster.Record, list displaypb.ID, states []*rules.State) *pass {
@@ -110,7 +113,10 @@ func (p *pass) said(s *rules.State, h *rules.Held) (said Said, ok bool) {
 // knows only the releases of restrictions that will not follow the row.
 func (p *pass) tableBefore(own *rules.State, row *rules.Held, said *Said, withRemnants bool) *Table {
 	t := &Table{Sets: p.office.RuleSets, Handed: p.office.Lists.IsHanded, Strict: said.Enforced, stored: true}
-	t.Listed = WithOthers(SaidOn(p.states, row.List, p.statement, len(p.undone) > 0))
+	if p.listed == nil || p.listedOn != row.List {
+		p.listed, p.listedOn = WithOthers(SaidOn(p.states, row.List, p.statement, len(p.undone) > 0)), row.List
+	}
+	t.Listed = p.listed
 	for _, s := range p.states {
 		before := *s
 		before.Held, before.Waiting = nil, slices.DeleteFunc(slices.Clone(s.Waiting), func(h rules.Held) bool { return h.List == p.list })

@@ -23,6 +23,8 @@ type Reviser struct {
 	now      int64
 	mistaken map[ruleSet]bool
 	undone   []displaypb.ID // the lists that are being withdrawn; none: one is being approved
+	last     Revision
+	lastOf   rowsOf
 }
 
 type ruleSet struct {
@@ -48,7 +50,19 @@ type Change struct {
 }
 
 // Revise has a record's rows of a list that waits read as they would be in force.
-func (v *Reviser) Revise(rec *roster.Record, list displaypb.ID) (out Revision) {
+func (v *Reviser) Revise(rec *roster.Record, list displaypb.ID) Revision {
+	if of := (rowsOf{displaypb.Person(rec.Person), list}); of != v.lastOf { // a page asks for each row of a person
+		v.last, v.lastOf = v.revision(rec, list), of
+	}
+	for _, f := range v.last.Facts {
+		if f.Of == list {
+			rec.Revise(f)
+		}
+	}
+	return v.last
+}
+
+func (v *Reviser) revision(rec *roster.Record, list displaypb.ID) (out Revision) {
 	if len(v.decided(&rec.State, list)) == 0 || !v.office.KnowsMarks(rec.Person) {
 		return out
 	}
@@ -69,11 +83,6 @@ func (v *Reviser) Revise(rec *roster.Record, list displaypb.ID) (out Revision) {
 	for _, c := range p.changes {
 		if c.Now.List != list {
 			out.Later = append(out.Later, c)
-		}
-	}
-	for _, f := range out.Facts {
-		if f.Of == list {
-			rec.Revise(f)
 		}
 	}
 	return out

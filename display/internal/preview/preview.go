@@ -213,7 +213,8 @@ type scenario struct {
 	*Previewer
 	held   *core.Lookup
 	shards map[int]*overlay
-	freed  map[displaypb.Person]bool // documents with a release
+	freed  map[displaypb.Person]bool        // documents with a release
+	after  map[identity.Person][]rules.Held // since the last fold
 
 	approved  displaypb.ID   // a list; zero: none
 	revised   []displaypb.ID // the revisions that come with it
@@ -221,7 +222,7 @@ type scenario struct {
 }
 
 func (p *Previewer) open(ctx context.Context) *scenario {
-	return &scenario{Previewer: p, held: p.Codes.OpenLookup(ctx), shards: map[int]*overlay{}, freed: map[displaypb.Person]bool{}}
+	return &scenario{Previewer: p, held: p.Codes.OpenLookup(ctx), shards: map[int]*overlay{}, freed: map[displaypb.Person]bool{}, after: map[identity.Person][]rules.Held{}}
 }
 
 func (s *scenario) shardOf(p displaypb.Person) *overlay {
@@ -235,6 +236,7 @@ func (s *scenario) shardOf(p displaypb.Person) *overlay {
 // fold takes in facts, each in the shard of everybody whom it concerns.
 func (s *scenario) fold(facts []displaypb.Body) error {
 	m := rules.NewWith(s.Kinds, nil)
+	clear(s.after)
 	for _, f := range facts {
 		if r, ok := f.(*displaypb.Released); ok {
 			s.freed[r.Person] = true
@@ -291,6 +293,16 @@ func (s *scenario) reread(p identity.Person, into *rules.State) {
 	into.Lists = lists
 }
 
+// heldAfter are a document's restrictions after the approval.
+func (s *scenario) heldAfter(p identity.Person) []rules.Held {
+	if _, known := s.after[p]; !known {
+		state := s.Codes.NewState()
+		s.reread(p, &state)
+		s.after[p] = state.Held
+	}
+	return s.after[p]
+}
+
 func (s *scenario) lifted(p displaypb.Person, is func(*rules.Held) bool) (lifts []kinds.Summary) {
 	for _, h := range s.held.State(p).Held {
 		if is(&h) {
@@ -305,9 +317,7 @@ func (s *scenario) ends(h *rules.Held) bool {
 	if h.ReleasedAt != 0 || h.End() <= s.Codes.Now() {
 		return false
 	}
-	after := s.Codes.NewState()
-	s.reread(identity.Person(h.Fact.Person), &after)
-	return slices.ContainsFunc(after.Held, func(then rules.Held) bool { return then.ID == h.ID && (then.ReleasedAt != 0 || then.End() < h.End()) })
+	return slices.ContainsFunc(s.heldAfter(identity.Person(h.Fact.Person)), func(then rules.Held) bool { return then.ID == h.ID && (then.ReleasedAt != 0 || then.End() < h.End()) })
 }
 
 // released are the restrictions that a release names and, while it waits, those that end with them:

@@ -55,9 +55,7 @@ func (s *scenario) stays(was *rules.Held) bool {
 // brings reports whether a later row of a restriction's reference fits after the approval, under any document.
 func (s *scenario) brings(was *rules.Held, fits func(rules.Held) bool) bool {
 	return slices.ContainsFunc(s.held.Documents(identity.Person(was.Fact.Person)), func(p identity.Person) bool {
-		after := s.Codes.NewState()
-		s.reread(p, &after)
-		return slices.ContainsFunc(after.Held, func(h rules.Held) bool {
+		return slices.ContainsFunc(s.heldAfter(p), func(h rules.Held) bool {
 			return h.Fact.At > was.Fact.At && decisions.SameReference(&h.Fact, &was.Fact) && fits(h)
 		})
 	})
