@@ -120,7 +120,7 @@ func (s *tracing) withEpisode(rows []tableRow) []tableRow {
 func (s *tracing) isTaken(rows []tableRow, r tableRow) bool {
 	return slices.ContainsFunc(slices.Concat(rows, s.ever), func(o tableRow) bool {
 		confirmed := r.reason == "confirmed"
-		return o.episode != r.episode && (o.reason == "confirmed") == confirmed && (confirmed || o.evidence == r.evidence && o.daysAgo == r.daysAgo)
+		return o.episode != r.episode && (o.reason == "confirmed") == confirmed && o.evidence == r.evidence && (confirmed || o.daysAgo == r.daysAgo)
 	})
 }
 
@@ -132,10 +132,10 @@ func (s *tracing) send() (list string) {
 	switch {
 	case how < 2:
 		return s.upload(s.withEpisode(rows), -1, false)
-	case len(rows) > 1 && (how == 2 || how == 3 && r.reason != "confirmed"):
+	case how < 4 && len(rows) > 1:
 		s.skipped[r.episode] = true
 		return s.upload(rows, i, how == 2)
-	case how == 4 && s.dated && !s.ended[r.episode] && !s.skipped[r.episode]:
+	case how == 4 && s.dated && r.reason != "confirmed" && !s.ended[r.episode] && !s.skipped[r.episode]:
 		r.evidence = fmt.Sprint("case ", s.next())
 	case how == 5 && s.dated && !s.ended[r.episode] && s.waiting[r.episode] == nil:
 		r.daysAgo = 1 + s.dice.IntN(5)

@@ -102,3 +102,72 @@ func TestSenderAndApproverAreToldWhatStays(t *testing.T) {
 		t.Errorf("the approver is shown an end: %s", rows)
 	}
 }
+
+func TestAnAppealLeavesWhatATableHasBesideItsRow(t *testing.T) {
+	const area, entry = `,"reason":"risk_area"`, `,"reason":"entrant"`
+	for name, editions := range map[string]func(old, late string) [][]string{
+		"an area":          func(_, _ string) [][]string { return [][]string{{""}, {"", area}} },
+		"an area, no case": func(old, _ string) [][]string { return [][]string{{caseA + old}, {caseA + old, area}} },
+		"a second entry":   func(_, _ string) [][]string { return [][]string{{entry + caseA}, {entry + caseA, entry + caseB}} },
+		"both days": func(old, late string) [][]string {
+			return [][]string{{caseA + old}, {caseA + late}, {caseA + old, caseA + late}}
+		},
+		"nameless, missing": func(old, late string) [][]string {
+			return [][]string{{caseA + old}, {caseA + old, late}, {caseA + old}}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g, p := newGate(t), somebody(1)
+			all := editions(g.cell("last_contact", -5*wholeDay), g.cell("last_contact", -wholeDay))
+			g.editionWith("first", p, all[0]...)
+			appeal := g.appealed(p, "")[0]
+			for i, rows := range all[1:] {
+				g.editionWith(fmt.Sprint("edition ", i), p, rows...)
+			}
+			if g.accepted(appeal); len(g.standing(p)) != 1 {
+				t.Errorf("in force: %q, want one", g.standing(p))
+			}
+		})
+	}
+}
+
+func TestAFreedCaseIsRenamedAfterItsRowWasRejected(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	dayA, b := g.cell("last_contact", -2*wholeDay), caseB+g.cell("last_contact", -wholeDay)
+	g.editionWith("first", p, caseA+dayA, b)
+	g.accepted(g.appealAgainst(p, g.rowOfCase(p, "case A")))
+	for i, a := range []string{caseA, `,"evidence":"case A2"`} {
+		g.later(time.Hour)
+		list := g.listOf(fmt.Sprintf(`,"upload":"%d"`, i))
+		g.says(maker, rowsPath, twoRowsJSON(list, p, a+dayA, b), "reference_closed")
+		g.approveAsShown(list)
+	}
+}
+
+func TestAListThatIsNamedAfterItsCaseKeepsIt(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.editionWith("case A", p, caseA+`,"own_evidence":true`+g.cell("last_contact", -wholeDay))
+	g.editionWith("case B", p, caseB+`,"own_evidence":true`+g.cell("last_contact", -3*wholeDay))
+	g.accepted(g.appealAgainst(p, g.rowOfCase(p, "case B")))
+	g.rowOfCase(p, "case A")
+}
+
+func TestACaseThatACutDropsIsATask(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	other := g.otherCarrier()
+	g.editionWith("first", p, caseA+g.cell("last_contact", -3*wholeDay))
+	later := other.editionWith("second", p, caseB+g.cell("last_contact", -wholeDay))
+	exchange(g, other)
+	g.wantConflict(maker, later, "milder_unseen")
+}
+
+func TestACutUndoesNoAppealAgainstAContact(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	other, row := g.otherCarrier(), caseA+g.cell("last_contact", -wholeDay)
+	g.editionWith("first", p, row)
+	g.accepted(g.appealed(p, "")[0])
+	other.editionWith("second", p, row)
+	exchange(g, other)
+	g.colours("green", p)
+	other.colours("green", p)
+}

@@ -1809,6 +1809,7 @@ type Statement struct {
 	RuleVersion uint32
 	Restriction []byte     // a Fact with the Restricted that follows no edition; empty: the row's
 	Others      []OtherRow // of its person in its file, which may have been rejected
+	Evidence    bool       // is its own, though it reads as the title of its list
 }
 
 // Reset empties the message and keeps its memory.
@@ -1853,6 +1854,9 @@ func (m *Statement) Append(dst []byte) []byte {
 		b, start := open(dst, 14)
 		dst = shut(m.Others[i].Append(b), start)
 	}
+	if m.Evidence {
+		dst = append(dst, 0x78, 1)
+	}
 	return dst
 }
 
@@ -1894,8 +1898,10 @@ func (m *Statement) read(r reader) bool {
 			m.Others = grow(m.Others)
 			m.Others[len(m.Others)-1].Reset()
 			r.check(m.Others[len(m.Others)-1].read(r.message()))
+		case 15<<3 | varint:
+			m.Evidence = r.v != 0
 		default:
-			r.skip(0x4ffe)
+			r.skip(0xcffe)
 		}
 	}
 	return !r.bad

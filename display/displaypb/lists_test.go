@@ -40,7 +40,7 @@ func TestAStoredStatementIsRead(t *testing.T) {
 	if err := got.Decode(raw); err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("%+v, %v", got, err)
 	}
-	if err := got.Decode(append(raw, 0x72, 7, 0x08, 1, 0x12, 1, 'A', 0x18, 9)); err != nil || !reflect.DeepEqual(got.Others, []displaypb.OtherRow{{Cause: 1, Evidence: "A", LastContact: 9}}) {
+	if err := got.Decode(append(raw, 0x72, 7, 0x08, 1, 0x12, 1, 'A', 0x18, 9, 0x78, 1)); err != nil || !got.Evidence || !reflect.DeepEqual(got.Others, []displaypb.OtherRow{{Cause: 1, Evidence: "A", LastContact: 9}}) {
 		t.Errorf("with others: %+v, %v", got, err)
 	}
 }

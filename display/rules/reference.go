@@ -106,7 +106,10 @@ func (s *State) settleReference(rows []int32) {
 			switch {
 			case by == nil:
 			case s.spared(h, level):
-				if h.Fact.At < by.at || s.horizon(f, level) != decisions.NamedOnly { // else it came to an open reference
+				alike := func(was Held) bool {
+					return h.List != displaypb.ID{} && decisions.Alike(&h.Fact, &was.Fact) && s.names(&was)
+				}
+				if h.Fact.At < by.at || s.horizon(f, level) != decisions.NamedOnly || slices.ContainsFunc(s.Held, alike) { // else it came to an open reference
 					h.SparedAt = max(h.SparedAt, by.at)
 				}
 			default:
@@ -157,7 +160,8 @@ func (s *State) Beyond(h *Held, horizon int64) bool {
 	})
 	seen := func(row *Held) bool {
 		return slices.ContainsFunc(known, func(was Held) bool {
-			return was.ID == row.ID || rowset.SameFile(s.Lists, row.List, was.List) && (was.Fact.At <= horizon || row.List != was.List && row.Fact.Cause == was.Fact.Cause && !decisions.OtherEpisode(&row.Fact, &was.Fact))
+			return was.ID == row.ID || decisions.ListedAgain(&row.Fact, &was.Fact) && s.names(&was) ||
+				rowset.SameFile(s.Lists, row.List, was.List) && (was.Fact.At <= horizon || row.List != was.List && row.Fact.Cause == was.Fact.Cause && !decisions.OtherEpisode(&row.Fact, &was.Fact))
 		})
 	}
 	return !seen(h) && !slices.ContainsFunc(rows, func(was Held) bool {

@@ -9,11 +9,13 @@ const added = "added"
 
 func exposed(r *row) bool { return slices.Contains(exposures, r.Reason) }
 
-// listedExposures are those that lists have stated on a row's table, the oldest first.
-func (m *Model) listedExposures(r *row) []*row {
+func sameKind(a, b *row) bool { return a.Reason == b.Reason || exposed(a) && exposed(b) }
+
+// listedAlike are the rows of its kind that lists have stated on a row's table, the oldest first.
+func (m *Model) listedAlike(r *row) []*row {
 	rows := where(m.table(r), func(e *row) bool {
 		return e.list != nil && !e.beside && (m.decided(e) || !e.unseen && slices.ContainsFunc(e.releases, func(x release) bool { return m.knows(x.event) })) &&
-			exposed(e) && m.tableName(e) == m.tableName(r)
+			sameKind(e, r) && m.tableName(e) == m.tableName(r)
 	})
 	slices.SortStableFunc(rows, func(a, b *row) int { return a.at.Compare(b.at) })
 	return rows
@@ -26,16 +28,16 @@ func (m *Model) further(r *row, rows []*row) bool {
 		return false
 	}
 	last, known := rows[len(rows)-1], slices.ContainsFunc(rows, func(e *row) bool { return e.Case == r.Case })
-	otherDay := min(last.Contact, r.Contact) != 0 && r.Contact != last.Contact || m.laterContact(r, last)
+	otherDay := exposed(r) && min(last.Contact, r.Contact) != 0 && r.Contact != last.Contact || m.laterContact(r, last)
 	return r.Case != last.Case && r.Case != "" && last.Case != "" && (r.Adds || !known && otherDay)
 }
 
 // contactOf names the contact of a list's row by the case that it first had.
 func (m *Model) contactOf(r *row) string {
-	rows := m.listedExposures(r)
+	rows := m.listedAlike(r)
 	same := where(rows, func(e *row) bool { return e.Case == r.Case })
 	switch {
-	case !exposed(r), r.Case == "":
+	case r.Case == "":
 		return ""
 	case len(rows) == 0:
 		return r.Case
@@ -51,27 +53,27 @@ func (m *Model) contactOf(r *row) string {
 
 // twoContacts reports whether a row's table has had a second contact.
 func (m *Model) twoContacts(r *row) bool {
-	rows := m.listedExposures(r)
+	rows := m.listedAlike(r)
 	return slices.ContainsFunc(rows, func(e *row) bool { return e.contact != rows[0].contact })
 }
 
 // otherContact reports whether a table has told two rows apart.
 func otherContact(r, was *row) bool {
-	return r.contact != "" && was.contact != "" && r.contact != was.contact && (r.Case != was.Case || r.contact == added || was.contact == added)
+	return sameKind(r, was) && r.contact != "" && was.contact != "" && r.contact != was.contact && (r.Case != was.Case || r.contact == added || was.contact == added)
 }
 
 // leavesCase reports whether an earlier contact stays beside a row of a list: that is another contact, or
 // a reason that the contact has not become.
 func (m *Model) leavesCase(r, e *row) bool {
 	said := *r
-	if said.reading = r.said; r.list == nil || e.list == nil || e.contact == "" || !exposed(e) {
+	if said.reading = r.said; r.list == nil || e.list == nil || e.contact == "" {
 		return false
 	}
-	if exposed(&said) {
+	if sameKind(&said, e) {
 		return otherContact(r, e)
 	}
 	had := slices.ContainsFunc(m.allEditions(e), func(o *row) bool {
-		return o.Reason == said.Reason && o.list != r.list && m.newest(o) && !m.superseded(o)
+		return o.contact != "" && sameKind(o, &said) && !otherContact(o, r) && o.list != r.list && m.newest(o) && !m.superseded(o)
 	})
 	return had || said.Case != e.Case && m.twoContacts(e)
 }
@@ -83,8 +85,13 @@ func (m *Model) mayKeep(r *row) bool {
 
 // caseTwice reports whether a join has left a row's table with one case as two contacts. The manual does not say which a row is.
 func (m *Model) caseTwice(r *row) bool {
-	rows := m.listedExposures(r)
+	rows := m.listedAlike(r)
 	return slices.ContainsFunc(rows, func(a *row) bool {
 		return slices.ContainsFunc(rows, func(b *row) bool { return a.person != b.person && a.Case == b.Case && a.contact != b.contact })
 	})
+}
+
+// listedAgain reports whether a row began at its upload, though it has the exposure, case and day of an earlier one.
+func listedAgain(r, was *row) bool {
+	return r.from.Equal(r.at) && r.at.After(was.at) && r.Reason == was.Reason && exposed(r) && (r.contact == was.contact || r.Case == was.Case) && r.Contact != 0 && r.Contact == was.Contact
 }

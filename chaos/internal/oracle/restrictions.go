@@ -136,7 +136,7 @@ func (m *Model) releasedHere(r *row) bool {
 	return m.anyRelease(r, func(named *row, x release) bool {
 		return named == r || m.saw(x.horizon, r) || slices.ContainsFunc(m.editions(r), func(e *row) bool {
 			twin := e.list != named.list && sameFile(e, named) && e.Reason == named.Reason && m.stored(e)
-			return (e == named || twin) && sameEvent(r, e) && !m.apart(r, e, m.editions(r))
+			return (e == named || twin || listedAgain(e, named) && m.stored(e)) && sameEvent(r, e) && !m.apart(r, e, m.editions(r))
 		})
 	}) ||
 		slices.ContainsFunc(m.editions(r), func(e *row) bool {

@@ -100,7 +100,7 @@ func (m *Model) revise(l *list) (changed []*row, specified bool) {
 		again.reading, again.releases = m.statement(r), nil
 		continued, closed := m.read(&again)
 		last := where(m.editions(m.asListed(&again)), m.newest)
-		if differ(continued) || r.list != l && (r.Adds || m.mayKeep(r) || slices.ContainsFunc(continued, m.testedFree) || slices.ContainsFunc(where(m.allEditions(r), m.decided), m.released)) {
+		if differ(continued) || r.list != l && (r.Adds || m.mayKeep(r) || m.mayKeep(&again) || slices.ContainsFunc(continued, m.testedFree) || slices.ContainsFunc(where(m.allEditions(r), m.decided), m.released)) {
 			return nil, false
 		}
 		switch {

@@ -19,6 +19,10 @@ func otherRow(f *displaypb.Restricted) displaypb.OtherRow {
 	return displaypb.OtherRow{Cause: f.Cause, Evidence: f.Evidence, LastContact: f.LastContact}
 }
 
+func factOf(o displaypb.OtherRow) *displaypb.Restricted {
+	return &displaypb.Restricted{Cause: o.Cause, Evidence: o.Evidence, LastContact: o.LastContact}
+}
+
 // Others are the person's other rows, for the statement of one: its approval reads it beside them, stored or not.
 func (t *Table) Others(f *displaypb.Restricted) (others []displaypb.OtherRow) {
 	for _, row := range t.Listed {
@@ -34,8 +38,15 @@ func (t *Table) NamesCase(f *displaypb.Restricted) bool {
 	if t.titles == nil {
 		t.titles = map[string]bool{}
 		t.noteTitle(t.list)
-		for _, h := range references.Rows(t.States) {
+		rows := references.Rows(t.States)
+		for _, h := range rows {
 			t.noteTitle(references.ListOf(&h))
+		}
+		for _, h := range rows { // a list may be named after a case
+			var said displaypb.Statement
+			if h.Fact.Episode != 0 && !h.Beside && t.titles[h.Fact.Evidence] && t.Statement != nil && said.Decode(t.Statement(&h)) == nil && said.Evidence {
+				delete(t.titles, h.Fact.Evidence)
+			}
 		}
 	}
 	return !t.titles[f.Evidence]
@@ -78,7 +89,7 @@ func SaidOn(states []*rules.State, list displaypb.ID, statement func(*rules.Held
 			}
 			for _, o := range said.Others {
 				if !seen[o] {
-					seen[o], noted = true, append(noted, &displaypb.Restricted{Cause: o.Cause, Evidence: o.Evidence, LastContact: o.LastContact})
+					seen[o], noted = true, append(noted, factOf(o))
 				}
 			}
 		}

@@ -19,6 +19,7 @@ import (
 // Stated is what a row says by itself. The rest of its restriction comes from the rules.
 type Stated struct {
 	From, Until, EndsWith bool
+	Evidence              bool
 	Contact               int64 // the last one, Unix ms; 0: none
 	Counted               bool  // Until follows from Contact
 	Adds                  bool  // it joins the rows in force

@@ -17,19 +17,24 @@ import (
 
 // contact is what tells a person's rows apart. What a row does not state is zero.
 type contact struct {
-	cause displaypb.Cause // 0: an exposure of any kind. Only those have a case and a day
+	cause displaypb.Cause // 0: an exposure. Only those have a day
+	place displaypb.Cause // of an exposure that is no contact with a person
 	with  string
 	day   int64
 }
 
 func (t *Table) contactOf(f *displaypb.Restricted) (c contact) {
-	if !decisions.IsExposure(f.Cause) {
-		return contact{cause: f.Cause}
+	switch f.Cause {
+	case displaypb.CloseContact, displaypb.SecondaryContact:
+	case displaypb.RiskArea, displaypb.Spacetime:
+		c.place = f.Cause
+	default:
+		c.cause = f.Cause
 	}
 	if t.NamesCase(f) {
 		c.with = f.Evidence
 	}
-	if f.LastContact != 0 {
+	if f.LastContact != 0 && c.cause == 0 {
 		c.day = contactDay(f.LastContact)
 	}
 	return c
@@ -57,6 +62,7 @@ type episode struct {
 // pairing says which episode each of a person's rows in a file is.
 type pairing struct {
 	rows     []contact
+	noted    []contact // the rows of the last edition's file, also those that were rejected
 	episodes []*episode
 	ids      map[contact]uint32 // by row
 	same     map[uint32]uint32  // the ids that an episode got behind a cut, or under a document that was joined later
@@ -122,7 +128,19 @@ func (t *Table) gather(last []*rules.Held, inTable func(*displaypb.Restricted) b
 		e.listed = e.listed || stated(h) || h.List != displaypb.ID{} && h.Fact.Episode != 0
 		if slices.ContainsFunc(last, func(row *rules.Held) bool { return row.ID == h.ID }) {
 			e.current, e.kept = true, e.kept || h.Beside
+			t.noteOthers(h)
 		}
+	}
+}
+
+// noteOthers takes in the other rows that one's file had.
+func (t *Table) noteOthers(h *rules.Held) {
+	var said displaypb.Statement
+	if t.Statement == nil || h.Fact.Episode == 0 || len(t.paired.noted) > 0 || said.Decode(t.Statement(h)) != nil {
+		return
+	}
+	for _, o := range said.Others {
+		t.paired.noted = append(t.paired.noted, t.contactOf(factOf(o)))
 	}
 }
 
@@ -149,7 +167,7 @@ func (t *Table) pair(in Stated, f *displaypb.Restricted, last []*rules.Held, han
 		}
 	}
 	slices.SortFunc(p.rows, func(a, b contact) int {
-		return cmp.Or(cmp.Compare(a.cause, b.cause), cmp.Compare(b.with, a.with), cmp.Compare(a.day, b.day))
+		return cmp.Or(cmp.Compare(a.cause, b.cause), cmp.Compare(a.place, b.place), cmp.Compare(b.with, a.with), cmp.Compare(a.day, b.day))
 	})
 	p.rows = slices.Compact(p.rows)
 	for _, e := range p.episodes { // a row that adds corrects no case, not even back
@@ -164,12 +182,14 @@ func (t *Table) pair(in Stated, f *displaypb.Restricted, last []*rules.Held, han
 	if !in.Adds {
 		p.renamed()
 	}
-	nameless := func(c contact, _ *episode) bool { return c.with == "" || len(t.Listed) == 0 } // the evidence of a match is no case
 	p.closest(func(c contact, e *episode) bool {
-		return nameless(c, e) && len(p.rows) == 1 && c.day == 0 && e.current && e.newest.ReleasedAt == 0 && decisions.AboutSame(f, &e.newest.Fact)
+		return c.with == "" && len(p.rows) == 1 && c.day == 0 && e.current && e.newest.ReleasedAt == 0 && decisions.AboutSame(f, &e.newest.Fact)
 	})
-	p.closest(nameless)
-	if c, e := t.contactOf(f), p.onlyExposure(); e != nil && c.cause == 0 && p.isOnly(c) && p.ids[c] == 0 {
+	p.closest(func(c contact, e *episode) bool {
+		return c.with == "" && (c.place == e.contacts[0].place || c.day == e.contacts[0].day || p.only(c.cause) != nil)
+	})
+	c := t.contactOf(f)
+	if e := p.only(c.cause); e != nil && p.isOnly(c) && p.ids[c] == 0 {
 		if was := e.contacts[0]; was.with == "" || !in.Adds && !c.otherDay(was) && !t.laterContact(in, f, e.newest) {
 			p.take(c, e)
 		}
@@ -211,10 +231,11 @@ func (p *pairing) closest(fits func(contact, *episode) bool) {
 		return 1 << 20
 	}
 	named := func(c couple) bool { return c.row.with != "" && c.row.with == c.contacts[0].with }
+	alike := func(c couple) bool { return c.row.place == c.contacts[0].place }
 	runs := func(c couple) bool { return c.current && c.newest.ReleasedAt == 0 }
 	all := p.couples(fits)
 	slices.SortStableFunc(all, func(a, b couple) int {
-		return cmp.Or(before(named(a), named(b)), before(days(a) == 0, days(b) == 0),
+		return cmp.Or(before(named(a), named(b)), before(alike(a), alike(b)), before(days(a) == 0, days(b) == 0),
 			before(runs(a), runs(b)), cmp.Compare(days(a), days(b)),
 			cmp.Compare(references.OwnEnd(b.newest), references.OwnEnd(a.newest)), cmp.Compare(a.id, b.id))
 	})
@@ -228,7 +249,7 @@ func (p *pairing) closest(fits func(contact, *episode) bool) {
 // renamed pairs the only case of a day that has come with the only one of that day that has gone since the last edition.
 func (p *pairing) renamed() {
 	all := p.couples(func(c contact, e *episode) bool {
-		return c.day != 0 && c.day == e.contacts[0].day && e.current && !e.kept
+		return c.day != 0 && c.day == e.contacts[0].day && (e.current && !e.kept || slices.Contains(p.noted, e.contacts[0]))
 	})
 	for _, c := range all {
 		if !slices.ContainsFunc(all, func(other couple) bool { return other != c && other.row.day == c.row.day }) {
@@ -237,9 +258,9 @@ func (p *pairing) renamed() {
 	}
 }
 
-// onlyExposure is the one that lists have had; nil: none, or several.
-func (p *pairing) onlyExposure() *episode {
-	if all := slices.DeleteFunc(slices.Clone(p.episodes), func(e *episode) bool { return !e.listed || e.contacts[0].cause != 0 }); len(all) == 1 {
+// only is the one episode of a cause that lists have had; nil: none, or several.
+func (p *pairing) only(cause displaypb.Cause) *episode {
+	if all := slices.DeleteFunc(slices.Clone(p.episodes), func(e *episode) bool { return !e.listed || e.contacts[0].cause != cause }); len(all) == 1 {
 		return all[0]
 	}
 	return nil
@@ -248,7 +269,7 @@ func (p *pairing) onlyExposure() *episode {
 // rest gives each row that is left a new episode, unless it only says again what a known one has said.
 func (p *pairing) rest() {
 	repeats := hasHad(func(c, was contact) bool {
-		return c.cause == was.cause && (c.with == "" || c.with == was.with) && (c.day == 0 || c.day == was.day)
+		return c.cause == was.cause && c.place == was.place && (c.with == "" || c.with == was.with) && (c.day == 0 || c.day == was.day)
 	})
 	used := map[uint32]bool{}
 	for _, id := range p.ids {
@@ -271,6 +292,9 @@ func (p *pairing) rest() {
 
 // mark is the episode that a row is stored with. A person's only row needs none while it names no case.
 func (t *Table) mark(f *displaypb.Restricted) uint32 {
+	if len(t.Listed) == 0 {
+		return f.Episode
+	}
 	c := t.contactOf(f)
 	id := t.paired.ids[c]
 	if e := t.paired.find(id); c.with == "" && id == c.id(0) && t.paired.isOnly(c) && (e == nil || e.newest.Fact.Episode == 0) {
@@ -282,12 +306,15 @@ func (t *Table) mark(f *displaypb.Restricted) uint32 {
 // otherContact reports whether a row tells of another contact than an earlier one.
 func (t *Table) otherContact(f *displaypb.Restricted, h *rules.Held) bool {
 	p := t.paired
-	if p == nil || !decisions.IsExposure(f.Cause) || !decisions.IsExposure(h.Fact.Cause) {
+	if len(t.Listed) == 0 { // a match, or a stored row, which has its episode or fits any
 		return decisions.OtherEpisode(f, &h.Fact)
+	}
+	if t.contactOf(f).cause != t.contactOf(&h.Fact).cause {
+		return false
 	}
 	is, was, id := t.contactOf(f), t.contactOf(&h.Fact), t.episodeOf(h)
 	if p.ids[is] == id { // two rows may share an episode that has been each of them
-		return p.ids[was] == id && (is.otherDay(was) || is.with != "" && is.with != was.with)
+		return p.ids[was] == id && (is.otherDay(was) || is.place != was.place || is.with != "" && is.with != was.with)
 	}
 	e := p.find(id)
 	return !p.isOnly(is) || e != nil && e.listed // the evidence of a single restriction need not be a case

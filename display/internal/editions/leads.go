@@ -31,9 +31,7 @@ func (t *Table) Found(f displaypb.Restricted, l *rules.List, sent int64) Reading
 		r.Fact, r.Continued = t.succeed(Stated{}, &f, before)
 	}
 	found := r.Fact
-	if found.Episode = 0; r.Continued != nil {
-		found.Episode = r.Continued.Fact.Episode
-	} else {
+	if r.Continued == nil {
 		from := t.beginningOf(found, at)
 		found.From, found.Until = from, found.Until-found.From+from
 	}

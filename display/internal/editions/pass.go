@@ -112,7 +112,7 @@ func (p *pass) said(s *rules.State, h *rules.Held) (said Said, ok bool) {
 // tableBefore is the table as a row finds it, with the row's own document first. Of what came later it
 // knows only the releases of restrictions that will not follow the row.
 func (p *pass) tableBefore(own *rules.State, row *rules.Held, said *Said, withRemnants bool) *Table {
-	t := &Table{Sets: p.office.RuleSets, Handed: p.office.Lists.IsHanded, Strict: said.Enforced, stored: true}
+	t := &Table{Sets: p.office.RuleSets, Handed: p.office.Lists.IsHanded, Strict: said.Enforced, Statement: p.statement, stored: true}
 	if p.listed == nil || p.listedOn != row.List {
 		p.listed, p.listedOn = WithOthers(SaidOn(p.states, row.List, p.statement, len(p.undone) > 0)), row.List
 	}

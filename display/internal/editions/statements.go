@@ -20,7 +20,7 @@ type Said struct {
 
 // Stated is what it says by itself.
 func (s *Said) Stated() Stated {
-	return Stated{From: s.From, Until: s.Until, EndsWith: s.EndsWith, Contact: s.Fact.LastContact, Counted: s.Counted, Adds: s.Adds}
+	return Stated{From: s.From, Until: s.Until, EndsWith: s.EndsWith, Contact: s.Fact.LastContact, Counted: s.Counted, Adds: s.Adds, Evidence: s.Evidence}
 }
 
 // Encode is the statement of a row that is stored with a restriction.

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"qianma/display/displaypb"
-	"qianma/display/internal/decisions"
 	"qianma/display/rules"
 )
 
@@ -29,14 +28,14 @@ func (t *Table) lacks(h *rules.Held) bool {
 			return cmp.Or(before(t.contactOf(a) == was, t.contactOf(b) == was), before(a.Cause == h.Fact.Cause, b.Cause == h.Fact.Cause), before(isSent(a), isSent(b)))
 		}))
 	}
-	lacks := was.with != "" && cmp.Or(p.find(id), &episode{}).listed
+	lacks := h.Fact.Episode != 0 || was.with != "" && cmp.Or(p.find(id), &episode{}).listed
 	for _, row := range t.Listed {
 		switch e := p.find(p.ids[t.contactOf(row)]); {
 		case e != nil && e.current:
 		case !isSent(row): // it may have been rejected for its new reason
 			lacks = lacks || e == nil || row.Evidence == h.Fact.Evidence
-		case decisions.IsExposure(row.Cause):
-		case was.with == row.Evidence, len(p.rows) == 1 && p.onlyExposure() != nil: // the contact has become something else
+		case t.contactOf(row).cause == was.cause:
+		case was.with == row.Evidence, len(p.rows) == 1 && p.only(was.cause) != nil: // it has become something else
 			return false
 		}
 	}

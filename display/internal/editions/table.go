@@ -3,10 +3,12 @@ package editions
 import (
 	"slices"
 
+	"qianma/cluster/identity"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
 	"qianma/display/internal/decisions"
+	"qianma/display/internal/office"
 	"qianma/display/internal/references"
 	"qianma/display/internal/roster"
 	"qianma/display/rules"
@@ -15,17 +17,40 @@ import (
 // Table finds the edition that a row follows. Its office's table may have had the person under
 // another joined document, or have handed them to another county.
 type Table struct {
-	Sets   *core.RuleSets
-	States []*rules.State               // of the person's documents, the row's own first
-	Handed func(list displaypb.ID) bool // whether a list was handed over
-	Waits  func(list displaypb.ID) bool // whether one can still be approved; only Found asks
-	Strict bool                         // access is enforced: a released event returns at no level
-	Listed []*displaypb.Restricted      // the person's rows in the file that is read, stored or not
+	Sets      *core.RuleSets
+	States    []*rules.State               // of the person's documents, the row's own first
+	Handed    func(list displaypb.ID) bool // whether a list was handed over
+	Waits     func(list displaypb.ID) bool // whether one can still be approved; only Found asks
+	Strict    bool                         // access is enforced: a released event returns at no level
+	Listed    []*displaypb.Restricted      // the person's rows in the file that is read, stored or not
+	Statement func(*rules.Held) []byte     // of a row; nil: none is known
 
 	list   displaypb.ID    // that is read
 	titles map[string]bool // of that and the person's other lists
 	paired *pairing        // of the row that was read last
 	stored bool            // the row was taken already, so a reference that was closed since keeps out no new event
+}
+
+// TableOf is where the rows of a record's person find the edition before them.
+func TableOf(snap *office.Snapshot, rec *roster.Record, enforced bool) *Table {
+	t := &Table{Sets: snap.Office.RuleSets, States: []*rules.State{&rec.State}, Strict: enforced, Handed: func(id displaypb.ID) bool {
+		l, err := snap.List(id)
+		return err == nil && l.Opened != nil && l.Opened.Parent != displaypb.ID{}
+	}}
+	t.Statement = func(h *rules.Held) []byte {
+		if h.Fact.Person == displaypb.Person(rec.Person) {
+			return rules.RowStatement(rec.Reader, h)
+		}
+		v, err := snap.ViewOf(identity.Person(h.Fact.Person))
+		if err != nil {
+			return nil // the snapshot has the error
+		}
+		return rules.RowStatement(v, h)
+	}
+	if len(rec.Joins) > 0 {
+		t.States = append(t.States, snap.StatesOf(rec.Person)[1:]...)
+	}
+	return t
 }
 
 // Reading is a row as it follows its table.
@@ -132,7 +157,9 @@ func under(rows []*rules.Held, document displaypb.Person) (out []*rules.Held) {
 
 // Follow reads a row of a list. handed: the row has gone to that list from another office's.
 func (t *Table) Follow(in Stated, f displaypb.Restricted, list displaypb.ID, handed bool) (r Reading) {
-	t.list, t.titles = list, nil
+	if t.list, t.titles = list, nil; in.Evidence && !t.NamesCase(&f) {
+		delete(t.titles, f.Evidence)
+	}
 	edition, last, closed := t.Last(&f)
 	t.pair(in, &f, edition, handed)
 	was := t.movedFrom(&f, handed, len(edition) > 0)

@@ -40,6 +40,8 @@ type Input struct {
 	Unread []string `json:"unread"`
 	// OtherContacts keep a further case from being read as the correction of one whose row is not in the request.
 	OtherContacts []OtherContact `json:"other_contacts"`
+	// OwnEvidence says that Evidence is a case, though it reads as the list's title does.
+	OwnEvidence bool `json:"own_evidence"`
 
 	contact int64
 	counted bool // Until is not stated, and follows from it
@@ -49,7 +51,7 @@ type Input struct {
 func (in *Input) Said(f *displaypb.Restricted, least displaypb.Level, rs *colour.RuleSet, enforced bool) editions.Said {
 	return editions.Said{Fact: *f, Statement: displaypb.Statement{
 		Level: in.Level != "", From: !in.From.IsZero(), Until: !in.Until.IsZero(), Counted: in.counted, EndsWith: in.EndsWith != nil,
-		Adds: in.Adds, Enforced: enforced, Least: least, Rule: rs.Name, RuleVersion: rs.Version,
+		Evidence: in.OwnEvidence && in.Mends == "", Adds: in.Adds, Enforced: enforced, Least: least, Rule: rs.Name, RuleVersion: rs.Version,
 	}}
 }
 

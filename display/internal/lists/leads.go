@@ -6,6 +6,7 @@ import (
 
 	"qianma/cluster/identity"
 	"qianma/display/displaypb"
+	"qianma/display/internal/editions"
 	"qianma/display/internal/listrow"
 	"qianma/display/internal/office"
 	"qianma/display/internal/references"
@@ -26,7 +27,7 @@ func (h *Handler) Found(req *office.Request, in *listrow.Input, l *rules.List, s
 	}
 	var first []office.Row
 	err = h.roster.Each(req.Context, slices.Values([]identity.Person{person}), func(rec *roster.Record) bool {
-		table, given := tableOf(req.Snapshot, rec, req.Visit.Enforced()), *f
+		table, given := editions.TableOf(req.Snapshot, rec, req.Visit.Enforced()), *f
 		table.Waits = func(id displaypb.ID) bool {
 			other, err := req.List(id)
 			return err == nil && waits(&other) && !Lapsed(req, &other)

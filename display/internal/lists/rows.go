@@ -304,7 +304,7 @@ func (b *batch) parse(d *draft) *problem.Problem {
 func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known standing) {
 	in, f, now := d.in, d.fact, b.snap.At
 	own := references.LastEdition(&rec.State, f)
-	table := tableOf(b.snap, rec, b.req.Visit.Enforced())
+	table := editions.TableOf(b.snap, rec, b.req.Visit.Enforced())
 	if b.matched && table.HasRowFor(f, d.list.ID) {
 		return office.Held(), isOnList
 	}
@@ -329,7 +329,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		said.Adds = true // all rows of one file apply, whenever their county approved the first
 	}
 	onList, _ := ownRows(b.h.Core, rec.Reader, &rec.State, &d.list)
-	sent, noted := editions.SaidOn(table.States, d.list.ID, func(h *rules.Held) []byte { return rules.RowStatement(rec.Reader, h) }, false)
+	sent, noted := editions.SaidOn(table.States, d.list.ID, table.Statement, false)
 	table.Listed = editions.WithOthers(append(sent, b.listed[listedPerson{d.file.SentTo.ID, f.Person}]...), append(noted, d.others...))
 	read := table.Follow(said.Stated(), *f, d.list.ID, d.handed)
 	if said.Others = table.Others(f); !revisable {
@@ -400,7 +400,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		out.Doubt = rest.CodeBeginsAgain
 	case stated && f.Level < displaypb.Level(level):
 		out.Doubt = rest.CodeBelowRules
-	case twice:
+	case twice, continued == nil && len(live) > 0 && len(said.Others) > 0:
 		out.Doubt = rest.CodeListedTwice
 	case len(live) > 0 && (in.Adds || continued == nil && table.Leaves(live)):
 		out.Doubt = rest.CodeAdded
@@ -486,18 +486,6 @@ func relocates(rec *roster.Record, division string, edition []*rules.Held) bool 
 // proposedRow is the row of a list that holds a restriction.
 func proposedRow(f *displaypb.Restricted, list displaypb.ID, division string) *displaypb.Proposed {
 	return &displaypb.Proposed{Person: f.Person, List: list, At: f.At, Division: division, Restriction: displaypb.Append(nil, f)}
-}
-
-// tableOf is where the rows of a record's person find the edition before them.
-func tableOf(snap *office.Snapshot, rec *roster.Record, enforced bool) *editions.Table {
-	t := &editions.Table{Sets: snap.Office.RuleSets, States: []*rules.State{&rec.State}, Strict: enforced, Handed: func(id displaypb.ID) bool {
-		l, err := snap.List(id)
-		return err == nil && l.Opened != nil && l.Opened.Parent != displaypb.ID{}
-	}}
-	if len(rec.Joins) > 0 {
-		t.States = append(t.States, snap.StatesOf(rec.Person)[1:]...)
-	}
-	return t
 }
 
 // contactRow seals a row's name and telephone, if they are new to its office. Neither costs a

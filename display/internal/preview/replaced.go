@@ -40,7 +40,7 @@ func (s *scenario) replaced(f *displaypb.Restricted, waits bool) (lifts []kinds.
 // Between lists, a row that names no case fits any.
 func (s *scenario) continued(was *rules.Held) bool {
 	return s.brings(was, func(h rules.Held) bool {
-		listed := h.List != displaypb.ID{} && references.ListOf(was) != displaypb.ID{}
+		listed := h.List != displaypb.ID{} && !decisions.OtherEpisode(&h.Fact, &was.Fact) && references.ListOf(was) != displaypb.ID{}
 		return h.Fact.Cause == was.Fact.Cause && (h.Fact.Evidence == was.Fact.Evidence || listed && (s.onlyTitled(&h) || s.onlyTitled(was)))
 	})
 }

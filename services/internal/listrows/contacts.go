@@ -79,3 +79,13 @@ func (c *Contacts) Mark(row []byte, e Entry) []byte {
 	raw, _ := json.Marshal(others) // strings cannot fail
 	return slices.Concat([]byte(`{"`+OtherContacts+`":`), raw, []byte(","), row[1:])
 }
+
+// OwnEvidence is the field by which a row says that its list is named after its case.
+const OwnEvidence = "own_evidence"
+
+// MarkOwnEvidence keeps the province from taking such a case for the title.
+func MarkOwnEvidence(f *sheet.File, r *sheet.Row) {
+	if len(r.JSON) > 0 && f.NamesTitle(r) {
+		r.JSON = slices.Concat([]byte(`{"`+OwnEvidence+`":true,`), r.JSON[1:])
+	}
+}

@@ -1,6 +1,7 @@
 package sheet
 
 import (
+	"cmp"
 	"strings"
 
 	"qianma/cluster/identity"
@@ -55,4 +56,13 @@ func (f *File) ContactOf(r *Row) (who string, c Contact) {
 		return "", c
 	}
 	return who + partsApart + value("reference"), Contact{value("reason"), value("evidence"), value("last_contact")}
+}
+
+// NamesTitle reports whether a row's own cell has the evidence that its list gives rows without any.
+func (f *File) NamesTitle(r *Row) bool {
+	if len(r.stated) == 0 {
+		return false
+	}
+	j, i := &f.judge, f.judge.kind.at("evidence")
+	return r.stated[i] != "" && r.stated[i] == cmp.Or(j.fixed[i], j.fixed[j.kind.at("reference")])
 }

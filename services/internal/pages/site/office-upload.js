@@ -124,7 +124,8 @@ async function preview() {
   if (file.rows.some((r) => r.row) && file.rows.every((r) => !r.row || r.row.adds)) head.adds = true;
   const entries = file.rows.map((r) => ({
     line: r.line, sheet: r.sheet, lead: r.lead, bad: !r.row && !r.lead, said: r.said || (r.code && rowFault(r)),
-    row: r.row && Object.assign({ evidence: head.title || head.reference }, r.row, { operator: head.operator }),
+    row: r.row && Object.assign({ evidence: head.title || head.reference }, r.row, { operator: head.operator },
+      r.row.evidence === (head.title || head.reference) && { own_evidence: true }),
   }));
   markSameLeads(entries);
   const open = await ownList(head), sum = await checkRows(entries, head, open ? open.list : undefined);

@@ -28,7 +28,7 @@ func fieldsOf(row *sheet.Row) []field {
 	if !ok {
 		return []field{{inputColumn, string(raw)}}
 	}
-	return slices.DeleteFunc(fields, func(f field) bool { return f.name == listrows.OtherContacts })
+	return slices.DeleteFunc(fields, func(f field) bool { return f.name == listrows.OtherContacts || f.name == listrows.OwnEvidence })
 }
 
 func readObject(d *jsontext.Decoder, prefix string, fields []field) ([]field, bool) {

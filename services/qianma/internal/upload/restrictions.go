@@ -369,6 +369,7 @@ func (cfg *Config) markListed(f *sheet.File, r *sheet.Row) {
 		return
 	}
 	listrows.MarkUnread(r)
+	listrows.MarkOwnEvidence(f, r)
 	if all := cfg.surveyed.contacts; all != nil {
 		r.JSON = all.Mark(r.JSON, listrows.EntryOf(f, r))
 	}

@@ -281,3 +281,13 @@ func TestARowNamesTheCaseOfOneThatIsOmitted(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyACellMakesATitleACase(t *testing.T) {
+	s := newSite(t)
+	cfg := config(t.TempDir(), s)
+	cfg.Kind, cfg.Reading = sheet.Restrictions, sheet.Options{Columns: map[string]string{"reason": "=密接", "source": "=520103", "reference": "=G1", "evidence": "=A"}}
+	upload(t, cfg, write(t, "a.csv", "身份证号,关联病例\n110101199003070011,B\n110101199003070038,A\n11010519491231002X,\n"))
+	if held := fmt.Sprint(s.rows); strings.Count(held, "own_evidence") != 1 || strings.Count(held, `"evidence":"A"`) != 2 {
+		t.Error(held)
+	}
+}
