@@ -2767,6 +2767,7 @@ components:
         level_at_least: {type: string, enum: [yellow, orange, red, purple], description: "counts where it is graver than the level that the row would have"}
         adds: {type: boolean, description: "the row joins what is in force for the person under its reference, instead of replacing it"}
         unread: {type: array, items: {type: string}, description: "fields that are left out since their cells could not be read; the answer is cell_unread where an earlier edition's term counts in their place"}
+        title: {type: string, description: of a list that is not opened yet; evidence that reads the same is no case}
         own_evidence: {type: boolean, description: "evidence is a case, though the list's title reads the same"}
         other_contacts:
           type: array

@@ -276,7 +276,10 @@ func TestACumulativeTableReddensNobodyWhoWasFreed(t *testing.T) {
 	for name, editions := range map[string]func(dayA, dayB string) [][]string{
 		"renamed":   func(a, b string) [][]string { return [][]string{{caseA + a, caseB + b}, {caseB + b, caseA1 + a}} },
 		"filled in": func(a, b string) [][]string { return [][]string{{a, caseB + b}, {caseA + a, caseB + b}} },
-		"left out":  func(_, _ string) [][]string { return [][]string{{caseA, caseB}, {caseB}, {caseA, caseB}} },
+		"an area too": func(_, _ string) [][]string {
+			return [][]string{{"", `,"reason":"risk_area"`}, {caseA, caseB + `,"reason":"risk_area"`}}
+		},
+		"left out": func(_, _ string) [][]string { return [][]string{{caseA, caseB}, {caseB}, {caseA, caseB}} },
 	} {
 		t.Run(name, func(t *testing.T) {
 			g := newGate(t)

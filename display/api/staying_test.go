@@ -108,6 +108,8 @@ func TestAnAppealLeavesWhatATableHasBesideItsRow(t *testing.T) {
 	for name, editions := range map[string]func(old, late string) [][]string{
 		"an area":          func(_, _ string) [][]string { return [][]string{{""}, {"", area}} },
 		"an area, no case": func(old, _ string) [][]string { return [][]string{{caseA + old}, {caseA + old, area}} },
+		"an added area":    func(old, _ string) [][]string { return [][]string{{caseA + old}, {area + `,"adds":true`}} },
+		"a named area":     func(old, _ string) [][]string { return [][]string{{caseA + old}, {area + caseB}} },
 		"a second entry":   func(_, _ string) [][]string { return [][]string{{entry + caseA}, {entry + caseA, entry + caseB}} },
 		"both days": func(old, late string) [][]string {
 			return [][]string{{caseA + old}, {caseA + late}, {caseA + old, caseA + late}}
@@ -170,4 +172,18 @@ func TestACutUndoesNoAppealAgainstAContact(t *testing.T) {
 	exchange(g, other)
 	g.colours("green", p)
 	other.colours("green", p)
+}
+
+func TestALaterTitleErasesNoCase(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.editionWith("first", p, caseA+g.cell("last_contact", -wholeDay))
+	g.editionWith("case A", p, caseB+g.cell("last_contact", -3*wholeDay))
+	g.rowOfCase(p, "case A")
+}
+
+func TestAPreviewTakesNoTitleForACase(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.editionWith("first", p, caseA+g.cell("last_contact", -wholeDay))
+	row := underG1 + `,"reason":"close_contact","title":"second","evidence":"second"` + g.cell("last_contact", -3*wholeDay)
+	g.says(maker, "/v1/lists/rows/check", rowsJSON("", row, p), `"code":"changed"`)
 }

@@ -14,7 +14,7 @@ func sameKind(a, b *row) bool { return a.Reason == b.Reason || exposed(a) && exp
 // listedAlike are the rows of its kind that lists have stated on a row's table, the oldest first.
 func (m *Model) listedAlike(r *row) []*row {
 	rows := where(m.table(r), func(e *row) bool {
-		return e.list != nil && !e.beside && (m.decided(e) || !e.unseen && slices.ContainsFunc(e.releases, func(x release) bool { return m.knows(x.event) })) &&
+		return e.list != nil && !e.beside && e.contact != "" && (m.decided(e) || !e.unseen && slices.ContainsFunc(e.releases, func(x release) bool { return m.knows(x.event) })) &&
 			sameKind(e, r) && m.tableName(e) == m.tableName(r)
 	})
 	slices.SortStableFunc(rows, func(a, b *row) int { return a.at.Compare(b.at) })
@@ -22,14 +22,14 @@ func (m *Model) listedAlike(r *row) []*row {
 }
 
 // further reports whether a row is a second contact after some rows of one: it names another case and adds, or
-// its case is new and its day too.
+// its case is new and its day or its kind of exposure too.
 func (m *Model) further(r *row, rows []*row) bool {
 	if len(rows) == 0 {
 		return false
 	}
 	last, known := rows[len(rows)-1], slices.ContainsFunc(rows, func(e *row) bool { return e.Case == r.Case })
-	otherDay := exposed(r) && min(last.Contact, r.Contact) != 0 && r.Contact != last.Contact || m.laterContact(r, last)
-	return r.Case != last.Case && r.Case != "" && last.Case != "" && (r.Adds || !known && otherDay)
+	otherDay := exposed(r) && (min(last.Contact, r.Contact) != 0 && r.Contact != last.Contact || m.laterContact(r, last))
+	return r.Case != last.Case && r.Case != "" && last.Case != "" && (r.Adds || !known && (otherDay || (r.Reason == "spacetime") != (last.Reason == "spacetime")))
 }
 
 // contactOf names the contact of a list's row by the case that it first had.
@@ -93,5 +93,5 @@ func (m *Model) caseTwice(r *row) bool {
 
 // listedAgain reports whether a row began at its upload, though it has the exposure, case and day of an earlier one.
 func listedAgain(r, was *row) bool {
-	return r.from.Equal(r.at) && r.at.After(was.at) && r.Reason == was.Reason && exposed(r) && (r.contact == was.contact || r.Case == was.Case) && r.Contact != 0 && r.Contact == was.Contact
+	return !r.Anew && r.from.Equal(r.at) && r.at.After(was.at) && r.Reason == was.Reason && exposed(r) && (r.contact == was.contact || r.Case == was.Case) && r.Contact != 0 && r.Contact == was.Contact
 }

@@ -4,9 +4,9 @@ import (
 	"qianma/display/displaypb"
 )
 
-// OtherEpisode reports whether a table has told two rows apart.
+// OtherEpisode reports whether a table has told two rows of one cause, or two exposures, apart.
 func OtherEpisode(a, b *displaypb.Restricted) bool {
-	return min(a.Episode, b.Episode) != 0 && a.Episode != b.Episode
+	return min(a.Episode, b.Episode) != 0 && a.Episode != b.Episode && (AboutSame(a, b) || AboutSame(b, a))
 }
 
 // Rows of release 0.2 and single restrictions have no episode, and two rows may share one. Their lists tell those apart.
@@ -46,7 +46,7 @@ func listedApart[R any](f, was *displaypb.Restricted, all []R, place func(*R) Pl
 	others := like(was)
 	for _, a := range like(f) {
 		for _, b := range others {
-			if a.List == b.List && (a.From != b.From || !a.Kept && !b.Kept || a.LastContact != b.LastContact) {
+			if a.List == b.List && (a.From != b.From || !a.Kept && !b.Kept || min(a.LastContact, b.LastContact) > 0 && a.LastContact != b.LastContact) {
 				return true
 			}
 		}

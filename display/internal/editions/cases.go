@@ -33,35 +33,6 @@ func (t *Table) Others(f *displaypb.Restricted) (others []displaypb.OtherRow) {
 	return others
 }
 
-// NamesCase reports whether a row has evidence of its own. Without any it has the title or the reference of its list.
-func (t *Table) NamesCase(f *displaypb.Restricted) bool {
-	if t.titles == nil {
-		t.titles = map[string]bool{}
-		t.noteTitle(t.list)
-		rows := references.Rows(t.States)
-		for _, h := range rows {
-			t.noteTitle(references.ListOf(&h))
-		}
-		for _, h := range rows { // a list may be named after a case
-			var said displaypb.Statement
-			if h.Fact.Episode != 0 && !h.Beside && t.titles[h.Fact.Evidence] && t.Statement != nil && said.Decode(t.Statement(&h)) == nil && said.Evidence {
-				delete(t.titles, h.Fact.Evidence)
-			}
-		}
-	}
-	return !t.titles[f.Evidence]
-}
-
-func (t *Table) noteTitle(list displaypb.ID) {
-	lists, ok := t.States[0].Lists.(rowset.Lists)
-	if !ok || list == (displaypb.ID{}) {
-		return
-	}
-	if l := lists.Opening(list); l != nil {
-		t.titles[cmp.Or(l.Title, strings.TrimPrefix(l.Reference, references.Handed(l.Sender, "")))] = true
-	}
-}
-
 // WithOthers adds the rows that are only noted on others to those that were sent. A note may lack the day.
 func WithOthers(sent, noted []*displaypb.Restricted) []*displaypb.Restricted {
 	return slices.Concat(sent, slices.DeleteFunc(slices.Clone(noted), func(o *displaypb.Restricted) bool {
@@ -103,4 +74,40 @@ func (t *Table) dropsCase(in Stated, f *displaypb.Restricted) bool {
 		near := e.current || e.newest.ReleasedAt != 0 && !t.contactOf(f).otherDay(e.contacts[0])
 		return !e.taken && near && decisions.AboutSame(f, &e.newest.Fact) && !t.laterContact(in, f, e.newest) && t.otherContact(f, e.newest)
 	})
+}
+
+// NamesCase reports whether a row has evidence of its own. Without any it has the title or the reference of its list.
+func (t *Table) NamesCase(f *displaypb.Restricted) bool {
+	if t.titles == nil {
+		t.titles = map[string]bool{cmp.Or(t.titleOf(t.list), t.Title): true}
+		rows := references.Rows(t.States)
+		for _, h := range rows {
+			t.titles[t.titleOf(references.ListOf(&h))] = true
+		}
+		for _, h := range rows { // a list may be named after a case
+			if t.titles[h.Fact.Evidence] && t.statesCase(&h) {
+				delete(t.titles, h.Fact.Evidence)
+			}
+		}
+	}
+	return !t.titles[f.Evidence]
+}
+
+// statesCase reports whether a row of a list has not got its evidence from that list.
+func (t *Table) statesCase(h *rules.Held) bool {
+	if h.Fact.Episode == 0 || h.Beside || h.List == (displaypb.ID{}) {
+		return false
+	}
+	var said displaypb.Statement
+	return h.Fact.Evidence != t.titleOf(h.List) || t.Statement != nil && said.Decode(t.Statement(h)) == nil && said.Evidence
+}
+
+// titleOf is what a list gives rows without evidence; "": the list is not known.
+func (t *Table) titleOf(list displaypb.ID) string {
+	if lists, ok := t.States[0].Lists.(rowset.Lists); ok && list != (displaypb.ID{}) {
+		if l := lists.Opening(list); l != nil {
+			return cmp.Or(l.Title, strings.TrimPrefix(l.Reference, references.Handed(l.Sender, "")))
+		}
+	}
+	return ""
 }

@@ -182,19 +182,31 @@ func (t *Table) pair(in Stated, f *displaypb.Restricted, last []*rules.Held, han
 	if !in.Adds {
 		p.renamed()
 	}
+	nameless := func(c contact, e *episode) bool { return c.with == "" && c.place == e.contacts[0].place }
 	p.closest(func(c contact, e *episode) bool {
-		return c.with == "" && len(p.rows) == 1 && c.day == 0 && e.current && e.newest.ReleasedAt == 0 && decisions.AboutSame(f, &e.newest.Fact)
+		return nameless(c, e) && len(p.rows) == 1 && c.day == 0 && e.runs() && decisions.AboutSame(f, &e.newest.Fact)
 	})
-	p.closest(func(c contact, e *episode) bool {
-		return c.with == "" && (c.place == e.contacts[0].place || c.day == e.contacts[0].day || p.only(c.cause) != nil)
+	p.closest(nameless)
+	p.closest(func(c contact, e *episode) bool { // the case is corrected or filled in
+		was := e.contacts[0]
+		later := was.day == 0 && c.day > dayOf(e.newest.Fact.From)
+		return p.aloneInKind(c, e) && (was.with == "" || !in.Adds && !c.otherDay(was) && !later)
 	})
-	c := t.contactOf(f)
-	if e := p.only(c.cause); e != nil && p.isOnly(c) && p.ids[c] == 0 {
-		if was := e.contacts[0]; was.with == "" || !in.Adds && !c.otherDay(was) && !t.laterContact(in, f, e.newest) {
-			p.take(c, e)
-		}
-	}
+	p.closest(func(c contact, e *episode) bool { // the kind of exposure is
+		was := e.contacts[0]
+		only := p.only(c.cause) == e && (c.with == "" || p.isOnly(c))
+		return !in.Adds && (min(c.with, was.with) == "" && only || c.with == "" && was.with == "" && c.day == was.day)
+	})
 	p.rest()
+}
+
+func (e *episode) runs() bool { return e.current && e.newest.ReleasedAt == 0 }
+
+// aloneInKind reports whether a row and an episode are of one kind, of which neither the file nor a list has another.
+func (p *pairing) aloneInKind(c contact, e *episode) bool {
+	alike := func(other contact) bool { return other.cause == c.cause && other.place == c.place }
+	return e.listed && alike(e.contacts[0]) && !slices.ContainsFunc(p.rows, func(other contact) bool { return other != c && alike(other) }) &&
+		!slices.ContainsFunc(p.episodes, func(other *episode) bool { return other != e && other.listed && alike(other.contacts[0]) })
 }
 
 func hasHad(fits func(c, was contact) bool) func(contact, *episode) bool {
@@ -232,11 +244,10 @@ func (p *pairing) closest(fits func(contact, *episode) bool) {
 	}
 	named := func(c couple) bool { return c.row.with != "" && c.row.with == c.contacts[0].with }
 	alike := func(c couple) bool { return c.row.place == c.contacts[0].place }
-	runs := func(c couple) bool { return c.current && c.newest.ReleasedAt == 0 }
 	all := p.couples(fits)
 	slices.SortStableFunc(all, func(a, b couple) int {
 		return cmp.Or(before(named(a), named(b)), before(alike(a), alike(b)), before(days(a) == 0, days(b) == 0),
-			before(runs(a), runs(b)), cmp.Compare(days(a), days(b)),
+			before(a.runs(), b.runs()), cmp.Compare(days(a), days(b)),
 			cmp.Compare(references.OwnEnd(b.newest), references.OwnEnd(a.newest)), cmp.Compare(a.id, b.id))
 	})
 	for _, c := range all {
@@ -249,10 +260,12 @@ func (p *pairing) closest(fits func(contact, *episode) bool) {
 // renamed pairs the only case of a day that has come with the only one of that day that has gone since the last edition.
 func (p *pairing) renamed() {
 	all := p.couples(func(c contact, e *episode) bool {
-		return c.day != 0 && c.day == e.contacts[0].day && (e.current && !e.kept || slices.Contains(p.noted, e.contacts[0]))
+		return c.day != 0 && c.day == e.contacts[0].day && c.place == e.contacts[0].place && (e.current && !e.kept || slices.Contains(p.noted, e.contacts[0]))
 	})
 	for _, c := range all {
-		if !slices.ContainsFunc(all, func(other couple) bool { return other != c && other.row.day == c.row.day }) {
+		if !slices.ContainsFunc(all, func(other couple) bool {
+			return other != c && other.row.day == c.row.day && other.row.place == c.row.place
+		}) {
 			p.take(c.row, c.episode)
 		}
 	}

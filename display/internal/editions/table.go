@@ -24,6 +24,7 @@ type Table struct {
 	Strict    bool                         // access is enforced: a released event returns at no level
 	Listed    []*displaypb.Restricted      // the person's rows in the file that is read, stored or not
 	Statement func(*rules.Held) []byte     // of a row; nil: none is known
+	Title     string                       // of the list that is read, while that is not opened
 
 	list   displaypb.ID    // that is read
 	titles map[string]bool // of that and the person's other lists

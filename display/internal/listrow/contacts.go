@@ -7,7 +7,6 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
-	"qianma/display/internal/decisions"
 	"qianma/display/internal/editions"
 	"qianma/display/internal/rest"
 )
@@ -22,7 +21,7 @@ type OtherContact struct {
 const maxOtherContacts = 16
 
 // Others are the other contacts of a filled row, as rows of its list.
-func (in *Input) Others(l *displaypb.ListOpened) (rows []*displaypb.Restricted, bad *problem.Problem) {
+func (in *Input) Others() (rows []*displaypb.Restricted, bad *problem.Problem) {
 	if len(in.OtherContacts) > maxOtherContacts {
 		return nil, problem.New(problem.Invalid, fmt.Sprintf("the row has more than %d other_contacts", maxOtherContacts), "send fewer, those of other cases first")
 	}
@@ -31,7 +30,7 @@ func (in *Input) Others(l *displaypb.ListOpened) (rows []*displaypb.Restricted, 
 		if !ok {
 			return nil, problem.New(problem.Invalid, "one of the row's other_contacts has an unknown reason", "write it as a row's reason, or leave it out")
 		}
-		rows = append(rows, &displaypb.Restricted{Cause: cause, Evidence: cmp.Or(c.Evidence, l.Title, l.Reference, in.Reference), LastContact: rest.TimeOr(c.LastContact, 0)})
+		rows = append(rows, &displaypb.Restricted{Cause: cause, Evidence: cmp.Or(c.Evidence, in.Title), LastContact: rest.TimeOr(c.LastContact, 0)})
 	}
 	return rows, nil
 }
@@ -39,5 +38,5 @@ func (in *Input) Others(l *displaypb.ListOpened) (rows []*displaypb.Restricted, 
 // CorrectsCase reports whether a table has read a row as the contact that an earlier edition had under another case.
 func CorrectsCase(t *editions.Table, r *editions.Reading) bool {
 	f, h := r.Fact, r.Continued
-	return h != nil && h.List != displaypb.ID{} && decisions.IsExposure(f.Cause) && f.Evidence != h.Fact.Evidence && t.NamesCase(f) && t.NamesCase(&h.Fact)
+	return h != nil && h.List != displaypb.ID{} && f.Evidence != h.Fact.Evidence && t.NamesCase(f) && t.NamesCase(&h.Fact)
 }

@@ -24,6 +24,7 @@ type Input struct {
 	List      string `json:"list"`
 	Division  string `json:"division"`  // where the person lives
 	Territory string `json:"territory"` // of a list that is not opened yet
+	Title     string `json:"title"`     // the same
 	Name      string `json:"name"`
 	Phone     string `json:"phone"`
 	// LevelAtLeast is a colour that may be the order, or the one that the person had when
@@ -88,7 +89,8 @@ func (in *Input) Fill(l *displaypb.ListOpened) {
 	in.Source = cmp.Or(in.Source, l.Source)
 	in.Operator = cmp.Or(in.Operator, l.Operator)
 	in.Reference = cmp.Or(in.Reference, l.Reference)
-	in.Evidence = cmp.Or(in.Evidence, l.Title, l.Reference, in.Reference)
+	in.Title = cmp.Or(l.Title, in.Title, l.Reference, in.Reference)
+	in.Evidence = cmp.Or(in.Evidence, in.Title)
 	in.Territory = cmp.Or(in.Territory, l.Territory)
 	if l.Cause != 0 {
 		in.Reason = cmp.Or(in.Reason, l.Cause.String())

@@ -300,7 +300,9 @@ func effectOf(rec *roster.Record, l *rules.List, rows []*rules.Held, unstated bo
 			case unstated && i == 0:
 				kept = append(kept, proposedRow(references.Restated(h, &row.Fact), l.ID, ""))
 			case unstated:
-			case slices.ContainsFunc(rows, func(r *rules.Held) bool { return references.StandsFor(&r.Fact, h) }):
+			case slices.ContainsFunc(rows, func(r *rules.Held) bool {
+				return references.Covers(&r.Fact, h) && !decisions.OtherEpisode(&r.Fact, &h.Fact)
+			}):
 				e = max(e, changed)
 			default:
 				e = milder

@@ -276,7 +276,7 @@ func (b *batch) parse(d *draft) *problem.Problem {
 	if d.fact, _, d.flags, bad = restrictions.Parse(b.snap, &in.Input); bad != nil {
 		return bad
 	}
-	if d.others, bad = in.Others(l.Opened); bad != nil {
+	if d.others, bad = in.Others(); bad != nil {
 		return bad
 	}
 	d.fact.LastContact = in.Contact()
@@ -305,7 +305,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	in, f, now := d.in, d.fact, b.snap.At
 	own := references.LastEdition(&rec.State, f)
 	table := editions.TableOf(b.snap, rec, b.req.Visit.Enforced())
-	if b.matched && table.HasRowFor(f, d.list.ID) {
+	if table.Title = in.Title; b.matched && table.HasRowFor(f, d.list.ID) {
 		return office.Held(), isOnList
 	}
 	edition, _, _ := table.Last(f)
@@ -392,6 +392,8 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		out.Doubt = rest.CodeHandedOver
 	case over && continued != nil && !slices.ContainsFunc(live, func(h *rules.Held) bool { return h.ID == continued.ID }):
 		out.Doubt = rest.CodeAlreadyEnded
+	case over && continued != nil && f.Cause != continued.Fact.Cause: // it ends what runs
+		out.Doubt = rest.CodeChanged
 	case over || f.From > now+rules.Skew.Milliseconds():
 		out.Doubt = rest.CodeOutsidePeriod
 	case d.flags.Doubt() != "":
@@ -411,7 +413,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	case slices.ContainsFunc(rec.Held, func(h rules.Held) bool { return h.Fact.Level >= f.Level && rec.Restricts(&h, now) }):
 		out.Doubt = rest.CodeAlready
 	}
-	if slices.Contains([]string{rest.CodeChanged, rest.CodeAlreadyEnded, rest.CodeListedTwice, rest.CodeBelowRules}, out.Doubt) && !b.matched && listrow.CorrectsCase(table, &read) {
+	if slices.Contains([]string{rest.CodeChanged, rest.CodeAlreadyEnded, rest.CodeListedTwice, rest.CodeBelowRules, rest.CodeOutsidePeriod}, out.Doubt) && !b.matched && listrow.CorrectsCase(table, &read) {
 		out.Doubt = rest.CodeCaseCorrected
 	}
 	if !b.check {

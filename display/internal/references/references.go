@@ -110,12 +110,6 @@ func Covers(f *displaypb.Restricted, h *rules.Held) bool {
 	return f.Level >= h.Fact.Level && f.Until >= OwnEnd(h) && (f.Negatives == 0 || h.Fact.Negatives > 0 && f.Negatives >= h.Fact.Negatives)
 }
 
-// StandsFor is Covers, unless the two are different episodes of one kind.
-func StandsFor(f *displaypb.Restricted, h *rules.Held) bool {
-	was := &h.Fact
-	return Covers(f, h) && !(decisions.OtherEpisode(f, was) && (decisions.AboutSame(f, was) || decisions.AboutSame(was, f)))
-}
-
 // RowsOn picks a person's rows of a list, whether it is in force or not.
 func RowsOn(s *rules.State, list displaypb.ID) (out []*rules.Held) {
 	for _, all := range [][]rules.Held{s.Held, s.Waiting} {

@@ -89,3 +89,11 @@ func MarkOwnEvidence(f *sheet.File, r *sheet.Row) {
 		r.JSON = slices.Concat([]byte(`{"`+OwnEvidence+`":true,`), r.JSON[1:])
 	}
 }
+
+// MarkTitle keeps a preview from taking the title of its list for a case.
+func MarkTitle(r *sheet.Row, title string) {
+	if len(r.JSON) > 0 && title != "" {
+		raw, _ := json.Marshal(title) // a string cannot fail
+		r.JSON = slices.Concat([]byte(`{"title":`), raw, []byte(","), r.JSON[1:])
+	}
+}

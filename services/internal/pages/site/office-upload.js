@@ -46,16 +46,16 @@ const orTooOld = (e) => e.kind === "refused" && /^(not_found|method_not_allowed)
 async function ownList(head, approved) {
   const response = await ask("/v1/lists/check", { body: head, limit: 15000 }).catch(orTooOld), place = response && response.headers.get("Location");
   const earlier = response && !approved && response.headers.get("Earlier-List");
-  if (!place) return earlier ? { list: "after " + earlier, head } : null;
+  if (!place) return response && !approved && { list: earlier ? "after " + earlier : undefined, title: head.title, head };
   const list = place.split("/").pop();
   return !await stillWaits(list) && await ownList(nextEdition(head, list), true) || { list, head };
 }
 
 // checkRows marks the entries by what sending them to a list, or to a new one, would be answered, and counts them.
-async function checkRows(entries, head, list) {
+async function checkRows(entries, head, { list, title }) {
   const sum = { fresh: 0, known: 0, changed: 0, idle: 0, doubt: 0, news: 0 };
   await sendEntries("/v1/leads/check", sendable(entries, "lead"), (e) => leadOf(e, head, { list, source: head.source })).catch(orTooOld);
-  for (const receipt of await sendEntries("/v1/lists/rows/check", sendable(entries, "row"), (e) => Object.assign({}, e.row, { list }))) {
+  for (const receipt of await sendEntries("/v1/lists/rows/check", sendable(entries, "row"), (e) => Object.assign({}, e.row, { list, title }))) {
     const withCode = (...codes) => (receipt.rows || []).filter((r) => r.status === "accepted" && codes.includes(r.code)).length;
     const unchanged = withCode("already_restricted", "listed_twice"), changed = withCode("changed", "case_corrected", "added"), idle = withCode("already_ended", "outside_period");
     addTo(sum, {
@@ -128,7 +128,7 @@ async function preview() {
       r.row.evidence === (head.title || head.reference) && { own_evidence: true }),
   }));
   markSameLeads(entries);
-  const open = await ownList(head), sum = await checkRows(entries, head, open ? open.list : undefined);
+  const open = await ownList(head), sum = await checkRows(entries, head, open || {});
   if (asked !== edits) return;
   previewed = { head: open ? open.head : head, entries, news: sum.news };
   if (file.rows.some((r) => r.code === "hidden")) $("hiddenLine").hidden = false;

@@ -181,6 +181,7 @@ type surveyed struct {
 	read   []Source // the files that could be
 
 	contacts *listrows.Contacts
+	title    string // for a preview, of the list that it does not open
 }
 
 // survey reads each file once, and fails if none can be read.
@@ -315,6 +316,9 @@ func (c *listCommand) send(ctx context.Context, out *term.Output, client *office
 // a province that is away, or too old to say, does not.
 func (c *listCommand) preview(ctx context.Context, out *term.Output, client *officer.Client, opening officer.Opening) error {
 	opened, waits, err := ownList(ctx, client, opening)
+	if err == nil && opened.List == "" { // release 0.2 would refuse the field
+		c.surveyed.title = c.Title
+	}
 	if err != nil {
 		if p := problem.From(err); p.Status() >= http.StatusInternalServerError || p.Code == problem.NotFound || p.Code == web.MethodNotAllowed {
 			fmt.Fprintf(out.Err, "it is not known whether this upload goes on with a list (%s): its rows are judged as for a new one\n", p.Code)
@@ -370,6 +374,7 @@ func (cfg *Config) markListed(f *sheet.File, r *sheet.Row) {
 	}
 	listrows.MarkUnread(r)
 	listrows.MarkOwnEvidence(f, r)
+	listrows.MarkTitle(r, cfg.surveyed.title)
 	if all := cfg.surveyed.contacts; all != nil {
 		r.JSON = all.Mark(r.JSON, listrows.EntryOf(f, r))
 	}

@@ -253,14 +253,16 @@ func TestAPreviewComparesAnApprovedFileWithItsList(t *testing.T) {
 
 func TestAPreviewNamesTheLapsedListOfItsFile(t *testing.T) {
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if raw, _ := io.ReadAll(r.Body); r.URL.Path == "/v1/lists/rows/check" && !bytes.Contains(raw, []byte(`"list":"after f_1"`)) {
+		if raw, _ := io.ReadAll(r.Body); r.URL.Path == "/v1/lists/rows/check" && !(bytes.Contains(raw, []byte(`"list":"after f_1"`)) && bytes.Contains(raw, []byte(`"title":"day 2"`))) {
 			t.Errorf("judged as a new file: %s", raw)
 		}
 		w.Header().Set("Earlier-List", "f_1")
 		fmt.Fprint(w, `{"accepted":1}`)
 	}))
 	defer s.Close()
-	if _, said, err := sendList(t, contacts, "", func(c *listCommand) { c.Preview, c.Endpoint = true, []string{"unicom/display=" + s.URL} }); err != nil {
+	if _, said, err := sendList(t, contacts, "", func(c *listCommand) {
+		c.Preview, c.Title, c.Endpoint = true, "day 2", []string{"unicom/display=" + s.URL}
+	}); err != nil {
 		t.Error(said)
 	}
 }
