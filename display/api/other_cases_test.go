@@ -279,6 +279,7 @@ func TestACumulativeTableReddensNobodyWhoWasFreed(t *testing.T) {
 		"an area too": func(_, _ string) [][]string {
 			return [][]string{{"", `,"reason":"risk_area"`}, {caseA, caseB + `,"reason":"risk_area"`}}
 		},
+		"no days":  func(_, _ string) [][]string { return [][]string{{"", caseB}, {caseA, caseB}} },
 		"left out": func(_, _ string) [][]string { return [][]string{{caseA, caseB}, {caseB}, {caseA, caseB}} },
 	} {
 		t.Run(name, func(t *testing.T) {

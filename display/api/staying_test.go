@@ -110,6 +110,8 @@ func TestAnAppealLeavesWhatATableHasBesideItsRow(t *testing.T) {
 		"an area, no case": func(old, _ string) [][]string { return [][]string{{caseA + old}, {caseA + old, area}} },
 		"an added area":    func(old, _ string) [][]string { return [][]string{{caseA + old}, {area + `,"adds":true`}} },
 		"a named area":     func(old, _ string) [][]string { return [][]string{{caseA + old}, {area + caseB}} },
+		"the case's area":  func(old, _ string) [][]string { return [][]string{{caseA + old}, {caseA + area + `,"adds":true`}} },
+		"an added case":    func(_, _ string) [][]string { return [][]string{{""}, {caseA + `,"adds":true`}} },
 		"a second entry":   func(_, _ string) [][]string { return [][]string{{entry + caseA}, {entry + caseA, entry + caseB}} },
 		"both days": func(old, late string) [][]string {
 			return [][]string{{caseA + old}, {caseA + late}, {caseA + old, caseA + late}}
@@ -186,4 +188,15 @@ func TestAPreviewTakesNoTitleForACase(t *testing.T) {
 	g.editionWith("first", p, caseA+g.cell("last_contact", -wholeDay))
 	row := underG1 + `,"reason":"close_contact","title":"second","evidence":"second"` + g.cell("last_contact", -3*wholeDay)
 	g.says(maker, "/v1/lists/rows/check", rowsJSON("", row, p), `"code":"changed"`)
+}
+
+func TestARowContinuesNoneThatWasReplacedUnderAJoinedDocument(t *testing.T) {
+	g, p, other := newGate(t), somebody(1), somebody(2)
+	g.decides("/v1/joins", p, other)
+	g.editionWith("first", other, `,"reason":"entrant"`)
+	g.later(2 * wholeDay)
+	g.restrict(p, underG1)
+	g.editionWith("second", p, `,"reason":"entrant"`)
+	g.later(20 * wholeDay)
+	g.colours("red", p)
 }

@@ -349,7 +349,8 @@ func (m *Model) laterContact(r, before *row) bool {
 }
 
 func (m *Model) continues(r, before *row) bool {
-	return !r.Anew && !m.laterContact(r, before) && !otherContact(r, before) && aboutSame(r, before)
+	named := r.Adds && before.list != nil && !before.beside && before.Case == "" // a row that adds fills in no case
+	return !r.Anew && !named && !m.laterContact(r, before) && !otherContact(r, before) && aboutSame(r, before)
 }
 
 // sameEvent reports whether a row has continued another.

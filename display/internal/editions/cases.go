@@ -79,10 +79,10 @@ func (t *Table) dropsCase(in Stated, f *displaypb.Restricted) bool {
 // NamesCase reports whether a row has evidence of its own. Without any it has the title or the reference of its list.
 func (t *Table) NamesCase(f *displaypb.Restricted) bool {
 	if t.titles == nil {
-		t.titles = map[string]bool{cmp.Or(t.titleOf(t.list), t.Title): true}
+		t.titles = map[string]bool{cmp.Or(titleOf(t.States[0], t.list), t.Title): true}
 		rows := references.Rows(t.States)
 		for _, h := range rows {
-			t.titles[t.titleOf(references.ListOf(&h))] = true
+			t.titles[titleOf(t.States[0], references.ListOf(&h))] = true
 		}
 		for _, h := range rows { // a list may be named after a case
 			if t.titles[h.Fact.Evidence] && t.statesCase(&h) {
@@ -99,12 +99,12 @@ func (t *Table) statesCase(h *rules.Held) bool {
 		return false
 	}
 	var said displaypb.Statement
-	return h.Fact.Evidence != t.titleOf(h.List) || t.Statement != nil && said.Decode(t.Statement(h)) == nil && said.Evidence
+	return h.Fact.Evidence != titleOf(t.States[0], h.List) || t.Statement != nil && said.Decode(t.Statement(h)) == nil && said.Evidence
 }
 
 // titleOf is what a list gives rows without evidence; "": the list is not known.
-func (t *Table) titleOf(list displaypb.ID) string {
-	if lists, ok := t.States[0].Lists.(rowset.Lists); ok && list != (displaypb.ID{}) {
+func titleOf(s *rules.State, list displaypb.ID) string {
+	if lists, ok := s.Lists.(rowset.Lists); ok && list != (displaypb.ID{}) {
 		if l := lists.Opening(list); l != nil {
 			return cmp.Or(l.Title, strings.TrimPrefix(l.Reference, references.Handed(l.Sender, "")))
 		}

@@ -178,7 +178,9 @@ func (t *Table) pair(in Stated, f *displaypb.Restricted, last []*rules.Held, han
 	p.closest(func(c contact, e *episode) bool {
 		return c.with == e.contacts[0].with && slices.Contains(e.contacts, c)
 	})
-	p.closest(hasHad(func(c, was contact) bool { return c.with != "" && c.with == was.with }))
+	p.closest(hasHad(func(c, was contact) bool {
+		return c.with != "" && c.with == was.with && !(in.Adds && (c.place == displaypb.RiskArea) != (was.place == displaypb.RiskArea))
+	}))
 	if !in.Adds {
 		p.renamed()
 	}
@@ -190,9 +192,9 @@ func (t *Table) pair(in Stated, f *displaypb.Restricted, last []*rules.Held, han
 	p.closest(func(c contact, e *episode) bool { // the case is corrected or filled in
 		was := e.contacts[0]
 		later := was.day == 0 && c.day > dayOf(e.newest.Fact.From)
-		return p.aloneInKind(c, e) && (was.with == "" || !in.Adds && !c.otherDay(was) && !later)
+		return !in.Adds && p.aloneInKind(c, e) && (was.with == "" || !c.otherDay(was) && !later)
 	})
-	p.closest(func(c contact, e *episode) bool { // the kind of exposure is
+	p.closest(func(c contact, e *episode) bool { // the kind of exposure is corrected
 		was := e.contacts[0]
 		only := p.only(c.cause) == e && (c.with == "" || p.isOnly(c))
 		return !in.Adds && (min(c.with, was.with) == "" && only || c.with == "" && was.with == "" && c.day == was.day)
@@ -258,13 +260,15 @@ func (p *pairing) closest(fits func(contact, *episode) bool) {
 }
 
 // renamed pairs the only case of a day that has come with the only one of that day that has gone since the last edition.
+// Without a day, a case can only be filled in.
 func (p *pairing) renamed() {
 	all := p.couples(func(c contact, e *episode) bool {
-		return c.day != 0 && c.day == e.contacts[0].day && c.place == e.contacts[0].place && (e.current && !e.kept || slices.Contains(p.noted, e.contacts[0]))
+		was := e.contacts[0]
+		return (c.day != 0 || was.with == "") && c.day == was.day && c.place == was.place && (e.current && !e.kept || slices.Contains(p.noted, was))
 	})
 	for _, c := range all {
 		if !slices.ContainsFunc(all, func(other couple) bool {
-			return other != c && other.row.day == c.row.day && other.row.place == c.row.place
+			return other != c && other.row.day == c.row.day && other.row.place == c.row.place && other.row.cause == c.row.cause
 		}) {
 			p.take(c.row, c.episode)
 		}

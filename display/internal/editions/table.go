@@ -131,13 +131,13 @@ func (t *Table) unexpired(f *displaypb.Restricted, at int64) []*rules.Held {
 // row's, without the rows whose place an edition under another has taken.
 func (t *Table) standing(f *displaypb.Restricted, documents ...*rules.State) (rows []*rules.Held) {
 	for _, s := range documents {
-		rows = append(rows, under(references.LastEdition(s, f), f.Person)...)
+		rows = append(rows, references.LastEdition(s, f)...)
 	}
-	return slices.DeleteFunc(rows, func(h *rules.Held) bool {
+	return under(slices.DeleteFunc(rows, func(h *rules.Held) bool {
 		return slices.ContainsFunc(t.States, func(s *rules.State) bool {
 			return slices.ContainsFunc(s.Held, func(row rules.Held) bool { return references.Replaces(&row, h) })
 		})
-	})
+	}), f.Person)
 }
 
 func newest(rows []*rules.Held) (list displaypb.ID, at int64) {

@@ -40,6 +40,11 @@ func (t *tableRows) fill(r *record) {
 			continue
 		}
 		preset := t.judge.fixed[c] != "" && (t.sectionReason() == "" || t.field(i) != "reason")
+		if t.isCase(c) && clean(r.cells[i]) == "" {
+			if preset = false; !follows || clean(t.above[i]) == "" || !t.fills(c) {
+				t.preset[c]++
+			}
+		}
 		switch cell := clean(r.cells[i]); {
 		case preset && isNothing(cell) && t.field(i) != "outcome": // as encode has it
 			t.preset[c]++
@@ -100,7 +105,9 @@ func (t *tableRows) noteFilled() {
 		if t.filled[c] > 0 {
 			t.summary.note("cells_merged", "%s looks as if its cells were merged: %d empty ones have the value above them", t.layout.column(i), t.filled[c])
 		}
-		if t.preset[c] > 0 {
+		if t.preset[c] > 0 && t.isCase(c) {
+			t.summary.note("cases_empty", "%d empty cells of %s name no case of their own; if they were merged, fill them in, or a person's contacts cannot be told apart", t.preset[c], t.layout.column(i))
+		} else if t.preset[c] > 0 {
 			t.summary.note("cells_preset", "%d empty cells of %s have the value of the option", t.preset[c], t.layout.column(i))
 		}
 	}
@@ -145,7 +152,7 @@ func (k *Kind) isPersonal(c int) bool {
 // neither is the tube of somebody who has one alone, nor what an option says. Rejected rows were no
 // neighbours in their first file.
 func (t *tableRows) fills(c int) bool {
-	if t.judge.fixed[c] != "" || t.told >= 0 {
+	if t.judge.fixed[c] != "" && !t.isCase(c) || t.told >= 0 {
 		return false
 	}
 	switch t.judge.kind.columns[c].field {
@@ -155,6 +162,11 @@ func (t *tableRows) fills(c int) bool {
 		return t.judge.kind.at("pool") >= 0 && !t.single() && t.isMerged(c)
 	}
 	return t.isMerged(c)
+}
+
+// isCase reports whether a column is the evidence of a list. Its title is only for the rows that stay empty.
+func (t *tableRows) isCase(c int) bool {
+	return t.judge.kind.Name == Restrictions.Name && t.judge.kind.columns[c].field == "evidence"
 }
 
 // single reports whether the tube above is one person's own.

@@ -41,7 +41,7 @@ const stillWaits = async (list) => (await read("/v1/lists/" + list)).state === "
 // orTooOld lets a display that has no such route yet say nothing.
 const orTooOld = (e) => e.kind === "refused" && /^(not_found|method_not_allowed)$/.test(e.code) ? null : Promise.reject(e);
 
-// ownList is the newest list of an upload, and the head that opens it; null where it has none.
+// ownList is the newest list of an upload, and the head that opens it; a new one has its title instead.
 // Where its file has only another, such as a lapsed one, the list is named as a check wants it.
 async function ownList(head, approved) {
   const response = await ask("/v1/lists/check", { body: head, limit: 15000 }).catch(orTooOld), place = response && response.headers.get("Location");
