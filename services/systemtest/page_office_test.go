@@ -735,7 +735,7 @@ func (o officePage) changeRules() {
 func (o officePage) grantAndRevoke() {
 	o.view("grants", "grants are listed", `$("grant")`)
 	o.holds("a township is not shown as its county", `["520000", "520100", "520103", "520103001000", "520199"]
-		.map((code) => grantedPlace(code).includes(code)).join() === "false,false,false,true,true"`)
+		.map((code) => placeName(code).includes(code)).join() === "false,false,false,true,true"`)
 	o.holds("a grant that waits is among the approvals, with its term, and counts for the other operator alone", `(async () => {
 		const asks = ask, grant = (by) => ({ grant: "g", principal: "zhao", roles: ["officer"], by, state: "waiting", days: 365, until: "2022-03-08T00:00:00Z" });
 		ask = async (path, o) => path.includes("state=waiting") ? new Response(JSON.stringify({ grants: [grant("li"), grant("Wang")] })) : asks(path, o);
