@@ -3093,6 +3093,7 @@ components:
         replaced_at: {type: string, format: date-time, description: "from when a newer one under the same reference speaks"}
         joined: {$ref: "#/components/schemas/Person", description: the person's other document that it was imposed on}
         shortened_to: {type: string, format: date-time, description: "when rules that came later end it"}
+        last_contact: {type: string, format: date-time, description: "of an exposure, where its list states it; a day is the midnight that ends it"}
         tests_unknown: {type: boolean, description: "tests may have ended it, and no middle store answers"}
         ends_with:
           type: object

@@ -51,6 +51,7 @@ func TestADecisionLeavesAContactWithAnotherCase(t *testing.T) {
 		"beside, same day":  {func() { g.editionWith("second", p, caseA+old, caseB+old) }, "red"},
 		"in its place":      {func() { g.editionWith("second", p, caseB+late) }, "red"},
 		"added":             {func() { g.editionWith("second", p, caseB+`,"adds":true`) }, "red"},
+		"nearness added":    {func() { g.editionWith("second", p, caseA+old+`,"adds":true,"reason":"spacetime","level":"orange"`) }, "orange"},
 		"begins earlier":    {func() { g.editionWith("second", p, caseB+g.cell("from", -wholeDay)) }, "red"},
 		"single":            {func() { g.later(time.Hour); g.restrict(p, underG1+g.cell("from", -wholeDay)) }, "red"},
 		"case corrected":    {func() { g.editionWith("second", p, caseB+old) }, "green"},

@@ -1,13 +1,18 @@
 package oracle
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // A history has two cases. On one table they are two contacts, or two names of one.
 
-// added names a second contact that has the former name of the first.
+// added begins the name of a contact whose case another one has or had.
 const added = "added"
 
 func exposed(r *row) bool { return slices.Contains(exposures, r.Reason) }
+
+func nearby(r *row) bool { return r.Reason == "spacetime" }
 
 func sameKind(a, b *row) bool { return a.Reason == b.Reason || exposed(a) && exposed(b) }
 
@@ -29,18 +34,26 @@ func (m *Model) further(r *row, rows []*row) bool {
 	}
 	last, known := rows[len(rows)-1], slices.ContainsFunc(rows, func(e *row) bool { return e.Case == r.Case })
 	otherDay := exposed(r) && (min(last.Contact, r.Contact) != 0 && r.Contact != last.Contact || m.laterContact(r, last))
-	return r.Case != last.Case && r.Case != "" && last.Case != "" && (r.Adds || !known && (otherDay || (r.Reason == "spacetime") != (last.Reason == "spacetime")))
+	return r.Case != last.Case && r.Case != "" && last.Case != "" && (r.Adds || !known && (otherDay || nearby(r) != nearby(last)))
 }
 
 // contactOf names the contact of a list's row by the case that it first had.
 func (m *Model) contactOf(r *row) string {
 	rows := m.listedAlike(r)
 	same := where(rows, func(e *row) bool { return e.Case == r.Case })
+	newest := where(same, func(e *row) bool {
+		return !slices.ContainsFunc(rows, func(o *row) bool { return o.contact == e.contact && o.at.After(e.at) })
+	})
+	alike := where(newest, func(e *row) bool { return nearby(e) == nearby(r) })
 	switch {
 	case r.Case == "":
 		return ""
 	case len(rows) == 0:
 		return r.Case
+	case len(alike) > 0:
+		return alike[len(alike)-1].contact
+	case r.Adds && len(newest) > 0:
+		return added + r.at.String()
 	case m.twoContacts(r) && len(same) > 0:
 		return same[len(same)-1].contact
 	case m.further(r, rows) && rows[0].contact == r.Case:
@@ -59,7 +72,7 @@ func (m *Model) twoContacts(r *row) bool {
 
 // otherContact reports whether a table has told two rows apart.
 func otherContact(r, was *row) bool {
-	return sameKind(r, was) && r.contact != "" && was.contact != "" && r.contact != was.contact && (r.Case != was.Case || r.contact == added || was.contact == added)
+	return sameKind(r, was) && r.contact != "" && was.contact != "" && r.contact != was.contact && (r.Case != was.Case || strings.HasPrefix(r.contact, added) || strings.HasPrefix(was.contact, added))
 }
 
 // leavesCase reports whether an earlier contact stays beside a row of a list: that is another contact, or

@@ -170,8 +170,9 @@ func (t *Table) pair(in Stated, f *displaypb.Restricted, last []*rules.Held, han
 		return cmp.Or(cmp.Compare(a.cause, b.cause), cmp.Compare(a.place, b.place), cmp.Compare(b.with, a.with), cmp.Compare(a.day, b.day))
 	})
 	p.rows = slices.Compact(p.rows)
-	for _, e := range p.episodes { // a row that adds corrects no case, not even back
-		e.contacts = slices.DeleteFunc(e.contacts, func(was contact) bool { return in.Adds && was.with != e.contacts[0].with })
+	for _, e := range p.episodes { // a row that adds corrects no case and no kind of exposure, not even back
+		is := e.contacts[0]
+		e.contacts = slices.DeleteFunc(e.contacts, func(was contact) bool { return in.Adds && (was.with != is.with || was.place != is.place) })
 	}
 
 	p.closest(func(c contact, e *episode) bool { return c == e.contacts[0] && e.current })
@@ -179,7 +180,7 @@ func (t *Table) pair(in Stated, f *displaypb.Restricted, last []*rules.Held, han
 		return c.with == e.contacts[0].with && slices.Contains(e.contacts, c)
 	})
 	p.closest(hasHad(func(c, was contact) bool {
-		return c.with != "" && c.with == was.with && !(in.Adds && (c.place == displaypb.RiskArea) != (was.place == displaypb.RiskArea))
+		return c.with != "" && c.with == was.with && (!in.Adds || c.place == was.place)
 	}))
 	if !in.Adds {
 		p.renamed()

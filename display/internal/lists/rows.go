@@ -392,7 +392,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		out.Doubt = rest.CodeHandedOver
 	case over && continued != nil && !slices.ContainsFunc(live, func(h *rules.Held) bool { return h.ID == continued.ID }):
 		out.Doubt = rest.CodeAlreadyEnded
-	case over && continued != nil && f.Cause != continued.Fact.Cause: // it ends what runs
+	case over && continued != nil && f.Cause != continued.Fact.Cause && !in.Adds: // it ends what runs
 		out.Doubt = rest.CodeChanged
 	case over || f.From > now+rules.Skew.Milliseconds():
 		out.Doubt = rest.CodeOutsidePeriod

@@ -28,6 +28,8 @@ type Answer struct {
 	List       string `json:"list,omitempty"` // that it came with
 	ReleasedAt string `json:"released_at,omitempty"`
 	ReleasedBy string `json:"released_by,omitempty"`
+	// LastContact is that of an exposure. A day is the midnight that ends it.
+	LastContact string `json:"last_contact,omitempty"`
 	// ReplacedAt is from when a newer one of the same source and reference speaks.
 	ReplacedAt  string        `json:"replaced_at,omitempty"`
 	ShortenedTo string        `json:"shortened_to,omitempty"` // when later rules end it
@@ -50,6 +52,9 @@ func AnswerOf(h *rules.Held, now int64) Answer {
 		ID: h.ID.String(), State: "in_force", Level: colour.Level(f.Level).String(), Reason: f.Cause.String(), Evidence: f.Evidence,
 		Operator: f.Operator, Approver: f.Approver, Source: f.Source, Scope: f.Scope,
 		From: rest.FormatTime(f.From), Until: rest.FormatTime(f.Until), At: rest.FormatTime(f.At), Reference: f.Reference,
+	}
+	if f.LastContact != 0 {
+		out.LastContact = rest.FormatTime(f.LastContact)
 	}
 	switch {
 	case h.ReleasedAt != 0:

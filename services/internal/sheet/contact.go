@@ -31,7 +31,7 @@ func (f *File) ContactOf(r *Row) (who string, c Contact) {
 	value := func(field string) string {
 		i := j.kind.at(field)
 		v, read := r.stated[i], j.kind.columns[i].read
-		if v == "" || isNothing(v) {
+		if v == "" || statesNothing(field, v) {
 			v = j.fixed[i]
 		}
 		if v == "" || read == nil {

@@ -46,7 +46,7 @@ func (t *tableRows) fill(r *record) {
 			}
 		}
 		switch cell := clean(r.cells[i]); {
-		case preset && isNothing(cell) && t.field(i) != "outcome": // as encode has it
+		case preset && statesNothing(t.field(i), cell):
 			t.preset[c]++
 		case cell != "":
 			if follows && isDitto(cell) && !t.judge.kind.isPersonal(c) {

@@ -154,7 +154,7 @@ func firstDay(s string, zone *time.Location) (string, error) { return dayOr(s, z
 
 // lastDay reads a time, or a day with all of its hours. An end that is open is none.
 func lastDay(s string, zone *time.Location) (string, error) {
-	if slices.Contains([]string{"待定", "未定", "不详", "未知", "暂无", "待通知", "另行通知", "未解除", "tbd"}, strings.ToLower(s)) {
+	if isUnknown(s) || slices.Contains([]string{"待通知", "另行通知", "未解除"}, s) {
 		return "", nil
 	}
 	return dayOr(noTimeOfDay.ReplaceAllString(s, "$1"), zone, 1)

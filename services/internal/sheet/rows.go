@@ -199,7 +199,7 @@ func (t *tableRows) isHeader(cells []string) bool {
 // running number, and perhaps what is the same in all lines.
 func (t *tableRows) isUnused(cells []string) bool {
 	for i, cell := range cells {
-		if cell = clean(cell); cell == "" || isNothing(cell) && t.field(i) != "outcome" {
+		if cell = clean(cell); cell == "" || statesNothing(t.field(i), cell) {
 			continue
 		}
 		switch t.field(i) {
@@ -415,7 +415,7 @@ func (j *judge) encode(values []string) ([]byte, *Reject) {
 	untilUnread := false // it has an end of its own, which may be later than its last contact gives
 	for i := range j.kind.columns {
 		c := &j.kind.columns[i]
-		if c.field != "outcome" && isNothing(values[i]) { // as an outcome, a dash may be one
+		if statesNothing(c.field, values[i]) {
 			values[i] = ""
 		}
 		if c.field == "pool" && isUnsizedPool(values[i]) {

@@ -44,6 +44,16 @@ func isNothing(s string) bool {
 	return false
 }
 
+// isUnknown reports whether a cell says that its value is not known yet.
+func isUnknown(s string) bool {
+	return slices.Contains([]string{"待定", "未定", "不详", "未知", "不明", "暂无", "待查", "待核", "待核实", "待确认", "待补充", "核实中", "调查中", "tbd", "unknown"}, strings.ToLower(s))
+}
+
+// statesNothing reports whether a field's cell counts as empty. As an outcome, a dash may be one.
+func statesNothing(field, cell string) bool {
+	return field != "outcome" && isNothing(cell) || field == "evidence" && isUnknown(cell)
+}
+
 // isError reports whether a spreadsheet could not show a value: #N/A, #REF!, or
 // a column that is too narrow for its dates.
 func isError(s string) bool {

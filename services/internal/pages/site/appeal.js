@@ -40,7 +40,7 @@ async function readChoice(p) {
   showChoice(p);
 }
 
-// showChoice names a restriction by its beginning, office and reason, never by its evidence, which may name a case.
+// showChoice names a restriction by its reason, day of contact, beginning and office, never by its evidence, which may name a case.
 // If the chosen one has gone, nothing is chosen: the appeal does not become one against all.
 function showChoice(p) {
   const box = $("appealWhich"), chosen = box.person === p.person ? chosenRow() : "", grounds = groundsOf(p), options = [["", T().appealAll]];
@@ -48,7 +48,8 @@ function showChoice(p) {
     const like = grounds.filter((r) => isReasonOf(row, r)), r = like.find((one) => one.until === (row.shortened_to || row.until)) || like[0];
     const made = openAppeals(p).some((a) => (a.against || []).some((t) => t.restriction === row.id));
     if (!r) continue;
-    const words = [r.text, !r.text.includes(dated(row.from)) && dated(row.from), placeOf(row.source), made && T().appealMade];
+    const contact = row.last_contact && T().lastContact + dated(new Date(Date.parse(row.last_contact) - 1).toISOString()).slice(0, 10);
+    const words = [r.text, contact, !r.text.includes(dated(row.from)) && dated(row.from), placeOf(row.source), made && T().appealMade];
     options.push([row.id, options.length + ". " + words.filter(Boolean).join(" · "), made]);
   }
   const drawn = p.person + lang + options;

@@ -303,3 +303,13 @@ func TestATitleLeavesMergedCases(t *testing.T) {
 		t.Error(held)
 	}
 }
+
+func TestACaseThatIsNotKnownYetIsNone(t *testing.T) {
+	s := newSite(t)
+	cfg := config(t.TempDir(), s)
+	cfg.Kind, cfg.Reading = sheet.Restrictions, sheet.Options{Columns: map[string]string{"reason": "=密接", "source": "=520103", "reference": "=G1", "evidence": "=day 1"}}
+	upload(t, cfg, write(t, "a.csv", "身份证号,关联病例\n110101199003070011,A\n110101199003070038,待查\n11010519491231002X,不详\n"))
+	if held := fmt.Sprint(s.rows); strings.Count(held, `"evidence":"day 1"`) != 2 {
+		t.Error(held)
+	}
+}
