@@ -78,7 +78,8 @@ func (p patient) After(d time.Duration) <-chan time.Time {
 type stores struct {
 	mu     sync.Mutex
 	people map[pb.PersonID]pb.Person
-	site   string // the county of all swabs; "": 520103
+	site   string           // the county of all swabs; "": 520103
+	sites  map[int64]string // that of some, by their times
 	seq    uint64
 	fresh  []pb.Freshness
 	dead   map[string]bool

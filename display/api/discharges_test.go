@@ -226,3 +226,15 @@ func TestAConflictCanBeDischarged(t *testing.T) {
 	g.uses(p, foundBy("b", 9, 7))
 	g.colours("red", p)
 }
+
+func TestADischargeGoesByOneUseOfALabel(t *testing.T) {
+	g := newGate(t)
+	p, _ := g.resident()
+	earlier := g.foundPositive(p, "TUBE1")
+	g.later(wholeDay)
+	g.stores.sites = map[int64]string{g.foundPositive(p, "TUBE1").UnixMilli(): "520102"}
+	g.answers(neighbour, "/v1/discharges", dischargeJSON(p, "TUBE1", earlier), forbidden)
+	newest := fmt.Sprintf(`{"person":%q,"tube":"TUBE1","evidence":"form 9"}`, p)
+	g.approves(g.propose("/v1/discharges", newest), "still_restricted")
+	g.answers(maker, "/v1/discharges", newest, "sampled_at")
+}

@@ -169,11 +169,11 @@ func mayLift(snap *office.Snapshot, by string, a Appeal, against *displaypb.Appe
 	if len(against.Tests)+len(against.Joins) == 0 || over(a.Fact.Division) { // which was so when it was made
 		return nil
 	}
-	var tubes []string
+	var tests []office.Finding
 	for _, t := range against.Tests {
-		tubes = append(tubes, t.Tube)
+		tests = append(tests, office.Finding{Tube: t.Tube, SampledAt: t.SampledAt})
 	}
-	counties, err := snap.CountiesOf(a.person(), nil, snap.Swabbed(a.person(), tubes...)...)
+	counties, err := snap.CountiesOf(a.person(), nil, snap.Swabbed(a.person(), tests...)...)
 	if err == nil && !slices.ContainsFunc(counties, over) {
 		return errOffice
 	}

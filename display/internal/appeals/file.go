@@ -151,7 +151,7 @@ func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appe
 		if len(named) > 0 && !strings.EqualFold(in.Tube, t.Tube) {
 			continue
 		}
-		if d := all.of(county(req.Swabbed(person, t.Tube)...)); len(d.Tests) < maxAgainst && !slices.Contains(d.Tests, t) {
+		if d := all.of(county(req.Swabbed(person, office.Finding{Tube: t.Tube, SampledAt: t.SampledAt})...)); len(d.Tests) < maxAgainst && !slices.Contains(d.Tests, t) {
 			d.Tests = append(d.Tests, t)
 		}
 	}

@@ -59,22 +59,28 @@ func (s *Snapshot) FindingsIn(p identity.Person, tube string, sampledAt int64, m
 	return found, nil
 }
 
-// Swabbed is where a person was swabbed into some tubes. A decision does not wait for nucleic: while
-// that does not answer, no place is known, and SwabsUnknown is set.
-func (s *Snapshot) Swabbed(p identity.Person, tubes ...string) (divisions []string) {
-	if len(tubes) == 0 {
+// Swabbed is where a person was swabbed for some tests; for one without a time, in any use of its label.
+// A decision does not wait for nucleic: while that does not answer, no place is known, and SwabsUnknown is set.
+func (s *Snapshot) Swabbed(p identity.Person, tests ...Finding) (divisions []string) {
+	if len(tests) == 0 {
 		return nil
 	}
-	asked := make([]pb.Positive, min(len(tubes), pb.MaxSwabTubes))
+	asked := make([]pb.Positive, min(len(tests), pb.MaxSwabTubes))
 	for i := range asked {
-		asked[i].Tube = tubes[i]
+		asked[i].Tube = tests[i].Tube
 	}
 	swabs, err := s.Office.Source.Swabs(s.Context, asked)
 	s.SwabsUnknown = s.SwabsUnknown || err != nil
 	documents := s.Documents(p)
-	for _, swab := range swabs {
-		if slices.Contains(documents, identity.Person(swab.Person)) && slices.Contains(tubes, swab.Tube) {
-			divisions = append(divisions, swab.Division)
+	for _, t := range tests {
+		own := slices.DeleteFunc(slices.Clone(swabs), func(swab pb.Swab) bool {
+			return swab.Tube != t.Tube || !slices.Contains(documents, identity.Person(swab.Person))
+		})
+		apart := func(swab pb.Swab) int64 { return max(swab.SampledAt-t.SampledAt, t.SampledAt-swab.SampledAt) } // a time may be corrected
+		for _, swab := range own {
+			if t.SampledAt == 0 || !slices.ContainsFunc(own, func(other pb.Swab) bool { return apart(other) < apart(swab) }) {
+				divisions = append(divisions, swab.Division)
+			}
 		}
 	}
 	return divisions
@@ -84,11 +90,7 @@ func (s *Snapshot) Swabbed(p identity.Person, tubes ...string) (divisions []stri
 func (s *Snapshot) foundPositive(document identity.Person) []string {
 	positives, known := s.findingsOf(document, s.At, func(t *pb.Tube) bool { return t.Outcome == pb.OutcomePositive })
 	s.SwabsUnknown = s.SwabsUnknown || !known
-	tubes := make([]string, len(positives))
-	for i, t := range positives {
-		tubes[i] = t.Tube
-	}
-	return s.Swabbed(document, tubes...)
+	return s.Swabbed(document, positives...)
 }
 
 // LastSwabbed is where the newest swab under a document was taken. A last-known copy may lack that
@@ -100,5 +102,6 @@ func (s *Snapshot) LastSwabbed(document identity.Person) []string {
 	if tested == nil || len(tested.Tubes) == 0 {
 		return nil
 	}
-	return s.Swabbed(document, slices.MaxFunc(tested.Tubes, func(a, b pb.Tube) int { return cmp.Compare(a.SampledAt, b.SampledAt) }).Tube)
+	last := slices.MaxFunc(tested.Tubes, func(a, b pb.Tube) int { return cmp.Compare(a.SampledAt, b.SampledAt) })
+	return s.Swabbed(document, Finding{Tube: last.Tube, SampledAt: last.SampledAt})
 }

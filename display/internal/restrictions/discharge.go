@@ -2,6 +2,7 @@ package restrictions
 
 import (
 	"cmp"
+	"slices"
 
 	"qianma/cluster/identity"
 	"qianma/cluster/problem"
@@ -26,6 +27,9 @@ type dischargeInput struct {
 	At        web.Time `json:"at"`
 }
 
+var errWhichPositive = problem.New(problem.Conflict, "the person's newest positive under this label is discharged, and an earlier one is not",
+	"name the earlier one by its sampled_at, which GET /v1/record shows")
+
 // discharge is POST /v1/discharges: a person has recovered from what a test found. The
 // result stays what it is, and colours no more.
 func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
@@ -39,9 +43,16 @@ func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
 	if bad := req.Source(&in.Source); bad != nil {
 		return bad
 	}
+	found, unread := req.FindingsIn(person, in.Tube, rest.TimeOr(in.SampledAt, 0), func(t *pb.Tube) bool {
+		return t.Outcome == pb.OutcomePositive || t.Conflict && MarksKnown(req.Snapshot, displaypb.Person(person))
+	})
+	test := office.Finding{Tube: in.Tube, SampledAt: rest.TimeOr(in.SampledAt, 0)}
+	if len(found) > 0 {
+		test = found[0]
+	}
 	var swabbed []string
 	if req.Visit.Caller != nil { // without a pass no office is checked
-		swabbed = req.Swabbed(person, in.Tube)
+		swabbed = req.Swabbed(person, test)
 	}
 	known, err := req.Concerns(person, in.Document, in.Source, swabbed...)
 	if err != nil {
@@ -60,9 +71,6 @@ func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
 		Person: displaypb.Person(person), Tube: in.Tube, SampledAt: rest.TimeOr(in.SampledAt, 0), Evidence: in.Evidence,
 		Operator: in.Operator, Approver: in.Approver, Source: in.Source, At: rest.TimeOr(in.At, req.At),
 	}
-	found, err := req.FindingsIn(person, in.Tube, f.SampledAt, func(t *pb.Tube) bool {
-		return t.Outcome == pb.OutcomePositive || t.Conflict && MarksKnown(req.Snapshot, displaypb.Person(person))
-	})
 	var stands bool
 	switch {
 	case len(found) > 0: // under the document that was swabbed, so that it outlasts a parting
@@ -81,12 +89,17 @@ func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
 			return rest.Explain(rest.CodeTestUnknown)
 		}
 	case f.SampledAt == 0 || req.Visit.Enforced():
-		return cmp.Or(err, error(rest.Explain(rest.CodeTestUnknown)))
+		return cmp.Or(unread, error(rest.Explain(rest.CodeTestUnknown)))
 	default:
 		stands = req.StateOf(person).Discharged(f.Tube, f.SampledAt)
 	}
 	row := h.RowOf(f)
 	if row.Awaits() && stands {
+		if slices.ContainsFunc(found, func(t office.Finding) bool {
+			return t.SampledAt != f.SampledAt && !core.Discharged(&t.Test, req.StateAlone(t.Person).DischargedOf)
+		}) {
+			return errWhichPositive
+		}
 		return req.SubmitHeld(row)
 	}
 	if len(found) == 0 { // where access is observed, a discharge may come before its result
