@@ -771,3 +771,21 @@ func TestARepeatedPositiveWhoseTubeCannotBeReadIsRefused(t *testing.T) {
 	d.server = newServer(t, api.New(api.Config{Proposer: blind{d.proposer}, Hasher: d.hasher, Clock: d.clock}))
 	d.refused(503, "unavailable", "POST", "/v1/results", positive)
 }
+
+func TestASwabThatIsSentAgainOutlastsItsWaitingVoid(t *testing.T) {
+	c := newCarrier(t, access.Enforce)
+	c.test("positive")
+	void := c.booth.waits("/v1/corrections", c.void(1))
+	c.booth.atOnce("/v1/registrations", c.swab(1, "revision", 2))
+	c.approver.refused(422, rules.ProposalOutdated, "POST", "/v1/approvals", m{"proposal": void})
+}
+
+func TestAVoidThatWaitsNamesTheOtherSwabsToItsMaker(t *testing.T) {
+	c := newCarrier(t, access.Enforce)
+	c.test("positive")
+	c.booth.atOnce("/v1/registrations", c.swab(1, "sampled_at", stamp(0)))
+	if a := c.booth.ok("POST", "/v1/corrections", c.void(1)); !strings.Contains(string(a.body), `"remark":"other_swabs_voided"`) {
+		t.Errorf("its maker is told %s", a.body)
+	}
+	c.approver.shows("/v1/approvals/"+c.booth.waits("/v1/corrections", c.void(1)), true, "voided_swab")
+}

@@ -1,6 +1,8 @@
 package api
 
 import (
+	"strings"
+
 	"qianma/cluster/problem"
 	"qianma/nucleic/rules"
 )
@@ -127,8 +129,13 @@ var problems = func() map[string]*problem.Problem {
 // explain finds the words of a code.
 func explain(code string) *problem.Problem {
 	if id, waits := rules.Awaited(code); waits {
-		return problem.New(rules.AwaitsApproval, "waits for a second person, and is not in force until "+id+" is approved",
+		p := problem.New(rules.AwaitsApproval, "waits for a second person, and is not in force until "+id+" is approved",
 			"have an approver of the county send POST /v1/approvals, or run: qianma access approve "+id).With("proposal", id)
+		if strings.HasSuffix(code, rules.OtherSwabsVoided) {
+			p = p.With("remark", rules.OtherSwabsVoided)
+			p.Message += " (" + problems[rules.OtherSwabsVoided].Message + ")"
+		}
+		return p
 	}
 	return problems[code]
 }

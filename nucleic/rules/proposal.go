@@ -62,10 +62,14 @@ func (m *Machine) decideSubmitted(r machine.Reader, at int64, s nucleicpb.Submit
 	case waits && m.version < VersionProposals:
 		return rejected(UpgradeUnfinished)
 	case waits:
-		return propose(r, f, nucleicpb.Proposed{
+		proposal := propose(r, f, nucleicpb.Proposed{
 			Tube: f.Tube(), Change: d.Fact, Effect: appendEffects(nil, w.ifApproved(*f)), By: s.By, ProposedAt: at / int64(time.Millisecond),
 			Number: s.Number, OtherNumber: s.OtherNumber,
 		})
+		if proposal.Fact != nil && d.Code == OtherSwabsVoided {
+			proposal.Code += " " + OtherSwabsVoided
+		}
+		return proposal
 	case m.version >= VersionProposals && markUnseen(f, 1):
 		d.Fact = f.Append(nil)
 	}
@@ -152,7 +156,9 @@ func propose(r machine.Reader, change *nucleicpb.Fact, p nucleicpb.Proposed) mac
 }
 
 // Awaited is the proposal that the code of a row says it waits in.
-func Awaited(code string) (id string, ok bool) { return strings.CutPrefix(code, AwaitsApproval+" ") }
+func Awaited(code string) (id string, ok bool) {
+	return strings.CutPrefix(strings.TrimSuffix(code, " "+OtherSwabsVoided), AwaitsApproval+" ")
+}
 
 // decideDecided ends a proposal that waits. An approval needs the effect to be what was shown.
 func (m *Machine) decideDecided(r machine.Reader, f *nucleicpb.Fact, command []byte) machine.Decision {

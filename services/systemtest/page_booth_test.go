@@ -272,6 +272,7 @@ func (b *browser) boothOvertaken(w *world) {
 	}
 	b.run(`await take(%q); await take(%q); await take(%q)`, code, first.number, second.number)
 	bothIn("two people are in the open tube")
+	b.run(`window.swabbedAt = tube.people[1].at`)
 	correct(nil)
 	b.holds("whoever was taken out elsewhere leaves it, and is named", `refreshTubes().then(() => tube.people.length === 1 && $("warnings").textContent.includes(ui.t("lostSwab")))`)
 	b.run(`await take(%q)`, second.number)
@@ -279,6 +280,8 @@ func (b *browser) boothOvertaken(w *world) {
 	correct(nil)
 	b.run(`await take(%q)`, second.number)
 	bothIn("also where the page had not looked")
+	b.holds("their swab keeps its time", `ask("/v1/tubes/`+code+`", { subsystem: "nucleic" }).then((r) => r.json())
+		.then((held) => held.members.some((m) => m.live && Date.parse(m.sampled_at) === window.swabbedAt))`)
 	correct(nil)
 	b.run(`const real = ask; ask = (path, o) => path.startsWith("/v1/tubes/") ? (ask = real, Promise.reject(trouble("silent"))) : real(path, o); await take(%q)`, second.number)
 	b.holds("where it cannot look, the scan is refused in the end", `$("said").textContent === ui.t("twiceRefused")`)

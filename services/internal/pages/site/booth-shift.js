@@ -4,9 +4,11 @@
 
 const UNDO = 5000; // a row is sent after so long, and until then undone without a trace
 const SHIFT = 24 * 3600e3;
+const SWABS_APART = 3600e3; // a swab so long after its tube's result begins a new use of the label
 const TUBE_IDLE = 6 * 3600e3; // a tube that nobody touched for so long is no longer the open one
 
-// A tube: {code, pool, at, touchedAt (by the device's clock), people, voids: {mark: times}, lost (rows of this device that the province has no more), sealed, box}.
+// A tube: {code, pool, at, touchedAt (by the device's clock), people, voids: {mark: times}, swabbedAt: {mark: time} (of those who were taken out),
+// putBack (the mark of the last scan, if it has such a time), lost (rows of this device that the province has no more), sealed, box}.
 // A person in it: {id (of the queue's entry), at, tail, mark, name, red, again, person and revision (as the province has them),
 // since (the time of the correction by which this device gave them the swab), changed (it was one of this device's, and is somebody else's now)}.
 const shift = store.read("shift", { tubes: [], doses: [] });
@@ -74,11 +76,25 @@ function swabBody(t, p, who) {
   return Object.assign(body, revision && { revision });
 }
 
+// keepTime notes when somebody who leaves a tube was swabbed. Put back with a time after its result, they would not get that.
+function keepTime(t, p) {
+  if (p.mark) t.swabbedAt = Object.assign({}, t.swabbedAt, { [p.mark]: p.at });
+}
+
+// scanTime is that of a person's swab. A row is known by its time, and the clock can step back.
+function scanTime(t, who) {
+  const times = t.people.map((other) => other.at || 0);
+  let at = (t.swabbedAt || {})[markOf(who)];
+  if (!at || time.now() - at >= SHIFT) return Math.max(time.now(), Math.max(...times) + 1);
+  while (times.includes(at)) at++;
+  return at;
+}
+
 async function addSwab(t, who, at) {
-  at = at || Math.max(time.now(), ...t.people.map((other) => (other.at || 0) + 1)); // a row is known by its time, which can step back
-  const p = { at: Math.round(at), tail: tailOf(who), mark: markOf(who) };
+  const p = { at: Math.round(at || scanTime(t, who)), tail: tailOf(who), mark: markOf(who) };
   p.id = (await enqueue("/v1/registrations", swabBody(t, p, who), { due: Date.now() + UNDO, note: p.tail })).id;
   t.people.push(p);
+  if (!at) t.putBack = (t.swabbedAt || {})[p.mark] && p.mark;
   t.lost = (t.lost || []).filter((other) => other.mark !== p.mark);
   t.touchedAt = Date.now();
   keepShift();
@@ -112,6 +128,7 @@ async function correctSwab(t, p, who) {
   const revision = p.revision || t.voids[p.mark] || 0;
   if (revision) body.revision = revision;
   const entry = await enqueue("/v1/corrections", body, { note: p.tail, after: p.id, before: { person: p, voids: t.voids[p.mark] || 0 } });
+  keepTime(t, p);
   if (p.mark) t.voids[p.mark] = Math.max(revision, 1) + 1; // a row without a revision has the first
   return entry;
 }
@@ -196,6 +213,7 @@ function followMembers(t, held, reading) {
   }).filter(Boolean);
   for (const p of rest.filter((gone) => gone.mark && recent(gone.at))) {
     const m = held.members.find((other) => !other.live && (p.person ? other.person === p.person : Date.parse(other.sampled_at) === p.at));
+    keepTime(t, p);
     if (m) t.voids[p.mark] = m.voided_revision + 1;
     if (!rows.some((other) => other.at === p.at && other.changed)) t.lost = (t.lost || []).concat(p);
   }

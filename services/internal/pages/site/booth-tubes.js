@@ -158,6 +158,7 @@ function entryFault(e) {
   if (e.code === "in_tube_already") return ui.t("inTubeAlready");
   const fault = faultOf({ code: e.code, message: e.text });
   if (e.state === "refused") return e.code === "dose_differs" ? ui.t("doseHeldBack") : fault;
+  if (e.remark === "other_swabs_voided") return fault + " · " + ui.t("voidsOtherSwabs");
   return KEPT_ANYWAY.includes(e.code) ? ui.t("keptAnyway", fault) : fault;
 }
 

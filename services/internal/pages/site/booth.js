@@ -77,8 +77,12 @@ function swabbed(t, p, who) {
   const before = allTubes().find((other) => other !== t && other.people.some((q) => q.mark === p.mark && civilDay(q.at || 0) === today()));
   if (before) p.again = before.code;
   keepShift();
-  readBack(p, who, () => ui.t(t === tube && !hasRoom(t) ? "boundLast" : "bound", nameOf(p)) + heldUpWord(entryOf(p.id)), p.again || !hasRoom(t));
+  const bound = () => ui.t(t === tube && !hasRoom(t) ? "boundLast" : "bound", nameOf(p)), odd = oddTime(t, p);
+  readBack(p, who, () => bound() + heldUpWord(entryOf(p.id)) + (odd ? " · " + ui.t(odd, ui.when(p.at)) : ""), odd || p.again || !hasRoom(t));
 }
+
+// oddTime is what to say of a swab that is dated long before its scan, or long after the first of its tube.
+const oddTime = (t, p) => time.now() - p.at > SWABS_APART ? (t.swabbedAt || {})[p.mark] && "earlierSwab" : t.people.some((other) => p.at - other.at > SWABS_APART) && "lateSwab";
 
 // readBack answers a scan at once, and again with the name when that has come. A red code is
 // heard even if the next person has been scanned meanwhile.
@@ -118,7 +122,7 @@ async function mend(scan) {
 }
 
 // lastScanned is the open tube's last row, unless this device cannot show whose it is.
-const lastScanned = () => tube && tube.people.slice(-1).find((p) => p.mark);
+const lastScanned = () => tube && tube.people.filter((p) => p.mark === tube.putBack && p.mark).concat(tube.people.slice(-1)).find((p) => p.mark);
 
 async function undo() {
   if (nav.current === "doses") return undoDose(shift.doses[shift.doses.length - 1]);

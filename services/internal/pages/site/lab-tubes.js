@@ -80,6 +80,7 @@ function showSingle() {
     [ui.t("outcomeToSend"), resultTags(result)],
     [ui.t("fields.tested_at"), ui.when(result.tested_at)],
   ]), held && usesOf(held).some((next) => Date.parse(next.opened_at) > Date.parse(use.opened_at)) && ui.notice("warn", "", ui.t("earlierUse")),
+  held && !use.members.length && usesOf(held).some((other) => other.members.length) && ui.notice("warn", "", ui.t("useWithoutSwabs")),
   remark && ui.notice("warn", "", remarkOf(remark, false)));
 }
 

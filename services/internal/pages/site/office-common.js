@@ -92,6 +92,7 @@ function rowsOutcome(receipt, done) {
   const { calls_off: off, replaced_by: next } = (rows[0] || {}).details || {};
   if (off || next) return { tone: "warn", text: dotted(ui.t("awaits"), off && ui.t("rulesCalledOff", off), next && ui.t("rulesReplaced", next)) };
   if (doubted) return { tone: "warn", text: dotted(ui.t("doubtfulNumber"), ui.t(doubted.code === "awaits_approval" ? "awaits" : done || "officeDone")) };
+  if (rows.some((row) => (row.details || {}).remark === "other_swabs_voided")) return { tone: "warn", text: dotted(ui.t("awaits"), ui.t("voidsOtherSwabs")) };
   if (rows.some((row) => row.code === "other_swabs_voided")) return { tone: "warn", text: ui.t("otherSwabsVoided") };
   if (rows.some((row) => row.code === "still_joined")) return { tone: "warn", text: ui.t("stillJoined") };
   if (rows.some((row) => row.code === "already_ended")) return { tone: "warn", text: word("refusals", "already_ended") };
