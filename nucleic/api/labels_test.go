@@ -339,3 +339,21 @@ func TestAVoidRerunIsShownInItsOwnUse(t *testing.T) {
 	c.officer.lists(takenBack, 1)
 	c.lab.refused(422, rules.CorrectionUnclear, "POST", "/v1/results", resultAt("negative", -4, "status", "corrected"))
 }
+
+func TestTheNextLoadOfItsBoxGivesNoLabATube(t *testing.T) {
+	for _, first := range []m{{"box": "BOX1"}, {"tubes": []string{"TUBE1"}}} {
+		c := newCarrier(t, access.Enforce)
+		pack := func(tube string, n int, hours time.Duration) {
+			c.booth.atOnce("/v1/registrations", with(c.swabAt(n, -7), "tube", tube))
+			c.booth.atOnce("/v1/boxes", m{"box": "BOX1", "tubes": []string{tube}, "packed_at": stamp(hours * time.Hour)})
+		}
+		pack("TUBE1", 1, -6)
+		c.lab.atOnce("/v1/receptions", with(first, "lab", "lab-1", "received_at", stamp(-5*time.Hour)))
+		pack("TUBE2", 2, -3)
+		c.lab2.atOnce("/v1/receptions", m{"lab": "lab-2", "box": "BOX1", "received_at": stamp(-2 * time.Hour)})
+		c.lab2.refused(403, "scope_forbidden", "GET", "/v1/tubes/TUBE1", nil)
+		c.lab2.waits("/v1/results", resultAt("negative", -1, "lab", "lab-2"))
+		c.lab.waits("/v1/results", resultAt("negative", -1, "tube", "TUBE2"))
+		c.lab.atOnce("/v1/results", resultAt("negative", -1))
+	}
+}

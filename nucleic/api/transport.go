@@ -10,6 +10,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/nucleic/nucleicpb"
+	"qianma/nucleic/rules"
 )
 
 // packing is POST /v1/boxes.
@@ -111,6 +112,15 @@ func (a *API) receive(w http.ResponseWriter, r *http.Request) error {
 func (a *API) receiveBox(w http.ResponseWriter, r *http.Request, o web.Options, f *nucleicpb.Fact) error {
 	if bad := check(f); bad != nil {
 		return bad
+	}
+	m := &f.LabReceived
+	if err := a.read(r, func(q *query) error {
+		for shard := range a.proposer.Shards() {
+			m.PackedAt = max(m.PackedAt, rules.LastPacked(q.view(shard), m.Box, m.ReceivedAt))
+		}
+		return nil
+	}); err != nil {
+		return err
 	}
 	command := f.Append(nil)
 	rows := make([]row, a.proposer.Shards())

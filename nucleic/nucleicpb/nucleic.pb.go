@@ -778,6 +778,7 @@ type LabReceived struct {
 	Box        []byte
 	ReceivedAt int64
 	Operator   []byte
+	PackedAt   int64 // of a box: its newest packing until then. Tubes that had reached a lab before that are not in it
 	Again      uint32
 	DoorAt     int64
 }
@@ -801,6 +802,9 @@ func (m *LabReceived) Append(dst []byte) []byte {
 	}
 	if len(m.Operator) > 0 {
 		dst = protowire.AppendBytes(append(dst, 0x2a), m.Operator)
+	}
+	if m.PackedAt != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x30), uint64(m.PackedAt))
 	}
 	if m.Again != 0 {
 		dst = protowire.AppendVarint(append(dst, 0x70), uint64(m.Again))
@@ -833,12 +837,14 @@ func (m *LabReceived) read(r reader) bool {
 			m.ReceivedAt = int64(r.v)
 		case 5<<3 | length:
 			m.Operator = r.text()
+		case 6<<3 | varint:
+			m.PackedAt = int64(r.v)
 		case 14<<3 | varint:
 			m.Again = uint32(r.v)
 		case 15<<3 | varint:
 			m.DoorAt = int64(r.v)
 		default:
-			r.skip(0xc03e)
+			r.skip(0xc07e)
 		}
 	}
 	return !r.bad

@@ -3,6 +3,7 @@ package rules
 import (
 	"bytes"
 	"cmp"
+	"math"
 	"slices"
 	"sort"
 
@@ -49,7 +50,7 @@ func (t *tube) repeatsPacking(r machine.Reader, b *nucleicpb.Boxed) bool {
 }
 
 // arrivals yields each packing with the receptions that are its own: the first since the tube
-// was in the box, and the others until the label's next use.
+// was in the box, and the others until the label's next use or the box's next load.
 func (l *life) arrivals(yield func(*nucleicpb.Boxed, []*nucleicpb.LabReceived) bool) {
 	byBox := map[string][]*nucleicpb.LabReceived{}
 	for i := range l.receptions {
@@ -69,10 +70,39 @@ func (l *life) arrivals(yield func(*nucleicpb.Boxed, []*nucleicpb.LabReceived) b
 			from = max(from, b.PackedAt)
 		}
 		all = all[sort.Search(len(all), func(i int) bool { return !nucleicpb.Stale(from, all[i].ReceivedAt) }):]
-		if !yield(b, all[:sort.Search(len(all), func(i int) bool { return i > 0 && l.useAround(all[i].ReceivedAt) > use })]) {
+		all = all[:sort.Search(len(all), func(i int) bool { return i > 0 && l.useAround(all[i].ReceivedAt) > use })]
+		arrived := min(firstSince(all, b.PackedAt), firstSince(byBox[""], b.PackedAt))
+		if next := slices.IndexFunc(all, func(h *nucleicpb.LabReceived) bool { return h.PackedAt > arrived }); next >= 0 {
+			all = all[:next]
+		}
+		if !yield(b, all) {
 			return
 		}
 	}
+}
+
+// firstSince is the time of the first of some ordered receptions from a moment on; never, if there is none.
+func firstSince(all []*nucleicpb.LabReceived, at int64) int64 {
+	if i := sort.Search(len(all), func(i int) bool { return all[i].ReceivedAt >= at }); i < len(all) {
+		return all[i].ReceivedAt
+	}
+	return math.MaxInt64
+}
+
+// LastPacked is when a tube of this shard was last packed into a box, up to a moment; 0: none was.
+func LastPacked(r machine.Reader, box []byte, until int64) (at int64) {
+	var f nucleicpb.Fact
+	for _, code := range tubesOf(r, box) {
+		var t tube
+		t.load(r, code, nil)
+		eachFact(t.head, func(raw []byte) bool {
+			if _, err := f.Decode(raw); err == nil && f.Kind == nucleicpb.KindBoxed && bytes.Equal(f.Boxed.Box, box) && f.Boxed.PackedAt <= until {
+				at = max(at, f.Boxed.PackedAt)
+			}
+			return true
+		})
+	}
+	return at
 }
 
 // dropOtherTrips leaves out the receptions of a box that the tube was not in.
