@@ -824,6 +824,8 @@ type Restricted struct {
 	ReplacedFrom int64
 	// Of a list's row or a match: which of its person's rows on the table it is. Editions keep it; 0: not told apart. From version 6 of the rules.
 	Episode uint32
+	// Of an officer's single one whose reason and evidence had ended under its reference: when they began again. From version 6 of the rules.
+	RecursFrom int64
 }
 
 // Reset empties the message and keeps its memory.
@@ -922,6 +924,9 @@ func (m *Restricted) Append(dst []byte) []byte {
 	if m.Episode != 0 {
 		dst = protowire.AppendVarint(append(dst, 0xa0, 0x2), uint64(m.Episode))
 	}
+	if m.RecursFrom != 0 {
+		dst = protowire.AppendVarint(append(dst, 0xa8, 0x2), uint64(m.RecursFrom))
+	}
 	return dst
 }
 
@@ -999,8 +1004,10 @@ func (m *Restricted) read(r reader) bool {
 			m.ReplacedFrom = int64(r.v)
 		case 36<<3 | varint:
 			m.Episode = uint32(r.v)
+		case 37<<3 | varint:
+			m.RecursFrom = int64(r.v)
 		default:
-			r.skip(0x1fc1fffffe)
+			r.skip(0x3fc1fffffe)
 		}
 	}
 	return !r.bad

@@ -88,7 +88,10 @@ func (m *Model) leavesCase(r, e *row) bool {
 	had := slices.ContainsFunc(m.allEditions(e), func(o *row) bool {
 		return o.contact != "" && sameKind(o, &said) && !otherContact(o, r) && o.list != r.list && m.newest(o) && !m.superseded(o)
 	})
-	return had || said.Case != e.Case && m.twoContacts(e)
+	nameless := slices.ContainsFunc(m.allEditions(e), func(o *row) bool { // a match, to which a row has added a case
+		return e.Adds && o.Case == "" && o.list != nil && !o.beside && sameKind(o, e) && m.decided(o) && o.at.Before(e.at)
+	})
+	return had || said.Case != e.Case && (nameless || m.twoContacts(e))
 }
 
 // mayKeep reports whether a case may stay beside a row.

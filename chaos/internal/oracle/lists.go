@@ -197,6 +197,11 @@ func (m *Model) read(r *row) (continued []*row, closed bool) {
 // follow has a row of a list inherit from those that it continues, and reports whether a release keeps it out.
 func (m *Model) follow(r *row) (continued []*row, closed bool) {
 	r.contact = cmp.Or(r.contact, m.contactOf(r))
+	if r.Reason == "confirmed" && slices.ContainsFunc(m.allEditions(r), func(e *row) bool {
+		return m.decided(e) && e.at.Before(r.at) && e.Reason != r.Reason && e.Negatives == r.Negatives
+	}) {
+		r.Negatives = 0 // they are left over from before the person was a case
+	}
 	if continued = m.continued(r); len(continued) > 0 {
 		m.inherit(r, continued[0])
 		return continued, m.closed(r) && m.released(r)

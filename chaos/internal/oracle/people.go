@@ -156,9 +156,9 @@ func (m *Model) Declare(by Hand, p Person, what string) Answer {
 // has repeated within ten minutes go with it.
 func (m *Model) Retract(by Hand, p Person) Answer {
 	own := where(m.declarations, func(d *declaration) bool { return slices.Contains(m.documents(p), d.person) && m.knows(d.made) })
-	standing := where(own, func(d *declaration) bool { return !m.knows(d.withdrawn) })
+	standing := where(own, m.declared)
 	switch {
-	case by.Is("officer"), len(standing) == 0, !m.declared(standing[len(standing)-1]), m.contested("declarations"):
+	case by.Is("officer"), len(standing) == 0, m.contested("declarations"):
 		return Unspecified
 	case !by.isPerson(p), slices.ContainsFunc(own, func(d *declaration) bool { return m.knows(d.withdrawn) && m.within(24, d.withdrawn[0].at) }):
 		return Refused

@@ -149,7 +149,7 @@ func (x *history) otherEvent(h, was *rules.Held) bool {
 	if x.sameFile(h, was) {
 		return !decisions.AboutSame(f, old) || h.List == was.List && f.From != old.From && (f.From != f.At || old.From != old.At)
 	}
-	anew := x.reportedAnew(f, old) || x.tracedLate(f, old) || f.From > old.From && (listed || f.Evidence != old.Evidence || cmp.Or(h.Matched, was.Matched) != displaypb.ID{})
+	anew := decisions.Recurs(f, old) || x.reportedAnew(f, old) || x.tracedLate(f, old) || f.From > old.From && (listed || f.Evidence != old.Evidence || cmp.Or(h.Matched, was.Matched) != displaypb.ID{})
 	if f.Cause == old.Cause {
 		return anew
 	}

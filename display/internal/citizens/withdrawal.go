@@ -134,6 +134,7 @@ func (h *Handler) withdraw(req *office.Request, in *rest.Who) error {
 func newestWithdrawal(req *office.Request, person identity.Person) (f *displaypb.DeclarationWithdrawn, at int64, err error) {
 	f = &displaypb.DeclarationWithdrawn{Person: displaypb.Person(person), At: req.At}
 	var lately *displaypb.DeclarationWithdrawn
+	counted := false // one that has expired is taken only where all have
 	for _, document := range req.Documents(person) {
 		v, err := req.ViewOf(document)
 		if err != nil {
@@ -143,8 +144,12 @@ func newestWithdrawal(req *office.Request, person identity.Person) (f *displaypb
 			lately = &displaypb.DeclarationWithdrawn{Person: displaypb.Person(document), At: req.At}
 		}
 		s := req.StateOf(document)
-		if last := len(s.Ill) - 1; last >= 0 && s.Declarations[last].At > at {
-			f.Person, f.Declaration, at = displaypb.Person(document), s.Ill[last], s.Declarations[last].At
+		for i, d := range s.Declarations[:len(s.Ill)] {
+			hours := int((req.At - d.At) / time.Hour.Milliseconds())
+			counts := d.Symptoms && hours < req.RuleSet.Symptoms.Hours || d.Contact && hours < req.RuleSet.Contact.Hours
+			if counts && !counted || counts == counted && d.At >= at {
+				f.Person, f.Declaration, at, counted = displaypb.Person(document), s.Ill[i], d.At, counts
+			}
 		}
 	}
 	return cmp.Or(lately, f), at, nil

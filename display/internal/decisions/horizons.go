@@ -56,7 +56,7 @@ func AboutSame(f, was *displaypb.Restricted) bool {
 // of a list, or a lead, inherits the beginning of what it continues. Any other has the same cause and evidence.
 // Another cause is a new event whatever beginning is stated, unless it is a milder exposure.
 func SameEvent(f *displaypb.Restricted, listed bool, was *displaypb.Restricted) bool {
-	if OtherEpisode(f, was) || Separate(f, was) || BeginsAnew(f, was) || NewEvidence(f, was) {
+	if OtherEpisode(f, was) || Recurs(f, was) || Separate(f, was) || BeginsAnew(f, was) || NewEvidence(f, was) {
 		return false
 	}
 	if f.Cause != was.Cause {
@@ -76,6 +76,11 @@ func BeginsAnew(f, was *displaypb.Restricted) bool {
 		began = f.From
 	}
 	return f.From != was.From && began > EventBegan(was)
+}
+
+// Recurs reports whether a row was imposed anew after another had ended, or is an edition of such a row.
+func Recurs(f, was *displaypb.Restricted) bool {
+	return f.RecursFrom > max(was.RecursFrom, was.From, was.At)
 }
 
 // NewEvidence reports whether a rule service has sent a row after another, with evidence of its own. That is another event, whenever it begins.

@@ -61,6 +61,7 @@ type Reading struct {
 	Last      *rules.State          // that holds the edition
 	Moved     bool                  // the edition is another county's
 	Closed    bool                  // a release keeps it out
+	LeftOver  bool                  // it has cells of an earlier reason, which do not count
 	Again     bool                  // it begins later than an earlier event of its cause, and nothing in it says why
 }
 
@@ -170,7 +171,7 @@ func (t *Table) Follow(in Stated, f displaypb.Restricted, list displaypb.ID, han
 		edition, last, closed = t.Last(&f)
 		t.pair(in, &f, edition, false)
 	}
-	f.Episode = t.mark(&f)
+	f.Episode, r.LeftOver = t.mark(&f), dropLeftOver(t, &in, &f)
 	if f.Until > f.At && slices.ContainsFunc(t.States, func(s *rules.State) bool { return t.keepsBeginning(in, &f, s) }) {
 		in.From, f.From = false, f.At
 	}

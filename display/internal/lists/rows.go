@@ -398,6 +398,8 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		out.Doubt = rest.CodeOutsidePeriod
 	case d.flags.Doubt() != "":
 		out.Doubt = rest.CodeDoubtful
+	case read.LeftOver:
+		out.Doubt = rest.CodeLeftOver
 	case read.Again:
 		out.Doubt = rest.CodeBeginsAgain
 	case stated && f.Level < displaypb.Level(level):

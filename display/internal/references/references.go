@@ -87,7 +87,7 @@ func Restated(h *rules.Held, row *displaypb.Restricted) *displaypb.Restricted {
 	f := h.Fact
 	f.TermAt, f.At, f.Operator, f.Approver, f.Rule, f.RuleVersion = decisions.TermAt(&f), row.At, row.Operator, "", "", 0
 	f.Source, f.Follows, f.FollowsJoined, f.Corrects = row.Source, row.Follows, row.FollowsJoined, row.Corrects // a township has two spellings
-	f.FollowsUnder, f.EventFrom, f.ReplacedFrom = row.FollowsUnder, row.EventFrom, row.ReplacedFrom
+	f.FollowsUnder, f.EventFrom, f.ReplacedFrom, f.RecursFrom = row.FollowsUnder, row.EventFrom, row.ReplacedFrom, row.RecursFrom
 	return &f
 }
 

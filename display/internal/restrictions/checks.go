@@ -160,7 +160,7 @@ func Repeats(in *Input, f, held *displaypb.Restricted) bool {
 	}
 	as.At, as.Rule, as.RuleVersion, as.Operator, as.Approver = held.At, held.Rule, held.RuleVersion, held.Operator, held.Approver
 	as.Follows, as.FollowsJoined, as.Corrects, as.LastContact = held.Follows, held.FollowsJoined, held.Corrects, held.LastContact
-	as.FollowsUnder, as.EventFrom, as.ReplacedFrom, as.Episode = held.FollowsUnder, held.EventFrom, held.ReplacedFrom, held.Episode
+	as.FollowsUnder, as.EventFrom, as.ReplacedFrom, as.RecursFrom, as.Episode = held.FollowsUnder, held.EventFrom, held.ReplacedFrom, held.RecursFrom, held.Episode
 	decisions.KeepTerm(&as, held)
 	if in.From.IsZero() {
 		as.From = held.From

@@ -62,3 +62,23 @@ func continued(snap *office.Snapshot, f *displaypb.Restricted) (latest *rules.He
 func lastsAsLong(f, other *displaypb.Restricted) bool {
 	return min(cmp.Or(f.LastContact, f.From), f.From)+term(other) <= f.Until
 }
+
+// recursFrom is what an officer's restriction says in that field. It is a new event if it begins after those
+// with its reference, reason and evidence were imposed, and time has ended them or tests may have.
+func recursFrom(snap *office.Snapshot, f *displaypb.Restricted) (from int64) {
+	var last int64
+	for _, s := range snap.StatesOf(identity.Person(f.Person)) {
+		for i := range s.Held {
+			if was := &s.Held[i].Fact; decisions.SameReference(f, was) && was.Evidence == f.Evidence && decisions.AboutSame(f, was) {
+				last, from = max(last, was.From, was.At), max(from, was.RecursFrom)
+			}
+		}
+	}
+	if last == 0 || min(f.From, f.At) <= last {
+		return from
+	}
+	if h := continued(snap, f); h == nil || h.Fact.Negatives > 0 && h.Fact.Level <= f.Level {
+		return f.From
+	}
+	return from
+}

@@ -60,6 +60,7 @@ func restrictRow(req *office.Request, in *Input) office.Row {
 		f.FollowsJoined, f.FollowsUnder = references.NewestJoined(req.StatesOf(person), f)
 	}
 	if req.Visit.Enforced() && f.Reference != "" && !decisions.ByRule(f) && MarksKnown(req.Snapshot, f.Person) {
+		f.RecursFrom = recursFrom(req.Snapshot, f)
 		if f.EventFrom = references.EventFrom(req.StatesOf(person), f); f.EventFrom == 0 && in.From.IsZero() {
 			f.ReplacedFrom = references.ReplacedFrom(req.StatesOf(person), f)
 		}

@@ -1,0 +1,70 @@
+package api
+
+import (
+	"fmt"
+	"testing"
+	"time"
+)
+
+func TestADecisionLeavesARestrictionThatRecurs(t *testing.T) {
+	p := somebody(1)
+	var g *gate
+	for name, c := range map[string]struct {
+		next func()
+		want string
+	}{
+		"after its end":   {func() { g.later(3 * wholeDay); g.restrict(p, underG1) }, "red"},
+		"after its tests": {func() { g.hasOneNegative(p); g.restrict(p, underG1+g.cell("from", -time.Minute)) }, "red"},
+		"extended":        {func() { g.later(time.Hour); g.restrict(p, underG1+g.cell("until", 9*wholeDay)) }, "green"},
+		"again, and extended": {func() {
+			g.later(3 * wholeDay)
+			g.restrict(p, underG1)
+			g.later(time.Hour)
+			g.restrict(p, underG1+g.cell("until", 30*wholeDay))
+		}, "red"},
+	} {
+		for _, how := range []string{"appeal", "release"} {
+			t.Run(name+", "+how, func(t *testing.T) {
+				g = newGate(t)
+				g.restrict(p, underG1+g.cell("until", 2*wholeDay)+`,"ends_with":{"negatives":1}`)
+				if how == "appeal" {
+					appeal := g.appealed(p, "")[0]
+					c.next()
+					g.accepted(appeal)
+				} else {
+					release := g.proposeReleaseOf(p, g.inForce(p)[0])
+					c.next()
+					g.mustDecide(first, release, false)
+				}
+				if g.colours(c.want, p); c.want == "red" {
+					g.accepted(g.appealAgainst(p, g.rowsInForce(p)[g.standing(p)[0]]))
+					g.colours("green", p)
+				}
+			})
+		}
+	}
+}
+
+func TestANewCaseHasNoTermsOfItsContact(t *testing.T) {
+	for kept := 1; kept < 8; kept++ {
+		g, p, cells := newGate(t), somebody(1), caseA
+		for i, cell := range []string{g.cell("from", -5*wholeDay), g.cell("until", 2*wholeDay), `,"ends_with":{"negatives":1}`} {
+			if kept>>i&1 != 0 {
+				cells += cell
+			}
+		}
+		g.editionWith("contact", p, cells)
+		cells += `,"reason":"confirmed"`
+		g.later(time.Hour)
+		g.says(maker, "/v1/lists/rows/check", rowsJSON("", underG1+cells, p), "terms_left_over")
+		for day := range 4 {
+			g.editionWith(fmt.Sprint("day ", day), p, cells)
+			g.later(wholeDay)
+		}
+		g.hasOneNegative(p)
+		g.later(23 * wholeDay)
+		g.colours("red", p)
+		g.later(wholeDay)
+		g.colours("green", p)
+	}
+}
