@@ -307,4 +307,11 @@ func (b *browser) phoneAppealsOneContact(w *world) {
 	if a := got.Appeals; len(a) != 2 || len(a[0].Against) != 1 || len(a[1].Against) != 1 || a[0].Against[0].Evidence != "Zhang A" {
 		b.t.Errorf("the office sees %+v", a)
 	}
+
+	var receipt any
+	w.post("unicom-nucleic-1", "/v1/registrations", map[string]any{"tube": "PHONE-APPEAL", "pool": 1, "site": "520103-1", "document": d.json(), "sampled_at": now.Add(-time.Hour)}, &receipt)
+	w.post("unicom-nucleic-1", "/v1/results", map[string]any{"tube": "PHONE-APPEAL", "lab": "lab-1", "outcome": "inconclusive", "tested_at": now, "reported_at": now}, &receipt)
+	b.holds("a test can be chosen", `refresh().then(() => readAppeals(current())).then(() => `+free+`.length === 3)`)
+	b.run(free + `[2].click(); $("appealtext").value = "Not my swab"; $("appealSend").click()`)
+	b.holds("and is appealed against alone", `readAppeals(current()).then(() => appeals.list.some((a) => a.against.map((t) => t.kind).join() === "test"))`)
 }

@@ -26,17 +26,18 @@ function isAgainst(a, r, reasons) {
     a.against.some((t) => t.kind === "test" && beganAt(r, t.sampled_at) && r.code.includes(t.reason || "positive"));
 }
 
-// Restrictions to choose from. They are read while the form is open, once for each state of the code's reasons.
-let choice = { rows: [] };
+// Restrictions, tests and joined documents to choose from. They are read while the form is open, once for each state of the code's reasons.
+let choice = {};
 const chosenRow = () => ($("appealWhich").querySelector(":checked") || {}).value;
 
 async function readChoice(p) {
   const grounds = groundsOf(p), state = JSON.stringify([p.person, grounds]);
   if (!$("appeal").open || choice.state === state) return;
-  const entries = grounds.length > 1 ? (await readAbout("/v1/record", p.person)).entries : [];
+  const record = await readAbout("/v1/record", p.person), entries = grounds.length > 1 ? record.entries : [];
   const rows = entries.map((e) => e.restriction).filter((r) => r && r.state === "in_force");
   if (p !== current()) return;
-  choice = { person: p.person, state, rows: rows.sort((a, b) => Date.parse(a.from) - Date.parse(b.from)) };
+  rows.sort((a, b) => Date.parse(a.from) - Date.parse(b.from));
+  choice = { person: p.person, state, rows, tests: entries.filter((e) => e.test), joined: record.documents.slice(1) };
   showChoice(p);
 }
 
@@ -44,14 +45,22 @@ async function readChoice(p) {
 // If the chosen one has gone, nothing is chosen: the appeal does not become one against all.
 function showChoice(p) {
   const box = $("appealWhich"), chosen = box.person === p.person ? chosenRow() : "", grounds = groundsOf(p), options = [["", T().appealAll]];
-  for (const row of choice.person === p.person ? choice.rows : []) {
+  const { rows = [], tests = [], joined = [] } = choice.person === p.person ? choice : {};
+  const offer = (field, value, ...words) => {
+    const made = openAppeals(p).some((a) => (a.against || []).some((t) => t[field] === value));
+    options.push([JSON.stringify({ [field]: value }), options.length + ". " + words.concat(made && T().appealMade).filter(Boolean).join(" · "), made]);
+  };
+  for (const row of rows) {
     const like = grounds.filter((r) => isReasonOf(row, r)), r = like.find((one) => one.until === (row.shortened_to || row.until)) || like[0];
-    const made = openAppeals(p).some((a) => (a.against || []).some((t) => t.restriction === row.id));
     if (!r) continue;
     const contact = row.last_contact && T().lastContact + dated(new Date(Date.parse(row.last_contact) - 1).toISOString()).slice(0, 10);
-    const words = [r.text, contact, !r.text.includes(dated(row.from)) && dated(row.from), placeOf(row.source), made && T().appealMade];
-    options.push([row.id, options.length + ". " + words.filter(Boolean).join(" · "), made]);
+    offer("restriction", row.id, r.text, contact, !r.text.includes(dated(row.from)) && dated(row.from), placeOf(row.source));
   }
+  for (const e of tests.filter((one) => !/^(negative|pending)$/.test(one.test.outcome) && !one.test.discharged)) {
+    const r = grounds.find((one) => isFinding(one) && beganAt(one, e.at));
+    if (r) offer("tube", e.test.tube, r.text, !r.text.includes(dated(e.at)) && dated(e.at));
+  }
+  for (const d of joined) offer("joined", d.person, T().notMyDocument, d.number);
   const drawn = p.person + lang + options;
   if (box.drawn === drawn) return;
   Object.assign(box, { drawn, person: p.person, hidden: options.length < 2 && chosen === "" });
@@ -112,7 +121,7 @@ $("testing").ontoggle = () => showAppeal(current());
 $("appeal").ontoggle = () => readChoice(current()).catch(() => { /* the next refresh tries again */ });
 $("appealform").onsubmit = submitWith($("appealSend"), () => ({
   path: "/v1/appeals",
-  body: { restriction: chosenRow() || undefined, text: $("appealtext").value, urgent: $("appealUrgent").checked || undefined },
+  body: Object.assign(JSON.parse(chosenRow() || "{}"), { text: $("appealtext").value, urgent: $("appealUrgent").checked || undefined }),
 }));
 
 if (current() && current().last) {
