@@ -15,6 +15,8 @@ func TestADecisionLeavesARestrictionThatRecurs(t *testing.T) {
 	}{
 		"after its end":   {func() { g.later(3 * wholeDay); g.restrict(p, underG1) }, "red"},
 		"after its tests": {func() { g.hasOneNegative(p); g.restrict(p, underG1+g.cell("from", -time.Minute)) }, "red"},
+		"announced ahead": {func() { g.later(wholeDay); g.restrict(p, underG1+g.cell("from", 2*wholeDay)); g.later(3 * wholeDay) }, "red"},
+		"moved":           {func() { g.later(time.Hour); g.restrict(p, underG1+g.cell("from", -time.Minute)) }, "green"},
 		"extended":        {func() { g.later(time.Hour); g.restrict(p, underG1+g.cell("until", 9*wholeDay)) }, "green"},
 		"again, and extended": {func() {
 			g.later(3 * wholeDay)
@@ -46,21 +48,22 @@ func TestADecisionLeavesARestrictionThatRecurs(t *testing.T) {
 }
 
 func TestANewCaseHasNoTermsOfItsContact(t *testing.T) {
-	for kept := 1; kept < 8; kept++ {
+	for _, kept := range []int{1, 2, 3, 4, 7, 8 + 3} { // a bit for each cell; 8: the contact has ended
 		g, p, cells := newGate(t), somebody(1), caseA
 		for i, cell := range []string{g.cell("from", -5*wholeDay), g.cell("until", 2*wholeDay), `,"ends_with":{"negatives":1}`} {
 			if kept>>i&1 != 0 {
 				cells += cell
 			}
 		}
-		g.editionWith("contact", p, cells)
+		contact := g.editionWith("contact", p, cells)
 		cells += `,"reason":"confirmed"`
-		g.later(time.Hour)
-		g.says(maker, "/v1/lists/rows/check", rowsJSON("", underG1+cells, p), "terms_left_over")
+		g.later(time.Hour + time.Duration(kept/8)*9*wholeDay)
 		for day := range 4 {
+			g.says(maker, "/v1/lists/rows/check", rowsJSON("", underG1+cells, p), "terms_left_over")
 			g.editionWith(fmt.Sprint("day ", day), p, cells)
 			g.later(wholeDay)
 		}
+		g.undo(contact)
 		g.hasOneNegative(p)
 		g.later(23 * wholeDay)
 		g.colours("red", p)

@@ -41,9 +41,7 @@ func (m *Model) further(r *row, rows []*row) bool {
 func (m *Model) contactOf(r *row) string {
 	rows := m.listedAlike(r)
 	same := where(rows, func(e *row) bool { return e.Case == r.Case })
-	newest := where(same, func(e *row) bool {
-		return !slices.ContainsFunc(rows, func(o *row) bool { return o.contact == e.contact && o.at.After(e.at) })
-	})
+	newest := where(lastOfEach(rows), func(e *row) bool { return e.Case == r.Case })
 	alike := where(newest, func(e *row) bool { return nearby(e) == nearby(r) })
 	switch {
 	case r.Case == "":
@@ -85,13 +83,27 @@ func (m *Model) leavesCase(r, e *row) bool {
 	if sameKind(&said, e) {
 		return otherContact(r, e)
 	}
-	had := slices.ContainsFunc(m.allEditions(e), func(o *row) bool {
+	had := slices.ContainsFunc(slices.Concat(m.allEditions(e), m.allEditions(m.asMoved(&said))), func(o *row) bool {
 		return o.contact != "" && sameKind(o, &said) && !otherContact(o, r) && o.list != r.list && m.newest(o) && !m.superseded(o)
 	})
 	nameless := slices.ContainsFunc(m.allEditions(e), func(o *row) bool { // a match, to which a row has added a case
 		return e.Adds && o.Case == "" && o.list != nil && !o.beside && sameKind(o, e) && m.decided(o) && o.at.Before(e.at)
 	})
-	return had || said.Case != e.Case && (nameless || m.twoContacts(e))
+	return had || said.Case != e.Case && (nameless || m.twoContacts(e) && !m.joinedAlike(e))
+}
+
+// joinedAlike reports whether the contacts of a row's table have come to say the same, under documents that are joined.
+func (m *Model) joinedAlike(r *row) bool {
+	return m.caseTwice(r) && !slices.ContainsFunc(lastOfEach(m.listedAlike(r)), func(e *row) bool {
+		return e.Case != r.Case || e.Contact != r.Contact || nearby(e) != nearby(r)
+	})
+}
+
+// lastOfEach is the newest row of each contact.
+func lastOfEach(rows []*row) []*row {
+	return where(rows, func(e *row) bool {
+		return !slices.ContainsFunc(rows, func(o *row) bool { return o.contact == e.contact && o.at.After(e.at) })
+	})
 }
 
 // mayKeep reports whether a case may stay beside a row.

@@ -1,8 +1,12 @@
 package editions
 
 import (
+	"slices"
+
 	"qianma/display/displaypb"
 	"qianma/display/internal/decisions"
+	"qianma/display/internal/references"
+	"qianma/display/rules"
 )
 
 // becomesCase reports whether a cause is an infection that was not known under an earlier one, or only suspected.
@@ -13,28 +17,33 @@ func becomesCase(is, was displaypb.Cause) bool {
 
 // dropLeftOver reads the row of somebody who has become a case without the cells that its table has kept from their
 // earlier reason, where those would free them sooner than the rules do. It reports whether there were any.
-func dropLeftOver(t *Table, in *Stated, f *displaypb.Restricted) (dropped bool) {
-	for _, s := range t.States {
-		for i := range s.Held {
-			was := &s.Held[i].Fact
-			if !t.Strict || !becomesCase(f.Cause, was.Cause) || !decisions.SameReference(f, was) || was.At >= f.At {
-				continue
-			}
-			if in.From && f.From == was.From && f.From < f.At {
-				if !in.Until {
-					f.Until += f.At - f.From
-				}
-				in.From, f.From, dropped = false, min(f.At, f.Until-1), true
-			}
-			_, term, _ := t.Sets.Active(f.At).For(f.Cause.String())
-			if end := f.From + term.Milliseconds(); in.Until && f.Until == was.Until && f.Until < end {
-				in.Until, f.Until, dropped = false, end, true
-			}
-			if in.EndsWith && f.Negatives > 0 && f.Negatives == was.Negatives && f.HoursApart == was.HoursApart {
-				in.EndsWith, dropped = false, true
-				f.Negatives, f.NegativesAfter, f.HoursApart, f.PoolsCount = 0, 0, 0, false
-			}
-		}
+// A cell is left over whatever has become of the earlier list, so that no withdrawal frees a case.
+func dropLeftOver(t *Table, in *Stated, f *displaypb.Restricted) bool {
+	if !t.Strict || !becomesCase(f.Cause, displaypb.CloseContact) {
+		return false
 	}
-	return dropped
+	earlier := slices.DeleteFunc(references.Rows(t.States), func(h rules.Held) bool {
+		return h.List == t.list && t.list != displaypb.ID{} || h.Fact.At >= f.At || !becomesCase(f.Cause, h.Fact.Cause) || !decisions.SameReference(f, &h.Fact)
+	})
+	var from, until, tests bool
+	for i := range earlier {
+		was := &earlier[i].Fact
+		from = from || in.From && f.From == was.From && f.From < f.At
+		until = until || in.Until && f.Until == was.Until
+		tests = tests || in.EndsWith && f.Negatives > 0 && f.Negatives == was.Negatives && f.HoursApart == was.HoursApart
+	}
+	if from = from && (until || !in.Until || f.Until > f.At); from {
+		if !in.Until {
+			f.Until += f.At - f.From
+		}
+		in.From, f.From = false, f.At
+	}
+	_, term, _ := t.Sets.Active(f.At).For(f.Cause.String())
+	if until = until && f.Until < f.From+term.Milliseconds(); until {
+		in.Until, f.Until = false, f.From+term.Milliseconds()
+	}
+	if tests {
+		in.EndsWith, f.Negatives, f.NegativesAfter, f.HoursApart, f.PoolsCount = false, 0, 0, 0, false
+	}
+	return from || until || tests
 }

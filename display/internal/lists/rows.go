@@ -378,7 +378,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		known = isSettled
 	} else if d.file.MendsRemoved(table.States, f) || table.Strict && !b.matched && b.wasRemoved(d, rec, said, f) {
 		return office.Refused(rest.Explain(rest.CodeTakenOff)), isSettled
-	} else if restates && !over && !unread && (said.Adds || !endsOthers(f, continued, live)) {
+	} else if restates && !over && !unread && !read.LeftOver && (said.Adds || !endsOthers(f, continued, live)) {
 		known = isHeld
 	}
 	if out = b.h.RowOf(row); known == isSettled {

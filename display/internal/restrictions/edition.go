@@ -9,6 +9,7 @@ import (
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/office"
 	"qianma/display/internal/references"
+	"qianma/display/internal/roster"
 	"qianma/display/rules"
 )
 
@@ -64,8 +65,8 @@ func lastsAsLong(f, other *displaypb.Restricted) bool {
 }
 
 // recursFrom is what an officer's restriction says in that field. It is a new event if it begins after those
-// with its reference, reason and evidence were imposed, and time has ended them or tests may have.
-func recursFrom(snap *office.Snapshot, f *displaypb.Restricted) (from int64) {
+// with its reference, reason and evidence were imposed, and after time, rules or tests have ended them.
+func (h *Handler) recursFrom(snap *office.Snapshot, f *displaypb.Restricted) (from int64) {
 	var last int64
 	for _, s := range snap.StatesOf(identity.Person(f.Person)) {
 		for i := range s.Held {
@@ -77,8 +78,14 @@ func recursFrom(snap *office.Snapshot, f *displaypb.Restricted) (from int64) {
 	if last == 0 || min(f.From, f.At) <= last {
 		return from
 	}
-	if h := continued(snap, f); h == nil || h.Fact.Negatives > 0 && h.Fact.Level <= f.Level {
+	was := continued(snap, f)
+	if was == nil || snap.Office.RuleSets.EndBy(&was.Fact, snap.At) < f.From {
 		return f.From
+	}
+	if was.Fact.Negatives > 0 {
+		if t := h.roster.Tests(snap.Context, []identity.Person{identity.Person(f.Person)})[0]; t.TestsUnknown || roster.Freed(&was.Fact, t.Tests, snap.At) {
+			return f.From
+		}
 	}
 	return from
 }

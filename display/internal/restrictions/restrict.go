@@ -22,7 +22,7 @@ import (
 
 // restrict is POST /v1/restrictions.
 func (h *Handler) restrict(req *office.Request, in *Input) error {
-	row := restrictRow(req, in)
+	row := h.restrictRow(req, in)
 	if len(row.More) > 0 {
 		return req.Submit([]office.Row{row})
 	}
@@ -30,7 +30,7 @@ func (h *Handler) restrict(req *office.Request, in *Input) error {
 }
 
 // restrictRow is the row of a restriction that the caller may impose.
-func restrictRow(req *office.Request, in *Input) office.Row {
+func (h *Handler) restrictRow(req *office.Request, in *Input) office.Row {
 	if err := req.Sign(&in.Operator, &in.Approver); err != nil {
 		return office.Refused(problem.From(err))
 	}
@@ -60,7 +60,7 @@ func restrictRow(req *office.Request, in *Input) office.Row {
 		f.FollowsJoined, f.FollowsUnder = references.NewestJoined(req.StatesOf(person), f)
 	}
 	if req.Visit.Enforced() && f.Reference != "" && !decisions.ByRule(f) && MarksKnown(req.Snapshot, f.Person) {
-		f.RecursFrom = recursFrom(req.Snapshot, f)
+		f.RecursFrom = h.recursFrom(req.Snapshot, f)
 		if f.EventFrom = references.EventFrom(req.StatesOf(person), f); f.EventFrom == 0 && in.From.IsZero() {
 			f.ReplacedFrom = references.ReplacedFrom(req.StatesOf(person), f)
 		}
