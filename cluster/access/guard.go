@@ -68,6 +68,7 @@ type Guard struct {
 
 	doors sync.Map // pattern -> *Door
 	noted atomic.Pointer[func(Note)]
+	flush atomic.Pointer[func()]
 	rates rates // looks at other people, by principal
 	from  rates // and by address
 }
@@ -102,6 +103,9 @@ func NewGuard(c Config) (*Guard, error) {
 // Listen has note hear of each refusal, also of those that Observe only counts, of each
 // look at another person, and of what handlers write down. It must not block.
 func (g *Guard) Listen(note func(Note)) { g.noted.Store(&note) }
+
+// OnFlush names what waits until the notes so far are on disk.
+func (g *Guard) OnFlush(flush func()) { g.flush.Store(&flush) }
 
 func (g *Guard) note(n Note) {
 	if note := g.noted.Load(); note != nil {

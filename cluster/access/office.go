@@ -76,3 +76,13 @@ func (v *Visit) Did(what string, people ...identity.Person) {
 		v.door.guard.note(Note{Caller: v.Caller, Route: v.door.pattern, Person: p.String(), Let: true, Why: what})
 	}
 }
+
+// Flush waits until what the caller did is on disk.
+func (v *Visit) Flush() {
+	if v.door == nil || v.Caller == nil {
+		return
+	}
+	if flush := v.door.guard.flush.Load(); flush != nil {
+		(*flush)()
+	}
+}

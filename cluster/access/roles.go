@@ -231,3 +231,8 @@ func (r Rule) Names() []string {
 	}
 	return r.Roles.Names()
 }
+
+// Decides reports whether one of the roles proposes, approves or imposes decisions.
+func (s Roles) Decides() bool {
+	return s.Has(Officer) || s.Has(Approver) || s.Has(Operator) || s.Has(RuleService)
+}

@@ -12,7 +12,7 @@ import (
 	"qianma/cluster/clock"
 )
 
-// Recorder gathers entries for a log, so that nobody waits for the disk.
+// Recorder gathers entries for a log, so that only those who ask for it wait for the disk.
 type Recorder struct {
 	log     *Log
 	clock   clock.Clock
@@ -23,6 +23,7 @@ type Recorder struct {
 	pending atomic.Int64 // entries that were noted, and are not in the log yet
 	until   atomic.Int64 // Unix nanoseconds at which the last gathering ended
 	stop    chan struct{}
+	flush   chan chan struct{} // each is closed once what waited is written
 	once    sync.Once
 	wg      sync.WaitGroup
 }
@@ -36,7 +37,7 @@ const gatherFor = time.Second
 
 // Record begins to write to a log. The recorder closes it.
 func Record(l *Log, c clock.Clock, say *slog.Logger) *Recorder {
-	r := &Recorder{log: l, clock: c, say: say, in: make(chan Entry, waiting), written: make(chan struct{}, 1), stop: make(chan struct{})}
+	r := &Recorder{log: l, clock: c, say: say, in: make(chan Entry, waiting), written: make(chan struct{}, 1), stop: make(chan struct{}), flush: make(chan chan struct{})}
 	r.until.Store(c.Now().UnixNano())
 	r.wg.Go(r.run)
 	return r
@@ -51,6 +52,24 @@ func (r *Recorder) Note(e Entry) {
 	default:
 		r.pending.Add(-1)
 		r.lost.Add(1)
+	}
+}
+
+// Keep is Note for an entry that must not be lost among many: it waits for room.
+func (r *Recorder) Keep(e Entry) {
+	if len(r.in) >= waiting/2 {
+		r.Flush()
+	}
+	r.Note(e)
+}
+
+// Flush waits until what was noted is in the log.
+func (r *Recorder) Flush() {
+	done := make(chan struct{})
+	select {
+	case r.flush <- done:
+		<-done
+	case <-r.stop:
 	}
 }
 
@@ -69,11 +88,14 @@ func (r *Recorder) Until() time.Time {
 func (r *Recorder) run() {
 	for stopped := false; !stopped; {
 		var first []Entry // an idle process is not woken to find nothing
+		done := make(chan struct{})
 		select {
+		case done = <-r.flush:
 		case e := <-r.in:
 			first = append(first, e)
 			select {
 			case <-r.clock.After(gatherFor):
+			case done = <-r.flush:
 			case <-r.stop:
 				stopped = true
 			}
@@ -87,6 +109,7 @@ func (r *Recorder) run() {
 		}
 		r.until.Store(now.UnixNano())
 		r.pending.Add(-noted)
+		close(done)
 		select {
 		case r.written <- struct{}{}:
 		default:

@@ -65,6 +65,7 @@ func (b *Base) openAudit() error {
 	b.audit.held = map[string]audit.Position{}
 	b.RPC.Handle(methodCopy, b.takeCopy)
 	b.access.Guard.Listen(b.writeDown)
+	b.access.Guard.OnFlush(b.audit.records.Flush)
 	b.RPC.Handle(methodWitness, b.seeLog)
 	b.RPC.Handle(methodSearch, b.searchOwn)
 	b.Web.HandleClass(web.Operations, "GET /v1/audit", b.showAudit)
@@ -109,7 +110,11 @@ func (b *Base) writeDown(n access.Note) {
 	if n.Caller != nil {
 		e.By, e.Roles = n.Caller.Principal, n.Caller.Roles.Names()
 	}
-	b.audit.records.Note(e)
+	if n.Code != "" || n.Caller == nil || !n.Caller.Roles.Decides() { // they never wait for the disk
+		b.audit.records.Note(e)
+		return
+	}
+	b.audit.records.Keep(e)
 }
 
 // seeLog answers a process of the other carrier that has this one as its witness.

@@ -190,6 +190,7 @@ func (a *API) decide(w http.ResponseWriter, r *http.Request) error {
 	receipt := receipts[0]
 	if receipt.Rows = receipt.Rows[:1]; receipt.Rows[0].Status == machine.Accepted {
 		v.Did(string(decisionVerbs[in.kind()])+" "+string(p.ID)+" of "+string(p.By)+": "+describe(p.change), p.people()...)
+		v.Flush()
 	}
 	if in.kind() != nucleicpb.DecisionApproved && receipt.Rows[0].Status != machine.Rejected {
 		if err := a.confirmEnded(r, p, &receipt); err != nil {

@@ -21,9 +21,13 @@ type Log struct {
 }
 
 // Record records an act once for each person whom the facts concern, and for each on the list and its twins, if there is one.
+// A second person waits until that is on disk.
 func (l *Log) Record(ctx context.Context, v *access.Visit, did string, facts []displaypb.Body, list displaypb.ID) {
 	if v.Caller == nil {
 		return
+	}
+	if v.Caller.Roles.Has(access.Approver) || v.Caller.Roles.Has(access.Operator) {
+		defer v.Flush()
 	}
 	type entry struct {
 		what   string
