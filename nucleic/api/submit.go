@@ -1,9 +1,11 @@
 package api
 
 import (
+	"bytes"
 	"net/http"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"qianma/cluster/access"
@@ -151,10 +153,30 @@ func (a *API) submitOne(w http.ResponseWriter, r *http.Request, o web.Options, o
 	switch _, waits := rules.Awaited(outcomes[0].Code); {
 	case waits && isOlderUndo(r):
 		return explain(rules.AwaitsApproval)
+	case outcomes[0].Code == rules.RegistrationVoid:
+		return web.WriteOne(w, receipt, func(code string) *problem.Problem { return a.withVoidedSwab(r, one, explain(code)) })
 	case waits && one.Doubt != "":
 		return web.WriteOne(w, receipt, explainDoubtful)
 	}
 	return web.WriteOne(w, receipt, explain)
+}
+
+// withVoidedSwab adds to a registration's refusal what puts its site's void swab back: the time, and the next revision.
+func (a *API) withVoidedSwab(r *http.Request, one row, p *problem.Problem) *problem.Problem {
+	var f nucleicpb.Fact
+	if _, err := f.Decode(nucleicpb.Unwrap(one.Command)); err != nil || f.Kind != nucleicpb.KindRegistered {
+		return p
+	}
+	var last rules.Member
+	for _, m := range rowsOf(a.peek(r, f.Tube()), f.Registered.Person) {
+		if bytes.Equal(m.Site, f.Registered.Site) && m.SampledAt > last.SampledAt {
+			last = m
+		}
+	}
+	if last.SampledAt == 0 {
+		return p
+	}
+	return p.With("sampled_at", *moment(last.SampledAt)).With("revision", strconv.Itoa(int(last.Voided)+1))
 }
 
 // isOlderUndo knows `qianma upload undo` of release 0.2 by its keys. It reads no answer but an error,

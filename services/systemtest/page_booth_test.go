@@ -336,10 +336,11 @@ func (b *browser) boothSecondRows(w *world) {
 	b.run(hold+`; `+mendTo+`await inTurn(() => changeSwab(tube, `+row+`)); `+goOn, third.number[14:], first.number, first.number[14:])
 	holds("the same before the mend is sent", first)
 
-	b.run(hold+`; const [byCode] = tube.people; await take(%q); await inTurn(() => changeSwab(tube, byCode)); `+goOn, first.number)
+	b.run(hold+`; const [byCode] = tube.people; window.swabbedAt = byCode.at; await take(%q); await inTurn(() => changeSwab(tube, byCode)); `+goOn, first.number)
 	b.holds("the card's row is named if the code's is taken out", `queue.entries.some((e) => e.state === "refused" && e.code === "registration_voided")`)
 	b.run(`await inTurn(() => resend(queue.entries.find(needsAttention)))`)
 	holds("and counts when it is sent again", first)
+	b.holds("with the time of the swab", `readTube(tube).then((read) => read && tube.people[0].mark && tube.people[0].at === window.swabbedAt)`)
 	b.run(`$("next").click()`)
 	b.holds("a second row hours after the first is refused as one, also on a retry", `(async () => {
 		const row = (hours) => ({ id: newKey(), state: "here", tried: true, subsystem: "nucleic", path: "/v1/registrations",

@@ -83,12 +83,11 @@ function keepTime(t, p) {
 
 // scanTime is that of a person's swab. A row is known by its time, and the clock can step back.
 function scanTime(t, who) {
-  const times = t.people.map((other) => other.at || 0);
-  let at = (t.swabbedAt || {})[markOf(who)];
-  if (!at || time.now() - at >= SHIFT) return Math.max(time.now(), Math.max(...times) + 1);
-  while (times.includes(at)) at++;
-  return at;
+  const at = (t.swabbedAt || {})[markOf(who)];
+  return at && time.now() - at < SHIFT ? freeTime(t.people, at) : Math.max(time.now(), ...t.people.map((other) => (other.at || 0) + 1));
 }
+
+const freeTime = (people, at) => people.some((p) => p.at === at) ? freeTime(people, at + 1) : at;
 
 async function addSwab(t, who, at) {
   const p = { at: Math.round(at || scanTime(t, who)), tail: tailOf(who), mark: markOf(who) };
@@ -128,7 +127,6 @@ async function correctSwab(t, p, who) {
   const revision = p.revision || t.voids[p.mark] || 0;
   if (revision) body.revision = revision;
   const entry = await enqueue("/v1/corrections", body, { note: p.tail, after: p.id, before: { person: p, voids: t.voids[p.mark] || 0 } });
-  keepTime(t, p);
   if (p.mark) t.voids[p.mark] = Math.max(revision, 1) + 1; // a row without a revision has the first
   return entry;
 }
@@ -143,6 +141,7 @@ async function changeSwab(t, p, who) {
     return earlier ? changeSwab(t, earlier, who) : who && addSwab(t, who, p.at);
   }
   let next = null;
+  keepTime(t, p);
   if (untaken) {
     if (entry.mayBeHeld) await correctSwab(t, p);
     await queue.drop(entry);
@@ -218,6 +217,7 @@ function followMembers(t, held, reading) {
     if (!rows.some((other) => other.at === p.at && other.changed)) t.lost = (t.lost || []).concat(p);
   }
   t.people = own.concat(rows).sort((a, b) => a.at - b.at);
+  t.lost = (t.lost || []).filter((p) => !rows.some((row) => p.person ? row.person === p.person : row.at === p.at));
   return true;
 }
 

@@ -140,13 +140,21 @@ function restoreSwab(t, { person, voids }) {
   if (!t.people.some((p) => p.at === person.at)) t.people = t.people.concat(person).sort((a, b) => a.at - b.at);
 }
 
+// voidedAt is when the swab was taken that a refused row can put back; 0: there is none of this shift.
+function voidedAt(e) {
+  const at = e.code === "registration_voided" && Date.parse((e.details || {}).sampled_at);
+  return at && Date.parse(e.body.sampled_at) - at < SHIFT ? at : 0;
+}
+
 // resend sends a refused entry anew, from the site that the device now works for.
 async function resend(e) {
   const body = Object.assign({}, e.body, e.body.site && { site: place.site }, e.code === "tube_sealed" && { channel: "offline" });
-  if (e.code === "registration_voided") body.revision = (body.revision || 1) + 1; // taken out by code and scanned by card, or at another device
+  if (e.code === "registration_voided") body.revision = Number((e.details || {}).revision) || (body.revision || 1) + 1; // taken out by code and scanned by card, or at another device
+  const t = tubeOf(body.tube || ""), at = voidedAt(e) && freeTime(t ? t.people.filter((p) => p.id !== e.id) : [], voidedAt(e));
+  if (at) body.sampled_at = stamp(at);
   const next = await enqueue(e.path, body,
     { subsystem: e.subsystem, tube: e.tube, note: e.note, before: e.before, after: e.after, tried: e.mayBeHeld, meant: e.code === "dose_differs" });
-  for (const p of shift.doses.concat(...allTubes().map((t) => t.people))) if (p.id === e.id) Object.assign(p, { id: next.id }, !e.before && { revision: body.revision });
+  for (const p of shift.doses.concat(...allTubes().map((t) => t.people))) if (p.id === e.id) Object.assign(p, { id: next.id }, !e.before && { revision: body.revision }, at && { at });
   await queue.drop(e);
   keepShift();
 }
@@ -155,10 +163,11 @@ function entryFault(e) {
   if (e.code === "not_approved") return ui.t("notApproved", e.text);
   if (isOvertaken(e)) return ui.t("overtaken", nameOf(e.before.person));
   if (e.behindProposal) return ui.t("behindProposal");
+  if (voidedAt(e)) return ui.t("putsBack", ui.when(voidedAt(e)));
   if (e.code === "in_tube_already") return ui.t("inTubeAlready");
   const fault = faultOf({ code: e.code, message: e.text });
   if (e.state === "refused") return e.code === "dose_differs" ? ui.t("doseHeldBack") : fault;
-  if (e.remark === "other_swabs_voided") return fault + " · " + ui.t("voidsOtherSwabs");
+  if ((e.details || {}).remark === "other_swabs_voided") return fault + " · " + ui.t("voidsOtherSwabs");
   return KEPT_ANYWAY.includes(e.code) ? ui.t("keptAnyway", fault) : fault;
 }
 

@@ -77,12 +77,13 @@ function swabbed(t, p, who) {
   const before = allTubes().find((other) => other !== t && other.people.some((q) => q.mark === p.mark && civilDay(q.at || 0) === today()));
   if (before) p.again = before.code;
   keepShift();
-  const bound = () => ui.t(t === tube && !hasRoom(t) ? "boundLast" : "bound", nameOf(p)), odd = oddTime(t, p);
-  readBack(p, who, () => bound() + heldUpWord(entryOf(p.id)) + (odd ? " · " + ui.t(odd, ui.when(p.at)) : ""), odd || p.again || !hasRoom(t));
+  const scanned = time.now(), bound = () => ui.t(t === tube && !hasRoom(t) ? "boundLast" : "bound", nameOf(p)), odd = () => oddTime(t, p, scanned);
+  const refused = () => isRefused(p) && !entryOf(p.id).before && nameOf(p) + " · " + ui.t("delivery.refused");
+  readBack(p, who, () => refused() || bound() + heldUpWord(entryOf(p.id)) + (odd() ? " · " + ui.t(odd(), ui.when(p.at)) : ""), odd() || p.again || !hasRoom(t));
 }
 
 // oddTime is what to say of a swab that is dated long before its scan, or long after the first of its tube.
-const oddTime = (t, p) => time.now() - p.at > SWABS_APART ? (t.swabbedAt || {})[p.mark] && "earlierSwab" : t.people.some((other) => p.at - other.at > SWABS_APART) && "lateSwab";
+const oddTime = (t, p, scanned) => scanned - p.at > SWABS_APART ? (t.swabbedAt || {})[p.mark] && "earlierSwab" : t.people.some((other) => p.at - other.at > SWABS_APART) && "lateSwab";
 
 // readBack answers a scan at once, and again with the name when that has come. A red code is
 // heard even if the next person has been scanned meanwhile.

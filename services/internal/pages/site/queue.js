@@ -4,7 +4,7 @@
 
 const PAUSE = [1000, 2000, 5000, 10000, 30000]; // after so many failures in a row
 
-// An entry: {id, due, subsystem, path, body, tube, state, tried, mayBeHeld, meant, after, key, carrier, code, text, proposal, remark, note}.
+// An entry: {id, due, subsystem, path, body, tube, state, tried, mayBeHeld, meant, after, key, carrier, code, text, proposal, details, note}.
 // mayBeHeld: a carrier may have it although its last try was refused. after: the id of the entry that it corrects.
 // meant: it was sent again in spite of an objection. behindProposal: it was refused while a change of its tube waited for an approver.
 // repeated: its row was uploaded before.
@@ -126,7 +126,7 @@ const queue = {
       const answer = await response.json(), door = doors.list.find((d) => response.url.indexOf(d.url + "/") === 0);
       if (entry.state === "refused") return; // by an approver, while this was on its way
       const carrier = (door && door.carrier) || "", odd = answer.rows[0];
-      if (odd) Object.assign(entry, { code: odd.code, text: odd.message, proposal: (odd.details || {}).proposal, remark: (odd.details || {}).remark });
+      if (odd) Object.assign(entry, { code: odd.code, text: odd.message, proposal: (odd.details || {}).proposal, details: odd.details });
       entry.rejected = answer.rows.filter((r) => r.status === "rejected").map((r) => r.row);
       const duplicate = entry.path === "/v1/registrations" && answer.duplicate && entry.state === "here";
       if (duplicate && !((repeat || response.unsure) && await heldAsSent(entry))) await refuseSecondRow(entry);
@@ -137,7 +137,7 @@ const queue = {
     } catch (e) {
       if (e.kind !== "refused" || /^(pass|role)_/.test(e.code)) throw e; // a pass that does not count is no fault of the row
       if (e.code === "swab_unclear" && entry.state === "here") await refuseSecondRow(entry);
-      else queue.refuse(Object.assign(entry, { code: e.code, text: e.problem.message || "" }), repeat || e.unsure);
+      else queue.refuse(Object.assign(entry, { code: e.code, text: e.problem.message || "", details: e.problem.details }), repeat || e.unsure);
     } finally { entry.sending = false; }
   },
 
