@@ -238,3 +238,13 @@ func TestADischargeGoesByOneUseOfALabel(t *testing.T) {
 	g.approves(g.propose("/v1/discharges", newest), "still_restricted")
 	g.answers(maker, "/v1/discharges", newest, "sampled_at")
 }
+
+func TestAnAppealNamesOneUseOfALabel(t *testing.T) {
+	g := newGate(t)
+	p, _ := g.resident()
+	earlier := g.foundPositive(p, "TUBE1")
+	g.later(wholeDay)
+	g.foundPositive(p, "TUBE1")
+	g.accepted(g.appealed(p, fmt.Sprintf(`,"tube":"TUBE1","sampled_at":%q`, earlier.Format(time.RFC3339)))[0])
+	g.colours("red", p)
+}

@@ -828,6 +828,7 @@ paths:
                 person: {$ref: "#/components/schemas/Person"}
                 restriction: {$ref: "#/components/schemas/FactID"}
                 tube: {type: string, description: "with a positive result, the person's own or a pool"}
+                sampled_at: {type: string, format: date-time, description: "of the swab in that tube; without it, every use of the label"}
                 joined: {$ref: "#/components/schemas/Person"}
                 urgent: {type: boolean, description: "it is due in an hour, and stands first"}
                 text: {type: string, minLength: 1, maxLength: 300, description: kept sealed}
@@ -3533,6 +3534,7 @@ components:
               name: {type: string, description: masked}
               number: {type: string, description: masked}
               division: {type: string, description: where the person lives}
+              joined: {type: array, items: {$ref: "#/components/schemas/Person"}, description: the documents that it is joined to itself}
               guardians:
                 type: array
                 description: the bindings of POST /v1/guardians and of consents; POST /v1/corrections takes one back by its id

@@ -71,3 +71,11 @@ func TestANewCaseHasNoTermsOfItsContact(t *testing.T) {
 		g.colours("green", p)
 	}
 }
+
+func TestAListThatWasNeverApprovedLeavesNothingOver(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	cells := g.cell("from", -20*wholeDay) + g.cell("until", -2*wholeDay)
+	g.says(maker, rowsPath, rowsJSON(g.listOf(""), cells, p), "outside_period")
+	g.editionWith("cases", p, cells+`,"reason":"confirmed"`)
+	g.colours("green", p)
+}

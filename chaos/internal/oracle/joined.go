@@ -69,7 +69,7 @@ func (r *row) saw(joined *row) bool {
 // superseded reports whether an edition under a joined document has taken a row's place.
 func (m *Model) superseded(r *row) bool {
 	return slices.ContainsFunc(m.allEditions(r), func(e *row) bool {
-		return e.person != r.person && m.decided(e) && (follows(e, r) || e.saw(r))
+		return e.person != r.person && m.decided(e) && (follows(e, r) && !(e.beside && min(e.contact, r.contact) != "" && e.contact != r.contact) || e.saw(r))
 	})
 }
 

@@ -28,6 +28,8 @@ type appealInput struct {
 	Restriction string `json:"restriction"`
 	Tube        string `json:"tube"`
 	Joined      string `json:"joined"`
+	// SampledAt tells one use of the tube's label from the others.
+	SampledAt web.Time `json:"sampled_at"`
 
 	Text      string `json:"text"`
 	Urgent    bool   `json:"urgent"`
@@ -148,7 +150,7 @@ func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appe
 		return cmp.Or(found, h.Division, in.Division)
 	}
 	for _, t := range findings {
-		if len(named) > 0 && !strings.EqualFold(in.Tube, t.Tube) {
+		if len(named) > 0 && (!strings.EqualFold(in.Tube, t.Tube) || rest.TimeOr(in.SampledAt, t.SampledAt)/1000 != t.SampledAt/1000) {
 			continue
 		}
 		if d := all.of(county(req.Swabbed(person, office.Finding{Tube: t.Tube, SampledAt: t.SampledAt})...)); len(d.Tests) < maxAgainst && !slices.Contains(d.Tests, t) {

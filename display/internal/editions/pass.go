@@ -127,7 +127,7 @@ func (p *pass) tableBefore(own *rules.State, row *rules.Held, said *Said, withRe
 			switch {
 			case editionOf(&h) == editionOf(row), slices.ContainsFunc(p.changes, func(c Change) bool { return isSame(&c.Now, &h) }):
 			case p.isUndone(&h):
-				before.Waiting = append(before.Waiting, h)
+				before.Waiting, t.undone = append(before.Waiting, h), append(t.undone, h)
 			case h.Fact.At <= row.Fact.At:
 				before.Held = append(before.Held, h)
 			case h.List == displaypb.ID{} || !isAfter(&h, &row.Fact):

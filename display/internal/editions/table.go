@@ -27,6 +27,7 @@ type Table struct {
 	Title     string                       // of the list that is read, while that is not opened
 
 	list   displaypb.ID    // that is read
+	undone []rules.Held    // by the withdrawal that is being worked out
 	titles map[string]bool // of that and the person's other lists
 	paired *pairing        // of the row that was read last
 	stored bool            // the row was taken already, so a reference that was closed since keeps out no new event

@@ -42,6 +42,8 @@ type Record struct {
 type Document struct {
 	Person string `json:"person"`
 	Kind   string `json:"kind,omitempty"`
+	// Joined are the documents that it is joined to itself. An appeal can name one.
+	Joined []string `json:"joined,omitempty"`
 	office.Masked
 	Division  string    `json:"division,omitempty"`
 	Guardians []Binding `json:"guardians,omitempty"`
@@ -157,7 +159,13 @@ func (r *Record) addHeld(snap *office.Snapshot, p identity.Person, tests roster.
 	}
 	kind, _, _, _ := rules.DocumentOf(v, displaypb.Person(p))
 	s := snap.StateOf(p)
-	r.Documents = append(r.Documents, Document{p.String(), kind, snap.MaskedOf(p), snap.Office.Residence(v, s, displaypb.Person(p)), bindings(stored.RecordOf(v, displaypb.Person(p)))})
+	var joined []string
+	for _, j := range s.Joins {
+		if other := identity.Person(j.Other).String(); !j.Parted && !slices.Contains(joined, other) {
+			joined = append(joined, other)
+		}
+	}
+	r.Documents = append(r.Documents, Document{p.String(), kind, joined, snap.MaskedOf(p), snap.Office.Residence(v, s, displaypb.Person(p)), bindings(stored.RecordOf(v, displaypb.Person(p)))})
 	for i := range s.Held {
 		one := restrictions.AnswerWithTests(&s.Held[i], tests, snap.At)
 		r.add(s.Held[i].Fact.At, p, Entry{Kind: "restriction", Restriction: &one})

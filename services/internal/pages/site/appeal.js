@@ -30,14 +30,16 @@ function isAgainst(a, r, reasons) {
 let choice = {};
 const chosenRow = () => ($("appealWhich").querySelector(":checked") || {}).value;
 
+const isOpenFinding = (e) => e.test && !/^(negative|pending)$/.test(e.test.outcome) && !e.test.discharged;
+
 async function readChoice(p) {
   const grounds = groundsOf(p), state = JSON.stringify([p.person, grounds]);
   if (!$("appeal").open || choice.state === state) return;
-  const record = await readAbout("/v1/record", p.person), entries = grounds.length > 1 ? record.entries : [];
+  const record = await readAbout("/v1/record", p.person), entries = grounds.length > 1 || record.entries.filter(isOpenFinding).length > 1 ? record.entries : [];
   const rows = entries.map((e) => e.restriction).filter((r) => r && r.state === "in_force");
   if (p !== current()) return;
   rows.sort((a, b) => Date.parse(a.from) - Date.parse(b.from));
-  choice = { person: p.person, state, rows, tests: entries.filter((e) => e.test), joined: record.documents.slice(1) };
+  choice = { person: p.person, state, rows, tests: entries.filter(isOpenFinding), joined: record.documents.filter((d) => (d.joined || []).includes(p.person)) };
   showChoice(p);
 }
 
@@ -46,21 +48,22 @@ async function readChoice(p) {
 function showChoice(p) {
   const box = $("appealWhich"), chosen = box.person === p.person ? chosenRow() : "", grounds = groundsOf(p), options = [["", T().appealAll]];
   const { rows = [], tests = [], joined = [] } = choice.person === p.person ? choice : {};
-  const offer = (field, value, ...words) => {
-    const made = openAppeals(p).some((a) => (a.against || []).some((t) => t[field] === value));
-    options.push([JSON.stringify({ [field]: value }), options.length + ". " + words.concat(made && T().appealMade).filter(Boolean).join(" · "), made]);
+  const offer = (target, ...words) => {
+    const made = openAppeals(p).some((a) => (a.against || []).some((t) => Object.keys(target).every((field) => t[field] === target[field])));
+    options.push([JSON.stringify(target), options.length + ". " + words.concat(made && T().appealMade).filter(Boolean).join(" · "), made]);
   };
   for (const row of rows) {
     const like = grounds.filter((r) => isReasonOf(row, r)), r = like.find((one) => one.until === (row.shortened_to || row.until)) || like[0];
     if (!r) continue;
     const contact = row.last_contact && T().lastContact + dated(new Date(Date.parse(row.last_contact) - 1).toISOString()).slice(0, 10);
-    offer("restriction", row.id, r.text, contact, !r.text.includes(dated(row.from)) && dated(row.from), placeOf(row.source));
+    offer({ restriction: row.id }, r.text, contact, !r.text.includes(dated(row.from)) && dated(row.from), placeOf(row.source));
   }
-  for (const e of tests.filter((one) => !/^(negative|pending)$/.test(one.test.outcome) && !one.test.discharged)) {
-    const r = grounds.find((one) => isFinding(one) && beganAt(one, e.at));
-    if (r) offer("tube", e.test.tube, r.text, !r.text.includes(dated(e.at)) && dated(e.at));
+  for (const e of tests) {
+    const runs = (r) => Date.parse(e.at) + Date.parse(r.until) - Date.parse(r.since) > time.now(); // a code names only the newest positive
+    const colours = (r) => beganAt(r, e.at) || r.code === "positive" && e.test.outcome === "positive" && runs(r);
+    if (grounds.filter(isFinding).some(colours)) offer({ tube: e.test.tube, sampled_at: e.at }, dated(e.at), T().swab(e.test.tube_pool === "1") + (T().results[e.test.outcome] || ""));
   }
-  for (const d of joined) offer("joined", d.person, T().notMyDocument, d.number);
+  for (const d of joined) offer({ joined: d.person }, T().notMyDocument, d.number);
   const drawn = p.person + lang + options;
   if (box.drawn === drawn) return;
   Object.assign(box, { drawn, person: p.person, hidden: options.length < 2 && chosen === "" });
