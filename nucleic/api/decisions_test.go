@@ -789,3 +789,14 @@ func TestAVoidThatWaitsNamesTheOtherSwabsToItsMaker(t *testing.T) {
 	}
 	c.approver.shows("/v1/approvals/"+c.booth.waits("/v1/corrections", c.void(1)), true, "voided_swab")
 }
+
+func TestAVoidSwabReturnsAloneOnlyAsItWas(t *testing.T) {
+	for was, other := range map[int]int{1: 10, 10: 1} {
+		c := newCarrier(t, access.Enforce)
+		c.booth.atOnce("/v1/registrations", c.swab(1, "pool", was))
+		c.booth.atOnce("/v1/corrections", c.void(1))
+		c.lab.atOnce("/v1/results", result("TUBE1", "outcome", "positive"))
+		c.booth.waits("/v1/registrations", c.swab(1, "pool", other, "revision", 2))
+		c.booth.atOnce("/v1/registrations", c.swab(1, "pool", was, "revision", 2))
+	}
+}

@@ -161,7 +161,7 @@ func (a *API) submitOne(w http.ResponseWriter, r *http.Request, o web.Options, o
 	return web.WriteOne(w, receipt, explain)
 }
 
-// withVoidedSwab adds to a registration's refusal what puts its site's void swab back: the time, and the next revision.
+// withVoidedSwab adds to a registration's refusal what puts its site's void swab back: its time and pool, and the next revision.
 func (a *API) withVoidedSwab(r *http.Request, one row, p *problem.Problem) *problem.Problem {
 	var f nucleicpb.Fact
 	if _, err := f.Decode(nucleicpb.Unwrap(one.Command)); err != nil || f.Kind != nucleicpb.KindRegistered {
@@ -176,7 +176,7 @@ func (a *API) withVoidedSwab(r *http.Request, one row, p *problem.Problem) *prob
 	if last.SampledAt == 0 {
 		return p
 	}
-	return p.With("sampled_at", *moment(last.SampledAt)).With("revision", strconv.Itoa(int(last.Voided)+1))
+	return p.With("sampled_at", *moment(last.SampledAt)).With("pool", last.Pool.String()).With("revision", strconv.Itoa(int(last.Voided)+1))
 }
 
 // isOlderUndo knows `qianma upload undo` of release 0.2 by its keys. It reads no answer but an error,

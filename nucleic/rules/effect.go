@@ -153,6 +153,8 @@ func (w *weighing) takesTwo(f *nucleicpb.Fact, asLab bool) bool {
 		reg := &f.Registered // a later revision of a row that counts is a correction of it
 		return w.weakens(nil) || slices.ContainsFunc(w.before.swabs, func(old nucleicpb.Registered) bool {
 			return bytes.Equal(old.Person, reg.Person) && old.Rev() < reg.Rev() && (!bytes.Equal(old.Site, reg.Site) || w.concernsResult())
+		}) || w.concernsResult() && slices.ContainsFunc(w.before.unbound, func(old nucleicpb.Registered) bool { // so is a void one that returns otherwise
+			return bytes.Equal(old.Person, reg.Person) && old.Pool.Single() != reg.Pool.Single() && !apart(old.SampledAt, reg.SampledAt)
 		})
 	case f.Kind == nucleicpb.KindCorrected && len(f.Corrected.Person) > 0:
 		return w.concernsResult()

@@ -140,18 +140,17 @@ function restoreSwab(t, { person, voids }) {
   if (!t.people.some((p) => p.at === person.at)) t.people = t.people.concat(person).sort((a, b) => a.at - b.at);
 }
 
-// voidedAt is when the swab was taken that a refused row can put back; 0: there is none of this shift.
-function voidedAt(e) {
-  const at = e.code === "registration_voided" && Date.parse((e.details || {}).sampled_at);
-  return at && Date.parse(e.body.sampled_at) - at < SHIFT ? at : 0;
-}
+// voidedAt is when the swab was taken that a refused row can put back, if there is one.
+const voidedAt = (e) => e.code === "registration_voided" && Date.parse((e.details || {}).sampled_at);
+const voidedPool = (e) => Number(e.details.pool) || e.body.pool;
 
-// resend sends a refused entry anew, from the site that the device now works for.
-async function resend(e) {
+// resend sends a refused entry anew, from the site that the device now works for. putBack: as the swab that was voided.
+async function resend(e, putBack = voidedAt(e)) {
   const body = Object.assign({}, e.body, e.body.site && { site: place.site }, e.code === "tube_sealed" && { channel: "offline" });
   if (e.code === "registration_voided") body.revision = Number((e.details || {}).revision) || (body.revision || 1) + 1; // taken out by code and scanned by card, or at another device
-  const t = tubeOf(body.tube || ""), at = voidedAt(e) && freeTime(t ? t.people.filter((p) => p.id !== e.id) : [], voidedAt(e));
-  if (at) body.sampled_at = stamp(at);
+  const t = tubeOf(body.tube || ""), at = putBack && freeTime(t ? t.people.filter((p) => p.id !== e.id) : [], voidedAt(e));
+  if (at) Object.assign(body, { sampled_at: stamp(at), pool: voidedPool(e) });
+  if (at && t && t.people.length === 1) t.pool = body.pool;
   const next = await enqueue(e.path, body,
     { subsystem: e.subsystem, tube: e.tube, note: e.note, before: e.before, after: e.after, tried: e.mayBeHeld, meant: e.code === "dose_differs" });
   for (const p of shift.doses.concat(...allTubes().map((t) => t.people))) if (p.id === e.id) Object.assign(p, { id: next.id }, !e.before && { revision: body.revision }, at && { at });
@@ -163,7 +162,7 @@ function entryFault(e) {
   if (e.code === "not_approved") return ui.t("notApproved", e.text);
   if (isOvertaken(e)) return ui.t("overtaken", nameOf(e.before.person));
   if (e.behindProposal) return ui.t("behindProposal");
-  if (voidedAt(e)) return ui.t("putsBack", ui.when(voidedAt(e)));
+  if (voidedAt(e)) return ui.t("putsBack", ui.when(voidedAt(e)), voidedPool(e));
   if (e.code === "in_tube_already") return ui.t("inTubeAlready");
   const fault = faultOf({ code: e.code, message: e.text });
   if (e.state === "refused") return e.code === "dose_differs" ? ui.t("doseHeldBack") : fault;
@@ -181,7 +180,8 @@ function showAttention() {
     return ui.el("li", {}, ui.el("strong", {}, title), " ", refused && ui.tag("bad", ui.t("delivery.refused")),
       ui.el("div", {}, entryFault(e)),
       refused && e.mayBeHeld && !e.repeated && ui.el("div", {}, ui.t("mayBeHeld")),
-      ui.el("div", { class: "actions" }, p && !(refused && e.before) && press("mendRow", () => beginMending(t, p)), refused && !isOvertaken(e) && press("resend", () => resend(e)),
+      ui.el("div", { class: "actions" }, p && !(refused && e.before) && press("mendRow", () => beginMending(t, p)), refused && !isOvertaken(e) && press(voidedAt(e) ? "putBack" : "resend", () => resend(e)),
+        refused && voidedAt(e) > 0 && press("asScanned", () => resend(e, false)),
         p && e.code === "sampled_after_test" && press("removeRow", () => changeSwab(t, p).then(() => dismiss(e))),
         (e.behindProposal ? waitingIn(e.body.tube) : [e].filter(mayWithdraw)).map(withdrawal),
         press(refused && !isOvertaken(e) ? "dropRow" : "understood", () => dismiss(e))));
