@@ -72,10 +72,15 @@ func TestANewCaseHasNoTermsOfItsContact(t *testing.T) {
 	}
 }
 
-func TestAListThatWasNeverApprovedLeavesNothingOver(t *testing.T) {
-	g, p := newGate(t), somebody(1)
-	cells := g.cell("from", -20*wholeDay) + g.cell("until", -2*wholeDay)
-	g.says(maker, rowsPath, rowsJSON(g.listOf(""), cells, p), "outside_period")
-	g.editionWith("cases", p, cells+`,"reason":"confirmed"`)
-	g.colours("green", p)
+func TestAWaitingListLeavesCellsOverUnlessItWasAMistake(t *testing.T) {
+	for want, mistake := range map[string]bool{"red": false, "green": true} {
+		g, p := newGate(t), somebody(1)
+		list, cells := g.listOf(""), g.cell("from", -20*wholeDay)+g.cell("until", -2*wholeDay)
+		g.says(maker, rowsPath, rowsJSON(list, cells, p), "outside_period")
+		if mistake {
+			g.says(maker, "/v1/lists/"+list+"/withdrawal", `{"reason":"wrong reason"}`, oneTaken)
+		}
+		g.editionWith("cases", p, cells+`,"reason":"confirmed"`)
+		g.colours(want, p)
+	}
 }

@@ -309,9 +309,12 @@ func (b *browser) phoneAppealsOneContact(w *world) {
 	}
 
 	var receipt any
-	w.post("unicom-nucleic-1", "/v1/registrations", map[string]any{"tube": "PHONE-APPEAL", "pool": 1, "site": "520103-1", "document": d.json(), "sampled_at": now.Add(-time.Hour)}, &receipt)
-	w.post("unicom-nucleic-1", "/v1/results", map[string]any{"tube": "PHONE-APPEAL", "lab": "lab-1", "outcome": "inconclusive", "tested_at": now, "reported_at": now}, &receipt)
-	b.holds("a test can be chosen", `refresh().then(() => readAppeals(current())).then(() => `+free+`.length === 3)`)
+	for tube, ago := range map[string]time.Duration{"PHONE-APPEAL-1": 30 * time.Hour, "PHONE-APPEAL-2": 0} {
+		at := now.Add(-ago)
+		w.post("unicom-nucleic-1", "/v1/registrations", map[string]any{"tube": tube, "pool": 1, "site": "520103-1", "document": d.json(), "sampled_at": at.Add(-time.Hour)}, &receipt)
+		w.post("unicom-nucleic-1", "/v1/results", map[string]any{"tube": tube, "lab": "lab-1", "outcome": "positive", "tested_at": at, "reported_at": at}, &receipt)
+	}
+	b.holds("each test can be chosen", `(choice = {}, refresh()).then(() => readAppeals(current())).then(() => `+free+`.length === 4)`)
 	b.run(free + `[2].click(); $("appealtext").value = "Not my swab"; $("appealSend").click()`)
 	b.holds("and is appealed against alone", `readAppeals(current()).then(() => appeals.list.some((a) => a.against.map((t) => t.kind).join() === "test"))`)
 }

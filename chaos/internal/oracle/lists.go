@@ -198,7 +198,8 @@ func (m *Model) read(r *row) (continued []*row, closed bool) {
 func (m *Model) follow(r *row) (continued []*row, closed bool) {
 	r.contact = cmp.Or(r.contact, m.contactOf(r))
 	if r.Reason == "confirmed" && slices.ContainsFunc(m.allEditions(r), func(e *row) bool {
-		return (m.knows(e.imposed) || m.decided(e)) && e.list != r.list && e.at.Before(r.at) && e.Reason != r.Reason && e.Negatives == r.Negatives
+		dropped := e.list != nil && m.withdrawn(e.list) && !m.knows(e.list.approved) && e.list.withdrawnAt.Before(r.at)
+		return (m.knows(e.sent) || m.decided(e)) && !dropped && e.list != r.list && e.at.Before(r.at) && e.Reason != r.Reason && e.Negatives == r.Negatives
 	}) {
 		r.Negatives = 0 // they are left over from before the person was a case
 	}

@@ -154,6 +154,12 @@ func (l *Lists) Undone(id displaypb.ID) bool { return l.Find(id, false).undone()
 // Opening implements rowset.Lists.
 func (l *Lists) Opening(id displaypb.ID) *displaypb.ListOpened { return l.Find(id, false).Opened }
 
+// Dropped reports whether a list was withdrawn or refused before a moment, and never approved.
+func (l *Lists) Dropped(id displaypb.ID, by int64) bool {
+	found := l.Find(id, false)
+	return found.Approved == nil && found.Withdrawn != nil && found.Withdrawn.At <= by
+}
+
 // IsHanded reports whether another office has handed a list over.
 func (l *Lists) IsHanded(id displaypb.ID) bool {
 	f := l.Opening(id)

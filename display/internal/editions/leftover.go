@@ -5,7 +5,7 @@ import (
 
 	"qianma/display/displaypb"
 	"qianma/display/internal/decisions"
-	"qianma/display/internal/rowset"
+	"qianma/display/internal/references"
 	"qianma/display/rules"
 )
 
@@ -17,13 +17,14 @@ func becomesCase(is, was displaypb.Cause) bool {
 
 // dropLeftOver reads the row of somebody who has become a case without the cells that its table has kept from their
 // earlier reason, where those would free them sooner than the rules do. It reports whether there were any.
-// A cell stays left over when the earlier list is undone, so that no withdrawal frees a case.
+// No later approval or withdrawal of the earlier list changes that.
 func dropLeftOver(t *Table, in *Stated, f *displaypb.Restricted) bool {
 	if !t.Strict || !becomesCase(f.Cause, displaypb.CloseContact) {
 		return false
 	}
-	earlier := slices.DeleteFunc(append(onceInForce(t.States), t.undone...), func(h rules.Held) bool {
-		return h.List == t.list && t.list != displaypb.ID{} || h.Fact.At >= f.At || !becomesCase(f.Cause, h.Fact.Cause) || !decisions.SameReference(f, &h.Fact)
+	earlier := slices.DeleteFunc(references.Rows(t.States), func(h rules.Held) bool {
+		return h.List == t.list && t.list != displaypb.ID{} || h.Fact.At >= f.At || !becomesCase(f.Cause, h.Fact.Cause) || !decisions.SameReference(f, &h.Fact) ||
+			t.dropped != nil && h.List != displaypb.ID{} && t.dropped(h.List, f.At)
 	})
 	var from, until, tests bool
 	for i := range earlier {
@@ -46,17 +47,4 @@ func dropLeftOver(t *Table, in *Stated, f *displaypb.Restricted) bool {
 		in.EndsWith, f.Negatives, f.NegativesAfter, f.HoursApart, f.PoolsCount = false, 0, 0, 0, false
 	}
 	return from || until || tests
-}
-
-// onceInForce are the rows that are in force, or were until their list was undone.
-func onceInForce(states []*rules.State) (rows []rules.Held) {
-	for _, s := range states {
-		rows = append(rows, s.Held...)
-		for _, h := range s.Waiting {
-			if lists, ok := s.Lists.(rowset.Lists); ok && lists.Undone(h.List) {
-				rows = append(rows, h)
-			}
-		}
-	}
-	return rows
 }

@@ -112,7 +112,7 @@ func (p *pass) said(s *rules.State, h *rules.Held) (said Said, ok bool) {
 // tableBefore is the table as a row finds it, with the row's own document first. Of what came later it
 // knows only the releases of restrictions that will not follow the row.
 func (p *pass) tableBefore(own *rules.State, row *rules.Held, said *Said, withRemnants bool) *Table {
-	t := &Table{Sets: p.office.RuleSets, Handed: p.office.Lists.IsHanded, Strict: said.Enforced, Statement: p.statement, stored: true}
+	t := &Table{Sets: p.office.RuleSets, Handed: p.office.Lists.IsHanded, Strict: said.Enforced, Statement: p.statement, stored: true, dropped: p.office.Lists.Dropped}
 	if p.listed == nil || p.listedOn != row.List {
 		p.listed, p.listedOn = WithOthers(SaidOn(p.states, row.List, p.statement, len(p.undone) > 0)), row.List
 	}
@@ -127,7 +127,7 @@ func (p *pass) tableBefore(own *rules.State, row *rules.Held, said *Said, withRe
 			switch {
 			case editionOf(&h) == editionOf(row), slices.ContainsFunc(p.changes, func(c Change) bool { return isSame(&c.Now, &h) }):
 			case p.isUndone(&h):
-				before.Waiting, t.undone = append(before.Waiting, h), append(t.undone, h)
+				before.Waiting = append(before.Waiting, h)
 			case h.Fact.At <= row.Fact.At:
 				before.Held = append(before.Held, h)
 			case h.List == displaypb.ID{} || !isAfter(&h, &row.Fact):

@@ -59,8 +59,7 @@ function showChoice(p) {
     offer({ restriction: row.id }, r.text, contact, !r.text.includes(dated(row.from)) && dated(row.from), placeOf(row.source));
   }
   for (const e of tests) {
-    const runs = (r) => Date.parse(e.at) + Date.parse(r.until) - Date.parse(r.since) > time.now(); // a code names only the newest positive
-    const colours = (r) => beganAt(r, e.at) || r.code === "positive" && e.test.outcome === "positive" && runs(r);
+    const colours = (r) => beganAt(r, e.at) || r.code === "positive" && e.test.outcome === "positive"; // a code names only the newest positive
     if (grounds.filter(isFinding).some(colours)) offer({ tube: e.test.tube, sampled_at: e.at }, dated(e.at), T().swab(e.test.tube_pool === "1") + (T().results[e.test.outcome] || ""));
   }
   for (const d of joined) offer({ joined: d.person }, T().notMyDocument, d.number);
@@ -115,13 +114,16 @@ function showAppeal(p) {
   const now = time.now(), when = (a) => a.state === "open" ? now : Date.parse(a.answered_at);
   const shown = appealsOf(p).slice().sort((a, b) => when(b) - when(a)).filter((a, i, all) => when(all[0]) - when(a) < ANSWER_SHOWN);
   fill($("appealed"), shown.map((a) => element("p", appealLine(a))));
-  $("appeal").hidden = groundsOf(p).every((r, i, all) => open.some((a) => isAgainst(a, r, all)));
   showChoice(p);
+  $("appeal").hidden = groundsOf(p).every((r, i, all) => open.some((a) => isAgainst(a, r, all))) && !$("appealWhich").querySelector('[value*="tube"]:enabled');
   if ($("appeal").hidden) fill($("appealfault"), []);
 }
 
 $("testing").ontoggle = () => showAppeal(current());
-$("appeal").ontoggle = () => readChoice(current()).catch(() => { /* the next refresh tries again */ });
+$("appeal").ontoggle = () => {
+  choice.state = ""; // an older positive changes no reason
+  readChoice(current()).catch(() => { /* the next refresh tries again */ });
+};
 $("appealform").onsubmit = submitWith($("appealSend"), () => ({
   path: "/v1/appeals",
   body: Object.assign(JSON.parse(chosenRow() || "{}"), { text: $("appealtext").value, urgent: $("appealUrgent").checked || undefined }),
