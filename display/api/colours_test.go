@@ -137,6 +137,9 @@ func TestScopeColoursWhereItHolds(t *testing.T) {
 		if a.Colour != c.colour || !strings.Contains(reasonsOf(a), "close_contact") {
 			t.Errorf("%+v: %s because %s", c, a.Colour, reasonsOf(a))
 		}
+		if signed, phone := h.verify(a.Token).Claims.Colour, h.show(p, "").Colour; signed != phone {
+			t.Errorf("%+v: the token is %s, and the phone %s", c, signed, phone)
+		}
 		if told := a.Reasons[len(a.Reasons)-1]; c.colour == "green" && a.Reasons[0].Scope != c.scope && told.Scope != c.scope {
 			t.Errorf("%+v: nobody is told where it holds: %+v", c, a.Reasons)
 		}

@@ -2344,7 +2344,7 @@ components:
     Place:
       name: place
       in: query
-      description: The division where the code is asked for. Without it, what holds anywhere in the province colours.
+      description: The division where the code is asked for. Without it, what holds anywhere in the province colours, as it does in every token.
       schema: {$ref: "#/components/schemas/Division"}
     Include:
       name: include

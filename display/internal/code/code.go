@@ -57,8 +57,7 @@ func (h *Handler) trace(c *Evaluation, asked int64) {
 	}
 }
 
-// conclude judges and signs: what a code costs most of. A caller that has gone
-// by the time its turn comes costs nothing.
+// conclude judges and signs: what a code costs most of. A caller that has gone by the time its turn comes costs nothing.
 func (h *Handler) conclude(ctx context.Context, c *Evaluation, q *query, now int64) error {
 	select {
 	case h.slots <- struct{}{}:
@@ -66,7 +65,7 @@ func (h *Handler) conclude(ctx context.Context, c *Evaluation, q *query, now int
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	c.Judge(now, h.Division, q.place)
+	c.Judge(now, h.Division, "") // a token names no place, and is shown at any gate
 	if err := shedBlind(c, q); err != nil {
 		return err
 	}
@@ -79,12 +78,14 @@ func (h *Handler) conclude(ctx context.Context, c *Evaluation, q *query, now int
 	if q.offline {
 		c.offline = h.sign(token.Offline, c, q.person, now, h.openHolder(q, now/1000))
 	}
+	if q.place != "" {
+		c.Judge(now, h.Division, q.place)
+	}
 	return nil
 }
 
-// appendSeen writes what the reader has seen now: this answer, and whatever it
-// saw before. An answer that is older than that must not make it forget, or the
-// next one like it would not be called older.
+// appendSeen writes what the reader has seen now: this answer, and whatever it saw before.
+// An answer that is older than that must not make it forget, or the next one like it would not be called older.
 func (c *Evaluation) appendSeen(dst []byte, before seen) []byte {
 	marks := before.marks
 	if c.source.Batch != nil {
