@@ -147,7 +147,7 @@ const voidedPool = (e) => Number(e.details.pool) || e.body.pool;
 // resend sends a refused entry anew, from the site that the device now works for. putBack: as the swab that was voided.
 async function resend(e, putBack = voidedAt(e)) {
   const body = Object.assign({}, e.body, e.body.site && { site: place.site }, e.code === "tube_sealed" && { channel: "offline" });
-  if (e.code === "registration_voided") body.revision = Number((e.details || {}).revision) || (body.revision || 1) + 1; // taken out by code and scanned by card, or at another device
+  if (e.code === "registration_voided") body.revision = Math.max((e.details || {}).revision || 0, (body.revision || 1) + 1); // taken out by code and scanned by card, or at another device
   const t = tubeOf(body.tube || ""), at = putBack && freeTime(t ? t.people.filter((p) => p.id !== e.id) : [], voidedAt(e));
   if (at) Object.assign(body, { sampled_at: stamp(at), pool: voidedPool(e) });
   if (at && t && t.people.length === 1) t.pool = body.pool;

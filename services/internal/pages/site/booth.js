@@ -92,7 +92,7 @@ function readBack(p, who, text, remarkable) {
   const kind = who.document && who.document.kind !== "resident" && who.document.kind; // a slip of the hand can look like another kind
   usualKind();
   tell(remarkable ? "ask" : "good", () => text() + (kind ? " · " + ui.t(kind) : "") + (p.red ? " · " + ui.t("redWord") : checked ? "" : " · " + ui.t("unchecked")));
-  const mine = said;
+  const mine = Object.assign(said, { row: p });
   lookUp(p, who).then((known) => {
     checked = known;
     if (p.red) signal(mine.kind = "bad");
@@ -188,7 +188,7 @@ function showScanner() {
   $("poolline").hidden = person;
   if (!person) usualKind();
   const text = said ? said.text() : "";
-  ui.set($("said"), { "data-tone": said ? { good: "good", ask: "warn", bad: "bad" }[said.kind] : "" });
+  ui.set($("said"), { "data-tone": said ? { good: "good", ask: "warn", bad: "bad" }[said.row && isRefused(said.row) ? "bad" : said.kind] : "" });
   if ($("said").textContent !== text) $("said").textContent = text; // or a screen reader says it again
   ui.put($("offer"), offered && press("itIsATube", () => { learnForm(doubted = offered); return enter(offered); }, "quiet"),
     mending && press("stopMending", () => { mending = said = null; }));
