@@ -84,3 +84,31 @@ func TestAWaitingListLeavesCellsOverUnlessItWasAMistake(t *testing.T) {
 		g.colours(want, p)
 	}
 }
+
+func TestACaseThatMovesToAnotherCountysListHasNoTermsOfItsContact(t *testing.T) {
+	for was, is := range map[string]string{"520103": "520102", "520102": "520103"} {
+		g, p := newGate(t), somebody(1)
+		cells := g.cell("from", -5*wholeDay) + g.cell("until", 2*wholeDay) + `,"ends_with":{"negatives":1}`
+		g.editionIn(was, 1, cells, p)
+		g.editionIn(is, 2, cells+`,"reason":"confirmed"`, p)
+		g.editionIn(is, 3, cells+`,"reason":"confirmed"`, p)
+		g.hasOneNegative(p)
+		g.later(27 * wholeDay)
+		g.colours("red", p)
+	}
+}
+
+func TestRulesThatWereTakenBackKeepNoEndOfAContact(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	end := g.cell("until", 7*wholeDay)
+	g.editionWith("contact", p, end)
+	g.publishes(t, 1, g.clock.Now(), `"confirmed": {"level": "purple", "hours": 672}`, `"confirmed": {"level": "purple", "hours": 48}`)
+	g.later(time.Hour)
+	list := g.listOf(`,"upload":"case"`)
+	g.says(maker, rowsPath, rowsJSON(list, end+`,"reason":"confirmed"`, p), taken)
+	g.approveRules(g.proposeTakingBack("guizhou@1"))
+	g.later(time.Hour)
+	g.approveAsShown(list)
+	g.later(27 * wholeDay)
+	g.colours("red", p)
+}

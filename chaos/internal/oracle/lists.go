@@ -197,7 +197,8 @@ func (m *Model) read(r *row) (continued []*row, closed bool) {
 // follow has a row of a list inherit from those that it continues, and reports whether a release keeps it out.
 func (m *Model) follow(r *row) (continued []*row, closed bool) {
 	r.contact = cmp.Or(r.contact, m.contactOf(r))
-	if r.Reason == "confirmed" && slices.ContainsFunc(m.allEditions(r), func(e *row) bool {
+	near := where(m.table(r), func(e *row) bool { return e.handed() == r.handed() || m.tableName(e) == m.tableName(r) })
+	if r.Reason == "confirmed" && slices.ContainsFunc(near, func(e *row) bool {
 		dropped := e.list != nil && m.withdrawn(e.list) && !m.knows(e.list.approved) && e.list.withdrawnAt.Before(r.at)
 		return (m.knows(e.sent) || m.decided(e)) && !dropped && e.list != r.list && e.at.Before(r.at) && e.Reason != r.Reason && e.Negatives == r.Negatives
 	}) {
@@ -207,7 +208,6 @@ func (m *Model) follow(r *row) (continued []*row, closed bool) {
 		m.inherit(r, continued[0])
 		return continued, m.closed(r) && m.released(r)
 	}
-	near := where(m.table(r), func(e *row) bool { return e.handed() == r.handed() || m.tableName(e) == m.tableName(r) })
 	return nil, m.keptOut(r) || m.retells(r, near) || m.repeatsReleased(m.asListed(r))
 }
 

@@ -132,3 +132,13 @@ func (s *RuleSets) Misruled(f *displaypb.Restricted) bool {
 	sets := s.last.Load().sets
 	return soundBefore(sets, sets, cited).Restrictions[f.Cause.String()] != cited.Restrictions[f.Cause.String()]
 }
+
+// SoundAt is the rule set that was in force at a moment, or today's if that was taken back.
+func (s *RuleSets) SoundAt(at int64) *colour.RuleSet {
+	now := s.config.Now()
+	sets := s.recent(now).sets
+	if then := colour.Active(sets, at); then != nil && !colour.Mistaken(sets, then) {
+		return then
+	}
+	return cmp.Or(colour.Active(sets, now), Builtin)
+}

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"qianma/display/displaypb"
-	"qianma/display/internal/decisions"
 	"qianma/display/internal/references"
 	"qianma/display/rules"
 )
@@ -18,12 +17,12 @@ func becomesCase(is, was displaypb.Cause) bool {
 // dropLeftOver reads the row of somebody who has become a case without the cells that its table has kept from their
 // earlier reason, where those would free them sooner than the rules do. It reports whether there were any.
 // No later approval or withdrawal of the earlier list changes that.
-func dropLeftOver(t *Table, in *Stated, f *displaypb.Restricted) bool {
+func dropLeftOver(t *Table, in *Stated, f *displaypb.Restricted, handed bool) bool {
 	if !t.Strict || !becomesCase(f.Cause, displaypb.CloseContact) {
 		return false
 	}
 	earlier := slices.DeleteFunc(references.Rows(t.States), func(h rules.Held) bool {
-		return h.List == t.list && t.list != displaypb.ID{} || h.Fact.At >= f.At || !becomesCase(f.Cause, h.Fact.Cause) || !decisions.SameReference(f, &h.Fact) ||
+		return h.List == t.list && t.list != displaypb.ID{} || h.Fact.At >= f.At || !becomesCase(f.Cause, h.Fact.Cause) || !t.hasBoth(&h.Fact, f, handed) ||
 			t.dropped != nil && h.List != displaypb.ID{} && t.dropped(h.List, f.At)
 	})
 	var from, until, tests bool
@@ -39,7 +38,7 @@ func dropLeftOver(t *Table, in *Stated, f *displaypb.Restricted) bool {
 		}
 		in.From, f.From = false, f.At
 	}
-	_, term, _ := t.Sets.Active(f.At).For(f.Cause.String())
+	_, term, _ := t.Sets.SoundAt(f.At).For(f.Cause.String())
 	if until = until && f.Until < f.From+term.Milliseconds(); until {
 		in.Until, f.Until = false, f.From+term.Milliseconds()
 	}

@@ -173,7 +173,7 @@ func (t *Table) Follow(in Stated, f displaypb.Restricted, list displaypb.ID, han
 		t.pair(in, &f, edition, false)
 	}
 	said := f
-	f.Episode, r.LeftOver = t.mark(&f), dropLeftOver(t, &in, &f)
+	f.Episode, r.LeftOver = t.mark(&f), dropLeftOver(t, &in, &f, handed && !r.Moved)
 	if f.Until > f.At && slices.ContainsFunc(t.States, func(s *rules.State) bool { return t.keepsBeginning(in, &f, s) }) {
 		in.From, f.From = false, f.At
 	}
