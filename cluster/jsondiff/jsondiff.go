@@ -3,6 +3,7 @@ package jsondiff
 
 import (
 	"encoding/json"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -46,4 +47,34 @@ func flatten(into map[string]string, at string, value any) {
 	}
 	raw, _ := json.Marshal(value) // what was read can be written
 	into[strings.TrimSuffix(at, ".")] = string(raw)
+}
+
+// Restore gives a document the values that source has at the paths of some changes. Both are objects.
+// What source lacks there is removed, and so is an object that this empties.
+func Restore(document, source []byte, changes []Change) ([]byte, error) {
+	var into, from map[string]any
+	if err := errors.Join(json.Unmarshal(document, &into), json.Unmarshal(source, &from)); err != nil {
+		return nil, err
+	}
+	for _, c := range changes {
+		into = restore(into, from, strings.Split(c.Path, "."))
+	}
+	return json.Marshal(into)
+}
+
+func restore(into, from map[string]any, path []string) map[string]any {
+	value, has := from[path[0]]
+	if len(path) > 1 {
+		inner, _ := into[path[0]].(map[string]any)
+		source, _ := value.(map[string]any)
+		inner = restore(inner, source, path[1:])
+		value, has = inner, len(inner) > 0
+	}
+	if into == nil {
+		into = map[string]any{}
+	}
+	if delete(into, path[0]); has {
+		into[path[0]] = value
+	}
+	return into
 }

@@ -2,6 +2,7 @@ package api
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -43,7 +44,7 @@ func TestTakingBackAContestedVersionLeavesTheOther(t *testing.T) {
 }
 
 // Goal: one carrier takes a mistake back, and the other publishes a draft of it under the same version.
-func TestRulesThatReviveAMistakeSaySoAndGoAlone(t *testing.T) {
+func TestRulesThatMetATakingBackSaySoAndGoAlone(t *testing.T) {
 	g, p := newGate(t), somebody(1)
 	g.restrict(p, "")
 	g.later(time.Minute)
@@ -55,7 +56,7 @@ func TestRulesThatReviveAMistakeSaySoAndGoAlone(t *testing.T) {
 	other.publishes(t, 3, g.clock.Now(), append(twoDaysValid, eightDays...)...)
 	exchange(g, other)
 	g.later(time.Minute)
-	g.says(rulesMaker, "/v1/rule-sets", "", `"revives":"guizhou@2"`)
+	g.says(rulesMaker, "/v1/rule-sets", "", `"without":"guizhou@2"`)
 	g.approveRules(g.proposeTakingBack("guizhou@3"))
 	g.wantRuleSets("@2 taken_back, @3 taken_back, @4 in_force")
 	g.colours("green", p)
@@ -250,5 +251,76 @@ func TestATermIsMarkedFromTheLastContact(t *testing.T) {
 		if shown := g.says(first, "/v1/approvals/"+g.waiting()[0], "", `"last_contact"`); strings.Contains(shown, `"longer"`) != marked {
 			t.Errorf("%s: the approver sees %s", stated, shown)
 		}
+	}
+}
+
+// Goal: whatever the other carrier has built on a mistake, its own change stays and the mistaken one goes.
+func TestAMistakeDoesNotReturnAcrossACut(t *testing.T) {
+	both := slices.Concat(orangeContacts, twoDaysValid)
+	for name, c := range map[string]struct {
+		there func(*gate)
+		valid int
+	}{
+		"a draft of it": {func(g *gate) { g.publishes(t, 2, g.clock.Now(), both...) }, 48},
+		"scheduled":     {func(g *gate) { g.publishes(t, 2, g.clock.Now().Add(time.Hour), both...) }, 48},
+		"two drafts": {func(g *gate) {
+			g.publishes(t, 2, g.clock.Now(), orangeContacts...)
+			g.publishes(t, 3, g.clock.Now(), both...)
+		}, 48},
+		"restored": {func(g *gate) {
+			g.publishes(t, 2, g.clock.Now(), both...)
+			g.approveRules(g.proposeTakingBack("guizhou@2"))
+		}, 72},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := newGate(t)
+			other := g.otherCarrier()
+			g.publishes(t, 1, g.clock.Now(), orangeContacts...)
+			exchange(g, other)
+			g.approveRules(g.proposeTakingBack("guizhou@1"))
+			c.there(other)
+			exchange(g, other)
+			g.later(2 * time.Hour)
+			for i, side := range []*gate{g, other} {
+				side.imposes(fmt.Sprint("list ", i), "", somebody(i+1))
+				exchange(g, other)
+				g.colours("red", somebody(i+1))
+				var shown struct {
+					Sets []struct {
+						Active bool
+						Rules  struct{ Validity struct{ Hours int } } `json:"rule_set"`
+					} `json:"rule_sets"`
+				}
+				side.getAs(rulesMaker, "/v1/rule-sets", &shown)
+				if last := shown.Sets[len(shown.Sets)-1]; !last.Active || last.Rules.Validity.Hours != c.valid {
+					t.Errorf("the last rules are %+v, want %d hours in force", last, c.valid)
+				}
+			}
+			g.publishes(t, 9, g.clock.Now(), orangeContacts...) // with open eyes
+			g.imposes("anew", "", somebody(3))
+			g.colours("orange", somebody(3))
+		})
+	}
+}
+
+func TestWhatRulesGaveBeforeTheyMetATakingBackIsPutRight(t *testing.T) {
+	g, byRule, listed := newGate(t), somebody(1), somebody(2)
+	other := g.otherCarrier()
+	g.publishes(t, 1, g.clock.Now(), orangeContacts...)
+	exchange(g, other)
+	other.approveRules(other.proposeTakingBack("guizhou@1"))
+	g.publishes(t, 2, g.clock.Now(), slices.Concat(orangeContacts, twoDaysValid)...)
+	g.told(ruleService, "/v1/restrictions", taken, contactJSON(byRule, citingRules), 2)
+	list, single := g.sent("waits", "", listed), g.propose("/v1/restrictions", contactJSON(somebody(3), ""))
+	draft := g.proposeAs(rulesMaker, "/v1/rule-sets", rulesDraft(t, 3, g.clock.Now().Add(time.Hour), orangeContacts...))
+	exchange(g, other)
+	g.later(time.Minute)
+	g.told(ruleService, "/v1/restrictions", taken, contactJSON(byRule, citingRules), 2)
+	g.told(ruleService, "/v1/restrictions", `"duplicate":1`, contactJSON(byRule, citingRules), 2)
+	g.approveAsShown(list)
+	g.colours("red", byRule, listed)
+	g.approves(single, "proposal_outdated")
+	if _, answer := g.decide(rulesApprover, draft, false); !strings.Contains(answer, "proposal_outdated") {
+		t.Errorf("a draft of the mistake: %s", answer)
 	}
 }

@@ -3392,6 +3392,7 @@ components:
               source: {type: string}
               published_at: {type: string, format: date-time}
               revives: {type: string, example: guizhou@1, description: "of one in force or scheduled, a rule set that the other carrier took back behind a cut, and of which this has a change"}
+              without: {type: string, example: guizhou@1, description: "a rule set that the other carrier took back behind a cut; this one was published with its changes, and applies and is shown without them"}
               changes: {type: array, items: {type: object}, description: "with changes=true, as in a proposal"}
               rule_set: {$ref: "#/components/schemas/RuleSet"}
     Receipt:

@@ -1175,10 +1175,12 @@ type RuleSetPublished struct {
 	// Of one that takes another back: when that one begins, since carriers that are cut apart may each use
 	// its version; 0: not said. From version 6 of the rules.
 	TakesBackFrom int64
+	// Of one that was proposed: a digest of each rule set that its carrier held then. From version 6 of the rules.
+	Knew []ID
 }
 
 // Reset empties the message and keeps its memory.
-func (m *RuleSetPublished) Reset() { *m = RuleSetPublished{} }
+func (m *RuleSetPublished) Reset() { *m = RuleSetPublished{Knew: m.Knew[:0]} }
 
 // Append encodes the message behind dst.
 func (m *RuleSetPublished) Append(dst []byte) []byte {
@@ -1211,6 +1213,9 @@ func (m *RuleSetPublished) Append(dst []byte) []byte {
 	}
 	if m.TakesBackFrom != 0 {
 		dst = protowire.AppendVarint(append(dst, 0x50), uint64(m.TakesBackFrom))
+	}
+	for i := range m.Knew {
+		dst = protowire.AppendBytes(append(dst, 0x5a), m.Knew[i][:])
 	}
 	return dst
 }
@@ -1247,8 +1252,11 @@ func (m *RuleSetPublished) read(r reader) bool {
 			m.ApprovedAt = int64(r.v)
 		case 10<<3 | varint:
 			m.TakesBackFrom = int64(r.v)
+		case 11<<3 | length:
+			m.Knew = grow(m.Knew)
+			r.fill(m.Knew[len(m.Knew)-1][:])
 		default:
-			r.skip(0x7fe)
+			r.skip(0xffe)
 		}
 	}
 	return !r.bad

@@ -14,19 +14,25 @@ import (
 // Carries reports whether a rule set would bring back a change of the one that back takes back: it has one of
 // the values in which that differs from the restored rules, or its shortening. sets may hold either, or neither.
 func Carries(sets []*colour.RuleSet, rs, back *colour.RuleSet) bool {
+	return len(carried(sets, rs, back)) > 0
+}
+
+func carried(sets []*colour.RuleSet, rs, back *colour.RuleSet) []jsondiff.Change {
 	others := slices.DeleteFunc(slices.Clone(sets), func(o *colour.RuleSet) bool { return same(o, back) })
 	named := slices.DeleteFunc(slices.Clone(others), func(o *colour.RuleSet) bool { return !colour.Retracts(others, back, o) })
 	if len(named) == 0 {
-		return false
+		return nil
 	}
-	own, undone := departures(back, *rs), withUndone(nil, others, back)
-	return slices.ContainsFunc(named, func(o *colour.RuleSet) bool { // several, if they are contested
+	var mistaken []jsondiff.Change
+	undone := withUndone(nil, others, back)
+	for _, o := range named { // several, if they are contested
 		mistake := *o
 		if len(undone) > 0 {
 			mistake.Shorten = undone
 		}
-		return slices.ContainsFunc(departures(back, mistake), func(c jsondiff.Change) bool { return slices.Contains(own, c) })
-	})
+		mistaken = append(mistaken, departures(back, mistake)...)
+	}
+	return slices.DeleteFunc(departures(back, *rs), func(c jsondiff.Change) bool { return !slices.Contains(mistaken, c) })
 }
 
 // RepeatsTakingBack reports whether an earlier version has taken back what a rule set does.
@@ -61,15 +67,15 @@ func differences(a, b *colour.RuleSet) []jsondiff.Change {
 	return changes
 }
 
-// Revives names a rule set that was taken back after another was proposed, and of which that one would bring back
+// Revives names a rule set that was taken back after another was proposed, or behind a cut, and of which that one would bring back
 // a change; "": there is none.
-func (s *RuleSets) Revives(rs *colour.RuleSet, made int64) string {
-	read := s.last.Load()
+func (s *RuleSets) Revives(p Publication, made int64) string {
+	read, rs := s.last.Load(), p.RuleSet
 	if colour.Active(append(slices.Clone(read.sets), rs), rs.Begins()) != rs {
 		return "" // it never begins
 	}
 	for _, back := range read.sets {
-		if read.came[back] > made && Carries(read.sets, rs, back) {
+		if (read.came[back] > made || p.missed(Publication{RuleSet: back})) && Carries(read.sets, rs, back) {
 			return back.TakesBack
 		}
 	}
@@ -88,7 +94,7 @@ func (s *RuleSets) Misled(f *displaypb.Restricted, states []*rules.State, sent, 
 	read := s.recent(now)
 	known := slices.DeleteFunc(slices.Clone(read.sets), func(rs *colour.RuleSet) bool { return read.came[rs] > sent })
 	then, today := cmp.Or(colour.Active(known, sent), Builtin), cmp.Or(colour.Active(read.sets, now), Builtin)
-	level, lasts, _ := then.For(f.Cause.String())
+	level, lasts, _ := read.asPublished(then).For(f.Cause.String())
 	own, hasLevel := colour.Level(f.Level), colour.Level(f.Level) >= level // a column of colours may have raised it
 	hasTerm := f.Until == f.From+lasts.Milliseconds() || f.Until == f.LastContact+lasts.Milliseconds()
 	differs := func(rs *colour.RuleSet) bool {
@@ -129,9 +135,16 @@ func (s *RuleSets) Misruled(f *displaypb.Restricted) bool {
 	if cited == nil {
 		return false
 	}
-	sets := s.last.Load().sets
-	return soundBefore(sets, sets, cited).Restrictions[f.Cause.String()] != cited.Restrictions[f.Cause.String()]
+	read, cause := s.last.Load(), f.Cause.String()
+	sound := soundBefore(read.sets, read.sets, cited).Restrictions[cause]
+	if level, lasts, _ := cited.For(cause); colour.Level(f.Level) != level || max(f.Until-f.From-lasts.Milliseconds(), lasts.Milliseconds()+f.From-f.Until) > RuleSlack {
+		cited = read.asPublished(cited) // the row came before a merge
+	}
+	return sound != cited.Restrictions[cause]
 }
+
+// IsMerged reports whether a rule set applies without changes that it was published with.
+func (s *RuleSets) IsMerged(rs *colour.RuleSet) bool { return s.last.Load().asPublished(rs) != rs }
 
 // SoundAt is the rule set that was in force at a moment, or today's if that was taken back.
 func (s *RuleSets) SoundAt(at int64) *colour.RuleSet {

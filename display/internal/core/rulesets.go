@@ -32,8 +32,9 @@ type RuleSets struct {
 type reading struct {
 	sets       []*colour.RuleSet
 	shortening []shortening
-	byID       map[displaypb.ID]*colour.RuleSet // nil for one that this build cannot read
-	came       map[*colour.RuleSet]int64        // when each was published, or approved if it waited; Unix ms
+	byID       map[displaypb.ID]*colour.RuleSet    // nil for one that this build cannot read
+	came       map[*colour.RuleSet]int64           // when each was published, or approved if it waited; Unix ms
+	unmerged   map[*colour.RuleSet]*colour.RuleSet // as published, of those that apply otherwise
 	unreadable []displaypb.RuleSetPublished
 	basis      Basis
 	at         int64 // Unix ms
@@ -343,8 +344,12 @@ func (s *RuleSets) read(now int64) *reading {
 
 func (r *reading) parse(published []rules.Published, log *slog.Logger) {
 	parsed := r.byID
-	r.sets, r.unreadable, r.byID = []*colour.RuleSet{Builtin}, nil, make(map[displaypb.ID]*colour.RuleSet, len(published))
-	r.came = make(map[*colour.RuleSet]int64, len(published))
+	if len(parsed) == len(published) && !slices.ContainsFunc(published, func(p rules.Published) bool { _, ok := parsed[p.ID]; return !ok }) {
+		return
+	}
+	all, facts := []Publication{{RuleSet: Builtin}}, []*displaypb.RuleSetPublished{{}}
+	r.sets, r.unreadable, r.byID = nil, nil, make(map[displaypb.ID]*colour.RuleSet, len(published))
+	r.came, r.unmerged = make(map[*colour.RuleSet]int64, len(published)), map[*colour.RuleSet]*colour.RuleSet{}
 	for i := range published {
 		p := &published[i]
 		rs, ok := parsed[p.ID]
@@ -358,12 +363,19 @@ func (r *reading) parse(published []rules.Published, log *slog.Logger) {
 		if r.byID[p.ID] = rs; rs == nil {
 			r.unreadable = append(r.unreadable, p.Fact)
 		} else {
-			r.sets, r.came[rs] = append(r.sets, rs), cmp.Or(p.Fact.ApprovedAt, p.Fact.At)
+			all, facts = append(all, Publication{rs, p.Fact.Knew}), append(facts, &p.Fact)
+		}
+	}
+	for i, m := range Merge(all) {
+		r.sets, r.came[m.RuleSet] = append(r.sets, m.RuleSet), cmp.Or(facts[i].ApprovedAt, facts[i].At)
+		if m.Without != "" {
+			r.unmerged[m.RuleSet] = all[i].RuleSet
 		}
 	}
 	r.shortening = nil
 	for _, rs := range colour.Shortening(r.sets) {
-		i := slices.IndexFunc(published, func(p rules.Published) bool { return r.byID[p.ID] == rs })
-		r.shortening = append(r.shortening, shortening{rs, published[i].Fact.ApprovedAt}) // the built-in one shortens nothing
+		r.shortening = append(r.shortening, shortening{rs, facts[slices.Index(r.sets, rs)].ApprovedAt})
 	}
 }
+
+func (r *reading) asPublished(rs *colour.RuleSet) *colour.RuleSet { return cmp.Or(r.unmerged[rs], rs) }

@@ -101,7 +101,7 @@ func (p *pass) said(s *rules.State, h *rules.Held) (said Said, ok bool) {
 	by := ruleSet{said.Rule, said.RuleVersion}
 	if _, known := p.mistaken[by]; !known {
 		rs := sets.Named(by.name, by.version)
-		p.mistaken[by] = rs != nil && sets.TakenBack(rs)
+		p.mistaken[by] = rs != nil && (sets.TakenBack(rs) || sets.IsMerged(rs))
 	}
 	if p.mistaken[by] {
 		said.Under(sets.Active(p.now))

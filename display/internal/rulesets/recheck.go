@@ -17,8 +17,12 @@ import (
 // Recheck checks a proposal against what has become of the rules since it was made.
 func Recheck(made int64) office.Check {
 	return func(snap *office.Snapshot, facts []displaypb.Body) error {
-		if sets := core.RuleSetsOf(facts); len(sets) > 0 { // any others call scheduled ones off
-			return recheckSet(snap, sets[0], made)
+		for _, fact := range facts {
+			if f, ok := fact.(*displaypb.RuleSetPublished); ok { // any others call scheduled ones off
+				if rs, err := core.RuleSetOf(f); err == nil {
+					return recheckSet(snap, core.Publication{RuleSet: rs, Knew: f.Knew}, made)
+				}
+			}
 		}
 		for _, fact := range facts { // by the proposal's time: a restriction may be dated earlier, as a lead's match is
 			if f, ok := fact.(*displaypb.Restricted); ok && snap.Office.RuleSets.Misled(f, snap.StatesOf(identity.Person(f.Person)), made, snap.At) {
@@ -30,15 +34,15 @@ func Recheck(made int64) office.Check {
 }
 
 // recheckSet refuses a rule set that is overtaken, would undo another, or would bring back what was taken back.
-func recheckSet(snap *office.Snapshot, rs *colour.RuleSet, made int64) error {
-	sets := snap.Office.RuleSets
+func recheckSet(snap *office.Snapshot, p core.Publication, made int64) error {
+	sets, rs := snap.Office.RuleSets, p.RuleSet
 	if later := sets.Overtaking(rs, snap.At); later != nil {
 		return office.Outdated(later.Ref() + " has followed these rules, which would never be in force")
 	}
 	if old := sets.Undone(rs); old != nil {
 		return office.Outdated(old.Ref() + " begins at the same moment, and these rules would undo what it shortens or takes back")
 	}
-	if ref := sets.Revives(rs, made); ref != "" {
+	if ref := sets.Revives(p, made); ref != "" {
 		return office.Outdated(ref + " was taken back, and these rules would bring back a change of it")
 	}
 	if rs.TakesBack != "" {

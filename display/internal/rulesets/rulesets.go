@@ -95,36 +95,36 @@ func (h *Handler) publishSet(req *office.Request, document jsontext.Value, takes
 		return problem.New(rules.CodeDocument, "the rule set begins at the same moment as "+old.Ref()+", and would undo what that shortens or takes back",
 			"give it a later effective_from; if "+old.Ref()+" is a mistake, take it back first")
 	}
-	rows := []office.Row{h.rowOf(req, rs, document, by)}
+	_, published, _, err := h.published(req.Context)
+	if err != nil {
+		return err
+	}
+	rows := []office.Row{h.rowOf(req, published, rs, document, by)}
 	if rs.TakesBack == "" || !rows[0].Awaits() {
 		return req.SubmitOne(rows[0])
 	}
-	more, err := h.callOffs(req, rs, by)
+	more, err := h.callOffs(req, published, rs, by)
 	if err != nil {
 		return err
 	}
 	return req.Propose(append(rows, more...))
 }
 
-func (h *Handler) rowOf(req *office.Request, rs *colour.RuleSet, document jsontext.Value, by *publisher) office.Row {
+func (h *Handler) rowOf(req *office.Request, known []*colour.RuleSet, rs *colour.RuleSet, document jsontext.Value, by *publisher) office.Row {
 	f := &displaypb.RuleSetPublished{
 		Name: rs.Name, Version: rs.Version, EffectiveFrom: rs.EffectiveFrom.UnixMilli(), At: rest.TimeOr(by.At, req.At),
 		Operator: by.Operator, Approver: by.Approver, Source: by.Source, Document: document,
 	}
 	if h.Version(rules.RuleSetShard) >= versionApprovedAt {
 		if f.TakesBackFrom = rs.TakesBackFrom; h.Awaits(f) {
-			f.ApprovedAt = req.At
+			f.ApprovedAt, f.Knew = req.At, core.Knowing(known)
 		}
 	}
 	return h.RowIn(rules.RuleSetShard, f)
 }
 
 // callOffs are the rows that call off the scheduled rule sets which would bring back a change that back takes back.
-func (h *Handler) callOffs(req *office.Request, back *colour.RuleSet, by *publisher) (rows []office.Row, err error) {
-	_, published, _, err := h.published(req.Context)
-	if err != nil {
-		return nil, err
-	}
+func (h *Handler) callOffs(req *office.Request, published []*colour.RuleSet, back *colour.RuleSet, by *publisher) (rows []office.Row, err error) {
 	sets := append(slices.Clone(published), back)
 	for _, rs := range published { // by their starts, so that no row is a copy of one that is called off
 		if rs.Begins() <= max(req.At, back.Begins()) || colour.Active(sets, rs.Begins()) != rs || !core.Carries(published, rs, back) {
@@ -139,7 +139,7 @@ func (h *Handler) callOffs(req *office.Request, back *colour.RuleSet, by *publis
 			return nil, err
 		}
 		off.TakesBackFrom = rs.Begins()
-		sets, rows = append(sets, off), append(rows, h.rowOf(req, off, document, by))
+		sets, rows = append(sets, off), append(rows, h.rowOf(req, sets, off, document, by))
 	}
 	return rows, nil
 }
@@ -206,7 +206,7 @@ func replacing(sets []*colour.RuleSet, ref string, now int64) string {
 
 // spreadStarts moves each rule set that was in force until another was published with the same start to just
 // before that start. So it counts as having begun, and can be restored.
-func spreadStarts(all []rules.Published, sets []*colour.RuleSet) error {
+func spreadStarts(all []publication, sets []*colour.RuleSet) error {
 	published := slices.Clone(sets)
 	for _, p := range all {
 		f := &p.Fact
@@ -243,6 +243,7 @@ type Answer struct {
 	RuleSet       json.RawMessage `json:"rule_set"`
 
 	Revives string            `json:"revives,omitempty"` // a rule set that was taken back, and of which this has a change
+	Without string            `json:"without,omitempty"` // one whose changes this was published with, and has lost
 	Changes []jsondiff.Change `json:"changes,omitempty"` // on request
 }
 
@@ -255,18 +256,31 @@ const (
 	ruleSetUnknown   = "unknown"    // of a newer build: never in force here
 )
 
+// publication is a rule set's fact, with the document that applies.
+type publication struct {
+	rules.Published
+	without string
+}
+
 // published is every rule set that this replica holds, and those of them that this build
 // understands, after the built-in one.
-func (h *Handler) published(ctx context.Context) (all []rules.Published, sets []*colour.RuleSet, stale bool, err error) {
+func (h *Handler) published(ctx context.Context) (all []publication, sets []*colour.RuleSet, stale bool, err error) {
 	v, stale, err := h.Intake.View(ctx, rules.RuleSetShard)
 	if err != nil {
 		return nil, nil, false, err
 	}
-	all = rules.RuleSets(v)
-	sets = []*colour.RuleSet{core.Builtin}
-	for _, p := range all {
+	read, places := []core.Publication{{RuleSet: core.Builtin}}, []int{-1}
+	for i, p := range rules.RuleSets(v) {
+		all = append(all, publication{Published: p})
 		if rs, err := core.RuleSetOf(&p.Fact); err == nil {
-			sets = append(sets, rs)
+			read, places = append(read, core.Publication{RuleSet: rs, Knew: p.Fact.Knew}), append(places, i)
+		}
+	}
+	for i, m := range core.Merge(read) {
+		if sets = append(sets, m.RuleSet); m.Without != "" {
+			p := &all[places[i]]
+			p.without = m.Without
+			p.Fact.Document, _ = json.Marshal(m.RuleSet) // it was read from JSON
 		}
 	}
 	return all, sets, stale, v.Close()
@@ -287,7 +301,7 @@ func (h *Handler) showRuleSets(w http.ResponseWriter, r *http.Request) error {
 	for _, p := range published {
 		shown = append(shown, Answer{
 			ID: p.ID.String(), Ref: core.RuleRef(p.Fact.Name, p.Fact.Version), EffectiveFrom: rest.FormatTime(p.Fact.EffectiveFrom), Contested: p.Contested,
-			Operator: p.Fact.Operator, Approver: p.Fact.Approver, Source: p.Fact.Source, PublishedAt: rest.FormatTime(p.Fact.At), RuleSet: p.Fact.Document,
+			Operator: p.Fact.Operator, Approver: p.Fact.Approver, Source: p.Fact.Source, PublishedAt: rest.FormatTime(p.Fact.At), RuleSet: p.Fact.Document, Without: p.without,
 		})
 		if r.URL.Query().Get("changes") == "true" {
 			shown[len(shown)-1].Changes = h.RuleSets.Changes(&p.Fact)

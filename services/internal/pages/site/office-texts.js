@@ -186,6 +186,7 @@ Object.assign(TEXTS.zh, {
   },
   takesBack: (ref) => `撤回规则 ${ref}`,
   contactOn: (day) => `最后接触：${day}`, callsOff: "取消排定", rulesContested: "两地机房各发布了一套同版本的规则",
+  rulesWithout: (ref) => `线路中断期间，另一个运营商处撤回了 ${ref}。这套规则沿用的那些改动不再生效。`,
   rulesRevive: (ref) => `这套规则带有 ${ref} 的改动，而那一套已被撤回。如非有意，请把这一套也撤回`,
   rulesCalledOff: (refs) => `批准后，已排定的 ${refs} 将被取消，其中的改动都不会生效。仍需要的改动，请重新发布`,
   rulesReplaced: (ref) => `已排定的 ${ref} 生效时会整套取代这套规则，其中没有的改动届时失效。如果它缺少要保留的改动，请撤回 ${ref}，加上改动后重新发布`,
@@ -385,7 +386,7 @@ Object.assign(TEXTS.en, {
   isPerson: "It is this person", giveBack: "Returned",
   taskKinds: {
     positive: "Tested positive", pool: "Positive pool", help: "Request for help", lead: "Find by telephone", handover: "Restricted by another county",
-    stray: "Whose is this positive?", spared: "Released, and restricted anew", softened: "Replaced a graver restriction unseen", test: "Missed a test", ending: "Ends within a day", conflict: "Decisions disagree",
+    stray: "Whose is this positive?", spared: "Released, and restricted anew", softened: "May be milder than was meant", test: "Missed a test", ending: "Ends within a day", conflict: "Decisions disagree",
   },
   needs: {
     medicine: "Needs medicine", food: "Needs food", care: "Needs care",
@@ -508,6 +509,7 @@ Object.assign(TEXTS.en, {
   },
   takesBack: (ref) => `Take back the rules ${ref}`,
   contactOn: (day) => `Last contact: ${day}`, callsOff: "Calls off", rulesContested: "Each carrier published this version",
+  rulesWithout: (ref) => `These rules apply without the changes of ${ref}, which the other carrier took back during a cut.`,
   rulesRevive: (ref) => `These rules have a change of ${ref}, which was taken back. Take them back too, unless that is meant`,
   rulesCalledOff: (refs) => `This calls off the scheduled ${refs}: no change in there begins. Publish again what is still wanted`,
   rulesReplaced: (ref) => `${ref} is scheduled and replaces all of these rules. If it lacks a change that is to last, take ${ref} back and publish it again with the change`,

@@ -36,6 +36,7 @@ type ruleSet struct {
 	Operator      string          `json:"operator"`
 	Approver      string          `json:"approver"`
 	Contested     bool            `json:"contested"`
+	Without       string          `json:"without"`
 	Revives       string          `json:"revives"`
 	RuleSet       json.RawMessage `json:"rule_set"`
 }
@@ -106,6 +107,9 @@ func (c *showRules) Run(ctx context.Context, out *term.Output) error {
 	}
 	out.Table([]string{"RULE SET", "STATE", "FROM", "OPERATOR", "APPROVER"}, rows)
 	for _, rs := range all {
+		if rs.Without != "" {
+			out.Printf("%s from %s applies without the changes of %s, which the other carrier took back during a cut\n", rs.Ref, inChina(rs.EffectiveFrom), rs.Without)
+		}
 		if rs.Revives != "" {
 			out.Printf("%s\n", out.Paint(term.Warn, rs.Ref+" from "+inChina(rs.EffectiveFrom)+" has a change of "+rs.Revives+", which was taken back: take it back too, unless that is meant"))
 		}
