@@ -35,7 +35,7 @@ func (t *Tube) disputed() []nucleicpb.Registered {
 		shares := func(o nucleicpb.Registered) bool {
 			return l.useAround(o.SampledAt) == l.useAround(s.SampledAt) && (!o.Pool.Single() || !bytes.Equal(o.Person, s.Person))
 		}
-		if !slices.ContainsFunc(l.swabs, stays) || s.Pool.Single() && slices.ContainsFunc(l.swabs, shares) {
+		if !slices.ContainsFunc(l.swabs, stays) || s.Pool.Single() && slices.ContainsFunc(l.swabs, shares) || l.returnsPooled(&s) {
 			out = append(out, s)
 		}
 	}
@@ -45,6 +45,19 @@ func (t *Tube) disputed() []nucleicpb.Registered {
 		}
 	}
 	return out
+}
+
+// returnsPooled reports whether a row has brought a void single swab back as a pooled one, after its positive had come.
+func (l *life) returnsPooled(s *nucleicpb.Registered) bool {
+	single := func(o nucleicpb.Registered) bool { return o.Pool.Single() && l.twins(s, &o) }
+	before := func(r nucleicpb.Resulted) bool {
+		return r.Outcome == nucleicpb.OutcomePositive && r.DoorAt < s.DoorAt && l.isAbout(&r, s.SampledAt)
+	}
+	rebinds := func(c nucleicpb.Corrected) bool {
+		to, _ := c.Bound()
+		return bytes.Equal(to.Person, s.Person) && to.Rev() == s.Rev()
+	}
+	return !s.Pool.Single() && slices.ContainsFunc(l.unbound, single) && slices.ContainsFunc(l.results, before) && !slices.ContainsFunc(l.voids, rebinds)
 }
 
 // blindRevisions have no positive, and revise no swab that is held. The other carrier may have had that one, in a positive pool.

@@ -77,6 +77,14 @@ func TestWhatATubeComesToAfterACut(t *testing.T) {
 			t.Errorf("%s: %s, told %v; want %s, %v", name, got, told, c.want, c.told)
 		}
 	}
+	void := rows{single, voidRow(site, 0, nil)}
+	for pool, want := range map[int]bool{1: false, 10: true} {
+		here, _ := h.factsOf(void, rows{positive})
+		there, _ := h.factsOf(void, rows{swabRow(site, 0, pool, 3001, 2)})
+		if told := tellsCounty(slices.Concat(here, there)); told != want {
+			t.Errorf("a void single swab returns in a pool of %d after its positive: told %v", pool, told)
+		}
+	}
 	if _, refused := h.factsOf(rows{pooled, mate, resize(0, 5), resize(1, 5)}); refused {
 		t.Error("the pool of a whole tube cannot be put right")
 	}
