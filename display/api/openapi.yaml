@@ -3001,7 +3001,7 @@ components:
         lead: find out who is behind a telephone; positive: a person's own tube is positive; pool: a person in a positive pool has to be
         tested alone; stray: it is in doubt whose a positive of the tube is; handover: another county restricts somebody who lives here, or has handed them on;
         spared: a release has left a new event under its reference in force; softened: a restriction has replaced a graver one that
-        its maker did not see; test: a person whom tests free has missed one;
+        its maker did not see, or a case has the terms of their contact; test: a person whom tests free has missed one;
         ending: what restricts a person ends within a day; conflict: a proposal was approved at one carrier and withdrawn at the other,
         or something has missed a list
     TaskRow:

@@ -112,3 +112,30 @@ func TestRulesThatWereTakenBackKeepNoEndOfAContact(t *testing.T) {
 	g.later(27 * wholeDay)
 	g.colours("red", p)
 }
+
+func TestCellsThatWereLeftOverUnseenAreATask(t *testing.T) {
+	for _, hidden := range []string{"", "by a cut", "by another document"} {
+		for kept := range 3 {
+			t.Run(fmt.Sprint(kept, hidden), func(t *testing.T) {
+				g, p := newGate(t), somebody(1)
+				other, contact, want := g.otherCarrier(), p, p.String()
+				cell := []string{g.cell("from", -5*wholeDay), g.cell("until", 2*wholeDay), `,"ends_with":{"negatives":1}`}[kept]
+				if hidden == "by another document" {
+					contact = somebody(2)
+				}
+				other.editionWith("contact", contact, cell)
+				if hidden == "" {
+					exchange(g, other)
+					want = `"tasks":[]`
+				}
+				g.later(time.Hour)
+				g.editionWith("case", p, cell+`,"reason":"confirmed"`)
+				if exchange(g, other); contact != p {
+					g.decides("/v1/joins", p, contact)
+				}
+				g.surveyed(time.Hour)
+				g.says(maker, "/v1/tasks?kind=softened", "", want)
+			})
+		}
+	}
+}

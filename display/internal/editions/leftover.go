@@ -3,7 +3,9 @@ package editions
 import (
 	"slices"
 
+	"qianma/cluster/identity"
 	"qianma/display/displaypb"
+	"qianma/display/internal/core"
 	"qianma/display/internal/references"
 	"qianma/display/rules"
 )
@@ -46,4 +48,16 @@ func dropLeftOver(t *Table, in *Stated, f *displaypb.Restricted, handed bool) bo
 		in.EndsWith, f.Negatives, f.NegativesAfter, f.HoursApart, f.PoolsCount = false, 0, 0, 0, false
 	}
 	return from || until || tests
+}
+
+// KeepsLeftOver reports whether a case's row has cells that dropLeftOver would have emptied, had it seen the earlier
+// row: that was behind a cut, or under a document that is joined since.
+func KeepsLeftOver(c *core.Core, s *rules.State, h *rules.Held) bool {
+	if h.List == (displaypb.ID{}) || !becomesCase(h.Fact.Cause, displaypb.CloseContact) {
+		return false
+	}
+	joined, _ := c.JoinedStates(identity.Person(h.Fact.Person), s) // the next survey reads them again
+	t := &Table{Sets: c.RuleSets, States: append(joined, s), Strict: true, Handed: c.Lists.IsHanded, dropped: c.Lists.Dropped, list: h.List}
+	f := h.Fact
+	return dropLeftOver(t, &Stated{From: true, Until: true, EndsWith: true}, &f, false)
 }

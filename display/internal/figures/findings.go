@@ -12,6 +12,7 @@ import (
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
+	"qianma/display/internal/editions"
 	"qianma/display/internal/office"
 	"qianma/display/internal/references"
 	"qianma/display/internal/tasks"
@@ -124,9 +125,9 @@ func (s *findings) followUp(snap *office.Snapshot, p displaypb.Person, h *rules.
 	}
 }
 
-// softened notes the task of a restriction that has replaced a graver one unseen.
+// softened notes the task of a restriction that has replaced a graver one unseen, or has kept the terms of a contact.
 func (s *findings) softened(snap *office.Snapshot, state *rules.State, h *rules.Held, home string) {
-	if references.SoftensUnseen(state, h, s.asOf) {
+	if references.SoftensUnseen(state, h, s.asOf) || editions.KeepsLeftOver(snap.Office.Core, state, h) {
 		s.addTask(taskOf(snap, h.ID, h.Fact.Person), tasks.Task{Kind: tasks.KindSoftened, Division: home, Since: h.Fact.At, Due: h.Fact.At + sparedTime})
 	}
 }
