@@ -48,16 +48,16 @@ func TestADecisionLeavesARestrictionThatRecurs(t *testing.T) {
 }
 
 func TestANewCaseHasNoTermsOfItsContact(t *testing.T) {
-	for _, kept := range []int{1, 2, 3, 4, 7, 8 + 3} { // a bit for each cell; 8: the contact has ended
+	for _, kept := range []int{1, 2, 3, 4, 7, 8, 15, 16 + 3} { // a bit for each cell; 16: the contact has ended
 		g, p, cells := newGate(t), somebody(1), caseA
-		for i, cell := range []string{g.cell("from", -5*wholeDay), g.cell("until", 2*wholeDay), `,"ends_with":{"negatives":1}`} {
+		for i, cell := range []string{g.cell("from", -5*wholeDay), g.cell("until", 2*wholeDay), `,"ends_with":{"negatives":1}`, `,"level":"yellow"`} {
 			if kept>>i&1 != 0 {
 				cells += cell
 			}
 		}
 		contact := g.editionWith("contact", p, cells)
 		cells += `,"reason":"confirmed"`
-		g.later(time.Hour + time.Duration(kept/8)*9*wholeDay)
+		g.later(time.Hour + time.Duration(kept/16)*9*wholeDay)
 		for day := range 4 {
 			g.says(maker, "/v1/lists/rows/check", rowsJSON("", underG1+cells, p), "terms_left_over")
 			g.editionWith(fmt.Sprint("day ", day), p, cells)

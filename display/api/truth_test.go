@@ -198,6 +198,12 @@ func (s *tableStory) resend() {
 func (s *tableStory) sendOf(event *happened) {
 	e := &toldEdition{happened: event, reason: event.reason, county: oneOf(s, s.counties...), document: oneOf(s, s.documents...), level: s.IntN(len(storyLevels))}
 	cells := fmt.Sprintf(`,"level":%q`, storyLevels[e.level])
+	orangeContact := func(was *toldEdition) bool {
+		return was.reason != "confirmed" && was.level == 0 && (was.approved || !was.withdrawn)
+	}
+	if e.reason == "confirmed" && e.level == 0 && slices.ContainsFunc(s.editions, orangeContact) { // the cell is left over
+		e.level = slices.Index(storyLevels, "purple")
+	}
 	if ending := oneOf(s, 0, 0, 0, 1, 2); ending > 0 {
 		cells, e.byTests = cells+fmt.Sprintf(`,"ends_with":{"negatives":%d}`, ending), true
 	}

@@ -17,7 +17,7 @@ func becomesCase(is, was displaypb.Cause) bool {
 }
 
 // dropLeftOver reads the row of somebody who has become a case without the cells that its table has kept from their
-// earlier reason, where those would free them sooner than the rules do. It reports whether there were any.
+// earlier reason, where those would free them sooner, or show them milder, than the rules do. It reports whether there were any.
 // No later approval or withdrawal of the earlier list changes that.
 func dropLeftOver(t *Table, in *Stated, f *displaypb.Restricted, handed bool) bool {
 	if !t.Strict || !becomesCase(f.Cause, displaypb.CloseContact) {
@@ -27,10 +27,11 @@ func dropLeftOver(t *Table, in *Stated, f *displaypb.Restricted, handed bool) bo
 		return h.List == t.list && t.list != displaypb.ID{} || h.Fact.At >= f.At || !becomesCase(f.Cause, h.Fact.Cause) || !t.hasBoth(&h.Fact, f, handed) ||
 			t.dropped != nil && h.List != displaypb.ID{} && t.dropped(h.List, f.At)
 	})
-	var from, until, tests bool
+	var from, until, tests, mild bool
 	for i := range earlier {
 		was := &earlier[i].Fact
 		from = from || in.From && f.From == was.From && f.From < f.At
+		mild = mild || f.Level == was.Level
 		until = until || in.Until && f.Until == was.Until
 		tests = tests || in.EndsWith && f.Negatives > 0 && f.Negatives == was.Negatives && f.HoursApart == was.HoursApart
 	}
@@ -40,14 +41,17 @@ func dropLeftOver(t *Table, in *Stated, f *displaypb.Restricted, handed bool) bo
 		}
 		in.From, f.From = false, f.At
 	}
-	_, term, _ := t.Sets.SoundAt(f.At).For(f.Cause.String())
+	level, term, _ := t.Sets.SoundAt(f.At).For(f.Cause.String())
 	if until = until && f.Until < f.From+term.Milliseconds(); until {
 		in.Until, f.Until = false, f.From+term.Milliseconds()
 	}
 	if tests {
 		in.EndsWith, f.Negatives, f.NegativesAfter, f.HoursApart, f.PoolsCount = false, 0, 0, 0, false
 	}
-	return from || until || tests
+	if mild = mild && f.Level < min(displaypb.Level(level), displaypb.Red); mild {
+		f.Level = displaypb.Level(level)
+	}
+	return from || until || tests || mild
 }
 
 // KeepsLeftOver reports whether a case's row has cells that dropLeftOver would have emptied, had it seen the earlier

@@ -184,7 +184,7 @@ func (t *Table) Follow(in Stated, f displaypb.Restricted, list displaypb.ID, han
 		near := func(was, row *displaypb.Restricted) bool { return t.hasBoth(was, row, handed && !r.Moved) }
 		r.Closed = closed && t.keptOut(in, r.Fact) || t.Strict && t.retells(in, r.Fact, near) || t.repeatsReleased(in, r.Fact, last, edition)
 	}
-	r.LeftOver = r.LeftOver && (r.Fact.From > said.From || r.Fact.Until > said.Until || r.Fact.Negatives != said.Negatives) // else it has inherited the same
+	r.LeftOver = r.LeftOver && (r.Fact.Level > said.Level || r.Fact.From > said.From || r.Fact.Until > said.Until || r.Fact.Negatives != said.Negatives) // else it has inherited the same
 	r.Again = r.Continued == nil && t.dropsCase(in, &f) || (r.Continued == nil || r.Continued.Fact.Cause != f.Cause) && slices.ContainsFunc(t.States, func(s *rules.State) bool {
 		return slices.ContainsFunc(s.Held, func(h rules.Held) bool {
 			return decisions.SameReference(&h.Fact, &f) && h.Fact.Cause == f.Cause && h.Fact.From < r.Fact.From && t.continues(in, &f, &h)

@@ -384,11 +384,14 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	if out = b.h.RowOf(row); known == isSettled {
 		out = b.h.RowIn(rules.ListShard, d.file.Origin(continued).Opened) // a duplicate, for which the sender gets a receipt
 	}
-	switch level, _, stated := b.snap.RuleSet.For(in.Reason); {
+	level, _, _ := b.snap.RuleSet.For(in.Reason)
+	switch mild := f.Level < displaypb.Level(level); {
 	case known != saysNew:
 	case unread:
 		out.Doubt = rest.CodeCellUnread
-	case d.handed:
+	case mild && f.Level < displaypb.Red && (d.handed || read.LeftOver):
+		out.Doubt = rest.CodeBelowRules
+	case d.handed && !read.LeftOver:
 		out.Doubt = rest.CodeHandedOver
 	case over && continued != nil && !slices.ContainsFunc(live, func(h *rules.Held) bool { return h.ID == continued.ID }):
 		out.Doubt = rest.CodeAlreadyEnded
@@ -402,7 +405,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		out.Doubt = rest.CodeLeftOver
 	case read.Again:
 		out.Doubt = rest.CodeBeginsAgain
-	case stated && f.Level < displaypb.Level(level):
+	case mild:
 		out.Doubt = rest.CodeBelowRules
 	case twice, continued == nil && len(live) > 0 && len(said.Others) > 0:
 		out.Doubt = rest.CodeListedTwice
