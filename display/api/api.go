@@ -13,6 +13,7 @@ import (
 	"context"
 	_ "embed"
 	"net/http"
+	"strings"
 	"time"
 
 	"qianma/cluster/access"
@@ -139,6 +140,9 @@ func (a *API) routes() []web.Route {
 	for _, p := range a.parts {
 		all = append(all, p.PhoneRoutes...)
 		for _, r := range p.Routes {
+			if strings.HasPrefix(r.Pattern, http.MethodPost) {
+				r.Handler = web.Lingering(r.Handler)
+			}
 			if a.CodesOnly {
 				r.Handler = func(http.ResponseWriter, *http.Request) error { return errCodesOnly }
 			}

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"slices"
@@ -416,6 +417,18 @@ func TestDecisionsAreFoundByThePersonConcerned(t *testing.T) {
 		if !strings.Contains(got, want) {
 			t.Errorf("%q is not among\n%s", want, got)
 		}
+	}
+}
+
+func TestAnApprovalWithAnUnknownOutcomeIsOnRecord(t *testing.T) {
+	g, p, got := newGate(t), somebody(1), ""
+	id := g.propose("/v1/restrictions", contactJSON(p, ""))
+	g.guard.Listen(func(n access.Note) { got += n.Person + " " + n.Why + "\n" })
+	g.peer(func(c *Config) {
+		c.Proposer = &hooked{Proposer: g.proposer, before: func() error { return context.DeadlineExceeded }}
+	}).decide(first, id, false)
+	if want := p.String() + " approved " + id + " of @zhang (outcome unknown)"; !strings.Contains(got, want) {
+		t.Errorf("%q is not among\n%s", want, got)
 	}
 }
 

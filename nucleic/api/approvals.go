@@ -183,13 +183,17 @@ func (a *API) decide(w http.ResponseWriter, r *http.Request) error {
 	if in.kind() == nucleicpb.DecisionApproved {
 		rows = append(rows, a.rowOf(p.Tube, &nucleicpb.Submitted{Fact: rows[0].Command}))
 	}
+	did := string(decisionVerbs[in.kind()]) + " " + string(p.ID) + " of " + string(p.By) + ": " + describe(p.change)
 	receipts, _, err := a.intake.Many(r.Context(), o, rows)
+	if problem.Is(err, problem.Unknown) {
+		v.Did(did+" (outcome unknown)", p.people()...)
+	}
 	if err != nil {
 		return err
 	}
 	receipt := receipts[0]
 	if receipt.Rows = receipt.Rows[:1]; receipt.Rows[0].Status == machine.Accepted {
-		v.Did(string(decisionVerbs[in.kind()])+" "+string(p.ID)+" of "+string(p.By)+": "+describe(p.change), p.people()...)
+		v.Did(did, p.people()...)
 		v.Flush()
 	}
 	if in.kind() != nucleicpb.DecisionApproved && receipt.Rows[0].Status != machine.Rejected {

@@ -20,15 +20,16 @@ type Log struct {
 	Logger  *slog.Logger
 }
 
+// Unknown ends the words of an act that may have been committed.
+const Unknown = " (outcome unknown)"
+
 // Record records an act once for each person whom the facts concern, and for each on the list and its twins, if there is one.
-// A second person waits until that is on disk.
+// It waits until that is on disk.
 func (l *Log) Record(ctx context.Context, v *access.Visit, did string, facts []displaypb.Body, list displaypb.ID) {
-	if v.Caller == nil {
+	if v.Caller == nil || len(facts) == 0 && list == (displaypb.ID{}) {
 		return
 	}
-	if v.Caller.Roles.Has(access.Approver) || v.Caller.Roles.Has(access.Operator) {
-		defer v.Flush()
-	}
+	defer v.Flush()
 	type entry struct {
 		what   string
 		person identity.Person

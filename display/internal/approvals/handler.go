@@ -11,6 +11,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
+	"qianma/display/internal/acts"
 	"qianma/display/internal/core"
 	"qianma/display/internal/signer"
 	"qianma/display/rules"
@@ -95,6 +96,8 @@ func (s *Service) decide(w http.ResponseWriter, r *http.Request) error {
 	res, err := p.source.decide(r.Context(), o, p, d)
 	if res.decided {
 		s.Acts.Record(r.Context(), visit, d.words(p), p.facts, p.list)
+	} else if problem.Is(err, problem.Unknown) {
+		s.Acts.Record(r.Context(), visit, d.words(p)+acts.Unknown, p.facts, p.list)
 	}
 	if err != nil {
 		return err

@@ -16,6 +16,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
+	"qianma/display/internal/acts"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/preview"
 	"qianma/display/internal/rest"
@@ -235,6 +236,9 @@ func (s *Service) ApproveList(w http.ResponseWriter, r *http.Request, o web.Opti
 		}
 	}
 	receipt, err := s.cfg.Intake.One(r.Context(), o, intake.Row{Shard: Shard, Command: displaypb.Append(nil, f)})
+	if problem.Is(err, problem.Unknown) {
+		s.Acts.Record(r.Context(), visit, d.words(p)+acts.Unknown, nil, l.ID)
+	}
 	if err != nil {
 		return err
 	}
