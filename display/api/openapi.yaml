@@ -532,7 +532,7 @@ paths:
         Exactly one of guardian, community and group (else consent_invalid). The person gives it, or their guardian, or an officer who names the
         signed form in evidence. A worker acts for 200 people, and a person has 32 consents (consent_limit). One to a worker
         or a group that has no grant is stored, with the remark holder_unknown; it does not pass to who is granted the name later.
-        Where access is enforced, one to a guardian that an officer enters is a proposal (awaits_approval).
+        One to a guardian that an officer enters is a proposal (awaits_approval). It needs a pass in either mode of access.
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
         - $ref: "#/components/parameters/Ack"

@@ -50,6 +50,7 @@ const (
 	KindConsented            Kind = 52
 	KindHelpRequested        Kind = 53
 	KindDeclarationDetailed  Kind = 54
+	KindRequestDated         Kind = 55
 	KindSlipIssued           Kind = 60
 	KindSessionOpened        Kind = 61
 	KindSessionEnded         Kind = 62
@@ -57,7 +58,7 @@ const (
 	kindLast = KindSessionEnded
 )
 
-var kindNames = [...]string{"unknown", "citizen_applied", "declared", "restricted", "released", "rule_set_published", "guardian_bound", "corrected", "joined", "parted", "discharged", "list_opened", "proposed", "list_approved", "list_withdrawn", "appealed", "appeal_answered", "lead", "followed_up", "documented", "proposal_made", "proposal_decided", "proposal_applied", "release_contested", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "contact_listed", "row_withdrawn", "rows_signed", "list_seen", "lead_matched", "rows_revised", "read_alone", "unknown", "unknown", "appeal_detailed", "declaration_withdrawn", "consented", "help_requested", "declaration_detailed", "unknown", "unknown", "unknown", "unknown", "unknown", "slip_issued", "session_opened", "session_ended"}
+var kindNames = [...]string{"unknown", "citizen_applied", "declared", "restricted", "released", "rule_set_published", "guardian_bound", "corrected", "joined", "parted", "discharged", "list_opened", "proposed", "list_approved", "list_withdrawn", "appealed", "appeal_answered", "lead", "followed_up", "documented", "proposal_made", "proposal_decided", "proposal_applied", "release_contested", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "contact_listed", "row_withdrawn", "rows_signed", "list_seen", "lead_matched", "rows_revised", "read_alone", "unknown", "unknown", "appeal_detailed", "declaration_withdrawn", "consented", "help_requested", "declaration_detailed", "request_dated", "unknown", "unknown", "unknown", "unknown", "slip_issued", "session_opened", "session_ended"}
 
 // String is the kind's name in the contract.
 func (k Kind) String() string {
@@ -294,6 +295,12 @@ func (m *DeclarationDetailed) AppendFact(dst []byte) []byte {
 }
 
 // AppendFact encodes the message as a whole Fact behind dst.
+func (m *RequestDated) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 55)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
 func (m *SlipIssued) AppendFact(dst []byte) []byte {
 	dst, start := open(dst, 60)
 	return shut(m.Append(dst), start)
@@ -384,6 +391,8 @@ func newBody(kind Kind) Body {
 		return new(HelpRequested)
 	case KindDeclarationDetailed:
 		return new(DeclarationDetailed)
+	case KindRequestDated:
+		return new(RequestDated)
 	case KindSlipIssued:
 		return new(SlipIssued)
 	case KindSessionOpened:
@@ -603,6 +612,12 @@ func (*DeclarationDetailed) Kind() Kind { return KindDeclarationDetailed }
 
 // PersonOf is whom the message is about.
 func (m *DeclarationDetailed) PersonOf() Person { return m.Person }
+
+// Kind is the number of the message.
+func (*RequestDated) Kind() Kind { return KindRequestDated }
+
+// PersonOf is whom the message is about.
+func (m *RequestDated) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*SlipIssued) Kind() Kind { return KindSlipIssued }
@@ -2934,6 +2949,51 @@ func (m *DeclarationDetailed) read(r reader) bool {
 			r.fill(m.Declaration[:])
 		case 3<<3 | varint:
 			m.SignedInAt = int64(r.v)
+		default:
+			r.skip(0xe)
+		}
+	}
+	return !r.bad
+}
+
+// A request about a person got a time, which its repeats get too. It is stored before the request's facts.
+type RequestDated struct {
+	Person  Person
+	Request ID // digest of its idempotency key, its body and its caller
+	At      int64
+}
+
+// Reset empties the message and keeps its memory.
+func (m *RequestDated) Reset() { *m = RequestDated{} }
+
+// Append encodes the message behind dst.
+func (m *RequestDated) Append(dst []byte) []byte {
+	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
+	dst = protowire.AppendBytes(append(dst, 0x12), m.Request[:])
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.At))
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *RequestDated) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *RequestDated) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			r.fill(m.Person[:])
+		case 2<<3 | length:
+			r.fill(m.Request[:])
+		case 3<<3 | varint:
+			m.At = int64(r.v)
 		default:
 			r.skip(0xe)
 		}

@@ -73,6 +73,11 @@ func (h *Handler) declare(req *office.Request, in *declareInput) error {
 		if slip, err = h.SlipUnder(req.Context, req.Visit, person); err != nil {
 			return err
 		}
+		if in.At.IsZero() {
+			if f.At, err = DateOnce(req, person, f.At); err != nil {
+				return err
+			}
+		}
 		f.At = max(f.At, slip.UsedAt) // else the person's older devices could not take it back
 	}
 	row := h.RowOf(f)

@@ -15,7 +15,7 @@ func (h *Handler) Part() core.Part {
 			{Pattern: "POST /v1/citizens", Class: web.Normal, Access: access.Only(access.Officer, access.Citizen).Within(access.ScopePerson), Handler: office.Write(h.Office, h.apply)},
 			{Pattern: "GET /v1/citizens/{person}", Class: web.Normal, Access: core.ForPerson, Handler: h.showCitizen},
 			{Pattern: "POST /v1/declarations", Class: web.Normal, Access: core.ForPerson, Handler: office.Write(h.Office, h.declare)},
-			{Pattern: "POST /v1/declarations/withdrawal", Class: web.Normal, Access: access.Only(access.Citizen, access.Community).Within(access.ScopePerson), Handler: office.Write(h.Office, h.withdraw)},
+			{Pattern: "POST /v1/declarations/withdrawal", Class: web.Normal, Access: access.Only(access.Citizen, access.Community).Within(access.ScopePerson), Handler: web.Lingering(office.Write(h.Office, h.withdraw))},
 		},
 		Routes: []web.Route{
 			{Pattern: "POST /v1/persons/names", Class: web.Normal, Access: access.Only(access.Officer, access.Approver).Within(access.ScopePerson), Handler: h.showNames},

@@ -45,7 +45,7 @@ var withdrawalKind = kinds.Declare(kinds.Of[*displaypb.DeclarationWithdrawn]{
 })
 
 // Kinds are the kinds of fact of this package.
-var Kinds = []*kinds.Kind{withdrawalKind, detailKind}
+var Kinds = []*kinds.Kind{withdrawalKind, detailKind, datedKind}
 
 // withdrawalKey is 'D', person, time.
 func withdrawalKey(p displaypb.Person, at int64) []byte {
@@ -99,6 +99,13 @@ func (h *Handler) withdraw(req *office.Request, in *rest.Who) error {
 	if err != nil {
 		return err
 	}
+	first, err := DateOnce(req, person, req.At)
+	if err != nil {
+		return err
+	}
+	if first != req.At && withdrewAt(req, person, first) {
+		return req.SubmitOne(office.Held())
+	}
 	f, at, err := newestWithdrawal(req, person)
 	if err != nil {
 		return err
@@ -127,6 +134,16 @@ func (h *Handler) withdraw(req *office.Request, in *rest.Who) error {
 		req.Visit.Did("declaration withdrawn"+OnDevice(req.Visit, slip), person)
 	}
 	return req.WriteOne(receipt)
+}
+
+// withdrewAt reports whether a declaration under any of a person's documents was taken back at a moment.
+func withdrewAt(req *office.Request, person identity.Person, at int64) bool {
+	return slices.ContainsFunc(req.Documents(person), func(document identity.Person) (held bool) {
+		if v, err := req.ViewOf(document); err == nil {
+			_, held = v.Get(withdrawalKey(displaypb.Person(document), at))
+		}
+		return held
+	})
 }
 
 // newestWithdrawal takes back a person's newest declaration, and says when that was made. After another

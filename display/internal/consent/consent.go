@@ -152,7 +152,7 @@ func judge(c *kinds.Command, f *displaypb.Consented) (machine.Status, string) {
 		return machine.Rejected, rules.CodeTime
 	}
 	switch was := holderOf(f).newest(c, f.Person); {
-	case was != nil && *was == *f:
+	case was != nil && (*was == *f || was.At > f.At): // a repeat, also after a later word
 		return machine.Duplicate, ""
 	case f.Ended: // also of one that has not arrived from the other carrier
 	case t.days > 0 && (f.Until <= f.At || f.Until > f.At+int64(t.days)*day):

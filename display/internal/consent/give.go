@@ -91,7 +91,7 @@ func (h *Handler) mayDecide(req *office.Request, f *displaypb.Consented, doc *id
 	if bad := asOfficer(v, person); bad != nil {
 		return bad
 	}
-	if !f.Ended && v.Enforced() && mayBe(v.Caller, holderOf(f)) {
+	if !f.Ended && mayBe(v.Caller, holderOf(f)) {
 		return errOwnConsent
 	}
 	home, err := req.HomeOf(person)
@@ -146,6 +146,11 @@ func (h *Handler) give(req *office.Request, in *giveInput) error {
 	}
 	held := tenureOf(req.Visit.Caller, holderOf(f))
 	f.Grant, f.At = held.grant, max(f.At, held.since) // a grant of this second, or by another clock
+	if !waits(req, f) {
+		if f.At, err = citizens.DateOnce(req, person, f.At); err != nil {
+			return err
+		}
+	}
 	if in.Days > 0 {
 		f.Until = f.At + int64(in.Days)*day
 	}
@@ -160,6 +165,11 @@ func (h *Handler) give(req *office.Request, in *giveInput) error {
 		f.By = access.Proven + by.Holder
 	}
 	return h.store(req, &in.parties, local, f)
+}
+
+// waits reports whether a consent takes an approver. It outlives the mode of access, so that makes no difference.
+func waits(req *office.Request, f *displaypb.Consented) bool {
+	return f.Role == guardian && req.Visit.Caller != nil && core.ByOfficer(req.Visit, identity.Person(f.Person))
 }
 
 // store commits or proposes a consent that the caller may give.
@@ -177,7 +187,7 @@ func (h *Handler) store(req *office.Request, in *parties, local *replica, f *dis
 			return err
 		}
 	}
-	if f.Role == guardian && req.Visit.Enforced() && core.ByOfficer(req.Visit, person) {
+	if waits(req, f) {
 		return h.propose(req, in, f, bound)
 	}
 	if !bound {
@@ -223,6 +233,9 @@ func (h *Handler) end(req *office.Request, in *parties) error {
 	if !said && remark == "" {
 		return h.Explain(codeMissing)
 	}
+	if f.At, err = citizens.DateOnce(req, identity.Person(f.Person), f.At); err != nil {
+		return err
+	}
 	var all []*displaypb.Consented
 	for _, document := range req.Documents(identity.Person(f.Person)) {
 		one := *f
@@ -259,7 +272,7 @@ func (h *Handler) submit(req *office.Request, remark string, facts ...*displaypb
 	}
 	receipt := receipts[0]
 	for i, row := range receipt.Rows {
-		if row.Status == machine.Accepted {
+		if row.Status == machine.Accepted && !receipt.Replayed {
 			did := "consent given: "
 			if facts[i].Ended {
 				did = "consent ended: "

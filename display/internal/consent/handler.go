@@ -30,7 +30,7 @@ func New(o *office.Office, codes *code.Handler) *Handler { return &Handler{Offic
 func (h *Handler) Part() core.Part {
 	anyParty := access.Only(access.Officer, access.Citizen, access.Community, access.Group).Within(access.ScopePerson)
 	return core.Part{Routes: []web.Route{
-		{Pattern: "POST /v1/consents", Class: web.Normal, Access: access.Only(access.Officer, access.Citizen).Within(access.ScopePerson), Handler: office.Write(h.Office, h.give)},
+		{Pattern: "POST /v1/consents", Class: web.Normal, Access: access.Only(access.Officer, access.Citizen).Within(access.ScopePerson).Strict(), Handler: office.Write(h.Office, h.give)},
 		{Pattern: "POST /v1/consents/end", Class: web.Normal, Access: anyParty, Handler: office.Write(h.Office, h.end)},
 		{Pattern: "GET /v1/consents", Class: web.Normal, Access: anyParty, Handler: h.show},
 		{Pattern: "POST /v1/groups/check", Class: web.Normal, Access: access.Only(access.Group).Within(access.ScopePerson).Strict(), Handler: h.Bulk(h.checkGroup)},
