@@ -263,6 +263,7 @@ func TestAMistakeDoesNotReturnAcrossACut(t *testing.T) {
 	}{
 		"a draft of it": {func(g *gate) { g.publishes(t, 2, g.clock.Now(), both...) }, 48},
 		"scheduled":     {func(g *gate) { g.publishes(t, 2, g.clock.Now().Add(time.Hour), both...) }, 48},
+		"before it":     {func(g *gate) { g.publishes(t, 2, g.clock.Now().Add(-time.Minute), both...) }, 48},
 		"two drafts": {func(g *gate) {
 			g.publishes(t, 2, g.clock.Now(), orangeContacts...)
 			g.publishes(t, 3, g.clock.Now(), both...)
@@ -277,6 +278,7 @@ func TestAMistakeDoesNotReturnAcrossACut(t *testing.T) {
 			other := g.otherCarrier()
 			g.publishes(t, 1, g.clock.Now(), orangeContacts...)
 			exchange(g, other)
+			g.later(time.Hour)
 			g.approveRules(g.proposeTakingBack("guizhou@1"))
 			c.there(other)
 			exchange(g, other)

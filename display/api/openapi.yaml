@@ -979,7 +979,7 @@ paths:
       x-scope: division
       summary: Add up to 1000 rows to lists, each answered by itself
       description: >
-        A row is accepted when it says something new, with cell_unread, handed_over, case_corrected, already_ended, outside_period, begins_again, terms_left_over, below_rules, listed_twice, added, home_unknown, changed or
+        A row is accepted when it says something new, with cell_unread, handed_over, case_corrected, already_ended, outside_period, begins_again, end_kept, terms_left_over, below_rules, listed_twice, added, home_unknown, changed or
         already_restricted where that is so, and a duplicate when it is in force or waits already.
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
@@ -3393,6 +3393,7 @@ components:
               published_at: {type: string, format: date-time}
               revives: {type: string, example: guizhou@1, description: "of one in force or scheduled, a rule set that the other carrier took back behind a cut, and of which this has a change"}
               without: {type: string, example: guizhou@1, description: "a rule set that the other carrier took back behind a cut; this one was published with its changes, and applies and is shown without them"}
+              with: {type: string, example: guizhou@2, description: "of a taking back, a rule set that the other carrier had published behind a cut, and whose changes it keeps"}
               changes: {type: array, items: {type: object}, description: "with changes=true, as in a proposal"}
               rule_set: {$ref: "#/components/schemas/RuleSet"}
     Receipt:
@@ -3439,7 +3440,7 @@ components:
         the same), reference_closed, awaits_approval, proposal_unknown, proposal_closed, proposal_outdated, other_row_refused, restriction_unknown,
         ending_invalid, test_invalid, test_unknown,
         join_invalid, join_unknown, list_unknown, list_closed, taken_off, list_withdrawn, list_empty,
-        rows_differ, appeal_unknown, appeal_closed, task_unknown, task_closed, task_taken, not_in_charge, act_invalid, invalid_phone, not_restricted, task_still_open, out_of_territory, division_unknown, list_superseded, still_listed, handed_over, already_ended, begins_again, terms_left_over, case_corrected, cell_unread, contact_expired, contact_in_future, outside_period, below_rules, listed_twice, added, list_waits, home_unknown, changed and already_restricted (accepted all the same), malformed,
+        rows_differ, appeal_unknown, appeal_closed, task_unknown, task_closed, task_taken, not_in_charge, act_invalid, invalid_phone, not_restricted, task_still_open, out_of_territory, division_unknown, list_superseded, still_listed, handed_over, already_ended, begins_again, end_kept, terms_left_over, case_corrected, cell_unread, contact_expired, contact_in_future, outside_period, below_rules, listed_twice, added, list_waits, home_unknown, changed and already_restricted (accepted all the same), malformed,
         unsupported, person_missing, person_twice, invalid_person,
         invalid_document, invalid_fact, invalid_name, text_length,
         division_invalid, time_out_of_range, period_invalid, level_invalid,

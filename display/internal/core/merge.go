@@ -1,6 +1,7 @@
 package core
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -37,13 +38,23 @@ func (p Publication) knew(rs *colour.RuleSet) bool { return slices.Contains(p.Kn
 
 func (p Publication) missed(o Publication) bool { return len(p.Knew) > 0 && !p.knew(o.RuleSet) }
 
+func (p Publication) concurrent(o Publication) bool {
+	return p.RuleSet != o.RuleSet && p.missed(o) && o.missed(p)
+}
+
+func (p Publication) known(sets []*colour.RuleSet) []*colour.RuleSet {
+	return slices.DeleteFunc(slices.Clone(sets), func(rs *colour.RuleSet) bool { return !p.knew(rs) })
+}
+
 // Merged is a rule set as it applies.
 type Merged struct {
 	*colour.RuleSet
-	Without string // the rule set whose changes it has lost; "": it is as published
+	Without string // the last rule set whose changes it has lost; "": none
+	With    string // the last whose changes it has gained
 }
 
-// Merge reads each publication without the changes that it has from mistakes whose taking back it met across a cut.
+// Merge reads each publication without the changes that it has from mistakes whose taking back it met across a cut, and
+// each taking back with the changes that the other carrier had made before it. They come by their starts, the built-in one first.
 func Merge(all []Publication) []Merged {
 	sets, out := make([]*colour.RuleSet, len(all)), make([]Merged, len(all))
 	for i, p := range all {
@@ -51,16 +62,39 @@ func Merge(all []Publication) []Merged {
 	}
 	for _, back := range all {
 		for i, p := range all {
-			if back.TakesBack == "" || p.RuleSet == back.RuleSet || !p.missed(back) || !back.missed(p) {
+			if back.TakesBack == "" || !p.concurrent(back) {
 				continue
 			}
 			inherited := slices.DeleteFunc(carried(sets, p.RuleSet, back.RuleSet), func(c jsondiff.Change) bool { return !p.inherits(sets, back.RuleSet, c) })
 			if len(inherited) > 0 {
-				out[i] = Merged{reverted(out[i].RuleSet, soundOf(sets, back.RuleSet), inherited), back.TakesBack}
+				out[i] = Merged{RuleSet: withValues(out[i].RuleSet, soundOf(sets, back.RuleSet), inherited), Without: back.TakesBack}
+			}
+		}
+	}
+	for i, back := range all {
+		if back.TakesBack == "" || back.Begins() == back.TakesBackFrom { // a call-off never begins
+			continue
+		}
+		for j, p := range all[:i] {
+			if p.TakesBack != "" || !p.concurrent(back) || colour.Active(sets[:i], p.Begins()) != p.RuleSet || colour.TakenBack(sets, p.RuleSet) {
+				continue
+			}
+			if own := p.ownChanges(sets, out); len(own) > 0 {
+				out[i].RuleSet, out[i].With = withValues(out[i].RuleSet, out[j].RuleSet, own), p.Ref()
 			}
 		}
 	}
 	return out
+}
+
+// ownChanges are those that a rule set's approver was shown, but for its shortening, which is an act of its own day.
+func (p Publication) ownChanges(sets []*colour.RuleSet, merged []Merged) []jsondiff.Change {
+	before := cmp.Or(colour.Active(p.known(sets), p.Begins()), Builtin)
+	rs, asMerged := *p.RuleSet, departures(merged[slices.Index(sets, before)].RuleSet, *p.RuleSet)
+	rs.Shorten = before.Shorten
+	return slices.DeleteFunc(departures(before, rs), func(c jsondiff.Change) bool {
+		return !slices.ContainsFunc(asMerged, func(o jsondiff.Change) bool { return o.Path == c.Path })
+	})
 }
 
 // soundOf is a taking back, or the last of those that took it back in turn.
@@ -75,7 +109,7 @@ func soundOf(sets []*colour.RuleSet, back *colour.RuleSet) *colour.RuleSet {
 
 // inherits reports whether a value was no change for the approver, back to a mistake that has it.
 func (p Publication) inherits(sets []*colour.RuleSet, back *colour.RuleSet, c jsondiff.Change) bool {
-	known := slices.DeleteFunc(slices.Clone(sets), func(rs *colour.RuleSet) bool { return !p.knew(rs) })
+	known := p.known(sets)
 	for rs := colour.Active(known, p.Begins()); rs != nil; rs = colour.Active(known, rs.Begins()-1) {
 		switch has := slices.Contains(departures(back, *rs), c); {
 		case has && colour.Mistaken(sets, rs):
@@ -87,11 +121,11 @@ func (p Publication) inherits(sets []*colour.RuleSet, back *colour.RuleSet, c js
 	return false
 }
 
-// reverted is a rule set with some values of the restored one, or with all where they do not fit its others.
-func reverted(rs, restored *colour.RuleSet, changes []jsondiff.Change) *colour.RuleSet {
+// withValues is a rule set with some values of another, or with all where they do not fit its others.
+func withValues(rs, other *colour.RuleSet, changes []jsondiff.Change) *colour.RuleSet {
 	document, _ := json.Marshal(rs) // both were read from JSON
-	source, _ := json.Marshal(restored)
-	for _, changes := range [][]jsondiff.Change{changes, departures(restored, *rs)} {
+	source, _ := json.Marshal(other)
+	for _, changes := range [][]jsondiff.Change{changes, departures(other, *rs)} {
 		merged, _ := jsondiff.Restore(document, source, changes)
 		if out, err := RuleSetOf(&displaypb.RuleSetPublished{Document: merged, TakesBackFrom: rs.TakesBackFrom}); err == nil {
 			return out

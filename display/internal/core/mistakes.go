@@ -143,7 +143,7 @@ func (s *RuleSets) Misruled(f *displaypb.Restricted) bool {
 	return sound != cited.Restrictions[cause]
 }
 
-// IsMerged reports whether a rule set applies without changes that it was published with.
+// IsMerged reports whether a rule set applies otherwise than it was published.
 func (s *RuleSets) IsMerged(rs *colour.RuleSet) bool { return s.last.Load().asPublished(rs) != rs }
 
 // SoundAt is the rule set that was in force at a moment, or today's if that was taken back.

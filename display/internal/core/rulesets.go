@@ -368,7 +368,7 @@ func (r *reading) parse(published []rules.Published, log *slog.Logger) {
 	}
 	for i, m := range Merge(all) {
 		r.sets, r.came[m.RuleSet] = append(r.sets, m.RuleSet), cmp.Or(facts[i].ApprovedAt, facts[i].At)
-		if m.Without != "" {
+		if m.RuleSet != all[i].RuleSet {
 			r.unmerged[m.RuleSet] = all[i].RuleSet
 		}
 	}

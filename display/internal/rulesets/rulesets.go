@@ -244,6 +244,7 @@ type Answer struct {
 
 	Revives string            `json:"revives,omitempty"` // a rule set that was taken back, and of which this has a change
 	Without string            `json:"without,omitempty"` // one whose changes this was published with, and has lost
+	With    string            `json:"with,omitempty"`    // one whose changes this taking back has gained
 	Changes []jsondiff.Change `json:"changes,omitempty"` // on request
 }
 
@@ -259,7 +260,7 @@ const (
 // publication is a rule set's fact, with the document that applies.
 type publication struct {
 	rules.Published
-	without string
+	without, with string
 }
 
 // published is every rule set that this replica holds, and those of them that this build
@@ -277,9 +278,9 @@ func (h *Handler) published(ctx context.Context) (all []publication, sets []*col
 		}
 	}
 	for i, m := range core.Merge(read) {
-		if sets = append(sets, m.RuleSet); m.Without != "" {
+		if sets = append(sets, m.RuleSet); m.RuleSet != read[i].RuleSet {
 			p := &all[places[i]]
-			p.without = m.Without
+			p.without, p.with = m.Without, m.With
 			p.Fact.Document, _ = json.Marshal(m.RuleSet) // it was read from JSON
 		}
 	}
@@ -301,7 +302,7 @@ func (h *Handler) showRuleSets(w http.ResponseWriter, r *http.Request) error {
 	for _, p := range published {
 		shown = append(shown, Answer{
 			ID: p.ID.String(), Ref: core.RuleRef(p.Fact.Name, p.Fact.Version), EffectiveFrom: rest.FormatTime(p.Fact.EffectiveFrom), Contested: p.Contested,
-			Operator: p.Fact.Operator, Approver: p.Fact.Approver, Source: p.Fact.Source, PublishedAt: rest.FormatTime(p.Fact.At), RuleSet: p.Fact.Document, Without: p.without,
+			Operator: p.Fact.Operator, Approver: p.Fact.Approver, Source: p.Fact.Source, PublishedAt: rest.FormatTime(p.Fact.At), RuleSet: p.Fact.Document, Without: p.without, With: p.with,
 		})
 		if r.URL.Query().Get("changes") == "true" {
 			shown[len(shown)-1].Changes = h.RuleSets.Changes(&p.Fact)

@@ -71,7 +71,7 @@ function setsPanel(sets) {
   const standing = (s) => [
     ui.tag({ in_force: "good", scheduled: "warn" }[s.state], callsOff(s) ? ui.t("callsOff") : word("setStates", s.state)), " ",
     s.contested && ui.tag("warn", ui.t("rulesContested")), s.without && ui.notice("warn", "", ui.t("rulesWithout", s.without)),
-    s.revives && ui.notice("bad", "", ui.t("rulesRevive", s.revives)),
+    s.with && ui.notice("warn", "", ui.t("rulesWith", s.with)), s.revives && ui.notice("bad", "", ui.t("rulesRevive", s.revives)),
   ];
   const changed = (s) => [s.rule_set.takes_back && ui.el("strong", {}, ui.t("takesBack", s.rule_set.takes_back)), proposedEffect({ changes: s.changes })];
   const rows = sets.slice().reverse();

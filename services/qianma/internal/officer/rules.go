@@ -37,6 +37,7 @@ type ruleSet struct {
 	Approver      string          `json:"approver"`
 	Contested     bool            `json:"contested"`
 	Without       string          `json:"without"`
+	With          string          `json:"with"`
 	Revives       string          `json:"revives"`
 	RuleSet       json.RawMessage `json:"rule_set"`
 }
@@ -108,7 +109,10 @@ func (c *showRules) Run(ctx context.Context, out *term.Output) error {
 	out.Table([]string{"RULE SET", "STATE", "FROM", "OPERATOR", "APPROVER"}, rows)
 	for _, rs := range all {
 		if rs.Without != "" {
-			out.Printf("%s from %s applies without the changes of %s, which the other carrier took back during a cut\n", rs.Ref, inChina(rs.EffectiveFrom), rs.Without)
+			out.Printf("%s from %s has lost the changes of %s, which the other carrier took back during a cut\n", rs.Ref, inChina(rs.EffectiveFrom), rs.Without)
+		}
+		if rs.With != "" {
+			out.Printf("%s from %s keeps the changes of %s, which the other carrier published during a cut\n", rs.Ref, inChina(rs.EffectiveFrom), rs.With)
 		}
 		if rs.Revives != "" {
 			out.Printf("%s\n", out.Paint(term.Warn, rs.Ref+" from "+inChina(rs.EffectiveFrom)+" has a change of "+rs.Revives+", which was taken back: take it back too, unless that is meant"))
