@@ -139,3 +139,13 @@ func TestCellsThatWereLeftOverUnseenAreATask(t *testing.T) {
 		}
 	}
 }
+
+func TestAGraverExposureWithTheOldEndIsPointedOut(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	end := g.cell("until", 2*wholeDay)
+	g.editionWith("first", p, end+`,"reason":"secondary_contact"`)
+	g.later(wholeDay)
+	for cell, want := range map[string]string{end: "end_kept", g.cell("until", 7*wholeDay): "changed"} {
+		g.says(maker, "/v1/lists/rows/check", rowsJSON("", underG1+cell+`,"reason":"close_contact"`, p), want)
+	}
+}

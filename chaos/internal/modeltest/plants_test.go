@@ -106,7 +106,7 @@ var plants = map[string][]overlay.Edit{
 		first("display/internal/editions/editions.go", "one := inherit(t.Sets, in, *f, h)", "if f.Evidence != h.Fact.Evidence {\ncontinue\n}"),
 	},
 	"an-edition-rests-on-the-one-before": {
-		first("display/internal/lists/rows.go", "switch level, _, stated := b.snap.RuleSet.For(in.Reason); {",
+		first("display/internal/lists/rows.go", "level, term, _ := b.snap.RuleSet.For(in.Reason)",
 			"if known == isHeld {\nout = b.h.RowOf(&displaypb.Proposed{Person: f.Person, List: d.list.ID, At: f.At})\n}"),
 		unless("display/internal/lists/withdraw.go", "if rests"),
 	},
@@ -117,7 +117,7 @@ var plants = map[string][]overlay.Edit{
 		{File: "display/colour/ruleset.go", From: "if best == nil || !slices.ContainsFunc(sets,", To: "if best == nil || PLANTED || !slices.ContainsFunc(sets,"},
 	},
 	"an-approval-is-off-the-record": {
-		first("display/internal/acts/acts.go", "if v.Caller == nil {", "return"),
+		first("display/internal/acts/acts.go", "defer v.Flush()", "return"),
 	},
 	"the-approver-sees-nobody-of-a-list": {
 		first("display/internal/approvals/show.go", "revisions, err := s.cfg.Lists.Revisions(", "return nil"),

@@ -198,11 +198,19 @@ func (m *Model) read(r *row) (continued []*row, closed bool) {
 func (m *Model) follow(r *row) (continued []*row, closed bool) {
 	r.contact = cmp.Or(r.contact, m.contactOf(r))
 	near := where(m.table(r), func(e *row) bool { return e.handed() == r.handed() || m.tableName(e) == m.tableName(r) })
-	if r.Reason == "confirmed" && slices.ContainsFunc(near, func(e *row) bool {
+	before := where(near, func(e *row) bool {
 		dropped := e.list != nil && m.withdrawn(e.list) && !m.knows(e.list.approved) && e.list.withdrawnAt.Before(r.at)
-		return (m.knows(e.sent) || m.decided(e)) && !dropped && e.list != r.list && e.at.Before(r.at) && e.Reason != r.Reason && e.Negatives == r.Negatives
-	}) {
+		return (m.knows(e.sent) || m.decided(e)) && !dropped && e.list != r.list && e.at.Before(r.at) && e.Reason != r.Reason && r.Reason == "confirmed"
+	})
+	if slices.ContainsFunc(before, func(e *row) bool { return e.Negatives == r.Negatives }) {
 		r.Negatives = 0 // they are left over from before the person was a case
+	}
+	if r.Level < Red && slices.ContainsFunc(before, func(e *row) bool { return e.list != nil && e.stated == r.Level }) {
+		rule := m.ruleSets[r.cites].rule(r.Reason)
+		if s := m.ruleSets[r.cites]; s != nil && !m.published(s) {
+			rule = m.rule(r.Reason)
+		}
+		r.Level = max(r.Level, rule.Level) // and so is that
 	}
 	if continued = m.continued(r); len(continued) > 0 {
 		m.inherit(r, continued[0])

@@ -1,7 +1,9 @@
 package editions
 
 import (
+	"cmp"
 	"slices"
+	"time"
 
 	"qianma/cluster/identity"
 	"qianma/display/displaypb"
@@ -31,7 +33,7 @@ func dropLeftOver(t *Table, in *Stated, f *displaypb.Restricted, handed bool) bo
 	for i := range earlier {
 		was := &earlier[i].Fact
 		from = from || in.From && f.From == was.From && f.From < f.At
-		mild = mild || f.Level == was.Level
+		mild = mild || f.Level == was.Level && statesLevel(t, &earlier[i])
 		until = until || in.Until && f.Until == was.Until
 		tests = tests || in.EndsWith && f.Negatives > 0 && f.Negatives == was.Negatives && f.HoursApart == was.HoursApart
 	}
@@ -52,6 +54,22 @@ func dropLeftOver(t *Table, in *Stated, f *displaypb.Restricted, handed bool) bo
 		f.Level = displaypb.Level(level)
 	}
 	return from || until || tests || mild
+}
+
+// statesLevel reports whether a row has a cell for its level, or may have.
+func statesLevel(t *Table, h *rules.Held) bool {
+	if t.Statement == nil || h.List == (displaypb.ID{}) {
+		return h.List != displaypb.ID{}
+	}
+	said, known := SaidOf(t.States[0], h, t.Statement(h))
+	return !known || said.Level
+}
+
+// KeepsEnd reports whether a new exposure states the end of one that runs, before that of its own term. A table may mean that.
+func KeepsEnd(in Stated, r *Reading, live []*rules.Held, term time.Duration) bool {
+	f := r.Fact
+	return in.Until && r.Continued == nil && f.Until < cmp.Or(f.LastContact, f.From)+term.Milliseconds() &&
+		slices.ContainsFunc(live, func(h *rules.Held) bool { return h.Fact.Until == f.Until })
 }
 
 // KeepsLeftOver reports whether a case's row has cells that dropLeftOver would have emptied, had it seen the earlier

@@ -384,7 +384,7 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	if out = b.h.RowOf(row); known == isSettled {
 		out = b.h.RowIn(rules.ListShard, d.file.Origin(continued).Opened) // a duplicate, for which the sender gets a receipt
 	}
-	level, _, _ := b.snap.RuleSet.For(in.Reason)
+	level, term, _ := b.snap.RuleSet.For(in.Reason)
 	switch mild := f.Level < displaypb.Level(level); {
 	case known != saysNew:
 	case unread:
@@ -407,6 +407,8 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		out.Doubt = rest.CodeBeginsAgain
 	case mild:
 		out.Doubt = rest.CodeBelowRules
+	case !twice && !in.Adds && editions.KeepsEnd(said.Stated(), &read, live, term):
+		out.Doubt = rest.CodeEndKept
 	case twice, continued == nil && len(live) > 0 && len(said.Others) > 0:
 		out.Doubt = rest.CodeListedTwice
 	case len(live) > 0 && (in.Adds || continued == nil && table.Leaves(live)):

@@ -40,6 +40,7 @@ const (
 	CodeOutsidePeriod = "outside_period"     // accepted; the row has ended, or has not begun
 	CodeCellUnread    = "cell_unread"        // accepted; an earlier edition's term counts in place of a cell
 	CodeLeftOver      = "terms_left_over"    // accepted; a new case has the days or tests of its earlier reason
+	CodeEndKept       = "end_kept"           // accepted; a new exposure has the end of an earlier one
 	CodeBeginsAgain   = "begins_again"       // accepted; it returns to an earlier reason or names another case, with a new term
 	CodeCaseCorrected = "case_corrected"     // accepted; it names another case, and is taken as the same contact
 	CodeAlreadyEnded  = "already_ended"      // accepted; time or tests have ended it, and it does not begin again
@@ -93,6 +94,7 @@ var table = map[string]words{
 	CodeOutsidePeriod: {"time or tests have ended the row, or it has not begun, so it does not restrict the person now", "if its days are those of a stay, a journey or an earlier code, withdraw the list and send it without from and until (--ignore HEADER)"},
 	CodeCellUnread:    {"a day or condition of the row cannot be read, so that of the earlier edition stays, and may free the person too early", "if it has changed, send the file again with the whole day, such as 2022-03-08; for days as well as tests, write 两次阴性 and the first day of the tests in a column negatives_after"},
 	CodeLeftOver:      {"the person has become a case, and the row still has the colour, beginning, end or tests of their earlier reason; those cells do not count", "if they are meant for the case, impose it as a single restriction"},
+	CodeEndKept:       {"the row tells of a new or graver exposure, and still has the end of the earlier one: it ends then, before the rules would end it", "unless that is meant, correct or empty the cell and send the file again"},
 	CodeBeginsAgain:   {"the person had this reason under this reference before, and another since or for a case that the table no longer names; the row begins a new term, also where they had been freed", "if the edition in between was a mistake, take the person off this list and withdraw that edition; if it is the same case, take them off and write it as before"},
 	CodeCaseCorrected: {"the row names another case than before, and is taken as the same contact: it keeps that term, also one that has ended, and ends with an appeal against that contact", "if it is a further contact, withdraw this list, keep the old row in the table and add one for the new case"},
 	CodeAlreadyEnded:  {"the person's restriction under this reference has ended, and an edition does not begin it again", "to restrict the person anew, state from or a later last contact, or send a list with a reference of its own"},

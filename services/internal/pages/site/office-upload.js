@@ -57,7 +57,7 @@ async function checkRows(entries, head, { list, title }) {
   await sendEntries("/v1/leads/check", sendable(entries, "lead"), (e) => leadOf(e, head, { list, source: head.source })).catch(orTooOld);
   for (const receipt of await sendEntries("/v1/lists/rows/check", sendable(entries, "row"), (e) => Object.assign({}, e.row, { list, title }))) {
     const withCode = (...codes) => (receipt.rows || []).filter((r) => r.status === "accepted" && codes.includes(r.code)).length;
-    const unchanged = withCode("already_restricted", "listed_twice"), changed = withCode("changed", "terms_left_over", "case_corrected", "added"), idle = withCode("already_ended", "outside_period");
+    const unchanged = withCode("already_restricted", "listed_twice"), changed = withCode("changed", "terms_left_over", "end_kept", "case_corrected", "added"), idle = withCode("already_ended", "outside_period");
     addTo(sum, {
       fresh: receipt.accepted - unchanged - changed - idle, known: receipt.duplicate + unchanged, changed, idle,
       doubt: withCode("doubtful"), news: receipt.accepted - withCode("already_ended"),
