@@ -129,6 +129,7 @@ async function undo() {
   if (nav.current === "doses") return undoDose(shift.doses[shift.doses.length - 1]);
   const last = lastScanned();
   if (!last) return;
+  if (mending && mending.p === last) mending = null;
   await changeSwab(tube, last);
   const change = queue.entries.filter((e) => e.before && e.before.person === last).pop();
   tell("ask", () => isOvertaken(change) ? ui.t("overtaken", nameOf(last)) :

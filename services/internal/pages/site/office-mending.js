@@ -61,7 +61,7 @@ function swabsPanel(entries) {
     run: async (v) => {
       await endpointsKnown;
       const { person, at, test } = tests[v.test], rebind = more && { document: documentOf(v.kind, v.number, v.country), sampled_at: at };
-      return writeToBoth("/v1/corrections", { tube: test.tube, person, rebind, reason: v.reason, operator: me.operator }, "nucleic");
+      return writeToBoth("/v1/corrections", Object.assign({ tube: test.tube, rebind, reason: v.reason, operator: me.operator }, partyOf(person)), "nucleic");
     },
   });
   return tests.length > 0 && ui.panel({ id: "swabs", title: ui.t("wrongSwab"), hint: ui.t("swabHint") },

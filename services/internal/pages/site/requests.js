@@ -5,30 +5,29 @@
 const addressed = (p, text) => p === current() ? text : (label(p) || "#" + (people.indexOf(p) + 1)) + spoken(T().colon) + text;
 
 // submitWith sends what request() returns, {path, body}, and says beside the button what came of it.
-// A repeat after a lost answer has the same key, so it counts once. A form that was emptied by
+// A repeat after a lost answer has the same key, so it counts once, unless the form has sent something else since. A form that was emptied by
 // sending it is not sent again, until it is edited or ten minutes have passed.
 function submitWith(button, request) {
   const answer = button.form.querySelector(".answer"), say = (tone, text) => { answer.dataset.tone = tone; answer.textContent = text; };
   const form = button.form, filled = () => JSON.stringify([current().person, request()]);
-  let unanswered = {};
   form.addEventListener("input", () => { form.emptied = null; });
   return async (event) => {
     if (event) event.preventDefault();
     const p = current(), person = p.person, { path, body } = request(), sent = filled();
     if (form.emptied && form.emptied.sent === sent && time.now() - form.emptied.at < 600e3) return say("good", spoken(T().receivedBefore));
-    if (unanswered.sent !== sent) unanswered = { sent, key: newKey() };
+    const unanswered = form.unanswered = form.unanswered && form.unanswered.sent === sent ? form.unanswered : { sent, key: newKey() };
     button.disabled = true;
     say("", "");
     try {
       await ask(path + "?ack=replicated&wait=3s", { person, body: Object.assign({ person }, body), key: unanswered.key, limit: 8000 });
-      unanswered = {};
+      form.unanswered = null;
       if (p === current()) form.reset();
       form.emptied = p === current() && button.type === "submit" && { sent: filled(), at: time.now() };
       say("good", addressed(p, spoken(T().received)));
       refresh();
     } catch (e) {
       const unsure = unanswered.unsure = unanswered.unsure || e.unsure, refused = e.kind === "refused";
-      if (refused && !e.signedOut) unanswered = {};
+      if (refused && !e.signedOut) form.unanswered = null;
       const why = refused ? T().refusals[e.code] || refusal(e) : T()[e.kind + "Appeal"] || T().silentAppeal;
       say(unsure ? "warn" : "bad", addressed(p, signInForm.doubted({ kind: e.kind, unsure }, spoken(why))));
       if (p !== current()) $("fault").textContent = answer.textContent; // its part is closed
