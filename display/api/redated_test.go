@@ -36,3 +36,21 @@ func TestARepeatAtTheOtherCarrierUndoesNoLaterWord(t *testing.T) {
 		})
 	}
 }
+
+func TestARepeatAtTheOtherCarrierReachesNoLaterFact(t *testing.T) {
+	p := somebody(1)
+	for path, c := range map[string]struct{ more, first, again string }{
+		"/v1/appeals":                 {`,"text":"another seat"`, `"accepted":1`, `"duplicate":1`},
+		"/v1/help":                    {`,"need":"food"`, `"accepted":1`, `"duplicate":1`},
+		"/v1/declarations/withdrawal": {"", "declaration_unknown", "declaration_unknown"},
+	} {
+		g, me, body := newGate(t), phoneOf(p), fmt.Sprintf(`{"person":%q%s}`, p, c.more)
+		other := g.otherCarrier()
+		g.restrict(p, "")
+		g.underOneKey(me, path, body, c.first)
+		g.restrict(p, underG1)
+		g.says(me, "/v1/declarations", fmt.Sprintf(`{"person":%q,"contact":true}`, p), `"accepted":1`)
+		exchange(g, other)
+		other.underOneKey(me, path, body, c.again)
+	}
+}

@@ -2956,11 +2956,12 @@ func (m *DeclarationDetailed) read(r reader) bool {
 	return !r.bad
 }
 
-// A request about a person got a time, which its repeats get too. It is stored before the request's facts.
+// A request about a person got a time, by which its repeats are known. It is stored before the request's facts.
 type RequestDated struct {
 	Person  Person
 	Request ID // digest of its idempotency key, its body and its caller
 	At      int64
+	Carrier string // that it came to
 }
 
 // Reset empties the message and keeps its memory.
@@ -2973,13 +2974,16 @@ func (m *RequestDated) Append(dst []byte) []byte {
 	if m.At != 0 {
 		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.At))
 	}
+	if len(m.Carrier) > 0 {
+		dst = protowire.AppendString(append(dst, 0x22), m.Carrier)
+	}
 	return dst
 }
 
 // Decode reads the message, into the memory that m holds. Its byte slices alias p.
 func (m *RequestDated) Decode(p []byte) error {
 	m.Reset()
-	if !m.read(reader{buf: p, end: len(p)}) {
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
 		return ErrMalformed
 	}
 	return nil
@@ -2994,8 +2998,10 @@ func (m *RequestDated) read(r reader) bool {
 			r.fill(m.Request[:])
 		case 3<<3 | varint:
 			m.At = int64(r.v)
+		case 4<<3 | length:
+			m.Carrier = r.string()
 		default:
-			r.skip(0xe)
+			r.skip(0x1e)
 		}
 	}
 	return !r.bad

@@ -12,6 +12,7 @@ import (
 	"qianma/cluster/web"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
+	"qianma/display/internal/citizens"
 	"qianma/display/internal/code"
 	"qianma/display/internal/core"
 	"qianma/display/internal/decisions"
@@ -81,6 +82,12 @@ func (h *Handler) file(req *office.Request, in *appealInput) error {
 	if !core.ByOfficer(req.Visit, person) {
 		in.Division, in.At = "", web.Time{}
 	}
+	if filed, err := filedElsewhere(req, person, rest.TimeOr(in.At, req.At)); err != nil {
+		return err
+	} else if filed {
+		req.Writer.Header().Set("Location", "/v1/appeals?person="+person.String())
+		return req.SubmitOne(office.Held())
+	}
 	all, err := h.draftsOf(req, person, in)
 	if err != nil {
 		return err
@@ -128,6 +135,23 @@ func (h *Handler) file(req *office.Request, in *appealInput) error {
 		req.Writer.Header().Set("Location", place)
 	}
 	return req.WriteOne(receipt)
+}
+
+// filedElsewhere reports whether the other carrier has taken this request. Read anew, it would be against later facts too.
+func filedElsewhere(req *office.Request, person identity.Person, at int64) (filed bool, err error) {
+	attempts, err := citizens.Attempt(req, person, at)
+	if err != nil {
+		return false, err
+	}
+	held, err := req.ViewOf(person)
+	if err != nil {
+		return false, err
+	}
+	rules.EachAppeal(held, displaypb.Person(person), func(a *rules.Appeal) bool {
+		filed = slices.Contains(attempts.Elsewhere, a.Fact.At)
+		return !filed
+	})
+	return filed, nil
 }
 
 // draftsOf is what a request is against; never nothing.

@@ -14,49 +14,73 @@ import (
 )
 
 // Only the carrier that took a request keeps its idempotency key. Where the newest word counts, a repeat at
-// the other would undo what was said since. So the time of such a request is a fact, and its repeats get that.
+// the other would undo what was said since. So the time of such a request is a fact, by which its repeats are known.
 
 // keyLife is how long a key means one request.
 const keyLife = 24 * time.Hour
 
+// maxAttempts is how many are recorded of one request.
+const maxAttempts = 16
+
 var datedKind = kinds.Declare(kinds.Of[*displaypb.RequestDated]{
 	Since: 6, About: kinds.Person, Signers: machine.OnePerson, Retention: machine.Forever,
 	Judge: func(c *kinds.Command, f *displaypb.RequestDated) (machine.Status, string) {
-		if _, held := c.Get(datedKey(f, f.At)); held {
+		if _, held := c.Get(append(datedKey(f, f.At), f.Carrier...)); held {
 			return machine.Duplicate, ""
 		}
 		return machine.Accepted, ""
 	},
-	Fold: func(c kinds.Change, f *displaypb.RequestDated) { c.Tx.Set(datedKey(f, f.At), []byte{1}) },
+	Fold: func(c kinds.Change, f *displaypb.RequestDated) {
+		c.Tx.Set(append(datedKey(f, f.At), f.Carrier...), []byte{1})
+	},
 })
 
-// datedKey is 'D', person, 'r', request, time.
+// datedKey is 'D', person, 'r', request, time. The carrier follows it.
 func datedKey(f *displaypb.RequestDated, at int64) []byte {
 	return binary.BigEndian.AppendUint64(slices.Concat([]byte{'D'}, f.Person[:], []byte{'r'}, f.Request[:]), uint64(at))
 }
 
-// DateOnce is the time that a request about a person got when it first came, at either carrier. A new one gets at.
-func DateOnce(req *office.Request, person identity.Person, at int64) (int64, error) {
-	o := req.Options
+// Attempts are the times that one request has got so far.
+type Attempts struct {
+	First     int64   // at either carrier
+	Elsewhere []int64 // at the other, whose receipts are not here
+}
+
+// Attempt records that a request about a person has come, with the time that it would get as a new one.
+func Attempt(req *office.Request, person identity.Person, at int64) (Attempts, error) {
+	o, all := req.Options, Attempts{First: at}
 	if !o.HasKey || req.Office.Version(req.Office.ShardOf(person)) < versionMarks {
-		return at, nil
+		return all, nil
 	}
 	request := slices.Concat(o.Key[:], o.Body[:])
 	if c := req.Visit.Caller; c != nil {
 		request = append(request, c.Principal...)
 	}
-	f := &displaypb.RequestDated{Person: displaypb.Person(person), Request: displaypb.IDOf(request), At: at}
+	f := &displaypb.RequestDated{Person: displaypb.Person(person), Request: displaypb.IDOf(request), At: at, Carrier: req.Office.Carrier}
 	held, err := req.ViewOf(person)
 	if err != nil {
-		return 0, err
+		return all, err
 	}
-	known, life := false, keyLife.Milliseconds()
-	held.Scan(datedKey(f, max(0, at-life)), datedKey(f, at+life), func(key, _ []byte) bool {
-		known, at = true, int64(binary.BigEndian.Uint64(key[len(key)-8:]))
-		return false
+	from, count := datedKey(f, max(0, at-keyLife.Milliseconds())), 0
+	held.Scan(from, datedKey(f, at+keyLife.Milliseconds()), func(key, _ []byte) bool {
+		then := int64(binary.BigEndian.Uint64(key[len(from)-8:]))
+		if count++; count == 1 {
+			all.First = then
+		}
+		if string(key[len(from):]) != f.Carrier {
+			all.Elsewhere = append(all.Elsewhere, then)
+		}
+		return true
 	})
-	if !known {
+	if count < maxAttempts {
+		f.At = max(at, all.First) // so that the first stays so, whatever this clock says
 		_, err = req.Office.Intake.One(req.Context, web.Options{}, req.Office.RowOf(f).Row)
 	}
-	return at, err
+	return all, err
+}
+
+// DateOnce is the time that a request about a person got when it first came. A new one gets at.
+func DateOnce(req *office.Request, person identity.Person, at int64) (int64, error) {
+	all, err := Attempt(req, person, at)
+	return all.First, err
 }

@@ -99,16 +99,19 @@ func (h *Handler) withdraw(req *office.Request, in *rest.Who) error {
 	if err != nil {
 		return err
 	}
-	first, err := DateOnce(req, person, req.At)
+	attempts, err := Attempt(req, person, req.At)
 	if err != nil {
 		return err
 	}
-	if first != req.At && withdrewAt(req, person, first) {
+	if slices.ContainsFunc(attempts.Elsewhere, func(at int64) bool { return withdrewAt(req, person, at) }) {
 		return req.SubmitOne(office.Held())
 	}
 	f, at, err := newestWithdrawal(req, person)
 	if err != nil {
 		return err
+	}
+	if attempts.First < req.At && at > attempts.First { // it was not meant
+		f.Declaration = displaypb.ID{}
 	}
 	ids := []displaypb.ID{f.Declaration}
 	if f.Declaration != (displaypb.ID{}) {

@@ -11,6 +11,7 @@ import (
 	"qianma/cluster/web"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
+	"qianma/display/internal/citizens"
 	"qianma/display/internal/code"
 	"qianma/display/internal/core"
 	"qianma/display/internal/office"
@@ -58,6 +59,11 @@ func (h handler) ask(req *office.Request, in *input) error {
 	if len(in.Phone) > rest.MaxPhone || in.Phone != "" && rest.Telephone(in.Phone) == "" {
 		return rest.Explain(rest.CodePhone)
 	}
+	if asked, err := askedElsewhere(req, person); err != nil {
+		return err
+	} else if asked {
+		return req.SubmitOne(office.Held())
+	}
 	if !h.restricted(req, person) {
 		return rest.Explain(rest.CodeNotRestricted)
 	}
@@ -72,6 +78,24 @@ func (h handler) ask(req *office.Request, in *input) error {
 	row := h.RowOf(f)
 	row.Location = "/v1/help?person=" + person.String()
 	return req.SubmitOne(row)
+}
+
+// askedElsewhere reports whether the other carrier has taken this request.
+func askedElsewhere(req *office.Request, p identity.Person) (bool, error) {
+	attempts, err := citizens.Attempt(req, p, req.At)
+	if err != nil {
+		return false, err
+	}
+	held, err := req.ViewOf(p)
+	if err != nil {
+		return false, err
+	}
+	for _, x := range since(held, ofPerson(displaypb.Person(p)), req.At-listed) {
+		if slices.Contains(attempts.Elsewhere, x.At) {
+			return true, nil
+		}
+	}
+	return false, nil
 }
 
 // restricted reports whether a person's code is anything but plain green. One that is not known to
