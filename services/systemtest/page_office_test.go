@@ -554,7 +554,7 @@ func (o officePage) mendSwab() {
 	o.findPerson(right.number, `document.querySelector("#shown [data-colour=red]") && $("voidSwab")`)
 	o.decide("#voidSwab", "awaits", "absent")
 	o.approveInCounty("absent", `$("proposedRows").textContent.includes(word("proposedKinds", "voided_swab")) &&
-		["gym-7", ui.t("noNameHeld")].every((text) => $("proposedRows").textContent.includes(text))`)
+		["gym-7", "***`+right.number[14:]+`"].every((text) => $("proposedRows").textContent.includes(text))`)
 	o.findPerson(right.number, `!document.querySelector("#shown [data-colour=red]") && $("shown")`)
 }
 

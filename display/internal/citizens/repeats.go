@@ -19,9 +19,6 @@ import (
 // keyLife is how long a key means one request.
 const keyLife = 24 * time.Hour
 
-// maxAttempts is how many are recorded of one request.
-const maxAttempts = 16
-
 var datedKind = kinds.Declare(kinds.Of[*displaypb.RequestDated]{
 	Since: 6, About: kinds.Person, Signers: machine.OnePerson, Retention: machine.Forever,
 	Judge: func(c *kinds.Command, f *displaypb.RequestDated) (machine.Status, string) {
@@ -40,7 +37,7 @@ func datedKey(f *displaypb.RequestDated, at int64) []byte {
 	return binary.BigEndian.AppendUint64(slices.Concat([]byte{'D'}, f.Person[:], []byte{'r'}, f.Request[:]), uint64(at))
 }
 
-// Attempts are the times that one request has got so far.
+// Attempts are the times that one request has got so far: the first at each carrier.
 type Attempts struct {
 	First     int64   // at either carrier
 	Elsewhere []int64 // at the other, whose receipts are not here
@@ -72,7 +69,7 @@ func Attempt(req *office.Request, person identity.Person, at int64) (Attempts, e
 		}
 		return true
 	})
-	if count < maxAttempts {
+	if count == len(all.Elsewhere) {
 		f.At = max(at, all.First) // so that the first stays so, whatever this clock says
 		_, err = req.Office.Intake.One(req.Context, web.Options{}, req.Office.RowOf(f).Row)
 	}
