@@ -73,6 +73,9 @@ type RuleSet struct {
 	// TakesBackFrom is when that one begins, Unix ms: a contested version has several. It is no part of
 	// the document.
 	TakesBackFrom int64 `json:"-"`
+	// Retracted reports whether a rule set went with that one when this was decided. Without it, that is
+	// the rule set which the named one looks like a copy of.
+	Retracted func(*RuleSet) bool `json:"-"`
 
 	Display map[string]Display `json:"display"` // by level
 	Words   map[Code]Text      `json:"words"`   // sentences by reason; missing ones are the built-in ones
@@ -279,6 +282,10 @@ func began(sets []*RuleSet, rs *RuleSet) bool { return Active(sets, rs.ready.eff
 func upheld(sets []*RuleSet, mistake *RuleSet) (out []*RuleSet) {
 	original := map[*RuleSet]*RuleSet{}
 	drop := func(back *RuleSet) {
+		if back.Retracted != nil {
+			out = slices.DeleteFunc(out, back.Retracted)
+			return
+		}
 		for rs, of := range original {
 			if Retracts(sets, back, rs) {
 				out = slices.DeleteFunc(out, func(o *RuleSet) bool { return original[o] == of })
@@ -346,7 +353,7 @@ func Retraction(sets []*RuleSet, named *RuleSet, now int64) *RuleSet {
 	begins := max(now, named.Begins())
 	out := *before
 	out.Version, out.EffectiveFrom = version+1, time.UnixMilli(begins).UTC()
-	out.TakesBack, out.TakesBackFrom = named.Ref(), named.Begins()
+	out.TakesBack, out.TakesBackFrom, out.Retracted = named.Ref(), named.Begins(), nil
 	out.Shorten = nil // it has done so when it began
 	return &out
 }

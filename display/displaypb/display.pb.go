@@ -1191,11 +1191,12 @@ type RuleSetPublished struct {
 	// its version; 0: not said. From version 6 of the rules.
 	TakesBackFrom int64
 	// Of one that was proposed: a digest of each rule set that its carrier held then. From version 6 of the rules.
-	Knew []ID
+	Knew     []ID
+	Retracts []ID // those of them that it takes back, by name or through a copy
 }
 
 // Reset empties the message and keeps its memory.
-func (m *RuleSetPublished) Reset() { *m = RuleSetPublished{Knew: m.Knew[:0]} }
+func (m *RuleSetPublished) Reset() { *m = RuleSetPublished{Knew: m.Knew[:0], Retracts: m.Retracts[:0]} }
 
 // Append encodes the message behind dst.
 func (m *RuleSetPublished) Append(dst []byte) []byte {
@@ -1231,6 +1232,9 @@ func (m *RuleSetPublished) Append(dst []byte) []byte {
 	}
 	for i := range m.Knew {
 		dst = protowire.AppendBytes(append(dst, 0x5a), m.Knew[i][:])
+	}
+	for i := range m.Retracts {
+		dst = protowire.AppendBytes(append(dst, 0x62), m.Retracts[i][:])
 	}
 	return dst
 }
@@ -1270,8 +1274,11 @@ func (m *RuleSetPublished) read(r reader) bool {
 		case 11<<3 | length:
 			m.Knew = grow(m.Knew)
 			r.fill(m.Knew[len(m.Knew)-1][:])
+		case 12<<3 | length:
+			m.Retracts = grow(m.Retracts)
+			r.fill(m.Retracts[len(m.Retracts)-1][:])
 		default:
-			r.skip(0xffe)
+			r.skip(0x1ffe)
 		}
 	}
 	return !r.bad

@@ -29,6 +29,15 @@ func Knowing(sets []*colour.RuleSet) (knew []displaypb.ID) {
 	return knew
 }
 
+// Retracting marks the rule sets that a new one takes back. It is stored, since a merge changes what a copy looks like.
+func Retracting(sets []*colour.RuleSet, back *colour.RuleSet) []displaypb.ID {
+	if back.TakesBack == "" {
+		return nil
+	}
+	after := append(slices.Clone(sets), back)
+	return Knowing(slices.DeleteFunc(slices.Clone(sets), func(rs *colour.RuleSet) bool { return colour.Mistaken(sets, rs) || !colour.Mistaken(after, rs) }))
+}
+
 // mark tells rule sets apart by what no merge changes.
 func mark(rs *colour.RuleSet) displaypb.ID {
 	return displaypb.IDOf(fmt.Appendln(nil, rs.Ref(), rs.Begins(), rs.TakesBack))
@@ -76,7 +85,7 @@ func Merge(all []Publication) []Merged {
 			continue
 		}
 		for j, p := range all[:i] {
-			if p.TakesBack != "" || !p.concurrent(back) || colour.Active(sets[:i], p.Begins()) != p.RuleSet || colour.TakenBack(sets, p.RuleSet) {
+			if p.TakesBack != "" || !p.concurrent(back) || colour.Active(sets[:i], p.Begins()) != p.RuleSet || colour.Mistaken(sets, p.RuleSet) {
 				continue
 			}
 			if own := p.ownChanges(sets, out); len(own) > 0 {
@@ -127,7 +136,8 @@ func withValues(rs, other *colour.RuleSet, changes []jsondiff.Change) *colour.Ru
 	source, _ := json.Marshal(other)
 	for _, changes := range [][]jsondiff.Change{changes, departures(other, *rs)} {
 		merged, _ := jsondiff.Restore(document, source, changes)
-		if out, err := RuleSetOf(&displaypb.RuleSetPublished{Document: merged, TakesBackFrom: rs.TakesBackFrom}); err == nil {
+		if out, err := colour.ParseRuleSet(merged); err == nil {
+			out.TakesBackFrom, out.Retracted = rs.TakesBackFrom, rs.Retracted
 			return out
 		}
 	}

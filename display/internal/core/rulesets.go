@@ -204,6 +204,9 @@ func RuleSetOf(f *displaypb.RuleSetPublished) (*colour.RuleSet, error) {
 	rs, err := colour.ParseRuleSet(f.Document)
 	if err == nil {
 		rs.TakesBackFrom = f.TakesBackFrom
+		if marks := f.Retracts; len(marks) > 0 {
+			rs.Retracted = func(o *colour.RuleSet) bool { return slices.Contains(marks, mark(o)) }
+		}
 	}
 	return rs, err
 }

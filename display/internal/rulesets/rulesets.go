@@ -117,7 +117,7 @@ func (h *Handler) rowOf(req *office.Request, known []*colour.RuleSet, rs *colour
 	}
 	if h.Version(rules.RuleSetShard) >= versionApprovedAt {
 		if f.TakesBackFrom = rs.TakesBackFrom; h.Awaits(f) {
-			f.ApprovedAt, f.Knew = req.At, core.Knowing(known)
+			f.ApprovedAt, f.Knew, f.Retracts = req.At, core.Knowing(known), core.Retracting(known, rs)
 		}
 	}
 	return h.RowIn(rules.RuleSetShard, f)

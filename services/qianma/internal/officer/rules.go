@@ -112,7 +112,7 @@ func (c *showRules) Run(ctx context.Context, out *term.Output) error {
 			out.Printf("%s from %s has lost the changes of %s, which the other carrier took back during a cut\n", rs.Ref, inChina(rs.EffectiveFrom), rs.Without)
 		}
 		if rs.With != "" {
-			out.Printf("%s from %s keeps the changes of %s, which the other carrier published during a cut\n", rs.Ref, inChina(rs.EffectiveFrom), rs.With)
+			out.Printf("%s from %s keeps the changes of the other carrier's %s, published during a cut\n", rs.Ref, inChina(rs.EffectiveFrom), rs.With)
 		}
 		if rs.Revives != "" {
 			out.Printf("%s\n", out.Paint(term.Warn, rs.Ref+" from "+inChina(rs.EffectiveFrom)+" has a change of "+rs.Revives+", which was taken back: take it back too, unless that is meant"))
