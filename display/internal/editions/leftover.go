@@ -25,7 +25,11 @@ func dropLeftOver(t *Table, in *Stated, f *displaypb.Restricted, handed bool) bo
 	if !t.Strict || !becomesCase(f.Cause, displaypb.CloseContact) {
 		return false
 	}
-	earlier := slices.DeleteFunc(references.Rows(t.States), func(h rules.Held) bool {
+	earlier := references.Rows(t.States)
+	for _, s := range t.States {
+		earlier = append(earlier, s.TakenOff...)
+	}
+	earlier = slices.DeleteFunc(earlier, func(h rules.Held) bool {
 		return h.List == t.list && t.list != displaypb.ID{} || h.Fact.At >= f.At || !becomesCase(f.Cause, h.Fact.Cause) || !t.hasBoth(&h.Fact, f, handed) ||
 			t.dropped != nil && h.List != displaypb.ID{} && t.dropped(h.List, f.At)
 	})
