@@ -15,7 +15,7 @@ var ruleStories = flag.Uint64("rule-stories", 30, "how many stories of rules acr
 // Goal: after a cut no change is in force that either carrier took back, and no shortening is lost that neither did.
 // Method: carriers a and b publish one change at a time (O, V, F, S), take back from the top (T) and meet (x).
 func TestRulesAgreeWithWhatEachCarrierDecided(t *testing.T) {
-	stories := []string{"aS aV x bO aT aT", "aF x bO bV bT bT aT", "aS aF x bV bT aT bT", "aO x bS aV aT aT"}
+	stories := []string{"aS aV x bO aT aT", "aF x bO bV bT bT aT", "aS aF x bV bT aT bT", "aO x bS aV aT aT", "aV x bO aT x bT aF", "aV x bO aT x aF bT"}
 	for seed := range *ruleStories {
 		r := rand.New(rand.NewPCG(seed, 1))
 		changes, story := r.Perm(4), ""
@@ -50,6 +50,7 @@ func playRules(t *testing.T, story string) {
 	for step := range strings.FieldsSeq(story) {
 		if g.later(20 * time.Minute); step == "x" {
 			exchange(g, sides['b'])
+			stacks['a'] += strings.Trim(stacks['b'], gone+stacks['a'])
 			stacks['b'] = stacks['a']
 			continue
 		}
@@ -98,4 +99,19 @@ func (g *gate) draftOfRules() (ref, request string) {
 		}
 	}
 	return ref, request
+}
+
+func TestRulesWithOneStartStayTakenBack(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	start := g.clock.Now()
+	g.publishes(t, 1, start, orangeContacts...)
+	g.later(time.Hour)
+	g.publishes(t, 2, start, twoDaysValid...)
+	for _, ref := range []string{"guizhou@2", "guizhou@3"} {
+		g.later(time.Hour)
+		g.approveRules(g.proposeTakingBack(ref))
+	}
+	g.answers(rulesMaker, takeBackPath, `{"rule_set":"guizhou@4"}`, "no earlier rules")
+	g.imposes("list", "", p)
+	g.colours("red", p)
 }

@@ -40,7 +40,7 @@ func Retracting(sets []*colour.RuleSet, back *colour.RuleSet) []displaypb.ID {
 
 // mark tells rule sets apart by what no merge changes.
 func mark(rs *colour.RuleSet) displaypb.ID {
-	return displaypb.IDOf(fmt.Appendln(nil, rs.Ref(), rs.Begins(), rs.TakesBack))
+	return displaypb.IDOf(fmt.Appendln(nil, rs.Ref(), rs.EffectiveFrom.UnixMilli(), rs.TakesBack))
 }
 
 func (p Publication) knew(rs *colour.RuleSet) bool { return slices.Contains(p.Knew, mark(rs)) }
@@ -69,23 +69,19 @@ func Merge(all []Publication) []Merged {
 	for i, p := range all {
 		sets[i], out[i].RuleSet = p.RuleSet, p.RuleSet
 	}
-	for _, back := range all {
-		for i, p := range all {
-			if back.TakesBack == "" || !p.concurrent(back) {
-				continue
-			}
-			inherited := slices.DeleteFunc(carried(sets, p.RuleSet, back.RuleSet), func(c jsondiff.Change) bool { return !p.inherits(sets, back.RuleSet, c) })
-			if len(inherited) > 0 {
-				out[i] = Merged{RuleSet: withValues(out[i].RuleSet, soundOf(sets, back.RuleSet), inherited), Without: back.TakesBack}
-			}
-		}
-	}
+	dropMistakes(all, out)
 	for i, back := range all {
 		if back.TakesBack == "" || back.Begins() == back.TakesBackFrom { // a call-off never begins
 			continue
 		}
+		var then []*colour.RuleSet // what was decided about the merged copy leaves it as it was seen
+		for _, p := range all {
+			if !p.knew(back.RuleSet) {
+				then = append(then, p.RuleSet)
+			}
+		}
 		for j, p := range all[:i] {
-			if p.TakesBack != "" || !p.concurrent(back) || colour.Active(sets[:i], p.Begins()) != p.RuleSet || colour.Mistaken(sets, p.RuleSet) {
+			if p.TakesBack != "" || !p.concurrent(back) || colour.Active(sets[:i], p.Begins()) != p.RuleSet || colour.Mistaken(then, p.RuleSet) {
 				continue
 			}
 			if own := p.ownChanges(sets, out); len(own) > 0 {
@@ -93,7 +89,27 @@ func Merge(all []Publication) []Merged {
 			}
 		}
 	}
+	dropMistakes(all, out) // what a copy has gained may be the mistake of a later cut
 	return out
+}
+
+// dropMistakes takes from each merged rule set what it has inherited of a mistake whose taking back it missed.
+func dropMistakes(all []Publication, out []Merged) {
+	sets, all := make([]*colour.RuleSet, len(all)), slices.Clone(all)
+	for i, m := range out {
+		sets[i], all[i].RuleSet = m.RuleSet, m.RuleSet
+	}
+	for _, back := range all {
+		for i, p := range all {
+			if back.TakesBack == "" || !p.concurrent(back) {
+				continue
+			}
+			inherited := slices.DeleteFunc(carried(sets, p.RuleSet, back.RuleSet), func(c jsondiff.Change) bool { return !p.inherits(sets, back.RuleSet, c) })
+			if len(inherited) > 0 {
+				out[i].RuleSet, out[i].Without = withValues(out[i].RuleSet, soundOf(sets, back.RuleSet), inherited), back.TakesBack
+			}
+		}
+	}
 }
 
 // ownChanges are those that a rule set's approver was shown, but for its shortening, which is an act of its own day.

@@ -95,11 +95,12 @@ func (h *Handler) publishSet(req *office.Request, document jsontext.Value, takes
 		return problem.New(rules.CodeDocument, "the rule set begins at the same moment as "+old.Ref()+", and would undo what that shortens or takes back",
 			"give it a later effective_from; if "+old.Ref()+" is a mistake, take it back first")
 	}
-	_, published, _, err := h.published(req.Context)
-	if err != nil {
+	all, published, _, err := h.published(req.Context)
+	spread := slices.Clone(published)
+	if err = cmp.Or(err, spreadStarts(all, spread)); err != nil {
 		return err
 	}
-	rows := []office.Row{h.rowOf(req, published, rs, document, by)}
+	rows := []office.Row{h.rowOf(req, spread, rs, document, by)}
 	if rs.TakesBack == "" || !rows[0].Awaits() {
 		return req.SubmitOne(rows[0])
 	}
@@ -221,9 +222,12 @@ func spreadStarts(all []publication, sets []*colour.RuleSet) error {
 		if err != nil {
 			return err
 		}
-		if sets[slices.Index(published, held)], err = core.RuleSetOf(&displaypb.RuleSetPublished{Document: document, TakesBackFrom: held.TakesBackFrom}); err != nil {
+		rs, err := colour.ParseRuleSet(document)
+		if err != nil {
 			return err
 		}
+		rs.EffectiveFrom, rs.TakesBackFrom, rs.Retracted = held.EffectiveFrom, held.TakesBackFrom, held.Retracted // only Begins has moved
+		sets[slices.Index(published, held)] = rs
 	}
 	return nil
 }
