@@ -149,3 +149,15 @@ func TestAGraverExposureWithTheOldEndIsPointedOut(t *testing.T) {
 		g.says(maker, "/v1/lists/rows/check", rowsJSON("", underG1+cell+`,"reason":"close_contact"`, p), want)
 	}
 }
+
+func TestARowThatWasTakenOffLeavesCellsOverOnItsList(t *testing.T) {
+	const tests = `,"ends_with":{"negatives":1}`
+	g, p := newGate(t), somebody(1)
+	list := g.sent("contacts", tests, p)
+	g.takesFirstOff(list)
+	g.later(time.Hour)
+	g.says(maker, rowsPath, rowsJSON(list, tests+`,"reason":"confirmed","adds":true`, p), "terms_left_over")
+	g.approveAsShown(list)
+	g.hasOneNegative(p)
+	g.colours("red", p)
+}

@@ -25,12 +25,12 @@ func dropLeftOver(t *Table, in *Stated, f *displaypb.Restricted, handed bool) bo
 	if !t.Strict || !becomesCase(f.Cause, displaypb.CloseContact) {
 		return false
 	}
-	earlier := references.Rows(t.States)
+	earlier := slices.DeleteFunc(references.Rows(t.States), func(h rules.Held) bool { return h.List == t.list && t.list != displaypb.ID{} })
 	for _, s := range t.States {
 		earlier = append(earlier, s.TakenOff...)
 	}
 	earlier = slices.DeleteFunc(earlier, func(h rules.Held) bool {
-		return h.List == t.list && t.list != displaypb.ID{} || h.Fact.At >= f.At || !becomesCase(f.Cause, h.Fact.Cause) || !t.hasBoth(&h.Fact, f, handed) ||
+		return h.Fact.At >= f.At || !becomesCase(f.Cause, h.Fact.Cause) || !t.hasBoth(&h.Fact, f, handed) ||
 			t.dropped != nil && h.List != displaypb.ID{} && t.dropped(h.List, f.At)
 	})
 	var from, until, tests, mild bool
@@ -77,13 +77,13 @@ func KeepsEnd(in Stated, r *Reading, live []*rules.Held, term time.Duration) boo
 }
 
 // KeepsLeftOver reports whether a case's row has cells that dropLeftOver would have emptied, had it seen the earlier
-// row: that was behind a cut, or under a document that is joined since.
+// row: that was on its own list, behind a cut, or under a document that is joined since.
 func KeepsLeftOver(c *core.Core, s *rules.State, h *rules.Held) bool {
 	if h.List == (displaypb.ID{}) || !becomesCase(h.Fact.Cause, displaypb.CloseContact) {
 		return false
 	}
 	joined, _ := c.JoinedStates(identity.Person(h.Fact.Person), s) // the next survey reads them again
-	t := &Table{Sets: c.RuleSets, States: append(joined, s), Strict: true, Handed: c.Lists.IsHanded, dropped: c.Lists.Dropped, list: h.List}
+	t := &Table{Sets: c.RuleSets, States: append(joined, s), Strict: true, Handed: c.Lists.IsHanded, dropped: c.Lists.Dropped}
 	f := h.Fact
 	return dropLeftOver(t, &Stated{From: true, Until: true, EndsWith: true}, &f, false)
 }
