@@ -46,6 +46,7 @@ func TestARepeatAtTheOtherCarrierReachesNoLaterFact(t *testing.T) {
 	} {
 		g, me, body := newGate(t), phoneOf(p), fmt.Sprintf(`{"person":%q%s}`, p, c.more)
 		other := g.otherCarrier()
+		g.underOneKey(me, path, body, `"code":`) // too early
 		g.restrict(p, "")
 		g.underOneKey(me, path, body, c.first)
 		g.restrict(p, underG1)

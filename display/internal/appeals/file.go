@@ -138,20 +138,15 @@ func (h *Handler) file(req *office.Request, in *appealInput) error {
 }
 
 // filedElsewhere reports whether the other carrier has taken this request. Read anew, it would be against later facts too.
-func filedElsewhere(req *office.Request, person identity.Person, at int64) (filed bool, err error) {
-	attempts, err := citizens.Attempt(req, person, at)
-	if err != nil {
-		return false, err
-	}
-	held, err := req.ViewOf(person)
-	if err != nil {
-		return false, err
-	}
-	rules.EachAppeal(held, displaypb.Person(person), func(a *rules.Appeal) bool {
-		filed = slices.Contains(attempts.Elsewhere, a.Fact.At)
-		return !filed
+func filedElsewhere(req *office.Request, person identity.Person, at int64) (bool, error) {
+	attempts, err := citizens.Attempt(req, person, at, func(held machine.Reader, at int64) (filed bool) {
+		rules.EachAppeal(held, displaypb.Person(person), func(a *rules.Appeal) bool {
+			filed = a.Fact.At == at
+			return !filed
+		})
+		return filed
 	})
-	return filed, nil
+	return attempts.Elsewhere, err
 }
 
 // draftsOf is what a request is against; never nothing.

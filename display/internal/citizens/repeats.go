@@ -19,6 +19,9 @@ import (
 // keyLife is how long a key means one request.
 const keyLife = 24 * time.Hour
 
+// maxAttempts is how many a carrier records of one request.
+const maxAttempts = 16
+
 var datedKind = kinds.Declare(kinds.Of[*displaypb.RequestDated]{
 	Since: 6, About: kinds.Person, Signers: machine.OnePerson, Retention: machine.Forever,
 	Judge: func(c *kinds.Command, f *displaypb.RequestDated) (machine.Status, string) {
@@ -37,14 +40,15 @@ func datedKey(f *displaypb.RequestDated, at int64) []byte {
 	return binary.BigEndian.AppendUint64(slices.Concat([]byte{'D'}, f.Person[:], []byte{'r'}, f.Request[:]), uint64(at))
 }
 
-// Attempts are the times that one request has got so far: the first at each carrier.
+// Attempts are what has become of one request so far.
 type Attempts struct {
-	First     int64   // at either carrier
-	Elsewhere []int64 // at the other, whose receipts are not here
+	First     int64 // its time, at either carrier
+	Elsewhere bool  // it was taken at the other, whose receipts are not here
 }
 
 // Attempt records that a request about a person has come, with the time that it would get as a new one.
-func Attempt(req *office.Request, person identity.Person, at int64) (Attempts, error) {
+// taken says whether the attempt of a time has left its fact.
+func Attempt(req *office.Request, person identity.Person, at int64, taken func(held machine.Reader, at int64) bool) (Attempts, error) {
 	o, all := req.Options, Attempts{First: at}
 	if !o.HasKey || req.Office.Version(req.Office.ShardOf(person)) < versionMarks {
 		return all, nil
@@ -58,18 +62,22 @@ func Attempt(req *office.Request, person identity.Person, at int64) (Attempts, e
 	if err != nil {
 		return all, err
 	}
-	from, count := datedKey(f, max(0, at-keyLife.Milliseconds())), 0
+	var here, there []int64
+	from := datedKey(f, max(0, at-keyLife.Milliseconds()))
 	held.Scan(from, datedKey(f, at+keyLife.Milliseconds()), func(key, _ []byte) bool {
 		then := int64(binary.BigEndian.Uint64(key[len(from)-8:]))
-		if count++; count == 1 {
+		if len(here)+len(there) == 0 {
 			all.First = then
 		}
 		if string(key[len(from):]) != f.Carrier {
-			all.Elsewhere = append(all.Elsewhere, then)
+			there = append(there, then)
+		} else {
+			here = append(here, then)
 		}
 		return true
 	})
-	if count == len(all.Elsewhere) {
+	wasTaken := func(at int64) bool { return taken(held, at) }
+	if all.Elsewhere = slices.ContainsFunc(there, wasTaken); !all.Elsewhere && len(here) < maxAttempts && !slices.ContainsFunc(here, wasTaken) {
 		f.At = max(at, all.First) // so that the first stays so, whatever this clock says
 		_, err = req.Office.Intake.One(req.Context, web.Options{}, req.Office.RowOf(f).Row)
 	}
@@ -78,6 +86,6 @@ func Attempt(req *office.Request, person identity.Person, at int64) (Attempts, e
 
 // DateOnce is the time that a request about a person got when it first came. A new one gets at.
 func DateOnce(req *office.Request, person identity.Person, at int64) (int64, error) {
-	all, err := Attempt(req, person, at)
+	all, err := Attempt(req, person, at, func(machine.Reader, int64) bool { return true })
 	return all.First, err
 }

@@ -99,11 +99,11 @@ func (h *Handler) withdraw(req *office.Request, in *rest.Who) error {
 	if err != nil {
 		return err
 	}
-	attempts, err := Attempt(req, person, req.At)
+	attempts, err := Attempt(req, person, req.At, func(_ machine.Reader, at int64) bool { return withdrewAt(req, person, at) })
 	if err != nil {
 		return err
 	}
-	if slices.ContainsFunc(attempts.Elsewhere, func(at int64) bool { return withdrewAt(req, person, at) }) {
+	if attempts.Elsewhere {
 		return req.SubmitOne(office.Held())
 	}
 	f, at, err := newestWithdrawal(req, person)

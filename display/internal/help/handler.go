@@ -82,20 +82,13 @@ func (h handler) ask(req *office.Request, in *input) error {
 
 // askedElsewhere reports whether the other carrier has taken this request.
 func askedElsewhere(req *office.Request, p identity.Person) (bool, error) {
-	attempts, err := citizens.Attempt(req, p, req.At)
-	if err != nil {
-		return false, err
-	}
-	held, err := req.ViewOf(p)
-	if err != nil {
-		return false, err
-	}
-	for _, x := range since(held, ofPerson(displaypb.Person(p)), req.At-listed) {
-		if slices.Contains(attempts.Elsewhere, x.At) {
-			return true, nil
+	attempts, err := citizens.Attempt(req, p, req.At, func(held machine.Reader, at int64) (asked bool) {
+		for _, x := range since(held, ofPerson(displaypb.Person(p)), at-1) {
+			asked = asked || x.At == at
 		}
-	}
-	return false, nil
+		return asked
+	})
+	return attempts.Elsewhere, err
 }
 
 // restricted reports whether a person's code is anything but plain green. One that is not known to
