@@ -12,17 +12,18 @@ import (
 
 var ruleStories = flag.Uint64("rule-stories", 30, "how many stories of rules across a cut")
 
-// Goal: after a cut no change is in force that either carrier took back, and no shortening is lost that neither did.
+// Goal: after a cut no change is in force that either carrier took back, and none is lost that neither did.
 // Method: carriers a and b publish one change at a time (O, V, F, S), take back from the top (T) and meet (x).
 func TestRulesAgreeWithWhatEachCarrierDecided(t *testing.T) {
-	stories := []string{"aS aV x bO aT aT", "aF x bO bV bT bT aT", "aS aF x bV bT aT bT", "aO x bS aV aT aT", "aV x bO aT x bT aF", "aV x bO aT x aF bT"}
+	stories := []string{"aS aV x bO aT aT", "aF x bO bV bT bT aT", "aS aF x bV bT aT bT", "aO x bS aV aT aT", "aV x bO aT x bT aF", "aV x bO aT x aF bT",
+		"aO bV", "aO bV aF", "aO bV aF aT x aT aT", "aO bV x aF bT", "aO bV aF x aT"}
 	for seed := range *ruleStories {
 		r := rand.New(rand.NewPCG(seed, 1))
 		changes, story := r.Perm(4), ""
 		for step := -r.IntN(3); step < 7; step++ {
 			side := "ab"[r.IntN(2)*min(1, max(0, step))]
 			switch {
-			case step == 0:
+			case step == 0 || step > 2 && r.IntN(5) == 0:
 				story += "x "
 			case step < 0 || len(changes) > 0 && r.IntN(5) < 2:
 				story, changes = story+fmt.Sprintf("%c%c ", side, "OVFS"[changes[0]]), changes[1:]
@@ -40,6 +41,7 @@ func TestRulesAgreeWithWhatEachCarrierDecided(t *testing.T) {
 func playRules(t *testing.T, story string) {
 	g, contact := newGate(t), somebody(1)
 	sides, stacks, gone := map[byte]*gate{'a': g, 'b': g.otherCarrier()}, map[byte]string{}, ""
+	standing := ""
 	g.restrict(contact, "")
 	changes := map[byte][2]string{
 		'O': {`"close_contact":{"hours":504,"level":"red"`, `"close_contact":{"hours":504,"level":"orange"`},
@@ -50,8 +52,7 @@ func playRules(t *testing.T, story string) {
 	for step := range strings.FieldsSeq(story) {
 		if g.later(20 * time.Minute); step == "x" {
 			exchange(g, sides['b'])
-			stacks['a'] += strings.Trim(stacks['b'], gone+stacks['a'])
-			stacks['b'] = stacks['a']
+			stacks['a'], stacks['b'] = standing, standing
 			continue
 		}
 		side, stack := sides[step[0]], stacks[step[0]]
@@ -61,10 +62,10 @@ func playRules(t *testing.T, story string) {
 				t.Fatalf("the rules have no %s", change[0])
 			}
 			side.approveRules(side.proposeAs(rulesMaker, "/v1/rule-sets", strings.Replace(draft, change[0], change[1], 1)))
-			stacks[step[0]] += step[1:]
+			stacks[step[0]], standing = stack+step[1:], standing+step[1:]
 		} else if top := len(stack) - 1; top >= 0 {
 			side.approveRules(side.proposeTakingBack(ref))
-			stacks[step[0]], gone = stack[:top], gone+stack[top:]
+			stacks[step[0]], gone, standing = stack[:top], gone+stack[top:], strings.ReplaceAll(standing, stack[top:], "")
 		}
 	}
 	exchange(g, sides['b'])
@@ -73,6 +74,11 @@ func playRules(t *testing.T, story string) {
 	for _, change := range []byte(gone) {
 		if strings.Contains(rules, changes[change][1]) {
 			t.Errorf("%c has returned", change)
+		}
+	}
+	for _, change := range []byte(standing) {
+		if change != 'S' && !strings.Contains(rules, changes[change][1]) {
+			t.Errorf("%c is lost", change)
 		}
 	}
 	shortened := strings.Contains(story, "S") && !strings.Contains(gone, "S")
@@ -114,4 +120,33 @@ func TestRulesWithOneStartStayTakenBack(t *testing.T) {
 	g.answers(rulesMaker, takeBackPath, `{"rule_set":"guizhou@4"}`, "no earlier rules")
 	g.imposes("list", "", p)
 	g.colours("red", p)
+}
+
+// Goal: two rule sets for one midnight both count, although only one of them begins.
+func TestRulesWithOneStartAreMerged(t *testing.T) {
+	for _, versions := range [][2]int{{1, 1}, {1, 2}, {2, 1}} {
+		g, before, after := newGate(t), somebody(1), somebody(2)
+		other, start := g.otherCarrier(), g.clock.Now().Add(time.Hour)
+		g.restrict(before, "")
+		g.publishes(t, versions[0], start, contactsAreFree...)
+		other.publishes(t, versions[1], start, orangeContacts...)
+		exchange(g, other)
+		g.later(2 * time.Hour)
+		g.imposes("list", "", after)
+		g.colours("green", before)
+		g.colours("orange", after)
+	}
+}
+
+// Goal: without a cut nothing is merged, since the approver would sign something else than what applies.
+func TestRulesThatWaitedSideBySideAreNotMerged(t *testing.T) {
+	for i := range 2 {
+		g := newGate(t)
+		var ids []string
+		for n, change := range [][]string{orangeContacts, twoDaysValid} {
+			ids = append(ids, g.proposeAs(rulesMaker, "/v1/rule-sets", rulesDraft(t, n+1, g.clock.Now().Add(time.Duration(n+1)*time.Hour), change...)))
+		}
+		g.approveRules(ids[i])
+		g.answers(rulesApprover, "/v1/approvals", fmt.Sprintf(`{"proposal":%q}`, ids[1-i]), "proposal_outdated")
+	}
 }

@@ -3393,7 +3393,7 @@ components:
               published_at: {type: string, format: date-time}
               revives: {type: string, example: guizhou@1, description: "of one in force or scheduled, a rule set that the other carrier took back behind a cut, and of which this has a change"}
               without: {type: string, example: guizhou@1, description: "a rule set that the other carrier took back behind a cut; this one was published with its changes, and applies and is shown without them"}
-              with: {type: string, example: guizhou@2, description: "of a taking back, a rule set that the other carrier had published behind a cut, and whose changes it keeps"}
+              with: {type: string, example: guizhou@2, description: "a rule set that the other carrier had published during a cut, and whose changes it keeps"}
               changes: {type: array, items: {type: object}, description: "with changes=true, as in a proposal"}
               rule_set: {$ref: "#/components/schemas/RuleSet"}
     Receipt:

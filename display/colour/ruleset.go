@@ -240,7 +240,7 @@ func Retracts(sets []*RuleSet, back, rs *RuleSet) bool {
 // for the very same moment.
 func callsOff(sets []*RuleSet, rs, planned *RuleSet) bool {
 	return rs.TakesBack != "" && rs.ready.effectiveFrom == planned.ready.effectiveFrom && Retracts(sets, rs, planned) && order(planned, rs) < 0 &&
-		slices.ContainsFunc(sets, func(o *RuleSet) bool { return order(o, planned) < 0 && o.ready.rules == rs.ready.rules })
+		(rs.TakesBackFrom == rs.Begins() || slices.ContainsFunc(sets, func(o *RuleSet) bool { return order(o, planned) < 0 && o.ready.rules == rs.ready.rules }))
 }
 
 // Shortening are the rule sets that shorten what was in force when they began. One that

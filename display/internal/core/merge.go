@@ -4,15 +4,17 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"math"
 	"slices"
+	"strings"
 
 	"qianma/cluster/jsondiff"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 )
 
-// A rule set is a whole document, and its approver signs its difference from the rules before it. Behind a cut those
-// may be a mistake that the other carrier takes back. The difference then applies to the restored rules: a three-way
+// A rule set is a whole document, and its approver signs its difference from the rules before it. During a cut the
+// other carrier may change those or take them back. The difference then applies to what that leaves: a three-way
 // merge, which each display works out from the same facts.
 
 // Publication is a rule set with those that its carrier held when it was proposed; none: that was not recorded.
@@ -63,34 +65,74 @@ type Merged struct {
 }
 
 // Merge reads each publication without the changes that it has from mistakes whose taking back it met across a cut, and
-// each taking back with the changes that the other carrier had made before it. They come by their starts, the built-in one first.
+// with the changes that the other carrier had made before it. They come by their starts, the built-in one first.
 func Merge(all []Publication) []Merged {
 	sets, out := make([]*colour.RuleSet, len(all)), make([]Merged, len(all))
 	for i, p := range all {
 		sets[i], out[i].RuleSet = p.RuleSet, p.RuleSet
 	}
 	dropMistakes(all, out)
-	for i, back := range all {
-		if back.TakesBack == "" || back.Begins() == back.TakesBackFrom { // a call-off never begins
-			continue
-		}
-		var then []*colour.RuleSet // what was decided about the merged copy leaves it as it was seen
-		for _, p := range all {
-			if !p.knew(back.RuleSet) {
-				then = append(then, p.RuleSet)
-			}
-		}
-		for j, p := range all[:i] {
-			if p.TakesBack != "" || !p.concurrent(back) || colour.Active(sets[:i], p.Begins()) != p.RuleSet || colour.Mistaken(then, p.RuleSet) {
-				continue
-			}
-			if own := p.ownChanges(sets, out); len(own) > 0 {
-				out[i].RuleSet, out[i].With = withValues(out[i].RuleSet, out[j].RuleSet, own), p.Ref()
-			}
-		}
+	for i := range all {
+		out[i] = withConcurrent(all, sets, out, i)
 	}
 	dropMistakes(all, out) // what a copy has gained may be the mistake of a later cut
 	return out
+}
+
+// withConcurrent gives a publication the changes of the earlier ones that it met across a cut, but for the values that it changes itself.
+func withConcurrent(all []Publication, sets []*colour.RuleSet, merged []Merged, i int) Merged {
+	p, out := all[i], merged[i]
+	if !slices.ContainsFunc(all, p.concurrent) || p.Begins() == p.TakesBackFrom { // a call-off never begins
+		return out
+	}
+	var then []*colour.RuleSet // what was decided about the merged rules leaves them as they were seen
+	for _, o := range all {
+		if o.RuleSet != p.RuleSet && !o.knew(p.RuleSet) {
+			then = append(then, o.RuleSet)
+		}
+	}
+	var own []jsondiff.Change
+	if p.TakesBack == "" {
+		own = p.ownChanges(sets, merged)
+	}
+	for j, o := range all {
+		if o.TakesBack != "" || !o.concurrent(p) || colour.Active(then, o.Begins()) != o.RuleSet || colour.Mistaken(then, o.RuleSet) ||
+			colour.Active([]*colour.RuleSet{sets[min(i, j)], sets[max(i, j)]}, math.MaxInt64) != p.RuleSet {
+			continue
+		}
+		gained := slices.DeleteFunc(o.ownChanges(sets, merged), func(c jsondiff.Change) bool {
+			// A shortening is an act of its own day, unless the later rules keep it from beginning.
+			return strings.HasPrefix(c.Path, "shorten.") && o.Begins() < p.Begins() || hasPath(own, c)
+		})
+		if rs := withValues(out.RuleSet, merged[j].RuleSet, gained); rs != nil && len(differences(rs, out.RuleSet)) > 0 {
+			out.RuleSet, out.With = rs, o.Ref()
+		}
+	}
+	return out
+}
+
+func hasPath(changes []jsondiff.Change, c jsondiff.Change) bool {
+	return slices.ContainsFunc(changes, func(o jsondiff.Change) bool { return o.Path == c.Path })
+}
+
+// Crossed names a rule set that was published after another was proposed, and would be merged with it; "": there is none.
+// The approver would be shown something else than what applies.
+func (s *RuleSets) Crossed(p Publication) string {
+	read := s.last.Load()
+	if slices.ContainsFunc(read.sets, func(o *colour.RuleSet) bool { return same(o, p.RuleSet) }) {
+		return ""
+	}
+	all := append(slices.Clone(read.published), p)
+	slices.SortStableFunc(all, func(a, b Publication) int { return cmp.Compare(a.Begins(), b.Begins()) })
+	for i, m := range Merge(all) {
+		switch {
+		case all[i].RuleSet == p.RuleSet && m.With != "":
+			return m.With
+		case m.With == p.Ref():
+			return m.Ref()
+		}
+	}
+	return ""
 }
 
 // dropMistakes takes from each merged rule set what it has inherited of a mistake whose taking back it missed.
@@ -106,20 +148,11 @@ func dropMistakes(all []Publication, out []Merged) {
 			}
 			inherited := slices.DeleteFunc(carried(sets, p.RuleSet, back.RuleSet), func(c jsondiff.Change) bool { return !p.inherits(sets, back.RuleSet, c) })
 			if len(inherited) > 0 {
-				out[i].RuleSet, out[i].Without = withValues(out[i].RuleSet, soundOf(sets, back.RuleSet), inherited), back.TakesBack
+				rs, sound := out[i].RuleSet, soundOf(sets, back.RuleSet)
+				out[i].RuleSet, out[i].Without = cmp.Or(withValues(rs, sound, inherited), withValues(rs, sound, departures(sound, *rs)), rs), back.TakesBack
 			}
 		}
 	}
-}
-
-// ownChanges are those that a rule set's approver was shown, but for its shortening, which is an act of its own day.
-func (p Publication) ownChanges(sets []*colour.RuleSet, merged []Merged) []jsondiff.Change {
-	before := cmp.Or(colour.Active(p.known(sets), p.Begins()), Builtin)
-	rs, asMerged := *p.RuleSet, departures(merged[slices.Index(sets, before)].RuleSet, *p.RuleSet)
-	rs.Shorten = before.Shorten
-	return slices.DeleteFunc(departures(before, rs), func(c jsondiff.Change) bool {
-		return !slices.ContainsFunc(asMerged, func(o jsondiff.Change) bool { return o.Path == c.Path })
-	})
 }
 
 // soundOf is a taking back, or the last of those that took it back in turn.
@@ -146,16 +179,26 @@ func (p Publication) inherits(sets []*colour.RuleSet, back *colour.RuleSet, c js
 	return false
 }
 
-// withValues is a rule set with some values of another, or with all where they do not fit its others.
+// ownChanges are those that a rule set's approver was shown.
+func (p Publication) ownChanges(sets []*colour.RuleSet, merged []Merged) []jsondiff.Change {
+	before := cmp.Or(colour.Active(p.known(sets), p.Begins()), Builtin)
+	from := func(rs colour.RuleSet) []jsondiff.Change {
+		rs.Shorten = nil
+		return departures(&rs, *p.RuleSet)
+	}
+	asMerged := from(*merged[slices.Index(sets, before)].RuleSet)
+	return slices.DeleteFunc(from(*before), func(c jsondiff.Change) bool { return !hasPath(asMerged, c) })
+}
+
+// withValues is a rule set with some values of another; nil: they do not fit its others.
 func withValues(rs, other *colour.RuleSet, changes []jsondiff.Change) *colour.RuleSet {
 	document, _ := json.Marshal(rs) // both were read from JSON
 	source, _ := json.Marshal(other)
-	for _, changes := range [][]jsondiff.Change{changes, departures(other, *rs)} {
-		merged, _ := jsondiff.Restore(document, source, changes)
-		if out, err := colour.ParseRuleSet(merged); err == nil {
-			out.TakesBackFrom, out.Retracted = rs.TakesBackFrom, rs.Retracted
-			return out
-		}
+	merged, _ := jsondiff.Restore(document, source, changes)
+	out, err := colour.ParseRuleSet(merged)
+	if err != nil {
+		return nil
 	}
-	return rs
+	out.TakesBackFrom, out.Retracted = rs.TakesBackFrom, rs.Retracted
+	return out
 }

@@ -31,6 +31,7 @@ type RuleSets struct {
 // reading is one reading of the replica.
 type reading struct {
 	sets       []*colour.RuleSet
+	published  []Publication // sets, before any merge
 	shortening []shortening
 	byID       map[displaypb.ID]*colour.RuleSet    // nil for one that this build cannot read
 	came       map[*colour.RuleSet]int64           // when each was published, or approved if it waited; Unix ms
@@ -76,7 +77,7 @@ var Builtin = colour.Builtin()
 
 func newRuleSets(c *Config) *RuleSets {
 	s := &RuleSets{config: c}
-	s.last.Store(&reading{sets: []*colour.RuleSet{Builtin}})
+	s.last.Store(&reading{sets: []*colour.RuleSet{Builtin}, published: []Publication{{RuleSet: Builtin}}})
 	return s
 }
 
@@ -375,7 +376,7 @@ func (r *reading) parse(published []rules.Published, log *slog.Logger) {
 			r.unmerged[m.RuleSet] = all[i].RuleSet
 		}
 	}
-	r.shortening = nil
+	r.published, r.shortening = all, nil
 	for _, rs := range colour.Shortening(r.sets) {
 		r.shortening = append(r.shortening, shortening{rs, facts[slices.Index(r.sets, rs)].ApprovedAt})
 	}

@@ -45,6 +45,9 @@ func recheckSet(snap *office.Snapshot, p core.Publication, made int64) error {
 	if ref := sets.Revives(p, made); ref != "" {
 		return office.Outdated(ref + " was taken back, and these rules would bring back a change of it")
 	}
+	if ref := sets.Crossed(p); ref != "" {
+		return office.Outdated(ref + " was published after these rules were proposed, and the later of the two lacks a change of the earlier")
+	}
 	if rs.TakesBack != "" {
 		return nil
 	}

@@ -248,7 +248,7 @@ type Answer struct {
 
 	Revives string            `json:"revives,omitempty"` // a rule set that was taken back, and of which this has a change
 	Without string            `json:"without,omitempty"` // one whose changes this was published with, and has lost
-	With    string            `json:"with,omitempty"`    // one whose changes this taking back has gained
+	With    string            `json:"with,omitempty"`    // one whose changes it has gained
 	Changes []jsondiff.Change `json:"changes,omitempty"` // on request
 }
 
