@@ -55,3 +55,27 @@ func TestARepeatAtTheOtherCarrierReachesNoLaterFact(t *testing.T) {
 		other.underOneKey(me, path, body, c.again)
 	}
 }
+
+func TestARepeatAfterAReleaseIsNotRefused(t *testing.T) {
+	p := somebody(1)
+	for path, more := range map[string]string{"/v1/appeals": `"text":"another seat"`, "/v1/help": `"need":"food"`} {
+		g, body := newGate(t), fmt.Sprintf(`{"person":%q,%s}`, p, more)
+		g.restrict(p, "")
+		g.underOneKey(phoneOf(p), path, body, `"accepted":1`)
+		g.frees(p)
+		g.underOneKey(phoneOf(p), path, body, `"rejected":0`)
+	}
+}
+
+func TestARepeatedApplicationMovesNobodyBack(t *testing.T) {
+	g := newGate(t)
+	other, p := g.otherCarrier(), g.personOf(numberHere)
+	in := func(county string) string {
+		return fmt.Sprintf(`{"document":%s,"name":"王芳","division":%q}`, resident(numberHere), county)
+	}
+	g.underOneKey(phoneOf(p), "/v1/citizens", in("520103"), `"accepted":1`)
+	g.says(phoneOf(p), "/v1/citizens", in("520102"), `"accepted":1`)
+	exchange(g, other)
+	other.underOneKey(phoneOf(p), "/v1/citizens", in("520103"), `"duplicate":1`)
+	other.says(phoneOf(p), "/v1/citizens/"+p.String(), "", `"division":"520102"`)
+}

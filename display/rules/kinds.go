@@ -150,7 +150,7 @@ var restrictionKinds = []*kinds.Kind{
 		Summary:  decisions.SummarizeRuleSet,
 		Refusals: []machine.Refusal{
 			{Code: CodeDocument, Message: "the rule set has faults", Fix: "correct them; GET /v1/rule-sets shows one that is in force"},
-			{Code: CodeVersionTaken, Message: "this version is already published with other rules", Fix: "publish under the next version"},
+			{Code: CodeVersionTaken, Message: "this version is already published with other rules", Fix: "read the rules again, and publish your change of them under the next version"},
 		},
 	}),
 }

@@ -82,13 +82,15 @@ func (h *Handler) file(req *office.Request, in *appealInput) error {
 	if !core.ByOfficer(req.Visit, person) {
 		in.Division, in.At = "", web.Time{}
 	}
-	if filed, err := filedElsewhere(req, person, rest.TimeOr(in.At, req.At)); err != nil {
+	filed, err := attempt(req, person, rest.TimeOr(in.At, req.At))
+	if err != nil {
 		return err
-	} else if filed {
+	}
+	all, err := h.draftsOf(req, person, in)
+	if filed.Elsewhere || filed.Here && err != nil { // the person may be free by now
 		req.Writer.Header().Set("Location", "/v1/appeals?person="+person.String())
 		return req.SubmitOne(office.Held())
 	}
-	all, err := h.draftsOf(req, person, in)
 	if err != nil {
 		return err
 	}
@@ -137,16 +139,15 @@ func (h *Handler) file(req *office.Request, in *appealInput) error {
 	return req.WriteOne(receipt)
 }
 
-// filedElsewhere reports whether the other carrier has taken this request. Read anew, it would be against later facts too.
-func filedElsewhere(req *office.Request, person identity.Person, at int64) (bool, error) {
-	attempts, err := citizens.Attempt(req, person, at, func(held machine.Reader, at int64) (filed bool) {
+// attempt says which carrier has taken this request. Read anew, it would be against later facts too.
+func attempt(req *office.Request, person identity.Person, at int64) (citizens.Attempts, error) {
+	return citizens.Attempt(req, person, at, func(held machine.Reader, at int64) (filed bool) {
 		rules.EachAppeal(held, displaypb.Person(person), func(a *rules.Appeal) bool {
 			filed = a.Fact.At == at
 			return !filed
 		})
 		return filed
 	})
-	return attempts.Elsewhere, err
 }
 
 // draftsOf is what a request is against; never nothing.

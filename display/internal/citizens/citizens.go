@@ -67,7 +67,16 @@ func (h *Handler) apply(req *office.Request, in *application) error {
 	if err := MayApplyFor(req, person, in.Document); err != nil {
 		return err
 	}
-	row := h.application(req, in, person, flags, appliedAt(req, person, in.At))
+	at := appliedAt(req, person, in.At)
+	row := h.application(req, in, person, flags, at)
+	if row.Problem == nil && req.Visit.Enforced() {
+		if applied, err := h.appliedElsewhere(req, in, person, at); err != nil {
+			return err
+		} else if applied {
+			req.Writer.Header().Set("Location", row.Location)
+			return req.SubmitOne(office.Held())
+		}
+	}
 	if core.Owns(req.Visit, person) {
 		slip, err := h.SlipUnder(req.Context, req.Visit, person)
 		if err != nil {
@@ -78,6 +87,23 @@ func (h *Handler) apply(req *office.Request, in *application) error {
 		row = audited(req, row, "application entered", person)
 	}
 	return req.SubmitOne(row)
+}
+
+// appliedElsewhere reports whether the other carrier has taken this request whole. Taken anew, it would undo a move or a correction.
+func (h *Handler) appliedElsewhere(req *office.Request, in *application, p identity.Person, at int64) (bool, error) {
+	person := displaypb.Person(p)
+	attempts, err := Attempt(req, p, at, func(held machine.Reader, at int64) (applied bool) {
+		held.Scan(stored.CitizenKey(person, at, displaypb.ID{}), stored.CitizenKey(person, at+1, displaypb.ID{}), func(_, _ []byte) bool {
+			applied = true
+			return false
+		})
+		if in.Guardian == nil {
+			return applied
+		}
+		guardian, _, _ := h.Identify(in.Guardian) // the row has checked it
+		return applied && stored.RecordOf(held, person).WasBound(displaypb.Person(guardian))
+	})
+	return attempts.Elsewhere, err
 }
 
 // MayApplyFor checks an application that an officer enters. It says which county decides about the

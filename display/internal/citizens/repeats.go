@@ -43,6 +43,7 @@ func datedKey(f *displaypb.RequestDated, at int64) []byte {
 // Attempts are what has become of one request so far.
 type Attempts struct {
 	First     int64 // its time, at either carrier
+	Here      bool  // it was taken at this one
 	Elsewhere bool  // it was taken at the other, whose receipts are not here
 }
 
@@ -77,7 +78,8 @@ func Attempt(req *office.Request, person identity.Person, at int64, taken func(h
 		return true
 	})
 	wasTaken := func(at int64) bool { return taken(held, at) }
-	if all.Elsewhere = slices.ContainsFunc(there, wasTaken); !all.Elsewhere && len(here) < maxAttempts && !slices.ContainsFunc(here, wasTaken) {
+	all.Here, all.Elsewhere = slices.ContainsFunc(here, wasTaken), slices.ContainsFunc(there, wasTaken)
+	if !all.Here && !all.Elsewhere && len(here) < maxAttempts {
 		f.At = max(at, all.First) // so that the first stays so, whatever this clock says
 		_, err = req.Office.Intake.One(req.Context, web.Options{}, req.Office.RowOf(f).Row)
 	}

@@ -59,12 +59,12 @@ func (h handler) ask(req *office.Request, in *input) error {
 	if len(in.Phone) > rest.MaxPhone || in.Phone != "" && rest.Telephone(in.Phone) == "" {
 		return rest.Explain(rest.CodePhone)
 	}
-	if asked, err := askedElsewhere(req, person); err != nil {
+	switch asked, err := attempt(req, person); {
+	case err != nil:
 		return err
-	} else if asked {
+	case asked.Elsewhere:
 		return req.SubmitOne(office.Held())
-	}
-	if !h.restricted(req, person) {
+	case !asked.Here && !h.restricted(req, person):
 		return rest.Explain(rest.CodeNotRestricted)
 	}
 	division, err := h.divisionOf(req, person, in.Document)
@@ -80,15 +80,14 @@ func (h handler) ask(req *office.Request, in *input) error {
 	return req.SubmitOne(row)
 }
 
-// askedElsewhere reports whether the other carrier has taken this request.
-func askedElsewhere(req *office.Request, p identity.Person) (bool, error) {
-	attempts, err := citizens.Attempt(req, p, req.At, func(held machine.Reader, at int64) (asked bool) {
+// attempt says which carrier has taken this request.
+func attempt(req *office.Request, p identity.Person) (citizens.Attempts, error) {
+	return citizens.Attempt(req, p, req.At, func(held machine.Reader, at int64) (asked bool) {
 		for _, x := range since(held, ofPerson(displaypb.Person(p)), at-1) {
 			asked = asked || x.At == at
 		}
 		return asked
 	})
-	return attempts.Elsewhere, err
 }
 
 // restricted reports whether a person's code is anything but plain green. One that is not known to
