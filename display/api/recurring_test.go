@@ -161,3 +161,14 @@ func TestARowThatWasTakenOffLeavesCellsOverOnItsList(t *testing.T) {
 	g.hasOneNegative(p)
 	g.colours("red", p)
 }
+
+func TestAnAppealLeavesAnEventThatBeginsAsItArrives(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.answers(ruleService, "/v1/restrictions", contactJSON(p, `,"rule":"guizhou"`), taken)
+	g.appealed(p, "")
+	g.later(2 * wholeDay)
+	g.answers(ruleService, "/v1/restrictions", contactJSON(p, `,"rule":"guizhou"`+g.cell("from", 0)), taken)
+	g.later(time.Minute)
+	g.accepted(g.appealsOf(p)[0])
+	g.colours("red", p)
+}

@@ -47,9 +47,7 @@ func (h *Handler) restrictRow(req *office.Request, in *Input) office.Row {
 	if req.Visit.Enforced() && decisions.ByRule(f) && f.Reference == "" && in.From.IsZero() && f.At <= req.At+core.RuleSlack {
 		f.At, in.At = f.From, web.Time{} // by that a correction knows the repeats that stated no beginning
 	}
-	if req.Visit.Enforced() && decisions.ByRule(f) && !in.From.IsZero() && !in.At.IsZero() && f.At == f.From {
-		f.At++ // and this is none of them
-	}
+	markStated(req, in, f)
 	if o := req.Options; o.HasKey && req.Visit.Enforced() && f.Reference == "" && in.At.IsZero() && MarksKnown(req.Snapshot, f.Person) {
 		said := *f // without the times that this carrier has chosen
 		said.At, said.From, said.Until = 0, rest.TimeOr(in.From, 0), rest.TimeOr(in.Until, 0)
@@ -82,6 +80,13 @@ func (h *Handler) restrictRow(req *office.Request, in *Input) office.Row {
 	return row
 }
 
+// markStated keeps the date of a rule's row off a beginning that it states: where they are equal, it has stated none.
+func markStated(req *office.Request, in *Input, f *displaypb.Restricted) {
+	if req.Visit.Enforced() && decisions.ByRule(f) && !in.From.IsZero() && f.At == f.From {
+		f.At++
+	}
+}
+
 // MarksKnown is office.Office.KnowsMarks.
 func MarksKnown(snap *office.Snapshot, p displaypb.Person) bool {
 	return snap.Office.KnowsMarks(identity.Person(p))
@@ -95,6 +100,7 @@ func impose(req *office.Request, in *Input, f *displaypb.Restricted) office.Row 
 	}
 	if req.Visit.Enforced() && (e.known(f) || e.addsTo(*f, req.At)) { // dated back, it would bring its event under a decision that never saw it
 		f.At = max(f.At, req.At)
+		markStated(req, in, f)
 	}
 	switch {
 	case e.released: // at any level: other rules are no news
