@@ -3,6 +3,7 @@ package api
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -134,8 +135,41 @@ func TestTheListOfTheDayCountsPositivesThatCannotBeRead(t *testing.T) {
 		t.Fatal("the tube was read")
 	}
 	g.surveyed(time.Minute)
-	if l := g.gateList("520103"); l.People != 0 || l.Missing != 1 {
+	if l := g.gateList("520103"); l.People != 0 || l.Missing != 1 || !l.PositivesUnknown {
 		t.Errorf("%+v", l)
+	}
+	g.stores.revive("nucleic")
+	g.mustPass("positives")
+	if l := g.gateList("520103"); l.People != 1 || l.PositivesUnknown {
+		t.Errorf("after the outage: %+v", l)
+	}
+}
+
+func TestWhoMovesIsOnTheListsOfBothHomes(t *testing.T) {
+	g := newGate(t)
+	g.foundPositive(g.personOf(numberHere), "TUBE1")
+	g.restrict(g.personOf(numberNextTo), "")
+	g.later(time.Hour)
+	for _, number := range []string{numberHere, numberNextTo} {
+		g.told(phoneOf(g.personOf(number)), "/v1/citizens", taken, `{"document":%s,"name":"王芳","division":"520111"}`, resident(number))
+	}
+	g.mustPass("positives")
+	g.surveyed(time.Minute)
+	for _, division := range []string{"520103", "520111"} {
+		if l := g.gateList(division); l.People != 2 {
+			t.Errorf("%s: %+v", division, l)
+		}
+	}
+}
+
+func TestTheRecordSaysWhichResultsHaveLapsed(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.foundPositive(p, "TUBE1")
+	for _, want := range []bool{false, true} {
+		if _, said, _ := g.as(phoneOf(p), "GET", "/v1/record?person="+p.String(), ""); strings.Contains(said, `"lapsed":true`) != want {
+			t.Errorf("lapsed is not %t: %s", want, said)
+		}
+		g.later(40 * wholeDay)
 	}
 }
 

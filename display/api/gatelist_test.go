@@ -95,7 +95,7 @@ func TestTheListOfTheDayGoesByTheWorklist(t *testing.T) {
 			g.restrict(p, "")
 			g.later(time.Hour)
 			g.told(phoneOf(p), "/v1/citizens", taken, `{"document":%s,"name":"Wang","division":"520102"}`, document)
-		}, map[string]int{"520103001": 1, "520102": 0}},
+		}, map[string]int{"520103001": 1, "520102": 1, "520111": 0}},
 		"two restrictions have two homes": {func(g *gate, p identity.Person, _ string) {
 			g.restrict(p, "")
 			g.house.inForce(`,"division":"520102"`, p)

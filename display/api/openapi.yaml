@@ -113,6 +113,7 @@ paths:
                   as_of: {type: string, format: date-time}
                   people: {type: integer, description: documents that it holds}
                   missing: {type: integer, description: "people who are restricted there and whose document is not known, and people whose record cannot be read"}
+                  positives_unknown: {type: boolean, description: "positives may be neither listed nor counted, so keep the last list of the day without it too; not signed"}
                   one_in: {type: integer, description: "of this many who are not on it, one seems to be"}
                   key: {type: string, description: of the digests; each list has its own}
                   filter: {type: string, format: byte}
@@ -3561,6 +3562,7 @@ components:
                   outcome: {type: string, enum: [pending, negative, positive, inconclusive, invalid, conflict]}
                   reported_at: {$ref: "#/components/schemas/Moment"}
                   discharged: {type: boolean}
+                  lapsed: {type: boolean, description: "the result is not negative, and no longer colours the code"}
               dose: {type: object, description: as GET /v1/vaccinations has it}
               declaration:
                 type: object

@@ -31,6 +31,9 @@ type GateList struct {
 	Filter   string `json:"filter"`    // base64
 	KeyID    string `json:"kid"`       // of the key that signed
 	Signed   string `json:"signature"` // base64
+
+	// PositivesUnknown warns that positives may be neither listed nor counted. It is not signed.
+	PositivesUnknown bool `json:"positives_unknown,omitempty"`
 }
 
 // A later format is refused by who does not know it.

@@ -37,7 +37,7 @@ func TestAGateWithoutANetworkKnowsWhomToAsk(t *testing.T) {
 
 	b.signIn(w, w.url(door)+"/gate", "gate-1", "--role", "gate")
 	eval[bool](b, `$("area").value = "520103001"; $("area").onchange(); true`)
-	b.holds("the list is there", `dayList && dayList.people === 1 && $("list").textContent.indexOf("520103001") >= 0`)
+	b.holds("the list is there", `dayList && dayList.people === 1 && !dayList.positives_unknown && $("list").textContent.indexOf("520103001") >= 0`)
 	b.look("gate-list-kept")
 	b.keepsTheNewerList()
 	give := func(text string) {
@@ -51,6 +51,24 @@ func TestAGateWithoutANetworkKnowsWhomToAsk(t *testing.T) {
 	give(listed)
 	b.holds("who is on the list is asked", `document.body.dataset.colour === "unknown" && $("say").textContent === spoken(T().ask)`)
 	b.look("gate-list-hit")
+	b.holds("a list that lacks positives loses nobody", fmt.Sprintf(`(async () => {
+		const real = { list: dayList, ask };
+		ask = async () => ({ json: async () => Object.assign({ positives_unknown: true }, real.list) });
+		const learnt = learnList(keys.keys);
+		ask = real.ask;
+		await learnt;
+		dayList.people = 0;
+		await cardOffline("resident", %q);
+		dayList = real.list;
+		return $("say").textContent === spoken(T().ask);
+	})()`, listed))
+	b.holds("a match softens no red code", fmt.Sprintf(`(async () => {
+		const at = time.now();
+		shown = { at, token: "", claims: { colour: "red", issued_at: at, holder: await holderOf("resident", %[1]q, at) } };
+		await cardOffline("resident", %[1]q);
+		shown.claims = null;
+		return document.body.dataset.colour === "red";
+	})()`, listed))
 	for text, want := range map[string]string{
 		"１１０１０５１９４９１２３１００２×": "listHit(clock(Date.parse(dayList.as_of)))",
 		mistyped: "listMistyped", listed[1:]: "listMistyped", "another code": "listMistyped",

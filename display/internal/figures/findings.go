@@ -80,7 +80,7 @@ func (s *findings) take(snap *office.Snapshot, p displaypb.Person, held []rules.
 			continue
 		}
 		worst = max(worst, h.Fact.Level)
-		s.listRestricted(p, h, division)
+		s.listRestricted(snap, p, h, division)
 		offices = s.office(officeCause{h.Fact.Source, h.Fact.Cause.String()}, offices)
 		if snap.Office.RuleSets.Marks(&h.Fact) != nil {
 			offices = s.office(officeCause{h.Fact.Source, beyondRules}, offices)
@@ -132,15 +132,25 @@ func (s *findings) softened(snap *office.Snapshot, state *rules.State, h *rules.
 	}
 }
 
-// listRestricted puts a person on the gates' list of their home, and of the county that restricts them or in
+// listRestricted puts a person on the gates' list of their home, then and now, and of the county that restricts them or in
 // which that holds. A city's or the province's restriction does not put them on the list of each county.
-func (s *findings) listRestricted(p displaypb.Person, h *rules.Held, home string) {
+func (s *findings) listRestricted(snap *office.Snapshot, p displaypb.Person, h *rules.Held, home string) {
 	s.list(p, home)
-	for _, division := range []string{h.Fact.Source, h.Fact.Scope} {
+	for _, division := range []string{h.Fact.Source, h.Fact.Scope, appliedIn(snap, p)} {
 		if rules.IsDivision(division) && core.NamesCounty(division) && !colour.Meet(division, home) {
 			s.list(p, division)
 		}
 	}
+}
+
+// appliedIn is the division of a person's newest application; "": there is none.
+func appliedIn(snap *office.Snapshot, p displaypb.Person) string {
+	if v, err := snap.ViewOf(identity.Person(p)); err == nil {
+		if c, _, ok := rules.Citizen(v, p); ok {
+			return c.Division
+		}
+	}
+	return ""
 }
 
 // list puts a person on the gates' list of a division.

@@ -13,9 +13,10 @@ type gateLists struct {
 }
 
 type gateList struct {
-	at  int64 // Unix ms
-	day int   // of the survey that it was made from: a gate discards it after that day
-	raw []byte
+	at    int64 // Unix ms
+	day   int   // of the survey that it was made from: a gate discards it after that day
+	whole bool  // the positives were known
+	raw   []byte
 }
 
 const (
@@ -26,10 +27,10 @@ const (
 	gateListShare = 3               // so many times what a part took is rested after it
 )
 
-func (l *gateLists) get(division string, now int64, day int) []byte {
+func (l *gateLists) get(division string, now int64, day int, whole bool) []byte {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if made := l.made[division]; now-made.at < GateListPace.Milliseconds() && made.day == day {
+	if made := l.made[division]; now-made.at < GateListPace.Milliseconds() && made.day == day && (made.whole || !whole) {
 		return made.raw
 	}
 	return nil

@@ -31,7 +31,7 @@ func (h *Handler) showGateList(w http.ResponseWriter, r *http.Request) error {
 	if bad := web.Visit(r).Reach(division); bad != nil {
 		return bad
 	}
-	raw := h.gateLists.get(division, h.Now(), h.surveyDay())
+	raw := h.gateLists.get(division, h.Now(), h.surveyDay(), h.Tasks.KnowsPositives())
 	if raw == nil {
 		h.survey.await(r.Context())
 		release, err := h.AcquireBulkSlot(r.Context())
@@ -39,12 +39,12 @@ func (h *Handler) showGateList(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 		defer release()
-		day := h.surveyDay()
-		if raw = h.gateLists.get(division, h.Now(), day); raw == nil { // nobody made it meanwhile
-			if raw, err = h.makeGateList(r.Context(), division); err != nil {
+		day, whole := h.surveyDay(), h.Tasks.KnowsPositives()
+		if raw = h.gateLists.get(division, h.Now(), day, whole); raw == nil { // nobody made it meanwhile
+			if raw, err = h.makeGateList(r.Context(), division, whole); err != nil {
 				return err
 			}
-			h.gateLists.put(division, gateList{h.Now(), day, raw})
+			h.gateLists.put(division, gateList{h.Now(), day, whole, raw})
 		}
 	}
 	web.WriteRaw(w, http.StatusOK, raw)
@@ -60,7 +60,7 @@ func (h *Handler) surveyDay() int {
 }
 
 // makeGateList lists the documents of whom the survey has found restricted, and of those who are positive.
-func (h *Handler) makeGateList(ctx context.Context, division string) ([]byte, error) {
+func (h *Handler) makeGateList(ctx context.Context, division string, whole bool) ([]byte, error) {
 	found := h.survey.held.Load()
 	if found == nil {
 		return nil, errUnknown
@@ -101,6 +101,7 @@ func (h *Handler) makeGateList(ctx context.Context, division string) ([]byte, er
 	if err != nil {
 		return nil, err
 	}
+	made.PositivesUnknown = !whole
 	return json.Marshal(made)
 }
 

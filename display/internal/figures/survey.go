@@ -132,7 +132,7 @@ func (s *surveyPass) readRecords(ctx context.Context, snap *office.Snapshot) err
 					s.found.softened(snap, &state, h, home)
 				}
 			}
-			s.listUpcoming(v, p, &state, &lists)
+			s.listUpcoming(snap, v, p, &state, &lists)
 			held := slices.DeleteFunc(state.Held, idle)
 			switch {
 			case slices.ContainsFunc(held, func(h rules.Held) bool { return h.Fact.Negatives > 0 || testDays(snap, &h) != nil }):
@@ -151,11 +151,11 @@ func (s *surveyPass) readRecords(ctx context.Context, snap *office.Snapshot) err
 
 // listUpcoming has gates ask about somebody who may be restricted before their list runs out at midnight:
 // by what begins later today, or by a row of a list that is not known here.
-func (s *surveyPass) listUpcoming(v machine.View, p displaypb.Person, state *rules.State, lists *core.ListReader) {
+func (s *surveyPass) listUpcoming(snap *office.Snapshot, v machine.View, p displaypb.Person, state *rules.State, lists *core.ListReader) {
 	list := func(h *rules.Held) {
 		if h.Fact.From < s.midnight && !core.Elsewhere(h.Fact.Scope, s.Division, "") {
 			home, _ := roster.Home(s.Core, v, state, h)
-			s.found.listRestricted(p, h, home)
+			s.found.listRestricted(snap, p, h, home)
 		}
 	}
 	for i := range state.Held {

@@ -36,6 +36,14 @@ type Record struct {
 	// Whole is false where tests or doses are missing: no middle store answered, or there are
 	// more than it tells.
 	Whole bool `json:"whole"`
+
+	since  int64         // no earlier swab counts
+	lapsed map[swab]bool // of those that the code has considered
+}
+
+type swab struct {
+	tube string
+	at   int64
 }
 
 // Document is one of a person's documents. What is not held of it is left out.
@@ -86,6 +94,7 @@ type Test struct {
 	Outcome    string  `json:"outcome"`
 	ReportedAt *string `json:"reported_at"`
 	Discharged bool    `json:"discharged,omitempty"`
+	Lapsed     bool    `json:"lapsed,omitempty"` // it is not negative, and no longer colours the code
 }
 
 // Declaration is what the person said of their health.
@@ -122,7 +131,13 @@ func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 	}
 	out := &Record{Person: person.String(), Entries: []Entry{}, Whole: true}
 	var tests roster.Tested
-	h.codes.Evaluate(r.Context(), person, func(c *code.Evaluation) { out.Code, tests = c.Presence(lang), roster.TestedOf(c) })
+	h.codes.Evaluate(r.Context(), person, func(c *code.Evaluation) {
+		out.Code, tests = c.Presence(lang), roster.TestedOf(c)
+		out.since, out.lapsed = c.Input.Now-c.Rules.Reach().Milliseconds(), map[swab]bool{}
+		for i, t := range c.Input.Tests {
+			out.lapsed[swab{c.Person.Tubes[i].Tube, t.Sampled}] = !c.Rules.Colours(c.Input.Tests, i, max(c.Input.Now, t.Sampled))
+		}
+	})
 	snap := h.Open(r.Context())
 	defer snap.Close()
 	documents := snap.Documents(person)
@@ -194,6 +209,8 @@ func (r *Record) addTestsAndDoses(snap *office.Snapshot, p identity.Person, docu
 		test.Discharged = core.Discharged(&t, func(tube string, at int64, doubt uint32) bool {
 			return slices.ContainsFunc(documents, func(d identity.Person) bool { return snap.StateOf(d).DischargedOf(tube, at, doubt) })
 		})
+		_, finding := core.AppealedAs(core.TestOf(&t))
+		test.Lapsed = test.Discharged || finding && (t.SampledAt < r.since || r.lapsed[swab{t.Tube, t.SampledAt}])
 		r.add(t.SampledAt, p, Entry{Kind: "test", Test: test})
 	}
 	for _, d := range got.Doses.Doses {

@@ -7,6 +7,7 @@
 package tasks
 
 import (
+	"cmp"
 	"context"
 	"iter"
 
@@ -100,7 +101,10 @@ func (h *Handler) eachQueue(snap *office.Snapshot, division string, fn func(queu
 	return nil
 }
 
-// Positives are those whose own tube is positive or in conflict, called or not, by their home and by each division
+// KnowsPositives reports whether Positives has caught up since the start, or the last outage.
+func (h *Handler) KnowsPositives() bool { return h.positives.caughtUp.Load() }
+
+// Positives are those whose own tube is positive or in conflict, called or not, by their home, then and now, and by each division
 // that their task was handed on to, as of the last time that their tubes were read. unread tubes may have more, anywhere.
 func (h *Handler) Positives() (all map[string][]displaypb.Person, unread int) {
 	all, unread = map[string][]displaypb.Person{}, int(h.positives.unread.Load())
@@ -109,7 +113,7 @@ func (h *Handler) Positives() (all map[string][]displaypb.Person, unread int) {
 	for _, tasks := range h.board.counties {
 		for _, c := range tasks {
 			if c.Kind == KindPositive {
-				for _, division := range append([]string{c.call.home}, c.call.handedTo...) {
+				for _, division := range append([]string{c.call.home, cmp.Or(c.call.lives, c.call.home)}, c.call.handedTo...) {
 					all[division] = append(all[division], c.Person)
 				}
 			}

@@ -36,8 +36,9 @@ type positives struct {
 	tubes   map[string]*tube
 	started bool // all tubes have been listed once
 	// current says that a pass has ended, and no step has failed since. Requests read it.
-	current atomic.Bool
-	unread  atomic.Int64 // tubes whose people were never judged, as of the last step
+	current  atomic.Bool
+	caughtUp atomic.Bool  // no tube was unread at some moment since current was last false
+	unread   atomic.Int64 // tubes whose people were never judged, as of the last step
 }
 
 // tube is one that was reported positive.
@@ -101,6 +102,7 @@ func (p *positives) countUnread() {
 		}
 	}
 	p.unread.Store(n)
+	p.caughtUp.Store(p.current.Load() && (n == 0 || p.caughtUp.Load()))
 }
 
 // list notes the next positive tubes.
@@ -229,6 +231,9 @@ func (p *positives) taskOf(snap *office.Snapshot, held *core.Lookup, s *pb.Swab,
 	}
 	since := min(citizens.ColouredSince(held, identity.Person(person), e), max(test.Sampled, test.Reported))
 	if c.call.home, err = p.homeOf(snap, v, s, since); err != nil {
+		return nil, err
+	}
+	if c.call.lives, err = snap.ResidenceAt(identity.Person(person), math.MaxInt64); err != nil {
 		return nil, err
 	}
 	if c.Kind == KindPositive && t.DoneAt == 0 {
@@ -392,6 +397,7 @@ func retested(later []colour.Test, now int64) (is bool, failed int64) {
 // call is what the task of a positive is before anything is done about it.
 type call struct {
 	home     string
+	lives    string // today; "": not known
 	since    int64
 	failed   int64       // when a retest came to nothing; 0: none did
 	before   *rules.Task // that was done about an earlier positive of the case; nil: none was

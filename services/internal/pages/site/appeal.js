@@ -30,7 +30,7 @@ function isAgainst(a, r, reasons) {
 let choice = {};
 const chosenRow = () => ($("appealWhich").querySelector(":checked") || {}).value;
 
-const isOpenFinding = (e) => e.test && !/^(negative|pending)$/.test(e.test.outcome) && !e.test.discharged;
+const isOpenFinding = (e) => e.test && !/^(negative|pending)$/.test(e.test.outcome) && !e.test.lapsed;
 
 async function readChoice(p) {
   const grounds = groundsOf(p), state = JSON.stringify([p.person, grounds]);

@@ -163,11 +163,12 @@ async function checkPaper(card) {
 }
 
 // compare says without a network whether a card belongs to the code that was shown just
-// before it.
-async function compare(kind, number) {
+// before it; with onlySame, only if it does.
+async function compare(kind, number, onlySame) {
   const c = shown.claims;
   if (!c || c.holder === undefined || time.now() - shown.at > COMPARE || !window.crypto || !crypto.subtle) return false;
   if (c.holder === await holderOf(kind, number, c.issued_at)) judge(c, [T().sameCard], "compare");
+  else if (onlySame) return false;
   else {
     say("unknown", SHAPES.unknown, T().otherCard, "");
     answered("bad");

@@ -2,7 +2,7 @@
 // card that seems to be on it is a reason to ask; one that is not has no colour either.
 "use strict";
 
-const LIST_RETRY = 20e3; // a gate without today's list asks this often, unless it was refused
+const LIST_RETRY = 20e3; // a gate without a whole list of today asks this often, unless it was refused
 let dayList = store.read("gateList", null), listRefused = false;
 
 const chinaDay = (t) => Math.floor((t + 8 * 3600e3) / 86400e3);
@@ -24,7 +24,7 @@ function madeAt(l) {
 }
 
 // learnList fetches the list while there is a network. What does not bear the province's
-// signature is not kept.
+// signature is not kept. One that may lack positives keeps the last whole one of the day with it.
 async function learnList(keys) {
   const division = listArea();
   if (division) {
@@ -35,6 +35,7 @@ async function learnList(keys) {
       const covered = new TextEncoder().encode(["qianma gate list 1", l.division, l.as_of, l.people, l.missing, l.one_in, l.key, l.filter].join("\n"));
       const older = dayList && dayList.key && dayList.division === l.division && madeAt(l) < madeAt(dayList);
       if (!older && l.format === 1 && key && at >= Date.parse(key.not_before) && at < Date.parse(key.not_after) && await signed(key, { signature: plainBytes(l.signature), covered })) {
+        if (l.positives_unknown && dayList && !listOver() && dayList.division === l.division) l.whole = dayList.positives_unknown ? dayList.whole : dayList;
         dayList = l;
         store.write("gateList", l);
       }
@@ -54,7 +55,7 @@ function listOver() {
 
 function showList() {
   const t = T(), over = listOver(), at = dayList && clock(Date.parse(dayList.as_of));
-  $("list").textContent = spoken(!dayList ? t.listNone : over ? t.listOver(at) : t.listAge(at, placeOf(dayList.division) + " " + dayList.division, dayList.people, dayList.missing));
+  $("list").textContent = spoken(!dayList ? t.listNone : over ? t.listOver(at) : t.listAge(at, placeOf(dayList.division) + " " + dayList.division, dayList.people, dayList.missing) + (dayList.positives_unknown ? " · " + t.listPartial : ""));
   $("areaOf").hidden = Boolean(passArea());
 }
 
@@ -91,15 +92,19 @@ async function cardOffline(kind, number) {
   const t = T(), over = listOver(), at = dayList && clock(Date.parse(dayList.as_of));
   const usable = dayList && !over && window.crypto && crypto.subtle;
   const tell = (what, more) => { say("unknown", SHAPES.unknown, what, more); answered("ask"); return true; };
-  if (usable && await onList(dayList, kind, number)) return tell(t.ask, t.listHit(at));
+  if (shown.claims && shown.claims.colour === "red" && await compare(kind, number, true)) return true; // a match is milder than that
+  for (const l of usable ? [dayList, dayList.whole] : []) {
+    if (l && await onList(l, kind, number)) return tell(t.ask, t.listHit(clock(Date.parse(l.as_of))));
+  }
   if (await compare(kind, number)) return true;
   if (usable && !wellFormed(kind, number)) return tell(t.unsure, t.listMistyped);
   if (usable && Number($("rule").value)) return tell(t.unsure, t.listNoTest);
-  if (usable) return tell(t.listMiss(at), t.listNoGreen);
+  if (usable && dayList.positives_unknown && !dayList.whole) return tell(t.unsure, t.listPartial + " · " + t.listNoTest);
+  if (usable) return tell(t.listMiss(clock(Date.parse((dayList.whole || dayList).as_of))), t.listNoGreen);
   return over && tell(t.unsure, t.listOver(at));
 }
 
-setInterval(() => { if (listArea() && !listRefused && (!dayList || listOver() || !madeAt(dayList))) learnKeys(); }, LIST_RETRY);
+setInterval(() => { if (listArea() && !listRefused && (!dayList || listOver() || !madeAt(dayList) || dayList.positives_unknown && !dayList.whole)) learnKeys(); }, LIST_RETRY);
 
 $("area").value = store.get("area") || "";
 $("area").onchange = () => {

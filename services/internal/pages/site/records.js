@@ -44,7 +44,7 @@ const dated = (at) => new Date(Date.parse(at) + 8 * 3600e3).toISOString().slice(
 timelineIn("records", async (t, person) => {
   const record = await readAbout("/v1/record", person), tones = { negative: "good", positive: "bad" };
   const row = (e) => e.dose ? [e.dose.day, t.doseNumber(e.dose.dose), "info"] :
-    [dated(e.at), t.swab(e.test.tube_pool === "1") + (t.results[e.test.outcome] || t.pending), tones[e.test.outcome]];
+    [dated(e.at), t.swab(e.test.tube_pool === "1") + (t.results[e.test.outcome] || t.pending) + (e.test.lapsed ? t.noEffect : ""), tones[e.test.outcome]];
   return { rows: record.entries.filter((e) => e.test || e.dose).map(row), whole: record.whole };
 });
 

@@ -200,6 +200,10 @@ func TestAListOfTheDayIsKeptAndAsked(t *testing.T) {
 	if out := fetch(); !strings.Contains(out, "1 people of 520103") || !strings.Contains(out, "2 more are restricted") {
 		t.Errorf("%s", out)
 	}
+	partial := append([]byte(`{"positives_unknown":true,`), list[1:]...)
+	if (&gateList{Out: file}).keep(term.New(os.Stdout, os.Stderr), partial) == nil {
+		t.Error("a list without positives has replaced a whole one")
+	}
 	check := func(number string) (string, error) {
 		c := gateCheck{verifyKeys: verifyKeys{Keys: filepath.Join(dir, token.KeySetFile)}, Number: number, Kind: "resident", List: file}
 		return output(t, func() error { return c.Run(t.Context(), term.New(os.Stdout, os.Stderr)) })

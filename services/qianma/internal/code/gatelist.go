@@ -50,10 +50,16 @@ func (c *gateList) keep(out *term.Output, raw []byte) error {
 	if err := json.Unmarshal(raw, &l); err != nil {
 		return err
 	}
-	day := func(t time.Time) string { return t.In(moment.Zone).Format(time.DateOnly) }
-	if at, err := time.Parse(time.RFC3339, l.AsOf); err != nil || day(at) < day(time.Now()) {
+	if expired(l) {
 		return problem.New(problem.Unavailable, "the display's list, as of "+local(l.AsOf)+", has expired by this device's clock; nothing was saved",
 			"fetch it again in a minute; if that goes on, check this device's date, then tell the province's operators")
+	}
+	if l.PositivesUnknown {
+		if kept, err := readList(c.Out); err == nil && !kept.PositivesUnknown && kept.Division == l.Division && !expired(kept) {
+			return problem.New(problem.Unavailable, "the display does not know all positives at present; "+c.Out+" keeps the list of "+local(kept.AsOf),
+				"fetch it again in a minute; if that goes on, save the new list with another --out, and check cards against both")
+		}
+		out.Println(lacksPositives)
 	}
 	if err := atomicfile.Replace(c.Out, raw, 0o600); err != nil {
 		return err
@@ -64,6 +70,26 @@ func (c *gateList) keep(out *term.Output, raw []byte) error {
 	}
 	out.Println("it counts until the day ends: qianma code gate-check NUMBER --list " + c.Out)
 	return nil
+}
+
+const lacksPositives = "the list may lack people who tested positive: fetch it again soon"
+
+func expired(l token.GateList) bool {
+	day := func(t time.Time) string { return t.In(moment.Zone).Format(time.DateOnly) }
+	at, err := time.Parse(time.RFC3339, l.AsOf)
+	return err != nil || day(at) < day(time.Now())
+}
+
+func readList(file string) (l token.GateList, err error) {
+	f, err := os.Open(file)
+	if err != nil {
+		return l, err
+	}
+	raw, err := io.ReadAll(io.LimitReader(f, maxList))
+	if err = errors.Join(err, f.Close()); err != nil || json.Unmarshal(raw, &l) != nil {
+		return l, errors.Join(err, problem.New(problem.Invalid, file+" is no list of the day", "fetch one with: qianma code gate-list DIVISION"))
+	}
+	return l, nil
 }
 
 // gateCheck is `qianma code gate-check`.
@@ -87,14 +113,9 @@ func (c *gateCheck) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	f, err := os.Open(c.List)
+	l, err := readList(c.List)
 	if err != nil {
 		return err
-	}
-	raw, err := io.ReadAll(io.LimitReader(f, maxList))
-	var l token.GateList
-	if err = errors.Join(err, f.Close()); err != nil || json.Unmarshal(raw, &l) != nil {
-		return errors.Join(err, problem.New(problem.Invalid, c.List+" is no list of the day", "fetch one with: qianma code gate-list DIVISION"))
 	}
 	var refused *token.Refusal
 	if errors.As(l.Verify(set, time.Now()), &refused) {
@@ -106,6 +127,9 @@ func (c *gateCheck) Run(ctx context.Context, out *term.Output) error {
 		return nil
 	}
 	out.Printf("not on %s; that is no green code\n", at)
+	if l.PositivesUnknown {
+		out.Println(lacksPositives)
+	}
 	if odd&identity.CheckDigit != 0 {
 		out.Println("the number's check digit is wrong: compare it with the card, and check again")
 	}
