@@ -5,6 +5,8 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -12,77 +14,80 @@ import (
 
 var ruleStories = flag.Uint64("rule-stories", 30, "how many stories of rules across a cut")
 
-// Goal: after a cut no change is in force that either carrier took back, and none is lost that neither did.
-// Method: carriers a and b publish one change at a time (O, V, F, S), take back from the top (T) and meet (x).
+// ruleChanges are the text before a value, and the value.
+var ruleChanges = map[byte][2]string{
+	'O': {contactLevel, `"orange"`}, 'Y': {contactLevel, `"yellow"`}, 'R': {contactLevel, `"red"`},
+	'V': {`"counted_from":`, `"reported"`}, 'W': {`"counted_from":`, `"sampled"`},
+	'F': {`"fresh_seconds":`, "600"}, 'G': {`"fresh_seconds":`, "900"},
+}
+
+const contactLevel = `"close_contact":{"hours":504,"level":`
+
+// Goal: after a cut each value is that of its last change which neither carrier took back.
+// Method: carriers a and b publish one of ruleChanges or a shortening (S), take back from the top (T) and meet (x).
 func TestRulesAgreeWithWhatEachCarrierDecided(t *testing.T) {
 	stories := []string{"aS aV x bO aT aT", "aF x bO bV bT bT aT", "aS aF x bV bT aT bT", "aO x bS aV aT aT", "aV x bO aT x bT aF", "aV x bO aT x aF bT",
-		"aO bV", "aO bV aF", "aO bV aF aT x aT aT", "aO bV x aF bT", "aO bV aF x aT"}
+		"aO bV", "aO bV aF", "aO bV aF aT x aT aT", "aO bV x aF bT", "aO bV aF x aT", "aY bO bF", "aY bY bR bF", "aY bF x aR bV", "aY bF x aR bT",
+		"bO bY aS x aF aT bT x aT aT"}
 	for seed := range *ruleStories {
-		r := rand.New(rand.NewPCG(seed, 1))
-		changes, story := r.Perm(4), ""
-		for step := -r.IntN(3); step < 7; step++ {
-			side := "ab"[r.IntN(2)*min(1, max(0, step))]
-			switch {
-			case step == 0 || step > 2 && r.IntN(5) == 0:
+		r, story := rand.New(rand.NewPCG(seed, 1)), ""
+		for range 4 + r.IntN(9) {
+			if r.IntN(5) == 0 {
 				story += "x "
-			case step < 0 || len(changes) > 0 && r.IntN(5) < 2:
-				story, changes = story+fmt.Sprintf("%c%c ", side, "OVFS"[changes[0]]), changes[1:]
-			default:
-				story += string(side) + "T "
 			}
+			story += fmt.Sprintf("%c%c ", "ab"[r.IntN(2)], "OYRVWFSTTTT"[r.IntN(11)])
 		}
 		stories = append(stories, story)
 	}
 	for _, story := range stories {
-		t.Run(story, func(t *testing.T) { playRules(t, story) })
+		t.Run(story, func(t *testing.T) { playRules(t, strings.Fields(story)) })
 	}
 }
 
-func playRules(t *testing.T, story string) {
+func playRules(t *testing.T, steps []string) {
 	g, contact := newGate(t), somebody(1)
-	sides, stacks, gone := map[byte]*gate{'a': g, 'b': g.otherCarrier()}, map[byte]string{}, ""
-	standing := ""
+	sides, stacks := map[byte]*gate{'a': g, 'b': g.otherCarrier()}, map[byte][]int{}
+	var standing []int // steps, as in stacks
 	g.restrict(contact, "")
-	changes := map[byte][2]string{
-		'O': {`"close_contact":{"hours":504,"level":"red"`, `"close_contact":{"hours":504,"level":"orange"`},
-		'V': {`"counted_from":"sampled"`, `"counted_from":"reported"`},
-		'F': {`"fresh_seconds":900`, `"fresh_seconds":600`},
-		'S': {`"unproven":`, `"shorten":{"close_contact":0},"unproven":`},
-	}
-	for step := range strings.FieldsSeq(story) {
+	for i, step := range steps {
 		if g.later(20 * time.Minute); step == "x" {
 			exchange(g, sides['b'])
-			stacks['a'], stacks['b'] = standing, standing
+			stacks['a'], stacks['b'] = slices.Clone(standing), slices.Clone(standing)
 			continue
 		}
 		side, stack := sides[step[0]], stacks[step[0]]
 		ref, draft := side.draftOfRules()
-		if change, ok := changes[step[1]]; ok {
-			if !strings.Contains(draft, change[0]) {
-				t.Fatalf("the rules have no %s", change[0])
-			}
-			side.approveRules(side.proposeAs(rulesMaker, "/v1/rule-sets", strings.Replace(draft, change[0], change[1], 1)))
-			stacks[step[0]], standing = stack+step[1:], standing+step[1:]
-		} else if top := len(stack) - 1; top >= 0 {
+		next := draft
+		switch change, top := ruleChanges[step[1]], len(stack)-1; {
+		case step[1] == 'S':
+			next = strings.Replace(draft, `"unproven":`, `"shorten":{"close_contact":0},"unproven":`, 1)
+		case step[1] != 'T':
+			next = regexp.MustCompile(regexp.QuoteMeta(change[0])+`[^,}]+`).ReplaceAllLiteralString(draft, change[0]+change[1])
+		case top >= 0:
 			side.approveRules(side.proposeTakingBack(ref))
-			stacks[step[0]], gone, standing = stack[:top], gone+stack[top:], strings.ReplaceAll(standing, stack[top:], "")
+			stacks[step[0]], standing = stack[:top], slices.DeleteFunc(standing, func(s int) bool { return s == stack[top] })
+		}
+		if next != draft {
+			side.approveRules(side.proposeAs(rulesMaker, "/v1/rule-sets", next))
+			stacks[step[0]], standing = append(stack, i), append(standing, i)
 		}
 	}
 	exchange(g, sides['b'])
 	g.later(time.Hour)
+	changes, want := "RWG", map[string]string{} // as built in
+	for _, i := range standing {
+		changes += steps[i][1:]
+	}
+	for _, c := range []byte(changes) {
+		want[ruleChanges[c][0]] = ruleChanges[c][1]
+	}
 	_, rules := g.draftOfRules()
-	for _, change := range []byte(gone) {
-		if strings.Contains(rules, changes[change][1]) {
-			t.Errorf("%c has returned", change)
+	for field, value := range want {
+		if !strings.Contains(rules, field+value) {
+			t.Errorf("%s is not %s", field, value)
 		}
 	}
-	for _, change := range []byte(standing) {
-		if change != 'S' && !strings.Contains(rules, changes[change][1]) {
-			t.Errorf("%c is lost", change)
-		}
-	}
-	shortened := strings.Contains(story, "S") && !strings.Contains(gone, "S")
-	g.colours(map[bool]string{true: "green", false: "red"}[shortened], contact)
+	g.colours(map[bool]string{true: "green", false: "red"}[strings.Contains(changes, "S")], contact)
 }
 
 // draftOfRules names the rules in force, and is a request that publishes them again.
@@ -148,5 +153,24 @@ func TestRulesThatWaitedSideBySideAreNotMerged(t *testing.T) {
 		}
 		g.approveRules(ids[i])
 		g.answers(rulesApprover, "/v1/approvals", fmt.Sprintf(`{"proposal":%q}`, ids[1-i]), "proposal_outdated")
+	}
+}
+
+// Goal: a carrier's decisions about its rule set reach none of the other's with that version and start.
+func TestRulesOutlastWhatBecomesOfTheirTwin(t *testing.T) {
+	for _, wait := range []time.Duration{0, 2 * time.Hour} {
+		g, p := newGate(t), somebody(1)
+		other, start := g.otherCarrier(), g.clock.Now().Add(time.Hour)
+		g.publishes(t, 1, start, twoDaysValid...)
+		other.publishes(t, 1, start, orangeContacts...)
+		g.later(wait)
+		g.approveRules(g.proposeTakingBack("guizhou@1"))
+		exchange(g, other)
+		g.later(2 * time.Hour)
+		g.imposes("list", "", p)
+		g.colours("orange", p)
+		if _, rules := g.draftOfRules(); !strings.Contains(rules, `"sampled","hours":72`) {
+			t.Errorf("after %s the mistake has returned", wait)
+		}
 	}
 }

@@ -70,12 +70,7 @@ type RuleSet struct {
 	// TakesBack names a rule set that was a mistake ("guizhou@3"). What that one shortened is
 	// as long as before.
 	TakesBack string `json:"takes_back,omitempty"`
-	// TakesBackFrom is when that one begins, Unix ms: a contested version has several. It is no part of
-	// the document.
-	TakesBackFrom int64 `json:"-"`
-	// Retracted reports whether a rule set went with that one when this was decided. Without it, that is
-	// the rule set which the named one looks like a copy of.
-	Retracted func(*RuleSet) bool `json:"-"`
+	Origin    `json:"-"`
 
 	Display map[string]Display `json:"display"` // by level
 	Words   map[Code]Text      `json:"words"`   // sentences by reason; missing ones are the built-in ones
@@ -210,19 +205,21 @@ func (rs *RuleSet) For(cause string) (Level, time.Duration, bool) {
 // sets come ordered by nothing; the answer does not depend on their order as
 // long as no two share both a beginning and a version.
 func Active(sets []*RuleSet, now int64) *RuleSet {
-	var skipped *RuleSet
-	for {
-		var best *RuleSet
-		for _, rs := range sets {
-			if rs.ready.effectiveFrom <= now && (skipped == nil || rs.Begins() < skipped.Begins()) && (best == nil || order(rs, best) > 0) {
-				best = rs
-			}
+	var best *RuleSet
+	for _, rs := range slices.Backward(sets) {
+		if rs.Begins() <= now && (best == nil || order(rs, best) >= 0) && !calledOff(sets, rs) {
+			best = rs
 		}
-		if best == nil || !slices.ContainsFunc(sets, func(o *RuleSet) bool { return callsOff(sets, o, best) || callsOff(sets, best, o) }) {
-			return best
-		}
-		skipped = best
 	}
+	return best
+}
+
+// calledOff reports whether a rule set is a call-off, or one that a call-off with its start knew.
+func calledOff(sets []*RuleSet, rs *RuleSet) bool {
+	return slices.ContainsFunc(sets, func(off *RuleSet) bool {
+		return off.TakesBack != "" && off.Begins() == rs.Begins() && (off == rs || order(rs, off) <= 0 && off.saw(rs)) &&
+			slices.ContainsFunc(sets, func(planned *RuleSet) bool { return callsOff(sets, off, planned) })
+	})
 }
 
 func order(a, b *RuleSet) int {
@@ -232,7 +229,7 @@ func order(a, b *RuleSet) int {
 // Retracts reports whether back says that rs was a mistake. Where it tells none of a contested version
 // apart, it says so of all.
 func Retracts(sets []*RuleSet, back, rs *RuleSet) bool {
-	return back.TakesBack == rs.Ref() && (rs.Begins() == back.TakesBackFrom ||
+	return back.TakesBack == rs.Ref() && back.saw(rs) && (rs.Begins() == back.TakesBackFrom ||
 		!slices.ContainsFunc(sets, func(o *RuleSet) bool { return o.Ref() == rs.Ref() && o.Begins() == back.TakesBackFrom }))
 }
 
@@ -300,7 +297,10 @@ func upheld(sets []*RuleSet, mistake *RuleSet) (out []*RuleSet) {
 		if rs.TakesBack != "" {
 			drop(rs)
 			for _, o := range out {
-				if o.ready.rules == rs.ready.rules {
+				gone := func(back *RuleSet) bool {
+					return back.Retracted != nil && back.Concurrent(rs) && back.Retracted(original[o])
+				}
+				if o.ready.rules == rs.ready.rules && !slices.ContainsFunc(sets, gone) {
 					original[rs] = original[o]
 				}
 			}
@@ -308,7 +308,7 @@ func upheld(sets []*RuleSet, mistake *RuleSet) (out []*RuleSet) {
 		out = append(out, rs)
 	}
 	if mistake != nil {
-		drop(&RuleSet{TakesBack: mistake.Ref(), TakesBackFrom: mistake.Begins()})
+		drop(&RuleSet{TakesBack: mistake.Ref(), Origin: Origin{TakesBackFrom: mistake.Begins()}})
 	}
 	return slices.DeleteFunc(out, func(rs *RuleSet) bool { return TakenBack(sets, rs) })
 }
@@ -353,7 +353,7 @@ func Retraction(sets []*RuleSet, named *RuleSet, now int64) *RuleSet {
 	begins := max(now, named.Begins())
 	out := *before
 	out.Version, out.EffectiveFrom = version+1, time.UnixMilli(begins).UTC()
-	out.TakesBack, out.TakesBackFrom, out.Retracted = named.Ref(), named.Begins(), nil
+	out.TakesBack, out.Origin = named.Ref(), Origin{TakesBackFrom: named.Begins()}
 	out.Shorten = nil // it has done so when it began
 	return &out
 }

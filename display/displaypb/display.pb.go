@@ -1190,7 +1190,7 @@ type RuleSetPublished struct {
 	// Of one that takes another back: when that one begins, since carriers that are cut apart may each use
 	// its version; 0: not said. From version 6 of the rules.
 	TakesBackFrom int64
-	// Of one that was proposed: a digest of each rule set that its carrier held then. From version 6 of the rules.
+	// Of one that was proposed: the digest of each document that its carrier held then, zero for the built-in one. From version 6 of the rules.
 	Knew     []ID
 	Retracts []ID // those of them that it takes back, by name or through a copy
 }

@@ -3,8 +3,7 @@ package core
 import (
 	"cmp"
 	"encoding/json"
-	"fmt"
-	"math"
+	"maps"
 	"slices"
 	"strings"
 
@@ -17,16 +16,10 @@ import (
 // other carrier may change those or take them back. The difference then applies to what that leaves: a three-way
 // merge, which each display works out from the same facts.
 
-// Publication is a rule set with those that its carrier held when it was proposed; none: that was not recorded.
-type Publication struct {
-	*colour.RuleSet
-	Knew []displaypb.ID
-}
-
-// Knowing is Publication.Knew at a carrier that holds some rule sets.
+// Knowing marks the rule sets that a carrier holds.
 func Knowing(sets []*colour.RuleSet) (knew []displaypb.ID) {
 	for _, rs := range sets {
-		knew = append(knew, mark(rs))
+		knew = append(knew, rs.Digest)
 	}
 	return knew
 }
@@ -37,168 +30,154 @@ func Retracting(sets []*colour.RuleSet, back *colour.RuleSet) []displaypb.ID {
 		return nil
 	}
 	after := append(slices.Clone(sets), back)
-	return Knowing(slices.DeleteFunc(slices.Clone(sets), func(rs *colour.RuleSet) bool { return colour.Mistaken(sets, rs) || !colour.Mistaken(after, rs) }))
-}
-
-// mark tells rule sets apart by what no merge changes.
-func mark(rs *colour.RuleSet) displaypb.ID {
-	return displaypb.IDOf(fmt.Appendln(nil, rs.Ref(), rs.EffectiveFrom.UnixMilli(), rs.TakesBack))
-}
-
-func (p Publication) knew(rs *colour.RuleSet) bool { return slices.Contains(p.Knew, mark(rs)) }
-
-func (p Publication) missed(o Publication) bool { return len(p.Knew) > 0 && !p.knew(o.RuleSet) }
-
-func (p Publication) concurrent(o Publication) bool {
-	return p.RuleSet != o.RuleSet && p.missed(o) && o.missed(p)
-}
-
-func (p Publication) known(sets []*colour.RuleSet) []*colour.RuleSet {
-	return slices.DeleteFunc(slices.Clone(sets), func(rs *colour.RuleSet) bool { return !p.knew(rs) })
+	return Knowing(slices.DeleteFunc(slices.Clone(sets), func(rs *colour.RuleSet) bool {
+		if in := colour.Active(sets, rs.Begins()); in != nil && in.Begins() == rs.Begins() {
+			rs = in // what that has replaced from the start goes with it
+		}
+		return colour.Mistaken(sets, rs) || !colour.Mistaken(after, rs)
+	}))
 }
 
 // Merged is a rule set as it applies.
 type Merged struct {
 	*colour.RuleSet
-	Without string // the last rule set whose changes it has lost; "": none
-	With    string // the last whose changes it has gained
+	Without string // a rule set whose changes it has lost; "": none
+	With    string // one whose changes it has gained
 }
 
-// Merge reads each publication without the changes that it has from mistakes whose taking back it met across a cut, and
-// with the changes that the other carrier had made before it. They come by their starts, the built-in one first.
-func Merge(all []Publication) []Merged {
-	sets, out := make([]*colour.RuleSet, len(all)), make([]Merged, len(all))
+// Merge gives each value that the other carrier changed or took back during a cut its last change that stands. Rule sets
+// come by their starts, the built-in one first.
+func Merge(all []*colour.RuleSet) []Merged {
+	s, out := signed{}, make([]Merged, len(all))
 	for i, p := range all {
-		sets[i], out[i].RuleSet = p.RuleSet, p.RuleSet
+		out[i] = s.merged(all, p)
 	}
-	dropMistakes(all, out)
-	for i := range all {
-		out[i] = withConcurrent(all, sets, out, i)
-	}
-	dropMistakes(all, out) // what a copy has gained may be the mistake of a later cut
 	return out
 }
 
-// withConcurrent gives a publication the changes of the earlier ones that it met across a cut, but for the values that it changes itself.
-func withConcurrent(all []Publication, sets []*colour.RuleSet, merged []Merged, i int) Merged {
-	p, out := all[i], merged[i]
-	if !slices.ContainsFunc(all, p.concurrent) || p.Begins() == p.TakesBackFrom { // a call-off never begins
-		return out
+// signed holds the changes that the approver of each rule set was shown.
+type signed map[*colour.RuleSet][]jsondiff.Change
+
+// of is how a publication differs from the rules before it, as its carrier had merged them.
+func (s signed) of(all []*colour.RuleSet, p *colour.RuleSet) []jsondiff.Change {
+	if _, ok := s[p]; !ok {
+		seen := slices.DeleteFunc(slices.Clone(all), func(o *colour.RuleSet) bool { return o != Builtin && !p.Follows(o) })
+		before := *s.merged(seen, cmp.Or(colour.Active(seen, p.Begins()), Builtin)).RuleSet
+		before.Shorten = nil
+		s[p] = departures(&before, *p)
 	}
-	var then []*colour.RuleSet // what was decided about the merged rules leaves them as they were seen
-	for _, o := range all {
-		if o.RuleSet != p.RuleSet && !o.knew(p.RuleSet) {
-			then = append(then, o.RuleSet)
+	return s[p]
+}
+
+// merged leaves out what was decided in the knowledge of p: that was decided about p as it was seen.
+func (s signed) merged(all []*colour.RuleSet, p *colour.RuleSet) Merged {
+	if !slices.ContainsFunc(all, p.Concurrent) || p.Begins() == p.TakesBackFrom { // a call-off never begins
+		return Merged{RuleSet: p}
+	}
+	then := slices.DeleteFunc(slices.Clone(all), func(o *colour.RuleSet) bool { return o.Follows(p) })
+	known := slices.DeleteFunc(slices.Clone(then), p.Concurrent)
+	was, is := s.authors(known, p), s.authors(then, p)
+	out, restored, gained := Merged{RuleSet: p}, values{}, values{}
+	for path, author := range was {
+		if is[path] != author && !stands(then, author) {
+			restored[path] = cmp.Or(is[path], Builtin)
+			out.Without = max(out.Without, author.Ref())
 		}
 	}
-	var own []jsondiff.Change
-	if p.TakesBack == "" {
-		own = p.ownChanges(sets, merged)
+	for path, author := range is {
+		if p.Concurrent(author) {
+			gained[path] = author
+			out.With = max(out.With, author.Ref())
+		}
 	}
-	for j, o := range all {
-		if o.TakesBack != "" || !o.concurrent(p) || colour.Active(then, o.Begins()) != o.RuleSet || colour.Mistaken(then, o.RuleSet) ||
-			colour.Active([]*colour.RuleSet{sets[min(i, j)], sets[max(i, j)]}, math.MaxInt64) != p.RuleSet {
+	without := restored.in(p)
+	if without == nil { // its own changes rest on the mistake
+		sound := s.authors(slices.DeleteFunc(slices.Clone(then), func(o *colour.RuleSet) bool { return o == p }), p)
+		for _, c := range s.of(all, p) {
+			restored[c.Path] = cmp.Or(sound[c.Path], Builtin)
+		}
+		without = cmp.Or(restored.in(p), p)
+	}
+	if out.RuleSet = cmp.Or(gained.in(without), without); without == p {
+		out.Without = ""
+	}
+	if out.RuleSet == without {
+		out.With = ""
+	}
+	return out
+}
+
+// values say which rule set has the value of each path.
+type values map[string]*colour.RuleSet
+
+// authors are the last rule sets up to p that changed each value, and stand.
+func (s signed) authors(all []*colour.RuleSet, p *colour.RuleSet) values {
+	last := values{}
+	for _, o := range all {
+		if o == Builtin || o.TakesBack != "" || precedes(all, p, o) || !stands(all, o) {
 			continue
 		}
-		gained := slices.DeleteFunc(o.ownChanges(sets, merged), func(c jsondiff.Change) bool {
-			// A shortening is an act of its own day, unless the later rules keep it from beginning.
-			return strings.HasPrefix(c.Path, "shorten.") && o.Begins() < p.Begins() || hasPath(own, c)
-		})
-		if rs := withValues(out.RuleSet, merged[j].RuleSet, gained); rs != nil && len(differences(rs, out.RuleSet)) > 0 {
-			out.RuleSet, out.With = rs, o.Ref()
+		for _, c := range s.of(all, o) {
+			done := strings.HasPrefix(c.Path, "shorten.") && o.Begins() < p.Begins() // an act of its own day, unless p keeps it from beginning
+			if !done && (last[c.Path] == nil || precedes(all, last[c.Path], o)) {
+				last[c.Path] = o
+			}
 		}
 	}
-	return out
+	return last
 }
 
-func hasPath(changes []jsondiff.Change, c jsondiff.Change) bool {
-	return slices.ContainsFunc(changes, func(o jsondiff.Change) bool { return o.Path == c.Path })
+// precedes reports whether b takes the place of a. Of equals the first is in force.
+func precedes(all []*colour.RuleSet, a, b *colour.RuleSet) bool {
+	return cmp.Or(cmp.Compare(a.Begins(), b.Begins()), cmp.Compare(a.Version, b.Version), cmp.Compare(slices.Index(all, b), slices.Index(all, a))) < 0
+}
+
+// stands reports whether none of some publications has taken a rule set back.
+func stands(all []*colour.RuleSet, rs *colour.RuleSet) bool {
+	var unmarked []*colour.RuleSet
+	for _, p := range all {
+		if p.Retracted == nil {
+			unmarked = append(unmarked, p)
+		} else if p.Retracted(rs) {
+			return false
+		}
+	}
+	return !colour.Mistaken(unmarked, rs)
+}
+
+// in is a rule set with the values: itself if it has them, nil if they do not fit its others.
+func (v values) in(rs *colour.RuleSet) *colour.RuleSet {
+	document, _ := json.Marshal(rs) // all were read from JSON
+	for _, path := range slices.Sorted(maps.Keys(v)) {
+		source, _ := json.Marshal(v[path])
+		document, _ = jsondiff.Restore(document, source, []jsondiff.Change{{Path: path}})
+	}
+	out, err := colour.ParseRuleSet(document)
+	if err != nil {
+		return nil
+	}
+	if out.Origin = rs.Origin; len(differences(rs, out)) == 0 {
+		return rs
+	}
+	return out
 }
 
 // Crossed names a rule set that was published after another was proposed, and would be merged with it; "": there is none.
 // The approver would be shown something else than what applies.
-func (s *RuleSets) Crossed(p Publication) string {
+func (s *RuleSets) Crossed(p *colour.RuleSet) string {
 	read := s.last.Load()
-	if slices.ContainsFunc(read.sets, func(o *colour.RuleSet) bool { return same(o, p.RuleSet) }) {
+	if slices.ContainsFunc(read.sets, func(o *colour.RuleSet) bool { return same(o, p) }) {
 		return ""
 	}
 	all := append(slices.Clone(read.published), p)
-	slices.SortStableFunc(all, func(a, b Publication) int { return cmp.Compare(a.Begins(), b.Begins()) })
+	slices.SortStableFunc(all, func(a, b *colour.RuleSet) int { return cmp.Compare(a.Begins(), b.Begins()) })
 	for i, m := range Merge(all) {
 		switch {
-		case all[i].RuleSet == p.RuleSet && m.With != "":
+		case all[i] == p && m.With != "":
 			return m.With
 		case m.With == p.Ref():
 			return m.Ref()
 		}
 	}
 	return ""
-}
-
-// dropMistakes takes from each merged rule set what it has inherited of a mistake whose taking back it missed.
-func dropMistakes(all []Publication, out []Merged) {
-	sets, all := make([]*colour.RuleSet, len(all)), slices.Clone(all)
-	for i, m := range out {
-		sets[i], all[i].RuleSet = m.RuleSet, m.RuleSet
-	}
-	for _, back := range all {
-		for i, p := range all {
-			if back.TakesBack == "" || !p.concurrent(back) {
-				continue
-			}
-			inherited := slices.DeleteFunc(carried(sets, p.RuleSet, back.RuleSet), func(c jsondiff.Change) bool { return !p.inherits(sets, back.RuleSet, c) })
-			if len(inherited) > 0 {
-				rs, sound := out[i].RuleSet, soundOf(sets, back.RuleSet)
-				out[i].RuleSet, out[i].Without = cmp.Or(withValues(rs, sound, inherited), withValues(rs, sound, departures(sound, *rs)), rs), back.TakesBack
-			}
-		}
-	}
-}
-
-// soundOf is a taking back, or the last of those that took it back in turn.
-func soundOf(sets []*colour.RuleSet, back *colour.RuleSet) *colour.RuleSet {
-	for _, next := range sets {
-		if next.Version > back.Version && colour.Retracts(sets, next, back) {
-			return soundOf(sets, next)
-		}
-	}
-	return back
-}
-
-// inherits reports whether a value was no change for the approver, back to a mistake that has it.
-func (p Publication) inherits(sets []*colour.RuleSet, back *colour.RuleSet, c jsondiff.Change) bool {
-	known := p.known(sets)
-	for rs := colour.Active(known, p.Begins()); rs != nil; rs = colour.Active(known, rs.Begins()-1) {
-		switch has := slices.Contains(departures(back, *rs), c); {
-		case has && colour.Mistaken(sets, rs):
-			return true
-		case !has && p.TakesBack == "": // a taking back decides no value: it restores what its carrier took for sound
-			return false
-		}
-	}
-	return false
-}
-
-// ownChanges are those that a rule set's approver was shown.
-func (p Publication) ownChanges(sets []*colour.RuleSet, merged []Merged) []jsondiff.Change {
-	before := cmp.Or(colour.Active(p.known(sets), p.Begins()), Builtin)
-	from := func(rs colour.RuleSet) []jsondiff.Change {
-		rs.Shorten = nil
-		return departures(&rs, *p.RuleSet)
-	}
-	asMerged := from(*merged[slices.Index(sets, before)].RuleSet)
-	return slices.DeleteFunc(from(*before), func(c jsondiff.Change) bool { return !hasPath(asMerged, c) })
-}
-
-// withValues is a rule set with some values of another; nil: they do not fit its others.
-func withValues(rs, other *colour.RuleSet, changes []jsondiff.Change) *colour.RuleSet {
-	document, _ := json.Marshal(rs) // both were read from JSON
-	source, _ := json.Marshal(other)
-	merged, _ := jsondiff.Restore(document, source, changes)
-	out, err := colour.ParseRuleSet(merged)
-	if err != nil {
-		return nil
-	}
-	out.TakesBackFrom, out.Retracted = rs.TakesBackFrom, rs.Retracted
-	return out
 }

@@ -69,13 +69,13 @@ func differences(a, b *colour.RuleSet) []jsondiff.Change {
 
 // Revives names a rule set that was taken back after another was proposed, or behind a cut, and of which that one would bring back
 // a change; "": there is none.
-func (s *RuleSets) Revives(p Publication, made int64) string {
-	read, rs := s.last.Load(), p.RuleSet
+func (s *RuleSets) Revives(rs *colour.RuleSet, made int64) string {
+	read := s.last.Load()
 	if colour.Active(append(slices.Clone(read.sets), rs), rs.Begins()) != rs {
 		return "" // it never begins
 	}
 	for _, back := range read.sets {
-		if (read.came[back] > made || p.missed(Publication{RuleSet: back})) && Carries(read.sets, rs, back) {
+		if (read.came[back] > made || rs.Missed != nil && rs.Missed(back)) && Carries(read.sets, rs, back) {
 			return back.TakesBack
 		}
 	}

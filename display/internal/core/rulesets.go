@@ -31,7 +31,7 @@ type RuleSets struct {
 // reading is one reading of the replica.
 type reading struct {
 	sets       []*colour.RuleSet
-	published  []Publication // sets, before any merge
+	published  []*colour.RuleSet // sets, before any merge
 	shortening []shortening
 	byID       map[displaypb.ID]*colour.RuleSet    // nil for one that this build cannot read
 	came       map[*colour.RuleSet]int64           // when each was published, or approved if it waited; Unix ms
@@ -77,7 +77,7 @@ var Builtin = colour.Builtin()
 
 func newRuleSets(c *Config) *RuleSets {
 	s := &RuleSets{config: c}
-	s.last.Store(&reading{sets: []*colour.RuleSet{Builtin}, published: []Publication{{RuleSet: Builtin}}})
+	s.last.Store(&reading{sets: []*colour.RuleSet{Builtin}, published: []*colour.RuleSet{Builtin}})
 	return s
 }
 
@@ -204,9 +204,12 @@ func same(a, b *colour.RuleSet) bool { return a.Ref() == b.Ref() && a.Begins() =
 func RuleSetOf(f *displaypb.RuleSetPublished) (*colour.RuleSet, error) {
 	rs, err := colour.ParseRuleSet(f.Document)
 	if err == nil {
-		rs.TakesBackFrom = f.TakesBackFrom
-		if marks := f.Retracts; len(marks) > 0 {
-			rs.Retracted = func(o *colour.RuleSet) bool { return slices.Contains(marks, mark(o)) }
+		rs.TakesBackFrom, rs.Digest = f.TakesBackFrom, displaypb.IDOf(f.Document)
+		if marks := f.Knew; slices.Contains(marks, Builtin.Digest) { // which every carrier holds
+			rs.Missed = func(o *colour.RuleSet) bool { return !slices.Contains(marks, o.Digest) }
+		}
+		if marks := f.Retracts; len(marks) > 0 && rs.Missed != nil {
+			rs.Retracted = func(o *colour.RuleSet) bool { return slices.Contains(marks, o.Digest) }
 		}
 	}
 	return rs, err
@@ -351,7 +354,7 @@ func (r *reading) parse(published []rules.Published, log *slog.Logger) {
 	if len(parsed) == len(published) && !slices.ContainsFunc(published, func(p rules.Published) bool { _, ok := parsed[p.ID]; return !ok }) {
 		return
 	}
-	all, facts := []Publication{{RuleSet: Builtin}}, []*displaypb.RuleSetPublished{{}}
+	all, facts := []*colour.RuleSet{Builtin}, []*displaypb.RuleSetPublished{{}}
 	r.sets, r.unreadable, r.byID = nil, nil, make(map[displaypb.ID]*colour.RuleSet, len(published))
 	r.came, r.unmerged = make(map[*colour.RuleSet]int64, len(published)), map[*colour.RuleSet]*colour.RuleSet{}
 	for i := range published {
@@ -367,13 +370,13 @@ func (r *reading) parse(published []rules.Published, log *slog.Logger) {
 		if r.byID[p.ID] = rs; rs == nil {
 			r.unreadable = append(r.unreadable, p.Fact)
 		} else {
-			all, facts = append(all, Publication{rs, p.Fact.Knew}), append(facts, &p.Fact)
+			all, facts = append(all, rs), append(facts, &p.Fact)
 		}
 	}
 	for i, m := range Merge(all) {
 		r.sets, r.came[m.RuleSet] = append(r.sets, m.RuleSet), cmp.Or(facts[i].ApprovedAt, facts[i].At)
-		if m.RuleSet != all[i].RuleSet {
-			r.unmerged[m.RuleSet] = all[i].RuleSet
+		if m.RuleSet != all[i] {
+			r.unmerged[m.RuleSet] = all[i]
 		}
 	}
 	r.published, r.shortening = all, nil

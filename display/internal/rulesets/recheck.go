@@ -20,7 +20,7 @@ func Recheck(made int64) office.Check {
 		for _, fact := range facts {
 			if f, ok := fact.(*displaypb.RuleSetPublished); ok { // any others call scheduled ones off
 				if rs, err := core.RuleSetOf(f); err == nil {
-					return recheckSet(snap, core.Publication{RuleSet: rs, Knew: f.Knew}, made)
+					return recheckSet(snap, rs, made)
 				}
 			}
 		}
@@ -34,18 +34,18 @@ func Recheck(made int64) office.Check {
 }
 
 // recheckSet refuses a rule set that is overtaken, would undo another, or would bring back what was taken back.
-func recheckSet(snap *office.Snapshot, p core.Publication, made int64) error {
-	sets, rs := snap.Office.RuleSets, p.RuleSet
+func recheckSet(snap *office.Snapshot, rs *colour.RuleSet, made int64) error {
+	sets := snap.Office.RuleSets
 	if later := sets.Overtaking(rs, snap.At); later != nil {
 		return office.Outdated(later.Ref() + " has followed these rules, which would never be in force")
 	}
 	if old := sets.Undone(rs); old != nil {
 		return office.Outdated(old.Ref() + " begins at the same moment, and these rules would undo what it shortens or takes back")
 	}
-	if ref := sets.Revives(p, made); ref != "" {
+	if ref := sets.Revives(rs, made); ref != "" {
 		return office.Outdated(ref + " was taken back, and these rules would bring back a change of it")
 	}
-	if ref := sets.Crossed(p); ref != "" {
+	if ref := sets.Crossed(rs); ref != "" {
 		return office.Outdated(ref + " was published after these rules were proposed, and the later of the two lacks a change of the earlier")
 	}
 	if rs.TakesBack != "" {

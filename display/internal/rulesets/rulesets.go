@@ -83,7 +83,7 @@ func (h *Handler) publishSet(req *office.Request, document jsontext.Value, takes
 	if err != nil {
 		return problem.New(rules.CodeDocument, "the rule set has faults: "+err.Error(), "correct them; GET /v1/rule-sets shows one that is in force")
 	}
-	rs.TakesBackFrom = takesBackFrom
+	rs.TakesBackFrom, rs.Digest = takesBackFrom, displaypb.IDOf(document)
 	if err := rs.Names(); err != nil {
 		return problem.New(rules.CodeDocument, "the rule set has faults: "+err.Error(), "correct them; /openapi.yaml lists the causes")
 	}
@@ -139,7 +139,7 @@ func (h *Handler) callOffs(req *office.Request, published []*colour.RuleSet, bac
 		if err = cmp.Or(err, document.Canonicalize()); err != nil {
 			return nil, err
 		}
-		off.TakesBackFrom = rs.Begins()
+		off.TakesBackFrom, off.Digest = rs.Begins(), displaypb.IDOf(document)
 		sets, rows = append(sets, off), append(rows, h.rowOf(req, sets, off, document, by))
 	}
 	return rows, nil
@@ -226,7 +226,7 @@ func spreadStarts(all []publication, sets []*colour.RuleSet) error {
 		if err != nil {
 			return err
 		}
-		rs.EffectiveFrom, rs.TakesBackFrom, rs.Retracted = held.EffectiveFrom, held.TakesBackFrom, held.Retracted // only Begins has moved
+		rs.EffectiveFrom, rs.Origin = held.EffectiveFrom, held.Origin // only Begins has moved
 		sets[slices.Index(published, held)] = rs
 	}
 	return nil
@@ -250,6 +250,8 @@ type Answer struct {
 	Without string            `json:"without,omitempty"` // one whose changes this was published with, and has lost
 	With    string            `json:"with,omitempty"`    // one whose changes it has gained
 	Changes []jsondiff.Change `json:"changes,omitempty"` // on request
+
+	digest displaypb.ID
 }
 
 // States of a rule set.
@@ -265,6 +267,7 @@ const (
 type publication struct {
 	rules.Published
 	without, with string
+	digest        displaypb.ID // of the document that was published
 }
 
 // published is every rule set that this replica holds, and those of them that this build
@@ -274,15 +277,15 @@ func (h *Handler) published(ctx context.Context) (all []publication, sets []*col
 	if err != nil {
 		return nil, nil, false, err
 	}
-	read, places := []core.Publication{{RuleSet: core.Builtin}}, []int{-1}
+	read, places := []*colour.RuleSet{core.Builtin}, []int{-1}
 	for i, p := range rules.RuleSets(v) {
-		all = append(all, publication{Published: p})
+		all = append(all, publication{Published: p, digest: displaypb.IDOf(p.Fact.Document)})
 		if rs, err := core.RuleSetOf(&p.Fact); err == nil {
-			read, places = append(read, core.Publication{RuleSet: rs, Knew: p.Fact.Knew}), append(places, i)
+			read, places = append(read, rs), append(places, i)
 		}
 	}
 	for i, m := range core.Merge(read) {
-		if sets = append(sets, m.RuleSet); m.RuleSet != read[i].RuleSet {
+		if sets = append(sets, m.RuleSet); m.RuleSet != read[i] {
 			p := &all[places[i]]
 			p.without, p.with = m.Without, m.With
 			p.Fact.Document, _ = json.Marshal(m.RuleSet) // it was read from JSON
@@ -306,20 +309,19 @@ func (h *Handler) showRuleSets(w http.ResponseWriter, r *http.Request) error {
 	for _, p := range published {
 		shown = append(shown, Answer{
 			ID: p.ID.String(), Ref: core.RuleRef(p.Fact.Name, p.Fact.Version), EffectiveFrom: rest.FormatTime(p.Fact.EffectiveFrom), Contested: p.Contested,
-			Operator: p.Fact.Operator, Approver: p.Fact.Approver, Source: p.Fact.Source, PublishedAt: rest.FormatTime(p.Fact.At), RuleSet: p.Fact.Document, Without: p.without, With: p.with,
+			Operator: p.Fact.Operator, Approver: p.Fact.Approver, Source: p.Fact.Source, PublishedAt: rest.FormatTime(p.Fact.At), RuleSet: p.Fact.Document, Without: p.without, With: p.with, digest: p.digest,
 		})
 		if r.URL.Query().Get("changes") == "true" {
 			shown[len(shown)-1].Changes = h.RuleSets.Changes(&p.Fact)
 		}
 	}
-	now, seen := h.Now(), map[[2]string]bool{}
+	now, seen := h.Now(), map[displaypb.ID]bool{}
 	for i := range shown {
 		one := &shown[i]
-		which := [2]string{one.Ref, one.EffectiveFrom}
-		if one.State = ruleSetPast; !seen[which] { // of contested ones with one start, the first is in force
+		if one.State = ruleSetPast; !seen[one.digest] { // both carriers may have published one document
 			one.State, one.Revives = stateOf(sets, one, now)
 		}
-		one.Active, seen[which] = one.State == ruleSetActive, true
+		one.Active, seen[one.digest] = one.State == ruleSetActive, true
 	}
 	return web.WriteJSON(w, http.StatusOK, struct {
 		RuleSets []Answer `json:"rule_sets"`
@@ -328,9 +330,7 @@ func (h *Handler) showRuleSets(w http.ResponseWriter, r *http.Request) error {
 }
 
 func stateOf(sets []*colour.RuleSet, shown *Answer, now int64) (state, revives string) {
-	i := slices.IndexFunc(sets, func(rs *colour.RuleSet) bool {
-		return rs.Ref() == shown.Ref && rest.FormatTime(rs.Begins()) == shown.EffectiveFrom
-	})
+	i := slices.IndexFunc(sets, func(rs *colour.RuleSet) bool { return rs.Digest == shown.digest })
 	switch {
 	case i < 0:
 		return ruleSetUnknown, ""
