@@ -25,13 +25,22 @@ const contactLevel = `"close_contact":{"hours":504,"level":`
 
 // Goal: after a cut each value is that of its last change which neither carrier took back.
 // Method: carriers a and b publish one of ruleChanges or a shortening (S), take back from the top (T) and meet (x).
+// A change with + is scheduled for the next w, and ends the interim changes that knew of it.
 func TestRulesAgreeWithWhatEachCarrierDecided(t *testing.T) {
 	stories := []string{"aS aV x bO aT aT", "aF x bO bV bT bT aT", "aS aF x bV bT aT bT", "aO x bS aV aT aT", "aV x bO aT x bT aF", "aV x bO aT x aF bT",
 		"aO bV", "aO bV aF", "aO bV aF aT x aT aT", "aO bV x aF bT", "aO bV aF x aT", "aY bO bF", "aY bY bR bF", "aY bF x aR bV", "aY bF x aR bT",
-		"bO bY aS x aF aT bT x aT aT"}
+		"bO bY aS x aF aT bT x aT aT", "aF+ aY w aO x aT bV", "aF+ x aY w bV", "aF+ aY w x aT bV"}
 	for seed := range *ruleStories {
 		r, story := rand.New(rand.NewPCG(seed, 1)), ""
-		for range 4 + r.IntN(9) {
+		planned := r.IntN(10)
+		begins := planned + r.IntN(4)
+		for i := range 4 + r.IntN(9) {
+			if i == planned {
+				story += fmt.Sprintf("a%c+ ", "OYVF"[r.IntN(4)])
+			}
+			if i == begins {
+				story += "w "
+			}
 			if r.IntN(5) == 0 {
 				story += "x "
 			}
@@ -49,9 +58,21 @@ func playRules(t *testing.T, steps []string) {
 	sides, stacks := map[byte]*gate{'a': g, 'b': g.otherCarrier()}, map[byte][]int{}
 	var standing []int // steps, as in stacks
 	g.restrict(contact, "")
-	for i, step := range steps {
-		if g.later(20 * time.Minute); step == "x" {
-			exchange(g, sides['b'])
+	planned, knows, interim := -1, map[byte]bool{}, map[int]bool{}
+	for i, step := range append(steps, "w") {
+		if g.later(20 * time.Minute); step == "w" {
+			if g.later(wholeDay); knows['a'] {
+				standing = append(standing, planned)
+			}
+			for side := range knows {
+				stacks[side] = append(stacks[side], planned)
+			}
+			clear(knows)
+			continue
+		} else if step == "x" {
+			if exchange(g, sides['b']); knows['a'] {
+				knows['b'] = true
+			}
 			stacks['a'], stacks['b'] = slices.Clone(standing), slices.Clone(standing)
 			continue
 		}
@@ -63,11 +84,16 @@ func playRules(t *testing.T, steps []string) {
 			next = strings.Replace(draft, `"unproven":`, `"shorten":{"close_contact":0},"unproven":`, 1)
 		case step[1] != 'T':
 			next = regexp.MustCompile(regexp.QuoteMeta(change[0])+`[^,}]+`).ReplaceAllLiteralString(draft, change[0]+change[1])
-		case top >= 0:
+		case top >= 0 && (!knows[step[0]] || interim[stack[top]] && steps[stack[top]][1] != steps[planned][1]): // else it might call the scheduled change off
 			side.approveRules(side.proposeTakingBack(ref))
 			stacks[step[0]], standing = stack[:top], slices.DeleteFunc(standing, func(s int) bool { return s == stack[top] })
 		}
-		if next != draft {
+		if strings.HasSuffix(step, "+") && next != draft {
+			next = regexp.MustCompile(`,"effective_from":"[^"]*"`).ReplaceAllLiteralString(next, g.cell("effective_from", wholeDay))
+			side.approveRules(side.proposeAs(rulesMaker, "/v1/rule-sets", next))
+			planned, knows['a'] = i, true
+		} else if next != draft {
+			interim[i] = knows[step[0]] && step[1] != 'S'
 			side.approveRules(side.proposeAs(rulesMaker, "/v1/rule-sets", next))
 			stacks[step[0]], standing = append(stack, i), append(standing, i)
 		}
@@ -76,7 +102,9 @@ func playRules(t *testing.T, steps []string) {
 	g.later(time.Hour)
 	changes, want := "RWG", map[string]string{} // as built in
 	for _, i := range standing {
-		changes += steps[i][1:]
+		if !interim[i] || !slices.Contains(standing, planned) {
+			changes += steps[i][1:2]
+		}
 	}
 	for _, c := range []byte(changes) {
 		want[ruleChanges[c][0]] = ruleChanges[c][1]

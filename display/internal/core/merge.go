@@ -85,7 +85,7 @@ func (s signed) merged(all []*colour.RuleSet, p *colour.RuleSet) Merged {
 		}
 	}
 	for path, author := range is {
-		if p.Concurrent(author) {
+		if author != was[path] {
 			gained[path] = author
 			out.With = max(out.With, author.Ref())
 		}
@@ -113,9 +113,12 @@ type values map[string]*colour.RuleSet
 // authors are the last rule sets up to p that changed each value, and stand.
 func (s signed) authors(all []*colour.RuleSet, p *colour.RuleSet) values {
 	last := values{}
-	for _, o := range all {
-		if o == Builtin || o.TakesBack != "" || precedes(all, p, o) || !stands(all, o) {
-			continue
+	standing := slices.DeleteFunc(slices.Clone(all), func(o *colour.RuleSet) bool {
+		return o == Builtin || o.TakesBack != "" || precedes(all, p, o) || !stands(all, o)
+	})
+	for _, o := range standing {
+		if slices.ContainsFunc(standing, func(next *colour.RuleSet) bool { return o.Begins() < next.Begins() && o.Follows(next) }) {
+			continue // it was signed for the time until scheduled rules begin
 		}
 		for _, c := range s.of(all, o) {
 			done := strings.HasPrefix(c.Path, "shorten.") && o.Begins() < p.Begins() // an act of its own day, unless p keeps it from beginning
