@@ -114,7 +114,7 @@ var plants = map[string][]overlay.Edit{
 		{File: "display/internal/appeals/history.go", From: "return was.ID == h.ID ||", To: "return PLANTED || was.ID == h.ID ||"},
 	},
 	"rules-that-were-called-off-return": {
-		{File: "display/colour/ruleset.go", From: "if best == nil || !slices.ContainsFunc(sets,", To: "if best == nil || PLANTED || !slices.ContainsFunc(sets,"},
+		{File: "display/colour/ruleset.go", From: "&& !calledOff(sets, rs)", To: "&& (PLANTED || !calledOff(sets, rs))"},
 	},
 	"an-approval-is-off-the-record": {
 		first("display/internal/acts/acts.go", "defer v.Flush()", "return"),
