@@ -2,8 +2,7 @@ package colour
 
 // Origin is what the publication of a rule set says beside its document.
 type Origin struct {
-	// TakesBackFrom is when that one begins, Unix ms: a contested version has several. It is no part of
-	// the document.
+	// TakesBackFrom is when the rule set that it takes back begins, Unix ms: a contested version has several.
 	TakesBackFrom int64
 	// Retracted reports whether a rule set went with that one when this was decided. Without it, that is
 	// the rule set which the named one looks like a copy of.
