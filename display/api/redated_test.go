@@ -79,3 +79,14 @@ func TestARepeatedApplicationMovesNobodyBack(t *testing.T) {
 	other.underOneKey(phoneOf(p), "/v1/citizens", in("520103"), `"duplicate":1`)
 	other.says(phoneOf(p), "/v1/citizens/"+p.String(), "", `"division":"520102"`)
 }
+
+// Goal: the repeat is known although a restriction since has it dated anew.
+func TestARepeatedApplicationWithAnOldTimeIsKnown(t *testing.T) {
+	g := newGate(t)
+	other, p := g.otherCarrier(), g.personOf(numberHere)
+	body := fmt.Sprintf(`{"document":%s,"name":"王芳","division":"520103"%s}`, resident(numberHere), g.cell("at", -3*wholeDay))
+	g.underOneKey(phoneOf(p), "/v1/citizens", body, `"accepted":1`)
+	g.restrict(p, "")
+	exchange(g, other)
+	other.underOneKey(phoneOf(p), "/v1/citizens", body, `"duplicate":1`)
+}

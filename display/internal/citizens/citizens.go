@@ -92,7 +92,7 @@ func (h *Handler) apply(req *office.Request, in *application) error {
 // appliedElsewhere reports whether the other carrier has taken this request whole. Taken anew, it would undo a move or a correction.
 func (h *Handler) appliedElsewhere(req *office.Request, in *application, p identity.Person, at int64) (bool, error) {
 	person := displaypb.Person(p)
-	attempts, err := Attempt(req, p, at, func(held machine.Reader, at int64) (applied bool) {
+	attempts, err := attemptSince(req, p, rest.TimeOr(in.At, at), at, func(held machine.Reader, at int64) (applied bool) {
 		held.Scan(stored.CitizenKey(person, at, displaypb.ID{}), stored.CitizenKey(person, at+1, displaypb.ID{}), func(_, _ []byte) bool {
 			applied = true
 			return false

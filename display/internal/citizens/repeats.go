@@ -50,6 +50,11 @@ type Attempts struct {
 // Attempt records that a request about a person has come, with the time that it would get as a new one.
 // taken says whether the attempt of a time has left its fact.
 func Attempt(req *office.Request, person identity.Person, at int64, taken func(held machine.Reader, at int64) bool) (Attempts, error) {
+	return attemptSince(req, person, at, at, taken)
+}
+
+// attemptSince is Attempt for a request that may have got a time as early as stated when it came before.
+func attemptSince(req *office.Request, person identity.Person, stated, at int64, taken func(machine.Reader, int64) bool) (Attempts, error) {
 	o, all := req.Options, Attempts{First: at}
 	if !o.HasKey || req.Office.Version(req.Office.ShardOf(person)) < versionMarks {
 		return all, nil
@@ -64,8 +69,8 @@ func Attempt(req *office.Request, person identity.Person, at int64, taken func(h
 		return all, err
 	}
 	var here, there []int64
-	from := datedKey(f, max(0, at-keyLife.Milliseconds()))
-	held.Scan(from, datedKey(f, at+keyLife.Milliseconds()), func(key, _ []byte) bool {
+	from := datedKey(f, max(0, stated-keyLife.Milliseconds()))
+	held.Scan(from, datedKey(f, max(at, req.At)+keyLife.Milliseconds()), func(key, _ []byte) bool {
 		then := int64(binary.BigEndian.Uint64(key[len(from)-8:]))
 		if len(here)+len(there) == 0 {
 			all.First = then
