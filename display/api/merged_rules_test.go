@@ -202,3 +202,49 @@ func TestRulesOutlastWhatBecomesOfTheirTwin(t *testing.T) {
 		}
 	}
 }
+
+func TestScheduledRulesLoseAnInterimMistakeThatTheyKept(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	other, now := g.otherCarrier(), g.clock.Now()
+	g.publishes(t, 1, now.Add(wholeDay), twoDaysValid...)
+	g.publishes(t, 2, now, orangeContacts...)
+	exchange(g, other)
+	g.later(time.Hour)
+	other.publishes(t, 3, now.Add(2*wholeDay), slices.Concat(twoDaysValid, orangeContacts)...)
+	g.approveRules(g.proposeTakingBack("guizhou@2"))
+	exchange(g, other)
+	g.later(3 * wholeDay)
+	g.imposes("list", "", p)
+	g.colours("red", p)
+}
+
+// Goal: values that are invalid together cost no other change.
+func TestRulesThatDoNotFitKeepTheirOtherChanges(t *testing.T) {
+	data := func(fresh, trusted int) []string {
+		return []string{`"fresh_seconds":900,"trusted_seconds":86400`, fmt.Sprintf(`"fresh_seconds":%d,"trusted_seconds":%d`, fresh, trusted)}
+	}
+	for name, play := range map[string]func(g, other *gate){
+		"gained": func(g, other *gate) {
+			g.publishes(t, 1, g.clock.Now(), append(data(3000, 86400), orangeContacts...)...)
+			other.publishes(t, 1, g.clock.Now().Add(time.Hour), data(900, 2000)...)
+		},
+		"resting on a mistake": func(g, other *gate) {
+			g.publishes(t, 1, g.clock.Now(), data(900, 90000)...)
+			exchange(g, other)
+			g.later(time.Hour)
+			g.approveRules(g.proposeTakingBack("guizhou@1"))
+			other.publishes(t, 2, g.clock.Now().Add(time.Hour), append(data(88000, 90000), orangeContacts...)...)
+		},
+	} {
+		g, p := newGate(t), somebody(1)
+		other := g.otherCarrier()
+		play(g, other)
+		exchange(g, other)
+		g.later(2 * time.Hour)
+		if _, rules := g.draftOfRules(); !strings.Contains(rules, `"fresh_seconds":900,`) {
+			t.Errorf("%s: fresh_seconds has changed", name)
+		}
+		g.imposes("list", "", p)
+		g.colours("orange", p)
+	}
+}

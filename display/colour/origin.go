@@ -9,6 +9,8 @@ type Origin struct {
 	Retracted func(*RuleSet) bool
 	// Digest is that of the document as it was published.
 	Digest [16]byte
+	// Proposed is when it was sent, Unix ms.
+	Proposed int64
 	// Missed reports whether its carrier lacked a rule set when it was proposed; nil: that was not recorded.
 	Missed func(*RuleSet) bool
 }

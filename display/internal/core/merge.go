@@ -43,6 +43,8 @@ type Merged struct {
 	*colour.RuleSet
 	Without string // a rule set whose changes it has lost; "": none
 	With    string // one whose changes it has gained
+
+	givers []*colour.RuleSet // all such
 }
 
 // Merge gives each value that the other carrier changed or took back during a cut its last change that stands. Rule sets
@@ -55,18 +57,36 @@ func Merge(all []*colour.RuleSet) []Merged {
 	return out
 }
 
-// signed holds the changes that the approver of each rule set was shown.
-type signed map[*colour.RuleSet][]jsondiff.Change
+// signed holds the changes that the approver of each rule set was shown, each with the rule set that made it.
+type signed map[*colour.RuleSet]values
 
-// of is how a publication differs from the rules before it, as its carrier had merged them.
-func (s signed) of(all []*colour.RuleSet, p *colour.RuleSet) []jsondiff.Change {
-	if _, ok := s[p]; !ok {
-		seen := slices.DeleteFunc(slices.Clone(all), func(o *colour.RuleSet) bool { return o != Builtin && !p.Follows(o) })
-		before := *s.merged(seen, cmp.Or(colour.Active(seen, p.Begins()), Builtin)).RuleSet
-		before.Shorten = nil
-		s[p] = departures(&before, *p)
+// of is how a publication differs from the rules before it, as its carrier had merged them. One that is to follow scheduled
+// rules is drafted from those in force: what it merely keeps of them remains the change of whoever made it.
+func (s signed) of(all []*colour.RuleSet, p *colour.RuleSet) values {
+	if made, ok := s[p]; ok {
+		return made
 	}
-	return s[p]
+	seen := slices.DeleteFunc(slices.Clone(all), func(o *colour.RuleSet) bool { return o != Builtin && !p.Follows(o) })
+	changesFrom := func(rs *colour.RuleSet) values {
+		before, changes := *s.merged(seen, rs).RuleSet, values{}
+		before.Shorten = nil
+		for _, c := range departures(&before, *p) {
+			changes[c.Path] = p
+		}
+		return changes
+	}
+	before, inForce := cmp.Or(colour.Active(seen, p.Begins()), Builtin), cmp.Or(colour.Active(seen, p.Proposed), Builtin)
+	made := changesFrom(before)
+	if inForce.Begins() < before.Begins() {
+		edited := changesFrom(inForce)
+		for path, author := range s.authors(seen, inForce) {
+			if made[path] != nil && edited[path] == nil {
+				made[path] = s.of(all, author)[path]
+			}
+		}
+	}
+	s[p] = made
+	return made
 }
 
 // merged leaves out what was decided in the knowledge of p: that was decided about p as it was seen.
@@ -79,30 +99,36 @@ func (s signed) merged(all []*colour.RuleSet, p *colour.RuleSet) Merged {
 	was, is := s.authors(known, p), s.authors(then, p)
 	out, restored, gained := Merged{RuleSet: p}, values{}, values{}
 	for path, author := range was {
-		if is[path] != author && !stands(then, author) {
-			restored[path] = cmp.Or(is[path], Builtin)
-			out.Without = max(out.Without, author.Ref())
+		for _, rs := range []*colour.RuleSet{author, s.of(all, author)[path]} {
+			if is[path] != author && !stands(then, rs) {
+				restored[path] = cmp.Or(is[path], Builtin)
+				out.Without = max(out.Without, rs.Ref())
+			}
 		}
 	}
 	for path, author := range is {
 		if author != was[path] {
 			gained[path] = author
-			out.With = max(out.With, author.Ref())
+			out.With, out.givers = max(out.With, author.Ref()), append(out.givers, author)
 		}
 	}
 	without := restored.in(p)
 	if without == nil { // its own changes rest on the mistake
 		sound := s.authors(slices.DeleteFunc(slices.Clone(then), func(o *colour.RuleSet) bool { return o == p }), p)
-		for _, c := range s.of(all, p) {
-			restored[c.Path] = cmp.Or(sound[c.Path], Builtin)
+		for path := range s.of(all, p) {
+			for mistaken := range restored {
+				if section(path) == section(mistaken) {
+					restored[path] = cmp.Or(sound[path], Builtin)
+				}
+			}
 		}
 		without = cmp.Or(restored.in(p), p)
 	}
-	if out.RuleSet = cmp.Or(gained.in(without), without); without == p {
+	if out.RuleSet = gained.whereFit(without); without == p {
 		out.Without = ""
 	}
 	if out.RuleSet == without {
-		out.With = ""
+		out.With, out.givers = "", nil
 	}
 	return out
 }
@@ -120,10 +146,10 @@ func (s signed) authors(all []*colour.RuleSet, p *colour.RuleSet) values {
 		if slices.ContainsFunc(standing, func(next *colour.RuleSet) bool { return o.Begins() < next.Begins() && o.Follows(next) }) {
 			continue // it was signed for the time until scheduled rules begin
 		}
-		for _, c := range s.of(all, o) {
-			done := strings.HasPrefix(c.Path, "shorten.") && o.Begins() < p.Begins() // an act of its own day, unless p keeps it from beginning
-			if !done && (last[c.Path] == nil || precedes(all, last[c.Path], o)) {
-				last[c.Path] = o
+		for path, maker := range s.of(all, o) {
+			done := strings.HasPrefix(path, "shorten.") && o.Begins() < p.Begins() // an act of its own day, unless p keeps it from beginning
+			if !done && (maker == o || stands(all, maker)) && (last[path] == nil || precedes(all, last[path], o)) {
+				last[path] = o
 			}
 		}
 	}
@@ -165,6 +191,26 @@ func (v values) in(rs *colour.RuleSet) *colour.RuleSet {
 	return out
 }
 
+// whereFit is a rule set with the values of each section in which they fit its others.
+func (v values) whereFit(rs *colour.RuleSet) *colour.RuleSet {
+	if whole := v.in(rs); whole != nil {
+		return whole
+	}
+	for _, path := range slices.Sorted(maps.Keys(v)) {
+		part := maps.Clone(v)
+		maps.DeleteFunc(part, func(other string, _ *colour.RuleSet) bool { return section(other) != section(path) })
+		rs = cmp.Or(part.in(rs), rs)
+	}
+	return rs
+}
+
+// section is the field of a rule set that a path lies in, or its entry for one cause, office or level.
+// Values depend on each other only within one.
+func section(path string) string {
+	parts := strings.SplitN(path, ".", 3)
+	return strings.Join(parts[:max(1, len(parts)-1)], ".")
+}
+
 // Crossed names a rule set that was published after another was proposed, and would be merged with it; "": there is none.
 // The approver would be shown something else than what applies.
 func (s *RuleSets) Crossed(p *colour.RuleSet) string {
@@ -178,7 +224,7 @@ func (s *RuleSets) Crossed(p *colour.RuleSet) string {
 		switch {
 		case all[i] == p && m.With != "":
 			return m.With
-		case m.With == p.Ref():
+		case slices.Contains(m.givers, p):
 			return m.Ref()
 		}
 	}

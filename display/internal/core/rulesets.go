@@ -204,7 +204,7 @@ func same(a, b *colour.RuleSet) bool { return a.Ref() == b.Ref() && a.Begins() =
 func RuleSetOf(f *displaypb.RuleSetPublished) (*colour.RuleSet, error) {
 	rs, err := colour.ParseRuleSet(f.Document)
 	if err == nil {
-		rs.TakesBackFrom, rs.Digest = f.TakesBackFrom, displaypb.IDOf(f.Document)
+		rs.TakesBackFrom, rs.Digest, rs.Proposed = f.TakesBackFrom, displaypb.IDOf(f.Document), f.At
 		if marks := f.Knew; slices.Contains(marks, Builtin.Digest) { // which every carrier holds
 			rs.Missed = func(o *colour.RuleSet) bool { return !slices.Contains(marks, o.Digest) }
 		}
