@@ -177,7 +177,7 @@ func (b *breakdown) note(s *Summary) {
 			parts = []string{fmt.Sprintf("they differ, and begin in line %d", t.groups[0].line)}
 		}
 		s.Unread = true
-		s.warn("column_unread", "%s is not read, and is filled in %d of the %d rows that were taken: %s", t, t.filled, b.rows, strings.Join(parts, ", "))
+		s.warn("column_unread", "%s is not read, and is filled in %d of the %d rows to send: %s", t, t.filled, b.rows, strings.Join(parts, ", "))
 	}
 	if len(constant) > 0 {
 		s.Unread = true

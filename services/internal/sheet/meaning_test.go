@@ -291,7 +291,7 @@ func TestWhatAListSays(t *testing.T) {
 		"others replace":    {file: lines("身份证号\n<A>"), field: "adds", rows: "ok:<nil>"},
 
 		"every worksheet is named": {file: worksheets(t, "旅客", "身份证号\n<A>\n<B>", "工作人员", "身份证号\n<C>"), rows: "ok ok ok", notes: `2 of "旅客", 1 of "工作人员"`},
-		"a remark in other words":  {file: lines("身份证号,备注\n<A>,\n<B>,未乘车"), rows: "ok ok", notes: "filled in 1 of the 2 rows that were taken: 1 as in line 3"},
+		"a remark in other words":  {file: lines("身份证号,备注\n<A>,\n<B>,未乘车"), rows: "ok ok", notes: "filled in 1 of the 2 rows to send: 1 as in line 3"},
 		"a column of few values":   {file: lines("身份证号,乘车\n<A>,乘\n<B>,乘\n<C>,退票"), rows: "ok ok ok", notes: "1 as in line 4, 2 as in line 2"},
 		"second numbers far down":  {file: lines("姓名,身份证号,同行" + strings.Repeat("\n甲,<A>,", 300) + "\n乙,<B>,<C>\n丙,<C>,<C>"), rows: strings.Repeat("ok ", 300) + doubted + " ok"},
 		"a serial like a number":   {file: lines("姓名,身份证号,流水" + strings.Repeat("\n甲,<A>,110101199003070012", 300) + "\n乙,<B>,<C>"), rows: strings.Repeat("ok ", 300) + "ok"},
