@@ -1344,6 +1344,7 @@ paths:
                   lists: {type: array, items: {$ref: "#/components/schemas/List"}, description: the newest 100 that wait}
                   lists_waiting: {type: integer}
                   positives_unknown: {type: boolean, description: "positive tubes cannot be read now, so their tasks may be missing"}
+                  follow_ups_unknown: {type: boolean, description: "the first scan since this display started has not ended, so its tasks are missing"}
                   tasks: {type: array, items: {$ref: "#/components/schemas/TaskRow"}}
                   next: {type: string, description: "for after; without it these were the last tasks"}
         default: {$ref: "#/components/responses/Problem"}
@@ -1838,6 +1839,8 @@ paths:
                 additionalProperties: false
                 required: [edition, last, lines, work]
                 properties:
+                  positives_unknown: {type: boolean, description: "positive tubes cannot be read now, so their tasks may be missing"}
+                  follow_ups_unknown: {type: boolean, description: "the first scan since this display started has not ended, so its tasks are missing"}
                   edition: {type: string, format: date-time}
                   last: {type: string, format: date-time}
                   next: {type: string}
@@ -2994,6 +2997,7 @@ components:
         returned: {type: integer}
         next: {type: string, description: "for after; without it these were the last"}
         positives_unknown: {type: boolean, description: "positive tubes cannot be read now, so their tasks may be missing"}
+        follow_ups_unknown: {type: boolean, description: "the first scan since this display started has not ended, so its tasks are missing"}
         tasks: {type: array, items: {$ref: "#/components/schemas/TaskRow"}}
     TaskKind:
       type: string

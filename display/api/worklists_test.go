@@ -100,20 +100,22 @@ func TestAPositiveThatIsNobodysIsATaskOfItsCounty(t *testing.T) {
 	}
 }
 
-func TestAWorklistSaysWhenPositivesMayBeMissing(t *testing.T) {
-	h := newHouse(t, 1)
+func TestAWorklistSaysWhenTasksMayBeMissing(t *testing.T) {
+	h, surveyed := newHouse(t, 1), false
 	want := func(when string, unknown bool) {
 		t.Helper()
-		for _, path := range []string{"/v1/today", "/v1/tasks"} {
-			var got tasks.Today
-			if h.read(h.get(path+"?division=520103"), &got); got.PositivesUnknown != unknown {
-				t.Errorf("%s, %s has positives_unknown %t", when, path, got.PositivesUnknown)
+		for _, path := range []string{"/v1/today", "/v1/tasks", "/v1/reports/evening"} {
+			var got tasks.Gaps
+			if h.read(h.get(path+"?division=520103"), &got); got.PositivesUnknown != unknown || got.FollowUpsUnknown == surveyed {
+				t.Errorf("%s, %s has %+v", when, path, got)
 			}
 		}
 	}
 	want("at the start", true)
 	h.mustPass("positives")
 	want("after a pass", false)
+	h.mustPass("survey")
+	surveyed = true
 	h.stores.kill("own", "other")
 	if h.pass("positives") == nil {
 		t.Fatal("a store answers")

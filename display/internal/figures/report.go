@@ -113,8 +113,10 @@ func (h *Handler) showReport(w http.ResponseWriter, r *http.Request) error {
 		Next    string       `json:"next,omitempty"`
 		Lines   []ReportLine `json:"lines"`
 		Work    []Work       `json:"work"`
+		tasks.Gaps
 	}{Edition: rest.FormatTime(t.edition), Last: rest.FormatTime(t.last), Next: next, Lines: shown.lines(t.sorted()), Work: []Work{}}
 	if e.after == (identity.Person{}) { // once, however many answers there are
+		out.Gaps = h.Tasks.Gaps()
 		if out.Work, err = h.openWork(r.Context(), &e); err != nil {
 			return err
 		}

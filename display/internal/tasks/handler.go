@@ -10,6 +10,7 @@ import (
 	"cmp"
 	"context"
 	"iter"
+	"slices"
 
 	"qianma/display/displaypb"
 	"qianma/display/internal/code"
@@ -101,6 +102,17 @@ func (h *Handler) eachQueue(snap *office.Snapshot, division string, fn func(queu
 	return nil
 }
 
+// Gaps say which tasks may be missing from an answer.
+type Gaps struct {
+	PositivesUnknown bool `json:"positives_unknown,omitempty"`  // positive tubes cannot be read now
+	FollowUpsUnknown bool `json:"follow_ups_unknown,omitempty"` // no survey has ended since the start
+}
+
+// Gaps is asked before the tasks are read.
+func (h *Handler) Gaps() Gaps {
+	return Gaps{PositivesUnknown: !h.positives.current.Load(), FollowUpsUnknown: h.followUps.Load() == nil}
+}
+
 // KnowsPositives reports whether Positives has caught up since the start, or the last outage.
 func (h *Handler) KnowsPositives() bool { return h.positives.caughtUp.Load() }
 
@@ -113,7 +125,7 @@ func (h *Handler) Positives() (all map[string][]displaypb.Person, unread int) {
 	for _, tasks := range h.board.counties {
 		for _, c := range tasks {
 			if c.Kind == KindPositive {
-				for _, division := range append([]string{c.call.home, cmp.Or(c.call.lives, c.call.home)}, c.call.handedTo...) {
+				for _, division := range slices.Compact(append([]string{c.call.home, cmp.Or(c.call.lives, c.call.home)}, c.call.handedTo...)) {
 					all[division] = append(all[division], c.Person)
 				}
 			}

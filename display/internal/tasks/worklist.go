@@ -63,8 +63,7 @@ type query struct {
 type worklist struct {
 	Tasks []Answer `json:"tasks"`
 	Next  string   `json:"next,omitempty"` // for ?after=; none: these were the last
-	// PositivesUnknown says that positive tubes cannot be read now, so their tasks may be missing.
-	PositivesUnknown bool `json:"positives_unknown,omitempty"`
+	Gaps
 	Count
 	kinds map[string]*Count
 }
@@ -90,8 +89,7 @@ type Today struct {
 	ListsWaiting int               `json:"lists_waiting"`
 	Tasks        []Answer          `json:"tasks"`
 	Next         string            `json:"next,omitempty"`
-
-	PositivesUnknown bool `json:"positives_unknown,omitempty"` // as in a worklist
+	Gaps
 }
 
 // todayRows is how many tasks and lists GET /v1/today has at most.
@@ -107,7 +105,7 @@ func (h *Handler) showToday(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	out := Today{Division: q.division, Counts: work.kinds, Tasks: work.Tasks, Next: work.Next, PositivesUnknown: work.PositivesUnknown}
+	out := Today{Division: q.division, Counts: work.kinds, Tasks: work.Tasks, Next: work.Next, Gaps: work.Gaps}
 	if out.Lists, out.ListsWaiting, err = h.lists.Waiting(r.Context(), web.Visit(r), q.division, todayRows); err != nil {
 		return err
 	}
@@ -148,7 +146,7 @@ func (h *Handler) worklist(r *http.Request, q *query) (*worklist, error) {
 	snap := h.Open(r.Context())
 	defer snap.Close()
 	out, first := &worklist{Tasks: []Answer{}, kinds: map[string]*Count{}}, earliest{most: candidates + 1}
-	out.PositivesUnknown = !h.positives.current.Load()
+	out.Gaps = h.Gaps()
 	err := h.eachQueue(snap, q.division, func(tasks queue) {
 		c := &tasks[0]
 		if out.kinds[c.Kind] == nil {

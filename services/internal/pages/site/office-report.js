@@ -21,7 +21,7 @@ async function readReport() {
     for (const l of page.lines) lines.set(l.division + l.level, addLine(lines.get(l.division + l.level) || reportLine(l.division, l.level), l));
     Object.assign(query, { edition: first.edition, after: page.next });
   } while (query.after);
-  return { edition: first.edition, work: first.work, lines: Array.from(lines.values()) };
+  return Object.assign(first, { lines: Array.from(lines.values()) });
 }
 
 // saveReport writes a table with a column for each way in or out that anybody took.
@@ -48,7 +48,7 @@ views.report = async () => {
       columns: [county, column("level", "grade", (l) => levelTag(l.level)), amount("last", ui.t("lastEdition")),
         change("gained", "gained"), change("freed", "freedColumn"), amount("now", ui.t("thisEdition"))],
     })),
-    ui.panel({ title: ui.t("unfinished") }, ui.table({
+    ui.panel({ title: ui.t("unfinished") }, report.positives_unknown && positivesUnknown(), report.follow_ups_unknown && followUpsUnknown(), ui.table({
       caption: ui.t("unfinished"), rows: report.work, sort: "-overdue", empty: ui.t("noTasks"),
       columns: [county, column("kind", "task", (w) => word("workKinds", w.kind)),
         amount("open", ui.t("stillOpen")), amount("overdue", ui.t("overdue")), amount("returned", ui.t("giveBack"))],

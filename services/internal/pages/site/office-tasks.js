@@ -89,7 +89,7 @@ views.tasks = (rest) => {
   if (rest === "open" && openTask) return taskDetails(openTask);
   const kind = T().taskKinds[rest] ? rest : "", count = (k) => ` (${ui.number((waiting.kinds[k] || {}).open || 0)})`;
   const options = [["", ui.t("allKinds")]].concat(choices("taskKinds").map(([k, text]) => [k, text + count(k)]));
-  return ui.el("div", { class: "panel" }, waiting.positivesUnknown && positivesUnknown(),
+  return ui.el("div", { class: "panel" }, waiting.positivesUnknown && positivesUnknown(), waiting.followUpsUnknown && followUpsUnknown(),
     ui.field({ id: "taskKind", label: ui.t("task"), options, value: kind, onchange: (event) => nav.go("tasks", event.target.value) }),
     pagedTable("/v1/tasks", { division: me.source, kind, names: true }, "tasks",
       { id: "tasks", caption: ui.t("navTasks"), columns: taskColumns(), empty: ui.t("noTasks") }));

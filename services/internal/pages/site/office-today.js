@@ -16,12 +16,14 @@ async function readWaiting() {
   const calls = await Promise.all(["positive", "pool"].filter((kind) => today.counts[kind]).map((kind) =>
     read("/v1/tasks", { division: me.source, kind, limit: CALL_ROWS }).then((page) => page.tasks))); // one may come as another goes
   waiting = {
-    calls, positivesUnknown: today.positives_unknown, kinds: today.counts, open: sums.open, overdue: sums.overdue, lists: today.lists_waiting,
+    calls, positivesUnknown: today.positives_unknown, followUpsUnknown: today.follow_ups_unknown,
+    kinds: today.counts, open: sums.open, overdue: sums.overdue, lists: today.lists_waiting,
     appeals: { open: appeals.open, late: appeals.late }, proposals: inbox.proposals.length + grants.length,
   };
 }
 
 const positivesUnknown = () => ui.set(ui.notice("bad", ui.t("positivesUnknown"), ui.t("askTheLabs")), { "data-unknown": "positives" });
+const followUpsUnknown = () => ui.el("p", { class: "hint" }, ui.t("followUpsUnknown"));
 
 function todayFigures(unknown) {
   const open = (kind) => (waiting.kinds[kind] || {}).open || (unknown ? null : 0), late = waiting.appeals.late;

@@ -45,6 +45,9 @@ type report struct {
 	Last    string       `json:"last"`
 	Lines   []reportLine `json:"lines"`
 	Work    []owed       `json:"work"`
+
+	PositivesUnknown bool `json:"positives_unknown,omitempty"`
+	FollowUpsUnknown bool `json:"follow_ups_unknown,omitempty"`
 }
 
 // report asks page after page, of one edition, and adds up.
@@ -59,7 +62,7 @@ func (c *Client) report(ctx context.Context, q url.Values) (*report, error) {
 			return nil, err
 		}
 		if out.Edition == "" {
-			out.Edition, out.Last, out.Work = page.Edition, page.Last, page.Work
+			*out = page.report
 		}
 		for _, l := range page.Lines {
 			sum := lines[[2]string{l.Division, l.Level}]
@@ -124,6 +127,12 @@ func (c *Report) Run(ctx context.Context, out *term.Output) error {
 		return writeTable(out.Out, head, rows)
 	}
 	r.print(out)
+	if r.PositivesUnknown {
+		out.Printf("open positives and pools may be missing: results cannot be read now; ask the labs, and tell the operators (positives_unknown)\n")
+	}
+	if r.FollowUpsUnknown {
+		out.Printf("follow-up tasks are missing: this display has just started; ask again in some minutes (follow_ups_unknown)\n")
+	}
 	return nil
 }
 
