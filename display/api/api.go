@@ -91,9 +91,10 @@ func New(c Config) *API {
 		Carrier: c.Carrier, Kinds: allKinds, Intake: shared.Intake, Vault: c.Vault, Gossip: c.Proposals, Lists: listPart.ForApprovals(), Clock: c.Clock, Logger: c.Logger,
 		Version: c.Version, Explain: o.Explain, Lookup: shared.OpenLookup, Preview: previewer, AcquireBulk: shared.AcquireBulkSlot, Remote: o.Remote,
 		CheckNew: appeals.CheckNew(o), Moot: appeals.Moot(o),
-		Recheck: func(ctx context.Context, facts []displaypb.Body, made int64) error {
+		Recheck: func(ctx context.Context, facts []displaypb.Body, made approvals.Premises) error {
 			return o.Recheck(restrictions.Recheck, restrictions.RecheckReleases, appeals.Recheck, citizens.Recheck,
-				consent.Recheck, rulesets.Recheck(made), editions.RecheckMatch(tasks.Misplaced), lists.Recheck(listPart))(ctx, facts)
+				citizens.RecheckCounties(made.Offices), citizens.RecheckEffect(previewer, made.Effect),
+				consent.Recheck, rulesets.Recheck(made.At), editions.RecheckMatch(tasks.Misplaced), lists.Recheck(listPart))(ctx, facts)
 		},
 	})
 	a := &API{Config: c, core: shared, codes: codes, runner: jobs.NewRunner(c.Clock, c.Logger)}

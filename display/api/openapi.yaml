@@ -3346,6 +3346,7 @@ components:
         other_colour_to: {type: string}
         other_level_from: {type: string}
         other_level_to: {type: string}
+        also: {type: array, items: {type: object}, description: "of a join or a parting that waits: the further documents of its two, as rows"}
         lifts: {type: array, items: {type: object}, description: "the restrictions that it ends or makes milder, or the declaration that it corrects, as rows"}
         replaces_other: {type: boolean, description: "one of lifts has another reason or case; another reference keeps both"}
         remains:

@@ -3650,6 +3650,7 @@ func (m *ProposalMade) read(r reader) bool {
 type ProposalContent struct {
 	Rows    []ProposedRow
 	Offices string // whose decision it is, with spaces between them
+	Effect  string // of a join or a parting: pseudonym:level of each document after it, likewise
 }
 
 // Reset empties the message and keeps its memory.
@@ -3663,6 +3664,9 @@ func (m *ProposalContent) Append(dst []byte) []byte {
 	}
 	if len(m.Offices) > 0 {
 		dst = protowire.AppendString(append(dst, 0x12), m.Offices)
+	}
+	if len(m.Effect) > 0 {
+		dst = protowire.AppendString(append(dst, 0x1a), m.Effect)
 	}
 	return dst
 }
@@ -3685,8 +3689,10 @@ func (m *ProposalContent) read(r reader) bool {
 			r.check(m.Rows[len(m.Rows)-1].read(r.message()))
 		case 2<<3 | length:
 			m.Offices = r.string()
+		case 3<<3 | length:
+			m.Effect = r.string()
 		default:
-			r.skip(0x6)
+			r.skip(0xe)
 		}
 	}
 	return !r.bad

@@ -56,7 +56,23 @@ func (m *Model) Join(by Hand, a, b Person, part bool) Answer {
 	if part {
 		offices = append(offices, standing.office)
 	}
-	return m.propose(by, "officer", proposal{offices: offices, subject: subject, commit: func() Answer {
+	proposed := m.levelsAfter(a, b, standing)
+	recheck := func() Answer {
+		for _, home := range []Office{m.home(a), m.home(b)} {
+			if home == unsure {
+				return Unspecified
+			} else if !slices.Contains(offices, home) && !by.Is("officer", home) {
+				return Refused
+			}
+		}
+		for p, level := range m.levelsAfter(a, b, standing) {
+			if then, shown := proposed[p]; level != m.Code(p).Level && (!shown || level != then) {
+				return Refused
+			}
+		}
+		return Done
+	}
+	return m.propose(by, "officer", proposal{offices: offices, subject: subject, recheck: recheck, commit: func() Answer {
 		if part {
 			m.record(&standing.parted)
 		} else {
@@ -174,3 +190,18 @@ func (m *Model) Retract(by Hand, p Person) Answer {
 
 // Documents are a person's own, and those that are joined to it.
 func (m *Model) Documents(p Person) []Person { return m.documents(p) }
+
+// levelsAfter are those of all documents of two, once a join of them is parted or, if there is none, made.
+func (m *Model) levelsAfter(a, b Person, parted *join) map[Person]Level {
+	joins, documents, levels := m.joins, append(m.documents(a), m.documents(b)...), map[Person]Level{}
+	if m.joins = where(joins, func(j *join) bool { return j != parted }); parted == nil {
+		m.joins = append(m.joins, &join{a: a, b: b, joined: m.recorded()})
+	}
+	m.settle()
+	for _, p := range documents {
+		levels[p] = m.Code(p).Level
+	}
+	m.joins = joins
+	m.settle()
+	return levels
+}

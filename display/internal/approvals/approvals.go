@@ -44,6 +44,13 @@ const (
 	maxContent = 2 << 20
 )
 
+// Premises are what held when a proposal was made.
+type Premises struct {
+	At      int64
+	Offices []string // whose decision it was; none where access is not enforced
+	Effect  string   // see preview.Previewer.Effect
+}
+
 // Config is what a Service needs. No field may be left out.
 type Config struct {
 	Carrier string
@@ -63,8 +70,8 @@ type Config struct {
 	Explain func(code string) *problem.Problem
 	// Lookup opens one over all shards.
 	Lookup func(context.Context) *core.Lookup
-	// Recheck refuses the approval of facts that would no longer do what they were proposed for at a moment.
-	Recheck func(ctx context.Context, facts []displaypb.Body, made int64) error
+	// Recheck refuses the approval of facts that would no longer do what they were proposed for.
+	Recheck func(ctx context.Context, facts []displaypb.Body, made Premises) error
 	// CheckNew refuses a proposal that is no repeat, and that another which waits has made needless.
 	CheckNew func(context.Context, []displaypb.Body) error
 	// Moot reports whether nobody can approve some facts any more. No inbox lists them then.
@@ -127,7 +134,8 @@ type proposal struct {
 
 	role    access.Role // of who may approve it
 	offices []string    // whose decision it is
-	count   int         // of rows
+	effect  string
+	count   int // of rows
 
 	rows    []displaypb.ProposedRow  // nil for a list
 	facts   []displaypb.Body         // the rows, decoded

@@ -89,7 +89,11 @@ func (s *Service) decide(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	if d.approve && p.state == waiting {
-		if err := cmp.Or(s.cfg.Recheck(r.Context(), p.facts, p.at), s.checkLeads(r.Context(), p)); err != nil {
+		made := Premises{At: p.at}
+		if visit.Enforced() {
+			made.Offices, made.Effect = p.offices, p.effect
+		}
+		if err := cmp.Or(s.cfg.Recheck(r.Context(), p.facts, made), s.checkLeads(r.Context(), p)); err != nil {
 			return err
 		}
 	}

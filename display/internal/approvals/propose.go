@@ -148,6 +148,9 @@ func (s *Service) propose(r *http.Request, o web.Options, rows []Row, outcomes [
 		if err := s.cfg.CheckNew(ctx, p.facts); err != nil {
 			return out, err
 		}
+		if content.Effect, err = s.cfg.Preview.Effect(ctx, p.facts); err != nil {
+			return out, err
+		}
 	}
 	made := displaypb.ProposalMade{Proposal: id, By: access.Proven + visit.Caller.Principal, Office: visit.Home(), At: s.now()}
 	switch {

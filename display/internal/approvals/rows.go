@@ -48,7 +48,7 @@ func (s *Service) signed(command []byte, approver string, at int64) ([]byte, err
 // describe fills in what follows from a proposal's content.
 func (s *Service) describe(p *proposal, content *displaypb.ProposalContent) error {
 	p.rows, p.count, p.offices, p.role = content.Rows, len(content.Rows), strings.Fields(content.Offices), access.Approver
-	if len(p.offices) == 0 { // release 0.2 named none for some kinds
+	if p.effect = content.Effect; len(p.offices) == 0 { // release 0.2 named none for some kinds
 		p.offices = []string{kinds.Province}
 	}
 	for _, row := range p.rows {

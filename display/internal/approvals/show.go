@@ -142,7 +142,7 @@ func (s viewer) full(r *http.Request, p *proposal, after string) (out shown, err
 	}
 	var people []identity.Person
 	for _, row := range out.Facts {
-		people = append(people, row.People()...)
+		people = append(people, row.Shown()...)
 	}
 	if err == nil && len(people) > 0 {
 		visit.Did("looked at "+p.id, people...)

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sync"
 
+	"qianma/cluster/identity"
 	"qianma/display/colour"
 	"qianma/display/internal/core"
 	"qianma/display/rules"
@@ -51,12 +52,13 @@ type Evaluation struct {
 	body     []byte
 	Person   *pb.Person // tests and doses: the source's, or those of joined documents too
 	others   []rules.State
-	joined   []source.Answer // about the other documents
-	further  pb.Marks        // of those answers, and of those with older tests
-	room     pb.Person       // for the source
-	applied  bool            // the person applied for a code; looked up only where nothing else is known of them
-	brief    pb.Person       // for the last-known copy
-	crowded  bool            // the person's code was made within crowdWithin before this one
+	joined   []source.Answer                     // about the other documents
+	further  pb.Marks                            // of those answers, and of those with older tests
+	room     pb.Person                           // for the source
+	applied  bool                                // the person applied for a code; looked up only where nothing else is known of them
+	brief    pb.Person                           // for the last-known copy
+	crowded  bool                                // the person's code was made within crowdWithin before this one
+	reread   func(identity.Person, *rules.State) // during a Preview
 }
 
 // signed is a token with its end, in Unix seconds.

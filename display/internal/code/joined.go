@@ -17,7 +17,7 @@ import (
 // declarations, tests and doses. What is not known of one is not known of the person.
 // It returns those documents.
 func (h *Handler) findJoined(ctx context.Context, c *Evaluation, p identity.Person, seen pb.Marks) []identity.Person {
-	found := h.Joined(p, &c.state, c.basis)
+	found := h.JoinedAs(p, &c.state, c.basis, c.reread)
 	c.others, c.basis, c.Input.Cut = append(c.others, found.States...), found.Basis, found.Cut
 	if c.Unread = cmp.Or(c.Unread, found.Err); len(found.Persons) == 0 {
 		return nil

@@ -20,11 +20,9 @@ func (h *Handler) Preview(ctx context.Context, people []identity.Person, reread 
 	return evaluateMany(ctx, h, h.Source.ManyPatiently, people, now, func(i int, c *Evaluation) {
 		before := judge(c)
 		reread(people[i], &c.state)
+		c.reread = reread
+		defer func() { c.reread = nil }()
 		h.findRest(ctx, c, people[i], nil, now)
-		others := h.Joined(people[i], &c.state, c.basis).Persons
-		for j := range min(len(others), len(c.others)) {
-			reread(others[j], &c.others[j])
-		}
 		fn(i, before, judge(c))
 	})
 }

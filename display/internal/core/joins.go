@@ -26,6 +26,11 @@ type documents struct {
 
 // Joined follows the joins of a state that was read on a basis.
 func (c *Core) Joined(p identity.Person, own *rules.State, on Basis) documents {
+	return c.JoinedAs(p, own, on, nil)
+}
+
+// JoinedAs is Joined with the other documents' states as reread fills them in; nil: as they are.
+func (c *Core) JoinedAs(p identity.Person, own *rules.State, on Basis, reread func(identity.Person, *rules.State)) documents {
 	out, seen := documents{Basis: on}, appendJoined([]identity.Person{p}, own)
 	for at := 1; at < len(seen); at++ {
 		if out.Cut = at == MaxDocuments; out.Cut {
@@ -35,6 +40,8 @@ func (c *Core) Joined(p identity.Person, own *rules.State, on Basis) documents {
 		out.Basis = out.Basis.And(c.BasisOf(shard))
 		if err := s.Peek(c.Proposer, shard, displaypb.Person(seen[at])); err != nil {
 			out.Basis, out.Err = Basis{}, err
+		} else if reread != nil {
+			reread(seen[at], &s)
 		}
 		out.Persons, out.States = append(out.Persons, seen[at]), append(out.States, s)
 		seen = appendJoined(seen, &s)

@@ -178,6 +178,15 @@ func (req *Request) InCounty(p identity.Person, doc *identity.Document) error {
 		"have the person send it, or an officer of their county or of one above it").With("office", counties[0])
 }
 
+// IsOutside reports whether a person has counties, and none of some offices is of one of them or above it.
+func (s *Snapshot) IsOutside(p identity.Person, offices []string) bool {
+	counties, err := s.counties(p, nil, offices[0][:min(len(offices[0]), 2)], nil)
+	s.fail(err)
+	return len(counties) > 0 && !slices.ContainsFunc(counties, func(c string) bool {
+		return slices.ContainsFunc(offices, func(o string) bool { return access.Above(o, c) || access.Above(c, o) })
+	})
+}
+
 // counties are those of a province where a person is at home (HomeOf), and where they were swabbed. Where
 // none is, they are where the person was found positive; else the offices that restrict them, and the
 // county in their resident's number. Joined documents are asked only where the own one says nothing.

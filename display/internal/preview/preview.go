@@ -62,6 +62,9 @@ type Row struct {
 	// ReplacesOther says that one of Lifts has another reason or case, and that no row continues it.
 	ReplacesOther bool `json:"replaces_other,omitzero"`
 
+	// Also are, of a join or a parting that waits, the further documents of its two.
+	Also []Row `json:"also,omitempty"`
+
 	// Follows is, of a later edition's row, the person on the list whose decision changes it.
 	Follows string `json:"-"`
 }
@@ -116,6 +119,10 @@ func (p *Previewer) Facts(ctx context.Context, all, page []displaypb.Body, waits
 			row.Lifts, row.ReplacesOther = s.replaced(f, waits)
 		case *displaypb.Corrected:
 			row.Lifts = s.declared(f)
+		case *displaypb.Joined, *displaypb.Parted:
+			if waits {
+				row.Also = s.further(ctx, &row)
+			}
 		}
 		rows = append(rows, row)
 	}

@@ -77,6 +77,25 @@ func keepAlone(req *office.Request, in *Input, said, added *displaypb.Restricted
 	case len(rows) == 0:
 		return nil
 	}
+	return commitAlone(req, rows...)
+}
+
+// keepPlaceAlone commits how an officer's row reads after a parting, if that differs. It has no effect unless the row is approved.
+func keepPlaceAlone(req *office.Request, f, alone *displaypb.Restricted) error {
+	if alone == nil || *alone == *f {
+		return nil
+	}
+	var documents []displaypb.ID
+	for _, s := range req.StatesOf(identity.Person(f.Person))[1:] {
+		if i := slices.IndexFunc(s.Held, func(h rules.Held) bool { return decisions.SameReference(f, &h.Fact) }); i >= 0 {
+			documents = append(documents, displaypb.ID(s.Held[i].Fact.Person))
+		}
+	}
+	id := rowset.Unsigned(*f)
+	return commitAlone(req, req.Office.RowOf(&displaypb.ReadAlone{Person: f.Person, Documents: documents, Restriction: displaypb.Append(nil, alone), Event: id, InPlaceOf: id}))
+}
+
+func commitAlone(req *office.Request, rows ...office.Row) error {
 	_, outcomes, err := req.Office.Intake.Many(req.Context, web.Options{Ack: machine.Committed}, office.IntakeRows(rows))
 	if i := slices.IndexFunc(outcomes, func(o web.Outcome) bool { return o.Status == machine.Rejected }); err == nil && i >= 0 {
 		return req.Office.Explain(outcomes[i].Code)

@@ -13,13 +13,22 @@ import (
 	"qianma/display/rules"
 )
 
+// place gives an officer's restriction with a reference its place among the events of some documents.
+func (h *Handler) place(snap *office.Snapshot, states []*rules.State, in *Input, f *displaypb.Restricted) {
+	keepClock(snap, states, in, f)
+	f.RecursFrom = h.recursFrom(snap, states, f)
+	if f.EventFrom = references.EventFrom(states, f); f.EventFrom == 0 && in.From.IsZero() {
+		f.ReplacedFrom = references.ReplacedFrom(states, f)
+	}
+}
+
 // keepClock has an officer's restriction that states no beginning begin with the one that it continues, as if it had
 // said so. It keeps that one's tests too, unless those came of a softening that had missed a graver row.
-func keepClock(snap *office.Snapshot, in *Input, f *displaypb.Restricted) {
-	if f.Reference == "" || decisions.ByRule(f) || !in.From.IsZero() {
+func keepClock(snap *office.Snapshot, states []*rules.State, in *Input, f *displaypb.Restricted) {
+	if !in.From.IsZero() {
 		return
 	}
-	h := continued(snap, f)
+	h := continued(snap, states, f)
 	if h == nil || !in.Until.IsZero() && h.Fact.Negatives == 0 { // nothing counts from its beginning
 		return
 	}
@@ -48,8 +57,8 @@ func keepEnd(snap *office.Snapshot, in *Input, f *displaypb.Restricted, h *rules
 }
 
 // continued is the latest event that has begun and not expired with a restriction's reference, evidence and reason, or a graver exposure; nil: none has.
-func continued(snap *office.Snapshot, f *displaypb.Restricted) (latest *rules.Held) {
-	for _, s := range snap.StatesOf(identity.Person(f.Person)) {
+func continued(snap *office.Snapshot, states []*rules.State, f *displaypb.Restricted) (latest *rules.Held) {
+	for _, s := range states {
 		for _, h := range s.Speakers(f.Source, f.Reference, snap.At) {
 			if was := &h.Fact; was.Evidence == f.Evidence && decisions.AboutSame(f, was) && was.From <= f.At && (latest == nil || was.From > latest.Fact.From) {
 				latest = h
@@ -66,9 +75,9 @@ func lastsAsLong(f, other *displaypb.Restricted) bool {
 
 // recursFrom is what an officer's restriction says in that field. It is a new event if it begins after those
 // with its reference, reason and evidence were imposed, and after time, rules or tests have ended them.
-func (h *Handler) recursFrom(snap *office.Snapshot, f *displaypb.Restricted) (from int64) {
+func (h *Handler) recursFrom(snap *office.Snapshot, states []*rules.State, f *displaypb.Restricted) (from int64) {
 	var last int64
-	for _, s := range snap.StatesOf(identity.Person(f.Person)) {
+	for _, s := range states {
 		for i := range s.Held {
 			if was := &s.Held[i].Fact; decisions.SameReference(f, was) && was.Evidence == f.Evidence && decisions.AboutSame(f, was) {
 				last, from = max(last, was.From, was.At), max(from, was.RecursFrom)
@@ -78,7 +87,7 @@ func (h *Handler) recursFrom(snap *office.Snapshot, f *displaypb.Restricted) (fr
 	if last == 0 || min(f.From, f.At) <= last {
 		return from
 	}
-	was := continued(snap, f)
+	was := continued(snap, states, f)
 	if was == nil || snap.Office.RuleSets.EndBy(&was.Fact, snap.At) < f.From {
 		return f.From
 	}

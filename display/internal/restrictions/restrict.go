@@ -41,9 +41,6 @@ func (h *Handler) restrictRow(req *office.Request, in *Input) office.Row {
 	if bad != nil {
 		return office.Refused(bad)
 	}
-	if req.Visit.Enforced() && MarksKnown(req.Snapshot, f.Person) {
-		keepClock(req.Snapshot, in, f)
-	}
 	if req.Visit.Enforced() && decisions.ByRule(f) && f.Reference == "" && in.From.IsZero() && f.At <= req.At+core.RuleSlack {
 		f.At, in.At = f.From, web.Time{} // by that a correction knows the repeats that stated no beginning
 	}
@@ -57,11 +54,13 @@ func (h *Handler) restrictRow(req *office.Request, in *Input) office.Row {
 		f.Follows = references.Newest(req.StateOf(person), f)
 		f.FollowsJoined, f.FollowsUnder = references.NewestJoined(req.StatesOf(person), f)
 	}
+	var alone *displaypb.Restricted
 	if req.Visit.Enforced() && f.Reference != "" && !decisions.ByRule(f) && MarksKnown(req.Snapshot, f.Person) {
-		f.RecursFrom = h.recursFrom(req.Snapshot, f)
-		if f.EventFrom = references.EventFrom(req.StatesOf(person), f); f.EventFrom == 0 && in.From.IsZero() {
-			f.ReplacedFrom = references.ReplacedFrom(req.StatesOf(person), f)
+		if len(req.StateOf(person).Joins) > 0 {
+			alone = new(*f)
+			h.place(req.Snapshot, []*rules.State{req.StateAlone(person)}, new(*in), alone)
 		}
+		h.place(req.Snapshot, req.StatesOf(person), in, f)
 	}
 	if req.Visit.Enforced() {
 		bad = checkDate(req.Snapshot, f)
@@ -72,6 +71,9 @@ func (h *Handler) restrictRow(req *office.Request, in *Input) office.Row {
 	row := impose(req, in, f)
 	if row.Problem != nil {
 		return row
+	}
+	if err := keepPlaceAlone(req, f, alone); err != nil {
+		return office.Refused(problem.From(err))
 	}
 	row.Document = req.DocumentFact(person, in.Document)
 	if flags.Doubt() != "" && row.Doubt != rest.CodeOutsidePeriod {

@@ -62,6 +62,8 @@ function proposedEffect(f) {
   return [
     turn(codeTag(f.colour_from, f.level_from), codeTag(f.colour_to, f.level_to || f.level)),
     turn(codeTag(f.other_colour_from, f.other_level_from), codeTag(f.other_colour_to, f.other_level_to)),
+    (f.also || []).map((d) => ui.el("div", {}, ui.t("alsoDocument"), personLink(d.person, d.name, d.number),
+      turn(codeTag(d.colour_from, d.level_from), codeTag(d.colour_to, d.level_to)))),
     f.level && f.level_to && f.level !== f.level_to && ui.el("div", {}, ui.t("rowLevel"), levelTag(f.level)),
     rowTerms(f).map((term) => ui.el("div", {}, term)),
     (f.lifts || []).map((r) => ui.el("p", {}, ui.t("lifts", wholeRow(r)))),

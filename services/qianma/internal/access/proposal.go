@@ -35,7 +35,7 @@ type proposedRow struct {
 	Negatives                                                        int
 	Doubtful                                                         bool
 	Restrictions, Marks                                              []string
-	Lifts, Remains                                                   []proposedRow
+	Lifts, Remains, Also                                             []proposedRow
 	Changes                                                          []struct{ Path, From, To string }
 
 	SampledAt      string `json:"sampled_at"`
@@ -128,6 +128,9 @@ func (p *proposal) printRows(out *term.Output) {
 		out.Printf("  %s: %s\n", words(r.Kind, r.RuleSet, named("takes back", r.TakesBack), r.List, who, other), words(r.terms(), marks, out.Paint(term.Bad, named("refused:", r.Rejected))))
 		if r.Message != "" {
 			out.Printf("    %s\n", out.Paint(term.Warn, "at its approval: "+r.Message+" ("+cmp.Or(r.Rejected, r.Remark)+")"))
+		}
+		for _, d := range r.Also {
+			out.Printf("    also %s\n", words(d.Name, d.Number, d.Person, turn(graded(d.ColourFrom, d.LevelFrom), graded(d.ColourTo, d.LevelTo))))
 		}
 		if r.SampledAt != "" {
 			out.Printf("    swabbed %s\n", words(named("at site", r.Source), "on", local(r.SampledAt)))

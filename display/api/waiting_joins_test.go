@@ -1,0 +1,58 @@
+package api
+
+import (
+	"fmt"
+	"testing"
+	"time"
+)
+
+func TestAJoinGivesNoColourThatItWasNotProposedWith(t *testing.T) {
+	g, x, y := newGate(t), somebody(1), somebody(2)
+	id := g.propose("/v1/joins", joinJSON(x, y))
+	g.restrict(x, "")
+	g.told(first, "/v1/approvals", "proposal_outdated", `{"proposal":%q}`, id)
+	g.colours("green", y)
+	g.later(time.Minute)
+	g.decides("/v1/joins", x, y)
+	g.colours("red", y)
+}
+
+func TestWhatWaitsDoesNotFollowAPersonToAnotherCounty(t *testing.T) {
+	for path, more := range map[string]string{"/v1/joins": "other", "/v1/consents": "guardian"} {
+		g := newGate(t)
+		p := g.personOf(numberHere)
+		id := g.propose(path, fmt.Sprintf(`{"document":%s,%q:{"person":%q},"evidence":"form 7"}`, resident(numberHere), more, somebody(2)))
+		g.says(phoneOf(p), "/v1/citizens", fmt.Sprintf(`{"document":%s,"name":"王芳","division":"520102"}`, resident(numberHere)), `"accepted":1`)
+		g.told(first, "/v1/approvals", "proposal_outdated", `{"proposal":%q}`, id)
+	}
+}
+
+func TestAPartingShowsEveryDocument(t *testing.T) {
+	g, x, y, z := newGate(t), somebody(1), somebody(2), somebody(3)
+	g.restrict(x, "")
+	g.decides("/v1/joins", x, y)
+	g.decides("/v1/joins", y, z)
+	id := g.propose("/v1/partings", joinJSON(x, y))
+	g.says(first, "/v1/approvals/"+id, "", fmt.Sprintf(`"also":[{"kind":"document","person":%q,"negatives":0,"colour_from":"red","colour_to":"green"`, z))
+}
+
+func TestAnOfficersRowHasItsOwnClockAfterAParting(t *testing.T) {
+	for editions := range 2 {
+		g, x, y := newGate(t), somebody(1), somebody(2)
+		const reference = `,"reference":"G1"`
+		g.mustDecide(first, g.propose("/v1/restrictions", contactJSON(x, reference)), false)
+		g.later(12 * wholeDay)
+		g.decides("/v1/joins", x, y)
+		for _, level := range []string{`,"level":"orange"`, ""}[1-editions:] {
+			g.later(time.Hour)
+			g.mustDecide(first, g.propose("/v1/restrictions", contactJSON(y, reference+level)), false)
+		}
+		g.later(10 * wholeDay)
+		g.colours("green", x, y)
+		g.decides("/v1/partings", x, y)
+		g.later(10 * wholeDay)
+		g.colours("red", y)
+		g.later(2 * wholeDay)
+		g.colours("green", x, y)
+	}
+}
