@@ -56,3 +56,28 @@ func TestAnOfficersRowHasItsOwnClockAfterAParting(t *testing.T) {
 		g.colours("green", x, y)
 	}
 }
+
+func TestAWaitingJoinYieldsToTheCountyOfASwab(t *testing.T) {
+	g, stranger := newGate(t), somebody(1)
+	g.answers(neighbour, "/v1/citizens", applicationJSON(numberNextTo, "520102"), taken)
+	id := g.proposeAs(neighbour, "/v1/joins", joinJSON(stranger, g.personOf(numberNextTo)))
+	g.negativeNow(stranger)
+	approver := first
+	approver.Division = neighbour.Division
+	g.told(approver, "/v1/approvals", "proposal_outdated", `{"proposal":%q}`, id)
+}
+
+func TestAPartingFreesNobodyUnseen(t *testing.T) {
+	g, x, y := newGate(t), somebody(1), somebody(2)
+	g.decides("/v1/joins", x, y)
+	id := g.propose("/v1/partings", joinJSON(x, y))
+	g.restrict(x, "")
+	g.told(first, "/v1/approvals", "proposal_outdated", `{"proposal":%q}`, id)
+	g.colours("red", y)
+}
+
+func TestAJoinShowsARestrictionThatBeginsLater(t *testing.T) {
+	g, x, y := newGate(t), somebody(1), somebody(2)
+	g.restrict(x, g.cell("from", time.Hour))
+	g.says(first, "/v1/approvals/"+g.propose("/v1/joins", joinJSON(x, y)), "", `"shared":[{"kind":"restriction","level":"red"`)
+}

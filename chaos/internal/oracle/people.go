@@ -56,7 +56,7 @@ func (m *Model) Join(by Hand, a, b Person, part bool) Answer {
 	if part {
 		offices = append(offices, standing.office)
 	}
-	proposed := m.levelsAfter(a, b, standing)
+	proposed := m.effect(a, b, standing)
 	recheck := func() Answer {
 		for _, home := range []Office{m.home(a), m.home(b)} {
 			if home == unsure {
@@ -65,8 +65,8 @@ func (m *Model) Join(by Hand, a, b Person, part bool) Answer {
 				return Refused
 			}
 		}
-		for p, level := range m.levelsAfter(a, b, standing) {
-			if then, shown := proposed[p]; level != m.Code(p).Level && (!shown || level != then) {
+		for p, levels := range m.effect(a, b, standing) {
+			if levels[0] != levels[1] && levels != proposed[p] {
 				return Refused
 			}
 		}
@@ -191,15 +191,18 @@ func (m *Model) Retract(by Hand, p Person) Answer {
 // Documents are a person's own, and those that are joined to it.
 func (m *Model) Documents(p Person) []Person { return m.documents(p) }
 
-// levelsAfter are those of all documents of two, once a join of them is parted or, if there is none, made.
-func (m *Model) levelsAfter(a, b Person, parted *join) map[Person]Level {
-	joins, documents, levels := m.joins, append(m.documents(a), m.documents(b)...), map[Person]Level{}
+// effect is the level of each document of two, before and after a join of them is parted or, if there is none, made.
+func (m *Model) effect(a, b Person, parted *join) map[Person][2]Level {
+	joins, documents, levels := m.joins, append(m.documents(a), m.documents(b)...), map[Person][2]Level{}
+	for _, p := range documents {
+		levels[p] = [2]Level{m.Code(p).Level}
+	}
 	if m.joins = where(joins, func(j *join) bool { return j != parted }); parted == nil {
 		m.joins = append(m.joins, &join{a: a, b: b, joined: m.recorded()})
 	}
 	m.settle()
 	for _, p := range documents {
-		levels[p] = m.Code(p).Level
+		levels[p] = [2]Level{levels[p][0], m.Code(p).Level}
 	}
 	m.joins = joins
 	m.settle()

@@ -47,7 +47,7 @@ func (l *Log) Record(ctx context.Context, v *access.Visit, did string, facts []d
 		if len(row.People()) == 0 && list == (displaypb.ID{}) {
 			v.Did(what)
 		}
-		for _, p := range row.People() {
+		for _, p := range l.Preview.Reached(context.WithoutCancel(ctx), &row) {
 			once(p)
 		}
 	}

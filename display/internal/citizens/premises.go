@@ -13,27 +13,40 @@ import (
 // the office that it went to, and a discharge with the county of the time of its test.
 func RecheckCounties(offices []string) office.Check {
 	return func(snap *office.Snapshot, facts []displaypb.Body) error {
-		var people []displaypb.Person
-		for _, fact := range facts {
-			switch f := fact.(type) {
-			case *displaypb.AppealAnswered:
-				return nil
-			case *displaypb.Joined:
-				people = append(people, f.Person, f.Other)
-			case *displaypb.Parted:
-				people = append(people, f.Person, f.Other)
-			case *displaypb.Corrected, *displaypb.Consented:
-				people = append(people, f.PersonOf())
-			}
+		if len(offices) == 0 || slices.ContainsFunc(facts, func(f displaypb.Body) bool { return f.Kind() == displaypb.KindAppealAnswered }) {
+			return nil
 		}
-		if len(offices) > 0 && slices.ContainsFunc(people, func(p displaypb.Person) bool { return snap.IsOutside(identity.Person(p), offices) }) {
-			return office.Outdated("another county has come to answer for the person")
+		for _, f := range facts {
+			if within, err := isWithin(snap, f, offices); err != nil {
+				return err
+			} else if !within {
+				return office.Outdated("another office has come to answer for the person")
+			}
 		}
 		return nil
 	}
 }
 
-// RecheckEffect checks that a join or a parting gives nobody a level that it was not proposed with.
+// isWithin asks of a fact what its route asked of the request.
+func isWithin(snap *office.Snapshot, fact displaypb.Body, offices []string) (bool, error) {
+	person, within := identity.Person(fact.PersonOf()), func(p identity.Person) bool { return !snap.IsOutside(p, offices, true) }
+	switch f := fact.(type) {
+	case *displaypb.Joined:
+		return within(person) && within(identity.Person(f.Other)), nil
+	case *displaypb.Parted:
+		return within(person) && within(identity.Person(f.Other)), nil
+	case *displaypb.Corrected: // its request may have named any of them
+		return slices.ContainsFunc(snap.Documents(person), within), nil
+	case *displaypb.Consented:
+		if home, err := snap.HomeOf(person); err != nil || home != "" {
+			return office.Meets(offices, home), err
+		}
+		return !snap.IsOutside(person, offices, false), nil
+	}
+	return true, nil
+}
+
+// RecheckEffect checks that a join or a parting changes no level otherwise than it was proposed to.
 func RecheckEffect(p *preview.Previewer, effect string) office.Check {
 	return func(snap *office.Snapshot, facts []displaypb.Body) error {
 		departs, err := p.Departs(snap.Context, facts, effect)

@@ -179,12 +179,26 @@ func (req *Request) InCounty(p identity.Person, doc *identity.Document) error {
 }
 
 // IsOutside reports whether a person has counties, and none of some offices is of one of them or above it.
-func (s *Snapshot) IsOutside(p identity.Person, offices []string) bool {
-	counties, err := s.counties(p, nil, offices[0][:min(len(offices[0]), 2)], nil)
-	s.fail(err)
-	return len(counties) > 0 && !slices.ContainsFunc(counties, func(c string) bool {
-		return slices.ContainsFunc(offices, func(o string) bool { return access.Above(o, c) || access.Above(c, o) })
-	})
+// With bySwab the last swab counts, as for ConcernsDocument.
+func (s *Snapshot) IsOutside(p identity.Person, offices []string, bySwab bool) bool {
+	if slices.ContainsFunc(offices, func(o string) bool { return access.Above(o, kinds.Province) }) {
+		return false
+	}
+	counties, err := s.counties(p, nil, offices[0][:2], nil)
+	if v, unread := s.ViewOf(p); bySwab && len(counties) == 0 && cmp.Or(err, unread) == nil {
+		if _, _, _, named := rules.DocumentOf(v, displaypb.Person(p)); !named { // a proposal leaves the document that it named
+			counties, err = s.counties(p, nil, offices[0][:2], s.LastSwabbed(p))
+		}
+	}
+	if s.fail(err); s.SwabsUnknown {
+		s.fail(ErrPlaceUnknown)
+	}
+	return len(counties) > 0 && !slices.ContainsFunc(counties, func(c string) bool { return Meets(offices, c) })
+}
+
+// Meets reports whether one of some offices is above a division or within it.
+func Meets(offices []string, division string) bool {
+	return slices.ContainsFunc(offices, func(o string) bool { return access.Above(o, division) || access.Above(division, o) })
 }
 
 // counties are those of a province where a person is at home (HomeOf), and where they were swabbed. Where

@@ -6,25 +6,59 @@ import (
 	"strings"
 
 	"qianma/cluster/identity"
+	"qianma/display/colour"
 	"qianma/display/displaypb"
+	"qianma/display/internal/core"
 	"qianma/display/internal/kinds"
+	"qianma/display/rules"
 )
 
 // A join or a parting states no colour: it passes on whatever its documents have when it is approved.
 // So its proposal keeps the levels that it led to when it was made.
 
-// further are the documents that are joined to either of a row's two.
-func (s *scenario) further(ctx context.Context, row *Row) (also []Row) {
-	seen := row.People()
+// reached are the people of a row and, of a join or a parting, the documents that are joined to either.
+func reached(held *core.Lookup, row *Row) []identity.Person {
+	all := row.People()
+	if !row.isPair() {
+		return all
+	}
 	for _, named := range row.People() {
-		for _, p := range s.held.Documents(named) {
-			if !slices.Contains(seen, p) {
-				seen, also = append(seen, p), append(also, Row{Summary: kinds.Summary{Kind: "document", Person: p.String()}})
+		for _, p := range held.Documents(named) {
+			if !slices.Contains(all, p) {
+				all = append(all, p)
 			}
 		}
 	}
-	s.complete(ctx, also, true)
-	return also
+	return all
+}
+
+// Reached are those in whose record a decision on a row belongs.
+func (p *Previewer) Reached(ctx context.Context, row *Row) []identity.Person {
+	held := p.Codes.OpenLookup(ctx)
+	defer held.Close() // what cannot be read joins nobody
+	return reached(held, row)
+}
+
+func (r *Row) isPair() bool { return r.Kind == "join" || r.Kind == "parting" }
+
+// addDocuments gives the row of a join or a parting its further documents, and the restrictions of all that have not run out.
+func (s *scenario) addDocuments(ctx context.Context, row *Row) {
+	for i, p := range reached(s.held, row) {
+		row.Shared = append(row.Shared, s.lifted(displaypb.Person(p), func(h *rules.Held) bool { return core.InForce(h, max(h.Fact.From, s.Codes.Now())) })...)
+		if i >= len(row.People()) {
+			row.Also = append(row.Also, Row{Summary: kinds.Summary{Kind: "document", Person: p.String()}})
+		}
+	}
+	s.complete(ctx, row.Also, true)
+}
+
+// addReasons adds the tests and declarations that colour a person before or after a join or a parting.
+func (r *Row) addReasons(before, after *colour.Verdict) {
+	for _, one := range append(remainders(before), remainders(after)...) {
+		if !slices.ContainsFunc(r.Shared, func(s kinds.Summary) bool { return s.Reason == one.Reason }) {
+			r.Shared = append(r.Shared, kinds.Summary{Kind: "reason", Reason: one.Reason, Level: one.Level})
+		}
+	}
 }
 
 // Shown are the people whom a row shows.
@@ -36,13 +70,13 @@ func (r *Row) Shown() []identity.Person {
 	return people
 }
 
-// Effect is each document's level after a join or a parting; "": the facts are neither, or the colours are not known.
+// Effect is each document's level before and after a join or a parting; "": the facts are neither, or the colours are not known.
 func (p *Previewer) Effect(ctx context.Context, facts []displaypb.Body) (string, error) {
 	all, _, err := p.levels(ctx, facts)
 	return strings.Join(all, " "), err
 }
 
-// Departs reports whether facts would now change a document's level to another than in their earlier Effect.
+// Departs reports whether facts would now change a document's level otherwise than in their earlier Effect.
 func (p *Previewer) Departs(ctx context.Context, facts []displaypb.Body, effect string) (bool, error) {
 	if effect == "" {
 		return false, nil
@@ -51,7 +85,7 @@ func (p *Previewer) Departs(ctx context.Context, facts []displaypb.Body, effect 
 	return slices.ContainsFunc(changed, func(level string) bool { return !slices.Contains(strings.Fields(effect), level) }), err
 }
 
-// levels are written as pseudonym:level.
+// levels are written as pseudonym:before:after.
 func (p *Previewer) levels(ctx context.Context, facts []displaypb.Body) (all, changed []string, err error) {
 	if slices.ContainsFunc(facts, func(f displaypb.Body) bool {
 		return f.Kind() != displaypb.KindJoined && f.Kind() != displaypb.KindParted
@@ -68,7 +102,7 @@ func (p *Previewer) levels(ctx context.Context, facts []displaypb.Body) (all, ch
 		if r.LevelTo == "" {
 			return nil, nil, nil
 		}
-		if all = append(all, r.Person+":"+r.LevelTo); r.LevelFrom != r.LevelTo {
+		if all = append(all, r.Person+":"+r.LevelFrom+":"+r.LevelTo); r.LevelFrom != r.LevelTo {
 			changed = append(changed, all[len(all)-1])
 		}
 	}

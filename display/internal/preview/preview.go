@@ -64,6 +64,8 @@ type Row struct {
 
 	// Also are, of a join or a parting that waits, the further documents of its two.
 	Also []Row `json:"also,omitempty"`
+	// Shared is what counts for all of them while they are joined.
+	Shared []kinds.Summary `json:"shared,omitempty"`
 
 	// Follows is, of a later edition's row, the person on the list whose decision changes it.
 	Follows string `json:"-"`
@@ -121,7 +123,7 @@ func (p *Previewer) Facts(ctx context.Context, all, page []displaypb.Body, waits
 			row.Lifts = s.declared(f)
 		case *displaypb.Joined, *displaypb.Parted:
 			if waits {
-				row.Also = s.further(ctx, &row)
+				s.addDocuments(ctx, &row)
 			}
 		}
 		rows = append(rows, row)
@@ -390,6 +392,8 @@ func (r *Row) setColours(before, after colour.Verdict) {
 	r.ColourFrom, r.ColourTo, r.LevelFrom, r.LevelTo = before.Colour.String(), after.Colour.String(), before.Level.String(), after.Level.String()
 	if frees(r.Kind) {
 		r.Remains = remainders(&after)
+	} else if r.isPair() {
+		r.addReasons(&before, &after)
 	}
 }
 

@@ -65,6 +65,7 @@ function proposedEffect(f) {
     (f.also || []).map((d) => ui.el("div", {}, ui.t("alsoDocument"), personLink(d.person, d.name, d.number),
       turn(codeTag(d.colour_from, d.level_from), codeTag(d.colour_to, d.level_to)))),
     f.level && f.level_to && f.level !== f.level_to && ui.el("div", {}, ui.t("rowLevel"), levelTag(f.level)),
+    (f.shared || []).map((r) => ui.el("p", {}, ui.t("sharedRow"), wholeRow(r))),
     rowTerms(f).map((term) => ui.el("div", {}, term)),
     (f.lifts || []).map((r) => ui.el("p", {}, ui.t("lifts", wholeRow(r)))),
     f.replaces_other && ui.notice("warn", "", ui.t("replacesOther")),

@@ -35,7 +35,7 @@ type proposedRow struct {
 	Negatives                                                        int
 	Doubtful                                                         bool
 	Restrictions, Marks                                              []string
-	Lifts, Remains, Also                                             []proposedRow
+	Lifts, Remains, Also, Shared                                     []proposedRow
 	Changes                                                          []struct{ Path, From, To string }
 
 	SampledAt      string `json:"sampled_at"`
@@ -140,6 +140,9 @@ func (p *proposal) printRows(out *term.Output) {
 		}
 		if r.Doubtful {
 			out.Printf("    %s\n", out.Paint(term.Warn, "a number cannot be right: have it compared with the document"))
+		}
+		for _, shared := range r.Shared {
+			out.Printf("    shared while joined: %s\n", words(shared.terms(), named("of", shared.Source)))
 		}
 		for _, lifted := range r.Lifts {
 			out.Printf("    ends %s\n", words(lifted.terms(), named("of", lifted.Source)))
