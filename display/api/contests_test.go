@@ -256,3 +256,18 @@ func TestAMilderRestrictionThatMetAGraverBehindACutIsATask(t *testing.T) {
 		})
 	}
 }
+
+func TestAnAcceptedAppealOutlastsAContestedRelease(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	other := g.otherCarrier()
+	g.imposes("first", "", p)
+	appeal, release := g.appealed(p, "")[0], g.propose("/v1/releases/batch", releasesJSON(p))
+	exchange(g, other)
+	g.mustDecide(first, release, false)
+	other.mustDecide(maker, release, true)
+	g.accepted(appeal)
+	exchange(g, other)
+	reconcile(other)
+	exchange(g, other)
+	wantRestrictions(0, p, g, other)
+}

@@ -190,7 +190,11 @@ func standingJoins(s *rules.State, against *displaypb.AppealDetailed) []rules.Jo
 func effectsOf(snap *office.Snapshot, a Appeal, f *displaypb.AppealAnswered, against *displaypb.AppealDetailed) (rows []office.Row, err error) {
 	o, person, evidence := snap.Office, identity.Person(f.Person), "appeal "+f.Appeal.String()
 	why := &restrictions.Release{Reason: f.Reason, Evidence: evidence, Operator: f.Operator, Approver: f.Approver, Source: f.Source}
-	rows = restrictions.ReleaseEvents(snap, why, person, liftedBy(snap, a, against.Restrictions))
+	ended := liftedBy(snap, a, against.Restrictions)
+	if o.Awaits(f) && restrictions.MarksKnown(snap, f.Person) {
+		ended = withReleased(snap, a, against.Restrictions, ended)
+	}
+	rows = restrictions.ReleaseEvents(snap, why, person, ended)
 	for _, test := range against.Tests {
 		found, err := swabsOf(snap, person, test)
 		if err != nil {

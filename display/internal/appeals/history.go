@@ -133,6 +133,29 @@ func liftedBy(snap *office.Snapshot, a Appeal, named []displaypb.ID) []*rules.He
 	return out[:min(len(out), maxAgainst)]
 }
 
+// withReleased adds what an acceptance would lift of the named rows if no other release had ended them. That one
+// ceases to count if the other carrier has withdrawn it.
+func withReleased(snap *office.Snapshot, a Appeal, named []displaypb.ID, out []*rules.Held) []*rules.Held {
+	x := historyOf(snap, a.person(), a.Fact.At)
+	named = slices.DeleteFunc(slices.Clone(named), func(id displaypb.ID) bool { return len(x.standing([]displaypb.ID{id})) > 0 })
+	unreleased := *x
+	unreleased.states = nil
+	for _, s := range x.states {
+		copied := *s
+		copied.Held = slices.Clone(s.Held)
+		for i := range copied.Held {
+			copied.Held[i].ReleasedAt = 0
+		}
+		unreleased.states = append(unreleased.states, &copied)
+	}
+	for _, h := range unreleased.lifted(named) {
+		if !slices.ContainsFunc(out, func(row *rules.Held) bool { return row.ID == h.ID }) {
+			out = append(out, h)
+		}
+	}
+	return out[:min(len(out), maxAgainst)]
+}
+
 // ends reports whether the release of a row's event ends another row.
 func ends(named, h *rules.Held) bool {
 	f, was := &h.Fact, &named.Fact
