@@ -81,3 +81,27 @@ func TestAJoinShowsARestrictionThatBeginsLater(t *testing.T) {
 	g.restrict(x, g.cell("from", time.Hour))
 	g.says(first, "/v1/approvals/"+g.propose("/v1/joins", joinJSON(x, y)), "", `"shared":[{"kind":"restriction","level":"red"`)
 }
+
+func TestAWaitingJoinPassesOnNoFutureRestrictionAndUndoesNoParting(t *testing.T) {
+	x, y := somebody(1), somebody(2)
+	for _, meanwhile := range []func(*gate){
+		func(g *gate) { g.restrict(x, g.cell("from", time.Hour)) },
+		func(g *gate) { g.decides("/v1/joins", x, y); g.decides("/v1/partings", x, y) },
+	} {
+		g := newGate(t)
+		id := g.propose("/v1/joins", joinJSON(x, y))
+		g.later(time.Minute)
+		meanwhile(g)
+		g.told(first, "/v1/approvals", "proposal_outdated", `{"proposal":%q}`, id)
+	}
+}
+
+func TestAPartingOnAppealFreesNobodyUnseen(t *testing.T) {
+	g, x := newGate(t), somebody(1)
+	y, _ := g.resident()
+	g.decides("/v1/joins", x, y)
+	id := g.proposeAcceptance(g.appealed(y, fmt.Sprintf(`,"joined":%q`, x))[0])
+	g.restrict(x, "")
+	g.told(first, "/v1/approvals", "proposal_outdated", `{"proposal":%q}`, id)
+	g.colours("red", y)
+}

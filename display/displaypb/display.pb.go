@@ -3650,7 +3650,7 @@ func (m *ProposalMade) read(r reader) bool {
 type ProposalContent struct {
 	Rows    []ProposedRow
 	Offices string // whose decision it is, with spaces between them
-	Effect  string // of a join or a parting: pseudonym:before:after with the levels of each document, likewise
+	Effect  string // of a join or a parting: what it would have done then, in the words of package preview
 }
 
 // Reset empties the message and keeps its memory.

@@ -113,11 +113,13 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 		}
 	}
 	offices := []Office{by.Office, a.office}
+	var recheck func() Answer
 	if a.join != nil {
 		if !m.stands(a.join) {
 			return Unspecified
 		}
 		offices = append(offices, m.home(a.join.a), m.home(a.join.b))
+		recheck = m.keepEffect(a.join.a, a.join.b, a.join)
 	}
 	findings := map[*swab][]test{} // what was appealed, by the swabs in its tube, whatever that has come to
 	for _, t := range a.findings {
@@ -141,7 +143,7 @@ func (m *Model) accept(by Hand, a *appeal, subject string) Answer {
 			return Refused
 		}
 	}
-	return m.propose(by, "officer", proposal{offices: offices, subject: subject, undoable: true, outdated: outdated, commit: func() Answer {
+	return m.propose(by, "officer", proposal{offices: offices, subject: subject, undoable: true, outdated: outdated, recheck: recheck, commit: func() Answer {
 		if !m.open(a) {
 			return Refused
 		}

@@ -56,7 +56,7 @@ func (m *Model) Join(by Hand, a, b Person, part bool) Answer {
 	if part {
 		offices = append(offices, standing.office)
 	}
-	proposed := m.effect(a, b, standing)
+	sameEffect := m.keepEffect(a, b, standing)
 	recheck := func() Answer {
 		for _, home := range []Office{m.home(a), m.home(b)} {
 			if home == unsure {
@@ -65,12 +65,7 @@ func (m *Model) Join(by Hand, a, b Person, part bool) Answer {
 				return Refused
 			}
 		}
-		for p, levels := range m.effect(a, b, standing) {
-			if levels[0] != levels[1] && levels != proposed[p] {
-				return Refused
-			}
-		}
-		return Done
+		return sameEffect()
 	}
 	return m.propose(by, "officer", proposal{offices: offices, subject: subject, recheck: recheck, commit: func() Answer {
 		if part {
@@ -190,6 +185,19 @@ func (m *Model) Retract(by Hand, p Person) Answer {
 
 // Documents are a person's own, and those that are joined to it.
 func (m *Model) Documents(p Person) []Person { return m.documents(p) }
+
+// keepEffect returns the check that a join or a parting changes no level otherwise than it would now.
+func (m *Model) keepEffect(a, b Person, parted *join) func() Answer {
+	proposed := m.effect(a, b, parted)
+	return func() Answer {
+		for p, levels := range m.effect(a, b, parted) {
+			if levels[0] != levels[1] && levels != proposed[p] {
+				return Refused
+			}
+		}
+		return Done
+	}
+}
 
 // effect is the level of each document of two, before and after a join of them is parted or, if there is none, made.
 func (m *Model) effect(a, b Person, parted *join) map[Person][2]Level {

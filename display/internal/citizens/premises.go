@@ -51,7 +51,7 @@ func RecheckEffect(p *preview.Previewer, effect string) office.Check {
 	return func(snap *office.Snapshot, facts []displaypb.Body) error {
 		departs, err := p.Departs(snap.Context, facts, effect)
 		if departs {
-			return office.Outdated("the colours that it leads to have changed")
+			return office.Outdated("the colours that it leads to have changed, or the two documents were parted")
 		}
 		return err
 	}

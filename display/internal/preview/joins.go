@@ -2,6 +2,7 @@ package preview
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -70,29 +71,30 @@ func (r *Row) Shown() []identity.Person {
 	return people
 }
 
-// Effect is each document's level before and after a join or a parting; "": the facts are neither, or the colours are not known.
+// Effect is what a join or a parting does; "": the facts have neither, or the colours are not known.
 func (p *Previewer) Effect(ctx context.Context, facts []displaypb.Body) (string, error) {
-	all, _, err := p.levels(ctx, facts)
+	all, _, err := p.effects(ctx, facts)
 	return strings.Join(all, " "), err
 }
 
-// Departs reports whether facts would now change a document's level otherwise than in their earlier Effect.
+// Departs reports whether facts would now change something that their earlier Effect lacks.
 func (p *Previewer) Departs(ctx context.Context, facts []displaypb.Body, effect string) (bool, error) {
 	if effect == "" {
 		return false, nil
 	}
-	_, changed, err := p.levels(ctx, facts)
+	_, changed, err := p.effects(ctx, facts)
 	return slices.ContainsFunc(changed, func(level string) bool { return !slices.Contains(strings.Fields(effect), level) }), err
 }
 
-// levels are written as pseudonym:before:after.
-func (p *Previewer) levels(ctx context.Context, facts []displaypb.Body) (all, changed []string, err error) {
-	if slices.ContainsFunc(facts, func(f displaypb.Body) bool {
-		return f.Kind() != displaypb.KindJoined && f.Kind() != displaypb.KindParted
-	}) {
+// effects are a word each: pseudonym:before:after of the levels, level:beginning of a future restriction, and the partings.
+func (p *Previewer) effects(ctx context.Context, facts []displaypb.Body) (all, changed []string, err error) {
+	i := slices.IndexFunc(facts, func(f displaypb.Body) bool {
+		return f.Kind() == displaypb.KindJoined || f.Kind() == displaypb.KindParted
+	})
+	if i < 0 {
 		return nil, nil, nil
 	}
-	rows, err := p.Facts(ctx, facts, facts[:1], true) // a second is its copy for another shard
+	rows, err := p.Facts(ctx, facts, facts[i:i+1], true) // a second is its copy for another shard
 	if err != nil {
 		return nil, nil, err
 	}
@@ -106,5 +108,25 @@ func (p *Previewer) levels(ctx context.Context, facts []displaypb.Body) (all, ch
 			changed = append(changed, all[len(all)-1])
 		}
 	}
-	return all, changed, nil
+	var more []string
+	if f, ok := facts[i].(*displaypb.Joined); ok {
+		more, err = p.partings(ctx, f)
+	}
+	for _, r := range pair.Shared {
+		if int64(r.From) > p.Codes.Now() {
+			more = append(more, fmt.Sprintf("%s:%d", r.Level, r.From))
+		}
+	}
+	return append(all, more...), append(changed, more...), err
+}
+
+// partings name the joins of the same two documents that were parted: a join that was proposed before one would undo it.
+func (p *Previewer) partings(ctx context.Context, f *displaypb.Joined) (ids []string, err error) {
+	held := p.Codes.OpenLookup(ctx)
+	for _, j := range held.State(f.Person).Joins {
+		if j.Other == f.Other && j.Parted {
+			ids = append(ids, j.ID.String())
+		}
+	}
+	return ids, held.Close()
 }

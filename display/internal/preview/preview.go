@@ -399,6 +399,9 @@ func (r *Row) setColours(before, after colour.Verdict) {
 
 func (r *Row) setOtherColours(before, after colour.Verdict) {
 	r.OtherFrom, r.OtherTo, r.OtherLevelFrom, r.OtherLevelTo = before.Colour.String(), after.Colour.String(), before.Level.String(), after.Level.String()
+	if r.isPair() {
+		r.addReasons(&before, &after)
+	}
 }
 
 // overlay is a shard with writes that are never committed. Scans do not see them: a person's
