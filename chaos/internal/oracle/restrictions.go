@@ -138,7 +138,7 @@ func (m *Model) releasedHere(r *row) bool {
 			twin := e.list != named.list && sameFile(e, named) && e.Reason == named.Reason && m.stored(e)
 			return (e == named || twin || listedAgain(e, named) && m.stored(e)) && sameEvent(r, e) && !m.apart(r, e, m.editions(r))
 		})
-	}) ||
+	}) || (r.list == nil || !m.withdrawn(r.list)) && // else no withdrawal restores it
 		slices.ContainsFunc(m.editions(r), func(e *row) bool {
 			return e.list != nil && (m.withdrawn(e.list) || e.out) && e.at.After(r.at) && sameEvent(e, r) && slices.ContainsFunc(e.releases, func(x release) bool {
 				return m.counts(x) && (e.Reason == r.Reason || !x.horizon.IsZero())
