@@ -271,3 +271,31 @@ func TestAnAcceptedAppealOutlastsAContestedRelease(t *testing.T) {
 	exchange(g, other)
 	wantRestrictions(0, p, g, other)
 }
+
+func TestAnAcceptedAppealOutlastsTheContestedReleaseOfACopy(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	other := g.otherCarrier()
+	g.restrict(p, "")
+	g.later(time.Minute)
+	g.restrict(p, "")
+	appeal, release := g.appealed(p, "")[0], g.proposeReleaseOf(p, g.inForce(p)[1])
+	exchange(g, other)
+	g.mustDecide(first, release, false)
+	other.mustDecide(maker, release, true)
+	g.accepted(appeal)
+	exchange(g, other)
+	reconcile(other)
+	exchange(g, other)
+	wantRestrictions(0, p, g, other)
+}
+
+func TestAnAppealLeavesWhatWasImposedAnewAfterARelease(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.restrict(p, "")
+	appeal := g.appealed(p, "")[0]
+	g.frees(p)
+	g.later(wholeDay)
+	g.restrict(p, "")
+	g.accepted(appeal)
+	g.colours("red", p)
+}

@@ -162,7 +162,7 @@ func checkImpartial(req *office.Request, a Appeal) error {
 func mayLift(snap *office.Snapshot, by string, a Appeal, against *displaypb.AppealDetailed) error {
 	over := func(office string) bool { return access.Above(by, office) }
 	s := snap.StateOf(a.person())
-	if slices.ContainsFunc(historyOf(snap, a.person(), a.Fact.At).lifted(against.Restrictions), func(h *rules.Held) bool { return !over(h.Fact.Source) }) ||
+	if slices.ContainsFunc(withReleased(snap, a, against.Restrictions, nil), func(h *rules.Held) bool { return !over(h.Fact.Source) }) ||
 		slices.ContainsFunc(standingJoins(s, against), func(j rules.Join) bool { return j.Source != "" && !over(j.Source) }) {
 		return errOffice
 	}

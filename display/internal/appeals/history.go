@@ -53,8 +53,8 @@ func (x *history) anyNamed(named []displaypb.ID, fits func(was *rules.Held) bool
 func (x *history) following(named []displaypb.ID) []*rules.Held {
 	return x.held(func(h *rules.Held) bool {
 		return h.ReleasedAt == 0 && x.anyNamed(named, func(was *rules.Held) bool {
-			copied := x.copies(&h.Fact, &was.Fact)
-			was.Fact.Reference = x.referenceOf(&was.Fact) // a copy has the editions of its event
+			copied := x.copies(&h.Fact, &was.Fact) && (was.ReleasedAt == 0 || h.Fact.At <= was.ReleasedAt) // else it was decided anew
+			was.Fact.Reference = x.referenceOf(&was.Fact)                                                  // a copy has the editions of its event
 			return was.ID == h.ID || copied || x.follows(h, was) && (h.Fact.At >= was.Fact.At || h.Fact.Cause == was.Fact.Cause && x.follows(was, h)) && !x.resumes(h, was)
 		})
 	})
@@ -137,7 +137,6 @@ func liftedBy(snap *office.Snapshot, a Appeal, named []displaypb.ID) []*rules.He
 // ceases to count if the other carrier has withdrawn it.
 func withReleased(snap *office.Snapshot, a Appeal, named []displaypb.ID, out []*rules.Held) []*rules.Held {
 	x := historyOf(snap, a.person(), a.Fact.At)
-	named = slices.DeleteFunc(slices.Clone(named), func(id displaypb.ID) bool { return len(x.standing([]displaypb.ID{id})) > 0 })
 	unreleased := *x
 	unreleased.states = nil
 	for _, s := range x.states {
@@ -149,7 +148,7 @@ func withReleased(snap *office.Snapshot, a Appeal, named []displaypb.ID, out []*
 		unreleased.states = append(unreleased.states, &copied)
 	}
 	for _, h := range unreleased.lifted(named) {
-		if !slices.ContainsFunc(out, func(row *rules.Held) bool { return row.ID == h.ID }) {
+		if !slices.ContainsFunc(out, func(row *rules.Held) bool { return ends(row, h) }) {
 			out = append(out, h)
 		}
 	}
