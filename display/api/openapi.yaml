@@ -3347,7 +3347,7 @@ components:
         other_level_from: {type: string}
         other_level_to: {type: string}
         also: {type: array, items: {type: object}, description: "of a join or a parting that waits: the further documents of its two, as rows"}
-        shared: {type: array, items: {type: object}, description: "likewise: restrictions whose term has not run out, and other reasons, which count for all while they are joined"}
+        shared: {type: array, items: {type: object}, description: "likewise: restrictions whose term has not run out, and other reasons, of any of them before or after it"}
         lifts: {type: array, items: {type: object}, description: "the restrictions that it ends or makes milder, or the declaration that it corrects, as rows"}
         replaces_other: {type: boolean, description: "one of lifts has another reason or case; another reference keeps both"}
         remains:

@@ -82,13 +82,17 @@ func TestAJoinShowsARestrictionThatBeginsLater(t *testing.T) {
 	g.says(first, "/v1/approvals/"+g.propose("/v1/joins", joinJSON(x, y)), "", `"shared":[{"kind":"restriction","level":"red"`)
 }
 
-func TestAWaitingJoinPassesOnNoFutureRestrictionAndUndoesNoParting(t *testing.T) {
+func TestAWaitingJoinPassesOnNoNewRestrictionAndUndoesNoParting(t *testing.T) {
 	x, y := somebody(1), somebody(2)
 	for _, meanwhile := range []func(*gate){
 		func(g *gate) { g.restrict(x, g.cell("from", time.Hour)) },
 		func(g *gate) { g.decides("/v1/joins", x, y); g.decides("/v1/partings", x, y) },
+		func(g *gate) { g.restrict(x, "") },
+		func(g *gate) { g.decides("/v1/joins", somebody(3), y); g.decides("/v1/partings", somebody(3), y) },
 	} {
 		g := newGate(t)
+		g.restrict(x, g.cell("until", time.Hour))
+		g.decides("/v1/joins", x, somebody(3))
 		id := g.propose("/v1/joins", joinJSON(x, y))
 		g.later(time.Minute)
 		meanwhile(g)

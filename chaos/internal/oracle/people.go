@@ -1,6 +1,7 @@
 package oracle
 
 import (
+	"fmt"
 	"slices"
 	"time"
 )
@@ -186,33 +187,59 @@ func (m *Model) Retract(by Hand, p Person) Answer {
 // Documents are a person's own, and those that are joined to it.
 func (m *Model) Documents(p Person) []Person { return m.documents(p) }
 
-// keepEffect returns the check that a join or a parting changes no level otherwise than it would now.
+// keepEffect returns the check that a join or a parting does nothing that it would not do now.
 func (m *Model) keepEffect(a, b Person, parted *join) func() Answer {
 	proposed := m.effect(a, b, parted)
 	return func() Answer {
-		for p, levels := range m.effect(a, b, parted) {
-			if levels[0] != levels[1] && levels != proposed[p] {
+		now := m.effect(a, b, parted)
+		for p, levels := range now.levels {
+			if levels[0] != levels[1] && !slices.Equal(levels, proposed.levels[p]) {
 				return Refused
 			}
+		}
+		if slices.ContainsFunc(now.reasons, func(r string) bool { return !slices.Contains(proposed.reasons, r) }) {
+			return Unspecified // whether an approver could tell it from what was there
 		}
 		return Done
 	}
 }
 
-// effect is the level of each document of two, before and after a join of them is parted or, if there is none, made.
-func (m *Model) effect(a, b Person, parted *join) map[Person][2]Level {
-	joins, documents, levels := m.joins, append(m.documents(a), m.documents(b)...), map[Person][2]Level{}
-	for _, p := range documents {
-		levels[p] = [2]Level{m.Code(p).Level}
+// effect is what a join or a parting does.
+type effect struct {
+	levels  map[Person][]Level // before and after
+	reasons []string           // likewise, and the partings among its documents
+}
+
+// effect is that of parting a join of two or, if there is none, of making one.
+func (m *Model) effect(a, b Person, parted *join) effect {
+	joins, after := m.joins, where(m.joins, func(j *join) bool { return j != parted })
+	if parted == nil {
+		after = append(after, &join{a: a, b: b, joined: m.recorded()})
 	}
-	if m.joins = where(joins, func(j *join) bool { return j != parted }); parted == nil {
-		m.joins = append(m.joins, &join{a: a, b: b, joined: m.recorded()})
+	documents := slices.Compact(slices.Sorted(slices.Values(append(m.documents(a), m.documents(b)...))))
+	e := effect{levels: map[Person][]Level{}}
+	add := func(words ...any) { e.reasons = append(e.reasons, fmt.Sprintln(words...)) }
+	for i, j := range joins {
+		if m.knows(j.joined) && !m.stands(j) && slices.Contains(documents, j.a) && slices.Contains(documents, j.b) {
+			add("parted", i)
+		}
 	}
-	m.settle()
-	for _, p := range documents {
-		levels[p] = [2]Level{levels[p][0], m.Code(p).Level}
+	for _, m.joins = range [][]*join{joins, after} {
+		m.settle()
+		for _, p := range documents {
+			e.levels[p] = append(e.levels[p], m.Code(p).Level)
+			for _, r := range where(m.rows, func(r *row) bool { return r.person == p && m.runs(r) }) {
+				add(r.n, r.Level, r.Reason, r.from, r.until, m.end(r), m.endUnder(r, m.published), r.Negatives)
+			}
+			for _, t := range m.colouring(p) {
+				add(t.reason(), m.rule(t.reason()).Level)
+			}
+			for _, d := range where(m.declarations, func(d *declaration) bool { return d.person == p && m.declared(d) }) {
+				add(d.what, m.rule(d.what).Level)
+			}
+		}
 	}
 	m.joins = joins
 	m.settle()
-	return levels
+	return e
 }

@@ -46,12 +46,12 @@ func isWithin(snap *office.Snapshot, fact displaypb.Body, offices []string) (boo
 	return true, nil
 }
 
-// RecheckEffect checks that a join or a parting changes no level otherwise than it was proposed to.
+// RecheckEffect checks that a join or a parting does nothing that it would not have done when it was proposed.
 func RecheckEffect(p *preview.Previewer, effect string) office.Check {
 	return func(snap *office.Snapshot, facts []displaypb.Body) error {
 		departs, err := p.Departs(snap.Context, facts, effect)
 		if departs {
-			return office.Outdated("the colours that it leads to have changed, or the two documents were parted")
+			return office.Outdated("what restricts its documents has changed, or some of them were parted")
 		}
 		return err
 	}

@@ -10,8 +10,8 @@ import (
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
+	"qianma/display/internal/decisions"
 	"qianma/display/internal/kinds"
-	"qianma/display/rules"
 )
 
 // A join or a parting states no colour: it passes on whatever its documents have when it is approved.
@@ -42,10 +42,15 @@ func (p *Previewer) Reached(ctx context.Context, row *Row) []identity.Person {
 
 func (r *Row) isPair() bool { return r.Kind == "join" || r.Kind == "parting" }
 
-// addDocuments gives the row of a join or a parting its further documents, and the restrictions of all that have not run out.
+// addDocuments gives the row of a join or a parting its further documents, and the restrictions of all that stand before or after it.
 func (s *scenario) addDocuments(ctx context.Context, row *Row) {
 	for i, p := range reached(s.held, row) {
-		row.Shared = append(row.Shared, s.lifted(displaypb.Person(p), func(h *rules.Held) bool { return core.InForce(h, max(h.Fact.From, s.Codes.Now())) })...)
+		shown := map[displaypb.Restricted]bool{}
+		for _, h := range slices.Concat(s.held.State(displaypb.Person(p)).Held, s.heldAfter(p)) {
+			if core.InForce(&h, max(h.Fact.From, s.Codes.Now())) && !shown[h.Fact] {
+				row.Shared, shown[h.Fact] = append(row.Shared, decisions.SummarizeRestriction(s.shortened(&h.Fact))), true
+			}
+		}
 		if i >= len(row.People()) {
 			row.Also = append(row.Also, Row{Summary: kinds.Summary{Kind: "document", Person: p.String()}})
 		}
@@ -86,7 +91,7 @@ func (p *Previewer) Departs(ctx context.Context, facts []displaypb.Body, effect 
 	return slices.ContainsFunc(changed, func(level string) bool { return !slices.Contains(strings.Fields(effect), level) }), err
 }
 
-// effects are a word each: pseudonym:before:after of the levels, level:beginning of a future restriction, and the partings.
+// effects are a word each: pseudonym:before:after of the levels, the terms of all that is shared, and the partings.
 func (p *Previewer) effects(ctx context.Context, facts []displaypb.Body) (all, changed []string, err error) {
 	i := slices.IndexFunc(facts, func(f displaypb.Body) bool {
 		return f.Kind() == displaypb.KindJoined || f.Kind() == displaypb.KindParted
@@ -109,23 +114,23 @@ func (p *Previewer) effects(ctx context.Context, facts []displaypb.Body) (all, c
 		}
 	}
 	var more []string
-	if f, ok := facts[i].(*displaypb.Joined); ok {
-		more, err = p.partings(ctx, f)
+	if facts[i].Kind() == displaypb.KindJoined {
+		more, err = p.partings(ctx, pair.Shown())
 	}
 	for _, r := range pair.Shared {
-		if int64(r.From) > p.Codes.Now() {
-			more = append(more, fmt.Sprintf("%s:%d", r.Level, r.From))
-		}
+		more = append(more, fmt.Sprintf("%s:%s:%s:%s:%d:%d:%d", r.Level, r.Reason, r.Source, r.Scope, r.From, r.Until, r.Negatives))
 	}
 	return append(all, more...), append(changed, more...), err
 }
 
-// partings name the joins of the same two documents that were parted: a join that was proposed before one would undo it.
-func (p *Previewer) partings(ctx context.Context, f *displaypb.Joined) (ids []string, err error) {
+// partings name the parted joins among some documents: a join that connects them undoes those.
+func (p *Previewer) partings(ctx context.Context, documents []identity.Person) (ids []string, err error) {
 	held := p.Codes.OpenLookup(ctx)
-	for _, j := range held.State(f.Person).Joins {
-		if j.Other == f.Other && j.Parted {
-			ids = append(ids, j.ID.String())
+	for _, document := range documents {
+		for _, j := range held.State(displaypb.Person(document)).Joins {
+			if j.Parted && slices.Contains(documents, identity.Person(j.Other)) {
+				ids = append(ids, j.ID.String())
+			}
 		}
 	}
 	return ids, held.Close()

@@ -64,7 +64,7 @@ type Row struct {
 
 	// Also are, of a join or a parting that waits, the further documents of its two.
 	Also []Row `json:"also,omitempty"`
-	// Shared is what counts for all of them while they are joined.
+	// Shared is what restricts any of them before or after it, now or later.
 	Shared []kinds.Summary `json:"shared,omitempty"`
 
 	// Follows is, of a later edition's row, the person on the list whose decision changes it.

@@ -98,7 +98,7 @@ Object.assign(TEXTS.zh, {
   approvedInVain: (n) => `已批准，但 ${n} 条没有生效`, approvedWithRemarks: (n) => `已批准，但 ${n} 条有提示，请查看`, atApproval: "批准时的提示",
   approvalUndone: "批准无效，原有限制不变", approvalStands: "批准仍然有效",
   holdsIn: (place) => `生效地区：${place}`, holdsNationally: "全国有效", endsByNegatives: (n) => `${n} 次阴性后提前解除`,
-  testsApart: (n) => `间隔 ${n} 小时`, testsAfter: (at) => `${at} 之后采样`, poolsCount: "混采也算", rowLevel: "本条：", alsoDocument: "另有证件：", sharedRow: "关联期间对各证件都有效：",
+  testsApart: (n) => `间隔 ${n} 小时`, testsAfter: (at) => `${at} 之后采样`, poolsCount: "混采也算", rowLevel: "本条：", alsoDocument: "另有证件：", sharedRow: "办理前后各证件涉及：",
   laterRow: (what) => `新版随之改为：${what}`,
   listStaying: (n) => `${n} 人原有的管控在本版没有对应的行，仍然有效；如需结束，请另行解除。`,
   listByTests: (n, tests) => `${n} 人可凭阴性结果提前解除，最少 ${tests} 次。`,
@@ -421,7 +421,7 @@ Object.assign(TEXTS.en, {
   approvalUndone: "The approval does not count: nothing is lifted", approvalStands: "The approval stands",
   holdsIn: (place) => `Holds in ${place} only`, holdsNationally: "Holds in the whole country", endsByNegatives: (n) => `Negative tests that end it early: ${n}`,
   testsApart: (n) => `${n} hours apart`, testsAfter: (at) => `swabbed after ${at}`, poolsCount: "pools count", rowLevel: "This row: ",
-  alsoDocument: "Further document: ", sharedRow: "Shared while joined: ", laterRow: (what) => `A later edition becomes ${what}`,
+  alsoDocument: "Further document: ", sharedRow: "On these documents, before or after: ", laterRow: (what) => `A later edition becomes ${what}`,
   listStaying: (n) => `${n} keep an earlier restriction that no row was sent for. Release it if it is to end.`,
   listByTests: (n, tests) => `Negative tests can free ${n} of them early, after as few as ${tests}.`,
   proposalStates: {

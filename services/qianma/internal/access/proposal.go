@@ -142,7 +142,7 @@ func (p *proposal) printRows(out *term.Output) {
 			out.Printf("    %s\n", out.Paint(term.Warn, "a number cannot be right: have it compared with the document"))
 		}
 		for _, shared := range r.Shared {
-			out.Printf("    shared while joined: %s\n", words(shared.terms(), named("of", shared.Source)))
+			out.Printf("    on these documents, before or after: %s\n", words(shared.terms(), named("of", shared.Source)))
 		}
 		for _, lifted := range r.Lifts {
 			out.Printf("    ends %s\n", words(lifted.terms(), named("of", lifted.Source)))
