@@ -44,7 +44,7 @@ views.report = async () => {
     ui.figures([["lastEdition", sum.last], ["gained", net("gained")], ["freedColumn", net("freed")], ["thisEdition", sum.now]]
       .map(([label, value]) => ({ label: ui.t(label), value }))),
     ui.panel({ title, hint: !may("officer", "approver") && ui.t("publicHint"), actions: action("saveTable", () => saveReport(report), { id: "saveReport" }) }, ui.table({
-      id: "evening", caption: title, rows: report.lines, size: 100, empty: ui.t("nobodyRestricted"),
+      id: "evening", caption: title, rows: report.lines, size: 100, empty: may("officer", "approver") ? ui.t("nobodyRestricted") : ui.t("noPublicCounts"),
       columns: [county, column("level", "grade", (l) => levelTag(l.level)), amount("last", ui.t("lastEdition")),
         change("gained", "gained"), change("freed", "freedColumn"), amount("now", ui.t("thisEdition"))],
     })),
