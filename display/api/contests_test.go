@@ -289,13 +289,22 @@ func TestAnAcceptedAppealOutlastsTheContestedReleaseOfACopy(t *testing.T) {
 	wantRestrictions(0, p, g, other)
 }
 
-func TestAnAppealLeavesWhatWasImposedAnewAfterARelease(t *testing.T) {
-	g, p := newGate(t), somebody(1)
-	g.restrict(p, "")
-	appeal := g.appealed(p, "")[0]
-	g.frees(p)
-	g.later(wholeDay)
-	g.restrict(p, "")
-	g.accepted(appeal)
-	g.colours("red", p)
+func TestAnAppealLeavesWhatWasImposedAnewAfterItsRowEnded(t *testing.T) {
+	p := somebody(1)
+	for _, end := range []func(*gate){
+		func(g *gate) { g.frees(p) },
+		func(g *gate) { g.negativeNow(p) },
+		func(g *gate) { g.publishes(t, 1, g.clock.Now(), contactsAreFree...) },
+	} {
+		g := newGate(t)
+		g.restrict(p, `,"ends_with":{"negatives":1}`)
+		appeal := g.appealed(p, "")[0]
+		g.later(wholeDay)
+		end(g)
+		g.later(time.Hour)
+		g.colours("green", p)
+		g.restrict(p, g.cell("from", 0))
+		g.accepted(appeal)
+		g.colours("red", p)
+	}
 }

@@ -109,3 +109,22 @@ func TestAPartingOnAppealFreesNobodyUnseen(t *testing.T) {
 	g.told(first, "/v1/approvals", "proposal_outdated", `{"proposal":%q}`, id)
 	g.colours("red", y)
 }
+
+func TestAWaitingJoinReachesNoNewDocument(t *testing.T) {
+	g, x, y := newGate(t), somebody(1), somebody(2)
+	g.restrict(x, g.cell("from", time.Hour))
+	id := g.propose("/v1/joins", joinJSON(x, y))
+	g.decides("/v1/joins", y, somebody(3))
+	g.told(first, "/v1/approvals", "proposal_outdated", `{"proposal":%q}`, id)
+}
+
+func TestAWaitingJoinEndsNoRestrictionUnseen(t *testing.T) {
+	g, x, y := newGate(t), somebody(1), somebody(2)
+	g.restrict(x, `,"ends_with":{"negatives":1}`)
+	g.restrict(x, g.cell("until", 2*wholeDay))
+	id := g.propose("/v1/joins", joinJSON(x, y))
+	g.later(wholeDay)
+	g.negativeNow(y)
+	g.says(first, "/v1/approvals/"+id, "", `"lifts":[{"kind":"reason","level":"red"`)
+	g.told(first, "/v1/approvals", "proposal_outdated", `{"proposal":%q}`, id)
+}

@@ -231,11 +231,12 @@ func (m *Model) effect(a, b Person, parted *join) effect {
 			for _, r := range where(m.rows, func(r *row) bool { return r.person == p && m.runs(r) }) {
 				add(r.n, r.Level, r.Reason, r.from, r.until, m.end(r), m.endUnder(r, m.published), r.Negatives)
 			}
+			add(p, len(e.levels[p]), m.tests(p), m.colouring(p), m.restrictions(p))
 			for _, t := range m.colouring(p) {
-				add(t.reason(), m.rule(t.reason()).Level)
+				add(t.reason(), m.rule(t.reason()))
 			}
 			for _, d := range where(m.declarations, func(d *declaration) bool { return d.person == p && m.declared(d) }) {
-				add(d.what, m.rule(d.what).Level)
+				add(d.what, d.at, m.rule(d.what))
 			}
 		}
 	}

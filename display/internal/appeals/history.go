@@ -11,6 +11,7 @@ import (
 	"qianma/display/internal/editions"
 	"qianma/display/internal/office"
 	"qianma/display/internal/references"
+	"qianma/display/internal/roster"
 	"qianma/display/internal/rowset"
 	"qianma/display/rules"
 )
@@ -23,11 +24,12 @@ type history struct {
 	now      int64
 	filed    int64 // when the appeal was
 	answered int64 // when the acceptance is proposed
+	snap     *office.Snapshot
 }
 
 func historyOf(snap *office.Snapshot, p identity.Person, filed int64) *history {
 	states := snap.StatesOf(p)
-	return &history{states, references.Rows(states), snap.Office.Lists, snap.At, filed, snap.At}
+	return &history{states, references.Rows(states), snap.Office.Lists, snap.At, filed, snap.At, snap}
 }
 
 // held are the rows that were put in force, and fit.
@@ -53,8 +55,8 @@ func (x *history) anyNamed(named []displaypb.ID, fits func(was *rules.Held) bool
 func (x *history) following(named []displaypb.ID) []*rules.Held {
 	return x.held(func(h *rules.Held) bool {
 		return h.ReleasedAt == 0 && x.anyNamed(named, func(was *rules.Held) bool {
-			copied := x.copies(&h.Fact, &was.Fact) && (was.ReleasedAt == 0 || h.Fact.At <= was.ReleasedAt) // else it was decided anew
-			was.Fact.Reference = x.referenceOf(&was.Fact)                                                  // a copy has the editions of its event
+			copied := x.copies(&h.Fact, &was.Fact) && !x.decidedAnew(&h.Fact, was)
+			was.Fact.Reference = x.referenceOf(&was.Fact) // a copy has the editions of its event
 			return was.ID == h.ID || copied || x.follows(h, was) && (h.Fact.At >= was.Fact.At || h.Fact.Cause == was.Fact.Cause && x.follows(was, h)) && !x.resumes(h, was)
 		})
 	})
@@ -66,6 +68,26 @@ func (x *history) copies(f, was *displaypb.Restricted) bool {
 	later := f.At > x.filed && f.From != f.At && decisions.BeginsAnew(f, was)
 	return decisions.IsCopy(f, was) && !later && f.From < was.Until && was.From < f.Until && (f.From == was.From || f.From <= x.answered) &&
 		(x.referenceOf(f) == "" || x.referenceOf(f) == x.referenceOf(was))
+}
+
+// decidedAnew reports whether a copy came after a release, rules or tests had ended a row. Unknown tests may have.
+func (x *history) decidedAnew(f *displaypb.Restricted, was *rules.Held) bool {
+	came := f.At
+	if f.From != was.Fact.From {
+		came = max(came, f.From)
+	}
+	switch {
+	case was.ReleasedAt != 0 && was.ReleasedAt < came:
+		return true
+	case came <= x.filed || decisions.ByRule(f): // a rule service's repeats end together
+		return false
+	case x.snap.Office.RuleSets.EndBy(&was.Fact, came) <= came:
+		return true
+	case was.Fact.Negatives == 0:
+		return false
+	}
+	tests, known := x.snap.TestsSince(identity.Person(f.Person), was.Fact.From)
+	return !known || roster.Freed(&was.Fact, tests, came)
 }
 
 func (x *history) referenceOf(f *displaypb.Restricted) string {
@@ -124,7 +146,7 @@ func liftedBy(snap *office.Snapshot, a Appeal, named []displaypb.ID) []*rules.He
 		return out
 	}
 	own := snap.StateAlone(a.person())
-	alone := history{[]*rules.State{own}, slices.Concat(own.Held, own.Waiting), x.lists, x.now, x.filed, x.answered}
+	alone := history{[]*rules.State{own}, slices.Concat(own.Held, own.Waiting), x.lists, x.now, x.filed, x.answered, snap}
 	for _, h := range alone.lifted(named) {
 		if len(x.held(func(row *rules.Held) bool { return row.ID == h.ID && row.ReleasedAt != 0 })) > 0 {
 			out = append(out, h)

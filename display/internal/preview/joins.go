@@ -58,13 +58,38 @@ func (s *scenario) addDocuments(ctx context.Context, row *Row) {
 	s.complete(ctx, row.Also, true)
 }
 
-// addReasons adds the tests and declarations that colour a person before or after a join or a parting.
+// addReasons adds the tests and declarations that colour a person before or after a join or a parting, and what it changes of their reasons.
 func (r *Row) addReasons(before, after *colour.Verdict) {
+	for _, ended := range lost(before, after) {
+		if r.turns = append(r.turns, "-"+word(ended)); r.Kind == "join" { // by the other document's tests or releases
+			r.Lifts = append(r.Lifts, ended)
+		}
+	}
+	for _, gained := range lost(after, before) {
+		r.turns = append(r.turns, "+"+word(gained))
+	}
 	for _, one := range append(remainders(before), remainders(after)...) {
 		if !slices.ContainsFunc(r.Shared, func(s kinds.Summary) bool { return s.Reason == one.Reason }) {
 			r.Shared = append(r.Shared, kinds.Summary{Kind: "reason", Reason: one.Reason, Level: one.Level})
 		}
 	}
+}
+
+// lost are the reasons against green that one verdict has and another lacks.
+func lost(from, to *colour.Verdict) (out []kinds.Summary) {
+	for _, r := range from.Reasons {
+		kept := func(o colour.Reason) bool {
+			return o.Code == r.Code && o.Source == r.Source && o.Level >= r.Level && o.Until >= r.Until
+		}
+		if r.Level > colour.Green && !slices.ContainsFunc(to.Reasons, kept) {
+			out = append(out, kinds.Summary{Kind: "reason", Reason: string(r.Code), Level: r.Level.String(), Source: r.Source, Until: kinds.Time(r.Until)})
+		}
+	}
+	return out
+}
+
+func word(r kinds.Summary) string {
+	return fmt.Sprintf("%s:%s:%s:%s:%d:%d:%d", r.Level, r.Reason, r.Source, r.Scope, r.From, r.Until, r.Negatives)
 }
 
 // Shown are the people whom a row shows.
@@ -91,7 +116,8 @@ func (p *Previewer) Departs(ctx context.Context, facts []displaypb.Body, effect 
 	return slices.ContainsFunc(changed, func(level string) bool { return !slices.Contains(strings.Fields(effect), level) }), err
 }
 
-// effects are a word each: pseudonym:before:after of the levels, the terms of all that is shared, and the partings.
+// effects are a word each: pseudonym:before:after of the levels, the terms of all that is shared, gained or lost,
+// the further documents, and the partings.
 func (p *Previewer) effects(ctx context.Context, facts []displaypb.Body) (all, changed []string, err error) {
 	i := slices.IndexFunc(facts, func(f displaypb.Body) bool {
 		return f.Kind() == displaypb.KindJoined || f.Kind() == displaypb.KindParted
@@ -118,8 +144,14 @@ func (p *Previewer) effects(ctx context.Context, facts []displaypb.Body) (all, c
 		more, err = p.partings(ctx, pair.Shown())
 	}
 	for _, r := range pair.Shared {
-		more = append(more, fmt.Sprintf("%s:%s:%s:%s:%d:%d:%d", r.Level, r.Reason, r.Source, r.Scope, r.From, r.Until, r.Negatives))
+		more = append(more, word(r))
 	}
+	for _, r := range pair.Also {
+		if all = append(all, r.Person); len(pair.Shared) > 0 {
+			changed = append(changed, r.Person)
+		}
+	}
+	more = append(more, pair.turns...)
 	return append(all, more...), append(changed, more...), err
 }
 

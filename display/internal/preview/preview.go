@@ -66,6 +66,7 @@ type Row struct {
 	Also []Row `json:"also,omitempty"`
 	// Shared is what restricts any of them before or after it, now or later.
 	Shared []kinds.Summary `json:"shared,omitempty"`
+	turns  []string        // the reasons that its two gain or lose
 
 	// Follows is, of a later edition's row, the person on the list whose decision changes it.
 	Follows string `json:"-"`
