@@ -3,18 +3,38 @@
 package systemtest
 
 import (
+	"encoding/json"
 	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"qianma/display/token"
 )
+
+// missedBy returns the first number that a list does not match. Its key is random, so it matches any by chance, once in 1,024.
+func missedBy(t *testing.T, list []byte, numbers ...string) string {
+	t.Helper()
+	var l token.GateList
+	if err := json.Unmarshal(list, &l); err != nil || l.Filter == "" {
+		t.Fatalf("no list: %v", err)
+	}
+	for _, number := range numbers {
+		if !l.Has("resident:" + strings.ToUpper(strings.ReplaceAll(number, " ", ""))) {
+			return number
+		}
+	}
+	t.Fatalf("the list matches all of %q", numbers)
+	return ""
+}
 
 // TestAGateWithoutANetworkKnowsWhomToAsk: the page keeps the list of the day, and so does a
 // file that a command fetched.
 func TestAGateWithoutANetworkKnowsWhomToAsk(t *testing.T) {
 	b := browse(t)
 	w := start(t, "--carrier", "unicom", "--access", "enforce")
-	const listed, free = "11010519491231002X", "110101199003070011"
+	const listed = "11010519491231002X"
 	door, accepted := "unicom-display-1", map[string]any{}
 	doc := map[string]string{"kind": "resident", "number": listed}
 	w.post(door, "/v1/citizens", map[string]any{"document": doc, "name": "Wang", "division": "520103001"}, &accepted)
@@ -30,8 +50,12 @@ func TestAGateWithoutANetworkKnowsWhomToAsk(t *testing.T) {
 	if out := w.must("code", "gate-check", listed, "--list", file); !strings.HasPrefix(out, "ASK") {
 		t.Errorf("somebody on the list: %s", out)
 	}
-	const mistyped = "11010519491231003X"
-	if out := w.must("code", "gate-check", mistyped, "--list", file); !strings.Contains(out, "check digit is wrong") {
+	fetched, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	mistyped := []string{"11010519491231003X", "11010519491231004X", "11010519491231005X"}
+	if out := w.must("code", "gate-check", missedBy(t, fetched, mistyped...), "--list", file); !strings.Contains(out, "check digit is wrong") {
 		t.Errorf("a mistyped number: %s", out)
 	}
 
@@ -69,13 +93,16 @@ func TestAGateWithoutANetworkKnowsWhomToAsk(t *testing.T) {
 		shown.claims = null;
 		return document.body.dataset.colour === "red";
 	})()`, listed))
+	kept := []byte(eval[string](b, `JSON.stringify(dayList)`))
 	for text, want := range map[string]string{
-		"１１０１０５１９４９１２３１００２×": "listHit(clock(Date.parse(dayList.as_of)))",
-		mistyped: "listMistyped", listed[1:]: "listMistyped", "another code": "listMistyped",
+		"１１０１０５１９４９１２３１００２×":                                       "listHit(clock(Date.parse(dayList.as_of)))",
+		missedBy(t, kept, mistyped...):                             "listMistyped",
+		missedBy(t, kept, listed[1:], listed[2:], listed[:17]):     "listMistyped",
+		missedBy(t, kept, "another code", "a ticket", "a receipt"): "listMistyped",
 	} {
 		b.holds(text+" is not let through", fmt.Sprintf(`checkCard(%q).then(() => $("more").textContent === spoken(T().%s))`, text, want))
 	}
-	give(free)
+	give(missedBy(t, kept, "110101199003070011", "110101199003070046", "110101199003070054"))
 	b.holds("who is not has no colour either", `document.body.dataset.colour === "unknown" && $("say").textContent === spoken(T().listMiss(clock(Date.parse(dayList.as_of))))`)
 	b.look("gate-list-miss")
 	eval[bool](b, `dayList.as_of = new Date(time.now() - 86400e3).toISOString(); true`)
