@@ -180,3 +180,24 @@ func TestARepeatedAppealPointsAtNoOther(t *testing.T) {
 		t.Errorf("the appeal is said to be at %q", places)
 	}
 }
+
+func TestAnAppealLeavesACopyThatPeopleApproveAfterIt(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.restrict(p, "")
+	g.later(time.Minute)
+	waiting := g.propose("/v1/restrictions", contactJSON(p, ""))
+	appeal := g.appealed(p, "")[0]
+	g.mustDecide(first, waiting, false)
+	g.approves(g.proposeAcceptance(appeal), "still_restricted")
+	g.colours("red", p)
+}
+
+func TestAnAppealNamesTheCopyUnderAJoinedDocument(t *testing.T) {
+	g, x, y := newGate(t), somebody(1), somebody(2)
+	g.restrict(x, "")
+	g.restrict(y, "")
+	id := g.rowWith(x, "seat 12")
+	g.decides("/v1/joins", x, y)
+	g.accepted(g.appealAgainst(x, id))
+	g.colours("green", x, y)
+}

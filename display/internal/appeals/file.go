@@ -216,11 +216,13 @@ func (all *drafts) addRestrictions(snap *office.Snapshot, person identity.Person
 		return rest.Explain(rest.CodeInvalidFact)
 	}
 	x := historyOf(snap, person, snap.At)
+	x.filing = true
 	stands := x.standing([]displaypb.ID{id})
 	first := max(0, slices.IndexFunc(stands, func(h *rules.Held) bool { return h.Is(id) }))
 	for _, s := range x.states {
-		found := slices.DeleteFunc(slices.Clone(stands), func(h *rules.Held) bool { // one appeal follows it under all documents
-			return h.Fact.Person != stands[first].Fact.Person || !slices.ContainsFunc(s.Held, func(own rules.Held) bool { return own.ID == h.ID })
+		found := slices.DeleteFunc(slices.Clone(stands), func(h *rules.Held) bool {
+			followed := h.Fact.Reference != "" || decisions.ByRule(&h.Fact) // under all documents, without being named
+			return followed && h.Fact.Person != stands[first].Fact.Person || !slices.ContainsFunc(s.Held, func(own rules.Held) bool { return own.ID == h.ID })
 		})
 		for i := range s.Held {
 			if h := &s.Held[i]; name == "" && core.InForce(h, snap.At) {

@@ -11,7 +11,6 @@ import (
 	"qianma/display/internal/editions"
 	"qianma/display/internal/office"
 	"qianma/display/internal/references"
-	"qianma/display/internal/roster"
 	"qianma/display/internal/rowset"
 	"qianma/display/rules"
 )
@@ -24,12 +23,12 @@ type history struct {
 	now      int64
 	filed    int64 // when the appeal was
 	answered int64 // when the acceptance is proposed
-	snap     *office.Snapshot
+	filing   bool  // the appeal is being made
 }
 
 func historyOf(snap *office.Snapshot, p identity.Person, filed int64) *history {
 	states := snap.StatesOf(p)
-	return &history{states, references.Rows(states), snap.Office.Lists, snap.At, filed, snap.At, snap}
+	return &history{states, references.Rows(states), snap.Office.Lists, snap.At, filed, snap.At, false}
 }
 
 // held are the rows that were put in force, and fit.
@@ -70,24 +69,13 @@ func (x *history) copies(f, was *displaypb.Restricted) bool {
 		(x.referenceOf(f) == "" || x.referenceOf(f) == x.referenceOf(was))
 }
 
-// decidedAnew reports whether a copy came after a release, rules or tests had ended a row. Unknown tests may have.
+// decidedAnew reports whether a copy came after a row's release, or is one of people that the appeal did not find.
 func (x *history) decidedAnew(f *displaypb.Restricted, was *rules.Held) bool {
 	came := f.At
 	if f.From != was.Fact.From {
 		came = max(came, f.From)
 	}
-	switch {
-	case was.ReleasedAt != 0 && was.ReleasedAt < came:
-		return true
-	case came <= x.filed || decisions.ByRule(f): // a rule service's repeats end together
-		return false
-	case x.snap.Office.RuleSets.EndBy(&was.Fact, came) <= came:
-		return true
-	case was.Fact.Negatives == 0:
-		return false
-	}
-	tests, known := x.snap.TestsSince(identity.Person(f.Person), was.Fact.From)
-	return !known || roster.Freed(&was.Fact, tests, came)
+	return !x.filing && !decisions.ByRule(f) || was.ReleasedAt != 0 && was.ReleasedAt < came
 }
 
 func (x *history) referenceOf(f *displaypb.Restricted) string {
@@ -146,7 +134,7 @@ func liftedBy(snap *office.Snapshot, a Appeal, named []displaypb.ID) []*rules.He
 		return out
 	}
 	own := snap.StateAlone(a.person())
-	alone := history{[]*rules.State{own}, slices.Concat(own.Held, own.Waiting), x.lists, x.now, x.filed, x.answered, snap}
+	alone := history{[]*rules.State{own}, slices.Concat(own.Held, own.Waiting), x.lists, x.now, x.filed, x.answered, false}
 	for _, h := range alone.lifted(named) {
 		if len(x.held(func(row *rules.Held) bool { return row.ID == h.ID && row.ReleasedAt != 0 })) > 0 {
 			out = append(out, h)

@@ -6,8 +6,6 @@ import (
 
 	"qianma/cluster/identity"
 	"qianma/cluster/problem"
-	"qianma/display/colour"
-	"qianma/display/internal/core"
 	"qianma/display/source"
 	pb "qianma/middle-store/middlestorepb"
 )
@@ -42,21 +40,6 @@ func (s *Snapshot) findingsOf(document identity.Person, since int64, match func(
 		}
 	}
 	return out, true
-}
-
-// TestsSince are those under all of a person's documents, the newest first. known is false if some may be missing.
-func (s *Snapshot) TestsSince(p identity.Person, since int64) (tests []colour.Test, known bool) {
-	for _, document := range s.Documents(p) {
-		all, known := s.findingsOf(document, since, func(*pb.Tube) bool { return true })
-		if !known {
-			return nil, false
-		}
-		for i := range all {
-			tests = append(tests, core.TestOf(&all[i].Test))
-		}
-	}
-	slices.SortStableFunc(tests, func(a, b colour.Test) int { return cmp.Compare(b.Sampled, a.Sampled) })
-	return tests, true
 }
 
 // FindingsIn are those in a tube under all of a person's documents, the newest first: those
