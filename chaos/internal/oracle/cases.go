@@ -123,3 +123,15 @@ func (m *Model) caseTwice(r *row) bool {
 func listedAgain(r, was *row) bool {
 	return !r.Anew && r.from.Equal(r.at) && r.at.After(was.at) && r.Reason == was.Reason && exposed(r) && (r.contact == was.contact || r.Case == was.Case) && r.Contact != 0 && r.Contact == was.Contact
 }
+
+// asCorrected is a row with the contact of one that is not in force, if that is the last to name the contact, and has the row's case.
+func (m *Model) asCorrected(r, e *row) *row {
+	if r.Case == "" || r.Case != e.Case || slices.ContainsFunc(lastOfEach(m.listedAlike(r)), func(o *row) bool {
+		return o.contact == e.contact && (!o.at.Before(e.at) || o.Case == e.Case && nearby(o) == nearby(e))
+	}) {
+		return r
+	}
+	same := *r
+	same.contact = e.contact
+	return &same
+}

@@ -254,10 +254,15 @@ func (m *Model) keptOut(r *row) bool {
 	return toNew && !m.revising || m.closed(&mildest) && m.retells(r, m.allEditions(r))
 }
 
-// retells reports whether a row tells again of one of some rows that is released.
+// retells reports whether a row tells again of one of some rows that is released. Without a case it tells of the contact that runs.
 func (m *Model) retells(r *row, rows []*row) bool {
+	running := where(lastOfEach(m.listedAlike(r)), func(e *row) bool {
+		return r.list != nil && r.Case == "" && nearby(e) == nearby(r) && !m.released(e) && m.continues(r, e)
+	})
 	return slices.ContainsFunc(rows, func(e *row) bool {
-		return !e.unseen && (m.stored(e) || m.knows(e.imposed)) && m.released(e) && m.continues(r, e)
+		another := slices.ContainsFunc(running, func(told *row) bool { return otherContact(told, e) })
+		hidden := e.unseen && (e.list == r.list || e.list != nil && m.knows(e.imposed) && !m.withdrawn(e.list) && slices.Contains(m.allEditions(r), e))
+		return !another && !hidden && (m.stored(e) || m.knows(e.imposed)) && m.released(e) && m.continues(m.asCorrected(r, e), e)
 	})
 }
 

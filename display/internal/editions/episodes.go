@@ -335,7 +335,8 @@ func (t *Table) otherContact(f *displaypb.Restricted, h *rules.Held) bool {
 		return p.ids[was] == id && (is.otherDay(was) || is.place != was.place || is.with != "" && is.with != was.with)
 	}
 	e := p.find(id)
-	if e != nil && !slices.Contains(e.contacts, was) && is.with != "" && is.with == was.with && !is.otherDay(was) && h.ReleasedAt == 0 && t.States[0].Ends(h) {
+	corrects := e != nil && h.Fact.At > e.newest.Fact.At && !slices.Contains(e.contacts, was)
+	if corrects && is.with != "" && is.with == was.with && !is.otherDay(was) && h.ReleasedAt == 0 && endedWaiting(t.States, h) {
 		return false // a row that a release ended while it waited has given the episode this case
 	}
 	return !p.isOnly(is) || e != nil && e.listed // the evidence of a single restriction need not be a case

@@ -244,8 +244,18 @@ func (t *Table) retells(in Stated, f *displaypb.Restricted, near func(a, b *disp
 // anyReleased reports whether a row fits that a release has ended, whether its edition is in force or not.
 func (t *Table) anyReleased(fits func(*rules.Held) bool) bool {
 	return slices.ContainsFunc(t.States, func(s *rules.State) bool {
-		return slices.ContainsFunc(slices.Concat(s.Held, s.Waiting), func(h rules.Held) bool { return (h.ReleasedAt != 0 || s.Ends(&h)) && fits(&h) })
+		return slices.ContainsFunc(slices.Concat(s.Held, s.Waiting), func(h rules.Held) bool { return (h.ReleasedAt != 0 || s.Ends(&h) || endedWaiting(t.States, &h)) && fits(&h) })
 	})
+}
+
+// endedWaiting reports whether a row is not in force, and a release under any of its person's documents has ended its event.
+func endedWaiting(states []*rules.State, h *rules.Held) bool {
+	i := slices.IndexFunc(states, func(s *rules.State) bool {
+		return slices.ContainsFunc(s.Waiting, func(row rules.Held) bool { return isSame(&row, h) })
+	})
+	return i >= 0 && (states[i].Ends(h) || len(states) > 1 && slices.ContainsFunc(references.Rows(states), func(was rules.Held) bool {
+		return was.ReleasedAt != 0 && was.Fact.Person != h.Fact.Person && h.Fact.Level <= was.Fact.Level && references.Continues(h, &was)
+	}))
 }
 
 // movedFrom is the newest row that a table has in force under another county's reference, or
