@@ -3300,6 +3300,7 @@ components:
         role: {type: string, enum: [approver, operator], description: of who approves it}
         may_approve: {type: boolean, description: the caller may}
         by_revoked: {type: boolean, description: "it waits, and its maker has been revoked since"}
+        outdated: {type: string, description: "on the first page of one proposal: why its approval would get `proposal_outdated`"}
         approved_by: {type: string}
         withdrawn_by: {type: string}
         refused_by: {type: string}

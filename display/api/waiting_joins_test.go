@@ -2,6 +2,7 @@ package api
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 )
@@ -127,4 +128,42 @@ func TestAWaitingJoinEndsNoRestrictionUnseen(t *testing.T) {
 	g.negativeNow(y)
 	g.says(first, "/v1/approvals/"+id, "", `"lifts":[{"kind":"reason","level":"red"`)
 	g.told(first, "/v1/approvals", "proposal_outdated", `{"proposal":%q}`, id)
+}
+
+func TestAJoinIsCheckedWithoutAMiddleStore(t *testing.T) {
+	g := newGate(t)
+	x, y := g.personOf(numberHere), g.personOf(numberNextTo)
+	for _, number := range []string{numberHere, numberNextTo} {
+		g.answers(maker, "/v1/citizens", applicationJSON(number, "520103"), taken)
+	}
+	g.stores.kill("own", "other")
+	id := g.propose("/v1/joins", joinJSON(x, y))
+	g.restrict(x, "")
+	g.told(first, "/v1/approvals", "proposal_outdated", `{"proposal":%q}`, id)
+	g.later(time.Minute)
+	g.decides("/v1/joins", x, y)
+}
+
+func TestAnOutdatedProposalSaysSoBeforeItsApproval(t *testing.T) {
+	g, x, y := newGate(t), somebody(1), somebody(2)
+	request := strings.TrimSuffix(joinJSON(x, y), "}") + g.cell("at", 0) + "}"
+	id := g.propose("/v1/joins", request)
+	g.restrict(x, "")
+	g.says(first, "/v1/approvals/"+id, "", `"outdated":"since this was proposed`)
+	g.says(maker, "/v1/joins", request, "withdraw "+id)
+	g.mustDecide(maker, id, true)
+	g.mustDecide(first, g.propose("/v1/joins", request), false)
+	g.colours("red", y)
+}
+
+func TestACaseThatAWaitingEditionCorrectedStaysAppealedUnderAnyDocument(t *testing.T) {
+	for named := range 4 {
+		g, x := newGate(t), somebody(1)
+		g.decides("/v1/joins", x, somebody(2))
+		g.imposes("a", `,"evidence":"bus"`, x)
+		g.later(time.Minute)
+		g.sent("b", `,"evidence":"case 9"`, somebody(1+named%2))
+		g.accepted(g.appealed(x, "")[0])
+		g.says(maker, rowsPath, rowsJSON(g.sent("c", "", somebody(3)), `,"evidence":"case 9","reason":"spacetime"`, somebody(1+named/2)), "reference_closed")
+	}
 }

@@ -44,13 +44,6 @@ const (
 	maxContent = 2 << 20
 )
 
-// Premises are what held when a proposal was made.
-type Premises struct {
-	At      int64
-	Offices []string // whose decision it was; none where access is not enforced
-	Effect  string   // see preview.Previewer.Effect
-}
-
 // Config is what a Service needs. No field may be left out.
 type Config struct {
 	Carrier string
@@ -63,6 +56,7 @@ type Config struct {
 	Remote  *remote.Carrier
 	Clock   clock.Clock
 	Logger  *slog.Logger
+	Recheck Recheck
 
 	// Version is that of the rules which a shard judges by.
 	Version func(shard int) uint32
@@ -70,8 +64,6 @@ type Config struct {
 	Explain func(code string) *problem.Problem
 	// Lookup opens one over all shards.
 	Lookup func(context.Context) *core.Lookup
-	// Recheck refuses the approval of facts that would no longer do what they were proposed for.
-	Recheck func(ctx context.Context, facts []displaypb.Body, made Premises) error
 	// CheckNew refuses a proposal that is no repeat, and that another which waits has made needless.
 	CheckNew func(context.Context, []displaypb.Body) error
 	// Moot reports whether nobody can approve some facts any more. No inbox lists them then.

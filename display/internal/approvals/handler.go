@@ -89,11 +89,7 @@ func (s *Service) decide(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	if d.approve && p.state == waiting {
-		made := Premises{At: p.at}
-		if visit.Enforced() {
-			made.Offices, made.Effect = p.offices, p.effect
-		}
-		if err := cmp.Or(s.cfg.Recheck(r.Context(), p.facts, made), s.checkLeads(r.Context(), p)); err != nil {
+		if err := cmp.Or(s.cfg.Recheck(r.Context(), p.facts, p.premises(visit)), s.checkLeads(r.Context(), p)); err != nil {
 			return err
 		}
 	}

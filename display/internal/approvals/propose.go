@@ -3,7 +3,6 @@ package approvals
 import (
 	"crypto/sha256"
 	"encoding/base32"
-	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/acts"
+	"qianma/display/internal/decisions"
 	"qianma/display/rules"
 )
 
@@ -151,6 +151,8 @@ func (s *Service) propose(r *http.Request, o web.Options, rows []Row, outcomes [
 		if content.Effect, err = s.cfg.Preview.Effect(ctx, p.facts); err != nil {
 			return out, err
 		}
+	} else if why := before.outdated(ctx, visit, s.cfg.Recheck); why != nil {
+		return out, problem.New(why.Code, why.Message, "withdraw "+id+", which this request repeats, and send it again").With("proposal", id)
 	}
 	made := displaypb.ProposalMade{Proposal: id, By: access.Proven + visit.Caller.Principal, Office: visit.Home(), At: s.now()}
 	switch {
@@ -265,38 +267,5 @@ func (p *proposal) covers(v *access.Visit, rows []displaypb.ProposedRow, sent in
 	if !samePerson(p.by, v.Caller.Principal) && !slices.Contains(p.offices, v.Home()) {
 		return false // the office comes from the pass, so the same bytes are another decision
 	}
-	held := countSubjects(p.rows, sent > p.count)
-	for about, n := range countSubjects(rows, sent > p.count) {
-		if n > held[about] {
-			return false
-		}
-	}
-	return p.count-p.refused >= len(rows)
-}
-
-// subject is what a row is about.
-type subject struct {
-	person displaypb.Person
-	what   string
-}
-
-func countSubjects(rows []displaypb.ProposedRow, exact bool) map[subject]int {
-	count := map[subject]int{}
-	for _, row := range rows {
-		f, err := displaypb.Decode(row.Command)
-		if err != nil {
-			continue
-		}
-		about := subject{person: f.PersonOf()}
-		if exact {
-			switch f := f.(type) { // the kinds that come in batches
-			case *displaypb.Released:
-				about.what = fmt.Sprint(f.Restrictions)
-			case *displaypb.Restricted:
-				about.what = fmt.Sprintf("%q %q %q %d", f.Source, f.Reference, f.Evidence, f.Cause)
-			}
-		}
-		count[about]++
-	}
-	return count
+	return decisions.CoversSubjects(p.rows, rows, sent > p.count) && p.count-p.refused >= len(rows)
 }

@@ -43,6 +43,7 @@ type shown struct {
 	Role       string          `json:"role"`
 	MayApprove bool            `json:"may_approve"`
 	ByRevoked  bool            `json:"by_revoked"`
+	Outdated   string          `json:"outdated,omitempty"` // why it cannot be approved
 
 	ApprovedBy  string     `json:"approved_by,omitempty"`
 	WithdrawnBy string     `json:"withdrawn_by,omitempty"`
@@ -129,6 +130,11 @@ func (s viewer) full(r *http.Request, p *proposal, after string) (out shown, err
 	defer release()
 	if out, err = s.brief(ctx, visit, p); err != nil {
 		return out, err
+	}
+	if after == "" {
+		if why := p.outdated(ctx, visit, s.cfg.Recheck); why != nil {
+			out.Outdated = why.Message
+		}
 	}
 	if p.heading != nil && after == "" {
 		if err := s.cfg.Lists.Shown(ctx, visit, p.list); err != nil {

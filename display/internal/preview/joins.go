@@ -101,7 +101,7 @@ func (r *Row) Shown() []identity.Person {
 	return people
 }
 
-// Effect is what a join or a parting does; "": the facts have neither, or the colours are not known.
+// Effect is what a join or a parting does; "": the facts have neither.
 func (p *Previewer) Effect(ctx context.Context, facts []displaypb.Body) (string, error) {
 	all, _, err := p.effects(ctx, facts)
 	return strings.Join(all, " "), err
@@ -113,11 +113,12 @@ func (p *Previewer) Departs(ctx context.Context, facts []displaypb.Body, effect 
 		return false, nil
 	}
 	_, changed, err := p.effects(ctx, facts)
-	return slices.ContainsFunc(changed, func(level string) bool { return !slices.Contains(strings.Fields(effect), level) }), err
+	shown := strings.Fields(effect)
+	return slices.ContainsFunc(changed, func(word string) bool { return !slices.Contains(shown, word) }), err
 }
 
 // effects are a word each: pseudonym:before:after of the levels, the terms of all that is shared, gained or lost,
-// the further documents, and the partings.
+// the further documents, and the partings. Levels are empty while no middle store answers.
 func (p *Previewer) effects(ctx context.Context, facts []displaypb.Body) (all, changed []string, err error) {
 	i := slices.IndexFunc(facts, func(f displaypb.Body) bool {
 		return f.Kind() == displaypb.KindJoined || f.Kind() == displaypb.KindParted
@@ -132,9 +133,6 @@ func (p *Previewer) effects(ctx context.Context, facts []displaypb.Body) (all, c
 	pair := rows[0]
 	other := Row{Summary: kinds.Summary{Person: pair.Other}, LevelFrom: pair.OtherLevelFrom, LevelTo: pair.OtherLevelTo}
 	for _, r := range append(pair.Also, pair, other) {
-		if r.LevelTo == "" {
-			return nil, nil, nil
-		}
 		if all = append(all, r.Person+":"+r.LevelFrom+":"+r.LevelTo); r.LevelFrom != r.LevelTo {
 			changed = append(changed, all[len(all)-1])
 		}

@@ -131,6 +131,7 @@ async function proposalDetails(subsystem, id) {
   });
   return [backTo("approvals"), ui.panel({ id: "proposal", title: ui.t("whatIsSigned") },
     p.by_revoked && ui.notice("bad", ui.t("makerRevoked")),
+    p.outdated && ui.notice("bad", word("refusals", "proposal_outdated")),
     ui.facts([
       [ui.t("proposal"), proposalSummary(p)], [ui.t("proposedBy"), dotted(madeBy(p.by, p.scopes), ui.when(p.at))],
       [ui.t("progress"), state],

@@ -15,7 +15,7 @@ import (
 // Goal: an approver sees all that a fact says, and its text cannot rewrite the screen.
 func TestWhatWaitsIsShownWholeAndAsText(t *testing.T) {
 	var p proposal
-	if err := json.Unmarshal([]byte(`{"proposal":"q_1","by":"@li","at":"2022-03-01T04:00:00Z","until":"2022-03-08T04:00:00Z","state":"waiting","by_revoked":true,
+	if err := json.Unmarshal([]byte(`{"proposal":"q_1","by":"@li","at":"2022-03-01T04:00:00Z","until":"2022-03-08T04:00:00Z","state":"waiting","by_revoked":true,"outdated":"its swab is void",
 		"scopes":["520103"],"count":4,"totals":[{"kind":"restriction","level":"purple","reason":"spacetime","count":1,"marked":1}],"facts":[
 		{"kind":"restriction","person":"p_1","name":"张*","number":"520***1234","colour_from":"green","level_from":"green","colour_to":"red","level_to":"purple",
 			"level":"purple","reason":"spacetime","scope":"province","until":"2022-03-02T16:00:00Z","marks":["graver"]},
@@ -32,6 +32,7 @@ func TestWhatWaitsIsShownWholeAndAsText(t *testing.T) {
 	p.printRows(out)
 	if want := `q_1  by @li at 2022-03-01 12:00, 4 facts, for 520103: waits until 2022-03-08 12:00
   @li has been revoked since
+  it cannot be approved: its swab is void
   in all: 1 restriction purple spacetime, 1 beyond the rules
   restriction 张* 520***1234 p_1 green → red (purple): purple spacetime until 2022-03-03 00:00 GRAVER than the rules
   join p_1 and p_2: “同一\u001b[2K 人”

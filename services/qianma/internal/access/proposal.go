@@ -12,12 +12,12 @@ import (
 
 // proposal is what a subsystem says of one, with a page of its rows.
 type proposal struct {
-	Proposal, By, At, Until, State, Reason, Next string
-	Scopes                                       []string
-	Undone                                       bool
-	Count, Rejected, Remarked                    int
-	Facts                                        []proposedRow
-	Totals                                       []struct {
+	Proposal, By, At, Until, State, Reason, Outdated, Next string
+	Scopes                                                 []string
+	Undone                                                 bool
+	Count, Rejected, Remarked                              int
+	Facts                                                  []proposedRow
+	Totals                                                 []struct {
 		Kind, Level, Reason string
 		Count, Marked       int
 	}
@@ -70,6 +70,9 @@ func (p *proposal) printHead(out *term.Output) {
 	out.Printf("%s  by %s at %s, %d facts, for %s: %s\n", out.Paint(term.Bold, p.Proposal), p.By, local(p.At), p.Count, strings.Join(p.Scopes, " "), p.standing())
 	if p.ByRevoked {
 		out.Printf("  %s\n", out.Paint(term.Bad, p.By+" has been revoked since"))
+	}
+	if p.Outdated != "" {
+		out.Printf("  %s\n", out.Paint(term.Bad, "it cannot be approved: "+p.Outdated))
 	}
 	if p.Count < 2 {
 		return

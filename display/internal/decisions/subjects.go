@@ -1,0 +1,45 @@
+package decisions
+
+import (
+	"fmt"
+
+	"qianma/display/displaypb"
+)
+
+// CoversSubjects reports whether held has a row about the same person for each of rows; with exact, about the same matter too.
+func CoversSubjects(held, rows []displaypb.ProposedRow, exact bool) bool {
+	has := countSubjects(held, exact)
+	for about, n := range countSubjects(rows, exact) {
+		if n > has[about] {
+			return false
+		}
+	}
+	return true
+}
+
+// subject is what a row is about.
+type subject struct {
+	person displaypb.Person
+	what   string
+}
+
+func countSubjects(rows []displaypb.ProposedRow, exact bool) map[subject]int {
+	count := map[subject]int{}
+	for _, row := range rows {
+		f, err := displaypb.Decode(row.Command)
+		if err != nil {
+			continue
+		}
+		about := subject{person: f.PersonOf()}
+		if exact {
+			switch f := f.(type) { // the kinds that come in batches
+			case *displaypb.Released:
+				about.what = fmt.Sprint(f.Restrictions)
+			case *displaypb.Restricted:
+				about.what = fmt.Sprintf("%q %q %q %d", f.Source, f.Reference, f.Evidence, f.Cause)
+			}
+		}
+		count[about]++
+	}
+	return count
+}
