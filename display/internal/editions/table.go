@@ -244,7 +244,9 @@ func (t *Table) retells(in Stated, f *displaypb.Restricted, near func(a, b *disp
 // anyReleased reports whether a row fits that a release has ended, whether its edition is in force or not.
 func (t *Table) anyReleased(fits func(*rules.Held) bool) bool {
 	return slices.ContainsFunc(t.States, func(s *rules.State) bool {
-		return slices.ContainsFunc(slices.Concat(s.Held, s.Waiting), func(h rules.Held) bool { return (h.ReleasedAt != 0 || s.Ends(&h) || endedWaiting(t.States, &h)) && fits(&h) })
+		return slices.ContainsFunc(slices.Concat(s.Held, s.Waiting), func(h rules.Held) bool {
+			return (h.ReleasedAt != 0 || s.Ends(&h) || endedWaiting(t.States, &h)) && fits(&h)
+		})
 	})
 }
 
