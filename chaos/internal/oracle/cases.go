@@ -19,7 +19,7 @@ func sameKind(a, b *row) bool { return a.Reason == b.Reason || exposed(a) && exp
 // listedAlike are the rows of its kind that lists have stated on a row's table, the oldest first.
 func (m *Model) listedAlike(r *row) []*row {
 	rows := where(m.table(r), func(e *row) bool {
-		return e.list != nil && !e.beside && e.contact != "" && (m.decided(e) || !e.unseen && slices.ContainsFunc(e.releases, func(x release) bool { return m.knows(x.event) })) &&
+		return e.list != nil && !e.beside && e.contact != "" && (m.decided(e) || !m.hiddenFrom(r, e) && slices.ContainsFunc(e.releases, func(x release) bool { return m.knows(x.event) })) &&
 			sameKind(e, r) && m.tableName(e) == m.tableName(r)
 	})
 	slices.SortStableFunc(rows, func(a, b *row) int { return a.at.Compare(b.at) })

@@ -260,9 +260,8 @@ func (m *Model) retells(r *row, rows []*row) bool {
 		return r.list != nil && r.Case == "" && nearby(e) == nearby(r) && !m.released(e) && m.continues(r, e)
 	})
 	return slices.ContainsFunc(rows, func(e *row) bool {
-		another := slices.ContainsFunc(running, func(told *row) bool { return otherContact(told, e) })
-		hidden := e.unseen && (e.list == r.list || e.list != nil && m.knows(e.imposed) && !m.withdrawn(e.list) && slices.Contains(m.allEditions(r), e))
-		return !another && !hidden && (m.stored(e) || m.knows(e.imposed)) && m.released(e) && m.continues(m.asCorrected(r, e), e)
+		another := slices.ContainsFunc(running, func(told *row) bool { return e.contact != "" && e.contact != told.contact })
+		return !another && !m.hiddenFrom(r, e) && (m.stored(e) || m.knows(e.imposed)) && m.released(e) && m.continues(m.asCorrected(r, e), e)
 	})
 }
 

@@ -162,3 +162,8 @@ func (m *Model) entangled(r *row, l *list) bool {
 		return m.decided(e) && !e.at.Before(r.at) && (inherits || unfollowing)
 	})
 }
+
+// hiddenFrom reports whether a row that is read again knows nothing of another's release: that is of its list, or will follow it.
+func (m *Model) hiddenFrom(r, e *row) bool {
+	return e.unseen && (e.list == r.list || e.list != nil && m.knows(e.imposed) && !m.withdrawn(e.list) && slices.Contains(m.allEditions(r), e))
+}
