@@ -228,9 +228,13 @@ func (a *API) confirmEnded(r *http.Request, p *proposal, receipt *machine.Receip
 	})
 }
 
+// anyApprover signs an approval that is only judged. No principal has this name.
+const anyApprover = access.Proven + "(approver)"
+
 // showProposal is GET /v1/approvals/{proposal}: one proposal in any state.
 func (a *API) showProposal(w http.ResponseWriter, r *http.Request) error {
 	var out proposalAnswer
+	var approval row
 	err := a.read(r, func(q *query) error {
 		p, ok := q.proposal([]byte(r.PathValue("proposal")))
 		switch {
@@ -243,10 +247,18 @@ func (a *API) showProposal(w http.ResponseWriter, r *http.Request) error {
 			return cmp.Or(q.refuse(), errOthers)
 		}
 		out = q.answerProposal(p, a.now())
+		approval = a.rowOf(p.Tube, &nucleicpb.Decided{ID: p.ID, Tube: p.Tube, Decision: nucleicpb.DecisionApproved, By: []byte(anyApprover), DecidedAt: a.now()})
 		return q.look(q.shownOf(p))
 	})
 	if err != nil {
 		return err
+	}
+	judged, err := a.try(r.Context(), []row{approval})
+	if err != nil {
+		return err
+	}
+	if judged[0].Code == rules.ProposalOutdated {
+		out.Outdated = explain(rules.ProposalOutdated).Message
 	}
 	return web.WriteJSON(w, http.StatusOK, out)
 }

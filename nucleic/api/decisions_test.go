@@ -421,7 +421,9 @@ func TestAProposalEndsInOneOfFiveWays(t *testing.T) {
 	c.booth.atOnce("/v1/approvals", m{"proposal": withdrawn, "withdraw": true})
 
 	outdated := propose()
+	c.approver.shows("/v1/approvals/"+outdated, false, `"outdated"`)
 	c.lab.atOnce("/v1/results", result("TUBE1", "revision", 2, "outcome", "positive"))
+	c.approver.shows("/v1/approvals/"+outdated, true, `"outdated"`)
 	c.approver.refused(422, "proposal_outdated", "POST", "/v1/approvals", m{"proposal": outdated})
 
 	expired := propose()

@@ -776,6 +776,7 @@ components:
         count: {type: integer, description: of facts}
         may_approve: {type: boolean}
         by_revoked: {type: boolean, description: "it waits, and its maker has been revoked since"}
+        outdated: {type: string, description: "where one proposal is asked for: why its approval would get `proposal_outdated`"}
         totals: {type: array, items: {type: object, required: [kind, count], properties: {kind: {type: string}, count: {type: integer}}}}
         facts:
           type: array

@@ -25,6 +25,7 @@ type proposalAnswer struct {
 	Count       int           `json:"count"`
 	MayApprove  bool          `json:"may_approve"`
 	ByRevoked   bool          `json:"by_revoked"`
+	Outdated    string        `json:"outdated,omitempty"` // why it cannot be approved
 	Totals      []totalAnswer `json:"totals"`
 	Facts       []factAnswer  `json:"facts"`
 	ApprovedBy  string        `json:"approved_by,omitempty"`
