@@ -2,6 +2,7 @@ package appeals
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strings"
 
@@ -156,11 +157,19 @@ func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appe
 	if len(named) > 1 {
 		return nil, rest.Invalid("the appeal names more than one thing", "send one of restriction, tube and joined, or none for all that restricts the person")
 	}
+	made := req.At
+	if req.Visit.Enforced() {
+		made = min(made, rest.TimeOr(in.At, made)+999) // a stated time has whole seconds
+	}
+	reported := int64(math.MaxInt64) // a lab's clock may be ahead
+	if made < req.At && in.Tube == "" {
+		reported = made
+	}
 	var tests roster.Tested
 	var findings []displaypb.AppealedTest
-	h.codes.Evaluate(req.Context, person, func(c *code.Evaluation) { tests, findings = roster.TestedOf(c), findingsOf(c) })
+	h.codes.Evaluate(req.Context, person, func(c *code.Evaluation) { tests, findings = roster.TestedOf(c), findingsOf(c, reported) })
 	if len(named) == 0 || in.Restriction != "" {
-		if err := all.addRestrictions(req.Snapshot, person, in.Restriction, tests.Tests); err != nil {
+		if err := all.addRestrictions(req.Snapshot, person, in.Restriction, tests.Tests, made); err != nil {
 			return nil, err
 		}
 	}
@@ -194,28 +203,30 @@ func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appe
 		return all, err
 	case tests.TestsUnknown && in.Restriction+in.Joined == "":
 		return nil, office.ErrTestsUnknown
+	case made < req.At && len(named) == 0:
+		return nil, problem.New(rest.CodeNotRestricted, "nothing that restricted the person at the time of the appeal still does", "check at, or name the restriction or tube")
 	}
 	return nil, rest.Explain(rest.CodeNotRestricted)
 }
 
-// findingsOf are the tests that count against a person: positive, inconclusive or contradictory.
-func findingsOf(c *code.Evaluation) (out []displaypb.AppealedTest) {
+// findingsOf are the tests that count against a person, and were reported by a moment: positive, inconclusive or contradictory.
+func findingsOf(c *code.Evaluation, by int64) (out []displaypb.AppealedTest) {
 	for i, t := range c.Input.Tests {
-		if doubt, found := core.AppealedAs(t); found && c.Rules.Colours(c.Input.Tests, i, c.Input.Now) {
+		if doubt, found := core.AppealedAs(t); found && max(t.Sampled, t.Reported, c.Person.Tubes[i].TestedAt) <= by && c.Rules.Colours(c.Input.Tests, i, c.Input.Now) {
 			out = append(out, displaypb.AppealedTest{Tube: c.Person.Tubes[i].Tube, SampledAt: t.Sampled, Doubt: doubt, Findings: core.Findings(&c.Person.Tubes[i])})
 		}
 	}
 	return out
 }
 
-// addRestrictions adds the named restriction and its copies, or all that are in force under the person's documents,
-// unless the person's tests have ended them.
-func (all *drafts) addRestrictions(snap *office.Snapshot, person identity.Person, name string, tests []colour.Test) error {
+// addRestrictions adds the named restriction and its copies, or all that were in force under the person's documents
+// when the appeal was made, unless the person's tests have ended them.
+func (all *drafts) addRestrictions(snap *office.Snapshot, person identity.Person, name string, tests []colour.Test, made int64) error {
 	id, err := displaypb.ParseID(name)
 	if name != "" && err != nil {
 		return rest.Explain(rest.CodeInvalidFact)
 	}
-	x := historyOf(snap, person, snap.At)
+	x := historyOf(snap, person, made)
 	x.filing = true
 	stands := x.standing([]displaypb.ID{id})
 	first := max(0, slices.IndexFunc(stands, func(h *rules.Held) bool { return h.Is(id) }))
@@ -225,11 +236,11 @@ func (all *drafts) addRestrictions(snap *office.Snapshot, person identity.Person
 			return followed && h.Fact.Person != stands[first].Fact.Person || !slices.ContainsFunc(s.Held, func(own rules.Held) bool { return own.ID == h.ID })
 		})
 		for i := range s.Held {
-			if h := &s.Held[i]; name == "" && core.InForce(h, snap.At) {
+			if h := &s.Held[i]; name == "" && x.stoodAtFiling(h) {
 				found = append(found, h)
 			}
 		}
-		found = slices.DeleteFunc(found, func(h *rules.Held) bool { return roster.Freed(&h.Fact, tests, snap.At) })
+		found = slices.DeleteFunc(found, func(h *rules.Held) bool { return roster.Freed(&h.Fact, tests, made) })
 		slices.SortStableFunc(found, func(a, b *rules.Held) int { return cmp.Compare(b.Fact.Level, a.Fact.Level) })
 		for _, h := range found {
 			if d := all.of(h.Fact.Source); len(d.Restrictions) < maxAgainst {
