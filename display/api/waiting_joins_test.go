@@ -141,7 +141,7 @@ func TestAJoinIsCheckedWithoutAMiddleStore(t *testing.T) {
 	g.restrict(x, "")
 	g.told(first, "/v1/approvals", "proposal_outdated", `{"proposal":%q}`, id)
 	g.later(time.Minute)
-	g.decides("/v1/joins", x, y)
+	g.told(first, "/v1/approvals", "unavailable", `{"proposal":%q}`, g.propose("/v1/joins", joinJSON(x, y)))
 }
 
 func TestAnOutdatedProposalSaysSoBeforeItsApproval(t *testing.T) {

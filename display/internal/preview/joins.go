@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"qianma/cluster/identity"
+	"qianma/cluster/problem"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
@@ -107,12 +108,17 @@ func (p *Previewer) Effect(ctx context.Context, facts []displaypb.Body) (string,
 	return strings.Join(all, " "), err
 }
 
-// Departs reports whether facts would now change something that their earlier Effect lacks.
+var errBlind = problem.New(problem.Unavailable, "no middle store answers, so it is not known which colours this would change; nothing was done", "approve it again in a moment")
+
+// Departs reports whether facts would now change something that their earlier Effect lacks. It fails while levels are not known.
 func (p *Previewer) Departs(ctx context.Context, facts []displaypb.Body, effect string) (bool, error) {
 	if effect == "" {
 		return false, nil
 	}
-	_, changed, err := p.effects(ctx, facts)
+	all, changed, err := p.effects(ctx, facts)
+	if slices.ContainsFunc(all, func(word string) bool { return strings.HasSuffix(word, "::") }) {
+		err = errBlind
+	}
 	shown := strings.Fields(effect)
 	return slices.ContainsFunc(changed, func(word string) bool { return !slices.Contains(shown, word) }), err
 }
