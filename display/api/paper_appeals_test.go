@@ -20,13 +20,18 @@ func TestAnAppealOnPaperReachesNothingAfterItsDate(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			g := newGate(t)
 			p, _ := g.resident()
-			g.restrict(p, "")
-			g.imposes("a", "", p)
-			early, written := g.cell("at", -time.Hour), g.cell("at", time.Minute)
+			if name == "an edition" {
+				g.imposes("a", "", p)
+			} else {
+				g.restrict(p, "")
+			}
+			id, written := g.inForce(p)[0], g.cell("at", time.Minute)
 			g.later(wholeDay)
 			c.since(g, p)
-			g.told(maker, "/v1/appeals", "not_restricted", `{"person":%q,"text":"not there"%s}`, p, early)
-			g.told(maker, "/v1/appeals", taken, `{"person":%q,"text":"not there"%s}`, p, written)
+			for _, against := range []string{"", `,"tube":"TUBE1"`} {
+				g.told(maker, "/v1/appeals", "has to name its restriction", `{"person":%q,"text":"not there"%s}`, p, written+against)
+			}
+			g.told(maker, "/v1/appeals", taken, `{"person":%q,"text":"not there","restriction":%q%s}`, p, id, written)
 			g.accepted(g.appealsOf(p)[0])
 			g.colours(c.want, p)
 		})

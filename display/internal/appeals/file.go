@@ -2,7 +2,6 @@ package appeals
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"strings"
 
@@ -157,19 +156,19 @@ func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appe
 	if len(named) > 1 {
 		return nil, rest.Invalid("the appeal names more than one thing", "send one of restriction, tube and joined, or none for all that restricts the person")
 	}
-	made := req.At
+	var dated int64
 	if req.Visit.Enforced() {
-		made = min(made, rest.TimeOr(in.At, made)+999) // a stated time has whole seconds
+		dated = rest.TimeOr(in.At, 0)
 	}
-	reported := int64(math.MaxInt64) // a lab's clock may be ahead
-	if made < req.At && in.Tube == "" {
-		reported = made
+	if dated != 0 && in.Restriction == "" { // facts do not keep when they came to count for a person
+		return nil, rest.Invalid("an appeal with a time of its own has to name its restriction, or it could reach what came later",
+			"send restriction; or check that the person means what stands now, and leave at out")
 	}
 	var tests roster.Tested
 	var findings []displaypb.AppealedTest
-	h.codes.Evaluate(req.Context, person, func(c *code.Evaluation) { tests, findings = roster.TestedOf(c), findingsOf(c, reported) })
+	h.codes.Evaluate(req.Context, person, func(c *code.Evaluation) { tests, findings = roster.TestedOf(c), findingsOf(c) })
 	if len(named) == 0 || in.Restriction != "" {
-		if err := all.addRestrictions(req.Snapshot, person, in.Restriction, tests.Tests, made); err != nil {
+		if err := all.addRestrictions(req.Snapshot, person, in.Restriction, tests.Tests, dated); err != nil {
 			return nil, err
 		}
 	}
@@ -203,31 +202,29 @@ func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appe
 		return all, err
 	case tests.TestsUnknown && in.Restriction+in.Joined == "":
 		return nil, office.ErrTestsUnknown
-	case made < req.At && len(named) == 0:
-		return nil, problem.New(rest.CodeNotRestricted, "nothing that restricted the person at the time of the appeal still does", "check at, or name the restriction or tube")
 	}
 	return nil, rest.Explain(rest.CodeNotRestricted)
 }
 
-// findingsOf are the tests that count against a person, and were reported by a moment: positive, inconclusive or contradictory.
-func findingsOf(c *code.Evaluation, by int64) (out []displaypb.AppealedTest) {
+// findingsOf are the tests that count against a person: positive, inconclusive or contradictory.
+func findingsOf(c *code.Evaluation) (out []displaypb.AppealedTest) {
 	for i, t := range c.Input.Tests {
-		if doubt, found := core.AppealedAs(t); found && max(t.Sampled, t.Reported, c.Person.Tubes[i].TestedAt) <= by && c.Rules.Colours(c.Input.Tests, i, c.Input.Now) {
+		if doubt, found := core.AppealedAs(t); found && c.Rules.Colours(c.Input.Tests, i, c.Input.Now) {
 			out = append(out, displaypb.AppealedTest{Tube: c.Person.Tubes[i].Tube, SampledAt: t.Sampled, Doubt: doubt, Findings: core.Findings(&c.Person.Tubes[i])})
 		}
 	}
 	return out
 }
 
-// addRestrictions adds the named restriction and its copies, or all that were in force under the person's documents
-// when the appeal was made, unless the person's tests have ended them.
-func (all *drafts) addRestrictions(snap *office.Snapshot, person identity.Person, name string, tests []colour.Test, made int64) error {
+// addRestrictions adds the named restriction and its copies, or all that are in force under the person's documents,
+// unless the person's tests have ended them. An appeal that is dated takes no copies that people imposed.
+func (all *drafts) addRestrictions(snap *office.Snapshot, person identity.Person, name string, tests []colour.Test, dated int64) error {
 	id, err := displaypb.ParseID(name)
 	if name != "" && err != nil {
 		return rest.Explain(rest.CodeInvalidFact)
 	}
-	x := historyOf(snap, person, made)
-	x.filing = true
+	x := historyOf(snap, person, cmp.Or(dated, snap.At))
+	x.filing = dated == 0
 	stands := x.standing([]displaypb.ID{id})
 	first := max(0, slices.IndexFunc(stands, func(h *rules.Held) bool { return h.Is(id) }))
 	for _, s := range x.states {
@@ -236,11 +233,11 @@ func (all *drafts) addRestrictions(snap *office.Snapshot, person identity.Person
 			return followed && h.Fact.Person != stands[first].Fact.Person || !slices.ContainsFunc(s.Held, func(own rules.Held) bool { return own.ID == h.ID })
 		})
 		for i := range s.Held {
-			if h := &s.Held[i]; name == "" && x.stoodAtFiling(h) {
+			if h := &s.Held[i]; name == "" && core.InForce(h, snap.At) {
 				found = append(found, h)
 			}
 		}
-		found = slices.DeleteFunc(found, func(h *rules.Held) bool { return roster.Freed(&h.Fact, tests, made) })
+		found = slices.DeleteFunc(found, func(h *rules.Held) bool { return roster.Freed(&h.Fact, tests, snap.At) })
 		slices.SortStableFunc(found, func(a, b *rules.Held) int { return cmp.Compare(b.Fact.Level, a.Fact.Level) })
 		for _, h := range found {
 			if d := all.of(h.Fact.Source); len(d.Restrictions) < maxAgainst {

@@ -54,7 +54,7 @@ func (x *history) anyNamed(named []displaypb.ID, fits func(was *rules.Held) bool
 func (x *history) following(named []displaypb.ID) []*rules.Held {
 	return x.held(func(h *rules.Held) bool {
 		return h.ReleasedAt == 0 && x.anyNamed(named, func(was *rules.Held) bool {
-			copied := x.copies(&h.Fact, &was.Fact) && !x.decidedAnew(h, was)
+			copied := x.copies(&h.Fact, &was.Fact) && !x.decidedAnew(&h.Fact, was)
 			was.Fact.Reference = x.referenceOf(&was.Fact) // a copy has the editions of its event
 			return was.ID == h.ID || copied || x.follows(h, was) && (h.Fact.At >= was.Fact.At || h.Fact.Cause == was.Fact.Cause && x.follows(was, h)) && !x.resumes(h, was)
 		})
@@ -70,35 +70,12 @@ func (x *history) copies(f, was *displaypb.Restricted) bool {
 }
 
 // decidedAnew reports whether a copy came after a row's release, or is one of people that the appeal did not find.
-func (x *history) decidedAnew(h, was *rules.Held) bool {
-	f, came := &h.Fact, h.Fact.At
+func (x *history) decidedAnew(f *displaypb.Restricted, was *rules.Held) bool {
+	came := f.At
 	if f.From != was.Fact.From {
 		came = max(came, f.From)
 	}
-	return !decisions.ByRule(f) && !(x.filing && x.cameBefore(h)) || was.ReleasedAt != 0 && was.ReleasedAt < came
-}
-
-// cameBefore reports whether a row was sent, and its list approved, when the appeal was made. One on paper is entered later.
-func (x *history) cameBefore(h *rules.Held) bool {
-	came := h.Fact.At
-	if h.List != (displaypb.ID{}) {
-		if approved := x.lists.Find(h.List, true).Approved; approved != nil {
-			came = approved.At
-		}
-	}
-	return x.filed >= min(came, x.now)
-}
-
-// stoodAtFiling reports whether a row restricted the person when the appeal was made, and its event still does.
-func (x *history) stoodAtFiling(h *rules.Held) bool {
-	if x.filed >= x.now {
-		return core.InForce(h, x.now)
-	}
-	// An edition replaces a row from their common beginning, so only those that had come count.
-	replaced := h.End() <= x.filed && len(x.held(func(later *rules.Held) bool {
-		return later.Fact.At > h.Fact.At && !x.sameFile(later, h) && decisions.SameReference(&later.Fact, &h.Fact) && x.cameBefore(later)
-	})) > 0
-	return x.cameBefore(h) && !replaced && h.Fact.From <= x.filed && x.filed < references.OwnEnd(h) && len(x.standing([]displaypb.ID{h.ID})) > 0
+	return !x.filing && !decisions.ByRule(f) || was.ReleasedAt != 0 && was.ReleasedAt < came
 }
 
 func (x *history) referenceOf(f *displaypb.Restricted) string {
