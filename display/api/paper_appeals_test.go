@@ -26,6 +26,7 @@ func TestAnAppealOnPaperReachesNothingAfterItsDate(t *testing.T) {
 				g.restrict(p, "")
 			}
 			id, written := g.inForce(p)[0], g.cell("at", time.Minute)
+			g.told(maker, "/v1/appeals", "imposed after", `{"person":%q,"text":"not there","restriction":%q%s}`, p, id, g.cell("at", -time.Hour))
 			g.later(wholeDay)
 			c.since(g, p)
 			for _, against := range []string{"", `,"tube":"TUBE1"`} {

@@ -226,6 +226,10 @@ func (all *drafts) addRestrictions(snap *office.Snapshot, person identity.Person
 	x := historyOf(snap, person, cmp.Or(dated, snap.At))
 	x.filing = dated == 0
 	stands := x.standing([]displaypb.ID{id})
+	earlier := func(h *rules.Held) bool { return h.Fact.At/1000 <= dated/1000 }
+	if dated != 0 && len(stands) > 0 && !slices.ContainsFunc(x.following([]displaypb.ID{id}), earlier) {
+		return rest.Invalid("the restriction was imposed after the appeal's time", "check at, and which restriction the person meant")
+	}
 	first := max(0, slices.IndexFunc(stands, func(h *rules.Held) bool { return h.Is(id) }))
 	for _, s := range x.states {
 		found := slices.DeleteFunc(slices.Clone(stands), func(h *rules.Held) bool {
