@@ -71,6 +71,14 @@ func TestAGateWithoutANetworkKnowsWhomToAsk(t *testing.T) {
 	b.holds("with a network the card has its colour", `document.body.dataset.colour === "red"`)
 	give("110101199003070097")
 	b.holds("nobody knows this card", `$("more").textContent === spoken(T().unknownGate)`)
+	b.holds("past its rate a gate does not go by the list", `(async () => {
+		const real = ask;
+		ask = async () => { throw trouble("busy", { code: "rate_exceeded" }); };
+		const checked = checkCard("110101199003070011");
+		ask = real;
+		await checked;
+		return $("more").textContent === spoken(T().tooManyCards);
+	})()`)
 	b.offline(true)
 	give(listed)
 	b.holds("who is on the list is asked", `document.body.dataset.colour === "unknown" && $("say").textContent === spoken(T().ask)`)

@@ -18,6 +18,7 @@ Object.assign(TEXTS.zh, {
   venueRule: "本场所的要求", ruleGreen: "绿码", rule24: "绿码，24 小时内核酸阴性", rule48: "绿码，48 小时内核酸阴性", rule72: "绿码，72 小时内核酸阴性",
   testTooOld: (h) => `没有 ${h} 小时内的核酸阴性`, testUnstated: "此码不含核酸时间", testWithin: (h) => `${h} 小时内核酸阴性`, monitored: "健康监测中", paperCard: "纸质卡",
   paperExpired: "纸质卡已过期", testingCode: "这是采样登记码：请对方出示健康码", halfPassport: "护照读了一行，请读第二行",
+  tooManyCards: "查证件的次数已到上限：请扫手机上的码，或一分钟后再查",
   paperOffline: "没有网络，纸质卡查不到颜色：请改刷证件", steps: { pass: "请放行。", saved: "请刷对方的证件，核对是否本人和现在的颜色。", compare: "请核对证件上的姓名和照片。",
   monitored: "请询问去向，按本场所的规定处理。", ask: "请对方出示手机上的原因，报告负责人。", stop: "请对方在一旁等候，报告负责人。", test: "不可通行：请对方先做核酸检测。", card: "请改刷证件。" },
 });
@@ -47,6 +48,7 @@ Object.assign(TEXTS.en, {
   testUnstated: "This code does not state a test", testWithin: (h) => `negative within ${h} h`, monitored: "under health monitoring",
   paperExpired: "The paper card has expired", testingCode: "This is the code for testing. Ask for the health code",
   halfPassport: "One line of the passport is read. Read the second",
+  tooManyCards: "Too many cards this minute. Scan the phone's code, or check again in a minute",
   paperCard: "paper card", paperOffline: "A paper card needs a network. Scan the document instead", steps: { pass: "Let them in.",
   saved: "Scan their document, to check the holder and the present colour.",
   compare: "Compare the name and the photograph on the document.", monitored: "Ask where they are going, and follow the venue's rules.",

@@ -134,6 +134,7 @@ async function lookUp(who, offline) {
     if (mine !== checks) return;
     if (e.signedOut || /_forbidden$/.test(e.code)) return say("none", "", t.deviceTrouble, t.errors[e.code]); // no verdict, and not counted
     if (e.kind === "refused") { say("unknown", SHAPES.unknown, t.errors[e.code] || t.errors.other(e.code), ""); return answered("bad"); }
+    if (e.code === "rate_exceeded") return unsure(t.tooManyCards); // the list of the day lacks other counties
     if (!(await offline())) unsure(who.person ? t.paperOffline : t[(e.kind || "silent") + "Nothing"]);
   }
 }
