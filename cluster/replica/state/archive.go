@@ -23,7 +23,6 @@ import (
 
 const (
 	archiveMagic    = "qianma state 1\n"
-	archiveFiles    = 1 << 16
 	archiveFileName = 255
 )
 
@@ -188,10 +187,10 @@ func readArchiveHead(r *summed) ([]archiveFile, error) {
 		return nil, errors.Join(errArchive, err)
 	}
 	n, err := binary.ReadUvarint(r)
-	if err != nil || n > archiveFiles {
+	if err != nil {
 		return nil, errors.Join(errArchive, err)
 	}
-	var files []archiveFile
+	var files []archiveFile // grows with what arrives, not with what n claims
 	for range n {
 		size, err := binary.ReadUvarint(r)
 		if err != nil || size == 0 || size > archiveFileName {

@@ -2,6 +2,7 @@ package state
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -78,4 +79,28 @@ func FuzzArchive(f *testing.F) {
 			t.Fatal("a stream too short to have a checksum was accepted")
 		}
 	})
+}
+
+// Goal: a state of any number of files arrives, and a number that is only claimed takes no memory.
+func TestArchiveOfManyFiles(t *testing.T) {
+	const files = 1<<16 + 1
+	fs := vfs.NewMem()
+	fs.MkdirAll("from", 0o755)
+	for i := range files {
+		f, _ := fs.Create(fmt.Sprintf("from/%06d.sst", i), vfs.WriteCategoryUnspecified)
+		f.Close()
+	}
+	r, _, err := pack(fs, "from")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer r.Close()
+	err = unpack(fs, "to", r)
+	if names, _ := fs.List("to"); err != nil || len(names) != files {
+		t.Fatalf("%d files arrived: %v", len(names), err)
+	}
+	claim := binary.AppendUvarint([]byte(archiveMagic), 1<<60)
+	if err := unpack(fs, "claimed", bytes.NewReader(claim)); !errors.Is(err, errArchive) {
+		t.Fatalf("files that never come: %v", err)
+	}
 }
