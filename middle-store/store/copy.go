@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"sync"
@@ -23,8 +24,11 @@ import (
 const (
 	copiesMax = 2       // held still at a time
 	copyChunk = 1 << 20 // bytes of one read
-	copyFiles = 1 << 16 // files of a copy
 )
+
+// copyUnique marks the ID of a copy as random. Releases up to 0.2 count from 1 at each
+// start, so after an interruption their ID may name another copy.
+const copyUnique = 1 << 63
 
 // copies are held still for peers: checkpoints made of hard links, so they
 // cost disk only for what is compacted away meanwhile.
@@ -108,8 +112,9 @@ func (s *Store) reserveCopy() (*copied, uint64, error) {
 	}
 	c.last++
 	x := &copied{dir: s.cfg.FS.PathJoin(s.cfg.Dir, fmt.Sprintf("copy-%06d", c.last)), touched: s.cfg.Clock.Elapsed()}
-	c.open[c.last] = x
-	return x, c.last, nil
+	id := rand.Uint64() | copyUnique
+	c.open[id] = x
+	return x, id, nil
 }
 
 // fillCopy puts what is in memory on disk and links the files.
@@ -226,7 +231,7 @@ func Take(ctx context.Context, cfg Config, peer Peer) (facts uint64, err error) 
 		return 0, err
 	}
 	for i, file := range told.Files {
-		if err := takeFile(ctx, cfg.FS, cfg.FS.PathJoin(dir, file.Name), peer, told.ID, uint32(i), file.Size); err != nil {
+		if err := takeFile(ctx, cfg, cfg.FS.PathJoin(dir, file.Name), peer, told.ID, uint32(i), file.Size); err != nil {
 			return 0, fmt.Errorf("middle-store: copy of file %d of %d: %w", i+1, len(told.Files), err)
 		}
 	}
@@ -238,8 +243,8 @@ func Take(ctx context.Context, cfg Config, peer Peer) (facts uint64, err error) 
 
 // checkFiles refuses names that would lead out of the directory.
 func checkFiles(files []middlestorepb.File) error {
-	if len(files) == 0 || len(files) > copyFiles {
-		return fmt.Errorf("middle-store: a copy of %d files", len(files))
+	if len(files) == 0 {
+		return errors.New("middle-store: a copy without files")
 	}
 	seen := map[string]bool{}
 	for _, f := range files {
@@ -251,14 +256,14 @@ func checkFiles(files []middlestorepb.File) error {
 	return nil
 }
 
-func takeFile(ctx context.Context, fs vfs.FS, path string, peer Peer, id uint64, index uint32, size uint64) (err error) {
-	f, err := fs.Create(path, vfs.WriteCategoryUnspecified)
+func takeFile(ctx context.Context, cfg Config, path string, peer Peer, id uint64, index uint32, size uint64) (err error) {
+	f, err := cfg.FS.Create(path, vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, f.Close()) }()
 	for at := uint64(0); at < size; {
-		part, err := peer.ReadCopy(ctx, middlestorepb.CheckpointReadRequest{ID: id, File: index, Offset: at})
+		part, err := readPart(ctx, cfg, peer, middlestorepb.CheckpointReadRequest{ID: id, File: index, Offset: at})
 		switch {
 		case err != nil:
 			return err
@@ -273,4 +278,20 @@ func takeFile(ctx context.Context, fs vfs.FS, path string, peer Peer, id uint64,
 		at += uint64(len(part.Data))
 	}
 	return f.Sync()
+}
+
+// readPart asks again after an interruption, for as long as the peer keeps a copy that nobody reads.
+func readPart(ctx context.Context, cfg Config, peer Peer, r middlestorepb.CheckpointReadRequest) (middlestorepb.CheckpointReadResponse, error) {
+	for began := cfg.Clock.Elapsed(); ; {
+		part, err := peer.ReadCopy(ctx, r)
+		interrupted := problem.Is(err, problem.Unavailable) || problem.Is(err, problem.Unknown) || problem.Is(err, problem.Overloaded)
+		if !interrupted || r.ID&copyUnique == 0 || cfg.Clock.Elapsed()-began >= cfg.CopyIdle {
+			return part, err
+		}
+		select {
+		case <-cfg.Clock.After(time.Second):
+		case <-ctx.Done():
+			return part, ctx.Err()
+		}
+	}
 }

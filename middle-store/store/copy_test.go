@@ -245,3 +245,73 @@ func TestCopyReadsStayInside(t *testing.T) {
 		t.Errorf("layout %d", c.Layout)
 	}
 }
+
+func TestCopyOfManyFiles(t *testing.T) {
+	s := open(t, vfs.NewMem())
+	mustFold(t, s, history(18, 20)...)
+	mustComplete(t, s)
+	p := &peer{s: s, onOpen: func(o *middlestorepb.CheckpointOpenResponse) {
+		for i := range 1 << 16 {
+			o.Files = append(o.Files, middlestorepb.File{Name: fmt.Sprint("empty", i)})
+		}
+	}}
+	if facts, err := store.Take(ctx, store.Config{Dir: "middle", FS: vfs.NewMem()}, p); err != nil || facts != s.Facts() {
+		t.Fatalf("%d facts of %d: %v", facts, s.Facts(), err)
+	}
+}
+
+// hurried is a clock on which every wait is over at once.
+type hurried struct{ *clock.Manual }
+
+func (h hurried) After(d time.Duration) <-chan time.Time {
+	defer h.Advance(d)
+	return h.Manual.After(d)
+}
+
+// counting is a peer of release 0.2, whose first copy has the ID 1.
+type counting struct {
+	*peer
+	id uint64
+}
+
+func (c *counting) OpenCopy(ctx context.Context) (middlestorepb.CheckpointOpenResponse, error) {
+	out, err := c.peer.OpenCopy(ctx)
+	c.id, out.ID = out.ID, 1
+	return out, err
+}
+
+func (c *counting) ReadCopy(ctx context.Context, r middlestorepb.CheckpointReadRequest) (middlestorepb.CheckpointReadResponse, error) {
+	r.ID = c.id
+	return c.peer.ReadCopy(ctx, r)
+}
+
+// TestInterruptedCopyResumes loses the answers before each part, one a second.
+func TestInterruptedCopyResumes(t *testing.T) {
+	s := open(t, vfs.NewMem())
+	mustFold(t, s, history(19, 60)...)
+	mustComplete(t, s)
+	losing := func(answers int) *peer {
+		reads := 0
+		return &peer{s: s, onRead: func(*middlestorepb.CheckpointReadResponse) error {
+			if reads++; reads%(answers+1) != 0 {
+				return problem.New(problem.Unknown, "the line is cut", "")
+			}
+			return nil
+		}}
+	}
+	fs := vfs.NewMem()
+	cfg := store.Config{Dir: "middle", FS: fs, Clock: hurried{clock.NewManual(time.UnixMilli(noon))}}
+	if _, err := store.Take(ctx, cfg, losing(70)); !problem.Is(err, problem.Unknown) {
+		t.Fatalf("a peer that stays away: %v", err)
+	}
+	if _, err := store.Take(ctx, cfg, &counting{peer: losing(1)}); !problem.Is(err, problem.Unknown) {
+		t.Fatalf("a peer that may have given the ID to another copy: %v", err)
+	}
+	if _, err := store.Take(ctx, cfg, losing(50)); err != nil {
+		t.Fatal(err)
+	}
+	want, _ := digest(t, s)
+	if got, _ := digest(t, open(t, fs)); got != want {
+		t.Fatal("the copy differs")
+	}
+}
