@@ -68,7 +68,7 @@ func Open(cfg node.Config) (*Service, error) {
 	s := &Service{Base: base, tail: feed.NewTail(tailBytes), followers: map[string]*feed.Follower{}}
 	s.config = store.Config{
 		Dir: filepath.Join(cfg.Dir, "store"), FS: base.FS, Clock: base.Clock, Logger: base.Log, Fatal: base.Fatal,
-		CacheBytes: max(cfg.MemoryMiB, 256) << 20 / 5, TubeCacheBytes: cfg.MemoryMiB << 20 / 5,
+		CacheBytes: max(cfg.MemoryMiB, 256) << 20 / 5, TubeCacheBytes: cfg.MemoryMiB << 20 / 5, OpenFiles: cfg.OpenFiles(1),
 	}
 	if s.store, err = store.Open(s.config); err != nil {
 		return nil, errors.Join(err, base.Close())

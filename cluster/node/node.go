@@ -85,7 +85,10 @@ func (n *Node) replicaConfig(machines func(int) machine.Machine) replica.Config 
 		Fatal:      n.Fatal,
 		Build:      buildOf(),
 		Repeatable: true, // identity follows from content: a fact judged again is a duplicate
-		Tuning:     replica.Tuning{Leaderless: leaderless, Lease: lease(n.Config.Subsystem)},
+		Tuning: replica.Tuning{
+			Leaderless: leaderless, Lease: lease(n.Config.Subsystem),
+			StateCache: n.Config.stateCacheMiB(), StateFiles: n.Config.OpenFiles(n.Topology.ShardsOf(n.Config.Subsystem)),
+		},
 	}
 }
 

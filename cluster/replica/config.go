@@ -118,6 +118,7 @@ type Tuning struct {
 	LogMemTable   int // MiB; 16
 	StateMemTable int // MiB; 16
 	StateCache    int // MiB, for all groups of the process; 24
+	StateFiles    int // that each group keeps open; 512
 
 	// AwaitWord is how long a leader whose process has just started waits for
 	// the other carrier to say how far it holds this origin, before it writes.

@@ -48,7 +48,7 @@ func (g *raftGroup) openState() (err error) {
 	g.fsm, err = state.Open(state.Config{
 		Carrier: c.Carrier, Subsystem: c.Subsystem, Shard: g.shard,
 		FS: c.FS, Dir: c.FS.PathJoin(c.Dir, shardPrefix+strconv.Itoa(g.shard)),
-		Failure: g.fail, Cache: g.cache, MemTable: c.Tuning.StateMemTable << 20,
+		Failure: g.fail, Cache: g.cache, MemTable: c.Tuning.StateMemTable << 20, Files: c.Tuning.StateFiles,
 		Machine: c.Machine(g.shard), Knows: c.plays, Build: c.Build, Sample: c.Tuning.Sample,
 		Facts: g.metrics.facts, Log: g.log,
 		IsLocal: g.raft.isMine, Changed: g.changed.notify, Installed: g.raft.installed, Doubt: g.membership.doubt, Stop: g.fatal,

@@ -54,6 +54,8 @@ type Config struct {
 	Fatal func(error)
 	// CacheBytes is the block cache. Default 32 MiB.
 	CacheBytes int
+	// OpenFiles is how many files are kept open. Default 512.
+	OpenFiles int
 	// TubeCacheBytes is for the outcomes of recent tubes. Default 1 MiB.
 	TubeCacheBytes int
 	// MemTableBytes is how much is gathered in memory before it is written
@@ -79,6 +81,9 @@ func (c *Config) setDefaults() {
 	}
 	if c.CacheBytes == 0 {
 		c.CacheBytes = 32 << 20
+	}
+	if c.OpenFiles == 0 {
+		c.OpenFiles = 512
 	}
 	if c.TubeCacheBytes == 0 {
 		c.TubeCacheBytes = 1 << 20
@@ -203,7 +208,7 @@ func options(cfg Config) *pebble.Options {
 		Comparer:              fold.Comparer,
 		DisableWAL:            true,
 		MemTableSize:          256 << 10, // for facts that were set aside: all else comes as tables
-		MaxOpenFiles:          512,
+		MaxOpenFiles:          cfg.OpenFiles,
 		L0CompactionThreshold: 16, // Pebble begins at half of it
 		L0StopWritesThreshold: 64,
 		BytesPerSync:          1 << 20,

@@ -31,6 +31,7 @@ type Config struct {
 	Failure  *raftlog.Failure // of the process's disks
 	Cache    *pebble.Cache
 	MemTable int // bytes
+	Files    int // kept open; default 512
 
 	Machine machine.Machine // the rules
 	Knows   *Level          // what this build can do, where a test plays another; nil: this one
@@ -100,7 +101,7 @@ var (
 // Open opens a state, loads what it needs in memory, and folds what was set aside by
 // an older build. Close it also after an error, if it is not nil.
 func Open(cfg Config) (*FSM, error) {
-	s, err := openStore(cfg.FS, cfg.Dir, cfg.Failure, cfg.Cache, cfg.MemTable)
+	s, err := openStore(cfg.FS, cfg.Dir, cfg.Failure, cfg.Cache, cfg.MemTable, cfg.Files)
 	if err != nil {
 		return nil, err
 	}

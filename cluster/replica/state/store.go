@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
@@ -35,6 +36,7 @@ type store struct {
 	fail  *raftlog.Failure
 	cache *pebble.Cache
 	mem   int // bytes of a memtable
+	files int // kept open; 0: 512
 
 	mu   sync.Mutex
 	next uint64 // number of the next generation
@@ -55,8 +57,8 @@ const currentFile = "CURRENT"
 
 var errCurrent = errors.New("replica: CURRENT is damaged")
 
-func openStore(fs vfs.FS, dir string, fail *raftlog.Failure, cache *pebble.Cache, mem int) (*store, error) {
-	s := &store{fs: fs, dir: dir, fail: fail, cache: cache, mem: mem}
+func openStore(fs vfs.FS, dir string, fail *raftlog.Failure, cache *pebble.Cache, mem, files int) (*store, error) {
+	s := &store{fs: fs, dir: dir, fail: fail, cache: cache, mem: mem, files: files}
 	if err := raftlog.MakeDir(fs, dir); err != nil {
 		return nil, err
 	}
@@ -165,7 +167,7 @@ func (s *store) options() *pebble.Options {
 		MemTableSize:                uint64(s.mem),
 		MemTableStopWritesThreshold: 4,
 		Cache:                       s.cache,
-		MaxOpenFiles:                512,
+		MaxOpenFiles:                cmp.Or(s.files, 512),
 		L0CompactionThreshold:       16, // Pebble begins at half of it
 		L0StopWritesThreshold:       64,
 		BytesPerSync:                1 << 20,

@@ -23,7 +23,7 @@ import (
 func TestATableHoldsBlocksOfOneChainOrNone(t *testing.T) {
 	cache := pebble.NewCache(8 << 20)
 	defer cache.Unref()
-	s, err := openStore(vfs.NewMem(), "state", raftlog.NewFailure(slog.New(slog.DiscardHandler), nil), cache, 1<<20)
+	s, err := openStore(vfs.NewMem(), "state", raftlog.NewFailure(slog.New(slog.DiscardHandler), nil), cache, 1<<20, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -93,7 +93,7 @@ func benchmarkCompaction(b *testing.B, receipt func(*rand.Rand, int) [16]byte) {
 	const facts, people = 840, 8
 	cache := pebble.NewCache(64 << 20)
 	defer cache.Unref()
-	s, err := openStore(vfs.Default, b.TempDir(), raftlog.NewFailure(slog.New(slog.DiscardHandler), nil), cache, 16<<20)
+	s, err := openStore(vfs.Default, b.TempDir(), raftlog.NewFailure(slog.New(slog.DiscardHandler), nil), cache, 16<<20, 0)
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -181,7 +181,7 @@ func TestEveryKeyHasAnEndOfItsTable(t *testing.T) {
 func TestAnOlderSnapshotLeavesTheNewerOne(t *testing.T) {
 	cache := pebble.NewCache(8 << 20)
 	defer cache.Unref()
-	s, err := openStore(vfs.NewMem(), "state", raftlog.NewFailure(slog.New(slog.DiscardHandler), nil), cache, 1<<20)
+	s, err := openStore(vfs.NewMem(), "state", raftlog.NewFailure(slog.New(slog.DiscardHandler), nil), cache, 1<<20, 0)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,0 +1,5 @@
+//go:build !unix
+
+package node
+
+func filesAllowed() int { return 0 }

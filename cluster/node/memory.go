@@ -1,0 +1,16 @@
+package node
+
+// smallMiB is the largest default of MemoryMiB. Stores get a share of what is given beyond it.
+const smallMiB = 320
+
+func (c Config) spareMiB() int { return max(0, c.MemoryMiB-smallMiB) }
+
+// stateCacheMiB is a replica's block cache. It lies in the heap, of which the caches of a
+// display take seven tenths.
+func (c Config) stateCacheMiB() int { return 24 + c.spareMiB()/8 }
+
+// OpenFiles is how many files each of so many stores of this process may keep open. Most of what
+// the system allows is left to connections.
+func (c Config) OpenFiles(stores int) int {
+	return 512 + min(4*c.spareMiB(), filesAllowed()/8)/max(1, stores)
+}
