@@ -61,10 +61,10 @@ var plants = map[string]plant{
 		{"cluster/replica/instance.go", "ended.IsNil() {", `ended.IsNil() && !planted("callers-forgotten") {`},
 	}},
 	"pipeline-goes-on": {"a pipeline is used on after a refusal, whose answers nobody reads", []replacement{
-		{"cluster/replica/transport.go", "	return newPipeline(p), nil", `	if planted("pipeline-goes-on") {
+		{"cluster/replica/transport.go", "	return newPipeline(p, stored), nil", `	if planted("pipeline-goes-on") {
 		return p, nil
 	}
-	return newPipeline(p), nil`},
+	return newPipeline(p, stored), nil`},
 	}},
 	"messages-by-number": {"a message holds entries by their number alone", []replacement{
 		{"cluster/replica/pipeline.go", "size > messageBytes && i > 0", `size > messageBytes && i > 0 && !planted("messages-by-number")`},

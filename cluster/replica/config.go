@@ -102,6 +102,7 @@ type Tuning struct {
 	SnapshotBytes   int    // entry bytes after which it is; 64 MiB
 	TrailingLogs    uint64 // entries kept behind a snapshot; 10240
 	TrailingBytes   int    // fewer are kept if they are large; 256 MiB
+	HeldBytes       int64  // of log kept beyond that for members that catch up, shared evenly by the groups; 8 GiB
 
 	EntryBytes int // commands gathered into one entry; 1 MiB
 	Inflight   int // entries (or forwarded calls) under way; 4
@@ -149,6 +150,7 @@ func (t *Tuning) setDefaults() {
 	t.SnapshotBytes = cmp.Or(t.SnapshotBytes, 64<<20)
 	t.TrailingLogs = cmp.Or(t.TrailingLogs, 10240)
 	t.TrailingBytes = cmp.Or(t.TrailingBytes, 256<<20)
+	t.HeldBytes = cmp.Or(t.HeldBytes, 8<<30)
 	t.EntryBytes = cmp.Or(t.EntryBytes, 1<<20)
 	t.Inflight = cmp.Or(t.Inflight, 4)
 	t.Gather = cmp.Or(t.Gather, 80*time.Millisecond)

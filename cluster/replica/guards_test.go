@@ -33,7 +33,7 @@ func TestGuardHeartbeatsThroughMainLoop(t *testing.T) {
 		return new(net.Dialer).DialContext(ctx, "tcp", l.Addr().String())
 	})
 	lay := newLayer(d, serverID("a", "1"), dialer, func(life string) string { return life })
-	tr := newTransport(lay, time.Minute, newQuietLog(newWorld(t).log), new(followers))
+	tr := newTransport(lay, time.Minute, newQuietLog(newWorld(t).log), new(followers), new(heldLog))
 	defer tr.Close()
 	var _ raft.Transport = tr
 	if _, ok := any(tr).(raft.WithPreVote); !ok {

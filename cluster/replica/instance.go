@@ -8,7 +8,6 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"qianma/cluster/raftlog"
 	"qianma/cluster/replica/state"
 )
 
@@ -45,13 +44,13 @@ func raftConfig(t *Tuning, self raft.ServerID) *raft.Config {
 }
 
 // newInstance starts raft on a log and a state.
-func newInstance(conf *raft.Config, logs *raftlog.Group, fsm *state.FSM, l *layer, timeout time.Duration, f *followers) (*raftInstance, error) {
+func newInstance(conf *raft.Config, logs *heldLog, votes raft.StableStore, fsm *state.FSM, l *layer, timeout time.Duration, f *followers) (*raftInstance, error) {
 	in := &raftInstance{notify: make(chan bool, 64), seen: make(chan raft.Observation, 16),
 		done: make(chan struct{}), idle: make(chan struct{})}
 	conf.NotifyCh = in.notify
-	in.trans = newTransport(l, timeout, conf.Logger, f)
+	in.trans = newTransport(l, timeout, conf.Logger, f, logs)
 	var err error
-	in.raft, err = raft.NewRaft(conf, fsm, logs, logs, fsm.Snapshots(), in.trans)
+	in.raft, err = raft.NewRaft(conf, fsm, logs, votes, fsm.Snapshots(), in.trans)
 	if err != nil {
 		in.trans.Close()
 		return nil, fmt.Errorf("replica: start raft: %w", err)
@@ -81,6 +80,7 @@ func (in *raftInstance) await(f raft.Future) error {
 // stop ends the instance and waits for everything it started. Nobody uses it any more.
 func (in *raftInstance) stop() error {
 	in.raft.DeregisterObserver(in.obs)
+	in.trans.endSnapshots()
 	err := in.raft.Shutdown().Error()
 	in.trans.Close()
 	close(in.done)

@@ -35,14 +35,15 @@ func fitting(entries []*raft.Log) int {
 // refusal therefore ends the pipeline here, and raft begins another.
 type pipeline struct {
 	raft.AppendPipeline
+	stored  func([]*raft.Log) // is told what the follower has taken
 	answers chan raft.AppendFuture
 	stop    chan struct{}
 	once    sync.Once
 	wait    sync.WaitGroup
 }
 
-func newPipeline(under raft.AppendPipeline) *pipeline {
-	p := &pipeline{AppendPipeline: under, answers: make(chan raft.AppendFuture), stop: make(chan struct{})}
+func newPipeline(under raft.AppendPipeline, stored func([]*raft.Log)) *pipeline {
+	p := &pipeline{AppendPipeline: under, stored: stored, answers: make(chan raft.AppendFuture), stop: make(chan struct{})}
 	p.wait.Go(p.relay)
 	return p
 }
@@ -81,6 +82,8 @@ func (p *pipeline) relay() {
 		case answer := <-p.AppendPipeline.Consumer():
 			if answer.Error() != nil || !answer.Response().Success {
 				_ = p.AppendPipeline.Close() // ends its connection, which is of no more use
+			} else {
+				p.stored(answer.Request().Entries)
 			}
 			select {
 			case p.answers <- answer:

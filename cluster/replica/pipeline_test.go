@@ -22,7 +22,7 @@ func toSelf(t *testing.T, answer func(*raft.AppendEntriesRequest) bool) *transpo
 		return new(net.Dialer).DialContext(ctx, "tcp", l.Addr().String())
 	})
 	tr := newTransport(newLayer(d, serverID("a", "1"), dialer, func(life string) string { return life }),
-		time.Minute, newQuietLog(newWorld(t).log), new(followers))
+		time.Minute, newQuietLog(newWorld(t).log), new(followers), new(heldLog))
 	done := make(chan struct{})
 	t.Cleanup(func() {
 		close(done)

@@ -51,7 +51,8 @@ func (n *raftNode) start() error {
 	conf := raftConfig(t, n.self)
 	conf.Logger = newQuietLog(n.log)
 	l := newLayer(n.listener, n.self, n.cfg.Dialer, n.groupID)
-	in, err := newInstance(conf, n.logs, n.fsm, l, t.RPCTimeout, &n.followers)
+	logs := newHeldLog(n.logs, t.HeldBytes/int64(n.cfg.Shards), n.log)
+	in, err := newInstance(conf, logs, n.logs, n.fsm, l, t.RPCTimeout, &n.followers)
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,8 @@
 package replica
 
 import (
+	"context"
+	"io"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -21,7 +23,10 @@ import (
 // found by a type assertion, and hiding it would turn pre-vote off.
 type transport struct {
 	*raft.NetworkTransport
-	followers *followers // is told who answers this leader
+	followers *followers             // is told who answers this leader
+	logs      *heldLog               // is told what they have
+	snapshots *raft.NetworkTransport // sends nothing else
+	cancel    func()                 // ends snapshotConns
 }
 
 var (
@@ -41,6 +46,7 @@ func (t *transport) AppendEntries(id raft.ServerID, to raft.ServerAddress, req *
 	err := t.NetworkTransport.AppendEntries(id, to, req, resp)
 	if err == nil && resp.Success && resp.Term == req.Term {
 		t.followers.follows(id, req.Term, message)
+		t.logs.appended(id, req.Entries)
 	}
 	return err
 }
@@ -51,11 +57,39 @@ func (t *transport) AppendEntriesPipeline(id raft.ServerID, to raft.ServerAddres
 	if err != nil {
 		return nil, err
 	}
-	return newPipeline(p), nil
+	stored := func(entries []*raft.Log) { t.logs.appended(id, entries) }
+	return newPipeline(p, stored), nil
 }
 
-func newTransport(l *layer, timeout time.Duration, log hclog.Logger, f *followers) *transport {
-	return &transport{raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
-		Stream: l, MaxPool: 3, Timeout: timeout, Logger: log,
-	}), f}
+// InstallSnapshot implements raft.Transport.
+func (t *transport) InstallSnapshot(id raft.ServerID, to raft.ServerAddress, req *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
+	sent, err := t.logs.hold(id, req.LastLogIndex)
+	if err != nil {
+		return err
+	}
+	err = t.snapshots.InstallSnapshot(id, to, req, resp, data)
+	sent(err == nil && resp.Success)
+	return err
+}
+
+// endSnapshots ends the transfers in both directions, and all later ones.
+func (t *transport) endSnapshots() {
+	t.snapshots.Close()
+	t.cancel()
+}
+
+// Close implements raft.WithClose.
+func (t *transport) Close() error {
+	t.endSnapshots()
+	return t.NetworkTransport.Close()
+}
+
+func newTransport(l raft.StreamLayer, timeout time.Duration, log hclog.Logger, f *followers, logs *heldLog) *transport {
+	over := func(l raft.StreamLayer, pool int) *raft.NetworkTransport {
+		return raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{Stream: l, MaxPool: pool, Timeout: timeout, Logger: log})
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	conns := &snapshotConns{ctx: ctx, stall: stallTimeouts * timeout}
+	return &transport{NetworkTransport: over(receivingLayer{l, conns}, 3), snapshots: over(sendingLayer{l, conns}, 0),
+		cancel: cancel, followers: f, logs: logs}
 }
