@@ -108,7 +108,25 @@ func (f files) chunk(ctx context.Context, p topology.Process, name string, offse
 
 // lines reads a file, without a last line that is being written.
 func (f files) lines(ctx context.Context, p topology.Process, name string) ([]byte, error) {
-	return readLines(func(offset int64) ([]byte, error) { return f.chunk(ctx, p, name, offset) })
+	chunk := func(offset int64) ([]byte, error) { return f.chunk(ctx, p, name, offset) }
+	if name == localstate.Records {
+		return readSwept(chunk)
+	}
+	return readLines(chunk)
+}
+
+// readSwept is readLines for a file that is replaced at most once an hour. If that was between
+// two chunks, a second reading differs, and a third is whole.
+func readSwept(chunk func(offset int64) ([]byte, error)) ([]byte, error) {
+	chunks := 0
+	first, err := readLines(func(offset int64) ([]byte, error) { chunks++; return chunk(offset) })
+	if err != nil || chunks == 1 {
+		return first, err
+	}
+	if second, err := readLines(chunk); err != nil || bytes.HasPrefix(second, first) {
+		return first, err
+	}
+	return readLines(chunk)
 }
 
 func readLines(chunk func(offset int64) ([]byte, error)) (all []byte, err error) {
