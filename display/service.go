@@ -199,6 +199,7 @@ func (s *Service) shareProposals() (err error) {
 	}
 	n.RPC.Permit(map[string]rpc.Callers{"gossip.proposals.Push": {Kin: true}, "gossip.proposals.Pull": {Kin: true}})
 	s.proposals.Lines.Register(n.RPC)
+	s.proposals.Lines.OnSweep(s.proposals.Forget)
 	s.proposals.Lines.Run()
 	return nil
 }

@@ -130,6 +130,9 @@ func (g *Grants) give(r record, now time.Time) (string, error) {
 	r.NamedBy = g.namedBy(&r, now)
 	now = g.afterHolders(&r, now)
 	until := now.AddDate(0, 0, r.Days)
+	if e := g.byID[r.Grant]; e != nil && e.grant != nil && e.grant.ExpiresAt.Before(until) {
+		until = e.grant.ExpiresAt.Time // a repeat would count once the first is dropped
+	}
 	r.Kind, r.Days = granted, 0
 	return g.sign(r, r.Subject, now, until)
 }

@@ -9,10 +9,7 @@ import (
 	"qianma/cluster/problem"
 )
 
-// consented are the roles that people give their consent to, by a name.
-var consented = RolesOf(Community, Group)
-
-// consentMax is how long such a consent lasts at most. The records of these roles are kept that
+// consentMax is how long a consent to a worker or a group lasts at most. Records are kept that
 // much longer than they count: HeldSince reads them.
 const consentMax = 90 * 24 * time.Hour
 

@@ -68,6 +68,7 @@ func (r *record) before(o *record) bool {
 type entry struct {
 	request, grant, revocation *record
 	enrolments                 []*record
+	keptUntil                  time.Time // the latest of all its records, also of those that do not count
 }
 
 // terms is the record that says who gets what; nil: it has not arrived.
@@ -103,7 +104,7 @@ type Grants struct {
 	byName   map[string][]*entry // by folded principal
 	byHolder map[holder][]*entry // those with a grant
 	ended    map[string]*record  // the latest revocation of a whole principal, by its folded name
-	changes  atomic.Uint64       // records taken
+	changes  atomic.Uint64       // records taken, and sweeps that dropped some
 	zones    atomic.Pointer[zones]
 }
 
@@ -129,10 +130,7 @@ func (g *Grants) Take(line string) (until time.Time, err error) {
 	defer g.mu.Unlock()
 	g.add(r)
 	g.changes.Add(1)
-	if r.Kind == granted && r.roles()&consented != 0 {
-		return r.ExpiresAt.Add(consentMax), nil
-	}
-	return r.ExpiresAt.Time, nil
+	return r.keptUntil(), nil
 }
 
 func (g *Grants) add(r *record) {
@@ -147,6 +145,9 @@ func (g *Grants) add(r *record) {
 	if e == nil {
 		e = new(entry)
 		g.byID[r.Grant] = e
+	}
+	if r.keptUntil().After(e.keptUntil) {
+		e.keptUntil = r.keptUntil()
 	}
 	switch r.Kind {
 	case granted:

@@ -16,21 +16,18 @@
 package gossip
 
 import (
-	"bytes"
 	"context"
-	"errors"
 	"fmt"
-	"io/fs"
 	"log/slog"
 	"math/rand/v2"
 	"os"
+	"sort"
 	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"qianma/cluster/atomicfile"
 	"qianma/cluster/clock"
 	"qianma/cluster/problem"
 	"qianma/cluster/rpc"
@@ -39,7 +36,7 @@ import (
 // Bounds.
 const (
 	MaxLine  = 1 << 20
-	maxLines = 1 << 20         // held
+	maxLines = 1 << 20         // held, from which Add refuses
 	maxPart  = 4 << 20         // bytes of one answer
 	pace     = 5 * time.Second // of asking, while all answer
 	eager    = time.Second     // the same after a call that failed
@@ -61,21 +58,28 @@ type Config struct {
 	Calls Caller
 	Clock clock.Clock  // nil: the machine's
 	Log   *slog.Logger // nil: nobody hears
-	// Take judges a line and takes in what it says. It is called once for each, one at a
-	// time, and returns until when the line matters. A line it refuses is not held.
+	// Take judges a line and takes in what it says. It is called for each that is not held, one
+	// at a time, and returns until when the line matters. A line it refuses is not held.
 	Take func(line string) (until time.Time, err error)
 }
 
 // Set is the lines as this process holds them.
 type Set struct {
 	cfg   Config
-	birth uint64 // of this run: positions in lines count for it alone
+	birth uint64    // of this run: positions in lines count for it alone
+	epoch time.Time // when the elapsed time was 0, by the clock at the start
 
 	mu    sync.Mutex
-	lines []string
+	lines []entry
+	last  uint64 // the last position that was given
 	held  map[string]bool
 	file  *os.File
 	heard time.Duration // when a peer last answered, as elapsed; 0: none has
+
+	damaged bool          // the file is to be written anew before anything is appended
+	dropped bool          // it has lines that are no longer held
+	swept   time.Duration // as elapsed
+	forget  func(time.Time)
 
 	positions         map[string][2]uint64 // by peer: its run, and how many of its lines were read
 	asking            map[string]bool      // peers that have not answered yet
@@ -98,37 +102,11 @@ func Open(cfg Config) (*Set, error) {
 	}
 	s := &Set{cfg: cfg, birth: rand.Uint64() | 1, held: map[string]bool{}, positions: map[string][2]uint64{}, asking: map[string]bool{}, missed: make(chan struct{}, 1)}
 	s.ctx, s.stop = context.WithCancel(context.Background())
+	s.swept = cfg.Clock.Elapsed()
+	s.epoch = cfg.Clock.Now().Round(0).Add(-s.swept)
 	s.compared = map[string]bool{}
 	s.progress()
 	return s, s.load()
-}
-
-// load takes in the file's lines, and writes it anew without those that have ended.
-func (s *Set) load() error {
-	raw, err := os.ReadFile(s.cfg.File)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	now := s.cfg.Clock.Now()
-	var kept bytes.Buffer
-	for line := range strings.Lines(string(raw)) {
-		if !strings.HasSuffix(line, "\n") {
-			break // a crash cut it short: nobody was told that it is held
-		}
-		line = strings.TrimSuffix(line, "\n")
-		if until, err := s.cfg.Take(line); err == nil && until.After(now) && !s.held[line] {
-			s.held[line] = true
-			s.lines = append(s.lines, line)
-			kept.WriteString(line + "\n")
-		}
-	}
-	if !bytes.Equal(kept.Bytes(), raw) || raw == nil {
-		if err := atomicfile.Replace(s.cfg.File, kept.Bytes(), 0o600); err != nil {
-			return err
-		}
-	}
-	s.file, err = os.OpenFile(s.cfg.File, os.O_APPEND|os.O_WRONLY, 0o600)
-	return err
 }
 
 // Register answers the other processes.
@@ -142,14 +120,12 @@ func (s *Set) Register(r *rpc.Server) {
 
 func (s *Set) method(name string) string { return "gossip." + s.cfg.Name + "." + name }
 
-// Run asks the others until Close.
+// Run asks the others, and drops lines that have ended, until Close.
 func (s *Set) Run() {
-	if len(s.cfg.Peers) == 0 {
-		return
-	}
 	s.wg.Go(func() {
 		began := s.cfg.Clock.Elapsed()
-		for next := rand.IntN(len(s.cfg.Peers)); ; next++ {
+		for next := rand.IntN(max(1, len(s.cfg.Peers))); ; next++ {
+			s.sweep()
 			if s.cfg.Clock.Elapsed()-began >= settle && s.reading.Load() == 0 {
 				s.settled.Store(true)
 			}
@@ -252,7 +228,7 @@ func (s *Set) Add(ctx context.Context, line string) (with []string, err error) {
 	if len(line) > MaxLine || strings.ContainsRune(line, '\n') {
 		return nil, problem.New(problem.TooLarge, "this is too large to be shared by all processes", "send less at a time")
 	}
-	if _, err := s.take([]string{line}); err != nil {
+	if err := s.takeOwn(line); err != nil {
 		return nil, err
 	}
 	told := make(chan string, len(s.cfg.Peers))
@@ -305,35 +281,47 @@ func (s *Set) take(lines []string) (news int, err error) {
 	if s.file == nil {
 		return 0, problem.New(problem.Unavailable, "this process is being stopped", "ask another one")
 	}
-	var out bytes.Buffer
-	var fresh []string
-	now := s.cfg.Clock.Now()
+	var fresh []entry
+	now, taken := s.horizon(), map[string]bool{}
 	for _, line := range lines {
-		if line == "" || s.held[line] {
+		if line == "" || s.held[line] || taken[line] {
 			continue
 		}
-		until, refused := s.cfg.Take(line)
-		if refused != nil {
+		taken[line] = true
+		if until, refused := s.cfg.Take(line); refused != nil {
 			err = refused
-			continue
-		}
-		if until.After(now) && len(s.lines)+len(fresh) < maxLines {
-			s.held[line] = true
-			fresh = append(fresh, line)
-			out.WriteString(line + "\n")
+		} else if until.After(now) {
+			fresh = append(fresh, entry{text: line, until: until})
 		}
 	}
 	if len(fresh) == 0 {
 		return 0, err
 	}
-	if _, failed := s.file.Write(out.Bytes()); failed != nil {
+	if failed := s.store(fresh); failed != nil {
 		return 0, failed
 	}
-	if failed := s.file.Sync(); failed != nil {
-		return 0, failed
-	}
-	s.lines = append(s.lines, fresh...)
 	return len(fresh), err
+}
+
+// ErrEnded is what Add says of a line whose time has passed.
+var ErrEnded error = problem.New(problem.Conflict, "this has ended already, and was not stored", "check the clock of this host, and send it anew")
+
+// takeOwn is take for a line that nobody else has. Only such a line is refused for want of
+// room: that of a peer was acknowledged.
+func (s *Set) takeOwn(line string) error {
+	if !s.holds(line) && s.Lines() >= maxLines {
+		return problem.New(problem.Unavailable, "this process holds as many records as it can; nothing was stored", "try again when older ones have ended")
+	}
+	if _, err := s.take([]string{line}); err != nil || s.holds(line) {
+		return err
+	}
+	return ErrEnded
+}
+
+func (s *Set) holds(line string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.held[line]
 }
 
 // since answers "RUN POSITION" with "RUN POSITION" and the lines in between.
@@ -344,17 +332,18 @@ func (s *Set) since(req string) ([]byte, error) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if run != s.birth || after > uint64(len(s.lines)) {
+	if run != s.birth || after > s.last {
 		after = 0
 	}
-	size, end := 0, after
-	for ; end < uint64(len(s.lines)) && (end == after || size+len(s.lines[end]) < maxPart); end++ {
-		size += len(s.lines[end]) + 1
+	rest := s.lines[sort.Search(len(s.lines), func(i int) bool { return s.lines[i].position > after }):]
+	size, n, end := 0, 0, after
+	for ; n < len(rest) && (n == 0 || size+len(rest[n].text) < maxPart); n++ {
+		size, end = size+len(rest[n].text)+1, rest[n].position
 	}
 	out := make([]byte, 0, size+64)
 	out = fmt.Appendf(out, "%d %d", s.birth, end)
-	for _, line := range s.lines[after:end] {
-		out = append(append(out, '\n'), line...)
+	for _, l := range rest[:n] {
+		out = append(append(out, '\n'), l.text...)
 	}
 	return out, nil
 }

@@ -58,6 +58,9 @@ func (w *town) open(name string, peers ...string) *Set {
 			if strings.HasPrefix(line, "old") {
 				return noon, nil
 			}
+			if strings.HasPrefix(line, "long") {
+				return noon.AddDate(100, 0, 0), nil
+			}
 			return noon.Add(time.Hour), nil
 		},
 	})
@@ -89,7 +92,9 @@ func TestLinesReachAllAndLast(t *testing.T) {
 	if with := w.add(b, "two"); !slices.Equal(with, []string{"a"}) {
 		t.Fatalf("held with %q", with)
 	}
-	w.add(a, "old news")
+	if _, err := a.Add(t.Context(), "old news"); !errors.Is(err, ErrEnded) {
+		t.Errorf("a line that has ended: %v", err)
+	}
 	if _, err := a.Add(context.Background(), "bad"); err == nil {
 		t.Error("a refused line is held")
 	}

@@ -49,8 +49,11 @@ var Rules = map[string]access.Rule{
 	"POST /v1/access/emergency":    access.Only(access.Operator).Strict(),
 }
 
-// Register adds the routes.
+// Register adds the routes, and has grants forgotten with their lines.
 func (d *Desk) Register(s *web.Server) {
+	if d.Lines != nil {
+		d.Lines.OnSweep(d.Grants.Forget)
+	}
 	s.Permit(Rules)
 	for pattern, h := range d.people() {
 		s.HandleClass(web.Operations, pattern, h)

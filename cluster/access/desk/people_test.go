@@ -26,7 +26,10 @@ type room struct {
 	notes  []access.Note
 }
 
-func open(t *testing.T) *room {
+func open(t *testing.T) *room { return openWith(t, clock.Real) }
+
+// openWith is a room whose lines end by a clock.
+func openWith(t *testing.T, lines clock.Clock) *room {
 	t.Helper()
 	must := func(err error) {
 		t.Helper()
@@ -44,7 +47,7 @@ func open(t *testing.T) *room {
 	r.Guard, err = access.NewGuard(access.Config{Province: r.Province, Mode: access.Enforce, Keys: r.Keys, Grants: r.Grants})
 	must(err)
 	r.Guard.Listen(func(n access.Note) { r.notes = append(r.notes, n) })
-	r.Lines, err = gossip.Open(gossip.Config{Name: "access", File: filepath.Join(dir, "access.records"), Clock: clock.Real, Take: r.Grants.Take})
+	r.Lines, err = gossip.Open(gossip.Config{Name: "access", File: filepath.Join(dir, "access.records"), Clock: lines, Take: r.Grants.Take})
 	must(err)
 	r.server, err = web.New(web.Config{Addr: "127.0.0.1:0", Guard: r.Guard, Hosts: []string{"example.com"}})
 	must(err)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"maps"
 	"strings"
 	"sync"
 	"time"
@@ -78,6 +79,15 @@ func (g *Gossip) Take(text string) (until time.Time, err error) {
 	return l.At.Add(Lifetime), nil
 }
 
+// Forget drops the proposals whose lifetime was over a lifetime ago. Until then, who asks is told how they ended.
+func (g *Gossip) Forget(horizon time.Time) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	old := func(_ string, l *Line) bool { return l.At.Add(2 * Lifetime).Before(horizon) }
+	maps.DeleteFunc(g.made, old)
+	maps.DeleteFunc(g.ended, old)
+}
+
 // End is the line that ended a proposal; nil: there is none.
 func (g *Gossip) End(id string) *Line {
 	g.mu.Lock()
@@ -122,6 +132,9 @@ func (g *Gossip) Add(ctx context.Context, l *Line) error {
 	text, err := json.Marshal(l)
 	if err == nil {
 		_, err = g.Lines.Add(ctx, string(text))
+	}
+	if l.Ended != "" && errors.Is(err, gossip.ErrEnded) {
+		return nil // it was decided in its last moment, and waits nowhere
 	}
 	return err
 }

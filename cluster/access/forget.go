@@ -1,0 +1,50 @@
+package access
+
+import (
+	"maps"
+	"slices"
+	"time"
+)
+
+// keptUntil is when a record is dropped: well after its end, since HeldSince reads it. By then its
+// request has ended too, and so has a second confirmation of that, which would count in its place.
+func (r *record) keptUntil() time.Time {
+	if r.Kind == revoking { // it outlasts a grant that was confirmed behind a cut
+		return r.ExpiresAt.Add(consentMax + requestLasts)
+	}
+	return r.ExpiresAt.Add(consentMax)
+}
+
+// Forget drops the grants of which no record matters after a time, and such revocations.
+func (g *Grants) Forget(horizon time.Time) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	gone := map[*entry]bool{}
+	for id, e := range g.byID {
+		if !e.keptUntil.After(horizon) && !g.contested(e, horizon) {
+			gone[e] = true
+			delete(g.byID, id)
+		}
+	}
+	if len(gone) > 0 {
+		unlist(g.byName, gone)
+		unlist(g.byHolder, gone)
+		g.changes.Add(1)
+	}
+	maps.DeleteFunc(g.ended, func(_ string, r *record) bool { return !r.keptUntil().After(horizon) })
+}
+
+// contested reports whether a grant's name stands in other hands: it may show who had that first.
+func (g *Grants) contested(e *entry, now time.Time) bool {
+	return e.grant != nil && slices.ContainsFunc(e.grant.holds(), func(h holder) bool {
+		return slices.ContainsFunc(g.byHolder[h], func(o *entry) bool { return !o.grant.sameHands(e.grant) && g.stands(o, now) })
+	})
+}
+
+func unlist[K comparable](index map[K][]*entry, gone map[*entry]bool) {
+	for key, all := range index {
+		if index[key] = slices.DeleteFunc(all, func(e *entry) bool { return gone[e] }); len(index[key]) == 0 {
+			delete(index, key)
+		}
+	}
+}

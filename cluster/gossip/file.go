@@ -1,0 +1,147 @@
+package gossip
+
+import (
+	"bytes"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"qianma/cluster/atomicfile"
+)
+
+// sweepEvery is how often lines that have ended are dropped.
+const sweepEvery = time.Hour
+
+// entry is a line that is held.
+type entry struct {
+	text     string
+	until    time.Time
+	position uint64 // from 1; it stays when lines before it are dropped
+}
+
+func join(lines []entry) (out []byte) {
+	for _, l := range lines {
+		out = append(append(out, l.text...), '\n')
+	}
+	return out
+}
+
+// hold notes a line that is in the file. The caller holds mu, as for all that touches the file.
+func (s *Set) hold(l entry) {
+	s.last++
+	l.position = s.last
+	s.lines, s.held[l.text] = append(s.lines, l), true
+}
+
+// load takes in the file's lines, and writes it anew without those that have ended.
+func (s *Set) load() error {
+	raw, err := os.ReadFile(s.cfg.File)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	now := s.horizon()
+	for line := range bytes.Lines(raw) {
+		text, whole := strings.CutSuffix(string(line), "\n")
+		if !whole {
+			break // a crash cut it short: nobody was told that it is held
+		}
+		if until, err := s.cfg.Take(text); err == nil && until.After(now) && !s.held[text] {
+			s.hold(entry{text: text, until: until})
+		}
+	}
+	if raw == nil || !bytes.Equal(join(s.lines), raw) {
+		return s.rewrite()
+	}
+	s.file, err = os.OpenFile(s.cfg.File, os.O_APPEND|os.O_WRONLY, 0o600)
+	return err
+}
+
+// store appends lines to the file, and holds them once they are on disk.
+func (s *Set) store(lines []entry) error {
+	if s.damaged {
+		if err := s.rewrite(); err != nil {
+			return err
+		}
+	}
+	_, err := s.file.Write(join(lines))
+	if err = errors.Join(err, s.file.Sync()); err != nil {
+		s.damaged = true // half a line would spoil the next
+		return err
+	}
+	for _, l := range lines {
+		s.hold(l)
+	}
+	return nil
+}
+
+// rewrite replaces the file by the lines that are held.
+func (s *Set) rewrite() error {
+	if err := atomicfile.Replace(s.cfg.File, join(s.lines), 0o600); err != nil {
+		return err
+	}
+	s.damaged = true // what is appended is lost unless the new file is open, and its name on disk
+	dir, err := os.Open(filepath.Dir(s.cfg.File))
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(dir.Sync(), dir.Close()); err != nil {
+		return err
+	}
+	file, err := os.OpenFile(s.cfg.File, os.O_APPEND|os.O_WRONLY, 0o600)
+	if err != nil {
+		return err
+	}
+	if s.file != nil {
+		_ = s.file.Close() // it has no name any more
+	}
+	s.file, s.damaged, s.dropped = file, false, false
+	return nil
+}
+
+// horizon is the time up to which lines have ended. A clock that jumps ahead does not move it.
+func (s *Set) horizon() time.Time {
+	now, counted := s.cfg.Clock.Now().Round(0), s.epoch.Add(s.cfg.Clock.Elapsed())
+	if counted.Before(now) {
+		return counted
+	}
+	return now
+}
+
+// OnSweep has forget called each hour, never beside Take, with the time up to which lines are dropped.
+func (s *Set) OnSweep(forget func(horizon time.Time)) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.forget = forget
+}
+
+// sweep drops the lines that have ended, if that is due.
+func (s *Set) sweep() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.cfg.Clock.Elapsed()-s.swept < sweepEvery {
+		return
+	}
+	s.swept = s.cfg.Clock.Elapsed()
+	horizon := s.horizon()
+	s.lines = slices.DeleteFunc(s.lines, func(l entry) bool {
+		if l.until.After(horizon) {
+			return false
+		}
+		delete(s.held, l.text)
+		s.dropped = true
+		return true
+	})
+	if s.forget != nil {
+		s.forget(horizon)
+	}
+	if !s.dropped {
+		return
+	}
+	if err := s.rewrite(); err != nil {
+		s.cfg.Log.Warn("lines that have ended stay on disk for another hour; check the disk", "set", s.cfg.Name, "error", err)
+	}
+}
