@@ -1,11 +1,10 @@
 // Package doctor looks at a machine as a province needs it: disk, clock, ports,
-// certificates, limits. Each finding says what to do. It changes nothing but a file of
-// its own, where it notes how full the disk was, to tell when it will be full.
+// certificates, limits. Each finding says what to do. It changes nothing but files of
+// its own, where it notes how full each disk was, to tell when it will be full.
 package doctor
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
@@ -122,7 +121,7 @@ func (c *Command) show(out *term.Output, order []string, found map[string][]cont
 
 // Look examines this machine for the processes that live below a directory.
 func Look(l province.Layout, processes []topology.Process) []control.Finding {
-	out := disk(l, time.Now())
+	out := disks(l, processes, time.Now(), deviceOf)
 	out = append(out, syncs(string(l)), clock(), kernel(), files(), pages(), lent(processes))
 	out = append(out, ports(processes)...)
 	return append(out, certificates(l, processes, time.Now()), secrets(l))
@@ -130,69 +129,6 @@ func Look(l province.Layout, processes []topology.Process) []control.Finding {
 
 func finding(check, level, what, fix string) control.Finding {
 	return control.Finding{Check: check, Level: level, What: what, Fix: fix}
-}
-
-// sample is how much was free at a moment.
-type sample struct {
-	At   time.Time `json:"at"`
-	Free int64     `json:"free"`
-}
-
-// Bounds of what is remembered, and of when a full disk is near.
-const (
-	samplesMax = 200
-	apart      = time.Hour // the least time from which a trend is read
-	soon       = 14 * 24 * time.Hour
-)
-
-func disk(l province.Layout, now time.Time) []control.Finding {
-	var fs unix.Statfs_t
-	if err := unix.Statfs(string(l), &fs); err != nil {
-		return []control.Finding{finding("disk", control.Bad, "cannot be asked: "+err.Error(), "check the mount")}
-	}
-	free, size := int64(fs.Bavail)*fs.Bsize, int64(fs.Blocks-fs.Bfree+fs.Bavail)*fs.Bsize // without reserved blocks, as df counts
-	f := finding("disk", control.Fine, fmt.Sprintf("%d of %d GiB are free", free>>30, size>>30), "")
-	switch {
-	case free < size/20 || free < 2<<30:
-		f.Level, f.Fix = control.Bad, "make room now: a process stops when its disk is full, and its group goes on without it"
-	case free < size/10:
-		f.Level, f.Fix = control.Note, "give the host a larger disk"
-	}
-	path := filepath.Join(string(l), "doctor.json")
-	was := remember(path, sample{now, free})
-	return append([]control.Finding{f}, trend(was, sample{now, free})...)
-}
-
-// remember adds a sample to those of before, and returns them.
-func remember(path string, s sample) []sample {
-	var all []sample
-	if raw, err := os.ReadFile(path); err == nil {
-		_ = json.Unmarshal(raw, &all) // what cannot be read is begun anew
-	}
-	if n := len(all); n == 0 || s.At.Sub(all[n-1].At) >= apart/4 {
-		next := append(slices.Clone(all), s)
-		if raw, err := json.Marshal(next[max(0, len(next)-samplesMax):]); err == nil {
-			_ = province.Replace(path, raw, 0o600) // a full disk is told of anyway
-		}
-	}
-	return all
-}
-
-// trend says when the disk will be full if it goes on as it did.
-func trend(was []sample, now sample) []control.Finding {
-	if len(was) == 0 || now.At.Sub(was[0].At) < apart {
-		return nil
-	}
-	spent, took := was[0].Free-now.Free, now.At.Sub(was[0].At)
-	if spent <= 0 {
-		return nil
-	}
-	left := time.Duration(float64(now.Free) / float64(spent) * float64(took))
-	f := finding("disk", control.Fine, fmt.Sprintf("full in %d days, as it has grown for %d hours", int(left.Hours()/24), int(took.Hours())), "")
-	if left < soon {
-		f.Level, f.Fix = control.Bad, "give the host a larger disk, or replace it with one that has"
-	}
-	return []control.Finding{f}
 }
 
 // syncs writes and syncs a few times, as each acknowledgement does.

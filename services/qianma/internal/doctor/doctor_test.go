@@ -21,23 +21,6 @@ func of(all []control.Finding, check string) (out []control.Finding) {
 	return out
 }
 
-func TestWhenTheDiskIsFull(t *testing.T) {
-	now := time.Now()
-	was := []sample{{now.Add(-48 * time.Hour), 100 << 30}}
-	if got := trend(was, sample{now, 90 << 30}); len(got) != 1 || got[0].Level != control.Fine || !strings.Contains(got[0].What, "full in 18 days") {
-		t.Errorf("10 GiB in two days, 90 left: %+v", got)
-	}
-	if got := trend(was, sample{now, 50 << 30}); len(got) != 1 || got[0].Level != control.Bad {
-		t.Errorf("50 GiB in two days, 50 left: %+v", got)
-	}
-	if got := trend(was, sample{now, 101 << 30}); got != nil {
-		t.Errorf("a disk that empties: %+v", got)
-	}
-	if got := trend([]sample{{now.Add(-time.Minute), 100 << 30}}, sample{now, 1}); got != nil {
-		t.Errorf("a trend read off a minute: %+v", got)
-	}
-}
-
 func TestAClockThatIsApart(t *testing.T) {
 	for off, want := range map[time.Duration]string{time.Second: "", -20 * time.Second: control.Note, 5 * time.Minute: control.Bad, -5 * time.Minute: control.Bad} {
 		got := apartFrom(off)

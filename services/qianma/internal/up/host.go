@@ -162,6 +162,7 @@ func (k *housekeeper) keep(ctx context.Context) (again bool, err error) {
 	}
 	starting, cancel := context.WithCancel(ctx)
 	var work sync.WaitGroup
+	work.Go(func() { doctor.Watch(starting, t.Layout, desk.processes()) })
 	work.Go(func() {
 		for _, stray := range strays {
 			_, _ = s.Do(starting, stray.Name, control.Stop) // its trouble stands in the log

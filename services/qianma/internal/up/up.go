@@ -22,6 +22,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
 	"qianma/services/qianma/internal/control"
+	"qianma/services/qianma/internal/doctor"
 	"qianma/services/qianma/internal/province"
 	"qianma/services/qianma/internal/supervise"
 	"qianma/services/qianma/internal/term"
@@ -243,6 +244,7 @@ func (c *Command) run(ctx context.Context, out *term.Output, home *province.Home
 	var starting sync.WaitGroup
 	starting.Go(func() { _ = s.Start(ctx) })
 	starting.Go(func() { renew(ctx, home, log.Logger) })
+	starting.Go(func() { doctor.Watch(ctx, home.Layout, home.Topology.Processes) })
 	scene.untilReady(ctx, func() control.Report { return s.Report(control.Selector{}) }, s.Changed, c.Wait, home.Layout)
 	scene.untilEnd(ctx)
 	starting.Wait()

@@ -1,0 +1,144 @@
+package doctor
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"qianma/cluster/topology"
+	"qianma/services/qianma/internal/control"
+	"qianma/services/qianma/internal/province"
+)
+
+// sample is how full a disk was at a moment.
+type sample struct {
+	At   time.Time `json:"at"`
+	Free int64     `json:"free"`
+	Size int64     `json:"size,omitempty"` // release 0.2 notes none
+}
+
+// Bounds of what is remembered, and of when a full disk is near.
+const (
+	samplesMax = 800       // more than a week
+	apart      = time.Hour // the least time from which a trend is read
+	day        = 24 * time.Hour
+	soonDays   = 14
+	farDays    = 3650
+)
+
+// Watch notes each hour how full the disks are, until ctx ends, so that the first look finds a trend.
+func Watch(ctx context.Context, l province.Layout, processes []topology.Process) {
+	for hourly := time.Tick(apart); ; {
+		select {
+		case now := <-hourly:
+			disks(l, processes, now, deviceOf)
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// deviceOf is the file system of a directory; false: it is not there.
+func deviceOf(dir string) (uint64, bool) {
+	var st unix.Stat_t
+	err := unix.Stat(dir, &st)
+	return st.Dev, err == nil
+}
+
+// disks examines the disk of the data directory, and each other one that a process lives on.
+func disks(l province.Layout, processes []topology.Process, now time.Time, device func(string) (uint64, bool)) []control.Finding {
+	out := disk(string(l), filepath.Join(string(l), "doctor.json"), now)
+	first, _ := device(string(l))
+	examined := map[uint64]bool{first: true}
+	for _, p := range processes {
+		if id, ok := device(l.Process(p)); ok && !examined[id] {
+			examined[id] = true
+			for _, f := range disk(l.Process(p), filepath.Join(string(l), "doctor-"+p.Name+".json"), now) {
+				f.What = "that of " + p.Name + ": " + f.What
+				out = append(out, f)
+			}
+		}
+	}
+	return out
+}
+
+func disk(dir, notes string, now time.Time) []control.Finding {
+	var fs unix.Statfs_t
+	if err := unix.Statfs(dir, &fs); err != nil {
+		return []control.Finding{finding("disk", control.Bad, "cannot be asked: "+err.Error(), "check the mount")}
+	}
+	free, size := int64(fs.Bavail)*fs.Bsize, int64(fs.Blocks-fs.Bfree+fs.Bavail)*fs.Bsize // without reserved blocks, as df counts
+	f := finding("disk", control.Fine, fmt.Sprintf("%d of %d GiB are free", free>>30, size>>30), "")
+	switch {
+	case free < size/20 || free < 2<<30:
+		f.Level, f.Fix = control.Bad, "make room now: a process stops when its disk is full, and its group goes on without it"
+	case free < size/10:
+		f.Level, f.Fix = control.Note, "give the host a larger disk"
+	}
+	s := sample{now, free, size}
+	return []control.Finding{f, trend(remember(notes, s), s)}
+}
+
+// remember adds a sample to those of before, and returns them. Those of a clock that was ahead are dropped.
+func remember(path string, s sample) []sample {
+	var all []sample
+	if raw, err := os.ReadFile(path); err == nil && json.Unmarshal(raw, &all) != nil {
+		all = nil // what cannot be read is begun anew
+	}
+	all = slices.DeleteFunc(all, func(old sample) bool { return old.At.After(s.At) })
+	if n := len(all); n == 0 || s.At.Sub(all[n-1].At) >= apart/4 {
+		next := append(slices.Clone(all), s)
+		if raw, err := json.Marshal(next[max(0, len(next)-samplesMax):]); err == nil {
+			_ = province.Replace(path, raw, 0o600) // a full disk is told of anyway
+		}
+	}
+	return all
+}
+
+// growth is the bytes a day since the newest sample that is a period old, or else since the oldest.
+func growth(was []sample, now sample, period time.Duration) (daily float64, over time.Duration) {
+	from := was[0]
+	for _, s := range was {
+		if now.At.Sub(s.At) >= period {
+			from = s
+		}
+	}
+	enlarged := now.Size - cmp.Or(from.Size, now.Size)
+	over = now.At.Sub(from.At)
+	return float64(from.Free+enlarged-now.Free) * 24 / over.Hours(), over
+}
+
+// trend says when the disk will be full if it goes on as in the last week, or the last day if that is sooner.
+func trend(was []sample, now sample) control.Finding {
+	if len(was) == 0 || now.At.Sub(was[0].At) < apart {
+		return finding("disk", control.Note, "cannot tell yet when it will be full: its growth was measured for less than an hour", "ask again tomorrow")
+	}
+	daily, over := growth(was, now, 7*day)
+	if lately, since := growth(was, now, day); lately > daily {
+		daily, over = lately, since
+	}
+	f := finding("disk", control.Fine, "", "")
+	basis := fmt.Sprintf("at the %.1f MiB a day of the last %d h", daily/(1<<20), int(over.Hours()))
+	switch days := float64(now.Free) / daily; {
+	case daily <= 0:
+		f.What = fmt.Sprintf("cannot tell when it will be full: it has not grown in the last %d h", int(over.Hours()))
+	case days > farDays:
+		f.What = "not full within ten years, " + basis
+	default:
+		f.What = fmt.Sprintf("full in %d days, about %s, %s", int(days), now.At.Add(time.Duration(days*float64(day))).Format(time.DateOnly), basis)
+		if days < soonDays {
+			f.Level, f.Fix = control.Bad, "give the host a larger disk, or replace it with one that has"
+		}
+	}
+	if over < day {
+		f.What += " (rough: less than a day was measured)"
+	}
+	return f
+}
