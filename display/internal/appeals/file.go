@@ -156,19 +156,11 @@ func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appe
 	if len(named) > 1 {
 		return nil, rest.Invalid("the appeal names more than one thing", "send one of restriction, tube and joined, or none for all that restricts the person")
 	}
-	var dated int64
-	if req.Visit.Enforced() {
-		dated = rest.TimeOr(in.At, 0)
-	}
-	if dated != 0 && in.Restriction == "" { // facts do not keep when they came to count for a person
-		return nil, rest.Invalid("an appeal with a time of its own has to name its restriction, or it could reach what came later",
-			"send restriction; or check that the person means what stands now, and leave at out")
-	}
 	var tests roster.Tested
 	var findings []displaypb.AppealedTest
 	h.codes.Evaluate(req.Context, person, func(c *code.Evaluation) { tests, findings = roster.TestedOf(c), findingsOf(c) })
 	if len(named) == 0 || in.Restriction != "" {
-		if err := all.addRestrictions(req.Snapshot, person, in.Restriction, tests.Tests, dated); err != nil {
+		if err := all.addRestrictions(req.Snapshot, person, in.Restriction, tests.Tests); err != nil {
 			return nil, err
 		}
 	}
@@ -217,19 +209,15 @@ func findingsOf(c *code.Evaluation) (out []displaypb.AppealedTest) {
 }
 
 // addRestrictions adds the named restriction and its copies, or all that are in force under the person's documents,
-// unless the person's tests have ended them. An appeal that is dated takes no copies that people imposed.
-func (all *drafts) addRestrictions(snap *office.Snapshot, person identity.Person, name string, tests []colour.Test, dated int64) error {
+// unless the person's tests have ended them.
+func (all *drafts) addRestrictions(snap *office.Snapshot, person identity.Person, name string, tests []colour.Test) error {
 	id, err := displaypb.ParseID(name)
 	if name != "" && err != nil {
 		return rest.Explain(rest.CodeInvalidFact)
 	}
-	x := historyOf(snap, person, cmp.Or(dated, snap.At))
-	x.filing = dated == 0
+	x := historyOf(snap, person, snap.At)
+	x.filing = true
 	stands := x.standing([]displaypb.ID{id})
-	earlier := func(h *rules.Held) bool { return h.Fact.At/1000 <= dated/1000 }
-	if dated != 0 && len(stands) > 0 && !slices.ContainsFunc(x.following([]displaypb.ID{id}), earlier) {
-		return rest.Invalid("the restriction was imposed after the appeal's time", "check at, and which restriction the person meant")
-	}
 	first := max(0, slices.IndexFunc(stands, func(h *rules.Held) bool { return h.Is(id) }))
 	for _, s := range x.states {
 		found := slices.DeleteFunc(slices.Clone(stands), func(h *rules.Held) bool {

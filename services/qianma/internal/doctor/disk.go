@@ -102,17 +102,18 @@ func remember(path string, s sample) []sample {
 	return all
 }
 
-// growth is the bytes a day since the newest sample that is a period old, or else since the oldest.
+// growth is the bytes a day since the disk was emptiest in a period, so that a clean-up hides nothing.
+// Without a sample in that period it goes by the last one before.
 func growth(was []sample, now sample, period time.Duration) (daily float64, over time.Duration) {
+	used := func(s sample) int64 { return cmp.Or(s.Size, now.Size) - s.Free }
 	from := was[0]
 	for _, s := range was {
-		if now.At.Sub(s.At) >= period {
+		if now.At.Sub(s.At) >= apart && (now.At.Sub(from.At) >= period+apart || used(s) < used(from)) {
 			from = s
 		}
 	}
-	enlarged := now.Size - cmp.Or(from.Size, now.Size)
 	over = now.At.Sub(from.At)
-	return float64(from.Free+enlarged-now.Free) * 24 / over.Hours(), over
+	return float64(used(now)-used(from)) * 24 / over.Hours(), over
 }
 
 // trend says when the disk will be full if it goes on as in the last week, or the last day if that is sooner.

@@ -31,6 +31,8 @@ func TestWhenTheDiskIsFull(t *testing.T) {
 		"nearly idle":    {[]sample{{At: noon.Add(-day), Free: 90<<30 + 4096}}, control.Fine, "not full within ten years"},
 		"an outbreak":    {[]sample{ago(7*day, 100), ago(day, 100)}, control.Bad, "full in 9 days"},
 		"a day of rest":  {[]sample{ago(90*day, 160), ago(7*day, 160), ago(day, 90)}, control.Bad, "full in 9 days"},
+		"a clean-up":     {[]sample{ago(7*day, 80), ago(day, 70), ago(12*time.Hour, 95)}, control.Bad, "full in 9 days"},
+		"a long stop":    {[]sample{ago(200*day, 110), ago(20*time.Hour, 110)}, control.Bad, "full in 3 days"},
 		"enlarged":       {[]sample{{noon.Add(-day), 20 << 30, 420 << 30}}, control.Bad, "full in 9 days"},
 	} {
 		if got := trend(c.was, ago(0, 90)); got.Level != c.level || !strings.Contains(got.What, c.says) {
