@@ -811,7 +811,7 @@ paths:
         It is against the one of restriction, tube and joined that it names, or else against all that restricts the person
         now, under any of their documents. Each office concerned gets an appeal of its own. The header Location of the
         answer names where they can be followed. division and at count only where an officer enters the appeal.
-        Where access is enforced, at needs restriction.
+        Where access is enforced, an officer's at is refused.
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
         - $ref: "#/components/parameters/Ack"

@@ -7,14 +7,14 @@ import (
 	"qianma/cluster/identity"
 )
 
-func TestAnAppealOnPaperReachesNothingAfterItsDate(t *testing.T) {
+func TestAnAppealOnPaperTakesNoDateAndReachesWhatItNames(t *testing.T) {
 	for name, c := range map[string]struct {
 		since func(*gate, identity.Person)
 		want  string
 	}{
 		"a case":     {func(g *gate, p identity.Person) { g.imposed(p, "520103", "confirmed", "") }, "red"},
 		"a positive": {func(g *gate, p identity.Person) { g.positive(p) }, "red"},
-		"a copy":     {func(g *gate, p identity.Person) { g.restrict(p, "") }, "red"},
+		"a copy":     {func(g *gate, p identity.Person) { g.restrict(p, "") }, "green"},
 		"an edition": {func(g *gate, p identity.Person) { g.imposes("b", `,"level":"orange"`, p) }, "green"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -26,13 +26,12 @@ func TestAnAppealOnPaperReachesNothingAfterItsDate(t *testing.T) {
 				g.restrict(p, "")
 			}
 			id, written := g.inForce(p)[0], g.cell("at", time.Minute)
-			g.told(maker, "/v1/appeals", "imposed after", `{"person":%q,"text":"not there","restriction":%q%s}`, p, id, g.cell("at", -time.Hour))
 			g.later(wholeDay)
 			c.since(g, p)
-			for _, against := range []string{"", `,"tube":"TUBE1"`} {
-				g.told(maker, "/v1/appeals", "has to name its restriction", `{"person":%q,"text":"not there"%s}`, p, written+against)
+			for _, against := range []string{"", `,"tube":"TUBE1"`, `,"restriction":"` + id + `"`} {
+				g.told(maker, "/v1/appeals", "takes no time of its own", `{"person":%q,"text":"not there"%s}`, p, written+against)
 			}
-			g.told(maker, "/v1/appeals", taken, `{"person":%q,"text":"not there","restriction":%q%s}`, p, id, written)
+			g.told(maker, "/v1/appeals", taken, `{"person":%q,"text":"not there","restriction":%q}`, p, id)
 			g.accepted(g.appealsOf(p)[0])
 			g.colours(c.want, p)
 		})

@@ -36,7 +36,7 @@ type appealInput struct {
 	Urgent    bool   `json:"urgent"`
 	Reference string `json:"reference"`
 	Declarant string `json:"declarant"`
-	// Division and At count only where an officer enters the appeal.
+	// Division and At count only where an officer enters the appeal; At only where access is observed.
 	Division string   `json:"division"`
 	At       web.Time `json:"at"`
 }
@@ -81,6 +81,10 @@ func (h *Handler) file(req *office.Request, in *appealInput) error {
 	}
 	if !core.ByOfficer(req.Visit, person) {
 		in.Division, in.At = "", web.Time{}
+	}
+	if req.Visit.Enforced() && in.At != (web.Time{}) { // facts do not keep when they came to count for a person
+		return rest.Invalid("an appeal is against what stands when it is entered, and takes no time of its own",
+			"check which restriction or test the person means, name it, and leave at out")
 	}
 	filed, err := attempt(req, person, rest.TimeOr(in.At, req.At))
 	if err != nil {
