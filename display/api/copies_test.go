@@ -201,3 +201,23 @@ func TestAnAppealNamesTheCopyUnderAJoinedDocument(t *testing.T) {
 	g.accepted(g.appealAgainst(x, id))
 	g.colours("green", x, y)
 }
+
+func TestAnAppealTakesNoOtherBeginningForACopy(t *testing.T) {
+	for named := range 2 {
+		g, p := newGate(t), somebody(1)
+		g.restrict(p, g.cell("from", -10*wholeDay))
+		g.restrict(p, g.cell("from", -time.Hour))
+		g.accepted(g.appealAgainst(p, g.inForce(p)[named]))
+		g.colours("red", p)
+	}
+}
+
+func TestAnAppealAgainstWhatHasEndedReachesNoCopy(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.restrict(p, `,"ends_with":{"negatives":1}`)
+	id := g.inForce(p)[0]
+	g.later(time.Minute)
+	g.negativeNow(p)
+	g.restrict(p, "")
+	g.told(maker, "/v1/appeals", "not_restricted", `{"person":%q,"text":"not there","restriction":%q}`, p, id)
+}

@@ -14,7 +14,7 @@ func TestAnAppealOnPaperTakesNoDateAndReachesWhatItNames(t *testing.T) {
 	}{
 		"a case":     {func(g *gate, p identity.Person) { g.imposed(p, "520103", "confirmed", "") }, "red"},
 		"a positive": {func(g *gate, p identity.Person) { g.positive(p) }, "red"},
-		"a copy":     {func(g *gate, p identity.Person) { g.restrict(p, "") }, "green"},
+		"a copy":     {func(g *gate, p identity.Person) { g.restrict(p, "") }, "red"},
 		"an edition": {func(g *gate, p identity.Person) { g.imposes("b", `,"level":"orange"`, p) }, "green"},
 	} {
 		t.Run(name, func(t *testing.T) {

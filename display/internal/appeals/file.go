@@ -222,6 +222,11 @@ func (all *drafts) addRestrictions(snap *office.Snapshot, person identity.Person
 	x := historyOf(snap, person, snap.At)
 	x.filing = true
 	stands := x.standing([]displaypb.ID{id})
+	for _, named := range x.held(func(h *rules.Held) bool { return h.Is(id) }) {
+		if !core.InForce(named, snap.At) || roster.Freed(&named.Fact, tests, snap.At) { // what looks like a copy may have come after its end
+			stands = slices.DeleteFunc(stands, func(h *rules.Held) bool { return h.Fact.Reference == "" && h.Fact.From != named.Fact.From })
+		}
+	}
 	first := max(0, slices.IndexFunc(stands, func(h *rules.Held) bool { return h.Is(id) }))
 	for _, s := range x.states {
 		found := slices.DeleteFunc(slices.Clone(stands), func(h *rules.Held) bool {

@@ -3,6 +3,7 @@ package appeals
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"qianma/cluster/identity"
 	"qianma/display/displaypb"
@@ -65,8 +66,15 @@ func (x *history) following(named []displaypb.ID) []*rules.Held {
 // was not repeated with another reference, and is no later beginning that a rule service has stated since the appeal.
 func (x *history) copies(f, was *displaypb.Restricted) bool {
 	later := f.At > x.filed && f.From != f.At && decisions.BeginsAnew(f, was)
-	return decisions.IsCopy(f, was) && !later && f.From < was.Until && was.From < f.Until && (f.From == was.From || f.From <= x.answered) &&
+	return decisions.IsCopy(f, was) && !later && !beginsApart(f, was) && !beginsApart(was, f) && f.From < was.Until && was.From < f.Until && (f.From == was.From || f.From <= x.answered) &&
 		(x.referenceOf(f) == "" || x.referenceOf(f) == x.referenceOf(was))
+}
+
+// beginsApart reports whether a row begins a day after another, or after it and not when it was sent.
+func beginsApart(f, was *displaypb.Restricted) bool {
+	from := time.UnixMilli(f.From)
+	after := from.Sub(time.UnixMilli(was.From))
+	return after >= 24*time.Hour || after > 0 && from.Sub(time.UnixMilli(f.At)).Abs() >= 5*time.Minute
 }
 
 // decidedAnew reports whether a copy came after a row's release, or is one of people that the appeal did not find.
