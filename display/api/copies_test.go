@@ -221,14 +221,3 @@ func TestAnAppealAgainstWhatHasEndedReachesNoCopy(t *testing.T) {
 	g.restrict(p, "")
 	g.told(maker, "/v1/appeals", "not_restricted", `{"person":%q,"text":"not there","restriction":%q}`, p, id)
 }
-
-func TestAnAppealLeavesWhatARuleServiceSendsAfterItsRowExpired(t *testing.T) {
-	g, p := newGate(t), somebody(1)
-	g.restrict(p, underR1+g.cell("until", wholeDay))
-	id, appeal := g.inForce(p)[0], g.appealed(p, "")[0]
-	g.later(30 * wholeDay)
-	g.byService(taken, p, underR1)
-	g.told(maker, "/v1/appeals", "not_restricted", `{"person":%q,"text":"not there","restriction":%q}`, p, id)
-	g.accepted(appeal)
-	g.colours("red", p)
-}

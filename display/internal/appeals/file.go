@@ -224,9 +224,7 @@ func (all *drafts) addRestrictions(snap *office.Snapshot, person identity.Person
 	stands := x.standing([]displaypb.ID{id})
 	for _, named := range x.held(func(h *rules.Held) bool { return h.Is(id) }) {
 		if !core.InForce(named, snap.At) || roster.Freed(&named.Fact, tests, snap.At) { // what looks like a copy may have come after its end
-			stands = slices.DeleteFunc(stands, func(h *rules.Held) bool {
-				return (h.Fact.Reference == "" || decisions.ByRule(&h.Fact)) && h.Fact.From != named.Fact.From
-			})
+			stands = slices.DeleteFunc(stands, func(h *rules.Held) bool { return h.Fact.Reference == "" && h.Fact.From != named.Fact.From })
 		}
 	}
 	first := max(0, slices.IndexFunc(stands, func(h *rules.Held) bool { return h.Is(id) }))

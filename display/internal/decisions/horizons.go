@@ -66,13 +66,13 @@ func SameEvent(f *displaypb.Restricted, listed bool, was *displaypb.Restricted) 
 }
 
 // BeginsAnew reports whether a row is a rule service's later event than that of another row, or an officer's edition of one.
-// Where access is enforced the service's repeats keep their beginning. After what people alone have told, it has to state one, or come after its end.
+// Where access is enforced the service's repeats keep their beginning. After what people alone have told, it has to state one.
 func BeginsAnew(f, was *displaypb.Restricted) bool {
 	began := f.EventFrom
 	if ByRule(f) && f.Follows != 0 && was.EventFrom != 0 && EditionAt(f) > was.At { // also an earlier one: a parting may have taken was's event away
 		return f.From != was.From && f.From != was.EventFrom
 	}
-	if ByRule(f) && f.Follows != 0 && (ByRule(was) || was.EventFrom != 0 || f.From != f.At || f.From >= was.Until) {
+	if ByRule(f) && f.Follows != 0 && (ByRule(was) || was.EventFrom != 0 || f.From != f.At) {
 		began = f.From
 	}
 	return f.From != was.From && began > EventBegan(was)
