@@ -221,3 +221,46 @@ func TestAnAppealAgainstWhatHasEndedReachesNoCopy(t *testing.T) {
 	g.restrict(p, "")
 	g.told(maker, "/v1/appeals", "not_restricted", `{"person":%q,"text":"not there","restriction":%q}`, p, id)
 }
+
+func TestAnAppealLeavesWhatARuleServiceSendsAfterItsRowEnded(t *testing.T) {
+	for name, end := range map[string]func(g *gate, p identity.Person, list, reference string){
+		"time":       func(g *gate, _ identity.Person, _, _ string) { g.later(30 * wholeDay) },
+		"a test":     func(g *gate, p identity.Person, _, _ string) { g.negativeNow(p) },
+		"rules":      func(g *gate, _ identity.Person, _, _ string) { g.shorten(1, 24, g.clock.Now()) },
+		"withdrawal": func(g *gate, _ identity.Person, list, _ string) { g.undo(list) },
+		"an edition": func(g *gate, p identity.Person, _, reference string) {
+			g.restrict(p, reference+g.cell("until", time.Hour))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g, p := newGate(t), somebody(1)
+			list := g.imposes("a", `,"evidence":"seat 12","ends_with":{"negatives":1}`+g.cell("until", 14*wholeDay), p)
+			reference := `,"reference":"` + g.listAs(maker, list).Reference + `"`
+			id, appeal := g.inForce(p)[0], g.appealed(p, "")[0]
+			g.later(wholeDay)
+			end(g, p, list, reference)
+			g.later(10 * wholeDay)
+			g.colours("green", p)
+			g.byService(taken, p, reference)
+			g.told(maker, "/v1/appeals", "not_restricted", `{"person":%q,"text":"not there","restriction":%q}`, p, id)
+			g.accepted(appeal)
+			g.colours("red", p)
+		})
+	}
+}
+
+func TestAnUndatedRepeatNeverUndoesARelease(t *testing.T) {
+	g, p, q := newGate(t), somebody(1), somebody(2)
+	g.restrict(p, g.cell("until", wholeDay))
+	g.byService(taken, q, "")
+	g.accepted(g.appealed(p, "")[0])
+	g.frees(q)
+	g.later(30 * wholeDay)
+	for _, freed := range []identity.Person{p, q} {
+		g.byService("reference_closed", freed, "")
+		g.colours("green", freed)
+		g.byService(taken, freed, g.cell("from", 0))
+		g.byService(duplicated, freed, "")
+		g.colours("red", freed)
+	}
+}

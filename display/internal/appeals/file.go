@@ -222,10 +222,13 @@ func (all *drafts) addRestrictions(snap *office.Snapshot, person identity.Person
 	x := historyOf(snap, person, snap.At)
 	x.filing = true
 	stands := x.standing([]displaypb.ID{id})
-	for _, named := range x.held(func(h *rules.Held) bool { return h.Is(id) }) {
-		if !core.InForce(named, snap.At) || roster.Freed(&named.Fact, tests, snap.At) { // what looks like a copy may have come after its end
-			stands = slices.DeleteFunc(stands, func(h *rules.Held) bool { return h.Fact.Reference == "" && h.Fact.From != named.Fact.From })
-		}
+	runs := func(h *rules.Held) bool {
+		return h.Is(id) && core.InForce(h, snap.At) && !roster.Freed(&h.Fact, tests, snap.At)
+	}
+	if len(x.held(runs)) == 0 { // what looks like a copy may have come after its end
+		stands = slices.DeleteFunc(stands, func(h *rules.Held) bool {
+			return h.Fact.Reference == "" && !x.anyNamed([]displaypb.ID{id}, func(named *rules.Held) bool { return named.Fact.From == h.Fact.From })
+		})
 	}
 	first := max(0, slices.IndexFunc(stands, func(h *rules.Held) bool { return h.Is(id) }))
 	for _, s := range x.states {

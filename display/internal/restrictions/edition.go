@@ -2,6 +2,7 @@ package restrictions
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"qianma/cluster/identity"
@@ -88,13 +89,39 @@ func (h *Handler) recursFrom(snap *office.Snapshot, states []*rules.State, f *di
 		return from
 	}
 	was := continued(snap, states, f)
-	if was == nil || snap.Office.RuleSets.EndBy(&was.Fact, snap.At) < f.From {
+	if was == nil || snap.Office.RuleSets.EndBy(&was.Fact, snap.At) < f.From || h.endedByTests(snap, &was.Fact) {
 		return f.From
 	}
-	if was.Fact.Negatives > 0 {
-		if t := h.roster.Tests(snap.Context, []identity.Person{identity.Person(f.Person)})[0]; t.TestsUnknown || roster.Freed(&was.Fact, t.Tests, snap.At) {
-			return f.From
-		}
-	}
 	return from
+}
+
+// comesAfterDecisions reports whether people have imposed what a rule's row says, and all of that has ended or was withdrawn.
+func (h *Handler) comesAfterDecisions(snap *office.Snapshot, f *displaypb.Restricted) (imposed bool) {
+	alike := func(was *displaypb.Restricted) bool {
+		return !decisions.ByRule(was) && was.Evidence == f.Evidence && (decisions.AboutSame(f, was) || decisions.AboutSame(was, f)) &&
+			(decisions.SameReference(f, was) || decisions.IsCopy(f, was))
+	}
+	for _, s := range snap.StatesOf(identity.Person(f.Person)) {
+		for _, was := range s.Held {
+			if !alike(&was.Fact) {
+				continue
+			}
+			if imposed = true; was.ReleasedAt == 0 && snap.At < was.End() && !h.endedByTests(snap, &was.Fact) {
+				return false
+			}
+		}
+		imposed = imposed || slices.ContainsFunc(s.Waiting, func(was rules.Held) bool {
+			return alike(&was.Fact) && snap.Office.Lists.Undone(references.ListOf(&was))
+		})
+	}
+	return imposed
+}
+
+// endedByTests reports whether negative tests have ended a restriction. Unknown tests are taken to have.
+func (h *Handler) endedByTests(snap *office.Snapshot, f *displaypb.Restricted) bool {
+	if f.Negatives == 0 {
+		return false
+	}
+	t := h.roster.Tests(snap.Context, []identity.Person{identity.Person(f.Person)})[0]
+	return t.TestsUnknown || roster.Freed(f, t.Tests, snap.At)
 }

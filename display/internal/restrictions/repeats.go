@@ -30,7 +30,7 @@ type event struct {
 }
 
 // eventOf finds the event of a row in the states of a person's documents. The row has its beginning or one before its
-// release, or states none while it runs. Where access is observed it also has its reference and scope, and states no end alone.
+// release, or states none while it runs or after its release. Where access is observed it also has its reference and scope, and states no end alone.
 func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, states ...*rules.State) (e event) {
 	for _, s := range states {
 		e.all = append(e.all, s.Held...)
@@ -44,7 +44,7 @@ func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, states ...
 			continue
 		}
 		switch e.rows = append(e.rows, h); {
-		case f.From != h.Fact.From && f.From > h.ReleasedAt && !(undated && e.runs(req.Snapshot, &h, f)):
+		case f.From != h.Fact.From && f.From > h.ReleasedAt && !(undated && (enforced && h.ReleasedAt != 0 || e.runs(req.Snapshot, &h, f))):
 		case h.ReleasedAt != 0:
 			released = append(released, h.Fact.From)
 		default:

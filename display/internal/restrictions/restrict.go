@@ -68,7 +68,7 @@ func (h *Handler) restrictRow(req *office.Request, in *Input) office.Row {
 	if bad = cmp.Or(bad, checkRule(req.Snapshot, f)); bad != nil {
 		return office.Refused(bad)
 	}
-	row := impose(req, in, f)
+	row := h.impose(req, in, f)
 	if row.Problem != nil {
 		return row
 	}
@@ -95,7 +95,7 @@ func MarksKnown(snap *office.Snapshot, p displaypb.Person) bool {
 }
 
 // impose is the row of a restriction, given what the person has already.
-func impose(req *office.Request, in *Input, f *displaypb.Restricted) office.Row {
+func (h *Handler) impose(req *office.Request, in *Input, f *displaypb.Restricted) office.Row {
 	var e event
 	if decisions.ByRule(f) {
 		e = eventOf(req, in, f, req.StatesOf(identity.Person(f.Person))...)
@@ -108,6 +108,9 @@ func impose(req *office.Request, in *Input, f *displaypb.Restricted) office.Row 
 	case e.released: // at any level: other rules are no news
 		return office.Refused(errReleased)
 	case len(e.rows) == 0:
+		if f.Follows != 0 && decisions.ByRule(f) && f.At == f.From && h.comesAfterDecisions(req.Snapshot, f) {
+			f.At++ // a new event, as if it had stated its beginning
+		}
 		return checkRuleService(req, in, editionRow(req, in, f))
 	}
 	said := *f
