@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"qianma/cluster/identity"
+	"qianma/display/internal/appeals"
 )
 
 const duplicated = `"duplicate":1`
@@ -262,5 +263,39 @@ func TestAnUndatedRepeatNeverUndoesARelease(t *testing.T) {
 		g.byService(taken, freed, g.cell("from", 0))
 		g.byService(duplicated, freed, "")
 		g.colours("red", freed)
+	}
+}
+
+func TestAnOpenAppealHoldsBackNoRowOfARuleService(t *testing.T) {
+	g, p, q := newGate(t), somebody(1), somebody(2)
+	var filed []appeals.Answer
+	for _, person := range []identity.Person{p, q} {
+		g.restrict(person, underR1+`,"ends_with":{"negatives":1}`+g.cell("until", 14*wholeDay))
+		filed = append(filed, g.appealed(person, "")[0])
+	}
+	g.later(wholeDay)
+	g.negativeNow(p)
+	g.restrict(q, underR1+g.cell("until", time.Hour))
+	g.later(5 * wholeDay)
+	g.byService(taken, p, "")
+	g.byService(taken, q, "")
+	for _, a := range filed {
+		g.accepted(a)
+	}
+	g.later(20 * wholeDay)
+	g.colours("red", p, q)
+}
+
+func TestAReleaseEndsTheCopyThatItDidNotSee(t *testing.T) {
+	for days, answer := range map[time.Duration]string{14: taken, 30: duplicated} {
+		for _, reference := range []string{"", underR1} {
+			g, p := newGate(t), somebody(1)
+			g.restrict(p, reference+g.cell("until", days*wholeDay))
+			g.later(wholeDay)
+			release := g.proposeReleaseOf(p, g.inForce(p)[0])
+			g.byService(answer, p, "")
+			g.mustDecide(first, release, false)
+			g.colours("green", p)
+		}
 	}
 }

@@ -12,12 +12,11 @@ import (
 func (s *State) SettleEvents(all []Held) {
 	for i := range s.Held {
 		h := &s.Held[i]
-		if !decisions.ByRule(&h.Fact) {
-			continue
-		}
-		for j := range all {
+		for j := 0; decisions.ByRule(&h.Fact) && j < len(all); j++ {
 			if row := &all[j]; decisions.Tied(&row.Fact, &h.Fact) && decisions.EventReference(&row.Fact, all, FactOf) == decisions.EventReference(&h.Fact, all, FactOf) {
 				h.endWith(row, all)
+			} else if decisions.Extends(&h.Fact, &row.Fact, all, FactOf) {
+				h.releaseWith(row)
 			}
 		}
 	}

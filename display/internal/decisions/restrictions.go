@@ -223,6 +223,12 @@ func Tied(a, b *displaypb.Restricted) bool {
 	return a.From == b.From && max(a.Follows, b.Follows) != 0 && SameMatter(a, b)
 }
 
+// Extends reports whether a rule service's row is a copy of people's with its beginning, and was given no other reference. Their release ends it too.
+func Extends[R any](f, imposed *displaypb.Restricted, all []R, fact func(*R) *displaypb.Restricted) bool {
+	return f.From == imposed.From && ByRule(f) && f.Follows != 0 && !ByRule(imposed) && IsCopy(f, imposed) &&
+		cmp.Or(EventReference(f, all, fact), imposed.Reference) == imposed.Reference
+}
+
 // EventReference is a row's reference. A rule service's row without one has the first that its event was given,
 // under its own document if there is one. So it never ties the events of two references together.
 func EventReference[R any](row *displaypb.Restricted, all []R, fact func(*R) *displaypb.Restricted) string {

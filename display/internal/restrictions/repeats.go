@@ -12,7 +12,6 @@ import (
 	"qianma/display/internal/office"
 	"qianma/display/internal/references"
 	"qianma/display/internal/rest"
-	"qianma/display/internal/stored"
 	"qianma/display/rules"
 )
 
@@ -27,11 +26,13 @@ type event struct {
 	rows     []rules.Held // that are not released, the earliest beginning first
 	all      []rules.Held // of the person, about whatever
 	released bool         // people have ended it
+	over     bool         // all that people imposed about it has ended
 }
 
 // eventOf finds the event of a row in the states of a person's documents. The row has its beginning or one before its
 // release, or states none while it runs or after its release. Where access is observed it also has its reference and scope, and states no end alone.
-func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, states ...*rules.State) (e event) {
+func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, over bool, states ...*rules.State) (e event) {
+	e.over = over
 	for _, s := range states {
 		e.all = append(e.all, s.Held...)
 	}
@@ -39,12 +40,13 @@ func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, states ...
 	undated := in.From.IsZero() && (enforced || in.Until.IsZero())
 	var repeated, released []int64 // beginnings
 	for _, h := range e.all {
-		about := decisions.SameMatter(f, &h.Fact) && (enforced || f.Reference != "" && samePlace(f, &h.Fact)) || enforced && (copiesDecision(req.Snapshot, f, &h) || repeatsJoined(in, f, &h) || saysNoMore(f, &h.Fact))
+		about := decisions.SameMatter(f, &h.Fact) && (enforced || f.Reference != "" && samePlace(f, &h.Fact)) || enforced && (e.copiesDecision(f, &h) || repeatsJoined(in, f, &h) || saysNoMore(f, &h.Fact))
 		if !about || h.Corrected || f.Reference != "" && cmp.Or(decisions.EventReference(&h.Fact, e.all, rules.FactOf), f.Reference) != f.Reference {
 			continue
 		}
+		closed := enforced && h.ReleasedAt != 0 && (f.Reference == "" || h.Fact.Reference != "")
 		switch e.rows = append(e.rows, h); {
-		case f.From != h.Fact.From && f.From > h.ReleasedAt && !(undated && (enforced && h.ReleasedAt != 0 || e.runs(req.Snapshot, &h, f))):
+		case f.From != h.Fact.From && f.From > h.ReleasedAt && !(undated && (closed || e.runs(req.Snapshot, &h, f))):
 		case h.ReleasedAt != 0:
 			released = append(released, h.Fact.From)
 		default:
@@ -57,14 +59,30 @@ func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, states ...
 	if f.Reference != "" && slices.ContainsFunc(e.rows, func(h rules.Held) bool { return decisions.ByRule(&h.Fact) }) { // those may lack the reference
 		e.rows = slices.DeleteFunc(e.rows, func(h rules.Held) bool { return !decisions.ByRule(&h.Fact) })
 	}
+	if f.Reference == "" {
+		e.keepLastDecision(f)
+	}
 	slices.SortStableFunc(e.rows, func(a, b rules.Held) int { return cmp.Compare(a.Fact.From, b.Fact.From) })
 	e.released = enforced && len(released) > 0 && len(e.rows) == 0
 	return e
 }
 
-// copiesDecision reports whether a row is a copy of one that people imposed, and would outweigh its release, shortening or appeal.
-func copiesDecision(snap *office.Snapshot, f *displaypb.Restricted, h *rules.Held) bool {
-	return !decisions.ByRule(&h.Fact) && decisions.IsCopy(f, &h.Fact) && (h.ReleasedAt != 0 || shortened(h) || appealed(snap, h))
+// keepLastDecision leaves, of people's rows, the newest and those that give all that a copy does.
+func (e *event) keepLastDecision(f *displaypb.Restricted) {
+	var last int64
+	for _, h := range e.rows {
+		if !decisions.ByRule(&h.Fact) {
+			last = max(last, h.Fact.At)
+		}
+	}
+	e.rows = slices.DeleteFunc(e.rows, func(h rules.Held) bool {
+		return !decisions.ByRule(&h.Fact) && h.Fact.At < last && !saysNoMore(f, &h.Fact)
+	})
+}
+
+// copiesDecision reports whether a row is a copy of one that people imposed, and that runs, or was released or shortened.
+func (e event) copiesDecision(f *displaypb.Restricted, h *rules.Held) bool {
+	return !decisions.ByRule(&h.Fact) && decisions.IsCopy(f, &h.Fact) && (h.ReleasedAt != 0 || shortened(h) || !e.over)
 }
 
 // repeatsJoined reports whether a row says what people have imposed under its reference and a joined document.
@@ -75,7 +93,7 @@ func repeatsJoined(in *Input, f *displaypb.Restricted, h *rules.Held) bool {
 // saysNoMore reports whether people have imposed all that a row's rule gives, for the same reason and evidence: its
 // level, and its whole term from their beginning or day of contact.
 func saysNoMore(f, was *displaypb.Restricted) bool {
-	same := f.Reference != "" && decisions.SameReference(f, was) && f.Cause == was.Cause && f.Evidence == was.Evidence
+	same := decisions.IsCopy(f, was) || f.Reference != "" && decisions.SameReference(f, was) && f.Cause == was.Cause && f.Evidence == was.Evidence
 	return same && !decisions.ByRule(was) && sameScope(f, was) && f.Level <= was.Level && lastsAsLong(was, f)
 }
 
@@ -243,22 +261,4 @@ func (e event) repeat(req *office.Request, f *displaypb.Restricted) (row office.
 		rows[0].Softens = softens(snap, f, func(h *rules.Held) bool { return decisions.Supersedes(f, &h.Fact) })
 	}
 	return together(rows), adds
-}
-
-// appealed reports whether an open appeal, under any document of its person, names a row.
-func appealed(snap *office.Snapshot, h *rules.Held) (found bool) {
-	for _, document := range snap.Documents(identity.Person(h.Fact.Person)) {
-		v, err := snap.ViewOf(document)
-		if err != nil {
-			return false // the snapshot has the error
-		}
-		rules.EachAppeal(v, displaypb.Person(document), func(a *rules.Appeal) bool {
-			if a.Closed == nil {
-				detail := stored.AppealDetail(v, a.Fact.Person, a.ID)
-				found = found || h.Is(a.Fact.Restriction) || detail != nil && slices.ContainsFunc(detail.Restrictions, h.Is)
-			}
-			return !found
-		})
-	}
-	return found
 }

@@ -98,7 +98,7 @@ func MarksKnown(snap *office.Snapshot, p displaypb.Person) bool {
 func (h *Handler) impose(req *office.Request, in *Input, f *displaypb.Restricted) office.Row {
 	var e event
 	if decisions.ByRule(f) {
-		e = eventOf(req, in, f, req.StatesOf(identity.Person(f.Person))...)
+		e = eventOf(req, in, f, f.Follows != 0 && h.comesAfterDecisions(req.Snapshot, f), req.StatesOf(identity.Person(f.Person))...)
 	}
 	if req.Visit.Enforced() && (e.known(f) || e.addsTo(*f, req.At)) { // dated back, it would bring its event under a decision that never saw it
 		f.At = max(f.At, req.At)
@@ -108,7 +108,7 @@ func (h *Handler) impose(req *office.Request, in *Input, f *displaypb.Restricted
 	case e.released: // at any level: other rules are no news
 		return office.Refused(errReleased)
 	case len(e.rows) == 0:
-		if f.Follows != 0 && decisions.ByRule(f) && f.At == f.From && h.comesAfterDecisions(req.Snapshot, f) {
+		if e.over && f.At == f.From {
 			f.At++ // a new event, as if it had stated its beginning
 		}
 		return checkRuleService(req, in, editionRow(req, in, f))
