@@ -102,15 +102,6 @@ func (s *Set) rewrite() error {
 	return nil
 }
 
-// horizon is the time up to which lines have ended. A clock that jumps ahead does not move it.
-func (s *Set) horizon() time.Time {
-	now, counted := s.cfg.Clock.Now().Round(0), s.epoch.Add(s.cfg.Clock.Elapsed())
-	if counted.Before(now) {
-		return counted
-	}
-	return now
-}
-
 // OnSweep has forget called each hour, never beside Take, with the time up to which lines are dropped.
 func (s *Set) OnSweep(forget func(horizon time.Time)) {
 	s.mu.Lock()
@@ -127,6 +118,7 @@ func (s *Set) sweep() {
 	}
 	s.swept = s.cfg.Clock.Elapsed()
 	horizon := s.horizon()
+	s.saveHorizon()
 	s.lines = slices.DeleteFunc(s.lines, func(l entry) bool {
 		if l.until.After(horizon) {
 			return false

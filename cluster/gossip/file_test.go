@@ -82,3 +82,26 @@ func TestAClockThatJumpsAheadDropsNothing(t *testing.T) {
 	w.add(a, "long 2")
 	w.wantFile(a, "long 1\nlong 2\n")
 }
+
+func TestAStartWithTheClockAheadDropsNothing(t *testing.T) {
+	w := newTown(t)
+	a := w.open("a")
+	w.add(a, "one")
+	w.add(a, "long 1")
+	cfg, manual := a.cfg, clock.NewManual(noon.AddDate(200, 0, 0))
+	cfg.Clock = manual
+	for _, want := range []struct{ lines, swept string }{{"one\nlong 1\n", "2022-09-05T14:00:00Z"}, {"long 1\n", "2022-09-05T16:00:00Z"}} {
+		_ = a.Close()
+		var err error
+		if a, err = Open(cfg); err != nil {
+			t.Fatal(err)
+		}
+		w.wantFile(a, want.lines)
+		manual.Advance(sweepEvery)
+		a.sweep()
+		if raw, err := os.ReadFile(cfg.File + ".swept"); string(raw) != want.swept {
+			t.Errorf("swept up to %s, want %s: %v", raw, want.swept, err)
+		}
+	}
+	_ = a.Close()
+}

@@ -66,8 +66,8 @@ type Config struct {
 // Set is the lines as this process holds them.
 type Set struct {
 	cfg   Config
-	birth uint64    // of this run: positions in lines count for it alone
-	epoch time.Time // when the elapsed time was 0, by the clock at the start
+	birth uint64 // of this run: positions in lines count for it alone
+	start start
 
 	mu    sync.Mutex
 	lines []entry
@@ -103,7 +103,7 @@ func Open(cfg Config) (*Set, error) {
 	s := &Set{cfg: cfg, birth: rand.Uint64() | 1, held: map[string]bool{}, positions: map[string][2]uint64{}, asking: map[string]bool{}, missed: make(chan struct{}, 1)}
 	s.ctx, s.stop = context.WithCancel(context.Background())
 	s.swept = cfg.Clock.Elapsed()
-	s.epoch = cfg.Clock.Now().Round(0).Add(-s.swept)
+	s.loadHorizon()
 	s.compared = map[string]bool{}
 	s.progress()
 	return s, s.load()

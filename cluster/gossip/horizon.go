@@ -1,0 +1,63 @@
+package gossip
+
+import (
+	"os"
+	"time"
+
+	"qianma/cluster/atomicfile"
+)
+
+// maxStop is the longest time between two runs for which the clock is believed.
+const maxStop = 7 * 24 * time.Hour
+
+// start is what a run counts its horizon from.
+type start struct {
+	elapsed time.Duration
+	clock   time.Time
+	saved   time.Time // the horizon of the run before; zero: not known
+}
+
+func (s start) doubtful() bool { return !s.saved.IsZero() && s.clock.Sub(s.saved) > maxStop }
+
+// horizon is the time up to which lines have ended. A clock that jumps ahead does not move it.
+// After a doubtful start it gains a day each day.
+func (s *Set) horizon() time.Time {
+	run := s.cfg.Clock.Elapsed() - s.start.elapsed
+	horizon := earlier(s.cfg.Clock.Now().Round(0), s.start.clock.Add(run))
+	if s.start.doubtful() {
+		return earlier(horizon, s.start.saved.Add(2*run))
+	}
+	return horizon
+}
+
+func earlier(a, b time.Time) time.Time {
+	if b.Before(a) {
+		return b
+	}
+	return a
+}
+
+func (s *Set) horizonFile() string { return s.cfg.File + ".swept" }
+
+// loadHorizon begins a run. Without a readable horizon it believes the clock.
+func (s *Set) loadHorizon() {
+	s.start = start{elapsed: s.cfg.Clock.Elapsed(), clock: s.cfg.Clock.Now().Round(0)}
+	if raw, err := os.ReadFile(s.horizonFile()); err == nil {
+		s.start.saved, _ = time.Parse(time.RFC3339, string(raw))
+	}
+	if s.start.doubtful() {
+		s.cfg.Log.Warn("the clock is over a week after the last sweep, so ended records are kept longer; check the clock", "set", s.cfg.Name, "swept", s.start.saved)
+	}
+	s.saveHorizon()
+}
+
+// saveHorizon keeps the horizon for the next run, unless the clock has gone back.
+func (s *Set) saveHorizon() {
+	horizon := s.horizon()
+	if !horizon.After(s.start.saved) {
+		return
+	}
+	if err := atomicfile.Replace(s.horizonFile(), horizon.UTC().AppendFormat(nil, time.RFC3339), 0o600); err != nil {
+		s.cfg.Log.Warn("the time of the sweep was not saved; check the disk", "set", s.cfg.Name, "error", err)
+	}
+}
