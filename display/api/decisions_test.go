@@ -432,6 +432,22 @@ func TestAnApprovalWithAnUnknownOutcomeIsOnRecord(t *testing.T) {
 	}
 }
 
+func TestAnApprovalIsOnRecordBeforeItIsCommitted(t *testing.T) {
+	g, p, got := newGate(t), somebody(1), ""
+	g.propose("/v1/restrictions", contactJSON(p, ""))
+	g.waitingList("G1", p)
+	g.guard.Listen(func(n access.Note) { got += n.Person + " " + n.Why + "\n" })
+	for _, id := range g.waiting() {
+		var before string
+		g.peer(func(c *Config) {
+			c.Proposer = &hooked{Proposer: g.proposer, before: func() error { before = got; return context.Canceled }}
+		}).decide(first, id, false)
+		if want := p.String() + " approving " + id; !strings.Contains(before, want) {
+			t.Errorf("%q is not among\n%s", want, before)
+		}
+	}
+}
+
 func TestWhatExceedsTheRulesIsCountedInPublic(t *testing.T) {
 	h := newHouse(t, 1)
 	for i := range 22 {

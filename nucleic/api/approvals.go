@@ -180,10 +180,13 @@ func (a *API) decide(w http.ResponseWriter, r *http.Request) error {
 		return bad
 	}
 	rows := []row{a.rowOf(p.Tube, &f.Decided)}
+	what := " " + string(p.ID) + " of " + string(p.By) + ": " + describe(p.change)
 	if in.kind() == nucleicpb.DecisionApproved {
+		v.Did("approving"+what, p.people()...) // the process may die before it records the outcome
+		v.Flush()
 		rows = append(rows, a.rowOf(p.Tube, &nucleicpb.Submitted{Fact: rows[0].Command}))
 	}
-	did := string(decisionVerbs[in.kind()]) + " " + string(p.ID) + " of " + string(p.By) + ": " + describe(p.change)
+	did := string(decisionVerbs[in.kind()]) + what
 	receipts, _, err := a.intake.Many(r.Context(), o, rows)
 	if problem.Is(err, problem.Unknown) {
 		v.Did(did+" (outcome unknown)", p.people()...)

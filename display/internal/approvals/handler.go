@@ -89,6 +89,7 @@ func (s *Service) decide(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	if d.approve && p.state == waiting {
+		p.announce(r.Context(), visit, &s.Acts)
 		if err := cmp.Or(s.cfg.Recheck(r.Context(), p.facts, p.premises(visit)), s.checkLeads(r.Context(), p)); err != nil {
 			return err
 		}
@@ -115,6 +116,11 @@ func (d *decision) repeats(p *proposal) bool {
 		return p.state == approved && p.approvedBy == d.by
 	}
 	return p.state == withdrawn && p.withdrawnBy == d.by && p.reason == d.reason
+}
+
+// announce records an approval before it is committed: the process may die before it records the outcome.
+func (p *proposal) announce(ctx context.Context, v *access.Visit, log *acts.Log) {
+	log.Record(ctx, v, "approving "+p.id+" of "+p.by, p.facts, p.list)
 }
 
 // words are the decision as the audit log has it. The reason is left out: it may name people.

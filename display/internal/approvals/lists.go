@@ -231,6 +231,7 @@ func (s *Service) ApproveList(w http.ResponseWriter, r *http.Request, o web.Opti
 	d := decision{visit: visit, by: approver, approve: true}
 	f := l.Approved // again, perhaps by somebody else: the rules say so
 	if f == nil {
+		p.announce(r.Context(), visit, &s.Acts)
 		if f, err = (listSource{s}).approval(r.Context(), p, d); err != nil {
 			return err
 		}
