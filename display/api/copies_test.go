@@ -299,3 +299,36 @@ func TestAReleaseEndsTheCopyThatItDidNotSee(t *testing.T) {
 		}
 	}
 }
+
+func TestAWithdrawalBringsBackNoReleasedCopy(t *testing.T) {
+	for _, copied := range []bool{false, true} {
+		g, p := newGate(t), somebody(1)
+		list := g.imposes("a", `,"evidence":"seat 12"`+g.cell("until", 14*wholeDay), p)
+		id := g.inForce(p)[0]
+		if copied {
+			g.byService(taken, p, "")
+		}
+		g.mustDecide(first, g.proposeReleaseOf(p, id), false)
+		g.undo(list)
+		g.byService("reference_closed", p, "")
+		g.colours("green", p)
+	}
+}
+
+func TestACopyOutlastsNoMilderEdition(t *testing.T) {
+	g, p, q := newGate(t), somebody(1), somebody(2)
+	from, until := g.cell("from", -time.Hour), g.cell("until", 14*wholeDay)
+	g.restrict(p, underR1+from+until)
+	g.restrict(q, underR1+from+until)
+	g.later(wholeDay)
+	g.restrict(p, underR1+`,"level":"orange"`)
+	g.restrict(q, underR1+g.cell("until", time.Hour))
+	g.byService(duplicated, q, "")
+	g.frees(p)
+	g.later(wholeDay)
+	g.byService("reference_closed", p, underR1)
+	g.byService("reference_closed", p, "")
+	g.byService("reference_closed", p, from)
+	g.byService(duplicated, q, from)
+	g.colours("green", p, q)
+}

@@ -8,17 +8,16 @@ import (
 )
 
 // SettleEvents applies what people decided about a row of a rule service to the state's other rows of that event, whenever and
-// under whichever document they came. all are the rows of the person.
-func (s *State) SettleEvents(all []Held) {
+// under whichever document they came. all are the rows of the person, and waiting those of lists that are not in force.
+func (s *State) SettleEvents(all, waiting []Held) {
 	for i := range s.Held {
 		h := &s.Held[i]
 		for j := 0; decisions.ByRule(&h.Fact) && j < len(all); j++ {
 			if row := &all[j]; decisions.Tied(&row.Fact, &h.Fact) && decisions.EventReference(&row.Fact, all, FactOf) == decisions.EventReference(&h.Fact, all, FactOf) {
 				h.endWith(row, all)
-			} else if decisions.Extends(&h.Fact, &row.Fact, all, FactOf) {
-				h.releaseWith(row)
 			}
 		}
+		decisions.EachExtended(h, all, waiting, FactOf, (*Held).releaseWith)
 	}
 }
 

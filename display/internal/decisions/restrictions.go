@@ -223,10 +223,19 @@ func Tied(a, b *displaypb.Restricted) bool {
 	return a.From == b.From && max(a.Follows, b.Follows) != 0 && SameMatter(a, b)
 }
 
-// Extends reports whether a rule service's row is a copy of people's with its beginning, and was given no other reference. Their release ends it too.
-func Extends[R any](f, imposed *displaypb.Restricted, all []R, fact func(*R) *displaypb.Restricted) bool {
-	return f.From == imposed.From && ByRule(f) && f.Follows != 0 && !ByRule(imposed) && IsCopy(f, imposed) &&
-		cmp.Or(EventReference(f, all, fact), imposed.Reference) == imposed.Reference
+// EachExtended calls fn with each of people's rows that a rule service's row copies with its beginning, unless that was given another reference.
+func EachExtended[R any](row *R, held, waiting []R, fact func(*R) *displaypb.Restricted, fn func(row, imposed *R)) {
+	f := fact(row)
+	if !ByRule(f) || f.Follows == 0 {
+		return
+	}
+	for _, rows := range [...][]R{held, waiting} {
+		for i := range rows {
+			if was := fact(&rows[i]); f.From == was.From && !ByRule(was) && IsCopy(f, was) && cmp.Or(EventReference(f, held, fact), was.Reference) == was.Reference {
+				fn(row, &rows[i])
+			}
+		}
+	}
 }
 
 // EventReference is a row's reference. A rule service's row without one has the first that its event was given,

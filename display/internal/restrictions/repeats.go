@@ -33,13 +33,15 @@ type event struct {
 // release, or states none while it runs or after its release. Where access is observed it also has its reference and scope, and states no end alone.
 func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, over bool, states ...*rules.State) (e event) {
 	e.over = over
+	var withdrawn []rules.Held // a release outlasts its row's list
 	for _, s := range states {
-		e.all = append(e.all, s.Held...)
+		e.all, withdrawn = append(e.all, s.Held...), append(withdrawn, s.Waiting...)
 	}
+	withdrawn = slices.DeleteFunc(withdrawn, func(h rules.Held) bool { return h.ReleasedAt == 0 })
 	enforced := req.Visit.Enforced()
 	undated := in.From.IsZero() && (enforced || in.Until.IsZero())
 	var repeated, released []int64 // beginnings
-	for _, h := range e.all {
+	for _, h := range slices.Concat(e.all, withdrawn) {
 		about := decisions.SameMatter(f, &h.Fact) && (enforced || f.Reference != "" && samePlace(f, &h.Fact)) || enforced && (e.copiesDecision(f, &h) || repeatsJoined(in, f, &h) || saysNoMore(f, &h.Fact))
 		if !about || h.Corrected || f.Reference != "" && cmp.Or(decisions.EventReference(&h.Fact, e.all, rules.FactOf), f.Reference) != f.Reference {
 			continue
@@ -67,7 +69,7 @@ func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, over bool,
 	return e
 }
 
-// keepLastDecision leaves, of people's rows, the newest and those that give all that a copy does.
+// keepLastDecision leaves, of people's rows, the newest, those that they have softened, and those that give all that a copy does.
 func (e *event) keepLastDecision(f *displaypb.Restricted) {
 	var last int64
 	for _, h := range e.rows {
@@ -76,13 +78,23 @@ func (e *event) keepLastDecision(f *displaypb.Restricted) {
 		}
 	}
 	e.rows = slices.DeleteFunc(e.rows, func(h rules.Held) bool {
-		return !decisions.ByRule(&h.Fact) && h.Fact.At < last && !saysNoMore(f, &h.Fact)
+		softened := slices.ContainsFunc(e.all, func(later rules.Held) bool { return later.Overrules(&h) && decisions.Milder(&later.Fact, &h.Fact) })
+		return !decisions.ByRule(&h.Fact) && h.Fact.At < last && !softened && !saysNoMore(f, &h.Fact)
 	})
 }
 
-// copiesDecision reports whether a row is a copy of one that people imposed, and that runs, or was released or shortened.
+// copiesDecision reports whether a row is a copy of one that people imposed, and no new event: it has that one's beginning,
+// or that runs, or was shortened, or released in any edition. After a release it may have any level, and the reference.
 func (e event) copiesDecision(f *displaypb.Restricted, h *rules.Held) bool {
-	return !decisions.ByRule(&h.Fact) && decisions.IsCopy(f, &h.Fact) && (h.ReleasedAt != 0 || shortened(h) || !e.over)
+	row, was := *f, h.Fact
+	released := h.ReleasedAt != 0 || slices.ContainsFunc(e.all, func(later rules.Held) bool { return later.ReleasedAt != 0 && later.Overrules(h) })
+	if h.ReleasedAt != 0 {
+		was.Level = f.Level
+		if row.Reference == was.Reference {
+			row.Reference = ""
+		}
+	}
+	return !decisions.ByRule(&was) && decisions.IsCopy(&row, &was) && (f.From == was.From || !e.over || shortened(h) || released)
 }
 
 // repeatsJoined reports whether a row says what people have imposed under its reference and a joined document.
