@@ -242,6 +242,10 @@ func TestAnAppealLeavesWhatARuleServiceSendsAfterItsRowEnded(t *testing.T) {
 			end(g, p, list, reference)
 			g.later(10 * wholeDay)
 			g.colours("green", p)
+			if name == "rules" || name == "an edition" { // a softening holds for the row's own term
+				g.byService(duplicated, p, reference)
+				g.later(4 * wholeDay)
+			}
 			g.byService(taken, p, reference)
 			g.told(maker, "/v1/appeals", "not_restricted", `{"person":%q,"text":"not there","restriction":%q}`, p, id)
 			g.accepted(appeal)
@@ -278,7 +282,8 @@ func TestAnOpenAppealHoldsBackNoRowOfARuleService(t *testing.T) {
 	g.restrict(q, underR1+g.cell("until", time.Hour))
 	g.later(5 * wholeDay)
 	g.byService(taken, p, "")
-	g.byService(taken, q, "")
+	g.byService(duplicated, q, "")
+	g.byService(taken, q, g.cell("from", 0))
 	for _, a := range filed {
 		g.accepted(a)
 	}

@@ -223,7 +223,17 @@ func Tied(a, b *displaypb.Restricted) bool {
 	return a.From == b.From && max(a.Follows, b.Follows) != 0 && SameMatter(a, b)
 }
 
-// EachExtended calls fn with each of people's rows that a rule service's row copies with its beginning, unless that was given another reference.
+// TellsOf reports whether a rule's row has the office, reason and evidence of one that people imposed, and no other reference.
+func TellsOf(f, was *displaypb.Restricted) bool {
+	return !ByRule(was) && f.Cause == was.Cause && f.Evidence == was.Evidence && Under(was, f.Source, cmp.Or(f.Reference, was.Reference))
+}
+
+// Extends reports whether a rule service's row tells of one of people's, and has its beginning.
+func Extends(f, was *displaypb.Restricted) bool {
+	return ByRule(f) && f.Follows != 0 && f.From == was.From && TellsOf(f, was)
+}
+
+// EachExtended calls fn with each of people's rows that a row extends at no graver level, unless that was given another reference.
 func EachExtended[R any](row *R, held, waiting []R, fact func(*R) *displaypb.Restricted, fn func(row, imposed *R)) {
 	f := fact(row)
 	if !ByRule(f) || f.Follows == 0 {
@@ -231,7 +241,7 @@ func EachExtended[R any](row *R, held, waiting []R, fact func(*R) *displaypb.Res
 	}
 	for _, rows := range [...][]R{held, waiting} {
 		for i := range rows {
-			if was := fact(&rows[i]); f.From == was.From && !ByRule(was) && IsCopy(f, was) && cmp.Or(EventReference(f, held, fact), was.Reference) == was.Reference {
+			if was := fact(&rows[i]); Extends(f, was) && f.Level <= was.Level && cmp.Or(EventReference(f, held, fact), was.Reference) == was.Reference {
 				fn(row, &rows[i])
 			}
 		}

@@ -23,32 +23,36 @@ var errReleased = problem.New(rest.CodeReferenceClosed, "two people have release
 
 // event is what has been said before about the event of a rule's row.
 type event struct {
-	rows     []rules.Held // that are not released, the earliest beginning first
-	all      []rules.Held // of the person, about whatever
-	released bool         // people have ended it
-	over     bool         // all that people imposed about it has ended
+	rows      []rules.Held // that are not released, the earliest beginning first
+	all       []rules.Held // of the person, about whatever
+	withdrawn []rules.Held // with their lists, after people had decided about them
+	released  bool         // people have ended it
+	over      bool         // all that people imposed about it has ended
 }
 
 // eventOf finds the event of a row in the states of a person's documents. The row has its beginning or one before its
 // release, or states none while it runs or after its release. Where access is observed it also has its reference and scope, and states no end alone.
 func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, over bool, states ...*rules.State) (e event) {
 	e.over = over
-	var withdrawn []rules.Held // a release outlasts its row's list
 	for _, s := range states {
-		e.all, withdrawn = append(e.all, s.Held...), append(withdrawn, s.Waiting...)
+		e.all = append(e.all, s.Held...)
 	}
-	withdrawn = slices.DeleteFunc(withdrawn, func(h rules.Held) bool { return h.ReleasedAt == 0 })
+	e.keepWithdrawn(req.Snapshot, states)
 	enforced := req.Visit.Enforced()
 	undated := in.From.IsZero() && (enforced || in.Until.IsZero())
 	var repeated, released []int64 // beginnings
-	for _, h := range slices.Concat(e.all, withdrawn) {
-		about := decisions.SameMatter(f, &h.Fact) && (enforced || f.Reference != "" && samePlace(f, &h.Fact)) || enforced && (e.copiesDecision(f, &h) || repeatsJoined(in, f, &h) || saysNoMore(f, &h.Fact))
+	for _, h := range slices.Concat(e.all, e.withdrawn) {
+		if decisions.TellsOf(f, &h.Fact) {
+			h.ReleasedAt = e.releasedAt(&h)
+		}
+		about := decisions.SameMatter(f, &h.Fact) && (enforced || f.Reference != "" && samePlace(f, &h.Fact)) || enforced && e.copiesDecision(f, &h)
 		if !about || h.Corrected || f.Reference != "" && cmp.Or(decisions.EventReference(&h.Fact, e.all, rules.FactOf), f.Reference) != f.Reference {
 			continue
 		}
 		closed := enforced && h.ReleasedAt != 0 && (f.Reference == "" || h.Fact.Reference != "")
+		before := decisions.TellsOf(f, &h.Fact) && f.From < h.Fact.From && e.softened(f, &h) // people often date an event when they hear of it
 		switch e.rows = append(e.rows, h); {
-		case f.From != h.Fact.From && f.From > h.ReleasedAt && !(undated && (closed || e.runs(req.Snapshot, &h, f))):
+		case f.From != h.Fact.From && f.From > h.ReleasedAt && !before && !(undated && (closed || e.runs(req.Snapshot, &h, f))):
 		case h.ReleasedAt != 0:
 			released = append(released, h.Fact.From)
 		default:
@@ -61,52 +65,10 @@ func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, over bool,
 	if f.Reference != "" && slices.ContainsFunc(e.rows, func(h rules.Held) bool { return decisions.ByRule(&h.Fact) }) { // those may lack the reference
 		e.rows = slices.DeleteFunc(e.rows, func(h rules.Held) bool { return !decisions.ByRule(&h.Fact) })
 	}
-	if f.Reference == "" {
-		e.keepLastDecision(f)
-	}
+	e.keepLastDecision(f)
 	slices.SortStableFunc(e.rows, func(a, b rules.Held) int { return cmp.Compare(a.Fact.From, b.Fact.From) })
 	e.released = enforced && len(released) > 0 && len(e.rows) == 0
 	return e
-}
-
-// keepLastDecision leaves, of people's rows, the newest, those that they have softened, and those that give all that a copy does.
-func (e *event) keepLastDecision(f *displaypb.Restricted) {
-	var last int64
-	for _, h := range e.rows {
-		if !decisions.ByRule(&h.Fact) {
-			last = max(last, h.Fact.At)
-		}
-	}
-	e.rows = slices.DeleteFunc(e.rows, func(h rules.Held) bool {
-		softened := slices.ContainsFunc(e.all, func(later rules.Held) bool { return later.Overrules(&h) && decisions.Milder(&later.Fact, &h.Fact) })
-		return !decisions.ByRule(&h.Fact) && h.Fact.At < last && !softened && !saysNoMore(f, &h.Fact)
-	})
-}
-
-// copiesDecision reports whether a row is a copy of one that people imposed, and no new event: it has that one's beginning,
-// or that runs, or was shortened, or released in any edition. After a release it may have any level, and the reference.
-func (e event) copiesDecision(f *displaypb.Restricted, h *rules.Held) bool {
-	row, was := *f, h.Fact
-	released := h.ReleasedAt != 0 || slices.ContainsFunc(e.all, func(later rules.Held) bool { return later.ReleasedAt != 0 && later.Overrules(h) })
-	if h.ReleasedAt != 0 {
-		was.Level = f.Level
-		if row.Reference == was.Reference {
-			row.Reference = ""
-		}
-	}
-	return !decisions.ByRule(&was) && decisions.IsCopy(&row, &was) && (f.From == was.From || !e.over || shortened(h) || released)
-}
-
-// repeatsJoined reports whether a row says what people have imposed under its reference and a joined document.
-func repeatsJoined(in *Input, f *displaypb.Restricted, h *rules.Held) bool {
-	return f.Reference != "" && h.Fact.Person != f.Person && Repeats(in, f, &references.As(h, f.Person).Fact)
-}
-
-// saysNoMore reports whether people have imposed all that a row's rule gives, for the same reason and evidence: its
-// level, and its whole term from their beginning or day of contact.
-func saysNoMore(f, was *displaypb.Restricted) bool {
-	same := decisions.IsCopy(f, was) || f.Reference != "" && decisions.SameReference(f, was) && f.Cause == was.Cause && f.Evidence == was.Evidence
-	return same && !decisions.ByRule(was) && sameScope(f, was) && f.Level <= was.Level && lastsAsLong(was, f)
 }
 
 func sameScope(a, b *displaypb.Restricted) bool {
@@ -196,7 +158,7 @@ func (e event) covering(f *displaypb.Restricted) (found *rules.Held) {
 	filed := f.Reference == "" || slices.ContainsFunc(e.rows, func(h rules.Held) bool { return h.Fact.Reference != "" })
 	for i := range e.rows {
 		h := &e.rows[i]
-		covers := shortened(h) || saysNoMore(f, &h.Fact) || filed && sameScope(f, &h.Fact) && f.Level <= h.Fact.Level && f.Until <= h.Fact.Until ||
+		covers := shortened(h) || e.settles(f, h) || filed && sameScope(f, &h.Fact) && f.Level <= h.Fact.Level && f.Until <= h.Fact.Until ||
 			slices.ContainsFunc(e.all, func(later rules.Held) bool { return later.Overrules(h) })
 		if covers && (found == nil || found.ReplacedAt != 0) {
 			found = h

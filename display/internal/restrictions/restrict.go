@@ -115,6 +115,7 @@ func (h *Handler) impose(req *office.Request, in *Input, f *displaypb.Restricted
 	}
 	said := *f
 	e.keepBeginning(f)
+	e.keepReference(req.Snapshot, f)
 	row, adds := e.repeat(req, f)
 	if row = checkRuleService(req, in, row); row.Problem != nil && !row.IsHeld() {
 		return row
