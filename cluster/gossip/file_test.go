@@ -1,9 +1,11 @@
 package gossip
 
 import (
+	"log/slog"
 	"os"
 	"runtime"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -104,4 +106,25 @@ func TestAStartWithTheClockAheadDropsNothing(t *testing.T) {
 		}
 	}
 	_ = a.Close()
+}
+
+func TestADamagedSweepTimeIsReportedOnce(t *testing.T) {
+	a := newTown(t).open("a")
+	if err := os.WriteFile(a.horizonFile(), []byte("2022-09"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	var log strings.Builder
+	cfg := a.cfg
+	cfg.Log = slog.New(slog.NewTextHandler(&log, nil))
+	_ = a.Close()
+	for range 2 {
+		again, err := Open(cfg)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_ = again.Close()
+	}
+	if strings.Count(log.String(), "cannot be read") != 1 {
+		t.Errorf("the log is %q", log.String())
+	}
 }

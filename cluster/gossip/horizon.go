@@ -1,6 +1,8 @@
 package gossip
 
 import (
+	"errors"
+	"io/fs"
 	"os"
 	"time"
 
@@ -42,8 +44,12 @@ func (s *Set) horizonFile() string { return s.cfg.File + ".swept" }
 // loadHorizon begins a run. Without a readable horizon it believes the clock.
 func (s *Set) loadHorizon() {
 	s.start = start{elapsed: s.cfg.Clock.Elapsed(), clock: s.cfg.Clock.Now().Round(0)}
-	if raw, err := os.ReadFile(s.horizonFile()); err == nil {
-		s.start.saved, _ = time.Parse(time.RFC3339, string(raw))
+	raw, err := os.ReadFile(s.horizonFile())
+	if err == nil {
+		s.start.saved, err = time.Parse(time.RFC3339, string(raw))
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		s.cfg.Log.Warn("the time of the last sweep cannot be read, so the clock is believed; check the disk", "set", s.cfg.Name, "error", err)
 	}
 	if s.start.doubtful() {
 		s.cfg.Log.Warn("the clock is over a week after the last sweep, so ended records are kept longer; check the clock", "set", s.cfg.Name, "swept", s.start.saved)
