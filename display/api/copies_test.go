@@ -242,9 +242,9 @@ func TestAnAppealLeavesWhatARuleServiceSendsAfterItsRowEnded(t *testing.T) {
 			end(g, p, list, reference)
 			g.later(10 * wholeDay)
 			g.colours("green", p)
-			if name == "rules" || name == "an edition" { // a softening holds for the row's own term
+			if name == "rules" || name == "an edition" { // a softening holds for the term
 				g.byService(duplicated, p, reference)
-				g.later(4 * wholeDay)
+				g.later(11 * wholeDay)
 			}
 			g.byService(taken, p, reference)
 			g.told(maker, "/v1/appeals", "not_restricted", `{"person":%q,"text":"not there","restriction":%q}`, p, id)

@@ -38,6 +38,9 @@ func TestARuleServiceYieldsToWhatPeopleDecided(t *testing.T) {
 			}
 			for range 5 {
 				s.later(4 * wholeDay)
+				if s.softened && s.runs(20) {
+					s.report(s.documents[0])
+				}
 				s.colours(s.want(), s.documents...)
 			}
 		})
@@ -135,5 +138,85 @@ func (s *decidedStory) report(p identity.Person) {
 	}
 	if !strings.Contains(said, want) {
 		s.t.Fatalf("answered %s, want %s", said, want)
+	}
+}
+
+func TestAMilderEditionEndsARepeatWheneverThatCame(t *testing.T) {
+	for turn := range 3 {
+		g, p := newGate(t), somebody(1)
+		from, list, edition := g.cell("from", -time.Hour), "", ""
+		for i, step := range []func(){
+			func() { list = g.imposes("a", `,"evidence":"seat 12"`+from+g.cell("until", 14*wholeDay), p) },
+			func() { edition = g.propose("/v1/restrictions", contactJSON(p, `,"reference":"G1","level":"orange"`)) },
+			func() { g.mustDecide(first, edition, false) },
+		} {
+			if i == turn {
+				g.byService(taken, p, from)
+			}
+			g.later(time.Minute)
+			step()
+		}
+		g.colours("orange", p)
+		if turn > 0 {
+			g.undo(list)
+			g.colours("orange", p)
+		}
+	}
+}
+
+func TestAReferenceOfItsOwnMakesARepeatNoNews(t *testing.T) {
+	for _, reference := range []string{"", underR1} {
+		g, p, q := newGate(t), somebody(1), somebody(2)
+		from := g.cell("from", -time.Hour)
+		g.restrict(p, from)
+		g.frees(p)
+		g.byService("reference_closed", p, from+reference)
+		g.restrict(q, from+`,"level":"orange"`)
+		appeal := g.appealed(q, "")[0]
+		g.byService(taken, q, reference)
+		g.accepted(appeal)
+		g.colours("green", p, q)
+	}
+}
+
+func TestASoftenedEventHoldsBackNoRepeatOfTheNext(t *testing.T) {
+	for _, next := range []string{"", underR1, `,"reference":"R2"`, "a list"} {
+		t.Run(next, func(t *testing.T) {
+			g, p := newGate(t), somebody(1)
+			reference := underR1
+			if next == "a list" {
+				reference = `,"reference":"G1"`
+			}
+			g.restrict(p, reference+g.cell("until", 14*wholeDay))
+			g.later(time.Minute)
+			g.restrict(p, reference+g.cell("until", time.Hour))
+			g.later(wholeDay)
+			if anew := `,"level":"orange"` + g.cell("from", 0); next == "a list" {
+				g.imposes("a", `,"evidence":"seat 12"`+anew, p)
+			} else {
+				g.restrict(p, next+anew)
+			}
+			g.colours("orange", p)
+			g.byService(taken, p, "")
+			g.colours("red", p)
+		})
+	}
+}
+
+func TestARepeatCountsOnceAMilderListIsWithdrawn(t *testing.T) {
+	for freed, want := range map[bool]string{false: "red", true: "green"} {
+		g, p := newGate(t), somebody(1)
+		row := `,"evidence":"seat 12"` + g.cell("from", -time.Hour)
+		g.imposes("a", row+`,"level":"orange"`, p)
+		g.later(time.Minute)
+		mistake := g.imposes("b", row+`,"level":"yellow"`, p)
+		g.byService("restriction_replaced", p, "")
+		g.byService(duplicated, p, "")
+		g.colours("green", p) // these rules show no yellow
+		if freed {
+			g.frees(p)
+		}
+		g.undo(mistake)
+		g.colours(want, p)
 	}
 }

@@ -17,17 +17,21 @@ func (s *State) SettleEvents(all, waiting []Held) {
 				h.endWith(row, all)
 			}
 		}
-		decisions.EachExtended(h, all, waiting, FactOf, (*Held).releaseWith)
+		decisions.Extension[Held]{Fact: FactOf, Overrules: (*Held).Overrules, Replace: (*Held).replaceBy, Release: (*Held).releaseWith}.Settle(h, all, waiting)
 	}
 }
 
 func (h *Held) endWith(row *Held, all []Held) {
 	h.releaseWith(row)
 	for i := range all {
-		if from := max(all[i].Fact.From, 1); all[i].Overrules(row) {
-			h.ReplacedAt = min(from, cmp.Or(h.ReplacedAt, from))
+		if all[i].Overrules(row) {
+			h.replaceBy(&all[i])
 		}
 	}
+}
+
+func (h *Held) replaceBy(row *Held) {
+	h.ReplacedAt = max(min(row.Fact.From, cmp.Or(h.ReplacedAt, row.Fact.From)), 1)
 }
 
 func (h *Held) releaseWith(row *Held) {

@@ -272,7 +272,7 @@ func RuleSets(r machine.Reader) []Published {
 			return true
 		}
 		p := Published{ID: displaypb.ID(key[len(key)-16:]), Fact: *f.(*displaypb.RuleSetPublished)}
-		name := ref(p.Fact.Name, p.Fact.Version)
+		name := string(binary.BigEndian.AppendUint32([]byte(p.Fact.Name), p.Fact.Version))
 		if first, twice := seen[name]; twice {
 			if decisions.TwinRuleSets(&out[first].Fact, &p.Fact) {
 				return true
@@ -285,10 +285,6 @@ func RuleSets(r machine.Reader) []Published {
 		return true
 	})
 	return out
-}
-
-func ref(name string, version uint32) string {
-	return string(binary.BigEndian.AppendUint32([]byte(name), version))
 }
 
 // builtin is the rule set that everyone has.

@@ -65,6 +65,9 @@ func (x *history) following(named []displaypb.ID) []*rules.Held {
 // copies reports whether a row is a copy of another and no other event: it runs beside that, began before the acceptance,
 // was not repeated with another reference, and is no later beginning that a rule service has stated since the appeal.
 func (x *history) copies(f, was *displaypb.Restricted) bool {
+	if was.Reference == "" && decisions.Extends(f, was) || f.Reference == "" && f.Level <= was.Level && decisions.Extends(was, f) {
+		return true
+	}
 	later := f.At > x.filed && f.From != f.At && decisions.BeginsAnew(f, was)
 	return decisions.IsCopy(f, was) && !later && !beginsApart(f, was) && !beginsApart(was, f) && f.From < was.Until && was.From < f.Until && (f.From == was.From || f.From <= x.answered) &&
 		(x.referenceOf(f) == "" || x.referenceOf(f) == x.referenceOf(was))

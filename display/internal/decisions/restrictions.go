@@ -214,38 +214,17 @@ func IsCopy(f, of *displaypb.Restricted) bool {
 
 // SameMatter reports whether two rows of a rule service have one office, reason and evidence, and no different references.
 func SameMatter(a, b *displaypb.Restricted) bool {
-	return ByRule(a) && ByRule(b) && a.Cause == b.Cause && a.Evidence == b.Evidence && Office(a.Source) == Office(b.Source) &&
+	return ByRule(a) && ByRule(b) && alike(a, b)
+}
+
+func alike(a, b *displaypb.Restricted) bool {
+	return a.Cause == b.Cause && a.Evidence == b.Evidence && Office(a.Source) == Office(b.Source) &&
 		(a.Reference == b.Reference || a.Reference == "" || b.Reference == "")
 }
 
 // Tied reports whether two rows of a rule service tell of one event, and so end together. That holds where access is enforced.
 func Tied(a, b *displaypb.Restricted) bool {
 	return a.From == b.From && max(a.Follows, b.Follows) != 0 && SameMatter(a, b)
-}
-
-// TellsOf reports whether a rule's row has the office, reason and evidence of one that people imposed, and no other reference.
-func TellsOf(f, was *displaypb.Restricted) bool {
-	return !ByRule(was) && f.Cause == was.Cause && f.Evidence == was.Evidence && Under(was, f.Source, cmp.Or(f.Reference, was.Reference))
-}
-
-// Extends reports whether a rule service's row tells of one of people's, and has its beginning.
-func Extends(f, was *displaypb.Restricted) bool {
-	return ByRule(f) && f.Follows != 0 && f.From == was.From && TellsOf(f, was)
-}
-
-// EachExtended calls fn with each of people's rows that a row extends at no graver level, unless that was given another reference.
-func EachExtended[R any](row *R, held, waiting []R, fact func(*R) *displaypb.Restricted, fn func(row, imposed *R)) {
-	f := fact(row)
-	if !ByRule(f) || f.Follows == 0 {
-		return
-	}
-	for _, rows := range [...][]R{held, waiting} {
-		for i := range rows {
-			if was := fact(&rows[i]); Extends(f, was) && f.Level <= was.Level && cmp.Or(EventReference(f, held, fact), was.Reference) == was.Reference {
-				fn(row, &rows[i])
-			}
-		}
-	}
 }
 
 // EventReference is a row's reference. A rule service's row without one has the first that its event was given,

@@ -30,7 +30,7 @@ func (s *scenario) replaced(f *displaypb.Restricted, waits bool) (lifts []kinds.
 				return true
 			}
 			return core.InForce(h, now) && !decisions.OtherEpisode(f, &h.Fact) && decisions.Milder(s.shortened(f), s.shortened(&h.Fact)) &&
-				(under && (i == 0 || references.Replaces(row, h)) || (under || h.Fact.Reference == "") && decisions.ByRule(&h.Fact) && s.ends(h)) && !s.stays(h)
+				(under && !decisions.ByRule(&h.Fact) && (i == 0 || references.Replaces(row, h)) || (under || h.Fact.Reference == "") && decisions.ByRule(&h.Fact) && s.ends(h)) && !s.stays(h)
 		})...)
 	}
 	return lifts, other

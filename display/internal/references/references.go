@@ -46,13 +46,25 @@ func Previous(s *rules.State, row *rules.Held) (edition []*rules.Held, overtaken
 	}
 	for _, h := range byRule {
 		at := decisions.EditionAt(&h.Fact)
-		if (newest == nil || at > newest.Fact.At) && !slices.ContainsFunc(byRule, func(o *rules.Held) bool {
+		if (newest == nil || at > newest.Fact.At && !Softened(&h.Fact, newest, s.Held)) && !slices.ContainsFunc(byRule, func(o *rules.Held) bool {
 			return decisions.EditionAt(&o.Fact) > at && decisions.Supersedes(&o.Fact, &h.Fact) || newest != nil && decisions.Tied(&o.Fact, &h.Fact) && newest.Overrules(o)
 		}) {
 			edition = append(edition, h)
 		}
 	}
 	return edition, overtaken
+}
+
+// Edits reports whether people have put a row in the place of another, before that ended.
+func Edits(later, was *rules.Held) bool {
+	return later.Overrules(was) && decisions.Edits(&later.Fact, &was.Fact)
+}
+
+// Softened reports whether an edition is milder than a row of people's that a rule service's row extends.
+func Softened(f *displaypb.Restricted, edition *rules.Held, held []rules.Held) bool {
+	return slices.ContainsFunc(held, func(h rules.Held) bool {
+		return decisions.Extends(f, &h.Fact) && Edits(edition, &h) && decisions.Milder(&edition.Fact, &h.Fact)
+	})
 }
 
 // replacesMatch reports whether a row, or a lead of another edition, has taken the place of a match.

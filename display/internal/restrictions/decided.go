@@ -26,25 +26,36 @@ func (e event) settles(f *displaypb.Restricted, h *rules.Held) bool {
 	return decisions.TellsOf(f, was) && (shortened(h) || e.softened(f, h) || sameScope(f, was) && f.Level <= was.Level && lastsAsLong(was, f))
 }
 
-// edits reports whether people have put a row in the place of one of theirs, before that ended.
-func edits(later, was *rules.Held) bool {
-	return later.Overrules(was) && later.Fact.At < was.Fact.Until && !decisions.Recurs(&later.Fact, &was.Fact)
+// edits reports whether people have put a row in the place of another, with no time between in which their reference restricted nobody.
+func (e event) edits(later, was *rules.Held) bool {
+	reaches := func(h rules.Held) bool {
+		return decisions.SameReference(&h.Fact, &was.Fact) && h.Fact.From < later.Fact.From && later.Fact.From <= h.End()
+	}
+	return references.Edits(later, was) && (later.Fact.From <= was.End() || slices.ContainsFunc(e.all, reaches))
+}
+
+// opensSoftened reports whether a row of people's has the first beginning of an event that they have softened.
+func (e event) opensSoftened(f *displaypb.Restricted, h *rules.Held) bool {
+	edited := func(was rules.Held) bool { return was.Fact.From != h.Fact.From && e.edits(h, &was) }
+	return decisions.TellsOf(f, &h.Fact) && e.softened(f, h) && !slices.ContainsFunc(e.all, edited) && !slices.ContainsFunc(e.withdrawn, edited)
+}
+
+// softens reports whether a row is a milder edition of one of people's that a rule's row tells of.
+func (e event) softens(f *displaypb.Restricted, later, was *rules.Held) bool {
+	return decisions.TellsOf(f, &was.Fact) && was.ReleasedAt == 0 && e.edits(later, was) && decisions.Milder(&later.Fact, &was.Fact)
 }
 
 // softened reports whether a row of people's has a milder edition, or is one.
 func (e event) softened(f *displaypb.Restricted, h *rules.Held) bool {
-	softens := func(later, was *rules.Held) bool {
-		return decisions.TellsOf(f, &was.Fact) && was.ReleasedAt == 0 && edits(later, was) && decisions.Milder(&later.Fact, &was.Fact)
-	}
-	return slices.ContainsFunc(e.all, func(o rules.Held) bool { return softens(&o, h) || softens(h, &o) }) ||
-		slices.ContainsFunc(e.withdrawn, func(o rules.Held) bool { return softens(h, &o) })
+	return slices.ContainsFunc(e.all, func(o rules.Held) bool { return e.softens(f, &o, h) || e.softens(f, h, &o) }) ||
+		slices.ContainsFunc(e.withdrawn, func(o rules.Held) bool { return e.softens(f, h, &o) })
 }
 
 // releasedAt is when a row of people's was released, in any edition; 0: it was not.
 func (e event) releasedAt(h *rules.Held) int64 {
 	at := h.ReleasedAt
 	for i := range e.all {
-		if later := &e.all[i]; edits(later, h) {
+		if later := &e.all[i]; e.edits(later, h) {
 			at = cmp.Or(at, later.ReleasedAt)
 		}
 	}
@@ -55,7 +66,7 @@ func (e event) releasedAt(h *rules.Held) int64 {
 func (e *event) keepWithdrawn(snap *office.Snapshot, states []*rules.State) {
 	for _, s := range states {
 		for _, h := range s.Waiting {
-			edited := func(later rules.Held) bool { return later.List == displaypb.ID{} && edits(&later, &h) }
+			edited := func(later rules.Held) bool { return later.List == displaypb.ID{} && e.edits(&later, &h) }
 			if h.ReleasedAt != 0 || slices.ContainsFunc(e.all, edited) && wasApproved(snap, references.ListOf(&h)) {
 				e.withdrawn = append(e.withdrawn, h)
 			}
@@ -67,15 +78,42 @@ func wasApproved(snap *office.Snapshot, list displaypb.ID) bool {
 	return snap.Office.Lists.Find(list, true).List.Approved != nil
 }
 
-// keepLastDecision leaves, of people's rows, the newest and those that settle the event.
+// keepLastDecision leaves, of people's rows, the newest and those that settle the event. One that was cut short says nothing of a later event.
 func (e *event) keepLastDecision(f *displaypb.Restricted) {
-	var last int64
+	var last rules.Held
 	for _, h := range e.rows {
-		if !decisions.ByRule(&h.Fact) {
-			last = max(last, h.Fact.At)
+		if !decisions.ByRule(&h.Fact) && h.Fact.At > last.Fact.At {
+			last = h
 		}
 	}
-	e.rows = slices.DeleteFunc(e.rows, func(h rules.Held) bool { return !decisions.ByRule(&h.Fact) && h.Fact.At < last && !e.settles(f, &h) })
+	e.rows = slices.DeleteFunc(e.rows, func(h rules.Held) bool {
+		earlier := h.End() < last.Fact.From && !e.edits(&last, &h)
+		return !decisions.ByRule(&h.Fact) && h.Fact.At < last.Fact.At && (earlier || !e.settles(f, &h))
+	})
+}
+
+// inReserve is the row that a repeat would add but for a list's milder edition; nil: none. Stored, it
+// is replaced by that edition, and counts if the list is withdrawn.
+func (e event) inReserve(req *office.Request, in *Input, f displaypb.Restricted) *displaypb.Restricted {
+	var editions []rules.Held
+	without := rules.State{Waiting: e.withdrawn}
+	for _, h := range e.all {
+		if h.List != (displaypb.ID{}) && h.ReleasedAt == 0 && slices.ContainsFunc(e.all, func(was rules.Held) bool { return e.softens(&f, &h, &was) }) {
+			editions = append(editions, h)
+		} else {
+			without.Held = append(without.Held, h)
+		}
+	}
+	if len(editions) == 0 {
+		return nil
+	}
+	before := eventOf(req, in, &f, false, &without)
+	before.keepBeginning(&f)
+	if before.covering(&f) != nil || !slices.ContainsFunc(editions, func(h rules.Held) bool { return references.Softened(&f, &h, e.all) }) {
+		return nil
+	}
+	before.keepReference(req.Snapshot, &f)
+	return &f
 }
 
 // keepReference files a row under the reference that people gave its event, so that their editions and releases reach it.

@@ -99,7 +99,7 @@ func (h *Handler) recursFrom(snap *office.Snapshot, states []*rules.State, f *di
 func (h *Handler) comesAfterDecisions(snap *office.Snapshot, f *displaypb.Restricted) (imposed bool) {
 	alike := func(was *displaypb.Restricted) bool {
 		return !decisions.ByRule(was) && was.Evidence == f.Evidence && (decisions.AboutSame(f, was) || decisions.AboutSame(was, f)) &&
-			decisions.Under(was, f.Source, cmp.Or(f.Reference, was.Reference))
+			(decisions.Under(was, f.Source, cmp.Or(f.Reference, was.Reference)) || decisions.TellsOf(f, was))
 	}
 	for _, s := range snap.StatesOf(identity.Person(f.Person)) {
 		for _, was := range s.Held {

@@ -50,7 +50,7 @@ func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, over bool,
 			continue
 		}
 		closed := enforced && h.ReleasedAt != 0 && (f.Reference == "" || h.Fact.Reference != "")
-		before := decisions.TellsOf(f, &h.Fact) && f.From < h.Fact.From && e.softened(f, &h) // people often date an event when they hear of it
+		before := f.From < h.Fact.From && e.opensSoftened(f, &h) // people often date an event when they hear of it
 		switch e.rows = append(e.rows, h); {
 		case f.From != h.Fact.From && f.From > h.ReleasedAt && !before && !(undated && (closed || e.runs(req.Snapshot, &h, f))):
 		case h.ReleasedAt != 0:
@@ -82,10 +82,11 @@ func shortened(h *rules.Held) bool { return references.OwnEnd(h) < h.Fact.Until 
 func term(f *displaypb.Restricted) int64 { return f.Until - f.From }
 
 // runs reports whether a row has begun and not run out, for a repeat that states no beginning. Too short a term that a
-// mistake gave does not count. Too long a one does, up to a right term after its correction.
+// mistake gave does not count, nor that of an event which people have softened.
+// Too long a one does, up to a right term after its correction.
 func (e event) runs(snap *office.Snapshot, h *rules.Held, f *displaypb.Restricted) bool {
 	end := h.Fact.Until
-	if cites(snap, f) && snap.Office.RuleSets.Misruled(&h.Fact) {
+	if cites(snap, f) && snap.Office.RuleSets.Misruled(&h.Fact) || e.opensSoftened(f, h) {
 		end = max(end, h.Fact.From+term(f))
 	}
 	for i := range e.all {
