@@ -3,6 +3,7 @@ package api
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -218,5 +219,67 @@ func TestARepeatCountsOnceAMilderListIsWithdrawn(t *testing.T) {
 		}
 		g.undo(mistake)
 		g.colours(want, p)
+	}
+}
+
+// Goal: when and under which document a repeat comes makes no difference to what two editions of a list leave.
+// Method: the repeat comes at each point of each story. The colours are those at its end, and on days 17 and 23.
+func TestTheOrderOfARepeatAndEditionsDoesNotMatter(t *testing.T) {
+	for story, want := range map[string]string{
+		"red orange":                         "orange green green",
+		"red orange undoFirst":               "orange green green",
+		"red single undoFirst":               "orange green green",
+		"orange appeal":                      "green green green",
+		"red orange undoSecond":              "red red green",
+		"red orange undoFirst undoSecond":    "red red green",
+		"red orange release undoFirst":       "green green green",
+		"red single release undoFirst":       "green green green",
+		"red orange release undoSecond":      "green green green",
+		"mistake red orange mend undoSecond": "red red green",
+	} {
+		steps := strings.Fields(story)
+		for turn := range len(steps) + 1 {
+			for i, document := range people(1, 3) {
+				t.Run(fmt.Sprint(story, " ", turn, i), func(t *testing.T) {
+					t.Parallel()
+					g := newGate(t)
+					g.playEditions(t, slices.Insert(slices.Clone(steps), turn, "repeat"), document)
+					for i, days := range []time.Duration{0, 17, 6} {
+						g.later(days * wholeDay)
+						g.colours(strings.Fields(want)[i], somebody(1))
+					}
+				})
+			}
+		}
+	}
+}
+
+func (g *gate) playEditions(t *testing.T, story []string, document identity.Person) {
+	p, from, until := somebody(1), g.cell("from", -time.Hour), g.cell("until", 14*wholeDay)
+	g.decides("/v1/joins", p, somebody(2))
+	var lists []string
+	back, listed, version := "", "", 0
+	list := func(level string) {
+		lists = append(lists, g.sent(level, fmt.Sprintf(`,"evidence":"seat 12","level":%q`, level)+from+until, p))
+		before := g.inForce(p)
+		g.approveAsShown(lists[len(lists)-1])
+		listed = slices.DeleteFunc(g.inForce(p), func(id string) bool { return slices.Contains(before, id) })[0]
+	}
+	repeat := func() { g.byService("", document, fmt.Sprintf(`,"rule_version":%d`, version)+from) }
+	steps := map[string]func(){
+		"repeat":     repeat,
+		"red":        func() { list("red") },
+		"orange":     func() { list("orange") },
+		"single":     func() { g.restrict(p, `,"reference":"G1","level":"orange"`) },
+		"release":    func() { g.frees(p) },
+		"appeal":     func() { g.accepted(g.appealAgainst(p, listed)) },
+		"undoFirst":  func() { g.undo(lists[0]) },
+		"undoSecond": func() { g.undo(lists[1]) },
+		"mistake":    func() { back, version = g.mistake(t, `"hours": 504`, `"hours": 720`), 1 },
+		"mend":       func() { g.approveRules(back); version = 2; repeat() },
+	}
+	for _, step := range story {
+		g.later(time.Minute)
+		steps[step]()
 	}
 }

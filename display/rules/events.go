@@ -10,6 +10,7 @@ import (
 // SettleEvents applies what people decided about a row of a rule service to the state's other rows of that event, whenever and
 // under whichever document they came. all are the rows of the person, and waiting those of lists that are not in force.
 func (s *State) SettleEvents(all, waiting []Held) {
+	lists, _ := s.Lists.(decisions.Withdrawals)
 	for i := range s.Held {
 		h := &s.Held[i]
 		for j := 0; decisions.ByRule(&h.Fact) && j < len(all); j++ {
@@ -17,7 +18,7 @@ func (s *State) SettleEvents(all, waiting []Held) {
 				h.endWith(row, all)
 			}
 		}
-		decisions.Extension[Held]{Fact: FactOf, Overrules: (*Held).Overrules, Replace: (*Held).replaceBy, Release: (*Held).releaseWith}.Settle(h, all, waiting)
+		decisions.Extension[Held]{Lists: lists, Place: PlaceOf, Overrules: (*Held).Overrules, Replace: (*Held).replaceBy, Release: (*Held).releaseWith}.Settle(h, all, waiting)
 	}
 }
 

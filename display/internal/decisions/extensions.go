@@ -17,47 +17,61 @@ func Extends(f, was *displaypb.Restricted) bool {
 // Edits reports whether a row that has taken the place of another came before that ended, and is no recurrence.
 func Edits(f, was *displaypb.Restricted) bool { return f.At < was.Until && !Recurs(f, was) }
 
+// Withdrawals knows when lists were withdrawn.
+type Withdrawals interface {
+	// UndoneAfter reports whether a list was in force, and two people have withdrawn it after a moment.
+	UndoneAfter(list displaypb.ID, at int64) bool
+}
+
 // Extension is how the rows of a person are read and changed, to settle one that extends people's.
 type Extension[R any] struct {
-	Fact      func(*R) *displaypb.Restricted
+	Lists     Withdrawals // nil: none is withdrawn
+	Place     func(*R) Place
 	Overrules func(edition, row *R) bool
 	Replace   func(row, by *R)
 	Release   func(row, with *R) // if that is released
 }
 
+func (x Extension[R]) fact(row *R) *displaypb.Restricted { return x.Place(row).Restricted }
+
 // Settle ends a row with those of people that it extends: by their release at its level, and by a milder
-// edition, whichever came first. Of a row that is not in force, only an edition counts that waited while the extension came.
+// edition, whichever came first. Both outlast the list that they were about.
 func (x Extension[R]) Settle(row *R, held, waiting []R) {
-	f := x.Fact(row)
+	f := x.fact(row)
 	if !ByRule(f) {
 		return
 	}
-	for n, imposed := range [...][]R{held, waiting} {
-		for i := range imposed {
-			was := x.Fact(&imposed[i])
-			if !Extends(f, was) || was.Reference != "" && cmp.Or(EventReference(f, held, x.Fact), was.Reference) != was.Reference {
-				continue
-			}
-			if f.Level <= was.Level {
-				x.Release(row, &imposed[i])
-			}
-			x.eachMilder(&imposed[i], held, func(edition *R) {
-				at := x.Fact(edition).At
-				counts := n == 0 || was.At <= f.Follows && f.Follows < at
-				if counts && (f.Person == was.Person || f.At > at) { // else the documents may have been joined since
-					x.Replace(row, edition)
-					x.Release(row, edition)
-				}
-			})
-			x.eachMilder(&imposed[i], waiting, func(edition *R) { x.Release(row, edition) })
+	each(held, waiting, func(imposed *R, stands bool) {
+		was := x.Place(imposed)
+		if !Extends(f, was.Restricted) || was.Reference != "" && cmp.Or(EventReference(f, held, x.fact), was.Reference) != was.Reference {
+			return
 		}
-	}
+		if f.Level <= was.Level {
+			x.Release(row, imposed)
+		}
+		each(held, waiting, func(edition *R, inForce bool) {
+			e := x.Place(edition)
+			softens := x.Overrules(edition, imposed) && Edits(e.Restricted, was.Restricted) && Milder(e.Restricted, was.Restricted)
+			if !softens || !reaches(e, f) || !stands && (x.Lists == nil || !x.Lists.UndoneAfter(was.List, e.At)) {
+				return
+			}
+			if x.Release(row, edition); inForce {
+				x.Replace(row, edition)
+			}
+		})
+	})
 }
 
-func (x Extension[R]) eachMilder(row *R, among []R, fn func(edition *R)) {
-	for i := range among {
-		if f, was := x.Fact(&among[i]), x.Fact(row); x.Overrules(&among[i], row) && Edits(f, was) && Milder(f, was) {
-			fn(&among[i])
-		}
+// reaches is false where a single edition was made before the document of an earlier row was joined.
+func reaches(edition Place, f *displaypb.Restricted) bool {
+	return f.Person == edition.Person || edition.List != displaypb.ID{} || EditionAt(f) > edition.At || SawJoined(edition.Restricted, f)
+}
+
+func each[R any](held, waiting []R, fn func(row *R, inForce bool)) {
+	for i := range held {
+		fn(&held[i], true)
+	}
+	for i := range waiting {
+		fn(&waiting[i], false)
 	}
 }

@@ -38,7 +38,9 @@ func NewestJoined(states []*rules.State, f *displaypb.Restricted) (newest int64,
 	var documents []string
 	for _, s := range states[1:] {
 		for i := range s.Held {
-			if was := &s.Held[i].Fact; !decisions.ByRule(f) && decisions.SameReference(f, was) {
+			was := &s.Held[i].Fact
+			extended := func(h rules.Held) bool { return decisions.SameReference(f, &h.Fact) && decisions.Extends(was, &h.Fact) }
+			if !decisions.ByRule(f) && (decisions.SameReference(f, was) || decisions.ByRule(was) && slices.ContainsFunc(Rows(states), extended)) {
 				newest, documents = max(newest, was.At), append(documents, identity.Person(was.Person).String())
 			}
 		}

@@ -62,20 +62,18 @@ func (e event) releasedAt(h *rules.Held) int64 {
 	return at
 }
 
-// keepWithdrawn notes the rows of withdrawn lists that people have released or edited by themselves: that outlasts the list.
-func (e *event) keepWithdrawn(snap *office.Snapshot, states []*rules.State) {
+// keepWithdrawn notes the rows of withdrawn lists that people have released or softened: that outlasts the list.
+func (e *event) keepWithdrawn(snap *office.Snapshot, f *displaypb.Restricted, states []*rules.State) {
 	for _, s := range states {
 		for _, h := range s.Waiting {
-			edited := func(later rules.Held) bool { return later.List == displaypb.ID{} && e.edits(&later, &h) }
-			if h.ReleasedAt != 0 || slices.ContainsFunc(e.all, edited) && wasApproved(snap, references.ListOf(&h)) {
+			softens := func(later rules.Held) bool {
+				return e.softens(f, &later, &h) && snap.Office.Lists.UndoneAfter(h.List, later.Fact.At)
+			}
+			if h.ReleasedAt != 0 || slices.ContainsFunc(e.all, softens) {
 				e.withdrawn = append(e.withdrawn, h)
 			}
 		}
 	}
-}
-
-func wasApproved(snap *office.Snapshot, list displaypb.ID) bool {
-	return snap.Office.Lists.Find(list, true).List.Approved != nil
 }
 
 // keepLastDecision leaves, of people's rows, the newest and those that settle the event. One that was cut short says nothing of a later event.
@@ -96,9 +94,10 @@ func (e *event) keepLastDecision(f *displaypb.Restricted) {
 // is replaced by that edition, and counts if the list is withdrawn.
 func (e event) inReserve(req *office.Request, in *Input, f displaypb.Restricted) *displaypb.Restricted {
 	var editions []rules.Held
+	imposed := slices.Concat(e.all, e.withdrawn)
 	without := rules.State{Waiting: e.withdrawn}
 	for _, h := range e.all {
-		if h.List != (displaypb.ID{}) && h.ReleasedAt == 0 && slices.ContainsFunc(e.all, func(was rules.Held) bool { return e.softens(&f, &h, &was) }) {
+		if h.List != (displaypb.ID{}) && h.ReleasedAt == 0 && slices.ContainsFunc(imposed, func(was rules.Held) bool { return e.softens(&f, &h, &was) }) {
 			editions = append(editions, h)
 		} else {
 			without.Held = append(without.Held, h)
@@ -108,8 +107,11 @@ func (e event) inReserve(req *office.Request, in *Input, f displaypb.Restricted)
 		return nil
 	}
 	before := eventOf(req, in, &f, false, &without)
-	before.keepBeginning(&f)
-	if before.covering(&f) != nil || !slices.ContainsFunc(editions, func(h rules.Held) bool { return references.Softened(&f, &h, e.all) }) {
+	if before.keepBeginning(&f); len(before.rows) == 0 {
+		f.From, f.Until = e.rows[0].Fact.From, min(f.Until, e.rows[0].Fact.From+term(&f))
+		before = eventOf(req, in, &f, false, &without)
+	}
+	if term(&f) <= 0 || before.released || before.covering(&f) != nil || !slices.ContainsFunc(editions, func(h rules.Held) bool { return references.Softened(&f, &h, imposed) }) {
 		return nil
 	}
 	before.keepReference(req.Snapshot, &f)

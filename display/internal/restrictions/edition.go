@@ -58,10 +58,11 @@ func keepEnd(snap *office.Snapshot, in *Input, f *displaypb.Restricted, h *rules
 }
 
 // continued is the latest event that has begun and not expired with a restriction's reference, evidence and reason, or a graver exposure; nil: none has.
+// People's row goes before one that extends it.
 func continued(snap *office.Snapshot, states []*rules.State, f *displaypb.Restricted) (latest *rules.Held) {
 	for _, s := range states {
 		for _, h := range s.Speakers(f.Source, f.Reference, snap.At) {
-			if was := &h.Fact; was.Evidence == f.Evidence && decisions.AboutSame(f, was) && was.From <= f.At && (latest == nil || was.From > latest.Fact.From) {
+			if was := &h.Fact; was.Evidence == f.Evidence && decisions.AboutSame(f, was) && was.From <= f.At && (latest == nil || was.From > latest.Fact.From || decisions.Extends(&latest.Fact, was)) {
 				latest = h
 			}
 		}

@@ -37,7 +37,7 @@ func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, over bool,
 	for _, s := range states {
 		e.all = append(e.all, s.Held...)
 	}
-	e.keepWithdrawn(req.Snapshot, states)
+	e.keepWithdrawn(req.Snapshot, f, states)
 	enforced := req.Visit.Enforced()
 	undated := in.From.IsZero() && (enforced || in.Until.IsZero())
 	var repeated, released []int64 // beginnings
@@ -135,10 +135,11 @@ func (e event) mayCount(h *rules.Held, now int64) bool {
 	if h.ReplacedAt == 0 || h.ReplacedAt > now+core.RuleSlack {
 		return true
 	}
-	listed := false
+	listed, imposed := false, slices.Concat(e.all, e.withdrawn)
 	for _, later := range e.all {
 		f := &later.Fact
-		switch overrules := slices.ContainsFunc(e.rows, func(row rules.Held) bool { return decisions.Tied(&row.Fact, &h.Fact) && later.Overrules(&row) }); {
+		softened := references.Softened(&h.Fact, &later, imposed)
+		switch overrules := softened || slices.ContainsFunc(e.rows, func(row rules.Held) bool { return decisions.Tied(&row.Fact, &h.Fact) && later.Overrules(&row) }); {
 		case overrules && later.List != displaypb.ID{}:
 			listed = true
 		case overrules, !later.Corrected && f.Reference != "" && sameSeries(f, &h.Fact) && decisions.EditionAt(f) > decisions.EditionAt(&h.Fact):
