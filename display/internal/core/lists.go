@@ -151,12 +151,6 @@ func (l *Lists) RowInForce(row rowset.Row) (approver string, ok bool) {
 // Undone implements rowset.Lists.
 func (l *Lists) Undone(id displaypb.ID) bool { return l.Find(id, false).undone() }
 
-// UndoneAfter implements rowset.Lists.
-func (l *Lists) UndoneAfter(id displaypb.ID, at int64) bool {
-	found := l.Find(id, false)
-	return found.undone() && at < found.Withdrawn.At
-}
-
 // Opening implements rowset.Lists.
 func (l *Lists) Opening(id displaypb.ID) *displaypb.ListOpened { return l.Find(id, false).Opened }
 
@@ -205,9 +199,6 @@ func (r *ListReader) RowInForce(row rowset.Row) (approver string, ok bool) {
 
 // Undone implements rowset.Lists.
 func (r *ListReader) Undone(id displaypb.ID) bool { return r.lists.Undone(id) }
-
-// UndoneAfter implements rowset.Lists.
-func (r *ListReader) UndoneAfter(id displaypb.ID, at int64) bool { return r.lists.UndoneAfter(id, at) }
 
 // Opening implements rowset.Lists.
 func (r *ListReader) Opening(id displaypb.ID) *displaypb.ListOpened { return r.lists.Opening(id) }

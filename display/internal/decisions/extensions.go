@@ -17,10 +17,10 @@ func Extends(f, was *displaypb.Restricted) bool {
 // Edits reports whether a row that has taken the place of another came before that ended, and is no recurrence.
 func Edits(f, was *displaypb.Restricted) bool { return f.At < was.Until && !Recurs(f, was) }
 
-// Withdrawals knows when lists were withdrawn.
+// Withdrawals knows which lists were withdrawn.
 type Withdrawals interface {
-	// UndoneAfter reports whether a list was in force, and two people have withdrawn it after a moment.
-	UndoneAfter(list displaypb.ID, at int64) bool
+	// Undone reports whether two people have withdrawn a list that was in force.
+	Undone(list displaypb.ID) bool
 }
 
 // Extension is how the rows of a person are read and changed, to settle one that extends people's.
@@ -35,7 +35,7 @@ type Extension[R any] struct {
 func (x Extension[R]) fact(row *R) *displaypb.Restricted { return x.Place(row).Restricted }
 
 // Settle ends a row with those of people that it extends: by their release at its level, and by a milder
-// edition, whichever came first. Both outlast the list that they were about.
+// edition, whichever came first. Both count also where the first row's list is withdrawn.
 func (x Extension[R]) Settle(row *R, held, waiting []R) {
 	f := x.fact(row)
 	if !ByRule(f) {
@@ -52,7 +52,7 @@ func (x Extension[R]) Settle(row *R, held, waiting []R) {
 		each(held, waiting, func(edition *R, inForce bool) {
 			e := x.Place(edition)
 			softens := x.Overrules(edition, imposed) && Edits(e.Restricted, was.Restricted) && Milder(e.Restricted, was.Restricted)
-			if !softens || !reaches(e, f) || !stands && (x.Lists == nil || !x.Lists.UndoneAfter(was.List, e.At)) {
+			if !softens || !reaches(e, f) || !stands && (x.Lists == nil || !x.Lists.Undone(was.List) || !AboutSame(e.Restricted, f)) {
 				return
 			}
 			if x.Release(row, edition); inForce {

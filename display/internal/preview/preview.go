@@ -144,9 +144,6 @@ func (p *Previewer) List(ctx context.Context, list displaypb.ID, people []displa
 	withdrawal, lists := len(facts) > 0, ListsOf(list, facts)
 	if withdrawal {
 		s.withdrawn = lists
-		if f, ok := facts[0].(*displaypb.ListWithdrawn); ok {
-			s.withdrawnAt = f.At
-		}
 	} else {
 		s.approved = list
 	}
@@ -229,10 +226,9 @@ type scenario struct {
 	freed  map[displaypb.Person]bool        // documents with a release
 	after  map[identity.Person][]rules.Held // since the last fold
 
-	approved    displaypb.ID   // a list; zero: none
-	revised     []displaypb.ID // the revisions that come with it
-	withdrawn   []displaypb.ID // lists
-	withdrawnAt int64
+	approved  displaypb.ID   // a list; zero: none
+	revised   []displaypb.ID // the revisions that come with it
+	withdrawn []displaypb.ID // lists
 }
 
 func (p *Previewer) open(ctx context.Context) *scenario {
@@ -281,11 +277,6 @@ func (s *scenario) RowInForce(row rowset.Row) (approver string, ok bool) {
 // Undone implements rowset.Lists.
 func (s *scenario) Undone(list displaypb.ID) bool {
 	return slices.Contains(s.withdrawn, list) || s.Codes.Lists.Undone(list)
-}
-
-// UndoneAfter implements rowset.Lists.
-func (s *scenario) UndoneAfter(list displaypb.ID, at int64) bool {
-	return slices.Contains(s.withdrawn, list) && at < s.withdrawnAt || s.Codes.Lists.UndoneAfter(list, at)
 }
 
 // Opening implements rowset.Lists.

@@ -67,7 +67,7 @@ func (e *event) keepWithdrawn(snap *office.Snapshot, f *displaypb.Restricted, st
 	for _, s := range states {
 		for _, h := range s.Waiting {
 			softens := func(later rules.Held) bool {
-				return e.softens(f, &later, &h) && snap.Office.Lists.UndoneAfter(h.List, later.Fact.At)
+				return e.softens(f, &later, &h) && decisions.AboutSame(&later.Fact, f) && snap.Office.Lists.Undone(h.List)
 			}
 			if h.ReleasedAt != 0 || slices.ContainsFunc(e.all, softens) {
 				e.withdrawn = append(e.withdrawn, h)

@@ -25,7 +25,7 @@ var errReleased = problem.New(rest.CodeReferenceClosed, "two people have release
 type event struct {
 	rows      []rules.Held // that are not released, the earliest beginning first
 	all       []rules.Held // of the person, about whatever
-	withdrawn []rules.Held // with their lists, after people had decided about them
+	withdrawn []rules.Held // with their lists, and released or softened
 	released  bool         // people have ended it
 	over      bool         // all that people imposed about it has ended
 }

@@ -56,8 +56,6 @@ type Lists interface {
 	RowInForce(Row) (approver string, ok bool)
 	// Undone reports whether two people have withdrawn a list that was in force.
 	Undone(list displaypb.ID) bool
-	// UndoneAfter reports whether they have done so after a moment.
-	UndoneAfter(list displaypb.ID, at int64) bool
 	// Documents are a person's own, and those that are joined to it.
 	Documents(displaypb.Person) []displaypb.Person
 	// Opening is that of a list; nil: it is not known.

@@ -1,0 +1,165 @@
+package api
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"qianma/cluster/identity"
+)
+
+func TestAMilderEditionEndsARepeatWheneverThatCame(t *testing.T) {
+	for turn := range 3 {
+		g, p := newGate(t), somebody(1)
+		from, list, edition := g.cell("from", -time.Hour), "", ""
+		for i, step := range []func(){
+			func() { list = g.imposes("a", `,"evidence":"seat 12"`+from+g.cell("until", 14*wholeDay), p) },
+			func() { edition = g.propose("/v1/restrictions", contactJSON(p, `,"reference":"G1","level":"orange"`)) },
+			func() { g.mustDecide(first, edition, false) },
+		} {
+			if i == turn {
+				g.byService(taken, p, from)
+			}
+			g.later(time.Minute)
+			step()
+		}
+		g.colours("orange", p)
+		if turn > 0 {
+			g.undo(list)
+			g.colours("orange", p)
+		}
+	}
+}
+
+func TestAReferenceOfItsOwnMakesARepeatNoNews(t *testing.T) {
+	for _, reference := range []string{"", underR1} {
+		g, p, q := newGate(t), somebody(1), somebody(2)
+		from := g.cell("from", -time.Hour)
+		g.restrict(p, from)
+		g.frees(p)
+		g.byService("reference_closed", p, from+reference)
+		g.restrict(q, from+`,"level":"orange"`)
+		appeal := g.appealed(q, "")[0]
+		g.byService(taken, q, reference)
+		g.accepted(appeal)
+		g.colours("green", p, q)
+	}
+}
+
+func TestASoftenedEventHoldsBackNoRepeatOfTheNext(t *testing.T) {
+	for _, next := range []string{"", underR1, `,"reference":"R2"`, "a list"} {
+		t.Run(next, func(t *testing.T) {
+			g, p := newGate(t), somebody(1)
+			reference := underR1
+			if next == "a list" {
+				reference = `,"reference":"G1"`
+			}
+			g.restrict(p, reference+g.cell("until", 14*wholeDay))
+			g.later(time.Minute)
+			g.restrict(p, reference+g.cell("until", time.Hour))
+			g.later(wholeDay)
+			if anew := `,"level":"orange"` + g.cell("from", 0); next == "a list" {
+				g.imposes("a", `,"evidence":"seat 12"`+anew, p)
+			} else {
+				g.restrict(p, next+anew)
+			}
+			g.colours("orange", p)
+			g.byService(taken, p, "")
+			g.colours("red", p)
+		})
+	}
+}
+
+func TestARepeatCountsOnceAMilderListIsWithdrawn(t *testing.T) {
+	for freed, want := range map[bool]string{false: "red", true: "green"} {
+		g, p := newGate(t), somebody(1)
+		row := `,"evidence":"seat 12"` + g.cell("from", -time.Hour)
+		g.imposes("a", row+`,"level":"orange"`, p)
+		g.later(time.Minute)
+		mistake := g.imposes("b", row+`,"level":"yellow"`, p)
+		g.byService("restriction_replaced", p, "")
+		g.byService(duplicated, p, "")
+		g.colours("green", p) // these rules show no yellow
+		if freed {
+			g.frees(p)
+		}
+		g.undo(mistake)
+		g.colours(want, p)
+	}
+}
+
+// Goal: when and under which document a repeat comes makes no difference to what two editions of a list leave.
+// Method: the repeat comes at each point of each story. The colours are those at its end, and on days 17 and 23.
+func TestTheOrderOfARepeatAndEditionsDoesNotMatter(t *testing.T) {
+	for story, want := range map[string]string{
+		"red orange":                             "orange green green",
+		"red orange undoFirst":                   "orange green green",
+		"red single undoFirst":                   "orange green green",
+		"red undoFirst orange":                   "orange green green",
+		"red orange undoFirst orange undoSecond": "orange green green",
+		"orange appeal":                          "green green green",
+		"red orange undoSecond":                  "red red green",
+		"red orange undoFirst undoSecond":        "red red green",
+		"red orange release undoFirst":           "green green green",
+		"red single release undoFirst":           "green green green",
+		"red orange release undoSecond":          "green green green",
+		"mistake red orange mend undoSecond":     "red red green",
+	} {
+		steps := strings.Fields(story)
+		for turn := range len(steps) + 1 {
+			for i, document := range people(1, 3) {
+				t.Run(fmt.Sprint(story, " ", turn, i), func(t *testing.T) {
+					t.Parallel()
+					g := newGate(t)
+					g.playEditions(t, slices.Insert(slices.Clone(steps), turn, "repeat"), document)
+					for i, days := range []time.Duration{0, 17, 6} {
+						g.later(days * wholeDay)
+						g.colours(strings.Fields(want)[i], somebody(1))
+					}
+				})
+			}
+		}
+	}
+}
+
+func (g *gate) playEditions(t *testing.T, story []string, document identity.Person) {
+	p, from, until := somebody(1), g.cell("from", -time.Hour), g.cell("until", 14*wholeDay)
+	g.decides("/v1/joins", p, somebody(2))
+	var lists []string
+	back, listed, version := "", "", 0
+	list := func(level string) {
+		lists = append(lists, g.sent(fmt.Sprint(len(lists)), fmt.Sprintf(`,"evidence":"seat 12","level":%q`, level)+from+until, p))
+		before := g.inForce(p)
+		g.approveAsShown(lists[len(lists)-1])
+		listed = slices.DeleteFunc(g.inForce(p), func(id string) bool { return slices.Contains(before, id) })[0]
+	}
+	repeat := func() { g.byService("", document, fmt.Sprintf(`,"rule_version":%d`, version)+from) }
+	steps := map[string]func(){
+		"repeat":     repeat,
+		"red":        func() { list("red") },
+		"orange":     func() { list("orange") },
+		"single":     func() { g.restrict(p, `,"reference":"G1","level":"orange"`) },
+		"release":    func() { g.frees(p) },
+		"appeal":     func() { g.accepted(g.appealAgainst(p, listed)) },
+		"undoFirst":  func() { g.undo(lists[0]) },
+		"undoSecond": func() { g.undo(lists[1]) },
+		"mistake":    func() { back, version = g.mistake(t, `"hours": 504`, `"hours": 720`), 1 },
+		"mend":       func() { g.approveRules(back); version = 2; repeat() },
+	}
+	for _, step := range story {
+		g.later(time.Minute)
+		steps[step]()
+	}
+}
+
+func TestAnotherReasonSoftensNoWithdrawnList(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	from := g.cell("from", -time.Hour)
+	g.undo(g.imposes("a", `,"evidence":"seat 12"`+from, p))
+	g.later(time.Minute)
+	g.imposes("b", `,"reason":"asymptomatic"`, p)
+	g.byService(taken, p, from)
+	g.colours("red", p)
+}
