@@ -159,7 +159,7 @@ func TestAnotherReasonSoftensNoWithdrawnList(t *testing.T) {
 	from := g.cell("from", -time.Hour)
 	g.undo(g.imposes("a", `,"evidence":"seat 12"`+from, p))
 	g.later(time.Minute)
-	g.imposes("b", `,"reason":"asymptomatic"`, p)
+	g.imposes("b", `,"reason":"asymptomatic","level":"orange"`, p)
 	g.byService(taken, p, from)
 	g.colours("red", p)
 }
