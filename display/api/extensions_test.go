@@ -163,3 +163,36 @@ func TestAnotherReasonSoftensNoWithdrawnList(t *testing.T) {
 	g.byService(taken, p, from)
 	g.colours("red", p)
 }
+
+// Goal: what people list and release about another event leaves a rule service's row, whenever its own list is withdrawn.
+func TestAnotherEventOfTheReferenceEndsNoRepeat(t *testing.T) {
+	for name, other := range map[string]func(*gate) string{
+		"reason":    func(*gate) string { return `,"evidence":"market","reason":"asymptomatic"` },
+		"exposure":  func(*gate) string { return `,"evidence":"market","reason":"secondary_contact"` },
+		"beginning": func(g *gate) string { return `,"evidence":"market","level":"orange"` + g.cell("from", 0) },
+		"contact": func(g *gate) string {
+			return `,"evidence":"market","level":"orange"` + g.cell("last_contact", -time.Hour)
+		},
+		"added": func(*gate) string { return `,"evidence":"market","level":"orange","adds":true` },
+	} {
+		for turn := range 3 {
+			t.Run(fmt.Sprint(name, turn), func(t *testing.T) {
+				g, p := newGate(t), somebody(1)
+				from := g.cell("from", -time.Hour)
+				g.byService(taken, p, from)
+				list := g.imposes("a", `,"evidence":"seat 12"`+from+g.cell("until", 14*wholeDay), p)
+				steps := []func(){
+					func() { g.approveAsShown(g.sent("b", other(g), p)) },
+					func() { g.mustDecide(first, g.proposeReleaseOf(p, g.rowWith(p, "market")), false) },
+				}
+				for _, step := range slices.Insert(steps, turn, func() { g.undo(list) }) {
+					g.later(wholeDay)
+					step()
+					g.colours("red", p)
+				}
+				g.later(17 * wholeDay)
+				g.colours("red", p)
+			})
+		}
+	}
+}

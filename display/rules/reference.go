@@ -181,7 +181,7 @@ func Apart(f *displaypb.Restricted, was *Held, documents ...*State) bool {
 
 // PlaceOf is where a row stands.
 func PlaceOf(h *Held) decisions.Place {
-	return decisions.Place{Restricted: &h.Fact, List: h.List, Kept: h.Beside}
+	return decisions.Place{Restricted: &h.Fact, List: h.List, Kept: h.Beside, ReleasedBy: h.ReleasedBy}
 }
 
 // stoodBefore reports whether a row has another cause than was, for which its reference restricted the

@@ -14,8 +14,22 @@ func Extends(f, was *displaypb.Restricted) bool {
 	return ByRule(f) && f.Follows != 0 && f.From == was.From && TellsOf(f, was)
 }
 
-// Edits reports whether a row that has taken the place of another came before that ended, and is no recurrence.
-func Edits(f, was *displaypb.Restricted) bool { return f.At < was.Until && !Recurs(f, was) }
+// Edits reports whether a row that has taken the place of another is people's next word on that one's event. It came before that
+// ended, tells of no other reason, case or day of contact, and its list does not keep the event as it was in another of some rows.
+func Edits[R any](e Place, was *displaypb.Restricted, rows []R, place func(*R) Place) bool {
+	f := e.Restricted
+	same := EventBegan(f) == EventBegan(was) && (f.Cause == was.Cause || e.List == displaypb.ID{}) ||
+		f.Evidence == was.Evidence && f.LastContact <= max(was.LastContact, was.From)
+	if !same || f.At >= was.Until || !AboutSame(f, was) || OtherEpisode(f, was) || Recurs(f, was) {
+		return false
+	}
+	for i := 0; i < len(rows) && e.List != (displaypb.ID{}); i++ {
+		if o := place(&rows[i]); o.List == e.List && *o.Restricted != *f && o.From == was.From && alike(o.Restricted, was) && !Milder(o.Restricted, was) {
+			return false
+		}
+	}
+	return true
+}
 
 // Withdrawals knows which lists were withdrawn.
 type Withdrawals interface {
@@ -46,19 +60,24 @@ func (x Extension[R]) Settle(row *R, held, waiting []R) {
 		if !Extends(f, was.Restricted) || was.Reference != "" && cmp.Or(EventReference(f, held, x.fact), was.Reference) != was.Reference {
 			return
 		}
-		if f.Level <= was.Level {
-			x.Release(row, imposed)
-		}
+		withOther := false // it has only ended with its reference, when another event was released
 		each(held, waiting, func(edition *R, inForce bool) {
-			e := x.Place(edition)
-			softens := x.Overrules(edition, imposed) && Edits(e.Restricted, was.Restricted) && Milder(e.Restricted, was.Restricted)
-			if !softens || !reaches(e, f) || !stands && (x.Lists == nil || !x.Lists.Undone(was.List) || !AboutSame(e.Restricted, f)) {
-				return
-			}
-			if x.Release(row, edition); inForce {
-				x.Replace(row, edition)
+			switch e := x.Place(edition); {
+			case !x.Overrules(edition, imposed):
+			case !Edits(e, was.Restricted, held, x.Place) || !Edits(e, was.Restricted, waiting, x.Place):
+				withOther = withOther || e.ReleasedBy == was.ReleasedBy
+			case !reaches(e, f) || !stands && (x.Lists == nil || !x.Lists.Undone(was.List)):
+			case Milder(e.Restricted, was.Restricted):
+				if x.Release(row, edition); inForce {
+					x.Replace(row, edition)
+				}
+			case f.Level <= e.Level && e.From != was.From:
+				x.Release(row, edition)
 			}
 		})
+		if f.Level <= was.Level && !withOther {
+			x.Release(row, imposed)
+		}
 	})
 }
 

@@ -55,15 +55,15 @@ func Previous(s *rules.State, row *rules.Held) (edition []*rules.Held, overtaken
 	return edition, overtaken
 }
 
-// Edits reports whether people have put a row in the place of another, before that ended.
-func Edits(later, was *rules.Held) bool {
-	return later.Overrules(was) && decisions.Edits(&later.Fact, &was.Fact)
+// Edits reports whether people have put a row in the place of another, about its event.
+func Edits(later, was *rules.Held, rows []rules.Held) bool {
+	return later.Overrules(was) && decisions.Edits(rules.PlaceOf(later), &was.Fact, rows, rules.PlaceOf)
 }
 
 // Softened reports whether an edition is milder than a row of people's that a rule service's row extends.
 func Softened(f *displaypb.Restricted, edition *rules.Held, held []rules.Held) bool {
 	return slices.ContainsFunc(held, func(h rules.Held) bool {
-		return decisions.Extends(f, &h.Fact) && Edits(edition, &h) && decisions.Milder(&edition.Fact, &h.Fact)
+		return decisions.Extends(f, &h.Fact) && Edits(edition, &h, held) && decisions.Milder(&edition.Fact, &h.Fact)
 	})
 }
 

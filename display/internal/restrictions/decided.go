@@ -31,7 +31,7 @@ func (e event) edits(later, was *rules.Held) bool {
 	reaches := func(h rules.Held) bool {
 		return decisions.SameReference(&h.Fact, &was.Fact) && h.Fact.From < later.Fact.From && later.Fact.From <= h.End()
 	}
-	return references.Edits(later, was) && (later.Fact.From <= was.End() || slices.ContainsFunc(e.all, reaches))
+	return references.Edits(later, was, e.all) && (later.Fact.From <= was.End() || slices.ContainsFunc(e.all, reaches))
 }
 
 // opensSoftened reports whether a row of people's has the first beginning of an event that they have softened.
@@ -67,7 +67,7 @@ func (e *event) keepWithdrawn(snap *office.Snapshot, f *displaypb.Restricted, st
 	for _, s := range states {
 		for _, h := range s.Waiting {
 			softens := func(later rules.Held) bool {
-				return e.softens(f, &later, &h) && decisions.AboutSame(&later.Fact, f) && snap.Office.Lists.Undone(h.List)
+				return e.softens(f, &later, &h) && snap.Office.Lists.Undone(h.List)
 			}
 			if h.ReleasedAt != 0 || slices.ContainsFunc(e.all, softens) {
 				e.withdrawn = append(e.withdrawn, h)
