@@ -164,7 +164,7 @@ func TestAnotherReasonSoftensNoWithdrawnList(t *testing.T) {
 	g.colours("red", p)
 }
 
-// Goal: what people list and release about another event leaves a rule service's row, whenever its own list is withdrawn.
+// Goal: what people list and release about another event leaves a rule service's row, whenever that comes and the first list is withdrawn.
 func TestAnotherEventOfTheReferenceEndsNoRepeat(t *testing.T) {
 	for name, other := range map[string]func(*gate) string{
 		"reason":    func(*gate) string { return `,"evidence":"market","reason":"asymptomatic"` },
@@ -175,24 +175,56 @@ func TestAnotherEventOfTheReferenceEndsNoRepeat(t *testing.T) {
 		},
 		"added": func(*gate) string { return `,"evidence":"market","level":"orange","adds":true` },
 	} {
-		for turn := range 3 {
+		for turn := range 9 {
 			t.Run(fmt.Sprint(name, turn), func(t *testing.T) {
+				t.Parallel()
 				g, p := newGate(t), somebody(1)
-				from := g.cell("from", -time.Hour)
-				g.byService(taken, p, from)
-				list := g.imposes("a", `,"evidence":"seat 12"`+from+g.cell("until", 14*wholeDay), p)
+				from, list := g.cell("from", -time.Hour), ""
 				steps := []func(){
+					func() { list = g.imposes("a", `,"evidence":"seat 12"`+from+g.cell("until", 14*wholeDay), p) },
 					func() { g.approveAsShown(g.sent("b", other(g), p)) },
 					func() { g.mustDecide(first, g.proposeReleaseOf(p, g.rowWith(p, "market")), false) },
 				}
-				for _, step := range slices.Insert(steps, turn, func() { g.undo(list) }) {
+				steps = slices.Insert(steps, 1+turn%3, func() { g.undo(list) })
+				for _, step := range slices.Insert(steps, turn/3, func() { g.byService(taken, p, from) }) {
 					g.later(wholeDay)
 					step()
-					g.colours("red", p)
 				}
-				g.later(17 * wholeDay)
+				g.later(15 * wholeDay)
 				g.colours("red", p)
 			})
 		}
 	}
+}
+
+func TestAnEditionKeepsARepeatWithTheCaseThatItLeavesOut(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.imposes("a", `,"evidence":"seat 12"`+g.cell("until", 14*wholeDay), p)
+	g.byService(taken, p, `,"reference":"G1"`)
+	g.later(wholeDay)
+	g.approveAsShown(g.sent("b", `,"evidence":"market","level":"orange"`+g.cell("last_contact", -time.Hour), p))
+	g.accepted(g.appealAgainst(p, g.rowWith(p, "market")))
+	g.later(17 * wholeDay)
+	g.colours("red", p)
+}
+
+func TestALaterDayOfContactSoftensNoWithdrawnList(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	from := g.cell("from", -time.Hour)
+	g.byService(taken, p, from)
+	g.undo(g.imposes("a", `,"evidence":"seat 12"`+from+g.cell("last_contact", -5*wholeDay), p))
+	g.later(time.Minute)
+	g.imposes("b", `,"evidence":"seat 12","level":"orange"`+g.cell("last_contact", -2*wholeDay), p)
+	g.colours("red", p)
+}
+
+func TestAnUndatedEditionStillSoftensOnceItsListIsWithdrawn(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	from := g.cell("from", -time.Hour)
+	g.byService(taken, p, from)
+	list := g.imposes("a", `,"evidence":"seat 12"`+from, p)
+	g.later(time.Minute)
+	g.approveAsShown(g.sent("b", `,"evidence":"seat 12","level":"orange"`, p))
+	g.undo(list)
+	g.colours("orange", p)
 }

@@ -8,8 +8,8 @@ import (
 )
 
 // SettleEvents applies what people decided about a row of a rule service to the state's other rows of that event, whenever and
-// under whichever document they came. all are the rows of the person, and waiting those of lists that are not in force.
-func (s *State) SettleEvents(all, waiting []Held) {
+// under whichever document they came. The rows are Held, Waiting and Otherwise of all documents.
+func (s *State) SettleEvents(all, waiting, otherwise []Held) {
 	lists, _ := s.Lists.(decisions.Withdrawals)
 	for i := range s.Held {
 		h := &s.Held[i]
@@ -18,14 +18,14 @@ func (s *State) SettleEvents(all, waiting []Held) {
 				h.endWith(row, all)
 			}
 		}
-		decisions.Extension[Held]{Lists: lists, Place: PlaceOf, Overrules: (*Held).Overrules, Replace: (*Held).replaceBy, Release: (*Held).releaseWith}.Settle(h, all, waiting)
+		decisions.Extension[Held]{Lists: lists, Place: PlaceOf, Overrules: (*Held).Overrules, Replace: (*Held).replaceBy, Release: (*Held).releaseWith}.Settle(h, all, waiting, otherwise)
 	}
 }
 
 func (h *Held) endWith(row *Held, all []Held) {
 	h.releaseWith(row)
 	for i := range all {
-		if all[i].Overrules(row) {
+		if all[i].Overrules(row) && !decisions.KeptBy(all[i].List, &row.Fact, all, PlaceOf) {
 			h.replaceBy(&all[i])
 		}
 	}

@@ -148,7 +148,7 @@ func (s *State) fill(rec stored.Record) {
 	decisions.EachCorrection(s.Held, FactOf, func(by, was *Held) { was.Corrected, was.ReplacedAt = true, max(by.Fact.From, 1) })
 	s.settleReferences()
 	decisions.EachCorrection(s.Held, FactOf, (*Held).releaseWith)
-	s.SettleEvents(s.Held, s.Waiting)
+	s.SettleEvents(s.Held, s.Waiting, s.Otherwise)
 	if len(s.Joins) > 0 && len(s.Held) > 0 && !s.Alone {
 		if lists, ok := s.Lists.(joinedLists); ok {
 			lists.ReplaceJoined(s)

@@ -77,7 +77,7 @@ func (s *State) settleReference(rows []int32) {
 				h.ReplacedAt = max(h.Fact.From, 1)
 			case sameEdition(h, newer): // an edition is as new as its last row
 				at = 0
-			case replaces(newer, h):
+			case replaces(newer, h) && !decisions.KeptBy(newer.List, &h.Fact, s.Held, PlaceOf):
 				at = max(min(newer.Fact.From, cmp.Or(at, newer.Fact.From)), 1)
 			}
 		}

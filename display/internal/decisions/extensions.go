@@ -18,9 +18,8 @@ func Extends(f, was *displaypb.Restricted) bool {
 // ended, tells of no other reason, case or day of contact, and its list does not keep the event as it was in another of some rows.
 func Edits[R any](e Place, was *displaypb.Restricted, rows []R, place func(*R) Place) bool {
 	f := e.Restricted
-	same := EventBegan(f) == EventBegan(was) && (f.Cause == was.Cause || e.List == displaypb.ID{}) ||
-		f.Evidence == was.Evidence && f.LastContact <= max(was.LastContact, was.From)
-	if !same || f.At >= was.Until || !AboutSame(f, was) || OtherEpisode(f, was) || Recurs(f, was) {
+	same := f.Evidence == was.Evidence || f.Cause == was.Cause && EventBegan(f) == EventBegan(was)
+	if !same || f.LastContact > cmp.Or(was.LastContact, was.From) || f.At >= was.Until || !AboutSame(f, was) || OtherEpisode(f, was) || Recurs(f, was) {
 		return false
 	}
 	for i := 0; i < len(rows) && e.List != (displaypb.ID{}); i++ {
@@ -29,6 +28,16 @@ func Edits[R any](e Place, was *displaypb.Restricted, rows []R, place func(*R) P
 		}
 	}
 	return true
+}
+
+// KeptBy reports whether a list keeps, from an earlier edition, a row of people's that a row extends.
+func KeptBy[R any](list displaypb.ID, f *displaypb.Restricted, rows []R, place func(*R) Place) bool {
+	for i := 0; i < len(rows) && ByRule(f); i++ {
+		if o := place(&rows[i]); o.Kept && o.List == list && Extends(f, o.Restricted) && Milder(o.Restricted, f) {
+			return true
+		}
+	}
+	return false
 }
 
 // Withdrawals knows which lists were withdrawn.
@@ -49,13 +58,14 @@ type Extension[R any] struct {
 func (x Extension[R]) fact(row *R) *displaypb.Restricted { return x.Place(row).Restricted }
 
 // Settle ends a row with those of people that it extends: by their release at its level, and by a milder
-// edition, whichever came first. Both count also where the first row's list is withdrawn.
-func (x Extension[R]) Settle(row *R, held, waiting []R) {
+// edition, whichever came first. Both count also where the first row's list is withdrawn. That may
+// move the row's beginning: former are the rows as they were read before.
+func (x Extension[R]) Settle(row *R, held, waiting, former []R) {
 	f := x.fact(row)
 	if !ByRule(f) {
 		return
 	}
-	each(held, waiting, func(imposed *R, stands bool) {
+	settle := func(imposed *R, stands bool) {
 		was := x.Place(imposed)
 		if !Extends(f, was.Restricted) || was.Reference != "" && cmp.Or(EventReference(f, held, x.fact), was.Reference) != was.Reference {
 			return
@@ -78,7 +88,9 @@ func (x Extension[R]) Settle(row *R, held, waiting []R) {
 		if f.Level <= was.Level && !withOther {
 			x.Release(row, imposed)
 		}
-	})
+	}
+	each(held, waiting, settle)
+	each(nil, former, settle)
 }
 
 // reaches is false where a single edition was made before the document of an earlier row was joined.

@@ -46,7 +46,7 @@ func Previous(s *rules.State, row *rules.Held) (edition []*rules.Held, overtaken
 	}
 	for _, h := range byRule {
 		at := decisions.EditionAt(&h.Fact)
-		if (newest == nil || at > newest.Fact.At && (h.ReplacedAt == 0 || !Softened(&h.Fact, newest, slices.Concat(s.Held, s.Waiting)))) && !slices.ContainsFunc(byRule, func(o *rules.Held) bool {
+		if (newest == nil || at > newest.Fact.At && (h.ReplacedAt == 0 || !Softened(&h.Fact, newest, slices.Concat(s.Held, s.Waiting, s.Otherwise)))) && !slices.ContainsFunc(byRule, func(o *rules.Held) bool {
 			return decisions.EditionAt(&o.Fact) > at && decisions.Supersedes(&o.Fact, &h.Fact) || newest != nil && decisions.Tied(&o.Fact, &h.Fact) && newest.Overrules(o)
 		}) {
 			edition = append(edition, h)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"qianma/cluster/identity"
 	"qianma/display/displaypb"
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/office"
@@ -13,7 +12,7 @@ import (
 )
 
 // A rule service may tell of an event that people have imposed. Its row adds what the rule gives beyond theirs,
-// with their beginning and under their reference, until they soften the event. From then on their decision stands.
+// with their beginning, until they soften the event. From then on their decision stands.
 
 // copiesDecision reports whether a row can repeat one of people's. Once theirs has run its course, one that gives more is a new event.
 func (e event) copiesDecision(f *displaypb.Restricted, h *rules.Held) bool {
@@ -62,10 +61,15 @@ func (e event) releasedAt(h *rules.Held) int64 {
 	return at
 }
 
+// standsAlone reports whether a row is a rule service's, and extends none of the event's that has a reference.
+func (e event) standsAlone(h rules.Held) bool {
+	return decisions.ByRule(&h.Fact) && !slices.ContainsFunc(e.rows, func(was rules.Held) bool { return was.Fact.Reference != "" && decisions.Extends(&h.Fact, &was.Fact) })
+}
+
 // keepWithdrawn notes the rows of withdrawn lists that people have released or softened: that outlasts the list.
 func (e *event) keepWithdrawn(snap *office.Snapshot, f *displaypb.Restricted, states []*rules.State) {
 	for _, s := range states {
-		for _, h := range s.Waiting {
+		for _, h := range slices.Concat(s.Waiting, s.Otherwise) {
 			softens := func(later rules.Held) bool {
 				return e.softens(f, &later, &h) && snap.Office.Lists.Undone(h.List)
 			}
@@ -114,20 +118,19 @@ func (e event) inReserve(req *office.Request, in *Input, f displaypb.Restricted)
 	if term(&f) <= 0 || before.released || before.covering(&f) != nil || !slices.ContainsFunc(editions, func(h rules.Held) bool { return references.Softened(&f, &h, imposed) }) {
 		return nil
 	}
-	before.keepReference(req.Snapshot, &f)
 	return &f
 }
 
-// keepReference files a row under the reference that people gave its event, so that their editions and releases reach it.
-func (e event) keepReference(snap *office.Snapshot, f *displaypb.Restricted) {
-	i := slices.IndexFunc(e.rows, func(h rules.Held) bool {
-		return !decisions.ByRule(&h.Fact) && h.Fact.From == f.From && h.Fact.Reference != ""
-	})
-	if i < 0 || f.Reference != "" || f.Follows == 0 || e.covering(f) != nil {
-		return
+// withExtended adds to some ids the running rows of people that those extend, and that are no graver: they tell of one event.
+func withExtended(s *rules.State, ids []displaypb.ID, now int64) []displaypb.ID {
+	all := slices.Clone(ids)
+	for _, h := range s.Held {
+		extends := func(named rules.Held) bool {
+			return named.Fact.Reference == "" && decisions.Extends(&named.Fact, &h.Fact) && h.Fact.Level <= named.Fact.Level && slices.ContainsFunc(ids, named.Is)
+		}
+		if h.ReleasedAt == 0 && now < h.End() && len(all) < rules.MaxNamed/2 && !slices.ContainsFunc(ids, h.Is) && slices.ContainsFunc(s.Held, extends) {
+			all = append(all, h.ID)
+		}
 	}
-	person := identity.Person(f.Person)
-	f.Reference, f.Request = e.rows[i].Fact.Reference, displaypb.ID{}
-	f.Follows = references.Newest(snap.StateOf(person), f)
-	f.FollowsJoined, f.FollowsUnder = references.NewestJoined(snap.StatesOf(person), f)
+	return all
 }

@@ -62,7 +62,7 @@ func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, over bool,
 	e.rows = slices.DeleteFunc(e.rows, func(h rules.Held) bool {
 		return h.ReleasedAt != 0 || !slices.Contains(repeated, h.Fact.From) || slices.Contains(released, h.Fact.From)
 	})
-	if f.Reference != "" && slices.ContainsFunc(e.rows, func(h rules.Held) bool { return decisions.ByRule(&h.Fact) }) { // those may lack the reference
+	if f.Reference != "" && slices.ContainsFunc(e.rows, e.standsAlone) { // those may lack the reference
 		e.rows = slices.DeleteFunc(e.rows, func(h rules.Held) bool { return !decisions.ByRule(&h.Fact) })
 	}
 	e.keepLastDecision(f)
@@ -161,7 +161,9 @@ func (e event) covering(f *displaypb.Restricted) (found *rules.Held) {
 	for i := range e.rows {
 		h := &e.rows[i]
 		covers := shortened(h) || e.settles(f, h) || filed && sameScope(f, &h.Fact) && f.Level <= h.Fact.Level && f.Until <= h.Fact.Until ||
-			slices.ContainsFunc(e.all, func(later rules.Held) bool { return later.Overrules(h) })
+			slices.ContainsFunc(e.all, func(later rules.Held) bool {
+				return decisions.ByRule(&h.Fact) && later.Overrules(h)
+			})
 		if covers && (found == nil || found.ReplacedAt != 0) {
 			found = h
 		}

@@ -115,7 +115,6 @@ func (h *Handler) impose(req *office.Request, in *Input, f *displaypb.Restricted
 	}
 	said := *f
 	e.keepBeginning(f)
-	e.keepReference(req.Snapshot, f)
 	row, adds := e.repeat(req, f)
 	if reserve := e.inReserve(req, in, said); reserve != nil && !adds && len(e.corrections(req.Snapshot, f)) == 0 && !Softens(req.Snapshot, reserve) {
 		f, row, adds = reserve, rowOf(req.Snapshot, reserve), true
