@@ -228,3 +228,41 @@ func TestAnUndatedEditionStillSoftensOnceItsListIsWithdrawn(t *testing.T) {
 	g.undo(list)
 	g.colours("orange", p)
 }
+
+func TestAnEditionThatFillsInTheDayOfContactSoftens(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.imposes("a", `,"evidence":"seat 12"`+g.cell("until", 14*wholeDay), p)
+	g.byService(taken, p, "")
+	g.later(time.Hour)
+	g.approveAsShown(g.sent("b", `,"evidence":"seat 12","level":"orange"`+g.cell("last_contact", -time.Minute), p))
+	g.colours("orange", p)
+}
+
+func TestARepeatStaysWithAnEventThatPeopleProlong(t *testing.T) {
+	p := somebody(1)
+	for name, end := range map[string]func(g *gate, repeat string){
+		"appeal":  func(g *gate, repeat string) { g.accepted(g.appealAgainst(p, repeat)) },
+		"release": func(g *gate, repeat string) { g.mustDecide(first, g.proposeReleaseOf(p, repeat), false) },
+		"edition": func(g *gate, _ string) { g.restrict(p, yellowUnderR1) },
+		"reference": func(g *gate, _ string) {
+			g.later(2 * wholeDay)
+			g.mustDecide(first, g.propose("/v1/releases/batch", fmt.Sprintf(`{"rows":[{"person":%q,"reason":"cleared","evidence":"review","source":"520103","reference":"R1"}]}`, p)), false)
+		},
+	} {
+		for _, document := range people(1, 3) {
+			t.Run(name, func(t *testing.T) {
+				g := newGate(t)
+				g.decides("/v1/joins", p, somebody(2))
+				g.restrict(p, underR1+g.cell("until", 14*wholeDay))
+				imposed := g.inForce(p)[0]
+				g.byService(taken, document, "")
+				repeat := slices.DeleteFunc(g.inForce(p), func(id string) bool { return id == imposed })[0]
+				g.later(time.Minute)
+				g.restrict(p, underR1+g.cell("until", 16*wholeDay))
+				g.later(15 * wholeDay)
+				end(g, repeat)
+				g.colours("green", p, document)
+			})
+		}
+	}
+}

@@ -2,6 +2,7 @@ package decisions
 
 import (
 	"cmp"
+	"time"
 
 	"qianma/display/displaypb"
 )
@@ -9,9 +10,9 @@ import (
 // TellsOf reports whether a rule's row has the office, reason and evidence of one that people imposed, and the two have no different references.
 func TellsOf(f, was *displaypb.Restricted) bool { return !ByRule(was) && alike(f, was) }
 
-// Extends reports whether a rule service's row tells of one of people's, and has its beginning.
+// Extends reports whether a rule service's row tells of one of people's, and has its beginning or that of the row which it continues.
 func Extends(f, was *displaypb.Restricted) bool {
-	return ByRule(f) && f.Follows != 0 && f.From == was.From && TellsOf(f, was)
+	return ByRule(f) && f.Follows != 0 && (f.From == was.From || f.From == was.ReplacedFrom) && TellsOf(f, was)
 }
 
 // Edits reports whether a row that has taken the place of another is people's next word on that one's event. It came before that
@@ -19,7 +20,8 @@ func Extends(f, was *displaypb.Restricted) bool {
 func Edits[R any](e Place, was *displaypb.Restricted, rows []R, place func(*R) Place) bool {
 	f := e.Restricted
 	same := f.Evidence == was.Evidence || f.Cause == was.Cause && EventBegan(f) == EventBegan(was)
-	if !same || f.LastContact > cmp.Or(was.LastContact, was.From) || f.At >= was.Until || !AboutSame(f, was) || OtherEpisode(f, was) || Recurs(f, was) {
+	anew := f.From > max(was.From, was.At) && f.LastContact > cmp.Or(was.LastContact, was.From+(24*time.Hour).Milliseconds()) // a day is given by its end
+	if !same || anew || f.At >= was.Until || !AboutSame(f, was) || OtherEpisode(f, was) || Recurs(f, was) {
 		return false
 	}
 	for i := 0; i < len(rows) && e.List != (displaypb.ID{}); i++ {

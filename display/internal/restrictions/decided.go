@@ -121,6 +121,13 @@ func (e event) inReserve(req *office.Request, in *Input, f displaypb.Restricted)
 	return &f
 }
 
+// extendsUnder reports whether a row without a reference extends one that has some reference.
+func extendsUnder(f *displaypb.Restricted, reference string, documents []*rules.State) bool {
+	return f.Reference == "" && decisions.ByRule(f) && slices.ContainsFunc(documents, func(s *rules.State) bool {
+		return slices.ContainsFunc(s.Held, func(h rules.Held) bool { return h.Fact.Reference == reference && decisions.Extends(f, &h.Fact) })
+	})
+}
+
 // withExtended adds to some ids the running rows of people that those extend, and that are no graver: they tell of one event.
 func withExtended(s *rules.State, ids []displaypb.ID, now int64) []displaypb.ID {
 	all := slices.Clone(ids)
