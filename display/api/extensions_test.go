@@ -246,7 +246,7 @@ func TestARepeatStaysWithAnEventThatPeopleProlong(t *testing.T) {
 		"edition": func(g *gate, _ string) { g.restrict(p, yellowUnderR1) },
 		"reference": func(g *gate, _ string) {
 			g.later(2 * wholeDay)
-			g.mustDecide(first, g.propose("/v1/releases/batch", fmt.Sprintf(`{"rows":[{"person":%q,"reason":"cleared","evidence":"review","source":"520103","reference":"R1"}]}`, p)), false)
+			g.freesReference(p, "R1")
 		},
 	} {
 		for _, document := range people(1, 3) {
@@ -265,4 +265,45 @@ func TestARepeatStaysWithAnEventThatPeopleProlong(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestARepeatAfterAProlongationRestartsNoClock(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.restrict(p, underR1+g.cell("until", 14*wholeDay))
+	g.later(7 * wholeDay)
+	g.restrict(p, underR1+g.cell("until", 9*wholeDay))
+	g.byService(taken, p, "")
+	g.later(13 * wholeDay)
+	g.byService(duplicated, p, "")
+	g.colours("red", p)
+	g.later(wholeDay)
+	g.colours("green", p)
+}
+
+func TestARepeatTiesNoTwoReferencesTogether(t *testing.T) {
+	for _, reference := range []string{"R1", "R2"} {
+		g, p := newGate(t), somebody(1)
+		term := g.cell("from", -time.Hour) + g.cell("until", 14*wholeDay)
+		g.restrict(p, underR1+term)
+		g.byService(taken, p, "")
+		g.restrict(p, `,"reference":"R2"`+term)
+		g.freesReference(p, reference)
+		g.colours("red", p)
+	}
+}
+
+func (g *gate) freesReference(p identity.Person, reference string) {
+	g.t.Helper()
+	row := fmt.Sprintf(`{"rows":[{"person":%q,"reason":"cleared","evidence":"review","source":"520103","reference":%q}]}`, p, reference)
+	g.mustDecide(first, g.propose("/v1/releases/batch", row), false)
+}
+
+func TestAContactOnTheNextDaySoftensNoRepeat(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.imposes("a", `,"evidence":"seat 12"`+g.cell("until", 14*wholeDay), p)
+	g.byService(taken, p, "")
+	g.later(17 * time.Hour)
+	g.approveAsShown(g.sent("b", `,"evidence":"seat 12","level":"orange"`+g.cell("last_contact", -time.Minute), p))
+	g.later(17 * wholeDay)
+	g.colours("red", p)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"qianma/cluster/moment"
 	"qianma/display/displaypb"
 )
 
@@ -20,7 +21,7 @@ func Extends(f, was *displaypb.Restricted) bool {
 func Edits[R any](e Place, was *displaypb.Restricted, rows []R, place func(*R) Place) bool {
 	f := e.Restricted
 	same := f.Evidence == was.Evidence || f.Cause == was.Cause && EventBegan(f) == EventBegan(was)
-	anew := f.From > max(was.From, was.At) && f.LastContact > cmp.Or(was.LastContact, was.From+(24*time.Hour).Milliseconds()) // a day is given by its end
+	anew := f.From > max(was.From, was.At) && f.LastContact > cmp.Or(was.LastContact, endOfDay(was.From))
 	if !same || anew || f.At >= was.Until || !AboutSame(f, was) || OtherEpisode(f, was) || Recurs(f, was) {
 		return false
 	}
@@ -30,6 +31,22 @@ func Edits[R any](e Place, was *displaypb.Restricted, rows []R, place func(*R) P
 		}
 	}
 	return true
+}
+
+func endOfDay(at int64) int64 {
+	year, month, day := time.UnixMilli(at).In(moment.Zone).Date()
+	return time.Date(year, month, day+1, 0, 0, 0, 0, moment.Zone).UnixMilli()
+}
+
+// ExtendsFirst is Extends, unless people had imposed the same under another reference before: a row ties no two references together.
+func ExtendsFirst[R any](f, was *displaypb.Restricted, all []R, fact func(*R) *displaypb.Restricted) bool {
+	first := was
+	for i := 0; i < len(all) && Extends(f, was); i++ {
+		if o := fact(&all[i]); o.Approver != "" && o.Reference != "" && o.At < first.At && Extends(f, o) {
+			first = o
+		}
+	}
+	return Extends(f, was) && (was.Reference == "" || first.Reference == was.Reference)
 }
 
 // KeptBy reports whether a list keeps, from an earlier edition, a row of people's that a row extends.

@@ -61,6 +61,15 @@ func (e event) releasedAt(h *rules.Held) int64 {
 	return at
 }
 
+// beginning is that of the event. People's edition that stated none has that of the row which it continues.
+func (e event) beginning(f *displaypb.Restricted) int64 {
+	first := &e.rows[0].Fact
+	if slices.ContainsFunc(e.all, func(h rules.Held) bool { return h.Fact.From == first.ReplacedFrom && decisions.TellsOf(f, &h.Fact) }) {
+		return first.ReplacedFrom
+	}
+	return first.From
+}
+
 // standsAlone reports whether a row is a rule service's, and extends none of the event's that has a reference.
 func (e event) standsAlone(h rules.Held) bool {
 	return decisions.ByRule(&h.Fact) && !slices.ContainsFunc(e.rows, func(was rules.Held) bool { return was.Fact.Reference != "" && decisions.Extends(&h.Fact, &was.Fact) })
@@ -124,7 +133,9 @@ func (e event) inReserve(req *office.Request, in *Input, f displaypb.Restricted)
 // extendsUnder reports whether a row without a reference extends one that has some reference.
 func extendsUnder(f *displaypb.Restricted, reference string, documents []*rules.State) bool {
 	return f.Reference == "" && decisions.ByRule(f) && slices.ContainsFunc(documents, func(s *rules.State) bool {
-		return slices.ContainsFunc(s.Held, func(h rules.Held) bool { return h.Fact.Reference == reference && decisions.Extends(f, &h.Fact) })
+		return slices.ContainsFunc(s.Held, func(h rules.Held) bool {
+			return h.Fact.Reference == reference && decisions.ExtendsFirst(f, &h.Fact, s.Held, rules.FactOf)
+		})
 	})
 }
 
@@ -133,7 +144,7 @@ func withExtended(s *rules.State, ids []displaypb.ID, now int64) []displaypb.ID 
 	all := slices.Clone(ids)
 	for _, h := range s.Held {
 		extends := func(named rules.Held) bool {
-			return named.Fact.Reference == "" && decisions.Extends(&named.Fact, &h.Fact) && h.Fact.Level <= named.Fact.Level && slices.ContainsFunc(ids, named.Is)
+			return named.Fact.Reference == "" && decisions.ExtendsFirst(&named.Fact, &h.Fact, s.Held, rules.FactOf) && h.Fact.Level <= named.Fact.Level && slices.ContainsFunc(ids, named.Is)
 		}
 		if h.ReleasedAt == 0 && now < h.End() && len(all) < rules.MaxNamed/2 && !slices.ContainsFunc(ids, h.Is) && slices.ContainsFunc(s.Held, extends) {
 			all = append(all, h.ID)

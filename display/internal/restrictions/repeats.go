@@ -57,6 +57,9 @@ func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, over bool,
 			released = append(released, h.Fact.From)
 		default:
 			repeated = append(repeated, h.Fact.From)
+			if decisions.TellsOf(f, &h.Fact) {
+				repeated = append(repeated, h.Fact.ReplacedFrom)
+			}
 		}
 	}
 	e.rows = slices.DeleteFunc(e.rows, func(h rules.Held) bool {
@@ -104,8 +107,9 @@ func cites(snap *office.Snapshot, f *displaypb.Restricted) bool {
 
 // keepBeginning gives a row the beginning of its event, so that it restarts no clock.
 func (e event) keepBeginning(f *displaypb.Restricted) {
-	if len(e.rows) > 0 && e.rows[0].Fact.From < f.From {
-		f.From, f.Until = e.rows[0].Fact.From, e.rows[0].Fact.From+term(f)
+	if len(e.rows) > 0 {
+		from := min(f.From, e.beginning(f))
+		f.From, f.Until = from, from+term(f)
 	}
 }
 
