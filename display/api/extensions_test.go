@@ -268,27 +268,45 @@ func TestARepeatStaysWithAnEventThatPeopleProlong(t *testing.T) {
 }
 
 func TestARepeatAfterAProlongationRestartsNoClock(t *testing.T) {
-	g, p := newGate(t), somebody(1)
-	g.restrict(p, underR1+g.cell("until", 14*wholeDay))
-	g.later(7 * wholeDay)
-	g.restrict(p, underR1+g.cell("until", 9*wholeDay))
-	g.byService(taken, p, "")
-	g.later(13 * wholeDay)
-	g.byService(duplicated, p, "")
-	g.colours("red", p)
-	g.later(wholeDay)
-	g.colours("green", p)
+	p := somebody(1)
+	for name, then := range map[string]func(g *gate, list string){
+		"nothing":    func(*gate, string) {},
+		"edition":    func(g *gate, _ string) { g.approveAsShown(g.sent("b", `,"evidence":"seat 12"`, p)) },
+		"withdrawal": func(g *gate, list string) { g.undo(list) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := newGate(t)
+			list := g.imposes("a", `,"evidence":"seat 12"`+g.cell("until", 14*wholeDay), p)
+			g.later(7 * wholeDay)
+			g.restrict(p, `,"reference":"G1"`+g.cell("until", 9*wholeDay))
+			g.later(time.Minute)
+			then(g, list)
+			g.byService(taken, p, "")
+			g.later(13 * wholeDay)
+			g.byService(duplicated, p, "")
+			g.colours("red", p)
+			g.later(wholeDay)
+			g.colours("green", p)
+		})
+	}
 }
 
 func TestARepeatTiesNoTwoReferencesTogether(t *testing.T) {
-	for _, reference := range []string{"R1", "R2"} {
-		g, p := newGate(t), somebody(1)
-		term := g.cell("from", -time.Hour) + g.cell("until", 14*wholeDay)
-		g.restrict(p, underR1+term)
-		g.byService(taken, p, "")
-		g.restrict(p, `,"reference":"R2"`+term)
-		g.freesReference(p, reference)
-		g.colours("red", p)
+	for reference, onDay17 := range map[string]string{"R1": "green", "R2": "red"} {
+		for _, document := range people(1, 3) {
+			t.Run(reference, func(t *testing.T) {
+				g, p := newGate(t), somebody(1)
+				g.decides("/v1/joins", p, somebody(2))
+				term := g.cell("from", -time.Hour) + g.cell("until", 14*wholeDay)
+				g.restrict(p, underR1+term)
+				g.byService(taken, p, "")
+				g.restrict(document, `,"reference":"R2"`+term)
+				g.freesReference(p, reference)
+				g.colours("red", p)
+				g.later(17 * wholeDay)
+				g.colours(onDay17, p)
+			})
+		}
 	}
 }
 

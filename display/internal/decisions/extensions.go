@@ -86,7 +86,7 @@ func (x Extension[R]) Settle(row *R, held, waiting, former []R) {
 	}
 	settle := func(imposed *R, stands bool) {
 		was := x.Place(imposed)
-		if !Extends(f, was.Restricted) || was.Reference != "" && cmp.Or(EventReference(f, held, x.fact), was.Reference) != was.Reference {
+		if !ExtendsFirst(f, was.Restricted, held, x.fact) || was.Reference != "" && cmp.Or(EventReference(f, held, x.fact), was.Reference) != was.Reference {
 			return
 		}
 		withOther := false // it has only ended with its reference, when another event was released

@@ -33,15 +33,13 @@ func Continues(row, was *rules.Held) bool {
 func ListOf(h *rules.Held) displaypb.ID { return cmp.Or(h.List, h.Matched) }
 
 // EndsWith reports whether the release of a row is also for one under a joined document: an earlier edition of a list's event,
-// which would return at a withdrawal; or, if it is no graver, what the row has replaced, a later edition, a row of its list and reason,
-// or the other of two where one extends the other.
+// which would return at a withdrawal; or, if it is no graver, what the row has replaced, a later edition, or a row of its list and reason.
 func EndsWith(h, named *rules.Held) bool {
 	sameList := h.List != displaypb.ID{} && h.List == named.List && h.Fact.Cause == named.Fact.Cause && decisions.SameReference(&h.Fact, &named.Fact)
 	if decisions.OtherEpisode(&h.Fact, &named.Fact) {
 		return false
 	}
-	extends := decisions.Extends(&h.Fact, &named.Fact) || decisions.Extends(&named.Fact, &h.Fact)
-	return named.List != displaypb.ID{} && Replaces(named, h) || h.Fact.Level <= named.Fact.Level && (sameList || extends || Replaces(named, h) || Continues(h, named) || Continues(named, h))
+	return named.List != displaypb.ID{} && Replaces(named, h) || h.Fact.Level <= named.Fact.Level && (sameList || Replaces(named, h) || Continues(h, named) || Continues(named, h))
 }
 
 // Rows are those of all states, in force or not.

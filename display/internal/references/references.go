@@ -63,7 +63,7 @@ func Edits(later, was *rules.Held, rows []rules.Held) bool {
 // Softened reports whether an edition is milder than a row of people's that a rule service's row extends.
 func Softened(f *displaypb.Restricted, edition *rules.Held, held []rules.Held) bool {
 	return slices.ContainsFunc(held, func(h rules.Held) bool {
-		return decisions.Extends(f, &h.Fact) && Edits(edition, &h, held) && decisions.Milder(&edition.Fact, &h.Fact)
+		return decisions.ExtendsFirst(f, &h.Fact, held, rules.FactOf) && Edits(edition, &h, held) && decisions.Milder(&edition.Fact, &h.Fact)
 	})
 }
 

@@ -61,13 +61,22 @@ func (e event) releasedAt(h *rules.Held) int64 {
 	return at
 }
 
-// beginning is that of the event. People's edition that stated none has that of the row which it continues.
+// beginning is that of the event. People's edition that stated none has that of the row which it continues, unless that has other evidence.
 func (e event) beginning(f *displaypb.Restricted) int64 {
-	first := &e.rows[0].Fact
-	if slices.ContainsFunc(e.all, func(h rules.Held) bool { return h.Fact.From == first.ReplacedFrom && decisions.TellsOf(f, &h.Fact) }) {
-		return first.ReplacedFrom
+	from := e.rows[0].Fact.From
+	for {
+		i := slices.IndexFunc(e.all, func(h rules.Held) bool {
+			was := &h.Fact
+			other := func(o rules.Held) bool {
+				return o.Fact.From == was.ReplacedFrom && o.Fact.At < was.At && decisions.SameReference(&o.Fact, was) && o.Fact.Evidence != f.Evidence
+			}
+			return was.From == from && was.ReplacedFrom != 0 && was.ReplacedFrom < from && decisions.TellsOf(f, was) && !slices.ContainsFunc(e.all, other)
+		})
+		if i < 0 {
+			return from
+		}
+		from = e.all[i].Fact.ReplacedFrom
 	}
-	return first.From
 }
 
 // standsAlone reports whether a row is a rule service's, and extends none of the event's that has a reference.
@@ -130,25 +139,35 @@ func (e event) inReserve(req *office.Request, in *Input, f displaypb.Restricted)
 	return &f
 }
 
+// heldBy are the rows of some documents that were put in force.
+func heldBy(documents []*rules.State) (all []rules.Held) {
+	for _, s := range documents {
+		all = append(all, s.Held...)
+	}
+	return all
+}
+
 // extendsUnder reports whether a row without a reference extends one that has some reference.
-func extendsUnder(f *displaypb.Restricted, reference string, documents []*rules.State) bool {
-	return f.Reference == "" && decisions.ByRule(f) && slices.ContainsFunc(documents, func(s *rules.State) bool {
-		return slices.ContainsFunc(s.Held, func(h rules.Held) bool {
-			return h.Fact.Reference == reference && decisions.ExtendsFirst(f, &h.Fact, s.Held, rules.FactOf)
-		})
+func extendsUnder(f *displaypb.Restricted, reference string, all []rules.Held) bool {
+	return f.Reference == "" && slices.ContainsFunc(all, func(h rules.Held) bool {
+		return h.Fact.Reference == reference && decisions.ExtendsFirst(f, &h.Fact, all, rules.FactOf)
 	})
 }
 
-// withExtended adds to some ids the running rows of people that those extend, and that are no graver: they tell of one event.
-func withExtended(s *rules.State, ids []displaypb.ID, now int64) []displaypb.ID {
-	all := slices.Clone(ids)
-	for _, h := range s.Held {
-		extends := func(named rules.Held) bool {
-			return named.Fact.Reference == "" && decisions.ExtendsFirst(&named.Fact, &h.Fact, s.Held, rules.FactOf) && h.Fact.Level <= named.Fact.Level && slices.ContainsFunc(ids, named.Is)
+// withExtended adds to the ids of a release the running rows of their events that are no graver, and that it would
+// not end for good otherwise: what a repeat extends, and the repeat under another document.
+func withExtended(all []rules.Held, ids []displaypb.ID, now int64) []displaypb.ID {
+	named := slices.DeleteFunc(slices.Clone(all), func(h rules.Held) bool { return !slices.ContainsFunc(ids, h.Is) })
+	ids = slices.Clone(ids)
+	for _, h := range all {
+		ends := func(n rules.Held) bool {
+			elsewhere := n.Fact.Person != h.Fact.Person
+			extended := (elsewhere || n.Fact.Reference == "") && decisions.ExtendsFirst(&n.Fact, &h.Fact, all, rules.FactOf)
+			return h.Fact.Level <= n.Fact.Level && (extended || elsewhere && decisions.ExtendsFirst(&h.Fact, &n.Fact, all, rules.FactOf))
 		}
-		if h.ReleasedAt == 0 && now < h.End() && len(all) < rules.MaxNamed/2 && !slices.ContainsFunc(ids, h.Is) && slices.ContainsFunc(s.Held, extends) {
-			all = append(all, h.ID)
+		if h.ReleasedAt == 0 && now < h.End() && len(ids) < rules.MaxNamed/2 && !slices.ContainsFunc(ids, h.Is) && slices.ContainsFunc(named, ends) {
+			ids = append(ids, h.ID)
 		}
 	}
-	return all
+	return ids
 }

@@ -33,10 +33,7 @@ type event struct {
 // eventOf finds the event of a row in the states of a person's documents. The row has its beginning or one before its
 // release, or states none while it runs or after its release. Where access is observed it also has its reference and scope, and states no end alone.
 func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, over bool, states ...*rules.State) (e event) {
-	e.over = over
-	for _, s := range states {
-		e.all = append(e.all, s.Held...)
-	}
+	e.over, e.all = over, heldBy(states)
 	e.keepWithdrawn(req.Snapshot, f, states)
 	enforced := req.Visit.Enforced()
 	undated := in.From.IsZero() && (enforced || in.Until.IsZero())
