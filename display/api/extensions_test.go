@@ -325,3 +325,49 @@ func TestAContactOnTheNextDaySoftensNoRepeat(t *testing.T) {
 	g.later(17 * wholeDay)
 	g.colours("red", p)
 }
+
+// Goal: the release of a second reference leaves the first one's repeat, whenever and under whichever document that comes.
+func TestASecondReferenceLeavesTheRepeatOfTheFirst(t *testing.T) {
+	for turn := range 3 {
+		for i, document := range people(1, 3) {
+			t.Run(fmt.Sprint(turn, i), func(t *testing.T) {
+				g, p := newGate(t), somebody(1)
+				g.decides("/v1/joins", p, somebody(2))
+				term := g.cell("from", -time.Hour) + g.cell("until", 14*wholeDay)
+				list := g.imposes("a", `,"evidence":"seat 12","level":"orange"`+term, p)
+				steps := []func(){func() { g.restrict(document, `,"reference":"R2"`+term) }, func() { g.freesReference(p, "R2") }}
+				for _, step := range slices.Insert(steps, turn, func() { g.byService(taken, document, "") }) {
+					g.later(time.Minute)
+					step()
+				}
+				g.colours("red", p)
+				if turn == 0 { // a later repeat then belongs to the reference that is left
+					g.undo(list)
+					g.colours("red", p)
+				}
+			})
+		}
+	}
+}
+
+func TestTheRepeatOfOneReferenceCoversNoRowOfAnother(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	row := g.cell("from", -time.Hour) + `,"level":"orange"`
+	g.restrict(p, underR1+row)
+	g.byService(taken, p, "")
+	g.restrict(p, `,"reference":"R2"`+row)
+	g.byService(taken, p, `,"reference":"R2"`)
+	g.freesReference(p, "R1")
+	g.colours("red", p)
+}
+
+func TestARepeatTakesNoBeginningFromAWithdrawnCase(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	list := g.imposes("a", `,"evidence":"market"`, p)
+	g.later(3 * wholeDay)
+	g.restrict(p, `,"reference":"G1"`+g.cell("until", 9*wholeDay))
+	g.undo(list)
+	g.byService(taken, p, "")
+	g.later(20 * wholeDay)
+	g.colours("red", p)
+}

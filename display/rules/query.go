@@ -65,7 +65,7 @@ type Join struct {
 
 // joinedLists is what a Lists implements besides, if it can read a person's other documents.
 type joinedLists interface {
-	// ReplaceJoined sets ReplacedAt and ReleasedAt of the rows that have ended under one of those.
+	// ReplaceJoined sets ReplacedAt and ReleasedAt of the rows that have ended under one of those, and calls SettleEvents.
 	ReplaceJoined(*State)
 }
 
@@ -148,11 +148,10 @@ func (s *State) fill(rec stored.Record) {
 	decisions.EachCorrection(s.Held, FactOf, func(by, was *Held) { was.Corrected, was.ReplacedAt = true, max(by.Fact.From, 1) })
 	s.settleReferences()
 	decisions.EachCorrection(s.Held, FactOf, (*Held).releaseWith)
-	s.SettleEvents(s.Held, s.Waiting, s.Otherwise)
-	if len(s.Joins) > 0 && len(s.Held) > 0 && !s.Alone {
-		if lists, ok := s.Lists.(joinedLists); ok {
-			lists.ReplaceJoined(s)
-		}
+	if lists, ok := s.Lists.(joinedLists); ok && len(s.Joins) > 0 && len(s.Held) > 0 && !s.Alone {
+		lists.ReplaceJoined(s)
+	} else {
+		s.SettleEvents(s.Held, s.Waiting, s.Otherwise)
 	}
 	for _, rows := range [...][]Held{s.Held, s.Waiting} {
 		for i := range rows {

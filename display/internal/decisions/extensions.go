@@ -49,6 +49,16 @@ func ExtendsFirst[R any](f, was *displaypb.Restricted, all []R, fact func(*R) *d
 	return Extends(f, was) && (was.Reference == "" || first.Reference == was.Reference)
 }
 
+// IsSecondReference reports whether a row extends people's under a reference, and belongs to an earlier one.
+func IsSecondReference[R any](reference string, f *displaypb.Restricted, all []R, fact func(*R) *displaypb.Restricted) bool {
+	for i := range all {
+		if was := fact(&all[i]); was.Reference == reference && Extends(f, was) {
+			return !ExtendsFirst(f, was, all, fact)
+		}
+	}
+	return false
+}
+
 // KeptBy reports whether a list keeps, from an earlier edition, a row of people's that a row extends.
 func KeptBy[R any](list displaypb.ID, f *displaypb.Restricted, rows []R, place func(*R) Place) bool {
 	for i := 0; i < len(rows) && ByRule(f); i++ {
@@ -86,13 +96,14 @@ func (x Extension[R]) Settle(row *R, held, waiting, former []R) {
 	}
 	settle := func(imposed *R, stands bool) {
 		was := x.Place(imposed)
-		if !ExtendsFirst(f, was.Restricted, held, x.fact) || was.Reference != "" && cmp.Or(EventReference(f, held, x.fact), was.Reference) != was.Reference {
+		if !ExtendsFirst(f, was.Restricted, held, x.fact) || x.withdrawnFirst(f, was.Restricted, waiting) ||
+			was.Reference != "" && cmp.Or(EventReference(f, held, x.fact), was.Reference) != was.Reference {
 			return
 		}
 		withOther := false // it has only ended with its reference, when another event was released
 		each(held, waiting, func(edition *R, inForce bool) {
 			switch e := x.Place(edition); {
-			case !x.Overrules(edition, imposed):
+			case e.ReleasedBy == displaypb.ID{} && !Milder(e.Restricted, was.Restricted), !x.Overrules(edition, imposed):
 			case !Edits(e, was.Restricted, held, x.Place) || !Edits(e, was.Restricted, waiting, x.Place):
 				withOther = withOther || e.ReleasedBy == was.ReleasedBy
 			case !reaches(e, f) || !stands && (x.Lists == nil || !x.Lists.Undone(was.List)):
@@ -110,6 +121,16 @@ func (x Extension[R]) Settle(row *R, held, waiting, former []R) {
 	}
 	each(held, waiting, settle)
 	each(nil, former, settle)
+}
+
+// withdrawnFirst reports whether a row belongs to a withdrawn list of another reference than was, which came after both.
+func (x Extension[R]) withdrawnFirst(f, was *displaypb.Restricted, waiting []R) bool {
+	for i := 0; i < len(waiting) && x.Lists != nil && was.Reference != ""; i++ {
+		if o := x.Place(&waiting[i]); max(o.At, f.At) < was.At && o.Reference != was.Reference && Extends(f, o.Restricted) && x.Lists.Undone(o.List) {
+			return true
+		}
+	}
+	return false
 }
 
 // reaches is false where a single edition was made before the document of an earlier row was joined.

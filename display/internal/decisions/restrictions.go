@@ -236,7 +236,7 @@ func EventReference[R any](row *displaypb.Restricted, all []R, fact func(*R) *di
 	first := row
 	for i := range all {
 		f := fact(&all[i])
-		if f.Reference == "" || !Tied(f, row) {
+		if f.Reference == "" || !Tied(f, row) || IsSecondReference(f.Reference, row, all, fact) {
 			continue
 		}
 		own, firstOwn := f.Person == row.Person, first.Person == row.Person

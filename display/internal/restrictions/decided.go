@@ -70,13 +70,23 @@ func (e event) beginning(f *displaypb.Restricted) int64 {
 			other := func(o rules.Held) bool {
 				return o.Fact.From == was.ReplacedFrom && o.Fact.At < was.At && decisions.SameReference(&o.Fact, was) && o.Fact.Evidence != f.Evidence
 			}
-			return was.From == from && was.ReplacedFrom != 0 && was.ReplacedFrom < from && decisions.TellsOf(f, was) && !slices.ContainsFunc(e.all, other)
+			return was.From == from && was.ReplacedFrom != 0 && was.ReplacedFrom < from && decisions.TellsOf(f, was) && !slices.ContainsFunc(slices.Concat(e.all, e.waiting), other)
 		})
 		if i < 0 {
 			return from
 		}
 		from = e.all[i].Fact.ReplacedFrom
 	}
+}
+
+// ofOtherReference reports whether a rule's row or an earlier one lacks a reference, and belongs to another of people's than the other states.
+func (e event) ofOtherReference(f, was *displaypb.Restricted) bool {
+	bare, reference := *f, was.Reference
+	if f.Reference != "" {
+		bare, reference = *was, f.Reference
+	}
+	bare.From = was.From
+	return decisions.IsSecondReference(reference, &bare, e.all, rules.FactOf)
 }
 
 // standsAlone reports whether a row is a rule service's, and extends none of the event's that has a reference.
@@ -87,6 +97,7 @@ func (e event) standsAlone(h rules.Held) bool {
 // keepWithdrawn notes the rows of withdrawn lists that people have released or softened: that outlasts the list.
 func (e *event) keepWithdrawn(snap *office.Snapshot, f *displaypb.Restricted, states []*rules.State) {
 	for _, s := range states {
+		e.waiting = append(e.waiting, s.Waiting...)
 		for _, h := range slices.Concat(s.Waiting, s.Otherwise) {
 			softens := func(later rules.Held) bool {
 				return e.softens(f, &later, &h) && snap.Office.Lists.Undone(h.List)

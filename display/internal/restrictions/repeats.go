@@ -25,6 +25,7 @@ var errReleased = problem.New(rest.CodeReferenceClosed, "two people have release
 type event struct {
 	rows      []rules.Held // that are not released, the earliest beginning first
 	all       []rules.Held // of the person, about whatever
+	waiting   []rules.Held // on lists that are not in force
 	withdrawn []rules.Held // with their lists, and released or softened
 	released  bool         // people have ended it
 	over      bool         // all that people imposed about it has ended
@@ -43,7 +44,7 @@ func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, over bool,
 			h.ReleasedAt = e.releasedAt(&h)
 		}
 		about := decisions.SameMatter(f, &h.Fact) && (enforced || f.Reference != "" && samePlace(f, &h.Fact)) || enforced && e.copiesDecision(f, &h)
-		if !about || h.Corrected || f.Reference != "" && cmp.Or(decisions.EventReference(&h.Fact, e.all, rules.FactOf), f.Reference) != f.Reference {
+		if !about || h.Corrected || e.ofOtherReference(f, &h.Fact) || f.Reference != "" && cmp.Or(decisions.EventReference(&h.Fact, e.all, rules.FactOf), f.Reference) != f.Reference {
 			continue
 		}
 		closed := enforced && h.ReleasedAt != 0 && (f.Reference == "" || h.Fact.Reference != "")
