@@ -9,7 +9,10 @@ import (
 	"qianma/display/internal/appeals"
 )
 
-const duplicated = `"duplicate":1`
+const (
+	duplicated   = `"duplicate":1`
+	eventDecided = "event_decided"
+)
 
 // byService has the rule service send a row without a reference, a minute later.
 func (g *gate) byService(want string, p identity.Person, more string) {
@@ -242,8 +245,8 @@ func TestAnAppealLeavesWhatARuleServiceSendsAfterItsRowEnded(t *testing.T) {
 			end(g, p, list, reference)
 			g.later(10 * wholeDay)
 			g.colours("green", p)
-			if name == "rules" || name == "an edition" { // a softening holds for the term
-				g.byService(duplicated, p, reference)
+			if name != "time" && name != "withdrawal" { // the event is people's for the rule's term
+				g.byService(eventDecided, p, reference)
 				g.later(11 * wholeDay)
 			}
 			g.byService(taken, p, reference)
@@ -281,9 +284,10 @@ func TestAnOpenAppealHoldsBackNoRowOfARuleService(t *testing.T) {
 	g.negativeNow(p)
 	g.restrict(q, underR1+g.cell("until", time.Hour))
 	g.later(5 * wholeDay)
-	g.byService(taken, p, "")
-	g.byService(duplicated, q, "")
-	g.byService(taken, q, g.cell("from", 0))
+	for _, person := range []identity.Person{p, q} {
+		g.byService(eventDecided, person, "")
+		g.byService(taken, person, g.cell("from", 0))
+	}
 	for _, a := range filed {
 		g.accepted(a)
 	}
@@ -291,8 +295,8 @@ func TestAnOpenAppealHoldsBackNoRowOfARuleService(t *testing.T) {
 	g.colours("red", p, q)
 }
 
-func TestAReleaseEndsTheCopyThatItDidNotSee(t *testing.T) {
-	for days, answer := range map[time.Duration]string{14: taken, 30: duplicated} {
+func TestNoCopyOutlastsAReleaseThatWaited(t *testing.T) {
+	for days, answer := range map[time.Duration]string{14: eventDecided, 30: duplicated} {
 		for _, reference := range []string{"", underR1} {
 			g, p := newGate(t), somebody(1)
 			g.restrict(p, reference+g.cell("until", days*wholeDay))
@@ -311,7 +315,7 @@ func TestAWithdrawalBringsBackNoReleasedCopy(t *testing.T) {
 		list := g.imposes("a", `,"evidence":"seat 12"`+g.cell("until", 14*wholeDay), p)
 		id := g.inForce(p)[0]
 		if copied {
-			g.byService(taken, p, "")
+			g.byService(eventDecided, p, "")
 		}
 		g.mustDecide(first, g.proposeReleaseOf(p, id), false)
 		g.undo(list)
@@ -328,12 +332,12 @@ func TestACopyOutlastsNoMilderEdition(t *testing.T) {
 	g.later(wholeDay)
 	g.restrict(p, underR1+`,"level":"orange"`)
 	g.restrict(q, underR1+g.cell("until", time.Hour))
-	g.byService(duplicated, q, "")
+	g.byService(eventDecided, q, "")
 	g.frees(p)
 	g.later(wholeDay)
 	g.byService("reference_closed", p, underR1)
 	g.byService("reference_closed", p, "")
 	g.byService("reference_closed", p, from)
-	g.byService(duplicated, q, from)
+	g.byService(eventDecided, q, from)
 	g.colours("green", p, q)
 }

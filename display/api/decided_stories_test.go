@@ -18,13 +18,13 @@ type decidedStory struct {
 	from            time.Time
 	list, reference string
 
-	level                       string // by people's last word
-	days                        int
-	extended, softened, release bool
+	level             string // by people's last word
+	days              int
+	softened, release bool
 }
 
 // Goal: a rule service repeats an event that people imposed, in any spelling, while they edit, release and withdraw.
-// It adds the rule's term until they soften the event, and nothing afterwards.
+// It is refused each time, and the colour is theirs.
 func TestARuleServiceYieldsToWhatPeopleDecided(t *testing.T) {
 	for seed := range *serviceStories {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -38,7 +38,7 @@ func TestARuleServiceYieldsToWhatPeopleDecided(t *testing.T) {
 			}
 			for range 5 {
 				s.later(4 * wholeDay)
-				if s.softened && s.runs(20) {
+				if s.runs(20) {
 					s.report(s.documents[0])
 				}
 				s.colours(s.want(), s.documents...)
@@ -71,8 +71,6 @@ func (s *decidedStory) runs(days int) bool { return s.clock.Now().Before(s.from.
 func (s *decidedStory) want() string {
 	switch {
 	case s.release:
-	case s.extended && s.runs(21):
-		return "red"
 	case s.runs(s.days):
 		return s.level
 	}
@@ -116,25 +114,17 @@ func (s *decidedStory) soften(p identity.Person) {
 	more := fmt.Sprintf(`,"level":%q`, s.level) + s.day("until", s.days) + s.maybe(s.day("from", 0))
 	s.t.Log("soften under", p, more)
 	s.restrict(p, s.reference+more)
-	s.softened, s.extended = true, false
+	s.softened = true
 }
 
 func (s *decidedStory) report(p identity.Person) {
-	from := s.day("from", 0)
-	if s.softened || s.release {
-		from = s.day("from", -s.dice.IntN(2))
-	}
+	from := s.day("from", -s.dice.IntN(2))
 	more := s.maybe(s.reference) + s.maybe(from)
 	_, said, _ := s.as(ruleService, "POST", "/v1/restrictions", contactJSON(p, `,"rule":"guizhou"`+more))
 	s.t.Log("report under", p, more)
-	want := taken
-	switch {
-	case s.release:
+	want := eventDecided
+	if s.release {
 		want = "reference_closed"
-	case s.softened || s.extended:
-		want = duplicated
-	default:
-		s.extended = true
 	}
 	if !strings.Contains(said, want) {
 		s.t.Fatalf("answered %s, want %s", said, want)

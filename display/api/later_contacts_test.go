@@ -33,8 +33,8 @@ func TestADecisionLeavesALaterContactWithTheSameCase(t *testing.T) {
 		"service ask late end":                       "red",
 		"service soften ask late end":                "red",
 		"dated ask late end":                         "red",
-		"brief service ask earlier end":              "red",
-		"brief service ask earlier soften end":       "orange",
+		"older service ask earlier end":              "red",
+		"older service ask earlier soften end":       "orange",
 		"service earlier softenFirst ask soften end": "green",
 		"service ask soften end":                     "green",
 		"service soften ask repeat end":              "green",
@@ -59,6 +59,7 @@ func (g *gate) playContacts(story, how string, p, document identity.Person) {
 	steps := map[string]func(){
 		"dated":       func() { g.restrict(p, underR1+began) },
 		"brief":       func() { g.restrict(p, underR1+g.cell("until", 5*wholeDay)) },
+		"older":       func() { g.restrict(p, underR1+g.cell("from", -11*wholeDay)+g.cell("until", 5*wholeDay)) },
 		"review":      func() { g.softenWith(p, "review", "") },
 		"softenFirst": func() { g.softenWith(p, "seat 12", began) },
 		"softenBus":   func() { g.softenWith(p, "bus", "") },
@@ -67,7 +68,7 @@ func (g *gate) playContacts(story, how string, p, document identity.Person) {
 		},
 		"sameDay": func() { g.serviceSends(taken, serviceRow(document, "close_contact", "bus", 0, underR1+began)) },
 		"late":    func() { g.byService(taken, document, underR1+g.cell("from", -wholeDay)+g.cell("at", -wholeDay)) },
-		"stamped": func() { g.byService(taken, document, underR1+g.cell("at", -time.Minute)) },
+		"stamped": func() { g.byService(eventDecided, document, underR1+g.cell("at", -time.Minute)) },
 		"join":    func() { g.decides("/v1/joins", p, document) },
 		"part":    func() { g.decides("/v1/partings", p, document) },
 		"service": func() { g.byService(taken, p, underR1+began) },
@@ -165,10 +166,11 @@ func TestAContactThatComesLateRunsItsTerm(t *testing.T) {
 }
 
 func TestASofteningIsRepeatedAfterARuleServicesRow(t *testing.T) {
-	for _, step := range []string{"repeat", "earlier", "bus"} {
+	for _, step := range []string{"contact", "bus"} {
 		g, p := newGate(t), somebody(1)
 		row := orangeUnderR1 + g.cell("until", 3*wholeDay)
 		g.restrict(p, row)
+		g.later(time.Minute)
 		g.playContacts(step, "", p, p)
 		g.restrict(p, row)
 		g.colours("orange", p)
@@ -186,6 +188,6 @@ func TestAnOfficersRowHasEditionsAfterALaterContactIsReleased(t *testing.T) {
 
 func TestAnAppealEndsBothReportsThatCameBeforeIt(t *testing.T) {
 	g, p := newGate(t), somebody(1)
-	g.playContacts("brief service earlier ask end", "appeal", p, p)
+	g.playContacts("older service earlier ask end", "appeal", p, p)
 	g.colours("green", p)
 }

@@ -32,7 +32,8 @@ func TestARowThatComesLateFallsUnderNoDecisionAboutAnother(t *testing.T) {
 	found := g.cell("at", 0)
 	g.later(time.Minute)
 	g.restrict(q, yellowUnderR1)
-	g.byService(taken, p, underR1+found)
+	g.byService(eventDecided, p, underR1+found)
+	g.byService(taken, p, underR1+found+g.cell("from", 0))
 	g.colours("red", p)
 
 	g.restrict(somebody(3), yellowUnderR1)

@@ -8,31 +8,28 @@ import (
 )
 
 // SettleEvents applies what people decided about a row of a rule service to the state's other rows of that event, whenever and
-// under whichever document they came. The rows are Held, Waiting and Otherwise of all documents.
-func (s *State) SettleEvents(all, waiting, otherwise []Held) {
-	lists, _ := s.Lists.(decisions.Withdrawals)
+// under whichever document they came. all are the rows of the person.
+func (s *State) SettleEvents(all []Held) {
 	for i := range s.Held {
 		h := &s.Held[i]
-		for j := 0; decisions.ByRule(&h.Fact) && j < len(all); j++ {
+		if !decisions.ByRule(&h.Fact) {
+			continue
+		}
+		for j := range all {
 			if row := &all[j]; decisions.Tied(&row.Fact, &h.Fact) && decisions.EventReference(&row.Fact, all, FactOf) == decisions.EventReference(&h.Fact, all, FactOf) {
 				h.endWith(row, all)
 			}
 		}
-		decisions.Extension[Held]{Lists: lists, Place: PlaceOf, Overrules: (*Held).Overrules, Replace: (*Held).replaceBy, Release: (*Held).releaseWith}.Settle(h, all, waiting, otherwise)
 	}
 }
 
 func (h *Held) endWith(row *Held, all []Held) {
 	h.releaseWith(row)
 	for i := range all {
-		if all[i].Overrules(row) && !decisions.KeptBy(all[i].List, &row.Fact, all, PlaceOf) {
-			h.replaceBy(&all[i])
+		if from := max(all[i].Fact.From, 1); all[i].Overrules(row) {
+			h.ReplacedAt = min(from, cmp.Or(h.ReplacedAt, from))
 		}
 	}
-}
-
-func (h *Held) replaceBy(row *Held) {
-	h.ReplacedAt = max(min(row.Fact.From, cmp.Or(h.ReplacedAt, row.Fact.From)), 1)
 }
 
 func (h *Held) releaseWith(row *Held) {

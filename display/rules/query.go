@@ -65,7 +65,7 @@ type Join struct {
 
 // joinedLists is what a Lists implements besides, if it can read a person's other documents.
 type joinedLists interface {
-	// ReplaceJoined sets ReplacedAt and ReleasedAt of the rows that have ended under one of those, and calls SettleEvents.
+	// ReplaceJoined sets ReplacedAt and ReleasedAt of the rows that have ended under one of those.
 	ReplaceJoined(*State)
 }
 
@@ -148,10 +148,11 @@ func (s *State) fill(rec stored.Record) {
 	decisions.EachCorrection(s.Held, FactOf, func(by, was *Held) { was.Corrected, was.ReplacedAt = true, max(by.Fact.From, 1) })
 	s.settleReferences()
 	decisions.EachCorrection(s.Held, FactOf, (*Held).releaseWith)
-	if lists, ok := s.Lists.(joinedLists); ok && len(s.Joins) > 0 && len(s.Held) > 0 && !s.Alone {
-		lists.ReplaceJoined(s)
-	} else {
-		s.SettleEvents(s.Held, s.Waiting, s.Otherwise)
+	s.SettleEvents(s.Held)
+	if len(s.Joins) > 0 && len(s.Held) > 0 && !s.Alone {
+		if lists, ok := s.Lists.(joinedLists); ok {
+			lists.ReplaceJoined(s)
+		}
 	}
 	for _, rows := range [...][]Held{s.Held, s.Waiting} {
 		for i := range rows {
@@ -271,7 +272,7 @@ func RuleSets(r machine.Reader) []Published {
 			return true
 		}
 		p := Published{ID: displaypb.ID(key[len(key)-16:]), Fact: *f.(*displaypb.RuleSetPublished)}
-		name := string(binary.BigEndian.AppendUint32([]byte(p.Fact.Name), p.Fact.Version))
+		name := ref(p.Fact.Name, p.Fact.Version)
 		if first, twice := seen[name]; twice {
 			if decisions.TwinRuleSets(&out[first].Fact, &p.Fact) {
 				return true
@@ -284,6 +285,10 @@ func RuleSets(r machine.Reader) []Published {
 		return true
 	})
 	return out
+}
+
+func ref(name string, version uint32) string {
+	return string(binary.BigEndian.AppendUint32([]byte(name), version))
 }
 
 // builtin is the rule set that everyone has.

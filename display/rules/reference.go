@@ -77,7 +77,7 @@ func (s *State) settleReference(rows []int32) {
 				h.ReplacedAt = max(h.Fact.From, 1)
 			case sameEdition(h, newer): // an edition is as new as its last row
 				at = 0
-			case replaces(newer, h) && !decisions.KeptBy(newer.List, &h.Fact, s.Held, PlaceOf):
+			case replaces(newer, h):
 				at = max(min(newer.Fact.From, cmp.Or(at, newer.Fact.From)), 1)
 			}
 		}
@@ -181,7 +181,7 @@ func Apart(f *displaypb.Restricted, was *Held, documents ...*State) bool {
 
 // PlaceOf is where a row stands.
 func PlaceOf(h *Held) decisions.Place {
-	return decisions.Place{Restricted: &h.Fact, List: h.List, Kept: h.Beside, ReleasedBy: h.ReleasedBy}
+	return decisions.Place{Restricted: &h.Fact, List: h.List, Kept: h.Beside}
 }
 
 // stoodBefore reports whether a row has another cause than was, for which its reference restricted the

@@ -233,7 +233,7 @@ func (all *drafts) addRestrictions(snap *office.Snapshot, person identity.Person
 	first := max(0, slices.IndexFunc(stands, func(h *rules.Held) bool { return h.Is(id) }))
 	for _, s := range x.states {
 		found := slices.DeleteFunc(slices.Clone(stands), func(h *rules.Held) bool {
-			followed := h.Fact.Reference != "" && x.referenceOf(&stands[first].Fact) != "" || decisions.ByRule(&h.Fact) // under all documents, without being named
+			followed := h.Fact.Reference != "" || decisions.ByRule(&h.Fact) // under all documents, without being named
 			return followed && h.Fact.Person != stands[first].Fact.Person || !slices.ContainsFunc(s.Held, func(own rules.Held) bool { return own.ID == h.ID })
 		})
 		for i := range s.Held {

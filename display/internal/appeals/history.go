@@ -65,12 +65,6 @@ func (x *history) following(named []displaypb.ID) []*rules.Held {
 // copies reports whether a row is a copy of another and no other event: it runs beside that, began before the acceptance,
 // was not repeated with another reference, and is no later beginning that a rule service has stated since the appeal.
 func (x *history) copies(f, was *displaypb.Restricted) bool {
-	if (was.Reference == "" || x.referenceOf(f) == "") && decisions.Extends(f, was) {
-		return decisions.ExtendsFirst(f, was, x.rows, rules.FactOf)
-	}
-	if (f.Reference == "" || x.referenceOf(was) == "") && f.Level <= was.Level && decisions.ExtendsFirst(was, f, x.rows, rules.FactOf) {
-		return true
-	}
 	later := f.At > x.filed && f.From != f.At && decisions.BeginsAnew(f, was)
 	return decisions.IsCopy(f, was) && !later && !beginsApart(f, was) && !beginsApart(was, f) && f.From < was.Until && was.From < f.Until && (f.From == was.From || f.From <= x.answered) &&
 		(x.referenceOf(f) == "" || x.referenceOf(f) == x.referenceOf(was))

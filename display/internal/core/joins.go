@@ -95,11 +95,10 @@ type oneDocument struct {
 func (l *Lists) ReplaceJoinedBy(s *rules.State, read func(identity.Person, *rules.State)) {
 	exact, _ := s.Lists.(rowset.Lists)
 	other, seen := rules.State{Lists: oneDocument{exact, s.Lists}, Until: s.Until}, []identity.Person{identity.Person(s.Held[0].Fact.Person)}
-	seen, all, waiting, otherwise := appendJoined(seen, s), slices.Clone(s.Held), slices.Clone(s.Waiting), slices.Clone(s.Otherwise)
+	seen, all := appendJoined(seen, s), slices.Clone(s.Held)
 	for at := 1; at < min(len(seen), MaxDocuments); at++ {
 		read(seen[at], &other)
-		seen, all, waiting = appendJoined(seen, &other), append(all, other.Held...), append(waiting, other.Waiting...)
-		otherwise = append(otherwise, other.Otherwise...)
+		seen, all = appendJoined(seen, &other), append(all, other.Held...)
 		for n, row := range slices.Concat(other.Held, other.Waiting) { // a release outlasts the withdrawal of the edition that it named
 			for i := range s.Held {
 				h, from := &s.Held[i], max(row.Fact.From, 1)
@@ -113,7 +112,7 @@ func (l *Lists) ReplaceJoinedBy(s *rules.State, read func(identity.Person, *rule
 			}
 		}
 	}
-	s.SettleEvents(all, waiting, otherwise)
+	s.SettleEvents(all)
 }
 
 // appendJoined adds the documents that a state is joined to.

@@ -16,8 +16,6 @@ type Place struct {
 	*displaypb.Restricted
 	List displaypb.ID // zero: none
 	Kept bool         // from an earlier edition, and perhaps of its row's own case
-
-	ReleasedBy displaypb.ID // zero: it is not released
 }
 
 // SideBySide reports whether a row tells of another contact than was: a list has had both cases, or both days.

@@ -217,6 +217,9 @@ func SameMatter(a, b *displaypb.Restricted) bool {
 	return ByRule(a) && ByRule(b) && alike(a, b)
 }
 
+// TellsOf reports the same of a rule service's row and one that people imposed.
+func TellsOf(f, was *displaypb.Restricted) bool { return !ByRule(was) && alike(f, was) }
+
 func alike(a, b *displaypb.Restricted) bool {
 	return a.Cause == b.Cause && a.Evidence == b.Evidence && Office(a.Source) == Office(b.Source) &&
 		(a.Reference == b.Reference || a.Reference == "" || b.Reference == "")
@@ -236,7 +239,7 @@ func EventReference[R any](row *displaypb.Restricted, all []R, fact func(*R) *di
 	first := row
 	for i := range all {
 		f := fact(&all[i])
-		if f.Reference == "" || !Tied(f, row) || IsSecondReference(f.Reference, row, all, fact) {
+		if f.Reference == "" || !Tied(f, row) {
 			continue
 		}
 		own, firstOwn := f.Person == row.Person, first.Person == row.Person

@@ -46,25 +46,13 @@ func Previous(s *rules.State, row *rules.Held) (edition []*rules.Held, overtaken
 	}
 	for _, h := range byRule {
 		at := decisions.EditionAt(&h.Fact)
-		if (newest == nil || at > newest.Fact.At && (h.ReplacedAt == 0 || !Softened(&h.Fact, newest, slices.Concat(s.Held, s.Waiting, s.Otherwise)))) && !slices.ContainsFunc(byRule, func(o *rules.Held) bool {
+		if (newest == nil || at > newest.Fact.At) && !slices.ContainsFunc(byRule, func(o *rules.Held) bool {
 			return decisions.EditionAt(&o.Fact) > at && decisions.Supersedes(&o.Fact, &h.Fact) || newest != nil && decisions.Tied(&o.Fact, &h.Fact) && newest.Overrules(o)
 		}) {
 			edition = append(edition, h)
 		}
 	}
 	return edition, overtaken
-}
-
-// Edits reports whether people have put a row in the place of another, about its event.
-func Edits(later, was *rules.Held, rows []rules.Held) bool {
-	return later.Overrules(was) && decisions.Edits(rules.PlaceOf(later), &was.Fact, rows, rules.PlaceOf)
-}
-
-// Softened reports whether an edition is milder than a row of people's that a rule service's row extends.
-func Softened(f *displaypb.Restricted, edition *rules.Held, held []rules.Held) bool {
-	return slices.ContainsFunc(held, func(h rules.Held) bool {
-		return decisions.ExtendsFirst(f, &h.Fact, held, rules.FactOf) && Edits(edition, &h, held) && decisions.Milder(&edition.Fact, &h.Fact)
-	})
 }
 
 // replacesMatch reports whether a row, or a lead of another edition, has taken the place of a match.

@@ -38,9 +38,7 @@ func NewestJoined(states []*rules.State, f *displaypb.Restricted) (newest int64,
 	var documents []string
 	for _, s := range states[1:] {
 		for i := range s.Held {
-			was := &s.Held[i].Fact
-			extended := func(h rules.Held) bool { return decisions.SameReference(f, &h.Fact) && decisions.Extends(was, &h.Fact) }
-			if !decisions.ByRule(f) && (decisions.SameReference(f, was) || decisions.ByRule(was) && slices.ContainsFunc(Rows(states), extended)) {
+			if was := &s.Held[i].Fact; !decisions.ByRule(f) && decisions.SameReference(f, was) {
 				newest, documents = max(newest, was.At), append(documents, identity.Person(was.Person).String())
 			}
 		}

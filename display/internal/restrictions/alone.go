@@ -61,7 +61,7 @@ func keepAlone(req *office.Request, in *Input, said, added *displaypb.Restricted
 		alone.Event = displaypb.IDOf(displaypb.Append(inPlaceOf[:], &f))
 		rows = append(rows, req.Office.RowOf(alone))
 	}
-	own := eventOf(req, in, said, e.over, req.StateAlone(identity.Person(said.Person)))
+	own := eventOf(req, in, said, req.StateAlone(identity.Person(said.Person)))
 	own.keepBeginning(said)
 	corrections, anyway := own.corrections(req.Snapshot, said), e.corrections(req.Snapshot, said)
 	for _, c := range corrections {

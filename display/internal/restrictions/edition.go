@@ -58,11 +58,10 @@ func keepEnd(snap *office.Snapshot, in *Input, f *displaypb.Restricted, h *rules
 }
 
 // continued is the latest event that has begun and not expired with a restriction's reference, evidence and reason, or a graver exposure; nil: none has.
-// People's row goes before one that extends it.
 func continued(snap *office.Snapshot, states []*rules.State, f *displaypb.Restricted) (latest *rules.Held) {
 	for _, s := range states {
 		for _, h := range s.Speakers(f.Source, f.Reference, snap.At) {
-			if was := &h.Fact; was.Evidence == f.Evidence && decisions.AboutSame(f, was) && was.From <= f.At && (latest == nil || was.From > latest.Fact.From || decisions.Extends(&latest.Fact, was)) {
+			if was := &h.Fact; was.Evidence == f.Evidence && decisions.AboutSame(f, was) && was.From <= f.At && (latest == nil || was.From > latest.Fact.From) {
 				latest = h
 			}
 		}
@@ -100,7 +99,7 @@ func (h *Handler) recursFrom(snap *office.Snapshot, states []*rules.State, f *di
 func (h *Handler) comesAfterDecisions(snap *office.Snapshot, f *displaypb.Restricted) (imposed bool) {
 	alike := func(was *displaypb.Restricted) bool {
 		return !decisions.ByRule(was) && was.Evidence == f.Evidence && (decisions.AboutSame(f, was) || decisions.AboutSame(was, f)) &&
-			(decisions.Under(was, f.Source, cmp.Or(f.Reference, was.Reference)) || decisions.TellsOf(f, was))
+			decisions.Under(was, f.Source, cmp.Or(f.Reference, was.Reference))
 	}
 	for _, s := range snap.StatesOf(identity.Person(f.Person)) {
 		for _, was := range s.Held {

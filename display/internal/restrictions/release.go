@@ -55,7 +55,6 @@ func ReleaseEvents(snap *office.Snapshot, in *Release, p identity.Person, named 
 // that are not held go with the named document.
 func releasesOf(snap *office.Snapshot, like displaypb.Released, p identity.Person, ids []displaypb.ID) (rows []office.Row) {
 	documents := snap.Documents(p)
-	ids = withExtended(heldBy(snap.StatesOf(p)), ids, snap.At)
 	named, states := []rules.Held(nil), []*rules.State{{}}
 	if len(documents) > 1 {
 		states = snap.StatesOf(p)

@@ -21,52 +21,39 @@ import (
 var errReleased = problem.New(rest.CodeReferenceClosed, "two people have released the person from the same restriction; nothing was done",
 	"send a new event with other evidence or a from after the release, under a new reference or none, or have an officer propose it")
 
-// event is what has been said before about the event of a rule's row.
+// event is what a rule service has said before about the event of a rule's row.
 type event struct {
-	rows      []rules.Held // that are not released, the earliest beginning first
-	all       []rules.Held // of the person, about whatever
-	waiting   []rules.Held // on lists that are not in force
-	withdrawn []rules.Held // with their lists, and released or softened
-	released  bool         // people have ended it
-	over      bool         // all that people imposed about it has ended
+	rows     []rules.Held // that are not released, the earliest beginning first
+	all      []rules.Held // of the person, about whatever
+	released bool         // people have ended it
 }
 
 // eventOf finds the event of a row in the states of a person's documents. The row has its beginning or one before its
 // release, or states none while it runs or after its release. Where access is observed it also has its reference and scope, and states no end alone.
-func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, over bool, states ...*rules.State) (e event) {
-	e.over, e.all = over, heldBy(states)
-	e.keepWithdrawn(req.Snapshot, f, states)
+func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, states ...*rules.State) (e event) {
+	for _, s := range states {
+		e.all = append(e.all, s.Held...)
+	}
 	enforced := req.Visit.Enforced()
 	undated := in.From.IsZero() && (enforced || in.Until.IsZero())
 	var repeated, released []int64 // beginnings
-	for _, h := range slices.Concat(e.all, e.withdrawn) {
-		if decisions.TellsOf(f, &h.Fact) {
-			h.ReleasedAt = e.releasedAt(&h)
-		}
-		about := decisions.SameMatter(f, &h.Fact) && (enforced || f.Reference != "" && samePlace(f, &h.Fact)) || enforced && e.copiesDecision(f, &h)
-		if !about || h.Corrected || e.ofOtherReference(f, &h.Fact) || f.Reference != "" && cmp.Or(decisions.EventReference(&h.Fact, e.all, rules.FactOf), f.Reference) != f.Reference {
+	for _, h := range e.all {
+		about := decisions.SameMatter(f, &h.Fact) && (enforced || f.Reference != "" && samePlace(f, &h.Fact))
+		if !about || h.Corrected || f.Reference != "" && cmp.Or(decisions.EventReference(&h.Fact, e.all, rules.FactOf), f.Reference) != f.Reference {
 			continue
 		}
-		closed := enforced && h.ReleasedAt != 0 && (f.Reference == "" || h.Fact.Reference != "")
-		before := f.From < h.Fact.From && e.opensSoftened(f, &h) // people often date an event when they hear of it
+		closed := enforced && closedTo(f, &h)
 		switch e.rows = append(e.rows, h); {
-		case f.From != h.Fact.From && f.From > h.ReleasedAt && !before && !(undated && (closed || e.runs(req.Snapshot, &h, f))):
+		case f.From != h.Fact.From && f.From > h.ReleasedAt && !(undated && (closed || e.runs(req.Snapshot, &h, f))):
 		case h.ReleasedAt != 0:
 			released = append(released, h.Fact.From)
 		default:
 			repeated = append(repeated, h.Fact.From)
-			if decisions.TellsOf(f, &h.Fact) {
-				repeated = append(repeated, h.Fact.ReplacedFrom)
-			}
 		}
 	}
 	e.rows = slices.DeleteFunc(e.rows, func(h rules.Held) bool {
 		return h.ReleasedAt != 0 || !slices.Contains(repeated, h.Fact.From) || slices.Contains(released, h.Fact.From)
 	})
-	if f.Reference != "" && slices.ContainsFunc(e.rows, e.standsAlone) { // those may lack the reference
-		e.rows = slices.DeleteFunc(e.rows, func(h rules.Held) bool { return !decisions.ByRule(&h.Fact) })
-	}
-	e.keepLastDecision(f)
 	slices.SortStableFunc(e.rows, func(a, b rules.Held) int { return cmp.Compare(a.Fact.From, b.Fact.From) })
 	e.released = enforced && len(released) > 0 && len(e.rows) == 0
 	return e
@@ -83,11 +70,10 @@ func shortened(h *rules.Held) bool { return references.OwnEnd(h) < h.Fact.Until 
 func term(f *displaypb.Restricted) int64 { return f.Until - f.From }
 
 // runs reports whether a row has begun and not run out, for a repeat that states no beginning. Too short a term that a
-// mistake gave does not count, nor that of an event which people have softened.
-// Too long a one does, up to a right term after its correction.
+// mistake gave does not count. Too long a one does, up to a right term after its correction.
 func (e event) runs(snap *office.Snapshot, h *rules.Held, f *displaypb.Restricted) bool {
 	end := h.Fact.Until
-	if cites(snap, f) && snap.Office.RuleSets.Misruled(&h.Fact) || e.opensSoftened(f, h) {
+	if cites(snap, f) && snap.Office.RuleSets.Misruled(&h.Fact) {
 		end = max(end, h.Fact.From+term(f))
 	}
 	for i := range e.all {
@@ -105,9 +91,8 @@ func cites(snap *office.Snapshot, f *displaypb.Restricted) bool {
 
 // keepBeginning gives a row the beginning of its event, so that it restarts no clock.
 func (e event) keepBeginning(f *displaypb.Restricted) {
-	if len(e.rows) > 0 {
-		from := min(f.From, e.beginning(f))
-		f.From, f.Until = from, from+term(f)
+	if len(e.rows) > 0 && e.rows[0].Fact.From < f.From {
+		f.From, f.Until = e.rows[0].Fact.From, e.rows[0].Fact.From+term(f)
 	}
 }
 
@@ -137,11 +122,10 @@ func (e event) mayCount(h *rules.Held, now int64) bool {
 	if h.ReplacedAt == 0 || h.ReplacedAt > now+core.RuleSlack {
 		return true
 	}
-	listed, imposed := false, slices.Concat(e.all, e.withdrawn)
+	listed := false
 	for _, later := range e.all {
 		f := &later.Fact
-		softened := references.Softened(&h.Fact, &later, imposed)
-		switch overrules := softened || slices.ContainsFunc(e.rows, func(row rules.Held) bool { return decisions.Tied(&row.Fact, &h.Fact) && later.Overrules(&row) }); {
+		switch overrules := slices.ContainsFunc(e.rows, func(row rules.Held) bool { return decisions.Tied(&row.Fact, &h.Fact) && later.Overrules(&row) }); {
 		case overrules && later.List != displaypb.ID{}:
 			listed = true
 		case overrules, !later.Corrected && f.Reference != "" && sameSeries(f, &h.Fact) && decisions.EditionAt(f) > decisions.EditionAt(&h.Fact):
@@ -162,10 +146,8 @@ func (e event) covering(f *displaypb.Restricted) (found *rules.Held) {
 	filed := f.Reference == "" || slices.ContainsFunc(e.rows, func(h rules.Held) bool { return h.Fact.Reference != "" })
 	for i := range e.rows {
 		h := &e.rows[i]
-		covers := shortened(h) || e.settles(f, h) || filed && sameScope(f, &h.Fact) && f.Level <= h.Fact.Level && f.Until <= h.Fact.Until ||
-			slices.ContainsFunc(e.all, func(later rules.Held) bool {
-				return decisions.ByRule(&h.Fact) && later.Overrules(h)
-			})
+		covers := shortened(h) || filed && sameScope(f, &h.Fact) && f.Level <= h.Fact.Level && f.Until <= h.Fact.Until ||
+			slices.ContainsFunc(e.all, func(later rules.Held) bool { return later.Overrules(h) })
 		if covers && (found == nil || found.ReplacedAt != 0) {
 			found = h
 		}
@@ -178,7 +160,7 @@ func (e event) covering(f *displaypb.Restricted) (found *rules.Held) {
 func (e event) corrections(snap *office.Snapshot, f *displaypb.Restricted) (out []*displaypb.Restricted) {
 	for _, h := range e.rows {
 		was := &h.Fact
-		if !decisions.ByRule(was) || !cites(snap, f) || !snap.Office.RuleSets.Misruled(was) || !e.mayCount(&h, snap.At) || !MarksKnown(snap, was.Person) {
+		if !cites(snap, f) || !snap.Office.RuleSets.Misruled(was) || !e.mayCount(&h, snap.At) || !MarksKnown(snap, was.Person) {
 			continue
 		}
 		c := *f

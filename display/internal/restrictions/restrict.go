@@ -98,7 +98,7 @@ func MarksKnown(snap *office.Snapshot, p displaypb.Person) bool {
 func (h *Handler) impose(req *office.Request, in *Input, f *displaypb.Restricted) office.Row {
 	var e event
 	if decisions.ByRule(f) {
-		e = eventOf(req, in, f, f.Follows != 0 && h.comesAfterDecisions(req.Snapshot, f), req.StatesOf(identity.Person(f.Person))...)
+		e = eventOf(req, in, f, req.StatesOf(identity.Person(f.Person))...)
 	}
 	if req.Visit.Enforced() && (e.known(f) || e.addsTo(*f, req.At)) { // dated back, it would bring its event under a decision that never saw it
 		f.At = max(f.At, req.At)
@@ -108,18 +108,11 @@ func (h *Handler) impose(req *office.Request, in *Input, f *displaypb.Restricted
 	case e.released: // at any level: other rules are no news
 		return office.Refused(errReleased)
 	case len(e.rows) == 0:
-		if e.over && f.At == f.From {
-			f.At++ // a new event, as if it had stated its beginning
-		}
-		return checkRuleService(req, in, editionRow(req, in, f))
+		return h.firstRow(req, in, f)
 	}
 	said := *f
 	e.keepBeginning(f)
 	row, adds := e.repeat(req, f)
-	if reserve := e.inReserve(req, in, said); reserve != nil && !adds && len(e.corrections(req.Snapshot, f)) == 0 && !Softens(req.Snapshot, reserve) {
-		f, row, adds = reserve, rowOf(req.Snapshot, reserve), true
-		row.Doubt = rules.CodeReplaced
-	}
 	if row = checkRuleService(req, in, row); row.Problem != nil && !row.IsHeld() {
 		return row
 	}
@@ -132,7 +125,20 @@ func (h *Handler) impose(req *office.Request, in *Input, f *displaypb.Restricted
 	return row
 }
 
-// editionRow is the row of a restriction that repeats no event of a rule service.
+// firstRow is the row of a restriction that repeats no event of a rule service.
+func (h *Handler) firstRow(req *office.Request, in *Input, f *displaypb.Restricted) office.Row {
+	if req.Visit.Enforced() && decisions.ByRule(f) {
+		if decided := decidedRows(req.Snapshot, in, f); len(decided) > 0 {
+			return answerDecided(req, in, f, decided)
+		}
+		if f.Follows != 0 && f.At == f.From && h.comesAfterDecisions(req.Snapshot, f) {
+			f.At++ // a new event, as if it had stated its beginning
+		}
+	}
+	return checkRuleService(req, in, editionRow(req, in, f))
+}
+
+// editionRow is the row of a restriction as the next edition of its reference.
 func editionRow(req *office.Request, in *Input, f *displaypb.Restricted) office.Row {
 	snap := req.Snapshot
 	if closedElsewhere(snap, f) {
