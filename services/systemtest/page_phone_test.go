@@ -155,6 +155,16 @@ func (b *browser) phone(w *world) {
 		showApplication(p);
 		return hidden && !$("looks").hidden;
 	})()`)
+	b.holds("a ward's code goes when the consent has ended", `(async () => {
+		const asks = ask, own = current(), ward = { person: "p_ward", last: own.last };
+		at = people.push(ward) - 1;
+		ask = (path, options) => path.includes("p_ward") ? Promise.reject(trouble("refused", { code: "scope_forbidden" })) : asks(path, options);
+		await refresh();
+		ask = asks;
+		const told = $("fault").textContent === T().errors.scope_forbidden;
+		notice = null;
+		return told && !people.includes(ward) && current() === own;
+	})()`)
 	eval[bool](b, `$("contact").checked = true; $("declareSend").click(); true`)
 	b.holds("the declaration counts", `refresh().then(() => !$("undeclare").hidden)`)
 	b.look("phone-red")

@@ -229,7 +229,7 @@ async function refresh() {
   let wait = 0;
   try {
     const answer = await (await ask("/v1/code?" + query, { person: p.person })).json();
-    if (outdated()) return clearTimeout(late);
+    if (outdated()) return;
     answeredAsk[p.person] = mine;
     if (p.last && forgets(answer, p.last.answer, p.last.at)) throw { kind: "silent" };
     if (answer.token) answer.qr = drawQR(answer.token);
@@ -242,21 +242,19 @@ async function refresh() {
     if (window.readAppeals) readAppeals(p).catch(() => { /* the same */ });
     if (window.readHelp) readHelp(p).catch(() => { /* the same */ });
   } catch (e) {
-    if (outdated()) return clearTimeout(late);
+    if (outdated()) return;
     if (!e.kind) e.kind = "silent"; // an answer that broke off
     if (p === current()) fault = e;
-    if (e.signedOut && people.indexOf(p) >= 0) { // a phone that was shut out keeps no code
+    if (/^(pass|scope)_/.test(e.code) && people.includes(p)) { // a phone that was shut out, or has lost a consent, keeps no code
       notice = e;
-      clearTimeout(late);
       if (fault === e) fault = null;
       return drop(p);
     }
     failures++;
     wait = (e.wait || 0) * (1 + Math.random()) + backoff(failures);
-  }
-  clearTimeout(late);
-  if (people.indexOf(p) < 0) return;
-  if (fault && fault.kind === "refused" && !p.last) { drop(p); return; }
+  } finally { clearTimeout(late); }
+  if (!people.includes(p)) return;
+  if (fault && fault.kind === "refused" && !p.last) return drop(p);
   keep();
   if (p !== current()) return;
   show();
@@ -393,7 +391,7 @@ $("print").onclick = () => window.print();
 const forget = async () => {
   const person = current().person, gone = session.has(person) ? await session.close(person) : [person];
   history.replaceState(null, "", "/");
-  for (const p of people.filter((p) => gone.indexOf(p.person) >= 0)) drop(p);
+  for (const p of people.filter((p) => gone.includes(p.person))) drop(p);
 };
 const forgetSurely = confirming($("forget"), () => current().person === session.read().owner ? T().forgetOwner : T().sure, forget).onclick;
 $("forget").onclick = () => session.has(current().person) ? forgetSurely() : forget(); // coming back takes a new slip

@@ -69,7 +69,7 @@ const signIn = {
   ahead: 0,     // the judging process's time less time.now()
 
   accounts: () => store.read("accounts", []), // the one in use first
-  fits: (account) => claimsOf(account.pass).roles.some((role) => signIn.roles.indexOf(role) >= 0),
+  fits: (account) => claimsOf(account.pass).roles.some((role) => signIn.roles.includes(role)),
   account: () => signIn.accounts().find(signIn.fits),
   idOf: (account) => account ? (account.key ? account.key.digest : account.pass) : "",
   enforced: () => signIn.access.mode === "enforce",
@@ -82,7 +82,7 @@ const signIn = {
     const roles = claimsOf(account.pass).roles;
     if (!roles.length) return;
     if (account.key) store.set("spareKey", null);
-    for (const old of signIn.accounts()) if ((account.key || !old.key) && claimsOf(old.pass).roles.every((role) => roles.indexOf(role) >= 0)) signIn.remove(old);
+    for (const old of signIn.accounts()) if ((account.key || !old.key) && claimsOf(old.pass).roles.every((role) => roles.includes(role))) signIn.remove(old);
     signIn.use(account);
   },
   without: (account) => signIn.accounts().filter((a) => signIn.idOf(a) !== signIn.idOf(account)),
