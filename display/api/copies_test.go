@@ -138,15 +138,17 @@ func TestAnAppealAgainstAJoinedCopyFreesTheAppellantForGood(t *testing.T) {
 	g.colours("red", q)
 }
 
-func TestARepeatOfAJoinedDocumentsDecisionOutlastsAParting(t *testing.T) {
+func TestARepeatOfAJoinedDocumentsDecisionIsTakenAfterAParting(t *testing.T) {
 	g, p, q := newGate(t), somebody(1), somebody(2)
 	g.decides("/v1/joins", p, q)
 	g.restrict(p, `,"reference":"R1"`)
 	g.later(time.Minute)
 	g.restrict(p, `,"reference":"R1","level":"orange"`)
-	g.serviceSends(duplicated, serviceRow(q, "close_contact", "seat 12", 0, `,"reference":"R1"`))
+	g.byService(eventDecided, q, underR1)
 	g.colours("orange", p, q)
 	g.decides("/v1/partings", p, q)
+	g.colours("green", q)
+	g.byService(taken, q, underR1)
 	g.colours("orange", p)
 	g.colours("red", q)
 }

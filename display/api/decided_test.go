@@ -79,13 +79,13 @@ func TestPeoplesRowHoldsBackNoOtherEvent(t *testing.T) {
 	for _, p := range people(1, 5) {
 		g.restrict(p, orangeUnderR1)
 	}
-	g.restrict(somebody(5), orangeUnderR1+g.cell("from", wholeDay))
+	g.restrict(somebody(5), underR1+g.cell("from", wholeDay))
 	g.later(time.Hour)
 	g.byService(taken, somebody(1), g.cell("from", 0))
 	g.byService(taken, somebody(2), `,"reference":"R2"`)
 	g.serviceSends(taken, serviceRow(somebody(3), "close_contact", "bus", 0, underR1))
 	g.serviceSends(taken, serviceRow(somebody(4), "confirmed", "seat 12", 0, underR1))
-	g.byService(taken, somebody(5), "")
+	g.byService(taken, somebody(5), underR1)
 	g.colours("red", people(1, 6)...)
 }
 
@@ -99,4 +99,41 @@ func TestARowThatCameFirstWithoutAReferenceStandsAlone(t *testing.T) {
 	g.approves(g.proposeReleaseOf(p, own), "still_restricted")
 	g.byService("reference_closed", p, "")
 	g.colours("orange", p)
+}
+
+func TestOnlyWhatPeopleGaveIsADuplicate(t *testing.T) {
+	g, p := newGate(t), somebody(1)
+	g.editionWith("first", p, `,"evidence":"seat 12"`+g.cell("last_contact", -19*wholeDay))
+	g.byService(duplicated, p, g.cell("from", -20*wholeDay))
+	g.byService(duplicated, p, `,"scope":"520103"`)
+	g.byService(eventDecided, p, g.cell("from", -wholeDay))
+}
+
+func TestAPartingBringsBackNoRepeatOfWhatItsDocumentWasFreedFrom(t *testing.T) {
+	for name, free := range map[string]func(*gate, identity.Person){
+		"release": func(g *gate, p identity.Person) { g.frees(p) },
+		"appeal":  func(g *gate, p identity.Person) { g.accepted(g.appealed(p, "")[0]) },
+		"release of an edition": func(g *gate, p identity.Person) {
+			g.later(time.Minute)
+			g.restrict(somebody(1), orangeUnderR1)
+			g.frees(p)
+		},
+	} {
+		for _, reference := range []string{"", underR1} {
+			t.Run(name+reference, func(t *testing.T) {
+				g, p, q := newGate(t), somebody(1), somebody(2)
+				g.byService(taken, p, reference)
+				g.decides("/v1/joins", p, q)
+				g.byService(duplicated, q, reference)
+				free(g, q)
+				g.colours("green", p, q)
+				g.decides("/v1/partings", p, q)
+				g.byService("reference_closed", q, reference)
+				g.colours("green", q)
+				if name != "release of an edition" {
+					g.colours("red", p)
+				}
+			})
+		}
+	}
 }

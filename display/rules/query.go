@@ -32,6 +32,7 @@ type Held struct {
 	Revision    uint32       // that it is read by; 0: it is as it was sent
 	Beside      bool         // it is what its row adds to
 	Corrected   bool         // by a rule service: it is as if it had never come
+	Dormant     bool         // it repeats the event of a joined document, and counts after a parting
 	KeptOut     bool         // a revision has it wait for good: its event was released, or its row is of a newer one
 }
 
@@ -272,7 +273,7 @@ func RuleSets(r machine.Reader) []Published {
 			return true
 		}
 		p := Published{ID: displaypb.ID(key[len(key)-16:]), Fact: *f.(*displaypb.RuleSetPublished)}
-		name := ref(p.Fact.Name, p.Fact.Version)
+		name := string(binary.BigEndian.AppendUint32([]byte(p.Fact.Name), p.Fact.Version))
 		if first, twice := seen[name]; twice {
 			if decisions.TwinRuleSets(&out[first].Fact, &p.Fact) {
 				return true
@@ -285,10 +286,6 @@ func RuleSets(r machine.Reader) []Published {
 		return true
 	})
 	return out
-}
-
-func ref(name string, version uint32) string {
-	return string(binary.BigEndian.AppendUint32([]byte(name), version))
 }
 
 // builtin is the rule set that everyone has.

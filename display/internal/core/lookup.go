@@ -10,6 +10,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/display/displaypb"
 	"qianma/display/internal/kinds"
+	"qianma/display/internal/references"
 	"qianma/display/rules"
 )
 
@@ -89,7 +90,7 @@ func (l *Lookup) Fail(err error) {
 
 // Restrictions implements kinds.Lookup.
 func (l *Lookup) Restrictions(p displaypb.Person) (held []kinds.Restriction) {
-	for _, h := range slices.Concat(l.State(p).Held, l.State(p).Waiting) {
+	for _, h := range slices.Concat(l.State(p).Held, l.State(p).Waiting, references.Dormant(l.State(p))) {
 		one := kinds.Restriction{ID: h.ID, Fact: h.Fact, ReleasedAt: h.ReleasedAt, ReplacedAt: h.ReplacedAt}
 		held = append(held, one)
 		if one.ID = h.Twin; h.Is(one.ID) {

@@ -11,6 +11,7 @@ import (
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/office"
+	"qianma/display/internal/references"
 	"qianma/display/internal/rowset"
 	"qianma/display/internal/stored"
 	"qianma/display/rules"
@@ -77,7 +78,28 @@ func keepAlone(req *office.Request, in *Input, said, added *displaypb.Restricted
 	case len(rows) == 0:
 		return nil
 	}
-	return commitAlone(req, rows...)
+	if err := commitAlone(req, rows...); err != nil || added != nil {
+		return err
+	}
+	req.Office.Approvals.Acts.Record(req.Context, req.Visit, "decided", []displaypb.Body{said}, displaypb.ID{})
+	return nil
+}
+
+// dormantWith are a document's dormant repeats of the events that a release for it ends. It names them too, or a parting would undo it.
+func dormantWith(snap *office.Snapshot, p identity.Person, named []rules.Held) (ids []displaypb.ID) {
+	for _, h := range references.Dormant(snap.StateOf(p)) {
+		f := &h.Fact
+		if slices.ContainsFunc(references.Rows(snap.StatesOf(p)), func(row rules.Held) bool {
+			was := &row.Fact
+			repeats := decisions.SameMatter(f, was) && (f.From == was.From || f.From == f.At && was.From < f.From && f.From < was.Until)
+			return repeats && slices.ContainsFunc(named, func(n rules.Held) bool {
+				return n.ID == row.ID || n.Overrules(&row) && decisions.SameEvent(&n.Fact, n.List != displaypb.ID{}, was)
+			})
+		}) {
+			ids = append(ids, h.ID)
+		}
+	}
+	return ids
 }
 
 // keepPlaceAlone commits how an officer's row reads after a parting, if that differs. It has no effect unless the row is approved.

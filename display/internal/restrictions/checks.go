@@ -39,9 +39,11 @@ func checkRule(snap *office.Snapshot, f *displaypb.Restricted) *problem.Problem 
 
 const twoPeople = "send an approver who is not the operator"
 
-// Softens reports whether a restriction is milder than one of its reference. A higher level is not, where both stay in force.
+// Softens reports whether a restriction is milder than one of its reference. Where both stay in force, a higher level is not, nor one that begins sooner than a future one.
 func Softens(snap *office.Snapshot, f *displaypb.Restricted) bool {
-	return softens(snap, f, func(h *rules.Held) bool { return f.Level <= h.Fact.Level || decisions.Supersedes(f, &h.Fact) })
+	return softens(snap, f, func(h *rules.Held) bool {
+		return f.Level <= h.Fact.Level && h.Fact.From <= max(f.From, snap.At+core.RuleSlack) || decisions.Supersedes(f, &h.Fact)
+	})
 }
 
 func softens(snap *office.Snapshot, f *displaypb.Restricted, counts func(*rules.Held) bool) bool {

@@ -3,8 +3,8 @@ package restrictions
 import (
 	"slices"
 
+	"qianma/cluster/access"
 	"qianma/cluster/identity"
-	"qianma/cluster/problem"
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
 	"qianma/display/internal/decisions"
@@ -47,27 +47,23 @@ func closedTo(f *displaypb.Restricted, h *rules.Held) bool {
 	return h.ReleasedAt != 0 && (f.Reference == "" || h.Fact.Reference != "")
 }
 
-// givesAll reports whether people's row has a rule's level and scope, and its term from their beginning or day of contact.
-func givesAll(was, f *displaypb.Restricted) bool {
-	return sameScope(f, was) && f.Level <= was.Level && lastsAsLong(was, f)
+// givesAll reports whether people's row has the document, level, scope and term of a rule's row. Where that
+// states no beginning, the term counts from theirs or their day of contact.
+func givesAll(was *displaypb.Restricted, in *Input, f *displaypb.Restricted) bool {
+	lasts := f.Until <= was.Until || in.From.IsZero() && lastsAsLong(was, f)
+	return lasts && f.Person == was.Person && f.Level <= was.Level && access.Above(was.Scope, f.Scope)
 }
 
-// answerDecided answers a rule's row about an event that people have imposed.
+// answerDecided answers a rule's row about an event that people have imposed. Nothing new is stored.
 func answerDecided(req *office.Request, in *Input, f *displaypb.Restricted, decided []rules.Held) office.Row {
 	released := slices.ContainsFunc(decided, func(h rules.Held) bool { return h.ReleasedAt != 0 })
-	i := slices.IndexFunc(decided, func(h rules.Held) bool { return givesAll(&h.Fact, f) && (!released || core.InForce(&h, req.At)) })
-	switch {
-	case i < 0 && released:
-		return office.Refused(errReleased)
-	case i < 0:
-		return office.Refused(rest.Explain(rest.CodeEventDecided))
-	}
-	row := checkRuleService(req, in, duplicateOf(req.Snapshot, f, &decided[i]))
-	own := slices.ContainsFunc(decided, func(h rules.Held) bool { return h.Fact.Person == f.Person })
-	if !own && (row.Problem == nil || row.IsHeld()) {
-		if err := keepAlone(req, in, f, nil, event{rows: decided}); err != nil {
-			return office.Refused(problem.From(err))
+	for _, h := range decided {
+		if givesAll(&h.Fact, in, f) && (!released || core.InForce(&h, req.At)) {
+			return checkRuleService(req, in, duplicateOf(req.Snapshot, f, &h))
 		}
 	}
-	return row
+	if released {
+		return office.Refused(errReleased)
+	}
+	return office.Refused(rest.Explain(rest.CodeEventDecided))
 }
