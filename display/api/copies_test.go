@@ -11,6 +11,7 @@ import (
 
 const (
 	duplicated   = `"duplicate":1`
+	eventJoined  = "event_joined"
 	eventDecided = "event_decided"
 )
 
@@ -88,10 +89,11 @@ func TestARuleServicesCopyUndoesNoShortening(t *testing.T) {
 	g.shorten(1, 192, g.clock.Now())
 	g.byService(duplicated, p, from)
 	g.byService(duplicated, p, "")
-	g.byService(duplicated, joined, "")
+	g.byService(eventJoined, joined, "")
 	g.byService(duplicated, referenced, from+`,"reference":"R1","scope":"520000"`)
 	g.colours("green", p, joined, referenced)
 	g.decides("/v1/partings", p, joined)
+	g.byService(taken, joined, "")
 	g.colours("red", joined)
 	g.byService(taken, p, g.cell("from", 0))
 	g.colours("red", p)
@@ -167,8 +169,8 @@ func TestAnAppealReachesAnOfficersCopyOfARowThatGotAReference(t *testing.T) {
 	g, p := newGate(t), somebody(1)
 	g.byService(taken, p, "")
 	id := g.rowWith(p, "seat 12")
-	g.restrict(p, "")
 	g.byService(taken, p, underR1)
+	g.restrict(p, "")
 	g.accepted(g.appealAgainst(p, id))
 	g.colours("green", p)
 }

@@ -109,31 +109,26 @@ func TestOnlyWhatPeopleGaveIsADuplicate(t *testing.T) {
 	g.byService(eventDecided, p, g.cell("from", -wholeDay))
 }
 
-func TestAPartingBringsBackNoRepeatOfWhatItsDocumentWasFreedFrom(t *testing.T) {
-	for name, free := range map[string]func(*gate, identity.Person){
-		"release": func(g *gate, p identity.Person) { g.frees(p) },
-		"appeal":  func(g *gate, p identity.Person) { g.accepted(g.appealed(p, "")[0]) },
-		"release of an edition": func(g *gate, p identity.Person) {
-			g.later(time.Minute)
-			g.restrict(somebody(1), orangeUnderR1)
-			g.frees(p)
-		},
+func TestARepeatUnderAJoinLeavesItsDocumentAsItWas(t *testing.T) {
+	for name, c := range map[string]struct {
+		before         func(*gate, identity.Person)
+		answer, colour string
+	}{
+		"nothing":  {func(*gate, identity.Person) {}, eventJoined, "green"},
+		"released": {func(g *gate, q identity.Person) { g.byService(taken, q, ""); g.frees(q) }, "reference_closed", "green"},
+		"orange":   {func(g *gate, q identity.Person) { g.restrict(q, orangeUnderR1) }, eventJoined, "orange"},
 	} {
-		for _, reference := range []string{"", underR1} {
-			t.Run(name+reference, func(t *testing.T) {
-				g, p, q := newGate(t), somebody(1), somebody(2)
-				g.byService(taken, p, reference)
-				g.decides("/v1/joins", p, q)
-				g.byService(duplicated, q, reference)
-				free(g, q)
-				g.colours("green", p, q)
-				g.decides("/v1/partings", p, q)
-				g.byService("reference_closed", q, reference)
-				g.colours("green", q)
-				if name != "release of an edition" {
-					g.colours("red", p)
-				}
-			})
-		}
+		t.Run(name, func(t *testing.T) {
+			g, p, q := newGate(t), somebody(1), somebody(2)
+			c.before(g, q)
+			g.byService(taken, p, "")
+			g.decides("/v1/joins", p, q)
+			g.byService(c.answer, q, "")
+			if name != "nothing" { // it would add a reference to the other's event
+				g.byService("nothing was done", q, underR1)
+			}
+			g.decides("/v1/partings", p, q)
+			g.colours(c.colour, q)
+		})
 	}
 }

@@ -82,7 +82,7 @@ func TestAMatchHasItsOwnTermAfterAParting(t *testing.T) {
 	g.colours("green", p)
 }
 
-func TestARulesRowThatRepeatedAJoinedDocumentsCountsAfterAParting(t *testing.T) {
+func TestARulesRowThatRepeatedAJoinedDocumentsIsTakenAfterAParting(t *testing.T) {
 	const byRule = `,"reference":"R1","operator":"rules-1","rule":"guizhou"`
 	for name, then := range map[string]struct {
 		do   func(*gate, identity.Person)
@@ -101,13 +101,15 @@ func TestARulesRowThatRepeatedAJoinedDocumentsCountsAfterAParting(t *testing.T) 
 			g.told(ruleService, "/v1/restrictions", taken, "%s", contactJSON(early, byRule))
 			g.later(19 * wholeDay)
 			g.decides("/v1/joins", early, p)
+			from := g.cell("from", 0)
 			for range 2 {
-				g.told(ruleService, "/v1/restrictions", `"duplicate":1`, "%s", contactJSON(p, byRule))
+				g.told(ruleService, "/v1/restrictions", eventJoined, "%s", contactJSON(p, byRule))
 				g.later(36 * time.Hour)
 			}
 			g.later(time.Hour)
 			g.colours("green", early, p)
 			g.decides("/v1/partings", early, p)
+			g.byService(taken, p, underR1+from)
 			g.colours("red", p)
 			then.do(g, p)
 			g.colours(then.want, p)

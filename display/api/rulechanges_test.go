@@ -80,7 +80,7 @@ func TestARuleServicesRepeatUnderAJoinedDocumentOutweighsNobody(t *testing.T) {
 	g.restrict(passport, `,"reference":"R1","level":"yellow"`)
 	g.join(passport, card)
 	g.later(24 * time.Hour)
-	g.told(ruleService, "/v1/restrictions", `"duplicate":1`, "%s", contactJSON(card, byRule))
+	g.told(ruleService, "/v1/restrictions", eventJoined, "%s", contactJSON(card, byRule))
 	g.later(3 * time.Second)
 	g.colours("green", passport, card)
 	g.told(ruleService, "/v1/restrictions", taken, "%s", strings.Replace(contactJSON(card, byRule), "seat 12", "another train", 1))

@@ -74,8 +74,9 @@ func TestALongerRepeatCountsForItsDocumentAfterAParting(t *testing.T) {
 		g.decides("/v1/joins", p, q)
 		g.publishes(t, 1, g.clock.Now(), fourWeeks...)
 		g.serviceSends(taken, serviceRow(p, "close_contact", "train", 1, from))
-		g.serviceSends(duplicated, serviceRow(q, "close_contact", "train", 1, from))
+		g.serviceSends(eventJoined, serviceRow(q, "close_contact", "train", 1, from))
 		g.decides("/v1/partings", p, q)
+		g.serviceSends(taken, serviceRow(q, "close_contact", "train", 1, from))
 		g.later(25 * wholeDay)
 		g.colours("red", p, q)
 	}

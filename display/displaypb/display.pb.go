@@ -2072,7 +2072,7 @@ type ReadAlone struct {
 	Documents   []ID
 	Restriction []byte // a Fact with a Restricted
 	Event       ID     // of several with the same, the earliest counts
-	// The restriction that was stored, without its approver. Without one, a rule's row repeated one of a joined document.
+	// The restriction that was stored, without its approver. Without one, it is a rule's row that counts only after a parting.
 	InPlaceOf ID
 }
 

@@ -32,7 +32,6 @@ type Held struct {
 	Revision    uint32       // that it is read by; 0: it is as it was sent
 	Beside      bool         // it is what its row adds to
 	Corrected   bool         // by a rule service: it is as if it had never come
-	Dormant     bool         // it repeats the event of a joined document, and counts after a parting
 	KeptOut     bool         // a revision has it wait for good: its event was released, or its row is of a newer one
 }
 

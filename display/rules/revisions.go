@@ -23,7 +23,6 @@ func (s *State) takeAlone(f *displaypb.ReadAlone, r *displaypb.Restricted, count
 		r.Approver = s.Held[i].Fact.Approver
 		s.Otherwise, s.Held[i].Fact = append(s.Otherwise, s.Held[i]), *r
 	default:
-		alone.Dormant = f.InPlaceOf == displaypb.ID{}
 		s.Otherwise = append(s.Otherwise, alone)
 	}
 }

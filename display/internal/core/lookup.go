@@ -10,7 +10,6 @@ import (
 	"qianma/cluster/problem"
 	"qianma/display/displaypb"
 	"qianma/display/internal/kinds"
-	"qianma/display/internal/references"
 	"qianma/display/rules"
 )
 
@@ -90,7 +89,7 @@ func (l *Lookup) Fail(err error) {
 
 // Restrictions implements kinds.Lookup.
 func (l *Lookup) Restrictions(p displaypb.Person) (held []kinds.Restriction) {
-	for _, h := range slices.Concat(l.State(p).Held, l.State(p).Waiting, references.Dormant(l.State(p))) {
+	for _, h := range slices.Concat(l.State(p).Held, l.State(p).Waiting) {
 		one := kinds.Restriction{ID: h.ID, Fact: h.Fact, ReleasedAt: h.ReleasedAt, ReplacedAt: h.ReplacedAt}
 		held = append(held, one)
 		if one.ID = h.Twin; h.Is(one.ID) {

@@ -333,11 +333,6 @@ func (s *scenario) ends(h *rules.Held) bool {
 // released are the restrictions that a release names and, while it waits, those that end with them:
 // also under a joined document, unless that has a release of its own.
 func (s *scenario) released(f *displaypb.Released, waits bool) (lifts []kinds.Summary) {
-	for _, h := range s.held.State(f.Person).Otherwise {
-		if h.Dormant && slices.Contains(f.Restrictions, h.ID) {
-			lifts = append(lifts, decisions.SummarizeRestriction(s.shortened(&h.Fact)))
-		}
-	}
 	for i, p := range s.held.Documents(identity.Person(f.Person)) {
 		if i == 0 || waits && !s.freed[displaypb.Person(p)] {
 			lifts = append(lifts, s.lifted(displaypb.Person(p), func(h *rules.Held) bool {

@@ -56,8 +56,3 @@ func As(h *rules.Held, document displaypb.Person) *rules.Held {
 	moved.Fact.Person = document
 	return &moved
 }
-
-// Dormant are the rows that a document gets back after a parting.
-func Dormant(s *rules.State) []rules.Held {
-	return slices.DeleteFunc(slices.Clone(s.Otherwise), func(h rules.Held) bool { return !h.Dormant })
-}

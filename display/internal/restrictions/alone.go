@@ -6,12 +6,13 @@ import (
 
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
+	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/office"
-	"qianma/display/internal/references"
+	"qianma/display/internal/rest"
 	"qianma/display/internal/rowset"
 	"qianma/display/internal/stored"
 	"qianma/display/rules"
@@ -43,26 +44,37 @@ func judgeAlone(c *kinds.Command, f *displaypb.ReadAlone) (machine.Status, strin
 	return machine.Accepted, ""
 }
 
-// keepAlone commits what a rule's row would have come to under its own document, where it is taken for a repeat of an
-// event that joined ones have. So it counts after a parting. added is what it adds to that event; nil: nothing.
-func keepAlone(req *office.Request, in *Input, said, added *displaypb.Restricted, e event) error {
-	var documents []displaypb.ID
+// joinedDocuments are those that have rows of the event, but for a row's own.
+func (e event) joinedDocuments(f *displaypb.Restricted) (documents []displaypb.ID) {
 	for _, h := range e.rows {
-		if id := displaypb.ID(h.Fact.Person); h.Fact.Person != said.Person && !slices.Contains(documents, id) {
+		if id := displaypb.ID(h.Fact.Person); h.Fact.Person != f.Person && !slices.Contains(documents, id) {
 			documents = append(documents, id)
 		}
 	}
-	if !req.Visit.Enforced() || len(documents) == 0 || !MarksKnown(req.Snapshot, said.Person) || Softens(req.Snapshot, said) {
-		return nil
+	return documents
+}
+
+// repeatJoined answers a rule's row that repeats an event of joined documents. The join may be wrong, so the row
+// is also judged under its own document alone. added is what it adds to the event; nil: nothing.
+func (e event) repeatJoined(req *office.Request, in *Input, said, added *displaypb.Restricted, row office.Row) office.Row {
+	alone := req.StateAlone(identity.Person(said.Person))
+	own := eventOf(req, in, said, alone)
+	if own.released {
+		return office.Refused(errReleased)
+	}
+	if decided := decidedRows(req.At, said, in.From.IsZero(), alone); len(own.rows) == 0 && len(decided) > 0 && added != nil {
+		return answerDecided(req, in, said, decided)
+	}
+	if Softens(req.Snapshot, said) {
+		return row
 	}
 	var rows []office.Row
 	keep := func(f displaypb.Restricted, inPlaceOf displaypb.ID) {
-		alone := &displaypb.ReadAlone{Person: f.Person, Restriction: displaypb.Append(nil, &f), Documents: documents, InPlaceOf: inPlaceOf}
+		fact := &displaypb.ReadAlone{Person: f.Person, Restriction: displaypb.Append(nil, &f), Documents: e.joinedDocuments(&f), InPlaceOf: inPlaceOf}
 		f.From, f.At, f.Until, f.Follows = e.rows[0].Fact.From, 0, 0, 0 // alike at both carriers
-		alone.Event = displaypb.IDOf(displaypb.Append(inPlaceOf[:], &f))
-		rows = append(rows, req.Office.RowOf(alone))
+		fact.Event = displaypb.IDOf(displaypb.Append(inPlaceOf[:], &f))
+		rows = append(rows, req.Office.RowOf(fact))
 	}
-	own := eventOf(req, in, said, req.StateAlone(identity.Person(said.Person)))
 	own.keepBeginning(said)
 	corrections, anyway := own.corrections(req.Snapshot, said), e.corrections(req.Snapshot, said)
 	for _, c := range corrections {
@@ -73,33 +85,18 @@ func keepAlone(req *office.Request, in *Input, said, added *displaypb.Restricted
 	switch {
 	case added != nil && *added != *said:
 		keep(*said, rowset.Unsigned(*added))
-	case added == nil && len(corrections) == 0 && own.covering(said) == nil && !Softens(req.Snapshot, said):
-		keep(*said, displaypb.ID{})
-	case len(rows) == 0:
-		return nil
+	case added != nil, len(corrections) > 0, own.covering(said) != nil, Softens(req.Snapshot, said):
+	case len(anyway) > 0:
+		row.Doubt = rest.CodeEventJoined
+	default: // kept out of sight until a parting, it would escape every decision
+		return office.Refused(rest.Explain(rest.CodeEventJoined))
 	}
-	if err := commitAlone(req, rows...); err != nil || added != nil {
-		return err
-	}
-	req.Office.Approvals.Acts.Record(req.Context, req.Visit, "decided", []displaypb.Body{said}, displaypb.ID{})
-	return nil
-}
-
-// dormantWith are a document's dormant repeats of the events that a release for it ends. It names them too, or a parting would undo it.
-func dormantWith(snap *office.Snapshot, p identity.Person, named []rules.Held) (ids []displaypb.ID) {
-	for _, h := range references.Dormant(snap.StateOf(p)) {
-		f := &h.Fact
-		if slices.ContainsFunc(references.Rows(snap.StatesOf(p)), func(row rules.Held) bool {
-			was := &row.Fact
-			repeats := decisions.SameMatter(f, was) && (f.From == was.From || f.From == f.At && was.From < f.From && f.From < was.Until)
-			return repeats && slices.ContainsFunc(named, func(n rules.Held) bool {
-				return n.ID == row.ID || n.Overrules(&row) && decisions.SameEvent(&n.Fact, n.List != displaypb.ID{}, was)
-			})
-		}) {
-			ids = append(ids, h.ID)
+	if len(rows) > 0 {
+		if err := commitAlone(req, rows...); err != nil {
+			return office.Refused(problem.From(err))
 		}
 	}
-	return ids
+	return row
 }
 
 // keepPlaceAlone commits how an officer's row reads after a parting, if that differs. It has no effect unless the row is approved.

@@ -23,8 +23,7 @@ func closeReferences(snap *office.Snapshot, f *displaypb.Released, horizonOf fun
 	here = true
 	for _, id := range f.Restrictions {
 		i := slices.IndexFunc(s.Held, func(h rules.Held) bool { return h.Is(id) })
-		dormant := slices.ContainsFunc(references.Dormant(s), func(h rules.Held) bool { return h.ID == id })
-		if here = here && (i >= 0 || dormant); i < 0 || s.Held[i].Fact.Reference == "" {
+		if here = here && i >= 0; i < 0 || s.Held[i].Fact.Reference == "" {
 			continue
 		}
 		r := &s.Held[i].Fact

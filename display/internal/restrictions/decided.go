@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"qianma/cluster/access"
-	"qianma/cluster/identity"
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
 	"qianma/display/internal/decisions"
@@ -17,10 +16,10 @@ import (
 // releases and appeals need not look for rows that they did not see.
 
 // decidedRows are those that people have imposed about the event of a rule's row. A release outlasts its row's list.
-func decidedRows(snap *office.Snapshot, in *Input, f *displaypb.Restricted) (rows []rules.Held) {
-	for _, s := range snap.StatesOf(identity.Person(f.Person)) {
+func decidedRows(now int64, f *displaypb.Restricted, undated bool, states ...*rules.State) (rows []rules.Held) {
+	for _, s := range states {
 		for i, h := range slices.Concat(s.Held, s.Waiting) {
-			if (i < len(s.Held) || h.ReleasedAt != 0) && decisions.TellsOf(f, &h.Fact) && fallsUnder(in, f, &h, snap.At) {
+			if (i < len(s.Held) || h.ReleasedAt != 0) && decisions.TellsOf(f, &h.Fact) && fallsUnder(f, undated, &h, now) {
 				rows = append(rows, h)
 			}
 		}
@@ -29,14 +28,14 @@ func decidedRows(snap *office.Snapshot, in *Input, f *displaypb.Restricted) (row
 }
 
 // fallsUnder reports whether the times of a rule's row are those of the event that people's row has.
-func fallsUnder(in *Input, f *displaypb.Restricted, h *rules.Held, now int64) bool {
+func fallsUnder(f *displaypb.Restricted, undated bool, h *rules.Held, now int64) bool {
 	was := &h.Fact
 	switch {
-	case f.From == was.From, f.From <= h.ReleasedAt, in.From.IsZero() && closedTo(f, h):
+	case f.From == was.From, f.From <= h.ReleasedAt, undated && closedTo(f, h):
 		return true
 	case was.From > now+core.RuleSlack:
 		return false
-	case in.From.IsZero():
+	case undated:
 		return now < max(was.Until, was.From+term(f))
 	}
 	return f.From <= decisions.EventBegan(was)
@@ -51,7 +50,8 @@ func closedTo(f *displaypb.Restricted, h *rules.Held) bool {
 // states no beginning, the term counts from theirs or their day of contact.
 func givesAll(was *displaypb.Restricted, in *Input, f *displaypb.Restricted) bool {
 	lasts := f.Until <= was.Until || in.From.IsZero() && lastsAsLong(was, f)
-	return lasts && f.Person == was.Person && f.Level <= was.Level && access.Above(was.Scope, f.Scope)
+	reaches := sameScope(f, was) || f.Scope != "national" && access.Above(was.Scope, f.Scope)
+	return lasts && reaches && f.Person == was.Person && f.Level <= was.Level
 }
 
 // answerDecided answers a rule's row about an event that people have imposed. Nothing new is stored.

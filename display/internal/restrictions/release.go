@@ -36,15 +36,9 @@ func releaseRows(snap *office.Snapshot, in *Release, p identity.Person, named []
 
 // ReleaseEvents lifts the events of some restrictions, and nothing else of their references: a row for each document that has any.
 func ReleaseEvents(snap *office.Snapshot, in *Release, p identity.Person, named []*rules.Held) (rows []office.Row) {
-	var ended []rules.Held
-	for _, h := range named {
-		ended = append(ended, *h)
-	}
 	for _, document := range snap.Documents(p) {
 		f := in.fact(snap)
-		if f.Person = displaypb.Person(document); document == p {
-			f.Restrictions = dormantWith(snap, p, ended)
-		}
+		f.Person = displaypb.Person(document)
 		for _, h := range named {
 			if h.Fact.Person == f.Person {
 				f.Restrictions = append(f.Restrictions, h.ID)
@@ -90,9 +84,6 @@ func releasesOf(snap *office.Snapshot, like displaypb.Released, p identity.Perso
 			case len(asked) == 0 && h.ReplacedAt == 0: // another event, which nobody has named
 				left = append(left, h.ID)
 			}
-		}
-		if i == 0 {
-			f.Restrictions = append(f.Restrictions, dormantWith(snap, p, named)...)
 		}
 		if len(f.Restrictions) > 0 {
 			rows = append(rows, releaseOf(snap, p, &f, func(s *rules.State, h *rules.Held) int64 {

@@ -76,7 +76,7 @@ func (h *Handler) restrictRow(req *office.Request, in *Input) office.Row {
 		return office.Refused(problem.From(err))
 	}
 	row.Document = req.DocumentFact(person, in.Document)
-	if flags.Doubt() != "" && row.Doubt != rest.CodeOutsidePeriod {
+	if flags.Doubt() != "" && row.Doubt != rest.CodeOutsidePeriod && row.Doubt != rest.CodeEventJoined {
 		row.Doubt = rest.CodeDoubtful
 	}
 	return row
@@ -113,14 +113,19 @@ func (h *Handler) impose(req *office.Request, in *Input, f *displaypb.Restricted
 	said := *f
 	e.keepBeginning(f)
 	row, adds := e.repeat(req, f)
+	if adds && len(row.More) == 0 && req.Visit.Enforced() {
+		if decided := decidedRows(req.At, f, false, req.StatesOf(identity.Person(f.Person))...); len(decided) > 0 {
+			return answerDecided(req, in, f, decided)
+		}
+	}
 	if row = checkRuleService(req, in, row); row.Problem != nil && !row.IsHeld() {
 		return row
 	}
 	if !adds {
 		f = nil
 	}
-	if err := keepAlone(req, in, &said, f, e); err != nil {
-		return office.Refused(problem.From(err))
+	if req.Visit.Enforced() && len(e.joinedDocuments(&said)) > 0 && MarksKnown(req.Snapshot, said.Person) {
+		return e.repeatJoined(req, in, &said, f, row)
 	}
 	return row
 }
@@ -128,7 +133,7 @@ func (h *Handler) impose(req *office.Request, in *Input, f *displaypb.Restricted
 // firstRow is the row of a restriction that repeats no event of a rule service.
 func (h *Handler) firstRow(req *office.Request, in *Input, f *displaypb.Restricted) office.Row {
 	if req.Visit.Enforced() && decisions.ByRule(f) {
-		if decided := decidedRows(req.Snapshot, in, f); len(decided) > 0 {
+		if decided := decidedRows(req.At, f, in.From.IsZero(), req.StatesOf(identity.Person(f.Person))...); len(decided) > 0 {
 			return answerDecided(req, in, f, decided)
 		}
 		if f.Follows != 0 && f.At == f.From && h.comesAfterDecisions(req.Snapshot, f) {
