@@ -51,6 +51,11 @@ func (g *gate) singleStep(dice *rand.Rand) (what string, step func(identity.Pers
 	case n < 4:
 		return fmt.Sprint("service ", reason, " ", evidence, more), func(p identity.Person) string {
 			_, said, _ := g.as(ruleService, "POST", "/v1/restrictions", serviceRow(p, reason, evidence, 0, more))
+			for _, other := range people(2, 4) {
+				if strings.Contains(said, eventJoined) {
+					_, said, _ = g.as(ruleService, "POST", "/v1/restrictions", serviceRow(other, reason, evidence, 0, more))
+				}
+			}
 			return answerWords.FindString(said)
 		}
 	case n < 8 || len(rows) == 0:

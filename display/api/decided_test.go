@@ -124,11 +124,23 @@ func TestARepeatUnderAJoinLeavesItsDocumentAsItWas(t *testing.T) {
 			g.byService(taken, p, "")
 			g.decides("/v1/joins", p, q)
 			g.byService(c.answer, q, "")
-			if name != "nothing" { // it would add a reference to the other's event
-				g.byService("nothing was done", q, underR1)
-			}
+			g.byService(c.answer, q, underR1)
 			g.decides("/v1/partings", p, q)
 			g.colours(c.colour, q)
 		})
 	}
+}
+
+func TestARowIsCorrectedBeneathAJoinedDocumentsEdition(t *testing.T) {
+	g, p, q := newGate(t), somebody(1), somebody(2)
+	g.publishes(t, 1, g.clock.Now(), contactsAtYellow...)
+	g.byService(taken, q, underR1+`,"rule_version":1`)
+	g.decides("/v1/joins", p, q)
+	g.later(time.Minute)
+	g.restrict(p, orangeUnderR1)
+	g.approveRules(g.proposeTakingBack("guizhou@1"))
+	g.byService(taken, q, underR1+`,"rule_version":2`)
+	g.colours("orange", p, q)
+	g.decides("/v1/partings", p, q)
+	g.colours("red", q)
 }

@@ -59,7 +59,7 @@ func TestARowFromNowOnRepeatsNoneThatHasNotBegun(t *testing.T) {
 	g.colours("red", p, q)
 }
 
-// Goal: a repeat that a wrong join absorbs says so, also where it corrects, and is taken after the parting.
+// Goal: a repeat that a wrong join absorbs says so, and is taken after the parting.
 func TestRepeatsAreOneEventAfterAParting(t *testing.T) {
 	for _, reference := range []string{"", underR1} {
 		g, p, q := newGate(t), somebody(1), somebody(2)
@@ -71,9 +71,8 @@ func TestRepeatsAreOneEventAfterAParting(t *testing.T) {
 		g.serviceSends(eventJoined, serviceRow(q, "close_contact", "train", 1, reference))
 		g.later(5 * wholeDay)
 		g.approveRules(g.proposeTakingBack("guizhou@1"))
-		for _, want := range []string{"accepted", "rejected"} {
-			g.serviceSends(`"status":"`+want+`","code":"event_joined"`, serviceRow(q, "close_contact", "train", 2, reference))
-		}
+		g.serviceSends(eventJoined, serviceRow(q, "close_contact", "train", 2, reference))
+		g.serviceSends(taken, serviceRow(p, "close_contact", "train", 2, reference))
 		g.decides("/v1/partings", p, q)
 		g.serviceSends(taken, serviceRow(q, "close_contact", "train", 2, reference+from))
 		g.later(15 * wholeDay)

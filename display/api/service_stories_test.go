@@ -43,9 +43,8 @@ type tracedContact struct {
 	evidence, reference string
 	from                time.Time
 	measures            []measure
-	documents           []identity.Person // under which a row was accepted
-	referenced          bool              // a row with the reference was accepted
-	decided             string            // by people: "released" or "softened"
+	referenced          bool   // a row with the reference was accepted
+	decided             string // by people: "released" or "softened"
 	proposal, proposed  string
 }
 
@@ -160,7 +159,11 @@ func (s *serviceStory) report(c *tracedContact, referenced bool) {
 		more += fmt.Sprintf(`,"reference":%q`, c.reference)
 	}
 	_, said, _ := s.as(ruleService, "POST", "/v1/restrictions", serviceRow(p, "close_contact", c.evidence, s.version, more))
-	answers := []string{taken, duplicated, "reference_closed", "approver_missing", eventJoined, said}
+	if strings.Contains(said, eventJoined) {
+		p = s.documents[1-slices.Index(s.documents, p)]
+		_, said, _ = s.as(ruleService, "POST", "/v1/restrictions", serviceRow(p, "close_contact", c.evidence, s.version, more))
+	}
+	answers := []string{taken, duplicated, "reference_closed", "approver_missing", said}
 	answer := answers[slices.IndexFunc(answers, func(a string) bool { return strings.Contains(said, a) })]
 	s.t.Log("report", c.evidence, "under", slices.Index(s.documents, p), more, answer)
 
@@ -187,14 +190,10 @@ func (s *serviceStory) report(c *tracedContact, referenced bool) {
 	case referenced && some(func(m measure) bool { return m.exceeds(s.rule) }): // milder in one respect
 		want = append(want, "approver_missing")
 	}
-	if answer == eventJoined && slices.ContainsFunc(c.documents, func(d identity.Person) bool { return d != p }) {
-		answer = duplicated // of the other document's row
-	}
 	if !slices.Contains(want, answer) || answer == duplicated && len(c.measures) == 0 {
 		s.t.Fatalf("answered %s, want %s", answer, want)
 	}
 	if answer == taken {
-		c.documents = append(c.documents, p)
 		c.referenced = c.referenced || referenced && s.hasReference(c)
 		c.measures = append(slices.DeleteFunc(c.measures, wrong), next)
 		slices.SortStableFunc(c.measures, func(a, b measure) int { return a.at.Compare(b.at) })

@@ -74,7 +74,7 @@ var table = map[string]words{
 
 	CodeDoubtful:        {"the document's number is doubtful: its check digit, its birth date or its kind cannot be right", "compare it with the document; a spreadsheet makes zeros of the last digits. If it is wrong, release this restriction and impose it on the right number"},
 	rules.CodeReplaced:  {"a newer restriction under this reference was approved first, and holds instead from its beginning", "GET /v1/restrictions shows which; if this one is right, propose it again under a new Idempotency-Key"},
-	CodeEventJoined:     {"a joined document has this event already; nothing was stored for the document that the row names", "send the row again if the documents are parted"},
+	CodeEventJoined:     {"a joined document has this event already; nothing was done", "send it under the document that GET /v1/restrictions shows as joined, and under this one again if they are parted"},
 	CodeEventDecided:    {"two people have decided about this event otherwise than the rule, or under a joined document; nothing was done", "have an officer propose the change, or send a new event with its own evidence or a later from"},
 	CodeReferenceClosed: {"what was imposed under this reference has been released", "if the person is to be restricted again, send a reference of its own"},
 	CodeEnding:          {"the tests that end the restriction cannot be read", "send 1 to 10 negatives, at most 336 hours apart"},

@@ -6,13 +6,11 @@ import (
 
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
-	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/office"
-	"qianma/display/internal/rest"
 	"qianma/display/internal/rowset"
 	"qianma/display/internal/stored"
 	"qianma/display/rules"
@@ -42,61 +40,6 @@ func judgeAlone(c *kinds.Command, f *displaypb.ReadAlone) (machine.Status, strin
 		return machine.Rejected, rules.CodeTooMany
 	}
 	return machine.Accepted, ""
-}
-
-// joinedDocuments are those that have rows of the event, but for a row's own.
-func (e event) joinedDocuments(f *displaypb.Restricted) (documents []displaypb.ID) {
-	for _, h := range e.rows {
-		if id := displaypb.ID(h.Fact.Person); h.Fact.Person != f.Person && !slices.Contains(documents, id) {
-			documents = append(documents, id)
-		}
-	}
-	return documents
-}
-
-// repeatJoined answers a rule's row that repeats an event of joined documents. The join may be wrong, so the row
-// is also judged under its own document alone. added is what it adds to the event; nil: nothing.
-func (e event) repeatJoined(req *office.Request, in *Input, said, added *displaypb.Restricted, row office.Row) office.Row {
-	alone := req.StateAlone(identity.Person(said.Person))
-	own := eventOf(req, in, said, alone)
-	if own.released {
-		return office.Refused(errReleased)
-	}
-	if decided := decidedRows(req.At, said, in.From.IsZero(), alone); len(own.rows) == 0 && len(decided) > 0 && added != nil {
-		return answerDecided(req, in, said, decided)
-	}
-	if Softens(req.Snapshot, said) {
-		return row
-	}
-	var rows []office.Row
-	keep := func(f displaypb.Restricted, inPlaceOf displaypb.ID) {
-		fact := &displaypb.ReadAlone{Person: f.Person, Restriction: displaypb.Append(nil, &f), Documents: e.joinedDocuments(&f), InPlaceOf: inPlaceOf}
-		f.From, f.At, f.Until, f.Follows = e.rows[0].Fact.From, 0, 0, 0 // alike at both carriers
-		fact.Event = displaypb.IDOf(displaypb.Append(inPlaceOf[:], &f))
-		rows = append(rows, req.Office.RowOf(fact))
-	}
-	own.keepBeginning(said)
-	corrections, anyway := own.corrections(req.Snapshot, said), e.corrections(req.Snapshot, said)
-	for _, c := range corrections {
-		if !slices.ContainsFunc(anyway, func(o *displaypb.Restricted) bool { return *o == *c }) {
-			keep(*c, displaypb.ID{})
-		}
-	}
-	switch {
-	case added != nil && *added != *said:
-		keep(*said, rowset.Unsigned(*added))
-	case added != nil, len(corrections) > 0, own.covering(said) != nil, Softens(req.Snapshot, said):
-	case len(anyway) > 0:
-		row.Doubt = rest.CodeEventJoined
-	default: // kept out of sight until a parting, it would escape every decision
-		return office.Refused(rest.Explain(rest.CodeEventJoined))
-	}
-	if len(rows) > 0 {
-		if err := commitAlone(req, rows...); err != nil {
-			return office.Refused(problem.From(err))
-		}
-	}
-	return row
 }
 
 // keepPlaceAlone commits how an officer's row reads after a parting, if that differs. It has no effect unless the row is approved.

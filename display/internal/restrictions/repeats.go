@@ -15,8 +15,8 @@ import (
 	"qianma/display/rules"
 )
 
-// A rule service tells of one event many times: with or without its reference and beginning, under any
-// document, citing any rules. Each row is first matched to its event, and stored only for what it changes there.
+// A rule service tells of one event many times: with or without its reference and beginning,
+// citing any rules. Each row is first matched to its event, and stored only for what it changes there.
 
 var errReleased = problem.New(rest.CodeReferenceClosed, "two people have released the person from the same restriction; nothing was done",
 	"send a new event with other evidence or a from after the release, under a new reference or none, or have an officer propose it")
@@ -140,14 +140,18 @@ func sameSeries(a, b *displaypb.Restricted) bool {
 	return a.Person == b.Person && decisions.SameMatter(a, b) && samePlace(a, b)
 }
 
-// covering is a row for which a repeat is no news; nil: there is none. People have replaced it, rules have
-// shortened it, or it gives as much in the same scope, and the event has the repeat's reference.
+// settled reports whether people have replaced a row, or rules have shortened it.
+func (e event) settled(h rules.Held) bool {
+	return shortened(&h) || slices.ContainsFunc(e.all, func(later rules.Held) bool { return later.Overrules(&h) })
+}
+
+// covering is a row for which a repeat is no news; nil: there is none. It is
+// settled, or it gives as much in the same scope, and the event has the repeat's reference.
 func (e event) covering(f *displaypb.Restricted) (found *rules.Held) {
 	filed := f.Reference == "" || slices.ContainsFunc(e.rows, func(h rules.Held) bool { return h.Fact.Reference != "" })
 	for i := range e.rows {
 		h := &e.rows[i]
-		covers := shortened(h) || filed && sameScope(f, &h.Fact) && f.Level <= h.Fact.Level && f.Until <= h.Fact.Until ||
-			slices.ContainsFunc(e.all, func(later rules.Held) bool { return later.Overrules(h) })
+		covers := e.settled(*h) || filed && sameScope(f, &h.Fact) && f.Level <= h.Fact.Level && f.Until <= h.Fact.Until
 		if covers && (found == nil || found.ReplacedAt != 0) {
 			found = h
 		}

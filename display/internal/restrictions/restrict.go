@@ -76,7 +76,7 @@ func (h *Handler) restrictRow(req *office.Request, in *Input) office.Row {
 		return office.Refused(problem.From(err))
 	}
 	row.Document = req.DocumentFact(person, in.Document)
-	if flags.Doubt() != "" && row.Doubt != rest.CodeOutsidePeriod && row.Doubt != rest.CodeEventJoined {
+	if flags.Doubt() != "" && row.Doubt != rest.CodeOutsidePeriod {
 		row.Doubt = rest.CodeDoubtful
 	}
 	return row
@@ -110,22 +110,30 @@ func (h *Handler) impose(req *office.Request, in *Input, f *displaypb.Restricted
 	case len(e.rows) == 0:
 		return h.firstRow(req, in, f)
 	}
-	said := *f
-	e.keepBeginning(f)
-	row, adds := e.repeat(req, f)
-	if adds && len(row.More) == 0 && req.Visit.Enforced() {
-		if decided := decidedRows(req.At, f, false, req.StatesOf(identity.Person(f.Person))...); len(decided) > 0 {
-			return answerDecided(req, in, f, decided)
-		}
+	return checkRuleService(req, in, e.repeatRow(req, in, f))
+}
+
+// repeatRow is the row of a rule service's repeat. A join may be wrong, so under enforce it is judged by its own document's
+// rows, and changes no other's. Joined documents and people's decisions can only refuse it.
+func (e event) repeatRow(req *office.Request, in *Input, f *displaypb.Restricted) office.Row {
+	own, person := e, identity.Person(f.Person)
+	if req.Visit.Enforced() && len(req.StateOf(person).Joins) > 0 {
+		own = eventOf(req, in, f, req.StateAlone(person))
 	}
-	if row = checkRuleService(req, in, row); row.Problem != nil && !row.IsHeld() {
-		return row
+	switch {
+	case own.released:
+		return office.Refused(errReleased)
+	case len(own.rows) == 0:
+		return office.Refused(rest.Explain(rest.CodeEventJoined))
 	}
-	if !adds {
-		f = nil
-	}
-	if req.Visit.Enforced() && len(e.joinedDocuments(&said)) > 0 && MarksKnown(req.Snapshot, said.Person) {
-		return e.repeatJoined(req, in, &said, f, row)
+	own.keepBeginning(f)
+	row, adds := own.repeat(req, f)
+	switch {
+	case !adds || len(row.More) > 0 || !req.Visit.Enforced():
+	case len(decidedRows(req.At, f, false, req.StatesOf(person)...)) > 0:
+		return office.Refused(rest.Explain(rest.CodeEventDecided))
+	case slices.ContainsFunc(e.rows, e.settled):
+		return office.Refused(rest.Explain(rest.CodeEventJoined))
 	}
 	return row
 }
