@@ -144,3 +144,17 @@ func TestARowIsCorrectedBeneathAJoinedDocumentsEdition(t *testing.T) {
 	g.decides("/v1/partings", p, q)
 	g.colours("red", q)
 }
+
+func TestACorrectionAddsNothingToPeoplesEvent(t *testing.T) {
+	const county = `,"scope":"520103"`
+	g, p := newGate(t), somebody(1)
+	g.publishes(t, 1, g.clock.Now(), tenfold...)
+	g.byService(taken, p, county+`,"rule_version":1`)
+	g.restrict(p, yellowUnderR1+g.cell("until", wholeDay))
+	g.approveRules(g.proposeTakingBack("guizhou@1"))
+	g.byService(eventDecided, p, `,"rule_version":2`)
+	g.byService(eventDecided, p, county+underR1+`,"rule_version":2`)
+	g.byService(taken, p, county+`,"rule_version":2`)
+	g.later(22 * wholeDay)
+	g.colours("green", p)
+}

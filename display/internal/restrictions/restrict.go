@@ -129,7 +129,7 @@ func (e event) repeatRow(req *office.Request, in *Input, f *displaypb.Restricted
 	own.keepBeginning(f)
 	row, adds := own.repeat(req, f)
 	switch {
-	case !adds || len(row.More) > 0 || !req.Visit.Enforced():
+	case !adds || !req.Visit.Enforced():
 	case len(decidedRows(req.At, f, false, req.StatesOf(person)...)) > 0:
 		return office.Refused(rest.Explain(rest.CodeEventDecided))
 	case slices.ContainsFunc(e.rows, e.settled):
