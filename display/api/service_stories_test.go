@@ -46,6 +46,7 @@ type tracedContact struct {
 	referenced          bool   // a row with the reference was accepted
 	decided             string // by people: "released" or "softened"
 	proposal, proposed  string
+	softenedUnder       identity.Person
 }
 
 type serviceStory struct {
@@ -163,7 +164,7 @@ func (s *serviceStory) report(c *tracedContact, referenced bool) {
 		p = s.documents[1-slices.Index(s.documents, p)]
 		_, said, _ = s.as(ruleService, "POST", "/v1/restrictions", serviceRow(p, "close_contact", c.evidence, s.version, more))
 	}
-	answers := []string{taken, duplicated, "reference_closed", "approver_missing", said}
+	answers := []string{taken, duplicated, "reference_closed", "approver_missing", eventDecided, said}
 	answer := answers[slices.IndexFunc(answers, func(a string) bool { return strings.Contains(said, a) })]
 	s.t.Log("report", c.evidence, "under", slices.Index(s.documents, p), more, answer)
 
@@ -172,6 +173,10 @@ func (s *serviceStory) report(c *tracedContact, referenced bool) {
 	switch {
 	case c.decided == "released":
 		want = []string{"reference_closed"}
+	case c.decided != "" && c.softenedUnder != p && some(wrong): // for the case of a parting
+		want = []string{taken, duplicated, eventDecided}
+	case c.decided != "" && c.softenedUnder != p && !some(func(m measure) bool { return !s.rule.exceeds(m.contactRule) }):
+		want = []string{duplicated, eventDecided}
 	case c.decided != "":
 		want = []string{duplicated}
 	case some(wrong):
@@ -231,6 +236,7 @@ func (s *serviceStory) intervene(c *tracedContact) {
 		}
 	case how == 1 && c.referenced && !s.shared:
 		s.t.Log("propose to soften", c.evidence, "under", slices.Index(s.documents, p))
+		c.softenedUnder = p
 		row := contactJSON(p, fmt.Sprintf(`,"level":"yellow","reference":%q`, c.reference))
 		c.proposal, c.proposed = s.propose("/v1/restrictions", strings.Replace(row, "seat 12", c.evidence, 1)), "softened"
 	default:
