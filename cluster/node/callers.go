@@ -31,6 +31,7 @@ var Callers = map[string]rpc.Callers{
 	"replica.hello":       {Kin: true}, // a leader asks the other carriers which rules they know
 	"replica.replace":     {Members: true},
 	"replica.member":      {Members: true},
+	"replica.offer":       {Members: true},
 	"replica.doubt":       {Members: true},
 	replica.MethodCatalog: {Kin: true, Subsystems: catalog.OfKind(catalog.ReadModel)},
 	replica.MethodBlocks:  {Kin: true, Subsystems: catalog.OfKind(catalog.ReadModel)},

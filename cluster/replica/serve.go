@@ -66,6 +66,7 @@ func (r *Replica) registerMembers(s *rpc.Server) {
 		h := g.raft.hello()
 		return h.encode(), nil
 	})
+	r.handle(s, methodOffer, serveOffer)
 	r.handle(s, methodReplace, func(_ context.Context, g *raftGroup, d *dec) ([]byte, error) {
 		name, life := d.str(), d.str()
 		if d.bad {
@@ -238,4 +239,12 @@ func ServeSource(s *rpc.Server, src Source) {
 			return src.Pull(ctx, o, after, maxBytes)
 		})
 	})
+}
+
+func serveOffer(_ context.Context, g *raftGroup, _ *dec) ([]byte, error) {
+	offer, known := g.fsm.Offer()
+	e := newEnc()
+	e.str(string(offer))
+	e.flag(known)
+	return e.b, nil
 }

@@ -26,6 +26,8 @@ type transport struct {
 	followers *followers             // is told who answers this leader
 	logs      *heldLog               // is told what they have
 	snapshots *raft.NetworkTransport // sends nothing else
+	resume    resumer                // nil: snapshots are sent whole
+	ctx       context.Context        // of snapshotConns
 	cancel    func()                 // ends snapshotConns
 }
 
@@ -67,7 +69,12 @@ func (t *transport) InstallSnapshot(id raft.ServerID, to raft.ServerAddress, req
 	if err != nil {
 		return err
 	}
-	err = t.snapshots.InstallSnapshot(id, to, req, resp, data)
+	if t.resume != nil {
+		err = t.resume(t.ctx, id, req, data)
+	}
+	if err == nil {
+		err = t.snapshots.InstallSnapshot(id, to, req, resp, data)
+	}
 	sent(err == nil && resp.Success)
 	return err
 }
@@ -91,5 +98,5 @@ func newTransport(l raft.StreamLayer, timeout time.Duration, log hclog.Logger, f
 	ctx, cancel := context.WithCancel(context.Background())
 	conns := &snapshotConns{ctx: ctx, stall: stallTimeouts * timeout}
 	return &transport{NetworkTransport: over(receivingLayer{l, conns}, 3), snapshots: over(sendingLayer{l, conns}, 0),
-		cancel: cancel, followers: f, logs: logs}
+		ctx: ctx, cancel: cancel, followers: f, logs: logs}
 }

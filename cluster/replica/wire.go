@@ -27,6 +27,7 @@ const (
 	methodReplace   = "replica.replace"
 	methodMember    = "replica.member"
 	methodDoubt     = "replica.doubt"
+	methodOffer     = "replica.offer"
 
 	MethodCatalog = "replica.catalog"
 	MethodBlocks  = "replica.blocks"

@@ -20,9 +20,13 @@ import (
 // An archive is a flat directory as a stream: a magic, the number of files,
 // each file's name and size, the contents in the same order, and a SHA-256 of
 // all that. Its length is known before the first byte is read.
+//
+// A resumed one has another magic, and a byte after each size. Where that is 1, the
+// file's SHA-256 follows and its content is left out.
 
 const (
 	archiveMagic    = "qianma state 1\n"
+	resumedMagic    = "qianma state 2\n"
 	archiveFileName = 255
 )
 
@@ -31,10 +35,11 @@ var errArchive = errors.New("replica: damaged snapshot stream")
 type archiveFile struct {
 	name string
 	size int64
+	sum  string // of a file that the receiver has
 }
 
 // pack returns a stream of the directory, which must not change, and its length.
-func pack(fs vfs.FS, dir string) (io.ReadCloser, int64, error) {
+func pack(fs vfs.FS, dir string) (*packer, int64, error) {
 	names, err := fs.List(dir)
 	if err != nil {
 		return nil, 0, err
@@ -49,25 +54,39 @@ func pack(fs vfs.FS, dir string) (io.ReadCloser, int64, error) {
 		if info.IsDir() {
 			return nil, 0, fmt.Errorf("replica: a checkpoint holds a directory")
 		}
-		files = append(files, archiveFile{n, info.Size()})
-	}
-	head := archiveHead(files)
-	size := int64(len(head)) + sha256.Size
-	for _, f := range files {
-		size += f.size
+		files = append(files, archiveFile{name: n, size: info.Size()})
 	}
 	p := &packer{fs: fs, dir: dir, files: files, sum: sha256.New()}
+	return p, p.begin(), nil
+}
+
+func (f archiveFile) leftOut() bool { return f.sum != "" }
+
+// begin prepares the head, and returns the stream's length.
+func (p *packer) begin() int64 {
+	head := archiveHead(p.files)
+	p.files = slices.DeleteFunc(p.files, archiveFile.leftOut)
+	size := int64(len(head)) + sha256.Size
+	for _, f := range p.files {
+		size += f.size
+	}
 	p.now = io.TeeReader(bytes.NewReader(head), p.sum)
-	return p, size, nil
+	return size
 }
 
 func archiveHead(files []archiveFile) []byte {
-	head := []byte(archiveMagic)
+	head, resumed := []byte(archiveMagic), slices.ContainsFunc(files, archiveFile.leftOut)
+	if resumed {
+		head = []byte(resumedMagic)
+	}
 	head = binary.AppendUvarint(head, uint64(len(files)))
 	for _, f := range files {
 		head = binary.AppendUvarint(head, uint64(len(f.name)))
 		head = append(head, f.name...)
 		head = binary.AppendUvarint(head, uint64(f.size))
+		if resumed {
+			head = append(append(head, byte(len(f.sum)/sha256.Size)), f.sum...)
+		}
 	}
 	return head
 }
@@ -133,8 +152,8 @@ func (p *packer) closeFile() error {
 func (p *packer) Close() error { return p.closeFile() }
 
 // unpack writes a stream into a fresh directory and returns when every byte
-// has been checked and is on disk.
-func unpack(fs vfs.FS, dir string, r io.Reader) error {
+// has been checked and is on disk. p is what had arrived before, and then what has by now.
+func (p *partial) unpack(fs vfs.FS, dir string, r io.Reader) error {
 	if err := raftlog.MakeDir(fs, dir); err != nil {
 		return err
 	}
@@ -144,11 +163,17 @@ func unpack(fs vfs.FS, dir string, r io.Reader) error {
 	if err != nil {
 		return err
 	}
+	if err := p.moveTo(fs, dir, files); err != nil {
+		return err
+	}
 	buf := make([]byte, 128<<10)
-	for _, f := range files {
-		if err := unpackFile(fs, fs.PathJoin(dir, f.name), f.size, in, buf); err != nil {
+	for _, f := range slices.DeleteFunc(files, archiveFile.leftOut) {
+		own := sha256.New()
+		if err := unpackFile(fs, fs.PathJoin(dir, f.name), f.size, io.TeeReader(in, own), buf); err != nil {
 			return err
 		}
+		f.sum = string(own.Sum(nil))
+		p.files = append(p.files, f)
 	}
 	want := sum.Sum(nil)
 	var got [sha256.Size]byte
@@ -183,7 +208,7 @@ func (s *summed) ReadByte() (byte, error) {
 
 func readArchiveHead(r *summed) ([]archiveFile, error) {
 	magic := make([]byte, len(archiveMagic))
-	if _, err := io.ReadFull(r, magic); err != nil || string(magic) != archiveMagic {
+	if _, err := io.ReadFull(r, magic); err != nil || string(magic) != archiveMagic && string(magic) != resumedMagic {
 		return nil, errors.Join(errArchive, err)
 	}
 	n, err := binary.ReadUvarint(r)
@@ -204,9 +229,27 @@ func readArchiveHead(r *summed) ([]archiveFile, error) {
 		if err != nil || length > 1<<40 || strings.ContainsAny(string(name), `/\`) || name[0] == '.' {
 			return nil, errors.Join(errArchive, err)
 		}
-		files = append(files, archiveFile{string(name), int64(length)})
+		f := archiveFile{name: string(name), size: int64(length)}
+		if string(magic) == resumedMagic {
+			if f.sum, err = readSum(r); err != nil {
+				return nil, errors.Join(errArchive, err)
+			}
+		}
+		files = append(files, f)
+	}
+	if len(byName(files)) < len(files) { // one would overwrite another that counts as whole
+		return nil, errArchive
 	}
 	return files, nil
+}
+
+func readSum(r *summed) (string, error) {
+	if has, err := r.ReadByte(); err != nil || has == 0 {
+		return "", err
+	}
+	sum := make([]byte, sha256.Size)
+	_, err := io.ReadFull(r, sum)
+	return string(sum), err
 }
 
 func unpackFile(fs vfs.FS, path string, size int64, r io.Reader, buf []byte) error {

@@ -39,7 +39,7 @@ func TestArchive(t *testing.T) {
 		t.Fatalf("%d bytes, announced %d, %v", len(raw), size, err)
 	}
 	r.Close()
-	if err := unpack(fs, "to", bytes.NewReader(raw)); err != nil {
+	if err := new(partial).unpack(fs, "to", bytes.NewReader(raw)); err != nil {
 		t.Fatal(err)
 	}
 	for name, data := range want {
@@ -60,22 +60,22 @@ func TestArchive(t *testing.T) {
 		} else {
 			bad[rng.IntN(len(bad))] ^= 1 << rng.IntN(8)
 		}
-		if err := unpack(fs, fmt.Sprint("bad", i), bytes.NewReader(bad)); !errors.Is(err, errArchive) {
+		if err := new(partial).unpack(fs, fmt.Sprint("bad", i), bytes.NewReader(bad)); !errors.Is(err, errArchive) {
 			t.Fatalf("a damaged stream: %v", err)
 		}
 	}
-	if err := unpack(fs, "long", bytes.NewReader(append(bytes.Clone(raw), 0))); !errors.Is(err, errArchive) {
+	if err := new(partial).unpack(fs, "long", bytes.NewReader(append(bytes.Clone(raw), 0))); !errors.Is(err, errArchive) {
 		t.Fatalf("a stream that goes on: %v", err)
 	}
 }
 
 func FuzzArchive(f *testing.F) {
-	f.Add(archiveHead([]archiveFile{{"x", 0}}))
+	f.Add(archiveHead([]archiveFile{{name: "x"}}))
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		if len(raw) > 1<<16 {
 			return
 		}
-		if err := unpack(vfs.NewMem(), "to", bytes.NewReader(raw)); err == nil && len(raw) < len(archiveMagic)+32 {
+		if err := new(partial).unpack(vfs.NewMem(), "to", bytes.NewReader(raw)); err == nil && len(raw) < len(archiveMagic)+32 {
 			t.Fatal("a stream too short to have a checksum was accepted")
 		}
 	})
@@ -95,12 +95,12 @@ func TestArchiveOfManyFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer r.Close()
-	err = unpack(fs, "to", r)
+	err = new(partial).unpack(fs, "to", r)
 	if names, _ := fs.List("to"); err != nil || len(names) != files {
 		t.Fatalf("%d files arrived: %v", len(names), err)
 	}
 	claim := binary.AppendUvarint([]byte(archiveMagic), 1<<60)
-	if err := unpack(fs, "claimed", bytes.NewReader(claim)); !errors.Is(err, errArchive) {
+	if err := new(partial).unpack(fs, "claimed", bytes.NewReader(claim)); !errors.Is(err, errArchive) {
 		t.Fatalf("files that never come: %v", err)
 	}
 }

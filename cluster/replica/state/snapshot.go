@@ -7,7 +7,6 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/hashicorp/raft"
 
 	"qianma/cluster/mishap"
@@ -25,8 +24,11 @@ type snapshots struct {
 	// installed is told of a received snapshot once the state stands on it.
 	installed func(*raft.SnapshotMeta)
 
-	mu      sync.Mutex
-	arrived map[string]*arrival // received whole, not installed yet
+	mu        sync.Mutex
+	arrived   map[string]*arrival // received whole, not installed yet
+	partial   partial
+	partialAt uint64 // the index of its snapshot
+	receiving bool
 }
 
 type arrival struct {
@@ -168,7 +170,7 @@ func (s *sink) Write(p []byte) (int, error) {
 		r, s.pipe = io.Pipe()
 		s.done = make(chan error, 1)
 		go func() {
-			err := unpack(s.snaps.store.fs, s.dir, r)
+			err := s.snaps.receive(s.dir, s.meta.Index, r)
 			if !errors.Is(err, errArchive) {
 				s.snaps.store.fail.Report(err) // what came was well: it is our disk that refused
 			}
@@ -189,14 +191,14 @@ func (s *sink) Close() error {
 	}
 	s.over = true
 	if s.local != nil {
-		return s.snaps.store.record(s.local, s.meta)
+		return errors.Join(s.snaps.store.record(s.local, s.meta), s.snaps.reached(s.meta.Index))
 	}
 	if s.pipe == nil {
 		return errArchive
 	}
 	s.pipe.Close()
 	if err := <-s.done; err != nil {
-		return errors.Join(err, s.snaps.store.fs.RemoveAll(s.dir))
+		return err
 	}
 	s.snaps.mu.Lock()
 	defer s.snaps.mu.Unlock()
@@ -218,8 +220,8 @@ func (s *sink) Cancel() error {
 		return nil
 	}
 	s.pipe.CloseWithError(errArchive)
-	<-s.done
-	return s.snaps.store.fs.RemoveAll(s.dir)
+	<-s.done // with that error at the latest
+	return nil
 }
 
 // export returns a stream of the living state as it is now, or a little later
@@ -241,17 +243,13 @@ func (s *store) export() (io.ReadCloser, int64, error) {
 	if err != nil {
 		return nil, 0, errors.Join(err, s.fs.RemoveAll(dir))
 	}
-	return &exported{ReadCloser: out, fs: s.fs, dir: dir}, size, nil
+	return &exported{out}, size, nil
 }
 
 // exported removes its checkpoint when it has been sent.
-type exported struct {
-	io.ReadCloser
-	fs  vfs.FS
-	dir string
-}
+type exported struct{ *packer }
 
 // Close implements io.Closer.
 func (e *exported) Close() error {
-	return errors.Join(e.ReadCloser.Close(), e.fs.RemoveAll(e.dir))
+	return errors.Join(e.packer.Close(), e.fs.RemoveAll(e.dir))
 }
