@@ -1,12 +1,14 @@
 package replica
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
 
 	"github.com/hashicorp/raft"
 
+	"qianma/cluster/problem"
 	"qianma/cluster/replica/state"
 )
 
@@ -15,17 +17,19 @@ var errReceiving = errors.New("replica: the member still receives an earlier sna
 // resumer shortens a snapshot, and its request, by what a member has of an interrupted one.
 type resumer func(ctx context.Context, to raft.ServerID, req *raft.InstallSnapshotRequest, snapshot io.Reader) error
 
-// resume is a resumer. A member that does not say what it has, as one of release 0.2, gets the whole snapshot.
+// resume is a resumer. A member of release 0.2 gets the whole snapshot.
 func (s *shared) resume(ctx context.Context, to raft.ServerID, req *raft.InstallSnapshotRequest, snapshot io.Reader) error {
 	name, _ := splitID(to)
-	asking, cancel := context.WithTimeout(ctx, s.cfg.Tuning.RPCTimeout)
+	asking, cancel := context.WithTimeout(ctx, stallTimeouts*s.cfg.Tuning.RPCTimeout)
 	defer cancel()
 	raw, err := s.cfg.Calls.Call(asking, name, methodOffer, s.request().b)
 	d := newDec(raw)
 	offer, known := d.raw(), d.flag()
 	switch {
-	case err != nil || d.bad:
+	case err != nil && problem.From(err).Code == problem.Unsupported:
 		return nil
+	case err != nil || d.bad: // a whole snapshot would discard what the member has
+		return cmp.Or(err, errWire)
 	case !known:
 		return errReceiving
 	}

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
+
+	"qianma/cluster/problem"
 )
 
 // brittleLink breaks once it has carried so many bytes of a snapshot.
@@ -61,5 +63,20 @@ func TestASnapshotResumes(t *testing.T) {
 	w.equal()
 	if got := away.history(t); len(got) != facts || !slices.Equal(got, w.leader().history(t)) || breaks.Load() == 0 {
 		t.Fatalf("%d facts of %d after %d breaks, or other ones than the leader's", len(got), facts, breaks.Load())
+	}
+}
+
+type failingCalls struct{ err error }
+
+func (c failingCalls) Call(context.Context, string, string, []byte) ([]byte, error) {
+	return nil, c.err
+}
+
+func TestOnlyAnOlderReleaseGetsASnapshotWithoutAnOffer(t *testing.T) {
+	for failure, sent := range map[error]bool{problem.New(problem.Unsupported, "no such method", "upgrade"): true, context.DeadlineExceeded: false} {
+		s := &shared{process: &process{cfg: Config{Calls: failingCalls{failure}}}}
+		if err := s.resume(t.Context(), serverID("a", "1"), nil, nil); (err == nil) != sent {
+			t.Errorf("after %v: %v", failure, err)
+		}
 	}
 }

@@ -41,6 +41,9 @@ func (p *partial) moveTo(fs vfs.FS, dir string, files []archiveFile) error {
 		if held[f.name] != f {
 			return errArchive
 		}
+		if info, err := fs.Stat(fs.PathJoin(p.dir, f.name)); err != nil || info.Size() != f.size {
+			return errors.Join(errArchive, err, p.remove(fs))
+		}
 		if err := vfs.LinkOrCopy(fs, fs.PathJoin(p.dir, f.name), fs.PathJoin(dir, f.name)); err != nil {
 			return err
 		}

@@ -124,3 +124,13 @@ func TestWhatHasArrivedIsKeptUntilTheLogOvertakesIt(t *testing.T) {
 	r.refuses(rest)
 	r.holds(nil)
 }
+
+func TestATransferStartsAgainIfAKeptFileIsGone(t *testing.T) {
+	r := newReceiver(t)
+	whole := r.stream(earlier)
+	r.refuses(whole[:len(whole)-1])
+	r.must(r.fs.Remove("to/1/3"))
+	r.refuses(r.stream(earlier))
+	r.must(r.take(r.stream(earlier)))
+	r.holds(earlier)
+}
