@@ -17,6 +17,9 @@ const (
 	Backbone    = "backbone"
 )
 
+// Governor is the subsystem in which people decide what the province keeps.
+const Governor = Display
+
 // All are the subsystems. A new one goes to the end: addresses of fault proxies are
 // numbered by this order.
 var All = []Subsystem{

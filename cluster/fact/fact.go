@@ -81,6 +81,7 @@ type Block struct {
 	Stamp  int64  // when the proposer committed to it, Unix nanoseconds
 	Prev   Digest // digest of the block before
 	Body   []byte // Count facts, each behind its length as a uvarint
+	End    Digest // the running digest after a block that is Compacted; else zero
 }
 
 // Bounds of a block; a decoder refuses what exceeds them.
@@ -103,6 +104,9 @@ func (b *Block) Last() uint64 { return b.First + uint64(b.Count) - 1 }
 
 // Sum is the running digest after the block.
 func (b *Block) Sum() Digest {
+	if b.Compacted() {
+		return b.End
+	}
 	h := sha256.New()
 	var head [256]byte
 	h.Write(b.appendHead(head[:0]))
@@ -117,7 +121,7 @@ func (b *Block) Mark() Mark { return Mark{b.Last(), b.Sum()} }
 
 // Follows says what b is to a holder standing at m: nil (fold it), ErrRepeat,
 // ErrGap, or ErrDivergent. A block that straddles m is divergent, because
-// blocks are cut once, by their origin.
+// blocks are cut once, by their origin, unless it is compacted: see After.
 func (b *Block) Follows(m Mark) error {
 	switch {
 	case b.First == m.Seq+1 && b.Prev == m.Digest:
@@ -126,6 +130,8 @@ func (b *Block) Follows(m Mark) error {
 		return ErrDivergent
 	case b.First > m.Seq:
 		return ErrGap
+	case b.Last() > m.Seq && b.Compacted():
+		return nil
 	case b.Last() > m.Seq:
 		return ErrDivergent
 	case b.Last() == m.Seq && b.Sum() != m.Digest:
@@ -137,6 +143,9 @@ func (b *Block) Follows(m Mark) error {
 // Facts calls fn with each fact and its sequence number, in order. The slices
 // alias Body. A false from fn ends the walk.
 func (b *Block) Facts(fn func(seq uint64, fact []byte) bool) error {
+	if b.Compacted() {
+		return b.keptFacts(fn)
+	}
 	rest := b.Body
 	for i := uint32(0); i < b.Count; i++ {
 		n, w := binary.Uvarint(rest)
@@ -179,14 +188,21 @@ func (b *Block) appendHead(dst []byte) []byte {
 // Append encodes the block behind dst. The encoding is self-delimiting, so
 // several blocks can stand one behind another.
 func (b *Block) Append(dst []byte) []byte {
-	return append(b.appendHead(dst), b.Body...)
+	start := len(dst)
+	dst = b.appendHead(dst)
+	if b.Compacted() {
+		dst[start] = versionCompacted
+		dst = append(dst, b.End[:]...)
+	}
+	return append(dst, b.Body...)
 }
 
 // Decode reads one block from the front of p and returns what follows it. The
 // block's Body aliases p.
 func Decode(p []byte) (b Block, rest []byte, err error) {
 	r := reader{p: p}
-	if r.byte() != version {
+	v := r.byte()
+	if v != version && v != versionCompacted {
 		return Block{}, p, ErrCorrupt
 	}
 	b.Origin.Carrier = r.string()
@@ -198,14 +214,17 @@ func Decode(p []byte) (b Block, rest []byte, err error) {
 	b.Stamp = int64(r.uint64())
 	copy(b.Prev[:], r.take(len(b.Prev)))
 	n := r.uint32()
-	if n > MaxBody {
+	if v == versionCompacted {
+		copy(b.End[:], r.take(len(b.End)))
+		r.bad = r.bad || !b.Compacted() || n > maxBodyCompacted
+	} else if n > MaxBody || b.Count > MaxFacts {
 		r.bad = true
 	}
 	b.Body = r.take(int(n))
 	if !isName(b.Origin.Carrier) || !isName(b.Origin.Subsystem) {
 		r.bad = true
 	}
-	if r.bad || b.First == 0 || b.Count == 0 || b.Count > MaxFacts || b.First+uint64(b.Count) < b.First {
+	if r.bad || b.First == 0 || b.Count == 0 || b.First+uint64(b.Count) < b.First {
 		return Block{}, p, ErrCorrupt
 	}
 	if b.Facts(func(uint64, []byte) bool { return true }) != nil {

@@ -69,6 +69,7 @@ func (t *track) offer(it item, room int) verdict {
 	t.known = max(t.known, b.Last())
 	switch err := b.Follows(t.tail); {
 	case err == nil:
+		it.block = b.After(t.tail)
 		t.push(it)
 		t.join()
 		return taken

@@ -6,7 +6,6 @@ import (
 	"iter"
 	"math"
 	"slices"
-	"time"
 
 	"qianma/cluster/problem"
 )
@@ -43,12 +42,12 @@ const (
 	SecondPerson                    // the fact is an approval: not by the author of what it names
 )
 
-// Retention is how long facts of a kind have to be kept. The zero value says nothing, and
-// is refused.
-type Retention time.Duration
+// Retention is the class of facts whose period a kind shares; package retention has the
+// classes. The zero value says nothing, and is refused.
+type Retention uint8
 
-// Forever is the retention of facts that are never removed.
-const Forever Retention = math.MaxInt64
+// Forever is the retention of facts that never expire.
+const Forever Retention = math.MaxUint8
 
 // Refusal is a code that a judge answers with, and its sentences. Codes are stored in
 // receipts and never change; the sentences may.
@@ -103,7 +102,7 @@ func (t *Kinds[K]) add(k K) error {
 		return errors.New("its number is zero, or that of another kind")
 	case d.Signers < OnePerson || d.Signers > SecondPerson:
 		return errors.New("it does not say who must sign it: set Signers")
-	case d.Retention <= 0:
+	case d.Retention == 0:
 		return errors.New("it does not say how long it is kept: set Retention")
 	}
 	t.byNumber[d.Number], t.newest = k, max(t.newest, d.Since)

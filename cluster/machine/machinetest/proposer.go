@@ -30,13 +30,14 @@ type Proposer struct {
 }
 
 type shard struct {
-	machine machine.Machine
-	mem     *Mem
-	keys    map[[16]byte]outcome
-	mark    fact.Mark
-	blocks  []fact.Block
-	asOf    int64
-	aside   int // facts the machine did not understand
+	machine  machine.Machine
+	mem      *Mem
+	keys     map[[16]byte]outcome
+	mark     fact.Mark
+	blocks   []fact.Block
+	ingested []fact.Block
+	asOf     int64
+	aside    int // facts the machine did not understand
 }
 
 // outcome is what is remembered of an idempotency key.
@@ -104,6 +105,7 @@ func (p *Proposer) Ingest(shard int, blocks []fact.Block) error {
 		if err != nil {
 			return err
 		}
+		s.ingested = append(s.ingested, b)
 		s.asOf = max(s.asOf, b.Stamp)
 	}
 	return nil

@@ -1,0 +1,90 @@
+package retention
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"qianma/cluster/machine"
+)
+
+// Orders are what people have decided, as it holds now.
+type Orders struct {
+	// Days is the period of each class that expires.
+	Days map[Class]int
+	// Confirmed is when two people last published a policy, also one that is not in force yet.
+	// They vouch for the date by that. 0: never.
+	Confirmed int64
+	// Preserved is in an order that does not change between calls.
+	Preserved []Preserved
+}
+
+const (
+	// Margin is the greatest step of the clocks that is taken for time passing. Facts are kept
+	// for that much longer than their period, so such a step deletes nothing early.
+	Margin = 2 * Day
+	// renewal is the age at which a vote is cast again, though it allows the same.
+	renewal = Day / 2
+	// zone is that of the calendar by which horizons move.
+	zone = Day / 3
+)
+
+func dayOf(at int64) int64 { return (at+zone)/Day*Day - zone }
+
+// HorizonAt is the horizon of a period at a time: a midnight in China.
+func HorizonAt(now int64, days int) int64 { return dayOf(now - Margin - int64(days)*Day) }
+
+// Ballot is what a carrier knows when it votes.
+type Ballot struct {
+	Carrier  string
+	Carriers []string // all of the province, in order
+	Now      int64
+	Orders
+}
+
+// Next returns the vote that is due in the shard where people decide, or nil.
+func (b *Ballot) Next(r machine.Reader) (*Vote, error) {
+	votes := Votes(r)
+	last, voted := VoteOf(r, b.Carrier)
+	v := &Vote{Carrier: b.Carrier, Carriers: b.Carriers, Number: last.Number + 1, At: b.Now, Trusted: b.Now, Horizons: Horizons{}, Preserved: b.Preserved}
+	Erasures(r, Erasure{}, func(e Erasure) bool { v.Erasures = e.Until; return false })
+	if b.Confirmed == 0 && v.Erasures == 0 && len(votes) == 0 {
+		return nil, nil
+	}
+	for _, l := range Limits {
+		if days := b.Days[l.Class]; days > 0 {
+			v.Horizons[l.Class] = HorizonAt(b.Now, max(days, l.MinDays))
+		}
+	}
+	if len(v.Horizons) > 0 && !b.plausible(votes) {
+		v.pause(&last)
+	}
+	if len(v.Preserved) > MaxPreserved {
+		return nil, fmt.Errorf("%d preservations are in force, and a vote holds %d: nothing more expires until some end or the periods are longer", len(v.Preserved), MaxPreserved)
+	}
+	fresh := voted && max(b.Now-last.At, last.At-b.Now) < renewal
+	if fresh && v.Paused() == last.Paused() && maps.Equal(v.Horizons, last.Horizons) && slices.Equal(v.Preserved, last.Preserved) {
+		return nil, nil
+	}
+	return v, nil
+}
+
+// plausible reports whether the clock is near a time that a carrier trusted, or people confirmed.
+func (b *Ballot) plausible(votes []Vote) bool {
+	near := func(at int64) bool { return max(b.Now-at, at-b.Now) <= Margin }
+	return near(b.Confirmed) || slices.ContainsFunc(votes, func(v Vote) bool { return near(v.Trusted) })
+}
+
+// pause has v allow no more than the last vote did. A wrong clock also ends preservation orders,
+// so those of the last vote stay.
+func (v *Vote) pause(last *Vote) {
+	v.Trusted = last.Trusted
+	for c, before := range v.Horizons {
+		v.Horizons[c] = min(before, last.Horizons[c])
+	}
+	known := map[Preserved]bool{}
+	v.Preserved = slices.DeleteFunc(slices.Concat(last.Preserved, v.Preserved), func(p Preserved) (twice bool) {
+		twice, known[p] = known[p], true
+		return twice
+	})
+}

@@ -1,0 +1,121 @@
+package retention
+
+import (
+	"bytes"
+	"encoding/binary"
+	"encoding/json"
+	"errors"
+
+	"google.golang.org/protobuf/encoding/protowire"
+)
+
+// The facts of this package are fields that no subsystem's contract uses, so a reader that does
+// not know them sets them aside.
+const (
+	fieldVote    protowire.Number = 2000
+	fieldErasure protowire.Number = 2001
+)
+
+var (
+	tagVote    = protowire.AppendTag(nil, fieldVote, protowire.BytesType)
+	tagErasure = protowire.AppendTag(nil, fieldErasure, protowire.BytesType)
+
+	errMalformed = errors.New("retention: malformed fact")
+)
+
+// Is reports whether a command or fact is a Vote or an Erasure.
+func Is(fact []byte) bool {
+	return len(fact) > 0 && fact[0] >= 0x80 && (bytes.HasPrefix(fact, tagVote) || bytes.HasPrefix(fact, tagErasure))
+}
+
+func wrap(tag, body []byte) []byte { return protowire.AppendBytes(bytes.Clone(tag), body) }
+
+func unwrap(tag, fact []byte) ([]byte, bool) {
+	rest, ok := bytes.CutPrefix(fact, tag)
+	body, n := protowire.ConsumeBytes(rest)
+	return body, ok && n == len(rest)
+}
+
+// Horizons has, for each class, the time before which its facts have expired. A class that is
+// left out keeps everything.
+type Horizons map[Class]int64
+
+// Passed reports whether a time lies before the horizon of a class.
+func (h Horizons) Passed(c Class, at int64) bool { return h[c] > 0 && at < h[c] }
+
+// Preserved are facts that neither expire nor are deleted by an erasure.
+type Preserved struct {
+	Person      Person // zero: everybody's
+	Class       Class  // zero: of every class
+	From, Until int64  // of the facts; Until is excluded, and 0 is no end
+}
+
+// MaxPreserved is how many fit into a vote.
+const MaxPreserved = 100_000
+
+func (p *Preserved) covers(c Class, from, until int64) bool {
+	return (p.Class == 0 || p.Class == c) && until >= p.From && (p.Until == 0 || from < p.Until)
+}
+
+// Vote is what one carrier allows. It replaces that carrier's votes of lower numbers.
+type Vote struct {
+	Carrier  string   `json:"carrier"`
+	Carriers []string `json:"carriers"` // whose votes are needed
+	Number   uint64   `json:"number"`
+	At       int64    `json:"at"`
+	Trusted  int64    `json:"trusted"` // the time that Horizons are counted from; not At while it is Paused
+	Horizons Horizons `json:"horizons,omitempty"`
+	Erasures int64    `json:"erasures,omitempty"` // those up to this Until may be carried out
+	// Held is how far the shard held each origin. Who holds less may lack the fact that ties
+	// others to a preserved person, and must not sweep.
+	Held      map[string]uint64 `json:"held,omitempty"`
+	Preserved []Preserved       `json:"-"`
+}
+
+// Paused reports whether the carrier doubted its clock, and left its horizons as they were.
+func (v *Vote) Paused() bool { return v.Trusted != v.At }
+
+// Fact encodes the vote: JSON after its length, then what is preserved.
+func (v *Vote) Fact() []byte {
+	head, _ := json.Marshal(v) // neither can fail on these types
+	body, _ := binary.Append(protowire.AppendBytes(nil, head), binary.BigEndian, v.Preserved)
+	return wrap(tagVote, body)
+}
+
+// DecodeVote reports whether a fact is a vote.
+func DecodeVote(fact []byte) (v Vote, ok bool) {
+	body, ok := unwrap(tagVote, fact)
+	head, n := protowire.ConsumeBytes(body)
+	if !ok || n < 0 || json.Unmarshal(head, &v) != nil || v.Carrier == "" || len(v.Carriers) == 0 {
+		return Vote{}, false
+	}
+	rest := body[n:]
+	v.Preserved = make([]Preserved, len(rest)/binary.Size(Preserved{}))
+	n, err := binary.Decode(rest, binary.BigEndian, v.Preserved)
+	return v, err == nil && n == len(rest)
+}
+
+// Erasure is the tombstone of a person's facts up to a time, which is included. It is never deleted.
+type Erasure struct {
+	Until  int64
+	Person Person
+}
+
+const erasureSize = 8 + len(Person{})
+
+func (e Erasure) append(dst []byte) []byte {
+	return append(binary.BigEndian.AppendUint64(dst, uint64(e.Until)), e.Person[:]...)
+}
+
+// Fact encodes the erasure.
+func (e Erasure) Fact() []byte { return wrap(tagErasure, e.append(nil)) }
+
+// DecodeErasure reports whether a fact is an erasure.
+func DecodeErasure(fact []byte) (Erasure, bool) {
+	body, ok := unwrap(tagErasure, fact)
+	if !ok || len(body) != erasureSize {
+		return Erasure{}, false
+	}
+	e := Erasure{int64(binary.BigEndian.Uint64(body)), Person(body[8:])}
+	return e, e.Until > 0 && e.Person != Person{}
+}

@@ -1,0 +1,76 @@
+// Package retention says which facts a province may delete.
+//
+// People decide in one subsystem (Orders). Each carrier turns that into a Vote by its own
+// clock, and copies its votes and all erasures into every shard, as facts. The Terms of a shard
+// are what the newest votes of all carriers allow. So a cut line or one wrong clock stops
+// deletion, and cannot hasten it.
+//
+// A machine hands these facts to Decide and Fold, and implements Forgetter. The package reads
+// no clock, and knows nothing else of a fact. Times are Unix milliseconds.
+package retention
+
+import (
+	"time"
+
+	"qianma/cluster/machine"
+)
+
+// Class is a group of kinds that share a period. The numbers are stored.
+type Class = machine.Retention
+
+// The classes. Facts of machine.Forever go by erasure alone.
+const (
+	Tests Class = iota + 1
+	Declarations
+	Measures
+	Audit
+)
+
+// Limit is what a policy may say of a class.
+type Limit struct {
+	Class   Class
+	Name    string
+	MinDays int
+}
+
+// Limits has every class. Measures last up to 366 days, and the law wants six months of logs.
+var Limits = []Limit{{Tests, "tests", 30}, {Declarations, "declarations", 30}, {Measures, "measures", 400}, {Audit, "audit", 184}}
+
+// Day in milliseconds.
+const Day = int64(24 * time.Hour / time.Millisecond)
+
+// Person is a pseudonym.
+type Person = [16]byte
+
+// Codes of rows that come too late.
+const (
+	CodeExpired = "expired"
+	CodeErased  = "erased"
+)
+
+// Refusals are the sentences of those codes.
+var Refusals = []machine.Refusal{
+	{Code: CodeExpired, Message: "the row is older than the province keeps such records", Fix: "check its date; if that is right, leave the row out"},
+	{Code: CodeErased, Message: "this person's records of that time were erased", Fix: "check the row's date; if that is right, leave it out and delete your copy"},
+}
+
+// Forgetter is a Machine that can delete.
+//
+// A sweep offers it the facts of one origin after another, oldest first, in many transactions,
+// while other facts are folded. It may stop anywhere, offer a fact twice, and have other terms
+// when it goes on. A holder that fills meanwhile gets any part of what is going, so no answer
+// may depend on which part that is. After a whole sweep the rows must equal those of a holder
+// that folded only the facts that are left.
+//
+// The facts of this package are never offered. One that the build does not understand is kept.
+type Forgetter interface {
+	machine.Machine
+	// Dated returns a fact's class and a time: unless somebody is erased, the fact is kept
+	// while the horizon of that class is not after the time. It reads the fact alone.
+	Dated(fact []byte) (Class, int64)
+	// Keep returns what stays of a fact: the fact itself, nil, or a replacement that is no
+	// longer and leaves somebody out. It does not write.
+	Keep(r machine.Reader, t *Terms, fact []byte) []byte
+	// Forget changes the rows for a fact of which Keep has just returned kept, which differs.
+	Forget(tx machine.Tx, t *Terms, fact, kept []byte)
+}

@@ -1,0 +1,175 @@
+package retention
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/sha256"
+	"encoding/binary"
+	"encoding/json"
+	"time"
+
+	"qianma/cluster/machine"
+	"qianma/cluster/problem"
+)
+
+// Table is the first byte of this package's keys, among those of a machine.
+//
+//	~ h                Head, as JSON
+//	~ v carrier        its newest vote
+//	~ e person         the greatest Until of the person's erasures
+//	~ t ^until person  an erasure, newest first
+const Table = '~'
+
+var (
+	keyHead     = []byte{Table, 'h'}
+	keyVotes    = []byte{Table, 'v'}
+	keyErased   = []byte{Table, 'e'}
+	keyErasures = []byte{Table, 't'}
+)
+
+func key(table, name []byte) []byte { return append(bytes.Clone(table), name...) }
+
+func end(table []byte) []byte { return []byte{table[0], table[1] + 1} }
+
+func (e Erasure) key() []byte { return Erasure{^e.Until, e.Person}.append(bytes.Clone(keyErasures)) }
+
+// Head is what a judge needs, in one small row. It changes only in Fold.
+type Head struct {
+	Horizons    Horizons `json:"horizons,omitempty"` // that all carriers allow
+	Erasures    uint64   `json:"erasures,omitempty"` // how many there are
+	ErasuresSum uint64   `json:"erasures_sum,omitempty"`
+	VotesSum    uint64   `json:"votes_sum,omitempty"`
+}
+
+// HeadOf reads it; the zero value where nothing was ever decided.
+func HeadOf(r machine.Reader) (h Head) {
+	if raw, ok := r.Get(keyHead); ok && json.Unmarshal(raw, &h) != nil {
+		return Head{}
+	}
+	return h
+}
+
+// Refuses returns the code that refuses a new fact of a time, or "". The person may be zero.
+func (h *Head) Refuses(r machine.Reader, c Class, p Person, at int64) string {
+	if h.Horizons.Passed(c, at) {
+		return CodeExpired
+	}
+	if h.Erasures > 0 {
+		if until := ErasedUntil(r, p); until > 0 && at <= until {
+			return CodeErased
+		}
+	}
+	return ""
+}
+
+// ErasedUntil is the time up to which readers hide a person's facts; 0 for most people.
+func ErasedUntil(r machine.Reader, p Person) int64 {
+	if raw, _ := r.Get(key(keyErased, p[:])); len(raw) == 8 {
+		return int64(binary.BigEndian.Uint64(raw))
+	}
+	return 0
+}
+
+// Erasures calls fn with those after one, or with all after the zero value, newest first.
+func Erasures(r machine.Reader, after Erasure, fn func(Erasure) bool) {
+	start := keyErasures
+	if after != (Erasure{}) {
+		start = append(after.key(), 0)
+	}
+	r.Scan(start, end(keyErasures), func(k, _ []byte) bool {
+		k = k[len(keyErasures):]
+		return fn(Erasure{^int64(binary.BigEndian.Uint64(k)), Person(k[8:])})
+	})
+}
+
+// Votes returns the newest of each carrier, by its name.
+func Votes(r machine.Reader) (votes []Vote) {
+	r.Scan(keyVotes, end(keyVotes), func(_, raw []byte) bool {
+		if v, ok := DecodeVote(raw); ok {
+			votes = append(votes, v)
+		}
+		return true
+	})
+	return votes
+}
+
+// VoteOf returns the newest of one carrier.
+func VoteOf(r machine.Reader, carrier string) (Vote, bool) {
+	raw, _ := r.Get(key(keyVotes, []byte(carrier)))
+	return DecodeVote(raw)
+}
+
+// compareHeld orders a vote against the one that is held of its carrier.
+func compareHeld(r machine.Reader, v *Vote, fact []byte) int {
+	raw, _ := r.Get(key(keyVotes, []byte(v.Carrier)))
+	held, _ := DecodeVote(raw)
+	return cmp.Or(cmp.Compare(v.Number, held.Number), bytes.Compare(fact, raw))
+}
+
+// CodeTooYoung refuses a vote that, by the clock of the shard's leader, expires what no policy may.
+const CodeTooYoung = "horizon_too_young"
+
+// Decide is Machine.Decide for a command that Is of this package.
+func Decide(r machine.Reader, at int64, command []byte) machine.Decision {
+	if e, ok := DecodeErasure(command); ok {
+		if _, held := r.Get(e.key()); held {
+			return machine.Decision{Status: machine.Duplicate}
+		}
+		return machine.Decision{Status: machine.Accepted, Fact: command}
+	}
+	v, ok := DecodeVote(command)
+	if !ok {
+		return machine.Decision{Status: machine.Rejected, Code: string(problem.Invalid)}
+	}
+	if compareHeld(r, &v, command) <= 0 {
+		return machine.Decision{Status: machine.Duplicate}
+	}
+	for _, l := range Limits {
+		if v.Horizons.Passed(l.Class, at/int64(time.Millisecond)-int64(l.MinDays)*Day) {
+			return machine.Decision{Status: machine.Rejected, Code: CodeTooYoung}
+		}
+	}
+	return machine.Decision{Status: machine.Accepted, Fact: command}
+}
+
+// Fold is Machine.Fold for a fact that Is of this package.
+func Fold(tx machine.Tx, fact []byte) error {
+	h := HeadOf(tx)
+	if e, ok := DecodeErasure(fact); ok {
+		h.foldErasure(tx, e)
+	} else if v, ok := DecodeVote(fact); ok {
+		h.foldVote(tx, &v, fact)
+	} else {
+		return errMalformed
+	}
+	raw, err := json.Marshal(h)
+	tx.Set(keyHead, raw)
+	return err
+}
+
+func (h *Head) foldErasure(tx machine.Tx, e Erasure) {
+	if _, held := tx.Get(e.key()); held {
+		return
+	}
+	tx.Set(e.key(), nil)
+	tx.Set(key(keyErased, e.Person[:]), binary.BigEndian.AppendUint64(nil, uint64(max(e.Until, ErasedUntil(tx, e.Person)))))
+	h.Erasures++
+	h.ErasuresSum += sum(e.key())
+}
+
+func (h *Head) foldVote(tx machine.Tx, v *Vote, fact []byte) {
+	if compareHeld(tx, v, fact) <= 0 {
+		return
+	}
+	tx.Set(key(keyVotes, []byte(v.Carrier)), fact)
+	votes := Votes(tx)
+	h.Horizons, h.VotesSum = Agree(votes, nil).Horizons, 0
+	for i := range votes {
+		h.VotesSum += sum(votes[i].Fact())
+	}
+}
+
+func sum(p []byte) uint64 {
+	d := sha256.Sum256(p)
+	return binary.BigEndian.Uint64(d[:])
+}
