@@ -31,6 +31,7 @@ import (
 	"qianma/display/internal/core"
 	"qianma/display/internal/editions"
 	"qianma/display/internal/figures"
+	"qianma/display/internal/forget"
 	"qianma/display/internal/help"
 	"qianma/display/internal/jobs"
 	"qianma/display/internal/leads"
@@ -59,7 +60,7 @@ var allKinds = rules.Table(approvals.Kinds, listfacts.Kinds, restrictions.Kinds,
 
 // Machines makes the machine of each shard, with all kinds of fact. The watcher may be nil.
 func Machines(w rules.Watcher) func(shard int) machine.Machine {
-	return func(int) machine.Machine { return rules.NewWith(allKinds, w) }
+	return func(int) machine.Machine { return forget.New(allKinds, w) }
 }
 
 // API answers requests. It is safe for concurrent use.
