@@ -12,11 +12,13 @@ package intake
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
+	"qianma/cluster/retention"
 	"qianma/cluster/web"
 )
 
@@ -184,6 +186,9 @@ func together(errs []error) error {
 }
 
 func (in *Intake) propose(ctx context.Context, shard int, p machine.Proposal) (machine.Receipt, error) {
+	if slices.ContainsFunc(p.Commands, retention.Is) { // no sender's bytes may pass for a carrier's vote
+		return machine.Receipt{}, problem.New(problem.Malformed, "a row is not a fact of the contract", "send what /openapi.yaml describes")
+	}
 	receipt, err := in.Proposer.Propose(ctx, shard, p)
 	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) {
 		err = unknown(err)

@@ -52,6 +52,7 @@ func Open(cfg Config, machines func(shard int) machine.Machine) (_ *Node, err er
 	if err := n.openHeld(); err != nil {
 		return nil, err
 	}
+	n.copyVotes()
 	return n, nil
 }
 

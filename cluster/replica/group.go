@@ -10,7 +10,7 @@ import (
 	"qianma/cluster/replica/state"
 )
 
-// raftGroup is one shard of the subsystem on this process: five parts and what wires them.
+// raftGroup is one shard of the subsystem on this process: its parts and what wires them.
 type raftGroup struct {
 	*shared
 	raft       *raftNode
@@ -18,6 +18,7 @@ type raftGroup struct {
 	reader     *reader
 	carrier    *otherCarrier
 	membership *membership
+	sweeper    *sweeper
 }
 
 func openGroup(p *process, shard int) (*raftGroup, error) {
@@ -31,6 +32,7 @@ func openGroup(p *process, shard int) (*raftGroup, error) {
 	g.writer, g.reader = newWriter(s, g.raft, newRouter(s, g.raft)), newReader(s, g.raft)
 	g.carrier = newOtherCarrier(s, g.raft, g.writer, g.reader)
 	g.membership = newMembership(s, g.raft, g.carrier)
+	g.sweeper = &sweeper{shared: s, raft: g.raft, writes: g.writer}
 	if err := g.openState(); err != nil {
 		return nil, errors.Join(err, g.closeState())
 	}
@@ -76,6 +78,9 @@ func (g *raftGroup) prepare(ctx context.Context) error {
 func (g *raftGroup) upkeep(tick int) {
 	g.reader.stayFresh()
 	g.writer.upkeep(tick)
+	if tick%4 == 0 {
+		g.sweeper.upkeep()
+	}
 	if tick%8 == 0 {
 		g.membership.upkeep()
 	}
@@ -105,6 +110,9 @@ func (g *raftGroup) status() Status {
 		Format: m.Level.Format, FormatKnown: knows.Format, Rules: m.Level.Rules, RulesKnown: knows.Rules, Differs: g.fsm.Differs()}
 	if m.Stamp != 0 {
 		s.AsOf = time.Unix(0, m.Stamp)
+	}
+	if m.Swept.Stamp != 0 {
+		s.Swept = time.Unix(0, m.Swept.Stamp)
 	}
 	s.Leader, _ = g.raft.leader()
 	s.Role, s.Term, s.Commit = g.raft.role()

@@ -109,7 +109,7 @@ func (c *otherCarrier) remembers(o fact.Origin, there fact.Mark) (same, known bo
 		}
 	}
 	next, err := c.fsm.Blocks(o, there.Seq, 1)
-	if err != nil || len(next) == 0 {
+	if err != nil || len(next) == 0 || next[0].Compacted() && next[0].First <= there.Seq {
 		return false, false
 	}
 	return next[0].First == there.Seq+1 && next[0].Prev == there.Digest, true

@@ -276,6 +276,14 @@ func (r *Replica) Rules(shard int) uint32 {
 	return 0
 }
 
+// Format is that of the shard's log, as far as this replica has applied.
+func (r *Replica) Format(shard int) uint32 {
+	if g, err := r.group(shard); err == nil {
+		return g.reached().Format
+	}
+	return 0
+}
+
 // Changed returns a channel that is closed when next something is applied,
 // leadership changes, or the other carrier reports. Take it, look, then wait.
 func (r *Replica) Changed(shard int) <-chan struct{} {

@@ -103,6 +103,7 @@ func (r *Replica) registerOperators(s *rpc.Server) {
 	s.Handle(member.MethodLoss, r.serveLoss)
 	s.Handle(member.MethodRecover, r.serveRecover)
 	s.Handle(member.MethodRead, r.serveRead)
+	s.Handle(member.MethodCompacted, r.serveCompacted)
 	s.Handle(member.MethodRestore, r.serveRestore)
 }
 
@@ -159,7 +160,7 @@ func (r *Replica) serveRecover(ctx context.Context, req []byte) ([]byte, error) 
 	return []byte("{}"), g.membership.recover(ctx, in)
 }
 
-// serveRead and serveRestore are for backups.
+// serveRead, serveCompacted and serveRestore are for backups.
 func (r *Replica) serveRead(_ context.Context, req []byte) ([]byte, error) {
 	var in member.Facts
 	o, err := in.Decode(req)
@@ -168,6 +169,26 @@ func (r *Replica) serveRead(_ context.Context, req []byte) ([]byte, error) {
 	}
 	blocks, err := r.Blocks(in.Shard, o, in.After, min(in.Bytes, MaxBlocksBytes))
 	return member.Encode(blocks), err
+}
+
+func (r *Replica) serveCompacted(_ context.Context, req []byte) ([]byte, error) {
+	var in member.Facts // it has the fields of member.Compacted
+	o, err := in.Decode(req)
+	if err != nil {
+		return nil, err
+	}
+	g, err := r.group(in.Shard)
+	if err != nil {
+		return nil, err
+	}
+	var page []member.Range
+	if err := g.fsm.Compacted(o, in.After, func(first, last, sum uint64) bool {
+		page = append(page, member.Range{First: first, Last: last, Sum: sum})
+		return len(page) < member.RangesMax
+	}); err != nil {
+		return nil, err
+	}
+	return json.Marshal(page)
 }
 
 func (r *Replica) serveRestore(ctx context.Context, req []byte) ([]byte, error) {

@@ -12,6 +12,7 @@ type Status struct {
 	Applied     uint64
 	Snapshot    uint64    // index of the last recorded one
 	AsOf        time.Time // proposer's time of the newest entry applied
+	Swept       time.Time `json:",omitzero"` // when the last sweep ended
 	Queue       int       // callers that wait
 	Quarantined uint64    // facts that this build did not understand
 	Format      uint32    // of log entries: the newest that the log may hold

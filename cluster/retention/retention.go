@@ -48,11 +48,13 @@ const (
 	CodeErased  = "erased"
 )
 
-// Refusals are the sentences of those codes.
-var Refusals = []machine.Refusal{
-	{Code: CodeExpired, Message: "the row is older than the province keeps such records", Fix: "check its date; if that is right, leave the row out"},
-	{Code: CodeErased, Message: "this person's records of that time were erased", Fix: "check the row's date; if that is right, leave it out and delete your copy"},
-}
+// The sentences of those codes.
+var (
+	Expired = machine.Refusal{Code: CodeExpired, Message: "the row is older than the province keeps such records", Fix: "check its date; if that is right, leave the row out"}
+	Erased  = machine.Refusal{Code: CodeErased, Message: "this person's records of that time were erased", Fix: "check the row's date; if that is right, leave it out and delete your copy"}
+
+	Refusals = []machine.Refusal{Expired, Erased}
+)
 
 // Forgetter is a Machine that can delete.
 //

@@ -49,6 +49,9 @@ func HeadOf(r machine.Reader) (h Head) {
 	return h
 }
 
+// Sum changes with every vote and erasure.
+func (h Head) Sum() uint64 { return h.VotesSum + h.ErasuresSum }
+
 // Refuses returns the code that refuses a new fact of a time, or "". The person may be zero.
 func (h *Head) Refuses(r machine.Reader, c Class, p Person, at int64) string {
 	if h.Horizons.Passed(c, at) {

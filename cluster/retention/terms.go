@@ -3,6 +3,7 @@ package retention
 import (
 	"bytes"
 	"fmt"
+	"maps"
 	"slices"
 
 	"qianma/cluster/fact"
@@ -154,4 +155,34 @@ func (t *Terms) Sweep(m Forgetter, tx machine.Tx, fact []byte) []byte {
 		m.Forget(tx, t, fact, kept)
 	}
 	return kept
+}
+
+// TermsCache reads the terms of one shard again only when they have changed. The zero value is ready.
+type TermsCache struct {
+	of    uint64
+	terms *Terms
+}
+
+// Of is TermsOf.
+func (c *TermsCache) Of(r machine.Reader) *Terms {
+	if h := HeadOf(r); c.terms == nil || h.Sum() != c.of {
+		c.of, c.terms = h.Sum(), TermsOf(r)
+	}
+	return c.terms
+}
+
+// Whole are the horizons for a store that drops everybody's records of a time together: none
+// passes anything that is preserved.
+func (t *Terms) Whole() Horizons {
+	h := maps.Clone(t.Horizons)
+	for _, all := range t.preserved {
+		for _, p := range all {
+			for c := range h {
+				if p.Class == 0 || p.Class == c {
+					h[c] = min(h[c], p.From)
+				}
+			}
+		}
+	}
+	return h
 }

@@ -294,7 +294,7 @@ components:
       type: string
       description: >
         Of rows: check_digit, birth_date and other_kind (accepted all the same), malformed, unsupported,
-        invalid, future_day, too_early, too_many, unknown_fact, dose_differs, dose_voided.
+        invalid, future_day, too_early, too_many, unknown_fact, dose_differs, dose_voided, erased.
         Of requests also: unknown_field, too_large, not_found, key_reused,
         overloaded, unavailable, unknown_outcome, internal.
     Problem:

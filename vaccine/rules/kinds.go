@@ -3,6 +3,7 @@ package rules
 import (
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
+	"qianma/cluster/retention"
 	"qianma/vaccine/vaccinepb"
 )
 
@@ -21,6 +22,7 @@ var kinds = machine.MustKinds(
 		{Code: CodeUnsupported, Message: "this kind of fact is not known here yet", Fix: "send it again when the upgrade is over"},
 		{Code: CodeInvalid, Message: "a field is empty, too long or out of range", Fix: "product, batch and site have 1 to 64 bytes, operator at most 64, dose is 1 to 20; a correction needs operator and a reason of at most 300 bytes"},
 		{Code: CodeFutureDay, Message: "the day or time has not come yet", Fix: "check the calendar and the clock of the machine that sends"},
+		retention.Erased,
 		{Code: CodeTooMany, Message: "this person has as many records as one may have", Fix: "look at the person's doses: somebody else's may have been sent under this document"},
 	},
 	&kind{check: checkDose, judge: decideDose, Kind: machine.Kind{

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"qianma/cluster/machine"
+	"qianma/cluster/retention"
 	"qianma/vaccine/vaccinepb"
 )
 
@@ -10,14 +11,14 @@ func HistoryOf(r machine.Reader, p vaccinepb.Person) vaccinepb.History {
 	return vaccinepb.HistoryOf(recordsOf(r, p))
 }
 
-// recordsOf reads a person's facts. What cannot be read is left out: Fold let
+// recordsOf reads a person's facts that are not erased. What cannot be read is left out: Fold let
 // it in, so it was well-formed once.
 func recordsOf(r machine.Reader, p vaccinepb.Person) []vaccinepb.Record {
 	var records []vaccinepb.Record
-	prefix := personPrefix(p)
+	prefix, erased := personPrefix(p), retention.ErasedUntil(r, p)
 	r.Scan(prefix, after(prefix), func(key, value []byte) bool {
 		f, err := vaccinepb.Decode(value)
-		if err == nil && len(key) == len(prefix)+16 {
+		if err == nil && len(key) == len(prefix)+16 && (erased == 0 || f.Time() > erased) {
 			records = append(records, vaccinepb.Record{ID: vaccinepb.ID(key[len(prefix):]), Fact: f})
 		}
 		return true

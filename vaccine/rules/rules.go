@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"qianma/cluster/machine"
+	"qianma/cluster/retention"
 	"qianma/vaccine/vaccinepb"
 )
 
@@ -52,6 +53,9 @@ func (Rules) Reset() {}
 
 // Decide implements machine.Machine.
 func (Rules) Decide(r machine.Reader, at int64, command []byte) machine.Decision {
+	if retention.Is(command) {
+		return retention.Decide(r, at, command)
+	}
 	f, err := vaccinepb.Decode(command)
 	if errors.Is(err, vaccinepb.ErrUnknown) {
 		return reject(CodeUnsupported)
@@ -68,6 +72,9 @@ func (Rules) Decide(r machine.Reader, at int64, command []byte) machine.Decision
 	}
 	if code := k.check(&f, at); code != "" {
 		return reject(code)
+	}
+	if f.Time() <= retention.ErasedUntil(r, f.PersonOf()) {
+		return reject(retention.CodeErased)
 	}
 	id := vaccinepb.IDOf(command)
 	records := recordsOf(r, f.PersonOf())

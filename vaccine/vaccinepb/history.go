@@ -152,3 +152,12 @@ func compareDoses(a, b Dose) int {
 func compareCorrections(a, b Correction) int {
 	return cmp.Or(cmp.Compare(a.At, b.At), bytes.Compare(a.ID[:], b.ID[:]))
 }
+
+// Time is what an erasure goes by, in Unix milliseconds: when a correction was made, or a dose's
+// day began in China.
+func (f *Fact) Time() int64 {
+	if f.Kind == KindCorrected {
+		return f.Corrected.At
+	}
+	return (int64(f.DoseGiven.Day)*24 - 8) * 3600_000
+}

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"math"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -70,8 +71,15 @@ func (w *blockWriter) seal() error {
 // begins with the version of its encoding.
 const compressedBlock = 0x80
 
-// put stores a block.
+// put adds a block to the end of its chain.
 func (f *FSM) put(c *chain, b *fact.Block) {
+	f.storeBlock(c, b)
+	c.mark, c.stamp = b.Mark(), b.Stamp
+	f.dirty[c] = struct{}{}
+	f.cfg.Facts.Add(float64(b.Count))
+}
+
+func (f *FSM) storeBlock(c *chain, b *fact.Block) {
 	f.encoded = b.Append(f.encoded[:0])
 	value := f.encoded
 	if f.led.Level.Format >= FormatPacked && len(value) >= compressMin {
@@ -79,9 +87,9 @@ func (f *FSM) put(c *chain, b *fact.Block) {
 		value = f.compressed
 	}
 	f.tx.fail(f.batch.Set(seqKey(spaceBlock, c.id, b.First), value, nil))
-	c.mark, c.stamp = b.Mark(), b.Stamp
-	f.dirty[c] = struct{}{}
-	f.cfg.Facts.Add(float64(b.Count))
+	if b.Compacted() {
+		f.tx.fail(f.batch.Set(seqKey(spaceCompacted, c.id, b.First), compactedRow(b), nil))
+	}
 }
 
 // decodeBlock reads a stored block into memory of its own.
@@ -98,7 +106,12 @@ func decodeBlock(value []byte) (b fact.Block, err error) {
 // readBlocks returns the blocks of an origin from the one that holds after+1
 // on, up to about maxBytes and at least one if there is one.
 func readBlocks(db pebble.Reader, id uint32, after uint64, maxBytes int) ([]fact.Block, error) {
-	it, err := db.NewIter(&pebble.IterOptions{LowerBound: seqKey(spaceBlock, id, 0), UpperBound: seqKey(spaceBlock, id+1, 0)})
+	return readRange(db, id, after, math.MaxUint64-1, maxBytes)
+}
+
+// readRange is readBlocks up to the block that holds last.
+func readRange(db pebble.Reader, id uint32, after, last uint64, maxBytes int) ([]fact.Block, error) {
+	it, err := db.NewIter(&pebble.IterOptions{LowerBound: seqKey(spaceBlock, id, 0), UpperBound: seqKey(spaceBlock, id, last+1)})
 	if err != nil {
 		return nil, err
 	}

@@ -20,6 +20,7 @@ const (
 	KindReincarnate Kind = 5 // payload: the incarnation to end, the one to begin
 	KindLevel       Kind = 6 // payload: a level
 	kindJudged      Kind = 7 // payload: facts, and what became of each command (judged.go)
+	KindSweep       Kind = 8 // payload: a Sweep
 )
 
 // Header stands before every payload.

@@ -18,6 +18,7 @@ import (
 	"qianma/cluster/machine"
 	"qianma/cluster/mishap"
 	"qianma/cluster/raftlog"
+	"qianma/cluster/retention"
 )
 
 // Config is what a state machine is told.
@@ -76,6 +77,7 @@ type FSM struct {
 	block   []byte // body under construction
 	rows    []machine.Row
 	trail   trail
+	terms   retention.TermsCache
 	keys    *bloomFilter // of idempotency keys
 	filling func()       // ends what fills the Bloom filters, and waits for it
 	scratch []byte
@@ -205,7 +207,7 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 			continue // the state holds it already: raft replays from the last snapshot
 		}
 		if l.Type == raft.LogCommand {
-			answer, err := f.entry(l.Data)
+			answer, err := f.entry(l.Index, l.Data)
 			if err != nil {
 				f.halt(fmt.Errorf("entry %d: %w", l.Index, err))
 				break
@@ -282,11 +284,7 @@ func (f *FSM) publish(size int, all bool) {
 	f.shown = f.led.meta
 	f.bytes += size
 	if len(f.dirty) > 0 || all {
-		marks := make(map[fact.Origin]fact.Mark, len(f.led.chains))
-		for _, c := range f.led.chains {
-			marks[c.origin] = c.mark
-		}
-		f.marks = marks
+		f.marks = f.led.marks()
 		f.own = f.ownOrigin()
 	}
 	f.mu.Unlock()
@@ -295,7 +293,7 @@ func (f *FSM) publish(size int, all bool) {
 }
 
 // entry applies one entry. An error means that this build must not go on.
-func (f *FSM) entry(data []byte) (any, error) {
+func (f *FSM) entry(index uint64, data []byte) (any, error) {
 	h, payload, err := DecodeEntry(data)
 	if err != nil {
 		return nil, err
@@ -317,6 +315,8 @@ func (f *FSM) entry(data []byte) (any, error) {
 		return nil, f.rotate(&h, payload)
 	case KindReincarnate:
 		return nil, f.reincarnate(payload)
+	case KindSweep:
+		return f.sweep(index, payload)
 	case KindLevel:
 		return nil, f.raise(payload)
 	case kindJudged:

@@ -44,6 +44,7 @@ func (f *FSM) take(b *fact.Block) error {
 	if c == nil {
 		c = f.addChain(b.Origin)
 	}
+	*b = b.After(at)
 	var failed error
 	err := b.Facts(func(seq uint64, data []byte) bool {
 		failed = f.fold(c, seq, data)

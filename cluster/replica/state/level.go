@@ -24,7 +24,7 @@ const (
 	FormatCompressed = 1 // payloads may be compressed (compress.go)
 	FormatJudged     = 2 // the leader judges, and entries carry facts (judged.go)
 	FormatPacked     = 3 // the state has compressed blocks (block.go) and packed rows (machine.Packer)
-	FormatRelease03  = 4 // the same bytes; facts may be of kinds that release 0.2 does not know
+	FormatRelease03  = 4 // sweeps (sweep.go), and facts of kinds that release 0.2 does not know
 
 	FormatNewest = FormatRelease03
 )

@@ -87,7 +87,7 @@ func (f *FSM) addChecked(w *blockWriter, s *sample, one *judgedCall, facts []byt
 // folds reports whether an entry may bring facts.
 func folds(l *raft.Log) bool {
 	switch Kind(l.Data[0]) &^ Compressed {
-	case KindPropose, KindIngest, kindJudged:
+	case KindPropose, KindIngest, kindJudged, KindSweep:
 		return true
 	}
 	return false

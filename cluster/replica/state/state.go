@@ -12,12 +12,13 @@ import (
 
 // The spaces of a state store. A subsystem's keys live in their own.
 const (
-	spaceMeta    = 'm' // one value: meta
-	spaceOrigin  = 'o' // origin id (4) -> name, mark
-	spaceBlock   = 'b' // origin id (4), first sequence (8) -> block
-	spaceReceipt = 'k' // generation (4), key digest (16) -> stored receipt
-	spaceAside   = 'q' // origin id (4), sequence (8) -> nothing: a fact no build here understood yet
-	spaceUser    = 'u' // the machine's keys
+	spaceMeta      = 'm' // one value: meta
+	spaceOrigin    = 'o' // origin id (4) -> name, mark
+	spaceBlock     = 'b' // origin id (4), first sequence (8) -> block
+	spaceCompacted = 'c' // likewise -> compactedRow
+	spaceReceipt   = 'k' // generation (4), key digest (16) -> stored receipt
+	spaceAside     = 'q' // origin id (4), sequence (8) -> nothing: a fact no build here understood yet
+	spaceUser      = 'u' // the machine's keys
 )
 
 // ErrDamaged says that the store holds what this code never writes.
@@ -32,6 +33,7 @@ type meta struct {
 	Rotated     int64  // when that generation began
 	Aside       uint64 // facts set aside
 	Level       Level  // agreed on by all members; stored by itself
+	Swept       Swept  // stored by itself
 }
 
 const metaVersion = 1
@@ -52,7 +54,7 @@ func (m *meta) decode(p []byte) error {
 	for i := range v {
 		v[i] = binary.BigEndian.Uint64(p[1+8*i:])
 	}
-	*m = meta{v[0], v[1], int64(v[2]), v[3], uint32(v[4]), int64(v[5]), v[6], m.Level}
+	*m = meta{v[0], v[1], int64(v[2]), v[3], uint32(v[4]), int64(v[5]), v[6], m.Level, m.Swept}
 	return nil
 }
 
@@ -134,6 +136,14 @@ type ledger struct {
 	byName map[fact.Origin]*chain
 }
 
+func (l *ledger) marks() map[fact.Origin]fact.Mark {
+	marks := make(map[fact.Origin]fact.Mark, len(l.chains))
+	for _, c := range l.chains {
+		marks[c.origin] = c.mark
+	}
+	return marks
+}
+
 func loadLedger(db *pebble.DB) (*ledger, error) {
 	l := &ledger{byName: map[fact.Origin]*chain{}}
 	v, closer, err := db.Get([]byte{spaceMeta})
@@ -145,6 +155,9 @@ func loadLedger(db *pebble.DB) (*ledger, error) {
 	}
 	err = l.meta.decode(v)
 	if err = errors.Join(err, closer.Close()); err != nil {
+		return nil, err
+	}
+	if l.Swept, err = readSwept(db); err != nil {
 		return nil, err
 	}
 	if l.Level, err = readLevel(db); err != nil {

@@ -1,0 +1,159 @@
+package node
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"qianma/cluster/catalog"
+	"qianma/cluster/machine"
+	"qianma/cluster/member"
+	"qianma/cluster/replica/state"
+	"qianma/cluster/retention"
+)
+
+// Methods of the governor's processes.
+const (
+	methodVotes    = "retention.votes"
+	methodHorizons = "retention.horizons"
+)
+
+const (
+	votePace  = time.Second // also how soon an erasure hides in the other subsystems
+	voteLimit = 30 * time.Second
+	askLimit  = 2 * time.Second
+)
+
+// Govern makes shard 0 the one where people decide what is kept: its leader votes by orders, and
+// all other shards of the carrier copy from it. Call it before Serve.
+func (n *Node) Govern(orders func(context.Context) (retention.Orders, error)) {
+	n.RPC.Handle(methodVotes, func(ctx context.Context, raw []byte) ([]byte, error) {
+		var q retention.Query
+		if err := member.Read(raw, &q); err != nil {
+			return nil, err
+		}
+		return n.answerDecided(ctx, q.Known, func(r machine.Reader) any { return q.Answer(r) })
+	})
+	n.RPC.Handle(methodHorizons, func(ctx context.Context, _ []byte) ([]byte, error) {
+		return n.answerDecided(ctx, 0, func(r machine.Reader) any { return retention.Agree(retention.Votes(r), nil).Whole() })
+	})
+	carriers := append(slices.Clone(n.Topology.Others(n.Config.Carrier)), n.Config.Carrier)
+	slices.Sort(carriers)
+	n.vote(0, func(ctx context.Context, v *retention.Voter) error {
+		before := n.Clock.Now()
+		decided, err := orders(ctx)
+		if err != nil || n.Clock.Now().Sub(before).Abs() > voteLimit { // they are of another time than the vote
+			return err
+		}
+		return v.Cast(ctx, retention.Ballot{Carrier: v.Carrier, Carriers: carriers, Now: before.UnixMilli(), Orders: decided})
+	})
+}
+
+// answerDecided reads shard 0. Most questions find nothing new, and those cost no quorum while
+// this replica is in touch with one.
+func (n *Node) answerDecided(ctx context.Context, known uint64, read func(machine.Reader) any) ([]byte, error) {
+	v, err := n.Replica.View(ctx, 0, false)
+	if err != nil {
+		return nil, err
+	}
+	if leader, _ := n.Replica.Leader(0); leader == "" || n.Replica.CatchingUp(0) || retention.HeadOf(v).Sum() != known {
+		if err := v.Close(); err != nil {
+			return nil, err
+		}
+		if v, err = n.Replica.View(ctx, 0, true); err != nil {
+			return nil, err
+		}
+	}
+	raw, err := json.Marshal(read(v))
+	return raw, errors.Join(err, v.Close())
+}
+
+// copyVotes has each shard follow the governor's.
+func (n *Node) copyVotes() {
+	ask := func(ctx context.Context, q retention.Query) (p retention.Page, err error) {
+		err = n.askGovernor(ctx, methodVotes, q, &p)
+		return p, err
+	}
+	for shard := range n.Replica.Shards() {
+		if shard > 0 || n.Config.Subsystem != catalog.Governor {
+			n.vote(shard, func(ctx context.Context, v *retention.Voter) error { return v.Copy(ctx, ask) })
+		}
+	}
+	n.Web.Metrics().MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "qianma_retention_lag_seconds",
+		Help: "Age of the oldest trusted vote or finished sweep of any shard; 0 where nothing is to be deleted.",
+	}, func() float64 { return n.retentionLag().Seconds() }))
+}
+
+// vote repeats step while this node leads a shard whose upgrade is finished.
+func (n *Node) vote(shard int, step func(context.Context, *retention.Voter) error) {
+	ctx, cancel := context.WithCancel(context.Background())
+	n.wg.Go(func() { <-n.stop; cancel() })
+	n.wg.Go(func() {
+		v := &retention.Voter{Group: n.Replica, Shard: shard, Carrier: n.Config.Carrier}
+		for failures := 0; ; {
+			select {
+			case <-n.Clock.After(votePace):
+			case <-ctx.Done():
+				return
+			}
+			if _, leads := n.Replica.Leader(shard); !leads || n.Replica.Format(shard) < state.FormatRelease03 {
+				continue
+			}
+			bounded, done := context.WithTimeout(ctx, voteLimit)
+			err := step(bounded, v)
+			done()
+			if failures++; err == nil {
+				failures = 0
+			} else if failures%3600 == 60 { // after a minute, then hourly
+				n.Log.Warn("retention decisions do not reach this shard; nothing more is deleted until they do", "shard", shard, "error", err)
+			}
+		}
+	})
+}
+
+// retentionLag is for how long deletion has stood still.
+func (n *Node) retentionLag() (lag time.Duration) {
+	for _, s := range n.Replica.Status() {
+		v, err := n.Replica.View(context.Background(), s.Shard, false)
+		if err != nil {
+			continue
+		}
+		for _, vote := range retention.Votes(v) {
+			since := time.UnixMilli(min(vote.Trusted, s.Swept.UnixMilli()))
+			lag = max(lag, n.Clock.Now().Sub(since))
+		}
+		_ = v.Close() // a store that cannot be read has told its owner
+	}
+	return lag
+}
+
+// askGovernor calls the first of this carrier's governing processes that answers.
+func (b *Base) askGovernor(ctx context.Context, method string, question, answer any) error {
+	req, err := json.Marshal(question)
+	if err != nil {
+		return err
+	}
+	for _, p := range b.Topology.Select(b.Config.Carrier, catalog.Governor) {
+		short, cancel := context.WithTimeout(ctx, askLimit)
+		var raw []byte
+		raw, err = b.Calls.Call(short, p.Name, method, req)
+		cancel()
+		if err == nil {
+			return json.Unmarshal(raw, answer)
+		}
+	}
+	return err
+}
+
+// Horizons asks for retention.Terms.Whole, which can take seconds. Without an answer there are none.
+func (b *Base) Horizons() (h retention.Horizons) {
+	if b.askGovernor(context.Background(), methodHorizons, nil, &h) != nil {
+		return nil
+	}
+	return h
+}

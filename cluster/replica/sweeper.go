@@ -1,0 +1,208 @@
+package replica
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"qianma/cluster/fact"
+	"qianma/cluster/machine"
+	"qianma/cluster/replica/state"
+	"qianma/cluster/retention"
+)
+
+const (
+	// sweepBytes is how much of a chain one entry sweeps: some 3,000 facts, for which writes wait.
+	sweepBytes = 256 << 10
+	// sweepPasses bounds how often a round walks the chains, for facts that go only after others.
+	sweepPasses = 4
+	// sweepRetry is the pause after a sweep that failed.
+	sweepRetry = 5 * time.Second
+)
+
+// sweeper finds, at the leader, the blocks that have something to delete, and has the group sweep
+// them. It reads beside the goroutine that applies.
+type sweeper struct {
+	*shared
+	raft    originLog
+	writes  turns
+	running atomic.Bool
+
+	// Owned by who runs.
+	rules   retention.Forgetter // its own machine, made at the first sweep
+	terms   retention.TermsCache
+	spans   map[fact.Origin][]span // of each chain from its beginning, without a gap
+	spansOf [3]uint64              // the terms that they hold for; see forgetSpans
+}
+
+// span is a part of a chain, and when it is worth reading again. So a fact is read when it is new
+// and when it expires, and not on each day between.
+type span struct {
+	after, last uint64
+	oldest      retention.Horizons // the earliest time in each class
+	always      bool               // it has a vote, or has just been swept
+}
+
+func (s *span) due(t *retention.Terms) bool {
+	for c, at := range s.oldest {
+		if t.Horizons.Passed(c, at) {
+			return true
+		}
+	}
+	return s.always
+}
+
+func (s *sweeper) upkeep() {
+	if !s.raft.leads() || s.reached().Format < state.FormatRelease03 {
+		return
+	}
+	s.spawnOnce(&s.running, func() {
+		if err := s.round(); err != nil && s.ctx.Err() == nil && s.raft.leads() {
+			s.log.Warn("the sweep was interrupted, and will be repeated", "error", err)
+			pause(s.ctx, sweepRetry)
+		}
+	})
+}
+
+// round sweeps, if the terms have changed since the last time.
+func (s *sweeper) round() error {
+	v, err := s.fsm.View()
+	if err != nil {
+		return err
+	}
+	t := s.terms.Of(v)
+	round := t.Round()
+	if err := v.Close(); err != nil || round == "" || round == s.fsm.Meta().Swept.Round || !t.Reached(s.fsm.Marks()) || !s.openRules() {
+		return err
+	}
+	s.forgetSpans(t)
+	for pass, found := 0, true; found && pass < sweepPasses; pass++ {
+		if found, err = s.pass(t); err != nil {
+			return err
+		}
+	}
+	_, err = s.raft.apply(state.KindSweep, state.Sweep{Ends: round}.Payload())
+	return err
+}
+
+func (s *sweeper) openRules() bool {
+	if s.rules == nil {
+		m := s.cfg.Machine(s.shard)
+		if o, ok := m.(machine.Observed); ok {
+			m = o.Unobserved()
+		}
+		machine.UsePacked(m, true)
+		s.rules, _ = m.(retention.Forgetter)
+	}
+	return s.rules != nil
+}
+
+// forgetSpans has everything read anew when an erasure may find something: an erased person's
+// facts have any date. That is also once a week, for those that the rules had to keep a while.
+func (s *sweeper) forgetSpans(t *retention.Terms) {
+	var of [3]uint64
+	if t.ErasedSum != 0 {
+		of = [3]uint64{t.ErasedSum, t.PreservedSum, uint64(t.At / (7 * retention.Day))}
+	}
+	if s.spans == nil || of != s.spansOf {
+		s.spans, s.spansOf = map[fact.Origin][]span{}, of
+	}
+}
+
+// pass walks every chain once, and reports whether it found something.
+func (s *sweeper) pass(t *retention.Terms) (found bool, err error) {
+	marks := s.fsm.Marks()
+	for _, o := range slices.SortedFunc(maps.Keys(marks), func(a, b fact.Origin) int { return cmp.Compare(a.String(), b.String()) }) {
+		known := s.spans[o]
+		var spans []span
+		for after := uint64(0); after < marks[o].Seq; after = spans[len(spans)-1].last {
+			for len(known) > 0 && known[0].last <= after {
+				known = known[1:]
+			}
+			if len(known) > 0 && !known[0].due(t) {
+				spans = append(spans, known[0])
+				continue
+			}
+			next, swept, err := s.step(t, o, after)
+			if err != nil {
+				return false, fmt.Errorf("%s after %d: %w", o, after, err)
+			}
+			spans, found = append(spans, next), found || swept
+		}
+		s.spans[o] = spans
+	}
+	return found, nil
+}
+
+// step reads one span and sweeps it if need be. While writes come it rests for as long as it worked.
+func (s *sweeper) step(t *retention.Terms, o fact.Origin, after uint64) (next span, swept bool, err error) {
+	if s.ctx.Err() != nil || !s.raft.leads() {
+		return next, false, errNotLeader
+	}
+	start := time.Now()
+	if next, swept, err = s.read(t, o, after); swept && err == nil {
+		err = s.commit(state.Sweep{Origin: o.String(), After: next.after, Last: next.last})
+	}
+	if s.writes.isBusy() {
+		pause(s.ctx, time.Since(start))
+	}
+	return next, swept, err
+}
+
+// read reports whether something goes from the blocks after a sequence number.
+func (s *sweeper) read(t *retention.Terms, o fact.Origin, after uint64) (out span, goes bool, err error) {
+	blocks, err := s.fsm.Blocks(o, after, sweepBytes)
+	if err != nil || len(blocks) == 0 {
+		return out, false, cmp.Or(err, state.ErrDamaged)
+	}
+	v, err := s.fsm.View()
+	if err != nil {
+		return out, false, err
+	}
+	defer func() {
+		if recover() != nil { // the replicas meet the fact too, log it, and sweep the others
+			goes = true
+		}
+		out.always = out.always || goes
+		err = errors.Join(err, v.Close())
+	}()
+	s.rules.Reset()
+	out = span{after: after, last: blocks[len(blocks)-1].Last(), oldest: retention.Horizons{}}
+	for i := 0; i < len(blocks) && !goes && err == nil; i++ {
+		err = blocks[i].Facts(func(_ uint64, data []byte) bool {
+			goes = s.note(&out, t, data) && !bytes.Equal(t.Keep(s.rules, v, data), data)
+			return !goes
+		})
+	}
+	return out, goes, err
+}
+
+// note adds a fact to a span, and reports whether it may go.
+func (s *sweeper) note(in *span, t *retention.Terms, data []byte) bool {
+	if retention.Is(data) {
+		_, erasure := retention.DecodeErasure(data)
+		in.always = in.always || !erasure
+		return !erasure
+	}
+	class, at := s.rules.Dated(data)
+	if oldest, ok := in.oldest[class]; !ok || at < oldest {
+		in.oldest[class] = at
+	}
+	return t.ErasedSum != 0 || t.Horizons.Passed(class, at)
+}
+
+func (s *sweeper) commit(sweep state.Sweep) error {
+	release, err := s.writes.reserve(s.ctx)
+	if err != nil {
+		return err
+	}
+	defer release()
+	answer, err := s.raft.apply(state.KindSweep, sweep.Payload())
+	refused, _ := answer.(error)
+	return cmp.Or(err, refused)
+}
