@@ -12,6 +12,8 @@
 // as fast as it can: all processors did nothing else meanwhile, and every
 // answer waited. The limit brings the p99 of batches at 14,000 tests a second
 // from some 400 ms to 180.
+//
+// Pace.Purge removes from the files what was deleted from the store.
 package compaction
 
 import (
@@ -71,6 +73,8 @@ func Open(dir string, o *pebble.Options) (*pebble.DB, *Pace, error) {
 	if err != nil {
 		return nil, nil, explained(dir, err)
 	}
+	s.pace.dir, s.pace.options = dir, o.Clone()
+	s.pace.options.EnsureDefaults()
 	s.pace.opening.Store(false)
 	s.wake() // for who was refused meanwhile
 	return db, &s.pace, nil
@@ -96,7 +100,8 @@ func explained(dir string, err error) error {
 
 func calm(o *pebble.Options) *scheduler {
 	s := newScheduler()
-	o.FormatMajorVersion = Format
+	s.pace.purging = make(chan struct{}, 1)
+	o.FormatMajorVersion, o.MaxManifestFileSize = Format, manifestBytes
 	if o.FS == nil {
 		o.FS = vfs.Default
 	}

@@ -24,6 +24,9 @@ const (
 	// one is due, whatever the load, and never more.
 	compactionFactor = 30
 	compactionMax    = 300 * time.Millisecond
+
+	// A purge has a whole store to rewrite within a day.
+	purgeFactor = 4
 )
 
 // Pace says whether a store's tables are written at a walk. They are until the
@@ -40,6 +43,10 @@ type Pace struct {
 	waiting atomic.Int32 // callers of Hurry
 	queued  atomic.Bool  // the flush under way writes more than one memtable
 	owed    atomic.Int32 // flushes since the first level was last compacted
+
+	dir     string
+	options *pebble.Options
+	purging chan struct{} // holds one while Purge runs
 }
 
 // Flush is db.Flush for somebody who waits for it: nothing rests meanwhile. db
@@ -115,8 +122,12 @@ func (p *Pace) rest(category vfs.DiskWriteCategory, took time.Duration) time.Dur
 	if p.merging.Load() {
 		return min(took, compactionMax)
 	}
+	factor := time.Duration(compactionFactor)
+	if len(p.purging) > 0 {
+		factor = purgeFactor
+	}
 	left := max(0, p.limit-p.owed.Load())
-	return min(compactionFactor*took, compactionMax) * time.Duration(left) / time.Duration(p.limit)
+	return min(factor*took, compactionMax) * time.Duration(left) / time.Duration(p.limit)
 }
 
 // Pebble's own names for what it writes tables for.
