@@ -6,6 +6,7 @@ import (
 	"errors"
 
 	"qianma/cluster/machine"
+	"qianma/cluster/retention"
 	"qianma/nucleic/nucleicpb"
 )
 
@@ -16,6 +17,9 @@ var errStrange = errors.New("nucleic: this build has no place for the fact")
 // Fold implements machine.Machine. It never refuses what a door, here or at
 // the other carrier, has let in: policy is Decide's.
 func (m *Machine) Fold(tx machine.Tx, raw []byte) error {
+	if retention.Is(raw) {
+		return retention.Fold(tx, raw)
+	}
 	kind, body, err := nucleicpb.Split(raw)
 	if err != nil {
 		return err

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"qianma/cluster/machine"
+	"qianma/cluster/retention"
 	"qianma/nucleic/nucleicpb"
 )
 
@@ -24,55 +25,55 @@ var kinds = machine.MustKinds(nil,
 		fold:  (*Machine).foldSite,
 	},
 	&kind{
-		Kind:  declare(nucleicpb.KindTubeOpened, 0, machine.OnePerson, machine.Forever),
+		Kind:  declare(nucleicpb.KindTubeOpened, 0, machine.OnePerson, retention.Tests),
 		judge: (*Machine).decideTubeOpened,
 		fold:  (*Machine).foldInTube,
 	},
 	&kind{ // most facts are of this kind, so Fold takes them before it decodes a whole Fact
-		Kind: declare(nucleicpb.KindRegistered, 0, machine.OnePerson, machine.Forever),
+		Kind: declare(nucleicpb.KindRegistered, 0, machine.OnePerson, retention.Tests),
 		judge: func(m *Machine, r machine.Reader, f *nucleicpb.Fact, command []byte) machine.Decision {
 			return m.decideRegistered(r, &f.Registered, command)
 		},
 	},
 	&kind{
-		Kind:  declare(nucleicpb.KindTubeSealed, 0, machine.OnePerson, machine.Forever),
+		Kind:  declare(nucleicpb.KindTubeSealed, 0, machine.OnePerson, retention.Tests),
 		judge: (*Machine).decideTubeSealed,
 		fold:  (*Machine).foldInTube,
 	},
 	&kind{
-		Kind:  declare(nucleicpb.KindBoxed, 0, machine.OnePerson, machine.Forever),
+		Kind:  declare(nucleicpb.KindBoxed, 0, machine.OnePerson, retention.Tests),
 		judge: (*Machine).decideBoxed,
 		fold:  (*Machine).foldBoxed,
 	},
 	&kind{
-		Kind:  declare(nucleicpb.KindLabReceived, 0, machine.OnePerson, machine.Forever),
+		Kind:  declare(nucleicpb.KindLabReceived, 0, machine.OnePerson, retention.Tests),
 		judge: (*Machine).decideLabReceived,
 		fold:  (*Machine).foldLabReceived,
 	},
 	&kind{
-		Kind: declare(nucleicpb.KindResulted, 0, machine.OnePerson, machine.Forever),
+		Kind: declare(nucleicpb.KindResulted, 0, machine.OnePerson, retention.Tests),
 		judge: func(m *Machine, r machine.Reader, f *nucleicpb.Fact, command []byte) machine.Decision {
 			return m.decideResulted(r, &f.Resulted, command)
 		},
 		fold: (*Machine).foldResult,
 	},
 	&kind{
-		Kind: declare(nucleicpb.KindCorrected, 0, machine.OnePerson, machine.Forever),
+		Kind: declare(nucleicpb.KindCorrected, 0, machine.OnePerson, retention.Tests),
 		judge: func(m *Machine, r machine.Reader, f *nucleicpb.Fact, _ []byte) machine.Decision {
 			return m.decideCorrected(r, &f.Corrected)
 		},
 		fold: (*Machine).foldCorrected,
 	},
 	&kind{ // Decide hands it to decideReport, which needs the time
-		Kind: declare(nucleicpb.KindAmended, versionAmendments, machine.OnePerson, machine.Forever),
+		Kind: declare(nucleicpb.KindAmended, versionAmendments, machine.OnePerson, retention.Tests),
 		fold: (*Machine).foldResult,
 	},
 	&kind{ // decideSubmitted makes it; it is no command
-		Kind: declare(nucleicpb.KindProposed, VersionProposals, machine.OnePerson, machine.Forever),
+		Kind: declare(nucleicpb.KindProposed, VersionProposals, machine.OnePerson, retention.Tests),
 		fold: (*Machine).foldProposal,
 	},
 	&kind{
-		Kind:  declare(nucleicpb.KindDecided, VersionProposals, machine.SecondPerson, machine.Forever),
+		Kind:  declare(nucleicpb.KindDecided, VersionProposals, machine.SecondPerson, retention.Tests),
 		judge: (*Machine).decideDecided,
 		fold:  (*Machine).foldProposal,
 	},

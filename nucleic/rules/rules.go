@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"qianma/cluster/machine"
+	"qianma/cluster/retention"
 	"qianma/nucleic/nucleicpb"
 )
 
@@ -69,6 +70,9 @@ func (m *Machine) tube(r machine.Reader, code []byte) *tube {
 
 // Decide implements machine.Machine: the policy of a door.
 func (m *Machine) Decide(r machine.Reader, at int64, command []byte) (d machine.Decision) {
+	if retention.Is(command) {
+		return retention.Decide(r, at, command)
+	}
 	f := &m.fact
 	if _, err := f.Decode(command); err != nil {
 		return rejected(Malformed)
