@@ -13,6 +13,7 @@ import (
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
 	"qianma/cluster/problem"
+	"qianma/cluster/retention"
 	"qianma/cluster/web"
 )
 
@@ -288,5 +289,13 @@ func TestWhoWaitsForTheOtherCarrierKeepsNobodyOut(t *testing.T) {
 	close(f.answer)
 	if got := <-first; got != http.StatusOK {
 		t.Errorf("the one that waited: %d", got)
+	}
+}
+
+func TestASendersRowIsNoErasure(t *testing.T) {
+	d, in := newDoor()
+	_, err := in.One(t.Context(), web.Options{}, Row{Command: retention.Erasure{Until: 1, Person: retention.Person{1}}.Fact()})
+	if !problem.Is(err, problem.Malformed) || len(d.Blocks(0)) > 0 {
+		t.Errorf("%v, %d blocks", err, len(d.Blocks(0)))
 	}
 }

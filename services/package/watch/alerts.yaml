@@ -94,6 +94,13 @@ groups:
         annotations:
           summary: 'the clock of {{ $labels.process }} is {{ $value }} s off'
           runbook: 'docs/alerts.md#qianmaclockoff'
+      - alert: QianmaRetentionStalled
+        expr: 'qianma_retention_lag_seconds > 172800'
+        for: 6h
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.process }} does not delete what has expired or is erased'
+          runbook: 'docs/alerts.md#qianmaretentionstalled'
       - alert: QianmaShedding
         expr: 'sum by (process) (rate(qianma_http_shed_total[5m])) > 0'
         for: 5m

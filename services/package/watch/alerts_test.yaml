@@ -93,6 +93,12 @@ tests:
       - {series: 'qianma_clock_off_seconds{carrier="unicom", instance="10.0.0.1:7110", job="qianma", process="unicom-nucleic-1", subsystem="nucleic"}', values: '-300x2000'}
     promql_expr_test:
       - {expr: 'count(ALERTS{alertname="QianmaClockOff", alertstate="firing"})', eval_time: 1h, exp_samples: [{labels: '{}', value: 1}]}
+  - name: QianmaRetentionStalled
+    interval: 1m
+    input_series:
+      - {series: 'qianma_retention_lag_seconds{carrier="unicom", instance="10.0.0.1:7110", job="qianma", process="unicom-nucleic-1", subsystem="nucleic"}', values: '200000x2000'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="QianmaRetentionStalled", alertstate="firing"})', eval_time: 7h, exp_samples: [{labels: '{}', value: 1}]}
   - name: QianmaShedding
     interval: 1m
     input_series:
