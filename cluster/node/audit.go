@@ -263,6 +263,13 @@ func (b *Base) showAudit(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
 
+// SearchAudit returns a page of what all processes wrote down, AuditAnswer.Next, and whether all
+// answered. The caller decides who may see it.
+func (b *Base) SearchAudit(ctx context.Context, q audit.Query) (entries []audit.Entry, next time.Time, whole bool) {
+	page := auditPage(q, func(q audit.Query) AuditAnswer { return b.searchAll(ctx, q) })
+	return page.Entries, page.Next, len(page.Silent)+len(page.Missing) == 0
+}
+
 // auditPage is what a search finds, and where it goes on. The next page begins before a time, so
 // this one has all entries of its last moment, also beyond the limit.
 func auditPage(q audit.Query, search func(audit.Query) AuditAnswer) AuditAnswer {

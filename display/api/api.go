@@ -30,6 +30,7 @@ import (
 	"qianma/display/internal/consent"
 	"qianma/display/internal/core"
 	"qianma/display/internal/editions"
+	"qianma/display/internal/export"
 	"qianma/display/internal/figures"
 	"qianma/display/internal/forget"
 	"qianma/display/internal/help"
@@ -122,6 +123,7 @@ func New(c Config) *API {
 		appeals.New(o, a.codes).Part(),
 		consents.Part(),
 		record.Part(o, a.codes),
+		export.Part(o, a.codes, a.looks, c.SearchAudit),
 		help.Part(o, a.codes),
 		a.looks.Part(),
 		a.looks.BoothPart(a.codes),

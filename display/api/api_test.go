@@ -93,6 +93,9 @@ type stores struct {
 }
 
 func (s *stores) Call(_ context.Context, peer, method string, raw []byte) ([]byte, error) {
+	if method == pb.MethodHistory {
+		return s.history(peer, raw)
+	}
 	if method == pb.MethodPeople {
 		return s.everybody(peer, raw)
 	}

@@ -14,6 +14,7 @@ import (
 	"qianma/cluster/trace"
 	"qianma/cluster/web"
 	"qianma/display/internal/code"
+	"qianma/display/internal/export"
 	"qianma/display/internal/lines"
 	"qianma/display/minutes"
 	"qianma/display/rules"
@@ -65,6 +66,8 @@ type Config struct {
 	// AskLooks calls TellLooks of every other display, and names those that did not answer.
 	// Nil: there is none.
 	AskLooks func(ctx context.Context, question []byte) (answers [][]byte, silent []string)
+	// SearchAudit reads the audit logs for a person's copy. Nil: no copy is whole.
+	SearchAudit export.AuditSearch
 	// Version is that of the rules which a shard judges by. Nil: the newest; or, where Proposals
 	// are given, that of rules.Factory, whose machines know no proposals.
 	Version func(shard int) uint32

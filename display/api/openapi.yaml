@@ -719,6 +719,67 @@ paths:
                   gates: {type: array, items: {type: object, required: [gate, looks], properties: {gate: {type: string}, looks: {type: integer}}}}
                   silent: {type: array, items: {type: string}, description: displays whose looks are not counted}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/persons/export:
+    post:
+      operationId: exportPerson
+      x-roles: [citizen]
+      x-scope: person
+      summary: A copy of what is held about a person, for them or their guardian alone
+      description: It needs a pass in either mode of access, and is audited. Ten an hour (rate_exceeded).
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                person: {$ref: "#/components/schemas/Person"}
+                document: {$ref: "#/components/schemas/Document"}
+      responses:
+        "200":
+          description: the copy
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [person, at, whole, missing, left_out, code, documents, appeals]
+                properties:
+                  person: {$ref: "#/components/schemas/Person"}
+                  at: {type: string, format: date-time}
+                  whole: {type: boolean, description: no source was away}
+                  missing: {type: array, items: {type: string, enum: [display, tests_and_doses, audit, gate_looks]}}
+                  left_out: {type: array, items: {type: string}, description: what no copy has}
+                  code: {type: object}
+                  appeals: {type: array, items: {type: object}}
+                  documents:
+                    type: array
+                    description: The one that was asked about first. Empty lists are left out.
+                    items:
+                      type: object
+                      required: [person, gate_looks]
+                      properties:
+                        person: {$ref: "#/components/schemas/Person"}
+                        kind: {type: string}
+                        number: {type: string}
+                        division: {type: string}
+                        erased_until: {type: string, format: date-time}
+                        gate_looks: {type: integer}
+                        applications: {type: array, items: {type: object}}
+                        contacts: {type: array, items: {type: object}}
+                        leads: {type: array, items: {type: object}}
+                        joins: {type: array, items: {type: object}}
+                        guardians: {type: array, items: {type: object}}
+                        declarations: {type: array, items: {type: object}}
+                        restrictions: {type: array, items: {type: object}}
+                        help: {type: array, items: {type: object}}
+                        tasks: {type: array, items: {type: object}}
+                        consents: {type: array, items: {type: object}}
+                        slips: {type: array, items: {type: object}}
+                        sessions: {type: array, items: {type: object}}
+                        tests: {type: array, items: {type: object}}
+                        doses: {type: array, items: {type: object}}
+                        audit: {type: array, items: {type: object}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/record:
     get:
       operationId: showRecord

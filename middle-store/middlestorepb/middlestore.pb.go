@@ -355,6 +355,93 @@ func (m *PeopleRequest) read(r reader) bool {
 	return !r.bad
 }
 
+// All of one person's tubes, a page at a time, from the newest.
+type HistoryRequest struct {
+	Person PersonID
+	Before int64 // `next` of the last page; 0: the first
+}
+
+// Reset empties the message and keeps its memory.
+func (m *HistoryRequest) Reset() { *m = HistoryRequest{} }
+
+// Append encodes the message behind dst.
+func (m *HistoryRequest) Append(dst []byte) []byte {
+	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
+	if m.Before != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x10), uint64(m.Before))
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *HistoryRequest) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *HistoryRequest) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			r.fill(m.Person[:])
+		case 2<<3 | varint:
+			m.Before = int64(r.v)
+		default:
+			r.skip(0x6)
+		}
+	}
+	return !r.bad
+}
+
+// A page of them.
+type HistoryResponse struct {
+	Page LookupResponse // of one person, who has tubes, doses and `cut` alone
+	Next int64          // 0: this was the last
+}
+
+// Reset empties the message and keeps its memory.
+func (m *HistoryResponse) Reset() {
+	*m = HistoryResponse{Page: LookupResponse{Persons: m.Page.Persons[:0], Marks: m.Page.Marks.emptied(), Freshness: m.Page.Freshness[:0], Who: m.Page.Who[:0]}}
+}
+
+// Append encodes the message behind dst.
+func (m *HistoryResponse) Append(dst []byte) []byte {
+	{
+		b, start := open(dst, 1)
+		dst = shut(m.Page.Append(b), start)
+	}
+	if m.Next != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x10), uint64(m.Next))
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *HistoryResponse) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *HistoryResponse) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			r.check(m.Page.read(r.message()))
+		case 2<<3 | varint:
+			m.Next = int64(r.v)
+		default:
+			r.skip(0x6)
+		}
+	}
+	return !r.bad
+}
+
 // Which tubes were reported positive after this one? They come in the order of their reports,
 // also those whose result no longer counts.
 type PositivesRequest struct {

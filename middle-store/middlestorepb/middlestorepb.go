@@ -20,6 +20,7 @@ const (
 	MethodLookup          = "middlestore.Lookup"
 	MethodChanges         = "middlestore.Changes"
 	MethodPeople          = "middlestore.People"
+	MethodHistory         = "middlestore.History"
 	MethodPositives       = "middlestore.Positives"
 	MethodSwabs           = "middlestore.Swabs"
 	MethodCheckpointOpen  = "middlestore.CheckpointOpen"

@@ -16,6 +16,7 @@ var Callers = map[string]rpc.Callers{
 	middlestorepb.MethodLookup:          {Subsystems: []string{"display"}},
 	middlestorepb.MethodChanges:         {Subsystems: []string{"display"}},
 	middlestorepb.MethodPeople:          {Subsystems: []string{"display"}},
+	middlestorepb.MethodHistory:         {Subsystems: []string{"display"}},
 	middlestorepb.MethodPositives:       {Subsystems: []string{"display"}},
 	middlestorepb.MethodSwabs:           {Subsystems: []string{"display"}},
 	middlestorepb.MethodCheckpointOpen:  {Kin: true},

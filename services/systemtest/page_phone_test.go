@@ -31,6 +31,16 @@ func (b *browser) phone(w *world) {
 	eval[bool](b, `refresh().then(() => true)`)
 	eval[bool](b, `$("records").open = true`)
 	b.holds("the test is on record", `$("records").querySelector("li[data-tone=good]")`)
+	b.holds("a copy can be asked for", `$("copySave").onclick`)
+	eval[bool](b, `(async () => {
+		const link = HTMLAnchorElement.prototype, create = URL.createObjectURL;
+		URL.createObjectURL = (file) => { link.click = async () => { window.savedCopy = JSON.parse(await file.text()); }; return create(file); };
+		await $("copySave").onclick();
+		URL.createObjectURL = create;
+		return delete link.click;
+	})()`)
+	b.holds("the copy has the test and the sign-in", `window.savedCopy && ["tests", "sessions", "audit"].every((part) => savedCopy.documents[0][part]) &&
+		$("copyAnswer").textContent === (savedCopy.whole ? T().copySaved : T().copyPartial)`)
 	b.holds("the paper card is drawn", `!$("print").hidden && $("paperqr").src`)
 	card := b.readQR(`$("paperqr").src`)
 	until, err := time.Parse("20060102", strings.TrimPrefix(card, w.person(known)+"-"))

@@ -47,6 +47,17 @@ func (c *Config) ListedContact(r machine.Reader, p displaypb.Person, office stri
 	return c.Unseal(p, newest.KeyID, newest.Sealed)
 }
 
+// EachContact calls fn with what the lists of each office say of a person.
+func EachContact(r machine.Reader, p displaypb.Person, fn func(*displaypb.ContactListed)) {
+	r.Scan(contactKey(p, ""), append(contactKey(p, ""), 0xff), func(_, value []byte) bool {
+		body, _ := displaypb.Decode(value[8:])
+		if f, ok := body.(*displaypb.ContactListed); ok {
+			fn(f)
+		}
+		return true
+	})
+}
+
 // Contact is a person's name, telephone and document number. Each is taken from the lists of an
 // office, else from the person's application, else from any list.
 func (c *Config) Contact(r machine.Reader, p displaypb.Person, office string) (out vault.Citizen, err error) {

@@ -27,5 +27,31 @@ func (m minified) ReadFile(name string) ([]byte, error) {
 	if re := unsent[path.Ext(name)]; re != nil && !library(name) {
 		raw = re.ReplaceAll(raw, nil)
 	}
+	if path.Ext(name) == ".js" && !library(name) {
+		raw = tighten(raw)
+	}
 	return raw, err
+}
+
+// tighten drops the spaces beside punctuation, outside of strings. From anything that could begin
+// a template, a pattern or a comment on, a line stays as it is.
+func tighten(script []byte) (out []byte) {
+	punctuation := func(i int) bool { return i >= 0 && i < len(script) && strings.IndexByte(",;:?=&|(){}", script[i]) >= 0 }
+	var quoted, escaped, verbatim bool
+	for i, c := range script {
+		switch {
+		case c == '\n':
+			quoted, verbatim = false, false
+		case verbatim || escaped:
+			escaped = false
+		case quoted:
+			quoted, escaped = c != '"', c == '\\'
+		case c == ' ' && (punctuation(i-1) || punctuation(i+1)):
+			continue
+		default:
+			quoted, verbatim = c == '"', c == '`' || c == '\'' || c == '/'
+		}
+		out = append(out, c)
+	}
+	return out
 }

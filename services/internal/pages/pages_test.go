@@ -181,6 +181,17 @@ func TestMinifyingChangesNoText(t *testing.T) {
 	})
 }
 
+func TestTighteningLeavesLiterals(t *testing.T) {
+	for script, want := range map[string]string{
+		`const a = f("b, \" = c", d - -e);`:  `const a=f("b, \" = c",d - -e);`,
+		"a = `, ${b}`, c;\nd = /\", /, ', '": "a=`, ${b}`, c;\nd=/\", /, ', '",
+	} {
+		if got := string(tighten([]byte(script))); got != want {
+			t.Errorf("%s became %s", script, got)
+		}
+	}
+}
+
 // TestTextsAreTheSameInEachLanguage: a key that one language lacks shows as
 // "undefined" in it.
 func TestTextsAreTheSameInEachLanguage(t *testing.T) {

@@ -132,12 +132,12 @@ function restriction(t, a) {
 
 // closeParts leaves nothing of one member of the family under the code of the next.
 function closeParts() {
-  if (drawnFor) for (const id of ["records", "looks", "help", "declare", "appeal", "consents"]) $(id).open = false;
+  if (drawnFor) for (const id of ["records", "looks", "copy", "help", "declare", "appeal", "consents"]) $(id).open = false;
   for (const form of [$("helpForm"), $("declareForm"), $("appealform"), $("consentForm")]) {
     form.reset();
     fill(form.querySelector(".answer"), []);
   }
-  for (const id of ["helpList", "consentList"]) fill($(id), []);
+  for (const id of ["helpList", "consentList", "copyAnswer"]) fill($(id), []);
 }
 
 // named gives the carriers the names that people know.

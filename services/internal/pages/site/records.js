@@ -48,7 +48,7 @@ timelineIn("records", async (t, person) => {
   return { rows: record.entries.filter((e) => e.test || e.dose).map(row), whole: record.whole };
 });
 
-const DEEDS = { slip: "issued a slip", signIn: "signed in", declared: "declared", undeclared: "declaration withdrawn" };
+const DEEDS = { slip: "issued a slip", copied: "took a copy", signIn: "signed in", declared: "declared", undeclared: "declaration withdrawn" };
 
 // deedOf words an entry of the audit log. Asking for a slip is a look; issuing it has an entry of its own.
 function deedOf(t, e) {

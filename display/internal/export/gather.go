@@ -1,0 +1,137 @@
+package export
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"qianma/cluster/access"
+	"qianma/cluster/audit"
+	"qianma/cluster/identity"
+	"qianma/cluster/retention"
+	"qianma/display/colour"
+	"qianma/display/displaypb"
+	"qianma/display/internal/appeals"
+	"qianma/display/internal/code"
+	"qianma/display/internal/core"
+	"qianma/display/internal/office"
+	"qianma/display/internal/rest"
+	"qianma/display/internal/roster"
+	"qianma/display/internal/tasks"
+	"qianma/display/rules"
+	pb "qianma/middle-store/middlestorepb"
+)
+
+const (
+	// awayAfter is the age of its last word at which a source counts as away.
+	awayAfter = 30 * time.Second
+	// maxPages of tests, and of the audit, are read for a document. With more the copy is not whole.
+	maxPages = 50
+)
+
+// gathering is one copy in the making.
+type gathering struct {
+	h      *handler
+	snap   *office.Snapshot
+	held   *core.Lookup
+	tested roster.Tested
+	abouts []about
+	out    *Copy
+}
+
+// about is what a task may be about, with its name in the copy.
+type about struct {
+	id   displaypb.ID
+	name string
+}
+
+func (h *handler) gather(ctx context.Context, v *access.Visit, person identity.Person) (*Copy, []identity.Person, error) {
+	g := &gathering{h: h, snap: h.Open(ctx), held: h.OpenLookup(ctx)}
+	defer g.snap.Close()
+	g.out = &Copy{Person: person.String(), At: rest.FormatTime(g.snap.At), Missing: []string{}, LeftOut: leftOut}
+	for shard := range h.Proposer.Shards() {
+		b := h.BasisOf(shard)
+		g.lacks(partDisplay, g.away(b.AsOf) || !h.Alone() && (!h.Linked() || g.away(b.OthersAsOf)))
+	}
+	h.codes.Evaluate(ctx, person, func(c *code.Evaluation) { g.out.Code, g.tested = c.Presence(colour.ZH), roster.TestedOf(c) })
+	documents := g.snap.Documents(person)
+	var all []*document
+	for _, p := range documents {
+		d := g.open(p, p != person)
+		d.addHeld()
+		d.addTests(ctx)
+		d.addLooks(ctx, v.Caller)
+		all, g.out.Documents = append(all, d), append(g.out.Documents, &d.Document)
+	}
+	for _, d := range all { // a task may lie under another document than what it is about
+		d.addTasks()
+	}
+	own := &access.Visit{Caller: &access.Caller{Persons: []string{person.String()}}} // a guardian may be an officer too
+	made, err := appeals.Of(g.snap, own, person)
+	g.out.Appeals = slices.DeleteFunc(made, func(a appeals.Answer) bool { return a.MadeAt <= all[0].erased })
+	g.lacks(partDisplay, slices.ContainsFunc(g.out.Appeals, func(a appeals.Answer) bool { return a.Text == "" })) // its key has not arrived
+	g.out.Whole = len(g.out.Missing) == 0
+	return g.out, documents, cmp.Or(err, g.held.Close(), g.snap.Err())
+}
+
+func (g *gathering) away(asOf int64) bool { return g.snap.At-asOf > awayAfter.Milliseconds() }
+
+func (g *gathering) lacks(part string, does bool) {
+	if does && !slices.Contains(g.out.Missing, part) {
+		g.out.Missing = append(g.out.Missing, part)
+	}
+}
+
+// addTests adds tests and doses.
+func (d *document) addTests(ctx context.Context) {
+	req, states := pb.HistoryRequest{Person: pb.PersonID(d.id)}, d.snap.StatesOf(identity.Person(d.id))
+	for range maxPages {
+		got, err := d.h.Source.History(ctx, req)
+		if err != nil {
+			break
+		}
+		p, fresh := &got.Page.Persons[0], got.Page.Freshness
+		d.lacks(partTests, p.Cut || len(fresh) == 0 || slices.ContainsFunc(fresh, func(f pb.Freshness) bool { return d.away(f.AsOf) }))
+		for i := range p.Tubes {
+			d.addTest(&p.Tubes[i], states)
+		}
+		d.Doses = nil // every page has them
+		for _, x := range p.Doses.Doses {
+			add(d, &d.Doses, int64(x.Day)*retention.Day-retention.Day/3, code.DoseOf(x)) // from midnight in China
+		}
+		if req.Before = got.Next; got.Next == 0 {
+			return
+		}
+	}
+	d.lacks(partTests, true)
+}
+
+func (d *document) addTest(t *pb.Tube, states []*rules.State) {
+	discharged := core.Discharged(t, func(tube string, at int64, doubt uint32) bool {
+		return slices.ContainsFunc(states, func(s *rules.State) bool { return s.DischargedOf(tube, at, doubt) })
+	})
+	add(d, &d.Tests, t.SampledAt, Test{rest.FormatTime(t.SampledAt), t.Tube, t.PoolName(), t.OutcomeName(),
+		rest.OptionalTime(t.ReceivedAt), rest.OptionalTime(t.TestedAt), rest.OptionalTime(t.ReportedAt), discharged})
+	for _, id := range tasks.AboutTest(d.snap, identity.Person(d.id), t) {
+		d.abouts = append(d.abouts, about{id, t.Tube})
+	}
+}
+
+// addLooks adds the audit log, which outlasts an erasure. The looks of gates are a trail, and a file
+// can be demanded of its owner, so they are only counted.
+func (d *document) addLooks(ctx context.Context, c *access.Caller) {
+	q := audit.Query{Person: d.Person, Limit: audit.MaxFound}
+	gates, silent := d.h.looks.Entries(ctx, c, q)
+	d.lacks(partGates, len(silent) > 0 || len(gates) >= q.Limit)
+	d.GateLooks = len(slices.DeleteFunc(gates, func(e audit.Entry) bool { return e.At.UnixMilli() <= d.erased }))
+	for page := 0; d.h.search != nil && page < maxPages; page++ {
+		entries, next, whole := d.h.search(ctx, q)
+		d.Audit = append(d.Audit, entries...)
+		d.lacks(partAudit, !whole)
+		if q.To = next; next.IsZero() {
+			return
+		}
+	}
+	d.lacks(partAudit, true)
+}

@@ -1,0 +1,167 @@
+package export
+
+import (
+	"cmp"
+	"encoding/binary"
+
+	"qianma/cluster/identity"
+	"qianma/cluster/machine"
+	"qianma/cluster/retention"
+	"qianma/display/displaypb"
+	"qianma/display/internal/consent"
+	"qianma/display/internal/core"
+	"qianma/display/internal/help"
+	"qianma/display/internal/rest"
+	"qianma/display/internal/restrictions"
+	"qianma/display/internal/sessions"
+	"qianma/display/internal/stored"
+	"qianma/display/rules"
+	"qianma/display/vault"
+)
+
+// document is a Document in the making.
+type document struct {
+	*gathering
+	Document
+	id     displaypb.Person
+	shard  machine.Reader
+	joined bool // a join may be wrong, so who the person is stays masked
+	erased int64
+}
+
+func (g *gathering) open(p identity.Person, joined bool) *document {
+	d := &document{gathering: g, id: displaypb.Person(p), shard: g.held.Reader(displaypb.Person(p)), joined: joined}
+	d.erased = retention.ErasedUntil(d.shard, p)
+	d.Person, d.ErasedUntil = p.String(), rest.OptionalTime(d.erased)
+	return d
+}
+
+// add appends something of a time, unless that is erased.
+func add[T any](d *document, to *[]T, at int64, one T) {
+	if at > d.erased {
+		*to = append(*to, one)
+	}
+}
+
+func (d *document) unseal(p displaypb.Person, keyID string, sealed []byte) vault.Citizen {
+	said, err := d.h.Unseal(p, keyID, sealed)
+	d.lacks(partDisplay, err != nil)
+	if d.joined {
+		said.Name, said.Number, said.Phone = said.Masked(), identity.MaskNumber(said.Number), ""
+	}
+	return said
+}
+
+func contactOf(at int64, said vault.Citizen, division string) Contact {
+	return Contact{rest.FormatTime(at), said.Name, said.Phone, division}
+}
+
+// addHeld adds what display holds, but for tasks and appeals.
+func (d *document) addHeld() {
+	s := d.held.State(d.id)
+	d.addIdentity(s)
+	d.addRestrictions(s.Held, "")
+	d.addRestrictions(s.Waiting, "list_not_in_force")
+	d.addRestrictions(s.TakenOff, "taken_off")
+	d.addRecord()
+	d.addAccess()
+	help.Each(d.shard, d.id, func(id displaypb.ID, f *displaypb.HelpRequested) {
+		said := d.unseal(d.id, f.KeyID, f.Sealed)
+		add(d, &d.Help, f.At, Help{contactOf(f.At, said, f.Division), id.String(), f.Need, f.Urgent, said.Note})
+		d.abouts = append(d.abouts, about{id, id.String()})
+	})
+}
+
+func (d *document) addIdentity(s *rules.State) {
+	d.Division = d.h.Residence(d.shard, s, d.id)
+	if kind, keyID, sealed, ok := rules.DocumentOf(d.shard, d.id); ok {
+		d.Kind, d.Number = kind, d.unseal(d.id, keyID, sealed).Number
+	}
+	rules.EachApplication(d.shard, d.id, func(f *displaypb.CitizenApplied, _ displaypb.ID) {
+		add(d, &d.Applications, f.At, contactOf(f.At, d.unseal(d.id, f.KeyID, f.Sealed), f.Division))
+	})
+	core.EachContact(d.shard, d.id, func(f *displaypb.ContactListed) {
+		add(d, &d.Contacts, f.At, contactOf(f.At, d.unseal(d.id, f.KeyID, f.Sealed), f.Source))
+	})
+	for _, j := range s.Joins {
+		one := Join{Source: j.Source, Parted: j.Parted}
+		if !j.Parted {
+			one.Other = identity.Person(j.Other).String()
+		}
+		d.Joins = append(d.Joins, one)
+	}
+}
+
+func (d *document) addRestrictions(all []rules.Held, state string) {
+	for i := range all {
+		h := &all[i]
+		one := restrictions.AnswerWithTests(h, d.tested, d.snap.At)
+		one.State, one.Evidence = cmp.Or(state, one.State), "" // it may name a case
+		add(d, &d.Restrictions, h.Fact.At, one)
+		d.abouts = append(d.abouts, about{h.ID, one.ID}, about{h.Twin, one.ID})
+	}
+}
+
+// addRecord adds the entries that a State leaves out once they are withdrawn.
+func (d *document) addRecord() {
+	rec, lists := stored.RecordOf(d.shard, d.id), map[displaypb.ID]bool{}
+	for e, left, ok := rec.Next(); ok; e, left, ok = left.Next() {
+		at := int64(binary.BigEndian.Uint64(e.Key))
+		switch e.Tag {
+		case stored.TagIll, stored.TagWell:
+			add(d, &d.Declarations, at, Declaration{rest.FormatTime(at), e.Value[0]&stored.FlagSymptoms != 0, e.Value[0]&stored.FlagContact != 0, rec.Has(stored.TagWithdrawn, e.Key[8:])})
+		case stored.TagGuardian:
+			add(d, &d.Guardians, at, Guardian{rest.FormatTime(at), identity.Person(e.Value).String(), rec.Has(stored.TagWithdrawn, e.Key[8:])})
+		case stored.TagMatched:
+			if list := displaypb.ID(e.Value); !lists[list] {
+				lists[list] = true
+				d.addLeads(list)
+			}
+		}
+	}
+}
+
+// addLeads adds those of a list that were found to be the person. They lie under their telephones.
+func (d *document) addLeads(list displaypb.ID) {
+	for shard := range d.h.Proposer.Shards() {
+		rules.EachLead(d.held.Shard(shard), list, func(t *rules.Task) bool {
+			if f := t.Lead; t.Match == d.id {
+				add(d, &d.Leads, f.At, contactOf(f.At, d.unseal(f.Person, f.KeyID, f.Sealed), f.Division))
+				d.addActs(t, list.String())
+			}
+			return true
+		})
+	}
+}
+
+func (d *document) addAccess() {
+	for _, f := range consent.Of(d.held, identity.Person(d.id)) {
+		if f.At > retention.ErasedUntil(d.held.Reader(f.Person), f.Person) { // a ward may be erased
+			add(d, &d.Consents, f.At, Consent{rest.FormatTime(f.At), identity.Person(f.Person).String(), f.Role, f.Holder, rest.OptionalTime(f.Until), f.By, f.Ended})
+		}
+	}
+	sessions.Each(d.shard, d.id, func(f displaypb.Body, spent bool) {
+		switch f := f.(type) {
+		case *displaypb.SlipIssued:
+			add(d, &d.Slips, f.At, Slip{rest.FormatTime(f.At), f.Issuer, spent})
+		case *displaypb.SessionOpened:
+			add(d, &d.Sessions, f.At, Session{rest.FormatTime(f.At), rest.FormatTime(f.Until), f.Platform, f.Proof, spent})
+		}
+	})
+}
+
+func (d *document) addTasks() {
+	read := map[displaypb.ID]bool{}
+	for _, a := range d.abouts {
+		if !read[a.id] {
+			read[a.id] = true
+			d.addActs(rules.TaskOf(d.shard, a.id, d.id), a.name)
+		}
+	}
+}
+
+func (d *document) addActs(t *rules.Task, about string) {
+	for _, x := range t.Acts {
+		add(d, &d.Tasks, x.At, Act{rest.FormatTime(x.At), about, x.Act.String(), x.Operator, x.Division})
+	}
+}

@@ -1,0 +1,22 @@
+package sessions
+
+import (
+	"qianma/cluster/machine"
+	"qianma/display/displaypb"
+)
+
+// Each calls fn with every SlipIssued and SessionOpened of a person. spent: the slip was used, or the session ended early.
+func Each(r machine.Reader, p displaypb.Person, fn func(f displaypb.Body, spent bool)) {
+	for _, kind := range []byte{issued, opened} {
+		scan(r, key(p, kind), func(id displaypb.ID, fact []byte) bool {
+			switch f, _ := displaypb.Decode(fact); f := f.(type) {
+			case *displaypb.SlipIssued:
+				fn(f, redeemer(r, p, f.Slip) != displaypb.ID{})
+			case *displaypb.SessionOpened:
+				_, gone := r.Get(key(p, ended, id[:]))
+				fn(f, gone)
+			}
+			return true
+		})
+	}
+}

@@ -1,0 +1,35 @@
+package fold
+
+import (
+	"math"
+	"slices"
+
+	"qianma/middle-store/middlestorepb"
+	"qianma/nucleic/nucleicpb"
+)
+
+// History is Read of one person without the bounds on their rows. It emits the doses, and the
+// newest limit tubes that were sampled before a time (0: any), with all others of their last moment.
+// It returns the time that the next page is asked with, or 0 after the last.
+func (r *Reader) History(it Iterator, id middlestorepb.PersonID, before int64, limit int, emit func(*middlestorepb.Person)) (next int64) {
+	r.begin(Window{All: true, Since: math.MinInt64})
+	r.people = append(r.people, person{})
+	p := &r.people[0]
+	r.open(p, id[:])
+	for ok := it.Seek(r.prefix); ok && r.take(p, it, 0); ok = it.Next() {
+	}
+	outside := func(at, margin int64) bool {
+		return before != 0 && at >= before+margin || next != 0 && at < next-margin
+	}
+	if first := slices.IndexFunc(r.swabs, func(s swab) bool { return !outside(s.sampledAt, 0) }); first >= 0 && first+limit < len(r.swabs) {
+		next = r.swabs[first+limit-1].sampledAt
+	}
+	// A swab just outside the page may stand for one inside.
+	r.swabs = slices.DeleteFunc(r.swabs, func(s swab) bool { return outside(s.sampledAt, nucleicpb.Apart.Milliseconds()) })
+	r.shut(p)
+	r.finish(it, []middlestorepb.PersonID{id}, func(_ int, read *middlestorepb.Person) {
+		tubes := slices.DeleteFunc(read.Tubes, func(t middlestorepb.Tube) bool { return outside(t.SampledAt, 0) })
+		emit(&middlestorepb.Person{Tubes: tubes, Doses: read.Doses, HasDoses: read.HasDoses, Cut: read.Cut})
+	})
+	return next
+}
