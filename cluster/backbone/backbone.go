@@ -14,6 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"qianma/cluster/broker"
+	"qianma/cluster/catalog"
 	"qianma/cluster/format"
 	"qianma/cluster/web"
 )
@@ -265,6 +266,9 @@ func (b *Backbone) keepLinks(ctx context.Context) error {
 	faults = append(faults, b.beat(ctx))
 	for _, k := range b.links {
 		faults = append(faults, b.keepLink(ctx, k))
+	}
+	if errors.Join(faults...) == nil { // last, since the beats go too
+		return b.broker.EmptyIfSwept(ctx, catalog.Governor)
 	}
 	return errors.Join(faults...)
 }

@@ -123,6 +123,9 @@ func (l *line) tend() {
 			if err := k.Keep(ctx); err != nil {
 				l.node.Log.Debug("tending the road", "error", err)
 			}
+			if err := l.node.road.EmptyIfSwept(ctx, catalog.Governor); err != nil && ctx.Err() == nil {
+				l.node.Log.Warn("deleted facts stay in NATS until they expire there; allow this process to purge its streams", "error", err)
+			}
 		}
 		select {
 		case <-l.node.Clock.After(tendEvery):

@@ -43,6 +43,7 @@ func (n *Node) Govern(orders func(context.Context) (retention.Orders, error)) {
 	})
 	carriers := append(slices.Clone(n.Topology.Others(n.Config.Carrier)), n.Config.Carrier)
 	slices.Sort(carriers)
+	n.emptyStreams()
 	n.vote(0, func(ctx context.Context, v *retention.Voter) error {
 		before := n.Clock.Now()
 		decided, err := orders(ctx)

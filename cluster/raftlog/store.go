@@ -81,6 +81,7 @@ var ErrClosed = errors.New("raftlog: closed")
 type Store struct {
 	cfg  Config
 	db   *pebble.DB
+	pace *compaction.Pace
 	fail *Failure
 
 	mu     sync.RWMutex // held for reading while db is in use
@@ -118,7 +119,7 @@ func Open(cfg Config) (*Store, error) {
 		BytesPerSync:                1 << 20,
 	}
 	opts.Levels[0].Compression = func() *sstable.CompressionProfile { return sstable.NoCompression }
-	if s.db, _, err = OpenDB(cfg.Dir, opts); err != nil {
+	if s.db, s.pace, err = OpenDB(cfg.Dir, opts); err != nil {
 		return nil, fmt.Errorf("raftlog: open: %w", err)
 	}
 	if !exists {

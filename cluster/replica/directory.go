@@ -39,12 +39,14 @@ func damaged(err error) bool {
 	return raftlog.IsCorruption(err) || errors.Is(err, state.ErrDamaged) || errors.Is(err, format.ErrDamaged)
 }
 
+const damagedDir = "damaged"
+
 // setAside moves damaged data out of the way; one such copy is kept, for those
 // who want to look. The new directory will have a new life, so nothing this
 // replica promised in its old one can be held against the group.
 func setAside(cfg *Config) error {
 	fs := cfg.FS
-	aside := fs.PathJoin(cfg.Dir, "damaged")
+	aside := fs.PathJoin(cfg.Dir, damagedDir)
 	if err := fs.RemoveAll(aside); err != nil {
 		return err
 	}
@@ -56,7 +58,7 @@ func setAside(cfg *Config) error {
 		return err
 	}
 	for _, n := range names {
-		if n == "damaged" {
+		if n == damagedDir {
 			continue
 		}
 		if err := fs.Rename(fs.PathJoin(cfg.Dir, n), fs.PathJoin(aside, n)); err != nil {

@@ -18,6 +18,7 @@ type raftGroup struct {
 	reader     *reader
 	carrier    *otherCarrier
 	membership *membership
+	purger     *purger
 	sweeper    *sweeper
 }
 
@@ -33,6 +34,7 @@ func openGroup(p *process, shard int) (*raftGroup, error) {
 	g.carrier = newOtherCarrier(s, g.raft, g.writer, g.reader)
 	g.membership = newMembership(s, g.raft, g.carrier)
 	g.sweeper = &sweeper{shared: s, raft: g.raft, writes: g.writer}
+	g.purger = &purger{shared: s, raft: g.raft}
 	if err := g.openState(); err != nil {
 		return nil, errors.Join(err, g.closeState())
 	}
@@ -83,6 +85,7 @@ func (g *raftGroup) upkeep(tick int) {
 	}
 	if tick%8 == 0 {
 		g.membership.upkeep()
+		g.purger.upkeep()
 	}
 }
 
@@ -114,6 +117,7 @@ func (g *raftGroup) status() Status {
 	if m.Swept.Stamp != 0 {
 		s.Swept = time.Unix(0, m.Swept.Stamp)
 	}
+	s.Purged = g.purger.through()
 	s.Leader, _ = g.raft.leader()
 	s.Role, s.Term, s.Commit = g.raft.role()
 	if meta := g.fsm.LastSnapshot(); meta != nil {

@@ -109,6 +109,20 @@ func (l *heldLog) DeleteRange(lo, hi uint64) error {
 	if last, _ := l.LastIndex(); hi >= last {
 		return l.LogStore.DeleteRange(lo, hi)
 	}
+	return l.cutLocked(lo, hi)
+}
+
+// cutHead cuts the entries before one, unless that is the last.
+func (l *heldLog) cutHead(index uint64) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if last, _ := l.LastIndex(); index >= last {
+		return nil
+	}
+	return l.cutLocked(0, index)
+}
+
+func (l *heldLog) cutLocked(lo, hi uint64) error {
 	for id, h := range l.holds {
 		switch {
 		case !h.heard.IsZero() && time.Since(h.heard) > heldSilence:

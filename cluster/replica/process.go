@@ -20,7 +20,8 @@ type process struct {
 	fail    *raftlog.Failure // of the states
 	cache   *pebble.Cache
 	metrics *metrics
-	dying   atomic.Bool // Config.Fatal was called
+	purging chan struct{} // holds one while a group purges
+	dying   atomic.Bool   // Config.Fatal was called
 }
 
 // fatal ends this node, once. What is under way is answered with "unknown".

@@ -51,7 +51,7 @@ func Open(cfg Config) (*Replica, error) {
 
 // openDirectory is one try.
 func openDirectory(cfg Config) (*Replica, error) {
-	r := &Replica{process: &process{cfg: cfg, metrics: newMetrics(cfg.Metrics), started: time.Now()}}
+	r := &Replica{process: &process{cfg: cfg, metrics: newMetrics(cfg.Metrics), started: time.Now(), purging: make(chan struct{}, 1)}}
 	t := &cfg.Tuning
 	err := checkFormat(&cfg)
 	if err != nil {

@@ -51,6 +51,7 @@ type store struct {
 type current struct {
 	Generation uint64             `json:"generation"`
 	Snapshot   *raft.SnapshotMeta `json:"snapshot,omitempty"`
+	Purged     uint64             `json:"purged,omitempty"` // see FSM.Purged
 }
 
 const currentFile = "CURRENT"
@@ -239,7 +240,7 @@ func (s *store) record(gen *generation, meta *raft.SnapshotMeta) error {
 	if s.gen != gen || s.head.Snapshot != nil && s.head.Snapshot.Index > meta.Index {
 		return nil
 	}
-	head := current{Generation: gen.number, Snapshot: meta}
+	head := current{Generation: gen.number, Snapshot: meta, Purged: s.head.Purged}
 	if err := s.writeCurrent(head); err != nil {
 		return err
 	}

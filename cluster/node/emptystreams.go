@@ -1,0 +1,23 @@
+package node
+
+import (
+	"context"
+	"time"
+
+	"qianma/cluster/retention"
+)
+
+// emptyEvery is the least time between two sweeps after which the broker is emptied.
+const emptyEvery = 12 * time.Hour
+
+// emptyStreams has the broker emptied after the governor's daily sweep.
+func (n *Node) emptyStreams() {
+	var told time.Time
+	n.vote(0, func(ctx context.Context, _ *retention.Voter) error {
+		swept := n.Replica.Status()[0].Swept
+		if n.road != nil && swept.Sub(told).Abs() >= emptyEvery && n.road.Swept(ctx, n.Config.Subsystem) == nil {
+			told = swept
+		}
+		return nil // a broker that is away has its own alert, and is asked again
+	})
+}
