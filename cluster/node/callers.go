@@ -4,6 +4,7 @@ import (
 	"maps"
 
 	"qianma/cluster/catalog"
+	"qianma/cluster/checksum"
 	"qianma/cluster/clock"
 	"qianma/cluster/member"
 	"qianma/cluster/replica"
@@ -37,6 +38,8 @@ var Callers = map[string]rpc.Callers{
 	"replica.doubt":        {Members: true},
 	replica.MethodCatalog:  {Kin: true, Subsystems: catalog.OfKind(catalog.ReadModel)},
 	replica.MethodBlocks:   {Kin: true, Subsystems: catalog.OfKind(catalog.ReadModel)},
+	checksum.MethodPin:     {Members: true},
+	checksum.MethodSum:     {Members: true},
 	member.MethodList:      {Members: true},
 	member.MethodChange:    {Members: true},
 	member.MethodFinish:    {Members: true},

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"qianma/cluster/catalog"
+	"qianma/cluster/checksum"
 	"qianma/cluster/machine"
 	"qianma/cluster/replica"
 )
@@ -21,6 +22,7 @@ type Node struct {
 	wg    sync.WaitGroup
 
 	expected expected
+	sums     checksum.Server
 }
 
 // Open makes a node whose shards follow the rules that machines returns. The
@@ -40,6 +42,8 @@ func Open(cfg Config, machines func(shard int) machine.Machine) (_ *Node, err er
 		return nil, err
 	}
 	n.Replica.Register(b.RPC)
+	n.sums.Shards, n.sums.Open = n.Replica.Shards(), n.Replica.Pin
+	n.sums.Register(b.RPC)
 	n.register()
 	n.publishStatus()
 	for shard := range n.Replica.Shards() {
@@ -126,6 +130,7 @@ func (n *Node) LeaderHTTP(shard int) string {
 // must be able to reach their peers until they have stopped), then the rest.
 func (n *Node) Close() error {
 	return n.CloseAround(func() (err error) {
+		n.sums.Close()
 		close(n.stop)
 		n.wg.Wait()
 		for _, l := range n.lines {

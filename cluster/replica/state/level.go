@@ -65,7 +65,7 @@ func (f *FSM) raise(p []byte) error {
 // itself, which a build of the first release would write again without it.
 var levelKey = []byte{spaceMeta, 'l'}
 
-func readLevel(db *pebble.DB) (l Level, err error) {
+func readLevel(db pebble.Reader) (l Level, err error) {
 	v, closer, err := db.Get(levelKey)
 	if errors.Is(err, pebble.ErrNotFound) {
 		return l, nil

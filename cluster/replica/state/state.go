@@ -144,7 +144,7 @@ func (l *ledger) marks() map[fact.Origin]fact.Mark {
 	return marks
 }
 
-func loadLedger(db *pebble.DB) (*ledger, error) {
+func loadLedger(db pebble.Reader) (*ledger, error) {
 	l := &ledger{byName: map[fact.Origin]*chain{}}
 	v, closer, err := db.Get([]byte{spaceMeta})
 	switch {

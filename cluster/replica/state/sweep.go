@@ -145,7 +145,7 @@ func (s Swept) append(dst []byte) []byte {
 	return append(binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(dst, s.Index), uint64(s.Stamp)), s.Round...)
 }
 
-func readSwept(db *pebble.DB) (Swept, error) {
+func readSwept(db pebble.Reader) (Swept, error) {
 	v, closer, err := db.Get(sweptKey)
 	if errors.Is(err, pebble.ErrNotFound) {
 		return Swept{}, nil

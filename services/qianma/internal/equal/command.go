@@ -13,7 +13,9 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"qianma/chaos/world"
 	"qianma/cluster/catalog"
+	"qianma/cluster/problem"
 	"qianma/cluster/topology"
 	"qianma/services/qianma/internal/province"
 )
@@ -23,6 +25,7 @@ type Command struct {
 	province.Flags
 	Output string        `short:"o" help:"text or json." enum:"text,json" default:"text"`
 	Wait   time.Duration `help:"Repeat until all are equal, at most this long." default:"0s"`
+	Deep   bool          `help:"Also read every store whole: hash its blocks anew, and compare its facts and rows."`
 }
 
 // ErrNotEqual is the verdict as an exit code.
@@ -33,6 +36,10 @@ func (c *Command) Run(ctx context.Context) error { return c.Print(ctx, os.Stdout
 
 // Print is Run with another writer.
 func (c *Command) Print(ctx context.Context, out io.Writer) error {
+	if c.Deep && (c.Endpoints != "" || len(c.Endpoint) > 0) {
+		return problem.New(problem.Invalid, "endpoints do not lead to the stores", "run --deep where the province's data directory is, with --data DIR")
+	}
+	deadline := time.Now().Add(c.Wait)
 	p, err := c.Find(ctx)
 	if err != nil {
 		return err
@@ -42,6 +49,12 @@ func (c *Command) Print(ctx context.Context, out io.Writer) error {
 		if r.Missing, err = missing(province.Layout(p.Data), r); err != nil {
 			return err
 		}
+	}
+	if c.Deep {
+		if r.Deep, err = c.deep(ctx, deadline); err != nil {
+			return err
+		}
+		r.Equal = r.Equal && r.Deep.Verdict == Same
 	}
 	if c.Output == "json" {
 		enc := json.NewEncoder(out)
@@ -54,6 +67,24 @@ func (c *Command) Print(ctx context.Context, out io.Writer) error {
 		return ErrNotEqual
 	}
 	return err
+}
+
+func (c *Command) deep(ctx context.Context, deadline time.Time) (*Deep, error) {
+	w, err := world.Open(c.Data)
+	if err != nil {
+		return nil, err
+	}
+	defer w.Close()
+	calls := w.Calls()
+	defer calls.Close()
+	subsystems := map[string][]string{}
+	for _, p := range w.Topology.Processes {
+		if slices.Contains(province.Nodes(), p.Subsystem) {
+			subsystems[p.Subsystem] = append(subsystems[p.Subsystem], p.Name)
+		}
+	}
+	d := deep(ctx, calls, subsystems, deadline)
+	return d, ctx.Err()
 }
 
 // missing are the origins of which the province has had more facts, or a restore is to bring more.
@@ -115,6 +146,16 @@ func holders(p *province.Province) []Holder {
 }
 
 func print(out io.Writer, r Report) error {
+	switch {
+	case r.Deep == nil:
+		return printMarks(out, r)
+	case !r.Equal && len(r.Differences)+len(r.Unreachable) == 0: // the marks are equal, which would mislead
+		return r.Deep.print(out)
+	}
+	return errors.Join(printMarks(out, r), r.Deep.print(out))
+}
+
+func printMarks(out io.Writer, r Report) error {
 	if r.Equal {
 		fmt.Fprintf(out, "equal: %d facts of %d origins, the same at all %d holders\n", r.Facts, len(r.Origins), r.Holders)
 		if len(r.Missing) > 0 {

@@ -4,7 +4,8 @@
 // Two holders with equal marks (sequence and running digest) hold equal facts;
 // that is what the digest is for. The package trusts no summary: it compares
 // the marks of every process that owes an origin, and a process that does not
-// answer makes the province not equal.
+// answer makes the province not equal. What holders have made of their facts
+// is compared in deep.go.
 package equal
 
 import (
@@ -52,6 +53,8 @@ type Report struct {
 	Unreachable map[string]string `json:"unreachable"`
 	// Missing are origins of which the data directory knows more facts than any holder has.
 	Missing []string `json:"missing,omitempty"`
+	// Deep is there if it was asked for. Equal is then of both.
+	Deep *Deep `json:"deep,omitempty"`
 }
 
 // answer is what a process says of itself at GET /v1/marks.

@@ -1,0 +1,25 @@
+package rules
+
+import (
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"qianma/cluster/machine/machinetest"
+)
+
+func TestCanonicalRowsDoNotTellWhenPackingBegan(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		facts := rapid.SliceOfN(rapid.Custom(drawFact), 1, 40).Draw(t, "facts")
+		from, m := rapid.IntRange(0, len(facts)).Draw(t, "from"), New(1<<20)
+		mixed, got := machinetest.FoldAll(m, facts[:from], nil), machinetest.FoldAll(newMachine(), nil, nil)
+		m.UsePacked(true)
+		for _, f := range facts[from:] {
+			_ = m.Fold(mixed, f)
+		}
+		mixed.Scan(nil, nil, func(key, value []byte) bool { m.CanonicalRows(key, value, got.Set); return true })
+		if key := machinetest.FoldAll(newMachine(), facts, nil).Diff(got); key != "" {
+			t.Fatalf("they differ at %q", key)
+		}
+	})
+}

@@ -1,0 +1,226 @@
+package equal
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"text/tabwriter"
+	"time"
+
+	"qianma/cluster/checksum"
+	"qianma/cluster/member"
+	"qianma/cluster/problem"
+)
+
+// Verdict is what the stored facts and rows come to.
+type Verdict string
+
+// A difference counts before what could not be compared.
+const (
+	Same          Verdict = "equal"
+	NotComparable Verdict = "not_comparable"
+	Differs       Verdict = "differs"
+)
+
+// Deep compares what holders have stored.
+type Deep struct {
+	Verdict Verdict `json:"verdict"`
+	// Facts and Rows are those of one holder of each store.
+	Facts       uint64    `json:"facts"`
+	Rows        uint64    `json:"rows"`
+	Differences []Finding `json:"differences,omitempty"`
+	Uncompared  []Finding `json:"uncompared,omitempty"`
+}
+
+// Finding is said of one holder of a store: a subsystem, or one shard of it.
+type Finding struct {
+	Store   string `json:"store"`
+	Process string `json:"process"`
+	What    string `json:"what"`
+}
+
+// deep compares the processes of each subsystem. Until the deadline it waits for a moment at
+// which they are level; summing takes as long as it takes.
+func deep(ctx context.Context, calls member.Calls, subsystems map[string][]string, deadline time.Time) *Deep {
+	names := slices.Sorted(maps.Keys(subsystems))
+	asked := make([][]process, len(names))
+	var wg sync.WaitGroup
+	for i, name := range names {
+		wg.Go(func() { asked[i] = gather(ctx, calls, subsystems[name], deadline) })
+	}
+	wg.Wait()
+	d := &Deep{Verdict: Same}
+	for i, name := range names {
+		d.compare(name, asked[i])
+	}
+	switch {
+	case len(d.Differences) > 0:
+		d.Verdict = Differs
+	case len(d.Uncompared) > 0:
+		d.Verdict = NotComparable
+	}
+	return d
+}
+
+// process is what one has answered.
+type process struct {
+	name   string
+	pinned checksum.Pinned
+	sums   []checksum.Sums
+	err    error
+}
+
+func gather(ctx context.Context, calls member.Calls, names []string, deadline time.Time) []process {
+	all := make([]process, len(names))
+	each := func(ask func(p *process)) {
+		var wg sync.WaitGroup
+		for i := range all {
+			all[i].name = names[i]
+			wg.Go(func() { ask(&all[i]) })
+		}
+		wg.Wait()
+	}
+	moves := func(p process) bool {
+		return p.err != nil || !slices.Equal(p.pinned.Shards, all[0].pinned.Shards) ||
+			slices.ContainsFunc(p.pinned.Shards, func(b checksum.Basis) bool { return b.Sweeping })
+	}
+	for {
+		each(func(p *process) { p.pinned, p.err = checksum.Pin(ctx, calls, p.name) })
+		if !slices.ContainsFunc(all, moves) || time.Now().After(deadline) || ctx.Err() != nil {
+			break
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(askAgain):
+		}
+	}
+	each(func(p *process) {
+		if p.err == nil {
+			p.sums, p.err = p.pinned.Sum(ctx, calls, p.name)
+		}
+	})
+	return all
+}
+
+// snapshot is one shard at one process.
+type snapshot struct {
+	process string
+	checksum.Basis
+	checksum.Sums
+}
+
+func (d *Deep) compare(subsystem string, all []process) {
+	shards := map[int][]snapshot{}
+	for _, p := range all {
+		if p.err != nil {
+			why := problem.From(p.err)
+			d.Uncompared = append(d.Uncompared, Finding{subsystem, p.name, "gives no sums: " + why.Message + "; " + why.Fix})
+			continue
+		}
+		for i, basis := range p.pinned.Shards {
+			shards[i] = append(shards[i], snapshot{p.name, basis, p.sums[i]})
+		}
+	}
+	for i := range len(shards) {
+		d.compareShard(fmt.Sprintf("%s/%d", subsystem, i), shards[i])
+	}
+}
+
+// compareShard holds each snapshot against the most common of those that it can be compared with.
+func (d *Deep) compareShard(store string, all []snapshot) {
+	var sound []snapshot
+	for _, s := range all {
+		switch {
+		case len(s.Damage) > 0:
+			d.Differences = append(d.Differences, Finding{store, s.process, strings.Join(s.Damage, "; ")})
+		case s.Sweeping:
+			d.Uncompared = append(d.Uncompared, Finding{store, s.process, "is sweeping"})
+		default:
+			sound = append(sound, s)
+		}
+	}
+	if len(sound) == 0 {
+		return
+	}
+	most := commonest(sound)
+	d.Facts, d.Rows = d.Facts+count(most.Facts), d.Rows+count(most.Rows)
+	for _, s := range sound {
+		if why := s.apart(most); why != "" {
+			d.Uncompared = append(d.Uncompared, Finding{store, s.process, why})
+		}
+		like := commonest(slices.DeleteFunc(slices.Clone(sound), func(o snapshot) bool { return s.apart(o) != "" }))
+		for _, what := range s.differences(like) {
+			d.Differences = append(d.Differences, Finding{store, s.process, what})
+		}
+	}
+}
+
+func commonest(all []snapshot) snapshot {
+	alike := func(s snapshot) (n int) {
+		for _, o := range all {
+			if s.apart(o) == "" && len(s.differences(o)) == 0 {
+				n++
+			}
+		}
+		return n
+	}
+	return slices.MaxFunc(all, func(a, b snapshot) int { return cmp.Compare(alike(a), alike(b)) })
+}
+
+// apart says why two snapshots need not hold the same; "": they must.
+func (s snapshot) apart(o snapshot) string {
+	switch {
+	case s.Marks != o.Marks:
+		return "was not level with " + o.process
+	case s.Aside != o.Aside:
+		return fmt.Sprintf("has set %d facts aside, and %s %d: run the same build everywhere", s.Aside, o.process, o.Aside)
+	case s.Due != o.Due:
+		return fmt.Sprintf("holds %d facts for the next day's sweep, and %s %d", s.Due.Count, o.process, o.Due.Count)
+	}
+	return ""
+}
+
+func (s snapshot) differences(o snapshot) (out []string) {
+	between := func(what string, have, want map[string]checksum.Sum) {
+		names := slices.AppendSeq(slices.Collect(maps.Keys(have)), maps.Keys(want))
+		slices.Sort(names)
+		for _, name := range slices.Compact(names) {
+			if h, w := have[name], want[name]; h != w {
+				out = append(out, fmt.Sprintf("has %d %s %s (%016x); %s has %d (%016x)", h.Count, what, name, h.Hash, o.process, w.Count, w.Hash))
+			}
+		}
+	}
+	between("facts of", s.Facts, o.Facts)
+	between("rows in table", s.Rows, o.Rows)
+	return out
+}
+
+func count(sums map[string]checksum.Sum) (n uint64) {
+	for _, s := range sums {
+		n += s.Count
+	}
+	return n
+}
+
+func (d *Deep) print(out io.Writer) error {
+	w := tabwriter.NewWriter(out, 0, 4, 2, ' ', 0)
+	list := func(title string, findings []Finding) {
+		if len(findings) > 0 {
+			fmt.Fprintln(w, title)
+		}
+		for _, f := range findings {
+			fmt.Fprintf(w, "  %s\t%s\t%s\n", f.Process, f.Store, f.What)
+		}
+	}
+	if d.Verdict == Same {
+		fmt.Fprintf(w, "equal in depth: %d stored facts and %d rows, and every chain matches its digests\n", d.Facts, d.Rows)
+	}
+	list("differs in depth: docs/verify.md says what to do", d.Differences)
+	list("not comparable yet: repeat with --wait, when uploads pause", d.Uncompared)
+	return w.Flush()
+}
