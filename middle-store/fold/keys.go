@@ -91,6 +91,9 @@ func Split(key []byte) int {
 // were read for it, and on no others.
 func Subject(key []byte) uint32 { return uint32(xxhash.Sum64(key[:Split(key)])) }
 
+// SubjectOf is the Subject of a person's rows.
+func SubjectOf(person [personSize]byte) uint32 { return Subject(personKey(nil, person[:])) }
+
 // Bounds of what a row can name; the doors refuse far less.
 const (
 	personSize = 16

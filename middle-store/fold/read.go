@@ -65,6 +65,8 @@ type Window struct {
 type Reader struct {
 	// Tubes is the cache for the Iterator of the next call.
 	Tubes TubeView
+	// ErasedUntil is the time up to which a person's swabs and doses are hidden; 0, or nil: none are.
+	ErasedUntil func(person [personSize]byte) int64
 
 	ids    []middlestorepb.PersonID // of persons that nobody named
 	order  []int32                  // of persons, then of swabs
@@ -88,9 +90,12 @@ type Reader struct {
 type person struct {
 	swab, swabEnd int32
 	fact, factEnd int32
-	more          bool // there are older tubes
-	cut           bool // there are more rows than are looked at
+	more          bool  // there are older tubes
+	cut           bool  // there are more rows than are looked at
+	erased        int64 // see Reader.ErasedUntil
 }
+
+func (p *person) hides(at int64) bool { return p.erased > 0 && at <= p.erased }
 
 // swab is a registration that is not void.
 type swab struct {
@@ -151,7 +156,9 @@ func (r *Reader) People(walk Walker, it Iterator, behind []byte, limit int, w Wi
 				ok = walk.SeekGE(BehindPerson(id[:]))
 			}
 		}
-		r.shut(p)
+		if r.shut(p); p.erased > 0 && p.swab == p.swabEnd && p.fact == p.factEnd && !p.cut {
+			r.ids, r.people = r.ids[:len(r.ids)-1], r.people[:len(r.people)-1]
+		}
 	}
 	r.finish(it, r.ids, func(i int, p *middlestorepb.Person) { emit(r.ids[i], p) })
 }
@@ -188,6 +195,9 @@ func (r *Reader) rest(p *person, id []byte) {
 // then registrations from the newest, so the walk can stop early.
 func (r *Reader) open(p *person, id []byte) {
 	p.swab, p.fact = int32(len(r.swabs)), int32(len(r.facts))
+	if r.ErasedUntil != nil {
+		p.erased = r.ErasedUntil([personSize]byte(id))
+	}
 	r.voids = r.voids[:0]
 	r.prefix = personKey(r.prefix[:0], id)
 }
@@ -205,20 +215,23 @@ func (r *Reader) take(p *person, at entry, rows int) bool {
 		rest := row(key[n+1:])
 		switch key[n] {
 		case personVaccine:
-			r.addFact(rest, at.Value())
+			r.addFact(p, rest, at.Value())
 		case personVoid:
 			revision := rest.uint32()
 			r.voids = append(r.voids, void{r.keep(rest), revision})
 		case personRegistered:
+			if dated := rest; p.hides(dated.newest()) {
+				return false // and so are all that follow
+			}
 			r.addSwab(p, rest)
 		}
 	}
 	return !p.more
 }
 
-func (r *Reader) addFact(id row, value []byte) {
+func (r *Reader) addFact(p *person, id row, value []byte) {
 	f, err := vaccinepb.Decode(value)
-	if err == nil && len(id) == len(vaccinepb.ID{}) {
+	if err == nil && len(id) == len(vaccinepb.ID{}) && !p.hides(f.Time()) {
 		r.facts = append(r.facts, vaccinepb.Record{ID: vaccinepb.ID(id), Fact: f})
 	}
 }

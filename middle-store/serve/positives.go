@@ -74,6 +74,11 @@ func (s *Server) answerSwabs(swabs []nucleicpb.Swab) ([]byte, error) {
 		if len(m.Person) != nucleicpb.PersonSize {
 			continue
 		}
+		if st := s.store.Load(); st != nil { // that replica may not have the erasure yet
+			if until := st.ErasedUntil([nucleicpb.PersonSize]byte(m.Person)); until > 0 && m.SampledAt <= until {
+				continue
+			}
+		}
 		if m.Void {
 			st, err := s.current()
 			if err != nil {

@@ -8,6 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"qianma/cluster/fact"
+	"qianma/cluster/retention"
 	"qianma/middle-store/fold"
 	"qianma/middle-store/memtable"
 	"qianma/middle-store/middlestorepb"
@@ -19,6 +20,7 @@ import (
 //	'u' origin 0 seq       a fact that could not be folded
 //	'y'                    the store has once held all there was
 //	'z'                    the layout of the rows
+//	'~'                    votes and erasures: terms.go
 const (
 	tagMark     = 'm'
 	tagAside    = 'u'
@@ -88,6 +90,7 @@ func (s *Store) setOwnKeys() {
 	for o, at := range s.held.Load().origins {
 		s.table.Set(markKey(o), at.append(nil))
 	}
+	s.orders.flush(&s.table)
 	if s.Complete() {
 		s.table.Set([]byte{tagComplete}, nil)
 	}
@@ -137,6 +140,10 @@ func (s *Store) load() error {
 	if err != nil && !errors.Is(err, pebble.ErrNotFound) {
 		return err
 	}
+	s.orders = newOrders()
+	if err := s.each(retention.Table, s.orders.load); err != nil {
+		return err
+	}
 	return s.refold()
 }
 
@@ -172,12 +179,13 @@ func (s *Store) refold() error {
 		if !ok {
 			return errors.New("an unreadable key of a fact set aside")
 		}
-		if folder.Fold(&rows, o.Subsystem, value) != nil {
+		if !(retention.Is(value) && s.orders.fold(&rows, o, value)) && folder.Fold(&rows, o.Subsystem, value) != nil {
 			left++
 			return nil
 		}
 		return batch.Delete(key, nil)
 	})
+	s.orders.flush(&rows)
 	rows.Commit()
 	for key, value := range rows.View().All() {
 		err = errors.Join(err, batch.Set(key, value, nil))

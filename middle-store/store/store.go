@@ -37,6 +37,7 @@ import (
 	"qianma/cluster/mishap"
 	"qianma/cluster/problem"
 	"qianma/cluster/raftlog"
+	"qianma/cluster/retention"
 	"qianma/middle-store/fold"
 	"qianma/middle-store/memtable"
 	"qianma/middle-store/middlestorepb"
@@ -132,6 +133,7 @@ type Store struct {
 
 	views   atomic.Pointer[[]memtable.View] // what lookups read beside db
 	changes *changes
+	orders  *orders
 	tubes   *fold.TubeCache
 	held    atomic.Pointer[held]
 	readers sync.Pool // of *fold.Reader
@@ -153,7 +155,7 @@ func Open(cfg Config) (*Store, error) {
 	cfg.setDefaults()
 	s := &Store{cfg: cfg, home: home{cfg.FS, cfg.Dir}, changes: newChanges(), tubes: fold.NewTubeCache(cfg.TubeCacheBytes), full: make(chan struct{}, 1)}
 	s.show()
-	s.readers.New = func() any { return new(fold.Reader) }
+	s.readers.New = func() any { return &fold.Reader{ErasedUntil: s.ErasedUntil} }
 	s.copies.open = map[uint64]*copied{}
 	current, err := s.home.prepare()
 	if err != nil {
@@ -342,6 +344,7 @@ type parcel struct {
 	origins map[fact.Origin]origin // as they will be
 	facts   uint64
 	aside   uint64
+	erased  []uint32 // subjects
 }
 
 func (p *parcel) fold(b *fact.Block) error {
@@ -353,12 +356,15 @@ func (p *parcel) fold(b *fact.Block) error {
 	case err != nil:
 		return fmt.Errorf("middle-store: %s, block %d after %d: %w", b.Origin, b.First, at.mark.Seq, err)
 	}
-	rows, aside := p.s.table.Pending(), uint64(0)
-	err := b.Facts(func(seq uint64, f []byte) bool {
+	rows, aside, lacked := p.s.table.Pending(), uint64(0), b.After(at.mark)
+	var orders []order // folded last, because that cannot be taken back
+	err := lacked.Facts(func(seq uint64, f []byte) bool {
 		if mishap.FoldFact.Omitted() {
 			return true
 		}
-		if p.s.folder.Fold(&p.s.table, b.Origin.Subsystem, f) != nil {
+		if retention.Is(f) {
+			orders = append(orders, order{seq, f})
+		} else if p.s.folder.Fold(&p.s.table, b.Origin.Subsystem, f) != nil {
 			p.s.table.Set(asideKey(b.Origin, seq), f)
 			aside++
 		}
@@ -369,10 +375,29 @@ func (p *parcel) fold(b *fact.Block) error {
 		p.s.folder.Forget()
 		return err
 	}
+	for _, o := range orders {
+		p.foldOrder(b.Origin, o)
+	}
 	p.aside += aside
-	p.facts += uint64(b.Count)
+	p.facts += uint64(lacked.Count)
 	p.origins[b.Origin] = origin{b.Mark(), max(at.stamp, b.Stamp)}
 	return nil
+}
+
+// order is a vote or an erasure in a block.
+type order struct {
+	seq  uint64
+	fact []byte
+}
+
+func (p *parcel) foldOrder(from fact.Origin, o order) {
+	if !p.s.orders.fold(&p.s.table, from, o.fact) {
+		p.s.table.Set(asideKey(from, o.seq), o.fact)
+		p.aside++
+	}
+	if e, ok := retention.DecodeErasure(o.fact); ok {
+		p.erased = append(p.erased, fold.SubjectOf(e.Person))
+	}
 }
 
 // commit lets lookups see the rows, names what has changed, and lets them see the new
@@ -385,7 +410,7 @@ func (s *Store) commit(p *parcel) {
 	s.named, s.namedTubes = appendSubjects(s.named[:0], s.namedTubes[:0], s.table.Commit())
 	s.dirty = true
 	s.tubes.Change(s.namedTubes, s.show)
-	s.changes.add(s.named)
+	s.changes.add(append(s.named, p.erased...))
 	s.held.Store(newHeld(p.origins))
 	s.folded.Add(p.facts)
 	s.aside.Add(p.aside)

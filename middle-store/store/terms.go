@@ -1,0 +1,180 @@
+package store
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	"qianma/cluster/fact"
+	"qianma/cluster/retention"
+	"qianma/middle-store/fold"
+)
+
+// The keys of retention:
+//
+//	'~' 't' ^until person            an erasure
+//	'~' 'v' subsystem/shard/carrier  = its newest vote
+const (
+	keyErasure = string(retention.Table) + "t"
+	keyVote    = string(retention.Table) + "v"
+)
+
+func erasureKey(e retention.Erasure) []byte {
+	return append(binary.BigEndian.AppendUint64([]byte(keyErasure), ^uint64(e.Until)), e.Person[:]...)
+}
+
+func votesPrefix(subsystem string, shard int) string {
+	return fmt.Sprintf("%s%s/%d/", keyVote, subsystem, shard)
+}
+
+// orders are the votes and erasures of all feeds, in memory. They are safe for concurrent use.
+type orders struct {
+	mu       sync.RWMutex
+	votes    map[string]vote // by key
+	erasures map[retention.Person][]int64
+	version  uint64 // counts changes
+
+	agreeing sync.Mutex // held while last is worked out; taken before mu
+	last     *agreed
+}
+
+type vote struct {
+	fact    []byte
+	number  uint64
+	flushed bool
+}
+
+func newOrders() *orders {
+	return &orders{votes: map[string]vote{}, erasures: map[retention.Person][]int64{}}
+}
+
+// fold takes a fact that retention.Is, and reports whether it is understood.
+func (o *orders) fold(w fold.Writer, from fact.Origin, data []byte) bool {
+	e, isErasure := retention.DecodeErasure(data)
+	v, isVote := retention.DecodeVote(data)
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if isErasure && !slices.Contains(o.erasures[e.Person], e.Until) {
+		o.erasures[e.Person] = append(o.erasures[e.Person], e.Until)
+		w.Set(erasureKey(e), nil)
+		o.version++
+	}
+	key := votesPrefix(from.Subsystem, int(from.Shard)) + v.Carrier
+	if held := o.votes[key]; isVote && cmp.Or(cmp.Compare(v.Number, held.number), bytes.Compare(data, held.fact)) > 0 {
+		o.votes[key] = vote{fact: bytes.Clone(data), number: v.Number}
+		o.version++
+	}
+	return isErasure || isVote
+}
+
+// flush hands out the new votes. They wait for this, because a memtable takes one value for a key.
+func (o *orders) flush(w fold.Writer) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for key, v := range o.votes {
+		if !v.flushed {
+			w.Set([]byte(key), v.fact)
+			o.votes[key] = vote{v.fact, v.number, true}
+		}
+	}
+}
+
+// load takes a stored row, while the store is opened.
+func (o *orders) load(key, value []byte) error {
+	if rest, ok := bytes.CutPrefix(key, []byte(keyErasure)); ok && len(rest) == 8+len(retention.Person{}) {
+		p := retention.Person(rest[8:])
+		o.erasures[p] = append(o.erasures[p], int64(^binary.BigEndian.Uint64(rest)))
+		return nil
+	}
+	v, ok := retention.DecodeVote(value)
+	if !ok {
+		return errors.Join(errLayout, errors.New("an unreadable vote"))
+	}
+	o.votes[string(key)] = vote{bytes.Clone(value), v.Number, true}
+	return nil
+}
+
+// ErasedUntil is the time up to which a person's swabs and doses are hidden; 0 for most people.
+func (s *Store) ErasedUntil(p retention.Person) (until int64) {
+	s.orders.mu.RLock()
+	defer s.orders.mu.RUnlock()
+	for _, at := range s.orders.erasures[p] {
+		until = max(until, at)
+	}
+	return until
+}
+
+// agreed is what all carriers allow in all shards. It never changes.
+type agreed struct {
+	*retention.Terms
+	preserved map[retention.Preserved]bool
+	version   uint64
+}
+
+// agree works that out. A row does not tell its shard, so nothing is allowed while one lacks a vote.
+func (o *orders) agree(shards map[string]int) *agreed {
+	o.agreeing.Lock()
+	defer o.agreeing.Unlock()
+	o.mu.RLock()
+	if o.last != nil && o.last.version == o.version {
+		o.mu.RUnlock()
+		return o.last
+	}
+	o.last = &agreed{Terms: &retention.Terms{}, preserved: map[retention.Preserved]bool{}, version: o.version}
+	held := maps.Clone(o.votes)
+	var erasures []retention.Erasure
+	for p, times := range o.erasures {
+		for _, until := range times {
+			erasures = append(erasures, retention.Erasure{Person: p, Until: until})
+		}
+	}
+	o.mu.RUnlock()
+	var all []retention.Vote
+	for subsystem, n := range shards {
+		for shard := range n {
+			votes := o.last.read(held, votesPrefix(subsystem, shard))
+			if len(votes) == 0 || len(retention.Missing(votes)) > 0 {
+				return o.last
+			}
+			all = append(all, votes...)
+		}
+	}
+	if len(all) > 0 {
+		all[0].Preserved = slices.Collect(maps.Keys(o.last.preserved))
+	}
+	o.last.Terms = retention.Agree(all, erasures)
+	return o.last
+}
+
+// read decodes the votes of a shard. What they preserve is nearly the same in all, and is kept once.
+func (a *agreed) read(held map[string]vote, prefix string) (votes []retention.Vote) {
+	for key, stored := range held {
+		if strings.HasPrefix(key, prefix) {
+			v, _ := retention.DecodeVote(stored.fact)
+			for _, p := range v.Preserved {
+				a.preserved[p] = true
+			}
+			v.Preserved = nil
+			votes = append(votes, v)
+		}
+	}
+	return votes
+}
+
+// narrows reports whether a may keep something that earlier terms delete.
+func (a *agreed) narrows(earlier *agreed) bool {
+	horizon := earlier.Horizons[retention.Tests]
+	for p := range a.preserved {
+		erased := earlier.ErasedUntil(p.Person) > 0 || p.Person == retention.Person{} && earlier.ErasedSum != 0
+		if !earlier.preserved[p] && (erased || p.From < horizon+retention.Margin) {
+			return true
+		}
+	}
+	return a.At == 0 || a.Horizons[retention.Tests] < horizon
+}
