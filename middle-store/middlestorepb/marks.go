@@ -17,8 +17,34 @@ type Mark struct {
 }
 
 // Marks is how far each origin has been folded, by Origin. It is what a reader
-// keeps between answers, so that no later answer is older.
+// keeps between answers, so that no later answer is older. A store names the
+// MaxSeen origins first that were written to last.
 type Marks []Mark
+
+// MaxSeen is how many origins a reader keeps. Their String has fewer than 3,900 characters.
+const MaxSeen = 160
+
+// Seen is what a reader keeps of a store's marks and of others that it has seen. Of too many origins it
+// keeps those in which the store is behind, and then the store's first. The result may alias m.
+func (m Marks) Seen(others ...Marks) Marks {
+	var ahead Marks
+	for _, other := range others {
+		if !m.Covers(other) {
+			ahead = ahead.Merge(slices.DeleteFunc(slices.Clone(other), func(o Mark) bool { return o.Seq <= m.Seq(o.Origin) }))
+		}
+	}
+	if len(ahead) == 0 {
+		return m[:min(len(m), MaxSeen)]
+	}
+	out := ahead[:min(len(ahead), MaxSeen)]
+	for _, own := range m {
+		if len(out) < MaxSeen && ahead.Seq(own.Origin) == 0 {
+			out = append(out, own)
+		}
+	}
+	out.Sort()
+	return out
+}
 
 // OriginKey shortens an origin's text form to what travels with a reader.
 func OriginKey(origin string) uint64 {
@@ -140,6 +166,9 @@ func (m Marks) Seq(origin uint64) uint64 {
 // Covers reports whether nothing in seen is beyond m.
 func (m Marks) Covers(seen Marks) bool {
 	for i := range seen {
+		if i < len(m) && m[i].Origin == seen[i].Origin && m[i].Seq >= seen[i].Seq {
+			continue // nearly always, which spares the search
+		}
 		if m.Seq(seen[i].Origin) < seen[i].Seq {
 			return false
 		}

@@ -128,7 +128,7 @@ func overHTTP(err error) error {
 }
 
 func render(persons []identity.Person, got *middlestorepb.LookupResponse) answer {
-	out := answer{Persons: []shownPerson{}, Freshness: []shownFreshness{}, Seen: got.Marks.String(), Behind: got.Behind, ServedBy: got.ServedBy}
+	out := answer{Persons: []shownPerson{}, Freshness: []shownFreshness{}, Seen: got.Marks.Seen().String(), Behind: got.Behind, ServedBy: got.ServedBy}
 	for i := range got.Persons {
 		out.Persons = append(out.Persons, renderPerson(persons[i], &got.Persons[i]))
 	}

@@ -2,8 +2,11 @@ package store
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
+	"maps"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -45,10 +48,11 @@ type origin struct {
 
 func newHeld(origins map[fact.Origin]origin) *held {
 	h := &held{origins: origins, marks: make(middlestorepb.Marks, 0, len(origins))}
-	for o, at := range origins {
-		h.marks = append(h.marks, middlestorepb.Mark{Origin: middlestorepb.OriginKey(o.String()), Seq: at.mark.Seq})
+	newestFirst := func(a, b fact.Origin) int { return cmp.Compare(origins[b].stamp, origins[a].stamp) }
+	for _, o := range slices.SortedFunc(maps.Keys(origins), newestFirst) {
+		h.marks = append(h.marks, middlestorepb.Mark{Origin: middlestorepb.OriginKey(o.String()), Seq: origins[o].mark.Seq})
 	}
-	h.marks.Sort()
+	h.marks[:min(len(h.marks), middlestorepb.MaxSeen)].Sort()
 	return h
 }
 

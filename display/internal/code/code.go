@@ -90,14 +90,8 @@ func (c *Evaluation) appendSeen(dst []byte, before seen) []byte {
 	marks := before.marks
 	if c.source.Batch != nil {
 		marks = c.source.Batch.Marks
-		if !marks.Covers(before.marks) {
-			marks = marks.Merge(before.marks)
-		}
 	}
-	if !marks.Covers(c.further) {
-		marks = marks.Merge(c.further)
-	}
-	return appendSeen(dst, marks, max(c.state.Facts, before.facts))
+	return appendSeen(dst, marks.Seen(before.marks, c.further), max(c.state.Facts, before.facts))
 }
 
 // remember keeps the answer for those who ask in the next moment.
