@@ -69,7 +69,7 @@ var usual = map[string]Role{
 	"/v1/registrations": Booth, "/v1/tubes": Booth, "/v1/boxes": Booth, "/v1/doses": Booth, "/v1/worklists": Booth,
 	"/v1/receptions": Lab, "/v1/results": Lab,
 	"/v1/": Officer, "/v1/approvals": Approver,
-	"/v1/rule-sets": Operator, "/v1/access": Operator,
+	"/v1/rule-sets": Operator, "/v1/retention": Operator, "/v1/access": Operator,
 	"/v1/status": SRE, "/v1/marks": SRE, "/v1/monitor": SRE, "/v1/mishaps": SRE, "/metrics": SRE, "/debug/": SRE,
 	"/v1/audit": Auditor,
 }

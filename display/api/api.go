@@ -21,6 +21,7 @@ import (
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
+	"qianma/cluster/retention"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/appeals"
@@ -35,6 +36,7 @@ import (
 	"qianma/display/internal/forget"
 	"qianma/display/internal/help"
 	"qianma/display/internal/jobs"
+	"qianma/display/internal/keeping"
 	"qianma/display/internal/leads"
 	"qianma/display/internal/listfacts"
 	"qianma/display/internal/listfile"
@@ -57,7 +59,7 @@ import (
 var openAPI []byte
 
 // allKinds is every kind of fact of display. A part that declares kinds is listed here.
-var allKinds = rules.Table(approvals.Kinds, listfacts.Kinds, restrictions.Kinds, appeals.Kinds, citizens.Kinds, consent.Kinds, help.Kinds, sessions.Kinds)
+var allKinds = rules.Table(approvals.Kinds, listfacts.Kinds, restrictions.Kinds, appeals.Kinds, citizens.Kinds, consent.Kinds, help.Kinds, sessions.Kinds, keeping.Kinds)
 
 // Machines makes the machine of each shard, with all kinds of fact. The watcher may be nil.
 func Machines(w rules.Watcher) func(shard int) machine.Machine {
@@ -70,6 +72,7 @@ type API struct {
 	core    *core.Core
 	codes   *code.Handler
 	figures *figures.Handler
+	keeping *keeping.Handler
 	looks   *looks.Service
 	parts   []core.Part
 	runner  *jobs.Runner
@@ -86,7 +89,8 @@ func New(c Config) *API {
 	o.Remote = &remote.Carrier{Proposer: shared.Intake.Proposer, Alone: o.Alone, Linked: o.Linked, Sync: c.Sync}
 	codes := code.New(shared, c.Keys, c.Cache.codes, c.Traces)
 	restricted := roster.New(shared, codes, &c.Cache.roster)
-	previewer := &preview.Previewer{Codes: codes, Kinds: allKinds, Undo: editions.Undoer{Office: o, Roster: restricted}.Revisions}
+	keeper := keeping.New(o, codes)
+	previewer := &preview.Previewer{Codes: codes, Kinds: allKinds, Undo: editions.Undoer{Office: o, Roster: restricted}.Revisions, Detail: keeper.Detail, Receipt: keeper.Receipt}
 	listPart := lists.New(o, restricted, previewer)
 	taskPart := tasks.New(listPart, restricted, codes, &c.Cache.activity)
 	o.Approvals = approvals.New(approvals.Config{
@@ -96,10 +100,10 @@ func New(c Config) *API {
 		Recheck: func(ctx context.Context, facts []displaypb.Body, made approvals.Premises) error {
 			return o.Recheck(restrictions.Recheck, restrictions.RecheckReleases, appeals.Recheck, citizens.Recheck,
 				citizens.RecheckCounties(made.Offices), citizens.RecheckEffect(previewer, made.Effect),
-				consent.Recheck, rulesets.Recheck(made.At), editions.RecheckMatch(tasks.Misplaced), lists.Recheck(listPart))(ctx, facts)
+				consent.Recheck, keeper.Recheck(made.Offices), rulesets.Recheck(made.At), editions.RecheckMatch(tasks.Misplaced), lists.Recheck(listPart))(ctx, facts)
 		},
 	})
-	a := &API{Config: c, core: shared, codes: codes, runner: jobs.NewRunner(c.Clock, c.Logger)}
+	a := &API{Config: c, core: shared, codes: codes, keeping: keeper, runner: jobs.NewRunner(c.Clock, c.Logger)}
 	a.figures = figures.New(o, figures.Config{Codes: a.codes, Tasks: taskPart, Minutes: c.Minutes, AskCounts: c.AskCounts})
 	consents := consent.New(o, a.codes)
 	shared.Delegation, shared.Wards = consents.MandateOf, consents.Wards
@@ -128,6 +132,7 @@ func New(c Config) *API {
 		a.looks.Part(),
 		a.looks.BoothPart(a.codes),
 		rulesets.New(o).Part(),
+		keeper.Part(),
 		{Routes: o.Approvals.Routes(), Jobs: []jobs.Job{o.Approvals.Job()}},
 		a.figures.Part(),
 		a.figures.ShownPart(c.Shown),
@@ -210,6 +215,9 @@ func (a *API) LooksAt(ctx context.Context, c *access.Caller, q audit.Query) ([]a
 
 // Documents are a person's own and those that are joined to it.
 func (a *API) Documents(p identity.Person) ([]identity.Person, error) { return a.core.Documents(p) }
+
+// Orders are what people have decided about retention. It fails while that is not known.
+func (a *API) Orders(ctx context.Context) (retention.Orders, error) { return a.keeping.Orders(ctx) }
 
 // Close writes what waits for the disk. It is called when no request is left.
 func (a *API) Close() error { return a.looks.Flush() }

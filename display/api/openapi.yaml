@@ -1702,6 +1702,149 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Written"}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/retention:
+    get:
+      operationId: retention
+      x-roles: [officer, approver, operator, sre, auditor]
+      summary: The retention policy, the carriers' votes, and why deletion is paused
+      responses:
+        "200":
+          description: As this carrier knows it
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Retention"}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: publishPolicy
+      x-roles: [operator]
+      x-scope: division
+      summary: Publish the retention policy
+      description: >
+        Two operators of the province answer for it. A longer period holds at once, a first or shorter one 72 hours after the approval.
+        The row has the remark policy_published, with details.holds_from. Refusals: policy_invalid, and rules_reach_further, which a rule set can get too.
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Ack"
+        - $ref: "#/components/parameters/Wait"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [days]
+              properties:
+                days: {$ref: "#/components/schemas/Periods"}
+                operator: {$ref: "#/components/schemas/Operator"}
+                approver: {$ref: "#/components/schemas/Operator"}
+                source: {$ref: "#/components/schemas/Division"}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/preservations:
+    get:
+      operationId: preservations
+      x-roles: [officer, approver]
+      summary: The preservation orders in force, of the caller's territory and about everybody
+      responses:
+        "200":
+          description: As this carrier knows it
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Preservations"}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: preserve
+      x-roles: [officer]
+      x-scope: division
+      summary: Keep a person's or a time's records from expiry and erasure
+      description: >
+        Two people answer for it; without a person it needs from and until, and is the province's. The same person, span, case and source renew an order.
+        The row has the remark order_in_force, with details.order, and says what has expired. Refusals: span_invalid, term_invalid, too_many_orders.
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Ack"
+        - $ref: "#/components/parameters/Wait"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [case]
+              properties:
+                person: {$ref: "#/components/schemas/Person"}
+                document: {$ref: "#/components/schemas/Document"}
+                from: {$ref: "#/components/schemas/Time"}
+                until: {$ref: "#/components/schemas/Time"}
+                case: {type: string, description: "its file number, of at most 64 bytes"}
+                ends: {type: string, format: date-time, description: "of the order; by default and at most in 365 days"}
+                operator: {$ref: "#/components/schemas/Operator"}
+                approver: {$ref: "#/components/schemas/Operator"}
+                source: {$ref: "#/components/schemas/Division"}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/preservations/lift:
+    post:
+      operationId: liftPreservation
+      x-roles: [officer]
+      x-scope: division
+      summary: End a preservation order early
+      description: >
+        Two people of its office, or of one above it, answer for it. Refusal: order_unknown.
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Ack"
+        - $ref: "#/components/parameters/Wait"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [order]
+              properties:
+                order: {type: string}
+                operator: {$ref: "#/components/schemas/Operator"}
+                approver: {$ref: "#/components/schemas/Operator"}
+                source: {$ref: "#/components/schemas/Division"}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/erasures:
+    post:
+      operationId: erase
+      x-roles: [officer]
+      x-scope: division
+      summary: Erase a person, under all joined documents
+      description: >
+        Two people of the person's county answer for it. The row has the remark person_erased, with details.gone_by. Refusals: person_unknown, person_preserved,
+        person_restricted, decision_waits, person_coloured, result_awaited; at the approval they are details.cause of proposal_outdated.
+        While data is stale or the other carrier does not answer: unavailable.
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Ack"
+        - $ref: "#/components/parameters/Wait"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                person: {$ref: "#/components/schemas/Person"}
+                document: {$ref: "#/components/schemas/Document"}
+                operator: {$ref: "#/components/schemas/Operator"}
+                approver: {$ref: "#/components/schemas/Operator"}
+                source: {$ref: "#/components/schemas/Division"}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/rule-sets/what-if:
     post:
       operationId: whatIf
@@ -3371,12 +3514,84 @@ components:
         rejected: {type: integer, description: rows that were refused after the approval}
         remarked: {type: integer, description: rows that were taken with a remark}
         undone: {type: boolean, description: "it is contested, and its approval does not count"}
+    Periods:
+      type: object
+      description: Days by class. One that is left out is kept for ever.
+      additionalProperties: false
+      properties:
+        tests: {type: integer, minimum: 30, maximum: 3660}
+        declarations: {type: integer, minimum: 30, maximum: 3660}
+        measures: {type: integer, minimum: 400, maximum: 3660}
+        audit: {type: integer, minimum: 184, maximum: 3660}
+    Retention:
+      type: object
+      required: [now, policies, classes, votes, paused, orders, erasures]
+      properties:
+        now: {$ref: "#/components/schemas/Time"}
+        policies:
+          type: array
+          description: the newest; two if each carrier took one during a cut
+          items:
+            type: object
+            properties:
+              operator: {type: string}
+              approver: {type: string}
+              approved_at: {$ref: "#/components/schemas/Time"}
+        classes:
+          type: array
+          items:
+            type: object
+            required: [class]
+            properties:
+              class: {type: string}
+              days: {type: integer, description: "in force; absent: for ever"}
+              next_days: {type: integer, description: a shorter period that waits}
+              next_from: {$ref: "#/components/schemas/Time"}
+              horizon: {type: string, format: date-time, description: all carriers allow older records to be deleted}
+        votes:
+          type: array
+          items:
+            type: object
+            properties:
+              carrier: {type: string}
+              at: {$ref: "#/components/schemas/Time"}
+              horizons: {type: object, additionalProperties: {$ref: "#/components/schemas/Time"}}
+              preserved: {type: integer, description: "documents and spans, for orders and for measures that count tests"}
+        paused:
+          type: array
+          items:
+            type: object
+            properties:
+              cause: {type: string, description: "vote_missing, vote_old, clock_doubted, unknown"}
+              message: {type: string}
+              fix: {type: string}
+        orders: {type: integer, description: preservation orders in force}
+        erasures: {type: integer, description: one for each document}
+    Preservations:
+      type: object
+      required: [orders]
+      properties:
+        orders:
+          type: array
+          items:
+            type: object
+            required: [order, case, ends, source, operator, approver]
+            properties:
+              order: {type: string}
+              person: {$ref: "#/components/schemas/Person"}
+              from: {$ref: "#/components/schemas/Time"}
+              until: {$ref: "#/components/schemas/Time"}
+              case: {type: string}
+              ends: {$ref: "#/components/schemas/Time"}
+              source: {type: string}
+              operator: {type: string}
+              approver: {type: string}
     ProposedRow:
       type: object
       required: [kind]
       description: The fields from name on are those of a full row. Colours are given while it waits, if the tests are known.
       properties:
-        kind: {type: string, description: "restriction, release, discharge, join, parting, rule_set, list, list_withdrawal, appeal, match, correction, guardian, guardian_consent"}
+        kind: {type: string, description: "restriction, release, discharge, join, parting, rule_set, list, list_withdrawal, appeal, match, correction, guardian, guardian_consent, retention_policy, preservation, preservation_lift, erasure"}
         person: {$ref: "#/components/schemas/Person"}
         other: {$ref: "#/components/schemas/Person"}
         level: {type: string}

@@ -54,11 +54,15 @@ const (
 	KindSlipIssued           Kind = 60
 	KindSessionOpened        Kind = 61
 	KindSessionEnded         Kind = 62
+	KindPolicyPublished      Kind = 70
+	KindPreservationOrdered  Kind = 71
+	KindPreservationLifted   Kind = 72
+	KindPersonErased         Kind = 73
 
-	kindLast = KindSessionEnded
+	kindLast = KindPersonErased
 )
 
-var kindNames = [...]string{"unknown", "citizen_applied", "declared", "restricted", "released", "rule_set_published", "guardian_bound", "corrected", "joined", "parted", "discharged", "list_opened", "proposed", "list_approved", "list_withdrawn", "appealed", "appeal_answered", "lead", "followed_up", "documented", "proposal_made", "proposal_decided", "proposal_applied", "release_contested", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "contact_listed", "row_withdrawn", "rows_signed", "list_seen", "lead_matched", "rows_revised", "read_alone", "unknown", "unknown", "appeal_detailed", "declaration_withdrawn", "consented", "help_requested", "declaration_detailed", "request_dated", "unknown", "unknown", "unknown", "unknown", "slip_issued", "session_opened", "session_ended"}
+var kindNames = [...]string{"unknown", "citizen_applied", "declared", "restricted", "released", "rule_set_published", "guardian_bound", "corrected", "joined", "parted", "discharged", "list_opened", "proposed", "list_approved", "list_withdrawn", "appealed", "appeal_answered", "lead", "followed_up", "documented", "proposal_made", "proposal_decided", "proposal_applied", "release_contested", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "contact_listed", "row_withdrawn", "rows_signed", "list_seen", "lead_matched", "rows_revised", "read_alone", "unknown", "unknown", "appeal_detailed", "declaration_withdrawn", "consented", "help_requested", "declaration_detailed", "request_dated", "unknown", "unknown", "unknown", "unknown", "slip_issued", "session_opened", "session_ended", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "policy_published", "preservation_ordered", "preservation_lifted", "person_erased"}
 
 // String is the kind's name in the contract.
 func (k Kind) String() string {
@@ -318,6 +322,30 @@ func (m *SessionEnded) AppendFact(dst []byte) []byte {
 	return shut(m.Append(dst), start)
 }
 
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *PolicyPublished) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 70)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *PreservationOrdered) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 71)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *PreservationLifted) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 72)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *PersonErased) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 73)
+	return shut(m.Append(dst), start)
+}
+
 // newBody is an empty message of the kind; nil: there is none.
 func newBody(kind Kind) Body {
 	switch kind {
@@ -399,6 +427,14 @@ func newBody(kind Kind) Body {
 		return new(SessionOpened)
 	case KindSessionEnded:
 		return new(SessionEnded)
+	case KindPolicyPublished:
+		return new(PolicyPublished)
+	case KindPreservationOrdered:
+		return new(PreservationOrdered)
+	case KindPreservationLifted:
+		return new(PreservationLifted)
+	case KindPersonErased:
+		return new(PersonErased)
 	}
 	return nil
 }
@@ -636,6 +672,30 @@ func (*SessionEnded) Kind() Kind { return KindSessionEnded }
 
 // PersonOf is whom the message is about.
 func (m *SessionEnded) PersonOf() Person { return m.Person }
+
+// Kind is the number of the message.
+func (*PolicyPublished) Kind() Kind { return KindPolicyPublished }
+
+// PersonOf is nobody.
+func (*PolicyPublished) PersonOf() Person { return Person{} }
+
+// Kind is the number of the message.
+func (*PreservationOrdered) Kind() Kind { return KindPreservationOrdered }
+
+// PersonOf is whom the message is about.
+func (m *PreservationOrdered) PersonOf() Person { return m.Person }
+
+// Kind is the number of the message.
+func (*PreservationLifted) Kind() Kind { return KindPreservationLifted }
+
+// PersonOf is whom the message is about.
+func (m *PreservationLifted) PersonOf() Person { return m.Person }
+
+// Kind is the number of the message.
+func (*PersonErased) Kind() Kind { return KindPersonErased }
+
+// PersonOf is whom the message is about.
+func (m *PersonErased) PersonOf() Person { return m.Person }
 
 // A person applied for a code. Name, number and telephone stand only inside
 // sealed: AES-256-GCM, the person's pseudonym as associated data.
@@ -3868,6 +3928,375 @@ func (m *ProposalApplied) read(r reader) bool {
 			m.Answer = r.bytes()
 		default:
 			r.skip(0x1e)
+		}
+	}
+	return !r.bad
+}
+
+// Two people of the province say how long facts are kept.
+type PolicyPublished struct {
+	Periods    []Period // by class; one that is left out is kept for ever
+	Replaces   []ID     // the policies that counted when it was proposed
+	Operator   string
+	Approver   string
+	At         int64
+	ApprovedAt int64
+}
+
+// Reset empties the message and keeps its memory.
+func (m *PolicyPublished) Reset() {
+	*m = PolicyPublished{Periods: m.Periods[:0], Replaces: m.Replaces[:0]}
+}
+
+// Append encodes the message behind dst.
+func (m *PolicyPublished) Append(dst []byte) []byte {
+	for i := range m.Periods {
+		b, start := open(dst, 1)
+		dst = shut(m.Periods[i].Append(b), start)
+	}
+	for i := range m.Replaces {
+		dst = protowire.AppendBytes(append(dst, 0x12), m.Replaces[i][:])
+	}
+	if len(m.Operator) > 0 {
+		dst = protowire.AppendString(append(dst, 0x1a), m.Operator)
+	}
+	if len(m.Approver) > 0 {
+		dst = protowire.AppendString(append(dst, 0x22), m.Approver)
+	}
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x28), uint64(m.At))
+	}
+	if m.ApprovedAt != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x30), uint64(m.ApprovedAt))
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *PolicyPublished) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *PolicyPublished) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			m.Periods = grow(m.Periods)
+			m.Periods[len(m.Periods)-1].Reset()
+			r.check(m.Periods[len(m.Periods)-1].read(r.message()))
+		case 2<<3 | length:
+			m.Replaces = grow(m.Replaces)
+			r.fill(m.Replaces[len(m.Replaces)-1][:])
+		case 3<<3 | length:
+			m.Operator = r.string()
+		case 4<<3 | length:
+			m.Approver = r.string()
+		case 5<<3 | varint:
+			m.At = int64(r.v)
+		case 6<<3 | varint:
+			m.ApprovedAt = int64(r.v)
+		default:
+			r.skip(0x7e)
+		}
+	}
+	return !r.bad
+}
+
+// How long the facts of a class are kept.
+type Period struct {
+	Class uint32 // 1 tests, 2 declarations, 3 measures, 4 audit
+	Days  uint32
+}
+
+// Reset empties the message and keeps its memory.
+func (m *Period) Reset() { *m = Period{} }
+
+// Append encodes the message behind dst.
+func (m *Period) Append(dst []byte) []byte {
+	if m.Class != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x8), uint64(m.Class))
+	}
+	if m.Days != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x10), uint64(m.Days))
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *Period) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *Period) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | varint:
+			m.Class = uint32(r.v)
+		case 2<<3 | varint:
+			m.Days = uint32(r.v)
+		default:
+			r.skip(0x6)
+		}
+	}
+	return !r.bad
+}
+
+// One term of a preservation order. Those with the same person, span, case and office are one order.
+type PreservationOrdered struct {
+	Person   Person // empty: everybody
+	Others   []ID   // pseudonyms of the documents that were joined to it
+	From     int64  // of the facts
+	Until    int64  // excluded; 0: all later ones
+	Case     string
+	Ends     int64
+	Operator string
+	Approver string
+	Source   string
+	At       int64
+}
+
+// Reset empties the message and keeps its memory.
+func (m *PreservationOrdered) Reset() { *m = PreservationOrdered{Others: m.Others[:0]} }
+
+// Append encodes the message behind dst.
+func (m *PreservationOrdered) Append(dst []byte) []byte {
+	if m.Person != (Person{}) {
+		dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
+	}
+	for i := range m.Others {
+		dst = protowire.AppendBytes(append(dst, 0x12), m.Others[i][:])
+	}
+	if m.From != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.From))
+	}
+	if m.Until != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x20), uint64(m.Until))
+	}
+	if len(m.Case) > 0 {
+		dst = protowire.AppendString(append(dst, 0x2a), m.Case)
+	}
+	if m.Ends != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x30), uint64(m.Ends))
+	}
+	if len(m.Operator) > 0 {
+		dst = protowire.AppendString(append(dst, 0x3a), m.Operator)
+	}
+	if len(m.Approver) > 0 {
+		dst = protowire.AppendString(append(dst, 0x42), m.Approver)
+	}
+	if len(m.Source) > 0 {
+		dst = protowire.AppendString(append(dst, 0x4a), m.Source)
+	}
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x50), uint64(m.At))
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *PreservationOrdered) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *PreservationOrdered) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			r.fill(m.Person[:])
+		case 2<<3 | length:
+			m.Others = grow(m.Others)
+			r.fill(m.Others[len(m.Others)-1][:])
+		case 3<<3 | varint:
+			m.From = int64(r.v)
+		case 4<<3 | varint:
+			m.Until = int64(r.v)
+		case 5<<3 | length:
+			m.Case = r.string()
+		case 6<<3 | varint:
+			m.Ends = int64(r.v)
+		case 7<<3 | length:
+			m.Operator = r.string()
+		case 8<<3 | length:
+			m.Approver = r.string()
+		case 9<<3 | length:
+			m.Source = r.string()
+		case 10<<3 | varint:
+			m.At = int64(r.v)
+		default:
+			r.skip(0x7fe)
+		}
+	}
+	return !r.bad
+}
+
+// A preservation order ends early. Fields 1 to 5 repeat the order's, for the approver.
+type PreservationLifted struct {
+	Person   Person
+	Others   []ID
+	From     int64
+	Until    int64
+	Case     string
+	Terms    []ID // of PreservationOrdered facts without their approver
+	Operator string
+	Approver string
+	Source   string // the order's
+	At       int64
+}
+
+// Reset empties the message and keeps its memory.
+func (m *PreservationLifted) Reset() {
+	*m = PreservationLifted{Others: m.Others[:0], Terms: m.Terms[:0]}
+}
+
+// Append encodes the message behind dst.
+func (m *PreservationLifted) Append(dst []byte) []byte {
+	if m.Person != (Person{}) {
+		dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
+	}
+	for i := range m.Others {
+		dst = protowire.AppendBytes(append(dst, 0x12), m.Others[i][:])
+	}
+	if m.From != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.From))
+	}
+	if m.Until != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x20), uint64(m.Until))
+	}
+	if len(m.Case) > 0 {
+		dst = protowire.AppendString(append(dst, 0x2a), m.Case)
+	}
+	for i := range m.Terms {
+		dst = protowire.AppendBytes(append(dst, 0x32), m.Terms[i][:])
+	}
+	if len(m.Operator) > 0 {
+		dst = protowire.AppendString(append(dst, 0x3a), m.Operator)
+	}
+	if len(m.Approver) > 0 {
+		dst = protowire.AppendString(append(dst, 0x42), m.Approver)
+	}
+	if len(m.Source) > 0 {
+		dst = protowire.AppendString(append(dst, 0x4a), m.Source)
+	}
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x50), uint64(m.At))
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *PreservationLifted) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *PreservationLifted) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			r.fill(m.Person[:])
+		case 2<<3 | length:
+			m.Others = grow(m.Others)
+			r.fill(m.Others[len(m.Others)-1][:])
+		case 3<<3 | varint:
+			m.From = int64(r.v)
+		case 4<<3 | varint:
+			m.Until = int64(r.v)
+		case 5<<3 | length:
+			m.Case = r.string()
+		case 6<<3 | length:
+			m.Terms = grow(m.Terms)
+			r.fill(m.Terms[len(m.Terms)-1][:])
+		case 7<<3 | length:
+			m.Operator = r.string()
+		case 8<<3 | length:
+			m.Approver = r.string()
+		case 9<<3 | length:
+			m.Source = r.string()
+		case 10<<3 | varint:
+			m.At = int64(r.v)
+		default:
+			r.skip(0x7fe)
+		}
+	}
+	return !r.bad
+}
+
+// A person's facts up to approved_at are erased. It is kept for ever, so it has no text about them.
+type PersonErased struct {
+	Person     Person
+	Others     []ID // pseudonyms of the documents that are joined to it
+	Operator   string
+	Approver   string
+	Source     string
+	ApprovedAt int64
+}
+
+// Reset empties the message and keeps its memory.
+func (m *PersonErased) Reset() { *m = PersonErased{Others: m.Others[:0]} }
+
+// Append encodes the message behind dst.
+func (m *PersonErased) Append(dst []byte) []byte {
+	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
+	for i := range m.Others {
+		dst = protowire.AppendBytes(append(dst, 0x12), m.Others[i][:])
+	}
+	if len(m.Operator) > 0 {
+		dst = protowire.AppendString(append(dst, 0x1a), m.Operator)
+	}
+	if len(m.Approver) > 0 {
+		dst = protowire.AppendString(append(dst, 0x22), m.Approver)
+	}
+	if len(m.Source) > 0 {
+		dst = protowire.AppendString(append(dst, 0x2a), m.Source)
+	}
+	if m.ApprovedAt != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x30), uint64(m.ApprovedAt))
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *PersonErased) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *PersonErased) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			r.fill(m.Person[:])
+		case 2<<3 | length:
+			m.Others = grow(m.Others)
+			r.fill(m.Others[len(m.Others)-1][:])
+		case 3<<3 | length:
+			m.Operator = r.string()
+		case 4<<3 | length:
+			m.Approver = r.string()
+		case 5<<3 | length:
+			m.Source = r.string()
+		case 6<<3 | varint:
+			m.ApprovedAt = int64(r.v)
+		default:
+			r.skip(0x7e)
 		}
 	}
 	return !r.bad

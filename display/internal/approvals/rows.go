@@ -39,8 +39,8 @@ func (s *Service) signed(command []byte, approver string, at int64) ([]byte, err
 	if name := k.Approver(f); name != nil && *name == kinds.Awaited {
 		*name = approver
 	}
-	if set, ok := f.(*displaypb.RuleSetPublished); ok && set.ApprovedAt != 0 {
-		set.ApprovedAt = max(set.ApprovedAt, at)
+	if dated, ok := f.(interface{ Approve(at int64) }); ok {
+		dated.Approve(at)
 	}
 	return displaypb.Append(nil, f), nil
 }

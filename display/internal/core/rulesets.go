@@ -101,6 +101,16 @@ func (s *RuleSets) Active(now int64) *colour.RuleSet {
 	return in
 }
 
+// Coming are the rule set in force and those that are scheduled, and whether all of them are known.
+func (s *RuleSets) Coming(now int64) (sets []*colour.RuleSet, known bool) {
+	read := s.recent(now)
+	sets = slices.DeleteFunc(slices.Clone(read.sets), func(rs *colour.RuleSet) bool { return colour.Active(read.sets, max(now, rs.Begins())) != rs })
+	counts := func(f displaypb.RuleSetPublished) bool {
+		return f.EffectiveFrom >= colour.Active(read.sets, now).Begins()
+	}
+	return sets, read.basis.Known() && !slices.ContainsFunc(read.unreadable, counts)
+}
+
 // Refresh is for those who read restrictions and ask for no rule set: these are shortened by the last reading.
 func (s *RuleSets) Refresh() { s.recent(s.config.Now()) }
 

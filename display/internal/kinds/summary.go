@@ -27,6 +27,9 @@ type Summary struct {
 	Negatives    uint32   `json:"negatives,omitempty"` // that end it early
 	Tube         string   `json:"tube,omitempty"`
 	Appeal       string   `json:"appeal,omitempty"` // that it answers
+
+	// Documents are further ones of Person that the fact names.
+	Documents []identity.Person `json:"-"`
 }
 
 // People are those whom the fact concerns: Person, then Other.

@@ -20,7 +20,7 @@ import (
 
 // reached are the people of a row and, of a join or a parting, the documents that are joined to either.
 func reached(held *core.Lookup, row *Row) []identity.Person {
-	all := row.People()
+	all := append(row.People(), row.Documents...)
 	if !row.isPair() {
 		return all
 	}

@@ -12,6 +12,7 @@ import (
 	"qianma/cluster/identity"
 	"qianma/cluster/jsondiff"
 	"qianma/cluster/machine"
+	"qianma/cluster/problem"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/code"
@@ -28,6 +29,10 @@ type Previewer struct {
 	Kinds *kinds.Table // all of display
 	// Undo finds how some people's rows of later editions read once a list and its twins are withdrawn.
 	Undo func(ctx context.Context, lists []displaypb.ID, people []displaypb.Person) ([]*displaypb.RowsRevised, error)
+	// Detail amends the full row of a fact whose effect is no colour.
+	Detail func(held kinds.Lookup, f displaypb.Body, row *Row)
+	// Receipt is what the approver of such a fact is told once it is committed; nil: nothing.
+	Receipt func(displaypb.Body) *problem.Problem
 }
 
 // Row is one proposed fact as an approver sees it.
@@ -130,6 +135,9 @@ func (p *Previewer) Facts(ctx context.Context, all, page []displaypb.Body, waits
 		rows = append(rows, row)
 	}
 	s.complete(ctx, rows, waits)
+	for i, f := range page {
+		p.Detail(s.held, f, &rows[i])
+	}
 	return rows, nil
 }
 

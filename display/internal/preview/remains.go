@@ -72,6 +72,11 @@ func (p *Previewer) Remark(ctx context.Context, rows []intake.Row, outcomes []we
 		if parted, ok := f.(*displaypb.Parted); ok && p.staysJoined(ctx, parted) {
 			remarkJoined(&outcomes[i])
 		}
+		if outcomes[i].Problem == nil {
+			if said := p.Receipt(f); said != nil {
+				outcomes[i].Code, outcomes[i].Problem = string(said.Code), said
+			}
+		}
 		facts = append(facts, f)
 		if brief := p.Brief(f); frees(brief.Kind) && brief.Person != "" {
 			people, freeing = append(people, identity.Person(f.PersonOf())), append(freeing, &outcomes[i])

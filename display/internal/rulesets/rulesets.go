@@ -15,6 +15,7 @@ import (
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
+	"qianma/display/internal/keeping"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/office"
 	"qianma/display/internal/rest"
@@ -94,6 +95,9 @@ func (h *Handler) publishSet(req *office.Request, document jsontext.Value, takes
 	if old := h.RuleSets.Undone(rs); old != nil && req.Visit.Enforced() {
 		return problem.New(rules.CodeDocument, "the rule set begins at the same moment as "+old.Ref()+", and would undo what that shortens or takes back",
 			"give it a later effective_from; if "+old.Ref()+" is a mistake, take it back first")
+	}
+	if err := keeping.CheckRuleSet(req.Snapshot, rs); err != nil {
+		return err
 	}
 	all, published, _, err := h.published(req.Context)
 	spread := slices.Clone(published)

@@ -1,0 +1,141 @@
+package keeping
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"qianma/cluster/access"
+	"qianma/cluster/identity"
+	"qianma/cluster/problem"
+	"qianma/cluster/retention"
+	"qianma/display/colour"
+	"qianma/display/displaypb"
+	"qianma/display/internal/code"
+	"qianma/display/internal/core"
+	"qianma/display/internal/office"
+	"qianma/display/rules"
+)
+
+const (
+	// syncWait bounds the wait for what the other carrier holds.
+	syncWait = 5 * time.Second
+	// testsWithin is how old the tests of each carrier may be. Rules may call much older ones fresh.
+	testsWithin = time.Minute
+)
+
+var (
+	errUnconfirmed = problem.New(problem.Unavailable, "the other carrier does not confirm that nothing about this person is missing here; nothing was erased",
+		"try again when qianma status shows both carriers")
+	errStale = problem.New(problem.Unavailable, "this person's tests or measures are not all known, or not up to date; nothing was erased",
+		"try again when qianma status shows nothing down or behind")
+)
+
+// checkErasure refuses to erase somebody about whom anything is open, or may be.
+func (h *Handler) checkErasure(ctx context.Context, f *displaypb.PersonErased) (err error) {
+	if !h.isLevel(ctx) {
+		return errUnconfirmed
+	}
+	people := documents(f.Person, f.Others)
+	// Proposals are read before records: one that is approved in between is seen twice.
+	if err := h.checkProposals(ctx, people); err != nil {
+		return err
+	}
+	held := h.OpenLookup(ctx)
+	defer func() { err = cmp.Or(held.Close(), err) }()
+	joined := held.Documents(people[0])
+	if len(joined) != len(people) || slices.ContainsFunc(joined, func(p identity.Person) bool { return !slices.Contains(people, p) }) {
+		return office.Outdated("documents of the person were joined or parted")
+	}
+	if isPreserved(held.Shard(shard), people, h.Now()) {
+		return h.Explain(codePreserved)
+	}
+	for _, p := range people {
+		if slices.ContainsFunc(held.State(displaypb.Person(p)).Waiting, h.mayBeApproved) {
+			return h.Explain(codeUndecided)
+		}
+	}
+	known, err := h.checkCode(ctx, people[0])
+	if _, _, _, numbered := rules.DocumentOf(held.Reader(f.Person), f.Person); err != nil || known || numbered {
+		return err
+	}
+	if at := retention.ErasedUntil(held.Shard(shard), people[0]); at > 0 {
+		return problem.New(codeUnknown, "this person was erased on "+day(at)+", and nothing has come since; the last copy is gone by "+day(at+lastCopy), "nothing needs to be done")
+	}
+	return h.Explain(codeUnknown)
+}
+
+// isLevel fetches all that the other carrier's displays hold, and reports whether it could.
+func (h *Handler) isLevel(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, syncWait)
+	defer cancel()
+	return !h.AnyShard(func(shard int) bool { return !h.Remote.Sync(ctx, shard) })
+}
+
+// checkProposals refuses while anything but an erasure waits that is about one of some documents.
+func (h *Handler) checkProposals(ctx context.Context, people []identity.Person) error {
+	waiting, err := h.Approvals.WaitingFor(ctx, access.Approver)
+	concerns := func(f displaypb.Body) bool {
+		k, ok := h.Kinds.Lookup(uint8(f.Kind()))
+		if !ok || k == erasureKind {
+			return false
+		}
+		named := k.Summarize(f).People()
+		return k == orderKind && len(named) == 0 || slices.ContainsFunc(named, func(p identity.Person) bool { return slices.Contains(people, p) })
+	}
+	for _, facts := range waiting {
+		if slices.ContainsFunc(facts, concerns) {
+			return h.Explain(codeUndecided)
+		}
+	}
+	return err
+}
+
+// mayBeApproved reports whether a row that is not in force is on a list that is not decided.
+func (h *Handler) mayBeApproved(row rules.Held) bool {
+	list := h.Lists.Find(cmp.Or(row.List, row.Matched), true)
+	return list.Approved == nil && list.Withdrawn == nil && core.InForce(&row, max(h.Now(), row.Fact.From))
+}
+
+// checkCode refuses by what a person's code rests on, and reports whether that is anything.
+func (h *Handler) checkCode(ctx context.Context, p identity.Person) (known bool, refusal error) {
+	now := h.Now()
+	sets, sure := h.RuleSets.Coming(now)
+	err := h.codes.EvaluateMany(ctx, []identity.Person{p}, now, func(_ int, c *code.Evaluation) {
+		known = c.Known(h.codes, p)
+		c.Judge(now, h.Division, "")
+		if why := openMatter(c.Input, sets); why != "" {
+			refusal = h.Explain(why)
+		} else if !sure || c.Verdict.Stale || c.Input.LastKnown || now-min(c.Verdict.AsOf, c.Input.RestrictionsAsOf) > testsWithin.Milliseconds() {
+			refusal = errStale
+		}
+	})
+	return known, cmp.Or(err, refusal)
+}
+
+// findings are the reasons that rest on a test or a declaration. The lack of a test is none.
+var findings = []colour.Code{colour.Positive, colour.PoolPositive, colour.ResultsConflict, colour.Inconclusive, colour.DeclaredSymptoms, colour.DeclaredContact}
+
+// openMatter is the code of what colours a person, here or elsewhere, or may do so later; else "".
+func openMatter(in colour.Input, sets []*colour.RuleSet) string {
+	now := in.Now
+	stands := func(r colour.Restriction) bool { return r.Until > max(now, r.From) && !r.Ends.Reached(in.Tests, now) }
+	if slices.ContainsFunc(in.Restrictions, stands) {
+		return codeRestricted
+	}
+	for _, rs := range sets {
+		var v colour.Verdict
+		in.Now = max(now, rs.Begins())
+		rs.Evaluate(&in, &v)
+		if slices.ContainsFunc(v.Reasons, func(r colour.Reason) bool { return r.Level > colour.Green && slices.Contains(findings, r.Code) }) {
+			return codeColoured
+		}
+		if slices.ContainsFunc(in.Tests, func(t colour.Test) bool {
+			return t.Outcome == colour.OutcomeNone && now-t.Sampled < rs.Reach().Milliseconds()
+		}) {
+			return codePending
+		}
+	}
+	return ""
+}

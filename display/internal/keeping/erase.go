@@ -1,0 +1,102 @@
+package keeping
+
+import (
+	"slices"
+
+	"qianma/cluster/access"
+	"qianma/cluster/identity"
+	"qianma/cluster/machine"
+	"qianma/cluster/retention"
+	"qianma/display/displaypb"
+	"qianma/display/internal/kinds"
+	"qianma/display/internal/office"
+	"qianma/display/internal/rest"
+	"qianma/display/rules"
+)
+
+const (
+	codeUnknown    = "person_unknown"
+	codePreserved  = "person_preserved"
+	codeRestricted = "person_restricted"
+	codeUndecided  = "decision_waits"
+	codeColoured   = "person_coloured"
+	codePending    = "result_awaited"
+	codeErased     = "person_erased"
+
+	// lastCopy is how long after an erasure a copy may be left.
+	lastCopy = 14 * retention.Day
+)
+
+var erasureKind = kinds.Declare(kinds.Of[*displaypb.PersonErased]{
+	Since: version, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
+	Judge: judgeErasure,
+	Fold: func(c kinds.Change, f *displaypb.PersonErased) {
+		for _, p := range documents(f.Person, f.Others) {
+			_ = retention.Fold(c.Tx, retention.Erasure{Until: f.ApprovedAt, Person: p}.Fact()) // the judge refuses what fails here
+			c.Watcher.Touched(displaypb.Person(p))
+		}
+	},
+	Approval: &kinds.Approval[*displaypb.PersonErased]{
+		Role:    access.Approver,
+		Names:   func(f *displaypb.PersonErased) (string, *string) { return f.Operator, &f.Approver },
+		Offices: func(_ kinds.Lookup, f *displaypb.PersonErased) []string { return []string{f.Source} },
+	},
+	Summary: func(f *displaypb.PersonErased) kinds.Summary {
+		return about(kinds.Summary{Kind: "erasure", Source: f.Source}, f.Person, f.Others)
+	},
+	Refusals: []machine.Refusal{
+		{Code: codeUnknown, Message: "nothing is held about this person; nothing was erased", Fix: "compare the number and its kind with the document"},
+		{Code: codePreserved, Message: "a preservation order covers this person, or everybody's records of some time; nothing was erased", Fix: "ask again when it has ended or is lifted: qianma retention show"},
+		{Code: codeRestricted, Message: "a measure on this person is in force or scheduled; nothing was erased", Fix: "ask again when it has ended"},
+		{Code: codeUndecided, Message: "a list or another decision about this person waits for its approval; nothing was erased", Fix: "have that approved, refused or withdrawn first"},
+		{Code: codeColoured, Message: "a test or a declaration colours this person's code, or will under scheduled rules; nothing was erased", Fix: "ask again when it no longer does"},
+		{Code: codePending, Message: "a swab of this person awaits its result; nothing was erased", Fix: "ask again after the result; if the swab is lost, have it voided"},
+		{Code: codeErased, Message: "the person is erased, and the last copy is gone within 14 days of the approval", Fix: "tell the person that day"},
+	},
+})
+
+func judgeErasure(c *kinds.Command, f *displaypb.PersonErased) (machine.Status, string) {
+	refusal, people := judgeSigned(c, f.Operator, f.Approver, f.ApprovedAt), documents(f.Person, f.Others)
+	switch {
+	case refusal != "":
+		return machine.Rejected, refusal
+	case f.Person == displaypb.Person{} || !areOthers(f.Others):
+		refusal = rules.CodePerson
+	case !rules.IsDivision(f.Source):
+		refusal = rules.CodeDivision
+	case isPreserved(c, people, c.Now):
+		refusal = codePreserved
+	}
+	return verdict(refusal, !slices.ContainsFunc(people, func(p identity.Person) bool { return retention.ErasedUntil(c, p) < f.ApprovedAt }))
+}
+
+type eraseInput struct {
+	rest.Who
+	signers
+}
+
+// erase is POST /v1/erasures.
+func (h *Handler) erase(req *office.Request, in *eraseInput) (err error) {
+	if err := in.sign(req); err != nil {
+		return err
+	}
+	if repeated, err := h.answerRepeat(req); repeated || err != nil {
+		return err
+	}
+	p, _, bad := h.Identify(&in.Who)
+	if bad != nil {
+		return bad
+	}
+	f := &displaypb.PersonErased{Person: displaypb.Person(p), Operator: in.Operator, Approver: in.Approver, Source: in.Source, ApprovedAt: req.At}
+	if f.Others, err = concern(req, p, in.Document, in.Source); err != nil {
+		return err
+	}
+	if err := req.InCounty(p, in.Document); err != nil {
+		return err
+	}
+	if err := h.checkErasure(req.Context, f); err != nil {
+		req.Visit.Did("asked in vain: erasure", p) // the refusal tells something about the person
+		return err
+	}
+	return h.submit(req, f, req.DocumentFact(p, in.Document)) // the number is dated before the erasure, and goes with it
+}

@@ -1,0 +1,156 @@
+package keeping
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"sync"
+
+	"qianma/cluster/identity"
+	"qianma/cluster/machine"
+	"qianma/cluster/retention"
+	"qianma/display/displaypb"
+	"qianma/display/internal/core"
+	"qianma/display/rules"
+)
+
+// Orders are what people have decided, as it holds now. It fails while that is not known. After
+// the horizon of tests has moved, each call reads a part of the records, and fails until all are read.
+func (h *Handler) Orders(ctx context.Context) (o retention.Orders, err error) {
+	now := h.Now()
+	sets, known := h.RuleSets.Coming(now - retention.Margin) // a clock that is a little ahead ends nothing early
+	if !known || h.AnyShard(h.IsUnknown) {
+		return o, errUnknown
+	}
+	var all policies
+	var orders []*Order
+	if err := h.ReadLocal(shard, func(r machine.Reader) { all, orders = policiesOf(r), OrdersInForce(r, now-retention.Margin) }); err != nil {
+		return o, err
+	}
+	o.Days, o.Confirmed = all.at(now).covering(sets), all.confirmed()
+	if o.Preserved, err = h.preservedBy(orders); err != nil || o.Days[retention.Tests] == 0 {
+		return o, err
+	}
+	counted, err := h.counted.list(ctx, h.Core, retention.HorizonAt(now, o.Days[retention.Tests]), o.Confirmed)
+	o.Preserved = append(o.Preserved, counted...)
+	return o, err
+}
+
+// preservedBy is what some orders keep: under the documents that they name, and those joined since.
+func (h *Handler) preservedBy(orders []*Order) (kept []retention.Preserved, err error) {
+	for _, o := range orders {
+		for _, named := range o.Documents {
+			joined, err := h.Documents(named)
+			if err != nil {
+				return nil, err
+			}
+			for _, p := range joined {
+				kept = append(kept, retention.Preserved{Person: p, From: o.From, Until: o.Until})
+			}
+		}
+	}
+	return sorted(kept), nil
+}
+
+func sorted(kept []retention.Preserved) []retention.Preserved {
+	slices.SortFunc(kept, func(a, b retention.Preserved) int {
+		return cmp.Or(bytes.Compare(a.Person[:], b.Person[:]), cmp.Compare(a.From, b.From), cmp.Compare(a.Until, b.Until))
+	})
+	return slices.Compact(kept)
+}
+
+const (
+	// lookAhead is how long before they would expire tests are preserved for a measure.
+	lookAhead = 3 * retention.Day
+	// stepRecords is how many people's records one call reads.
+	stepRecords = 20_000
+)
+
+var errCounting = errors.New("the measures that count old tests are still being looked for")
+
+// countedTests finds the tests that measures count. Everybody's record is read before each move of
+// the horizon, so a measure or a join of the day before is never missed.
+type countedTests struct {
+	mu sync.Mutex
+	pass
+}
+
+type pass struct {
+	horizon, confirmed int64 // that it is for: the end of a pause moves the horizon too
+	after              identity.Person
+	done               bool
+	found              []retention.Preserved
+	erasures           uint64 // the sum of those that were taken out of found
+}
+
+func (t *countedTests) list(ctx context.Context, c *core.Core, horizon, confirmed int64) ([]retention.Preserved, error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.horizon != horizon || t.confirmed != confirmed {
+		t.pass = pass{horizon: horizon, confirmed: confirmed}
+	}
+	if !t.done {
+		if err := t.step(ctx, c); err != nil || !t.done {
+			return nil, cmp.Or(err, errCounting)
+		}
+		t.found = sorted(t.found)
+	}
+	if err := c.ReadLocal(shard, t.dropErased); err != nil {
+		t.pass = pass{}
+		return nil, err
+	}
+	return t.found, nil
+}
+
+func (t *pass) step(ctx context.Context, c *core.Core) error {
+	state, last, read, now := c.NewState(), t.after, 0, c.Now()
+	var found []retention.Preserved
+	var unread error
+	err := c.EachPerson(ctx, t.after, func(_ machine.View, p displaypb.Person, fill func(*rules.State)) bool {
+		fill(&state)
+		last, read = identity.Person(p), read+1
+		if from := countsFrom(&state, now); from < t.horizon+lookAhead {
+			joined := c.Joined(last, &state, core.Basis{})
+			unread = cmp.Or(unread, joined.Err)
+			for _, document := range append(joined.Persons, last) {
+				found = append(found, retention.Preserved{Person: document, Class: retention.Tests, From: from})
+			}
+		}
+		return read < stepRecords
+	})
+	if err = cmp.Or(err, unread); err == nil {
+		t.after, t.done, t.found = last, read < stepRecords, append(t.found, found...)
+	}
+	return err
+}
+
+// countsFrom is from when on a document's measures count tests, or never. A row counts for its whole
+// term: a release, a later edition or shorter rules can all be undone.
+func countsFrom(s *rules.State, now int64) int64 {
+	from := int64(never)
+	for _, h := range slices.Concat(s.Held, s.Waiting, s.Otherwise, s.TakenOff) {
+		for e := new(core.EndingOf(&h.Fact)); e != nil && now < h.Fact.Until+retention.Margin; e = e.Or {
+			if e.Negatives > 0 {
+				from = min(from, e.After)
+			}
+		}
+	}
+	return from
+}
+
+// dropErased leaves of erased people the tests that came later.
+func (t *pass) dropErased(r machine.Reader) {
+	sum := retention.HeadOf(r).ErasuresSum
+	if sum == t.erasures {
+		return
+	}
+	var left []retention.Preserved
+	for _, p := range t.found {
+		if p.From = max(p.From, retention.ErasedUntil(r, p.Person)+1); p.From < t.horizon+lookAhead {
+			left = append(left, p)
+		}
+	}
+	t.found, t.erasures = left, sum
+}

@@ -1,0 +1,98 @@
+package keeping
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"qianma/cluster/jsondiff"
+	"qianma/cluster/machine"
+	"qianma/cluster/problem"
+	"qianma/cluster/retention"
+	"qianma/display/displaypb"
+	"qianma/display/internal/kinds"
+	"qianma/display/internal/preview"
+	"qianma/display/internal/rest"
+)
+
+// Detail is preview.Previewer.Detail.
+func (h *Handler) Detail(held kinds.Lookup, fact displaypb.Body, row *preview.Row) {
+	switch f := fact.(type) {
+	case *displaypb.PolicyPublished:
+		was, days := policiesOf(held.Reader(displaypb.Person{})).before(f.At).at(f.At), periodsOf(f)
+		for _, l := range retention.Limits {
+			row.Changes = append(row.Changes, jsondiff.Change{Path: "days." + l.Name, From: was.word(l.Class), To: days.word(l.Class)})
+		}
+	case *displaypb.PreservationOrdered:
+		row.Changes = []jsondiff.Change{{Path: "order_ends", To: rest.FormatTime(f.Ends)}}
+	case *displaypb.PreservationLifted, *displaypb.PersonErased:
+	default:
+		return
+	}
+	row.ColourFrom, row.ColourTo, row.LevelFrom, row.LevelTo = "", "", "", ""
+	for _, p := range row.Documents {
+		name, number := h.Masked(held.Reader(displaypb.Person(p)), displaypb.Person(p))
+		row.Also = append(row.Also, preview.Row{Summary: kinds.Summary{Kind: "document", Person: p.String()}, Name: name, Number: number})
+	}
+}
+
+func (days periods) word(c retention.Class) string {
+	if days[c] == 0 {
+		return "∞"
+	}
+	return strconv.Itoa(days[c])
+}
+
+// Receipt says what a committed fact of this package has done, with its dates; nil for any other.
+func (h *Handler) Receipt(fact displaypb.Body) (said *problem.Problem) {
+	switch f := fact.(type) {
+	case *displaypb.PolicyPublished:
+		if h.ReadLocal(shard, func(r machine.Reader) { said = h.policyReceipt(r, f) }) != nil {
+			return h.Explain(codePublished)
+		}
+	case *displaypb.PreservationOrdered:
+		if h.ReadLocal(shard, func(r machine.Reader) { said = h.orderReceipt(r, f) }) != nil {
+			return h.Explain(codePreserving)
+		}
+	case *displaypb.PersonErased:
+		gone := day(f.ApprovedAt + lastCopy)
+		return h.reworded(codeErased, "the person is erased: hidden from now on, and the last copy is gone by "+gone).With("gone_by", gone)
+	}
+	return said
+}
+
+func (h *Handler) reworded(code problem.Code, message string) *problem.Problem {
+	return problem.New(code, message, h.Explain(string(code)).Fix)
+}
+
+// with adds a policy, which may be among them already.
+func (all policies) with(f *displaypb.PolicyPublished) policies {
+	return append(slices.Clone(all), policy{f, displaypb.IDOf(displaypb.Append(nil, f)), never}).settled()
+}
+
+func (h *Handler) policyReceipt(r machine.Reader, f *displaypb.PolicyPublished) *problem.Problem {
+	_, from := policiesOf(r).with(f).final(f.ApprovedAt)
+	holds := "it holds at once"
+	if from > f.ApprovedAt {
+		holds = "first and shorter periods hold from " + minute(from) + " on"
+	}
+	return h.reworded(codePublished, "the policy is published, and confirms that today is "+day(f.ApprovedAt)+"; "+holds).With("holds_from", rest.FormatTime(from))
+}
+
+func (h *Handler) orderReceipt(r machine.Reader, f *displaypb.PreservationOrdered) *problem.Problem {
+	var lost []string
+	expired := policiesOf(r).expired(h.Now())
+	for _, l := range retention.Limits {
+		if expired.Passed(l.Class, f.From) {
+			lost = append(lost, l.Name+" before "+day(expired[l.Class]))
+		}
+	}
+	id, text := orderID(f).String(), "nothing that it covers has expired"
+	if len(lost) > 0 {
+		text = "expired already, and gone unless preserved before: " + strings.Join(lost, ", ")
+	}
+	if at := retention.ErasedUntil(r, f.Person); at > f.From {
+		text += "; the person was erased on " + day(at)
+	}
+	return h.reworded(codePreserving, "order "+id+" is in force until "+minute(f.Ends)+"; "+text).With("order", id)
+}
