@@ -128,6 +128,7 @@ func OpenWithReader(cfg node.Config, pages *web.Static, lists api.ListReader) (*
 	n.RPC.Handle(methodLooks, door.TellLooks)
 	n.OnOwnSearch(door.LooksAt)
 	n.OnJoined(door.Documents)
+	n.Govern(door.Orders)
 	s.api = door
 	n.Serve()
 	var ctx context.Context
