@@ -108,7 +108,11 @@ func (f *Folder) registered(w Writer, m *nucleicpb.Registered) error {
 	if !named(m.Tube) || len(m.Person) != personSize || !m.Pool.Known() {
 		return notFolded(nucleicpb.ErrMalformed)
 	}
-	f.key = registeredKey(f.key[:0], m.Person, m.SampledAt, m.Rev(), byte(m.Pool), m.Tube)
+	if nucleicpb.IsNameless(m.Person) {
+		f.key = reboundKey(f.key[:0], m)
+	} else {
+		f.key = registeredKey(f.key[:0], m.Person, m.SampledAt, m.Rev(), byte(m.Pool), m.Tube)
+	}
 	w.Set(f.key, nil)
 	f.swabbed(w, m)
 	f.recalled(w, m.Tube, m.Recalls)
@@ -159,7 +163,7 @@ func (f *Folder) corrected(w Writer, m *nucleicpb.Corrected) error {
 		if m.NamesReport() {
 			f.key = append(binary.BigEndian.AppendUint64(f.key, ordered(m.ReportedAt)), byte(m.Status))
 		}
-		w.Set(f.key, nil)
+		f.dated(w, m.CorrectedAt)
 		return nil
 	}
 	if len(m.Person) != personSize {
@@ -178,11 +182,22 @@ func (f *Folder) corrected(w Writer, m *nucleicpb.Corrected) error {
 		w.Set(f.key, nil)
 	}
 	f.recalled(w, m.Tube, m.Recalls)
+	if nucleicpb.IsNameless(m.Person) {
+		return nil
+	}
 	f.key = voidKey(f.key[:0], m.Person, max(1, m.Revision), m.Tube)
 	w.Set(f.key, nil)
 	f.key = unboundKey(f.key[:0], m.Person, max(1, m.Revision), m.Tube)
-	w.Set(f.key, nil)
+	f.dated(w, m.CorrectedAt)
 	return nil
+}
+
+// dated adds the row in f.key, which has no time, and one that says when it was said.
+func (f *Folder) dated(w Writer, at int64) {
+	w.Set(f.key, nil)
+	n := len(f.key)
+	f.key = datedKey(f.key, f.key, at)
+	w.Set(f.key[n:], nil)
 }
 
 func (f *Folder) boxed(w Writer, m *nucleicpb.Boxed) error {
@@ -190,7 +205,7 @@ func (f *Folder) boxed(w Writer, m *nucleicpb.Boxed) error {
 		return notFolded(nucleicpb.ErrMalformed)
 	}
 	f.key = append(append(nameKey(f.key[:0], tagTube, m.Tube), tubeBoxed), m.Box...)
-	w.Set(f.key, nil)
+	f.dated(w, m.PackedAt)
 	return nil
 }
 

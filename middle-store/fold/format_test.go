@@ -40,6 +40,7 @@ func TestRowsOfRelease03AreRead(t *testing.T) {
 		value, _ := hex.DecodeString(v)
 		stored.Set(key, value)
 	}
+	stored.Set([]byte("t\x0852010017\x0a\x06\x00\x00\x00\x01"+string(person(3))+"\x80\x00\x01\x7f\x43\xa2\x8a\x00"), nil) // the date of the void
 	if !reflect.DeepEqual(written, stored) {
 		t.Errorf("the rows are %x, and were %x", written.rows, stored.rows)
 	}

@@ -28,6 +28,8 @@ const Layout = 2
 //	't' tube 6 revision person                                   a registration is void
 //	't' tube 7 revision outcome lab reported tested received status   a result is corrected or withdrawn
 //	't' tube 8 span revision person                              a swab of the span is the person's: it was rebound or recalled
+//	't' tube 9 span pool                                         a void swab of the span has lost its person
+//	't' tube 10 row at                                           when a row 1, 4 or 6 was said; only a sweep reads it
 //	'b' box 1 at                                                 a lab took the box in
 //	'x' reported tube                                            index of results that are not negative; no answer about a person reads it
 //
@@ -58,6 +60,9 @@ const (
 	tubeUnbound  = 6
 	tubeAmended  = 7
 	tubeRebound  = 8
+
+	tubeNamelessVoid = 9
+	tubeDated        = 10
 
 	boxReceived = 1
 )
@@ -139,7 +144,19 @@ func unboundKey(dst, person []byte, revision uint32, tube []byte) []byte {
 	return append(binary.BigEndian.AppendUint32(dst, revision), person...)
 }
 
+// datedKey says when the row of a tube was said.
+func datedKey(dst, key []byte, at int64) []byte {
+	n := Split(key)
+	dst = append(append(append(dst, key[:n]...), tubeDated), key[n:]...)
+	return binary.BigEndian.AppendUint64(dst, ordered(at))
+}
+
+// reboundKey says whose a swab is.
 func reboundKey(dst []byte, m *nucleicpb.Registered) []byte {
+	if string(m.Person) == nucleicpb.NamelessVoid {
+		dst = binary.BigEndian.AppendUint32(append(nameKey(dst, tagTube, m.Tube), tubeNamelessVoid), spanOf(m.SampledAt))
+		return append(dst, byte(m.Pool))
+	}
 	dst = binary.BigEndian.AppendUint32(append(nameKey(dst, tagTube, m.Tube), tubeRebound), spanOf(m.SampledAt))
 	return append(binary.BigEndian.AppendUint32(dst, m.Rev()), m.Person...)
 }

@@ -36,12 +36,13 @@ type tubeRows struct {
 	receptions []int64              // when labs took the tube in, or a box it was in
 	occupants  []occupant           // that are not void
 
-	voids    []nucleicpb.Corrected // of the tube being read, as are the next five
+	voids    []nucleicpb.Corrected // of the tube being read, as are the next six
 	boxes    []byte
 	boxCount int
 	gone     []unbound
-	given    []int64 // spans with a swab that was rebound or recalled, and counts
-	void     []int64 // spans in which only what is void went in, as far as is known
+	nameless []occupant // void swabs that have lost their persons
+	given    []int64    // spans with a swab that was rebound or recalled, and counts
+	void     []int64    // spans in which only what is void went in, as far as is known
 
 	own     []int64         // of the swab being worked out, as is the next
 	ownUses []nucleicpb.Use // where they are not the same for everybody
@@ -129,6 +130,7 @@ func (r *Reader) readTube(it Iterator, text []byte) tube {
 	t := tube{results: from(len(h.results)), spans: from(len(h.spans)), uses: from(len(h.uses)), receptions: from(len(h.receptions)), rests: from(len(r.rests))}
 	t.voided, t.occupants = from(len(h.voided)), from(len(h.occupants))
 	h.voids, h.boxes, h.boxCount, h.gone, h.given = h.voids[:0], h.boxes[:0], 0, h.gone[:0], h.given[:0]
+	h.nameless = h.nameless[:0]
 	r.prefix = nameKey(r.prefix[:0], tagTube, text)
 	n := len(r.prefix)
 	r.rests = append(r.rests, Subject(r.prefix))
@@ -143,7 +145,7 @@ func (r *Reader) readTube(it Iterator, text []byte) tube {
 	t.occupants.until(len(h.occupants))
 	h.spans = h.spans[:int(t.spans.at)+len(slices.Compact(h.spans[t.spans.at:]))] // a span has a row for each pool
 	t.spans.until(len(h.spans))
-	if t.unbound = len(h.gone) > 0; t.unbound {
+	if t.unbound = len(h.gone)+len(h.nameless) > 0; t.unbound {
 		r.dropVoid(it, text, &t)
 	} else {
 		h.uses = nucleicpb.AppendUsesBeside(h.uses, of(h.spans, t.spans), of(h.results, t.results), of(h.voided, t.voided))
@@ -164,14 +166,9 @@ func (r *Reader) readTube(it Iterator, text []byte) tube {
 func (h *tubeRows) take(kind byte, rest row) {
 	switch kind {
 	case tubeVoid:
-		m := result(&rest)
-		c := nucleicpb.Corrected{Revision: m.Revision, Outcome: m.Outcome, Lab: slices.Clone(m.Lab)}
-		c.TestedAt, c.ReportedAt, c.Status = rest.time(), rest.time(), nucleicpb.Status(rest.byte())
-		h.voids = append(h.voids, c)
+		h.voids = append(h.voids, readResultVoid(rest))
 	case tubeResult, tubeAmended:
-		m := result(&rest)
-		m.ReportedAt, m.TestedAt, m.ReceivedAt = rest.time(), rest.time(), rest.time()
-		m.Status, m.Alone = nucleicpb.Status(rest.byte()), uint32(rest.byte())
+		m := readResult(rest)
 		h.labs = append(h.labs, m.Lab...) // the row is the iterator's
 		m.Lab = h.labs[len(h.labs)-len(m.Lab):]
 		if h.isVoid(&m) {
@@ -193,6 +190,8 @@ func (h *tubeRows) take(kind byte, rest row) {
 		u := unbound{revision: rest.uint32()} // ascending, so the last row of a person counts
 		copy(u.person[:], rest)
 		h.gone = append(slices.DeleteFunc(h.gone, func(o unbound) bool { return o.person == u.person }), u)
+	case tubeNamelessVoid:
+		h.nameless = append(h.nameless, occupant{at: int64(rest.uint32()) * span, pool: rest.byte()})
 	case tubeRebound:
 		at, revision := int64(rest.uint32())*span, rest.uint32()
 		if !slices.ContainsFunc(h.gone, func(u unbound) bool { return u.revision >= revision && bytes.Equal(u.person[:], rest) }) {
@@ -201,6 +200,20 @@ func (h *tubeRows) take(kind byte, rest row) {
 			h.given, h.occupants = append(h.given, at), append(h.occupants, o)
 		}
 	}
+}
+
+func readResultVoid(rest row) nucleicpb.Corrected {
+	m := result(&rest)
+	c := nucleicpb.Corrected{Revision: m.Revision, Outcome: m.Outcome, Lab: slices.Clone(m.Lab)}
+	c.TestedAt, c.ReportedAt, c.Status = rest.time(), rest.time(), nucleicpb.Status(rest.byte())
+	return c
+}
+
+func readResult(rest row) nucleicpb.Resulted {
+	m := result(&rest)
+	m.ReportedAt, m.TestedAt, m.ReceivedAt = rest.time(), rest.time(), rest.time()
+	m.Status, m.Alone = nucleicpb.Status(rest.byte()), uint32(rest.byte())
+	return m
 }
 
 func result(rest *row) nucleicpb.Resulted {
@@ -225,6 +238,10 @@ func (r *Reader) dropVoid(it Iterator, text []byte, t *tube) {
 	h.void = h.void[:0]
 	for i := range h.gone {
 		r.readVoid(it, text, t, &h.gone[i])
+	}
+	for _, o := range h.nameless {
+		h.void = append(h.void, o.at)
+		h.dropOccupant(t, o)
 	}
 	live := func(s int64) bool { return !slices.Contains(h.void, s) || slices.Contains(h.given, s) }
 	kept := nucleicpb.DropWrongScans(of(h.spans, t.spans), live, of(h.results, t.results))

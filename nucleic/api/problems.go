@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"qianma/cluster/problem"
+	"qianma/cluster/retention"
 	"qianma/nucleic/rules"
 )
 
@@ -122,6 +123,9 @@ var problems = func() map[string]*problem.Problem {
 	out := make(map[string]*problem.Problem, len(table))
 	for code, w := range table {
 		out[code] = problem.New(problem.Code(code), w.message, w.fix)
+	}
+	for _, r := range retention.Refusals {
+		out[r.Code] = problem.New(problem.Code(r.Code), r.Message, r.Fix)
 	}
 	return out
 }()

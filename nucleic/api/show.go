@@ -212,7 +212,7 @@ func answerMember(m *rules.Member) memberAnswer {
 }
 
 func personOf(p []byte) string {
-	if len(p) != len(identity.Person{}) {
+	if len(p) != len(identity.Person{}) || nucleicpb.IsNameless(p) {
 		return ""
 	}
 	return identity.Person(p).String()

@@ -41,8 +41,12 @@ func (f *Fact) AppendIdentity(dst []byte) []byte {
 		m := &f.Corrected
 		dst = appendResult(dst, m.Tube, m.Revision, m.Lab, m.Outcome)
 		dst = appendPart(dst, m.Person)
-		if bound, ok := m.Bound(); ok {
+		bound, rebinds := m.Bound()
+		if rebinds {
 			dst = appendPart(dst, bound.Person)
+		}
+		if IsNameless(m.Person) || IsNameless(bound.Person) { // its persons no longer tell it from others
+			dst = m.Append(dst)
 		}
 		if m.TestedAt != 0 || m.NamesReport() {
 			dst = protowire.AppendVarint(dst, uint64(m.TestedAt))

@@ -27,6 +27,8 @@ type life struct {
 	receptions []nucleicpb.LabReceived
 	since      int64 // what lies before was left out; 0: nothing was
 
+	partial bool // the roster and the summary of the head do not describe a use, even if there is but one
+
 	exact, recallsNone bool // before versionAmendments: in judging, and in weighing
 
 	// The results that are not void, as reported and as they count (nucleicpb.Amend).
@@ -47,7 +49,11 @@ func lifeOf(r machine.Reader, t *tube, at int64) *life { return new(life).read(r
 
 // lifeOf is the life that the rules in force judge by.
 func (m *Machine) lifeOf(r machine.Reader, t *tube, at int64) *life {
-	return (&life{exact: m.version < versionAmendments}).read(r, t, at)
+	l := (&life{exact: m.version < versionAmendments}).read(r, t, at)
+	held, expiring := len(l.rest), min(periodBegin(m.retention(r)), at-nucleicpb.Apart.Milliseconds())
+	l.rest = slices.DeleteFunc(l.rest, func(h handling) bool { return h.at < expiring }) // their swabs may be gone
+	l.partial = t.overflowed || len(l.rest) < held
+	return l
 }
 
 func (l *life) read(r machine.Reader, t *tube, at int64) *life {
@@ -57,7 +63,7 @@ func (l *life) read(r machine.Reader, t *tube, at int64) *life {
 	l.readHead(t)
 	if l.since != 0 {
 		l.results = slices.DeleteFunc(l.results, func(m nucleicpb.Resulted) bool { return m.TestedAt < l.since })
-		if slices.ContainsFunc(l.results, func(m nucleicpb.Resulted) bool { return reach(&m) < l.since }) {
+		if slices.ContainsFunc(l.results, func(m nucleicpb.Resulted) bool { return m.Reach() < l.since }) {
 			return (&life{exact: l.exact}).read(r, t, 0)
 		}
 	}
@@ -179,7 +185,7 @@ func (m *Machine) registeredAgain(r machine.Reader, f *nucleicpb.Fact, command [
 	use := nucleicpb.UseAt(l.uses, reg.SampledAt)
 	// Negatives that are too old to be this use's are of one whose swabs have not come.
 	reused := !l.exact && plain.Code == SampledAfterTest && !t.sum.found && !nucleicpb.Stale(reg.SampledAt, l.uses[use].Verdict.TestedAt)
-	if len(l.uses) < 2 && plain.Code != TubeCrowded && !reused {
+	if len(l.uses) < 2 && !l.partial && plain.Code != TubeCrowded && !reused {
 		return plain
 	}
 	mates := l.in(use)
@@ -275,7 +281,7 @@ func (m *Machine) sealedAgain(r machine.Reader, f *nucleicpb.Fact, plain machine
 	l := m.lifeOf(r, t, f.At())
 	l.work(0, nil)
 	use := nucleicpb.UseAt(l.uses, f.TubeSealed.SealedAt)
-	if len(l.uses) < 2 || use < 0 {
+	if len(l.uses) < 2 && !l.partial || use < 0 {
 		return plain
 	}
 	switch count := f.TubeSealed.Count; {
@@ -297,7 +303,7 @@ func (m *Machine) openedAgain(r machine.Reader, f *nucleicpb.Fact, plain machine
 	use := nucleicpb.UseAt(l.uses, at)
 	held := l.said(nucleicpb.KindTubeOpened, use)
 	switch {
-	case use < 1 || held != nil && held.pool != f.TubeOpened.Pool:
+	case use < 1 && !l.partial || held != nil && held.pool != f.TubeOpened.Pool:
 		return plain
 	case held != nil:
 		return duplicate

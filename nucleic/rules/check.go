@@ -126,7 +126,7 @@ func (c *checker) tubeOpened(m *nucleicpb.TubeOpened) {
 
 func (c *checker) registered(m *nucleicpb.Registered) {
 	c.tube(m.Tube)
-	c.need(len(m.Person) == nucleicpb.PersonSize, InvalidPerson)
+	c.need(validPerson(m.Person), InvalidPerson)
 	c.need(m.Pool.Known(), InvalidPool)
 	c.id(m.Site, InvalidSite)
 	c.need(m.SampledAt != 0, TimeMissing)
@@ -188,7 +188,7 @@ func (c *checker) corrected(m *nucleicpb.Corrected) {
 	c.need(m.Revision <= MaxRevision, InvalidRevision)
 	c.when(m.CorrectedAt)
 	if len(m.Person) > 0 {
-		c.need(len(m.Person) == nucleicpb.PersonSize, InvalidPerson)
+		c.need(validPerson(m.Person), InvalidPerson)
 		c.need(len(m.Lab) == 0 && m.Outcome == nucleicpb.OutcomeUnknown, CorrectionOfWhat)
 		c.rebinding(m)
 		return
@@ -217,11 +217,13 @@ func (c *checker) rebinding(m *nucleicpb.Corrected) {
 	}
 	bound, ok := m.Bound()
 	c.need(ok, Malformed)
-	c.need(len(bound.Person) == nucleicpb.PersonSize, InvalidPerson)
+	c.need(validPerson(bound.Person), InvalidPerson)
 	c.need(bound.Pool == nucleicpb.PoolUnknown || bound.Pool.Known(), InvalidPool)
 	c.need(bound.SampledAt == 0 || bound.SampledAt >= Epoch, SampledTooOld)
 	c.need(bound.SampledAt <= c.now+Ahead.Milliseconds(), SampledInFuture)
 }
+
+func validPerson(p []byte) bool { return len(p) == nucleicpb.PersonSize && !nucleicpb.IsNameless(p) }
 
 // validTube: what a barcode on a tube can say.
 func validTube(p []byte) bool {

@@ -1,5 +1,7 @@
 package rules
 
+import "qianma/cluster/retention"
+
 // Codes of rows that a door does not plainly accept. They are stable; the API
 // has a sentence and a way out for each.
 const (
@@ -82,4 +84,5 @@ var Codes = []string{
 	RegistrationVoid, RegistrationNone, ResultVoid, ResultNone, ResultAmbiguous, AlreadyCorrected, RebindWithoutBind,
 	InvalidStatus, ResultSuperseded, NothingWithdrawn, WithdrawalUnclear, UpgradeUnfinished, NothingCorrected, CorrectionUnclear, RevisionUnclear, OtherSwabsVoided,
 	UseUnclear, UseInDoubt, PositiveStands, PositiveWithdrawn, ReceptionDiffers, AwaitsApproval, InvalidDecision, ProposalEnded, ProposalOutdated, OwnProposal,
+	retention.CodeExpired, retention.CodeErased,
 }

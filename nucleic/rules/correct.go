@@ -48,6 +48,9 @@ func (m *Machine) voidRegistration(r machine.Reader, t *tube, c *nucleicpb.Corre
 	}
 	var twin *nucleicpb.Registered
 	next := m.completed(t, c, held, bound)
+	if code := cmp.Or(m.swabTooLate(r, &held), m.swabTooLate(r, next)); code != "" {
+		return rejected(code)
+	}
 	if rebinds {
 		if m.version >= versionAmendments && !bytes.Equal(next.Person, c.Person) && t.holds([personSize]byte(next.Person)) {
 			if twin = t.twin(r, next); twin == nil || twin.Again != 0 { // their place in the roster is taken by a swab of another use

@@ -73,7 +73,7 @@ func (l *life) blindRevisions() []nucleicpb.Registered {
 // VoidInPositives has a void swab of each person who is no longer in a use with a positive or a conflict.
 func (t *Tube) VoidInPositives() (out []nucleicpb.Registered) {
 	l := t.life
-	for _, s := range l.unbound {
+	for _, s := range t.void {
 		twin := func(o nucleicpb.Registered) bool { return l.twins(&s, &o) }
 		if l.graveAt(s.SampledAt) && !slices.ContainsFunc(l.swabs, twin) && !slices.ContainsFunc(out, twin) {
 			out = append(out, s)
@@ -88,7 +88,7 @@ func (t *Tube) readContested(r machine.Reader) {
 	for _, e := range (Range{prefix, prefix, after(prefix)}).List(r, nil, MaxTubeFacts) {
 		effects := readProposal(r, e.Tube).Effects()
 		var concerned []Member
-		for _, m := range t.Members {
+		for _, m := range t.all {
 			if m.SampledAt != 0 && slices.ContainsFunc(effects, func(e Effect) bool { return e.Person == [personSize]byte{} || bytes.Equal(e.Person[:], m.Person) }) {
 				concerned = append(concerned, Member{Registered: m.Registered, Live: true})
 			}

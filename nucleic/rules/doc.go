@@ -6,7 +6,7 @@
 // makes this easy to see: what is held of a tube only ever grows by a union of
 // facts (of two with one identity a fixed one stands), and every index key is
 // a pure function of what is held. A fold merges, works the index out again and
-// writes the difference.
+// writes the difference. Forget undoes a fold, for a fact that Keep lets go.
 //
 // It knows no clock, no network, no names. Nothing here reads a list that
 // grows with the number of people: a registration writes its tube's roster, and

@@ -67,13 +67,13 @@ func (t *Tube) StraysAndDoubts() []nucleicpb.Registered {
 			strays = addStrays(strays, t.otherUse(&res))
 		}
 	}
-	return strays
+	return t.current(strays)
 }
 
 // otherUse has a swab for each site of the last use before a test that has people, and not its report; else of the report's own.
 func (t *Tube) otherUse(res *nucleicpb.Resulted) []nucleicpb.Registered {
 	sites := func(use int) []nucleicpb.Registered {
-		in := slices.DeleteFunc(slices.Clone(t.Members), func(m Member) bool { return nucleicpb.UseAt(t.Uses, m.SampledAt) != use })
+		in := slices.DeleteFunc(slices.Clone(t.all), func(m Member) bool { return nucleicpb.UseAt(t.Uses, m.SampledAt) != use })
 		slices.SortStableFunc(in, func(a, b Member) int { return cmp.Compare(a.SampledAt, b.SampledAt) })
 		return firstOfEachSite(in)
 	}

@@ -47,7 +47,7 @@ type weighing struct {
 func (m *Machine) weigh(r machine.Reader, t *tube, f *nucleicpb.Fact) *weighing {
 	at := int64(0) // a correction reaches every use
 	if res := f.Result(); res != nil {
-		at = reach(res)
+		at = res.Reach()
 	} else if f.Kind == nucleicpb.KindRegistered {
 		at = f.Registered.SampledAt
 	}
@@ -263,7 +263,9 @@ const effectSize = personSize + 2
 
 func appendEffects(dst []byte, effects []Effect) []byte {
 	for _, e := range effects {
-		dst = append(append(dst, e.Person[:]...), byte(e.Was), byte(e.Becomes))
+		if !nucleicpb.IsNameless(e.Person[:]) {
+			dst = append(append(dst, e.Person[:]...), byte(e.Was), byte(e.Becomes))
+		}
 	}
 	return dst
 }

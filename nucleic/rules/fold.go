@@ -18,6 +18,7 @@ var errStrange = errors.New("nucleic: this build has no place for the fact")
 // the other carrier, has let in: policy is Decide's.
 func (m *Machine) Fold(tx machine.Tx, raw []byte) error {
 	if retention.Is(raw) {
+		m.head = nil
 		return retention.Fold(tx, raw)
 	}
 	kind, body, err := nucleicpb.Split(raw)
@@ -36,7 +37,7 @@ func (m *Machine) Fold(tx machine.Tx, raw []byte) error {
 		if reg.Listed != 0 && keyable(reg.Site) {
 			tx.Set(appendPlace(pairKey(m.key[:], tableSiteTubes, reg.Site, nil), dayOf(reg.SampledAt), reg.Tube), nil)
 		}
-		if reg.Again == againOverflow {
+		if reg.Again == againOverflow || nucleicpb.IsNameless(reg.Person) {
 			m.foldOverflow(tx, reg, body)
 			return nil
 		}
@@ -130,23 +131,30 @@ func (m *Machine) bind(tx machine.Tx, t *tube, reg *nucleicpb.Registered, body [
 	switch {
 	case held == nil:
 		held = t.add(reg.Person, reg.Pool.Cap())
-	case held.revision > 0 && !t.yieldsTo(reg, body):
+	case held.revision > 0 && !t.yieldsTo(tx, reg, body):
 		return
 	}
 	held.set(reg)
 	m.storeMember(tx, t, held, body)
 }
 
-// yieldsTo reports whether a registration stands over the stored one of the same person.
-func (t *tube) yieldsTo(reg *nucleicpb.Registered, body []byte) bool {
+// yieldsTo reports whether a registration stands over the stored one of the same person, and shadows the other.
+func (t *tube) yieldsTo(tx machine.Tx, reg *nucleicpb.Registered, body []byte) bool {
 	old := t.registration(reg.Person)
 	var held nucleicpb.Registered
-	return old == nil || held.Decode(old) != nil || reg.StandsOver(body, &held, old)
+	if old == nil || held.Decode(old) != nil {
+		return true
+	}
+	yields := reg.StandsOver(body, &held, old)
+	if reg.SampledAt != held.SampledAt {
+		t.shadow(tx, contestOf(yields, swabFact(body), swabFact(old)))
+	}
+	return yields
 }
 
 // foldHead merges a fact into a tube's head.
 func (m *Machine) foldHead(tx machine.Tx, t *tube, f *nucleicpb.Fact, raw []byte) {
-	changed := t.merge(f, raw)
+	changed := t.merge(tx, f, raw)
 	if f.Kind == nucleicpb.KindTubeOpened && t.index.byUse != "" { // no worklist depends on it
 		m.storeHead(tx, t, changed)
 		return
@@ -155,7 +163,7 @@ func (m *Machine) foldHead(tx machine.Tx, t *tube, f *nucleicpb.Fact, raw []byte
 }
 
 // merge puts a fact into the head and sums it up again if that changed it.
-func (t *tube) merge(f *nucleicpb.Fact, raw []byte) bool {
+func (t *tube) merge(tx machine.Tx, f *nucleicpb.Fact, raw []byte) bool {
 	t.tally = t.tally.withFact(f.Kind)
 	if len(t.head) == 0 && f.Kind == nucleicpb.KindResulted { // of most tubes nothing else is ever said
 		t.head = append(binary.AppendUvarint(make([]byte, 0, len(raw)+2), uint64(len(raw))), raw...)
@@ -163,7 +171,10 @@ func (t *tube) merge(f *nucleicpb.Fact, raw []byte) bool {
 		t.sum.count(&f.Resulted)
 		return true
 	}
-	head, changed := mergeFact(t.head, f, raw)
+	head, changed, contest := mergeFact(t.head, f, raw)
+	if len(f.Tube()) > 0 { // a box shadows its own receptions
+		t.shadow(tx, contest)
+	}
 	if changed {
 		t.head, t.sum = head, summarise(head)
 	}
@@ -174,12 +185,14 @@ func (t *tube) merge(f *nucleicpb.Fact, raw []byte) bool {
 func (m *Machine) foldCorrected(tx machine.Tx, f *nucleicpb.Fact, raw []byte) {
 	c := &f.Corrected
 	t := m.tube(tx, c.Tube)
-	changed := t.merge(f, raw)
+	changed := t.merge(tx, f, raw)
 	if len(c.Person) > 0 {
 		m.void(tx, t, c)
 		m.foldRecalls(tx, c.Tube, c.Recalls)
-		if bound, ok := c.Bound(); ok && bound.Again != 0 { // as a swab of a later use
-			changed = t.merge(&nucleicpb.Fact{Kind: nucleicpb.KindRegistered, Registered: bound}, bound.AppendFact(nil)) || changed
+		if bound, ok := c.Bound(); ok && isNameless(bound) {
+			m.storeSwab(tx, t, tableOverflow, &bound, c.Rebind)
+		} else if ok && bound.Again != 0 { // as a swab of a later use
+			changed = t.merge(tx, &nucleicpb.Fact{Kind: nucleicpb.KindRegistered, Registered: bound}, bound.AppendFact(nil)) || changed
 		} else if ok {
 			m.bind(tx, t, &bound, c.Rebind)
 		}
@@ -192,7 +205,7 @@ func (m *Machine) foldCorrected(tx machine.Tx, f *nucleicpb.Fact, raw []byte) {
 func (m *Machine) void(tx machine.Tx, t *tube, c *nucleicpb.Corrected) {
 	held := t.find(c.Person)
 	revision := max(1, c.Revision)
-	if held != nil && held.voided >= revision {
+	if t.voided(c.Person) >= revision {
 		return
 	}
 	if held == nil {
@@ -221,7 +234,7 @@ func (m *Machine) foldSite(tx machine.Tx, f *nucleicpb.Fact, raw []byte) {
 func (m *Machine) foldBoxed(tx machine.Tx, f *nucleicpb.Fact, raw []byte) {
 	box, code := bytes.Clone(f.Boxed.Box), f.Boxed.Tube
 	t := m.tube(tx, code)
-	changed := t.merge(f, raw)
+	changed := t.merge(tx, f, raw)
 	key := pairKey(m.key[:], tableInBox, box, code)
 	if _, ok := tx.Get(key); !ok {
 		tx.Set(key, nil)
@@ -229,7 +242,7 @@ func (m *Machine) foldBoxed(tx machine.Tx, f *nucleicpb.Fact, raw []byte) {
 		m.storeBox(tx, box, count+1, receptions)
 		eachFact(receptions, func(reception []byte) bool {
 			_, _ = f.Decode(reception)
-			changed = t.merge(f, reception) || changed
+			changed = t.merge(tx, f, reception) || changed
 			return true
 		})
 	}
@@ -239,8 +252,8 @@ func (m *Machine) foldBoxed(tx machine.Tx, f *nucleicpb.Fact, raw []byte) {
 func (m *Machine) foldBoxReceived(tx machine.Tx, f *nucleicpb.Fact, raw []byte) {
 	box := f.LabReceived.Box
 	count, receptions := readBox(tx, m.key[:], box)
-	receptions, changed := mergeFact(receptions, f, raw)
-	if !changed {
+	receptions, changed, contest := mergeFact(receptions, f, raw)
+	if contest.settle(tx, tableBox, box); !changed {
 		return
 	}
 	m.storeBox(tx, box, count, receptions)
@@ -260,6 +273,10 @@ func readBox(r machine.Reader, key, box []byte) (count int, receptions []byte) {
 }
 
 func (m *Machine) storeBox(tx machine.Tx, box []byte, count int, receptions []byte) {
+	if count == 0 && len(receptions) == 0 {
+		tx.Delete(plainKey(m.key[:], tableBox, box))
+		return
+	}
 	m.value = append(binary.AppendUvarint(m.value[:0], uint64(count)), receptions...)
 	tx.Set(plainKey(m.key[:], tableBox, box), m.value)
 }
@@ -277,14 +294,17 @@ func tubesOf(r machine.Reader, box []byte) (codes [][]byte) {
 // and writes where it differs from what is stored.
 func (m *Machine) settle(tx machine.Tx, t *tube, changed bool) {
 	m.storeHead(tx, t, changed)
-	next, last := t.nextIndex(tx), t.index
+	m.reindex(tx, t, t.index)
+}
+
+func (m *Machine) reindex(tx machine.Tx, t *tube, last index) {
+	next := t.nextIndex(tx)
 	if t.tally != nil {
 		m.cache.weigh(t)
 	}
-	if next == last {
+	if t.index = next; next == last {
 		return
 	}
-	t.index = next
 	t.rowsByUse(last, func(key, _ []byte) { tx.Delete(key) })
 	m.move(tx, t, tableWaiting, last.waiting, last.waitingAt, next.waiting, next.waitingAt)
 	m.move(tx, t, tableUnregistered, last.unregistered, last.unregisteredAt, next.unregistered, next.unregisteredAt)

@@ -31,25 +31,16 @@ func (t *tube) mayOpenUse(at int64) bool {
 
 // upgraded reports whether the tube has a fact that only versionAmendments makes.
 func (t *tube) upgraded(r machine.Reader) bool {
-	if t.sum.upgraded || t.sum.laterTrip || t.index.byUse != "" {
-		return true
-	}
-	for _, table := range []byte{tableRecalled, tableOverflow} {
-		for range t.swabRows(r, table) {
-			return true
-		}
-	}
-	return false
+	return t.sum.upgraded || t.sum.laterTrip || t.index.byUse != "" || t.overflowed || t.hasRows(r, tableRecalled)
 }
 
-// storedIndex is what nextIndex gave when the tube last changed.
-func (t *tube) storedIndex(r machine.Reader, key []byte) index {
-	if t.mayBeReused() {
-		if row, ok := r.Get(plainKey(key, tableByUse, t.code)); ok {
-			return t.indexOf(row)
-		}
+// loadIndex reads what nextIndex gave when the tube last changed. A label that has overflowed is listed by use.
+func (t *tube) loadIndex(r machine.Reader, key []byte) {
+	if row, ok := r.Get(plainKey(key, tableByUse, t.code)); ok {
+		t.index, t.overflowed = t.indexOf(row), t.hasRows(r, tableOverflow)
+	} else {
+		t.index = t.derive()
 	}
-	return t.derive()
 }
 
 func (t *tube) nextIndex(r machine.Reader) index {
@@ -104,14 +95,20 @@ func (l *life) tubes() []tube {
 		s := &l.swabs[i]
 		out[l.useAround(s.SampledAt)].join(s)
 	}
+	var lastWaiting int64
 	for i := range l.amended {
 		if r := &l.amended[i]; r.Outcome != nucleicpb.OutcomePending {
 			k := nucleicpb.UseOf(l.uses, r)
 			if k < 0 {
 				k = len(l.uses)
 			}
-			out[k].sum.count(r)
+			if out[k].sum.count(r); k == len(l.uses) {
+				lastWaiting = max(lastWaiting, r.ReportedAt)
+			}
 		}
+	}
+	if l.hasNameless() { // the first may have lost its swabs, and is then too old to be shown
+		out[len(l.uses)].sum.reportedAt = lastWaiting
 	}
 	for k := range l.uses {
 		out[k].sum.verdict = l.uses[k].Verdict
@@ -120,8 +117,16 @@ func (l *life) tubes() []tube {
 	return out
 }
 
+func (l *life) hasNameless() bool {
+	return slices.ContainsFunc(l.swabs, isNameless) || slices.ContainsFunc(l.unbound, isNameless)
+}
+
 // join counts a swab in a use, unless its person is there.
 func (t *tube) join(s *nucleicpb.Registered) bool {
+	if nucleicpb.IsNameless(s.Person) {
+		t.crowd.nameless = true
+		return false
+	}
 	if t.find(s.Person) != nil {
 		return false
 	}

@@ -13,7 +13,7 @@ import (
 //	                        without the tube and the person that it begins with
 //	r tube                  roster: all members, in the place of their rows (roster.go)
 //	o len tube ^sampled person revision
-//	                        a registration of a label that was used many times (overflow.go)
+//	                        a registration of a label that was used many times, or a nameless one (overflow.go)
 //	f len tube ^sampled person revision
 //	                        a registration that a fact has recalled (recall.go)
 //	x box                   box: how many tubes, and its receptions
@@ -31,6 +31,8 @@ import (
 //	y len maker -proposed id
 //	                        proposals by their maker, newest first (no value)
 //	k len tube proposed id  contested proposals of a tube (no value)
+//	z key                   facts that lost their place in a row h, r, x or q to one of another day (shadow.go)
+//	~                       votes and erasures (package retention)
 const (
 	tableHead     = 'h'
 	tableMember   = 'm'
@@ -40,6 +42,7 @@ const (
 	tableBox      = 'x'
 	tableInBox    = 'b'
 	tableSite     = 's'
+	tableShadowed = 'z'
 
 	tableWaiting      = 'w'
 	tableUnregistered = 'u'

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"iter"
+	"math"
 
 	"qianma/cluster/machine"
 	"qianma/nucleic/nucleicpb"
@@ -18,21 +19,42 @@ import (
 const againOverflow = 2
 
 // overflows reports whether the swabs of further uses get rows of their own.
-func (t *tube) overflows() bool { return len(t.members) >= MaxMembers || t.sum.facts >= MaxTubeFacts/2 }
+func (t *tube) overflows() bool {
+	return t.overflowed || len(t.members) >= MaxMembers || t.sum.facts >= MaxTubeFacts/2
+}
 
 func (m *Machine) foldOverflow(tx machine.Tx, reg *nucleicpb.Registered, body []byte) {
-	m.storeSwab(tx, tableOverflow, reg, body)
 	t := m.tube(tx, reg.Tube)
+	m.storeSwab(tx, t, tableOverflow, reg, body)
 	t.tally = t.tally.withSwab(t, reg)
 	m.settle(tx, t, false)
 }
 
-func (m *Machine) storeSwab(tx machine.Tx, table byte, reg *nucleicpb.Registered, body []byte) {
-	key := binary.BigEndian.AppendUint64(pairKey(m.key[:], table, reg.Tube, nil), ^(uint64(reg.SampledAt) ^ 1<<63))
-	key = binary.BigEndian.AppendUint32(append(key, reg.Person...), reg.Rev())
+func (m *Machine) storeSwab(tx machine.Tx, t *tube, table byte, reg *nucleicpb.Registered, body []byte) {
+	key, body := m.swabRow(t, table, reg, body)
+	t.overflowed = t.overflowed || key[0] == tableOverflow
 	if old, ok := tx.Get(key); !ok || bytes.Compare(body, old) < 0 {
 		tx.Set(key, body)
 	}
+}
+
+// swabRow is the row of a registration in a table. A nameless one overflows, whichever fact brings it.
+func (m *Machine) swabRow(t *tube, table byte, reg *nucleicpb.Registered, body []byte) (key, value []byte) {
+	var tail []byte
+	if isNameless(*reg) {
+		bare := *reg
+		bare.Recalls = nil
+		table, body, tail = tableOverflow, bare.Append(nil), append([]byte{byte(reg.Pool)}, reg.Site...)
+	}
+	key = binary.BigEndian.AppendUint64(pairKey(m.key[:], table, t.code, nil), ^(uint64(reg.SampledAt) ^ 1<<63))
+	return append(binary.BigEndian.AppendUint32(append(key, reg.Person...), reg.Rev()), tail...), body
+}
+
+func (t *tube) hasRows(r machine.Reader, table byte) bool {
+	for range t.swabRows(r, table) {
+		return true
+	}
+	return false
 }
 
 // swabRows yields the registrations that have rows of their own, newest first.
@@ -72,6 +94,9 @@ func (t *tube) recentSwabs(r machine.Reader, at int64) (swabs, void []nucleicpb.
 func (t *tube) voided(person []byte) uint32 {
 	if m := t.find(person); m != nil {
 		return m.voided
+	}
+	if string(person) == nucleicpb.NamelessVoid {
+		return math.MaxUint32
 	}
 	return 0
 }

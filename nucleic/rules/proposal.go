@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"qianma/cluster/machine"
+	"qianma/cluster/retention"
 	"qianma/nucleic/nucleicpb"
 )
 
@@ -174,7 +175,13 @@ func (m *Machine) decideDecided(r machine.Reader, f *nucleicpb.Fact, command []b
 	case bytes.EqualFold(p.By, d.By):
 		return rejected(OwnProposal)
 	}
+	if shown, _ := ReadProposal(r, d.ID); isMasked(decoded(shown.Change)) {
+		return rejected(retention.CodeErased)
+	}
 	change, ok := p.Fact()
+	if code := cmp.Or(m.tooLate(r, change), m.swabTooLate(r, new(swabOf(change)))); code != "" {
+		return rejected(code)
+	}
 	t := m.tube(r, p.Tube)
 	if !ok || t.lostPlace(r, swabOf(change)) {
 		return rejected(ProposalOutdated)
@@ -245,19 +252,25 @@ func (m *Machine) foldProposal(tx machine.Tx, f *nucleicpb.Fact, raw []byte) {
 	if f.Kind == nucleicpb.KindDecided {
 		id = f.Decided.ID
 	}
-	key := plainKey(nil, tableProposal, id)
-	old, _ := tx.Get(key)
-	merged, changed := mergeFact(old, f, raw)
-	if !changed {
-		return
+	old, _ := tx.Get(plainKey(nil, tableProposal, id))
+	merged, changed, contest := mergeFact(old, f, raw)
+	if contest.settle(tx, tableProposal, id); changed {
+		storeProposal(tx, id, old, merged)
 	}
+}
+
+func storeProposal(tx machine.Tx, id, old, merged []byte) {
 	for _, stale := range decodeProposal(old).indexKeys() {
 		tx.Delete(stale)
 	}
 	for _, fresh := range decodeProposal(merged).indexKeys() {
 		tx.Set(fresh, nil)
 	}
-	tx.Set(key, merged)
+	if key := plainKey(nil, tableProposal, id); len(merged) == 0 {
+		tx.Delete(key)
+	} else {
+		tx.Set(key, merged)
+	}
 }
 
 // Proposal is a change that waits for a second person, or did.
@@ -279,9 +292,10 @@ const (
 	Contested State = "contested" // approved, and refused or withdrawn at the other carrier: the change stands
 )
 
-// ReadProposal reads a proposal; ok is false where this shard does not hold it.
+// ReadProposal reads a proposal, without the erased; ok is false where this shard does not hold it.
 func ReadProposal(r machine.Reader, id []byte) (p *Proposal, ok bool) {
 	p = readProposal(r, id)
+	p.hide(r)
 	return p, p.ID != nil
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"qianma/cluster/machine"
 	"qianma/cluster/moment"
+	"qianma/cluster/retention"
 	"qianma/nucleic/nucleicpb"
 )
 
@@ -43,6 +44,9 @@ type Tube struct {
 	Uses        []nucleicpb.Use   // the oldest first
 
 	life      *life
+	all       []Member               // with the erased and the nameless
+	void      []nucleicpb.Registered // without them
+	since     int64                  // see periodBegin
 	contested []nucleicpb.Registered
 	byUse     bool // as it stands on the worklists
 }
@@ -100,7 +104,7 @@ func (t *Tube) Pool() nucleicpb.Pool {
 	return pool
 }
 
-// ReadTube reads a tube; ok is false where nothing is held of it.
+// ReadTube reads a tube, without the erased; ok is false where nothing is held of it.
 func ReadTube(r machine.Reader, code []byte) (*Tube, bool) {
 	held := new(tube)
 	held.load(r, code, nil)
@@ -124,7 +128,8 @@ func ReadTube(r machine.Reader, code []byte) (*Tube, bool) {
 	l.dropOtherTrips()
 	t.life, t.Receptions = l, l.receptions
 	t.addRecalled(held)
-	if held.sum.found {
+	t.all = t.Members
+	if t.hide(r); held.sum.found {
 		t.readContested(r)
 	}
 	for _, m := range v.results {
@@ -294,9 +299,15 @@ func dayOf(ms int64) int64 {
 	return time.Date(y, m, d, 0, 0, 0, 0, moment.Zone).UnixMilli()
 }
 
-// List returns up to limit entries that come after a place; nil: from the start.
+// List returns up to limit entries that come after a place; nil: from the start. A worklist leaves out
+// what is older than the period of tests.
 func (g Range) List(r machine.Reader, place []byte, limit int) (out []Entry) {
 	start := g.start
+	if len(g.prefix) == 1 && Worklist(g.prefix[0]) != ConflictsToSettle {
+		if since := periodBegin(new(retention.HeadOf(r))); since > 0 {
+			start = slices.MaxFunc([][]byte{start, timeKey(nil, g.prefix[0], since, nil)}, bytes.Compare)
+		}
+	}
 	if next := slices.Concat(g.prefix, place, []byte{0}); len(place) > 0 && bytes.Compare(next, start) > 0 {
 		start = next
 	}

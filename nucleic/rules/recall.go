@@ -70,9 +70,14 @@ func (l *life) besideVoid() []nucleicpb.Registered {
 	})
 }
 
-// named are the swabs that were recalled, or came by a rebinding.
+// named are the swabs that were recalled, came by a rebinding, or are nameless.
 func (l *life) named() map[swabID]bool {
 	ids := idsOf(l.recalled)
+	for i := range l.swabs {
+		if s := &l.swabs[i]; nucleicpb.IsNameless(s.Person) {
+			ids[idOf(s)] = true
+		}
+	}
 	for i := range l.voids {
 		if b, ok := l.voids[i].Bound(); ok {
 			ids[idOf(&b)] = true
@@ -106,14 +111,16 @@ func idsOf(lists ...[]nucleicpb.Registered) map[swabID]bool {
 
 func (m *Machine) foldRecalls(tx machine.Tx, tube, recalls []byte) {
 	for s := range nucleicpb.Recalled(tube, recalls) {
-		m.storeSwab(tx, tableRecalled, &s, s.Append(nil))
-		m.tube(tx, tube).tally = nil
+		t := m.tube(tx, tube)
+		m.storeSwab(tx, t, tableRecalled, &s, s.Append(nil))
+		t.tally = nil
 	}
 }
 
 // addRecalled adds the swabs that are held nowhere else. They matter only beside a correction, a revision or a finding.
 func (l *life) addRecalled(r machine.Reader, t *tube) {
-	if !t.sum.corrected && !t.sum.found && !slices.ContainsFunc(t.members, func(m member) bool { return m.revision > 1 }) {
+	if !t.sum.corrected && !t.sum.found && !slices.ContainsFunc(l.unbound, isNameless) &&
+		!slices.ContainsFunc(t.members, func(m member) bool { return m.revision > 1 }) {
 		return
 	}
 	held := idsOf(l.swabs, l.unbound)

@@ -15,7 +15,7 @@ import (
 func (m *Machine) decideReport(r machine.Reader, f *nucleicpb.Fact, now int64) machine.Decision {
 	res := f.Result()
 	t := m.tube(r, res.Tube)
-	l := lifeOf(r, t, cmp.Or(reach(res), res.ReportedAt, now))
+	l := lifeOf(r, t, cmp.Or(res.Reach(), res.ReportedAt, now))
 	if res.Status == nucleicpb.StatusWithdrawn && (res.TestedAt == 0 || res.ReportedAt == 0) {
 		if d, ok := l.completeWithdrawal(res, now); !ok {
 			return d
@@ -49,14 +49,6 @@ func (m *Machine) decideReport(r machine.Reader, f *nucleicpb.Fact, now int64) m
 	}
 	d.Fact = f.Append(nil)
 	return d
-}
-
-// reach is the earliest time in whose use a result may count.
-func reach(res *nucleicpb.Resulted) int64 {
-	if res.IsFirst() || res.ReceivedAt == 0 {
-		return res.TestedAt
-	}
-	return min(res.TestedAt, res.ReceivedAt)
 }
 
 // receptionOfRerun is that of the rerun which a report amends; 0: it amends none. With it, the

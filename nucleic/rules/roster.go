@@ -162,7 +162,7 @@ func readRoster(r machine.Reader, code []byte) (out roster, packed bool) {
 	return out, false
 }
 
-// storeMember writes a member that is new or has changed. Where rows are packed, a tube
+// storeMember writes a member that is new or has changed, and deletes one of whom nothing is left. Where rows are packed, a tube
 // that has a row for each member gets its one row with the first change.
 func (m *Machine) storeMember(tx machine.Tx, t *tube, held *member, body []byte) {
 	person := held.person[:]
@@ -179,6 +179,10 @@ func (m *Machine) storeMember(tx machine.Tx, t *tube, held *member, body []byte)
 	} else {
 		t.crowd.add(held)
 	}
+	if held.revision == 0 && held.voided == 0 {
+		m.dropMember(tx, t, held.person)
+		return
+	}
 	if t.roster == nil {
 		t.roster = slices.Grow(t.roster, held.pool.Cap()*(personSize+1+len(m.value)))
 	}
@@ -189,5 +193,18 @@ func (m *Machine) storeMember(tx machine.Tx, t *tube, held *member, body []byte)
 		machine.SetPacked(tx, plainKey(m.key[:], tableRoster, t.code), t.roster, packRoster)
 	} else {
 		tx.Set(pairKey(m.key[:], tableMember, t.code, person), m.value)
+	}
+}
+
+// dropMember deletes somebody who has left the roster.
+func (m *Machine) dropMember(tx machine.Tx, t *tube, person [personSize]byte) {
+	t.members = slices.DeleteFunc(t.members, func(m member) bool { return m.person == person })
+	switch {
+	case !t.packed:
+		tx.Delete(pairKey(m.key[:], tableMember, t.code, person[:]))
+	case len(t.roster) == 0:
+		tx.Delete(plainKey(m.key[:], tableRoster, t.code))
+	default:
+		machine.SetPacked(tx, plainKey(m.key[:], tableRoster, t.code), t.roster, packRoster)
 	}
 }

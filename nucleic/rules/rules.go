@@ -13,7 +13,8 @@ import (
 // goroutine at a time.
 type Machine struct {
 	cache *cache
-	fact  nucleicpb.Fact // the one being worked on
+	head  *retention.Head // nil: not read
+	fact  nucleicpb.Fact  // the one being worked on
 	key   [256]byte
 	value []byte
 
@@ -51,11 +52,14 @@ func (m *Machine) UsePacked(packed bool) { m.packed = packed }
 func New(bytes int) *Machine { return &Machine{cache: newCache(bytes)} }
 
 // Reset implements machine.Machine.
-func (m *Machine) Reset() { m.cache = newCache(m.cache.limit) }
+func (m *Machine) Reset() { m.cache, m.head = newCache(m.cache.limit), nil }
 
 // Sought implements machine.Seeker: a tube is asked for when its first person is
-// registered, and again only when it has left the cache.
-func (m *Machine) Sought() []byte { return []byte{tableHead} }
+// registered, and again only when it has left the cache. Few are listed by use or have
+// shadowed facts, and few people are erased.
+func (m *Machine) Sought() []byte {
+	return []byte{tableHead, tableByUse, tableShadowed, retention.Table}
+}
 
 // tube is what is held of a tube, from the cache or from r.
 func (m *Machine) tube(r machine.Reader, code []byte) *tube {
@@ -91,6 +95,9 @@ func (m *Machine) Decide(r machine.Reader, at int64, command []byte) (d machine.
 // decide judges a fact, whoever asks for it.
 func (m *Machine) decide(r machine.Reader, at int64, f *nucleicpb.Fact, command []byte) machine.Decision {
 	if code := Check(f, at); code != "" {
+		return rejected(code)
+	}
+	if code := m.tooLate(r, f); code != "" {
 		return rejected(code)
 	}
 	k, known := kinds.Accepts(uint8(f.Kind), m.version)

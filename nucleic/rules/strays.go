@@ -13,7 +13,7 @@ import (
 // one of each earlier use that would have it without the later swabs, one of each use where the clocks leave
 // the choice of two, one of each site where a use has several, the first if a positive is dated before all, and the disputed ones.
 func (t *Tube) Strays() (strays []nucleicpb.Registered) {
-	swabs := slices.DeleteFunc(slices.Clone(t.Members), func(m Member) bool { return m.SampledAt == 0 })
+	swabs := slices.DeleteFunc(slices.Clone(t.all), func(m Member) bool { return m.SampledAt == 0 })
 	slices.SortStableFunc(swabs, func(a, b Member) int { return cmp.Compare(a.SampledAt, b.SampledAt) })
 	times := make([]int64, len(swabs))
 	for i := range swabs {
@@ -58,7 +58,12 @@ func (t *Tube) Strays() (strays []nucleicpb.Registered) {
 		}
 		peopled = peopled || live >= 0
 	}
-	return addStrays(strays, t.disputed())
+	return t.current(addStrays(strays, t.disputed()))
+}
+
+// current leaves out the strays that are older than the period of tests.
+func (t *Tube) current(strays []nucleicpb.Registered) []nucleicpb.Registered {
+	return slices.DeleteFunc(strays, func(s nucleicpb.Registered) bool { return s.SampledAt < t.since })
 }
 
 // firstOfEachSite takes the swabs of a use that count.

@@ -12,19 +12,21 @@ import (
 // tube is what is held of one tube, as far as rules need it: enough to decide
 // and to work out the index without reading anything back.
 type tube struct {
-	code    []byte
-	exists  bool     // a head is stored
-	head    []byte   // as stored
-	members []member // in no order that matters
-	roster  roster   // the same, with their registrations
-	packed  bool     // the roster is stored as one row
-	bytes   int      // that the cache counts for it
-	crowd   crowd    // of the members
-	sum     summary  // of the head
-	index   index    // as stored
-	tally   *tally   // nil: not worked out, or outdated
-	newer   *tube    // neighbours in the cache
-	older   *tube
+	code       []byte
+	exists     bool     // a head is stored
+	overflowed bool     // it has rows of tableOverflow
+	unshadowed bool     // it is known to have no shadowed facts
+	head       []byte   // as stored
+	members    []member // in no order that matters
+	roster     roster   // the same, with their registrations
+	packed     bool     // the roster is stored as one row
+	bytes      int      // that the cache counts for it
+	crowd      crowd    // of the members
+	sum        summary  // of the head
+	index      index    // as stored
+	tally      *tally   // nil: not worked out, or outdated
+	newer      *tube    // neighbours in the cache
+	older      *tube
 }
 
 // summary is what the facts of a head come to.
@@ -128,6 +130,7 @@ type crowd struct {
 	pool        nucleicpb.Pool // the largest named
 	mixed       bool           // they name different pools
 	revised     bool           // one has a later revision
+	nameless    bool           // beside them a use has swabs that have lost their persons
 }
 
 // recount works the crowd out anew, after a member has changed.
@@ -160,7 +163,9 @@ func (t *tube) derive() index {
 	if c.live > 0 && !s.resulted {
 		x.waiting, x.waitingAt = true, c.first
 	}
-	if c.live == 0 && s.resulted {
+	if c.live == 0 && c.nameless { // its results are nobody's any more
+		x.conflicts = 0
+	} else if c.live == 0 && s.resulted {
 		x.unregistered, x.unregisteredAt = true, s.reportedAt
 	}
 	if s.packed && !s.received {
@@ -223,7 +228,7 @@ func eachFact(head []byte, fn func(raw []byte) bool) {
 // mergeFact puts a fact into a head: facts stand in the order of their
 // identities, one for each. It returns the head unchanged when the fact, or
 // one that stands over it, is there.
-func mergeFact(head []byte, f *nucleicpb.Fact, raw []byte) (merged []byte, changed bool) {
+func mergeFact(head []byte, f *nucleicpb.Fact, raw []byte) (merged []byte, changed bool, c contest) {
 	var held nucleicpb.Fact
 	var room, mine [128]byte
 	identity := f.AppendIdentity(mine[:0])
@@ -237,17 +242,19 @@ func mergeFact(head []byte, f *nucleicpb.Fact, raw []byte) (merged []byte, chang
 			return true
 		case 0:
 			keep = !nucleicpb.Stands(f, raw, &held, old)
-			end = next
+			if end = next; f.At() != held.At() {
+				c = contestOf(!keep, raw, old)
+			}
 		}
 		return false
 	})
 	if keep {
-		return head, false
+		return head, false, c
 	}
 	merged = make([]byte, 0, len(head)+len(raw)+binary.MaxVarintLen32)
 	merged = append(merged, head[:at]...)
 	merged = append(binary.AppendUvarint(merged, uint64(len(raw))), raw...)
-	return append(merged, head[end:]...), true
+	return append(merged, head[end:]...), true, c
 }
 
 func uvarintLen(n int) int {
@@ -335,7 +342,7 @@ func (s *summary) correct(voids []nucleicpb.Corrected) {
 	s.corrected = len(voids) > 0
 	for i := range voids {
 		c := &voids[i]
-		if bound, ok := c.Bound(); ok && len(c.Person) == nucleicpb.PersonSize {
+		if bound, ok := c.Bound(); ok && validPerson(c.Person) {
 			r := rebind{revision: c.Revision}
 			copy(r.from[:], c.Person)
 			copy(r.to[:], bound.Person)
@@ -383,5 +390,5 @@ func (t *tube) load(r machine.Reader, code, key []byte) {
 		t.members = append(t.members, m)
 	}
 	t.recount()
-	t.index = t.storedIndex(r, key)
+	t.loadIndex(r, key)
 }

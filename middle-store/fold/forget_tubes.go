@@ -1,0 +1,198 @@
+package fold
+
+import (
+	"bytes"
+	"iter"
+	"slices"
+
+	"qianma/cluster/retention"
+	"qianma/nucleic/nucleicpb"
+)
+
+// label is the rows of one tube while they are swept. Its memory serves the next.
+type label struct {
+	*sweep
+	prefix []byte
+	arena  []byte
+	keys   [][]byte
+
+	swabs   []nucleicpb.Swabbed
+	results []nucleicpb.Resulted // void ones too
+	voids   []unbound
+	floor   int64
+}
+
+func (s *sweep) tubes() {
+	l := &label{sweep: s}
+	s.table(tagTube, func(prefix []byte, _ byte, _ row) {
+		if !bytes.Equal(prefix, l.prefix) {
+			l.forget()
+			l.prefix, l.arena, l.keys = append(l.prefix[:0], prefix...), l.arena[:0], l.keys[:0]
+		}
+		at := len(l.arena)
+		l.arena = append(l.arena, s.walk.Key()...)
+		l.keys = append(l.keys, l.arena[at:])
+	})
+	l.forget()
+}
+
+func (l *label) code() []byte { return l.prefix[2:] }
+
+func (l *label) parts(key []byte) (kind byte, rest row) {
+	return key[len(l.prefix)], key[len(l.prefix)+1:]
+}
+
+// read works out the floor.
+func (l *label) read() {
+	l.swabs, l.results, l.voids = append(l.swabs[:0], l.preserved[string(l.code())]...), l.results[:0], l.voids[:0]
+	for _, key := range l.keys {
+		switch kind, rest := l.parts(key); kind {
+		case tubeResult, tubeAmended:
+			l.results = append(l.results, readResult(rest))
+		case tubeSwabbed, tubeNamelessVoid:
+			at := int64(rest.uint32()) * span
+			l.swabs = append(l.swabs, nucleicpb.Swabbed{Span: at, Void: kind == tubeNamelessVoid, Preserved: l.terms.Preserves(retention.Tests, everybody, at, at+span-1)})
+		case tubeUnbound:
+			revision := rest.uint32()
+			l.voids = append(l.voids, unbound{[personSize]byte(rest), revision})
+			for _, m := range l.swabsOf(rest, l.code()) {
+				l.swabs = append(l.swabs, nucleicpb.Swabbed{Span: nucleicpb.SpanOf(m.SampledAt), Void: m.Rev() <= revision})
+			}
+		}
+	}
+	l.floor = nucleicpb.Floor(l.horizon, retention.Margin, l.swabs, l.results)
+	if slices.ContainsFunc(l.swabs, func(s nucleicpb.Swabbed) bool { return l.floor <= s.Span && s.Span < l.horizon }) {
+		l.tubeFloors[string(l.code())] = l.floor
+	}
+}
+
+func (l *label) keeps(at int64) bool { return l.stays(at, l.floor) }
+
+// forget goes backwards, so that a result goes before its void.
+func (l *label) forget() {
+	if len(l.keys) == 0 {
+		return
+	}
+	l.read()
+	for _, key := range slices.Backward(l.keys) {
+		stays := true
+		switch kind, rest := l.parts(key); kind {
+		case tubeResult, tubeAmended:
+			m := readResult(rest)
+			if stays = l.keeps(m.ReportedAt); !stays && m.Outcome.Known() && m.Outcome != nucleicpb.OutcomeNegative {
+				l.change(positiveKey(nil, m.ReportedAt, l.code()), false)
+			}
+		case tubeReceived:
+			stays = l.keeps(rest.time())
+		case tubeSwabbed, tubeNamelessVoid:
+			stays = l.keeps(int64(rest.uint32()) * span)
+		case tubeRebound:
+			stays = l.keepsNamed(rest)
+		case tubeBoxed:
+			l.forgetPacking(key, rest)
+		case tubeVoid:
+			l.forgetResultVoid(key, readResultVoid(rest))
+		case tubeUnbound:
+			l.forgetSwabVoid(key, rest)
+		}
+		if !stays {
+			l.change(key, false)
+		}
+	}
+}
+
+// keepsNamed judges a row that says whose a swab is, and puts a nameless one in its place where that is needed.
+func (l *label) keepsNamed(rest row) bool {
+	at, revision := int64(rest.uint32())*span, rest.uint32()
+	person, end := retention.Person(rest), at+span-1
+	switch {
+	case nucleicpb.IsNameless(rest) || !l.keeps(at):
+		return l.keeps(at)
+	case !l.drops(rest, at) && !l.drops(rest, end):
+		return true
+	case slices.ContainsFunc(l.swabsOf(rest, l.code()), func(m nucleicpb.Registered) bool {
+		return nucleicpb.SpanOf(m.SampledAt) == at && m.Rev() == revision && !l.drops(rest, m.SampledAt)
+	}):
+		return true
+	case !slices.ContainsFunc(l.voids, func(u unbound) bool { return u.person == person && u.revision >= revision }):
+		l.change(reboundKey(nil, &nucleicpb.Registered{Tube: l.code(), Person: []byte(nucleicpb.NamelessLive), SampledAt: at}), true)
+	}
+	return false
+}
+
+// dates yields the rows that say when a row's facts happened, and their times.
+func (l *label) dates(key []byte) iter.Seq2[[]byte, int64] {
+	return func(yield func([]byte, int64) bool) {
+		dated := datedKey(nil, key, 0)
+		prefix := dated[:len(dated)-8]
+		first, _ := slices.BinarySearchFunc(l.keys, prefix, bytes.Compare)
+		for _, other := range l.keys[first:] {
+			rest, ok := bytes.CutPrefix(other, prefix)
+			if !ok || len(other) == len(dated) && !yield(other, new(row(rest)).time()) {
+				return
+			}
+		}
+	}
+}
+
+// expired lists the dates of a row that go, and then the row if none stays. A row of release 0.2 has no
+// date, and is taken to be of the presumed one.
+func (l *label) expired(key []byte, presumed int64, stays func(at int64) bool) (keys [][]byte, gone bool) {
+	dated, kept := false, false
+	for date, at := range l.dates(key) {
+		if dated = true; stays(at) {
+			kept = true
+		} else {
+			keys = append(keys, date)
+		}
+	}
+	if kept || !dated && stays(presumed) {
+		return keys, false
+	}
+	return append(keys, key), true
+}
+
+func (l *label) lastUsed() (at int64) {
+	for _, s := range l.swabs {
+		at = max(at, s.Span)
+	}
+	return at
+}
+
+func (l *label) forgetPacking(key, box []byte) {
+	keys, gone := l.expired(key, l.lastUsed(), l.keeps)
+	for _, key := range keys {
+		l.change(key, false)
+	}
+	if !gone && l.floor < l.sweep.floor(l.boxFloors, box) {
+		l.boxFloors[string(box)] = l.floor
+	}
+}
+
+func (l *label) forgetResultVoid(key []byte, c nucleicpb.Corrected) {
+	if slices.ContainsFunc(l.results, func(m nucleicpb.Resulted) bool { return c.Voids(&m) && l.keeps(m.ReportedAt) }) {
+		return
+	}
+	keys, _ := l.expired(key, 0, l.keeps)
+	for _, key := range keys {
+		l.change(key, false)
+	}
+}
+
+// forgetSwabVoid keeps a void while its swab keeps its person, and else by its own time.
+func (l *label) forgetSwabVoid(key []byte, rest row) {
+	revision := rest.uint32()
+	person, swabs := retention.Person(rest), l.swabsOf(rest, l.code())
+	keys, gone := l.expired(key, 0, func(at int64) bool {
+		erased := l.terms.ErasedUntil(person) > 0 && at < l.terms.At && !l.terms.Preserves(retention.Tests, person, at, at)
+		return !erased && !l.drops(rest, at) || slices.ContainsFunc(swabs, func(m nucleicpb.Registered) bool {
+			return m.Rev() <= revision && (at == 0 || m.SampledAt < at+nucleicpb.VoidReach.Milliseconds()) && !l.drops(rest, m.SampledAt)
+		})
+	})
+	if gone {
+		l.last = append(l.last, voidKey(nil, rest, revision, l.code()))
+	}
+	for _, key := range keys {
+		l.last = append(l.last, bytes.Clone(key))
+	}
+}

@@ -1,0 +1,93 @@
+package nucleicpb
+
+import (
+	"cmp"
+	"math"
+	"time"
+)
+
+// A result names no swab: times tell whose it is. So a swab that is forgotten while others depend on
+// its time stays as a nameless one. docs/retention-tubes.md has the rules.
+
+// The persons of nameless swabs. No door takes them.
+const (
+	NamelessLive = "(nameless, live)"
+	NamelessVoid = "(nameless, void)"
+)
+
+// IsNameless reports whether a person is one of those two.
+func IsNameless(person []byte) bool {
+	return string(person) == NamelessLive || string(person) == NamelessVoid
+}
+
+// Nameless is what stays of a swab without its person.
+func (m *Registered) Nameless(void bool) Registered {
+	person := NamelessLive
+	if void {
+		person = NamelessVoid
+	}
+	return Registered{Tube: m.Tube, Person: []byte(person), Pool: m.Pool, Site: m.Site, SampledAt: m.SampledAt, Division: m.Division, Listed: m.Listed}
+}
+
+// VoidReach is how long after a void a swab may be taken that keeps it from expiring. A later one
+// was taken by a carrier that had forgotten the void.
+const VoidReach = 30 * 24 * time.Hour
+
+// Reach is the earliest time in whose use a result may count.
+func (m *Resulted) Reach() int64 {
+	if m.IsFirst() || m.ReceivedAt == 0 {
+		return m.TestedAt
+	}
+	return min(m.TestedAt, m.ReceivedAt)
+}
+
+// Swabbed says that a label was swabbed into during a span. A span may have several.
+type Swabbed struct {
+	Span            int64
+	Void, Preserved bool
+}
+
+// Floor is the time from which a label keeps what names nobody. It is the horizon, or lies a day and a use
+// before the swabs that stay, and before the use of each result that may count for them or was
+// reported a margin after the horizon. Deleting what is before it does not move it.
+func Floor(horizon, margin int64, swabs []Swabbed, results []Resulted) int64 {
+	floor := SpanOf(horizon)
+	from, reach := floor+margin, int64(math.MaxInt64)
+	for _, s := range swabs {
+		if s.Preserved || s.Span >= floor {
+			from = min(from, floor, midnight(midnight(s.Span)-1))
+			reach = from
+		}
+	}
+	for i := range results {
+		if r := &results[i]; r.ReportedAt >= from {
+			reach = min(reach, cmp.Or(r.Reach(), r.ReportedAt))
+		}
+	}
+	if reach == math.MaxInt64 || len(swabs) == 0 {
+		return floor
+	}
+	return min(floor, from, midnight(lastUsed(swabs, reach)))
+}
+
+// lastUsed is the last span before a time that cannot be a wrong scan, or else the first of all.
+func lastUsed(swabs []Swabbed, before int64) int64 {
+	last, void := swabs[0].Span, map[int64]bool{}
+	for _, s := range swabs {
+		if last = min(last, s.Span); s.Void {
+			void[s.Span] = true
+		}
+	}
+	for _, s := range swabs {
+		if s.Span < before && !void[s.Span] {
+			last = max(last, s.Span)
+		}
+	}
+	return last
+}
+
+// midnight begins the day of a time in China.
+func midnight(at int64) int64 {
+	const day, china = 24 * time.Hour, 8 * time.Hour
+	return at - (at+china.Milliseconds())%day.Milliseconds()
+}

@@ -1,0 +1,210 @@
+package rules
+
+import (
+	"bytes"
+	"iter"
+	"slices"
+
+	"qianma/cluster/machine"
+	"qianma/cluster/retention"
+	"qianma/nucleic/nucleicpb"
+)
+
+// Forget implements retention.Forgetter: it undoes the fold of the fact, and folds what stays of it.
+func (m *Machine) Forget(tx machine.Tx, _ *retention.Terms, raw, kept []byte) {
+	if !m.understood(raw) {
+		return
+	}
+	var again [][]byte
+	switch f := &m.fact; {
+	case f.Kind == nucleicpb.KindProposed:
+		again = forgetProposal(tx, f.Proposed.ID, raw)
+	case f.Kind == nucleicpb.KindDecided:
+		again = forgetProposal(tx, f.Decided.ID, raw)
+	case f.Kind == nucleicpb.KindLabReceived && len(f.LabReceived.Box) > 0:
+		again = m.forgetBoxReceived(tx, f.LabReceived.Box, raw)
+	default:
+		m.forgetInTube(tx, f, raw)
+	}
+	if kept != nil {
+		again = append(again, kept)
+	}
+	for _, fact := range again {
+		_ = m.Fold(tx, fact) // it was folded before, or is a part of one that was
+	}
+}
+
+// forgetProposal returns the facts that were shadowed.
+func forgetProposal(tx machine.Tx, id, raw []byte) [][]byte {
+	old, _ := tx.Get(plainKey(nil, tableProposal, id))
+	storeProposal(tx, id, old, withoutFact(old, raw))
+	return takeShadowed(tx, tableProposal, id, raw)
+}
+
+// forgetBoxReceived returns the facts that were shadowed.
+func (m *Machine) forgetBoxReceived(tx machine.Tx, box, raw []byte) [][]byte {
+	count, receptions := readBox(tx, m.key[:], box)
+	m.storeBox(tx, box, count, withoutFact(receptions, raw))
+	for _, code := range tubesOf(tx, box) {
+		t := m.tube(tx, code)
+		head := t.head
+		t.unmerge(raw)
+		m.resettle(tx, t, head)
+	}
+	return takeShadowed(tx, tableBox, box, raw)
+}
+
+func (m *Machine) forgetInTube(tx machine.Tx, f *nucleicpb.Fact, raw []byte) {
+	t := m.tube(tx, f.Tube())
+	head, swab := t.head, swabOf(f)
+	for s := range nucleicpb.Recalled(t.code, recallsOf(f)) {
+		m.dropSwabRow(tx, t, tableRecalled, &s, s.Append(nil))
+	}
+	if f.Kind == nucleicpb.KindRegistered {
+		m.unbind(tx, t, &swab, raw, swab.Again == againOverflow)
+	} else {
+		t.unmerge(raw)
+		m.unshadow(tx, t, raw)
+	}
+	switch {
+	case f.Kind == nucleicpb.KindBoxed:
+		m.unpack(tx, t, f.Boxed.Box)
+	case f.Kind == nucleicpb.KindCorrected && len(f.Corrected.Person) > 0:
+		if m.unvoid(tx, t, f.Corrected.Person); swab.Person != nil {
+			m.unbind(tx, t, &swab, swabFact(f.Corrected.Rebind), false)
+		}
+	}
+	m.resettle(tx, t, head)
+}
+
+// unmerge takes facts out of the head.
+func (t *tube) unmerge(facts ...[]byte) {
+	for _, raw := range facts {
+		t.head = withoutFact(t.head, raw)
+	}
+	t.sum = summarise(t.head)
+}
+
+// unshadow has the shadowed facts of a tube, but one, try for their places again.
+func (m *Machine) unshadow(tx machine.Tx, t *tube, but []byte) {
+	if t.shadowed(tx) == nil {
+		return
+	}
+	for _, raw := range takeShadowed(tx, tableHead, t.code, but) {
+		if f := decoded(raw); f.Kind == nucleicpb.KindRegistered {
+			m.bind(tx, t, &f.Registered, bodyOf(raw))
+		} else {
+			t.merge(tx, f, raw)
+		}
+	}
+}
+
+// unbind takes a swab out of its tube, and the tube off its site's list after the last.
+func (m *Machine) unbind(tx machine.Tx, t *tube, s *nucleicpb.Registered, raw []byte, overflowed bool) {
+	switch {
+	case overflowed || isNameless(*s):
+		m.dropSwabRow(tx, t, tableOverflow, s, bodyOf(raw))
+	case s.Again != 0:
+		t.unmerge(raw)
+	case bytes.Equal(t.registration(s.Person), bodyOf(raw)):
+		held := t.find(s.Person)
+		held.revision, held.sampledAt, held.pool = 0, 0, 0
+		m.storeMember(tx, t, held, nil)
+	}
+	if m.unshadow(tx, t, raw); s.Listed == 0 || !keyable(s.Site) {
+		return
+	}
+	day := dayOf(s.SampledAt)
+	for other := range t.swabs(tx) {
+		if other.Listed != 0 && bytes.Equal(other.Site, s.Site) && dayOf(other.SampledAt) == day {
+			return
+		}
+	}
+	tx.Delete(appendPlace(pairKey(m.key[:], tableSiteTubes, s.Site, nil), day, t.code))
+}
+
+// dropSwabRow undoes storeSwab.
+func (m *Machine) dropSwabRow(tx machine.Tx, t *tube, table byte, s *nucleicpb.Registered, body []byte) {
+	key, body := m.swabRow(t, table, s, body)
+	if held, _ := tx.Get(key); bytes.Equal(held, body) {
+		tx.Delete(key)
+		t.overflowed = t.overflowed && t.hasRows(tx, tableOverflow)
+	}
+}
+
+// unvoid lowers a member's voided revision to what the corrections that are left say.
+func (m *Machine) unvoid(tx machine.Tx, t *tube, person []byte) {
+	held := t.find(person)
+	if held == nil {
+		return
+	}
+	held.voided = 0
+	for _, c := range t.verdicts(tx).voids {
+		if bytes.Equal(c.Person, person) {
+			held.voided = max(held.voided, c.Revision, 1)
+		}
+	}
+	m.storeMember(tx, t, held, t.registration(person))
+}
+
+// unpack takes a tube out of a box after its last packing.
+func (m *Machine) unpack(tx machine.Tx, t *tube, box []byte) {
+	key := pairKey(nil, tableInBox, box, t.code)
+	if _, held := tx.Get(key); !held || t.packings(tx, box) != nil {
+		return
+	}
+	tx.Delete(key)
+	count, receptions := readBox(tx, m.key[:], box)
+	m.storeBox(tx, box, count-1, receptions)
+	t.unmerge(factsOf(receptions)...)
+}
+
+// resettle is settle for a tube that has lost something. stored is its head before that.
+func (m *Machine) resettle(tx machine.Tx, t *tube, stored []byte) {
+	last := t.index
+	t.index, t.tally = index{}, nil
+	m.reindex(tx, t, last)
+	if len(t.head) > 0 || len(t.members) > 0 || t.overflowed {
+		m.storeHead(tx, t, !bytes.Equal(t.head, stored))
+		return
+	}
+	tx.Delete(plainKey(m.key[:], tableHead, t.code))
+	m.cache.drop(t)
+}
+
+// facts lists those of the head and the shadowed ones.
+func (t *tube) facts(r machine.Reader) [][]byte { return slices.Concat(factsOf(t.head), t.shadowed(r)) }
+
+func (t *tube) verdicts(r machine.Reader) verdicts {
+	return readVerdicts(rowOf(t.facts(r)), func(*nucleicpb.Fact) {})
+}
+
+// packings are the times at which the tube went into a box.
+func (t *tube) packings(r machine.Reader, box []byte) (at []int64) {
+	readVerdicts(rowOf(t.facts(r)), func(f *nucleicpb.Fact) {
+		if f.Kind == nucleicpb.KindBoxed && bytes.Equal(f.Boxed.Box, box) {
+			at = append(at, f.Boxed.PackedAt)
+		}
+	})
+	return at
+}
+
+// swabs yields all registrations that are held of a label, but for those that are only recalled.
+func (t *tube) swabs(r machine.Reader) iter.Seq[nucleicpb.Registered] {
+	return func(yield func(nucleicpb.Registered) bool) {
+		var s nucleicpb.Registered
+		for person, stored := range t.roster.all() {
+			if _, body := splitMember(t.code, person, stored); body != nil && s.Decode(body) == nil && !yield(s) {
+				return
+			}
+		}
+		for _, raw := range t.facts(r) {
+			if kind, body, _ := nucleicpb.Split(raw); kind == nucleicpb.KindRegistered && s.Decode(body) == nil && !yield(s) {
+				return
+			}
+		}
+		if t.overflowed {
+			t.swabRows(r, tableOverflow)(yield)
+		}
+	}
+}

@@ -1,0 +1,147 @@
+package rules
+
+import (
+	"bytes"
+	"slices"
+
+	"qianma/cluster/machine"
+	"qianma/cluster/retention"
+	"qianma/nucleic/nucleicpb"
+)
+
+// Masking takes a person out of a fact that others need. A sweep stores the outcome. Until then readers
+// mask what they hand out, and doors refuse what would bring the person back.
+
+// maskVoid takes people out of the correction of a swab, and with them its reason. It reports whether it changed.
+func maskVoid(c *nucleicpb.Corrected, named bool, swab func(nucleicpb.Registered) nucleicpb.Registered) bool {
+	was := *c
+	if bound, ok := c.Bound(); ok {
+		if next := swab(bound); !bytes.Equal(next.Person, bound.Person) {
+			c.Rebind, c.Reason = next.Append(nil), nil
+		}
+	}
+	if !named {
+		c.Person, c.Reason = []byte(nucleicpb.NamelessVoid), nil
+	}
+	c.Recalls = mapRecalls(c.Recalls, swab)
+	return !bytes.Equal(c.Person, was.Person) || !bytes.Equal(c.Rebind, was.Rebind) || !bytes.Equal(c.Recalls, was.Recalls)
+}
+
+// naming reports whether a person may be named, with a swab of a time; 0: with none in particular.
+type naming func(person []byte, sampledAt int64) bool
+
+func (names naming) swab(s nucleicpb.Registered) nucleicpb.Registered {
+	if len(s.Person) != personSize || nucleicpb.IsNameless(s.Person) || names(s.Person, s.SampledAt) {
+		return s
+	}
+	return s.Nameless(false)
+}
+
+// maskProposal takes people and their numbers out of a proposal, and reports whether it changed.
+func maskProposal(p *nucleicpb.Proposed, names naming) bool {
+	was, f := *p, decoded(p.Change)
+	p.Effect = appendEffects(nil, slices.DeleteFunc(readEffects(p.Effect), func(e Effect) bool { return e.Person != everybody && !names(e.Person[:], 0) }))
+	if next := names.swab(f.Registered); !bytes.Equal(next.Person, f.Registered.Person) { // a change gets its recalls when it is approved
+		p.Change = next.AppendFact(nil)
+	}
+	if c := &f.Corrected; len(c.Person) == personSize && maskVoid(c, names(c.Person, 0), names.swab) {
+		if p.Change = f.Append(nil); nucleicpb.IsNameless(c.Person) {
+			p.Number = nil
+		}
+		if nucleicpb.IsNameless(swabOf(f).Person) {
+			p.OtherNumber = nil
+		}
+	}
+	return len(p.Effect) != len(was.Effect) || !bytes.Equal(p.Change, was.Change)
+}
+
+// isMasked reports whether a change has lost somebody whom it is about.
+func isMasked(change *nucleicpb.Fact) bool {
+	return nucleicpb.IsNameless(change.Corrected.Person) || nucleicpb.IsNameless(swabOf(change).Person)
+}
+
+// unerased names those who are not erased, or have a swab in a tube or a change that is later than their erasure.
+func unerased(r machine.Reader, code []byte, bound nucleicpb.Registered) naming {
+	return func(person []byte, sampledAt int64) bool {
+		until := retention.ErasedUntil(r, retention.Person(person))
+		if until == 0 || sampledAt != 0 {
+			return until == 0 || sampledAt > until
+		}
+		var t tube
+		t.load(r, code, nil)
+		return slices.ContainsFunc(append(t.swabsOf(r, person), bound), func(s nucleicpb.Registered) bool {
+			return bytes.Equal(s.Person, person) && s.SampledAt > until
+		})
+	}
+}
+
+// hide leaves the erased and the nameless out of what a tube shows.
+func (t *Tube) hide(r machine.Reader) {
+	head := retention.HeadOf(r)
+	names := naming(func([]byte, int64) bool { return true })
+	if t.since = periodBegin(&head); head.Erasures > 0 {
+		names = unerased(r, t.Code, nucleicpb.Registered{})
+	}
+	hides := func(s nucleicpb.Registered) bool { return isNameless(names.swab(s)) }
+	t.Members = slices.DeleteFunc(slices.Clone(t.all), func(m Member) bool { return hides(m.Registered) })
+	t.void = slices.DeleteFunc(slices.Clone(t.life.unbound), hides)
+	for i := range t.Corrections {
+		if c := &t.Corrections[i]; len(c.Person) > 0 {
+			maskVoid(c, names(c.Person, 0), names.swab)
+		}
+	}
+	t.Corrections = slices.DeleteFunc(t.Corrections, func(c nucleicpb.Corrected) bool {
+		bound, rebinds := c.Bound()
+		return nucleicpb.IsNameless(c.Person) && (!rebinds || hides(bound))
+	})
+}
+
+func isNameless(s nucleicpb.Registered) bool { return nucleicpb.IsNameless(s.Person) }
+
+// hide leaves the erased out of a proposal.
+func (p *Proposal) hide(r machine.Reader) {
+	if maskProposal(&p.Proposed, unerased(r, p.Tube, swabOf(decoded(p.Change)))) && isMasked(decoded(p.Change)) {
+		for i := range p.Decisions {
+			p.Decisions[i].Reason = nil
+		}
+	}
+}
+
+// periodBegin is the time before which a tube may be partly gone, so that nobody is asked to look
+// at it. It is no later than the period of tests begins; 0: nothing expires.
+func periodBegin(h *retention.Head) int64 {
+	if horizon := h.Horizons[retention.Tests]; horizon > 0 {
+		return horizon + retention.Margin
+	}
+	return 0
+}
+
+// retention is the head of the shard's votes and erasures, from the cache or from r.
+func (m *Machine) retention(r machine.Reader) *retention.Head {
+	if m.head == nil {
+		m.head = new(retention.HeadOf(r))
+	}
+	return m.head
+}
+
+// tooLate is the code that refuses a fact as expired or erased, or "".
+func (m *Machine) tooLate(r machine.Reader, f *nucleicpb.Fact) string {
+	at := f.At()
+	if res := f.Result(); res != nil && res.TestedAt != 0 { // without its use, a rerun would count for a later one
+		at = res.Reach()
+	}
+	switch {
+	case f.Kind == nucleicpb.KindRegistered:
+		return m.swabTooLate(r, &f.Registered)
+	case f.Kind != nucleicpb.KindSiteOpened && at != 0 && m.retention(r).Horizons.Passed(retention.Tests, at):
+		return retention.CodeExpired
+	}
+	return ""
+}
+
+func (m *Machine) swabTooLate(r machine.Reader, s *nucleicpb.Registered) string {
+	if len(s.Person) != personSize {
+		return ""
+	}
+	return m.retention(r).Refuses(r, retention.Tests, retention.Person(s.Person), s.SampledAt)
+}
