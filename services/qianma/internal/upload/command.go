@@ -117,6 +117,7 @@ func (c *fileCommand) Run(ctx context.Context, out *term.Output) error {
 		}
 		told.add(r, named(err, source, len(sources)))
 	}
+	remind(cfg.Spool, out.Err)
 	return errors.Join(told.end(), ctx.Err())
 }
 

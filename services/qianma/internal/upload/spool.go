@@ -295,7 +295,7 @@ func pending(dir string) ([]string, error) {
 		if strings.HasPrefix(n.Name(), ".") || !exists(filepath.Join(home, "meta.json")) {
 			continue
 		}
-		for _, rows := range []string{blocksFile, openBlocksFile, "rows"} {
+		for _, rows := range rowFiles {
 			if exists(filepath.Join(home, rows)) {
 				out = append(out, home)
 				break

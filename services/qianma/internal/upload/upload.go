@@ -95,6 +95,7 @@ func (c *Config) reading(rows int) {
 // to told. carriers finds the endpoints of a subsystem. What another process is at
 // work on is left to it.
 func Resume(ctx context.Context, cfg Config, carriers func(subsystem string) []Carrier, told func(*Report, error)) (files int, err error) {
+	sweep(cfg.Spool)
 	left, err := pending(cfg.Spool)
 	if err != nil {
 		return 0, err

@@ -47,6 +47,7 @@ func (c *watchCommand) Run(ctx context.Context, out *term.Output) error {
 	if cfg.Reading, err = c.Reading.Options(nil, c.kinds()...); err != nil {
 		return err
 	}
+	remind(cfg.Spool, out.Err)
 	w := &watcher{cfg: cfg, find: find, dir: c.Dir, quiet: c.Quiet, once: c.Once, seen: map[string]*waiting{}}
 	if kind, ok := sheet.Kinds[c.Kind]; ok {
 		w.kind = &kind
@@ -200,6 +201,7 @@ func leftAlone(n fs.DirEntry) string {
 // resume sends what the spool holds of files that were replaced or taken out of the
 // folder before they were settled: those rows may be nowhere else.
 func (w *watcher) resume(ctx context.Context) error {
+	sweep(w.cfg.Spool)
 	homes, err := pending(w.cfg.Spool)
 	for _, home := range homes {
 		m, err := metaOf(home)

@@ -76,7 +76,7 @@ func (w *work) remove() {
 // one is not locked yet.
 const sweepAfter = time.Minute
 
-// sweep removes what killed processes left half copied.
+// sweep removes what killed processes left half copied, and old entries that are leftOver.
 func sweep(spool string) {
 	names, err := os.ReadDir(spool)
 	if err != nil {
@@ -91,11 +91,15 @@ func sweep(spool string) {
 		if strings.HasPrefix(n.Name(), ".copy-") { // of format 1
 			_ = os.Remove(path)
 		}
-		if !strings.HasPrefix(n.Name(), workPrefix) {
+		copied := strings.HasPrefix(n.Name(), workPrefix)
+		old := n.IsDir() && entryName.MatchString(n.Name()) && time.Since(info.ModTime()) >= spoolAge && leftOver(path)
+		if !copied && !old {
 			continue
 		}
 		if lock, err := lockDir(path); err == nil {
-			_ = os.RemoveAll(path)
+			if copied || leftOver(path) { // an upload may have filled it before the lock was taken
+				_ = os.RemoveAll(path)
+			}
 			_ = lock.Close()
 		}
 	}
