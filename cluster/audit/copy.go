@@ -25,12 +25,14 @@ const CopiesDir = "audit-copies"
 
 // Batch is entries that a log sends to the holder of its copy.
 type Batch struct {
-	Log   string    `json:"log"`
-	After Position  `json:"after"` // what the entries follow; the batch is ignored unless the copy ends there
-	Lines []byte    `json:"lines,omitempty"`
-	End   Position  `json:"end"`            // with them; entries that were changed on the sender's disk do not lead there
-	Anew  bool      `json:"anew,omitempty"` // the copy is of another log: it is kept, and another begins
-	Until time.Time `json:"until,omitzero"` // with these entries the copy has all until then
+	Log    string    `json:"log"`
+	After  Position  `json:"after"` // what the entries follow; the batch is ignored unless the copy ends there
+	Lines  []byte    `json:"lines,omitempty"`
+	End    Position  `json:"end"`              // with them; entries that were changed on the sender's disk do not lead there
+	Anew   bool      `json:"anew,omitempty"`   // the copy is of another log: it is kept, and another begins
+	Until  time.Time `json:"until,omitzero"`   // with these entries the copy has all until then
+	Cut    Cut       `json:"cut,omitzero"`     // where the log begins; a copy that ends before it is kept, and another begins
+	Rotate bool      `json:"rotate,omitempty"` // the entries begin a segment, so that log and copy expire alike
 }
 
 // Position is a number of entries, and the hash of them all.
@@ -43,14 +45,11 @@ type Position struct {
 // has all entries of the time before until.
 func (l *Log) CopyTo(process string, until time.Time, held Position, send func(*Batch) (Position, error)) (Position, error) {
 	for {
-		b := Batch{Log: process, After: held}
-		own, err := l.position(held.Size)
+		b, err := l.batchAfter(held)
 		if err != nil {
 			return held, err
 		}
-		if own != held {
-			b.After, b.Anew = Position{}, true
-		}
+		b.Log = process
 		var last bool
 		if b.Lines, last, err = l.linesAfter(b.After.Size); err != nil {
 			return held, err
@@ -72,6 +71,36 @@ func (l *Log) CopyTo(process string, until time.Time, held Position, send func(*
 	}
 }
 
+// batchAfter begins the batch for a copy that ends somewhere.
+func (l *Log) batchAfter(held Position) (b Batch, err error) {
+	cut := l.Cut()
+	if b.After, err = l.position(max(held.Size, cut.Size)); err == nil && b.After != held {
+		b.Cut, b.Anew = cut, held.Size >= cut.Size
+		b.After, err = l.position(cut.Size)
+	}
+	if err != nil {
+		return b, err
+	}
+	first, err := l.segmentOf(b.After.Size)
+	b.Rotate = first == b.After.Size
+	return b, err
+}
+
+// segmentOf is the first entry of the segment that has entry n.
+func (l *Log) segmentOf(n int64) (int64, error) {
+	l.mu.Lock()
+	open := l.first
+	l.mu.Unlock()
+	if n >= open {
+		return open, nil
+	}
+	all, err := segments(l.dir)
+	if i, _ := slices.BinarySearch(all, n+1); i > 0 {
+		return all[i-1], err
+	}
+	return 0, errors.Join(err, ErrDamaged)
+}
+
 var newline = []byte{'\n'}
 
 // position is that of the first n entries, or of all if there are fewer.
@@ -82,7 +111,7 @@ func (l *Log) position(n int64) (p Position, err error) {
 		return p, os.ErrClosed
 	}
 	if p.Size = min(n, l.n); p.Size > 0 {
-		p.Hash, err = tlog.TreeHash(p.Size, reader{l.hashes})
+		p.Hash, err = tlog.TreeHash(p.Size, l.tree)
 	}
 	return p, err
 }
@@ -111,7 +140,10 @@ func (l *Log) linesAfter(n int64) (lines []byte, last bool, err error) {
 	if n >= total {
 		return nil, true, nil
 	}
-	first := n - n%perSegment
+	first, err := l.segmentOf(n)
+	if err != nil {
+		return nil, false, err
+	}
 	x, end, err := l.look(first, nil)
 	if err != nil {
 		return nil, false, err
@@ -133,7 +165,7 @@ func (l *Log) linesAfter(n int64) (lines []byte, last bool, err error) {
 	if _, err := f.ReadAt(lines, begin); err != nil {
 		return nil, false, err
 	}
-	for range n % perSpan {
+	for range (n - first) % perSpan {
 		_, lines, _ = bytes.Cut(lines, newline)
 	}
 	if len(lines) == 0 {
@@ -158,7 +190,7 @@ type logCopy struct {
 	Coverage
 }
 
-// Copies are the copies that a process holds of other logs. They only grow.
+// Copies are the copies that a process holds of other logs. No sender can shorten them.
 type Copies struct {
 	dir string
 
@@ -211,7 +243,7 @@ func (c *Copies) open(log string) (*logCopy, error) {
 
 // Take adds a batch, and returns where the copy ends.
 func (c *Copies) Take(b *Batch, now time.Time) (Position, error) {
-	if !filepath.IsLocal(b.Log) || filepath.Base(b.Log) != b.Log || len(b.Lines) > 0 && !bytes.HasSuffix(b.Lines, newline) {
+	if !b.Cut.valid() || !filepath.IsLocal(b.Log) || filepath.Base(b.Log) != b.Log || len(b.Lines) > 0 && !bytes.HasSuffix(b.Lines, newline) {
 		return Position{}, problem.New(problem.Malformed, "not entries of an audit log", "check that both processes run versions that belong together")
 	}
 	c.mu.Lock()
@@ -225,6 +257,9 @@ func (c *Copies) Take(b *Batch, now time.Time) (Position, error) {
 	}
 	if one.log.positionWith(b.Lines) != b.End {
 		return Position{}, problem.New(problem.Conflict, "the entries of "+b.Log+" are not those that it wrote", "find out which were changed: qianma audit verify")
+	}
+	if err := one.log.rotateIf(func(span) bool { return b.Rotate }); err != nil {
+		return Position{}, err
 	}
 	if err := one.log.appendLines(b.Lines); err != nil {
 		return Position{}, err
@@ -244,16 +279,18 @@ func (c *Copies) current(b *Batch, now time.Time) (*logCopy, error) {
 	if c.closed {
 		return nil, os.ErrClosed
 	}
-	all := c.byLog[b.Log]
-	if len(all) == 0 || all[len(all)-1].log == nil {
-		return c.open(b.Log)
+	if all := c.byLog[b.Log]; len(all) > 0 && all[len(all)-1].log != nil {
+		last := all[len(all)-1]
+		if b.Anew {
+			last.Ended = now
+		} else if last.log.positionWith(nil).Size >= b.Cut.Size {
+			return last, nil
+		}
+		if err := last.save(); err != nil {
+			return nil, err
+		}
 	}
-	last := all[len(all)-1]
-	if !b.Anew {
-		return last, nil
-	}
-	last.Ended = now
-	if err := last.save(); err != nil {
+	if err := b.Cut.Write(c.next(b.Log)); err != nil {
 		return nil, err
 	}
 	return c.open(b.Log)

@@ -8,6 +8,8 @@
 // the whole log anew. That process also holds a copy of the entries (Copies), which searches
 // read too. Entries hold pseudonyms, never documents or names of people looked at.
 //
+// Under a retention policy the oldest segments expire, and a Cut stands for them.
+//
 // It refuses to know who may read them. All types are safe for concurrent use.
 package audit
 
@@ -42,7 +44,7 @@ type Entry struct {
 	Count   int       `json:"count,omitempty"` // of the same within a second, where there were more than one
 }
 
-// perSegment is how many entries a file holds: some 15 MiB.
+// perSegment is how many entries a file holds at most: some 15 MiB.
 const perSegment = 1 << 16
 
 // hashFile holds the tree: the stored hashes of tlog, one after another.
@@ -53,27 +55,32 @@ var ErrDamaged = errors.New("the audit log has fewer entries than were written")
 
 // Log is the log of one process.
 type Log struct {
-	dir string
+	dir      string
+	expiring sync.Mutex // taken before mu
 
-	mu     sync.Mutex
-	file   *os.File // the segment that is written to
-	hashes *os.File
-	edge   edge
-	n      int64 // entries of all segments
-	first  int64 // entry of the open segment
-	size   int64 // bytes of it
-	index  index // of it
+	mu    sync.Mutex
+	file  *os.File // the segment that is written to
+	tree  reader
+	edge  edge
+	n     int64 // entries of all segments
+	first int64 // entry of the open segment
+	size  int64 // bytes of it
+	index index // of it
 }
 
-func segment(dir string, first int64) string {
-	return filepath.Join(dir, fmt.Sprintf("%016d.log", first))
+func segment(dir string, first int64) string { return numberedPath(dir, first, ".log") }
+
+func numberedPath(dir string, n int64, ext string) string {
+	return filepath.Join(dir, fmt.Sprintf("%016d%s", n, ext))
 }
 
 // segments are the first entries of the files, in order.
-func segments(dir string) (out []int64, err error) {
-	names, err := fs.Glob(os.DirFS(dir), "*.log")
+func segments(dir string) ([]int64, error) { return numbered(dir, ".log") }
+
+func numbered(dir, ext string) (out []int64, err error) {
+	names, err := fs.Glob(os.DirFS(dir), "*"+ext)
 	for _, name := range names {
-		if n, err := strconv.ParseInt(strings.TrimSuffix(name, ".log"), 10, 64); err == nil {
+		if n, err := strconv.ParseInt(strings.TrimSuffix(name, ext), 10, 64); err == nil {
 			out = append(out, n)
 		}
 	}
@@ -93,16 +100,14 @@ func Open(dir string) (_ *Log, err error) {
 			err = errors.Join(err, l.Close())
 		}
 	}()
-	if l.hashes, err = os.OpenFile(filepath.Join(dir, hashFile), os.O_CREATE|os.O_RDWR, 0o600); err != nil {
+	if l.tree, err = openTree(dir, os.O_CREATE|os.O_RDWR); err != nil {
 		return nil, err
 	}
 	all, err := segments(dir)
 	if err != nil {
 		return nil, err
 	}
-	if len(all) > 0 {
-		l.first = all[len(all)-1]
-	}
+	l.first = slices.Max(append(all, l.tree.cut.Size))
 	raw, err := os.ReadFile(segment(dir, l.first))
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return nil, err
@@ -114,20 +119,22 @@ func Open(dir string) (_ *Log, err error) {
 	if err = l.file.Truncate(int64(len(raw))); err != nil {
 		return nil, err
 	}
-	return l, l.resume(raw)
+	if err = l.resume(raw); err != nil {
+		return nil, err
+	}
+	return l, l.tidy()
 }
 
 // resume takes up the open segment, and adds the hashes that a crash kept from the tree.
 func (l *Log) resume(raw []byte) error {
-	st, err := l.hashes.Stat()
+	hashed, err := l.tree.entries()
 	if err != nil {
 		return err
 	}
-	hashed := entriesOf(st.Size())
 	if l.first > hashed {
 		return ErrDamaged
 	}
-	if l.edge, err = edgeOf(hashed, reader{l.hashes}); err != nil {
+	if l.edge, err = edgeOf(hashed, l.tree); err != nil {
 		return err
 	}
 	l.n, l.size = l.first, int64(len(raw))
@@ -142,7 +149,7 @@ func (l *Log) resume(raw []byte) error {
 	if l.n < hashed {
 		return ErrDamaged
 	}
-	_, err = l.hashes.WriteAt(more, tlog.StoredHashCount(hashed)*tlog.HashSize)
+	_, err = l.tree.f.WriteAt(more, l.tree.offset(hashed))
 	return err
 }
 
@@ -198,15 +205,15 @@ func (l *Log) write(all []byte) error {
 		hashes = next.add(hashes, n, line[:len(line)-1])
 		n++
 	}
-	if _, err := l.hashes.WriteAt(hashes, tlog.StoredHashCount(l.n)*tlog.HashSize); err != nil {
+	if _, err := l.tree.f.WriteAt(hashes, l.tree.offset(l.n)); err != nil {
 		return err
 	}
 	l.index.read(int(l.size), all)
 	l.edge, l.n, l.size = next, n, l.size+int64(len(all))
-	return l.hashes.Sync()
+	return l.tree.f.Sync()
 }
 
-// rotate closes a full segment, with its index, and begins the next.
+// rotate closes a segment, with its index, and begins the next.
 func (l *Log) rotate() error {
 	if err := l.index.write(indexOf(segment(l.dir, l.first))); err != nil {
 		return err
@@ -227,31 +234,36 @@ func (l *Log) Mark(process string) (m Mark, err error) {
 	if l.file == nil {
 		return m, os.ErrClosed
 	}
-	m, err = markOf(l.n, reader{l.hashes})
+	m, err = markOf(l.n, l.tree)
 	m.Log = process
 	return m, err
 }
 
-// Proof shows that the log of n entries begins with that of before.
+// Proof shows that the log of n entries begins with that of before. There is none from before the cut.
 func (l *Log) Proof(n, before int64) (tlog.TreeProof, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.file == nil {
 		return nil, os.ErrClosed
 	}
-	return tlog.ProveTree(n, before, reader{l.hashes})
+	if before < l.tree.cut.Size {
+		return nil, nil
+	}
+	return tlog.ProveTree(n, before, l.tree)
 }
 
 // Close may be called twice.
 func (l *Log) Close() (err error) {
+	l.expiring.Lock()
+	defer l.expiring.Unlock()
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.file != nil {
 		err = l.file.Close()
 	}
-	if l.hashes != nil {
-		err = errors.Join(err, l.hashes.Close())
+	if l.tree.f != nil {
+		err = errors.Join(err, l.tree.f.Close())
 	}
-	l.file, l.hashes = nil, nil
+	l.file, l.tree.f = nil, nil
 	return err
 }

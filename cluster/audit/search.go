@@ -69,6 +69,9 @@ func (l *Log) Search(q Query) ([]Entry, error) {
 	out := []Entry{}
 	for i := len(all) - 1; i >= 0 && len(out) < q.Most(); i-- {
 		found, err := l.searchOne(all[i], &q, q.Most()-len(out))
+		if all[i] < l.Cut().Size {
+			break // it has expired meanwhile
+		}
 		if err != nil {
 			return nil, err
 		}

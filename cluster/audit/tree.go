@@ -1,8 +1,12 @@
 package audit
 
 import (
+	"errors"
+	"io/fs"
 	"math/bits"
 	"os"
+	"path/filepath"
+	"slices"
 
 	"golang.org/x/mod/sumdb/tlog"
 )
@@ -11,19 +15,20 @@ import (
 // The hashes that the next entry adds are made from it alone.
 type edge [64]tlog.Hash
 
-// edgeOf reads the edge of a tree of n entries.
-func edgeOf(n int64, tree reader) (e edge, err error) {
+// edgeIndexes are the stored hashes that make the edge of a tree of n entries, the lowest first.
+func edgeIndexes(n int64) (indexes []int64) {
 	for level := range 63 {
-		if n>>level&1 == 0 {
-			continue
+		if n>>level&1 == 1 {
+			indexes = append(indexes, tlog.StoredHashIndex(level, n>>level-1))
 		}
-		h, err := tree.ReadHashes([]int64{tlog.StoredHashIndex(level, n>>level-1)})
-		if err != nil {
-			return e, err
-		}
-		e[level] = h[0]
 	}
-	return e, nil
+	return indexes
+}
+
+// edgeOf reads the edge of a tree of n entries.
+func edgeOf(n int64, tree reader) (edge, error) {
+	hashes, err := tree.ReadHashes(edgeIndexes(n))
+	return (&Cut{Size: n, Edge: hashes}).edge(), err
 }
 
 // add appends to out what entry n adds to the stored hashes.
@@ -65,13 +70,70 @@ func entriesOf(size int64) int64 {
 	return lo
 }
 
-type reader struct{ f *os.File }
+// reader is the tree of a log: its cut, and the file with the stored hashes from entry base on.
+type reader struct {
+	f    *os.File
+	base int64 // not after the cut
+	cut  Cut
+}
+
+const treeExt = "." + hashFile
+
+func treePath(dir string, base int64) string {
+	if base == 0 {
+		return filepath.Join(dir, hashFile)
+	}
+	return numberedPath(dir, base, treeExt)
+}
+
+// openTree opens the newest file of stored hashes. One that is created begins at the cut.
+func openTree(dir string, flag int) (r reader, err error) {
+	bases, err := numbered(dir, treeExt)
+	if err != nil {
+		return r, err
+	}
+	if r.cut, err = ReadCut(dir); err != nil {
+		return r, err
+	}
+	if len(bases) > 0 {
+		r.base = bases[len(bases)-1]
+	} else if _, err := os.Stat(treePath(dir, 0)); errors.Is(err, fs.ErrNotExist) {
+		r.base = r.cut.Size
+	}
+	if r.base > r.cut.Size {
+		return r, ErrDamaged
+	}
+	r.f, err = os.OpenFile(treePath(dir, r.base), flag, 0o600)
+	return r, err
+}
+
+// offset is where the hashes of entry n begin in the file.
+func (r reader) offset(n int64) int64 {
+	return (tlog.StoredHashCount(n) - tlog.StoredHashCount(r.base)) * tlog.HashSize
+}
+
+// entries is how many the tree has, those that expired too.
+func (r reader) entries() (int64, error) {
+	st, err := r.f.Stat()
+	if err != nil {
+		return 0, err
+	}
+	return entriesOf(st.Size() - r.offset(0)), nil
+}
+
+var errExpired = errors.New("these entries of the audit log have expired")
 
 // ReadHashes implements tlog.HashReader.
 func (r reader) ReadHashes(indexes []int64) ([]tlog.Hash, error) {
 	out := make([]tlog.Hash, len(indexes))
 	for i, at := range indexes {
-		if _, err := r.f.ReadAt(out[i][:], at*tlog.HashSize); err != nil {
+		if at < tlog.StoredHashCount(r.cut.Size) {
+			kept := slices.Index(edgeIndexes(r.cut.Size), at)
+			if kept < 0 {
+				return nil, errExpired
+			}
+			out[i] = r.cut.Edge[kept]
+		} else if _, err := r.f.ReadAt(out[i][:], r.offset(0)+at*tlog.HashSize); err != nil {
 			return nil, err
 		}
 	}
@@ -80,6 +142,9 @@ func (r reader) ReadHashes(indexes []int64) ([]tlog.Hash, error) {
 
 // firstOf is the hash of a tree's first entry.
 func firstOf(tree reader) (tlog.Hash, error) {
+	if tree.cut.Size > 0 {
+		return tree.cut.First, nil
+	}
 	h, err := tree.ReadHashes([]int64{0})
 	if err != nil {
 		return tlog.Hash{}, err
@@ -89,7 +154,7 @@ func firstOf(tree reader) (tlog.Hash, error) {
 
 // markOf is the mark of a tree of n entries, without a name.
 func markOf(n int64, tree reader) (m Mark, err error) {
-	if m.Size = n; n > 0 {
+	if m.Size, m.From = n, tree.cut.Size; n > 0 {
 		m.First, err = firstOf(tree)
 	}
 	if err == nil {

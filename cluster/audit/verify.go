@@ -9,18 +9,31 @@ import (
 	"io/fs"
 	"iter"
 	"os"
-	"path/filepath"
 	"slices"
 
 	"golang.org/x/mod/sumdb/tlog"
 )
 
 // Verify holds the log in a directory against its tree, against what witnesses remember
-// of it, and against the indexes that searches use. It returns how many entries it read,
+// of it, and against the indexes that searches use. It returns the entry at which it ended,
 // and the first fault; "": none. The log may be written to meanwhile. It reads one
 // segment at a time.
 func Verify(dir string, marks []Mark) (n int64, fault string, err error) {
-	f, err := os.Open(filepath.Join(dir, hashFile))
+	was, _ := ReadCut(dir) // verify says why there is none
+	n, fault, err = verify(dir, marks)
+	if is, _ := ReadCut(dir); is.Size != was.Size {
+		return verify(dir, marks) // segments expired while they were read
+	}
+	return n, fault, err
+}
+
+const faultCut = "the file " + cutFile + " is damaged or gone, which says where the log begins"
+
+func verify(dir string, marks []Mark) (n int64, fault string, err error) {
+	tree, err := openTree(dir, os.O_RDONLY)
+	if errors.Is(err, ErrDamaged) {
+		return 0, faultCut, nil
+	}
 	if errors.Is(err, fs.ErrNotExist) {
 		if all, _ := segments(dir); len(all) == 0 {
 			return 0, "the log is gone", nil
@@ -30,17 +43,24 @@ func Verify(dir string, marks []Mark) (n int64, fault string, err error) {
 	if err != nil {
 		return 0, "", err
 	}
-	defer f.Close()
-	st, err := f.Stat()
+	defer tree.f.Close()
+	total, err := tree.entries()
 	if err != nil {
 		return 0, "", err
 	}
-	c := check{total: entriesOf(st.Size()), stored: bufio.NewReaderSize(f, 1<<20)}
+	if total < tree.cut.Size {
+		return 0, faultCut, nil
+	}
+	stored := io.NewSectionReader(tree.f, tree.offset(tree.cut.Size), tree.offset(total))
+	c := check{total: total, n: tree.cut.Size, edge: tree.cut.edge(), stored: bufio.NewReaderSize(stored, 1<<20)}
 	all, err := segments(dir)
 	if err != nil {
 		return 0, "", err
 	}
 	for i, first := range all {
+		if first < tree.cut.Size {
+			continue
+		}
 		if first != c.n {
 			return c.n, fmt.Sprintf("entries %d to %d are missing", c.n, first-1), nil
 		}
@@ -61,9 +81,9 @@ func Verify(dir string, marks []Mark) (n int64, fault string, err error) {
 	if c.n < c.total {
 		return c.n, fmt.Sprintf("entries %d to %d are missing at the end", c.n, c.total-1), nil
 	}
-	first, _ := firstOf(reader{f}) // an empty log has none
-	return c.n, against(marks, c.n, first, func(n int64) tlog.Hash {
-		h, _ := tlog.TreeHash(n, reader{f}) // one that cannot be read is not the mark's
+	first, _ := firstOf(tree) // an empty log has none
+	return c.n, against(marks, &tree.cut, c.n, first, func(n int64) tlog.Hash {
+		h, _ := tlog.TreeHash(n, tree) // one that cannot be read is not the mark's
 		return h
 	}), nil
 }
@@ -71,11 +91,20 @@ func Verify(dir string, marks []Mark) (n int64, fault string, err error) {
 // VerifyEntries is Verify of a log on another machine, of which only the entries are read:
 // segments are its files in order. It returns the log's own mark.
 func VerifyEntries(segments iter.Seq2[[]byte, error], marks []Mark) (m Mark, fault string, err error) {
+	return new(Cut).VerifyEntries(segments, marks)
+}
+
+// VerifyEntries is the function of that name for a log that begins at the cut.
+func (c *Cut) VerifyEntries(segments iter.Seq2[[]byte, error], marks []Mark) (m Mark, fault string, err error) {
+	if !c.valid() {
+		return m, faultCut, nil
+	}
 	roots := map[int64]tlog.Hash{}
 	for _, seen := range marks {
 		roots[seen.Size] = tlog.Hash{}
 	}
-	var e edge
+	e := c.edge()
+	m, roots[c.Size] = Mark{Size: c.Size, From: c.Size, First: c.First}, e.root(c.Size)
 	var scratch []byte
 	for raw, err := range segments {
 		if err != nil {
@@ -92,21 +121,21 @@ func VerifyEntries(segments iter.Seq2[[]byte, error], marks []Mark) (m Mark, fau
 		}
 	}
 	m.Hash = e.root(m.Size)
-	return m, against(marks, m.Size, m.First, func(n int64) tlog.Hash { return roots[n] }), nil
+	return m, against(marks, c, m.Size, m.First, func(n int64) tlog.Hash { return roots[n] }), nil
 }
 
 // MarkOf reads the mark of the log in a directory from its tree, and changes nothing.
 func MarkOf(dir string) (m Mark, err error) {
-	f, err := os.Open(filepath.Join(dir, hashFile))
+	tree, err := openTree(dir, os.O_RDONLY)
 	if err != nil {
 		return m, err
 	}
-	defer f.Close()
-	st, err := f.Stat()
+	defer tree.f.Close()
+	total, err := tree.entries()
 	if err != nil {
 		return m, err
 	}
-	return markOf(entriesOf(st.Size()), reader{f})
+	return markOf(total, tree)
 }
 
 // check goes through entries and the stored hashes side by side.
@@ -150,16 +179,16 @@ func indexed(path string, raw []byte) (bool, error) {
 }
 
 // against compares a tree with what witnesses saw of it.
-func against(marks []Mark, n int64, first tlog.Hash, root func(n int64) tlog.Hash) string {
+func against(marks []Mark, cut *Cut, n int64, first tlog.Hash, root func(n int64) tlog.Hash) string {
 	for _, m := range slices.Backward(marks) {
 		switch {
 		case m.First != (tlog.Hash{}) && m.First != first:
 			return fmt.Sprintf("the other carrier saw another log here, with %d entries until %s: it is missing, or was written anew", m.Size, m.At.UTC().Format("2006-01-02 15:04"))
 		case m.Size > n:
 			return fmt.Sprintf("the other carrier saw %d entries, and here are %d: some are missing at the end", m.Size, n)
-		case root(m.Size) != m.Hash:
+		case m.Size >= cut.Size && root(m.Size) != m.Hash:
 			return fmt.Sprintf("the first %d entries are not those that the other carrier saw: the log was written anew", m.Size)
 		}
 	}
-	return ""
+	return cut.against(marks)
 }

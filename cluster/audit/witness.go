@@ -25,6 +25,11 @@ type Mark struct {
 	// First is the hash of the first entry. It tells the log of a process from one that
 	// the process began after its disk was lost.
 	First tlog.Hash `json:"first,omitzero"`
+	// From is how many entries had expired; in a witness's file, when it first saw the log.
+	From int64 `json:"from,omitempty"`
+	// Horizon and Kept are the witness's own word on how far the log may be cut.
+	Horizon time.Time `json:"horizon,omitzero"`
+	Kept    Kept      `json:"kept,omitzero"`
 }
 
 // begun names a log.
@@ -98,8 +103,12 @@ func (w *Witness) See(s Statement) (seen int64, err error) {
 	switch {
 	case s.Size == last.Size && s.Hash == last.Hash || s.Before != last.Size && s.Size >= last.Size:
 		return last.Size, nil
+	case s.From > last.Size && s.Size >= s.From && last.At.Before(last.Horizon): // all that was seen has expired, and its proof with it
 	case s.Size <= last.Size || last.Size > 0 && tlog.CheckTree(s.Proof, s.Size, s.Hash, last.Size, last.Hash) != nil:
 		return last.Size, problem.New(problem.Conflict, "the audit log of "+s.Log+" is not the one that was seen before", "find out who changed it: qianma audit verify")
+	}
+	if s.Horizon, s.Kept = last.Horizon, last.Kept; last.Size > 0 {
+		s.From = last.From
 	}
 	if err := w.keep(s.Mark); err != nil {
 		return last.Size, err

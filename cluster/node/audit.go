@@ -27,6 +27,8 @@ const (
 	methodWitness = "audit.Witness"
 	methodCopy    = "audit.Copy"
 	methodSearch  = "audit.Search"
+
+	methodAuditHorizon = "audit.Horizon"
 )
 
 // auditing is a process's log of what callers did, and what it remembers of others' logs.
@@ -35,7 +37,7 @@ type auditing struct {
 	records *audit.Recorder
 	witness *audit.Witness
 	copies  *audit.Copies
-	copying sync.WaitGroup            // of copyLog, which alone uses held while it runs
+	copying sync.WaitGroup            // of followAuditHorizon, and of copyLog, which alone uses held while it runs
 	held    map[string]audit.Position // where each holder's copy of this log was last known to end
 	own     OwnSearch
 	joined  func(identity.Person) ([]identity.Person, error)
@@ -67,6 +69,7 @@ func (b *Base) openAudit() error {
 	b.access.Guard.Listen(b.writeDown)
 	b.access.Guard.OnFlush(b.audit.records.Flush)
 	b.RPC.Handle(methodWitness, b.seeLog)
+	b.RPC.Handle(methodAuditHorizon, b.tellAuditHorizon)
 	b.RPC.Handle(methodSearch, b.searchOwn)
 	b.Web.HandleClass(web.Operations, "GET /v1/audit", b.showAudit)
 	return nil

@@ -105,3 +105,31 @@ func TestPagesOfASearchHaveEveryEntryOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestAnAuditLogExpiresAsFarAsItsWitnessAllows(t *testing.T) {
+	p := newPair(t)
+	for _, name := range []string{"mobile-words-1", "unicom-words-1"} {
+		process, _ := p.top.Find(name)
+		p.openOne(process)
+	}
+	writer, witness := p.nodes["unicom-words-1"], p.nodes["mobile-words-1"]
+	writer.writeDown(access.Note{Route: "GET /v1/code", Person: "p_1"})
+	p.until("the entry is copied", func() bool {
+		found, _ := witness.audit.copies.Search(audit.Query{})
+		return len(found.Entries) == 1
+	})
+	early, late := time.Now().AddDate(0, 0, -1), time.Now().AddDate(0, 0, 1)
+	for i, step := range []struct {
+		at      *Node
+		horizon time.Time
+		cut     int64
+	}{{writer, late, 0}, {witness, early, 0}, {writer, late, 0}, {witness, late, 0}, {writer, early, 0}, {writer, late, 1}} {
+		must(t, step.at.expireAudit(t.Context(), step.horizon))
+		if got := writer.audit.log.Cut().Size; got != step.cut {
+			t.Fatalf("step %d: %d entries are gone", i, got)
+		}
+	}
+	if a := writer.searchAll(t.Context(), audit.Query{}); len(a.Entries) > 0 {
+		t.Errorf("%+v", a)
+	}
+}

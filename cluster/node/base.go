@@ -192,6 +192,7 @@ func (b *Base) Serve() {
 	b.wg.Go(func() { b.findWitness(ctx) })
 	b.runMonitor(ctx)
 	b.audit.copying.Go(func() { b.copyLog(ctx) })
+	b.audit.copying.Go(func() { b.followAuditHorizon(ctx) })
 	b.access.Lines.Run()
 	b.Registry.Register(b.self())
 }

@@ -23,6 +23,7 @@ var Callers = map[string]rpc.Callers{
 	"gossip.access.Push":   {Every: true, Not: backbones},
 	"gossip.access.Pull":   {Every: true, Not: backbones},
 	methodWitness:          {Kin: true},
+	methodAuditHorizon:     {Kin: true},
 	methodCopy:             {Kin: true},
 	methodSearch:           {Every: true, Not: backbones},
 	methodHorizons:         {Every: true},
@@ -47,6 +48,8 @@ var Callers = map[string]rpc.Callers{
 	member.MethodRecover:   {Members: true},
 	member.MethodCompacted: {Members: true},
 	member.MethodRead:      {Members: true},
+	member.MethodRetention: {Members: true},
+	member.MethodErase:     {Members: true},
 	member.MethodRestore:   {Members: true},
 	member.MethodExpect:    {Members: true},
 }

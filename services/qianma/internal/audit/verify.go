@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"io/fs"
-	"iter"
 	"maps"
 	"os"
 	"path"
@@ -34,7 +33,7 @@ type report struct {
 	faults int
 }
 
-func (r *report) add(name string, n int64, fault string, marks []audit.Mark) {
+func (r *report) add(name string, from, n int64, fault string, marks []audit.Mark) {
 	if fault != "" {
 		r.faults++
 		r.out.Println(name + ": " + fault)
@@ -44,7 +43,17 @@ func (r *report) add(name string, n int64, fault string, marks []audit.Mark) {
 	for _, m := range marks {
 		seen = max(seen, m.Size)
 	}
-	r.out.Println(fmt.Sprintf("%s: %d entries as they were written; the other carrier has seen %d", name, n, seen))
+	expired := ""
+	if from > 0 {
+		expired = fmt.Sprintf(", after %d that expired", from)
+	}
+	r.out.Println(fmt.Sprintf("%s: %d entries as they were written%s; the other carrier has seen %d", name, n-from, expired, max(seen-from, 0)))
+}
+
+// expiredOf is how many entries of the log in a directory have expired.
+func expiredOf(dir string) int64 {
+	c, _ := audit.ReadCut(dir) // Verify says why there is none
+	return c.Size
 }
 
 // Run reads the files of a data directory, whether or not the province runs; those of several
@@ -126,7 +135,7 @@ func (c *verifyCommand) local(r *report) error {
 		if fault != "" && len(copies[name]) > 0 {
 			fault += "; searches read its copy: " + strings.Join(copies[name], ", ")
 		}
-		r.add(name, n, fault, marks[name])
+		r.add(name, expiredOf(dirs[name]), n, fault, marks[name])
 	}
 	return nil
 }
@@ -138,18 +147,24 @@ func (c *verifyCommand) copies(r *report, marks map[string][]audit.Mark) (map[st
 	for _, dir := range c.glob("*/*/" + audit.CopiesDir + "/*/*") {
 		name := filepath.Base(filepath.Dir(dir))
 		m, _ := audit.MarkOf(dir) // Verify says why there is none
-		_, fault, err := audit.Verify(dir, slices.DeleteFunc(of(m, marks[name]), func(seen audit.Mark) bool { return seen.Size > m.Size }))
+		seen := of(m, marks[name])
+		for i := range seen {
+			if seen[i].Size > m.Size { // a copy may lag: such a mark speaks of the cut alone
+				seen[i].Size, seen[i].Hash = m.Size, m.Hash
+			}
+		}
+		_, fault, err := audit.Verify(dir, seen)
 		switch {
 		case err != nil:
 			return nil, err
 		case fault != "":
-			r.add("the copy "+dir, 0, fault, nil)
+			r.add("the copy "+dir, 0, 0, fault, nil)
 		case m.Size > 0:
 			if info, err := os.Stat(dir); err == nil {
 				m.At = info.ModTime()
 			}
 			marks[name] = append(marks[name], m)
-			good[name] = append(good[name], fmt.Sprintf("%d entries in %s", m.Size, dir))
+			good[name] = append(good[name], fmt.Sprintf("%d entries in %s", m.Size-m.From, dir))
 		}
 	}
 	return good, nil
@@ -186,7 +201,7 @@ func (c *verifyCommand) remote(ctx context.Context, hosts *fleet.Fleet, r *repor
 		log := remoteLog{hosts, p.Name}
 		raw, err := log.read(ctx, localstate.Witnessed)
 		if err != nil {
-			r.add(p.Name, 0, "out of reach: "+problem.From(err).Message, nil)
+			r.add(p.Name, 0, 0, "out of reach: "+problem.From(err).Message, nil)
 			continue
 		}
 		logs = append(logs, log)
@@ -196,22 +211,22 @@ func (c *verifyCommand) remote(ctx context.Context, hosts *fleet.Fleet, r *repor
 	}
 	for _, log := range logs {
 		seen := marks[log.process]
-		own, fault, err := audit.VerifyEntries(log.segments(ctx), seen)
+		own, fault, err := log.verify(ctx, seen)
 		if err == nil && fault != "" && slices.Contains(c.Replaced, log.process) {
 			seen = of(own, seen)
-			own, fault, err = audit.VerifyEntries(log.segments(ctx), seen)
+			own, fault, err = log.verify(ctx, seen)
 		}
 		if err != nil {
 			fault = "out of reach: " + problem.From(err).Message
 		}
-		r.add(log.process, own.Size, fault, seen)
+		r.add(log.process, own.From, own.Size, fault, seen)
 	}
 	for _, dir := range c.glob(localstate.ArchiveDir + "/*/" + localstate.AuditDir) {
 		n, fault, err := audit.Verify(dir, nil)
 		if err != nil {
 			return err
 		}
-		r.add(filepath.Base(filepath.Dir(dir)), n, fault, nil)
+		r.add(filepath.Base(filepath.Dir(dir)), expiredOf(dir), n, fault, nil)
 	}
 	return ctx.Err()
 }
@@ -241,23 +256,22 @@ func (l remoteLog) read(ctx context.Context, name string) (all []byte, err error
 	}
 }
 
-func (l remoteLog) segments(ctx context.Context) iter.Seq2[[]byte, error] {
-	return func(yield func([]byte, error) bool) {
-		var x localstate.Index
-		host, err := l.hosts.HostOf(l.process)
-		if err == nil {
-			bounded, cancel := context.WithTimeout(ctx, readMax)
-			x, err = host.AuditIndex(bounded, l.process)
-			cancel()
-		}
-		if err != nil {
-			yield(nil, err)
-			return
-		}
+func (l remoteLog) verify(ctx context.Context, marks []audit.Mark) (own audit.Mark, fault string, err error) {
+	host, err := l.hosts.HostOf(l.process)
+	if err != nil {
+		return own, "", err
+	}
+	bounded, cancel := context.WithTimeout(ctx, readMax)
+	defer cancel()
+	x, err := host.AuditIndex(bounded, l.process)
+	if err != nil {
+		return own, "", err
+	}
+	return x.Cut.VerifyEntries(func(yield func([]byte, error) bool) {
 		for _, name := range slices.Sorted(maps.Keys(x.Segments)) {
 			if !yield(l.read(ctx, path.Join(localstate.AuditDir, name))) {
 				return
 			}
 		}
-	}
+	}, marks)
 }

@@ -7,9 +7,6 @@
 package localstate
 
 import (
-	"bufio"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"io"
 	"io/fs"
@@ -42,6 +39,7 @@ func IsSegment(name string) bool { return segmentName.MatchString(name) }
 type Index struct {
 	First    string           `json:"first"`    // digest of the first entry, which tells two logs of a process apart; "": there is none
 	Segments map[string]int64 `json:"segments"` // sizes, by name
+	Cut      audit.Cut        `json:"cut,omitzero"`
 }
 
 // ReadIndex describes the audit log in a process's directory.
@@ -51,34 +49,27 @@ func ReadIndex(dir string) (Index, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return x, nil
 	}
+	if err != nil {
+		return x, err
+	}
+	if x.Cut, err = audit.ReadCut(filepath.Join(dir, AuditDir)); err != nil && !errors.Is(err, audit.ErrDamaged) {
+		return x, err
+	}
 	for _, e := range all {
-		if !IsSegment(e.Name()) {
+		if !IsSegment(e.Name()) || x.Cut.Drops(e.Name()) {
 			continue
 		}
 		info, err := e.Info()
-		if err == nil && x.First == "" {
-			x.First, err = firstEntry(filepath.Join(dir, AuditDir, e.Name()))
-		}
 		if err != nil {
 			return x, err
 		}
 		x.Segments[e.Name()] = info.Size()
 	}
-	return x, err
-}
-
-func firstEntry(path string) (digest string, err error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return "", err
+	if len(x.Segments) > 0 {
+		x.First, err = audit.ID(filepath.Join(dir, AuditDir))
+		return x, err
 	}
-	defer f.Close()
-	line, err := bufio.NewReader(f).ReadBytes('\n')
-	if errors.Is(err, io.EOF) {
-		return "", nil
-	}
-	sum := sha256.Sum256(line)
-	return hex.EncodeToString(sum[:16]), err
+	return x, nil
 }
 
 // Chunk is the most that one Read returns.

@@ -1,0 +1,36 @@
+package member
+
+import (
+	"context"
+	"encoding/json"
+
+	"qianma/cluster/retention"
+)
+
+// Methods by which backups follow retention.
+const (
+	MethodRetention = "member.retention"
+	MethodErase     = "member.erase"
+)
+
+// Retention is how the votes of a province stand. It is zero where nothing is ever deleted.
+type Retention struct {
+	Now   int64 `json:"now,omitempty"`   // the latest time that a carrier trusted, in Unix milliseconds
+	Audit int64 `json:"audit,omitempty"` // the horizon of audit logs
+}
+
+// AskRetention asks a replica for that of its first shard.
+func AskRetention(ctx context.Context, c Calls, process string) (r Retention, err error) {
+	raw, err := ask(ctx, c, process, MethodRetention, nil)
+	if err == nil {
+		err = json.Unmarshal(raw, &r)
+	}
+	return r, err
+}
+
+// Erase has every shard of a replica take in the erasures of a backup. It returns when that
+// replica holds them. Repeats are fine.
+func Erase(ctx context.Context, c Calls, process string, erasures []retention.Erasure) error {
+	_, err := ask(ctx, c, process, MethodErase, erasures)
+	return err
+}
