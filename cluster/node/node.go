@@ -9,6 +9,7 @@ import (
 	"qianma/cluster/catalog"
 	"qianma/cluster/checksum"
 	"qianma/cluster/machine"
+	"qianma/cluster/member"
 	"qianma/cluster/replica"
 )
 
@@ -44,6 +45,8 @@ func Open(cfg Config, machines func(shard int) machine.Machine) (_ *Node, err er
 	n.Replica.Register(b.RPC)
 	n.sums.Shards, n.sums.Open = n.Replica.Shards(), n.Replica.Pin
 	n.sums.Register(b.RPC)
+	b.RPC.Handle(member.MethodRetention, n.serveRetention)
+	b.RPC.Handle(member.MethodErase, n.serveErase)
 	n.register()
 	n.publishStatus()
 	for shard := range n.Replica.Shards() {

@@ -43,7 +43,7 @@ func (s *store) grow(facts int) {
 
 func (s *store) holders() holders {
 	m := s.blocks[len(s.blocks)-1].Mark()
-	return holders{world.Mark{Seq: m.Seq, Digest: hex.EncodeToString(m.Digest[:])}, []string{"a"}}
+	return holders{world.Mark{Seq: m.Seq, Digest: hex.EncodeToString(m.Digest[:])}, []string{"a"}, nil}
 }
 
 // Call implements member.Calls: a few blocks at a time.
@@ -55,7 +55,7 @@ func (s *store) Call(_ context.Context, _, method string, req []byte) ([]byte, e
 	s.asked++
 	var out []fact.Block
 	for _, b := range s.blocks {
-		if b.First > in.After && len(out) < 7 {
+		if b.Last() > in.After && len(out) < 7 {
 			out = append(out, b)
 		}
 	}
@@ -151,7 +151,7 @@ func TestBackupsGrow(t *testing.T) {
 			t.Errorf("backup %d: %d facts, %v; want %d", i, n, err, want)
 		}
 	}
-	if p, err := w.f.prune(1); p.removed != 3 || err != nil {
+	if p, err := w.f.prune(1, "", false); p.removed != 3 || err != nil {
 		t.Errorf("%d backups were removed, %v", p.removed, err)
 	}
 	if n, err := w.read(); n != 90 || err != nil {
@@ -195,7 +195,7 @@ func TestDamageIsSeen(t *testing.T) {
 				t.Errorf("%s %s: read %d facts, %v", kind, name, n, err)
 			}
 			w.backup()
-			if _, err := w.f.prune(1); err != nil {
+			if _, err := w.f.prune(1, "", false); err != nil {
 				t.Errorf("%s %s: %v", kind, name, err)
 			}
 			if n, err := w.read(); n != 30 || err != nil {

@@ -187,6 +187,14 @@ func (b *bucket) List(dir string) (out []file, err error) {
 	return out, b.fault(ctx.Err()) // the library ends such a list as if it were whole
 }
 
+// versioned reports whether the server says that removed files may stay as versions.
+func (b *bucket) versioned() bool {
+	ctx, cancel := context.WithTimeout(b.ctx, askMax)
+	defer cancel()
+	v, err := b.client.GetBucketVersioning(ctx, b.name)
+	return err == nil && (v.Enabled() || v.Suspended())
+}
+
 // Take lets others write too: a bucket has no lock that ends with its holder. Whoever
 // clears away leaves young pieces alone instead, which may be of a backup under way.
 func (b *bucket) Take() (io.Closer, error) { return io.NopCloser(nil), nil }

@@ -44,8 +44,8 @@ func TestABackupNotesWhatBothCarriersHold(t *testing.T) {
 	h, _ := makeHome(t, t.TempDir(), province.Wish{Name: "x"})
 	k := &taker{w: &world.World{Data: string(h.Layout), Topology: h.Topology}, hosts: make([]fleet.Holding, 2)}
 	check(t, k.noteHeld(map[string]holders{
-		origin:               {world.Mark{Seq: 3}, []string{"unicom-nucleic-1", "mobile-nucleic-1"}},
-		"mobile/nucleic/0/1": {world.Mark{Seq: 3}, []string{"mobile-nucleic-1", "mobile-nucleic-2"}},
+		origin:               {world.Mark{Seq: 3}, []string{"unicom-nucleic-1", "mobile-nucleic-1"}, nil},
+		"mobile/nucleic/0/1": {world.Mark{Seq: 3}, []string{"mobile-nucleic-1", "mobile-nucleic-2"}, nil},
 	}))
 	if held, err := topology.HeldBeside(h.Layout.Topology()).Facts(); len(held) != 1 || held[origin] != 1 {
 		t.Errorf("%v, %v", held, err)

@@ -10,6 +10,10 @@
 //	  20260102T150405Z.json   one backup: how far it reaches, and which pieces it is of
 //	  pieces/SHA256           facts, secrets, settings, grants or audit entries, compressed (zstd) and encrypted (age)
 //
+// Where a province forgets, a backup copies anew the pieces of which a sweep has left less
+// (chain.go, compacted.go), and removes the backups that still hold more (outdated.go). A restore
+// applies the newest erasures first (erasures.go).
+//
 // It refuses a folder of another province, pieces that are missing or changed, and a
 // province with another person key: nobody's results would be found there. See
 // docs/backup.md for what a backup leaves out.

@@ -32,6 +32,7 @@ type Backup struct {
 	Settings   Blob       `json:"settings,omitzero"`
 	Records    []Records  `json:"records,omitempty"`
 	Audit      []AuditLog `json:"audit,omitempty"`
+	Retention  Forgetting `json:"retention,omitzero"`
 }
 
 // Chain is the facts of one origin.
@@ -54,12 +55,34 @@ type Piece struct {
 	Last   uint64 `json:"last"`
 	Prev   string `json:"prev"` // running digest before its first fact
 	Digest string `json:"digest"`
+	Contents
+	// Erasures has those among its facts once more, so that a restore can apply them first.
+	Erasures Blob `json:"erasures,omitzero"`
+	// Versions are the weights of its range at holders that have compacted it: see choose.
+	Versions map[string]int64 `json:"versions,omitempty"`
+}
+
+func (p *Piece) blobs() []Blob {
+	if p.Erasures.File == "" {
+		return []Blob{p.Blob}
+	}
+	return []Blob{p.Blob, p.Erasures}
+}
+
+func (c Chain) blobs() (all []Blob) {
+	for _, p := range c.Pieces {
+		all = append(all, p.blobs()...)
+	}
+	return all
 }
 
 // Facts is how many there are.
 func (b *Backup) Facts() (n uint64) {
 	for _, c := range b.Origins {
 		n += c.Seq
+		for _, p := range c.Pieces {
+			n -= p.Gone
+		}
 	}
 	return n
 }
@@ -70,9 +93,7 @@ func (b *Backup) blobs() (all []Blob) {
 		all = append(all, Blob{File: b.Secrets})
 	}
 	for _, c := range b.Origins {
-		for _, p := range c.Pieces {
-			all = append(all, p.Blob)
-		}
+		all = append(all, c.blobs()...)
 	}
 	return append(all, b.stateBlobs()...)
 }

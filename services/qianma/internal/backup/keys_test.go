@@ -23,7 +23,7 @@ func TestOtherKeysCopyAnew(t *testing.T) {
 	old, a, b := w.id, newKey(t), newKey(t)
 	w.id = keyring{ids: slices.Concat(a.ids, b.ids)}
 	w.backup()
-	p, err := w.f.prune(1)
+	p, err := w.f.prune(1, "", false)
 	if err != nil || p.removed != 1 || len(p.spared) != 1 {
 		t.Fatalf("pruned %+v, %v", p, err)
 	}
@@ -90,7 +90,7 @@ func TestKeepCountsWhatOpens(t *testing.T) {
 	if err := w.f.Write("29990101T000000.000Z.json", []byte("{")); err != nil {
 		t.Fatal(err)
 	}
-	if p, err := w.f.prune(1); p.removed != 1 || err != nil {
+	if p, err := w.f.prune(1, "", false); p.removed != 1 || err != nil {
 		t.Fatalf("pruned %+v, %v", p, err)
 	}
 	b, err := w.f.load(first.Taken.UTC().Format(nameFormat))
@@ -139,12 +139,12 @@ func TestKeepSparesWhatLaterBackupsLack(t *testing.T) {
 		}
 		old := &Backup{Recipients: []string{"a", "b"}, Audit: []AuditLog{log("x", 1)}}
 		for _, b := range []*Backup{old, old, {Recipients: c.recipients, Audit: c.logs}} {
-			b.Audit[0].Segments["0"] = Segment{piece, b.Audit[0].Segments["0"].Size}
+			b.Audit[0].Segments["0"] = Segment{Blob: piece, Size: b.Audit[0].Segments["0"].Size}
 			if _, err := w.f.save(b); err != nil {
 				t.Fatal(err)
 			}
 		}
-		if p, err := w.f.prune(1); err != nil || len(p.spared) != c.spared || len(p.sole) != c.sole || p.removed != 2-c.spared-c.sole {
+		if p, err := w.f.prune(1, "", false); err != nil || len(p.spared) != c.spared || len(p.sole) != c.sole || p.removed != 2-c.spared-c.sole {
 			t.Errorf("%s: pruned %+v, %v", name, p, err)
 		}
 	}

@@ -56,15 +56,19 @@ const timeGrain = 2 * time.Second
 
 // pruned is what became of older backups.
 type pruned struct {
-	removed int
-	spared  []string // each is the last that one of its keys opens
-	sole    []string // each is the last that has some audit log
+	removed  int
+	outdated int      // of those, because they were due
+	spared   []string // each is the last that one of its keys opens
+	sole     []string // each is the last that has some audit log
 }
 
 // prune keeps the newest backups that are complete, and their pieces. Of those under
 // other keys it keeps the newest: nothing here shows that somebody holds the new ones.
 // So it does of those with an audit log that no later one has. All is judged before anything is removed.
-func (f folder) prune(keep int) (p pruned, err error) {
+//
+// Backups up to the name due go whatever keep says, once a later one is complete. An earlier key spares
+// such a one only if no later backup is known to open: by one of its keys, or by ownKey.
+func (f folder) prune(keep int, due string, ownKey bool) (p pruned, err error) {
 	all, err := f.names()
 	if err != nil {
 		return p, err
@@ -75,21 +79,28 @@ func (f folder) prune(keep int) (p pruned, err error) {
 	}
 	var remove []string
 	var kept Backup // the audit logs of those that stay
-	need, opens := map[string]bool{}, map[string]bool{}
+	need, opens, late := map[string]bool{}, map[string]bool{}, map[string]bool{}
 	for _, name := range slices.Backward(all) {
 		b, err := f.load(name)
 		if err != nil && !problem.Is(err, problem.Malformed) {
 			return p, fmt.Errorf("nothing was cleared away: %w", err)
 		}
 		complete := err == nil && have.hasAll(b.blobs())
+		outdated := name <= due && len(opens) > 0
+		replaced := outdated && complete && (ownKey || slices.ContainsFunc(b.openers(), func(r string) bool { return opens[r] }))
 		switch {
-		case keep > 0:
+		case keep > 0 && !outdated:
 		case complete && slices.ContainsFunc(b.Audit, func(l AuditLog) bool { return !kept.holds(l) }):
 			p.sole = append(p.sole, name)
-		case complete && slices.ContainsFunc(b.openers(), func(r string) bool { return !opens[r] }):
+		case complete && !replaced && slices.ContainsFunc(b.openers(), func(r string) bool { return !opens[r] }):
 			p.spared = append(p.spared, name)
 		default:
 			remove = append(remove, name)
+			if outdated && err == nil {
+				for _, blob := range b.blobs() {
+					late[blob.File] = true // and so of no backup under way
+				}
+			}
 			continue
 		}
 		if err != nil {
@@ -100,6 +111,7 @@ func (f folder) prune(keep int) (p pruned, err error) {
 		}
 		if complete {
 			keep--
+			kept.Retention.Audit = max(kept.Retention.Audit, b.Retention.Audit)
 			kept.Audit = append(kept.Audit, b.Audit...)
 			for _, r := range b.openers() {
 				opens[r] = true
@@ -110,10 +122,12 @@ func (f folder) prune(keep int) (p pruned, err error) {
 		if err := f.Remove(name + ".json"); err != nil {
 			return p, err
 		}
-		p.removed++
+		if p.removed++; name <= due {
+			p.outdated++
+		}
 	}
 	for name, at := range have {
-		if !need[name] && (f.Grace() == 0 || time.Since(at.changed) > f.Grace()) {
+		if !need[name] && (late[name] || f.Grace() == 0 || time.Since(at.changed) > f.Grace()) {
 			err = errors.Join(err, f.Remove(pieceName(name)))
 		}
 	}

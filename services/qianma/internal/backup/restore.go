@@ -18,12 +18,13 @@ import (
 	"qianma/cluster/fact"
 	"qianma/cluster/member"
 	"qianma/cluster/problem"
+	"qianma/cluster/retention"
 	"qianma/services/qianma/internal/province"
 	"qianma/services/qianma/internal/term"
 )
 
 // walk reads a backup through, piece by piece, and proves each fact by the running
-// digest. fn gets the blocks in order per origin.
+// digest, but for those of compacted blocks. fn gets the blocks in order per origin.
 func walk(f folder, b *Backup, id keyring, pick func(fact.Origin) bool, fn func(o fact.Origin, blocks []fact.Block) error) error {
 	for _, name := range b.ordered() {
 		o, err := fact.ParseOrigin(name)
@@ -86,6 +87,9 @@ func (c *Command) verify(out *term.Output, f folder) error {
 			return err
 		}
 	}
+	if err := erasuresOf(f, b.Backup, b.id, map[retention.Erasure]bool{}); err != nil {
+		return err
+	}
 	out.Printf("whole: %d facts of %d origins, taken %s; each is what the replicas held\n", b.Facts(), len(b.Origins), b.Taken.UTC().Format(time.RFC3339))
 	return c.report(verifiedMetric, b.Backup)
 }
@@ -112,6 +116,8 @@ type Restore struct {
 	Key       string        `help:"Key that opens backups; ca/backup.key of the data directory if left out." placeholder:"FILE" type:"path"`
 	Access    string        `help:"Access mode of a new province, in place of the backup's. Backups of release 0.2 name none: enforce." enum:",observe,enforce" default:"" placeholder:"MODE"`
 	Wait      time.Duration `help:"Longest wait for a group to lead." default:"1m"`
+
+	SkipUnreadErasures bool `help:"Restore although erasures of the newest backup cannot be read. Those people may return, and have to be erased again."`
 }
 
 // Run implements the command.
@@ -132,6 +138,10 @@ func (c *Restore) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	b.Plan.Access = cmp.Or(c.Access, b.Plan.Access)
+	erasures, err := c.erasures(out, b)
+	if err != nil {
+		return err
+	}
 	made, err := c.made(b.Backup)
 	if err == nil && !made {
 		err = b.seed(l)
@@ -171,6 +181,9 @@ func (c *Restore) Run(ctx context.Context, out *term.Output) error {
 	}
 	if c.Subsystem == "" {
 		_ = b.handRecords(ctx, w) // revocations do not wait for the facts; finish hands them again, and reports
+	}
+	if err := c.erase(ctx, out, w, erasures); err != nil {
+		return err
 	}
 	if err := c.restore(ctx, out, w, f, b.Backup, b.id); err != nil || c.Subsystem != "" {
 		return err
@@ -215,10 +228,11 @@ func (c *Restore) restore(ctx context.Context, out *term.Output, w *world.World,
 				return err
 			}
 			for _, block := range blocks[:n] {
-				if fresh {
-					restored += uint64(block.Count)
+				var has Contents
+				if has.add(&block); fresh {
+					restored += uint64(block.Count) - has.Gone
 				} else {
-					repeats += uint64(block.Count)
+					repeats += uint64(block.Count) - has.Gone
 				}
 			}
 			blocks = blocks[n:]
@@ -270,10 +284,11 @@ func (c *Restore) hand(ctx context.Context, w *world.World, calls member.Calls, 
 // sameHistory proves that a process which is as far as a block holds that very block, and so by
 // its digest all before it. Numbers alone would take other facts at the same addresses for these.
 func sameHistory(ctx context.Context, calls member.Calls, process string, b fact.Block) error {
-	held, err := member.Facts{Shard: int(b.Origin.Shard), Origin: b.Origin.String(), After: b.First - 1, Bytes: 1}.Ask(ctx, calls, process)
+	held, err := member.Facts{Shard: int(b.Origin.Shard), Origin: b.Origin.String(), After: b.Last() - 1, Bytes: 1}.Ask(ctx, calls, process)
 	switch {
 	case err != nil || len(held) == 0:
 		return problem.Wrap(err, problem.Unavailable, process+" does not hand out its facts", "restore again")
+	case held[0].Compacted() && held[0].Last() > b.Last(): // a sweep has left no digest to compare
 	case held[0].Mark() != b.Mark():
 		return problem.New(problem.Conflict, "the province holds other facts than the backup at the same addresses", "restore into a new directory, and compare")
 	}

@@ -146,7 +146,7 @@ func (b *Backup) checkFloor(s localstate.Seed) error {
 // unpack writes an audit log. Opening it after each segment builds its tree anew, which
 // the witnesses' marks then prove. One with a gap is left for `qianma audit verify` to report.
 func (o *opened) unpack(log AuditLog, dir string) error {
-	if err := os.MkdirAll(dir, 0o700); err != nil {
+	if err := log.Cut.Write(dir); err != nil {
 		return err
 	}
 	for _, name := range slices.Sorted(maps.Keys(log.Segments)) {
@@ -198,6 +198,9 @@ func (o *opened) omissions() []string {
 		"all since " + o.Taken.UTC().Format("2006-01-02 15:04:05 UTC") + ": uploads, grants, revocations, the shutting out of lost phones and rotations of keys have to be repeated",
 		"the authority and its certificates, which are made anew: hand out endpoints.json and ca/ca.pem again",
 		"province.yaml, the stored figures of past days, the looks of gates and booths, and idempotency keys",
+	}
+	if o.Retention.Now > 0 {
+		all = append(all, "changes of the retention policy and preservation orders since then, and erasures since the newest backup: repeat them first")
 	}
 	if o.Settings.File == "" {
 		return append(all, "settings, grants, revocations, issuers, token keys, waiting proposals and the audit log: a backup of release 0.2 has none. "+

@@ -2,6 +2,7 @@ package backup
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -13,6 +14,8 @@ import (
 	"strings"
 	"time"
 
+	"qianma/cluster/audit"
+	"qianma/cluster/retention"
 	"qianma/cluster/topology"
 	"qianma/services/qianma/internal/fleet"
 	"qianma/services/qianma/internal/localstate"
@@ -32,12 +35,14 @@ type AuditLog struct {
 	First    string             `json:"first"`          // as localstate.Index has it
 	Lost     bool               `json:"lost,omitempty"` // the process has it no more: the backup does
 	Segments map[string]Segment `json:"segments"`
+	Cut      audit.Cut          `json:"cut,omitzero"`
 }
 
 // Segment is a file of an audit log.
 type Segment struct {
 	Blob
-	Size int64 `json:"size"` // of its entries
+	Size  int64 `json:"size"`            // of its entries
+	Until int64 `json:"until,omitempty"` // time of the last, in Unix milliseconds; 0 in lists that do not say
 }
 
 func (l AuditLog) blobs() (all []Blob) {
@@ -48,21 +53,37 @@ func (l AuditLog) blobs() (all []Blob) {
 }
 
 func (l AuditLog) index() localstate.Index {
-	x := localstate.Index{First: l.First, Segments: map[string]int64{}}
+	x := localstate.Index{First: l.First, Cut: l.Cut, Segments: map[string]int64{}}
 	for name, s := range l.Segments {
 		x.Segments[name] = s.Size
 	}
 	return x
 }
 
-// within reports whether a process's log is this one, perhaps with more entries.
+// within reports whether a process's log is this one, perhaps with more entries, or without expired ones.
 func (l AuditLog) within(x localstate.Index) bool {
 	for name, s := range l.Segments {
-		if x.Segments[name] < s.Size {
+		if expired := x.Cut.Drops(name) && s.Until < x.Cut.Before.UnixMilli(); !expired && x.Segments[name] < s.Size {
 			return false
 		}
 	}
 	return l.First == x.First
+}
+
+// follows is within, for a log that was cut no further than a horizon allows. That moves on while
+// a backup is taken.
+func (l AuditLog) follows(x localstate.Index, horizon int64) bool {
+	return l.within(x) && (x.Cut.Size <= l.Cut.Size || x.Cut.Before.UnixMilli() <= horizon+retention.Margin)
+}
+
+// expired reports whether all entries are known to lie before a horizon.
+func (l AuditLog) expired(horizon int64) bool {
+	for _, s := range l.Segments {
+		if s.Size > 0 && (s.Until == 0 || s.Until >= horizon) {
+			return false
+		}
+	}
+	return horizon > 0
 }
 
 // files reads the local state of a province's processes: from the disk on one machine,
@@ -201,13 +222,14 @@ func (t *taker) state(ctx context.Context, b, last *Backup) error {
 // audit copies the segments that have changed, and keeps the logs that were not read now.
 func (t *taker) audit(ctx context.Context, from files, answer []topology.Process, b, last *Backup) error {
 	earlier := slices.Clone(last.Audit)
+	b.Retention.Audit = max(t.votes.Audit, last.Retention.Audit) // logs stay cut when the horizon goes back
 	for _, p := range answer {
 		x, err := from.index(ctx, p)
 		if err != nil {
 			return err
 		}
 		var have AuditLog
-		if i := slices.IndexFunc(earlier, func(l AuditLog) bool { return l.Process == p.Name && l.within(x) }); i >= 0 {
+		if i := slices.IndexFunc(earlier, func(l AuditLog) bool { return l.Process == p.Name && l.follows(x, b.Retention.Audit) }); i >= 0 {
 			have, earlier = earlier[i], slices.Concat(earlier[:i], earlier[i+1:])
 		}
 		for i := range earlier {
@@ -217,13 +239,26 @@ func (t *taker) audit(ctx context.Context, from files, answer []topology.Process
 			continue
 		}
 		log, err := t.copyLog(p.Name, x, have, func(name string) ([]byte, error) { return from.lines(ctx, p, name) })
+		if err == nil && t.votes.Audit > 0 { // segments that expired meanwhile were read as empty
+			if x, err = from.index(ctx, p); x.First == log.First {
+				log.Cut = x.Cut
+				maps.DeleteFunc(log.Segments, func(name string, _ Segment) bool { return x.Cut.Drops(name) })
+			}
+		}
 		if err != nil {
 			return err
 		}
+		t.swept = t.swept || have.First != "" && log.Cut.Size > have.Cut.Size
 		b.Audit = append(b.Audit, log)
 	}
 	for _, l := range earlier {
-		if t.reuse.hasAll(l.blobs()) {
+		for name, s := range l.Segments {
+			s.Until = cmp.Or(s.Until, t.votes.Now)
+			l.Segments[name] = s
+		}
+		if l.expired(t.votes.Audit) { // as a whole: it cannot be cut without the key
+			t.swept = true
+		} else if t.reuse.hasAll(l.blobs()) {
 			b.Audit = append(b.Audit, l)
 		}
 	}
@@ -238,9 +273,10 @@ func (t *taker) audit(ctx context.Context, from files, answer []topology.Process
 	return nil
 }
 
-// holds reports whether a backup has all entries of a log.
+// holds reports whether a backup has all entries of a log that have not expired.
 func (b *Backup) holds(l AuditLog) bool {
-	return slices.ContainsFunc(b.Audit, func(o AuditLog) bool { return o.Process == l.Process && l.within(o.index()) })
+	horizon := b.Retention.Audit
+	return l.expired(horizon) || slices.ContainsFunc(b.Audit, func(o AuditLog) bool { return o.Process == l.Process && l.follows(o.index(), horizon) })
 }
 
 // archive copies the logs that a restore could give to no process, unless the backup has them.
@@ -256,11 +292,14 @@ func (t *taker) archive(b *Backup) error {
 			continue
 		}
 		dir := filepath.Join(root, e.Name())
+		if err := expireArchived(dir, t.votes.Audit); err != nil {
+			t.notes = append(t.notes, "expired entries of "+dir+" cannot be removed: "+err.Error())
+		}
 		x, err := localstate.ReadIndex(dir)
 		if err != nil {
 			return err
 		}
-		log := AuditLog{Process: e.Name()[:end], First: x.First, Segments: map[string]Segment{}}
+		log := AuditLog{Process: e.Name()[:end], First: x.First, Cut: x.Cut, Segments: map[string]Segment{}}
 		for name, size := range x.Segments {
 			log.Segments[name] = Segment{Size: size}
 		}
@@ -279,15 +318,32 @@ func (t *taker) archive(b *Backup) error {
 	return err
 }
 
+// expireArchived cuts a log that no process does, and removes it with its last entry.
+func expireArchived(dir string, horizon int64) error {
+	if x, err := localstate.ReadIndex(dir); err != nil || x.First == "" || horizon == 0 {
+		return err
+	}
+	l, err := audit.Open(filepath.Join(dir, localstate.AuditDir))
+	if err != nil {
+		return err
+	}
+	err = l.Expire(time.UnixMilli(horizon))
+	m, failed := l.Mark("")
+	if err = errors.Join(err, failed, l.Close()); err != nil || m.Size > m.From {
+		return err
+	}
+	return os.RemoveAll(dir)
+}
+
 // copyLog copies the segments of a log that an earlier copy does not have as they are now.
 func (t *taker) copyLog(process string, x localstate.Index, have AuditLog, read func(name string) ([]byte, error)) (AuditLog, error) {
-	log := AuditLog{Process: process, First: x.First, Segments: map[string]Segment{}}
+	log := AuditLog{Process: process, First: x.First, Cut: x.Cut, Segments: map[string]Segment{}}
 	for name, size := range x.Segments {
 		s, held := have.Segments[name]
 		if !held || s.Size != size || !t.reuse.has(s.Blob) {
 			raw, err := read(path.Join(localstate.AuditDir, name))
 			if err == nil {
-				s.Size = int64(len(raw))
+				s.Size, s.Until = int64(len(raw)), max(audit.LastTime(raw).UnixMilli(), 0)
 				s.Blob, err = t.f.put(raw, t.to)
 			}
 			if err != nil {

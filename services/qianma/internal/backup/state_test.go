@@ -123,7 +123,7 @@ func TestLostDiskLosesNoAuditLog(t *testing.T) {
 	logEntries(t, h.Process(p), 5)
 	w.backupState(h)
 	b := w.backupState(h)
-	_, err := w.f.prune(1)
+	_, err := w.f.prune(1, "", false)
 	check(t, err)
 	if first.Lost = true; len(b.Audit) != 2 || b.Audit[0].Lost || !reflect.DeepEqual(b.Audit[1], first) {
 		t.Fatalf("logs: %+v", b.Audit)
@@ -159,7 +159,7 @@ func TestLostDisksLoseNoRevocation(t *testing.T) {
 	backUp(revocation)
 	backUp(grant)
 	b := backUp(grant)
-	_, err = w.f.prune(1)
+	_, err = w.f.prune(1, "", false)
 	check(t, err)
 	if got := restored(b); got != revocation+"\n"+grant+"\n" {
 		t.Errorf("before the restore: %q", got)

@@ -2,7 +2,6 @@ package backup
 
 import (
 	"context"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -14,7 +13,6 @@ import (
 
 	"qianma/chaos/world"
 	"qianma/cluster/catalog"
-	"qianma/cluster/fact"
 	"qianma/cluster/member"
 	"qianma/cluster/problem"
 	sealing "qianma/cluster/seal"
@@ -28,7 +26,7 @@ import (
 type Command struct {
 	Data      string   `help:"Data directory of the province, or the one it is run from." default:"./data" placeholder:"DIR" type:"path" env:"QIANMA_DATA"`
 	Folder    string   `arg:"" help:"Where backups lie: a folder, or s3://BUCKET/PREFIX. The first copies everything, each later one what is new."`
-	Keep      int      `help:"Keep so many complete backups, the newest; 0: all." default:"0" placeholder:"N"`
+	Keep      int      `help:"Keep so many complete backups, the newest; 0: all. Those with records that the province has deleted go after five days in any case." default:"0" placeholder:"N"`
 	Recipient []string `help:"Encrypt to this recipient of age, instead of the province's own key. Repeatable: each opens the backup alone." placeholder:"AGE1…"`
 	List      bool     `help:"List the backups that are there, and take none."`
 	Verify    bool     `help:"Read the newest backup through, and take none: every fact, by the digests that the replicas had."`
@@ -90,24 +88,10 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 		out.Println("note: " + note)
 	}
 	if err := t.unheard(); err != nil {
-		return err
+		return errors.Join(err, t.overdue(out, &b.Retention, nil))
 	}
 	unreported := c.report(takenMetric, b) // which must not keep old backups from going
-	if c.Keep == 0 {
-		return unreported
-	}
-	if t.doubted {
-		out.Println("note: --keep removes nothing meanwhile: earlier backups may have what this one lacks")
-		return unreported
-	}
-	p, err := f.prune(c.Keep)
-	for _, name := range p.spared {
-		out.Println("note: " + name + " stays, as the last backup under an earlier key: remove " + name + ".json once --verify passes with the key from the safe")
-	}
-	for _, name := range p.sole {
-		out.Println("note: " + name + " stays, as the last backup with an audit log that later ones lack: keep its key")
-	}
-	return errors.Join(err, unreported)
+	return errors.Join(t.clear(out, b, c.Keep, len(c.Recipient) == 0), unreported)
 }
 
 func list(out *term.Output, f folder) error {
@@ -148,15 +132,13 @@ type taker struct {
 
 	hosts   []fleet.Holding // nil: one machine
 	doubted bool            // earlier backups may have what this one lacks
-}
 
-// Sizes of pieces: one is closed when it is full, and one that is small is written
-// anew with what has come since, so that hourly backups do not end as a heap of crumbs.
-const (
-	pieceFull  = 32 << 20
-	pieceSmall = 4 << 20
-	readBytes  = 4 << 20
-)
+	pieceBytes int             // 0: pieceFull
+	answered   map[string]bool // processes that told their marks
+	votes      member.Retention
+	swept      bool     // earlier backups have what the province has deleted
+	unfollowed []string // origins with a piece of which no process tells what is left
+}
 
 func (t *taker) take(ctx context.Context) (*Backup, error) {
 	pool := t.w.Calls()
@@ -183,6 +165,7 @@ func (t *taker) take(ctx context.Context) (*Backup, error) {
 	if err != nil {
 		return nil, err
 	}
+	t.askVotes(ctx, last)
 	t.compareHosts()
 	if err := t.noteHeld(found); err != nil {
 		t.notes = append(t.notes, "the hosts' folders were not told what the province holds: "+err.Error())
@@ -206,7 +189,10 @@ func (t *taker) take(ctx context.Context) (*Backup, error) {
 	if err := t.compareHeld(b); err != nil {
 		return nil, err
 	}
-	return b, t.state(ctx, b, last)
+	if err := t.state(ctx, b, last); err != nil {
+		return nil, err
+	}
+	return b, t.date(b, last)
 }
 
 // buildOn finds out which pieces of the last backup need not be copied again.
@@ -302,12 +288,14 @@ const nameKey = "contact.key"
 type holders struct {
 	mark  world.Mark
 	names []string
+	reach map[string]uint64 // how far each process is that holds any of it
 }
 
 // survey asks every replica of both carriers how far it is. A group that nobody speaks
 // for is an error: a backup without it would pass for whole.
 func (t *taker) survey(ctx context.Context) (map[string]holders, error) {
 	found := map[string]holders{}
+	t.answered = map[string]bool{}
 	for _, s := range t.w.Topology.Replicated() {
 		answered := map[string]bool{} // by carrier
 		var refused *client.Error
@@ -319,11 +307,15 @@ func (t *taker) survey(ctx context.Context) (map[string]holders, error) {
 				}
 				continue
 			}
-			answered[p.Carrier] = true
+			answered[p.Carrier], t.answered[p.Name] = true, true
 			for o, mark := range m.Origins {
 				h := found[o]
+				if h.reach == nil {
+					h.reach = map[string]uint64{}
+				}
+				h.reach[p.Name] = mark.Seq
 				if mark.Seq > h.mark.Seq || len(h.names) == 0 {
-					h = holders{mark: mark}
+					h.mark, h.names = mark, nil
 				}
 				if mark == h.mark {
 					h.names = append(h.names, p.Name)
@@ -344,95 +336,4 @@ func (t *taker) survey(ctx context.Context) (map[string]holders, error) {
 		}
 	}
 	return found, nil
-}
-
-// chain copies what is new of an origin, and all from the first piece that cannot be
-// built on. The mark that the holders told is where it ends, whatever is written meanwhile.
-func (t *taker) chain(ctx context.Context, name string, have Chain, h holders) (Chain, error) {
-	n := slices.IndexFunc(have.Pieces, func(p Piece) bool { return !t.reuse.has(p.Blob) })
-	switch {
-	case have.Seq > 0 && h.mark.Seq == have.Seq && h.mark.Digest != have.Digest:
-		return have, errOtherHistory(nil)
-	case n < 0 && h.mark.Seq <= have.Seq:
-		return have, nil // the backup has more: these replicas were restored from it, or are behind
-	case h.mark.Seq < have.Seq:
-		return have, problem.New(problem.Conflict, "the last backup has facts that the replicas lack, and its pieces are damaged or under another key",
-			"restore it first; or begin a new folder, and keep this one")
-	case n < 0:
-		n = len(have.Pieces)
-	}
-	t.fresh += h.mark.Seq - have.Seq
-	if n > 0 && have.Pieces[n-1].Bytes < pieceSmall {
-		n--
-	}
-	c := Chain{Pieces: slices.Clone(have.Pieces[:n])}
-	if n > 0 {
-		c.Seq, c.Digest = c.Pieces[n-1].Last, c.Pieces[n-1].Digest
-	}
-	at, err := markOf(c.Seq, c.Digest)
-	if err != nil {
-		return c, err
-	}
-	o, err := fact.ParseOrigin(name)
-	if err != nil {
-		return c, err
-	}
-	var body []byte
-	from := at
-	for at.Seq < h.mark.Seq {
-		blocks, err := t.read(ctx, name, int(o.Shard), at, h)
-		if err != nil {
-			return c, err
-		}
-		for i := range blocks {
-			if blocks[i].Last() > h.mark.Seq {
-				break
-			}
-			err := blocks[i].Follows(at)
-			body, at = blocks[i].Append(body), blocks[i].Mark()
-			if err != nil || at.Seq == have.Seq && hex.EncodeToString(at.Digest[:]) != have.Digest {
-				return c, errOtherHistory(err)
-			}
-		}
-		if len(body) >= pieceFull || at.Seq >= h.mark.Seq {
-			if err := t.close(&c, from, at, body); err != nil {
-				return c, err
-			}
-			from, body = at, body[:0]
-		}
-	}
-	return c, nil
-}
-
-func errOtherHistory(cause error) error {
-	return problem.Wrap(cause, problem.Conflict, "what the replicas hold does not follow on the backup", "compare the replicas with qianma verify; if they are equal, begin a new folder")
-}
-
-// read asks one holder after another.
-func (t *taker) read(ctx context.Context, origin string, shard int, at fact.Mark, h holders) ([]fact.Block, error) {
-	var faults []error
-	for _, process := range h.names {
-		blocks, err := member.Facts{Shard: shard, Origin: origin, After: at.Seq, Bytes: readBytes}.Ask(ctx, t.calls, process)
-		if err == nil && len(blocks) > 0 && blocks[0].Last() <= h.mark.Seq {
-			return blocks, nil
-		}
-		faults = append(faults, err)
-	}
-	return nil, problem.Wrap(errors.Join(faults...), problem.Unavailable, "nobody hands out the facts behind "+fmt.Sprint(at.Seq), "qianma status says who is away; then take the backup again")
-}
-
-// close writes a piece.
-func (t *taker) close(c *Chain, from, to fact.Mark, body []byte) error {
-	blob, err := t.f.put(body, t.to)
-	c.Seq, c.Digest = to.Seq, hex.EncodeToString(to.Digest[:])
-	c.Pieces = append(c.Pieces, Piece{Blob: blob, First: from.Seq + 1, Last: to.Seq, Prev: hex.EncodeToString(from.Digest[:]), Digest: c.Digest})
-	return err
-}
-
-func markOf(seq uint64, digest string) (m fact.Mark, err error) {
-	m.Seq = seq
-	if seq > 0 {
-		_, err = hex.Decode(m.Digest[:], []byte(digest))
-	}
-	return m, err
 }

@@ -1,0 +1,120 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"qianma/chaos/world"
+	"qianma/cluster/member"
+	"qianma/cluster/problem"
+	"qianma/cluster/retention"
+	"qianma/cluster/topology"
+	"qianma/services/qianma/internal/term"
+)
+
+// erasuresOf adds those of a backup to a set, as far as they can be read.
+func erasuresOf(f folder, b *Backup, id keyring, all map[retention.Erasure]bool) (failed error) {
+	for _, c := range b.Origins {
+		for _, p := range c.Pieces {
+			if p.Erasures.File == "" {
+				continue
+			}
+			raw, err := f.decrypt(p.Erasures.File, id)
+			if err != nil {
+				failed = err
+			}
+			for fact := range slices.Chunk(raw, len(retention.Erasure{}.Fact())) {
+				e, ok := retention.DecodeErasure(fact)
+				if !ok {
+					return problem.New(problem.Malformed, "an erasure of the backup is malformed", "use the backup before it")
+				}
+				all[e] = true
+			}
+		}
+	}
+	return failed
+}
+
+// erasures are those of the newest backup of the folder, which has those of all before it.
+func (c *Restore) erasures(out *term.Output, o *opened) ([]retention.Erasure, error) {
+	names, err := o.f.names()
+	if err != nil {
+		return nil, err
+	}
+	all := map[retention.Erasure]bool{}
+	for _, name := range slices.Backward(names) {
+		b, err := o.f.load(name)
+		noList := problem.Is(err, problem.Malformed)
+		if err == nil && b.PersonKey != o.PersonKey {
+			continue
+		}
+		if err == nil {
+			err = erasuresOf(o.f, b, o.id, all)
+		}
+		if err == nil {
+			break
+		}
+		if !noList && !c.SkipUnreadErasures {
+			return nil, problem.Wrap(err, problem.Conflict, "the erasures of the backup "+name+" cannot be read, so erased people would return: "+problem.From(err).Message,
+				"put its key into the file of --key too; or add --skip-unread-erasures, and erase those people again")
+		}
+		out.Println("WARNING: the backup " + name + " cannot be read: erase again whoever was erased since the one before it")
+	}
+	return slices.Collect(maps.Keys(all)), nil
+}
+
+// erasuresPerCall fit into one proposal.
+const erasuresPerCall = 1000
+
+// erase hands erasures to the province before any fact: in their chains they stand behind the
+// facts that they hide.
+func (c *Restore) erase(ctx context.Context, out *term.Output, w *world.World, all []retention.Erasure) error {
+	if len(all) == 0 {
+		return nil
+	}
+	calls := w.Calls()
+	defer calls.Close()
+	for _, subsystem := range w.Topology.Replicated() {
+		if c.Subsystem != "" && c.Subsystem != subsystem {
+			continue
+		}
+		for until := time.Now().Add(c.Wait); ; <-time.After(200 * time.Millisecond) {
+			err := eraseAt(ctx, calls, w.Topology.Select("", subsystem), all)
+			if err == nil {
+				break
+			}
+			if ctx.Err() != nil || time.Now().After(until) {
+				return problem.Wrap(err, problem.Unavailable, subsystem+" does not take the backup's erasures, so no fact was restored: "+problem.From(err).Message,
+					"qianma status says why; then restore again")
+			}
+		}
+	}
+	out.Printf("erasures applied before any fact: %d\n", len(all))
+	return nil
+}
+
+// eraseAt tells all processes, and needs one: whoever is away gets them from the others.
+func eraseAt(ctx context.Context, calls member.Calls, processes []topology.Process, all []retention.Erasure) error {
+	faults := make([]error, len(processes))
+	var wg sync.WaitGroup
+	for i, p := range processes {
+		wg.Go(func() {
+			for some := range slices.Chunk(all, erasuresPerCall) {
+				ctx, cancel := context.WithTimeout(ctx, askMax)
+				faults[i] = member.Erase(ctx, calls, p.Name, some)
+				if cancel(); faults[i] != nil {
+					return
+				}
+			}
+		})
+	}
+	wg.Wait()
+	if slices.Contains(faults, nil) {
+		return nil
+	}
+	return errors.Join(faults...)
+}

@@ -1,0 +1,165 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"qianma/cluster/catalog"
+	"qianma/cluster/member"
+	"qianma/cluster/problem"
+	"qianma/cluster/retention"
+	"qianma/services/qianma/internal/province"
+	"qianma/services/qianma/internal/term"
+)
+
+// NotForgotten is the code of a backup that is good, in a folder that still has what should be gone.
+const NotForgotten problem.Code = "backup_not_forgotten"
+
+// grace is how long backups may hold what the province has deleted. With votes twice a day and a
+// backup a day they are gone within the seven days that an erasure's receipt allows them.
+const grace = 5 * retention.Day
+
+// Forgetting is what a backup knows of retention. Times are the province's, in Unix milliseconds.
+type Forgetting struct {
+	member.Retention
+	Outdated []Outdated `json:"outdated,omitempty"`
+	// Unfollowed is since when there are pieces of which no process tells what is left.
+	Unfollowed int64 `json:"unfollowed,omitempty"`
+}
+
+// Outdated says that the backups up to a name hold what was deleted after a time.
+type Outdated struct {
+	UpTo  string `json:"up_to"`
+	After int64  `json:"after"`
+}
+
+// due is the name up to which backups have to be gone at a time; "": none.
+func (f *Forgetting) due(at int64) (name string) {
+	for _, o := range f.Outdated {
+		if at-o.After >= grace {
+			name = max(name, o.UpTo)
+		}
+	}
+	return name
+}
+
+// askVotes finds the province's time. One that has lost its votes stays at that of the last backup.
+func (t *taker) askVotes(ctx context.Context, last *Backup) {
+	for _, p := range t.w.Topology.Select("", catalog.Governor) {
+		if !t.answered[p.Name] {
+			continue
+		}
+		ctx, cancel := context.WithTimeout(ctx, askMax)
+		r, _ := member.AskRetention(ctx, t.calls, p.Name) // earlier releases delete nothing
+		cancel()
+		if r.Now > t.votes.Now {
+			t.votes = r
+		}
+	}
+	t.votes.Now = cmp.Or(t.votes.Now, last.Retention.Now)
+}
+
+// date writes into a backup which earlier ones it outdates.
+func (t *taker) date(b, last *Backup) error {
+	now := t.votes.Now
+	if now == 0 && !t.swept {
+		return nil
+	}
+	names, err := t.f.names()
+	if err != nil {
+		return err
+	}
+	now = cmp.Or(now, b.Taken.UnixMilli())
+	b.Retention.Now = now
+	if len(names) == 0 {
+		return nil
+	}
+	for _, o := range last.Retention.Outdated {
+		if o.UpTo >= names[0] {
+			b.Retention.Outdated = append(b.Retention.Outdated, Outdated{o.UpTo, min(o.After, now)})
+		}
+	}
+	since := min(cmp.Or(last.Retention.Now, last.Taken.UnixMilli()), now)
+	if t.swept {
+		b.Retention.Outdated = append(b.Retention.Outdated, Outdated{names[len(names)-1], since})
+	}
+	if len(t.unfollowed) > 0 {
+		b.Retention.Unfollowed = min(cmp.Or(last.Retention.Unfollowed, since), now)
+	}
+	return nil
+}
+
+// clear removes what --keep and retention ask for, after the backup b was saved. ownKey: the key
+// of the data directory opens it.
+func (t *taker) clear(out *term.Output, b *Backup, keep int, ownKey bool) error {
+	r := &b.Retention
+	if keep == 0 && r.Now == 0 {
+		return nil
+	}
+	due := r.due(r.Now)
+	if due != "" {
+		if have, err := t.f.reusable(b); err != nil || !have.hasAll(b.blobs()) {
+			out.Println("note: the new pieces cannot be read back: look at the disk or bucket")
+			t.doubted = true
+		}
+	}
+	if t.doubted {
+		out.Println("note: --keep removes nothing meanwhile: earlier backups may have what this one lacks")
+		return t.overdue(out, r, nil)
+	}
+	p, err := t.f.prune(cmp.Or(keep, math.MaxInt), due, ownKey)
+	for _, name := range p.spared {
+		out.Println("note: " + name + " stays, as the last backup under an earlier key: remove " + name + ".json once --verify passes with the key from the safe")
+	}
+	for _, name := range p.sole {
+		out.Println("note: " + name + " stays, as the last backup with an audit log that later ones lack: keep its key")
+	}
+	if r.Now == 0 {
+		return err
+	}
+	if p.outdated > 0 {
+		out.Printf("removed for holding what the province has deleted: %d of the earlier backups\n", p.outdated)
+	}
+	if s3, ok := t.f.place.(*bucket); ok && len(r.Outdated) > 0 && s3.versioned() {
+		out.Println("WARNING: the bucket keeps versions of removed files, with what the province has deleted: have a lifecycle rule expire them after a day")
+	}
+	return t.overdue(out, r, err)
+}
+
+// overdue announces the next removal, and fails if the folder has what should be gone.
+func (t *taker) overdue(out *term.Output, r *Forgetting, failed error) error {
+	names, err := t.f.names()
+	var left, fixes []string
+	if failed = errors.Join(failed, err); failed != nil {
+		left, fixes = append(left, "files cannot be removed: "+failed.Error()), append(fixes, "let this user remove them")
+	}
+	due := r.due(r.Now)
+	late := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name > due })
+	if len(late) > 0 {
+		left = append(left, fmt.Sprintf("%d of the earlier backups, up to %s, should be gone", len(late), late[len(late)-1]))
+		fixes = append(fixes, "see to the notes above, or remove the .json of each once --verify passes")
+	}
+	if i := slices.IndexFunc(r.Outdated, func(o Outdated) bool { return o.UpTo > due && len(names) > 0 && o.UpTo >= names[0] }); i >= 0 {
+		out.Println("note: the backups up to " + r.Outdated[i].UpTo + " hold what the province has deleted, and go after " +
+			time.UnixMilli(r.Outdated[i].After+grace).UTC().Format(time.DateTime) + " UTC, whatever key they are under")
+	}
+	if r.Unfollowed > 0 {
+		slices.Sort(t.unfollowed)
+		why := "no process holds some facts of " + province.And(slices.Compact(t.unfollowed)) + ", so no sweep reaches them"
+		out.Println("note: " + why)
+		if r.Now-r.Unfollowed >= grace {
+			left, fixes = append(left, why), append(fixes, "restore the newest backup, or begin a new folder and delete this one")
+		}
+	}
+	if len(left) == 0 {
+		return nil
+	}
+	return problem.Wrap(failed, NotForgotten, "the backup was taken, but "+t.f.String()+" may still hold expired or erased records: "+strings.Join(left, "; "),
+		strings.Join(fixes, "; ")+"; then take a backup again")
+}
