@@ -37,6 +37,7 @@ import (
 	"qianma/services/qianma/internal/recovery"
 	"qianma/services/qianma/internal/renew"
 	"qianma/services/qianma/internal/sampleday"
+	"qianma/services/qianma/internal/scan"
 	"qianma/services/qianma/internal/status"
 	"qianma/services/qianma/internal/term"
 	"qianma/services/qianma/internal/up"
@@ -101,6 +102,8 @@ type commands struct {
 	Load loadtest.Command `cmd:"" group:"prove" help:"Load a province, and read back everything that it acknowledged."`
 
 	Drill chaos.Command `cmd:"" group:"prove" help:"Break a running province on purpose, and check that nothing is lost."`
+
+	Scan scan.Command `cmd:"" group:"prove" help:"Look for people and tubes in every file of a data directory and its backups."`
 
 	Manual   manual.Command  `cmd:"" hidden:"" help:"Write the page of the manual, or the completion of a shell."`
 	Complete manual.Complete `cmd:"" hidden:"" help:"List the words that may come next."`

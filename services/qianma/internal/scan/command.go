@@ -1,0 +1,126 @@
+// Package scan is `qianma scan`: it looks for people and tubes in files, as somebody would who
+// has the disks and the keys.
+//
+// It asks no process and opens no store, so it also finds what a store has deleted and not yet
+// removed. It writes nothing. Whatever it knows to be packed and cannot unpack, it reports.
+package scan
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"qianma/cluster/problem"
+	"qianma/services/qianma/internal/backup"
+	"qianma/services/qianma/internal/province"
+	"qianma/services/qianma/internal/term"
+)
+
+// Command is `qianma scan`.
+type Command struct {
+	File      string   `arg:"" help:"What to look for, one a line: a resident's number, 'KIND NUMBER [COUNTRY]', a pseudonym, or 'tube CODE'." type:"path"`
+	Data      string   `help:"Data directory to search." default:"./data" placeholder:"DIR" type:"path" env:"QIANMA_DATA"`
+	Backups   []string `help:"Folder of backups to search too. Repeatable." placeholder:"FOLDER" type:"path" sep:"none"`
+	Key       string   `help:"Key that opens backups; ca/backup.key of the data directory if left out." placeholder:"FILE" type:"path"`
+	PersonKey string   `help:"Key that makes pseudonyms; secrets/person.key of the data directory if left out." placeholder:"FILE" type:"path"`
+	Output    string   `short:"o" help:"text or json." enum:"text,json" default:"text"`
+}
+
+// Report is what a scan found.
+type Report struct {
+	Files  int      `json:"files"`
+	Bytes  int64    `json:"bytes"`
+	Found  []Found  `json:"found"`
+	Unread []Unread `json:"unread"`
+}
+
+// Found says how often a file has somebody, who is named by their line alone.
+type Found struct {
+	Line  int    `json:"line"`
+	As    Kind   `json:"as"`
+	File  string `json:"file"`
+	Times int    `json:"times"`
+}
+
+// Unread is a file that may hold more than was seen.
+type Unread struct {
+	File string `json:"file"`
+	Why  string `json:"why"`
+}
+
+// Codes of the verdicts that fail the command.
+const (
+	CopiesFound problem.Code = "copies_found"
+	Incomplete  problem.Code = "scan_incomplete"
+)
+
+// Run prints the report, and fails unless all was read and no copy found.
+func (c *Command) Run(ctx context.Context, out *term.Output) error {
+	r, err := c.scan(ctx)
+	if err != nil {
+		return err
+	}
+	if c.Output != "json" {
+		r.print(out)
+	} else if err := out.JSON(r); err != nil {
+		return err
+	}
+	switch {
+	case r.count(Copy) > 0:
+		return problem.New(CopiesFound, "the files hold copies", "if they should be gone by now, run qianma retention show and qianma status, and take a backup into each folder")
+	case len(r.Unread) > 0:
+		return problem.New(Incomplete, "no copy was found, but not everything could be read", "see why above; a file that was being written can be read by another scan")
+	}
+	return nil
+}
+
+func (c *Command) scan(ctx context.Context) (*Report, error) {
+	for _, dir := range append([]string{c.Data}, c.Backups...) {
+		if _, err := os.ReadDir(dir); err != nil {
+			return nil, problem.Wrap(err, problem.NotFound, dir+" is no directory that can be read", "name one on this machine; copy a bucket to a folder first")
+		}
+	}
+	l, key := province.Layout(c.Data), c.PersonKey
+	if key == "" {
+		key = filepath.Join(l.Secrets(), "person.key")
+	}
+	wanted, err := readTargets(c.File, key)
+	if err != nil {
+		return nil, err
+	}
+	w := newWalker(wanted, c.File)
+	for _, dir := range c.Backups { // first, since one may lie in the data directory
+		pieces, err := backup.NewOpener(dir, l, c.Key)
+		if err != nil {
+			return nil, err
+		}
+		w.search(ctx, dir, pieces)
+	}
+	w.search(ctx, c.Data, nil)
+	return w.report(), ctx.Err()
+}
+
+func (r *Report) count(k Kind) (n int) {
+	for _, f := range r.Found {
+		if f.As == k {
+			n += f.Times
+		}
+	}
+	return n
+}
+
+func (r *Report) print(out *term.Output) {
+	var rows [][]string
+	for _, f := range r.Found {
+		rows = append(rows, []string{fmt.Sprint(f.Line), string(f.As), fmt.Sprint(f.Times), f.File})
+	}
+	if len(rows) > 0 {
+		out.Table([]string{"LINE", "AS", "TIMES", "FILE"}, rows)
+	}
+	for _, u := range r.Unread {
+		out.Printf("not read whole: %s: %s\n", u.File, u.Why)
+	}
+	out.Printf("%d files, %.1f MB. Copies: %d, in tombstones: %d, in audit logs: %d. Files not read whole: %d.\n",
+		r.Files, float64(r.Bytes)/1e6, r.count(Copy), r.count(Tombstone), r.count(Audit), len(r.Unread))
+}

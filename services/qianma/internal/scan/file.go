@@ -1,0 +1,218 @@
+package scan
+
+import (
+	"archive/tar"
+	"archive/zip"
+	"bufio"
+	"bytes"
+	"cmp"
+	"compress/gzip"
+	"encoding/binary"
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/klauspost/compress/s2"
+
+	"qianma/services/qianma/internal/backup"
+	"qianma/services/qianma/internal/upload"
+)
+
+const (
+	windowBytes = 256 << 10 // of a plain file are searched at a time
+	wholeMax    = 1 << 30   // of a file that is unpacked in memory
+	depthMax    = 4         // of archives in archives
+)
+
+var (
+	errLarge     = errors.New("it is too large, or packed too often, to be unpacked here")
+	errEncrypted = errors.New("it is encrypted: name its folder with --backups")
+	errPacked    = errors.New("it is packed in a way that qianma does not write: unpack it, and scan that")
+
+	// foreign are the first bytes of zstd, xz, bzip2, 7z, rar, and of NATS's compressed blocks.
+	foreign = []string{"\x28\xb5\x2f\xfd", "\xfd7zXZ", "BZh9", "7z\xbc\xaf", "Rar!", "cmp\x01"}
+	walName = regexp.MustCompile(`^[0-9]{6,15}\.log$`) // a segment of the audit log has 16 digits
+)
+
+// file is the search of one.
+type file struct {
+	path   string
+	size   int64
+	wanted *targets
+	pieces *backup.Opener // nil outside a folder of backups
+	audit  bool
+	hits   map[hit]int
+	fault  error
+}
+
+type hit struct {
+	line int
+	as   Kind
+}
+
+func (f *file) read() error {
+	in, err := os.Open(f.path)
+	if err != nil {
+		return err
+	}
+	defer in.Close()
+	f.plain([]byte(filepath.Base(f.path)))
+	return f.content(f.path, in, 0)
+}
+
+// content searches a file, or a part of an archive, by what its name and first bytes say it is.
+func (f *file) content(path string, r io.Reader, depth int) error {
+	in := bufio.NewReaderSize(r, windowBytes)
+	head, err := in.Peek(512)
+	if err != nil && err != io.EOF {
+		return err
+	}
+	begins := func(magic string) bool { return bytes.HasPrefix(head, []byte(magic)) }
+	var unpack func([]byte) error
+	switch name := filepath.Base(path); {
+	case len(head) == 0:
+		return nil
+	case depth > depthMax:
+		return errLarge
+	case strings.HasSuffix(name, ".sst"):
+		unpack = f.table
+	case walName.MatchString(name):
+		unpack = f.wal
+	case strings.HasPrefix(name, "MANIFEST-"):
+		unpack = f.manifest
+	case strings.HasSuffix(name, ".blk") && strings.Contains(path, "_js_"):
+		unpack = f.natsLog
+	case upload.IsSpooled(path):
+		unpack = func(raw []byte) error { return upload.Unseal(path, raw, f.plain) }
+	case begins("age-encryption.org/"):
+		unpack = f.piece
+	case begins("PK\x03\x04"):
+		unpack = func(raw []byte) error { return f.zip(raw, depth+1) }
+	case begins("\x1f\x8b\x08"):
+		return f.gzip(path, in, depth+1)
+	case len(head) == 512 && string(head[257:262]) == "ustar":
+		return f.tar(in, depth+1)
+	case slices.ContainsFunc(foreign, begins):
+		return cmp.Or(f.stream(in), errPacked)
+	default:
+		return f.stream(in)
+	}
+	raw, err := io.ReadAll(io.LimitReader(in, wholeMax))
+	if len(raw) == wholeMax {
+		return errLarge
+	}
+	return cmp.Or(err, unpack(raw))
+}
+
+// stream searches in windows that overlap, so that each text is seen with what stands around it.
+func (f *file) stream(in *bufio.Reader) error {
+	const overlap = 16 << 10
+	for from := 0; ; from = overlap {
+		p, err := in.Peek(windowBytes)
+		f.wanted.find(p, func(line, at, end int) {
+			if at >= from && (err != nil || at < len(p)-overlap) {
+				f.note(line, inTombstone(p, at, end))
+			}
+		})
+		if err == io.EOF {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		_, _ = in.Discard(len(p) - 2*overlap) // they are in the buffer
+	}
+}
+
+func (f *file) plain(p []byte) {
+	f.wanted.find(p, func(line, at, end int) { f.note(line, inTombstone(p, at, end)) })
+}
+
+func (f *file) keys(p []byte) {
+	f.wanted.find(p, func(line, at, _ int) { f.note(line, isTombstoneKey(p[:at])) })
+}
+
+func (f *file) note(line int, tombstone bool) {
+	switch {
+	case f.audit:
+		f.hits[hit{line, Audit}]++
+	case tombstone:
+		f.hits[hit{line, Tombstone}]++
+	default:
+		f.hits[hit{line, Copy}]++
+	}
+}
+
+func (f *file) piece(raw []byte) (err error) {
+	if f.pieces == nil {
+		return errEncrypted
+	}
+	defer func(was bool) { f.audit = was }(f.audit)
+	raw, f.audit, err = f.pieces.Open(raw)
+	f.plain(raw)
+	return err
+}
+
+// natsLog searches the raft log of a stream with several copies. A large message stands there as
+// length(4) type(1) operation(1) and its s2. Every place is tried, so that cut entries count too.
+func (f *file) natsLog(raw []byte) error {
+	const head, smallest, largest = 6, 8 << 10, 16 << 20
+	var message []byte
+	read := 0
+	for at := 0; at+head < len(raw); at++ {
+		end := at + 4 + int(binary.LittleEndian.Uint32(raw[at:]))
+		if raw[at+4] != 0 || end <= at+head || end > len(raw) {
+			continue
+		}
+		n, err := s2.DecodedLen(raw[at+head : end])
+		if err != nil || n < smallest || n > largest {
+			continue
+		}
+		message = slices.Grow(message, n)
+		if whole, err := s2.Decode(message[:n], raw[at+head:end]); err == nil {
+			f.plain(raw[read:at])
+			f.plain(whole)
+			read, at = end, end-1
+		}
+	}
+	f.plain(raw[read:])
+	return nil
+}
+
+func (f *file) gzip(path string, r io.Reader, depth int) error {
+	z, err := gzip.NewReader(r)
+	if err != nil {
+		return err
+	}
+	return f.content(strings.TrimSuffix(path, ".gz"), z, depth)
+}
+
+func (f *file) tar(r io.Reader, depth int) (fault error) {
+	for archive := tar.NewReader(r); ; {
+		part, err := archive.Next()
+		if err == io.EOF {
+			return fault
+		} else if err != nil {
+			return err
+		}
+		fault = cmp.Or(fault, f.content(f.path+"/"+part.Name, archive, depth))
+	}
+}
+
+func (f *file) zip(raw []byte, depth int) error {
+	archive, fault := zip.NewReader(bytes.NewReader(raw), int64(len(raw)))
+	if fault != nil {
+		return fault
+	}
+	for _, part := range archive.File {
+		r, err := part.Open()
+		if err == nil {
+			err = cmp.Or(f.content(f.path+"/"+part.Name, r, depth), r.Close())
+		}
+		fault = cmp.Or(fault, err)
+	}
+	return fault
+}

@@ -1,0 +1,38 @@
+package scan
+
+import (
+	"bytes"
+	"path/filepath"
+	"regexp"
+
+	"qianma/cluster/retention"
+)
+
+// Kind says whether what was found may outlive an erasure.
+type Kind string
+
+// The kinds. Whatever is not recognised is a Copy.
+const (
+	Copy      Kind = "copy"
+	Tombstone Kind = "tombstone"
+	Audit     Kind = "audit"
+)
+
+var auditSegment = regexp.MustCompile(`/audit[^/]*/([^/]+/){0,2}[0-9]{16}\.log$`)
+
+func isAudit(path string) bool { return auditSegment.MatchString(filepath.ToSlash(path)) }
+
+var erasureSize = len(retention.Erasure{}.Fact())
+
+// inTombstone reports whether p[at:end] is the person of an erasure.
+func inTombstone(p []byte, at, end int) bool {
+	_, ok := retention.DecodeErasure(p[max(0, end-erasureSize):end])
+	return ok && end-at == len(retention.Person{})
+}
+
+// isTombstoneKey reports whether what stands before a person makes a key of an erasure's rows.
+func isTombstoneKey(before []byte) bool {
+	const until = 8 // negated, so that it begins with two bytes of ones
+	return bytes.HasSuffix(before, []byte{retention.Table, 'e'}) ||
+		bytes.HasSuffix(before[:max(0, len(before)-until+2)], []byte{retention.Table, 't', 0xff, 0xff})
+}

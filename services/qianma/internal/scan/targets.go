@@ -1,0 +1,110 @@
+package scan
+
+import (
+	"encoding/base64"
+	"encoding/binary"
+	"encoding/hex"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"qianma/cluster/identity"
+	"qianma/cluster/problem"
+	"qianma/services/internal/sheet"
+)
+
+// Bounds of a text that is looked for. A shorter one is in any large file by chance.
+const (
+	textMin = 6
+	textMax = 255
+)
+
+// targets finds any number of texts in one pass.
+type targets struct {
+	lines   map[string][]int // of the file of targets, by text
+	lengths []int            // of the texts
+	begins  [1 << 18]uint64  // a bit for the hash of each text's first bytes
+}
+
+func readTargets(path, personKey string) (*targets, error) {
+	raw, err := sheet.ReadText(path)
+	if err != nil {
+		return nil, err
+	}
+	const fix = "write one a line: a resident's number, 'KIND NUMBER [COUNTRY]', a pseudonym, or 'tube CODE' with at least six characters"
+	t := &targets{lines: map[string][]int{}}
+	hasher := sync.OnceValues(func() (*identity.Hasher, error) { return identity.LoadHasher(personKey) })
+	for i, line := range strings.Split(string(raw), "\n") {
+		words := strings.Fields(line)
+		if len(words) == 0 || words[0][0] == '#' {
+			continue
+		}
+		if p, err := identity.ParsePerson(strings.TrimSpace(line)); err == nil {
+			t.addPerson(i+1, p)
+		} else if len(words) == 2 && words[0] == "tube" && len(words[1]) >= textMin && len(words[1]) <= textMax {
+			t.add(i+1, words[1], strings.ToUpper(words[1]))
+		} else if d, ok := documentOf(words); !ok {
+			return nil, problem.New(problem.Invalid, fmt.Sprintf("line %d of %s names no person and no tube", i+1, path), fix)
+		} else if h, err := hasher(); err != nil {
+			return nil, problem.Wrap(err, problem.NotFound, "the key that makes pseudonyms cannot be read at "+personKey, "name it with --person-key, or list pseudonyms")
+		} else {
+			t.addPerson(i+1, h.Person(d))
+			t.add(i+1, d.Number, strings.ToLower(d.Number))
+		}
+	}
+	if len(t.lines) == 0 {
+		return nil, problem.New(problem.Invalid, path+" names nobody", fix)
+	}
+	return t, nil
+}
+
+func documentOf(words []string) (identity.Document, bool) {
+	d := identity.Document{Kind: identity.Resident, Number: words[0]}
+	if len(words) > 1 {
+		d = identity.Document{Kind: identity.Kind(words[0]), Number: words[1], Country: strings.Join(words[2:], " ")}
+	}
+	d, _, err := d.Normalize()
+	return d, err == nil
+}
+
+// addPerson adds a pseudonym in every spelling. Inside base64 it may begin at any of three places.
+func (t *targets) addPerson(line int, p identity.Person) {
+	t.add(line, string(p[:]), p.String(), hex.EncodeToString(p[:]))
+	for skip := range 3 {
+		part := p[skip : skip+12]
+		t.add(line, base64.StdEncoding.EncodeToString(part), base64.URLEncoding.EncodeToString(part))
+	}
+}
+
+func (t *targets) add(line int, texts ...string) {
+	for _, text := range texts {
+		if len(text) < textMin || slices.Contains(t.lines[text], line) {
+			continue
+		}
+		t.lines[text] = append(t.lines[text], line)
+		if !slices.Contains(t.lengths, len(text)) {
+			t.lengths = append(t.lengths, len(text))
+		}
+		h := hashOf([]byte(text))
+		t.begins[h/64] |= 1 << (h % 64)
+	}
+}
+
+func hashOf(p []byte) uint32 { return binary.LittleEndian.Uint32(p) * 0x9e3779b1 >> 8 }
+
+// find calls fn for each text that p holds from at up to end.
+func (t *targets) find(p []byte, fn func(line, at, end int)) {
+	for at := 0; at+textMin <= len(p); at++ {
+		if h := hashOf(p[at:]); t.begins[h/64]&(1<<(h%64)) == 0 {
+			continue
+		}
+		for _, n := range t.lengths {
+			if at+n <= len(p) {
+				for _, line := range t.lines[string(p[at:at+n])] {
+					fn(line, at, at+n)
+				}
+			}
+		}
+	}
+}

@@ -1,0 +1,106 @@
+package scan
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"qianma/services/qianma/internal/backup"
+)
+
+// A running store moves keys from files that go to files that are half written. So a directory
+// in which that is met is listed again, after a pause that doubles.
+const (
+	listings   = 7
+	firstPause = 10 * time.Millisecond
+)
+
+var errMoving = errors.New("files went on being replaced while they were read: scan again, or stop the process")
+
+// walker searches each file once.
+type walker struct {
+	wanted  *targets
+	visited map[string]bool // by paths without links
+	files   map[string]*file
+}
+
+func newWalker(wanted *targets, skip string) *walker {
+	skip, _ = filepath.EvalSymlinks(skip)
+	return &walker{wanted, map[string]bool{skip: true}, map[string]*file{}}
+}
+
+// search reads a file or a directory, following links. It reports whether a second look may see more.
+func (w *walker) search(ctx context.Context, path string, pieces *backup.Opener) (again bool) {
+	real, err := filepath.EvalSymlinks(path)
+	var info fs.FileInfo
+	if err == nil {
+		info, err = os.Stat(real)
+	}
+	if ctx.Err() != nil || err == nil && w.visited[real] {
+		return false
+	}
+	f := &file{path: path, wanted: w.wanted, pieces: pieces, audit: isAudit(path), hits: map[hit]int{}}
+	switch {
+	case err != nil:
+	case info.IsDir():
+		w.visited[real] = true
+		if err = w.directory(ctx, path, pieces); err == nil {
+			return false
+		}
+	case !info.Mode().IsRegular():
+		return false
+	default:
+		f.size, err = info.Size(), f.read()
+		w.visited[real] = err == nil
+	}
+	if _, gone := os.Lstat(path); errors.Is(gone, fs.ErrNotExist) && err != nil {
+		delete(w.files, path)
+		return true
+	}
+	last := w.files[path]
+	f.fault, w.files[path] = err, f
+	return err != nil && (last == nil || filepath.Ext(path) == ".sst")
+}
+
+func (w *walker) directory(ctx context.Context, dir string, pieces *backup.Opener) error {
+	var faulty []string
+	for n := range listings {
+		entries, err := os.ReadDir(dir)
+		paths := faulty
+		for _, e := range entries {
+			paths = append(paths, filepath.Join(dir, e.Name()))
+		}
+		slices.Sort(paths)
+		faulty = slices.DeleteFunc(slices.Compact(paths), func(path string) bool { return !w.search(ctx, path, pieces) })
+		if len(faulty) == 0 || err != nil {
+			return err
+		}
+		<-time.After(firstPause << n)
+	}
+	if slices.ContainsFunc(faulty, func(path string) bool { return w.files[path] == nil }) {
+		return errMoving
+	}
+	return nil
+}
+
+func (w *walker) report() *Report {
+	r := &Report{Files: len(w.files), Found: []Found{}, Unread: []Unread{}}
+	for _, path := range slices.Sorted(maps.Keys(w.files)) {
+		f := w.files[path]
+		r.Bytes += f.size
+		for h, times := range f.hits {
+			r.Found = append(r.Found, Found{h.line, h.as, path, times})
+		}
+		if f.fault != nil {
+			r.Unread = append(r.Unread, Unread{path, f.fault.Error()})
+		}
+	}
+	slices.SortStableFunc(r.Found, func(a, b Found) int { return cmp.Or(a.Line-b.Line, cmp.Compare(a.As, b.As)) })
+	return r
+}
