@@ -4,12 +4,14 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"qianma/cluster/catalog"
+	"qianma/cluster/fact"
 	"qianma/cluster/machine"
 	"qianma/cluster/member"
 	"qianma/cluster/replica/state"
@@ -36,7 +38,7 @@ func (n *Node) Govern(orders func(context.Context) (retention.Orders, error)) {
 		if err := member.Read(raw, &q); err != nil {
 			return nil, err
 		}
-		return n.answerDecided(ctx, q.Known, func(r machine.Reader) any { return q.Answer(r) })
+		return n.answerDecided(ctx, q.Known, func(r machine.Reader) any { return votes{q.Answer(r), n.expected.byName()} })
 	})
 	n.RPC.Handle(methodHorizons, func(ctx context.Context, _ []byte) ([]byte, error) {
 		return n.answerDecided(ctx, 0, func(r machine.Reader) any { return retention.Agree(retention.Votes(r), nil).Whole() })
@@ -45,6 +47,9 @@ func (n *Node) Govern(orders func(context.Context) (retention.Orders, error)) {
 	slices.Sort(carriers)
 	n.emptyStreams()
 	n.vote(0, func(ctx context.Context, v *retention.Voter) error {
+		if err := n.restored(nil); err != nil {
+			return err
+		}
 		before := n.Clock.Now()
 		decided, err := orders(ctx)
 		if err != nil || n.Clock.Now().Sub(before).Abs() > voteLimit { // they are of another time than the vote
@@ -52,6 +57,25 @@ func (n *Node) Govern(orders func(context.Context) (retention.Orders, error)) {
 		}
 		return v.Cast(ctx, retention.Ballot{Carrier: v.Carrier, Carriers: carriers, Now: before.UnixMilli(), Orders: decided})
 	})
+}
+
+// votes answers methodVotes.
+type votes struct {
+	retention.Page
+	Expected map[string]uint64 `json:"expected,omitempty"` // only the governor has a backup's numbers from its start
+}
+
+// restored fails while this subsystem lacks facts that the province has had. During a restore both
+// carriers lack the same, such as a preservation order, so one's vote would not correct the other's.
+func (n *Node) restored(more map[string]uint64) error {
+	for _, expected := range []map[string]uint64{n.expected.byName(), more} {
+		for name, seq := range expected {
+			if o, err := fact.ParseOrigin(name); err == nil && o.Subsystem == n.Config.Subsystem && n.Replica.Marks(int(o.Shard))[o].Seq < seq {
+				return fmt.Errorf("facts of %s are not restored yet", name)
+			}
+		}
+	}
+	return nil
 }
 
 // answerDecided reads shard 0. Most questions find nothing new, and those cost no quorum while
@@ -75,9 +99,10 @@ func (n *Node) answerDecided(ctx context.Context, known uint64, read func(machin
 
 // copyVotes has each shard follow the governor's.
 func (n *Node) copyVotes() {
-	ask := func(ctx context.Context, q retention.Query) (p retention.Page, err error) {
-		err = n.askGovernor(ctx, methodVotes, q, &p)
-		return p, err
+	ask := func(ctx context.Context, q retention.Query) (retention.Page, error) {
+		var v votes
+		err := n.askGovernor(ctx, methodVotes, q, &v)
+		return v.Page, errors.Join(err, n.restored(v.Expected))
 	}
 	for shard := range n.Replica.Shards() {
 		if shard > 0 || n.Config.Subsystem != catalog.Governor {
