@@ -19,6 +19,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"qianma/cluster/catalog"
+	"qianma/cluster/checksum"
 	"qianma/cluster/feed"
 	"qianma/cluster/node"
 	"qianma/cluster/replica"
@@ -40,12 +41,16 @@ var follows = catalog.Of(subsystem).Follows
 // 30,000 facts, seconds of a busy morning. They ask once a second.
 const tailBytes = 8 << 20
 
+// tailAge is the age of the blocks that a sweep takes out of the tail.
+const tailAge = time.Hour
+
 // Service is one running middle store.
 type Service struct {
 	*node.Base
 	server *serve.Server
 	config store.Config
 	tail   *feed.Tail // for replicas that lack what was taken last
+	sums   checksum.Server
 
 	cancel context.CancelFunc
 	work   sync.WaitGroup
@@ -69,6 +74,10 @@ func Open(cfg node.Config) (*Service, error) {
 	s.config = store.Config{
 		Dir: filepath.Join(cfg.Dir, "store"), FS: base.FS, Clock: base.Clock, Logger: base.Log, Fatal: base.Fatal,
 		CacheBytes: max(cfg.MemoryMiB, 256) << 20 / 5, TubeCacheBytes: cfg.MemoryMiB << 20 / 5, OpenFiles: cfg.OpenFiles(1),
+		Shards: map[string]int{}, Swept: func() { s.tail.DropUntil(s.Clock.Now().Add(-tailAge).UnixNano()) },
+	}
+	for _, w := range s.wanted() {
+		s.config.Shards[w.subsystem] = w.shards
 	}
 	if s.store, err = store.Open(s.config); err != nil {
 		return nil, errors.Join(err, base.Close())
@@ -76,6 +85,8 @@ func Open(cfg node.Config) (*Service, error) {
 	s.server = serve.New(serve.Config{Name: cfg.Name, Clock: base.Clock, Freshness: s.freshness, Nucleic: s.peers(fold.Nucleic)})
 	base.RPC.Permit(serve.Callers)
 	s.server.Register(base.RPC)
+	s.sums.Shards, s.sums.Open = 1, s.server.Pin
+	s.sums.Register(base.RPC)
 	replica.ServeSource(base.RPC, s.tail)
 	s.server.RegisterHTTP(base.Web)
 	s.publish()
@@ -93,6 +104,7 @@ func Open(cfg node.Config) (*Service, error) {
 // Close ends the service: the doors, then what follows, then the store.
 func (s *Service) Close() error {
 	return s.CloseAround(func() (err error) {
+		s.sums.Close()
 		s.cancel()
 		s.work.Wait()
 		for _, f := range s.followers {
@@ -311,15 +323,16 @@ func (s *Service) marks() node.MarksAnswer {
 func (s *Service) status() Status {
 	a := Status{StatusAnswer: s.Describe(), Answers: s.server.Ready()}
 	s.mu.Lock()
-	defer s.mu.Unlock()
 	for name, f := range s.followers {
 		a.Feeds[name] = f.Status()
 	}
-	if s.store != nil {
-		a.Store = s.store.Status()
-	}
 	for _, d := range s.diverged {
 		a.Diverged = append(a.Diverged, d.String())
+	}
+	st := s.store
+	s.mu.Unlock() // lookups take it, and the store may have new votes to read
+	if st != nil {
+		a.Store = st.Status()
 	}
 	return a
 }

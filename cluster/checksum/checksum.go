@@ -50,7 +50,9 @@ func OfMarks(marks map[fact.Origin]fact.Mark) (s Sum) {
 type Sums struct {
 	Facts map[string]Sum `json:"facts,omitempty"` // by origin
 	Rows  map[string]Sum `json:"rows,omitempty"`  // by table
-	// Due are those of the facts that the next sweep changes: they came after the last one.
+	// Newer are rows that an older release did not write; nil in a store that it has written to.
+	Newer map[string]Sum `json:"newer"`
+	// Due are the facts or rows that the next sweep changes: they came after the last one.
 	Due Sum `json:"due"`
 	// Damage has a sentence for each chain whose blocks do not lead to its mark.
 	Damage []string `json:"damage,omitempty"`

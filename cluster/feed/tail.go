@@ -70,6 +70,15 @@ func (t *Tail) keep(blocks []fact.Block, marks map[fact.Origin]fact.Mark) {
 	}
 }
 
+// DropUntil lets the blocks go that were taken before the first with a later stamp.
+func (t *Tail) DropUntil(stamp int64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for len(t.order) > 0 && t.kept[t.order[0]][0].Stamp <= stamp {
+		t.drop()
+	}
+}
+
 // drop lets the oldest block go.
 func (t *Tail) drop() {
 	o := t.order[0]

@@ -2,7 +2,7 @@
 // (Folder), and what the keys of a person and of that person's tubes come to
 // (Reader).
 //
-// The state is a set of keys that only grows, and a fact adds keys that are
+// The state is a set of keys that only Sweep shrinks. A fact adds keys that are
 // made of the fact alone, without a look at what is held. So the same facts
 // in any order, with any repetition and any split, leave the same bytes, and
 // folding reads nothing. All that has to be decided (which result counts,

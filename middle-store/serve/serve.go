@@ -17,6 +17,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"qianma/cluster/checksum"
 	"qianma/cluster/clock"
 	"qianma/cluster/problem"
 	"qianma/cluster/rpc"
@@ -102,6 +103,15 @@ func (s *Server) current() (*store.Store, error) {
 		return st, nil
 	}
 	return nil, problem.New(problem.Unavailable, "this middle store is still being opened or rebuilt", "ask another replica").After(time.Second)
+}
+
+// Pin is checksum.Server.Open: a middle store is one shard.
+func (s *Server) Pin(int) (checksum.Snapshot, error) {
+	st, err := s.current()
+	if err != nil {
+		return nil, err
+	}
+	return st.Pin()
 }
 
 // lookup is MethodLookup.

@@ -7,6 +7,7 @@ import (
 	"errors"
 
 	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/sstable"
 
 	"qianma/cluster/fact"
 	"qianma/middle-store/fold"
@@ -57,3 +58,10 @@ func (s *Store) Set(key, value []byte) error { return s.db.Set(key, value, pebbl
 
 // AsideKey is where a fact that was not understood is kept.
 var AsideKey = asideKey
+
+// ReaderOptions open a store's tables.
+func ReaderOptions() sstable.ReaderOptions {
+	o := options(Config{})
+	o.EnsureDefaults()
+	return o.MakeReaderOptions()
+}

@@ -30,6 +30,7 @@ func (s *Store) tend(ctx context.Context) {
 		case <-s.cfg.Clock.After(s.cfg.FlushInterval):
 		}
 		_ = s.Flush() // a flush that fails has reported it
+		s.sweeps.poke()
 		s.copies.expire(s.cfg.Clock.Elapsed()-s.cfg.CopyIdle, s.dropCopy)
 	}
 }
@@ -60,12 +61,7 @@ func (s *Store) flush() error {
 	if !dirty {
 		return nil
 	}
-	paths, err := s.writeTables(frozen)
-	if err == nil {
-		err = s.pace.Ingest(s.db, paths)
-	}
-	s.fail.Report(err)
-	if err := s.fail.Err(); err != nil {
+	if err := s.ingest(frozen, (*sstable.Writer).Set); err != nil {
 		return err
 	}
 	s.mu.Lock()
@@ -73,6 +69,19 @@ func (s *Store) flush() error {
 	s.show()
 	s.mu.Unlock()
 	return s.cacheTubes(frozen)
+}
+
+// writeRow puts a row, or its tombstone, into a table.
+type writeRow func(table *sstable.Writer, key, value []byte) error
+
+// ingest puts at least one row on disk. The caller holds flushing.
+func (s *Store) ingest(rows memtable.View, write writeRow) error {
+	paths, err := s.writeTables(rows, write)
+	if err == nil {
+		err = s.pace.Ingest(s.db, paths)
+	}
+	s.fail.Report(err)
+	return s.fail.Err()
 }
 
 // freeze ends the memtable, unless the disk holds everything.
@@ -116,7 +125,7 @@ func (s *Store) makeRoom() error {
 
 // writeTables writes rows beside the generation, where the next start removes what a
 // crash has left. The rows of one prefix stay in one table.
-func (s *Store) writeTables(rows memtable.View) (paths []string, err error) {
+func (s *Store) writeTables(rows memtable.View, write writeRow) (paths []string, err error) {
 	var table *sstable.Writer
 	var last []byte
 	size := 0
@@ -136,10 +145,10 @@ func (s *Store) writeTables(rows memtable.View) (paths []string, err error) {
 			}
 			table, paths = sstable.NewWriter(objstorageprovider.NewFileWritable(file), s.tableOptions), append(paths, path)
 		}
-		if err := table.Set(key, value); err != nil {
+		if err := write(table, key, value); err != nil {
 			return nil, errors.Join(err, table.Close())
 		}
 		last, size = key, size+len(key)+len(value)
 	}
-	return paths, table.Close() // there is one: the store's own keys are always among the rows
+	return paths, table.Close()
 }

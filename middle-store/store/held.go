@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/binary"
+	"encoding/json"
 	"errors"
 	"maps"
 	"slices"
@@ -20,12 +21,16 @@ import (
 // The store's own keys, beside fold's rows:
 //
 //	'm' origin             how far the origin is folded
+//	'n'                    how many facts are folded, unless release 0.2 folded some
+//	's'                    the last sweep, as JSON
 //	'u' origin 0 seq       a fact that could not be folded
 //	'y'                    the store has once held all there was
 //	'z'                    the layout of the rows
 //	'~'                    votes and erasures: terms.go
 const (
 	tagMark     = 'm'
+	tagNative   = 'n'
+	tagSwept    = 's'
 	tagAside    = 'u'
 	tagComplete = 'y'
 	tagLayout   = 'z'
@@ -95,6 +100,13 @@ func (s *Store) setOwnKeys() {
 		s.table.Set(markKey(o), at.append(nil))
 	}
 	s.orders.flush(&s.table)
+	if s.native {
+		s.table.Set([]byte{tagNative}, binary.BigEndian.AppendUint64(nil, s.Facts()))
+	}
+	if last := s.sweeps.last.Load(); last.Round != "" {
+		raw, _ := json.Marshal(last) // a string and a number
+		s.table.Set([]byte{tagSwept}, raw)
+	}
 	if s.Complete() {
 		s.table.Set([]byte{tagComplete}, nil)
 	}
@@ -144,11 +156,18 @@ func (s *Store) load() error {
 	if err != nil && !errors.Is(err, pebble.ErrNotFound) {
 		return err
 	}
-	s.orders = newOrders()
-	if err := s.each(retention.Table, s.orders.load); err != nil {
+	s.orders, s.native = newOrders(), s.Facts() == 0
+	s.sweeps.last.Store(&swept{})
+	if err := errors.Join(s.each(retention.Table, s.orders.load), s.each(tagSwept, s.sweeps.load), s.each(tagNative, s.loadNative)); err != nil {
 		return err
 	}
 	return s.refold()
+}
+
+// loadNative also notices a rollback: release 0.2 leaves the key, and folds more.
+func (s *Store) loadNative(_, value []byte) error {
+	s.native = bytes.Equal(value, binary.BigEndian.AppendUint64(nil, s.Facts()))
+	return nil
 }
 
 // Complete reports whether the store has once held all there was. Until then

@@ -9,7 +9,8 @@
 // be understood is set aside under its address and tried again by every
 // build that opens the store. What a lookup reads is never older than the
 // marks it returns. A file found damaged condemns the whole store: the node
-// is told, and the next Open starts empty.
+// is told, and the next Open starts empty. An erasure hides as soon as it is
+// folded, and rows are deleted only as all carriers allow in all shards.
 //
 // It refuses to know where blocks come from and who asks. A Store is safe for
 // concurrent use.
@@ -68,6 +69,13 @@ type Config struct {
 	// CopyIdle is how long a copy for a peer is kept while nobody reads it.
 	// Default 1 minute.
 	CopyIdle time.Duration
+	// Shards is how many each followed subsystem has: a sweep needs the votes of all.
+	// Without them nothing is deleted.
+	Shards map[string]int
+	// SmallBytes is the size below which no sweep is put off. Default 4 MiB.
+	SmallBytes int
+	// Swept is called after each sweep, and may be nil.
+	Swept func()
 }
 
 func (c *Config) setDefaults() {
@@ -94,6 +102,9 @@ func (c *Config) setDefaults() {
 	}
 	if c.FlushInterval == 0 {
 		c.FlushInterval = 20 * time.Second
+	}
+	if c.SmallBytes == 0 {
+		c.SmallBytes = 4 << 20
 	}
 	if c.CopyIdle == 0 {
 		c.CopyIdle = time.Minute
@@ -138,6 +149,8 @@ type Store struct {
 	held    atomic.Pointer[held]
 	readers sync.Pool // of *fold.Reader
 	copies  copies
+	sweeps  sweeps
+	native  bool // no fact was folded by release 0.2
 
 	folded, repeats, aside atomic.Uint64
 	complete               atomic.Bool
@@ -155,6 +168,7 @@ func Open(cfg Config) (*Store, error) {
 	cfg.setDefaults()
 	s := &Store{cfg: cfg, home: home{cfg.FS, cfg.Dir}, changes: newChanges(), tubes: fold.NewTubeCache(cfg.TubeCacheBytes), full: make(chan struct{}, 1)}
 	s.show()
+	s.sweeps.wake = make(chan struct{}, 1)
 	s.readers.New = func() any { return &fold.Reader{ErasedUntil: s.ErasedUntil} }
 	s.copies.open = map[uint64]*copied{}
 	current, err := s.home.prepare()
@@ -169,6 +183,7 @@ func Open(cfg Config) (*Store, error) {
 	ctx, s.stop = context.WithCancel(context.Background())
 	s.stopped.Go(func() { s.tend(ctx) })
 	s.stopped.Go(func() { s.mergeWhenQuiet(ctx) })
+	s.stopped.Go(func() { s.sweepWhenDue(ctx) })
 	return s, nil
 }
 
@@ -300,14 +315,20 @@ type Status struct {
 	Copies  int    `json:"copies"` // held still for peers
 	// Complete: it has once held all there was.
 	Complete bool `json:"complete"`
+	// Sweeping: a sweep is due or runs. Swept is when the last whole one began.
+	Sweeping bool      `json:"sweeping,omitempty"`
+	Swept    time.Time `json:"swept,omitzero"`
 }
 
 // Status reports how the store is doing.
 func (s *Store) Status() Status {
 	st := Status{Facts: s.Facts(), Folded: s.folded.Load(), Repeats: s.repeats.Load(), Aside: s.aside.Load(), Copies: s.copies.len(), Complete: s.Complete()}
 	if leave, err := s.enter(); err == nil {
-		st.Disk = s.db.Metrics().DiskSpaceUsage()
+		st.Disk, st.Sweeping = s.db.Metrics().DiskSpaceUsage(), s.due(s.orders.agree(s.cfg.Shards))
 		leave()
+	}
+	if at := s.sweeps.last.Load().At; at != 0 {
+		st.Swept = time.UnixMilli(at)
 	}
 	return st
 }
@@ -345,6 +366,7 @@ type parcel struct {
 	facts   uint64
 	aside   uint64
 	erased  []uint32 // subjects
+	ordered bool     // it has a vote or an erasure
 }
 
 func (p *parcel) fold(b *fact.Block) error {
@@ -391,6 +413,7 @@ type order struct {
 }
 
 func (p *parcel) foldOrder(from fact.Origin, o order) {
+	p.ordered = true
 	if !p.s.orders.fold(&p.s.table, from, o.fact) {
 		p.s.table.Set(asideKey(from, o.seq), o.fact)
 		p.aside++
@@ -407,13 +430,18 @@ func (s *Store) commit(p *parcel) {
 		return
 	}
 	mishap.MidFold.Hit()
-	s.named, s.namedTubes = appendSubjects(s.named[:0], s.namedTubes[:0], s.table.Commit())
+	keys := s.table.Commit()
+	s.named, s.namedTubes = appendSubjects(s.named[:0], s.namedTubes[:0], keys)
+	s.sweeps.spare(keys)
 	s.dirty = true
 	s.tubes.Change(s.namedTubes, s.show)
 	s.changes.add(append(s.named, p.erased...))
 	s.held.Store(newHeld(p.origins))
 	s.folded.Add(p.facts)
 	s.aside.Add(p.aside)
+	if p.ordered || s.sweeps.behind.Load() {
+		s.sweeps.poke()
+	}
 }
 
 // State is what an answer is not older than.

@@ -5,12 +5,15 @@ import "qianma/cluster/machine"
 var _ machine.Canonical = (*Machine)(nil)
 
 // CanonicalRows implements machine.Canonical: a roster stands for the rows of its members.
+// Shadowed facts are left out, because earlier releases kept none.
 func (m *Machine) CanonicalRows(key, value []byte, emit func(key, value []byte)) {
-	if key[0] != tableRoster {
+	switch key[0] {
+	case tableShadowed:
+	case tableRoster:
+		for person, member := range unpackRoster(value).all() {
+			emit(pairKey(m.key[:], tableMember, key[1:], person), member)
+		}
+	default:
 		emit(key, value)
-		return
-	}
-	for person, member := range unpackRoster(value).all() {
-		emit(pairKey(m.key[:], tableMember, key[1:], person), member)
 	}
 }

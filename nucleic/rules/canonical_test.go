@@ -18,7 +18,13 @@ func TestCanonicalRowsDoNotTellWhenPackingBegan(t *testing.T) {
 			_ = m.Fold(mixed, f)
 		}
 		mixed.Scan(nil, nil, func(key, value []byte) bool { m.CanonicalRows(key, value, got.Set); return true })
-		if key := machinetest.FoldAll(newMachine(), facts, nil).Diff(got); key != "" {
+		want := machinetest.FoldAll(newMachine(), facts, nil)
+		for _, key := range want.Keys() {
+			if key[0] == tableShadowed {
+				want.Delete([]byte(key))
+			}
+		}
+		if key := want.Diff(got); key != "" {
 			t.Fatalf("they differ at %q", key)
 		}
 	})

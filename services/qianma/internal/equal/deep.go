@@ -131,7 +131,6 @@ func (d *Deep) compare(subsystem string, all []process) {
 	}
 }
 
-// compareShard holds each snapshot against the most common of those that it can be compared with.
 func (d *Deep) compareShard(store string, all []snapshot) {
 	var sound []snapshot
 	for _, s := range all {
@@ -149,11 +148,23 @@ func (d *Deep) compareShard(store string, all []snapshot) {
 	}
 	most := commonest(sound)
 	d.Facts, d.Rows = d.Facts+count(most.Facts), d.Rows+count(most.Rows)
+	var newer []snapshot
 	for _, s := range sound {
 		if why := s.apart(most); why != "" {
 			d.Uncompared = append(d.Uncompared, Finding{store, s.process, why})
 		}
-		like := commonest(slices.DeleteFunc(slices.Clone(sound), func(o snapshot) bool { return s.apart(o) != "" }))
+		if s.Newer != nil {
+			newer = append(newer, snapshot{s.process, s.Basis, checksum.Sums{Rows: s.Newer, Due: s.Due}})
+		}
+	}
+	d.compareSums(store, sound)
+	d.compareSums(store, newer)
+}
+
+// compareSums holds each snapshot against the most common of those that it can be compared with.
+func (d *Deep) compareSums(store string, all []snapshot) {
+	for _, s := range all {
+		like := commonest(slices.DeleteFunc(slices.Clone(all), func(o snapshot) bool { return s.apart(o) != "" }))
 		for _, what := range s.differences(like) {
 			d.Differences = append(d.Differences, Finding{store, s.process, what})
 		}
@@ -180,7 +191,7 @@ func (s snapshot) apart(o snapshot) string {
 	case s.Aside != o.Aside:
 		return fmt.Sprintf("has set %d facts aside, and %s %d: run the same build everywhere", s.Aside, o.process, o.Aside)
 	case s.Due != o.Due:
-		return fmt.Sprintf("holds %d facts for the next day's sweep, and %s %d", s.Due.Count, o.process, o.Due.Count)
+		return fmt.Sprintf("holds %d records for the next day's sweep, and %s %d", s.Due.Count, o.process, o.Due.Count)
 	}
 	return ""
 }

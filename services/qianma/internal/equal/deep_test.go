@@ -18,6 +18,9 @@ type stores func(*snapshot) error
 func (change stores) Call(_ context.Context, process, method string, _ []byte) ([]byte, error) {
 	s := snapshot{process: process}
 	s.Facts, s.Rows = map[string]checksum.Sum{"o": {Count: 2, Hash: 1}}, map[string]checksum.Sum{"'h'": {Count: 3, Hash: 1}}
+	if process != "b" {
+		s.Newer = map[string]checksum.Sum{}
+	}
 	if err := change(&s); err != nil {
 		return nil, err
 	}
@@ -37,6 +40,7 @@ func TestDeepVerdicts(t *testing.T) {
 	}{
 		{func(s *snapshot) { s.Facts["empty"] = checksum.Sum{} }, Same, "2 stored facts and 3 rows"},
 		{func(s *snapshot) { s.Rows["'h'"] = checksum.Sum{Count: 3} }, Differs, "a  nucleic/0  has 3 rows in table 'h'"},
+		{func(s *snapshot) { s.Newer["'x'"] = checksum.Sum{Count: 1} }, Differs, "rows in table 'x'"},
 		{func(s *snapshot) { s.Facts = nil }, Differs, "a  nucleic/0  has 0 facts of o"},
 		{func(s *snapshot) { s.Sweeping, s.Damage = true, []string{"broken"} }, Differs, "broken"},
 		{func(s *snapshot) { s.Rows, s.Marks.Hash = nil, 1 }, NotComparable, "was not level with b"},

@@ -1,0 +1,36 @@
+package fold
+
+// kindOf is a row's table and kind.
+func kindOf(key []byte) [2]byte {
+	if n := Split(key); n < len(key) {
+		return [2]byte{key[0], key[n]}
+	}
+	return [2]byte{key[0]}
+}
+
+// Undated reports whether a fact of any later time may add this very row again.
+func Undated(key []byte) bool {
+	switch kindOf(key) {
+	case [2]byte{tagPerson, personVoid}, [2]byte{tagTube, tubeVoid}, [2]byte{tagTube, tubeBoxed}, [2]byte{tagTube, tubeUnbound}:
+		return true
+	}
+	return false
+}
+
+// Common is as much of a row as a store has that folded its fact as release 0.2: the key, its
+// beginning, or nil. Such a store lacks the dates of Undated rows, and sweeps them on other days.
+func Common(key []byte, swept bool) []byte {
+	switch kindOf(key) {
+	case [2]byte{tagPositive}, [2]byte{tagTube, tubeRebound}, [2]byte{tagTube, tubeDated}:
+		return nil
+	case [2]byte{tagTube, tubeSwabbed}:
+		return key[:min(len(key), Split(key)+1+4)] // without the pool
+	}
+	if swept && Undated(key) {
+		return nil
+	}
+	return key
+}
+
+// Tables are the first bytes of all rows.
+const Tables = string(tagBox) + string(tagPerson) + string(tagTube) + string(tagPositive)

@@ -1,0 +1,269 @@
+package store
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"iter"
+	"sync"
+	"sync/atomic"
+
+	"github.com/cockroachdb/pebble/v2/sstable"
+
+	"qianma/cluster/checksum"
+	"qianma/cluster/retention"
+	"qianma/middle-store/fold"
+	"qianma/middle-store/memtable"
+	"qianma/middle-store/middlestorepb"
+)
+
+// A sweep walks one version of the rows, ingests tombstones for those that go, and purges the
+// files. Only then is its round noted, so after a crash it is repeated.
+
+// sweepDays is how often a large store sweeps. Every table has rows of every day, so a sweep rewrites
+// them all. With a day for the sweep itself, the rows go within a week of the facts.
+const sweepDays = 5
+
+var errNarrowed = errors.New("the terms keep more than when the sweep began")
+
+// swept is the last sweep that was finished.
+type swept struct {
+	Round string `json:"round"`
+	At    int64  `json:"at"`
+}
+
+// sweeps is what a store knows of its sweeps.
+type sweeps struct {
+	wake    chan struct{} // holds one: a sweep may be due
+	last    atomic.Pointer[swept]
+	hurried atomic.Bool // it has begun, or somebody waits: it is not put off
+	behind  atomic.Bool // it waits for facts that the voters held
+	running sync.Mutex  // held during a sweep; taken before Store.flushing
+	purged  bool        // no file has a deleted row; guarded by running
+	// refolded are the fold.Undated rows that were folded during the sweep, and stay. It is
+	// nil between sweeps, and guarded by Store.mu.
+	refolded map[string]bool
+}
+
+func (w *sweeps) poke() {
+	select {
+	case w.wake <- struct{}{}:
+	default:
+	}
+}
+
+// spare is told the rows of each parcel.
+func (w *sweeps) spare(keys iter.Seq[[]byte]) {
+	if w.refolded == nil {
+		return
+	}
+	for key := range keys {
+		if fold.Undated(key) {
+			w.refolded[string(key)] = true
+		}
+	}
+}
+
+func (w *sweeps) load(_, value []byte) error {
+	var last swept
+	if json.Unmarshal(value, &last) == nil { // else it is swept again
+		w.last.Store(&last)
+	}
+	return nil
+}
+
+// sweepWhenDue runs until ctx ends. A sweep that fails is tried again with the next flush.
+func (s *Store) sweepWhenDue(ctx context.Context) {
+	for ctx.Err() == nil {
+		s.sweeps.behind.Store(true) // before the look, so that no fact comes unnoticed
+		t := s.orders.agree(s.cfg.Shards)
+		s.sweeps.behind.Store(!t.Reached(s.Marks()))
+		if s.due(t) {
+			if err := s.Sweep(ctx); err != nil && ctx.Err() == nil {
+				s.cfg.Logger.Warn("the sweep was interrupted, and will be repeated", "err", err)
+			}
+		}
+		select {
+		case <-ctx.Done():
+		case <-s.sweeps.wake:
+		}
+	}
+}
+
+// owes reports whether the terms allow a sweep that is not finished.
+func (s *Store) owes(t *agreed) bool {
+	return t.At != 0 && t.Round() != s.sweeps.last.Load().Round && t.Reached(s.Marks())
+}
+
+// due reports whether it is time for that. The clock has no say in what goes.
+func (s *Store) due(t *agreed) bool {
+	days := s.sweepTime(t)/retention.Day - s.sweeps.last.Load().At/retention.Day
+	return s.owes(t) && (days < 0 || days >= sweepDays || s.sweeps.hurried.Load() || s.db.Metrics().Total().TablesSize < int64(s.cfg.SmallBytes))
+}
+
+func (s *Store) sweepTime(t *agreed) int64 { return max(t.At, s.cfg.Clock.Now().UnixMilli()) }
+
+// Sweep deletes what the terms allow, unless that is done. A store calls it by itself when it is
+// due. Close waits for it.
+func (s *Store) Sweep(ctx context.Context) error {
+	leave, err := s.enter()
+	if err != nil {
+		return err
+	}
+	defer leave()
+	s.sweeps.running.Lock()
+	defer s.sweeps.running.Unlock()
+	t := s.orders.agree(s.cfg.Shards)
+	if !s.owes(t) {
+		return nil
+	}
+	s.sweeps.hurried.Store(true)
+	done, d := swept{t.Round(), s.sweepTime(t)}, deletion{s: s, terms: t}
+	if err := d.run(ctx); err != nil {
+		return err
+	}
+	if !s.sweeps.purged {
+		if err := s.pace.Purge(ctx, s.db); err != nil {
+			return err
+		}
+	}
+	s.mu.Lock()
+	s.sweeps.purged, s.dirty = true, true
+	s.sweeps.last.Store(&done)
+	s.sweeps.hurried.Store(false)
+	s.mu.Unlock()
+	s.cfg.Logger.Info("swept", "rows", d.deleted)
+	if s.cfg.Swept != nil {
+		s.cfg.Swept()
+	}
+	return s.flush()
+}
+
+// deletion applies the changes of one sweep, in batches.
+type deletion struct {
+	s            *Store
+	terms        *agreed
+	adds, doomed memtable.Table
+	deleted      int
+	// named are told to displays once, at the end: too many empty their caches.
+	named []uint32
+}
+
+func (d *deletion) run(ctx context.Context) error {
+	s := d.s
+	s.mu.Lock()
+	s.sweeps.refolded = map[string]bool{}
+	it, err := s.newRows()
+	s.mu.Unlock()
+	defer func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.sweeps.refolded = nil
+		s.changes.add(d.named)
+	}()
+	if err != nil {
+		return err
+	}
+	if err := s.flushNow(); err != nil { // a tombstone does not reach the memtable
+		return errors.Join(err, it.close())
+	}
+	walked := it.sweep(ctx, d.terms.Terms, func(key []byte, add bool) bool {
+		if add {
+			d.adds.Set(key, nil)
+		} else {
+			d.doomed.Set(key, nil)
+		}
+		if d.doomed.Bytes() >= s.cfg.MemTableBytes/4 {
+			err = d.apply()
+		}
+		return err == nil
+	})
+	if err = errors.Join(err, walked, it.close()); err != nil {
+		return err
+	}
+	return d.apply()
+}
+
+// apply makes a batch durable: first what it adds, then all of its tombstones or none.
+func (d *deletion) apply() error {
+	s := d.s
+	if now := s.orders.agree(s.cfg.Shards); now != d.terms && now.narrows(d.terms) {
+		return errNarrowed
+	}
+	if err := d.add(); err != nil || d.doomed.Pending() == 0 {
+		return err
+	}
+	d.deleted += d.doomed.Pending()
+	all, tubes := appendSubjects(nil, nil, d.doomed.Commit())
+	defer d.doomed.Reset()
+	defer s.pace.Hurry()()
+	s.flushing.Lock() // so a row that is folded from now on is newer than its tombstone
+	defer s.flushing.Unlock()
+	s.sweeps.purged = false
+	if err := s.ingest(d.doomed.View(), d.tombstone); err != nil {
+		return err
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.folder.Forget()
+	d.changed(all, tubes)
+	return nil
+}
+
+func (d *deletion) add() error {
+	if d.adds.Pending() == 0 {
+		return nil
+	}
+	defer d.adds.Reset()
+	s := d.s
+	s.mu.Lock()
+	for key := range d.adds.Commit() {
+		s.table.Set(key, nil)
+	}
+	s.dirty = true
+	d.changed(appendSubjects(nil, nil, s.table.Commit()))
+	s.mu.Unlock()
+	return s.flushNow()
+}
+
+// changed is called with mu held.
+func (d *deletion) changed(all, tubes []uint32) {
+	d.s.tubes.Change(tubes, d.s.show)
+	d.named = append(d.named, all[:min(len(all), middlestorepb.MaxChanges+1-len(d.named))]...)
+}
+
+func (d *deletion) tombstone(table *sstable.Writer, key, _ []byte) error {
+	if fold.Undated(key) {
+		d.s.mu.Lock()
+		stays := d.s.sweeps.refolded[string(key)]
+		d.s.mu.Unlock()
+		if stays {
+			return nil
+		}
+	}
+	return table.Delete(key)
+}
+
+// sweep is fold.Sweep of this version.
+func (r *rows) sweep(ctx context.Context, t *retention.Terms, change func(key []byte, add bool) bool) error {
+	walk, err := r.table(nil, nil)
+	if err != nil {
+		return err
+	}
+	fold.Sweep(&throttled{rows: walk, ctx: ctx}, r, t, change)
+	return errors.Join(walk.close(), r.failed)
+}
+
+// throttled is a walk on half a core, which fails when ctx ends.
+type throttled struct {
+	*rows
+	ctx      context.Context
+	throttle checksum.Throttle
+}
+
+func (t *throttled) Next() bool {
+	if t.failed == nil {
+		t.failed = t.throttle.Read(t.ctx, len(t.Key()))
+	}
+	return t.failed == nil && t.rows.Next()
+}
