@@ -186,7 +186,7 @@ func (l *label) forgetSwabVoid(key []byte, rest row) {
 	keys, gone := l.expired(key, 0, func(at int64) bool {
 		erased := l.terms.ErasedUntil(person) > 0 && at < l.terms.At && !l.terms.Preserves(retention.Tests, person, at, at)
 		return !erased && !l.drops(rest, at) || slices.ContainsFunc(swabs, func(m nucleicpb.Registered) bool {
-			return m.Rev() <= revision && (at == 0 || m.SampledAt < at+nucleicpb.VoidReach.Milliseconds()) && !l.drops(rest, m.SampledAt)
+			return (&nucleicpb.Corrected{Revision: revision, CorrectedAt: at}).IsKeptBy(&m) && !l.drops(rest, m.SampledAt)
 		})
 	})
 	if gone {

@@ -29,9 +29,15 @@ func (m *Registered) Nameless(void bool) Registered {
 	return Registered{Tube: m.Tube, Person: []byte(person), Pool: m.Pool, Site: m.Site, SampledAt: m.SampledAt, Division: m.Division, Listed: m.Listed}
 }
 
-// VoidReach is how long after a void a swab may be taken that keeps it from expiring. A later one
-// was taken by a carrier that had forgotten the void.
-const VoidReach = 30 * 24 * time.Hour
+// IsKeptBy reports whether a void must not go before a swab of its person: one that it voids, or a higher revision
+// that may hide such a one. A swab of a month later was taken by a carrier that had forgotten the void.
+func (m *Corrected) IsKeptBy(s *Registered) bool {
+	const month = 30 * 24 * time.Hour
+	if s.Rev() > max(1, m.Revision) {
+		return s.SampledAt <= m.CorrectedAt
+	}
+	return m.CorrectedAt == 0 || s.SampledAt < m.CorrectedAt+month.Milliseconds()
+}
 
 // Reach is the earliest time in whose use a result may count.
 func (m *Resulted) Reach() int64 {

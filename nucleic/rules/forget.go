@@ -16,6 +16,7 @@ func (m *Machine) Forget(tx machine.Tx, _ *retention.Terms, raw, kept []byte) {
 		return
 	}
 	var again [][]byte
+	code, swab, recalls := m.fact.Tube(), swabOf(&m.fact), recallsOf(&m.fact)
 	switch f := &m.fact; {
 	case f.Kind == nucleicpb.KindProposed:
 		again = forgetProposal(tx, f.Proposed.ID, raw)
@@ -31,6 +32,12 @@ func (m *Machine) Forget(tx machine.Tx, _ *retention.Terms, raw, kept []byte) {
 	}
 	for _, fact := range again {
 		_ = m.Fold(tx, fact) // it was folded before, or is a part of one that was
+	}
+	m.unlist(tx, code, &swab)
+	for s := range nucleicpb.Recalled(code, recalls) {
+		if s.SampledAt != swab.SampledAt || !bytes.Equal(s.Site, swab.Site) {
+			m.unlist(tx, code, &s)
+		}
 	}
 }
 
@@ -99,7 +106,7 @@ func (m *Machine) unshadow(tx machine.Tx, t *tube, but []byte) {
 	}
 }
 
-// unbind takes a swab out of its tube, and the tube off its site's list after the last.
+// unbind takes a swab out of its tube.
 func (m *Machine) unbind(tx machine.Tx, t *tube, s *nucleicpb.Registered, raw []byte, overflowed bool) {
 	switch {
 	case overflowed || isNameless(*s):
@@ -111,16 +118,21 @@ func (m *Machine) unbind(tx machine.Tx, t *tube, s *nucleicpb.Registered, raw []
 		held.revision, held.sampledAt, held.pool = 0, 0, 0
 		m.storeMember(tx, t, held, nil)
 	}
-	if m.unshadow(tx, t, raw); s.Listed == 0 || !keyable(s.Site) {
+	m.unshadow(tx, t, raw)
+}
+
+// unlist takes a tube off the list of a swab's site and day, if that was its last one there.
+func (m *Machine) unlist(tx machine.Tx, code []byte, s *nucleicpb.Registered) {
+	if s.Listed == 0 || !keyable(s.Site) {
 		return
 	}
 	day := dayOf(s.SampledAt)
-	for other := range t.swabs(tx) {
+	for other := range m.tube(tx, code).swabs(tx) {
 		if other.Listed != 0 && bytes.Equal(other.Site, s.Site) && dayOf(other.SampledAt) == day {
 			return
 		}
 	}
-	tx.Delete(appendPlace(pairKey(m.key[:], tableSiteTubes, s.Site, nil), day, t.code))
+	tx.Delete(appendPlace(pairKey(m.key[:], tableSiteTubes, s.Site, nil), day, code))
 }
 
 // dropSwabRow undoes storeSwab.
@@ -189,7 +201,7 @@ func (t *tube) packings(r machine.Reader, box []byte) (at []int64) {
 	return at
 }
 
-// swabs yields all registrations that are held of a label, but for those that are only recalled.
+// swabs yields all registrations that are held of a label. A recalled one may come twice.
 func (t *tube) swabs(r machine.Reader) iter.Seq[nucleicpb.Registered] {
 	return func(yield func(nucleicpb.Registered) bool) {
 		var s nucleicpb.Registered
@@ -203,8 +215,15 @@ func (t *tube) swabs(r machine.Reader) iter.Seq[nucleicpb.Registered] {
 				return
 			}
 		}
-		if t.overflowed {
-			t.swabRows(r, tableOverflow)(yield)
+		if !t.mayBeReused() {
+			return
+		}
+		for _, table := range []byte{tableOverflow, tableRecalled} {
+			for s := range t.swabRows(r, table) {
+				if !yield(s) {
+					return
+				}
+			}
 		}
 	}
 }

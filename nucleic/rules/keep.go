@@ -154,7 +154,7 @@ func (k *keeper) isVoid(s *nucleicpb.Registered) bool {
 		return void
 	}
 	for held := range t.swabs(k.r) {
-		if bytes.Equal(held.Person, s.Person) && held.Rev() == s.Rev() {
+		if bytes.Equal(held.Person, s.Person) && held.Rev() == s.Rev() && dayOf(held.SampledAt) == dayOf(s.SampledAt) {
 			return false
 		}
 		if off := max(held.SampledAt-s.SampledAt, s.SampledAt-held.SampledAt); nucleicpb.IsNameless(held.Person) && held.Pool == s.Pool && off < nearest {
@@ -217,8 +217,7 @@ func (k *keeper) mentions(person []byte, at int64) bool {
 // person has to be offered first, and then says itself that it is void.
 func (k *keeper) needsVoid(c *nucleicpb.Corrected) bool {
 	for s := range k.tube().swabs(k.r) {
-		if !nucleicpb.IsNameless(s.Person) && bytes.Equal(s.Person, c.Person) && s.Rev() <= max(1, c.Revision) &&
-			s.SampledAt < c.CorrectedAt+nucleicpb.VoidReach.Milliseconds() && k.stays(s.SampledAt) {
+		if !isNameless(s) && bytes.Equal(s.Person, c.Person) && c.IsKeptBy(&s) && (k.named(&s) || s.Rev() <= max(1, c.Revision) && k.stays(s.SampledAt)) {
 			return true
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"qianma/cluster/fact"
 	"qianma/cluster/identity"
+	"qianma/cluster/retention"
 	"qianma/nucleic/nucleicpb"
 	"qianma/vaccine/vaccinepb"
 )
@@ -50,6 +51,7 @@ type row struct {
 	at      time.Time // when the province took it in
 	carrier string    // that did
 	person  [16]byte  // zero for a result
+	dated   int64     // the time that an erasure goes by
 	shown   []string  // without any person's data
 	body    correction
 	result  *nucleicpb.Resulted // of a result
@@ -119,14 +121,21 @@ type ledger struct {
 	results  map[string][]nucleicpb.Corrected // by tube
 	repeated map[string]bool                  // tubes of which a result may have been reported more than once
 	doses    map[vaccinepb.ID][]vaccinepb.ID  // fact -> its corrections
+	erased   map[retention.Person]int64       // until when
 }
 
 func newLedger(kind string, p picker) *ledger {
-	return &ledger{picker: p, kind: kind, kept: map[string]bool{}, rows: map[string]row{}, again: map[binding]spared{}, bindings: map[string]uint32{}, results: map[string][]nucleicpb.Corrected{}, repeated: map[string]bool{}, doses: map[vaccinepb.ID][]vaccinepb.ID{}}
+	return &ledger{picker: p, kind: kind, erased: map[retention.Person]int64{}, kept: map[string]bool{}, rows: map[string]row{}, again: map[binding]spared{}, bindings: map[string]uint32{}, results: map[string][]nucleicpb.Corrected{}, repeated: map[string]bool{}, doses: map[vaccinepb.ID][]vaccinepb.ID{}}
 }
 
 // fold takes a fact in. What only a newer build knows is none of these.
 func (l *ledger) fold(o fact.Origin, at time.Time, raw []byte) error {
+	if retention.Is(raw) {
+		if e, ok := retention.DecodeErasure(raw); ok {
+			l.erased[e.Person] = max(l.erased[e.Person], e.Until)
+		}
+		return nil
+	}
 	if l.kind == "doses" {
 		return l.vaccine(o, at, raw)
 	}
@@ -139,7 +148,7 @@ func (l *ledger) fold(o fact.Origin, at time.Time, raw []byte) error {
 		return err
 	case kind == nucleicpb.KindCorrected:
 		l.corrected(&f.Corrected)
-	case kind == nucleicpb.KindRegistered && l.kind == "registrations":
+	case kind == nucleicpb.KindRegistered && l.kind == "registrations" && !nucleicpb.IsNameless(f.Registered.Person):
 		l.registered(o, at, &f)
 	case f.Result() != nil && l.kind == "results":
 		l.resulted(o, at, &f)
@@ -166,7 +175,7 @@ func (l *ledger) registered(o fact.Origin, at time.Time, f *nucleicpb.Fact) {
 		return
 	}
 	l.keep(f.AppendIdentity(nil), row{
-		at: at, carrier: o.Carrier, person: [16]byte(m.Person),
+		at: at, carrier: o.Carrier, person: [16]byte(m.Person), dated: m.SampledAt,
 		shown: []string{string(m.Tube), string(m.Site), clock(time.UnixMilli(m.SampledAt))},
 		body:  correction{Tube: string(m.Tube), Person: identity.Person(m.Person).String(), Revision: m.Rev()},
 	})
@@ -214,7 +223,7 @@ func (l *ledger) vaccine(o fact.Origin, at time.Time, raw []byte) error {
 	m := &f.DoseGiven
 	if l.picks(at, map[string]string{"site": m.Site, "operator": m.Operator, "batch": m.Batch}) && !l.spares(saidOfDose(m, dayOf(m))) {
 		l.keep(id[:], row{
-			at: at, carrier: o.Carrier, person: m.Person,
+			at: at, carrier: o.Carrier, person: m.Person, dated: f.Time(),
 			shown: []string{m.Site, m.Product, m.Batch, strconv.Itoa(int(m.Dose))},
 			body:  correction{Person: identity.Person(m.Person).String(), Fact: id.String()},
 		})
@@ -241,6 +250,9 @@ func (l *ledger) keep(identity []byte, r row) {
 // longer do.
 func (l *ledger) left() (rows []row, before int) {
 	for id, r := range l.rows {
+		if until, ok := l.erased[r.person]; ok && r.dated <= until {
+			continue
+		}
 		if l.void(id, &r) {
 			before++
 			continue

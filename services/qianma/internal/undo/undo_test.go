@@ -18,6 +18,7 @@ import (
 	"qianma/cluster/identity"
 	"qianma/cluster/member"
 	"qianma/cluster/problem"
+	"qianma/cluster/retention"
 	"qianma/nucleic/nucleicpb"
 	"qianma/services/client"
 	"qianma/services/qianma/internal/term"
@@ -84,6 +85,22 @@ func person(n byte) []byte { return append(bytes.Repeat([]byte{0}, 15), n) }
 func registered(tube, site string, n byte) []byte {
 	m := nucleicpb.Registered{Tube: []byte(tube), Person: person(n), Pool: nucleicpb.PoolTen, Site: []byte(site), SampledAt: noon.UnixMilli(), Operator: []byte("booth-1")}
 	return m.AppendFact(nil)
+}
+
+func TestNobodyWhoIsErasedIsTakenBack(t *testing.T) {
+	nameless := (&nucleicpb.Registered{Tube: []byte("T1"), Pool: nucleicpb.PoolTen, Site: []byte("S")}).Nameless(false)
+	l := newLedger("registrations", picker{from: noon, to: noon})
+	for _, raw := range [][]byte{
+		nameless.AppendFact(nil), registered("T1", "S", 1), registered("T1", "S", 2), new(retention.Vote).Fact(),
+		retention.Erasure{Person: [16]byte(person(1)), Until: noon.UnixMilli()}.Fact(), retention.Erasure{Person: [16]byte(person(2)), Until: noon.UnixMilli() - 1}.Fact(),
+	} {
+		if err := l.fold(fact.Origin{}, noon, raw); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if rows, _ := l.left(); len(rows) != 1 || rows[0].person != [16]byte(person(2)) {
+		t.Errorf("%+v", rows)
+	}
 }
 
 // TestWhoseRowsAreTakenBack: those of the source and the span, once each, but for what was

@@ -1,0 +1,76 @@
+package fold_test
+
+import (
+	"maps"
+	"strings"
+	"testing"
+
+	"qianma/cluster/retention"
+	"qianma/middle-store/fold"
+	"qianma/middle-store/middlestorepb"
+	"qianma/nucleic/nucleicpb"
+)
+
+// chaos/internal/modeltest/tubesweep_test.go compares a sweep with nucleic's.
+
+func termsOf(horizon int64, erased ...retention.Erasure) *retention.Terms {
+	const at = noon + 40*retention.Day
+	return retention.Agree([]retention.Vote{{Carrier: "unicom", At: at, Erasures: at, Horizons: retention.Horizons{retention.Tests: horizon}}}, erased)
+}
+
+func (m *mem) swept(t *retention.Terms) *mem {
+	out := &mem{maps.Clone(m.rows)}
+	fold.Sweep(m.iterator(), m.iterator(), t, func(key []byte, add bool) bool {
+		if delete(out.rows, string(key)); add {
+			out.Set(key, nil)
+		}
+		return true
+	})
+	return out
+}
+
+func TestDosesGoByErasureAlone(t *testing.T) {
+	const today = int32(noon / retention.Day)
+	kept := []entry{dose(1, 2, today+1, "V"), dose(2, 1, today, "V")}
+	got := folded(t, append(kept, dose(1, 1, today, "V"))...).swept(termsOf(noon+5*retention.Day, retention.Erasure{Person: [16]byte(person(1)), Until: noon}))
+	if !maps.Equal(got.rows, folded(t, kept...).rows) {
+		t.Errorf("%q are left", got.keys())
+	}
+}
+
+func TestAnErasedSwabLeavesANamelessRow(t *testing.T) {
+	void := corrected(8, func(c *nucleicpb.Corrected) { c.Person = person(1) })
+	got := folded(t, registered(1, 7, noon, single), registered(2, 7, noon, single), resulted(7, 1, nucleicpb.OutcomeNegative, noon+6*hour), registered(1, 8, noon), void).
+		swept(termsOf(0, retention.Erasure{Person: [16]byte(person(1)), Until: noon + 9*hour}))
+	for _, row := range []string{"t\x0852010017\x08\x00\x53\xb9\xb0\x00\x00\x00\x01(nameless, live)", "t\x0852010018\x09\x00\x53\xb9\xb0\x0a"} {
+		if _, ok := got.rows[row]; !ok || strings.Contains(strings.Join(got.keys(), " "), string(person(1))) {
+			t.Errorf("want %q and no pseudonym in %q", row, got.keys())
+		}
+	}
+}
+
+func TestUndatedRowsOfRelease02GoWithTheirTube(t *testing.T) {
+	rows := folded(t, registered(1, 7, noon), registered(2, 7, noon), resulted(7, 1, nucleicpb.OutcomePositive, noon+6*hour),
+		entry{fold.Nucleic, (&nucleicpb.Boxed{Tube: tubeName(7), Box: []byte("B"), PackedAt: noon}).AppendFact(nil)},
+		corrected(7, func(c *nucleicpb.Corrected) { c.Person = person(1) }),
+		corrected(7, func(c *nucleicpb.Corrected) { c.Revision, c.Outcome, c.Lab = 1, nucleicpb.OutcomePositive, []byte("L1") }))
+	maps.DeleteFunc(rows.rows, func(key, _ string) bool { return strings.HasPrefix(key, "t\x0852010017\x0a") })
+	if young := rows.swept(termsOf(noon)); !maps.Equal(young.rows, rows.rows) || ask(young, 2).Status != middlestorepb.StatusPending {
+		t.Errorf("of a young tube %q are left", young.keys())
+	}
+	if old := rows.swept(termsOf(noon + retention.Day)); len(old.rows) > 0 {
+		t.Errorf("of an old tube %q are left", old.keys())
+	}
+}
+
+type failedIterator struct{ *iterator }
+
+func (failedIterator) Failed() bool { return true }
+
+func TestASweepThatCannotReadDeletesNothing(t *testing.T) {
+	rows := folded(t, registered(1, 7, noon))
+	fold.Sweep(rows.iterator(), failedIterator{rows.iterator()}, termsOf(noon+retention.Day), func(key []byte, _ bool) bool {
+		t.Errorf("%q is changed", key)
+		return true
+	})
+}
