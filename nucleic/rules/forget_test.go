@@ -164,7 +164,7 @@ func TestFormatsOfForgetting(t *testing.T) {
 	}
 }
 
-func BenchmarkSweepOfAPool(b *testing.B) {
+func BenchmarkFoldAndSweepOfAPool(b *testing.B) {
 	var facts [][]byte
 	for who := range 10 {
 		facts = append(facts, reg("TUBE", who+1, takenAt(horizon-9*anHour), func(m *nucleicpb.Registered) { m.Listed = 1 }))
@@ -174,11 +174,9 @@ func BenchmarkSweepOfAPool(b *testing.B) {
 	mem := machinetest.FoldAll(m, votes, nil)
 	terms := retention.TermsOf(mem)
 	for b.Loop() {
-		b.StopTimer()
 		for _, f := range facts {
 			_ = m.Fold(mem, f)
 		}
-		b.StartTimer()
 		for _, f := range facts {
 			terms.Sweep(m, mem, f)
 		}

@@ -107,8 +107,9 @@ func (l *life) tubes() []tube {
 			}
 		}
 	}
-	if l.hasNameless() { // the first may have lost its swabs, and is then too old to be shown
-		out[len(l.uses)].sum.reportedAt = lastWaiting
+	if l.hasNameless() { // the first may have lost their swabs: they are too old to be shown, and contradict nothing
+		waiting := &out[len(l.uses)].sum
+		waiting.reportedAt, waiting.verdict = lastWaiting, nucleicpb.Verdict{}
 	}
 	for k := range l.uses {
 		out[k].sum.verdict = l.uses[k].Verdict

@@ -54,13 +54,14 @@ func (r roster) find(person []byte) []byte {
 
 // without returns a copy that lacks one person.
 func (r roster) without(person []byte) roster {
-	out := make(roster, 0, cap(r))
-	for p, member := range r.all() {
-		if !bytes.Equal(p, person) {
-			out = out.add(p, member)
+	for from := r; len(from) > 0; {
+		p, _, rest := from.first()
+		if bytes.Equal(p, person) {
+			return append(append(make(roster, 0, len(r)), r[:len(r)-len(from)]...), rest...)
 		}
+		from = rest
 	}
-	return out
+	return slices.Clone(r)
 }
 
 // packRoster is the machine.Pack of a roster. People stand in their order, so that the

@@ -25,6 +25,7 @@ const FAULTS = {
   results_differ: "同一试管的各项结果不一致：请核实后只留一行结论", no_conclusion: "没有新冠病毒核酸的结论：请写阴性、阳性、可疑或无效", result_not_final: "还不是正式结果，请审核后再报", several_specimens: "有多个标本，请写明是哪一管",
   awaits_approval: "已收下，但还没有生效：等采样地区县的审批人批准", scope_forbidden: "不属于本设备登录的单位", box_full: "此箱已满，请换一个箱",
   count_mismatch: "管内人数与登记的不同", tube_crowded: "管内人数超过混采人数", registration_unknown: "此管中没有这个人", result_unknown: "此管没有这个结果",
+  expired: "此行已超过本省的保存期限：请核对日期，无误的请删去此行", erased: "此人该时段的记录已删除：请核对日期，无误的请删去此行和本地副本",
   sampled_after_test: "此管在采样前已有检测结果：请核对试管条码是否用了两次",
   dose_differs: "此人这一剂已有不同的记录，请核对剂次", dose_voided: "此人这一剂的记录已被撤销", result_ambiguous: "此管有多个结果，不能确定是哪一个",
   hidden: "此行被隐藏、筛掉或有删除线", garbled: "有乱码，请重新输入，或另存为 UTF-8", malformed: "此行的格式不对，请核对分隔符、引号和列数",
