@@ -53,13 +53,14 @@ import (
 	"qianma/display/internal/sessions"
 	"qianma/display/internal/tasks"
 	"qianma/display/rules"
+	pb "qianma/middle-store/middlestorepb"
 )
 
 //go:embed openapi.yaml
 var openAPI []byte
 
 // allKinds is every kind of fact of display. A part that declares kinds is listed here.
-var allKinds = rules.Table(approvals.Kinds, listfacts.Kinds, restrictions.Kinds, appeals.Kinds, citizens.Kinds, consent.Kinds, help.Kinds, sessions.Kinds, keeping.Kinds)
+var allKinds = rules.Table(approvals.Kinds, forget.Kinds, listfacts.Kinds, restrictions.Kinds, appeals.Kinds, citizens.Kinds, consent.Kinds, help.Kinds, sessions.Kinds, keeping.Kinds)
 
 // Machines makes the machine of each shard, with all kinds of fact. The watcher may be nil.
 func Machines(w rules.Watcher) func(shard int) machine.Machine {
@@ -81,8 +82,12 @@ type API struct {
 // New assembles the parts.
 func New(c Config) *API {
 	c.fill()
+	replica := forget.Replica{Proposer: c.Proposer}
+	if c.Source != nil {
+		c.Source.Hide(func(p pb.PersonID) int64 { return replica.Erased(displaypb.Person(p)) })
+	}
 	shared := core.New(core.Config{
-		Name: c.Name, Carrier: c.Carrier, Division: c.Division, Proposer: c.Proposer, Heard: c.Heard, Others: c.Others, CatchingUp: c.CatchingUp,
+		Name: c.Name, Carrier: c.Carrier, Division: c.Division, Proposer: replica, Erased: replica.Erased, Sync: c.Sync, Heard: c.Heard, Others: c.Others, CatchingUp: c.CatchingUp,
 		Changes: &c.Cache.changes, Source: c.Source, Hasher: c.Hasher, Vault: c.Vault, Clock: c.Clock, Logger: c.Logger,
 	})
 	o := &office.Office{Core: shared, Kinds: allKinds, Version: c.Version}
@@ -96,7 +101,7 @@ func New(c Config) *API {
 	o.Approvals = approvals.New(approvals.Config{
 		Carrier: c.Carrier, Kinds: allKinds, Intake: shared.Intake, Vault: c.Vault, Gossip: c.Proposals, Lists: listPart.ForApprovals(), Clock: c.Clock, Logger: c.Logger,
 		Version: c.Version, Explain: o.Explain, Lookup: shared.OpenLookup, Preview: previewer, AcquireBulk: shared.AcquireBulkSlot, Remote: o.Remote,
-		CheckNew: appeals.CheckNew(o), Moot: appeals.Moot(o),
+		CheckNew: appeals.CheckNew(o), Moot: appeals.Moot(o), Erased: replica.Erased,
 		Recheck: func(ctx context.Context, facts []displaypb.Body, made approvals.Premises) error {
 			return o.Recheck(restrictions.Recheck, restrictions.RecheckReleases, appeals.Recheck, citizens.Recheck,
 				citizens.RecheckCounties(made.Offices), citizens.RecheckEffect(previewer, made.Effect),
@@ -133,9 +138,12 @@ func New(c Config) *API {
 		a.looks.BoothPart(a.codes),
 		rulesets.New(o).Part(),
 		keeper.Part(),
-		{Routes: o.Approvals.Routes(), Jobs: []jobs.Job{o.Approvals.Job()}},
+		{Routes: o.Approvals.Routes(), Jobs: []jobs.Job{o.Approvals.Job(), replica.ProposalsJob(c.Vault)}},
 		a.figures.Part(),
 		a.figures.ShownPart(c.Shown),
+	}
+	if c.SweepFiles {
+		a.parts = append(a.parts, core.Part{PhoneJobs: []jobs.Job{replica.Job("sweep-looks", a.looks.Sweep), replica.SourceJob(c.Source)}})
 	}
 	return a
 }

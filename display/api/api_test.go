@@ -33,6 +33,7 @@ import (
 	"qianma/cluster/web"
 	"qianma/display/internal/approvals"
 	"qianma/display/internal/code"
+	"qianma/display/internal/forget"
 	"qianma/display/internal/office"
 	"qianma/display/internal/rest"
 	"qianma/display/rules"
@@ -240,7 +241,7 @@ func newHouse(t testing.TB, shards int, options ...func(*Config)) *house {
 	must(err)
 	cache := NewCache(0, 0)
 	h.proposer = machinetest.NewProposer(shards, func(int) machine.Machine {
-		m := rules.NewWith(allKinds, cache)
+		m := forget.New(allKinds, cache)
 		m.UseRules(m.RulesNewest()) // as a province is made new
 		return m
 	})

@@ -63,6 +63,8 @@ type Config struct {
 	ListReader ListReader
 	// LooksDir is where this process keeps the looks of gates; "": it keeps none.
 	LooksDir string
+	// SweepFiles has jobs take what is erased or expired out of the looks and the last-known copy.
+	SweepFiles bool
 	// AskLooks calls TellLooks of every other display, and names those that did not answer.
 	// Nil: there is none.
 	AskLooks func(ctx context.Context, question []byte) (answers [][]byte, silent []string)

@@ -3724,7 +3724,7 @@ components:
         Of rows: restriction_not_here_yet, restriction_replaced, join_not_here_yet, still_restricted, still_joined, colour_unknown, unconfirmed, doubtful (accepted all
         the same), reference_closed, event_decided, event_joined, awaits_approval, proposal_unknown, proposal_closed, proposal_outdated, other_row_refused, restriction_unknown,
         ending_invalid, test_invalid, test_unknown,
-        join_invalid, join_unknown, list_unknown, list_closed, taken_off, list_withdrawn, list_empty,
+        join_invalid, join_unknown, list_unknown, list_closed, taken_off, list_withdrawn, list_empty, expired, erased,
         rows_differ, appeal_unknown, appeal_closed, task_unknown, task_closed, task_taken, not_in_charge, act_invalid, invalid_phone, not_restricted, task_still_open, out_of_territory, division_unknown, list_superseded, still_listed, handed_over, already_ended, begins_again, end_kept, terms_left_over, case_corrected, cell_unread, contact_expired, contact_in_future, outside_period, below_rules, listed_twice, added, list_waits, home_unknown, changed and already_restricted (accepted all the same), malformed,
         unsupported, person_missing, person_twice, invalid_person,
         invalid_document, invalid_fact, invalid_name, text_length,

@@ -17,6 +17,7 @@ import (
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
 	"qianma/cluster/web"
+	"qianma/display/internal/forget"
 	"qianma/display/internal/rest"
 	"qianma/display/rules"
 )
@@ -52,7 +53,7 @@ func (g *gate) otherCarrier() *gate {
 	return g.peer(func(c *Config) {
 		c.Carrier, c.Cache = "mobile", NewCache(0, 0)
 		p := machinetest.NewProposer(g.proposer.Shards(), func(int) machine.Machine {
-			m := rules.NewWith(allKinds, c.Cache)
+			m := forget.New(allKinds, c.Cache)
 			m.UseRules(m.RulesNewest())
 			return m
 		})

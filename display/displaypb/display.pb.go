@@ -58,11 +58,13 @@ const (
 	KindPreservationOrdered  Kind = 71
 	KindPreservationLifted   Kind = 72
 	KindPersonErased         Kind = 73
+	KindRowErased            Kind = 80
+	KindProposalCleared      Kind = 81
 
-	kindLast = KindPersonErased
+	kindLast = KindProposalCleared
 )
 
-var kindNames = [...]string{"unknown", "citizen_applied", "declared", "restricted", "released", "rule_set_published", "guardian_bound", "corrected", "joined", "parted", "discharged", "list_opened", "proposed", "list_approved", "list_withdrawn", "appealed", "appeal_answered", "lead", "followed_up", "documented", "proposal_made", "proposal_decided", "proposal_applied", "release_contested", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "contact_listed", "row_withdrawn", "rows_signed", "list_seen", "lead_matched", "rows_revised", "read_alone", "unknown", "unknown", "appeal_detailed", "declaration_withdrawn", "consented", "help_requested", "declaration_detailed", "request_dated", "unknown", "unknown", "unknown", "unknown", "slip_issued", "session_opened", "session_ended", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "policy_published", "preservation_ordered", "preservation_lifted", "person_erased"}
+var kindNames = [...]string{"unknown", "citizen_applied", "declared", "restricted", "released", "rule_set_published", "guardian_bound", "corrected", "joined", "parted", "discharged", "list_opened", "proposed", "list_approved", "list_withdrawn", "appealed", "appeal_answered", "lead", "followed_up", "documented", "proposal_made", "proposal_decided", "proposal_applied", "release_contested", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "contact_listed", "row_withdrawn", "rows_signed", "list_seen", "lead_matched", "rows_revised", "read_alone", "unknown", "unknown", "appeal_detailed", "declaration_withdrawn", "consented", "help_requested", "declaration_detailed", "request_dated", "unknown", "unknown", "unknown", "unknown", "slip_issued", "session_opened", "session_ended", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "policy_published", "preservation_ordered", "preservation_lifted", "person_erased", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "row_erased", "proposal_cleared"}
 
 // String is the kind's name in the contract.
 func (k Kind) String() string {
@@ -346,6 +348,18 @@ func (m *PersonErased) AppendFact(dst []byte) []byte {
 	return shut(m.Append(dst), start)
 }
 
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *RowErased) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 80)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *ProposalCleared) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 81)
+	return shut(m.Append(dst), start)
+}
+
 // newBody is an empty message of the kind; nil: there is none.
 func newBody(kind Kind) Body {
 	switch kind {
@@ -435,6 +449,10 @@ func newBody(kind Kind) Body {
 		return new(PreservationLifted)
 	case KindPersonErased:
 		return new(PersonErased)
+	case KindRowErased:
+		return new(RowErased)
+	case KindProposalCleared:
+		return new(ProposalCleared)
 	}
 	return nil
 }
@@ -697,6 +715,18 @@ func (*PersonErased) Kind() Kind { return KindPersonErased }
 // PersonOf is whom the message is about.
 func (m *PersonErased) PersonOf() Person { return m.Person }
 
+// Kind is the number of the message.
+func (*RowErased) Kind() Kind { return KindRowErased }
+
+// PersonOf is nobody.
+func (*RowErased) PersonOf() Person { return Person{} }
+
+// Kind is the number of the message.
+func (*ProposalCleared) Kind() Kind { return KindProposalCleared }
+
+// PersonOf is nobody.
+func (*ProposalCleared) PersonOf() Person { return Person{} }
+
 // A person applied for a code. Name, number and telephone stand only inside
 // sealed: AES-256-GCM, the person's pseudonym as associated data.
 type CitizenApplied struct {
@@ -708,6 +738,7 @@ type CitizenApplied struct {
 	KeyID        string // of the key that sealed
 	Sealed       []byte // nonce, then ciphertext
 	Guardian     Person // pseudonym of the guardian; empty: none
+	Was          ID     // that it had before its guardian was erased, and keeps
 }
 
 // Reset empties the message and keeps its memory.
@@ -736,6 +767,9 @@ func (m *CitizenApplied) Append(dst []byte) []byte {
 	}
 	if m.Guardian != (Person{}) {
 		dst = protowire.AppendBytes(append(dst, 0x42), m.Guardian[:])
+	}
+	if m.Was != (ID{}) {
+		dst = protowire.AppendBytes(append(dst, 0x4a), m.Was[:])
 	}
 	return dst
 }
@@ -768,8 +802,10 @@ func (m *CitizenApplied) read(r reader) bool {
 			m.Sealed = r.bytes()
 		case 8<<3 | length:
 			r.fill(m.Guardian[:])
+		case 9<<3 | length:
+			r.fill(m.Was[:])
 		default:
-			r.skip(0x1fe)
+			r.skip(0x3fe)
 		}
 	}
 	return !r.bad
@@ -1198,7 +1234,8 @@ func (m *Released) read(r reader) bool {
 // A release was approved at one carrier and withdrawn at the other. It does not count.
 type ReleaseContested struct {
 	Person  Person
-	Release ID // id of the Released or AppealAnswered fact without its approver
+	Release ID    // id of the Released or AppealAnswered fact without its approver
+	At      int64 // of that fact
 }
 
 // Reset empties the message and keeps its memory.
@@ -1208,6 +1245,9 @@ func (m *ReleaseContested) Reset() { *m = ReleaseContested{} }
 func (m *ReleaseContested) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
 	dst = protowire.AppendBytes(append(dst, 0x12), m.Release[:])
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.At))
+	}
 	return dst
 }
 
@@ -1227,8 +1267,10 @@ func (m *ReleaseContested) read(r reader) bool {
 			r.fill(m.Person[:])
 		case 2<<3 | length:
 			r.fill(m.Release[:])
+		case 3<<3 | varint:
+			m.At = int64(r.v)
 		default:
-			r.skip(0x6)
+			r.skip(0xe)
 		}
 	}
 	return !r.bad
@@ -2299,6 +2341,63 @@ func (m *RowWithdrawn) read(r reader) bool {
 	return !r.bad
 }
 
+// What a sweep leaves of an erased person's Proposed or RowsRevised, so that its list stays whole.
+type RowErased struct {
+	List    ID
+	Row     ID // of the fact
+	At      int64
+	Until   int64 // from when its period runs
+	Revises bool
+}
+
+// Reset empties the message and keeps its memory.
+func (m *RowErased) Reset() { *m = RowErased{} }
+
+// Append encodes the message behind dst.
+func (m *RowErased) Append(dst []byte) []byte {
+	dst = protowire.AppendBytes(append(dst, 0xa), m.List[:])
+	dst = protowire.AppendBytes(append(dst, 0x12), m.Row[:])
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.At))
+	}
+	if m.Until != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x20), uint64(m.Until))
+	}
+	if m.Revises {
+		dst = append(dst, 0x28, 1)
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *RowErased) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *RowErased) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			r.fill(m.List[:])
+		case 2<<3 | length:
+			r.fill(m.Row[:])
+		case 3<<3 | varint:
+			m.At = int64(r.v)
+		case 4<<3 | varint:
+			m.Until = int64(r.v)
+		case 5<<3 | varint:
+			m.Revises = r.v != 0
+		default:
+			r.skip(0x3e)
+		}
+	}
+	return !r.bad
+}
+
 // A part of the rows that an approval is going to be for. It puts nothing in force.
 type RowsSigned struct {
 	List   ID
@@ -2415,6 +2514,7 @@ type LeadMatched struct {
 	List        ID
 	Restriction ID     // id of the Restricted fact without its approver
 	Division    string // whose task the lead was
+	At          int64  // of the restriction
 }
 
 // Reset empties the message and keeps its memory.
@@ -2427,6 +2527,9 @@ func (m *LeadMatched) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0x1a), m.Restriction[:])
 	if len(m.Division) > 0 {
 		dst = protowire.AppendString(append(dst, 0x22), m.Division)
+	}
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x28), uint64(m.At))
 	}
 	return dst
 }
@@ -2451,8 +2554,10 @@ func (m *LeadMatched) read(r reader) bool {
 			r.fill(m.Restriction[:])
 		case 4<<3 | length:
 			m.Division = r.string()
+		case 5<<3 | varint:
+			m.At = int64(r.v)
 		default:
-			r.skip(0x1e)
+			r.skip(0x3e)
 		}
 	}
 	return !r.bad
@@ -2732,7 +2837,8 @@ type AppealDetailed struct {
 	Urgent       bool
 	Restrictions []ID
 	Tests        []AppealedTest
-	Joins        []ID // ids of Joined facts, all with one other document
+	Joins        []ID  // ids of Joined facts, all with one other document
+	At           int64 // of the appeal
 }
 
 // Reset empties the message and keeps its memory.
@@ -2756,6 +2862,9 @@ func (m *AppealDetailed) Append(dst []byte) []byte {
 	}
 	for i := range m.Joins {
 		dst = protowire.AppendBytes(append(dst, 0x32), m.Joins[i][:])
+	}
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x38), uint64(m.At))
 	}
 	return dst
 }
@@ -2788,8 +2897,10 @@ func (m *AppealDetailed) read(r reader) bool {
 		case 6<<3 | length:
 			m.Joins = grow(m.Joins)
 			r.fill(m.Joins[len(m.Joins)-1][:])
+		case 7<<3 | varint:
+			m.At = int64(r.v)
 		default:
-			r.skip(0x7e)
+			r.skip(0xfe)
 		}
 	}
 	return !r.bad
@@ -2983,6 +3094,7 @@ type DeclarationDetailed struct {
 	Person      Person
 	Declaration ID
 	SignedInAt  int64 // by a slip or a grant; 0: by the identity provider
+	At          int64 // of the declaration
 }
 
 // Reset empties the message and keeps its memory.
@@ -2994,6 +3106,9 @@ func (m *DeclarationDetailed) Append(dst []byte) []byte {
 	dst = protowire.AppendBytes(append(dst, 0x12), m.Declaration[:])
 	if m.SignedInAt != 0 {
 		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.SignedInAt))
+	}
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x20), uint64(m.At))
 	}
 	return dst
 }
@@ -3016,8 +3131,10 @@ func (m *DeclarationDetailed) read(r reader) bool {
 			r.fill(m.Declaration[:])
 		case 3<<3 | varint:
 			m.SignedInAt = int64(r.v)
+		case 4<<3 | varint:
+			m.At = int64(r.v)
 		default:
-			r.skip(0xe)
+			r.skip(0x1e)
 		}
 	}
 	return !r.bad
@@ -3706,6 +3823,53 @@ func (m *ProposalMade) read(r reader) bool {
 	return !r.bad
 }
 
+// The rows of a proposal may be deleted. A sweep then leaves its ProposalMade without key_id and sealed.
+type ProposalCleared struct {
+	Made  ID    // id of the ProposalMade fact
+	At    int64 // of that fact
+	Whole bool  // false: some rows are of other people, so it stays while it is open
+}
+
+// Reset empties the message and keeps its memory.
+func (m *ProposalCleared) Reset() { *m = ProposalCleared{} }
+
+// Append encodes the message behind dst.
+func (m *ProposalCleared) Append(dst []byte) []byte {
+	dst = protowire.AppendBytes(append(dst, 0xa), m.Made[:])
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x10), uint64(m.At))
+	}
+	if m.Whole {
+		dst = append(dst, 0x18, 1)
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *ProposalCleared) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *ProposalCleared) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			r.fill(m.Made[:])
+		case 2<<3 | varint:
+			m.At = int64(r.v)
+		case 3<<3 | varint:
+			m.Whole = r.v != 0
+		default:
+			r.skip(0xe)
+		}
+	}
+	return !r.bad
+}
+
 // What is proposed.
 type ProposalContent struct {
 	Rows    []ProposedRow
@@ -3884,6 +4048,7 @@ type ProposalApplied struct {
 	Refused   uint32 // rows
 	Contested bool   // a withdrawal at the other carrier was known, and what it calls for is committed too
 	Answer    []byte // a ProposalAnswer
+	At        int64  // of the approval
 }
 
 // Reset empties the message and keeps its memory.
@@ -3902,6 +4067,9 @@ func (m *ProposalApplied) Append(dst []byte) []byte {
 	}
 	if len(m.Answer) > 0 {
 		dst = protowire.AppendBytes(append(dst, 0x22), m.Answer)
+	}
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x28), uint64(m.At))
 	}
 	return dst
 }
@@ -3926,8 +4094,10 @@ func (m *ProposalApplied) read(r reader) bool {
 			m.Contested = r.v != 0
 		case 4<<3 | length:
 			m.Answer = r.bytes()
+		case 5<<3 | varint:
+			m.At = int64(r.v)
 		default:
-			r.skip(0x1e)
+			r.skip(0x3e)
 		}
 	}
 	return !r.bad

@@ -1,6 +1,8 @@
 package rules
 
 import (
+	"cmp"
+
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/internal/kinds"
@@ -10,7 +12,7 @@ import (
 // Every fact is an insertion into a set, so order and repetition cannot matter.
 
 func foldCitizen(c kinds.Change, f *displaypb.CitizenApplied) {
-	c.Tx.Set(stored.CitizenKey(f.Person, f.At, c.ID), c.Fact)
+	c.Tx.Set(stored.CitizenKey(f.Person, f.At, cmp.Or(f.Was, c.ID)), c.Fact)
 	if f.Guardian != (displaypb.Person{}) {
 		stored.Add(c.Tx, f.Person, stored.TagGuardian, stored.OrderedKey(f.At, c.ID), f.Guardian[:])
 	}

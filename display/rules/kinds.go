@@ -6,6 +6,7 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
+	"qianma/cluster/retention"
 	"qianma/display/displaypb"
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/kinds"
@@ -70,7 +71,7 @@ var citizenKinds = []*kinds.Kind{
 		Fold:  foldCitizen,
 	}),
 	kinds.Declare(kinds.Of[*displaypb.Declared]{
-		About: kinds.Person, Signers: machine.OnePerson, Retention: machine.Forever,
+		About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Declarations,
 		Judge: judged((*judge).declared),
 		Fold: func(c kinds.Change, f *displaypb.Declared) {
 			stored.Add(c.Tx, f.Person, declaredTag(f), stored.OrderedKey(f.At, c.ID), []byte{stored.DeclaredFlags(f)})
@@ -88,7 +89,7 @@ var citizenKinds = []*kinds.Kind{
 		Summary: decisions.SummarizeBinding,
 	}),
 	kinds.Declare(kinds.Of[*displaypb.Corrected]{
-		About: kinds.Person, Signers: machine.OnePerson, Retention: machine.Forever,
+		About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Declarations,
 		Judge: judged((*judge).corrected),
 		Fold:  func(c kinds.Change, f *displaypb.Corrected) { Withdraw(c.Tx, f.Person, f.Target) },
 		Summary: func(f *displaypb.Corrected) kinds.Summary {
@@ -100,7 +101,7 @@ var citizenKinds = []*kinds.Kind{
 		},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.Documented]{
-		Since: versionNumbers, About: kinds.Person, Signers: machine.OnePerson, Retention: machine.Forever,
+		Since: versionNumbers, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Measures,
 		Judge: judged((*judge).documented),
 		Fold:  foldDocument,
 	}),
@@ -108,7 +109,7 @@ var citizenKinds = []*kinds.Kind{
 
 var restrictionKinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.Restricted]{
-		About: kinds.Person, Signers: machine.TwoPeople, Retention: machine.Forever,
+		About: kinds.Person, Signers: machine.TwoPeople, Retention: retention.Measures,
 		Judge: judged((*judge).restricted),
 		Fold: func(c kinds.Change, f *displaypb.Restricted) {
 			stored.Add(c.Tx, f.Person, stored.TagRestricted, c.ID[:], c.Fact)
@@ -121,7 +122,7 @@ var restrictionKinds = []*kinds.Kind{
 		},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.Released]{
-		About: kinds.Person, Signers: machine.TwoPeople, Retention: machine.Forever,
+		About: kinds.Person, Signers: machine.TwoPeople, Retention: retention.Measures,
 		Judge:    judged((*judge).released),
 		Fold:     decisions.FoldReleased,
 		Approval: decisions.Release,
@@ -131,7 +132,7 @@ var restrictionKinds = []*kinds.Kind{
 		},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.Discharged]{
-		Since: versionJoins, About: kinds.Person, Signers: machine.TwoPeople, Retention: machine.Forever,
+		Since: versionJoins, About: kinds.Person, Signers: machine.TwoPeople, Retention: retention.Measures,
 		Judge:    judged((*judge).discharged),
 		Fold:     decisions.FoldDischarged,
 		Approval: decisions.Discharge,
@@ -180,17 +181,17 @@ var joinKinds = []*kinds.Kind{
 
 var listKinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.ListOpened]{
-		Since: versionLists, About: kinds.Everybody, Signers: machine.OnePerson, Retention: machine.Forever,
+		Since: versionLists, About: kinds.Everybody, Signers: machine.OnePerson, Retention: retention.Measures,
 		Judge: judged((*judge).listOpened),
 		Fold:  func(c kinds.Change, f *displaypb.ListOpened) { c.Tx.Set(listKey(c.ID, f, c.ID), c.Fact) },
 	}),
 	kinds.Declare(kinds.Of[*displaypb.Proposed]{
-		Since: versionLists, About: kinds.Person, Signers: machine.OnePerson, Retention: machine.Forever,
+		Since: versionLists, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Measures,
 		Judge: judged((*judge).proposed),
 		Fold:  foldProposed,
 	}),
 	kinds.Declare(kinds.Of[*displaypb.ListApproved]{
-		Since: versionLists, About: kinds.Everybody, Signers: machine.SecondPerson, Retention: machine.Forever,
+		Since: versionLists, About: kinds.Everybody, Signers: machine.SecondPerson, Retention: retention.Measures,
 		Judge: judged((*judge).listApproved),
 		Fold:  func(c kinds.Change, f *displaypb.ListApproved) { c.Tx.Set(listKey(f.List, f, c.ID), c.Fact) },
 		Refusals: []machine.Refusal{
@@ -199,7 +200,7 @@ var listKinds = []*kinds.Kind{
 		},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.ListWithdrawn]{
-		Since: versionLists, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: machine.Forever,
+		Since: versionLists, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: retention.Measures,
 		Judge: judged((*judge).listWithdrawn),
 		Fold:  func(c kinds.Change, f *displaypb.ListWithdrawn) { c.Tx.Set(listKey(f.List, f, c.ID), c.Fact) },
 		Approval: &kinds.Approval[*displaypb.ListWithdrawn]{
@@ -221,12 +222,12 @@ var listKinds = []*kinds.Kind{
 
 var appealKinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.Appealed]{
-		Since: versionAppeals, About: kinds.Person, Signers: machine.OnePerson, Retention: machine.Forever,
+		Since: versionAppeals, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Measures,
 		Judge: judged((*judge).appealed),
 		Fold:  func(c kinds.Change, f *displaypb.Appealed) { c.Tx.Set(appealKey(f.Person, c.ID, f, c.ID), c.Fact) },
 	}),
 	kinds.Declare(kinds.Of[*displaypb.AppealAnswered]{
-		Since: versionAppeals, About: kinds.Person, Signers: machine.TwoPeople, Retention: machine.Forever,
+		Since: versionAppeals, About: kinds.Person, Signers: machine.TwoPeople, Retention: retention.Measures,
 		Judge: judged((*judge).appealAnswered),
 		Fold: func(c kinds.Change, f *displaypb.AppealAnswered) {
 			c.Tx.Set(appealKey(f.Person, f.Appeal, f, c.ID), c.Fact)
@@ -250,7 +251,7 @@ var appealKinds = []*kinds.Kind{
 
 var taskKinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.Lead]{
-		Since: versionTasks, About: kinds.Person, Signers: machine.OnePerson, Retention: machine.Forever,
+		Since: versionTasks, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Measures,
 		Judge: judged((*judge).lead),
 		Fold: func(c kinds.Change, f *displaypb.Lead) {
 			c.Tx.Set(stored.TaskKey(f.List, f, c.ID), c.Fact)
@@ -258,7 +259,7 @@ var taskKinds = []*kinds.Kind{
 		},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.FollowedUp]{
-		Since: versionTasks, About: kinds.Person, Signers: machine.OnePerson, Retention: machine.Forever,
+		Since: versionTasks, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Measures,
 		Judge: judged((*judge).followedUp),
 		Fold:  foldFollowedUp,
 		Summary: func(f *displaypb.FollowedUp) kinds.Summary {

@@ -83,7 +83,7 @@ type State struct {
 	Guardian     displaypb.Person   // zero: none
 	Guardians    []displaypb.Person // all that are bound, Guardian last
 	Ill          []displaypb.ID     // the first Declarations, those that name symptoms or contact; the newest last
-	Facts        int                // how many entries there are; it only grows
+	Facts        int                // how many entries there are; only forgetting lowers it
 	Joins        []Join
 	Waiting      []Held         // rows of lists that are not in force, and what came of their leads
 	Otherwise    []Held         // rows as they are read after another decision about a list or a join

@@ -41,8 +41,11 @@ type Copy struct {
 
 	fail   *raftlog.Failure
 	broken chan struct{} // closed when the disk has failed
-	ahead  int           // bytes written since flushes were last seen to keep up; the writer's own
+	ahead  int           // bytes written since flushes were last seen to keep up; under writing
 	ended  error         // how the store closed that had failed; the writer's own
+
+	writing  sync.Mutex // held while records are written
+	sweeping sync.Mutex // held during a step of a sweep
 
 	mu         sync.RWMutex // held for reading while db is read
 	gone       bool         // db is closed, or about to be
@@ -256,6 +259,8 @@ func (c *Copy) gather() {
 // end closes a store whose disk has failed. Pebble would try the same flush again
 // and again, without a pause.
 func (c *Copy) end() error {
+	c.sweeping.Lock()
+	defer c.sweeping.Unlock()
 	c.mu.Lock()
 	c.gone = true
 	c.mu.Unlock()
@@ -270,6 +275,8 @@ func (c *Copy) log(err error) {
 
 // commit writes one record and whatever else waits.
 func (c *Copy) commit(k kept) error {
+	c.writing.Lock()
+	defer c.writing.Unlock()
 	if c.fail.Err() != nil || c.behind() {
 		return nil // it is dropped
 	}

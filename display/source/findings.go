@@ -103,6 +103,7 @@ func (s *Source) NotBehind(ctx context.Context, person pb.PersonID, a Answer) An
 	if a.Kind == None {
 		return a
 	}
+	a = s.hide(person, a)
 	t, known := s.recall(person)
 	if !known {
 		t, _ = s.restore(person, &a)

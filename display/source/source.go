@@ -40,6 +40,7 @@ type Source struct {
 	opened time.Duration // as elapsed
 	met    *meters
 	reach  atomic.Int64 // milliseconds
+	erased atomic.Pointer[func(pb.PersonID) int64]
 }
 
 // Reach says how long a test can still decide a colour: every tube that was sampled
@@ -142,7 +143,7 @@ func (s *Source) insist(ctx context.Context, person pb.PersonID, seen pb.Marks, 
 	if ctx.Err() == nil {
 		resp, kind, err := s.chain.ask(req)
 		if err == nil && len(resp.Persons) == 1 && resp.Marks.Covers(seen) {
-			return Answer{Kind: kind, Person: &resp.Persons[0], Batch: resp}
+			return s.hide(person, Answer{Kind: kind, Person: &resp.Persons[0], Batch: resp})
 		}
 	}
 	if known := s.lastKnown(person); known.Batch != nil && known.Batch.Marks.Covers(seen) {
@@ -168,7 +169,7 @@ func (s *Source) Extend(ctx context.Context, person pb.PersonID, since int64, ma
 	if err != nil || len(resp.Persons) != 1 {
 		return Answer{}, false
 	}
-	a := Answer{Kind: kind, Person: &resp.Persons[0], Batch: resp}
+	a := s.hide(person, Answer{Kind: kind, Person: &resp.Persons[0], Batch: resp})
 	// This store may be ahead of the first. A finding beyond reach is not remembered: other answers lack it.
 	inReach := func(f finding) bool { return resp.AnsweredAt-f.sampled <= s.reach.Load() }
 	if t, _ := s.recall(person); !t.missedBy(&a) && slices.ContainsFunc(findingsOf(a.Person), inReach) {
@@ -185,13 +186,13 @@ func (s *Source) lastKnown(person pb.PersonID) Answer {
 	if !ok {
 		return Answer{}
 	}
-	return Answer{Kind: LastKnown, Person: &resp.Persons[0], Batch: resp}
+	return s.hide(person, Answer{Kind: LastKnown, Person: &resp.Persons[0], Batch: resp})
 }
 
 // Keep writes what a store answered about a person to the last-known copy,
 // some time soon, unless the answer is from before a finding.
 func (s *Source) Keep(person pb.PersonID, a *Answer) {
-	if s.cfg.Copy == nil || a.Kind != MiddleStore && a.Kind != OtherCarrier {
+	if s.cfg.Copy == nil || a.Kind != MiddleStore && a.Kind != OtherCarrier || isEmpty(a.Person) && s.erasedUntil(person) > 0 {
 		return
 	}
 	if t, _ := s.recall(person); !t.missedBy(a) { // the finding may have come after the answer

@@ -6,6 +6,7 @@ import (
 
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
+	"qianma/cluster/retention"
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
 	"qianma/display/internal/kinds"
@@ -23,7 +24,7 @@ const maxAgainst = rules.MaxNamed / 2
 
 // Kinds are the kinds of fact of this package. Appeals and answers are those of package rules.
 var Kinds = []*kinds.Kind{kinds.Declare(kinds.Of[*displaypb.AppealDetailed]{
-	Since: versionDetails, About: kinds.Person, Signers: machine.OnePerson, Retention: machine.Forever,
+	Since: versionDetails, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Measures,
 	Judge: judgeDetail,
 	Fold: func(c kinds.Change, f *displaypb.AppealDetailed) {
 		key := stored.AppealDetailKey(f.Person, f.Appeal)

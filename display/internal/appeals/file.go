@@ -117,7 +117,7 @@ func (h *Handler) file(req *office.Request, in *appealInput) error {
 			return err
 		}
 		row := h.RowOf(f)
-		d.Appeal, d.Urgent = displaypb.IDOf(row.Command), in.Urgent
+		d.Appeal, d.Urgent, d.At = displaypb.IDOf(row.Command), in.Urgent, f.At
 		rows, first = append(rows, row), cmp.Or(first, d.Appeal)
 		if detailed {
 			rows = append(rows, h.RowOf(&d.AppealDetailed))

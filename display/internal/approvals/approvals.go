@@ -27,6 +27,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/acts"
 	"qianma/display/internal/core"
+	"qianma/display/internal/forget"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/lines"
 	"qianma/display/internal/preview"
@@ -57,6 +58,7 @@ type Config struct {
 	Clock   clock.Clock
 	Logger  *slog.Logger
 	Recheck Recheck
+	Erased  forget.Erased
 
 	// Version is that of the rules which a shard judges by.
 	Version func(shard int) uint32

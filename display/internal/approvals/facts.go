@@ -10,6 +10,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
+	"qianma/display/internal/stored"
 )
 
 // factSource is the proposals that are facts.
@@ -46,7 +47,13 @@ func (s factSource) find(_ context.Context, v view, id string) (*proposal, error
 			return nil, err
 		}
 	}
-	sealed, _ := v.Get(contentKey(p.version))
+	sealed, _ := v.Get(stored.ProposalContentKey(p.version))
+	if rec.versions[p.version].KeyID == "" { // its rows are erased
+		if p.offices, p.rows = []string{rec.made().Office}, []displaypb.ProposedRow{}; p.state == waiting {
+			p.state = expired
+		}
+		return p, nil
+	}
 	var content displaypb.ProposalContent
 	raw, err := s.cfg.Vault.OpenBytes(id, rec.versions[p.version].KeyID, sealed)
 	if err == nil {
@@ -110,7 +117,7 @@ func (s factSource) apply(ctx context.Context, o web.Options, p *proposal) (res 
 	if res, err = s.commitRows(ctx, keyed(o, "rows of "+p.id, p.id), p.rows, p.approvedBy, p.decidedAt); err != nil {
 		return res, err
 	}
-	done := &displaypb.ProposalApplied{Proposal: p.id, Refused: res.refused(), Contested: p.state == contested, Answer: res.answer().Append(nil)}
+	done := &displaypb.ProposalApplied{Proposal: p.id, At: p.decidedAt, Refused: res.refused(), Contested: p.state == contested, Answer: res.answer().Append(nil)}
 	if res.applied, _, err = s.commit(ctx, done); err != nil {
 		s.cfg.Logger.Info("the rows of a proposal are committed, and will be sent again", "proposal", p.id, "error", err)
 	}

@@ -112,7 +112,7 @@ func (s viewer) fillPage(r *http.Request, q listQuery, out *page) error {
 			if err != nil {
 				return err
 			}
-			if p == nil || !visible(visit, p) || !q.mine && (p.state != waiting || s.cfg.Moot(ctx, p.facts)) {
+			if p == nil || !visible(visit, p) || !q.mine && (p.state != waiting || s.cfg.Erased.HidesAll(p.facts) || s.cfg.Moot(ctx, p.facts)) {
 				continue
 			}
 			if idle, err := s.isIdle(ctx, visit, p); err != nil {

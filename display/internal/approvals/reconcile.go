@@ -63,7 +63,7 @@ func (s *Service) plan(ctx context.Context, linearizable bool) (steps []step, er
 	}
 	defer v.Close()
 	now := s.now()
-	for id, at := range maps.Collect(indexDue.since(v, 0)) {
+	for id, at := range maps.Collect(indexDue.since(v, now-rules.MaxPeriod.Milliseconds())) { // an older one may be half forgotten
 		if age := now - at; age >= otherGrace || age >= ownGrace && recordOf(v, id).mayApply(s.cfg.Carrier) {
 			steps = append(steps, step{id, func(ctx context.Context) error { return s.complete(ctx, id) }})
 		}
@@ -127,7 +127,7 @@ func (s gossipSource) carryOver(ctx context.Context, l *lines.Line) error {
 func (s gossipSource) carryOverEnd(ctx context.Context, end *lines.Line, made displaypb.ID) error {
 	facts := []displaypb.Body{&displaypb.ProposalDecided{Proposal: end.ID, Made: made, Approved: end.Ended == lines.Approved, By: access.Proven + end.By, At: s.now(), Carrier: s.cfg.Carrier, Reason: end.Reason}}
 	if end.Ended == lines.Approved { // such a line is written after the rows
-		facts = append(facts, &displaypb.ProposalApplied{Proposal: end.ID, Refused: end.Refused, Answer: end.Answer})
+		facts = append(facts, &displaypb.ProposalApplied{Proposal: end.ID, At: s.now(), Refused: end.Refused, Answer: end.Answer})
 	}
 	_, _, err := s.commit(ctx, facts...)
 	return err

@@ -10,9 +10,11 @@ import (
 	"strings"
 
 	"qianma/cluster/machine"
+	"qianma/cluster/retention"
 	"qianma/display/displaypb"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/signer"
+	"qianma/display/internal/stored"
 	"qianma/display/rules"
 )
 
@@ -30,10 +32,11 @@ const (
 // Kinds are the kinds of fact of this package.
 var Kinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.ProposalMade]{
-		Since: versionProposals, About: kinds.Office, Signers: machine.OnePerson, Retention: machine.Forever,
-		Judge: judgeMade,
+		Since: versionProposals, About: kinds.Office, Signers: machine.OnePerson, Retention: retention.Measures,
+		Judge:   judgeMade,
+		Indexes: func(r machine.Reader, f *displaypb.ProposalMade) [][]byte { return recordOf(r, f.Proposal).indexKeys() },
 		Fold: func(c kinds.Change, f *displaypb.ProposalMade) {
-			c.Tx.Set(contentKey(c.ID), f.Sealed)
+			c.Tx.Set(stored.ProposalContentKey(c.ID), f.Sealed)
 			c.Tx.Set(timeKey(makerPrefix(f.By), f.At, f.Proposal), []byte{1})
 			head := *f
 			head.Sealed = nil
@@ -41,7 +44,7 @@ var Kinds = []*kinds.Kind{
 		},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.ProposalDecided]{
-		Since: versionProposals, About: kinds.Office, Signers: machine.SecondPerson, Retention: machine.Forever,
+		Since: versionProposals, About: kinds.Office, Signers: machine.SecondPerson, Retention: retention.Measures,
 		Judge: judgeDecided,
 		Fold:  func(c kinds.Change, f *displaypb.ProposalDecided) { fold(c, f.Proposal, f) },
 		Refusals: []machine.Refusal{
@@ -50,7 +53,7 @@ var Kinds = []*kinds.Kind{
 		},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.ProposalApplied]{
-		Since: versionProposals, About: kinds.Office, Signers: machine.OnePerson, Retention: machine.Forever,
+		Since: versionProposals, About: kinds.Office, Signers: machine.OnePerson, Retention: retention.Measures,
 		Judge: judgeApplied,
 		Fold:  func(c kinds.Change, f *displaypb.ProposalApplied) { fold(c, f.Proposal, f) },
 		Refusals: []machine.Refusal{
@@ -58,7 +61,7 @@ var Kinds = []*kinds.Kind{
 		},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.ReleaseContested]{
-		Since: versionProposals, About: kinds.Person, Signers: machine.OnePerson, Retention: machine.Forever,
+		Since: versionProposals, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Measures,
 		Judge: func(*kinds.Command, *displaypb.ReleaseContested) (machine.Status, string) {
 			return machine.Accepted, ""
 		},
@@ -83,13 +86,6 @@ const (
 	indexDue       index = 'd' // rows are to be committed, by the time of the approval
 	indexContested index = 'x' // approved and withdrawn, by the time of the later
 )
-
-func recordPrefix(proposal string) []byte {
-	id := displaypb.IDOf([]byte(proposal))
-	return append([]byte{space, 'f'}, id[:]...)
-}
-
-func contentKey(made displaypb.ID) []byte { return append([]byte{space, 'c'}, made[:]...) }
 
 func makerPrefix(by string) []byte {
 	id := displaypb.IDOf([]byte(by))
@@ -130,7 +126,7 @@ type record struct {
 }
 
 func recordOf(r machine.Reader, proposal string) *record {
-	rec, prefix := &record{id: proposal, versions: map[displaypb.ID]*displaypb.ProposalMade{}}, recordPrefix(proposal)
+	rec, prefix := &record{id: proposal, versions: map[displaypb.ID]*displaypb.ProposalMade{}}, stored.ProposalPrefix(proposal)
 	r.Scan(prefix, slices.Concat(prefix, bytes.Repeat([]byte{0xff}, 17)), func(key, value []byte) bool {
 		if f, err := displaypb.Decode(value); err == nil {
 			rec.add(displaypb.ID(key[len(prefix):]), f)
@@ -212,7 +208,7 @@ func fold(c kinds.Change, proposal string, f displaypb.Body) {
 	for _, key := range recordOf(c.Tx, proposal).indexKeys() {
 		c.Tx.Delete(key)
 	}
-	c.Tx.Set(append(recordPrefix(proposal), c.ID[:]...), displaypb.Append(nil, f))
+	c.Tx.Set(append(stored.ProposalPrefix(proposal), c.ID[:]...), displaypb.Append(nil, f))
 	for _, key := range recordOf(c.Tx, proposal).indexKeys() {
 		c.Tx.Set(key, []byte{1})
 	}

@@ -13,8 +13,8 @@ import (
 	"qianma/cluster/machine"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
+	"qianma/display/internal/forget"
 	"qianma/display/internal/kinds"
-	"qianma/display/rules"
 )
 
 // decode reads a proposed command.
@@ -141,7 +141,7 @@ func (s *Service) judgeNow(ctx context.Context, rows []intake.Row) ([]web.Outcom
 		return v, err
 	}
 	return intake.Judge(ctx, rows, s.cfg.Clock.Now().UnixNano(), func() machine.Machine {
-		m := rules.NewWith(s.cfg.Kinds, nil)
+		m := forget.New(s.cfg.Kinds, nil)
 		machine.UseRules(m, version)
 		return m
 	}, open)

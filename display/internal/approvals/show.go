@@ -16,6 +16,7 @@ import (
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
+	"qianma/display/internal/forget"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/preview"
 )
@@ -86,6 +87,7 @@ func (s viewer) brief(ctx context.Context, v *access.Visit, p *proposal) (shown,
 		}
 	}
 	out.Totals, out.Remarked = totals.Sorted(), s.addOutcomes(p, out.Facts, 0)
+	out.Facts = forget.Shown(s.cfg.Erased, out.Facts, p.facts)
 	if p.state != waiting {
 		return out, nil
 	}
@@ -170,7 +172,7 @@ func (s viewer) factRows(ctx context.Context, p *proposal, after string, out *sh
 		return err
 	}
 	s.addOutcomes(p, rows, from)
-	out.Facts = append([]preview.Row{}, rows...)
+	out.Facts = forget.Shown(s.cfg.Erased, rows, p.facts[from:to])
 	return nil
 }
 

@@ -7,6 +7,7 @@ import (
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
+	"qianma/cluster/retention"
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
 	"qianma/display/internal/kinds"
@@ -16,7 +17,7 @@ import (
 
 // detailKind says since when the device of a declaration had been signed in.
 var detailKind = kinds.Declare(kinds.Of[*displaypb.DeclarationDetailed]{
-	Since: 6, About: kinds.Person, Signers: machine.OnePerson, Retention: machine.Forever,
+	Since: 6, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Declarations,
 	Judge: func(c *kinds.Command, f *displaypb.DeclarationDetailed) (machine.Status, string) {
 		if _, held := c.Get(detailKey(f.Person, f.Declaration, f.SignedInAt)); held {
 			return machine.Duplicate, ""

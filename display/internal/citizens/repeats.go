@@ -7,6 +7,7 @@ import (
 
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
+	"qianma/cluster/retention"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/kinds"
@@ -23,7 +24,7 @@ const keyLife = 24 * time.Hour
 const maxAttempts = 16
 
 var datedKind = kinds.Declare(kinds.Of[*displaypb.RequestDated]{
-	Since: 6, About: kinds.Person, Signers: machine.OnePerson, Retention: machine.Forever,
+	Since: 6, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Declarations,
 	Judge: func(c *kinds.Command, f *displaypb.RequestDated) (machine.Status, string) {
 		if _, held := c.Get(append(datedKey(f, f.At), f.Carrier...)); held {
 			return machine.Duplicate, ""

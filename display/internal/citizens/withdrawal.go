@@ -9,6 +9,7 @@ import (
 
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
+	"qianma/cluster/retention"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
@@ -32,7 +33,7 @@ const repeatWithin = 10 * time.Minute
 
 // withdrawalKind is a person's taking back a declaration.
 var withdrawalKind = kinds.Declare(kinds.Of[*displaypb.DeclarationWithdrawn]{
-	Since: 6, About: kinds.Person, Signers: machine.OnePerson, Retention: machine.Forever,
+	Since: 6, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Declarations,
 	Judge: judgeWithdrawal,
 	Fold: func(c kinds.Change, f *displaypb.DeclarationWithdrawn) {
 		c.Tx.Set(withdrawalKey(f.Person, f.At), []byte{1})

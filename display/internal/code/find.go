@@ -66,7 +66,7 @@ func (h *Handler) readState(ctx context.Context, s *rules.State, q *query) (core
 	if err == nil && s.Facts < q.seen.facts {
 		sure, cancel := context.WithTimeout(ctx, sureWait)
 		defer cancel()
-		if !h.readNewest(sure, s, q.person) { // what there is, is better than nothing
+		if !h.ReadSeen(sure, s, q.person, &q.seen.facts) { // what there is, is better than nothing
 			err = s.Peek(h.Proposer, shard, displaypb.Person(q.person))
 		}
 	}
@@ -74,15 +74,4 @@ func (h *Handler) readState(ctx context.Context, s *rules.State, q *query) (core
 		return core.Basis{}, err
 	}
 	return b, nil
-}
-
-// readNewest reads every acknowledged write, or says that it cannot.
-func (h *Handler) readNewest(ctx context.Context, s *rules.State, p identity.Person) bool {
-	s.Reset()
-	v, err := h.Proposer.View(ctx, h.ShardOf(p), true)
-	if err != nil {
-		return false
-	}
-	s.Read(v, displaypb.Person(p))
-	return v.Close() == nil
 }

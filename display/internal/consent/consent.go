@@ -18,6 +18,7 @@ import (
 
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
+	"qianma/cluster/retention"
 	"qianma/display/displaypb"
 	"qianma/display/internal/kinds"
 	"qianma/display/rules"
@@ -57,7 +58,7 @@ const (
 
 // Kinds are the kinds of fact of this package.
 var Kinds = []*kinds.Kind{kinds.Declare(kinds.Of[*displaypb.Consented]{
-	Since: 6, About: kinds.Office, Signers: machine.OnePerson, Retention: machine.Forever,
+	Since: 6, About: kinds.Office, Signers: machine.OnePerson, Retention: retention.Declarations,
 	Judge:   judge,
 	Fold:    fold,
 	Summary: summarize,

@@ -15,6 +15,7 @@ import (
 	"qianma/cluster/clock"
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
+	"qianma/display/displaypb"
 	"qianma/display/source"
 	"qianma/display/vault"
 )
@@ -28,6 +29,8 @@ type Config struct {
 	Heard      func(shard int) time.Time
 	Others     func(shard int) (at time.Time, applies bool)
 	CatchingUp func(shard int) bool
+	Sync       func(ctx context.Context, shard int) bool
+	Erased     func(displaypb.Person) int64 // up to when; the reads of Proposer hide that by themselves
 	Changes    *Changes
 	Source     *source.Source
 	Hasher     *identity.Hasher

@@ -15,6 +15,7 @@ import (
 
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
+	"qianma/cluster/retention"
 	"qianma/display/displaypb"
 	"qianma/display/internal/rowset"
 	"qianma/display/rules"
@@ -335,22 +336,32 @@ func (l *Lists) warm() {
 	}
 }
 
-// count is how many of the rows that a list's first approval is for are here.
+// count is how many of the rows that a list's first approval is for are here, hidden and erased ones too.
+// Rows expire one by one, so a province that forgets counts them only on the day after the approval.
 func (l *Lists) count(found list) (rows int, err error) {
 	found.Second = nil
+	add := func(row rowset.Row) {
+		if found.Includes(row) {
+			rows++
+		}
+	}
 	for shard := 0; shard < l.config.Proposer.Shards() && err == nil; shard++ {
 		err = l.config.ReadLocal(shard, func(v machine.Reader) {
+			if found.Approved.At < l.config.Now()-retention.Day && retention.HeadOf(v).VotesSum != 0 {
+				rows = int(found.Approved.Rows)
+				return
+			}
+			if hiding, ok := v.(interface{ Unhidden() machine.Reader }); ok {
+				v = hiding.Unhidden()
+			}
 			rules.EachRow(v, found.ID, nil, func(r rules.Row) bool {
-				if r.Says && found.Includes(rowset.Row{ID: r.ID, At: r.At}) {
-					rows++
+				if r.Says {
+					add(rowset.Row{ID: r.ID, At: r.At})
 				}
 				return true
 			})
-			rowset.EachRevision(v, found.ID, func(revision rowset.Row) {
-				if found.Includes(revision) {
-					rows++
-				}
-			})
+			rowset.EachRevision(v, found.ID, add)
+			rowset.EachErased(v, found.ID, add)
 		})
 	}
 	return rows, err

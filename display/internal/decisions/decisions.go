@@ -19,7 +19,7 @@ var Discharge = &kinds.Approval[*displaypb.Discharged]{
 	Role:    access.Approver,
 	Names:   func(f *displaypb.Discharged) (string, *string) { return f.Operator, &f.Approver },
 	Offices: func(_ kinds.Lookup, f *displaypb.Discharged) []string { return []string{f.Source} },
-	Restore: func(f *displaypb.Discharged) []displaypb.Body { return contestBrought(f.Acceptance, f.Person) },
+	Restore: func(f *displaypb.Discharged) []displaypb.Body { return contestBrought(f.Acceptance, f.At, f.Person) },
 }
 
 // SummarizeDischarge is the summary of a discharge.
@@ -57,7 +57,9 @@ var Parting = &kinds.Approval[*displaypb.Parted]{
 	Role:    access.Approver,
 	Names:   func(f *displaypb.Parted) (string, *string) { return f.Operator, &f.Approver },
 	Offices: func(_ kinds.Lookup, f *displaypb.Parted) []string { return []string{f.Source} },
-	Restore: func(f *displaypb.Parted) []displaypb.Body { return contestBrought(f.Acceptance, f.Person, f.Other) },
+	Restore: func(f *displaypb.Parted) []displaypb.Body {
+		return contestBrought(f.Acceptance, f.At, f.Person, f.Other)
+	},
 }
 
 // SummarizeParting is the summary of a parting.

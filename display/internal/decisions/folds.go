@@ -1,6 +1,8 @@
 package decisions
 
 import (
+	"encoding/binary"
+
 	"qianma/display/displaypb"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/stored"
@@ -43,6 +45,7 @@ func FoldJoined(c kinds.Change, f *displaypb.Joined) {
 	id, source := stored.JoinID(*f, c.ID), ""
 	if f.Owned {
 		source = f.Source
+		c.Tx.Set(stored.JoinTimeKey(id), binary.BigEndian.AppendUint64(nil, uint64(f.At)))
 	}
 	stored.Add(c.Tx, f.Person, stored.TagJoined, id[:], append(f.Other[:], source...))
 	stored.Add(c.Tx, f.Other, stored.TagJoined, id[:], append(f.Person[:], source...))

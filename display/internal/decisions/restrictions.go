@@ -124,7 +124,7 @@ func contest(f *displaypb.Released) []displaypb.Body {
 	if f.ProposedAt == 0 {
 		return nil
 	}
-	return []displaypb.Body{&displaypb.ReleaseContested{Person: f.Person, Release: ReleaseID(*f)}}
+	return []displaypb.Body{&displaypb.ReleaseContested{Person: f.Person, Release: ReleaseID(*f), At: f.At}}
 }
 
 // AcceptanceID names the acceptance of an appeal whoever approves it.
@@ -135,16 +135,16 @@ func AcceptanceID(f displaypb.AppealAnswered) displaypb.ID {
 
 // ContestAcceptance undoes the acceptance of an appeal, as contest does its releases.
 func ContestAcceptance(f *displaypb.AppealAnswered) []displaypb.Body {
-	return []displaypb.Body{&displaypb.ReleaseContested{Person: f.Person, Release: AcceptanceID(*f)}}
+	return []displaypb.Body{&displaypb.ReleaseContested{Person: f.Person, Release: AcceptanceID(*f), At: f.At}}
 }
 
 // contestBrought undoes a discharge or a parting for its documents, if an acceptance has brought it.
-func contestBrought(acceptance displaypb.ID, documents ...displaypb.Person) (out []displaypb.Body) {
+func contestBrought(acceptance displaypb.ID, at int64, documents ...displaypb.Person) (out []displaypb.Body) {
 	if acceptance == (displaypb.ID{}) {
 		return nil
 	}
 	for _, p := range documents {
-		out = append(out, &displaypb.ReleaseContested{Person: p, Release: acceptance})
+		out = append(out, &displaypb.ReleaseContested{Person: p, Release: acceptance, At: at})
 	}
 	return out
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"qianma/cluster/machine"
+	"qianma/cluster/retention"
 	"qianma/display/displaypb"
 	"qianma/display/internal/kinds"
 	"qianma/display/rules"
@@ -34,7 +35,7 @@ const (
 
 // Kinds are the kinds of fact of this package.
 var Kinds = []*kinds.Kind{kinds.Declare(kinds.Of[*displaypb.HelpRequested]{
-	Since: 6, About: kinds.Person, Signers: machine.OnePerson, Retention: machine.Forever,
+	Since: 6, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Declarations,
 	Judge: judge,
 	Fold: func(c kinds.Change, f *displaypb.HelpRequested) {
 		c.Tx.Set(slices.Concat(from(ofPerson(f.Person), f.At), c.ID[:]), c.Fact)

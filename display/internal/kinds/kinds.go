@@ -27,6 +27,9 @@ type Of[F displaypb.Body] struct {
 	Judge func(*Command, F) (machine.Status, string)
 	// Fold merges a fact. Order and repetition must not matter.
 	Fold func(Change, F)
+	// Indexes are the keys that Fold sets to 1 for a fact together with others, as those are held now.
+	// Nil: it has none. Package forget finds all other rows by Fold.
+	Indexes func(machine.Reader, F) [][]byte
 
 	// Approval is given if, and only if, Signers is machine.TwoPeople.
 	Approval *Approval[F]
@@ -127,6 +130,8 @@ type typed interface {
 	Decide(*Command, displaypb.Body) (machine.Status, string)
 	// Apply is the kind's fold.
 	Apply(Change, displaypb.Body)
+	// Indexes is that of the declaration, and returns nil where it has none.
+	Indexes(machine.Reader, displaypb.Body) [][]byte
 	// Approver is the field that names the second person; nil: there is none.
 	Approver(displaypb.Body) *string
 	// Offices and Restore are those of Approval, and return nil where the kind has none.
@@ -196,6 +201,13 @@ func (d declared[F]) Decide(c *Command, body displaypb.Body) (machine.Status, st
 }
 
 func (d declared[F]) Apply(c Change, f displaypb.Body) { d.of.Fold(c, f.(F)) }
+
+func (d declared[F]) Indexes(r machine.Reader, f displaypb.Body) [][]byte {
+	if d.of.Indexes == nil {
+		return nil
+	}
+	return d.of.Indexes(r, f.(F))
+}
 
 func (d declared[F]) Approver(f displaypb.Body) (approver *string) {
 	if a := d.of.Approval; a != nil {

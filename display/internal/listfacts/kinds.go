@@ -3,6 +3,7 @@ package listfacts
 
 import (
 	"qianma/cluster/machine"
+	"qianma/cluster/retention"
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
 	"qianma/display/internal/kinds"
@@ -17,7 +18,7 @@ const since = 6
 // Kinds are the kinds of fact about lists. Those that release 0.2 knows are in package rules.
 var Kinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.RowWithdrawn]{
-		Since: since, About: kinds.Person, Signers: machine.OnePerson, Retention: machine.Forever,
+		Since: since, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Measures,
 		Judge: func(c *kinds.Command, f *displaypb.RowWithdrawn) (machine.Status, string) {
 			if f.Operator == "" || len(f.Operator) > rules.MaxText {
 				return machine.Rejected, rules.CodeText
@@ -30,7 +31,7 @@ var Kinds = []*kinds.Kind{
 		},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.RowsSigned]{
-		Since: since, About: kinds.Office, Signers: machine.OnePerson, Retention: machine.Forever,
+		Since: since, About: kinds.Office, Signers: machine.OnePerson, Retention: retention.Measures,
 		Judge: func(c *kinds.Command, f *displaypb.RowsSigned) (machine.Status, string) {
 			if !rowset.IsPart(f) {
 				return machine.Rejected, rules.CodeMalformed
@@ -40,12 +41,12 @@ var Kinds = []*kinds.Kind{
 		Fold: func(c kinds.Change, f *displaypb.RowsSigned) { rowset.FoldSigned(c.Tx, f) },
 	}),
 	kinds.Declare(kinds.Of[*displaypb.ListSeen]{
-		Since: since, About: kinds.Office, Signers: machine.OnePerson, Retention: machine.Forever,
+		Since: since, About: kinds.Office, Signers: machine.OnePerson, Retention: retention.Measures,
 		Judge: func(c *kinds.Command, f *displaypb.ListSeen) (machine.Status, string) { return judgeTime(c, f.At) },
 		Fold:  func(c kinds.Change, f *displaypb.ListSeen) { rowset.FoldSeen(c.Tx, f) },
 	}),
 	kinds.Declare(kinds.Of[*displaypb.LeadMatched]{
-		Since: since, About: kinds.Person, Signers: machine.OnePerson, Retention: machine.Forever,
+		Since: since, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Measures,
 		Judge: func(c *kinds.Command, f *displaypb.LeadMatched) (machine.Status, string) {
 			if f.Division != "" && !rules.IsDivision(f.Division) {
 				return machine.Rejected, rules.CodeDivision
@@ -57,14 +58,14 @@ var Kinds = []*kinds.Kind{
 		},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.RowsRevised]{
-		Since: since, About: kinds.Person, Signers: machine.OnePerson, Retention: machine.Forever,
+		Since: since, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Measures,
 		Judge: func(c *kinds.Command, f *displaypb.RowsRevised) (machine.Status, string) {
 			return judgeSize(c, f.Person)
 		},
 		Fold: func(c kinds.Change, f *displaypb.RowsRevised) { rowset.FoldRevised(c.Tx, f, c.ID, c.Fact) },
 	}),
 	kinds.Declare(kinds.Of[*displaypb.ContactListed]{
-		Since: since, About: kinds.Person, Signers: machine.OnePerson, Retention: machine.Forever,
+		Since: since, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Measures,
 		Judge: func(c *kinds.Command, f *displaypb.ContactListed) (machine.Status, string) {
 			switch {
 			case !rules.IsDivision(f.Source):

@@ -45,7 +45,7 @@ func (h *Handler) Found(req *office.Request, in *listrow.Input, l *rules.List, s
 		default:
 			out = h.RowOf(f)
 			out.Softens, out.Document = restrictions.Softens(req.Snapshot, f), req.DocumentFact(person, in.Document)
-			first = append(h.contactRow(in, rec.Reader, f.Person, in.Source), h.RowOf(&displaypb.LeadMatched{Person: f.Person, List: l.ID, Restriction: rowset.Unsigned(*f), Division: in.Division}))
+			first = append(h.contactRow(in, rec.Reader, f.Person, in.Source), h.RowOf(&displaypb.LeadMatched{Person: f.Person, List: l.ID, Restriction: rowset.Unsigned(*f), Division: in.Division, At: f.At}))
 			if alone := table.FoundAlone(rec, given, l, sent, f); alone != nil {
 				first = append(first, h.RowOf(alone))
 			}

@@ -279,6 +279,9 @@ func (b *batch) parse(d *draft) *problem.Problem {
 	if d.others, bad = in.Others(); bad != nil {
 		return bad
 	}
+	if bad = b.snap.TooLate(d.fact, l.Opened); bad != nil {
+		return bad
+	}
 	d.fact.LastContact = in.Contact()
 	if in.LevelAtLeast != "" {
 		least, ok := colour.ParseLevel(in.LevelAtLeast)

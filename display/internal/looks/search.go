@@ -13,6 +13,7 @@ import (
 	"qianma/cluster/audit"
 	"qianma/cluster/identity"
 	"qianma/cluster/web"
+	"qianma/display/displaypb"
 	"qianma/display/internal/rest"
 )
 
@@ -74,10 +75,10 @@ func (s *Service) find(ctx context.Context, q *audit.Query) (found []look, err e
 		return nil, err
 	}
 	now := s.core.Clock.Now()
-	oldest := now.Add(-kept)
+	oldest, erased := now.Add(-kept), s.core.Erased(displaypb.Person(p))
 	for at := oldest; !at.After(now); at = at.Add(24 * time.Hour) {
 		err := s.log.each(ctx, dayOf(at), bucketOf(p), q.Person, func(x look) {
-			if x.Person == q.Person && x.At.After(oldest) && !x.At.Before(q.From) && (q.To.IsZero() || x.At.Before(q.To)) && (q.By == "" || q.By == x.Gate) {
+			if x.Person == q.Person && x.At.After(oldest) && x.At.UnixMilli() > erased && !x.At.Before(q.From) && (q.To.IsZero() || x.At.Before(q.To)) && (q.By == "" || q.By == x.Gate) {
 				found = append(found, x)
 			}
 		})

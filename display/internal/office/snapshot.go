@@ -5,6 +5,7 @@ import (
 
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
+	"qianma/cluster/retention"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approvals"
@@ -27,7 +28,8 @@ type Snapshot struct {
 
 	SwabsUnknown bool // it was asked in vain where somebody was swabbed
 
-	err error // of the first read that failed
+	head *retention.Head // nil: not read yet
+	err  error           // of the first read that failed
 }
 
 // Open takes a snapshot, which has to be closed.

@@ -10,6 +10,7 @@ import (
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approvals"
+	"qianma/display/internal/forget"
 	"qianma/display/rules"
 )
 
@@ -65,8 +66,8 @@ func (req *Request) CheckOne(one Row) error {
 // Judge says what rows would be answered, and commits nothing.
 func (o *Office) Judge(ctx context.Context, rows []Row) ([]web.Outcome, error) {
 	newest := func() machine.Machine {
-		m := rules.New(nil)
-		m.UseRules(m.RulesNewest())
+		m := forget.New(o.Kinds, nil)
+		m.UseRules(rules.New(nil).RulesNewest())
 		return m
 	}
 	return intake.Judge(ctx, IntakeRows(rows), o.Clock.Now().UnixNano(), newest, func(ctx context.Context, shard int) (machine.View, error) {

@@ -6,6 +6,7 @@ import (
 
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
+	"qianma/cluster/retention"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/decisions"
@@ -19,7 +20,7 @@ import (
 // Kinds are the kinds of fact of this package. Those that release 0.2 knows are in package rules.
 var Kinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.ReadAlone]{
-		Since: 6, About: kinds.Person, Signers: machine.OnePerson, Retention: machine.Forever,
+		Since: 6, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Measures,
 		Judge: judgeAlone,
 		Fold: func(c kinds.Change, f *displaypb.ReadAlone) {
 			if r, ok := stored.DecodeRestricted(f.Restriction); ok {

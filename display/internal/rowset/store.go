@@ -16,6 +16,7 @@ import (
 //	'g' 's' list, approver, people  -> time and digest of the newest ListSeen
 //	'g' 'w' list, row               -> when it was first withdrawn
 //	'g' 'v' list, revision          -> 1
+//	'g' 'n' list, row               -> its time; its person is erased
 func key(kind byte, list displaypb.ID, more ...[]byte) []byte {
 	return slices.Concat([]byte{'g', kind}, list[:], slices.Concat(more...))
 }
@@ -116,4 +117,18 @@ func Withdrawn(r machine.Reader, list displaypb.ID) map[displaypb.ID]int64 {
 	rows := map[displaypb.ID]int64{}
 	scan(r, key('w', list), func(row, at []byte) { rows[displaypb.ID(row)] = numberAt(at, 0) })
 	return rows
+}
+
+// FoldErased keeps a row or a revision countable without its person.
+func FoldErased(tx machine.Tx, f *displaypb.RowErased) {
+	if f.Revises {
+		tx.Set(key('v', f.List, f.Row[:]), []byte{1})
+	} else {
+		tx.Set(key('n', f.List, f.Row[:]), number(f.At))
+	}
+}
+
+// EachErased calls fn with the rows of a list in a shard that have lost their persons.
+func EachErased(r machine.Reader, list displaypb.ID, fn func(Row)) {
+	scan(r, key('n', list), func(id, at []byte) { fn(Row{List: list, ID: displaypb.ID(id), At: numberAt(at, 0)}) })
 }

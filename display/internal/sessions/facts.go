@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"qianma/cluster/machine"
+	"qianma/cluster/retention"
 	"qianma/display/displaypb"
 	"qianma/display/internal/kinds"
 	"qianma/display/rules"
@@ -44,14 +45,14 @@ const codeSlip = "slip_invalid"
 // Kinds are the kinds of fact of this package.
 var Kinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.SlipIssued]{
-		Since: since, About: kinds.Person, Signers: machine.OnePerson, Retention: machine.Forever,
+		Since: since, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Declarations,
 		Judge: judgeSlip,
 		Fold: func(c kinds.Change, f *displaypb.SlipIssued) {
 			c.Tx.Set(key(f.Person, issued, f.Slip[:], c.ID[:]), c.Fact)
 		},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.SessionOpened]{
-		Since: since, About: kinds.Person, Signers: machine.OnePerson, Retention: machine.Forever,
+		Since: since, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Declarations,
 		Judge: func(c *kinds.Command, f *displaypb.SessionOpened) (machine.Status, string) {
 			return judgeOpening(c, f, c.Now)
 		},
@@ -62,7 +63,7 @@ var Kinds = []*kinds.Kind{
 		}},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.SessionEnded]{
-		Since: since, About: kinds.Person, Signers: machine.OnePerson, Retention: machine.Forever,
+		Since: since, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Declarations,
 		Judge: judgeEnding,
 		Fold:  func(c kinds.Change, f *displaypb.SessionEnded) { c.Tx.Set(key(f.Person, ended, f.Session[:]), nil) },
 	}),

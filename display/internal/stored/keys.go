@@ -15,11 +15,12 @@ import (
 //	'a' person, appeal, kind, id    -> Appealed, AppealAnswered
 //	'w' list, telephone, kind, id   -> Lead, FollowedUp
 //	'w' restriction, person, kind, id -> FollowedUp
+//	'j' join                        -> its time, from version 6 of the rules
 //	'd' person                      -> time, and where a list says that the person lives
 //	'n' person                      -> time, and the newest Documented
 //	'l' list, time, person, id      -> 1 where something new is said, where the person lives, and after a 0 the Statement
 //
-// Other packages have their own: appeals 'A', approvals 'q', citizens 'D', consent 'k' and 'K', core 'L', help 'H', keeping 'R', rowset 'g', sessions 'i'.
+// Other packages have their own: appeals 'A', approvals 'q', citizens 'D', consent 'k' and 'K', core 'L', forget 'x', help 'H', keeping 'R', rowset 'g', sessions 'i'.
 const (
 	SpacePerson  = 'p'
 	SpaceCitizen = 'c'
@@ -65,3 +66,15 @@ func TaskKey(about displaypb.ID, f displaypb.Body, id displaypb.ID) []byte {
 func TaskPrefix(about displaypb.ID, p displaypb.Person) []byte {
 	return append(append(append(make([]byte, 0, 50), SpaceTask), about[:]...), p[:]...)
 }
+
+// JoinTimeKey is that of a join's time, by which an erasure tells it from a later one.
+func JoinTimeKey(join displaypb.ID) []byte { return append([]byte{'j'}, join[:]...) }
+
+// ProposalPrefix begins the keys of a proposal's facts.
+func ProposalPrefix(proposal string) []byte {
+	id := displaypb.IDOf([]byte(proposal))
+	return append([]byte{'q', 'f'}, id[:]...)
+}
+
+// ProposalContentKey is that of the sealed rows of a ProposalMade.
+func ProposalContentKey(made displaypb.ID) []byte { return append([]byte{'q', 'c'}, made[:]...) }

@@ -52,6 +52,9 @@ func (r Record) EmptiedBy(ids []displaypb.ID) bool {
 	return slices.ContainsFunc(named, func(class byte) bool { return gone[class] == newest })
 }
 
+// MayHaveDisplaced reports whether a declaration is one of so many that older ones may be pushed out.
+func (r Record) MayHaveDisplaced(id displaypb.ID) bool { return r.Count(r.tagOf(id)) >= newest }
+
 func (r Record) tagOf(id displaypb.ID) byte {
 	for e, rest, ok := r.Next(); ok; e, rest, ok = rest.Next() {
 		if KeepsNewest(e.Tag) && bytes.Equal(e.Key[8:], id[:]) {

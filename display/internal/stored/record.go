@@ -3,6 +3,7 @@ package stored
 import (
 	"bytes"
 	"encoding/binary"
+	"iter"
 )
 
 // Record is all that a code needs to know about one person beside tests and
@@ -163,4 +164,32 @@ func (r Record) Get(tag byte, key []byte) []byte {
 		}
 	}
 	return nil
+}
+
+// All yields the entries in order.
+func (r Record) All() iter.Seq[Entry] {
+	return func(yield func(Entry) bool) {
+		for e, rest, ok := r.Next(); ok; e, rest, ok = rest.Next() {
+			if !yield(e) {
+				return
+			}
+		}
+	}
+}
+
+// Without returns the record without some entries; r itself if none goes.
+func (r Record) Without(goes func(Entry) bool) Record {
+	var out Record
+	from, at := 0, 0 // what lies between them stays, and is not copied yet
+	for e, rest, ok := r.Next(); ok; e, rest, ok = rest.Next() {
+		end := len(r) - len(rest)
+		if goes(e) {
+			out, from = append(out, r[from:at]...), end
+		}
+		at = end
+	}
+	if from == 0 {
+		return r
+	}
+	return append(out, r[from:]...)
 }

@@ -1,0 +1,52 @@
+package forget
+
+import (
+	"context"
+	"time"
+
+	"qianma/cluster/retention"
+	"qianma/display/internal/jobs"
+	"qianma/display/source"
+)
+
+// Job sweeps what the machine cannot: after a start, once a day, and whenever the terms allow something else.
+// begin returns the steps of one pass.
+func (r Replica) Job(name string, begin func(*retention.Terms) jobs.Step) jobs.Job {
+	var cache retention.TermsCache
+	var swept string
+	return jobs.Job{Name: name, Every: 5 * time.Second, Share: 0.1, Deadline: 6 * time.Hour, Begin: func() jobs.Step {
+		var step jobs.Step
+		var round string
+		return func(ctx context.Context) (done bool, err error) {
+			if step == nil {
+				v, err := r.Proposer.View(ctx, firstShard, false)
+				if err != nil {
+					return true, err
+				}
+				t := cache.Of(v)
+				if err := v.Close(); err != nil {
+					cache = retention.TermsCache{}
+					return true, err
+				}
+				if round = roundOf(t); round == swept {
+					return true, nil
+				}
+				step = begin(t)
+			}
+			if done, err = step(ctx); done && err == nil {
+				swept = round
+			}
+			return done, err
+		}
+	}}
+}
+
+// SourceJob is the Job of the last-known copy.
+func (r Replica) SourceJob(s *source.Source) jobs.Job {
+	return r.Job("sweep-last-known", func(t *retention.Terms) jobs.Step { return s.Sweep(t) })
+}
+
+// roundOf is Terms.Round without what is preserved, which changes all day.
+func roundOf(t *retention.Terms) string {
+	return (&retention.Terms{At: t.At, Horizons: t.Horizons, ErasedSum: t.ErasedSum}).Round()
+}

@@ -1,0 +1,184 @@
+package forget
+
+import (
+	"encoding/binary"
+	"slices"
+
+	"qianma/cluster/machine"
+	"qianma/cluster/retention"
+	"qianma/display/displaypb"
+	"qianma/display/internal/rowset"
+	"qianma/display/internal/stored"
+	"qianma/display/rules"
+)
+
+// Erased says up to which time a person is erased; 0 for most people.
+type Erased func(displaypb.Person) int64
+
+func erasedIn(r machine.Reader) Erased {
+	return func(p displaypb.Person) int64 { return retention.ErasedUntil(r, p) }
+}
+
+func (e Erased) at(p displaypb.Person, at int64) bool {
+	until := e(p)
+	return until > 0 && at <= until
+}
+
+func (e Erased) covers(l life) bool {
+	return slices.ContainsFunc(l.people, func(p displaypb.Person) bool { return e.at(p, l.at) })
+}
+
+// HidesAll reports whether there are facts, and all fall under erasures.
+func (e Erased) HidesAll(facts []displaypb.Body) bool {
+	return len(facts) > 0 && !slices.ContainsFunc(facts, func(f displaypb.Body) bool { return !e.covers(lifeOf(f)) })
+}
+
+// Shown are the rows of a proposal without those whose facts, in the same order, are erased.
+func Shown[R any](e Erased, rows []R, facts []displaypb.Body) []R {
+	shown := []R{}
+	for i, row := range rows {
+		if i >= len(facts) || !e.covers(lifeOf(facts[i])) {
+			shown = append(shown, row)
+		}
+	}
+	return shown
+}
+
+// Hide returns a reader of a shard without the people whom that shard knows to be erased.
+func Hide(r machine.Reader) machine.Reader { return hiding{r, erasedIn(r)} }
+
+// hiding reads rows as they will be after the sweep, except marks that only name a hidden fact by
+// its id. Proposals are sealed, so package approvals hides their rows.
+type hiding struct {
+	held   machine.Reader
+	erased Erased
+}
+
+func (h hiding) Get(key []byte) ([]byte, bool) {
+	if value, ok := h.held.Get(key); ok {
+		if value, ok = h.row(key, value); ok {
+			return value, true
+		}
+	}
+	return nil, false
+}
+
+func (h hiding) Scan(start, end []byte, fn func(key, value []byte) bool) {
+	h.held.Scan(start, end, func(key, value []byte) bool {
+		value, shown := h.row(key, value)
+		return !shown || fn(key, value)
+	})
+}
+
+// The first bytes of other parts' keys. Package stored lists all.
+const (
+	spaceAppealDetail = 'A'
+	spaceRequest      = 'D'
+	spaceHelp         = 'H'
+	spaceHolder       = 'K'
+	spaceContact      = 'L'
+	spaceSession      = 'i'
+	spaceConsent      = 'k'
+)
+
+const (
+	idSize   = len(displaypb.ID{})
+	timeSize = 8
+)
+
+func timeIn(p []byte) int64 { return int64(binary.BigEndian.Uint64(p)) }
+
+func (h hiding) row(key, value []byte) (_ []byte, shown bool) {
+	if len(key) < 1+idSize {
+		return value, true
+	}
+	first, rest := displaypb.Person(key[1:]), key[1+idSize:]
+	switch key[0] {
+	case stored.SpacePerson:
+		value = h.record(first, value)
+		return value, len(value) > 0
+	case stored.SpaceHome, stored.SpaceNumber, spaceContact:
+		return value, !h.erased.at(first, timeIn(value))
+	case stored.SpaceRow:
+		return value, !h.erased.at(displaypb.Person(rest[timeSize:]), timeIn(rest))
+	case spaceRequest:
+		if len(rest) > timeSize && rest[0] == 'r' {
+			return value, !h.erased.at(first, timeIn(rest[1+idSize:]))
+		}
+		return value, len(rest) != timeSize || !h.erased.at(first, timeIn(rest))
+	case stored.SpaceTask:
+		if isErasedTask(rules.TaskOf(h.held, displaypb.ID(first), displaypb.Person(rest)), h.erased.covers) {
+			return nil, false
+		}
+		return h.fact(value)
+	case stored.SpaceCitizen, stored.SpaceAppeal, spaceAppealDetail, spaceHelp, spaceHolder, spaceConsent, spaceSession:
+		return h.fact(value)
+	}
+	return value, true
+}
+
+func (h hiding) fact(fact []byte) (_ []byte, shown bool) {
+	f, _ := displaypb.Decode(fact) // a mark has no life
+	l := lifeOf(f)
+	if h.erased.covers(l) {
+		return nil, false
+	}
+	return withoutGuardian(fact, f, func(p displaypb.Person) bool { return h.erased.at(p, l.at) }), true
+}
+
+// record is a person's without what is erased of them, of a guardian or of a joined document.
+func (h hiding) record(p displaypb.Person, rec stored.Record) stored.Record {
+	own := h.erased(p)
+	var gone []displaypb.ID // entries stand before the marks that name them
+	return rec.Without(func(e stored.Entry) bool {
+		until, id := own, displaypb.ID(e.Key[len(e.Key)-idSize:])
+		if e.Tag == stored.TagGuardian || e.Tag == stored.TagJoined {
+			until = max(until, h.erased(displaypb.Person(e.Value)))
+		}
+		if e.Tag == stored.TagParted && slices.Contains(gone, id) {
+			return true
+		}
+		if until == 0 {
+			return false
+		}
+		at, dated := h.timeOf(e)
+		if !dated || at > until {
+			return !dated && slices.Contains(gone, id)
+		}
+		if f, ok := measureIn(e).(*displaypb.Restricted); ok {
+			gone = append(gone, rowset.Unsigned(*f))
+		}
+		gone = append(gone, id)
+		return true
+	})
+}
+
+// timeOf is that of the fact which an entry came of.
+func (h hiding) timeOf(e stored.Entry) (at int64, dated bool) {
+	switch e.Tag {
+	case stored.TagIll, stored.TagWell, stored.TagGuardian:
+		return timeIn(e.Key), true
+	case stored.TagReleased, stored.TagRelease, stored.TagParted, stored.TagDischarged, stored.TagRetracted:
+		return timeIn(e.Value), true
+	case stored.TagJoined: // one of release 0.2 has no time here, and is older than any erasure
+		if value, ok := h.held.Get(stored.JoinTimeKey(displaypb.ID(e.Key))); ok {
+			at = timeIn(value)
+		}
+		return at, true
+	}
+	l := lifeOf(measureIn(e))
+	return l.at, l.known
+}
+
+// measureIn is the restriction in an entry, or the other reading of some; nil: it has none.
+func measureIn(e stored.Entry) (f displaypb.Body) {
+	switch e.Tag { // each was decoded before it was stored
+	case stored.TagRestricted, stored.TagRevised:
+		f, _ = displaypb.Decode(e.Value)
+	case stored.TagProposed:
+		f, _ = displaypb.Decode(e.Value[idSize+timeSize:])
+	case stored.TagAlone:
+		f, _ = displaypb.Decode(e.Value[timeSize:])
+	}
+	return f
+}

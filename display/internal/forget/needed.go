@@ -1,0 +1,173 @@
+package forget
+
+import (
+	"bytes"
+	"math"
+	"slices"
+
+	"qianma/cluster/retention"
+	"qianma/display/displaypb"
+	"qianma/display/internal/decisions"
+	"qianma/display/internal/kinds"
+	"qianma/display/internal/rowset"
+	"qianma/display/internal/stored"
+)
+
+// heldByMeasure reports whether a measure of the person keeps the candidate. One that stays keeps
+// all that came after it, which may end or replace it. With older, it also keeps what it may be
+// read by: everything while it is within its term, and then the releases of its reference.
+func (c *candidate) heldByMeasure(older bool) bool {
+	if c.kind.Retention != retention.Measures || c.kind.About != kinds.Person {
+		return false
+	}
+	for e := range c.record().All() {
+		f := measureIn(e)
+		if l := lifeOf(f); f != nil && c.stays(l) && (l.at <= c.at || older && (l.until >= c.t.At-retention.Margin || c.closes(f))) {
+			return true
+		}
+	}
+	return false
+}
+
+func (c *candidate) record() stored.Record { return stored.RecordOf(c.r, c.body.PersonOf()) }
+
+// closes reports whether the candidate is a release of a restriction's reference.
+func (c *candidate) closes(measure displaypb.Body) bool {
+	release, _ := c.body.(*displaypb.Released)
+	f, _ := measure.(*displaypb.Restricted)
+	for level := displaypb.Yellow; release != nil && f != nil && level <= displaypb.Purple; level++ {
+		for _, id := range decisions.ReferenceIDs(f.Source, f.Reference, level) {
+			if slices.Contains(release.Restrictions, id) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// needed reports whether something that stays needs a candidate whose own time is over.
+func (c *candidate) needed() bool {
+	switch f := c.body.(type) {
+	case *displaypb.Declared:
+		return c.displacesPreserved() && c.record().MayHaveDisplaced(displaypb.IDOf(c.fact))
+	case *displaypb.Documented, *displaypb.ContactListed:
+		return c.displacesPreserved()
+	case *displaypb.Consented: // a guardian's may have no end, so the last word is kept like the binding
+		return personIn(f.Holder) != displaypb.Person{} && c.isHeld() || c.displacesPreserved()
+	case *displaypb.DeclarationWithdrawn:
+		return c.record().Names(f.Declaration)
+	case *displaypb.Corrected:
+		return c.record().Names(f.Target) || stored.HoldsCitizen(c.r, f.Person, f.Target)
+	case *displaypb.SlipIssued:
+		return c.anySession(func(s *displaypb.SessionOpened, _ displaypb.ID) bool { return s.Slip == f.Slip })
+	case *displaypb.SessionEnded:
+		return c.anySession(func(_ *displaypb.SessionOpened, id displaypb.ID) bool { return id == f.Session })
+	case *displaypb.Discharged:
+		return !c.t.Expires(retention.Tests, f.Person, f.SampledAt)
+	case *displaypb.ReleaseContested:
+		return c.undoesEnding(f.Release)
+	case *displaypb.Appealed:
+		return c.appealStays(displaypb.IDOf(c.fact))
+	case *displaypb.AppealDetailed:
+		return c.appealStays(f.Appeal)
+	case *displaypb.AppealAnswered:
+		return c.appealStays(f.Appeal)
+	case *displaypb.Lead, *displaypb.FollowedUp:
+		return c.task.Lead != nil && c.stays(lifeOf(c.task.Lead)) ||
+			slices.ContainsFunc(c.task.Acts, func(x displaypb.FollowedUp) bool { return c.stays(lifeOf(&x)) })
+	case *displaypb.ListOpened:
+		return c.listStays(displaypb.IDOf(c.fact))
+	case *displaypb.ListApproved:
+		return c.listStays(f.List)
+	case *displaypb.ListWithdrawn:
+		return c.listStays(f.List)
+	case *displaypb.RowsSigned:
+		return c.listStays(f.List)
+	case *displaypb.ListSeen:
+		return c.listStays(f.List)
+	case *displaypb.ProposalCleared:
+		return holds(c.r, stored.ProposalContentKey(f.Made))
+	case *displaypb.ProposalDecided:
+		return c.proposalIsHeld(f.Proposal)
+	case *displaypb.ProposalApplied:
+		return c.proposalIsHeld(f.Proposal)
+	}
+	return false
+}
+
+// isHeld reports whether the candidate is in the rows, and not displaced by a newer fact.
+func (c *candidate) isHeld() bool { return c.m.rowsOf(c.fact).anyIn(c.r) }
+
+// displacesPreserved reports whether the candidate may stand in the place of an older fact that is
+// preserved. A holder that folds what is left would show that one again.
+func (c *candidate) displacesPreserved() bool {
+	return c.preserves(life{people: c.people, until: c.until}) && c.isHeld()
+}
+
+// anyFact reports whether some row under a prefix holds a fact that fits.
+func (c *candidate) anyFact(prefix []byte, fits func(displaypb.Body, []byte) bool) (found bool) {
+	c.r.Scan(prefix, stored.After(prefix), func(_, fact []byte) bool {
+		f, err := displaypb.Decode(fact)
+		found = err == nil && fits(f, fact)
+		return !found
+	})
+	return found
+}
+
+func (c *candidate) anySession(fits func(*displaypb.SessionOpened, displaypb.ID) bool) bool {
+	p := c.body.PersonOf()
+	return c.anyFact(slices.Concat([]byte{spaceSession}, p[:]), func(f displaypb.Body, fact []byte) bool {
+		s, ok := f.(*displaypb.SessionOpened)
+		return ok && fits(s, displaypb.IDOf(fact)) && c.stays(lifeOf(s))
+	})
+}
+
+// proposalIsHeld has decisions go after their proposal: without its last fact it would be committed again.
+func (c *candidate) proposalIsHeld(proposal string) bool {
+	return c.anyFact(stored.ProposalPrefix(proposal), func(f displaypb.Body, _ []byte) bool { return f.Kind() == displaypb.KindProposalMade })
+}
+
+// undoesEnding reports whether a release, or a parting or discharge that an acceptance brought, is held.
+func (c *candidate) undoesEnding(id displaypb.ID) bool {
+	for e := range c.record().All() {
+		if e.Tag == stored.TagRelease && bytes.Equal(e.Key, id[:]) || e.Tag == stored.TagAccepted && bytes.HasPrefix(e.Value, id[:]) {
+			return true
+		}
+	}
+	return false
+}
+
+func (c *candidate) appealStays(id displaypb.ID) bool {
+	p := c.body.PersonOf()
+	return c.anyFact(slices.Concat([]byte{stored.SpaceAppeal}, p[:], id[:]), func(f displaypb.Body, _ []byte) bool { return c.stays(lifeOf(f)) })
+}
+
+// listStays reports whether any decision about a list does. Who is on it is not known in its shard,
+// so it also stays while anybody's measures of its time are preserved.
+func (c *candidate) listStays(id displaypb.ID) bool {
+	stays := func(l life) bool { return c.stays(l) || c.mayBePreserved(l) }
+	signed := rowset.SignedAt(c.r, id)
+	return signed != 0 && stays(lifeOf(&displaypb.RowsSigned{At: signed})) ||
+		c.anyFact(append([]byte{stored.SpaceList}, id[:]...), func(f displaypb.Body, _ []byte) bool { return stays(lifeOf(f)) })
+}
+
+// mayBePreserved reports whether anybody's measures of a time are.
+func (c *candidate) mayBePreserved(l life) bool { return c.preserves(l.with(c.m.named.in(c.t)...)) }
+
+// named are the people whose measures some terms preserve.
+type named struct {
+	terms  *retention.Terms
+	people []displaypb.Person
+}
+
+func (n *named) in(t *retention.Terms) []displaypb.Person {
+	if n.terms != t {
+		*n = named{terms: t}
+		for _, p := range t.PreservedPeople() {
+			if t.Preserves(retention.Measures, p, 0, math.MaxInt64) {
+				n.people = append(n.people, p)
+			}
+		}
+	}
+	return n.people
+}

@@ -1,0 +1,133 @@
+package source
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"qianma/cluster/retention"
+	pb "qianma/middle-store/middlestorepb"
+)
+
+// Hide says up to which time each person is erased. Answers for codes leave that out from then
+// on, also those of the copy and of a store that has yet to learn of it.
+func (s *Source) Hide(erasedUntil func(pb.PersonID) int64) { s.erased.Store(&erasedUntil) }
+
+func (s *Source) erasedUntil(person pb.PersonID) int64 {
+	if until := s.erased.Load(); until != nil {
+		return (*until)(person)
+	}
+	return 0
+}
+
+func (s *Source) hide(person pb.PersonID, a Answer) Answer {
+	if until := s.erasedUntil(person); until > 0 && a.Person != nil {
+		a.Person = without(a.Person, until, func(int64) bool { return false })
+	}
+	return a
+}
+
+// without is a person without what is erased up to a time, and without expired tests. It is p
+// itself where nothing goes.
+func without(p *pb.Person, erased int64, expired func(sampledAt int64) bool) *pb.Person {
+	goes := func(t pb.Tube) bool { return t.SampledAt <= erased || expired(t.SampledAt) }
+	early := func(d pb.Dose) bool { return erased > 0 && int64(d.Day)*retention.Day-retention.Day/3 <= erased } // as its day begins in China
+	allEarly := p.HasDoses && early(pb.Dose{Day: p.Doses.LastDay})
+	if !allEarly && !slices.ContainsFunc(p.Tubes, goes) && !slices.ContainsFunc(p.Doses.Doses, early) {
+		return p
+	}
+	out := pb.Person{Tubes: slices.DeleteFunc(slices.Clone(p.Tubes), goes), Cut: p.Cut}
+	if len(out.Tubes) > 0 {
+		out.Status, out.MoreTubes = p.Status, p.MoreTubes
+	}
+	if !allEarly {
+		out.HasDoses, out.Doses = p.HasDoses, p.Doses
+		out.Doses.Doses = slices.DeleteFunc(slices.Clone(p.Doses.Doses), early)
+		if n := len(out.Doses.Doses); n < len(p.Doses.Doses) {
+			out.Doses.Count = min(p.Doses.Count, uint32(n))
+		}
+	}
+	return &out
+}
+
+func isEmpty(p *pb.Person) bool { return len(p.Tubes) == 0 && !p.HasDoses }
+
+// Sweep returns the steps of a pass that takes erased people and expired tests out of the last-known
+// copy, and then off its disk. They must have ended before the copy is closed.
+func (s *Source) Sweep(t *retention.Terms) func(context.Context) (done bool, err error) {
+	c, next := s.cfg.Copy, []byte{recordKey}
+	return func(ctx context.Context) (bool, error) {
+		if c == nil {
+			return true, nil
+		}
+		c.sweeping.Lock()
+		defer c.sweeping.Unlock()
+		if err := c.fail.Err(); err != nil {
+			return true, err
+		}
+		if next == nil {
+			return true, c.purge(ctx)
+		}
+		after, err := c.sweep(t, next)
+		if err == nil {
+			next = after
+		}
+		return false, err
+	}
+}
+
+// sweepStep is how many records are read while the writer waits.
+const sweepStep = 2048
+
+// sweep rewrites the records from a key on, and returns where to go on; nil: they were the last.
+func (c *Copy) sweep(t *retention.Terms, from []byte) (next []byte, err error) {
+	c.writing.Lock()
+	defer c.writing.Unlock()
+	if c.behind() {
+		return from, nil
+	}
+	it, err := c.db.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: []byte{recordKey + 1}})
+	if err != nil {
+		return nil, err
+	}
+	b := c.db.NewBatch()
+	var resp pb.LookupResponse
+	for n, ok := 0, it.First(); ok && err == nil; n, ok = n+1, it.Next() {
+		if n == sweepStep {
+			next = bytes.Clone(it.Key())
+			break
+		}
+		if resp.Decode(it.Value()) != nil || len(resp.Persons) != 1 {
+			err = b.Delete(it.Key(), nil)
+			continue
+		}
+		who := retention.Person(it.Key()[len(it.Key())-len(pb.PersonID{}):])
+		erased, expired := t.ErasedUntil(who), func(at int64) bool { return t.Expires(retention.Tests, who, at) }
+		switch left := without(&resp.Persons[0], erased, expired); {
+		case erased > 0 && isEmpty(left), len(left.Tubes) == 0 && expired(resp.AnsweredAt):
+			err = b.Delete(it.Key(), nil)
+		case left != &resp.Persons[0]:
+			err = b.Set(it.Key(), encode(left, &resp), nil)
+		}
+	}
+	c.ahead += b.Len()
+	return next, errors.Join(err, it.Close(), c.db.Apply(b, pebble.NoSync), b.Close())
+}
+
+// purge also removes the earlier versions of records, and the generations that were dropped.
+func (c *Copy) purge(ctx context.Context) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	done := make(chan error)
+	go func() { done <- c.pace.Purge(ctx, c.db) }()
+	select {
+	case err := <-done:
+		return err
+	case <-c.broken:
+		cancel()
+		return <-done
+	}
+}
