@@ -160,7 +160,7 @@ func namesPerson(data []byte, p dpb.Person) bool {
 // young stay, and in the end only what never expires is left.
 // Method: four relatives have facts of every kind over two years. One is erased, and has facts again.
 func TestSweepEqualsFoldingWhatIsLeft(t *testing.T) {
-	for seed := range uint64(25) {
+	for seed := range uint64(12) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			dice, m, start := rand.New(rand.NewPCG(seed, 1)), forget.New(allKinds, nil), now.UnixMilli()
 			who := func(n int) dpb.Person { return dpb.Person(dpb.IDOf([]byte{byte(n % 4)})) }

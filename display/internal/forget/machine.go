@@ -80,8 +80,8 @@ func Refuses(r machine.Reader, head *retention.Head, class retention.Class, f di
 	if l.at == 0 {
 		return ""
 	}
-	if l.term != 0 { // whenever it is sent, a measure that was over by then is no later decision
-		l.at, l.until = min(l.at, l.term), l.until-approvalTime
+	if l.term != 0 { // a measure goes by its end, whenever it is sent
+		l.at, l.until = min(l.at, l.term), l.term-approvalTime
 	}
 	switch {
 	case head.Erasures > 0 && erasedIn(r).covers(l):
