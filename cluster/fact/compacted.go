@@ -49,9 +49,10 @@ func (b *Block) After(m Mark) Block {
 }
 
 // Extend adds the next block to b, if both are compacted and their facts fit into maxBody
-// bytes. It may append to b.Body.
+// bytes. No fact gets another stamp: an upload is undone by its time. It may append to b.Body.
 func (b *Block) Extend(next *Block, maxBody int) bool {
 	if !b.Compacted() || !next.Compacted() || next.Origin != b.Origin || next.First != b.Last()+1 ||
+		len(b.Body) > 0 && b.Stamp != next.Stamp ||
 		uint64(b.Count)+uint64(next.Count) > math.MaxUint32 || len(b.Body)+len(next.Body) > maxBody {
 		return false
 	}

@@ -71,3 +71,14 @@ func TestTheFormatOfCompactedBlocksStays(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestMergedFactsKeepTheirStamp(t *testing.T) {
+	b := evenOnes(t)
+	next := Block{Origin: b.Origin, First: 10, Count: 1, Stamp: 8, End: Digest{1}}
+	if b.Extend(&next, 100) {
+		t.Error("facts moved to a later time")
+	}
+	if b.Body = nil; !b.Extend(&next, 100) || b.Stamp != 8 {
+		t.Error("an empty block stays apart")
+	}
+}
