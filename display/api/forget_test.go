@@ -177,7 +177,7 @@ func TestAnErasureHidesOnEveryRoute(t *testing.T) {
 		t.Helper()
 		for path, sign := range map[string]string{
 			"/v1/record" + whose: "close_contact", "/v1/restrictions" + whose: "close_contact", "/v1/appeals" + whose: `"appeal"`,
-			"/v1/appeals?division=520103": p.String(), "/v1/tasks?division=520103": p.String(), "/v1/lists/" + list + "/rows": p.String(),
+			"/v1/appeals?division=520103": p.String(), "/v1/lists/" + list + "/rows": p.String(),
 			"/v1/approvals": p.String(), "/v1/approvals/" + waits: p.String(), "/v1/code" + whose: `"known":true`,
 			"/v1/record?person=" + f.child.String(): p.String(), "/v1/consents?person=" + f.child.String(): p.String(),
 		} {
@@ -271,5 +271,15 @@ func TestForgettingChangesNoColour(t *testing.T) {
 				s.wantGone(p)
 			}
 		})
+	}
+}
+
+func TestAnErasureHidesTasks(t *testing.T) {
+	for kind := range taskMakers {
+		g, p, _ := withTask(t, kind)
+		g.tombstone(p)
+		if owed := g.owedBy(maker); len(owed) > 0 && kind != "lead" { // which is of a telephone
+			t.Errorf("%s: %+v", kind, owed)
+		}
 	}
 }

@@ -130,6 +130,12 @@ func (b *board) hasLeads(l *rules.List) bool {
 	return l.Opened == nil || l.Opened.At >= b.office.Now()-leadsLast.Milliseconds()
 }
 
+// isErased reports whether a task is of a test that the middle stores may still tell of.
+func (b *board) isErased(c *Task) bool {
+	until := b.office.Erased(c.Person)
+	return until > 0 && c.Since <= until
+}
+
 func (b *board) Tasks(snap *office.Snapshot, division string) (iter.Seq[*Task], error) {
 	b.asked.Store(snap.At)
 	return func(yield func(*Task) bool) {
@@ -148,7 +154,7 @@ func (b *board) Tasks(snap *office.Snapshot, division string) (iter.Seq[*Task], 
 				}
 				if c.Kind == KindLead && !b.hasLeads(&l) {
 					b.remove(k)
-				} else if (c.Kind == KindLead && l.Withdrawn == nil || c.Kind != KindLead && c.Since <= snap.At) && c.in(division) && !yield(c) {
+				} else if (c.Kind == KindLead && l.Withdrawn == nil || c.Kind != KindLead && c.Since <= snap.At && !b.isErased(c)) && c.in(division) && !yield(c) {
 					return
 				}
 			}
@@ -168,7 +174,7 @@ func (b *board) Find(snap *office.Snapshot, t *rules.Task) (*Task, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	k := taskKey{t.About, t.Person}
-	if c := b.counties[b.county[k]][k]; c != nil {
+	if c := b.counties[b.county[k]][k]; c != nil && !b.isErased(c) {
 		return new(*c), nil
 	}
 	return nil, nil
