@@ -278,7 +278,7 @@ func TestAnErasureHidesTasks(t *testing.T) {
 	for kind := range taskMakers {
 		g, p, _ := withTask(t, kind)
 		g.tombstone(p)
-		if owed := g.owedBy(maker); len(owed) > 0 && kind != "lead" { // which is of a telephone
+		if owed := g.owedBy(maker); len(owed) > 0 && kind != "lead" && kind != "stray" { // those are nobody's yet
 			t.Errorf("%s: %+v", kind, owed)
 		}
 	}

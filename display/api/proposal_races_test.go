@@ -45,7 +45,7 @@ func TestAnApprovalAndAWithdrawalRace(t *testing.T) {
 				found.Add(2)
 				for _, d := range []*gate{a, b} {
 					arrive := sync.OnceFunc(func() { found.Done(); found.Wait() })
-					d.api.core.Proposer.(*hooked).before = func() error { arrive(); return nil }
+					d.api.Proposer.(*hooked).before = func() error { arrive(); return nil }
 				}
 				var withdrawal, approval int
 				var both sync.WaitGroup
