@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"qianma/cluster/retention"
 	"qianma/middle-store/fold"
 	"qianma/middle-store/memtable"
 )
@@ -50,8 +51,11 @@ func (s *Store) merge(ctx context.Context) error {
 	if err := s.flushNow(); err != nil {
 		return err
 	}
-	m := s.db.Metrics()
-	if all := m.Total().TablesSize; m.Levels[0].TablesSize*mergeShare < all {
+	m, share := s.db.Metrics(), int64(mergeShare)
+	if s.orders.agree(s.cfg.Shards).Horizons[retention.Tests] > 0 {
+		share /= 2 // what ordinary days bring is left to the next sweep, which merges too
+	}
+	if all := m.Total().TablesSize; m.Levels[0].TablesSize*share < all {
 		return nil
 	}
 	first, end := fold.PersonRows()
