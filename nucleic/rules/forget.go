@@ -126,13 +126,18 @@ func (m *Machine) unlist(tx machine.Tx, code []byte, s *nucleicpb.Registered) {
 	if s.Listed == 0 || !keyable(s.Site) {
 		return
 	}
-	day := dayOf(s.SampledAt)
-	for other := range m.tube(tx, code).swabs(tx) {
-		if other.Listed != 0 && bytes.Equal(other.Site, s.Site) && dayOf(other.SampledAt) == day {
-			return
-		}
+	if day := dayOf(s.SampledAt); !m.tube(tx, code).isListed(tx, s.Site, day) {
+		tx.Delete(appendPlace(pairKey(m.key[:], tableSiteTubes, s.Site, nil), day, code))
 	}
-	tx.Delete(appendPlace(pairKey(m.key[:], tableSiteTubes, s.Site, nil), day, code))
+}
+
+func (t *tube) isListed(r machine.Reader, site []byte, day int64) bool {
+	lists := func(s nucleicpb.Registered) bool {
+		return s.Listed != 0 && bytes.Equal(s.Site, site) && dayOf(s.SampledAt) == day
+	}
+	var first nucleicpb.Registered // it nearly always tells
+	return len(t.roster) > 0 && first.Decode(t.registration(t.roster[:personSize])) == nil && lists(first) ||
+		slices.ContainsFunc(slices.Collect(t.swabs(r)), lists)
 }
 
 // dropSwabRow undoes storeSwab.

@@ -61,7 +61,8 @@ func (m *Machine) Keep(r machine.Reader, terms *retention.Terms, raw []byte) []b
 		return raw
 	}
 	f := &m.fact
-	k := keeper{m: m, r: r, terms: terms, code: f.Tube()}
+	k := &m.keeper
+	*k = keeper{m: m, r: r, terms: terms, code: f.Tube()}
 	switch {
 	case f.Kind == nucleicpb.KindRegistered:
 		return k.registered(f.Registered, raw)
@@ -143,11 +144,11 @@ func (k *keeper) swab(s nucleicpb.Registered) nucleicpb.Registered {
 	case !k.stays(s.SampledAt):
 		return nucleicpb.Registered{}
 	}
-	return s.Nameless(k.isVoid(&s))
+	return s.Nameless(k.isVoid(s))
 }
 
 // isVoid reports whether a swab is void. A repeat may be offered when its original is nameless and the void is gone.
-func (k *keeper) isVoid(s *nucleicpb.Registered) bool {
+func (k *keeper) isVoid(s nucleicpb.Registered) bool {
 	t := k.tube()
 	void, nearest := s.Rev() <= t.voided(s.Person), retention.Day
 	if void || nucleicpb.IsNameless(s.Person) {
@@ -182,7 +183,7 @@ func mapRecalls(recalls []byte, swab func(nucleicpb.Registered) nucleicpb.Regist
 func (k *keeper) registered(s nucleicpb.Registered, raw []byte) []byte {
 	next, recalls := k.swab(s), mapRecalls(s.Recalls, k.swab)
 	if next.Person == nil && len(recalls) > 0 {
-		next = s.Nameless(k.isVoid(&s))
+		next = s.Nameless(k.isVoid(s))
 	}
 	if next.Person == nil {
 		return nil

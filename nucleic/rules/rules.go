@@ -12,11 +12,12 @@ import (
 // Machine is the nucleic subsystem's machine.Machine. It is used by one
 // goroutine at a time.
 type Machine struct {
-	cache *cache
-	head  *retention.Head // nil: not read
-	fact  nucleicpb.Fact  // the one being worked on
-	key   [256]byte
-	value []byte
+	cache  *cache
+	head   *retention.Head // nil: not read
+	fact   nucleicpb.Fact  // the one being worked on
+	keeper keeper          // of that fact
+	key    [256]byte
+	value  []byte
 
 	version uint32
 	packed  bool // rosters are written
