@@ -53,7 +53,9 @@ func TestUndatedRowsOfRelease02GoWithTheirTube(t *testing.T) {
 	rows := folded(t, registered(1, 7, noon), registered(2, 7, noon), resulted(7, 1, nucleicpb.OutcomePositive, noon+6*hour),
 		entry{fold.Nucleic, (&nucleicpb.Boxed{Tube: tubeName(7), Box: []byte("B"), PackedAt: noon}).AppendFact(nil)},
 		corrected(7, func(c *nucleicpb.Corrected) { c.Person = person(1) }),
-		corrected(7, func(c *nucleicpb.Corrected) { c.Revision, c.Outcome, c.Lab = 1, nucleicpb.OutcomePositive, []byte("L1") }))
+		corrected(7, func(c *nucleicpb.Corrected) {
+			c.Revision, c.Outcome, c.Lab = 1, nucleicpb.OutcomePositive, []byte("L1")
+		}))
 	maps.DeleteFunc(rows.rows, func(key, _ string) bool { return strings.HasPrefix(key, "t\x0852010017\x0a") })
 	if young := rows.swept(termsOf(noon)); !maps.Equal(young.rows, rows.rows) || ask(young, 2).Status != middlestorepb.StatusPending {
 		t.Errorf("of a young tube %q are left", young.keys())
