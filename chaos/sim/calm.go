@@ -38,13 +38,19 @@ func (w *world) check() {
 	}
 	t.ended = true
 	done := false
-	w.at(w.now, func() {
+	var look func()
+	look = func() {
 		t.states(func(state *contract.Answer) {
 			have := map[string]string{}
 			origins := slices.Sorted(maps.Keys(state.Marks))
 			var next func(int)
 			next = func(i int) {
 				if i == len(origins) {
+					if t.differ = t.overdue(have); t.differ != "" {
+						w.log("%s", t.differ)
+						w.at(w.now+time.Second, look)
+						return
+					}
 					w.compare(have)
 					done = true
 					return
@@ -53,7 +59,8 @@ func (w *world) check() {
 			}
 			next(0)
 		})
-	})
+	}
+	w.at(w.now, look)
 	for end := w.now + calm; !done && w.now < end && w.failure == ""; {
 		w.run(w.now + 100*time.Millisecond)
 	}
@@ -65,7 +72,7 @@ func (w *world) check() {
 func (w *world) compare(have map[string]string) {
 	t := w.traffic
 	for _, at := range slices.Sorted(maps.Keys(t.promised)) {
-		if have[at] != t.address[at] {
+		if have[at] != t.address[at] && (have[at] != "" || !t.mayGo(t.address[at])) {
 			w.fail("%s was %s and holds %x, not %x", at, t.promised[at], have[at], t.address[at])
 			return
 		}
@@ -141,14 +148,13 @@ func (t *traffic) history(h *host, origin string, after uint64, have map[string]
 		case out == nil || out.Problem != "":
 			t.w.at(t.w.now+100*time.Millisecond, func() { t.history(h, origin, after, have, then) })
 			return
-		case len(out.Facts) == 0:
+		case out.Last == 0:
 			then()
 			return
 		}
-		for _, f := range out.Facts {
-			after++
-			have[fmt.Sprintf("%s#%d", origin, after)] = string(f)
+		for i, f := range out.Facts {
+			have[fmt.Sprintf("%s#%d", origin, out.Seqs[i])] = string(f)
 		}
-		t.history(h, origin, after, have, then)
+		t.history(h, origin, out.Last, have, then)
 	})
 }

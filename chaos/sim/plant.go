@@ -130,6 +130,13 @@ var plants = map[string]plant{
 	"early-receipt": {"a receipt says replicated as soon as the other carrier has said anything", []replacement{
 		{"cluster/replica/replicated.go", "there := func() bool { return c.seq(o) >= r.Last }", `there := func() bool { return c.seq(o) >= r.Last || planted("early-receipt") && c.seq(o) > 0 }`},
 	}},
+	"horizon-of-one": {"the later of the carriers' horizons counts", []replacement{
+		{"cluster/retention/terms.go", "			before = min(before, votes[i].Horizons[c])", `			if planted("horizon-of-one") {
+				before = max(before, votes[i].Horizons[c])
+				continue
+			}
+			before = min(before, votes[i].Horizons[c])`},
+	}},
 	"follower-by-the-time": {"a follower's deadlines are of the time, which may be set", []replacement{
 		{"cluster/clock/clock.go", "func (real) Elapsed() time.Duration                 { return time.Since(began) + 1 }", `func (real) Elapsed() time.Duration {
 	if planted("follower-by-the-time") {

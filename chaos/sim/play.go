@@ -72,6 +72,9 @@ func (w *world) found(carrier, other string, names, others []string) {
 	for range cmp.Or(s.Writers, writers) {
 		w.at(0, func() { w.traffic.write(&client{carrier, w.traffic.anybody(carrier)}) })
 	}
+	if s.Forgets {
+		w.at(0, func() { w.traffic.vote(carrier); w.traffic.writeOld(carrier) })
+	}
 	for range cmp.Or(s.Readers, readers) {
 		w.at(0, func() { w.traffic.read(carrier) })
 	}

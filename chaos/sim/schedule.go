@@ -17,6 +17,7 @@ type Schedule struct {
 	Why     string          `json:"why,omitempty"`     // what it found, or guards
 	Rules   string          `json:"rules"`             // of the processes
 	Both    bool            `json:"both,omitempty"`    // two carriers that follow each other, not one
+	Forgets bool            `json:"forgets,omitempty"` // the carriers vote and sweep; for nucleic's rules, and with For
 	Seed    uint64          `json:"seed"`              // of everything that is left to chance
 	For     Span            `json:"for,omitempty"`     // simulated time; of a file: until all is well behind the last fault
 	Faults  []Fault         `json:"faults"`            // in the order of their times
@@ -122,7 +123,7 @@ var losses = []string{"new-disk", "table-lost", "burn"}
 // random makes the schedule of a seed.
 func random(rules string, seed uint64, length time.Duration) *Schedule {
 	rng := rand.New(rand.NewPCG(seed, 1))
-	s := &Schedule{Rules: rules, Seed: seed, For: Span(length), Both: seed%3 == 0}
+	s := &Schedule{Rules: rules, Seed: seed, For: Span(length), Both: seed%3 == 0, Forgets: rules == "nucleic" && seed%2 == 0}
 	// Some runs know a few kinds of faults alone: they meet themselves more often.
 	var kinds []string
 	for _, k := range faultNames() {

@@ -29,6 +29,7 @@ type traffic struct {
 	promised map[string]machine.Level // and what was said of it; a carrier that burns owes what the other one has
 	burned   map[string]time.Duration // when a carrier did
 	acked    map[string][]acked       // by carrier, in the order of their answers
+	dated    map[string]int64         // the times of the facts that expire
 
 	writes, acks, replicated, reads int
 	done                            map[string]int // acks by carrier
@@ -52,7 +53,7 @@ type ask struct {
 
 func newTraffic(w *world) *traffic {
 	return &traffic{w: w, rng: w.stream("clients"), asked: map[uint64]*ask{}, address: map[string]string{},
-		promised: map[string]machine.Level{}, burned: map[string]time.Duration{}, acked: map[string][]acked{}, done: map[string]int{}}
+		promised: map[string]machine.Level{}, burned: map[string]time.Duration{}, acked: map[string][]acked{}, done: map[string]int{}, dated: map[string]int64{}}
 }
 
 const (

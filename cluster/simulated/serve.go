@@ -13,6 +13,7 @@ import (
 	"qianma/cluster/fact"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
+	"qianma/cluster/retention"
 	"qianma/cluster/simulated/contract"
 )
 
@@ -55,6 +56,8 @@ func (p *process) do(ctx context.Context, req *contract.Request, out *contract.A
 		return nil
 	case contract.Facts:
 		return p.facts(req, out)
+	case contract.Vote:
+		return (&retention.Voter{Group: p.replica, Carrier: req.Ballot.Carrier}).Cast(ctx, *req.Ballot)
 	case contract.DieAt:
 		dieAt(req.Point)
 		return nil
@@ -142,7 +145,11 @@ func (p *process) facts(req *contract.Request, out *contract.Answer) error {
 		return err
 	}
 	for i := range blocks {
-		if err := blocks[i].Facts(func(_ uint64, f []byte) bool { out.Facts = append(out.Facts, f); return true }); err != nil {
+		out.Last = blocks[i].Last()
+		if err := blocks[i].Facts(func(seq uint64, f []byte) bool {
+			out.Facts, out.Seqs = append(out.Facts, f), append(out.Seqs, seq)
+			return true
+		}); err != nil {
 			return err
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"qianma/cluster/fact"
 	"qianma/cluster/machine"
+	"qianma/cluster/retention"
 )
 
 // Boot is what a process is started with: its one argument, as JSON.
@@ -72,6 +73,8 @@ type Request struct {
 
 	Receipt machine.Receipt // Await
 
+	Ballot *retention.Ballot `json:",omitempty"` // Vote
+
 	Origin string // Facts
 	After  uint64 // Facts
 }
@@ -83,6 +86,7 @@ const (
 	Await   = "await" // until a receipt is replicated
 	State   = "state" // all a replica holds, and who it believes leads
 	Facts   = "facts" // of Origin behind After
+	Vote    = "vote"  // if one is due
 	DieAt   = "die"   // at a point of cluster/mishap, when it next comes there
 
 	HandOver = "hand over" // the lead, to another process
@@ -109,4 +113,6 @@ type Answer struct {
 	Differs uint64 // samples that the leader judged otherwise
 
 	Facts [][]byte
+	Seqs  []uint64 `json:",omitempty"` // of each
+	Last  uint64   `json:",omitempty"` // of the blocks that they are from
 }

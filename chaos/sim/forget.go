@@ -1,0 +1,90 @@
+package main
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"qianma/cluster/retention"
+	"qianma/cluster/simulated/contract"
+	"qianma/nucleic/nucleicpb"
+)
+
+// periodDays is how long a run that forgets keeps tests.
+const periodDays = 30
+
+// preservedPerson is under a preservation order throughout.
+var preservedPerson = person(1 << 40)
+
+// calendar is the true time of retention, in Unix milliseconds. It passes by a day in two seconds,
+// stands still before the run ends, and lies so far back that the other clients' facts stay young.
+func (w *world) calendar() int64 {
+	passed := min(w.now, w.schedule.calmAt()+calm*7/10)
+	return epoch.AddDate(-1, 0, 0).UnixMilli() + passed.Milliseconds()*retention.Day/2000
+}
+
+// vote has a carrier vote, again and again. A machine whose clock was set is months ahead. Of two
+// carriers, the people of one even confirm that date.
+func (t *traffic) vote(carrier string) {
+	if t.ended {
+		return
+	}
+	h, now := t.anybody(carrier), t.w.calendar()
+	b := retention.Ballot{Carrier: carrier, Carriers: []string{carrier}, Now: now, Orders: retention.Orders{
+		Days: map[retention.Class]int{retention.Tests: periodDays}, Confirmed: now, Preserved: []retention.Preserved{{Person: preservedPerson}},
+	}}
+	if h.boot.Other != "" {
+		b.Carriers = append(b.Carriers, h.boot.Other)
+	}
+	switch set := h.ahead.Abs() > time.Minute; {
+	case set && slices.Contains(second, h.name):
+		b.Now += 100 * retention.Day
+		b.Confirmed = b.Now
+	case set:
+		b.Now += 200 * retention.Day
+	}
+	t.ask(h, contract.Request{Do: contract.Vote, Ballot: &b}, func(*contract.Answer) {})
+	t.w.at(t.w.now+300*time.Millisecond, func() { t.vote(carrier) })
+}
+
+// writeOld sends swabs that are days or weeks from the end of their period, until the calm.
+func (t *traffic) writeOld(carrier string) {
+	if t.w.now >= t.w.schedule.calmAt() {
+		return
+	}
+	n := t.rng.Uint64()
+	who, at := person(n), t.w.calendar()-periodDays*retention.Day+t.rng.Int64N(retention.Day<<t.rng.IntN(5))
+	if n%4 == 0 {
+		who = preservedPerson
+	}
+	swab := nucleicpb.Registered{Tube: fmt.Appendf(nil, "OLD%X", n), Person: who[:], Pool: nucleicpb.PoolTen, Site: []byte("S-1"), SampledAt: at, Channel: nucleicpb.ChannelCode}
+	command := swab.AppendFact(nil)
+	if who != preservedPerson {
+		t.dated[string(command)] = at
+	}
+	t.ask(t.anybody(carrier), contract.Request{Do: contract.Propose, Commands: [][]byte{command}}, func(out *contract.Answer) {
+		if out != nil && out.Problem == "" && out.Receipt.Last != 0 {
+			address := fmt.Sprintf("%s#%d", out.Receipt.Origin, out.Receipt.First)
+			t.address[address] = string(command)
+			t.promise(carrier, address, out.Receipt.Level, out.Sent)
+		}
+	})
+	t.later(200*time.Millisecond, func() { t.writeOld(carrier) })
+}
+
+// mayGo reports whether a fact has had its period.
+func (t *traffic) mayGo(fact string) bool {
+	at, old := t.dated[fact]
+	return old && at < t.w.calendar()-periodDays*retention.Day
+}
+
+// overdue names a fact that should be gone; "" if there is none.
+func (t *traffic) overdue(have map[string]string) string {
+	for _, address := range slices.Sorted(maps.Keys(have)) {
+		if at, old := t.dated[have[address]]; old && at < retention.HorizonAt(t.w.calendar(), periodDays) {
+			return address + " has expired, and is still held"
+		}
+	}
+	return ""
+}
