@@ -94,7 +94,7 @@ func New(c Config) *API {
 	o.Remote = &remote.Carrier{Proposer: shared.Intake.Proposer, Alone: o.Alone, Linked: o.Linked, Sync: c.Sync}
 	codes := code.New(shared, c.Keys, c.Cache.codes, c.Traces)
 	restricted := roster.New(shared, codes, &c.Cache.roster)
-	keeper := keeping.New(o, codes)
+	keeper := keeping.New(o, codes, c.Chains)
 	previewer := &preview.Previewer{Codes: codes, Kinds: allKinds, Undo: editions.Undoer{Office: o, Roster: restricted}.Revisions, Detail: keeper.Detail, Receipt: keeper.Receipt}
 	listPart := lists.New(o, restricted, previewer)
 	taskPart := tasks.New(listPart, restricted, codes, &c.Cache.activity)

@@ -15,6 +15,7 @@ import (
 	"qianma/cluster/web"
 	"qianma/display/internal/code"
 	"qianma/display/internal/export"
+	"qianma/display/internal/keeping"
 	"qianma/display/internal/lines"
 	"qianma/display/minutes"
 	"qianma/display/rules"
@@ -31,6 +32,8 @@ type Config struct {
 	// CodesOnly leaves out the office's routes and the jobs that go with them.
 	CodesOnly bool
 	Proposer  machine.Proposer
+	// Chains are the facts of that replica. Nil: no retention plan can be made.
+	Chains keeping.Chains
 	// Heard is when this process last heard from a shard's majority: how far
 	// the restrictions it knows reach. Nil: always just now.
 	Heard func(shard int) time.Time

@@ -1742,6 +1742,47 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Written"}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/retention/plan:
+    post:
+      operationId: planRetention
+      x-roles: [operator]
+      summary: Count what a draft of the policy, or the published one, would delete
+      description: Nothing is changed. One answer counts a part; send its next as after until there is none, and add up.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                days: {$ref: "#/components/schemas/Periods"}
+                after: {type: object}
+      responses:
+        "200":
+          description: Swabs, declarations and restrictions
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [classes]
+                properties:
+                  next: {type: object}
+                  classes:
+                    type: array
+                    items:
+                      type: object
+                      required: [class, counted, held, expiring, preserved]
+                      properties:
+                        class: {type: string}
+                        days: {type: integer, description: "absent: for ever"}
+                        from: {type: string, format: date-time, description: when all periods hold}
+                        before: {type: string, format: date-time, description: the horizon then}
+                        counted: {type: boolean, description: audit entries are not}
+                        held: {type: integer}
+                        expiring: {type: integer}
+                        preserved: {type: integer, description: "older than the horizon, and kept for an order or a measure"}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/preservations:
     get:
       operationId: preservations

@@ -45,11 +45,14 @@ var Kinds = []*kinds.Kind{policyKind, orderKind, liftKind, erasureKind}
 type Handler struct {
 	*office.Office
 	codes   *code.Handler
+	chains  Chains
 	counted countedTests
 }
 
 // New returns the handler.
-func New(o *office.Office, codes *code.Handler) *Handler { return &Handler{Office: o, codes: codes} }
+func New(o *office.Office, codes *code.Handler, chains Chains) *Handler {
+	return &Handler{Office: o, codes: codes, chains: chains}
+}
 
 // Part is the routes.
 func (h *Handler) Part() core.Part {
@@ -57,6 +60,7 @@ func (h *Handler) Part() core.Part {
 	return core.Part{Routes: []web.Route{
 		{Pattern: "GET /v1/retention", Class: web.Normal, Access: access.Only(access.Officer, access.Approver, access.Operator, access.SRE, access.Auditor), Handler: h.show},
 		{Pattern: "POST /v1/retention", Class: web.Normal, Access: operator, Handler: office.Write(h.Office, h.publish)},
+		{Pattern: "POST /v1/retention/plan", Class: web.Optional, Access: access.Only(access.Operator), Handler: h.Bulk(h.plan)},
 		{Pattern: "GET /v1/preservations", Class: web.Normal, Access: access.Only(access.Officer, access.Approver), Handler: h.listOrders},
 		{Pattern: "POST /v1/preservations", Class: web.Normal, Access: officer, Handler: office.Write(h.Office, h.preserve)},
 		{Pattern: "POST /v1/preservations/lift", Class: web.Normal, Access: officer, Handler: office.Write(h.Office, h.lift)},

@@ -57,6 +57,9 @@ type Finding struct {
 	Level string `json:"level"` // ok, note, bad
 	What  string `json:"what"`
 	Fix   string `json:"fix,omitempty"`
+
+	// Full is when a disk that grows will be.
+	Full time.Time `json:"full,omitzero"`
 }
 
 // Levels of findings.

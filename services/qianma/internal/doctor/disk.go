@@ -133,7 +133,8 @@ func trend(was []sample, now sample) control.Finding {
 	case days > farDays:
 		f.What = "not full within ten years, " + basis
 	default:
-		f.What = fmt.Sprintf("full in %d days, about %s, %s", int(days), now.At.Add(time.Duration(days*float64(day))).Format(time.DateOnly), basis)
+		f.Full = now.At.Add(time.Duration(days * float64(day)))
+		f.What = fmt.Sprintf("full in %d days, about %s, %s", int(days), f.Full.Format(time.DateOnly), basis)
 		if days < soonDays {
 			f.Level, f.Fix = control.Bad, "give the host a larger disk, or replace it with one that has"
 		}

@@ -69,6 +69,7 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 		}
 	}
 	found[""] = append(found[""], whole(ctx, l)...)
+	addRetention(ctx, l, found)
 	return c.show(out, order, found)
 }
 

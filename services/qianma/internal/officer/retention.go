@@ -18,6 +18,7 @@ import (
 // Retention is `qianma retention`.
 type Retention struct {
 	Show     showRetention `cmd:"" help:"Show the policy, each carrier's vote, why deletion is paused, and the preservation orders."`
+	Plan     planRetention `cmd:"" help:"Count what a policy would delete, and say when. Changes nothing."`
 	Publish  publishPolicy `cmd:"" help:"Publish a policy. A first or shorter period holds 72 hours after its approval."`
 	Preserve preserve      `cmd:"" help:"Keep a person's or a time's records from expiry and erasure, or renew such an order."`
 	Lift     liftOrder     `cmd:"" help:"End a preservation order early."`
