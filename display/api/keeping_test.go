@@ -12,6 +12,7 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/fact"
 	"qianma/cluster/identity"
+	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
 	"qianma/cluster/retention"
 	"qianma/display/colour"
@@ -82,7 +83,7 @@ func (g *gate) wantPreserved(people ...identity.Person) {
 	g.t.Helper()
 	got := g.retentionOrders().Preserved
 	if !slices.EqualFunc(got, people, func(kept retention.Preserved, p identity.Person) bool { return kept.Person == p }) {
-		g.t.Fatalf("preserved: %v, want %x", got, people)
+		g.t.Fatalf("preserved: %v, want %v", got, people)
 	}
 }
 
@@ -344,7 +345,7 @@ func TestAPlanCountsWhatWouldGo(t *testing.T) {
 	}
 	g.accept("/v1/retention", `{"days":{"tests":30}`+two+`}`)
 	vote := retention.Vote{Carrier: "unicom", Carriers: []string{"mobile", "unicom"}, At: g.clock.Now().UnixMilli(), Trusted: 1}
-	if err := retention.Fold(g.proposer.State(0), vote.Fact()); err != nil {
+	if _, err := g.proposer.Propose(t.Context(), 0, machine.Proposal{Commands: [][]byte{vote.Fact()}}); err != nil {
 		t.Fatal(err)
 	}
 	if said := string(g.get("/v1/retention").raw); !strings.Contains(said, "clock_doubted") || !strings.Contains(said, "no vote of mobile") {

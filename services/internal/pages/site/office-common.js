@@ -91,6 +91,8 @@ function rowsOutcome(receipt, done) {
   if (onList) return { tone: doubted ? "warn" : "info", text: dotted(doubted && ui.t("doubtfulNumber"), ui.t("listWaits")) };
   const { calls_off: off, replaced_by: next } = (rows[0] || {}).details || {};
   if (off || next) return { tone: "warn", text: dotted(ui.t("awaits"), off && ui.t("rulesCalledOff", off), next && ui.t("rulesReplaced", next)) };
+  const { gone_by: gone, holds_from: holds } = (rows[0] || {}).details || {};
+  if (gone || holds) return { tone: "info", text: gone ? ui.t("lastCopyGone", gone) : ui.t("periodsHold", ui.when(holds)) };
   if (doubted) return { tone: "warn", text: dotted(ui.t("doubtfulNumber"), ui.t(doubted.code === "awaits_approval" ? "awaits" : done || "officeDone")) };
   if (rows.some((row) => (row.details || {}).remark === "other_swabs_voided")) return { tone: "warn", text: dotted(ui.t("awaits"), ui.t("voidsOtherSwabs")) };
   if (rows.some((row) => row.code === "other_swabs_voided")) return { tone: "warn", text: ui.t("otherSwabsVoided") };

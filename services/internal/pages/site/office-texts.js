@@ -43,6 +43,9 @@ Object.assign(TEXTS.zh, {
   },
   refusals: {
     scope_forbidden: "这件事不归本单位管：请交给作出决定的单位或其上级", role_forbidden: "您的角色不能办理这项业务：请交给有相应角色的人",
+    person_unknown: "没有此人的记录", person_preserved: "有保全令，不能删除", person_restricted: "此人有正在执行或即将开始的管控，不能删除",
+    decision_waits: "涉及此人的名单或事项还在等待审批，不能删除", person_coloured: "检测结果或申报正影响此人的码色，不能删除", result_awaited: "此人的采样还没有结果，不能删除",
+    rules_reach_further: "规则所需的记录超出了保存期限，或已经过期",
     own_proposal: "不能审批自己提交、参与或涉及本人及被监护人的事项",
     county_matter: "这件事由区县办理，乡镇不能办：请交给区县", join_unknown: "这两个证件没有直接关联：请重新查看此人的记录",
     result_ambiguous: "有几份报告分不清：请检测机构更正", site_in_use: "别的区县在用这个采样点编号：请换一个，如以本县区划代码开头的",
@@ -87,6 +90,7 @@ Object.assign(TEXTS.zh, {
   levelsHint: "这里是每条管控的级别，不一定是手机上的码色。点姓名可看码色。",
   endUnconfirmed: "只在一个运营商生效，另一个尚未确认；那边若已批准，以批准为准。请稍后再查看。",
   awaitsNotFree: "已提交，另一人批准后生效。但当事人还有其他限制，批准后也不会恢复正常绿码。",
+  lastCopyGone: (day) => `已删除。最后一份副本将在 ${day} 前清除，请告知本人。`, periodsHold: (at) => `已发布。各项保存期限最迟自 ${at} 起生效。`,
   stillJoined: "已生效，但两个证件之间还有另一条关联：请查看此人的记录。",
   remains: (what) => `仍有：${what}`, stillRestricted: "已生效，但当事人还有其他限制，没有恢复正常绿码：请查看此人的记录。",
   colourUnknown: "已生效，但现在查不到当事人的码色：请稍后查看此人的记录。", testsUnknown: "查不到检测结果，可能已解除",
@@ -110,6 +114,7 @@ Object.assign(TEXTS.zh, {
     restriction: "管控", release: "解除管控", discharge: "解除阳性", rule_set: "发布规则", join: "关联证件", parting: "取消关联",
     list: "名单", list_withdrawal: "撤回名单", appeal: "申诉成立", match: "确认是此人", correction: "更正个人信息", guardian: "登记后者为监护人", guardian_consent: "授权后者作为监护人代办", swab: "采样登记",
     voided_swab: "撤销采样", rebound_swab: "改正被采样人", result: "检测结果", corrected_result: "更正结果",
+    retention_policy: "发布保存期限并确认今天的日期", preservation: "保全记录", preservation_lift: "解除保全", erasure: "删除此人的全部记录（不可恢复）",
     withdrawn_result: "撤回结果", voided_result: "作废结果", outcome: "结果变化", other: "其他",
   },
   outcomes: {
@@ -268,6 +273,7 @@ Object.assign(TEXTS.zh, {
   },
   settings: {
     restrictions: "管控", validity: "核酸有效期", hours: "小时数", level: "级别", outcome: "检测结果", measures: "措施",
+    days: "保存天数", tests: "核酸检测", declarations: "健康申报", audit: "审计日志", order_ends: "保全到期",
     shorten: "缩短已有管控", revision: "报告版本", sampled_at: "采样时间", tested_at: "检测时间", reported_at: "报告时间", pool: "混采人数",
     effective_from: "生效时间", version: "版本", positive: "阳性", pool_positive: "混管阳性", name: "名称", order: "要求",
     offices: "单位", telephone: "电话", chinese: "中文", english: "英文", display: "显示", words: "用语", data: "数据时效",
@@ -364,6 +370,9 @@ Object.assign(TEXTS.en, {
   },
   refusals: {
     scope_forbidden: "This is another office's matter. Hand it to the office that decided or one above it", role_forbidden: "Your role may not do this. Hand it to somebody whose role may",
+    person_unknown: "Nothing is held about this person", person_preserved: "Not erased: a preservation order is in force", person_restricted: "Not erased: a measure is in force or scheduled",
+    decision_waits: "Not erased: a list or a proposal about this person waits", person_coloured: "Not erased: a test or a declaration colours the code", result_awaited: "Not erased: a swab awaits its result",
+    rules_reach_further: "The rules need records for longer than they are kept, or some that have expired",
     own_proposal: "Nobody decides on what they had a part in, or on themselves or their wards",
     site_in_use: "Another county uses this id. Choose another, such as one that begins with your county's code",
     county_matter: "This is for the county and not for a township. Hand it to the county",
@@ -409,6 +418,7 @@ Object.assign(TEXTS.en, {
   replacesOther: "It replaces a restriction of another reason or case. Another reference keeps both.",
   levelsHint: "A level may differ from the colour on the phone. Open a person to see that.",
   endUnconfirmed: "It holds at one carrier only. An approval at the other would stand: look again later.",
+  lastCopyGone: (day) => `Erased. Tell the person that the last copy is gone by ${day}.`, periodsHold: (at) => `Published. All periods hold from ${at} on.`,
   stillJoined: "It is in force, and another join still connects the two. Open the record.",
   awaitsNotFree: "Sent. It counts once another person has approved it, and something else will still restrict the person.",
   remains: (what) => `Leaves ${what}`, stillRestricted: "It is in force, but something else still restricts the person. Look at their record.",
@@ -433,6 +443,7 @@ Object.assign(TEXTS.en, {
     restriction: "Restrict", release: "Release", discharge: "Discharge", rule_set: "Publish rules", join: "Join documents", parting: "Part documents",
     list: "List", list_withdrawal: "Withdraw a list", appeal: "Accept an appeal", match: "Person found", correction: "Correct personal data", guardian: "Bind the second as guardian", guardian_consent: "Let the second act as guardian", swab: "Swab",
     voided_swab: "Void a swab", rebound_swab: "Give a swab to another person", result: "Result", corrected_result: "Correct a result",
+    retention_policy: "Publish retention periods and confirm the date", preservation: "Preserve records", preservation_lift: "Lift a preservation order", erasure: "Erase a person for good",
     withdrawn_result: "Withdraw a result", voided_result: "Void a result", outcome: "Outcome changes", other: "Other",
   },
   outcomes: {
@@ -600,6 +611,7 @@ Object.assign(TEXTS.en, {
   },
   settings: {
     restrictions: "Restrictions", validity: "Validity of a test", hours: "hours", level: "level", outcome: "Outcome", measures: "Measures",
+    days: "Days kept", tests: "Tests", declarations: "Declarations", audit: "Audit log", order_ends: "The order ends",
     shorten: "Shortening", revision: "Revision", sampled_at: "Sampled", tested_at: "Tested", reported_at: "Reported", pool: "Pool",
     effective_from: "In force from", version: "Version", positive: "Positive", pool_positive: "Positive pool", name: "Name", order: "Order",
     offices: "Offices", telephone: "Telephone", chinese: "Chinese", english: "English", display: "Display", words: "Words", data: "Age of data",
