@@ -83,6 +83,9 @@ func everyKind(dice *rand.Rand, p, relative dpb.Person, at int64) (facts [][]byt
 	add(&dpb.Released{Person: p, Restrictions: []dpb.ID{id}, At: at})
 	add(&dpb.Discharged{Person: p, Tube: "TUBE1", SampledAt: at, At: at})
 
+	order := add(&dpb.PreservationOrdered{Person: p, Others: []dpb.ID{dpb.ID(relative)}, At: at, Ends: at + 365*retention.Day})
+	add(&dpb.PreservationLifted{Person: p, Terms: []dpb.ID{order}, At: at})
+
 	proposal := fresh().String()
 	made := add(&dpb.ProposalMade{Proposal: proposal, KeyID: "k", Sealed: []byte("rows"), At: at})
 	if add(&dpb.ProposalCleared{Made: made, At: at}); dice.IntN(3) > 0 {

@@ -16,6 +16,9 @@ import (
 	"qianma/cluster/machine/machinetest"
 	"qianma/cluster/retention"
 	"qianma/display/colour"
+	"qianma/display/displaypb"
+	"qianma/display/internal/forget"
+	"qianma/display/internal/keeping"
 	pb "qianma/middle-store/middlestorepb"
 )
 
@@ -288,6 +291,54 @@ func TestAnErasureCoversAllDocumentsUpToItsApproval(t *testing.T) {
 			t.Errorf("erased until %d", until)
 		}
 	}
+	g.hears(provincial, "/v1/erasures", naming(joined, ""), "person_unknown", "gone by 2022-03-16")
+	if said := g.hears(first, "/v1/approvals/"+id, "", "person_erased"); strings.Contains(said, `"number"`) || strings.Contains(said, `"name"`) {
+		t.Errorf("the proposal still says who it was: %s", said)
+	}
+}
+
+// One carrier takes an order while the other erases. No sweep may take the order, until it is lifted.
+func TestAnOrderOutlastsAnErasureThatDidNotKnowIt(t *testing.T) {
+	a, p := newGate(t), identity.Person{1, 2, 3}
+	b := a.otherCarrier()
+	b.mustDecide(wholeApprover, b.proposeAs(provincial, "/v1/preservations", naming(p, `,"case":"1","until":"2022-02-01T00:00:00Z"`)), false)
+	a.swabbedNow(p, pb.OutcomeNegative)
+	a.mustDecide(wholeApprover, a.proposeAs(provincial, "/v1/erasures", naming(p, "")), false)
+	exchange(a, b)
+	a.wantPreserved(p)
+	rows, at, m := a.proposer.State(0), a.clock.Now().UnixMilli(), forget.New(allKinds, nil)
+	order := keeping.OrdersInForce(rows, at)[0].AppendFact(nil)
+	for _, preserved := range [][]retention.Preserved{a.retentionOrders().Preserved, nil} {
+		terms := retention.Agree([]retention.Vote{{At: at, Erasures: at, Preserved: preserved}}, []retention.Erasure{{Person: p, Until: at}})
+		if kept := m.Keep(rows, terms, order) != nil; kept != (preserved != nil) {
+			t.Errorf("with %v preserved, the order is kept: %t", preserved, kept)
+		}
+	}
+}
+
+// More records than one call reads: a part of the list must never be voted on.
+func TestNoOrdersUntilEveryRecordIsRead(t *testing.T) {
+	g, last := newGate(t), identity.Person{255, 255, 255}
+	g.publishPolicy(`"tests":30`)
+	g.restrict(last, byOneNegative)
+	var declared [2]machine.Proposal
+	for i := range 20_001 {
+		p := displaypb.Person{byte(i >> 8), byte(i), 1}
+		some := &declared[machine.ShardOfKey(p[:], 2)]
+		some.Commands = append(some.Commands, displaypb.Append(nil, &displaypb.Declared{Person: p, At: now.UnixMilli()}))
+	}
+	for shard, all := range declared {
+		for commands := range slices.Chunk(all.Commands, 1000) {
+			if _, err := g.proposer.Propose(t.Context(), shard, machine.Proposal{Commands: commands}); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	g.passes(31 * fullDay)
+	if _, err := g.api.Orders(t.Context()); err == nil {
+		t.Error("there are orders before all records are read")
+	}
+	g.wantPreserved(last)
 }
 
 // singleBlocks are a replica's own chains, a block at a time.

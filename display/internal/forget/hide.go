@@ -106,6 +106,8 @@ func (h hiding) row(key, value []byte) (_ []byte, shown bool) {
 			return value, !h.erased.at(first, timeIn(rest[1+idSize:]))
 		}
 		return value, len(rest) != timeSize || !h.erased.at(first, timeIn(rest))
+	case stored.SpaceKeeping:
+		return value, !h.isErasedOrder(value)
 	case stored.SpaceTask:
 		if isErasedTask(rules.TaskOf(h.held, displaypb.ID(first), displaypb.Person(rest)), h.erased.covers) {
 			return nil, false
@@ -115,6 +117,14 @@ func (h hiding) row(key, value []byte) (_ []byte, shown bool) {
 		return h.fact(value)
 	}
 	return value, true
+}
+
+// isErasedOrder reports whether a row is an erased person's preservation order that is over. One that
+// the erasure did not know has to be seen, and obeyed.
+func (h hiding) isErasedOrder(value []byte) bool {
+	body, _ := displaypb.Decode(value) // a mark is none
+	f, ok := body.(*displaypb.PreservationOrdered)
+	return ok && h.erased.covers(lifeOf(f)) && (h.erased.at(f.Person, f.Ends) || holds(h.held, stored.LiftKey(stored.TermID(*f))))
 }
 
 func (h hiding) fact(fact []byte) (_ []byte, shown bool) {

@@ -102,6 +102,12 @@ func (c *candidate) remainder() []byte {
 	}
 	row := displaypb.RowErased{Row: displaypb.IDOf(c.fact), At: c.at, Until: c.until}
 	switch f := c.body.(type) {
+	case *displaypb.PreservationOrdered: // it may be in force, if the erasure did not know it
+		if c.preserves(life{people: c.people, at: f.From, until: f.From}) {
+			return c.fact
+		}
+	case *displaypb.PreservationLifted:
+		return displaypb.Append(nil, &displaypb.PreservationLifted{Terms: f.Terms, At: f.At})
 	case *displaypb.Proposed:
 		if row.List = f.List; len(f.Restriction) > 0 {
 			return displaypb.Append(nil, &row)

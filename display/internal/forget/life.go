@@ -42,6 +42,13 @@ func (l life) with(people ...displaypb.Person) life {
 	return l
 }
 
+func (l life) joinedTo(documents []displaypb.ID) life {
+	for _, d := range documents {
+		l = l.with(displaypb.Person(d))
+	}
+	return l
+}
+
 // over widens a life to an encoded restriction's.
 func (l life) over(restriction []byte) life {
 	if f, ok := stored.DecodeRestricted(restriction); ok {
@@ -140,6 +147,11 @@ func lifeOf(body displaypb.Body) life {
 		return of(f.At).lasting(f.At + listTime)
 	case *displaypb.ListSeen:
 		return of(f.At).lasting(f.At + listTime)
+
+	case *displaypb.PreservationOrdered:
+		return of(f.At).joinedTo(f.Others).lasting(f.Ends)
+	case *displaypb.PreservationLifted: // the shortest period outlasts its order
+		return of(f.At).joinedTo(f.Others)
 
 	case *displaypb.ProposalMade:
 		return of(f.At).lasting(f.At + approvalTime)

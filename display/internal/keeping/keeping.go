@@ -22,6 +22,7 @@ import (
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/office"
 	"qianma/display/internal/rest"
+	"qianma/display/internal/stored"
 	"qianma/display/rules"
 )
 
@@ -36,7 +37,7 @@ const (
 //	'R' 'p' id             -> PolicyPublished
 //	'R' 'o' its end, id    -> PreservationOrdered
 //	'R' 'l' id of a term   -> 1: it is lifted
-const space = 'R'
+const space = stored.SpaceKeeping
 
 // Kinds are the kinds of fact of this package.
 var Kinds = []*kinds.Kind{policyKind, orderKind, liftKind, erasureKind}

@@ -13,6 +13,7 @@ import (
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/signer"
+	"qianma/display/internal/stored"
 	"qianma/display/rules"
 )
 
@@ -30,7 +31,7 @@ const (
 )
 
 var orderKind = kinds.Declare(kinds.Of[*displaypb.PreservationOrdered]{
-	Since: version, About: kinds.Office, Signers: machine.TwoPeople, Retention: machine.Forever,
+	Since: version, About: kinds.Office, Signers: machine.TwoPeople, Retention: retention.Measures,
 	Judge: judgeOrder,
 	Fold:  func(c kinds.Change, f *displaypb.PreservationOrdered) { c.Tx.Set(termKey(f.Ends, c.ID), c.Fact) },
 	Approval: &kinds.Approval[*displaypb.PreservationOrdered]{
@@ -50,14 +51,14 @@ var orderKind = kinds.Declare(kinds.Of[*displaypb.PreservationOrdered]{
 })
 
 var liftKind = kinds.Declare(kinds.Of[*displaypb.PreservationLifted]{
-	Since: version, About: kinds.Office, Signers: machine.TwoPeople, Retention: machine.Forever,
+	Since: version, About: kinds.Office, Signers: machine.TwoPeople, Retention: retention.Measures,
 	Judge: func(c *kinds.Command, f *displaypb.PreservationLifted) (machine.Status, string) {
-		stands := func(term displaypb.ID) bool { return !has(c, liftKey(term)) }
+		stands := func(term displaypb.ID) bool { return !has(c, stored.LiftKey(term)) }
 		return verdict(judgeSigned(c, f.Operator, f.Approver, f.At), !slices.ContainsFunc(f.Terms, stands))
 	},
 	Fold: func(c kinds.Change, f *displaypb.PreservationLifted) {
 		for _, term := range f.Terms {
-			c.Tx.Set(liftKey(term), []byte{1})
+			c.Tx.Set(stored.LiftKey(term), []byte{1})
 		}
 	},
 	Approval: &kinds.Approval[*displaypb.PreservationLifted]{
@@ -114,17 +115,9 @@ func termKey(ends int64, id displaypb.ID) []byte {
 	return append(binary.BigEndian.AppendUint64([]byte{space, 'o'}, uint64(max(ends, 0))), id[:]...)
 }
 
-func liftKey(term displaypb.ID) []byte { return append([]byte{space, 'l'}, term[:]...) }
-
-// termID is the same for a proposal that both carriers approved.
-func termID(f displaypb.PreservationOrdered) displaypb.ID {
-	f.Approver = ""
-	return displaypb.IDOf(displaypb.Append(nil, &f))
-}
-
 // orderID is the same for an order and its renewals.
 func orderID(f *displaypb.PreservationOrdered) displaypb.ID {
-	return termID(displaypb.PreservationOrdered{Person: f.Person, From: f.From, Until: f.Until, Case: f.Case, Source: decisions.Office(f.Source)})
+	return stored.TermID(displaypb.PreservationOrdered{Person: f.Person, From: f.From, Until: f.Until, Case: f.Case, Source: decisions.Office(f.Source)})
 }
 
 // Order is a preservation order, with the term that ends last.
@@ -146,8 +139,8 @@ func OrdersInForce(r machine.Reader, at int64) (orders []*Order) {
 	})
 	byID := map[displaypb.ID]*Order{}
 	for _, f := range terms {
-		id, term := orderID(f), termID(*f)
-		if has(r, liftKey(term)) {
+		id, term := orderID(f), stored.TermID(*f)
+		if has(r, stored.LiftKey(term)) {
 			continue
 		}
 		if byID[id] == nil {
