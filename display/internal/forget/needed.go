@@ -55,9 +55,9 @@ func (c *candidate) needed() bool {
 	case *displaypb.Consented: // a guardian's may have no end, so the last word is kept like the binding
 		return personIn(f.Holder) != displaypb.Person{} && c.isHeld() || c.displacesPreserved()
 	case *displaypb.DeclarationWithdrawn:
-		return c.record().Names(f.Declaration)
+		return c.targetStays(f.Declaration)
 	case *displaypb.Corrected:
-		return c.record().Names(f.Target) || stored.HoldsCitizen(c.r, f.Person, f.Target)
+		return c.targetStays(f.Target) || stored.HoldsCitizen(c.r, f.Person, f.Target)
 	case *displaypb.SlipIssued:
 		return c.anySession(func(s *displaypb.SessionOpened, _ displaypb.ID) bool { return s.Slip == f.Slip })
 	case *displaypb.SessionEnded:
@@ -91,6 +91,17 @@ func (c *candidate) needed() bool {
 		return c.proposalIsHeld(f.Proposal)
 	case *displaypb.ProposalApplied:
 		return c.proposalIsHeld(f.Proposal)
+	}
+	return false
+}
+
+// targetStays reports whether an id is that of a binding, or of a declaration that may stay.
+func (c *candidate) targetStays(id displaypb.ID) bool {
+	for e := range c.record().All() {
+		if stored.KeepsNewest(e.Tag) && bytes.HasSuffix(e.Key, id[:]) {
+			at := timeIn(e.Key)
+			return e.Tag == stored.TagGuardian || !c.passed(at) || c.preserves(life{people: c.people, until: at})
+		}
 	}
 	return false
 }
