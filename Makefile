@@ -216,6 +216,11 @@ model: ## SEEDS (500) histories of STEPS (200), FROM (1) on, against the model o
 	@go test $(TESTFLAGS) -run '^TestProductAgreesWithTheModel$$' -count 1 -timeout 0 ./chaos/internal/modeltest \
 	  -args -seeds $(or $(SEEDS),500) -from $(or $(FROM),1) -steps $(or $(STEPS),200) -story '$(abspath $(STORY))'
 
+.PHONY: model-years
+model-years: ## SEEDS (100) histories with sweeps, wrong clocks and erasures, against a model in which nothing expires
+	@go test $(TESTFLAGS) -run '^TestSweepsChangeNoColour$$' -count 1 -timeout 0 ./chaos/internal/modeltest \
+	  -args -year-seeds $(or $(SEEDS),100) -from $(or $(FROM),1) -steps $(or $(STEPS),200)
+
 .PHONY: model-faults
 model-faults: ## faults of release 0.2, planted again: the model has to find each
 	@go test $(TESTFLAGS) -run '^TestPlantedFaultsAreFound$$' -count 1 -v -timeout 30m ./chaos/internal/modeltest -args -plants

@@ -23,7 +23,7 @@ func (c *client) compare(all bool) error {
 		if err != nil {
 			return err
 		}
-		if all || c.step.Verb == "wait" && len(c.model.RuleSets()) > 0 { // rules begin as time passes
+		if all || c.step.takes() > 0 && len(c.model.RuleSets()) > 0 { // rules begin as time passes
 			differences = append(differences, c.compareRules(carrier))
 		}
 		changed := all

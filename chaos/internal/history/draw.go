@@ -22,11 +22,17 @@ var themes = []string{
 }
 
 // Draw is the history of a seed. It needs no province: the model says what there is to act on.
-func Draw(seed uint64, steps int) (history []Step) {
+func Draw(seed uint64, steps int) []Step { return draw(seed, steps, false) }
+
+func draw(seed uint64, steps int, years bool) (history []Step) {
 	d := &dice{Rand: rand.New(rand.NewPCG(seed, 0)), m: oracle.New(homes)}
 	// Beside its theme each seed favours some verbs and some people, so that their steps meet often.
 	var bag, idle []*verb
 	theme := strings.Fields(themes[seed%uint64(len(themes))])
+	verbs := verbs
+	if years {
+		verbs, theme = allVerbs, append(theme, "swab", "report", "restrict", "approve", "approve-list", "heal")
+	}
 	for i, v := range verbs {
 		if v.weight == 0 {
 			idle = append(idle, &verbs[i])
@@ -50,7 +56,10 @@ func Draw(seed uint64, steps int) (history []Step) {
 		v := pick(d, bag...)
 		s := Step{N: len(history) + 1, Carrier: d.IntN(2), Verb: v.name, Args: Args{}}
 		d.m.At(s.N, now, s.Carrier)
-		if s.By = v.draw(d, s.Args); s.By != "" && v.model(d.m, hands[s.By], s.Args) != oracle.Unspecified {
+		if s.By = v.draw(d, s.Args); years {
+			d.stretch(s)
+		}
+		if s.By != "" && s.answer(d.m) != oracle.Unspecified {
 			history, now = append(history, s), now.Add(s.takes())
 		}
 	}
@@ -59,10 +68,13 @@ func Draw(seed uint64, steps int) (history []Step) {
 
 // takes is how much time the step lets pass.
 func (s Step) takes() time.Duration {
-	if s.Verb != "wait" {
-		return 0
+	switch s.Verb {
+	case "wait":
+		return time.Duration(s.Args.number("hours")) * time.Hour
+	case "age", "leap":
+		return s.Args.days()
 	}
-	return time.Duration(s.Args.number("hours")) * time.Hour
+	return 0
 }
 
 // dice draw the arguments of steps.

@@ -36,6 +36,33 @@ func TestHistoriesReachEveryVerb(t *testing.T) {
 	}
 }
 
+// TestYearsReachEveryFate: a product that deletes nothing, or everything old, must not pass the seeds of make test.
+func TestYearsReachEveryFate(t *testing.T) {
+	answers, fates := map[string]oracle.Answer{}, map[string]bool{}
+	for seed := range uint64(8) {
+		m, now := oracle.New(homes), time.Unix(0, 0)
+		for _, s := range DrawYears(1+seed, 200) {
+			m.At(s.N, now, s.Carrier)
+			if answers[s.Verb] |= s.answer(m); s.Verb == "policy" && !m.IsCut() {
+				for _, f := range m.Facts() {
+					fates[f.Class+" "+string(f.Fate)] = true
+				}
+			}
+			now = now.Add(time.Second + s.takes())
+		}
+	}
+	for _, v := range yearVerbs {
+		if answers[v.name]&oracle.Done == 0 {
+			t.Errorf("%s is never done", v.name)
+		}
+	}
+	for _, want := range strings.Split("tests young,tests preserved,tests expired,tests erased,declarations expired,declarations erased,measures young,measures expired,measures erased", ",") {
+		if !fates[want] {
+			t.Errorf("no sweep is checked for %s", want)
+		}
+	}
+}
+
 func TestThemesNameVerbs(t *testing.T) {
 	for _, name := range strings.Fields(strings.Join(themes, " ")) {
 		if verbOf(name) == nil {

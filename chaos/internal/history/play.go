@@ -61,7 +61,7 @@ func play(p Province, cast uint64, history []Step, whole bool) *Failure {
 		v := verbOf(s.Verb)
 		m.At(s.N, p.Now(), s.Carrier)
 		before := standings(m)
-		want := v.model(m, hands[s.By], s.Args)
+		want := s.answer(m)
 		if want == oracle.Unspecified && whole {
 			f.Err = fmt.Errorf("step %d is not sent: the model does not say what it does", s.N)
 			return f
@@ -80,7 +80,7 @@ func play(p Province, cast uint64, history []Step, whole bool) *Failure {
 }
 
 func (c *client) play(v *verb, s Step, want oracle.Answer, before map[oracle.Person]standing) error {
-	c.step = s
+	c.step, c.before = s, before
 	c.model.At(s.N, c.model.Now(), s.Carrier) // rows are read anew
 	after, approves := standings(c.model), want == oracle.Done && s.approves()
 	var seen []seenRow

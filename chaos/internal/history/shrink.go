@@ -17,7 +17,7 @@ func Shrink(f *Failure, play func([]Step) *Failure) *Failure {
 		return again != nil
 	}
 	// Most of a long history is about something else: whole verbs go at one try each.
-	for _, v := range verbs {
+	for _, v := range allVerbs {
 		if rest := slices.DeleteFunc(slices.Clone(f.Steps), func(s Step) bool { return s.Verb == v.name }); len(rest) < len(f.Steps) {
 			try(rest)
 		}

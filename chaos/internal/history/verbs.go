@@ -21,9 +21,12 @@ type verb struct {
 
 var verbs = slices.Concat(worldVerbs, proposalVerbs, restrictionVerbs, listVerbs, tubeVerbs, peopleVerbs, ruleVerbs)
 
+// allVerbs also has those that only DrawYears draws.
+var allVerbs = slices.Concat(verbs, yearVerbs)
+
 func verbOf(name string) *verb {
-	if at := slices.IndexFunc(verbs, func(v verb) bool { return v.name == name }); at >= 0 {
-		return &verbs[at]
+	if at := slices.IndexFunc(allVerbs, func(v verb) bool { return v.name == name }); at >= 0 {
+		return &allVerbs[at]
 	}
 	return nil
 }

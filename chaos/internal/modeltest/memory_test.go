@@ -23,6 +23,7 @@ import (
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/machine/machinetest"
+	"qianma/cluster/retention"
 	"qianma/cluster/web"
 	display "qianma/display/api"
 	"qianma/display/source"
@@ -62,7 +63,7 @@ func newSecrets(t *testing.T) *secrets {
 	s.vault, s.hasher = must(vault.Load(names)), must(identity.NewHasher(make([]byte, identity.KeySize)))
 	for _, name := range history.Carriers {
 		must(access.EnsureIssuer(dir, name, epoch.Add(-time.Hour)))
-		check(token.GenerateKey(dir, name, epoch.Add(-time.Hour), 10*365*24*time.Hour))
+		check(token.GenerateKey(dir, name, epoch.Add(-time.Hour), 50*365*24*time.Hour))
 	}
 	for i, name := range history.Carriers {
 		s.issuers[i], s.tokens[i] = must(access.OpenKeys(dir, name)), must(display.OpenKeyring(dir, name))
@@ -101,6 +102,8 @@ type memory struct {
 type carrier struct {
 	p        *memory
 	index    int
+	wall     wallClock
+	orders   func(context.Context) (retention.Orders, error)
 	nucleic  *group
 	display  *group
 	disk     vfs.FS
@@ -122,12 +125,12 @@ type group struct {
 }
 
 // restartable is a machine that a restart replaces, with all that it remembers beside the state.
-type restartable struct{ machine.Machine }
+type restartable struct{ retention.Forgetter }
 
 func newMemory(s *secrets) *memory {
 	p := &memory{secrets: s, clock: clock.NewManual(epoch)}
 	for i := range p.carriers {
-		p.carriers[i] = &carrier{p: p, index: i, nucleic: p.newGroup(i, "nucleic"), display: p.newGroup(i, "display"), disk: vfs.NewMem()}
+		p.carriers[i] = &carrier{p: p, index: i, wall: wallClock{Clock: p.clock}, nucleic: p.newGroup(i, "nucleic"), display: p.newGroup(i, "display"), disk: vfs.NewMem()}
 	}
 	for _, c := range p.carriers {
 		c.start()
@@ -140,7 +143,7 @@ func (p *memory) newGroup(carrier int, subsystem string) *group {
 	g := &group{p: p}
 	g.Proposer = machinetest.NewProposer(shards, func(shard int) machine.Machine { return &g.machines[shard] })
 	g.Origin = fact.Origin{Carrier: history.Carriers[carrier], Subsystem: subsystem, Incarnation: 1}
-	g.Now = func() int64 { return p.clock.Now().UnixNano() }
+	g.Now = func() int64 { return p.carriers[carrier].wall.Now().UnixNano() }
 	return g
 }
 
@@ -149,7 +152,7 @@ func (g *group) start(factory func(shard int) machine.Machine) {
 	for shard := range g.machines {
 		m := factory(shard).(machine.Versioned)
 		m.UseRules(m.RulesNewest())
-		g.machines[shard].Machine = m
+		g.machines[shard].Forgetter = m.(retention.Forgetter)
 	}
 }
 
@@ -253,7 +256,7 @@ func (u unhurried) After(d time.Duration) <-chan time.Time {
 // start wires the carrier's processes as their daemons do.
 func (c *carrier) start() {
 	p, name := c.p, history.Carriers[c.index]
-	c.store = must(store.Open(store.Config{Dir: "store", FS: c.disk, Clock: unhurried{p.clock}, CacheBytes: 1 << 20, MemTableBytes: 1 << 20}))
+	c.store = must(store.Open(store.Config{Dir: "store", Shards: map[string]int{"nucleic": shards}, FS: c.disk, Clock: unhurried{p.clock}, CacheBytes: 1 << 20, MemTableBytes: 1 << 20}))
 	c.lookups = serve.New(serve.Config{Name: name + "-middlestore-1", Clock: p.clock, Freshness: c.freshness, Nucleic: []serve.Peer{{Calls: c}}})
 	c.lookups.Use(c.store)
 	c.source = must(source.Open(source.Config{Caller: c, Own: []string{name + "-middlestore-1"}, Clock: unhurried{p.clock}}))
@@ -273,13 +276,14 @@ func (c *carrier) start() {
 	c.display.start(display.Machines(cache))
 	api := display.New(display.Config{
 		Name: name + "-display-1", Carrier: name, Division: history.Division, Proposer: c.display, Source: c.source,
-		Hasher: p.hasher, Vault: p.vault, Keys: p.tokens[c.index], Cache: cache, Clock: p.clock,
+		Hasher: p.hasher, Vault: p.vault, Keys: p.tokens[c.index], Cache: cache, Clock: &c.wall,
 		Others: func(int) (time.Time, bool) { return p.lastContact(), true },
 		Sync: func(context.Context, int) bool {
 			connected, _ := p.replicate()
 			return connected
 		},
 	})
+	c.orders = api.Orders
 	api.Register(c.servers["display"])
 	ctx, cancel := context.WithCancel(context.Background())
 	var jobs sync.WaitGroup
@@ -341,6 +345,9 @@ func (p *memory) run(d time.Duration) {
 func (p *memory) Settle() error {
 	const rounds = 10
 	p.replicate()
+	if err := p.vote(); err != nil {
+		return err
+	}
 	for range rounds {
 		p.run(tick)
 		if _, blocks := p.replicate(); blocks == 0 {

@@ -63,14 +63,18 @@ func TestProductAgreesWithTheModel(t *testing.T) {
 			playStory(t, *story, play)
 			return
 		}
-		for seed, failures := *from, 0; seed < *from+*seeds && failures < *stop; seed++ {
-			if f := play(history.Draw(seed, *steps)); f != nil {
-				if failures++; failures > *shrunk {
-					t.Errorf("seed %d %s at step %d", seed, differs, len(f.Steps))
-					continue
-				}
-				t.Errorf("seed %d %s at step %d; make model STORY=FILE plays this again:\n%v", seed, differs, len(f.Steps), history.Shrink(f, play))
-			}
-		}
+		playSeeds(t, *seeds, history.Draw, play)
 	})
+}
+
+func playSeeds(t *testing.T, seeds uint64, draw func(uint64, int) []history.Step, play func([]history.Step) *history.Failure) {
+	for seed, failures := *from, 0; seed < *from+seeds && failures < *stop; seed++ {
+		if f := play(draw(seed, *steps)); f != nil {
+			if failures++; failures > *shrunk {
+				t.Errorf("seed %d %s at step %d", seed, differs, len(f.Steps))
+				continue
+			}
+			t.Errorf("seed %d %s at step %d; make model STORY=FILE plays this again:\n%v", seed, differs, len(f.Steps), history.Shrink(f, play))
+		}
+	}
 }

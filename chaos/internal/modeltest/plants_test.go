@@ -46,7 +46,11 @@ func TestPlantedFaultsAreFound(t *testing.T) {
 				t.Fatal(moved[name])
 			}
 			t.Parallel()
-			run := exec.Command(binary, "-test.run", "^TestProductAgreesWithTheModel$", "-failures", strconv.Itoa(finders), "-stories", "1")
+			test := "^TestProductAgreesWithTheModel$"
+			if strings.HasPrefix(name, "a-sweep-") {
+				test = "^TestSweepsChangeNoColour$"
+			}
+			run := exec.Command(binary, "-test.run", test, "-failures", strconv.Itoa(finders), "-stories", "1")
 			run.Env = append(os.Environ(), "PLANT="+name)
 			out, _ := run.CombinedOutput() // it has to fail
 			_, story, _ := strings.Cut(string(out), "seed ")
@@ -78,8 +82,17 @@ func first(file, text, statement string) overlay.Edit {
 	return overlay.Edit{File: file, From: text, To: "if PLANTED {\n" + statement + "\n}\n" + text}
 }
 
-// plants are faults that release 0.2 had.
+// plants are faults that release 0.2 had, and some that a sweep might.
 var plants = map[string][]overlay.Edit{
+	"a-sweep-takes-the-negatives-that-ended-a-measure": {
+		unless("display/internal/keeping/govern.go", "if e.Negatives > 0"),
+	},
+	"a-sweep-trusts-wrong-clocks": {
+		unless("cluster/retention/ballot.go", "!b.plausible(votes)"),
+	},
+	"a-sweep-leaves-what-has-expired": {
+		first("cluster/retention/terms.go", "return t.Horizons.Passed(c, at) &&", "return false"),
+	},
 	"a-countys-red-is-green-next-door": {
 		{File: "display/internal/restrictions/input.go", From: `f.Scope = "province"`, To: `f.Scope = map[bool]string{false: "province", true: f.Source}[PLANTED]`},
 	},

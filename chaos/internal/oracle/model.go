@@ -89,16 +89,21 @@ type Model struct {
 	joins        []*join
 	moves        []*move
 	declarations []*declaration
+
+	times         map[int]time.Time // of the steps
+	policy        event
+	preservations []*preservation
 }
 
 // New is a province in which nothing has happened to these people.
 func New(homes map[Person]Office) *Model {
-	return &Model{homes: homes, leads: map[int]*lead{}, proposals: map[int]*proposal{}, lists: map[int]*list{}, tubes: map[int]*tube{}, ruleSets: map[int]*ruleSet{}}
+	return &Model{homes: homes, times: map[int]time.Time{}, leads: map[int]*lead{}, proposals: map[int]*proposal{}, lists: map[int]*list{}, tubes: map[int]*tube{}, ruleSets: map[int]*ruleSet{}}
 }
 
 // At says when, and at which carrier, the following calls happen.
 func (m *Model) At(step int, now time.Time, carrier int) {
 	m.step, m.now, m.carrier = step, now, carrier
+	m.times[step] = now
 	if m.start.IsZero() {
 		m.start = now
 	}

@@ -1,0 +1,191 @@
+package history
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"qianma/chaos/internal/oracle"
+	"qianma/cluster/catalog"
+)
+
+// Forgetful is a Province that can play the histories of DrawYears.
+type Forgetful interface {
+	// Age is Advance with a vote on each day. After Advance by more than two days, deletion pauses.
+	Age(time.Duration) error
+	// Sweep has some carriers vote and sweep, with their clocks ahead for that long.
+	Sweep(ahead time.Duration, carriers ...int) error
+	// Held is what the chains and the middle stores have of a pseudonym.
+	Held(pseudonym string) []Holding
+}
+
+// Holding is the times of the facts of one class in one place.
+type Holding struct {
+	Class, Place string
+	Times        []time.Time
+}
+
+const day = 24 * time.Hour
+
+// DrawYears is Draw for a province that has a retention policy, and runs for a year or more.
+// It ends with a sweep after the last measure has expired.
+func DrawYears(seed uint64, steps int) []Step {
+	return append(draw(seed, steps, true),
+		Step{N: steps + 1, By: nobody, Verb: "heal"},
+		Step{N: steps + 2, By: nobody, Verb: "leap", Args: Args{"days": "800"}},
+		Step{N: steps + 3, By: nobody, Verb: "policy"})
+}
+
+// stretch makes many orders outlast the tests that end them, and gives each year references of its own.
+func (d *dice) stretch(s Step) {
+	if s.Verb != "restrict" && s.Verb != "upload" {
+		return
+	}
+	if s.By != "rule-service" && d.oneIn(2) {
+		d.sometimes(1, s.Args, "hours", 60*24, 120*24, 360*24)
+		d.sometimes(2, s.Args, "negatives", 1)
+	}
+	if len(s.Args["reference"]) == 1 {
+		s.Args["reference"] += fmt.Sprint(d.m.Today() / 365)
+	}
+}
+
+// answer tells the model of a step, unless that names what the product may have forgotten.
+func (s Step) answer(m *oracle.Model) oracle.Answer {
+	for key, value := range s.Args {
+		class := map[string]string{"tube": oracle.Tests, "proposal": oracle.Tests, "list": oracle.Measures, "appeal": oracle.Measures}[key]
+		if oracle.Person(value).IsErased() || class != "" && m.MayBeGone(class, s.Args.number(key)) || key == "reference" && m.IsWorn(value) {
+			return oracle.Unspecified
+		}
+	}
+	return verbOf(s.Verb).model(m, hands[s.By], s.Args)
+}
+
+// together has one hand propose, and another approve at once.
+func (c *client) together(maker, approver, path string, body object) reply {
+	r := c.send(hands[maker], catalog.Display, path, body)
+	if r.answer() != oracle.Waits {
+		return r
+	}
+	return c.send(hands[approver], catalog.Display, "/v1/approvals", object{"proposal": r.proposal()})
+}
+
+func (c *client) byCity(path string, body object) reply {
+	return c.together("officer-city", "approver-city", path, body)
+}
+
+// forgetting is the send of a verb that needs a Forgetful.
+func forgetting(do func(*client, Forgetful, Args) error) func(*client, Args) reply {
+	return func(c *client, a Args) reply {
+		if p, ok := c.province.(Forgetful); ok {
+			return c.done(do(c, p, a))
+		}
+		return c.done(errors.New("this province cannot be made to sweep"))
+	}
+}
+
+// someDays is a draw of one of some numbers of days.
+func someDays(days ...any) func(*dice, Args) string {
+	return func(d *dice, a Args) string {
+		d.sometimes(1, a, "days", days...)
+		return nobody
+	}
+}
+
+func (a Args) days() time.Duration { return time.Duration(a.number("days")) * day }
+
+var yearVerbs = []verb{{
+	name: "policy", weight: 10, draw: rarely(1),
+	model: func(m *oracle.Model, _ oracle.Hand, _ Args) oracle.Answer { return m.Policy() },
+	send: forgetting(func(c *client, p Forgetful, _ Args) error {
+		c.must(c.together("operator-1", "operator-2", "/v1/retention", object{"days": oracle.Periods}))
+		return cmp.Or(p.Sweep(0, 0, 1), c.compareHeld(p, true))
+	}),
+}, {
+	name: "age", weight: 8, needs: "days", draw: someDays(5, 12, 20, 29, 35), model: always,
+	send: forgetting(func(c *client, p Forgetful, a Args) error { return cmp.Or(p.Age(a.days()), p.Sweep(0, c.step.Carrier)) }),
+}, {
+	name: "leap", weight: 3, needs: "days", draw: someDays(100, 380, 440), model: always,
+	send: func(c *client, a Args) reply { return c.done(c.province.Advance(a.days())) },
+}, {
+	name: "wrong-clock", weight: 4, needs: "days", model: always,
+	draw: func(d *dice, a Args) string {
+		d.sometimes(2, a, "both", "yes")
+		return someDays(-40, 1, 40, 2000)(d, a)
+	},
+	send: forgetting(func(c *client, p Forgetful, a Args) error {
+		carriers := []int{c.step.Carrier}
+		if a["both"] != "" {
+			carriers = []int{0, 1}
+		}
+		return cmp.Or(p.Sweep(a.days(), carriers...), c.compareHeld(p, false))
+	}),
+}, {
+	name: "preserve", weight: 2, needs: "person days",
+	draw: func(d *dice, a Args) string {
+		a["person"] = d.person()
+		return someDays(50, 360)(d, a)
+	},
+	model: func(m *oracle.Model, _ oracle.Hand, a Args) oracle.Answer {
+		return m.Preserve(a.person(), a.number("days"))
+	},
+	send: func(c *client, a Args) reply {
+		return c.byCity("/v1/preservations", object{"person": c.who(a["person"]), "case": c.evidence(), "ends": c.province.Now().Add(a.days())})
+	},
+}, {
+	name: "lift", weight: 1, needs: "order",
+	draw:  about("order", (*oracle.Model).Preservations, func(*dice, Args, oracle.Matter) string { return nobody }),
+	model: func(m *oracle.Model, _ oracle.Hand, a Args) oracle.Answer { return m.Lift(a.number("order")) },
+	send: func(c *client, a Args) reply {
+		var held struct {
+			Orders []struct{ Order, Case string }
+		}
+		c.lookUp("/v1/preservations", &held)
+		for _, o := range held.Orders {
+			if o.Case == c.name(a["order"]) {
+				return c.byCity("/v1/preservations/lift", object{"order": o.Order})
+			}
+		}
+		return c.done(errors.New("GET /v1/preservations lacks the order"))
+	},
+}, {
+	name: "erase", weight: 10, needs: "person",
+	draw: func(d *dice, a Args) string {
+		a["person"] = d.person()
+		return nobody
+	},
+	model: func(m *oracle.Model, _ oracle.Hand, a Args) oracle.Answer { return m.Erase(a.person()) },
+	send: func(c *client, a Args) reply {
+		r := c.byCity("/v1/erasures", object{"person": c.who(a["person"])})
+		for _, p := range c.before[a.person()].documents {
+			if r.answer() == oracle.Done {
+				c.must(c.send(hands[string(p)], catalog.Display, "/v1/citizens", c.application(p, homes[p])))
+			}
+		}
+		return r
+	},
+}}
+
+// compareHeld checks that nothing young or preserved is lost and, with swept, that nothing expired
+// or erased is left. During a cut neither holds of both carriers.
+func (c *client) compareHeld(p Forgetful, swept bool) (differences error) {
+	if c.model.IsCut() {
+		return nil
+	}
+	held := map[oracle.Person][]Holding{}
+	for _, person := range people {
+		held[person] = p.Held(c.pseudonyms[person])
+	}
+	for _, f := range c.model.Facts() {
+		stays := f.Fate == oracle.Young || f.Fate == oracle.Preserved
+		for _, h := range held[f.Person] {
+			is := slices.ContainsFunc(h.Times, func(at time.Time) bool { return at.Sub(f.At).Abs() < time.Second })
+			if h.Class == f.Class && is != stays && (stays || swept) {
+				differences = errors.Join(differences, fmt.Errorf("one of %s's %s, %d days old, is %s; that it is in %s is %t", f.Person, f.Class, c.model.Now().Sub(f.At)/day, f.Fate, h.Place, is))
+			}
+		}
+	}
+	return differences
+}

@@ -1,0 +1,221 @@
+package oracle
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+)
+
+// Nothing expires in the model, so no policy has a say in its colours. It only tells what the
+// product has to hold still, and what no longer.
+
+// The classes of fact.
+const (
+	Tests        = "tests"
+	Declarations = "declarations"
+	Measures     = "measures"
+)
+
+// Periods are the days of the policy: the shortest that are allowed.
+var Periods = map[string]int{Tests: 30, Declarations: 30, Measures: 400}
+
+// grace is the hours after which what has ended has to be gone: two days, until midnight, and a day for the vote.
+const grace = 4 * 24
+
+// preservation is an order to keep all facts of some documents.
+type preservation struct {
+	n         int
+	documents []Person
+	at, ends  time.Time
+}
+
+// Policy has two people publish Periods, which also confirms the date.
+func (m *Model) Policy() Answer {
+	m.record(&m.policy)
+	return Done
+}
+
+// MayBeGone reports whether the product is free to have forgotten what a step has made.
+func (m *Model) MayBeGone(class string, n int) bool {
+	if t := m.tubes[n]; t != nil && slices.ContainsFunc(t.swabs, func(s *swab) bool { return s.person.IsErased() }) {
+		return true
+	}
+	at, made := m.times[max(n, -n)]
+	return made && len(m.policy) > 0 && !m.within(24*Periods[class], at)
+}
+
+// IsWorn reports whether rows of a reference may be gone, so that it begins anew.
+func (m *Model) IsWorn(reference string) bool {
+	return reference != "" && slices.ContainsFunc(m.rows, func(r *row) bool { return strings.HasSuffix(r.Reference, reference) && m.MayBeGone(Measures, r.n) })
+}
+
+// Preserve has two people order that a person's facts are kept for some days.
+func (m *Model) Preserve(p Person, days int) Answer {
+	m.preservations = append(m.preservations, &preservation{m.step, m.documents(p), m.now, m.now.Add(hours(24 * days))})
+	return Done
+}
+
+// Preservations are the orders in force.
+func (m *Model) Preservations() (out []Matter) {
+	for _, o := range where(m.preservations, func(o *preservation) bool { return m.now.Before(o.ends) }) {
+		out = append(out, Matter{N: o.n, Current: true})
+	}
+	return out
+}
+
+// Lift has two people end an order.
+func (m *Model) Lift(n int) Answer {
+	for _, o := range m.preservations {
+		if o.n == n && m.now.Before(o.ends) && !m.IsCut() {
+			o.ends = m.now
+			return Done
+		}
+	}
+	return Unspecified
+}
+
+// ordersOn are those about any of a person's documents that had not ended some hours ago.
+func (m *Model) ordersOn(p Person, ago int) []*preservation {
+	documents := m.documents(p)
+	return where(m.preservations, func(o *preservation) bool {
+		return m.within(ago, o.ends) && slices.ContainsFunc(o.documents, func(d Person) bool { return slices.Contains(documents, d) })
+	})
+}
+
+func (m *Model) rowsAbout(p Person) []*row {
+	documents := m.documents(p)
+	return where(slices.Concat(m.rows, m.absent), func(r *row) bool { return slices.Contains(documents, r.person) })
+}
+
+// erasedMark stands between the name of a document and the step that erased it.
+const erasedMark = "†"
+
+// IsErased reports whether this is the name under which the model keeps erased facts.
+func (p Person) IsErased() bool { return strings.Contains(string(p), erasedMark) }
+
+// Erase has two people erase a person, who then applies anew with each document. What was known of
+// them is a stranger's from then on, so their lists and pools stay as they are.
+func (m *Model) Erase(p Person) Answer {
+	awaits := func(days int) bool {
+		return slices.ContainsFunc(m.tests(p), func(t test) bool { return t.outcome == Pending && m.within(24*days, t.sampled) })
+	}
+	switch {
+	case m.IsCut():
+		return Unspecified
+	case m.Code(p).Level > Green, len(m.ordersOn(p, 0)) > 0, awaits(7):
+		return Refused
+	case awaits(Periods[Tests]), slices.ContainsFunc(slices.Collect(maps.Values(m.proposals)), m.waits),
+		slices.ContainsFunc(slices.Collect(maps.Values(m.ruleSets)), func(s *ruleSet) bool { return m.published(s) && !m.begun(s) }),
+		slices.ContainsFunc(m.rowsAbout(p), m.undecided):
+		return Unspecified
+	}
+	documents := m.documents(p)
+	m.eachName(func(name *Person) {
+		if slices.Contains(documents, *name) {
+			*name += Person(fmt.Sprint(erasedMark, m.step))
+		}
+	})
+	return Done
+}
+
+// undecided reports whether a row's list waits, or has lapsed within the row's term.
+func (m *Model) undecided(r *row) bool {
+	return slices.ContainsFunc([]*list{r.list, r.lead}, func(l *list) bool {
+		return l != nil && m.listWaits(l) && (!m.lapsed(l) || m.now.Before(r.until))
+	})
+}
+
+// eachName calls fn with the person of every fact.
+func (m *Model) eachName(fn func(*Person)) {
+	for _, r := range slices.Concat(m.rows, m.absent) {
+		fn(&r.person)
+	}
+	for _, t := range m.tubes {
+		for _, s := range t.swabs {
+			fn(&s.person)
+		}
+	}
+	for _, j := range m.joins {
+		fn(&j.a)
+		fn(&j.b)
+	}
+	for _, a := range m.appeals {
+		fn(&a.person)
+	}
+	for _, x := range m.moves {
+		fn(&x.person)
+	}
+	for _, d := range m.declarations {
+		fn(&d.person)
+	}
+}
+
+// Fate is why a fact has to be held, or gone.
+type Fate string
+
+// The fates.
+const (
+	Young     Fate = "young"
+	Preserved Fate = "preserved"
+	Expired   Fate = "expired"
+	Erased    Fate = "erased"
+)
+
+// Fact is a swab, a declaration or a single restriction.
+type Fact struct {
+	Class  string
+	Person Person
+	At     time.Time
+	Fate   Fate
+}
+
+// Facts are those whose fate is certain, once both carriers have swept after a Policy.
+func (m *Model) Facts() (out []Fact) {
+	add := func(class string, p Person, at time.Time) {
+		name, _, _ := strings.Cut(string(p), erasedMark)
+		f := Fact{Class: class, Person: Person(name), At: at}
+		if f.Fate = m.fate(f, p.IsErased()); f.Fate != "" {
+			out = append(out, f)
+		}
+	}
+	for _, n := range slices.Sorted(maps.Keys(m.tubes)) {
+		for _, s := range m.swabs(m.tubes[n]) {
+			add(Tests, s.person, s.sampled)
+		}
+	}
+	for _, d := range m.declarations {
+		add(Declarations, d.person, d.at)
+	}
+	for _, r := range where(m.rows, func(r *row) bool { return r.Reference == "" && m.decided(r) }) {
+		add(Measures, r.person, r.at)
+	}
+	return out
+}
+
+// fate is "" where the product may do either.
+func (m *Model) fate(f Fact, erased bool) Fate {
+	period := 24 * Periods[f.Class]
+	inTime := func(o *preservation) bool {
+		return slices.Contains(o.documents, f.Person) && o.at.Sub(f.At) < hours(period)
+	}
+	mayNeed := func(r *row) bool {
+		end := later(r.until, r.asSent.until)
+		counts := r.Negatives+r.asSent.Negatives+len(r.ended) > 0
+		return f.Class == Tests && counts && m.within(grace, end) || f.Class == Measures && m.within(period+grace, later(end, r.at))
+	}
+	switch {
+	case !erased && (len(m.policy) == 0 || m.within(period, f.At)):
+		return Young
+	case !erased && slices.ContainsFunc(m.ordersOn(f.Person, 0), inTime):
+		return Preserved
+	case len(m.ordersOn(f.Person, grace)) > 0:
+		return ""
+	case erased:
+		return Erased
+	case m.within(72, m.policy[0].at), m.within(period+grace, f.At), slices.ContainsFunc(m.rowsAbout(f.Person), mayNeed):
+		return ""
+	}
+	return Expired
+}
