@@ -13,6 +13,7 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/audit"
 	"qianma/cluster/identity"
+	"qianma/cluster/machine"
 	"qianma/cluster/retention"
 	"qianma/display/internal/export"
 	pb "qianma/middle-store/middlestorepb"
@@ -55,7 +56,7 @@ func (g *gate) exported(p identity.Person) (c export.Copy, text string) {
 	return c, text
 }
 
-func TestACopyHasAllOfItsPerson(t *testing.T) {
+func TestACopyHasAllOfItsPersonUntilAnErasure(t *testing.T) {
 	s := newSignIns(t, auditOfTwoPages, func(c *Config) { c.LooksDir = t.TempDir() })
 	apply := func(number, name string) identity.Person {
 		p, _ := identity.ParsePerson(s.open("", newPhone("a"), residentCard(number), s.slip(number), "").Person)
@@ -95,6 +96,15 @@ func TestACopyHasAllOfItsPerson(t *testing.T) {
 		if !slices.ContainsFunc(s.notes, func(n access.Note) bool { return n.Why == "took a copy" && n.Person == document.String() }) {
 			t.Errorf("the copy is not on record: %v", s.notes)
 		}
+		for shard := range s.proposer.Shards() {
+			erasure := retention.Erasure{Person: document, Until: s.clock.Now().UnixMilli()}
+			if _, err := s.proposer.Propose(t.Context(), shard, machine.Proposal{Commands: [][]byte{erasure.Fact()}}); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	if c, text = s.exported(p); slices.Max(sizes(c)) != 0 || c.Documents[0].ErasedUntil == nil {
+		t.Error("after an erasure:", sizes(c), text)
 	}
 }
 

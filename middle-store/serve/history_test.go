@@ -11,7 +11,7 @@ import (
 )
 
 // A person has more swabs than a lookup reads: two at each moment, of which one was scanned again,
-// so that pages end among both. Each comes once.
+// so that pages end among both. Each comes once, until it is erased.
 func TestAHistoryHasEveryTestOnce(t *testing.T) {
 	const days = 400
 	h, p, other := newHouse(t, calm), person(1), person(2)
@@ -53,4 +53,6 @@ func TestAHistoryHasEveryTestOnce(t *testing.T) {
 		}
 	}
 	want(days)
+	h.fold(t, "unicom", "nucleic", retention.Erasure{Person: p, Until: noon - 3*retention.Day + 1}.Fact())
+	want(3)
 }
