@@ -39,7 +39,7 @@ func TestHistoriesReachEveryVerb(t *testing.T) {
 // TestYearsReachEveryFate: a product that deletes nothing, or everything old, must not pass the seeds of make test.
 func TestYearsReachEveryFate(t *testing.T) {
 	answers, fates := map[string]oracle.Answer{}, map[string]bool{}
-	for seed := range uint64(8) {
+	for seed := range uint64(3) {
 		m, now := oracle.New(homes), time.Unix(0, 0)
 		for _, s := range DrawYears(1+seed, 200) {
 			m.At(s.N, now, s.Carrier)

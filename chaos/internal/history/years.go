@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"qianma/chaos/internal/oracle"
@@ -30,25 +31,27 @@ type Holding struct {
 const day = 24 * time.Hour
 
 // DrawYears is Draw for a province that has a retention policy, and runs for a year or more.
-// It ends with a sweep after the last measure has expired.
+// In the end two people are erased, and what is left of the others expires.
 func DrawYears(seed uint64, steps int) []Step {
-	return append(draw(seed, steps, true),
-		Step{N: steps + 1, By: nobody, Verb: "heal"},
-		Step{N: steps + 2, By: nobody, Verb: "leap", Args: Args{"days": "800"}},
-		Step{N: steps + 3, By: nobody, Verb: "policy"})
+	history := draw(seed, steps, true)
+	for _, text := range []string{"heal", "leap days=210", "erase person=an", "erase person=du", "wait hours=24", "policy", "leap days=600", "policy"} {
+		s, _ := parseStep(strings.Fields(fmt.Sprint(len(history)+1, " unicom - ", text)))
+		history = append(history, s)
+	}
+	return history
 }
 
-// stretch makes many orders outlast the tests that end them, and gives each year references of its own.
+// stretch makes many orders outlast the tests that end them, and gives each half year references of its own.
 func (d *dice) stretch(s Step) {
 	if s.Verb != "restrict" && s.Verb != "upload" {
 		return
 	}
 	if s.By != "rule-service" && d.oneIn(2) {
-		d.sometimes(1, s.Args, "hours", 60*24, 120*24, 360*24)
+		d.sometimes(1, s.Args, "hours", 60*24, 120*24, 200*24)
 		d.sometimes(2, s.Args, "negatives", 1)
 	}
 	if len(s.Args["reference"]) == 1 {
-		s.Args["reference"] += fmt.Sprint(d.m.Today() / 365)
+		s.Args["reference"] += fmt.Sprint(d.m.Today() / 180)
 	}
 }
 
@@ -56,9 +59,12 @@ func (d *dice) stretch(s Step) {
 func (s Step) answer(m *oracle.Model) oracle.Answer {
 	for key, value := range s.Args {
 		class := map[string]string{"tube": oracle.Tests, "proposal": oracle.Tests, "list": oracle.Measures, "appeal": oracle.Measures}[key]
-		if oracle.Person(value).IsErased() || class != "" && m.MayBeGone(class, s.Args.number(key)) || key == "reference" && m.IsWorn(value) {
+		if oracle.Person(value).IsErased() || class != "" && m.MayBeGone(class, s.Args.number(key)) || key == "reference" && m.IsWorn(s.Args.order()) {
 			return oracle.Unspecified
 		}
+	}
+	if s.Verb == "match" && m.Predates(s.Args.number("list"), s.Args.person()) {
+		return oracle.Unspecified
 	}
 	return verbOf(s.Verb).model(m, hands[s.By], s.Args)
 }

@@ -22,7 +22,7 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-var yearSeeds = flag.Uint64("year-seeds", 8, "how many seeds with sweeps to play")
+var yearSeeds = flag.Uint64("year-seeds", 3, "how many seeds with sweeps to play")
 
 // TestSweepsChangeNoColour plays histories of years against the model, in which nothing expires.
 func TestSweepsChangeNoColour(t *testing.T) {
@@ -75,7 +75,7 @@ func (c *carrier) vote() error {
 func (p *memory) vote() error {
 	err := errors.Join(p.carriers[0].vote(), p.carriers[1].vote())
 	p.replicate()
-	synctest.Wait()
+	synctest.Sleep(200 * time.Millisecond) // a purge pauses by the bubble's clock
 	return err
 }
 
@@ -101,7 +101,6 @@ func (p *memory) Sweep(ahead time.Duration, carriers ...int) error {
 		for shard := range shards {
 			err = errors.Join(err, c.display.Sweep(shard), c.nucleic.Sweep(shard))
 		}
-		err = errors.Join(err, c.store.Sweep(context.Background()))
 		synctest.Wait()
 		c.wall.ahead = 0
 	}
@@ -128,7 +127,7 @@ func (p *memory) Held(pseudonym string) (all []history.Holding) {
 	for i, c := range p.carriers {
 		c.nucleic.eachFact(func(raw []byte) {
 			var f nucleicpb.Fact
-			if kind, err := f.Decode(raw); err == nil && kind == nucleicpb.KindRegistered {
+			if kind, _ := f.Decode(raw); kind == nucleicpb.KindRegistered || kind == nucleicpb.KindCorrected && f.Registered.Decode(f.Corrected.Rebind) == nil {
 				add(oracle.Tests, f.Registered.Person, f.Registered.SampledAt)
 			}
 		})

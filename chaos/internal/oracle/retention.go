@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 )
@@ -46,9 +47,11 @@ func (m *Model) MayBeGone(class string, n int) bool {
 	return made && len(m.policy) > 0 && !m.within(24*Periods[class], at)
 }
 
-// IsWorn reports whether rows of a reference may be gone, so that it begins anew.
-func (m *Model) IsWorn(reference string) bool {
-	return reference != "" && slices.ContainsFunc(m.rows, func(r *row) bool { return strings.HasSuffix(r.Reference, reference) && m.MayBeGone(Measures, r.n) })
+// IsWorn reports whether rows of an order's reference may be gone, or a long order would continue one beyond a year.
+func (m *Model) IsWorn(o Order) bool {
+	return o.Reference != "" && (len(m.policy) > 0 || o.Hours > 30*24) && slices.ContainsFunc(m.rows, func(r *row) bool {
+		return strings.HasSuffix(r.Reference, o.Reference) && !m.within(330*24-o.Hours, r.at)
+	})
 }
 
 // Preserve has two people order that a person's facts are kept for some days.
@@ -112,12 +115,21 @@ func (m *Model) Erase(p Person) Answer {
 		return Unspecified
 	}
 	documents := m.documents(p)
+	for _, d := range documents {
+		m.erased[d] = m.now
+	}
 	m.eachName(func(name *Person) {
 		if slices.Contains(documents, *name) {
 			*name += Person(fmt.Sprint(erasedMark, m.step))
 		}
 	})
 	return Done
+}
+
+// Predates reports whether a list has waited since before a person's erasure. Its rows have its date.
+func (m *Model) Predates(n int, p Person) bool {
+	l := m.lists[n]
+	return l != nil && m.listWaits(l) && l.at.Before(m.erased[p])
 }
 
 // undecided reports whether a row's list waits, or has lapsed within the row's term.
@@ -174,7 +186,10 @@ type Fact struct {
 // Facts are those whose fate is certain, once both carriers have swept after a Policy.
 func (m *Model) Facts() (out []Fact) {
 	add := func(class string, p Person, at time.Time) {
-		name, _, _ := strings.Cut(string(p), erasedMark)
+		name, step, _ := strings.Cut(string(p), erasedMark)
+		if n, err := strconv.Atoi(step); err == nil && m.within(13, m.times[n]) {
+			return // an erasure waits for the next vote
+		}
 		f := Fact{Class: class, Person: Person(name), At: at}
 		if f.Fate = m.fate(f, p.IsErased()); f.Fate != "" {
 			out = append(out, f)
