@@ -27,7 +27,20 @@ var erasureSize = len(retention.Erasure{}.Fact())
 // inTombstone reports whether p[at:end] is the person of an erasure.
 func inTombstone(p []byte, at, end int) bool {
 	_, ok := retention.DecodeErasure(p[max(0, end-erasureSize):end])
-	return ok && end-at == len(retention.Person{})
+	return end-at == len(retention.Person{}) && (ok || inDecision(p[:at]))
+}
+
+// inDecision reports whether what stands before a person begins a displaypb.PersonErased: its
+// field of the fact, a length, the person, and the documents that were joined to theirs.
+func inDecision(before []byte) bool {
+	const fact, person, joined = "\xca\x04", "\x0a\x10", "\x12\x10"
+	ends := func(text string, skip int) bool {
+		return bytes.HasSuffix(before[:max(0, len(before)-skip)], []byte(text))
+	}
+	for ends(joined, 0) {
+		before = before[:max(0, len(before)-len(joined)-len(retention.Person{}))]
+	}
+	return ends(person, 0) && (ends(fact, len(person)+1) || ends(fact, len(person)+2))
 }
 
 // isTombstoneKey reports whether what stands before a person makes a key of an erasure's rows.

@@ -8,6 +8,7 @@ import (
 	"encoding/base64"
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"math/rand/v2"
@@ -30,6 +31,7 @@ import (
 	"qianma/cluster/raftlog"
 	"qianma/cluster/replica/state"
 	"qianma/cluster/retention"
+	"qianma/display/displaypb"
 	"qianma/services/qianma/internal/term"
 )
 
@@ -206,6 +208,9 @@ func TestVerdicts(t *testing.T) {
 		rows.Scan(nil, nil, func(k, v []byte) bool { return db.Set(append([]byte("u"), k...), v, pebble.NoSync) == nil })
 	})
 	write(c.Data+"/1.blk", []byte("head"), erasure.Fact())
+	for i, decision := range []*displaypb.PersonErased{{Person: [16]byte(person)}, {Person: [16]byte(twin), Others: []displaypb.ID{{1}, {2}, {3}, {4}, {5}, {6}, [16]byte(person)}}} {
+		write(fmt.Sprint(c.Data, "/decision", i), decision.AppendFact(nil))
+	}
 	write(c.Data+"/audit/0000000000000000.log", person.Append(nil))
 	want := func(code problem.Code, says string) {
 		t.Helper()
@@ -215,7 +220,7 @@ func TestVerdicts(t *testing.T) {
 			t.Errorf("want %q and %q: %v\n%s", code, says, err, &out)
 		}
 	}
-	want("", "Copies: 0, in tombstones: 3, in audit logs: 1. Files not read whole: 0.")
+	want("", "Copies: 0, in tombstones: 5, in audit logs: 1. Files not read whole: 0.")
 	for name, content := range map[string]string{"9.sst": "cut", "piece": "age-encryption.org/v1", "a.xz": "\xfd7zXZ", "a.gz": "\x1f\x8b\x08"} {
 		write(c.Data+"/"+name, []byte(content))
 	}
@@ -224,7 +229,7 @@ func TestVerdicts(t *testing.T) {
 	succeed(os.Remove(c.Data + "/9.sst"))
 	write(c.Data+"/audit/notes", person[:])
 	want(CopiesFound, "Copies: 1,")
-	for _, lines := range []string{"# nobody", "tube A1", "p_short", "licence 12345678"} {
+	for _, lines := range []string{"# nobody", "tube A1", "p_short", "810000200603125097", "licence 12345678"} {
 		write(c.File, []byte(lines))
 		want(problem.Invalid, "")
 	}
