@@ -13,9 +13,6 @@ import (
 )
 
 const (
-	// purgeEvery is the least time between two purges of a state: each
-	// erasure causes a sweep, and a purge may rewrite the whole state.
-	purgeEvery = 6 * time.Hour
 	// purgeLimit has a purge that is stuck say so, and give way to the other groups.
 	purgeLimit = 24 * time.Hour
 	// logGrace is how long the log keeps the entries before a sweep, for a follower that is away.
@@ -37,9 +34,10 @@ type purger struct {
 	raft    purgedLog
 	running atomic.Bool
 	cut     atomic.Pointer[state.Swept] // the last sweep that has no entry before it
+	purged  atomic.Int64                // the stamp of the last sweep that the state is purged of
 
 	// Owned by who runs.
-	purged  time.Time   // when the state last was
+	aged    uint64      // the sweep after which damaged data was last looked at
 	next    state.Swept // before which the log is cut next; later sweeps do not put that off
 	noticed time.Time   // next, by this process's own timers
 }
@@ -58,7 +56,7 @@ func (p *purger) upkeep() {
 		}
 		ctx, cancel := context.WithTimeout(p.ctx, purgeLimit)
 		defer cancel()
-		if err := errors.Join(p.purgeLog(ctx), p.purgeState(ctx)); err != nil && p.ctx.Err() == nil {
+		if err := errors.Join(p.ageDamaged(), p.purgeLog(ctx), p.purgeState(ctx)); err != nil && p.ctx.Err() == nil {
 			p.log.Warn("deleted facts are still in files; the purge will be repeated", "error", err)
 			pause(p.ctx, sweepRetry)
 		}
@@ -67,8 +65,8 @@ func (p *purger) upkeep() {
 
 // through is the time of the last sweep that both the log and the state are purged of.
 func (p *purger) through() time.Time {
-	if cut := p.cut.Load(); cut != nil && p.fsm.Purged() >= cut.Index {
-		return time.Unix(0, cut.Stamp)
+	if cut, purged := p.cut.Load(), p.purged.Load(); cut != nil && purged != 0 {
+		return time.Unix(0, min(cut.Stamp, purged))
 	}
 	return time.Time{}
 }
@@ -77,16 +75,26 @@ func (p *purger) through() time.Time {
 func (p *purger) since(t time.Time) time.Duration { return p.cfg.Clock.Now().Sub(t).Abs() }
 
 func (p *purger) purgeState(ctx context.Context) error {
-	if done := p.fsm.Purged(); done >= p.fsm.Swept() || done > 0 && p.since(p.purged) < purgeEvery {
-		return nil
+	swept, done := p.fsm.Meta().Swept, p.fsm.Purged()
+	if done == 0 {
+		p.purged.Store(0) // a snapshot may have replaced the files
 	}
-	began := p.cfg.Clock.Now()
-	aged := p.ageDamaged()
-	if err := p.fsm.Purge(ctx); err != nil {
-		return errors.Join(aged, err)
+	if done < swept.Index {
+		if p.since(time.Unix(0, p.purged.Load())) < purgeInterval(p.fsm.DiskBytes()) {
+			return nil
+		}
+		if err := p.fsm.Purge(ctx); err != nil {
+			return err
+		}
 	}
-	p.purged = began
-	return aged
+	p.purged.Store(swept.Stamp)
+	return nil
+}
+
+// purgeInterval grows with the state, since a purge may rewrite all of it. Each erasure causes a
+// sweep, and its copies have a week to go.
+func purgeInterval(bytes uint64) time.Duration {
+	return min(6*time.Hour*time.Duration(1+bytes/(16<<20)), 4*24*time.Hour)
 }
 
 // purgeLog waits for a heartbeat besides logGrace, so that followers have the entries also when
@@ -111,6 +119,11 @@ func (p *purger) purgeLog(ctx context.Context) error {
 // ageDamaged goes by the carriers' votes, so that this machine's clock cannot hasten it. The date
 // is kept in the log store, which is new whenever data has been set aside.
 func (p *purger) ageDamaged() error {
+	swept := p.fsm.Swept()
+	if swept == p.aged {
+		return nil
+	}
+	p.aged = swept
 	dir := p.cfg.FS.PathJoin(p.cfg.Dir, damagedDir)
 	if _, err := p.cfg.FS.Stat(dir); errors.Is(err, fs.ErrNotExist) {
 		return nil

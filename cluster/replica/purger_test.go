@@ -91,8 +91,9 @@ func TestSweptFactsLeaveTheFilesOfAQuietGroup(t *testing.T) {
 	}
 	sweep(3)
 	gone()
-	if holds("", damagedDir) || !holds("/shard-0", "state-000000") {
-		t.Error("damaged data stays, or a healthy follower was sent a snapshot")
+	until(t, "damaged data to go", func() bool { return !holds("", damagedDir) })
+	if !holds("/shard-0", "state-000000") {
+		t.Error("a healthy follower was sent a snapshot")
 	}
 	w.equal()
 }

@@ -13,6 +13,16 @@ func (f *FSM) Purged() uint64 {
 	return f.store.head.Purged
 }
 
+// DiskBytes is the size of the state's files.
+func (f *FSM) DiskBytes() uint64 {
+	gen := f.store.acquire()
+	if gen == nil {
+		return 0
+	}
+	defer gen.release()
+	return gen.db.Metrics().DiskSpaceUsage()
+}
+
 // Purge removes from the files what the sweeps so far have deleted. Entries are applied
 // meanwhile. It must have returned before Close.
 func (f *FSM) Purge(ctx context.Context) (err error) {
