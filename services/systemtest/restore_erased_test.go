@@ -1,0 +1,65 @@
+//go:build system
+
+package systemtest
+
+import (
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// A person is erased between two backups. The earlier one brings them back neither into the
+// province nor into a new one, and does bring everybody else.
+func TestARestoreBringsNoErasedPersonBack(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts two provinces")
+	}
+	w, backups := start(t, "--access", "enforce", "--shards", "nucleic=2"), t.TempDir()
+	day := w.day(60, 1)
+	for _, kind := range []string{"registrations", "results"} {
+		w.must("upload", kind, filepath.Join(day, kind+".csv"))
+	}
+	w.equal()
+	w.must("backup", backups)
+	older := regexp.MustCompile(`\d{8}T[\d.]+Z`).FindString(w.must("backup", backups, "--list"))
+	two := people(t, day, 2)
+	tested := func(w *world, d document) bool {
+		var both map[string]answer
+		eventually(t, "the code is green", func() bool {
+			both, _ = w.code(d)
+			return both["unicom"].Colour == "green" && both["mobile"].Colour == "green"
+		})
+		return strings.Contains(both["unicom"].gist()+both["mobile"].gist(), "/negative@")
+	}
+	if !tested(w, two[0]) {
+		t.Fatal("the person has no test to erase")
+	}
+	proposed := w.must("person", "erase", two[0].number, "--kind", two[0].kind, "--country", two[0].country)
+	w.must("access", "approve", regexp.MustCompile(`q_\w+`).FindString(proposed))
+	eventually(t, "a backup follows the sweep", func() bool {
+		return strings.Contains(w.must("backup", backups), "hold what the province has deleted")
+	})
+	w.must("backup", backups, "--verify")
+
+	restore := []string{"restore", backups, "--backup", older, "--key", filepath.Join(w.data, "ca", "backup.key"), "--wait", patience.String()}
+	restored := func(w *world) {
+		w.says("erasures applied before any fact: 1", restore...)
+		if tested(w, two[0]) || !tested(w, two[1]) {
+			t.Error("the erased person is back, or another is not")
+		}
+		w.equal()
+	}
+	restored(w)
+	w.must("down", "--wait", patience.String())
+	fresh := newWorld(t)
+	fresh.must(restore...)
+	fresh.must("up", "--detach", "--wait", patience.String())
+	restored(fresh)
+	fresh.says("no sweep reaches them", "backup", backups)
+	fresh.must("restore", backups, "--wait", patience.String())
+	fresh.equal()
+	if said := fresh.must("backup", backups); strings.Contains(said, "no sweep reaches them") {
+		t.Errorf("after the newest was restored too: %s", said)
+	}
+}
