@@ -12,6 +12,7 @@ import (
 
 	"qianma/cluster/access/signin"
 	"qianma/cluster/pki"
+	"qianma/cluster/topology"
 	"qianma/cluster/web"
 )
 
@@ -20,6 +21,9 @@ func (b *Base) openWeb(files pki.Files, metrics *prometheus.Registry) (err error
 	c := web.Config{
 		Addr: b.Config.HTTP, Name: b.Config.Name, Version: Build(), Logger: b.Log, Clock: b.Clock, Metrics: metrics, Guard: b.access.Guard,
 		Hosts: slices.Concat(b.Config.Names, b.Topology.PublicNames()),
+	}
+	if _, err := os.Stat(filepath.Join(b.Config.Dir, topology.FrozenFile)); err == nil {
+		c.Frozen = true
 	}
 	if name := signin.Host(filepath.Join(b.Config.Secrets, signin.File)); name != "" {
 		c.Hosts = append(c.Hosts, name)

@@ -3,8 +3,10 @@ package web
 import (
 	"fmt"
 	"net/http"
+	"strings"
 
 	"qianma/cluster/access"
+	"qianma/cluster/problem"
 )
 
 // Route is an endpoint, declared once: the mux, admission and the permissions are
@@ -27,8 +29,16 @@ func (s *Server) Mount(routes ...Route) {
 			s.faults = append(s.faults, fmt.Errorf("the route %s does not say who may call it: set Access to access.Only(…) or access.Anyone", r.Pattern))
 			continue
 		}
+		if s.cfg.Frozen && !strings.HasPrefix(r.Pattern, http.MethodGet) {
+			r.Handler = refuseFrozen
+		}
 		s.handle(r)
 	}
+}
+
+// refuseFrozen answers as an outage does, so that senders keep their rows.
+func refuseFrozen(http.ResponseWriter, *http.Request) error {
+	return problem.New(problem.Unavailable, "the province is being closed, and takes no more rows", "ask its operators who takes them now")
 }
 
 // RulesOf says who may call each of the routes, by pattern.

@@ -40,6 +40,8 @@ type Config struct {
 	// Name is the process's name in the topology, Version its build. Every
 	// answer carries the name, so that a reader knows who spoke.
 	Name, Version string
+	// Frozen has the routes of Mount refuse all but GET: the province is being closed.
+	Frozen bool
 	// Logger hears of faults, and at debug of every request. Nil: nobody does.
 	Logger *slog.Logger
 	// Clock bounds the waits of admission. Nil: the machine's.
