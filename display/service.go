@@ -118,6 +118,7 @@ func OpenWithReader(cfg node.Config, pages *web.Static, lists api.ListReader) (*
 	level := n.WatchLevel()
 	door := api.New(api.Config{
 		Proposals: s.proposals, Version: n.Replica.Rules, Minutes: s.minutes, Shown: s.shown, AskCounts: s.askCounts, CodesOnly: codesOnly, IssuePass: n.IssuePass,
+		Closing:  api.Closing{Topology: *n.Topology, Rehearsal: cfg.Drills, Sign: n.SignStatement},
 		LooksDir: filepath.Join(cfg.Dir, "looks"), SweepFiles: true, AskLooks: s.askLooks, SearchAudit: n.SearchAudit, ListReader: lists,
 		Name: cfg.Name, Carrier: cfg.Carrier, Division: cfg.Division, Proposer: n.Replica, Chains: n.Replica, Heard: s.heard, Others: level.AsOf, CatchingUp: level.CatchingUp, Sync: level.Sync, Source: s.source,
 		Hasher: given.hasher, Vault: given.vault, Keys: given.keys, Cache: cache, Pages: pages, Doors: n.Topology.PageOrigins(), Runs: reports(filepath.Dir(cfg.Topology)), Clock: n.Clock, Logger: n.Log, Traces: n.Traces,

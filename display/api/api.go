@@ -27,6 +27,7 @@ import (
 	"qianma/display/internal/appeals"
 	"qianma/display/internal/approvals"
 	"qianma/display/internal/citizens"
+	"qianma/display/internal/closing"
 	"qianma/display/internal/code"
 	"qianma/display/internal/consent"
 	"qianma/display/internal/core"
@@ -60,7 +61,7 @@ import (
 var openAPI []byte
 
 // allKinds is every kind of fact of display. A part that declares kinds is listed here.
-var allKinds = rules.Table(approvals.Kinds, forget.Kinds, listfacts.Kinds, restrictions.Kinds, appeals.Kinds, citizens.Kinds, consent.Kinds, help.Kinds, sessions.Kinds, keeping.Kinds)
+var allKinds = rules.Table(approvals.Kinds, forget.Kinds, listfacts.Kinds, restrictions.Kinds, appeals.Kinds, citizens.Kinds, consent.Kinds, help.Kinds, sessions.Kinds, closing.Kinds, keeping.Kinds)
 
 // Machines makes the machine of each shard, with all kinds of fact. The watcher may be nil.
 func Machines(w rules.Watcher) func(shard int) machine.Machine {
@@ -134,6 +135,7 @@ func New(c Config) *API {
 		record.Part(o, a.codes),
 		export.Part(o, a.codes, a.looks, c.SearchAudit),
 		help.Part(o, a.codes),
+		closing.Part(o, c.Closing),
 		a.looks.Part(),
 		a.looks.BoothPart(a.codes),
 		rulesets.New(o).Part(),

@@ -13,6 +13,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/trace"
 	"qianma/cluster/web"
+	"qianma/display/internal/closing"
 	"qianma/display/internal/code"
 	"qianma/display/internal/export"
 	"qianma/display/internal/keeping"
@@ -62,6 +63,8 @@ type Config struct {
 	// AskCounts calls TellCounts of the process that counts everybody for this carrier; ok is
 	// false where that is this one, or none answers. Nil: this one counts.
 	AskCounts func(context.Context) (answer []byte, ok bool)
+	// Closing is what the warrant of `qianma close` needs. Zero: none is signed.
+	Closing Closing
 	// ListReader reads the files of lists. Nil: this process reads none.
 	ListReader ListReader
 	// LooksDir is where this process keeps the looks of gates; "": it keeps none.
@@ -127,6 +130,9 @@ func (c *Config) fill() {
 		c.CatchingUp = func(int) bool { return false }
 	}
 }
+
+// Closing is the province's processes, and this carrier's signature.
+type Closing = closing.Config
 
 // Keyring is this carrier's private token key and every carrier's public ones.
 type Keyring = code.Keyring

@@ -1886,6 +1886,105 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Written"}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/closing:
+    get:
+      operationId: closing
+      x-roles: [auditor, operator, sre]
+      summary: Whether the closing of the province is ordered
+      responses:
+        "200":
+          description: How the order stands. Without one, all is zero.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [left_seconds, begun, preserved]
+                properties:
+                  order: {$ref: "#/components/schemas/ClosingOrder"}
+                  left_seconds: {type: integer, description: "of the wait, at the carrier that has counted less"}
+                  begun: {type: boolean, description: both carriers have signed the warrant}
+                  preserved: {type: integer, description: preservation orders in force}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: orderClosing
+      x-roles: [operator]
+      x-scope: division
+      summary: Propose that the province is closed, and its personal data destroyed
+      description: >
+        For an operator of the whole province. It waits for a second one, also where access is only observed.
+        Refusals: closing_invalid, closing_ordered.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [reason]
+              properties:
+                reason: {$ref: "#/components/schemas/Sentence"}
+                wait_seconds: {type: integer, minimum: 0, maximum: 7776000, description: "72 hours if left out; less only in a province that is open to drills"}
+                doses_to: {type: string, description: who gets the doses}
+                doses_key: {type: string, description: their recipient of age}
+                destroy_doses: {type: boolean, description: in place of those two}
+                backups: {type: array, items: {type: string}, description: places whose backups are deleted}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/closing/withdrawal:
+    post:
+      operationId: callClosingOff
+      x-roles: [operator]
+      x-scope: division
+      summary: Call the closing off
+      description: >
+        One operator and one carrier are enough. Refusals: closing_not_ordered; closing_begun, at a carrier that has signed the warrant.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/closing/warrant:
+    post:
+      operationId: closingWarrant
+      x-roles: [operator]
+      x-scope: division
+      summary: Have this carrier sign the warrant for which hosts destroy their data
+      description: >
+        qianma close asks both carriers. Refusals: closing_not_ordered, closing_too_early, closing_preserved.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [hosts]
+              properties:
+                order: {type: string, description: "its id; without it, nothing is signed or changed"}
+                hosts: {$ref: "#/components/schemas/ClosingHosts"}
+      responses:
+        "200":
+          description: The warrant.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [province, order, hosts, audit_days]
+                properties:
+                  province: {type: string}
+                  order: {$ref: "#/components/schemas/ClosingOrder"}
+                  hosts: {$ref: "#/components/schemas/ClosingHosts"}
+                  audit_days: {type: integer}
+                  signatures: {type: object, additionalProperties: {type: string}, description: "by carrier, in base64"}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/rule-sets/what-if:
     post:
       operationId: whatIf
@@ -3632,7 +3731,7 @@ components:
       required: [kind]
       description: The fields from name on are those of a full row. Colours are given while it waits, if the tests are known.
       properties:
-        kind: {type: string, description: "restriction, release, discharge, join, parting, rule_set, list, list_withdrawal, appeal, match, correction, guardian, guardian_consent, retention_policy, preservation, preservation_lift, erasure"}
+        kind: {type: string, description: "restriction, release, discharge, join, parting, rule_set, closing, list, list_withdrawal, appeal, match, correction, guardian, guardian_consent, retention_policy, preservation, preservation_lift, erasure"}
         person: {$ref: "#/components/schemas/Person"}
         other: {$ref: "#/components/schemas/Person"}
         level: {type: string}
@@ -3776,6 +3875,30 @@ components:
         rule_set_invalid, version_taken. Of requests also: slip_invalid, slip_needed, signed_in_later, unknown_field,
         too_large, invalid, not_found, key_reused, overloaded, unavailable,
         unknown_outcome, internal.
+    ClosingOrder:
+      type: object
+      additionalProperties: false
+      required: [id, at, operator, approver, reason, wait_seconds]
+      properties:
+        id: {type: string}
+        at: {type: string, format: date-time, description: of the proposal}
+        operator: {type: string}
+        approver: {type: string}
+        reason: {type: string}
+        wait_seconds: {type: integer}
+        doses_to: {type: string, description: left out where they are destroyed}
+        doses_key: {type: string}
+        backups: {type: array, items: {type: string}}
+    ClosingHosts:
+      type: array
+      items:
+        type: object
+        additionalProperties: false
+        required: [name, key]
+        properties:
+          name: {type: string}
+          processes: {type: array, items: {type: string}}
+          key: {type: string, description: "that signs its receipts: Ed25519, in hex"}
     Appeal:
       type: object
       additionalProperties: false

@@ -58,13 +58,17 @@ const (
 	KindPreservationOrdered  Kind = 71
 	KindPreservationLifted   Kind = 72
 	KindPersonErased         Kind = 73
+	KindClosingOrdered       Kind = 75
+	KindClosingWaited        Kind = 76
+	KindClosingCalledOff     Kind = 77
+	KindClosingBegun         Kind = 78
 	KindRowErased            Kind = 80
 	KindProposalCleared      Kind = 81
 
 	kindLast = KindProposalCleared
 )
 
-var kindNames = [...]string{"unknown", "citizen_applied", "declared", "restricted", "released", "rule_set_published", "guardian_bound", "corrected", "joined", "parted", "discharged", "list_opened", "proposed", "list_approved", "list_withdrawn", "appealed", "appeal_answered", "lead", "followed_up", "documented", "proposal_made", "proposal_decided", "proposal_applied", "release_contested", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "contact_listed", "row_withdrawn", "rows_signed", "list_seen", "lead_matched", "rows_revised", "read_alone", "unknown", "unknown", "appeal_detailed", "declaration_withdrawn", "consented", "help_requested", "declaration_detailed", "request_dated", "unknown", "unknown", "unknown", "unknown", "slip_issued", "session_opened", "session_ended", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "policy_published", "preservation_ordered", "preservation_lifted", "person_erased", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "row_erased", "proposal_cleared"}
+var kindNames = [...]string{"unknown", "citizen_applied", "declared", "restricted", "released", "rule_set_published", "guardian_bound", "corrected", "joined", "parted", "discharged", "list_opened", "proposed", "list_approved", "list_withdrawn", "appealed", "appeal_answered", "lead", "followed_up", "documented", "proposal_made", "proposal_decided", "proposal_applied", "release_contested", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "contact_listed", "row_withdrawn", "rows_signed", "list_seen", "lead_matched", "rows_revised", "read_alone", "unknown", "unknown", "appeal_detailed", "declaration_withdrawn", "consented", "help_requested", "declaration_detailed", "request_dated", "unknown", "unknown", "unknown", "unknown", "slip_issued", "session_opened", "session_ended", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "policy_published", "preservation_ordered", "preservation_lifted", "person_erased", "unknown", "closing_ordered", "closing_waited", "closing_called_off", "closing_begun", "unknown", "row_erased", "proposal_cleared"}
 
 // String is the kind's name in the contract.
 func (k Kind) String() string {
@@ -349,6 +353,30 @@ func (m *PersonErased) AppendFact(dst []byte) []byte {
 }
 
 // AppendFact encodes the message as a whole Fact behind dst.
+func (m *ClosingOrdered) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 75)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *ClosingWaited) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 76)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *ClosingCalledOff) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 77)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *ClosingBegun) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 78)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
 func (m *RowErased) AppendFact(dst []byte) []byte {
 	dst, start := open(dst, 80)
 	return shut(m.Append(dst), start)
@@ -449,6 +477,14 @@ func newBody(kind Kind) Body {
 		return new(PreservationLifted)
 	case KindPersonErased:
 		return new(PersonErased)
+	case KindClosingOrdered:
+		return new(ClosingOrdered)
+	case KindClosingWaited:
+		return new(ClosingWaited)
+	case KindClosingCalledOff:
+		return new(ClosingCalledOff)
+	case KindClosingBegun:
+		return new(ClosingBegun)
 	case KindRowErased:
 		return new(RowErased)
 	case KindProposalCleared:
@@ -714,6 +750,30 @@ func (*PersonErased) Kind() Kind { return KindPersonErased }
 
 // PersonOf is whom the message is about.
 func (m *PersonErased) PersonOf() Person { return m.Person }
+
+// Kind is the number of the message.
+func (*ClosingOrdered) Kind() Kind { return KindClosingOrdered }
+
+// PersonOf is nobody.
+func (*ClosingOrdered) PersonOf() Person { return Person{} }
+
+// Kind is the number of the message.
+func (*ClosingWaited) Kind() Kind { return KindClosingWaited }
+
+// PersonOf is nobody.
+func (*ClosingWaited) PersonOf() Person { return Person{} }
+
+// Kind is the number of the message.
+func (*ClosingCalledOff) Kind() Kind { return KindClosingCalledOff }
+
+// PersonOf is nobody.
+func (*ClosingCalledOff) PersonOf() Person { return Person{} }
+
+// Kind is the number of the message.
+func (*ClosingBegun) Kind() Kind { return KindClosingBegun }
+
+// PersonOf is nobody.
+func (*ClosingBegun) PersonOf() Person { return Person{} }
 
 // Kind is the number of the message.
 func (*RowErased) Kind() Kind { return KindRowErased }
@@ -4616,6 +4676,244 @@ func (m *RowsReceipt) read(r reader) bool {
 			m.Last = r.v
 		default:
 			r.skip(0xe)
+		}
+	}
+	return !r.bad
+}
+
+// Two people order the end of the province. The order's id is that of this fact without its approver.
+type ClosingOrdered struct {
+	At           int64
+	Operator     string
+	Approver     string
+	Reason       string
+	WaitSeconds  uint32
+	DosesTo      string // who gets them
+	DosesKey     string // their recipient of age
+	DestroyDoses bool   // in place of those two
+	Backups      string // places, one a line
+}
+
+// Reset empties the message and keeps its memory.
+func (m *ClosingOrdered) Reset() { *m = ClosingOrdered{} }
+
+// Append encodes the message behind dst.
+func (m *ClosingOrdered) Append(dst []byte) []byte {
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x8), uint64(m.At))
+	}
+	if len(m.Operator) > 0 {
+		dst = protowire.AppendString(append(dst, 0x12), m.Operator)
+	}
+	if len(m.Approver) > 0 {
+		dst = protowire.AppendString(append(dst, 0x1a), m.Approver)
+	}
+	if len(m.Reason) > 0 {
+		dst = protowire.AppendString(append(dst, 0x22), m.Reason)
+	}
+	if m.WaitSeconds != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x28), uint64(m.WaitSeconds))
+	}
+	if len(m.DosesTo) > 0 {
+		dst = protowire.AppendString(append(dst, 0x32), m.DosesTo)
+	}
+	if len(m.DosesKey) > 0 {
+		dst = protowire.AppendString(append(dst, 0x3a), m.DosesKey)
+	}
+	if m.DestroyDoses {
+		dst = append(dst, 0x40, 1)
+	}
+	if len(m.Backups) > 0 {
+		dst = protowire.AppendString(append(dst, 0x4a), m.Backups)
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *ClosingOrdered) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *ClosingOrdered) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | varint:
+			m.At = int64(r.v)
+		case 2<<3 | length:
+			m.Operator = r.string()
+		case 3<<3 | length:
+			m.Approver = r.string()
+		case 4<<3 | length:
+			m.Reason = r.string()
+		case 5<<3 | varint:
+			m.WaitSeconds = uint32(r.v)
+		case 6<<3 | length:
+			m.DosesTo = r.string()
+		case 7<<3 | length:
+			m.DosesKey = r.string()
+		case 8<<3 | varint:
+			m.DestroyDoses = r.v != 0
+		case 9<<3 | length:
+			m.Backups = r.string()
+		default:
+			r.skip(0x3fe)
+		}
+	}
+	return !r.bad
+}
+
+// A carrier has seen so much time pass since it learnt of an order.
+type ClosingWaited struct {
+	Order   ID
+	Carrier string
+	Seconds uint32
+}
+
+// Reset empties the message and keeps its memory.
+func (m *ClosingWaited) Reset() { *m = ClosingWaited{} }
+
+// Append encodes the message behind dst.
+func (m *ClosingWaited) Append(dst []byte) []byte {
+	dst = protowire.AppendBytes(append(dst, 0xa), m.Order[:])
+	if len(m.Carrier) > 0 {
+		dst = protowire.AppendString(append(dst, 0x12), m.Carrier)
+	}
+	if m.Seconds != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.Seconds))
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *ClosingWaited) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *ClosingWaited) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			r.fill(m.Order[:])
+		case 2<<3 | length:
+			m.Carrier = r.string()
+		case 3<<3 | varint:
+			m.Seconds = uint32(r.v)
+		default:
+			r.skip(0xe)
+		}
+	}
+	return !r.bad
+}
+
+// An order does not stand. It has the order alone where its approval met a withdrawal.
+type ClosingCalledOff struct {
+	Order    ID
+	Carrier  string // that took this
+	Operator string
+	At       int64
+}
+
+// Reset empties the message and keeps its memory.
+func (m *ClosingCalledOff) Reset() { *m = ClosingCalledOff{} }
+
+// Append encodes the message behind dst.
+func (m *ClosingCalledOff) Append(dst []byte) []byte {
+	dst = protowire.AppendBytes(append(dst, 0xa), m.Order[:])
+	if len(m.Carrier) > 0 {
+		dst = protowire.AppendString(append(dst, 0x12), m.Carrier)
+	}
+	if len(m.Operator) > 0 {
+		dst = protowire.AppendString(append(dst, 0x1a), m.Operator)
+	}
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x20), uint64(m.At))
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *ClosingCalledOff) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *ClosingCalledOff) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			r.fill(m.Order[:])
+		case 2<<3 | length:
+			m.Carrier = r.string()
+		case 3<<3 | length:
+			m.Operator = r.string()
+		case 4<<3 | varint:
+			m.At = int64(r.v)
+		default:
+			r.skip(0x1e)
+		}
+	}
+	return !r.bad
+}
+
+// A carrier has signed the warrant of an order.
+type ClosingBegun struct {
+	Order    ID
+	Carrier  string
+	Operator string // who asked for it
+	At       int64
+}
+
+// Reset empties the message and keeps its memory.
+func (m *ClosingBegun) Reset() { *m = ClosingBegun{} }
+
+// Append encodes the message behind dst.
+func (m *ClosingBegun) Append(dst []byte) []byte {
+	dst = protowire.AppendBytes(append(dst, 0xa), m.Order[:])
+	if len(m.Carrier) > 0 {
+		dst = protowire.AppendString(append(dst, 0x12), m.Carrier)
+	}
+	if len(m.Operator) > 0 {
+		dst = protowire.AppendString(append(dst, 0x1a), m.Operator)
+	}
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x20), uint64(m.At))
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *ClosingBegun) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *ClosingBegun) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			r.fill(m.Order[:])
+		case 2<<3 | length:
+			m.Carrier = r.string()
+		case 3<<3 | length:
+			m.Operator = r.string()
+		case 4<<3 | varint:
+			m.At = int64(r.v)
+		default:
+			r.skip(0x1e)
 		}
 	}
 	return !r.bad

@@ -111,7 +111,7 @@ Object.assign(TEXTS.zh, {
     waiting: "待审批", approved: "已批准", refused: "已驳回", withdrawn: "已撤回", expired: "已过期", contested: "既被批准又被撤回",
   },
   proposedKinds: {
-    restriction: "管控", release: "解除管控", discharge: "解除阳性", rule_set: "发布规则", join: "关联证件", parting: "取消关联",
+    restriction: "管控", release: "解除管控", discharge: "解除阳性", rule_set: "发布规则", closing: "关闭平台并销毁全部个人数据", join: "关联证件", parting: "取消关联",
     list: "名单", list_withdrawal: "撤回名单", appeal: "申诉成立", match: "确认是此人", correction: "更正个人信息", guardian: "登记后者为监护人", guardian_consent: "授权后者作为监护人代办", swab: "采样登记",
     voided_swab: "撤销采样", rebound_swab: "改正被采样人", result: "检测结果", corrected_result: "更正结果",
     retention_policy: "发布保存期限并确认今天的日期", preservation: "保全记录", preservation_lift: "解除保全", erasure: "删除此人的全部记录（不可恢复）",
@@ -440,7 +440,7 @@ Object.assign(TEXTS.en, {
     waiting: "Waiting", approved: "Approved", refused: "Refused", withdrawn: "Withdrawn", expired: "Expired", contested: "Approved and withdrawn at once",
   },
   proposedKinds: {
-    restriction: "Restrict", release: "Release", discharge: "Discharge", rule_set: "Publish rules", join: "Join documents", parting: "Part documents",
+    restriction: "Restrict", release: "Release", discharge: "Discharge", rule_set: "Publish rules", closing: "Close the province and destroy all personal data", join: "Join documents", parting: "Part documents",
     list: "List", list_withdrawal: "Withdraw a list", appeal: "Accept an appeal", match: "Person found", correction: "Correct personal data", guardian: "Bind the second as guardian", guardian_consent: "Let the second act as guardian", swab: "Swab",
     voided_swab: "Void a swab", rebound_swab: "Give a swab to another person", result: "Result", corrected_result: "Correct a result",
     retention_policy: "Publish retention periods and confirm the date", preservation: "Preserve records", preservation_lift: "Lift a preservation order", erasure: "Erase a person for good",

@@ -1,0 +1,215 @@
+package closing
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"qianma/cluster/access"
+	"qianma/cluster/machine"
+	"qianma/cluster/problem"
+	"qianma/cluster/topology"
+	"qianma/cluster/web"
+	"qianma/display/displaypb"
+	"qianma/display/internal/core"
+	"qianma/display/internal/jobs"
+	"qianma/display/internal/keeping"
+	"qianma/display/internal/kinds"
+	"qianma/display/internal/office"
+	"qianma/display/internal/rest"
+)
+
+const (
+	waitMin = 72 * time.Hour
+	// syncMax bounds the wait for what the other carrier has decided.
+	syncMax = 10 * time.Second
+)
+
+// Config is what the part knows of its province. With the zero value it signs nothing.
+type Config struct {
+	Topology topology.Topology
+	// Rehearsal allows any wait: the province is open to drills.
+	Rehearsal bool
+	// Sign signs in this carrier's name.
+	Sign func(text []byte) ([]byte, error)
+}
+
+type handler struct {
+	*office.Office
+	cfg Config
+}
+
+// Part is the routes, and the job that counts the wait.
+func Part(o *office.Office, cfg Config) core.Part {
+	h := &handler{o, cfg}
+	operator := access.Only(access.Operator).Within(access.ScopeDivision).Strict()
+	return core.Part{
+		Routes: []web.Route{
+			{Pattern: "GET /v1/closing", Class: web.Normal, Access: access.Only(access.Auditor, access.Operator, access.SRE), Handler: h.show},
+			{Pattern: "POST /v1/closing", Class: web.Normal, Access: operator, Handler: office.Write(o, h.propose)},
+			{Pattern: "POST /v1/closing/withdrawal", Class: web.Normal, Access: operator, Handler: office.Write(o, h.callOff)},
+			{Pattern: "POST /v1/closing/warrant", Class: web.Normal, Access: operator, Handler: office.Write(o, h.sign)},
+		},
+		Jobs: []jobs.Job{{Name: "closing", Every: 2 * time.Second, Begin: jobs.Single((&stopwatch{Office: o}).count)}},
+	}
+}
+
+// operatorOf names the caller, who has to be over the whole province.
+func operatorOf(req *office.Request) (name string, err error) {
+	if req.Visit.Over(kinds.Province) != nil || req.Visit.Caller == nil || !req.Visit.Covers(kinds.Province) {
+		return "", problem.New(problem.ScopeForbidden, "only an operator of the whole province decides on its closing; nothing was done", "use the pass of such an operator")
+	}
+	err = req.Visit.Named(&name)
+	return name, err
+}
+
+type orderInput struct {
+	Reason       string   `json:"reason"`
+	WaitSeconds  uint32   `json:"wait_seconds"`
+	DosesTo      string   `json:"doses_to"`
+	DosesKey     string   `json:"doses_key"`
+	DestroyDoses bool     `json:"destroy_doses"`
+	Backups      []string `json:"backups"`
+}
+
+// propose has the order wait for a second pass, also where access is only observed.
+func (h *handler) propose(req *office.Request, in *orderInput) error {
+	operator, err := operatorOf(req)
+	if err != nil {
+		return err
+	}
+	wait := cmp.Or(in.WaitSeconds, uint32(waitMin/time.Second))
+	if duration(wait) < waitMin && !h.cfg.Rehearsal {
+		return problem.New(codeInvalid, "a province that is not open to drills waits at least 72 hours before it closes", "ask for that or more")
+	}
+	return req.SubmitOne(h.RowIn(shard, &displaypb.ClosingOrdered{
+		At: req.At, Operator: operator, Approver: kinds.Awaited, Reason: in.Reason, WaitSeconds: wait,
+		DosesTo: in.DosesTo, DosesKey: in.DosesKey, DestroyDoses: in.DestroyDoses, Backups: strings.Join(in.Backups, "\n"),
+	}))
+}
+
+// callOff takes one person: it destroys nothing.
+func (h *handler) callOff(req *office.Request, _ *struct{}) error {
+	operator, err := operatorOf(req)
+	if err != nil {
+		return err
+	}
+	var all []order
+	if err := h.ReadNewest(req.Context, shard, func(v machine.View) { all = standing(v) }); err != nil {
+		return err
+	}
+	if len(all) == 0 {
+		return problem.New(codeUnordered, "no order to close the province stands", "a proposal that still waits is refused or withdrawn like any other")
+	}
+	var receipt machine.Receipt
+	for _, o := range all {
+		if receipt, err = h.commit(req.Context, &displaypb.ClosingCalledOff{Order: o.id, Carrier: h.Carrier, Operator: operator, At: req.At}); err != nil {
+			return err
+		}
+		req.Visit.Did("called off the closing " + o.shown().ID)
+	}
+	return req.WriteOne(h.Remote.Share(req.Context, req.Options, receipt))
+}
+
+// commit fails if the fact is refused.
+func (h *handler) commit(ctx context.Context, f displaypb.Body) (machine.Receipt, error) {
+	receipt, err := h.Intake.One(ctx, web.Options{}, h.RowIn(shard, f).Row)
+	if err == nil && receipt.Rows[0].Status == machine.Rejected {
+		err = h.Explain(receipt.Rows[0].Code)
+	}
+	return receipt, err
+}
+
+// status is how the order that counts stands.
+type status struct {
+	displaypb.ClosingStatus
+	id        displaypb.ID
+	auditDays int
+}
+
+func (h *handler) statusOf(r machine.Reader) (s status) {
+	all := standing(r)
+	if len(all) == 0 {
+		return s
+	}
+	o := all[0]
+	s.id, s.Order, s.Begun = o.id, o.shown(), true
+	for _, carrier := range append(h.cfg.Topology.Others(h.Carrier), h.Carrier) {
+		s.LeftSeconds = max(s.LeftSeconds, o.WaitSeconds-min(o.WaitSeconds, waited(r, o.id, carrier)))
+		s.Begun = s.Begun && has(r, tableBegun, o.id, carrier)
+	}
+	now := h.Clock.Now().UnixMilli()
+	s.Preserved, s.auditDays = len(keeping.OrdersInForce(r, now)), keeping.AuditDays(r, now)
+	return s
+}
+
+func (h *handler) show(w http.ResponseWriter, _ *http.Request) error {
+	var s status
+	if err := h.ReadLocal(shard, func(r machine.Reader) { s = h.statusOf(r) }); err != nil {
+		return err
+	}
+	return web.WriteJSON(w, http.StatusOK, s.ClosingStatus)
+}
+
+// due is the order, if nothing that either carrier holds speaks against carrying it out.
+func (h *handler) due(ctx context.Context) (s status, err error) {
+	ctx, cancel := context.WithTimeout(ctx, syncMax)
+	defer cancel()
+	if h.cfg.Sign == nil || !h.Remote.Sync(ctx, shard) {
+		return s, problem.New(problem.Unavailable, "this carrier cannot learn what the other has decided", "try again when qianma status is healthy")
+	}
+	switch err = h.ReadNewest(ctx, shard, func(v machine.View) { s = h.statusOf(v) }); {
+	case err != nil:
+	case s.Order == nil:
+		err = h.Explain(codeUnordered)
+	case s.LeftSeconds > 0:
+		err = problem.New(codeEarly, fmt.Sprintf("it is too early: %s of the waiting time are left", duration(s.LeftSeconds)), "wait, with both carriers running; qianma status shows what is left")
+	case s.Preserved > 0:
+		err = problem.New(codePreserved, fmt.Sprintf("preservation orders are in force: %d", s.Preserved), "hand their records to whoever asked for them, then lift them: qianma retention show")
+	}
+	return s, err
+}
+
+type warrantInput struct {
+	Order string                  `json:"order"`
+	Hosts []displaypb.ClosingHost `json:"hosts"`
+}
+
+// sign answers with the warrant. It is signed only for the order that the caller names; without
+// one, nothing is changed.
+func (h *handler) sign(req *office.Request, in *warrantInput) error {
+	operator, err := operatorOf(req)
+	if err != nil {
+		return err
+	}
+	s, err := h.due(req.Context)
+	if err != nil {
+		return err
+	}
+	for _, p := range h.cfg.Topology.Processes {
+		if !slices.ContainsFunc(in.Hosts, func(host displaypb.ClosingHost) bool { return slices.Contains(host.Processes, p.Name) }) {
+			return rest.Invalid("the host of "+p.Name+" is left out", "close the province from the directory that it is run from, after qianma apply")
+		}
+	}
+	w := displaypb.Warrant{Province: h.cfg.Topology.Province, Order: *s.Order, Hosts: in.Hosts, AuditDays: s.auditDays}
+	if in.Order == "" {
+		return web.WriteJSON(req.Writer, http.StatusOK, w)
+	}
+	if in.Order != s.Order.ID {
+		return problem.New(codeUnordered, "another order stands than the one that was named", "look at qianma status, and try again")
+	}
+	signature, err := h.cfg.Sign(w.Text())
+	if err != nil {
+		return err
+	}
+	if _, err := h.commit(req.Context, &displaypb.ClosingBegun{Order: s.id, Carrier: h.Carrier, Operator: operator, At: req.At}); err != nil {
+		return err
+	}
+	req.Visit.Did("got the warrant of the closing " + s.Order.ID)
+	w.Signatures = map[string][]byte{h.Carrier: signature}
+	return web.WriteJSON(req.Writer, http.StatusOK, w)
+}

@@ -1,0 +1,72 @@
+package closing
+
+import (
+	"encoding/binary"
+	"encoding/hex"
+	"slices"
+	"strings"
+	"time"
+
+	"qianma/cluster/access"
+	"qianma/cluster/machine"
+	"qianma/display/displaypb"
+)
+
+// Keys are space, a table, the order's id, and what the table says.
+const (
+	space          = 'Z'
+	tableOrders    = 'o' // the fact's id -> ClosingOrdered
+	tableWaited    = 'w' // carrier -> the most seconds that it has counted
+	tableCalledOff = 'x'
+	tableBegun     = 'b' // carrier
+)
+
+func key(table byte, order displaypb.ID, rest string) []byte {
+	return slices.Concat([]byte{space, table}, order[:], []byte(rest))
+}
+
+func has(r machine.Reader, table byte, order displaypb.ID, rest string) bool {
+	_, held := r.Get(key(table, order, rest))
+	return held
+}
+
+func waited(r machine.Reader, order displaypb.ID, carrier string) uint32 {
+	if raw, _ := r.Get(key(tableWaited, order, carrier)); len(raw) == 4 {
+		return binary.BigEndian.Uint32(raw)
+	}
+	return 0
+}
+
+// idOf leaves the approver out: a proposal that is approved at both carriers is one order.
+func idOf(f *displaypb.ClosingOrdered) displaypb.ID {
+	proposed := *f
+	proposed.Approver = ""
+	return displaypb.IDOf(displaypb.Append(nil, &proposed))
+}
+
+type order struct {
+	id displaypb.ID
+	*displaypb.ClosingOrdered
+}
+
+// standing are the orders that were not called off. Carriers that were cut apart may each have
+// taken one; the first counts.
+func standing(r machine.Reader) (all []order) {
+	r.Scan([]byte{space, tableOrders}, []byte{space, tableOrders + 1}, func(_, raw []byte) bool {
+		body, err := displaypb.Decode(slices.Clone(raw))
+		if f, ok := body.(*displaypb.ClosingOrdered); ok && err == nil {
+			all = append(all, order{idOf(f), f})
+		}
+		return true
+	})
+	all = slices.CompactFunc(all, func(a, b order) bool { return a.id == b.id })
+	return slices.DeleteFunc(all, func(o order) bool { return has(r, tableCalledOff, o.id, "") })
+}
+
+func (o order) shown() *displaypb.ClosingOrder {
+	return &displaypb.ClosingOrder{
+		ID: hex.EncodeToString(o.id[:]), At: time.UnixMilli(o.At).UTC(), Reason: o.Reason, WaitSeconds: o.WaitSeconds, DosesTo: o.DosesTo, DosesKey: o.DosesKey,
+		Operator: strings.TrimLeft(o.Operator, access.Proven), Approver: strings.TrimLeft(o.Approver, access.Proven),
+		Backups: strings.FieldsFunc(o.Backups, func(r rune) bool { return r == '\n' }),
+	}
+}
