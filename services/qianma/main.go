@@ -23,6 +23,7 @@ import (
 	"qianma/services/qianma/internal/audit"
 	"qianma/services/qianma/internal/backup"
 	"qianma/services/qianma/internal/certificate"
+	"qianma/services/qianma/internal/closing"
 	"qianma/services/qianma/internal/code"
 	"qianma/services/qianma/internal/debug"
 	"qianma/services/qianma/internal/demo"
@@ -67,6 +68,7 @@ type commands struct {
 	Upgrade     upgrade.Command     `cmd:"" group:"run" help:"Show which formats the province writes, and finish an upgrade."`
 	Backup      backup.Command      `cmd:"" group:"run" help:"Copy the facts of a province to a folder while it runs."`
 	Restore     backup.Restore      `cmd:"" group:"run" help:"Give a province the facts of a backup."`
+	Close       closing.Command     `cmd:"" group:"run" help:"End a province for good: destroy its personal data and backups, and certify that."`
 	Certificate certificate.Command `cmd:"" group:"run" help:"Issue a certificate for a NATS or etcd server of your own."`
 	Renew       renew.Command       `cmd:"" group:"run" help:"Renew certificates and keys before they end; 'up' does it by itself."`
 

@@ -122,6 +122,9 @@ type Restore struct {
 
 // Run implements the command.
 func (c *Restore) Run(ctx context.Context, out *term.Output) error {
+	if err := province.Layout(c.Data).RefuseClosed(); err != nil {
+		return err
+	}
 	if replicated := catalog.OfKind(catalog.Raft); c.Subsystem != "" && !slices.Contains(replicated, c.Subsystem) {
 		return problem.New(problem.Invalid, "there are no facts of "+c.Subsystem, "facts are of "+strings.Join(replicated, ", "))
 	}

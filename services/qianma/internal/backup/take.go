@@ -49,6 +49,9 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	case c.Verify:
 		return c.verify(out, f)
 	}
+	if err := province.Layout(c.Data).RefuseClosed(); err != nil {
+		return err
+	}
 	lock, err := f.Take()
 	if err != nil {
 		return err

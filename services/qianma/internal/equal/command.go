@@ -105,6 +105,11 @@ func missing(l province.Layout, r Report) (origins []string, err error) {
 	return slices.Compact(origins), err
 }
 
+// Settle compares all replicas of a province until they are equal, or the wait is over.
+func Settle(ctx context.Context, p *province.Province, wait time.Duration) Report {
+	return settle(ctx, p.Client(nil), holders(p), wait)
+}
+
 // askAgain is how long to rest between two rounds.
 const askAgain = 250 * time.Millisecond
 

@@ -98,6 +98,9 @@ func (f Flags) find(ctx context.Context) (*Province, error) {
 // Find returns the province of a data directory, whether or not it runs, with the passes
 // that lie there.
 func Find(data string) (*Province, error) {
+	if err := Layout(data).RefuseClosed(); err != nil {
+		return nil, err
+	}
 	p, err := load(Layout(data).Endpoints())
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, problem.Wrap(err, problem.NotFound, "there is no province in "+data,

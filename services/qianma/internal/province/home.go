@@ -65,8 +65,11 @@ func OpenHome(dir string, w Wish, running func(configs map[string]string) (map[s
 	return h, nil
 }
 
-// Make is At, of a data directory that is made if it is not there.
+// Make is At, of a data directory that is made if it is not there, and was not closed.
 func Make(dir string) (Layout, error) {
+	if err := Layout(dir).RefuseClosed(); err != nil {
+		return "", err
+	}
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return "", err
 	}

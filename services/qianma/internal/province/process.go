@@ -19,6 +19,9 @@ func procs() int { return max(1, runtime.NumCPU()/4) }
 // configuration. What is there and good stays; a process whose directory was
 // deleted gets an empty one, under the same authority and name.
 func (h *Home) Prepare(p topology.Process) error {
+	if err := h.RefuseClosed(); err != nil {
+		return err
+	}
 	dir := h.Process(p)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err

@@ -32,6 +32,9 @@ func OpenKeeper(data string) (Keeper, *topology.Topology, error) {
 		return Keeper{}, nil, problem.Wrap(err, problem.NotFound, "there is no province in "+data,
 			"name its directory with --data: certificates are issued where the key of the authority lies")
 	}
+	if err := Layout(data).RefuseClosed(); err != nil {
+		return Keeper{}, nil, err
+	}
 	l, err := At(data)
 	if err != nil {
 		return nothing(err)

@@ -104,6 +104,9 @@ func LockSite(dir string) (io.Closer, error) {
 // DraftSite is what a directory would hold with a site in it, or why the site cannot be
 // there. It writes nothing: Commit does.
 func DraftSite(dir string, s Site) (*Home, error) {
+	if err := Layout(dir).RefuseClosed(); err != nil {
+		return nil, err
+	}
 	layout, err := At(dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		layout, err = Layout(dir), nil
@@ -177,6 +180,9 @@ func (h *Home) Commit() error {
 		return err
 	}
 	if _, err := h.keeper().Shared(); err != nil {
+		return err
+	}
+	if err := h.noteRemoved(h.site.Hosts); err != nil {
 		return err
 	}
 	// Hosts first: without them the directory would pass for a province of one machine.

@@ -54,6 +54,9 @@ func (t *Tenant) Close() error { return t.lock.Close() }
 
 func (t *Tenant) settle() error {
 	var err error
+	if t.IsClosed() {
+		return t.reopen()
+	}
 	if t.Host, err = readHost(t.Layout.Parcel()); err != nil {
 		return undelivered(err, string(t.Layout))
 	}
@@ -119,6 +122,9 @@ func (t *Tenant) withdraw(dir string) error {
 
 // Prepare makes what a process needs before it starts, and notes with what it does.
 func (t *Tenant) Prepare(p topology.Process, bin string) error {
+	if err := t.RefuseClosed(); err != nil {
+		return err
+	}
 	if err := t.place(filepath.Join(p.Carrier, p.Name)); err != nil {
 		return err
 	}

@@ -90,6 +90,9 @@ func Lines(out *term.Output, r Report) []string {
 	for _, a := range r.Away {
 		lines = append(lines, out.Paint(term.Bad, a.String()))
 	}
+	if r.Closing != nil {
+		lines = append(lines, out.Paint(term.Warn, closingLine(r.Closing)))
+	}
 	if r.Upgrading {
 		lines = append(lines, "an upgrade is not finished: see qianma upgrade")
 	}

@@ -22,6 +22,7 @@ import (
 	"time"
 
 	"qianma/cluster/catalog"
+	"qianma/display/displaypb"
 	"qianma/services/client"
 	"qianma/services/qianma/internal/control"
 	"qianma/services/qianma/internal/fleet"
@@ -54,6 +55,8 @@ type Report struct {
 	// Upgrading says that some group still writes what an older build reads.
 	Upgrading bool  `json:"upgrading,omitempty"`
 	Ends      []End `json:"ends"` // what has to be renewed, the next first
+	// Closing is the order to close the province, while one stands.
+	Closing *displaypb.ClosingStatus `json:"closing,omitempty"`
 
 	sound bool              // healthy, but for who is behind
 	held  map[string]uint64 // facts that the directory has noted
@@ -95,6 +98,8 @@ type Process struct {
 	upgrading bool          // it reads a newer format than its groups write
 	ahead     time.Duration // its time, from this machine's
 	alarms    []string      // of the etcd that it uses
+
+	closing *displaypb.ClosingStatus // as a display tells it
 }
 
 // Check is one named check of /readyz.
@@ -191,9 +196,15 @@ func gather(ctx context.Context, p *province.Province, timeout time.Duration) Re
 			turn <- struct{}{}
 			defer func() { <-turn }()
 			r.Processes[i].ask(ctx, client)
+			r.Processes[i].askClosing(ctx, client)
 		})
 	}
 	wg.Wait()
+	for _, proc := range r.Processes {
+		if r.Closing == nil {
+			r.Closing = proc.closing
+		}
+	}
 	r.Ends = strangersEnds(p, r.At)
 	r.readDirectory(p.Data)
 	r.weigh()

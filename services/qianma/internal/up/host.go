@@ -27,6 +27,7 @@ import (
 	"qianma/services/qianma/internal/doctor"
 	"qianma/services/qianma/internal/province"
 	"qianma/services/qianma/internal/supervise"
+	"qianma/services/qianma/internal/teardown"
 	"qianma/services/qianma/internal/term"
 )
 
@@ -171,6 +172,9 @@ func (k *housekeeper) keep(ctx context.Context) (again bool, err error) {
 	})
 	_, _ = daemon.SdNotify(false, daemon.SdNotifyReady)
 	k.log.Info(fmt.Sprintf("host %s of %s: keeping %d processes, commanded at %s", t.Host.Name, t.Topology.Province, len(t.Host.Processes), t.Host.Control))
+	if t.IsClosed() {
+		k.log.Info("the province was closed: no process starts")
+	}
 	gone := false
 	select {
 	case <-desk.delivered:
@@ -218,7 +222,7 @@ func (k *housekeeper) specs(t *province.Tenant) (out []supervise.Spec) {
 		}
 		s := spec(t.Layout, p)
 		s.Path = t.Program(name)
-		s.Idle = k.stopped[name]
+		s.Idle = k.stopped[name] || t.IsClosed()
 		s.Env = []string{"NOTIFY_SOCKET="} // that is ours
 		s.Prepare = func() error { return t.Prepare(p, k.bin) }
 		out = append(out, s)
@@ -314,6 +318,7 @@ func operators(next http.Handler) http.Handler {
 func (d *desk) handler() http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("/", d.s.Handler(func() { signalOnce(d.shutdown) }))
+	mux.Handle("/closing/", teardown.Handler(d.directory()))
 	mux.HandleFunc("GET /host", func(w http.ResponseWriter, _ *http.Request) { supervise.Answer(w, d.look(), nil) })
 	mux.HandleFunc("GET /doctor", func(w http.ResponseWriter, _ *http.Request) {
 		supervise.Answer(w, doctor.Look(d.t.Layout, d.processes()), nil)

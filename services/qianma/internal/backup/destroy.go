@@ -1,0 +1,161 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"qianma/cluster/problem"
+	"qianma/services/qianma/internal/province"
+)
+
+// Owner tells a province's backups from those of another, also of one with the same name.
+type Owner struct {
+	Province  string `json:"province"`
+	PersonKey string `json:"person_key"` // a digest
+}
+
+// OwnerOf is the province of a data directory.
+func OwnerOf(l province.Layout) (Owner, error) {
+	plan, err := l.ReadPlan()
+	if err != nil {
+		return Owner{}, err
+	}
+	key, err := os.ReadFile(filepath.Join(l.Secrets(), "person.key"))
+	return Owner{plan.Name, sum(key)[:32]}, err
+}
+
+// Recipients are those of a data directory's own backup key, if it has one.
+func Recipients(l province.Layout) ([]string, error) {
+	k, err := readKeys(l, "")
+	if problem.Is(err, problem.NotFound) {
+		return nil, nil
+	}
+	return k.public(), err
+}
+
+// Inventory is what a place holds.
+type Inventory struct {
+	Place      string   `json:"place"`
+	Backups    int      `json:"backups"`
+	Files      int      `json:"files"`
+	Recipients []string `json:"recipients,omitempty"`
+	Versioned  bool     `json:"versioned,omitempty"` // the bucket keeps what is deleted
+}
+
+// tombstoneFile tells a place whose backups were destroyed from a disk that is not mounted.
+const tombstoneFile = "CLOSED"
+
+func (o Owner) tombstone() string {
+	return "qianma close destroyed the backups of " + o.Province + " (" + o.PersonKey + ") here.\n"
+}
+
+// ownFile matches what a backup writes, also one that was interrupted.
+var ownFile = regexp.MustCompile(`^(\d{8}T\d{6}(\.\d{3})?Z\.json|pieces/[0-9a-f]{64}|(pieces/)?\.new-\d+)$`)
+
+// Survey refuses a place that Destroy would refuse. It changes nothing.
+func (o Owner) Survey(ctx context.Context, where string) (Inventory, error) {
+	f, err := openFolder(ctx, where)
+	if err != nil {
+		return Inventory{}, err
+	}
+	c, _, err := o.survey(f)
+	b, inBucket := f.place.(*bucket)
+	c.Place, c.Versioned = where, err == nil && inBucket && b.versioned()
+	return c, err
+}
+
+// Destroy deletes the backups of a place, and no other file. It may be repeated.
+func (o Owner) Destroy(ctx context.Context, where string) error {
+	f, err := openFolder(ctx, where)
+	if err != nil {
+		return err
+	}
+	if _, _, err := o.survey(f); err != nil { // before Take, which makes folders
+		return err
+	}
+	lock, err := f.Take()
+	if err != nil {
+		return err
+	}
+	defer lock.Close()
+	_, files, err := o.survey(f)
+	if err != nil {
+		return err
+	}
+	if err := f.Write(tombstoneFile, []byte(o.tombstone())); err != nil {
+		return err
+	}
+	for _, name := range files {
+		if err := errors.Join(ctx.Err(), f.Remove(name)); err != nil {
+			return err
+		}
+	}
+	if files, err = f.ownFiles(); err == nil && len(files) > 0 {
+		err = problem.New(problem.Conflict, f.String()+" still has files of backups after they were deleted", "stop what writes there, or end the bucket's locks; then try again")
+	}
+	return err
+}
+
+func (o Owner) survey(f folder) (c Inventory, files []string, err error) {
+	if files, err = f.ownFiles(); err != nil {
+		return c, nil, err
+	}
+	c.Files = len(files)
+	for _, file := range files {
+		name, isList := strings.CutSuffix(file, ".json")
+		if !isList {
+			continue
+		}
+		switch b, err := f.load(name); {
+		case problem.Is(err, problem.Malformed):
+		case err != nil:
+			return c, nil, err
+		case (Owner{b.Province, b.PersonKey}) != o:
+			return c, nil, problem.New(problem.Conflict, f.String()+" has backups of another province: its name or its person key differs", "name the places of this province alone")
+		default:
+			c.Backups++
+			c.Recipients = append(c.Recipients, b.Recipients...)
+		}
+	}
+	slices.Sort(c.Recipients)
+	c.Recipients = slices.Compact(c.Recipients)
+	switch note, err := f.Read(tombstoneFile); {
+	case err != nil && !errors.Is(err, fs.ErrNotExist):
+		return c, nil, err
+	case err == nil && string(note) != o.tombstone():
+		return c, nil, problem.New(problem.Conflict, "the file "+tombstoneFile+" in "+f.String()+" is not of this province", "check the name of the place; if it is right, move that file away")
+	case err != nil && c.Backups == 0:
+		return c, nil, problem.New(problem.NotFound, "there is no backup in "+f.String(), "mount it, or correct its name")
+	}
+	return c, files, nil
+}
+
+// ownFiles are the pieces, then the lists.
+func (f folder) ownFiles() (all []string, err error) {
+	for _, dir := range []string{pieces, ""} {
+		files, err := f.List(dir)
+		if err != nil {
+			return nil, err
+		}
+		for _, at := range files {
+			if name := path.Join(dir, at.name); ownFile.MatchString(name) {
+				all = append(all, name)
+			}
+		}
+	}
+	if d, local := f.place.(directory); local {
+		for _, name := range append([]string{pieces}, all...) {
+			if _, err := os.Readlink(d.path(name)); err == nil {
+				return nil, problem.New(problem.Conflict, d.path(name)+" is a symbolic link, and nothing is deleted through one", "move or mount what it leads to into its place")
+			}
+		}
+	}
+	return all, nil
+}

@@ -1,0 +1,62 @@
+package closing
+
+import (
+	"archive/zip"
+	"bytes"
+	"fmt"
+	"io"
+	"io/fs"
+	"testing"
+
+	"filippo.io/age"
+
+	"qianma/cluster/identity"
+	"qianma/cluster/retention"
+	"qianma/vaccine/vaccinepb"
+)
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+func factsOf(all ...[]byte) facts {
+	return func(visit func([]byte) error) error {
+		for _, f := range all {
+			if err := visit(f); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+}
+
+// Person 1's dose is withdrawn, 2's withdrawal is, and 3 is erased between two doses.
+func TestTheRecipientReadsTheDosesThatStand(t *testing.T) {
+	dose := func(p byte, day int32) []byte {
+		return (&vaccinepb.DoseGiven{Person: vaccinepb.Person{p}, Dose: 1, Day: day, Product: "a,b", Batch: "7", Site: "s"}).AppendFact(nil)
+	}
+	undo := func(p byte, target []byte) []byte {
+		return (&vaccinepb.Corrected{Person: vaccinepb.Person{p}, Target: vaccinepb.IDOf(target), At: 1}).AppendFact(nil)
+	}
+	const day = 19000
+	all := factsOf(dose(1, day), dose(2, day), dose(3, day-9), dose(3, day), undo(1, dose(1, day)), undo(2, dose(2, day)), undo(2, undo(2, dose(2, day))),
+		retention.Erasure{Person: retention.Person{3}, Until: (day - 5) * retention.Day}.Fact())
+	id := must(age.GenerateX25519Identity())
+	var file bytes.Buffer
+	rows := must(writeDoses(&file, id.Recipient().String(), []byte("key"), all))
+	plain := must(io.ReadAll(must(age.Decrypt(&file, id))))
+	archive := must(zip.NewReader(bytes.NewReader(plain), int64(len(plain))))
+	want := "id,person,dose,day,product,batch,site\n"
+	for _, p := range []byte{2, 3} {
+		want += fmt.Sprintf("%x,%s,1,2022-01-08,\"a,b\",7,s\n", [16]byte(vaccinepb.IDOf(dose(p, day))), identity.Person{p})
+	}
+	if got := string(must(fs.ReadFile(archive, "doses.csv"))); got != want || rows != 2 || string(must(fs.ReadFile(archive, "person.key"))) != "key" {
+		t.Errorf("%d rows:\n%swant:\n%s", rows, got, want)
+	}
+	if _, err := writeDoses(io.Discard, id.Recipient().String(), nil, factsOf([]byte{9<<3 | 2, 0})); err == nil {
+		t.Error("a fact of a later build was left out without a word")
+	}
+}

@@ -1,0 +1,87 @@
+package province
+
+import (
+	"encoding/json"
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"slices"
+
+	"qianma/cluster/problem"
+	"qianma/cluster/topology"
+)
+
+// Closed is the code of the problem that a directory is of a province that was closed.
+const Closed problem.Code = "province_closed"
+
+// Closing is a file of `qianma close`; "" is their directory.
+func (l Layout) Closing(name string) string { return l.join("closing", name) }
+
+// Mandate is the file that makes a directory closed. It is written before anything is destroyed.
+func (l Layout) Mandate() string { return l.Closing("mandate.json") }
+
+// IsClosed reports whether the directory's destruction has begun.
+func (l Layout) IsClosed() bool {
+	_, err := os.Lstat(l.Mandate())
+	return err == nil
+}
+
+// RefuseClosed fails for a closed directory: nothing starts there, and no key is made.
+func (l Layout) RefuseClosed() error {
+	if !l.IsClosed() {
+		return nil
+	}
+	return problem.New(Closed, "the province of "+string(l)+" was closed, and does not start again",
+		"qianma close finishes what was interrupted, and names the certificate; a new province needs another directory")
+}
+
+// reopen reads what the supervisor of a closed host needs, until its audit logs have ended.
+func (t *Tenant) reopen() (err error) {
+	if t.Host, err = readHost(t.Layout.Parcel()); err != nil {
+		return t.RefuseClosed()
+	}
+	t.Topology, err = topology.Load(t.Layout.Topology())
+	return err
+}
+
+// Take keeps supervisors and `qianma apply` out of the directory, also of a closed one.
+func (l Layout) Take() (io.Closer, error) { return takeLock(l.Lock()) }
+
+func (l Layout) removedFile() string { return l.join("removed.json") }
+
+// Removed are the disks that have left the province with their data, each as HOST@ADDRESS:FOLDER.
+func (l Layout) Removed() (disks []string, err error) {
+	raw, err := os.ReadFile(l.removedFile())
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err == nil {
+		err = json.Unmarshal(raw, &disks)
+	}
+	if err != nil {
+		return nil, problem.Wrap(err, problem.Malformed, l.removedFile()+" cannot be read", "correct it: a JSON list of the hosts that have left")
+	}
+	return disks, nil
+}
+
+// noteRemoved remembers the hosts that the directory had, and that are not among these.
+func (l Layout) noteRemoved(now []Host) error {
+	disk := func(h Host) string { return h.Name + "@" + h.Address + ":" + h.Folder }
+	known, err := l.Removed()
+	before, unread := l.Hosts()
+	if err := errors.Join(err, unread); err != nil {
+		return err
+	}
+	all := slices.Clone(known)
+	for _, h := range before {
+		if !slices.Contains(all, disk(h)) {
+			all = append(all, disk(h))
+		}
+	}
+	all = slices.DeleteFunc(all, func(d string) bool { return slices.ContainsFunc(now, func(h Host) bool { return disk(h) == d }) })
+	if slices.Equal(all, known) {
+		return nil
+	}
+	return replaceJSON(l.removedFile(), all)
+}

@@ -1,0 +1,203 @@
+// Package teardown is one data directory's part in `qianma close`, and the documents that come of it.
+//
+// A directory is destroyed only for a warrant that both carriers signed and that names it. Only
+// files with Qianma's own names are deleted, and none through a symbolic link. Every step may be
+// repeated. It knows nothing of other directories, or of backups. See docs/closing.md.
+package teardown
+
+import (
+	"bytes"
+	"crypto/ed25519"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"os"
+	"slices"
+	"time"
+
+	"qianma/cluster/access"
+	"qianma/cluster/problem"
+	"qianma/display/displaypb"
+	"qianma/services/qianma/internal/province"
+)
+
+// Format is that of the certificate. Signatures are of the JSON of these types, so a field that
+// is added must be left out where it is zero.
+const Format = 1
+
+// Unproved is the code of a warrant, receipt or certificate that does not hold.
+const Unproved problem.Code = "closing_unproved"
+
+func unproved(what string) error {
+	return problem.New(Unproved, what, "use the files as qianma close wrote them, and the keys of the same province")
+}
+
+// Mandate is the warrant, and what was fixed before the processes stopped.
+type Mandate struct {
+	Warrant displaypb.Warrant `json:"warrant"`
+	At      time.Time         `json:"at"`
+	Marks   map[string]Mark   `json:"marks"` // by origin
+	Doses   *Export           `json:"doses,omitempty"`
+}
+
+// Mark is how far every holder held an origin.
+type Mark struct {
+	Seq    uint64 `json:"seq"`
+	Digest string `json:"digest"`
+}
+
+// Export describes the file of doses.
+type Export struct {
+	Rows   int    `json:"rows"`
+	SHA256 string `json:"sha256"`
+}
+
+// Digest is what receipts name the mandate by.
+func (m *Mandate) Digest() string {
+	sum := sha256.Sum256(text("mandate", m))
+	return hex.EncodeToString(sum[:])
+}
+
+// Step is what a receipt is for.
+type Step string
+
+// The two steps.
+const (
+	Data  Step = "data"  // personal data and keys
+	Audit Step = "audit" // audit logs, and the keys that the closing itself needed
+)
+
+// Receipt is a directory's word that it has taken a step.
+type Receipt struct {
+	Host       string    `json:"host"`
+	Step       Step      `json:"step"`
+	Mandate    string    `json:"mandate"`
+	At         time.Time `json:"at"`
+	Files      int       `json:"files"`
+	Bytes      int64     `json:"bytes"`
+	Keys       []string  `json:"keys,omitempty"` // the files of keys among them
+	Foreign    int       `json:"foreign"`        // entries that are not Qianma's, and were left
+	AuditUntil time.Time `json:"audit_until,omitzero"`
+	Signature  []byte    `json:"signature,omitempty"`
+}
+
+func (r Receipt) text() []byte {
+	r.Signature = nil
+	return text("receipt", r)
+}
+
+// Place is where backups were deleted.
+type Place struct {
+	Place   string `json:"place"`
+	Backups int    `json:"backups"`
+	Files   int    `json:"files"`
+}
+
+// Outside is a copy of data or keys that no command reaches.
+type Outside struct {
+	Subject    string `json:"subject"`
+	What       string `json:"what"`
+	AttestedBy string `json:"attested_by,omitempty"` // who says that it is gone; empty: it is an exception
+}
+
+// Certificate is what an auditor checks.
+type Certificate struct {
+	Format     int               `json:"format"`
+	Mandate    Mandate           `json:"mandate"`
+	Receipts   []Receipt         `json:"receipts"`
+	Backups    []Place           `json:"backups,omitempty"`
+	Outside    []Outside         `json:"outside,omitempty"`
+	Signatures map[string][]byte `json:"signatures,omitempty"` // by carrier
+}
+
+func (c Certificate) text() []byte {
+	c.Signatures = nil
+	return text("certificate", c)
+}
+
+func text(kind string, v any) []byte {
+	raw, _ := json.Marshal(v) // these types hold nothing that JSON cannot
+	return append([]byte(kind+"\n"), raw...)
+}
+
+// Trust is the public keys of the carriers.
+type Trust []access.Issuer
+
+// ReadTrust reads an issuers.json.
+func ReadTrust(path string) (Trust, error) {
+	var set struct{ Keys Trust }
+	if found, err := Load(path, &set); !found || len(set.Keys) == 0 {
+		return nil, problem.Wrap(err, problem.NotFound, "the carriers' public keys are not in "+path, "name a copy of the province's secrets/"+access.IssuersFile+" with --keys")
+	}
+	return set.Keys, nil
+}
+
+func (t Trust) signed(what string, text []byte, signatures map[string][]byte) error {
+	for _, carrier := range province.Carriers {
+		if !access.Stated(t, carrier, text, signatures[carrier]) {
+			return unproved(carrier + " has not signed this " + what)
+		}
+	}
+	if len(signatures) != len(province.Carriers) {
+		return unproved("the " + what + " has a signature of no carrier")
+	}
+	return nil
+}
+
+func (m *Mandate) keepsDoses() error {
+	if m.Warrant.Order.DosesTo != "" && m.Doses == nil {
+		return unproved("the order keeps the doses, and they were not exported")
+	}
+	return nil
+}
+
+// Verify checks all signatures, and that no host is missing.
+func (t Trust) Verify(c *Certificate) error {
+	if c.Format != Format {
+		return unproved("the certificate is of a format that this build does not know")
+	}
+	m := &c.Mandate
+	if err := t.signed("warrant", m.Warrant.Text(), m.Warrant.Signatures); err != nil {
+		return err
+	}
+	if err := errors.Join(m.keepsDoses(), m.Answered(Data, c.Receipts)); err != nil {
+		return err
+	}
+	return t.signed("certificate", c.text(), c.Signatures)
+}
+
+// Answered checks that these are the receipts of a step, one of each host.
+func (m *Mandate) Answered(step Step, receipts []Receipt) error {
+	for _, h := range m.Warrant.Hosts {
+		i := slices.IndexFunc(receipts, func(r Receipt) bool { return r.Host == h.Name && r.Step == step })
+		if i < 0 {
+			return unproved("the " + string(step) + " receipt of host " + h.Name + " is missing")
+		}
+		key, _ := hex.DecodeString(h.Key)
+		if r := receipts[i]; len(key) != ed25519.PublicKeySize || r.Mandate != m.Digest() || !ed25519.Verify(key, r.text(), r.Signature) {
+			return unproved("host " + h.Name + " has not signed this receipt for this closing")
+		}
+	}
+	if len(receipts) != len(m.Warrant.Hosts) {
+		return unproved("there are more receipts than hosts")
+	}
+	return nil
+}
+
+// ReadExact reads a document, and refuses one that differs by a byte from what Save writes.
+func ReadExact[T any](path string) (*T, error) {
+	raw, err := os.ReadFile(path)
+	if err != nil {
+		return nil, problem.Wrap(err, problem.NotFound, path+" cannot be read", "name a file that qianma close wrote")
+	}
+	return parseExact[T](path, raw)
+}
+
+func parseExact[T any](name string, raw []byte) (*T, error) {
+	v := new(T)
+	if json.Unmarshal(raw, v) != nil || !bytes.Equal(raw, encode(v)) {
+		return nil, unproved(name + " was changed, or is another kind of file")
+	}
+	return v, nil
+}

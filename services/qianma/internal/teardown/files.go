@@ -1,0 +1,166 @@
+package teardown
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"qianma/cluster/catalog"
+	"qianma/cluster/problem"
+	"qianma/services/qianma/internal/province"
+)
+
+// fate is what becomes of an entry of a data directory, with all below it.
+type fate uint8
+
+const (
+	foreign   fate = iota // not Qianma's
+	stays                 // neither personal nor secret
+	withData              // goes in the first step
+	withAudit             // goes in the second
+	mixed                 // a directory whose entries have fates of their own
+)
+
+// fates names everything that Qianma writes into a data directory. The first match counts.
+var fates = []struct {
+	fate  fate
+	paths *regexp.Regexp
+}{
+	{stays, anyOf(
+		`(topology|endpoints|targets|province|hosts|host|former|removed|links|wire|doctor|doctor-PROCESS)\.json`,
+		`supervisor\.lock|control\.sock|closing|held|public|metrics|package|builds|programs|lost\+found`,
+		`ca/(ca\.pem|issued\.json)|secrets/(issuers\.json|keys\.json|\.lock)`,
+		`parcel|parcels/(next|DIGEST/host\.json)`, // systemd starts a supervisor only where parcel leads somewhere
+	)},
+	{withAudit, anyOf(
+		`CARRIER/PROCESS/audit(-copies|\.damaged-\d+|\.part)?|audit-archive|restored/audit|logs/supervisor\.log(\.\w+)?`,
+		`operator|control|secrets/issuer-CARRIER\.key`, // with these a repeated command reaches the hosts, and they sign
+	)},
+	{mixed, anyOf(`\.|CARRIER(/PROCESS)?|ca|secrets|logs|restored|parcels(/DIGEST)?`)},
+	{withData, anyOf(
+		`CARRIER/PROCESS/(replica|store|nats|etcd|last-known|looks|figures|mishaps|tls|frozen|operations\.sock)`,
+		`CARRIER/PROCESS/(FORMAT|proposals|access\.records|(config|registry|level|restored)\.json)(\.new|\.swept|\.tmp)?`,
+		`secrets/((KEY|spool\.key)(\.old)?|token-CARRIER(\.next)?\.key|https\.(key|pem)|provider\.json|passes)`,
+		`ca/(ca|next|backup)\.key|logs/(PROCESS|links|wire)\.log(\.\d+)?`,
+		`spool|hosts|monitoring|drills|load|demo\.json|(restored|parcels)/.+`,
+		`(.+/)?\.(new|key|token|doctor)-\d+`, // half written
+	)},
+}
+
+func anyOf(patterns ...string) *regexp.Regexp {
+	group := func(names []string) string { return "(" + strings.Join(names, "|") + ")" }
+	carrier := group(province.Carriers)
+	words := strings.NewReplacer("CARRIER", carrier, "PROCESS", carrier+"-"+group(catalog.Names())+`-\d+`, "DIGEST", `[0-9a-f]{32}`,
+		"KEY", strings.ReplaceAll(group(catalog.Keys()), ".", `\.`))
+	return regexp.MustCompile("^" + words.Replace(group(patterns)) + "$")
+}
+
+func fateOf(name string) fate {
+	for _, f := range fates {
+		if f.paths.MatchString(name) {
+			return f.fate
+		}
+	}
+	return foreign
+}
+
+// inventory is what a step finds in a directory.
+type inventory struct {
+	doomed  []string // files and whole directories
+	files   int
+	bytes   int64
+	keys    []string
+	foreign []string
+}
+
+// survey refuses a symbolic link where there should be data: what it leads to may be a
+// stranger's, and would else outlive a receipt that calls it gone.
+func survey(dir string, step Step) (inv inventory, err error) {
+	inside := map[string]fate{} // of the directories that go whole
+	err = fs.WalkDir(os.DirFS(dir), ".", func(name string, d fs.DirEntry, err error) error {
+		if err != nil {
+			return unlessGone(err)
+		}
+		f, below := inside[path.Dir(name)]
+		if !below {
+			f = fateOf(name)
+		}
+		switch {
+		case f == foreign:
+			inv.foreign = append(inv.foreign, name)
+			return skip(d)
+		case f == stays:
+			return skip(d)
+		case d.Type()&fs.ModeSymlink != 0:
+			return problem.New(problem.Conflict, filepath.Join(dir, name)+" is a symbolic link, and nothing is deleted through one",
+				"move or mount what it leads to into its place; if that is not the province's, remove the link")
+		case f == mixed:
+			return nil
+		case d.IsDir():
+			inside[name] = f
+		}
+		if f == withAudit && step != Audit {
+			return nil
+		}
+		if !below {
+			inv.doomed = append(inv.doomed, name)
+		}
+		return inv.count(name, d)
+	})
+	return inv, err
+}
+
+func (inv *inventory) count(name string, d fs.DirEntry) error {
+	info, err := d.Info()
+	if err != nil || d.IsDir() {
+		return unlessGone(err)
+	}
+	inv.files++
+	inv.bytes += info.Size()
+	if slices.Contains([]string{"secrets", "ca"}, path.Dir(name)) && strings.Contains(name, ".key") {
+		inv.keys = append(inv.keys, name)
+	}
+	return nil
+}
+
+// unlessGone passes over what a running process has just deleted.
+func unlessGone(err error) error {
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	return err
+}
+
+func skip(d fs.DirEntry) error {
+	if d.IsDir() {
+		return fs.SkipDir
+	}
+	return nil
+}
+
+// remove deletes what is doomed, durably. A mount point stays, empty.
+func (inv *inventory) remove(dir string) error {
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	for _, name := range inv.doomed {
+		changed := path.Dir(name)
+		if err := root.RemoveAll(name); err != nil {
+			if left, unread := fs.ReadDir(root.FS(), name); unread != nil || len(left) > 0 {
+				return err
+			}
+			changed = name
+		}
+		if err := SyncDir(filepath.Join(dir, changed)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
