@@ -77,6 +77,7 @@ func TestDemo(t *testing.T) {
 	links := w.demo("--access", "enforce")
 	links.showColours(t)
 	facts := w.equal()
+	w.says("equal in depth", "verify", "--deep", "--wait", patience.String())
 
 	state := filepath.Join(w.data, "demo.json")
 	raw, err := os.ReadFile(state)
