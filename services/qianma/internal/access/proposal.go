@@ -120,6 +120,13 @@ func (p *proposal) exceptions() (text string) {
 	return text
 }
 
+// consequences are those of the kinds whose rows show no colour.
+var consequences = map[string]string{
+	"retention_policy":  "older records are deleted for good; approve it only if the date above is right",
+	"preservation_lift": "what this order alone kept is deleted for good",
+	"erasure":           "all records of this person are deleted for good, doses too",
+}
+
 func (p *proposal) printRows(out *term.Output) {
 	for _, r := range p.Facts {
 		who := words(r.Name, r.Number, r.Person, turn(graded(r.ColourFrom, r.LevelFrom), graded(r.ColourTo, r.LevelTo)))
@@ -128,7 +135,7 @@ func (p *proposal) printRows(out *term.Output) {
 		if len(r.Marks) > 0 {
 			marks = out.Paint(term.Warn, strings.ToUpper(strings.Join(r.Marks, " and "))+" than the rules")
 		}
-		out.Printf("  %s: %s\n", words(r.Kind, r.RuleSet, named("takes back", r.TakesBack), r.List, who, other), words(r.terms(), marks, out.Paint(term.Bad, named("refused:", r.Rejected))))
+		out.Printf("  %s: %s\n", words(r.Kind, r.RuleSet, named("takes back", r.TakesBack), r.List, who, other), words(r.terms(), out.Paint(term.Warn, consequences[r.Kind]), marks, out.Paint(term.Bad, named("refused:", r.Rejected))))
 		if r.Message != "" {
 			out.Printf("    %s\n", out.Paint(term.Warn, "at its approval: "+r.Message+" ("+cmp.Or(r.Rejected, r.Remark)+")"))
 		}
