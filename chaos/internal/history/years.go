@@ -63,9 +63,6 @@ func (s Step) answer(m *oracle.Model) oracle.Answer {
 			return oracle.Unspecified
 		}
 	}
-	if s.Verb == "match" && m.Predates(s.Args.number("list"), s.Args.person()) {
-		return oracle.Unspecified
-	}
 	return verbOf(s.Verb).model(m, hands[s.By], s.Args)
 }
 

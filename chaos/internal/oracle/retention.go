@@ -115,21 +115,12 @@ func (m *Model) Erase(p Person) Answer {
 		return Unspecified
 	}
 	documents := m.documents(p)
-	for _, d := range documents {
-		m.erased[d] = m.now
-	}
 	m.eachName(func(name *Person) {
 		if slices.Contains(documents, *name) {
 			*name += Person(fmt.Sprint(erasedMark, m.step))
 		}
 	})
 	return Done
-}
-
-// Predates reports whether a list has waited since before a person's erasure. Its rows have its date.
-func (m *Model) Predates(n int, p Person) bool {
-	l := m.lists[n]
-	return l != nil && m.listWaits(l) && l.at.Before(m.erased[p])
 }
 
 // undecided reports whether a row's list waits, or has lapsed within the row's term.
@@ -204,7 +195,9 @@ func (m *Model) Facts() (out []Fact) {
 		add(Declarations, d.person, d.at)
 	}
 	for _, r := range where(m.rows, func(r *row) bool { return r.Reference == "" && m.decided(r) }) {
-		add(Measures, r.person, r.at)
+		if r.byRule || len(m.proposals[r.n].made) == 1 { // else either carrier may have dated it
+			add(Measures, r.person, r.at)
+		}
 	}
 	return out
 }

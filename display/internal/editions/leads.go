@@ -86,7 +86,7 @@ func replacesLead(h *rules.Held, sameDocument bool) bool {
 // dateOf is the time of a match: that of its list, but after the rows that stand beside it. Those are of
 // that list, about something else, or had another reason before the lead came.
 func (t *Table) dateOf(f *displaypb.Restricted, l *rules.List, sent int64) int64 {
-	at := l.Opened.At
+	at := max(l.Opened.At, t.erased(f.Person)+1) // a match is a new decision, also about somebody who was erased meanwhile
 	for _, h := range references.Rows(t.States) {
 		row := &h.Fact
 		replaces := row.Cause == f.Cause || row.At > sent && decisions.IsExposure(row.Cause) && decisions.IsExposure(f.Cause)

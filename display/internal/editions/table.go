@@ -29,13 +29,14 @@ type Table struct {
 	list    displaypb.ID                           // that is read
 	dropped func(list displaypb.ID, by int64) bool // whether one was withdrawn by then, and never in force
 	titles  map[string]bool                        // of that and the person's other lists
+	erased  func(displaypb.Person) int64           // up to when; only Found asks
 	paired  *pairing                               // of the row that was read last
 	stored  bool                                   // the row was taken already, so a reference that was closed since keeps out no new event
 }
 
 // TableOf is where the rows of a record's person find the edition before them.
 func TableOf(snap *office.Snapshot, rec *roster.Record, enforced bool) *Table {
-	t := &Table{Sets: snap.Office.RuleSets, States: []*rules.State{&rec.State}, Strict: enforced, dropped: snap.Office.Lists.Dropped, Handed: func(id displaypb.ID) bool {
+	t := &Table{Sets: snap.Office.RuleSets, States: []*rules.State{&rec.State}, Strict: enforced, erased: snap.Office.Erased, dropped: snap.Office.Lists.Dropped, Handed: func(id displaypb.ID) bool {
 		l, err := snap.List(id)
 		return err == nil && l.Opened != nil && l.Opened.Parent != displaypb.ID{}
 	}}
