@@ -224,7 +224,7 @@ func wanted(pattern string, may []string, scope, role string, within bool) strin
 	if pattern == "GET /v1/approvals/{proposal}" { // operators see rule sets alone
 		may = []string{"approver", "officer"}
 	}
-	if strings.HasPrefix(pattern, "POST /v1/closing") || pattern == "POST /v1/rule-sets" || pattern == "POST /v1/rule-sets/withdrawal" { // no county's to decide
+	if strings.HasPrefix(pattern, "POST /v1/closing") || pattern == "POST /v1/retention" || pattern == "POST /v1/rule-sets" || pattern == "POST /v1/rule-sets/withdrawal" { // no county's to decide
 		within = false
 	}
 	switch {
