@@ -277,6 +277,11 @@ bench-pages: optimised ## how long a phone waits for its code on a slow line; a 
 bench-growth: optimised ## what grows with the population, restarts, an emptied middle store; ten minutes
 	@QIANMA=bin/qianma loadtest/bench-growth
 
+.PHONY: bench-years
+bench-years: build ## DAYS (120) of PEOPLE (4000) under a period of 30 days: disks level off, and a scan finds nothing that should be gone
+	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run '^$$' -bench '^BenchmarkYears$$' -benchtime 1x -v -timeout 0 ./services/systemtest \
+	  -args -days $(or $(DAYS),120) -people $(or $(PEOPLE),4000)
+
 .PHONY: bench-surge
 bench-surge: optimised ## the capacity of the province in DATA, then a surge to twice that; six minutes
 	@DATA=$(DATA) QIANMA=bin/qianma loadtest/bench-surge

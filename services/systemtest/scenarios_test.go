@@ -298,7 +298,8 @@ func (w *world) destroy(carrier string) {
 	w.t.Helper()
 	w.must("hold", "--carrier", carrier)
 	w.must("kill", "--carrier", carrier)
-	if err := os.RemoveAll(filepath.Join(w.data, carrier)); err != nil {
+	// In one step: the supervisor replaces certificates that it misses.
+	if err := os.Rename(filepath.Join(w.data, carrier), filepath.Join(w.t.TempDir(), carrier)); err != nil {
 		w.t.Fatal(err)
 	}
 }

@@ -1,0 +1,142 @@
+//go:build system
+
+package systemtest
+
+import (
+	"encoding/json"
+	"flag"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"text/tabwriter"
+
+	"qianma/loadtest/cost"
+)
+
+var (
+	yearsDays   = flag.Int("days", 120, "of BenchmarkYears")
+	yearsPeople = flag.Int("people", 4000, "of BenchmarkYears; half of them are tested each day")
+)
+
+// meteredDays are those before a reading over which CPU is counted.
+const meteredDays = 15
+
+// reading is one figure of both provinces.
+type reading struct {
+	what           string
+	forgets, keeps float64
+	judged         bool
+	noise          float64 // allowed besides a tenth
+}
+
+// BenchmarkYears wants a province that keeps tests for 30 days to cost at its end what it cost halfway.
+func BenchmarkYears(b *testing.B) {
+	half := *yearsDays / 2
+	if half < goneDays+5 || *yearsPeople < 40 {
+		b.Fatalf("a plateau takes at least %d days and 40 people", 2*(goneDays+5))
+	}
+	e := newEpidemic(b, *yearsPeople, 0, half+1)
+	before, after := e.measure(half), e.measure(*yearsDays)
+	table := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
+	fmt.Fprintf(table, "\n%d people\tday %d\tday %d\tratio\tforgetting nothing, day %[3]d\n", e.people, half, e.day)
+	for i, r := range after {
+		was, control := before[i].forgets, ""
+		if r.keeps > 0 {
+			control = fmt.Sprintf("%.1f", r.keeps)
+		}
+		fmt.Fprintf(table, "%s\t%.1f\t%.1f\t%.2f\t%s\n", r.what, was, r.forgets, r.forgets/was, control)
+		if was == 0 || r.judged && r.forgets > 1.1*was+r.noise {
+			b.Errorf("%s: %.1f, after %.1f halfway", r.what, r.forgets, was)
+		}
+	}
+	table.Flush()
+}
+
+func (e *epidemic) measure(day int) []reading {
+	e.liveUntil(day - meteredDays)
+	tests, forgets, keeps := e.tests, e.forgets.meter(), e.keeps.meter()
+	e.liveUntil(day)
+	perTest := 1e6 / float64(e.tests-tests)
+	all := []reading{{what: "CPU a test, µs", forgets: forgets() * perTest, keeps: keeps() * perTest, judged: true}}
+	e.check()
+	for _, s := range []struct {
+		what, glob string
+		judged     bool
+	}{
+		{"nucleic, six states", "/*/*-nucleic-*/*/shard-*", true},
+		{"nucleic, six raft logs", "/*/*-nucleic-*/*/log", false},
+		{"four middle stores", "/*/*-middlestore-*/store", true},
+		{"the data directory", "", false},
+		{"the folder of backups", "-backups", false},
+	} {
+		all = append(all, reading{what: s.what + ", MB", forgets: megabytes(e.forgets.data + s.glob), keeps: megabytes(e.keeps.data + s.glob), judged: s.judged})
+	}
+	restore, refill := e.recover()
+	return append(all,
+		reading{what: "backups of tests, MB", forgets: e.forgets.backedUpTests(), keeps: e.keeps.backedUpTests(), judged: true},
+		// Elections, and the pace at which followers ask, make these vary by so much.
+		reading{what: "a restore, s", forgets: restore.Seconds(), judged: true, noise: 1},
+		reading{what: "an emptied carrier, s", forgets: refill.Seconds(), judged: true, noise: 3})
+}
+
+// meter counts the seconds of CPU of all daemons from now on.
+func (w *world) meter() func() float64 {
+	m, err := cost.Begin(func() (all []cost.Process, err error) {
+		var status struct{ Processes []cost.Process }
+		err = json.Unmarshal([]byte(w.must("processes", "-o", "json")), &status)
+		return status.Processes, err
+	})
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	return func() (seconds float64) {
+		if err := m.Sample(); err != nil {
+			w.t.Fatal(err)
+		}
+		for _, u := range m.Usage() {
+			seconds += u.CPU
+		}
+		return seconds
+	}
+}
+
+// megabytes passes over files that go meanwhile.
+func megabytes(glob string) (sum float64) {
+	roots, _ := filepath.Glob(glob)
+	for _, root := range roots {
+		_ = filepath.Walk(root, func(_ string, info fs.FileInfo, err error) error {
+			if err == nil && info.Mode().IsRegular() {
+				sum += float64(info.Size()) / 1e6
+			}
+			return nil
+		})
+	}
+	return sum
+}
+
+// backedUpTests is the megabytes of the pieces of nucleic that any backup names.
+func (w *world) backedUpTests() (sum float64) {
+	lists, _ := filepath.Glob(w.backups() + "/*Z.json")
+	counted := map[string]bool{}
+	for _, path := range lists {
+		var list struct {
+			Backup struct {
+				Origins map[string]struct{ Pieces []struct{ File string } }
+			}
+		}
+		if raw, err := os.ReadFile(path); err != nil || json.Unmarshal(raw, &list) != nil {
+			w.t.Fatalf("%s cannot be read: %v", path, err)
+		}
+		for origin, chain := range list.Backup.Origins {
+			for _, p := range chain.Pieces {
+				if strings.Contains(origin, "/nucleic/") && !counted[p.File] {
+					sum, counted[p.File] = sum+megabytes(w.backups()+"/pieces/"+p.File), true
+				}
+			}
+		}
+	}
+	return sum
+}
