@@ -63,6 +63,9 @@ func (s Step) answer(m *oracle.Model) oracle.Answer {
 			return oracle.Unspecified
 		}
 	}
+	if a := s.Args; m.ErasedSince(a.number("tube"), oracle.Person(a["rebind"])) || s.Verb == "add-rows" && m.ErasedSince(a.number("list"), a.people()...) {
+		return oracle.Unspecified // the row is as old as its tube or file
+	}
 	return verbOf(s.Verb).model(m, hands[s.By], s.Args)
 }
 

@@ -92,12 +92,13 @@ type Model struct {
 
 	times         map[int]time.Time // of the steps
 	policy        event
+	erased        map[Person]int // by which step
 	preservations []*preservation
 }
 
 // New is a province in which nothing has happened to these people.
 func New(homes map[Person]Office) *Model {
-	return &Model{homes: homes, times: map[int]time.Time{}, leads: map[int]*lead{}, proposals: map[int]*proposal{}, lists: map[int]*list{}, tubes: map[int]*tube{}, ruleSets: map[int]*ruleSet{}}
+	return &Model{homes: homes, erased: map[Person]int{}, times: map[int]time.Time{}, leads: map[int]*lead{}, proposals: map[int]*proposal{}, lists: map[int]*list{}, tubes: map[int]*tube{}, ruleSets: map[int]*ruleSet{}}
 }
 
 // At says when, and at which carrier, the following calls happen.

@@ -115,12 +115,20 @@ func (m *Model) Erase(p Person) Answer {
 		return Unspecified
 	}
 	documents := m.documents(p)
+	for _, d := range documents {
+		m.erased[d] = m.step
+	}
 	m.eachName(func(name *Person) {
 		if slices.Contains(documents, *name) {
 			*name += Person(fmt.Sprint(erasedMark, m.step))
 		}
 	})
 	return Done
+}
+
+// ErasedSince reports whether any of some people was erased after a step.
+func (m *Model) ErasedSince(n int, people ...Person) bool {
+	return slices.ContainsFunc(people, func(p Person) bool { return m.erased[p] > max(n, -n) })
 }
 
 // undecided reports whether a row's list waits, or has lapsed within the row's term.
