@@ -11,12 +11,15 @@ import (
 const (
 	MethodRetention = "member.retention"
 	MethodErase     = "member.erase"
+	MethodPause     = "member.pause"
 )
 
 // Retention is how the votes of a province stand. It is zero where nothing is ever deleted.
 type Retention struct {
 	Now   int64 `json:"now,omitempty"`   // the latest time that a carrier trusted, in Unix milliseconds
 	Audit int64 `json:"audit,omitempty"` // the horizon of audit logs
+	// Stalled is the clock of the process while the carriers do not agree on Now; else 0.
+	Stalled int64 `json:"stalled,omitempty"`
 }
 
 // AskRetention asks a replica for that of its first shard.
@@ -32,5 +35,11 @@ func AskRetention(ctx context.Context, c Calls, process string) (r Retention, er
 // replica holds them. Repeats are fine.
 func Erase(ctx context.Context, c Calls, process string, erasures []retention.Erasure) error {
 	_, err := ask(ctx, c, process, MethodErase, erasures)
+	return err
+}
+
+// PauseExpiry tells a replica of the governor that its decisions come from a backup. Repeats are fine.
+func PauseExpiry(ctx context.Context, c Calls, process string, r retention.Restore) error {
+	_, err := ask(ctx, c, process, MethodPause, r)
 	return err
 }

@@ -20,11 +20,30 @@ func (n *Node) serveRetention(ctx context.Context, _ []byte) ([]byte, error) {
 	}
 	votes := retention.Votes(v)
 	r := member.Retention{Audit: retention.Agree(votes, nil).Whole()[retention.Audit]}
-	for _, vote := range votes {
-		r.Now = max(r.Now, vote.Trusted)
+	clock, agreed := n.Clock.Now().UnixMilli(), false
+	if r.Now, agreed = retention.Time(votes, clock); !agreed {
+		r.Stalled = clock
 	}
 	raw, err := json.Marshal(r)
 	return raw, errors.Join(err, v.Close())
+}
+
+// servePause answers member.PauseExpiry.
+func (n *Node) servePause(ctx context.Context, req []byte) ([]byte, error) {
+	var r retention.Restore
+	if err := member.Read(req, &r); err != nil {
+		return nil, err
+	}
+	if n.Replica.Format(0) < state.FormatRelease03 {
+		return nil, problem.New(problem.Unavailable, "the province takes no retention policy before its upgrade is finished", "run qianma upgrade --finish")
+	}
+	receipt, err := n.Replica.Propose(ctx, 0, machine.Proposal{Commands: [][]byte{r.Fact()}})
+	for _, row := range receipt.Rows {
+		if row.Status == machine.Rejected {
+			return nil, problem.New(problem.Conflict, n.Config.Subsystem+" has refused to pause expiry", "run the same build on both sides")
+		}
+	}
+	return nil, err
 }
 
 // serveErase answers member.Erase.

@@ -49,6 +49,7 @@ var Callers = map[string]rpc.Callers{
 	member.MethodCompacted: {Members: true},
 	member.MethodRead:      {Members: true},
 	member.MethodRetention: {Members: true},
+	member.MethodPause:     {Members: true},
 	member.MethodErase:     {Members: true},
 	member.MethodRestore:   {Members: true},
 	member.MethodExpect:    {Members: true},

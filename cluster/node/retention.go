@@ -43,6 +43,7 @@ func (n *Node) Govern(orders func(context.Context) (retention.Orders, error)) {
 	n.RPC.Handle(methodHorizons, func(ctx context.Context, _ []byte) ([]byte, error) {
 		return n.answerDecided(ctx, 0, func(r machine.Reader) any { return retention.Agree(retention.Votes(r), nil).Whole() })
 	})
+	n.RPC.Handle(member.MethodPause, n.servePause)
 	carriers := append(slices.Clone(n.Topology.Others(n.Config.Carrier)), n.Config.Carrier)
 	slices.Sort(carriers)
 	n.emptyStreams()

@@ -1,6 +1,7 @@
 package retention
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -56,11 +57,12 @@ func (b *Ballot) Next(r machine.Reader) (*Vote, error) {
 			v.Horizons[l.Class] = HorizonAt(b.Now, max(days, l.MinDays))
 		}
 	}
-	if len(v.Horizons) > 0 && !b.plausible(votes) {
+	// A clock that shows a time before the policy finds no period, and is not trusted for that.
+	if (len(v.Horizons) > 0 || b.Now < b.Confirmed) && (!b.plausible(votes) || HeadOf(r).Restore.Pauses(b.Confirmed)) {
 		v.pause(&last)
 	}
-	if len(v.Preserved) > MaxPreserved {
-		return nil, fmt.Errorf("%d preservations are in force, and a vote holds %d: nothing more expires until some end or the periods are longer", len(v.Preserved), MaxPreserved)
+	if v.fit(); len(v.Preserved) > MaxPreserved {
+		return nil, fmt.Errorf("%d preservations are in force, and a vote holds %d: nothing more expires until some end", len(v.Preserved), MaxPreserved)
 	}
 	fresh := voted && max(b.Now-last.At, last.At-b.Now) < renewal
 	if fresh && v.Paused() == last.Paused() && maps.Equal(v.Horizons, last.Horizons) && slices.Equal(v.Preserved, last.Preserved) {
@@ -87,4 +89,19 @@ func (v *Vote) pause(last *Vote) {
 		twice, known[p] = known[p], true
 		return twice
 	})
+}
+
+// fit leaves out the latest tests that measures count, where a vote cannot name them all, and
+// holds the horizon back for those. Without a vote no erasure or order would take effect.
+func (v *Vote) fit() {
+	if len(v.Preserved) <= MaxPreserved {
+		return
+	}
+	all := slices.Clone(v.Preserved)
+	slices.SortStableFunc(all, func(a, b Preserved) int { return cmp.Or(cmp.Compare(a.Class, b.Class), cmp.Compare(a.From, b.From)) })
+	for len(all) > MaxPreserved && all[len(all)-1].Class == Tests {
+		v.Horizons[Tests] = max(0, min(v.Horizons[Tests], dayOf(all[len(all)-1].From)))
+		all = all[:len(all)-1]
+	}
+	v.Preserved = all
 }

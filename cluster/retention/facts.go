@@ -14,18 +14,20 @@ import (
 const (
 	fieldVote    protowire.Number = 2000
 	fieldErasure protowire.Number = 2001
+	fieldRestore protowire.Number = 2002
 )
 
 var (
 	tagVote    = protowire.AppendTag(nil, fieldVote, protowire.BytesType)
 	tagErasure = protowire.AppendTag(nil, fieldErasure, protowire.BytesType)
+	tagRestore = protowire.AppendTag(nil, fieldRestore, protowire.BytesType)
 
 	errMalformed = errors.New("retention: malformed fact")
 )
 
-// Is reports whether a command or fact is a Vote or an Erasure.
+// Is reports whether a command or fact is a Vote, an Erasure or a Restore.
 func Is(fact []byte) bool {
-	return len(fact) > 0 && fact[0] >= 0x80 && (bytes.HasPrefix(fact, tagVote) || bytes.HasPrefix(fact, tagErasure))
+	return len(fact) > 0 && fact[0] >= 0x80 && (bytes.HasPrefix(fact, tagVote) || bytes.HasPrefix(fact, tagErasure) || bytes.HasPrefix(fact, tagRestore))
 }
 
 func wrap(tag, body []byte) []byte { return protowire.AppendBytes(bytes.Clone(tag), body) }
@@ -72,7 +74,7 @@ type Vote struct {
 	Preserved []Preserved       `json:"-"`
 }
 
-// Paused reports whether the carrier doubted its clock, and left its horizons as they were.
+// Paused reports whether the carrier doubted its clock or its orders, and left its horizons as they were.
 func (v *Vote) Paused() bool { return v.Trusted != v.At }
 
 // Fact encodes the vote: JSON after its length, then what is preserved.
@@ -119,3 +121,23 @@ func DecodeErasure(fact []byte) (Erasure, bool) {
 	e := Erasure{int64(binary.BigEndian.Uint64(body)), Person(body[8:])}
 	return e, e.Until > 0 && e.Person != Person{}
 }
+
+// Restore says that the shard where people decide was filled from a backup of that time. It may
+// lack later orders, so nothing more expires until people publish a policy after it.
+type Restore int64
+
+// Fact encodes the restore.
+func (r Restore) Fact() []byte {
+	return wrap(tagRestore, binary.BigEndian.AppendUint64(nil, uint64(r)))
+}
+
+func decodeRestore(fact []byte) (Restore, bool) {
+	body, ok := unwrap(tagRestore, fact)
+	if !ok || len(body) != 8 {
+		return 0, false
+	}
+	return Restore(binary.BigEndian.Uint64(body)), true
+}
+
+// Pauses reports whether the last policy, which was published at a time, came with the backup.
+func (r Restore) Pauses(confirmed int64) bool { return 0 < confirmed && confirmed <= int64(r) }

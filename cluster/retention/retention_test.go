@@ -195,3 +195,67 @@ func TestStoredFactsKeepTheirMeaning(t *testing.T) {
 		}
 	}
 }
+
+func TestClocksThatWereYearsBehindNeedNoNewPolicy(t *testing.T) {
+	p := published(t)
+	for d := range int64(9) {
+		p.vote(start+d*day, start+d*day)
+	}
+	days := p.Days
+	p.Days = nil // no policy had been approved by then
+	p.vote(day, day)
+	p.Days = days
+	if now := start + 9*day; p.vote(now, now).Horizons[tests] != retention.HorizonAt(now, 30) {
+		t.Error("the right time is doubted")
+	}
+}
+
+func TestMoreMeasuresThanAVoteHoldsStopNoErasureAndNoOrder(t *testing.T) {
+	p, ordered, first := published(t), retention.Person{2}, start-50*day
+	for i := retention.MaxPreserved + 9; i >= 0; i-- {
+		p.Preserved = append(p.Preserved, retention.Preserved{Person: retention.Person{3, byte(i), byte(i >> 8), byte(i >> 16)}, Class: tests, From: first + int64(i)})
+	}
+	p.Preserved = append(p.Preserved, retention.Preserved{Person: ordered, From: start - day})
+	if err := retention.Fold(p, retention.Erasure{Until: start, Person: somebody}.Fact()); err != nil {
+		t.Fatal(err)
+	}
+	got := p.vote(start, start)
+	if !got.Erases(tests, somebody, start) || !got.Expires(tests, ordered, first-day) || !got.Preserves(tests, ordered, start, start) {
+		t.Error("the erasure, the expiry or the order is missing")
+	}
+	if slices.ContainsFunc(p.Preserved, func(kept retention.Preserved) bool { return got.Drops(tests, kept.Person, kept.From) }) {
+		t.Error("a test goes that a measure counts")
+	}
+}
+
+func TestARestoreStopsExpiryUntilThePolicyIsPublishedAgain(t *testing.T) {
+	p := published(t)
+	p.vote(start, start)
+	const sample = "\x92\x7d\x08\x00\x00\x01\x92\x54\xd3\x80\x01" // of a backup at start+1
+	if err := retention.Fold(p, []byte(sample)); err != nil {
+		t.Error(err)
+	}
+	for d := range int64(5) {
+		if p.vote(start+d*day, start+d*day).Horizons[tests] != retention.HorizonAt(start, 30) {
+			t.Fatalf("on day %d goes what an order since the backup may have kept", d)
+		}
+	}
+	p.Confirmed = start + 5*day
+	if p.vote(p.Confirmed, p.Confirmed).Horizons[tests] != retention.HorizonAt(p.Confirmed, 30) {
+		t.Error("the pause goes on")
+	}
+	if retention.Decide(p, 0, []byte(sample)).Status != machine.Duplicate {
+		t.Error("a repeated restore counts again")
+	}
+}
+
+func TestOneClockAloneDoesNotTellTheTime(t *testing.T) {
+	for _, c := range []struct {
+		mobile, unicom, clock int64
+		agreed                bool
+	}{{5, 6, 6, true}, {5, 999, 999, false}, {5, 999, 5, false}, {5, 5, 9, false}} {
+		if at, agreed := retention.Time([]retention.Vote{{Trusted: c.mobile * day}, {Trusted: c.unicom * day}}, c.clock*day); at != c.unicom*day || agreed != c.agreed {
+			t.Errorf("%+v: day %d, %v", c, at/day, agreed)
+		}
+	}
+}

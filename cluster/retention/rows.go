@@ -39,6 +39,7 @@ type Head struct {
 	Erasures    uint64   `json:"erasures,omitempty"` // how many there are
 	ErasuresSum uint64   `json:"erasures_sum,omitempty"`
 	VotesSum    uint64   `json:"votes_sum,omitempty"`
+	Restore     Restore  `json:"restore,omitempty"` // the latest
 }
 
 // HeadOf reads it; the zero value where nothing was ever decided.
@@ -120,6 +121,12 @@ func Decide(r machine.Reader, at int64, command []byte) machine.Decision {
 		}
 		return machine.Decision{Status: machine.Accepted, Fact: command}
 	}
+	if restore, ok := decodeRestore(command); ok {
+		if restore <= HeadOf(r).Restore {
+			return machine.Decision{Status: machine.Duplicate}
+		}
+		return machine.Decision{Status: machine.Accepted, Fact: command}
+	}
 	v, ok := DecodeVote(command)
 	if !ok {
 		return machine.Decision{Status: machine.Rejected, Code: string(problem.Invalid)}
@@ -142,6 +149,8 @@ func Fold(tx machine.Tx, fact []byte) error {
 		h.foldErasure(tx, e)
 	} else if v, ok := DecodeVote(fact); ok {
 		h.foldVote(tx, &v, fact)
+	} else if restore, ok := decodeRestore(fact); ok {
+		h.Restore = max(h.Restore, restore)
 	} else {
 		return errMalformed
 	}

@@ -186,3 +186,13 @@ func (t *Terms) Whole() Horizons {
 	}
 	return h
 }
+
+// Time is the latest that a carrier trusted. It is not agreed while any of them is further from a
+// clock than Margin: a clock is wrong then, or the votes stand still.
+func Time(votes []Vote, clock int64) (at int64, agreed bool) {
+	agreed = true
+	for _, v := range votes {
+		at, agreed = max(at, v.Trusted), agreed && max(clock-v.Trusted, v.Trusted-clock) <= Margin
+	}
+	return at, agreed
+}

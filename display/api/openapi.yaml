@@ -3702,7 +3702,7 @@ components:
           items:
             type: object
             properties:
-              cause: {type: string, description: "vote_missing, vote_old, clock_doubted, unknown"}
+              cause: {type: string, description: "vote_missing, vote_old, clock_doubted, restored, unknown"}
               message: {type: string}
               fix: {type: string}
         orders: {type: integer, description: preservation orders in force}

@@ -85,13 +85,18 @@ func (h *Handler) standing(r machine.Reader, now int64) standing {
 	if !known || h.AnyShard(h.IsUnknown) {
 		out.Paused = append(out.Paused, pause{"unknown", "this display does not know yet all that was decided", "qianma status shows what is behind"})
 	}
+	restored := len(next) > 0 && head.Restore.Pauses(all.confirmed())
+	if restored {
+		out.Paused = append(out.Paused, pause{"restored", "the province was restored from a backup of " + minute(int64(head.Restore)) + ", and may lack later preservation orders and policies",
+			"repeat those orders, then publish the policy again"})
+	}
 	if len(all) > 0 || head.Erasures > 0 {
-		out.Paused = append(out.Paused, pauses(votes, now)...)
+		out.Paused = append(out.Paused, pauses(votes, now, restored)...)
 	}
 	return out
 }
 
-func pauses(votes []retention.Vote, now int64) (out []pause) {
+func pauses(votes []retention.Vote, now int64, restored bool) (out []pause) {
 	const look = "a carrier votes within seconds of a decision, and twice a day; look at qianma status, and at the log of the display that leads there"
 	if len(votes) == 0 {
 		return []pause{{"vote_missing", "no carrier has voted yet", look}}
@@ -101,7 +106,7 @@ func pauses(votes []retention.Vote, now int64) (out []pause) {
 	}
 	for _, v := range votes {
 		switch {
-		case v.Paused():
+		case v.Paused() && !restored:
 			out = append(out, pause{"clock_doubted", "the clock of " + v.Carrier + " showed " + minute(v.At) + ", over two days from the last time that was trusted",
 				"set the clock; if it is right, as after a long stop, publish the same policy again"})
 		case now-v.At > retention.Day:

@@ -46,6 +46,7 @@ type years struct {
 	*trial
 	up      map[string]*store
 	doubted bool
+	stalled int64
 	named   bool // the recipients are
 }
 
@@ -88,6 +89,7 @@ func (y *years) on(day int) (*Backup, error) {
 	y.Helper()
 	k, last := y.taker()
 	k.calls, k.pieceBytes, k.doubted, k.votes.Now = y, 8<<10, y.doubted, dayOf(day).UnixMilli()
+	k.votes.Stalled = y.stalled
 	h := holders{reach: map[string]uint64{}}
 	for name, s := range y.up {
 		h.mark, h.names = s.holders().mark, append(h.names, name)
@@ -207,6 +209,47 @@ func TestOutdatedBackupsGoOrAreNamed(t *testing.T) {
 		late, _ := y.f.names()
 		if len(early) != 2 || (late[0] == early[0]) != c.loud || problem.Is(err, NotForgotten) != c.loud {
 			t.Errorf("%s: %q, then %q: %v", name, early, late, err)
+		}
+	}
+}
+
+func TestStalledVotesRemoveNoBackupAndSaySo(t *testing.T) {
+	for name, c := range map[string]struct{ voted, clock int }{"one clock is ahead": {999, 999}, "both carriers pause": {1, 9}} {
+		y := beginYears(t)
+		y.live(0, 3)
+		y.good(0)
+		y.s.sweep(1, only(2))
+		y.good(1)
+		y.stalled = dayOf(c.clock).UnixMilli()
+		_, err := y.on(c.voted)
+		if names, _ := y.f.names(); len(names) != 3 || !problem.Is(err, NotForgotten) {
+			t.Errorf("%s: %q: %v", name, names, err)
+		}
+	}
+}
+
+// called lists the methods that it is asked.
+type called struct {
+	member.Calls
+	methods []string
+}
+
+func (c *called) Call(_ context.Context, _, method string, _ []byte) ([]byte, error) {
+	c.methods = append(c.methods, method)
+	return nil, nil
+}
+
+func TestExpiryIsPausedBeforeAPolicyIsRestored(t *testing.T) {
+	for _, c := range []struct {
+		subsystem string
+		voted     int64
+		paused    bool
+	}{{"display", 1, true}, {"display", 0, false}, {"nucleic", 1, false}} {
+		b, o, calls := &Backup{Taken: dayOf(0)}, fact.Origin{Carrier: "a", Subsystem: c.subsystem}, new(called)
+		b.Retention.Now = c.voted
+		check(t, handTo(t.Context(), calls, "a", []fact.Block{{Origin: o}}, b.pause(o)))
+		if (calls.methods[0] == member.MethodPause) != c.paused {
+			t.Errorf("%+v: %q", c, calls.methods)
 		}
 	}
 }

@@ -58,7 +58,7 @@ func (t *taker) askVotes(ctx context.Context, last *Backup) {
 		ctx, cancel := context.WithTimeout(ctx, askMax)
 		r, _ := member.AskRetention(ctx, t.calls, p.Name) // earlier releases delete nothing
 		cancel()
-		if r.Now > t.votes.Now {
+		if r.Now > t.votes.Now || r.Now == t.votes.Now && r.Stalled == 0 {
 			t.votes = r
 		}
 	}
@@ -68,6 +68,9 @@ func (t *taker) askVotes(ctx context.Context, last *Backup) {
 // date writes into a backup which earlier ones it outdates.
 func (t *taker) date(b, last *Backup) error {
 	now := t.votes.Now
+	if t.votes.Stalled != 0 {
+		now = cmp.Or(last.Retention.Now, now)
+	}
 	if now == 0 && !t.swept {
 		return nil
 	}
@@ -139,7 +142,10 @@ func (t *taker) overdue(out *term.Output, r *Forgetting, failed error) error {
 	if failed = errors.Join(failed, err); failed != nil {
 		left, fixes = append(left, "files cannot be removed: "+failed.Error()), append(fixes, "let this user remove them")
 	}
-	due := r.due(r.Now)
+	due := r.due(max(r.Now, t.votes.Stalled))
+	if t.votes.Stalled != 0 {
+		out.Println("note: no backup ages while the carriers' votes disagree or stand still: qianma retention show says why")
+	}
 	late := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name > due })
 	if len(late) > 0 {
 		left = append(left, fmt.Sprintf("%d of the earlier backups, up to %s, should be gone", len(late), late[len(late)-1]))

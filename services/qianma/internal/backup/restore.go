@@ -219,6 +219,7 @@ func (c *Restore) restore(ctx context.Context, out *term.Output, w *world.World,
 	defer pool.Close()
 	pick := func(o fact.Origin) bool { return c.Subsystem == "" || o.Subsystem == c.Subsystem }
 	var restored, repeats uint64
+	paused := false
 	err := walk(f, b, id, pick, func(o fact.Origin, blocks []fact.Block) error {
 		for len(blocks) > 0 {
 			n, size := 0, 0
@@ -226,7 +227,7 @@ func (c *Restore) restore(ctx context.Context, out *term.Output, w *world.World,
 				size += len(blocks[n].Body)
 				n++
 			}
-			fresh, err := c.hand(ctx, w, pool, o, blocks[:n])
+			fresh, err := c.hand(ctx, w, pool, o, blocks[:n], b.pause(o))
 			if err != nil {
 				return err
 			}
@@ -238,11 +239,15 @@ func (c *Restore) restore(ctx context.Context, out *term.Output, w *world.World,
 					repeats += uint64(block.Count) - has.Gone
 				}
 			}
-			blocks = blocks[n:]
+			blocks, paused = blocks[n:], paused || fresh && b.pause(o) != 0
 		}
 		return nil
 	})
 	out.Printf("%d facts restored, %d were there already\n", restored, repeats)
+	if paused {
+		out.Println("nothing more expires: preservation orders and policies since " + b.Taken.UTC().Format(time.DateTime) + " UTC are not in this backup" +
+			"\n  repeat those orders; then, if the province has a policy, publish it again: qianma retention publish")
+	}
 	if err == nil {
 		out.Println("the other replicas take them from there: qianma verify --wait 10m says when all are equal")
 	}
@@ -250,7 +255,7 @@ func (c *Restore) restore(ctx context.Context, out *term.Output, w *world.World,
 }
 
 // hand gives facts to whoever leads the group. fresh is false when it held them all.
-func (c *Restore) hand(ctx context.Context, w *world.World, calls member.Calls, o fact.Origin, blocks []fact.Block) (fresh bool, err error) {
+func (c *Restore) hand(ctx context.Context, w *world.World, calls member.Calls, o fact.Origin, blocks []fact.Block, pause retention.Restore) (fresh bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, c.Wait)
 	defer cancel()
 	for {
@@ -269,7 +274,7 @@ func (c *Restore) hand(ctx context.Context, w *world.World, calls member.Calls, 
 				}
 				continue
 			}
-			if err = member.Restore(ctx, calls, leader, int(o.Shard), blocks); err == nil {
+			if err = handTo(ctx, calls, leader, blocks, pause); err == nil {
 				return true, nil
 			}
 			if !problem.Is(err, problem.Unavailable) && !problem.Is(err, problem.Overloaded) && !problem.Is(err, problem.Unknown) {
@@ -282,6 +287,23 @@ func (c *Restore) hand(ctx context.Context, w *world.World, calls member.Calls, 
 			return false, problem.Wrap(errors.Join(err, ctx.Err()), problem.Unavailable, "nobody leads "+o.Subsystem+" to take the facts in", "qianma status says why; restoring again goes on from here")
 		}
 	}
+}
+
+// pause is what has to go before the facts of an origin; 0: they have no say in what is deleted.
+func (b *Backup) pause(o fact.Origin) retention.Restore {
+	if o.Subsystem != catalog.Governor || o.Shard != 0 || b.Retention.Now == 0 {
+		return 0
+	}
+	return retention.Restore(max(b.Taken.UnixMilli(), b.Retention.Now)) // the clock of who took it may be behind
+}
+
+func handTo(ctx context.Context, calls member.Calls, leader string, blocks []fact.Block, pause retention.Restore) error {
+	if pause != 0 {
+		if err := member.PauseExpiry(ctx, calls, leader, pause); err != nil {
+			return err
+		}
+	}
+	return member.Restore(ctx, calls, leader, int(blocks[0].Origin.Shard), blocks)
 }
 
 // sameHistory proves that a process which is as far as a block holds that very block, and so by
