@@ -139,7 +139,7 @@ func TestAListOutlivesAnErasedRowAndDoesNotBringItBack(t *testing.T) {
 	g.says(maker, rowsPath, rowsJSON(again, `,"name":"测试员"`, p), `"erased"`)
 	g.says(maker, "/v1/restrictions", contactJSON(p, fmt.Sprintf(`,"at":%q`, now.Format(time.RFC3339))), `"erased"`)
 	g.wantGone(p)
-	g.imposes("another file", "", p)
+	g.imposes("another file", g.cell("from", 0), p)
 	g.sweepAll()
 	g.wantLevel("red", p)
 

@@ -66,6 +66,9 @@ func (s Step) answer(m *oracle.Model) oracle.Answer {
 	if a := s.Args; m.ErasedSince(a.number("tube"), oracle.Person(a["rebind"])) || s.Verb == "add-rows" && m.ErasedSince(a.number("list"), a.people()...) {
 		return oracle.Unspecified // the row is as old as its tube or file
 	}
+	if a := s.Args; m.MayRepeatErased(a.number("list"), a["reference"], a.people()) {
+		return oracle.Unspecified
+	}
 	return verbOf(s.Verb).model(m, hands[s.By], s.Args)
 }
 

@@ -101,6 +101,7 @@ func (p Person) IsErased() bool { return strings.Contains(string(p), erasedMark)
 // Erase has two people erase a person, who then applies anew with each document. What was known of
 // them is a stranger's from then on, so their lists and pools stay as they are.
 func (m *Model) Erase(p Person) Answer {
+	inTerm := func(r *row) bool { return m.now.Before(later(r.until, later(r.said.until, r.asSent.until))) }
 	awaits := func(days int) bool {
 		return slices.ContainsFunc(m.tests(p), func(t test) bool { return t.outcome == Pending && m.within(24*days, t.sampled) })
 	}
@@ -111,6 +112,7 @@ func (m *Model) Erase(p Person) Answer {
 		return Refused
 	case awaits(Periods[Tests]), slices.ContainsFunc(slices.Collect(maps.Values(m.proposals)), m.waits),
 		slices.ContainsFunc(slices.Collect(maps.Values(m.ruleSets)), func(s *ruleSet) bool { return m.published(s) && !m.begun(s) }),
+		len(m.documents(p)) > 1 && slices.ContainsFunc(m.rowsAbout(p), inTerm), // a parting might bring it back
 		slices.ContainsFunc(m.rowsAbout(p), m.undecided):
 		return Unspecified
 	}
@@ -129,6 +131,16 @@ func (m *Model) Erase(p Person) Answer {
 // ErasedSince reports whether any of some people was erased after a step.
 func (m *Model) ErasedSince(n int, people ...Person) bool {
 	return slices.ContainsFunc(people, func(p Person) bool { return m.erased[p] > max(n, -n) })
+}
+
+// MayRepeatErased reports whether rows for a list, or else a reference, may be taken for erased ones of an earlier edition.
+func (m *Model) MayRepeatErased(list int, reference string, people []Person) bool {
+	if l := m.lists[list]; l != nil {
+		reference = l.Reference
+	}
+	return reference != "" && slices.ContainsFunc(slices.Concat(m.rows, m.absent), func(r *row) bool {
+		return r.list != nil && r.person.IsErased() && strings.HasSuffix(r.Reference, reference) && m.ErasedSince(r.list.n, people...)
+	})
 }
 
 // undecided reports whether a row's list waits, or has lapsed within the row's term.

@@ -74,7 +74,7 @@ func (h *Handler) MandateOf(c *access.Caller, p identity.Person) (core.Mandate, 
 	if f == nil {
 		return core.Mandate{}, local.err
 	}
-	m := core.Mandate{Role: f.Role, GivenAt: f.At}
+	m := core.Mandate{Role: f.Role, Document: identity.Person(f.Person), GivenAt: f.At}
 	if giver, ok := giverOf(f); ok {
 		f = giver.lastWord(local, local.documents(p))
 	}

@@ -32,8 +32,9 @@ func ByOfficer(v *access.Visit, p identity.Person) bool {
 
 // Mandate is the consent by which somebody acts for a person.
 type Mandate struct {
-	Role    string // "guardian" or "community"; "": there is none
-	GivenAt int64  // Unix ms
+	Role     string          // "guardian" or "community"; "": there is none
+	Document identity.Person // that it was given with
+	GivenAt  int64           // Unix ms
 	// Officer entered it, or the guardian's that it rests on, at EnteredAt (Unix ms); "": the person did.
 	Officer   string
 	EnteredAt int64

@@ -46,7 +46,7 @@ type about struct {
 	name string
 }
 
-func (h *handler) gather(ctx context.Context, v *access.Visit, person identity.Person) (*Copy, []identity.Person, error) {
+func (h *handler) gather(ctx context.Context, v *access.Visit, person, unmasked identity.Person) (*Copy, []identity.Person, error) {
 	g := &gathering{h: h, snap: h.Open(ctx), held: h.OpenLookup(ctx)}
 	defer g.snap.Close()
 	g.out = &Copy{Person: person.String(), At: rest.FormatTime(g.snap.At), Missing: []string{}, LeftOut: leftOut}
@@ -58,7 +58,7 @@ func (h *handler) gather(ctx context.Context, v *access.Visit, person identity.P
 	documents := g.snap.Documents(person)
 	var all []*document
 	for _, p := range documents {
-		d := g.open(p, p != person)
+		d := g.open(p, p != unmasked)
 		d.addHeld()
 		d.addTests(ctx)
 		d.addLooks(ctx, v.Caller)

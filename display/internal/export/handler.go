@@ -70,7 +70,7 @@ func (h *handler) export(w http.ResponseWriter, r *http.Request) error {
 		return bad
 	}
 	ctx, v := r.Context(), web.Visit(r)
-	did, err := h.admit(ctx, v, person)
+	own, did, err := h.admit(ctx, v, person)
 	if err != nil {
 		return err
 	}
@@ -82,7 +82,7 @@ func (h *handler) export(w http.ResponseWriter, r *http.Request) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	out, documents, err := h.gather(ctx, v, person)
+	out, documents, err := h.gather(ctx, v, person, own)
 	if <-h.slots; err != nil {
 		return err
 	}
@@ -92,33 +92,34 @@ func (h *handler) export(w http.ResponseWriter, r *http.Request) error {
 	return web.WriteJSON(w, http.StatusOK, out)
 }
 
-// admit refuses all but the person and a guardian, and returns the words for the audit log. A pass
-// for every person names none.
-func (h *handler) admit(ctx context.Context, v *access.Visit, p identity.Person) (did string, err error) {
+// admit refuses all but the person and a guardian, and returns the document that is surely theirs or their
+// ward's, and the words for the audit log. A pass for every person names none.
+func (h *handler) admit(ctx context.Context, v *access.Visit, p identity.Person) (own identity.Person, did string, err error) {
 	if v.Caller == nil {
-		return "", errNotTheirs
+		return own, "", errNotTheirs
 	}
 	if h.AnyShard(h.IsUnknown) {
-		return "", errBehind
+		return own, "", errBehind
 	}
-	did = "took a copy"
+	own, did = p, "took a copy"
 	if !slices.Contains(v.Caller.Persons, p.String()) {
 		m, err := h.Delegation(v.Caller, p)
 		if err != nil {
-			return "", err
+			return own, "", err
 		}
 		if m.Role != "guardian" {
 			v.About = &p
 			_ = v.As() // no role will do: this records the refusal
-			return "", errNotTheirs
+			return own, "", errNotTheirs
 		}
+		own = m.Document
 		did += " as guardian, by a consent that " + cmp.Or(m.Officer, "the person") + " entered"
 	}
 	slip, err := h.SlipOf(ctx, v.Caller, p) // refuses a device that was shut out
 	if slip.Issuer != "" {
 		did += ", on a device that a slip or grant of " + slip.Issuer + " signed in"
 	}
-	return did, err
+	return own, did, err
 }
 
 // pause counts a copy, and is how long the principal has to wait if that was one too many.

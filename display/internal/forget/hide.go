@@ -44,6 +44,21 @@ func Shown[R any](e Erased, rows []R, facts []displaypb.Body) []R {
 	return shown
 }
 
+// IsErasedLead reports whether a task, read with erased people hidden, was a lead to one of them.
+func IsErasedLead(t *rules.Task) bool { return t.Match == erasedMatch }
+
+// MayHaveListed reports whether a list has a row of a person in their shard, hidden or not, or one that has lost its person.
+func MayHaveListed(r machine.Reader, list displaypb.ID, p displaypb.Person) (may bool) {
+	if v, ok := r.(*view); ok {
+		r = v.whole
+	}
+	for e := range stored.RecordOf(r, p).All() {
+		may = may || e.Tag == stored.TagProposed && displaypb.ID(e.Value) == list
+	}
+	rowset.EachErased(r, list, func(rowset.Row) { may = true })
+	return may
+}
+
 // Hide returns a reader of a shard without the people whom that shard knows to be erased.
 func Hide(r machine.Reader) machine.Reader { return hiding{r, erasedIn(r)} }
 
@@ -110,6 +125,10 @@ func (h hiding) row(key, value []byte) (_ []byte, shown bool) {
 		return value, !h.isErasedOrder(value)
 	case stored.SpaceTask:
 		if isErasedTask(rules.TaskOf(h.held, displaypb.ID(first), displaypb.Person(rest)), h.erased.covers) {
+			body, _ := displaypb.Decode(value) // it was decoded before it was stored
+			if f, ok := body.(*displaypb.FollowedUp); ok && f.Act == displaypb.Matched {
+				return nameless(f), true
+			}
 			return nil, false
 		}
 		return h.fact(value)

@@ -85,8 +85,12 @@ func (c *candidate) readTask() {
 	c.life = c.with(c.task.Match)
 }
 
-// erasedMatch stands for an erased person in the match of a lead, until the rest of its task is gone.
+// erasedMatch stands for an erased person in the match of a lead. That is the tombstone of its telephone.
 var erasedMatch = displaypb.Person{15: 1}
+
+func nameless(match *displaypb.FollowedUp) []byte {
+	return displaypb.Append(nil, &displaypb.FollowedUp{Person: match.Person, About: match.About, Act: match.Act, Match: erasedMatch, At: match.At})
+}
 
 // isErasedTask reports whether a lead was found to be somebody who is erased.
 func isErasedTask(t *rules.Task, erased func(life) bool) bool {
@@ -118,8 +122,8 @@ func (c *candidate) remainder() []byte {
 		}
 	case *displaypb.FollowedUp:
 		other := func(x displaypb.FollowedUp) bool { return x.Match != erasedMatch && x.Match != f.Match }
-		if f.Act == displaypb.Matched && (c.task.Lead != nil || slices.ContainsFunc(c.task.Acts, other)) {
-			return displaypb.Append(nil, &displaypb.FollowedUp{Person: f.Person, About: f.About, Act: f.Act, Match: erasedMatch, At: f.At})
+		if f.Act == displaypb.Matched && (!c.passed(c.until) || c.task.Lead != nil || slices.ContainsFunc(c.task.Acts, other)) {
+			return nameless(f)
 		}
 	}
 	return nil

@@ -13,8 +13,11 @@ import (
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/code"
+	"qianma/display/internal/consent"
 	"qianma/display/internal/core"
+	"qianma/display/internal/help"
 	"qianma/display/internal/office"
+	"qianma/display/internal/sessions"
 	"qianma/display/rules"
 )
 
@@ -28,6 +31,8 @@ const (
 var (
 	errUnconfirmed = problem.New(problem.Unavailable, "the other carrier does not confirm that nothing about this person is missing here; nothing was erased",
 		"try again when qianma status shows both carriers")
+	errJoined = problem.New(codeRestricted, "a measure within its term may have ended only through a joined document, and a join can be wrong; nothing was erased",
+		"ask again after its term, or when the documents are parted")
 	errStale = problem.New(problem.Unavailable, "this person's tests or measures are not all known, or not up to date; nothing was erased",
 		"try again when qianma status shows nothing down or behind")
 )
@@ -57,13 +62,34 @@ func (h *Handler) checkErasure(ctx context.Context, f *displaypb.PersonErased) (
 		}
 	}
 	known, err := h.checkCode(ctx, people[0])
-	if _, _, _, numbered := rules.DocumentOf(held.Reader(f.Person), f.Person); err != nil || known || numbered {
+	if err == nil && len(people) > 1 && slices.ContainsFunc(people, func(p identity.Person) bool { return h.isRestrictedAlone(held, p) }) {
+		return errJoined
+	}
+	if err != nil || known || isHeldBesideCode(held, f.Person) {
 		return err
 	}
 	if at := retention.ErasedUntil(held.Shard(shard), people[0]); at > 0 {
 		return problem.New(codeUnknown, "this person was erased on "+day(at)+", and nothing has come since; the last copy is gone by "+day(at+lastCopy), "nothing needs to be done")
 	}
 	return h.Explain(codeUnknown)
+}
+
+// isRestrictedAlone reports whether a parting might bring back a measure of a document.
+func (h *Handler) isRestrictedAlone(held *core.Lookup, p identity.Person) bool {
+	s := h.NewState()
+	s.Alone = true
+	s.Read(held.Reader(displaypb.Person(p)), displaypb.Person(p))
+	return slices.ContainsFunc(s.Held, func(row rules.Held) bool { return core.InForce(&row, max(h.Now(), row.Fact.From)) })
+}
+
+// isHeldBesideCode reports whether anything is held about a document that no code rests on.
+func isHeldBesideCode(held *core.Lookup, p displaypb.Person) bool {
+	r := held.Reader(p)
+	_, _, _, found := rules.DocumentOf(r, p)
+	core.EachContact(r, p, func(*displaypb.ContactListed) { found = true })
+	help.Each(r, p, func(displaypb.ID, *displaypb.HelpRequested) { found = true })
+	sessions.Each(r, p, func(displaypb.Body, bool) { found = true })
+	return found || len(consent.Of(held, identity.Person(p))) > 0
 }
 
 // isLevel fetches all that the other carrier's displays hold, and reports whether it could.

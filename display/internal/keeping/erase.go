@@ -25,6 +25,9 @@ const (
 
 	// lastCopy is how long after an erasure a copy may be left.
 	lastCopy = 14 * retention.Day
+	// whatStays ends every receipt. Other people's records have no index by whom they name, so it is the same for all.
+	whatStays = ". What stays: the audit log, tombstones, and swabs and rows of lists without the person. If there are any, also: a citizen grant, " +
+		"an unmatched lead, an appeal filed for a ward, the pseudonym in measures of a parted document, and what a preservation order keeps, also another person's"
 )
 
 var erasureKind = kinds.Declare(kinds.Of[*displaypb.PersonErased]{
@@ -45,13 +48,13 @@ var erasureKind = kinds.Declare(kinds.Of[*displaypb.PersonErased]{
 		return about(kinds.Summary{Kind: "erasure", Source: f.Source}, f.Person, f.Others)
 	},
 	Refusals: []machine.Refusal{
-		{Code: codeUnknown, Message: "nothing is held about this person; nothing was erased", Fix: "compare the number and its kind with the document"},
+		{Code: codeUnknown, Message: "no record is held under this document; nothing was erased", Fix: "compare the number and its kind with the document"},
 		{Code: codePreserved, Message: "a preservation order covers this person, or everybody's records of some time; nothing was erased", Fix: "ask again when it has ended or is lifted: qianma retention show"},
 		{Code: codeRestricted, Message: "a measure on this person is in force or scheduled; nothing was erased", Fix: "ask again when it has ended"},
 		{Code: codeUndecided, Message: "a list or another decision about this person waits for its approval; nothing was erased", Fix: "have that approved, refused or withdrawn first"},
 		{Code: codeColoured, Message: "a test or a declaration colours this person's code, or will under scheduled rules; nothing was erased", Fix: "ask again when it no longer does"},
 		{Code: codePending, Message: "a swab of this person awaits its result; nothing was erased", Fix: "ask again after the result; if the swab is lost, have it voided"},
-		{Code: codeErased, Message: "the person is erased, and the last copy is gone within 14 days of the approval", Fix: "tell the person that day"},
+		{Code: codeErased, Message: "the person is erased, and the last copy is gone within 14 days of the approval" + whatStays, Fix: "tell the person that day and what stays; have an operator revoke any citizen grant that names them"},
 	},
 })
 

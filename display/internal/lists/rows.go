@@ -279,7 +279,7 @@ func (b *batch) parse(d *draft) *problem.Problem {
 	if d.others, bad = in.Others(); bad != nil {
 		return bad
 	}
-	if bad = b.snap.TooLate(d.fact, l.Opened); bad != nil && !b.matched { // a match is no row of an old file
+	if bad = b.snap.TooLate(d.fact, l.Opened, cmp.Or(in.Contact(), rest.TimeOr(in.From, 0))); bad != nil && !b.matched { // a match is no row of an old file
 		return bad
 	}
 	d.fact.LastContact = in.Contact()

@@ -2,34 +2,124 @@ package office
 
 import (
 	"cmp"
+	"slices"
 
 	"qianma/cluster/identity"
+	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
+	"qianma/display/internal/decisions"
 	"qianma/display/internal/forget"
 	"qianma/display/rules"
 )
 
+// Rows and leads are dated when they are sent, and an erasure takes away what has ended them. So those
+// that a table repeats are known by its earlier lists.
+
+var (
+	errRowErased = problem.New(retention.CodeErased, "this person was erased after an earlier edition, and the row states no later contact or beginning; it restricts nobody",
+		"if it is the old row, delete it from your table; if it is a new exposure, state its last contact, or send it under another reference")
+	errLeadErased = problem.New(retention.CodeErased, "an edition of this list had this telephone for somebody who is erased; nobody will follow it up",
+		"if it is the old row, delete it from your table; if it is a new lead, send it under another reference")
+)
+
 // TooLate refuses the row of a list that has expired or is erased, before its name and number are
-// stored. A row is dated when it is sent, so one of a file that came before the erasure is refused too.
-func (s *Snapshot) TooLate(f *displaypb.Restricted, list *displaypb.ListOpened) *problem.Problem {
-	v, err := s.ViewOf(identity.Person{}) // of the first shard
+// stored. stated is its last contact or beginning, as its sender says it; 0: neither is said.
+func (s *Snapshot) TooLate(f *displaypb.Restricted, list *displaypb.ListOpened, stated int64) *problem.Problem {
+	v, err := s.firstShard()
 	if err != nil {
 		return problem.From(err)
 	}
-	if s.head == nil {
-		s.head = new(retention.HeadOf(v))
+	if code := forget.Refuses(v, s.head, retention.Measures, f); code != "" || s.head.Erasures == 0 {
+		return s.Office.Explain(code)
 	}
-	code, file := forget.Refuses(v, s.head, retention.Measures, f), cmp.Or(list.File, list.Upload)
-	if code == "" && s.head.Erasures > 0 && file != (displaypb.ID{}) {
-		if until := retention.ErasedUntil(v, f.Person); until > 0 {
-			rules.EachList(v, func(l rules.List) {
-				if l.Opened != nil && l.Opened.At <= until && cmp.Or(l.Opened.File, l.Opened.Upload) == file {
-					code = retention.CodeErased
-				}
-			})
+	until := retention.ErasedUntil(v, f.Person)
+	if until == 0 {
+		return nil
+	}
+	own, err := s.ViewOf(identity.Person(f.Person))
+	if err != nil {
+		return problem.From(err)
+	}
+	t := tableOf(list)
+	if t.office == "" || t.reference == "" { // a check before the list is opened
+		t.office, t.reference = decisions.Office(f.Source), f.Reference
+	}
+	for _, l := range s.listsOf(v, t) {
+		switch {
+		case l.Opened.At > until:
+		case t.isFileOf(l.Opened):
+			return s.Office.Explain(retention.CodeErased)
+		case stated <= until && forget.MayHaveListed(own, l.ID, f.Person):
+			return errRowErased
 		}
 	}
-	return s.Office.Explain(code)
+	return nil
+}
+
+// ErasedLead refuses a lead that its table had for somebody who is erased. It has a pseudonym by its
+// telephone, and one by its name too. relative: the first is an erased person's, and it goes by the second.
+func (s *Snapshot) ErasedLead(list *displaypb.ListOpened, phone, named identity.Person) (relative bool, err error) {
+	v, err := s.firstShard()
+	if err != nil || s.head.Erasures == 0 {
+		return false, err
+	}
+	had := func(who identity.Person, fits func(*rules.Task) bool) bool {
+		own, unread := s.ViewOf(who)
+		err = cmp.Or(err, unread)
+		return unread == nil && slices.ContainsFunc(s.listsOf(v, tableOf(list)), func(l rules.List) bool {
+			return fits(rules.TaskOf(own, l.ID, displaypb.Person(who)))
+		})
+	}
+	relative = had(phone, forget.IsErasedLead)
+	if had(named, forget.IsErasedLead) || relative && !had(named, func(t *rules.Task) bool { return t.Lead != nil }) {
+		return false, cmp.Or[error](err, errLeadErased)
+	}
+	return relative, err
+}
+
+// firstShard is where erasures are decided, and lists opened. It reads s.head.
+func (s *Snapshot) firstShard() (machine.Reader, error) {
+	v, err := s.ViewOf(identity.Person{})
+	if err == nil && s.head == nil {
+		s.head, s.tables = new(retention.HeadOf(v)), map[table][]rules.List{}
+	}
+	return v, err
+}
+
+// table is what lists have in common that repeat each other's rows: a reference, or a file.
+type table struct {
+	office, reference string
+	file              displaypb.ID
+}
+
+func tableOf(l *displaypb.ListOpened) table {
+	return table{decisions.Office(l.Source), l.Reference, cmp.Or(l.File, l.Upload)}
+}
+
+func (t table) isFileOf(l *displaypb.ListOpened) bool {
+	return t.file != displaypb.ID{} && t.file == tableOf(l).file
+}
+
+// listsOf are those of a table, with those that its rows were handed over to.
+func (s *Snapshot) listsOf(first machine.Reader, t table) []rules.List {
+	if found, ok := s.tables[t]; ok {
+		return found
+	}
+	var found []rules.List
+	own := map[displaypb.ID]bool{}
+	rules.EachList(first, func(l rules.List) {
+		if l.Opened == nil {
+			return
+		}
+		if other := tableOf(l.Opened); t.isFileOf(l.Opened) || other.office == t.office && other.reference == t.reference {
+			own[l.ID] = true
+		}
+		if own[l.ID] || l.Opened.Parent != (displaypb.ID{}) {
+			found = append(found, l)
+		}
+	})
+	s.tables[t] = slices.DeleteFunc(found, func(l rules.List) bool { return !own[l.ID] && !own[l.Opened.Parent] })
+	return s.tables[t]
 }

@@ -28,8 +28,9 @@ type Snapshot struct {
 
 	SwabsUnknown bool // it was asked in vain where somebody was swabbed
 
-	head *retention.Head // nil: not read yet
-	err  error           // of the first read that failed
+	head   *retention.Head // nil: not read yet
+	tables map[table][]rules.List
+	err    error // of the first read that failed
 }
 
 // Open takes a snapshot, which has to be closed.

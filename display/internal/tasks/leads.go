@@ -45,7 +45,7 @@ func (h *Handler) leadRow(req *office.Request, in *leads.Input, names firstNames
 	if bad != nil {
 		return office.Refused(bad)
 	}
-	who, err := h.whoseLead(req.Snapshot, listedPhone{l.ID, in.Phone}, in.Name, names)
+	who, err := h.whoseLead(req.Snapshot, l.Opened, listedPhone{l.ID, in.Phone}, in.Name, names)
 	if err != nil {
 		return office.Refused(problem.From(err))
 	}
@@ -69,8 +69,11 @@ func (h *Handler) pseudonym(digits, name string) identity.Person {
 }
 
 // whoseLead is the pseudonym of a lead. A family shares a telephone: the first on a list goes by that, the others by their names too.
-func (h *Handler) whoseLead(snap *office.Snapshot, on listedPhone, name string, names firstNames) (identity.Person, error) {
+func (h *Handler) whoseLead(snap *office.Snapshot, list *displaypb.ListOpened, on listedPhone, name string, names firstNames) (identity.Person, error) {
 	phone, named := h.pseudonym(on.digits, ""), h.pseudonym(on.digits, name)
+	if relative, err := snap.ErasedLead(list, phone, named); relative || err != nil {
+		return named, err
+	}
 	if _, seen := names[on]; !seen {
 		v, err := snap.ViewOf(phone)
 		if err != nil {

@@ -1,0 +1,122 @@
+package api
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"qianma/cluster/identity"
+	"qianma/display/internal/tasks"
+)
+
+// erases has two people erase somebody, and wants some words on the receipt.
+func (g *gate) erases(p identity.Person, words ...string) {
+	g.t.Helper()
+	g.passes(time.Minute)
+	g.approvalSays(wholeApprover, g.proposeAs(provincial, "/v1/erasures", naming(p, "")), append(words, "person_erased")...)
+	g.passes(time.Minute)
+}
+
+// Counties send their whole table every day. The erasure takes the release that kept the old row out.
+func TestTheNextEditionDoesNotRestrictTheErasedAgain(t *testing.T) {
+	g, p, elsewhere := newGate(t), somebody(1), somebody(2)
+	g.imposes("monday", "", p)
+	g.frees(p)
+	g.erases(p)
+	for _, day := range []string{"tuesday", "wednesday"} {
+		list := g.sent(day, "", somebody(3))
+		said := g.says(maker, rowsPath, rowsJSON(list, "", p), "")
+		g.approveAsShown(list)
+		if g.wantLevel("green", p); !strings.Contains(said, `"erased"`) {
+			t.Fatal(said)
+		}
+		g.sweepAll()
+	}
+	g.imposes("thursday", g.cell("last_contact", 0), p)
+	g.wantLevel("red", p)
+
+	g = newGate(t) // nobody gets ahead of a table that did not have them
+	g.imposes("monday", "", p)
+	g.negativeNow(elsewhere)
+	g.erases(elsewhere)
+	g.imposes("tuesday", "", elsewhere)
+	g.wantLevel("red", elsewhere)
+}
+
+func TestAnOldLeadDoesNotBringTheErasedBack(t *testing.T) {
+	names := []string{"张三", "李四"} // with one telephone
+	for erased, name := range names {
+		g := newGate(t)
+		list := g.imposes("monday", "", somebody(9))
+		g.findLeads(list, map[string]identity.Person{"张*": somebody(1), "李*": somebody(2)}, names...)
+		g.frees(somebody(1 + erased))
+		g.erases(somebody(1 + erased))
+		sends := func(list, name, want string) {
+			t.Helper()
+			g.says(maker, "/v1/leads/batch", fmt.Sprintf(`{"rows":[{"list":%q,"phone":"13900000002","name":%q}]}`, list, name), want)
+		}
+		for n, day := range []string{"tuesday", "wednesday"} {
+			next := g.sent(day, "", somebody(8))
+			sends(next, name, `"erased"`)
+			sends(next, names[1-erased], oneTaken)
+			sends(list, name, `"erased"`)
+			sends(list, names[1-erased], `"duplicate":1`)
+			var owed struct{ Tasks []tasks.Answer }
+			if g.getAs(maker, "/v1/tasks?kind=lead", &owed); len(owed.Tasks) > n+1 {
+				t.Errorf("%+v", owed)
+			}
+			g.sweepAll()
+		}
+	}
+}
+
+// A parting brings back what a wrong join has ended, which it cannot after an erasure.
+func TestNobodyIsErasedWhoIsFreeThroughAJoin(t *testing.T) {
+	for name, free := range map[string]func(*gate, identity.Person){"release": (*gate).frees, "negative": func(g *gate, p identity.Person) { g.later(time.Hour); g.negativeNow(p) }} {
+		t.Run(name, func(t *testing.T) {
+			g, stranger := newGate(t), somebody(1)
+			p, _ := g.resident()
+			g.imposes("monday", `,"ends_with":{"negatives":1}`, stranger)
+			g.decides("/v1/joins", p, stranger)
+			free(g, p)
+			g.wantLevel("green", stranger)
+			g.hears(provincial, "/v1/erasures", naming(p, ""), "person_restricted")
+			g.decides("/v1/partings", p, stranger)
+			g.erases(p)
+			g.wantLevel("red", stranger)
+			g.sweepAll()
+			g.wantLevel("red", stranger)
+		})
+	}
+}
+
+func TestWhoHasNoCodeIsErasedToo(t *testing.T) {
+	s := newSignIns(t)
+	s.open("", newPhone("a"), residentCard(motherID), s.slip(motherID), "")
+	s.told(phoneOf(somebody(1)), "/v1/consents", taken, `{"person":%q,"guardian":%s}`, somebody(1), personJSON(somebody(2)))
+	for _, p := range []identity.Person{s.personOf(motherID), somebody(2)} {
+		s.erases(p)
+		s.hears(provincial, "/v1/erasures", naming(p, ""), "person_unknown", "was erased on")
+	}
+}
+
+func TestTheReceiptSaysWhatStays(t *testing.T) {
+	g := newGate(t)
+	p, _ := g.resident()
+	g.erases(p, "audit", "swabs", "grant", "lead", "appeal", "parted", "preserv")
+}
+
+func TestAGuardiansCopyMasksAJoinedDocument(t *testing.T) {
+	s, ward, guardian := newSignIns(t), somebody(1), somebody(2)
+	stranger := s.personOf(fatherID)
+	s.told(phoneOf(stranger), "/v1/citizens", taken, `{%s,"name":"李大海","phone":"13800138000","division":"520103"}`, residentCard(fatherID))
+	s.told(phoneOf(ward), "/v1/consents", taken, `{"person":%q,"guardian":%s}`, ward, personJSON(guardian))
+	s.join(ward, stranger)
+	if said := s.hears(phoneOf(guardian), exportPath, personJSON(stranger), "applications"); strings.Contains(said, fatherID) {
+		t.Error(said)
+	}
+	s.later(time.Second)
+	s.told(phoneOf(stranger), "/v1/consents", taken, `{"person":%q,"guardian":%s}`, stranger, personJSON(guardian))
+	s.hears(phoneOf(guardian), exportPath, personJSON(stranger), fatherID)
+}
