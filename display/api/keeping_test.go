@@ -403,4 +403,15 @@ func TestAPlanCountsWhatWouldGo(t *testing.T) {
 		t.Error(said)
 	}
 	g.get("/v1/preservations")
+	if _, err := g.proposer.Propose(t.Context(), 0, machine.Proposal{Commands: [][]byte{retention.Restore(vote.At + retention.Day).Fact()}}); err != nil {
+		t.Fatal(err)
+	}
+	if said := string(g.get("/v1/retention").raw); !strings.Contains(said, `"restored"`) {
+		t.Error(said)
+	}
+	g.clock.Advance(4 * 24 * time.Hour)
+	order := `{"from":"2020-02-01T00:00:00Z","until":"2020-03-01T00:00:00Z","case":"paused","source":"520000"` + two + `}`
+	if said := string(g.post("/v1/preservations", "", order).raw); !strings.Contains(said, "nothing that it covers has expired") {
+		t.Errorf("during a pause: %s", said)
+	}
 }

@@ -81,7 +81,7 @@ func (h *Handler) policyReceipt(r machine.Reader, f *displaypb.PolicyPublished) 
 
 func (h *Handler) orderReceipt(r machine.Reader, f *displaypb.PreservationOrdered) *problem.Problem {
 	var lost []string
-	expired := policiesOf(r).expired(h.Now())
+	expired := policiesOf(r).expired(deletedUntil(retention.Votes(r), h.Now()))
 	for _, l := range retention.Limits {
 		if expired.Passed(l.Class, f.From) {
 			lost = append(lost, l.Name+" before "+day(expired[l.Class]))
@@ -95,4 +95,14 @@ func (h *Handler) orderReceipt(r machine.Reader, f *displaypb.PreservationOrdere
 		text += "; the person was erased on " + day(at)
 	}
 	return h.reworded(codePreserving, "order "+id+" is in force until "+minute(f.Ends)+"; "+text).With("order", id)
+}
+
+// deletedUntil is the time up to which horizons may have moved: now, unless a carrier has paused.
+func deletedUntil(votes []retention.Vote, now int64) int64 {
+	for _, v := range votes {
+		if v.Paused() {
+			now = min(now, v.Trusted)
+		}
+	}
+	return now
 }
