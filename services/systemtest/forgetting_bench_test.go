@@ -12,8 +12,6 @@ import (
 	"strings"
 	"testing"
 	"text/tabwriter"
-
-	"qianma/loadtest/cost"
 )
 
 var (
@@ -57,10 +55,10 @@ func BenchmarkYears(b *testing.B) {
 
 func (e *epidemic) measure(day int) []reading {
 	e.liveUntil(day - meteredDays)
-	tests, forgets, keeps := e.tests, e.forgets.meter(), e.keeps.meter()
+	tests, forgets, keeps := e.tests, e.forgets.cpuSeconds(), e.keeps.cpuSeconds()
 	e.liveUntil(day)
 	perTest := 1e6 / float64(e.tests-tests)
-	all := []reading{{what: "CPU a test, µs", forgets: forgets() * perTest, keeps: keeps() * perTest, judged: true}}
+	all := []reading{{what: "CPU a test, µs", forgets: (e.forgets.cpuSeconds() - forgets) * perTest, keeps: (e.keeps.cpuSeconds() - keeps) * perTest, judged: true}}
 	e.check()
 	for _, s := range []struct {
 		what, glob string
@@ -82,25 +80,24 @@ func (e *epidemic) measure(day int) []reading {
 		reading{what: "an emptied carrier, s", forgets: refill.Seconds(), judged: true, noise: 3})
 }
 
-// meter counts the seconds of CPU of all daemons from now on.
-func (w *world) meter() func() float64 {
-	m, err := cost.Begin(func() (all []cost.Process, err error) {
-		var status struct{ Processes []cost.Process }
-		err = json.Unmarshal([]byte(w.must("processes", "-o", "json")), &status)
-		return status.Processes, err
-	})
-	if err != nil {
+// cpuSeconds is what the running daemons have used.
+func (w *world) cpuSeconds() (sum float64) {
+	var status struct {
+		Processes []struct {
+			Name     string
+			Restarts int
+			Seconds  float64 `json:"cpu_s"`
+		}
+	}
+	if err := json.Unmarshal([]byte(w.must("processes", "-o", "json")), &status); err != nil {
 		w.t.Fatal(err)
 	}
-	return func() (seconds float64) {
-		if err := m.Sample(); err != nil {
-			w.t.Fatal(err)
+	for _, p := range status.Processes {
+		if sum += p.Seconds; p.Restarts > 0 {
+			w.t.Fatalf("%s has died", p.Name)
 		}
-		for _, u := range m.Usage() {
-			seconds += u.CPU
-		}
-		return seconds
 	}
+	return sum
 }
 
 // megabytes passes over files that go meanwhile.

@@ -12,8 +12,6 @@ import (
 	"sync"
 	"testing"
 	"time"
-
-	"qianma/cluster/moment"
 )
 
 const (
@@ -95,7 +93,7 @@ func (e *epidemic) erase() {
 }
 
 func (e *epidemic) at(day int) time.Time {
-	return e.began.Add(time.Duration(day) * 24 * time.Hour).In(moment.Zone)
+	return e.began.Add(time.Duration(day) * 24 * time.Hour).In(time.FixedZone("CST", 8*3600))
 }
 
 func (e *epidemic) file(name string, lines ...string) string {
