@@ -118,3 +118,36 @@ func TestClosingYieldsToAPreservationOrder(t *testing.T) {
 	exchange(p.a, p.b)
 	p.a.closing(rulesMaker, "/warrant", ask, "closing_preserved")
 }
+
+// Whoever leaves --pass out sends the data directory's, and would be two people with their own.
+func TestClosingDoesNotCountTheDirectorysPass(t *testing.T) {
+	p, local := newClosingPair(t), rulesMaker
+	local.Principal = access.LocalPrincipal(access.Operator)
+	p.a.closing(local, "", closingJSON, "closing_unnamed")
+	p.a.decide(local, p.a.proposeAs(rulesMaker, "/v1/closing", closingJSON), false)
+	p.a.closing(rulesMaker, "/warrant", `{"hosts":[]}`, "closing_not_ordered")
+	p.wait(time.Second)
+	p.a.closing(rulesMaker, "/warrant", p.order(), "closing_too_early")
+}
+
+func TestClosingYieldsToAProposedPreservation(t *testing.T) {
+	p := newClosingPair(t)
+	ask := p.order()
+	p.wait(72 * time.Hour)
+	id := p.a.proposeAs(provincial, "/v1/preservations", fmt.Sprintf(`{"person":%q,"case":"17"}`, identity.Person{1}))
+	p.a.closing(rulesMaker, "/warrant", ask, "closing_preserved")
+	p.a.mustDecide(provincial, id, true)
+	p.a.closing(rulesMaker, "/warrant", ask, "signatures")
+}
+
+func TestClosingEndsNoPreservationByAClock(t *testing.T) {
+	p := newClosingPair(t)
+	ask := p.order()
+	id := p.a.proposeAs(provincial, "/v1/preservations", fmt.Sprintf(`{"person":%q,"case":"17"}`, identity.Person{1}))
+	p.a.mustDecide(caller("qian", "520000", access.Approver), id, false)
+	p.wait(72 * time.Hour)
+	p.a.clock.Set(p.a.clock.Now().AddDate(3, 0, 0))
+	p.a.closing(rulesMaker, "/warrant", ask, "closing_preserved")
+	p.wait(365 * 24 * time.Hour)
+	p.a.closing(rulesMaker, "/warrant", ask, "signatures")
+}

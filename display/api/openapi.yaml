@@ -1904,7 +1904,7 @@ paths:
                   order: {$ref: "#/components/schemas/ClosingOrder"}
                   left_seconds: {type: integer, description: "of the wait, at the carrier that has counted less"}
                   begun: {type: boolean, description: both carriers have signed the warrant}
-                  preserved: {type: integer, description: preservation orders in force}
+                  preserved: {type: integer, description: preservation orders in force or else proposed}
         default: {$ref: "#/components/responses/Problem"}
     post:
       operationId: orderClosing
@@ -1913,7 +1913,7 @@ paths:
       summary: Propose that the province is closed, and its personal data destroyed
       description: >
         For an operator of the whole province. It waits for a second one, also where access is only observed.
-        Refusals: closing_invalid, closing_ordered.
+        Refusals: closing_invalid, closing_unnamed, closing_ordered.
       requestBody:
         required: true
         content:

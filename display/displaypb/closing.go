@@ -23,7 +23,7 @@ type ClosingStatus struct {
 	Order       *ClosingOrder `json:"order,omitempty"` // nil: none stands
 	LeftSeconds uint32        `json:"left_seconds"`    // of the wait, at the carrier that has counted less
 	Begun       bool          `json:"begun"`           // all carriers have signed: it cannot be called off
-	Preserved   int           `json:"preserved"`       // preservation orders in force
+	Preserved   int           `json:"preserved"`       // preservation orders in force, or else proposed
 }
 
 // ClosingHost is a directory with data of the province.

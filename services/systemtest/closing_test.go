@@ -46,7 +46,9 @@ func TestAProvinceCloses(t *testing.T) {
 	backups, export, wu := filepath.Join(root, "backups"), filepath.Join(root, "doses.age"), filepath.Join(root, "wu")
 	doses, _, _, _, _ := totals(t, w.must("upload", "doses", filepath.Join(w.day(30, 1), "doses.csv")))
 	w.must("backup", backups)
-	w.must("access", "enrol", regexp.MustCompile(`code +(\S+)`).FindStringSubmatch(w.must("access", "grant", "wu", "--role", "operator"))[1], "--out", wu)
+	for _, name := range []string{"li", "wu"} {
+		w.must("access", "enrol", regexp.MustCompile(`code +(\S+)`).FindStringSubmatch(w.must("access", "grant", name, "--role", "operator"))[1], "--out", filepath.Join(root, name))
+	}
 	recipient, err := age.GenerateX25519Identity()
 	lock, unopened := os.Open(filepath.Join(backups, ".lock"))
 	if err := errors.Join(err, unopened, syscall.Flock(int(lock.Fd()), syscall.LOCK_EX)); err != nil {
@@ -54,14 +56,14 @@ func TestAProvinceCloses(t *testing.T) {
 	}
 	var proposal string
 	eventually(t, "display takes the order", func() bool {
-		out, _ := w.try("close", "--order", "it is over", "--after", "1s", "--doses-to", "CDC", "--doses-key", recipient.Recipient().String(), "--backup", backups)
+		out, _ := w.try("close", "--order", "it is over", "--after", "1s", "--doses-to", "CDC", "--doses-key", recipient.Recipient().String(), "--backup", backups, "--pass", filepath.Join(root, "li", "pass"))
 		proposal = regexp.MustCompile(`q_\S+`).FindString(out)
 		return proposal != ""
 	})
 	w.refuses("no order of two people", "close", "--yes")
 	w.must("access", "approve", proposal, "--pass", filepath.Join(wu, "pass"))
 	eventually(t, "the wait is over", func() bool { _, err := w.try("close", "--doses", export); return err == nil })
-	w.says("local-operator and wu have ordered the province closed", "status")
+	w.says("li and wu have ordered the province closed", "status")
 	w.refuses("keeps the doses for CDC", "close", "--yes")
 	w.refuses("there is no backup in", "close", "--yes", "--doses", export, "--backup", t.TempDir())
 	mobile := &world{t: t, data: w.data + "-mobile"}

@@ -143,13 +143,33 @@ func (h *handler) statusOf(r machine.Reader) (s status) {
 		s.Begun = s.Begun && has(r, tableBegun, o.id, carrier)
 	}
 	now := h.Clock.Now().UnixMilli()
-	s.Preserved, s.auditDays = len(keeping.OrdersInForce(r, now)), keeping.AuditDays(r, now)
+	counted := o.At + duration(waited(r, o.id, h.Carrier)).Milliseconds() // a clock that is ahead ends no order
+	s.Preserved, s.auditDays = len(keeping.OrdersInForce(r, min(now, counted))), keeping.AuditDays(r, now)
 	return s
 }
 
-func (h *handler) show(w http.ResponseWriter, _ *http.Request) error {
+// countProposed counts the preservation orders that await their approver, if nothing else is in the way.
+func (h *handler) countProposed(ctx context.Context, s *status) error {
+	if s.Order == nil || s.LeftSeconds > 0 || s.Preserved > 0 {
+		return nil
+	}
+	waiting, err := h.Approvals.WaitingFor(ctx, access.Approver)
+	for _, facts := range waiting {
+		for _, f := range facts {
+			if _, ok := f.(*displaypb.PreservationOrdered); ok {
+				s.Preserved++
+			}
+		}
+	}
+	return err
+}
+
+func (h *handler) show(w http.ResponseWriter, req *http.Request) error {
 	var s status
 	if err := h.ReadLocal(shard, func(r machine.Reader) { s = h.statusOf(r) }); err != nil {
+		return err
+	}
+	if err := h.countProposed(req.Context(), &s); err != nil {
 		return err
 	}
 	return web.WriteJSON(w, http.StatusOK, s.ClosingStatus)
@@ -162,14 +182,17 @@ func (h *handler) due(ctx context.Context) (s status, err error) {
 	if h.cfg.Sign == nil || !h.Remote.Sync(ctx, shard) {
 		return s, problem.New(problem.Unavailable, "this carrier cannot learn what the other has decided", "try again when qianma status is healthy")
 	}
-	switch err = h.ReadNewest(ctx, shard, func(v machine.View) { s = h.statusOf(v) }); {
+	if err := h.ReadNewest(ctx, shard, func(v machine.View) { s = h.statusOf(v) }); err != nil {
+		return s, err
+	}
+	switch err = h.countProposed(ctx, &s); {
 	case err != nil:
 	case s.Order == nil:
 		err = h.Explain(codeUnordered)
 	case s.LeftSeconds > 0:
 		err = problem.New(codeEarly, fmt.Sprintf("it is too early: %s of the waiting time are left", duration(s.LeftSeconds)), "wait, with both carriers running; qianma status shows what is left")
 	case s.Preserved > 0:
-		err = problem.New(codePreserved, fmt.Sprintf("preservation orders are in force: %d", s.Preserved), "hand their records to whoever asked for them, then lift them: qianma retention show")
+		err = problem.New(codePreserved, fmt.Sprintf("preservation orders are in force or proposed: %d", s.Preserved), "hand their records to whoever asked for them, then lift them: qianma retention show, qianma access waiting; one that has just run out counts until the carriers have counted that time too")
 	}
 	return s, err
 }

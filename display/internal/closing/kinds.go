@@ -33,6 +33,7 @@ const (
 // Codes of refusals.
 const (
 	codeInvalid   = "closing_invalid"
+	codeUnnamed   = "closing_unnamed"
 	codeOrdered   = "closing_ordered"
 	codeUnordered = "closing_not_ordered"
 	codeEarly     = "closing_too_early"
@@ -59,6 +60,7 @@ var Kinds = []*kinds.Kind{
 		Summary: summarize,
 		Refusals: []machine.Refusal{
 			{Code: codeInvalid, Message: "the order is incomplete, or a part of it is too long", Fix: "give a reason, a wait of at most 90 days, and either the recipient of the doses with a key of age or the word to destroy them"},
+			{Code: codeUnnamed, Message: "the data directory's own pass is nobody's, and does not count among the two who order a closing", Fix: "order and approve it anew, each operator with their own --pass FILE"},
 			{Code: codeOrdered, Message: "the province's closing is ordered already", Fix: "to change the order, call it off and give another"},
 		},
 	}),
@@ -115,7 +117,12 @@ func judgeOrder(c *kinds.Command, f *displaypb.ClosingOrdered) (machine.Status, 
 	if !sentence(f.Reason) || !exported && !destroyed || f.WaitSeconds == 0 || duration(f.WaitSeconds) > waitMax || len(f.Backups) > backupsMax {
 		return machine.Rejected, codeInvalid
 	}
+	local := func(name string) bool {
+		return strings.TrimLeft(name, access.Proven) == access.LocalPrincipal(access.Operator)
+	}
 	switch all := standing(c); {
+	case local(f.Operator) || local(f.Approver):
+		return machine.Rejected, codeUnnamed
 	case slices.ContainsFunc(all, func(o order) bool { return o.id == idOf(f) }):
 		return machine.Duplicate, ""
 	case len(all) > 0:

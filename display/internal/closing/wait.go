@@ -14,6 +14,9 @@ import (
 // all of a carrier's displays adds to it.
 const countEvery = 10 * time.Minute
 
+// countLate is the same after the wait, when the count only ends preservation orders.
+const countLate = time.Hour
+
 // stopwatch counts an order's wait by the clock that nobody sets. It adds what this process has
 // seen pass to a count that it has read, so no count exceeds the time since the approval.
 type stopwatch struct {
@@ -31,17 +34,20 @@ func (s *stopwatch) count(ctx context.Context) error {
 			o, held = all[0], waited(r, all[0].id, s.Carrier)
 		}
 	})
-	if err != nil || o.ClosingOrdered == nil || held >= o.WaitSeconds {
+	if err != nil || o.ClosingOrdered == nil {
 		return err
 	}
 	if o.id != s.order || held != s.base {
 		s.order, s.base, s.read = o.id, held, s.Clock.Elapsed()
 	}
-	passed, left := s.Clock.Elapsed()-s.read, duration(o.WaitSeconds-held)
-	if passed < min(countEvery, left) {
+	passed, step := s.Clock.Elapsed()-s.read, countLate
+	if held < o.WaitSeconds {
+		step = min(countEvery, duration(o.WaitSeconds-held))
+	}
+	if passed < step {
 		return nil
 	}
-	f := &displaypb.ClosingWaited{Order: o.id, Carrier: s.Carrier, Seconds: held + uint32(min(passed, left)/time.Second)}
+	f := &displaypb.ClosingWaited{Order: o.id, Carrier: s.Carrier, Seconds: held + uint32(passed/time.Second)}
 	_, err = s.Intake.One(ctx, web.Options{}, s.RowIn(shard, f).Row)
 	return err
 }
