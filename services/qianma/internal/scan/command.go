@@ -6,6 +6,8 @@
 package scan
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -24,6 +26,7 @@ type Command struct {
 	Backups   []string `help:"Folder of backups to search too. Repeatable." placeholder:"FOLDER" type:"path" sep:"none"`
 	Key       string   `help:"Key that opens backups; ca/backup.key of the data directory if left out." placeholder:"FILE" type:"path"`
 	PersonKey string   `help:"Key that makes pseudonyms; secrets/person.key of the data directory if left out." placeholder:"FILE" type:"path"`
+	OnlyHere  bool     `help:"In the directory of qianma apply: search it and the backups, although the stores are on the hosts."`
 	Output    string   `short:"o" help:"text or json." enum:"text,json" default:"text"`
 }
 
@@ -77,13 +80,14 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 
 func (c *Command) scan(ctx context.Context) (*Report, error) {
 	for _, dir := range append([]string{c.Data}, c.Backups...) {
-		if _, err := os.ReadDir(dir); err != nil {
-			return nil, problem.Wrap(err, problem.NotFound, dir+" is no directory that can be read", "name one on this machine; copy a bucket to a folder first")
+		if entries, err := os.ReadDir(dir); err != nil || len(entries) == 0 {
+			return nil, problem.Wrap(err, problem.NotFound, dir+" is empty, or no directory that can be read", "mount it, or name one on this machine; copy a bucket to a folder first")
 		}
 	}
-	l, key := province.Layout(c.Data), c.PersonKey
-	if key == "" {
-		key = filepath.Join(l.Secrets(), "person.key")
+	l := province.Layout(c.Data)
+	key, err := c.personKey(l)
+	if err != nil {
+		return nil, err
 	}
 	wanted, err := readTargets(c.File, key)
 	if err != nil {
@@ -98,7 +102,26 @@ func (c *Command) scan(ctx context.Context) (*Report, error) {
 		w.search(ctx, dir, pieces)
 	}
 	w.search(ctx, c.Data, nil)
-	return w.report(), ctx.Err()
+	r := w.report()
+	if !c.OnlyHere && exists(l.HostsFile()) && !exists(l.HostFile()) {
+		r.Unread = append(r.Unread, Unread{c.Data, "the stores are on the hosts: scan each of them, and this directory with --only-here"})
+	}
+	return r, ctx.Err()
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
+}
+
+// personKey refuses a key other than the directory's: nobody would be found by it.
+func (c *Command) personKey(l province.Layout) (string, error) {
+	path := filepath.Join(l.Secrets(), "person.key")
+	own, missing := os.ReadFile(path)
+	if named, err := os.ReadFile(c.PersonKey); missing == nil && err == nil && !bytes.EqualFold(bytes.TrimSpace(own), bytes.TrimSpace(named)) {
+		return "", problem.New(problem.Conflict, c.PersonKey+" is not the key of the province in "+c.Data, "leave --person-key out")
+	}
+	return cmp.Or(c.PersonKey, path), nil
 }
 
 func (r *Report) count(k Kind) (n int) {

@@ -40,13 +40,14 @@ var (
 
 // file is the search of one.
 type file struct {
-	path   string
-	size   int64
-	wanted *targets
-	pieces *backup.Opener // nil outside a folder of backups
-	audit  bool
-	hits   map[hit]int
-	fault  error
+	path    string
+	size    int64
+	wanted  *targets
+	pieces  *backup.Opener // nil outside a folder of backups
+	audit   bool
+	hits    map[hit]int
+	spelled map[int]bool // lines that typed has found
+	fault   error
 }
 
 type hit struct {
@@ -61,7 +62,12 @@ func (f *file) read() error {
 	}
 	defer in.Close()
 	f.plain([]byte(filepath.Base(f.path)))
-	return f.content(f.path, in, 0)
+	f.spelled = map[int]bool{}
+	err = f.content(f.path, in, 0)
+	for line := range f.spelled {
+		f.hits[hit{line, Copy}] = max(1, f.hits[hit{line, Copy}])
+	}
+	return cmp.Or(err, f.fault)
 }
 
 // content searches a file, or a part of an archive, by what its name and first bytes say it is.
@@ -87,7 +93,7 @@ func (f *file) content(path string, r io.Reader, depth int) error {
 	case strings.HasSuffix(name, ".blk") && strings.Contains(path, "_js_"):
 		unpack = f.natsLog
 	case upload.IsSpooled(path):
-		unpack = func(raw []byte) error { return upload.Unseal(path, raw, f.plain) }
+		unpack = func(raw []byte) error { return upload.Unseal(path, raw, func(p []byte) { f.plain(p); f.typed(p) }) }
 	case begins("age-encryption.org/"):
 		unpack = f.piece
 	case begins("PK\x03\x04"):
@@ -98,6 +104,8 @@ func (f *file) content(path string, r io.Reader, depth int) error {
 		return f.tar(in, depth+1)
 	case slices.ContainsFunc(foreign, begins):
 		return cmp.Or(f.stream(in), errPacked)
+	case strings.HasSuffix(name, ".blk"): // whole: a proposal may be longer than a window
+		unpack = func(raw []byte) error { f.plain(raw); return nil }
 	default:
 		return f.stream(in)
 	}
@@ -113,6 +121,7 @@ func (f *file) stream(in *bufio.Reader) error {
 	const overlap = 16 << 10
 	for from := 0; ; from = overlap {
 		p, err := in.Peek(windowBytes)
+		f.typed(p)
 		f.wanted.find(p, func(line, at, end int) {
 			if at >= from && (err != nil || at < len(p)-overlap) {
 				f.note(line, inTombstone(p, at, end))
@@ -128,6 +137,7 @@ func (f *file) stream(in *bufio.Reader) error {
 }
 
 func (f *file) plain(p []byte) {
+	f.proposals(p)
 	f.wanted.find(p, func(line, at, end int) { f.note(line, inTombstone(p, at, end)) })
 }
 

@@ -5,12 +5,14 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
 
 	"qianma/cluster/identity"
 	"qianma/cluster/problem"
+	"qianma/display/vault"
 	"qianma/services/internal/sheet"
 )
 
@@ -25,6 +27,9 @@ type targets struct {
 	lines   map[string][]int // of the file of targets, by text
 	lengths []int            // of the texts
 	begins  [1 << 18]uint64  // a bit for the hash of each text's first bytes
+
+	numbers *targets     // of documents alone; nil: there is none
+	vault   *vault.Vault // opens proposals; nil: its key is not here
 }
 
 func readTargets(path, personKey string) (*targets, error) {
@@ -34,6 +39,9 @@ func readTargets(path, personKey string) (*targets, error) {
 	}
 	const fix = "write one a line: a resident's number, 'KIND NUMBER [COUNTRY]', a pseudonym, or 'tube CODE' with at least six characters"
 	t := &targets{lines: map[string][]int{}}
+	if v, err := vault.Load(filepath.Join(filepath.Dir(personKey), vault.KeyFile)); err == nil {
+		t.vault = v
+	}
 	hasher := sync.OnceValues(func() (*identity.Hasher, error) { return identity.LoadHasher(personKey) })
 	for i, line := range strings.Split(string(raw), "\n") {
 		words := strings.Fields(line)
@@ -50,7 +58,7 @@ func readTargets(path, personKey string) (*targets, error) {
 			return nil, problem.Wrap(err, problem.NotFound, "the key that makes pseudonyms cannot be read at "+personKey, "name it with --person-key, or list pseudonyms")
 		} else {
 			t.addPerson(i+1, h.Person(d))
-			t.add(i+1, d.Number, strings.ToLower(d.Number))
+			t.addNumber(i+1, d)
 		}
 	}
 	if len(t.lines) == 0 {

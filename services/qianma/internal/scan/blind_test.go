@@ -1,0 +1,73 @@
+package scan
+
+import (
+	"bytes"
+	"io"
+	"os"
+	"strings"
+	"testing"
+
+	"filippo.io/age"
+
+	"qianma/cluster/problem"
+	"qianma/display/displaypb"
+	"qianma/display/vault"
+	"qianma/services/qianma/internal/term"
+)
+
+func verdict(t *testing.T, c *Command, why string, want problem.Code) {
+	t.Helper()
+	if err := c.Run(t.Context(), term.New(io.Discard, io.Discard)); !problem.Is(err, want) {
+		t.Errorf("%s: want %s, got %v", why, want, err)
+	}
+}
+
+func TestOpensProposals(t *testing.T) {
+	c := command(t, person.String())
+	key := c.Data + "/secrets/" + vault.KeyFile
+	write(key, bytes.Repeat([]byte("8"), 64))
+	made := displaypb.ProposalMade{Proposal: "q_abc", By: "li"}
+	cleared := made.AppendFact(nil)
+	made.KeyID, made.Sealed = must(vault.Load(key)).SealBytes(made.Proposal, append(make([]byte, windowBytes), person[:]...))
+	write(c.Data+"/1.blk", cleared, made.AppendFact(nil), []byte("sum"))
+	verdict(t, c, "with the key", CopiesFound)
+	succeed(os.Remove(key))
+	verdict(t, c, "without it", Incomplete)
+	write(c.Data+"/1.blk", cleared)
+	succeed(c.Run(t.Context(), term.New(io.Discard, io.Discard)))
+}
+
+func TestFindsNumbersAsTheyAreTyped(t *testing.T) {
+	const number = "11010519491231002X"
+	c := command(t, number)
+	for _, typed := range []string{"110105 19491231 002x", "110105-19491231-002×", "１１０１０５１９４９１２３１００２Ｘ", "110105491231002", strings.Join(strings.Split(number, ""), "\x00")} {
+		write(c.Data+"/rejected.csv", []byte("7,"+typed+",1\n"))
+		verdict(t, c, typed, CopiesFound)
+	}
+}
+
+func TestTheWrongPlaceIsNotClean(t *testing.T) {
+	for why, mistake := range map[string]func(*Command) problem.Code{
+		"an empty directory": func(c *Command) problem.Code {
+			c.Data, c.PersonKey = t.TempDir(), c.Data+"/secrets/person.key"
+			return problem.NotFound
+		},
+		"backups that are not mounted": func(c *Command) problem.Code {
+			write(c.Data+"/ca/backup.key", []byte(must(age.GenerateX25519Identity()).String()))
+			c.Backups = []string{t.TempDir()}
+			return problem.NotFound
+		},
+		"another province's key": func(c *Command) problem.Code {
+			c.PersonKey = c.Data + "/other.key"
+			write(c.PersonKey, bytes.Repeat([]byte("9"), 64))
+			return problem.Conflict
+		},
+		"the directory of apply": func(c *Command) problem.Code {
+			write(c.Data+"/hosts.json", []byte(`[{"name":"u1"}]`))
+			return Incomplete
+		},
+	} {
+		c := command(t, "11010519491231002X")
+		verdict(t, c, why, mistake(c))
+	}
+}
