@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/minio/minio-go/v7"
+
 	"qianma/cluster/problem"
 	"qianma/services/qianma/internal/province"
 )
@@ -47,6 +49,7 @@ type Inventory struct {
 	Files      int      `json:"files"`
 	Recipients []string `json:"recipients,omitempty"`
 	Versioned  bool     `json:"versioned,omitempty"` // the bucket keeps what is deleted
+	Foreign    bool     `json:"foreign,omitempty"`   // other files or folders lie there, which may be copies
 }
 
 // tombstoneFile tells a place whose backups were destroyed from a disk that is not mounted.
@@ -68,7 +71,32 @@ func (o Owner) Survey(ctx context.Context, where string) (Inventory, error) {
 	c, _, err := o.survey(f)
 	b, inBucket := f.place.(*bucket)
 	c.Place, c.Versioned = where, err == nil && inBucket && b.versioned()
+	if err == nil {
+		c.Foreign, err = f.hasForeign()
+	}
 	return c, err
+}
+
+// hasForeign reports whether Destroy would leave anything that a backup has not made.
+func (f folder) hasForeign() (found bool, err error) {
+	foreign := func(name string) bool { return !ownFile.MatchString(name) && name != tombstoneFile && name != ".lock" }
+	if b, ok := f.place.(*bucket); ok {
+		ctx, cancel := context.WithTimeout(b.ctx, b.timeout)
+		defer cancel()
+		for o := range b.client.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: b.prefix, Recursive: true}) {
+			if o.Err != nil || o.Size > 0 && foreign(strings.TrimPrefix(o.Key, b.prefix)) {
+				return true, b.fault(o.Err)
+			}
+		}
+		return false, b.fault(ctx.Err())
+	}
+	err = fs.WalkDir(os.DirFS(f.String()), ".", func(name string, d fs.DirEntry, unread error) error {
+		if found = unread != nil && name != "lost+found" || !d.IsDir() && foreign(name); found {
+			return fs.SkipAll
+		}
+		return nil
+	})
+	return found, err
 }
 
 // Destroy deletes the backups of a place, and no other file. It may be repeated.

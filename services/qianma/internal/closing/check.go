@@ -72,6 +72,9 @@ func describe(out *term.Output, c *teardown.Certificate) {
 	for _, p := range c.Backups {
 		out.Printf("%d backups were deleted in %s\n", p.Backups, p.Place)
 	}
+	if len(c.Backups) == 0 {
+		out.Println("no place of backups was named, and no backup deleted")
+	}
 	describeOutside(out, c.Outside)
 }
 

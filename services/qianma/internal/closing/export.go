@@ -41,11 +41,8 @@ func (j *job) checkExport(order *displaypb.ClosingOrder) error {
 		return problem.Wrap(err, problem.Invalid, file+" cannot be written", "name a file in a folder of yours with --doses")
 	}
 	file = filepath.Join(string(dir), filepath.Base(file))
-	for _, h := range j.hosts {
-		here, _ := province.At(h.folder) // empty, unless the host is this machine
-		if rel, err := filepath.Rel(string(here), file); err == nil && filepath.IsLocal(rel) {
-			return problem.New(problem.Invalid, file+" lies in a directory that is destroyed", "name a file elsewhere with --doses")
-		}
+	if err := j.outlives(file); err != nil {
+		return err
 	}
 	if _, err := os.Lstat(file); err == nil && file != j.journal.Doses {
 		return problem.New(problem.Conflict, file+" is there already", "name a new file with --doses")
@@ -53,6 +50,17 @@ func (j *job) checkExport(order *displaypb.ClosingOrder) error {
 	j.journal.Doses = file
 	_, err = recipientOf(order.DosesKey)
 	return err
+}
+
+// outlives refuses a file that may be destroyed with the rest.
+func (j *job) outlives(file string) error {
+	for _, h := range j.hosts {
+		here, _ := province.At(h.folder) // empty, unless the host is this machine
+		if rel, err := filepath.Rel(string(here), file); err == nil && filepath.IsLocal(rel) {
+			return problem.New(problem.Invalid, file+" lies in a directory that is destroyed", "name a file elsewhere with --doses")
+		}
+	}
+	return nil
 }
 
 // export writes all doses up to the marks, and returns when they are on disk.

@@ -75,14 +75,22 @@ func (j *job) openJournal(ctx context.Context, order *displaypb.ClosingOrder) (e
 func (j *job) amend(ctx context.Context, places []string) error {
 	n := &j.journal
 	for _, where := range places {
-		if slices.ContainsFunc(n.Places, func(p place) bool { return p.Place == where }) {
+		i := slices.IndexFunc(n.Places, func(p place) bool { return p.Place == where })
+		if i >= 0 && !n.Places[i].Destroyed {
 			continue
 		}
 		found, err := n.Owner.Survey(ctx, where)
 		if err != nil {
 			return err
 		}
-		n.Places = append(n.Places, place{Inventory: found})
+		if i < 0 {
+			n.Places = append(n.Places, place{Inventory: found})
+		} else if p := &n.Places[i]; found.Files > 0 { // another disk at the same place, or a mirror has put them back
+			p.Backups, p.Files, p.Destroyed = p.Backups+found.Backups, p.Files+found.Files, false
+		}
+		if found.Foreign {
+			n.note("beside:"+strings.ToValidUTF8(where, "?"), "other files or folders there, which stay and may be copies of backups")
+		}
 		n.noteKeys(found.Recipients)
 		if found.Versioned {
 			n.note("versions:"+where, "the deleted backups, which this bucket keeps as older versions")

@@ -164,29 +164,6 @@ func whole(r status.Report) error {
 	return nil
 }
 
-func (j *job) resume(ctx context.Context) error {
-	if j.journal.Mandate == nil {
-		return problem.New(problem.Conflict, "the closing has begun, and "+j.dir.Closing(journalFile)+" does not tell of it", "go on from the data directory that it began in")
-	}
-	if !j.Yes {
-		if _, err := teardown.ReadExact[teardown.Certificate](j.dir.Closing(certificateFile)); err != nil {
-			return problem.New(problem.Conflict, "the closing has begun, and is not finished", "go on with qianma close --yes")
-		}
-		j.out.Println("the province is closed; certificate: " + j.dir.Closing(certificateFile))
-		return nil
-	}
-	for _, carrier := range province.Carriers { // as long as a display is left to ask
-		var s displaypb.ClosingStatus
-		if j.ask(ctx, carrier, "", nil, &s) == nil && s.Preserved > 0 {
-			return problem.New(codePreserved, "a preservation order was given at "+carrier+" since the closing began", "hand its records over, then lift it: qianma retention show")
-		}
-	}
-	if err := j.amend(ctx, j.places()); err != nil {
-		return err
-	}
-	return j.save()
-}
-
 // destroy takes the own directory after the hosts, and the backups last, when no timer can write
 // another. A repeated run does not let one lost host keep the rest from going.
 func (j *job) destroy(ctx context.Context, resumed bool) error {

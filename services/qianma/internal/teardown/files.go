@@ -33,7 +33,8 @@ var fates = []struct {
 }{
 	{stays, anyOf(
 		`(topology|endpoints|targets|province|hosts|host|former|removed|links|wire|doctor|doctor-PROCESS)\.json`,
-		`supervisor\.lock|control\.sock|closing|held|public|metrics|package|builds|programs|lost\+found`,
+		`supervisor\.lock|control\.sock|held|public|metrics|package|builds|programs`,
+		`closing/((mandate|journal|certificate|(data|audit)-receipt)\.json|receipts\.key)|monitoring/ca\.pem`,
 		`ca/(ca\.pem|issued\.json)|secrets/(issuers\.json|keys\.json|\.lock)`,
 		`parcel|parcels/(next|DIGEST/host\.json)`, // systemd starts a supervisor only where parcel leads somewhere
 	)},
@@ -41,13 +42,13 @@ var fates = []struct {
 		`CARRIER/PROCESS/audit(-copies|\.damaged-\d+|\.part)?|audit-archive|restored/audit|logs/supervisor\.log(\.\w+)?`,
 		`operator|control|secrets/issuer-CARRIER\.key`, // with these a repeated command reaches the hosts, and they sign
 	)},
-	{mixed, anyOf(`\.|CARRIER(/PROCESS)?|ca|secrets|logs|restored|parcels(/DIGEST)?`)},
+	{mixed, anyOf(`\.|CARRIER(/PROCESS)?|ca|secrets|logs|closing|monitoring|restored|parcels(/DIGEST)?`)},
 	{withData, anyOf(
 		`CARRIER/PROCESS/(replica|store|nats|etcd|last-known|looks|figures|mishaps|tls|frozen|operations\.sock)`,
 		`CARRIER/PROCESS/(FORMAT|proposals|access\.records|(config|registry|level|restored)\.json)(\.new|\.swept|\.tmp)?`,
 		`secrets/((KEY|spool\.key)(\.old)?|token-CARRIER(\.next)?\.key|https\.(key|pem)|provider\.json|passes)`,
 		`ca/(ca|next|backup)\.key|logs/(PROCESS|links|wire)\.log(\.\d+)?`,
-		`spool|hosts|monitoring|drills|load|demo\.json|(restored|parcels)/.+`,
+		`spool|hosts|monitoring/metrics\.pass|drills|load|demo\.json|(restored|parcels)/.+`,
 		`(.+/)?\.(new|key|token|doctor)-\d+`, // half written
 	)},
 }
@@ -60,7 +61,18 @@ func anyOf(patterns ...string) *regexp.Regexp {
 	return regexp.MustCompile("^" + words.Replace(group(patterns)) + "$")
 }
 
-func fateOf(name string) fate {
+// folders have names so common that a file of one is somebody else's.
+var folders = anyOf(`CARRIER|spool|hosts|monitoring|drills|load|operator|control|logs|restored`)
+
+func fateOf(dir, name string, d fs.DirEntry) fate {
+	if name == "lost+found" { // what a repair of the disk has put there may be of a store
+		if found, _ := os.ReadDir(filepath.Join(dir, name)); len(found) == 0 {
+			return stays
+		}
+	}
+	if d.Type().IsRegular() && folders.MatchString(name) {
+		return foreign
+	}
 	for _, f := range fates {
 		if f.paths.MatchString(name) {
 			return f.fate
@@ -88,7 +100,7 @@ func survey(dir string, step Step) (inv inventory, err error) {
 		}
 		f, below := inside[path.Dir(name)]
 		if !below {
-			f = fateOf(name)
+			f = fateOf(dir, name, d)
 		}
 		switch {
 		case f == foreign:

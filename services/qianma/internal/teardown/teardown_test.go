@@ -21,9 +21,10 @@ import (
 var (
 	began    = time.Date(2023, 3, 2, 2, 0, 0, 0, time.UTC)
 	personal = []string{"unicom/unicom-vaccine-1/replica/damaged/1.sst", "mobile/mobile-display-9/looks/day/1.jsonl", "secrets/person.key", "secrets/contact.key.old",
-		"ca/backup.key", "spool/a/blocks", "parcels/" + strings.Repeat("a", 32) + "/secrets/person.key", "secrets/.new-17"}
+		"ca/backup.key", "spool/a/blocks", "parcels/" + strings.Repeat("a", 32) + "/secrets/person.key", "secrets/.new-17", "monitoring/metrics.pass"}
 	logs      = []string{"unicom/unicom-vaccine-1/audit/0.log", "unicom/unicom-vaccine-1/audit-copies/p/0/0.log", "audit-archive/p/audit/0.log"}
-	strangers = []string{"notes.txt", "secrets/bank.key", "logs/nginx.log", "unicom/contract.pdf", "unicom/unicom-vaccine-1/notes.txt", "photos/replica/a"}
+	strangers = []string{"notes.txt", "secrets/bank.key", "logs/nginx.log", "unicom/contract.pdf", "unicom/unicom-vaccine-1/notes.txt", "photos/replica/a",
+		"monitoring/prometheus.yml", "hosts", "lost+found/12", "closing/audit.csv"}
 )
 
 func must[T any](v T, err error) T {
