@@ -93,7 +93,7 @@ func (s *shelf) list(w http.ResponseWriter, r *http.Request) {
 	var names []string
 	for name := range s.files {
 		key := strings.TrimPrefix(name, "safe/")
-		if rest, ok := strings.CutPrefix(key, q.Get("prefix")); ok && !strings.Contains(rest, q.Get("delimiter")) && key > q.Get("continuation-token") {
+		if rest, ok := strings.CutPrefix(key, q.Get("prefix")); ok && (q.Get("delimiter") == "" || !strings.Contains(rest, q.Get("delimiter"))) && key > q.Get("continuation-token") {
 			names = append(names, key)
 		}
 	}

@@ -43,3 +43,19 @@ func TestDestroyTakesTheOwnersFilesAlone(t *testing.T) {
 	there(false, ours)
 	there(true, others)
 }
+
+func TestSurveyTellsOfCopiesBesideTheBackups(t *testing.T) {
+	buckets(t)
+	const where = "s3://safe/province"
+	owner := Owner{"guizhou", "1"}
+	f, err := openFolder(t.Context(), where)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, name := range []string{tombstoneFile, pieceName(sum(nil)), "monday/" + pieceName(sum(nil))} {
+		unwritten := f.Write(name, []byte(owner.tombstone()))
+		if found, err := owner.Survey(t.Context(), where); errors.Join(unwritten, err) != nil || found.Foreign != (i == 2) {
+			t.Errorf("with %s: %+v, %v, %v", name, found, unwritten, err)
+		}
+	}
+}
