@@ -10,8 +10,8 @@ import (
 	"filippo.io/age"
 
 	"qianma/cluster/problem"
+	"qianma/cluster/seal"
 	"qianma/display/displaypb"
-	"qianma/display/vault"
 	"qianma/services/qianma/internal/term"
 )
 
@@ -24,11 +24,11 @@ func verdict(t *testing.T, c *Command, why string, want problem.Code) {
 
 func TestOpensProposals(t *testing.T) {
 	c := command(t, person.String())
-	key := c.Data + "/secrets/" + vault.KeyFile
+	key := c.Data + "/secrets/" + contactKey
 	write(key, bytes.Repeat([]byte("8"), 64))
 	made := displaypb.ProposalMade{Proposal: "q_abc", By: "li"}
 	cleared := made.AppendFact(nil)
-	made.KeyID, made.Sealed = must(vault.Load(key)).SealBytes(made.Proposal, append(make([]byte, windowBytes), person[:]...))
+	made.KeyID, made.Sealed = must(seal.Load(key)).Seal(append(make([]byte, windowBytes), person[:]...), []byte(made.Proposal))
 	write(c.Data+"/1.blk", cleared, made.AppendFact(nil), []byte("sum"))
 	verdict(t, c, "with the key", CopiesFound)
 	succeed(os.Remove(key))

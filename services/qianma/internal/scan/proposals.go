@@ -8,6 +8,9 @@ import (
 	"qianma/display/displaypb"
 )
 
+// contactKey is the file of the key that display seals with.
+const contactKey = "contact.key"
+
 var errProposal = errors.New("it has a sealed proposal that does not open: put contact.key, and contact.key.old if there is one, beside the key of pseudonyms")
 
 // proposals searches the sealed rows of each displaypb.ProposalMade in p. Other sealed records
@@ -29,7 +32,7 @@ func (f *file) proposals(p []byte) {
 		}
 		if f.wanted.vault == nil {
 			f.fault = errProposal
-		} else if rows, err := f.wanted.vault.OpenBytes(made.Proposal, made.KeyID, made.Sealed); err != nil {
+		} else if rows, err := f.wanted.vault.Open(made.KeyID, made.Sealed, []byte(made.Proposal)); err != nil {
 			f.fault = errProposal
 		} else {
 			f.plain(rows)

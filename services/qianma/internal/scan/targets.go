@@ -12,7 +12,7 @@ import (
 
 	"qianma/cluster/identity"
 	"qianma/cluster/problem"
-	"qianma/display/vault"
+	"qianma/cluster/seal"
 	"qianma/services/internal/sheet"
 )
 
@@ -28,8 +28,8 @@ type targets struct {
 	lengths []int            // of the texts
 	begins  [1 << 18]uint64  // a bit for the hash of each text's first bytes
 
-	numbers *targets     // of documents alone; nil: there is none
-	vault   *vault.Vault // opens proposals; nil: its key is not here
+	numbers *targets   // of documents alone; nil: there is none
+	vault   *seal.Ring // opens proposals; nil: its key is not here
 }
 
 func readTargets(path, personKey string) (*targets, error) {
@@ -39,7 +39,7 @@ func readTargets(path, personKey string) (*targets, error) {
 	}
 	const fix = "write one a line: a resident's number, 'KIND NUMBER [COUNTRY]', a pseudonym, or 'tube CODE' with at least six characters"
 	t := &targets{lines: map[string][]int{}}
-	if v, err := vault.Load(filepath.Join(filepath.Dir(personKey), vault.KeyFile)); err == nil {
+	if v, err := seal.Load(filepath.Join(filepath.Dir(personKey), contactKey)); err == nil {
 		t.vault = v
 	}
 	hasher := sync.OnceValues(func() (*identity.Hasher, error) { return identity.LoadHasher(personKey) })
