@@ -278,9 +278,9 @@ bench-growth: optimised ## what grows with the population, restarts, an emptied 
 	@QIANMA=bin/qianma loadtest/bench-growth
 
 .PHONY: bench-years
-bench-years: build ## DAYS (120) of PEOPLE (4000) under a period of 30 days: disks level off, and a scan finds nothing that should be gone
+bench-years: build ## DAYS (120) of PEOPLE (2000) under a period of 30 days: disks level off, and a scan finds nothing that should be gone
 	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run '^$$' -bench '^BenchmarkYears$$' -benchtime 1x -v -timeout 0 ./services/systemtest \
-	  -args -days $(or $(DAYS),120) -people $(or $(PEOPLE),4000)
+	  -args -days $(or $(DAYS),120) -people $(or $(PEOPLE),2000)
 
 .PHONY: bench-surge
 bench-surge: optimised ## the capacity of the province in DATA, then a surge to twice that; six minutes

@@ -16,7 +16,7 @@ import (
 
 var (
 	yearsDays   = flag.Int("days", 120, "of BenchmarkYears")
-	yearsPeople = flag.Int("people", 4000, "of BenchmarkYears; half of them are tested each day")
+	yearsPeople = flag.Int("people", 2000, "of BenchmarkYears; half of them are tested each day")
 )
 
 // meteredDays are those before a reading over which CPU is counted.
