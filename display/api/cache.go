@@ -5,6 +5,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/code"
 	"qianma/display/internal/core"
+	"qianma/display/internal/heads"
 	"qianma/display/internal/roster"
 	"qianma/display/internal/tasks"
 )
@@ -16,10 +17,15 @@ type Cache struct {
 	codes    *code.Cache
 	activity tasks.Activity
 	roster   roster.Index
+	heads    heads.Index
 }
 
 // NewCache bounds answers and tokens in bytes; 0: 16 and 64 MiB.
-func NewCache(answers, tokens int64) *Cache { return &Cache{codes: code.NewCache(answers, tokens)} }
+func NewCache(answers, tokens int64) *Cache {
+	c := &Cache{codes: code.NewCache(answers, tokens)}
+	c.changes.Lists = &c.heads
+	return c
+}
 
 // Touched implements rules.Watcher.
 func (c *Cache) Touched(p displaypb.Person) {
@@ -36,8 +42,14 @@ func (c *Cache) Touched(p displaypb.Person) {
 // Acted implements rules.Watcher.
 func (c *Cache) Acted(about displaypb.ID, p displaypb.Person) { c.activity.Add(about, p) }
 
+// Listed implements kinds.ListWatcher.
+func (c *Cache) Listed(list displaypb.ID, opened *displaypb.ListOpened, at int64) {
+	c.heads.Note(list, opened, at)
+}
+
 // Replaced implements rules.Watcher.
 func (c *Cache) Replaced() {
+	c.heads.Replaced()
 	c.activity.Forget()
 	c.roster.Changed.Lose()
 	c.changes.People.Add(1)

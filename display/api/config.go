@@ -103,6 +103,7 @@ func (c *Config) fill() {
 	}
 	if c.Cache == nil {
 		c.Cache = NewCache(0, 0)
+		c.Cache.changes.Lists = nil // no machine tells it of them
 	}
 	if c.Version == nil {
 		newest := allKinds.Newest()

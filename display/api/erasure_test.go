@@ -1,11 +1,14 @@
 package api
 
 import (
+	"context"
 	"fmt"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
+	"qianma/cluster/clock"
 	"qianma/cluster/identity"
 	"qianma/display/internal/tasks"
 )
@@ -119,4 +122,68 @@ func TestAGuardiansCopyMasksAJoinedDocument(t *testing.T) {
 	s.later(time.Second)
 	s.told(phoneOf(stranger), "/v1/consents", taken, `{"person":%q,"guardian":%s}`, stranger, personJSON(guardian))
 	s.hears(phoneOf(guardian), exportPath, personJSON(stranger), fatherID)
+}
+
+// A measure is committed, here or at the other carrier, after an erasure's last check.
+func TestAMeasureOutlastsAnErasureThatDidNotSeeIt(t *testing.T) {
+	for name, c := range map[string]struct {
+		elsewhere    bool
+		behind, slow time.Duration // the measure's clock; the check
+	}{"here": {}, "a clock behind": {elsewhere: true, behind: 30 * time.Second}, "a slow check": {elsewhere: true, slow: 5 * time.Minute}} {
+		t.Run(name, func(t *testing.T) {
+			g := newGate(t)
+			p, _ := g.resident()
+			id, other := g.proposeAs(provincial, "/v1/erasures", naming(p, "")), g.otherCarrier()
+			exchange(g, other)
+			g.passes(time.Hour)
+			office := g
+			if c.elsewhere {
+				office = other.peer(func(cfg *Config) { cfg.Clock = clock.NewManual(g.clock.Now().Add(-c.behind)) })
+			}
+			impose := sync.OnceFunc(func() { office.mustDecide(first, office.propose("/v1/restrictions", contactJSON(p, "")), false) })
+			wait := sync.OnceFunc(func() {
+				if c.slow > 0 {
+					impose()
+					g.passes(c.slow)
+				}
+			})
+			g.peer(func(cfg *Config) {
+				cfg.Sync = func(context.Context, int) bool { wait(); return true }
+				cfg.Proposer = &hooked{Proposer: g.proposer, before: func() error { impose(); return nil }}
+			}).approvalSays(wholeApprover, id, "person_erased")
+			exchange(g, other)
+			for _, at := range []*gate{g, other} {
+				at.wantLevel("red", p)
+				at.bothVote()
+				for shard := range at.proposer.Shards() {
+					if err := at.proposer.Sweep(shard); err != nil {
+						t.Fatal(err)
+					}
+				}
+				at.passes(time.Minute)
+				at.wantLevel("red", p)
+			}
+		})
+	}
+}
+
+func TestARepeatedApprovalErasesNoMore(t *testing.T) {
+	g := newGate(t)
+	p, _ := g.resident()
+	id := g.proposeAs(provincial, "/v1/erasures", naming(p, ""))
+	g.dying().approvalSays(wholeApprover, id, "approval is committed")
+	g.imposes("monday", "", p)
+	g.passes(time.Hour)
+	g.approvalSays(wholeApprover, id, "person_erased")
+	g.wantLevel("red", p)
+}
+
+func TestNobodyIsErasedWhileApprovedRowsAreOnTheirWay(t *testing.T) {
+	g := newGate(t)
+	p, _ := g.resident()
+	id := g.proposeAs(provincial, "/v1/erasures", naming(p, ""))
+	g.dying().approvalSays(first, g.propose("/v1/restrictions", contactJSON(p, "")), "approval is committed")
+	g.approvalSays(wholeApprover, id, "decision_waits")
+	reconcile(g)
+	g.wantLevel("red", p)
 }

@@ -287,7 +287,7 @@ func TestAnErasureCoversAllDocumentsUpToItsApproval(t *testing.T) {
 	g.passes(fullDay)
 	g.approvalSays(first, id, `"gone_by":"2022-03-16"`)
 	for _, document := range []identity.Person{p, joined} {
-		if until := retention.ErasedUntil(g.proposer.State(0), document); until != g.clock.Now().UnixMilli() {
+		if until := retention.ErasedUntil(g.proposer.State(0), document); until != g.clock.Now().Add(-time.Minute).UnixMilli() {
 			t.Errorf("erased until %d", until)
 		}
 	}

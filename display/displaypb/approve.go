@@ -10,5 +10,9 @@ func (m *RuleSetPublished) Approve(at int64) {
 // Approve notes the time of the approval.
 func (m *PolicyPublished) Approve(at int64) { m.ApprovedAt = max(m.ApprovedAt, at) }
 
-// Approve notes the time of the approval.
-func (m *PersonErased) Approve(at int64) { m.ApprovedAt = max(m.ApprovedAt, at) }
+// unseen is how much older than a check a fact can be that the check misses, in milliseconds: it is
+// dated before its commit, and perhaps by a clock that is behind.
+const unseen = 60_000
+
+// Approve extends the erasure over what the approval's check has seen, given when that began.
+func (m *PersonErased) Approve(at int64) { m.ApprovedAt = max(m.ApprovedAt, at-unseen) }

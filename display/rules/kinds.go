@@ -183,7 +183,7 @@ var listKinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.ListOpened]{
 		Since: versionLists, About: kinds.Everybody, Signers: machine.OnePerson, Retention: retention.Measures,
 		Judge: judged((*judge).listOpened),
-		Fold:  func(c kinds.Change, f *displaypb.ListOpened) { c.Tx.Set(listKey(c.ID, f, c.ID), c.Fact) },
+		Fold:  func(c kinds.Change, f *displaypb.ListOpened) { c.SetHead(listKey(c.ID, f, c.ID), f) },
 	}),
 	kinds.Declare(kinds.Of[*displaypb.Proposed]{
 		Since: versionLists, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Measures,
@@ -193,7 +193,7 @@ var listKinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.ListApproved]{
 		Since: versionLists, About: kinds.Everybody, Signers: machine.SecondPerson, Retention: retention.Measures,
 		Judge: judged((*judge).listApproved),
-		Fold:  func(c kinds.Change, f *displaypb.ListApproved) { c.Tx.Set(listKey(f.List, f, c.ID), c.Fact) },
+		Fold:  func(c kinds.Change, f *displaypb.ListApproved) { c.SetHead(listKey(f.List, f, c.ID), f) },
 		Refusals: []machine.Refusal{
 			{Code: CodeListWithdrawn, Message: "the list was withdrawn", Fix: "open a new one, under a reference of its own"},
 			{Code: CodeListEmpty, Message: "nothing on the list is new", Fix: "there is nothing to approve"},
@@ -202,7 +202,7 @@ var listKinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.ListWithdrawn]{
 		Since: versionLists, About: kinds.Everybody, Signers: machine.TwoPeople, Retention: retention.Measures,
 		Judge: judged((*judge).listWithdrawn),
-		Fold:  func(c kinds.Change, f *displaypb.ListWithdrawn) { c.Tx.Set(listKey(f.List, f, c.ID), c.Fact) },
+		Fold:  func(c kinds.Change, f *displaypb.ListWithdrawn) { c.SetHead(listKey(f.List, f, c.ID), f) },
 		Approval: &kinds.Approval[*displaypb.ListWithdrawn]{
 			Role:   access.Approver,
 			Names:  func(f *displaypb.ListWithdrawn) (string, *string) { return f.Operator, &f.Approver },

@@ -47,7 +47,7 @@ func CheckNew(o *office.Office) func(context.Context, []displaypb.Body) error {
 		if f == nil {
 			return nil
 		}
-		waiting, err := o.Approvals.WaitingFor(ctx, access.Approver)
+		waiting, err := o.Approvals.WaitingFor(ctx, access.Approver, false)
 		for id, its := range waiting {
 			if other := acceptanceIn(its); other != nil && other.Appeal == f.Appeal && !moot(ctx, its) && recheck(ctx, its) == nil {
 				return problem.New(problem.Conflict, "an acceptance of this appeal waits already, as "+id+"; nothing was proposed",

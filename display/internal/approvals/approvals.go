@@ -28,6 +28,7 @@ import (
 	"qianma/display/internal/acts"
 	"qianma/display/internal/core"
 	"qianma/display/internal/forget"
+	"qianma/display/internal/heads"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/lines"
 	"qianma/display/internal/preview"
@@ -53,6 +54,7 @@ type Config struct {
 	Vault   *vault.Vault
 	Gossip  *lines.Gossip
 	Lists   Lists
+	Heads   heads.Finder
 	Preview *preview.Previewer
 	Remote  *remote.Carrier
 	Clock   clock.Clock
@@ -147,6 +149,7 @@ type decision struct {
 	visit   *access.Visit
 	by      string // as facts name the person
 	approve bool
+	began   int64        // before anything was checked
 	reason  string       // of a refusal
 	key     displaypb.ID // of the request; zero: none
 }
@@ -274,8 +277,7 @@ type Seen struct {
 	Digest int64 // of its rows; 0: not stated
 }
 
-// openLists remembers the lists that wait or are contested. Lists have no index of those, because
-// replicas of release 0.2 would not write it; so all are read again, but only after a change.
+// openLists remembers the lists that wait or were contested lately, until a list changes.
 type openLists struct {
 	mu      sync.Mutex
 	lists   []rules.List

@@ -1,8 +1,10 @@
 package approvals
 
 import (
+	"cmp"
 	"context"
 	"iter"
+	"maps"
 	"slices"
 
 	"qianma/cluster/access"
@@ -11,6 +13,7 @@ import (
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/stored"
+	"qianma/display/rules"
 )
 
 // factSource is the proposals that are facts.
@@ -82,6 +85,9 @@ func (s factSource) decide(ctx context.Context, o web.Options, p *proposal, d de
 		}
 	}
 	now := s.now()
+	if len(p.facts) > 0 && p.facts[0].Kind() == displaypb.KindPersonErased { // it takes nothing later than its check, and a repeat has none
+		now = cmp.Or(p.decidedAt, d.began)
+	}
 	receipt, row, err := s.commit(ctx, &displaypb.ProposalDecided{Proposal: p.id, Made: p.version, Approved: d.approve, By: d.by, At: now, Carrier: s.cfg.Carrier, Reason: d.reason, Key: d.key})
 	switch {
 	case err != nil:
@@ -178,13 +184,18 @@ func (s *Service) refusal(code string) *problem.Problem {
 }
 
 // WaitingFor are the facts of all proposals that a role has yet to decide, by their ids. It opens every one that waits.
-func (s *Service) WaitingFor(ctx context.Context, role access.Role) (facts map[string][]displaypb.Body, err error) {
+// With due, it adds the approved ones whose rows may not be committed yet.
+func (s *Service) WaitingFor(ctx context.Context, role access.Role, due bool) (facts map[string][]displaypb.Body, err error) {
 	facts = map[string][]displaypb.Body{}
 	err = s.read(ctx, func(v view) error {
-		for id := range indexWaiting.since(v, s.now()-lifetime+1) {
+		ids := maps.Collect(indexWaiting.since(v, s.now()-lifetime+1))
+		if due {
+			maps.Insert(ids, indexDue.since(v, s.now()-rules.MaxPeriod.Milliseconds()))
+		}
+		for id := range ids {
 			if p, err := (factSource{s}).find(ctx, v, id); err != nil {
 				return err
-			} else if p != nil && p.state == waiting && p.role == role {
+			} else if p != nil && p.role == role && (p.state == waiting || due && recordOf(v, id).due()) {
 				facts[id] = p.facts
 			}
 		}

@@ -65,7 +65,7 @@ func (s *Service) decide(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	visit := web.Visit(r)
-	d := decision{visit: visit, by: access.Proven + visit.Caller.Principal, approve: !in.Withdraw && !in.Refuse, reason: in.Reason}
+	d := decision{visit: visit, by: access.Proven + visit.Caller.Principal, approve: !in.Withdraw && !in.Refuse, reason: in.Reason, began: s.now()}
 	if o.HasKey {
 		d.key = o.Key
 	}

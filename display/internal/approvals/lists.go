@@ -17,6 +17,7 @@ import (
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/acts"
+	"qianma/display/internal/heads"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/preview"
 	"qianma/display/internal/rest"
@@ -35,12 +36,12 @@ func (s *Service) openLists(v view) []rules.List {
 	}
 	if !o.settled {
 		o.lists, o.settled = nil, now-o.since >= settleTime
-		oldest := s.now() - lifetime
-		rules.EachList(v, func(l rules.List) {
-			if l.Opened != nil && (l.Overruled != nil || l.Approved == nil && l.Withdrawn == nil && l.Opened.At > oldest) {
+		oldest, recent := s.now()-lifetime, s.now()-max(lifetime, ConflictsLast)
+		for _, l := range s.cfg.Heads.Select(v, func(h heads.Head) bool { return h.Last >= recent }) {
+			if l.Overruled != nil || l.Approved == nil && l.Withdrawn == nil && l.Opened.At > oldest {
 				o.lists = append(o.lists, l)
 			}
-		})
+		}
 	}
 	return o.lists
 }
@@ -85,12 +86,11 @@ func (s listSource) waiting(v view, since int64) iter.Seq2[string, int64] {
 
 func (s listSource) madeBy(v view, by string, since int64) iter.Seq2[string, int64] {
 	return func(yield func(string, int64) bool) {
-		more := true
-		rules.EachList(v, func(l rules.List) {
-			if more && l.Opened != nil && l.Opened.Operator == by && l.Opened.At >= since {
-				more = yield(ListID(l.ID, Seen{}), l.Opened.At)
+		for _, l := range s.cfg.Heads.Select(v, func(h heads.Head) bool { return h.Operator == by && h.At >= since }) {
+			if !yield(ListID(l.ID, Seen{}), l.Opened.At) {
+				return
 			}
-		})
+		}
 	}
 }
 

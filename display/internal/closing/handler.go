@@ -153,7 +153,7 @@ func (h *handler) countProposed(ctx context.Context, s *status) error {
 	if s.Order == nil || s.LeftSeconds > 0 || s.Preserved > 0 {
 		return nil
 	}
-	waiting, err := h.Approvals.WaitingFor(ctx, access.Approver)
+	waiting, err := h.Approvals.WaitingFor(ctx, access.Approver, false)
 	for _, facts := range waiting {
 		for _, f := range facts {
 			if _, ok := f.(*displaypb.PreservationOrdered); ok {

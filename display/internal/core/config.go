@@ -16,6 +16,7 @@ import (
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
+	"qianma/display/internal/heads"
 	"qianma/display/source"
 	"qianma/display/vault"
 )
@@ -43,6 +44,7 @@ type Config struct {
 type Changes struct {
 	Shared atomic.Int64 // rule sets and whole lists
 	People atomic.Int64
+	Lists  *heads.Index
 }
 
 // commitWait bounds how long a write waits for its commit. What has not

@@ -12,6 +12,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
+	"qianma/display/internal/heads"
 	"qianma/display/internal/rest"
 	"qianma/display/rules"
 )
@@ -50,7 +51,7 @@ type Core struct {
 func New(config Config) *Core {
 	c := &Core{Config: config, bulk: make(chan struct{}, bulkSlots), Knows: func(string) bool { return true }}
 	c.Intake = &intake.Intake{Proposer: c.Proposer, Wait: commitWait, Look: "look at the persons concerned", Replays: true}
-	c.RuleSets, c.Lists = newRuleSets(&c.Config), &Lists{config: &c.Config}
+	c.RuleSets, c.Lists = newRuleSets(&c.Config), &Lists{config: &c.Config, Finder: heads.Finder{Index: c.Changes.Lists, Read: c.ReadLocal}}
 	c.readiness.at = c.Clock.Elapsed()
 	return c
 }

@@ -17,6 +17,7 @@ import (
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
+	"qianma/display/internal/heads"
 	"qianma/display/internal/rowset"
 	"qianma/display/rules"
 )
@@ -25,8 +26,10 @@ import (
 // once this process holds all of their rows. It is asked only about people who stand on
 // a list. That a list still waits is never remembered: it would outlast the approval.
 type Lists struct {
+	heads.Finder
 	config  *Config
-	decided sync.Map // displaypb.ID -> *decidedList
+	evicted atomic.Int64 // the day on which that was last done
+	decided sync.Map     // displaypb.ID -> *decidedList
 }
 
 // list is a list with whether all of its rows are here.
@@ -266,6 +269,7 @@ func (l *Lists) Find(id displaypb.ID, patient bool) list {
 	held, _ := l.decided.LoadOrStore(id, new(decidedList))
 	d := held.(*decidedList)
 	d.last.Store(&listRead{found, now, changes})
+	l.evict(now)
 	return l.withRows(d, &found, patient)
 }
 
@@ -301,17 +305,15 @@ func (l *Lists) withRows(d *decidedList, found *rules.List, patient bool) list {
 	return d.with(found)
 }
 
-// All is every list that this replica knows to be opened, the newest first.
-func (l *Lists) All() (out []rules.List, err error) {
-	err = l.config.ReadLocal(rules.ListShard, func(v machine.Reader) {
-		rules.EachList(v, func(found rules.List) {
-			if found.Opened != nil {
-				out = append(out, found)
+// evict drops, once a day, the lists that nobody has asked about for a week. They are read again as after a start.
+func (l *Lists) evict(now int64) {
+	if day := now / retention.Day; l.evicted.Swap(day) != day {
+		for id, held := range l.decided.Range {
+			if last := held.(*decidedList).last.Load(); last != nil && last.at < now-7*retention.Day {
+				l.decided.Delete(id)
 			}
-		})
-	})
-	slices.SortStableFunc(out, func(a, b rules.List) int { return cmp.Compare(b.Opened.At, a.Opened.At) })
-	return out, err
+		}
+	}
 }
 
 // StateOf is the state of a list, as answers show it.
@@ -330,9 +332,9 @@ func (l *Lists) StateOf(found *rules.List) string {
 // warm counts the newest lists ahead of the first codes. The others are counted when somebody
 // on them asks.
 func (l *Lists) warm() {
-	all, _ := l.All() // what cannot be read now is read for the code that needs it
+	all := l.IDs() // what cannot be read now is read for the code that needs it
 	for began := l.config.Clock.Elapsed(); len(all) > 0 && l.config.Clock.Elapsed()-began < listWarm; all = all[1:] {
-		l.Find(all[0].ID, true)
+		l.Find(all[0], true)
 	}
 }
 

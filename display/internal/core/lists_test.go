@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"qianma/cluster/clock"
+	"qianma/cluster/fact"
 	"qianma/cluster/machine"
+	"qianma/cluster/machine/machinetest"
 	"qianma/display/displaypb"
 	"qianma/display/rules"
 )
@@ -46,5 +48,26 @@ func TestAListThatCannotBeReadIsUnknown(t *testing.T) {
 	s := rules.State{Waiting: []rules.Held{{List: list, Fact: displaypb.Restricted{From: 10, Until: 20}}}}
 	if !r.MayRestrict(&s, 15) || r.MayRestrict(&s, 20) {
 		t.Error("its row has to withhold green while it would hold, and no longer")
+	}
+}
+
+func TestListsThatNobodyAsksAboutAreEvicted(t *testing.T) {
+	at, replica := clock.NewManual(time.Unix(1e9, 0)), machinetest.NewProposer(1, func(int) machine.Machine { return rules.New(nil) })
+	l := &Lists{config: &Config{Proposer: replica, Changes: new(Changes), Clock: at}}
+	for day := range byte(30) {
+		id := displaypb.ID{1, day}
+		body := fact.AppendFact(nil, displaypb.Append(nil, &displaypb.ListApproved{List: id, At: 1}))
+		if err := replica.Ingest(0, []fact.Block{{First: 1, Count: 1, Body: body}}); err != nil {
+			t.Fatal(err)
+		}
+		l.Find(id, true)
+		at.Advance(24 * time.Hour)
+	}
+	held := 0
+	for range l.decided.Range {
+		held++
+	}
+	if _, ok := l.InForce(displaypb.ID{1}, 0); !ok || held != 8 {
+		t.Errorf("%d lists are remembered; the first is in force: %t", held, ok)
 	}
 }

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"slices"
 
+	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approvals"
 	"qianma/display/internal/decisions"
+	"qianma/display/internal/heads"
 	"qianma/display/internal/rowset"
 	"qianma/display/rules"
 )
@@ -36,6 +38,15 @@ func Twins(l *rules.List, lists []rules.List) []rules.List {
 		return !stood(first) || over || slices.ContainsFunc(editions, func(e rules.List) bool {
 			return e.Approved != nil && !e.Opened.Adds && stood(&e) && !SameOpening(l, &e) && first.Opened.At < e.Opened.At && e.Opened.At < last.Opened.At
 		})
+	})
+}
+
+// Kin are the lists that Twins picks from.
+func Kin(lists heads.Finder, r machine.Reader, l *displaypb.ListOpened) []rules.List {
+	senders := heads.Senders(r, l)
+	return lists.Select(r, func(h heads.Head) bool {
+		of := func(f *displaypb.ListOpened) bool { return Of(h.ListOpened, f.Source, f.Reference) }
+		return of(l) || h.Upload != displaypb.ID{} && slices.ContainsFunc(senders, of)
 	})
 }
 

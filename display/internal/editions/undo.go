@@ -9,6 +9,7 @@ import (
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/internal/decisions"
+	"qianma/display/internal/heads"
 	"qianma/display/internal/office"
 	"qianma/display/internal/references"
 	"qianma/display/internal/roster"
@@ -85,11 +86,11 @@ func (u Undoer) isFollowed(ctx context.Context, id displaypb.ID) (followed bool,
 		if l.Opened == nil || l.Approved == nil {
 			return
 		}
-		rules.EachList(v, func(other rules.List) {
-			if other.ID != id && other.Opened != nil && decisions.Office(other.Opened.Source) == decisions.Office(l.Opened.Source) {
-				followed = followed || other.Opened.Reference == l.Opened.Reference || other.Approved != nil && other.Withdrawn == nil && other.Approved.At >= l.Opened.At
-			}
-		})
+		for _, other := range u.Office.Lists.Select(v, func(h heads.Head) bool {
+			return decisions.Office(h.Source) == decisions.Office(l.Opened.Source) && (h.Reference == l.Opened.Reference || h.Last >= l.Opened.At)
+		}) {
+			followed = followed || other.ID != id && (other.Opened.Reference == l.Opened.Reference || other.Approved != nil && other.Withdrawn == nil && other.Approved.At >= l.Opened.At)
+		}
 	})
 	return followed, err
 }

@@ -99,9 +99,9 @@ func (h *Handler) isLevel(ctx context.Context) bool {
 	return !h.AnyShard(func(shard int) bool { return !h.Remote.Sync(ctx, shard) })
 }
 
-// checkProposals refuses while anything but an erasure waits that is about one of some documents.
+// checkProposals refuses while anything but an erasure is unfinished that is about one of some documents.
 func (h *Handler) checkProposals(ctx context.Context, people []identity.Person) error {
-	waiting, err := h.Approvals.WaitingFor(ctx, access.Approver)
+	waiting, err := h.Approvals.WaitingFor(ctx, access.Approver, true)
 	concerns := func(f displaypb.Body) bool {
 		k, ok := h.Kinds.Lookup(uint8(f.Kind()))
 		if !ok || k == erasureKind {

@@ -56,7 +56,7 @@ func (h *Handler) Receipt(fact displaypb.Body) (said *problem.Problem) {
 		}
 	case *displaypb.PersonErased:
 		gone := day(f.ApprovedAt + lastCopy)
-		return h.reworded(codeErased, "the person is erased: hidden from now on, and the last copy is gone by "+gone+whatStays).With("gone_by", gone)
+		return h.reworded(codeErased, "the person is erased: all up to "+minute(f.ApprovedAt)+" is hidden from now on, and the last copy is gone by "+gone+whatStays).With("gone_by", gone)
 	}
 	return said
 }

@@ -109,6 +109,27 @@ type Watcher interface {
 	Acted(about displaypb.ID, p displaypb.Person)
 }
 
+// ListWatcher is a Watcher that is also told of openings, approvals and withdrawals of lists.
+type ListWatcher interface {
+	// Listed is given the fact's time, and the fact if it is the opening.
+	Listed(list displaypb.ID, opened *displaypb.ListOpened, at int64)
+}
+
+// SetHead stores the fact under a key, and tells a ListWatcher.
+func (c Change) SetHead(key []byte, fact displaypb.Body) {
+	c.Tx.Set(key, c.Fact)
+	if w, ok := c.Watcher.(ListWatcher); ok {
+		switch f := fact.(type) {
+		case *displaypb.ListOpened:
+			w.Listed(c.ID, f, f.At)
+		case *displaypb.ListApproved:
+			w.Listed(f.List, nil, f.At)
+		case *displaypb.ListWithdrawn:
+			w.Listed(f.List, nil, f.At)
+		}
+	}
+}
+
 // Kind is a declaration that takes any fact. Its methods must be given facts of its kind.
 type Kind struct {
 	machine.Kind

@@ -8,11 +8,13 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
+	"qianma/cluster/machine"
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/editions"
+	"qianma/display/internal/heads"
 	"qianma/display/internal/listview"
 	"qianma/display/internal/rest"
 	"qianma/display/internal/roster"
@@ -23,8 +25,10 @@ import (
 type Answer = listview.Answer
 
 // view is the lists that fit, the newest first, and what shows them to a caller.
-func (h *Handler) view(ctx context.Context, v *access.Visit, fits func(*displaypb.ListOpened) bool) (*listview.View, []rules.List, error) {
-	all, err := h.newest(ctx, func(f *displaypb.ListOpened) bool { return f.Parent != displaypb.ID{} || fits(f) })
+func (h *Handler) view(ctx context.Context, v *access.Visit, fits func(*displaypb.ListOpened) bool) (_ *listview.View, all []rules.List, err error) {
+	err = h.ReadNewest(ctx, rules.ListShard, func(v machine.View) {
+		all = h.Lists.WithHanded(v, func(l heads.Head) bool { return fits(l.ListOpened) })
+	})
 	view := listview.New(v, h.Now(), h.Lists, all, func(id displaypb.ID) (found bool, err error) {
 		err = listApprovals{h}.EachPerson(ctx, id, "", func(displaypb.Person, string) bool { found = true; return false })
 		return found, err
@@ -77,7 +81,9 @@ func (h *Handler) showLists(w http.ResponseWriter, r *http.Request) error {
 
 // Waiting are the newest lists of an office and those below it that wait, and how many do in all.
 func (h *Handler) Waiting(ctx context.Context, v *access.Visit, office string, limit int) (newest []Answer, count int, err error) {
-	view, all, err := h.view(ctx, v, func(l *displaypb.ListOpened) bool { return access.Above(office, l.Source) })
+	view, all, err := h.view(ctx, v, func(l *displaypb.ListOpened) bool {
+		return access.Above(office, l.Source) && !listview.Lapsed(v, &rules.List{Opened: l}, h.Now())
+	})
 	all, newest = slices.DeleteFunc(all, func(l rules.List) bool { return !view.Awaited(&l) }), []Answer{}
 	for i := range all[:min(len(all), limit)] {
 		newest = append(newest, view.Answer(&all[i]))

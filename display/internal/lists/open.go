@@ -13,6 +13,7 @@ import (
 	"qianma/cluster/web"
 	"qianma/display/displaypb"
 	"qianma/display/internal/editions"
+	"qianma/display/internal/heads"
 	"qianma/display/internal/listview"
 	"qianma/display/internal/office"
 	"qianma/display/internal/rest"
@@ -135,13 +136,8 @@ func (h *Handler) editions(ctx context.Context, source, reference string) ([]rul
 // newest are the lists that fit, with everything that was acknowledged before, the newest first.
 func (h *Handler) newest(ctx context.Context, fits func(*displaypb.ListOpened) bool) (out []rules.List, err error) {
 	err = h.ReadNewest(ctx, rules.ListShard, func(v machine.View) {
-		rules.EachList(v, func(l rules.List) {
-			if l.Opened != nil && fits(l.Opened) {
-				out = append(out, l)
-			}
-		})
+		out = h.Lists.Select(v, func(l heads.Head) bool { return fits(l.ListOpened) })
 	})
-	slices.SortStableFunc(out, func(a, b rules.List) int { return cmp.Compare(b.Opened.At, a.Opened.At) })
 	return out, err
 }
 

@@ -11,6 +11,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/forget"
+	"qianma/display/internal/heads"
 	"qianma/display/rules"
 )
 
@@ -107,19 +108,14 @@ func (s *Snapshot) listsOf(first machine.Reader, t table) []rules.List {
 	if found, ok := s.tables[t]; ok {
 		return found
 	}
-	var found []rules.List
-	own := map[displaypb.ID]bool{}
-	rules.EachList(first, func(l rules.List) {
-		if l.Opened == nil {
-			return
-		}
-		if other := tableOf(l.Opened); t.isFileOf(l.Opened) || other.office == t.office && other.reference == t.reference {
-			own[l.ID] = true
-		}
-		if own[l.ID] || l.Opened.Parent != (displaypb.ID{}) {
-			found = append(found, l)
-		}
-	})
+	fits := func(h heads.Head) bool {
+		other := tableOf(h.ListOpened)
+		return t.isFileOf(h.ListOpened) || other.office == t.office && other.reference == t.reference
+	}
+	found, own := s.Office.Lists.WithHanded(first, fits), map[displaypb.ID]bool{}
+	for _, l := range found {
+		own[l.ID] = fits(heads.Head{ListOpened: l.Opened})
+	}
 	s.tables[t] = slices.DeleteFunc(found, func(l rules.List) bool { return !own[l.ID] && !own[l.Opened.Parent] })
 	return s.tables[t]
 }

@@ -52,7 +52,7 @@ func recheckSet(snap *office.Snapshot, rs *colour.RuleSet, made int64) error {
 		return nil
 	}
 	// A taking back calls off only what its approver is shown, so it is these rules that yield.
-	proposals, err := snap.Office.Approvals.WaitingFor(snap.Context, access.Operator)
+	proposals, err := snap.Office.Approvals.WaitingFor(snap.Context, access.Operator, false)
 	waiting := core.RuleSetsOf(slices.Concat(slices.Collect(maps.Values(proposals))...))
 	if i := slices.IndexFunc(waiting, func(back *colour.RuleSet) bool { return sets.Defies(rs, back) }); i >= 0 {
 		return problem.New(rest.CodeOutdated, "a proposal to take "+waiting[i].TakesBack+" back waits, and these rules have a change of that; nothing was done",

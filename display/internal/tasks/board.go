@@ -111,7 +111,7 @@ func (b *board) refresh(ctx context.Context) error {
 }
 
 func (b *board) readLeads(ctx context.Context) error {
-	all, err := b.office.Lists.All()
+	all, err := b.office.Lists.Since(b.office.Now() - leadsLast.Milliseconds())
 	for shard := 0; shard < b.office.Proposer.Shards() && err == nil; shard++ {
 		err = b.office.ReadNewest(ctx, shard, func(v machine.View) {
 			for i := range all {
