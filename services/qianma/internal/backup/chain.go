@@ -74,6 +74,7 @@ func (t *taker) parts(ctx context.Context, o fact.Origin, have Chain, h holders)
 		if t.votes.Now > 0 && !t.choose(ctx, o, &p, swept) {
 			t.unfollowed = append(t.unfollowed, o.String())
 		}
+		t.lacking = t.lacking || p.ahead && p.First <= h.mark.Seq
 		p.ahead = p.ahead || p.Last > h.mark.Seq
 		parts = append(parts, p)
 	}

@@ -351,3 +351,21 @@ func TestBackupOfRelease03AfterASweep(t *testing.T) {
 		t.Errorf("the audit log ends at %d: %s, %v", n, fault, err)
 	}
 }
+
+// Goal: after an older backup was restored to undo a sweep, the folder keeps the only one with those facts.
+func TestARestoredOlderBackupIsNotRemoved(t *testing.T) {
+	for _, facts := range []int{3, 230} {
+		y := beginYears(t)
+		y.live(0, facts)
+		y.good(0)
+		restored := &store{blocks: slices.Clone(y.s.blocks)}
+		y.live(1, 1)
+		y.s.sweep(1, only(2))
+		y.good(1)
+		y.up = map[string]*store{"a": restored}
+		_, err := y.on(5)
+		if all, _ := y.plain(); !bytes.Contains(all, []byte("<0>1 ")) || !problem.Is(err, NotForgotten) {
+			t.Errorf("of %d facts the second is in no backup, or nobody is told: %v", facts, err)
+		}
+	}
+}

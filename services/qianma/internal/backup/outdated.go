@@ -112,6 +112,10 @@ func (t *taker) clear(out *term.Output, b *Backup, keep int, ownKey bool) error 
 			t.doubted = true
 		}
 	}
+	if t.lacking && len(t.unfollowed) > 0 {
+		out.Println("WARNING: if an older backup was restored, this one lacks what came back with it after a sweep: begin a new folder")
+		t.doubted = true
+	}
 	if t.doubted {
 		out.Println("note: --keep removes nothing meanwhile: earlier backups may have what this one lacks")
 		return t.overdue(out, r, nil)

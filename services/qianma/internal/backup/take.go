@@ -140,6 +140,7 @@ type taker struct {
 	answered   map[string]bool // processes that told their marks
 	votes      member.Retention
 	swept      bool     // earlier backups have what the province has deleted
+	lacking    bool     // the processes may hold facts that a piece has lost
 	unfollowed []string // origins with a piece of which no process tells what is left
 }
 
