@@ -163,7 +163,7 @@ func (f *Folder) corrected(w Writer, m *nucleicpb.Corrected) error {
 		if m.NamesReport() {
 			f.key = append(binary.BigEndian.AppendUint64(f.key, ordered(m.ReportedAt)), byte(m.Status))
 		}
-		f.dated(w, m.CorrectedAt)
+		f.dated(w, m.SaidAt())
 		return nil
 	}
 	if len(m.Person) != personSize {
@@ -188,7 +188,7 @@ func (f *Folder) corrected(w Writer, m *nucleicpb.Corrected) error {
 	f.key = voidKey(f.key[:0], m.Person, max(1, m.Revision), m.Tube)
 	w.Set(f.key, nil)
 	f.key = unboundKey(f.key[:0], m.Person, max(1, m.Revision), m.Tube)
-	f.dated(w, m.CorrectedAt)
+	f.dated(w, m.SaidAt())
 	return nil
 }
 

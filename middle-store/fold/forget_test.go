@@ -76,3 +76,46 @@ func TestASweepThatCannotReadDeletesNothing(t *testing.T) {
 		return true
 	})
 }
+
+// Goal: what nucleic took after it had forgotten a void counts in a store that sweeps days later.
+func TestAForgottenVoidSparesLaterResults(t *testing.T) {
+	const later = noon + 33*retention.Day
+	for _, dated := range []bool{true, false} {
+		rows := folded(t, registered(1, 7, noon, single), resulted(7, 1, nucleicpb.OutcomePositive, noon+6*hour),
+			corrected(7, func(c *nucleicpb.Corrected) {
+				c.Revision, c.Outcome, c.Lab = 1, nucleicpb.OutcomePositive, []byte("L1")
+			}),
+			registered(3, 7, noon+3*retention.Day), registered(2, 7, later, single), resulted(7, 1, nucleicpb.OutcomePositive, later+6*hour))
+		maps.DeleteFunc(rows.rows, func(key, _ string) bool { return !dated && strings.HasPrefix(key, "t\x0852010017\x0a") })
+		for i, rows := range []*mem{rows, rows.swept(termsOf(noon + retention.Day)), rows.swept(termsOf(noon + 9*retention.Day))} {
+			if old, young := ask(rows, 1), ask(rows, 2); old.Status == middlestorepb.StatusPositive || young.Status != middlestorepb.StatusPositive {
+				t.Errorf("dated %v, sweep %d: %v and %v", dated, i, old.Status, young.Status)
+			}
+		}
+	}
+}
+
+func TestAForgottenVoidSparesLaterSwabs(t *testing.T) {
+	const day = retention.Day
+	for name, c := range map[string]struct {
+		swab, door, erased int64
+		counts             bool
+	}{
+		"expired":              {noon + 33*day, noon, 0, true},
+		"erased":               {noon + 3*day, noon, noon + day, true},
+		"young":                {noon + 3*day, noon, 0, false},
+		"after the erasure":    {noon + 3*day, noon + 4*day, noon + day, false},
+		"from a clock too far": {noon + 33*day, noon + 33*day, 0, false},
+	} {
+		rows := folded(t, registered(1, 7, noon, single), corrected(7, func(m *nucleicpb.Corrected) { m.Person, m.DoorAt = person(1), c.door }),
+			registered(1, 7, c.swab, single), resulted(7, 1, nucleicpb.OutcomePositive, c.swab+6*hour))
+		r := fold.Reader{ErasedUntil: func([16]byte) int64 { return c.erased }}
+		for i, rows := range []*mem{rows, rows.swept(termsOf(noon + day))} {
+			r.Read(rows.iterator(), []middlestorepb.PersonID{middlestorepb.PersonID(person(1))}, fold.Window{All: true}, func(_ int, p *middlestorepb.Person) {
+				if (p.Status == middlestorepb.StatusPositive) != c.counts || len(p.Tubes) > 1 {
+					t.Errorf("%s, sweep %d: %v of %d tubes", name, i, p.Status, len(p.Tubes))
+				}
+			})
+		}
+	}
+}

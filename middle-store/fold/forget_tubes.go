@@ -19,6 +19,7 @@ type label struct {
 	swabs   []nucleicpb.Swabbed
 	results []nucleicpb.Resulted // void ones too
 	voids   []unbound
+	struck  resultVoids
 	floor   int64
 }
 
@@ -45,6 +46,7 @@ func (l *label) parts(key []byte) (kind byte, rest row) {
 // read works out the floor.
 func (l *label) read() {
 	l.swabs, l.results, l.voids = append(l.swabs[:0], l.preserved[string(l.code())]...), l.results[:0], l.voids[:0]
+	l.struck = l.struck[:0]
 	for _, key := range l.keys {
 		switch kind, rest := l.parts(key); kind {
 		case tubeResult, tubeAmended:
@@ -52,6 +54,10 @@ func (l *label) read() {
 		case tubeSwabbed, tubeNamelessVoid:
 			at := int64(rest.uint32()) * span
 			l.swabs = append(l.swabs, nucleicpb.Swabbed{Span: at, Void: kind == tubeNamelessVoid, Preserved: l.terms.Preserves(retention.Tests, everybody, at, at+span-1)})
+		case tubeVoid:
+			l.struck = append(l.struck, readResultVoid(rest))
+		case tubeDated:
+			l.struck.date(rest)
 		case tubeUnbound:
 			revision := rest.uint32()
 			l.voids = append(l.voids, unbound{[personSize]byte(rest), revision})
@@ -60,6 +66,7 @@ func (l *label) read() {
 			}
 		}
 	}
+	l.struck.presume(l.results)
 	l.floor = nucleicpb.Floor(l.horizon, retention.Margin, l.swabs, l.results)
 	if slices.ContainsFunc(l.swabs, func(s nucleicpb.Swabbed) bool { return l.floor <= s.Span && s.Span < l.horizon }) {
 		l.tubeFloors[string(l.code())] = l.floor
@@ -91,7 +98,7 @@ func (l *label) forget() {
 		case tubeBoxed:
 			l.forgetPacking(key, rest)
 		case tubeVoid:
-			l.forgetResultVoid(key, readResultVoid(rest))
+			l.forgetResultVoid(key, l.struck.find(new(readResultVoid(rest))))
 		case tubeUnbound:
 			l.forgetSwabVoid(key, rest)
 		}
@@ -169,8 +176,8 @@ func (l *label) forgetPacking(key, box []byte) {
 	}
 }
 
-func (l *label) forgetResultVoid(key []byte, c nucleicpb.Corrected) {
-	if slices.ContainsFunc(l.results, func(m nucleicpb.Resulted) bool { return c.Voids(&m) && l.keeps(m.ReportedAt) }) {
+func (l *label) forgetResultVoid(key []byte, c *nucleicpb.Corrected) {
+	if slices.ContainsFunc(l.results, func(m nucleicpb.Resulted) bool { return c.Covers(&m) && l.keeps(m.ReportedAt) }) {
 		return
 	}
 	keys, _ := l.expired(key, 0, l.keeps)

@@ -18,6 +18,7 @@ func (r *Reader) History(it Iterator, id middlestorepb.PersonID, before int64, l
 	r.open(p, id[:])
 	for ok := it.Seek(r.prefix); ok && r.take(p, it, 0); ok = it.Next() {
 	}
+	r.spareSwabs(it, p, id[:])
 	outside := func(at, margin int64) bool {
 		return before != 0 && at >= before+margin || next != 0 && at < next-margin
 	}

@@ -29,7 +29,7 @@ const Layout = 2
 //	't' tube 7 revision outcome lab reported tested received status   a result is corrected or withdrawn
 //	't' tube 8 span revision person                              a swab of the span is the person's: it was rebound or recalled
 //	't' tube 9 span pool                                         a void swab of the span has lost its person
-//	't' tube 10 row at                                           when a row 1, 4 or 6 was said; only a sweep reads it
+//	't' tube 10 row at                                           when a row 1, 4 or 6 was said
 //	'b' box 1 at                                                 a lab took the box in
 //	'x' reported tube                                            index of results that are not negative; no answer about a person reads it
 //

@@ -80,6 +80,7 @@ type Reader struct {
 	rests []uint32 // subjects that tubes were worked out from
 
 	voids  []void
+	voided []swab
 	facts  []vaccinepb.Record
 	tests  []nucleicpb.Test
 	prefix []byte
@@ -117,6 +118,7 @@ type name struct{ at, end int32 }
 type void struct {
 	name     name
 	revision uint32
+	said     int64 // 0: not known
 }
 
 // Read works out each person and hands it to emit, in the order asked. What
@@ -134,6 +136,7 @@ func (r *Reader) Read(it Iterator, persons []middlestorepb.PersonID, w Window, e
 		r.open(p, persons[i][:])
 		for ok, rows := it.Seek(r.prefix), 0; ok && r.take(p, it, rows); ok, rows = it.Next(), rows+1 {
 		}
+		r.spareSwabs(it, p, persons[i][:])
 		r.shut(p)
 	}
 	r.finish(it, persons, emit)
@@ -156,6 +159,7 @@ func (r *Reader) People(walk Walker, it Iterator, behind []byte, limit int, w Wi
 				ok = walk.SeekGE(BehindPerson(id[:]))
 			}
 		}
+		r.spareSwabs(it, p, id[:])
 		if r.shut(p); p.erased > 0 && p.swab == p.swabEnd && p.fact == p.factEnd && !p.cut {
 			r.ids, r.people = r.ids[:len(r.ids)-1], r.people[:len(r.people)-1]
 		}
@@ -198,7 +202,7 @@ func (r *Reader) open(p *person, id []byte) {
 	if r.ErasedUntil != nil {
 		p.erased = r.ErasedUntil([personSize]byte(id))
 	}
-	r.voids = r.voids[:0]
+	r.voids, r.voided = r.voids[:0], r.voided[:0]
 	r.prefix = personKey(r.prefix[:0], id)
 }
 
@@ -218,7 +222,7 @@ func (r *Reader) take(p *person, at entry, rows int) bool {
 			r.addFact(p, rest, at.Value())
 		case personVoid:
 			revision := rest.uint32()
-			r.voids = append(r.voids, void{r.keep(rest), revision})
+			r.voids = append(r.voids, void{name: r.keep(rest), revision: revision})
 		case personRegistered:
 			if dated := rest; p.hides(dated.newest()) {
 				return false // and so are all that follow
@@ -243,10 +247,10 @@ func (r *Reader) addSwab(p *person, rest row) {
 	s.sampledAt = rest.newest()
 	s.revision = rest.uint32()
 	s.pool = rest.byte()
-	for i := range r.voids {
-		if r.voids[i].revision >= s.revision && bytes.Equal(r.text(r.voids[i].name), rest) {
-			return
-		}
+	if r.isVoid(p, &s, rest) {
+		s.name = r.keep(rest)
+		r.voided = append(r.voided, s)
+		return
 	}
 	if len(r.swabs)-int(p.swab) >= standTubes && s.sampledAt < r.window.Since {
 		p.more = true

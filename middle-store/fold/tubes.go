@@ -36,7 +36,7 @@ type tubeRows struct {
 	receptions []int64              // when labs took the tube in, or a box it was in
 	occupants  []occupant           // that are not void
 
-	voids    []nucleicpb.Corrected // of the tube being read, as are the next six
+	voids    resultVoids // of the tube being read, as are the next six
 	boxes    []byte
 	boxCount int
 	gone     []unbound
@@ -140,6 +140,7 @@ func (r *Reader) readTube(it Iterator, text []byte) tube {
 			h.take(key[n], row(key[n+1:]))
 		}
 	}
+	h.spareResults(int(t.voided.at))
 	t.results.until(len(h.results))
 	t.voided.until(len(h.voided))
 	t.occupants.until(len(h.occupants))
@@ -190,6 +191,8 @@ func (h *tubeRows) take(kind byte, rest row) {
 		u := unbound{revision: rest.uint32()} // ascending, so the last row of a person counts
 		copy(u.person[:], rest)
 		h.gone = append(slices.DeleteFunc(h.gone, func(o unbound) bool { return o.person == u.person }), u)
+	case tubeDated:
+		h.voids.date(rest)
 	case tubeNamelessVoid:
 		h.nameless = append(h.nameless, occupant{at: int64(rest.uint32()) * span, pool: rest.byte()})
 	case tubeRebound:
@@ -222,7 +225,7 @@ func result(rest *row) nucleicpb.Resulted {
 
 func (h *tubeRows) isVoid(m *nucleicpb.Resulted) bool {
 	for i := range h.voids {
-		if h.voids[i].Voids(m) {
+		if h.voids[i].Covers(m) {
 			return true
 		}
 	}

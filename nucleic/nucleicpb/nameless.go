@@ -29,14 +29,28 @@ func (m *Registered) Nameless(void bool) Registered {
 	return Registered{Tube: m.Tube, Person: []byte(person), Pool: m.Pool, Site: m.Site, SampledAt: m.SampledAt, Division: m.Division, Listed: m.Listed}
 }
 
-// IsKeptBy reports whether a void must not go before a swab of its person: one that it voids, or a higher revision
-// that may hide such a one. A swab of a month later was taken by a carrier that had forgotten the void.
-func (m *Corrected) IsKeptBy(s *Registered) bool {
+// SaidAt is the time by which a void is forgotten. CorrectedAt alone is the sender's word, and may lie before what it voids.
+func (m *Corrected) SaidAt() int64 { return max(m.CorrectedAt, m.DoorAt) }
+
+// Reaches reports whether a void may be about something of a time. What is a month later was taken by a carrier
+// that had forgotten the void.
+func (m *Corrected) Reaches(at int64) bool {
 	const month = 30 * 24 * time.Hour
+	return m.SaidAt() == 0 || at < m.SaidAt()+month.Milliseconds()
+}
+
+// Covers is Voids, within the reach of a void that names no time of testing.
+func (m *Corrected) Covers(r *Resulted) bool {
+	return m.Voids(r) && (m.TestedAt != 0 || m.Reaches(r.ReportedAt))
+}
+
+// IsKeptBy reports whether a void must not go before a swab of its person: one that it voids, or a higher revision
+// that may hide such a one.
+func (m *Corrected) IsKeptBy(s *Registered) bool {
 	if s.Rev() > max(1, m.Revision) {
-		return s.SampledAt <= m.CorrectedAt
+		return s.SampledAt <= m.SaidAt()
 	}
-	return m.CorrectedAt == 0 || s.SampledAt < m.CorrectedAt+month.Milliseconds()
+	return m.Reaches(s.SampledAt)
 }
 
 // Reach is the earliest time in whose use a result may count.

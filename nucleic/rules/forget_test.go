@@ -182,3 +182,15 @@ func BenchmarkFoldAndSweepOfAPool(b *testing.B) {
 		}
 	}
 }
+
+func TestAVoidWithAWrongDateOutlivesItsSwab(t *testing.T) {
+	void := (&nucleicpb.Corrected{
+		Tube: []byte("TUBE"), Person: person(1), Revision: 1, CorrectedAt: horizon - 1, DoorAt: ms(0), Operator: []byte("o"), Reason: []byte("r"),
+	}).AppendFact(nil)
+	before := newDoor(t)
+	before.accept(reg("TUBE", 1))
+	before.accept(void)
+	if d, _ := swept(t, reg("TUBE", 1), void); d.tube("TUBE").Members[0].Live {
+		t.Error("the swab counts again")
+	}
+}

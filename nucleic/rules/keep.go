@@ -68,6 +68,8 @@ func (m *Machine) Keep(r machine.Reader, terms *retention.Terms, raw []byte) []b
 		return k.registered(f.Registered, raw)
 	case f.Kind == nucleicpb.KindCorrected && len(f.Corrected.Person) > 0:
 		return k.swabVoid(f.Corrected, raw)
+	case f.Kind == nucleicpb.KindCorrected:
+		return keptIf(k.stays(f.Corrected.SaidAt()) || k.voidsKept(&f.Corrected), raw)
 	case f.Kind == nucleicpb.KindProposed:
 		return k.proposed(f.Proposed, raw)
 	case f.Kind == nucleicpb.KindDecided:
@@ -75,7 +77,7 @@ func (m *Machine) Keep(r machine.Reader, terms *retention.Terms, raw []byte) []b
 	case f.Kind == nucleicpb.KindLabReceived && len(f.LabReceived.Box) > 0:
 		return keptIf(k.boxStays(&f.LabReceived), raw)
 	}
-	return keptIf(k.stays(f.At()) || f.Kind == nucleicpb.KindCorrected && k.voidsKept(&f.Corrected), raw)
+	return keptIf(k.stays(f.At()), raw)
 }
 
 func keptIf(stays bool, raw []byte) []byte {
@@ -196,7 +198,7 @@ func (k *keeper) registered(s nucleicpb.Registered, raw []byte) []byte {
 }
 
 func (k *keeper) swabVoid(c nucleicpb.Corrected, raw []byte) []byte {
-	changed := maskVoid(&c, k.mentions(c.Person, c.CorrectedAt) || k.needsVoid(&c), k.swab)
+	changed := maskVoid(&c, k.mentions(c.Person, c.SaidAt()) || k.needsVoid(&c), k.swab)
 	switch {
 	case nucleicpb.IsNameless(c.Person) && c.Rebind == nil && len(c.Recalls) == 0:
 		return nil
@@ -227,7 +229,7 @@ func (k *keeper) needsVoid(c *nucleicpb.Corrected) bool {
 
 // voidsKept reports whether a correction voids a result that stays.
 func (k *keeper) voidsKept(c *nucleicpb.Corrected) bool {
-	return slices.ContainsFunc(k.tube().verdicts(k.r).results, func(res nucleicpb.Resulted) bool { return c.Voids(&res) && k.stays(res.ReportedAt) })
+	return slices.ContainsFunc(k.tube().verdicts(k.r).results, func(res nucleicpb.Resulted) bool { return c.Covers(&res) && k.stays(res.ReportedAt) })
 }
 
 // boxStays reports whether a tube that stays in a box keeps its reception.

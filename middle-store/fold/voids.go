@@ -1,0 +1,100 @@
+package fold
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+	"time"
+
+	"qianma/nucleic/nucleicpb"
+)
+
+// A void of a swab names no day, and neither do some of a result. Nucleic refuses what a void would
+// cover until it forgets the void. A store may sweep days later, so it tells by the void's date what
+// nucleic has taken since.
+
+// resultVoids are those of one tube. CorrectedAt is when each was last said.
+type resultVoids []nucleicpb.Corrected
+
+// date takes in a row of tubeDated.
+func (all resultVoids) date(rest row) {
+	if rest.byte() != tubeVoid || len(rest) < 8 {
+		return
+	}
+	of, at := readResultVoid(rest[:len(rest)-8]), new(rest[len(rest)-8:]).time()
+	if c := all.find(&of); c != nil {
+		c.CorrectedAt = max(c.CorrectedAt, at)
+	}
+}
+
+func (all resultVoids) find(of *nucleicpb.Corrected) *nucleicpb.Corrected {
+	for i := range all {
+		if c := &all[i]; c.Revision == of.Revision && c.Outcome == of.Outcome && c.Status == of.Status &&
+			c.TestedAt == of.TestedAt && c.ReportedAt == of.ReportedAt && bytes.Equal(c.Lab, of.Lab) {
+			return c
+		}
+	}
+	return nil
+}
+
+// presume dates those that release 0.2 folded, by the result that each was meant for: the first that no other names.
+func (all resultVoids) presume(results []nucleicpb.Resulted) {
+	for i := range all {
+		c := &all[i]
+		if c.CorrectedAt != 0 || c.TestedAt != 0 {
+			continue
+		}
+		for j := range results {
+			if m := &results[j]; c.Voids(m) && !slices.ContainsFunc(all, func(o nucleicpb.Corrected) bool { return o.TestedAt != 0 && o.Voids(m) }) {
+				c.CorrectedAt = min(cmp.Or(c.CorrectedAt, m.ReportedAt), m.ReportedAt)
+			}
+		}
+	}
+}
+
+// spareResults lets those of the tube being read count that are too late for their voids.
+func (h *tubeRows) spareResults(first int) {
+	h.voids.presume(h.voided[first:])
+	for i := len(h.voided) - 1; i >= first; i-- {
+		if !h.isVoid(&h.voided[i]) {
+			h.results = append(h.results, h.voided[i])
+			h.voided = slices.Delete(h.voided, i, i+1)
+		}
+	}
+}
+
+// spareSwabs lets those of the person being read count that are too late for their voids.
+func (r *Reader) spareSwabs(it Iterator, p *person, id []byte) {
+	if len(r.voided) == 0 {
+		return
+	}
+	for i := range r.voids {
+		r.dateVoid(it, id, &r.voids[i])
+	}
+	for _, s := range r.voided {
+		if !r.isVoid(p, &s, r.text(s.name)) {
+			r.swabs = append(r.swabs, s)
+		}
+	}
+	slices.SortStableFunc(r.swabs[p.swab:], func(a, b swab) int { return cmp.Compare(b.sampledAt, a.sampledAt) })
+}
+
+func (r *Reader) dateVoid(it Iterator, id []byte, v *void) {
+	key := datedKey(nil, unboundKey(nil, id, v.revision, r.text(v.name)), 0)
+	for ok, rows := it.Seek(key[:Split(key)]), 0; ok; ok, rows = it.Next(), rows+1 {
+		if rows == tubeRowsMost {
+			v.said = 0
+			return
+		}
+		if at, dates := bytes.CutPrefix(it.Key(), key[:len(key)-8]); dates {
+			v.said = new(row(at)).time() // ascending
+		}
+	}
+}
+
+func (r *Reader) isVoid(p *person, s *swab, tube []byte) bool {
+	return slices.ContainsFunc(r.voids, func(v void) bool {
+		erased := v.said != 0 && p.hides(v.said) && s.sampledAt > v.said+time.Hour.Milliseconds() // a booth's clock may be ahead
+		return v.revision >= s.revision && bytes.Equal(r.text(v.name), tube) && !erased && (&nucleicpb.Corrected{CorrectedAt: v.said}).Reaches(s.sampledAt)
+	})
+}
