@@ -96,7 +96,7 @@ func New(c Config) *API {
 	codes := code.New(shared, c.Keys, c.Cache.codes, c.Traces)
 	restricted := roster.New(shared, codes, &c.Cache.roster)
 	keeper := keeping.New(o, codes, c.Chains)
-	previewer := &preview.Previewer{Codes: codes, Kinds: allKinds, Undo: editions.Undoer{Office: o, Roster: restricted}.Revisions, Detail: keeper.Detail, Receipt: keeper.Receipt}
+	previewer := &preview.Previewer{Codes: codes, Kinds: allKinds, Undo: editions.Undoer{Office: o, Roster: restricted}.Revisions, Detail: keeper.Detail, Receipt: keeper.Receipt, Retell: keeper.Retell}
 	listPart := lists.New(o, restricted, previewer)
 	taskPart := tasks.New(listPart, restricted, codes, &c.Cache.activity)
 	o.Approvals = approvals.New(approvals.Config{

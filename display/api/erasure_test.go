@@ -187,3 +187,29 @@ func TestNobodyIsErasedWhileApprovedRowsAreOnTheirWay(t *testing.T) {
 	reconcile(g)
 	g.wantLevel("red", p)
 }
+
+// It is the officer who tells the person, and perhaps days later.
+func TestTheMakerOfAnErasureReadsItsReceipt(t *testing.T) {
+	g := newGate(t)
+	p, _ := g.resident()
+	id := g.propose("/v1/erasures", naming(p, ""))
+	g.passes(fullDay)
+	words := []string{`"gone_by":"2022-03-16"`, "gone by 2022-03-16", "as the case of a contact"}
+	g.approvalSays(first, id, words...)
+	g.passes(2 * fullDay)
+	g.sweepAll()
+	g.hears(maker, "/v1/approvals/"+id, "", words...)
+	g.hears(maker, "/v1/approvals?mine=true", "", words...)
+}
+
+func TestAnOrderSaysThatItFindsNobody(t *testing.T) {
+	g := newGate(t)
+	id := g.propose("/v1/preservations", `{"document":{"kind":"resident","number":"520103199001010778"},"case":"1"}`)
+	g.approvalSays(first, id, `"accepted":1`, "order_finds_nobody", `"order":"f_`)
+	g.hears(maker, "/v1/approvals/"+id, "", "order_finds_nobody")
+
+	p, _ := g.resident()
+	g.approvalSays(first, g.propose("/v1/preservations", naming(p, `,"case":"1"`)), "order_in_force", `"ends":"2023-`)
+	g.decides("/v1/joins", p, somebody(2))
+	g.approvalSays(wholeApprover, g.proposeAs(provincial, "/v1/preservations", naming(somebody(2), `,"case":"1"`)), "order_in_force")
+}

@@ -1802,7 +1802,8 @@ paths:
       summary: Keep a person's or a time's records from expiry and erasure
       description: >
         Two people answer for it; without a person it needs from and until, and is the province's. The same person, span, case and source renew an order.
-        The row has the remark order_in_force, with details.order, and says what has expired. Refusals: span_invalid, term_invalid, too_many_orders.
+        The row has the remark order_in_force, or order_finds_nobody if the person is unknown. Its details are order and ends, and where they apply
+        erased_on and a day for each class that has expired, such as expired_tests. Refusals: span_invalid, term_invalid, too_many_orders.
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
         - $ref: "#/components/parameters/Ack"
@@ -3793,6 +3794,7 @@ components:
         rejected: {type: string, description: the code that it was refused with after the approval}
         remark: {type: string, example: restriction_replaced, description: the code that it was taken with at the approval}
         message: {type: string, description: the sentence of rejected or remark}
+        details: {type: object, additionalProperties: {type: string}, description: "of an erasure: gone_by"}
     RuleSets:
       type: object
       additionalProperties: false

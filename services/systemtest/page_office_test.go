@@ -387,6 +387,9 @@ func (o officePage) answerHelp(d document) {
 func (o officePage) wordAnswers() {
 	o.holds("a match is not called done while its list waits", `outcome({ rows: [{ code: "list_waits" }] }).text === ui.t("listWaits") &&
 		outcome({ rows: [{ code: "list_waits", details: { remark: "doubtful" } }] }).text === dotted(ui.t("doubtfulNumber"), ui.t("listWaits"))`)
+	o.holds("receipts of retention are in the page's words", `["policy_published", "order_in_force", "order_finds_nobody"].every((code) =>
+		!outcome({ rows: [{ status: "accepted", code, message: "unworded" }] }).text.includes("unworded")) &&
+		outcome({ rows: [{ code: "order_in_force", details: { expired_tests: "2022-10-01" } }] }).text.includes("2022-10-01")`)
 	o.holds("a refusal names the office", `refusal(trouble("refused", { code: "scope_forbidden", details: { office: "520102" } })).includes(placeName("520102"))`)
 	o.holds("no remark is called plainly done", `["restriction_replaced", "outside_period", "still_listed", "a_later_code"].every((code) =>
 		outcome({ accepted: 1, rows: [{ status: "accepted", code, message: code }] }).tone === "warn")`)

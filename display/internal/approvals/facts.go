@@ -145,14 +145,14 @@ func (r *result) answer() *displaypb.ProposalAnswer {
 }
 
 // outcomes are what became of the rows of an approved proposal. A list counts as one row.
-func (p *proposal) outcomes() []web.Outcome {
+func (p *proposal) outcomes(cfg *Config) []web.Outcome {
 	if p.state != approved && p.state != contested || p.undone {
 		return nil
 	}
 	all := slices.Repeat([]web.Outcome{{Status: machine.Accepted}}, max(len(p.rows), 1))
 	for _, o := range p.answer.Outcomes {
 		if int(o.Row) < len(all) {
-			all[o.Row] = web.Outcome{Status: machine.Status(o.Status), Code: o.Code}
+			all[o.Row] = web.Outcome{Status: machine.Status(o.Status), Code: o.Code, Problem: cfg.Preview.Retell(p.facts, p.decidedAt, o.Code)}
 		}
 	}
 	return all
@@ -160,7 +160,7 @@ func (p *proposal) outcomes() []web.Outcome {
 
 // replay is the answer that the approval of a proposal got.
 func (s *Service) replay(ctx context.Context, o web.Options, p *proposal) result {
-	res := result{outcomes: p.outcomes(), receipts: []machine.Receipt{{Level: machine.Committed, Replayed: true}}}
+	res := result{outcomes: p.outcomes(&s.cfg), receipts: []machine.Receipt{{Level: machine.Committed, Replayed: true}}}
 	if len(p.answer.Receipts) == 0 {
 		return res
 	}

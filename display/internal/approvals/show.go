@@ -178,7 +178,7 @@ func (s viewer) factRows(ctx context.Context, p *proposal, after string, out *sh
 
 // addOutcomes adds what the approver was told to the rows of a proposal from a place on. It counts the remarks of all rows.
 func (s viewer) addOutcomes(p *proposal, rows []preview.Row, from int) (remarked int) {
-	for i, o := range p.outcomes() {
+	for i, o := range p.outcomes(&s.cfg) {
 		if o.Code == "" {
 			continue
 		}
@@ -186,7 +186,7 @@ func (s viewer) addOutcomes(p *proposal, rows []preview.Row, from int) (remarked
 		if i >= from && i-from < len(rows) {
 			row = &rows[i-from]
 		}
-		if row.Message = s.refusal(o.Code).Message; o.Status == machine.Rejected {
+		if row.Say(cmp.Or(o.Problem, s.refusal(o.Code))); o.Status == machine.Rejected {
 			row.Rejected = o.Code
 		} else {
 			row.Remark = o.Code

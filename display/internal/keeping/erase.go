@@ -26,7 +26,8 @@ const (
 	// lastCopy is how long after an erasure a copy may be left.
 	lastCopy = 14 * retention.Day
 	// whatStays ends every receipt. Other people's records have no index by whom they name, so it is the same for all.
-	whatStays = ". What stays: the audit log, tombstones, and swabs and rows of lists without the person. If there are any, also: a citizen grant, " +
+	whatStays = ". What stays: the audit log, tombstones, and swabs and rows of lists without the person. If there are any, also: " +
+		"their name or number where an office wrote it into another person's record, as the case of a contact; a citizen grant, " +
 		"an unmatched lead, an appeal filed for a ward, the pseudonym in measures of a parted document, and what a preservation order keeps, also another person's"
 )
 

@@ -90,7 +90,7 @@ func (h *Handler) submit(req *office.Request, f displaypb.Body, document *displa
 		return req.Propose([]office.Row{row}, document)
 	}
 	row.Confirm = func(*machine.Receipt) error {
-		req.Waits = h.Receipt(f)
+		req.Waits = h.Receipt(req.Context, f)
 		return nil
 	}
 	return req.SubmitOne(row)

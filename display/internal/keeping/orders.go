@@ -23,6 +23,9 @@ const (
 	codeOrders     = "too_many_orders"
 	codeNoOrder    = "order_unknown"
 	codePreserving = "order_in_force"
+	codeNobody     = "order_finds_nobody"
+
+	findsNobody = "no application, test, dose or measure is known under this document, so its number may be wrong"
 
 	// maxTerm is how long an order lasts unless it is renewed.
 	maxTerm = 365 * retention.Day
@@ -47,6 +50,7 @@ var orderKind = kinds.Declare(kinds.Of[*displaypb.PreservationOrdered]{
 		{Code: codeTerm, Message: "an order ends in the future, and within 365 days", Fix: "give it such an end, and renew it before then"},
 		{Code: codeOrders, Message: "5,000 preservation orders are in force, which is the most", Fix: "lift some, or preserve a time span"},
 		{Code: codePreserving, Message: "the order is in force; it brings back nothing that had expired or was erased", Fix: "to renew it, order the same again before it ends"},
+		{Code: codeNobody, Message: "the order is in force, but " + findsNobody, Fix: "compare the number and its kind with the document; if either is wrong, order anew and lift this one"},
 	},
 })
 

@@ -1,15 +1,18 @@
 package keeping
 
 import (
+	"context"
 	"slices"
 	"strconv"
 	"strings"
 
+	"qianma/cluster/identity"
 	"qianma/cluster/jsondiff"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
+	"qianma/display/internal/code"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/preview"
 	"qianma/display/internal/rest"
@@ -44,21 +47,40 @@ func (days periods) word(c retention.Class) string {
 }
 
 // Receipt says what a committed fact of this package has done, with its dates; nil for any other.
-func (h *Handler) Receipt(fact displaypb.Body) (said *problem.Problem) {
+func (h *Handler) Receipt(ctx context.Context, fact displaypb.Body) (said *problem.Problem) {
 	switch f := fact.(type) {
 	case *displaypb.PolicyPublished:
 		if h.ReadLocal(shard, func(r machine.Reader) { said = h.policyReceipt(r, f) }) != nil {
 			return h.Explain(codePublished)
 		}
 	case *displaypb.PreservationOrdered:
-		if h.ReadLocal(shard, func(r machine.Reader) { said = h.orderReceipt(r, f) }) != nil {
-			return h.Explain(codePreserving)
+		remark := h.orderRemark(ctx, f)
+		if h.ReadLocal(shard, func(r machine.Reader) { said = h.orderReceipt(r, f, remark) }) != nil {
+			return h.Explain(string(remark))
 		}
 	case *displaypb.PersonErased:
-		gone := day(f.ApprovedAt + lastCopy)
-		return h.reworded(codeErased, "the person is erased: all up to "+minute(f.ApprovedAt)+" is hidden from now on, and the last copy is gone by "+gone+whatStays).With("gone_by", gone)
+		return h.erasureReceipt(f)
 	}
 	return said
+}
+
+// Retell is preview.Previewer.Retell. Only an erasure's receipt follows from its fact alone.
+func (h *Handler) Retell(proposed []displaypb.Body, approvedAt int64, remark string) *problem.Problem {
+	if remark != codeErased || len(proposed) != 1 {
+		return nil
+	}
+	f, ok := proposed[0].(*displaypb.PersonErased)
+	if !ok {
+		return nil
+	}
+	approved := *f
+	approved.Approve(approvedAt)
+	return h.erasureReceipt(&approved)
+}
+
+func (h *Handler) erasureReceipt(f *displaypb.PersonErased) *problem.Problem {
+	gone := day(f.ApprovedAt + lastCopy)
+	return h.reworded(codeErased, "the person is erased: all up to "+minute(f.ApprovedAt)+" is hidden, and the last copy is gone by "+gone+whatStays).With("gone_by", gone)
 }
 
 func (h *Handler) reworded(code problem.Code, message string) *problem.Problem {
@@ -79,22 +101,43 @@ func (h *Handler) policyReceipt(r machine.Reader, f *displaypb.PolicyPublished) 
 	return h.reworded(codePublished, "the policy is published, and confirms that today is "+day(f.ApprovedAt)+"; "+holds).With("holds_from", rest.FormatTime(from))
 }
 
-func (h *Handler) orderReceipt(r machine.Reader, f *displaypb.PreservationOrdered) *problem.Problem {
+// orderRemark tells of an order whose number may be mistyped. It is not refused: records may be yet to come.
+func (h *Handler) orderRemark(ctx context.Context, f *displaypb.PreservationOrdered) problem.Code {
+	p, known := identity.Person(f.Person), false
+	if p == (identity.Person{}) {
+		return codePreserving
+	}
+	err := h.codes.EvaluateMany(ctx, []identity.Person{p}, h.Now(), func(_ int, c *code.Evaluation) { known = c.Known(h.codes, p) })
+	if err != nil || known {
+		return codePreserving
+	}
+	return codeNobody
+}
+
+func (h *Handler) orderReceipt(r machine.Reader, f *displaypb.PreservationOrdered, remark problem.Code) *problem.Problem {
 	var lost []string
+	id := orderID(f).String()
+	said := h.reworded(remark, "").With("order", id).With("ends", rest.FormatTime(f.Ends))
 	expired := policiesOf(r).expired(deletedUntil(retention.Votes(r), h.Now()))
 	for _, l := range retention.Limits {
 		if expired.Passed(l.Class, f.From) {
 			lost = append(lost, l.Name+" before "+day(expired[l.Class]))
+			said = said.With("expired_"+l.Name, day(expired[l.Class]))
 		}
 	}
-	id, text := orderID(f).String(), "nothing that it covers has expired"
+	text := "nothing that it covers has expired"
 	if len(lost) > 0 {
 		text = "expired already, and gone unless preserved before: " + strings.Join(lost, ", ")
 	}
 	if at := retention.ErasedUntil(r, f.Person); at > f.From {
 		text += "; the person was erased on " + day(at)
+		said = said.With("erased_on", day(at))
 	}
-	return h.reworded(codePreserving, "order "+id+" is in force until "+minute(f.Ends)+"; "+text).With("order", id)
+	if remark == codeNobody {
+		text += "; " + findsNobody
+	}
+	said.Message = "order " + id + " is in force until " + minute(f.Ends) + "; " + text
+	return said
 }
 
 // deletedUntil is the time up to which horizons may have moved: now, unless a carrier has paused.

@@ -5,6 +5,7 @@ package preview
 import (
 	"context"
 	"errors"
+	"maps"
 	"math"
 	"slices"
 
@@ -32,7 +33,9 @@ type Previewer struct {
 	// Detail amends the full row of a fact whose effect is no colour.
 	Detail func(held kinds.Lookup, f displaypb.Body, row *Row)
 	// Receipt is what the approver of such a fact is told once it is committed; nil: nothing.
-	Receipt func(displaypb.Body) *problem.Problem
+	Receipt func(context.Context, displaypb.Body) *problem.Problem
+	// Retell is that receipt again, from the proposed facts and its code; nil: the code's own words will do.
+	Retell func(proposed []displaypb.Body, approvedAt int64, code string) *problem.Problem
 }
 
 // Row is one proposed fact as an approver sees it.
@@ -63,6 +66,7 @@ type Row struct {
 	Rejected       string            `json:"rejected,omitempty"`    // the code that it was refused with after its approval
 	Remark         string            `json:"remark,omitempty"`      // the code that it was taken with
 	Message        string            `json:"message,omitempty"`     // of either code
+	Details        map[string]string `json:"details,omitempty"`
 
 	// ReplacesOther says that one of Lifts has another reason or case, and that no row continues it.
 	ReplacesOther bool `json:"replaces_other,omitzero"`
@@ -95,6 +99,11 @@ func (p *Previewer) Brief(f displaypb.Body) Row {
 		row.Ending = Ending{int(r.HoursApart), kinds.Time(r.NegativesAfter), r.PoolsCount}
 	}
 	return row
+}
+
+// Say adds the words of what became of a row at its approval.
+func (r *Row) Say(said *problem.Problem) {
+	r.Message, r.Details = said.Message, maps.Collect(said.Details)
 }
 
 // shortened is a restriction with the end that rules have left it.

@@ -73,7 +73,7 @@ func (p *Previewer) Remark(ctx context.Context, rows []intake.Row, outcomes []we
 			remarkJoined(&outcomes[i])
 		}
 		if outcomes[i].Problem == nil {
-			if said := p.Receipt(f); said != nil {
+			if said := p.Receipt(ctx, f); said != nil {
 				outcomes[i].Code, outcomes[i].Problem = string(said.Code), said
 			}
 		}

@@ -80,7 +80,7 @@ function proposedEffect(f) {
     f.swabTo && ui.el("div", { class: "by-swab" }, ui.t("bySwab"), levelTag(f.swabFrom), " → ", levelTag(f.swabTo)),
     (f.marks || []).map((mark) => [ui.tag("bad", word("marks", mark)), " "]),
     f.doubtful && ui.tag("warn", ui.t("doubtfulNumber")), f.rejected && ui.tag("bad", faultOf({ code: f.rejected, message: f.message || f.rejected })),
-    f.remark && ui.notice("warn", ui.t("atApproval"), rowsOutcome({ rows: [{ status: "accepted", code: f.remark, message: f.message }] }).text),
+    f.remark && ui.notice("warn", ui.t("atApproval"), rowsOutcome({ rows: [{ status: "accepted", code: f.remark, message: f.message, details: f.details }] }).text),
   ];
 }
 

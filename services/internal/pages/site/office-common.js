@@ -81,6 +81,16 @@ function outcome(receipt, done) {
   return receipt.oneCarrier && settled ? { tone: "warn", text: dotted(said.text || said, ui.t("oneCarrier")) } : said;
 }
 
+// retentionOutcome words the receipt of an erasure, a policy or an order. Read again later, it may have no details.
+function retentionOutcome({ code, details: d = {} }) {
+  if (d.gone_by) return { tone: "info", text: ui.t("lastCopyGone", d.gone_by) };
+  if (code === "policy_published") return { tone: "info", text: d.holds_from ? ui.t("periodsHold", ui.when(d.holds_from)) : ui.t("policyPublished") };
+  if (code !== "order_in_force" && code !== "order_finds_nobody") return null;
+  const lost = ["tests", "declarations", "measures", "audit"].map((name) => d["expired_" + name] && ui.t("expiredBefore", word("settings", name), d["expired_" + name]));
+  const doubts = dotted(code === "order_finds_nobody" && ui.t("orderFindsNobody"), ...lost, d.erased_on && ui.t("erasedOn", d.erased_on));
+  return { tone: doubts ? "warn" : "info", text: dotted(d.ends ? ui.t("orderUntil", d.order, ui.when(d.ends)) : ui.t("orderMade"), doubts) };
+}
+
 function rowsOutcome(receipt, done) {
   const rows = receipt.rows || [], refused = rows.find((row) => row.status === "rejected"), taken = receipt.accepted + receipt.duplicate;
   if (receipt.rejected && !taken) throw trouble("refused", refused);
@@ -91,8 +101,8 @@ function rowsOutcome(receipt, done) {
   if (onList) return { tone: doubted ? "warn" : "info", text: dotted(doubted && ui.t("doubtfulNumber"), ui.t("listWaits")) };
   const { calls_off: off, replaced_by: next } = (rows[0] || {}).details || {};
   if (off || next) return { tone: "warn", text: dotted(ui.t("awaits"), off && ui.t("rulesCalledOff", off), next && ui.t("rulesReplaced", next)) };
-  const { gone_by: gone, holds_from: holds } = (rows[0] || {}).details || {};
-  if (gone || holds) return { tone: "info", text: gone ? ui.t("lastCopyGone", gone) : ui.t("periodsHold", ui.when(holds)) };
+  const kept = rows.length > 0 && retentionOutcome(rows[0]);
+  if (kept) return kept;
   if (doubted) return { tone: "warn", text: dotted(ui.t("doubtfulNumber"), ui.t(doubted.code === "awaits_approval" ? "awaits" : done || "officeDone")) };
   if (rows.some((row) => (row.details || {}).remark === "other_swabs_voided")) return { tone: "warn", text: dotted(ui.t("awaits"), ui.t("voidsOtherSwabs")) };
   if (rows.some((row) => row.code === "other_swabs_voided")) return { tone: "warn", text: ui.t("otherSwabsVoided") };
