@@ -83,6 +83,7 @@ func (t *targets) addPerson(line int, p identity.Person) {
 	for skip := range 3 {
 		part := p[skip : skip+12]
 		t.add(line, base64.StdEncoding.EncodeToString(part), base64.URLEncoding.EncodeToString(part))
+		t.add(line, base64.URLEncoding.EncodeToString([]byte(p.String()[skip:skip+24]))) // as grants and passes have it
 	}
 }
 
