@@ -45,7 +45,7 @@ type sweeper struct {
 type span struct {
 	after, last uint64
 	oldest      retention.Horizons // the earliest time in each class
-	always      bool               // it has a vote, or has just been swept
+	always      bool               // it has a transient vote, or has just been swept
 }
 
 func (s *span) due(t *retention.Terms) bool {
@@ -185,9 +185,9 @@ func (s *sweeper) read(t *retention.Terms, o fact.Origin, after uint64) (out spa
 // note adds a fact to a span, and reports whether it may go.
 func (s *sweeper) note(in *span, t *retention.Terms, data []byte) bool {
 	if retention.Is(data) {
-		_, erasure := retention.DecodeErasure(data)
-		in.always = in.always || !erasure
-		return !erasure
+		v, _ := retention.DecodeVote(data)
+		in.always = in.always || v.Transient()
+		return v.Transient()
 	}
 	class, at := s.rules.Dated(data)
 	if oldest, ok := in.oldest[class]; !ok || at < oldest {

@@ -129,6 +129,17 @@ func TestOneCarriersOrderOutweighsAnErasure(t *testing.T) {
 	}
 }
 
+func TestWithoutAPolicyVotesChangeNoBlock(t *testing.T) {
+	rows := machinetest.FoldAll(bare{}, retentiontest.Votes(9, nil), nil)
+	stays := func(votes [][]byte) bool { return retention.TermsOf(rows).Keep(nil, rows, votes[0]) != nil }
+	if !stays(retentiontest.Votes(5, nil)) {
+		t.Error("a vote for erasures alone is deleted")
+	}
+	if stays(retentiontest.Votes(5, retention.Horizons{tests: 1})) || stays(retentiontest.Votes(5, nil, retention.Preserved{Person: somebody})) {
+		t.Error("a replaced vote keeps a horizon or a name")
+	}
+}
+
 func TestOrderDoesNotMatter(t *testing.T) {
 	facts := slices.Concat(retentiontest.Votes(5, retention.Horizons{tests: 1}), retentiontest.Votes(9, retention.Horizons{tests: 2}), retentiontest.Votes(9, nil))
 	facts = append(facts, retention.Erasure{Until: 3, Person: somebody}.Fact(), retention.Erasure{Until: 4, Person: somebody}.Fact())

@@ -136,12 +136,12 @@ func (t *Terms) Drops(c Class, p Person, at int64) bool {
 	return t.Expires(c, p, at) || t.Erases(c, p, at)
 }
 
-// Keep is m.Keep for any fact of a shard: of this package's own, replaced votes go.
+// Keep is m.Keep for any fact of a shard: of this package's own, transient votes go once they are replaced.
 func (t *Terms) Keep(m Forgetter, r machine.Reader, fact []byte) []byte {
 	if !Is(fact) {
 		return m.Keep(r, t, fact)
 	}
-	if v, ok := DecodeVote(fact); ok && compareHeld(r, &v, fact) < 0 {
+	if v, ok := DecodeVote(fact); ok && v.Transient() && compareHeld(r, &v, fact) < 0 {
 		return nil
 	}
 	return fact
