@@ -10,7 +10,7 @@ import (
 )
 
 // Masking takes a person out of a fact that others need. A sweep stores the outcome. Until then readers
-// mask what they hand out, and doors refuse what would bring the person back.
+// mask what they hand out, and the rules refuse what would bring the person back.
 
 // maskVoid takes people out of the correction of a swab, and with them its reason. It reports whether it changed.
 func maskVoid(c *nucleicpb.Corrected, named bool, swab func(nucleicpb.Registered) nucleicpb.Registered) bool {
