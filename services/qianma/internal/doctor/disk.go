@@ -35,32 +35,44 @@ const (
 
 // Watch notes each hour how full the disks are, until ctx ends, so that the first look finds a trend.
 func Watch(ctx context.Context, l province.Layout, processes []topology.Process) {
+	watch(ctx, l, processes, usageOf)
+}
+
+func watch(ctx context.Context, l province.Layout, processes []topology.Process, measure func(string) usage) {
 	for hourly := time.Tick(apart); ; {
 		select {
 		case now := <-hourly:
-			disks(l, processes, now, deviceOf)
+			disks(l, processes, now, measure)
 		case <-ctx.Done():
 			return
 		}
 	}
 }
 
-// deviceOf is the file system of a directory; false: it is not there.
-func deviceOf(dir string) (uint64, bool) {
+// usage is that of the file system of a directory.
+type usage struct {
+	exists     bool
+	device     uint64
+	free, size int64 // without reserved blocks, as df counts
+	err        error
+}
+
+func usageOf(dir string) usage {
 	var st unix.Stat_t
-	err := unix.Stat(dir, &st)
-	return st.Dev, err == nil
+	var fs unix.Statfs_t
+	exists, err := unix.Stat(dir, &st) == nil, unix.Statfs(dir, &fs)
+	return usage{exists, st.Dev, int64(fs.Bavail) * fs.Bsize, int64(fs.Blocks-fs.Bfree+fs.Bavail) * fs.Bsize, err}
 }
 
 // disks examines the disk of the data directory, and each other one that a process lives on.
-func disks(l province.Layout, processes []topology.Process, now time.Time, device func(string) (uint64, bool)) []control.Finding {
-	out := disk(string(l), filepath.Join(string(l), "doctor.json"), now)
-	first, _ := device(string(l))
-	examined := map[uint64]bool{first: true}
+func disks(l province.Layout, processes []topology.Process, now time.Time, measure func(string) usage) []control.Finding {
+	first := measure(string(l))
+	out := disk(first, filepath.Join(string(l), "doctor.json"), now)
+	examined := map[uint64]bool{first.device: true}
 	for _, p := range processes {
-		if id, ok := device(l.Process(p)); ok && !examined[id] {
-			examined[id] = true
-			for _, f := range disk(l.Process(p), filepath.Join(string(l), "doctor-"+p.Name+".json"), now) {
+		if u := measure(l.Process(p)); u.exists && !examined[u.device] {
+			examined[u.device] = true
+			for _, f := range disk(u, filepath.Join(string(l), "doctor-"+p.Name+".json"), now) {
 				f.What = "that of " + p.Name + ": " + f.What
 				out = append(out, f)
 			}
@@ -69,12 +81,11 @@ func disks(l province.Layout, processes []topology.Process, now time.Time, devic
 	return out
 }
 
-func disk(dir, notes string, now time.Time) []control.Finding {
-	var fs unix.Statfs_t
-	if err := unix.Statfs(dir, &fs); err != nil {
-		return []control.Finding{finding("disk", control.Bad, "cannot be asked: "+err.Error(), "check the mount")}
+func disk(u usage, notes string, now time.Time) []control.Finding {
+	if u.err != nil {
+		return []control.Finding{finding("disk", control.Bad, "cannot be asked: "+u.err.Error(), "check the mount")}
 	}
-	free, size := int64(fs.Bavail)*fs.Bsize, int64(fs.Blocks-fs.Bfree+fs.Bavail)*fs.Bsize // without reserved blocks, as df counts
+	free, size := u.free, u.size
 	f := finding("disk", control.Fine, fmt.Sprintf("%d of %d GiB are free", free>>30, size>>30), "")
 	switch {
 	case free < size/20 || free < 2<<30:

@@ -60,12 +60,15 @@ func TestEachDiskHasItsOwnTrend(t *testing.T) {
 		l := province.Layout(t.TempDir())
 		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Hour)
 		defer cancel()
-		Watch(ctx, l, nil)
+		steady := func(dir string) usage {
+			return usage{exists: true, device: uint64(len(dir)), free: 90 << 30, size: 500 << 30}
+		}
+		watch(ctx, l, nil, steady)
 		all := []topology.Process{{Name: "a", Carrier: "unicom"}, {Name: "b", Carrier: "unicom"}}
 		if err := os.MkdirAll(l.Process(all[0]), 0o700); err != nil {
 			t.Fatal(err)
 		}
-		got := disks(l, all, time.Now(), func(dir string) (uint64, bool) { return uint64(len(dir)), true })
+		got := disks(l, all, time.Now(), steady)
 		if len(got) != 4 || !strings.Contains(got[1].What, "the last 2 h") || !strings.HasPrefix(got[3].What, "that of a: cannot tell yet") {
 			t.Errorf("%+v", got)
 		}

@@ -122,7 +122,7 @@ func (c *Command) show(out *term.Output, order []string, found map[string][]cont
 
 // Look examines this machine for the processes that live below a directory.
 func Look(l province.Layout, processes []topology.Process) []control.Finding {
-	out := disks(l, processes, time.Now(), deviceOf)
+	out := disks(l, processes, time.Now(), usageOf)
 	out = append(out, syncs(string(l)), clock(), kernel(), files(), pages(), lent(processes))
 	out = append(out, ports(processes)...)
 	return append(out, certificates(l, processes, time.Now()), secrets(l))
