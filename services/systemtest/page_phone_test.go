@@ -31,7 +31,7 @@ func (b *browser) phone(w *world) {
 	eval[bool](b, `refresh().then(() => true)`)
 	eval[bool](b, `$("records").open = true`)
 	b.holds("the test is on record", `$("records").querySelector("li[data-tone=good]")`)
-	b.holds("a copy can be asked for", `$("copySave").onclick`)
+	b.holds("a copy can be asked for", `($("copy").open = true, $("copySave").onclick)`)
 	eval[bool](b, `(async () => {
 		const link = HTMLAnchorElement.prototype, create = URL.createObjectURL;
 		URL.createObjectURL = (file) => { link.click = async () => { window.savedCopy = JSON.parse(await file.text()); }; return create(file); };

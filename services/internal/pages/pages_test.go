@@ -118,10 +118,39 @@ func TestEveryPartIsThereAndKept(t *testing.T) {
 	}
 }
 
+// The phone's screens have their files, are kept, and take no name that the page or another screen has.
+func TestScreensFitThePhone(t *testing.T) {
+	texts := map[string]string{}
+	each(t, func(name string, raw []byte) { texts[name] = string(raw) })
+	scripts := append(keptFor(t)["index.html"], "parts.js")
+	screens := regexp.MustCompile(`id="(\w+)" data-screen`).FindAllStringSubmatch(texts["index.html"], -1)
+	if kept := regexp.MustCompile(`(?m)^  "\w+",$`).FindAllString(texts["sw.js"], -1); len(screens) == 0 || len(kept) != len(screens) {
+		t.Errorf("the page has %d screens, and sw.js keeps %q", len(screens), kept)
+	}
+	for _, m := range screens {
+		name := m[1]
+		if !strings.Contains(texts[name+".js"], "\nscreens."+name+" = ") || texts[name+"-texts.js"] == "" || !strings.Contains(texts["sw.js"], "\n  \""+name+"\",") {
+			t.Errorf("the screen %s lacks its script, its texts or its line in sw.js", name)
+		}
+		scripts = append(scripts, name+".js")
+	}
+	owner := map[string]string{}
+	for _, script := range slices.DeleteFunc(scripts, library) {
+		for _, n := range named.FindAllStringSubmatch(texts[script], -1) {
+			if first := owner[n[1]]; first != "" {
+				t.Errorf("%s and %s both name something %s", first, script, n[1])
+			}
+			owner[n[1]] = script
+		}
+	}
+}
+
+var named = regexp.MustCompile(`(?m)^(?:async )?(?:function|let|const) (\w+)`)
+
 // The scripts of a page share their names: of two functions with one name the later one is
 // called in the place of both, in silence.
 func TestNamesOfAPageAreTakenOnce(t *testing.T) {
-	script, named := regexp.MustCompile(`<script defer src="/page/([a-z-]+\.js)">`), regexp.MustCompile(`(?m)^(?:async )?(?:function|let|const) (\w+)`)
+	script := regexp.MustCompile(`<script defer src="/page/([a-z-]+\.js)">`)
 	each(t, func(page string, raw []byte) {
 		owner := map[string]string{}
 		for _, m := range script.FindAllSubmatch(raw, -1) {

@@ -132,12 +132,12 @@ function restriction(t, a) {
 
 // closeParts leaves nothing of one member of the family under the code of the next.
 function closeParts() {
-  if (drawnFor) for (const id of ["records", "looks", "copy", "help", "declare", "appeal", "consents"]) $(id).open = false;
-  for (const form of [$("helpForm"), $("declareForm"), $("appealform"), $("consentForm")]) {
+  if (drawnFor) for (const part of document.querySelectorAll("#records, #looks, #help, #declare, #appeal, [data-screen]")) part.open = false;
+  for (const form of [$("helpForm"), $("declareForm"), $("appealform")]) {
     form.reset();
     fill(form.querySelector(".answer"), []);
   }
-  for (const id of ["helpList", "consentList", "copyAnswer"]) fill($(id), []);
+  fill($("helpList"), []);
 }
 
 // named gives the carriers the names that people know.
@@ -279,7 +279,7 @@ let rest = false;
 function loadRest() {
   if (rest) return;
   rest = true;
-  for (const src of ["/page/places.js", "/page/records.js", "/page/requests.js", "/page/appeal.js", "/page/apply.js"]) {
+  for (const src of ["/page/places.js", "/page/records.js", "/page/requests.js", "/page/appeal.js", "/page/apply.js", "/page/screens.js"]) {
     document.body.appendChild(Object.assign(document.createElement("script"), { src, async: false, onload: show }));
   }
 }

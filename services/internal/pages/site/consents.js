@@ -1,58 +1,55 @@
-// A person's consents on the phone: who holds one, giving one, and ending it. It is loaded when its part is opened.
+// The screen of a person's consents: who holds one, giving one, and ending it.
 "use strict";
 
-fill($("consentRole"), ["community", "group", "guardian"].map((role) => element("option", "", { value: role, "data-text": role + "Consent" })));
-
-function labelConsentForm() {
-  $("consentHolderLabel").dataset.text = $("consentRole").value + "Holder";
-  $("consentHint").dataset.text = $("consentRole").value + "May";
-  words($("consents"));
-}
-
-function sayOfConsent(tone, text) {
-  Object.assign($("consentAnswer"), { textContent: text }).dataset.tone = tone;
-}
-
-function consentItem(c, person) {
+function consentItem(c, send) {
   const t = T(), guardian = c.role === "guardian", holder = guardian ? c.holder_name || spoken(t.namelessGuardian) : c.holder;
   const term = c.holder_unknown ? spoken(t.noHolder) : c.until && spoken(t.paperUntil(dated(c.until)));
   const item = element("li", [spoken(t[c.role + "Consent"]), holder, term, c.evidence].filter(Boolean).join(" · ") + " ");
-  const end = () => sendConsent("/v1/consents/end", { person, [c.role]: guardian ? { person: c.holder } : c.holder }, T().consentEnded);
+  const end = () => send("/v1/consents/end", { [c.role]: guardian ? { person: c.holder } : c.holder }, t.consentEnded);
   item.appendChild(confirming(element("button", spoken(t.endConsent), { type: "button" }), () => T().sure, end));
   return item;
 }
 
-let consentReads = 0;
-async function showConsents() {
-  const p = current(), mine = ++consentReads;
-  labelConsentForm();
-  $("consentForm").hidden = false;
-  fill($("consentList"), [element("li", spoken(T().slowNothing))]);
-  const items = await readAbout("/v1/consents", p.person).then((got) => got.consents.map((c) => consentItem(c, p.person)), (e) => [element("li", signInForm.why(e))]);
-  if (p === current() && mine === consentReads) fill($("consentList"), items.length ? items : [element("li", spoken(T().noRecords))]);
-}
+screens.consents = (box, p) => {
+  const list = ui.el("ul", { id: "consentList" }), hint = ui.el("p", { class: "hint" }), answer = ui.el("p", { id: "consentAnswer", class: "answer", role: "status" });
+  const role = ui.field({ id: "consentRole", label: ui.t("consentTo"), options: ["community", "group", "guardian"].map((r) => [r, ui.t(r + "Consent")]) });
+  const holder = ui.field({ id: "consentHolder", required: true, maxlength: 64, autocapitalize: "none", spellcheck: false });
+  const button = ui.el("button", { id: "consentSend", type: "submit", class: "main" }, ui.t("giveConsent"));
+  const say = (tone, text) => box.parentNode ? ui.put(ui.set(answer, { "data-tone": tone }), text) : ui.put($("fault"), addressed(p, text));
 
-// sendConsent says done only where the province has no remark.
-async function sendConsent(path, body, done) {
-  const p = current(), say = (tone, text) => sayOfConsent(tone, addressed(p, text));
-  $("consentSend").disabled = true;
-  sayOfConsent("", "");
-  try {
-    const { rows } = await (await ask(path + "?ack=replicated&wait=3s", { person: body.person, body, key: newKey(), limit: 8000 })).json();
-    const remark = rows.length && rows[0].code;
-    say(remark ? "warn" : "good", spoken(remark ? T().consentCodes[remark] || rows[0].message : done));
-    if (!remark && p === current()) $("consentHolder").value = "";
-  } catch (e) {
-    say(e.unsure ? "warn" : "bad", signInForm.doubted(e, spoken(T().consentCodes[e.code] || "") || signInForm.why(e)));
-  }
-  $("consentSend").disabled = false;
-  if (p === current()) await showConsents();
-}
+  let reads = 0;
+  const read = async () => {
+    const mine = ++reads;
+    fill(list, [element("li", ui.t("slowNothing"))]);
+    const items = await readAbout("/v1/consents", p.person).then((got) => got.consents.map((c) => consentItem(c, send)), (e) => [element("li", signInForm.why(e))]);
+    if (mine === reads) fill(list, items.length ? items : [element("li", ui.t("noRecords"))]);
+  };
 
-$("consentRole").onchange = labelConsentForm;
-$("consentForm").onsubmit = (event) => {
-  event.preventDefault();
-  const role = $("consentRole").value, typed = $("consentHolder").value.trim();
-  const holder = role === "guardian" ? { document: { kind: kindOf("resident", typed), number: typed } } : typed;
-  return sendConsent("/v1/consents", { person: current().person, [role]: holder }, T().consentGiven);
+  // send says done only where the province has no remark.
+  const send = async (path, body, done) => {
+    button.disabled = true;
+    say("", "");
+    try {
+      const { rows } = await (await ask(path + "?ack=replicated&wait=3s", { person: p.person, body: { person: p.person, ...body }, key: newKey(), limit: 8000 })).json();
+      const remark = rows.length && rows[0].code;
+      say(remark ? "warn" : "good", spoken(remark ? T().consentCodes[remark] || rows[0].message : done));
+      if (!remark) holder.input.value = "";
+    } catch (e) {
+      say(e.unsure ? "warn" : "bad", signInForm.doubted(e, spoken(T().consentCodes[e.code] || "") || signInForm.why(e)));
+    }
+    button.disabled = false;
+    if (box.parentNode) await read();
+  };
+
+  const onsubmit = (event) => {
+    event.preventDefault();
+    const number = holder.input.value.trim(), to = role.input.value;
+    return send("/v1/consents", { [to]: to === "guardian" ? { document: { kind: kindOf("resident", number), number } } : number }, T().consentGiven);
+  };
+  (role.input.onchange = () => {
+    ui.put(holder.firstChild, ui.t(role.input.value + "Holder"));
+    ui.put(hint, ui.t(role.input.value + "May"));
+  })();
+  ui.put(box, list, ui.el("form", { onsubmit }, role, hint, holder, button, answer));
+  return read();
 };

@@ -55,28 +55,3 @@ async function readHelp(p) {
 }
 
 $("help").ontoggle = () => readHelp(current()).catch(() => { /* the next refresh tries again */ });
-
-const loadedScripts = {};
-const loadScript = (src) => loadedScripts[src] = loadedScripts[src] || new Promise((onload, fail) => {
-  document.body.appendChild(Object.assign(document.createElement("script"), { src, onload, onerror: () => { delete loadedScripts[src]; fail(trouble("silent")); } }));
-});
-
-$("consents").ontoggle = () => $("consents").open && loadScript("/page/consent-texts.js").then(() => loadScript("/page/consents.js"))
-  .then(() => showConsents(), (e) => fill($("consentList"), [element("li", signInForm.why(e))]));
-$("consents").ontoggle();
-
-$("copySave").onclick = async () => {
-  const p = current(), say = (text) => p === current() && ($("copyAnswer").textContent = spoken(text));
-  $("copySave").disabled = true;
-  say(T().slowNothing);
-  try {
-    const copy = await (await ask("/v1/persons/export", { person: p.person, body: { person: p.person }, limit: 30000 })).json();
-    const href = URL.createObjectURL(new Blob([JSON.stringify(copy, null, 2)], { type: "application/json" }));
-    element("a", "", { href, download: copy.whole ? "qianma.json" : "qianma-incomplete.json" }).click();
-    setTimeout(() => URL.revokeObjectURL(href), 60000);
-    say(copy.whole ? T().copySaved : T().copyPartial);
-  } catch (e) {
-    say(signInForm.why(e));
-  }
-  $("copySave").disabled = false;
-};

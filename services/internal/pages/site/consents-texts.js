@@ -2,6 +2,7 @@
 "use strict";
 
 Object.assign(TEXTS.zh, {
+  consentTo: "授权给", giveConsent: "同意授权",
   communityConsent: "社区工作者", communityHolder: "工作者的登录名", communityMay: "90 天内可以代看健康码和记录、申报、申诉和求助。",
   groupConsent: "学校或单位", groupHolder: "单位代号", groupMay: "30 天内只能得知“通行”或“询问”。",
   guardianConsent: "监护人", guardianHolder: "监护人的身份证号", guardianMay: "可以代看健康码和记录、申报、申诉、求助和授权，直到您结束授权。",
@@ -12,6 +13,7 @@ Object.assign(TEXTS.zh, {
 });
 
 Object.assign(TEXTS.en, {
+  consentTo: "Give consent to", giveConsent: "Give consent",
   communityConsent: "Community worker", communityHolder: "The worker's account", communityMay: "For 90 days they can see your code and record, declare, appeal and ask for help.",
   groupConsent: "School or employer", groupHolder: "Its unit code", groupMay: "For 30 days it learns “pass” or “ask”, and nothing else.",
   guardianConsent: "Guardian", guardianHolder: "The guardian's ID number", guardianMay: "Until you end it they can see your code and record, declare, appeal, ask for help and give consents.",
