@@ -174,7 +174,7 @@ func (s *Service) copyFromPeer(ctx context.Context) error {
 // peers are the other processes of a subsystem, those of this carrier first.
 func (s *Service) peers(of string) (out []serve.Peer) {
 	for _, carrier := range append([]string{s.Config.Carrier}, s.Topology.Others(s.Config.Carrier)...) {
-		for _, p := range s.Topology.Select(carrier, of) {
+		for _, p := range s.Current().Select(carrier, of) {
 			if p.Name != s.Config.Name {
 				out = append(out, serve.Peer{Calls: s.Calls, Name: p.Name, By: s.Config.Name})
 			}
@@ -202,9 +202,14 @@ func (s *Service) follow() error {
 			}
 			for _, c := range carriers {
 				cfg.Topics = append(cfg.Topics, feed.Topic{Carrier: c, Subsystem: sub, Shard: shard})
-				cfg.Sources = append(cfg.Sources, s.Sources(c, sub, shard)...)
 			}
-			if len(cfg.Sources) == 0 {
+			cfg.SourcesNow = func() (all []feed.Peer) {
+				for _, c := range carriers {
+					all = append(all, s.Sources(c, sub, shard)...)
+				}
+				return all
+			}
+			if len(cfg.SourcesNow()) == 0 {
 				continue // a province without this subsystem
 			}
 			f, err := feed.OpenFollower(cfg)

@@ -25,6 +25,8 @@ const (
 type Pinned struct {
 	ID     uint64  `json:"id"`
 	Shards []Basis `json:"shards"`
+	// Numbers says which shard each of Shards is. Older builds have all, and do not say.
+	Numbers []int `json:"numbers,omitempty"`
 }
 
 // Pin has a process take a snapshot of each shard, in the place of those that it held.

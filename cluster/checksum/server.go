@@ -20,6 +20,7 @@ const idleLimit = time.Minute
 type Server struct {
 	Shards int
 	Open   func(shard int) (Snapshot, error)
+	Holds  func(shard int) bool // nil: all
 
 	mu     sync.Mutex
 	job    *job
@@ -69,6 +70,10 @@ func (s *Server) pin(context.Context, []byte) ([]byte, error) {
 	out := Pinned{ID: rand.Uint64()}
 	var shards []Snapshot
 	for shard := range s.Shards {
+		if s.Holds != nil && !s.Holds(shard) {
+			continue
+		}
+		out.Numbers = append(out.Numbers, shard)
 		snap, err := s.Open(shard)
 		if err != nil {
 			for _, open := range shards {

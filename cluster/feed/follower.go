@@ -47,6 +47,8 @@ type FollowerConfig struct {
 	Broker  Broker  // nil: poll the sources
 	Sources []Peer  // asked in this order
 	Sink    Sink
+	// SourcesNow, if set, replaces Sources before each round of asking. Peers are told apart by name.
+	SourcesNow func() []Peer
 	// Want picks the origins to follow out of what sources and broker tell of;
 	// nil: those of Topics. It must refuse origins that the sink writes itself.
 	Want func(fact.Origin) bool
@@ -78,6 +80,9 @@ type FollowerConfig struct {
 }
 
 func (c *FollowerConfig) fill() error {
+	if c.SourcesNow != nil {
+		c.Sources = c.SourcesNow()
+	}
 	if c.Sink == nil || (c.Broker == nil && len(c.Sources) == 0) {
 		return errors.New("feed: a follower needs a sink, and a broker or sources")
 	}

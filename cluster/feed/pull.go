@@ -2,6 +2,8 @@ package feed
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"time"
 
 	"qianma/cluster/fact"
@@ -52,6 +54,7 @@ func (f *Follower) watch(ctx context.Context, now time.Duration) {
 		return
 	}
 	f.watchAt = now + f.pace()
+	f.renewSources()
 	f.look()
 	for _, t := range f.order {
 		t.sweep()
@@ -68,6 +71,25 @@ func (f *Follower) watch(ctx context.Context, now time.Duration) {
 			asked[s.Carrier] = true
 			f.ask(ctx, s)
 		}
+	}
+}
+
+// renewSources keeps what is remembered of the sources that stay.
+func (f *Follower) renewSources() {
+	if f.cfg.SourcesNow == nil {
+		return
+	}
+	var next []*source
+	for _, p := range f.cfg.SourcesNow() {
+		if i := slices.IndexFunc(f.sources, func(s *source) bool { return s.Name == p.Name }); i >= 0 {
+			next = append(next, f.sources[i])
+		} else {
+			next = append(next, &source{Peer: p, told: map[fact.Origin]uint64{}})
+		}
+	}
+	f.sources = next
+	for _, t := range f.order {
+		maps.DeleteFunc(t.barred, func(s *source, _ time.Duration) bool { return s != nil && !slices.Contains(next, s) })
 	}
 }
 

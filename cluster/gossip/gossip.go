@@ -19,8 +19,10 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"maps"
 	"math/rand/v2"
 	"os"
+	"slices"
 	"sort"
 	"strconv"
 	"strings"
@@ -124,14 +126,15 @@ func (s *Set) method(name string) string { return "gossip." + s.cfg.Name + "." +
 func (s *Set) Run() {
 	s.wg.Go(func() {
 		began := s.cfg.Clock.Elapsed()
-		for next := rand.IntN(max(1, len(s.cfg.Peers))); ; next++ {
+		for next := rand.IntN(max(1, len(s.Peers()))); ; next++ {
 			s.sweep()
 			if s.cfg.Clock.Elapsed()-began >= settle && s.reading.Load() == 0 {
 				s.settled.Store(true)
 			}
 			// One that hangs holds up nobody.
-			for i, peer := range s.cfg.Peers {
-				if s.begin(peer, i == next%len(s.cfg.Peers)) {
+			peers := s.Peers()
+			for i, peer := range peers {
+				if s.begin(peer, i == next%len(peers)) {
 					s.wg.Go(func() { s.end(peer, s.pull(s.ctx, peer)) })
 				}
 			}
@@ -160,6 +163,7 @@ func (s *Set) Complete() bool { return s.complete.Load() }
 
 // progress derives both from the peers that were read. The caller holds mu.
 func (s *Set) progress() {
+	maps.DeleteFunc(s.compared, func(peer string, _ bool) bool { return !slices.Contains(s.cfg.Peers, peer) })
 	if 2*(len(s.compared)+1) > len(s.cfg.Peers)+1 {
 		s.settled.Store(true)
 	}
@@ -213,7 +217,19 @@ func (s *Set) Heard() (ago time.Duration, ok bool) {
 }
 
 // Peers are the other processes.
-func (s *Set) Peers() []string { return s.cfg.Peers }
+func (s *Set) Peers() []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.cfg.Peers
+}
+
+// SetPeers replaces them.
+func (s *Set) SetPeers(peers []string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.cfg.Peers = peers
+	s.progress()
+}
 
 // Lines is how many are held.
 func (s *Set) Lines() int {
@@ -231,12 +247,13 @@ func (s *Set) Add(ctx context.Context, line string) (with []string, err error) {
 	if err := s.takeOwn(line); err != nil {
 		return nil, err
 	}
-	told := make(chan string, len(s.cfg.Peers))
-	for _, peer := range s.cfg.Peers {
+	peers := s.Peers()
+	told := make(chan string, len(peers))
+	for _, peer := range peers {
 		s.wg.Go(func() { s.push(peer, line, told) })
 	}
 	enough := time.After(pushMax)
-	for range s.cfg.Peers {
+	for range peers {
 		select {
 		case peer := <-told:
 			if peer != "" {

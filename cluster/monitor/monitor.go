@@ -40,6 +40,8 @@ type Config struct {
 	Rules []Rule
 	// Replicas is how many processes this one's group should have.
 	Replicas int
+	// ReplicasNow, if set, replaces Replicas at every sample.
+	ReplicasNow func() int
 }
 
 // Report is what a process knows of its last hour.
@@ -95,6 +97,9 @@ func (m *Monitor) Sample() {
 		m.cfg.Logger.Debug("some metrics could not be sampled", "error", err)
 	}
 	v := &m.view
+	if m.cfg.ReplicasNow != nil {
+		v.Replicas = m.cfg.ReplicasNow()
+	}
 	v.advance(families, m.cfg.Clock.Now(), m.cfg.Clock.Elapsed())
 	total := totalsOf(v, m.cfg.Counts)
 	point := total.since(m.total, v.Now.Round(Step).UTC(), v.elapsed-v.previous)

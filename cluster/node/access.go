@@ -13,6 +13,7 @@ import (
 	"qianma/cluster/access/desk"
 	"qianma/cluster/access/signin"
 	"qianma/cluster/gossip"
+	"qianma/cluster/topology"
 )
 
 // Rules says who may use the routes that every process has.
@@ -53,18 +54,21 @@ func (b *Base) openAccess(metrics prometheus.Registerer) error {
 
 // shareAccess holds what was granted and revoked together with all other processes.
 func (b *Base) shareAccess() (err error) {
-	var peers []string
-	for _, p := range b.Topology.Processes {
-		if p.Name != b.Config.Name && p.Node != "" {
-			peers = append(peers, p.Name)
+	peers := func(t *topology.Topology) (names []string) {
+		for _, p := range t.Processes {
+			if p.Name != b.Config.Name && p.Node != "" {
+				names = append(names, p.Name)
+			}
 		}
+		return names
 	}
 	if b.access.Lines, err = gossip.Open(gossip.Config{
-		Name: "access", File: filepath.Join(b.Config.Dir, "access.records"), Peers: peers, Calls: b.Calls,
+		Name: "access", File: filepath.Join(b.Config.Dir, "access.records"), Peers: peers(b.Topology), Calls: b.Calls,
 		Clock: b.Clock, Log: b.Log, Take: b.access.Grants.Take,
 	}); err != nil {
 		return err
 	}
+	b.OnTopology(func(t *topology.Topology) { b.access.Lines.SetPeers(peers(t)) })
 	b.access.Lines.Register(b.RPC)
 	b.access.Grants.Sync = b.access.Lines
 	b.access.Register(b.Web)

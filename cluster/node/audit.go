@@ -82,7 +82,7 @@ func (b *Base) closeAudit() error {
 	}
 	b.audit.records.Stop()
 	b.audit.copying.Wait()
-	if peers := b.auditPeers(); len(b.audit.held) > 0 {
+	if peers := b.auditPeers(); len(peers) > 0 && len(b.audit.held) > 0 {
 		ctx, cancel := context.WithTimeout(context.Background(), copyLastMax)
 		defer cancel()
 		_ = b.copyTo(ctx, peers[0]) // what is left is sent after the next start
@@ -154,6 +154,9 @@ func (b *Base) findWitness(ctx context.Context) {
 		m, err := b.audit.log.Mark(b.Config.Name)
 		if err != nil || m.Size == told {
 			continue
+		}
+		if now := b.auditPeers(); len(now) > 0 {
+			others = now
 		}
 		if b.tellWitness(ctx, others[at%len(others)], m) {
 			told = m.Size

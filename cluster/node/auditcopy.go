@@ -23,7 +23,7 @@ const (
 func (b *Base) auditPeers() []string {
 	var names []string
 	for _, carrier := range b.Topology.Others(b.Config.Carrier) {
-		for _, p := range b.Topology.Select(carrier, b.Config.Subsystem) {
+		for _, p := range b.Current().Select(carrier, b.Config.Subsystem) {
 			names = append(names, p.Name)
 		}
 	}
@@ -43,6 +43,9 @@ func (b *Base) copyLog(ctx context.Context) {
 	}
 	lastGood, told := b.Clock.Elapsed(), false
 	for {
+		if now := b.auditPeers(); len(now) > 0 {
+			peers = now
+		}
 		holders := peers[:1]
 		if b.Clock.Elapsed()-lastGood >= copyFailover {
 			holders = peers

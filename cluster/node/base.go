@@ -41,7 +41,7 @@ func Build() string { return release.Of(Version) }
 // is the only method that ends them.
 type Base struct {
 	Config   Config
-	Topology *topology.Topology
+	Topology *topology.Topology // as at the start; see Current
 	Log      *slog.Logger
 	Clock    clock.Clock // the time that the peers agree on
 	FS       vfs.FS      // where every store of this process lies
@@ -55,6 +55,7 @@ type Base struct {
 	Broker   feed.Broker   // nil: facts are pulled
 	Traces   *trace.Tracer // nil: nobody is followed
 
+	live   liveTopology
 	access desk.Desk
 	audit  auditing
 	road   *broker.JetStream
@@ -143,7 +144,7 @@ func (b *Base) open() (err error) {
 		return err
 	}
 	b.Breakers = breaker.NewSet(breaker.Config{Metrics: b.Web.Metrics(), Logger: b.Log})
-	b.RPC = rpc.NewServer(rpc.ServerConfig{Logger: b.Log, Metrics: b.Web.Metrics(), Self: b.caller(), Who: who(b.Topology)})
+	b.RPC = rpc.NewServer(rpc.ServerConfig{Logger: b.Log, Metrics: b.Web.Metrics(), Self: b.caller(), Who: b.who})
 	b.RPC.Permit(callersOf(b.Config.Subsystem))
 	b.tellTime()
 	if err := b.shareAccess(); err != nil {
@@ -187,7 +188,8 @@ func (b *Base) Serve() {
 	b.wg.Go(func() { b.stopOn(b.Web.Serve()) })
 	ctx, cancel := context.WithCancel(context.Background())
 	b.watch = cancel
-	b.wg.Go(func() { b.common.Compare(ctx, b.asks, b.clockPeers(), b.Log) })
+	b.wg.Go(func() { b.compareClocks(ctx) })
+	b.wg.Go(func() { b.watchTopology(ctx) })
 	b.wg.Go(func() { b.access.Guard.Watch(ctx, b.Log) })
 	b.wg.Go(func() { b.findWitness(ctx) })
 	b.runMonitor(ctx)

@@ -73,9 +73,11 @@ func who(t *topology.Topology) func(name string) (rpc.Caller, bool) {
 	}
 }
 
+func (b *Base) who(name string) (rpc.Caller, bool) { return who(b.Current())(name) }
+
 // admits lets every process of the province call, and those of this group into its raft.
 func (b *Base) admits(process, group string) bool {
-	from, ok := who(b.Topology)(process)
+	from, ok := b.who(process)
 	return ok && (group == "" || from == b.caller())
 }
 

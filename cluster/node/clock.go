@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -10,6 +11,7 @@ import (
 	"qianma/cluster/mux"
 	"qianma/cluster/pki"
 	"qianma/cluster/rpc"
+	"qianma/cluster/topology"
 )
 
 // keepTime makes the process's clock the one that it and its peers agree on.
@@ -54,10 +56,26 @@ func (b *Base) openClockCalls(files pki.Files) error {
 	return nil
 }
 
+// compareClocks runs until ctx ends, and begins anew with each topology.
+func (b *Base) compareClocks(ctx context.Context) {
+	var restart atomic.Pointer[context.CancelFunc]
+	b.OnTopology(func(*topology.Topology) {
+		if cancel := restart.Load(); cancel != nil {
+			(*cancel)()
+		}
+	})
+	for ctx.Err() == nil {
+		round, cancel := context.WithCancel(ctx)
+		restart.Store(&cancel)
+		b.common.Compare(round, b.asks, b.clockPeers(), b.Log)
+		<-round.Done()
+	}
+}
+
 // clockPeers are the processes of the same subsystem at every carrier.
 func (b *Base) clockPeers() (out []string) {
 	for _, carrier := range append([]string{b.Config.Carrier}, b.Topology.Others(b.Config.Carrier)...) {
-		for _, p := range b.Topology.Select(carrier, b.Config.Subsystem) {
+		for _, p := range b.Current().Select(carrier, b.Config.Subsystem) {
 			if p.Name != b.Config.Name && len(out) < clock.PeersMax {
 				out = append(out, p.Name)
 			}

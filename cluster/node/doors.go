@@ -4,7 +4,9 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync/atomic"
 
+	"qianma/cluster/topology"
 	"qianma/cluster/web"
 )
 
@@ -27,8 +29,9 @@ type DoorsAnswer struct {
 
 // Doors lists the processes that pages can reach.
 func (b *Base) Doors() []Door {
-	out, urls := []Door{}, b.Topology.PageURLs()
-	for _, p := range b.Topology.Processes {
+	t := b.Current()
+	out, urls := []Door{}, t.PageURLs()
+	for _, p := range t.Processes {
 		if url := urls[p.Name]; url != "" {
 			out = append(out, Door{p.Name, p.Carrier, p.Subsystem, url})
 		}
@@ -38,18 +41,22 @@ func (b *Base) Doors() []Door {
 
 // showDoors answers GET /v1/doors, and lets the pages of all these doors ask here.
 func (b *Base) showDoors() {
-	answer := DoorsAnswer{Province: b.Topology.Province, Process: b.Config.Name, Carrier: b.Config.Carrier, Doors: b.Doors()}
-	b.Web.Trust(b.Topology.URLs())
-	secure := answer // a page that came over HTTPS may ask no other way
-	secure.Doors = slices.Clone(answer.Doors)
-	for i, d := range secure.Doors {
-		_, address, _ := strings.Cut(d.URL, "://")
-		secure.Doors[i].URL = "https://" + address
-	}
+	var plain, secure atomic.Pointer[DoorsAnswer]
+	b.OnTopology(func(t *topology.Topology) {
+		b.Web.TrustOnly(append(t.URLs(), t.PageOrigins()...))
+		answer := DoorsAnswer{Province: t.Province, Process: b.Config.Name, Carrier: b.Config.Carrier, Doors: b.Doors()}
+		plain.Store(new(answer))
+		answer.Doors = slices.Clone(answer.Doors)
+		for i, d := range answer.Doors { // a page that came over HTTPS may ask no other way
+			_, address, _ := strings.Cut(d.URL, "://")
+			answer.Doors[i].URL = "https://" + address
+		}
+		secure.Store(&answer)
+	})
 	b.Web.HandleClass(web.Operations, "GET /v1/doors", func(w http.ResponseWriter, r *http.Request) error {
 		if web.Secure(r) && !b.Config.Insecure {
-			return web.WriteJSON(w, http.StatusOK, &secure)
+			return web.WriteJSON(w, http.StatusOK, secure.Load())
 		}
-		return web.WriteJSON(w, http.StatusOK, &answer)
+		return web.WriteJSON(w, http.StatusOK, plain.Load())
 	})
 }

@@ -179,11 +179,10 @@ func (l *line) foreign(o fact.Origin) bool {
 	return known && o != own && o.Subsystem == l.node.Config.Subsystem && int(o.Shard) == l.shard
 }
 
-// Sources are the processes of a subsystem at a carrier as places to pull one
-// shard's facts from.
+// Sources are the processes that hold a shard at a carrier now, as places to pull its facts from.
 func (b *Base) Sources(carrier, subsystem string, shard int) []feed.Peer {
 	var out []feed.Peer
-	for _, p := range b.Topology.Select(carrier, subsystem) {
+	for _, p := range b.Current().Holders(carrier, subsystem, shard) {
 		out = append(out, feed.Peer{Name: p.Name, Carrier: p.Carrier, Source: replica.Remote{Calls: b.Calls, Process: p.Name, Shard: shard}})
 	}
 	return out

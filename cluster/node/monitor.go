@@ -12,14 +12,8 @@ import (
 
 // openMonitor answers GET /v1/monitor: the process's last hour, and its alerts.
 func (b *Base) openMonitor() {
-	replicas := 0
-	for _, p := range b.Topology.Processes {
-		if p.Carrier == b.Config.Carrier && p.Subsystem == b.Config.Subsystem {
-			replicas++
-		}
-	}
 	b.monitor = monitor.New(monitor.Config{
-		Metrics: b.Web.Metrics(), Clock: b.Clock, Logger: b.Log, Rules: b.Config.Alerts, Replicas: replicas,
+		Metrics: b.Web.Metrics(), Clock: b.Clock, Logger: b.Log, Rules: b.Config.Alerts, ReplicasNow: b.voters,
 		Counts: func(pattern string) bool { return b.Web.ClassOf(pattern) != web.Operations },
 		Gauges: []string{"qianma_disk_free_bytes", "qianma_disk_size_bytes"},
 	})
@@ -32,6 +26,16 @@ func (b *Base) openMonitor() {
 		}
 		return web.WriteJSON(w, http.StatusOK, b.monitor.Report(after))
 	})
+}
+
+// voters is how many votes a group of this process should have.
+func (b *Base) voters() (n int) {
+	for _, p := range b.Current().Holders(b.Config.Carrier, b.Config.Subsystem, 0) {
+		if !p.Nonvoter {
+			n++
+		}
+	}
+	return n
 }
 
 // runMonitor samples until ctx ends. A sample reads the stores, so they are closed only

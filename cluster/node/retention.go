@@ -165,7 +165,7 @@ func (b *Base) askGovernor(ctx context.Context, method string, question, answer 
 	if err != nil {
 		return err
 	}
-	for _, p := range b.Topology.Select(b.Config.Carrier, catalog.Governor) {
+	for _, p := range b.Current().Select(b.Config.Carrier, catalog.Governor) {
 		short, cancel := context.WithTimeout(ctx, askLimit)
 		var raw []byte
 		raw, err = b.Calls.Call(short, p.Name, method, req)

@@ -15,6 +15,7 @@
 package raftlog
 
 import (
+	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -232,6 +233,19 @@ func (s *Store) DestroyGroups() error {
 	return s.write(func(b *pebble.Batch) error {
 		return b.DeleteRange([]byte{0}, []byte{storeSpace}, nil)
 	})
+}
+
+// Drop removes one group's log and votes, from the files too. The Group must not be in use, and
+// the store must not be closed meanwhile.
+func (s *Store) Drop(ctx context.Context, id uint16) error {
+	from, to := groupKey(id, 0, 0), groupKey(id, 0xff, 0)
+	if err := s.write(func(b *pebble.Batch) error { return b.DeleteRange(from, to, nil) }); err != nil {
+		return err
+	}
+	s.mu.Lock()
+	delete(s.groups, id)
+	s.mu.Unlock()
+	return s.pace.PurgeRange(ctx, s.db, from, to)
 }
 
 func (s *Store) read(key []byte) ([]byte, bool, error) {

@@ -181,6 +181,19 @@ func (r *Registry) Close() error {
 	return nil
 }
 
+// Reseed takes a newer topology file. Where that has changed, it is newer than a registration.
+func (r *Registry) Reseed(t *topology.Topology) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.cfg.Topology = t
+	for name, e := range r.entries {
+		if seed, ok := t.Find(name); ok && seed != e.Seed {
+			e.Process, e.Seed = seed, seed
+		}
+	}
+	r.change()
+}
+
 // Resolve is where a process takes raft and RPC connections.
 func (r *Registry) Resolve(name string) (string, error) {
 	p, ok := r.Find(name)

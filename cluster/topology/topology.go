@@ -34,6 +34,8 @@ type Process struct {
 	HTTPS bool `json:"https,omitempty"`
 	// Public is the URL at which browsers reach the API from outside; it may have a path.
 	Public string `json:"public,omitempty"`
+	// Nonvoter is a read replica: it follows every shard and never gets a vote.
+	Nonvoter bool `json:"nonvoter,omitempty"`
 	// A backbone's own listeners.
 	NATS     string `json:"nats,omitempty"`      // clients
 	Leaf     string `json:"leaf,omitempty"`      // leaf nodes of the other carrier
@@ -48,6 +50,8 @@ type Topology struct {
 	Carriers  []string       `json:"carriers"`
 	Shards    map[string]int `json:"shards"` // groups per subsystem, fixed when the province is made
 	Processes []Process      `json:"processes"`
+	// Placements are the maps of the subsystems whose processes hold only some shards.
+	Placements []Placement `json:"placements,omitempty"`
 }
 
 // ShardsOf is how many groups a subsystem is cut into; at least 1.
@@ -171,5 +175,5 @@ func (t *Topology) Validate() error {
 			faults = append(faults, fmt.Errorf("process %s: carrier %q is not in the list of carriers", p.Name, p.Carrier))
 		}
 	}
-	return errors.Join(faults...)
+	return errors.Join(append(faults, t.validatePlacements())...)
 }

@@ -3,7 +3,9 @@ package web
 import (
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
+	"sync/atomic"
 
 	"qianma/cluster/problem"
 )
@@ -14,24 +16,30 @@ const CrossOrigin problem.Code = "cross_origin"
 // origins are the pages that may use this server from a browser: its own, those
 // under one of its names, and those of the origins that Trust was told.
 type origins struct {
-	trusted map[string]bool
+	trusted *atomic.Pointer[[]string]
 	names   hosts
 	guard   *http.CrossOriginProtection
 }
 
 func newOrigins(names []string) origins {
-	return origins{trusted: map[string]bool{}, names: newHosts(names), guard: http.NewCrossOriginProtection()}
+	return origins{trusted: new(atomic.Pointer[[]string]), names: newHosts(names), guard: http.NewCrossOriginProtection()}
 }
 
 // Trust lets pages of these origins, such as "http://10.0.0.1:8080", ask this
-// server and read its answers, over HTTPS too. It is called before Serve; what is no origin
-// is passed over.
-func (s *Server) Trust(list []string) {
-	for _, o := range BothSchemes(list) {
-		if s.origins.guard.AddTrustedOrigin(o) == nil {
-			s.origins.trusted[o] = true
-		}
+// server and read its answers, over HTTPS too. What is no origin is passed over.
+func (s *Server) Trust(list []string) { s.TrustOnly(slices.Concat(s.origins.listed(), list)) }
+
+// TrustOnly is Trust in the place of all calls before. It may be called while serving.
+func (s *Server) TrustOnly(list []string) {
+	judge := http.NewCrossOriginProtection()
+	s.origins.trusted.Store(new(slices.DeleteFunc(BothSchemes(list), func(o string) bool { return judge.AddTrustedOrigin(o) != nil })))
+}
+
+func (o *origins) listed() []string {
+	if list := o.trusted.Load(); list != nil {
+		return *list
 	}
+	return nil
 }
 
 // BothSchemes are addresses of processes, each with http:// and with https://: a port
@@ -48,7 +56,7 @@ func BothSchemes(urls []string) (out []string) {
 // trusts reports whether an origin is the province's. Every port of a name is: each
 // process has its own.
 func (o *origins) trusts(origin string) bool {
-	if o.trusted[origin] {
+	if slices.Contains(o.listed(), origin) {
 		return true
 	}
 	u, err := url.Parse(origin)

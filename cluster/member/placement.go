@@ -1,0 +1,100 @@
+package member
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"qianma/cluster/topology"
+)
+
+// MethodHolding has a replica read its topology file at once, and say what it holds.
+const MethodHolding = "member.holding"
+
+// Holding is what one process has of its subsystem.
+type Holding struct {
+	Version uint64 `json:"version"` // of the placement that it goes by; 0: none
+	Shards  []Held `json:"shards"`  // those on its disk
+}
+
+// Held is one shard on a process's disk.
+type Held struct {
+	Shard   int      `json:"shard"`
+	Leads   bool     `json:"leads"`
+	Members []Member `json:"members"`
+}
+
+// AskHolding fails where the process refuses its topology file.
+func AskHolding(ctx context.Context, c Calls, process string) (h Holding, err error) {
+	raw, err := ask(ctx, c, process, MethodHolding, nil)
+	if err == nil {
+		err = json.Unmarshal(raw, &h)
+	}
+	return h, err
+}
+
+// holdingWait is how long Pending waits for a process.
+const holdingWait = 3 * time.Second
+
+// Pending asks the processes of a placed subsystem at a carrier, and says for each shard what
+// its move waits for. It is empty when the voters of every shard are its holders, and no other
+// process that answers has a copy. Who leads does not count.
+func Pending(ctx context.Context, c Calls, t *topology.Topology, carrier, subsystem string) map[int]string {
+	ctx, cancel := context.WithTimeout(ctx, holdingWait)
+	defer cancel()
+	names := topology.Names(t.Select(carrier, subsystem))
+	answers := make([]Holding, len(names))
+	var wait sync.WaitGroup
+	for i, name := range names {
+		wait.Go(func() { answers[i], _ = AskHolding(ctx, c, name) }) // the leader speaks for a silent one
+	}
+	wait.Wait()
+	m, _ := t.Placement(carrier, subsystem)
+	out := map[int]string{}
+	for shard := range m.Holders {
+		if why := pending(&m, shard, names, answers); why != "" {
+			out[shard] = why
+		}
+	}
+	return out
+}
+
+func pending(m *topology.Placement, shard int, names []string, answers []Holding) (why string) {
+	var members []Member
+	holders := m.Holders[shard]
+	for i, a := range answers {
+		at := slices.IndexFunc(a.Shards, func(h Held) bool { return h.Shard == shard })
+		if at < 0 {
+			continue
+		}
+		if a.Version != m.Version {
+			return fmt.Sprintf("%s has version %d of the placement, not %d", names[i], a.Version, m.Version)
+		}
+		if a.Shards[at].Leads {
+			members = a.Shards[at].Members
+		}
+		if !slices.Contains(holders, names[i]) {
+			why = names[i] + " has not deleted its copy yet"
+		}
+	}
+	if members == nil {
+		return "no leader answers"
+	}
+	for _, name := range holders {
+		switch at := slices.IndexFunc(members, func(one Member) bool { return one.Name == name }); {
+		case at < 0:
+			return name + " has not joined yet"
+		case !members[at].Voter:
+			return name + " is catching up"
+		}
+	}
+	for _, one := range members {
+		if !slices.Contains(holders, one.Name) {
+			return one.Name + " has not left yet"
+		}
+	}
+	return why
+}
