@@ -78,7 +78,7 @@ func (p *Pace) Hurry() (done func()) {
 func (p *Pace) Compact(ctx context.Context, db *pebble.DB, first, end []byte) error {
 	p.merging.Store(true)
 	defer p.merging.Store(false)
-	return db.Compact(ctx, first, end, false)
+	return compact(ctx, db, pebble.KeyRange{Start: first, End: end})
 }
 
 // Create makes the file of a table for a store that flushes by itself, and hands its

@@ -167,23 +167,23 @@ func (p purge) sink(ctx context.Context, span pebble.KeyRange, newest pebble.Seq
 		if err != nil || !slices.ContainsFunc(slices.Concat(levels[:len(levels)-1]...), old) {
 			return err
 		}
-		if err := p.compact(ctx, span); err != nil {
+		if err := compact(ctx, p.db, span); err != nil {
 			return err
 		}
 	}
 	return ctx.Err()
 }
 
-// compactGrace is how long a compaction may go on after its purge was cancelled.
+// compactGrace is how long a compaction may go on after it was cancelled.
 const compactGrace = 3 * time.Second
 
 // compact is cancelled late, because Pebble 2.1 panics if it has picked a compaction that is
 // cancelled before it starts. Never to cancel would hang on a failed disk.
-func (p purge) compact(ctx context.Context, span pebble.KeyRange) error {
+func compact(ctx context.Context, db *pebble.DB, span pebble.KeyRange) error {
 	late, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(compactGrace, cancel) })()
-	return p.db.Compact(late, span.Start, span.End, false)
+	return db.Compact(late, span.Start, span.End, false)
 }
 
 // until asks again and again: Pebble does not tell when a snapshot or an iterator is closed.

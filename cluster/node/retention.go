@@ -146,6 +146,9 @@ func (n *Node) vote(shard int, step func(context.Context, *retention.Voter) erro
 // retentionLag is for how long deletion has stood still.
 func (n *Node) retentionLag() (lag time.Duration) {
 	for _, s := range n.Replica.Status() {
+		if !s.SweepStuck.IsZero() {
+			lag = max(lag, n.Clock.Now().Sub(s.SweepStuck))
+		}
 		v, err := n.Replica.View(context.Background(), s.Shard, false)
 		if err != nil {
 			continue

@@ -117,6 +117,7 @@ func (g *raftGroup) status() Status {
 	if m.Swept.Stamp != 0 {
 		s.Swept = time.Unix(0, m.Swept.Stamp)
 	}
+	s.SweepStuck = g.sweeper.stuckSince()
 	s.Purged = g.purger.through()
 	s.Leader, _ = g.raft.leader()
 	s.Role, s.Term, s.Commit = g.raft.role()

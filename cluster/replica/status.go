@@ -13,6 +13,7 @@ type Status struct {
 	Snapshot    uint64    // index of the last recorded one
 	AsOf        time.Time // proposer's time of the newest entry applied
 	Swept       time.Time `json:",omitzero"` // when the last sweep ended
+	SweepStuck  time.Time `json:",omitzero"` // at the leader: since when every sweep has left facts that are due
 	Purged      time.Time `json:",omitzero"` // the last sweep whose deletions are in no file; zero after a start
 	Queue       int       // callers that wait
 	Quarantined uint64    // facts that this build did not understand

@@ -32,12 +32,27 @@ type sweeper struct {
 	raft    originLog
 	writes  turns
 	running atomic.Bool
+	stuck   atomic.Pointer[leftover] // nil: its last round left nothing
 
 	// Owned by who runs.
 	rules   retention.Forgetter // its own machine, made at the first sweep
 	terms   retention.TermsCache
 	spans   map[fact.Origin][]span // of each chain from its beginning, without a gap
 	spansOf [3]uint64              // the terms that they hold for; see forgetSpans
+}
+
+// leftover is a round that left facts which were due, and since when every round has.
+type leftover struct {
+	round string
+	since time.Time
+}
+
+// stuckSince is zero unless the group's last round was this replica's, and left something.
+func (s *sweeper) stuckSince() time.Time {
+	if l := s.stuck.Load(); l != nil && l.round == s.fsm.Meta().Swept.Round {
+		return l.since
+	}
+	return time.Time{}
 }
 
 // span is a part of a chain, and when it is worth reading again. So a fact is read when it is new
@@ -81,10 +96,17 @@ func (s *sweeper) round() error {
 		return err
 	}
 	s.forgetSpans(t)
-	for pass, found := 0, true; found && pass < sweepPasses; pass++ {
+	found := true
+	for pass := 0; found && pass < sweepPasses; pass++ {
 		if found, err = s.pass(t); err != nil {
 			return err
 		}
+	}
+	if found { // the round ends all the same, so that what did go is purged
+		s.log.Warn("the sweep has left facts that are due; the next one tries again")
+		s.stuck.Store(&leftover{round, cmp.Or(s.stuckSince(), s.cfg.Clock.Now())})
+	} else {
+		s.stuck.Store(nil)
 	}
 	_, err = s.raft.apply(state.KindSweep, state.Sweep{Ends: round}.Payload())
 	return err

@@ -105,8 +105,15 @@ func TestSweepsCompactTheChain(t *testing.T) {
 	home.sweptTo(o, "bdefgh#")
 	home.leader().put(t, retentiontest.Votes(101, retention.Horizons{retention.Tests: 6})...)
 	home.sweptTo(o, "fgh#")
+	isStuck := func(n *node) bool { return !n.Status()[0].SweepStuck.IsZero() }
+	if slices.ContainsFunc(home.up(), isStuck) {
+		t.Error("a sweep that left nothing is reported as stuck")
+	}
 	home.leader().put(t, retention.Erasure{Until: 99, Person: retention.Person{'g'}}.Fact(), retention.Erasure{Until: 99, Person: retention.Person{'#'}}.Fact())
 	home.sweptTo(o, "fh#") // the rules panic on the last
+	if !slices.ContainsFunc(home.up(), isStuck) {
+		t.Error("nobody reports that a fact was left")
+	}
 
 	crashed := home.follower()
 	crashed.crash()
