@@ -90,6 +90,7 @@ type memory struct {
 	*secrets
 	clock    *clock.Manual
 	carriers [2]*carrier
+	absentee absentee
 
 	mu    sync.Mutex
 	cutAt time.Time // zero: the carriers are connected
@@ -253,10 +254,14 @@ func (u unhurried) After(d time.Duration) <-chan time.Time {
 	return u.Clock.After(0)
 }
 
+func (c *carrier) openStore() {
+	c.store = must(store.Open(store.Config{Dir: "store", Shards: map[string]int{"nucleic": shards}, FS: c.disk, Clock: unhurried{c.p.clock}, CacheBytes: 1 << 20, MemTableBytes: 1 << 20}))
+}
+
 // start wires the carrier's processes as their daemons do.
 func (c *carrier) start() {
 	p, name := c.p, history.Carriers[c.index]
-	c.store = must(store.Open(store.Config{Dir: "store", Shards: map[string]int{"nucleic": shards}, FS: c.disk, Clock: unhurried{p.clock}, CacheBytes: 1 << 20, MemTableBytes: 1 << 20}))
+	c.openStore()
 	c.lookups = serve.New(serve.Config{Name: name + "-middlestore-1", Clock: p.clock, Freshness: c.freshness, Nucleic: []serve.Peer{{Calls: c}}})
 	c.lookups.Use(c.store)
 	c.source = must(source.Open(source.Config{Caller: c, Own: []string{name + "-middlestore-1"}, Clock: unhurried{p.clock}}))

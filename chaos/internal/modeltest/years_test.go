@@ -104,6 +104,9 @@ func (p *memory) Sweep(ahead time.Duration, carriers ...int) error {
 		synctest.Wait()
 		c.wall.ahead = 0
 	}
+	if connected, _ := p.replicate(); connected && err == nil && ahead == 0 && len(carriers) == 2 {
+		return p.absentee.comeBack(p)
+	}
 	return err
 }
 
