@@ -75,7 +75,7 @@ func receiver(fn *ast.FuncDecl) string {
 
 // The hot path depends on no other part, also not through a package that it imports.
 func TestCodeImportsNoOtherPart(t *testing.T) {
-	shared := []string{"code", "core", "rest", "jobs", "kinds", "decisions", "signer", "rowset", "references", "stored", "heads"}
+	shared := []string{"code", "core", "rest", "jobs", "kinds", "decisions", "signer", "rowset", "references", "stored", "heads", "casework", "rulemerge", "keyring", "jsonout"}
 	packages := displayFiles(t)
 	by := map[string]string{"display/internal/code": ""}
 	for next := slices.Collect(maps.Keys(by)); len(next) > 0; next = next[1:] {

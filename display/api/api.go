@@ -35,6 +35,7 @@ import (
 	"qianma/display/internal/export"
 	"qianma/display/internal/figures"
 	"qianma/display/internal/forget"
+	"qianma/display/internal/gates"
 	"qianma/display/internal/help"
 	"qianma/display/internal/jobs"
 	"qianma/display/internal/keeping"
@@ -121,6 +122,7 @@ func New(c Config) *API {
 	taskPart.Add(help.Source{})
 	a.parts = []core.Part{
 		a.codes.Part(),
+		gates.Part(a.codes),
 		pages.New(c.Pages, c.Doors, c.Runs).Part(),
 		citizens.New(o, a.codes, consents.EndUnbound).Part(),
 		signIns.Part(),

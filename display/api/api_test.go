@@ -32,8 +32,8 @@ import (
 	"qianma/cluster/machine/machinetest"
 	"qianma/cluster/web"
 	"qianma/display/internal/approvals"
-	"qianma/display/internal/code"
 	"qianma/display/internal/forget"
+	"qianma/display/internal/gates"
 	"qianma/display/internal/office"
 	"qianma/display/internal/rest"
 	"qianma/display/rules"
@@ -445,11 +445,11 @@ func reasonsOf(a Answer) string {
 	return strings.Join(out, " ")
 }
 
-func (h *house) verify(text string) code.Verification {
+func (h *house) verify(text string) gates.Verification {
 	h.t.Helper()
 	body, _ := json.Marshal(map[string]string{"token": text})
 	r := h.post("/v1/verify", "", string(body))
-	var v code.Verification
+	var v gates.Verification
 	if err := json.Unmarshal(r.raw, &v); err != nil || r.status != http.StatusOK {
 		h.t.Fatalf("%d: %s", r.status, r.raw)
 	}

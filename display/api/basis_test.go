@@ -13,8 +13,8 @@ import (
 
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
-	"qianma/display/internal/code"
 	"qianma/display/internal/core"
+	"qianma/display/internal/gates"
 	"qianma/display/rules"
 	"qianma/display/token"
 )
@@ -39,7 +39,7 @@ func (h *house) unknown(p identity.Person) {
 			h.t.Errorf("a token says %s", v.Claims.Colour)
 		}
 	}
-	var v code.Verification
+	var v gates.Verification
 	if err := json.Unmarshal(h.post("/v1/verify", "", fmt.Sprintf(`{"token":%q,"person":%q}`, a.Token, p)).raw, &v); err != nil || v.Present.Colour != "yellow" {
 		h.t.Errorf("a gate is told %+v, %v", v.Present, err)
 	}

@@ -17,6 +17,8 @@ import (
 	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/display/internal/code"
+	"qianma/display/internal/gates"
+	"qianma/display/internal/keyring"
 	"qianma/display/source"
 	"qianma/display/token"
 	pb "qianma/middle-store/middlestorepb"
@@ -177,7 +179,7 @@ func TestVerifySaysWhyNot(t *testing.T) {
 	}
 	for who, want := range map[string]bool{p.String(): true, somebody(2).String(): false} {
 		body, _ := json.Marshal(map[string]string{"token": a.Token, "person": who})
-		var v code.Verification
+		var v gates.Verification
 		if err := json.Unmarshal(h.post("/v1/verify", "", string(body)).raw, &v); err != nil || v.Belongs == nil || *v.Belongs != want {
 			t.Errorf("%s: %+v", who, v)
 		}
@@ -202,7 +204,7 @@ func TestRotatedKeySignsWithoutARestart(t *testing.T) {
 	if err := token.GenerateKey(h.secrets, "unicom", now.Add(-time.Minute), 24*time.Hour); err != nil {
 		t.Fatal(err)
 	}
-	h.clock.Advance(code.KeyPace * time.Second)
+	h.clock.Advance(keyring.Pace * time.Second)
 	set, err := token.ParseKeySet(h.get("/v1/keys").raw)
 	if err != nil || len(set.Keys()) != 2 {
 		t.Fatalf("%d keys, %v", len(set.Keys()), err)

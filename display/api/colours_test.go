@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"qianma/cluster/identity"
-	"qianma/display/internal/code"
 	"qianma/display/internal/core"
+	"qianma/display/internal/gates"
 	"qianma/display/internal/rest"
 	"qianma/display/internal/restrictions"
 	"qianma/display/rules"
@@ -159,7 +159,7 @@ func TestVerifyTellsThePresentCode(t *testing.T) {
 	h.stores.freshTo(h.clock.Now())
 	h.accept("/v1/restrictions", strings.Replace(restrictionJSON(p, ""), "close_contact", "confirmed", 1))
 	for _, named := range []string{fmt.Sprintf(`"person":%q`, p), `"document":` + document} {
-		var v code.Verification
+		var v gates.Verification
 		r := h.post("/v1/verify", "", fmt.Sprintf(`{"token":%q,%s}`, paper, named))
 		if err := json.Unmarshal(r.raw, &v); err != nil || !v.Valid || !*v.Belongs || v.Claims.Colour != "green" || v.Claims.Age != 3600 {
 			t.Fatalf("%s", r.raw)

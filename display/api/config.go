@@ -14,9 +14,9 @@ import (
 	"qianma/cluster/trace"
 	"qianma/cluster/web"
 	"qianma/display/internal/closing"
-	"qianma/display/internal/code"
 	"qianma/display/internal/export"
 	"qianma/display/internal/keeping"
+	"qianma/display/internal/keyring"
 	"qianma/display/internal/lines"
 	"qianma/display/minutes"
 	"qianma/display/rules"
@@ -136,10 +136,10 @@ func (c *Config) fill() {
 type Closing = closing.Config
 
 // Keyring is this carrier's private token key and every carrier's public ones.
-type Keyring = code.Keyring
+type Keyring = keyring.Keyring
 
 // OpenKeyring reads the files of a secrets directory.
-func OpenKeyring(dir, carrier string) (*Keyring, error) { return code.OpenKeyring(dir, carrier) }
+func OpenKeyring(dir, carrier string) (*Keyring, error) { return keyring.Open(dir, carrier) }
 
 // Proposals are those that displays share beside raft, until an upgrade from release 0.2 is
 // finished.

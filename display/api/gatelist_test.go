@@ -16,6 +16,7 @@ import (
 	"qianma/cluster/moment"
 	"qianma/display/internal/code"
 	"qianma/display/internal/figures"
+	"qianma/display/internal/gates"
 	"qianma/display/token"
 )
 
@@ -168,7 +169,7 @@ func TestAGateLooksACardUp(t *testing.T) {
 	h := newHouse(t, 4)
 	ask := func(number string) *code.Presence {
 		t.Helper()
-		var v code.Verification
+		var v gates.Verification
 		h.read(h.post("/v1/verify", "", fmt.Sprintf(`{"token":"","document":{"kind":"resident","number":%q}}`, number)), &v)
 		if v.Valid || v.Present == nil {
 			t.Fatalf("%+v", v)

@@ -11,8 +11,8 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/audit"
-	"qianma/display/internal/code"
 	"qianma/display/internal/figures"
+	"qianma/display/internal/gates"
 	"qianma/display/internal/record"
 	pb "qianma/middle-store/middlestorepb"
 )
@@ -25,7 +25,7 @@ func TestAGateIsToldAColourAndNoReason(t *testing.T) {
 	g.told(post, "/v1/verify", `"instruction":"register"`, `{"token":"","person":%q}`, somebody(1))
 	g.imposed(p, "520103", "confirmed", "")
 	said := g.told(post, "/v1/verify", `"instruction":"stop"`, card, document)
-	var got code.Verification
+	var got gates.Verification
 	if err := json.Unmarshal([]byte(said), &got); err != nil || got.Present.Name != "测**" || got.Present.Level != "red" || len(got.Present.Reasons) > 0 {
 		t.Fatal(said)
 	}

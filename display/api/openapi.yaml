@@ -2847,6 +2847,8 @@ components:
             reported_at: {$ref: "#/components/schemas/Moment"}
             hours_since_sampling: {type: integer, nullable: true}
             tube_pool: {type: string, nullable: true, description: "1, 5, 10, 20 or household"}
+            province: {type: string, description: "The province that made the test, if another one did"}
+            entered: {type: boolean, description: Two people here have entered it from a report}
         doses:
           type: object
           nullable: true

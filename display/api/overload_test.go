@@ -12,6 +12,7 @@ import (
 	"qianma/cluster/identity"
 	"qianma/cluster/web"
 	"qianma/display/internal/code"
+	"qianma/display/internal/gates"
 	pb "qianma/middle-store/middlestorepb"
 )
 
@@ -65,7 +66,7 @@ func (h *house) lastKnown(p identity.Person, colour string) (a Answer) {
 
 func (h *house) atGate(p identity.Person) *code.Presence {
 	h.t.Helper()
-	var v code.Verification
+	var v gates.Verification
 	if r := h.post("/v1/verify", "", fmt.Sprintf(`{"token":"x","person":%q}`, p)); json.Unmarshal(r.raw, &v) != nil || v.Present == nil {
 		h.t.Fatalf("%s", r.raw)
 	}

@@ -14,6 +14,8 @@ type Restriction struct {
 	Scope string
 	// Ends says which tests end it before Until.
 	Ends Ending
+	// Office answers for it; nil: the one that the rule set names for Source.
+	Office *Office
 }
 
 // Declaration is what the person said about their own health.
@@ -113,7 +115,7 @@ func (rs *RuleSet) weighRestrictions(in *Input, v *Verdict) {
 		if _, ok := codeNumber[cause]; !ok {
 			cause = Restricted
 		}
-		why := Reason{Code: cause, Level: min(max(r.Level, Yellow), Purple), Since: r.From, Until: r.Until, Source: r.Source, Rule: r.Rule, Scope: r.Scope}
+		why := Reason{Code: cause, Level: min(max(r.Level, Yellow), Purple), Since: r.From, Until: r.Until, Source: r.Source, Rule: r.Rule, Scope: r.Scope, Office: r.Office}
 		if r.Scope != "" {
 			why.Level = 0
 		} else if m := rs.ready.measures[cause]; m != nil {

@@ -25,6 +25,8 @@ type Test struct {
 	// Discharged: two people have said that the person recovered from what was found, or
 	// have accepted an appeal against it. It colours no more.
 	Discharged bool
+	Entered    bool   // by two people, from a report
+	Province   string // that made it; "": this one
 }
 
 // counted is the time from which the rule set counts validity. A time that was

@@ -6,6 +6,14 @@ type Office struct {
 	Telephone string `json:"telephone"`
 }
 
+// OfficeFor is who answers for a reason.
+func (rs *RuleSet) OfficeFor(r *Reason) (Office, bool) {
+	if r.Office != nil {
+		return *r.Office, true
+	}
+	return rs.OfficeOf(r.Source)
+}
+
 // maxTelephone is the length of the longest: with a country's code, spaces, and an extension.
 const maxTelephone = 32
 

@@ -117,6 +117,7 @@ type Reason struct {
 	Rule   string // rule set, with version, it follows
 	Scope  string // division it holds in, where that is elsewhere
 
+	Office  *Office  // see RuleSet.OfficeFor
 	Measure *Measure // what the person is to do; nil: nothing is ordered
 	TestBy  int64    // the end of the day of their next test; Unix milliseconds, 0: none is due
 }

@@ -8,6 +8,7 @@ import (
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
+	"qianma/display/internal/casework"
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/stored"
@@ -224,13 +225,15 @@ var appealKinds = []*kinds.Kind{
 	kinds.Declare(kinds.Of[*displaypb.Appealed]{
 		Since: versionAppeals, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Measures,
 		Judge: judged((*judge).appealed),
-		Fold:  func(c kinds.Change, f *displaypb.Appealed) { c.Tx.Set(appealKey(f.Person, c.ID, f, c.ID), c.Fact) },
+		Fold: func(c kinds.Change, f *displaypb.Appealed) {
+			c.Tx.Set(casework.AppealKey(f.Person, c.ID, f, c.ID), c.Fact)
+		},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.AppealAnswered]{
 		Since: versionAppeals, About: kinds.Person, Signers: machine.TwoPeople, Retention: retention.Measures,
 		Judge: judged((*judge).appealAnswered),
 		Fold: func(c kinds.Change, f *displaypb.AppealAnswered) {
-			c.Tx.Set(appealKey(f.Person, f.Appeal, f, c.ID), c.Fact)
+			c.Tx.Set(casework.AppealKey(f.Person, f.Appeal, f, c.ID), c.Fact)
 		},
 		Approval: &kinds.Approval[*displaypb.AppealAnswered]{
 			Role:    access.Approver,

@@ -85,6 +85,7 @@ type State struct {
 	Ill          []displaypb.ID     // the first Declarations, those that name symptoms or contact; the newest last
 	Facts        int                // how many entries there are; only forgetting lowers it
 	Joins        []Join
+	Extra        []stored.Entry // those from stored.TagExtra on, which their parts read
 	Waiting      []Held         // rows of lists that are not in force, and what came of their leads
 	Otherwise    []Held         // rows as they are read after another decision about a list or a join
 	TakenOff     []Held         // rows that were withdrawn, at ReleasedAt, while their list waited
@@ -109,7 +110,7 @@ func (s *State) DischargedOf(tube string, sampledAt int64, doubt uint32) bool {
 
 // Reset empties the state and keeps its memory.
 func (s *State) Reset() {
-	*s = State{Lists: s.Lists, Editions: s.Editions, Until: s.Until, Alone: s.Alone, Waiting: s.Waiting[:0], Otherwise: s.Otherwise[:0], TakenOff: s.TakenOff[:0], Held: s.Held[:0], Declarations: s.Declarations[:0], Guardians: s.Guardians[:0], Ill: s.Ill[:0], Joins: s.Joins[:0], discharged: s.discharged[:0], closed: s.closed[:0], order: s.order[:0]}
+	*s = State{Lists: s.Lists, Editions: s.Editions, Until: s.Until, Alone: s.Alone, Waiting: s.Waiting[:0], Otherwise: s.Otherwise[:0], TakenOff: s.TakenOff[:0], Held: s.Held[:0], Declarations: s.Declarations[:0], Guardians: s.Guardians[:0], Ill: s.Ill[:0], Joins: s.Joins[:0], Extra: s.Extra[:0], discharged: s.discharged[:0], closed: s.closed[:0], order: s.order[:0]}
 }
 
 // Read fills s with what is held about a person.
@@ -211,6 +212,10 @@ func (s *State) take(rec stored.Record, e stored.Entry, joined *rowset.Joined) {
 		s.takeMatched(displaypb.ID(e.Key), displaypb.ID(e.Value))
 	case stored.TagAlone:
 		s.takeAlone(joined.ReadAlone(e))
+	default:
+		if e.Tag >= stored.TagExtra {
+			s.Extra = append(s.Extra, e)
+		}
 	}
 }
 

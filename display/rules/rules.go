@@ -18,6 +18,7 @@ import (
 	"qianma/cluster/machine"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
+	"qianma/display/internal/casework"
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/signer"
@@ -41,7 +42,7 @@ const (
 	CodeTwoPeople    = kinds.CodeTwoPeople         // done by hand without a second person
 	CodeNoNames      = "restrictions_missing"      // a release that names nothing, too much, or twice
 	CodeNotHereYet   = decisions.CodeNotHereYet    // accepted; it will hold when the restriction arrives
-	CodeTooMany      = "too_many"                  // the person has as many as one may have
+	CodeTooMany      = casework.CodeTooMany        // the person has as many as one may have
 	CodeGuardian     = "guardian_invalid"          // nobody, or the child itself
 	CodeSealed       = "sealed_invalid"            // not what the vault makes
 	CodeSymptoms     = "symptoms_invalid"          // a symptom or temperature that cannot be
@@ -52,16 +53,16 @@ const (
 	CodeJoin         = "join_invalid"              // a document is joined to itself, or the pair is out of order
 	CodeTest         = "test_invalid"              // not a tube, or not the time of a swab
 
-	CodeListUnknown   = "list_unknown"   // no such list is held here
-	CodeListWithdrawn = "list_withdrawn" // it was withdrawn
-	CodeListEmpty     = "list_empty"     // an approval of nothing
-	CodeAppealUnknown = "appeal_unknown" // no such appeal of the person is held here
-	CodeAppealClosed  = "appeal_closed"  // it has its answer
-	CodeTaskUnknown   = "task_unknown"   // no such task is held here
-	CodeTaskClosed    = "task_closed"    // it is known who the lead is, or that it leads to nobody
-	CodeTaskTaken     = "task_taken"     // somebody else is in charge
-	CodeNotInCharge   = "not_in_charge"  // who acts has not claimed the task
-	CodeAct           = "act_invalid"    // nothing that is done about a task of this kind
+	CodeListUnknown   = "list_unknown"           // no such list is held here
+	CodeListWithdrawn = "list_withdrawn"         // it was withdrawn
+	CodeListEmpty     = "list_empty"             // an approval of nothing
+	CodeAppealUnknown = "appeal_unknown"         // no such appeal of the person is held here
+	CodeAppealClosed  = "appeal_closed"          // it has its answer
+	CodeTaskUnknown   = casework.CodeTaskUnknown // no such task is held here
+	CodeTaskClosed    = casework.CodeTaskClosed  // it is known who the lead is, or that it leads to nobody
+	CodeTaskTaken     = casework.CodeTaskTaken   // somebody else is in charge
+	CodeNotInCharge   = casework.CodeNotInCharge // who acts has not claimed the task
+	CodeAct           = casework.CodeAct         // nothing that is done about a task of this kind
 
 	CodeJoinNotHereYet = "join_not_here_yet" // accepted; it will hold when the join arrives
 )
@@ -75,7 +76,7 @@ const (
 	MaxRestrictions = 256 // about one person that this carrier's door lets in
 	MaxPeriod       = 366 * 24 * time.Hour
 	// Skew is how far a stated time may lie ahead of the proposer's clock.
-	Skew = 5 * time.Minute
+	Skew = casework.Skew
 )
 
 // epoch is the first moment a stated time can have.

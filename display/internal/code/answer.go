@@ -1,11 +1,11 @@
 package code
 
 import (
-	"encoding/json/jsontext"
 	"strconv"
 	"time"
 
 	"qianma/display/colour"
+	"qianma/display/internal/jsonout"
 	"qianma/display/source"
 	pb "qianma/middle-store/middlestorepb"
 )
@@ -68,6 +68,9 @@ type AnswerNucleic struct {
 	ReportedAt *string `json:"reported_at"`
 	Hours      *int64  `json:"hours_since_sampling"`
 	TubePool   *string `json:"tube_pool"`
+	// Province made the test, if another one did. Entered: two people here have entered it from a report.
+	Province string `json:"province,omitempty"`
+	Entered  bool   `json:"entered,omitempty"`
 }
 
 // AnswerDoses is the vaccination summary.
@@ -98,26 +101,31 @@ func (h *Handler) appendAnswer(b []byte, c *Evaluation, q *query, now int64) []b
 	b = append(append(b, `","colour":"`...), v.Colour.String()...)
 	b = append(append(b, `","level":"`...), v.Level.String()...)
 	b = append(b, `","word":`...)
-	b = appendQuoted(b, func(b []byte) []byte { return c.Rules.AppendWord(b, v, q.lang) })
+	b = jsonout.Quoted(b, func(b []byte) []byte { return c.Rules.AppendWord(b, v, q.lang) })
 	b = strconv.AppendBool(append(b, `,"known":`...), c.known())
 	b = strconv.AppendBool(append(b, `,"under_management":`...), v.Managed)
 	b = c.appendReasons(append(b, `,"reasons":[`...), q.lang)
 	b = c.appendNucleic(append(b, `],"nucleic":`...), now)
 	b = appendDoses(append(b, `,"doses":`...), c.Person)
 	b = c.appendData(append(b, `,"data":`...), now)
-	b = appendString(append(b, `,"rule_set":`...), c.Rules.Ref())
+	b = jsonout.String(append(b, `,"rule_set":`...), c.Rules.Ref())
 	b = append(append(append(b, `,"token":"`...), c.online.text...), '"')
-	b = appendTime(append(b, `,"token_expires_at":`...), 1000*c.online.expires)
+	b = jsonout.Time(append(b, `,"token_expires_at":`...), 1000*c.online.expires)
 	if c.offline.text != "" {
 		b = append(append(append(b, `,"offline_token":"`...), c.offline.text...), '"')
-		b = appendTime(append(b, `,"offline_expires_at":`...), 1000*c.offline.expires)
+		b = jsonout.Time(append(b, `,"offline_expires_at":`...), 1000*c.offline.expires)
 	}
 	if c.picture != "" {
 		b = append(append(append(b, `,"qr":"`...), c.picture...), '"')
 	}
 	b = strconv.AppendInt(append(b, `,"refresh_after_s":`...), refresh(v, q.overloaded), 10)
 	b = append(append(append(b, `,"seen":"`...), c.seen...), '"')
-	b = appendString(append(b, `,"served_by":`...), h.Name)
+	b = jsonout.String(append(b, `,"served_by":`...), h.Name)
+	for _, part := range h.contributors {
+		if part.Answer != nil {
+			b = part.Answer(b, c, q.lang)
+		}
+	}
 	return append(b, '}', '\n')
 }
 
@@ -129,34 +137,34 @@ func (c *Evaluation) appendReasons(b []byte, l colour.Lang) []byte {
 		}
 		b = append(append(b, `{"code":"`...), r.Code...)
 		b = append(b, `","text":`...)
-		b = appendQuoted(b, func(b []byte) []byte { return c.Rules.AppendText(b, r, l) })
+		b = jsonout.Quoted(b, func(b []byte) []byte { return c.Rules.AppendText(b, r, l) })
 		if r.Level != 0 {
 			b = append(append(append(b, `,"level":"`...), r.Level.String()...), '"')
 		}
 		if r.Since != 0 {
-			b = appendTime(append(b, `,"since":`...), r.Since)
+			b = jsonout.Time(append(b, `,"since":`...), r.Since)
 		}
 		if r.Until != 0 {
-			b = appendTime(append(b, `,"until":`...), r.Until)
+			b = jsonout.Time(append(b, `,"until":`...), r.Until)
 		}
 		if r.Source != "" {
-			b = appendString(append(b, `,"source":`...), r.Source)
+			b = jsonout.String(append(b, `,"source":`...), r.Source)
 		}
 		if r.Rule != "" {
-			b = appendString(append(b, `,"rule":`...), r.Rule)
+			b = jsonout.String(append(b, `,"rule":`...), r.Rule)
 		}
 		if r.Scope != "" {
-			b = appendString(append(b, `,"scope":`...), r.Scope)
+			b = jsonout.String(append(b, `,"scope":`...), r.Scope)
 		}
-		if o, ok := c.Rules.OfficeOf(r.Source); ok {
-			b = appendString(append(b, `,"office":{"name":`...), o.Name.In(l))
-			b = append(appendString(append(b, `,"telephone":`...), o.Telephone), '}')
+		if o, ok := c.Rules.OfficeFor(r); ok {
+			b = jsonout.String(append(b, `,"office":{"name":`...), o.Name.In(l))
+			b = append(jsonout.String(append(b, `,"telephone":`...), o.Telephone), '}')
 		}
 		if r.Measure != nil {
-			b = appendString(append(b, `,"order":`...), r.Measure.Order.In(l))
+			b = jsonout.String(append(b, `,"order":`...), r.Measure.Order.In(l))
 		}
 		if r.TestBy != 0 {
-			b = appendTime(append(b, `,"test_by":`...), r.TestBy)
+			b = jsonout.Time(append(b, `,"test_by":`...), r.TestBy)
 		}
 		b = append(b, '}')
 	}
@@ -172,11 +180,17 @@ func (c *Evaluation) appendNucleic(b []byte, now int64) []byte {
 	if t == nil {
 		return append(b, `,"sampled_at":null,"received_at":null,"reported_at":null,"hours_since_sampling":null,"tube_pool":null}`...)
 	}
-	b = appendTime(append(b, `,"sampled_at":`...), t.Sampled)
-	b = appendTime(append(b, `,"received_at":`...), t.Received)
-	b = appendTime(append(b, `,"reported_at":`...), t.Reported)
+	b = jsonout.Time(append(b, `,"sampled_at":`...), t.Sampled)
+	b = jsonout.Time(append(b, `,"received_at":`...), t.Received)
+	b = jsonout.Time(append(b, `,"reported_at":`...), t.Reported)
 	b = strconv.AppendInt(append(b, `,"hours_since_sampling":`...), max(0, (now-t.Sampled)/3600_000), 10)
 	b = append(append(append(b, `,"tube_pool":"`...), pb.PoolName(t.Pool)...), '"')
+	if t.Province != "" {
+		b = jsonout.String(append(b, `,"province":`...), t.Province)
+	}
+	if t.Entered {
+		b = append(b, `,"entered":true`...)
+	}
 	return append(b, '}')
 }
 
@@ -196,9 +210,9 @@ func appendDoses(b []byte, p *pb.Person) []byte {
 func day(n int32) string { return time.Unix(int64(n)*86400, 0).UTC().Format(time.DateOnly) }
 
 func (c *Evaluation) appendData(b []byte, now int64) []byte {
-	b = appendTime(append(b, `{"as_of":`...), c.Verdict.AsOf)
+	b = jsonout.Time(append(b, `{"as_of":`...), c.Verdict.AsOf)
 	b = appendCarriers(append(b, `,"carriers":{`...), c.Input.Carriers, now)
-	b = appendTime(append(b, `},"restrictions_as_of":`...), c.Input.Reach())
+	b = jsonout.Time(append(b, `},"restrictions_as_of":`...), c.Input.Reach())
 	b = appendOrigin(b, c.source.Kind, c.Verdict.Stale)
 	return append(strconv.AppendBool(append(b, `,"older_than_seen":`...), c.Input.Behind), '}')
 }
@@ -213,48 +227,13 @@ func appendCarriers(b []byte, carriers []colour.Carrier, now int64) []byte {
 		if i > 0 {
 			b = append(b, ',')
 		}
-		b = appendTime(append(appendString(b, c.Name), `:{"as_of":`...), c.AsOf)
+		b = jsonout.Time(append(jsonout.String(b, c.Name), `:{"as_of":`...), c.AsOf)
 		b = append(b, `,"age_s":`...)
 		if c.AsOf == 0 {
 			b = append(b, `null}`...)
 			continue
 		}
-		b = append(appendSeconds(b, now-c.AsOf), '}')
+		b = append(jsonout.Seconds(b, now-c.AsOf), '}')
 	}
 	return b
-}
-
-// appendSeconds writes milliseconds as seconds, without zeros at the end of the fraction.
-func appendSeconds(b []byte, ms int64) []byte {
-	if ms < 0 {
-		b, ms = append(b, '-'), -ms
-	}
-	b = strconv.AppendInt(b, ms/1000, 10)
-	if ms %= 1000; ms > 0 {
-		for b = append(b, '.'); ms > 0; ms = ms % 100 * 10 {
-			b = append(b, byte('0'+ms/100))
-		}
-	}
-	return b
-}
-
-// appendString quotes s as JSON.
-func appendString(b []byte, s string) []byte {
-	b, _ = jsontext.AppendQuote(b, s) // what is not UTF-8 becomes the replacement character
-	return b
-}
-
-// appendQuoted quotes what fn appends, in place when nothing in it needs to be
-// escaped, as in nearly every sentence.
-func appendQuoted(b []byte, fn func([]byte) []byte) []byte {
-	b = append(b, '"')
-	start := len(b)
-	b = fn(b)
-	for _, x := range b[start:] {
-		if x < ' ' || x == '"' || x == '\\' {
-			text := string(b[start:])
-			return appendString(b[:start-1], text)
-		}
-	}
-	return append(b, '"')
 }

@@ -2,10 +2,8 @@ package code
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"strconv"
 	"testing"
 	"time"
 
@@ -79,16 +77,6 @@ func TestSeenReadsBack(t *testing.T) {
 	}
 }
 
-// TestAnswerEscapes: words of a rule set can be anything.
-func TestAnswerEscapes(t *testing.T) {
-	odd := "a\"b\\c\n\t\u2028</script>绿"
-	got := appendQuoted([]byte("x"), func(b []byte) []byte { return append(b, odd...) })
-	var back string
-	if err := json.Unmarshal(got[1:], &back); err != nil || back != odd || got[0] != 'x' {
-		t.Fatalf("%s: %v", got, err)
-	}
-}
-
 func FuzzQuery(f *testing.F) {
 	p := (identity.Person{1}).String()
 	f.Add("person=" + p + "&include=offline,qr&lang=en&seen=" + string(appendSeen(nil, pb.Marks{{Origin: 7, Seq: 9}}, 3)))
@@ -99,14 +87,6 @@ func FuzzQuery(f *testing.F) {
 			t.Fatal(q)
 		}
 	})
-}
-
-func TestSecondsAreWrittenAsAFloatIs(t *testing.T) {
-	for ms := int64(-2100); ms < 1<<42; ms += 1 + max(0, ms)/3000 {
-		if got, want := string(appendSeconds(nil, ms)), strconv.FormatFloat(float64(ms)/1000, 'f', -1, 64); got != want {
-			t.Fatalf("%s, want %s", got, want)
-		}
-	}
 }
 
 // ending is a replica that is closed while it is asked: it can be read once.

@@ -47,14 +47,15 @@ func (h *Handler) findHeld(ctx context.Context, c *Evaluation, q *query, now int
 // findRest is find once what this replica holds is known too.
 func (h *Handler) findRest(ctx context.Context, c *Evaluation, p identity.Person, seen pb.Marks, now int64) {
 	c.Person, c.others, c.joined, c.further, c.Input.Cut, c.applied = c.source.Person, c.others[:0], nil, nil, false, false
-	var others []identity.Person
+	c.Who, c.documents = p, nil
 	if len(c.state.Joins) > 0 {
-		others = h.findJoined(ctx, c, p, seen)
+		c.documents = h.findJoined(ctx, c, p, seen)
 	}
 	if c.lists.MayRestrict(&c.state, now) || slices.ContainsFunc(c.others, func(s rules.State) bool { return c.lists.MayRestrict(&s, now) }) {
 		c.basis = core.Basis{}
 	}
-	h.findOlder(ctx, c, p, others, now)
+	h.findOlder(ctx, c, p, c.documents, now)
+	h.findContributed(c, now)
 }
 
 // readState reads what this replica holds about a person; the newest, if the reader has seen

@@ -1,4 +1,4 @@
-// Package code shows codes and checks tokens: the hot path of display.
+// Package code shows codes: the hot path of display.
 //
 // It promises that a code is answered whatever else is dead, that what rests on something
 // unknown is neither green nor cached, and that a reader who sends `seen` back is never shown
@@ -14,23 +14,25 @@ import (
 	"qianma/cluster/identity"
 	"qianma/cluster/trace"
 	"qianma/display/internal/core"
+	"qianma/display/internal/keyring"
 	pb "qianma/middle-store/middlestorepb"
 )
 
 // Handler answers for codes. It is safe for concurrent use.
 type Handler struct {
 	*core.Core
-	Keys      *Keyring
+	Keys      *keyring.Keyring
 	PerLookup int // people in one lookup of EvaluateAll
 	// GateLooks records that a gate looks a person up, or refuses. It is set before anything is served.
 	GateLooks func(gate *access.Visit, p identity.Person, place string) error
 	// Shown counts the codes that phones were answered. Whoever records them subtracts those.
 	Shown atomic.Int64
 
-	cache  *Cache
-	traces *trace.Tracer // nil: no tube is followed
-	slots  chan struct{} // for concluding codes
-	qr     chan struct{} // for drawing pictures, which is costly
+	contributors []Contributor
+	cache        *Cache
+	traces       *trace.Tracer // nil: no tube is followed
+	slots        chan struct{} // for concluding codes
+	qr           chan struct{} // for drawing pictures, which is costly
 }
 
 // slotsPerProcessor is how many codes are concluded at a time for each processor. Five
@@ -45,7 +47,7 @@ const slotsPerProcessor = 4
 const perLookup = pb.MaxPersons
 
 // New returns the handler. The tracer may be nil.
-func New(c *core.Core, keys *Keyring, cache *Cache, traces *trace.Tracer) *Handler {
+func New(c *core.Core, keys *keyring.Keyring, cache *Cache, traces *trace.Tracer) *Handler {
 	return &Handler{
 		Core: c, Keys: keys, PerLookup: perLookup, cache: cache, traces: traces,
 		slots: make(chan struct{}, slotsPerProcessor*runtime.GOMAXPROCS(0)), qr: make(chan struct{}, 2),

@@ -40,10 +40,14 @@ func (h *Handler) findJoined(ctx context.Context, c *Evaluation, p identity.Pers
 		merge(merged, one.Person)
 		c.further = c.further.Merge(one.Batch.Marks)
 	}
-	slices.SortStableFunc(merged.Tubes, newestFirst)
-	slices.SortStableFunc(merged.Doses.Doses, func(a, b pb.Dose) int { return cmp.Compare(a.Day, b.Day) })
+	sortRecords(merged)
 	c.Person, c.joined = merged, answers
 	return found.Persons
+}
+
+func sortRecords(p *pb.Person) {
+	slices.SortStableFunc(p.Tubes, newestFirst)
+	slices.SortStableFunc(p.Doses.Doses, func(a, b pb.Dose) int { return cmp.Compare(a.Day, b.Day) })
 }
 
 func newestFirst(a, b pb.Tube) int { return cmp.Compare(b.SampledAt, a.SampledAt) }

@@ -86,7 +86,7 @@ func (h *Handler) EvaluateAll(ctx context.Context, after identity.Person, limit 
 		c.state.Lists, c.state.Editions = &c.lists, h.RuleSets
 		one.Fill(&c.state)
 		if s := &c.state; !one.Applied && len(s.Held) == 0 && !c.lists.MayRestrict(s, now) { // a list that is not in force says nothing of anybody
-			if one.Division = ""; one.answer.Person == &untested && len(s.Declarations)+len(s.Joins)+len(s.Guardians) == 0 {
+			if one.Division = ""; one.answer.Person == &untested && len(s.Declarations)+len(s.Joins)+len(s.Guardians)+len(s.Extra) == 0 {
 				continue
 			}
 		}

@@ -133,7 +133,7 @@ func (h *Handler) fillPlain(ctx context.Context, v *plainView) error {
 	for i := range c.Verdict.Reasons {
 		r := &c.Verdict.Reasons[i]
 		said := string(c.Rules.AppendText(nil, r, colour.ZH))
-		if o, ok := c.Rules.OfficeOf(r.Source); ok {
+		if o, ok := c.Rules.OfficeFor(r); ok {
 			said += " " + o.Name.ZH + " " + o.Telephone
 		}
 		v.Reasons = append(v.Reasons, said)

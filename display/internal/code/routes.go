@@ -11,9 +11,7 @@ func (h *Handler) Part() core.Part {
 	return core.Part{
 		PhoneRoutes: []web.Route{
 			{Pattern: "GET /v1/code", Class: web.Vital, Access: core.ForPerson, Handler: h.showCode, Triage: true},
-			{Pattern: "POST /v1/verify", Class: web.Vital, Access: access.Anyone.Within(access.ScopePerson), Handler: h.verify},
 			{Pattern: "GET /v1/code.png", Class: web.Normal, Access: core.ForPerson, Handler: h.drawCode},
-			{Pattern: "GET /v1/keys", Class: web.Normal, Access: access.Anyone, Handler: h.showKeys},
 			{Pattern: "GET /v1/vaccinations", Class: web.Optional, Access: core.ForPerson, Handler: h.showVaccinations},
 			{Pattern: "POST /v1/codes/batch", Class: web.Normal, Access: access.Only(access.Officer, access.Citizen).Within(access.ScopePerson), Handler: h.Bulk(h.showCodes)},
 			{Pattern: "POST /plain", Class: web.Normal, Access: access.Only(access.Officer, access.Citizen).Within(access.ScopePerson), Handler: h.showPlainCode},

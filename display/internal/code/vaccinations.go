@@ -55,13 +55,14 @@ func (h *Handler) showVaccinations(w http.ResponseWriter, r *http.Request) error
 	if got.Kind == source.None {
 		return problem.New(problem.Unavailable, "vaccination records cannot be reached now", "try again in a minute; the code itself does not depend on them").After(retryPause)
 	}
-	c := Evaluation{source: got, Person: got.Person}
+	c := Evaluation{Who: q.person, Rules: h.RuleSets.Active(h.Now()), source: got, Person: got.Person}
 	if err := c.state.Peek(h.Proposer, h.ShardOf(q.person), displaypb.Person(q.person)); err != nil {
 		return core.Unread(err)
 	}
 	if len(c.state.Joins) > 0 {
-		h.findJoined(r.Context(), &c, q.person, q.seen.marks)
+		c.documents = h.findJoined(r.Context(), &c, q.person, q.seen.marks)
 	}
+	h.findContributed(&c, h.Now())
 	d := &c.Person.Doses
 	out := Vaccinations{Person: q.person.String(), Count: d.Count, Conflict: d.Conflict, Doses: []Dose{}}
 	if d.Count > 0 {

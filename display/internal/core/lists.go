@@ -455,3 +455,23 @@ const (
 	ListInForce   = "in_force"
 	ListWithdrawn = "withdrawn"
 )
+
+// EachSent calls fn with every row of a list, without reading a person's record.
+func EachSent(c *Core, list displaypb.ID, read ReadShard, fn func(rules.Row, rowset.Row)) (err error) {
+	for shard := 0; shard < c.Proposer.Shards() && err == nil; shard++ {
+		err = read(shard, func(v machine.Reader) {
+			withdrawn, off := rowset.Withdrawn(v, list), map[displaypb.Person]int64{}
+			rules.EachRow(v, list, nil, func(r rules.Row) bool {
+				if at := withdrawn[r.ID]; at > r.At {
+					off[r.Person] = max(off[r.Person], at)
+				}
+				return len(withdrawn) > 0
+			})
+			rules.EachRow(v, list, nil, func(r rules.Row) bool {
+				fn(r, rowset.Row{List: list, ID: r.ID, At: r.At, WithdrawnAt: withdrawn[r.ID], TakenOff: withdrawn[r.ID] != 0 || r.At < off[r.Person]})
+				return true
+			})
+		})
+	}
+	return err
+}

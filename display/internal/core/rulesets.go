@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
-	"maps"
 	"math"
 	"math/bits"
 	"slices"
@@ -17,6 +16,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/references"
+	"qianma/display/internal/rulemerge"
 	"qianma/display/rules"
 )
 
@@ -73,7 +73,7 @@ func (s *RuleSets) shortenedBy(f *displaypb.Restricted, moment int64) (at int64)
 
 const ruleSetPace = 1000 // milliseconds
 
-var Builtin = colour.Builtin()
+var Builtin = rulemerge.Builtin
 
 func newRuleSets(c *Config) *RuleSets {
 	s := &RuleSets{config: c}
@@ -192,7 +192,7 @@ func (s *RuleSets) Outlook(f *displaypb.RuleSetPublished, all []displaypb.Body, 
 		return "", nil
 	}
 	sets, from := slices.Concat(s.recent(now).sets, RuleSetsOf(all)), max(now, proposed.Begins())
-	in := func(at int64) bool { rs := colour.Active(sets, at); return rs != nil && same(rs, proposed) }
+	in := func(at int64) bool { rs := colour.Active(sets, at); return rs != nil && rulemerge.Same(rs, proposed) }
 	switch {
 	case proposed.Begins() > now && !in(proposed.Begins()):
 		return proposed.TakesBack, nil
@@ -206,9 +206,6 @@ func (s *RuleSets) Outlook(f *displaypb.RuleSetPublished, all []displaypb.Body, 
 	}
 	return "", next
 }
-
-// same reports whether two readings are of one rule set.
-func same(a, b *colour.RuleSet) bool { return a.Ref() == b.Ref() && a.Begins() == b.Begins() }
 
 // RuleSetOf is the rule set that a fact publishes.
 func RuleSetOf(f *displaypb.RuleSetPublished) (*colour.RuleSet, error) {
@@ -294,24 +291,9 @@ func (s *RuleSets) Changes(f *displaypb.RuleSetPublished) []jsondiff.Change {
 		before.Shorten = nil // an act of its own day, which only taking it back undoes
 	}
 	if next.TakesBack != "" {
-		before.Shorten = withUndone(before.Shorten, others, next)
+		before.Shorten = rulemerge.WithUndone(before.Shorten, others, next)
 	}
-	return differences(&before, next)
-}
-
-// withUndone adds to a shortening those that go when a rule set takes another back: a copy takes its original with it.
-func withUndone(shorten map[string]int, sets []*colour.RuleSet, next *colour.RuleSet) map[string]int {
-	out, kept := map[string]int{}, colour.Shortening(append(slices.Clone(sets), next))
-	for _, rs := range colour.Shortening(sets) {
-		if !slices.Contains(kept, rs) {
-			maps.Copy(out, rs.Shorten)
-		}
-	}
-	if len(out) == 0 {
-		return shorten
-	}
-	maps.Copy(out, shorten)
-	return out
+	return rulemerge.Differences(&before, next)
 }
 
 // Copy has a shard hold a rule set that is published: rows that name it are judged
@@ -383,7 +365,7 @@ func (r *reading) parse(published []rules.Published, log *slog.Logger) {
 			all, facts = append(all, rs), append(facts, &p.Fact)
 		}
 	}
-	for i, m := range Merge(all) {
+	for i, m := range rulemerge.Merge(all) {
 		r.sets, r.came[m.RuleSet] = append(r.sets, m.RuleSet), cmp.Or(facts[i].ApprovedAt, facts[i].At)
 		if m.RuleSet != all[i] {
 			r.unmerged[m.RuleSet] = all[i]

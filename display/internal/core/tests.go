@@ -16,9 +16,27 @@ import (
 // tested earlier than that before the swab cannot be about it.
 const skew = int64(time.Hour / time.Millisecond)
 
+// The first bytes of the names of other provinces' tests. No barcode has them.
+const (
+	heardMark   = "@"
+	enteredMark = "#"
+)
+
+// OutsideTube names another province's test, so that it can be discharged and appealed against like any other.
+// The id tells it from the person's other tests there.
+func OutsideTube(province, id string, entered bool) string {
+	if entered {
+		return enteredMark + province + "-" + id
+	}
+	return heardMark + province + "-" + id
+}
+
 // TestOf is a tube as package colour takes it.
 func TestOf(t *pb.Tube) colour.Test {
 	out := colour.Test{Single: t.Pool == 1, Pool: t.Pool, Sampled: t.SampledAt, Received: t.ReceivedAt, Reported: t.ReportedAt}
+	if out.Entered = strings.HasPrefix(t.Tube, enteredMark); out.Entered || strings.HasPrefix(t.Tube, heardMark) {
+		out.Province, _, _ = strings.Cut(t.Tube[1:], "-")
+	}
 	switch {
 	case t.Conflict || t.Outcome != pb.OutcomePending && t.TestedAt != 0 && t.TestedAt < t.SampledAt-skew:
 		out.Outcome = colour.OutcomeConflict

@@ -193,7 +193,7 @@ func (s *counts) part(ctx context.Context, into *counted, after identity.Person)
 			}
 		}
 		also(countApplied, who.Applied)
-		also(countSampled, slices.ContainsFunc(c.Input.Tests, func(t colour.Test) bool { return now-t.Sampled <= c.Rules.Reach().Milliseconds() }))
+		also(countSampled, slices.ContainsFunc(c.Input.Tests, func(t colour.Test) bool { return t.Province == "" && now-t.Sampled <= c.Rules.Reach().Milliseconds() }))
 		also(countWaiting, slices.ContainsFunc(v.Reasons, func(r colour.Reason) bool { return r.Code == colour.ResultPending }))
 		also(countPositive, v.Status == colour.StatusPositive)
 		also(countDosed, c.Person != nil && c.Person.Doses.Count > 0)

@@ -24,6 +24,9 @@ type days map[Day]int
 func (d days) add(county string, tests []colour.Test) {
 	for i := range tests {
 		t := &tests[i]
+		if t.Province != "" {
+			continue
+		}
 		day := time.UnixMilli(t.Sampled).In(moment.Zone).Format(time.DateOnly)
 		d[Day{Day: day, Division: county, What: "swabs"}]++
 		switch {

@@ -184,6 +184,9 @@ func (h hiding) record(p displaypb.Person, rec stored.Record) stored.Record {
 
 // timeOf is that of the fact which an entry came of.
 func (h hiding) timeOf(e stored.Entry) (at int64, dated bool) {
+	if e.Tag >= stored.TagExtra {
+		return timeIn(e.Value), true
+	}
 	switch e.Tag {
 	case stored.TagIll, stored.TagWell, stored.TagGuardian:
 		return timeIn(e.Key), true

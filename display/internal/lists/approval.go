@@ -56,7 +56,7 @@ func (h listApprovals) list(ctx context.Context, id displaypb.ID) (rules.List, e
 	return list, err
 }
 
-func (h listApprovals) Conflicts() []approvals.Conflict { return h.conflicts.all() }
+func (h listApprovals) Conflicts() []approvals.Conflict { return h.conflicts.All() }
 
 func (h listApprovals) Census(ctx context.Context, id displaypb.ID) (approvals.Seen, []string, error) {
 	list, err := h.list(ctx, id)

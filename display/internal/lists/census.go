@@ -15,6 +15,7 @@ import (
 	"qianma/display/internal/core"
 	"qianma/display/internal/decisions"
 	"qianma/display/internal/editions"
+	"qianma/display/internal/listconflicts"
 	"qianma/display/internal/preview"
 	"qianma/display/internal/references"
 	"qianma/display/internal/roster"
@@ -60,33 +61,13 @@ type census struct {
 // seen is the list as an approver who is shown this census sees it.
 func (c *census) seen() approvals.Seen {
 	rows := slices.Concat(c.live, c.revised).Digest()
-	return approvals.Seen{People: c.changed, Digest: shortDigest(displaypb.IDOf(binary.BigEndian.AppendUint64(rows[:], uint64(c.milder))))}
-}
-
-// eachSent calls fn with every row of a list, without reading a person's record.
-func eachSent(c *core.Core, list displaypb.ID, read core.ReadShard, fn func(rules.Row, rowset.Row)) (err error) {
-	for shard := 0; shard < c.Proposer.Shards() && err == nil; shard++ {
-		err = read(shard, func(v machine.Reader) {
-			withdrawn, off := rowset.Withdrawn(v, list), map[displaypb.Person]int64{}
-			rules.EachRow(v, list, nil, func(r rules.Row) bool {
-				if at := withdrawn[r.ID]; at > r.At {
-					off[r.Person] = max(off[r.Person], at)
-				}
-				return len(withdrawn) > 0
-			})
-			rules.EachRow(v, list, nil, func(r rules.Row) bool {
-				fn(r, rowset.Row{List: list, ID: r.ID, At: r.At, WithdrawnAt: withdrawn[r.ID], TakenOff: withdrawn[r.ID] != 0 || r.At < off[r.Person]})
-				return true
-			})
-		})
-	}
-	return err
+	return approvals.Seen{People: c.changed, Digest: listconflicts.ShortDigest(displaypb.IDOf(binary.BigEndian.AppendUint64(rows[:], uint64(c.milder))))}
 }
 
 // hasRows reports whether the rows of a list that hold a restriction and are not withdrawn are these.
 func hasRows(ctx context.Context, c *core.Core, list displaypb.ID, rows rowset.Set) (bool, error) {
 	live, same := 0, true
-	err := eachSent(c, list, c.Newest(ctx), func(r rules.Row, row rowset.Row) {
+	err := core.EachSent(c, list, c.Newest(ctx), func(r rules.Row, row rowset.Row) {
 		if r.Says && !row.TakenOff {
 			live, same = live+1, same && rows.Has(r.ID)
 		}
@@ -113,7 +94,7 @@ func (h *Handler) takeCensus(ctx context.Context, l *rules.List) (*census, error
 	c := &census{effects: map[identity.Person]effect{}, revisions: preview.Revisions{}}
 	var people []identity.Person
 	unstated := map[identity.Person]bool{}
-	err := eachSent(h.Core, l.ID, h.Newest(ctx), func(r rules.Row, row rowset.Row) {
+	err := core.EachSent(h.Core, l.ID, h.Newest(ctx), func(r rules.Row, row rowset.Row) {
 		p := identity.Person(r.Person)
 		if _, seen := c.effects[p]; !seen {
 			c.effects[p], people = absent, append(people, p)

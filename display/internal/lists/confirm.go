@@ -19,7 +19,7 @@ import (
 // A list's rows and its approval lie in different shards, so no leader orders them. Each side
 // writes first and reads afterwards. An approval commits the rows that it is for, and fails if the
 // list then has others. A sender commits its rows, and then waits for an approval that has begun.
-// So one of the two learns of the other. What a cut hides from both, conflicts.go finds.
+// So one of the two learns of the other. What a cut hides from both, package listconflicts finds.
 
 const (
 	// decisionWait is how long after it began an approval is waited for.

@@ -7,11 +7,13 @@
 package lists
 
 import (
-	"qianma/display/displaypb"
-	"qianma/display/internal/approvals"
+	"context"
+
+	"qianma/display/internal/listconflicts"
 	"qianma/display/internal/office"
 	"qianma/display/internal/preview"
 	"qianma/display/internal/roster"
+	"qianma/display/rules"
 )
 
 // Handler answers the part's routes. It is safe for concurrent use.
@@ -20,10 +22,18 @@ type Handler struct {
 	roster    *roster.Roster
 	preview   *preview.Previewer
 	counts    counts
-	conflicts conflicts
+	conflicts *listconflicts.Finder
 }
 
 // New returns the handler.
 func New(o *office.Office, r *roster.Roster, p *preview.Previewer) *Handler {
-	return &Handler{Office: o, roster: r, preview: p, conflicts: conflicts{found: map[displaypb.ID][]approvals.Conflict{}}}
+	h := &Handler{Office: o, roster: r, preview: p}
+	h.conflicts = listconflicts.New(o.Core, func(ctx context.Context, l *rules.List) (milder, late int, err error) {
+		c, err := h.recentCensus(ctx, l)
+		if err != nil {
+			return 0, 0, err
+		}
+		return c.milder, c.late, nil
+	})
+	return h
 }

@@ -11,7 +11,7 @@ import (
 // Part is the routes, and the job that finds conflicts.
 func (h *Handler) Part() core.Part {
 	return core.Part{
-		Jobs: []jobs.Job{conflictFinder{h}.job()},
+		Jobs: []jobs.Job{h.conflicts.Job()},
 		Routes: []web.Route{
 			{Pattern: "POST /v1/lists", Class: web.Normal, Access: access.Only(access.Officer).Within(access.ScopeDivision), Handler: opens(h, (*office.Request).SubmitOne)},
 			{Pattern: "POST /v1/lists/check", Class: web.Normal, Access: access.Only(access.Officer).Within(access.ScopeDivision), Handler: opens(h, (*office.Request).CheckOne)},

@@ -19,6 +19,7 @@ import (
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/office"
 	"qianma/display/internal/rest"
+	"qianma/display/internal/rulemerge"
 	"qianma/display/rules"
 )
 
@@ -122,7 +123,7 @@ func (h *Handler) rowOf(req *office.Request, known []*colour.RuleSet, rs *colour
 	}
 	if h.Version(rules.RuleSetShard) >= versionApprovedAt {
 		if f.TakesBackFrom = rs.TakesBackFrom; h.Awaits(f) {
-			f.ApprovedAt, f.Knew, f.Retracts = req.At, core.Knowing(known), core.Retracting(known, rs)
+			f.ApprovedAt, f.Knew, f.Retracts = req.At, rulemerge.Knowing(known), rulemerge.Retracting(known, rs)
 		}
 	}
 	return h.RowIn(rules.RuleSetShard, f)
@@ -132,7 +133,7 @@ func (h *Handler) rowOf(req *office.Request, known []*colour.RuleSet, rs *colour
 func (h *Handler) callOffs(req *office.Request, published []*colour.RuleSet, back *colour.RuleSet, by *publisher) (rows []office.Row, err error) {
 	sets := append(slices.Clone(published), back)
 	for _, rs := range published { // by their starts, so that no row is a copy of one that is called off
-		if rs.Begins() <= max(req.At, back.Begins()) || colour.Active(sets, rs.Begins()) != rs || !core.Carries(published, rs, back) {
+		if rs.Begins() <= max(req.At, back.Begins()) || colour.Active(sets, rs.Begins()) != rs || !rulemerge.Carries(published, rs, back) {
 			continue
 		}
 		var document jsontext.Value
@@ -288,7 +289,7 @@ func (h *Handler) published(ctx context.Context) (all []publication, sets []*col
 			read, places = append(read, rs), append(places, i)
 		}
 	}
-	for i, m := range core.Merge(read) {
+	for i, m := range rulemerge.Merge(read) {
 		if sets = append(sets, m.RuleSet); m.RuleSet != read[i] {
 			p := &all[places[i]]
 			p.without, p.with = m.Without, m.With
@@ -339,11 +340,11 @@ func stateOf(sets []*colour.RuleSet, shown *Answer, now int64) (state, revives s
 	case i < 0:
 		return ruleSetUnknown, ""
 	case colour.Active(sets, now) == sets[i]:
-		return ruleSetActive, core.Revived(sets, sets[i])
+		return ruleSetActive, rulemerge.Revived(sets, sets[i])
 	case colour.Mistaken(sets, sets[i]):
 		return ruleSetTakenBack, ""
 	case sets[i].Begins() > now && colour.Active(sets, sets[i].Begins()) == sets[i]:
-		return ruleSetScheduled, core.Revived(sets, sets[i])
+		return ruleSetScheduled, rulemerge.Revived(sets, sets[i])
 	}
 	return ruleSetPast, ""
 }

@@ -33,6 +33,9 @@ const (
 	TagRevised    = 20 // id -> RowsRevised fact
 	TagThrough    = 21 // id of a proposed release or of an acceptance -> the joined document that it was decided about, and the record's own
 	TagAlone      = 22 // id of an event -> time and ReadAlone fact
+
+	// Tags from here on belong to parts that contribute to a code. A value begins with its fact's time, in 8 bytes.
+	TagExtra = 32
 )
 
 // newest is how many entries of a kind stay, where only the newest matter. Of

@@ -1,4 +1,6 @@
-package lists
+// Package listconflicts finds where a decided list and what its senders were told disagree, as after a cut.
+// It writes no fact, and what it has found is found again after a restart.
+package listconflicts
 
 import (
 	"cmp"
@@ -31,31 +33,40 @@ const (
 	whyMilderUnseen   = "milder_unseen"   // it makes people milder, and follows an edition that was not in force for its approver
 )
 
-// conflicts are those that were last found, by their lists.
-type conflicts struct {
+// Census counts the people whom a list makes milder, and those with a row that missed its approval.
+type Census func(context.Context, *rules.List) (milder, late int, err error)
+
+// Finder looks for conflicts. It is safe for concurrent use.
+type Finder struct {
+	*core.Core
+	census Census
+
 	mu    sync.Mutex
-	found map[displaypb.ID][]approvals.Conflict
+	found map[displaypb.ID][]approvals.Conflict // by their lists
 }
 
-func (c *conflicts) set(list displaypb.ID, found []approvals.Conflict) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if delete(c.found, list); len(found) > 0 {
-		c.found[list] = found
+// New returns a finder that has found nothing yet.
+func New(c *core.Core, census Census) *Finder {
+	return &Finder{Core: c, census: census, found: map[displaypb.ID][]approvals.Conflict{}}
+}
+
+func (h *Finder) set(list displaypb.ID, found []approvals.Conflict) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if delete(h.found, list); len(found) > 0 {
+		h.found[list] = found
 	}
 }
 
-func (c *conflicts) all() []approvals.Conflict {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return slices.Concat(slices.Collect(maps.Values(c.found))...)
+// All are the conflicts that were last found.
+func (h *Finder) All() []approvals.Conflict {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return slices.Concat(slices.Collect(maps.Values(h.found))...)
 }
 
-// conflictFinder looks for conflicts.
-type conflictFinder struct{ *Handler }
-
-// job reads the lists that were decided lately, one a step.
-func (h conflictFinder) job() jobs.Job {
+// Job reads the lists that were decided lately, one a step.
+func (h *Finder) Job() jobs.Job {
 	return jobs.Job{Name: "lists", Every: 2 * time.Second, Share: 0.03, Begin: func() jobs.Step {
 		var left []rules.List
 		byID, byReference := map[displaypb.ID]rules.List{}, map[[2]string][]rules.List{}
@@ -76,7 +87,7 @@ func (h conflictFinder) job() jobs.Job {
 			if err != nil {
 				return false, err
 			}
-			h.conflicts.set(left[0].ID, append(found, notTaken(&left[0], &parent, h.Now())...))
+			h.set(left[0].ID, append(found, notTaken(&left[0], &parent, h.Now())...))
 			left = left[1:]
 			return len(left) == 0, nil
 		}
@@ -89,7 +100,7 @@ func notTaken(l, parent *rules.List, now int64) []approvals.Conflict {
 	if parent.Opened == nil || parent.Withdrawn != nil || at == 0 {
 		return nil
 	}
-	id := approvals.ListID(parent.ID, approvals.Seen{Digest: shortDigest(l.ID)})
+	id := approvals.ListID(parent.ID, approvals.Seen{Digest: ShortDigest(l.ID)})
 	return []approvals.Conflict{{Proposal: id, List: parent.ID.String(), Why: whyNotTaken, Office: parent.Opened.Source, At: at}}
 }
 
@@ -101,7 +112,7 @@ type finding struct {
 
 // conflictsOf finds where a list and what its senders were told disagree. parent is the withdrawal
 // of the list that handed it over, if any.
-func (h conflictFinder) conflictsOf(ctx context.Context, l *rules.List, parent *displaypb.ListWithdrawn, others []rules.List) (out []approvals.Conflict, err error) {
+func (h *Finder) conflictsOf(ctx context.Context, l *rules.List, parent *displaypb.ListWithdrawn, others []rules.List) (out []approvals.Conflict, err error) {
 	found, since := map[string]*finding{}, h.Now()-approvals.ConflictsLast
 	note := func(why string, about displaypb.ID, at int64) {
 		if found[why] == nil {
@@ -123,16 +134,16 @@ func (h conflictFinder) conflictsOf(ctx context.Context, l *rules.List, parent *
 			}
 		}
 		if counted := l.Approved.Edition; counted != 0 && editions.Number(l, others) > counted {
-			c, err := h.recentCensus(ctx, l)
+			milder, _, err := h.census(ctx, l)
 			if err != nil {
 				return nil, err
 			}
-			if c.milder > 0 {
+			if milder > 0 {
 				note(whyMilderUnseen, l.ID, l.Approved.At)
 			}
 		}
 		approved := h.Lists.Find(l.ID, true)
-		err = eachSent(h.Core, l.ID, h.ReadLocal, func(r rules.Row, row rowset.Row) {
+		err = core.EachSent(h.Core, l.ID, h.ReadLocal, func(r rules.Row, row rowset.Row) {
 			switch {
 			case !r.Says:
 			case row.WithdrawnAt == 0 && approved.Omits(row):
@@ -142,8 +153,8 @@ func (h conflictFinder) conflictsOf(ctx context.Context, l *rules.List, parent *
 			}
 		})
 		if err == nil && found[whyRowsLate] != nil {
-			var c *census
-			if c, err = h.recentCensus(ctx, l); err == nil && c.late == 0 {
+			var late int
+			if _, late, err = h.census(ctx, l); err == nil && late == 0 {
 				delete(found, whyRowsLate)
 			}
 		}
@@ -153,22 +164,22 @@ func (h conflictFinder) conflictsOf(ctx context.Context, l *rules.List, parent *
 	}
 	for why, f := range found {
 		f.about.Sort()
-		id := approvals.ListID(l.ID, approvals.Seen{Digest: shortDigest(f.about.Digest())})
+		id := approvals.ListID(l.ID, approvals.Seen{Digest: ShortDigest(f.about.Digest())})
 		out = append(out, approvals.Conflict{Proposal: id, List: l.ID.String(), Why: why, Office: l.Opened.Source, At: f.at})
 	}
 	return out, err
 }
 
 // termsKept tells the other offices whose rows have inherited from a withdrawn list.
-func (h conflictFinder) termsKept(ctx context.Context, l *rules.List) (out []approvals.Conflict, err error) {
+func (h *Finder) termsKept(ctx context.Context, l *rules.List) (out []approvals.Conflict, err error) {
 	var people []displaypb.Person
-	if err := eachSent(h.Core, l.ID, h.ReadLocal, func(r rules.Row, _ rowset.Row) { people = append(people, r.Person) }); err != nil {
+	if err := core.EachSent(h.Core, l.ID, h.ReadLocal, func(r rules.Row, _ rowset.Row) { people = append(people, r.Person) }); err != nil {
 		return nil, err
 	}
 	lists, err := editions.KeptElsewhere(ctx, h.Core, l, people)
 	for _, list := range lists {
 		if opened := h.Lists.Opening(list); opened != nil {
-			id := approvals.ListID(list, approvals.Seen{Digest: shortDigest(l.ID)})
+			id := approvals.ListID(list, approvals.Seen{Digest: ShortDigest(l.ID)})
 			out = append(out, approvals.Conflict{Proposal: id, List: list.String(), Why: whyTermsKept, Office: opened.Source, At: max(l.Withdrawn.At, opened.At)})
 		}
 	}
@@ -177,7 +188,7 @@ func (h conflictFinder) termsKept(ctx context.Context, l *rules.List) (out []app
 
 // eachKeptLead calls fn with what restricts those whom the leads of a withdrawn
 // list were found to be. Such a restriction has outlasted a withdrawal by one person, or is of release 0.2.
-func (h conflictFinder) eachKeptLead(ctx context.Context, l *rules.List, fn func(*rules.Held)) error {
+func (h *Finder) eachKeptLead(ctx context.Context, l *rules.List, fn func(*rules.Held)) error {
 	people, err := h.Matched(l.ID, h.ReadLocal)
 	state := h.NewState()
 	for _, p := range people {
@@ -195,4 +206,5 @@ func (h conflictFinder) eachKeptLead(ctx context.Context, l *rules.List, fn func
 	return cmp.Or(err, ctx.Err())
 }
 
-func shortDigest(id displaypb.ID) int64 { return int64(binary.BigEndian.Uint64(id[:])>>1 | 1) }
+// ShortDigest is an id as approvals.Seen holds it.
+func ShortDigest(id displaypb.ID) int64 { return int64(binary.BigEndian.Uint64(id[:])>>1 | 1) }

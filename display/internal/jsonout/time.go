@@ -1,4 +1,4 @@
-package code
+package jsonout
 
 import (
 	"time"
@@ -6,11 +6,11 @@ import (
 	"qianma/display/internal/rest"
 )
 
-// appendTime writes a time in quotes; 0 is null. Eight of them stand in every
+// Time writes a time in quotes; 0 is null. Eight of them stand in every
 // code that is shown, so the calendar is worked out here, in the way of
 // Hinnant's civil_from_days; what does not have four digits of year is left to
 // the library.
-func appendTime(b []byte, ms int64) []byte {
+func Time(b []byte, ms int64) []byte {
 	if ms == 0 {
 		return append(b, "null"...)
 	}

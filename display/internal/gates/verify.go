@@ -1,7 +1,6 @@
-package code
+package gates
 
 import (
-	"context"
 	"errors"
 	"net/http"
 
@@ -11,6 +10,7 @@ import (
 	"qianma/cluster/web"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
+	"qianma/display/internal/code"
 	"qianma/display/internal/rest"
 	"qianma/display/rules"
 	"qianma/display/token"
@@ -40,22 +40,7 @@ type Verification struct {
 	Doubtful bool `json:"doubtful,omitzero"`
 	// Present is the code of the person who was named, as it is now: a token says what
 	// it was.
-	Present *Presence `json:"present,omitempty"`
-}
-
-// Presence is a code as it is now, without a token.
-type Presence struct {
-	Instruction     string         `json:"instruction"`    // for a gate: pass, ask, stop, or register who has no record
-	Name            string         `json:"name,omitempty"` // masked, to compare with the card
-	Known           bool           `json:"known"`          // something was ever said of the person
-	Colour          string         `json:"colour"`
-	Level           string         `json:"level"`
-	Word            string         `json:"word"`
-	UnderManagement bool           `json:"under_management"`
-	NegativeWithin  int            `json:"negative_within_h"` // 0: no recent negative test
-	Stale           bool           `json:"stale"`
-	AsOf            *string        `json:"as_of"`
-	Reasons         []AnswerReason `json:"reasons"`
+	Present *code.Presence `json:"present,omitempty"`
 }
 
 type claims struct {
@@ -73,13 +58,13 @@ type claims struct {
 }
 
 // verify is POST /v1/verify. It keeps nothing of a token.
-func (h *Handler) verify(w http.ResponseWriter, r *http.Request) error {
+func (h *handler) verify(w http.ResponseWriter, r *http.Request) error {
 	var in verifyRequest
 	if err := web.ReadJSON(r, &in); err != nil {
 		return err
 	}
 	now := h.Clock.Now()
-	c, err := token.Verify(h.Keys.At(now.Unix()).set, in.Token, now)
+	c, err := token.Verify(h.Keys.At(now.Unix()).Set, in.Token, now)
 	out := Verification{Valid: err == nil}
 	var refusal *token.Refusal
 	if errors.As(err, &refusal) {
@@ -110,7 +95,7 @@ func (h *Handler) verify(w http.ResponseWriter, r *http.Request) error {
 
 // lookUp is the code of a person whom a verifier names. Anybody may check a token; this takes the
 // pass of a gate, or of one who may look at the person.
-func (h *Handler) lookUp(r *http.Request, p identity.Person, place string) (*Presence, error) {
+func (h *handler) lookUp(r *http.Request, p identity.Person, place string) (*code.Presence, error) {
 	v := web.Visit(r)
 	if bad := v.Proved(access.Gate, access.Officer, access.Citizen); bad != nil {
 		return nil, bad
@@ -126,19 +111,19 @@ func (h *Handler) lookUp(r *http.Request, p identity.Person, place string) (*Pre
 	} else if bad := h.ActFor(v, p); bad != nil {
 		return nil, bad
 	}
-	out, err := h.present(r.Context(), p, place)
+	out, err := h.Present(r.Context(), p, place)
 	if err != nil {
 		return nil, err
 	}
 	if byGate && v.Enforced() { // the level would tell a case from a contact
-		out.Level, out.Reasons = out.Colour, []AnswerReason{}
+		out.Level, out.Reasons = out.Colour, []code.AnswerReason{}
 	}
 	_ = h.ReadLocal(h.ShardOf(p), func(r machine.Reader) { out.Name, _ = h.Masked(r, displaypb.Person(p)) }) // the colour counts without it
 	return out, nil
 }
 
 // named is the person that a verifier names.
-func (h *Handler) named(in *verifyRequest) (identity.Person, error) {
+func (h *handler) named(in *verifyRequest) (identity.Person, error) {
 	if in.Document == nil {
 		return identity.ParsePerson(in.Person)
 	}
@@ -147,75 +132,6 @@ func (h *Handler) named(in *verifyRequest) (identity.Person, error) {
 		return p, bad
 	}
 	return p, nil
-}
-
-// present is a person's code as it is now, without a token.
-func (h *Handler) present(ctx context.Context, p identity.Person, place string) (*Presence, error) {
-	q := query{person: p, lang: colour.ZH, place: place}
-	now := h.Now()
-	c := evaluations.Get().(*Evaluation)
-	defer evaluations.Put(c)
-	h.find(ctx, c, &q, now)
-	if err := ctx.Err(); err != nil {
-		return nil, err
-	}
-	c.Judge(now, h.Division, place)
-	cached, _ := h.cache.tokens.Get(p)
-	h.keep(c, p, &cached, now)
-	h.cache.tokens.Put(p, cached, len(cached.text))
-	return c.Presence(q.lang), nil
-}
-
-// Presence is the judged code.
-func (c *Evaluation) Presence(l colour.Lang) *Presence {
-	v := &c.Verdict
-	out := &Presence{
-		Known: c.known(), Instruction: c.instruction(),
-		Colour: v.Colour.String(), Level: v.Level.String(), Word: string(c.Rules.AppendWord(nil, v, l)),
-		UnderManagement: v.Managed, Stale: c.staleAtGate(), AsOf: rest.OptionalTime(v.AsOf),
-	}
-	out.NegativeWithin, _ = c.negative().NegativeWithin()
-	for i := range v.Reasons {
-		out.Reasons = append(out.Reasons, c.reason(&v.Reasons[i], l))
-	}
-	return out
-}
-
-// instruction is what a gate is to do.
-func (c *Evaluation) instruction() string {
-	switch {
-	case c.Verdict.Colour == colour.ShowRed:
-		return "stop"
-	case c.Verdict.Colour != colour.ShowGreen:
-		return "ask"
-	case !c.known():
-		return "register"
-	}
-	return "pass"
-}
-
-// reason is a reason as answers have it.
-func (c *Evaluation) reason(r *colour.Reason, l colour.Lang) AnswerReason {
-	out := AnswerReason{Code: string(r.Code), Text: string(c.Rules.AppendText(nil, r, l)), Source: r.Source, Rule: r.Rule, Scope: r.Scope}
-	if r.Level != 0 {
-		out.Level = r.Level.String()
-	}
-	if r.Since != 0 {
-		out.Since = rest.FormatTime(r.Since)
-	}
-	if r.Until != 0 {
-		out.Until = rest.FormatTime(r.Until)
-	}
-	if o, ok := c.Rules.OfficeOf(r.Source); ok {
-		out.Office = &AnswerOffice{o.Name.In(l), o.Telephone}
-	}
-	if r.Measure != nil {
-		out.Order = r.Measure.Order.In(l)
-	}
-	if r.TestBy != 0 {
-		out.TestBy = rest.FormatTime(r.TestBy)
-	}
-	return out
 }
 
 func claimsOf(c *token.Claims, now int64) *claims {
@@ -231,7 +147,7 @@ func claimsOf(c *token.Claims, now int64) *claims {
 }
 
 // showKeys is GET /v1/keys: what a gate needs to check tokens with no network.
-func (h *Handler) showKeys(w http.ResponseWriter, _ *http.Request) error {
-	web.WriteRaw(w, http.StatusOK, h.Keys.At(h.Clock.Now().Unix()).published)
+func (h *handler) showKeys(w http.ResponseWriter, _ *http.Request) error {
+	web.WriteRaw(w, http.StatusOK, h.Keys.At(h.Clock.Now().Unix()).Published)
 	return nil
 }

@@ -1,4 +1,5 @@
-package code
+// Package keyring holds the keys that tokens are signed and checked with, and follows their files.
+package keyring
 
 import (
 	"encoding/json"
@@ -19,27 +20,27 @@ import (
 // read leave what was read before in force.
 type Keyring struct {
 	dir, carrier string
-	current      atomic.Pointer[keys]
+	current      atomic.Pointer[Keys]
 
 	mu    sync.Mutex
 	check atomic.Int64 // when the files were looked at last, Unix seconds
 	stamp [2]time.Time // of the files that were read
 }
 
-// keys is one reading of the files.
-type keys struct {
+// Keys is one reading of the files.
+type Keys struct {
 	Signer    token.Signer
-	set       *token.KeySet
-	published []byte // the set as GET /v1/keys answers
+	Set       *token.KeySet
+	Published []byte // the set as GET /v1/keys answers
 	notBefore time.Time
 	notAfter  time.Time
 }
 
-// KeyPace is how often the files are looked at, in seconds.
-const KeyPace = 5
+// Pace is how often the files are looked at, in seconds.
+const Pace = 5
 
-// OpenKeyring reads the files of a secrets directory.
-func OpenKeyring(dir, carrier string) (*Keyring, error) {
+// Open reads the files of a secrets directory.
+func Open(dir, carrier string) (*Keyring, error) {
 	k := &Keyring{dir: dir, carrier: carrier}
 	return k, k.read()
 }
@@ -68,8 +69,8 @@ func (k *Keyring) read() error {
 	if err != nil {
 		return fmt.Errorf("token keys: %w", err)
 	}
-	next := &keys{Signer: signer, set: set}
-	if next.published, err = json.Marshal(set); err != nil {
+	next := &Keys{Signer: signer, Set: set}
+	if next.Published, err = json.Marshal(set); err != nil {
 		return err
 	}
 	for _, key := range set.Keys() {
@@ -86,9 +87,9 @@ func (k *Keyring) read() error {
 }
 
 // At returns the keys in force, after a look at the files when one is due.
-func (k *Keyring) At(unix int64) *keys {
+func (k *Keyring) At(unix int64) *Keys {
 	// A clock that was put back does not keep a new key out until it is there again.
-	if at := k.check.Load(); (unix >= at+KeyPace || unix < at) && k.mu.TryLock() {
+	if at := k.check.Load(); (unix >= at+Pace || unix < at) && k.mu.TryLock() {
 		defer k.mu.Unlock()
 		k.check.Store(unix)
 		_ = k.read() // what was read before stays in force; Check tells

@@ -1,4 +1,6 @@
-package core
+// Package rulemerge works out how rule sets apply that were published without knowledge of each other, and
+// what a later one keeps of one that was taken back. It reads no replica and no clock.
+package rulemerge
 
 import (
 	"cmp"
@@ -44,7 +46,7 @@ type Merged struct {
 	Without string // a rule set whose changes it has lost; "": none
 	With    string // one whose changes it has gained
 
-	givers []*colour.RuleSet // all such
+	Givers []*colour.RuleSet // all such
 }
 
 // Merge gives each value that the other carrier changed or took back during a cut its last change that stands. Rule sets
@@ -109,7 +111,7 @@ func (s signed) merged(all []*colour.RuleSet, p *colour.RuleSet) Merged {
 	for path, author := range is {
 		if author != was[path] {
 			gained[path] = author
-			out.With, out.givers = max(out.With, author.Ref()), append(out.givers, author)
+			out.With, out.Givers = max(out.With, author.Ref()), append(out.Givers, author)
 		}
 	}
 	without := restored.in(p)
@@ -128,7 +130,7 @@ func (s signed) merged(all []*colour.RuleSet, p *colour.RuleSet) Merged {
 		out.Without = ""
 	}
 	if out.RuleSet == without {
-		out.With, out.givers = "", nil
+		out.With, out.Givers = "", nil
 	}
 	return out
 }
@@ -185,7 +187,7 @@ func (v values) in(rs *colour.RuleSet) *colour.RuleSet {
 	if err != nil {
 		return nil
 	}
-	if out.Origin = rs.Origin; len(differences(rs, out)) == 0 {
+	if out.Origin = rs.Origin; len(Differences(rs, out)) == 0 {
 		return rs
 	}
 	return out
@@ -209,24 +211,4 @@ func (v values) whereFit(rs *colour.RuleSet) *colour.RuleSet {
 func section(path string) string {
 	parts := strings.SplitN(path, ".", 3)
 	return strings.Join(parts[:max(1, len(parts)-1)], ".")
-}
-
-// Crossed names a rule set that was published after another was proposed, and would be merged with it; "": there is none.
-// The approver would be shown something else than what applies.
-func (s *RuleSets) Crossed(p *colour.RuleSet) string {
-	read := s.last.Load()
-	if slices.ContainsFunc(read.sets, func(o *colour.RuleSet) bool { return same(o, p) }) {
-		return ""
-	}
-	all := append(slices.Clone(read.published), p)
-	slices.SortStableFunc(all, func(a, b *colour.RuleSet) int { return cmp.Compare(a.Begins(), b.Begins()) })
-	for i, m := range Merge(all) {
-		switch {
-		case all[i] == p && m.With != "":
-			return m.With
-		case slices.Contains(m.givers, p):
-			return m.Ref()
-		}
-	}
-	return ""
 }

@@ -1,0 +1,97 @@
+package rulemerge
+
+import (
+	"cmp"
+	"encoding/json"
+	"maps"
+	"slices"
+
+	"qianma/cluster/jsondiff"
+	"qianma/display/colour"
+)
+
+// Builtin is the rule set before all publications. It is compared by identity.
+var Builtin = colour.Builtin()
+
+// Carries reports whether a rule set would bring back a change of the one that back takes back: it has one of
+// the values in which that differs from the restored rules, or its shortening. sets may hold either, or neither.
+func Carries(sets []*colour.RuleSet, rs, back *colour.RuleSet) bool {
+	return len(carried(sets, rs, back)) > 0
+}
+
+func carried(sets []*colour.RuleSet, rs, back *colour.RuleSet) []jsondiff.Change {
+	others := slices.DeleteFunc(slices.Clone(sets), func(o *colour.RuleSet) bool { return Same(o, back) })
+	named := slices.DeleteFunc(slices.Clone(others), func(o *colour.RuleSet) bool { return !colour.Retracts(others, back, o) })
+	if len(named) == 0 {
+		return nil
+	}
+	var mistaken []jsondiff.Change
+	undone := WithUndone(nil, others, back)
+	for _, o := range named { // several, if they are contested
+		mistake := *o
+		if len(undone) > 0 {
+			mistake.Shorten = undone
+		}
+		mistaken = append(mistaken, departures(back, mistake)...)
+	}
+	return slices.DeleteFunc(departures(back, *rs), func(c jsondiff.Change) bool { return !slices.Contains(mistaken, c) })
+}
+
+// Revived names a rule set that was taken back, and of which a later one has a change because its carrier had not heard
+// of that: it has no higher version than the taking back. "": there is none.
+func Revived(sets []*colour.RuleSet, rs *colour.RuleSet) string {
+	for _, back := range sets {
+		if back.TakesBack != "" && back != rs && back.Version >= rs.Version && back.Begins() <= rs.Begins() && Carries(sets, rs, back) {
+			return back.TakesBack
+		}
+	}
+	return ""
+}
+
+// departures are the values in which a rule set orders something else than the restored rules.
+func departures(restored *colour.RuleSet, rs colour.RuleSet) []jsondiff.Change {
+	rs.Name, rs.Version, rs.EffectiveFrom, rs.TakesBack = restored.Name, restored.Version, restored.EffectiveFrom, restored.TakesBack
+	return Differences(restored, &rs)
+}
+
+// Differences are the values that differ between two rule sets.
+func Differences(a, b *colour.RuleSet) []jsondiff.Change {
+	// Both were read from JSON, and are written alike.
+	from, _ := json.Marshal(a)
+	to, _ := json.Marshal(b)
+	changes, _ := jsondiff.Changes(from, to)
+	return changes
+}
+
+// SoundBefore is a rule set if it is no mistake, else the newest of the known ones before it that is none.
+func SoundBefore(sets, known []*colour.RuleSet, rs *colour.RuleSet) *colour.RuleSet {
+	for rs != Builtin && colour.Mistaken(sets, rs) {
+		sameStart := slices.ContainsFunc(known, func(o *colour.RuleSet) bool { return o.Begins() == rs.Begins() && o.Version < rs.Version })
+		for _, back := range sets { // only the taking back says whether that other one had been in force
+			if sameStart && colour.Retracts(sets, back, rs) && !colour.Mistaken(sets, back) {
+				return back
+			}
+		}
+		rs = cmp.Or(colour.Active(known, rs.Begins()-1), Builtin)
+	}
+	return rs
+}
+
+// same reports whether two readings are of one rule set.
+// Same reports whether two rule sets are one publication.
+func Same(a, b *colour.RuleSet) bool { return a.Ref() == b.Ref() && a.Begins() == b.Begins() }
+
+// WithUndone adds to a shortening those that go when a rule set takes another back: a copy takes its original with it.
+func WithUndone(shorten map[string]int, sets []*colour.RuleSet, next *colour.RuleSet) map[string]int {
+	out, kept := map[string]int{}, colour.Shortening(append(slices.Clone(sets), next))
+	for _, rs := range colour.Shortening(sets) {
+		if !slices.Contains(kept, rs) {
+			maps.Copy(out, rs.Shorten)
+		}
+	}
+	if len(out) == 0 {
+		return shorten
+	}
+	maps.Copy(out, shorten)
+	return out
+}
