@@ -40,9 +40,9 @@ OPTIMISE := '-pgo=$(CURDIR)/services/province.pgo'
 # The rest is plain functions, or whole processes that the detector cannot see
 # into; `make race RACE=./...` runs it over everything.
 # Those that take longest come first: one that starts last stretches the end.
-RACE ?= ./loadtest/... ./cluster/replica ./cluster/replica/state ./middle-store/... ./cluster/registry ./cluster/node ./chaos/... \
+RACE ?= ./display/api ./loadtest/... ./cluster/replica ./cluster/replica/state ./middle-store/... ./cluster/registry ./cluster/node ./chaos/... \
         ./cluster/breaker ./cluster/broker ./cluster/compaction ./cluster/feed/... ./cluster/mux ./cluster/pki \
-        ./cluster/raftlog ./cluster/rpc ./cluster/web ./display/api ./display/internal/... ./display/source ./services/qianma/internal/...
+        ./cluster/raftlog ./cluster/rpc ./cluster/web ./display/internal/... ./display/source ./services/qianma/internal/...
 
 # Packages whose tests hold elections, or wait for a broker or a store. They go
 # before the rest, with nothing compiled beside them: a compiler takes the time in
@@ -153,7 +153,7 @@ generate: ## write the Go code of the contracts from their .proto files
 unit: ## all unit tests, and the rules for imports and pages
 	@echo '== unit tests'; go build ./...
 	go test $(TESTFLAGS) -timeout 20m $(ELECTIONS)
-	go test $(TESTFLAGS) -timeout 20m ./services/qianma ./...
+	go test $(TESTFLAGS) -timeout 20m ./display/api ./loadtest ./services/qianma ./...
 
 .PHONY: race
 race: ## packages that share state, under the race detector
