@@ -1,6 +1,7 @@
 package middlestore
 
 import (
+	"slices"
 	"time"
 
 	"qianma/cluster/fact"
@@ -164,6 +165,11 @@ func (a account) complete(want []wanted, late bool) bool {
 		}
 	}
 	return true
+}
+
+// behind reports whether facts are known to be missing.
+func (a account) behind() bool {
+	return slices.ContainsFunc(a.lags, func(l feed.Lag) bool { return l.Known > l.Held })
 }
 
 func (s *standing) confirmed(shards int) bool {

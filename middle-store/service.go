@@ -119,7 +119,8 @@ func (s *Service) Close() error {
 
 // run brings the store to where it may answer.
 func (s *Service) run(ctx context.Context) error {
-	if !s.store.Complete() {
+	isNew := !s.store.Complete()
+	if isNew {
 		if err := s.copyFromPeer(ctx); err != nil {
 			return err
 		}
@@ -127,7 +128,7 @@ func (s *Service) run(ctx context.Context) error {
 	if err := s.follow(); err != nil {
 		return err
 	}
-	if !s.store.Complete() {
+	if isNew {
 		if err := s.completed(ctx); err != nil {
 			return err
 		}
@@ -244,7 +245,7 @@ const (
 // completed waits until the store holds all that anybody reachable knows, and
 // says so.
 func (s *Service) completed(ctx context.Context) error {
-	for !s.account().complete(s.wanted(), s.Clock.Elapsed()-s.began > completeWait) {
+	for !s.level() {
 		select {
 		case <-s.Clock.After(completePace):
 		case <-ctx.Done():
@@ -252,6 +253,13 @@ func (s *Service) completed(ctx context.Context) error {
 		}
 	}
 	return s.store.SetComplete()
+}
+
+// level reports whether a new store may answer. A copy of a peer is as old as its transfer took, so
+// it catches up too. Only while nobody can tell it more does it answer as it is, like its peer.
+func (s *Service) level() bool {
+	a, late := s.account(), s.Clock.Elapsed()-s.began > completeWait
+	return a.complete(s.wanted(), late) || late && s.store.Complete() && !a.behind()
 }
 
 // wanted is what the topology has of what is followed.

@@ -370,3 +370,34 @@ func must(t *testing.T, err error) {
 		t.Fatal(err)
 	}
 }
+
+// Goal: a copy is as old as its transfer took, so the new store's first answer must have what came
+// since. Here the peer follows nobody.
+func TestACopiedStoreAnswersOnlyOnceLevel(t *testing.T) {
+	const peer, added = "unicom-middlestore-1", "unicom-middlestore-2"
+	p := newProvince(t)
+	p.openNodes(everyNode...)
+	p.openStores(peer)
+	p.commit("unicom-nucleic-1", registered(1, "T1"))
+	p.commit("unicom-vaccine-1", dose(1))
+	p.until("the peer has the dose", func() bool { return p.ask(peer, 1).Doses == 1 })
+	p.closeStore(peer)
+	cfg, alone := p.config(peer), *p.top
+	cfg.Topology, alone.Processes = filepath.Join(p.dir, "alone.json"), p.top.Select("", "middlestore")
+	must(t, alone.Save(cfg.Topology))
+	s, err := middlestore.Open(cfg)
+	must(t, err)
+	p.stores[peer] = s
+	p.until("the peer answers", func() bool { return p.ask(peer, 1).Doses == 1 })
+	for range 20 {
+		p.commit("unicom-nucleic-1", slices.Repeat([][]byte{registered(2, "T2")}, 1000)...)
+	}
+	p.commit("unicom-nucleic-1", negative("T1"))
+
+	p.openStores(added)
+	var first answer
+	p.until("it answers", func() bool { first = p.ask(added, 1); return first.Status != "" })
+	if first.Status != "negative" {
+		t.Errorf("its first answer is %+v", first)
+	}
+}
