@@ -89,20 +89,5 @@ func after(prefix []byte) []byte {
 	return nil
 }
 
-// ShardOf is the shard that owns a tube or a site: FNV-1a with its bits mixed
-// once more, because tubes are numbered one after the other and FNV's upper
-// bytes hardly notice the last digit.
-func ShardOf(id []byte, shards int) int {
-	if shards <= 1 {
-		return 0
-	}
-	h := uint64(14695981039346656037)
-	for _, b := range id {
-		h = (h ^ uint64(b)) * 1099511628211
-	}
-	h = (h ^ h>>33) * 0xff51afd7ed558ccd
-	h ^= h >> 33
-	var sum [8]byte
-	binary.BigEndian.PutUint64(sum[:], h)
-	return machine.ShardOfKey(sum[:], shards)
-}
+// ShardOf is the shard that owns a tube or a site.
+func ShardOf(id []byte, shards int) int { return machine.ShardOfName(id, shards) }

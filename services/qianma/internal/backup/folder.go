@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"qianma/cluster/problem"
+	"qianma/services/qianma/internal/reshard"
 )
 
 // format of a backup; a later build may write another. Format 1 has facts and their keys alone.
@@ -33,6 +34,8 @@ type Backup struct {
 	Records    []Records  `json:"records,omitempty"`
 	Audit      []AuditLog `json:"audit,omitempty"`
 	Retention  Forgetting `json:"retention,omitzero"`
+
+	cut reshard.Plan // of the restore that reads it
 }
 
 // Chain is the facts of one origin.

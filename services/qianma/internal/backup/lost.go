@@ -13,13 +13,13 @@ import (
 	"qianma/services/qianma/internal/term"
 )
 
-// counts are the backup's numbers of facts, by origin.
+// counts are the backup's numbers of facts, by the origins that they are restored into.
 func (b *Backup) counts() map[string]uint64 {
 	all := map[string]uint64{}
 	for name, c := range b.Origins {
 		all[name] = c.Seq
 	}
-	return all
+	return b.cut.Marks(all)
 }
 
 // replaceLost has a province that has lost facts wait for the backup's instead. It knows one

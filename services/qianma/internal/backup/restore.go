@@ -115,6 +115,7 @@ type Restore struct {
 	Carrier   string        `help:"Hand the facts to this carrier; the other takes them from there. The first that works if left out." placeholder:"NAME"`
 	Key       string        `help:"Key that opens backups; ca/backup.key of the data directory if left out." placeholder:"FILE" type:"path"`
 	Access    string        `help:"Access mode of a new province, in place of the backup's. Backups of release 0.2 name none: enforce." enum:",observe,enforce" default:"" placeholder:"MODE"`
+	Shards    []string      `help:"Restore into another number of shards: N for nucleic and vaccine, or such as nucleic=12." placeholder:"[NAME=]N"`
 	Wait      time.Duration `help:"Longest wait for a group to lead." default:"1m"`
 
 	SkipUnreadErasures bool `help:"Restore although erasures of the newest backup cannot be read. Those people may return, and have to be erased again."`
@@ -131,6 +132,10 @@ func (c *Restore) Run(ctx context.Context, out *term.Output) error {
 	if c.Carrier != "" && !slices.Contains(province.Carriers, c.Carrier) {
 		return problem.New(problem.Invalid, "there is no carrier "+c.Carrier, "the carriers are "+province.And(province.Carriers))
 	}
+	shards, err := parseShards(c.Shards)
+	if err != nil {
+		return err
+	}
 	f, err := openFolder(ctx, c.Folder)
 	if err != nil {
 		return err
@@ -146,6 +151,9 @@ func (c *Restore) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	made, err := c.made(b.Backup)
+	if err == nil {
+		err = b.cutInto(shards, l, made)
+	}
 	if err == nil && !made {
 		err = b.seed(l)
 	}
@@ -174,10 +182,8 @@ func (c *Restore) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	defer w.Close()
-	for s, n := range b.Shards {
-		if is := w.Topology.ShardsOf(s); is != n {
-			return problem.New(problem.Conflict, fmt.Sprintf("%s was cut into %d shards, and is cut into %d here", s, n, is), "make the province with the shards of the backup")
-		}
+	if err := b.fits(w.Topology); err != nil {
+		return err
 	}
 	if err := c.replaceLost(ctx, out, w, b.Backup); err != nil {
 		return err
@@ -214,17 +220,20 @@ func (c *Restore) made(b *Backup) (bool, error) {
 // handBytes is about how much one call hands over.
 const handBytes = 4 << 20
 
+// blockHead is about what a block takes beside its facts.
+const blockHead = 128
+
 func (c *Restore) restore(ctx context.Context, out *term.Output, w *world.World, f folder, b *Backup, id keyring) error {
 	pool := w.Calls()
 	defer pool.Close()
 	pick := func(o fact.Origin) bool { return c.Subsystem == "" || o.Subsystem == c.Subsystem }
 	var restored, repeats uint64
 	paused := false
-	err := walk(f, b, id, pick, func(o fact.Origin, blocks []fact.Block) error {
+	give := func(blocks []fact.Block) error {
 		for len(blocks) > 0 {
-			n, size := 0, 0
+			o, n, size := blocks[0].Origin, 0, 0
 			for n < len(blocks) && (n == 0 || size+len(blocks[n].Body) < handBytes) {
-				size += len(blocks[n].Body)
+				size += blockHead + len(blocks[n].Body)
 				n++
 			}
 			fresh, err := c.hand(ctx, w, pool, o, blocks[:n], b.pause(o))
@@ -242,6 +251,13 @@ func (c *Restore) restore(ctx context.Context, out *term.Output, w *world.World,
 			blocks, paused = blocks[n:], paused || fresh && b.pause(o) != 0
 		}
 		return nil
+	}
+	err := walk(f, b, id, pick, func(o fact.Origin, blocks []fact.Block) error {
+		parts, err := b.cut.Split(o, blocks)
+		for i := 0; i < len(parts) && err == nil; i++ {
+			err = give(parts[i])
+		}
+		return err
 	})
 	out.Printf("%d facts restored, %d were there already\n", restored, repeats)
 	if paused {

@@ -134,8 +134,9 @@ func (b *Backup) checkFloor(s localstate.Seed) error {
 	if err == nil {
 		err = json.Unmarshal(raw, &floor)
 	}
+	has := b.counts()
 	for name, seq := range floor {
-		if b.Origins[name].Seq < seq {
+		if has[name] < seq {
 			return problem.New(problem.Conflict, "the province was made from a backup with more facts than this one, and shows nobody as green until it has them",
 				"restore that backup; or take the province down, and restore this one into a new directory")
 		}

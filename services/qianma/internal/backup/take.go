@@ -177,6 +177,9 @@ func (t *taker) take(ctx context.Context) (*Backup, error) {
 	for _, s := range t.w.Topology.Replicated() {
 		b.Shards[s] = t.w.Topology.ShardsOf(s)
 	}
+	if err := t.leaveOldShards(b, last, found); err != nil {
+		return nil, err
+	}
 	for name := range last.Origins {
 		if _, held := found[name]; !held {
 			found[name] = holders{} // nobody holds it any more: the backup does

@@ -246,7 +246,8 @@ func nextPlan(l Layout, w Wish) (Plan, error) {
 		if err != nil {
 			return Plan{}, err
 		}
-		return w.or(was).fresh()
+		p, err := w.or(was).fresh()
+		return p, cmp.Or(err, was.restoresInto(p.Shards))
 	}
 	if err != nil {
 		return Plan{}, err

@@ -66,15 +66,27 @@ func (w Wish) or(p Plan) Wish {
 	return w
 }
 
+// InheritedShards are the numbers of shards of the restore that was begun here; nil: none was.
+func (l Layout) InheritedShards() (map[string]int, error) {
+	p, err := l.inherited()
+	return p.Shards, err
+}
+
 // fitsBackup refuses hosts whose shards could not take the facts that are to be restored.
 func (h *Home) fitsBackup() error {
 	was, err := h.inherited()
-	for s, n := range was.Shards {
-		if is := h.Topology.ShardsOf(s); is != n {
-			return problem.New(problem.Conflict, fmt.Sprintf("the backup has %d shards of %s, and the file has %d", n, s, is), "write the backup's number under shards")
+	return cmp.Or(err, was.restoresInto(h.Topology.Shards))
+}
+
+// restoresInto refuses other shards than those of an inherited plan: displays wait for their chains.
+func (p Plan) restoresInto(shards map[string]int) error {
+	for s, n := range p.Shards {
+		if is := max(1, shards[s]); is != n {
+			return problem.New(problem.Conflict, fmt.Sprintf("the backup is being restored into %d shards of %s, and the province would have %d", n, s, is),
+				fmt.Sprintf("name %d; or first repeat qianma restore with --shards %s=%d", n, s, is))
 		}
 	}
-	return err
+	return nil
 }
 
 // seedBytes is how much of a seed a parcel carries. The restore says what did not arrive.

@@ -1,0 +1,171 @@
+// Package reshard divides the chains of a backup among another number of shards.
+//
+// Each new shard gets a chain in the form that a sweep leaves: the same sequence numbers, stamps
+// and digests, without the facts of the other shards. So the new addresses follow from a backup's
+// list alone, and a later backup continues the same chains, whatever was swept in between. Where
+// a shard's number stays, so does the name of its origin, and what phones have seen is still covered.
+//
+// The package changes no fact, and reads no store.
+package reshard
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"fmt"
+	"maps"
+	"slices"
+
+	"qianma/cluster/fact"
+	"qianma/cluster/problem"
+)
+
+const (
+	// MaxShards is how many a subsystem may have.
+	MaxShards = 64
+	// maxOrigins bounds the result: every answer of a middle store names them all.
+	maxOrigins = 1024
+)
+
+// Plan says into which origins each origin of a backup is divided. The zero value divides nothing.
+type Plan struct {
+	shards map[string]int
+	parts  map[string][]fact.Origin
+}
+
+// New plans for the origins of a backup. from and to are numbers of shards by subsystem; one that
+// to leaves out stays as it is.
+func New(origins []string, from, to map[string]int) (Plan, error) {
+	p := Plan{shards: map[string]int{}, parts: map[string][]fact.Origin{}}
+	for _, s := range slices.Sorted(maps.Keys(to)) {
+		switch n := to[s]; {
+		case n < 1 || n > MaxShards:
+			return Plan{}, problem.New(problem.Invalid, fmt.Sprintf("%s cannot be cut into %d shards", s, n), fmt.Sprintf("use 1 to %d", MaxShards))
+		case n == from[s]:
+		case homes[s] == nil:
+			return Plan{}, problem.New(problem.Invalid, "a restore cannot change the number of shards of "+s, "name nucleic or vaccine; displays and middle stores grow by further processes")
+		default:
+			p.shards[s] = n
+		}
+	}
+	taken := map[string]bool{}
+	for _, name := range origins {
+		taken[name] = true
+	}
+	total := 0
+	for _, name := range slices.Sorted(slices.Values(origins)) {
+		o, err := fact.ParseOrigin(name)
+		if err != nil {
+			return Plan{}, err
+		}
+		if n := p.shards[o.Subsystem]; n > 0 {
+			p.parts[name] = divide(o, max(1, from[o.Subsystem]), n, taken)
+			total += len(p.parts[name])
+		}
+	}
+	if total > maxOrigins {
+		return Plan{}, problem.New(problem.Invalid, fmt.Sprintf("these numbers of shards would make %d chains of facts, and the limit is %d", total, maxOrigins),
+			"use a small multiple or a divisor of the backup's number")
+	}
+	return p, nil
+}
+
+// divide names the parts of an origin. A shard is a hash modulo their number, so an old and a new
+// one share keys only if they are equal modulo the common divisor. The part that keeps the name is
+// last: whoever has seen the whole origin is not to find it complete before the others.
+func divide(o fact.Origin, from, to int, taken map[string]bool) (parts []fact.Origin) {
+	step := gcd(from, to)
+	for shard := int(o.Shard) % step; shard < to; shard += step {
+		part := o
+		if shard == int(o.Shard) {
+			continue
+		}
+		for taken[part.String()] { // more than once where the same division was made before
+			sum := sha256.Sum256(fmt.Appendf(nil, "%s %d %d %d", part, from, to, shard))
+			// Incarnations are times, and the greatest is the living one. These lie before 1973.
+			part.Shard, part.Incarnation = uint16(shard), binary.BigEndian.Uint64(sum[:])>>8|1
+		}
+		parts, taken[part.String()] = append(parts, part), true
+	}
+	if int(o.Shard) < to {
+		parts = append(parts, o)
+	}
+	return parts
+}
+
+func gcd(a, b int) int {
+	for b != 0 {
+		a, b = b, a%b
+	}
+	return a
+}
+
+// Divides reports whether an origin's subsystem gets another number of shards.
+func (p Plan) Divides(origin string) bool { return p.parts[origin] != nil }
+
+// Marks turns the last sequence numbers of the backup's origins into those of the new ones. An
+// origin whose shard is gone stays, with 0.
+func (p Plan) Marks(backup map[string]uint64) map[string]uint64 {
+	out := maps.Clone(backup)
+	for name, parts := range p.parts {
+		out[name] = 0
+		for _, part := range parts {
+			out[part.String()] = backup[name]
+		}
+	}
+	return out
+}
+
+// Split divides consecutive blocks of one origin. Each result has all their sequence numbers.
+func (p Plan) Split(o fact.Origin, blocks []fact.Block) ([][]fact.Block, error) {
+	parts := p.parts[o.String()]
+	if parts == nil {
+		return [][]fact.Block{blocks}, nil
+	}
+	out := make([][]fact.Block, len(parts))
+	for _, b := range blocks {
+		shards, err := p.route(&b, parts)
+		if err == nil { // so that its digest is worked out once
+			b, err = b.Compact(func(_ uint64, f []byte) []byte { return f })
+		}
+		if err != nil {
+			return nil, err
+		}
+		for i, part := range parts {
+			kept := share(&b, shards, part)
+			if n := len(out[i]); n == 0 || !out[i][n-1].Extend(&kept, len(kept.Body)) {
+				out[i] = append(out[i], kept)
+			}
+		}
+	}
+	return out, nil
+}
+
+// route finds the new shard of each fact of a block.
+func (p Plan) route(b *fact.Block, parts []fact.Origin) (shards []int, refused error) {
+	err := b.Facts(func(seq uint64, f []byte) bool {
+		shard, ok := homeOf(b.Origin.Subsystem, f, p.shards[b.Origin.Subsystem])
+		if !ok || shard >= 0 && !slices.ContainsFunc(parts, func(o fact.Origin) bool { return int(o.Shard) == shard }) {
+			refused = problem.New(problem.Unsupported, fmt.Sprintf("this build does not know in which shard fact %d belongs", seq),
+				"use the build that took the backup, or restore into a new directory without --shards")
+		}
+		shards = append(shards, shard)
+		return refused == nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	return shards, refused
+}
+
+// share is what one part has of a block.
+func share(b *fact.Block, shards []int, part fact.Origin) fact.Block {
+	i := -1
+	kept, _ := b.Compact(func(_ uint64, f []byte) []byte { // route has walked the body
+		if i++; shards[i] == everywhere || shards[i] == int(part.Shard) {
+			return f
+		}
+		return nil
+	})
+	kept.Origin = part
+	return kept
+}
