@@ -41,6 +41,18 @@ func loadFloor(dir string) (floor, error) {
 	return f, nil
 }
 
+// retire takes out the origins whose shards a restore into fewer has left behind, and returns their keys.
+func (f floor) retire(shardsOf func(subsystem string) int) map[uint64]bool {
+	keys := map[uint64]bool{}
+	for o, seq := range f {
+		if seq == 0 && int(o.Shard) >= shardsOf(o.Subsystem) {
+			keys[pb.OriginKey(o.String())] = true
+			delete(f, o)
+		}
+	}
+	return keys
+}
+
 // tests is the floor for middle stores. Doses decide no colour.
 func (f floor) tests() (marks pb.Marks) {
 	for o, seq := range f {

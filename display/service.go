@@ -102,10 +102,11 @@ func OpenWithReader(cfg node.Config, pages *web.Static, lists api.ListReader) (*
 		return nil, err
 	}
 	s := &Service{Node: n}
+	retired := floor.retire(n.Topology.ShardsOf)
 	if err := n.Expect(floor, s.await); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
-	if err := s.openSource(); err != nil {
+	if err := s.openSource(retired); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
 	if cfg.Division != "" && !rules.IsDivision(cfg.Division) {
@@ -209,7 +210,7 @@ func (s *Service) shareProposals() (err error) {
 // lookup is the kind of call that breakers know middle stores by.
 const lookup = "lookup"
 
-func (s *Service) openSource() (err error) {
+func (s *Service) openSource(retired map[uint64]bool) (err error) {
 	n := s.Node
 	n.Breakers.Fallback("people", "the next middle store")
 	n.Breakers.Fallback(lookup, "the carrier's other middle store, the other carrier's, then the last-known copy")
@@ -219,7 +220,7 @@ func (s *Service) openSource() (err error) {
 	own, others := s.stores()
 	s.source, err = source.Open(source.Config{
 		Caller: n.Calls, Guard: n.Breakers, Own: own, Others: others, Copy: s.kept, Floor: func() pb.Marks { return s.awaited.Load().tests },
-		StandingBytes: int64(n.Config.MemoryMiB) << 20 / 5, Busy: n.Web.Overloaded,
+		StandingBytes: int64(n.Config.MemoryMiB) << 20 / 5, Busy: n.Web.Overloaded, Retired: retired,
 		Fell:  func() { n.Breakers.Fell(lookup) },
 		Clock: n.Clock, Logger: n.Log, Metrics: n.Web.Metrics(),
 	})

@@ -16,10 +16,11 @@ import (
 // two processes some twenty times what a person in it does. Requests about one
 // person in one batch are one.
 type batcher struct {
-	ctx   context.Context
-	clock clock.Clock
-	met   *meters
-	ask   func([]pb.PersonID) (*pb.LookupResponse, Kind)
+	ctx    context.Context
+	clock  clock.Clock
+	linger time.Duration
+	met    *meters
+	ask    func([]pb.PersonID) (*pb.LookupResponse, Kind)
 
 	kick  chan struct{} // something waits
 	full  chan struct{} // a whole batch waits
@@ -38,9 +39,9 @@ type flight struct {
 	answer Answer // set before done is closed
 }
 
-func newBatcher(ctx context.Context, c clock.Clock, met *meters, ask func([]pb.PersonID) (*pb.LookupResponse, Kind)) *batcher {
+func newBatcher(ctx context.Context, c clock.Clock, linger time.Duration, met *meters, ask func([]pb.PersonID) (*pb.LookupResponse, Kind)) *batcher {
 	b := &batcher{
-		ctx: ctx, clock: c, met: met, ask: ask, work: newWorkers(ctx), index: map[pb.PersonID]*flight{},
+		ctx: ctx, clock: c, linger: linger, met: met, ask: ask, work: newWorkers(ctx), index: map[pb.PersonID]*flight{},
 		kick: make(chan struct{}, 1), full: make(chan struct{}, 1), slots: make(chan struct{}, inFlight),
 	}
 	b.work.start(b.run)
@@ -113,7 +114,7 @@ func (b *batcher) take() []*flight {
 }
 
 func (b *batcher) run() {
-	last := -linger // when the batch before left: for the first, long ago
+	last := -b.linger // when the batch before left: for the first, long ago
 	for {
 		select {
 		case <-b.kick:
@@ -167,7 +168,7 @@ func (b *batcher) abandon() {
 // pause lets requests gather until linger after the last batch, or until a
 // batch is full; false when the batcher ends.
 func (b *batcher) pause(last time.Duration) bool {
-	left := last + linger - b.clock.Elapsed()
+	left := last + b.linger - b.clock.Elapsed()
 	if left <= 0 {
 		return true
 	}

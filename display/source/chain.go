@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	pb "qianma/middle-store/middlestorepb"
 )
@@ -21,16 +22,18 @@ type chain struct {
 	calls *workers
 }
 
-func newChain(ctx context.Context, cfg Config, met *meters) *chain {
-	return &chain{ctx: ctx, cfg: cfg, met: met, peers: append(append([]string(nil), cfg.Own...), cfg.Others...), own: len(cfg.Own), slow: newBudget(), calls: newWorkers(ctx)}
+func (s *Source) newChain(own, others []string) *chain {
+	return &chain{ctx: s.ctx, cfg: s.cfg, met: s.met, peers: slices.Concat(own, others), own: len(own), slow: s.slow, calls: s.calls}
 }
 
-func (c *chain) wait() { c.calls.wait() }
+// silentMax is how many stores may let one question time out: more stores must not mean a longer wait.
+const silentMax = 4
 
 type reply struct {
 	resp *pb.LookupResponse
 	kind Kind
 	err  error
+	late bool
 }
 
 var errNoStore = errors.New("source: no middle store is known")
@@ -40,9 +43,9 @@ var errNoStore = errors.New("source: no middle store is known")
 func (c *chain) ask(req *pb.LookupRequest) (*pb.LookupResponse, Kind, error) {
 	raw := req.Append(nil)
 	replies := make(chan reply, len(c.peers))
-	flying, next := 0, 0
+	flying, next, silent := 0, 0, 0
 	launch := func() {
-		if next < len(c.peers) {
+		if next < len(c.peers) && silent < silentMax {
 			peer := next
 			c.calls.start(func() { replies <- c.call(peer, raw, len(req.Persons)) })
 			next++
@@ -59,7 +62,9 @@ func (c *chain) ask(req *pb.LookupRequest) (*pb.LookupResponse, Kind, error) {
 				return r.resp, r.kind, nil
 			}
 			faults = append(faults, r.err)
-			flying--
+			if flying--; r.late {
+				silent++
+			}
 			launch()
 		case <-c.cfg.Clock.After(hedge):
 			if next < len(c.peers) && (c.cfg.Busy == nil || !c.cfg.Busy()) && c.slow.spend() {
@@ -100,16 +105,16 @@ func (c *chain) call(i int, raw []byte, persons int) (r reply) {
 		}
 		return nil
 	})
-	if r.err == nil {
-		r.err = c.checkFloor(r.resp)
+	if r.late = ctx.Err() != nil; r.err == nil {
+		r.err = c.cfg.checkFloor(r.resp)
 	}
 	return r
 }
 
 var errRestoring = errors.New("source: the middle store lacks tests that the province has had: see qianma status")
 
-func (c *chain) checkFloor(resp *pb.LookupResponse) error {
-	if c.cfg.Floor != nil && !resp.Marks.Covers(c.cfg.Floor()) {
+func (c *Config) checkFloor(resp *pb.LookupResponse) error {
+	if c.Floor != nil && !resp.Marks.Covers(c.Floor()) {
 		return errRestoring
 	}
 	return nil

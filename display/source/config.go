@@ -55,6 +55,8 @@ type Config struct {
 	Fell   func()      // told of every answer that is not from an own store; nil: nobody is
 	// Floor is what a store must have folded for its answers about persons to count; nil: nothing.
 	Floor func() pb.Marks
+	// Retired are the keys of origins that no store will hold again: their shards are gone.
+	Retired map[uint64]bool
 	// StandingBytes bounds the answers of stores that are kept in memory. 0: 32 MiB.
 	StandingBytes int64
 	Clock         clock.Clock

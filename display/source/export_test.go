@@ -7,9 +7,10 @@ const Linger = linger
 
 // Waiting is how many persons' questions have not left yet.
 func (s *Source) Waiting() int {
-	s.batch.mu.Lock()
-	defer s.batch.mu.Unlock()
-	return len(s.batch.waiting)
+	b := s.lanes.Load().all[0].batch
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return len(b.waiting)
 }
 
 // JoinsOnce asks about one person twice while nothing leaves.

@@ -15,7 +15,7 @@ func (s *Source) History(ctx context.Context, req pb.HistoryRequest) (out pb.His
 		if len(out.Page.Persons) != 1 || out.Next != 0 && req.Before != 0 && out.Next >= req.Before {
 			return pb.ErrMalformed
 		}
-		return s.chain.checkFloor(&out.Page)
+		return s.cfg.checkFloor(&out.Page)
 	})
 	return out, err
 }

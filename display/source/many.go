@@ -14,7 +14,7 @@ func (s *Source) Many(ctx context.Context, persons []pb.PersonID, since int64) (
 	if err := ctx.Err(); err != nil {
 		return nil, None, err
 	}
-	return s.chain.ask(&pb.LookupRequest{Persons: persons, Tubes: Tubes, Since: since, StaleOK: true})
+	return s.lanes.Load().any.ask(&pb.LookupRequest{Persons: persons, Tubes: Tubes, Since: since, StaleOK: true})
 }
 
 // ManyPatiently is Many for a decision, which can wait longer than a code: where no store has
@@ -32,7 +32,7 @@ func (s *Source) ManyPatiently(ctx context.Context, persons []pb.PersonID, since
 		if resp.Decode(answer) != nil || len(resp.Persons) != len(persons) {
 			return pb.ErrMalformed
 		}
-		return s.chain.checkFloor(resp)
+		return s.cfg.checkFloor(resp)
 	})
 	return resp, kind, err
 }
@@ -50,14 +50,14 @@ func (s *Source) People(ctx context.Context, after pb.PersonID, limit int, since
 		if len(into.Who) != len(into.Persons) {
 			return pb.ErrMalformed
 		}
-		return s.chain.checkFloor(into)
+		return s.cfg.checkFloor(into)
 	})
 }
 
 // inTurn asks one store after the other, until take accepts an answer.
 func (s *Source) inTurn(ctx context.Context, what, method string, raw []byte, take func(answer []byte) error) (Kind, error) {
-	faults := []error{errNoStore}
-	for i, peer := range s.chain.peers {
+	faults, stores := []error{errNoStore}, s.lanes.Load().any
+	for i, peer := range stores.peers {
 		err := s.cfg.Guard.Do(ctx, peer, what, func(ctx context.Context) error {
 			ctx, cancel := context.WithTimeout(ctx, peopleLimit)
 			defer cancel()
@@ -68,7 +68,7 @@ func (s *Source) inTurn(ctx context.Context, what, method string, raw []byte, ta
 			return take(answer)
 		})
 		if err == nil {
-			return s.chain.kind(i), nil
+			return stores.kind(i), nil
 		}
 		if ctx.Err() != nil {
 			return None, ctx.Err()

@@ -16,10 +16,12 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -33,9 +35,11 @@ type Source struct {
 	cfg    Config
 	ctx    context.Context // ends with Close
 	cancel context.CancelFunc
-	batch  *batcher
-	chain  *chain
-	stands *standing
+	mu     sync.Mutex // held while lanes are replaced or closed
+	lanes  atomic.Pointer[lanes]
+	slow   *budget
+	calls  *workers
+	kept   *lru.Map[pb.PersonID, record]
 	told   *lru.Map[pb.PersonID, told]
 	opened time.Duration // as elapsed
 	met    *meters
@@ -75,19 +79,27 @@ func Open(cfg Config) (*Source, error) {
 	}
 	s := &Source{cfg: cfg, met: newMeters(cfg.Metrics), told: lru.New[pb.PersonID, told](findingsBytes), opened: cfg.Clock.Elapsed()}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
-	s.chain = newChain(s.ctx, cfg, s.met)
-	s.stands = newStanding(s.ctx, cfg, s.met)
-	s.batch = newBatcher(s.ctx, cfg.Clock, s.met, s.ask)
+	s.slow, s.calls, s.kept = newBudget(), newWorkers(s.ctx), lru.New[pb.PersonID, record](cmp.Or(cfg.StandingBytes, standingBytes))
+	s.lanes.Store(s.newLanes(cfg.Own, cfg.Others))
 	return s, nil
 }
 
 // Close stops asking and waits for what is under way. It may be called twice.
 func (s *Source) Close() error {
 	s.cancel()
-	s.batch.wait()
-	s.chain.wait()
-	s.stands.wait()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.lanes.Load().close()
+	s.calls.wait()
 	return nil
+}
+
+// Current takes the marks of retired origins out of what a reader has seen, in place.
+func (s *Source) Current(seen pb.Marks) pb.Marks {
+	if len(s.cfg.Retired) == 0 {
+		return seen
+	}
+	return slices.DeleteFunc(seen, func(m pb.Mark) bool { return s.cfg.Retired[m.Origin] })
 }
 
 // Get finds out about one person. It always returns an answer; with seen, one
@@ -98,9 +110,9 @@ func (s *Source) Get(ctx context.Context, person pb.PersonID, seen pb.Marks) Ans
 
 // GetInto is Get that decodes an answer that stands into room, whose memory is used again.
 func (s *Source) GetInto(ctx context.Context, person pb.PersonID, seen pb.Marks, room *pb.Person) Answer {
-	a, ok := s.stands.get(person, s.reach.Load(), room)
+	a, ok := s.lanes.Load().of(person).stands.get(person, s.reach.Load(), room)
 	if !ok || !a.Batch.Marks.Covers(seen) {
-		a = s.batch.get(ctx, person)
+		a = s.lookUp(ctx, person)
 	}
 	silent := a.Kind == None
 	if silent {
@@ -124,15 +136,15 @@ func (s *Source) GetInto(ctx context.Context, person pb.PersonID, seen pb.Marks,
 }
 
 // ask is the batcher's way to the stores.
-func (s *Source) ask(persons []pb.PersonID) (*pb.LookupResponse, Kind) {
+func (s *Source) ask(l *lane, persons []pb.PersonID) (*pb.LookupResponse, Kind) {
 	reach, asked := s.reach.Load(), s.cfg.Clock.Elapsed()
-	resp, kind, err := s.chain.ask(&pb.LookupRequest{Persons: persons, Tubes: Tubes, Since: s.since(reach), StaleOK: true, Subjects: true})
+	resp, kind, err := l.chain.ask(&pb.LookupRequest{Persons: persons, Tubes: Tubes, Since: s.since(reach), StaleOK: true, Subjects: true})
 	if err != nil {
 		s.cfg.Logger.Warn("no middle store answers; showing what was last known here", "error", err)
 		return nil, None
 	}
 	if kind == MiddleStore {
-		s.stands.put(persons, resp, reach, asked)
+		l.stands.put(persons, resp, reach, asked)
 	}
 	return resp, kind
 }
@@ -141,7 +153,7 @@ func (s *Source) ask(persons []pb.PersonID) (*pb.LookupResponse, Kind) {
 func (s *Source) insist(ctx context.Context, person pb.PersonID, seen pb.Marks, have Answer) Answer {
 	req := &pb.LookupRequest{Persons: []pb.PersonID{person}, Tubes: Tubes, Since: s.since(s.reach.Load()), Seen: seen}
 	if ctx.Err() == nil {
-		resp, kind, err := s.chain.ask(req)
+		resp, kind, err := s.lanes.Load().of(person).chain.ask(req)
 		if err == nil && len(resp.Persons) == 1 && resp.Marks.Covers(seen) {
 			return s.hide(person, Answer{Kind: kind, Person: &resp.Persons[0], Batch: resp})
 		}
@@ -165,7 +177,7 @@ func (s *Source) Extend(ctx context.Context, person pb.PersonID, since int64, ma
 	if ctx.Err() != nil {
 		return Answer{}, false
 	}
-	resp, kind, err := s.chain.ask(&pb.LookupRequest{Persons: []pb.PersonID{person}, Tubes: Tubes, Since: since, Seen: marks, StaleOK: len(marks) == 0})
+	resp, kind, err := s.lanes.Load().of(person).chain.ask(&pb.LookupRequest{Persons: []pb.PersonID{person}, Tubes: Tubes, Since: since, Seen: marks, StaleOK: len(marks) == 0})
 	if err != nil || len(resp.Persons) != 1 {
 		return Answer{}, false
 	}

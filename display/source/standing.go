@@ -2,9 +2,9 @@ package source
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -35,6 +35,7 @@ type standing struct {
 	lookup    atomic.Pointer[account] // the newest answer of that store about persons; it has no changes
 	asked     atomic.Int64            // since the last look
 	strangers atomic.Int64            // answers of other stores since the last of the one that is followed
+	answering atomic.Int64            // which of the peers gave the last of those; -1: it did not say
 	wake      chan struct{}
 	wg        sync.WaitGroup
 	peer      int // the goroutine's own
@@ -86,9 +87,8 @@ type account struct {
 	changed []atomic.Uint64 // by subject: the position of its last change
 }
 
-func newStanding(ctx context.Context, cfg Config, met *meters) *standing {
-	s := &standing{ctx: ctx, clock: cfg.Clock, calls: cfg.Caller, peers: cfg.Own, met: met, wake: make(chan struct{}, 1)}
-	s.kept = lru.New[pb.PersonID, record](cmp.Or(cfg.StandingBytes, standingBytes))
+func newStanding(ctx context.Context, cfg Config, peers []string, kept *lru.Map[pb.PersonID, record], met *meters) *standing {
+	s := &standing{ctx: ctx, clock: cfg.Clock, calls: cfg.Caller, peers: peers, kept: kept, met: met, wake: make(chan struct{}, 1)}
 	if len(s.peers) > 0 {
 		s.wg.Go(s.run)
 	}
@@ -135,6 +135,7 @@ func (s *standing) put(persons []pb.PersonID, resp *pb.LookupResponse, reach int
 		return
 	}
 	if resp.Epoch != now.head.Epoch {
+		s.answering.Store(int64(slices.Index(s.peers, resp.ServedBy)))
 		s.strangers.Add(1)
 		return
 	}
@@ -164,11 +165,11 @@ func (s *standing) run() {
 func (s *standing) follow() {
 	for few := 0; few < restAfter; few++ {
 		if s.strangers.Load() >= turnAfter {
-			s.turn()
+			s.turn(int(s.answering.Load()))
 		}
 		age, renewed := s.renew()
 		if !renewed && !s.heard(s.look()) {
-			s.turn()
+			s.turn(-1)
 		}
 		select {
 		case <-s.clock.After(pace - age):
@@ -213,11 +214,15 @@ func (s *standing) heard(end ending) bool {
 	return s.late < lateAfter
 }
 
-func (s *standing) turn() {
+// turn follows one of the peers from now on; -1: the next.
+func (s *standing) turn(to int) {
 	s.late = 0
 	s.strangers.Store(0)
-	if len(s.peers) > 1 {
-		s.peer = (s.peer + 1) % len(s.peers)
+	if to < 0 {
+		to = (s.peer + 1) % len(s.peers)
+	}
+	if to != s.peer {
+		s.peer = to
 		s.met.turns.Inc()
 	}
 }

@@ -101,6 +101,7 @@ func parseQuery(raw string) (q query, err error) {
 // readQuery reads a query, and checks that the caller may look at the person or act for them.
 func (h *Handler) readQuery(r *http.Request) (query, error) {
 	q, err := parseQuery(r.URL.RawQuery)
+	q.seen.marks = h.Source.Current(q.seen.marks)
 	if err != nil {
 		return q, err
 	}

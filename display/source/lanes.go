@@ -1,0 +1,111 @@
+package source
+
+import (
+	"context"
+	"encoding/binary"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/cespare/xxhash/v2"
+
+	pb "qianma/middle-store/middlestorepb"
+)
+
+const (
+	// spreadFrom is the number of a carrier's stores from which people are spread over them. Each of
+	// two must carry everybody when the other fails, and one lane makes the fewest calls.
+	spreadFrom = 3
+	// rangeBits is how many bits of a pseudonym choose its store. They are the first, because a store
+	// caches blocks of neighbouring people: only whole ranges let the caches add up.
+	rangeBits = 10
+	// lingerMax bounds the linger of many lanes, which is longer so that their batches stay large.
+	lingerMax = 4 * linger
+)
+
+// lane is the way to the stores for the people of one store: that one is asked first, and followed.
+type lane struct {
+	chain  *chain
+	batch  *batcher
+	stands *standing
+}
+
+// lanes are those for one set of stores. They never change.
+type lanes struct {
+	own, others []string
+	any         *chain // for questions about many people, or nobody
+	all         []*lane
+	byRange     [1 << rangeBits]*lane
+	cancel      context.CancelFunc
+}
+
+func (l *lanes) of(p pb.PersonID) *lane {
+	return l.byRange[binary.BigEndian.Uint16(p[:])>>(16-rangeBits)]
+}
+
+// SetStores replaces Config.Own and Config.Others. Requests that are under way are answered.
+func (s *Source) SetStores(own, others []string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	old := s.lanes.Load()
+	if s.ctx.Err() != nil || slices.Equal(old.own, own) && slices.Equal(old.others, others) {
+		return
+	}
+	s.lanes.Store(s.newLanes(own, others))
+	old.close()
+}
+
+func (s *Source) newLanes(own, others []string) *lanes {
+	ctx, cancel := context.WithCancel(s.ctx)
+	l := &lanes{own: slices.Clone(own), others: slices.Clone(others), any: s.newChain(own, others), cancel: cancel}
+	if len(own) < spreadFrom {
+		l.all = []*lane{s.newLane(ctx, l.any, linger)}
+	} else {
+		// The rest stay in this display's order, so that displays share out the people of a dead store.
+		for i := range own {
+			at := i % max(1, len(others))
+			c := s.newChain(slices.Concat(own[i:i+1], own[:i], own[i+1:]), slices.Concat(others[at:], others[:at]))
+			l.all = append(l.all, s.newLane(ctx, c, min(linger*time.Duration(len(own)), lingerMax)))
+		}
+	}
+	for r := range l.byRange {
+		l.byRange[r] = l.all[storeOf(r, own)%len(l.all)]
+	}
+	return l
+}
+
+// storeOf is rendezvous hashing: all displays choose alike, and a store that comes or goes moves
+// no range but its own.
+func storeOf(keyRange int, stores []string) (chosen int) {
+	var best uint64
+	for i, name := range stores {
+		if weight := xxhash.Sum64String(name + "/" + strconv.Itoa(keyRange)); weight > best {
+			chosen, best = i, weight
+		}
+	}
+	return chosen
+}
+
+func (s *Source) newLane(ctx context.Context, c *chain, linger time.Duration) *lane {
+	l := &lane{chain: c, stands: newStanding(ctx, s.cfg, c.peers[:c.own], s.kept, s.met)}
+	l.batch = newBatcher(ctx, s.cfg.Clock, linger, s.met, func(persons []pb.PersonID) (*pb.LookupResponse, Kind) { return s.ask(l, persons) })
+	return l
+}
+
+func (l *lanes) close() {
+	l.cancel()
+	for _, one := range l.all {
+		one.batch.wait()
+		one.stands.wait()
+	}
+}
+
+// lookUp asks about a person with the next batch, and again if the stores were replaced meanwhile.
+func (s *Source) lookUp(ctx context.Context, person pb.PersonID) Answer {
+	for {
+		l := s.lanes.Load()
+		if a := l.of(person).batch.get(ctx, person); a.Kind != None || s.lanes.Load() == l {
+			return a
+		}
+	}
+}
