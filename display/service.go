@@ -22,6 +22,7 @@ import (
 	"qianma/cluster/identity"
 	"qianma/cluster/node"
 	"qianma/cluster/rpc"
+	"qianma/cluster/topology"
 	"qianma/cluster/web"
 	"qianma/display/api"
 	"qianma/display/minutes"
@@ -119,10 +120,10 @@ func OpenWithReader(cfg node.Config, pages *web.Static, lists api.ListReader) (*
 	level := n.WatchLevel()
 	door := api.New(api.Config{
 		Proposals: s.proposals, Version: n.Replica.Rules, Minutes: s.minutes, Shown: s.shown, AskCounts: s.askCounts, CodesOnly: codesOnly, IssuePass: n.IssuePass,
-		Closing:  api.Closing{Topology: *n.Topology, Rehearsal: cfg.Drills, Sign: n.SignStatement},
+		Closing:  api.Closing{Topology: *n.Topology, Current: n.Current, Rehearsal: cfg.Drills, Sign: n.SignStatement},
 		LooksDir: filepath.Join(cfg.Dir, "looks"), SweepFiles: true, AskLooks: s.askLooks, SearchAudit: n.SearchAudit, ListReader: lists,
 		Name: cfg.Name, Carrier: cfg.Carrier, Division: cfg.Division, Proposer: n.Replica, Chains: n.Replica, Heard: s.heard, Others: level.AsOf, CatchingUp: level.CatchingUp, Sync: level.Sync, Source: s.source,
-		Hasher: given.hasher, Vault: given.vault, Keys: given.keys, Cache: cache, Pages: pages, Doors: n.Topology.PageOrigins(), Runs: reports(filepath.Dir(cfg.Topology)), Clock: n.Clock, Logger: n.Log, Traces: n.Traces,
+		Hasher: given.hasher, Vault: given.vault, Keys: given.keys, Cache: cache, Pages: pages, DoorsNow: func() []string { return n.Current().PageOrigins() }, Runs: reports(filepath.Dir(cfg.Topology)), Clock: n.Clock, Logger: n.Log, Traces: n.Traces,
 	})
 	door.Register(n.Web)
 	n.RPC.Permit(map[string]rpc.Callers{methodCounts: {Members: true}, methodLooks: {Kin: true}})
@@ -131,6 +132,10 @@ func OpenWithReader(cfg node.Config, pages *web.Static, lists api.ListReader) (*
 	n.OnOwnSearch(door.LooksAt)
 	n.OnJoined(door.Documents)
 	n.Govern(door.Orders)
+	n.OnTopology(func(t *topology.Topology) {
+		s.source.SetStores(s.stores(t))
+		s.proposals.Lines.SetPeers(s.peers())
+	})
 	s.api = door
 	n.Serve()
 	var ctx context.Context
@@ -146,7 +151,7 @@ const (
 
 // peers are the other displays, of both carriers.
 func (s *Service) peers() (names []string) {
-	for _, p := range s.Topology.Select("", "display") {
+	for _, p := range s.Current().Select("", "display") {
 		if p.Name != s.Config.Name {
 			names = append(names, p.Name)
 		}
@@ -217,7 +222,7 @@ func (s *Service) openSource(retired map[uint64]bool) (err error) {
 	if s.kept, err = source.OpenCopy(source.CopyConfig{Dir: filepath.Join(n.Config.Dir, "last-known"), FS: n.FS, MaxBytes: int64(n.Config.LastKnownMiB) << 20, Clock: n.Clock, Logger: n.Log}); err != nil {
 		return err
 	}
-	own, others := s.stores()
+	own, others := s.stores(n.Current())
 	s.source, err = source.Open(source.Config{
 		Caller: n.Calls, Guard: n.Breakers, Own: own, Others: others, Copy: s.kept, Floor: func() pb.Marks { return s.awaited.Load().tests },
 		StandingBytes: int64(n.Config.MemoryMiB) << 20 / 5, Busy: n.Web.Overloaded, Retired: retired,
@@ -229,14 +234,14 @@ func (s *Service) openSource(retired map[uint64]bool) (err error) {
 
 // stores lists the middle stores: those of this carrier first. Each display
 // process begins with another one, so that together they ask all of them.
-func (s *Service) stores() (own, others []string) {
+func (s *Service) stores(t *topology.Topology) (own, others []string) {
 	n := s.Node
-	self, _ := n.Topology.Find(n.Config.Name)
-	for _, p := range n.Topology.Select(n.Config.Carrier, "middlestore") {
+	self, _ := t.Find(n.Config.Name)
+	for _, p := range t.Select(n.Config.Carrier, "middlestore") {
 		own = append(own, p.Name)
 	}
-	for _, carrier := range n.Topology.Others(n.Config.Carrier) {
-		for _, p := range n.Topology.Select(carrier, "middlestore") {
+	for _, carrier := range t.Others(n.Config.Carrier) {
+		for _, p := range t.Select(carrier, "middlestore") {
 			others = append(others, p.Name)
 		}
 	}

@@ -123,7 +123,7 @@ func New(c Config) *API {
 	a.parts = []core.Part{
 		a.codes.Part(),
 		gates.Part(a.codes),
-		pages.New(c.Pages, c.Doors, c.Runs).Part(),
+		pages.New(c.Pages, c.doors, c.Runs).Part(),
 		citizens.New(o, a.codes, consents.EndUnbound).Part(),
 		signIns.Part(),
 		restrictions.New(o, restricted).Part(),

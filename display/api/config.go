@@ -57,6 +57,8 @@ type Config struct {
 	IssuePass func(c access.Caller, life time.Duration) (string, error)
 	Pages     *web.Static // what browsers are shown; nil: nothing but /plain
 	Doors     []string    // origins of the province that pages may ask
+	// DoorsNow takes the place of Doors where processes come and go.
+	DoorsNow func() []string
 	// Runs are the folders where drills and load runs leave their reports, by what they are
 	// of: "drill", "load".
 	Runs map[string]fs.FS
@@ -130,6 +132,13 @@ func (c *Config) fill() {
 	if c.CatchingUp == nil {
 		c.CatchingUp = func(int) bool { return false }
 	}
+}
+
+func (c *Config) doors() []string {
+	if c.DoorsNow == nil {
+		return c.Doors
+	}
+	return c.DoorsNow()
 }
 
 // Closing is the province's processes, and this carrier's signature.

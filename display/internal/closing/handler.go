@@ -32,10 +32,19 @@ const (
 // Config is what the part knows of its province. With the zero value it signs nothing.
 type Config struct {
 	Topology topology.Topology
+	// Current has the processes that have come and gone since; nil: they stay.
+	Current func() *topology.Topology
 	// Rehearsal allows any wait: the province is open to drills.
 	Rehearsal bool
 	// Sign signs in this carrier's name.
 	Sign func(text []byte) ([]byte, error)
+}
+
+func (c *Config) processes() []topology.Process {
+	if c.Current == nil {
+		return c.Topology.Processes
+	}
+	return c.Current().Processes
 }
 
 type handler struct {
@@ -213,7 +222,7 @@ func (h *handler) sign(req *office.Request, in *warrantInput) error {
 	if err != nil {
 		return err
 	}
-	for _, p := range h.cfg.Topology.Processes {
+	for _, p := range h.cfg.processes() {
 		if !slices.ContainsFunc(in.Hosts, func(host displaypb.ClosingHost) bool { return slices.Contains(host.Processes, p.Name) }) {
 			return rest.Invalid("the host of "+p.Name+" is left out", "close the province from the directory that it is run from, after qianma apply")
 		}

@@ -11,11 +11,11 @@ import (
 // Handler answers the part's routes. It is safe for concurrent use.
 type Handler struct {
 	files   *web.Static      // nil: there are no pages
-	origins []string         // of the province, which pages may ask
+	origins func() []string  // of the province, which pages may ask
 	runs    map[string]fs.FS // folders of reports, by what they are of
 }
 
 // New returns the handler.
-func New(files *web.Static, origins []string, runs map[string]fs.FS) *Handler {
+func New(files *web.Static, origins func() []string, runs map[string]fs.FS) *Handler {
 	return &Handler{files, origins, runs}
 }

@@ -32,7 +32,7 @@ func (h *Handler) servePage(w http.ResponseWriter, r *http.Request, file string)
 	if file == "ops.html" {
 		styles += " 'unsafe-inline'" // reports of drills and load runs bring their own, and are shown within the page
 	}
-	rest.GuardPage(w, policy(h.origins, styles))
+	rest.GuardPage(w, policy(h.origins(), styles))
 	if file == "version" {
 		return web.WriteJSON(w, http.StatusOK, struct {
 			Version string `json:"version"`
