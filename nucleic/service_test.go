@@ -31,24 +31,26 @@ type province struct {
 	t        *testing.T
 	top      *topology.Topology
 	services map[string]*nucleic.Service
+	dir      string
 	client   *http.Client
 }
 
 func newProvince(t *testing.T) *province {
 	t.Helper()
+	p := emptyProvince(t)
+	p.add("unicom", 3)
+	p.add("mobile", 1)
+	p.start()
+	return p
+}
+
+func emptyProvince(t *testing.T) *province {
+	t.Helper()
 	t.Cleanup(func() { leaktest.None(t) })
 	p := &province{t: t, services: map[string]*nucleic.Service{}, client: &http.Client{Timeout: patience, Transport: &http.Transport{}}}
 	p.top = &topology.Topology{Province: "test", Carriers: []string{"unicom", "mobile"}}
-	for carrier, nodes := range map[string]int{"unicom": 3, "mobile": 1} {
-		for i := 1; i <= nodes; i++ {
-			p.top.Processes = append(p.top.Processes, topology.Process{
-				Name: fmt.Sprintf("%s-nucleic-%d", carrier, i), Carrier: carrier, Subsystem: "nucleic", Ordinal: i, Node: free(t), HTTP: free(t),
-			})
-		}
-	}
-	dir := t.TempDir()
-	must(t, p.top.Save(filepath.Join(dir, "topology.json")))
-	must(t, identity.NewKey(filepath.Join(dir, nucleic.PersonKey)))
+	p.dir = t.TempDir()
+	must(t, identity.NewKey(filepath.Join(p.dir, nucleic.PersonKey)))
 	t.Cleanup(func() {
 		p.client.CloseIdleConnections()
 		for name, s := range maps.Clone(p.services) {
@@ -60,7 +62,28 @@ func newProvince(t *testing.T) *province {
 			}
 		}
 	})
+	return p
+}
+
+// add names further processes of a carrier.
+func (p *province) add(carrier string, n int) (names []string) {
+	for range n {
+		i := len(p.top.Select(carrier, "nucleic")) + 1
+		name := fmt.Sprintf("%s-nucleic-%d", carrier, i)
+		p.top.Processes = append(p.top.Processes, topology.Process{Name: name, Carrier: carrier, Subsystem: "nucleic", Ordinal: i, Node: free(p.t), HTTP: free(p.t)})
+		names = append(names, name)
+	}
+	return names
+}
+
+// start writes the topology, and starts the processes that are new in it.
+func (p *province) start() {
+	t, dir := p.t, p.dir
+	must(t, p.top.Save(filepath.Join(dir, "topology.json")))
 	for _, proc := range p.top.Processes {
+		if p.services[proc.Name] != nil {
+			continue
+		}
 		cfg := node.Config{
 			Name: proc.Name, Carrier: proc.Carrier, Subsystem: "nucleic", Dir: filepath.Join(dir, proc.Name), Listen: proc.Node, HTTP: proc.HTTP,
 			Topology: filepath.Join(dir, "topology.json"), Secrets: dir, Insecure: true, LogLevel: "error",
@@ -69,7 +92,6 @@ func newProvince(t *testing.T) *province {
 		must(t, err)
 		p.services[proc.Name] = s
 	}
-	return p
 }
 
 // notYet tells an answer that will be another one in a moment, from a group that

@@ -1,11 +1,14 @@
 package main
 
 import (
+	"errors"
 	"maps"
 	"os"
 	"slices"
+	"time"
 
 	"qianma/chaos/internal/overlay"
+	"qianma/cluster/replica/state"
 )
 
 // Plants are faults put into the floor's own code while a program is built, to see
@@ -152,7 +155,7 @@ var plants = map[string]plant{
 const orders = `package replica
 
 func (r *Replica) HandOver(to string) {
-	ra := r.groups[0].raft.living()
+	ra := r.slots[0].group.Load().raft.living()
 	if ra == nil {
 		return
 	}
@@ -163,12 +166,12 @@ func (r *Replica) HandOver(to string) {
 	}
 }
 
-func (r *Replica) Stand() { r.groups[0].raft.campaign() }
+func (r *Replica) Stand() { r.slots[0].group.Load().raft.campaign() }
 
-func (r *Replica) Renew() { r.groups[0].raft.demand("schedule") }
+func (r *Replica) Renew() { r.slots[0].group.Load().raft.demand("schedule") }
 
 func (r *Replica) Fill() {
-	n := r.groups[0].raft
+	n := r.slots[0].group.Load().raft
 	ra := n.living()
 	if ra == nil || !n.leads() {
 		return

@@ -131,7 +131,7 @@ func (n *Node) openHeld() error {
 
 // noteHeld ends when it has noted an origin of the shard.
 func (n *Node) noteHeld(shard int) {
-	for {
+	for n.awaitCopy(shard) {
 		select {
 		case <-n.Clock.After(heldPace):
 		case <-n.stop:
@@ -154,14 +154,18 @@ func (n *Node) sharedOrigin(shard int) (fact.Origin, bool) {
 			here[o] = true
 		}
 	}
-	for _, p := range n.Topology.Select("", n.Config.Subsystem) {
+	var holders []topology.Process
+	for _, carrier := range n.Topology.Others(n.Config.Carrier) {
+		holders = append(holders, n.Current().Holders(carrier, n.Config.Subsystem, shard)...)
+	}
+	for _, p := range holders {
 		select {
 		case <-n.stop:
 			return fact.Origin{}, false
 		default:
 		}
-		if len(here) == 0 || p.Carrier == n.Config.Carrier {
-			continue
+		if len(here) == 0 {
+			break
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), levelAsk)
 		there, _ := replica.Remote{Calls: n.Calls, Process: p.Name, Shard: shard}.Catalog(ctx) // a silent one holds nothing

@@ -12,7 +12,6 @@ import (
 
 	"qianma/cluster/fact"
 	"qianma/cluster/machine"
-	"qianma/cluster/problem"
 	"qianma/cluster/replica"
 )
 
@@ -71,6 +70,7 @@ func (n *Node) WatchLevel() *Level {
 		}
 	}
 	n.wg.Go(l.keep)
+	n.level.Store(l)
 	return l
 }
 
@@ -100,11 +100,11 @@ func (l *Level) CatchingUp(shard int) bool {
 func (l *Level) Sync(ctx context.Context, shard int) bool {
 	for _, carrier := range l.node.Topology.Others(l.node.Config.Carrier) {
 		vouched := false
-		for _, p := range l.node.Topology.Select(carrier, l.node.Config.Subsystem) {
+		for _, p := range l.node.Current().Holders(carrier, l.node.Config.Subsystem, shard) {
 			short, cancel := context.WithTimeout(ctx, levelAsk)
 			told, err := l.marks(short, p.Name, shard)
 			cancel()
-			for err == nil && !l.holds(shard, told.Marks) {
+			for err == nil && !covers(l.served(ctx, shard), told.Marks) {
 				if ctx.Err() != nil || !l.sleep(levelSync) {
 					return false
 				}
@@ -121,8 +121,11 @@ func (l *Level) Sync(ctx context.Context, shard int) bool {
 // catchUp ends when all is held that a carrier had at its first answer, or when it gives none.
 func (l *Level) catchUp(carrier string, shard int) {
 	defer l.behind[shard].Add(-1)
+	if !l.node.Replica.Holds(shard) {
+		return
+	}
 	first, answers := l.ask(carrier, shard)
-	for answers && !l.holds(shard, first.Marks) && l.sleep(levelEager) {
+	for answers && l.node.Replica.Holds(shard) && !l.holds(shard, first.Marks) && l.sleep(levelEager) {
 		_, answers = l.ask(carrier, shard)
 	}
 }
@@ -155,7 +158,7 @@ func levelKey(carrier string, shard int) string {
 // watch asks one carrier about one shard until the node closes.
 func (l *Level) watch(carrier string, shard int) {
 	key := levelKey(carrier, shard)
-	for {
+	for l.awaitCopy(key, shard) {
 		asked, begun := l.node.Clock.Now(), l.node.Clock.Elapsed()
 		target, ok := l.ask(carrier, shard)
 		vouched := target.Since(asked)
@@ -185,6 +188,17 @@ func (l *Level) watch(carrier string, shard int) {
 	}
 }
 
+// awaitCopy forgets what was known of a copy that has gone, and waits for the next.
+func (l *Level) awaitCopy(key string, shard int) bool {
+	if !l.node.Replica.Holds(shard) {
+		l.mu.Lock()
+		delete(l.at, key)
+		delete(l.heard, key)
+		l.mu.Unlock()
+	}
+	return l.node.awaitCopy(shard)
+}
+
 func (l *Level) sleep(d time.Duration) bool {
 	select {
 	case <-l.node.Clock.After(d):
@@ -198,7 +212,7 @@ func (l *Level) sleep(d time.Duration) bool {
 // what it says: one that lags, or is cut off from its leader, does not know
 // what the carrier holds.
 func (l *Level) ask(carrier string, shard int) (fact.Catalog, bool) {
-	for _, p := range l.node.Topology.Select(carrier, l.node.Config.Subsystem) {
+	for _, p := range l.node.Current().Holders(carrier, l.node.Config.Subsystem, shard) {
 		// Each has a limit of its own: one that is paused must not use up the
 		// time of those that would answer.
 		ctx, cancel := context.WithTimeout(context.Background(), levelAsk)
@@ -221,7 +235,25 @@ func (n *Node) marksAt(ctx context.Context, process string, shard int) (fact.Cat
 }
 
 func (l *Level) holds(shard int, target map[fact.Origin]fact.Mark) bool {
-	have := l.node.Replica.Marks(shard)
+	return covers(l.node.Replica.Marks(shard), target)
+}
+
+// served are the marks of the copy that this process's views of a shard are of; none if it is silent.
+func (l *Level) served(ctx context.Context, shard int) map[fact.Origin]fact.Mark {
+	if l.node.serves(shard) {
+		return l.node.Replica.Marks(shard)
+	}
+	told, _ := l.marks(ctx, l.node.Config.Name, shard) // which relays the question
+	return told.Marks
+}
+
+// refilling reports whether the copy here has never been level with the other carriers.
+func (l *Level) refilling(shard int) bool {
+	at, applies := l.AsOf(shard)
+	return applies && at.IsZero()
+}
+
+func covers(have, target map[fact.Origin]fact.Mark) bool {
 	for o, m := range target {
 		if have[o].Seq < m.Seq {
 			return false
@@ -268,9 +300,8 @@ type honest struct {
 
 // View implements machine.Proposer.
 func (h honest) View(ctx context.Context, shard int, linearizable bool) (machine.View, error) {
-	if at, applies := h.level.AsOf(shard); linearizable && applies && at.IsZero() {
-		return nil, problem.New(problem.Unavailable, "this carrier has come back empty and has not caught up with the other one yet",
-			"read it at the other carrier, or here in a moment").After(time.Second)
+	if linearizable && h.level.node.serves(shard) && h.level.refilling(shard) {
+		return nil, replica.ErrRefilling
 	}
 	return h.Replica.View(ctx, shard, linearizable)
 }

@@ -12,6 +12,7 @@ import (
 	"qianma/cluster/fact"
 	"qianma/cluster/feed"
 	"qianma/cluster/replica"
+	"qianma/cluster/topology"
 )
 
 // Gather is how long facts may collect at each step on their way to the other
@@ -30,6 +31,7 @@ type line struct {
 	publisher *feed.Publisher
 	open      func() (*feed.Follower, error) // follow, or what a test puts in its place
 	follower  atomic.Pointer[feed.Follower]  // nil while this node does not lead
+	reporters map[string]chan struct{}       // by peer, closed to end one; owned by who calls startReporters
 }
 
 func (n *Node) openLine(shard int) (*line, error) {
@@ -49,11 +51,6 @@ func (n *Node) openLine(shard int) (*line, error) {
 	// plenty.
 	if n.road != nil && shard == 0 && len(n.Topology.Select(n.Config.Carrier, "backbone")) == 0 {
 		n.wg.Go(l.tend)
-	}
-	for _, carrier := range n.Topology.Others(n.Config.Carrier) {
-		for _, p := range n.Topology.Select(carrier, n.Config.Subsystem) {
-			n.wg.Go(func() { l.report(p.Name, p.Carrier) })
-		}
 	}
 	return l, nil
 }
@@ -157,19 +154,26 @@ func (l *line) follow() (*feed.Follower, error) {
 		return nil, nil
 	}
 	cfg := feed.FollowerConfig{
-		Name: l.topic, Broker: n.Broker, Sink: n.Traced("replicate", ingest{n.Replica, l.shard}), Want: l.foreign,
+		Name: l.topic, Broker: n.Broker, Sink: n.Traced("replicate", ingest{n.Replica, l.shard}), Want: l.foreign, SourcesNow: l.sources,
 		Clock: n.Clock, Logger: n.Log, Metrics: n.Web.Metrics(), Gather: Gather,
 	}
 	for _, carrier := range others {
 		cfg.Topics = append(cfg.Topics, feed.Topic{Carrier: carrier, Subsystem: n.Config.Subsystem, Shard: l.shard})
-		cfg.Sources = append(cfg.Sources, n.Sources(carrier, n.Config.Subsystem, l.shard)...)
+	}
+	return feed.OpenFollower(cfg)
+}
+
+func (l *line) sources() (all []feed.Peer) {
+	n := l.node
+	for _, carrier := range n.Topology.Others(n.Config.Carrier) {
+		all = append(all, n.Sources(carrier, n.Config.Subsystem, l.shard)...)
 	}
 	// A reader of this carrier may have asked a carrier that burned for facts a
 	// moment before we would have (feed.Tail).
 	for _, reader := range catalog.Followers(n.Config.Subsystem) {
-		cfg.Sources = append(cfg.Sources, n.Sources(n.Config.Carrier, reader, l.shard)...)
+		all = append(all, n.Sources(n.Config.Carrier, reader, l.shard)...)
 	}
-	return feed.OpenFollower(cfg)
+	return all
 }
 
 // foreign picks what this shard takes in: every origin of the same subsystem
@@ -229,11 +233,31 @@ const (
 	reportLimit  = 2 * time.Second
 )
 
+// startReporters has one run for each holder of the shard at the other carriers, and no other.
+func (l *line) startReporters(t *topology.Topology) {
+	before := l.reporters
+	l.reporters = map[string]chan struct{}{}
+	for _, carrier := range t.Others(l.node.Config.Carrier) {
+		for _, p := range t.Holders(carrier, l.node.Config.Subsystem, l.shard) {
+			end, runs := before[p.Name]
+			if !runs {
+				end = make(chan struct{})
+				l.node.wg.Go(func() { l.report(p.Name, carrier, end) })
+			}
+			l.reporters[p.Name] = end
+			delete(before, p.Name)
+		}
+	}
+	for _, end := range before {
+		close(end)
+	}
+}
+
 // report tells one replica at another carrier how far this shard holds that
 // carrier's facts, while this node leads it. Each replica there has a reporter
 // of its own: any of them may hold a caller who waits for `replicated`, and one
 // that is paused must not hold up the word to the others.
-func (l *line) report(peer, carrier string) {
+func (l *line) report(peer, carrier string, end <-chan struct{}) {
 	told := map[fact.Origin]fact.Mark{}
 	var last time.Time
 	var next time.Duration // of Elapsed: nothing is told before it
@@ -245,7 +269,7 @@ func (l *line) report(peer, carrier string) {
 			marks := l.marksOf(carrier)
 			if !maps.Equal(marks, told) || now.Sub(last) >= reportRepeat {
 				if wait := next - l.node.Clock.Elapsed(); wait > 0 {
-					if !l.pause(nil, l.node.Clock.After(wait)) {
+					if !l.pause(end, nil, l.node.Clock.After(wait)) {
 						return
 					}
 					continue
@@ -256,7 +280,7 @@ func (l *line) report(peer, carrier string) {
 			}
 			repeat = l.node.Clock.After(reportRepeat)
 		}
-		if !l.pause(changed, repeat) {
+		if !l.pause(end, changed, repeat) {
 			return
 		}
 	}
@@ -278,11 +302,13 @@ func (l *line) tell(peer string, marks map[fact.Origin]fact.Mark) {
 	}
 }
 
-// pause waits for a change or the time of a repeat; false when the node closes.
-func (l *line) pause(changed <-chan struct{}, repeat <-chan time.Time) bool {
+// pause waits for a change or the time of a repeat; false when the reporter ends.
+func (l *line) pause(end, changed <-chan struct{}, repeat <-chan time.Time) bool {
 	select {
 	case <-changed:
 	case <-repeat: // nil while another node leads: a change says that we do
+	case <-end:
+		return false
 	case <-l.node.stop:
 		return false
 	}

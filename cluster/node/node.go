@@ -4,6 +4,7 @@ import (
 	"errors"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"qianma/cluster/catalog"
@@ -22,6 +23,7 @@ type Node struct {
 	stop  chan struct{}
 	wg    sync.WaitGroup
 
+	level    atomic.Pointer[Level] // nil: none is watched
 	expected expected
 	sums     checksum.Server
 }
@@ -43,7 +45,7 @@ func Open(cfg Config, machines func(shard int) machine.Machine) (_ *Node, err er
 		return nil, err
 	}
 	n.Replica.Register(b.RPC)
-	n.sums.Shards, n.sums.Open = n.Replica.Shards(), n.Replica.Pin
+	n.sums.Shards, n.sums.Open, n.sums.Holds = n.Replica.Shards(), n.Replica.Pin, n.Replica.Holds
 	n.sums.Register(b.RPC)
 	b.RPC.Handle(member.MethodRetention, n.serveRetention)
 	b.RPC.Handle(member.MethodErase, n.serveErase)
@@ -60,26 +62,20 @@ func Open(cfg Config, machines func(shard int) machine.Machine) (_ *Node, err er
 		return nil, err
 	}
 	n.copyVotes()
+	n.followTopology()
 	return n, nil
 }
 
 func (n *Node) replicaConfig(machines func(int) machine.Machine) replica.Config {
-	var peers []string
-	for _, p := range n.Topology.Select(n.Config.Carrier, n.Config.Subsystem) {
-		peers = append(peers, p.Name)
-	}
-	var others []string
-	for _, carrier := range n.Topology.Others(n.Config.Carrier) {
-		for _, p := range n.Topology.Select(carrier, n.Config.Subsystem) {
-			others = append(others, p.Name)
-		}
-	}
+	layout := n.layoutOf(n.Topology)
 	return replica.Config{
 		Name:       n.Config.Name,
 		Carrier:    n.Config.Carrier,
 		Subsystem:  n.Config.Subsystem,
-		Peers:      peers,
-		Others:     others,
+		Peers:      layout.Peers,
+		Others:     layout.Others,
+		Layout:     layout,
+		Refilling:  func(shard int) bool { l := n.level.Load(); return l != nil && l.refilling(shard) },
 		Shards:     n.Topology.ShardsOf(n.Config.Subsystem),
 		Dir:        filepath.Join(n.Config.Dir, "replica"),
 		FS:         n.FS,
@@ -123,7 +119,7 @@ func lease(subsystem string) time.Duration {
 // public reaches it; "" while nobody is known to.
 func (n *Node) LeaderHTTP(shard int) string {
 	name, _ := n.Replica.Leader(shard)
-	if p, ok := n.Topology.Find(name); ok && p.HTTP != "" {
+	if p, ok := n.Current().Find(name); ok && p.HTTP != "" {
 		return p.Base()
 	}
 	return ""

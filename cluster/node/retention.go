@@ -71,12 +71,18 @@ type votes struct {
 func (n *Node) restored(more map[string]uint64) error {
 	for _, expected := range []map[string]uint64{n.expected.byName(), more} {
 		for name, seq := range expected {
-			if o, err := fact.ParseOrigin(name); err == nil && o.Subsystem == n.Config.Subsystem && n.Replica.Marks(int(o.Shard))[o].Seq < seq {
+			if o, err := fact.ParseOrigin(name); err == nil && o.Subsystem == n.Config.Subsystem && n.answersFor(int(o.Shard)) && n.Replica.Marks(int(o.Shard))[o].Seq < seq {
 				return fmt.Errorf("facts of %s are not restored yet", name)
 			}
 		}
 	}
 	return nil
+}
+
+// answersFor leaves out a copy that is elsewhere, or still being filled.
+func (n *Node) answersFor(shard int) bool {
+	_, leads := n.Replica.Leader(shard)
+	return leads || n.serves(shard)
 }
 
 // answerDecided reads shard 0. Most questions find nothing new, and those cost no quorum while
@@ -122,7 +128,7 @@ func (n *Node) vote(shard int, step func(context.Context, *retention.Voter) erro
 	n.wg.Go(func() { <-n.stop; cancel() })
 	n.wg.Go(func() {
 		v := &retention.Voter{Group: n.Replica, Shard: shard, Carrier: n.Config.Carrier}
-		for failures := 0; ; {
+		for failures := 0; n.awaitCopy(shard); {
 			select {
 			case <-n.Clock.After(votePace):
 			case <-ctx.Done():
@@ -148,6 +154,9 @@ func (n *Node) retentionLag() (lag time.Duration) {
 	for _, s := range n.Replica.Status() {
 		if !s.SweepStuck.IsZero() {
 			lag = max(lag, n.Clock.Now().Sub(s.SweepStuck))
+		}
+		if !n.serves(s.Shard) {
+			continue
 		}
 		v, err := n.Replica.View(context.Background(), s.Shard, false)
 		if err != nil {

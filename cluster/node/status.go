@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 
 	"qianma/cluster/breaker"
 	"qianma/cluster/fact"
@@ -51,6 +52,9 @@ type StatusAnswer struct {
 	Ends      []web.End              `json:"ends,omitempty"` // what has to be renewed, and before when
 	Shards    []replica.Status       `json:"shards,omitempty"`
 	Expected  map[string]uint64      `json:"expected,omitempty"` // facts that the province is known to have had, by origin
+	// Placements are the versions of the maps that the process goes by, under carrier/subsystem.
+	// A build that reads its topology only at its start lacks the field.
+	Placements map[string]uint64 `json:"placements"`
 }
 
 // Marks turns marks into their JSON form.
@@ -67,6 +71,10 @@ func (b *Base) Describe() StatusAnswer {
 		Broker: b.road != nil && b.road.Connected(), Registry: b.Registry.Up(), Alarms: b.Registry.Alarms(), Breakers: b.Breakers.States(), Feeds: map[string]feed.Status{},
 		Ends: b.Web.EndsNow(),
 	}
+	a.Placements = map[string]uint64{}
+	for _, m := range b.Current().Placements {
+		a.Placements[m.Carrier+"/"+m.Subsystem] = m.Version
+	}
 	if b.road != nil {
 		a.Refusal = b.road.Refusal()
 	}
@@ -82,10 +90,10 @@ func (n *Node) publishStatus() {
 	})
 	for shard := range n.Replica.Shards() {
 		n.Web.Check(fmt.Sprintf("shard-%d-has-a-leader", shard), func(context.Context) error {
-			if leader, _ := n.Replica.Leader(shard); leader != "" {
+			if leader, _ := n.Replica.Leader(shard); leader != "" || !n.Replica.Holds(shard) {
 				return nil
 			}
-			if len(n.Replica.Status()[shard].Lost) > 0 {
+			if slices.ContainsFunc(n.Replica.Status(), func(s replica.Status) bool { return s.Shard == shard && len(s.Lost) > 0 }) {
 				return fmt.Errorf("the majority has lost its disks: qianma recover --carrier %s --subsystem %s", n.Config.Carrier, n.Config.Subsystem)
 			}
 			return errors.New("no leader is known: writes wait")

@@ -46,6 +46,12 @@ type Config struct {
 	Others    []string // the subsystem's processes at other carriers: new rules wait until all of them know them
 	Shards    int      // groups; default 1. Fixed for the life of the data.
 
+	// Layout is the first one; see Replica.SetLayout. Its Peers and Others are those above.
+	Layout Layout
+	// Refilling reports whether this carrier's copy of a shard came back empty and is not whole
+	// yet: other processes then get no linearizable view of it. Default: never.
+	Refilling func(shard int) bool
+
 	Dir string // this replica's own directory; made if missing
 	FS  vfs.FS // default: the operating system's
 
@@ -166,6 +172,7 @@ func (t *Tuning) setDefaults() {
 
 func (c *Config) setDefaults() {
 	c.Shards = cmp.Or(c.Shards, 1)
+	c.Layout.Peers, c.Layout.Others = c.Peers, c.Others
 	if c.FS == nil {
 		c.FS = vfs.Default
 	}
@@ -202,6 +209,7 @@ func (c *Config) Validate() error {
 	need(c.Calls != nil || len(c.Peers) <= 1, "Calls is missing")
 	need(len(c.Peers) > 0, "Peers is empty")
 	need(c.Shards >= 0 && c.Shards <= raftlog.MaxGroup, "Shards %d is out of range", c.Shards)
+	need(c.Layout.covers(c.Shards), "Layout lacks the holders of a shard")
 	for i, p := range c.Peers {
 		name("Peers", p)
 		need(!slices.Contains(c.Peers[:i], p), "peer %q stands twice", p)

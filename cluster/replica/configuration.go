@@ -30,7 +30,9 @@ func (n *raftNode) isMember() bool {
 
 // hello is what this replica tells others of itself.
 func (n *raftNode) hello() hello {
-	h := hello{life: n.life, applied: n.applied(), members: n.members(), leads: n.leads(), knows: n.fsm.Knows()}
+	h := n.greeting()
+	h.life, h.applied, h.members, h.leads = n.life, n.applied(), n.members(), n.leads()
+	h.knows, h.reached = n.fsm.Knows(), n.reached()
 	h.leader, _ = n.leader()
 	h.last, _ = n.logs.LastIndex()
 	// While raft restarts no members are known. Peers that are told of no group then would form a new one over it.
@@ -72,6 +74,13 @@ func (n *raftNode) addVoter(name, life string) error {
 	id := serverID(name, life)
 	return n.change(func(ra *raft.Raft) raft.Future {
 		return ra.AddVoter(id, raft.ServerAddress(id), 0, n.cfg.Tuning.RPCTimeout)
+	})
+}
+
+// demote takes a member's vote.
+func (n *raftNode) demote(name, life string) error {
+	return n.change(func(ra *raft.Raft) raft.Future {
+		return ra.DemoteVoter(serverID(name, life), 0, n.cfg.Tuning.RPCTimeout)
 	})
 }
 

@@ -1,6 +1,8 @@
 package replica
 
 import (
+	"crypto/rand"
+	"encoding/hex"
 	"errors"
 	"strings"
 
@@ -11,6 +13,18 @@ import (
 
 // shardPrefix begins the name of each shard's directory.
 const shardPrefix = "shard-"
+
+// droppedPrefix takes its place while a shard that has moved away is deleted.
+const droppedPrefix = "dropped-"
+
+// lifePrefix begins the key, in the log store, of the life of a shard that was dropped before.
+const lifePrefix = "life-"
+
+func newLife() []byte {
+	var b [8]byte
+	rand.Read(b[:])
+	return hex.AppendEncode(nil, b[:])
+}
 
 // Format is that of the whole directory: logs, states, and what an entry and a
 // fact are. docs/upgrades.md says what each number stands for.

@@ -24,7 +24,7 @@
 //
 // # Parts
 //
-// A group is one shard on this process. It wires seven parts, of which each has its own
+// A group is one shard on this process. It wires eight parts, of which each has its own
 // fields and reads no other's:
 //
 //   - raftNode is the server in the raft group, with every guard around hashicorp/raft.
@@ -34,6 +34,10 @@
 //   - membership brings processes in and out, and sees to levels, snapshots and keys.
 //   - sweeper finds, at the leader, what has expired or is erased.
 //   - purger removes what was swept from the files of state and log.
+//   - mover brings, at the leader, a placed group to its holders.
+//
+// A slot has a shard's group while this process holds it, and a proxy for when it does not
+// (docs/placement.md).
 //
 // A part uses only those above it in this list, through a small interface that it
 // declares itself. A file uses only what stands in files below it: no use of a name closes

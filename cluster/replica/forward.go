@@ -21,6 +21,7 @@ func (w *writer) forward(to string, calls []*call) {
 	watch.Go(func() { w.abandon(ctx, cancel, to) })
 	raw, err := w.cfg.Calls.Call(ctx, to, methodPropose, encodeForward(w.shard, calls))
 	if err != nil {
+		w.router.doubt()
 		w.retry(calls, err, problem.Is(err, problem.Unavailable) || problem.Is(err, problem.Overloaded))
 		return
 	}
@@ -51,9 +52,13 @@ const abandonEvery = 50 * time.Millisecond
 // abandon gives a call up once the group has another leader than the one it was
 // sent to: nothing that the old one has not committed yet will be.
 func (w *writer) abandon(ctx context.Context, give context.CancelFunc, from string) {
-	for ctx.Err() == nil {
-		pause(ctx, abandonEvery)
-		if now, _ := w.raft.leader(); now != "" && now != from {
+	// A call that is answered in its usual time wakes nobody.
+	began := time.Now()
+	for pause(ctx, 2*w.cfg.Tuning.Gather); ctx.Err() == nil; pause(ctx, abandonEvery) {
+		if time.Since(began) > w.cfg.Tuning.Heartbeat {
+			w.router.doubt()
+		}
+		if now, _ := w.router.raft.leader(); now != "" && now != from {
 			give()
 			return
 		}

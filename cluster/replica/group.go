@@ -3,7 +3,9 @@ package replica
 import (
 	"context"
 	"errors"
+	"slices"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	"qianma/cluster/machine"
@@ -20,14 +22,18 @@ type raftGroup struct {
 	membership *membership
 	purger     *purger
 	sweeper    *sweeper
+	mover      *mover
+	views      lentViews
+	filled     atomic.Bool // this copy has its place in the group, and has caught up since it got it
 }
 
-func openGroup(p *process, shard int) (*raftGroup, error) {
+func openGroup(p *process, shard int, life string) (*raftGroup, error) {
 	logs, err := p.disk.Group(uint16(shard))
 	if err != nil {
 		return nil, err
 	}
-	s := &shared{process: p, tasks: newTasks(), shard: shard, log: p.cfg.Logger.With("subsystem", p.cfg.Subsystem, "shard", shard)}
+	s := newShared(p, shard)
+	s.life = life
 	g := &raftGroup{shared: s}
 	g.raft = newRaftNode(s, logs, g.prepare)
 	g.writer, g.reader = newWriter(s, g.raft, newRouter(s, g.raft)), newReader(s, g.raft)
@@ -35,12 +41,14 @@ func openGroup(p *process, shard int) (*raftGroup, error) {
 	g.membership = newMembership(s, g.raft, g.carrier)
 	g.sweeper = &sweeper{shared: s, raft: g.raft, writes: g.writer}
 	g.purger = &purger{shared: s, raft: g.raft}
+	g.mover = &mover{shared: s, raft: g.raft, changes: g.membership, writes: g.writer}
 	if err := g.openState(); err != nil {
-		return nil, errors.Join(err, g.closeState())
+		return nil, errors.Join(err, g.closeState(closePatience))
 	}
 	if err := g.raft.open(); err != nil {
-		return nil, errors.Join(err, g.closeState())
+		return nil, errors.Join(err, g.closeState(closePatience))
 	}
+	g.filled.Store(g.hasPlace())
 	g.fork(g.writer.dispatch)
 	g.fork(func() { g.raft.keep(g.upkeep) })
 	g.fork(g.membership.form)
@@ -60,11 +68,14 @@ func (g *raftGroup) openState() (err error) {
 	return err
 }
 
-func (g *raftGroup) closeState() error {
+// closePatience is how long a process that stops waits for the last reader.
+const closePatience = 5 * time.Second
+
+func (g *raftGroup) closeState(patience time.Duration) error {
 	if g.fsm == nil {
 		return nil
 	}
-	return g.fsm.Close(5 * time.Second)
+	return g.fsm.Close(patience)
 }
 
 // prepare is what a new leader does before it takes writes.
@@ -80,6 +91,10 @@ func (g *raftGroup) prepare(ctx context.Context) error {
 func (g *raftGroup) upkeep(tick int) {
 	g.reader.stayFresh()
 	g.writer.upkeep(tick)
+	g.filled.Store(g.hasPlace() && (g.filled.Load() || !g.reader.heard().IsZero()))
+	if tick%2 == 0 {
+		g.mover.upkeep()
+	}
 	if tick%4 == 0 {
 		g.sweeper.upkeep()
 	}
@@ -87,6 +102,10 @@ func (g *raftGroup) upkeep(tick int) {
 		g.membership.upkeep()
 		g.purger.upkeep()
 	}
+}
+
+func (g *raftGroup) hasPlace() bool {
+	return slices.Contains(g.raft.members(), Member{Name: g.cfg.Name, Life: g.life, Voter: !g.layout.Load().isNonvoter(g.cfg.Name)})
 }
 
 // propose commits a proposal, and says whether the other carrier has it already.
@@ -99,12 +118,13 @@ func (g *raftGroup) propose(ctx context.Context, p machine.Proposal) (machine.Re
 }
 
 // close stops the group: callers first, then raft, then the disk.
-func (g *raftGroup) close() error {
+func (g *raftGroup) close(patience time.Duration) error {
+	g.views.close()
 	g.writer.close()
 	g.raft.transferLeadership()
 	g.end()
 	g.raft.close()
-	return g.closeState()
+	return g.closeState(patience)
 }
 
 func (g *raftGroup) status() Status {

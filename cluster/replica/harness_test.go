@@ -523,7 +523,7 @@ func (n *node) history(t testing.TB) []string {
 	return out
 }
 
-func (n *node) group0() *raftGroup { return n.Replica.groups[0] }
+func (n *node) group0() *raftGroup { return n.Replica.slots[0].group.Load() }
 
 // raftOf is a node's raft, once a guard that replaces it is done.
 func raftOf(n *node) (ra *raft.Raft) {

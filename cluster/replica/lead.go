@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync"
 	"time"
+
+	"github.com/hashicorp/raft"
 )
 
 // watch follows an instance's leadership. Raft writes to notify from its main
@@ -88,5 +90,22 @@ func (n *raftNode) transferLeadership() {
 	select {
 	case <-done:
 	case <-time.After(n.cfg.Tuning.Heartbeat):
+	}
+}
+
+// handOver makes a voter the leader. A transfer that hangs is left to watchTransfer.
+func (n *raftNode) handOver(to Member) error {
+	in, done, err := n.use()
+	if err != nil {
+		return err
+	}
+	defer done()
+	id, ended := serverID(to.Name, to.Life), make(chan error, 1)
+	go func() { ended <- in.await(in.raft.LeadershipTransferToServer(id, raft.ServerAddress(id))) }()
+	select {
+	case err := <-ended:
+		return err
+	case <-time.After(n.cfg.Tuning.Heartbeat):
+		return context.DeadlineExceeded
 	}
 }

@@ -18,6 +18,9 @@ import (
 // neither votes nor forms a second group, but asks the leader to put its new
 // life in the place of the old one. It asks until it has its vote, because the leader
 // that took it in may have lost its place before the last step.
+//
+// A placed group is formed by the first of its holders, when every process of the carrier has
+// said so under the same map: the group may still lie where an earlier map had it.
 func (m *membership) form() {
 	for m.ctx.Err() == nil {
 		members := m.raft.members()
@@ -27,7 +30,7 @@ func (m *membership) form() {
 		switch {
 		case i < 0:
 			err = m.formOnce(members)
-		case members[i].Voter:
+		case members[i].Voter || m.layout.Load().isNonvoter(m.cfg.Name):
 			return
 		default:
 			leader, _ := m.raft.leader()
@@ -48,12 +51,13 @@ var errWaiting = errors.New("replica: waiting for the other peers")
 func (m *membership) formOnce(known []Member) error {
 	var missing error
 	fresh := []Member{{Name: m.cfg.Name, Life: m.life, Voter: true}}
-	asked := slices.Clone(m.cfg.Peers)
-	for _, one := range known {
-		asked = append(asked, one.Name)
-	}
+	l := m.layout.Load()
+	asked, first := union(l.holders(m.shard), namesOf(known)), l.holders(m.shard)[0] == m.cfg.Name
 	slices.Sort(asked)
-	for _, p := range slices.Compact(asked) {
+	if first && l.placed() {
+		asked = union(asked, l.Peers)
+	}
+	for _, p := range asked {
 		if p == m.cfg.Name {
 			continue
 		}
@@ -63,14 +67,16 @@ func (m *membership) formOnce(known []Member) error {
 			missing = errors.Join(missing, fmt.Errorf("%s: %w", p, err))
 		case h.formed:
 			return m.rejoin(h)
-		default:
+		case h.version != l.Version || h.life == "" && l.wants(m.shard, p):
+			missing = errors.Join(missing, fmt.Errorf("%s goes by another map", p))
+		case l.wants(m.shard, p) && !l.isNonvoter(p):
 			fresh = append(fresh, Member{Name: p, Life: h.life, Voter: true})
 		}
 	}
 	switch {
 	case missing != nil:
 		return missing
-	case m.cfg.Peers[0] != m.cfg.Name:
+	case !first:
 		return errWaiting
 	}
 	return m.raft.bootstrap(fresh)
@@ -79,7 +85,7 @@ func (m *membership) formOnce(known []Member) error {
 // rejoin asks to take the place of this process's former life.
 func (m *membership) rejoin(h hello) error {
 	switch {
-	case !slices.ContainsFunc(h.members, func(one Member) bool { return one.Name == m.cfg.Name }):
+	case !slices.Contains(namesOf(h.members), m.cfg.Name) && !m.layout.Load().isNonvoter(m.cfg.Name):
 		return errors.New("replica: this process is not a member; an operator must add it")
 	case slices.ContainsFunc(h.members, m.isSelf):
 		return errWaiting // the leader is about to call
@@ -106,8 +112,11 @@ func (m *membership) askForPlace(leader string) error {
 // that it does not count while it is empty, then as a voter when it has caught
 // up. It may be repeated.
 func (m *membership) add(ctx context.Context, name string) error {
+	if !m.layout.Load().wants(m.shard, name) {
+		return errPlaced
+	}
 	h, err := m.askHello(ctx, name)
-	if err != nil {
+	if err != nil || h.life == "" {
 		return problem.Wrap(err, problem.Unavailable, "the process to add does not answer", "start it, then try again")
 	}
 	return m.addLife(ctx, name, h.life)
@@ -145,10 +154,16 @@ func (m *membership) addLife(ctx context.Context, name, life string) error {
 		}
 		m.log.Info("a member lost its disk; its new life takes its place", "member", name)
 	}
+	if voter && m.layout.Load().isNonvoter(name) {
+		return m.raft.demote(name, life)
+	}
 	if voter {
 		return nil
 	}
-	if err := m.awaitCaughtUp(ctx, name, life); err != nil {
+	if m.layout.Load().isNonvoter(name) { // no other change has to wait for its catching up
+		return nil
+	}
+	if h, err := m.awaitCaughtUp(ctx, name, life); err != nil || h.nonvoter || m.layout.Load().isNonvoter(name) {
 		return err
 	}
 	return m.raft.addVoter(name, life)
@@ -157,28 +172,36 @@ func (m *membership) addLife(ctx context.Context, name, life string) error {
 // behindMax is how many entries behind a follower may be to get a vote.
 const behindMax = 256
 
-func (m *membership) awaitCaughtUp(ctx context.Context, name, life string) error {
+func (m *membership) awaitCaughtUp(ctx context.Context, name, life string) (hello, error) {
 	for {
-		if h, err := m.askHello(ctx, name); err == nil && h.life == life && h.formed && h.applied+behindMax > m.applied() {
-			return nil
+		switch h, err := m.askHello(ctx, name); {
+		case err != nil:
+		case h.life != life:
+			return h, problem.New(problem.Unavailable, "the new member has lost its copy while catching up", "repeat the request")
+		case h.formed && h.applied+behindMax > m.applied():
+			return h, nil
 		}
 		if !m.raft.leads() {
-			return errNotLeader
+			return hello{}, errNotLeader
 		}
 		pause(ctx, 50*time.Millisecond)
 		if ctx.Err() != nil || m.ctx.Err() != nil {
-			return problem.Wrap(ctx.Err(), problem.Unavailable, "the new member has not caught up yet; it follows without a vote", "repeat the request to go on")
+			return hello{}, problem.Wrap(ctx.Err(), problem.Unavailable, "the new member has not caught up yet; it follows without a vote", "repeat the request to go on")
 		}
 	}
 }
 
-// replace serves rejoin: only a process that is a member by name gets in.
+// replace serves rejoin: only a process that is a member by name, or a read replica, gets in.
 func (m *membership) replace(name, life string) error {
 	if !m.raft.leads() {
 		return errNotLeader
 	}
-	i := slices.IndexFunc(m.raft.members(), func(m Member) bool { return m.Name == name })
-	if i < 0 {
+	l := m.layout.Load()
+	if l.placed() { // the mover sees to it
+		m.asked.Store(true)
+		return nil
+	}
+	if !slices.Contains(namesOf(m.raft.members()), name) && !l.isNonvoter(name) {
 		return problem.New(problem.NotFound, "that process is not a member of the group", "add it as a member")
 	}
 	if m.changing.Load() { // most likely for this very process, which asks until it has its vote
@@ -194,12 +217,18 @@ func (m *membership) replace(name, life string) error {
 	return nil
 }
 
+// wasAsked reports whether a process has asked for its place since the last call.
+func (m *membership) wasAsked() bool { return m.asked.Swap(false) }
+
 // replacePatience bounds one try to bring a member's new life in; the member
 // asks again.
 const replacePatience = 10 * time.Minute
 
 // remove takes a process out of the group.
 func (m *membership) remove(name string) error {
+	if l := m.layout.Load(); l.placed() && l.wants(m.shard, name) {
+		return errPlaced
+	}
 	members := m.raft.members()
 	if len(members) > 0 && !slices.ContainsFunc(members, func(one Member) bool { return one.Name != name }) {
 		return problem.New(problem.Invalid, "the last member of a group cannot be removed", "add another member first")

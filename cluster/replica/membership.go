@@ -19,6 +19,7 @@ type configuration interface {
 	bootstrap([]Member) error
 	addNonvoter(name, life string) error
 	addVoter(name, life string) error
+	demote(name, life string) error
 	removeServer(name, life string) error
 	apply(state.Kind, []byte) (any, error)
 	snapshot(trailing uint64) error
@@ -37,6 +38,7 @@ type membership struct {
 	lost     atomic.Pointer[member.Loss] // no majority can come together any more; nil while one may
 	looking  atomic.Bool                 // for such a loss
 	changing atomic.Bool                 // a change of the membership is under way
+	asked    atomic.Bool                 // a process waits for its place in a placed group
 	snapping atomic.Bool                 // so is a snapshot or a rotation
 	raising  atomic.Bool                 // others are being asked whether they know newer rules
 

@@ -15,6 +15,21 @@ var (
 	errCrowded   = problem.New(problem.Overloaded, "too many writes are waiting", "slow down and send it again").After(millis(200))
 )
 
+// What callers are told of shards that are placed.
+var (
+	errElsewhere = problem.New(problem.Unavailable, "this process does not hold that shard", "ask one of its holders: qianma status names them").After(millis(50))
+	errUnreached = problem.New(problem.Unavailable, "no process that holds this shard has answered", "try again, or ask the other carrier").After(millis(500))
+	errPlaced    = problem.New(problem.Conflict, "this shard is placed, and its map says otherwise; nothing was changed", "change the hosts in province.yaml, then run qianma apply")
+)
+
+func unreached(cause error) error {
+	return problem.Wrap(cause, errUnreached.Code, errUnreached.Message, errUnreached.Fix).After(errUnreached.RetryAfter)
+}
+
+// ErrRefilling refuses a linearizable view while Config.Refilling.
+var ErrRefilling = problem.New(problem.Unavailable, "this carrier has come back empty and has not caught up with the other one yet",
+	"read it at the other carrier, or here in a moment").After(time.Second)
+
 // errLost is the cause of an outcome that the leader did not know, or did not say.
 var errLost = errors.New("replica: the leader lost track of the write")
 

@@ -2,16 +2,18 @@ package replica
 
 import (
 	"fmt"
+	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 
 	"qianma/cluster/raftlog"
+	"qianma/cluster/replica/state"
 )
 
 // process is what the groups of this process share. Nothing in it changes once they
-// run, but for dying.
+// run, but for dying and layout.
 type process struct {
 	cfg     Config
 	life    string // of Config.Dir
@@ -22,6 +24,10 @@ type process struct {
 	metrics *metrics
 	purging chan struct{} // holds one while a group purges
 	dying   atomic.Bool   // Config.Fatal was called
+
+	knows  func() state.Level // of this build
+	layout atomic.Pointer[Layout]
+	laying sync.Mutex // held to replace layout, or to act on its not being replaced
 }
 
 // fatal ends this node, once. What is under way is answered with "unknown".
@@ -41,4 +47,10 @@ func (p *process) failed() error {
 		return err
 	}
 	return p.fail.Err()
+}
+
+// greeting is the part of a hello that needs no group.
+func (p *process) greeting() hello {
+	l := p.layout.Load()
+	return hello{version: l.Version, nonvoter: l.isNonvoter(p.cfg.Name)}
 }

@@ -1,9 +1,8 @@
 package replica
 
 import (
+	"cmp"
 	"context"
-	"crypto/rand"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"sync"
@@ -17,13 +16,17 @@ import (
 	"qianma/cluster/mishap"
 	"qianma/cluster/problem"
 	"qianma/cluster/raftlog"
+	"qianma/cluster/replica/state"
 )
 
-// Replica is this process's part of a subsystem: one group for each shard.
+// Replica is this process's part of a subsystem: a group for each shard that it holds, and a
+// proxy for the others.
 // It is safe for concurrent use.
 type Replica struct {
 	*process
-	groups    []*raftGroup
+	slots     []*slot // by shard
+	placing   *tasks  // that have the slots follow a map
+	closed    bool    // guarded by laying
 	closeOnce sync.Once
 	closeErr  error
 }
@@ -51,7 +54,11 @@ func Open(cfg Config) (*Replica, error) {
 
 // openDirectory is one try.
 func openDirectory(cfg Config) (*Replica, error) {
-	r := &Replica{process: &process{cfg: cfg, metrics: newMetrics(cfg.Metrics), started: time.Now(), purging: make(chan struct{}, 1)}}
+	r := &Replica{process: &process{cfg: cfg, metrics: newMetrics(cfg.Metrics), started: time.Now(), purging: make(chan struct{}, 1)}, placing: newTasks()}
+	r.layout.Store(&cfg.Layout)
+	r.knows = sync.OnceValue(func() state.Level {
+		return *cmp.Or(cfg.plays, &state.Level{Format: state.FormatNewest, Rules: machine.RulesOf(cfg.Machine(0))})
+	})
 	t := &cfg.Tuning
 	err := checkFormat(&cfg)
 	if err != nil {
@@ -81,11 +88,37 @@ func (r *Replica) openGroups() error {
 		return err
 	}
 	for shard := range r.cfg.Shards {
-		g, err := openGroup(r.process, shard)
-		if err != nil {
+		s := &slot{process: r.process, shard: shard}
+		if err := s.start(&r.cfg.Layout); err != nil {
 			return fmt.Errorf("shard %d: %w", shard, err)
 		}
-		r.groups = append(r.groups, g)
+		r.slots = append(r.slots, s)
+	}
+	return r.SetLayout(r.cfg.Layout)
+}
+
+// SetLayout has the replica go by another layout. Shards move behind the call.
+func (r *Replica) SetLayout(l Layout) error {
+	r.laying.Lock()
+	defer r.laying.Unlock()
+	if len(l.Peers) == 0 || !l.covers(r.cfg.Shards) || l.Version < r.layout.Load().Version {
+		return errors.New("replica: the layout lacks the holders of a shard, or is older than the one in use")
+	}
+	if r.closed {
+		return errClosing
+	}
+	for _, s := range r.slots {
+		if l.placed() && s.proxy == nil {
+			s.proxy = openProxy(r.process, s.shard, func() bool { return s.local() != nil })
+			r.placing.spawn(func() { s.follow(r.placing.ctx) })
+		}
+	}
+	r.layout.Store(&l)
+	for _, s := range r.slots {
+		s.changed.notify()
+		if l.placed() {
+			s.proxy.doubt()
+		}
 	}
 	return nil
 }
@@ -97,9 +130,7 @@ func (r *Replica) born() error {
 		return err
 	}
 	if !ok {
-		var b [8]byte
-		rand.Read(b[:])
-		raw = []byte(hex.EncodeToString(b[:]))
+		raw = newLife()
 		if err := r.disk.Set("life", raw); err != nil {
 			return err
 		}
@@ -112,10 +143,14 @@ func (r *Replica) born() error {
 // then raft, then the disks. It may be called twice.
 func (r *Replica) Close() error {
 	r.closeOnce.Do(func() {
-		errs := make([]error, len(r.groups))
+		r.laying.Lock()
+		r.closed = true
+		r.laying.Unlock()
+		r.placing.end()
+		errs := make([]error, len(r.slots))
 		var wait sync.WaitGroup
-		for i, g := range r.groups {
-			wait.Go(func() { errs[i] = g.close() })
+		for i, s := range r.slots {
+			wait.Go(func() { errs[i] = s.close() })
 		}
 		wait.Wait()
 		r.closeErr = errors.Join(append(errs, r.disk.Close())...)
@@ -126,11 +161,52 @@ func (r *Replica) Close() error {
 	return r.closeErr
 }
 
-func (r *Replica) group(shard int) (*raftGroup, error) {
-	if shard < 0 || shard >= len(r.groups) {
-		return nil, problem.New(problem.NotFound, "there is no such shard", "ask for the number of shards")
+// serving finds who answers for a shard: the group here, or else the proxy.
+func (r *Replica) serving(shard int) (*raftGroup, *proxy, error) {
+	if shard < 0 || shard >= len(r.slots) {
+		return nil, nil, problem.New(problem.NotFound, "there is no such shard", "ask for the number of shards")
 	}
-	return r.groups[shard], nil
+	if g := r.slots[shard].local(); g != nil {
+		return g, nil, nil
+	}
+	return nil, r.slots[shard].proxy, nil
+}
+
+// group is this process's copy of a shard, whether it serves or not.
+func (r *Replica) group(shard int) (*raftGroup, error) {
+	g, p, err := r.serving(shard)
+	if p != nil {
+		if g = r.slots[shard].group.Load(); g == nil {
+			return nil, errElsewhere
+		}
+	}
+	return g, err
+}
+
+// Holds reports whether this process has a copy of a shard. Own, Marks, Blocks, Heard and Status
+// tell of such copies alone; what implements machine.Proposer works for every shard.
+func (r *Replica) Holds(shard int) bool {
+	_, err := r.group(shard)
+	return err == nil
+}
+
+// Serves reports whether views of a shard are of this process's own copy.
+func (r *Replica) Serves(shard int) bool {
+	g, _, _ := r.serving(shard)
+	return g != nil
+}
+
+// Holding says what is on this process's disk.
+func (r *Replica) Holding() member.Holding {
+	h := member.Holding{Version: r.layout.Load().Version}
+	for shard, s := range r.slots {
+		if g := s.group.Load(); g != nil {
+			h.Shards = append(h.Shards, member.Held{Shard: shard, Leads: g.raft.leads(), Members: g.raft.members()})
+		} else if s.onDisk.Load() {
+			h.Shards = append(h.Shards, member.Held{Shard: shard})
+		}
+	}
+	return h
 }
 
 // Shards implements machine.Proposer.
@@ -138,9 +214,12 @@ func (r *Replica) Shards() int { return r.cfg.Shards }
 
 // Propose implements machine.Proposer, at the leader and everywhere else.
 func (r *Replica) Propose(ctx context.Context, shard int, p machine.Proposal) (machine.Receipt, error) {
-	g, err := r.group(shard)
-	if err != nil {
+	g, far, err := r.serving(shard)
+	switch {
+	case err != nil:
 		return machine.Receipt{}, err
+	case far != nil:
+		return far.propose(ctx, p)
 	}
 	return g.propose(ctx, p)
 }
@@ -160,27 +239,36 @@ func (r *Replica) Await(ctx context.Context, rc machine.Receipt, level machine.L
 	if err != nil {
 		return machine.None
 	}
-	g, err := r.group(int(o.Shard))
-	if err != nil {
+	g, far, err := r.serving(int(o.Shard))
+	switch {
+	case err != nil:
 		return machine.None
+	case far != nil:
+		return far.await(ctx, o, rc, level)
 	}
 	return g.carrier.await(ctx, rc, level)
 }
 
 // View implements machine.Proposer.
 func (r *Replica) View(ctx context.Context, shard int, linearizable bool) (machine.View, error) {
-	g, err := r.group(shard)
-	if err != nil {
+	g, far, err := r.serving(shard)
+	switch {
+	case err != nil:
 		return nil, err
+	case far != nil:
+		return far.view(ctx, linearizable)
 	}
 	return g.reader.view(ctx, linearizable)
 }
 
 // Peek implements machine.Proposer.
 func (r *Replica) Peek(shard int, key []byte) (value []byte, found bool, err error) {
-	g, err := r.group(shard)
-	if err != nil {
+	g, far, err := r.serving(shard)
+	switch {
+	case err != nil:
 		return nil, false, err
+	case far != nil:
+		return far.peek(key)
 	}
 	return g.reader.peek(key)
 }
@@ -235,6 +323,12 @@ func (r *Replica) PeerMark(shard int, marks map[fact.Origin]fact.Mark) {
 	if g, err := r.group(shard); err == nil {
 		g.carrier.hear(marks)
 	}
+	// The other carrier tells those whom its copy of the map names, which need not lead.
+	if l := r.layout.Load(); l.placed() && shard >= 0 && shard < len(r.slots) {
+		if leader, self := r.Leader(shard); !self && (!r.Serves(shard) || !l.wants(shard, leader)) {
+			r.slots[shard].proxy.tell(marks)
+		}
+	}
 }
 
 // Heard is when this process last knew that it held what the group's majority
@@ -259,36 +353,44 @@ func (r *Replica) CatchingUp(shard int) bool {
 // Leader names the process that leads the shard; "" while none is known. self
 // is true when it is this one and it is ready.
 func (r *Replica) Leader(shard int) (name string, self bool) {
-	g, err := r.group(shard)
-	if err != nil {
-		return "", false
+	if g, err := r.group(shard); err == nil {
+		name, _ = g.raft.leader()
+		self = g.raft.leads()
 	}
-	name, _ = g.raft.leader()
-	return name, g.raft.leads()
+	if _, far, _ := r.serving(shard); far != nil && name == "" {
+		name, _ = far.leader()
+	}
+	return name, self
 }
 
 // Rules is the version that the shard's commands are judged by, as far as this
 // replica has applied (machine.Versioned).
 func (r *Replica) Rules(shard int) uint32 {
-	if g, err := r.group(shard); err == nil {
-		return g.reached().Rules
-	}
-	return 0
+	return r.level(shard).Rules
 }
 
 // Format is that of the shard's log, as far as this replica has applied.
 func (r *Replica) Format(shard int) uint32 {
-	if g, err := r.group(shard); err == nil {
-		return g.reached().Format
+	return r.level(shard).Format
+}
+
+func (r *Replica) level(shard int) state.Level {
+	g, far, err := r.serving(shard)
+	switch {
+	case err != nil:
+		return state.Level{}
+	case far != nil:
+		return far.inForce()
 	}
-	return 0
+	return g.reached()
 }
 
 // Changed returns a channel that is closed when next something is applied,
-// leadership changes, or the other carrier reports. Take it, look, then wait.
+// leadership changes, the other carrier reports, or the copy here comes or goes.
+// Take it, look, then wait.
 func (r *Replica) Changed(shard int) <-chan struct{} {
-	if g, err := r.group(shard); err == nil {
-		return g.changed.wait()
+	if _, _, err := r.serving(shard); err == nil {
+		return r.slots[shard].wait()
 	}
 	return nil
 }
@@ -310,6 +412,11 @@ func (r *Replica) RemoveMember(ctx context.Context, shard int, name string) erro
 // repeated.
 func (r *Replica) FinishUpgrade(ctx context.Context, shard int) error {
 	g, err := r.group(shard)
+	if err == error(errElsewhere) {
+		far := r.slots[shard].proxy
+		_, _, err = far.callLeader(ctx, methodFinish, far.request().b)
+		return err
+	}
 	if err != nil {
 		return err
 	}
@@ -347,11 +454,13 @@ func (r *Replica) changeMember(ctx context.Context, shard int, name string, add 
 	}
 }
 
-// Status returns the state of every group.
+// Status returns the state of every group that this process has a copy of.
 func (r *Replica) Status() []Status {
-	out := make([]Status, 0, len(r.groups))
-	for _, g := range r.groups {
-		out = append(out, g.status())
+	out := make([]Status, 0, len(r.slots))
+	for _, s := range r.slots {
+		if g := s.group.Load(); g != nil {
+			out = append(out, g.status())
+		}
 	}
 	return out
 }

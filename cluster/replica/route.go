@@ -15,6 +15,7 @@ type following interface {
 type router struct {
 	*shared
 	raft    following
+	doubt   func() // hears that a forwarded call has failed, or takes long
 	hint    atomic.Pointer[hint]
 	looking atomic.Bool // for a hint
 	routed  time.Time   // when writes last had somewhere to go; owned by who calls isLeaderless
@@ -30,7 +31,7 @@ type hint struct {
 const hintAge = 2 * time.Second
 
 func newRouter(s *shared, raft following) *router {
-	r := &router{shared: s, raft: raft}
+	r := &router{shared: s, raft: raft, doubt: func() {}}
 	if s.cfg.Tuning.Leaderless >= patience {
 		r.routed = time.Now()
 	} // else: who has just started knows nobody, and callers have elsewhere to go
@@ -89,7 +90,7 @@ func (r *router) lookAround() {
 		return
 	}
 	r.spawnOnce(&r.looking, func() {
-		for _, p := range r.cfg.Peers {
+		for _, p := range r.layout.Load().holders(r.shard) {
 			if p == r.cfg.Name {
 				continue
 			}

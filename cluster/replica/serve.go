@@ -34,19 +34,73 @@ func (r *Replica) Register(s *rpc.Server) {
 		e.marks(marks)
 		return e.b, nil
 	})
-	r.handle(s, MethodCatalog, func(ctx context.Context, g *raftGroup, d *dec) ([]byte, error) {
-		told := g.reader.catalog(ctx)
-		e := newEnc()
-		e.catalog(&told)
-		return e.b, nil
-	})
-	r.handle(s, MethodBlocks, func(_ context.Context, g *raftGroup, d *dec) ([]byte, error) { return serveBlocks(d, g.reader.blocks) })
+	for method, h := range proxyMethods {
+		r.handle(s, method, h)
+	}
+	r.registerFeed(s)
 	r.registerMembers(s)
 	r.registerOperators(s)
 }
 
+// feedMethods are answered by every process: one that does not serve the shard relays them.
+var feedMethods = map[string]groupHandler{
+	MethodCatalog: func(ctx context.Context, g *raftGroup, _ *dec) ([]byte, error) {
+		told := g.reader.catalog(ctx)
+		e := newEnc()
+		e.catalog(&told)
+		return e.b, nil
+	},
+	MethodBlocks: func(_ context.Context, g *raftGroup, d *dec) ([]byte, error) { return serveBlocks(d, g.reader.blocks) },
+}
+
+func (r *Replica) registerFeed(s *rpc.Server) {
+	for method, h := range feedMethods {
+		s.Handle(method, func(ctx context.Context, req []byte) ([]byte, error) {
+			d := newDec(req)
+			g, far, err := r.serving(int(d.num()))
+			switch {
+			case d.bad:
+				return nil, malformed()
+			case err != nil:
+				return nil, err
+			case far != nil:
+				return far.relay(ctx, method, d.p)
+			}
+			return h(ctx, g, d)
+		})
+	}
+	r.handle(s, methodRelay, func(ctx context.Context, g *raftGroup, d *dec) ([]byte, error) {
+		h, req := feedMethods[d.str()], d.raw()
+		switch {
+		case d.bad || h == nil:
+			return nil, malformed()
+		case !g.raft.leads() && !g.filled.Load():
+			return nil, errElsewhere
+		}
+		return h(ctx, g, &dec{p: req})
+	})
+}
+
+// serveHello also answers for a shard that is not here: that it is not, and what this build knows.
+func (r *Replica) serveHello(_ context.Context, req []byte) ([]byte, error) {
+	d, h := newDec(req), r.greeting()
+	switch g, err := r.group(int(d.num())); {
+	case d.bad:
+		return nil, malformed()
+	case err == nil:
+		version := h.version // from before the copy was found: one that is being dropped is never offered under a newer map
+		h = g.raft.hello()
+		h.version = version
+	case err == error(errElsewhere):
+		h.knows = r.knows()
+	default:
+		return nil, err
+	}
+	return h.encode(), nil
+}
+
 // handle puts on the server a method that is about one group.
-func (r *Replica) handle(s *rpc.Server, method string, h func(ctx context.Context, g *raftGroup, d *dec) ([]byte, error)) {
+func (r *Replica) handle(s *rpc.Server, method string, h groupHandler) {
 	s.Handle(method, func(ctx context.Context, req []byte) ([]byte, error) {
 		d := newDec(req)
 		g, err := r.group(int(d.num()))
@@ -62,10 +116,7 @@ func (r *Replica) handle(s *rpc.Server, method string, h func(ctx context.Contex
 
 // registerMembers puts on the server what members of a group ask each other as such.
 func (r *Replica) registerMembers(s *rpc.Server) {
-	r.handle(s, methodHello, func(_ context.Context, g *raftGroup, _ *dec) ([]byte, error) {
-		h := g.raft.hello()
-		return h.encode(), nil
-	})
+	s.Handle(methodHello, r.serveHello)
 	r.handle(s, methodOffer, serveOffer)
 	r.handle(s, methodReplace, func(_ context.Context, g *raftGroup, d *dec) ([]byte, error) {
 		name, life := d.str(), d.str()

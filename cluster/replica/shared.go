@@ -2,7 +2,9 @@ package replica
 
 import (
 	"context"
+	"iter"
 	"log/slog"
+	"time"
 
 	"qianma/cluster/replica/state"
 )
@@ -13,9 +15,14 @@ type shared struct {
 	*process
 	*tasks
 	shard   int
+	life    string // of this copy: the process's, unless it has dropped one before
 	log     *slog.Logger
-	fsm     *state.FSM
-	changed notifier // commits, leadership, the other carrier's marks
+	fsm     *state.FSM // nil in a proxy
+	changed notifier   // commits, leadership, the other carrier's marks
+}
+
+func newShared(p *process, shard int) *shared {
+	return &shared{process: p, tasks: newTasks(), shard: shard, log: p.cfg.Logger.With("subsystem", p.cfg.Subsystem, "shard", shard)}
 }
 
 // leadership is who leads the group. Every part asks for it.
@@ -46,4 +53,32 @@ func (s *shared) askHello(ctx context.Context, process string) (hello, error) {
 		return hello{}, err
 	}
 	return decodeHello(raw)
+}
+
+// hellos asks processes side by side, and yields the answers as they come. It is for the group's
+// own goroutines.
+func (s *shared) hellos(names []string, limit time.Duration) iter.Seq2[string, hello] {
+	return func(yield func(string, hello) bool) {
+		answers, errs, done := make([]hello, len(names)), make([]error, len(names)), make(chan int, len(names))
+		for i, name := range names {
+			s.fork(func() {
+				ctx, cancel := context.WithTimeout(s.ctx, limit)
+				defer cancel()
+				answers[i], errs[i] = s.askHello(ctx, name)
+				done <- i
+			})
+		}
+		for range names {
+			if i := <-done; errs[i] == nil && !yield(names[i], answers[i]) {
+				return
+			}
+		}
+	}
+}
+
+func namesOf(members []Member) (names []string) {
+	for _, one := range members {
+		names = append(names, one.Name)
+	}
+	return names
 }

@@ -46,15 +46,13 @@ func (m *membership) askLevel(ctx context.Context, processes []string) levelPoll
 	return out
 }
 
-// askMembers asks the other members of the group.
+// askMembers asks the other members of the group, and those who read a placed one from outside.
 func (m *membership) askMembers(ctx context.Context) levelPoll {
-	var names []string
-	for _, one := range m.raft.members() {
-		if one.Name != m.cfg.Name && !slices.Contains(names, one.Name) {
-			names = append(names, one.Name)
-		}
+	names := union(namesOf(m.raft.members()))
+	if l := m.layout.Load(); l.placed() {
+		names = union(names, l.Peers)
 	}
-	return m.askLevel(ctx, names)
+	return m.askLevel(ctx, slices.DeleteFunc(names, func(name string) bool { return name == m.cfg.Name }))
 }
 
 // firstLevelPatience is how long a group that is made new waits for every member
@@ -75,7 +73,7 @@ func (m *membership) firstLevel(ctx context.Context) error {
 		return nil
 	}
 	first := members.knows
-	first.Rules = min(first.Rules, m.askLevel(ctx, m.cfg.Others).knows.Rules)
+	first.Rules = min(first.Rules, m.askLevel(ctx, m.layout.Load().Others).knows.Rules)
 	if first == (state.Level{}) {
 		return nil
 	}
@@ -105,7 +103,7 @@ func (m *membership) raiseRules() {
 		return
 	}
 	m.spawnOnce(&m.raising, func() {
-		members, others := m.askMembers(m.ctx), m.askLevel(m.ctx, m.cfg.Others)
+		members, others := m.askMembers(m.ctx), m.askLevel(m.ctx, m.layout.Load().Others)
 		newest := min(members.knows.Rules, others.knows.Rules)
 		if len(members.silent)+len(others.silent) > 0 || newest <= now.Rules {
 			pause(m.ctx, rulesPause*m.cfg.Tuning.Heartbeat)

@@ -28,6 +28,14 @@ const (
 	methodMember    = "replica.member"
 	methodDoubt     = "replica.doubt"
 	methodOffer     = "replica.offer"
+	methodFinish    = "replica.finish"
+	methodView      = "replica.view"
+	methodFetch     = "replica.fetch"
+	methodReturn    = "replica.return"
+	methodAwait     = "replica.await"
+	methodTell      = "replica.tell"
+	methodRelay     = "replica.relay"
+	methodRelease   = "replica.release"
 
 	MethodCatalog = "replica.catalog"
 	MethodBlocks  = "replica.blocks"
@@ -42,6 +50,7 @@ func newEnc() *enc { return &enc{b: []byte{wireVersion}} }
 func (e *enc) num(v uint64)        { e.b = binary.AppendUvarint(e.b, v) }
 func (e *enc) flag(v bool)         { e.b = append(e.b, map[bool]byte{true: 1}[v]) }
 func (e *enc) str(s string)        { e.num(uint64(len(s))); e.b = append(e.b, s...) }
+func (e *enc) bytes(p []byte)      { e.num(uint64(len(p))); e.b = append(e.b, p...) }
 func (e *enc) mark(m fact.Mark)    { e.num(m.Seq); e.b = append(e.b, m.Digest[:]...) }
 func (e *enc) level(l state.Level) { e.num(uint64(l.Format)); e.num(uint64(l.Rules)) }
 
@@ -158,7 +167,7 @@ func (d *dec) catalog() (c fact.Catalog) {
 
 // hello is what a process says of one of its groups.
 type hello struct {
-	life    string // of its directory
+	life    string // of its directory; "": it has no copy of the shard
 	formed  bool   // it has a configuration, entries or a snapshot: the group exists
 	leader  string // process, as far as it knows
 	leads   bool   // it is the leader, and ready
@@ -168,6 +177,10 @@ type hello struct {
 	members []Member
 	silent  time.Duration // since it last heard from a leader
 	knows   state.Level   // the newest that its build knows
+
+	reached  state.Level // in force in its copy
+	version  uint64      // of its map
+	nonvoter bool        // it is to have no vote
 }
 
 func (h *hello) encode() []byte {
@@ -187,6 +200,9 @@ func (h *hello) encode() []byte {
 	}
 	e.num(uint64(max(h.silent, 0)))
 	e.level(h.knows)
+	e.level(h.reached)
+	e.num(h.version)
+	e.flag(h.nonvoter)
 	return e.b
 }
 
@@ -202,6 +218,9 @@ func decodeHello(p []byte) (h hello, err error) {
 	}
 	if len(d.p) > 0 { // the first release does not say
 		h.knows = d.level()
+	}
+	if len(d.p) > 0 { // nor does 0.2
+		h.reached, h.version, h.nonvoter = d.level(), d.num(), d.flag()
 	}
 	return h, d.err()
 }

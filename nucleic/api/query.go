@@ -62,6 +62,29 @@ func (q *query) tube(code []byte) (*rules.Tube, bool) {
 	return rules.ReadTube(q.view(q.api.shardOf(code)), code)
 }
 
+// prefetchTubes is how many tubes are fetched ahead of a filter that may stop at any of them.
+const prefetchTubes = 250
+
+// prefetch announces that the tubes of entries will be read, for shards that lie elsewhere.
+func (q *query) prefetch(entries []rules.Entry) {
+	byShard := map[int][]rules.Entry{}
+	for _, e := range entries {
+		shard := q.api.shardOf(e.Tube)
+		byShard[shard] = append(byShard[shard], e)
+	}
+	for shard, part := range byShard {
+		prefetch(q.view(shard), part)
+	}
+}
+
+func prefetch(shard machine.Reader, entries []rules.Entry) {
+	machine.Prefetch(shard, func(r machine.Reader) {
+		for i := range entries {
+			rules.ReadTube(r, entries[i].Tube)
+		}
+	})
+}
+
 // freshness is that of all that was read so far.
 func (q *query) freshness() freshness {
 	var asOf int64

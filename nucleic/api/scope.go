@@ -148,6 +148,7 @@ func (q *query) otherCountyAt(site []byte) string {
 	home, now := q.visit.Home(), q.api.clock.Now()
 	for day := range siteDays {
 		entries, _ := q.page(rules.SiteTubes(site, now.AddDate(0, 0, -day).UnixMilli()), page{limit: siteTubes}, nil)
+		q.prefetch(entries)
 		for _, e := range entries {
 			t, ok := q.tube(e.Tube)
 			for i := 0; ok && i < len(t.Members); i++ {

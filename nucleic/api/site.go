@@ -74,14 +74,17 @@ func (a *API) showSite(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	defer v.Close()
 	m, ok := rules.ReadSite(v, id)
+	asOf := v.AsOf()
+	if err := v.Close(); err != nil {
+		return err
+	}
 	if !ok {
 		return problem.New(problem.NotFound, "nobody has opened this site", "check its id, or open it with POST /v1/sites")
 	}
 	return web.WriteJSON(w, http.StatusOK, siteAnswer{
 		Site: string(m.Site), Name: string(m.Name), Division: string(m.Division), OpenedAt: moment(m.OpenedAt), Operator: string(m.Operator),
-		freshness: fresh(v.AsOf(), stale),
+		freshness: fresh(asOf, stale),
 	})
 }
 
@@ -116,6 +119,7 @@ func (a *API) showSiteTubes(w http.ResponseWriter, r *http.Request) error {
 	err = a.read(r, func(q *query) error {
 		var entries []rules.Entry
 		entries, out.Next = q.page(rules.SiteTubes(site, day.UnixMilli()), p, nil)
+		q.prefetch(entries)
 		var shown []rules.Member
 		for _, e := range entries {
 			if t, ok := q.tube(e.Tube); ok && q.trim(t) {

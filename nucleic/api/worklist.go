@@ -69,6 +69,7 @@ func (a *API) showWorklist(w http.ResponseWriter, r *http.Request) error {
 		if list != rules.ConflictsToSettle && list != rules.PositivesTakenBack {
 			return nil
 		}
+		q.prefetch(entries)
 		var shown []rules.Member
 		for i := range entries {
 			if t, ok := q.tube(entries[i].Tube); ok && q.trim(t) {
@@ -176,6 +177,9 @@ func (p page) of(v machine.Reader, list rules.Range, keep func(*rules.Entry) boo
 	}
 	looked := list.List(v, p.after, lookMax)
 	for i := range looked {
+		if i%prefetchTubes == 0 {
+			prefetch(v, looked[i:min(i+prefetchTubes, len(looked))])
+		}
 		if !keep(&looked[i]) {
 			continue
 		}

@@ -1,0 +1,48 @@
+package replica
+
+import (
+	"slices"
+)
+
+// Layout is who there is and who is to hold what. It may change while a replica runs; one that
+// was handed over is not written to.
+type Layout struct {
+	Peers     []string // as in Config
+	Others    []string // as in Config
+	Nonvoters []string // processes beside Peers that follow every shard without a vote
+
+	// Version is that of Holders, and never falls. 0: every process holds every shard.
+	Version uint64
+	// Holders are the Peers that are to hold each shard. The first leads while it can.
+	Holders [][]string
+}
+
+func (l *Layout) placed() bool { return l.Version > 0 }
+
+func (l *Layout) holders(shard int) []string {
+	if l.placed() {
+		return l.Holders[shard]
+	}
+	return l.Peers
+}
+
+func (l *Layout) covers(shards int) bool {
+	return !l.placed() || len(l.Holders) == shards && !slices.ContainsFunc(l.Holders, func(names []string) bool { return len(names) == 0 })
+}
+
+// wants reports whether a process is to have a copy of a shard.
+func (l *Layout) wants(shard int, name string) bool {
+	return !l.placed() || slices.Contains(l.Holders[shard], name) || l.isNonvoter(name)
+}
+
+func (l *Layout) isNonvoter(name string) bool { return slices.Contains(l.Nonvoters, name) }
+
+// union has each name once, in the order of the lists.
+func union(lists ...[]string) (out []string) {
+	for _, name := range slices.Concat(lists...) {
+		if name != "" && !slices.Contains(out, name) {
+			out = append(out, name)
+		}
+	}
+	return out
+}

@@ -1,0 +1,160 @@
+package replica
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"qianma/cluster/fact"
+	"qianma/cluster/problem"
+)
+
+// movable is what the mover needs of the node in the raft group.
+type movable interface {
+	leadership
+	members() []Member
+	barrier() error
+	handOver(to Member) error
+}
+
+// changes is what it needs of membership.
+type changes interface {
+	addLife(ctx context.Context, name, life string) error
+	remove(name string) error
+	wasAsked() bool
+}
+
+// Paces of handing the lead over, in heartbeats.
+const (
+	steadyFor     = 2  // a successor has kept up for so long
+	handOverPause = 50 // between two tries under one map, so that a sick process cannot keep a group electing
+)
+
+// mover brings, at the leader, a placed group to the holders that the map names. It takes each
+// step from what the members are now, so any leader goes on where another has stopped.
+type mover struct {
+	*shared
+	raft    movable
+	changes changes
+	writes  turns
+	running atomic.Bool
+
+	// Owned by who runs.
+	successor Member
+	steady    time.Time // since when it has kept up
+	handed    time.Time
+	handedBy  uint64 // the version of the map then
+}
+
+func (m *mover) upkeep() {
+	if l := m.layout.Load(); l.placed() && m.raft.leads() {
+		m.spawnOnce(&m.running, func() {
+			if err := m.step(l); err != nil {
+				m.log.Debug("the shard is not in its place yet", "error", err)
+			}
+		})
+	}
+}
+
+// step adds, then hands over, then removes: a group never has fewer copies for moving.
+func (m *mover) step(l *Layout) error {
+	holders, members := l.holders(m.shard), m.raft.members()
+	leaving := slices.DeleteFunc(slices.Clone(members), func(one Member) bool { return l.wants(m.shard, one.Name) })
+	whole := !slices.ContainsFunc(holders, func(name string) bool { return !votes(members, name) })
+	if !m.changes.wasAsked() && whole && len(leaving) == 0 && holders[0] == m.cfg.Name {
+		return nil
+	}
+	reached := m.applied()
+	heard := maps.Collect(m.hellos(union(holders, l.Nonvoters, namesOf(members)), m.cfg.Tuning.Heartbeat))
+	for name, h := range heard {
+		if h.version > l.Version {
+			return fmt.Errorf("%s has a newer map", name)
+		}
+	}
+	if i := slices.IndexFunc(leaving, func(one Member) bool { return !one.Voter }); i >= 0 {
+		return m.changes.remove(leaving[i].Name)
+	}
+	var added []error
+	var fit []Member // holders that vote, answer and keep up
+	for _, name := range union(holders, l.Nonvoters) {
+		h := heard[name]
+		switch one := (Member{Name: name, Life: h.life, Voter: !l.isNonvoter(name)}); {
+		case slices.Contains(members, one):
+			if one.Voter && h.applied+behindMax > reached {
+				fit = append(fit, one)
+			}
+		case h.life != "" && h.version == l.Version:
+			added = append(added, m.add(one))
+		}
+	}
+	switch {
+	case len(added) > 0:
+		return errors.Join(added...)
+	case !whole || len(fit) <= len(holders)/2:
+		m.successor = Member{}
+		return errors.New("its holders are not there")
+	case !slices.Contains(holders, m.cfg.Name):
+		return m.handOver(fit[0], l)
+	case len(leaving) > 0:
+		m.log.Info("a former holder leaves the group", "member", leaving[0].Name, "placement", l.Version)
+		return m.changes.remove(leaving[0].Name)
+	case fit[0].Name == holders[0] && holders[0] != m.cfg.Name && (m.handedBy != l.Version || time.Since(m.handed) > handOverPause*m.cfg.Tuning.Heartbeat):
+		return m.handOver(fit[0], l)
+	}
+	m.successor = Member{}
+	return nil
+}
+
+// add waits only a little for the process to catch up: the map may change meanwhile.
+func (m *mover) add(one Member) error {
+	ctx, cancel := context.WithTimeout(m.ctx, m.cfg.Tuning.RPCTimeout)
+	defer cancel()
+	return m.changes.addLife(ctx, one.Name, one.Life)
+}
+
+// handOver lets no entry with facts be under way, so that no write's outcome is lost.
+func (m *mover) handOver(to Member, l *Layout) error {
+	if m.successor != to {
+		m.successor, m.steady = to, time.Now()
+	}
+	if time.Since(m.steady) < steadyFor*m.cfg.Tuning.Heartbeat {
+		return nil
+	}
+	release, err := m.writes.reserve(m.ctx)
+	if err != nil {
+		return err
+	}
+	defer release()
+	m.successor, m.handed, m.handedBy = Member{}, time.Now(), l.Version
+	m.log.Info("the lead is handed over", "to", to.Name, "placement", l.Version)
+	return m.raft.handOver(to)
+}
+
+// release returns nil if a process may delete its copy, which has these marks: it has left the
+// group by a committed change, and has no fact that the group lacks.
+func (m *mover) release(name string, has map[fact.Origin]fact.Mark) error {
+	needed := func() bool {
+		members := namesOf(m.raft.members())
+		return len(members) == 0 || slices.Contains(members, name) || m.layout.Load().wants(m.shard, name)
+	}
+	if !m.raft.leads() {
+		return errNotLeader
+	}
+	if needed() || m.raft.barrier() != nil || needed() {
+		return problem.New(problem.Unavailable, name+" has not left the group", "ask again")
+	}
+	for o, mark := range has {
+		if m.fsm.Marks()[o].Seq < mark.Seq {
+			return problem.New(problem.Conflict, fmt.Sprintf("%s has facts of %s that the group lacks", name, o), "keep its directory until the other carrier or a restore has brought them back")
+		}
+	}
+	return nil
+}
+
+func votes(members []Member, name string) bool {
+	return slices.ContainsFunc(members, func(one Member) bool { return one.Name == name && one.Voter })
+}

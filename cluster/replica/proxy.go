@@ -1,0 +1,187 @@
+package replica
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"qianma/cluster/fact"
+	"qianma/cluster/machine"
+	"qianma/cluster/replica/state"
+)
+
+// proxy stands in for a shard that this process does not serve. Writes gather and are forwarded
+// as a follower's are; views and waits are the leader's.
+type proxy struct {
+	*locator
+	writer  *writer
+	polling chan struct{} // holds one while the leader is asked what is replicated
+
+	mu         sync.Mutex
+	replicated map[fact.Origin]uint64
+}
+
+// openProxy starts one, which asks nobody by itself while isLocal.
+func openProxy(of *process, shard int, isLocal func() bool) *proxy {
+	s := newShared(of, shard)
+	p := &proxy{locator: &locator{shared: s, doubts: make(chan struct{}, 1)}, polling: make(chan struct{}, 1), replicated: map[fact.Origin]uint64{}}
+	to := newRouter(s, p.locator)
+	to.doubt = p.doubt
+	p.writer = newWriter(s, nil, to) // it never leads, and has no log
+	p.fork(p.writer.dispatch)
+	p.fork(func() { p.keep(isLocal) })
+	return p
+}
+
+func (p *proxy) close() {
+	p.writer.close()
+	p.end()
+}
+
+// keep looks for the leader, and lets go of writes that have waited too long for one.
+func (p *proxy) keep(isLocal func() bool) {
+	for needed := !isLocal(); p.ctx.Err() == nil; {
+		wait := locateCalm
+		if needed && !p.look() {
+			p.writer.queue.expire(time.Now().Add(-p.cfg.Tuning.Leaderless))
+			if wait = locateIdle; p.writer.isBusy() {
+				p.doubt()
+			}
+		}
+		pause(p.ctx, locateEager)
+		select {
+		case <-p.doubts:
+			needed = true
+		case <-time.After(wait):
+			needed = !isLocal() || p.writer.isBusy()
+		case <-p.ctx.Done():
+		}
+	}
+}
+
+func (p *proxy) propose(ctx context.Context, proposal machine.Proposal) (machine.Receipt, error) {
+	if name, _ := p.leader(); name == "" {
+		p.doubt()
+	}
+	return p.writer.propose(ctx, proposal)
+}
+
+// inForce is the group's level. Until a leader has said, it is this build's: only a group whose
+// upgrade is finished is placed, and its leader refuses what its own rules do not know.
+func (p *proxy) inForce() state.Level {
+	if l := p.level.Load(); l != nil {
+		return *l
+	}
+	return p.knows()
+}
+
+// await is otherCarrier.await. Waiters take turns to ask, and each answer serves them all.
+func (p *proxy) await(ctx context.Context, o fact.Origin, r machine.Receipt, want machine.Level) machine.Level {
+	if r.Level >= want || want <= machine.Committed {
+		return max(r.Level, machine.Committed)
+	}
+	there := r.Last == 0 && p.askReplicated(ctx, o, 0)
+	for r.Last > 0 && !there && ctx.Err() == nil && p.ctx.Err() == nil {
+		change := p.changed.wait()
+		if there = p.isReplicated(o, r.Last); there {
+			break
+		}
+		select {
+		case p.polling <- struct{}{}:
+			turn, cancel := context.WithTimeout(ctx, p.cfg.Tuning.RPCTimeout)
+			there = p.isReplicated(o, r.Last) || p.askReplicated(turn, o, r.Last)
+			cancel()
+			<-p.polling
+		case <-change:
+		case <-ctx.Done():
+		}
+	}
+	if there {
+		return machine.Replicated
+	}
+	return machine.Committed
+}
+
+func (p *proxy) isReplicated(o fact.Origin, seq uint64) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.replicated[o] >= seq
+}
+
+// askReplicated has the leader wait for a fact; for all that it holds if seq is 0.
+func (p *proxy) askReplicated(ctx context.Context, o fact.Origin, seq uint64) bool {
+	e := p.request()
+	e.str(o.String())
+	e.num(seq)
+	raw, _, err := p.insist(ctx, methodAwait, e.b)
+	d := newDec(raw)
+	reached := d.num()
+	if err != nil || d.bad {
+		return false
+	}
+	p.mu.Lock()
+	p.replicated[o] = max(p.replicated[o], reached)
+	p.mu.Unlock()
+	p.changed.notify()
+	return reached >= seq
+}
+
+// view opens one at the leader. One that need not be linearizable may be any holder's.
+func (p *proxy) view(ctx context.Context, linearizable bool) (machine.View, error) {
+	if _, ok := ctx.Deadline(); !ok {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, 2*p.cfg.Tuning.RPCTimeout)
+		defer cancel()
+	}
+	e := p.request()
+	e.flag(linearizable)
+	ask := p.callAny
+	if linearizable {
+		ask = p.insist
+	}
+	raw, at, err := ask(ctx, methodView, e.b)
+	if err != nil {
+		return nil, unreached(err)
+	}
+	return newRemoteView(p.shared, at, raw)
+}
+
+func (p *proxy) peek(key []byte) (value []byte, found bool, err error) {
+	v, err := p.view(p.ctx, false)
+	if err != nil {
+		return nil, false, err
+	}
+	value, found = v.Get(key)
+	return value, found, v.Close()
+}
+
+// callAny tries the leader, then each holder.
+func (p *proxy) callAny(ctx context.Context, method string, req []byte) (raw []byte, to string, err error) {
+	raw, to, err = p.callLeader(ctx, method, req)
+	tried := to
+	for _, name := range p.layout.Load().holders(p.shard) {
+		if err != nil && name != tried {
+			to = name
+			raw, err = p.cfg.Calls.Call(ctx, to, method, req)
+		}
+	}
+	return raw, to, err
+}
+
+// relay passes a request on for a caller whose map is another. It is passed on no further.
+func (p *proxy) relay(ctx context.Context, method string, req []byte) ([]byte, error) {
+	e := p.request()
+	e.str(method)
+	e.bytes(req)
+	raw, _, err := p.callAny(ctx, methodRelay, e.b)
+	return raw, err
+}
+
+// tell passes the other carrier's word on to the leader. One that is lost is said again.
+func (p *proxy) tell(marks map[fact.Origin]fact.Mark) {
+	ctx, cancel := context.WithTimeout(p.ctx, p.cfg.Tuning.Heartbeat)
+	defer cancel()
+	e := p.request()
+	e.marks(marks)
+	_, _, _ = p.callLeader(ctx, methodTell, e.b)
+}

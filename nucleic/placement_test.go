@@ -1,0 +1,77 @@
+package nucleic_test
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"qianma/cluster/member"
+	"qianma/cluster/topology"
+)
+
+// Goal: every process takes every row and shows the same, while the carriers place their shards
+// differently and one of them moves to processes that nobody knew at their start.
+func TestAnyProcessAnswersForShardsThatMove(t *testing.T) {
+	p := emptyProvince(t)
+	p.top.Shards = map[string]int{"nucleic": 3}
+	u, m := p.add("unicom", 4), p.add("mobile", 1)
+	p.top.Place("unicom", "nucleic", topology.Spread(u, 3))
+	p.start()
+
+	sampled, tubes := time.Now().UTC().Add(-time.Hour), 0
+	check := func() {
+		t.Helper()
+		names := topology.Names(p.top.Processes)
+		for i, name := range names {
+			var rows []string
+			for range 12 {
+				tubes++
+				rows = append(rows, fmt.Sprintf(`{"tube":"5201%010d","pool":"5","site":"GY-1","sampled_at":%q,"document":{"kind":"passport","number":"P%07d","country":"GBR"}}`, tubes, sampled.Format(time.RFC3339), tubes))
+			}
+			body := `{"rows":[` + strings.Join(rows, ",") + `]}`
+			p.replicate(name, "/v1/registrations/batch", body)
+			neighbour := p.top.Select(p.top.Processes[i].Carrier, "nucleic")[0].Name
+			if raw := p.ok(neighbour, "POST", "/v1/registrations/batch", body); !strings.Contains(raw, `"accepted":12`) {
+				t.Errorf("%s repeats what %s took: %s", neighbour, name, raw)
+			}
+		}
+		for _, name := range names {
+			raw := p.fresh(name, "/v1/sites/GY-1/tubes?limit=1000&day="+sampled.Add(8*time.Hour).Format(time.DateOnly))
+			if got := strings.Count(raw, `"members":[{`); got != tubes {
+				t.Errorf("%s shows %d tubes of %d: %.300s", name, got, tubes, raw)
+			}
+			p.ok(name, "GET", "/readyz", "")
+		}
+	}
+	check()
+
+	joined := p.add("mobile", 2)
+	p.top.Place("mobile", "nucleic", [][]string{joined[:1], joined[1:], joined[:1]})
+	p.start()
+	p.until(func() bool {
+		return len(member.Pending(t.Context(), p.services[joined[0]].Calls, p.top, "mobile", "nucleic")) == 0
+	})
+	if left, _ := filepath.Glob(filepath.Join(p.dir, m[0], "replica", "*-[0-9]")); len(left) > 0 {
+		t.Errorf("left behind: %v", left)
+	}
+	must(t, p.services[m[0]].Close())
+	p.top.Processes = slices.DeleteFunc(p.top.Processes, func(one topology.Process) bool { return one.Name == m[0] })
+	p.start()
+	check()
+	p.until(func() bool {
+		doors := p.ok(u[0], "GET", "/v1/doors", "")
+		return strings.Contains(doors, joined[1]) && !strings.Contains(doors, m[0])
+	})
+}
+
+func (p *province) until(done func() bool) {
+	p.t.Helper()
+	for deadline := time.Now().Add(patience); !done(); <-time.After(50 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			p.t.Fatal("waited in vain")
+		}
+	}
+}
