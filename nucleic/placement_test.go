@@ -34,13 +34,21 @@ func TestAnyProcessAnswersForShardsThatMove(t *testing.T) {
 			body := `{"rows":[` + strings.Join(rows, ",") + `]}`
 			p.replicate(name, "/v1/registrations/batch", body)
 			neighbour := p.top.Select(p.top.Processes[i].Carrier, "nucleic")[0].Name
-			if raw := p.ok(neighbour, "POST", "/v1/registrations/batch", body); !strings.Contains(raw, `"accepted":12`) {
+			if raw := p.replicate(neighbour, "/v1/registrations/batch", body); !strings.Contains(raw, `"accepted":12`) {
 				t.Errorf("%s repeats what %s took: %s", neighbour, name, raw)
 			}
 		}
 		for _, name := range names {
-			raw := p.fresh(name, "/v1/sites/GY-1/tubes?limit=1000&day="+sampled.Add(8*time.Hour).Format(time.DateOnly))
-			if got := strings.Count(raw, `"members":[{`); got != tubes {
+			for tube := 1; tube <= tubes; tube += 7 {
+				if raw := p.fresh(name, fmt.Sprintf("/v1/tubes/5201%010d", tube)); !strings.Contains(raw, `"members":[{`) {
+					t.Errorf("%s shows %s", name, raw)
+				}
+			}
+			if raw := p.fresh(name, "/v1/worklists/registrations-without-result?lab=none"); strings.Contains(raw, `"tube"`) {
+				t.Errorf("%s does not filter: %.300s", name, raw)
+			}
+			raw := p.fresh(name, "/v1/worklists/registrations-without-result?limit=1000")
+			if got := strings.Count(raw, `"tube"`); got != tubes {
 				t.Errorf("%s shows %d tubes of %d: %.300s", name, got, tubes, raw)
 			}
 			p.ok(name, "GET", "/readyz", "")

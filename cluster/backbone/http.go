@@ -13,6 +13,7 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/broker"
 	"qianma/cluster/pki"
+	"qianma/cluster/topology"
 	"qianma/cluster/web"
 )
 
@@ -50,6 +51,15 @@ func (b *Backbone) openHTTP(ctx context.Context) error {
 	})
 	b.web = w
 	b.wg.Go(func() { _ = w.Serve() }) // ends with Close
+	b.wg.Go(func() { b.every(ctx, b.cfg.KeepEvery, b.keepOrigins) })
+	return nil
+}
+
+// keepOrigins lets the pages of processes that were added since the start ask here.
+func (b *Backbone) keepOrigins(context.Context) error {
+	if t, err := topology.Load(b.cfg.Topology); err == nil { // without a good file, those of the start stay
+		b.web.TrustOnly(t.URLs())
+	}
 	return nil
 }
 
