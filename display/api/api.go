@@ -51,6 +51,7 @@ import (
 	"qianma/display/internal/remote"
 	"qianma/display/internal/restrictions"
 	"qianma/display/internal/roster"
+	"qianma/display/internal/rounds"
 	"qianma/display/internal/rulesets"
 	"qianma/display/internal/sessions"
 	"qianma/display/internal/tasks"
@@ -62,7 +63,7 @@ import (
 var openAPI []byte
 
 // allKinds is every kind of fact of display. A part that declares kinds is listed here.
-var allKinds = rules.Table(approvals.Kinds, forget.Kinds, listfacts.Kinds, restrictions.Kinds, appeals.Kinds, citizens.Kinds, consent.Kinds, help.Kinds, sessions.Kinds, closing.Kinds, keeping.Kinds)
+var allKinds = rules.Table(approvals.Kinds, forget.Kinds, listfacts.Kinds, restrictions.Kinds, appeals.Kinds, citizens.Kinds, consent.Kinds, help.Kinds, rounds.Kinds, sessions.Kinds, closing.Kinds, keeping.Kinds)
 
 // Machines makes the machine of each shard, with all kinds of fact. The watcher may be nil.
 func Machines(w rules.Watcher) func(shard int) machine.Machine {
@@ -101,11 +102,11 @@ func New(c Config) *API {
 	listPart := lists.New(o, restricted, previewer)
 	taskPart := tasks.New(listPart, restricted, codes, &c.Cache.activity)
 	o.Approvals = approvals.New(approvals.Config{
-		Carrier: c.Carrier, Kinds: allKinds, Intake: shared.Intake, Vault: c.Vault, Gossip: c.Proposals, Lists: listPart.ForApprovals(), Clock: c.Clock, Logger: c.Logger,
+		Carrier: c.Carrier, Kinds: allKinds, Intake: shared.Intake, Vault: c.Vault, Gossip: c.Proposals, Lists: rounds.Guard(listPart.ForApprovals(), o, codes), Clock: c.Clock, Logger: c.Logger,
 		Version: c.Version, Explain: o.Explain, Lookup: shared.OpenLookup, Preview: previewer, AcquireBulk: shared.AcquireBulkSlot, Remote: o.Remote,
 		CheckNew: appeals.CheckNew(o), Moot: appeals.Moot(o), Heads: shared.Lists.Finder, Erased: replica.Erased,
 		Recheck: func(ctx context.Context, facts []displaypb.Body, made approvals.Premises) error {
-			return o.Recheck(restrictions.Recheck, restrictions.RecheckReleases, appeals.Recheck, citizens.Recheck,
+			return o.Recheck(restrictions.Recheck, restrictions.RecheckReleases, appeals.Recheck, citizens.Recheck, rounds.Recheck,
 				citizens.RecheckCounties(made.Offices), citizens.RecheckEffect(previewer, made.Effect),
 				consent.Recheck, keeper.Recheck(made.Offices), rulesets.Recheck(made.At), editions.RecheckMatch(tasks.Misplaced), lists.Recheck(listPart))(ctx, facts)
 		},
@@ -137,6 +138,7 @@ func New(c Config) *API {
 		record.Part(o, a.codes),
 		export.Part(o, a.codes, a.looks, c.SearchAudit),
 		help.Part(o, a.codes),
+		rounds.Part(o, a.codes),
 		closing.Part(o, c.Closing),
 		a.looks.Part(),
 		a.looks.BoothPart(a.codes),

@@ -46,6 +46,7 @@ func everyKind(dice *rand.Rand, p, relative dpb.Person, at int64) (facts [][]byt
 	add(&dpb.DeclarationWithdrawn{Person: p, Declaration: ill, At: at})
 	add(&dpb.RequestDated{Person: p, Request: fresh(), At: at, Carrier: "unicom"})
 	add(&dpb.HelpRequested{Person: p, Sealed: secret, At: at})
+	add(&dpb.RoundExcused{Person: p, Round: fresh(), Reason: string(secret), At: at, Until: at + 4*retention.Day})
 	add(&dpb.Consented{Person: p, Role: "guardian", Holder: identity.Person(relative).String(), At: at, Ended: dice.IntN(2) == 0})
 	add(&dpb.Consented{Person: p, Role: "group", Holder: "school", At: at, Until: at + retention.Day, By: "@" + device})
 	slip := fresh()

@@ -772,6 +772,7 @@ paths:
                         declarations: {type: array, items: {type: object}}
                         restrictions: {type: array, items: {type: object}}
                         help: {type: array, items: {type: object}}
+                        excuses: {type: array, items: {type: object}}
                         tasks: {type: array, items: {type: object}}
                         consents: {type: array, items: {type: object}}
                         slips: {type: array, items: {type: object}}
@@ -795,6 +796,162 @@ paths:
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Record"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/rounds:
+    post:
+      operationId: callRound
+      x-roles: [officer]
+      x-scope: division
+      summary: Have everybody who lives in some divisions tested within a time
+      description: >
+        Two people answer for it, and it changes no colour. The same title, divisions, times and source are the same round.
+        Refusals: round_times, round_divisions, round_limit, round_ended.
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Ack"
+        - $ref: "#/components/parameters/Wait"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [title, opens, closes]
+              properties:
+                title: {$ref: "#/components/schemas/Sentence"}
+                divisions: {type: array, maxItems: 64, description: "by default the source", items: {$ref: "#/components/schemas/Division"}}
+                opens: {$ref: "#/components/schemas/Time"}
+                closes: {$ref: "#/components/schemas/Time"}
+                operator: {$ref: "#/components/schemas/Operator"}
+                approver: {$ref: "#/components/schemas/Operator"}
+                source: {$ref: "#/components/schemas/Division"}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+    get:
+      operationId: showRounds
+      x-roles: [officer, approver]
+      summary: The rounds that meet the caller's territory, until 30 days after they close
+      responses:
+        "200":
+          description: the last to close first
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [rounds]
+                properties:
+                  rounds: {type: array, items: {$ref: "#/components/schemas/Round"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/rounds/{round}/end:
+    post:
+      operationId: endRound
+      x-roles: [officer]
+      x-scope: division
+      summary: Call a round off
+      description: >
+        Two people of its office, or of one above it, answer for it. Refusal: round_unknown.
+      parameters:
+        - {name: round, in: path, required: true, schema: {type: string}}
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Ack"
+        - $ref: "#/components/parameters/Wait"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [reason]
+              properties:
+                reason: {$ref: "#/components/schemas/Sentence"}
+                operator: {$ref: "#/components/schemas/Operator"}
+                approver: {$ref: "#/components/schemas/Operator"}
+                source: {$ref: "#/components/schemas/Division"}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/rounds/{round}/excuses:
+    post:
+      operationId: excuseFromRound
+      x-roles: [officer]
+      x-scope: division
+      summary: Excuse up to 1000 people from a round
+      description: >
+        Two people of an office over their homes answer for it. Refusals: round_unknown, round_ended, round_too_old; of a row round_not_owed, round_listed.
+      parameters:
+        - {name: round, in: path, required: true, schema: {type: string}}
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Ack"
+        - $ref: "#/components/parameters/Wait"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [rows]
+              properties:
+                rows:
+                  type: array
+                  minItems: 1
+                  maxItems: 1000
+                  items:
+                    type: object
+                    additionalProperties: false
+                    required: [reason]
+                    properties:
+                      document: {$ref: "#/components/schemas/Document"}
+                      person: {$ref: "#/components/schemas/Person"}
+                      reason: {$ref: "#/components/schemas/Sentence"}
+                      operator: {$ref: "#/components/schemas/Operator"}
+                      approver: {$ref: "#/components/schemas/Operator"}
+                      source: {$ref: "#/components/schemas/Division"}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/rounds/{round}/progress:
+    get:
+      operationId: showRoundProgress
+      x-roles: [officer, approver]
+      x-scope: division
+      summary: How many of each township are tested, due and exempt
+      description: >
+        Refusals: round_unknown, round_ended, round_too_old.
+      parameters:
+        - {name: round, in: path, required: true, schema: {type: string}}
+        - {name: division, in: query, description: "only those who live there; by default the territory of the pass", schema: {$ref: "#/components/schemas/Division"}}
+        - {name: after, in: query, description: "next of the last answer", schema: {type: string}}
+        - {name: names, in: query, description: "also who is due, which is audited for each", schema: {type: boolean}}
+      responses:
+        "200":
+          description: one page; the counts of all pages add up
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Turnout"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/rounds/{round}/missed:
+    get:
+      operationId: showRoundMissed
+      x-roles: [officer]
+      x-scope: division
+      summary: Who missed a round, and the list for them
+      description: >
+        It changes nothing, and is audited for each person. Refusals: those of progress, round_not_over, round_data_behind.
+        The approval of the list has the same, and proposal_outdated with details.cause round_list_outdated.
+      parameters:
+        - {name: round, in: path, required: true, schema: {type: string}}
+        - {name: division, in: query, description: "only those who live there; by default the territory of the pass", schema: {$ref: "#/components/schemas/Division"}}
+        - {name: after, in: query, description: "next of the last answer", schema: {type: string}}
+      responses:
+        "200":
+          description: one page; the counts of all pages add up
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Turnout"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/help:
     post:
@@ -2772,6 +2929,45 @@ components:
       type: string
       description: a number or account, never a name
       maxLength: 64
+    Round:
+      type: object
+      required: [round, title, divisions, opens, closes, state, source]
+      properties:
+        round: {type: string}
+        title: {type: string}
+        divisions: {type: array, items: {$ref: "#/components/schemas/Division"}}
+        opens: {type: string, format: date-time}
+        closes: {type: string, format: date-time}
+        state: {type: string, enum: [announced, open, uploading, closed, past, ended]}
+        source: {$ref: "#/components/schemas/Division"}
+        operator: {type: string}
+        approver: {type: string}
+        ended_for: {type: string}
+    Turnout:
+      type: object
+      required: [round, counts, people, as_of]
+      properties:
+        round: {$ref: "#/components/schemas/Round"}
+        counts:
+          type: object
+          description: "by township, and in each by standing: tested, tested_late, excused, isolated, vaccinated, unknown, unplaced, moved_in, due"
+          additionalProperties: {type: object, additionalProperties: {type: integer}}
+        people:
+          type: array
+          description: who is due, with masked name and number
+          items:
+            type: object
+            required: [person, division]
+            properties:
+              person: {$ref: "#/components/schemas/Person"}
+              name: {type: string}
+              number: {type: string}
+              division: {$ref: "#/components/schemas/Division"}
+        as_of: {$ref: "#/components/schemas/Moment"}
+        next: {type: string}
+        list: {type: object, description: "of missed: the body for POST /v1/lists"}
+        row: {type: object, description: "of missed: what each row of POST /v1/lists/rows/batch says beside list and person"}
+        cleared: {type: array, items: {type: object}, description: "of missed: list and person of rows that are not in force, and whose people are no longer due"}
     Sentence:
       type: string
       minLength: 1
@@ -2877,6 +3073,18 @@ components:
         qr: {type: string, description: "data URI of a PNG; left out when it could not be drawn in time"}
         seen: {type: string, description: "send it back as seen"}
         served_by: {type: string}
+        rounds:
+          type: array
+          description: up to three rounds of tests where the person lives, for which they have no swab. They change no colour
+          items:
+            type: object
+            required: [round, title, opens, closes, standing]
+            properties:
+              round: {type: string}
+              title: {type: string}
+              opens: {type: string, format: date-time}
+              closes: {type: string, format: date-time}
+              standing: {type: string, enum: [due, excused, isolated, vaccinated, unknown, unplaced, moved_in]}
     Reason:
       type: object
       additionalProperties: false
@@ -3734,7 +3942,7 @@ components:
       required: [kind]
       description: The fields from name on are those of a full row. Colours are given while it waits, if the tests are known.
       properties:
-        kind: {type: string, description: "restriction, release, discharge, join, parting, rule_set, closing, list, list_withdrawal, appeal, match, correction, guardian, guardian_consent, retention_policy, preservation, preservation_lift, erasure"}
+        kind: {type: string, description: "restriction, release, discharge, join, parting, rule_set, closing, list, list_withdrawal, appeal, match, correction, guardian, guardian_consent, round, round_end, round_excuse, retention_policy, preservation, preservation_lift, erasure"}
         person: {$ref: "#/components/schemas/Person"}
         other: {$ref: "#/components/schemas/Person"}
         level: {type: string}

@@ -64,11 +64,14 @@ const (
 	KindClosingBegun         Kind = 78
 	KindRowErased            Kind = 80
 	KindProposalCleared      Kind = 81
+	KindRoundCalled          Kind = 105
+	KindRoundEnded           Kind = 106
+	KindRoundExcused         Kind = 107
 
-	kindLast = KindProposalCleared
+	kindLast = KindRoundExcused
 )
 
-var kindNames = [...]string{"unknown", "citizen_applied", "declared", "restricted", "released", "rule_set_published", "guardian_bound", "corrected", "joined", "parted", "discharged", "list_opened", "proposed", "list_approved", "list_withdrawn", "appealed", "appeal_answered", "lead", "followed_up", "documented", "proposal_made", "proposal_decided", "proposal_applied", "release_contested", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "contact_listed", "row_withdrawn", "rows_signed", "list_seen", "lead_matched", "rows_revised", "read_alone", "unknown", "unknown", "appeal_detailed", "declaration_withdrawn", "consented", "help_requested", "declaration_detailed", "request_dated", "unknown", "unknown", "unknown", "unknown", "slip_issued", "session_opened", "session_ended", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "policy_published", "preservation_ordered", "preservation_lifted", "person_erased", "unknown", "closing_ordered", "closing_waited", "closing_called_off", "closing_begun", "unknown", "row_erased", "proposal_cleared"}
+var kindNames = [...]string{"unknown", "citizen_applied", "declared", "restricted", "released", "rule_set_published", "guardian_bound", "corrected", "joined", "parted", "discharged", "list_opened", "proposed", "list_approved", "list_withdrawn", "appealed", "appeal_answered", "lead", "followed_up", "documented", "proposal_made", "proposal_decided", "proposal_applied", "release_contested", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "contact_listed", "row_withdrawn", "rows_signed", "list_seen", "lead_matched", "rows_revised", "read_alone", "unknown", "unknown", "appeal_detailed", "declaration_withdrawn", "consented", "help_requested", "declaration_detailed", "request_dated", "unknown", "unknown", "unknown", "unknown", "slip_issued", "session_opened", "session_ended", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "policy_published", "preservation_ordered", "preservation_lifted", "person_erased", "unknown", "closing_ordered", "closing_waited", "closing_called_off", "closing_begun", "unknown", "row_erased", "proposal_cleared", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "round_called", "round_ended", "round_excused"}
 
 // String is the kind's name in the contract.
 func (k Kind) String() string {
@@ -388,6 +391,24 @@ func (m *ProposalCleared) AppendFact(dst []byte) []byte {
 	return shut(m.Append(dst), start)
 }
 
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *RoundCalled) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 105)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *RoundEnded) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 106)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *RoundExcused) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 107)
+	return shut(m.Append(dst), start)
+}
+
 // newBody is an empty message of the kind; nil: there is none.
 func newBody(kind Kind) Body {
 	switch kind {
@@ -489,6 +510,12 @@ func newBody(kind Kind) Body {
 		return new(RowErased)
 	case KindProposalCleared:
 		return new(ProposalCleared)
+	case KindRoundCalled:
+		return new(RoundCalled)
+	case KindRoundEnded:
+		return new(RoundEnded)
+	case KindRoundExcused:
+		return new(RoundExcused)
 	}
 	return nil
 }
@@ -787,6 +814,24 @@ func (*ProposalCleared) Kind() Kind { return KindProposalCleared }
 // PersonOf is nobody.
 func (*ProposalCleared) PersonOf() Person { return Person{} }
 
+// Kind is the number of the message.
+func (*RoundCalled) Kind() Kind { return KindRoundCalled }
+
+// PersonOf is nobody.
+func (*RoundCalled) PersonOf() Person { return Person{} }
+
+// Kind is the number of the message.
+func (*RoundEnded) Kind() Kind { return KindRoundEnded }
+
+// PersonOf is nobody.
+func (*RoundEnded) PersonOf() Person { return Person{} }
+
+// Kind is the number of the message.
+func (*RoundExcused) Kind() Kind { return KindRoundExcused }
+
+// PersonOf is whom the message is about.
+func (m *RoundExcused) PersonOf() Person { return m.Person }
+
 // A person applied for a code. Name, number and telephone stand only inside
 // sealed: AES-256-GCM, the person's pseudonym as associated data.
 type CitizenApplied struct {
@@ -864,6 +909,244 @@ func (m *CitizenApplied) read(r reader) bool {
 			r.fill(m.Guardian[:])
 		case 9<<3 | length:
 			r.fill(m.Was[:])
+		default:
+			r.skip(0x3fe)
+		}
+	}
+	return !r.bad
+}
+
+// Everybody who lives in some divisions is to be swabbed within a time. Facts that differ only
+// in operator, approver and at are one round.
+type RoundCalled struct {
+	Title     string
+	Divisions string // ascending, with spaces between
+	Opens     int64
+	Closes    int64
+	Source    string
+	Operator  string
+	Approver  string
+	At        int64
+}
+
+// Reset empties the message and keeps its memory.
+func (m *RoundCalled) Reset() { *m = RoundCalled{} }
+
+// Append encodes the message behind dst.
+func (m *RoundCalled) Append(dst []byte) []byte {
+	if len(m.Title) > 0 {
+		dst = protowire.AppendString(append(dst, 0xa), m.Title)
+	}
+	if len(m.Divisions) > 0 {
+		dst = protowire.AppendString(append(dst, 0x12), m.Divisions)
+	}
+	if m.Opens != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.Opens))
+	}
+	if m.Closes != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x20), uint64(m.Closes))
+	}
+	if len(m.Source) > 0 {
+		dst = protowire.AppendString(append(dst, 0x2a), m.Source)
+	}
+	if len(m.Operator) > 0 {
+		dst = protowire.AppendString(append(dst, 0x32), m.Operator)
+	}
+	if len(m.Approver) > 0 {
+		dst = protowire.AppendString(append(dst, 0x3a), m.Approver)
+	}
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x40), uint64(m.At))
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *RoundCalled) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *RoundCalled) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			m.Title = r.string()
+		case 2<<3 | length:
+			m.Divisions = r.string()
+		case 3<<3 | varint:
+			m.Opens = int64(r.v)
+		case 4<<3 | varint:
+			m.Closes = int64(r.v)
+		case 5<<3 | length:
+			m.Source = r.string()
+		case 6<<3 | length:
+			m.Operator = r.string()
+		case 7<<3 | length:
+			m.Approver = r.string()
+		case 8<<3 | varint:
+			m.At = int64(r.v)
+		default:
+			r.skip(0x1fe)
+		}
+	}
+	return !r.bad
+}
+
+// A round is called off, for good.
+type RoundEnded struct {
+	Round     ID
+	Title     string // the round's, for the approver
+	Divisions string // the same
+	Reason    string
+	Source    string // the round's
+	Operator  string
+	Approver  string
+	At        int64
+}
+
+// Reset empties the message and keeps its memory.
+func (m *RoundEnded) Reset() { *m = RoundEnded{} }
+
+// Append encodes the message behind dst.
+func (m *RoundEnded) Append(dst []byte) []byte {
+	dst = protowire.AppendBytes(append(dst, 0xa), m.Round[:])
+	if len(m.Title) > 0 {
+		dst = protowire.AppendString(append(dst, 0x12), m.Title)
+	}
+	if len(m.Divisions) > 0 {
+		dst = protowire.AppendString(append(dst, 0x1a), m.Divisions)
+	}
+	if len(m.Reason) > 0 {
+		dst = protowire.AppendString(append(dst, 0x22), m.Reason)
+	}
+	if len(m.Source) > 0 {
+		dst = protowire.AppendString(append(dst, 0x2a), m.Source)
+	}
+	if len(m.Operator) > 0 {
+		dst = protowire.AppendString(append(dst, 0x32), m.Operator)
+	}
+	if len(m.Approver) > 0 {
+		dst = protowire.AppendString(append(dst, 0x3a), m.Approver)
+	}
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x40), uint64(m.At))
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *RoundEnded) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *RoundEnded) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			r.fill(m.Round[:])
+		case 2<<3 | length:
+			m.Title = r.string()
+		case 3<<3 | length:
+			m.Divisions = r.string()
+		case 4<<3 | length:
+			m.Reason = r.string()
+		case 5<<3 | length:
+			m.Source = r.string()
+		case 6<<3 | length:
+			m.Operator = r.string()
+		case 7<<3 | length:
+			m.Approver = r.string()
+		case 8<<3 | varint:
+			m.At = int64(r.v)
+		default:
+			r.skip(0x1fe)
+		}
+	}
+	return !r.bad
+}
+
+// A person does not owe a round.
+type RoundExcused struct {
+	Person   Person
+	Round    ID
+	Title    string // the round's
+	Reason   string
+	Source   string
+	Operator string
+	Approver string
+	At       int64
+	Until    int64 // after which nobody is listed for the round
+}
+
+// Reset empties the message and keeps its memory.
+func (m *RoundExcused) Reset() { *m = RoundExcused{} }
+
+// Append encodes the message behind dst.
+func (m *RoundExcused) Append(dst []byte) []byte {
+	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
+	dst = protowire.AppendBytes(append(dst, 0x12), m.Round[:])
+	if len(m.Title) > 0 {
+		dst = protowire.AppendString(append(dst, 0x1a), m.Title)
+	}
+	if len(m.Reason) > 0 {
+		dst = protowire.AppendString(append(dst, 0x22), m.Reason)
+	}
+	if len(m.Source) > 0 {
+		dst = protowire.AppendString(append(dst, 0x2a), m.Source)
+	}
+	if len(m.Operator) > 0 {
+		dst = protowire.AppendString(append(dst, 0x32), m.Operator)
+	}
+	if len(m.Approver) > 0 {
+		dst = protowire.AppendString(append(dst, 0x3a), m.Approver)
+	}
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x40), uint64(m.At))
+	}
+	if m.Until != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x48), uint64(m.Until))
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *RoundExcused) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *RoundExcused) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			r.fill(m.Person[:])
+		case 2<<3 | length:
+			r.fill(m.Round[:])
+		case 3<<3 | length:
+			m.Title = r.string()
+		case 4<<3 | length:
+			m.Reason = r.string()
+		case 5<<3 | length:
+			m.Source = r.string()
+		case 6<<3 | length:
+			m.Operator = r.string()
+		case 7<<3 | length:
+			m.Approver = r.string()
+		case 8<<3 | varint:
+			m.At = int64(r.v)
+		case 9<<3 | varint:
+			m.Until = int64(r.v)
 		default:
 			r.skip(0x3fe)
 		}

@@ -33,6 +33,7 @@ type Answer struct {
 	RefreshAfter     int64          `json:"refresh_after_s"`
 	Seen             string         `json:"seen"`
 	ServedBy         string         `json:"served_by"`
+	Rounds           []AnswerRound  `json:"rounds,omitempty"`
 }
 
 // AnswerReason is one ground for the colour.
@@ -52,6 +53,15 @@ type AnswerReason struct {
 	// Order is what the person is to do, and TestBy the end of the day of their next test.
 	Order  string `json:"order,omitempty"`
 	TestBy string `json:"test_by,omitempty"`
+}
+
+// AnswerRound is a round of tests for which the person has no swab. Package rounds contributes it.
+type AnswerRound struct {
+	Round    string `json:"round"`
+	Title    string `json:"title"`
+	Opens    string `json:"opens"`
+	Closes   string `json:"closes"`
+	Standing string `json:"standing"`
 }
 
 // AnswerOffice is whom a person can ask.

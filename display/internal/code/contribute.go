@@ -10,7 +10,7 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// Contributor is how another part takes part in codes. Either function may be nil. Both run for
+// Contributor is how another part takes part in codes. Any function may be nil. They run for
 // every code, concurrently: they read the person's record or memory, never wait, and allocate nothing
 // for a person of whom they have nothing to say.
 type Contributor struct {
@@ -18,6 +18,8 @@ type Contributor struct {
 	Find func(c *Evaluation, now int64)
 	// Answer appends members to a judged GET /v1/code, each with a comma before it.
 	Answer func(b []byte, c *Evaluation, l colour.Lang) []byte
+	// Plain is what /plain says after the reasons of a judged code, in Chinese.
+	Plain func(c *Evaluation) []string
 }
 
 // Contribute adds a contributor, before anything is served.

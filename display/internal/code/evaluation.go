@@ -186,3 +186,15 @@ func (c *Evaluation) testsAsOf(own *pb.Freshness) int64 {
 	}
 	return asOf
 }
+
+// RecordsAsOf is how far the tests and doses of all carriers are known; 0: no middle store has answered.
+func (c *Evaluation) RecordsAsOf() int64 {
+	if c.unheard() || len(c.source.Batch.Freshness) == 0 {
+		return 0
+	}
+	asOf := c.Input.Now
+	for i := range c.source.Batch.Freshness {
+		asOf = min(asOf, c.testsAsOf(&c.source.Batch.Freshness[i]))
+	}
+	return asOf
+}

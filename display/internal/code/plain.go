@@ -138,6 +138,11 @@ func (h *Handler) fillPlain(ctx context.Context, v *plainView) error {
 		}
 		v.Reasons = append(v.Reasons, said)
 	}
+	for _, part := range h.contributors {
+		if part.Plain != nil {
+			v.Reasons = append(v.Reasons, part.Plain(c)...)
+		}
+	}
 	return h.ReadLocal(h.ShardOf(v.Person), func(r machine.Reader) {
 		if f, _, ok := rules.Citizen(r, displaypb.Person(v.Person)); ok {
 			name, _ := h.Vault.Open(v.Person, f.KeyID, f.Sealed) // a code is shown without a name too

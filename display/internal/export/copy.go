@@ -50,6 +50,7 @@ type Document struct {
 	Declarations []Declaration `json:"declarations,omitempty"`
 	Restrictions []Restriction `json:"restrictions,omitempty"`
 	Help         []Help        `json:"help,omitempty"`
+	Excuses      []Excuse      `json:"excuses,omitempty"`
 	Tasks        []Act         `json:"tasks,omitempty"`
 	Consents     []Consent     `json:"consents,omitempty"`
 	Slips        []Slip        `json:"slips,omitempty"`
@@ -66,6 +67,14 @@ type Contact struct {
 	Name     string `json:"name,omitempty"`
 	Phone    string `json:"phone,omitempty"`
 	Division string `json:"division,omitempty"` // where an applicant lives; else the office
+}
+
+// Excuse is from a round of tests. Its reason is an office's note, and is left out.
+type Excuse struct {
+	At     string `json:"at"`
+	Round  string `json:"round"`
+	Title  string `json:"title"`
+	Source string `json:"source"`
 }
 
 // Join ties two documents. After a parting the other is somebody else's, and is not named.

@@ -13,6 +13,7 @@ import (
 	"qianma/display/internal/help"
 	"qianma/display/internal/rest"
 	"qianma/display/internal/restrictions"
+	"qianma/display/internal/rounds"
 	"qianma/display/internal/sessions"
 	"qianma/display/internal/stored"
 	"qianma/display/rules"
@@ -65,6 +66,9 @@ func (d *document) addHeld() {
 	d.addRestrictions(s.TakenOff, "taken_off")
 	d.addRecord()
 	d.addAccess()
+	rounds.EachExcuse(d.shard, d.id, func(f *displaypb.RoundExcused) {
+		add(d, &d.Excuses, f.At, Excuse{rest.FormatTime(f.At), f.Round.String(), f.Title, f.Source})
+	})
 	help.Each(d.shard, d.id, func(id displaypb.ID, f *displaypb.HelpRequested) {
 		said := d.unseal(d.id, f.KeyID, f.Sealed)
 		add(d, &d.Help, f.At, Help{contactOf(f.At, said, f.Division), id.String(), f.Need, f.Urgent, said.Note})

@@ -86,6 +86,8 @@ func lifeOf(body displaypb.Body) life {
 		return of(f.At).following()
 	case *displaypb.HelpRequested:
 		return of(f.At)
+	case *displaypb.RoundExcused:
+		return of(f.At).lasting(f.Until)
 	case *displaypb.Consented:
 		return of(f.At).with(personIn(f.Holder)).lasting(f.At + consentTime).following()
 	case *displaypb.SlipIssued:

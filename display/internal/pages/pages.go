@@ -33,6 +33,9 @@ func (h *Handler) servePage(w http.ResponseWriter, r *http.Request, file string)
 		styles += " 'unsafe-inline'" // reports of drills and load runs bring their own, and are shown within the page
 	}
 	rest.GuardPage(w, policy(h.origins(), styles))
+	if file == "index.html" { // it sorts testing sites by distance
+		w.Header().Set("Permissions-Policy", "camera=(self), geolocation=(self), microphone=()")
+	}
 	if file == "version" {
 		return web.WriteJSON(w, http.StatusOK, struct {
 			Version string `json:"version"`

@@ -31,6 +31,7 @@ const (
 	SpaceAppeal  = 'a'
 	SpaceTask    = 'w'
 	SpaceNumber  = 'n'
+	SpaceRound   = 'O' // package rounds has its keys
 )
 
 // HomeKey is that of where a list says that a person lives.

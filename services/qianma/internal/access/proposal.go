@@ -124,6 +124,8 @@ func (p *proposal) exceptions() (text string) {
 var consequences = map[string]string{
 	"retention_policy":  "older records are deleted for good; approve it only if the date above is right",
 	"preservation_lift": "what this order alone kept is deleted for good",
+	"round":             "everybody who lives in these divisions is asked to be tested; no colour changes",
+	"round_end":         "nobody has missed this round; a list of it that is in force stays",
 	"erasure":           "all records of this person are deleted for good, doses too",
 }
 

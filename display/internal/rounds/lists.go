@@ -1,0 +1,110 @@
+package rounds
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"qianma/cluster/identity"
+	"qianma/cluster/problem"
+	"qianma/display/displaypb"
+	"qianma/display/internal/approvals"
+	"qianma/display/internal/code"
+	"qianma/display/internal/core"
+	"qianma/display/internal/office"
+	"qianma/display/internal/references"
+	"qianma/display/internal/rest"
+	"qianma/display/rules"
+)
+
+// listOpening is the body of POST /v1/lists for those who missed a round. A repeat goes on with the same list.
+type listOpening struct {
+	Source    string `json:"source"`
+	Reference string `json:"reference"`
+	Reason    string `json:"reason"`
+	Title     string `json:"title"`
+	Upload    string `json:"upload"`
+}
+
+// listRow is what each of its rows says beside the list and the person.
+type listRow struct {
+	EndsWith ending `json:"ends_with"`
+}
+
+type ending struct {
+	Negatives int    `json:"negatives"`
+	After     string `json:"after"`
+	Pools     bool   `json:"pools"`
+}
+
+// listOf has negatives count from the opening, so a swab that is uploaded after the approval frees its person too.
+func (r *round) listOf(source string) (*listOpening, *listRow) {
+	return &listOpening{source, r.reference(), displaypb.MissedTest.String(), r.Title, r.reference()}, &listRow{ending{1, rest.FormatTime(r.Opens - 1), true}}
+}
+
+// Guard has the list of a round checked again when it is approved.
+func Guard(lists approvals.Lists, o *office.Office, codes *code.Handler) approvals.Lists {
+	return guarded{lists, handler{o, codes}}
+}
+
+type guarded struct {
+	approvals.Lists
+	h handler
+}
+
+func (g guarded) Approval(ctx context.Context, id displaypb.ID, seen approvals.Seen, approver string, enforced bool, allow func([]string) error) (*displaypb.ListApproved, error) {
+	return g.Lists.Approval(ctx, id, seen, approver, enforced, func(senders []string) error {
+		if err := allow(senders); err != nil {
+			return err
+		}
+		return g.check(ctx, id)
+	})
+}
+
+// check refuses a list with somebody who has turned out not to have missed its round. What people
+// have done since the closing refuses none: a county's list would never be approved.
+func (g guarded) check(ctx context.Context, id displaypb.ID) error {
+	l, err := g.h.NewestList(ctx, id)
+	if err != nil || l.Opened == nil || !strings.HasPrefix(l.Opened.Reference, referencePrefix+"f_") {
+		return err
+	}
+	r, err := g.h.running(ctx, strings.TrimPrefix(l.Opened.Reference, referencePrefix))
+	if err != nil {
+		return err
+	}
+	var people []identity.Person
+	if err := g.EachPerson(ctx, id, "", func(p displaypb.Person, _ string) bool { people = append(people, identity.Person(p)); return true }); err != nil {
+		return err
+	}
+	now, asOf, held, wronged := g.h.Now(), g.h.heldAsOf(), g.h.OpenLookup(ctx), 0
+	err = g.h.codes.EvaluateMany(ctx, people, now, func(_ int, e *code.Evaluation) {
+		e.Judge(now, g.h.Division, "")
+		if asOf = min(asOf, e.RecordsAsOf()); (swabbed(e, r.Opens, r.Closes) || r.excuses(held.Reader, e.States())) && wouldRestrict(e, id) {
+			wronged++
+		}
+	})
+	switch err := cmp.Or(err, held.Close()); {
+	case err != nil:
+		return err
+	case now < r.Closes+uploadTime:
+		return g.h.Explain(codeNotOver)
+	case asOf < r.Closes+uploadTime:
+		return g.h.Explain(codeBehind)
+	case wronged > 0:
+		return problem.New(rest.CodeOutdated, fmt.Sprintf("swabs of the round or excuses have arrived for %d of the list's people; nothing was approved", wronged),
+			"have its maker run qianma round missed --list again, which takes them off").With("cause", codeOutdated)
+	}
+	return nil
+}
+
+// wouldRestrict reports whether a list has a row of a judged person that their tests do not end.
+func wouldRestrict(e *code.Evaluation, list displaypb.ID) bool {
+	for _, state := range e.States() {
+		if slices.ContainsFunc(references.RowsOn(state, list), func(h *rules.Held) bool { return !new(core.EndingOf(&h.Fact)).Reached(e.Input.Tests, e.Input.Now) }) {
+			return true
+		}
+	}
+	return false
+}
