@@ -103,6 +103,7 @@ func TestDemo(t *testing.T) {
 		b.holds("the parent has a consent to act for the child", `ask("/v1/consents?person=" + passClaims().persons[1]).then((r) => r.json()).then((a) => a.consents.length === 2)`)
 		b.proposeRelease(links)
 		b.awaitGateList(links)
+		b.roundOfTheDemo(&world{t: t, data: w.data, enforced: true}, links) // the last: it leaves the clocks ahead
 	})
 }
 

@@ -114,6 +114,7 @@ function code(p) {
   badges(t, a, known, hours);
   $("todo").textContent = spoken(lapsed ? t.todo.lapsed : known ? advice(t.todo, a, blind, hours) : t.unknownTodo);
   restriction(t, a);
+  fill($("rounds"), (a.rounds || []).map(roundNotice));
   fill($("grounds"), a.reasons.map(reason));
   if (drawnFor !== p.person) closeParts();
   drawnFor = p.person;
@@ -128,6 +129,13 @@ function restriction(t, a) {
   $("undeclare").hidden = !a.reasons.some((r) => /^declared_/.test(r.code));
   fill($("reasons"), grave.map(reason));
   fill($("calls"), [call(t.hotline, "12345"), call(t.emergency, "120")]);
+}
+
+// roundNotice says by when to be tested in a round, or why not.
+function roundNotice(r) {
+  const t = T().round, [opens, closes] = [r.opens, r.closes].map(Date.parse), exempt = t[r.standing], unsure = /^un/.test(r.standing) ? t.unsure : "";
+  const text = exempt || unsure + (time.now() >= closes ? t.over : time.now() < opens ? t.ahead(clock(opens), clock(closes)) : T().testBy(clock(closes)));
+  return element("p", r.title + spoken(T().colon + text), { class: "notice", "data-tone": exempt ? "info" : "warn" });
 }
 
 // closeParts leaves nothing of one member of the family under the code of the next.

@@ -2,7 +2,11 @@
 "use strict";
 
 Object.assign(TEXTS.zh, {
-  booth: "采样", site: "采样点编号", operator: "工号", begin: "开始", change: "更改", boothViews: { swabs: "采样登记", tubes: "今日试管", doses: "接种登记" },
+  booth: "采样", site: "采样点编号", operator: "工号", begin: "开始", change: "更改", boothViews: { swabs: "采样登记", tubes: "今日试管", doses: "接种登记", bookings: "预约排队" },
+  queueTitle: "现在要排多久", queueHint: "有变化时点一下，至少每半小时一次。", waitOf: (m) => m ? `${m} 分钟` : "不用排队", queueShown: (m, t) => `已报告：${m} 分钟（${t}）`, queueNotShown: "居民看到的是“排队情况不详”",
+  queueNotSent: "没有收到答复，请稍后再点", bookedToday: (n) => `今日预约 ${n} 人`, bookedHint: "与手机上的时间和号码核对。没有预约的照常采样。", bookedStale: "可能还有预约没有到达", nobodyBooked: "今天没有预约",
+  bookedTime: "时间", bookedSeat: "号码", bookedState: "状态", bookedSwabbed: "已扫码", bookedStates: { confirmed: "已确认", provisional: "待确认", contested: "号码重复" }, bookedAgain: "刷新",
+  siteUnpublished: "本采样点还没有公布开放时间，居民看不到它。采样不受影响。", bookedUnread: "暂时查不到预约。采样不受影响。",
   pool: "下一管的混采人数", enter: "录入", undo: "撤销上一人", nextTube: "换下一管", camera: "用摄像头扫码", cameraOff: "关闭摄像头",
   noCamera: "不能使用摄像头：请允许访问，或改用扫码枪", secure: "摄像头需要 https 页面",
   scanTube: "请扫试管条码", scanPerson: "请扫证件或输入号码", noTubeYet: "还没有试管", tubeOpen: "试管已就绪，请扫证件", sameTube: "就是当前这一管",
@@ -53,7 +57,12 @@ Object.assign(TEXTS.zh, {
 });
 
 Object.assign(TEXTS.en, {
-  booth: "Booth", site: "Site", operator: "Staff number", begin: "Begin", change: "Change", boothViews: { swabs: "Swabs", tubes: "Today's tubes", doses: "Doses" },
+  booth: "Booth", site: "Site", operator: "Staff number", begin: "Begin", change: "Change", boothViews: { swabs: "Swabs", tubes: "Today's tubes", doses: "Doses", bookings: "Bookings" },
+  queueTitle: "How long is the wait?", queueHint: "Press when it changes, and at least every half hour.", waitOf: (m) => m ? `${m} min` : "No queue", queueShown: (m, t) => `Reported ${m} min (${t})`,
+  queueNotShown: "Phones say “Queue unknown”", queueNotSent: "No answer came. Press again later", bookedToday: (n) => `${n} booked today`,
+  bookedHint: "Compare with the time and number on the phone. Swab those without a booking as usual.", bookedStale: "Some bookings may not have arrived", nobodyBooked: "Nobody is booked today",
+  bookedTime: "Time", bookedSeat: "No.", bookedState: "State", bookedSwabbed: "Scanned", bookedStates: { confirmed: "Confirmed", provisional: "Provisional", contested: "Given twice" }, bookedAgain: "Refresh",
+  siteUnpublished: "This site has no published hours, so phones do not show it. Swabs are not affected.", bookedUnread: "Bookings cannot be read now. Swabs are not affected.",
   pool: "People in the next tube", enter: "Enter", undo: "Undo the last", nextTube: "Next tube", camera: "Use the camera", cameraOff: "Camera off",
   noCamera: "The camera cannot be used. Allow it, or use a hand scanner", secure: "The camera needs an https page",
   scanTube: "Scan a tube", scanPerson: "Scan a document or type its number", noTubeYet: "No tube yet", tubeOpen: "The tube is ready. Scan a document",

@@ -10,6 +10,7 @@ let offered = "";   // a text that is a tube's code only if somebody says so
 let doubted = "";   // a code that came while a tube was half full
 let mending = null; // {t, p}: the row that the next scan mends
 
+const scansHere = () => nav.current !== "tubes" && nav.current !== "bookings";
 const hasRoom = (t) => Boolean(t) && everybodyIn(t).length < t.pool;
 
 const heldUpWord = (e) => isHeldUp(e) || isOvertaken(e) ? " · " + ui.t(awaitsApproval(e) ? "delivery.waits" : "delivery.refused") : "";
@@ -183,7 +184,7 @@ function showTube() {
 
 function showScanner() {
   const doses = nav.current === "doses", person = doses || Boolean(mending) || hasRoom(tube); // else a tube is next
-  $("scanner").hidden = nav.current === "tubes";
+  $("scanner").hidden = !scansHere();
   $("wanted").textContent = mending ? ui.t("mendingRow", nameOf(mending.p), mending.t.code) : ui.t(person ? "scanPerson" : "scanTube");
   $("kindline").hidden = !person;
   $("poolline").hidden = person;
@@ -202,6 +203,7 @@ $("setup").onsubmit = (event) => {
   event.preventDefault();
   place = { site: passClaims().unit || $("site").value.trim(), operator: $("operator").value.trim() };
   store.write("booth", place);
+  if (nav.current === "bookings") showBookings();
   show();
   $("text").focus();
 };
@@ -219,6 +221,9 @@ $("take").onsubmit = (event) => {
   $("text").focus();
   take(text);
 };
+addEventListener("keydown", (event) => { // a scan is not lost, and its Enter reports no queue
+  if (nav.current === "bookings" && /^\S$/.test(event.key) && !event.ctrlKey && !event.metaKey && !event.target.matches("input, select")) nav.go("swabs");
+});
 catchScans("text", "box");
 $("takeOver").onclick = () => location.reload();
 $("kind").onchange = () => { $("countryline").hidden = $("kind").value !== "passport"; };
@@ -234,21 +239,22 @@ let latest = { text: "", at: 0 };
 scanWith(async (text) => { // a camera sees the same code many times
   if (text === latest.text && Date.now() - latest.at < 3000) { latest.at = Date.now(); return; }
   latest = { text, at: Date.now() };
-  if (nav.current !== "tubes") await take(text);
+  if (scansHere()) await take(text);
 });
 $("site").value = passClaims().unit;
 $("siteline").hidden = Boolean(passClaims().unit);
 queue.changed = () => { tidy(); show(); };
 const opened = inTurn(() => queue.open("booth").then(queue.changed)); // scans wait for what was kept
 opened.then(followProposals);
-const nav = ui.nav($("nav"), ["swabs", "tubes", "doses"].map((id) => ({ id, label: () => ui.t("boothViews." + id) })), (id) => {
+const nav = ui.nav($("nav"), ["swabs", "tubes", "doses", "bookings"].map((id) => ({ id, label: () => ui.t("boothViews." + id) })), (id) => {
   mending = said = null;
   offered = "";
   show();
-  if (id !== "tubes") $("text").focus();
-  else if (place) opened.then(refreshTubes);
+  if (scansHere()) $("text").focus();
+  else if (place) opened.then(id === "tubes" ? refreshTubes : showBookings);
 });
 ui.language(() => { nav.draw(); show(); });
+$("lang").addEventListener("change", () => place && nav.current === "bookings" && showBookings());
 doors.learn();
 line.watch("nucleic", show);
 setInterval(() => doors.learn().then(followProposals), 10 * 60e3);

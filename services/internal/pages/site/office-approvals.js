@@ -44,7 +44,8 @@ const proposalTable = (id, title, rows, sort, empty) => ui.panel({ title: ui.t(t
 
 const rowScope = (f) => f.scope && f.scope !== "province" && (f.scope === "national" ? ui.t("holdsNationally") : ui.t("holdsIn", placeName(f.scope)));
 const rowPeriod = (f) => [f.from && ui.time(f.from), f.until && [" – ", ui.time(f.until)]];
-const rowWhy = (f) => dotted(proposedReason(f), f.evidence !== f.reason && f.evidence);
+const isOfRound = (f) => f.kind === "round" || f.kind === "round_end"; // its evidence is its divisions
+const rowWhy = (f) => dotted(proposedReason(f), f.evidence !== f.reason && !isOfRound(f) && f.evidence);
 const rowTerms = (f) => [
   f.last_contact && ui.t("contactOn", ui.when(new Date(f.last_contact) - 1, { day: true })),
   f.negatives > 0 && dotted(ui.t("endsByNegatives", f.negatives), f.hours_apart && ui.t("testsApart", f.hours_apart),
@@ -124,7 +125,7 @@ async function proposalDetails(subsystem, id) {
     load: async (after) => { const got = after ? await page(after) : p; return { rows: got.facts, next: got.next }; },
     columns: [
       column("", "proposal", (f) => dotted(proposedKind(f), f.tube, f.reference, !f.takes_back && f.rule_set)),
-      column("", "who", (f) => [f.person && personLink(f.person, f.name, f.number), f.other && [" → ", personLink(f.other, f.other_name, f.other_number)]]),
+      column("", "who", (f) => isOfRound(f) ? roundPlaces({ divisions: f.evidence.split(" ") }) : [f.person && personLink(f.person, f.name, f.number), f.other && [" → ", personLink(f.other, f.other_name, f.other_number)]]),
       column("", "effect", proposedEffect), column("", "reasonWhy", rowWhy),
       column("", "period", rowPeriod),
     ],

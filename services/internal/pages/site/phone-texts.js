@@ -3,8 +3,10 @@
 
 Object.assign(TEXTS.zh, {
   hoursSince: "小时前采样，核酸阴性", hotline: "政务热线", emergency: "急救", testBy: (t) => `请在 ${t} 前检测`,
+  round: { ahead: (a, b) => `请在 ${a} 至 ${b} 检测`, over: "已截止，没有查到您的采样，请尽快检测", unsure: "住在本次区域内且未采样的，",
+    excused: "您已免检", isolated: "请按管控要求检测，不要去排队", vaccinated: "接种疫苗不久，不用参加" },
   printCard: "打印纸质卡", paperTitle: "黔码 纸质卡", paperUntil: (day) => `有效期至 ${day}`, paperHint: "请与证件一起出示，颜色以扫码时为准。",
-  records: "核酸和疫苗记录", noRecords: "没有记录", partly: "部分记录暂时查不到", doseNumber: (n) => `疫苗第 ${n} 剂`, swab: (single) => single ? "单采：" : "混采：",
+  booking: "采样点、排队和预约", records: "核酸和疫苗记录", noRecords: "没有记录", partly: "部分记录暂时查不到", doseNumber: (n) => `疫苗第 ${n} 剂`, swab: (single) => single ? "单采：" : "混采：",
   results: { negative: "阴性", positive: "阳性", inconclusive: "待复核", conflict: "待复核", invalid: "样本无效" },
   appealWhich: "对哪一项申诉", appealAll: "对全部原因申诉", appealMade: "已申诉", noEffect: "（已结束）", notMyDocument: "关联的证件不是我的", lastContact: "最后接触：",
   consents: "我的授权", gatesUnnamed: "为保护行程，部分查验点不显示名称。到另一处再领一张登录条，在“添加家人”里填本人的号码，即可看到全部。",
@@ -21,9 +23,11 @@ Object.assign(TEXTS.zh, {
 
 Object.assign(TEXTS.en, {
   hoursSince: "hours since a negative swab", hotline: "Hotline", emergency: "Emergency", testBy: (t) => `Take a test by ${t}`,
+  round: { ahead: (a, b) => `Take a test between ${a} and ${b}`, over: "It has closed, and no swab of yours is known. Take a test soon", unsure: "For those in its area without a swab. ",
+    excused: "You are excused", isolated: "Follow your own measures, and do not queue", vaccinated: "Not needed so soon after a dose" },
   printCard: "Print a card", paperTitle: "Qianma card", paperUntil: (day) => `Valid until ${day}`,
   paperHint: "Show it with your document; the gate looks the colour up.",
-  records: "Tests and doses", noRecords: "No records", partly: "Some records are missing now", doseNumber: (n) => `Dose ${n}`,
+  booking: "Testing sites and bookings", records: "Tests and doses", noRecords: "No records", partly: "Some records are missing now", doseNumber: (n) => `Dose ${n}`,
   swab: (single) => single ? "Single test, " : "Pooled test, ",
   results: { negative: "negative", positive: "positive", inconclusive: "to be repeated", conflict: "to be repeated", invalid: "invalid" },
   consents: "My consents",
