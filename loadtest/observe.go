@@ -3,10 +3,12 @@ package loadtest
 import (
 	"context"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"time"
 
+	"qianma/cluster/fact"
 	"qianma/loadtest/cost"
 	"qianma/loadtest/internal/crash"
 	"qianma/loadtest/province"
@@ -127,24 +129,38 @@ func (o *observer) marks(ctx context.Context) map[string]map[string]uint64 {
 		for _, base := range o.endpoints.Carriers[c]["nucleic"] {
 			seen, err := o.marksOf(ctx, base)
 			if err != nil {
-				continue // the next node knows as much
+				continue // another node knows as much
 			}
-			out[c] = seen
-			break
+			if out[c] = furthest([]held{{seqs: out[c]}, seen}); seen.holders == nil {
+				break
+			}
 		}
 	}
 	return out
 }
 
-// marksOf is how far one process is with each nucleic origin.
-func (o *observer) marksOf(ctx context.Context, base string) (map[string]uint64, error) {
+// held is how far one process is with each nucleic origin.
+type held struct {
+	process string
+	seqs    map[string]uint64
+	holders [][]string // of each shard; nil: it has all
+}
+
+func (h held) owes(origin string) bool {
+	o, err := fact.ParseOrigin(origin)
+	return err != nil || int(o.Shard) >= len(h.holders) || slices.Contains(h.holders[o.Shard], h.process)
+}
+
+func (o *observer) marksOf(ctx context.Context, base string) (held, error) {
 	var answer struct {
+		Process string     `json:"process"`
+		Holders [][]string `json:"holders"`
 		Origins map[string]struct {
 			Seq uint64 `json:"seq"`
 		} `json:"origins"`
 	}
 	if err := o.get(ctx, base+"/v1/marks", &answer); err != nil {
-		return nil, err
+		return held{}, err
 	}
 	seen := map[string]uint64{}
 	for origin, m := range answer.Origins {
@@ -152,12 +168,12 @@ func (o *observer) marksOf(ctx context.Context, base string) (map[string]uint64,
 			seen[origin] = m.Seq
 		}
 	}
-	return seen, nil
+	return held{answer.Process, seen, answer.Holders}, nil
 }
 
 // everyMark asks every process of a subsystem; whoever does not answer is not
 // in it. why names a carrier of which nobody answered.
-func (o *observer) everyMark(ctx context.Context, subsystem string) (all []map[string]uint64, why string) {
+func (o *observer) everyMark(ctx context.Context, subsystem string) (all []held, why string) {
 	for _, c := range o.carriers {
 		before := len(all)
 		for _, base := range o.endpoints.Carriers[c][subsystem] {
@@ -182,10 +198,10 @@ func (o *observer) committed(ctx context.Context) (n int64, why string) {
 	return n, why
 }
 
-func furthest(all []map[string]uint64) map[string]uint64 {
+func furthest(all []held) map[string]uint64 {
 	most := map[string]uint64{}
-	for _, origins := range all {
-		for origin, seq := range origins {
+	for _, h := range all {
+		for origin, seq := range h.seqs {
 			most[origin] = max(most[origin], seq)
 		}
 	}
@@ -199,9 +215,9 @@ func (o *observer) level(ctx context.Context) bool {
 	stores, _ := o.everyMark(ctx, "middlestore")
 	all = append(all, stores...)
 	most := furthest(all)
-	for _, origins := range all {
+	for _, h := range all {
 		for origin, seq := range most {
-			if origins[origin] < seq {
+			if h.seqs[origin] < seq && h.owes(origin) {
 				return false
 			}
 		}

@@ -32,8 +32,8 @@ func well(ctx context.Context, w *world.World) []string {
 	out = append(out, left...)
 	for _, carrier := range w.Topology.Carriers {
 		for _, s := range w.Topology.Replicated() {
-			if w.Leader(ctx, carrier, s, 0) == "" {
-				out = append(out, s+" at "+carrier+" has no leader")
+			if len(w.Leaders(ctx, carrier, s)) < w.Topology.ShardsOf(s) {
+				out = append(out, s+" at "+carrier+" has no leader of some shard")
 			}
 		}
 	}
@@ -67,23 +67,16 @@ func settle(ctx context.Context, within time.Duration, ill func(context.Context)
 // Left says what quorum is left of each group when these processes are down;
 // lost names the groups that have none.
 func Left(w *world.World, down []string) (lines, lost []string) {
-	for _, carrier := range w.Topology.Carriers {
-		for _, s := range w.Topology.Replicated() {
-			all := w.Topology.Select(carrier, s)
-			up := 0
-			for _, p := range all {
-				if !slices.Contains(down, p.Name) {
-					up++
-				}
-			}
-			if up == len(all) {
-				continue
-			}
-			group := s + " at " + carrier
-			lines = append(lines, fmt.Sprintf("%s: %d of %d left, %d needed", group, up, len(all), len(all)/2+1))
-			if up <= len(all)/2 {
-				lost = append(lost, group)
-			}
+	for _, g := range world.Groups(w.Topology) {
+		voters := g.Voters(w.Topology)
+		all := len(voters)
+		up := len(slices.DeleteFunc(voters, func(p topology.Process) bool { return slices.Contains(down, p.Name) }))
+		if up == all || g.Shard > 0 && !g.Placed(w.Topology) {
+			continue
+		}
+		lines = append(lines, fmt.Sprintf("%s: %d of %d left, %d needed", g.Name(w.Topology), up, all, all/2+1))
+		if up <= all/2 {
+			lost = append(lost, g.Name(w.Topology))
 		}
 	}
 	return lines, lost

@@ -35,7 +35,7 @@ func memberRemoved(p *Plan, s Spec, t Targets) error {
 	}
 	p.Down = t.Names()
 	p.voting(t)
-	return t.needReplicas()
+	return t.needRemovable()
 }
 
 // memberAdded removes and empties first: only who holds nothing has to be
@@ -48,7 +48,7 @@ func memberAdded(p *Plan, _ Spec, t Targets) error {
 	}
 	p.down(t)
 	p.voting(t)
-	return t.needReplicas()
+	return t.needRemovable()
 }
 
 func memberReplaced(p *Plan, s Spec, t Targets) error {
@@ -57,6 +57,14 @@ func memberReplaced(p *Plan, s Spec, t Targets) error {
 	}
 	for _, name := range t.Names() {
 		p.verify(Action{Do: "votes", On: name, For: newcomerMax})
+	}
+	return t.needReplicas()
+}
+
+// needRemovable also refuses holders of placed shards.
+func (t Targets) needRemovable() error {
+	if t.placed {
+		return fmt.Errorf("the shards of %s are placed, so only qianma apply changes their voters: use member-replaced", t.Text)
 	}
 	return t.needReplicas()
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"strings"
 
 	"qianma/chaos/link"
@@ -22,6 +23,8 @@ import (
 //	one(*)                   any one of any cluster that has more than one
 //	minority(nucleic@unicom) as many as may be lost
 //	all(nucleic@unicom)      the whole cluster; all(nucleic): of every carrier
+//	all(nucleic/3@unicom)    the holders of shard 3, and so for the others; leader, follower
+//	                         and minority are of shard 0 where none is named
 //	host(unicom)             everything on one of a carrier's machines; on one machine for all,
 //	                         one process of each kind
 //	carrier:unicom           everything of a carrier
@@ -37,6 +40,7 @@ type Targets struct {
 	Carriers  []string // named as such
 	Links     []way
 	loners    []string
+	placed    bool // some of the processes hold shards by a map
 }
 
 // way is from some processes to others.
@@ -69,6 +73,9 @@ func Find(ctx context.Context, w *world.World, text string, seed uint64) (Target
 		err = f.ways(&t, rest)
 	} else {
 		t.Processes, err = f.processes(text)
+		t.placed = slices.ContainsFunc(t.Processes, func(p topology.Process) bool {
+			return world.Group{Carrier: p.Carrier, Subsystem: p.Subsystem}.Placed(w.Topology)
+		})
 		if c, ok := strings.CutPrefix(text, "carrier:"); ok {
 			t.Carriers = []string{c}
 		}
@@ -90,7 +97,7 @@ func (f finder) processes(text string) ([]topology.Process, error) {
 		return f.w.Topology.Processes, nil
 	}
 	if text == "one(*)" {
-		return f.few("one", f.clustered())
+		return f.few("one", f.clustered(), 0)
 	}
 	if c, ok := strings.CutPrefix(text, "carrier:"); ok {
 		return some(f.w.Topology.Select(c, ""), text)
@@ -103,14 +110,23 @@ func (f finder) processes(text string) ([]topology.Process, error) {
 		return nil, fmt.Errorf("the target %q names nothing", text)
 	}
 	subsystem, carrier, _ := strings.Cut(rest, "@")
-	all, err := some(f.w.Topology.Select(carrier, subsystem), text)
+	subsystem, number, named := strings.Cut(subsystem, "/")
+	shard, err := strconv.Atoi(number)
+	if n := f.w.Topology.ShardsOf(subsystem); named && (err != nil || shard < 0 || shard >= n) {
+		return nil, fmt.Errorf("the target %q names no shard: %s has 0 to %d", text, subsystem, n-1)
+	}
+	all := f.w.Topology.Select(carrier, subsystem)
+	if named || how != "all" && how != "one" {
+		all = slices.DeleteFunc(all, func(p topology.Process) bool { return p.Nonvoter || !slices.Contains(f.w.Topology.ShardsAt(p), shard) })
+	}
+	all, err = some(all, text)
 	if err != nil || how == "all" {
 		return all, err
 	}
 	if carrier == "" {
 		return nil, fmt.Errorf("%q does not say at which carrier: write %s(%s@unicom)", text, how, subsystem)
 	}
-	return f.few(how, all)
+	return f.few(how, all, shard)
 }
 
 // host is all that one machine of a carrier runs.
@@ -142,7 +158,7 @@ func (f finder) clustered() []topology.Process {
 }
 
 // few picks from one cluster.
-func (f finder) few(how string, all []topology.Process) ([]topology.Process, error) {
+func (f finder) few(how string, all []topology.Process, shard int) ([]topology.Process, error) {
 	switch how {
 	case "one":
 		return []topology.Process{all[f.rand.IntN(len(all))]}, nil
@@ -150,7 +166,7 @@ func (f finder) few(how string, all []topology.Process) ([]topology.Process, err
 		f.rand.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
 		return all[:max(1, (len(all)-1)/2)], nil
 	case "leader", "follower":
-		name := f.w.Leader(f.ctx, all[0].Carrier, all[0].Subsystem, 0)
+		name := f.w.Leader(f.ctx, all[0].Carrier, all[0].Subsystem, shard)
 		i := slices.IndexFunc(all, func(p topology.Process) bool { return p.Name == name })
 		if i < 0 {
 			return nil, fmt.Errorf("%s at %s: %w", all[0].Subsystem, all[0].Carrier, ErrNoLeader)
@@ -211,7 +227,7 @@ func (f finder) side(t *Targets, text string) ([]link.Selector, error) {
 		return nil, err
 	}
 	t.Processes = append(t.Processes, ps...)
-	if rest, ok := strings.CutPrefix(text, "all("); ok {
+	if rest, ok := strings.CutPrefix(text, "all("); ok && !strings.Contains(rest, "/") {
 		subsystem, carrier, _ := strings.Cut(strings.TrimSuffix(rest, ")"), "@")
 		return []link.Selector{{Carrier: carrier, Subsystem: subsystem}}, nil
 	}

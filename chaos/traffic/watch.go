@@ -68,8 +68,11 @@ func (o *Watch) states(ctx context.Context) {
 func (o *Watch) leaders(ctx context.Context) {
 	for _, carrier := range o.w.Topology.Carriers {
 		for _, subsystem := range o.w.Topology.Replicated() {
-			if l := o.w.Leader(ctx, carrier, subsystem, 0); ctx.Err() == nil {
-				o.see("leader of "+subsystem+" at "+carrier, l)
+			leaders := o.w.Leaders(ctx, carrier, subsystem)
+			for shard := range o.w.Topology.ShardsOf(subsystem) {
+				if g := (world.Group{Carrier: carrier, Subsystem: subsystem, Shard: shard}); ctx.Err() == nil && (shard == 0 || g.Placed(o.w.Topology)) {
+					o.see("leader of "+g.Name(o.w.Topology), leaders[shard])
+				}
 			}
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"qianma/cluster/catalog"
+	"qianma/cluster/fact"
 )
 
 // Unequal asks every process that owes facts how far it is and says what
@@ -52,6 +53,9 @@ func (w *World) compare(holders []string, answers []*Marks) (out []string) {
 		for i, a := range answers {
 			p, _ := w.Topology.Find(holders[i])
 			if a == nil || len(part) < 2 || !slices.Contains(catalog.Of(p.Subsystem).Holds(), part[1]) {
+				continue
+			}
+			if o, err := fact.ParseOrigin(origin); err == nil && (Group{p.Carrier, p.Subsystem, 0}).Placed(w.Topology) && !slices.Contains(w.Topology.ShardsAt(p), int(o.Shard)) {
 				continue
 			}
 			if have, want := a.Origins[origin], furthest[origin]; have != want {

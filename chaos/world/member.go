@@ -12,6 +12,7 @@ import (
 	"qianma/cluster/member"
 	"qianma/cluster/mux"
 	"qianma/cluster/pki"
+	"qianma/cluster/problem"
 	"qianma/cluster/rpc"
 	"qianma/cluster/topology"
 )
@@ -20,26 +21,31 @@ import (
 // subsystem, as an operator would: over the network, asked of another process
 // of the cluster. It waits until the change is committed.
 func (w *World) ChangeMember(ctx context.Context, name string, add bool) error {
+	if p, _ := w.Topology.Find(name); !add && (Group{p.Carrier, p.Subsystem, 0}).Placed(w.Topology) {
+		return problem.New(problem.Conflict, "the shards of "+p.Subsystem+" at "+p.Carrier+" are placed: they would take "+name+" in again",
+			"take "+p.Subsystem+" out of its host's runs in province.yaml, then qianma apply moves its shards")
+	}
 	return w.groups(ctx, name, func(calls member.Calls, via string, shard int) error {
 		return member.Change{Shard: shard, Name: name, Add: add}.Ask(ctx, calls, via)
 	})
 }
 
-// Votes reports whether a process has a vote in every raft group of its
-// subsystem, as the others say.
+// Votes reports whether a process has a vote in every raft group that it is to hold, as the
+// others say; of a nonvoter, whether it follows them all without one.
 func (w *World) Votes(ctx context.Context, name string) (bool, error) {
 	votes := true
+	p, _ := w.Topology.Find(name)
 	err := w.groups(ctx, name, func(calls member.Calls, via string, shard int) error {
 		list, err := member.List(ctx, calls, via, shard)
-		i := slices.IndexFunc(list, func(m member.Member) bool { return m.Name == name && m.Voter })
+		i := slices.IndexFunc(list, func(m member.Member) bool { return m.Name == name && m.Voter != p.Nonvoter })
 		votes = votes && i >= 0
 		return err
 	})
 	return votes, err
 }
 
-// groups asks, about every group of a process's subsystem, another process of
-// the cluster: the first that answers.
+// groups asks, about every group that a process is to hold, another of its
+// holders: the first that answers.
 func (w *World) groups(ctx context.Context, name string, ask func(calls member.Calls, via string, shard int) error) error {
 	p, ok := w.Topology.Find(name)
 	if !ok {
@@ -47,9 +53,9 @@ func (w *World) groups(ctx context.Context, name string, ask func(calls member.C
 	}
 	calls := w.Calls()
 	defer calls.Close()
-	for shard := range w.Topology.ShardsOf(p.Subsystem) {
+	for _, shard := range w.Topology.ShardsAt(p) {
 		var faults []error
-		for _, other := range w.Topology.Select(p.Carrier, p.Subsystem) {
+		for _, other := range w.Topology.Holders(p.Carrier, p.Subsystem, shard) {
 			if other.Name == name {
 				continue
 			}

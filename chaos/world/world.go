@@ -76,10 +76,11 @@ type Mark struct {
 
 // Shard is what a process says of one of its groups.
 type Shard struct {
-	Shard  int    `json:"shard"`
-	Role   string `json:"role"`
-	Leader string `json:"leader"`
-	Term   uint64 `json:"term"`
+	Shard   int    `json:"shard"`
+	Role    string `json:"role"`
+	Leader  string `json:"leader"`
+	Term    uint64 `json:"term"`
+	Applied uint64 `json:"applied"`
 }
 
 // Marks is GET /v1/marks of a process.
@@ -313,22 +314,7 @@ func (w *World) Post(ctx context.Context, name, path string, in any) error {
 // Leader is the leader of a group, as most of its members say; "" if they
 // name none.
 func (w *World) Leader(ctx context.Context, carrier, subsystem string, shard int) string {
-	votes := map[string]int{}
-	best := ""
-	for _, p := range w.Topology.Select(carrier, subsystem) {
-		m, err := w.Marks(ctx, p.Name)
-		if err != nil {
-			continue
-		}
-		for _, s := range m.Shards {
-			if s.Shard == shard && s.Leader != "" {
-				if votes[s.Leader]++; votes[s.Leader] > votes[best] {
-					best = s.Leader
-				}
-			}
-		}
-	}
-	return best
+	return w.Leaders(ctx, carrier, subsystem)[shard]
 }
 
 // call speaks JSON with one process. The supervisor and the links may refuse in plain text.
