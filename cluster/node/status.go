@@ -20,6 +20,8 @@ type MarksAnswer struct {
 	Process string              `json:"process"`
 	Origins map[string]MarkJSON `json:"origins"`
 	Shards  []ShardJSON         `json:"shards,omitempty"`
+	// Holders has the processes of this carrier for each shard, where shards are placed.
+	Holders [][]string `json:"holders,omitempty"`
 }
 
 // MarkJSON is a fact.Mark.
@@ -82,6 +84,7 @@ func (b *Base) Describe() StatusAnswer {
 }
 
 func (n *Node) publishStatus() {
+	n.showWanted()
 	n.Web.HandleClass(web.Operations, "GET /v1/marks", func(w http.ResponseWriter, _ *http.Request) error {
 		return web.WriteJSON(w, http.StatusOK, n.marks())
 	})
@@ -109,6 +112,8 @@ func (n *Node) marks() MarksAnswer {
 	for _, s := range n.Replica.Status() {
 		a.Shards = append(a.Shards, ShardJSON{s.Shard, s.Role, s.Leader, s.Term, s.Applied})
 	}
+	placed, _ := n.Current().Placement(n.Config.Carrier, n.Config.Subsystem)
+	a.Holders = placed.Holders
 	return a
 }
 

@@ -78,6 +78,7 @@ func (b *browser) diagnoses() {
 		const set = (name, to) => those(name).forEach((s) => Object.assign(s, to));
 		const unseen = (name) => set(name, { state: "unseen" });
 		const leaderless = (name) => set(name, { state: "unready", faults: ["shard-0-has-a-leader: no leader is known"] });
+		const placed = () => [1, 2, 3].map((n) => ["unicom-nucleic-" + n]).forEach(([name], shard, holders) => set(name, { holders, shards: [{ shard, leader: name }] }));
 		const alert = (name, a) => those(name).forEach((s) => s.report.alerts.push(Object.assign({ severity: "warning", firing: true, value: 1 }, a)));
 		const traffic = (name, counts) => set(name, { traffic: [Object.assign({ at: Math.floor(time.now() / STEP - 1) * STEP, seconds: 15 }, counts)] });
 		try {
@@ -94,10 +95,12 @@ func (b *browser) diagnoses() {
 		`unseen("unicom"); alert("mobile", {name: "QianmaBehind", labels: {origin: "unicom/nucleic/0/1"}})`: "partly partly partly | QianmaProcessDown | false",
 		`unseen("mobile-.*-1")`: "served served served | QianmaProcessDown | false",
 		`unseen("unicom-nucleic-[12]"); leaderless("unicom-nucleic-3")`: "served partly served | QianmaProcessDown | false",
-		`unseen("nucleic")`:            "served unseen served | QianmaProcessDown | false",
-		`unseen(".")`:                  "unseen unseen unseen | QianmaProcessDown |",
-		`leaderless("vaccine")`:        "served served down | QianmaNoLeader QianmaNoLeader | false",
-		`leaderless("mobile-display")`: "served served served | QianmaNoLeader | false",
+		`placed()`:                             "served served served | | true",
+		`placed(); unseen("unicom-nucleic-2")`: "served partly served | QianmaProcessDown | false",
+		`unseen("nucleic")`:                    "served unseen served | QianmaProcessDown | false",
+		`unseen(".")`:                          "unseen unseen unseen | QianmaProcessDown |",
+		`leaderless("vaccine")`:                "served served down | QianmaNoLeader QianmaNoLeader | false",
+		`leaderless("mobile-display")`:         "served served served | QianmaNoLeader | false",
 		`unseen("middlestore"); alert("display", {name: "QianmaOldCodes", severity: "critical"})`:                                  "old served served | QianmaProcessDown | false",
 		`alert("unicom", {name: "QianmaClockOff"}); alert("mobile", {name: "QianmaDiskLow", severity: "critical", firing: false})`: "served served served | QianmaDiskLow QianmaClockOff | false",
 		`alert("unicom", {name: "QianmaElections", firing: false})`:                                                                "served served served | | true",

@@ -11,7 +11,7 @@ groups:
           summary: '{{ $labels.process }} does not answer'
           runbook: 'docs/alerts.md#qianmaprocessdown'
       - alert: QianmaNoLeader
-        expr: 'max by (carrier, subsystem, shard) (qianma_replica_has_leader) == 0'
+        expr: 'max by (carrier, subsystem, shard) (qianma_replica_has_leader or 0 * qianma_replica_voters_wanted) == 0'
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -22,14 +22,14 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: 'most replicas of {{ $labels.subsystem }} at {{ $labels.carrier }} came back without their disks'
+          summary: 'most replicas of {{ $labels.subsystem }} shard {{ $labels.shard }} at {{ $labels.carrier }} came back without their disks'
           runbook: 'docs/alerts.md#qianmalostmajority'
       - alert: QianmaVoteMissing
-        expr: 'max by (carrier, subsystem, shard) (qianma_replica_voters) < on (carrier, subsystem) group_left () count by (carrier, subsystem) (up{job="qianma"})'
+        expr: 'max by (carrier, subsystem, shard) (qianma_replica_voters) < on (carrier, subsystem) group_left () (min by (carrier, subsystem) (qianma_replica_voters_wanted) or count by (carrier, subsystem) (up{job="qianma"}))'
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.subsystem }} at {{ $labels.carrier }} has {{ $value }} votes, fewer than processes'
+          summary: '{{ $labels.subsystem }} shard {{ $labels.shard }} at {{ $labels.carrier }} has {{ $value }} votes, fewer than it should'
           runbook: 'docs/alerts.md#qianmavotemissing'
       - alert: QianmaElections
         expr: 'changes(qianma_replica_term[15m]) > 4'

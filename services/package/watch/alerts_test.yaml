@@ -15,6 +15,14 @@ tests:
       - {series: 'qianma_replica_has_leader{carrier="unicom", instance="10.0.0.1:7110", job="qianma", process="unicom-nucleic-1", shard="0", subsystem="nucleic"}', values: '0x2000'}
     promql_expr_test:
       - {expr: 'count(ALERTS{alertname="QianmaNoLeader", alertstate="firing"})', eval_time: 1h, exp_samples: [{labels: '{}', value: 1}]}
+  - name: all holders of a shard are down, which no process knows of itself
+    interval: 1m
+    input_series:
+      - {series: 'qianma_replica_has_leader{carrier="unicom", instance="10.0.0.1:7110", job="qianma", process="unicom-nucleic-1", shard="0", subsystem="nucleic"}', values: '1x2000'}
+      - {series: 'qianma_replica_voters_wanted{carrier="unicom", instance="10.0.0.1:7110", job="qianma", process="unicom-nucleic-1", shard="0", subsystem="nucleic"}', values: '3x2000'}
+      - {series: 'qianma_replica_voters_wanted{carrier="unicom", instance="10.0.0.1:7110", job="qianma", process="unicom-nucleic-1", shard="1", subsystem="nucleic"}', values: '3x2000'}
+    promql_expr_test:
+      - {expr: 'count by (shard) (ALERTS{alertname="QianmaNoLeader", alertstate="firing"})', eval_time: 1h, exp_samples: [{labels: '{shard="1"}', value: 1}]}
   - name: QianmaLostMajority
     interval: 1m
     input_series:

@@ -16,13 +16,26 @@ const aboutLeader = (fault) => /^shard-\d+-has-a-leader/.test(fault);
 const leaderless = (p) => answers(p) && seenOf(p).faults.some(aboutLeader);
 const serves = (p) => isReady(p) || (p.subsystem === "display" && answers(p) && seenOf(p).faults.every(aboutLeader)); // codes need no leader
 
-// groupState is {ready, spare, stopped} of one subsystem at one carrier. spare, how many more may
-// stop, is null where it is not known; stopped is that all who answer know no leader.
-function groupState(group) {
-  const ready = group.filter(isReady).length, subsystem = group[0].subsystem;
-  const needs = subsystem === "backbone" ? Infinity : FOLLOWS[subsystem] ? 1 : Math.floor(group.length / 2) + 1;
-  return { ready, spare: ready >= needs ? ready - needs : null, stopped: group.some(answers) && group.filter(answers).every(leaderless) };
+// votersOf has the names of those who vote in each placed shard of a group, or once those of all its shards.
+function votersOf(group) {
+  const heard = group.filter(answers).map(seenOf), placed = heard.find((s) => s.holders);
+  const members = flatten(heard.map((s) => (((s.status || {}).shards || [])[0] || {}).Members || []));
+  return placed ? placed.holders : [group.map((p) => p.name).filter((name) => !members.some((m) => m.name === name && !m.voter))];
 }
+
+// groupState is {ready, spare, stopped, halted} of one subsystem at one carrier. spare, how many more may
+// stop, is that of its weakest shard, or null where it is not known; stopped is that all who answer know
+// no leader; halted are the placed shards of which nobody who answers knows one.
+function groupState(group) {
+  const ready = group.filter(isReady).length, subsystem = group[0].subsystem, heard = group.filter(answers), voters = votersOf(group);
+  const spareOf = (names) => group.filter((p) => isReady(p) && names.includes(p.name)).length - Math.floor(names.length / 2) - 1;
+  const spare = subsystem === "backbone" ? -1 : FOLLOWS[subsystem] ? ready - 1 : Math.min(...voters.map(spareOf));
+  const led = (shard) => heard.some((p) => (seenOf(p).shards || []).some((s) => s.shard === shard && s.leader));
+  const halted = heard.some((p) => seenOf(p).holders) ? Array.from(voters.keys()).filter((shard) => !led(shard)) : [];
+  return { ready, spare: spare >= 0 ? spare : null, halted, stopped: heard.length > 0 && heard.every(leaderless) };
+}
+
+const halts = (group) => groupState(group).stopped || groupState(group).halted.length > 0;
 
 // alertsNow are the alerts of the processes that answer, pending ones too. An open breaker is
 // known from a process's status before its next sample, and of older builds as well.
@@ -40,7 +53,7 @@ function alertsNow() {
 // explains reports whether an alert follows from these processes being out.
 function explains(out, a) {
   const has = (carrier, subsystem) => out.some((p) => p.carrier === carrier && p.subsystem === subsystem);
-  const wholly = (carrier, subsystem) => has(carrier, subsystem) && !processesOf(carrier, subsystem).some(isReady);
+  const wholly = (carrier, subsystem) => has(carrier, subsystem) && (!processesOf(carrier, subsystem).some(isReady) || halts(processesOf(carrier, subsystem)));
   switch (a.name) {
     case "QianmaBreakerOpen": return out.some((p) => p.name === a.labels.peer);
     case "QianmaBehind": return wholly(...a.labels.origin.split("/", 2));
@@ -76,7 +89,8 @@ function outages() {
 // serviceState is {subsystem, state, carriers, sum, since}. state is "served", "partly" (by some
 // carriers), "old" (codes), "failed" or "refused" (many requests), "down" or "unseen".
 function serviceState(subsystem, steps, alerts) {
-  const all = processesOf("", subsystem), carriers = carriersOf(all.filter(serves)), sums = trafficOf(all, steps);
+  const all = processesOf("", subsystem), sums = trafficOf(all, steps);
+  const carriers = carriersOf(all.filter(serves)).filter((carrier) => subsystem === "display" || !halts(processesOf(carrier, subsystem)));
   const kind = ["failed", "refused"].find((k) => failingSince(sums, steps, k));
   const old = subsystem === "display" && !processesOf("", "middlestore").some(isReady) && alerts.some((a) => a.name === "QianmaOldCodes");
   const none = all.every(answers) || groupsOf(all).every((group) => groupState(group).stopped) ? "down" : "unseen";
@@ -99,7 +113,7 @@ function diagnose(steps) {
     const alive = time.now() - heard < STALE && c.processes.every((p) => heard > seenOf(p).noticedAt + POLL_LIMIT);
     const harms = services.some((s) => /down|unseen|old/.test(s.state) && c.processes.some((p) => [s.subsystem, "middlestore"].includes(p.subsystem)));
     const changed = earliest(c.processes.map((p) => seenOf(p).changedAt)), since = changed || (!alive && heard) || earliest(own.map((a) => a.since));
-    const stops = groupsOf(c.processes).some((group) => groupState(group).stopped);
+    const stops = groupsOf(c.processes).some(halts);
     return Object.assign(c, { tone: harms || stops ? "bad" : "warn", alerts: own, since, heard: alive });
   });
   for (const s of services.filter((service) => service.since && /failed|refused/.test(service.state))) {

@@ -10,7 +10,7 @@ const distinct = (list) => Array.from(new Set(list));
 const flatten = (lists) => [].concat(...lists);
 
 // seen has, by process, what it said last: {at, missed, ready, faults, refused, status, marks, shards,
-// behind, report, traffic}, and its state with the time at which this page saw it change.
+// holders, behind, report, traffic}, and its state with the time at which this page saw it change.
 const seen = {};
 let observedAt = -Infinity; // when the last round ended, by performance.now()
 let changes = store.read("past", []); // the newest first: {at, name, state}
@@ -33,7 +33,7 @@ async function look(p, pass) {
   if (!status.ok) return;
   s.status = await status.json();
   const marks = holds(p.subsystem).length ? await get("/v1/marks") : {};
-  if (marks.ok) Object.assign(s, await marks.json().then((m) => ({ marks: m.origins, shards: m.shards })));
+  if (marks.ok) Object.assign(s, await marks.json().then((m) => ({ marks: m.origins, shards: m.shards, holders: m.holders })));
   if (reports(p) && performance.now() >= (s.reportDue || 0)) await readReport(s, get);
 }
 
@@ -62,12 +62,14 @@ async function observeOne(p, pass) {
   store.write("past", changes);
 }
 
+const owes = (p, subsystem, shard) => holds(p.subsystem).includes(subsystem) && ((seenOf(p).holders || [])[shard] || [p.name]).includes(p.name);
+
 // compareMarks finds by how many facts each process is behind the most that any holds, at two looks in a row.
 function compareMarks() {
   const newest = {}, marked = doors.list.filter((p) => answers(p) && seenOf(p).marks);
   for (const p of marked) for (const [origin, mark] of Object.entries(seenOf(p).marks)) newest[origin] = Math.max(newest[origin] || 0, mark.seq);
   for (const p of marked) {
-    const s = seenOf(p), origins = Object.keys(newest).filter((origin) => holds(p.subsystem).includes(origin.split("/")[1]));
+    const s = seenOf(p), origins = Object.keys(newest).filter((origin) => owes(p, ...origin.split("/").slice(1)));
     const lag = origins.reduce((n, origin) => n + newest[origin] - ((s.marks[origin] || {}).seq || 0), 0);
     Object.assign(s, { behind: Math.min(lag, s.lag || 0), lag });
   }

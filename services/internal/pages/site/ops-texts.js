@@ -40,6 +40,7 @@ Object.assign(TEXTS.zh, {
 
   states: { ready: "就绪", unready: "未就绪", unseen: "看不到" }, cannotSee: "从这里看不到", leaderMark: "主",
   groupReady: (n, of, more) => `${n} / ${of} 就绪${more && "，" + more}`, writesStopped: "没有主节点，不能写入",
+  shardsHalted: (list) => `看不到分片 ${list} 的主节点`, holdsShards: (list) => list ? `分片 ${list}` : "没有分片，只转发",
   spareReplicas: (n) => n ? `还可停 ${n} 个` : "再停一个就不能写入", spareStores: (n) => n ? `还可停 ${n} 个` : "再停一个就改用对方的",
   firstExpiry: "最早到期的证书", expiresOn: (day, left) => `${day}，还有 ${left}`, fullestDisk: "最满的磁盘", diskFree: (gb, share) => `还剩 ${gb} GB（${share}）`,
   opsColumns: {
@@ -105,6 +106,7 @@ Object.assign(TEXTS.en, {
 
   states: { ready: "ready", unready: "not ready", unseen: "unseen" }, cannotSee: "cannot be seen from here", leaderMark: "leader",
   groupReady: (n, of, more) => `${n} of ${of} ready${more && ", " + more}`, writesStopped: "no leader, so no writes",
+  shardsHalted: (list) => `no leader is seen of shard ${list}`, holdsShards: (list) => list ? `shards ${list}` : "no shard: passes requests on",
   spareReplicas: (n) => n ? `${n} may stop` : "one more stops writes", spareStores: (n) => n ? `${n} may stop` : "after it the other carrier's are used",
   firstExpiry: "First certificate", expiresOn: (day, left) => `expires on ${day}, in ${left}`,
   fullestDisk: "Fullest disk", diskFree: (gb, share) => `${gb} GB free (${share})`,

@@ -42,7 +42,7 @@ function groupLine(group) {
   const g = groupState(group), store = FOLLOWS[group[0].subsystem];
   if (!group.some(answers)) return ui.t("states.unseen");
   const spare = g.spare === null ? "" : ui.t(store ? "spareStores" : "spareReplicas", g.spare);
-  return ui.t("groupReady", g.ready, group.length, g.stopped ? ui.t("writesStopped") : spare);
+  return ui.t("groupReady", g.ready, group.length, g.halted.length ? ui.t("shardsHalted", g.halted.join(", ")) : g.stopped ? ui.t("writesStopped") : spare);
 }
 
 function effectOf(c, services) {
@@ -173,12 +173,15 @@ function showChanges() {
 
 const STATE_TONES = { ready: "good", unready: "warn", unseen: "" };
 
+const shardsOf = (s) => !s.holders ? "" :
+  ui.t("holdsShards", (s.shards || []).map((held) => held.shard + (held.role === "leader" ? " " + ui.t("leaderMark") : "")).join(", "));
+
 function processRow(p, steps) {
   const s = seenOf(p), state = stateOf(p), known = answers(p), sum = known && SERVICES.includes(p.subsystem) ? trafficOf([p], steps.slice(-1))[0] : null;
   return {
     name: p.name, state, version: (s.status || {}).version, behind: known && s.marks ? s.behind : null, disk: known && diskOf(p) ? diskOf(p).share : null,
     requests: sum && sum.requests, latency: percentile(sum, 0.99),
-    note: known ? s.faults.join("; ") : s.at ? ui.t("lastSeen", ui.when(s.at, { seconds: true })) : "",
+    note: known ? s.faults.join("; ") || shardsOf(s) : s.at ? ui.t("lastSeen", ui.when(s.at, { seconds: true })) : "",
   };
 }
 
