@@ -187,6 +187,10 @@ six-hosts: package ## as root: from a package and six machines, made of namespac
 	@QIANMA_BIN=$(CURDIR)/$(STAGE)/lib/qianma QIANMA_PACKAGE=$$(ls $(CURDIR)/dist/*.deb) \
 	  go test -tags system -run 'TestSixHosts$(BEGIN)$$' -count 1 -v -timeout 60m ./services/systemtest/...
 
+.PHONY: moves
+moves: build ## from three hosts to six and back under load, with a kill at each move of a shard
+	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run '^TestMoves' -count 1 -v -timeout 30m ./services/systemtest
+
 .PHONY: upgrade-hosts
 upgrade-hosts: ## as root: six machines with the programs of release 0.1 come to this build, go back and come again
 	@$(MAKE) six-hosts BEGIN=FromRelease01

@@ -88,7 +88,7 @@ func TestSixHostsFromRelease01(t *testing.T) {
 			r.types("install -m 755 " + name + " next/qianma-0.1/lib/qianma/" + name)
 		}
 		r.types(packed("0.1"))
-		r.deploy("0.1.tar.gz", "access: observe  # release 0.1 knows no passes")
+		r.deploy("0.1.tar.gz", "access: observe  # release 0.1 knows no passes", "shards: {nucleic: 1}  # and places no shards")
 		r.serve()
 	})
 	for _, way := range []struct{ name, build string }{{"forward", "next"}, {"back", "0.1"}, {"again", "next"}} {

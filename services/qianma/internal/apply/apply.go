@@ -5,7 +5,8 @@
 // plan shows. A run that was interrupted can be repeated: what is done is found
 // done, because every step looks at the hosts and not at a record of its own. It takes
 // no process away that a group needs for its majority, and it changes processes one at
-// a time, each when the one before serves again.
+// a time, each when the one before serves again. So it does with shards: shards.go plans
+// their moves, and move.go makes them.
 //
 // Hosts are reached through their supervisors. A host without one is installed over
 // ssh, or by whoever runs install.sh of its folder there.
@@ -39,6 +40,7 @@ type Plan struct {
 	Source
 	Example  bool `help:"Print a file to begin with."`
 	ExitCode bool `help:"Exit with 3 if apply would change something."`
+	Lost     bool `help:"Judge the file as apply --lost would."`
 }
 
 // differs is the exit code of --exit-code.
@@ -47,13 +49,13 @@ type differs struct{}
 func (differs) Error() string { return "apply would change something" }
 func (differs) ExitCode() int { return 3 }
 
-// Run shows what apply would do.
+// Run shows what apply would do, and refuses what would cost a group its majority.
 func (c *Plan) Run(ctx context.Context, out *term.Output) error {
 	if c.Example {
 		out.Printf("%s", inventory.Example)
 		return nil
 	}
-	d, err := c.load(ctx, options{})
+	d, err := c.load(ctx, options{lost: c.Lost})
 	if err != nil {
 		return err
 	}
@@ -61,6 +63,9 @@ func (c *Plan) Run(ctx context.Context, out *term.Output) error {
 		err = out.JSON(d.report())
 	} else {
 		d.show(out)
+	}
+	if err == nil {
+		_, err = (&job{Command: &Command{Source: c.Source, Lost: c.Lost}, draft: d}).safe(ctx)
 	}
 	if err == nil && c.ExitCode && len(d.changes) > 0 {
 		return differs{}
@@ -77,7 +82,7 @@ type Command struct {
 	Lost       bool          `help:"Machines that do not answer are gone for good, with their disks. What nobody else holds is lost."`
 	Folders    bool          `help:"Write the folder of each host, and touch no host."`
 	SSH        string        `name:"ssh" help:"Program that logs in to hosts, with its options." default:"ssh" placeholder:"COMMAND"`
-	Wait       time.Duration `help:"Longest wait for one step, such as a process that is filled." default:"5m"`
+	Wait       time.Duration `help:"Longest wait for one step, such as a process that is filled or a shard that moves." default:"5m"`
 
 	begun bool // something has been changed
 }
@@ -93,7 +98,7 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	defer lock.Close()
-	d, err := c.draft(ctx, f, options{unattended: c.Unattended, folders: c.Folders})
+	d, err := c.draft(ctx, f, options{unattended: c.Unattended, folders: c.Folders, lost: c.Lost})
 	if err != nil {
 		return err
 	}
@@ -124,12 +129,37 @@ func (j *job) run(ctx context.Context) error {
 		j.out.Printf("a folder for each host is in %s: run its install.sh there, as root, then qianma apply\n", filepath.Join(j.Data, "hosts"))
 		return nil
 	}
+	if err := j.enact(ctx); err != nil {
+		return err
+	}
+	if len(j.parting) > 0 {
+		if err := j.dismissParting(ctx); err != nil {
+			return err
+		}
+	}
+	return j.conclude(ctx)
+}
+
+// dismissParting applies the file once more, now that those who leave hold no shard.
+func (j *job) dismissParting(ctx context.Context) error {
+	again := *j.Command
+	again.Package = "" // hosts have it
+	d, err := again.draft(ctx, j.file, options{lost: j.Lost, moved: true})
+	if err != nil {
+		return err
+	}
+	d.stopped = nil // nobody has agreed to start what was stopped meanwhile
+	return (&job{Command: &again, draft: d, out: j.out}).enact(ctx)
+}
+
+// enact judges the draft against the running province, and carries it out.
+func (j *job) enact(ctx context.Context) error {
 	runs, err := j.safe(ctx)
 	if err != nil {
 		return err
 	}
 	for _, h := range j.site.Hosts {
-		if _, answers := j.answer(h); h.SSH != "" && !j.Unattended && (!answers || j.Package != "") {
+		if _, answers := j.answer(h); h.SSH != "" && !j.Unattended && !j.parts(h) && (!answers || j.Package != "") {
 			if err := j.probe(ctx, h); err != nil {
 				return err
 			}
@@ -158,7 +188,7 @@ func (j *job) allowed() error {
 		return nil
 	}
 	if !j.out.TTY || !term.IsTerminal(os.Stdin) {
-		return problem.New(problem.Invalid, "this takes hosts or processes away, or starts stopped ones; nothing was changed", "look at the list, then add --yes")
+		return problem.New(problem.Invalid, "this takes hosts, processes or replicas away, or starts stopped ones; nothing was changed", "look at the list, then add --yes")
 	}
 	j.out.Printf("carry out what is marked with - and ~? [y/N] ")
 	answer, _ := bufio.NewReader(os.Stdin).ReadString('\n')

@@ -78,17 +78,13 @@ func (j *job) carryOut(ctx context.Context) (err error) {
 		return err
 	}
 	if !j.Unattended {
-		for _, step := range []func(context.Context) error{j.start, j.revive, j.gather, j.takeAwayRest, j.roll} {
+		for _, step := range []func(context.Context) error{j.start, j.revive, j.gather, j.takeAwayRest, mover{j}.revote, mover{j}.run, j.roll} {
 			if err := step(ctx); err != nil {
 				return err
 			}
 		}
 	}
-	j.out.Println(j.outcome() + "; comparing what they hold")
-	if err := (&equal.Command{Flags: province.Flags{Data: j.Data}, Output: "text", Wait: j.Wait}).Print(ctx, j.out.Out); err != nil {
-		return err
-	}
-	return j.conclude(ctx)
+	return nil
 }
 
 // outcome claims no more than was done.
@@ -102,9 +98,13 @@ func (j *job) outcome() string {
 	return "all hosts are as in the file"
 }
 
-// conclude says what is left: facts that are missing, as before a restore, and servers of one's
+// conclude compares the replicas, and says what is left: facts that are missing, as before a restore, and servers of one's
 // own that are not reached. Neither is the file's to mend.
 func (j *job) conclude(ctx context.Context) error {
+	j.out.Println(j.outcome() + "; comparing what they hold")
+	if err := (&equal.Command{Flags: province.Flags{Data: j.Data}, Output: "text", Wait: j.Wait}).Print(ctx, j.out.Out); err != nil {
+		return err
+	}
 	r, err := j.look(ctx, status.Gather)
 	if err != nil {
 		return err
@@ -129,6 +129,9 @@ func (j *job) note(text string) {
 func (j *job) deliver(ctx context.Context) error {
 	var left []string
 	for _, h := range j.site.Hosts {
+		if _, answers := j.answer(h); !answers && j.parts(h) {
+			continue
+		}
 		if err := j.host(ctx, h); problem.Is(err, control.NotRunning) {
 			left = append(left, h.Name)
 		} else if err != nil {
@@ -211,7 +214,7 @@ func (j *job) gather(ctx context.Context) error {
 		var waits []string
 		why := ""
 		for _, p := range r.Processes {
-			if p.Ready {
+			if p.Ready || slices.Contains(j.parting, p.Name) {
 				continue
 			}
 			waits = append(waits, p.Name)
@@ -261,12 +264,14 @@ func (j *job) admit(ctx context.Context, name string) {
 	}
 	defer w.Close()
 	p, _ := w.Topology.Find(name)
-	for shard := range w.Topology.ShardsOf(p.Subsystem) {
-		if w.Leader(ctx, p.Carrier, p.Subsystem, shard) == "" {
-			return
-		}
+	if _, placed := w.Topology.Placement(p.Carrier, p.Subsystem); placed || len(w.Leaders(ctx, p.Carrier, p.Subsystem)) < w.Topology.ShardsOf(p.Subsystem) {
+		return // placed groups take their holders in by themselves
 	}
-	if voter, err := w.Votes(ctx, name); err == nil && !voter && w.ChangeMember(ctx, name, true) == nil {
+	switch done, err := w.Votes(ctx, name); {
+	case err != nil || done || w.ChangeMember(ctx, name, true) != nil:
+	case p.Nonvoter:
+		j.out.Println(name + " follows without a vote")
+	default:
 		j.out.Println(name + " votes")
 	}
 }
@@ -275,14 +280,14 @@ func (j *job) admit(ctx context.Context, name string) {
 // province as it is.
 func (j *job) stale(ctx context.Context) (names []string, r status.Report, err error) {
 	hosts, silent := j.fleet.Look(ctx)
-	for name, err := range silent {
-		return nil, r, fmt.Errorf("host %s: %w", name, err)
-	}
-	for _, h := range hosts {
-		names = append(names, h.Stale...)
-	}
 	if r, err = j.look(ctx, status.Gather); err != nil {
 		return nil, r, err
+	}
+	for _, h := range j.site.Hosts {
+		if err := silent[h.Name]; err != nil && !j.parts(h) {
+			return nil, r, fmt.Errorf("host %s: %w", h.Name, err)
+		}
+		names = append(names, without(mustRestart(hosts[h.Name], func() *status.Report { return &r }), j.parting)...)
 	}
 	return order(r, names), r, nil
 }

@@ -14,6 +14,7 @@ import (
 	"qianma/cluster/topology"
 	"qianma/services/qianma/internal/control"
 	"qianma/services/qianma/internal/province"
+	"qianma/services/qianma/internal/status"
 )
 
 // change is one difference between the province as it is and the file.
@@ -33,7 +34,8 @@ type change struct {
 type kind string
 
 const (
-	kindHost     kind = "host" // a host or a process comes, goes or moves
+	kindHost     kind = "host"  // a host or a process comes, goes or moves
+	kindShard    kind = "shard" // a shard moves, or gets another leader
 	kindSetting  kind = "setting"
 	kindPackage  kind = "package"
 	kindDelivery kind = "delivery" // keys and certificates
@@ -47,7 +49,7 @@ func (c change) String() string { return c.Sign + " " + list(c.Hosts) + ": " + c
 
 // needsPerson reports whether a timer has to refuse the change.
 func (c change) needsPerson() bool {
-	return c.Kind == kindHost || c.Kind == kindSetting || c.Kind == kindPackage
+	return c.Kind == kindHost || c.Kind == kindShard || c.Kind == kindSetting || c.Kind == kindPackage
 }
 
 // add notes a change of a host. Hosts that change alike share a line.
@@ -65,6 +67,7 @@ func (d *draft) add(host string, c change) {
 // stays would be delivered.
 func (d *draft) compare(pack string, unattended bool) {
 	d.comparePlaces()
+	d.compareShards()
 	placed := len(d.changes) > 0
 	for _, h := range d.site.Hosts {
 		if !slices.ContainsFunc(d.before, func(old province.Host) bool { return machineOf(old) == machineOf(h) }) {
@@ -83,7 +86,7 @@ func (d *draft) compare(pack string, unattended bool) {
 		}
 		restarts := d.compareParcel(h, has, placed)
 		if restarts = slices.DeleteFunc(slices.Clone(h.Processes), func(name string) bool {
-			return !slices.Contains(restarts, name) && !slices.Contains(a.Stale, name)
+			return !slices.Contains(restarts, name) && !slices.Contains(mustRestart(a.Host, d.seen), name)
 		}); len(restarts) > 0 && answers && !unattended {
 			d.add(h.Name, change{Kind: kindRestart, Sign: "~", What: "restarts " + list(restarts) + ", one at a time"})
 		}
@@ -97,7 +100,7 @@ func (d *draft) compare(pack string, unattended bool) {
 			d.add(h.Name, change{Kind: kindPackage, Sign: "+", What: what})
 		}
 	}
-	order := []kind{kindHost, kindSetting, kindPackage, kindDelivery, kindStart, kindRestart, kindFailing, kindSilent}
+	order := []kind{kindHost, kindShard, kindSetting, kindPackage, kindDelivery, kindStart, kindRestart, kindFailing, kindSilent}
 	slices.SortStableFunc(d.changes, func(a, b change) int { return slices.Index(order, a.Kind) - slices.Index(order, b.Kind) })
 }
 
@@ -195,7 +198,7 @@ func (d *draft) compareParcel(h province.Host, has province.Manifest, placed boo
 		switch {
 		case has[name].Digest == wants[name].Digest, name == l.Plan(), name == l.HostFile(), name == l.Endpoints():
 		case name == l.Topology():
-			restarts = h.Processes
+			restarts = append(restarts, d.cannotReload(h, has[name].Settings)...)
 			if !d.compareListings(h, has[name].Settings, told["access"]) && !placed && has[name].Digest != "" {
 				d.add(h.Name, change{Kind: kindHost, Sign: "~", What: "gets the list of processes as it is now"})
 			}
@@ -218,6 +221,22 @@ func (d *draft) compareParcel(h province.Host, has province.Manifest, placed boo
 	d.addFiles(h.Name, "gets other files: ", keys)
 	d.addFiles(h.Name, "is delivered these no more: ", gone)
 	return restarts
+}
+
+// cannotReload are the processes of a host that take the next topology only by a restart.
+func (d *draft) cannotReload(h province.Host, has json.RawMessage) []string {
+	var old topology.Topology
+	if a, _ := d.answer(h); a.Reload == nil || json.Unmarshal(has, &old) != nil || !province.Reloadable(&old, d.site.Topology) {
+		return h.Processes
+	}
+	return mustRestart(control.Host{Stale: h.Processes, Reload: h.Processes}, d.seen)
+}
+
+// mustRestart are the stale processes of a host that do not read anew what has changed.
+func mustRestart(h control.Host, seen func() *status.Report) []string {
+	return slices.DeleteFunc(slices.Clone(h.Stale), func(name string) bool {
+		return slices.Contains(h.Reload, name) && !seen().Find(name).ReadsTopologyOnce()
+	})
 }
 
 // addFiles notes a delivery, if there are files that it changes.

@@ -94,13 +94,16 @@ func TestAFileThatIsWithdrawnIsShownAsSuch(t *testing.T) {
 	}
 }
 
-func TestShardsThatAreLeftOutAreRefused(t *testing.T) {
+func TestTheNumberOfShardsStays(t *testing.T) {
 	dir := t.TempDir()
 	if _, err := applied(t, Command{Folders: true}, dir, "shards: {nucleic: 2}"); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := applied(t, Command{Folders: true}, dir, ""); err == nil || !strings.Contains(err.Error(), "shards of nucleic 2, not 1") {
+	if _, err := applied(t, Command{Folders: true}, dir, "shards: {nucleic: 1}"); err == nil || !strings.Contains(err.Error(), "shards of nucleic 2, not 1") {
 		t.Error(err)
+	}
+	if r, err := applied(t, Command{Folders: true}, dir, ""); err != nil || r.Changed {
+		t.Errorf("a file that names none: %v, %v", r.Changes, err)
 	}
 }
 

@@ -20,6 +20,7 @@ import (
 	"qianma/services/qianma/internal/fleet"
 	"qianma/services/qianma/internal/inventory"
 	"qianma/services/qianma/internal/province"
+	"qianma/services/qianma/internal/status"
 	"qianma/services/qianma/internal/term"
 )
 
@@ -35,6 +36,10 @@ type draft struct {
 	old     *topology.Topology
 	answers map[machine]answer // nil: nobody was asked
 
+	seen    func() *status.Report // the province before anything was changed
+	shifts  []shift               // of the clusters whose shards are placed
+	parting []string              // their processes that leave, once they hold nothing
+
 	stopped  []string // processes that apply starts
 	changes  []change
 	provider bool // a host would get another provider.json: a setting, though among the secrets
@@ -42,7 +47,10 @@ type draft struct {
 }
 
 // options are the flags of apply that bear on a draft.
-type options struct{ unattended, folders bool }
+type options struct {
+	unattended, folders, lost bool
+	moved                     bool // shards have left the processes that are to go
+}
 
 // machine tells a host from another that has, or had, its name.
 type machine struct{ name, control, folder string }
@@ -76,7 +84,7 @@ func (s Source) draft(ctx context.Context, f *inventory.File, o options) (*draft
 		return nil, problem.New(problem.Invalid, s.Package+" is no package", "name the .deb, .rpm or .tar.gz that make package writes")
 	}
 	l := province.Layout(s.Data)
-	d := &draft{file: f, old: &topology.Topology{}}
+	d := &draft{file: f, old: &topology.Topology{}, seen: sight(ctx, s.Data)}
 	if err := d.read(l); err != nil {
 		return nil, err
 	}
@@ -98,6 +106,9 @@ func (s Source) draft(ctx context.Context, f *inventory.File, o options) (*draft
 	if err := d.postpone(hosts, o.unattended); err != nil {
 		return nil, err
 	}
+	if f.Shards, err = shardsOf(f, l); err != nil {
+		return nil, err
+	}
 	d.site = d.wanted(l.Restoring())
 	if d.home, err = province.DraftSite(s.Data, d.site); err != nil {
 		return nil, err
@@ -106,6 +117,11 @@ func (s Source) draft(ctx context.Context, f *inventory.File, o options) (*draft
 		if err := d.current(ctx, l); err != nil {
 			return nil, err
 		}
+	}
+	d.adoptMaps()
+	d.placeShards(o)
+	if err := d.refuseOlderBuilds(); err != nil {
+		return nil, err
 	}
 	if f.Access == "" && l.Restoring() && d.home.Plan.Access != string(access.Enforce) {
 		d.notes = append(d.notes, "the restored province lets everybody in, since its access is only observed: write access: enforce into the file to change that")
@@ -123,7 +139,7 @@ func (s Source) draft(ctx context.Context, f *inventory.File, o options) (*draft
 	}
 	d.compare(s.Package, o.unattended)
 	d.notes = append(f.Notes(), d.notes...)
-	return d, nil
+	return d, d.keepParting()
 }
 
 // read takes in what the directory has of the province.

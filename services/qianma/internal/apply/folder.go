@@ -61,7 +61,7 @@ func (j *job) write() error {
 		}
 	}
 	for _, old := range j.before {
-		if _, stays := j.file.Hosts[old.Name]; !stays {
+		if _, stays := named(j.site.Hosts, old.Name); !stays {
 			if err := os.RemoveAll(home.HostFolder(old.Name)); err != nil {
 				return err
 			}

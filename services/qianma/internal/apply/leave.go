@@ -144,7 +144,7 @@ func (j *job) takeAwayRest(ctx context.Context) error {
 // to take away and that processes answer. It changes nothing.
 func (j *job) safe(ctx context.Context) (runs bool, err error) {
 	leaving := j.leaving()
-	if len(leaving) == 0 {
+	if len(leaving)+len(j.parting) == 0 {
 		return false, nil
 	}
 	r, err := j.look(ctx, status.Insist)
@@ -153,6 +153,11 @@ func (j *job) safe(ctx context.Context) (runs bool, err error) {
 	}
 	answers := func(name string) bool {
 		return slices.ContainsFunc(r.Processes, func(p status.Process) bool { return p.Name == name && p.Answers })
+	}
+	if dead := slices.DeleteFunc(slices.Clone(j.parting), answers); len(dead) > 0 { // only a majority can replace them
+		if err := j.until(ctx, min(j.Wait, steadyMax), func(r status.Report) error { return stranded(r, dead) }); err != nil {
+			return true, err
+		}
 	}
 	var lost []string
 	var moved []province.Host
@@ -216,8 +221,9 @@ func (j *job) end(ctx context.Context, leaving []province.Host) error {
 	defer cancel()
 	for _, old := range leaving {
 		for _, name := range old.Processes {
-			if j.leaves(name) && votes(province.SubsystemOf(name)) {
-				if err := j.removeVote(ctx, old.Carrier, name); err != nil {
+			subsystem := province.SubsystemOf(name)
+			if _, placed := j.site.Topology.Placement(old.Carrier, subsystem); j.leaves(name) && votes(subsystem) && !placed {
+				if err := j.removeVote(ctx, old, name); err != nil {
 					return fmt.Errorf("the vote of %s: %w", name, err)
 				}
 			}
@@ -256,18 +262,32 @@ func (j *job) end(ctx context.Context, leaving []province.Host) error {
 	return nil
 }
 
-func (j *job) removeVote(ctx context.Context, carrier, name string) error {
+func (j *job) removeVote(ctx context.Context, old province.Host, name string) error {
 	w, err := world.Open(j.Data)
 	if err != nil {
 		return err
 	}
 	defer w.Close()
-	if _, listed := w.Topology.Find(name); !listed {
-		w.Topology.Processes = append(w.Topology.Processes, topology.Process{Name: name, Carrier: carrier, Subsystem: province.SubsystemOf(name)})
+	p, listed := w.Topology.Find(name)
+	if _, answers := j.answer(old); answers && p.Nonvoter { // while it runs it would join again
+		c, err := fleet.Client(province.Layout(j.Data), old)
+		if err == nil {
+			_, err = c.Do(ctx, name, control.Stop)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if !listed {
+		w.Topology.Processes = append(w.Topology.Processes, topology.Process{Name: name, Carrier: old.Carrier, Subsystem: province.SubsystemOf(name)})
 	}
 	if err := w.ChangeMember(ctx, name, false); err != nil {
 		return err
 	}
-	j.out.Println(name + " has no vote any more")
+	if p.Nonvoter {
+		j.out.Println(name + " follows no more")
+	} else {
+		j.out.Println(name + " has no vote any more")
+	}
 	return nil
 }

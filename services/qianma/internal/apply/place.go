@@ -34,7 +34,7 @@ func place(f *inventory.File, before []province.Host) (*topology.Topology, []pro
 					continue
 				}
 				n := names.of(h.Name, carrier, subsystem)
-				p := topology.Process{Name: province.ProcessName(carrier, subsystem, n), Carrier: carrier, Subsystem: subsystem, Ordinal: n}
+				p := topology.Process{Name: province.ProcessName(carrier, subsystem, n), Carrier: carrier, Subsystem: subsystem, Ordinal: n, Nonvoter: f.Hosts[h.Name].Nonvoter(subsystem)}
 				province.Listen(&p, h.Address, f.Hosts[h.Name].Port+catalog.Of(subsystem).Port)
 				p.Public = f.PublicURL(h.Name, p)
 				t.Processes = append(t.Processes, p)

@@ -17,38 +17,31 @@ const Risk problem.Code = "quorum_at_risk"
 
 // risk refuses to take processes away from a group that has no majority of ready
 // voters without them. A group of one has nobody to wait for.
-func risk(r status.Report, without ...string) error {
-	type group struct{ carrier, subsystem string }
-	all, rest, hit := map[group]int{}, map[group]int{}, map[group]bool{}
-	var down, late []string
-	for _, p := range r.Processes {
-		g := group{p.Carrier, p.Subsystem}
-		if !votes(p.Subsystem) {
+func risk(r status.Report, taken ...string) error {
+	for _, g := range r.ByShard() {
+		others, rest := without(g.Voters, taken), without(g.Serving, taken)
+		if len(others) == len(g.Voters) || len(g.Voters) == 1 || len(rest) > len(g.Voters)/2 {
 			continue
 		}
-		all[g]++
-		switch {
-		case slices.Contains(without, p.Name):
-			hit[g] = true
-		case p.Ready:
-			rest[g]++
-		case p.Late():
-			late = append(late, p.Name)
-		default:
-			down = append(down, p.Name)
+		away := without(others, rest)
+		fix := "change one host at a time"
+		switch down := slices.DeleteFunc(slices.Clone(away), func(name string) bool { return r.Find(name).Late() }); {
+		case len(down) > 0:
+			fix = "bring back first what is down (" + list(down) + "), then try again"
+		case len(away) > 0:
+			fix = "no answer came in time from " + list(away) + ": look at their machines and at the line to them, then try again"
 		}
+		return problem.New(Risk, fmt.Sprintf("without %s, %s would have %d of %d replicas and take no uploads", list(without(g.Voters, others)), &g, len(rest), len(g.Voters)), fix)
 	}
-	for g := range hit {
-		if all[g] > 1 && rest[g] <= all[g]/2 {
-			fix := "change one host at a time"
-			switch {
-			case len(down) > 0:
-				fix = "bring back first what is down (" + list(down) + "), then try again"
-			case len(late) > 0:
-				fix = "no answer came in time from " + list(late) + ": look at their machines and at the line to them, then try again"
-			}
-			return problem.New(Risk, fmt.Sprintf("without %s, %s at %s would have %d of %d replicas and take no uploads", list(without), g.subsystem, g.carrier, rest[g], all[g]),
-				fix)
+	return nil
+}
+
+// stranded refuses to give up dead holders of a shard that has no majority to move with.
+func stranded(r status.Report, dead []string) error {
+	for _, g := range r.ByShard() {
+		if gone := without(g.Voters, without(g.Voters, dead)); gone != nil && g.Spare() < 0 {
+			return problem.New(Risk, fmt.Sprintf("%s cannot move off %s: it has no majority among %s", &g, list(gone), list(g.Voters)),
+				"bring back what is down; for machines that are gone for good, keep their names in the file with new addresses, and apply --lost")
 		}
 	}
 	return nil

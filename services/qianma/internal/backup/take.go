@@ -305,6 +305,7 @@ func (t *taker) survey(ctx context.Context) (map[string]holders, error) {
 	t.answered = map[string]bool{}
 	for _, s := range t.w.Topology.Replicated() {
 		answered := map[string]bool{} // by carrier
+		told := map[string]world.Marks{}
 		var refused *client.Error
 		for _, p := range t.w.Topology.Select("", s) {
 			m, err := t.w.Marks(ctx, p.Name)
@@ -314,7 +315,7 @@ func (t *taker) survey(ctx context.Context) (map[string]holders, error) {
 				}
 				continue
 			}
-			answered[p.Carrier], t.answered[p.Name] = true, true
+			answered[p.Carrier], t.answered[p.Name], told[p.Name] = true, true, m
 			for o, mark := range m.Origins {
 				h := found[o]
 				if h.reach == nil {
@@ -336,9 +337,14 @@ func (t *taker) survey(ctx context.Context) (map[string]holders, error) {
 		if len(answered) == 0 {
 			return nil, problem.New(problem.Unavailable, "no process of "+s+" answers: a backup would lack its facts", "start it, then take the backup again")
 		}
+		if shards := t.w.Unheard("", s, told); shards != nil {
+			return nil, problem.New(problem.Unavailable, "no holder of "+world.ShardWords(shards)+" of "+s+" answers: a backup would lack their facts", "qianma status names the holders; start one, then take the backup again")
+		}
 		for _, carrier := range t.w.Topology.Carriers {
 			if !answered[carrier] {
 				t.notes = append(t.notes, "no process of "+s+" at "+carrier+" answers: facts that have not reached the other carrier are not in this backup")
+			} else if shards := t.w.Unheard(carrier, s, told); shards != nil {
+				t.notes = append(t.notes, "no holder of "+world.ShardWords(shards)+" of "+s+" at "+carrier+" answers: facts that have not reached the other carrier are not in this backup")
 			}
 		}
 	}

@@ -20,6 +20,9 @@ type Host struct {
 	Time     time.Time `json:"time"`             // by the host's clock
 	Parcel   string    `json:"parcel"`           // digest of what was delivered last
 	Stale    []string  `json:"stale"`            // processes that run with older files than those
+	// Reload are those of Stale that need no restart if they read their topology again, as all do
+	// since release 0.3. It is nil from an earlier supervisor.
+	Reload []string `json:"reload"`
 	// Builds are what processes run when they are started: process -> build.
 	Builds map[string]string `json:"builds"`
 	// Subsystems are those that the supervisor can run; one of release 0.2 does not say.

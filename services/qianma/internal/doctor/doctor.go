@@ -84,11 +84,35 @@ func whole(ctx context.Context, l province.Layout) (out []control.Finding) {
 	if what, fix := r.Incomplete(); what != "" {
 		out = append(out, finding("facts", control.Bad, what, fix))
 	}
+	out = append(out, shards(r)...)
 	if plan, err := l.ReadPlan(); err != nil || len(plan.NATS) == 0 {
 		return out
 	}
 	for _, away := range r.Away {
 		out = append(out, finding("servers", control.Bad, away.String(), "see own-servers.md of the manual"))
+	}
+	return out
+}
+
+// shards finds the placed shards that have no majority, have lost a replica, or are moving.
+func shards(r status.Report) (out []control.Finding) {
+	placed := 0
+	for _, g := range r.Groups {
+		if !g.Placed {
+			continue
+		}
+		serve := fmt.Sprintf("%s has %d of its replicas %s", &g, len(g.Serving), strings.Join(g.Voters, ", "))
+		switch placed++; {
+		case g.Spare() < 0:
+			out = append(out, finding("shards", control.Bad, serve+", and takes no uploads", "start those that are down"))
+		case len(g.Serving) < len(g.Voters):
+			out = append(out, finding("shards", control.Note, serve, "start what is down, or take its host out of the file and apply"))
+		case g.Moving():
+			out = append(out, finding("shards", control.Note, g.String()+" is moving", "qianma apply waits for it, and says what holds it up"))
+		}
+	}
+	if placed > 0 && out == nil {
+		out = append(out, finding("shards", control.Fine, fmt.Sprintf("all %d that are placed have all their replicas", placed), ""))
 	}
 	return out
 }

@@ -1,6 +1,7 @@
 package equal
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -9,7 +10,6 @@ import (
 	"net/http"
 	"os"
 	"slices"
-	"strconv"
 	"text/tabwriter"
 	"time"
 
@@ -140,10 +140,16 @@ func settle(ctx context.Context, client *http.Client, holders []Holder, wait tim
 
 func holders(p *province.Province) []Holder {
 	var out []Holder
+	names := map[string]string{} // numbers have gaps where hosts have left
+	if t, err := p.Topology(); err == nil && t != nil {
+		for _, proc := range t.Processes {
+			names[proc.Base()] = proc.Name
+		}
+	}
 	for _, carrier := range p.Names() {
 		for _, subsystem := range province.Nodes() {
 			for i, url := range p.URLs(carrier, subsystem) {
-				out = append(out, Holder{Name: carrier + "-" + subsystem + "-" + strconv.Itoa(i+1), URL: url, Subsystems: catalog.Of(subsystem).Holds()})
+				out = append(out, Holder{Name: cmp.Or(names[url], province.ProcessName(carrier, subsystem, i+1)), URL: url, Subsystems: catalog.Of(subsystem).Holds()})
 			}
 		}
 	}

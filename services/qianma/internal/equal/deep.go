@@ -85,13 +85,9 @@ func gather(ctx context.Context, calls member.Calls, names []string, deadline ti
 		}
 		wg.Wait()
 	}
-	moves := func(p process) bool {
-		return p.err != nil || !slices.Equal(p.pinned.Shards, all[0].pinned.Shards) ||
-			slices.ContainsFunc(p.pinned.Shards, func(b checksum.Basis) bool { return b.Sweeping })
-	}
 	for {
 		each(func(p *process) { p.pinned, p.err = checksum.Pin(ctx, calls, p.name) })
-		if !slices.ContainsFunc(all, moves) || time.Now().After(deadline) || ctx.Err() != nil {
+		if level(all) || time.Now().After(deadline) || ctx.Err() != nil {
 			break
 		}
 		select {
@@ -105,6 +101,31 @@ func gather(ctx context.Context, calls member.Calls, names []string, deadline ti
 		}
 	})
 	return all
+}
+
+// shard is the number of the i-th shard that the process has pinned.
+func (p *process) shard(i int) int {
+	if i < len(p.pinned.Numbers) {
+		return p.pinned.Numbers[i]
+	}
+	return i
+}
+
+// level reports whether all holders of each shard have pinned it at the same facts.
+func level(all []process) bool {
+	first := map[int]checksum.Basis{}
+	for _, p := range all {
+		if p.err != nil {
+			return false
+		}
+		for i, basis := range p.pinned.Shards {
+			if other, seen := first[p.shard(i)]; basis.Sweeping || seen && other != basis {
+				return false
+			}
+			first[p.shard(i)] = basis
+		}
+	}
+	return true
 }
 
 // snapshot is one shard at one process.
@@ -123,10 +144,10 @@ func (d *Deep) compare(subsystem string, all []process) {
 			continue
 		}
 		for i, basis := range p.pinned.Shards {
-			shards[i] = append(shards[i], snapshot{p.name, basis, p.sums[i]})
+			shards[p.shard(i)] = append(shards[p.shard(i)], snapshot{p.name, basis, p.sums[i]})
 		}
 	}
-	for i := range len(shards) {
+	for _, i := range slices.Sorted(maps.Keys(shards)) {
 		d.compareShard(fmt.Sprintf("%s/%d", subsystem, i), shards[i])
 	}
 }

@@ -18,10 +18,12 @@ import (
 	"sync"
 	"time"
 
+	"qianma/cluster/fact"
 	"qianma/services/client"
 )
 
-// Holder is a process that owes facts: all origins of the named subsystems.
+// Holder is a process that owes facts: the origins of the named subsystems, as far as it is to
+// hold their shards.
 type Holder struct {
 	Name       string
 	URL        string
@@ -59,7 +61,17 @@ type Report struct {
 
 // answer is what a process says of itself at GET /v1/marks.
 type answer struct {
+	Process string          `json:"process"`
 	Origins map[string]Mark `json:"origins"`
+	Holders [][]string      `json:"holders"` // of each shard, where they are placed
+}
+
+// owes reports whether a holder should have an origin; a is nil where it is silent.
+func (h Holder) owes(a *answer, origin string) bool {
+	if o, err := fact.ParseOrigin(origin); err == nil && a != nil && int(o.Shard) < len(a.Holders) && !slices.Contains(a.Holders[o.Shard], a.Process) {
+		return false
+	}
+	return slices.Contains(h.Subsystems, subsystem(origin))
 }
 
 // Check asks every holder once. While somebody writes, they are hardly ever equal at one
@@ -127,7 +139,7 @@ func (r *Report) compare(holders []Holder, answers []*answer) {
 	sort.Strings(origins)
 	for _, o := range origins {
 		for i, h := range holders {
-			if answers[i] != nil && slices.Contains(h.Subsystems, subsystem(o)) {
+			if answers[i] != nil && h.owes(answers[i], o) {
 				r.hold(o, h, answers[i].Origins[o])
 			}
 		}

@@ -1,7 +1,5 @@
 package equal
 
-import "slices"
-
 // proof finds out whether holders that are written to hold the same facts, which at no
 // instant have all got equally far. Who was ever seen at the same address with the same
 // running digest holds the same facts up to there: all are equal when each is joined with
@@ -36,7 +34,7 @@ func newProof(want map[string]Mark, holders []Holder) *proof {
 func (p *proof) see(answers []*answer) bool {
 	for origin, want := range p.want {
 		for i, a := range answers {
-			if a == nil || a.Origins[origin].Seq < want.Seq || !p.owes(i, origin) {
+			if a == nil || a.Origins[origin].Seq < want.Seq || !p.holders[i].owes(a, origin) {
 				continue
 			}
 			at := sight{origin, a.Origins[origin]}
@@ -50,7 +48,7 @@ func (p *proof) see(answers []*answer) bool {
 	for origin, group := range p.joined {
 		one := -1
 		for i := range p.holders {
-			if !p.owes(i, origin) {
+			if !p.holders[i].owes(answers[i], origin) {
 				continue
 			}
 			if one >= 0 && group[i] != one {
@@ -60,10 +58,6 @@ func (p *proof) see(answers []*answer) bool {
 		}
 	}
 	return true
-}
-
-func (p *proof) owes(i int, origin string) bool {
-	return slices.Contains(p.holders[i].Subsystems, subsystem(origin))
 }
 
 func (p *proof) join(origin string, a, b int) {

@@ -8,7 +8,8 @@ port: 7100                # each host uses this port and the 59 behind it, for t
 ssh: root                 # who logs in to install a host; leave it out to do that by hand
 
 # Three hosts a carrier: each may lose one and goes on. The carriers stand in different
-# racks. Every host runs all subsystems unless it says `runs`.
+# racks. Every host runs all subsystems unless it says `runs`. For more capacity, add hosts
+# with `runs: [nucleic, display, middlestore], votes: false`.
 hosts:
   u1: {carrier: unicom, address: 10.188.1.11, rack: gy-a1, prefecture: guiyang}
   u2: {carrier: unicom, address: 10.188.1.12, rack: gy-a2, prefecture: guiyang}

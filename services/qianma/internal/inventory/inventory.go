@@ -45,6 +45,7 @@ type File struct {
 	Traces    string         `yaml:"traces"`         // collector that takes OpenTelemetry's spans of single tubes; empty: there are none
 	Ratio     float64        `yaml:"traces_ratio"`   // share of tubes; 0: one in a thousand
 	Shards    map[string]int `yaml:"shards"`         // groups by subsystem; fixed when the province is made
+	Replicas  int            `yaml:"replicas"`       // of each placed shard at a carrier with so many hosts; 0: as many as it has, at least three
 	Drills    bool           `yaml:"drills"`         // drills may break processes from inside
 	Folder    string         `yaml:"folder"`         // where data lies on every host
 	Port      int            `yaml:"port"`           // first of the Ports that a host uses
@@ -74,6 +75,7 @@ type Host struct {
 	Address    string   `yaml:"address"` // an IP address, or a name until Resolve
 	Runs       []string `yaml:"runs"`    // subsystems; empty: all
 	Serves     []string `yaml:"serves"`  // of its display: codes, office; empty: both
+	Votes      *bool    `yaml:"votes"`   // false: its display is a read replica
 	Public     string   `yaml:"public"`  // the name that browsers reach it by, where there is no proxy
 	Rack       string   `yaml:"rack"`
 	Prefecture string   `yaml:"prefecture"`

@@ -12,6 +12,7 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
+	"qianma/cluster/topology"
 	"qianma/services/qianma/internal/province"
 )
 
@@ -119,6 +120,7 @@ func (j *judge) judge(f *File) {
 	j.addresses(f)
 	j.racks(f)
 	j.voters(f)
+	j.replicas(f)
 	j.public(f)
 }
 
@@ -245,19 +247,21 @@ func (j *judge) racks(f *File) {
 func (j *judge) voters(f *File) {
 	for _, c := range province.Carriers {
 		for _, s := range catalog.Names() {
-			hosts := f.Running(c, s)
+			hosts := f.voting(c, s)
 			who := strings.Join(hosts, ", ")
 			switch n := len(hosts); {
 			case n == 0 && s == "backbone" && f.External():
 			case catalog.Of(s).Added() && !f.Places(s): // judged as the one that it runs beside
+			case n == 0 && len(f.Running(c, s)) > 0:
+				j.say("hosts", "no "+s+" of "+c+" votes", "take votes: false out on three of its hosts")
 			case n == 0:
 				j.say("hosts", "nobody runs "+s+" at "+c, "give it to three hosts of "+c)
 			case catalog.Of(s).Kind == catalog.ReadModel: // they do not vote
 			case s == "backbone" && n != 1 && n != 3:
-				j.say("hosts."+hosts[n-1]+".runs", fmt.Sprintf("%d backbones of %s (%s) cannot agree among themselves", n, c, who), "let 1 or 3 hosts run backbone")
+				j.say("hosts."+hosts[n-1]+".runs", fmt.Sprintf("%d backbones of %s (%s) cannot agree among themselves", n, c, who), "let 1 or 3 hosts run backbone: give further hosts a list of runs without it")
+			case Placeable(s) && n > topology.Copies: // an odd number of them holds each shard
 			case n%2 == 0:
-				j.say("hosts."+hosts[n-1]+".runs", fmt.Sprintf("%d hosts of %s vote on %s (%s): an even number survives no more losses than one host less", n, c, s, who),
-					fmt.Sprintf("let %d or %d hosts run %s", n-1, n+1, s))
+				j.even(c, s, hosts)
 			}
 		}
 	}
@@ -270,7 +274,10 @@ func (f *File) Notes() (out []string) {
 	}
 	for _, c := range province.Carriers {
 		for _, s := range catalog.OfKind(catalog.Raft) {
-			hosts := f.Running(c, s)
+			hosts := f.voting(c, s)
+			if Placeable(s) && len(hosts) > topology.Copies {
+				continue // it depends on where the shards lie
+			}
 			if len(hosts) == 1 {
 				out = append(out, fmt.Sprintf("%s at %s has one replica: it is away whenever %s is", s, c, hosts[0]))
 				continue

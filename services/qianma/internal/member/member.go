@@ -47,7 +47,9 @@ func (c *Who) change(ctx context.Context, out *term.Output, add bool) error {
 	if err := w.ChangeMember(ctx, c.Name, add); err != nil {
 		return err
 	}
-	if add {
+	if p, _ := w.Topology.Find(c.Name); add && p.Nonvoter {
+		out.Println(c.Name + " follows without a vote, as province.yaml says")
+	} else if add {
 		out.Println(c.Name + " votes")
 	} else {
 		out.Println(c.Name + " has no vote any more")

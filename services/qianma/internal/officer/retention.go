@@ -12,6 +12,7 @@ import (
 	"qianma/cluster/moment"
 	"qianma/cluster/problem"
 	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/status"
 	"qianma/services/qianma/internal/term"
 )
 
@@ -55,15 +56,19 @@ func (c *Client) Keeping(ctx context.Context) (k Keeping, err error) {
 type showRetention struct{ options }
 
 func (c *showRetention) Run(ctx context.Context, out *term.Output) error {
-	client, err := c.client(ctx)
+	p, err := c.Find(ctx)
 	if err != nil {
 		return err
 	}
+	client := NewClient(p, c.Carrier)
 	k, err := client.Keeping(ctx)
 	if err != nil {
 		return err
 	}
-	if k.print(out); k.Orders == 0 {
+	if k.print(out); len(k.Policies)+k.Erasures > 0 {
+		printSweeps(out, status.Gather(ctx, p).Groups)
+	}
+	if k.Orders == 0 {
 		return nil
 	}
 	return client.printOrders(ctx, out)

@@ -138,6 +138,7 @@ func (c *Kill) Run(ctx context.Context, out *term.Output) error {
 
 // Run implements the command.
 func (c *Stop) Run(ctx context.Context, out *term.Output) error {
+	defer noteMajorities(ctx, out, c.Flags)
 	return act(ctx, out, c.Pick, control.Stop)
 }
 

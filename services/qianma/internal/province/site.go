@@ -6,7 +6,6 @@ import (
 	"errors"
 	"io"
 	"io/fs"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -132,17 +131,9 @@ func DraftSite(dir string, s Site) (*Home, error) {
 	if err := h.checkHTTPS(); err != nil {
 		return nil, err
 	}
-	wish := s.Wish
-	wish.Shards = map[string]int{}
-	if was, err := layout.ReadPlan(); err == nil {
-		for subsystem := range was.Shards { // what the file leaves out, it wants as one shard
-			wish.Shards[subsystem] = 1
-		}
-	}
-	maps.Copy(wish.Shards, s.Wish.Shards)
-	if h.Plan, err = nextPlan(layout, wish); err != nil {
+	if h.Plan, err = nextPlan(layout, s.Wish); err != nil {
 		if p := problem.From(err); p.Code == problem.Invalid {
-			p.Fix = "put the former value back into the file, or make another province with another --data; nothing was changed"
+			p.Fix = "put the former value back into the file, or restore a backup into another --data (backup.md#another-number-of-shards of the manual); nothing was changed"
 		}
 		return nil, err
 	}
@@ -152,6 +143,9 @@ func DraftSite(dir string, s Site) (*Home, error) {
 	}
 	return h, nil
 }
+
+// SetHosts replaces the hosts of a drafted site.
+func (h *Home) SetHosts(hosts []Host) { h.site.Hosts = hosts }
 
 // checkHTTPS refuses a certificate for browsers that processes cannot load: those that run would
 // go on with the former one, and no other would start.

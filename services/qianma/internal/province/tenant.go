@@ -138,11 +138,12 @@ func (t *Tenant) Prepare(p topology.Process, bin string) error {
 			return err
 		}
 	}
-	now, err := t.basis(p)
-	if err != nil {
+	now, err := t.basis(p, t.Layout.Topology())
+	with, unread := os.ReadFile(t.Layout.Topology())
+	if err := errors.Join(err, unread); err != nil {
 		return err
 	}
-	return Replace(t.started(p.Name), []byte(now+"\n"), 0o600)
+	return errors.Join(Replace(t.startedWith(p.Name), with, 0o600), Replace(t.started(p.Name), []byte(now+"\n"), 0o600))
 }
 
 // Point has a process run another program from its next start on.
@@ -165,7 +166,9 @@ func (t *Tenant) started(name string) string { return t.Program(name) + ".starte
 
 // Stale reports whether a process would start with other files than it did: another
 // program, configuration or list of processes.
-func (t *Tenant) Stale(p topology.Process) bool {
+func (t *Tenant) Stale(p topology.Process) bool { return t.staleWith(p, t.Layout.Topology()) }
+
+func (t *Tenant) staleWith(p topology.Process, topologyFile string) bool {
 	was, err := os.ReadFile(t.started(p.Name))
 	if err != nil {
 		return true
@@ -173,19 +176,19 @@ func (t *Tenant) Stale(p topology.Process) bool {
 	if _, err := os.Stat(t.Program(p.Name)); errors.Is(err, fs.ErrNotExist) {
 		return true // its installation was removed: Prepare gives it the one that is there
 	}
-	now, err := t.basis(p)
+	now, err := t.basis(p, topologyFile)
 	return err == nil && strings.TrimSpace(string(was)) != now
 }
 
-// basis is a digest of what a process reads once, at its start.
-func (t *Tenant) basis(p topology.Process) (string, error) {
+// basis is a digest of what a process reads at its start.
+func (t *Tenant) basis(p topology.Process, topologyFile string) (string, error) {
 	program, err := os.Stat(t.Program(p.Name))
 	if err != nil {
 		return "", err
 	}
 	h := sha256.New()
 	fmt.Fprintln(h, program.Size(), program.ModTime().UnixNano())
-	for _, path := range []string{t.Config(p), t.Layout.Topology()} {
+	for _, path := range []string{t.Config(p), topologyFile} {
 		raw, err := os.ReadFile(path)
 		if err != nil {
 			return "", err

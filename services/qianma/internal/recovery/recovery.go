@@ -3,6 +3,7 @@
 package recovery
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -45,12 +46,13 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 		out.Println("every group that answers has a leader: there is nothing to recover")
 		return nil
 	}
-	for _, l := range losses {
-		if err := c.recover(ctx, out, w, l); err != nil {
-			return err
+	for _, l := range losses { // shards may lie on different hosts: one that is refused holds up no other
+		failed := c.recover(ctx, out, w, l)
+		if err = cmp.Or(err, failed); failed != nil && len(losses) > 1 {
+			out.Printf("%s at %s, shard %d, is not recovered: %s\n", l.Subsystem, l.Carrier, l.Shard, problem.From(failed).Message)
 		}
 	}
-	return nil
+	return err
 }
 
 func (c *Command) find(ctx context.Context, w *world.World) (out []world.Loss, err error) {

@@ -84,7 +84,7 @@ func Lines(out *term.Output, r Report) []string {
 	if what, fix := r.Incomplete(); what != "" {
 		lines = append(lines, out.Paint(term.Bad, what)+"; "+fix)
 	}
-	for _, fault := range r.stopped() {
+	for _, fault := range append(r.stopped(), r.Halted()...) {
 		lines = append(lines, out.Paint(term.Bad, fault))
 	}
 	for _, a := range r.Away {
@@ -97,6 +97,7 @@ func Lines(out *term.Output, r Report) []string {
 		lines = append(lines, "an upgrade is not finished: see qianma upgrade")
 	}
 	lines = append(append(lines, ""), processes(out, r)...)
+	lines = append(lines, groups(out, r)...)
 	if len(r.Origins) > 0 {
 		lines = append(append(lines, ""), origins(out, r)...)
 	}
@@ -199,12 +200,16 @@ func role(p Process) string {
 		return "leader" // of etcd
 	case p.Backbone != nil:
 		return "follower"
+	case p.Nonvoter:
+		return "no vote"
 	case len(p.Shards) == 0:
 		return "-"
 	case len(p.Shards) == 1:
 		return p.Shards[0].Role
 	case len(leads) == 0:
 		return "follower"
+	case p.Placement != nil:
+		return fmt.Sprintf("leads %d of its %d", len(leads), len(p.Shards))
 	}
 	return fmt.Sprintf("leads %s of %d", strings.Join(leads, ","), len(p.Shards))
 }

@@ -21,7 +21,6 @@ import (
 	"sync"
 	"time"
 
-	"qianma/cluster/catalog"
 	"qianma/display/displaypb"
 	"qianma/services/client"
 	"qianma/services/qianma/internal/control"
@@ -42,10 +41,11 @@ type Report struct {
 	Province   string      `json:"province"`
 	Data       string      `json:"data,omitempty"`
 	At         time.Time   `json:"at"`
-	Healthy    bool        `json:"healthy"` // every process that should run is ready and no other runs, no subsystem is wholly stopped, nobody stays behind, every breaker is closed, no server is away, nothing is missing, nothing ends within two weeks
+	Healthy    bool        `json:"healthy"` // every process that should run is ready and no other runs, no subsystem is wholly stopped, no shard is halted, nobody stays behind, every breaker is closed, no server is away, nothing is missing, nothing ends within two weeks
 	Supervisor *Supervisor `json:"supervisor"`
 	Hosts      int         `json:"hosts,omitempty"` // machines that the province stands on; left out for one that runs here alone
 	Processes  []Process   `json:"processes"`
+	Groups     []Group     `json:"groups"`
 	Origins    []Origin    `json:"origins"`
 	Breakers   []Breaker   `json:"breakers"`       // that are not closed
 	Away       []Away      `json:"away,omitempty"` // NATS and etcd of one's own that are not reached
@@ -87,12 +87,16 @@ type Process struct {
 	Reason    string    `json:"reason,omitempty"`
 	Version   string    `json:"version,omitempty"`
 	Shards    []Shard   `json:"shards,omitempty"`
+	Nonvoter  bool      `json:"nonvoter,omitempty"`
 	Lag       uint64    `json:"lag"` // facts that others hold and this one, which should, does not
 	Marks     Marks     `json:"origins,omitempty"`
 	Backbone  *Backbone `json:"backbone,omitempty"` // what a backbone says of its servers
 	// Status is the process's own GET /v1/status, as it stands.
 	Status json.RawMessage `json:"status,omitempty"`
+	// Placement has the holders of each shard of its cluster; nil: all hold everything.
+	Placement [][]string `json:"-"`
 
+	replicas  []replica
 	late      bool          // it neither answered nor refused the connection in time
 	unlisted  bool          // a supervisor knows it, and the topology does not
 	upgrading bool          // it reads a newer format than its groups write
@@ -170,6 +174,13 @@ type Breaker struct {
 // it may be healthy and slow, or on a machine that is gone.
 func (p *Process) Late() bool { return p.late }
 
+// ReadsTopologyOnce reports whether the process is of release 0.2 or earlier, which learns of other
+// processes only when it starts. Release 0.1 named its commit alone.
+func (p *Process) ReadsTopologyOnce() bool {
+	release, _, named := strings.Cut(p.Version, "+")
+	return p.Version != "" && (!named || release == "0.1" || release == "0.2")
+}
+
 // Gather looks at the province once.
 func Gather(ctx context.Context, p *province.Province) Report { return gather(ctx, p, askMax) }
 
@@ -216,7 +227,8 @@ func gather(ctx context.Context, p *province.Province, timeout time.Duration) Re
 func (r *Report) list(p *province.Province) {
 	if t, err := p.Topology(); err == nil && t != nil {
 		for _, proc := range t.Processes {
-			r.Processes = append(r.Processes, Process{Name: proc.Name, Carrier: proc.Carrier, Subsystem: proc.Subsystem, URL: proc.Base()})
+			m, _ := t.Placement(proc.Carrier, proc.Subsystem)
+			r.Processes = append(r.Processes, Process{Name: proc.Name, Carrier: proc.Carrier, Subsystem: proc.Subsystem, URL: proc.Base(), Nonvoter: proc.Nonvoter, Placement: m.Holders})
 		}
 		return
 	}
@@ -323,13 +335,10 @@ func (p *Process) readStatus() {
 		Process string   `json:"process"`
 		Version string   `json:"version"`
 		Alarms  []string `json:"etcd_alarms"`
-		Shards  []struct {
-			Format, FormatKnown uint32
-			Applied             uint64
-		}
+		Shards  []replica
 	}
 	if json.Unmarshal(p.Status, &v) == nil {
-		p.Name, p.Version, p.alarms = cmp.Or(v.Process, p.Name), v.Version, v.Alarms
+		p.Name, p.Version, p.alarms, p.replicas = cmp.Or(v.Process, p.Name), v.Version, v.Alarms, v.Shards
 		for _, s := range v.Shards {
 			p.upgrading = p.upgrading || s.Format < s.FormatKnown && s.Applied > 0 // an empty replica has no format yet
 		}
@@ -341,14 +350,18 @@ func (p *Process) readStatus() {
 
 func (p *Process) readMarks(body []byte) {
 	var m struct {
-		Process string  `json:"process"`
-		Origins Marks   `json:"origins"`
-		Shards  []Shard `json:"shards"`
+		Process string     `json:"process"`
+		Origins Marks      `json:"origins"`
+		Shards  []Shard    `json:"shards"`
+		Holders [][]string `json:"holders"`
 	}
 	if json.Unmarshal(body, &m) != nil {
 		return
 	}
 	p.Marks, p.Shards = m.Origins, m.Shards
+	if p.Placement == nil {
+		p.Placement = m.Holders
+	}
 	if m.Process != "" {
 		p.Name = m.Process
 	}
@@ -412,8 +425,8 @@ func (r *Report) weigh() {
 	}
 	r.Ends = soonest(r.Ends)
 	r.Away = away(r.Processes)
-	r.Missing = r.missing()
-	if len(r.Breakers)+len(r.Away)+len(r.Missing)+len(r.stopped()) > 0 || r.Restoring || slices.ContainsFunc(r.Ends, func(e End) bool { return e.Days < badDays }) {
+	r.Missing, r.Groups = r.missing(), r.ByShard()
+	if len(r.Breakers)+len(r.Away)+len(r.Missing)+len(r.stopped())+len(r.Halted()) > 0 || r.Restoring || slices.ContainsFunc(r.Ends, func(e End) bool { return e.Days < badDays }) {
 		r.sound = false
 	}
 	r.Healthy = r.sound && !behind
@@ -459,10 +472,9 @@ func (r *Report) has(before []Origin) bool {
 // origin compares all who should hold an origin, and adds to their lag.
 func (r *Report) origin(name string, newest uint64) Origin {
 	o := Origin{Origin: name, Newest: newest, Lag: map[string]uint64{}}
-	part := strings.Split(name, "/")
 	for i := range r.Processes {
 		p := &r.Processes[i]
-		if p.Marks == nil || len(part) < 2 || !slices.Contains(catalog.Of(p.Subsystem).Holds(), part[1]) {
+		if p.Marks == nil || !p.owes(name) {
 			continue
 		}
 		o.Holders++

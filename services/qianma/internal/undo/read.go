@@ -17,7 +17,7 @@ type reader struct {
 	w     *world.World
 	calls member.Calls
 	since time.Time
-	heard map[string]bool // whether any process of a carrier has answered
+	heard map[string]bool // whether a carrier has answered for every shard
 }
 
 // holding is who holds most of an origin, and how much.
@@ -28,13 +28,13 @@ type holding struct {
 
 // read hands fn the facts of a subsystem, those of each origin in order.
 func (r *reader) read(ctx context.Context, subsystem string, fn func(o fact.Origin, at time.Time, raw []byte) error) error {
-	found := map[string]holding{}
+	found, told := map[string]holding{}, map[string]world.Marks{}
 	for _, p := range r.w.Topology.Select("", subsystem) {
 		m, err := r.w.Marks(ctx, p.Name)
-		r.heard[p.Carrier] = r.heard[p.Carrier] || err == nil
 		if err != nil {
 			continue // another has it
 		}
+		told[p.Name] = m
 		for name, mark := range m.Origins {
 			h := found[name]
 			if mark.Seq > h.last {
@@ -48,6 +48,12 @@ func (r *reader) read(ctx context.Context, subsystem string, fn func(o fact.Orig
 	}
 	if len(found) == 0 {
 		return problem.New(problem.Unavailable, "no process of "+subsystem+" answers", "qianma status says why; then try again")
+	}
+	if shards := r.w.Unheard("", subsystem, told); shards != nil {
+		return problem.New(problem.Unavailable, "no holder of "+world.ShardWords(shards)+" of "+subsystem+" answers", "qianma status says why; then try again")
+	}
+	for _, carrier := range r.w.Topology.Carriers {
+		r.heard[carrier] = r.w.Unheard(carrier, subsystem, told) == nil
 	}
 	for name, h := range found {
 		o, err := fact.ParseOrigin(name)

@@ -427,7 +427,7 @@ func (d *desk) processes() (out []topology.Process) {
 }
 
 func (d *desk) look() control.Host {
-	h := control.Host{Name: d.t.Host.Name, Folder: d.t.Host.Folder, Province: d.t.Topology.Province, Version: d.version, Time: time.Now(), Parcel: d.t.Parcel, Builds: map[string]string{}, Subsystems: catalog.Names()}
+	h := control.Host{Name: d.t.Host.Name, Folder: d.t.Host.Folder, Province: d.t.Topology.Province, Version: d.version, Time: time.Now(), Parcel: d.t.Parcel, Builds: map[string]string{}, Subsystems: catalog.Names(), Reload: []string{}}
 	for _, p := range d.s.List() {
 		proc, ok := d.t.Topology.Find(p.Name)
 		if !ok {
@@ -435,6 +435,9 @@ func (d *desk) look() control.Host {
 		}
 		if p.PID != 0 && d.t.Stale(proc) {
 			h.Stale = append(h.Stale, p.Name)
+			if d.t.Reloads(proc) {
+				h.Reload = append(h.Reload, p.Name)
+			}
 		}
 		h.Builds[p.Name] = d.t.Runs(p.Name)
 	}

@@ -100,7 +100,7 @@ func read(r status.Report) (groups []group, silent []string) {
 		var says struct {
 			Shards []struct{ Shard, Format, FormatKnown uint32 } `json:"shards"`
 		}
-		if json.Unmarshal(p.Status, &says) != nil || len(says.Shards) == 0 {
+		if json.Unmarshal(p.Status, &says) != nil || len(says.Shards) == 0 && p.Placement == nil {
 			silent = append(silent, p.Name)
 			continue
 		}

@@ -1,0 +1,61 @@
+package inventory
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"qianma/cluster/catalog"
+	"qianma/cluster/topology"
+)
+
+// DefaultShards is how many shards of nucleic a new province has: they lie evenly on 3, 4, 6, 9,
+// 12, 18 and 36 hosts of a carrier.
+const DefaultShards = 12
+
+// Placeable reports whether a subsystem's processes may each hold some of its shards. A display
+// reads all of its own.
+func Placeable(subsystem string) bool {
+	return catalog.Of(subsystem).Kind == catalog.Raft && subsystem != catalog.Governor
+}
+
+// Nonvoter reports whether a host's process of a subsystem is a read replica without a vote.
+func (h *Host) Nonvoter(subsystem string) bool {
+	return subsystem == catalog.Display && h.Votes != nil && !*h.Votes
+}
+
+// voting are the hosts of a carrier that run a subsystem, but for those without a vote.
+func (f *File) voting(carrier, subsystem string) []string {
+	return slices.DeleteFunc(f.Running(carrier, subsystem), func(name string) bool { return f.Hosts[name].Nonvoter(subsystem) })
+}
+
+// ReplicasOn is how many of so many hosts hold a shard that has had so many replicas: an odd number.
+func (f *File) ReplicasOn(hosts, had int) int {
+	n := max(topology.Copies, had)
+	if f.Replicas != 0 {
+		n = f.Replicas
+	}
+	return (min(n, hosts) - 1) | 1
+}
+
+// replicas judges the fields that say who votes.
+func (j *judge) replicas(f *File) {
+	if f.Replicas != 0 && f.Replicas != 3 && f.Replicas != 5 {
+		j.say("replicas", fmt.Sprintf("a shard cannot have %d replicas at a carrier", f.Replicas), "write 3 or 5")
+	}
+	for _, name := range f.Order {
+		if h := f.Hosts[name]; h.Votes != nil && !slices.Contains(h.Runs, catalog.Display) {
+			j.say("hosts."+name+".votes", name+" runs no display", "take votes out: whoever holds a shard of another subsystem votes on it")
+		}
+	}
+}
+
+// even refuses an even number of voters.
+func (j *judge) even(carrier, subsystem string, hosts []string) {
+	n := len(hosts)
+	mend := fmt.Sprintf("let %d or %d hosts run %s", n-1, n+1, subsystem)
+	if subsystem == catalog.Display {
+		mend += ", or write votes: false on those that only add capacity"
+	}
+	j.say("hosts."+hosts[n-1]+".runs", fmt.Sprintf("%d hosts of %s vote on %s (%s): an even number survives no more losses than one host less", n, carrier, subsystem, strings.Join(hosts, ", ")), mend)
+}
