@@ -12,6 +12,7 @@ import (
 	"qianma/chaos/world"
 	"qianma/cluster/member"
 	"qianma/cluster/problem"
+	"qianma/cluster/topology"
 	"qianma/services/qianma/internal/status"
 	"qianma/services/qianma/internal/term"
 )
@@ -102,6 +103,9 @@ func (m mover) settle(ctx context.Context, s shift) error {
 	defer calls.Close()
 	for end := time.Now().Add(m.Wait); ; {
 		pending := member.Pending(ctx, calls, w.Topology, s.carrier, s.subsystem)
+		maps.DeleteFunc(pending, func(shard int, _ string) bool { // it may be on its way to a host that has died: its own turn comes
+			return slices.ContainsFunc(w.Topology.Holders(s.carrier, s.subsystem, shard), func(p topology.Process) bool { return slices.Contains(m.parting, p.Name) })
+		})
 		if len(pending) == 0 {
 			return nil
 		}
