@@ -67,6 +67,7 @@ var table = [numRoles]role{
 // usual is which role asks for a path; the longest prefix counts.
 var usual = map[string]Role{
 	"/v1/registrations": Booth, "/v1/tubes": Booth, "/v1/boxes": Booth, "/v1/doses": Booth, "/v1/worklists": Booth,
+	"/v1/bookings":   Citizen,
 	"/v1/receptions": Lab, "/v1/results": Lab,
 	"/v1/": Officer, "/v1/approvals": Approver,
 	"/v1/rule-sets": Operator, "/v1/retention": Operator, "/v1/access": Operator,

@@ -26,6 +26,8 @@ type Node struct {
 	level    atomic.Pointer[Level] // nil: none is watched
 	expected expected
 	sums     checksum.Server
+
+	briefWanted atomic.Bool // see ExpireBrief
 }
 
 // Open makes a node whose shards follow the rules that machines returns. The

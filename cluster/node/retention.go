@@ -43,6 +43,7 @@ func (n *Node) Govern(orders func(context.Context) (retention.Orders, error)) {
 	n.RPC.Handle(methodHorizons, func(ctx context.Context, _ []byte) ([]byte, error) {
 		return n.answerDecided(ctx, 0, func(r machine.Reader) any { return retention.Agree(retention.Votes(r), nil).Whole() })
 	})
+	n.RPC.Handle(methodExpireBrief, func(context.Context, []byte) ([]byte, error) { n.briefWanted.Store(true); return nil, nil })
 	n.RPC.Handle(member.MethodPause, n.servePause)
 	carriers := append(slices.Clone(n.Topology.Others(n.Config.Carrier)), n.Config.Carrier)
 	slices.Sort(carriers)
@@ -56,7 +57,7 @@ func (n *Node) Govern(orders func(context.Context) (retention.Orders, error)) {
 		if err != nil || n.Clock.Now().Sub(before).Abs() > voteLimit { // they are of another time than the vote
 			return err
 		}
-		return v.Cast(ctx, retention.Ballot{Carrier: v.Carrier, Carriers: carriers, Now: before.UnixMilli(), Orders: decided})
+		return v.Cast(ctx, retention.Ballot{Carrier: v.Carrier, Carriers: carriers, Now: before.UnixMilli(), Orders: decided, Brief: n.briefWanted.Load()})
 	})
 }
 

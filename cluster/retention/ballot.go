@@ -41,6 +41,8 @@ type Ballot struct {
 	Carriers []string // all of the province, in order
 	Now      int64
 	Orders
+	// Brief says that a subsystem has facts of that class. After one vote on them, all are.
+	Brief bool
 }
 
 // Next returns the vote that is due in the shard where people decide, or nil.
@@ -49,7 +51,7 @@ func (b *Ballot) Next(r machine.Reader) (*Vote, error) {
 	last, voted := VoteOf(r, b.Carrier)
 	v := &Vote{Carrier: b.Carrier, Carriers: b.Carriers, Number: last.Number + 1, At: b.Now, Trusted: b.Now, Horizons: Horizons{}, Preserved: b.Preserved}
 	Erasures(r, Erasure{}, func(e Erasure) bool { v.Erasures = e.Until; return false })
-	if b.Confirmed == 0 && v.Erasures == 0 && len(votes) == 0 {
+	if b.Confirmed == 0 && v.Erasures == 0 && len(votes) == 0 && !b.Brief {
 		return nil, nil
 	}
 	for _, l := range Limits {
@@ -60,6 +62,9 @@ func (b *Ballot) Next(r machine.Reader) (*Vote, error) {
 	// A clock that shows a time before the policy finds no period, and is not trusted for that.
 	if (len(v.Horizons) > 0 || b.Now < b.Confirmed) && (!b.plausible(votes) || HeadOf(r).Restore.Pauses(b.Confirmed)) {
 		v.pause(&last)
+	}
+	if b.Brief || slices.ContainsFunc(votes, Vote.HasBrief) {
+		v.Horizons[Brief] = dayOf(b.Now)
 	}
 	if v.fit(); len(v.Preserved) > MaxPreserved {
 		return nil, fmt.Errorf("%d preservations are in force, and a vote holds %d: nothing more expires until some end", len(v.Preserved), MaxPreserved)

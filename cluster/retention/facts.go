@@ -77,6 +77,9 @@ type Vote struct {
 // Paused reports whether the carrier doubted its clock or its orders, and left its horizons as they were.
 func (v *Vote) Paused() bool { return v.Trusted != v.At }
 
+// HasBrief reports whether the vote lets Brief facts expire.
+func (v Vote) HasBrief() bool { return v.Horizons[Brief] > 0 }
+
 // Transient reports whether the vote is deleted once it is replaced. One that only allows erasures
 // stays: it is small and names nobody, and each deletion outdates the backups before it.
 func (v *Vote) Transient() bool { return len(v.Horizons) > 0 || len(v.Preserved) > 0 }

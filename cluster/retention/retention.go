@@ -24,6 +24,8 @@ const (
 	Declarations
 	Measures
 	Audit
+	// Brief facts go after their day. No policy names them, and nothing pauses that.
+	Brief
 )
 
 // Limit is what a policy may say of a class.
@@ -33,7 +35,7 @@ type Limit struct {
 	MinDays int
 }
 
-// Limits has every class. Measures last up to 366 days, and the law wants six months of logs.
+// Limits has every class of a policy. Measures last up to 366 days, and the law wants six months of logs.
 var Limits = []Limit{{Tests, "tests", 30}, {Declarations, "declarations", 30}, {Measures, "measures", 400}, {Audit, "audit", 184}}
 
 // Day in milliseconds.

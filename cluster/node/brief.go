@@ -1,0 +1,75 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"qianma/cluster/catalog"
+	"qianma/cluster/identity"
+	"qianma/cluster/problem"
+	"qianma/cluster/retention"
+)
+
+// Facts of the class retention.Brief reach no read model, and expire without a policy.
+const (
+	methodExpireBrief = "retention.expire_brief" // of the governor's processes
+	methodBriefOf     = "retention.brief_of"     // of those who hold such facts
+)
+
+// WhileLeading calls step once a second while this node leads a shard whose upgrade is finished.
+func (n *Node) WhileLeading(shard int, step func(context.Context)) {
+	n.vote(shard, func(ctx context.Context, _ *retention.Voter) error { step(ctx); return nil })
+}
+
+func (n *Node) votesBrief(ctx context.Context, shard int) (bool, error) {
+	v, err := n.Replica.View(ctx, shard, false)
+	if err != nil {
+		return false, err
+	}
+	return slices.ContainsFunc(retention.Votes(v), func(v retention.Vote) bool { return v.Carrier == n.Config.Carrier && v.HasBrief() }), v.Close()
+}
+
+// ExpireBrief asks this carrier to vote on brief facts, unless a shard shows that it does. Who holds
+// such facts calls it again and again: the wish is kept in memory until the first vote.
+func (n *Node) ExpireBrief(ctx context.Context, shard int) error {
+	votes, err := n.votesBrief(ctx, shard)
+	if votes || err != nil {
+		return err
+	}
+	for _, p := range n.Current().Holders(n.Config.Carrier, catalog.Governor, 0) {
+		_, refused := n.callBriefly(ctx, p.Name, methodExpireBrief, nil)
+		err = errors.Join(err, refused)
+	}
+	return err
+}
+
+func (n *Node) callBriefly(ctx context.Context, process, method string, req []byte) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, askLimit)
+	defer cancel()
+	return n.Calls.Call(ctx, process, method, req)
+}
+
+// ServeBrief answers BriefOf.
+func (n *Node) ServeBrief(of func(context.Context, identity.Person) ([]byte, error)) {
+	n.RPC.Handle(methodBriefOf, func(ctx context.Context, req []byte) ([]byte, error) {
+		if len(req) != len(identity.Person{}) {
+			return nil, problem.New(problem.Malformed, "not a request of "+methodBriefOf, "run the same build on both sides")
+		}
+		return of(ctx, identity.Person(req))
+	})
+}
+
+// BriefOf is for the governor: it asks a subsystem for a person's brief facts, which lie in its
+// shard 0. A province that has none asks nobody.
+func (n *Node) BriefOf(ctx context.Context, subsystem string, p identity.Person) (answer []byte, err error) {
+	if votes, err := n.votesBrief(ctx, 0); err != nil || !votes && !n.briefWanted.Load() {
+		return nil, err
+	}
+	for _, holder := range n.Current().Holders(n.Config.Carrier, subsystem, 0) {
+		if answer, err = n.callBriefly(ctx, holder.Name, methodBriefOf, p[:]); err == nil {
+			break
+		}
+	}
+	return answer, err
+}
