@@ -18,6 +18,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"qianma/cluster/catalog"
 	"qianma/cluster/gossip"
 	"qianma/cluster/identity"
 	"qianma/cluster/node"
@@ -120,7 +121,11 @@ func OpenWithReader(cfg node.Config, pages *web.Static, lists api.ListReader) (*
 	level := n.WatchLevel()
 	door := api.New(api.Config{
 		Proposals: s.proposals, Version: n.Replica.Rules, Minutes: s.minutes, Shown: s.shown, AskCounts: s.askCounts, CodesOnly: codesOnly, IssuePass: n.IssuePass,
-		Closing:  api.Closing{Topology: *n.Topology, Current: n.Current, Rehearsal: cfg.Drills, Sign: n.SignStatement},
+		Closing: api.Closing{Topology: *n.Topology, Current: n.Current, Rehearsal: cfg.Drills, Sign: n.SignStatement},
+		AskBookings: func(ctx context.Context, p identity.Person) ([]byte, error) {
+			return n.BriefOf(ctx, catalog.Nucleic, p)
+		},
+
 		LooksDir: filepath.Join(cfg.Dir, "looks"), SweepFiles: true, AskLooks: s.askLooks, SearchAudit: n.SearchAudit, ListReader: lists,
 		Name: cfg.Name, Carrier: cfg.Carrier, Division: cfg.Division, Proposer: n.Replica, Chains: n.Replica, Heard: s.heard, Others: level.AsOf, CatchingUp: level.CatchingUp, Sync: level.Sync, Source: s.source,
 		Hasher: given.hasher, Vault: given.vault, Keys: given.keys, Cache: cache, Pages: pages, DoorsNow: func() []string { return n.Current().PageOrigins() }, Runs: reports(filepath.Dir(cfg.Topology)), Clock: n.Clock, Logger: n.Log, Traces: n.Traces,
@@ -131,6 +136,7 @@ func OpenWithReader(cfg node.Config, pages *web.Static, lists api.ListReader) (*
 	n.RPC.Handle(methodLooks, door.TellLooks)
 	n.OnOwnSearch(door.LooksAt)
 	n.OnJoined(door.Documents)
+	n.ServeGuardians(door.IsGuardian)
 	n.Govern(door.Orders)
 	n.OnTopology(func(t *topology.Topology) {
 		s.source.SetStores(s.stores(t))

@@ -54,7 +54,9 @@ func OpenWithReader(cfg node.Config, files api.FileReader) (*Service, error) {
 	if len(n.Topology.Others(n.Config.Carrier)) > 0 {
 		config.Sync = level.Sync
 	}
+	config.Seller, config.IsGuardian = openSales(n, config.Proposer), n.IsGuardian
 	a := api.New(config)
+	n.ServeBrief(a.Bookings)
 	a.Register(n.Web)
 	n.RPC.Permit(map[string]rpc.Callers{nucleicpb.MethodSwabs: {Subsystems: []string{catalog.MiddleStore}}})
 	n.RPC.Handle(nucleicpb.MethodSwabs, a.Swabs)

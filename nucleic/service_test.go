@@ -198,12 +198,12 @@ func TestOpenNeedsTheProvincesSecret(t *testing.T) {
 
 // free is an address below the ports that outgoing connections take, so that
 // what runs beside the test does not take it first.
-func free(t *testing.T) string {
+func free(t testing.TB) string {
 	t.Helper()
 	return topologytest.Addrs(t, 1)[0]
 }
 
-func must(t *testing.T, err error) {
+func must(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)

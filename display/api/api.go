@@ -136,7 +136,7 @@ func New(c Config) *API {
 		appeals.New(o, a.codes).Part(),
 		consents.Part(),
 		record.Part(o, a.codes),
-		export.Part(o, a.codes, a.looks, c.SearchAudit),
+		export.Part(o, a.codes, a.looks, c.SearchAudit, c.AskBookings),
 		help.Part(o, a.codes),
 		rounds.Part(o, a.codes),
 		closing.Part(o, c.Closing),

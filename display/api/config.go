@@ -78,6 +78,8 @@ type Config struct {
 	AskLooks func(ctx context.Context, question []byte) (answers [][]byte, silent []string)
 	// SearchAudit reads the audit logs for a person's copy. Nil: no copy is whole.
 	SearchAudit export.AuditSearch
+	// AskBookings reads a person's bookings for that copy. Nil: there are none.
+	AskBookings export.AskBookings
 	// Version is that of the rules which a shard judges by. Nil: the newest; or, where Proposals
 	// are given, that of rules.Factory, whose machines know no proposals.
 	Version func(shard int) uint32

@@ -747,7 +747,7 @@ paths:
                   person: {$ref: "#/components/schemas/Person"}
                   at: {type: string, format: date-time}
                   whole: {type: boolean, description: no source was away}
-                  missing: {type: array, items: {type: string, enum: [display, tests_and_doses, audit, gate_looks]}}
+                  missing: {type: array, items: {type: string, enum: [display, tests_and_doses, audit, gate_looks, bookings]}}
                   left_out: {type: array, items: {type: string}, description: what no copy has}
                   code: {type: object}
                   appeals: {type: array, items: {type: object}}
@@ -764,6 +764,7 @@ paths:
                         division: {type: string}
                         erased_until: {type: string, format: date-time}
                         gate_looks: {type: integer}
+                        bookings: {type: array, items: {type: object}}
                         applications: {type: array, items: {type: object}}
                         contacts: {type: array, items: {type: object}}
                         leads: {type: array, items: {type: object}}

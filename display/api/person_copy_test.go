@@ -157,6 +157,9 @@ func TestACopyIsNotWholeWhileASourceIsAway(t *testing.T) {
 		"audit": func(c *Config) {
 			c.SearchAudit = func(context.Context, audit.Query) ([]audit.Entry, time.Time, bool) { return nil, time.Time{}, false }
 		},
+		"bookings": func(c *Config) {
+			c.AskBookings = func(context.Context, identity.Person) ([]byte, error) { return nil, context.DeadlineExceeded }
+		},
 		"gate_looks": func(c *Config) {
 			c.AskLooks = func(context.Context, []byte) ([][]byte, []string) { return nil, []string{"mobile-display-1"} }
 		},

@@ -14,10 +14,13 @@ import (
 	"context"
 	"time"
 
+	"qianma/cluster/access"
 	"qianma/cluster/clock"
 	"qianma/cluster/identity"
 	"qianma/cluster/intake"
 	"qianma/cluster/machine"
+	"qianma/nucleic/internal/appointments"
+	"qianma/nucleic/internal/sales"
 	"qianma/nucleic/rules"
 )
 
@@ -46,6 +49,10 @@ type Config struct {
 	// FileReader reads files of results; nil: Files does. Without either, none are read here.
 	FileReader FileReader
 	Files      ReadFile
+	// Seller sells seats. Nil: no appointments are taken.
+	Seller *sales.Seller
+	// IsGuardian reports whether a caller has the consent of a person whom their pass does not name. Nil: nobody has.
+	IsGuardian func(context.Context, *access.Caller, identity.Person) (bool, error)
 }
 
 // API answers requests. It is safe for concurrent use.
@@ -59,6 +66,8 @@ type API struct {
 	files    fileService
 	intake   intake.Intake
 	enforced bool // by the server that it is registered with
+
+	appointments *appointments.Handler
 }
 
 // New returns the door.
@@ -69,8 +78,10 @@ func New(c Config) *API {
 	if c.Rules == nil {
 		c.Rules = func(int) uint32 { return new(rules.Machine).RulesNewest() }
 	}
-	return &API{version: c.Rules, sync: c.Sync, proposer: c.Proposer, hasher: c.Hasher, clock: c.Clock, leader: c.Leader, files: newFileService(c),
+	a := &API{version: c.Rules, sync: c.Sync, proposer: c.Proposer, hasher: c.Hasher, clock: c.Clock, leader: c.Leader, files: newFileService(c),
 		intake: intake.Intake{Proposer: c.Proposer, Wait: commitWait, Look: look, Replays: true}}
+	a.appointments = a.newAppointments(&c)
+	return a
 }
 
 // rulesVersion is the version of the rules that every shard has reached.

@@ -53,7 +53,8 @@ func newCarrier(t *testing.T, mode access.Mode) *carrier {
 		t.Fatal(err)
 	}
 	guard.Listen(func(n access.Note) { c.notes = append(c.notes, n) })
-	c.api = api.New(api.Config{Proposer: line{c.proposer, c}, Sync: c.sync, Hasher: c.hasher, Clock: ticking{c.clock}, Rules: func(int) uint32 { return c.version }})
+	c.api = api.New(api.Config{Proposer: line{c.proposer, c}, Seller: c.seller(), IsGuardian: c.isGuardian,
+		Sync: c.sync, Hasher: c.hasher, Clock: ticking{c.clock}, Rules: func(int) uint32 { return c.version }})
 	c.server = newGuardedServer(t, c.api, guard)
 	c.booth, c.boothA = c.as("booth-b", "", siteB, access.Booth), c.as("booth-a", countyA, siteA, access.Booth)
 	c.lab, c.lab2 = c.as("lab-1", "", "lab-1", access.Lab), c.as("lab-2", "", "lab-2", access.Lab)

@@ -45,6 +45,104 @@ paths:
         '500': {$ref: '#/components/responses/Problem'}
         '503': {$ref: '#/components/responses/Problem'}
         '504': {$ref: '#/components/responses/Problem'}
+    get:
+      operationId: listSites
+      x-roles: [anyone]
+      summary: Published sites with their queues, 1000 a page and up to 30 seconds old
+      parameters: [{name: division, in: query, description: a county or city, schema: {$ref: '#/components/schemas/Division'}}, {$ref: '#/components/parameters/After'}]
+      responses:
+        '200': {description: The sites, content: {application/json: {schema: {$ref: '#/components/schemas/PublicSites'}}}}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/sites/batch:
+    post:
+      operationId: publishSites
+      x-roles: [officer]
+      x-scope: division
+      summary: Open and publish up to 1000 sites; a row replaces all that was published of its site
+      description: Rows are refused as hours_unreadable, position_unusable, invalid_seats, invalid_state, invalid_text or site_repeated, or as an opening is.
+      parameters: [{$ref: '#/components/parameters/Key'}, {$ref: '#/components/parameters/Ack'}, {$ref: '#/components/parameters/Wait'}]
+      requestBody: &listings
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [rows]
+              additionalProperties: false
+              properties: {rows: {type: array, minItems: 1, maxItems: 1000, items: {$ref: '#/components/schemas/Listing'}}}
+          application/x-ndjson: {schema: {type: string, description: one Listing a line}}
+      responses: *write
+  /v1/sites/check:
+    post:
+      operationId: checkSites
+      x-roles: [officer]
+      x-scope: division
+      summary: What a batch of sites would be answered now; nothing is changed
+      requestBody: *listings
+      responses: *write
+  /v1/sites/{site}/slots:
+    get:
+      operationId: listSlots
+      x-roles: [anyone]
+      summary: The half hours of today and the next two days that a site offers
+      parameters: [{$ref: '#/components/parameters/Site'}]
+      responses:
+        '200': {description: The slots, content: {application/json: {schema: {$ref: '#/components/schemas/Slots'}}}}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/sites/{site}/bookings:
+    get:
+      operationId: listBooked
+      x-roles: [booth]
+      x-scope: site
+      summary: Who is booked today, by slot and seat
+      parameters: [{$ref: '#/components/parameters/Site'}, {$ref: '#/components/parameters/After'}]
+      responses:
+        '200': {description: A page, content: {application/json: {schema: {$ref: '#/components/schemas/Booked'}}}}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/sites/{site}/queue:
+    post:
+      operationId: reportQueue
+      x-roles: [booth]
+      x-scope: site
+      summary: Say how long people wait; it is shown for 30 minutes
+      parameters: [{$ref: '#/components/parameters/Site'}, {$ref: '#/components/parameters/Key'}, {$ref: '#/components/parameters/Ack'}, {$ref: '#/components/parameters/Wait'}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/Waiting'}}}}
+      responses: *write
+  /v1/bookings:
+    post:
+      operationId: book
+      x-roles: [citizen]
+      x-scope: person
+      summary: Book a seat or move a booking, for a person of the pass or their ward
+      description: |
+        It waits up to two seconds for the confirmation. A repeat under the same key, at either carrier, shows the same booking as it
+        stands now; another body under that key is another request. Refusals: slot_full (details.next), slot_closed, site_unlisted,
+        already_booked (details.booking), too_many_changes, booking_unknown, booking_ended, booking_paused.
+      parameters: [{$ref: '#/components/parameters/Key'}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/BookingRequest'}}}}
+      responses:
+        '200': {description: The booking, content: {application/json: {schema: {$ref: '#/components/schemas/Booking'}}}}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/bookings/cancel:
+    post:
+      operationId: cancelBooking
+      x-roles: [citizen]
+      x-scope: person
+      summary: Give a seat back
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/Cancelling'}}}}
+      responses:
+        '200': {description: The booking, content: {application/json: {schema: {$ref: '#/components/schemas/Booking'}}}}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/bookings/lookup:
+    post:
+      operationId: lookUpBookings
+      x-roles: [citizen]
+      x-scope: person
+      summary: A person's bookings from today on
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/Whose'}}}}
+      responses:
+        '200': {description: The bookings, content: {application/json: {schema: {$ref: '#/components/schemas/Bookings'}}}}
+        default: {$ref: '#/components/responses/Problem'}
   /v1/sites/{site}:
     get:
       operationId: showSite
@@ -369,6 +467,7 @@ components:
     Wait: {name: wait, in: query, description: 'how long to wait for replicated, at most 30s, such as 500ms', schema: {type: string}}
     Limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
     After: {name: after, in: query, description: next of the page before, schema: {type: string, maxLength: 200}}
+    Site: {name: site, in: path, required: true, schema: {type: string}}
     Tube: {name: tube, in: path, required: true, schema: {type: string}}
   responses:
     Problem:
@@ -441,6 +540,155 @@ components:
         division: {$ref: '#/components/schemas/Division'}
         opened_at: {$ref: '#/components/schemas/Time'}
         operator: {$ref: '#/components/schemas/OptionalId'}
+    Position:
+      type: object
+      nullable: true
+      required: [lat, lon, datum]
+      additionalProperties: false
+      properties:
+        lat: {type: number}
+        lon: {type: number}
+        datum: {type: string, description: 'wgs84, gcj02 or bd09; answers have wgs84'}
+    Listing:
+      type: object
+      required: [site, name]
+      additionalProperties: false
+      properties:
+        site: {$ref: '#/components/schemas/Id'}
+        name: {type: string}
+        division: {$ref: '#/components/schemas/Division'}
+        address: {type: string}
+        note: {type: string}
+        hours: {type: string, example: '周一至周五 8:30-12:00'}
+        state: {type: string, enum: [open, closed]}
+        seats: {type: integer, minimum: 0, maximum: 500, description: of a half hour}
+        position: {$ref: '#/components/schemas/Position'}
+        operator: {$ref: '#/components/schemas/OptionalId'}
+    Queue:
+      type: object
+      nullable: true
+      required: [minutes, level, at]
+      additionalProperties: false
+      properties:
+        minutes: {type: integer}
+        level: {type: string, enum: [short, busy, crowded]}
+        at: {$ref: '#/components/schemas/Time'}
+    PublicSite:
+      type: object
+      required: [site, name, division, address, note, position, hours, today, open, seats, queue]
+      additionalProperties: false
+      properties:
+        site: {type: string}
+        name: {type: string}
+        division: {type: string}
+        address: {type: string}
+        note: {type: string}
+        position: {$ref: '#/components/schemas/Position'}
+        hours: {type: string}
+        today: {type: array, items: {type: string, example: '08:30-12:00'}}
+        open: {type: boolean}
+        opens_at: {$ref: '#/components/schemas/Time'}
+        closes_at: {$ref: '#/components/schemas/Time'}
+        seats: {type: integer}
+        queue: {$ref: '#/components/schemas/Queue'}
+    PublicSites:
+      type: object
+      required: [sites, counties]
+      additionalProperties: false
+      properties:
+        sites: {type: array, items: {$ref: '#/components/schemas/PublicSite'}}
+        next: {type: string}
+        counties: {type: array, items: {type: object, description: with the middle of its sites in wgs84, properties: {division: {type: string}, sites: {type: integer}, lat: {type: number}, lon: {type: number}}}}
+    Slot:
+      type: object
+      required: [start, end, free, booked]
+      additionalProperties: false
+      properties:
+        start: {$ref: '#/components/schemas/Time'}
+        end: {$ref: '#/components/schemas/Time'}
+        free: {type: integer}
+        booked: {type: integer}
+    Slots:
+      type: object
+      required: [site, slots]
+      additionalProperties: false
+      properties:
+        site: {$ref: '#/components/schemas/PublicSite'}
+        slots: {type: array, items: {$ref: '#/components/schemas/Slot'}}
+        paused: {type: array, items: {type: string, format: date}}
+    Waiting:
+      type: object
+      required: [minutes]
+      additionalProperties: false
+      properties:
+        minutes: {type: integer, minimum: 0, maximum: 600}
+    Whose:
+      type: object
+      additionalProperties: false
+      properties:
+        person: {$ref: '#/components/schemas/Person'}
+        document: {$ref: '#/components/schemas/Document'}
+    BookingRequest:
+      type: object
+      required: [site, start]
+      additionalProperties: false
+      properties:
+        person: {$ref: '#/components/schemas/Person'}
+        document: {$ref: '#/components/schemas/Document'}
+        site: {$ref: '#/components/schemas/Id'}
+        start: {$ref: '#/components/schemas/Time'}
+        replaces: {type: string, description: the booking to move}
+    Cancelling:
+      type: object
+      required: [booking]
+      additionalProperties: false
+      properties:
+        person: {$ref: '#/components/schemas/Person'}
+        document: {$ref: '#/components/schemas/Document'}
+        booking: {type: string}
+    Seat:
+      type: object
+      required: [person, start, end, seat, state]
+      additionalProperties: false
+      properties:
+        person: {$ref: '#/components/schemas/Person'}
+        start: {$ref: '#/components/schemas/Time'}
+        end: {$ref: '#/components/schemas/Time'}
+        seat: {type: integer}
+        state: {type: string, enum: [provisional, confirmed, contested, cancelled]}
+    Booked:
+      type: object
+      required: [site, day, bookings, stale]
+      additionalProperties: false
+      properties:
+        site: {type: string}
+        day: {type: string, format: date}
+        bookings: {type: array, items: {$ref: '#/components/schemas/Seat'}}
+        next: {type: string}
+        stale: {type: boolean}
+    Booking:
+      type: object
+      required: [booking, person, start, end, seat, state, site, name, address]
+      additionalProperties: false
+      properties:
+        booking: {type: string}
+        person: {$ref: '#/components/schemas/Person'}
+        start: {$ref: '#/components/schemas/Time'}
+        end: {$ref: '#/components/schemas/Time'}
+        seat: {type: integer}
+        state: {type: string, enum: [provisional, confirmed, contested, cancelled]}
+        site: {type: string}
+        name: {type: string}
+        address: {type: string}
+        twice: {type: boolean, description: the person has another on that day}
+        site_closed: {type: boolean, description: the site's hours no longer cover it}
+    Bookings:
+      type: object
+      required: [bookings, stale]
+      additionalProperties: false
+      properties:
+        bookings: {type: array, items: {$ref: '#/components/schemas/Booking'}}
+        stale: {type: boolean}
     TubeOpening:
       type: object
       required: [tube, pool]

@@ -15,13 +15,15 @@ var openAPI []byte
 func (a *API) routes() []web.Route {
 	readers := access.Only(access.Booth, access.Lab, access.Officer)
 	parties := access.Only(access.Booth, access.Lab, access.Officer, access.Approver, access.Operator).Strict()
-	return []web.Route{
+	return append([]web.Route{
 		{Pattern: "POST /v1/registrations", Class: web.Vital, Access: access.Only(access.Booth).Within(access.ScopeSite), Handler: a.register},
 		{Pattern: "POST /v1/registrations/batch", Class: web.Vital, Access: access.Only(access.Booth).Within(access.ScopeSite), Handler: a.registerBatch},
 		{Pattern: "POST /v1/registrations/check", Class: web.Optional, Access: access.Only(access.Booth).Within(access.ScopeSite), Handler: a.checkRegistrations},
 		{Pattern: "POST /v1/tubes", Class: web.Vital, Access: access.Only(access.Booth).Within(access.ScopeSite), Handler: a.openTube},
 		{Pattern: "POST /v1/tubes/{tube}/seal", Class: web.Vital, Access: access.Only(access.Booth).Within(access.ScopeSite), Handler: a.sealTube},
 		{Pattern: "POST /v1/sites", Class: web.Normal, Access: access.Only(access.Officer).Within(access.ScopeDivision), Handler: a.openSite},
+		{Pattern: "POST /v1/sites/batch", Class: web.Optional, Access: access.Only(access.Officer).Within(access.ScopeDivision), Handler: a.publishSites},
+		{Pattern: "POST /v1/sites/check", Class: web.Optional, Access: access.Only(access.Officer).Within(access.ScopeDivision), Handler: a.checkSites},
 		{Pattern: "POST /v1/boxes", Class: web.Normal, Access: access.Only(access.Booth).Within(access.ScopeSite), Handler: a.packBox},
 		{Pattern: "POST /v1/receptions", Class: web.Normal, Access: access.Only(access.Lab).Within(access.ScopeLab), Handler: a.receive},
 		{Pattern: "POST /v1/results", Class: web.Normal, Access: access.Only(access.Lab).Within(access.ScopeLab), Handler: a.report},
@@ -38,12 +40,13 @@ func (a *API) routes() []web.Route {
 		{Pattern: "GET /v1/approvals/{proposal}", Class: web.Normal, Access: parties.Within(access.ScopeDivision), Handler: a.showProposal},
 		{Pattern: "POST /v1/approvals", Class: web.Normal, Access: parties.Within(access.ScopeDivision), Handler: a.decide},
 		web.ContractRoute(openAPI),
-	}
+	}, a.appointments.Routes()...)
 }
 
 // Register adds the endpoints to a server.
 func (a *API) Register(s *web.Server) {
 	a.enforced = s.Enforced()
+	s.Metrics().MustRegister(a.appointments.Outcomes)
 	s.Mount(a.routes()...)
 }
 

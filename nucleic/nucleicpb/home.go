@@ -9,6 +9,8 @@ func (f *Fact) Home(shardOf func(name []byte) int) (shard int, ok bool) {
 	switch f.Kind {
 	case KindSiteOpened:
 		return shardOf(f.SiteOpened.Site), true
+	case KindAppointment:
+		return 0, true
 	case KindLabReceived:
 		if len(f.LabReceived.Box) > 0 {
 			return EveryShard, true

@@ -85,11 +85,12 @@ const (
 	KindProposed    Kind = 10
 	KindDecided     Kind = 11
 	KindSubmitted   Kind = 12
+	KindAppointment Kind = 13
 
-	kindLast = KindSubmitted
+	kindLast = KindAppointment
 )
 
-var kindNames = [...]string{"unknown", "site_opened", "tube_opened", "registered", "tube_sealed", "boxed", "lab_received", "resulted", "corrected", "amended", "proposed", "decided", "submitted"}
+var kindNames = [...]string{"unknown", "site_opened", "tube_opened", "registered", "tube_sealed", "boxed", "lab_received", "resulted", "corrected", "amended", "proposed", "decided", "submitted", "appointment"}
 
 // String is the kind's name in the contract.
 func (k Kind) String() string {
@@ -187,6 +188,12 @@ func (m *Submitted) AppendFact(dst []byte) []byte {
 	return shut(m.Append(dst), start)
 }
 
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *Appointment) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 13)
+	return shut(m.Append(dst), start)
+}
+
 // Fact is any of the messages: Kind says which one is filled.
 type Fact struct {
 	Kind        Kind
@@ -202,6 +209,7 @@ type Fact struct {
 	Proposed    Proposed
 	Decided     Decided
 	Submitted   Submitted
+	Appointment Appointment
 }
 
 // Append encodes the message that Kind names behind dst.
@@ -231,6 +239,8 @@ func (f *Fact) Append(dst []byte) []byte {
 		return f.Decided.AppendFact(dst)
 	case KindSubmitted:
 		return f.Submitted.AppendFact(dst)
+	case KindAppointment:
+		return f.Appointment.AppendFact(dst)
 	}
 	return dst
 }
@@ -263,6 +273,8 @@ func (f *Fact) decode(kind Kind, body []byte) error {
 		return f.Decided.Decode(body)
 	case KindSubmitted:
 		return f.Submitted.Decode(body)
+	case KindAppointment:
+		return f.Appointment.Decode(body)
 	}
 	return ErrMalformed
 }
@@ -1439,6 +1451,43 @@ func (m *Submitted) read(r reader) bool {
 			m.OtherNumber = r.text()
 		default:
 			r.skip(0x3e)
+		}
+	}
+	return !r.bad
+}
+
+// A fact of appointments. It lies in shard 0, and is nucleic's alone: others keep nothing of it.
+type Appointment struct {
+	Fact []byte // an encoded Fact of nucleic/internal/bookingpb
+}
+
+// Reset empties the message and keeps its memory.
+func (m *Appointment) Reset() { *m = Appointment{} }
+
+// Append encodes the message behind dst.
+func (m *Appointment) Append(dst []byte) []byte {
+	if len(m.Fact) > 0 {
+		dst = protowire.AppendBytes(append(dst, 0xa), m.Fact)
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *Appointment) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *Appointment) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			m.Fact = r.bytes()
+		default:
+			r.skip(0x2)
 		}
 	}
 	return !r.bad

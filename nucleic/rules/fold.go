@@ -7,6 +7,7 @@ import (
 
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
+	"qianma/nucleic/internal/booking"
 	"qianma/nucleic/nucleicpb"
 )
 
@@ -88,6 +89,8 @@ func foldable(f *nucleicpb.Fact) bool {
 	switch f.Kind {
 	case nucleicpb.KindSiteOpened:
 		return keyable(f.SiteOpened.Site)
+	case nucleicpb.KindAppointment:
+		return booking.Known(f.Appointment.Fact)
 	case nucleicpb.KindTubeOpened:
 		return keyable(f.TubeOpened.Tube) && f.TubeOpened.Pool.Known()
 	case nucleicpb.KindTubeSealed:

@@ -7,6 +7,7 @@ import (
 
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
+	"qianma/nucleic/internal/booking"
 	"qianma/nucleic/nucleicpb"
 )
 
@@ -18,6 +19,8 @@ func (m *Machine) Forget(tx machine.Tx, _ *retention.Terms, raw, kept []byte) {
 	var again [][]byte
 	code, swab, recalls := m.fact.Tube(), swabOf(&m.fact), recallsOf(&m.fact)
 	switch f := &m.fact; {
+	case f.Kind == nucleicpb.KindAppointment:
+		booking.Forget(tx, f.Appointment.Fact)
 	case f.Kind == nucleicpb.KindProposed:
 		again = forgetProposal(tx, f.Proposed.ID, raw)
 	case f.Kind == nucleicpb.KindDecided:

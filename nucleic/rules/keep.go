@@ -6,6 +6,7 @@ import (
 
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
+	"qianma/nucleic/internal/booking"
 	"qianma/nucleic/nucleicpb"
 )
 
@@ -34,6 +35,9 @@ func (m *Machine) Dated(raw []byte) (retention.Class, int64) {
 		return machine.Forever, 0
 	}
 	f := &m.fact
+	if f.Kind == nucleicpb.KindAppointment {
+		return booking.Dated(f.Appointment.Fact)
+	}
 	k, _ := kinds.Lookup(uint8(f.Kind))
 	at := f.At()
 	if s := swabOf(f); s.Person != nil {
@@ -70,6 +74,8 @@ func (m *Machine) Keep(r machine.Reader, terms *retention.Terms, raw []byte) []b
 		return k.swabVoid(f.Corrected, raw)
 	case f.Kind == nucleicpb.KindCorrected:
 		return keptIf(k.stays(f.Corrected.SaidAt()) || k.voidsKept(&f.Corrected), raw)
+	case f.Kind == nucleicpb.KindAppointment:
+		return keptIf(booking.Stays(terms, f.Appointment.Fact), raw)
 	case f.Kind == nucleicpb.KindProposed:
 		return k.proposed(f.Proposed, raw)
 	case f.Kind == nucleicpb.KindDecided:

@@ -32,6 +32,7 @@ import (
 //	                        proposals by their maker, newest first (no value)
 //	k len tube proposed id  contested proposals of a tube (no value)
 //	z key                   facts that lost their place in a row h, r, x or q to one of another day (shadow.go)
+//	A                       appointments (package booking)
 //	~                       votes and erasures (package retention)
 const (
 	tableHead     = 'h'

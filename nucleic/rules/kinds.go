@@ -3,6 +3,7 @@ package rules
 import (
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
+	"qianma/nucleic/internal/booking"
 	"qianma/nucleic/nucleicpb"
 )
 
@@ -76,5 +77,9 @@ var kinds = machine.MustKinds(nil,
 		Kind:  declare(nucleicpb.KindDecided, VersionProposals, machine.SecondPerson, retention.Tests),
 		judge: (*Machine).decideDecided,
 		fold:  (*Machine).foldProposal,
+	},
+	&kind{ // package booking judges and dates it
+		Kind: declare(nucleicpb.KindAppointment, VersionAppointments, machine.OnePerson, retention.Brief),
+		fold: func(_ *Machine, tx machine.Tx, f *nucleicpb.Fact, _ []byte) { booking.Fold(tx, f.Appointment.Fact) },
 	},
 )

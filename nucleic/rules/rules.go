@@ -6,6 +6,7 @@ import (
 
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
+	"qianma/nucleic/internal/booking"
 	"qianma/nucleic/nucleicpb"
 )
 
@@ -38,6 +39,9 @@ const (
 
 // VersionProposals is the first version that keeps proposals, and lists a site's tubes.
 const VersionProposals = versionAmendments
+
+// VersionAppointments is the first that takes public sites and bookings.
+const VersionAppointments = versionAmendments
 
 // RulesNewest implements machine.Versioned.
 func (*Machine) RulesNewest() uint32 { return kinds.Newest() }
@@ -81,6 +85,9 @@ func (m *Machine) Decide(r machine.Reader, at int64, command []byte) (d machine.
 	f := &m.fact
 	if _, err := f.Decode(command); err != nil {
 		return rejected(Malformed)
+	}
+	if f.Kind == nucleicpb.KindAppointment && m.version >= VersionAppointments {
+		return booking.Decide(r, at/int64(time.Millisecond), f.Appointment.Fact)
 	}
 	if f.Kind == nucleicpb.KindSubmitted {
 		d = m.decideSubmitted(r, at, f.Submitted)

@@ -29,7 +29,7 @@ const (
 
 var leftOut = []string{
 	"防疫部门填写的依据和备注，其中可能有他人的姓名。Evidence and notes that offices wrote, which may name other people.",
-	"采样和查验的地点及经办人。Where and by whom the person was swabbed, or looked up at a gate.",
+	"预约、采样和查验的地点及经办人。Where and by whom the person was booked, swabbed, or looked up at a gate.",
 	"关联证件的完整姓名、号码和电话，请用该证件另行导出。Full name, number and telephone under a joined document: ask with that document.",
 	"待审批的单项决定。Single decisions that still wait for an approver.",
 	"只保存在日志中的内容：具体症状和体温，同类申报中最近八条以前的，解除的理由，已作废或被取代的记录。What only the log keeps: single symptoms and temperatures, declarations before the newest eight of a kind, the grounds of releases, and records that were voided or replaced.",
@@ -57,6 +57,7 @@ type Document struct {
 	Sessions     []Session     `json:"sessions,omitempty"`
 	Tests        []Test        `json:"tests,omitempty"`
 	Doses        []code.Dose   `json:"doses,omitempty"`
+	Bookings     []Booking     `json:"bookings,omitempty"`
 	Audit        []audit.Entry `json:"audit,omitempty"`
 	GateLooks    int           `json:"gate_looks"`
 }

@@ -61,6 +61,7 @@ func (h *handler) gather(ctx context.Context, v *access.Visit, person, unmasked 
 		d := g.open(p, p != unmasked)
 		d.addHeld()
 		d.addTests(ctx)
+		d.addBookings(ctx)
 		d.addLooks(ctx, v.Caller)
 		all, g.out.Documents = append(all, d), append(g.out.Documents, &d.Document)
 	}

@@ -40,14 +40,16 @@ type handler struct {
 	search AuditSearch
 	slots  chan struct{}
 
+	bookings AskBookings
+
 	mu    sync.Mutex
 	hour  time.Duration
 	taken map[string]int // in this hour, by principal
 }
 
 // Part is the route. Without a search no copy is whole.
-func Part(o *office.Office, codes *code.Handler, gates *looks.Service, search AuditSearch) core.Part {
-	h := &handler{Office: o, codes: codes, looks: gates, search: search, slots: make(chan struct{}, atOnce), taken: map[string]int{}}
+func Part(o *office.Office, codes *code.Handler, gates *looks.Service, search AuditSearch, bookings AskBookings) core.Part {
+	h := &handler{Office: o, codes: codes, looks: gates, search: search, bookings: bookings, slots: make(chan struct{}, atOnce), taken: map[string]int{}}
 	return core.Part{Routes: []web.Route{
 		{Pattern: "POST /v1/persons/export", Class: web.Normal, Access: access.Only(access.Citizen).Within(access.ScopePerson).Strict(), Handler: h.export},
 	}}

@@ -1,0 +1,34 @@
+package export
+
+import (
+	"context"
+	"encoding/json"
+	"time"
+
+	"qianma/cluster/identity"
+)
+
+const partBookings = "bookings"
+
+// AskBookings returns a person's bookings as JSON, from nucleic; nothing in a province that takes none.
+type AskBookings func(context.Context, identity.Person) ([]byte, error)
+
+// Booking is an appointment for a swab.
+type Booking struct {
+	Booking string    `json:"booking"`
+	At      time.Time `json:"at"`
+	Start   time.Time `json:"start"`
+	State   string    `json:"state"`
+}
+
+func (d *document) addBookings(ctx context.Context) {
+	if d.h.bookings == nil {
+		return
+	}
+	var all []Booking
+	raw, err := d.h.bookings(ctx, identity.Person(d.id))
+	d.lacks(partBookings, err != nil || len(raw) > 0 && json.Unmarshal(raw, &all) != nil)
+	for _, b := range all {
+		add(d, &d.Bookings, b.At.UnixMilli(), b)
+	}
+}

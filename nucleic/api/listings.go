@@ -1,0 +1,176 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"qianma/cluster/access"
+	"qianma/cluster/identity"
+	"qianma/cluster/machine"
+	"qianma/cluster/problem"
+	"qianma/cluster/web"
+	"qianma/nucleic/internal/appointments"
+	"qianma/nucleic/internal/booking"
+	"qianma/nucleic/nucleicpb"
+	"qianma/nucleic/rules"
+)
+
+// Where appointments meet the sites that tubes belong to.
+
+func (a *API) newAppointments(c *Config) *appointments.Handler {
+	return &appointments.Handler{
+		Seller: c.Seller, IsGuardian: c.IsGuardian, Intake: &a.intake, Clock: a.clock,
+		Ready: a.takesAppointments, MayServe: a.mayServe, Outcomes: appointments.NewOutcomes(),
+		Identify: func(w appointments.Who) (identity.Person, error) {
+			p, _, bad := a.known((*who)(&w))
+			return p, asError(bad)
+		},
+	}
+}
+
+// Bookings lists those of a person as JSON, for the copy of their data.
+func (a *API) Bookings(ctx context.Context, p identity.Person) ([]byte, error) {
+	return a.appointments.Export(ctx, p)
+}
+
+var (
+	errNoAppointments = problem.New(rules.UpgradeUnfinished, "the province takes no appointments before its upgrade is finished", "come without a booking; an operator runs qianma upgrade --finish")
+	errListedTwice    = problem.New("site_repeated", "an earlier row has this site's id", "give each site an id of its own, and all its hours in one row")
+)
+
+func (a *API) takesAppointments() error {
+	if a.appointments.Seller == nil || a.version(booking.Shard) < rules.VersionAppointments {
+		return errNoAppointments
+	}
+	return nil
+}
+
+// mayServe checks that a site is the one in a booth's pass, or else lies in its territory.
+func (a *API) mayServe(r *http.Request, site string) error {
+	if len(site) > rules.MaxID {
+		return explain(rules.InvalidSite)
+	}
+	v := web.Visit(r)
+	if bad := v.Place(site, ""); bad != nil || v.Covers("") {
+		return asError(bad)
+	}
+	return a.read(r, func(q *query) error {
+		office := q.officeOf([]byte(site))
+		if v.Caller.Unit != "" && access.Above(office, v.Home()) {
+			return nil
+		}
+		return asError(v.Over(office))
+	})
+}
+
+// publishSites is POST /v1/sites/batch.
+func (a *API) publishSites(w http.ResponseWriter, r *http.Request) error {
+	o, err := web.WriteOptions(r)
+	if err != nil {
+		return err
+	}
+	rows, err := a.listings(r)
+	if err != nil {
+		return err
+	}
+	receipts, outcomes, err := a.intake.Many(r.Context(), o, rows)
+	if err != nil {
+		return err
+	}
+	outcomes = ofSites(outcomes)
+	if changed := len(slices.DeleteFunc(slices.Clone(outcomes), func(o web.Outcome) bool { return o.Status != machine.Accepted })); changed > 0 {
+		web.Visit(r).Wrote(fmt.Sprintf("published %d sites", changed))
+	}
+	return web.WriteRows(w, receipts, outcomes, explain)
+}
+
+// checkSites is POST /v1/sites/check.
+func (a *API) checkSites(w http.ResponseWriter, r *http.Request) error {
+	rows, err := a.listings(r)
+	if err != nil {
+		return err
+	}
+	outcomes, err := a.try(r.Context(), rows)
+	if err != nil {
+		return err
+	}
+	return web.WriteRows(w, nil, ofSites(outcomes), explain)
+}
+
+// ofSites makes one outcome of the two of each site.
+func ofSites(outcomes []web.Outcome) (sites []web.Outcome) {
+	for both := range slices.Chunk(outcomes, 2) {
+		if both[0].Status == machine.Duplicate || both[1].Status == machine.Rejected {
+			both = both[1:]
+		}
+		sites = append(sites, both[0])
+	}
+	return sites
+}
+
+// listings makes two rows of each site: its opening, which says whose it is, and what the public is told.
+func (a *API) listings(r *http.Request) (rows []row, err error) {
+	var sites []appointments.Listing
+	var faults []error
+	err = web.EachRow(r, MaxRows, func(i int, raw []byte) error {
+		sites = append(sites, appointments.Listing{})
+		faults = append(faults, web.Decode(raw, &sites[i]))
+		return nil
+	})
+	if err = cmp.Or(err, a.takesAppointments()); err != nil {
+		return nil, err
+	}
+	life, err := a.appointments.Seller.Life(r.Context())
+	if err != nil {
+		return nil, err
+	}
+	seen := map[string]bool{}
+	err = a.read(r, func(q *query) error {
+		for i, fault := range faults {
+			var both [2]row
+			if fault == nil && seen[sites[i].Site] {
+				fault = errListedTwice
+			}
+			if fault == nil {
+				both, fault = q.listing(&sites[i], life)
+				seen[sites[i].Site] = fault == nil
+			}
+			if fault != nil {
+				both[0].Problem, both[1].Problem = problem.From(fault), problem.From(fault)
+			}
+			rows = append(rows, both[:]...)
+		}
+		if q.stale && !q.visit.Covers("") {
+			return errOwnersUnknown
+		}
+		return nil
+	})
+	return rows, err
+}
+
+var errOwnersUnknown = problem.New(problem.Unavailable, "this carrier cannot tell at the moment whose the sites are; nothing was done", "send them to the other carrier, or again later")
+
+func (q *query) listing(in *appointments.Listing, life uint64) (both [2]row, err error) {
+	if err := cmp.Or(asError(q.visit.Place("", in.Division)), q.visit.Named(&in.Operator)); err != nil {
+		return both, err
+	}
+	now, f := q.api.now(), nucleicpb.Fact{Kind: nucleicpb.KindSiteOpened}
+	m := &f.SiteOpened
+	*m = nucleicpb.SiteOpened{Site: []byte(in.Site), Name: []byte(in.Name), Division: []byte(in.Division), OpenedAt: now, Operator: []byte(in.Operator), DoorAt: now}
+	if bad := check(&f); bad != nil {
+		return both, bad
+	}
+	if in.Division == "" {
+		in.Division = (&space{visit: q.visit}).division(q.officeOf(m.Site))
+		m.Division = []byte(in.Division)
+	}
+	public, bad := in.Fact()
+	if bad != nil {
+		return both, bad
+	}
+	public.Life = life
+	return [2]row{q.api.rowOf(m.Site, m), {Shard: booking.Shard, Command: booking.Wrap(public)}}, q.mayOpen(m.Site)
+}

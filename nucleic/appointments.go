@@ -1,0 +1,65 @@
+package nucleic
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"qianma/cluster/machine"
+	"qianma/cluster/node"
+	"qianma/cluster/rpc"
+	"qianma/cluster/topology"
+	"qianma/nucleic/internal/booking"
+	"qianma/nucleic/internal/sales"
+)
+
+// tendPace is between two looks for provisional bookings while nothing is stalled.
+const tendPace = 3 * time.Second
+
+// openSales has this process sell seats, and answer the other carrier about them.
+func openSales(n *node.Node, proposer machine.Proposer) *sales.Seller {
+	s := &sales.Seller{
+		Proposer: proposer, Replica: n.Replica, Clock: n.Clock, Calls: n.Calls, Carrier: n.Config.Carrier, Carriers: slices.Sorted(slices.Values(n.Topology.Carriers)),
+		Holders: func(carrier string) []string {
+			return topology.Names(n.Current().Holders(carrier, n.Config.Subsystem, booking.Shard))
+		},
+	}
+	for method, handle := range s.Handlers() {
+		n.RPC.Permit(map[string]rpc.Callers{method: {Kin: true}})
+		n.RPC.Handle(method, handle)
+	}
+	tend(n, &sales.Tender{Seller: s})
+	return s
+}
+
+func tend(n *node.Node, t *sales.Tender) {
+	var stalled atomic.Bool
+	var next time.Duration
+	n.WhileLeading(booking.Shard, func(ctx context.Context) {
+		if n.Clock.Elapsed() < next {
+			return
+		}
+		used, err := t.Tend(ctx)
+		if !used {
+			return
+		}
+		if err == nil {
+			next = n.Clock.Elapsed() + tendPace
+		}
+		if err = errors.Join(err, n.ExpireBrief(ctx, booking.Shard)); !stalled.Swap(err != nil) && err != nil {
+			n.Log.Info("appointments wait", "reason", err)
+		}
+	})
+	n.Web.Metrics().MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "qianma_bookings_stalled", Help: "1 at the leader of the bookings while its carrier cannot sell or confirm seats, or begin to expire them.",
+	}, func() float64 {
+		if _, leads := n.Replica.Leader(booking.Shard); leads && stalled.Load() {
+			return 1
+		}
+		return 0
+	}))
+}

@@ -1,0 +1,96 @@
+// Package appointments is the HTTP side of public sites, slots, queues and bookings.
+//
+// It promises that its routes are shed before any swab, that a booking is shown only to its person,
+// their guardian and, on its day, its booth, and that the audit log never has who booked where.
+package appointments
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"qianma/cluster/access"
+	"qianma/cluster/clock"
+	"qianma/cluster/identity"
+	"qianma/cluster/intake"
+	"qianma/cluster/machine"
+	"qianma/cluster/problem"
+	"qianma/cluster/web"
+	"qianma/nucleic/internal/booking"
+	"qianma/nucleic/internal/sales"
+)
+
+// pageSize is how many sites or bookings an answer has.
+const pageSize = 1000
+
+// Who is a person as a request names one.
+type Who struct {
+	Person   string             `json:"person"`
+	Document *identity.Document `json:"document"`
+}
+
+// Handler answers the routes. It is safe for concurrent use.
+type Handler struct {
+	Seller   *sales.Seller
+	Intake   *intake.Intake
+	Clock    clock.Clock
+	Identify func(Who) (identity.Person, error)
+	// IsGuardian is asked about a person whom the pass does not name. It may be nil.
+	IsGuardian func(context.Context, *access.Caller, identity.Person) (bool, error)
+	// Ready says why nothing can be written yet.
+	Ready func() error
+	// MayServe says why a site is not the calling booth's.
+	MayServe func(r *http.Request, site string) error
+	// Outcomes is made by NewOutcomes.
+	Outcomes *prometheus.CounterVec
+
+	directory directoryCache
+}
+
+// NewOutcomes makes the counter of a Handler.
+func NewOutcomes() *prometheus.CounterVec {
+	return prometheus.NewCounterVec(prometheus.CounterOpts{
+		Name: "qianma_bookings_total", Help: "Requests for a seat, by the state or the code that they were answered with.",
+	}, []string{"outcome"})
+}
+
+// Routes lists the endpoints.
+func (h *Handler) Routes() []web.Route {
+	own, booth := access.Only(access.Citizen).Within(access.ScopePerson), access.Only(access.Booth).Within(access.ScopeSite)
+	return []web.Route{
+		{Pattern: "GET /v1/sites", Class: web.Optional, Access: access.Anyone, Handler: h.listSites},
+		{Pattern: "GET /v1/sites/{site}/slots", Class: web.Optional, Access: access.Anyone, Handler: h.listSlots},
+		{Pattern: "GET /v1/sites/{site}/bookings", Class: web.Optional, Access: booth, Handler: h.listBooked},
+		{Pattern: "POST /v1/sites/{site}/queue", Class: web.Optional, Access: booth, Handler: h.reportQueue},
+		{Pattern: "POST /v1/bookings", Class: web.Optional, Access: own, Handler: h.book},
+		{Pattern: "POST /v1/bookings/cancel", Class: web.Optional, Access: own, Handler: h.cancel},
+		{Pattern: "POST /v1/bookings/lookup", Class: web.Optional, Access: own, Handler: h.lookup},
+	}
+}
+
+func (h *Handler) now() int64 { return h.Clock.Now().UnixMilli() }
+
+// read reports whether fn may have missed a write.
+func (h *Handler) read(ctx context.Context, fn func(machine.Reader)) (stale bool, err error) {
+	v, stale, err := h.Intake.View(ctx, booking.Shard)
+	if err != nil {
+		return false, err
+	}
+	fn(v)
+	return stale, v.Close()
+}
+
+// write reads what every write begins with.
+func (h *Handler) write(r *http.Request, body any) (web.Options, error) {
+	o, err := web.WriteOptions(r)
+	if err == nil {
+		err = web.ReadJSON(r, body)
+	}
+	if err == nil {
+		err = h.Ready()
+	}
+	return o, err
+}
+
+var errNoSite = problem.New(problem.NotFound, booking.ErrUnlisted.Message, booking.ErrUnlisted.Fix)

@@ -1,0 +1,184 @@
+package appointments
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/json/v2"
+	"errors"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"qianma/cluster/access"
+	"qianma/cluster/identity"
+	"qianma/cluster/machine"
+	"qianma/cluster/problem"
+	"qianma/cluster/web"
+	"qianma/nucleic/internal/booking"
+	pb "qianma/nucleic/internal/bookingpb"
+	"qianma/nucleic/internal/sales"
+	"qianma/nucleic/rules"
+)
+
+// nextSlots is how many free slots a full one names.
+const nextSlots = 3
+
+// person is who a request is about, if the pass names them or their guardian.
+func (h *Handler) person(r *http.Request, who Who) (identity.Person, error) {
+	p, err := h.Identify(who)
+	if err != nil {
+		return p, err
+	}
+	v := web.Visit(r)
+	if c := v.Caller; c != nil && v.Enforced() && h.IsGuardian != nil && !slices.Contains(c.Persons, p.String()) && !slices.Contains(c.Persons, access.EveryPerson) {
+		guardian, err := h.IsGuardian(r.Context(), c, p)
+		if err != nil {
+			return p, problem.Wrap(err, problem.Unavailable, "consents cannot be read at the moment; nothing was done", "ask the other carrier, or come without a booking")
+		}
+		if guardian {
+			v.Did("with consent, as guardian", p)
+			return p, nil
+		}
+	}
+	if bad := v.Person(p); bad != nil {
+		return p, bad
+	}
+	return p, nil
+}
+
+// book is POST /v1/bookings.
+func (h *Handler) book(w http.ResponseWriter, r *http.Request) error {
+	var in struct {
+		Who
+		Site     string   `json:"site"`
+		Start    web.Time `json:"start"`
+		Replaces string   `json:"replaces"`
+	}
+	o, err := h.write(r, &in)
+	if err != nil {
+		return err
+	}
+	p, err := h.person(r, in.Who)
+	replaces, named := pb.ParseID(in.Replaces)
+	switch {
+	case err != nil:
+		return err
+	case len(in.Site) > rules.MaxID:
+		return booking.ErrUnlisted
+	case in.Replaces != "" && !named:
+		return booking.ErrUnknown
+	case !o.HasKey:
+		rand.Read(o.Key[:])
+	}
+	b := &pb.Booked{Person: p, Site: in.Site, Start: in.Start.UnixMilli(), Replaces: replaces}
+	b.ID = booking.NewID(o.Key, b)
+	t, err := h.Seller.Book(r.Context(), b, o.Rest)
+	if err != nil {
+		h.Outcomes.WithLabelValues(string(problem.From(err).Code)).Inc()
+		return h.advise(r.Context(), b, problem.From(err))
+	}
+	h.Outcomes.WithLabelValues(string(t.State)).Inc()
+	return web.WriteJSON(w, http.StatusOK, t)
+}
+
+// advise adds to a refusal what the person can do instead, where that can be read.
+func (h *Handler) advise(ctx context.Context, b *pb.Booked, refusal *problem.Problem) *problem.Problem {
+	full, advised := errors.Is(refusal, booking.ErrSlotFull), refusal
+	if !full && !errors.Is(refusal, booking.ErrBooked) {
+		return refusal
+	}
+	_, err := h.read(ctx, func(r machine.Reader) {
+		if site := booking.Site(r, b.Site); full && site != nil {
+			var next []string
+			slots, _ := booking.Slots(r, site, h.now())
+			for _, s := range slots {
+				if s.Start > b.Start && s.Free > 0 && len(next) < nextSlots {
+					next = append(next, sales.Local(s.Start).Format(time.RFC3339))
+				}
+			}
+			if advised = refusal.With("next", strings.Join(next, ",")); len(next) > 0 {
+				advised.Message += "; the next with one begins at " + next[0]
+			}
+		} else if rival := booking.Rival(booking.Of(r, b.Person, 0), b); rival != nil {
+			advised = refusal.With("booking", rival.ID.String())
+		}
+	})
+	if err != nil {
+		return refusal
+	}
+	return advised
+}
+
+// cancel is POST /v1/bookings/cancel.
+func (h *Handler) cancel(w http.ResponseWriter, r *http.Request) error {
+	var in struct {
+		Who
+		Booking string `json:"booking"`
+	}
+	if _, err := h.write(r, &in); err != nil {
+		return err
+	}
+	p, err := h.person(r, in.Who)
+	if err != nil {
+		return err
+	}
+	id, ok := pb.ParseID(in.Booking)
+	if !ok {
+		return booking.ErrUnknown
+	}
+	t, err := h.Seller.Cancel(r.Context(), booking.Ref{Person: p, ID: id})
+	if err != nil {
+		return err
+	}
+	return web.WriteJSON(w, http.StatusOK, t)
+}
+
+// lookup is POST /v1/bookings/lookup.
+func (h *Handler) lookup(w http.ResponseWriter, r *http.Request) error {
+	var in Who
+	if err := web.ReadJSON(r, &in); err != nil {
+		return err
+	}
+	p, err := h.person(r, in)
+	if err != nil {
+		return err
+	}
+	var out struct {
+		Bookings []sales.Ticket `json:"bookings"`
+		Stale    bool           `json:"stale"`
+	}
+	out.Stale, err = h.read(r.Context(), func(r machine.Reader) {
+		held := booking.Of(r, p, booking.DayOf(h.now()))
+		for _, b := range held {
+			if b.Live() {
+				out.Bookings = append(out.Bookings, sales.TicketOf(r, b, held))
+			}
+		}
+	})
+	if err != nil {
+		return err
+	}
+	return web.WriteJSON(w, http.StatusOK, out)
+}
+
+// Export lists, as JSON, every booking that is still held of a person, for the copy of their data.
+// Like that of a swab, the site is left out.
+func (h *Handler) Export(ctx context.Context, p identity.Person) ([]byte, error) {
+	type exported struct {
+		Booking string        `json:"booking"`
+		At      time.Time     `json:"at"`
+		Start   time.Time     `json:"start"`
+		State   booking.State `json:"state"`
+	}
+	v, err := h.Intake.Proposer.View(ctx, booking.Shard, true)
+	if err != nil {
+		return nil, err
+	}
+	var all []exported
+	for _, b := range booking.Of(v, p, 0) {
+		all = append(all, exported{b.ID.String(), sales.Local(b.At), sales.Local(b.Start), b.State(v)})
+	}
+	raw, err := json.Marshal(all)
+	return raw, errors.Join(err, v.Close())
+}

@@ -1,0 +1,147 @@
+package appointments
+
+import (
+	"context"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/singleflight"
+
+	"qianma/cluster/access"
+	"qianma/cluster/geo"
+	"qianma/cluster/machine"
+	"qianma/cluster/problem"
+	"qianma/cluster/web"
+	"qianma/nucleic/internal/booking"
+	pb "qianma/nucleic/internal/bookingpb"
+)
+
+// A directory is kept in proportion to what it costs to read, so a small one is always fresh.
+const (
+	keptPerSite = time.Millisecond
+	keptMost    = 30 * time.Second
+	loadWait    = 10 * time.Second
+)
+
+const countyDigits = 6
+
+// directory is all sites that are ever open. It does not change.
+type directory struct {
+	sites    map[string][]*pb.Site // by county
+	queues   map[string]*pb.Queue  // by site
+	counties []county
+	until    time.Duration // of Clock.Elapsed
+}
+
+// county lets a phone find the sites near it without sending its position.
+type county struct {
+	Division string  `json:"division"`
+	Sites    int     `json:"sites"`
+	Lat      float64 `json:"lat,omitzero"`
+	Lon      float64 `json:"lon,omitzero"`
+}
+
+type directoryCache struct {
+	last    atomic.Pointer[directory]
+	loading singleflight.Group
+}
+
+func (h *Handler) currentDirectory(ctx context.Context) (*directory, error) {
+	c := &h.directory
+	if d := c.last.Load(); d != nil && h.Clock.Elapsed() < d.until {
+		return d, nil
+	}
+	_, err, _ := c.loading.Do("", func() (any, error) { return nil, h.loadDirectory(context.WithoutCancel(ctx)) })
+	return c.last.Load(), err
+}
+
+func (h *Handler) loadDirectory(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, loadWait)
+	defer cancel()
+	var sites []*pb.Site
+	var queues []*pb.Queue
+	stale, err := h.read(ctx, func(r machine.Reader) { sites, queues = booking.Sites(r), booking.Queues(r, h.now()) })
+	if err != nil {
+		return err
+	}
+	if stale && len(sites) == 0 {
+		return errBehind
+	}
+	d := newDirectory(sites, queues)
+	d.until = h.Clock.Elapsed() + min(keptMost, keptPerSite*time.Duration(len(sites)))
+	h.directory.last.Store(d)
+	return nil
+}
+
+func countyOf(division string) string { return division[:min(countyDigits, len(division))] }
+
+func newDirectory(sites []*pb.Site, queues []*pb.Queue) *directory {
+	d := &directory{sites: map[string][]*pb.Site{}, queues: map[string]*pb.Queue{}}
+	points := map[string][]geo.Point{}
+	for _, s := range slices.DeleteFunc(sites, func(s *pb.Site) bool { return len(s.Week) == 0 }) {
+		in := countyOf(s.Division)
+		d.sites[in] = append(d.sites[in], s)
+		if p, known := pointOf(s); known {
+			points[in] = append(points[in], p)
+		}
+	}
+	for _, in := range slices.Sorted(maps.Keys(d.sites)) {
+		var middle geo.Point
+		if len(points[in]) > 0 {
+			middle = geo.Centre(points[in])
+		}
+		d.counties = append(d.counties, county{in, len(d.sites[in]), middle.Lat, middle.Lon})
+	}
+	for _, q := range queues {
+		d.queues[q.Site] = q
+	}
+	return d
+}
+
+// page lists the sites of a division by county and id, after a place in that order. A township has its county's.
+func (d *directory) page(division, after string) (sites []*pb.Site, next string) {
+	lastCounty, lastSite, _ := strings.Cut(after, ".")
+	for _, c := range d.counties {
+		if c.Division < lastCounty || !access.Above(countyOf(division), c.Division) {
+			continue
+		}
+		for _, s := range d.sites[c.Division] {
+			if len(sites) == pageSize {
+				last := sites[pageSize-1]
+				return sites, countyOf(last.Division) + "." + last.Site
+			}
+			if c.Division > lastCounty || s.Site > lastSite {
+				sites = append(sites, s)
+			}
+		}
+	}
+	return sites, ""
+}
+
+var errDivision = problem.New("invalid_division", "the division is not a code of 6, 9 or 12 digits", "send that of a county, such as 520102")
+
+// listSites is GET /v1/sites.
+func (h *Handler) listSites(w http.ResponseWriter, r *http.Request) error {
+	division, now := r.URL.Query().Get("division"), h.now()
+	if division != "" && !access.IsDivision(division) {
+		return errDivision
+	}
+	d, err := h.currentDirectory(r.Context())
+	if err != nil {
+		return err
+	}
+	sites, next := d.page(division, r.URL.Query().Get("after"))
+	shown := make([]publicSite, len(sites))
+	for i, s := range sites {
+		shown[i] = show(s, d.queues[s.Site], now)
+	}
+	return web.WriteJSON(w, http.StatusOK, struct {
+		Sites    []publicSite `json:"sites"`
+		Next     string       `json:"next,omitzero"`
+		Counties []county     `json:"counties"`
+	}{shown, next, d.counties})
+}

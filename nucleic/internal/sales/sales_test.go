@@ -1,0 +1,106 @@
+package sales
+
+import (
+	"context"
+	"encoding/binary"
+	"testing"
+	"time"
+
+	"qianma/cluster/problem"
+	"qianma/nucleic/internal/booking"
+	pb "qianma/nucleic/internal/bookingpb"
+)
+
+const site = "GY-1"
+
+func person(n int) pb.Person { return pb.Person{0xee, byte(n), byte(n >> 8), 15: 0xee} }
+
+func (c *carrier) publish(seats uint32) {
+	if _, err := c.sales.commit(context.Background(), &pb.Site{Site: site, Week: []uint32{0, 7 * 24 * 60}, Seats: seats, Life: c.origin.Incarnation}); err != nil {
+		panic(err)
+	}
+}
+
+// request asks for noon, some days from now.
+func (w *world) request(n, days int, replaces pb.ID) *pb.Booked {
+	day := booking.DayOf(w.clock.Now().UnixMilli()) + booking.Day(days)
+	b := &pb.Booked{Person: person(n), Site: site, Start: day.Start() + 12*time.Hour.Milliseconds(), Replaces: replaces}
+	var key [16]byte
+	binary.BigEndian.PutUint64(key[:], w.rand.Uint64())
+	b.ID = booking.NewID(key, b)
+	return b
+}
+
+func (c *carrier) book(b *pb.Booked) (Ticket, error) {
+	return c.sales.Book(context.Background(), b, func() {})
+}
+
+// answers wants a request to end in a state, or with a code.
+func (c *carrier) answers(t *testing.T, b *pb.Booked, want string) Ticket {
+	t.Helper()
+	got, err := c.book(b)
+	if string(got.State) != want && !problem.Is(err, problem.Code(want)) {
+		t.Fatalf("%+v, %v; want %s", got, err, want)
+	}
+	return got
+}
+
+func onSale(seats uint32) (w *world, a, b *carrier) {
+	w = newWorld(1)
+	w.carriers[0].publish(seats)
+	w.settle()
+	return w, w.carriers[0], w.carriers[1]
+}
+
+func TestOneCarrierSellsAllSeatsOrBehindACutItsOwn(t *testing.T) {
+	w, a, b := onSale(3)
+	for n, want := range []string{"confirmed", "confirmed", "confirmed", "slot_full"} {
+		b.answers(t, w.request(n, 0, pb.ID{}), want)
+	}
+	w.cut = true
+	here, there := w.request(0, 1, pb.ID{}), w.request(0, 1, pb.ID{})
+	b.answers(t, here, "provisional")
+	b.answers(t, w.request(1, 1, pb.ID{}), "slot_full")
+	a.answers(t, there, "provisional")
+	w.settle()
+	if w.cut = true; !a.answers(t, here, "confirmed").Twice {
+		t.Error("who booked on both sides is not told")
+	}
+}
+
+func TestALongCutIsConfirmedInOneStep(t *testing.T) {
+	w, a, b := onSale(booking.MaxSeats)
+	w.cut = true
+	for n := range pageClaims + 10 {
+		a.answers(t, w.request(n, n%3, pb.ID{}), "provisional")
+	}
+	w.cut = false
+	w.clock.Advance(2 * overdue)
+	if _, err := a.sales.Tend(t.Context()); err == nil {
+		t.Error("the other carrier answers and gets no facts, and nothing is called stalled")
+	}
+	b.pull(a.marks)
+	if _, err := a.sales.Tend(t.Context()); err != nil || booking.Unconfirmed(a.rows, 0, booking.Ref{}, 1) != nil {
+		t.Errorf("some stay provisional: %v", err)
+	}
+}
+
+func TestOnlyTheLossOfBothCarriersPausesTheDaysOnSale(t *testing.T) {
+	w, a, _ := onSale(4)
+	backup := a.Marks(0)
+	for i := range w.carriers {
+		w.empty(i)
+		w.carriers[i].pull(backup)
+		w.cut = true
+		w.carriers[i].answers(t, w.request(i, 2, pb.ID{}), "unavailable")
+		w.settle()
+		w.carriers[i].answers(t, w.request(i, 2, pb.ID{}), "confirmed")
+	}
+	w.empty(0)
+	w.empty(1)
+	w.carriers[0].pull(backup)
+	w.settle()
+	w.carriers[1].answers(t, w.request(3, 2, pb.ID{}), "booking_paused")
+	w.clock.Advance(24 * time.Hour)
+	w.carriers[1].answers(t, w.request(3, 2, pb.ID{}), "confirmed")
+}
