@@ -29,10 +29,11 @@ const (
 	Equal        = "equal"        // both carriers and all replicas hold the same
 	Resources    = "resources"    // memory and goroutines are back to normal
 	RetryAfter   = "retry_after"  // every refusal says when to ask again
+	Seats        = "seats"        // none is confirmed twice, and no confirmed booking is lost
 )
 
-// Optional are checked only in drills that name them: elsewhere nobody need be refused.
-var Optional = []string{RetryAfter}
+// Optional are checked only in drills that name them: elsewhere nobody need be refused, or book.
+var Optional = []string{RetryAfter, Seats}
 
 // Names lists those that every drill can be held to.
 var Names = []string{Lost, Linearizable, Receipts, Repeats, Monotonic, StaleGreen, Decided, Equal, Resources}

@@ -155,6 +155,17 @@ func (r *run) rehearse(ctx context.Context) error {
 			return err
 		}
 	}
+	if r.Traffic.Seats > 0 {
+		if err := probes.Book(ctx, r.Traffic.Seats); err != nil {
+			r.rep.Verdict = report.Aborted
+			return err
+		}
+		defer func() {
+			if err := probes.CloseSite(ctx); err != nil {
+				r.rep.Why = append(r.rep.Why, err.Error())
+			}
+		}()
+	}
 	load, calm := make(chan loaded, 1), make(chan time.Duration, 1)
 	r.begun = r.h.Now()
 	go func() {
@@ -453,7 +464,7 @@ func (r *run) judge(ctx context.Context, l *traffic.Load, until time.Duration) {
 	success(r.rep, l)
 	tries := append(l.Tries, r.extra...)
 	measure(r.rep, tries, r.rep.Changes, r.first(), until)
-	found := append(check.History(r.h, r.Owes), r.resources(ctx), refusals(tries))
+	found := append(check.History(r.h, r.Owes), r.resources(ctx), refusals(tries), check.Bookings(r.h))
 	for i := range found {
 		if found[i].Name == check.Lost {
 			book(&found[i], l.Result.Ledger)

@@ -31,6 +31,9 @@ const (
 	Settle   Kind = "settle"   // a person's colour: by a positive test, or a release
 	Impose   Kind = "impose"   // a list of people, by its approval
 	Lift     Kind = "lift"     // what a list imposed on some of its people, or on all
+	Book     Kind = "book"     // a seat for a person
+	Cancel   Kind = "cancel"   // that booking
+	Booked   Kind = "booked"   // what a person holds
 )
 
 // Outcome is how an operation ended.
@@ -75,6 +78,19 @@ type View struct {
 	Source  string           `json:"source"`
 }
 
+// Seat is one of a slot.
+type Seat struct {
+	Start  string `json:"start"`
+	Number int    `json:"seat"`
+}
+
+// Booking is what a person was told of theirs.
+type Booking struct {
+	ID string `json:"booking"`
+	Seat
+	State string `json:"state"`
+}
+
 // Op is one operation.
 type Op struct {
 	Client  int           `json:"client"`
@@ -98,6 +114,7 @@ type Op struct {
 	Colour  string        `json:"colour,omitempty"`  // that a person has to be shown from now on
 	Receipt *Receipt      `json:"receipt,omitempty"`
 	View    *View         `json:"view,omitempty"`
+	Booking *Booking      `json:"booking,omitempty"`
 }
 
 // History is every operation of a drill. Add is safe for concurrent use; the

@@ -31,6 +31,7 @@ type Shape struct {
 	People   uint32  `yaml:"people" json:"people,omitzero"`
 	Listed   int     `yaml:"listed" json:"listed,omitzero"` // people who are put on a list before the first step
 	Tested   int     `yaml:"tested" json:"tested,omitzero"` // tests that everybody has had before the traffic begins
+	Seats    int     `yaml:"seats" json:"seats,omitzero"`   // of each slot of a site that people book; 0: nobody books
 }
 
 // Try is one try of one operation of the load.

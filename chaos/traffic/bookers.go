@@ -1,0 +1,86 @@
+package traffic
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"time"
+
+	"qianma/chaos/model"
+)
+
+const (
+	bookersPerCarrier = 2
+	firstBooker       = 1 << 42 // number of the first person
+	slotLength        = 30 * time.Minute
+	// All ask for one slot for so long, and then for the next: some sell out.
+	slotRush = 5 * time.Second
+)
+
+// Book publishes a site with so many seats a slot, and has people book and cancel at every carrier
+// until the probes stop. The caller ends the site with CloseSite.
+func (p *Probes) Book(ctx context.Context, seats int) error {
+	if err := p.publish(ctx, fmt.Sprintf(`"hours":"24小时","seats":%d`, seats)); err != nil {
+		return err
+	}
+	for i := range bookersPerCarrier * len(p.topo.Carriers) {
+		c := &probe{Probes: p, id: 5000 + i, carrier: p.topo.Carriers[i/bookersPerCarrier], rand: rand.New(rand.NewPCG(p.seed, uint64(5000+i)))}
+		p.wg.Go(func() { c.live((*probe).book) })
+	}
+	return nil
+}
+
+// CloseSite takes the site off the public list, also after the drill was interrupted.
+func (p *Probes) CloseSite(ctx context.Context) error {
+	return p.publish(context.WithoutCancel(ctx), `"state":"closed"`)
+}
+
+func (p *Probes) site() string { return fmt.Sprintf("drill-%d", p.begins.UnixMilli()) }
+
+func (p *Probes) publish(ctx context.Context, fields string) error {
+	body := fmt.Appendf(nil, `{"rows":[{"site":%q,"name":"演练点位（请勿前往）","division":"520100",%s}]}`, p.site(), fields)
+	for _, node := range p.topo.Select("", "nucleic") {
+		var told struct{ Accepted, Duplicate int }
+		if raw, err := p.ask(ctx, node, http.MethodPost, "/v1/sites/batch"+replicated, body, ""); err == nil && json.Unmarshal(raw, &told) == nil && told.Accepted+told.Duplicate == 1 {
+			return nil
+		}
+	}
+	return fmt.Errorf("the site %s could not be published with %s", p.site(), fields)
+}
+
+// book has a new person ask for a seat. One in four gives it back.
+func (c *probe) book() {
+	op := model.Op{Client: c.id, Kind: model.Book, Carrier: c.carrier, Person: firstBooker + c.id<<20 + c.seq, Key: c.key()}
+	start := c.begins.Truncate(slotLength).Add((2 + time.Since(c.begins)/slotRush) * slotLength)
+	body := fmt.Appendf(nil, `{"person":%q,"site":%q,"start":%q}`, c.person(op.Person), c.site(), start.Format(time.RFC3339))
+	c.do(&op, request{"nucleic", http.MethodPost, "/v1/bookings", body}, func(raw []byte) error { return json.Unmarshal(raw, &op.Booking) })
+	if op.Outcome == model.OK && c.rand.IntN(4) == 0 {
+		body = fmt.Appendf(nil, `{"person":%q,"booking":%q}`, c.person(op.Person), op.Booking.ID)
+		c.do(&model.Op{Client: c.id, Kind: model.Cancel, Carrier: c.carrier, Person: op.Person}, request{"nucleic", http.MethodPost, "/v1/bookings/cancel", body}, func([]byte) error { return nil })
+	}
+}
+
+// lastBookings looks up, at every carrier, everybody who may have a seat.
+func (c *probe) lastBookings() error {
+	for _, asked := range c.h.Ops {
+		if asked.Kind != model.Book || asked.Outcome == model.Refused {
+			continue
+		}
+		for _, carrier := range c.topo.Carriers {
+			op := model.Op{Client: c.id, Kind: model.Booked, Carrier: carrier, Person: asked.Person, Final: true}
+			c.do(&op, request{"nucleic", http.MethodPost, "/v1/bookings/lookup", fmt.Appendf(nil, `{"person":%q}`, c.person(op.Person))}, func(raw []byte) error {
+				var held struct{ Bookings [1]*model.Booking }
+				err := json.Unmarshal(raw, &held)
+				op.Booking = held.Bookings[0]
+				return err
+			})
+			if op.Outcome != model.OK {
+				return errors.New("bookings could not be read at " + carrier + " after the quiet period")
+			}
+		}
+	}
+	return nil
+}
