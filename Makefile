@@ -215,6 +215,18 @@ sim: ## replicas simulated from SEEDS (20) seeds, FROM (1) on, each FOR (60s) an
 sim-ci: ## every named schedule of the simulation, replayed, and 20 seeds of it
 	@echo '== simulation'; go run ./chaos/sim -schedule chaos/sim/schedules -seeds 20 -for 20s -once
 
+.PHONY: sim-bookings
+sim-bookings: ## SEEDS (10000) schedules of bookings with cuts, lost disks and restores
+	@go test $(TESTFLAGS) -run '^TestSchedules' -v -count 1 ./nucleic/internal/sales -args -schedules $(or $(SEEDS),10000)
+
+.PHONY: system-bookings
+system-bookings: build ## bookings on a province, until they have left every file, and after a restore
+	@QIANMA_BIN=$(CURDIR)/bin go test $(TESTFLAGS) -tags system -run '^TestAppointments$$' -count 1 ./services/systemtest
+
+.PHONY: bench-bookings
+bench-bookings: ## the CPU of 26,000 sites and a million bookings on one replica
+	@go test -run '^$$' -bench '^BenchmarkBookings$$' -benchtime 1x ./nucleic
+
 .PHONY: model
 model: ## SEEDS (500) histories of STEPS (200), FROM (1) on, against the model of colours; STORY=FILE plays one again
 	@go test $(TESTFLAGS) -run '^TestProductAgreesWithTheModel$$' -count 1 -timeout 0 ./chaos/internal/modeltest \

@@ -20,6 +20,7 @@ import (
 	"qianma/loadtest"
 	"qianma/services/qianma/internal/access"
 	"qianma/services/qianma/internal/apply"
+	"qianma/services/qianma/internal/appointments"
 	"qianma/services/qianma/internal/audit"
 	"qianma/services/qianma/internal/backup"
 	"qianma/services/qianma/internal/certificate"
@@ -101,6 +102,9 @@ type commands struct {
 	Retention officer.Retention `cmd:"" group:"work" help:"Say how long records are kept, see what would go, and preserve some."`
 	Code      code.Command      `cmd:"" group:"work" help:"Show a person's code, or verify one with no network."`
 	Verify    equal.Command     `cmd:"" group:"work" help:"Compare what every replica of both carriers holds."`
+
+	Site    appointments.Site    `cmd:"" group:"work" help:"Show testing sites with their hours, queues and free seats."`
+	Booking appointments.Booking `cmd:"" group:"work" help:"Book a test, move or cancel it."`
 
 	Load loadtest.Command `cmd:"" group:"prove" help:"Load a province, and read back everything that it acknowledged."`
 

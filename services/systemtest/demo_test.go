@@ -76,6 +76,12 @@ func TestDemo(t *testing.T) {
 	w := newWorld(t)
 	links := w.demo("--access", "enforce")
 	links.showColours(t)
+	// Bookings are confirmed, and voted on, a moment after the demo has made them.
+	(&epidemic{t: t, forgets: w}).await("", 1, -1)
+	eventually(t, "no booking is provisional", func() bool {
+		out, err := w.try("site", "booked", "demo-site-3")
+		return err == nil && !strings.Contains(out, "provisional")
+	})
 	facts := w.equal()
 	w.says("equal in depth", "verify", "--deep", "--wait", patience.String())
 

@@ -64,6 +64,7 @@ func upgradeFrom(t *testing.T, r release) {
 	f.must("down", "--wait", patience.String())
 	f.must("up", "--detach", "--wait", patience.String())
 	f.arrive("this build, started anew")
+	f.booksFirst()
 	f.equal()
 	f.halted()
 }

@@ -135,10 +135,10 @@ func isDitto(cell string) bool {
 }
 
 // repeats reports whether a column may have the same value in many rows. Nobody's
-// number has.
+// number has, and a site's empty hours are not its neighbour's.
 func (k *Kind) repeats(c int) bool {
 	field := k.columns[c].field
-	return k.columns[c].required && field != documentNumber || field == "evidence"
+	return k.columns[c].required && field != documentNumber && k.Name != Sites.Name || field == "evidence"
 }
 
 // isPersonal reports whether a column says who somebody is.

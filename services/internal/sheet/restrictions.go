@@ -67,6 +67,9 @@ func KindNamed(name string) (Kind, bool) {
 	if name == Restrictions.Name {
 		return Restrictions, true
 	}
+	if name == Sites.Name {
+		return Sites, true
+	}
 	k, ok := Kinds[name]
 	return k, ok
 }

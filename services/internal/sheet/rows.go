@@ -203,7 +203,7 @@ func (t *tableRows) isUnused(cells []string) bool {
 			continue
 		}
 		switch t.field(i) {
-		case "tube", "outcome", "person", "phone", "name", documentNumber, dropped:
+		case "tube", "outcome", "person", "phone", "name", "hours", documentNumber, dropped:
 			return false
 		case unknown:
 			if len(cell) > 6 || !isDigits(strings.TrimSuffix(cell, ".0")) {
@@ -411,6 +411,7 @@ func (j *judge) encode(values []string) ([]byte, *Reject) {
 		return nil, nil
 	}
 	j.kind.splitEnding(values)
+	j.kind.splitCoordinates(values)
 	endsUnread := false  // the row has a condition of its own, which no option replaces
 	untilUnread := false // it has an end of its own, which may be later than its last contact gives
 	for i := range j.kind.columns {

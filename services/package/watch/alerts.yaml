@@ -101,6 +101,13 @@ groups:
         annotations:
           summary: '{{ $labels.process }} does not delete what has expired or is erased'
           runbook: 'docs/alerts.md#qianmaretentionstalled'
+      - alert: QianmaBookingsStalled
+        expr: 'qianma_bookings_stalled > 0'
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.process }} cannot sell or confirm bookings'
+          runbook: 'docs/alerts.md#qianmabookingsstalled'
       - alert: QianmaShedding
         expr: 'sum by (process) (rate(qianma_http_shed_total[5m])) > 0'
         for: 5m

@@ -16,4 +16,4 @@ type part struct {
 }
 
 // parts are sent in this order.
-var parts = []part{rulesPart, citizensPart, dosesPart, testsPart, casePart, listsPart, appealPart, helpPart, consentsPart, correctionPart, roundPart}
+var parts = []part{rulesPart, citizensPart, dosesPart, testsPart, casePart, listsPart, appealPart, helpPart, consentsPart, correctionPart, roundPart, appointmentsPart}

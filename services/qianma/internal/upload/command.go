@@ -26,6 +26,7 @@ type Command struct {
 	Results       fileCommand   `cmd:"" help:"Upload what the lab found in each tube."`
 	Doses         fileCommand   `cmd:"" help:"Upload vaccine doses."`
 	Restrictions  listCommand   `cmd:"" help:"Upload a list of people who are restricted together, once a second person approves it."`
+	Sites         sitesCommand  `cmd:"" help:"Publish testing sites with their positions, hours and seats."`
 	Watch         watchCommand  `cmd:"" help:"Upload every file that is put into a folder, until it is ended."`
 	Resume        resumeCommand `cmd:"" help:"Go on with every file that the spool still holds."`
 	Undo          undo.Command  `cmd:"" help:"Take a wrong upload back: what came from a source in a span of time, a correction for each row."`

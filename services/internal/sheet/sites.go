@@ -1,0 +1,97 @@
+package sheet
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"qianma/cluster/geo"
+)
+
+// Fields of a site's position. The first holds both numbers, and is not sent.
+const (
+	coordinates = "coordinates"
+	latitude    = "position.lat"
+	longitude   = "position.lon"
+)
+
+// Sites are testing sites as the public is told of them. The province reads their hours.
+var Sites = Kind{"sites", "nucleic", "/v1/sites/batch", []column{
+	{field: "site", headers: []string{"site", "采样点编号", "采样点编码", "采样点代码", "点位编号", "点位编码", "site code", "site id"}, standIns: []string{"id", "编码", "代码"}, required: true, read: text},
+	{field: "name", headers: []string{"name", "采样点名称", "点位名称", "检测点名称", "site name"}, standIns: []string{"名称", "采样点", "采样点位", "核酸采样点", "机构名称"}, required: true, read: text},
+	{field: "division", headers: []string{"division", "行政区划代码", "区划代码"}, standIns: []string{"行政区划", "区县", "县区", "区市县", "所属区县", "所在区县", "county"}, read: home},
+	{field: "address", headers: []string{"address", "地址", "详细地址", "采样点地址", "采样地址"}, read: text},
+	{field: "hours", headers: []string{"hours", "开放时间", "服务时间", "工作时间", "开放时段", "opening hours"}, standIns: []string{"采样时间", "采样时段", "时间", "time"}, required: true, read: text},
+	{field: "seats", headers: []string{"seats", "每半小时名额", "每半小时人数", "半小时名额"}, number: true, read: seats},
+	{field: "note", headers: []string{"note", "服务对象", "采样对象", "服务人群"}, read: text},
+	{field: "state", headers: []string{"state", "启用状态", "是否启用", "是否开放", "enable", "enabled"}, standIns: []string{"状态", "status"}, read: siteState},
+	{field: coordinates, headers: []string{coordinates, "经纬度", "坐标"}, read: noCoordinates},
+	{field: latitude, headers: []string{"latitude", "纬度", "lat", "position_lat"}, number: true, read: degrees},
+	{field: longitude, headers: []string{"longitude", "经度", "lon", "lng", "position_lon"}, number: true, read: degrees},
+	{field: "position.datum", headers: []string{"datum", "坐标系", "position_datum"}, read: datum},
+}}
+
+var siteState = choice(map[string][]string{
+	"open":   {"启用", "正常", "开放", "是", "yes", "true"},
+	"closed": {"停用", "禁用", "暂停", "关闭", "已关闭", "撤销", "否", "no", "false"},
+}, nil, "启用 or 停用")
+
+func seats(s string, zone *time.Location) (string, error) {
+	s, _ = code(strings.TrimRight(s, "人个名"), zone)
+	n, err := strconv.ParseUint(s, 10, 32)
+	if err != nil {
+		return "", invalid("this is no whole number", "write how many people may book a half hour, or 0")
+	}
+	return strconv.FormatUint(n, 10), nil
+}
+
+var (
+	decimalDegrees = regexp.MustCompile(`^(?:东经|北纬|[NE+])?(\d{1,3})(?:[.,](\d+))?[°度]?[NE]?$`)
+	sexagesimal    = regexp.MustCompile(`^(?:东经|北纬|[NE])?(\d{1,3})[°度]([0-5]?\d)['′分]([0-5]?\d(?:\.\d+)?)["″秒][NE]?$`)
+	twoNumbers     = regexp.MustCompile(`^[(\[]?(\d+\.\d+)[\s,;、]+(\d+\.\d+)[)\]]?$`)
+)
+
+// matchedFloat reads what a pattern has matched as a number.
+func matchedFloat(s string) float64 {
+	v, _ := strconv.ParseFloat(s, 64)
+	return v
+}
+
+func degrees(s string, _ *time.Location) (string, error) {
+	s = solid(plain(s))
+	var v float64
+	if m := decimalDegrees.FindStringSubmatch(s); m != nil {
+		v = matchedFloat(m[1] + "." + m[2])
+	} else if m := sexagesimal.FindStringSubmatch(s); m != nil {
+		v = matchedFloat(m[1]) + matchedFloat(m[2])/60 + matchedFloat(m[3])/3600
+	} else {
+		return "", invalid("these are no degrees north or east", "write them like 106.7135")
+	}
+	return strconv.FormatFloat(v, 'f', 6, 64), nil
+}
+
+func datum(s string, _ *time.Location) (string, error) {
+	if d := geo.ParseDatum(plain(s)); d != "" {
+		return string(d), nil
+	}
+	return "", invalid("this datum is not known", "write gcj02 for Amap and Tencent, bd09 for Baidu, or wgs84")
+}
+
+// splitCoordinates fills latitude and longitude from a cell with both. In China the longitude is the greater.
+func (k *Kind) splitCoordinates(values []string) {
+	if k.Name != Sites.Name {
+		return
+	}
+	both, lat, lon := &values[k.at(coordinates)], &values[k.at(latitude)], &values[k.at(longitude)]
+	if m := twoNumbers.FindStringSubmatch(plain(*both)); m != nil && *lat+*lon == "" {
+		if *both, *lat, *lon = "", m[1], m[2]; matchedFloat(*lat) > matchedFloat(*lon) {
+			*lat, *lon = *lon, *lat
+		}
+	}
+}
+
+// noCoordinates reads what splitCoordinates has left.
+func noCoordinates(string, *time.Location) (string, error) {
+	return "", invalid("the cell has no two numbers, or the row has its position twice", "write it once, like 106.7135,26.5783")
+}

@@ -1,0 +1,53 @@
+package demo
+
+import (
+	"context"
+	"time"
+
+	"qianma/cluster/geo"
+	"qianma/cluster/problem"
+	"qianma/services/client"
+)
+
+var appointmentsPart = part{
+	name:    "appointments",
+	summary: "the sites have hours, seats and queues; a family has booked",
+	send:    func(ctx context.Context, s *session) error { return s.sendAppointments(ctx) },
+}
+
+// listings are by the order of townships. The third is the site of the booth's link, and never closes.
+var listings = []struct {
+	lat, lon float64
+	hours    string
+}{
+	{26.612, 106.718, "8：30-11：30 14：00-17：00"}, {26.590, 106.719, "周一至周五 9:00-20:00；周末 9:00-18:00"},
+	{26.568, 106.724, "24小时"}, {26.566, 106.687, "7:00-22:00"},
+	{26.437, 106.674, "上午8点-12点，下午2点-6点"}, {26.420, 106.668, "17:00-21:00"},
+	{26.650, 106.615, "24小时"}, {26.638, 106.630, "9:00-17:00（周日休息）"},
+}
+
+func (s *session) sendAppointments(ctx context.Context) error {
+	var rows []object
+	for i, at := range s.sites {
+		l := listings[i]
+		rows = append(rows, object{"site": at.id, "name": at.name, "division": at.township, "address": townships[i][1] + "社区广场" + invented,
+			"hours": l.hours, "seats": 20, "position": geo.Position{Lat: l.lat, Lon: l.lon, Datum: geo.GCJ02}})
+	}
+	if _, err := s.as(officer).write(ctx, "nucleic", "/v1/sites/batch", object{"rows": rows}); err != nil {
+		return err
+	}
+	for i, at := range s.sites[:4] {
+		if _, err := s.as(at.booth()).write(ctx, "nucleic", "/v1/sites/"+at.id+"/queue", object{"minutes": []int{55, 30, 10, 5}[i]}); err != nil {
+			return err
+		}
+	}
+	// A slot of the week would be over in a later run, so this one goes by the clock.
+	start := time.Now().Add(35 * time.Minute).Truncate(30 * time.Minute)
+	return each(ctx, s.sites[7].people[:3], func(ctx context.Context, p *person) error {
+		_, err := s.as(anyPhone).Do(ctx, client.Request{Subsystem: "nucleic", Path: "/v1/bookings", Body: object{"document": p.document, "site": s.sites[2].id, "start": start}})
+		if problem.Is(err, "already_booked") {
+			return nil
+		}
+		return err
+	})
+}
