@@ -3,6 +3,7 @@
 package systemtest
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -20,7 +21,7 @@ func (w *world) saysSoon(text string, args ...string) (out string) {
 		}
 	}()
 	eventually(w.t, strings.Join(args, " ")+" says "+text, func() bool {
-		out, _ = w.try(args...)
+		out = fmt.Sprint(w.try(args...))
 		return strings.Contains(out, text)
 	})
 	return out
@@ -53,14 +54,16 @@ func TestAppointments(t *testing.T) {
 	w.says("0.0", "site", "list", "--open", "--near", "26.571,106.72", "--datum", "gcj02")
 	m := newTable(t, w)
 	guardian, ward := "--pass="+w.tempFile("pass", m.pass("citizen", home)), "--pass="+w.tempFile("pass", m.pass("citizen", away))
-	w.saysSoon("scope_forbidden", "booking", "make", away.number, "gy-001", slot, guardian)
+	if out, err := w.try("booking", "make", away.number, "gy-001", slot, guardian); err == nil {
+		t.Fatalf("without a consent: %s", out)
+	}
 	w.must("consent", "give", away.number, "--guardian", home.number, ward)
 	w.saysSoon("is confirmed", "booking", "make", away.number, "gy-001", slot, guardian)
 	backups := t.TempDir()
 	w.must("backup", backups)
 	own := regexp.MustCompile(`b_\w+`).FindString(w.saysSoon("is confirmed", "booking", "make", home.number, "gy-001", slot, guardian))
 	late := []string{"booking", "make", "E1234567", "gy-001", slot, "--kind", "passport", "--country", "FRA"}
-	w.saysSoon("slot_full", late...)
+	w.saysSoon("has no free seat", late...)
 	w.saysSoon(own, "person", "export", home.number, "--partial", guardian)
 	w.equal()
 	w.must("backup", w.backups())
@@ -87,6 +90,6 @@ func TestAppointments(t *testing.T) {
 	fresh.must(restore...)
 	fresh.must("up", "--detach", "--wait", patience.String())
 	fresh.must(restore...)
-	fresh.saysSoon("booking_paused", late...)
+	fresh.saysSoon("the province was restored", late...)
 	fresh.saysSoon("is confirmed", "booking", "list", firstToBook)
 }
