@@ -182,6 +182,10 @@ years: build ## three years of one province in four minutes: what ends is renewe
 upgrade: build ## a province of each release comes to this build, goes back and comes again, under load; FROM=0.2 for one
 	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run 'TestUpgradeFromRelease$(subst .,,$(FROM))' -count 1 -v -timeout 60m ./services/systemtest/...
 
+.PHONY: readers
+readers: build ## a display without a vote and two middle stores come and go by the file
+	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run '^TestReadersComeAndGo$$' -count 1 -v -timeout 20m ./services/systemtest
+
 .PHONY: six-hosts
 six-hosts: package ## as root: from a package and six machines, made of namespaces, to a province that serves
 	@QIANMA_BIN=$(CURDIR)/$(STAGE)/lib/qianma QIANMA_PACKAGE=$$(ls $(CURDIR)/dist/*.deb) \
@@ -297,6 +301,11 @@ bench-growth: optimised ## what grows with the population, restarts, an emptied 
 bench-years: build ## DAYS (120) of PEOPLE (2000) under a period of 30 days: disks level off, and a scan finds nothing that should be gone
 	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run '^$$' -bench '^BenchmarkYears$$' -benchtime 1x -v -timeout 0 ./services/systemtest \
 	  -args -days $(or $(DAYS),120) -people $(or $(PEOPLE),2000)
+
+.PHONY: bench-scale
+bench-scale: build ## the same tests and codes on 3, 6 and 12 hosts of a carrier: what each process costs; four minutes
+	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run '^$$' -bench '^BenchmarkScale$$' -benchtime 1x -v -timeout 0 ./services/systemtest \
+	  -args -scale-tests $(or $(TESTS),1300) -scale-codes $(or $(CODES),3000)
 
 .PHONY: bench-surge
 bench-surge: optimised ## the capacity of the province in DATA, then a surge to twice that; six minutes
