@@ -55,6 +55,7 @@ func TestAnyProcessAnswersForShardsThatMove(t *testing.T) {
 		}
 	}
 	check()
+	p.bookEverywhere()
 
 	joined := p.add("mobile", 2)
 	p.top.Place("mobile", "nucleic", [][]string{joined[:1], joined[1:], joined[:1]})
@@ -73,6 +74,27 @@ func TestAnyProcessAnswersForShardsThatMove(t *testing.T) {
 		doors := p.ok(u[0], "GET", "/v1/doors", "")
 		return strings.Contains(doors, joined[1]) && !strings.Contains(doors, m[0])
 	})
+}
+
+// bookEverywhere has each process without shard 0 publish a site and sell both carriers' seats of it.
+func (p *province) bookEverywhere() {
+	start := time.Now().Add(24 * time.Hour).Truncate(time.Hour).Format(time.RFC3339)
+	for i, one := range p.top.Processes {
+		if slices.Contains(p.top.ShardsAt(one), 0) {
+			continue
+		}
+		p.replicate(one.Name, "/v1/sites/batch", fmt.Sprintf(`{"rows":[{"site":"S%d","name":"n","division":"520102","hours":"24h","seats":2}]}`, i))
+		for seat := range 2 {
+			p.until(func() bool {
+				wish := fmt.Sprintf(`{"site":"S%d","start":%q,"document":{"kind":"passport","number":"B%06d%d","country":"GBR"}}`, i, start, i, seat)
+				_, raw := p.ask(one.Name, "POST", "/v1/bookings", wish)
+				return strings.Contains(raw, `"confirmed"`)
+			})
+		}
+		if slots := p.ok(one.Name, "GET", fmt.Sprintf("/v1/sites/S%d/slots", i), ""); !strings.Contains(slots, `"free":0,"booked":2`) {
+			p.t.Errorf("%s shows %s", one.Name, slots)
+		}
+	}
 }
 
 func (p *province) until(done func() bool) {

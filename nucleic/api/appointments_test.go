@@ -159,6 +159,8 @@ func TestASiteIsPublishedWholeOrNotAtAll(t *testing.T) {
 	wantIn(t, c.ok("GET", "/v1/sites?division="+countyA, nil), `"sites":[]`)
 	c.clock.Advance(3 * time.Hour)
 	wantIn(t, c.ok("GET", atSiteB+"/slots", nil), `"queue":null`, `"open":false`, `"slots":[{"start":"2022-01-20T08:00:00+08:00"`)
+	c.version = 0
+	c.refused(503, "unavailable", "POST", bookings, c.wish(1, 0))
 	c.version = 1
 	c.officer.refused(422, "upgrade_unfinished", "POST", "/v1/sites/batch", m{"rows": []m{listing()}})
 }

@@ -38,11 +38,15 @@ func (a *API) Bookings(ctx context.Context, p identity.Person) ([]byte, error) {
 
 var (
 	errNoAppointments = problem.New(rules.UpgradeUnfinished, "the province takes no appointments before its upgrade is finished", "come without a booking; an operator runs qianma upgrade --finish")
+	errNotYet         = problem.New(problem.Unavailable, "this carrier takes no appointments yet: it is starting, or its upgrade is not finished", "ask the other carrier, or come without a booking")
 	errListedTwice    = problem.New("site_repeated", "an earlier row has this site's id", "give each site an id of its own, and all its hours in one row")
 )
 
 func (a *API) takesAppointments() error {
-	if a.appointments.Seller == nil || a.version(booking.Shard) < rules.VersionAppointments {
+	switch version := a.version(booking.Shard); {
+	case version == 0 || a.appointments.Seller == nil: // a group that forms anew has no version for a moment
+		return errNotYet
+	case version < rules.VersionAppointments:
 		return errNoAppointments
 	}
 	return nil
@@ -129,6 +133,7 @@ func (a *API) listings(r *http.Request) (rows []row, err error) {
 	}
 	seen := map[string]bool{}
 	err = a.read(r, func(q *query) error {
+		q.prefetchOwners(sites)
 		for i, fault := range faults {
 			var both [2]row
 			if fault == nil && seen[sites[i].Site] {
@@ -149,6 +154,24 @@ func (a *API) listings(r *http.Request) (rows []row, err error) {
 		return nil
 	})
 	return rows, err
+}
+
+// prefetchOwners announces what mayOpen reads, for shards that lie elsewhere.
+func (q *query) prefetchOwners(sites []appointments.Listing) {
+	now := q.api.clock.Now()
+	for shard := range q.api.proposer.Shards() {
+		machine.Prefetch(q.view(shard), func(r machine.Reader) {
+			for i := range sites {
+				id := []byte(sites[i].Site[:min(len(sites[i].Site), rules.MaxID)])
+				if q.api.shardOf(id) == shard {
+					rules.ReadSite(r, id)
+				}
+				for day := 0; day < siteDays && !q.visit.Covers(""); day++ {
+					rules.SiteTubes(id, now.AddDate(0, 0, -day).UnixMilli()).List(r, nil, siteTubes+1)
+				}
+			}
+		})
+	}
 }
 
 var errOwnersUnknown = problem.New(problem.Unavailable, "this carrier cannot tell at the moment whose the sites are; nothing was done", "send them to the other carrier, or again later")
