@@ -126,6 +126,7 @@ func OpenWithReader(cfg node.Config, pages *web.Static, lists api.ListReader) (*
 			return n.BriefOf(ctx, catalog.Nucleic, p)
 		},
 
+		Exchange: s.exchange(),
 		LooksDir: filepath.Join(cfg.Dir, "looks"), SweepFiles: true, AskLooks: s.askLooks, SearchAudit: n.SearchAudit, ListReader: lists,
 		Name: cfg.Name, Carrier: cfg.Carrier, Division: cfg.Division, Proposer: n.Replica, Chains: n.Replica, Heard: s.heard, Others: level.AsOf, CatchingUp: level.CatchingUp, Sync: level.Sync, Source: s.source,
 		Hasher: given.hasher, Vault: given.vault, Keys: given.keys, Cache: cache, Pages: pages, DoorsNow: func() []string { return n.Current().PageOrigins() }, Runs: reports(filepath.Dir(cfg.Topology)), Clock: n.Clock, Logger: n.Log, Traces: n.Traces,

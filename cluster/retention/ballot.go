@@ -18,6 +18,8 @@ type Orders struct {
 	Confirmed int64
 	// Preserved is in an order that does not change between calls.
 	Preserved []Preserved
+	// Travel says that there may be facts of that class.
+	Travel bool
 }
 
 const (
@@ -51,7 +53,7 @@ func (b *Ballot) Next(r machine.Reader) (*Vote, error) {
 	last, voted := VoteOf(r, b.Carrier)
 	v := &Vote{Carrier: b.Carrier, Carriers: b.Carriers, Number: last.Number + 1, At: b.Now, Trusted: b.Now, Horizons: Horizons{}, Preserved: b.Preserved}
 	Erasures(r, Erasure{}, func(e Erasure) bool { v.Erasures = e.Until; return false })
-	if b.Confirmed == 0 && v.Erasures == 0 && len(votes) == 0 && !b.Brief {
+	if b.Confirmed == 0 && v.Erasures == 0 && len(votes) == 0 && !b.Brief && !b.Travel {
 		return nil, nil
 	}
 	for _, l := range Limits {
@@ -65,6 +67,11 @@ func (b *Ballot) Next(r machine.Reader) (*Vote, error) {
 	}
 	if b.Brief || slices.ContainsFunc(votes, Vote.HasBrief) {
 		v.Horizons[Brief] = dayOf(b.Now)
+	}
+	if b.Travel {
+		if v.Horizons[Travel] = HorizonAt(b.Now, TravelDays); v.Paused() {
+			v.Horizons[Travel] = min(v.Horizons[Travel], last.Horizons[Travel])
+		}
 	}
 	if v.fit(); len(v.Preserved) > MaxPreserved {
 		return nil, fmt.Errorf("%d preservations are in force, and a vote holds %d: nothing more expires until some end", len(v.Preserved), MaxPreserved)

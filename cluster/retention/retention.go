@@ -26,7 +26,12 @@ const (
 	Audit
 	// Brief facts go after their day. No policy names them, and nothing pauses that.
 	Brief
+	// Travel is what is exchanged with other provinces. No policy sets its period.
+	Travel
 )
+
+// TravelDays is the period of Travel.
+const TravelDays = 14
 
 // Limit is what a policy may say of a class.
 type Limit struct {

@@ -26,12 +26,14 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/appeals"
 	"qianma/display/internal/approvals"
+	"qianma/display/internal/arrivals"
 	"qianma/display/internal/citizens"
 	"qianma/display/internal/closing"
 	"qianma/display/internal/code"
 	"qianma/display/internal/consent"
 	"qianma/display/internal/core"
 	"qianma/display/internal/editions"
+	"qianma/display/internal/exchanger"
 	"qianma/display/internal/export"
 	"qianma/display/internal/figures"
 	"qianma/display/internal/forget"
@@ -46,6 +48,7 @@ import (
 	"qianma/display/internal/looks"
 	"qianma/display/internal/office"
 	"qianma/display/internal/pages"
+	"qianma/display/internal/peers"
 	"qianma/display/internal/preview"
 	"qianma/display/internal/record"
 	"qianma/display/internal/remote"
@@ -55,6 +58,7 @@ import (
 	"qianma/display/internal/rulesets"
 	"qianma/display/internal/sessions"
 	"qianma/display/internal/tasks"
+	"qianma/display/internal/travel"
 	"qianma/display/rules"
 	pb "qianma/middle-store/middlestorepb"
 )
@@ -63,7 +67,7 @@ import (
 var openAPI []byte
 
 // allKinds is every kind of fact of display. A part that declares kinds is listed here.
-var allKinds = rules.Table(approvals.Kinds, forget.Kinds, listfacts.Kinds, restrictions.Kinds, appeals.Kinds, citizens.Kinds, consent.Kinds, help.Kinds, rounds.Kinds, sessions.Kinds, closing.Kinds, keeping.Kinds)
+var allKinds = rules.Table(peers.Kinds, travel.Kinds, approvals.Kinds, forget.Kinds, listfacts.Kinds, restrictions.Kinds, appeals.Kinds, citizens.Kinds, consent.Kinds, help.Kinds, rounds.Kinds, sessions.Kinds, closing.Kinds, keeping.Kinds)
 
 // Machines makes the machine of each shard, with all kinds of fact. The watcher may be nil.
 func Machines(w rules.Watcher) func(shard int) machine.Machine {
@@ -73,13 +77,14 @@ func Machines(w rules.Watcher) func(shard int) machine.Machine {
 // API answers requests. It is safe for concurrent use.
 type API struct {
 	Config
-	core    *core.Core
-	codes   *code.Handler
-	figures *figures.Handler
-	keeping *keeping.Handler
-	looks   *looks.Service
-	parts   []core.Part
-	runner  *jobs.Runner
+	core     *core.Core
+	codes    *code.Handler
+	figures  *figures.Handler
+	keeping  *keeping.Handler
+	looks    *looks.Service
+	exchange *exchanger.Service
+	parts    []core.Part
+	runner   *jobs.Runner
 }
 
 // New assembles the parts.
@@ -121,6 +126,9 @@ func New(c Config) *API {
 	a.looks = looks.New(shared, looks.Config{Dir: c.LooksDir, AskOthers: c.AskLooks, TrailFrom: signIns.TrailFrom})
 	a.codes.GateLooks = a.looks.Take
 	taskPart.Add(help.Source{})
+	book := peers.NewBook(shared)
+	codes.Contribute(travel.Contributor(book))
+	a.exchange = exchanger.New(o, codes, book, &c.Cache.touched, c.Exchange)
 	a.parts = []core.Part{
 		a.codes.Part(),
 		gates.Part(a.codes),
@@ -139,6 +147,9 @@ func New(c Config) *API {
 		export.Part(o, a.codes, a.looks, c.SearchAudit, c.AskBookings),
 		help.Part(o, a.codes),
 		rounds.Part(o, a.codes),
+		peers.Part(o, book, a.exchange.Own),
+		arrivals.Part(o, book),
+		a.exchange.Part(),
 		closing.Part(o, c.Closing),
 		a.looks.Part(),
 		a.looks.BoothPart(a.codes),
@@ -206,7 +217,10 @@ func (a *API) Register(s *web.Server) {
 }
 
 // RunJobs runs all background jobs until the context ends.
-func (a *API) RunJobs(ctx context.Context) { a.runner.Run(ctx, a.jobs()...) }
+func (a *API) RunJobs(ctx context.Context) {
+	defer a.exchange.Close()
+	a.runner.Run(ctx, a.jobs()...)
+}
 
 // TellCounts answers another process's Config.AskCounts.
 func (a *API) TellCounts(context.Context, []byte) ([]byte, error) {

@@ -18,6 +18,7 @@ type Cache struct {
 	activity tasks.Activity
 	roster   roster.Index
 	heads    heads.Index
+	touched  core.Backlog[identity.Person] // for the exchange
 }
 
 // NewCache bounds answers and tokens in bytes; 0: 16 and 64 MiB.
@@ -36,6 +37,7 @@ func (c *Cache) Touched(p displaypb.Person) {
 	}
 	c.changes.People.Add(1)
 	c.codes.Drop(identity.Person(p))
+	c.touched.Add(identity.Person(p))
 	c.roster.Changed.Add(identity.Person(p))
 }
 
@@ -51,6 +53,7 @@ func (c *Cache) Listed(list displaypb.ID, opened *displaypb.ListOpened, at int64
 func (c *Cache) Replaced() {
 	c.heads.Replaced()
 	c.activity.Forget()
+	c.touched.Lose()
 	c.roster.Changed.Lose()
 	c.changes.People.Add(1)
 	c.changes.Shared.Add(1)

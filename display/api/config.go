@@ -14,6 +14,7 @@ import (
 	"qianma/cluster/trace"
 	"qianma/cluster/web"
 	"qianma/display/internal/closing"
+	"qianma/display/internal/exchanger"
 	"qianma/display/internal/export"
 	"qianma/display/internal/keeping"
 	"qianma/display/internal/keyring"
@@ -67,6 +68,8 @@ type Config struct {
 	AskCounts func(context.Context) (answer []byte, ok bool)
 	// Closing is what the warrant of `qianma close` needs. Zero: none is signed.
 	Closing Closing
+	// Exchange is what sending to other provinces needs. Zero: nothing is sent.
+	Exchange Exchange
 	// ListReader reads the files of lists. Nil: this process reads none.
 	ListReader ListReader
 	// LooksDir is where this process keeps the looks of gates; "": it keeps none.
@@ -145,6 +148,9 @@ func (c *Config) doors() []string {
 
 // Closing is the province's processes, and this carrier's signature.
 type Closing = closing.Config
+
+// Exchange is how this process stands in its carrier, and where peers reach the province.
+type Exchange = exchanger.Config
 
 // Keyring is this carrier's private token key and every carrier's public ones.
 type Keyring = keyring.Keyring

@@ -20,6 +20,7 @@ import (
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/rowset"
 	"qianma/display/internal/stored"
+	pb "qianma/middle-store/middlestorepb"
 )
 
 // everyKind is a fact of each kind that can be forgotten, about a person and a relative, from a time on.
@@ -84,6 +85,18 @@ func everyKind(dice *rand.Rand, p, relative dpb.Person, at int64) (facts [][]byt
 	add(&dpb.Released{Person: p, Restrictions: []dpb.ID{id}, At: at})
 	add(&dpb.Discharged{Person: p, Tube: "TUBE1", SampledAt: at, At: at})
 
+	came := &dpb.Arrived{Person: p, Arrival: fresh(), At: at, Until: at + 14*retention.Day, Sealed: secret, From: []dpb.ArrivalOrigin{{Handle: fresh()}}}
+	add(came)
+	for range 4 {
+		marks := pb.Marks{{Origin: 1, Seq: dice.Uint64N(3)}, {Origin: 2, Seq: dice.Uint64N(3)}}
+		add(&dpb.Heard{Person: p, Arrival: came.Arrival, ArrivedAt: came.At, Until: came.Until, Marks: marks.String(), MadeAt: at})
+	}
+	add(&dpb.ArrivalEnded{Person: p, Arrival: came.Arrival, ArrivedAt: came.At, Until: came.Until, At: at})
+	add(&dpb.SetAside{Person: p, Item: fresh(), At: at, Until: came.Until})
+	add(&dpb.Followed{Person: p, Peer: "120000", Handle: "h", At: at, TakenAt: at, Until: came.Until})
+	add(&dpb.FollowEnded{Peer: "120000", Handle: "h", At: at})
+	add(&dpb.PeerReached{Province: fresh().String()[:6], At: at, Day: "2022-03-01"})
+
 	order := add(&dpb.PreservationOrdered{Person: p, Others: []dpb.ID{dpb.ID(relative)}, At: at, Ends: at + 365*retention.Day})
 	add(&dpb.PreservationLifted{Person: p, Terms: []dpb.ID{order}, At: at})
 
@@ -115,7 +128,7 @@ func TestEveryKindCanBeForgotten(t *testing.T) {
 
 // votesAt are those of both carriers, for the shortest periods and all erasures.
 func votesAt(at int64, preserved ...retention.Preserved) (facts [][]byte) {
-	v := retention.Vote{Carriers: []string{"mobile", "unicom"}, Number: uint64(at), At: at, Trusted: at, Erasures: at, Horizons: retention.Horizons{}, Preserved: preserved}
+	v := retention.Vote{Carriers: []string{"mobile", "unicom"}, Number: uint64(at), At: at, Trusted: at, Erasures: at, Horizons: retention.Horizons{retention.Travel: retention.HorizonAt(at, retention.TravelDays)}, Preserved: preserved}
 	for _, l := range retention.Limits {
 		v.Horizons[l.Class] = retention.HorizonAt(at, l.MinDays)
 	}

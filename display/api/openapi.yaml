@@ -764,6 +764,7 @@ paths:
                         division: {type: string}
                         erased_until: {type: string, format: date-time}
                         gate_looks: {type: integer}
+                        travel: {type: object, description: "as GET /v1/arrivals, with telephones"}
                         bookings: {type: array, items: {type: object}}
                         applications: {type: array, items: {type: object}}
                         contacts: {type: array, items: {type: object}}
@@ -953,6 +954,437 @@ paths:
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Turnout"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/arrivals:
+    post:
+      operationId: declareArrival
+      x-roles: [officer, citizen, community]
+      x-scope: person
+      summary: Declare an arrival, and have the provinces that it names asked for 14 days
+      description: >
+        Refusals: no_peer, document_needed, document_doubtful, too_many_arrivals. An officer declares for their own territory.
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Ack"
+        - $ref: "#/components/parameters/Wait"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [from]
+              properties:
+                document: {$ref: "#/components/schemas/Document"}
+                person: {$ref: "#/components/schemas/Person"}
+                from: {type: array, minItems: 1, maxItems: 3, items: {$ref: "#/components/schemas/Division"}}
+                to: {$ref: "#/components/schemas/Division"}
+                day: {type: string, description: "2022-03-01; of the last 14 days or the next 7; default today"}
+                means: {type: string, enum: [rail, air, road, water, other]}
+                phone: {type: string, maxLength: 32, description: kept sealed}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+    get:
+      operationId: showArrivals
+      x-roles: [officer, citizen, community]
+      x-scope: person
+      summary: A person's arrivals, what was heard, and who follows them
+      description: >
+        Under all joined documents. Where access is enforced, followed_by is empty for an officer.
+      parameters:
+        - {name: person, in: query, required: true, schema: {$ref: "#/components/schemas/Person"}}
+      responses:
+        "200":
+          description: the newest arrival first
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                properties:
+                  arrivals:
+                    type: array
+                    items:
+                      type: object
+                      additionalProperties: false
+                      properties:
+                        id: {$ref: "#/components/schemas/FactID"}
+                        from: {type: array, items: {type: string}}
+                        to: {$ref: "#/components/schemas/Division"}
+                        day: {type: string}
+                        means: {type: string}
+                        at: {type: string, format: date-time}
+                        until: {type: string, format: date-time}
+                        state: {type: string, enum: [following, ended]}
+                        provinces:
+                          type: array
+                          items:
+                            type: object
+                            additionalProperties: false
+                            properties:
+                              province: {$ref: "#/components/schemas/Division"}
+                              name: {$ref: "#/components/schemas/Text"}
+                              state: {type: string, enum: [asking, heard, unanswered, not_a_peer]}
+                              as_of: {type: string, format: date-time}
+                  tests:
+                    type: array
+                    items:
+                      type: object
+                      additionalProperties: false
+                      properties:
+                        id: {$ref: "#/components/schemas/FactID"}
+                        province: {$ref: "#/components/schemas/Division"}
+                        outcome: {type: string, enum: [pending, negative, positive, inconclusive, invalid, conflict]}
+                        pool: {type: integer}
+                        sampled_at: {type: string, format: date-time}
+                        reported_at: {type: string, format: date-time}
+                        set_aside: {type: boolean}
+                  doses:
+                    type: array
+                    items:
+                      type: object
+                      additionalProperties: false
+                      properties:
+                        province: {$ref: "#/components/schemas/Division"}
+                        dose: {type: integer}
+                        day: {type: string}
+                        product: {type: string}
+                  measures:
+                    type: array
+                    items:
+                      type: object
+                      additionalProperties: false
+                      properties:
+                        id: {$ref: "#/components/schemas/FactID"}
+                        province: {$ref: "#/components/schemas/Division"}
+                        cause: {type: string}
+                        office: {$ref: "#/components/schemas/Division"}
+                        office_name: {$ref: "#/components/schemas/Text"}
+                        telephone: {type: string}
+                        from: {type: string, format: date-time}
+                        until: {type: string, format: date-time}
+                        level: {type: string, description: "by the rules here; absent: it colours nobody"}
+                        set_aside: {type: boolean}
+                  followed_by:
+                    type: array
+                    items:
+                      type: object
+                      additionalProperties: false
+                      properties:
+                        province: {$ref: "#/components/schemas/Division"}
+                        asker: {$ref: "#/components/schemas/Division"}
+                        at: {type: string, format: date-time}
+                        until: {type: string, format: date-time}
+                        unasked: {type: boolean}
+                        ended: {type: boolean}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/arrivals/end:
+    post:
+      operationId: endArrival
+      x-roles: [officer, citizen, community]
+      x-scope: person
+      summary: Stop following the provinces of an arrival
+      description: >
+        What was heard counts for 14 more days, so no colour changes.
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Ack"
+        - $ref: "#/components/parameters/Wait"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [arrival]
+              properties:
+                document: {$ref: "#/components/schemas/Document"}
+                person: {$ref: "#/components/schemas/Person"}
+                arrival: {$ref: "#/components/schemas/FactID"}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/set-asides:
+    post:
+      operationId: setAside
+      x-roles: [officer]
+      x-scope: division
+      summary: Have another province's measure or test not count here
+      description: >
+        Two people of the person's county. At most 64 for a document (too_many_set_aside).
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Ack"
+        - $ref: "#/components/parameters/Wait"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [id, evidence]
+              properties:
+                document: {$ref: "#/components/schemas/Document"}
+                person: {$ref: "#/components/schemas/Person"}
+                id: {$ref: "#/components/schemas/FactID"}
+                evidence: {$ref: "#/components/schemas/Sentence"}
+                operator: {$ref: "#/components/schemas/Operator"}
+                approver: {$ref: "#/components/schemas/Operator"}
+                source: {$ref: "#/components/schemas/Division"}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/peers:
+    get:
+      operationId: listPeers
+      x-roles: [anyone]
+      summary: The provinces that an arrival can ask
+      responses:
+        "200":
+          description: by province
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                properties:
+                  peers:
+                    type: array
+                    items:
+                      type: object
+                      additionalProperties: false
+                      properties:
+                        province: {$ref: "#/components/schemas/Division"}
+                        name: {$ref: "#/components/schemas/Text"}
+                        telephone: {type: string}
+                        hub: {type: boolean}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/exchange:
+    get:
+      operationId: showExchange
+      x-roles: [operator, sre]
+      summary: How each peer stands
+      responses:
+        "200":
+          description: by province
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                properties:
+                  peers:
+                    type: array
+                    items:
+                      type: object
+                      additionalProperties: false
+                      properties:
+                        province: {$ref: "#/components/schemas/Division"}
+                        name: {$ref: "#/components/schemas/Text"}
+                        telephone: {type: string}
+                        hub: {type: boolean}
+                        urls: {type: array, items: {type: string}}
+                        fingerprint: {type: string}
+                        quota: {type: integer}
+                        asked_today: {type: integer}
+                        reached: {type: string, format: date-time}
+                        silent: {type: boolean}
+                        days: {type: array, items: {type: string}}
+                        missing_days: {type: array, items: {type: string}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/exchange/card:
+    post:
+      operationId: makeCard
+      x-roles: [operator]
+      x-scope: division
+      summary: This province's card
+      description: >
+        The first request makes the province's key. A repeat changes nothing. Refusal: invalid_card.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [name, telephone]
+              properties:
+                name: {$ref: "#/components/schemas/Text"}
+                telephone: {type: string}
+                urls: {type: array, maxItems: 8, items: {type: string}, description: "default: those of the displays; empty: files alone"}
+                keys: {type: string, enum: [rotate, retire]}
+      responses:
+        "200":
+          description: the file that peers are given
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                properties:
+                  version: {type: integer}
+                  province: {$ref: "#/components/schemas/Division"}
+                  name: {$ref: "#/components/schemas/Text"}
+                  telephone: {type: string}
+                  urls: {type: array, items: {type: string}}
+                  keys:
+                    type: array
+                    items:
+                      type: object
+                      additionalProperties: false
+                      properties:
+                        sign: {type: string}
+                        encrypt: {type: string}
+                  token_keys: {type: object}
+                  authorities: {type: string}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/exchange/trust:
+    post:
+      operationId: trustPeer
+      x-roles: [operator]
+      x-scope: division
+      summary: Trust a province or the hub by its card
+      description: >
+        Two operators of the province. Refusals: invalid_card, no_card, peer_decided_since.
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Ack"
+        - $ref: "#/components/parameters/Wait"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [card]
+              properties:
+                card: {type: string, description: "the text of its file"}
+                hub: {type: boolean}
+                quota: {type: integer, minimum: 0, maximum: 1000000, default: 20000, description: questions a day}
+                operator: {$ref: "#/components/schemas/Operator"}
+                approver: {$ref: "#/components/schemas/Operator"}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/exchange/distrust:
+    post:
+      operationId: distrustPeer
+      x-roles: [operator]
+      x-scope: division
+      summary: End the trust in a peer
+      description: >
+        Two operators of the province. What it has stated counts no more. Refusals: not_a_peer, peer_decided_since.
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Ack"
+        - $ref: "#/components/parameters/Wait"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [province, reason]
+              properties:
+                province: {$ref: "#/components/schemas/Division"}
+                reason: {$ref: "#/components/schemas/Sentence"}
+                operator: {$ref: "#/components/schemas/Operator"}
+                approver: {$ref: "#/components/schemas/Operator"}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/exchange/exports:
+    post:
+      operationId: exportDay
+      x-roles: [operator]
+      x-scope: division
+      summary: The next lines of today's file for a peer
+      description: >
+        Send next as after until there is none, then digest for the last line.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [peer]
+              properties:
+                peer: {$ref: "#/components/schemas/Division"}
+                after: {$ref: "#/components/schemas/Person"}
+                digest: {type: string, description: "SHA-256 of the envelopes so far, in hex"}
+      responses:
+        "200":
+          description: envelopes in base64
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                properties:
+                  day: {type: string}
+                  lines: {type: array, items: {type: string}}
+                  rows: {type: integer}
+                  next: {$ref: "#/components/schemas/Person"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/exchange/imports:
+    post:
+      operationId: importDay
+      x-roles: [operator]
+      x-scope: division
+      summary: Check or take one line of a peer's file
+      description: >
+        Check all lines, then take them in order. Refusals are those of a message, and file_incomplete, file_expired.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [line]
+              properties:
+                line: {type: string}
+                digest: {type: string, description: "with the last line: SHA-256 of the envelopes before it, in hex"}
+                check: {type: boolean}
+      responses:
+        "200":
+          description: what became of it
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                properties:
+                  peer: {$ref: "#/components/schemas/Division"}
+                  day: {type: string}
+                  file: {type: string, enum: [new, duplicate, second, late]}
+                  missing_days: {type: array, items: {type: string}}
+                  results: {type: object, additionalProperties: {type: integer}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/exchange/messages:
+    post:
+      operationId: takeMessage
+      x-roles: [anyone]
+      summary: A peer's message, as docs/exchange-protocol.md states it
+      description: >
+        The signature stands for a pass. Refusals: unknown_key, bad_signature, wrong_receiver, clock_differs, wrong_type, rate_exceeded.
+        A statement beside eight that it does not replace (statements_unordered) has the result later.
+      requestBody:
+        required: true
+        content:
+          application/cose: {}
+      responses:
+        "200":
+          description: the receipt, in an envelope
+          content:
+            application/cose: {}
         default: {$ref: "#/components/responses/Problem"}
   /v1/help:
     post:
@@ -3943,7 +4375,7 @@ components:
       required: [kind]
       description: The fields from name on are those of a full row. Colours are given while it waits, if the tests are known.
       properties:
-        kind: {type: string, description: "restriction, release, discharge, join, parting, rule_set, closing, list, list_withdrawal, appeal, match, correction, guardian, guardian_consent, round, round_end, round_excuse, retention_policy, preservation, preservation_lift, erasure"}
+        kind: {type: string, description: "restriction, release, discharge, join, parting, rule_set, closing, list, list_withdrawal, appeal, match, correction, guardian, guardian_consent, round, round_end, round_excuse, retention_policy, preservation, preservation_lift, peer_trust, peer_distrust, set_aside, erasure"}
         person: {$ref: "#/components/schemas/Person"}
         other: {$ref: "#/components/schemas/Person"}
         level: {type: string}

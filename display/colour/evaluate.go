@@ -16,6 +16,8 @@ type Restriction struct {
 	Ends Ending
 	// Office answers for it; nil: the one that the rule set names for Source.
 	Office *Office
+	// Heard: it is another province's, and has the level that the rules give its cause. Without one it colours nobody.
+	Heard bool
 }
 
 // Declaration is what the person said about their own health.
@@ -116,7 +118,13 @@ func (rs *RuleSet) weighRestrictions(in *Input, v *Verdict) {
 			cause = Restricted
 		}
 		why := Reason{Code: cause, Level: min(max(r.Level, Yellow), Purple), Since: r.From, Until: r.Until, Source: r.Source, Rule: r.Rule, Scope: r.Scope, Office: r.Office}
-		if r.Scope != "" {
+		if r.Heard && r.Scope == "" {
+			level, _, known := rs.For(string(cause))
+			if why.Level, why.Rule = level, rs.ready.ref; !known {
+				why.Scope = r.Source
+			}
+		}
+		if why.Scope != "" {
 			why.Level = 0
 		} else if m := rs.ready.measures[cause]; m != nil {
 			if why.Measure = m; in.Known {

@@ -64,6 +64,16 @@ const (
 	KindClosingBegun         Kind = 78
 	KindRowErased            Kind = 80
 	KindProposalCleared      Kind = 81
+	KindExchangeKeyMade      Kind = 90
+	KindPeerDecided          Kind = 91
+	KindPeerRenewed          Kind = 92
+	KindPeerReached          Kind = 93
+	KindArrived              Kind = 94
+	KindArrivalEnded         Kind = 95
+	KindHeard                Kind = 96
+	KindSetAside             Kind = 97
+	KindFollowed             Kind = 98
+	KindFollowEnded          Kind = 99
 	KindRoundCalled          Kind = 105
 	KindRoundEnded           Kind = 106
 	KindRoundExcused         Kind = 107
@@ -71,7 +81,7 @@ const (
 	kindLast = KindRoundExcused
 )
 
-var kindNames = [...]string{"unknown", "citizen_applied", "declared", "restricted", "released", "rule_set_published", "guardian_bound", "corrected", "joined", "parted", "discharged", "list_opened", "proposed", "list_approved", "list_withdrawn", "appealed", "appeal_answered", "lead", "followed_up", "documented", "proposal_made", "proposal_decided", "proposal_applied", "release_contested", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "contact_listed", "row_withdrawn", "rows_signed", "list_seen", "lead_matched", "rows_revised", "read_alone", "unknown", "unknown", "appeal_detailed", "declaration_withdrawn", "consented", "help_requested", "declaration_detailed", "request_dated", "unknown", "unknown", "unknown", "unknown", "slip_issued", "session_opened", "session_ended", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "policy_published", "preservation_ordered", "preservation_lifted", "person_erased", "unknown", "closing_ordered", "closing_waited", "closing_called_off", "closing_begun", "unknown", "row_erased", "proposal_cleared", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "round_called", "round_ended", "round_excused"}
+var kindNames = [...]string{"unknown", "citizen_applied", "declared", "restricted", "released", "rule_set_published", "guardian_bound", "corrected", "joined", "parted", "discharged", "list_opened", "proposed", "list_approved", "list_withdrawn", "appealed", "appeal_answered", "lead", "followed_up", "documented", "proposal_made", "proposal_decided", "proposal_applied", "release_contested", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "contact_listed", "row_withdrawn", "rows_signed", "list_seen", "lead_matched", "rows_revised", "read_alone", "unknown", "unknown", "appeal_detailed", "declaration_withdrawn", "consented", "help_requested", "declaration_detailed", "request_dated", "unknown", "unknown", "unknown", "unknown", "slip_issued", "session_opened", "session_ended", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "policy_published", "preservation_ordered", "preservation_lifted", "person_erased", "unknown", "closing_ordered", "closing_waited", "closing_called_off", "closing_begun", "unknown", "row_erased", "proposal_cleared", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "exchange_key_made", "peer_decided", "peer_renewed", "peer_reached", "arrived", "arrival_ended", "heard", "set_aside", "followed", "follow_ended", "unknown", "unknown", "unknown", "unknown", "unknown", "round_called", "round_ended", "round_excused"}
 
 // String is the kind's name in the contract.
 func (k Kind) String() string {
@@ -392,6 +402,66 @@ func (m *ProposalCleared) AppendFact(dst []byte) []byte {
 }
 
 // AppendFact encodes the message as a whole Fact behind dst.
+func (m *ExchangeKeyMade) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 90)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *PeerDecided) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 91)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *PeerRenewed) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 92)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *PeerReached) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 93)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *Arrived) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 94)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *ArrivalEnded) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 95)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *Heard) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 96)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *SetAside) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 97)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *Followed) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 98)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *FollowEnded) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 99)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
 func (m *RoundCalled) AppendFact(dst []byte) []byte {
 	dst, start := open(dst, 105)
 	return shut(m.Append(dst), start)
@@ -510,6 +580,26 @@ func newBody(kind Kind) Body {
 		return new(RowErased)
 	case KindProposalCleared:
 		return new(ProposalCleared)
+	case KindExchangeKeyMade:
+		return new(ExchangeKeyMade)
+	case KindPeerDecided:
+		return new(PeerDecided)
+	case KindPeerRenewed:
+		return new(PeerRenewed)
+	case KindPeerReached:
+		return new(PeerReached)
+	case KindArrived:
+		return new(Arrived)
+	case KindArrivalEnded:
+		return new(ArrivalEnded)
+	case KindHeard:
+		return new(Heard)
+	case KindSetAside:
+		return new(SetAside)
+	case KindFollowed:
+		return new(Followed)
+	case KindFollowEnded:
+		return new(FollowEnded)
 	case KindRoundCalled:
 		return new(RoundCalled)
 	case KindRoundEnded:
@@ -813,6 +903,66 @@ func (*ProposalCleared) Kind() Kind { return KindProposalCleared }
 
 // PersonOf is nobody.
 func (*ProposalCleared) PersonOf() Person { return Person{} }
+
+// Kind is the number of the message.
+func (*ExchangeKeyMade) Kind() Kind { return KindExchangeKeyMade }
+
+// PersonOf is nobody.
+func (*ExchangeKeyMade) PersonOf() Person { return Person{} }
+
+// Kind is the number of the message.
+func (*PeerDecided) Kind() Kind { return KindPeerDecided }
+
+// PersonOf is nobody.
+func (*PeerDecided) PersonOf() Person { return Person{} }
+
+// Kind is the number of the message.
+func (*PeerRenewed) Kind() Kind { return KindPeerRenewed }
+
+// PersonOf is nobody.
+func (*PeerRenewed) PersonOf() Person { return Person{} }
+
+// Kind is the number of the message.
+func (*PeerReached) Kind() Kind { return KindPeerReached }
+
+// PersonOf is nobody.
+func (*PeerReached) PersonOf() Person { return Person{} }
+
+// Kind is the number of the message.
+func (*Arrived) Kind() Kind { return KindArrived }
+
+// PersonOf is whom the message is about.
+func (m *Arrived) PersonOf() Person { return m.Person }
+
+// Kind is the number of the message.
+func (*ArrivalEnded) Kind() Kind { return KindArrivalEnded }
+
+// PersonOf is whom the message is about.
+func (m *ArrivalEnded) PersonOf() Person { return m.Person }
+
+// Kind is the number of the message.
+func (*Heard) Kind() Kind { return KindHeard }
+
+// PersonOf is whom the message is about.
+func (m *Heard) PersonOf() Person { return m.Person }
+
+// Kind is the number of the message.
+func (*SetAside) Kind() Kind { return KindSetAside }
+
+// PersonOf is whom the message is about.
+func (m *SetAside) PersonOf() Person { return m.Person }
+
+// Kind is the number of the message.
+func (*Followed) Kind() Kind { return KindFollowed }
+
+// PersonOf is whom the message is about.
+func (m *Followed) PersonOf() Person { return m.Person }
+
+// Kind is the number of the message.
+func (*FollowEnded) Kind() Kind { return KindFollowEnded }
+
+// PersonOf is nobody.
+func (*FollowEnded) PersonOf() Person { return Person{} }
 
 // Kind is the number of the message.
 func (*RoundCalled) Kind() Kind { return KindRoundCalled }
@@ -1724,6 +1874,971 @@ func (m *RuleSetPublished) read(r reader) bool {
 			r.fill(m.Retracts[len(m.Retracts)-1][:])
 		default:
 			r.skip(0x1ffe)
+		}
+	}
+	return !r.bad
+}
+
+// The province has a key for its peers, or retires those before one.
+type ExchangeKeyMade struct {
+	At     int64
+	KeyID  string // of the key that sealed
+	Sealed []byte // the private keys; empty: those made before `at` are retired
+}
+
+// Reset empties the message and keeps its memory.
+func (m *ExchangeKeyMade) Reset() { *m = ExchangeKeyMade{} }
+
+// Append encodes the message behind dst.
+func (m *ExchangeKeyMade) Append(dst []byte) []byte {
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x8), uint64(m.At))
+	}
+	if len(m.KeyID) > 0 {
+		dst = protowire.AppendString(append(dst, 0x12), m.KeyID)
+	}
+	if len(m.Sealed) > 0 {
+		dst = protowire.AppendBytes(append(dst, 0x1a), m.Sealed)
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *ExchangeKeyMade) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *ExchangeKeyMade) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | varint:
+			m.At = int64(r.v)
+		case 2<<3 | length:
+			m.KeyID = r.string()
+		case 3<<3 | length:
+			m.Sealed = r.bytes()
+		default:
+			r.skip(0xe)
+		}
+	}
+	return !r.bad
+}
+
+// Two people trust another province or the hub, or end that. The newest decision counts.
+type PeerDecided struct {
+	Province string
+	Card     []byte // as its owner wrote it; empty: the trust ends
+	Hub      bool
+	Quota    uint32 // of its questions, for a day
+	Reason   string
+	Operator string
+	Approver string
+	At       int64
+}
+
+// Reset empties the message and keeps its memory.
+func (m *PeerDecided) Reset() { *m = PeerDecided{} }
+
+// Append encodes the message behind dst.
+func (m *PeerDecided) Append(dst []byte) []byte {
+	if len(m.Province) > 0 {
+		dst = protowire.AppendString(append(dst, 0xa), m.Province)
+	}
+	if len(m.Card) > 0 {
+		dst = protowire.AppendBytes(append(dst, 0x12), m.Card)
+	}
+	if m.Hub {
+		dst = append(dst, 0x18, 1)
+	}
+	if m.Quota != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x20), uint64(m.Quota))
+	}
+	if len(m.Reason) > 0 {
+		dst = protowire.AppendString(append(dst, 0x2a), m.Reason)
+	}
+	if len(m.Operator) > 0 {
+		dst = protowire.AppendString(append(dst, 0x32), m.Operator)
+	}
+	if len(m.Approver) > 0 {
+		dst = protowire.AppendString(append(dst, 0x3a), m.Approver)
+	}
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x40), uint64(m.At))
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *PeerDecided) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *PeerDecided) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			m.Province = r.string()
+		case 2<<3 | length:
+			m.Card = r.bytes()
+		case 3<<3 | varint:
+			m.Hub = r.v != 0
+		case 4<<3 | varint:
+			m.Quota = uint32(r.v)
+		case 5<<3 | length:
+			m.Reason = r.string()
+		case 6<<3 | length:
+			m.Operator = r.string()
+		case 7<<3 | length:
+			m.Approver = r.string()
+		case 8<<3 | varint:
+			m.At = int64(r.v)
+		default:
+			r.skip(0x1fe)
+		}
+	}
+	return !r.bad
+}
+
+// A peer has sent those parts of its card that change by themselves.
+type PeerRenewed struct {
+	Province    string
+	TrustedAt   int64 // of the decision under which it came
+	At          int64 // by the peer's clock
+	TokenKeys   []byte
+	Authorities string
+}
+
+// Reset empties the message and keeps its memory.
+func (m *PeerRenewed) Reset() { *m = PeerRenewed{} }
+
+// Append encodes the message behind dst.
+func (m *PeerRenewed) Append(dst []byte) []byte {
+	if len(m.Province) > 0 {
+		dst = protowire.AppendString(append(dst, 0xa), m.Province)
+	}
+	if m.TrustedAt != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x10), uint64(m.TrustedAt))
+	}
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.At))
+	}
+	if len(m.TokenKeys) > 0 {
+		dst = protowire.AppendBytes(append(dst, 0x22), m.TokenKeys)
+	}
+	if len(m.Authorities) > 0 {
+		dst = protowire.AppendString(append(dst, 0x2a), m.Authorities)
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *PeerRenewed) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *PeerRenewed) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			m.Province = r.string()
+		case 2<<3 | varint:
+			m.TrustedAt = int64(r.v)
+		case 3<<3 | varint:
+			m.At = int64(r.v)
+		case 4<<3 | length:
+			m.TokenKeys = r.bytes()
+		case 5<<3 | length:
+			m.Authorities = r.string()
+		default:
+			r.skip(0x3e)
+		}
+	}
+	return !r.bad
+}
+
+// A peer has sent a sign of life, or its file of a day was taken in.
+type PeerReached struct {
+	Province string
+	At       int64  // by the peer's clock
+	Day      string // of the file
+}
+
+// Reset empties the message and keeps its memory.
+func (m *PeerReached) Reset() { *m = PeerReached{} }
+
+// Append encodes the message behind dst.
+func (m *PeerReached) Append(dst []byte) []byte {
+	if len(m.Province) > 0 {
+		dst = protowire.AppendString(append(dst, 0xa), m.Province)
+	}
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x10), uint64(m.At))
+	}
+	if len(m.Day) > 0 {
+		dst = protowire.AppendString(append(dst, 0x1a), m.Day)
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *PeerReached) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *PeerReached) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			m.Province = r.string()
+		case 2<<3 | varint:
+			m.At = int64(r.v)
+		case 3<<3 | length:
+			m.Day = r.string()
+		default:
+			r.skip(0xe)
+		}
+	}
+	return !r.bad
+}
+
+// A person has come from other provinces. Those that are peers are asked.
+type Arrived struct {
+	Person       Person
+	At           int64
+	Until        int64
+	From         []ArrivalOrigin
+	To           string // division
+	Day          string // of the arrival
+	Means        string
+	DocumentKind string
+	Country      string // of a passport
+	KeyID        string
+	Sealed       []byte // number and telephone
+	Arrival      ID     // the same for every repeat of the request
+}
+
+// Reset empties the message and keeps its memory.
+func (m *Arrived) Reset() { *m = Arrived{From: m.From[:0]} }
+
+// Append encodes the message behind dst.
+func (m *Arrived) Append(dst []byte) []byte {
+	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x10), uint64(m.At))
+	}
+	if m.Until != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.Until))
+	}
+	for i := range m.From {
+		b, start := open(dst, 4)
+		dst = shut(m.From[i].Append(b), start)
+	}
+	if len(m.To) > 0 {
+		dst = protowire.AppendString(append(dst, 0x2a), m.To)
+	}
+	if len(m.Day) > 0 {
+		dst = protowire.AppendString(append(dst, 0x32), m.Day)
+	}
+	if len(m.Means) > 0 {
+		dst = protowire.AppendString(append(dst, 0x3a), m.Means)
+	}
+	if len(m.DocumentKind) > 0 {
+		dst = protowire.AppendString(append(dst, 0x42), m.DocumentKind)
+	}
+	if len(m.Country) > 0 {
+		dst = protowire.AppendString(append(dst, 0x4a), m.Country)
+	}
+	if len(m.KeyID) > 0 {
+		dst = protowire.AppendString(append(dst, 0x52), m.KeyID)
+	}
+	if len(m.Sealed) > 0 {
+		dst = protowire.AppendBytes(append(dst, 0x5a), m.Sealed)
+	}
+	dst = protowire.AppendBytes(append(dst, 0x62), m.Arrival[:])
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *Arrived) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *Arrived) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			r.fill(m.Person[:])
+		case 2<<3 | varint:
+			m.At = int64(r.v)
+		case 3<<3 | varint:
+			m.Until = int64(r.v)
+		case 4<<3 | length:
+			m.From = grow(m.From)
+			m.From[len(m.From)-1].Reset()
+			r.check(m.From[len(m.From)-1].read(r.message()))
+		case 5<<3 | length:
+			m.To = r.string()
+		case 6<<3 | length:
+			m.Day = r.string()
+		case 7<<3 | length:
+			m.Means = r.string()
+		case 8<<3 | length:
+			m.DocumentKind = r.string()
+		case 9<<3 | length:
+			m.Country = r.string()
+		case 10<<3 | length:
+			m.KeyID = r.string()
+		case 11<<3 | length:
+			m.Sealed = r.bytes()
+		case 12<<3 | length:
+			r.fill(m.Arrival[:])
+		default:
+			r.skip(0x1ffe)
+		}
+	}
+	return !r.bad
+}
+
+// Where somebody has come from.
+type ArrivalOrigin struct {
+	Division string
+	Handle   ID // by which that province knows the arrival
+}
+
+// Reset empties the message and keeps its memory.
+func (m *ArrivalOrigin) Reset() { *m = ArrivalOrigin{} }
+
+// Append encodes the message behind dst.
+func (m *ArrivalOrigin) Append(dst []byte) []byte {
+	if len(m.Division) > 0 {
+		dst = protowire.AppendString(append(dst, 0xa), m.Division)
+	}
+	dst = protowire.AppendBytes(append(dst, 0x12), m.Handle[:])
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *ArrivalOrigin) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *ArrivalOrigin) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			m.Division = r.string()
+		case 2<<3 | length:
+			r.fill(m.Handle[:])
+		default:
+			r.skip(0x6)
+		}
+	}
+	return !r.bad
+}
+
+// The provinces of an arrival are followed no longer.
+type ArrivalEnded struct {
+	Person    Person
+	Arrival   ID
+	ArrivedAt int64
+	Until     int64 // of the arrival
+	At        int64
+}
+
+// Reset empties the message and keeps its memory.
+func (m *ArrivalEnded) Reset() { *m = ArrivalEnded{} }
+
+// Append encodes the message behind dst.
+func (m *ArrivalEnded) Append(dst []byte) []byte {
+	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
+	dst = protowire.AppendBytes(append(dst, 0x12), m.Arrival[:])
+	if m.ArrivedAt != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.ArrivedAt))
+	}
+	if m.Until != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x20), uint64(m.Until))
+	}
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x28), uint64(m.At))
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *ArrivalEnded) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *ArrivalEnded) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			r.fill(m.Person[:])
+		case 2<<3 | length:
+			r.fill(m.Arrival[:])
+		case 3<<3 | varint:
+			m.ArrivedAt = int64(r.v)
+		case 4<<3 | varint:
+			m.Until = int64(r.v)
+		case 5<<3 | varint:
+			m.At = int64(r.v)
+		default:
+			r.skip(0x3e)
+		}
+	}
+	return !r.bad
+}
+
+// What another province has stated about somebody who arrived from there.
+type Heard struct {
+	Person    Person
+	Arrival   ID
+	ArrivedAt int64
+	Until     int64  // of the arrival
+	Province  string // that states it
+	Peer      string // that sent it: that province, or the hub
+	Marks     string // as the middle store's are written
+	MadeAt    int64
+	Tests     []HeardTest
+	Doses     []HeardDose
+	Measures  []HeardMeasure
+	Ended     []ID // tests and measures
+}
+
+// Reset empties the message and keeps its memory.
+func (m *Heard) Reset() {
+	*m = Heard{Tests: m.Tests[:0], Doses: m.Doses[:0], Measures: m.Measures[:0], Ended: m.Ended[:0]}
+}
+
+// Append encodes the message behind dst.
+func (m *Heard) Append(dst []byte) []byte {
+	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
+	dst = protowire.AppendBytes(append(dst, 0x12), m.Arrival[:])
+	if m.ArrivedAt != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.ArrivedAt))
+	}
+	if m.Until != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x20), uint64(m.Until))
+	}
+	if len(m.Province) > 0 {
+		dst = protowire.AppendString(append(dst, 0x2a), m.Province)
+	}
+	if len(m.Peer) > 0 {
+		dst = protowire.AppendString(append(dst, 0x32), m.Peer)
+	}
+	if len(m.Marks) > 0 {
+		dst = protowire.AppendString(append(dst, 0x3a), m.Marks)
+	}
+	if m.MadeAt != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x40), uint64(m.MadeAt))
+	}
+	for i := range m.Tests {
+		b, start := open(dst, 9)
+		dst = shut(m.Tests[i].Append(b), start)
+	}
+	for i := range m.Doses {
+		b, start := open(dst, 10)
+		dst = shut(m.Doses[i].Append(b), start)
+	}
+	for i := range m.Measures {
+		b, start := open(dst, 11)
+		dst = shut(m.Measures[i].Append(b), start)
+	}
+	for i := range m.Ended {
+		dst = protowire.AppendBytes(append(dst, 0x62), m.Ended[i][:])
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *Heard) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *Heard) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			r.fill(m.Person[:])
+		case 2<<3 | length:
+			r.fill(m.Arrival[:])
+		case 3<<3 | varint:
+			m.ArrivedAt = int64(r.v)
+		case 4<<3 | varint:
+			m.Until = int64(r.v)
+		case 5<<3 | length:
+			m.Province = r.string()
+		case 6<<3 | length:
+			m.Peer = r.string()
+		case 7<<3 | length:
+			m.Marks = r.string()
+		case 8<<3 | varint:
+			m.MadeAt = int64(r.v)
+		case 9<<3 | length:
+			m.Tests = grow(m.Tests)
+			m.Tests[len(m.Tests)-1].Reset()
+			r.check(m.Tests[len(m.Tests)-1].read(r.message()))
+		case 10<<3 | length:
+			m.Doses = grow(m.Doses)
+			m.Doses[len(m.Doses)-1].Reset()
+			r.check(m.Doses[len(m.Doses)-1].read(r.message()))
+		case 11<<3 | length:
+			m.Measures = grow(m.Measures)
+			m.Measures[len(m.Measures)-1].Reset()
+			r.check(m.Measures[len(m.Measures)-1].read(r.message()))
+		case 12<<3 | length:
+			m.Ended = grow(m.Ended)
+			r.fill(m.Ended[len(m.Ended)-1][:])
+		default:
+			r.skip(0x1ffe)
+		}
+	}
+	return !r.bad
+}
+
+// A test of another province.
+type HeardTest struct {
+	ID         ID
+	Outcome    uint32 // as display/colour numbers it
+	Pool       uint32
+	Revision   uint32
+	SampledAt  int64
+	ReceivedAt int64
+	ReportedAt int64
+}
+
+// Reset empties the message and keeps its memory.
+func (m *HeardTest) Reset() { *m = HeardTest{} }
+
+// Append encodes the message behind dst.
+func (m *HeardTest) Append(dst []byte) []byte {
+	dst = protowire.AppendBytes(append(dst, 0xa), m.ID[:])
+	if m.Outcome != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x10), uint64(m.Outcome))
+	}
+	if m.Pool != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.Pool))
+	}
+	if m.Revision != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x20), uint64(m.Revision))
+	}
+	if m.SampledAt != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x28), uint64(m.SampledAt))
+	}
+	if m.ReceivedAt != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x30), uint64(m.ReceivedAt))
+	}
+	if m.ReportedAt != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x38), uint64(m.ReportedAt))
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *HeardTest) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *HeardTest) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			r.fill(m.ID[:])
+		case 2<<3 | varint:
+			m.Outcome = uint32(r.v)
+		case 3<<3 | varint:
+			m.Pool = uint32(r.v)
+		case 4<<3 | varint:
+			m.Revision = uint32(r.v)
+		case 5<<3 | varint:
+			m.SampledAt = int64(r.v)
+		case 6<<3 | varint:
+			m.ReceivedAt = int64(r.v)
+		case 7<<3 | varint:
+			m.ReportedAt = int64(r.v)
+		default:
+			r.skip(0xfe)
+		}
+	}
+	return !r.bad
+}
+
+// A dose of another province.
+type HeardDose struct {
+	Dose    uint32
+	Day     uint32 // since 1970-01-01
+	Product string
+}
+
+// Reset empties the message and keeps its memory.
+func (m *HeardDose) Reset() { *m = HeardDose{} }
+
+// Append encodes the message behind dst.
+func (m *HeardDose) Append(dst []byte) []byte {
+	if m.Dose != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x8), uint64(m.Dose))
+	}
+	if m.Day != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x10), uint64(m.Day))
+	}
+	if len(m.Product) > 0 {
+		dst = protowire.AppendString(append(dst, 0x1a), m.Product)
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *HeardDose) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *HeardDose) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | varint:
+			m.Dose = uint32(r.v)
+		case 2<<3 | varint:
+			m.Day = uint32(r.v)
+		case 3<<3 | length:
+			m.Product = r.string()
+		default:
+			r.skip(0xe)
+		}
+	}
+	return !r.bad
+}
+
+// A measure of another province.
+type HeardMeasure struct {
+	ID        ID
+	Cause     string
+	From      int64
+	Until     int64
+	Office    string // its division
+	Chinese   string // its name
+	English   string
+	Telephone string
+}
+
+// Reset empties the message and keeps its memory.
+func (m *HeardMeasure) Reset() { *m = HeardMeasure{} }
+
+// Append encodes the message behind dst.
+func (m *HeardMeasure) Append(dst []byte) []byte {
+	dst = protowire.AppendBytes(append(dst, 0xa), m.ID[:])
+	if len(m.Cause) > 0 {
+		dst = protowire.AppendString(append(dst, 0x12), m.Cause)
+	}
+	if m.From != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.From))
+	}
+	if m.Until != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x20), uint64(m.Until))
+	}
+	if len(m.Office) > 0 {
+		dst = protowire.AppendString(append(dst, 0x2a), m.Office)
+	}
+	if len(m.Chinese) > 0 {
+		dst = protowire.AppendString(append(dst, 0x32), m.Chinese)
+	}
+	if len(m.English) > 0 {
+		dst = protowire.AppendString(append(dst, 0x3a), m.English)
+	}
+	if len(m.Telephone) > 0 {
+		dst = protowire.AppendString(append(dst, 0x42), m.Telephone)
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *HeardMeasure) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *HeardMeasure) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			r.fill(m.ID[:])
+		case 2<<3 | length:
+			m.Cause = r.string()
+		case 3<<3 | varint:
+			m.From = int64(r.v)
+		case 4<<3 | varint:
+			m.Until = int64(r.v)
+		case 5<<3 | length:
+			m.Office = r.string()
+		case 6<<3 | length:
+			m.Chinese = r.string()
+		case 7<<3 | length:
+			m.English = r.string()
+		case 8<<3 | length:
+			m.Telephone = r.string()
+		default:
+			r.skip(0x1fe)
+		}
+	}
+	return !r.bad
+}
+
+// Two people have a measure or a test of another province not count here.
+type SetAside struct {
+	Person   Person
+	Item     ID // as GET /v1/arrivals has it
+	Province string
+	What     string // the cause or the outcome
+	From     int64
+	Until    int64 // a measure that is prolonged counts again from then on
+	Evidence string
+	Operator string
+	Approver string
+	Source   string
+	At       int64
+}
+
+// Reset empties the message and keeps its memory.
+func (m *SetAside) Reset() { *m = SetAside{} }
+
+// Append encodes the message behind dst.
+func (m *SetAside) Append(dst []byte) []byte {
+	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
+	dst = protowire.AppendBytes(append(dst, 0x12), m.Item[:])
+	if len(m.Province) > 0 {
+		dst = protowire.AppendString(append(dst, 0x1a), m.Province)
+	}
+	if len(m.What) > 0 {
+		dst = protowire.AppendString(append(dst, 0x22), m.What)
+	}
+	if m.From != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x28), uint64(m.From))
+	}
+	if m.Until != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x30), uint64(m.Until))
+	}
+	if len(m.Evidence) > 0 {
+		dst = protowire.AppendString(append(dst, 0x3a), m.Evidence)
+	}
+	if len(m.Operator) > 0 {
+		dst = protowire.AppendString(append(dst, 0x42), m.Operator)
+	}
+	if len(m.Approver) > 0 {
+		dst = protowire.AppendString(append(dst, 0x4a), m.Approver)
+	}
+	if len(m.Source) > 0 {
+		dst = protowire.AppendString(append(dst, 0x52), m.Source)
+	}
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x58), uint64(m.At))
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *SetAside) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *SetAside) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			r.fill(m.Person[:])
+		case 2<<3 | length:
+			r.fill(m.Item[:])
+		case 3<<3 | length:
+			m.Province = r.string()
+		case 4<<3 | length:
+			m.What = r.string()
+		case 5<<3 | varint:
+			m.From = int64(r.v)
+		case 6<<3 | varint:
+			m.Until = int64(r.v)
+		case 7<<3 | length:
+			m.Evidence = r.string()
+		case 8<<3 | length:
+			m.Operator = r.string()
+		case 9<<3 | length:
+			m.Approver = r.string()
+		case 10<<3 | length:
+			m.Source = r.string()
+		case 11<<3 | varint:
+			m.At = int64(r.v)
+		default:
+			r.skip(0xffe)
+		}
+	}
+	return !r.bad
+}
+
+// A peer is told about a person.
+type Followed struct {
+	Person  Person
+	Peer    string
+	Handle  string
+	At      int64 // of the arrival there
+	Until   int64
+	TakenAt int64
+	Unasked bool   // the hub is told national measures alone
+	Asker   string // the province for which the hub asks
+}
+
+// Reset empties the message and keeps its memory.
+func (m *Followed) Reset() { *m = Followed{} }
+
+// Append encodes the message behind dst.
+func (m *Followed) Append(dst []byte) []byte {
+	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
+	if len(m.Peer) > 0 {
+		dst = protowire.AppendString(append(dst, 0x12), m.Peer)
+	}
+	if len(m.Handle) > 0 {
+		dst = protowire.AppendString(append(dst, 0x1a), m.Handle)
+	}
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x20), uint64(m.At))
+	}
+	if m.Until != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x28), uint64(m.Until))
+	}
+	if m.TakenAt != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x30), uint64(m.TakenAt))
+	}
+	if m.Unasked {
+		dst = append(dst, 0x38, 1)
+	}
+	if len(m.Asker) > 0 {
+		dst = protowire.AppendString(append(dst, 0x42), m.Asker)
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *Followed) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *Followed) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			r.fill(m.Person[:])
+		case 2<<3 | length:
+			m.Peer = r.string()
+		case 3<<3 | length:
+			m.Handle = r.string()
+		case 4<<3 | varint:
+			m.At = int64(r.v)
+		case 5<<3 | varint:
+			m.Until = int64(r.v)
+		case 6<<3 | varint:
+			m.TakenAt = int64(r.v)
+		case 7<<3 | varint:
+			m.Unasked = r.v != 0
+		case 8<<3 | length:
+			m.Asker = r.string()
+		default:
+			r.skip(0x1fe)
+		}
+	}
+	return !r.bad
+}
+
+// A peer wants no more statements under a handle. It may come before the question.
+type FollowEnded struct {
+	Peer   string
+	Handle string
+	At     int64
+}
+
+// Reset empties the message and keeps its memory.
+func (m *FollowEnded) Reset() { *m = FollowEnded{} }
+
+// Append encodes the message behind dst.
+func (m *FollowEnded) Append(dst []byte) []byte {
+	if len(m.Peer) > 0 {
+		dst = protowire.AppendString(append(dst, 0xa), m.Peer)
+	}
+	if len(m.Handle) > 0 {
+		dst = protowire.AppendString(append(dst, 0x12), m.Handle)
+	}
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.At))
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *FollowEnded) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *FollowEnded) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			m.Peer = r.string()
+		case 2<<3 | length:
+			m.Handle = r.string()
+		case 3<<3 | varint:
+			m.At = int64(r.v)
+		default:
+			r.skip(0xe)
 		}
 	}
 	return !r.bad

@@ -165,7 +165,9 @@ func (s *State) fill(rec stored.Record) {
 }
 
 func (s *State) take(rec stored.Record, e stored.Entry, joined *rowset.Joined) {
-	s.Facts++
+	if e.Tag != stored.TagHeard { // one statement can replace several
+		s.Facts++
+	}
 	if e.Tag == stored.TagAccepted {
 		brought, counts := rec.Brought(e)
 		if !counts || brought.Tag == stored.TagDischarged && !joined.Reaches(rec, e.Value[:len(displaypb.ID{})]) {

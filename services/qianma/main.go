@@ -99,6 +99,7 @@ type commands struct {
 	Consent   officer.Consent   `cmd:"" group:"work" help:"Enter, show and end a person's consent to a guardian, a community worker or a group."`
 	Person    officer.Person    `cmd:"" group:"work" help:"Give a person a copy of their data, or erase it."`
 	Rules     officer.Rules     `cmd:"" group:"work" help:"Show, compare, try, publish and take back the rules that make colours."`
+	Exchange  officer.Exchange  `cmd:"" group:"work" help:"Exchange tests, doses and national measures with other provinces."`
 	Retention officer.Retention `cmd:"" group:"work" help:"Say how long records are kept, see what would go, and preserve some."`
 	Code      code.Command      `cmd:"" group:"work" help:"Show a person's code, or verify one with no network."`
 	Verify    equal.Command     `cmd:"" group:"work" help:"Compare what every replica of both carriers holds."`

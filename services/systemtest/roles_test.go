@@ -224,7 +224,7 @@ func wanted(pattern string, may []string, scope, role string, within bool) strin
 	if pattern == "GET /v1/approvals/{proposal}" { // operators see rule sets alone
 		may = []string{"approver", "officer"}
 	}
-	if strings.HasPrefix(pattern, "POST /v1/closing") || pattern == "POST /v1/retention" || pattern == "POST /v1/rule-sets" || pattern == "POST /v1/rule-sets/withdrawal" { // no county's to decide
+	if strings.HasPrefix(pattern, "POST /v1/exchange") || strings.HasPrefix(pattern, "POST /v1/closing") || pattern == "POST /v1/retention" || pattern == "POST /v1/rule-sets" || pattern == "POST /v1/rule-sets/withdrawal" { // no county's to decide
 		within = false
 	}
 	switch {
@@ -347,7 +347,7 @@ func (m *table) request(base, pattern string, op *openapi3.Operation, role strin
 	if form := op.RequestBody.Value.Content["application/x-www-form-urlencoded"]; form != nil {
 		return method, where, "application/x-www-form-urlencoded", url.Values{"kind": {"resident"}, "number": {home.number}}.Encode()
 	}
-	if op.RequestBody.Value.Content["*/*"] != nil { // a file
+	if op.RequestBody.Value.Content["*/*"] != nil || op.RequestBody.Value.Content["application/cose"] != nil { // a file
 		return method, where, "text/csv", "tube,outcome\n"
 	}
 	raw, err := json.Marshal(s.value("", op.RequestBody.Value.Content["application/json"].Schema.Value))

@@ -3,6 +3,7 @@ package export
 import (
 	"qianma/cluster/audit"
 	"qianma/display/internal/appeals"
+	"qianma/display/internal/arrivals"
 	"qianma/display/internal/code"
 	"qianma/display/internal/restrictions"
 )
@@ -60,6 +61,8 @@ type Document struct {
 	Bookings     []Booking     `json:"bookings,omitempty"`
 	Audit        []audit.Entry `json:"audit,omitempty"`
 	GateLooks    int           `json:"gate_looks"`
+
+	Travel arrivals.Answer `json:"travel,omitzero"`
 }
 
 // Contact is a name and a telephone.

@@ -8,9 +8,11 @@ import (
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
+	"qianma/display/internal/arrivals"
 	"qianma/display/internal/consent"
 	"qianma/display/internal/core"
 	"qianma/display/internal/help"
+	"qianma/display/internal/peers"
 	"qianma/display/internal/rest"
 	"qianma/display/internal/restrictions"
 	"qianma/display/internal/rounds"
@@ -69,6 +71,7 @@ func (d *document) addHeld() {
 	rounds.EachExcuse(d.shard, d.id, func(f *displaypb.RoundExcused) {
 		add(d, &d.Excuses, f.At, Excuse{rest.FormatTime(f.At), f.Round.String(), f.Title, f.Source})
 	})
+	d.Travel = arrivals.Of(d.h.Core, peers.NewBook(d.h.Core), d.held, !d.joined, identity.Person(d.id))
 	help.Each(d.shard, d.id, func(id displaypb.ID, f *displaypb.HelpRequested) {
 		said := d.unseal(d.id, f.KeyID, f.Sealed)
 		add(d, &d.Help, f.At, Help{contactOf(f.At, said, f.Division), id.String(), f.Need, f.Urgent, said.Note})

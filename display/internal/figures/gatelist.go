@@ -17,6 +17,7 @@ import (
 	"qianma/display/internal/jobs"
 	"qianma/display/internal/office"
 	"qianma/display/internal/rest"
+	"qianma/display/internal/travel"
 	"qianma/display/rules"
 	"qianma/display/token"
 	"qianma/display/vault"
@@ -126,6 +127,8 @@ func documentsOf(snap *office.Snapshot, p identity.Person) (out []string, err er
 		}
 		if kind, key, sealed, ok := rules.DocumentOf(v, displaypb.Person(one)); ok {
 			out = addDocument(snap.Office.Vault, out, one, kind, key, sealed)
+		} else if all := travel.Arrivals(travel.Entries(v, displaypb.Person(one)), snap.At); len(all) > 0 {
+			out = addDocument(snap.Office.Vault, out, one, all[0].DocumentKind, all[0].KeyID, all[0].Sealed)
 		}
 	}
 	return out, nil

@@ -19,6 +19,7 @@ import (
 	"qianma/display/internal/office"
 	"qianma/display/internal/roster"
 	"qianma/display/internal/tasks"
+	"qianma/display/internal/travel"
 	"qianma/display/rules"
 )
 
@@ -135,7 +136,7 @@ func (s *surveyPass) readRecords(ctx context.Context, snap *office.Snapshot) err
 			s.listUpcoming(snap, v, p, &state, &lists)
 			held := slices.DeleteFunc(state.Held, idle)
 			switch {
-			case slices.ContainsFunc(held, func(h rules.Held) bool { return h.Fact.Negatives > 0 || testDays(snap, &h) != nil }):
+			case travel.MayColour(state.Extra), slices.ContainsFunc(held, func(h rules.Held) bool { return h.Fact.Negatives > 0 || testDays(snap, &h) != nil }):
 				s.pending = append(s.pending, untested{s.after, slices.Clone(held), homes})
 			case len(held) > 0:
 				s.found.take(snap, p, held, homes, nil)
@@ -183,6 +184,9 @@ func (s *surveyPass) readTests(ctx context.Context, snap *office.Snapshot) error
 		s.found.attempt(func() {
 			c.Judge(now, s.Division, "")
 			s.found.take(snap, displaypb.Person(one.person), one.held, one.homes, c.Input.Tests)
+			if travel.Colours(c, s.midnight) { // a traveller may be anywhere
+				s.found.list(displaypb.Person(one.person), s.Division)
+			}
 		})
 	})
 }

@@ -114,6 +114,11 @@ func (h hiding) row(key, value []byte) (_ []byte, shown bool) {
 		return value, len(value) > 0
 	case stored.SpaceHome, stored.SpaceNumber, spaceContact:
 		return value, !h.erased.at(first, timeIn(value))
+	case stored.SpaceTraveller:
+		return value, !h.erased.at(first, timeIn(value))
+	case stored.SpaceExchange:
+		names := key[1] == stored.TableHandles || key[1] == stored.TableQuestions
+		return value, !names || !h.erased.at(displaypb.Person(value[timeSize:]), timeIn(value))
 	case stored.SpaceRow:
 		return value, !h.erased.at(displaypb.Person(rest[timeSize:]), timeIn(rest))
 	case spaceRequest:

@@ -139,6 +139,21 @@ func lifeOf(body displaypb.Body) life {
 	case *displaypb.FollowedUp:
 		return of(f.At).with(f.Match)
 
+	case *displaypb.Arrived: // it is needed until its following ends, which may be at once
+		return of(f.At).following()
+	case *displaypb.Heard:
+		return of(f.ArrivedAt).following()
+	case *displaypb.ArrivalEnded:
+		return of(f.ArrivedAt).lasting(f.Until)
+	case *displaypb.SetAside:
+		return of(f.At).lasting(f.Until)
+	case *displaypb.Followed:
+		return of(f.At).lasting(f.Until)
+	case *displaypb.FollowEnded: // its period outlasts the question's term
+		return of(f.At)
+	case *displaypb.PeerReached:
+		return of(f.At)
+
 	case *displaypb.ListOpened:
 		return of(f.At).lasting(f.At + listTime)
 	case *displaypb.ListApproved:

@@ -64,6 +64,12 @@ func (c *candidate) needed() bool {
 		return c.anySession(func(_ *displaypb.SessionOpened, id displaypb.ID) bool { return id == f.Session })
 	case *displaypb.Discharged:
 		return !c.t.Expires(retention.Tests, f.Person, f.SampledAt)
+	case *displaypb.Arrived:
+		return c.stays(c.lasting(c.record().FollowedUntil(f.Arrival, f.Until)))
+	case *displaypb.PeerReached: // the newest stands in the place of those before it
+		return c.displacesPreserved()
+	case *displaypb.Heard:
+		return c.stays(c.lasting(c.record().FollowedUntil(f.Arrival, f.Until)))
 	case *displaypb.ReleaseContested:
 		return c.undoesEnding(f.Release)
 	case *displaypb.Appealed:

@@ -13,6 +13,7 @@ import (
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
+	"qianma/display/internal/peers"
 	"qianma/display/rules"
 )
 
@@ -26,7 +27,9 @@ func (h *Handler) Orders(ctx context.Context) (o retention.Orders, err error) {
 	}
 	var all policies
 	var orders []*Order
-	if err := h.ReadLocal(shard, func(r machine.Reader) { all, orders = policiesOf(r), OrdersInForce(r, now-retention.Margin) }); err != nil {
+	if err := h.ReadLocal(shard, func(r machine.Reader) {
+		all, orders, o.Travel = policiesOf(r), OrdersInForce(r, now-retention.Margin), peers.Ever(r)
+	}); err != nil {
 		return o, err
 	}
 	o.Days, o.Confirmed = all.at(now).covering(sets), all.confirmed()

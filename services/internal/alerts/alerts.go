@@ -49,6 +49,8 @@ func Rules() []monitor.Rule {
 		rule("QianmaEtcdFull", warning, 5*time.Minute, above(0, "qianma_backbone_etcd_alarm", "qianma_registry_etcd_alarm")),
 		rule("QianmaUnequalLevels", warning, 15*time.Minute, above(0, "qianma_display_unequal_groups")),
 		rule("QianmaJobFails", warning, 5*time.Minute, jobFails),
+		rule("QianmaExchangeFails", warning, 10*time.Minute, above(0, "qianma_exchange_failing")),
+		rule("QianmaExchangeRefused", warning, time.Minute, exchangeRefused),
 		rule("QianmaServerErrors", warning, 5*time.Minute, serverErrors),
 		rule("QianmaPassesRefused", warning, 15*time.Minute, passesRefused),
 		rule("QianmaBreakerOpen", warning, 10*time.Minute, breakerOpen),
@@ -136,6 +138,11 @@ func oldCodes(v *view) []series {
 func jobFails(v *view) []series {
 	panics := labelled(v.Rate("qianma_display_job_failures_total", 15*time.Minute), "cause", "panic")
 	return over(0, sumBy("name", slices.Concat(v.Value("qianma_display_job_stuck"), panics)))
+}
+
+func exchangeRefused(v *view) []series {
+	const window = 15 * time.Minute
+	return over(0, one(sum(slices.Concat(v.Rate("qianma_exchange_refused_total", window), v.Rate("qianma_exchange_ignored_total", window)))))
 }
 
 func serverErrors(v *view) []series {

@@ -136,6 +136,20 @@ groups:
         annotations:
           summary: 'people of {{ $value }} places are under different levels, and nothing says why'
           runbook: 'docs/alerts.md#qianmaunequallevels'
+      - alert: QianmaExchangeFails
+        expr: 'qianma_exchange_failing > 0'
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: 'the peer {{ $labels.peer }} takes no messages from {{ $labels.process }}'
+          runbook: 'docs/alerts.md#qianmaexchangefails'
+      - alert: QianmaExchangeRefused
+        expr: 'sum by (carrier, process) (increase(qianma_exchange_refused_total[15m]) or increase(qianma_exchange_ignored_total[15m])) > 0'
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.process }} has refused a message or a file of the exchange, or ignored a measure'
+          runbook: 'docs/alerts.md#qianmaexchangerefused'
       - alert: QianmaJobFails
         expr: 'max by (carrier, process, name) (qianma_display_job_stuck == 1 or increase(qianma_display_job_failures_total{cause="panic"}[15m]) > 0)'
         for: 5m

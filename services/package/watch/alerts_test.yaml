@@ -138,6 +138,18 @@ tests:
       - {series: 'qianma_display_unequal_groups{carrier="unicom", instance="10.0.0.1:7110", job="qianma", process="unicom-display-1", subsystem="display"}', values: '1x2000'}
     promql_expr_test:
       - {expr: 'count(ALERTS{alertname="QianmaUnequalLevels", alertstate="firing"})', eval_time: 1h, exp_samples: [{labels: '{}', value: 1}]}
+  - name: QianmaExchangeFails
+    interval: 1m
+    input_series:
+      - {series: 'qianma_exchange_failing{carrier="unicom", peer="120000", process="unicom-display-1"}', values: '1x2000'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="QianmaExchangeFails", alertstate="firing"})', eval_time: 1h, exp_samples: [{labels: '{}', value: 1}]}
+  - name: QianmaExchangeRefused
+    interval: 1m
+    input_series:
+      - {series: 'qianma_exchange_refused_total{carrier="unicom", code="unknown_key", process="unicom-display-1"}', values: '0+1x2000'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="QianmaExchangeRefused", alertstate="firing"})', eval_time: 1h, exp_samples: [{labels: '{}', value: 1}]}
   - name: QianmaJobFails
     interval: 1m
     input_series:

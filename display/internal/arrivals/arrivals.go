@@ -1,0 +1,195 @@
+// Package arrivals takes a traveller's declaration and its end, shows what came of it, and lets two
+// people set aside what another province has stated. Package exchanger does the asking.
+package arrivals
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"qianma/cluster/access"
+	"qianma/cluster/identity"
+	"qianma/cluster/machine"
+	"qianma/cluster/problem"
+	"qianma/cluster/web"
+	"qianma/display/displaypb"
+	"qianma/display/internal/citizens"
+	"qianma/display/internal/core"
+	"qianma/display/internal/office"
+	"qianma/display/internal/peers"
+	"qianma/display/internal/protocol"
+	"qianma/display/internal/rest"
+	"qianma/display/internal/travel"
+	"qianma/display/rules"
+	"qianma/display/vault"
+)
+
+type handler struct {
+	*office.Office
+	book *peers.Book
+}
+
+// Part is the routes.
+func Part(o *office.Office, book *peers.Book) core.Part {
+	h := handler{o, book}
+	return core.Part{Routes: []web.Route{
+		{Pattern: "POST /v1/arrivals", Class: web.Normal, Access: core.ForPerson, Handler: office.Write(o, h.declare)},
+		{Pattern: "GET /v1/arrivals", Class: web.Normal, Access: core.ForPerson, Handler: h.show},
+		{Pattern: "POST /v1/arrivals/end", Class: web.Normal, Access: core.ForPerson, Handler: office.Write(o, h.end)},
+		{Pattern: "POST /v1/set-asides", Class: web.Normal, Access: access.Only(access.Officer).Within(access.ScopeDivision), Handler: office.Write(o, h.setAside)},
+	}}
+}
+
+const maxOrigins = 3
+
+var (
+	errNoPeer   = problem.New("no_peer", "this province exchanges with no other, so nobody can be asked; nothing was done", "show the report of the test to an officer")
+	errDocument = problem.New("document_needed", "the other province has to be told the document, and this one does not hold all of it; nothing was done", "send document in place of person")
+	errDoubtful = problem.New("document_doubtful", "the number cannot be right, and may be somebody else's; nobody was asked", "compare it with the card")
+	errUnknown  = problem.New(problem.NotFound, "the person has nothing of this id here", "take it from GET /v1/arrivals; if it is new, repeat in a moment")
+)
+
+type input struct {
+	rest.Who
+	From  []string `json:"from"`
+	To    string   `json:"to"`
+	Day   string   `json:"day"`
+	Means string   `json:"means"`
+	Phone string   `json:"phone"`
+}
+
+func (in *input) check(now int64) error {
+	switch {
+	case len(in.From) == 0 || len(in.From) > maxOrigins || slices.ContainsFunc(in.From, func(d string) bool { return !rules.IsDivision(d) }):
+		return rest.Invalid("from is not one to three divisions", `name provinces or counties by GB/T 2260, as in ["120000"]`)
+	case in.Day != "" && (!protocol.IsDay(in.Day) || in.Day < protocol.DayOf(now-protocol.Term) || in.Day > protocol.DayOf(now+protocol.Term/2)):
+		return rest.Invalid("day is none of the last 14 or the next 7", "write it as 2022-03-01, or leave it out for today")
+	case !slices.Contains([]string{"", "rail", "air", "road", "water", "other"}, in.Means):
+		return rest.Invalid("means is not rail, air, road, water or other", "send one of them, or leave it out")
+	case len(in.Phone) > rest.MaxPhone || in.Phone != "" && rest.Telephone(in.Phone) == "":
+		return rest.Explain(rest.CodePhone)
+	}
+	return nil
+}
+
+// traveller is whom a request names, if the caller may act for them.
+func (h handler) traveller(req *office.Request, who *rest.Who) (identity.Person, error) {
+	person, _, bad := h.Identify(who)
+	if bad == nil {
+		bad = h.ActFor(req.Visit, person)
+	}
+	if bad != nil {
+		return person, bad
+	}
+	return person, nil
+}
+
+// declare is POST /v1/arrivals.
+func (h handler) declare(req *office.Request, in *input) error {
+	person, err := h.traveller(req, &in.Who)
+	if err = cmp.Or(err, in.check(req.At)); err != nil {
+		return err
+	}
+	if trusted, err := h.book.All(); len(trusted) == 0 {
+		return cmp.Or[error](err, errNoPeer)
+	}
+	held, err := req.ViewOf(person)
+	if err != nil {
+		return err
+	}
+	doc, err := h.documentOf(held, person, in.Document, req.At)
+	if err = cmp.Or(err, h.destination(req, person, in)); err != nil {
+		return err
+	}
+	at, err := citizens.DateOnce(req, person, req.At)
+	if err != nil {
+		return err
+	}
+	f := h.factOf(person, doc, in, at)
+	if slices.ContainsFunc(travel.Arrivals(travel.Entries(held, f.Person), req.At), func(a travel.Arrival) bool { return a.At != at && a.Follows(req.At) && sameTrip(a.Arrived, f) }) {
+		return req.SubmitHeld(h.RowOf(f))
+	}
+	if f.KeyID, f.Sealed, err = h.Vault.Seal(person, vault.Citizen{Number: doc.Number, Phone: in.Phone}); err != nil {
+		return err
+	}
+	row := h.RowOf(f)
+	row.Location = "/v1/arrivals?person=" + person.String()
+	return req.SubmitOne(row)
+}
+
+// destination checks where somebody goes. An officer declares for their own territory.
+func (h handler) destination(req *office.Request, p identity.Person, in *input) error {
+	if core.ByOfficer(req.Visit, p) {
+		if bad := req.Source(&in.To); bad != nil {
+			return bad
+		}
+	}
+	if in.To == "" {
+		return nil
+	}
+	if bad := req.Recipient(in.To); bad != nil {
+		return bad
+	}
+	if protocol.ProvinceOf(in.To) != protocol.ProvinceOf(h.Division) {
+		return rest.Explain(rest.CodeDivisionUnknown)
+	}
+	return nil
+}
+
+// documentOf is the one that was sent, else one that is held and gives the pseudonym.
+func (h handler) documentOf(held machine.Reader, p identity.Person, sent *identity.Document, now int64) (identity.Document, error) {
+	all := travel.Documents(held, h.Vault, displaypb.Person(p), now)
+	if sent != nil {
+		all = []identity.Document{*sent}
+	}
+	for _, one := range all {
+		if doc, flags, err := one.Normalize(); err == nil && h.Hasher.Person(doc) == p {
+			if flags.Doubt() != "" {
+				return doc, errDoubtful
+			}
+			return doc, nil
+		}
+	}
+	return identity.Document{}, errDocument
+}
+
+func (h handler) factOf(p identity.Person, doc identity.Document, in *input, at int64) *displaypb.Arrived {
+	f := &displaypb.Arrived{
+		Person: displaypb.Person(p), At: at, Until: at + protocol.Term, To: in.To, Day: cmp.Or(in.Day, protocol.DayOf(at)), Means: in.Means,
+		DocumentKind: string(doc.Kind), Country: doc.Country, Arrival: displaypb.IDOf(fmt.Appendln(p[:], at, in.From, in.To, in.Day, in.Means)),
+	}
+	for _, division := range slices.Compact(slices.Sorted(slices.Values(in.From))) {
+		f.From = append(f.From, displaypb.ArrivalOrigin{Division: division, Handle: travel.Alias(h.Hasher, protocol.ProvinceOf(division), f.Arrival.String())})
+	}
+	return f
+}
+
+func sameTrip(a, b *displaypb.Arrived) bool {
+	return a.To == b.To && a.Day == b.Day && a.Means == b.Means &&
+		slices.EqualFunc(a.From, b.From, func(a, b displaypb.ArrivalOrigin) bool { return a.Division == b.Division })
+}
+
+type endInput struct {
+	rest.Who
+	Arrival string `json:"arrival"`
+}
+
+// end is POST /v1/arrivals/end. What was heard stays, so it changes no colour.
+func (h handler) end(req *office.Request, in *endInput) error {
+	person, err := h.traveller(req, &in.Who)
+	if err != nil {
+		return err
+	}
+	for _, a := range travel.Arrivals(entriesOf(req.Snapshot, person), req.At) {
+		if a.Arrival.String() != in.Arrival {
+			continue
+		}
+		if core.ByOfficer(req.Visit, person) {
+			if err := h.concerns(req, person, a.To); err != nil {
+				return err
+			}
+		}
+		return req.SubmitOne(h.RowOf(&displaypb.ArrivalEnded{Person: a.Person, Arrival: a.Arrival, ArrivedAt: a.At, Until: a.Until, At: max(req.At, a.At)}))
+	}
+	return errUnknown
+}

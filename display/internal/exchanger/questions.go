@@ -1,0 +1,82 @@
+package exchanger
+
+import (
+	"cmp"
+	"math"
+	"sync"
+	"time"
+
+	"qianma/cluster/moment"
+	"qianma/display/displaypb"
+	"qianma/display/internal/core"
+	"qianma/display/internal/peers"
+	"qianma/display/internal/protocol"
+	"qianma/display/internal/travel"
+)
+
+// maxFollows is how many questions about one document are held.
+const maxFollows = 128
+
+// question forgets the document. A stranger is followed like anybody.
+func (in *inbound) question(q *protocol.Question) (displaypb.Body, protocol.Result) {
+	if refused := q.Check(in.now); refused != "" {
+		return nil, refused
+	}
+	if q.Province != in.self.Province || q.Asker != "" && !in.peer.Hub {
+		return nil, protocol.WrongProvince
+	}
+	doc, flags, err := q.Document.Normalize()
+	if err != nil || flags.Doubt() != "" {
+		return nil, protocol.InvalidDocument
+	}
+	person := in.Hasher.Person(doc)
+	f := &displaypb.Followed{Person: displaypb.Person(person), Peer: in.peer.Province, Handle: q.Handle, At: q.At, Until: q.Until, TakenAt: in.now, Asker: q.Asker}
+	switch held := in.held.Reader(f.Person); {
+	case travel.IsEnded(in.held.Shard(peers.Shard), f.Peer, f.Handle):
+		return nil, protocol.Ended
+	case travel.IsFollowed(held, f):
+		return f, protocol.Taken // the commit of a duplicate tells whether the other carrier has it
+	case in.left <= 0 || len(travel.Follows(held, f.Person)) >= maxFollows:
+		return nil, protocol.OverQuota
+	case in.Erased(f.Person) >= f.At: // another answer would tell of the erasure
+		return nil, protocol.Taken
+	}
+	in.left--
+	in.visit.Did("asked for tests, doses and national measures, for "+cmp.Or(q.Asker, f.Peer)+", until "+protocol.DayOf(q.Until), person)
+	return f, protocol.Taken
+}
+
+func (in *inbound) end(e *protocol.End) (displaypb.Body, protocol.Result) {
+	if !protocol.IsName(e.Handle) {
+		return nil, protocol.Invalid
+	}
+	return &displaypb.FollowEnded{Peer: in.peer.Province, Handle: e.Handle, At: in.now}, protocol.Taken
+}
+
+// quota counts the questions of a peer's day. They are facts, so all processes count alike. Those that
+// are older than a minute are counted once a minute.
+type quota struct {
+	sync.Mutex // held until new questions are committed
+	until      int64
+	before     int
+}
+
+func (s *Service) quotaOf(p *peers.Peer) *quota {
+	q, _ := s.quotas.LoadOrStore(p.Province, new(quota))
+	return q.(*quota)
+}
+
+func (q *quota) used(s *Service, held *core.Lookup, p *peers.Peer, now int64) int {
+	count := func(from, until int64) (n int) {
+		for shard := range s.Proposer.Shards() {
+			n += travel.Questions(held.Shard(shard), p.Province, from, until)
+		}
+		return n
+	}
+	at := time.UnixMilli(now).In(moment.Zone)
+	midnight := time.Date(at.Year(), at.Month(), at.Day(), 0, 0, 0, 0, moment.Zone).UnixMilli()
+	if until := max(midnight, at.Add(-time.Minute).Truncate(time.Minute).UnixMilli()); until != q.until || q.before == 0 {
+		q.until, q.before = until, count(midnight, until)
+	}
+	return q.before + count(q.until, math.MaxInt64)
+}

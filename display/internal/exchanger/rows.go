@@ -1,0 +1,212 @@
+package exchanger
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	"qianma/cluster/retention"
+	"qianma/display/colour"
+	"qianma/display/displaypb"
+	"qianma/display/internal/core"
+	"qianma/display/internal/peers"
+	"qianma/display/internal/protocol"
+	"qianma/display/internal/travel"
+	"qianma/display/rules"
+)
+
+// row is one that is to be sent.
+type row struct {
+	peer      string
+	kind      protocol.Type
+	key       string // a later row of the same takes its place
+	body      json.RawMessage
+	repeat    bool // the peer should have it already
+	person    displaypb.Person
+	at, until int64 // of the arrival or the question
+}
+
+func encode(v any) json.RawMessage {
+	raw, _ := json.Marshal(v) // it cannot fail on the types of the protocol
+	return raw
+}
+
+// asks are the questions of a person's arrivals, and the ends of those that were ended.
+func (s *Service) asks(held *core.Lookup, trusted peers.List, p displaypb.Person) (rows []row) {
+	now, entries := s.Now(), travel.Entries(held.Reader(p), p)
+	for _, a := range travel.Arrivals(entries, now) {
+		for i, from := range a.From {
+			province, handle := protocol.ProvinceOf(from.Division), from.Handle.String()
+			peer := trusted.For(province)
+			if peer == nil || now >= a.Until || province == protocol.ProvinceOf(s.Division) || i > 0 && a.From[i-1].Handle == from.Handle {
+				continue
+			}
+			r := row{peer: peer.Province, kind: protocol.Ends, key: "ask " + handle, body: encode(protocol.End{Handle: handle}), person: p, at: a.At, until: a.Until}
+			if a.Follows(now) {
+				doc, err := a.Document(s.Vault)
+				if err != nil { // the next pass tries again: this host may be given the key
+					s.meters.ignored.WithLabelValues(noDocument).Inc()
+					continue
+				}
+				r.kind, r.repeat = protocol.Questions, travel.HeardAt(entries, a.Arrival, province) != 0
+				r.body = encode(protocol.Question{Handle: handle, Province: province, Document: doc, At: a.At, Until: a.Until})
+			}
+			rows = append(rows, r)
+		}
+	}
+	return rows
+}
+
+// statement is the row that tells one follower.
+func (s *Service) statement(f *followed, by *displaypb.Followed, c protocol.Content, repeat bool) row {
+	r := row{peer: by.Peer, kind: protocol.Statements, repeat: repeat, person: f.person, at: by.At, until: by.Until}
+	stated := protocol.Statement{Handle: by.Handle, Province: protocol.ProvinceOf(s.Division), Marks: f.marks, MadeAt: s.Now(), Repeat: repeat, Content: c}
+	if by.Unasked {
+		r.kind, stated.Document = protocol.Notices, f.document
+	}
+	r.key, r.body = string(r.kind)+by.Handle, encode(stated)
+	return r
+}
+
+// content is what one follower is told. It is counted from the arrival, so time alone does not change it.
+func (s *Service) content(f *followed, by *displaypb.Followed) (c protocol.Content) {
+	s.addMeasures(&c, f, by)
+	if !by.Unasked {
+		s.addTests(&c, f, by)
+		s.addDoses(&c, f)
+	}
+	c.Ended = c.Ended[:min(len(c.Ended), protocol.MaxEnded)]
+	return c
+}
+
+// test is one of a person's tubes, as their code here takes it.
+func (f *followed) test(document, tube int) colour.Test {
+	t := &f.records[document].Tubes[tube]
+	test := core.TestOf(t)
+	test.Discharged = core.Discharged(t, func(tube string, at int64, doubt uint32) bool {
+		return slices.ContainsFunc(f.states, func(s rules.State) bool { return s.DischargedOf(tube, at, doubt) })
+	})
+	return test
+}
+
+// tests are all that count here, the newest first.
+func (f *followed) tests() []colour.Test {
+	all := slices.Clone(f.outside)
+	for i := range f.records {
+		for j := range f.records[i].Tubes {
+			all = append(all, f.test(i, j))
+		}
+	}
+	slices.SortStableFunc(all, func(a, b colour.Test) int { return cmp.Compare(b.Sampled, a.Sampled) })
+	return all
+}
+
+func (s *Service) addTests(c *protocol.Content, f *followed, by *displaypb.Followed) {
+	latest := s.Now() + protocol.Skew/2
+	stated := func(at int64) int64 { // a lab's wrong clock must not have the whole statement refused
+		if at > latest {
+			return 0
+		}
+		return at
+	}
+	var findings, others []protocol.Test
+	for i, record := range f.records {
+		for j, tube := range record.Tubes {
+			t, id := f.test(i, j), travel.Alias(s.Hasher, by.Peer, fmt.Sprintln(f.documents[i], tube.Tube, tube.SampledAt)).String()
+			one := protocol.Test{
+				ID: id, Outcome: protocol.Outcomes[t.Outcome], Pool: t.Pool, Revision: tube.Revision,
+				SampledAt: t.Sampled, ReceivedAt: stated(t.Received), ReportedAt: stated(t.Reported),
+			}
+			switch _, found := core.Finding(t.Outcome); {
+			case stated(t.Sampled) < by.At-protocol.Term:
+			case t.Discharged:
+				c.Ended = append(c.Ended, id)
+			case found:
+				findings = append(findings, one)
+			case !record.Cut: // else a negative is no ground for green here either
+				others = append(others, one)
+			}
+		}
+	}
+	slices.SortStableFunc(others, func(a, b protocol.Test) int { return cmp.Compare(b.SampledAt, a.SampledAt) })
+	c.Tests = append(findings, others...)
+	c.Tests = c.Tests[:min(len(c.Tests), protocol.MaxTests)]
+}
+
+func (s *Service) addDoses(c *protocol.Content, f *followed) {
+	for _, record := range f.records {
+		for _, d := range record.Doses.Doses {
+			day := time.UnixMilli(int64(d.Day) * retention.Day).UTC().Format(time.DateOnly)
+			if len(c.Doses) < protocol.MaxDoses && day <= protocol.DayOf(s.Now()) {
+				c.Doses = append(c.Doses, protocol.Dose{Dose: d.Dose, Day: day, Product: text(d.Product)})
+			}
+		}
+	}
+}
+
+// text is s where the protocol takes it.
+func text(s string) string {
+	if !protocol.IsText(s) {
+		return ""
+	}
+	return s
+}
+
+func (s *Service) addMeasures(c *protocol.Content, f *followed, by *displaypb.Followed) {
+	now, tests := s.Now(), f.tests()
+	rs := s.RuleSets.Active(now)
+	for _, state := range f.states {
+		for _, h := range state.Held {
+			if !s.leaves(&h.Fact) || h.End() <= max(by.At, h.Fact.From) || h.Fact.From > now+protocol.Term {
+				continue
+			}
+			id, ends := travel.Alias(s.Hasher, by.Peer, h.ID.String()).String(), core.EndingOf(&h.Fact)
+			if h.ReleasedAt != 0 || ends.Reached(tests, now) {
+				c.Ended = append(c.Ended, id)
+				continue
+			}
+			office, _ := rs.OfficeOf(h.Fact.Source)
+			c.Measures = append(c.Measures, protocol.Measure{
+				ID: id, Cause: h.Fact.Cause.String(), From: max(h.Fact.From, h.End()-protocol.MaxMeasure), Until: h.End(), Office: h.Fact.Source,
+				OfficeName: colour.Text{ZH: text(office.Name.ZH), EN: text(office.Name.EN)}, Telephone: text(office.Telephone),
+			})
+		}
+	}
+	slices.SortStableFunc(c.Measures, func(a, b protocol.Measure) int { return cmp.Compare(b.Until, a.Until) })
+	c.Measures = c.Measures[:min(len(c.Measures), protocol.MaxMeasures)]
+}
+
+// notify is the fact that has the hub told of a person's measures; nil: it has none to learn, or follows them already.
+func (s *Service) notify(f *followed, hub *peers.Peer) *displaypb.Followed {
+	if hub == nil {
+		return nil
+	}
+	by := &displaypb.Followed{Person: f.person, Peer: hub.Province, At: s.Now(), TakenAt: s.Now(), Unasked: true}
+	measures := s.content(f, by).Measures
+	if len(measures) == 0 {
+		return nil
+	}
+	by.Handle, by.Until = travel.Alias(s.Hasher, by.Peer, f.documents[0].String()).String(), measures[0].Until
+	if slices.ContainsFunc(f.follows, func(o *displaypb.Followed) bool { return o.Unasked && o.Until >= by.Until }) {
+		return nil
+	}
+	if f.document == nil {
+		s.meters.ignored.WithLabelValues(noDocument).Inc()
+		return nil
+	}
+	return by
+}
+
+// pack is a message with the first rows, as far as they are of one type and fit.
+func pack(rows []row) (m protocol.Message) {
+	size := 0
+	for _, r := range rows {
+		if size += len(r.body); r.kind != rows[0].kind || len(m.Rows) == protocol.MaxRows || size > protocol.MaxEnvelope*3/4 {
+			break
+		}
+		m.Type, m.Rows = r.kind, append(m.Rows, r.body)
+	}
+	return m
+}

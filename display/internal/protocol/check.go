@@ -1,0 +1,71 @@
+package protocol
+
+import (
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"qianma/cluster/moment"
+	"qianma/display/colour"
+)
+
+// IsText reports whether each is one short line, or empty.
+func IsText(all ...string) bool {
+	return !slices.ContainsFunc(all, func(s string) bool { return len(s) > MaxText || strings.ContainsFunc(s, unicode.IsControl) })
+}
+
+func isTelephone(s string) bool { return len(s) <= 32 && IsText(s) }
+
+// DayOf is the day in China at a time.
+func DayOf(at int64) string { return time.UnixMilli(at).In(moment.Zone).Format(time.DateOnly) }
+
+// IsDay reports whether s is a day as DayOf writes it.
+func IsDay(s string) bool {
+	t, err := time.Parse(time.DateOnly, s)
+	return err == nil && t.Unix() > 0
+}
+
+// Check returns why a question is refused whoever it is about, or "".
+func (q *Question) Check(now int64) Result {
+	switch {
+	case !IsName(q.Handle), q.At <= 0, q.Until <= q.At, q.Until-q.At > Term, q.Asker != "" && !IsProvince(q.Asker):
+		return Invalid
+	case q.At > now+Skew:
+		return InFuture
+	case q.Until <= now:
+		return Ended
+	}
+	return ""
+}
+
+// Check returns why a statement is refused whoever it is about, or "".
+func (s *Statement) Check(now int64) Result {
+	valid := IsName(s.Handle) && IsProvince(s.Province) && s.MadeAt > 0 && len(s.Marks) <= MaxMarks &&
+		len(s.Tests) <= MaxTests && len(s.Doses) <= MaxDoses && len(s.Measures) <= MaxMeasures && len(s.Ended) <= MaxEnded
+	latest := now + Skew
+	future := s.MadeAt > latest
+	for name := range s.Marks {
+		valid = valid && IsName(name)
+	}
+	for _, t := range s.Tests {
+		valid = valid && IsName(t.ID) && slices.Contains(Outcomes, t.Outcome) && t.Pool >= 1 && t.Pool <= 99 && t.SampledAt > 0 && min(t.ReceivedAt, t.ReportedAt) >= 0
+		future = future || max(t.SampledAt, t.ReceivedAt, t.ReportedAt) > latest
+	}
+	for _, d := range s.Doses {
+		valid = valid && d.Dose >= 1 && IsDay(d.Day) && IsText(d.Product)
+		future = future || d.Day > DayOf(latest)
+	}
+	for _, m := range s.Measures {
+		valid = valid && IsName(m.ID) && IsName(m.Cause) && m.From > 0 && m.Until > m.From && m.Until-m.From <= MaxMeasure &&
+			colour.IsDivision(m.Office) && IsText(m.OfficeName.ZH, m.OfficeName.EN) && isTelephone(m.Telephone)
+		future = future || m.From > latest+Term
+	}
+	switch {
+	case !valid:
+		return Invalid
+	case future:
+		return InFuture
+	}
+	return ""
+}

@@ -1,0 +1,188 @@
+// Package protocol is what provinces send each other: cards, messages and their envelopes, as
+// docs/exchange-protocol.md states them. It keeps nothing and reads no clock. Times are Unix ms.
+package protocol
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	"qianma/cluster/identity"
+	"qianma/display/colour"
+)
+
+// Version is that of cards and messages.
+const Version = 1
+
+// Path is where a peer takes messages, and MediaType what they are sent as.
+const (
+	Path      = "/v1/exchange/messages"
+	MediaType = "application/cose"
+)
+
+// Limits of the protocol.
+const (
+	MaxEnvelope = 512 << 10 // bytes
+	MaxRows     = 200
+	MaxTests    = 64
+	MaxDoses    = 16
+	MaxMeasures = 32
+	MaxEnded    = 64
+	MaxMarks    = 512
+	MaxText     = 200 // bytes
+
+	// Term is how long somebody is followed, and how far before the arrival their tests are stated.
+	Term = int64(14 * 24 * time.Hour / time.Millisecond)
+	// Skew is how far the clocks of two provinces may differ.
+	Skew = int64(10 * time.Minute / time.Millisecond)
+	// MaxMeasure is the longest that a measure lasts.
+	MaxMeasure = int64(366 * 24 * time.Hour / time.Millisecond)
+)
+
+// Type says what a message carries.
+type Type string
+
+// The types.
+const (
+	Questions  Type = "questions"
+	Ends       Type = "ends"
+	Statements Type = "statements"
+	Notices    Type = "notices"
+	Hello      Type = "hello"
+	Manifest   Type = "manifest"
+	Receipt    Type = "receipt"
+)
+
+// Message is what an envelope holds.
+type Message struct {
+	Version int               `json:"version"`
+	Type    Type              `json:"type"`
+	ID      string            `json:"id"` // of a receipt: that of the message which it answers
+	From    string            `json:"from"`
+	To      string            `json:"to"`
+	SentAt  int64             `json:"sent_at"`
+	Day     string            `json:"day,omitempty"` // of the file that it is in
+	Rows    []json.RawMessage `json:"rows,omitempty"`
+
+	// Of a hello or a manifest.
+	TokenKeys   json.RawMessage `json:"token_keys,omitempty"`
+	Authorities string          `json:"authorities,omitempty"`
+	// Of a manifest.
+	Digest string `json:"digest,omitempty"`
+	// Of a receipt.
+	Results []Result `json:"results,omitempty"`
+	Durable bool     `json:"durable,omitempty"`
+}
+
+// Result is what became of a row.
+type Result string
+
+// The results.
+const (
+	Taken           Result = "taken"
+	Ended           Result = "ended"
+	Invalid         Result = "invalid"
+	InFuture        Result = "time_in_future"
+	InvalidDocument Result = "invalid_document"
+	WrongProvince   Result = "wrong_province"
+	UnknownHandle   Result = "unknown_handle"
+	OverQuota       Result = "over_quota"
+	Later           Result = "later"
+)
+
+// Final reports whether sending the row again would change nothing.
+func (r Result) Final() bool {
+	return slices.Contains([]Result{Taken, Ended, Invalid, InvalidDocument, WrongProvince}, r)
+}
+
+// Question asks a province to follow somebody.
+type Question struct {
+	Handle   string            `json:"handle"`
+	Province string            `json:"province"`
+	Document identity.Document `json:"document"`
+	At       int64             `json:"at"`
+	Until    int64             `json:"until"`
+	Asker    string            `json:"asker,omitempty"` // for which the hub asks
+}
+
+// End takes a question back.
+type End struct {
+	Handle string `json:"handle"`
+}
+
+// Statement is all that a province says of somebody. With a document it is a notice to the hub.
+type Statement struct {
+	Handle   string             `json:"handle"`
+	Province string             `json:"province"`
+	Document *identity.Document `json:"document,omitempty"`
+	Marks    map[string]uint64  `json:"marks"`
+	MadeAt   int64              `json:"made_at"`
+	Repeat   bool               `json:"repeat,omitempty"`
+	Content
+}
+
+// Content is what a statement says.
+type Content struct {
+	Tests    []Test    `json:"tests,omitempty"`
+	Doses    []Dose    `json:"doses,omitempty"`
+	Measures []Measure `json:"measures,omitempty"`
+	Ended    []string  `json:"ended,omitempty"`
+}
+
+// Test is a swab for SARS-CoV-2 nucleic acid.
+type Test struct {
+	ID         string `json:"id"`
+	Outcome    string `json:"outcome"`
+	Pool       uint32 `json:"pool"`
+	Revision   uint32 `json:"revision,omitempty"`
+	SampledAt  int64  `json:"sampled_at"`
+	ReceivedAt int64  `json:"received_at,omitempty"`
+	ReportedAt int64  `json:"reported_at,omitempty"`
+}
+
+// Outcomes are those of a test, by colour.Outcome.
+var Outcomes = []string{"pending", "negative", "positive", "inconclusive", "invalid", "conflict"}
+
+// Dose is an injection.
+type Dose struct {
+	Dose    uint32 `json:"dose"`
+	Day     string `json:"day"`
+	Product string `json:"product,omitempty"`
+}
+
+// Measure is a restriction without its level.
+type Measure struct {
+	ID         string      `json:"id"`
+	Cause      string      `json:"cause"`
+	From       int64       `json:"from"`
+	Until      int64       `json:"until"`
+	Office     string      `json:"office"`
+	OfficeName colour.Text `json:"office_name,omitzero"`
+	Telephone  string      `json:"telephone,omitempty"`
+}
+
+// IsNational reports whether a cause holds beyond its province.
+func IsNational(cause string) bool {
+	switch colour.Code(cause) {
+	case colour.Confirmed, colour.Asymptomatic, colour.InitialPositive, colour.CloseContact, colour.Entrant:
+		return true
+	}
+	return false
+}
+
+// ProvinceOf is the province of a division; "": it is no division.
+func ProvinceOf(division string) string {
+	if !colour.IsDivision(division) {
+		return ""
+	}
+	return division[:2] + "0000"
+}
+
+// IsProvince reports whether a code has the form of a province's.
+func IsProvince(code string) bool { return code != "" && ProvinceOf(code) == code }
+
+// IsName reports whether s can be a handle, an id, a cause or the name of a mark.
+func IsName(s string) bool {
+	return s != "" && len(s) <= 64 && strings.Trim(s, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-") == ""
+}

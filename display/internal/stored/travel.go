@@ -1,0 +1,67 @@
+package stored
+
+import (
+	"encoding/binary"
+
+	"qianma/display/displaypb"
+)
+
+// The keys of the exchange with other provinces:
+//
+//	'X' person, id               -> time, and a Followed fact; the time alone for an arrival
+//	'Y' 'h' handle               -> time and person of an arrival
+//	'Y' 'q' peer, time, question -> time and person of a question
+//
+// and in shard 0:
+//
+//	'Y' 'e' question, time -> 1, for a FollowEnded
+//	'Y' 'k' time, id       -> time and ExchangeKeyMade
+//	'Y' 'p' peer           -> its rank, and the newest PeerDecided
+//	'Y' 'n' peer, trust    -> time, and the newest PeerRenewed
+//	'Y' 'r' peer           -> the newest time of PeerReached
+//	'Y' 'd' peer, time     -> the day of a PeerReached
+const (
+	SpaceTraveller = 'X'
+	SpaceExchange  = 'Y'
+
+	TableHandles   = 'h'
+	TableQuestions = 'q'
+)
+
+// Tags of a traveller's record.
+const (
+	TagArrived      = 32 // arrival -> time and Arrived fact
+	TagArrivalEnded = 33 // arrival -> its time, and that of its first end
+	TagHeard        = 34 // id -> time of the arrival, and a Heard fact that none of the arrival replaces
+	TagSetAside     = 35 // id -> time and SetAside fact
+)
+
+// Dated is a time in 8 bytes, with something after it.
+func Dated(at int64, rest []byte) []byte {
+	return append(binary.BigEndian.AppendUint64(make([]byte, 0, 8+len(rest)), uint64(at)), rest...)
+}
+
+// DateOf is the time in what Dated has made; 0 for nothing.
+func DateOf(value []byte) int64 {
+	if len(value) < 8 {
+		return 0
+	}
+	return int64(binary.BigEndian.Uint64(value))
+}
+
+// DatedFact is the fact in what Dated has made, if it is an F.
+func DatedFact[F displaypb.Body](value []byte) (f F, ok bool) {
+	if len(value) > 8 {
+		body, _ := displaypb.Decode(value[8:]) // it was decoded before it was stored
+		f, ok = body.(F)
+	}
+	return f, ok
+}
+
+// FollowedUntil is when the following of an arrival ends: at its term, unless it was ended sooner.
+func (r Record) FollowedUntil(arrival displaypb.ID, term int64) int64 {
+	if ended := r.Get(TagArrivalEnded, arrival[:]); ended != nil {
+		return min(term, DateOf(ended[8:]))
+	}
+	return term
+}

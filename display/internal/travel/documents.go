@@ -1,0 +1,29 @@
+package travel
+
+import (
+	"qianma/cluster/identity"
+	"qianma/cluster/machine"
+	"qianma/display/displaypb"
+	"qianma/display/rules"
+	"qianma/display/vault"
+)
+
+// Alias is a name for something that another province can neither reverse nor compare with a third one's.
+func Alias(h *identity.Hasher, province, of string) displaypb.ID {
+	return displaypb.ID(h.Person(identity.Document{Kind: "exchange", Country: province, Number: of}))
+}
+
+// Documents are the copies of a person's document that are held and open. Only an arrival's has a passport's country.
+func Documents(r machine.Reader, v *vault.Vault, p displaypb.Person, now int64) (all []identity.Document) {
+	for _, a := range Arrivals(Entries(r, p), now) {
+		if doc, err := a.Document(v); err == nil {
+			all = append(all, doc)
+		}
+	}
+	if kind, key, sealed, ok := rules.DocumentOf(r, p); ok {
+		if said, err := v.Open(p, key, sealed); err == nil {
+			all = append(all, identity.Document{Kind: identity.Kind(kind), Number: said.Number})
+		}
+	}
+	return all
+}

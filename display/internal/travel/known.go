@@ -1,0 +1,170 @@
+package travel
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"qianma/cluster/identity"
+	"qianma/cluster/retention"
+	"qianma/display/colour"
+	"qianma/display/displaypb"
+	"qianma/display/internal/peers"
+	"qianma/display/internal/protocol"
+	"qianma/display/internal/stored"
+	"qianma/display/vault"
+)
+
+// Kept is how long what was heard counts after its following has ended.
+const Kept = retention.TravelDays * retention.Day
+
+// Arrival is one with what became of it.
+type Arrival struct {
+	*displaypb.Arrived
+	End int64 // of its following: Until, unless it was ended before
+}
+
+// Follows reports whether its provinces are still asked. An end holds whatever the clock says.
+func (a Arrival) Follows(now int64) bool { return a.End == a.Until && now < a.Until }
+
+// Document is the one that it was declared with.
+func (a Arrival) Document(v *vault.Vault) (identity.Document, error) {
+	said, err := v.Open(a.Person, a.KeyID, a.Sealed)
+	return identity.Document{Kind: identity.Kind(a.DocumentKind), Number: said.Number, Country: a.Country}, err
+}
+
+func endOf(entries []stored.Entry, arrival displaypb.ID, term int64) int64 {
+	for _, e := range entries {
+		if e.Tag == stored.TagArrivalEnded && displaypb.ID(e.Key) == arrival {
+			return min(term, stored.DateOf(e.Value[8:]))
+		}
+	}
+	return term
+}
+
+// Arrivals are those that have not expired, the newest first.
+func Arrivals(entries []stored.Entry, now int64) (all []Arrival) {
+	for _, f := range factsIn[*displaypb.Arrived](entries, stored.TagArrived) {
+		if end := endOf(entries, f.Arrival, f.Until); now < end+Kept {
+			all = append(all, Arrival{f, end})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b Arrival) int { return cmp.Compare(b.At, a.At) })
+	return all
+}
+
+// HeardAt is when a province made its newest statement for an arrival; 0: none has come.
+func HeardAt(entries []stored.Entry, arrival displaypb.ID, province string) (at int64) {
+	for _, f := range factsIn[*displaypb.Heard](entries, stored.TagHeard) {
+		if f.Arrival == arrival && f.Province == province {
+			at = max(at, f.MadeAt)
+		}
+	}
+	return at
+}
+
+// Item is what tests and measures of other provinces have in common.
+type Item struct {
+	Ref      displaypb.ID // by which it is set aside
+	Person   displaypb.Person
+	Province string
+	Aside    int64 // until when it is set aside; 0: it is not
+}
+
+// Test is one of another province.
+type Test struct {
+	Item
+	displaypb.HeardTest
+}
+
+// Measure is one of another province.
+type Measure struct {
+	Item
+	displaypb.HeardMeasure
+}
+
+// Dose is one of another province.
+type Dose struct {
+	Province string
+	displaypb.HeardDose
+}
+
+// Known is what the statements about a person come to.
+type Known struct {
+	Tests    []Test
+	Doses    []Dose
+	Measures []Measure
+}
+
+// Read merges the statements among the entries of a person's documents. Those of a peer that is no
+// longer trusted do not count. Where that cannot be read they do, and it returns the error too.
+func Read(book *peers.Book, entries []stored.Entry, now int64) (k Known, unread error) {
+	all := slices.DeleteFunc(statementsIn(entries), func(s statement) bool {
+		peer, err := book.Trusted(s.Peer)
+		unread = cmp.Or(unread, err)
+		return peer == nil && err == nil || now >= endOf(entries, s.Arrival, s.Until)+Kept
+	})
+	standing := slices.DeleteFunc(slices.Clone(all), func(s statement) bool {
+		return slices.ContainsFunc(all, func(o statement) bool { return o.replaces(s) })
+	})
+	aside := factsIn[*displaypb.SetAside](entries, stored.TagSetAside)
+	for _, s := range all {
+		k.add(s, all, standing, aside)
+	}
+	return k, unread
+}
+
+func (k *Known) add(s statement, all, standing []statement, aside []*displaypb.SetAside) {
+	ended := func(id displaypb.ID) bool {
+		return slices.ContainsFunc(standing, func(o statement) bool { return o.sameSubject(s) && slices.Contains(o.Ended, id) })
+	}
+	item := func(traits ...any) Item {
+		ref := displaypb.IDOf(fmt.Appendln([]byte(s.Province), traits...))
+		return Item{ref, s.Person, s.Province, asideUntil(aside, ref)}
+	}
+	for _, t := range s.Tests { // a later arrival's statement does not reach as far back
+		restated := func(o statement) bool { return o.replaces(s) && t.SampledAt >= o.ArrivedAt-protocol.Term }
+		if !ended(t.ID) && !slices.ContainsFunc(all, restated) {
+			k.addTest(Test{item(t.ID, t.Outcome, t.Pool), t})
+		}
+	}
+	if !slices.ContainsFunc(standing, func(o statement) bool { return o.id == s.id }) {
+		return
+	}
+	for _, d := range s.Doses {
+		if !slices.ContainsFunc(k.Doses, func(o Dose) bool { return o.Day == d.Day || o.Province == s.Province && o.Dose == d.Dose }) {
+			k.Doses = append(k.Doses, Dose{s.Province, d})
+		}
+	}
+	for _, m := range s.Measures { // each edition of a list has other ids for the same measures
+		if !ended(m.ID) {
+			k.addMeasure(Measure{item(m.Office, m.Cause, m.From), m})
+		}
+	}
+}
+
+// gravity orders the outcomes that two statements have for one test.
+var gravity = []colour.Outcome{colour.OutcomeNone, colour.OutcomeNegative, colour.OutcomeInvalid, colour.OutcomeInconclusive, colour.OutcomeConflict, colour.OutcomePositive}
+
+func (t Test) outweighs(o Test) bool {
+	if t.Revision != o.Revision && min(t.Revision, o.Revision) > 0 {
+		return t.Revision > o.Revision
+	}
+	return slices.Index(gravity, colour.Outcome(t.Outcome)) > slices.Index(gravity, colour.Outcome(o.Outcome))
+}
+
+func (k *Known) addTest(t Test) {
+	if i := slices.IndexFunc(k.Tests, func(o Test) bool { return o.ID == t.ID && o.Province == t.Province }); i < 0 {
+		k.Tests = append(k.Tests, t)
+	} else if t.outweighs(k.Tests[i]) {
+		k.Tests[i] = t
+	}
+}
+
+func (k *Known) addMeasure(m Measure) {
+	if i := slices.IndexFunc(k.Measures, func(o Measure) bool { return o.Ref == m.Ref }); i < 0 {
+		k.Measures = append(k.Measures, m)
+	} else if m.Until > k.Measures[i].Until {
+		k.Measures[i] = m
+	}
+}

@@ -1,0 +1,98 @@
+package travel
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+
+	"qianma/cluster/machine"
+	"qianma/cluster/retention"
+	"qianma/display/displaypb"
+	"qianma/display/internal/kinds"
+	"qianma/display/internal/peers"
+	"qianma/display/internal/stored"
+	pb "qianma/middle-store/middlestorepb"
+)
+
+// maxStanding is how many statements that do not replace each other a carrier takes for one handle.
+const maxStanding = 8
+
+const codeUnordered = "statements_unordered"
+
+// A record keeps the statements that no other of their arrival replaces. All of one arrival expire
+// together, so none is missed when the one that replaced it goes.
+var heardKind = kinds.Declare(kinds.Of[*displaypb.Heard]{
+	Since: peers.Since, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Travel,
+	Judge: func(c *kinds.Command, f *displaypb.Heard) (machine.Status, string) {
+		s, held := statementOf(c.ID, f), standingBeside(c, f)
+		if slices.ContainsFunc(held, s.yieldsTo) {
+			return machine.Duplicate, ""
+		}
+		if len(slices.DeleteFunc(held, s.replaces)) >= maxStanding {
+			return machine.Rejected, codeUnordered
+		}
+		return machine.Accepted, ""
+	},
+	Fold: func(c kinds.Change, f *displaypb.Heard) {
+		s, held := statementOf(c.ID, f), standingBeside(c.Tx, f)
+		if slices.ContainsFunc(held, s.yieldsTo) {
+			return
+		}
+		rec, _ := stored.RecordOf(c.Tx, f.Person).Without(func(e stored.Entry) bool {
+			return e.Tag == stored.TagHeard && slices.ContainsFunc(held, func(o statement) bool { return o.id == displaypb.ID(e.Key) && s.replaces(o) })
+		}).With(stored.Entry{Tag: stored.TagHeard, Key: c.ID[:], Value: stored.Dated(f.ArrivedAt, c.Fact)})
+		c.Tx.Set(stored.PersonKey(f.Person), rec)
+	},
+	Refusals: []machine.Refusal{{Code: codeUnordered, Message: "eight statements stand whose marks this one does not cover", Fix: "send marks that only grow"}},
+})
+
+type statement struct {
+	*displaypb.Heard
+	id    displaypb.ID
+	marks pb.Marks
+}
+
+func statementOf(id displaypb.ID, f *displaypb.Heard) statement {
+	marks, _ := pb.ParseMarks(f.Marks) // without marks it replaces least
+	return statement{f, id, marks}
+}
+
+func statementsIn(entries []stored.Entry) (all []statement) {
+	for _, e := range entries {
+		if e.Tag != stored.TagHeard {
+			continue
+		}
+		if f, ok := stored.DatedFact[*displaypb.Heard](e.Value); ok {
+			all = append(all, statementOf(displaypb.ID(e.Key), f))
+		}
+	}
+	return all
+}
+
+// standingBeside are the statements of the same handle and sender as one.
+func standingBeside(r machine.Reader, f *displaypb.Heard) []statement {
+	return slices.DeleteFunc(statementsIn(Entries(r, f.Person)), func(o statement) bool {
+		return o.Arrival != f.Arrival || o.Province != f.Province || o.Peer != f.Peer
+	})
+}
+
+func (s statement) sameSubject(o statement) bool {
+	return s.Person == o.Person && s.Province == o.Province
+}
+
+// replaces is a strict partial order. A clock decides only between equal marks.
+func (s statement) replaces(o statement) bool {
+	return s.sameSubject(o) && s.marks.Covers(o.marks) &&
+		(!o.marks.Covers(s.marks) || cmp.Or(cmp.Compare(s.MadeAt, o.MadeAt), bytes.Compare(s.id[:], o.id[:])) > 0)
+}
+
+func (s statement) yieldsTo(o statement) bool { return s.id == o.id || o.replaces(s) }
+
+// Repeats reports whether a statement says what is held: one that stands does, and so do all that it would replace.
+func Repeats(r machine.Reader, f *displaypb.Heard) bool {
+	s, held := statementOf(displaypb.ID{}, f), standingBeside(r, f)
+	same := func(o statement) bool {
+		return slices.Equal(o.Tests, f.Tests) && slices.Equal(o.Doses, f.Doses) && slices.Equal(o.Measures, f.Measures) && slices.Equal(o.Ended, f.Ended)
+	}
+	return slices.ContainsFunc(held, same) && !slices.ContainsFunc(held, func(o statement) bool { return !same(o) && s.marks.Covers(o.marks) })
+}
