@@ -273,6 +273,10 @@ profile: ## measure services/province.pgo anew, which optimises builds; four min
 bench-audit: ## search an audit log of ten million entries; 3 GiB of disk for some minutes
 	go test ./cluster/audit -run '^$$' -bench Search -benchtime 1x -entries 10000000 -v
 
+.PHONY: bench-exchange
+bench-exchange: ## time 200 results from one real province to the code in another
+	go test ./services/systemtest -run '^$$' -bench Exchange -benchtime 200x
+
 .PHONY: bench-peers
 bench-peers: optimised ## our speed and that of PostgreSQL; as root, an hour
 	@DATA=$(DATA) QIANMA=bin/qianma loadtest/bench-peers
