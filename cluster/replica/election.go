@@ -41,7 +41,11 @@ func (n *raftNode) watchLeader() {
 		default:
 			return
 		}
-		pause(n.ctx, time.Duration(rank)*quiet/2+rand.N(quiet/8))
+		turn := quiet / 2
+		if n.layout.Load().placed() { // several groups elect at once, and one split vote is everybody's pause
+			turn = quiet // more than the members' last heartbeats and looks lie apart
+		}
+		pause(n.ctx, time.Duration(rank)*turn+rand.N(quiet/8))
 		if _, now := ra.LeaderWithID(); now == id && time.Since(ra.LastContact()) >= quiet && ra.State() == raft.Follower {
 			n.log.Info("standing for election", "leader", id, "why", why)
 			n.campaign()
