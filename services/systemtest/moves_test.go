@@ -11,8 +11,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-
-	"qianma/cluster/topology"
 )
 
 // estate is a province on folders and loopback addresses of this machine. Unicom gains and loses
@@ -65,14 +63,16 @@ func (e *estate) apply(hosts int) []string {
 	return []string{"apply", e.file(hosts), "--yes", "--ssh", filepath.Join(e.root, "login"), "--wait", patience.String()}
 }
 
-// placement is unicom's, as its first host has it.
-func (e *estate) placement() topology.Placement {
-	t, err := topology.Load(filepath.Join(e.root, "u1", "topology.json"))
-	if err != nil {
-		e.t.Fatal(err)
-	}
-	m, _ := t.Placement("unicom", "nucleic")
-	return m
+type shardMap struct {
+	Version int
+	Holders [][]string
+}
+
+// placement is that of unicom's nucleic, the only one, as its first host has it.
+func (e *estate) placement() shardMap {
+	var topology struct{ Placements [1]shardMap }
+	readJSON(e.t.(*testing.T), filepath.Join(e.root, "u1", "topology.json"), &topology)
+	return topology.Placements[0]
 }
 
 type keptProcess struct {
@@ -123,7 +123,7 @@ func (e *estate) resize(hosts int) {
 	was, run := e.placement(), e.background(e.apply(hosts)...)
 	defer func() { _ = run.cmd.Process.Kill() }()
 	for {
-		var now topology.Placement
+		var now shardMap
 		eventually(e.t, "the next move, or the end", func() bool {
 			now = e.placement()
 			select {

@@ -15,6 +15,7 @@ import (
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
+	"qianma/services/qianma/internal/control"
 	"qianma/services/qianma/internal/inventory"
 	"qianma/services/qianma/internal/placement"
 	"qianma/services/qianma/internal/province"
@@ -125,7 +126,8 @@ func (d *draft) empty(s shift, o options) bool {
 		return false
 	}
 	return !slices.ContainsFunc(d.seen().Processes, func(p status.Process) bool {
-		return p.Carrier == s.carrier && p.Subsystem == s.subsystem && slices.ContainsFunc(p.Shards, func(s status.Shard) bool { return s.Applied > 0 })
+		untold := p.Marks == nil && d.seen().Supervisor != nil && p.State != string(control.Unreached) // its host is there, with its disk
+		return p.Carrier == s.carrier && p.Subsystem == s.subsystem && (untold || slices.ContainsFunc(p.Shards, func(s status.Shard) bool { return s.Applied > 0 }))
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
+	"qianma/services/qianma/internal/control"
 	"qianma/services/qianma/internal/inventory"
 	"qianma/services/qianma/internal/province"
 	"qianma/services/qianma/internal/status"
@@ -105,6 +106,17 @@ func TestAFirstMapWaitsForTheUpgrade(t *testing.T) {
 			if err := d.refuseOlderBuilds(); (err != nil) != (i > 0) {
 				t.Errorf("%+v: %v", r, err)
 			}
+		}
+	}
+}
+
+// Goal: --lost skips the moves only where no machine is left that may have a shard.
+func TestStoppedHoldersAreNotLost(t *testing.T) {
+	for state, want := range map[control.State]bool{control.Stopped: false, control.Unreached: true} {
+		r := &status.Report{Supervisor: &status.Supervisor{}, Processes: []status.Process{{State: string(state)}}}
+		d := draft{old: &topology.Topology{}, home: &province.Home{Layout: province.Layout(t.TempDir())}, seen: func() *status.Report { return r }}
+		if d.empty(shift{}, options{lost: true}) != want {
+			t.Errorf("a holder that is %s counts as lost: %t", state, !want)
 		}
 	}
 }
