@@ -2,6 +2,7 @@ package retention
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
@@ -108,6 +109,40 @@ func DecodeVote(fact []byte) (v Vote, ok bool) {
 type Erasure struct {
 	Until  int64
 	Person Person
+	// Measured is the time of the newest measure within its term that the erasure's check saw; 1: it
+	// saw none. A later one was on its way, and stays. 0: not stated, and none stays.
+	Measured int64 `json:",omitempty"`
+}
+
+// Covers reports whether a fact of a time is erased. term is the end of a measure, and else 0.
+func (e Erasure) Covers(at, term int64) bool {
+	return e.Until > 0 && at <= e.Until && (term <= e.Until || at <= e.measured())
+}
+
+func (e Erasure) measured() int64 { return cmp.Or(e.Measured, e.Until) }
+
+// With is what two erasures of a person cover together. Either may be the zero value.
+func (e Erasure) With(o Erasure) Erasure {
+	both := Erasure{max(e.Until, o.Until), cmp.Or(e.Person, o.Person), max(e.measured(), o.measured())}
+	if both.Measured == both.Until {
+		both.Measured = 0
+	}
+	return both
+}
+
+func (e Erasure) appendMeasured(dst []byte) []byte {
+	if e.Measured == 0 {
+		return dst
+	}
+	return binary.BigEndian.AppendUint64(dst, uint64(e.Measured))
+}
+
+// timeIn is the time that p begins with; 0: it has none.
+func timeIn(p []byte) int64 {
+	if len(p) < 8 {
+		return 0
+	}
+	return int64(binary.BigEndian.Uint64(p))
 }
 
 const erasureSize = 8 + len(Person{})
@@ -117,16 +152,24 @@ func (e Erasure) append(dst []byte) []byte {
 }
 
 // Fact encodes the erasure.
-func (e Erasure) Fact() []byte { return wrap(tagErasure, e.append(nil)) }
+func (e Erasure) Fact() []byte { return wrap(tagErasure, e.append(e.appendMeasured(nil))) }
 
 // DecodeErasure reports whether a fact is an erasure.
 func DecodeErasure(fact []byte) (Erasure, bool) {
 	body, ok := unwrap(tagErasure, fact)
-	if !ok || len(body) != erasureSize {
+	if !ok || len(body) != erasureSize && len(body) != 8+erasureSize {
 		return Erasure{}, false
 	}
-	e := Erasure{int64(binary.BigEndian.Uint64(body)), Person(body[8:])}
+	n := len(body) - erasureSize
+	e := Erasure{timeIn(body[n:]), Person(body[n+8:]), timeIn(body[:n])}
 	return e, e.Until > 0 && e.Person != Person{}
+}
+
+// CutErasure reads the first of several that stand one after the other.
+func CutErasure(facts []byte) (e Erasure, rest []byte, ok bool) {
+	_, _, n := protowire.ConsumeField(facts)
+	e, ok = DecodeErasure(facts[:max(n, 0)])
+	return e, facts[max(n, 0):], ok
 }
 
 // Restore says that the shard where people decide was filled from a backup of that time. It may

@@ -18,6 +18,8 @@ import (
 //	~ v carrier        its newest vote
 //	~ e person         the greatest Until of the person's erasures
 //	~ t ^until person  an erasure, newest first
+//
+// The value of e and the key of t end in Measured, where that is stated.
 const Table = '~'
 
 var (
@@ -31,7 +33,9 @@ func key(table, name []byte) []byte { return append(bytes.Clone(table), name...)
 
 func end(table []byte) []byte { return []byte{table[0], table[1] + 1} }
 
-func (e Erasure) key() []byte { return Erasure{^e.Until, e.Person}.append(bytes.Clone(keyErasures)) }
+func (e Erasure) key() []byte {
+	return e.appendMeasured(Erasure{Until: ^e.Until, Person: e.Person}.append(bytes.Clone(keyErasures)))
+}
 
 // Head is what a judge needs, in one small row. It changes only in Fold.
 type Head struct {
@@ -67,11 +71,14 @@ func (h *Head) Refuses(r machine.Reader, c Class, p Person, at int64) string {
 }
 
 // ErasedUntil is the time up to which readers hide a person's facts; 0 for most people.
-func ErasedUntil(r machine.Reader, p Person) int64 {
-	if raw, _ := r.Get(key(keyErased, p[:])); len(raw) == 8 {
-		return int64(binary.BigEndian.Uint64(raw))
+func ErasedUntil(r machine.Reader, p Person) int64 { return ErasureOf(r, p).Until }
+
+// ErasureOf is all of a person's in one; the zero value for most people.
+func ErasureOf(r machine.Reader, p Person) Erasure {
+	if raw, _ := r.Get(key(keyErased, p[:])); len(raw) >= 8 {
+		return Erasure{timeIn(raw), p, timeIn(raw[8:])}
 	}
-	return 0
+	return Erasure{}
 }
 
 // Erasures calls fn with those after one, or with all after the zero value, newest first.
@@ -82,7 +89,7 @@ func Erasures(r machine.Reader, after Erasure, fn func(Erasure) bool) {
 	}
 	r.Scan(start, end(keyErasures), func(k, _ []byte) bool {
 		k = k[len(keyErasures):]
-		return fn(Erasure{^int64(binary.BigEndian.Uint64(k)), Person(k[8:])})
+		return fn(Erasure{^timeIn(k), Person(k[8:]), timeIn(k[erasureSize:])})
 	})
 }
 
@@ -164,7 +171,8 @@ func (h *Head) foldErasure(tx machine.Tx, e Erasure) {
 		return
 	}
 	tx.Set(e.key(), nil)
-	tx.Set(key(keyErased, e.Person[:]), binary.BigEndian.AppendUint64(nil, uint64(max(e.Until, ErasedUntil(tx, e.Person)))))
+	all := e.With(ErasureOf(tx, e.Person))
+	tx.Set(key(keyErased, e.Person[:]), all.appendMeasured(binary.BigEndian.AppendUint64(nil, uint64(all.Until))))
 	h.Erasures++
 	h.ErasuresSum += sum(e.key())
 }

@@ -21,7 +21,7 @@ type Terms struct {
 	PreservedSum uint64
 
 	preserved map[Person][]Preserved
-	erased    map[Person]int64
+	erased    map[Person]Erasure
 	held      map[string]uint64
 }
 
@@ -37,7 +37,7 @@ func Agree(votes []Vote, erasures []Erasure) *Terms {
 	if len(votes) == 0 || len(Missing(votes)) > 0 {
 		return &Terms{}
 	}
-	t := &Terms{Horizons: Horizons{}, At: votes[0].At, preserved: map[Person][]Preserved{}, erased: map[Person]int64{}, held: map[string]uint64{}}
+	t := &Terms{Horizons: Horizons{}, At: votes[0].At, preserved: map[Person][]Preserved{}, erased: map[Person]Erasure{}, held: map[string]uint64{}}
 	for c, before := range votes[0].Horizons {
 		for i := range votes {
 			before = min(before, votes[i].Horizons[c])
@@ -61,7 +61,7 @@ func Agree(votes []Vote, erasures []Erasure) *Terms {
 	}
 	for _, e := range erasures {
 		if e.Until <= allowed {
-			t.erased[e.Person] = max(t.erased[e.Person], e.Until)
+			t.erased[e.Person] = e.With(t.erased[e.Person])
 			t.ErasedSum += sum(e.key())
 		}
 	}
@@ -123,11 +123,14 @@ func (t *Terms) Expires(c Class, p Person, at int64) bool {
 }
 
 // ErasedUntil is the time up to which all carriers allow a person's erasure; 0 for most people.
-func (t *Terms) ErasedUntil(p Person) int64 { return t.erased[p] }
+func (t *Terms) ErasedUntil(p Person) int64 { return t.erased[p].Until }
+
+// ErasureOf is all of a person's that are allowed, in one.
+func (t *Terms) ErasureOf(p Person) Erasure { return t.erased[p] }
 
 // Erases reports whether a fact falls under its person's erasure, and is not preserved.
 func (t *Terms) Erases(c Class, p Person, at int64) bool {
-	until := t.erased[p]
+	until := t.ErasedUntil(p)
 	return until > 0 && at <= until && !t.Preserves(c, p, at, at)
 }
 
@@ -135,6 +138,15 @@ func (t *Terms) Erases(c Class, p Person, at int64) bool {
 func (t *Terms) Drops(c Class, p Person, at int64) bool {
 	return t.Expires(c, p, at) || t.Erases(c, p, at)
 }
+
+// DropsLate is Drops for a fact that may outlive an erasure: see Hidden.
+func (t *Terms) DropsLate(c Class, p Person, at, outlives int64) bool {
+	return t.Expires(c, p, at) || Hidden(t.ErasedUntil(p), at, outlives) && t.Erases(c, p, at)
+}
+
+// Hidden reports whether an erasure up to a time covers a swab or a dose. One that is older than an
+// erasure and was first sent after it says so: outlives is that erasure's Until, and else 0.
+func Hidden(until, at, outlives int64) bool { return at <= until && outlives < until }
 
 // Keep is m.Keep for any fact of a shard: of this package's own, transient votes go once they are replaced.
 func (t *Terms) Keep(m Forgetter, r machine.Reader, fact []byte) []byte {

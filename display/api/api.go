@@ -109,7 +109,7 @@ func New(c Config) *API {
 	o.Approvals = approvals.New(approvals.Config{
 		Carrier: c.Carrier, Kinds: allKinds, Intake: shared.Intake, Vault: c.Vault, Gossip: c.Proposals, Lists: rounds.Guard(listPart.ForApprovals(), o, codes), Clock: c.Clock, Logger: c.Logger,
 		Version: c.Version, Explain: o.Explain, Lookup: shared.OpenLookup, Preview: previewer, AcquireBulk: shared.AcquireBulkSlot, Remote: o.Remote,
-		CheckNew: appeals.CheckNew(o), Moot: appeals.Moot(o), Heads: shared.Lists.Finder, Erased: replica.Erased,
+		CheckNew: appeals.CheckNew(o), Moot: appeals.Moot(o), Heads: shared.Lists.Finder, Erased: replica.Erasure,
 		Recheck: func(ctx context.Context, facts []displaypb.Body, made approvals.Premises) error {
 			return o.Recheck(restrictions.Recheck, restrictions.RecheckReleases, appeals.Recheck, citizens.Recheck, rounds.Recheck,
 				citizens.RecheckCounties(made.Offices), citizens.RecheckEffect(previewer, made.Effect),

@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"strings"
 	"sync"
@@ -212,4 +213,80 @@ func TestAnOrderSaysThatItFindsNobody(t *testing.T) {
 	g.approvalSays(first, g.propose("/v1/preservations", naming(p, `,"case":"1"`)), "order_in_force", `"ends":"2023-`)
 	g.decides("/v1/joins", p, somebody(2))
 	g.approvalSays(wholeApprover, g.proposeAs(provincial, "/v1/preservations", naming(somebody(2), `,"case":"1"`)), "order_in_force")
+}
+
+// The other carrier's measure is an hour older than the erasure, which has not seen it.
+func TestAnErasureTakesOnlyTheMeasuresThatItSaw(t *testing.T) {
+	for name, begin := range map[string]func(*gate, identity.Person) (finish func()){
+		"in force": func(b *gate, p identity.Person) func() { b.restrict(p, ""); return func() {} },
+		"a proposal": func(b *gate, p identity.Person) func() {
+			id := b.propose("/v1/restrictions", contactJSON(p, ""))
+			return func() { b.mustDecide(first, id, false) }
+		},
+		"a waiting list": func(b *gate, p identity.Person) func() {
+			list := b.sent("monday", "", p)
+			return func() { b.approveAsShown(list) }
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			a := newGate(t)
+			p, _ := a.resident()
+			b := a.otherCarrier()
+			exchange(a, b)
+			finish := begin(b, p)
+			a.passes(time.Hour)
+			a.erases(p)
+			exchange(a, b)
+			b.bothVote()
+			for shard := range b.proposer.Shards() {
+				if err := b.proposer.Sweep(shard); err != nil {
+					t.Fatal(err)
+				}
+			}
+			finish()
+			b.wantLevel("red", p)
+			b.frees(p)
+			b.erases(p)
+			b.wantLevel("green", p)
+		})
+	}
+}
+
+func TestAnInterruptedUploadGoesOnAfterAnErasure(t *testing.T) {
+	g := newGate(t)
+	p, _ := g.resident()
+	list := g.sent("monday", "", somebody(2))
+	g.erases(p)
+	g.says(maker, rowsPath, rowsJSON(list, "", p), oneTaken)
+	g.approveAsShown(list)
+	g.wantLevel("red", p)
+}
+
+func TestAnErasedRowIsKnownUnderAnotherReference(t *testing.T) {
+	for _, cells := range [][2]string{{`,"evidence":"case 7"`, `,"evidence":"case 8"`}, {`,"last_contact":"2022-02-28T00:00:00Z"`, `,"last_contact":"2022-03-01T00:00:00Z"`}} {
+		g, p := newGate(t), somebody(1)
+		g.imposes("monday", cells[0], p)
+		g.frees(p)
+		g.erases(p)
+		var l struct{ List string }
+		if err := json.Unmarshal([]byte(g.hears(maker, "/v1/lists", `{"reference":"another","reason":"close_contact"}`)), &l); err != nil {
+			t.Fatal(err)
+		}
+		for range 2 {
+			g.says(maker, rowsPath, rowsJSON(l.List, cells[0], p), `"erased"`)
+			g.sweepAll()
+		}
+		g.says(maker, rowsPath, rowsJSON(l.List, cells[1], p), oneTaken)
+	}
+}
+
+func TestAWaitingErasureSaysWhatHasHappenedSince(t *testing.T) {
+	g := newGate(t)
+	p, _ := g.resident()
+	id := g.propose("/v1/erasures", naming(p, ""))
+	g.restrict(p, "")
+	g.frees(p)
+	g.approvalSays(first, id, "proposal_outdated", "was imposed and has ended")
+	g.erases(p)
+	g.approvalSays(first, id, "another proposal has erased", "need not be sent again")
 }

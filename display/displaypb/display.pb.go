@@ -3806,10 +3806,11 @@ type RowErased struct {
 	At      int64
 	Until   int64 // from when its period runs
 	Revises bool
+	Events  []ID // digests by which the row is known on another list
 }
 
 // Reset empties the message and keeps its memory.
-func (m *RowErased) Reset() { *m = RowErased{} }
+func (m *RowErased) Reset() { *m = RowErased{Events: m.Events[:0]} }
 
 // Append encodes the message behind dst.
 func (m *RowErased) Append(dst []byte) []byte {
@@ -3823,6 +3824,9 @@ func (m *RowErased) Append(dst []byte) []byte {
 	}
 	if m.Revises {
 		dst = append(dst, 0x28, 1)
+	}
+	for i := range m.Events {
+		dst = protowire.AppendBytes(append(dst, 0x32), m.Events[i][:])
 	}
 	return dst
 }
@@ -3849,8 +3853,11 @@ func (m *RowErased) read(r reader) bool {
 			m.Until = int64(r.v)
 		case 5<<3 | varint:
 			m.Revises = r.v != 0
+		case 6<<3 | length:
+			m.Events = grow(m.Events)
+			r.fill(m.Events[len(m.Events)-1][:])
 		default:
-			r.skip(0x3e)
+			r.skip(0x7e)
 		}
 	}
 	return !r.bad
@@ -5872,6 +5879,7 @@ type PersonErased struct {
 	Approver   string
 	Source     string
 	ApprovedAt int64
+	Measured   int64 // as in retention.Erasure
 }
 
 // Reset empties the message and keeps its memory.
@@ -5894,6 +5902,9 @@ func (m *PersonErased) Append(dst []byte) []byte {
 	}
 	if m.ApprovedAt != 0 {
 		dst = protowire.AppendVarint(append(dst, 0x30), uint64(m.ApprovedAt))
+	}
+	if m.Measured != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x38), uint64(m.Measured))
 	}
 	return dst
 }
@@ -5923,8 +5934,10 @@ func (m *PersonErased) read(r reader) bool {
 			m.Source = r.string()
 		case 6<<3 | varint:
 			m.ApprovedAt = int64(r.v)
+		case 7<<3 | varint:
+			m.Measured = int64(r.v)
 		default:
-			r.skip(0x7e)
+			r.skip(0xfe)
 		}
 	}
 	return !r.bad

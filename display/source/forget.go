@@ -33,9 +33,11 @@ func (s *Source) hide(person pb.PersonID, a Answer) Answer {
 // without is a person without what is erased up to a time, and without expired tests. It is p
 // itself where nothing goes.
 func without(p *pb.Person, erased int64, expired func(sampledAt int64) bool) *pb.Person {
-	goes := func(t pb.Tube) bool { return t.SampledAt <= erased || expired(t.SampledAt) }
-	early := func(d pb.Dose) bool { return erased > 0 && int64(d.Day)*retention.Day-retention.Day/3 <= erased } // as its day begins in China
-	allEarly := p.HasDoses && early(pb.Dose{Day: p.Doses.LastDay})
+	goes := func(t pb.Tube) bool { return retention.Hidden(erased, t.SampledAt, t.Outlives) || expired(t.SampledAt) }
+	early := func(d pb.Dose) bool { // as its day begins in China
+		return retention.Hidden(erased, int64(d.Day)*retention.Day-retention.Day/3, d.Outlives)
+	}
+	allEarly := p.HasDoses && early(pb.Dose{Day: p.Doses.LastDay}) && !slices.ContainsFunc(p.Doses.Doses, func(d pb.Dose) bool { return !early(d) })
 	if !allEarly && !slices.ContainsFunc(p.Tubes, goes) && !slices.ContainsFunc(p.Doses.Doses, early) {
 		return p
 	}

@@ -76,6 +76,9 @@ func (f *Folder) foldVaccine(w Writer, fact []byte) error {
 	if err != nil {
 		return notFolded(err)
 	}
+	if v.IsMark() {
+		return nil
+	}
 	person, id := v.PersonOf(), vaccinepb.IDOf(fact)
 	f.key = append(append(personKey(f.key[:0], person[:]), personVaccine), id[:]...)
 	w.Set(f.key, fact)
@@ -107,6 +110,10 @@ func (f *Folder) foldNucleic(w Writer, fact []byte) error {
 func (f *Folder) registered(w Writer, m *nucleicpb.Registered) error {
 	if !named(m.Tube) || len(m.Person) != personSize || !m.Pool.Known() {
 		return notFolded(nucleicpb.ErrMalformed)
+	}
+	if m.Outlives != 0 {
+		f.key = lateKey(f.key[:0], m)
+		w.Set(f.key, nil)
 	}
 	if nucleicpb.IsNameless(m.Person) {
 		f.key = reboundKey(f.key[:0], m)

@@ -88,6 +88,10 @@ func (s *sweep) drops(person []byte, at int64) bool {
 	return s.terms.Drops(retention.Tests, retention.Person(person), at)
 }
 
+func (s *sweep) dropsSwab(person []byte, m *nucleicpb.Registered) bool {
+	return s.terms.DropsLate(retention.Tests, retention.Person(person), m.SampledAt, m.Outlives)
+}
+
 func readRegistered(rest row) (m nucleicpb.Registered) {
 	m.SampledAt, m.Revision, m.Pool = rest.newest(), rest.uint32(), nucleicpb.Pool(rest.byte())
 	m.Tube = rest
@@ -97,9 +101,13 @@ func readRegistered(rest row) (m nucleicpb.Registered) {
 // swabsOf lists a person's registrations in a tube; nil: in all.
 func (s *sweep) swabsOf(person, tube []byte) (swabs []nucleicpb.Registered) {
 	prefix := append(personKey(nil, person), personRegistered)
+	var late lateSwabs
 	for ok := s.it.Seek(prefix[:len(prefix)-1]); ok; ok = s.it.Next() {
+		if key := s.it.Key(); key[len(prefix)-1] == personLate {
+			late = append(late, readLate(key[len(prefix):]))
+		}
 		if rest, is := bytes.CutPrefix(s.it.Key(), prefix); is && (tube == nil || bytes.Equal(readRegistered(rest).Tube, tube)) {
-			swabs = append(swabs, readRegistered(bytes.Clone(rest)))
+			swabs = append(swabs, late.read(bytes.Clone(rest)))
 		}
 	}
 	return swabs
@@ -119,11 +127,16 @@ func (s *sweep) readPreserved() {
 func (s *sweep) people() {
 	var person retention.Person
 	var voids []nucleicpb.Corrected
+	var late lateSwabs
 	s.table(tagPerson, func(prefix []byte, kind byte, rest row) {
 		if next := retention.Person(PersonOf(prefix)); next != person {
-			person, voids = next, nil
+			person, voids, late = next, nil, nil
 		}
 		switch {
+		case kind == personLate:
+			if late = append(late, readLate(rest)); s.dropsSwab(person[:], &late[len(late)-1]) {
+				s.change(s.walk.Key(), false)
+			}
 		case kind == personVaccine && s.terms.ErasedUntil(person) > 0:
 			if f, err := vaccinepb.Decode(s.walk.Value()); err == nil && s.terms.Erases(machine.Forever, person, f.Time()) {
 				s.change(s.walk.Key(), false)
@@ -132,8 +145,8 @@ func (s *sweep) people() {
 			revision := rest.uint32()
 			voids = append(voids, nucleicpb.Corrected{Revision: revision, Tube: bytes.Clone(rest)})
 		case kind == personRegistered:
-			m := readRegistered(rest)
-			if !s.drops(person[:], m.SampledAt) {
+			m := late.read(rest)
+			if !s.dropsSwab(person[:], &m) {
 				return
 			}
 			if s.stays(m.SampledAt, s.floor(s.tubeFloors, m.Tube)) {

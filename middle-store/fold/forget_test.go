@@ -119,3 +119,43 @@ func TestAForgottenVoidSparesLaterSwabs(t *testing.T) {
 		}
 	}
 }
+
+func readWith(r *fold.Reader, rows *mem) (status middlestorepb.Status, tubes int) {
+	r.Read(rows.iterator(), []middlestorepb.PersonID{middlestorepb.PersonID(person(1))}, fold.Window{All: true}, func(_ int, p *middlestorepb.Person) {
+		status, tubes = p.Status, len(p.Tubes)
+	})
+	return status, tubes
+}
+
+func TestAVoidOfRelease02SparesSwabsSinceTheFirstVote(t *testing.T) {
+	const later = noon + 33*retention.Day
+	rows := folded(t, registered(1, 7, noon, single), corrected(7, func(m *nucleicpb.Corrected) { m.Person = person(1) }),
+		registered(1, 7, later, single), resulted(7, 1, nucleicpb.OutcomePositive, later+6*hour))
+	maps.DeleteFunc(rows.rows, func(key, _ string) bool { return strings.HasPrefix(key, "t\x0852010017\x0a") })
+	for since, want := range map[int64]int{0: 0, later - hour: 1, later + hour: 0} {
+		for _, rows := range []*mem{rows, rows.swept(termsOf(noon + retention.Day))} {
+			status, tubes := readWith(&fold.Reader{ForgetsSince: func() int64 { return since }}, rows)
+			if tubes != want || (status == middlestorepb.StatusPositive) != (want == 1) {
+				t.Errorf("votes since %d: %v of %d tubes", since, status, tubes)
+			}
+		}
+	}
+}
+
+func TestALatePositiveOutlivesOneErasure(t *testing.T) {
+	const erased = noon + 9*hour
+	rows := folded(t, registered(1, 8, noon+hour), registered(1, 9, noon), resulted(7, 1, nucleicpb.OutcomePositive, noon+6*hour),
+		registered(1, 7, noon, single, func(m *nucleicpb.Registered) { m.Outlives = erased }))
+	for until, want := range map[int64]int{erased: 1, erased + 1: 0} {
+		swept := rows.swept(termsOf(0, retention.Erasure{Person: [16]byte(person(1)), Until: until}))
+		for _, rows := range []*mem{rows, swept} {
+			status, tubes := readWith(&fold.Reader{ErasedUntil: func([16]byte) int64 { return until }}, rows)
+			if tubes != want || (status == middlestorepb.StatusPositive) != (want == 1) {
+				t.Errorf("erased until %d: %v of %d tubes", until, status, tubes)
+			}
+		}
+		if n := strings.Count(strings.Join(swept.keys(), " "), "p"+string(person(1))+"\x00"); n != want {
+			t.Errorf("erased until %d: %q are left", until, swept.keys())
+		}
+	}
+}

@@ -118,7 +118,7 @@ func (l *label) keepsNamed(rest row) bool {
 	case !l.drops(rest, at) && !l.drops(rest, end):
 		return true
 	case slices.ContainsFunc(l.swabsOf(rest, l.code()), func(m nucleicpb.Registered) bool {
-		return nucleicpb.SpanOf(m.SampledAt) == at && m.Rev() == revision && !l.drops(rest, m.SampledAt)
+		return nucleicpb.SpanOf(m.SampledAt) == at && m.Rev() == revision && !l.dropsSwab(rest, &m)
 	}):
 		return true
 	case !slices.ContainsFunc(l.voids, func(u unbound) bool { return u.person == person && u.revision >= revision }):
@@ -193,7 +193,7 @@ func (l *label) forgetSwabVoid(key []byte, rest row) {
 	keys, gone := l.expired(key, 0, func(at int64) bool {
 		erased := l.terms.ErasedUntil(person) > 0 && at < l.terms.At && !l.terms.Preserves(retention.Tests, person, at, at)
 		return !erased && !l.drops(rest, at) || slices.ContainsFunc(swabs, func(m nucleicpb.Registered) bool {
-			return (&nucleicpb.Corrected{Revision: revision, CorrectedAt: at}).IsKeptBy(&m) && !l.drops(rest, m.SampledAt)
+			return (&nucleicpb.Corrected{Revision: revision, CorrectedAt: at}).IsKeptBy(&m) && !l.dropsSwab(rest, &m)
 		})
 	})
 	if gone {

@@ -17,6 +17,7 @@ const Layout = 2
 // The rows. A number is eight bytes big-endian, a revision four, an outcome
 // and a pool one; text in the middle stands behind its length, one byte.
 //
+//	'p' person(16) 0 outlives sampled_at tube                    a swab outlives an erasure
 //	'p' person(16) 1 id(16)                                      = vaccine fact
 //	'p' person(16) 2 revision tube                               a registration is void
 //	'p' person(16) 3 ^sampled_at revision pool tube              a registration, newest first
@@ -48,6 +49,7 @@ const (
 
 	tagPositive = 'x'
 
+	personLate       = 0
 	personVaccine    = 1
 	personVoid       = 2
 	personRegistered = 3

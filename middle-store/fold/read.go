@@ -67,6 +67,9 @@ type Reader struct {
 	Tubes TubeView
 	// ErasedUntil is the time up to which a person's swabs and doses are hidden; 0, or nil: none are.
 	ErasedUntil func(person [personSize]byte) int64
+	// ForgetsSince is a time after the last void that release 0.2 folded, and before nucleic forgot any;
+	// 0, or nil: it has forgotten none.
+	ForgetsSince func() int64
 
 	ids    []middlestorepb.PersonID // of persons that nobody named
 	order  []int32                  // of persons, then of swabs
@@ -79,6 +82,7 @@ type Reader struct {
 
 	rests []uint32 // subjects that tubes were worked out from
 
+	late   lateSwabs
 	voids  []void
 	voided []swab
 	facts  []vaccinepb.Record
@@ -102,6 +106,7 @@ func (p *person) hides(at int64) bool { return p.erased > 0 && at <= p.erased }
 type swab struct {
 	name       name
 	sampledAt  int64
+	outlives   int64 // as in nucleicpb.Registered
 	revision   uint32
 	pool       byte
 	repeat     bool   // another registration of the person stands for it
@@ -119,6 +124,7 @@ type void struct {
 	name     name
 	revision uint32
 	said     int64 // 0: not known
+	before   int64 // of one without a date: it was said before this; 0: not known
 }
 
 // Read works out each person and hands it to emit, in the order asked. What
@@ -195,14 +201,14 @@ func (r *Reader) rest(p *person, id []byte) {
 	}
 }
 
-// open begins to gather a person's rows. They come as vaccine facts, voids,
+// open begins to gather a person's rows. They come as late swabs, vaccine facts, voids,
 // then registrations from the newest, so the walk can stop early.
 func (r *Reader) open(p *person, id []byte) {
 	p.swab, p.fact = int32(len(r.swabs)), int32(len(r.facts))
 	if r.ErasedUntil != nil {
 		p.erased = r.ErasedUntil([personSize]byte(id))
 	}
-	r.voids, r.voided = r.voids[:0], r.voided[:0]
+	r.late, r.voids, r.voided = r.late[:0], r.voids[:0], r.voided[:0]
 	r.prefix = personKey(r.prefix[:0], id)
 }
 
@@ -218,14 +224,16 @@ func (r *Reader) take(p *person, at entry, rows int) bool {
 	} else if len(key) > n {
 		rest := row(key[n+1:])
 		switch key[n] {
+		case personLate:
+			r.late = append(r.late, readLate(rest))
 		case personVaccine:
 			r.addFact(p, rest, at.Value())
 		case personVoid:
 			revision := rest.uint32()
 			r.voids = append(r.voids, void{name: r.keep(rest), revision: revision})
 		case personRegistered:
-			if dated := rest; p.hides(dated.newest()) {
-				return false // and so are all that follow
+			if dated := rest; p.hides(dated.newest()) && r.late.read(rest).Outlives < p.erased {
+				return slices.ContainsFunc(r.late, func(m nucleicpb.Registered) bool { return m.SampledAt <= readRegistered(rest).SampledAt })
 			}
 			r.addSwab(p, rest)
 		}
@@ -247,6 +255,7 @@ func (r *Reader) addSwab(p *person, rest row) {
 	s.sampledAt = rest.newest()
 	s.revision = rest.uint32()
 	s.pool = rest.byte()
+	s.outlives = r.late.outlives(rest, s.sampledAt)
 	if r.isVoid(p, &s, rest) {
 		s.name = r.keep(rest)
 		r.voided = append(r.voided, s)
@@ -335,7 +344,7 @@ func (r *Reader) addTube(names string, i int, s *swab, by int) {
 	shown := middlestorepb.Tube{
 		Tube: names[s.name.at:s.name.end], Pool: uint32(t.Pool), SampledAt: t.SampledAt,
 		ReceivedAt: t.ReceivedAt, TestedAt: t.TestedAt, ReportedAt: t.ReportedAt,
-		Revision: s.result, Findings: s.findings,
+		Revision: s.result, Findings: s.findings, Outlives: s.outlives,
 	}
 	if o := t.Counts(); o == nucleicpb.OutcomeConflict {
 		shown.Conflict = true
@@ -360,7 +369,7 @@ func (r *Reader) joinDoses(facts []vaccinepb.Record) {
 		if x.State == vaccinepb.Withdrawn {
 			continue
 		}
-		d.Doses = append(d.Doses, middlestorepb.Dose{Dose: x.Dose, Day: x.Day, Product: x.Product, Batch: x.Batch, Site: x.Site, Conflict: x.State == vaccinepb.Conflicts})
+		d.Doses = append(d.Doses, middlestorepb.Dose{Dose: x.Dose, Day: x.Day, Product: x.Product, Batch: x.Batch, Site: x.Site, Conflict: x.State == vaccinepb.Conflicts, Outlives: x.Outlives})
 	}
 	r.out.HasDoses = true
 }

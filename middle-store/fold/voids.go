@@ -90,10 +90,16 @@ func (r *Reader) dateVoid(it Iterator, id []byte, v *void) {
 			v.said = new(row(at)).time() // ascending
 		}
 	}
+	if v.said == 0 && r.ForgetsSince != nil {
+		v.before = r.ForgetsSince()
+	}
 }
 
 func (r *Reader) isVoid(p *person, s *swab, tube []byte) bool {
 	return slices.ContainsFunc(r.voids, func(v void) bool {
+		if v.before != 0 && s.sampledAt > v.before {
+			return false
+		}
 		erased := v.said != 0 && p.hides(v.said) && s.sampledAt > v.said+time.Hour.Milliseconds() // a booth's clock may be ahead
 		return v.revision >= s.revision && bytes.Equal(r.text(v.name), tube) && !erased && (&nucleicpb.Corrected{CorrectedAt: v.said}).Reaches(s.sampledAt)
 	})

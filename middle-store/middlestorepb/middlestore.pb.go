@@ -655,6 +655,8 @@ type Swab struct {
 	Person    PersonID
 	SampledAt int64
 	Division  string // where it was taken; empty: not known
+	Site      string
+	Operator  string
 }
 
 // Reset empties the message and keeps its memory.
@@ -671,6 +673,12 @@ func (m *Swab) Append(dst []byte) []byte {
 	}
 	if len(m.Division) > 0 {
 		dst = protowire.AppendString(append(dst, 0x22), m.Division)
+	}
+	if len(m.Site) > 0 {
+		dst = protowire.AppendString(append(dst, 0x2a), m.Site)
+	}
+	if len(m.Operator) > 0 {
+		dst = protowire.AppendString(append(dst, 0x32), m.Operator)
 	}
 	return dst
 }
@@ -695,8 +703,12 @@ func (m *Swab) read(r reader) bool {
 			m.SampledAt = int64(r.v)
 		case 4<<3 | length:
 			m.Division = r.string()
+		case 5<<3 | length:
+			m.Site = r.string()
+		case 6<<3 | length:
+			m.Operator = r.string()
 		default:
-			r.skip(0x1e)
+			r.skip(0x7e)
 		}
 	}
 	return !r.bad
@@ -809,6 +821,7 @@ type Tube struct {
 	// Opaque names of the results that the outcome rests on, with spaces between; none
 	// where it is pending or negative. The times above are those of one result alone.
 	Findings string
+	Outlives int64 // the time of an erasure that came before the swab was first sent, and does not cover it
 }
 
 // Reset empties the message and keeps its memory.
@@ -846,6 +859,9 @@ func (m *Tube) Append(dst []byte) []byte {
 	if len(m.Findings) > 0 {
 		dst = protowire.AppendString(append(dst, 0x52), m.Findings)
 	}
+	if m.Outlives != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x58), uint64(m.Outlives))
+	}
 	return dst
 }
 
@@ -881,8 +897,10 @@ func (m *Tube) read(r reader) bool {
 			m.Revision = uint32(r.v)
 		case 10<<3 | length:
 			m.Findings = r.string()
+		case 11<<3 | varint:
+			m.Outlives = int64(r.v)
 		default:
-			r.skip(0x7fe)
+			r.skip(0xffe)
 		}
 	}
 	return !r.bad
@@ -954,6 +972,7 @@ type Dose struct {
 	Batch    string
 	Site     string
 	Conflict bool
+	Outlives int64 // as of a tube
 }
 
 // Reset empties the message and keeps its memory.
@@ -978,6 +997,9 @@ func (m *Dose) Append(dst []byte) []byte {
 	}
 	if m.Conflict {
 		dst = append(dst, 0x30, 1)
+	}
+	if m.Outlives != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x38), uint64(m.Outlives))
 	}
 	return dst
 }
@@ -1006,8 +1028,10 @@ func (m *Dose) read(r reader) bool {
 			m.Site = r.string()
 		case 6<<3 | varint:
 			m.Conflict = r.v != 0
+		case 7<<3 | varint:
+			m.Outlives = int64(r.v)
 		default:
-			r.skip(0x7e)
+			r.skip(0xfe)
 		}
 	}
 	return !r.bad

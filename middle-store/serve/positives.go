@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"qianma/cluster/problem"
+	"qianma/cluster/retention"
 	"qianma/middle-store/middlestorepb"
 	"qianma/nucleic/nucleicpb"
 )
@@ -75,7 +76,7 @@ func (s *Server) answerSwabs(swabs []nucleicpb.Swab) ([]byte, error) {
 			continue
 		}
 		if st := s.store.Load(); st != nil { // that replica may not have the erasure yet
-			if until := st.ErasedUntil([nucleicpb.PersonSize]byte(m.Person)); until > 0 && m.SampledAt <= until {
+			if retention.Hidden(st.ErasedUntil([nucleicpb.PersonSize]byte(m.Person)), m.SampledAt, m.Outlives) {
 				continue
 			}
 		}
@@ -93,7 +94,7 @@ func (s *Server) answerSwabs(swabs []nucleicpb.Swab) ([]byte, error) {
 			}
 			clear(m.Person)
 		}
-		out.Swabs = append(out.Swabs, middlestorepb.Swab{Tube: m.Tube, Person: middlestorepb.PersonID(m.Person), SampledAt: m.SampledAt, Division: m.Division})
+		out.Swabs = append(out.Swabs, middlestorepb.Swab{Tube: m.Tube, Person: middlestorepb.PersonID(m.Person), SampledAt: m.SampledAt, Division: m.Division, Site: m.Site, Operator: m.Operator})
 	}
 	return out.Append(nil), nil
 }

@@ -169,7 +169,7 @@ func Open(cfg Config) (*Store, error) {
 	s := &Store{cfg: cfg, home: home{cfg.FS, cfg.Dir}, changes: newChanges(), tubes: fold.NewTubeCache(cfg.TubeCacheBytes), full: make(chan struct{}, 1)}
 	s.show()
 	s.sweeps.wake = make(chan struct{}, 1)
-	s.readers.New = func() any { return &fold.Reader{ErasedUntil: s.ErasedUntil} }
+	s.readers.New = func() any { return &fold.Reader{ErasedUntil: s.ErasedUntil, ForgetsSince: s.forgetsSince} }
 	s.copies.open = map[uint64]*copied{}
 	current, err := s.home.prepare()
 	if err != nil {

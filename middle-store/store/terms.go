@@ -18,9 +18,11 @@ import (
 
 // The keys of retention:
 //
+//	'~' 's' at                       the time of the first vote that was folded
 //	'~' 't' ^until person            an erasure
 //	'~' 'v' subsystem/shard/carrier  = its newest vote
 const (
+	keySince   = string(retention.Table) + "s"
 	keyErasure = string(retention.Table) + "t"
 	keyVote    = string(retention.Table) + "v"
 )
@@ -38,6 +40,7 @@ type orders struct {
 	mu       sync.RWMutex
 	votes    map[string]vote // by key
 	erasures map[retention.Person][]int64
+	since    int64  // of keySince
 	version  uint64 // counts changes
 
 	agreeing sync.Mutex // held while last is worked out; taken before mu
@@ -64,6 +67,10 @@ func (o *orders) fold(w fold.Writer, from fact.Origin, data []byte) bool {
 		o.erasures[e.Person] = append(o.erasures[e.Person], e.Until)
 		w.Set(erasureKey(e), nil)
 		o.version++
+	}
+	if isVote && o.since == 0 {
+		o.since = v.At
+		w.Set(binary.BigEndian.AppendUint64([]byte(keySince), uint64(v.At)), nil)
 	}
 	key := votesPrefix(from.Subsystem, int(from.Shard)) + v.Carrier
 	if held := o.votes[key]; isVote && cmp.Or(cmp.Compare(v.Number, held.number), bytes.Compare(data, held.fact)) > 0 {
@@ -92,6 +99,10 @@ func (o *orders) load(key, value []byte) error {
 		o.erasures[p] = append(o.erasures[p], int64(^binary.BigEndian.Uint64(rest)))
 		return nil
 	}
+	if rest, ok := bytes.CutPrefix(key, []byte(keySince)); ok && len(rest) == 8 {
+		o.since = int64(binary.BigEndian.Uint64(rest))
+		return nil
+	}
 	v, ok := retention.DecodeVote(value)
 	if !ok {
 		return errors.Join(errLayout, errors.New("an unreadable vote"))
@@ -108,6 +119,13 @@ func (s *Store) ErasedUntil(p retention.Person) (until int64) {
 		until = max(until, at)
 	}
 	return until
+}
+
+// forgetsSince is fold.Reader.ForgetsSince. Nobody votes before an upgrade is finished, or sweeps without votes.
+func (s *Store) forgetsSince() int64 {
+	s.orders.mu.RLock()
+	defer s.orders.mu.RUnlock()
+	return s.orders.since
 }
 
 // agreed is what all carriers allow in all shards. It never changes.

@@ -24,11 +24,13 @@ func (a *API) Swabs(ctx context.Context, request []byte) ([]byte, error) {
 		}
 		for _, m := range t.Members {
 			if m.Live {
-				swabs = append(swabs, nucleicpb.Swab{Tube: code, Person: m.Person, SampledAt: m.SampledAt, Division: q.countyOf(&m.Registered)})
+				swabs = append(swabs, nucleicpb.Swab{
+					Tube: code, Person: m.Person, SampledAt: m.SampledAt, Division: q.countyOf(&m.Registered), Site: string(m.Site), Operator: string(m.Operator), Outlives: m.Outlives,
+				})
 			}
 		}
 		for _, m := range t.VoidInPositives() {
-			swabs = append(swabs, nucleicpb.Swab{Tube: code, Person: m.Person, SampledAt: m.SampledAt, Division: q.countyOf(&m), Void: true})
+			swabs = append(swabs, nucleicpb.Swab{Tube: code, Person: m.Person, SampledAt: m.SampledAt, Division: q.countyOf(&m), Outlives: m.Outlives, Void: true})
 		}
 		strays := t.Strays
 		if a.enforced {

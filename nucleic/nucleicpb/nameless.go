@@ -29,6 +29,14 @@ func (m *Registered) Nameless(void bool) Registered {
 	return Registered{Tube: m.Tube, Person: []byte(person), Pool: m.Pool, Site: m.Site, SampledAt: m.SampledAt, Division: m.Division, Listed: m.Listed}
 }
 
+// Dated is the time that an erasure goes by.
+func (m *Registered) Dated() int64 {
+	if m.Outlives != 0 {
+		return m.Outlives + 1
+	}
+	return m.SampledAt
+}
+
 // SaidAt is the time by which a void is forgotten. CorrectedAt alone is the sender's word, and may lie before what it voids.
 func (m *Corrected) SaidAt() int64 { return max(m.CorrectedAt, m.DoorAt) }
 

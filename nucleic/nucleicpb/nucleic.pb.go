@@ -444,6 +444,7 @@ type Registered struct {
 	Recalls   []byte // as in Corrected; none in a rebinding
 	Again     uint32
 	DoorAt    int64
+	Outlives  int64 // an erasure of the person up to this time came between the swab and its first upload
 }
 
 // Reset empties the message and keeps its memory.
@@ -496,6 +497,9 @@ func (m *Registered) Append(dst []byte) []byte {
 	if m.DoorAt != 0 {
 		dst = protowire.AppendVarint(append(dst, 0x78), uint64(m.DoorAt))
 	}
+	if m.Outlives != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x80, 0x1), uint64(m.Outlives))
+	}
 	return dst
 }
 
@@ -544,8 +548,10 @@ func (m *Registered) read(r reader) bool {
 			m.Again = uint32(r.v)
 		case 15<<3 | varint:
 			m.DoorAt = int64(r.v)
+		case 16<<3 | varint:
+			m.Outlives = int64(r.v)
 		default:
-			r.skip(0xfffe)
+			r.skip(0x1fffe)
 		}
 	}
 	return !r.bad

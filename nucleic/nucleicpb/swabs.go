@@ -14,6 +14,9 @@ type Swab struct {
 	Person    []byte `json:"person"`
 	SampledAt int64  `json:"sampled_at"`
 	Division  string `json:"division,omitempty"` // where it was taken, if that is known
+	Site      string `json:"site,omitempty"`
+	Operator  string `json:"operator,omitempty"`
+	Outlives  int64  `json:"outlives,omitempty"` // as in Registered
 	// Void marks the exception: a void swab of a positive. It is a stray if the middle store holds another
 	// scan of it, and else nothing.
 	Void bool `json:"void,omitempty"`

@@ -58,6 +58,7 @@ func TestRowsThatComeTooLateAreRefused(t *testing.T) {
 	d.accept((&nucleicpb.SiteOpened{Site: []byte("GY-1"), OpenedAt: horizon - 1}).AppendFact(nil))
 
 	d.accept(reg("NEW1", 3))
+	d.accept(reg("NEW1", 4))
 	d.accept(erasure(4, ms(-time.Hour)))
 	d.reject(retention.CodeErased, reg("NEW1", 4))
 	d.reject(retention.CodeErased, (&nucleicpb.Corrected{
@@ -192,5 +193,38 @@ func TestAVoidWithAWrongDateOutlivesItsSwab(t *testing.T) {
 	before.accept(void)
 	if d, _ := swept(t, reg("TUBE", 1), void); d.tube("TUBE").Members[0].Live {
 		t.Error("the swab counts again")
+	}
+}
+
+// Goal: what an offline booth first sends after an erasure counts, and what the erasure took does not return.
+func TestASwabThatAnErasureNeverHadOutlivesIt(t *testing.T) {
+	single := pool(nucleicpb.PoolSingle)
+	facts := [][]byte{reg("SENT", 1), reg("ALONE", 1, single), reg("WRONG", 2), erasure(1, ms(0))}
+	hidden := newDoor(t)
+	hidden.mem = machinetest.FoldAll(hidden.m, facts, nil)
+	gone, _ := swept(t, facts...)
+	rebind := (&nucleicpb.Corrected{
+		Tube: []byte("WRONG"), Person: person(2), Rebind: (&nucleicpb.Registered{Person: person(1)}).Append(nil), CorrectedAt: ms(0), Operator: []byte("o"), Reason: []byte("r"),
+	}).AppendFact(nil)
+	for _, d := range []*door{hidden, gone} {
+		d.reject(retention.CodeErased, reg("ALONE", 1, single))
+		d.reject(retention.CodeErased, reg("SENT", 1, func(m *nucleicpb.Registered) { m.Outlives = ms(0) }))
+		for tube, command := range map[string][]byte{"LATE": reg("LATE", 1, single), "WRONG": rebind} {
+			late := append(slices.Clone(facts), d.m.Decide(d.mem, noon.UnixNano(), command).Fact)
+			d.accept(command)
+			if again := d.m.Decide(d.mem, noon.UnixNano(), command); again.Status != machine.Duplicate {
+				t.Errorf("%s again: %s", tube, again.Code)
+			}
+			after, _ := swept(t, late...)
+			shows := func(d *door) bool {
+				return slices.ContainsFunc(d.tube(tube).Members, func(m Member) bool { return m.Live && bytes.Equal(m.Person, person(1)) })
+			}
+			if !shows(d) || !shows(after) {
+				t.Errorf("the swab in %s is lost", tube)
+			}
+			if after.accept(erasure(1, ms(time.Minute))); shows(after) {
+				t.Errorf("the swab in %s outlives the next erasure too", tube)
+			}
+		}
 	}
 }

@@ -108,7 +108,7 @@ func (k *keeper) expires(at int64) bool { return k.terms.Expires(retention.Tests
 
 // named reports whether a swab keeps its person.
 func (k *keeper) named(s *nucleicpb.Registered) bool {
-	return !nucleicpb.IsNameless(s.Person) && !k.terms.Drops(retention.Tests, retention.Person(s.Person), s.SampledAt)
+	return !nucleicpb.IsNameless(s.Person) && !k.terms.DropsLate(retention.Tests, retention.Person(s.Person), s.SampledAt, s.Outlives)
 }
 
 // stays reports whether the label keeps what names nobody and is of a time.

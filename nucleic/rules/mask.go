@@ -31,7 +31,7 @@ func maskVoid(c *nucleicpb.Corrected, named bool, swab func(nucleicpb.Registered
 type naming func(person []byte, sampledAt int64) bool
 
 func (names naming) swab(s nucleicpb.Registered) nucleicpb.Registered {
-	if len(s.Person) != personSize || nucleicpb.IsNameless(s.Person) || names(s.Person, s.SampledAt) {
+	if len(s.Person) != personSize || nucleicpb.IsNameless(s.Person) || names(s.Person, s.Dated()) {
 		return s
 	}
 	return s.Nameless(false)
@@ -70,7 +70,7 @@ func unerased(r machine.Reader, code []byte, bound nucleicpb.Registered) naming 
 		var t tube
 		t.load(r, code, nil)
 		return slices.ContainsFunc(append(t.swabsOf(r, person), bound), func(s nucleicpb.Registered) bool {
-			return bytes.Equal(s.Person, person) && s.SampledAt > until
+			return bytes.Equal(s.Person, person) && s.Dated() > until
 		})
 	}
 }
@@ -143,5 +143,30 @@ func (m *Machine) swabTooLate(r machine.Reader, s *nucleicpb.Registered) string 
 	if len(s.Person) != personSize {
 		return ""
 	}
-	return m.retention(r).Refuses(r, retention.Tests, retention.Person(s.Person), s.SampledAt)
+	if m.retention(r).Horizons.Passed(retention.Tests, s.SampledAt) {
+		return retention.CodeExpired
+	}
+	return m.retention(r).Refuses(r, retention.Tests, retention.Person(s.Person), s.Dated())
+}
+
+// lateMost is how long before an erasure a swab may be taken that is first sent after it. No period is shorter.
+const lateMost = 30 * retention.Day
+
+// outlives is the time of an erasure that came after a swab and never had it; else 0. An erased swab stays
+// in its tube, hidden or nameless, which tells an old file from that of a booth that was offline.
+func (m *Machine) outlives(r machine.Reader, s *nucleicpb.Registered) int64 {
+	if m.retention(r).Erasures == 0 || len(s.Person) != personSize {
+		return 0
+	}
+	until := retention.ErasedUntil(r, retention.Person(s.Person))
+	if s.SampledAt > until || s.SampledAt < until-lateMost {
+		return 0
+	}
+	for held := range m.tube(r, s.Tube).swabs(r) {
+		erased := isNameless(held) || bytes.Equal(held.Person, s.Person) && held.Dated() <= until
+		if erased && max(held.SampledAt-s.SampledAt, s.SampledAt-held.SampledAt) < nucleicpb.Apart.Milliseconds() {
+			return 0
+		}
+	}
+	return until
 }

@@ -105,6 +105,12 @@ func (m *Machine) decide(r machine.Reader, at int64, f *nucleicpb.Fact, command 
 	if code := Check(f, at); code != "" {
 		return rejected(code)
 	}
+	if f.Kind == nucleicpb.KindRegistered {
+		if until := m.outlives(r, &f.Registered); until != f.Registered.Outlives {
+			f.Registered.Outlives = until
+			command = f.Append(nil)
+		}
+	}
 	if code := m.tooLate(r, f); code != "" {
 		return rejected(code)
 	}

@@ -13,14 +13,46 @@ func (Rules) Dated([]byte) (retention.Class, int64) { return machine.Forever, 0 
 
 // Keep implements retention.Forgetter.
 func (Rules) Keep(_ machine.Reader, t *retention.Terms, fact []byte) []byte {
-	if f, err := vaccinepb.Decode(fact); err == nil && t.Erases(machine.Forever, f.PersonOf(), f.Time()) {
-		return nil
+	switch f, err := vaccinepb.Decode(fact); {
+	case err != nil || !t.Erases(machine.Forever, f.PersonOf(), f.Time()):
+		return fact
+	case f.Kind == vaccinepb.KindDoseGiven && mayBeLate(&f.DoseGiven, t.ErasedUntil(f.PersonOf())):
+		return f.DoseGiven.Mark().AppendFact(nil)
 	}
-	return fact
+	return nil
+}
+
+// lateDays is how many days before that of an erasure a dose may be given that is first sent after it.
+const lateDays = 7
+
+func mayBeLate(d *vaccinepb.DoseGiven, until int64) bool {
+	day := int32((until/1000 + zone) / 86400)
+	return day-lateDays <= d.Day && d.Day <= day
+}
+
+// outlives is until for a dose of the days before an erasure that never had it; else 0.
+func outlives(r machine.Reader, d *vaccinepb.DoseGiven, until int64) int64 {
+	if !mayBeLate(d, until) {
+		return 0
+	}
+	mark, prefix := d.Mark(), personPrefix(d.Person)
+	_, erased := r.Get(factKey(mark.Person, vaccinepb.IDOf(mark.AppendFact(nil))))
+	r.Scan(prefix, after(prefix), func(_, value []byte) bool {
+		f, err := vaccinepb.Decode(value)
+		erased = erased || err == nil && f.DoseGiven.Day == d.Day && f.Time() <= until
+		return !erased
+	})
+	if erased {
+		return 0
+	}
+	return until
 }
 
 // Forget implements retention.Forgetter.
-func (Rules) Forget(tx machine.Tx, _ *retention.Terms, fact, _ []byte) {
+func (m Rules) Forget(tx machine.Tx, _ *retention.Terms, fact, kept []byte) {
+	if kept != nil {
+		_ = m.Fold(tx, kept) // Keep has made it
+	}
 	if f, err := vaccinepb.Decode(fact); err == nil {
 		tx.Delete(factKey(f.PersonOf(), vaccinepb.IDOf(fact)))
 	}

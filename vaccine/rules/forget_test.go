@@ -12,7 +12,7 @@ import (
 
 func TestAnErasureHidesAtOnceAndDeletesByBothVotes(t *testing.T) {
 	until := now.UnixMilli() - retention.Day
-	old := dose(1, today-1)
+	old := dose(1, today-9)
 	stay := [][]byte{
 		dose(2, today), dose(1, today-1, func(d *vaccinepb.DoseGiven) { d.Person[0]++ }), retention.Erasure{Until: until, Person: person}.Fact(),
 	}
@@ -30,5 +30,20 @@ func TestAnErasureHidesAtOnceAndDeletesByBothVotes(t *testing.T) {
 	left := retentiontest.Sweep(rules.Rules{}, mem, append(gone, stay...))
 	if diff := mem.Diff(holding(t, stay...)); diff != "" || len(left) != len(stay) {
 		t.Errorf("%d facts are left: %s", len(left), diff)
+	}
+}
+
+func TestADoseThatAnErasureNeverHadOutlivesIt(t *testing.T) {
+	until, old, late := now.UnixMilli(), dose(1, today-1), dose(2, today)
+	facts := append(retentiontest.Votes(until, nil), old, retention.Erasure{Until: until, Person: person}.Fact())
+	facts = append(facts, rules.Rules{}.Decide(holding(t, facts...), now.UnixNano(), late).Fact)
+	mem := holding(t, facts...)
+	for range 2 {
+		expect(t, mem, dose(1, today-1, func(d *vaccinepb.DoseGiven) { d.Outlives = until }), machine.Rejected, retention.CodeErased)
+		expect(t, mem, late, machine.Duplicate, "")
+		facts = retentiontest.Sweep(rules.Rules{}, mem, facts)
+		if doses := rules.HistoryOf(mem, person).Doses; len(doses) != 1 || doses[0].Dose != 2 || mem.Diff(holding(t, facts...)) != "" {
+			t.Fatalf("shown: %+v", doses)
+		}
 	}
 }

@@ -73,7 +73,12 @@ func (Rules) Decide(r machine.Reader, at int64, command []byte) machine.Decision
 	if code := k.check(&f, at); code != "" {
 		return reject(code)
 	}
-	if f.Time() <= retention.ErasedUntil(r, f.PersonOf()) {
+	erased := retention.ErasedUntil(r, f.PersonOf())
+	if d := &f.DoseGiven; f.Kind == vaccinepb.KindDoseGiven && (erased != 0 || d.Outlives != 0) {
+		d.Outlives = outlives(r, d, erased)
+		command = d.AppendFact(nil)
+	}
+	if f.Time() <= erased {
 		return reject(retention.CodeErased)
 	}
 	id := vaccinepb.IDOf(command)

@@ -154,10 +154,23 @@ func compareCorrections(a, b Correction) int {
 }
 
 // Time is what an erasure goes by, in Unix milliseconds: when a correction was made, or a dose's
-// day began in China.
+// day began in China. A dose that outlives an erasure is just after it.
 func (f *Fact) Time() int64 {
 	if f.Kind == KindCorrected {
 		return f.Corrected.At
 	}
+	if f.DoseGiven.Outlives != 0 {
+		return f.DoseGiven.Outlives + 1
+	}
 	return (int64(f.DoseGiven.Day)*24 - 8) * 3600_000
+}
+
+// Mark is what stays of an erased dose: a digest of its person and day, in the place of the person.
+func (d *DoseGiven) Mark() *DoseGiven {
+	return &DoseGiven{Person: Person(IDOf((&DoseGiven{Person: d.Person, Day: d.Day}).AppendFact(nil)))}
+}
+
+// IsMark reports whether the fact is such a mark, and no dose.
+func (f *Fact) IsMark() bool {
+	return f.Kind == KindDoseGiven && f.DoseGiven == DoseGiven{Person: f.DoseGiven.Person}
 }

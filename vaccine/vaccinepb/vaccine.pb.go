@@ -99,6 +99,7 @@ type DoseGiven struct {
 	Day      int32  // days since 1970-01-01, by the calendar of the site
 	Operator string // who entered it; says nothing about the dose itself
 	Revision uint32 // 2 or more where a dose that was taken back is entered again; else left out
+	Outlives int64  // set by the rules: an erasure up to this time came between the day's beginning and the first upload
 }
 
 // Reset empties the message and keeps its memory.
@@ -127,6 +128,9 @@ func (m *DoseGiven) Append(dst []byte) []byte {
 	}
 	if m.Revision != 0 {
 		dst = protowire.AppendVarint(append(dst, 0x40), uint64(m.Revision))
+	}
+	if m.Outlives != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x48), uint64(m.Outlives))
 	}
 	return dst
 }
@@ -159,8 +163,10 @@ func (m *DoseGiven) read(r reader) bool {
 			m.Operator = r.string()
 		case 8<<3 | varint:
 			m.Revision = uint32(r.v)
+		case 9<<3 | varint:
+			m.Outlives = int64(r.v)
 		default:
-			r.skip(0x1fe)
+			r.skip(0x3fe)
 		}
 	}
 	return !r.bad

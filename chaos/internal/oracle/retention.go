@@ -133,13 +133,13 @@ func (m *Model) ErasedSince(n int, people ...Person) bool {
 	return slices.ContainsFunc(people, func(p Person) bool { return m.erased[p] > max(n, -n) })
 }
 
-// MayRepeatErased reports whether rows for a list, or else a reference, may be taken for erased ones of an earlier edition.
+// MayRepeatErased reports whether rows for a list, or else a reference, may be taken for erased ones of an earlier list.
 func (m *Model) MayRepeatErased(list int, reference string, people []Person) bool {
 	if l := m.lists[list]; l != nil {
 		reference = l.Reference
 	}
 	return reference != "" && slices.ContainsFunc(slices.Concat(m.rows, m.absent), func(r *row) bool {
-		return r.list != nil && r.person.IsErased() && strings.HasSuffix(r.Reference, reference) && m.ErasedSince(r.list.n, people...)
+		return r.list != nil && r.person.IsErased() && m.ErasedSince(r.list.n, people...)
 	})
 }
 

@@ -87,7 +87,7 @@ func (s viewer) brief(ctx context.Context, v *access.Visit, p *proposal) (shown,
 		}
 	}
 	out.Totals, out.Remarked = totals.Sorted(), s.addOutcomes(p, out.Facts, 0)
-	out.Facts = forget.Shown(s.cfg.Erased, out.Facts, p.facts)
+	out.Facts = forget.Shown(s.cfg.Erased, out.Facts, p.facts, p.state == waiting)
 	if p.state != waiting {
 		return out, nil
 	}
@@ -172,7 +172,7 @@ func (s viewer) factRows(ctx context.Context, p *proposal, after string, out *sh
 		return err
 	}
 	s.addOutcomes(p, rows, from)
-	out.Facts = forget.Shown(s.cfg.Erased, rows, p.facts[from:to])
+	out.Facts = forget.Shown(s.cfg.Erased, rows, p.facts[from:to], p.state == waiting)
 	return nil
 }
 

@@ -12,20 +12,17 @@ import (
 	"qianma/display/rules"
 )
 
-// Erased says up to which time a person is erased; 0 for most people.
-type Erased func(displaypb.Person) int64
+// Erased says what is erased of a person; the zero value for most people.
+type Erased func(displaypb.Person) retention.Erasure
 
 func erasedIn(r machine.Reader) Erased {
-	return func(p displaypb.Person) int64 { return retention.ErasedUntil(r, p) }
+	return func(p displaypb.Person) retention.Erasure { return retention.ErasureOf(r, p) }
 }
 
-func (e Erased) at(p displaypb.Person, at int64) bool {
-	until := e(p)
-	return until > 0 && at <= until
-}
+func (e Erased) at(p displaypb.Person, at int64) bool { return e(p).Covers(at, 0) }
 
 func (e Erased) covers(l life) bool {
-	return slices.ContainsFunc(l.people, func(p displaypb.Person) bool { return e.at(p, l.at) })
+	return slices.ContainsFunc(l.people, func(p displaypb.Person) bool { return e(p).Covers(l.at, l.term) })
 }
 
 // HidesAll reports whether there are facts, and all fall under erasures.
@@ -33,11 +30,12 @@ func (e Erased) HidesAll(facts []displaypb.Body) bool {
 	return len(facts) > 0 && !slices.ContainsFunc(facts, func(f displaypb.Body) bool { return !e.covers(lifeOf(f)) })
 }
 
-// Shown are the rows of a proposal without those whose facts, in the same order, are erased.
-func Shown[R any](e Erased, rows []R, facts []displaypb.Body) []R {
+// Shown are the rows of a proposal without those whose facts, in the same order, are erased. While it
+// waits, that leaves the measures which the erasure did not see.
+func Shown[R any](e Erased, rows []R, facts []displaypb.Body, waits bool) []R {
 	shown := []R{}
 	for i, row := range rows {
-		if i >= len(facts) || !e.covers(lifeOf(facts[i])) {
+		if i >= len(facts) || !e.covers(lifeOf(facts[i]).ending(0)) || waits && !e.covers(lifeOf(facts[i])) {
 			shown = append(shown, row)
 		}
 	}
@@ -49,9 +47,7 @@ func IsErasedLead(t *rules.Task) bool { return t.Match == erasedMatch }
 
 // MayHaveListed reports whether a list has a row of a person in their shard, hidden or not, or one that has lost its person.
 func MayHaveListed(r machine.Reader, list displaypb.ID, p displaypb.Person) (may bool) {
-	if v, ok := r.(*view); ok {
-		r = v.whole
-	}
+	r = unhidden(r)
 	for e := range stored.RecordOf(r, p).All() {
 		may = may || e.Tag == stored.TagProposed && displaypb.ID(e.Value) == list
 	}
@@ -120,7 +116,8 @@ func (h hiding) row(key, value []byte) (_ []byte, shown bool) {
 		names := key[1] == stored.TableHandles || key[1] == stored.TableQuestions
 		return value, !names || !h.erased.at(displaypb.Person(value[timeSize:]), timeIn(value))
 	case stored.SpaceRow:
-		return value, !h.erased.at(displaypb.Person(rest[timeSize:]), timeIn(rest))
+		p := displaypb.Person(rest[timeSize:])
+		return value, !h.erased.at(p, timeIn(rest)) || stored.RecordOf(h, p).Has(stored.TagProposed, rest[timeSize+idSize:])
 	case spaceRequest:
 		if len(rest) > timeSize && rest[0] == 'r' {
 			return value, !h.erased.at(first, timeIn(rest[1+idSize:]))
@@ -165,18 +162,18 @@ func (h hiding) record(p displaypb.Person, rec stored.Record) stored.Record {
 	own := h.erased(p)
 	var gone []displaypb.ID // entries stand before the marks that name them
 	return rec.Without(func(e stored.Entry) bool {
-		until, id := own, displaypb.ID(e.Key[len(e.Key)-idSize:])
+		erasure, id := own, displaypb.ID(e.Key[len(e.Key)-idSize:])
 		if e.Tag == stored.TagGuardian || e.Tag == stored.TagJoined {
-			until = max(until, h.erased(displaypb.Person(e.Value)))
+			erasure = erasure.With(h.erased(displaypb.Person(e.Value)))
 		}
 		if e.Tag == stored.TagParted && slices.Contains(gone, id) {
 			return true
 		}
-		if until == 0 {
+		if erasure.Until == 0 {
 			return false
 		}
 		at, dated := h.timeOf(e)
-		if !dated || at > until {
+		if !dated || !erasure.Covers(at, termOf(e)) {
 			return !dated && slices.Contains(gone, id)
 		}
 		if f, ok := measureIn(e).(*displaypb.Restricted); ok {

@@ -61,7 +61,7 @@ type candidate struct {
 func (c *candidate) passed(at int64) bool { return c.t.Horizons.Passed(c.kind.Retention, at) }
 
 func (c *candidate) erases(l life) bool {
-	return Erased(func(p displaypb.Person) int64 { return c.t.ErasedUntil(p) }).covers(l)
+	return Erased(func(p displaypb.Person) retention.Erasure { return c.t.ErasureOf(p) }).covers(l)
 }
 
 func (c *candidate) preserves(l life) bool {
@@ -113,6 +113,9 @@ func (c *candidate) remainder() []byte {
 	case *displaypb.PreservationLifted:
 		return displaypb.Append(nil, &displaypb.PreservationLifted{Terms: f.Terms, At: f.At})
 	case *displaypb.Proposed:
+		if said, err := displaypb.Decode(f.Restriction); err == nil && said.Kind() == displaypb.KindRestricted {
+			row.Events = eventsOf(said.(*displaypb.Restricted))
+		}
 		if row.List = f.List; len(f.Restriction) > 0 {
 			return displaypb.Append(nil, &row)
 		}

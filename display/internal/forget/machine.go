@@ -13,7 +13,6 @@ import (
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
 	"qianma/display/internal/kinds"
-	"qianma/display/internal/rowset"
 	"qianma/display/rules"
 )
 
@@ -26,7 +25,7 @@ var erasedKind = kinds.Declare(kinds.Of[*displaypb.RowErased]{
 	Judge: func(*kinds.Command, *displaypb.RowErased) (machine.Status, string) {
 		return machine.Rejected, rules.CodeMalformed
 	},
-	Fold:     func(c kinds.Change, f *displaypb.RowErased) { rowset.FoldErased(c.Tx, f) },
+	Fold:     foldErased,
 	Refusals: retention.Refusals,
 })
 

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
@@ -118,14 +117,14 @@ func (c *candidate) clearance(safe *vault.Vault, id displaypb.ID, fact []byte) (
 	if err = errors.Join(err, content.Decode(raw)); err != nil {
 		return nil, fmt.Errorf("the proposal %s cannot be opened, and is kept; check that this process has all keys of the province: %w", made.Proposal, err)
 	}
-	var erased []bool
+	some, all := false, true // a measure that the erasure did not see keeps its proposal while that waits
 	for _, row := range content.Rows {
 		f, _ := displaypb.Decode(row.Command) // what is no fact has no life
 		one := lifeOf(f)
-		l, erased = l.with(one.people...), append(erased, c.erases(one))
+		l, some, all = l.with(one.people...), some || c.erases(one.ending(0)), all && c.erases(one)
 	}
-	mark := &displaypb.ProposalCleared{Made: id, At: made.At, Whole: overdue || !slices.Contains(erased, false)}
-	if !overdue && !slices.Contains(erased, true) || c.preserves(l) || holds(c.r, clearedKey(id, mark.Whole)) {
+	mark := &displaypb.ProposalCleared{Made: id, At: made.At, Whole: overdue || all}
+	if !overdue && !some || c.preserves(l) || holds(c.r, clearedKey(id, mark.Whole)) {
 		return nil, nil
 	}
 	return mark, nil

@@ -17,9 +17,12 @@ const firstShard = 0
 // Replica is a machine.Proposer whose reads hide erased people.
 type Replica struct{ machine.Proposer }
 
-// Erased is an Erased by the first shard. While that cannot be read it knows of nobody.
-func (r Replica) Erased(p displaypb.Person) int64 {
-	return retention.ErasedUntil(&peeker{from: r.Proposer, shard: firstShard}, p)
+// Erased is the Until of Erasure.
+func (r Replica) Erased(p displaypb.Person) int64 { return r.Erasure(p).Until }
+
+// Erasure is an Erased by the first shard. While that cannot be read it knows of nobody.
+func (r Replica) Erasure(p displaypb.Person) retention.Erasure {
+	return retention.ErasureOf(&peeker{from: r.Proposer, shard: firstShard}, p)
 }
 
 // Peek implements machine.Proposer.
@@ -84,10 +87,10 @@ func (p *peeker) Scan(_, _ []byte, _ func(_, _ []byte) bool) {
 	p.err = errors.New("forget: this row is read through a view")
 }
 
-func (p *peeker) erased(who displaypb.Person) int64 {
-	until := retention.ErasedUntil(p, who)
+func (p *peeker) erased(who displaypb.Person) retention.Erasure {
+	e := retention.ErasureOf(p, who)
 	if p.shard != firstShard {
-		until = max(until, Replica{p.from}.Erased(who))
+		e = e.With(Replica{p.from}.Erasure(who))
 	}
-	return until
+	return e
 }

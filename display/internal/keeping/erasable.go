@@ -15,6 +15,7 @@ import (
 	"qianma/display/internal/code"
 	"qianma/display/internal/consent"
 	"qianma/display/internal/core"
+	"qianma/display/internal/forget"
 	"qianma/display/internal/help"
 	"qianma/display/internal/office"
 	"qianma/display/internal/sessions"
@@ -37,11 +38,36 @@ var (
 		"try again when qianma status shows nothing down or behind")
 )
 
-// checkErasure refuses to erase somebody about whom anything is open, or may be.
-func (h *Handler) checkErasure(ctx context.Context, f *displaypb.PersonErased) (err error) {
+// checkErasure refuses to erase somebody about whom anything is open, or may be. It returns
+// retention.Erasure.Measured, which is read first: the check has seen all that it covers.
+func (h *Handler) checkErasure(ctx context.Context, f *displaypb.PersonErased) (measured int64, err error) {
 	if !h.isLevel(ctx) {
-		return errUnconfirmed
+		return 0, errUnconfirmed
 	}
+	held := h.OpenLookup(ctx)
+	for _, p := range documents(f.Person, f.Others) {
+		measured = max(measured, forget.Measured(held.Reader(displaypb.Person(p)), displaypb.Person(p), f.ApprovedAt))
+	}
+	if err := held.Close(); err != nil {
+		return 0, err
+	}
+	return measured, h.checkNothingOpen(ctx, f)
+}
+
+// recheckErasure is checkErasure for one that waits.
+func (h *Handler) recheckErasure(ctx context.Context, f *displaypb.PersonErased) error {
+	measured, err := h.checkErasure(ctx, f)
+	if at := h.Erased(f.Person); at > 0 && (at >= f.ApprovedAt || problem.Is(err, codeUnknown)) {
+		return problem.New(codeUnknown, "another proposal has erased this person, on "+day(at)+"; the last copy is gone by "+day(at+lastCopy),
+			"refuse or withdraw this one; it need not be sent again")
+	}
+	if err == nil && f.Measured != 0 && measured > f.Measured {
+		return office.Outdated("a measure on the person was imposed and has ended")
+	}
+	return err
+}
+
+func (h *Handler) checkNothingOpen(ctx context.Context, f *displaypb.PersonErased) (err error) {
 	people := documents(f.Person, f.Others)
 	// Proposals are read before records: one that is approved in between is seen twice.
 	if err := h.checkProposals(ctx, people); err != nil {

@@ -36,7 +36,7 @@ var erasureKind = kinds.Declare(kinds.Of[*displaypb.PersonErased]{
 	Judge: judgeErasure,
 	Fold: func(c kinds.Change, f *displaypb.PersonErased) {
 		for _, p := range documents(f.Person, f.Others) {
-			_ = retention.Fold(c.Tx, retention.Erasure{Until: f.ApprovedAt, Person: p}.Fact()) // the judge refuses what fails here
+			_ = retention.Fold(c.Tx, retention.Erasure{Until: f.ApprovedAt, Person: p, Measured: f.Measured}.Fact()) // the judge refuses what fails here
 			c.Watcher.Touched(displaypb.Person(p))
 		}
 	},
@@ -98,7 +98,7 @@ func (h *Handler) erase(req *office.Request, in *eraseInput) (err error) {
 	if err := req.InCounty(p, in.Document); err != nil {
 		return err
 	}
-	if err := h.checkErasure(req.Context, f); err != nil {
+	if f.Measured, err = h.checkErasure(req.Context, f); err != nil {
 		req.Visit.Did("asked in vain: erasure", p) // the refusal tells something about the person
 		return err
 	}

@@ -146,7 +146,7 @@ func (h *Handler) Recheck(offices []string) office.Check {
 		case *displaypb.PreservationLifted:
 			err = h.recheckLift(snap, f)
 		case *displaypb.PersonErased:
-			err = h.checkErasure(snap.Context, f)
+			err = h.recheckErasure(snap.Context, f)
 			outside := func(p identity.Person) bool { return snap.IsOutside(p, offices, true) }
 			if err == nil && len(offices) > 0 && slices.ContainsFunc(documents(f.Person, f.Others), outside) {
 				err = office.Outdated("another office has come to answer for the person")

@@ -19,8 +19,8 @@ import (
 // that a table repeats are known by its earlier lists.
 
 var (
-	errRowErased = problem.New(retention.CodeErased, "this person was erased after an earlier edition, and the row states no later contact or beginning; it restricts nobody",
-		"if it is the old row, delete it from your table; if it is a new exposure, state its last contact, or send it under another reference")
+	errRowErased = problem.New(retention.CodeErased, "this person was erased after an earlier list, and the row states no new contact or beginning; it restricts nobody",
+		"if it is the old row, delete it from your table; if it is a new exposure, state its last contact, or impose a single restriction")
 	errLeadErased = problem.New(retention.CodeErased, "an edition of this list had this telephone for somebody who is erased; nobody will follow it up",
 		"if it is the old row, delete it from your table; if it is a new lead, send it under another reference")
 )
@@ -35,13 +35,17 @@ func (s *Snapshot) TooLate(f *displaypb.Restricted, list *displaypb.ListOpened, 
 	if code := forget.Refuses(v, s.head, retention.Measures, f); code != "" || s.head.Erasures == 0 {
 		return s.Office.Explain(code)
 	}
-	until := retention.ErasedUntil(v, f.Person)
+	erasure := retention.ErasureOf(v, f.Person)
+	until := erasure.Until
 	if until == 0 {
 		return nil
 	}
 	own, err := s.ViewOf(identity.Person(f.Person))
 	if err != nil {
 		return problem.From(err)
+	}
+	if forget.RepeatsErased(own, erasure, f, stated) {
+		return errRowErased
 	}
 	t := tableOf(list)
 	if t.office == "" || t.reference == "" { // a check before the list is opened
@@ -50,7 +54,7 @@ func (s *Snapshot) TooLate(f *displaypb.Restricted, list *displaypb.ListOpened, 
 	for _, l := range s.listsOf(v, t) {
 		switch {
 		case l.Opened.At > until:
-		case t.isFileOf(l.Opened):
+		case t.isFileOf(l.Opened) && (l.Withdrawn != nil || l.Approved != nil): // a row of one that waits may have been on its way
 			return s.Office.Explain(retention.CodeErased)
 		case stated <= until && forget.MayHaveListed(own, l.ID, f.Person):
 			return errRowErased

@@ -27,12 +27,12 @@ func erasuresOf(f folder, b *Backup, id keyring, all map[retention.Erasure]bool)
 			if err != nil {
 				failed = err
 			}
-			for fact := range slices.Chunk(raw, len(retention.Erasure{}.Fact())) {
-				e, ok := retention.DecodeErasure(fact)
+			for len(raw) > 0 {
+				e, rest, ok := retention.CutErasure(raw)
 				if !ok {
 					return problem.New(problem.Malformed, "an erasure of the backup is malformed", "use the backup before it")
 				}
-				all[e] = true
+				all[e], raw = true, rest
 			}
 		}
 	}

@@ -22,12 +22,13 @@ var auditSegment = regexp.MustCompile(`/audit[^/]*/([^/]+/){0,2}[0-9]{16}\.log$`
 
 func isAudit(path string) bool { return auditSegment.MatchString(filepath.ToSlash(path)) }
 
-var erasureSize = len(retention.Erasure{}.Fact())
+var erasureSize, measuredSize = len(retention.Erasure{}.Fact()), len(retention.Erasure{Measured: 1}.Fact())
 
 // inTombstone reports whether p[at:end] is the person of an erasure.
 func inTombstone(p []byte, at, end int) bool {
 	_, ok := retention.DecodeErasure(p[max(0, end-erasureSize):end])
-	return end-at == len(retention.Person{}) && (ok || inDecision(p[:at]))
+	_, measured := retention.DecodeErasure(p[max(0, end-measuredSize):end])
+	return end-at == len(retention.Person{}) && (ok || measured || inDecision(p[:at]))
 }
 
 // inDecision reports whether what stands before a person begins a displaypb.PersonErased: its

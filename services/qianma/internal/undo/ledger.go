@@ -175,7 +175,7 @@ func (l *ledger) registered(o fact.Origin, at time.Time, f *nucleicpb.Fact) {
 		return
 	}
 	l.keep(f.AppendIdentity(nil), row{
-		at: at, carrier: o.Carrier, person: [16]byte(m.Person), dated: m.SampledAt,
+		at: at, carrier: o.Carrier, person: [16]byte(m.Person), dated: m.Dated(),
 		shown: []string{string(m.Tube), string(m.Site), clock(time.UnixMilli(m.SampledAt))},
 		body:  correction{Tube: string(m.Tube), Person: identity.Person(m.Person).String(), Revision: m.Rev()},
 	})
@@ -250,7 +250,7 @@ func (l *ledger) keep(identity []byte, r row) {
 // longer do.
 func (l *ledger) left() (rows []row, before int) {
 	for id, r := range l.rows {
-		if until, ok := l.erased[r.person]; ok && r.dated <= until {
+		if until, ok := l.erased[r.person]; ok && r.dated <= until || r.dated < 0 { // or the mark of an erased dose
 			continue
 		}
 		if l.void(id, &r) {

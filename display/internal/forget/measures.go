@@ -1,0 +1,85 @@
+package forget
+
+import (
+	"cmp"
+	"encoding/binary"
+	"fmt"
+	"slices"
+
+	"qianma/cluster/machine"
+	"qianma/cluster/retention"
+	"qianma/display/displaypb"
+	"qianma/display/internal/decisions"
+	"qianma/display/internal/kinds"
+	"qianma/display/internal/rowset"
+	"qianma/display/internal/stored"
+)
+
+// termOf is the end of the restriction or row in an entry; 0: it has neither.
+func termOf(e stored.Entry) int64 {
+	if e.Tag != stored.TagRestricted && e.Tag != stored.TagProposed {
+		return 0
+	}
+	return lifeOf(measureIn(e)).term
+}
+
+// Measured is retention.Erasure.Measured for an erasure of a document up to a time, or a later one.
+func Measured(r machine.Reader, p displaypb.Person, until int64) int64 {
+	newest := int64(1)
+	for e := range stored.RecordOf(r, p).All() {
+		if termOf(e) <= until {
+			continue
+		}
+		if newest = max(newest, lifeOf(measureIn(e)).at); e.Tag == stored.TagProposed {
+			newest = max(newest, timeIn(e.Value[idSize:]))
+		}
+	}
+	return newest
+}
+
+// eventOf is a digest of what a row says on any list: its last contact or beginning, or else its evidence.
+func eventOf(f *displaypb.Restricted, stated int64) displaypb.ID {
+	text := fmt.Appendf(nil, "%x %s %d %d ", f.Person[:], decisions.Office(f.Source), f.Cause, stated)
+	if stated == 0 {
+		text = append(text, f.Evidence...)
+	}
+	return displaypb.IDOf(text)
+}
+
+func eventsOf(f *displaypb.Restricted) []displaypb.ID {
+	return []displaypb.ID{eventOf(f, cmp.Or(f.LastContact, f.From)), eventOf(f, 0)}
+}
+
+// eventPrefix, and then the id of an erased row, is the key of that row's end.
+func eventPrefix(event displaypb.ID) []byte { return append([]byte{'x'}, event[:]...) }
+
+func foldErased(c kinds.Change, f *displaypb.RowErased) {
+	rowset.FoldErased(c.Tx, f)
+	for _, event := range f.Events {
+		c.Tx.Set(append(eventPrefix(event), f.Row[:]...), binary.BigEndian.AppendUint64(nil, uint64(f.Until)))
+	}
+}
+
+// RepeatsErased reports whether a row says what an erased one of its office did. r is the person's shard.
+// stated is the row's last contact or beginning; without either it is a repeat only within the old term.
+func RepeatsErased(r machine.Reader, e retention.Erasure, f *displaypb.Restricted, stated int64) bool {
+	r, event, until := unhidden(r), eventOf(f, stated), int64(0)
+	for entry := range stored.RecordOf(r, f.Person).All() {
+		old, ok := measureIn(entry).(*displaypb.Restricted)
+		if ok && entry.Tag == stored.TagProposed && e.Covers(old.At, old.Until) && slices.Contains(eventsOf(old), event) {
+			until = max(until, old.Until)
+		}
+	}
+	r.Scan(eventPrefix(event), stored.After(eventPrefix(event)), func(_, value []byte) bool {
+		until = max(until, timeIn(value))
+		return true
+	})
+	return until > f.At || until > 0 && stated != 0
+}
+
+func unhidden(r machine.Reader) machine.Reader {
+	if v, ok := r.(*view); ok {
+		return v.whole
+	}
+	return r
+}
