@@ -85,6 +85,7 @@ type API struct {
 	exchange *exchanger.Service
 	parts    []core.Part
 	runner   *jobs.Runner
+	closes   closing.Notice
 }
 
 // New assembles the parts.
@@ -102,7 +103,7 @@ func New(c Config) *API {
 	o.Remote = &remote.Carrier{Proposer: shared.Intake.Proposer, Alone: o.Alone, Linked: o.Linked, Sync: c.Sync}
 	codes := code.New(shared, c.Keys, c.Cache.codes, c.Traces)
 	restricted := roster.New(shared, codes, &c.Cache.roster)
-	keeper := keeping.New(o, codes, c.Chains)
+	keeper := keeping.New(o, codes, c.Chains, closing.IsOrdered)
 	previewer := &preview.Previewer{Codes: codes, Kinds: allKinds, Undo: editions.Undoer{Office: o, Roster: restricted}.Revisions, Detail: keeper.Detail, Receipt: keeper.Receipt, Retell: keeper.Retell}
 	listPart := lists.New(o, restricted, previewer)
 	taskPart := tasks.New(listPart, restricted, codes, &c.Cache.activity)
@@ -150,7 +151,8 @@ func New(c Config) *API {
 		peers.Part(o, book, a.exchange.Own),
 		arrivals.Part(o, book),
 		a.exchange.Part(),
-		closing.Part(o, c.Closing),
+		closing.Part(o, c.Closing, &a.closes),
+		{PhoneJobs: []jobs.Job{replica.AnybodyJob(&codes.Erasures)}},
 		a.looks.Part(),
 		a.looks.BoothPart(a.codes),
 		rulesets.New(o).Part(),
@@ -182,6 +184,9 @@ func (a *API) routes() []web.Route {
 			}
 			all = append(all, r)
 		}
+	}
+	for i := range all {
+		all[i].Handler = a.closes.Wrap(all[i].Handler)
 	}
 	return all
 }

@@ -151,3 +151,31 @@ func TestClosingEndsNoPreservationByAClock(t *testing.T) {
 	p.wait(365 * 24 * time.Hour)
 	p.a.closing(rulesMaker, "/warrant", ask, "signatures")
 }
+
+func TestAClockAheadAtTheOrderToCloseEndsNoPreservation(t *testing.T) {
+	p := newClosingPair(t)
+	p.a.mustDecide(wholeApprover, p.a.proposeAs(provincial, "/v1/preservations", naming(somebody(1), `,"case":"17"`)), false)
+	p.a.clock.Set(p.a.clock.Now().AddDate(1, 1, 0))
+	ask := p.order()
+	p.wait(72 * time.Hour)
+	p.a.closing(rulesMaker, "/warrant", ask, "closing_preserved")
+	var held struct{ Orders []struct{ Order string } }
+	p.a.getAs(provincial, "/v1/preservations", &held)
+	p.a.mustDecide(wholeApprover, p.a.proposeAs(provincial, "/v1/preservations/lift", fmt.Sprintf(`{"order":%q}`, held.Orders[0].Order)), false)
+	p.a.closing(rulesMaker, "/warrant", ask, "signatures")
+}
+
+func TestPhonesAreToldOfAClosingWhileItStands(t *testing.T) {
+	p := newClosingPair(t)
+	told := func() string {
+		p.a.mustPass("closing-notice")
+		_, _, header := p.a.as(phoneOf(somebody(1)), "GET", "/v1/code?person="+somebody(1).String(), "")
+		return header.Get("Province-Closes")
+	}
+	if p.order(); !strings.Contains(told(), "04 Mar 2022") {
+		t.Errorf("it closes on %q", told())
+	}
+	if p.a.closing(rulesApprover, "/withdrawal", `{}`, `"accepted":1`); told() != "" {
+		t.Error("it is called off, and still told")
+	}
+}

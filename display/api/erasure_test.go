@@ -2,7 +2,6 @@ package api
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"strings"
 	"sync"
@@ -11,7 +10,9 @@ import (
 
 	"qianma/cluster/clock"
 	"qianma/cluster/identity"
+	"qianma/cluster/retention"
 	"qianma/display/internal/tasks"
+	pb "qianma/middle-store/middlestorepb"
 )
 
 // erases has two people erase somebody, and wants some words on the receipt.
@@ -268,15 +269,13 @@ func TestAnErasedRowIsKnownUnderAnotherReference(t *testing.T) {
 		g.imposes("monday", cells[0], p)
 		g.frees(p)
 		g.erases(p)
-		var l struct{ List string }
-		if err := json.Unmarshal([]byte(g.hears(maker, "/v1/lists", `{"reference":"another","reason":"close_contact"}`)), &l); err != nil {
-			t.Fatal(err)
-		}
+		_, _, header := g.as(maker, "POST", "/v1/lists", `{"reference":"another","reason":"close_contact"}`)
+		list := strings.TrimPrefix(header.Get("Location"), "/v1/lists/")
 		for range 2 {
-			g.says(maker, rowsPath, rowsJSON(l.List, cells[0], p), `"erased"`)
+			g.says(maker, rowsPath, rowsJSON(list, cells[0], p), `"erased"`)
 			g.sweepAll()
 		}
-		g.says(maker, rowsPath, rowsJSON(l.List, cells[1], p), oneTaken)
+		g.says(maker, rowsPath, rowsJSON(list, cells[1], p), oneTaken)
 	}
 }
 
@@ -289,4 +288,27 @@ func TestAWaitingErasureSaysWhatHasHappenedSince(t *testing.T) {
 	g.approvalSays(first, id, "proposal_outdated", "was imposed and has ended")
 	g.erases(p)
 	g.approvalSays(first, id, "another proposal has erased", "need not be sent again")
+}
+
+func TestAGuardianIsErasedWhoIsOnlyBound(t *testing.T) {
+	g, guardian := newGate(t), somebody(2)
+	ward, _ := g.resident()
+	g.told(maker, "/v1/guardians", taken, `{"person":%q,"guardian":%s}`, ward, personJSON(guardian))
+	g.hears(phoneOf(guardian), exportPath, personJSON(guardian), `"wards"`)
+	g.erases(guardian)
+	g.hears(provincial, "/v1/erasures", naming(guardian, ""), "was erased on")
+	g.sweepAll()
+}
+
+func TestALatePositiveColoursTheErasedAndIsFollowedUp(t *testing.T) {
+	g := newGate(t)
+	p, _ := g.resident()
+	g.erases(p)
+	swab := tested(pb.OutcomePositive, 1, 8*time.Hour)
+	swab.Outlives = retention.ErasedUntil(g.proposer.State(0), p)
+	g.stores.know(p, pb.Person{Tubes: []pb.Tube{swab}})
+	g.mustPass("erasures")
+	g.hears(phoneOf(p), "/v1/code?person="+p.String(), "", `"colour":"red"`, `"erased_until":"2022-03-01`)
+	g.mustPass("positives")
+	g.hears(maker, "/v1/tasks?kind=positive", "", swab.Tube)
 }

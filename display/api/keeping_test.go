@@ -415,3 +415,25 @@ func TestAPlanCountsWhatWouldGo(t *testing.T) {
 		t.Errorf("during a pause: %s", said)
 	}
 }
+
+func TestNoClockShortensTheNoticeOfAPolicy(t *testing.T) {
+	for name, publish := range map[string]func(*gate){
+		"a step ahead": func(g *gate) { g.publishPolicy(`"tests":30`); g.clock.Set(g.clock.Now().Add(2 * fullDay)) },
+		"an approval by a clock that is behind": func(g *gate) {
+			g.wantPeriods(0, 0)
+			g.clock.Set(g.clock.Now().Add(-2 * fullDay))
+			g.publishPolicy(`"tests":30`)
+			g.clock.Set(g.clock.Now().Add(2 * fullDay))
+			g.wantPeriods(0, 0)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := newGate(t)
+			publish(g)
+			g.passes(3*fullDay - time.Minute)
+			g.wantPeriods(0, 0)
+			g.passes(time.Minute)
+			g.wantPeriods(30, 0)
+		})
+	}
+}

@@ -65,6 +65,9 @@ func TestWorkOnAListReadsNoUnrelatedHeads(t *testing.T) {
 		g.approveAsShown(g.sent("tuesday", "", somebody(8)))
 		g.hears(maker, "/v1/lists/"+list, "", "in_force")
 		g.waiting()
+		g.hears(maker, "/v1/lists?limit=1", "", "next")
+		g.mustPass("lists")
+		_ = g.peer(func(c *Config) { c.Cache = NewCache(0, 0) }).api.core.Ready() // a start
 		return counter.rows.Load()
 	}
 	if young, old := read(0), read(200); young == 0 || old != young {

@@ -773,6 +773,8 @@ paths:
                         guardians: {type: array, items: {type: object}}
                         declarations: {type: array, items: {type: object}}
                         restrictions: {type: array, items: {type: object}}
+                        decisions: {type: array, items: {type: object}}
+                        wards: {type: array, items: {type: object}}
                         help: {type: array, items: {type: object}}
                         excuses: {type: array, items: {type: object}}
                         tasks: {type: array, items: {type: object}}
@@ -3500,6 +3502,7 @@ components:
         rule_set: {type: string, example: guizhou@3}
         token: {type: string, description: "empty when it could not be signed"}
         token_expires_at: {$ref: "#/components/schemas/Moment"}
+        erased_until: {type: string, format: date-time, description: "the person was erased: a phone deletes what it has kept from before"}
         refresh_after_s: {type: integer, description: "when to ask again; longer for a green code while the province is overloaded"}
         offline_token: {type: string}
         offline_expires_at: {type: string, format: date-time}

@@ -173,3 +173,26 @@ func TestACopyIsNotWholeWhileASourceIsAway(t *testing.T) {
 	s.stores.kill("own", "other")
 	lacks(s, "tests_and_doses")
 }
+
+func TestACopyWithholdsOnlyWhatNamesAnother(t *testing.T) {
+	g := newGate(t)
+	p, _ := g.resident()
+	for i := range 10 {
+		g.passes(time.Hour)
+		g.told(phoneOf(p), "/v1/declarations", taken, `{"person":%q,"symptoms":["cough"],"temperature":36.%d}`, p, 9-i)
+	}
+	for _, c := range [][2]string{{"close_contact", "赵六 (7)"}, {"sealed_zone", "block 9"}, {"risk_area", "met 赵六"}, {"entrant", "with 139 0000 ０００７"}} {
+		g.mustDecide(first, g.propose("/v1/restrictions", naming(p, `,"reason":"`+c[0]+`","evidence":"`+c[1]+`"`)), false)
+	}
+	g.told(phoneOf(p), "/v1/help", taken, `{"person":%q,"need":"food"}`, p)
+	var asked struct{ Requests []struct{ Task string } }
+	g.getAs(maker, "/v1/help?person="+p.String(), &asked)
+	g.told(maker, "/v1/tasks/batch", taken, `{"rows":[{"task":%q,"act":"claimed","note":"rice at noon"}]}`, asked.Requests[0].Task)
+	g.frees(p)
+	id := g.propose("/v1/restrictions", naming(p, `,"reason":"control_zone","evidence":"street 4"`))
+	g.swabbedNow(p, pb.OutcomeNegative)
+	text := g.hears(phoneOf(p), exportPath, personJSON(p), `"temperature":36.9`, "cough", "block 9", "rice at noon", `"kind":"release"`, id, "street 4", `"site":"GY-1"`)
+	if strings.Contains(text, "赵六") || strings.Contains(text, "139 0000") {
+		t.Error(text)
+	}
+}

@@ -58,6 +58,18 @@ func (b *browser) phone(w *world) {
 	b.look("phone-unknown")
 	eval[bool](b, `$("forget").click(); $("forget").click(); true`)
 	b.holds("one person is left", `people.length === 1`)
+	eval[bool](b, `$("add").click(); true`)
+	erased := newResident()
+	b.ask(erased, w.slip(erased))
+	b.holds("a second person has an answer", `people.length === 2 && current().last`)
+	eval[bool](b, `(() => {
+		const json = Response.prototype.json, who = current().person;
+		Response.prototype.json = function () {
+			return json.call(this).then((a) => a.person === who ? Object.assign(a, { erased_until: new Date(time.now() + 5e3).toISOString() }) : a);
+		};
+		return refresh().then(() => true);
+	})()`)
+	b.holds("an erased person leaves the phone", `people.length === 1 && Object.keys(session.read().passes).length <= 1`)
 
 	// The door that the page came from dies: another one answers.
 	b.holds("a code for a day is kept", `JSON.parse(localStorage.people)[0].offline`)
@@ -78,6 +90,16 @@ func (b *browser) phone(w *world) {
 	b.reload()
 	b.holds("the saved code shows, and does not look live", `document.body.dataset.fresh === "false" && !document.getElementById("picture").hidden && document.getElementById("state").textContent`)
 	b.look("phone-offline")
+	b.holds("a week after a closing the phone deletes its data", `(async () => {
+		const clear = Storage.prototype.clear, wiped = [];
+		Storage.prototype.clear = () => { throw new Error("wiped"); };
+		for (const days of [6, 8, 0]) {
+			store.set("closes", days ? new Date(time.now() - days * 864e5).toUTCString() : null);
+			await doors.learn().catch(() => wiped.push(days));
+		}
+		Storage.prototype.clear = clear;
+		return String(wiped) === "8";
+	})()`)
 	b.offline(false)
 	b.holds("the code is live again", live+` === "green"`)
 	w.release()

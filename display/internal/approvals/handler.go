@@ -151,6 +151,9 @@ func (s *Service) authorize(ctx context.Context, v *access.Visit, p *proposal, a
 	if samePerson(p.by, approver) {
 		return errOnePerson
 	}
+	if len(p.facts) > 0 && p.facts[0].Kind() == displaypb.KindClosingOrdered {
+		return v.Independent(p.by)
+	}
 	concerned, err := s.cfg.Preview.Concerns(ctx, v.Caller, p.facts, p.list)
 	if errors.Is(err, core.ErrFilerUnknown) && !v.Enforced() { // the filer would be let in
 		return nil

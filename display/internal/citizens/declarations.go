@@ -1,7 +1,9 @@
 package citizens
 
 import (
+	"maps"
 	"math"
+	"slices"
 
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
@@ -15,6 +17,11 @@ import (
 	"qianma/display/internal/stored"
 	"qianma/display/rules"
 )
+
+// SymptomNames are those of a set, in order.
+func SymptomNames(set displaypb.Symptom) []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(symptoms)), func(name string) bool { return set&symptoms[name] == 0 })
+}
 
 // symptoms are the names of the API.
 var symptoms = map[string]displaypb.Symptom{

@@ -53,10 +53,11 @@ type handler struct {
 }
 
 // Part is the routes, and the job that counts the wait.
-func Part(o *office.Office, cfg Config) core.Part {
+func Part(o *office.Office, cfg Config, n *Notice) core.Part {
 	h := &handler{o, cfg}
 	operator := access.Only(access.Operator).Within(access.ScopeDivision).Strict()
 	return core.Part{
+		PhoneJobs: []jobs.Job{{Name: "closing-notice", Every: 5 * time.Second, Begin: jobs.Single(func(context.Context) error { return n.update(h) })}},
 		Routes: []web.Route{
 			{Pattern: "GET /v1/closing", Class: web.Normal, Access: access.Only(access.Auditor, access.Operator, access.SRE), Handler: h.show},
 			{Pattern: "POST /v1/closing", Class: web.Normal, Access: operator, Handler: office.Write(o, h.propose)},
@@ -152,7 +153,10 @@ func (h *handler) statusOf(r machine.Reader) (s status) {
 		s.Begun = s.Begun && has(r, tableBegun, o.id, carrier)
 	}
 	now := h.Clock.Now().UnixMilli()
-	counted := o.At + duration(waited(r, o.id, h.Carrier)).Milliseconds() // a clock that is ahead ends no order
+	counted := o.At + duration(waited(r, o.id, h.Carrier)).Milliseconds()
+	if counted-o.At < keeping.MaxTerm { // the clock may have been ahead at the proposal, so it ends no order
+		counted = 0
+	}
 	s.Preserved, s.auditDays = len(keeping.OrdersInForce(r, min(now, counted))), keeping.AuditDays(r, now)
 	return s
 }
@@ -201,7 +205,7 @@ func (h *handler) due(ctx context.Context) (s status, err error) {
 	case s.LeftSeconds > 0:
 		err = problem.New(codeEarly, fmt.Sprintf("it is too early: %s of the waiting time are left", duration(s.LeftSeconds)), "wait, with both carriers running; qianma status shows what is left")
 	case s.Preserved > 0:
-		err = problem.New(codePreserved, fmt.Sprintf("preservation orders are in force or proposed: %d", s.Preserved), "hand their records to whoever asked for them, then lift them: qianma retention show, qianma access waiting; one that has just run out counts until the carriers have counted that time too")
+		err = problem.New(codePreserved, fmt.Sprintf("preservation orders are in force, not lifted or proposed: %d", s.Preserved), "hand their records to whoever asked for them, then lift them: qianma retention show, qianma access waiting; one that has run out has to be lifted too, since a clock may be wrong")
 	}
 	return s, err
 }

@@ -70,3 +70,6 @@ func (o order) shown() *displaypb.ClosingOrder {
 		Backups: strings.FieldsFunc(o.Backups, func(r rune) bool { return r == '\n' }),
 	}
 }
+
+// IsOrdered reports whether an order to close stands in shard 0.
+func IsOrdered(r machine.Reader) bool { return len(standing(r)) > 0 }

@@ -34,6 +34,7 @@ type Answer struct {
 	Seen             string         `json:"seen"`
 	ServedBy         string         `json:"served_by"`
 	Rounds           []AnswerRound  `json:"rounds,omitempty"`
+	ErasedUntil      string         `json:"erased_until,omitempty"`
 }
 
 // AnswerReason is one ground for the colour.
@@ -131,6 +132,11 @@ func (h *Handler) appendAnswer(b []byte, c *Evaluation, q *query, now int64) []b
 	b = strconv.AppendInt(append(b, `,"refresh_after_s":`...), refresh(v, q.overloaded), 10)
 	b = append(append(append(b, `,"seen":"`...), c.seen...), '"')
 	b = jsonout.String(append(b, `,"served_by":`...), h.Name)
+	if h.Erasures.Load() {
+		if until := h.Erased([16]byte(q.person)); until > 0 {
+			b = jsonout.Time(append(b, `,"erased_until":`...), until)
+		}
+	}
 	for _, part := range h.contributors {
 		if part.Answer != nil {
 			b = part.Answer(b, c, q.lang)

@@ -21,6 +21,8 @@ import (
 // Handler answers for codes. It is safe for concurrent use.
 type Handler struct {
 	*core.Core
+	// Erasures says that somebody is erased. Only then does an answer ask whether its person is.
+	Erasures  atomic.Bool
 	Keys      *keyring.Keyring
 	PerLookup int // people in one lookup of EvaluateAll
 	// GateLooks records that a gate looks a person up, or refuses. It is set before anything is served.

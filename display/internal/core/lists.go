@@ -332,7 +332,7 @@ func (l *Lists) StateOf(found *rules.List) string {
 // warm counts the newest lists ahead of the first codes. The others are counted when somebody
 // on them asks.
 func (l *Lists) warm() {
-	all := l.IDs() // what cannot be read now is read for the code that needs it
+	all := l.Newest() // what cannot be read now is read for the code that needs it
 	for began := l.config.Clock.Elapsed(); len(all) > 0 && l.config.Clock.Elapsed()-began < listWarm; all = all[1:] {
 		l.Find(all[0], true)
 	}

@@ -5,6 +5,7 @@ import (
 	"qianma/display/internal/appeals"
 	"qianma/display/internal/arrivals"
 	"qianma/display/internal/code"
+	"qianma/display/internal/kinds"
 	"qianma/display/internal/restrictions"
 )
 
@@ -29,11 +30,11 @@ const (
 )
 
 var leftOut = []string{
-	"防疫部门填写的依据和备注，其中可能有他人的姓名。Evidence and notes that offices wrote, which may name other people.",
-	"预约、采样和查验的地点及经办人。Where and by whom the person was booked, swabbed, or looked up at a gate.",
-	"关联证件的完整姓名、号码和电话，请用该证件另行导出。Full name, number and telephone under a joined document: ask with that document.",
-	"待审批的单项决定。Single decisions that still wait for an approver.",
-	"只保存在日志中的内容：具体症状和体温，同类申报中最近八条以前的，解除的理由，已作废或被取代的记录。What only the log keeps: single symptoms and temperatures, declarations before the newest eight of a kind, the grounds of releases, and records that were voided or replaced.",
+	"涉及他人的依据和备注，以 withheld 标出。Evidence and notes that name another person, such as the case of a contact. They read [withheld].",
+	"预约和查验的地点及经办人。Where and by whom the person was booked, or looked up at a gate.",
+	"关联证件的完整姓名、号码、电话、依据、备注和采样点，请用该证件另行导出。Full name, number, telephone, evidence, notes and sites under a joined document: ask with that document.",
+	"已作废或被取代的采样、结果、接种和同意，已驳回的提案，待审批的采样管更正。Swabs, results, doses and consents that were voided or replaced, refused proposals, and waiting corrections of tubes.",
+	"0.3 版之前保存的具体症状、体温和解除理由。Single symptoms, temperatures and the grounds of decisions that were stored before release 0.3.",
 }
 
 // Document is what is held under one document.
@@ -50,6 +51,8 @@ type Document struct {
 	Guardians    []Guardian    `json:"guardians,omitempty"`
 	Declarations []Declaration `json:"declarations,omitempty"`
 	Restrictions []Restriction `json:"restrictions,omitempty"`
+	Decisions    []Decision    `json:"decisions,omitempty"`
+	Wards        []Ward        `json:"wards,omitempty"`
 	Help         []Help        `json:"help,omitempty"`
 	Excuses      []Excuse      `json:"excuses,omitempty"`
 	Tasks        []Act         `json:"tasks,omitempty"`
@@ -71,6 +74,7 @@ type Contact struct {
 	Name     string `json:"name,omitempty"`
 	Phone    string `json:"phone,omitempty"`
 	Division string `json:"division,omitempty"` // where an applicant lives; else the office
+	Note     string `json:"note,omitempty"`     // of a lead
 }
 
 // Excuse is from a round of tests. Its reason is an office's note, and is left out.
@@ -97,14 +101,28 @@ type Guardian struct {
 
 // Declaration is what the person said of their health.
 type Declaration struct {
-	At        string `json:"at"`
-	Symptoms  bool   `json:"symptoms"`
-	Contact   bool   `json:"contact"`
-	Withdrawn bool   `json:"withdrawn,omitempty"`
+	At          string   `json:"at"`
+	Symptoms    bool     `json:"symptoms"`
+	Contact     bool     `json:"contact"`
+	Which       []string `json:"which_symptoms,omitempty"`
+	Temperature float64  `json:"temperature,omitempty"`
+	Withdrawn   bool     `json:"withdrawn,omitempty"`
 }
 
 // Restriction is one that was imposed, or a list's row in the state "list_not_in_force" or "taken_off".
 type Restriction = restrictions.Answer
+
+// Decision is a release, discharge, correction, join, parting or preservation order, or anything that waits for its approver.
+type Decision struct {
+	kinds.Summary
+	At       *string `json:"at,omitempty"`
+	Proposal string  `json:"waits_in,omitempty"`
+}
+
+// Ward is a binding in which the person is the guardian. It allows nothing, so the ward is not named.
+type Ward struct {
+	At string `json:"at"`
+}
 
 // Help is a request for help.
 type Help struct {
@@ -121,18 +139,20 @@ type Act struct {
 	About    string `json:"about"` // a restriction, request for help, tube, or the list of a lead
 	Act      string `json:"act"`
 	Operator string `json:"operator"`
+	Note     string `json:"note,omitempty"`
 	Division string `json:"division,omitempty"`
 }
 
 // Consent is the last word of a person to a holder, one of whom has the document.
 type Consent struct {
-	At     string  `json:"at"`
-	Person string  `json:"person"`
-	Role   string  `json:"role"`
-	Holder string  `json:"holder"`
-	Until  *string `json:"until"`
-	By     string  `json:"by,omitempty"`
-	Ended  bool    `json:"ended,omitempty"`
+	At       string  `json:"at"`
+	Person   string  `json:"person"`
+	Role     string  `json:"role"`
+	Holder   string  `json:"holder"`
+	Until    *string `json:"until"`
+	By       string  `json:"by,omitempty"`
+	Evidence string  `json:"evidence,omitempty"`
+	Ended    bool    `json:"ended,omitempty"`
 }
 
 // Slip was issued for signing in.
@@ -161,4 +181,7 @@ type Test struct {
 	TestedAt   *string `json:"tested_at"`
 	ReportedAt *string `json:"reported_at"`
 	Discharged bool    `json:"discharged,omitempty"`
+	Site       string  `json:"site,omitempty"`
+	Division   string  `json:"division,omitempty"`
+	Operator   string  `json:"operator,omitempty"`
 }

@@ -37,6 +37,7 @@ type gathering struct {
 	held   *core.Lookup
 	tested roster.Tested
 	abouts []about
+	cases  []string // whom the person has met
 	out    *Copy
 }
 
@@ -56,10 +57,13 @@ func (h *handler) gather(ctx context.Context, v *access.Visit, person, unmasked 
 	}
 	h.codes.Evaluate(ctx, person, func(c *code.Evaluation) { g.out.Code, g.tested = c.Presence(colour.ZH), roster.TestedOf(c) })
 	documents := g.snap.Documents(person)
+	waiting, unread := h.Approvals.WaitingFor(ctx, access.Approver, false)
+	g.lacks(partDisplay, unread != nil)
 	var all []*document
 	for _, p := range documents {
 		d := g.open(p, p != unmasked)
 		d.addHeld()
+		d.addOpen(waiting)
 		d.addTests(ctx)
 		d.addBookings(ctx)
 		d.addLooks(ctx, v.Caller)
@@ -67,6 +71,7 @@ func (h *handler) gather(ctx context.Context, v *access.Visit, person, unmasked 
 	}
 	for _, d := range all { // a task may lie under another document than what it is about
 		d.addTasks()
+		d.withholdTexts()
 	}
 	own := &access.Visit{Caller: &access.Caller{Persons: []string{person.String()}}} // a guardian may be an officer too
 	made, err := appeals.Of(g.snap, own, person)
@@ -94,12 +99,13 @@ func (d *document) addTests(ctx context.Context) {
 		}
 		p, fresh := &got.Page.Persons[0], got.Page.Freshness
 		d.lacks(partTests, p.Cut || len(fresh) == 0 || slices.ContainsFunc(fresh, func(f pb.Freshness) bool { return d.away(f.AsOf) }))
+		swabs := d.swabsIn(ctx, p.Tubes)
 		for i := range p.Tubes {
-			d.addTest(&p.Tubes[i], states)
+			d.addTest(&p.Tubes[i], swabs, states)
 		}
 		d.Doses = nil // every page has them
 		for _, x := range p.Doses.Doses {
-			add(d, &d.Doses, int64(x.Day)*retention.Day-retention.Day/3, code.DoseOf(x)) // from midnight in China
+			add(d, &d.Doses, max(int64(x.Day)*retention.Day-retention.Day/3, x.Outlives+1), code.DoseOf(x)) // from midnight in China
 		}
 		if req.Before = got.Next; got.Next == 0 {
 			return
@@ -108,12 +114,35 @@ func (d *document) addTests(ctx context.Context) {
 	d.lacks(partTests, true)
 }
 
-func (d *document) addTest(t *pb.Tube, states []*rules.State) {
+// swabsIn are the person's in some tubes, with their sites. Only nucleic knows those.
+func (d *document) swabsIn(ctx context.Context, tubes []pb.Tube) (own []pb.Swab) {
+	if d.joined {
+		return nil
+	}
+	var labels []pb.Positive
+	for i := range tubes {
+		if label := (pb.Positive{Tube: tubes[i].Tube}); !slices.Contains(labels, label) {
+			labels = append(labels, label)
+		}
+	}
+	for some := range slices.Chunk(labels, pb.MaxSwabTubes) {
+		swabs, err := d.h.Source.Swabs(ctx, some)
+		d.lacks(partTests, err != nil)
+		own = append(own, slices.DeleteFunc(swabs, func(s pb.Swab) bool { return s.Person != pb.PersonID(d.id) })...)
+	}
+	return own
+}
+
+func (d *document) addTest(t *pb.Tube, swabs []pb.Swab, states []*rules.State) {
+	var where pb.Swab
+	if i := slices.IndexFunc(swabs, func(s pb.Swab) bool { return s.Tube == t.Tube && s.SampledAt == t.SampledAt }); i >= 0 {
+		where = swabs[i]
+	}
 	discharged := core.Discharged(t, func(tube string, at int64, doubt uint32) bool {
 		return slices.ContainsFunc(states, func(s *rules.State) bool { return s.DischargedOf(tube, at, doubt) })
 	})
-	add(d, &d.Tests, t.SampledAt, Test{rest.FormatTime(t.SampledAt), t.Tube, t.PoolName(), t.OutcomeName(),
-		rest.OptionalTime(t.ReceivedAt), rest.OptionalTime(t.TestedAt), rest.OptionalTime(t.ReportedAt), discharged})
+	add(d, &d.Tests, max(t.SampledAt, t.Outlives+1), Test{rest.FormatTime(t.SampledAt), t.Tube, t.PoolName(), t.OutcomeName(),
+		rest.OptionalTime(t.ReceivedAt), rest.OptionalTime(t.TestedAt), rest.OptionalTime(t.ReportedAt), discharged, where.Site, where.Division, where.Operator})
 	for _, id := range tasks.AboutTest(d.snap, identity.Person(d.id), t) {
 		d.abouts = append(d.abouts, about{id, t.Tube})
 	}

@@ -30,6 +30,7 @@ type document struct {
 	shard  machine.Reader
 	joined bool // a join may be wrong, so who the person is stays masked
 	erased int64
+	own    []string // the numbers and telephones of the person
 }
 
 func (g *gathering) open(p identity.Person, joined bool) *document {
@@ -49,14 +50,14 @@ func add[T any](d *document, to *[]T, at int64, one T) {
 func (d *document) unseal(p displaypb.Person, keyID string, sealed []byte) vault.Citizen {
 	said, err := d.h.Unseal(p, keyID, sealed)
 	d.lacks(partDisplay, err != nil)
-	if d.joined {
+	if d.own = append(d.own, said.Number, said.Phone); d.joined {
 		said.Name, said.Number, said.Phone = said.Masked(), identity.MaskNumber(said.Number), ""
 	}
 	return said
 }
 
 func contactOf(at int64, said vault.Citizen, division string) Contact {
-	return Contact{rest.FormatTime(at), said.Name, said.Phone, division}
+	return Contact{At: rest.FormatTime(at), Name: said.Name, Phone: said.Phone, Division: division}
 }
 
 // addHeld adds what display holds, but for tasks and appeals.
@@ -103,8 +104,10 @@ func (d *document) addRestrictions(all []rules.Held, state string) {
 	for i := range all {
 		h := &all[i]
 		one := restrictions.AnswerWithTests(h, d.tested, d.snap.At)
-		one.State, one.Evidence = cmp.Or(state, one.State), "" // it may name a case
-		add(d, &d.Restrictions, h.Fact.At, one)
+		if one.State = cmp.Or(state, one.State); namesCase(h.Fact.Cause.String()) {
+			d.noteCase(h.Fact.Evidence)
+		}
+		d.Restrictions = append(d.Restrictions, one)
 		d.abouts = append(d.abouts, about{h.ID, one.ID}, about{h.Twin, one.ID})
 	}
 }
@@ -112,11 +115,16 @@ func (d *document) addRestrictions(all []rules.Held, state string) {
 // addRecord adds the entries that a State leaves out once they are withdrawn.
 func (d *document) addRecord() {
 	rec, lists := stored.RecordOf(d.shard, d.id), map[displaypb.ID]bool{}
+	indexed := d.addIndexed(rec)
 	for e, left, ok := rec.Next(); ok; e, left, ok = left.Next() {
 		at := int64(binary.BigEndian.Uint64(e.Key))
 		switch e.Tag {
 		case stored.TagIll, stored.TagWell:
-			add(d, &d.Declarations, at, Declaration{rest.FormatTime(at), e.Value[0]&stored.FlagSymptoms != 0, e.Value[0]&stored.FlagContact != 0, rec.Has(stored.TagWithdrawn, e.Key[8:])})
+			if !indexed[displaypb.ID(e.Key[8:])] {
+				add(d, &d.Declarations, at, Declaration{
+					At: rest.FormatTime(at), Symptoms: e.Value[0]&stored.FlagSymptoms != 0, Contact: e.Value[0]&stored.FlagContact != 0, Withdrawn: rec.Has(stored.TagWithdrawn, e.Key[8:]),
+				})
+			}
 		case stored.TagGuardian:
 			add(d, &d.Guardians, at, Guardian{rest.FormatTime(at), identity.Person(e.Value).String(), rec.Has(stored.TagWithdrawn, e.Key[8:])})
 		case stored.TagMatched:
@@ -133,7 +141,8 @@ func (d *document) addLeads(list displaypb.ID) {
 	for shard := range d.h.Proposer.Shards() {
 		rules.EachLead(d.held.Shard(shard), list, func(t *rules.Task) bool {
 			if f := t.Lead; t.Match == d.id {
-				add(d, &d.Leads, f.At, contactOf(f.At, d.unseal(f.Person, f.KeyID, f.Sealed), f.Division))
+				said := d.unseal(f.Person, f.KeyID, f.Sealed)
+				add(d, &d.Leads, f.At, Contact{rest.FormatTime(f.At), said.Name, said.Phone, f.Division, said.Note})
 				d.addActs(t, list.String())
 			}
 			return true
@@ -144,7 +153,7 @@ func (d *document) addLeads(list displaypb.ID) {
 func (d *document) addAccess() {
 	for _, f := range consent.Of(d.held, identity.Person(d.id)) {
 		if f.At > retention.ErasedUntil(d.held.Reader(f.Person), f.Person) { // a ward may be erased
-			add(d, &d.Consents, f.At, Consent{rest.FormatTime(f.At), identity.Person(f.Person).String(), f.Role, f.Holder, rest.OptionalTime(f.Until), f.By, f.Ended})
+			add(d, &d.Consents, f.At, Consent{rest.FormatTime(f.At), identity.Person(f.Person).String(), f.Role, f.Holder, rest.OptionalTime(f.Until), f.By, f.Evidence, f.Ended})
 		}
 	}
 	sessions.Each(d.shard, d.id, func(f displaypb.Body, spent bool) {
@@ -169,6 +178,10 @@ func (d *document) addTasks() {
 
 func (d *document) addActs(t *rules.Task, about string) {
 	for _, x := range t.Acts {
-		add(d, &d.Tasks, x.At, Act{rest.FormatTime(x.At), about, x.Act.String(), x.Operator, x.Division})
+		var said vault.Citizen
+		if x.KeyID != "" {
+			said = d.unseal(x.Person, x.KeyID, x.Sealed)
+		}
+		add(d, &d.Tasks, x.At, Act{rest.FormatTime(x.At), about, x.Act.String(), x.Operator, said.Note, x.Division})
 	}
 }

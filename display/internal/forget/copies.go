@@ -2,6 +2,7 @@ package forget
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"qianma/cluster/retention"
@@ -39,6 +40,15 @@ func (r Replica) Job(name string, begin func(*retention.Terms) jobs.Step) jobs.J
 			return done, err
 		}
 	}}
+}
+
+// AnybodyJob keeps a flag that says whether anybody is erased, for who cannot afford to ask.
+func (r Replica) AnybodyJob(erased *atomic.Bool) jobs.Job {
+	return jobs.Job{Name: "erasures", Every: 5 * time.Second, Begin: jobs.Single(func(context.Context) error {
+		first := &peeker{from: r.Proposer, shard: firstShard}
+		erased.Store(retention.HeadOf(first).Erasures > 0)
+		return first.err
+	})}
 }
 
 // SourceJob is the Job of the last-known copy.

@@ -7,6 +7,7 @@ import (
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
+	"qianma/display/internal/index"
 	"qianma/display/internal/rowset"
 	"qianma/display/internal/stored"
 	"qianma/display/rules"
@@ -123,6 +124,8 @@ func (h hiding) row(key, value []byte) (_ []byte, shown bool) {
 			return value, !h.erased.at(first, timeIn(rest[1+idSize:]))
 		}
 		return value, len(rest) != timeSize || !h.erased.at(first, timeIn(rest))
+	case index.SpacePerson:
+		return h.fact(value)
 	case stored.SpaceKeeping:
 		return value, !h.isErasedOrder(value)
 	case stored.SpaceTask:

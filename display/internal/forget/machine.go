@@ -12,6 +12,7 @@ import (
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
+	"qianma/display/internal/index"
 	"qianma/display/internal/kinds"
 	"qianma/display/rules"
 )
@@ -94,13 +95,24 @@ func Refuses(r machine.Reader, head *retention.Head, class retention.Class, f di
 // Fold implements machine.Machine.
 func (m *Machine) Fold(tx machine.Tx, fact []byte) error {
 	if !retention.Is(fact) {
-		return m.Rules.Fold(tx, fact)
+		err := m.Rules.Fold(tx, fact)
+		if err == nil {
+			index.Fold(tx, fact)
+		}
+		return err
 	}
 	if e, ok := retention.DecodeErasure(fact); ok && m.watcher != nil {
 		m.watcher.Touched(e.Person)
 		m.watcher.Touched(displaypb.Person{}) // lists and wards
 	}
 	return retention.Fold(tx, fact)
+}
+
+// CanonicalRows implements machine.Canonical.
+func (*Machine) CanonicalRows(key, value []byte, emit func(key, value []byte)) {
+	if key[0] != index.SpacePerson && key[0] != index.SpaceApproved {
+		emit(key, value)
+	}
 }
 
 // decode returns no kind for a fact that this build does not understand.

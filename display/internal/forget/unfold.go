@@ -18,13 +18,13 @@ func (m *Machine) Forget(tx machine.Tx, _ *retention.Terms, fact, kept []byte) {
 		tx.Delete(key)
 	}
 	own := rows{}
-	_ = m.Rules.Fold(own, fact) // Keep has understood it. This tells the watcher too
+	_ = m.Fold(own, fact) // Keep has understood it. This tells the watcher too
 	own.removeFrom(tx)
 	for _, key := range k.Indexes(tx, f) {
 		tx.Set(key, []byte{1})
 	}
 	if kept != nil {
-		_ = m.Rules.Fold(tx, kept) // Keep has made it
+		_ = m.Fold(tx, kept) // Keep has made it
 	}
 }
 

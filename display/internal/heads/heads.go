@@ -14,6 +14,8 @@ import (
 
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
+	"qianma/display/internal/decisions"
+	"qianma/display/internal/stored"
 	"qianma/display/rules"
 )
 
@@ -125,8 +127,67 @@ func (f Finder) Since(at int64) (out []rules.List, err error) {
 	return out, err
 }
 
-// IDs are those of the indexed lists, the newest first.
-func (f Finder) IDs() []displaypb.ID {
+// Lately is the lists that were opened or decided from a time on, those that they handed over or
+// came from, and the other editions of all these, the newest first.
+func (f Finder) Lately(since int64) (out []rules.List, err error) {
+	reference := func(h Head) [2]string { return [2]string{decisions.Office(h.Source), h.Reference} }
+	err = f.Read(rules.ListShard, func(r machine.Reader) {
+		all, wanted := f.headsOf(r), map[[2]string]bool{}
+		for _, h := range all {
+			if h.ListOpened == nil || max(h.Last, all[h.Parent].Last) < since {
+				continue
+			}
+			wanted[reference(h)] = true
+			if parent := all[h.Parent]; parent.ListOpened != nil {
+				wanted[reference(parent)] = true
+			}
+		}
+		out = read(r, pick(all, func(h Head) bool { return wanted[reference(h)] }))
+	})
+	return out, err
+}
+
+// Page is some lists that follow one another, the newest first.
+type Page []*displaypb.ListOpened
+
+// Has reports whether a list is among them.
+func (p Page) Has(l *displaypb.ListOpened) bool {
+	i, _ := slices.BinarySearchFunc(p, l.At, func(o *displaypb.ListOpened, at int64) int { return cmp.Compare(at, o.At) })
+	for ; i < len(p) && p[i].At == l.At; i++ {
+		if *p[i] == *l {
+			return true
+		}
+	}
+	return false
+}
+
+// Pages are the lists that fit, from behind one of them on ("": all), without reading any. The first page
+// has a size, and each further one twice the last. undecided leaves out most that are approved or withdrawn.
+func (f Finder) Pages(r machine.Reader, fits func(Head) bool, after string, undecided bool, size int) (pages []Page, found bool) {
+	all := f.headsOf(r)
+	found = after == ""
+	for _, id := range pick(all, fits) {
+		switch h, n := all[id], len(pages)-1; {
+		case !found:
+			found = id.String() == after
+		case undecided && h.Last > h.At:
+		case n < 0 || len(pages[n]) >= size<<n:
+			pages = append(pages, Page{h.ListOpened})
+		default:
+			pages[n] = append(pages[n], h.ListOpened)
+		}
+	}
+	return pages, found
+}
+
+// newestMost is how many lists a start looks at.
+const newestMost = 1000
+
+// Newest are the lists that were approved last. It reads all heads only where release 0.2 stored every approval.
+func (f Finder) Newest() (ids []displaypb.ID) {
+	if f.Read(rules.ListShard, func(r machine.Reader) { ids = stored.Approved(r, newestMost) }) == nil && len(ids) > 0 {
+		return ids
+	}
 	all, _ := f.indexed()
 	return pick(all, func(Head) bool { return true })
 }

@@ -17,6 +17,7 @@ import (
 	"qianma/display/internal/core"
 	"qianma/display/internal/forget"
 	"qianma/display/internal/help"
+	"qianma/display/internal/index"
 	"qianma/display/internal/office"
 	"qianma/display/internal/sessions"
 	"qianma/display/rules"
@@ -91,7 +92,7 @@ func (h *Handler) checkNothingOpen(ctx context.Context, f *displaypb.PersonErase
 	if err == nil && len(people) > 1 && slices.ContainsFunc(people, func(p identity.Person) bool { return h.isRestrictedAlone(held, p) }) {
 		return errJoined
 	}
-	if err != nil || known || isHeldBesideCode(held, f.Person) {
+	if err != nil || known || h.isHeldBesideCode(held, f.Person) {
 		return err
 	}
 	if at := retention.ErasedUntil(held.Shard(shard), people[0]); at > 0 {
@@ -109,12 +110,15 @@ func (h *Handler) isRestrictedAlone(held *core.Lookup, p identity.Person) bool {
 }
 
 // isHeldBesideCode reports whether anything is held about a document that no code rests on.
-func isHeldBesideCode(held *core.Lookup, p displaypb.Person) bool {
+func (h *Handler) isHeldBesideCode(held *core.Lookup, p displaypb.Person) bool {
 	r := held.Reader(p)
 	_, _, _, found := rules.DocumentOf(r, p)
 	core.EachContact(r, p, func(*displaypb.ContactListed) { found = true })
 	help.Each(r, p, func(displaypb.ID, *displaypb.HelpRequested) { found = true })
 	sessions.Each(r, p, func(displaypb.Body, bool) { found = true })
+	for shard := range h.Proposer.Shards() {
+		index.Each(held.Shard(shard), p, func(displaypb.ID, int64, displaypb.Body) { found = true })
+	}
 	return found || len(consent.Of(held, identity.Person(p))) > 0
 }
 

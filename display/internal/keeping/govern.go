@@ -32,7 +32,7 @@ func (h *Handler) Orders(ctx context.Context) (o retention.Orders, err error) {
 	}); err != nil {
 		return o, err
 	}
-	o.Days, o.Confirmed = all.at(now).covering(sets), all.confirmed()
+	o.Days, o.Confirmed = all.at(h.steady.now(now, h.Clock.Elapsed().Milliseconds(), all.confirmed())).covering(sets), all.confirmed()
 	if o.Preserved, err = h.preservedBy(orders); err != nil || o.Days[retention.Tests] == 0 {
 		return o, err
 	}

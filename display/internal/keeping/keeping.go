@@ -48,11 +48,13 @@ type Handler struct {
 	codes   *code.Handler
 	chains  Chains
 	counted countedTests
+	steady  steadyClock
+	closing func(machine.Reader) bool
 }
 
-// New returns the handler.
-func New(o *office.Office, codes *code.Handler, chains Chains) *Handler {
-	return &Handler{Office: o, codes: codes, chains: chains}
+// New returns the handler. closing reports whether an order to close stands.
+func New(o *office.Office, codes *code.Handler, chains Chains, closing func(machine.Reader) bool) *Handler {
+	return &Handler{Office: o, codes: codes, chains: chains, closing: closing, steady: steadyClock{offset: o.Now() - o.Clock.Elapsed().Milliseconds()}}
 }
 
 // Part is the routes.

@@ -27,8 +27,8 @@ const (
 
 	findsNobody = "no application, test, dose or measure is known under this document, so its number may be wrong"
 
-	// maxTerm is how long an order lasts unless it is renewed.
-	maxTerm = 365 * retention.Day
+	// MaxTerm is how long an order lasts unless it is renewed.
+	MaxTerm = 365 * retention.Day
 	// maxOrders leaves room in a vote for the tests that measures count.
 	maxOrders = 5000
 )
@@ -107,7 +107,7 @@ func judgeOrder(c *kinds.Command, f *displaypb.PreservationOrdered) (machine.Sta
 		refusal = rules.CodePerson
 	case f.From < 0 || f.Until != 0 && f.Until <= f.From || f.Person == displaypb.Person{} && (f.From == 0 || f.Until == 0):
 		refusal = codeSpan
-	case f.Ends <= c.Now || f.Ends > f.At+maxTerm:
+	case f.Ends <= c.Now || f.Ends > f.At+MaxTerm:
 		refusal = codeTerm
 	case len(orders) >= maxOrders && !slices.ContainsFunc(orders, func(o *Order) bool { return o.ID == id }):
 		refusal = codeOrders

@@ -29,7 +29,7 @@ func (h *Handler) preserve(req *office.Request, in *preserveInput) (err error) {
 		return err
 	}
 	f := &displaypb.PreservationOrdered{
-		From: rest.TimeOr(in.From, 0), Until: rest.TimeOr(in.Until, 0), Case: in.Case, Ends: rest.TimeOr(in.Ends, req.At+maxTerm),
+		From: rest.TimeOr(in.From, 0), Until: rest.TimeOr(in.Until, 0), Case: in.Case, Ends: rest.TimeOr(in.Ends, req.At+MaxTerm),
 		Operator: in.Operator, Approver: in.Approver, Source: in.Source, At: req.At,
 	}
 	if in.Who == (rest.Who{}) {
@@ -74,8 +74,15 @@ func (h *Handler) lift(req *office.Request, in *liftInput) error {
 	return h.Explain(codeNoOrder)
 }
 
+// readOrders are those that can be lifted. A closing trusts no clock, so then they include those that have run out.
 func (h *Handler) readOrders(ctx context.Context) (orders []*Order, err error) {
-	err = h.ReadNewest(ctx, shard, func(v machine.View) { orders = OrdersInForce(v, h.Now()) })
+	err = h.ReadNewest(ctx, shard, func(v machine.View) {
+		at := h.Now()
+		if h.closing(v) {
+			at = 0
+		}
+		orders = OrdersInForce(v, at)
+	})
 	return orders, err
 }
 

@@ -73,7 +73,7 @@ func (h *Finder) Job() jobs.Job {
 		reference := func(l *rules.List) [2]string { return [2]string{decisions.Office(l.Opened.Source), l.Opened.Reference} }
 		return func(ctx context.Context) (done bool, err error) {
 			if len(left) == 0 {
-				left, err = h.Lists.Since(0)
+				left, err = h.Lists.Lately(h.Now() - 2*approvals.ConflictsLast) // one that lapses is a conflict a week after its last fact
 				for _, l := range left {
 					byID[l.ID], byReference[reference(&l)] = l, append(byReference[reference(&l)], l)
 				}

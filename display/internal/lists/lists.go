@@ -47,33 +47,37 @@ func (h *Handler) showLists(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	source, state := q.Get("source"), q.Get("state")
-	view, all, err := h.view(r.Context(), v, func(l *displaypb.ListOpened) bool {
+	fits := func(l heads.Head) bool {
 		return (source == "" || decisions.Office(source) == decisions.Office(l.Source)) && (!v.Waits() || v.Covers(l.Source))
-	})
-	if err != nil {
-		return err
 	}
-	if after := q.Get("after"); after != "" {
-		i := slices.IndexFunc(all, func(l rules.List) bool { return l.ID.String() == after })
-		if i < 0 {
-			return rest.Invalid("after is not one of these lists", "send the next of the last answer, with the same source")
-		}
-		all = all[i+1:]
+	var pages []heads.Page
+	var found bool
+	err = h.ReadNewest(r.Context(), rules.ListShard, func(held machine.View) {
+		pages, found = h.Lists.Pages(held, fits, q.Get("after"), state == core.ListWaiting, limit+1)
+	})
+	if err != nil || !found {
+		return cmp.Or[error](err, rest.Invalid("after is not one of these lists", "send the next of the last answer, with the same source"))
 	}
 	out := struct {
 		Lists []Answer `json:"lists"`
 		Next  string   `json:"next,omitempty"` // for ?after=; none: these were the last
 	}{Lists: []Answer{}}
-	for i := range all {
-		if len(out.Lists) == limit {
-			out.Next = out.Lists[limit-1].List
-			break
+	for ; len(pages) > 0 && out.Next == ""; pages = pages[1:] {
+		view, all, err := h.view(r.Context(), v, pages[0].Has)
+		if err != nil {
+			return err
 		}
-		if state == core.ListWaiting && !view.Awaited(&all[i]) { // without counting its rows
-			continue
-		}
-		if one := view.Answer(&all[i]); state == "" || state == one.State {
-			out.Lists = append(out.Lists, one)
+		for i := range all {
+			if len(out.Lists) == limit {
+				out.Next = out.Lists[limit-1].List
+				break
+			}
+			if state == core.ListWaiting && !view.Awaited(&all[i]) { // without counting its rows
+				continue
+			}
+			if one := view.Answer(&all[i]); state == "" || state == one.State {
+				out.Lists = append(out.Lists, one)
+			}
 		}
 	}
 	return web.WriteJSON(w, http.StatusOK, &out)

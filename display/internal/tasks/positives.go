@@ -210,6 +210,7 @@ func (p *positives) taskOf(snap *office.Snapshot, held *core.Lookup, s *pb.Swab,
 	if t := p.tubes[s.Tube]; t != nil && lifted != "" {
 		reported = max(reported, t.ReportedAt)
 	}
+	reported = max(reported, e.Person.Tubes[at].Outlives+1) // a swab that came after an erasure is not hidden with it
 	c := &Task{
 		Kind: KindPositive, About: aboutOf(s.Tube+lifted, test), Person: person, call: &call{since: min(reported, snap.At)},
 		Details: &Details{Tube: s.Tube, SampledAt: rest.FormatTime(s.SampledAt), ResultsConflict: test.Outcome == colour.OutcomeConflict},

@@ -3,7 +3,7 @@
 "use strict";
 
 const MOST = 5, TOKEN_LIFE = 60000, PAUSE = 600e3;
-let people = store.read("people", []); // {person, holder, tail, paper: {kind, country}, name, applied, appealed, last: {answer, at}, offline: {qr, colour, until}}
+let people = store.read("people", []); // {person, holder, tail, paper: {kind, country}, name, applied, appealed, since, last: {answer, at}, offline: {qr, colour, until}}
 let at = Math.min(Number(store.get("at") || 0), Math.max(people.length - 1, 0));
 let adding = false, failures = 0, timer = 0, fault = null, blinds = 0; // blinds: answers in a row that had no data
 let notBefore = 0;         // until when an overloaded province does not want to be asked
@@ -239,6 +239,8 @@ async function refresh() {
     const answer = await (await ask("/v1/code?" + query, { person: p.person })).json();
     if (outdated()) return;
     answeredAsk[p.person] = mine;
+    p.since = p.since || (p.last ? p.last.at : time.now());
+    if (p.last && Date.parse(answer.erased_until) > p.since) return forgetPerson(p.person);
     if (p.last && forgets(answer, p.last.answer, p.last.at)) throw { kind: "silent" };
     if (answer.token) answer.qr = drawQR(answer.token);
     p.last = { answer, at: time.now() };
@@ -396,11 +398,12 @@ $("add").onclick = () => { adding = true; fault = notice = null; show(); $("numb
 $("provider").onclick = () => signIn.provider().catch((e) => { fault = e; show(); });
 $("back").onclick = () => { adding = false; fault = null; show(); refresh(); };
 $("print").onclick = () => window.print();
-const forget = async () => {
-  const person = current().person, gone = session.has(person) ? await session.close(person) : [person];
+async function forgetPerson(person) {
+  const gone = session.has(person) ? await session.close(person) : [person];
   history.replaceState(null, "", "/");
   for (const p of people.filter((p) => gone.includes(p.person))) drop(p);
-};
+}
+const forget = () => forgetPerson(current().person);
 const forgetSurely = confirming($("forget"), () => current().person === session.read().owner ? T().forgetOwner : T().sure, forget).onclick;
 $("forget").onclick = () => session.has(current().person) ? forgetSurely() : forget(); // coming back takes a new slip
 $("lang").onchange = () => { lang = $("lang").value; store.set("lang", lang); show(); refresh(); };

@@ -22,6 +22,7 @@ const time = {
     time.base = { at: at + 500, wall: Date.now(), steady: performance.now() }; // the header has whole seconds
     time.skew = time.base.at - time.base.wall;
     store.set("skew", String(time.skew));
+    if (response.ok && /v1\/(code|keys|gate-list)/.test(response.url)) store.set("closes", response.headers.get("Province-Closes"));
   },
   now() {
     if (!time.base) return Date.now() + time.skew;
@@ -42,7 +43,13 @@ const doors = {
       store.write("doors", answer.doors);
       store.set("province", answer.province);
       markDemo();
-    }).catch(() => { /* the list of last time is as good */ });
+    }).catch(() => { // the list of last time is as good, unless the province was to close and has been silent for a week
+      if (time.now() - Date.parse(store.get("closes")) > 7 * 864e5) {
+        localStorage.clear();
+        indexedDB.deleteDatabase("keys");
+        location.replace(location.pathname);
+      }
+    });
   },
   // order is whom to ask: two of a carrier at most, so that a dead one costs little.
   order(subsystem) {
