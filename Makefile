@@ -275,7 +275,7 @@ bench-audit: ## search an audit log of ten million entries; 3 GiB of disk for so
 
 .PHONY: bench-exchange
 bench-exchange: ## time 200 results from one real province to the code in another
-	go test ./services/systemtest -run '^$$' -bench Exchange -benchtime 200x
+	go test -tags system ./services/systemtest -run '^$$' -bench Exchange -benchtime 200x
 
 .PHONY: bench-peers
 bench-peers: optimised ## our speed and that of PostgreSQL; as root, an hour
