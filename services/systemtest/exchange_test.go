@@ -45,7 +45,7 @@ func (w *peerWorld) trusts(other *peerWorld, args ...string) {
 	w.must("access", "approve", proposalID.FindString(said), "--rules", "--pass", w.second)
 }
 
-func passportOf(n int) map[string]string {
+func travelDocument(n int) map[string]string {
 	return map[string]string{"kind": "passport", "number": fmt.Sprintf("E7%07d", n), "country": "CHN"}
 }
 
@@ -61,14 +61,14 @@ func (w *peerWorld) write(subsystem, path string, body map[string]any) {
 // arrives returns the traveller's pseudonym here.
 func (w *peerWorld) arrives(n int, from *peerWorld) string {
 	var who struct{ Person string }
-	w.post("unicom-display-1", "/v1/persons/resolve", map[string]any{"document": passportOf(n)}, &who)
-	w.write("display", "/v1/citizens", map[string]any{"document": passportOf(n), "name": secretName, "division": w.division[:2] + "0103"})
-	w.write("display", "/v1/arrivals", map[string]any{"document": passportOf(n), "from": []string{from.division}, "phone": secretPhone})
+	w.post("unicom-display-1", "/v1/persons/resolve", map[string]any{"document": travelDocument(n)}, &who)
+	w.write("display", "/v1/citizens", map[string]any{"document": travelDocument(n), "name": secretName, "division": w.division[:2] + "0103"})
+	w.write("display", "/v1/arrivals", map[string]any{"document": travelDocument(n), "from": []string{from.division}, "phone": secretPhone})
 	return who.Person
 }
 
 func (w *peerWorld) swabs(n int) {
-	w.write("nucleic", "/v1/registrations", map[string]any{"tube": fmt.Sprint("TUBE-", n), "pool": 1, "site": "station", "document": passportOf(n), "sampled_at": lately()})
+	w.write("nucleic", "/v1/registrations", map[string]any{"tube": fmt.Sprint("TUBE-", n), "pool": 1, "site": "station", "document": travelDocument(n), "sampled_at": lately()})
 }
 
 func (w *peerWorld) reports(n, revision int, outcome string) {
@@ -124,7 +124,7 @@ func TestTwoProvincesExchange(t *testing.T) {
 
 	tested, local, confirmed, back := guizhou.arrives(1, tianjin), guizhou.arrives(2, tianjin), guizhou.arrives(3, tianjin), tianjin.arrives(4, guizhou)
 	for n, cause := range map[int]string{2: "sealed_zone", 3: "confirmed"} {
-		tianjin.write("display", "/v1/restrictions", map[string]any{"document": passportOf(n), "reason": cause, "evidence": "case 7", "source": "120103"})
+		tianjin.write("display", "/v1/restrictions", map[string]any{"document": travelDocument(n), "reason": cause, "evidence": "case 7", "source": "120103"})
 	}
 	for n, w := range map[int]*peerWorld{1: tianjin, 2: tianjin, 4: guizhou} {
 		w.swabs(n)
