@@ -57,6 +57,7 @@ func (w *writer) abandon(ctx context.Context, give context.CancelFunc, from stri
 	for pause(ctx, 2*w.cfg.Tuning.Gather); ctx.Err() == nil; pause(ctx, abandonEvery) {
 		if time.Since(began) > w.cfg.Tuning.Heartbeat {
 			w.router.doubt()
+			began = time.Now()
 		}
 		if now, _ := w.router.raft.leader(); now != "" && now != from {
 			give()

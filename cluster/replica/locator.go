@@ -51,7 +51,11 @@ func (l *locator) look() (found bool) {
 		name, _, formed = l.ask(union([]string{was}, layout.holders(l.shard)), l.cfg.Tuning.Heartbeat/2)
 	}
 	if !formed {
-		name, _, _ = l.ask(layout.Peers, l.cfg.Tuning.Heartbeat)
+		began := time.Now()
+		name, _, formed = l.ask(layout.Peers, l.cfg.Tuning.Heartbeat)
+		if !formed && time.Since(began) >= l.cfg.Tuning.Heartbeat {
+			name = was // silence may be overload, also this process's own
+		}
 	}
 	if name != was {
 		l.known.Store(&name)
