@@ -36,6 +36,9 @@ func (w *writer) dispatch() {
 // whether it carries one fact or a hundred.
 func (w *writer) gather(sent time.Time) {
 	wait := w.cfg.Tuning.Gather - time.Since(sent)
+	if round := w.layout.Load().round(w.cfg.Tuning.Gather); round > 0 && time.Since(sent) < round {
+		wait = untilTurn(time.Now(), round, w.router.raft.leads())
+	}
 	if wait <= 0 || w.queue.holds(w.cfg.Tuning.EntryBytes/4) {
 		return
 	}
@@ -46,6 +49,16 @@ func (w *writer) gather(sent time.Time) {
 	case <-w.queue.ripe:
 	case <-w.ctx.Done():
 	}
+}
+
+// untilTurn is how long it is until a busy writer sends. All forward when a round begins by their
+// clocks, and leaders commit a little later: each process wakes once for all its shards, and a
+// forwarded call waits once. A wrong clock costs a round at most.
+func untilTurn(now time.Time, round time.Duration, leads bool) time.Duration {
+	if leads {
+		now = now.Add(-round / 4)
+	}
+	return now.Truncate(round).Add(round).Sub(now)
 }
 
 // entryCommands bounds the commands of one entry.

@@ -328,3 +328,19 @@ func TestAReadReplicaHasNoVote(t *testing.T) {
 		}
 	}
 }
+
+// Goal: busy writers of a wide carrier forward together, leaders follow, and nobody else has rounds.
+func TestWritersSendInRounds(t *testing.T) {
+	const ms = time.Millisecond
+	for processes, want := range map[int]time.Duration{3: 0, 6: 120 * ms, 12: 160 * ms, 40: 160 * ms} {
+		l := Layout{Peers: make([]string, processes)}
+		unplaced := l.round(80 * ms)
+		if l.Version, l.Holders = 1, [][]string{abc}; l.round(80*ms) != want || unplaced != 0 {
+			t.Errorf("%d processes: %v, and %v without a map", processes, l.round(80*ms), unplaced)
+		}
+	}
+	now := time.Unix(1e9, 0).Truncate(160 * ms).Add(10 * ms)
+	if forward, commit := untilTurn(now, 160*ms, false), untilTurn(now, 160*ms, true); forward != 150*ms || commit != 30*ms {
+		t.Errorf("forwards in %v, commits in %v", forward, commit)
+	}
+}
