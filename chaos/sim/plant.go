@@ -1,14 +1,11 @@
 package main
 
 import (
-	"errors"
 	"maps"
 	"os"
 	"slices"
-	"time"
 
 	"qianma/chaos/internal/overlay"
-	"qianma/cluster/replica/state"
 )
 
 // Plants are faults put into the floor's own code while a program is built, to see
