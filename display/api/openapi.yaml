@@ -3385,7 +3385,7 @@ components:
         round: {$ref: "#/components/schemas/Round"}
         counts:
           type: object
-          description: "by township, and in each by standing: tested, tested_late, excused, isolated, vaccinated, unknown, unplaced, moved_in, due"
+          description: "by township, and in each by standing: tested, tested_late, excused, isolated, vaccinated, unknown, unplaced, moved_in, listed, due"
           additionalProperties: {type: object, additionalProperties: {type: integer}}
         people:
           type: array

@@ -89,8 +89,10 @@ func (s roundScene) missed(query string) (page missedPage) {
 }
 
 // list does what the command and the page do, and returns the path of the approval.
-func (s roundScene) list() string {
-	page := s.missed("")
+func (s roundScene) list() string { return s.listOf("") }
+
+func (s roundScene) listOf(query string) string {
+	page := s.missed(query)
 	_, _, head := s.as(maker, "POST", "/v1/lists", string(page.List))
 	at := head.Get("Location")
 	for _, p := range page.Cleared {
@@ -230,6 +232,19 @@ func TestTheListOfARoundMindsWhatComesLate(t *testing.T) {
 	s.told(phoneOf(absent), "/v1/appeals", taken, `{"person":%q,"text":"I was away"}`, absent)
 	s.swab(afterwards, 1, pb.OutcomeNegative)
 	s.wantOnCode(afterwards, "green")
+}
+
+func TestTwoOfficesListNobodyTwiceForARound(t *testing.T) {
+	s := newRound(t, "")
+	p := s.lives(1, "520103001")
+	s.lives(2, "520103002")
+	s.until(16)
+	county, township := s.list(), s.listOf("?division=520103001")
+	s.told(first, township, taken, `{"rows":1}`)
+	s.mustDecide(first, s.propose("/v1/releases", liftJSON(p, s.inForce(p)[0])), false)
+	s.told(first, county, "round_list_outdated", `{"rows":2}`)
+	s.told(first, s.list(), taken, `{"rows":1}`)
+	s.wantOnCode(p, "green due")
 }
 
 func TestTheListOfAnEndedRoundIsNotApproved(t *testing.T) {

@@ -81,7 +81,8 @@ func (g guarded) check(ctx context.Context, id displaypb.ID) error {
 	now, asOf, held, wronged := g.h.Now(), g.h.heldAsOf(), g.h.OpenLookup(ctx), 0
 	err = g.h.codes.EvaluateMany(ctx, people, now, func(_ int, e *code.Evaluation) {
 		e.Judge(now, g.h.Division, "")
-		if asOf = min(asOf, e.RecordsAsOf()); (swabbed(e, r.Opens, r.Closes) || r.excuses(held.Reader, e.States())) && wouldRestrict(e, id) {
+		cleared := swabbed(e, r.Opens, r.Closes) || r.excuses(held.Reader, e.States()) || r.isListedBeside(l.Opened.Source, e)
+		if asOf = min(asOf, e.RecordsAsOf()); cleared && wouldRestrict(e, id) {
 			wronged++
 		}
 	})
@@ -93,10 +94,20 @@ func (g guarded) check(ctx context.Context, id displaypb.ID) error {
 	case asOf < r.Closes+uploadTime:
 		return g.h.Explain(codeBehind)
 	case wronged > 0:
-		return problem.New(rest.CodeOutdated, fmt.Sprintf("swabs of the round or excuses have arrived for %d of the list's people; nothing was approved", wronged),
+		return problem.New(rest.CodeOutdated, fmt.Sprintf("swabs of the round, excuses or rows of another office have arrived for %d of the list's people; nothing was approved", wronged),
 			"have its maker run qianma round missed --list again, which takes them off").With("cause", codeOutdated)
 	}
 	return nil
+}
+
+// isListedBeside reports whether an office other than one has restricted a person for the round, also if they are free again.
+func (r *round) isListedBeside(source string, e *code.Evaluation) bool {
+	for _, state := range e.States() {
+		if slices.ContainsFunc(state.Held, func(h rules.Held) bool { return h.Fact.Source != source && h.Fact.Reference == r.reference() }) {
+			return true
+		}
+	}
+	return false
 }
 
 // wouldRestrict reports whether a list has a row of a judged person that their tests do not end.

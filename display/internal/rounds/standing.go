@@ -29,6 +29,8 @@ const (
 	unplaced   standing = "unplaced" // the round has a part of their county, and their home says no more than the county
 	movedIn    standing = "moved_in" // after the opening
 	due        standing = "due"
+
+	listedElsewhere standing = "listed" // in the place of due, to an office that would list them a second time
 )
 
 const (

@@ -59,6 +59,7 @@ type walk struct {
 	round    *round
 	division string // of the office
 	names    bool
+	listing  bool // it finds who missed the round
 	after    identity.Person
 	now      int64
 	asOf     int64
@@ -96,7 +97,6 @@ func (h handler) showProgress(out http.ResponseWriter, r *http.Request) error {
 	if err := w.run(r.Context()); err != nil {
 		return err
 	}
-	w.Cleared = nil
 	return w.write(out, r)
 }
 
@@ -106,7 +106,7 @@ func (h handler) showMissed(out http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if w.Round.State != stateClosed {
+	if w.listing = true; w.Round.State != stateClosed {
 		return h.Explain(codeNotOver)
 	}
 	if err := w.run(r.Context()); err != nil {
@@ -152,7 +152,7 @@ func (w *walk) run(ctx context.Context) (err error) {
 }
 
 func (w *walk) take(who *rules.Entry, e *code.Evaluation) {
-	if w.count(who, e) == due {
+	if w.count(who, e) == due || !w.listing {
 		return
 	}
 	for _, state := range e.States() {
@@ -176,6 +176,9 @@ func (w *walk) count(who *rules.Entry, e *code.Evaluation) standing {
 	}
 	e.Judge(w.now, w.Division, "")
 	is, township := w.round.standingOf(w.Core, w.held.Reader, e, lives), lives.division[:min(len(lives.division), 9)]
+	if is == due && w.listing && w.round.isListedBeside(w.division, e) {
+		is = listedElsewhere
+	}
 	if w.Counts[township] == nil {
 		w.Counts[township] = map[standing]int{}
 	}

@@ -1,7 +1,7 @@
 // Rounds of tests: calling one, how far it has come, excuses, and the list of those who missed it.
 "use strict";
 
-const STANDINGS = ["due", "tested", "tested_late", "excused", "isolated", "vaccinated", "moved_in", "unplaced", "unknown"];
+const STANDINGS = ["due", "tested", "tested_late", "excused", "isolated", "vaccinated", "moved_in", "unplaced", "unknown", "listed"];
 
 const roundState = (r) => ui.tag({ open: "good", announced: "info", uploading: "info", closed: "warn" }[r.state], word("roundStates", r.state));
 const roundPlaces = (r) => r.divisions.map(placeName).join(ui.t("comma"));
@@ -29,7 +29,7 @@ function turnoutTables(t) {
     ui.table({ id: "turnout", caption: ui.t("roundTurnout"), rows, sort: "-due", empty: ui.t("nobody"), columns: [
       column("place", "roundHome", (row) => placeName(row.place)), ...shown.map((s) => ({ ...amount(s, word("standings", s)), value: (row) => row[s] || 0 })),
     ] }),
-    t.people.length > 0 && [ui.el("h3", {}, word("standings", "due")), ui.table({ id: "owing", caption: word("standings", "due"), rows: t.people, sort: "division", columns: [
+    t.people.length > 0 && [ui.el("h3", {}, word("standings", "due")), ui.table({ id: "owing", caption: word("standings", "due"), rows: t.people, size: 20, sort: "division", columns: [
       column("", "who", (p) => personLink(p.person, p.name, p.number)), column("division", "roundHome", (p) => placeName(p.division)),
     ] })],
   ];

@@ -33,7 +33,7 @@ type turnout struct {
 	Next    string
 }
 
-var standings = []string{"due", "tested", "tested_late", "excused", "isolated", "vaccinated", "moved_in", "unplaced", "unknown"}
+var standings = []string{"due", "tested", "tested_late", "excused", "isolated", "vaccinated", "moved_in", "unplaced", "unknown", "listed"}
 
 // turnout reads all pages.
 func (c *Client) turnout(ctx context.Context, path string, query url.Values) (*turnout, error) {
