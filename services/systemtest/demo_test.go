@@ -77,7 +77,7 @@ func TestDemo(t *testing.T) {
 	links := w.demo("--access", "enforce")
 	links.showColours(t)
 	// Bookings are confirmed, and voted on, a moment after the demo has made them.
-	(&epidemic{t: t, forgets: w}).await("", 1, -1)
+	(&epidemic{t: t, forgets: &world{t: t, data: w.data, enforced: true}}).await("", 1, -1)
 	eventually(t, "no booking is provisional", func() bool {
 		out, err := w.try("site", "booked", "demo-site-3")
 		return err == nil && !strings.Contains(out, "provisional")
@@ -109,8 +109,9 @@ func TestDemo(t *testing.T) {
 		b.holds("the parent has a consent to act for the child", `ask("/v1/consents?person=" + passClaims().persons[1]).then((r) => r.json()).then((a) => a.consents.length === 2)`)
 		b.proposeRelease(links)
 		b.awaitGateList(links)
-		b.roundOfTheDemo(&world{t: t, data: w.data, enforced: true}, links) // the last: it leaves the clocks ahead
 	})
+	t.Run("booking", func(t *testing.T) { browse(t).bookAndBeSwabbed(links) })
+	t.Run("round", func(t *testing.T) { browse(t).roundOfTheDemo(&world{t: t, data: w.data, enforced: true}, links) }) // the last: it leaves the clocks ahead
 }
 
 // openDemo opens each link, and presses no more than the button of a form that the pass has

@@ -18,10 +18,9 @@ func (b *browser) roundOfTheDemo(w *world, links demoLinks) {
 	b.view("rounds", "the demo's round is open", `$("rounds").textContent.includes(word("roundStates", "open"))`)
 	round := eval[string](b, `$("rounds").querySelector("a").hash.split("/")[1]`)
 	b.decide("#callRound", "awaits", "second round", "云岩区，520102016")
-	b.look("office-rounds")
+	b.glance("office-rounds")
 	b.open(links["approver"].url)
 	b.review("520102016")
-	b.shoot("office-round-proposal")
 	b.decide("#approve", "approved")
 	b.open(links["red phone"].url)
 	b.holds("a contact is not sent to queue", `refresh().then(() => $("rounds").textContent.includes("second round" + T().colon + T().round.isolated))`)
@@ -36,25 +35,35 @@ func (b *browser) roundOfTheDemo(w *world, links demoLinks) {
 		b.t.Errorf("a list of an open round: %v", err)
 	}
 
+	b.open(links["office"].url)
+	b.holds("the round is shown", fmt.Sprintf(`(nav.go("rounds", %q), redraw()).then(() => $("excuse"))`, round))
+	b.submit("#excuse", `ui.t("nthPerson", 1) + word("refusals", "round_not_owed")`, "", newResident().number, "away")
+	b.decide("#endRound", "awaits", "nobody approves this")
+
 	page, _, _ := strings.Cut(links["office"].url, "#")
 	b.signIn(w, page, "sun", "--role", "officer", "--division", township)
 	w.setClocks(w.processes(), 2)
 	list := func() int {
 		b.reload()
 		b.holds("the list is made", fmt.Sprintf(`nav.current === "lists" && window.pressed ? $("listRows").querySelector("td") :
-			!$("listMissed") ? nav.go("rounds", %q) : (window.pressed = true, $("listMissed").click())`, round))
+			!$("listMissed") ? (nav.go("rounds", %q), redraw()) : (window.pressed = true, $("listMissed").click())`, round))
 		return eval[int](b, `read("/v1/lists/" + opened.rest).then((l) => l.rows)`)
 	}
 	before := list()
 	id := eval[string](b, `opened.rest`)
-	w.says("list "+id, "round", "missed", round, "--division", township, "--list")
+	eventually(b.t, "the command goes on with the same list", func() bool {
+		out, err := w.try("round", "missed", round, "--division", township, "--list")
+		return err == nil && strings.Contains(out, "list "+id)
+	})
 	w.must("access", "approve", proposal)
+	w.equal()
 	if _, err := w.try("list", "approve", id, "--rows", fmt.Sprint(before)); err == nil || !strings.Contains(err.Error(), "have arrived for 1 ") {
 		b.t.Errorf("the approval of a list with somebody who is excused: %v", err)
 	}
 	if after := list(); after != before-1 {
 		b.t.Errorf("%d people before an excuse, and %d after", before, after)
 	}
+	w.equal()
 	w.must("list", "approve", id, "--rows", fmt.Sprint(before-1))
 	b.run(`nav.go("rounds", %q); await redraw()`, round)
 	b.press("#nameDue")

@@ -7,7 +7,14 @@ const SITES_LIFE = 120e3; // after which hours and queues are read again
 
 const askNucleic = (path, o) => ask(path, { subsystem: "nucleic", limit: 8000, ...o }).then((r) => r.json().catch(() => Promise.reject(Object.assign(trouble("silent"), { unsure: Boolean(o.key) }))));
 const askPublic = (path) => askNucleic(path, { pass: "" });
-const bookingFault = (e) => e.kind === "refused" ? spoken(T().bookingCodes[e.code] || refusal(e)) : /silent|busy/.test(e.kind) && ui.t("bookingAway");
+
+// askFor brings the pass itself: ask would hold a refusal of it against the next code, which nucleic has no say in.
+async function askFor(path, body, key) {
+  const c = signIn.credential(body.person) || { pass: "" }, ending = c.renew && time.now() + signIn.ahead > claimsOf(c.pass).ends - 60e3;
+  return askNucleic(path, { body, key, pass: ending ? await signIn.renew(c, {}) : c.pass });
+}
+
+const bookingFault = (e) => e.kind === "refused" && !e.signedOut ? spoken(T().bookingCodes[e.code] || refusal(e)) : /silent|busy|refused/.test(e.kind) && ui.t("bookingAway");
 const bookingAction = (text, run, more) => ui.action({ label: ui.t(text), run, why: bookingFault, ...more });
 const slotName = (s) => ui.when(s.start) + "–" + ui.when(s.end).slice(-5);
 const memberName = (p) => label(p) || "#" + (people.indexOf(p) + 1);
@@ -19,8 +26,8 @@ async function sendBooking(path, body) {
   const { person } = body, sent = JSON.stringify([path, body]), last = unansweredBookings[person] || {};
   const { key } = unansweredBookings[person] = last.sent === sent ? last : { sent, key: newKey() };
   const answered = () => delete unansweredBookings[person];
-  return askNucleic(path, { person, body, key }).then((b) => answered() && b, (e) => {
-    if (e.kind === "refused") answered();
+  return askFor(path, body, key).then((b) => answered() && b, (e) => {
+    if (e.kind === "refused" && !e.signedOut) answered();
     throw e;
   });
 }
@@ -95,7 +102,7 @@ function bookingsOf(p, move) {
     if (held.some((b) => b.state === "provisional")) setTimeout(() => mine === turn && list.isConnected && read(tries + 1), backoff(tries));
   };
   const read = async (tries) => {
-    const mine = ++turn, got = await askNucleic("/v1/bookings/lookup", { person: p.person, body: { person: p.person } }).catch((e) => e);
+    const mine = ++turn, got = await askFor("/v1/bookings/lookup", { person: p.person }).catch((e) => e);
     if (mine !== turn) return;
     const gone = got.bookings && held.some((b) => b.state === "provisional" && !got.bookings.some((other) => other.booking === b.booking));
     const said = !got.bookings ? ui.why(got, bookingFault) : gone ? ui.t("bookingGone") : got.stale && ui.t("bookingsStale");

@@ -1,0 +1,67 @@
+//go:build system
+
+package systemtest
+
+import (
+	"fmt"
+	"regexp"
+
+	"github.com/chromedp/cdproto/cdp"
+	"github.com/chromedp/chromedp"
+)
+
+// standAt has the browser give pages a position.
+func (b *browser) standAt(position map[string]any) {
+	b.t.Helper()
+	for method, params := range map[string]map[string]any{
+		"Browser.grantPermissions":         {"permissions": []string{"geolocation"}},
+		"Emulation.setGeolocationOverride": {"latitude": position["lat"], "longitude": position["lon"], "accuracy": 10},
+	} {
+		if _, err := chromedp.Call(b.ctx, cdp.Command[map[string]any, cdp.Empty]{Method: method}, params); err != nil {
+			b.t.Fatal(method, err)
+		}
+	}
+}
+
+// bookAndBeSwabbed has the demo's parent find the booth's site, book for two, move and cancel the
+// child's booking, and be swabbed, which is what the round asks.
+func (b *browser) bookAndBeSwabbed(links demoLinks) {
+	booth := b.tab()
+	booth.open(links["booth"].url)
+	booth.run(`$("operator").value = "n-1"; $("setup").requestSubmit(); nav.go("bookings")`)
+	booth.press("#wait25")
+	booth.holds("the queue is reported", `$("queueShown").textContent.includes(ui.t("waitOf", 25))`)
+	site := fmt.Sprintf("#sites [data-site=%s]", eval[string](booth, `place.site`))
+	b.standAt(eval[map[string]any](booth, `askSite("slots").then((got) => got.site.position)`))
+
+	b.open(links["green phone"].url)
+	b.holds("the code asks for a test, and has loaded nothing of bookings", live+` === "green" && $("rounds").textContent && screens && !screens.booking`)
+	parent := eval[string](b, `current().person`)
+	b.run(`include(await identify({ kind: "resident", number: %q })); await refresh(); choose(0)`,
+		regexp.MustCompile(`\d{17}[\dX]`).FindString(links["green phone"].hint))
+	b.run(`const plain = fetch; window.sent = ""; fetch = (url, o) => (sent += url + o.body, plain(url, o)); $("booking").open = true`)
+	b.holds("the nearest site is first, with its queue", fmt.Sprintf(`$("nearMe").onclick(new Event("click")).then(() => document.querySelector(%q))`, site+":first-child .tag[data-tone=warn]"))
+	b.press(site + " button")
+	b.press(site + " [type=checkbox]:not(:checked)")
+	b.look("phone-sites")
+	b.run(`const times = document.querySelector(%q); if (clock(time.now()).slice(3) %% 30 > 25) times.selectedIndex = 1`, site+" select") // the first is about to end
+	start := eval[string](b, fmt.Sprintf(`document.querySelector(%q).value`, site+" select"))
+	b.press(site + " [type=submit]")
+	const confirmed = `$("bookings").querySelectorAll("[data-state=confirmed]")`
+	b.holds("both have a seat", confirmed+`.length === 2`)
+
+	b.run(confirmed + `[1].querySelector("button").click()`)
+	b.holds("other times are offered", `($("moving").querySelector("select").selectedIndex = 4)`)
+	later := eval[string](b, `$("moving").querySelector("select").value`)
+	b.look("phone-bookings")
+	b.press("#moving [type=submit]")
+	b.holds("the child's booking is moved", fmt.Sprintf(`%[1]s.length === 2 && %[1]s[1].textContent.includes(ui.when(%q))`, confirmed, later))
+	b.run(`const cancel = ` + confirmed + `[1].querySelectorAll("button")[1]; cancel.click(); cancel.click()`)
+	b.holds("and cancelled", `$("bookings").querySelectorAll("[data-state]").length === 1`)
+	b.holds("no position has left the phone, or stays on it", `sent.includes("/v1/bookings") && !/\b10[3-9]\.\d\d/.test(sent + JSON.stringify(localStorage))`)
+
+	booth.run(`nav.go("swabs"); await take("BOOKED-0001"); await take(%q); nav.go("bookings")`, parent)
+	booth.holds("the booth has the booking as scanned, unless midnight lies between", fmt.Sprintf(`showBookings().then(() => $("booked").querySelector("[data-tone=good]") || civilDay(Date.parse(%q)) !== today())`, start))
+	booth.look("booth-bookings")
+	b.holds("the round asks no more", `refresh().then(() => !$("rounds").textContent)`)
+}
