@@ -3,11 +3,9 @@
 package systemtest
 
 import (
-	"slices"
+	"maps"
 	"strings"
 	"testing"
-
-	"qianma/loadtest/cost"
 )
 
 // TestReadersComeAndGo adds a display without a vote and two middle stores by the file, has the
@@ -21,17 +19,17 @@ func TestReadersComeAndGo(t *testing.T) {
 	f.apply(shards, 3, 2)
 	h := writeHistory(f.world)
 	h.remember(f.world)
-	firstHost := cost.Supervisor(f.data + "-0")
+	firstHost := f.data + "-0"
 	asBefore := func() {
 		for n := 1; n < oldPeople; n++ {
 			h.awaitSameCode(f.world, n)
 		}
 	}
 	change := func(hosts, stores int) {
-		before, _ := firstHost()
+		before := f.pids(firstHost)
 		f.apply(shards, hosts, stores)
-		if after, err := firstHost(); err != nil || !slices.Equal(before, after) {
-			t.Errorf("the first host ran %v, and runs %v: %v", before, after, err)
+		if after := f.pids(firstHost); !maps.Equal(before, after) {
+			t.Errorf("the first host ran %v, and runs %v", before, after)
 		}
 		asBefore()
 	}

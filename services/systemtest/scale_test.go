@@ -15,8 +15,6 @@ import (
 	"testing"
 	"text/tabwriter"
 	"time"
-
-	"qianma/loadtest/cost"
 )
 
 var (
@@ -87,32 +85,47 @@ func (f *farm) down() {
 // perProcess is one figure of each process, by its name.
 type perProcess map[string]float64
 
+// pids are those of one host's processes, by name.
+func (f *farm) pids(folder string) map[string]int {
+	var host struct {
+		Processes []struct {
+			Name string
+			PID  int
+		}
+	}
+	if err := json.Unmarshal([]byte((&world{t: f.t, data: folder}).must("processes", "-o", "json")), &host); err != nil || len(host.Processes) == 0 {
+		f.t.Fatalf("no processes in %s: %v", folder, err)
+	}
+	pids := map[string]int{}
+	for _, p := range host.Processes {
+		pids[p.Name] = p.PID
+	}
+	return pids
+}
+
 // meter reads from /proc how many seconds of CPU each process uses during some work.
 func (f *farm) meter(work func()) (used perProcess, seconds float64) {
-	m, err := cost.Begin(func() (all []cost.Process, err error) {
-		for folder := range f.hosts {
-			some, err := cost.Supervisor(folder)()
+	pids, used := map[string]int{}, perProcess{}
+	for folder := range f.hosts {
+		maps.Copy(pids, f.pids(folder))
+	}
+	add := func(sign float64) {
+		for name, pid := range pids {
+			raw, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
+			var user, system float64 // hundredths of a second
+			if err == nil {
+				_, err = fmt.Sscan(strings.Join(strings.Fields(string(raw))[13:15], " "), &user, &system)
+			}
 			if err != nil {
-				return nil, err
+				f.t.Fatalf("%s does not run: %v", name, err)
 			}
-			for _, p := range some {
-				all = append(all, cost.Process{Name: p.Name, Role: p.Name, PID: p.PID})
-			}
+			used[name] += sign * (user + system) / 100
 		}
-		return all, nil
-	})
+	}
+	add(-1)
 	began := time.Now()
-	if err == nil {
-		work()
-		err = m.Sample()
-	}
-	if err != nil {
-		f.t.Fatal(err)
-	}
-	used = perProcess{}
-	for _, u := range m.Usage() {
-		used[u.Role] = u.CPU
-	}
+	work()
+	add(1)
 	return used, time.Since(began).Seconds()
 }
 
