@@ -274,8 +274,8 @@ bench-audit: ## search an audit log of ten million entries; 3 GiB of disk for so
 	go test ./cluster/audit -run '^$$' -bench Search -benchtime 1x -entries 10000000 -v
 
 .PHONY: bench-exchange
-bench-exchange: build ## time 200 results from one real province to the code in another
-	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run '^$$' -bench Exchange -benchtime 200x ./services/systemtest
+bench-exchange: build ## time 100 results from one real province to the code in another
+	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run '^$$' -bench Exchange -benchtime 100x ./services/systemtest
 
 .PHONY: bench-peers
 bench-peers: optimised ## our speed and that of PostgreSQL; as root, an hour

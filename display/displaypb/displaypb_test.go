@@ -44,7 +44,7 @@ func bodies() (all []displaypb.Body) {
 }
 
 // fill draws a value for every field of a fact.
-func fill(t *rapid.T, f displaypb.Body) {
+func fill(t *rapid.T, f any) {
 	v := reflect.ValueOf(f).Elem()
 	for i := range v.NumField() {
 		name, field := v.Type().Field(i).Name, v.Field(i)
@@ -57,8 +57,6 @@ func fill(t *rapid.T, f displaypb.Body) {
 			for range rapid.IntRange(1, 3).Draw(t, name) {
 				*x = append(*x, displaypb.ID(rapid.SliceOfN(rapid.Byte(), 16, 16).Draw(t, "id")))
 			}
-		case *[]displaypb.AppealedTest:
-			*x = []displaypb.AppealedTest{{Tube: rapid.String().Draw(t, name), SampledAt: rapid.Int64().Draw(t, name)}}
 		case *[]displaypb.RevisedRow:
 			*x = []displaypb.RevisedRow{{Row: displaypb.ID{1}, ID: displaypb.ID{2}, Restriction: rapid.SliceOfN(rapid.Byte(), 1, 40).Draw(t, name), Beside: true, KeptOut: rapid.Bool().Draw(t, name)}}
 		case *[]byte:
@@ -70,6 +68,11 @@ func fill(t *rapid.T, f displaypb.Body) {
 		case *bool:
 			*x = rapid.Bool().Draw(t, name)
 		default:
+			if field.Kind() == reflect.Slice { // of messages
+				field.Set(reflect.MakeSlice(field.Type(), 1, 1))
+				fill(t, field.Index(0).Addr().Interface())
+				continue
+			}
 			field.SetUint(uint64(rapid.Uint32().Draw(t, name)))
 		}
 	}
@@ -183,19 +186,21 @@ func plain(v reflect.Value, optional bool) any {
 			return []byte{}
 		}
 		return x[:]
-	case []displaypb.RevisedRow:
-		var all []any
-		for _, row := range x {
-			all = append(all, struct {
-				row, id, restriction []byte
-				beside, keptOut      bool
-			}{row.Row[:], row.ID[:], row.Restriction, row.Beside, row.KeptOut})
-		}
-		return all
 	case []displaypb.ID:
 		var all [][]byte
 		for i := range x {
 			all = append(all, x[i][:])
+		}
+		return all
+	}
+	if v.Kind() == reflect.Slice && v.Type().Elem().Kind() == reflect.Struct {
+		var all []string
+		for _, row := range v.Seq2() {
+			var values []string
+			for i := range row.NumField() {
+				values = append(values, fmt.Sprint(plain(row.Field(i), false)))
+			}
+			all = append(all, "{"+strings.Join(values, " ")+"}")
 		}
 		return all
 	}
@@ -212,7 +217,7 @@ func TestDecodeSkipsWhatANewerWriterAdded(t *testing.T) {
 	body, _ := protowire.ConsumeBytes(displaypb.Append(nil, want)[1:])
 	body = protowire.AppendString(protowire.AppendTag(slices.Clone(body), 90, protowire.BytesType), "new")
 	raw := protowire.AppendBytes(protowire.AppendTag(nil, 2, protowire.BytesType), body)
-	raw = protowire.AppendFixed64(protowire.AppendTag(raw, 91, protowire.Fixed64Type), 7)
+	raw = protowire.AppendFixed64(protowire.AppendTag(raw, 991, protowire.Fixed64Type), 7)
 	got, err := displaypb.Decode(raw)
 	if err != nil || !reflect.DeepEqual(got, want) {
 		t.Fatalf("got %+v, %v; want %+v", got, err, want)

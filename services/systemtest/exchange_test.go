@@ -26,8 +26,8 @@ type peerWorld struct {
 }
 
 func startPeer(t testing.TB, name, division string) *peerWorld {
-	w := &peerWorld{start(t, "--access", "enforce", "--name", name, "--division", division), division, filepath.Join(t.TempDir(), "second")}
-	w.must("access", "enrol", regexp.MustCompile(`code +(\S+)`).FindStringSubmatch(w.must("access", "grant", "second", "--role", "operator"))[1], "--out", w.second)
+	w := &peerWorld{start(t, "--access", "enforce", "--name", name, "--division", division), division, filepath.Join(t.TempDir(), "second", "pass")}
+	w.must("access", "enrol", regexp.MustCompile(`code +(\S+)`).FindStringSubmatch(w.must("access", "grant", "second", "--role", "operator"))[1], "--out", filepath.Dir(w.second))
 	return w
 }
 
@@ -40,7 +40,7 @@ func (w *peerWorld) trusts(other *peerWorld, args ...string) {
 	}
 	said := w.must("exchange", "trust", card)
 	if shown := w.must("access", "waiting", "--rules", "--pass", w.second); !strings.Contains(shown, strings.Fields(said)[1]) {
-		w.t.Fatalf("the approver is not shown the fingerprint:\n%s", shown)
+		w.t.Errorf("the approver is not shown the fingerprint:\n%s", shown)
 	}
 	w.must("access", "approve", proposalID.FindString(said), "--rules", "--pass", w.second)
 }
