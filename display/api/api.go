@@ -33,6 +33,7 @@ import (
 	"qianma/display/internal/consent"
 	"qianma/display/internal/core"
 	"qianma/display/internal/editions"
+	"qianma/display/internal/entered"
 	"qianma/display/internal/exchanger"
 	"qianma/display/internal/export"
 	"qianma/display/internal/figures"
@@ -57,6 +58,7 @@ import (
 	"qianma/display/internal/rounds"
 	"qianma/display/internal/rulesets"
 	"qianma/display/internal/sessions"
+	"qianma/display/internal/suppliers"
 	"qianma/display/internal/tasks"
 	"qianma/display/internal/travel"
 	"qianma/display/rules"
@@ -67,7 +69,7 @@ import (
 var openAPI []byte
 
 // allKinds is every kind of fact of display. A part that declares kinds is listed here.
-var allKinds = rules.Table(peers.Kinds, travel.Kinds, approvals.Kinds, forget.Kinds, listfacts.Kinds, restrictions.Kinds, appeals.Kinds, citizens.Kinds, consent.Kinds, help.Kinds, rounds.Kinds, sessions.Kinds, closing.Kinds, keeping.Kinds)
+var allKinds = rules.Table(peers.Kinds, travel.Kinds, approvals.Kinds, forget.Kinds, listfacts.Kinds, restrictions.Kinds, appeals.Kinds, citizens.Kinds, consent.Kinds, help.Kinds, rounds.Kinds, sessions.Kinds, closing.Kinds, keeping.Kinds, suppliers.Kinds, entered.Kinds)
 
 // Machines makes the machine of each shard, with all kinds of fact. The watcher may be nil.
 func Machines(w rules.Watcher) func(shard int) machine.Machine {
@@ -102,6 +104,7 @@ func New(c Config) *API {
 	o := &office.Office{Core: shared, Kinds: allKinds, Version: c.Version}
 	o.Remote = &remote.Carrier{Proposer: shared.Intake.Proposer, Alone: o.Alone, Linked: o.Linked, Sync: c.Sync}
 	codes := code.New(shared, c.Keys, c.Cache.codes, c.Traces)
+	shared.Outside = codes.Contributed
 	restricted := roster.New(shared, codes, &c.Cache.roster)
 	keeper := keeping.New(o, codes, c.Chains, closing.IsOrdered)
 	previewer := &preview.Previewer{Codes: codes, Kinds: allKinds, Undo: editions.Undoer{Office: o, Roster: restricted}.Revisions, Detail: keeper.Detail, Receipt: keeper.Receipt, Retell: keeper.Retell}
@@ -114,7 +117,7 @@ func New(c Config) *API {
 		Recheck: func(ctx context.Context, facts []displaypb.Body, made approvals.Premises) error {
 			return o.Recheck(restrictions.Recheck, restrictions.RecheckReleases, appeals.Recheck, citizens.Recheck, rounds.Recheck,
 				citizens.RecheckCounties(made.Offices), citizens.RecheckEffect(previewer, made.Effect),
-				consent.Recheck, keeper.Recheck(made.Offices), rulesets.Recheck(made.At), editions.RecheckMatch(tasks.Misplaced), lists.Recheck(listPart))(ctx, facts)
+				consent.Recheck, entered.Recheck(made.Offices), keeper.Recheck(made.Offices), rulesets.Recheck(made.At), editions.RecheckMatch(tasks.Misplaced), lists.Recheck(listPart))(ctx, facts)
 		},
 	})
 	a := &API{Config: c, core: shared, codes: codes, keeping: keeper, runner: jobs.NewRunner(c.Clock, c.Logger)}
@@ -132,7 +135,7 @@ func New(c Config) *API {
 	a.exchange = exchanger.New(o, codes, book, &c.Cache.touched, c.Exchange)
 	a.parts = []core.Part{
 		a.codes.Part(),
-		gates.Part(a.codes),
+		gates.Part(a.codes, book),
 		pages.New(c.Pages, c.doors, c.Runs).Part(),
 		citizens.New(o, a.codes, consents.EndUnbound).Part(),
 		signIns.Part(),
@@ -157,6 +160,8 @@ func New(c Config) *API {
 		a.looks.BoothPart(a.codes),
 		rulesets.New(o).Part(),
 		keeper.Part(),
+		entered.Part(o, a.codes, book),
+		suppliers.Part(listPart, a.codes, book),
 		{Routes: o.Approvals.Routes(), Jobs: []jobs.Job{o.Approvals.Job(), replica.ProposalsJob(c.Vault)}},
 		a.figures.Part(),
 		a.figures.ShownPart(c.Shown),

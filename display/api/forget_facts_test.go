@@ -55,6 +55,10 @@ func everyKind(dice *rand.Rand, p, relative dpb.Person, at int64) (facts [][]byt
 	add(&dpb.SessionEnded{Person: p, By: device, Session: add(&dpb.SessionOpened{Person: p, Device: fresh(), Slip: slip, At: at, Until: at + 365*retention.Day}), At: at})
 
 	list := add(&dpb.ListOpened{Source: "520103", At: at})
+	add(&dpb.SupplierDelivered{Supplier: "rail", List: list, AsOf: at, At: at})
+	reported := dpb.ReportedTest{Province: "440000", Pool: 1, SampledAt: at}
+	add(&dpb.TestEntered{Person: p, Test: reported, At: at})
+	add(&dpb.EnteredTestVoided{Person: p, Test: reported, At: at})
 	listed := dpb.Append(nil, measure())
 	row := add(&dpb.Proposed{Person: p, List: list, At: at, Division: "520103", Restriction: listed})
 	add(&dpb.RowsRevised{Person: p, List: list, Of: list, Rows: []dpb.RevisedRow{{Row: row, Restriction: listed}}})

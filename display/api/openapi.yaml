@@ -476,6 +476,219 @@ paths:
                         number: {type: string, description: "of the document, masked; only to a pass"}
                         restrictions: {type: array, items: {$ref: "#/components/schemas/HeldRestriction"}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/suppliers:
+    get:
+      operationId: showSuppliers
+      x-roles: [officer, approver, operator, sre]
+      summary: How far the data of each supplier and peer reaches
+      responses:
+        "200":
+          description: suppliers by id, then peers
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [suppliers]
+                properties:
+                  suppliers:
+                    type: array
+                    items:
+                      type: object
+                      additionalProperties: false
+                      required: [kind, id, name, due_hours, due_at, silent]
+                      properties:
+                        kind: {type: string, enum: [supplier, peer]}
+                        id: {type: string}
+                        name: {type: object, required: [zh], properties: {zh: {type: string}, en: {type: string}}}
+                        source: {$ref: "#/components/schemas/Division"}
+                        due_hours: {type: number}
+                        as_of: {type: string, format: date-time}
+                        due_at: {type: string, format: date-time}
+                        silent: {type: boolean}
+                        waiting: {type: string, description: a newer list that is not approved}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/suppliers/names:
+    post:
+      operationId: nameSupplier
+      x-roles: [operator]
+      x-scope: division
+      summary: Name a supplier, or change its name, period or office
+      description: >
+        Two operators answer for it. source is the office that takes its lists.
+        Refusals: supplier_invalid, supplier_decided_since, too_many_suppliers.
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Ack"
+        - $ref: "#/components/parameters/Wait"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [supplier, name, due_hours]
+              properties:
+                supplier: {type: string, description: "up to 32 small letters, digits and dashes"}
+                name: {type: object, required: [zh], properties: {zh: {type: string}, en: {type: string}}}
+                due_hours: {type: integer, minimum: 1, maximum: 744}
+                source: {$ref: "#/components/schemas/Division"}
+                operator: {$ref: "#/components/schemas/Operator"}
+                approver: {$ref: "#/components/schemas/Operator"}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/suppliers/retirements:
+    post:
+      operationId: retireSupplier
+      x-roles: [operator]
+      x-scope: division
+      summary: Expect nothing more of a supplier
+      description: >
+        Two operators answer for it. Its lists stay in force.
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Ack"
+        - $ref: "#/components/parameters/Wait"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [supplier]
+              properties:
+                supplier: {type: string, description: "up to 32 small letters, digits and dashes"}
+                operator: {$ref: "#/components/schemas/Operator"}
+                approver: {$ref: "#/components/schemas/Operator"}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/suppliers/deliveries:
+    post:
+      operationId: deliver
+      x-roles: [officer]
+      x-scope: division
+      summary: A supplier has handed in a list, or had nothing new
+      description: >
+        It is sent after the list's rows, and counts once the list is approved; at once, if none of them is new.
+        as_of is by default when the list was opened, or now. Refusal: supplier_unknown.
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Ack"
+        - $ref: "#/components/parameters/Wait"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [supplier]
+              properties:
+                supplier: {type: string, description: "up to 32 small letters, digits and dashes"}
+                list: {type: string, description: "left out: the supplier had nothing new"}
+                as_of: {$ref: "#/components/schemas/Time"}
+                operator: {$ref: "#/components/schemas/Operator"}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/suppliers/deliveries/check:
+    post:
+      operationId: checkDelivery
+      x-roles: [officer]
+      x-scope: division
+      summary: What a delivery would be answered
+      description: >
+        Nothing is committed.
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Ack"
+        - $ref: "#/components/parameters/Wait"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [supplier]
+              properties:
+                supplier: {type: string, description: "up to 32 small letters, digits and dashes"}
+                list: {type: string, description: "left out: the supplier had nothing new"}
+                as_of: {$ref: "#/components/schemas/Time"}
+                operator: {$ref: "#/components/schemas/Operator"}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/entered-tests:
+    post:
+      operationId: enterTest
+      x-roles: [officer]
+      x-scope: division
+      summary: Enter another province's test from its report
+      description: >
+        Two people answer for it. evidence names the lab and the report. Refusals: entered_test_invalid,
+        entered_test_times, entered_test_differs, entered_test_voided, too_many_entered_tests, province_is_peer.
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Ack"
+        - $ref: "#/components/parameters/Wait"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [province, outcome, pool, sampled_at, reported_at, evidence]
+              properties:
+                document: {$ref: "#/components/schemas/Document"}
+                person: {$ref: "#/components/schemas/Person"}
+                evidence: {$ref: "#/components/schemas/Sentence"}
+                source: {$ref: "#/components/schemas/Division"}
+                operator: {$ref: "#/components/schemas/Operator"}
+                approver: {$ref: "#/components/schemas/Operator"}
+                province: {$ref: "#/components/schemas/Division"}
+                outcome: {type: string, enum: [negative, positive]}
+                pool: {type: integer, minimum: 1, maximum: 20}
+                sampled_at: {$ref: "#/components/schemas/Time"}
+                reported_at: {$ref: "#/components/schemas/Time"}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/entered-tests/voids:
+    post:
+      operationId: voidEnteredTest
+      x-roles: [officer]
+      x-scope: division
+      summary: Void an entered test
+      description: >
+        Two people of the office that entered it, or above. Refusal: entered_test_unknown.
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Ack"
+        - $ref: "#/components/parameters/Wait"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [tube, evidence]
+              properties:
+                document: {$ref: "#/components/schemas/Document"}
+                person: {$ref: "#/components/schemas/Person"}
+                evidence: {$ref: "#/components/schemas/Sentence"}
+                source: {$ref: "#/components/schemas/Division"}
+                operator: {$ref: "#/components/schemas/Operator"}
+                approver: {$ref: "#/components/schemas/Operator"}
+                tube: {type: string, description: as GET /v1/record shows it}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/discharges:
     post:
       operationId: discharge
@@ -769,6 +982,7 @@ paths:
                         applications: {type: array, items: {type: object}}
                         contacts: {type: array, items: {type: object}}
                         leads: {type: array, items: {type: object}}
+                        entered_tests: {type: array, items: {type: object}}
                         joins: {type: array, items: {type: object}}
                         guardians: {type: array, items: {type: object}}
                         declarations: {type: array, items: {type: object}}
@@ -3521,6 +3735,18 @@ components:
               opens: {type: string, format: date-time}
               closes: {type: string, format: date-time}
               standing: {type: string, enum: [due, excused, isolated, vaccinated, unknown, unplaced, moved_in]}
+        silent:
+          type: array
+          description: Suppliers that are overdue, and such peers as are asked about the person. They change no colour.
+          items:
+            type: object
+            additionalProperties: false
+            required: [kind, id, name, as_of]
+            properties:
+              kind: {type: string, enum: [supplier, peer]}
+              id: {type: string}
+              name: {type: string}
+              as_of: {$ref: "#/components/schemas/Moment"}
     Reason:
       type: object
       additionalProperties: false
@@ -3572,6 +3798,14 @@ components:
         valid: {type: boolean, description: "of the token alone. Without one it is false, with the reason malformed, and present is the answer"}
         reason: {type: string, enum: [malformed, unknown_key, bad_signature, expired, not_yet_valid]}
         message: {type: string}
+        neighbour:
+          type: object
+          description: The trusted province that issued the token, if this one did not. belongs is then left out.
+          required: [province, name, instruction]
+          properties:
+            province: {type: string}
+            name: {type: object, required: [zh], properties: {zh: {type: string}, en: {type: string}}}
+            instruction: {type: string, enum: [pass, card], description: "card: go by the person's document"}
         belongs: {type: boolean, description: "to the person that was asked about"}
         doubtful: {type: boolean, description: the number of the document cannot be right}
         present: {$ref: "#/components/schemas/Presence"}
@@ -3596,6 +3830,16 @@ components:
       additionalProperties: false
       required: [keys]
       properties:
+        trusted:
+          type: array
+          description: Other provinces, each with keys in the form of the province's own. They sign no list of the day.
+          items:
+            type: object
+            required: [province, name, keys]
+            properties:
+              province: {type: string}
+              name: {type: object, required: [zh], properties: {zh: {type: string}, en: {type: string}}}
+              keys: {type: array, items: {type: object}}
         keys:
           type: array
           items:
@@ -4655,6 +4899,8 @@ components:
                 properties:
                   tube: {type: string}
                   tube_pool: {type: string}
+                  province: {type: string, description: "that made it, if another one did"}
+                  entered: {type: boolean, description: from a report}
                   outcome: {type: string, enum: [pending, negative, positive, inconclusive, invalid, conflict]}
                   reported_at: {$ref: "#/components/schemas/Moment"}
                   discharged: {type: boolean}

@@ -152,7 +152,7 @@ func (rs *RuleSet) weighTests(in *Input, v *Verdict) {
 	before := len(v.Reasons)
 	add := func(t *Test, code Code, level Level) {
 		if t != nil {
-			v.because(Reason{Code: code, Level: max(level, least), Since: t.Sampled, Hours: rs.hoursSince(t, in.Now), Rule: rs.ready.ref})
+			v.because(Reason{Code: code, Level: max(level, least), Since: t.Sampled, Hours: rs.hoursSince(t, in.Now), Rule: rs.ready.ref, Outside: t.Province != "", Entered: t.Entered})
 		}
 	}
 	add(s.positive, Positive, rs.ready.positive.level)

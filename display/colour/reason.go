@@ -108,14 +108,16 @@ var defaultWords = map[Code]Text{
 
 // Reason is one ground for a verdict.
 type Reason struct {
-	Code   Code
-	Level  Level  // what it asks for; 0: it only informs
-	Since  int64  // Unix milliseconds; 0: not stated
-	Until  int64  // Unix milliseconds; 0: not stated
-	Hours  int64  // whole hours since the time that counts
-	Source string // division or carrier it comes from
-	Rule   string // rule set, with version, it follows
-	Scope  string // division it holds in, where that is elsewhere
+	Code    Code
+	Level   Level  // what it asks for; 0: it only informs
+	Since   int64  // Unix milliseconds; 0: not stated
+	Until   int64  // Unix milliseconds; 0: not stated
+	Outside bool   // its test is another province's
+	Entered bool   // and was entered from a report
+	Hours   int64  // whole hours since the time that counts
+	Source  string // division or carrier it comes from
+	Rule    string // rule set, with version, it follows
+	Scope   string // division it holds in, where that is elsewhere
 
 	Office  *Office  // see RuleSet.OfficeFor
 	Measure *Measure // what the person is to do; nil: nothing is ordered

@@ -23,6 +23,11 @@ func (rs *RuleSet) AppendText(dst []byte, r *Reason, l Lang) []byte {
 		}
 		dst = r.appendValue(dst, part)
 	}
+	if r.Entered {
+		dst = append(dst, entered[l]...)
+	} else if r.Outside {
+		dst = append(dst, outside[l]...)
+	}
 	if r.Measure != nil {
 		dst = append(append(dst, clause[l]...), r.Measure.Order.In(l)...)
 	}
@@ -34,8 +39,10 @@ func (rs *RuleSet) AppendText(dst []byte, r *Reason, l Lang) []byte {
 }
 
 var (
-	clause = [2]string{ZH: "；", EN: "; "}
-	testBy = [2][2]string{ZH: {"请在", "前做核酸检测"}, EN: {"take a test before ", ""}}
+	outside = [2]string{ZH: "（外省检测）", EN: " (in another province)"}
+	entered = [2]string{ZH: "（外省检测，凭报告录入）", EN: " (in another province, entered from a report)"}
+	clause  = [2]string{ZH: "；", EN: "; "}
+	testBy  = [2][2]string{ZH: {"请在", "前做核酸检测"}, EN: {"take a test before ", ""}}
 )
 
 func (r *Reason) appendValue(dst []byte, name string) []byte {

@@ -62,6 +62,10 @@ const (
 	KindClosingWaited        Kind = 76
 	KindClosingCalledOff     Kind = 77
 	KindClosingBegun         Kind = 78
+	KindSupplierNamed        Kind = 100
+	KindSupplierDelivered    Kind = 101
+	KindTestEntered          Kind = 102
+	KindEnteredTestVoided    Kind = 103
 	KindRowErased            Kind = 80
 	KindProposalCleared      Kind = 81
 	KindExchangeKeyMade      Kind = 90
@@ -81,7 +85,7 @@ const (
 	kindLast = KindRoundExcused
 )
 
-var kindNames = [...]string{"unknown", "citizen_applied", "declared", "restricted", "released", "rule_set_published", "guardian_bound", "corrected", "joined", "parted", "discharged", "list_opened", "proposed", "list_approved", "list_withdrawn", "appealed", "appeal_answered", "lead", "followed_up", "documented", "proposal_made", "proposal_decided", "proposal_applied", "release_contested", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "contact_listed", "row_withdrawn", "rows_signed", "list_seen", "lead_matched", "rows_revised", "read_alone", "unknown", "unknown", "appeal_detailed", "declaration_withdrawn", "consented", "help_requested", "declaration_detailed", "request_dated", "unknown", "unknown", "unknown", "unknown", "slip_issued", "session_opened", "session_ended", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "policy_published", "preservation_ordered", "preservation_lifted", "person_erased", "unknown", "closing_ordered", "closing_waited", "closing_called_off", "closing_begun", "unknown", "row_erased", "proposal_cleared", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "exchange_key_made", "peer_decided", "peer_renewed", "peer_reached", "arrived", "arrival_ended", "heard", "set_aside", "followed", "follow_ended", "unknown", "unknown", "unknown", "unknown", "unknown", "round_called", "round_ended", "round_excused"}
+var kindNames = [...]string{"unknown", "citizen_applied", "declared", "restricted", "released", "rule_set_published", "guardian_bound", "corrected", "joined", "parted", "discharged", "list_opened", "proposed", "list_approved", "list_withdrawn", "appealed", "appeal_answered", "lead", "followed_up", "documented", "proposal_made", "proposal_decided", "proposal_applied", "release_contested", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "contact_listed", "row_withdrawn", "rows_signed", "list_seen", "lead_matched", "rows_revised", "read_alone", "unknown", "unknown", "appeal_detailed", "declaration_withdrawn", "consented", "help_requested", "declaration_detailed", "request_dated", "unknown", "unknown", "unknown", "unknown", "slip_issued", "session_opened", "session_ended", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "policy_published", "preservation_ordered", "preservation_lifted", "person_erased", "unknown", "closing_ordered", "closing_waited", "closing_called_off", "closing_begun", "unknown", "row_erased", "proposal_cleared", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "exchange_key_made", "peer_decided", "peer_renewed", "peer_reached", "arrived", "arrival_ended", "heard", "set_aside", "followed", "follow_ended", "supplier_named", "supplier_delivered", "test_entered", "entered_test_voided", "unknown", "round_called", "round_ended", "round_excused"}
 
 // String is the kind's name in the contract.
 func (k Kind) String() string {
@@ -390,6 +394,30 @@ func (m *ClosingBegun) AppendFact(dst []byte) []byte {
 }
 
 // AppendFact encodes the message as a whole Fact behind dst.
+func (m *SupplierNamed) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 100)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *SupplierDelivered) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 101)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *TestEntered) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 102)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *EnteredTestVoided) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 103)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
 func (m *RowErased) AppendFact(dst []byte) []byte {
 	dst, start := open(dst, 80)
 	return shut(m.Append(dst), start)
@@ -576,6 +604,14 @@ func newBody(kind Kind) Body {
 		return new(ClosingCalledOff)
 	case KindClosingBegun:
 		return new(ClosingBegun)
+	case KindSupplierNamed:
+		return new(SupplierNamed)
+	case KindSupplierDelivered:
+		return new(SupplierDelivered)
+	case KindTestEntered:
+		return new(TestEntered)
+	case KindEnteredTestVoided:
+		return new(EnteredTestVoided)
 	case KindRowErased:
 		return new(RowErased)
 	case KindProposalCleared:
@@ -891,6 +927,30 @@ func (*ClosingBegun) Kind() Kind { return KindClosingBegun }
 
 // PersonOf is nobody.
 func (*ClosingBegun) PersonOf() Person { return Person{} }
+
+// Kind is the number of the message.
+func (*SupplierNamed) Kind() Kind { return KindSupplierNamed }
+
+// PersonOf is nobody.
+func (*SupplierNamed) PersonOf() Person { return Person{} }
+
+// Kind is the number of the message.
+func (*SupplierDelivered) Kind() Kind { return KindSupplierDelivered }
+
+// PersonOf is nobody.
+func (*SupplierDelivered) PersonOf() Person { return Person{} }
+
+// Kind is the number of the message.
+func (*TestEntered) Kind() Kind { return KindTestEntered }
+
+// PersonOf is whom the message is about.
+func (m *TestEntered) PersonOf() Person { return m.Person }
+
+// Kind is the number of the message.
+func (*EnteredTestVoided) Kind() Kind { return KindEnteredTestVoided }
+
+// PersonOf is whom the message is about.
+func (m *EnteredTestVoided) PersonOf() Person { return m.Person }
 
 // Kind is the number of the message.
 func (*RowErased) Kind() Kind { return KindRowErased }
@@ -3324,6 +3384,363 @@ func (m *ListOpened) read(r reader) bool {
 			m.Adds = r.v != 0
 		default:
 			r.skip(0x1ffe)
+		}
+	}
+	return !r.bad
+}
+
+// Somebody outside has to hand in lists, or no longer. The newest about a supplier counts.
+type SupplierNamed struct {
+	Supplier string
+	Chinese  string // its name
+	English  string
+	DueHours uint32
+	Source   string // the office that takes its lists
+	Retired  bool
+	Operator string
+	Approver string
+	At       int64
+}
+
+// Reset empties the message and keeps its memory.
+func (m *SupplierNamed) Reset() { *m = SupplierNamed{} }
+
+// Append encodes the message behind dst.
+func (m *SupplierNamed) Append(dst []byte) []byte {
+	if len(m.Supplier) > 0 {
+		dst = protowire.AppendString(append(dst, 0xa), m.Supplier)
+	}
+	if len(m.Chinese) > 0 {
+		dst = protowire.AppendString(append(dst, 0x12), m.Chinese)
+	}
+	if len(m.English) > 0 {
+		dst = protowire.AppendString(append(dst, 0x1a), m.English)
+	}
+	if m.DueHours != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x20), uint64(m.DueHours))
+	}
+	if len(m.Source) > 0 {
+		dst = protowire.AppendString(append(dst, 0x2a), m.Source)
+	}
+	if m.Retired {
+		dst = append(dst, 0x30, 1)
+	}
+	if len(m.Operator) > 0 {
+		dst = protowire.AppendString(append(dst, 0x3a), m.Operator)
+	}
+	if len(m.Approver) > 0 {
+		dst = protowire.AppendString(append(dst, 0x42), m.Approver)
+	}
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x48), uint64(m.At))
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *SupplierNamed) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *SupplierNamed) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			m.Supplier = r.string()
+		case 2<<3 | length:
+			m.Chinese = r.string()
+		case 3<<3 | length:
+			m.English = r.string()
+		case 4<<3 | varint:
+			m.DueHours = uint32(r.v)
+		case 5<<3 | length:
+			m.Source = r.string()
+		case 6<<3 | varint:
+			m.Retired = r.v != 0
+		case 7<<3 | length:
+			m.Operator = r.string()
+		case 8<<3 | length:
+			m.Approver = r.string()
+		case 9<<3 | varint:
+			m.At = int64(r.v)
+		default:
+			r.skip(0x3fe)
+		}
+	}
+	return !r.bad
+}
+
+// A supplier has handed in all that it had at a moment.
+type SupplierDelivered struct {
+	Supplier   string
+	AsOf       int64
+	List       ID
+	NothingNew bool // so it counts without an approval of the list
+	Operator   string
+	At         int64
+}
+
+// Reset empties the message and keeps its memory.
+func (m *SupplierDelivered) Reset() { *m = SupplierDelivered{} }
+
+// Append encodes the message behind dst.
+func (m *SupplierDelivered) Append(dst []byte) []byte {
+	if len(m.Supplier) > 0 {
+		dst = protowire.AppendString(append(dst, 0xa), m.Supplier)
+	}
+	if m.AsOf != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x10), uint64(m.AsOf))
+	}
+	if m.List != (ID{}) {
+		dst = protowire.AppendBytes(append(dst, 0x1a), m.List[:])
+	}
+	if m.NothingNew {
+		dst = append(dst, 0x20, 1)
+	}
+	if len(m.Operator) > 0 {
+		dst = protowire.AppendString(append(dst, 0x2a), m.Operator)
+	}
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x30), uint64(m.At))
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *SupplierDelivered) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *SupplierDelivered) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			m.Supplier = r.string()
+		case 2<<3 | varint:
+			m.AsOf = int64(r.v)
+		case 3<<3 | length:
+			r.fill(m.List[:])
+		case 4<<3 | varint:
+			m.NothingNew = r.v != 0
+		case 5<<3 | length:
+			m.Operator = r.string()
+		case 6<<3 | varint:
+			m.At = int64(r.v)
+		default:
+			r.skip(0x7e)
+		}
+	}
+	return !r.bad
+}
+
+// A test of another province, as its report states it.
+type ReportedTest struct {
+	Province   string
+	Positive   bool
+	Pool       uint32
+	SampledAt  int64
+	ReportedAt int64
+	Report     string // which one was seen
+}
+
+// Reset empties the message and keeps its memory.
+func (m *ReportedTest) Reset() { *m = ReportedTest{} }
+
+// Append encodes the message behind dst.
+func (m *ReportedTest) Append(dst []byte) []byte {
+	if len(m.Province) > 0 {
+		dst = protowire.AppendString(append(dst, 0xa), m.Province)
+	}
+	if m.Positive {
+		dst = append(dst, 0x10, 1)
+	}
+	if m.Pool != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.Pool))
+	}
+	if m.SampledAt != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x20), uint64(m.SampledAt))
+	}
+	if m.ReportedAt != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x28), uint64(m.ReportedAt))
+	}
+	if len(m.Report) > 0 {
+		dst = protowire.AppendString(append(dst, 0x32), m.Report)
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *ReportedTest) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *ReportedTest) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			m.Province = r.string()
+		case 2<<3 | varint:
+			m.Positive = r.v != 0
+		case 3<<3 | varint:
+			m.Pool = uint32(r.v)
+		case 4<<3 | varint:
+			m.SampledAt = int64(r.v)
+		case 5<<3 | varint:
+			m.ReportedAt = int64(r.v)
+		case 6<<3 | length:
+			m.Report = r.string()
+		default:
+			r.skip(0x7e)
+		}
+	}
+	return !r.bad
+}
+
+// Two people enter a test from its report.
+type TestEntered struct {
+	Person   Person
+	Test     ReportedTest
+	Source   string
+	Operator string
+	Approver string
+	At       int64
+}
+
+// Reset empties the message and keeps its memory.
+func (m *TestEntered) Reset() { *m = TestEntered{Test: ReportedTest{}} }
+
+// Append encodes the message behind dst.
+func (m *TestEntered) Append(dst []byte) []byte {
+	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
+	{
+		b, start := open(dst, 2)
+		dst = shut(m.Test.Append(b), start)
+	}
+	if len(m.Source) > 0 {
+		dst = protowire.AppendString(append(dst, 0x1a), m.Source)
+	}
+	if len(m.Operator) > 0 {
+		dst = protowire.AppendString(append(dst, 0x22), m.Operator)
+	}
+	if len(m.Approver) > 0 {
+		dst = protowire.AppendString(append(dst, 0x2a), m.Approver)
+	}
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x30), uint64(m.At))
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *TestEntered) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *TestEntered) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			r.fill(m.Person[:])
+		case 2<<3 | length:
+			r.check(m.Test.read(r.message()))
+		case 3<<3 | length:
+			m.Source = r.string()
+		case 4<<3 | length:
+			m.Operator = r.string()
+		case 5<<3 | length:
+			m.Approver = r.string()
+		case 6<<3 | varint:
+			m.At = int64(r.v)
+		default:
+			r.skip(0x7e)
+		}
+	}
+	return !r.bad
+}
+
+// An entered test does not count, whenever it was or will be entered.
+type EnteredTestVoided struct {
+	Person   Person
+	Test     ReportedTest
+	Evidence string
+	Source   string
+	Operator string
+	Approver string
+	At       int64
+}
+
+// Reset empties the message and keeps its memory.
+func (m *EnteredTestVoided) Reset() { *m = EnteredTestVoided{Test: ReportedTest{}} }
+
+// Append encodes the message behind dst.
+func (m *EnteredTestVoided) Append(dst []byte) []byte {
+	dst = protowire.AppendBytes(append(dst, 0xa), m.Person[:])
+	{
+		b, start := open(dst, 2)
+		dst = shut(m.Test.Append(b), start)
+	}
+	if len(m.Evidence) > 0 {
+		dst = protowire.AppendString(append(dst, 0x1a), m.Evidence)
+	}
+	if len(m.Source) > 0 {
+		dst = protowire.AppendString(append(dst, 0x22), m.Source)
+	}
+	if len(m.Operator) > 0 {
+		dst = protowire.AppendString(append(dst, 0x2a), m.Operator)
+	}
+	if len(m.Approver) > 0 {
+		dst = protowire.AppendString(append(dst, 0x32), m.Approver)
+	}
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x38), uint64(m.At))
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *EnteredTestVoided) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *EnteredTestVoided) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			r.fill(m.Person[:])
+		case 2<<3 | length:
+			r.check(m.Test.read(r.message()))
+		case 3<<3 | length:
+			m.Evidence = r.string()
+		case 4<<3 | length:
+			m.Source = r.string()
+		case 5<<3 | length:
+			m.Operator = r.string()
+		case 6<<3 | length:
+			m.Approver = r.string()
+		case 7<<3 | varint:
+			m.At = int64(r.v)
+		default:
+			r.skip(0xfe)
 		}
 	}
 	return !r.bad

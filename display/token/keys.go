@@ -163,13 +163,15 @@ func (k keyJSON) key(a Algorithm) (Key, error) {
 }
 
 // MarshalJSON writes the set as ParseKeySet reads it.
-func (s *KeySet) MarshalJSON() ([]byte, error) {
+func (s *KeySet) MarshalJSON() ([]byte, error) { return json.Marshal(s.document()) }
+
+func (s *KeySet) document() keySetJSON {
 	doc := keySetJSON{Keys: []keyJSON{}}
 	for _, k := range s.keys {
 		doc.Keys = append(doc.Keys, keyJSON{hex.EncodeToString(k.ID), k.algorithm, k.Carrier,
 			base64.RawURLEncoding.EncodeToString(k.Public), k.NotBefore, k.NotAfter})
 	}
-	return json.Marshal(doc)
+	return doc
 }
 
 // Names of the key files inside a secrets directory.

@@ -107,6 +107,9 @@ type commands struct {
 	Site    appointments.Site    `cmd:"" group:"work" help:"Show testing sites with their hours, queues and free seats."`
 	Booking appointments.Booking `cmd:"" group:"work" help:"Book a test, move or cancel it."`
 
+	Suppliers   officer.Suppliers   `cmd:"" group:"work" help:"Name those who hand in lists, and see who is overdue."`
+	OutsideTest officer.OutsideTest `cmd:"" group:"work" help:"Enter another province's test from its report, or void such an entry."`
+
 	Load loadtest.Command `cmd:"" group:"prove" help:"Load a province, and read back everything that it acknowledged."`
 
 	Drill chaos.Command `cmd:"" group:"prove" help:"Break a running province on purpose, and check that nothing is lost."`

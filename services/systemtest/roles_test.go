@@ -227,6 +227,7 @@ func wanted(pattern string, may []string, scope, role string, within bool) strin
 	if strings.HasPrefix(pattern, "POST /v1/exchange") || strings.HasPrefix(pattern, "POST /v1/closing") || pattern == "POST /v1/retention" || pattern == "POST /v1/rule-sets" || pattern == "POST /v1/rule-sets/withdrawal" { // no county's to decide
 		within = false
 	}
+	within = within && pattern != "POST /v1/suppliers/names" && pattern != "POST /v1/suppliers/retirements"
 	switch {
 	case slices.Contains(may, "anyone"):
 		return ""
@@ -424,7 +425,7 @@ func identityOf(p place) map[string]string {
 }
 
 func (s *sampler) value(name string, schema *openapi3.Schema) any {
-	if v, ok := s.known(name); ok {
+	if v, ok := s.known(name); ok && (name != "name" || !schema.Type.Is("object")) { // a name in two languages is no person's
 		return v
 	}
 	if len(schema.OneOf) > 0 {

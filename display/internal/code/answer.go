@@ -35,6 +35,7 @@ type Answer struct {
 	ServedBy         string         `json:"served_by"`
 	Rounds           []AnswerRound  `json:"rounds,omitempty"`
 	ErasedUntil      string         `json:"erased_until,omitempty"`
+	Silent           []AnswerSilent `json:"silent,omitempty"`
 }
 
 // AnswerReason is one ground for the colour.
@@ -63,6 +64,14 @@ type AnswerRound struct {
 	Opens    string `json:"opens"`
 	Closes   string `json:"closes"`
 	Standing string `json:"standing"`
+}
+
+// AnswerSilent is a supplier or a peer that is overdue. Package suppliers writes it.
+type AnswerSilent struct {
+	Kind string  `json:"kind"`
+	ID   string  `json:"id"`
+	Name string  `json:"name"`
+	AsOf *string `json:"as_of"`
 }
 
 // AnswerOffice is whom a person can ask.

@@ -72,3 +72,10 @@ func (c *Evaluation) AddRecords(p *pb.Person) {
 
 // AddBasis says that the code also rests on a read outside the person's record.
 func (c *Evaluation) AddBasis(b core.Basis) { c.basis = c.basis.And(b) }
+
+// Contributed is core.Core.Outside.
+func (h *Handler) Contributed(document identity.Person, s *rules.State, now int64) *pb.Person {
+	c := Evaluation{Who: document, Rules: h.RuleSets.Active(now), state: *s, Person: new(pb.Person)}
+	h.findContributed(&c, now)
+	return c.Person
+}

@@ -15,6 +15,7 @@ import (
 	"qianma/display/internal/heads"
 	"qianma/display/internal/rest"
 	"qianma/display/rules"
+	pb "qianma/middle-store/middlestorepb"
 )
 
 // Core is what the parts share.
@@ -39,6 +40,8 @@ type Core struct {
 	// documents, in Unix ms; math.MaxInt64: nothing does. It fails where a document cannot be read, and
 	// is set like Delegation.
 	RestrictedSince func(context.Context, identity.Person) (int64, error)
+	// Outside are the tests and doses of other provinces that count under one document. It is set like Delegation.
+	Outside func(document identity.Person, s *rules.State, now int64) *pb.Person
 	// Knows is access.Guard.Knows. A division that is not known is nobody's home, since no county would
 	// see their tasks. The answer changes with the grants. It is set like Delegation.
 	Knows func(division string) bool

@@ -31,10 +31,16 @@ func OutsideTube(province, id string, entered bool) string {
 	return heardMark + province + "-" + id
 }
 
+// IsOutside reports whether OutsideTube has made a name.
+func IsOutside(tube string) bool {
+	return strings.HasPrefix(tube, heardMark) || strings.HasPrefix(tube, enteredMark)
+}
+
 // TestOf is a tube as package colour takes it.
 func TestOf(t *pb.Tube) colour.Test {
 	out := colour.Test{Single: t.Pool == 1, Pool: t.Pool, Sampled: t.SampledAt, Received: t.ReceivedAt, Reported: t.ReportedAt}
-	if out.Entered = strings.HasPrefix(t.Tube, enteredMark); out.Entered || strings.HasPrefix(t.Tube, heardMark) {
+	if IsOutside(t.Tube) {
+		out.Entered = strings.HasPrefix(t.Tube, enteredMark)
 		out.Province, _, _ = strings.Cut(t.Tube[1:], "-")
 	}
 	switch {

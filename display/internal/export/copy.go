@@ -60,12 +60,25 @@ type Document struct {
 	Slips        []Slip        `json:"slips,omitempty"`
 	Sessions     []Session     `json:"sessions,omitempty"`
 	Tests        []Test        `json:"tests,omitempty"`
+	Entered      []EnteredTest `json:"entered_tests,omitempty"`
 	Doses        []code.Dose   `json:"doses,omitempty"`
 	Bookings     []Booking     `json:"bookings,omitempty"`
 	Audit        []audit.Entry `json:"audit,omitempty"`
 	GateLooks    int           `json:"gate_looks"`
 
 	Travel arrivals.Answer `json:"travel,omitzero"`
+}
+
+// EnteredTest is one of another province that an office has entered from its report.
+type EnteredTest struct {
+	At         string `json:"at"`
+	Source     string `json:"source"`
+	Province   string `json:"province"`
+	Outcome    string `json:"outcome"`
+	Pool       string `json:"tube_pool"`
+	SampledAt  string `json:"sampled_at"`
+	ReportedAt string `json:"reported_at"`
+	Voided     bool   `json:"voided,omitempty"`
 }
 
 // Contact is a name and a telephone.

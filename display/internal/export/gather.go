@@ -15,6 +15,7 @@ import (
 	"qianma/display/internal/appeals"
 	"qianma/display/internal/code"
 	"qianma/display/internal/core"
+	"qianma/display/internal/entered"
 	"qianma/display/internal/office"
 	"qianma/display/internal/rest"
 	"qianma/display/internal/roster"
@@ -92,6 +93,10 @@ func (g *gathering) lacks(part string, does bool) {
 // addTests adds tests and doses.
 func (d *document) addTests(ctx context.Context) {
 	req, states := pb.HistoryRequest{Person: pb.PersonID(d.id)}, d.snap.StatesOf(identity.Person(d.id))
+	for _, e := range entered.Entries(states[0].Extra) {
+		t := entered.TubeOf(e.Test)
+		add(d, &d.Entered, e.At, EnteredTest{rest.FormatTime(e.At), e.Source, e.Test.Province, t.OutcomeName(), t.PoolName(), rest.FormatTime(t.SampledAt), rest.FormatTime(t.ReportedAt), e.Voided})
+	}
 	for range maxPages {
 		got, err := d.h.Source.History(ctx, req)
 		if err != nil {

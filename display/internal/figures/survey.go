@@ -15,6 +15,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/code"
 	"qianma/display/internal/core"
+	"qianma/display/internal/entered"
 	"qianma/display/internal/jobs"
 	"qianma/display/internal/office"
 	"qianma/display/internal/roster"
@@ -136,7 +137,7 @@ func (s *surveyPass) readRecords(ctx context.Context, snap *office.Snapshot) err
 			s.listUpcoming(snap, v, p, &state, &lists)
 			held := slices.DeleteFunc(state.Held, idle)
 			switch {
-			case travel.MayColour(state.Extra), slices.ContainsFunc(held, func(h rules.Held) bool { return h.Fact.Negatives > 0 || testDays(snap, &h) != nil }):
+			case travel.MayColour(state.Extra), entered.HasPositive(state.Extra), slices.ContainsFunc(held, func(h rules.Held) bool { return h.Fact.Negatives > 0 || testDays(snap, &h) != nil }):
 				s.pending = append(s.pending, untested{s.after, slices.Clone(held), homes})
 			case len(held) > 0:
 				s.found.take(snap, p, held, homes, nil)

@@ -124,6 +124,12 @@ func lifeOf(body displaypb.Body) life {
 		return of(f.At).following()
 	case *displaypb.Discharged:
 		return of(f.At).lasting(f.SampledAt + recoveryTime)
+	case *displaypb.TestEntered:
+		return of(f.At)
+	case *displaypb.EnteredTestVoided:
+		return of(f.At).following()
+	case *displaypb.SupplierDelivered:
+		return of(f.At)
 	case *displaypb.Documented:
 		return of(f.At)
 	case *displaypb.ContactListed:

@@ -31,6 +31,18 @@ func (c *candidate) heldByMeasure(older bool) bool {
 
 func (c *candidate) record() stored.Record { return stored.RecordOf(c.r, c.body.PersonOf()) }
 
+func (c *candidate) enteredStays(test displaypb.ReportedTest) bool {
+	for e := range c.record().All() {
+		if e.Tag != stored.TagEntered {
+			continue
+		}
+		if f, ok := stored.DatedFact[*displaypb.TestEntered](e.Value); ok && f.Test == test && c.stays(lifeOf(f)) {
+			return true
+		}
+	}
+	return false
+}
+
 // closes reports whether the candidate is a release of a restriction's reference.
 func (c *candidate) closes(measure displaypb.Body) bool {
 	release, _ := c.body.(*displaypb.Released)
@@ -70,6 +82,8 @@ func (c *candidate) needed() bool {
 		return c.displacesPreserved()
 	case *displaypb.Heard:
 		return c.stays(c.lasting(c.record().FollowedUntil(f.Arrival, f.Until)))
+	case *displaypb.EnteredTestVoided:
+		return c.enteredStays(f.Test)
 	case *displaypb.ReleaseContested:
 		return c.undoesEnding(f.Release)
 	case *displaypb.Appealed:

@@ -36,6 +36,8 @@ type Verification struct {
 	Message string  `json:"message,omitempty"`
 	Belongs *bool   `json:"belongs,omitempty"`
 	Claims  *claims `json:"claims,omitempty"`
+	// Neighbour has issued the token; nil: this province has, or nobody who is trusted.
+	Neighbour *Neighbour `json:"neighbour,omitempty"`
 	// Doubtful says that the document's number cannot be right: Present may be nobody's code.
 	Doubtful bool `json:"doubtful,omitzero"`
 	// Present is the code of the person who was named, as it is now: a token says what
@@ -64,7 +66,7 @@ func (h *handler) verify(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	now := h.Clock.Now()
-	c, err := token.Verify(h.Keys.At(now.Unix()).Set, in.Token, now)
+	c, neighbour, err := h.neighbours.Get(now.UnixMilli()).Verify(h.Keys.At(now.Unix()).Set, in.Token, now)
 	out := Verification{Valid: err == nil}
 	var refusal *token.Refusal
 	if errors.As(err, &refusal) {
@@ -89,6 +91,9 @@ func (h *handler) verify(w http.ResponseWriter, r *http.Request) error {
 		} else if out.Valid && out.Present.Colour != out.Claims.Colour {
 			out.Message = "the code was " + out.Claims.Colour + " when this was issued; now it is " + out.Present.Colour
 		}
+	}
+	if neighbour != nil {
+		out.signedBy(neighbour, c.Colour)
 	}
 	return web.WriteJSON(w, http.StatusOK, &out)
 }
@@ -148,6 +153,11 @@ func claimsOf(c *token.Claims, now int64) *claims {
 
 // showKeys is GET /v1/keys: what a gate needs to check tokens with no network.
 func (h *handler) showKeys(w http.ResponseWriter, _ *http.Request) error {
-	web.WriteRaw(w, http.StatusOK, h.Keys.At(h.Clock.Now().Unix()).Published)
+	now := h.Now()
+	published, err := h.neighbours.Get(now).Publish(h.Keys.At(now / 1000).Set)
+	if err != nil {
+		return err
+	}
+	web.WriteRaw(w, http.StatusOK, published)
 	return nil
 }

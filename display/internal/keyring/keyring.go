@@ -31,7 +31,7 @@ type Keyring struct {
 type Keys struct {
 	Signer    token.Signer
 	Set       *token.KeySet
-	Published []byte // the set as GET /v1/keys answers
+	Published []byte // Set as JSON
 	notBefore time.Time
 	notAfter  time.Time
 }

@@ -154,3 +154,16 @@ func (h *Handler) findMissing(ctx context.Context, l *rules.List, on map[identit
 	})
 	return missing, err
 }
+
+// HasNothingNew reports whether a list has got its rows and cannot be approved: they are in force already, or were handed over.
+func (h *Handler) HasNothingNew(ctx context.Context, l *rules.List) (bool, error) {
+	if !waits(l) {
+		return false, nil
+	}
+	c, err := h.freshCensus(ctx, l)
+	if err != nil || c.changed > 0 {
+		return false, err
+	}
+	handed, err := h.newest(ctx, func(o *displaypb.ListOpened) bool { return o.Parent == l.ID })
+	return c.known+len(handed) > 0, err
+}

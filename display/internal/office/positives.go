@@ -6,6 +6,7 @@ import (
 
 	"qianma/cluster/identity"
 	"qianma/cluster/problem"
+	"qianma/display/internal/core"
 	"qianma/display/source"
 	pb "qianma/middle-store/middlestorepb"
 )
@@ -34,12 +35,21 @@ func (s *Snapshot) findingsOf(document identity.Person, since int64, match func(
 			return nil, false
 		}
 	}
+	return matching(document, tested, match), true
+}
+
+// Outside are the tests and doses of other provinces that count under one document.
+func (s *Snapshot) Outside(document identity.Person) *pb.Person {
+	return s.Office.Outside(document, s.StateAlone(document), s.At)
+}
+
+func matching(document identity.Person, tested *pb.Person, match func(*pb.Tube) bool) (out []Finding) {
 	for _, t := range tested.Tubes {
 		if match(&t) {
 			out = append(out, Finding{document, t.Tube, t.SampledAt, t})
 		}
 	}
-	return out, true
+	return out
 }
 
 // FindingsIn are those in a tube under all of a person's documents, the newest first: those
@@ -49,6 +59,9 @@ func (s *Snapshot) FindingsIn(p identity.Person, tube string, sampledAt int64, m
 		all, known := s.findingsOf(document, cmp.Or(max(sampledAt, 0), s.At), match)
 		if !known {
 			err = ErrTestsUnknown
+		}
+		if core.IsOutside(tube) {
+			all = matching(document, s.Outside(document), match)
 		}
 		found = append(found, slices.DeleteFunc(all, func(t Finding) bool { return t.Tube != tube || sampledAt != 0 && t.SampledAt != sampledAt })...)
 	}
@@ -62,6 +75,7 @@ func (s *Snapshot) FindingsIn(p identity.Person, tube string, sampledAt int64, m
 // Swabbed is where a person was swabbed for some tests; for one without a time, in any use of its label.
 // A decision does not wait for nucleic: while that does not answer, no place is known, and SwabsUnknown is set.
 func (s *Snapshot) Swabbed(p identity.Person, tests ...Finding) (divisions []string) {
+	tests = slices.DeleteFunc(slices.Clone(tests), func(t Finding) bool { return core.IsOutside(t.Tube) })
 	if len(tests) == 0 {
 		return nil
 	}

@@ -51,7 +51,7 @@ func (req *Request) SubmitOne(one Row) error {
 // CheckOne answers as SubmitOne would for a row that takes one person, and commits nothing. Only a
 // duplicate has a location: nothing else is there to look at.
 func (req *Request) CheckOne(one Row) error {
-	outcomes, err := req.Office.Judge(req.Context, []Row{one})
+	outcomes, err := req.Office.judgeBy(req.Context, req.Office.Version(one.Shard), []Row{one})
 	switch {
 	case err != nil:
 		return err
@@ -65,9 +65,14 @@ func (req *Request) CheckOne(one Row) error {
 
 // Judge says what rows would be answered, and commits nothing.
 func (o *Office) Judge(ctx context.Context, rows []Row) ([]web.Outcome, error) {
+	return o.judgeBy(ctx, 0, rows)
+}
+
+// judgeBy is Judge by a version of the rules, and at least by that of lists and tasks.
+func (o *Office) judgeBy(ctx context.Context, version uint32, rows []Row) ([]web.Outcome, error) {
 	newest := func() machine.Machine {
 		m := forget.New(o.Kinds, nil)
-		m.UseRules(rules.New(nil).RulesNewest())
+		m.UseRules(max(version, rules.New(nil).RulesNewest()))
 		return m
 	}
 	return intake.Judge(ctx, IntakeRows(rows), o.Clock.Now().UnixNano(), newest, func(ctx context.Context, shard int) (machine.View, error) {

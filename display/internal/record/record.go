@@ -94,7 +94,9 @@ type Test struct {
 	Outcome    string  `json:"outcome"`
 	ReportedAt *string `json:"reported_at"`
 	Discharged bool    `json:"discharged,omitempty"`
-	Lapsed     bool    `json:"lapsed,omitempty"` // it is not negative, and no longer colours the code
+	Lapsed     bool    `json:"lapsed,omitempty"`   // it is not negative, and no longer colours the code
+	Province   string  `json:"province,omitempty"` // that made it, if another one did
+	Entered    bool    `json:"entered,omitempty"`  // by two people, from a report
 }
 
 // Declaration is what the person said of their health.
@@ -199,9 +201,10 @@ func (r *Record) addHeld(snap *office.Snapshot, p identity.Person, tests roster.
 func (r *Record) addTestsAndDoses(snap *office.Snapshot, p identity.Person, documents []identity.Person) {
 	got, ok := snap.Office.Source.Since(snap.Context, pb.PersonID(p), snap.At-reach.Milliseconds())
 	if r.Whole = r.Whole && ok && !got.Cut; !ok {
-		return
+		got = new(pb.Person)
 	}
-	for _, t := range got.Tubes {
+	outside := snap.Outside(p)
+	for _, t := range slices.Concat(got.Tubes, outside.Tubes) {
 		test := &Test{Tube: t.Tube, Pool: pb.PoolName(t.Pool), Outcome: t.Outcome.String(), ReportedAt: rest.OptionalTime(t.ReportedAt)}
 		if t.Conflict {
 			test.Outcome = "conflict"
@@ -209,11 +212,13 @@ func (r *Record) addTestsAndDoses(snap *office.Snapshot, p identity.Person, docu
 		test.Discharged = core.Discharged(&t, func(tube string, at int64, doubt uint32) bool {
 			return slices.ContainsFunc(documents, func(d identity.Person) bool { return snap.StateOf(d).DischargedOf(tube, at, doubt) })
 		})
-		_, finding := core.AppealedAs(core.TestOf(&t))
+		judged := core.TestOf(&t)
+		test.Province, test.Entered = judged.Province, judged.Entered
+		_, finding := core.AppealedAs(judged)
 		test.Lapsed = test.Discharged || finding && (t.SampledAt < r.since || r.lapsed[swab{t.Tube, t.SampledAt}])
 		r.add(t.SampledAt, p, Entry{Kind: "test", Test: test})
 	}
-	for _, d := range got.Doses.Doses {
+	for _, d := range slices.Concat(got.Doses.Doses, outside.Doses.Doses) {
 		dose := code.DoseOf(d)
 		r.add(int64(d.Day)*(24*time.Hour).Milliseconds(), p, Entry{Kind: "dose", Dose: &dose})
 	}

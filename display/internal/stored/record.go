@@ -35,7 +35,9 @@ const (
 	TagAlone      = 22 // id of an event -> time and ReadAlone fact
 
 	// Tags from here on belong to parts that contribute to a code. A value begins with its fact's time, in 8 bytes.
-	TagExtra = 32
+	TagExtra       = 32
+	TagEntered     = 40 // id -> time and TestEntered fact
+	TagEnteredVoid = 41 // id -> time and EnteredTestVoided fact
 )
 
 // newest is how many entries of a kind stay, where only the newest matter. Of

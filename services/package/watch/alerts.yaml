@@ -150,6 +150,20 @@ groups:
         annotations:
           summary: '{{ $labels.process }} has refused a message or a file of the exchange, or ignored a measure'
           runbook: 'docs/alerts.md#qianmaexchangerefused'
+      - alert: QianmaSupplierSilent
+        expr: 'max by (supplier) (qianma_display_supplier_silent) > 0'
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: 'the supplier {{ $labels.supplier }} is overdue'
+          runbook: 'docs/alerts.md#qianmasuppliersilent'
+      - alert: QianmaPeerSilent
+        expr: 'max by (province) (qianma_display_peer_silent) > 0'
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: 'the peer {{ $labels.province }} is silent'
+          runbook: 'docs/alerts.md#qianmapeersilent'
       - alert: QianmaJobFails
         expr: 'max by (carrier, process, name) (qianma_display_job_stuck == 1 or increase(qianma_display_job_failures_total{cause="panic"}[15m]) > 0)'
         for: 5m

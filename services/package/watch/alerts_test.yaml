@@ -150,6 +150,18 @@ tests:
       - {series: 'qianma_exchange_refused_total{carrier="unicom", code="unknown_key", process="unicom-display-1"}', values: '0+1x2000'}
     promql_expr_test:
       - {expr: 'count(ALERTS{alertname="QianmaExchangeRefused", alertstate="firing"})', eval_time: 1h, exp_samples: [{labels: '{}', value: 1}]}
+  - name: QianmaSupplierSilent
+    interval: 1m
+    input_series:
+      - {series: 'qianma_display_supplier_silent{carrier="unicom", job="qianma", process="unicom-display-1", supplier="rail"}', values: '1x2000'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="QianmaSupplierSilent", alertstate="firing"})', eval_time: 1h, exp_samples: [{labels: '{}', value: 1}]}
+  - name: QianmaPeerSilent
+    interval: 1m
+    input_series:
+      - {series: 'qianma_display_peer_silent{carrier="unicom", job="qianma", process="unicom-display-1", province="120000"}', values: '1x2000'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="QianmaPeerSilent", alertstate="firing"})', eval_time: 1h, exp_samples: [{labels: '{}', value: 1}]}
   - name: QianmaJobFails
     interval: 1m
     input_series:

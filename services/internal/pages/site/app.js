@@ -115,6 +115,8 @@ function code(p) {
   $("todo").textContent = spoken(lapsed ? t.todo.lapsed : known ? advice(t.todo, a, blind, hours) : t.unknownTodo);
   restriction(t, a);
   fill($("rounds"), (a.rounds || []).map(roundNotice));
+  $("overdue").hidden = !a.silent;
+  if (a.silent) $("overdue").textContent = spoken(t.overdue(a.silent.map((s) => s.name)));
   fill($("grounds"), a.reasons.map(reason));
   if (drawnFor !== p.person) closeParts();
   drawnFor = p.person;
@@ -205,6 +207,7 @@ function badges(t, a, known, h) {
     if (n.status === "negative") list.push(h < 24 ? [t.within(24), "good"] : h < 48 ? [t.within(48), "good"] : h < 72 ? [t.within(72), "good"] : [t.expired, "old"]);
     else if (n.status === "pending") list.push([t.pending, "wait"]);
     else if (n.status === "none") list.push([a.reasons.some((r) => r.code === "never_tested") ? t.untested : t.noResult, "old"]);
+    if (n.province) list.push([n.entered ? t.entered : t.outside, "old"]);
   }
   if (known && a.doses) list.push([t.doses(a.doses.count), a.doses.count ? "good" : "old"]);
   fill($("badges"), list.map((b) => element("span", spoken(b[0]), { class: b[1] })));

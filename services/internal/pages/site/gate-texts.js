@@ -11,6 +11,7 @@ Object.assign(TEXTS.zh, {
   listAge: (t, area, n, missing) => `${area} 名单更新于 ${t}，${n} 人${missing ? `，另有 ${missing} 人未能列入` : ""}`,
   scannedIntoCountry: "没有查验：签发国一栏只填三个字母。请再扫一次",
   listMistyped: "号码像是有误：请核对号码和证件类型，再查一次",
+  greenIn: (p) => `${p}绿码`, codeOfProvince: (p) => `外省的码：${p}`, showCard: "请出示证件",
   listPartial: "名单可能缺少阳性者",
   listAskPhone: "请对方出示手机上的码",
   listNoTest: "断网查不到核酸时间：请对方出示手机上的码",
@@ -20,6 +21,7 @@ Object.assign(TEXTS.zh, {
   paperExpired: "纸质卡已过期", testingCode: "这是采样登记码：请对方出示健康码", halfPassport: "护照读了一行，请读第二行",
   tooManyCards: "查证件的次数已到上限：请扫手机上的码，或一分钟后再查",
   paperOffline: "没有网络，纸质卡查不到颜色：请改刷证件", steps: { pass: "请放行。", saved: "请刷对方的证件，核对是否本人和现在的颜色。", compare: "请核对证件上的姓名和照片。",
+  visitor: "外省来客请放行。此码不含本省的管控：住在本省的，请改刷证件。",
   monitored: "请询问去向，按本场所的规定处理。", ask: "请对方出示手机上的原因，报告负责人。", stop: "请对方在一旁等候，报告负责人。", test: "不可通行：请对方先做核酸检测。", card: "请改刷证件。" },
 });
 
@@ -39,6 +41,7 @@ Object.assign(TEXTS.en, {
   listOver: (t) => `The list is of ${t}, and its day is over: connect this device`, listHit: (t) => `the card may be on the list of ${t}`,
   scannedIntoCountry: "Not checked. The country's field takes three letters. Scan again",
   listMistyped: "The number looks wrong. Check it and the kind of document, and try again",
+  greenIn: (p) => `Green in ${p}`, codeOfProvince: (p) => `a code of ${p}`, showCard: "Ask for the document",
   listPartial: "The list may lack people who tested positive",
   listAskPhone: "Ask for the code on their phone",
   listNoTest: "Offline, a card shows no test. Ask for the code on their phone",
@@ -53,5 +56,6 @@ Object.assign(TEXTS.en, {
   saved: "Scan their document, to check the holder and the present colour.",
   compare: "Compare the name and the photograph on the document.", monitored: "Ask where they are going, and follow the venue's rules.",
   ask: "Ask to see the reason on their phone, and tell the person in charge.", stop: "Have them wait aside, and tell the person in charge.",
+  visitor: "Let a visitor in. This code knows nothing of measures here, so scan the document of anybody who lives here.",
   test: "Do not admit. They need a test first.", card: "Scan their document instead." },
 });

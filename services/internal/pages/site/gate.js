@@ -15,7 +15,8 @@ let shown = { claims: null, token: "", at: 0 }; // the last code: its claims if 
 
 async function learnKeys() {
   try {
-    keys = { at: time.now(), keys: (await (await ask("/v1/keys", { pass: "" })).json()).keys };
+    const published = await (await ask("/v1/keys", { pass: "" })).json();
+    keys = { at: time.now(), keys: published.keys, trusted: published.trusted };
     store.write("keys", keys);
   } catch (e) { /* those of last time serve; the page says how old they are */ }
   show();
@@ -68,8 +69,8 @@ function answered(kind) {
 function small() { document.body.dataset.full = "false"; }
 
 // judge applies the venue's rule to a token's claims or to a person's present code. notes are shown
-// with the verdict; check names the step that is still to be taken before a green code passes.
-function judge(code, notes, check) {
+// with the verdict; check names the step that is still to be taken before a green code passes, and title its words.
+function judge(code, notes, check, title) {
   const t = T(), rule = Number($("rule").value), saved = code.kind === "offline", tested = code.negative_within_h;
   const hours = tested && tested + (saved ? Math.max(0, time.now() - new Date(code.issued_at)) / 3600e3 : 0); // a saved code's test grows older
   const test = code.colour === "green" && hours && t.testWithin(Math.ceil(hours)); // beside another colour it would read as a reason to admit
@@ -83,9 +84,23 @@ function judge(code, notes, check) {
   if (code.colour !== "green") return verdict(code.colour, t.ask, "ask", "ask");
   if (rule && tested === undefined) return verdict("unknown", t.testUnstated, "card", "ask");
   if (rule && !(hours && hours <= rule)) return verdict("unknown", t.testTooOld(rule), saved ? "card" : "test", "bad");
-  if (code.under_management) return verdict("green", t.passDoubt, check || "monitored", "ask");
-  if (check || code.stale) return verdict("green", t.passDoubt, check || "compare", "ask");
+  if (code.under_management) return verdict("green", title || t.passDoubt, check || "monitored", "ask");
+  if (check || code.stale) return verdict("green", title || t.passDoubt, check || "compare", "ask");
   verdict("green", t.pass, "pass", "good");
+}
+
+// judgeNeighbour is judge for another province's code. A colour other than green may hold only there, so
+// it is not shown. A card that follows is judged by itself.
+function judgeNeighbour(code, { name }) {
+  const t = T(), province = lang === "en" ? name.en : name.zh, saved = code.kind === "offline";
+  shown = { claims: null, token: "", at: 0 };
+  if (code.colour === "green") {
+    const notes = [t.codeOfProvince(province), saved && t.offlineKind + " " + clock(new Date(code.issued_at))];
+    return judge(code, notes, code.under_management ? "monitored" : saved || code.stale ? "compare" : "visitor", t.greenIn(province));
+  }
+  say("unknown", SHAPES.unknown, t.showCard, t.codeOfProvince(province));
+  $("step").textContent = spoken(t.steps.card);
+  answered("ask");
 }
 
 function refuse(reason) {
@@ -109,10 +124,11 @@ async function checkCode(text) {
     if (signIn.needed()) return ready();
     online = false;
     if (!keys.keys.length || time.now() - keys.at > KEYS_LAST) return unsure(keys.keys.length ? t.keysOld : t.keysNone);
-    answer = await checkOffline(code, keys.keys);
+    answer = await checkWithNeighbours(code, keys);
   }
   if (mine !== checks) return;
   const c = answer.valid ? answer.claims : null, saved = c && c.kind === "offline";
+  if (c && answer.neighbour) return judgeNeighbour(c, answer.neighbour);
   shown = { claims: online ? null : c, token: saved ? code : "", at: time.now() };
   if (!c) return refuse(answer.reason);
   const comparable = online || c.holder !== undefined;

@@ -12,7 +12,7 @@ async function readProposals(query) {
 }
 
 // A restriction has a cause; the reason of any other decision is its maker's own text.
-const proposedReason = (f) => T().causes[f.reason] || f.kind === "discharge" && f.reason ? reasonWord(f.reason) : f.reason;
+const proposedReason = (f) => /^(entered_|set_aside)/.test(f.kind) && T().outcomes[f.reason] ? word("outcomes", f.reason) : T().causes[f.reason] || f.kind === "discharge" && f.reason ? reasonWord(f.reason) : f.reason;
 
 const proposedKind = (f) => f.takes_back ? ui.t("takesBack", f.takes_back) : word("proposedKinds", f.kind);
 
@@ -73,7 +73,7 @@ function proposedEffect(f) {
     (f.later || []).map((r) => ui.notice("warn", "", ui.t("laterRow", wholeRow(r)), (r.lifts || []).map((was) => ui.el("div", {}, ui.t("lifts", wholeRow(was)))))),
     (f.remains || f.stays || []).map((r) => ui.el("div", {}, ui.tag("warn", ui.t("remains", wholeRow(r))))),
     (f.changes || []).filter((c) => c.path !== "takes_back").map((c) => ui.el("div", {}, `${settingName(c.path)}: ${value(c.from, c.path)} → ${value(c.to, c.path)}`)),
-    rowScope(f) && ui.notice("warn", "", rowScope(f)),
+    PROPOSED_OUTSIDE[f.kind] ? PROPOSED_OUTSIDE[f.kind](f) : rowScope(f) && ui.notice("warn", "", rowScope(f)),
     f.calls_off && ui.notice("warn", "", ui.t("rulesCalledOff", f.calls_off)),
     f.replaced_by && ui.notice("warn", "", ui.t("rulesReplaced", f.replaced_by)),
     f.sampled_at && ui.el("div", {}, ui.t("swabTaken", dotted(f.source, ui.when(f.sampled_at)))),

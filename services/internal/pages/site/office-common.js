@@ -70,7 +70,7 @@ function refusal(e) {
   if (e.kind !== "refused") return e.kind && ui.t("notDone");
   const { office } = e.problem.details || {};
   if (office) return ui.t("matterOf", placeName(office));
-  const code = (e.problem.details || {}).cause || e.code, table = ["refusals", "grantRefusals"].find((name) => T()[name][code]);
+  const code = (e.problem.details || {}).cause || e.code, table = ["refusals", "grantRefusals", "outsideRefusals", "arrivalCodes"].find((name) => T()[name][code]);
   return table ? word(table, code) : !T().errors[e.code] && e.problem.message && faultOf(e.problem);
 }
 

@@ -66,6 +66,7 @@ async function listDetails(id) {
     l.tests_unknown > 0 && ui.notice("warn", "", ui.t("listTestsUnknown", l.tests_unknown)),
     l.late > 0 && ui.notice("warn", "", ui.t("listLate", l.late)), handedOver(l), listPeople(l, "listRows"), otherEditions(l), listDecisions(l, progress)),
     l.missing > 0 && ui.panel({ title: ui.t("missingPeople"), hint: ui.t("missingStay") }, listPeople(l, "missingRows", { missing: true })),
+    l.state !== "withdrawn" && deliveryForm(await readSuppliers().catch(() => []), l.list),
   ];
 }
 

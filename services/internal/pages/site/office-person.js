@@ -52,7 +52,7 @@ const EVENTS = {
   test: (t) => ({
     title: ui.t("testEvent", t.outcome === "positive" && !isSingle(t) ? word("taskKinds", "pool") : word("outcomes", t.outcome)),
     tone: OUTCOME_TONES[t.outcome],
-    text: dotted(t.tube, ui.t(isSingle(t) ? "single" : "pooled"), t.discharged && ui.t("discharged")),
+    text: dotted(testOrigin(t) || t.tube, ui.t(isSingle(t) ? "single" : "pooled"), t.discharged && ui.t("discharged")),
   }),
   dose: (d) => ({ title: ui.t("doseEvent", d.dose), text: dotted(d.product, d.site), tone: "info", day: true }),
   declaration: (d) => ({
@@ -113,6 +113,7 @@ views.person = async () => {
     .concat(entries.filter((e) => e.test && !e.test.discharged && code.reasons.some((r) => r.code === findingOf(e.test))).map((e) => heldPositive(e, record)))
     .concat(entries.filter((e) => e.declaration && e.declaration.id && stillColours(code, e)).map((e) => heldDeclaration(e, record)));
   const appeals = entries.map((e) => e.appeal).filter((a) => a && a.state === "open"), waiting = appeals.length && await waitingAnswers();
+  const own = entries.filter((e) => !(e.test && e.test.province)); // nucleic has no tube of another province
   const events = entries.filter((e) => EVENTS[e.kind]).map((e) => {
     const event = EVENTS[e.kind](e[e.kind]);
     return Object.assign(event, { at: e.at, text: dotted(event.text, e.person !== record.person && underDocument(e, record)) });
@@ -126,7 +127,7 @@ views.person = async () => {
           [word("documentKinds", d.kind) || ui.t("documentNumber"), dotted(d.number, d.division && placeName(d.division))]))),
       appeals.map((a) => appealPanel(a, waiting.get(a.appeal))),
       held.length > 0 && ui.panel({ id: "held", title: ui.t("inForceNow") }, held),
-      resultsPanel(entries), swabsPanel(entries), await joinsPanel(record)),
+      resultsPanel(own), swabsPanel(own), await travelPanel(record), await joinsPanel(record)),
     ui.panel({ id: "events", title: ui.t("history") }, !record.whole && ui.notice("warn", "", ui.t("recordNotWhole")),
       events.length ? ui.timeline(events) : ui.empty(ui.t("nothingHappened"))));
 };

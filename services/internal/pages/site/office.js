@@ -6,6 +6,7 @@ const NAVIGATION = [
   ["today", "navToday", DESK], ["tasks", "navTasks", DESK], ["approvals", "navApprovals"], ["appeals", "navAppeals", DESK],
   ["person", "navPerson", ["officer"]], ["upload", "navUpload", ["officer"]], ["lists", "navLists", DESK], ["restricted", "navRestricted", DESK], ["rounds", "navRounds", DESK],
   ["sites", "navSites", ["officer"]], ["figures", "navFigures"], ["report", "navReport"], ["rules", "navRules"], ["grants", "navGrants", ["operator"]],
+  ["peers", "navPeers"],
 ];
 const NEEDS_PASS = ["approvals", "grants"];
 const LOOK_EVERY = 5000;

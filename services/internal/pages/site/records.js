@@ -44,7 +44,8 @@ const dated = (at) => new Date(Date.parse(at) + 8 * 3600e3).toISOString().slice(
 timelineIn("records", async (t, person) => {
   const record = await readAbout("/v1/record", person), tones = { negative: "good", positive: "bad" };
   const row = (e) => e.dose ? [e.dose.day, t.doseNumber(e.dose.dose), "info"] :
-    [dated(e.at), t.swab(e.test.tube_pool === "1") + (t.results[e.test.outcome] || t.pending) + (e.test.lapsed ? t.noEffect : ""), tones[e.test.outcome]];
+    [dated(e.at), t.swab(e.test.tube_pool === "1") + (t.results[e.test.outcome] || t.pending) + (e.test.lapsed ? t.noEffect : "") +
+      (e.test.province ? " · " + (e.test.entered ? t.entered : t.outside) : ""), tones[e.test.outcome]];
   return { rows: record.entries.filter((e) => e.test || e.dose).map(row), whole: record.whole };
 });
 
@@ -66,6 +67,7 @@ timelineIn("looks", async (t, person, to) => {
     const own = citizen(e) && (log.persons || [person]).some((document) => e.by.startsWith(document)), issuer = / of (\S+) signed in$/.exec(e.why);
     const role = own ? [t.otherDevice] : (e.roles || []).map((name) => t.roles[name]).filter(Boolean).slice(0, 1);
     const who = role.concat(citizen(e) && e.by.startsWith("p_") ? [] : e.by || [], issuer ? t.letInBy(issuer[1]) : []).join(" ");
+    if (/^peer:/.test(e.by)) return [dated(e.at), t.peerAsked(e.by.slice(5))];
     return [dated(e.at), who + t.colon + deedOf(t, e)];
   };
   others.sort((a, b) => Date.parse(b.at) - Date.parse(a.at));

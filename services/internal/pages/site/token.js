@@ -114,3 +114,13 @@ async function checkOffline(text, keys) {
   if (1000 * c.issued > time.now() + CLOCK_LEEWAY) return { valid: false, reason: "not_yet_valid", claims };
   return { valid: true, claims };
 }
+
+// checkWithNeighbours is checkOffline by the province's own keys, and then by each neighbour's, whom the answer names.
+async function checkWithNeighbours(text, { keys, trusted }) {
+  const own = await checkOffline(text, keys);
+  for (const neighbour of (own.reason === "unknown_key" && trusted) || []) {
+    const theirs = await checkOffline(text, neighbour.keys);
+    if (theirs.claims) return Object.assign(theirs, { neighbour });
+  }
+  return own;
+}

@@ -77,6 +77,7 @@ type shown struct {
 		Code string `json:"code"`
 		Text string `json:"text"`
 	} `json:"reasons"`
+	Silent  []struct{ Name string } `json:"silent"`
 	Nucleic *struct {
 		Status    string `json:"status"`
 		SampledAt string `json:"sampled_at"`
@@ -181,6 +182,9 @@ func printCode(out *term.Output, carrier string, raw json.RawMessage) error {
 		return fmt.Errorf("%s: the answer cannot be read", carrier)
 	}
 	out.Printf("%s: %s  %s (level %s)  %s\n", carrier, strings.ToUpper(s.Colour), s.Word, s.Level, s.Person)
+	for _, late := range s.Silent {
+		out.Printf("  data of %s is overdue; the colour is without it\n", late.Name)
+	}
 	for _, r := range s.Reasons {
 		out.Printf("  because   %s (%s)\n", r.Text, r.Code)
 	}

@@ -105,7 +105,7 @@ const maxList = 1 << 20
 
 // Run answers without a network: ask, or not on the list.
 func (c *gateCheck) Run(ctx context.Context, out *term.Output) error {
-	set, err := c.keys(ctx)
+	set, _, err := c.keys(ctx)
 	if err != nil {
 		return err
 	}

@@ -43,7 +43,22 @@ func (c *verifyCommand) text() (string, error) {
 
 // keys are the published ones. Only where endpoints are named in place of
 // files does it take a network to get them.
-func (c *verifyKeys) keys(ctx context.Context) (*token.KeySet, error) {
+func (c *verifyKeys) keys(ctx context.Context) (*token.KeySet, token.Neighbours, error) {
+	raw, err := c.published(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	own, err := token.ParseKeySet(raw)
+	if err != nil {
+		return nil, nil, fmt.Errorf(keysUnread, err)
+	}
+	neighbours, err := token.ParseNeighbours(raw)
+	return own, neighbours, err
+}
+
+const keysUnread = "the published keys cannot be read; fetch them from /v1/keys of any display node: %w"
+
+func (c *verifyKeys) published(ctx context.Context) ([]byte, error) {
 	path := c.Keys
 	switch {
 	case path != "":
@@ -52,14 +67,14 @@ func (c *verifyKeys) keys(ctx context.Context) (*token.KeySet, error) {
 	default:
 		return c.fetch(ctx)
 	}
-	set, err := token.LoadKeySet(path)
+	set, err := os.ReadFile(path)
 	if err != nil {
-		return nil, fmt.Errorf("the published keys cannot be read; fetch them from /v1/keys of any display node: %w", err)
+		return nil, fmt.Errorf(keysUnread, err)
 	}
 	return set, nil
 }
 
-func (c *verifyKeys) fetch(ctx context.Context) (*token.KeySet, error) {
+func (c *verifyKeys) fetch(ctx context.Context) ([]byte, error) {
 	p, err := c.Find(ctx)
 	if err != nil {
 		return nil, err
@@ -71,12 +86,12 @@ func (c *verifyKeys) fetch(ctx context.Context) (*token.KeySet, error) {
 	if err := p.API("", askLimit).Get(ctx, "display", "/v1/keys", &keys); err != nil {
 		return nil, err
 	}
-	return token.ParseKeySet(keys)
+	return keys, nil
 }
 
 // Run says what the token states, or why it is refused.
 func (c *verifyCommand) Run(ctx context.Context, out *term.Output) error {
-	set, err := c.keys(ctx)
+	set, neighbours, err := c.keys(ctx)
 	if err != nil {
 		return err
 	}
@@ -84,7 +99,7 @@ func (c *verifyCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	claims, err := token.Verify(set, text, time.Now())
+	claims, by, err := neighbours.Verify(set, text, time.Now())
 	var refused *token.Refusal
 	if errors.As(err, &refused) {
 		if len(c.Token) > 1 {
@@ -96,8 +111,15 @@ func (c *verifyCommand) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	at := func(unix int64) string { return time.Unix(unix, 0).Format(time.DateTime) }
+	shown := strings.ToUpper(claims.Colour.String())
+	if by != nil {
+		if claims.Colour != token.Green {
+			return fmt.Errorf("undecided (other_province): a code of %s (%s), whose colour may not hold here; go by the person's document", by.Name.EN, by.Province)
+		}
+		shown += fmt.Sprintf(" IN ANOTHER PROVINCE, %s (%s)", by.Name.EN, by.Province)
+	}
 	out.Printf("valid: %s, an %s code of %s, issued %s, counts until %s\n",
-		strings.ToUpper(claims.Colour.String()), claims.Kind, claims.Issuer, at(claims.Issued), at(claims.Expires))
+		shown, claims.Kind, claims.Issuer, at(claims.Issued), at(claims.Expires))
 	if claims.Kind == token.Offline {
 		age := time.Since(time.Unix(claims.Issued, 0)).Round(time.Minute)
 		out.Printf("it says what was so %d h %d min ago; POST /v1/verify with the person's document tells what is so now\n", int(age.Hours()), int(age.Minutes())%60)

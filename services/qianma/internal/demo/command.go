@@ -27,9 +27,10 @@ const provinceName = "demo"
 
 // Command is `qianma demo`.
 type Command struct {
-	Data   string        `help:"Data directory of the demo: a new one, or that of an earlier demo." default:"./data-demo" placeholder:"DIR" type:"path"`
-	Access string        `help:"observe lets everybody in; with enforce the links carry passes. A new demo observes." enum:",observe,enforce" default:"" placeholder:"MODE"`
-	Wait   time.Duration `help:"How long starting and filling the province may take." default:"5m"`
+	Data      string        `help:"Data directory of the demo: a new one, or that of an earlier demo." default:"./data-demo" placeholder:"DIR" type:"path"`
+	Access    string        `help:"observe lets everybody in; with enforce the links carry passes. A new demo observes." enum:",observe,enforce" default:"" placeholder:"MODE"`
+	Neighbour string        `help:"Start a second province in this directory, as a peer with two travellers." placeholder:"DIR" type:"path"`
+	Wait      time.Duration `help:"How long starting and filling the province may take." default:"5m"`
 }
 
 // Run implements the command.
@@ -41,7 +42,7 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	ctx, cancel := context.WithTimeout(ctx, c.Wait)
 	defer cancel()
 	out.Printf("%s: every person, test and decision in it is invented.\n\n", out.Paint(term.Bold, "A demo of Qianma"))
-	plan, err := c.start(ctx, out)
+	plan, err := c.start(ctx, out, guizhou)
 	if err != nil {
 		return err
 	}
@@ -49,11 +50,20 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	if err := fill(ctx, out, s, st); err != nil {
+	all := slices.Clone(parts)
+	if c.Neighbour != "" {
+		defer out.Printf("the neighbour stops with %s down --data %s\n", os.Args[0], c.Neighbour)
+		peer, err := c.neighbour(ctx, out)
+		if err != nil {
+			return err
+		}
+		all = append(all, peer)
+	}
+	if err := fill(ctx, out, s, st, all); err != nil {
 		return err
 	}
 	enforced := plan.Access == string(access.Enforce)
-	if err := printLinks(ctx, out, s, enforced); err != nil {
+	if err := printLinks(ctx, out, s, all, enforced); err != nil {
 		return err
 	}
 	if enforced {
@@ -64,11 +74,11 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 }
 
 // start brings the province up unless it runs, and returns its plan.
-func (c *Command) start(ctx context.Context, out *term.Output) (province.Plan, error) {
+func (c *Command) start(ctx context.Context, out *term.Output, division string) (province.Plan, error) {
 	_, err := control.NewClient(c.Data).Processes(ctx, control.Selector{})
 	if problem.Is(err, control.NotRunning) {
 		out.Println("starting both carriers in " + c.Data)
-		err = c.up(ctx, out)
+		err = c.up(ctx, out, division)
 	}
 	if err != nil {
 		return province.Plan{}, err
@@ -81,12 +91,12 @@ func (c *Command) start(ctx context.Context, out *term.Output) (province.Plan, e
 }
 
 // up runs `qianma up`, which leaves its supervisor behind by repeating its own command line.
-func (c *Command) up(ctx context.Context, out *term.Output) error {
+func (c *Command) up(ctx context.Context, out *term.Output, division string) error {
 	self, err := os.Executable()
 	if err != nil {
 		return err
 	}
-	cmd := exec.CommandContext(ctx, self, "up", "--detach", "--data="+c.Data, "--name="+provinceName, "--division="+guizhou, "--access="+c.Access, "--wait="+c.Wait.String())
+	cmd := exec.CommandContext(ctx, self, "up", "--detach", "--data="+c.Data, "--name="+provinceName, "--division="+division, "--access="+c.Access, "--wait="+c.Wait.String())
 	cmd.Stderr = out.Err
 	if err := cmd.Run(); err != nil {
 		return problem.Wrap(err, problem.Unavailable, "the demo's province is not ready", "run the demo again, or stop what has started: qianma down --data "+c.Data)
@@ -96,7 +106,7 @@ func (c *Command) up(ctx context.Context, out *term.Output) error {
 
 // fill sends the parts that the province lacks. They count as done once both carriers show the
 // colours that they promise; later runs leave them as the demo's user has changed them.
-func fill(ctx context.Context, out *term.Output, s *session, st *state) error {
+func fill(ctx context.Context, out *term.Output, s *session, st *state, parts []part) error {
 	var promised []promise
 	for _, p := range parts {
 		if !slices.Contains(st.Done, p.name) {

@@ -25,7 +25,7 @@ func phoneLink(hint string, family ...*person) link {
 }
 
 // allLinks are those of the parts, phones first, and of the pages that need no data.
-func allLinks(w *week) []link {
+func allLinks(w *week, parts []part) []link {
 	var phones, others []link
 	for _, p := range parts {
 		if p.links == nil {
@@ -47,14 +47,14 @@ func allLinks(w *week) []link {
 
 // printLinks spreads the links to one page over the displays: a browser keeps one user for each
 // page of an address, and so has all of them open side by side.
-func printLinks(ctx context.Context, out *term.Output, s *session, withPasses bool) error {
+func printLinks(ctx context.Context, out *term.Output, s *session, parts []part, withPasses bool) error {
 	var displays []string
 	for _, carrier := range province.Carriers {
 		displays = append(displays, s.base.Endpoints[carrier]["display"]...)
 	}
 	used := map[string]int{}
 	out.Println("")
-	for _, l := range allLinks(s.week) {
+	for _, l := range allLinks(s.week, parts) {
 		url := displays[used[l.page]%len(displays)] + l.page
 		used[l.page]++
 		if l.family != nil {

@@ -15,10 +15,10 @@ var rulesPart = part{
 	},
 }
 
-var operator = caller("demo-operator-1", access.Operator, "")
+var operator, secondOperator = caller("demo-operator-1", access.Operator, ""), caller("demo-operator-2", access.Operator, "")
 
 func sendRules(ctx context.Context, s *session) error {
-	first, second := operator, caller("demo-operator-2", access.Operator, "")
+	first, second := operator, secondOperator
 	var held struct {
 		Sets []struct {
 			Rules object `json:"rule_set"`

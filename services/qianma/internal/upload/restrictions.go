@@ -45,6 +45,9 @@ type listCommand struct {
 	Negatives   string `help:"So many negative tests end the restriction before its time." placeholder:"N"`
 	HoursApart  string `help:"Hours that lie at least between two such tests." placeholder:"N"`
 
+	Supplier string `help:"Id of the named supplier whose delivery this is; see 'qianma suppliers list'." placeholder:"ID"`
+	AsOf     string `help:"How far the supplier's data reaches; default: when the list was opened." placeholder:"TIME"`
+
 	Preview bool `help:"Say how each row stands to what is in force, and change nothing; the same as --check."`
 }
 
@@ -95,6 +98,10 @@ func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
 	if opening.Upload, err = uploadName(sources, opt); err != nil {
 		return err
 	}
+	delivery, err := c.delivery(ctx, client)
+	if err != nil {
+		return err
+	}
 	if c.Check {
 		return c.preview(ctx, out, client, opening)
 	}
@@ -102,6 +109,9 @@ func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
 	if !found.rows && !found.piped {
 		if some, unknown := leads(); !some {
 			c.shared["list"] = unopened // should a file have gained a row meanwhile, the province refuses it
+			if c.Supplier != "" {
+				defer out.Printf("  no delivery is recorded; if the supplier had nobody to list: qianma suppliers nothing-new %s\n", c.Supplier)
+			}
 			defer out.Println("no list is opened: no row can be sent")
 			return errors.Join(unknown, c.fileCommand.Run(ctx, out))
 		}
@@ -131,10 +141,26 @@ func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
 		err = errors.Join(err, fmt.Errorf("the list got nobody, and could not be withdrawn: %w", failed))
 	}
 	err = errors.Join(unknown, err, client.Tell(ctx, out, list)) // it has the rows that were taken, whatever became of others
+	if delivery.List = list; c.Supplier != "" && ended {
+		err = errors.Join(err, client.Deliver(ctx, out, delivery))
+	}
 	if some {
 		out.Printf("  rows with a telephone and no usable document become tasks: qianma list leads %s FILE\n", list)
 	}
 	return err
+}
+
+// delivery is what --supplier and --as-of say, if the province would take it.
+func (c *listCommand) delivery(ctx context.Context, client *officer.Client) (officer.Delivery, error) {
+	d, err := officer.NewDelivery(c.Supplier, c.AsOf, c.Operator)
+	switch {
+	case err != nil:
+	case c.Supplier != "":
+		err = client.CheckDelivery(ctx, d)
+	case c.AsOf != "":
+		err = problem.New(problem.Invalid, "--as-of dates a supplier's delivery, and no supplier is named", "add --supplier ID")
+	}
+	return d, err
 }
 
 func leadless(leads func() (bool, error)) bool {

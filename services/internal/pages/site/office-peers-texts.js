@@ -1,0 +1,55 @@
+// The office's words for suppliers, peers and travellers.
+"use strict";
+
+Object.assign(TEXTS.zh, {
+  navPeers: "数据来源", suppliers: "供数单位", supplier: "供数单位", noSuppliers: "还没有登记供数单位", silenceMeans: "逾期未报的，健康码上会注明，但不改变任何人的颜色。",
+  isSilent: "逾期未报", onTime: "正常", takenBy: "接收单位", dataAsOf: "数据截至", nextDue: "下次应报", listUnapproved: "名单尚未批准", submitIt: "提交",
+  listOfSupplier: "登记为供数单位的报送", deliveryHint: "名单批准后计入。不填时间，则按名单建立的时间。", supplierHadNobody: "零报告",
+  hadNobodyHint: "供数单位确认没有新增人员时登记。不填时间，则按现在。", recordDelivery: "登记",
+  nameSupplier: "登记或修改供数单位", retireSupplier: "停用", supplierId: "编号（小写字母、数字、短横线）", nameChinese: "中文名称", nameEnglish: "英文名称", dueHours: "每几小时报一次",
+  peers: "互认省份", peer: "省份", noPeerTrusted: "还没有互认的省份", lastHeard: "最后联系", daysMissing: (days) => `缺少每日文件：${days}`, askedToday: "今日查询 / 限额", fingerprint: "指纹",
+  trustPeer: "添加互认省份", peerCard: "对方的名片文件", peerQuota: "每日查询限额（可不填）", isHub: "对方是国家平台", noCard: "文件太大，不是名片文件",
+  trustHint: "名片由对方用 qianma exchange card 生成。需要两名管理员。", distrust: "停止互认",
+  trustMeans: "对方将能按证件查询本省的检测、接种和全国性管控措施；对方的记录和绿码在本省有效。批准前请打电话与对方核对指纹。",
+  distrustMeans: "对方提供的记录全部不再生效，包括红码；对方的码不再能通过查验。",
+  statedBy: "来自", fromOutside: "外省记录", fromReport: "凭报告录入", arrival: "行程报备", declareFor: "代为报备行程", setAside: "在本省不予采用", voidEntered: "作废这条录入",
+  enterTest: "录入外省检测", enterHint: "用于未互认或联系不上的省份，采样须在 14 天内。请核对报告和证件；阳性者还须另行管控。", testedIn: "检测省份", testOutcome: "结果",
+  poolSize: "每管人数（单采为 1）", sampledWhen: "采样时间", reportedWhen: "报告时间", whichReport: "检测机构和报告编号（不写姓名）",
+  outsideRefusals: {
+    supplier_invalid: "编号须以小写字母开头，只含小写字母、数字和短横线；名称不超过 21 个字", supplier_unknown: "没有这个供数单位，或已停用", too_many_suppliers: "供数单位最多 64 个",
+    no_card: "本省还没有名片，请先运行 qianma exchange card", invalid_card: "名片无效，请对方重新生成", peer_decided_since: "此后已有新的决定，请重新提出",
+    supplier_decided_since: "此后已有新的决定，请重新提出", entered_test_invalid: "请选择本省以外的省份；每管 1 至 20 人",
+    entered_test_times: "采样须在 14 天内；报告时间不能早于采样，也不能在未来", entered_test_differs: "同一采样时间已有不同的录入，请先作废那一条",
+    entered_test_voided: "这条录入已作废。作废有误的，请在报告编号后注明原因再录入", entered_test_unknown: "没有找到这条录入，请重新查询",
+    too_many_entered_tests: "此人 14 天内的录入已到上限", province_is_peer: "该省已与本省互认，请改为报备行程", document_needed: "请先用证件号码查询此人，再报备",
+  },
+});
+
+Object.assign(TEXTS.en, {
+  navPeers: "Suppliers and peers", suppliers: "Suppliers", supplier: "Supplier", noSuppliers: "No supplier is named", silenceMeans: "Codes name a silent one. It changes nobody's colour.",
+  isSilent: "Silent", onTime: "On time", takenBy: "Receiving office", dataAsOf: "Data as of", nextDue: "Next due", listUnapproved: "A list is not approved", submitIt: "Submit",
+  listOfSupplier: "Record as a supplier's delivery", deliveryHint: "It counts once the list is approved. Without a time it has that of the list.", supplierHadNobody: "Nothing new",
+  hadNobodyHint: "For a supplier that confirms it has nobody to list. Without a time it is as of now.", recordDelivery: "Record",
+  nameSupplier: "Name or change a supplier", retireSupplier: "Retire", supplierId: "Id (small letters, digits, dashes)", nameChinese: "Chinese name", nameEnglish: "English name",
+  dueHours: "Due every … hours", peers: "Peers", peer: "Province", noPeerTrusted: "No other province is trusted", lastHeard: "Last heard",
+  daysMissing: (days) => `Files are missing for ${days}`, askedToday: "Questions today / quota", fingerprint: "Fingerprint",
+  trustPeer: "Trust a province", peerCard: "Its card", peerQuota: "Questions a day (optional)", isHub: "It is the national hub", noCard: "The file is too large to be a card",
+  trustHint: "The other province makes its card with qianma exchange card. It takes two operators.", distrust: "End the trust",
+  trustMeans: "It can then ask for anybody's tests, doses and national measures, and its records and green codes count here. Compare the fingerprint with it by telephone first.",
+  distrustMeans: "Nothing that it has stated counts any more, reds included. Gates refuse its codes.",
+  statedBy: "Stated by", fromOutside: "Other provinces", fromReport: "entered from a report", arrival: "Arrival", declareFor: "Declare an arrival", setAside: "Set aside in this province", voidEntered: "Void this entry",
+  enterTest: "Enter another province's test", testedIn: "Tested in", testOutcome: "Outcome",
+  enterHint: "For a province that is no peer, or is silent, within 14 days of the swab. Compare report and document. Restrict somebody who is positive as well.",
+  poolSize: "People in the tube (1 if single)", sampledWhen: "Sampled", reportedWhen: "Reported", whichReport: "Lab and number of the report (no name)",
+  outsideRefusals: {
+    supplier_invalid: "An id begins with a small letter, and has only those, digits and dashes. A name has up to 64 bytes", supplier_unknown: "There is no such supplier, or it is retired",
+    too_many_suppliers: "There can be 64 suppliers at most", supplier_decided_since: "A later decision is in force. Propose it again",
+    entered_test_invalid: "Choose another province than this one, and 1 to 20 people",
+    entered_test_times: "The swab has to be of the last 14 days, and the report between it and now", entered_test_differs: "Another entry has this time of sampling. Void that first",
+    entered_test_voided: "This entry was voided. If that was a mistake, say so after the report's number", entered_test_unknown: "The entry was not found. Look the person up again",
+    too_many_entered_tests: "Too many tests of this person were entered within 14 days", province_is_peer: "That province is a peer. Declare an arrival instead",
+    no_card: "This province has no card yet. Run qianma exchange card first", invalid_card: "The card is refused. Have its province make it again",
+    peer_decided_since: "A later decision is in force. Propose it again",
+    document_needed: "Look the person up by their document first",
+  },
+});

@@ -1,0 +1,104 @@
+package demo
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"time"
+
+	"qianma/cluster/access"
+	"qianma/cluster/problem"
+	"qianma/services/qianma/internal/term"
+)
+
+const tianjin = "120000"
+
+// The travellers from Tianjin, where both are red.
+var localRed, confirmedCase = visitor(2), visitor(3)
+
+// neighbour starts a second province, and returns the part that makes it the first one's peer.
+func (c *Command) neighbour(ctx context.Context, out *term.Output) (part, error) {
+	if c.Neighbour == c.Data {
+		return part{}, problem.New(problem.Invalid, "the neighbour needs a directory of its own", "name another one with --neighbour")
+	}
+	st, err := openState(c.Neighbour, time.Now())
+	if err != nil {
+		return part{}, err
+	}
+	other := Command{Data: c.Neighbour, Wait: c.Wait}
+	if _, err := other.start(ctx, out, tianjin); err != nil {
+		return part{}, err
+	}
+	there, err := newSession(c.Neighbour, &week{end: st.End})
+	if err != nil {
+		return part{}, err
+	}
+	return travellersPart(there), fill(ctx, out, there, st, []part{tianjinPart})
+}
+
+var tianjinPart = part{
+	name:    "tianjin",
+	summary: "a man who tested negative and is red for a risk area, and a confirmed case",
+	send:    sendTianjin,
+	promises: func(*week) []promise {
+		return []promise{{localRed, "red", "risk_area"}, {confirmedCase, "red", "confirmed"}}
+	},
+}
+
+func sendTianjin(ctx context.Context, s *session) error {
+	const tube = "DEMO-TJ-1"
+	at, booth, lab := s.at(lastDay, 6), caller("demo-booth", access.Booth, tianjin), caller("demo-lab", access.Lab, tianjin)
+	booth.Unit, lab.Unit = booth.Principal, lab.Principal
+	if _, err := s.as(booth).write(ctx, "nucleic", "/v1/registrations", object{"tube": tube, "pool": 1, "site": booth.Unit, "sampled_at": s.at(lastDay, 0), "document": localRed.document}); err != nil {
+		return err
+	}
+	if _, err := s.as(lab).write(ctx, "nucleic", "/v1/results", object{"tube": tube, "lab": lab.Unit, "outcome": "negative", "tested_at": at, "reported_at": at}); err != nil {
+		return err
+	}
+	restrict := func(row object) error {
+		row["evidence"], row["source"], row["at"], row["from"] = "流调"+invented, tianjin, at, at
+		return s.decide(ctx, caller(officer.Principal, access.Officer, tianjin), caller(approver.Principal, access.Approver, tianjin), "/v1/restrictions", row)
+	}
+	return errors.Join(
+		restrict(object{"document": localRed.document, "reason": "risk_area", "level": "red"}),
+		restrict(object{"document": confirmedCase.document, "reason": "confirmed", "scope": "national"}))
+}
+
+func travellersPart(there *session) part {
+	return part{
+		name:    "peer",
+		summary: "Tianjin is trusted, and both have arrived from there",
+		send: func(ctx context.Context, here *session) error {
+			if err := introduce(ctx, here, there); err != nil {
+				return err
+			}
+			return each(ctx, []*person{localRed, confirmedCase}, func(ctx context.Context, p *person) error {
+				_, err := here.as(anyPhone).write(ctx, "display", "/v1/arrivals", object{"document": p.document, "from": []string{tianjin}, "means": "rail"})
+				return err
+			})
+		},
+		promises: func(*week) []promise {
+			return []promise{{localRed, "green", "negative_valid"}, {confirmedCase, "red", "confirmed"}}
+		},
+		links: func(*week) []link {
+			links := []link{phoneLink("his red holds in Tianjin alone; his test counts here", localRed), phoneLink("a case of Tianjin", confirmedCase)}
+			links[0].title, links[1].title = "traveller", "traveller"
+			return links
+		},
+	}
+}
+
+// introduce has two provinces trust each other's cards.
+func introduce(ctx context.Context, here, there *session) error {
+	var ours, theirs json.RawMessage
+	card := func(s *session, zh, en string, into any) error {
+		return s.as(operator).read(ctx, "/v1/exchange/card", object{"name": object{"zh": zh, "en": en}, "telephone": phone(9_000_001)}, into)
+	}
+	trust := func(s *session, card []byte) error {
+		return s.decide(ctx, operator, secondOperator, "/v1/exchange/trust", object{"card": string(card)})
+	}
+	if err := errors.Join(card(here, "贵州", "Guizhou", &ours), card(there, "天津", "Tianjin", &theirs)); err != nil {
+		return err
+	}
+	return errors.Join(trust(here, theirs), trust(there, ours))
+}

@@ -1,0 +1,36 @@
+package demo
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"qianma/cluster/access"
+	"qianma/loadtest/population"
+	"qianma/services/client"
+)
+
+// visitor is somebody from another province. No resident is born on the 28th.
+func visitor(n int) *person {
+	number := fmt.Sprintf("%s19900128%03d", noCounty, n)
+	return &person{document: client.Document{Kind: "resident", Number: number + string(population.CheckDigit([]byte(number)))}}
+}
+
+var (
+	fromGuangdong     = visitor(1)
+	provincialOfficer = caller("demo-provincial-officer", access.Officer, guizhou)
+)
+
+var visitorPart = part{
+	name:    "visitor",
+	summary: "a test of Guangdong, entered from its report; ID " + fromGuangdong.document.Number,
+	send: func(ctx context.Context, s *session) error {
+		if time.Since(s.end) > 13*24*time.Hour { // the week is too old for an entry
+			return nil
+		}
+		return s.decide(ctx, provincialOfficer, approver, "/v1/entered-tests", object{
+			"document": fromGuangdong.document, "province": "440000", "outcome": "negative", "pool": 1,
+			"sampled_at": s.at(lastDay, 0), "reported_at": s.at(lastDay, 6), "evidence": "广州某医院，报告 17" + invented,
+		})
+	},
+}
