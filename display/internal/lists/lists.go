@@ -156,7 +156,7 @@ func (h *Handler) findMissing(ctx context.Context, l *rules.List, on map[identit
 }
 
 // HasNothingNew reports whether a list has got its rows and cannot be approved: they are in force already, or were handed over.
-func (h *Handler) HasNothingNew(ctx context.Context, l *rules.List) (bool, error) {
+func HasNothingNew(ctx context.Context, h *Handler, l *rules.List) (bool, error) {
 	if !waits(l) {
 		return false, nil
 	}

@@ -166,6 +166,6 @@ func (h *handler) addList(req *office.Request, f *displaypb.SupplierDelivered, i
 		return h.Explain(rules.CodeListWithdrawn)
 	}
 	f.List, f.AsOf = l.ID, l.Opened.At
-	f.NothingNew, err = h.lists.HasNothingNew(req.Context, &l)
+	f.NothingNew, err = lists.HasNothingNew(req.Context, h.lists, &l)
 	return err
 }
