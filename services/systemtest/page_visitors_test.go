@@ -41,7 +41,7 @@ func (b *browser) visitors(w *world) {
 	}
 	b.glance("gate-neighbour")
 	b.offline(false)
-	w.says("GREEN IN ANOTHER PROVINCE", "code", "verify", "--endpoint", "display="+w.url("unicom-display-1"), there.token(healthy, "green"))
+	w.says("GREEN IN ANOTHER PROVINCE", "code", "verify", "--endpoint", "unicom/display="+w.url("unicom-display-1"), there.token(healthy, "green"))
 
 	w.must("exchange", "distrust", "120000", "--reason", "key lost")
 	b.open(links["operator"].url)

@@ -73,7 +73,7 @@ func travellersPart(there *session) part {
 				return err
 			}
 			return each(ctx, []*person{localRed, confirmedCase}, func(ctx context.Context, p *person) error {
-				_, err := here.as(anyPhone).write(ctx, "display", "/v1/arrivals", object{"document": p.document, "from": []string{tianjin}, "means": "rail"})
+				_, err := here.as(anyPhone).write(ctx, "display", "/v1/arrivals", object{"document": p.document, "from": []string{tianjin}, "to": "520103", "means": "rail"})
 				return err
 			})
 		},

@@ -10,9 +10,9 @@ import (
 	"qianma/services/client"
 )
 
-// visitor is somebody from another province. No resident is born on the 28th.
+// visitor is somebody from another province. 129900 is no county either.
 func visitor(n int) *person {
-	number := fmt.Sprintf("%s19900128%03d", noCounty, n)
+	number := fmt.Sprintf("12990019900128%03d", n)
 	return &person{document: client.Document{Kind: "resident", Number: number + string(population.CheckDigit([]byte(number)))}}
 }
 
