@@ -12,6 +12,7 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
 	"qianma/display/colour"
+	"qianma/display/internal/gates"
 	"qianma/display/internal/keyring"
 	"qianma/display/internal/protocol"
 	"qianma/display/token"
@@ -48,11 +49,14 @@ func TestAPeersCodeIsToldApartOnlineAndOffline(t *testing.T) {
 		published := g.get("/v1/keys").raw
 		own, _ := token.ParseKeySet(published)
 		trusted, _ := token.ParseNeighbours(published)
-		if _, err := token.Verify(own, text, g.clock.Now()); err == nil {
+		if _, err := token.Verify(own, text, g.clock.Now()); err == nil || g.verify(text).Valid {
 			t.Fatal("it passes for one of ours")
 		}
 		_, by, err := trusted.Verify(own, text, g.clock.Now())
-		v := g.verify(text)
+		var v gates.Verification
+		if err := json.Unmarshal(g.post("/v1/verify?neighbours=true", "", fmt.Sprintf(`{"token":%q}`, text)).raw, &v); err != nil {
+			t.Fatal(err)
+		}
 		if v.Valid != (instruction != "") || v.Valid != (err == nil) || v.Valid && (v.Neighbour.Instruction != instruction || v.Neighbour.Province != "120000" || by.Province != "120000") {
 			t.Fatalf("want %q; online %+v, offline %v", instruction, v, err)
 		}
@@ -65,7 +69,7 @@ func TestAPeersCodeIsToldApartOnlineAndOffline(t *testing.T) {
 		t.Errorf("our own: %+v", v)
 	}
 	g.mustDecide(first, g.propose("/v1/restrictions", contactJSON(somebody(1), "")), false)
-	g.hears(maker, "/v1/verify", naming(somebody(1), fmt.Sprintf(`,"token":%q`, green)), `"instruction":"card"`, `"instruction":"stop"`)
+	g.hears(maker, "/v1/verify?neighbours=true", naming(somebody(1), fmt.Sprintf(`,"token":%q`, green)), `"instruction":"card"`, `"instruction":"stop"`)
 
 	if err := token.GenerateKey(next.secrets, "unicom", now.Add(-time.Minute), time.Hour); err != nil {
 		t.Fatal(err)

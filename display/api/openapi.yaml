@@ -56,6 +56,8 @@ paths:
         A token says what a code was when it was issued. Whoever names the person too, or
         the document in hand, is told what it is now. A gate may do that 600 times a minute, and is told no reasons;
         the person sees its looks for 14 days in GET /v1/audit.
+      parameters:
+        - {name: neighbours, in: query, schema: {type: boolean}, description: "true: the caller reads neighbour, so a trusted province's token is valid too"}
       requestBody:
         required: true
         content:

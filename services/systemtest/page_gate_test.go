@@ -51,7 +51,7 @@ func (b *browser) gate(w *world) {
 	// An answer that comes late stands for nobody else.
 	eval[bool](b, fmt.Sprintf(`window.asks = ask;
 		ask = (path, options) => {
-			if (path !== "/v1/verify") return asks(path, options);
+			if (!path.startsWith("/v1/verify")) return asks(path, options);
 			ask = asks;
 			return new Promise((done) => setTimeout(done, 1000)).then(() => asks(path, options));
 		};

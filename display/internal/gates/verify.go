@@ -66,7 +66,11 @@ func (h *handler) verify(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	now := h.Clock.Now()
-	c, neighbour, err := h.neighbours.Get(now.UnixMilli()).Verify(h.Keys.At(now.Unix()).Set, in.Token, now)
+	var trusted token.Neighbours
+	if r.URL.Query().Get("neighbours") == "true" { // any other device would take their codes for ours
+		trusted = h.neighbours.Get(now.UnixMilli())
+	}
+	c, neighbour, err := trusted.Verify(h.Keys.At(now.Unix()).Set, in.Token, now)
 	out := Verification{Valid: err == nil}
 	var refusal *token.Refusal
 	if errors.As(err, &refusal) {

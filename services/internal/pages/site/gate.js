@@ -118,7 +118,7 @@ async function checkCode(text) {
   const code = text.trim().replace(/%20/g, " "), t = T(), mine = checks;
   let answer, online = true;
   try {
-    answer = await (await ask("/v1/verify", { body: { token: code }, limit: QUICK.limit, within: QUICK.within })).json();
+    answer = await (await ask("/v1/verify?neighbours=true", { body: { token: code }, limit: QUICK.limit, within: QUICK.within })).json();
   } catch (e) {
     if (mine !== checks) return;
     if (signIn.needed()) return ready();
@@ -140,7 +140,7 @@ async function checkCode(text) {
 async function lookUp(who, offline) {
   const t = T(), mine = checks, token = time.now() - shown.at < COMPARE ? shown.token : "";
   try {
-    const { present, belongs } = await (await ask("/v1/verify", { body: Object.assign({ token }, who) })).json();
+    const { present, belongs } = await (await ask("/v1/verify?neighbours=true", { body: Object.assign({ token }, who) })).json();
     if (mine !== checks) return;
     shown = { claims: null, token: "", at: 0 };
     if (present.known === false) return unsure(t.unknownGate);
