@@ -396,7 +396,7 @@ func TestExchangeRefusesBadInput(t *testing.T) {
 		t.Error("a province is asked that was not named")
 	}
 	states := func(c protocol.Content) protocol.Statement {
-		return protocol.Statement{Handle: q.Handle, Province: "120000", MadeAt: q.At, Content: c}
+		return protocol.Statement{Handle: q.Handle, Province: "120000", MadeAt: q.At, Marks: map[string]uint64{}, Content: c}
 	}
 	positive := func(at int64) protocol.Statement {
 		return states(protocol.Content{Tests: []protocol.Test{{ID: "t", Outcome: "positive", Pool: 1, SampledAt: at}}})
@@ -439,7 +439,7 @@ func TestExchangeRefusesBadInput(t *testing.T) {
 		return protocol.Question{Handle: fmt.Sprint("h", v), Province: "520000", Document: v.document(), At: q.At, Until: q.Until}
 	}
 	peer.sends("taken", protocol.Ends, protocol.End{Handle: "h9"})
-	peer.sends("ended taken taken over_quota", protocol.Questions, ask(9), ask(1), ask(2), ask(3))
+	peer.sends("ended taken taken taken over_quota", protocol.Questions, ask(9), ask(1), ask(1), ask(2), ask(3))
 	n.after(time.Hour)
 	guizhou.gate = guizhou.carriers[1].gate
 	peer.sends("429 rate_exceeded", protocol.Questions, ask(3))

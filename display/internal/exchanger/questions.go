@@ -3,6 +3,7 @@ package exchanger
 import (
 	"cmp"
 	"math"
+	"slices"
 	"sync"
 	"time"
 
@@ -34,14 +35,14 @@ func (in *inbound) question(q *protocol.Question) (displaypb.Body, protocol.Resu
 	switch held := in.held.Reader(f.Person); {
 	case travel.IsEnded(in.held.Shard(peers.Shard), f.Peer, f.Handle):
 		return nil, protocol.Ended
-	case travel.IsFollowed(held, f):
+	case travel.IsFollowed(held, f) || slices.ContainsFunc(in.asked, func(o *displaypb.Followed) bool { return *o == *f }):
 		return f, protocol.Taken // the commit of a duplicate tells whether the other carrier has it
 	case in.left <= 0 || len(travel.Follows(held, f.Person)) >= maxFollows:
 		return nil, protocol.OverQuota
 	case in.Erased(f.Person) >= f.At: // another answer would tell of the erasure
 		return nil, protocol.Taken
 	}
-	in.left--
+	in.left, in.asked = in.left-1, append(in.asked, f)
 	in.visit.Did("asked for tests, doses and national measures, for "+cmp.Or(q.Asker, f.Peer)+", until "+protocol.DayOf(q.Until), person)
 	return f, protocol.Taken
 }

@@ -39,7 +39,8 @@ type inbound struct {
 	visit   access.Visit // with the peer as its caller
 	now     int64
 	held    *core.Lookup
-	left    int // of the quota
+	left    int                   // of the quota
+	asked   []*displaypb.Followed // by the rows so far
 }
 
 func (s *Service) open(v *access.Visit, envelope []byte) (*inbound, error) {

@@ -85,7 +85,16 @@ func ParseCard(raw []byte) (c Card, err error) {
 	case len(c.Keys) == 0 || len(c.Keys) > MaxKeys || slices.ContainsFunc(c.Keys, isBadKey):
 		return c, errors.New("it needs one to four keys, each of Ed25519 and of age's X25519")
 	}
+	c.TokenKeys = unlessNull(c.TokenKeys)
 	return c, CheckRenewal(c.TokenKeys, c.Authorities)
+}
+
+// unlessNull reads null as an absent member, which is how many encoders write one.
+func unlessNull(member json.RawMessage) json.RawMessage {
+	if string(member) == "null" {
+		return nil
+	}
+	return member
 }
 
 // CheckRenewal checks the parts of a card that a message can replace.

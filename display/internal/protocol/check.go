@@ -29,7 +29,7 @@ func IsDay(s string) bool {
 // Check returns why a question is refused whoever it is about, or "".
 func (q *Question) Check(now int64) Result {
 	switch {
-	case !IsName(q.Handle), q.At <= 0, q.Until <= q.At, q.Until-q.At > Term, q.Asker != "" && !IsProvince(q.Asker):
+	case !IsName(q.Handle), !IsProvince(q.Province), q.At <= 0, q.Until <= q.At, q.Until-q.At > Term, q.Asker != "" && !IsProvince(q.Asker):
 		return Invalid
 	case q.At > now+Skew:
 		return InFuture
@@ -41,7 +41,7 @@ func (q *Question) Check(now int64) Result {
 
 // Check returns why a statement is refused whoever it is about, or "".
 func (s *Statement) Check(now int64) Result {
-	valid := IsName(s.Handle) && IsProvince(s.Province) && s.MadeAt > 0 && len(s.Marks) <= MaxMarks &&
+	valid := IsName(s.Handle) && IsProvince(s.Province) && s.MadeAt > 0 && s.Marks != nil && len(s.Marks) <= MaxMarks &&
 		len(s.Tests) <= MaxTests && len(s.Doses) <= MaxDoses && len(s.Measures) <= MaxMeasures && len(s.Ended) <= MaxEnded
 	latest := now + Skew
 	future := s.MadeAt > latest

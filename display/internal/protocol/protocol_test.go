@@ -99,3 +99,13 @@ func TestABadCardIsRefused(t *testing.T) {
 		}
 	}
 }
+
+// Taken as a set without keys, null would have gates refuse all of the peer's codes.
+func TestNullTokenKeysAreAbsent(t *testing.T) {
+	self := Self{"120000", []Key{newKey(t)}}
+	card := &Card{Province: self.Province, Keys: []PublicKey{self.Keys[0].Public()}}
+	envelope, err := self.Seal(Message{Type: Hello, ID: "h", SentAt: 1, TokenKeys: json.RawMessage("null")}, card)
+	if m, bad := self.Open(envelope, card); err != nil || bad != nil || m.TokenKeys != nil {
+		t.Error(m, err, bad)
+	}
+}
