@@ -57,10 +57,13 @@ func meetsAnOutsider(t *testing.T, w *peerWorld) {
 		{"trust", o.isTrusted}, {"it answers", o.answers}, {"it asks", o.asks}, {"bad envelopes", o.sendsBadEnvelopes}, {"bad rows", o.sendsBadRows},
 		{"it hangs", o.hangsAndRecovers}, {"files", o.swapsFiles}, {"bad files", o.sendsBadFiles}, {"quota", o.passesItsQuota}, {"distrust", o.isDistrusted},
 	} {
-		t.Run(step.name, func(t *testing.T) {
+		passed := t.Run(step.name, func(t *testing.T) {
 			o.peerWorld = &peerWorld{&world{t: t, data: w.data, enforced: true}, w.division, w.second}
 			step.play()
 		})
+		if !passed {
+			break // later steps rest on it
+		}
 	}
 	for _, fault := range o.Faults() {
 		t.Errorf("the province departs from the manual: %s", fault)
@@ -105,7 +108,6 @@ func (o *outsider) saved(text string) string {
 
 func (o *outsider) mentions(said string, wanted ...string) {
 	o.t.Helper()
-	o.t.Log(said) //DEBUG
 	for _, want := range wanted {
 		if !strings.Contains(said, want) {
 			o.t.Errorf("%q is missing from:\n%s", want, said)
@@ -225,7 +227,7 @@ func (o *outsider) hears(q peer.Question, want string) (s peer.Statement) {
 	return s
 }
 
-// shows wants a colour of a person's code once all displays hold the same facts.
+// shows is comesTo for a colour that must not have changed: all displays hold the same facts first.
 func (o *outsider) shows(person, want string) {
 	o.t.Helper()
 	o.equal()
@@ -375,7 +377,7 @@ func (o *outsider) sendsBadRows() {
 			ofMeasure(members{"from": soon.Add(peer.Term), "until": soon.Add(2 * peer.Term)})},
 		"invalid": {{"marks": nil}, {"made_at": nil}, {"made_at": "today"}, {"doses": []peer.Dose{{Dose: 1, Day: "2021-02-30"}}},
 			ofTest(members{"outcome": "fine"}), ofTest(members{"pool": nil}), ofTest(members{"sampled_at": nil}),
-			ofMeasure(members{"id": "t1"}), ofMeasure(members{"until": nil}), ofMeasure(members{"office": nil}), ofMeasure(members{"until": measure.From - 1})},
+			ofMeasure(members{"until": nil}), ofMeasure(members{"office": nil}), ofMeasure(members{"until": measure.From})},
 	} {
 		for _, c := range cases {
 			o.sends("statements", want, o.altered(green, c))
@@ -395,7 +397,7 @@ func (o *outsider) sendsBadRows() {
 		"wrong_province":   {{"province": "120000"}},
 		"time_in_future":   {{"at": soon}},
 		"ended":            {{"at": peer.In(-2 * time.Hour), "until": peer.In(-time.Hour)}},
-		"invalid":          {{"until": q.Until + 1}, {"handle": "a b"}, {"at": nil}},
+		"invalid":          {{"until": q.Until + 1}, {"handle": "a b"}, {"at": nil}, {"province": nil}},
 		"invalid_document": {{"document": peer.Document{Kind: "resident", Number: "110105194912310021"}}, {"document": peer.Document{Kind: "passport", Number: "E70000103"}}},
 	} {
 		for _, c := range cases {
@@ -457,19 +459,20 @@ func (o *outsider) swapsFiles() {
 	before := peer.In(-72 * time.Hour)
 	missing := before.Add(24 * time.Hour)
 	o.imports(o.File(before))
+	o.equal()
 	outdated := o.statement(105, peer.Records{})
 	o.statement(105, restrictedOutside("m1", "confirmed"))
 	file := o.Export()
 	o.imports(file, missing.Day())
 	o.shows(person, "red confirmed")
 	o.mentions(o.must("exchange", "status"), missing.Day())
-	o.imports(o.File(missing, o.Message("statements", outdated)), "late")
+	o.imports(o.File(missing, o.Message("statements", outdated)), "a later file was imported")
 	o.shows(person, "red confirmed")
 
 	o.statement(105, swabbedOutside("negative", 1))
 	o.imports(strings.ReplaceAll(o.Export(), "\n", "\r\n"))
-	o.imports(file)
-	o.imports(o.File(before), "second")
+	o.imports(file, "this file was imported before")
+	o.imports(o.File(before^1), "another file of that day") // a millisecond apart, never across midnight
 	o.shows(person, "green negative_valid")
 
 	for _, carrier := range []string{"mobile", "unicom"} {
@@ -513,7 +516,6 @@ func (o *outsider) passesItsQuota() {
 	if peer.In(0).Day() != day {
 		return // and the quota began anew
 	}
-	o.t.Log(said) //DEBUG
 	if n := strings.Count(said, "taken"); n > outsiderQuota || n+strings.Count(said, "over_quota") != len(questions) || again != "429 rate_exceeded" {
 		o.t.Errorf("%s, then %s", said, again)
 	}

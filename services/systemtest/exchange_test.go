@@ -143,6 +143,8 @@ func TestTwoProvincesExchange(t *testing.T) {
 		t.Errorf("the audit has:\n%s", said)
 	}
 
+	t.Run("a peer written from the manual", func(t *testing.T) { meetsAnOutsider(t, guizhou) })
+
 	guizhou.must("kill", "--carrier", "unicom", "--hold")
 	tianjin.must("kill", "--carrier", "mobile", "--hold")
 	var sender marks

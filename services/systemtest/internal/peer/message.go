@@ -95,11 +95,12 @@ type End struct {
 
 // Statement is all that a province says about a person.
 type Statement struct {
-	Handle   string            `json:"handle"`
-	Province string            `json:"province"`
-	Marks    map[string]uint64 `json:"marks"`
-	MadeAt   Time              `json:"made_at"`
-	Repeat   bool              `json:"repeat,omitempty"`
+	Handle     string            `json:"handle"`
+	Province   string            `json:"province"`
+	Marks      map[string]uint64 `json:"marks"`
+	MadeAt     Time              `json:"made_at"`
+	CompleteAt Time              `json:"complete_at,omitempty"`
+	Repeat     bool              `json:"repeat,omitempty"`
 	Records
 }
 
