@@ -91,10 +91,10 @@ func (s *standing) add(asOf, newest time.Time, l *feed.Lag) {
 		s.newest = newest
 	}
 	if l.Known > l.Held {
-		s.behind += l.Known - l.Held
-		if s.late.IsZero() || asOf.Before(s.late) {
+		if s.behind == 0 || asOf.Before(s.late) {
 			s.late = asOf
 		}
+		s.behind += l.Known - l.Held
 	}
 	if held, ok := s.shards[l.Origin.Shard]; !ok || l.Origin.Incarnation >= held.incarnation {
 		s.shards[l.Origin.Shard] = life{l.Origin.Incarnation, asOf, !l.Confirmed.IsZero()}

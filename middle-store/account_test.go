@@ -39,6 +39,7 @@ func TestFreshness(t *testing.T) {
 		"a shard of unknown age":       {[]feed.Lag{lag("unicom", 0, 1, 5, 5, -time.Second), lag("unicom", 1, 1, 5, 5, 0)}, 2, 0, 0, 0},
 		"an old life, all held":        {[]feed.Lag{lag("unicom", 0, 1, 5, 5, 0), lag("unicom", 0, 2, 3, 3, -time.Second)}, 1, -time.Hour, -time.Second, 0},
 		"an old life, some missing":    {[]feed.Lag{lag("unicom", 0, 1, 5, 9, -time.Hour), lag("unicom", 0, 2, 3, 3, -time.Second)}, 1, 0, -time.Hour, 4},
+		"an old life, all missing":     {[]feed.Lag{lag("unicom", 0, 1, 0, 9, 0), lag("unicom", 0, 2, 3, 3, -time.Second), lag("unicom", 1, 2, 3, 4, -time.Second)}, 2, 0, 0, 10},
 		"a block of the future":        {[]feed.Lag{lag("unicom", 0, 1, 5, 5, -time.Minute)}, 1, 2 * time.Hour, -time.Minute, 0},
 		"confirmed before a jump back": {[]feed.Lag{lag("unicom", 0, 1, 5, 5, 2*time.Hour)}, 1, 0, 0, 0},
 		"clocks differ a little":       {[]feed.Lag{lag("unicom", 0, 1, 5, 5, -time.Minute)}, 1, time.Second, time.Second, 0},

@@ -82,7 +82,7 @@ func Open(cfg node.Config) (*Service, error) {
 	if s.store, err = store.Open(s.config); err != nil {
 		return nil, errors.Join(err, base.Close())
 	}
-	s.server = serve.New(serve.Config{Name: cfg.Name, Clock: base.Clock, Freshness: s.freshness, Nucleic: s.peers(fold.Nucleic)})
+	s.server = serve.New(serve.Config{Name: cfg.Name, Clock: base.Clock, Freshness: s.freshness, NucleicNow: func() []serve.Peer { return s.peers(fold.Nucleic) }})
 	base.RPC.Permit(serve.Callers)
 	s.server.Register(base.RPC)
 	s.sums.Shards, s.sums.Open = 1, s.server.Pin

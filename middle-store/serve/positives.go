@@ -52,10 +52,11 @@ func (s *Server) Swabs(ctx context.Context, raw []byte) ([]byte, error) {
 		return nil, err
 	}
 	var faults error
-	for range s.cfg.Nucleic {
+	replicas := s.cfg.NucleicNow()
+	for range replicas {
 		at := s.replica.Load()
 		var swabs []nucleicpb.Swab
-		answer, err := s.cfg.Nucleic[int(at)%len(s.cfg.Nucleic)].call(ctx, swabsTimeout, nucleicpb.MethodSwabs, question)
+		answer, err := replicas[int(at)%len(replicas)].call(ctx, swabsTimeout, nucleicpb.MethodSwabs, question)
 		if err == nil {
 			err = json.Unmarshal(answer, &swabs)
 		}
@@ -64,6 +65,9 @@ func (s *Server) Swabs(ctx context.Context, raw []byte) ([]byte, error) {
 		}
 		faults = errors.Join(faults, err)
 		s.replica.CompareAndSwap(at, at+1)
+		if ctx.Err() != nil { // the rest would fail untried, and the next call begin where this one did
+			break
+		}
 	}
 	return nil, problem.Wrap(faults, problem.Unavailable, "no replica of nucleic says who is in these tubes", "try again in a moment")
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"qianma/middle-store/middlestorepb"
+	"qianma/middle-store/serve"
 	"qianma/nucleic/nucleicpb"
 )
 
@@ -54,4 +55,29 @@ func TestPositivesAndTheirPeopleOverTheWire(t *testing.T) {
 			t.Errorf("after %d scans of a void swab: %+v", scans, swabs)
 		}
 	}
+}
+
+// stalling plays replicas of which all but one use up their caller's time.
+type stalling struct{ timeUp context.CancelFunc }
+
+func (s *stalling) Call(ctx context.Context, peer, _ string, _ []byte) ([]byte, error) {
+	if peer != "alive" {
+		s.timeUp()
+	}
+	return []byte("[]"), ctx.Err()
+}
+
+func TestSwabsGetPastManyProcessesOfASilentShard(t *testing.T) {
+	calls := new(stalling)
+	peers := append(slices.Repeat([]serve.Peer{{Calls: calls}}, 6), serve.Peer{Calls: calls, Name: "alive"})
+	s := serve.New(serve.Config{Nucleic: peers})
+	for range peers {
+		ctx, cancel := context.WithCancel(t.Context())
+		calls.timeUp = cancel
+		_, err := s.Swabs(ctx, nil)
+		if cancel(); err == nil {
+			return
+		}
+	}
+	t.Error("the replica that answers is never asked in time")
 }

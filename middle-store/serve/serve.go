@@ -35,6 +35,8 @@ type Config struct {
 	Freshness func() []middlestorepb.Freshness
 	// Nucleic are the replicas that say who is in a tube, the nearest first.
 	Nucleic []Peer
+	// NucleicNow takes its place where replicas come and go.
+	NucleicNow func() []Peer
 }
 
 // freshFor is how long an account of freshness is good for: a lookup costs
@@ -72,6 +74,9 @@ func New(cfg Config) *Server {
 	}
 	if cfg.Freshness == nil {
 		cfg.Freshness = func() []middlestorepb.Freshness { return nil }
+	}
+	if cfg.NucleicNow == nil {
+		cfg.NucleicNow = func() []Peer { return cfg.Nucleic }
 	}
 	s := &Server{cfg: cfg}
 	s.work.New = func() any { return &work{size: 1 << 10} }

@@ -10,16 +10,20 @@ import (
 	"qianma/nucleic/rules"
 )
 
-// Swabs answers nucleicpb.MethodSwabs.
+var errSwabsUnknown = problem.New(problem.Unavailable, "this carrier may not have the swabs of these tubes yet", "ask the other carrier")
+
+// Swabs answers nucleicpb.MethodSwabs. A tube without people ends their tasks, so a stale view does not say that.
 func (a *API) Swabs(ctx context.Context, request []byte) ([]byte, error) {
 	var tubes []string
 	if json.Unmarshal(request, &tubes) != nil || len(tubes) > nucleicpb.MaxSwabTubes {
 		return nil, problem.New(problem.Malformed, "not a request of "+nucleicpb.MethodSwabs, "check that both processes run versions that belong together")
 	}
 	q, swabs := &query{api: a, ctx: ctx, views: map[int]machine.View{}}, []nucleicpb.Swab{}
+	q.prefetch(each(tubes, func(code *string) rules.Entry { return rules.Entry{Tube: []byte(*code)} }))
+	lacking := false
 	for _, code := range tubes {
-		t, ok := rules.ReadTube(q.view(a.shardOf([]byte(code))), []byte(code))
-		if !ok {
+		t, ok := q.tube([]byte(code))
+		if lacking = lacking || !ok || len(t.Members) == 0; !ok {
 			continue
 		}
 		for _, m := range t.Members {
@@ -42,6 +46,9 @@ func (a *API) Swabs(ctx context.Context, request []byte) ([]byte, error) {
 	}
 	if err := q.close(); err != nil {
 		return nil, err
+	}
+	if lacking && q.stale {
+		return nil, errSwabsUnknown
 	}
 	return json.Marshal(swabs)
 }

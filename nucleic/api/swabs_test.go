@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"qianma/cluster/identity"
+	"qianma/cluster/problem"
 	"qianma/nucleic/nucleicpb"
 )
 
@@ -123,5 +124,16 @@ func TestAPositiveThatMayBeOfAnotherUseIsAStray(t *testing.T) {
 				t.Errorf("strays in %v, want %v", got, c.want)
 			}
 		})
+	}
+}
+
+func TestAShardThatIsBeingFilledCallsNoTubeEmpty(t *testing.T) {
+	d := newDoor(t, 1)
+	d.ok("POST", "/v1/registrations", d.registration("TUBE1", 1))
+	for tubes, refused := range map[string]bool{`["TUBE1"]`: false, `["TUBE1","TUBE2"]`: true} {
+		d.proposer.Refuse(1, problem.New(problem.Unavailable, "being filled", "wait"))
+		if raw, err := d.api.Swabs(t.Context(), []byte(tubes)); problem.Is(err, problem.Unavailable) != refused {
+			t.Errorf("%s: %s, %v", tubes, raw, err)
+		}
 	}
 }
