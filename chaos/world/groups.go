@@ -54,12 +54,12 @@ func ShardWords(shards []int) string {
 }
 
 // Unheard lists the shards of a subsystem for which nobody at a carrier ("": at any) has told
-// marks. A holder to which a shard has yet to move does not speak for it.
+// marks. A copy that is being filled, or was left behind by a move, does not speak for it.
 func (w *World) Unheard(carrier, subsystem string, told map[string]Marks) (shards []int) {
 	for shard := range w.Topology.ShardsOf(subsystem) {
 		speaks := func(p topology.Process) bool {
 			m, answers := told[p.Name]
-			return answers && (!Group{p.Carrier, subsystem, shard}.Placed(w.Topology) ||
+			return answers && !slices.Contains(m.Moving, shard) && (!Group{p.Carrier, subsystem, shard}.Placed(w.Topology) ||
 				slices.ContainsFunc(m.Shards, func(s Shard) bool { return s.Shard == shard && s.Applied > 0 }))
 		}
 		if !slices.ContainsFunc(w.Topology.Select(carrier, subsystem), speaks) {

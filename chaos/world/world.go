@@ -88,6 +88,7 @@ type Marks struct {
 	Process string          `json:"process"`
 	Origins map[string]Mark `json:"origins"`
 	Shards  []Shard         `json:"shards"`
+	Moving  []int           `json:"moving,omitempty"`
 }
 
 // World is a province, on this machine or run from it. It is safe for concurrent use.

@@ -22,6 +22,8 @@ type MarksAnswer struct {
 	Shards  []ShardJSON         `json:"shards,omitempty"`
 	// Holders has the processes of this carrier for each shard, where shards are placed.
 	Holders [][]string `json:"holders,omitempty"`
+	// Moving are the shards whose copy here is being filled or on its way out, and may lack anything.
+	Moving []int `json:"moving,omitempty"`
 }
 
 // MarkJSON is a fact.Mark.
@@ -107,6 +109,9 @@ func (n *Node) publishStatus() {
 func (n *Node) marks() MarksAnswer {
 	a := MarksAnswer{Process: n.Config.Name, Origins: map[string]MarkJSON{}}
 	for shard := range n.Replica.Shards() {
+		if n.Replica.Holds(shard) && !n.answersFor(shard) {
+			a.Moving = append(a.Moving, shard)
+		}
 		Marks(n.Replica.Marks(shard), a.Origins)
 	}
 	for _, s := range n.Replica.Status() {

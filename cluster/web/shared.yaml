@@ -320,7 +320,7 @@ paths:
       x-roles: [sre]
       summary: How far the process holds the facts of each origin
       responses:
-        '200': {description: a sequence number and a digest for each origin, content: {application/json: {schema: {type: object, required: [process, origins], properties: {process: {type: string}, origins: {type: object}, holders: {type: array, description: the processes of this carrier for each placed shard, items: {type: array, items: {type: string}}}}}}}}
+        '200': {description: a sequence number and a digest for each origin, content: {application/json: {schema: {type: object, required: [process, origins], properties: {process: {type: string}, origins: {type: object}, moving: {type: array, description: shards whose copy here is being filled or on its way out, items: {type: integer}}, holders: {type: array, description: the processes of this carrier for each placed shard, items: {type: array, items: {type: string}}}}}}}}
         default: {$ref: '#/components/responses/Problem'}
   /v1/monitor:
     get:
