@@ -139,6 +139,7 @@ func OpenWithReader(cfg node.Config, pages *web.Static, lists api.ListReader) (*
 	n.OnJoined(door.Documents)
 	n.ServeGuardians(door.IsGuardian)
 	n.Govern(door.Orders)
+	n.ExpectPlaced(catalog.Nucleic)
 	n.OnTopology(func(t *topology.Topology) {
 		s.source.SetStores(s.stores(t))
 		s.proposals.Lines.SetPeers(s.peers())

@@ -33,6 +33,7 @@ type Batch struct {
 	Until  time.Time `json:"until,omitzero"`   // with these entries the copy has all until then
 	Cut    Cut       `json:"cut,omitzero"`     // where the log begins; a copy that ends before it is kept, and another begins
 	Rotate bool      `json:"rotate,omitempty"` // the entries begin a segment, so that log and copy expire alike
+	Ended  time.Time `json:"ended,omitzero"`   // as in Coverage, of a copy that is handed over
 }
 
 // Position is a number of entries, and the hash of them all.
@@ -236,7 +237,7 @@ func (c *Copies) open(log string) (*logCopy, error) {
 			_ = json.Unmarshal(raw, &one.Coverage) // without it the copy claims less
 		}
 	}
-	one.Log = log
+	one.Log = ProcessOf(log)
 	c.byLog[log] = append(c.byLog[log], one)
 	return one, nil
 }
@@ -266,6 +267,9 @@ func (c *Copies) Take(b *Batch, now time.Time) (Position, error) {
 	}
 	if b.Until.After(one.Until) {
 		one.Until = b.Until
+	}
+	if !b.Ended.IsZero() {
+		one.Ended = b.Ended
 	}
 	// An idle log costs no write: after a crash its copy claims less than it has.
 	if len(b.Lines) > 0 {

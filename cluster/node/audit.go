@@ -13,11 +13,13 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"qianma/cluster/access"
 	"qianma/cluster/audit"
 	"qianma/cluster/identity"
+	"qianma/cluster/member"
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 )
@@ -37,8 +39,9 @@ type auditing struct {
 	records *audit.Recorder
 	witness *audit.Witness
 	copies  *audit.Copies
-	copying sync.WaitGroup            // of followAuditHorizon, and of copyLog, which alone uses held while it runs
-	held    map[string]audit.Position // where each holder's copy of this log was last known to end
+	copying sync.WaitGroup                  // of followAuditHorizon, and of copyLog, which alone uses held while it runs
+	held    map[string]audit.Position       // where each holder's copy of this log was last known to end
+	heir    atomic.Pointer[member.HandOver] // nil unless this process is leaving
 	own     OwnSearch
 	joined  func(identity.Person) ([]identity.Person, error)
 }
@@ -66,6 +69,7 @@ func (b *Base) openAudit() error {
 	}
 	b.audit.held = map[string]audit.Position{}
 	b.RPC.Handle(methodCopy, b.takeCopy)
+	b.RPC.Handle(member.MethodHandOver, b.serveHandOver)
 	b.access.Guard.Listen(b.writeDown)
 	b.access.Guard.OnFlush(b.audit.records.Flush)
 	b.RPC.Handle(methodWitness, b.seeLog)
@@ -86,6 +90,13 @@ func (b *Base) closeAudit() error {
 		ctx, cancel := context.WithTimeout(context.Background(), copyLastMax)
 		defer cancel()
 		_ = b.copyTo(ctx, peers[0]) // what is left is sent after the next start
+	}
+	if h := b.audit.heir.Load(); h != nil {
+		ctx, cancel := context.WithTimeout(context.Background(), copyCallMax)
+		defer cancel()
+		if err := b.handOver(ctx, h); err != nil {
+			b.Log.Warn("the last entries of the audit log were not handed over", "error", err)
+		}
 	}
 	err := b.audit.records.Close()
 	if b.audit.copies != nil {

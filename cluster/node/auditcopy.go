@@ -3,9 +3,11 @@ package node
 import (
 	"context"
 	"encoding/json"
+	"slices"
 	"time"
 
 	"qianma/cluster/audit"
+	"qianma/cluster/member"
 	"qianma/cluster/problem"
 )
 
@@ -78,7 +80,12 @@ func (b *Base) copyLog(ctx context.Context) {
 
 // copyTo brings one holder up to date.
 func (b *Base) copyTo(ctx context.Context, holder string) (err error) {
-	b.audit.held[holder], err = b.audit.log.CopyTo(b.Config.Name, b.audit.records.Until(), b.audit.held[holder], func(batch *audit.Batch) (p audit.Position, err error) {
+	b.audit.held[holder], err = b.audit.log.CopyTo(b.Config.Name, b.audit.records.Until(), b.audit.held[holder], b.sendCopy(ctx, holder))
+	return err
+}
+
+func (b *Base) sendCopy(ctx context.Context, holder string) func(*audit.Batch) (audit.Position, error) {
+	return func(batch *audit.Batch) (p audit.Position, err error) {
 		raw, err := json.Marshal(batch)
 		if err != nil {
 			return p, err
@@ -89,8 +96,23 @@ func (b *Base) copyTo(ctx context.Context, holder string) (err error) {
 			return p, err
 		}
 		return p, json.Unmarshal(raw, &p)
-	})
-	return err
+	}
+}
+
+// serveHandOver answers member.HandOver.
+func (b *Base) serveHandOver(ctx context.Context, req []byte) ([]byte, error) {
+	h := new(member.HandOver)
+	if err := member.Read(req, h); err != nil {
+		return nil, err
+	}
+	b.audit.records.Flush()
+	b.audit.heir.Store(h)
+	return nil, b.handOver(ctx, h)
+}
+
+func (b *Base) handOver(ctx context.Context, h *member.HandOver) error {
+	stays := func(process string) bool { return slices.Contains(h.Staying, process) }
+	return b.audit.copies.HandOver(b.Config.Name, b.audit.log, b.audit.records.Until(), stays, b.sendCopy(ctx, h.To))
 }
 
 // takeCopy answers a process of the other carrier that has its copy here.

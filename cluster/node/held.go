@@ -111,6 +111,7 @@ func (n *Node) openHeld() error {
 		return err
 	}
 	n.RPC.Handle(member.MethodExpect, n.expected.serve)
+	n.RPC.Handle(methodShared, n.serveShared)
 	for shard := range n.Replica.Shards() {
 		n.wg.Go(func() {
 			for {

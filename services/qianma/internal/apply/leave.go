@@ -123,6 +123,9 @@ func (j *job) takeAway(ctx context.Context, runs bool) error {
 			j.out.Println("no process answers: nothing is taken away on the hosts until they run")
 			return j.remember()
 		}
+		if err := j.handOver(ctx, leaving); err != nil {
+			return err
+		}
 		if err := j.end(ctx, leaving); err != nil {
 			return err
 		}

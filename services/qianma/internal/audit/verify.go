@@ -145,7 +145,7 @@ func (c *verifyCommand) local(r *report) error {
 func (c *verifyCommand) copies(r *report, marks map[string][]audit.Mark) (map[string][]string, error) {
 	good := map[string][]string{}
 	for _, dir := range c.glob("*/*/" + audit.CopiesDir + "/*/*") {
-		name := filepath.Base(filepath.Dir(dir))
+		name := audit.ProcessOf(filepath.Base(filepath.Dir(dir)))
 		m, _ := audit.MarkOf(dir) // Verify says why there is none
 		seen := of(m, marks[name])
 		for i := range seen {

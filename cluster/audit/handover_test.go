@@ -1,0 +1,37 @@
+package audit
+
+import (
+	"path/filepath"
+	"testing"
+	"time"
+)
+
+// A process leaves with copies of one that has left and of one that stays. Then its heir leaves too.
+func TestLogsOutliveTheirProcessesAndHolders(t *testing.T) {
+	logOf := func(n int) *Log {
+		l := reopen(t, t.TempDir())
+		must(t, l.Append([]Entry{entry(n)}))
+		return l
+	}
+	dir, later := t.TempDir(), noon.Add(time.Hour)
+	leaver, heir, last, own := holder(t, t.TempDir()), holder(t, t.TempDir()), holder(t, dir), logOf(9)
+	for n, process := range []string{"gone", "stays", "stays"} { // which has lost its first log
+		_, err := logOf(n).CopyTo(process, noon, Position{}, leaver.at(later))
+		must(t, err)
+	}
+	stays := func(process string) bool { return process == "stays" }
+	for n := range 2 {
+		must(t, own.Append([]Entry{entry(10 + n)}))
+		must(t, leaver.HandOver("leaver", own, noon, stays, heir.at(later)))
+	}
+	must(t, heir.HandOver("heir", logOf(20), noon, stays, last.at(later)))
+	must(t, last.Close())
+	found, err := holder(t, dir).Search(Query{})
+	must(t, err)
+	if gaps := Gaps(Query{}, nil, found.Copies); len(found.Entries) != 6 || len(gaps) != 1 || gaps[0].Process != "stays" {
+		t.Errorf("%+v, with the gaps %+v", found.Entries, gaps)
+	}
+	if dirs, _ := filepath.Glob(filepath.Join(dir, "leaver@*", "*")); len(dirs) != 1 {
+		t.Errorf("after a repeat there are %v", dirs)
+	}
+}
