@@ -20,6 +20,8 @@ type Retention struct {
 	Audit int64 `json:"audit,omitempty"` // the horizon of audit logs
 	// Stalled is the clock of the process while the carriers do not agree on Now; else 0.
 	Stalled int64 `json:"stalled,omitempty"`
+	// Unordered says that the carriers vote, but on no policy and no erasure. That costs no backup.
+	Unordered bool `json:"unordered,omitempty"`
 }
 
 // AskRetention asks a replica for that of its first shard.

@@ -20,6 +20,7 @@ func (n *Node) serveRetention(ctx context.Context, _ []byte) ([]byte, error) {
 	}
 	votes := retention.Votes(v)
 	r := member.Retention{Audit: retention.Agree(votes, nil).Whole()[retention.Audit]}
+	r.Unordered = len(votes) > 0 && retention.HeadOf(v).Unordered()
 	clock, agreed := n.Clock.Now().UnixMilli(), false
 	if r.Now, agreed = retention.Time(votes, clock); !agreed {
 		r.Stalled = clock

@@ -63,7 +63,7 @@ func Open(cfg Config, machines func(shard int) machine.Machine) (_ *Node, err er
 	if err := n.openHeld(); err != nil {
 		return nil, err
 	}
-	n.copyVotes()
+	n.copyVotes(machines)
 	n.followTopology()
 	return n, nil
 }

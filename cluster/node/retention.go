@@ -106,7 +106,7 @@ func (n *Node) answerDecided(ctx context.Context, known uint64, read func(machin
 }
 
 // copyVotes has each shard follow the governor's.
-func (n *Node) copyVotes() {
+func (n *Node) copyVotes(machines func(shard int) machine.Machine) {
 	ask := func(ctx context.Context, q retention.Query) (retention.Page, error) {
 		var v votes
 		err := n.askGovernor(ctx, methodVotes, q, &v)
@@ -114,13 +114,25 @@ func (n *Node) copyVotes() {
 	}
 	for shard := range n.Replica.Shards() {
 		if shard > 0 || n.Config.Subsystem != catalog.Governor {
-			n.vote(shard, func(ctx context.Context, v *retention.Voter) error { return v.Copy(ctx, ask) })
+			late := n.latecomers(machines, shard)
+			n.vote(shard, func(ctx context.Context, v *retention.Voter) error { v.Late = late; return v.Copy(ctx, ask) })
 		}
 	}
 	n.Web.Metrics().MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "qianma_retention_lag_seconds",
 		Help: "Age of the oldest trusted vote or finished sweep of any shard; 0 where nothing is to be deleted.",
 	}, func() float64 { return n.retentionLag().Seconds() }))
+}
+
+func (n *Node) latecomers(machines func(shard int) machine.Machine, shard int) *retention.Latecomers {
+	if n.Config.Subsystem == catalog.Governor { // its check reads the shards themselves
+		return nil
+	}
+	rules, ok := machines(shard).(retention.Restater)
+	if !ok {
+		return nil
+	}
+	return &retention.Latecomers{Rules: rules, Blocks: n.Replica.Blocks, Now: n.Clock.Now}
 }
 
 // vote repeats step while this node leads a shard whose upgrade is finished.

@@ -54,6 +54,7 @@ type Voter struct {
 	Group   Group
 	Shard   int
 	Carrier string
+	Late    *Latecomers // nil: the shard has none
 
 	source, here uint64 // the heads as of the last copy
 }
@@ -94,6 +95,11 @@ func (v *Voter) Copy(ctx context.Context, ask func(context.Context, Query) (Page
 			return err
 		}
 		if page, err = ask(ctx, Query{Carrier: v.Carrier, After: page.Erasures[len(page.Erasures)-1]}); err != nil {
+			return err
+		}
+	}
+	if v.Late != nil {
+		if err := v.Late.restate(ctx, v); err != nil {
 			return err
 		}
 	}

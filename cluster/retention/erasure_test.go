@@ -14,3 +14,10 @@ func TestBothFormsOfAnErasureAreRead(t *testing.T) {
 		t.Errorf("together they are %v", both)
 	}
 }
+
+func TestATracelessErasureIsRead(t *testing.T) {
+	const stored = "\x8a\x7d\x19\x01\x00\x00\x00\x00\x00\x00\x00\x050123456789abcdef"
+	if e, ok := DecodeErasure([]byte(stored)); !ok || !e.Traceless || e.Until != 5 || string(e.Fact()) != stored {
+		t.Errorf("%+v", e)
+	}
+}

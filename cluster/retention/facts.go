@@ -16,19 +16,22 @@ const (
 	fieldVote    protowire.Number = 2000
 	fieldErasure protowire.Number = 2001
 	fieldRestore protowire.Number = 2002
+	// fieldRestated is of a command alone: the fact in it is what is stored.
+	fieldRestated protowire.Number = 2003
 )
 
 var (
-	tagVote    = protowire.AppendTag(nil, fieldVote, protowire.BytesType)
-	tagErasure = protowire.AppendTag(nil, fieldErasure, protowire.BytesType)
-	tagRestore = protowire.AppendTag(nil, fieldRestore, protowire.BytesType)
+	tagVote     = protowire.AppendTag(nil, fieldVote, protowire.BytesType)
+	tagErasure  = protowire.AppendTag(nil, fieldErasure, protowire.BytesType)
+	tagRestore  = protowire.AppendTag(nil, fieldRestore, protowire.BytesType)
+	tagRestated = protowire.AppendTag(nil, fieldRestated, protowire.BytesType)
 
 	errMalformed = errors.New("retention: malformed fact")
 )
 
-// Is reports whether a command or fact is a Vote, an Erasure or a Restore.
+// Is reports whether a command or fact is a Vote, an Erasure or a Restore, or comes from Latecomers.
 func Is(fact []byte) bool {
-	return len(fact) > 0 && fact[0] >= 0x80 && (bytes.HasPrefix(fact, tagVote) || bytes.HasPrefix(fact, tagErasure) || bytes.HasPrefix(fact, tagRestore))
+	return len(fact) > 0 && fact[0] >= 0x80 && (bytes.HasPrefix(fact, tagVote) || bytes.HasPrefix(fact, tagErasure) || bytes.HasPrefix(fact, tagRestore) || bytes.HasPrefix(fact, tagRestated))
 }
 
 func wrap(tag, body []byte) []byte { return protowire.AppendBytes(bytes.Clone(tag), body) }
@@ -112,6 +115,9 @@ type Erasure struct {
 	// Measured is the time of the newest measure within its term that the erasure's check saw; 1: it
 	// saw none. A later one was on its way, and stays. 0: not stated, and none stays.
 	Measured int64 `json:",omitempty"`
+	// Traceless says that a backup from before the erasure was restored. It may lack what the erasure
+	// took, so nothing tells an old file from a late one. Rows have it apart: see TracelessUntil.
+	Traceless bool `json:",omitempty"`
 }
 
 // Covers reports whether a fact of a time is erased. term is the end of a measure, and else 0.
@@ -123,7 +129,7 @@ func (e Erasure) measured() int64 { return cmp.Or(e.Measured, e.Until) }
 
 // With is what two erasures of a person cover together. Either may be the zero value.
 func (e Erasure) With(o Erasure) Erasure {
-	both := Erasure{max(e.Until, o.Until), cmp.Or(e.Person, o.Person), max(e.measured(), o.measured())}
+	both := Erasure{Until: max(e.Until, o.Until), Person: cmp.Or(e.Person, o.Person), Measured: max(e.measured(), o.measured())}
 	if both.Measured == both.Until {
 		both.Measured = 0
 	}
@@ -152,16 +158,23 @@ func (e Erasure) append(dst []byte) []byte {
 }
 
 // Fact encodes the erasure.
-func (e Erasure) Fact() []byte { return wrap(tagErasure, e.append(e.appendMeasured(nil))) }
+func (e Erasure) Fact() []byte {
+	body := e.appendMeasured(nil)
+	if e.Traceless {
+		body = append(body, 1)
+	}
+	return wrap(tagErasure, e.append(body))
+}
 
 // DecodeErasure reports whether a fact is an erasure.
 func DecodeErasure(fact []byte) (Erasure, bool) {
 	body, ok := unwrap(tagErasure, fact)
-	if !ok || len(body) != erasureSize && len(body) != 8+erasureSize {
+	n := len(body) - erasureSize
+	traceless := (n == 1 || n == 9) && body[n-1] == 1
+	if !ok || n != 0 && n != 8 && !traceless {
 		return Erasure{}, false
 	}
-	n := len(body) - erasureSize
-	e := Erasure{timeIn(body[n:]), Person(body[n+8:]), timeIn(body[:n])}
+	e := Erasure{timeIn(body[n:]), Person(body[n+8:]), timeIn(body[:n]), traceless}
 	return e, e.Until > 0 && e.Person != Person{}
 }
 

@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/json"
+	"slices"
 	"time"
 
 	"qianma/cluster/machine"
@@ -17,16 +18,18 @@ import (
 //	~ h                Head, as JSON
 //	~ v carrier        its newest vote
 //	~ e person         the greatest Until of the person's erasures
+//	~ r sum(person)    the greatest Until of those that are Traceless
 //	~ t ^until person  an erasure, newest first
 //
 // The value of e and the key of t end in Measured, where that is stated.
 const Table = '~'
 
 var (
-	keyHead     = []byte{Table, 'h'}
-	keyVotes    = []byte{Table, 'v'}
-	keyErased   = []byte{Table, 'e'}
-	keyErasures = []byte{Table, 't'}
+	keyHead      = []byte{Table, 'h'}
+	keyVotes     = []byte{Table, 'v'}
+	keyErased    = []byte{Table, 'e'}
+	keyErasures  = []byte{Table, 't'}
+	keyTraceless = []byte{Table, 'r'}
 )
 
 func key(table, name []byte) []byte { return append(bytes.Clone(table), name...) }
@@ -54,6 +57,11 @@ func HeadOf(r machine.Reader) (h Head) {
 	return h
 }
 
+// Unordered reports whether nothing is deleted but what goes without a policy or an erasure.
+func (h Head) Unordered() bool {
+	return h.Erasures == 0 && !slices.ContainsFunc(Limits, func(l Limit) bool { return h.Horizons[l.Class] > 0 })
+}
+
 // Sum changes with every vote and erasure.
 func (h Head) Sum() uint64 { return h.VotesSum + h.ErasuresSum }
 
@@ -76,9 +84,23 @@ func ErasedUntil(r machine.Reader, p Person) int64 { return ErasureOf(r, p).Unti
 // ErasureOf is all of a person's in one; the zero value for most people.
 func ErasureOf(r machine.Reader, p Person) Erasure {
 	if raw, _ := r.Get(key(keyErased, p[:])); len(raw) >= 8 {
-		return Erasure{timeIn(raw), p, timeIn(raw[8:])}
+		return Erasure{Until: timeIn(raw), Person: p, Measured: timeIn(raw[8:])}
 	}
 	return Erasure{}
+}
+
+func tracelessKey(p Person) []byte {
+	return binary.BigEndian.AppendUint64(bytes.Clone(keyTraceless), sum(p[:]))
+}
+
+// TracelessUntil is the time up to which a person's erased facts may have left no trace here; 0: all have.
+func TracelessUntil(r machine.Reader, p Person) int64 {
+	raw, _ := r.Get(tracelessKey(p))
+	return timeIn(raw)
+}
+
+func (e Erasure) isNewlyTraceless(r machine.Reader) bool {
+	return e.Traceless && e.Until > TracelessUntil(r, e.Person)
 }
 
 // Erasures calls fn with those after one, or with all after the zero value, newest first.
@@ -89,7 +111,7 @@ func Erasures(r machine.Reader, after Erasure, fn func(Erasure) bool) {
 	}
 	r.Scan(start, end(keyErasures), func(k, _ []byte) bool {
 		k = k[len(keyErasures):]
-		return fn(Erasure{^timeIn(k), Person(k[8:]), timeIn(k[erasureSize:])})
+		return fn(Erasure{Until: ^timeIn(k), Person: Person(k[8:]), Measured: timeIn(k[erasureSize:])})
 	})
 }
 
@@ -122,8 +144,11 @@ const CodeTooYoung = "horizon_too_young"
 
 // Decide is Machine.Decide for a command that Is of this package.
 func Decide(r machine.Reader, at int64, command []byte) machine.Decision {
+	if fact, ok := unwrap(tagRestated, command); ok {
+		return machine.Decision{Status: machine.Accepted, Fact: fact}
+	}
 	if e, ok := DecodeErasure(command); ok {
-		if _, held := r.Get(e.key()); held {
+		if _, held := r.Get(e.key()); held && !e.isNewlyTraceless(r) {
 			return machine.Decision{Status: machine.Duplicate}
 		}
 		return machine.Decision{Status: machine.Accepted, Fact: command}
@@ -167,6 +192,9 @@ func Fold(tx machine.Tx, fact []byte) error {
 }
 
 func (h *Head) foldErasure(tx machine.Tx, e Erasure) {
+	if e.isNewlyTraceless(tx) {
+		tx.Set(tracelessKey(e.Person), binary.BigEndian.AppendUint64(nil, uint64(e.Until)))
+	}
 	if _, held := tx.Get(e.key()); held {
 		return
 	}

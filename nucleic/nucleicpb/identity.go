@@ -99,10 +99,13 @@ func appendResult(dst, tube []byte, revision uint32, lab []byte, o Outcome) []by
 
 // Stands reports whether f, encoded as rawF, stands where g, encoded as rawG,
 // has the same identity. The earlier witness stands, and of two equal times
-// the smaller bytes; a site alone is renamed by its latest opening.
+// a swab that outlives an erasure, then the smaller bytes; a site alone is renamed by its latest opening.
 func Stands(f *Fact, rawF []byte, g *Fact, rawG []byte) bool {
 	if f.Kind == KindSiteOpened {
 		return before(g.At(), rawG, f.At(), rawF)
+	}
+	if f.Kind == KindRegistered && f.At() == g.At() && f.Registered.Outlives != g.Registered.Outlives {
+		return f.Registered.Outlives > g.Registered.Outlives
 	}
 	return before(f.At(), rawF, g.At(), rawG)
 }
@@ -114,6 +117,9 @@ func Stands(f *Fact, rawF []byte, g *Fact, rawG []byte) bool {
 func (m *Registered) StandsOver(raw []byte, other *Registered, rawOther []byte) bool {
 	if m.Rev() != other.Rev() {
 		return m.Rev() > other.Rev()
+	}
+	if m.SampledAt == other.SampledAt && m.Outlives != other.Outlives {
+		return m.Outlives > other.Outlives
 	}
 	return before(m.SampledAt, raw, other.SampledAt, rawOther)
 }

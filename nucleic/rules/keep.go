@@ -13,7 +13,10 @@ import (
 // What stays of a fact. docs/retention-tubes.md has the rules in words, and middle-store/fold/forget.go
 // has them for its rows.
 
-var _ retention.Forgetter = (*Machine)(nil)
+var (
+	_ retention.Forgetter = (*Machine)(nil)
+	_ retention.Restater  = (*Machine)(nil)
+)
 
 // everybody is whose a fact is that names nobody.
 var everybody retention.Person
@@ -149,7 +152,7 @@ func (k *keeper) swab(s nucleicpb.Registered) nucleicpb.Registered {
 	switch {
 	case k.named(&s):
 		return s
-	case !k.stays(s.SampledAt):
+	case !k.stays(s.SampledAt), k.terms.ErasedUntil(retention.Person(s.Person)) > 0 && k.tube().hasRestated(k.r, &s, k.named):
 		return nucleicpb.Registered{}
 	}
 	return s.Nameless(k.isVoid(s))

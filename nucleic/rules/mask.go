@@ -162,11 +162,50 @@ func (m *Machine) outlives(r machine.Reader, s *nucleicpb.Registered) int64 {
 	if s.SampledAt > until || s.SampledAt < until-lateMost {
 		return 0
 	}
-	for held := range m.tube(r, s.Tube).swabs(r) {
+	t := m.tube(r, s.Tube)
+	found := func(res nucleicpb.Resulted) bool {
+		return res.Outcome != nucleicpb.OutcomeNegative && res.ReportedAt >= s.SampledAt
+	}
+	if s.SampledAt <= retention.TracelessUntil(r, retention.Person(s.Person)) && !slices.ContainsFunc(t.verdicts(r).results, found) {
+		return 0 // nothing tells them apart, but nobody is erased while a finding colours
+	}
+	for held := range t.swabs(r) {
 		erased := isNameless(held) || bytes.Equal(held.Person, s.Person) && held.Dated() <= until
 		if erased && max(held.SampledAt-s.SampledAt, s.SampledAt-held.SampledAt) < nucleicpb.Apart.Milliseconds() {
 			return 0
 		}
 	}
 	return until
+}
+
+// Restate implements retention.Restater, for swabs and rebindings.
+func (m *Machine) Restate(r machine.Reader, raw []byte, missed func(retention.Person) int64) []byte {
+	if !m.understood(raw) {
+		return nil
+	}
+	s := swabOf(&m.fact)
+	if len(s.Person) != personSize {
+		return nil
+	}
+	until := missed(retention.Person(s.Person))
+	if s.Dated() > until || s.SampledAt < until-lateMost {
+		return nil
+	}
+	var t tube
+	t.load(r, s.Tube, nil)
+	if t.hasRestated(r, &s, func(held *nucleicpb.Registered) bool { return held.Outlives >= until }) {
+		return nil
+	}
+	s.Outlives, s.Recalls = until, nil
+	return s.AppendFact(nil)
+}
+
+// hasRestated reports whether the tube has a swab once more, in a form that counts.
+func (t *tube) hasRestated(r machine.Reader, s *nucleicpb.Registered, counts func(*nucleicpb.Registered) bool) bool {
+	for held := range t.swabs(r) {
+		if held.Outlives > s.Outlives && bytes.Equal(held.Person, s.Person) && held.SampledAt == s.SampledAt && held.Rev() == s.Rev() && counts(&held) {
+			return true
+		}
+	}
+	return false
 }

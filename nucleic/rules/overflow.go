@@ -33,7 +33,7 @@ func (m *Machine) foldOverflow(tx machine.Tx, reg *nucleicpb.Registered, body []
 func (m *Machine) storeSwab(tx machine.Tx, t *tube, table byte, reg *nucleicpb.Registered, body []byte) {
 	key, body := m.swabRow(t, table, reg, body)
 	t.overflowed = t.overflowed || key[0] == tableOverflow
-	if old, ok := tx.Get(key); !ok || bytes.Compare(body, old) < 0 {
+	if old, ok := tx.Get(key); !ok || reg.StandsOver(body, &decoded(swabFact(old)).Registered, old) {
 		tx.Set(key, body)
 	}
 }

@@ -25,14 +25,16 @@ func (Rules) Keep(_ machine.Reader, t *retention.Terms, fact []byte) []byte {
 // lateDays is how many days before that of an erasure a dose may be given that is first sent after it.
 const lateDays = 7
 
+func dayAt(ms int64) int32 { return int32((ms/1000 + zone) / 86400) }
+
 func mayBeLate(d *vaccinepb.DoseGiven, until int64) bool {
-	day := int32((until/1000 + zone) / 86400)
+	day := dayAt(until)
 	return day-lateDays <= d.Day && d.Day <= day
 }
 
 // outlives is until for a dose of the days before an erasure that never had it; else 0.
 func outlives(r machine.Reader, d *vaccinepb.DoseGiven, until int64) int64 {
-	if !mayBeLate(d, until) {
+	if !mayBeLate(d, until) || d.Day <= dayAt(retention.TracelessUntil(r, d.Person)) {
 		return 0
 	}
 	mark, prefix := d.Mark(), personPrefix(d.Person)
@@ -56,4 +58,24 @@ func (m Rules) Forget(tx machine.Tx, _ *retention.Terms, fact, kept []byte) {
 	if f, err := vaccinepb.Decode(fact); err == nil {
 		tx.Delete(factKey(f.PersonOf(), vaccinepb.IDOf(fact)))
 	}
+}
+
+// Restate implements retention.Restater, for a dose that nobody has corrected.
+func (Rules) Restate(r machine.Reader, fact []byte, missed func(retention.Person) int64) []byte {
+	f, err := vaccinepb.Decode(fact)
+	if err != nil || f.Kind != vaccinepb.KindDoseGiven {
+		return nil
+	}
+	d, until := &f.DoseGiven, missed(f.PersonOf())
+	if until == 0 || f.Time() > until || !mayBeLate(d, until) {
+		return nil
+	}
+	d.Outlives = until
+	again := d.AppendFact(nil)
+	for _, held := range recordsOf(r, d.Person) {
+		if held.ID == vaccinepb.IDOf(again) || held.Fact.Corrected.Target == vaccinepb.IDOf(fact) {
+			return nil
+		}
+	}
+	return again
 }

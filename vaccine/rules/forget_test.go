@@ -47,3 +47,24 @@ func TestADoseThatAnErasureNeverHadOutlivesIt(t *testing.T) {
 		}
 	}
 }
+
+func TestADoseThatOvertookItsTombstoneIsRestatedOnce(t *testing.T) {
+	until, late := now.UnixMilli()-1000, dose(1, today)
+	tombstone := retention.Erasure{Until: until, Person: person}.Fact()
+	restate := func(more ...[]byte) []byte {
+		return rules.Rules{}.Restate(holding(t, append(more, late, tombstone)...), late, func(retention.Person) int64 { return until })
+	}
+	again := restate()
+	if doses := rules.HistoryOf(holding(t, late, tombstone, again), person).Doses; len(doses) != 1 {
+		t.Errorf("shown: %+v", doses)
+	}
+	if restate(again) != nil || restate(corrected(late, func(c *vaccinepb.Corrected) { c.At = until + 1 })) != nil {
+		t.Error("restated twice, or after its withdrawal")
+	}
+}
+
+func TestAnOlderBackupLetsNoErasedDoseReturn(t *testing.T) {
+	mem := holding(t, retention.Erasure{Until: now.UnixMilli() - retention.Day, Person: person, Traceless: true}.Fact())
+	expect(t, mem, dose(1, today-1), machine.Rejected, retention.CodeErased)
+	expect(t, mem, dose(1, today), machine.Accepted, "")
+}

@@ -64,7 +64,21 @@ func (c *Restore) erasures(out *term.Output, o *opened) ([]retention.Erasure, er
 		}
 		out.Println("WARNING: the backup " + name + " cannot be read: erase again whoever was erased since the one before it")
 	}
-	return slices.Collect(maps.Keys(all)), nil
+	return o.traced(all), nil
+}
+
+// traced marks the erasures that came after the backup: it may lack the swabs and doses that they took.
+func (o *opened) traced(all map[retention.Erasure]bool) []retention.Erasure {
+	own, out := map[retention.Erasure]bool{}, map[retention.Erasure]bool{}
+	_ = erasuresOf(o.f, o.Backup, o.id, own) // one that cannot be read counts as later
+	for e := range all {
+		e.Traceless = false // the backup's own marks come with its facts
+		marked := e
+		marked.Traceless = true
+		e.Traceless = !own[e] && !own[marked]
+		out[e] = true
+	}
+	return slices.Collect(maps.Keys(out))
 }
 
 // erasuresPerCall fit into one proposal.

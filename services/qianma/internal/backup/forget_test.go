@@ -44,10 +44,11 @@ func only(n uint64) func(uint64) bool { return func(seq uint64) bool { return se
 // years is a trial with holders that sweep, each by itself.
 type years struct {
 	*trial
-	up      map[string]*store
-	doubted bool
-	stalled int64
-	named   bool // the recipients are
+	up        map[string]*store
+	doubted   bool
+	stalled   int64
+	unordered bool
+	named     bool // the recipients are
 }
 
 func beginYears(t *testing.T) *years {
@@ -89,7 +90,7 @@ func (y *years) on(day int) (*Backup, error) {
 	y.Helper()
 	k, last := y.taker()
 	k.calls, k.pieceBytes, k.doubted, k.votes.Now = y, 8<<10, y.doubted, dayOf(day).UnixMilli()
-	k.votes.Stalled = y.stalled
+	k.votes.Stalled, k.votes.Unordered = y.stalled, y.unordered
 	h := holders{reach: map[string]uint64{}}
 	for name, s := range y.up {
 		h.mark, h.names = s.holders().mark, append(h.names, name)
@@ -179,6 +180,25 @@ func TestOnlyWhatWasSweptIsCopiedAndNothingReturns(t *testing.T) {
 	y.live(5, 1)
 	if b := y.good(5); b.Facts() != 200 {
 		t.Errorf("%d facts, from a carrier that has swept less", b.Facts())
+	}
+}
+
+func TestWhatExpiresWithoutAPolicyCostsNoBackup(t *testing.T) {
+	y := beginYears(t)
+	y.live(0, 9)
+	y.unordered = true
+	for day := range 8 {
+		y.s.sweep(1, only(uint64(day)))
+		y.good(day)
+	}
+	if names, _ := y.f.names(); len(names) != 8 {
+		t.Errorf("%d of 8 backups are left", len(names))
+	}
+	y.unordered = false
+	y.good(8)
+	y.good(13)
+	if all, _ := y.plain(); bytes.Contains(all, []byte("<0>6 ")) {
+		t.Error("under a policy, what was swept stays")
 	}
 }
 
@@ -274,10 +294,13 @@ func TestAnOlderBackupGetsTheNewestErasures(t *testing.T) {
 	y.add(erased.Fact())
 	y.s.sweep(9, func(seq uint64) bool { return seq < 4 })
 	check(t, sameHistory(t.Context(), y.s, "a", block), sameHistory(t.Context(), y.up["b"], "b", y.s.blocks[0]))
-	y.good(1)
+	newest := &opened{Backup: y.good(1), f: y.f, id: y.id}
 	var said strings.Builder
 	out := term.New(&said, &said)
-	if got, err := new(Restore).erasures(out, old); err != nil || !slices.Equal(got, []retention.Erasure{erased}) {
+	if got, err := new(Restore).erasures(out, newest); err != nil || !slices.Equal(got, []retention.Erasure{erased}) {
+		t.Errorf("%v, %v", got, err)
+	}
+	if got, err := new(Restore).erasures(out, old); err != nil || !slices.Equal(got, []retention.Erasure{{Until: erased.Until, Person: erased.Person, Traceless: true}}) {
 		t.Errorf("%v, %v", got, err)
 	}
 	y.id = newKey(t)

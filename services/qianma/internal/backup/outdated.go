@@ -62,7 +62,9 @@ func (t *taker) askVotes(ctx context.Context, last *Backup) {
 			t.votes = r
 		}
 	}
-	t.votes.Now = cmp.Or(t.votes.Now, last.Retention.Now)
+	if t.votes.Now == 0 {
+		t.votes.Now, t.votes.Unordered = last.Retention.Now, last.Retention.Unordered
+	}
 }
 
 // date writes into a backup which earlier ones it outdates.
@@ -79,7 +81,7 @@ func (t *taker) date(b, last *Backup) error {
 		return err
 	}
 	now = cmp.Or(now, b.Taken.UnixMilli())
-	b.Retention.Now = now
+	b.Retention.Now, b.Retention.Unordered = now, t.votes.Unordered
 	if len(names) == 0 {
 		return nil
 	}
@@ -88,8 +90,11 @@ func (t *taker) date(b, last *Backup) error {
 			b.Retention.Outdated = append(b.Retention.Outdated, Outdated{o.UpTo, min(o.After, now)})
 		}
 	}
+	if t.votes.Unordered && (last.Retention.Unordered || last.Retention.Now == 0) {
+		return nil
+	}
 	since := min(cmp.Or(last.Retention.Now, last.Taken.UnixMilli()), now)
-	if t.swept {
+	if t.swept || last.Retention.Unordered { // the first ordered sweep may have run while the last backup was taken
 		b.Retention.Outdated = append(b.Retention.Outdated, Outdated{names[len(names)-1], since})
 	}
 	if len(t.unfollowed) > 0 {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"path/filepath"
 	"regexp"
+	"slices"
 
 	"qianma/cluster/retention"
 )
@@ -22,13 +23,15 @@ var auditSegment = regexp.MustCompile(`/audit[^/]*/([^/]+/){0,2}[0-9]{16}\.log$`
 
 func isAudit(path string) bool { return auditSegment.MatchString(filepath.ToSlash(path)) }
 
-var erasureSize, measuredSize = len(retention.Erasure{}.Fact()), len(retention.Erasure{Measured: 1}.Fact())
+var erasureForms = []retention.Erasure{{}, {Measured: 1}, {Traceless: true}, {Measured: 1, Traceless: true}}
 
 // inTombstone reports whether p[at:end] is the person of an erasure.
 func inTombstone(p []byte, at, end int) bool {
-	_, ok := retention.DecodeErasure(p[max(0, end-erasureSize):end])
-	_, measured := retention.DecodeErasure(p[max(0, end-measuredSize):end])
-	return end-at == len(retention.Person{}) && (ok || measured || inDecision(p[:at]))
+	ends := func(form retention.Erasure) bool {
+		_, ok := retention.DecodeErasure(p[max(0, end-len(form.Fact())):end])
+		return ok
+	}
+	return end-at == len(retention.Person{}) && (slices.ContainsFunc(erasureForms, ends) || inDecision(p[:at]))
 }
 
 // inDecision reports whether what stands before a person begins a displaypb.PersonErased: its

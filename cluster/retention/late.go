@@ -1,0 +1,120 @@
+package retention
+
+import (
+	"cmp"
+	"context"
+	"sort"
+	"time"
+
+	"qianma/cluster/fact"
+	"qianma/cluster/machine"
+)
+
+// An erasure reaches a shard some time after its check. What the shard takes meanwhile may be dated
+// before the erasure, and nobody has seen it. So the shard says it again, as outliving the erasure,
+// before its vote lets the first one be deleted.
+
+// Restater is a Machine whose facts can outlive an erasure.
+type Restater interface {
+	// Restate returns a fact as it would have been stored behind its person's tombstone; nil: there
+	// is no need, or that is held. missed is the Until of an erasure that has not seen it, or 0.
+	Restate(r machine.Reader, fact []byte, missed func(Person) int64) []byte
+}
+
+// Latecomers finds such facts for one Voter.
+type Latecomers struct {
+	Rules  Restater
+	Blocks func(shard int, o fact.Origin, after uint64, maxBytes int) ([]fact.Block, error)
+	Now    func() time.Time
+
+	done map[Erasure]bool
+	of   uint64                 // the Head.ErasuresSum that read is for
+	read map[fact.Origin]uint64 // where an interrupted search goes on
+}
+
+const (
+	// overtaken is how long before a vote an erasure may be dated that arrives after it.
+	overtaken = Day / 24
+	lateBytes = 256 << 10
+)
+
+// restate reads what this carrier has committed since each erasure that its vote may not have waited for.
+func (l *Latecomers) restate(ctx context.Context, v *Voter) error {
+	recent, open, from := map[Erasure]bool{}, map[Person]int64{}, int64(0)
+	if err := v.read(ctx, func(r machine.Reader) {
+		if sum := HeadOf(r).ErasuresSum; sum != l.of || l.read == nil {
+			l.of, l.read = sum, map[fact.Origin]uint64{}
+		}
+		last, _ := VoteOf(r, v.Carrier)
+		Erasures(r, Erasure{}, func(e Erasure) bool {
+			if e.Until <= min(last.Erasures, last.At-overtaken) {
+				return false
+			}
+			if recent[e] = true; !l.done[e] {
+				open[e.Person], from = ErasedUntil(r, e.Person), e.Until
+			}
+			return true
+		})
+	}); err != nil || len(open) == 0 {
+		return err
+	}
+	for o, mark := range v.Group.Marks(v.Shard) {
+		if o.Carrier != v.Carrier {
+			continue
+		}
+		after, err := l.seek(v.Shard, o, mark.Seq, from)
+		for after = max(after, l.read[o]); err == nil && after < mark.Seq; {
+			l.read[o] = after
+			after, err = l.step(ctx, v, o, after, open)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	l.done = recent
+	return nil
+}
+
+func committedAt(b *fact.Block) int64 { return b.Stamp / int64(time.Millisecond) }
+
+// seek is how many facts of a chain were committed up to a time.
+func (l *Latecomers) seek(shard int, o fact.Origin, all uint64, at int64) (_ uint64, failed error) {
+	n := sort.Search(int(all), func(after int) bool {
+		blocks, err := l.Blocks(shard, o, uint64(after), 1)
+		failed = cmp.Or(failed, err)
+		return len(blocks) == 0 || committedAt(&blocks[0]) > at
+	})
+	return uint64(n), failed
+}
+
+// step restates what some blocks have of the erased, and returns where they end.
+func (l *Latecomers) step(ctx context.Context, v *Voter, o fact.Origin, after uint64, erased map[Person]int64) (_ uint64, err error) {
+	blocks, err := l.Blocks(v.Shard, o, after, lateBytes)
+	if err != nil || len(blocks) == 0 {
+		return 0, cmp.Or(err, fact.ErrGap)
+	}
+	var again [][]byte
+	unread := v.read(ctx, func(r machine.Reader) {
+		for _, b := range blocks {
+			if b.Compacted() || b.Stamp > l.Now().Add(time.Minute).UnixNano() { // the stamp of another block, or of a wrong clock
+				continue
+			}
+			missed := func(p Person) int64 {
+				if erased[p] < committedAt(&b) {
+					return erased[p]
+				}
+				return 0
+			}
+			err = cmp.Or(err, b.Facts(func(_ uint64, data []byte) bool {
+				if f := l.Rules.Restate(r, data, missed); f != nil {
+					again = append(again, wrap(tagRestated, f))
+				}
+				return true
+			}))
+		}
+	})
+	if err = cmp.Or(err, unread, ctx.Err()); err == nil && len(again) > 0 {
+		err = v.commit(ctx, again...)
+	}
+	return blocks[len(blocks)-1].Last(), err
+}
