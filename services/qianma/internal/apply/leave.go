@@ -174,7 +174,9 @@ func (j *job) safe(ctx context.Context) (runs bool, err error) {
 	if j.Lost { // whoever is gone already costs a group nothing
 		cost = slices.DeleteFunc(slices.Clone(lost), func(name string) bool { return !answers(name) })
 	}
-	err = oneAtATime(moved)
+	if err = oneAtATime(moved); err == nil && !j.Lost {
+		err = orphaned(r, j.site.Topology.Replicated(), j.leaves)
+	}
 	if err == nil && len(cost) > 0 {
 		err = j.until(ctx, min(j.Wait, steadyMax), func(r status.Report) error { return risk(j.former.groups(r), cost...) })
 	}

@@ -46,3 +46,16 @@ func stranded(r status.Report, dead []string) error {
 	}
 	return nil
 }
+
+// orphaned refuses to dismiss, at both carriers at once, all processes of a subsystem that goes
+// on. Where shards are not placed they stop before their successors start, which would begin empty.
+func orphaned(r status.Report, subsystems []string, leaves func(process string) bool) error {
+	for _, subsystem := range subsystems {
+		has := func(p status.Process) bool { return p.Subsystem == subsystem }
+		stays := func(p status.Process) bool { return has(p) && !leaves(p.Name) }
+		if slices.ContainsFunc(r.Processes, has) && !slices.ContainsFunc(r.Processes, stays) {
+			return problem.New(Risk, "every process of "+subsystem+" would leave before a new one has its facts; nothing was changed", "change the hosts of one carrier, apply, then those of the other")
+		}
+	}
+	return nil
+}
