@@ -1305,7 +1305,8 @@ paths:
       x-scope: person
       summary: Stop following the provinces of an arrival
       description: >
-        What was heard counts for 14 more days, so no colour changes.
+        What was heard counts for 14 more days. It is refused with arrival_needed while a national measure
+        lasts longer than that, or a swab of the last 48 hours has no result.
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
         - $ref: "#/components/parameters/Ack"

@@ -62,12 +62,16 @@ type changingStore struct {
 	people  map[pb.PersonID]pb.Person
 	marks   [2]uint64
 	changed []uint32
+	cutAt   atomic.Int64 // since when it has not heard of one carrier; 0: it hears both
 }
 
 func (s *changingStore) Call(_ context.Context, _, method string, raw []byte) ([]byte, error) {
 	s.Lock()
 	defer s.Unlock()
 	head := pb.LookupResponse{Marks: pb.Marks{{Origin: 1, Seq: s.marks[0]}, {Origin: 2, Seq: s.marks[1]}}, Freshness: freshAsOf(s.gate.clock.Now())}
+	if at := s.cutAt.Load(); at != 0 {
+		head.Freshness[0].AsOf = at
+	}
 	switch method {
 	case pb.MethodChanges:
 		var req pb.ChangesRequest

@@ -264,9 +264,8 @@ func (l *land) holds(v voyager, kind displaypb.Kind) bool {
 
 func TestExchangeEndsAndExpiresWithoutAPolicy(t *testing.T) {
 	n, tianjin, guizhou := twoProvinces(t)
-	for v := range voyager(2) {
-		tianjin.restricts(v, "confirmed", `,"until":"2022-05-01T00:00:00Z"`)
-	}
+	tianjin.restricts(0, "confirmed", fmt.Sprintf(`,"until":%q`, tianjin.clock.Now().Add(fortnight).Format(time.RFC3339)))
+	tianjin.restricts(1, "confirmed", untilMay)
 	phone, body := phoneOf(guizhou.person(0)), voyager(0).json(`"from":["120000"]`)
 	guizhou.as(phone, "POST", "/v1/arrivals", body, "key-of-the-first-request")
 	guizhou.receives(1, "120000")
@@ -283,7 +282,9 @@ func TestExchangeEndsAndExpiresWithoutAPolicy(t *testing.T) {
 		t.Errorf("still followed: %+v", held)
 	}
 	n.after(2 * time.Hour)
-	guizhou.shows(0, "green never_tested")
+	if guizhou.shows(0, "green never_tested"); len(guizhou.travels(0).Measures) > 0 {
+		t.Error("what was heard still counts")
+	}
 	n.after(72 * time.Hour)
 	if guizhou.sweeps(); guizhou.holds(0, displaypb.KindHeard) || guizhou.holds(0, displaypb.KindArrived) || !guizhou.holds(1, displaypb.KindHeard) {
 		t.Error("the wrong facts have gone")

@@ -2379,18 +2379,19 @@ func (m *ArrivalEnded) read(r reader) bool {
 
 // What another province has stated about somebody who arrived from there.
 type Heard struct {
-	Person    Person
-	Arrival   ID
-	ArrivedAt int64
-	Until     int64  // of the arrival
-	Province  string // that states it
-	Peer      string // that sent it: that province, or the hub
-	Marks     string // as the middle store's are written
-	MadeAt    int64
-	Tests     []HeardTest
-	Doses     []HeardDose
-	Measures  []HeardMeasure
-	Ended     []ID // tests and measures
+	Person     Person
+	Arrival    ID
+	ArrivedAt  int64
+	Until      int64  // of the arrival
+	Province   string // that states it
+	Peer       string // that sent it: that province, or the hub
+	Marks      string // as the middle store's are written
+	MadeAt     int64
+	Tests      []HeardTest
+	Doses      []HeardDose
+	Measures   []HeardMeasure
+	Ended      []ID  // tests and measures
+	CompleteAt int64 // it has what all sites of the province recorded before; 0: not stated
 }
 
 // Reset empties the message and keeps its memory.
@@ -2434,6 +2435,9 @@ func (m *Heard) Append(dst []byte) []byte {
 	}
 	for i := range m.Ended {
 		dst = protowire.AppendBytes(append(dst, 0x62), m.Ended[i][:])
+	}
+	if m.CompleteAt != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x68), uint64(m.CompleteAt))
 	}
 	return dst
 }
@@ -2481,8 +2485,10 @@ func (m *Heard) read(r reader) bool {
 		case 12<<3 | length:
 			m.Ended = grow(m.Ended)
 			r.fill(m.Ended[len(m.Ended)-1][:])
+		case 13<<3 | varint:
+			m.CompleteAt = int64(r.v)
 		default:
-			r.skip(0x1ffe)
+			r.skip(0x3ffe)
 		}
 	}
 	return !r.bad

@@ -2,7 +2,6 @@ package arrivals
 
 import (
 	"cmp"
-	"slices"
 
 	"qianma/cluster/identity"
 	"qianma/display/displaypb"
@@ -56,13 +55,9 @@ func (h handler) setAside(req *office.Request, in *asideInput) error {
 	if err != nil || f == nil {
 		return cmp.Or[error](err, errUnknown)
 	}
-	// One hand declares an arrival, so it moves nobody out of their county, and a later one not out of an earlier one's.
+	// One hand declares an arrival, so it moves nobody out of their county.
 	county, err := req.CountyOf(person, nil)
-	for _, a := range slices.Backward(travel.Arrivals(entries, req.At)) {
-		if travel.HeardAt(entries, a.Arrival, f.Province) != 0 {
-			county = cmp.Or(county, a.To, h.Division)
-		}
-	}
+	county = cmp.Or(county, travel.Destination(entries, f.Province, h.Division, req.At))
 	if err = cmp.Or(err, h.concerns(req, person, county)); err != nil {
 		return err
 	}

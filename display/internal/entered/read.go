@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"qianma/cluster/machine"
+	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/code"
 	"qianma/display/internal/core"
@@ -60,6 +61,7 @@ func TubeOf(t displaypb.ReportedTest) pb.Tube {
 
 // find adds a person's entered tests to their code. One swab is never two negatives, though it was
 // entered at both carriers or under two documents, or has been heard from its province since.
+// A negative also yields to any other result that its province states for the swab.
 func find(c *code.Evaluation, _ int64) {
 	if c.Person == nil {
 		return
@@ -68,7 +70,9 @@ func find(c *code.Evaluation, _ int64) {
 		for _, e := range Entries(s.Extra) {
 			tube := TubeOf(e.Test)
 			repeats := func(t pb.Tube) bool {
-				return t.Tube == tube.Tube || !e.Test.Positive && t.Outcome == tube.Outcome && t.SampledAt/minute == tube.SampledAt/minute
+				other := core.TestOf(&t)
+				stated := other.Province == e.Test.Province && !other.Entered && other.Outcome != colour.OutcomeNone
+				return t.Tube == tube.Tube || !e.Test.Positive && (stated || t.Outcome == tube.Outcome) && t.SampledAt/minute == tube.SampledAt/minute
 			}
 			if !e.Voided && !slices.ContainsFunc(c.Person.Tubes, repeats) {
 				c.AddRecords(&pb.Person{Tubes: []pb.Tube{tube}})

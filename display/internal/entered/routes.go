@@ -7,6 +7,7 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
 	"qianma/cluster/web"
+	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/code"
 	"qianma/display/internal/core"
@@ -15,6 +16,8 @@ import (
 	"qianma/display/internal/peers"
 	"qianma/display/internal/protocol"
 	"qianma/display/internal/rest"
+	"qianma/display/internal/stored"
+	"qianma/display/internal/travel"
 )
 
 type handler struct {
@@ -80,7 +83,11 @@ func (h *handler) enter(req *office.Request, in *entryInput) error {
 	if p := trusted.Find(t.Province); p != nil && !p.Silent(req.At) {
 		return h.Explain(codePeer)
 	}
-	if _, err := req.ConcernsDocument(person, in.Document, in.Source); err != nil {
+	known, err := req.ConcernsDocument(person, in.Document, in.Source)
+	if err == nil && !known && !t.Positive {
+		err = h.concernsHosts(req, person)
+	}
+	if err != nil {
 		return err
 	}
 	f := &displaypb.TestEntered{Person: displaypb.Person(person), Test: t, Source: in.Source, Operator: in.Operator, Approver: in.Approver, At: req.At}
@@ -93,6 +100,26 @@ func (h *handler) enter(req *office.Request, in *entryInput) error {
 		row.Document = req.DocumentFact(person, in.Document)
 	}
 	return req.SubmitOne(row)
+}
+
+// concernsHosts makes a visitor's negative the matter of those who could set aside the findings that it may settle.
+func (h *handler) concernsHosts(req *office.Request, p identity.Person) error {
+	var entries []stored.Entry
+	for _, s := range req.StatesOf(p) {
+		entries = append(entries, s.Extra...)
+	}
+	heard, err := travel.Read(h.book, entries, req.At)
+	for _, t := range heard.Tests {
+		if _, found := core.Finding(colour.Outcome(t.Outcome)); !found || t.Aside != 0 {
+			continue
+		}
+		host := kinds.Province
+		if to := travel.Destination(entries, t.Province, h.Division, req.At); core.NamesCounty(to) {
+			host = core.County(to)
+		}
+		req.Offices = append(req.Offices, host)
+	}
+	return err
 }
 
 // countingOffices are those whose restrictions a negative may end.

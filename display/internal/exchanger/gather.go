@@ -1,6 +1,7 @@
 package exchanger
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"slices"
@@ -36,7 +37,8 @@ type followed struct {
 	records   []pb.Person           // of each
 	outside   []colour.Test         // of other provinces: they can end a measure, and are never stated
 	marks     map[string]uint64
-	unknown   bool // a list that may restrict them is not whole here
+	complete  int64 // what any carrier had recorded before then was read; 0: not known
+	unknown   bool  // a list that may restrict them is not whole here
 }
 
 // gather reads up to batchPeople. Those of whom there is nothing to tell are left out.
@@ -45,8 +47,10 @@ func (s *Service) gather(ctx context.Context, store *source.Watch, trusted peers
 		return nil, errUnknown
 	}
 	// A change is told before it is visible, and marks are read before what they vouch for.
-	marks := map[string]uint64{}
+	marks, complete := map[string]uint64{}, s.Now()
 	for shard := range s.Proposer.Shards() {
+		basis := s.BasisOf(shard)
+		complete = min(complete, basis.AsOf, cmp.Or(basis.OthersAsOf, complete))
 		v, err := s.Proposer.View(ctx, shard, true)
 		if err != nil {
 			return nil, err
@@ -60,7 +64,7 @@ func (s *Service) gather(ctx context.Context, store *source.Watch, trusted peers
 	var all []*followed
 	for _, p := range people {
 		if f := s.readHeld(held, trusted, p); f != nil {
-			f.marks, all = marks, append(all, f)
+			f.marks, f.complete, all = marks, complete, append(all, f)
 		}
 	}
 	if err := held.Close(); err != nil || len(all) == 0 {
@@ -142,7 +146,12 @@ func (s *Service) readRecords(ctx context.Context, store *source.Watch, all []*f
 	for _, m := range resp.Marks {
 		marks[markName(m.Origin)] = m.Seq
 	}
+	var complete int64
+	if len(resp.Freshness) > 0 {
+		complete = slices.MinFunc(resp.Freshness, func(a, b pb.Freshness) int { return cmp.Compare(a.AsOf, b.AsOf) }).AsOf
+	}
 	for _, f := range all {
+		f.complete = min(f.complete, complete)
 		f.records, resp.Persons = resp.Persons[:len(f.documents)], resp.Persons[len(f.documents):]
 	}
 	return nil

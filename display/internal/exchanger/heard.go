@@ -52,15 +52,24 @@ func (in *inbound) arrivalOf(s *protocol.Statement) (travel.Arrival, bool) {
 	return travel.Arrival{}, false
 }
 
+// uniqueID is the length from which an id names one thing in its whole province. A shorter one holds for one document.
+const uniqueID = 24
+
 // heard is the fact of a statement. It keeps digests of the peer's ids, which could be anything.
 func (in *inbound) heard(a travel.Arrival, s *protocol.Statement) *displaypb.Heard {
-	id := func(name string) displaypb.ID { return displaypb.IDOf([]byte(name)) }
+	id := func(name string) displaypb.ID {
+		if len(name) < uniqueID {
+			return displaypb.IDOf(slices.Concat(a.Person[:], []byte(name)))
+		}
+		return displaypb.IDOf([]byte(name))
+	}
 	var marks pb.Marks
 	for name, seq := range s.Marks {
 		marks = append(marks, pb.Mark{Origin: pb.OriginKey(name), Seq: seq})
 	}
 	marks.Sort()
 	f := &displaypb.Heard{Person: a.Person, Arrival: a.Arrival, ArrivedAt: a.At, Until: a.Until, Province: s.Province, Peer: in.peer.Province, Marks: marks.String(), MadeAt: s.MadeAt}
+	f.CompleteAt = min(max(s.CompleteAt, 0), s.MadeAt)
 	for _, t := range s.Tests {
 		if t.SampledAt >= a.At-protocol.Term {
 			f.Tests = append(f.Tests, displaypb.HeardTest{

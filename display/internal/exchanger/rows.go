@@ -25,7 +25,7 @@ type row struct {
 	body      json.RawMessage
 	repeat    bool // the peer should have it already
 	person    displaypb.Person
-	at, until int64 // of the arrival or the question
+	at, until int64 // when the arrival was declared, and until when the row is of use
 }
 
 func encode(v any) json.RawMessage {
@@ -62,9 +62,11 @@ func (s *Service) asks(held *core.Lookup, trusted peers.List, p displaypb.Person
 // statement is the row that tells one follower.
 func (s *Service) statement(f *followed, by *displaypb.Followed, c protocol.Content, repeat bool) row {
 	r := row{peer: by.Peer, kind: protocol.Statements, repeat: repeat, person: f.person, at: by.At, until: by.Until}
-	stated := protocol.Statement{Handle: by.Handle, Province: protocol.ProvinceOf(s.Division), Marks: f.marks, MadeAt: s.Now(), Repeat: repeat, Content: c}
+	stated := protocol.Statement{Handle: by.Handle, Province: protocol.ProvinceOf(s.Division), Marks: f.marks, MadeAt: s.Now(), CompleteAt: f.complete, Repeat: repeat, Content: c}
 	if by.Unasked {
 		r.kind, stated.Document = protocol.Notices, f.document
+	} else {
+		r.until += travel.Kept // what was stated within the term counts, though it is delivered later
 	}
 	r.key, r.body = string(r.kind)+by.Handle, encode(stated)
 	return r

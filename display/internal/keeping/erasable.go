@@ -19,7 +19,10 @@ import (
 	"qianma/display/internal/help"
 	"qianma/display/internal/index"
 	"qianma/display/internal/office"
+	"qianma/display/internal/peers"
+	"qianma/display/internal/protocol"
 	"qianma/display/internal/sessions"
+	"qianma/display/internal/travel"
 	"qianma/display/rules"
 )
 
@@ -35,6 +38,8 @@ var (
 		"try again when qianma status shows both carriers")
 	errJoined = problem.New(codeRestricted, "a measure within its term may have ended only through a joined document, and a join can be wrong; nothing was erased",
 		"ask again after its term, or when the documents are parted")
+	errFollowed = problem.New(codeRestricted, "another province or the hub follows this person, and may not have heard yet that their measure has ended; nothing was erased",
+		"ask again after the measure's term, or when the following has ended; the person can end it where they declared their arrival")
 	errStale = problem.New(problem.Unavailable, "this person's tests or measures are not all known, or not up to date; nothing was erased",
 		"try again when qianma status shows nothing down or behind")
 )
@@ -92,6 +97,9 @@ func (h *Handler) checkNothingOpen(ctx context.Context, f *displaypb.PersonErase
 	if err == nil && len(people) > 1 && slices.ContainsFunc(people, func(p identity.Person) bool { return h.isRestrictedAlone(held, p) }) {
 		return errJoined
 	}
+	if err == nil && mayOweRelease(held, people, h.Now()) {
+		return errFollowed
+	}
 	if err != nil || known || h.isHeldBesideCode(held, f.Person) {
 		return err
 	}
@@ -109,6 +117,22 @@ func (h *Handler) isRestrictedAlone(held *core.Lookup, p identity.Person) bool {
 	return slices.ContainsFunc(s.Held, func(row rules.Held) bool { return core.InForce(&row, max(h.Now(), row.Fact.From)) })
 }
 
+// mayOweRelease reports whether a peer follows somebody whose national measure has ended before its term.
+// After an erasure the peer is told nothing, and would keep them red.
+func mayOweRelease(held *core.Lookup, people []identity.Person, now int64) bool {
+	follows := func(f *displaypb.Followed) bool {
+		return now < f.Until && !travel.IsEnded(held.Shard(peers.Shard), f.Peer, f.Handle)
+	}
+	national := func(row rules.Held) bool { return now < row.Fact.Until && protocol.IsNational(row.Fact.Cause.String()) }
+	var followed, ended bool
+	for _, document := range people {
+		p := displaypb.Person(document)
+		followed = followed || slices.ContainsFunc(travel.Follows(held.Reader(p), p), follows)
+		ended = ended || slices.ContainsFunc(held.State(p).Held, national)
+	}
+	return followed && ended
+}
+
 // isHeldBesideCode reports whether anything is held about a document that no code rests on.
 func (h *Handler) isHeldBesideCode(held *core.Lookup, p displaypb.Person) bool {
 	r := held.Reader(p)
@@ -119,7 +143,7 @@ func (h *Handler) isHeldBesideCode(held *core.Lookup, p displaypb.Person) bool {
 	for shard := range h.Proposer.Shards() {
 		index.Each(held.Shard(shard), p, func(displaypb.ID, int64, displaypb.Body) { found = true })
 	}
-	return found || len(consent.Of(held, identity.Person(p))) > 0
+	return found || len(travel.Follows(r, p)) > 0 || len(consent.Of(held, identity.Person(p))) > 0
 }
 
 // isLevel fetches all that the other carrier's displays hold, and reports whether it could.

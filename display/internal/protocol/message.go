@@ -113,12 +113,13 @@ type End struct {
 
 // Statement is all that a province says of somebody. With a document it is a notice to the hub.
 type Statement struct {
-	Handle   string             `json:"handle"`
-	Province string             `json:"province"`
-	Document *identity.Document `json:"document,omitempty"`
-	Marks    map[string]uint64  `json:"marks"`
-	MadeAt   int64              `json:"made_at"`
-	Repeat   bool               `json:"repeat,omitempty"`
+	Handle     string             `json:"handle"`
+	Province   string             `json:"province"`
+	Document   *identity.Document `json:"document,omitempty"`
+	Marks      map[string]uint64  `json:"marks"`
+	MadeAt     int64              `json:"made_at"`
+	CompleteAt int64              `json:"complete_at,omitempty"`
+	Repeat     bool               `json:"repeat,omitempty"`
 	Content
 }
 

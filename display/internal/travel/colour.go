@@ -37,19 +37,21 @@ func Colours(c *code.Evaluation, before int64) bool {
 // Contributor adds what was heard wherever a colour is decided.
 func Contributor(book *peers.Book) code.Contributor {
 	return code.Contributor{Find: func(c *code.Evaluation, now int64) {
-		var entries []stored.Entry
+		heard := false
 		for _, s := range c.States() {
-			if HasHeard(s.Extra) {
-				entries = append(entries, s.Extra...)
-			}
+			heard = heard || HasHeard(s.Extra)
 		}
-		if entries != nil {
-			contribute(c, book, entries, now)
+		if heard {
+			contribute(c, book, now)
 		}
 	}}
 }
 
-func contribute(c *code.Evaluation, book *peers.Book, entries []stored.Entry, now int64) {
+func contribute(c *code.Evaluation, book *peers.Book, now int64) {
+	var entries []stored.Entry
+	for _, s := range c.States() {
+		entries = append(entries, s.Extra...)
+	}
 	k, err := Read(book, entries, now)
 	if err != nil {
 		c.AddBasis(core.Basis{})

@@ -104,9 +104,7 @@ func Read(book *peers.Book, entries []stored.Entry, now int64) (k Known, unread 
 		unread = cmp.Or(unread, err)
 		return peer == nil && err == nil || now >= endOf(entries, s.Arrival, s.Until)+Kept
 	})
-	standing := slices.DeleteFunc(slices.Clone(all), func(s statement) bool {
-		return slices.ContainsFunc(all, func(o statement) bool { return o.replaces(s) })
-	})
+	standing := standingOf(all)
 	aside := factsIn[*displaypb.SetAside](entries, stored.TagSetAside)
 	for _, s := range all {
 		k.add(s, all, standing, aside)
@@ -116,14 +114,16 @@ func Read(book *peers.Book, entries []stored.Entry, now int64) (k Known, unread 
 
 func (k *Known) add(s statement, all, standing []statement, aside []*displaypb.SetAside) {
 	ended := func(id displaypb.ID) bool {
-		return slices.ContainsFunc(standing, func(o statement) bool { return o.sameSubject(s) && slices.Contains(o.Ended, id) })
+		return slices.ContainsFunc(standing, func(o statement) bool { return o.Province == s.Province && slices.Contains(o.Ended, id) })
 	}
 	item := func(traits ...any) Item {
 		ref := displaypb.IDOf(fmt.Appendln([]byte(s.Province), traits...))
 		return Item{ref, s.Person, s.Province, asideUntil(aside, ref)}
 	}
 	for _, t := range s.Tests { // a later arrival's statement does not reach as far back
-		restated := func(o statement) bool { return o.replaces(s) && t.SampledAt >= o.ArrivedAt-protocol.Term }
+		restated := func(o statement) bool {
+			return (o.replaces(s) || o.outdates(s)) && t.SampledAt >= o.ArrivedAt-protocol.Term
+		}
 		if !ended(t.ID) && !slices.ContainsFunc(all, restated) {
 			k.addTest(Test{item(t.ID, t.Outcome, t.Pool), t})
 		}

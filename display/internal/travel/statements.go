@@ -10,6 +10,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/peers"
+	"qianma/display/internal/protocol"
 	"qianma/display/internal/stored"
 	pb "qianma/middle-store/middlestorepb"
 )
@@ -86,13 +87,31 @@ func (s statement) replaces(o statement) bool {
 		(!o.marks.Covers(s.marks) || cmp.Or(cmp.Compare(s.MadeAt, o.MadeAt), bytes.Compare(s.id[:], o.id[:])) > 0)
 }
 
+// outdates reports whether another statement rests on facts that its province has lost: long after it
+// was made no site has them, so no marks will ever cover it. It is no order, so readers apply it and the fold does not.
+func (s statement) outdates(o statement) bool {
+	return s.sameSubject(o) && s.CompleteAt > o.MadeAt+protocol.Skew && !s.marks.Covers(o.marks) && !o.marks.Covers(s.marks)
+}
+
+// standingOf are the statements that are neither replaced nor outdated.
+func standingOf(all []statement) []statement {
+	for _, ends := range []func(statement, statement) bool{statement.replaces, statement.outdates} {
+		all = slices.DeleteFunc(slices.Clone(all), func(s statement) bool {
+			return slices.ContainsFunc(all, func(o statement) bool { return ends(o, s) })
+		})
+	}
+	return all
+}
+
 func (s statement) yieldsTo(o statement) bool { return s.id == o.id || o.replaces(s) }
 
 // Repeats reports whether a statement says what is held: one that stands does, and so do all that it would replace.
+// One that outdates another is news.
 func Repeats(r machine.Reader, f *displaypb.Heard) bool {
 	s, held := statementOf(displaypb.ID{}, f), standingBeside(r, f)
 	same := func(o statement) bool {
 		return slices.Equal(o.Tests, f.Tests) && slices.Equal(o.Doses, f.Doses) && slices.Equal(o.Measures, f.Measures) && slices.Equal(o.Ended, f.Ended)
 	}
-	return slices.ContainsFunc(held, same) && !slices.ContainsFunc(held, func(o statement) bool { return !same(o) && s.marks.Covers(o.marks) })
+	return slices.ContainsFunc(held, same) && !slices.ContainsFunc(held, func(o statement) bool { return !same(o) && s.marks.Covers(o.marks) }) &&
+		!slices.ContainsFunc(standingOf(statementsIn(Entries(r, f.Person))), s.outdates)
 }

@@ -8,6 +8,7 @@ const travelList = (id, items) => items.length > 0 && [ui.el("h3", {}, ui.t(id))
 
 function travelLists(got, end) {
   const aside = (x) => x.set_aside && ui.t("setAsideHere");
+  const followed = (x) => got.arrivals.some((a) => a.state === "following" && a.provinces.some((o) => o.province === x.province));
   return [
     travelList("myArrivals", got.arrivals.map((a) => [
       a.provinces.map((o) => ui.el("div", {}, travelLine(provinceName(o.province), (a.state === "following" || o.state === "heard") && travelWord("askStates", o.state), o.as_of && ui.when(o.as_of)))),
@@ -17,6 +18,7 @@ function travelLists(got, end) {
     travelList("theirMeasures", got.measures.map((m) => [
       travelLine(provinceName(m.province), travelWord("theirCauses", m.cause), ui.when(m.from) + " – " + ui.when(m.until), aside(m) || (!m.level && ui.t("coloursNobody"))),
       ui.el("div", {}, callLink(nameIn(m.office_name), m.telephone)),
+      !m.set_aside && !followed(m) && ui.el("div", { class: "hint" }, ui.t("askAgain")),
     ])),
     travelList("theirTests", got.tests.map((t) => travelLine(provinceName(t.province), ui.when(t.sampled_at), spoken(T().results[t.outcome] || T().pending), aside(t)))),
     travelList("theirDoses", got.doses.map((d) => travelLine(provinceName(d.province), d.day, ui.t("doseNumber", d.dose)))),
