@@ -1,7 +1,6 @@
 package api
 
 import (
-	"context"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -13,7 +12,7 @@ import (
 func TestRoutesAreAsDescribed(t *testing.T) { accesstest.Routes(t, openAPI, New(Config{}).routes()) }
 
 // A display for codes alone refuses every other route so that clients go on, has no count
-// that others would copy, and runs no job.
+// that others would copy, and runs only the jobs that its codes need.
 func TestADisplayForCodesAlone(t *testing.T) {
 	h := newHouse(t, 1)
 	c := h.api.Config
@@ -32,5 +31,11 @@ func TestADisplayForCodesAlone(t *testing.T) {
 	if _, err := a.TellCounts(t.Context(), nil); err == nil {
 		t.Error("others would copy a count that it never makes")
 	}
-	a.RunJobs(context.Background()) // returns: there is none
+	var jobs []string
+	for _, j := range a.jobs() {
+		jobs = append(jobs, j.Name)
+	}
+	if got := strings.Join(jobs, " "); got != "closing-notice erasures" {
+		t.Errorf("it runs %s", got)
+	}
 }

@@ -68,6 +68,10 @@ func fill(t *rapid.T, f any) {
 		case *bool:
 			*x = rapid.Bool().Draw(t, name)
 		default:
+			if field.Kind() == reflect.Struct {
+				fill(t, x)
+				continue
+			}
 			if field.Kind() == reflect.Slice { // of messages
 				field.Set(reflect.MakeSlice(field.Type(), 1, 1))
 				fill(t, field.Index(0).Addr().Interface())
@@ -150,18 +154,24 @@ func snake(s string) string {
 	return out.String()
 }
 
+func showMessage(m protoreflect.Message) string {
+	var values []string
+	for fields, i := m.Descriptor().Fields(), 0; i < fields.Len(); i++ {
+		values = append(values, show(m.Get(fields.Get(i)), fields.Get(i)))
+	}
+	return "{" + strings.Join(values, " ") + "}"
+}
+
 func show(v protoreflect.Value, fd protoreflect.FieldDescriptor) string {
 	if fd.IsList() && fd.Message() != nil {
 		var all []string
 		for i := range v.List().Len() {
-			m, fields := v.List().Get(i).Message(), fd.Message().Fields()
-			var values []string
-			for j := range fields.Len() {
-				values = append(values, show(m.Get(fields.Get(j)), fields.Get(j)))
-			}
-			all = append(all, "{"+strings.Join(values, " ")+"}")
+			all = append(all, showMessage(v.List().Get(i).Message()))
 		}
 		return fmt.Sprint(all)
+	}
+	if fd.Message() != nil {
+		return showMessage(v.Message())
 	}
 	if fd.IsList() {
 		var all [][]byte

@@ -466,7 +466,7 @@ func TestWatcherHearsOfEveryChange(t *testing.T) {
 // digest of all of its bytes.
 func TestNewerFieldsAreKept(t *testing.T) {
 	d := newDoor(t)
-	raw := protowire.AppendVarint(protowire.AppendTag(displaypb.Append(nil, restricted()), 99, protowire.VarintType), 7)
+	raw := protowire.AppendVarint(protowire.AppendTag(displaypb.Append(nil, restricted()), 999, protowire.VarintType), 7)
 	if err := d.m.Fold(d.mem, raw); err != nil {
 		t.Fatal(err)
 	}
