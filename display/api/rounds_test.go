@@ -234,6 +234,23 @@ func TestTheListOfARoundMindsWhatComesLate(t *testing.T) {
 	s.wantOnCode(afterwards, "green")
 }
 
+func TestWhomAWithdrawnListKeptAtHomeMissedNoRound(t *testing.T) {
+	s := newRound(t, "")
+	kept, freed, proposed := s.lives(1, "520103"), s.lives(2, "520103"), s.lives(3, "520103")
+	late, early := s.waitingList("G1", kept), s.waitingList("G2", freed)
+	s.waitingList("G3", proposed)
+	s.approveAsShown(late)
+	s.approveAsShown(early)
+	s.undo(early)
+	s.until(14)
+	s.undo(late)
+	s.until(16)
+	if got := s.missed("").Counts["520103"]; !maps.Equal(got, map[string]int{"isolated": 1, "due": 2}) {
+		t.Errorf("%v", got)
+	}
+	s.wantOnCode(kept, "green")
+}
+
 func TestTwoOfficesListNobodyTwiceForARound(t *testing.T) {
 	s := newRound(t, "")
 	p := s.lives(1, "520103001")

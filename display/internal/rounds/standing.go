@@ -90,7 +90,7 @@ func (r *round) standingOf(c *core.Core, read reader, e *code.Evaluation, lives 
 		return testedLate
 	case r.excuses(read, e.States()):
 		return excused
-	case r.findsIsolated(e):
+	case r.findsIsolated(c, e):
 		return isolated
 	case e.Person != nil && int64(e.Person.Doses.LastDay) >= (r.Opens+zone)/day-doseDays:
 		return vaccinated
@@ -114,20 +114,36 @@ func (r *round) excuses(read reader, all documents) bool {
 }
 
 // findsIsolated reports whether a person has had to keep out of queues at any time since the opening.
-func (r *round) findsIsolated(e *code.Evaluation) bool {
-	tests, now := e.Input.Tests, e.Input.Now
-	for _, state := range e.States() {
-		for i := range state.Held {
-			h := &state.Held[i]
-			f, end := &h.Fact, min(h.End(), cmp.Or(h.ReleasedAt, latest))
-			if f.Level >= displaypb.Orange && f.Cause != displaypb.MissedTest && f.From <= max(now, r.Opens) && end > max(f.From, r.Opens) && !new(core.EndingOf(f)).Reached(reportedBy(tests, r.Opens), r.Opens) {
-				return true
-			}
-		}
-	}
-	return slices.ContainsFunc(e.Verdict.Reasons, r.keepsHome) || slices.ContainsFunc(tests, func(t colour.Test) bool {
+func (r *round) findsIsolated(c *core.Core, e *code.Evaluation) bool {
+	return r.wasRestricted(c, e, max(e.Input.Now, r.Opens)) || slices.ContainsFunc(e.Verdict.Reasons, r.keepsHome) || slices.ContainsFunc(e.Input.Tests, func(t colour.Test) bool {
 		return t.Single && t.Outcome == colour.OutcomePositive && t.Sampled > r.Opens-recoveryTime
 	})
+}
+
+// wasRestricted reports whether a restriction kept a person at home at any time from the opening until a moment.
+func (r *round) wasRestricted(c *core.Core, e *code.Evaluation, until int64) bool {
+	held := func(h rules.Held) bool {
+		f, end := &h.Fact, min(h.End(), cmp.Or(h.ReleasedAt, latest))
+		return f.Level >= displaypb.Orange && f.Cause != displaypb.MissedTest && f.From <= until && end > max(f.From, r.Opens) && !new(core.EndingOf(f)).Reached(reportedBy(e.Input.Tests, r.Opens), r.Opens)
+	}
+	undone := func(h rules.Held) bool {
+		return held(h) && withdrawnAfter(c, cmp.Or(h.List, h.Matched), max(h.Fact.From, r.Opens))
+	}
+	for _, state := range e.States() {
+		if slices.ContainsFunc(state.Held, held) || slices.ContainsFunc(state.Waiting, undone) {
+			return true
+		}
+	}
+	return false
+}
+
+// withdrawnAfter reports whether a list was in force, and withdrawn after a moment. One that cannot be read may have been.
+func withdrawnAfter(c *core.Core, list displaypb.ID, at int64) (was bool) {
+	err := c.ReadLocal(rules.ListShard, func(held machine.Reader) {
+		l := rules.ListOf(held, list)
+		was = l.Approved != nil && l.Withdrawn != nil && l.Withdrawn.At > at
+	})
+	return was || err != nil
 }
 
 func reportedBy(tests []colour.Test, at int64) []colour.Test {
