@@ -251,6 +251,23 @@ func TestWhomAWithdrawnListKeptAtHomeMissedNoRound(t *testing.T) {
 	s.wantOnCode(kept, "green")
 }
 
+func TestTheListOfARoundMindsLateDosesAndIsolations(t *testing.T) {
+	s := newRound(t, "")
+	absent, dosed, contact := s.lives(1, "520103"), s.lives(2, "520103"), s.lives(3, "520103")
+	s.until(16)
+	approval := s.list()
+	s.stores.know(dosed, pb.Person{HasDoses: true, Doses: pb.Doses{Count: 1, LastDay: int32(now.Unix() / 86400)}})
+	s.until(17)
+	s.told(first, approval, "round_list_outdated", `{"rows":3}`)
+	s.list()
+	s.accept("/v1/restrictions", restrictionJSON(contact, `,"from":"2022-03-01T12:00:00Z"`))
+	s.until(18)
+	s.told(first, approval, "round_list_outdated", `{"rows":2}`)
+	s.told(first, s.list(), taken, `{"rows":1}`)
+	s.wantOnCode(absent, "yellow due")
+	s.wantOnCode(dosed, "green")
+}
+
 func TestTwoOfficesListNobodyTwiceForARound(t *testing.T) {
 	s := newRound(t, "")
 	p := s.lives(1, "520103001")

@@ -81,7 +81,8 @@ func (g guarded) check(ctx context.Context, id displaypb.ID) error {
 	now, asOf, held, wronged := g.h.Now(), g.h.heldAsOf(), g.h.OpenLookup(ctx), 0
 	err = g.h.codes.EvaluateMany(ctx, people, now, func(_ int, e *code.Evaluation) {
 		e.Judge(now, g.h.Division, "")
-		cleared := swabbed(e, r.Opens, r.Closes) || r.excuses(held.Reader, e.States()) || r.isListedBeside(l.Opened.Source, e)
+		cleared := swabbed(e, r.Opens, r.Closes) || r.excuses(held.Reader, e.States()) || r.isListedBeside(l.Opened.Source, e) ||
+			r.dosed(e, r.Closes) || r.wasRestricted(g.h.Core, e, r.Closes)
 		if asOf = min(asOf, e.RecordsAsOf()); cleared && wouldRestrict(e, id) {
 			wronged++
 		}
@@ -94,7 +95,7 @@ func (g guarded) check(ctx context.Context, id displaypb.ID) error {
 	case asOf < r.Closes+uploadTime:
 		return g.h.Explain(codeBehind)
 	case wronged > 0:
-		return problem.New(rest.CodeOutdated, fmt.Sprintf("swabs of the round, excuses or rows of another office have arrived for %d of the list's people; nothing was approved", wronged),
+		return problem.New(rest.CodeOutdated, fmt.Sprintf("swabs, doses or restrictions of the round's time, excuses or rows of another office have arrived for %d of the list's people; nothing was approved", wronged),
 			"have its maker run qianma round missed --list again, which takes them off").With("cause", codeOutdated)
 	}
 	return nil

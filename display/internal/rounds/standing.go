@@ -92,7 +92,7 @@ func (r *round) standingOf(c *core.Core, read reader, e *code.Evaluation, lives 
 		return excused
 	case r.findsIsolated(c, e):
 		return isolated
-	case e.Person != nil && int64(e.Person.Doses.LastDay) >= (r.Opens+zone)/day-doseDays:
+	case r.dosed(e, latest):
 		return vaccinated
 	case !in.Known || in.LastKnown || in.Cut || in.Behind || in.Reach() == 0 || e.Unread != nil:
 		return unknown
@@ -102,6 +102,15 @@ func (r *round) standingOf(c *core.Core, read reader, e *code.Evaluation, lives 
 		return movedIn
 	}
 	return due
+}
+
+// dosed reports whether a person's last dose exempts them, and its day had begun by a moment.
+func (r *round) dosed(e *code.Evaluation, until int64) bool {
+	if e.Person == nil {
+		return false
+	}
+	last := int64(e.Person.Doses.LastDay)
+	return last >= (r.Opens+zone)/day-doseDays && last*day-zone <= until
 }
 
 func (r *round) excuses(read reader, all documents) bool {

@@ -16,7 +16,7 @@ Object.assign(TEXTS.zh.refusals, {
   round_times: "时间不对：开始须在一天前至七天后之间，截止须在将来，一轮最长七天", round_divisions: "范围须是本辖区内的 1 至 64 个区划", round_limit: "本单位已有 32 轮尚未截止：请合并或取消",
   round_unknown: "没有这一轮检测", round_ended: "这一轮已取消：请撤回它的名单；重新发起须换名称或时间", round_not_over: "截止两小时后才能生成或批准名单：采样点可能还在上传",
   round_too_old: "这一轮已截止三天以上：请另行发起", round_data_behind: "两家运营商的数据还没有到齐，可能误列已检测的人：请稍后再试",
-  round_not_owed: "登记的居住地不在本轮范围或本辖区内", round_listed: "此人已因本轮漏检被管控：请办理解除", round_list_outdated: "名单上有人的采样记录或免检刚刚到达，或已被其他单位列入：请经办人在“区域检测”里更新名单",
+  round_not_owed: "登记的居住地不在本轮范围或本辖区内", round_listed: "此人已因本轮漏检被管控：请办理解除", round_list_outdated: "名单上有人的采样、接种、管控记录或免检刚刚到达，或已被其他单位列入：请经办人在“区域检测”里更新名单",
 });
 
 Object.assign(TEXTS.en, {
@@ -36,5 +36,5 @@ Object.assign(TEXTS.en.refusals, {
   round_ended: "The round was called off. Withdraw its list. A new round needs another title or time", round_not_over: "Booths may still upload. Wait until two hours after the closing",
   round_too_old: "The round closed more than three days ago. Call a new one", round_data_behind: "Not all data of both carriers has arrived, so tested people could be listed. Try again later",
   round_not_owed: "Not known to live in both the round and your territory", round_listed: "Listed for this round already. Release them",
-  round_list_outdated: "Swabs, excuses or rows of another office have arrived for people on the list. Have its maker update it under Rounds",
+  round_list_outdated: "Swabs, doses, restrictions, excuses or rows of another office have arrived for people on the list. Have its maker update it under Rounds",
 });
