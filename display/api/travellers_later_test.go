@@ -23,6 +23,15 @@ func (l *land) joinsDocuments(a, b voyager) {
 	l.officersDecide("/v1/joins", a.json(fmt.Sprintf(`"other":{"person":%q},"evidence":"renewed"`, l.person(b))))
 }
 
+func TestExchangeANewCardUnseatsNoHub(t *testing.T) {
+	n := &nation{t: t}
+	hub, guizhou := n.found("120000"), n.found("520000")
+	guizhou.trusts(hub.card, `,"hub":true`)
+	hub.makeCard(`,"keys":"rotate"`)
+	guizhou.hears(guizhou.staff("one", access.Operator), "/v1/exchange/trust", fmt.Sprintf(`{"card":%q}`, hub.card), "this peer is the hub")
+	guizhou.trusts(hub.card, `,"hub":true`)
+}
+
 func TestExchangeOneHandCutsNoMeasureShort(t *testing.T) {
 	n, tianjin, guizhou := twoProvinces(t)
 	tianjin.restricts(1, "confirmed", untilMay)

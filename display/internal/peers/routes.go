@@ -190,6 +190,7 @@ func (h handler) trust(req *office.Request, in *trustInput) error {
 	}
 	self, err := h.book.Self(v)
 	others := slices.DeleteFunc(h.book.In(v), func(p *Peer) bool { return p.Province == card.Province })
+	hub := h.book.In(v).Hub()
 	quota := *cmp.Or(in.Quota, new(quotaDefault))
 	switch {
 	case err != nil:
@@ -200,6 +201,8 @@ func (h handler) trust(req *office.Request, in *trustInput) error {
 		return badCard("another peer has one of its keys")
 	case in.Hub && others.Hub() != nil:
 		return rest.Invalid("another peer is the hub", "distrust that one first")
+	case !in.Hub && hub != nil && hub.Province == card.Province: // its reds would stand, and their releases be refused
+		return rest.Invalid("this peer is the hub, and would cease to be", "trust its card as the hub's (--hub), or distrust it first")
 	case quota < 0 || quota > quotaMax:
 		return rest.Invalid("the quota is not from 0 to 1000000", "say how many people the peer may ask about in a day")
 	}
