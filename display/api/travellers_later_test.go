@@ -158,6 +158,19 @@ func TestExchangeAnErasureKeepsNoReleaseBack(t *testing.T) {
 	guizhou.erases(guizhou.person(1))
 }
 
+func TestExchangeAnErasureKeepsNoWithdrawalBack(t *testing.T) {
+	n, tianjin, guizhou := twoProvinces(t)
+	tianjin.receives(1, "520000")
+	list := guizhou.waitingList("G1", guizhou.person(1))
+	guizhou.mustDecide(first, guizhou.waiting()[0], false)
+	n.after(0)
+	tianjin.shows(1, "red close_contact")
+	n.cut.Store(true)
+	guizhou.mustDecide(first, guizhou.propose("/v1/lists/"+list+"/withdrawal", `{"reason":"wrong train"}`), false)
+	n.after(0)
+	guizhou.hears(provincial, "/v1/erasures", naming(guizhou.person(1), ""), "may not have heard yet")
+}
+
 func TestExchangeAQuestionAloneCanBeErased(t *testing.T) {
 	n, tianjin, guizhou := twoProvinces(t)
 	tianjin.receives(1, "520000")

@@ -128,7 +128,8 @@ func mayOweRelease(held *core.Lookup, people []identity.Person, now int64) bool 
 	for _, document := range people {
 		p := displaypb.Person(document)
 		followed = followed || slices.ContainsFunc(travel.Follows(held.Reader(p), p), follows)
-		ended = ended || slices.ContainsFunc(held.State(p).Held, national)
+		s := held.State(p) // a row that is not in force may have been, as on a list that was withdrawn
+		ended = ended || slices.ContainsFunc(slices.Concat(s.Held, s.Waiting), national)
 	}
 	return followed && ended
 }
