@@ -116,6 +116,26 @@ func TestExchangeAReleaseCountsUnderAJoinedDocument(t *testing.T) {
 	guizhou.shows(2, "green never_tested")
 }
 
+// Negatives had ended the measure, and one of them is voided.
+func TestExchangeAnOlderEndHidesNoMeasure(t *testing.T) {
+	const id = "one-measure-of-the-whole-province"
+	n := &nation{t: t}
+	guizhou := n.found("520000")
+	peer := guizhou.plays("120000", "")
+	for v := range voyager(2) {
+		guizhou.receives(v, "120000")
+		n.after(0)
+		q := sentTo[protocol.Question](peer, protocol.Questions)[0]
+		c := protocol.Content{Ended: []string{id}}
+		if v == 1 {
+			c = protocol.Content{Measures: []protocol.Measure{{ID: id, Cause: "confirmed", From: q.At, Until: q.Until, Office: "120103"}}}
+		}
+		peer.sends("taken", protocol.Statements, protocol.Statement{Handle: q.Handle, Province: "120000", MadeAt: q.At, Marks: map[string]uint64{"a": uint64(v + 1)}, Content: c})
+	}
+	guizhou.joinsDocuments(0, 1)
+	guizhou.shows(1, "red confirmed")
+}
+
 func TestExchangeShortIdsOfTwoDocumentsAreNotOne(t *testing.T) {
 	n := &nation{t: t}
 	guizhou := n.found("520000")

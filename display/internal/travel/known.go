@@ -114,7 +114,11 @@ func Read(book *peers.Book, entries []stored.Entry, now int64) (k Known, unread 
 
 func (k *Known) add(s statement, all, standing []statement, aside []*displaypb.SetAside) {
 	ended := func(id displaypb.ID) bool {
-		return slices.ContainsFunc(standing, func(o statement) bool { return o.Province == s.Province && slices.Contains(o.Ended, id) })
+		return slices.ContainsFunc(standing, func(o statement) bool {
+			// An end can be undone, and a joined document that is no longer followed never hears of that.
+			older := s.marks.Covers(o.marks) && !o.marks.Covers(s.marks)
+			return o.Province == s.Province && !older && slices.Contains(o.Ended, id)
+		})
 	}
 	item := func(traits ...any) Item {
 		ref := displaypb.IDOf(fmt.Appendln([]byte(s.Province), traits...))
