@@ -110,6 +110,7 @@ func New(c Config) *API {
 	previewer := &preview.Previewer{Codes: codes, Kinds: allKinds, Undo: editions.Undoer{Office: o, Roster: restricted}.Revisions, Detail: keeper.Detail, Receipt: keeper.Receipt, Retell: keeper.Retell}
 	listPart := lists.New(o, restricted, previewer)
 	taskPart := tasks.New(listPart, restricted, codes, &c.Cache.activity)
+	book := peers.NewBook(shared)
 	o.Approvals = approvals.New(approvals.Config{
 		Carrier: c.Carrier, Kinds: allKinds, Intake: shared.Intake, Vault: c.Vault, Gossip: c.Proposals, Lists: rounds.Guard(listPart.ForApprovals(), o, codes), Clock: c.Clock, Logger: c.Logger,
 		Version: c.Version, Explain: o.Explain, Lookup: shared.OpenLookup, Preview: previewer, AcquireBulk: shared.AcquireBulkSlot, Remote: o.Remote,
@@ -117,7 +118,7 @@ func New(c Config) *API {
 		Recheck: func(ctx context.Context, facts []displaypb.Body, made approvals.Premises) error {
 			return o.Recheck(restrictions.Recheck, restrictions.RecheckReleases, appeals.Recheck, citizens.Recheck, rounds.Recheck,
 				citizens.RecheckCounties(made.Offices), citizens.RecheckEffect(previewer, made.Effect),
-				consent.Recheck, entered.Recheck(made.Offices), keeper.Recheck(made.Offices), rulesets.Recheck(made.At), editions.RecheckMatch(tasks.Misplaced), lists.Recheck(listPart))(ctx, facts)
+				consent.Recheck, entered.Recheck(book, made.Offices), keeper.Recheck(made.Offices), rulesets.Recheck(made.At), editions.RecheckMatch(tasks.Misplaced), lists.Recheck(listPart))(ctx, facts)
 		},
 	})
 	a := &API{Config: c, core: shared, codes: codes, keeping: keeper, runner: jobs.NewRunner(c.Clock, c.Logger)}
@@ -130,7 +131,6 @@ func New(c Config) *API {
 	a.looks = looks.New(shared, looks.Config{Dir: c.LooksDir, AskOthers: c.AskLooks, TrailFrom: signIns.TrailFrom})
 	a.codes.GateLooks = a.looks.Take
 	taskPart.Add(help.Source{})
-	book := peers.NewBook(shared)
 	codes.Contribute(travel.Contributor(book))
 	a.exchange = exchanger.New(o, codes, book, &c.Cache.touched, c.Exchange)
 	a.parts = []core.Part{

@@ -203,8 +203,10 @@ func TestExchangeAQuestionAloneCanBeErased(t *testing.T) {
 func TestExchangeTheNextCountyEntersNoRetest(t *testing.T) {
 	n, tianjin, guizhou := twoProvinces(t)
 	tianjin.finds(1, pb.Person{Tubes: []pb.Tube{tested(pb.OutcomePositive, 10, 8*time.Hour)}})
+	early := guizhou.proposeAs(caller("wu", "520102", access.Officer), enteredTests, guizhou.reportOf(guizhou.person(1), "negative", 2*time.Hour))
 	guizhou.receives(1, "120000")
 	n.after(0)
+	guizhou.approvalSays(neighbourApprover, early, "proposal_outdated")
 	report := guizhou.reportOf(guizhou.person(1), "negative", time.Hour)
 	guizhou.hears(caller("wu", "520102", access.Officer), enteredTests, report, "scope_forbidden")
 	guizhou.mustDecide(first, guizhou.propose(enteredTests, report), false)

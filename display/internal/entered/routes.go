@@ -83,15 +83,15 @@ func (h *handler) enter(req *office.Request, in *entryInput) error {
 	if p := trusted.Find(t.Province); p != nil && !p.Silent(req.At) {
 		return h.Explain(codePeer)
 	}
-	known, err := req.ConcernsDocument(person, in.Document, in.Source)
-	if err == nil && !known && !t.Positive {
-		err = h.concernsHosts(req, person)
-	}
-	if err != nil {
+	if _, err := req.ConcernsDocument(person, in.Document, in.Source); err != nil {
 		return err
 	}
 	f := &displaypb.TestEntered{Person: displaypb.Person(person), Test: t, Source: in.Source, Operator: in.Operator, Approver: in.Approver, At: req.At}
-	req.Offices = append(req.Offices, countingOffices(req.Snapshot, f)...)
+	hosts, err := hostsOf(req.Snapshot, h.book, f)
+	if err != nil {
+		return err
+	}
+	req.Offices = slices.Concat(req.Offices, hosts, countingOffices(req.Snapshot, f))
 	row := h.RowOf(f)
 	if row.Awaits() && slices.ContainsFunc(Entries(req.StateOf(person).Extra), func(e Entry) bool { return e.Test == t && !e.Voided }) {
 		return req.SubmitHeld(row)
@@ -102,24 +102,28 @@ func (h *handler) enter(req *office.Request, in *entryInput) error {
 	return req.SubmitOne(row)
 }
 
-// concernsHosts makes a visitor's negative the matter of those who could set aside the findings that it may settle.
-func (h *handler) concernsHosts(req *office.Request, p identity.Person) error {
+// hostsOf are the offices that could set aside the findings which a visitor's negative may settle.
+func hostsOf(snap *office.Snapshot, book *peers.Book, f *displaypb.TestEntered) (hosts []string, err error) {
+	p := identity.Person(f.Person)
+	if county, err := snap.CountyOf(p, nil); f.Test.Positive || county != "" || err != nil {
+		return nil, err
+	}
 	var entries []stored.Entry
-	for _, s := range req.StatesOf(p) {
+	for _, s := range snap.StatesOf(p) {
 		entries = append(entries, s.Extra...)
 	}
-	heard, err := travel.Read(h.book, entries, req.At)
+	heard, err := travel.Read(book, entries, snap.At)
 	for _, t := range heard.Tests {
 		if _, found := core.Finding(colour.Outcome(t.Outcome)); !found || t.Aside != 0 {
 			continue
 		}
 		host := kinds.Province
-		if to := travel.Destination(entries, t.Province, h.Division, req.At); core.NamesCounty(to) {
+		if to := travel.Destination(entries, t.Province, snap.Office.Division, snap.At); core.NamesCounty(to) {
 			host = core.County(to)
 		}
-		req.Offices = append(req.Offices, host)
+		hosts = append(hosts, host)
 	}
-	return err
+	return hosts, err
 }
 
 // countingOffices are those whose restrictions a negative may end.
@@ -134,15 +138,24 @@ func countingOffices(snap *office.Snapshot, f *displaypb.TestEntered) (offices [
 	return offices
 }
 
-// Recheck refuses the approval of a negative that may end a restriction of another office than those it was proposed to.
-func Recheck(proposedTo []string) office.Check {
+// Recheck refuses the approval of a negative that may end a restriction or a finding of another office than those it was proposed to.
+func Recheck(book *peers.Book, proposedTo []string) office.Check {
 	outside := func(source string) bool {
 		return !slices.ContainsFunc(proposedTo, func(o string) bool { return o == kinds.Province || access.Above(o, source) })
 	}
 	return func(snap *office.Snapshot, facts []displaypb.Body) error {
 		for _, fact := range facts {
-			if f, ok := fact.(*displaypb.TestEntered); ok && slices.ContainsFunc(countingOffices(snap, f), outside) {
+			f, ok := fact.(*displaypb.TestEntered)
+			if !ok {
+				continue
+			}
+			switch hosts, err := hostsOf(snap, book, f); {
+			case err != nil:
+				return err
+			case slices.ContainsFunc(countingOffices(snap, f), outside):
 				return office.Outdated("another office has restricted the person until they test negative")
+			case slices.ContainsFunc(hosts, outside):
+				return office.Outdated("another province has stated a finding, and the person is another office's visitor")
 			}
 		}
 		return nil
