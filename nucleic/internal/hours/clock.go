@@ -20,6 +20,9 @@ func spanOf(m []string) (s span, ok bool) {
 	from, to := m[:5], m[5:]
 	begins, ends := cmp.Or(from[0], from[4]), cmp.Or(to[0], to[4])
 	s = span{minutes(from, begins), minutes(to, cmp.Or(ends, begins))}
+	if strings.ContainsAny(begins, "晚夜") && s.from == minutes(from, "") { // "夜间0:00-6:00" counts to 24
+		s.to = minutes(to, ends)
+	}
 	switch {
 	case s.from < 0 || s.from >= day || s.to < 0 || strings.HasPrefix(begins, "次日"):
 		return s, false
