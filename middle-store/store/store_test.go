@@ -300,7 +300,7 @@ func TestCrashLeavesMarksAndRowsTogether(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			rng := rand.New(rand.NewPCG(seed, 3))
 			blocks := history(seed, 150)
-			fs := vfs.NewCrashableMem()
+			fs := &crashable{MemFS: vfs.NewCrashableMem()}
 			s := open(t, fs, func(c *store.Config) { c.MemTableBytes = 32 << 10 })
 			for left := blocks; len(left) > 0; {
 				n := min(len(left), 1+rng.IntN(20))
