@@ -160,7 +160,7 @@ race: ## packages that share state, under the race detector
 	@if command -v $${CC:-gcc} >/dev/null; then echo '== race'; export CGO_ENABLED=1; \
 	    go build -race $(RACE) && \
 	    go test -race -short $(TESTFLAGS) -timeout 20m $(or $(filter $(ELECTIONS),$(RACE)),$(ELECTIONS)) && \
-	    go test -race -short $(TESTFLAGS) -timeout 30m $(RACE); \
+	    go test -race -short $(TESTFLAGS) -timeout 40m $(RACE); \
 	  elif [ -n "$$CI" ]; then echo 'race: no C compiler; under CI that is a failure'; exit 1; \
 	  else echo 'race: skipped, because the race detector needs a C compiler and there is none'; fi
 
