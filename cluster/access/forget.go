@@ -15,13 +15,51 @@ func (r *record) keptUntil() time.Time {
 	return r.ExpiresAt.Add(consentMax)
 }
 
+func (e *entry) keep(line string, until time.Time) {
+	if until.After(e.keptUntil) {
+		e.keptUntil = until
+	}
+	if len(e.lines) == 0 || until.Before(e.firstEnd) {
+		e.firstEnd = until
+	}
+	if !slices.Contains(e.lines, line) {
+		e.lines = append(e.lines, line)
+	}
+}
+
+// matters reports whether a grant is kept after a time. One that was revoked stays as long as its
+// revocation, or a repeat of its request would give it again.
+func (g *Grants) matters(e *entry, horizon time.Time) bool {
+	if e.keptUntil.After(horizon) || g.contested(e, horizon) {
+		return true
+	}
+	if e.terms() == nil {
+		return false
+	}
+	r := g.revocation(e)
+	return r != nil && r.keptUntil().After(horizon) && horizon.Before(e.keptUntil.AddDate(0, 0, maxDays))
+}
+
+// Needed is gossip.Config.Needed. The lines of a grant go together, so that a process that starts
+// knows what one that runs does.
+func (g *Grants) Needed(horizon time.Time) (lines []string) {
+	g.mu.RLock()
+	defer g.mu.RUnlock()
+	for _, e := range g.byID {
+		if !e.firstEnd.After(horizon) && g.matters(e, horizon) {
+			lines = append(lines, e.lines...)
+		}
+	}
+	return lines
+}
+
 // Forget drops the grants of which no record matters after a time, and such revocations.
 func (g *Grants) Forget(horizon time.Time) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	gone := map[*entry]bool{}
 	for id, e := range g.byID {
-		if !e.keptUntil.After(horizon) && !g.contested(e, horizon) {
+		if !g.matters(e, horizon) {
 			gone[e] = true
 			delete(g.byID, id)
 		}

@@ -104,6 +104,9 @@ func (g *Grants) Grant(w Wish, by *Caller, now time.Time) (line, id, code string
 	if e := g.byID[id]; e.terms() != nil && !slices.Contains([]string{Waiting, Granted}, g.ownState(e, now)) {
 		return "", "", "", problem.New(problem.Conflict, "the one-time code is that of a grant which is "+g.ownState(e, now)+"; nothing was granted", "leave it out: the answer has one").With("cause", "code_unusable")
 	}
+	if e := g.byID[id]; e != nil && e.revocation != nil { // its terms are erased, or on their way
+		return "", "", "", problem.New(problem.Conflict, "the one-time code is that of a grant which is revoked; nothing was granted", "leave it out: the answer has one").With("cause", "code_unusable")
+	}
 	now = g.afterRevocation(r.Subject, now)
 	if g.waits(&r, by, now) {
 		line, err = g.sign(r, r.Subject, now, now.Add(requestLasts))

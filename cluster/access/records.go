@@ -22,7 +22,7 @@ const (
 )
 
 // record is one line of what was granted and revoked, signed by an issuer. Records are
-// a set: none changes another, and their order does not matter.
+// a set: their order does not matter.
 type record struct {
 	jwt.RegisteredClaims
 	Kind        string   `json:"kind"`
@@ -39,6 +39,7 @@ type record struct {
 	Code        string   `json:"code,omitempty"`     // digest of the one-time code
 	Key         []byte   `json:"key,omitempty"`
 	Reason      string   `json:"reason,omitempty"`
+	Erases      bool     `json:"erases,omitempty"` // of a revocation: the other records of its grant go
 
 	issuer string // id of the key that signed it
 }
@@ -69,6 +70,9 @@ type entry struct {
 	request, grant, revocation *record
 	enrolments                 []*record
 	keptUntil                  time.Time // the latest of all its records, also of those that do not count
+	firstEnd                   time.Time // the earliest
+	lines                      []string
+	erased                     bool
 }
 
 // terms is the record that says who gets what; nil: it has not arrived.
@@ -105,6 +109,7 @@ type Grants struct {
 	byHolder map[holder][]*entry // those with a grant
 	ended    map[string]*record  // the latest revocation of a whole principal, by its folded name
 	changes  atomic.Uint64       // records taken, and sweeps that dropped some
+	void     []string            // lines of erased grants that may still be stored
 	zones    atomic.Pointer[zones]
 }
 
@@ -128,12 +133,15 @@ func (g *Grants) Take(line string) (until time.Time, err error) {
 	r.issuer = by.ID
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.add(r)
+	if e := g.byID[r.Grant]; e != nil && e.erased && !r.Erases {
+		return until, nil
+	}
+	g.add(r, line)
 	g.changes.Add(1)
 	return r.keptUntil(), nil
 }
 
-func (g *Grants) add(r *record) {
+func (g *Grants) add(r *record, line string) {
 	name := fold(r.Subject)
 	if r.Grant == "" {
 		if old := g.ended[name]; r.Kind == revoking && (old == nil || old.before(r)) {
@@ -146,9 +154,10 @@ func (g *Grants) add(r *record) {
 		e = new(entry)
 		g.byID[r.Grant] = e
 	}
-	if r.keptUntil().After(e.keptUntil) {
-		e.keptUntil = r.keptUntil()
+	if r.Erases && !e.erased && g.trusts(r) {
+		g.erase(e)
 	}
+	e.keep(line, r.keptUntil())
 	switch r.Kind {
 	case granted:
 		g.setGrant(e, g.first(e.grant, r))

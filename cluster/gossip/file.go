@@ -43,16 +43,16 @@ func (s *Set) load() error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	now := s.horizon()
 	for line := range bytes.Lines(raw) {
 		text, whole := strings.CutSuffix(string(line), "\n")
 		if !whole {
 			break // a crash cut it short: nobody was told that it is held
 		}
-		if until, err := s.cfg.Take(text); err == nil && until.After(now) && !s.held[text] {
+		if until, err := s.cfg.Take(text); err == nil && !s.held[text] {
 			s.hold(entry{text: text, until: until})
 		}
 	}
+	s.dropEnded(s.horizon())
 	if raw == nil || !bytes.Equal(join(s.lines), raw) {
 		return s.rewrite()
 	}
@@ -119,17 +119,55 @@ func (s *Set) sweep() {
 	s.swept = s.cfg.Clock.Elapsed()
 	horizon := s.horizon()
 	s.saveHorizon()
+	s.dropEnded(horizon)
+	if s.forget != nil {
+		s.forget(horizon)
+	}
+	s.compact()
+}
+
+func (s *Set) dropEnded(horizon time.Time) {
+	var needed map[string]bool
+	if s.cfg.Needed != nil {
+		needed = setOf(s.cfg.Needed(horizon))
+	}
+	s.drop(func(l entry) bool { return !l.until.After(horizon) && !needed[l.text] })
+	s.dropVoid()
+}
+
+// dropVoid reports whether there were such lines.
+func (s *Set) dropVoid() bool {
+	if s.cfg.Void == nil {
+		return false
+	}
+	void := setOf(s.cfg.Void())
+	if len(void) > 0 {
+		s.drop(func(l entry) bool { return void[l.text] })
+	}
+	return len(void) > 0
+}
+
+func setOf(lines []string) map[string]bool {
+	set := make(map[string]bool, len(lines))
+	for _, line := range lines {
+		set[line] = true
+	}
+	return set
+}
+
+func (s *Set) drop(goes func(entry) bool) {
 	s.lines = slices.DeleteFunc(s.lines, func(l entry) bool {
-		if l.until.After(horizon) {
+		if !goes(l) {
 			return false
 		}
 		delete(s.held, l.text)
 		s.dropped = true
 		return true
 	})
-	if s.forget != nil {
-		s.forget(horizon)
-	}
+}
+
+// compact takes the lines that were dropped out of the file.
+func (s *Set) compact() {
 	if !s.dropped {
 		return
 	}

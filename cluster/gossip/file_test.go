@@ -31,7 +31,10 @@ func TestAFullSetRefusesItsOwnLinesAlone(t *testing.T) {
 		t.Errorf("took %q: %v", w.took["a"], err)
 	}
 	w.add(b, "acknowledged")
-	w.wantFile(a, "acknowledged\n")
+	if _, err := a.AddUrgent(t.Context(), "revoked"); err != nil {
+		t.Error(err)
+	}
+	w.wantFile(a, "acknowledged\nrevoked\n")
 }
 
 func TestALineIsStoredAfterAWriteFailed(t *testing.T) {

@@ -63,6 +63,10 @@ type Config struct {
 	// Take judges a line and takes in what it says. It is called for each that is not held, one
 	// at a time, and returns until when the line matters. A line it refuses is not held.
 	Take func(line string) (until time.Time, err error)
+	// Needed lists lines that stay although their time may be over, and Void those that go before
+	// their time, each once. Neither is called beside Take, and both may be nil.
+	Needed func(horizon time.Time) []string
+	Void   func() []string
 }
 
 // Set is the lines as this process holds them.
@@ -241,6 +245,14 @@ func (s *Set) Lines() int {
 // Add holds a line here and tells all others, and returns who has it by now. Those that
 // did not answer ask for it themselves once they can.
 func (s *Set) Add(ctx context.Context, line string) (with []string, err error) {
+	if !s.holds(line) && s.Lines() >= maxLines { // a peer's line is never refused: it was acknowledged
+		return nil, problem.New(problem.Unavailable, "this process holds as many records as it can; nothing was stored", "try again when older ones have ended")
+	}
+	return s.AddUrgent(ctx, line)
+}
+
+// AddUrgent is Add for a line that a full set takes too.
+func (s *Set) AddUrgent(ctx context.Context, line string) (with []string, err error) {
 	if len(line) > MaxLine || strings.ContainsRune(line, '\n') {
 		return nil, problem.New(problem.TooLarge, "this is too large to be shared by all processes", "send less at a time")
 	}
@@ -317,18 +329,17 @@ func (s *Set) take(lines []string) (news int, err error) {
 	if failed := s.store(fresh); failed != nil {
 		return 0, failed
 	}
+	if s.dropVoid() {
+		s.compact()
+	}
 	return len(fresh), err
 }
 
 // ErrEnded is what Add says of a line whose time has passed.
 var ErrEnded error = problem.New(problem.Conflict, "this has ended already, and was not stored", "check the clock of this host, and send it anew")
 
-// takeOwn is take for a line that nobody else has. Only such a line is refused for want of
-// room: that of a peer was acknowledged.
+// takeOwn is take for a line that nobody else has.
 func (s *Set) takeOwn(line string) error {
-	if !s.holds(line) && s.Lines() >= maxLines {
-		return problem.New(problem.Unavailable, "this process holds as many records as it can; nothing was stored", "try again when older ones have ended")
-	}
 	if _, err := s.take([]string{line}); err != nil || s.holds(line) {
 		return err
 	}

@@ -52,6 +52,21 @@ func (b *Base) openAccess(metrics prometheus.Registerer) error {
 	return nil
 }
 
+// GrantsNaming is access.Grants.Namings, and whether this process can rely on its records yet.
+func (b *Base) GrantsNaming(fits func(person string) bool) (all []access.Naming, settled bool) {
+	settled = b.access.Lines.Settled()
+	return b.access.Grants.Namings(b.Clock.Now(), fits), settled
+}
+
+// EraseGrant ends a grant, and has all processes delete its records.
+func (b *Base) EraseGrant(ctx context.Context, id string) error {
+	line, err := b.access.Grants.Erase(id, b.Clock.Now())
+	if err == nil {
+		_, err = b.access.Lines.AddUrgent(ctx, line)
+	}
+	return err
+}
+
 // shareAccess holds what was granted and revoked together with all other processes.
 func (b *Base) shareAccess() (err error) {
 	peers := func(t *topology.Topology) (names []string) {
@@ -64,7 +79,7 @@ func (b *Base) shareAccess() (err error) {
 	}
 	if b.access.Lines, err = gossip.Open(gossip.Config{
 		Name: "access", File: filepath.Join(b.Config.Dir, "access.records"), Peers: peers(b.Topology), Calls: b.Calls,
-		Clock: b.Clock, Log: b.Log, Take: b.access.Grants.Take,
+		Clock: b.Clock, Log: b.Log, Take: b.access.Grants.Take, Needed: b.access.Grants.Needed, Void: b.access.Grants.Void,
 	}); err != nil {
 		return err
 	}

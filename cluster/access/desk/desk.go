@@ -7,6 +7,7 @@
 package desk
 
 import (
+	"context"
 	"encoding/base64"
 	"net/http"
 	"slices"
@@ -112,7 +113,11 @@ type Shared struct {
 }
 
 func (d *Desk) share(r *http.Request, line string, out *Shared) error {
-	with, err := d.Lines.Add(r.Context(), line)
+	return d.shareBy(r.Context(), d.Lines.Add, line, out)
+}
+
+func (d *Desk) shareBy(ctx context.Context, add func(context.Context, string) ([]string, error), line string, out *Shared) error {
+	with, err := add(ctx, line)
 	if err != nil {
 		return err
 	}

@@ -145,7 +145,7 @@ func (d *Desk) revoke(w http.ResponseWriter, r *http.Request) error {
 	web.Visit(r).Wrote("revoke " + in.What + ": " + in.Reason)
 	for round := 0; round == 0 || round < revocationRounds && len(out.Missing) > 0; round++ {
 		var got Shared
-		if err := d.share(r, line, &got); err != nil {
+		if err := d.shareBy(r.Context(), d.Lines.AddUrgent, line, &got); err != nil {
 			return err
 		}
 		if round > 0 {

@@ -1,0 +1,52 @@
+package access
+
+import (
+	"slices"
+	"time"
+)
+
+// Naming is a grant, or a request for one, that has the pseudonyms of people.
+type Naming struct {
+	Grant   string
+	Persons []string
+	At      time.Time // when it was asked for
+	Live    bool      // it is in force, or may come to be
+	Staff   bool      // it has another role too
+}
+
+// Namings lists those that name somebody who fits.
+func (g *Grants) Namings(now time.Time, fits func(person string) bool) (all []Naming) {
+	g.mu.RLock()
+	defer g.mu.RUnlock()
+	for id, e := range g.byID {
+		if r := e.terms(); r != nil && slices.ContainsFunc(r.Persons, fits) {
+			state := g.ownState(e, now)
+			all = append(all, Naming{id, r.Persons, r.began(), state == Granted || state == Waiting, len(r.roles().Names()) > 1})
+		}
+	}
+	return all
+}
+
+// Erase signs a revocation that names nobody, and takes the place of all other records of a grant.
+func (g *Grants) Erase(id string, now time.Time) (line string, err error) {
+	return g.sign(record{Kind: revoking, Grant: id, Erases: true}, "", now, now.AddDate(0, 0, maxDays))
+}
+
+// erase empties an entry.
+func (g *Grants) erase(e *entry) {
+	if e.terms() != nil {
+		gone := map[*entry]bool{e: true}
+		unlist(g.byName, gone)
+		unlist(g.byHolder, gone)
+	}
+	g.void = append(g.void, e.lines...)
+	*e = entry{erased: true}
+}
+
+// Void is gossip.Config.Void: the lines of the grants that were erased since the last call.
+func (g *Grants) Void() (lines []string) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	lines, g.void = g.void, nil
+	return lines
+}
