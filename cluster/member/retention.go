@@ -22,6 +22,8 @@ type Retention struct {
 	Stalled int64 `json:"stalled,omitempty"`
 	// Unordered says that the carriers vote, but on no policy and no erasure. That costs no backup.
 	Unordered bool `json:"unordered,omitempty"`
+	// Erasing changes with what erasures may delete. It is 0 without any, and under a policy.
+	Erasing uint64 `json:"erasing,omitempty,string"`
 }
 
 // AskRetention asks a replica for that of its first shard.

@@ -20,7 +20,11 @@ func (n *Node) serveRetention(ctx context.Context, _ []byte) ([]byte, error) {
 	}
 	votes := retention.Votes(v)
 	r := member.Retention{Audit: retention.Agree(votes, nil).Whole()[retention.Audit]}
-	r.Unordered = len(votes) > 0 && retention.HeadOf(v).Unordered()
+	head := retention.HeadOf(v)
+	if r.Unordered = len(votes) > 0 && head.Unordered(); head.Erasures > 0 && !head.HasPolicy() {
+		terms := retention.TermsOf(v)
+		r.Erasing = terms.ErasedSum + terms.PreservedSum
+	}
 	clock, agreed := n.Clock.Now().UnixMilli(), false
 	if r.Now, agreed = retention.Time(votes, clock); !agreed {
 		r.Stalled = clock

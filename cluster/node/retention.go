@@ -48,6 +48,9 @@ func (n *Node) Govern(orders func(context.Context) (retention.Orders, error)) {
 	carriers := append(slices.Clone(n.Topology.Others(n.Config.Carrier)), n.Config.Carrier)
 	slices.Sort(carriers)
 	n.emptyStreams()
+	var watch retention.Watch
+	steady := func(now time.Time) bool { return watch.Steady(now.UnixMilli(), n.Clock.Elapsed().Milliseconds()) }
+	steady(n.Clock.Now())
 	n.vote(0, func(ctx context.Context, v *retention.Voter) error {
 		if err := n.restored(nil); err != nil {
 			return err
@@ -57,7 +60,7 @@ func (n *Node) Govern(orders func(context.Context) (retention.Orders, error)) {
 		if err != nil || n.Clock.Now().Sub(before).Abs() > voteLimit { // they are of another time than the vote
 			return err
 		}
-		return v.Cast(ctx, retention.Ballot{Carrier: v.Carrier, Carriers: carriers, Now: before.UnixMilli(), Orders: decided, Brief: n.briefWanted.Load()})
+		return v.Cast(ctx, retention.Ballot{Carrier: v.Carrier, Carriers: carriers, Now: before.UnixMilli(), Orders: decided, Brief: n.briefWanted.Load(), Steady: steady(before)})
 	})
 }
 

@@ -45,6 +45,8 @@ type Ballot struct {
 	Orders
 	// Brief says that a subsystem has facts of that class. After one vote on them, all are.
 	Brief bool
+	// Steady is what a Watch says of the clock.
+	Steady bool
 }
 
 // Next returns the vote that is due in the shard where people decide, or nil.
@@ -61,17 +63,18 @@ func (b *Ballot) Next(r machine.Reader) (*Vote, error) {
 			v.Horizons[l.Class] = HorizonAt(b.Now, max(days, l.MinDays))
 		}
 	}
+	head := HeadOf(r)
+	v.Preserved = withoutLapsed(v.Preserved, votes, head.Horizons[Tests], v.Horizons[Tests])
 	// A clock that shows a time before the policy finds no period, and is not trusted for that.
-	if (len(v.Horizons) > 0 || b.Now < b.Confirmed) && (!b.plausible(votes) || HeadOf(r).Restore.Pauses(b.Confirmed)) {
-		v.pause(&last)
-	}
+	ordered := len(v.Horizons) > 0 || b.Now < b.Confirmed
 	if b.Brief || slices.ContainsFunc(votes, Vote.HasBrief) {
-		v.Horizons[Brief] = dayOf(b.Now)
+		v.Horizons[Brief] = b.briefHorizon(last.Horizons[Brief])
 	}
 	if b.Travel {
-		if v.Horizons[Travel] = HorizonAt(b.Now, TravelDays); v.Paused() {
-			v.Horizons[Travel] = min(v.Horizons[Travel], last.Horizons[Travel])
-		}
+		v.Horizons[Travel] = HorizonAt(b.Now, TravelDays)
+	}
+	if (ordered || len(v.Horizons) > 0) && !b.plausible(votes) || ordered && head.Restore.Pauses(b.Confirmed) {
+		v.pause(&last)
 	}
 	if v.fit(); len(v.Preserved) > MaxPreserved {
 		return nil, fmt.Errorf("%d preservations are in force, and a vote holds %d: nothing more expires until some end", len(v.Preserved), MaxPreserved)
@@ -83,10 +86,19 @@ func (b *Ballot) Next(r machine.Reader) (*Vote, error) {
 	return v, nil
 }
 
+// briefHorizon is the last midnight. Until the clock is steady it has the Margin of all others.
+func (b *Ballot) briefHorizon(last int64) int64 {
+	if b.Steady {
+		return dayOf(b.Now)
+	}
+	return max(HorizonAt(b.Now, 0), min(last, dayOf(b.Now)))
+}
+
 // plausible reports whether the clock is near a time that a carrier trusted, or people confirmed.
+// The first vote of a province without a policy has nothing to go by.
 func (b *Ballot) plausible(votes []Vote) bool {
 	near := func(at int64) bool { return max(b.Now-at, at-b.Now) <= Margin }
-	return near(b.Confirmed) || slices.ContainsFunc(votes, func(v Vote) bool { return near(v.Trusted) })
+	return len(votes) == 0 && b.Confirmed == 0 || near(b.Confirmed) || slices.ContainsFunc(votes, func(v Vote) bool { return near(v.Trusted) })
 }
 
 // pause has v allow no more than the last vote did. A wrong clock also ends preservation orders,

@@ -15,13 +15,33 @@ func (v votesOnly) Scan(start, end []byte, fn func(k, value []byte) bool) {
 	}
 }
 
-func TestOneWishHasBriefFactsExpireForGood(t *testing.T) {
-	shard := votesOnly{}
-	for _, b := range []Ballot{{Now: 20000 * Day, Brief: true}, {Now: 20009 * Day}, {Now: 20019 * Day, Orders: Orders{Days: map[Class]int{Tests: 30}, Confirmed: 20010 * Day}}} {
-		b.Carrier, b.Carriers = "a", []string{"a"}
+// Goal: without a policy, no jump of the clock expires a booking of today or an arrival that counts.
+func TestAWrongClockHastensNoBookingOrArrival(t *testing.T) {
+	const first = 20000
+	shard, watch := votesOnly{}, Watch{}
+	for i, c := range []struct {
+		what                      string
+		day, clock, brief, travel int64
+		confirmed, paused         bool
+	}{
+		{"a start", 0, 0, -2, 0, false, false},
+		{"a steady clock", 2, 2, 2, 2, false, false},
+		{"two days ahead", 2, 4, 2, 4, false, false},
+		{"years ahead", 3, 999, 2, 4, false, true},
+		{"and steady there", 5, 1001, 2, 4, false, true},
+		{"right again", 5, 5, 3, 5, false, false},
+		{"steady again", 7, 7, 7, 7, false, false},
+		{"after a long stop", 30, 30, 7, 7, false, true},
+		{"people confirm the date", 30, 30, 30, 30, true, false},
+	} {
+		now := (first + c.clock) * Day
+		b := Ballot{Carrier: "a", Carriers: []string{"a"}, Now: now, Orders: Orders{Travel: true}, Brief: i == 0, Steady: watch.Steady(now, c.day*Day)}
+		if c.confirmed {
+			b.Confirmed = now
+		}
 		v, err := b.Next(shard)
-		if err != nil || v == nil || v.Horizons[Brief] != b.Now-zone || v.Horizons[Tests] != 0 {
-			t.Fatalf("%+v: %+v, %v", b, v, err)
+		if err != nil || v == nil || v.Paused() != c.paused || v.Horizons[Brief] != dayOf((first+c.brief)*Day) || v.Horizons[Travel] != HorizonAt((first+c.travel)*Day, TravelDays) {
+			t.Fatalf("%s: %+v, %v", c.what, v, err)
 		}
 		shard[string(key(keyVotes, []byte("a")))] = v.Fact()
 	}

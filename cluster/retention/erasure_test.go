@@ -21,3 +21,24 @@ func TestATracelessErasureIsRead(t *testing.T) {
 		t.Errorf("%+v", e)
 	}
 }
+
+func TestTheRowOfATracelessErasureIsRead(t *testing.T) {
+	rows := votesOnly{"~r\x9f\x9f\x51\x11\xf7\xb2\x7a\x78": []byte("\x00\x00\x00\x00\x00\x00\x00\x05")}
+	if until := TracelessUntil(rows, Person([]byte("0123456789abcdef"))); until != 5 {
+		t.Error(until)
+	}
+}
+
+func TestARestatedCommandIsRead(t *testing.T) {
+	stored := []byte("\x9a\x7d\x04swab")
+	if d := Decide(votesOnly{}, 0, stored); !Is(stored) || string(d.Fact) != "swab" {
+		t.Errorf("%+v", d)
+	}
+}
+
+func TestAVoteWithLapsedTestsIsRead(t *testing.T) {
+	stored := "\x82\x7d\x75\x53" + `{"carrier":"a","carriers":["a"],"number":1,"at":2,"trusted":3,"tests_from":{"0":4}}` + string(make([]byte, 33))
+	if v, ok := DecodeVote([]byte(stored)); !ok || v.Preserved[0] != (Preserved{TestsFrom: 4}) || string(v.Fact()) != stored {
+		t.Errorf("%+v", v)
+	}
+}

@@ -54,13 +54,27 @@ type Preserved struct {
 	Person      Person // zero: everybody's
 	Class       Class  // zero: of every class
 	From, Until int64  // of the facts; Until is excluded, and 0 is no end
+	TestsFrom   int64  // in a vote: tests before it had expired when the order came
 }
+
+// storedPreserved is the part of fixed size, and storedVote the JSON before it.
+type (
+	storedPreserved struct {
+		Person      Person
+		Class       Class
+		From, Until int64
+	}
+	storedVote struct {
+		*Vote
+		TestsFrom map[int]int64 `json:"tests_from,omitempty"` // by position
+	}
+)
 
 // MaxPreserved is how many fit into a vote.
 const MaxPreserved = 100_000
 
 func (p *Preserved) covers(c Class, from, until int64) bool {
-	return (p.Class == 0 || p.Class == c) && until >= p.From && (p.Until == 0 || from < p.Until)
+	return (p.Class == 0 || p.Class == c) && until >= p.From && (p.Until == 0 || from < p.Until) && (c != Tests || until >= p.TestsFrom)
 }
 
 // Vote is what one carrier allows. It replaces that carrier's votes of lower numbers.
@@ -90,8 +104,14 @@ func (v *Vote) Transient() bool { return len(v.Horizons) > 0 || len(v.Preserved)
 
 // Fact encodes the vote: JSON after its length, then what is preserved.
 func (v *Vote) Fact() []byte {
-	head, _ := json.Marshal(v) // neither can fail on these types
-	body, _ := binary.Append(protowire.AppendBytes(nil, head), binary.BigEndian, v.Preserved)
+	stored, kept := storedVote{v, map[int]int64{}}, make([]storedPreserved, len(v.Preserved))
+	for i, p := range v.Preserved {
+		if kept[i] = (storedPreserved{p.Person, p.Class, p.From, p.Until}); p.TestsFrom != 0 {
+			stored.TestsFrom[i] = p.TestsFrom
+		}
+	}
+	head, _ := json.Marshal(stored) // neither can fail on these types
+	body, _ := binary.Append(protowire.AppendBytes(nil, head), binary.BigEndian, kept)
 	return wrap(tagVote, body)
 }
 
@@ -99,12 +119,17 @@ func (v *Vote) Fact() []byte {
 func DecodeVote(fact []byte) (v Vote, ok bool) {
 	body, ok := unwrap(tagVote, fact)
 	head, n := protowire.ConsumeBytes(body)
-	if !ok || n < 0 || json.Unmarshal(head, &v) != nil || v.Carrier == "" || len(v.Carriers) == 0 {
+	stored := storedVote{Vote: &v}
+	if !ok || n < 0 || json.Unmarshal(head, &stored) != nil || v.Carrier == "" || len(v.Carriers) == 0 {
 		return Vote{}, false
 	}
 	rest := body[n:]
-	v.Preserved = make([]Preserved, len(rest)/binary.Size(Preserved{}))
-	n, err := binary.Decode(rest, binary.BigEndian, v.Preserved)
+	kept := make([]storedPreserved, len(rest)/binary.Size(storedPreserved{}))
+	n, err := binary.Decode(rest, binary.BigEndian, kept)
+	v.Preserved = make([]Preserved, len(kept))
+	for i, p := range kept {
+		v.Preserved[i] = Preserved{p.Person, p.Class, p.From, p.Until, stored.TestsFrom[i]}
+	}
 	return v, err == nil && n == len(rest)
 }
 

@@ -24,7 +24,7 @@ const (
 	Declarations
 	Measures
 	Audit
-	// Brief facts go after their day. No policy names them, and nothing pauses that.
+	// Brief facts go after their day. No policy names them.
 	Brief
 	// Travel is what is exchanged with other provinces. No policy sets its period.
 	Travel

@@ -122,10 +122,26 @@ func TestOneCarriersOrderOutweighsAnErasure(t *testing.T) {
 	if got := p.vote(start, start); !got.Erases(tests, somebody, start) || got.Erases(tests, somebody, start+1) || got.Erases(tests, retention.Person{2}, 0) {
 		t.Error("the erasure is of one person, up to its time")
 	}
-	p.Preserved = []retention.Preserved{{From: 10, Until: 20}}
+	from := retention.HorizonAt(start, 30)
+	p.Preserved = []retention.Preserved{{From: from + 10, Until: from + 20}}
 	got := p.vote(0, start)
-	if got.Drops(tests, somebody, 10) || !got.Drops(tests, somebody, 9) || !got.Drops(tests, somebody, 20) || got.Whole()[tests] != 10 {
+	if got.Drops(tests, somebody, from+10) || !got.Drops(tests, somebody, from+9) || !got.Drops(tests, somebody, from+20) || p.vote(start+day, start+day).Whole()[tests] != from+10 {
 		t.Error("the order keeps its span, and no more")
+	}
+}
+
+// Goal: a holder that sweeps after an order keeps the same tests as one that swept before it, and no
+// order loses what an earlier one, or a cut line, has kept.
+func TestALateOrderKeepsWhatAllHoldersHave(t *testing.T) {
+	p := published(t)
+	swept := p.vote(start, start).Horizons[tests]
+	p.vote(start+day, 0)
+	for i, order := range []retention.Preserved{{Person: somebody}, {Person: somebody}, {From: 1, Until: start}, {Person: somebody, From: 1}} {
+		p.Preserved = []retention.Preserved{order}
+		now := start + int64(2+i)*day
+		if got := p.vote(now, now); !got.Expires(tests, somebody, swept-1) || got.Expires(tests, somebody, swept) || !got.Preserves(retention.Measures, somebody, 1, 1) {
+			t.Errorf("order %d: %+v", i, retention.Votes(p))
+		}
 	}
 }
 

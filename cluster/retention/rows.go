@@ -58,8 +58,11 @@ func HeadOf(r machine.Reader) (h Head) {
 }
 
 // Unordered reports whether nothing is deleted but what goes without a policy or an erasure.
-func (h Head) Unordered() bool {
-	return h.Erasures == 0 && !slices.ContainsFunc(Limits, func(l Limit) bool { return h.Horizons[l.Class] > 0 })
+func (h Head) Unordered() bool { return h.Erasures == 0 && !h.HasPolicy() }
+
+// HasPolicy reports whether anything expires by one.
+func (h Head) HasPolicy() bool {
+	return slices.ContainsFunc(Limits, func(l Limit) bool { return h.Horizons[l.Class] > 0 })
 }
 
 // Sum changes with every vote and erasure.

@@ -241,6 +241,7 @@ func TestExchangeTwoOfTheCountySetAside(t *testing.T) {
 func (l *land) sweeps() {
 	l.t.Helper()
 	orders, err := l.api.Orders(l.t.Context())
+	orders.Confirmed = l.clock.Now().UnixMilli() // in place of the votes of the days between
 	for _, name := range []string{"mobile", "unicom"} {
 		b := retention.Ballot{Carrier: name, Carriers: []string{"mobile", "unicom"}, Now: l.clock.Now().UnixMilli(), Orders: orders}
 		vote, _ := b.Next(l.proposer.State(0))

@@ -90,7 +90,7 @@ func (h *Handler) standing(r machine.Reader, now int64) standing {
 		out.Paused = append(out.Paused, pause{"restored", "the province was restored from a backup of " + minute(int64(head.Restore)) + ", and may lack later preservation orders and policies",
 			"repeat those orders, then publish the policy again"})
 	}
-	if len(all) > 0 || head.Erasures > 0 {
+	if len(all) > 0 || head.Erasures > 0 || len(votes) > 0 {
 		out.Paused = append(out.Paused, pauses(votes, now, restored)...)
 	}
 	return out
@@ -108,7 +108,7 @@ func pauses(votes []retention.Vote, now int64, restored bool) (out []pause) {
 		switch {
 		case v.Paused() && !restored:
 			out = append(out, pause{"clock_doubted", "the clock of " + v.Carrier + " showed " + minute(v.At) + ", over two days from the last time that was trusted",
-				"set the clock; if it is right, as after a long stop, publish the same policy again"})
+				"set the clock; if it is right, as after a long stop, publish the same policy again, or where there is none the empty one, " + `{"days":{}}`})
 		case now-v.At > retention.Day:
 			out = append(out, pause{"vote_old", "the last vote of " + v.Carrier + " is of " + minute(v.At), look})
 		}
