@@ -18,7 +18,7 @@ import (
 type batcher struct {
 	ctx    context.Context
 	clock  clock.Clock
-	linger time.Duration
+	timing timing
 	met    *meters
 	ask    func([]pb.PersonID) (*pb.LookupResponse, Kind)
 
@@ -39,9 +39,9 @@ type flight struct {
 	answer Answer // set before done is closed
 }
 
-func newBatcher(ctx context.Context, c clock.Clock, linger time.Duration, met *meters, ask func([]pb.PersonID) (*pb.LookupResponse, Kind)) *batcher {
+func newBatcher(ctx context.Context, c clock.Clock, t timing, met *meters, ask func([]pb.PersonID) (*pb.LookupResponse, Kind)) *batcher {
 	b := &batcher{
-		ctx: ctx, clock: c, linger: linger, met: met, ask: ask, work: newWorkers(ctx), index: map[pb.PersonID]*flight{},
+		ctx: ctx, clock: c, timing: t, met: met, ask: ask, work: newWorkers(ctx), index: map[pb.PersonID]*flight{},
 		kick: make(chan struct{}, 1), full: make(chan struct{}, 1), slots: make(chan struct{}, inFlight),
 	}
 	b.work.start(b.run)
@@ -81,7 +81,7 @@ func (b *batcher) join(person pb.PersonID) *flight {
 	switch len(b.waiting) {
 	case 1:
 		signal(b.kick)
-	case Batch:
+	case b.timing.enough:
 		signal(b.full)
 	}
 	return f
@@ -114,7 +114,7 @@ func (b *batcher) take() []*flight {
 }
 
 func (b *batcher) run() {
-	last := -b.linger // when the batch before left: for the first, long ago
+	last := b.clock.Elapsed() - b.timing.linger // when the batch before left: for the first, long ago
 	for {
 		select {
 		case <-b.kick:
@@ -165,15 +165,15 @@ func (b *batcher) abandon() {
 	clear(b.index)
 }
 
-// pause lets requests gather until linger after the last batch, or until a
-// batch is full; false when the batcher ends.
+// pause lets requests gather until linger after the last batch, the next round, or a
+// batch that is full; false when the batcher ends.
 func (b *batcher) pause(last time.Duration) bool {
-	left := last + b.linger - b.clock.Elapsed()
+	left := last + b.timing.linger - b.clock.Elapsed()
 	if left <= 0 {
 		return true
 	}
 	select {
-	case <-b.clock.After(left):
+	case <-b.clock.After(b.timing.align(b.clock.Now(), left, b.timing.linger)):
 	case <-b.full:
 	case <-b.ctx.Done():
 		return false

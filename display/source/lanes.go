@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"slices"
 	"strconv"
-	"time"
 
 	"github.com/cespare/xxhash/v2"
 
@@ -19,8 +18,6 @@ const (
 	// rangeBits is how many bits of a pseudonym choose its store. They are the first, because a store
 	// caches blocks of neighbouring people: only whole ranges let the caches add up.
 	rangeBits = 10
-	// lingerMax bounds the linger of many lanes, which is longer so that their batches stay large.
-	lingerMax = 4 * linger
 )
 
 // lane is the way to the stores for the people of one store: that one is asked first, and followed.
@@ -59,13 +56,13 @@ func (s *Source) newLanes(own, others []string) *lanes {
 	ctx, cancel := context.WithCancel(s.ctx)
 	l := &lanes{own: slices.Clone(own), others: slices.Clone(others), any: s.newChain(own, others), cancel: cancel}
 	if len(own) < spreadFrom {
-		l.all = []*lane{s.newLane(ctx, l.any, linger)}
+		l.all = []*lane{s.newLane(ctx, l.any, timing{linger: linger, pace: pace, enough: Batch})}
 	} else {
 		// The rest stay in this display's order, so that displays share out the people of a dead store.
 		for i := range own {
 			at := i % max(1, len(others))
 			c := s.newChain(slices.Concat(own[i:i+1], own[:i], own[i+1:]), slices.Concat(others[at:], others[:at]))
-			l.all = append(l.all, s.newLane(ctx, c, min(linger*time.Duration(len(own)), lingerMax)))
+			l.all = append(l.all, s.newLane(ctx, c, roundsOf(len(own))))
 		}
 	}
 	for r := range l.byRange {
@@ -86,9 +83,9 @@ func storeOf(keyRange int, stores []string) (chosen int) {
 	return chosen
 }
 
-func (s *Source) newLane(ctx context.Context, c *chain, linger time.Duration) *lane {
-	l := &lane{chain: c, stands: newStanding(ctx, s.cfg, c.peers[:c.own], s.kept, s.met)}
-	l.batch = newBatcher(ctx, s.cfg.Clock, linger, s.met, func(persons []pb.PersonID) (*pb.LookupResponse, Kind) { return s.ask(l, persons) })
+func (s *Source) newLane(ctx context.Context, c *chain, t timing) *lane {
+	l := &lane{chain: c, stands: newStanding(ctx, s.cfg, t, c.peers[:c.own], s.kept, s.met)}
+	l.batch = newBatcher(ctx, s.cfg.Clock, t, s.met, func(persons []pb.PersonID) (*pb.LookupResponse, Kind) { return s.ask(l, persons) })
 	return l
 }
 

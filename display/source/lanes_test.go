@@ -176,3 +176,25 @@ func TestHungStoresAreNotWaitedForOneByOne(t *testing.T) {
 		}
 	})
 }
+
+func TestBusyDisplaysCallManyStoresAtTheSameMoments(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFarm(t)
+		var answered [3]time.Time
+		var asking sync.WaitGroup
+		for i := range answered {
+			<-time.After(7 * time.Millisecond)
+			s, began := f.display(f.names...), time.Now()
+			if s.Get(t.Context(), pb.PersonID{byte(80 * i)}, nil); !time.Now().Equal(began) {
+				t.Error("a display at rest waited for a round")
+			}
+			asking.Go(func() {
+				s.Get(t.Context(), pb.PersonID{byte(80 * i), 1}, nil)
+				answered[i] = time.Now()
+			})
+		}
+		if asking.Wait(); !answered[0].Equal(answered[1]) || !answered[0].Equal(answered[2]) {
+			t.Errorf("they called at %v", answered)
+		}
+	})
+}

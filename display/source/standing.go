@@ -24,11 +24,12 @@ import (
 // It is a help: where the store is silent, has forgotten or is another one, nothing
 // stands, and the stores are asked as if there were no such thing.
 type standing struct {
-	ctx   context.Context
-	clock clock.Clock
-	calls Caller
-	peers []string // of which one is followed
-	met   *meters
+	ctx    context.Context
+	clock  clock.Clock
+	timing timing
+	calls  Caller
+	peers  []string // of which one is followed
+	met    *meters
 
 	kept      *lru.Map[pb.PersonID, record]
 	account   atomic.Pointer[account] // nil: no store was ever followed
@@ -87,8 +88,8 @@ type account struct {
 	changed []atomic.Uint64 // by subject: the position of its last change
 }
 
-func newStanding(ctx context.Context, cfg Config, peers []string, kept *lru.Map[pb.PersonID, record], met *meters) *standing {
-	s := &standing{ctx: ctx, clock: cfg.Clock, calls: cfg.Caller, peers: peers, kept: kept, met: met, wake: make(chan struct{}, 1)}
+func newStanding(ctx context.Context, cfg Config, t timing, peers []string, kept *lru.Map[pb.PersonID, record], met *meters) *standing {
+	s := &standing{ctx: ctx, clock: cfg.Clock, timing: t, calls: cfg.Caller, peers: peers, kept: kept, met: met, wake: make(chan struct{}, 1)}
 	if len(s.peers) > 0 {
 		s.wg.Go(s.run)
 	}
@@ -168,11 +169,14 @@ func (s *standing) follow() {
 			s.turn(int(s.answering.Load()))
 		}
 		age, renewed := s.renew()
-		if !renewed && !s.heard(s.look()) {
+		heard := renewed || s.heard(s.look())
+		wait := s.timing.align(s.clock.Now(), s.timing.pace-age, s.timing.pace)
+		if !heard {
 			s.turn(-1)
+			wait = pace
 		}
 		select {
-		case <-s.clock.After(pace - age):
+		case <-s.clock.After(wait):
 		case <-s.ctx.Done():
 			return
 		}
@@ -189,7 +193,7 @@ func (s *standing) renew() (age time.Duration, ok bool) {
 	if said == nil || said.asked <= last.asked || said.head.Epoch != last.head.Epoch || said.head.Position != last.head.Position {
 		return 0, false
 	}
-	if age = s.clock.Elapsed() - said.asked; age > pace/2 {
+	if age = s.clock.Elapsed() - said.asked; age > s.timing.pace/2 {
 		return 0, false
 	}
 	head := *said.head

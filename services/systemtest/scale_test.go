@@ -167,6 +167,8 @@ func measureScale(b *testing.B, hosts int) []scaleRow {
 	f.apply("{nucleic: 12, vaccine: 1}", hosts, hosts*2/3)
 	tests := f.offer("preload")
 	f.equal()
+	// Not measured: connections are made, and the stores write out and cache what was loaded.
+	_, _ = f.try("load", "display", "--rate", "1000", "--duration", scaleTime.String(), "--cold", "1", "--draw", "2", "--people", scalePeople, "--carriers", "unicom", "--shared", "--watch=-1", "-q")
 	idle, rested := f.meter(func() { <-time.After(*scaleTime) })
 	for name := range idle {
 		idle[name] *= 1000 / rested
