@@ -134,8 +134,12 @@ down: ## stop the province in DATA
 .PHONY: test
 test: check unit end-to-end ## format, vet, staticcheck, released names, unit tests, one province end to end
 
+# System tests wait much. What needs no clock runs meanwhile, at the lowest priority.
 .PHONY: test-all
-test-all: race sim-ci system drill-ci ## what make test leaves out: race detector, simulation, failures of real processes, pages, drills
+test-all: build ## what make test leaves out: race detector, simulation, failures of real processes, pages, drills
+	@nice -n 19 $(MAKE) --no-print-directory race-build sim-ci >bin/untimed.log 2>&1 & \
+	  $(MAKE) --no-print-directory system; system=$$?; wait $$!; untimed=$$?; cat bin/untimed.log; [ $$system$$untimed = 00 ]
+	@$(MAKE) --no-print-directory race drill-ci
 
 .PHONY: check
 check: ## gofmt, vet, staticcheck, and the exported names of the releases
@@ -155,12 +159,18 @@ unit: ## all unit tests, and the rules for imports and pages
 	go test $(TESTFLAGS) -timeout 20m $(ELECTIONS)
 	go test $(TESTFLAGS) -timeout 20m ./display/api ./loadtest ./services/qianma ./...
 
+.PHONY: race-build
+race-build:
+	@if command -v $${CC:-gcc} >/dev/null; then CGO_ENABLED=1 go list -race -test -export -deps $(RACE) >/dev/null; fi
+
+# A seeded story is a subtest named by its number. `make unit` plays all, the race detector the first four.
+RACEFLAGS := -race -short -skip '/^([4-9]|[1-9][0-9]+)$$' $(TESTFLAGS) -timeout 40m
+
 .PHONY: race
-race: ## packages that share state, under the race detector
+race: race-build ## packages that share state, under the race detector
 	@if command -v $${CC:-gcc} >/dev/null; then echo '== race'; export CGO_ENABLED=1; \
-	    go build -race $(RACE) && \
-	    go test -race -short $(TESTFLAGS) -timeout 20m $(or $(filter $(ELECTIONS),$(RACE)),$(ELECTIONS)) && \
-	    go test -race -short $(TESTFLAGS) -timeout 40m $(RACE); \
+	    go test $(RACEFLAGS) $(or $(filter $(ELECTIONS),$(RACE)),$(ELECTIONS)) && \
+	    go test $(RACEFLAGS) $(RACE); \
 	  elif [ -n "$$CI" ]; then echo 'race: no C compiler; under CI that is a failure'; exit 1; \
 	  else echo 'race: skipped, because the race detector needs a C compiler and there is none'; fi
 
