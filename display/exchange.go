@@ -9,22 +9,28 @@ import (
 	"qianma/display/api"
 )
 
-// exchange has the leader of the first shard send for its carrier. A card names the carriers' displays in turn.
+// exchange has the leader of the first shard send for its carrier.
 func (s *Service) exchange() api.Exchange {
-	c := api.Exchange{Marks: s.Replica.Marks, Leads: func() bool { _, self := s.Replica.Leader(0); return self }}
-	displays, urls := slices.Clone(s.Topology.Select("", "display")), s.Topology.PageURLs()
+	c := api.Exchange{URLs: s.cardURLs, Marks: s.Replica.Marks, Leads: func() bool { _, self := s.Replica.Leader(0); return self }}
+	if s.Config.CA != "" {
+		c.Authorities = func() ([]byte, error) { return os.ReadFile(s.Config.CA) }
+	}
+	return c
+}
+
+// cardURLs name the displays that the carriers have now, in turn.
+func (s *Service) cardURLs() (all []string) {
+	t := s.Current()
+	displays, urls := slices.Clone(t.Select("", "display")), t.PageURLs()
 	slices.SortStableFunc(displays, func(a, b topology.Process) int { return cmp.Compare(a.Ordinal, b.Ordinal) })
 	for _, p := range displays {
 		url := urls[p.Name]
 		if url != "" && p.Public == "" && s.Config.CA != "" {
 			url = "https://" + p.HTTP
 		}
-		if url != "" && !slices.Contains(c.URLs, url) {
-			c.URLs = append(c.URLs, url)
+		if url != "" && !slices.Contains(all, url) {
+			all = append(all, url)
 		}
 	}
-	if s.Config.CA != "" {
-		c.Authorities = func() ([]byte, error) { return os.ReadFile(s.Config.CA) }
-	}
-	return c
+	return all
 }

@@ -48,6 +48,7 @@ import (
 	"qianma/display/internal/lists"
 	"qianma/display/internal/looks"
 	"qianma/display/internal/office"
+	"qianma/display/internal/outside"
 	"qianma/display/internal/pages"
 	"qianma/display/internal/peers"
 	"qianma/display/internal/preview"
@@ -122,7 +123,7 @@ func New(c Config) *API {
 		},
 	})
 	a := &API{Config: c, core: shared, codes: codes, keeping: keeper, runner: jobs.NewRunner(c.Clock, c.Logger)}
-	a.figures = figures.New(o, figures.Config{Codes: a.codes, Tasks: taskPart, Minutes: c.Minutes, AskCounts: c.AskCounts})
+	a.figures = figures.New(o, figures.Config{Codes: a.codes, Tasks: taskPart, Visitors: outside.Source{Book: book}, Minutes: c.Minutes, AskCounts: c.AskCounts})
 	consents := consent.New(o, a.codes)
 	shared.Delegation, shared.Wards = consents.MandateOf, consents.Wards
 	signIns := sessions.New(o, a.codes, c.IssuePass)
@@ -131,6 +132,7 @@ func New(c Config) *API {
 	a.looks = looks.New(shared, looks.Config{Dir: c.LooksDir, AskOthers: c.AskLooks, TrailFrom: signIns.TrailFrom})
 	a.codes.GateLooks = a.looks.Take
 	taskPart.Add(help.Source{})
+	taskPart.Add(outside.Source{Book: book})
 	codes.Contribute(travel.Contributor(book))
 	a.exchange = exchanger.New(o, codes, book, &c.Cache.touched, c.Exchange)
 	a.parts = []core.Part{

@@ -1235,7 +1235,7 @@ paths:
                         means: {type: string}
                         at: {type: string, format: date-time}
                         until: {type: string, format: date-time}
-                        state: {type: string, enum: [following, ended]}
+                        state: {type: string, enum: [following, checking, ended], description: "checking: it has ended, and a province is still asked about what is open"}
                         provinces:
                           type: array
                           items:
@@ -1305,8 +1305,8 @@ paths:
       x-scope: person
       summary: Stop following the provinces of an arrival
       description: >
-        What was heard counts for 14 more days. It is refused with arrival_needed while a national measure
-        lasts longer than that, or a swab of the last 48 hours has no result.
+        Each province is asked a last time, and then for as long as what it has stated may colour the person.
+        What was heard counts for 14 more days.
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
         - $ref: "#/components/parameters/Ack"
@@ -1484,7 +1484,7 @@ paths:
               properties:
                 card: {type: string, description: "the text of its file"}
                 hub: {type: boolean}
-                quota: {type: integer, minimum: 0, maximum: 1000000, default: 20000, description: questions a day}
+                quota: {type: integer, minimum: 0, maximum: 1000000, description: "questions a day; without it a trusted peer keeps its own, and a new one has 20000"}
                 operator: {$ref: "#/components/schemas/Operator"}
                 approver: {$ref: "#/components/schemas/Operator"}
       responses:
@@ -3021,7 +3021,7 @@ paths:
                       required: [division, kind, open, overdue, returned]
                       properties:
                         division: {type: string}
-                        kind: {type: string, enum: [appeals, leads, positives, pools, strays, handovers, spareds, softeneds, tests, endings, conflicts, helps], description: "tests: people who missed one; endings: restrictions that end within a day"}
+                        kind: {type: string, enum: [appeals, leads, positives, pools, strays, handovers, spareds, softeneds, tests, endings, conflicts, outsides, helps], description: "tests: people who missed one; endings: restrictions that end within a day"}
                         open: {type: integer}
                         overdue: {type: integer, description: of those that are open}
                         returned: {type: integer, description: "leads that lead to nobody"}
@@ -4240,10 +4240,11 @@ components:
         tasks: {type: array, items: {$ref: "#/components/schemas/TaskRow"}}
     TaskKind:
       type: string
-      enum: [lead, positive, pool, stray, handover, spared, softened, test, ending, conflict, help]
+      enum: [lead, positive, pool, stray, handover, spared, softened, test, ending, conflict, outside, help]
       description: >
         lead: find out who is behind a telephone; positive: a person's own tube is positive; pool: a person in a positive pool has to be
         tested alone; stray: it is in doubt whose a positive of the tube is; handover: another county restricts somebody who lives here, or has handed them on;
+        outside: a measure or a positive of another province colours somebody here;
         spared: a release has left a new event under its reference in force; softened: a restriction has replaced a graver one that
         its maker did not see, or a case has the terms of their contact; test: a person whom tests free has missed one;
         ending: what restricts a person ends within a day; conflict: a proposal was approved at one carrier and withdrawn at the other,

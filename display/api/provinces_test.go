@@ -314,6 +314,7 @@ type playedPeer struct {
 	protocol.Self
 	to   *land
 	card protocol.Card // of that
+	own  string        // its card
 	hang chan struct{} // it answers when this is closed
 
 	mu   sync.Mutex
@@ -331,7 +332,8 @@ func (l *land) plays(code, terms string) *playedPeer {
 	door := httptest.NewServer(p)
 	l.t.Cleanup(door.Close)
 	own, _ := json.Marshal(protocol.Card{Version: 1, Province: code, Name: colour.Text{ZH: "外", EN: "out"}, Telephone: "12320", URLs: []string{door.URL}, Keys: []protocol.PublicKey{key.Public()}})
-	l.trusts(string(own), terms)
+	p.own = string(own)
+	l.trusts(p.own, terms)
 	return p
 }
 

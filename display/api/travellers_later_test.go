@@ -37,20 +37,33 @@ func TestExchangeOneHandCutsNoMeasureShort(t *testing.T) {
 	tianjin.restricts(1, "confirmed", untilMay)
 	guizhou.receives(1, "120000")
 	n.after(0)
-	guizhou.stops(1, "arrival_needed")
+	guizhou.stops(1, `"accepted":1`)
+	for range 3 {
+		n.after(9 * 24 * time.Hour)
+	}
+	guizhou.sweeps()
+	guizhou.shows(1, "red confirmed")
 	tianjin.releases(1)
 	n.after(0)
-	guizhou.stops(1, `"accepted":1`)
+	guizhou.shows(1, "green never_tested")
 }
 
 func TestExchangeOneHandKeepsNoResultAway(t *testing.T) {
 	n, tianjin, guizhou := twoProvinces(t)
 	tianjin.finds(1, oneSwab(pb.OutcomePending, 0))
-	guizhou.receives(1, "120000")
+	tianjin.finds(2, oneSwab(pb.OutcomePending, 0))
+	tianjin.finds(0, pb.Person{Tubes: []pb.Tube{tested(pb.OutcomePositive, 10, 8*time.Hour)}})
+	for v := range voyager(3) {
+		guizhou.receives(v, "120000")
+		guizhou.stops(v, `"accepted":1`)
+	}
 	n.after(0)
-	guizhou.stops(1, "arrival_needed")
+	tianjin.swabsToday(0, pb.OutcomePositive)
+	tianjin.finds(1, oneSwab(pb.OutcomePositive, 1))
 	n.after(48 * time.Hour)
-	guizhou.stops(1, `"accepted":1`)
+	guizhou.shows(0, "red positive")
+	guizhou.shows(1, "red positive")
+	guizhou.hasArrival(2, "ended")
 }
 
 func TestExchangeAReleaseWaitsBeyondTheTerm(t *testing.T) {
@@ -166,15 +179,15 @@ func TestExchangeASetAsideOutlastsTheStatementOfItsDocument(t *testing.T) {
 	guizhou.shows(2, "green never_tested")
 }
 
-func TestExchangeAnErasureKeepsNoReleaseBack(t *testing.T) {
-	n, tianjin, guizhou := twoProvinces(t)
+func TestExchangeAnErasureKeepsNoReleaseFromTheHub(t *testing.T) {
+	n := &nation{t: t}
+	guizhou := n.found("520000")
 	guizhou.restricts(1, "confirmed", untilMay)
-	tianjin.receives(1, "520000")
+	guizhou.plays("100000", `,"hub":true`)
 	n.after(0)
-	n.cut.Store(true)
 	guizhou.releases(1)
 	guizhou.hears(provincial, "/v1/erasures", naming(guizhou.person(1), ""), "person_restricted")
-	n.after(fortnight)
+	n.after(5 * fortnight)
 	guizhou.erases(guizhou.person(1))
 }
 
@@ -188,7 +201,10 @@ func TestExchangeAnErasureKeepsNoWithdrawalBack(t *testing.T) {
 	n.cut.Store(true)
 	guizhou.mustDecide(first, guizhou.propose("/v1/lists/"+list+"/withdrawal", `{"reason":"wrong train"}`), false)
 	n.after(0)
-	guizhou.hears(provincial, "/v1/erasures", naming(guizhou.person(1), ""), "may not have heard yet")
+	guizhou.erases(guizhou.person(1))
+	n.cut.Store(false)
+	n.after(time.Hour)
+	tianjin.shows(1, "green never_tested")
 }
 
 func TestExchangeAQuestionAloneCanBeErased(t *testing.T) {

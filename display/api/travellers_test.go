@@ -265,7 +265,7 @@ func (l *land) holds(v voyager, kind displaypb.Kind) bool {
 
 func TestExchangeEndsAndExpiresWithoutAPolicy(t *testing.T) {
 	n, tianjin, guizhou := twoProvinces(t)
-	tianjin.restricts(0, "confirmed", fmt.Sprintf(`,"until":%q`, tianjin.clock.Now().Add(fortnight).Format(time.RFC3339)))
+	tianjin.finds(0, oneSwab(pb.OutcomeNegative, 1))
 	tianjin.restricts(1, "confirmed", untilMay)
 	phone, body := phoneOf(guizhou.person(0)), voyager(0).json(`"from":["120000"]`)
 	guizhou.as(phone, "POST", "/v1/arrivals", body, "key-of-the-first-request")
@@ -275,15 +275,14 @@ func TestExchangeEndsAndExpiresWithoutAPolicy(t *testing.T) {
 	guizhou.hears(phone, "/v1/arrivals/end", voyager(0).json(fmt.Sprintf(`"arrival":%q`, guizhou.travels(0).Arrivals[0].ID)), `"accepted":1`)
 	n.after(0)
 	guizhou.carriers[1].as(phone, "POST", "/v1/arrivals", body, "key-of-the-first-request")
-	tianjin.finds(0, oneSwab(pb.OutcomeNegative, 1))
+	tianjin.restricts(0, "confirmed", untilMay)
 	n.after(fortnight - time.Hour)
 	guizhou.sweeps()
-	guizhou.shows(0, "red confirmed")
-	if held := guizhou.travels(0); len(held.Arrivals) != 1 || len(held.Tests) != 0 || !tianjin.travels(0).FollowedBy[0].Ended {
+	if held := guizhou.travels(0); len(held.Arrivals) != 1 || len(held.Tests) != 1 || len(held.Measures) != 0 || !tianjin.travels(0).FollowedBy[0].Ended {
 		t.Errorf("still followed: %+v", held)
 	}
 	n.after(2 * time.Hour)
-	if guizhou.shows(0, "green never_tested"); len(guizhou.travels(0).Measures) > 0 {
+	if guizhou.shows(0, "green never_tested"); len(guizhou.travels(0).Tests) > 0 {
 		t.Error("what was heard still counts")
 	}
 	n.after(72 * time.Hour)
@@ -294,6 +293,7 @@ func TestExchangeEndsAndExpiresWithoutAPolicy(t *testing.T) {
 	n.after(fortnight)
 	guizhou.sweeps()
 	guizhou.wantGone(guizhou.person(1))
+	n.after(fortnight) // its last check has a period too
 	if tianjin.sweeps(); tianjin.holds(1, displaypb.KindFollowed) || !tianjin.holds(1, displaypb.KindRestricted) {
 		t.Error("the wrong facts have gone at the sender")
 	}
@@ -376,6 +376,9 @@ func TestExchangeWithTheHub(t *testing.T) {
 	if n.after(0); len(sentTo[protocol.Statement](hub, protocol.Notices)) > 0 {
 		t.Error("what was heard is passed on")
 	}
+	guizhou.operatorsDecide("/v1/exchange/distrust", `{"province":"100000","reason":"no hub"}`)
+	guizhou.trusts(hub.own, "")
+	guizhou.shows(3, "green never_tested")
 }
 
 func TestExchangeRefusesBadInput(t *testing.T) {

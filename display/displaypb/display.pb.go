@@ -1990,14 +1990,16 @@ func (m *ExchangeKeyMade) read(r reader) bool {
 
 // Two people trust another province or the hub, or end that. The newest decision counts.
 type PeerDecided struct {
-	Province string
-	Card     []byte // as its owner wrote it; empty: the trust ends
-	Hub      bool
-	Quota    uint32 // of its questions, for a day
-	Reason   string
-	Operator string
-	Approver string
-	At       int64
+	Province  string
+	Card      []byte // as its owner wrote it; empty: the trust ends
+	Hub       bool
+	Quota     uint32 // of its questions, for a day
+	Reason    string
+	Operator  string
+	Approver  string
+	At        int64
+	Since     int64 // from when the peer has been trusted without a break; 0: at
+	CardSince int64 // likewise, by this card
 }
 
 // Reset empties the message and keeps its memory.
@@ -2028,6 +2030,12 @@ func (m *PeerDecided) Append(dst []byte) []byte {
 	}
 	if m.At != 0 {
 		dst = protowire.AppendVarint(append(dst, 0x40), uint64(m.At))
+	}
+	if m.Since != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x48), uint64(m.Since))
+	}
+	if m.CardSince != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x50), uint64(m.CardSince))
 	}
 	return dst
 }
@@ -2060,8 +2068,12 @@ func (m *PeerDecided) read(r reader) bool {
 			m.Approver = r.string()
 		case 8<<3 | varint:
 			m.At = int64(r.v)
+		case 9<<3 | varint:
+			m.Since = int64(r.v)
+		case 10<<3 | varint:
+			m.CardSince = int64(r.v)
 		default:
-			r.skip(0x1fe)
+			r.skip(0x7fe)
 		}
 	}
 	return !r.bad
@@ -2070,7 +2082,7 @@ func (m *PeerDecided) read(r reader) bool {
 // A peer has sent those parts of its card that change by themselves.
 type PeerRenewed struct {
 	Province    string
-	TrustedAt   int64 // of the decision under which it came
+	TrustedAt   int64 // of the card under which it came
 	At          int64 // by the peer's clock
 	TokenKeys   []byte
 	Authorities string

@@ -270,6 +270,10 @@ func (o *outsider) answers() {
 
 	o.must("exchange", "end", person, regexp.MustCompile(`f_\w+`).FindString(o.must("exchange", "show", person)))
 	eventually(o.t, "the peer is told of the end", func() bool { return o.Asked(outsiderDocument(100)).Ended })
+	eventually(o.t, "it is asked a last time", func() bool { return o.Checked(outsiderDocument(100)).Check })
+	o.equal()
+	o.answer("statements", o.State(o.Checked(outsiderDocument(100)).Question))
+	eventually(o.t, "its answer ends that", func() bool { return o.Checked(outsiderDocument(100)).Ended })
 	o.equal()
 	o.sends("statements", "ended", o.statement(100, restrictedOutside("m2", "confirmed")))
 	o.shows(person, "green negative_valid")

@@ -46,7 +46,6 @@ var (
 	errNoPeer   = problem.New("no_peer", "this province exchanges with no other, so nobody can be asked; nothing was done", "show the report of the test to an officer")
 	errDocument = problem.New("document_needed", "the other province has to be told the document, and this one does not hold all of it; nothing was done", "send document in place of person")
 	errDoubtful = problem.New("document_doubtful", "the number cannot be right, and may be somebody else's; nobody was asked", "compare it with the card")
-	errNeeded   = problem.New("arrival_needed", "the other province has a measure that lasts over 14 more days, or owes the result of a swab; the following goes on", "end it after the release or the result, or have an office set that aside")
 	errUnknown  = problem.New(problem.NotFound, "the person has nothing of this id here", "take it from GET /v1/arrivals; if it is new, repeat in a moment")
 )
 
@@ -175,7 +174,7 @@ type endInput struct {
 	Arrival string `json:"arrival"`
 }
 
-// end is POST /v1/arrivals/end. It takes one hand, so it is refused where it would cut short what was heard.
+// end is POST /v1/arrivals/end. It takes one hand, and changes no colour: see travel.Following.Open.
 func (h handler) end(req *office.Request, in *endInput) error {
 	person, err := h.traveller(req, &in.Who)
 	if err != nil {
@@ -185,9 +184,6 @@ func (h handler) end(req *office.Request, in *endInput) error {
 	for _, a := range travel.Arrivals(entries, req.At) {
 		if a.Arrival.String() != in.Arrival {
 			continue
-		}
-		if known, err := travel.Read(h.book, entries, req.At); err != nil || known.Needs(a, req.At) {
-			return cmp.Or[error](err, errNeeded)
 		}
 		if core.ByOfficer(req.Visit, person) {
 			if err := h.concerns(req, person, a.To); err != nil {

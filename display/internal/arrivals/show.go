@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"qianma/cluster/identity"
+	"qianma/cluster/machine"
 	"qianma/cluster/retention"
 	"qianma/cluster/web"
 	"qianma/display/colour"
@@ -43,7 +44,7 @@ type Arrival struct {
 	Phone     string     `json:"phone,omitempty"` // in a person's copy alone
 	At        kinds.Time `json:"at"`
 	Until     kinds.Time `json:"until"`
-	State     string     `json:"state"` // following, ended
+	State     string     `json:"state"` // following, checking, ended
 	Provinces []Asked    `json:"provinces"`
 }
 
@@ -123,14 +124,10 @@ func Of(c *core.Core, book *peers.Book, held *core.Lookup, phones bool, document
 	for _, document := range documents {
 		p := displaypb.Person(document)
 		entries = append(entries, travel.Entries(held.Reader(p), p)...)
-		for _, f := range travel.Follows(held.Reader(p), p) {
-			if ended := now >= f.Until || !f.Unasked && travel.IsEnded(first, f.Peer, f.Handle); now < f.Until+travel.Kept {
-				out.FollowedBy = append(out.FollowedBy, Follower{f.Peer, f.Asker, kinds.Time(f.TakenAt), kinds.Time(f.Until), f.Unasked, ended})
-			}
-		}
+		out.FollowedBy = append(out.FollowedBy, followers(travel.Follows(held.Reader(p), p), first, now)...)
 	}
 	for _, a := range travel.Arrivals(entries, now) {
-		one := arrivalOf(a, entries, book.In(first), c.Division, now)
+		one := arrivalOf(a, a.Followings(entries, book.In(first), c.RuleSets.Active(now), c.Division, now), now)
 		if phones {
 			said, err := c.Vault.Open(a.Person, a.KeyID, a.Sealed)
 			held.Fail(err)
@@ -144,21 +141,49 @@ func Of(c *core.Core, book *peers.Book, held *core.Lookup, phones bool, document
 	return out
 }
 
-func arrivalOf(a travel.Arrival, entries []stored.Entry, trusted peers.List, own string, now int64) Arrival {
+// followers has one for each arrival elsewhere, with its checks. first reads peers.Shard.
+func followers(follows []*displaypb.Followed, first machine.Reader, now int64) (all []Follower) {
+	compare := func(a, b *displaypb.Followed) int {
+		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Peer, b.Peer), cmp.Compare(a.Asker, b.Asker))
+	}
+	follows = slices.DeleteFunc(follows, func(f *displaypb.Followed) bool { return now >= f.Until+travel.Kept })
+	slices.SortFunc(follows, func(a, b *displaypb.Followed) int { return cmp.Or(compare(a, b), cmp.Compare(a.Until, b.Until)) })
+	for i, f := range follows {
+		if i == 0 || compare(f, follows[i-1]) != 0 || f.Unasked != follows[i-1].Unasked {
+			all = append(all, Follower{Province: f.Peer, Asker: f.Asker, At: kinds.Time(f.TakenAt), Unasked: f.Unasked, Ended: true})
+		}
+		one, ended := &all[len(all)-1], now >= f.Until || !f.Unasked && travel.IsEnded(first, f.Peer, f.Handle)
+		if one.At = min(one.At, kinds.Time(f.TakenAt)); one.Ended || !ended {
+			one.Until, one.Ended = kinds.Time(f.Until), ended
+		}
+	}
+	return all
+}
+
+func askedOf(f travel.Following, now int64) Asked {
+	one := Asked{Province: f.Province, State: "unanswered", AsOf: kinds.Time(f.HeardAt)}
+	if f.Peer.Province == f.Province {
+		one.Name = f.Peer.Name
+	}
+	if f.HeardAt != 0 {
+		one.State = "heard"
+	} else if f.Open || f.Follows(now) {
+		one.State = "asking"
+	}
+	return one
+}
+
+func arrivalOf(a travel.Arrival, followings []travel.Following, now int64) Arrival {
 	out := Arrival{ID: a.Arrival.String(), To: a.To, Day: a.Day, Means: a.Means, At: kinds.Time(a.At), Until: kinds.Time(a.End), State: "ended"}
-	waiting := "unanswered"
 	if a.Follows(now) {
-		out.State, waiting = "following", "asking"
+		out.State = "following"
+	} else if slices.ContainsFunc(followings, func(f travel.Following) bool { return f.Open }) {
+		out.State = "checking"
 	}
 	for _, from := range a.From {
-		one := Asked{Province: protocol.ProvinceOf(from.Division), State: waiting}
-		if peer := trusted.Find(one.Province); peer != nil {
-			one.Name = peer.Name
-		}
-		if trusted.For(one.Province) == nil || one.Province == protocol.ProvinceOf(own) {
-			one.State = "not_a_peer"
-		} else if at := travel.HeardAt(entries, a.Arrival, one.Province); at != 0 {
-			one.State, one.AsOf = "heard", kinds.Time(at)
+		one := Asked{Province: protocol.ProvinceOf(from.Division), State: "not_a_peer"}
+		if i := slices.IndexFunc(followings, func(f travel.Following) bool { return f.Province == one.Province }); i >= 0 {
+			one = askedOf(followings[i], now)
 		}
 		out.From, out.Provinces = append(out.From, from.Division), slices.Compact(append(out.Provinces, one))
 	}

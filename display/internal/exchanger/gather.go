@@ -127,6 +127,11 @@ func (s *Service) readRecords(ctx context.Context, store *source.Watch, all []*f
 		for _, p := range f.documents {
 			ids = append(ids, pb.PersonID(p))
 		}
+		for _, by := range f.follows {
+			if !by.Unasked {
+				since = min(since, by.At-protocol.Term)
+			}
+		}
 		from := f.countsFrom(now)
 		if since = min(since, from); from == now || !slices.ContainsFunc(f.states, func(s rules.State) bool { return len(s.Extra) > 0 }) {
 			continue

@@ -19,37 +19,33 @@ func (in *inbound) statement(s *protocol.Statement) (displaypb.Body, protocol.Re
 	if s.Province == in.self.Province || s.Province != in.peer.Province && !in.peer.Hub {
 		return nil, protocol.WrongProvince
 	}
-	a, found := in.arrivalOf(s)
+	asked, found := in.followingOf(s)
 	switch {
 	case !found:
 		return nil, protocol.UnknownHandle
-	case !a.Follows(s.MadeAt): // a file may come after the term, and nothing comes after the person's own end
+	case s.MadeAt > asked.End && !asked.Open:
 		return nil, protocol.Ended
 	}
-	f := in.heard(a, s)
-	if s.Repeat && travel.Repeats(in.held.Reader(f.Person), f) {
+	f := in.heard(asked.Arrival, s)
+	if s.Repeat && asked.IsAnswered(s.MadeAt) && travel.Repeats(in.held.Reader(f.Person), f) {
 		return nil, protocol.Taken
 	}
 	return f, protocol.Taken
 }
 
-// arrivalOf is the one for which a statement's province was given its handle.
-func (in *inbound) arrivalOf(s *protocol.Statement) (travel.Arrival, bool) {
-	handle, _ := displaypb.ParseID(s.Handle) // the zero id is nobody's
-	names := func(o displaypb.ArrivalOrigin) bool {
-		return o.Handle == handle && protocol.ProvinceOf(o.Division) == s.Province
-	}
+// followingOf is the one for which a statement's province was given its handle.
+func (in *inbound) followingOf(s *protocol.Statement) (travel.Following, bool) {
+	handle := handleIn(s.Handle)
 	for shard := range in.Proposer.Shards() {
-		r := in.held.Shard(shard)
-		if p, ok := travel.PersonOf(r, handle); ok {
-			for _, a := range travel.Arrivals(travel.Entries(r, p), in.now) {
-				if slices.ContainsFunc(a.From, names) {
-					return a, true
+		if p, ok := travel.PersonOf(in.held.Shard(shard), handle); ok {
+			for _, f := range in.followings(in.held, in.trusted, p, in.now) {
+				if f.Handle == handle && f.Province == s.Province {
+					return f, true
 				}
 			}
 		}
 	}
-	return travel.Arrival{}, false
+	return travel.Following{}, false
 }
 
 // uniqueID is the length from which an id names one thing in its whole province. A shorter one holds for one document.

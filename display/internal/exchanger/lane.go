@@ -30,6 +30,7 @@ type lane struct {
 	stop      context.CancelFunc
 	province  string
 	trustedAt int64
+	hub       bool
 	line      *line // nil: the peer takes files alone
 
 	mu       sync.Mutex
@@ -48,7 +49,7 @@ type waiting struct {
 }
 
 func newLane(ctx context.Context, s *Service, p *peers.Peer) *lane {
-	l := &lane{service: s, province: p.Province, trustedAt: p.TrustedAt, rows: map[string]*waiting{}}
+	l := &lane{service: s, province: p.Province, trustedAt: p.TrustedAt, hub: p.Hub, rows: map[string]*waiting{}}
 	if l.life, l.stop = context.WithCancel(ctx); len(p.URLs) > 0 {
 		l.line = newLine(l.life, s.Clock, p.URLs)
 	}

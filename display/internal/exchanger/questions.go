@@ -15,8 +15,12 @@ import (
 	"qianma/display/internal/travel"
 )
 
-// maxFollows is how many questions about one document are held.
-const maxFollows = 128
+const (
+	// maxFollows is how many questions of a peer about one document hold at a time.
+	maxFollows = 128
+	// maxChecks is how many checks of one arrival no quota refuses: one for each day.
+	maxChecks = 28
+)
 
 // question forgets the document. A stranger is followed like anybody.
 func (in *inbound) question(q *protocol.Question) (displaypb.Body, protocol.Result) {
@@ -32,19 +36,40 @@ func (in *inbound) question(q *protocol.Question) (displaypb.Body, protocol.Resu
 	}
 	person := in.Hasher.Person(doc)
 	f := &displaypb.Followed{Person: displaypb.Person(person), Peer: in.peer.Province, Handle: q.Handle, At: q.At, Until: q.Until, TakenAt: in.now, Asker: q.Asker}
+	erased := in.Erased(f.Person) >= f.At
+	if erased { // a stranger stands in: the peer hears that nothing is held, and the person is not stored again
+		f.Person = displaypb.Person(travel.Alias(in.Hasher, f.Peer, "stranger "+f.Handle))
+	}
 	switch held := in.held.Reader(f.Person); {
 	case travel.IsEnded(in.held.Shard(peers.Shard), f.Peer, f.Handle):
 		return nil, protocol.Ended
 	case travel.IsFollowed(held, f) || slices.ContainsFunc(in.asked, func(o *displaypb.Followed) bool { return *o == *f }):
 		return f, protocol.Taken // the commit of a duplicate tells whether the other carrier has it
-	case in.left <= 0 || len(travel.Follows(held, f.Person)) >= maxFollows:
+	case !in.hasRoom(f, q.IsCheck):
 		return nil, protocol.OverQuota
-	case in.Erased(f.Person) >= f.At: // another answer would tell of the erasure
-		return nil, protocol.Taken
 	}
 	in.left, in.asked = in.left-1, append(in.asked, f)
-	in.visit.Did("asked for tests, doses and national measures, for "+cmp.Or(q.Asker, f.Peer)+", until "+protocol.DayOf(q.Until), person)
+	if !erased {
+		in.visit.Did("asked for tests, doses and national measures, for "+cmp.Or(q.Asker, f.Peer)+", until "+protocol.DayOf(q.Until), person)
+	}
 	return f, protocol.Taken
+}
+
+// hasRoom reports whether a new question is within the limits. They keep no release from a peer that was told the measure.
+func (in *inbound) hasRoom(f *displaypb.Followed, check bool) bool {
+	var holding, ofArrival int
+	for _, o := range append(travel.Follows(in.held.Reader(f.Person), f.Person), in.asked...) {
+		if o.Person != f.Person || o.Peer != f.Peer || o.Unasked {
+			continue
+		}
+		if o.Until > in.now {
+			holding++
+		}
+		if o.At == f.At {
+			ofArrival++
+		}
+	}
+	return check && ofArrival > 0 && ofArrival <= maxChecks || in.left > 0 && holding < maxFollows
 }
 
 func (in *inbound) end(e *protocol.End) (displaypb.Body, protocol.Result) {

@@ -34,6 +34,7 @@ const shareWait = time.Second
 type inbound struct {
 	*Service
 	message *protocol.Message
+	trusted peers.List
 	peer    *peers.Peer
 	self    protocol.Self
 	visit   access.Visit // with the peer as its caller
@@ -45,18 +46,17 @@ type inbound struct {
 
 func (s *Service) open(v *access.Visit, envelope []byte) (*inbound, error) {
 	in := &inbound{Service: s, visit: *v, now: s.Now()}
-	var trusted peers.List
 	var unkeyed error
-	if err := s.ReadLocal(peers.Shard, func(r machine.Reader) { trusted = s.book.In(r); in.self, unkeyed = s.book.Self(r) }); err != nil {
+	if err := s.ReadLocal(peers.Shard, func(r machine.Reader) { in.trusted = s.book.In(r); in.self, unkeyed = s.book.Self(r) }); err != nil {
 		return nil, core.Unread(err)
 	}
-	if len(trusted) == 0 {
+	if len(in.trusted) == 0 {
 		return nil, protocol.ErrKey
 	} else if unkeyed != nil {
 		return nil, unkeyed
 	}
 	var cards []*protocol.Card
-	for _, p := range trusted {
+	for _, p := range in.trusted {
 		cards = append(cards, &p.Card)
 	}
 	m, err := in.self.Open(envelope, cards...)
@@ -67,7 +67,7 @@ func (s *Service) open(v *access.Visit, envelope []byte) (*inbound, error) {
 		s.meters.refused.WithLabelValues(string(problem.From(err).Code)).Inc()
 		return nil, err
 	}
-	in.message, in.peer, in.visit.Caller = m, trusted.Find(m.From), &access.Caller{Principal: "peer:" + m.From}
+	in.message, in.peer, in.visit.Caller = m, in.trusted.Find(m.From), &access.Caller{Principal: "peer:" + m.From}
 	return in, nil
 }
 

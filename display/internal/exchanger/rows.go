@@ -33,32 +33,6 @@ func encode(v any) json.RawMessage {
 	return raw
 }
 
-// asks are the questions of a person's arrivals, and the ends of those that were ended.
-func (s *Service) asks(held *core.Lookup, trusted peers.List, p displaypb.Person) (rows []row) {
-	now, entries := s.Now(), travel.Entries(held.Reader(p), p)
-	for _, a := range travel.Arrivals(entries, now) {
-		for i, from := range a.From {
-			province, handle := protocol.ProvinceOf(from.Division), from.Handle.String()
-			peer := trusted.For(province)
-			if peer == nil || now >= a.Until || province == protocol.ProvinceOf(s.Division) || i > 0 && a.From[i-1].Handle == from.Handle {
-				continue
-			}
-			r := row{peer: peer.Province, kind: protocol.Ends, key: "ask " + handle, body: encode(protocol.End{Handle: handle}), person: p, at: a.At, until: a.Until}
-			if a.Follows(now) {
-				doc, err := a.Document(s.Vault)
-				if err != nil { // the next pass tries again: this host may be given the key
-					s.meters.ignored.WithLabelValues(noDocument).Inc()
-					continue
-				}
-				r.kind, r.repeat = protocol.Questions, travel.HeardAt(entries, a.Arrival, province) != 0
-				r.body = encode(protocol.Question{Handle: handle, Province: province, Document: doc, At: a.At, Until: a.Until})
-			}
-			rows = append(rows, r)
-		}
-	}
-	return rows
-}
-
 // statement is the row that tells one follower.
 func (s *Service) statement(f *followed, by *displaypb.Followed, c protocol.Content, repeat bool) row {
 	r := row{peer: by.Peer, kind: protocol.Statements, repeat: repeat, person: f.person, at: by.At, until: by.Until}
@@ -116,7 +90,7 @@ func (s *Service) addTests(c *protocol.Content, f *followed, by *displaypb.Follo
 	var findings, others []protocol.Test
 	for i, record := range f.records {
 		for j, tube := range record.Tubes {
-			t, id := f.test(i, j), travel.Alias(s.Hasher, by.Peer, fmt.Sprintln(f.documents[i], tube.Tube, tube.SampledAt)).String()
+			t, id := f.test(i, j), travel.Alias(s.Hasher, cmp.Or(by.Asker, by.Peer), fmt.Sprintln(f.documents[i], tube.Tube, tube.SampledAt)).String()
 			one := protocol.Test{
 				ID: id, Outcome: protocol.Outcomes[t.Outcome], Pool: t.Pool, Revision: tube.Revision,
 				SampledAt: t.Sampled, ReceivedAt: stated(t.Received), ReportedAt: stated(t.Reported),
@@ -164,7 +138,7 @@ func (s *Service) addMeasures(c *protocol.Content, f *followed, by *displaypb.Fo
 			if !s.leaves(&h.Fact) || h.End() <= max(by.At, h.Fact.From) || h.Fact.From > now+protocol.Term {
 				continue
 			}
-			id, ends := travel.Alias(s.Hasher, by.Peer, h.ID.String()).String(), core.EndingOf(&h.Fact)
+			id, ends := travel.Alias(s.Hasher, cmp.Or(by.Asker, by.Peer), h.ID.String()).String(), core.EndingOf(&h.Fact)
 			if h.ReleasedAt != 0 || ends.Reached(tests, now) {
 				c.Ended = append(c.Ended, id)
 				continue

@@ -65,10 +65,10 @@ func (x *sender) step(ctx context.Context, trusted peers.List) (done bool, err e
 	return !more && !hurries, cmp.Or(err, x.deliver(trusted, stating == nil && !x.AnyShard(x.IsUnknown)))
 }
 
-// openLanes has a lane for each decision to trust.
+// openLanes has a lane for each trusted card.
 func (x *sender) openLanes(trusted peers.List) {
 	for province, l := range x.lanes {
-		if p := trusted.Find(province); p == nil || p.TrustedAt != l.trustedAt {
+		if p := trusted.Find(province); p == nil || p.TrustedAt != l.trustedAt || p.Hub != l.hub {
 			l.close()
 			delete(x.lanes, province)
 			x.pass.missed = true // the hub may be asked in its place

@@ -31,8 +31,8 @@ type Config struct {
 	Leads func() bool
 	// Marks say how far the replica holds a shard. What is read after the call holds at least that.
 	Marks func(shard int) map[fact.Origin]fact.Mark
-	// URLs are where peers reach the province, unless a card says otherwise.
-	URLs []string
+	// URLs are where peers reach the province now, unless a card says otherwise. It may be nil.
+	URLs func() []string
 	// Authorities reads the certificates, in PEM, by which those are trusted. It may be nil.
 	Authorities func() ([]byte, error)
 }
@@ -82,7 +82,11 @@ func (s *Service) Part() core.Part {
 
 // Own implements peers.Own.
 func (s *Service) Own() (card protocol.Card, err error) {
-	card.URLs, card.TokenKeys = s.config.URLs[:min(len(s.config.URLs), protocol.MaxURLs)], s.codes.Keys.At(s.Now()/1000).Published
+	card.TokenKeys = s.codes.Keys.At(s.Now() / 1000).Published
+	if s.config.URLs != nil {
+		urls := s.config.URLs()
+		card.URLs = urls[:min(len(urls), protocol.MaxURLs)]
+	}
 	if s.config.Authorities != nil {
 		pem, err := s.config.Authorities()
 		card.Authorities = string(pem)

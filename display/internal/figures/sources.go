@@ -7,15 +7,17 @@ import (
 	"qianma/cluster/problem"
 	"qianma/display/internal/code"
 	"qianma/display/internal/office"
+	"qianma/display/internal/outside"
 	"qianma/display/internal/tasks"
 	"qianma/display/minutes"
 )
 
 // Config is what figures need beside the office.
 type Config struct {
-	Codes   *code.Handler
-	Tasks   *tasks.Handler
-	Minutes *minutes.Log // nil: no figures are kept by the minute
+	Visitors outside.Source // has the tasks of what other provinces have found
+	Codes    *code.Handler
+	Tasks    *tasks.Handler
+	Minutes  *minutes.Log // nil: no figures are kept by the minute
 	// AskCounts calls TellCounts of the process that counts for this carrier; ok is false where
 	// that is this one, or none answers. Nil: this one counts.
 	AskCounts func(context.Context) (answer []byte, ok bool)

@@ -187,6 +187,10 @@ func (s *surveyPass) readTests(ctx context.Context, snap *office.Snapshot) error
 			s.found.take(snap, displaypb.Person(one.person), one.held, one.homes, c.Input.Tests)
 			if travel.Colours(c, s.midnight) { // a traveller may be anywhere
 				s.found.list(displaypb.Person(one.person), s.Division)
+				owed, _ := s.Visitors.Of(snap, displaypb.Person(one.person), c) // what cannot be read is left to the next pass
+				for _, t := range owed {
+					s.found.addTask(taskOf(snap, t.About, t.Person), t)
+				}
 			}
 		})
 	})

@@ -19,7 +19,6 @@ import (
 	"qianma/display/internal/help"
 	"qianma/display/internal/index"
 	"qianma/display/internal/office"
-	"qianma/display/internal/peers"
 	"qianma/display/internal/protocol"
 	"qianma/display/internal/sessions"
 	"qianma/display/internal/travel"
@@ -38,8 +37,8 @@ var (
 		"try again when qianma status shows both carriers")
 	errJoined = problem.New(codeRestricted, "a measure within its term may have ended only through a joined document, and a join can be wrong; nothing was erased",
 		"ask again after its term, or when the documents are parted")
-	errFollowed = problem.New(codeRestricted, "another province or the hub follows this person, and may not have heard yet that their measure has ended; nothing was erased",
-		"ask again after the measure's term, or when the following has ended; the person can end it where they declared their arrival")
+	errFollowed = problem.New(codeRestricted, "the hub was told of this person's measure, and may not have heard yet that it has ended; nothing was erased",
+		"ask again after the measure's term")
 	errStale = problem.New(problem.Unavailable, "this person's tests or measures are not all known, or not up to date; nothing was erased",
 		"try again when qianma status shows nothing down or behind")
 )
@@ -117,12 +116,10 @@ func (h *Handler) isRestrictedAlone(held *core.Lookup, p identity.Person) bool {
 	return slices.ContainsFunc(s.Held, func(row rules.Held) bool { return core.InForce(&row, max(h.Now(), row.Fact.From)) })
 }
 
-// mayOweRelease reports whether a peer follows somebody whose national measure has ended before its term.
-// After an erasure the peer is told nothing, and would keep them red.
+// mayOweRelease reports whether the hub is told of somebody whose national measure has ended before its term.
+// Unlike a province it does not ask again, so after an erasure it would never hear of that.
 func mayOweRelease(held *core.Lookup, people []identity.Person, now int64) bool {
-	follows := func(f *displaypb.Followed) bool {
-		return now < f.Until && !travel.IsEnded(held.Shard(peers.Shard), f.Peer, f.Handle)
-	}
+	follows := func(f *displaypb.Followed) bool { return f.Unasked && now < f.Until }
 	national := func(row rules.Held) bool { return now < row.Fact.Until && protocol.IsNational(row.Fact.Cause.String()) }
 	var followed, ended bool
 	for _, document := range people {

@@ -23,7 +23,8 @@ type Peer struct {
 	Fingerprint string
 	Hub         bool
 	Quota       int
-	TrustedAt   int64 // Unix ms
+	Since       int64 // from when it has been trusted without a break, Unix ms
+	TrustedAt   int64 // likewise, by this card
 	Reached     int64 // its newest hello or file, Unix ms; 0: none of the last 14 days
 }
 
@@ -37,7 +38,7 @@ func (p *Peer) Due() time.Duration {
 
 // Silent reports whether it has said nothing for longer.
 func (p *Peer) Silent(now int64) bool {
-	return now-max(p.Reached, p.TrustedAt) > p.Due().Milliseconds()
+	return now-max(p.Reached, p.Since) > p.Due().Milliseconds()
 }
 
 // List is the peers, by province.
@@ -88,7 +89,7 @@ func (b *Book) parse(province string, row []byte) (p *Peer) {
 	}
 	if f, ok := stored.DatedFact[*displaypb.PeerDecided](row); ok {
 		if card, err := protocol.ParseCard(f.Card); err == nil {
-			p = &Peer{Card: card, Fingerprint: protocol.Fingerprint(f.Card), Hub: f.Hub, Quota: int(f.Quota), TrustedAt: f.At}
+			p = &Peer{Card: card, Fingerprint: protocol.Fingerprint(f.Card), Hub: f.Hub, Quota: int(f.Quota), Since: cmp.Or(f.Since, f.At), TrustedAt: cmp.Or(f.CardSince, f.At)}
 		}
 		b.parsed.Store(province, parsed{bytes.Clone(row), p})
 	}

@@ -190,8 +190,8 @@ func (h handler) trust(req *office.Request, in *trustInput) error {
 	}
 	self, err := h.book.Self(v)
 	others := slices.DeleteFunc(h.book.In(v), func(p *Peer) bool { return p.Province == card.Province })
-	hub := h.book.In(v).Hub()
-	quota := *cmp.Or(in.Quota, new(quotaDefault))
+	was := cmp.Or(h.book.In(v).Find(card.Province), &Peer{Quota: quotaDefault}) // what is not decided anew stays
+	quota := *cmp.Or(in.Quota, &was.Quota)
 	switch {
 	case err != nil:
 		return err
@@ -201,12 +201,16 @@ func (h handler) trust(req *office.Request, in *trustInput) error {
 		return badCard("another peer has one of its keys")
 	case in.Hub && others.Hub() != nil:
 		return rest.Invalid("another peer is the hub", "distrust that one first")
-	case !in.Hub && hub != nil && hub.Province == card.Province: // its reds would stand, and their releases be refused
+	case !in.Hub && was.Hub: // the reds that it has relayed would stop counting
 		return rest.Invalid("this peer is the hub, and would cease to be", "trust its card as the hub's (--hub), or distrust it first")
 	case quota < 0 || quota > quotaMax:
 		return rest.Invalid("the quota is not from 0 to 1000000", "say how many people the peer may ask about in a day")
 	}
-	return h.decide(req, v, &displaypb.PeerDecided{Province: card.Province, Card: []byte(in.Card), Hub: in.Hub, Quota: uint32(quota), Operator: in.Operator, Approver: in.Approver})
+	f := &displaypb.PeerDecided{Province: card.Province, Card: []byte(in.Card), Hub: in.Hub, Quota: uint32(quota), Since: was.Since, Operator: in.Operator, Approver: in.Approver}
+	if was.Fingerprint == protocol.Fingerprint(f.Card) {
+		f.CardSince = was.TrustedAt
+	}
+	return h.decide(req, v, f)
 }
 
 type distrustInput struct {

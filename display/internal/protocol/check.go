@@ -28,10 +28,14 @@ func IsDay(s string) bool {
 
 // Check returns why a question is refused whoever it is about, or "".
 func (q *Question) Check(now int64) Result {
+	longest := Term
+	if q.IsCheck {
+		longest = 2 * Term
+	}
 	switch {
-	case !IsName(q.Handle), !IsProvince(q.Province), q.At <= 0, q.Until <= q.At, q.Until-q.At > Term, q.Asker != "" && !IsProvince(q.Asker):
+	case !IsName(q.Handle), !IsProvince(q.Province), q.At <= 0, q.Until <= q.At, q.Until-q.At > longest, q.Asker != "" && !IsProvince(q.Asker):
 		return Invalid
-	case q.At > now+Skew:
+	case q.At > now+Skew, q.IsCheck && q.Until > now+Skew+CheckTerm:
 		return InFuture
 	case q.Until <= now:
 		return Ended

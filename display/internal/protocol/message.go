@@ -34,6 +34,8 @@ const (
 
 	// Term is how long somebody is followed, and how far before the arrival their tests are stated.
 	Term = int64(14 * 24 * time.Hour / time.Millisecond)
+	// CheckTerm is how far ahead a check may end: far enough for files to go both ways.
+	CheckTerm = int64(4 * 24 * time.Hour / time.Millisecond)
 	// Skew is how far the clocks of two provinces may differ.
 	Skew = int64(10 * time.Minute / time.Millisecond)
 	// MaxMeasure is the longest that a measure lasts.
@@ -104,6 +106,7 @@ type Question struct {
 	At       int64             `json:"at"`
 	Until    int64             `json:"until"`
 	Asker    string            `json:"asker,omitempty"` // for which the hub asks
+	IsCheck  bool              `json:"check,omitempty"` // the following has ended, and left something open
 }
 
 // End takes a question back.

@@ -58,10 +58,27 @@ func DatedFact[F displaypb.Body](value []byte) (f F, ok bool) {
 	return f, ok
 }
 
-// FollowedUntil is when the following of an arrival ends: at its term, unless it was ended sooner.
-func (r Record) FollowedUntil(arrival displaypb.ID, term int64) int64 {
-	if ended := r.Get(TagArrivalEnded, arrival[:]); ended != nil {
-		return min(term, DateOf(ended[8:]))
+// EndOf is when an arrival ends: at its term, unless it was ended sooner.
+func EndOf(entries []Entry, arrival displaypb.ID, term int64) int64 {
+	for _, e := range entries {
+		if e.Tag == TagArrivalEnded && displaypb.ID(e.Key) == arrival {
+			return min(term, DateOf(e.Value[8:]))
+		}
 	}
 	return term
+}
+
+// FollowedUntil is from when the period of an arrival and its statements runs: its term, or after an
+// earlier end its last statement. Those go on while anything colours, so an end cuts no measure short.
+func FollowedUntil(entries []Entry, arrival displaypb.ID, term int64) int64 {
+	until := EndOf(entries, arrival, term)
+	for _, e := range entries {
+		if e.Tag != TagHeard || until >= term {
+			continue
+		}
+		if f, ok := DatedFact[*displaypb.Heard](e.Value); ok && f.Arrival == arrival {
+			until = max(until, f.MadeAt)
+		}
+	}
+	return min(until, term)
 }

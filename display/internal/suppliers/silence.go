@@ -9,12 +9,10 @@ import (
 
 	"qianma/cluster/machine"
 	"qianma/display/colour"
-	"qianma/display/displaypb"
 	"qianma/display/internal/code"
 	"qianma/display/internal/jsonout"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/peers"
-	"qianma/display/internal/protocol"
 	"qianma/display/internal/travel"
 	"qianma/display/rules"
 )
@@ -59,7 +57,7 @@ func (h *handler) read(r machine.Reader) board {
 		add(s, cmp.Or(asOf, f.At), time.Duration(f.DueHours)*time.Hour)
 	}
 	for _, p := range b.peers {
-		add(Standing{Kind: kindPeer, ID: p.Province, Name: p.Name, AsOf: kinds.Time(p.Reached)}, max(p.Reached, p.TrustedAt), p.Due())
+		add(Standing{Kind: kindPeer, ID: p.Province, Name: p.Name, AsOf: kinds.Time(p.Reached)}, max(p.Reached, p.Since), p.Due())
 	}
 	return b
 }
@@ -90,7 +88,7 @@ func (h *handler) appendSilent(b []byte, c *code.Evaluation, l colour.Lang) []by
 	before := `,"silent":[`
 	for i := range board.silent {
 		s := &board.silent[i]
-		if !board.concerns(s, c) {
+		if !board.concerns(s, c, h.Division) {
 			continue
 		}
 		b, before = append(b, before...), ","
@@ -108,7 +106,7 @@ func (h *handler) appendSilent(b []byte, c *code.Evaluation, l colour.Lang) []by
 func (h *handler) sayPlainly(c *code.Evaluation) (lines []string) {
 	board := h.recent.Get(c.Input.Now)
 	for _, s := range board.silent {
-		if board.concerns(&s, c) {
+		if board.concerns(&s, c, h.Division) {
 			lines = append(lines, s.Name.ZH+"的数据未按时更新，不影响您的码")
 		}
 	}
@@ -116,17 +114,16 @@ func (h *handler) sayPlainly(c *code.Evaluation) (lines []string) {
 }
 
 // concerns is true of a supplier, and of a peer that is asked about the person now.
-func (b *board) concerns(silent *Standing, c *code.Evaluation) bool {
+func (b *board) concerns(silent *Standing, c *code.Evaluation, own string) bool {
 	if silent.Kind == kindSupplier {
 		return true
 	}
-	asked := func(from displaypb.ArrivalOrigin) bool {
-		p := b.peers.For(protocol.ProvinceOf(from.Division))
-		return p != nil && p.Province == silent.ID
+	asked := func(f travel.Following) bool {
+		return f.Peer.Province == silent.ID && (f.Open || f.Follows(c.Input.Now))
 	}
 	for _, s := range c.States() {
 		for _, a := range travel.Arrivals(s.Extra, c.Input.Now) {
-			if c.Input.Now < a.End && slices.ContainsFunc(a.From, asked) {
+			if slices.ContainsFunc(a.Followings(s.Extra, b.peers, c.Rules, own, c.Input.Now), asked) {
 				return true
 			}
 		}

@@ -11,6 +11,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/office"
 	"qianma/display/internal/rest"
+	"qianma/display/internal/travel"
 	"qianma/display/rules"
 	"qianma/display/vault"
 )
@@ -142,6 +143,11 @@ func (h *Handler) contactOf(snap *office.Snapshot, c *Task, t *rules.Task) (out 
 			return out, err
 		}
 		said, err := h.Contact(v, displaypb.Person(document), c.Details.Source)
+		for _, a := range travel.Arrivals(travel.Entries(v, displaypb.Person(document)), snap.At) {
+			if given, err := h.Vault.Open(a.Person, a.KeyID, a.Sealed); err == nil { // a visitor may have given no other
+				said.Phone = cmp.Or(said.Phone, given.Phone)
+			}
+		}
 		if out.Name, out.Phone = cmp.Or(out.Name, said.Name), cmp.Or(out.Phone, said.Phone); err != nil || out.Name != "" && out.Phone != "" {
 			return out, err
 		}

@@ -64,7 +64,7 @@ func contribute(c *code.Evaluation, book *peers.Book, now int64) {
 	var p pb.Person
 	for _, t := range k.Tests {
 		if t.Aside == 0 {
-			p.Tubes = append(p.Tubes, t.tube())
+			p.Tubes = append(p.Tubes, t.Tube())
 		}
 	}
 	for _, d := range k.Doses {
@@ -86,7 +86,8 @@ func (m Measure) restriction() colour.Restriction {
 	return r
 }
 
-func (t Test) tube() pb.Tube {
+// Tube is the test as codes take it.
+func (t Test) Tube() pb.Tube {
 	tube := pb.Tube{
 		Tube: core.OutsideTube(t.Province, fmt.Sprintf("%X", t.ID[:6]), false), Pool: t.Pool, Revision: t.Revision,
 		SampledAt: t.SampledAt, ReceivedAt: t.ReceivedAt, ReportedAt: t.ReportedAt, Conflict: colour.Outcome(t.Outcome) == colour.OutcomeConflict,

@@ -24,7 +24,7 @@ type Arrival struct {
 	End int64 // of its following: Until, unless it was ended before
 }
 
-// Follows reports whether its provinces are still asked. An end holds whatever the clock says.
+// Follows reports whether it has not ended. An end holds whatever the clock says.
 func (a Arrival) Follows(now int64) bool { return a.End == a.Until && now < a.Until }
 
 // Document is the one that it was declared with.
@@ -33,20 +33,11 @@ func (a Arrival) Document(v *vault.Vault) (identity.Document, error) {
 	return identity.Document{Kind: identity.Kind(a.DocumentKind), Number: said.Number, Country: a.Country}, err
 }
 
-func endOf(entries []stored.Entry, arrival displaypb.ID, term int64) int64 {
-	for _, e := range entries {
-		if e.Tag == stored.TagArrivalEnded && displaypb.ID(e.Key) == arrival {
-			return min(term, stored.DateOf(e.Value[8:]))
-		}
-	}
-	return term
-}
-
 // Arrivals are those that have not expired, the newest first.
 func Arrivals(entries []stored.Entry, now int64) (all []Arrival) {
 	for _, f := range factsIn[*displaypb.Arrived](entries, stored.TagArrived) {
-		if end := endOf(entries, f.Arrival, f.Until); now < end+Kept {
-			all = append(all, Arrival{f, end})
+		if now < stored.FollowedUntil(entries, f.Arrival, f.Until)+Kept {
+			all = append(all, Arrival{f, stored.EndOf(entries, f.Arrival, f.Until)})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Arrival) int { return cmp.Compare(b.At, a.At) })
@@ -65,10 +56,11 @@ func HeardAt(entries []stored.Entry, arrival displaypb.ID, province string) (at 
 
 // Item is what tests and measures of other provinces have in common.
 type Item struct {
-	Ref      displaypb.ID // by which it is set aside
-	Person   displaypb.Person
-	Province string
-	Aside    int64 // until when it is set aside; 0: it is not
+	Ref       displaypb.ID // by which it is set aside
+	Person    displaypb.Person
+	Province  string
+	ArrivedAt int64 // of an arrival that has heard it
+	Aside     int64 // until when it is set aside; 0: it is not
 }
 
 // Test is one of another province.
@@ -102,27 +94,30 @@ func Read(book *peers.Book, entries []stored.Entry, now int64) (k Known, unread 
 	all := slices.DeleteFunc(statementsIn(entries), func(s statement) bool {
 		peer, err := book.Trusted(s.Peer)
 		unread = cmp.Or(unread, err)
-		return peer == nil && err == nil || now >= endOf(entries, s.Arrival, s.Until)+Kept
+		return !s.countsFrom(peer) && err == nil || now >= stored.FollowedUntil(entries, s.Arrival, s.Until)+Kept
 	})
+	return merge(all, entries), unread
+}
+
+// merge is what some statements come to, with what the entries set aside.
+func merge(all []statement, entries []stored.Entry) (k Known) {
 	standing := standingOf(all)
 	aside := factsIn[*displaypb.SetAside](entries, stored.TagSetAside)
 	for _, s := range all {
 		k.add(s, all, standing, aside)
 	}
-	return k, unread
+	return k
 }
 
 func (k *Known) add(s statement, all, standing []statement, aside []*displaypb.SetAside) {
 	ended := func(id displaypb.ID) bool {
-		return slices.ContainsFunc(standing, func(o statement) bool {
-			// An end can be undone, and a joined document that is no longer followed never hears of that.
-			older := s.marks.Covers(o.marks) && !o.marks.Covers(s.marks)
-			return o.Province == s.Province && !older && slices.Contains(o.Ended, id)
+		return slices.ContainsFunc(all, func(o statement) bool {
+			return o.Arrival == s.Arrival && o.Province == s.Province && slices.Contains(o.Ended, id) && !s.replaces(o) && !s.outdates(o)
 		})
 	}
 	item := func(traits ...any) Item {
 		ref := displaypb.IDOf(fmt.Appendln([]byte(s.Province), traits...))
-		return Item{ref, s.Person, s.Province, asideUntil(aside, ref)}
+		return Item{ref, s.Person, s.Province, s.ArrivedAt, asideUntil(aside, ref)}
 	}
 	for _, t := range s.Tests { // a later arrival's statement does not reach as far back
 		restated := func(o statement) bool {

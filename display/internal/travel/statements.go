@@ -77,20 +77,27 @@ func standingBeside(r machine.Reader, f *displaypb.Heard) []statement {
 	})
 }
 
-func (s statement) sameSubject(o statement) bool {
-	return s.Person == o.Person && s.Province == o.Province
+// countsFrom reports whether its sender, as it is trusted now, may make it. Nil is not trusted.
+func (s statement) countsFrom(p *peers.Peer) bool {
+	return p != nil && (p.Hub || p.Province == s.Province)
+}
+
+// speaksFor reports whether it answers another's question too. That of an earlier arrival does not:
+// its province may have erased the person in between, and then says nothing under it.
+func (s statement) speaksFor(o statement) bool {
+	return s.Person == o.Person && s.Province == o.Province && s.ArrivedAt >= o.ArrivedAt
 }
 
 // replaces is a strict partial order. A clock decides only between equal marks.
 func (s statement) replaces(o statement) bool {
-	return s.sameSubject(o) && s.marks.Covers(o.marks) &&
+	return s.speaksFor(o) && s.marks.Covers(o.marks) &&
 		(!o.marks.Covers(s.marks) || cmp.Or(cmp.Compare(s.MadeAt, o.MadeAt), bytes.Compare(s.id[:], o.id[:])) > 0)
 }
 
 // outdates reports whether another statement rests on facts that its province has lost: long after it
 // was made no site has them, so no marks will ever cover it. It is no order, so readers apply it and the fold does not.
 func (s statement) outdates(o statement) bool {
-	return s.sameSubject(o) && s.CompleteAt > o.MadeAt+protocol.Skew && !s.marks.Covers(o.marks) && !o.marks.Covers(s.marks)
+	return s.speaksFor(o) && s.CompleteAt > o.MadeAt+protocol.Skew && !s.marks.Covers(o.marks) && !o.marks.Covers(s.marks)
 }
 
 // standingOf are the statements that are neither replaced nor outdated.

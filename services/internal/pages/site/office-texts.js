@@ -72,7 +72,7 @@ Object.assign(TEXTS.zh, {
   isPerson: "确认是此人", giveBack: "退回",
   taskKinds: {
     positive: "核酸阳性", pool: "混管阳性", stray: "阳性归属待核查", help: "居民求助", lead: "凭电话找人", handover: "外区县转来",
-    spared: "解除后仍有新的管控", softened: "管控变轻待核查", test: "应检未检", ending: "一天内到期", conflict: "审批冲突待核查",
+    spared: "解除后仍有新的管控", softened: "管控变轻待核查", outside: "外省阳性或管控", test: "应检未检", ending: "一天内到期", conflict: "审批冲突待核查",
   },
   needs: {
     medicine: "需要药品", food: "需要食物", care: "需要照护",
@@ -270,7 +270,7 @@ Object.assign(TEXTS.zh, {
   },
   workKinds: {
     appeals: "申诉", leads: "凭电话找人", positives: "核酸阳性", pools: "混管阳性", helps: "居民求助",
-    strays: "阳性归属待核查", handovers: "外区县转来", conflicts: "审批冲突", tests: "应检未检", endings: "即将到期", spareds: "解除后仍有新的管控", softeneds: "管控变轻待核查",
+    strays: "阳性归属待核查", handovers: "外区县转来", conflicts: "审批冲突", tests: "应检未检", endings: "即将到期", spareds: "解除后仍有新的管控", softeneds: "管控变轻待核查", outsides: "外省阳性或管控",
   },
   // Rules.
   ruleSets: "现行和历次规则", version: "版本", whatChanged: "改动", builtIn: "初始规则", takeBack: "撤回这套规则",
@@ -407,7 +407,7 @@ Object.assign(TEXTS.en, {
   isPerson: "It is this person", giveBack: "Returned",
   taskKinds: {
     positive: "Tested positive", pool: "Positive pool", help: "Request for help", lead: "Find by telephone", handover: "Restricted by another county",
-    stray: "Whose is this positive?", spared: "Released, and restricted anew", softened: "May be milder than was meant", test: "Missed a test", ending: "Ends within a day", conflict: "Decisions disagree",
+    stray: "Whose is this positive?", spared: "Released, and restricted anew", softened: "May be milder than was meant", outside: "Found in another province", test: "Missed a test", ending: "Ends within a day", conflict: "Decisions disagree",
   },
   needs: {
     medicine: "Needs medicine", food: "Needs food", care: "Needs care",
@@ -614,7 +614,7 @@ Object.assign(TEXTS.en, {
   },
   workKinds: {
     appeals: "Appeals", leads: "Telephones to trace", positives: "Positives", pools: "Positive pools", helps: "Requests for help",
-    strays: "Positives in doubt", handovers: "From other counties", conflicts: "Contested proposals", tests: "Missed tests", endings: "Ending soon", spareds: "Restricted anew", softeneds: "Softened unseen",
+    strays: "Positives in doubt", handovers: "From other counties", conflicts: "Contested proposals", tests: "Missed tests", endings: "Ending soon", spareds: "Restricted anew", softeneds: "Softened unseen", outsides: "From other provinces",
   },
   // Rules.
   ruleSets: "Rules now and before", version: "Version", whatChanged: "What changed", builtIn: "The first rules", takeBack: "Take these rules back",

@@ -14,7 +14,7 @@ function heardItems(got, person) {
   return [
     got.arrivals.map((a) => travelItem(dotted(ui.t("arrival"), a.day),
       a.provinces.map((o) => ui.el("p", {}, dotted(provinceName(o.province), word("askStates", o.state), o.as_of && ui.when(o.as_of)))),
-      ui.el("p", {}, a.state === "following" ? ui.t("followedUntil", ui.when(a.until)) : ui.t("followedNoMore")))),
+      ui.el("p", {}, a.state === "following" ? ui.t("followedUntil", ui.when(a.until)) : ui.t(a.state === "checking" ? "stillChecked" : "followedNoMore")))),
     got.measures.map((m) => travelItem([levelTag(m.level), " ", dotted(provinceName(m.province), reasonWord(m.cause))],
       ui.el("p", {}, rowPeriod(m)), ui.el("p", {}, callLink(nameIn(m.office_name) || m.office, m.telephone)), aside(m))),
     got.tests.map((t) => travelItem(dotted(provinceName(t.province), ui.t("testEvent", word("outcomes", t.outcome)), ui.when(t.sampled_at)), aside(t))),

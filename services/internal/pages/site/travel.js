@@ -8,17 +8,15 @@ const travelList = (id, items) => items.length > 0 && [ui.el("h3", {}, ui.t(id))
 
 function travelLists(got, end) {
   const aside = (x) => x.set_aside && ui.t("setAsideHere");
-  const followed = (x) => got.arrivals.some((a) => a.state === "following" && a.provinces.some((o) => o.province === x.province));
   return [
     travelList("myArrivals", got.arrivals.map((a) => [
-      a.provinces.map((o) => ui.el("div", {}, travelLine(provinceName(o.province), (a.state === "following" || o.state === "heard") && travelWord("askStates", o.state), o.as_of && ui.when(o.as_of)))),
-      ui.el("div", { class: "hint" }, a.state === "following" ? ui.t("followedUntil", ui.when(a.until)) : ui.t("followedNoMore")),
+      a.provinces.map((o) => ui.el("div", {}, travelLine(provinceName(o.province), (a.state !== "ended" || o.state === "heard") && travelWord("askStates", o.state), o.as_of && ui.when(o.as_of)))),
+      ui.el("div", { class: "hint" }, a.state === "following" ? ui.t("followedUntil", ui.when(a.until)) : ui.t(a.state === "checking" ? "stillChecked" : "followedNoMore")),
       a.state === "following" && ui.action({ label: ui.t("endArrival"), confirm: ui.t("endArrivalSure"), why: travelRefusal, run: () => end(a) }),
     ])),
     travelList("theirMeasures", got.measures.map((m) => [
       travelLine(provinceName(m.province), travelWord("theirCauses", m.cause), ui.when(m.from) + " – " + ui.when(m.until), aside(m) || (!m.level && ui.t("coloursNobody"))),
       ui.el("div", {}, callLink(nameIn(m.office_name), m.telephone)),
-      !m.set_aside && !followed(m) && ui.el("div", { class: "hint" }, ui.t("askAgain")),
     ])),
     travelList("theirTests", got.tests.map((t) => travelLine(provinceName(t.province), ui.when(t.sampled_at), spoken(T().results[t.outcome] || T().pending), aside(t)))),
     travelList("theirDoses", got.doses.map((d) => travelLine(provinceName(d.province), d.day, ui.t("doseNumber", d.dose)))),
@@ -64,7 +62,7 @@ screens.travel = async (box, p) => {
       const got = await readAbout("/v1/arrivals", p.person);
       if (!wanted()) return;
       ui.put(lists, travelLists(got, (a) => send("/v1/arrivals/end", { person: p.person, arrival: a.id })));
-      const asking = got.arrivals.some((a) => a.state === "following" && a.provinces.some((o) => o.state === "asking"));
+      const asking = got.arrivals.some((a) => a.state === "checking" || a.provinces.some((o) => o.state === "asking"));
       if (asking && tries < ASKING_READS) setTimeout(() => wanted() && read(tries + 1), 1000 << tries);
       else if (tries) resume(); // the code may have changed
     } catch (e) { if (wanted()) ui.put(lists, ui.notice("bad", "", ui.why(e))); }

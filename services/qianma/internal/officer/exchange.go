@@ -83,7 +83,7 @@ type trustPeer struct {
 	operators
 	File  string `arg:"" type:"existingfile" help:"The peer's card."`
 	Hub   bool   `help:"It is the national hub: it is sent all national measures, and asked about provinces that are no peers."`
-	Quota int    `help:"How many questions it may ask in a day." default:"20000"`
+	Quota *int   `help:"How many questions it may ask in a day. Without it a trusted peer keeps its quota, and a new one has 20000."`
 }
 
 func (c *trustPeer) Run(ctx context.Context, out *term.Output) error {

@@ -40,7 +40,7 @@ type endArrival struct {
 }
 
 func (c *endArrival) Run(ctx context.Context, out *term.Output) error {
-	return c.write(ctx, out, "/v1/arrivals/end", c.with(map[string]any{"arrival": c.Arrival}), "nothing more is taken for this arrival; what was heard counts for 14 days")
+	return c.write(ctx, out, "/v1/arrivals/end", c.with(map[string]any{"arrival": c.Arrival}), "the arrival has ended; its provinces are asked a last time, and for as long as a measure or a result is open")
 }
 
 type setAside struct {

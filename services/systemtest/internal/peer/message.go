@@ -13,8 +13,9 @@ import (
 const Term = 14 * 24 * time.Hour
 
 const (
-	skew    = 10 * time.Minute
-	maxRows = 200
+	skew       = 10 * time.Minute
+	checkAhead = 4 * 24 * time.Hour
+	maxRows    = 200
 )
 
 var (
@@ -86,6 +87,7 @@ type Question struct {
 	Document Document `json:"document"`
 	At       Time     `json:"at"`
 	Until    Time     `json:"until"`
+	Check    bool     `json:"check,omitempty"`
 }
 
 // End ends a following.

@@ -82,7 +82,7 @@ func (p *Peer) Arrive(d Document) Question {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	now := In(0)
-	q := Question{rand.Text(), p.Trusted.Province, d, now, now.Add(Term)}
+	q := Question{rand.Text(), p.Trusted.Province, d, now, now.Add(Term), false}
 	p.asking[q.Handle] = &Following{Question: q}
 	return q
 }
@@ -107,11 +107,23 @@ func (p *Peer) Asked(d Document) (latest Following) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, f := range p.answering {
-		if f.Document == d && f.At > latest.At {
+		if f.Document == d && !f.Check && f.At > latest.At {
 			latest = *f
 		}
 	}
 	return latest
+}
+
+// Checked returns the check about a person that lasts longest, or the zero value.
+func (p *Peer) Checked(d Document) (last Following) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, f := range p.answering {
+		if f.Document == d && f.Check && f.Until > last.Until {
+			last = *f
+		}
+	}
+	return last
 }
 
 // State answers a question from the records.
@@ -155,13 +167,13 @@ func (p *Peer) take(m Message) (results []string) {
 
 func (p *Peer) takeQuestion(row json.RawMessage) string {
 	var q Question
-	if decode(row, &q) != nil || !isName(q.Handle) || q.Document.Number == "" || q.Until > q.At.Add(Term) {
+	if decode(row, &q) != nil || !isName(q.Handle) || q.Document.Number == "" || q.Until > q.At.Add(2*Term) || !q.Check && q.Until > q.At.Add(Term) {
 		return "invalid"
 	}
 	switch held := p.answering[q.Handle]; {
 	case q.Province != p.Card.Province:
 		return "wrong_province"
-	case q.At > In(skew):
+	case q.At > In(skew), q.Check && q.Until > In(checkAhead+skew):
 		return "time_in_future"
 	case q.Until < In(0) || held != nil && held.Ended:
 		return "ended"

@@ -1,0 +1,96 @@
+package travel
+
+import (
+	"cmp"
+	"slices"
+
+	"qianma/cluster/retention"
+	"qianma/display/colour"
+	"qianma/display/displaypb"
+	"qianma/display/internal/core"
+	"qianma/display/internal/peers"
+	"qianma/display/internal/protocol"
+	"qianma/display/internal/stored"
+)
+
+// awaited is for how long after a swab its result is waited for.
+const awaited = 2 * retention.Day
+
+// Following is what an arrival has to do with one province.
+type Following struct {
+	Arrival
+	Province string
+	Handle   displaypb.ID
+	Peer     *peers.Peer // that is asked
+	Senders  []string    // it, and any other trusted peer that has answered
+	HeardAt  int64       // when the newest statement was made; 0: none has come
+	// Open says that the arrival has ended, and the province is still asked: what it has stated may
+	// colour the person, or it owes an answer. So no colour depends on any one message.
+	Open bool
+}
+
+// Followings are those of an arrival whose provinces can be asked from the division own. Each rests on
+// its own statements alone, so it stays right when documents are parted or other arrivals expire.
+func (a Arrival) Followings(entries []stored.Entry, trusted peers.List, rs *colour.RuleSet, own string, now int64) (all []Following) {
+	for i, from := range a.From {
+		f := Following{Arrival: a, Province: protocol.ProvinceOf(from.Division), Handle: from.Handle}
+		if f.Peer = trusted.For(f.Province); f.Peer == nil || f.Province == protocol.ProvinceOf(own) || i > 0 && a.From[i-1].Handle == from.Handle {
+			continue
+		}
+		heard := slices.DeleteFunc(statementsIn(entries), func(s statement) bool {
+			return s.Arrival != a.Arrival || s.Province != f.Province || !s.countsFrom(trusted.Find(s.Peer))
+		})
+		f.Senders = []string{f.Peer.Province}
+		for _, s := range heard {
+			if f.HeardAt = max(f.HeardAt, s.MadeAt); !slices.Contains(f.Senders, s.Peer) {
+				f.Senders = append(f.Senders, s.Peer)
+			}
+		}
+		f.Open = !a.Follows(now) && (f.owesAnswer(now) || f.mayColour(merge(heard, entries), rs, now))
+		all = append(all, f)
+	}
+	return all
+}
+
+// owesAnswer reports whether nothing was stated since an early end. One hand makes that, so it must keep no news away.
+func (f Following) owesAnswer(now int64) bool {
+	return now < f.Until && f.HeardAt <= f.End && f.Peer.Since <= f.End
+}
+
+func (f Following) mayColour(k Known, rs *colour.RuleSet, now int64) bool {
+	var tests []colour.Test
+	for _, t := range k.Tests {
+		if t.Aside == 0 {
+			tests = append(tests, core.TestOf(new(t.Tube())))
+		}
+	}
+	slices.SortStableFunc(tests, func(a, b colour.Test) int { return cmp.Compare(b.Sampled, a.Sampled) })
+	for i, t := range tests {
+		if rs.Colours(tests, i, max(now, t.Sampled)) || t.Outcome == colour.OutcomeNone && t.Sampled <= f.End && f.HeardAt < t.Sampled+awaited {
+			return true
+		}
+	}
+	return slices.ContainsFunc(k.Measures, func(m Measure) bool { return protocol.IsNational(m.Cause) && m.Until > max(now, m.Aside) })
+}
+
+// DayAt counts the whole days from the declaration to a time. Each has a check of its own.
+func (f Following) DayAt(at int64) int64 { return (at - f.At) / retention.Day }
+
+// IsAnswered reports whether the question of a time has a statement: the arrival's own, or that day's check.
+func (f Following) IsAnswered(at int64) bool {
+	if f.Open {
+		return f.HeardAt > f.End && f.DayAt(f.HeardAt) >= f.DayAt(at)
+	}
+	return f.HeardAt != 0
+}
+
+// Destination is that of the first arrival for which a province has answered, or own if it names none; "": there is no such arrival.
+// One hand declares an arrival, so a later one moves nobody.
+func Destination(entries []stored.Entry, province, own string, now int64) string {
+	for _, a := range slices.Backward(Arrivals(entries, now)) {
+		if HeardAt(entries, a.Arrival, province) != 0 {
+			return cmp.Or(a.To, own)
+		}
+	}
+	return ""
+}
