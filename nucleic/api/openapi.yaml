@@ -598,7 +598,7 @@ components:
       properties:
         sites: {type: array, items: {$ref: '#/components/schemas/PublicSite'}}
         next: {type: string}
-        counties: {type: array, items: {type: object, description: with the middle of its sites in wgs84, properties: {division: {type: string}, sites: {type: integer}, lat: {type: number}, lon: {type: number}}}}
+        counties: {type: array, items: {type: object, description: with the middle of its sites in wgs84, properties: {division: {type: string}, sites: {type: integer}, radius_m: {type: integer}, lat: {type: number}, lon: {type: number}}}}
     Slot:
       type: object
       required: [start, end, free, booked]
@@ -682,6 +682,7 @@ components:
         address: {type: string}
         twice: {type: boolean, description: the person has another on that day}
         site_closed: {type: boolean, description: the site's hours no longer cover it}
+        one_carrier: {type: boolean, description: "of a cancellation: the other carrier has not confirmed it, so it may still be lost"}
     Bookings:
       type: object
       required: [bookings, stale]

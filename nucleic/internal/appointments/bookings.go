@@ -116,7 +116,8 @@ func (h *Handler) cancel(w http.ResponseWriter, r *http.Request) error {
 		Who
 		Booking string `json:"booking"`
 	}
-	if _, err := h.write(r, &in); err != nil {
+	o, err := h.write(r, &in)
+	if err != nil {
 		return err
 	}
 	p, err := h.person(r, in.Who)
@@ -127,7 +128,7 @@ func (h *Handler) cancel(w http.ResponseWriter, r *http.Request) error {
 	if !ok {
 		return booking.ErrUnknown
 	}
-	t, err := h.Seller.Cancel(r.Context(), booking.Ref{Person: p, ID: id})
+	t, err := h.Seller.Cancel(r.Context(), booking.Ref{Person: p, ID: id}, o.Rest)
 	if err != nil {
 		return err
 	}

@@ -43,6 +43,7 @@ type county struct {
 	Sites    int     `json:"sites"`
 	Lat      float64 `json:"lat,omitzero"`
 	Lon      float64 `json:"lon,omitzero"`
+	Radius   int     `json:"radius_m,omitzero"` // within which all its sites lie
 }
 
 type directoryCache struct {
@@ -94,7 +95,11 @@ func newDirectory(sites []*pb.Site, queues []*pb.Queue) *directory {
 		if len(points[in]) > 0 {
 			middle = geo.Centre(points[in])
 		}
-		d.counties = append(d.counties, county{in, len(d.sites[in]), middle.Lat, middle.Lon})
+		radius := 0
+		for _, p := range points[in] {
+			radius = max(radius, 1+int(middle.Metres(p)))
+		}
+		d.counties = append(d.counties, county{in, len(d.sites[in]), middle.Lat, middle.Lon, radius})
 	}
 	for _, q := range queues {
 		d.queues[q.Site] = q

@@ -140,12 +140,21 @@ func (s *Seller) sell(ctx context.Context, b *pb.Booked, rest func()) (Ticket, e
 	return t, nil
 }
 
-// Cancel ends a booking.
-func (s *Seller) Cancel(ctx context.Context, ref booking.Ref) (Ticket, error) {
-	if _, err := s.commit(ctx, &pb.Cancelled{Person: ref.Person, ID: ref.ID}); err != nil {
+// Cancel ends a booking, and waits a moment for the other carriers to hold that. It calls rest before it waits.
+func (s *Seller) Cancel(ctx context.Context, ref booking.Ref, rest func()) (Ticket, error) {
+	receipt, err := s.commit(ctx, &pb.Cancelled{Person: ref.Person, ID: ref.ID})
+	if err != nil {
 		return Ticket{}, err
 	}
-	return s.ticket(ctx, &pb.Booked{Person: ref.Person, ID: ref.ID})
+	t, err := s.ticket(ctx, &pb.Booked{Person: ref.Person, ID: ref.ID})
+	if err != nil || len(s.Carriers) == 1 {
+		return t, err
+	}
+	rest()
+	ctx, cancel := context.WithTimeout(ctx, confirmWait)
+	defer cancel()
+	t.OneCarrier = s.Proposer.Await(ctx, receipt, machine.Replicated) != machine.Replicated
+	return t, nil
 }
 
 // ticket reads what a committed request has got.

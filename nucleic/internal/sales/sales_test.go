@@ -104,3 +104,15 @@ func TestOnlyTheLossOfBothCarriersPausesTheDaysOnSale(t *testing.T) {
 	w.clock.Advance(24 * time.Hour)
 	w.carriers[1].answers(t, w.request(3, 2, pb.ID{}), "confirmed")
 }
+
+func TestACancellationSaysWhenOneCarrierHasIt(t *testing.T) {
+	w, a, b := onSale(4)
+	booked := w.request(0, 1, pb.ID{})
+	a.answers(t, booked, "confirmed")
+	for _, w.cut = range []bool{true, false} {
+		if got, err := a.sales.Cancel(t.Context(), booking.Ref{Person: booked.Person, ID: booked.ID}, func() {}); err != nil || got.OneCarrier != w.cut {
+			t.Errorf("cut: %t; %+v, %v", w.cut, got, err)
+		}
+	}
+	b.answers(t, booked, "cancelled")
+}

@@ -65,7 +65,7 @@ func (s *schedule) step(c *carrier) {
 		s.book(c, s.request(int(old.Person[1]), s.slot(), old.ID))
 	case n < 52:
 		old := s.earlier()
-		_, err := c.sales.Cancel(context.Background(), booking.Ref{Person: old.Person, ID: old.ID})
+		_, err := c.sales.Cancel(context.Background(), booking.Ref{Person: old.Person, ID: old.ID}, func() {})
 		s.giveUp(old.ID, err)
 	case n < 72:
 		_, _ = c.sales.Tend(context.Background())

@@ -35,6 +35,10 @@ async function sendBooking(path, body) {
 // kilometres takes the earth as flat, which within a province changes no order that matters.
 const kilometres = (a, b) => a && b && (b.lat || b.lon) ? 111.2 * Math.hypot(a.lat - b.lat, (a.lon - b.lon) * Math.cos(a.lat * Math.PI / 180)) : Infinity;
 
+// countiesWithin are those that are centred nearest, and any other that may have a site within a distance.
+const countiesWithin = (all, here, km) => all.sort((a, b) => kilometres(here, a) - kilometres(here, b) || 0)
+  .filter((c, i) => i < COUNTIES_NEAR || km < Infinity && kilometres(here, c) - c.radius_m / 1000 < km).map((c) => c.division).sort();
+
 const locate = () => new Promise((done) => !navigator.geolocation ? done(null) :
   navigator.geolocation.getCurrentPosition(({ coords }) => done({ lat: coords.latitude, lon: coords.longitude }), () => done(null), { timeout: 15000, maximumAge: 60000 }));
 
@@ -72,7 +76,9 @@ function siteFinder(choose) {
     if (!(here = await locate())) return { tone: "warn", text: ui.t("noPosition") };
     const all = (await askPublic("/v1/sites?division=" + counties[counties.length - 1])).counties; // any county's answer has them
     county.input.value = "";
-    await read(all.sort((a, b) => kilometres(here, a) - kilometres(here, b) || 0).slice(0, COUNTIES_NEAR).map((c) => c.division).sort());
+    await read(countiesWithin(all, here, -Infinity));
+    const wider = sites && sites.length && !county.input.value ? countiesWithin(all, here, kilometres(here, sites[0].position)) : [];
+    if (wider.length > COUNTIES_NEAR) await read(wider);
   };
   (county.input.onchange = () => {
     store.set("siteCounty", county.input.value);
@@ -92,9 +98,11 @@ function bookingItem(p, b, move, cancel) {
 // bookingsOf shows a person's bookings, and looks again, ever more slowly, while one is provisional.
 function bookingsOf(p, move) {
   const list = ui.el("div"), note = ui.el("p", { class: "hint", role: "status" });
+  const doubt = ui.el("div", { role: "status" });
+  const cancelled = (b) => { ui.put(doubt, b.one_carrier && ui.notice("warn", "", ofMember(p), ui.t("cancelledAtOne"))); };
   let held = [], turn = 0;
   const draw = (bookings) => {
-    if (JSON.stringify(bookings) !== JSON.stringify(held)) ui.put(list, bookings.map((b) => bookingItem(p, b, () => move(p, b), () => send("/v1/bookings/cancel", { booking: b.booking }).then(() => ""))));
+    if (JSON.stringify(bookings) !== JSON.stringify(held)) ui.put(list, bookings.map((b) => bookingItem(p, b, () => move(p, b), () => send("/v1/bookings/cancel", { booking: b.booking }).then(cancelled))));
     held = bookings;
   };
   const follow = (tries) => {
@@ -118,7 +126,7 @@ function bookingsOf(p, move) {
     } finally { read(0); }
   };
   read(0);
-  return { send, nodes: [list, note] };
+  return { send, nodes: [list, doubt, note] };
 }
 
 // slotForm offers a site's free times to some of the family, of whom one is chosen. book(person, start) books for one, and done() follows if all have a seat.

@@ -25,11 +25,14 @@ type ticket struct {
 	Seat                         int
 	Twice                        bool
 	SiteClosed                   bool `json:"site_closed"`
+	OneCarrier                   bool `json:"one_carrier"`
 }
 
 func (t *ticket) print(out *term.Output) {
 	out.Printf("%s is %s: seat %d at %s, %s\n", t.Booking, t.State, t.Seat, t.Site, t.Start.Format(minute))
 	switch {
+	case t.OneCarrier:
+		out.Println("  only one carrier has the cancellation so far: look again later with qianma booking list")
 	case t.State == "cancelled":
 	case t.SiteClosed:
 		out.Println("  the site is no longer open then: move it")
