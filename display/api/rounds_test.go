@@ -306,3 +306,65 @@ func TestARoundIsReadInPages(t *testing.T) {
 	}
 	s.told(maker, s.path+"/missed?after="+one.People[0].Person, `"invalid"`, "")
 }
+
+func TestAFindingThatKeptSomebodyAtHomeIsNotForgotten(t *testing.T) {
+	s := newRound(t, "")
+	lapsed, revised, long := s.lives(1, "520103"), s.lives(2, "520103"), s.lives(3, "520103")
+	s.swab(lapsed, -330, pb.OutcomePositive)
+	s.swab(long, -340, pb.OutcomePositive)
+	tube := tested(pb.OutcomeNegative, 10, 20*time.Hour)
+	tube.Revision, tube.ReportedAt = 2, now.Add(14*time.Hour).UnixMilli()
+	s.stores.know(revised, pb.Person{Tubes: []pb.Tube{tube}})
+	s.until(16)
+	if page := s.missed(""); len(page.People) != 1 || page.People[0].Person != long.String() {
+		t.Errorf("%v", page.Counts)
+	}
+}
+
+func TestAnEndedRowIsNoHomeInARound(t *testing.T) {
+	s := newRound(t, "")
+	left, stays := somebody(1), somebody(2)
+	_, _, head := s.as(maker, "POST", "/v1/lists", `{"source":"520103","reference":"G1","reason":"spacetime"}`)
+	list := path.Base(head.Get("Location"))
+	s.told(maker, "/v1/lists/rows/batch", `"accepted":2`, `{"rows":[{"list":%q,"person":%q,"division":"520103"},{"list":%[1]q,"person":%[3]q,"division":"520103"}]}`, list, left, stays)
+	s.approveAsShown(list)
+	s.accept("/v1/releases", releaseJSON(left, s.inForce(left)...))
+	s.until(16)
+	if page := s.missed(""); len(page.People) != 1 || page.People[0].Person != stays.String() {
+		t.Errorf("%v", page.Counts)
+	}
+}
+
+func TestARoundIsNotApprovedJustBeforeItCloses(t *testing.T) {
+	s := roundScene{gate: newGate(t)}
+	id := s.propose("/v1/rounds", fmt.Sprintf(roundJSON, ""))
+	s.until(10)
+	if _, said := s.decide(first, id, false); len(roundsAt(s.gate)) != 0 || !strings.Contains(said, "too soon") {
+		t.Error(said)
+	}
+}
+
+func TestWhoCannotBeReadIsNeitherRestrictedNorTakenOff(t *testing.T) {
+	s := newRound(t, "")
+	p := s.lives(1, "520103")
+	s.until(16)
+	approval := s.list()
+	s.stores.know(p, pb.Person{Cut: true})
+	s.until(17)
+	s.told(maker, s.path+"/missed", `"unread":[{`, "")
+	s.told(first, s.list(), "round_list_unread", `{"rows":1}`)
+	s.stores.know(p, pb.Person{})
+	s.until(18)
+	s.told(first, approval, taken, `{"rows":1}`)
+	s.wantOnCode(p, "yellow due")
+}
+
+func TestWhomOneOfficeTookOffNoOtherLists(t *testing.T) {
+	s := newRound(t, "")
+	p := s.lives(1, "520103001")
+	s.until(16)
+	county := s.list()
+	s.told(maker, path.Dir(s.listOf("?division=520103001"))+"/rows/withdrawal", taken, `{"person":%q}`, p)
+	s.told(first, county, "round_list_outdated", `{"rows":1}`)
+	s.told(maker, s.path+"/missed", `"people":[]`, "")
+}

@@ -2,19 +2,17 @@ package rounds
 
 import (
 	"bytes"
-	"context"
 	"encoding/json/v2"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/display/colour"
-	"qianma/display/displaypb"
 	"qianma/display/internal/code"
 	"qianma/display/internal/core"
+	"qianma/display/internal/residence"
 	"qianma/display/internal/rest"
 )
 
@@ -94,27 +92,20 @@ func (b *board) onCode(e *code.Evaluation) (told []notice) {
 	if len(s.all) == 0 || swabbed(e, s.opensLast, latest) {
 		return nil
 	}
-	views := map[int]machine.Reader{}
-	for document := range e.States() {
-		if at := b.ShardOf(document); views[at] == nil {
-			v, err := b.Proposer.View(context.Background(), at, false)
-			if err != nil {
-				return nil // the code says that it lacks data
-			}
-			defer v.Close()
-			views[at] = v
-		}
-	}
-	read := func(p displaypb.Person) machine.Reader { return views[b.ShardOf(identity.Person(p))] }
-	lives := homeAt(b.Core, read, e.States(), latest)
+	residence.Local(b.Core, e.States(), func(lives residence.Home, read residence.Reader) { told = b.notices(s, e, lives, read) })
+	return told // none where a shard cannot be read: the code says that it lacks data
+}
+
+func (b *board) notices(s *reading, e *code.Evaluation, lives residence.Home, read residence.Reader) (told []notice) {
+	now := e.Input.Now
 	var unsure []notice // those of other townships must not push the county's own out
-	for _, r := range s.meeting(lives.division, now) {
+	for _, r := range s.meeting(lives.Division, now) {
 		is := r.standingOf(b.Core, read, e, lives)
 		if is == tested || is == testedLate || now >= r.Closes && is != due {
 			continue
 		}
 		one := notice{r, is}
-		if !r.covers(lives.division) {
+		if !r.covers(lives.Division) {
 			unsure = append(unsure, one)
 		} else if told = append(told, one); now >= r.Closes || len(told) == onCodeMax {
 			break

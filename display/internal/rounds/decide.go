@@ -16,26 +16,13 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
 	"qianma/display/internal/office"
+	"qianma/display/internal/residence"
 	"qianma/display/internal/rest"
 	"qianma/display/rules"
 )
 
-// Signers are who decides.
-type Signers struct {
-	Operator string `json:"operator"`
-	Approver string `json:"approver"`
-	Source   string `json:"source"`
-}
-
-func (s *Signers) sign(req *office.Request) error {
-	if bad := req.Source(&s.Source); bad != nil {
-		return bad
-	}
-	return req.Sign(&s.Operator, &s.Approver)
-}
-
 type callInput struct {
-	Signers
+	office.Signers
 	Title     string   `json:"title"`
 	Divisions []string `json:"divisions"`
 	Opens     web.Time `json:"opens"`
@@ -44,7 +31,7 @@ type callInput struct {
 
 // call is POST /v1/rounds.
 func (h handler) call(req *office.Request, in *callInput) error {
-	if err := in.sign(req); err != nil {
+	if err := in.Sign(req); err != nil {
 		return err
 	}
 	if len(in.Divisions) == 0 {
@@ -72,13 +59,13 @@ func (h handler) call(req *office.Request, in *callInput) error {
 }
 
 type endInput struct {
-	Signers
+	office.Signers
 	Reason string `json:"reason"`
 }
 
 // end is POST /v1/rounds/{round}/end.
 func (h handler) end(req *office.Request, in *endInput) error {
-	if err := in.sign(req); err != nil {
+	if err := in.Sign(req); err != nil {
 		return err
 	}
 	r, err := h.named(req.Context, req.HTTP.PathValue("round"))
@@ -96,7 +83,7 @@ func (h handler) end(req *office.Request, in *endInput) error {
 
 type excuseInput struct {
 	rest.Who
-	Signers
+	office.Signers
 	Reason string `json:"reason"`
 }
 
@@ -105,7 +92,7 @@ func (h handler) excuses(w http.ResponseWriter, hr *http.Request) error {
 	var unread error
 	running := sync.OnceValues(func() (*round, error) { return h.running(hr.Context(), hr.PathValue("round")) })
 	req, rows, err := office.ReadBatch(h.Office, w, hr, office.Bulk, func(req *office.Request, in *excuseInput) office.Row {
-		if err := in.sign(req); err != nil {
+		if err := in.Sign(req); err != nil {
 			return office.Refused(problem.From(err))
 		}
 		r, err := running()
@@ -150,9 +137,9 @@ func (r *round) against(snap *office.Snapshot, f *displaypb.RoundExcused) string
 			listed = listed || slices.ContainsFunc(s.Held, func(h rules.Held) bool { return h.Fact.Reference == r.reference() && core.InForce(&h, snap.At) })
 		}
 	}
-	lives := homeAt(snap.Office.Core, func(p displaypb.Person) machine.Reader { return views[p] }, maps.All(states), latest)
+	lives := residence.At(snap.Office.Core, func(p displaypb.Person) machine.Reader { return views[p] }, maps.All(states), latest)
 	switch {
-	case !r.meets(lives.division) || !access.Above(f.Source, lives.division):
+	case !r.meets(lives.Division) || !access.Above(f.Source, lives.Division):
 		return codeNotOwed
 	case listed:
 		return codeListed

@@ -33,6 +33,8 @@ const (
 	lengthMax  = 7 * day
 	aheadMax   = 7 * day  // of an opening
 	behindMax  = day      // of an opening: the morning's swabs count for a round that is called at noon
+	noticeMin  = 4 * hour // from the approval to the closing
+	lengthMin  = 2 * hour
 	uploadTime = 2 * hour // after the closing, for booths that worked without a network
 	followTime = 3 * day  // after the closing, in which those who missed are told, and can be listed
 	shownTime  = 30 * day
@@ -50,6 +52,7 @@ const (
 	codeBehind    = "round_data_behind"
 	codeNotOwed   = "round_not_owed"
 	codeListed    = "round_listed"
+	codeUnread    = "round_list_unread"
 	codeOutdated  = "round_list_outdated"
 )
 
@@ -68,7 +71,7 @@ var Kinds = []*kinds.Kind{
 			return kinds.Summary{Kind: "round", Reference: f.Title, Evidence: f.Divisions, Source: f.Source, From: kinds.Time(f.Opens), Until: kinds.Time(f.Closes)}
 		},
 		Refusals: []machine.Refusal{
-			{Code: codeTimes, Message: "the round has closed by now, or its times are missing or out of range", Fix: "let it open between a day ago and seven days ahead, and close in the future, within seven days of its opening"},
+			{Code: codeTimes, Message: "the round closes too soon for people to attend, or its times are missing or out of range", Fix: "let it open between a day ago and seven days ahead, and last two hours to seven days; it has to be approved four hours before it closes"},
 			{Code: codeDivisions, Message: "a round needs 1 to 64 divisions, all within the office that calls it", Fix: "name them by codes of 6, 9 or 12 digits, or have an office above them call it"},
 			{Code: codeTooMany, Message: "this office has 32 rounds that have not closed", Fix: "name several divisions in one round, or end one"},
 			{Code: codeEnded, Message: "the round was called off, so nobody owes it or has missed it", Fix: "withdraw any list that was made of it; a new round needs another title or time"},
@@ -138,7 +141,7 @@ func judgeCall(c *kinds.Command, f *displaypb.RoundCalled) (machine.Status, stri
 		return machine.Duplicate, ""
 	case len(divisions) > divisionsMax || slices.ContainsFunc(divisions, outside):
 		return machine.Rejected, codeDivisions
-	case f.Opens < f.At-behindMax || f.Opens > c.Now+aheadMax || f.Closes <= max(f.Opens, c.Now) || f.Closes-f.Opens > lengthMax:
+	case f.Opens < f.At-behindMax || f.Opens > c.Now+aheadMax || f.Closes < max(f.Opens+lengthMin, c.Now+noticeMin) || f.Closes-f.Opens > lengthMax:
 		return machine.Rejected, codeTimes
 	}
 	if own := slices.DeleteFunc(closingFrom(c, c.Now), func(r *round) bool { return r.Source != f.Source || r.ended != nil }); len(own) >= openMax {

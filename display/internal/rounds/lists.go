@@ -78,13 +78,15 @@ func (g guarded) check(ctx context.Context, id displaypb.ID) error {
 	if err := g.EachPerson(ctx, id, "", func(p displaypb.Person, _ string) bool { people = append(people, identity.Person(p)); return true }); err != nil {
 		return err
 	}
-	now, asOf, held, wronged := g.h.Now(), g.h.heldAsOf(), g.h.OpenLookup(ctx), 0
+	now, asOf, held, wronged, unread := g.h.Now(), g.h.heldAsOf(), g.h.OpenLookup(ctx), 0, 0
 	err = g.h.codes.EvaluateMany(ctx, people, now, func(_ int, e *code.Evaluation) {
 		e.Judge(now, g.h.Division, "")
 		cleared := swabbed(e, r.Opens, r.Closes) || r.excuses(held.Reader, e.States()) || r.isListedBeside(l.Opened.Source, e) ||
-			r.dosed(e, r.Closes) || r.wasRestricted(g.h.Core, e, r.Closes)
+			r.dosed(e, r.Closes) || r.wasRestricted(g.h.Core, e, r.Closes) || r.hadFinding(e)
 		if asOf = min(asOf, e.RecordsAsOf()); cleared && wouldRestrict(e, id) {
 			wronged++
+		} else if isUnread(e) && (e.Unread != nil || wouldRestrict(e, id)) {
+			unread++
 		}
 	})
 	switch err := cmp.Or(err, held.Close()); {
@@ -97,14 +99,18 @@ func (g guarded) check(ctx context.Context, id displaypb.ID) error {
 	case wronged > 0:
 		return problem.New(rest.CodeOutdated, fmt.Sprintf("swabs, doses or restrictions of the round's time, excuses or rows of another office have arrived for %d of the list's people; nothing was approved", wronged),
 			"have its maker run qianma round missed --list again, which takes them off").With("cause", codeOutdated)
+	case unread > 0:
+		return problem.New(codeBehind, fmt.Sprintf("not all about %d of the list's people can be read; nothing was approved", unread),
+			"try again later; if it lasts, excuse those whom the office's page names when the list is updated").With("cause", codeUnread)
 	}
 	return nil
 }
 
-// isListedBeside reports whether an office other than one has restricted a person for the round, also if they are free again.
+// isListedBeside reports whether an office other than one has restricted a person for the round, also if they are free again,
+// or has taken them off its list.
 func (r *round) isListedBeside(source string, e *code.Evaluation) bool {
 	for _, state := range e.States() {
-		if slices.ContainsFunc(state.Held, func(h rules.Held) bool { return h.Fact.Source != source && h.Fact.Reference == r.reference() }) {
+		if slices.ContainsFunc(slices.Concat(state.Held, state.TakenOff), func(h rules.Held) bool { return h.Fact.Source != source && h.Fact.Reference == r.reference() }) {
 			return true
 		}
 	}

@@ -1,10 +1,7 @@
 package rounds
 
 import (
-	"bytes"
 	"cmp"
-	"iter"
-	"math"
 	"slices"
 
 	"qianma/cluster/identity"
@@ -13,7 +10,9 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/code"
 	"qianma/display/internal/core"
+	"qianma/display/internal/residence"
 	"qianma/display/rules"
+	pb "qianma/middle-store/middlestorepb"
 )
 
 // standing is where a round leaves somebody who lives in it. The first that fits counts.
@@ -39,51 +38,15 @@ const (
 	zone         = 8 * hour // of the days of doses
 )
 
-// reader gives a reader of a document's shard.
-type reader func(displaypb.Person) machine.Reader
-
-// documents are a person's, each with what is held under it.
-type documents = iter.Seq2[identity.Person, *rules.State]
-
-// home is where a person lives.
-type home struct {
-	division string          // "": nothing says it
-	document identity.Person // that says it, the same whichever is asked about
-	since    int64           // of its application; 0: a list says it
-}
-
-const latest = math.MaxInt64
-
-// homeAt goes by the newest application until a moment under any document, else by a list.
-func homeAt(c *core.Core, read reader, all documents, at int64) (best home) {
-	for document, state := range all {
-		p, one := displaypb.Person(document), home{document: document}
-		rules.EachApplication(read(p), p, func(a *displaypb.CitizenApplied, _ displaypb.ID) {
-			if a.At <= at && isHome(c, a.Division) {
-				one.division, one.since = a.Division, a.At
-			}
-		})
-		if one.division == "" && len(state.Held) > 0 {
-			one.division = c.ResidenceAt(read(p), state, p, at)
-		}
-		if one.division != "" && cmp.Or(cmp.Compare(one.since, best.since), bytes.Compare(one.document[:], best.document[:])) > 0 {
-			best = one
-		}
-	}
-	return best
-}
-
-func isHome(c *core.Core, division string) bool {
-	return core.NamesCounty(division) && c.Knows(division)
-}
+const latest = residence.Latest
 
 func swabbed(e *code.Evaluation, from, until int64) bool {
 	return slices.ContainsFunc(e.Input.Tests, func(t colour.Test) bool { return from <= t.Sampled && t.Sampled <= until })
 }
 
 // standingOf is that of a judged person whose home meets the round.
-func (r *round) standingOf(c *core.Core, read reader, e *code.Evaluation, lives home) standing {
-	switch in := &e.Input; {
+func (r *round) standingOf(c *core.Core, read residence.Reader, e *code.Evaluation, lives residence.Home) standing {
+	switch {
 	case swabbed(e, r.Opens, r.Closes):
 		return tested
 	case swabbed(e, r.Opens, latest):
@@ -94,14 +57,39 @@ func (r *round) standingOf(c *core.Core, read reader, e *code.Evaluation, lives 
 		return isolated
 	case r.dosed(e, latest):
 		return vaccinated
-	case !in.Known || in.LastKnown || in.Cut || in.Behind || in.Reach() == 0 || e.Unread != nil:
+	case isUnread(e):
 		return unknown
-	case !r.covers(lives.division):
+	case !r.covers(lives.Division):
 		return unplaced
-	case (lives.since == 0 || lives.since > r.Opens) && !r.covers(homeAt(c, read, e.States(), r.Opens).division):
+	case (lives.Since == 0 || lives.Since > r.Opens) && !r.covers(residence.At(c, read, r.unended(e), r.Opens).Division):
 		return movedIn
 	}
 	return due
+}
+
+func isUnread(e *code.Evaluation) bool {
+	in := &e.Input
+	return !in.Known || in.LastKnown || in.Cut || in.Behind || in.Reach() == 0 || e.Unread != nil
+}
+
+// unended are a person's documents without the rows that had ended by the opening: a visitor may have left since.
+func (r *round) unended(e *code.Evaluation) residence.Documents {
+	return func(yield func(identity.Person, *rules.State) bool) {
+		for document, state := range e.States() {
+			left := rules.State{
+				Held:    slices.DeleteFunc(slices.Clone(state.Held), func(h rules.Held) bool { return !r.isOutlastedBy(&h, e) }),
+				Waiting: slices.Concat(state.Waiting, state.Held), // earlier editions say when a row began
+			}
+			if !yield(document, &left) {
+				return
+			}
+		}
+	}
+}
+
+// isOutlastedBy reports whether neither its term, a release nor tests had ended a restriction by the opening.
+func (r *round) isOutlastedBy(h *rules.Held, e *code.Evaluation) bool {
+	return min(h.End(), cmp.Or(h.ReleasedAt, latest)) > max(h.Fact.From, r.Opens) && !new(core.EndingOf(&h.Fact)).Reached(reportedBy(e.Input.Tests, r.Opens), r.Opens)
 }
 
 // dosed reports whether a person's last dose exempts them, and its day had begun by a moment.
@@ -113,7 +101,7 @@ func (r *round) dosed(e *code.Evaluation, until int64) bool {
 	return last >= (r.Opens+zone)/day-doseDays && last*day-zone <= until
 }
 
-func (r *round) excuses(read reader, all documents) bool {
+func (r *round) excuses(read residence.Reader, all residence.Documents) bool {
 	for document := range all {
 		if p := displaypb.Person(document); isExcused(read(p), p, r.id) {
 			return true
@@ -124,16 +112,38 @@ func (r *round) excuses(read reader, all documents) bool {
 
 // findsIsolated reports whether a person has had to keep out of queues at any time since the opening.
 func (r *round) findsIsolated(c *core.Core, e *code.Evaluation) bool {
-	return r.wasRestricted(c, e, max(e.Input.Now, r.Opens)) || slices.ContainsFunc(e.Verdict.Reasons, r.keepsHome) || slices.ContainsFunc(e.Input.Tests, func(t colour.Test) bool {
-		return t.Single && t.Outcome == colour.OutcomePositive && t.Sampled > r.Opens-recoveryTime
-	})
+	return r.wasRestricted(c, e, max(e.Input.Now, r.Opens)) || slices.ContainsFunc(e.Verdict.Reasons, r.keepsHome) || r.hadFinding(e)
+}
+
+// hadFinding reports whether a swab from before the opening may have kept a person at home, whatever has become
+// of its finding since. The middle store does not say what a revised result was, so that counts for them.
+func (r *round) hadFinding(e *code.Evaluation) bool {
+	recent := func(sampled int64) bool { return r.Opens-recoveryTime < sampled && sampled < r.Opens }
+	if e.Person != nil && slices.ContainsFunc(e.Person.Tubes, func(t pb.Tube) bool { return t.Revision > 1 && t.ReportedAt > r.Opens && recent(t.SampledAt) }) {
+		return true
+	}
+	if !slices.ContainsFunc(e.Input.Tests, func(t colour.Test) bool { return t.Outcome > colour.OutcomeNegative }) {
+		return false
+	}
+	then := colour.Input{Now: r.Opens, Known: true}
+	for _, t := range e.Input.Tests {
+		if t.Single && t.Outcome == colour.OutcomePositive && recent(t.Sampled) {
+			return true
+		}
+		if t.Discharged = false; t.Outcome != colour.OutcomeNegative || t.Reported <= r.Opens {
+			then.Tests = append(then.Tests, t)
+		}
+	}
+	var v colour.Verdict
+	e.Rules.Evaluate(&then, &v)
+	return slices.ContainsFunc(v.Reasons, r.keepsHome)
 }
 
 // wasRestricted reports whether a restriction kept a person at home at any time from the opening until a moment.
 func (r *round) wasRestricted(c *core.Core, e *code.Evaluation, until int64) bool {
 	held := func(h rules.Held) bool {
-		f, end := &h.Fact, min(h.End(), cmp.Or(h.ReleasedAt, latest))
-		return f.Level >= displaypb.Orange && f.Cause != displaypb.MissedTest && f.From <= until && end > max(f.From, r.Opens) && !new(core.EndingOf(f)).Reached(reportedBy(e.Input.Tests, r.Opens), r.Opens)
+		f := &h.Fact
+		return f.Level >= displaypb.Orange && f.Cause != displaypb.MissedTest && f.From <= until && r.isOutlastedBy(&h, e)
 	}
 	undone := func(h rules.Held) bool {
 		return held(h) && withdrawnAfter(c, cmp.Or(h.List, h.Matched), max(h.Fact.From, r.Opens))

@@ -15,6 +15,7 @@ import (
 	"qianma/display/internal/code"
 	"qianma/display/internal/core"
 	"qianma/display/internal/office"
+	"qianma/display/internal/residence"
 	"qianma/display/internal/rest"
 	"qianma/display/rules"
 )
@@ -37,6 +38,7 @@ type page struct {
 	List    *listOpening `json:"list,omitempty"`
 	Row     *listRow     `json:"row,omitempty"`
 	Cleared []listed     `json:"cleared,omitempty"`
+	Unread  []listed     `json:"unread,omitempty"` // they stay on the list, since nobody who is taken off comes back
 }
 
 // owing is somebody who is due.
@@ -152,13 +154,17 @@ func (w *walk) run(ctx context.Context) (err error) {
 }
 
 func (w *walk) take(who *rules.Entry, e *code.Evaluation) {
-	if w.count(who, e) == due || !w.listing {
+	is, to := w.count(who, e), &w.Cleared
+	if is == due || !w.listing {
 		return
+	}
+	if is == unknown {
+		to = &w.Unread
 	}
 	for _, state := range e.States() {
 		for i := range state.Waiting {
 			if row := &state.Waiting[i]; row.Fact.Person == who.Person && row.Fact.Source == w.division && row.Fact.Reference == w.round.reference() {
-				w.Cleared = slices.Compact(append(w.Cleared, listed{row.List.String(), e.Who.String()}))
+				*to = slices.Compact(append(*to, listed{row.List.String(), e.Who.String()}))
 			}
 		}
 	}
@@ -167,15 +173,15 @@ func (w *walk) take(who *rules.Entry, e *code.Evaluation) {
 // count counts a person under the document that says where they live, and under no other.
 func (w *walk) count(who *rules.Entry, e *code.Evaluation) standing {
 	concerned := func(home string) bool { return w.round.meets(home) && colour.Within(home, w.division) }
-	if who.Division == "" || who.Applied && !concerned(who.Division) && isHome(w.Core, who.Division) { // most of the province
+	if who.Division == "" || who.Applied && !concerned(who.Division) && residence.IsHome(w.Core, who.Division) { // most of the province
 		return ""
 	}
-	lives := homeAt(w.Core, w.held.Reader, e.States(), latest)
-	if lives.document != e.Who || !concerned(lives.division) {
+	lives := residence.At(w.Core, w.held.Reader, e.States(), latest)
+	if lives.Document != e.Who || !concerned(lives.Division) {
 		return ""
 	}
 	e.Judge(w.now, w.Division, "")
-	is, township := w.round.standingOf(w.Core, w.held.Reader, e, lives), lives.division[:min(len(lives.division), 9)]
+	is, township := w.round.standingOf(w.Core, w.held.Reader, e, lives), lives.Division[:min(len(lives.Division), 9)]
 	if is == due && w.listing && w.round.isListedBeside(w.division, e) {
 		is = listedElsewhere
 	}
@@ -186,7 +192,7 @@ func (w *walk) count(who *rules.Entry, e *code.Evaluation) standing {
 	w.asOf = min(w.asOf, e.RecordsAsOf())
 	if is == due && w.names {
 		name, number := w.Masked(w.held.Reader(who.Person), who.Person)
-		w.People, w.named = append(w.People, owing{e.Who.String(), office.Masked{Name: name, Number: number}, lives.division}), append(w.named, e.Who)
+		w.People, w.named = append(w.People, owing{e.Who.String(), office.Masked{Name: name, Number: number}, lives.Division}), append(w.named, e.Who)
 	}
 	return is
 }

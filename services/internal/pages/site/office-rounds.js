@@ -10,11 +10,12 @@ const typedItems = (text) => text.split(/[\s,，、;；]+/).filter(Boolean);
 
 // readTurnout reads all pages, while the part that asked is shown.
 async function readTurnout(path, query, part) {
-  const all = { counts: {}, people: [], cleared: [], asOf: Infinity };
+  const all = { counts: {}, people: [], cleared: [], unread: [], asOf: Infinity };
   do {
-    const { counts, people, cleared = [], list, row, next, as_of: asOf } = await read(path, { ...query, after: all.next });
+    const { counts, people, cleared = [], unread = [], list, row, next, as_of: asOf } = await read(path, { ...query, after: all.next });
     for (const place of Object.keys(counts)) all.counts[place] = addTo(all.counts[place] || {}, counts[place]);
     Object.assign(all, { list, row, next, people: all.people.concat(people), cleared: all.cleared.concat(cleared), asOf: Math.min(all.asOf, Date.parse(asOf) || 0) });
+    all.unread.push(...unread);
     if (!part.isConnected) throw trouble("silent");
   } while (all.next);
   return all;
@@ -29,6 +30,7 @@ function turnoutTables(t) {
     ui.table({ id: "turnout", caption: ui.t("roundTurnout"), rows, sort: "-due", empty: ui.t("nobody"), columns: [
       column("place", "roundHome", (row) => placeName(row.place)), ...shown.map((s) => ({ ...amount(s, word("standings", s)), value: (row) => row[s] || 0 })),
     ] }),
+    t.unread.length > 0 && ui.notice("warn", word("standings", "unknown"), t.unread.map((p) => personLink(p.person))),
     t.people.length > 0 && [ui.el("h3", {}, word("standings", "due")), ui.table({ id: "owing", caption: word("standings", "due"), rows: t.people, size: 20, sort: "division", columns: [
       column("", "who", (p) => personLink(p.person, p.name, p.number)), column("division", "roundHome", (p) => placeName(p.division)),
     ] })],
@@ -46,6 +48,7 @@ async function listMissed(t) {
     const { rows } = await write("/v1/lists/rows/batch", { rows: t.people.slice(i, i + BATCH_ROWS).map(({ person }) => ({ ...t.row, list, person, operator })) });
     refused.push(...rows.filter((row) => row.status === "rejected" && row.code !== "taken_off"));
   }
+  if (t.unread.length && !refused.length) return { tone: "warn", text: word("refusals", "round_list_unread") };
   return refused.length ? { tone: "warn", text: ui.t("partlyDone", t.people.length - refused.length, refused.length) + faultOf(refused[0]) } : nav.go("lists", list);
 }
 

@@ -1,0 +1,16 @@
+package office
+
+// Signers are the fields of a body that say who decides.
+type Signers struct {
+	Operator string `json:"operator"`
+	Approver string `json:"approver"`
+	Source   string `json:"source"`
+}
+
+// Sign fills them in from the request's pass.
+func (s *Signers) Sign(req *Request) error {
+	if bad := req.Source(&s.Source); bad != nil {
+		return bad
+	}
+	return req.Sign(&s.Operator, &s.Approver)
+}
