@@ -85,6 +85,17 @@ func Open(cfg node.Config, pages *web.Static) (*Service, error) {
 
 // OpenWithReader is Open for a replica that also reads the files of lists.
 func OpenWithReader(cfg node.Config, pages *web.Static, lists api.ListReader) (*Service, error) {
+	return OpenWithReaders(cfg, pages, Readers{Lists: lists})
+}
+
+// Readers read the files that pages send. Any may be nil.
+type Readers struct {
+	Lists api.ListReader
+	Areas api.AreaReader
+}
+
+// OpenWithReaders is OpenWithReader for all kinds of file.
+func OpenWithReaders(cfg node.Config, pages *web.Static, read Readers) (*Service, error) {
 	codesOnly, err := servesCodesOnly(cfg.Serves)
 	if err != nil {
 		return nil, err
@@ -127,7 +138,7 @@ func OpenWithReader(cfg node.Config, pages *web.Static, lists api.ListReader) (*
 		},
 
 		Exchange: s.exchange(),
-		LooksDir: filepath.Join(cfg.Dir, "looks"), SweepFiles: true, AskLooks: s.askLooks, SearchAudit: n.SearchAudit, ListReader: lists,
+		LooksDir: filepath.Join(cfg.Dir, "looks"), SweepFiles: true, AskLooks: s.askLooks, SearchAudit: n.SearchAudit, ListReader: read.Lists, AreaReader: read.Areas,
 		Name: cfg.Name, Carrier: cfg.Carrier, Division: cfg.Division, Proposer: n.Replica, Chains: n.Replica, Heard: s.heard, Others: level.AsOf, CatchingUp: level.CatchingUp, Sync: level.Sync, Source: s.source,
 		Hasher: given.hasher, Vault: given.vault, Keys: given.keys, Cache: cache, Pages: pages, DoorsNow: func() []string { return n.Current().PageOrigins() }, Runs: reports(filepath.Dir(cfg.Topology)), Clock: n.Clock, Logger: n.Log, Traces: n.Traces,
 	})

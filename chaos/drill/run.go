@@ -155,6 +155,9 @@ func (r *run) rehearse(ctx context.Context) error {
 			return err
 		}
 	}
+	if r.Traffic.Areas {
+		probes.DeclareAreas()
+	}
 	if r.Traffic.Seats > 0 {
 		if err := probes.Book(ctx, r.Traffic.Seats); err != nil {
 			r.rep.Verdict = report.Aborted
@@ -464,7 +467,7 @@ func (r *run) judge(ctx context.Context, l *traffic.Load, until time.Duration) {
 	success(r.rep, l)
 	tries := append(l.Tries, r.extra...)
 	measure(r.rep, tries, r.rep.Changes, r.first(), until)
-	found := append(check.History(r.h, r.Owes), r.resources(ctx), refusals(tries), check.Bookings(r.h))
+	found := append(check.History(r.h, r.Owes), r.resources(ctx), refusals(tries), check.Bookings(r.h), check.RiskAreas(r.h))
 	for i := range found {
 		if found[i].Name == check.Lost {
 			book(&found[i], l.Result.Ledger)

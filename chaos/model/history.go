@@ -34,6 +34,9 @@ const (
 	Book     Kind = "book"     // a seat for a person
 	Cancel   Kind = "cancel"   // that booking
 	Booked   Kind = "booked"   // what a person holds
+	Declare  Kind = "declare"  // a risk area, or its grade
+	EndArea  Kind = "end_area" // lift it
+	Areas    Kind = "areas"    // those in force
 )
 
 // Outcome is how an operation ended.
@@ -115,6 +118,7 @@ type Op struct {
 	Receipt *Receipt      `json:"receipt,omitempty"`
 	View    *View         `json:"view,omitempty"`
 	Booking *Booking      `json:"booking,omitempty"`
+	Areas   []string      `json:"areas,omitempty"` // by their words
 }
 
 // History is every operation of a drill. Add is safe for concurrent use; the

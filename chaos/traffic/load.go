@@ -32,6 +32,7 @@ type Shape struct {
 	Listed   int     `yaml:"listed" json:"listed,omitzero"` // people who are put on a list before the first step
 	Tested   int     `yaml:"tested" json:"tested,omitzero"` // tests that everybody has had before the traffic begins
 	Seats    int     `yaml:"seats" json:"seats,omitzero"`   // of each slot of a site that people book; 0: nobody books
+	Areas    bool    `yaml:"areas" json:"areas,omitzero"`   // offices declare, regrade and lift risk areas
 }
 
 // Try is one try of one operation of the load.

@@ -26,6 +26,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/appeals"
 	"qianma/display/internal/approvals"
+	"qianma/display/internal/areas"
 	"qianma/display/internal/arrivals"
 	"qianma/display/internal/citizens"
 	"qianma/display/internal/closing"
@@ -70,7 +71,7 @@ import (
 var openAPI []byte
 
 // allKinds is every kind of fact of display. A part that declares kinds is listed here.
-var allKinds = rules.Table(peers.Kinds, travel.Kinds, approvals.Kinds, forget.Kinds, listfacts.Kinds, restrictions.Kinds, appeals.Kinds, citizens.Kinds, consent.Kinds, help.Kinds, rounds.Kinds, sessions.Kinds, closing.Kinds, keeping.Kinds, suppliers.Kinds, entered.Kinds)
+var allKinds = rules.Table(peers.Kinds, travel.Kinds, approvals.Kinds, forget.Kinds, listfacts.Kinds, restrictions.Kinds, appeals.Kinds, citizens.Kinds, consent.Kinds, help.Kinds, rounds.Kinds, areas.Kinds, sessions.Kinds, closing.Kinds, keeping.Kinds, suppliers.Kinds, entered.Kinds)
 
 // Machines makes the machine of each shard, with all kinds of fact. The watcher may be nil.
 func Machines(w rules.Watcher) func(shard int) machine.Machine {
@@ -153,6 +154,7 @@ func New(c Config) *API {
 		export.Part(o, a.codes, a.looks, c.SearchAudit, c.AskBookings),
 		help.Part(o, a.codes),
 		rounds.Part(o, a.codes),
+		areas.Part(o, a.codes, areas.NewBoard(shared), c.AreaReader),
 		peers.Part(o, book, a.exchange.Own),
 		arrivals.Part(o, book),
 		a.exchange.Part(),

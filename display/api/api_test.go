@@ -582,7 +582,7 @@ func TestShowingAndCheckingACodeIsVital(t *testing.T) {
 		switch r.Pattern {
 		case "GET /v1/code", "POST /v1/verify", "POST /v1/sessions/passes":
 			want = web.Vital
-		case "GET /v1/vaccinations", "POST /v1/retention/plan":
+		case "GET /v1/vaccinations", "GET /v1/areas", "GET /v1/areas/cities", "POST /v1/retention/plan":
 			want = web.Optional
 		}
 		if r.Class != want {

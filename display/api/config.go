@@ -72,6 +72,8 @@ type Config struct {
 	Exchange Exchange
 	// ListReader reads the files of lists. Nil: this process reads none.
 	ListReader ListReader
+	// AreaReader reads the files of risk areas. Nil: this process reads none.
+	AreaReader AreaReader
 	// LooksDir is where this process keeps the looks of gates; "": it keeps none.
 	LooksDir string
 	// SweepFiles has jobs take what is erased or expired out of the looks and the last-known copy.

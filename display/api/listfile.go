@@ -1,6 +1,12 @@
 package api
 
-import "qianma/display/internal/listfile"
+import (
+	"qianma/display/internal/areas"
+	"qianma/display/internal/listfile"
+)
+
+// AreaReader is the reader of POST /v1/areas/file.
+type AreaReader = areas.FileReader
 
 // What a program needs to give POST /v1/lists/file its reader.
 type (

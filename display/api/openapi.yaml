@@ -1017,6 +1017,169 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/Record"}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/areas:
+    get:
+      operationId: showAreas
+      x-roles: [anyone]
+      summary: The risk areas that meet a division, 200 at a time
+      parameters:
+        - {name: division, in: query, description: by default the province, schema: {type: string}}
+        - {name: ended, in: query, description: also those that ended in the last 14 days, schema: {type: boolean}}
+        - {name: after, in: query, description: the next of an earlier answer, schema: {type: string}}
+        - {name: If-None-Match, in: header, schema: {type: string}}
+      responses:
+        "200":
+          description: with an ETag
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Areas"}
+        "304": {description: nothing has changed}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: declareArea
+      x-roles: [officer]
+      x-scope: division
+      summary: Declare a risk area
+      description: >
+        Two people answer for it, and it changes no colour. The same division, words and from are the same area. Refusals: area_words,
+        area_division, area_grade, area_times, area_too_large, area_shape, area_outside, area_exists, area_ended. Remark: ring_reversed.
+      parameters:
+        - {name: preview, in: query, description: answer each row as if it were approved and change nothing, schema: {type: boolean}}
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Ack"
+        - $ref: "#/components/parameters/Wait"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/AreaDeclaration"}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/areas/cities:
+    get:
+      operationId: showAreaCities
+      x-roles: [anyone]
+      summary: The cities of the nation that have a risk area
+      parameters:
+        - {name: If-None-Match, in: header, schema: {type: string}}
+      responses:
+        "200":
+          description: with an ETag
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/AreaCities"}
+        "304": {description: nothing has changed}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/areas/batch:
+    post:
+      operationId: declareAreas
+      x-roles: [officer]
+      x-scope: division
+      summary: Declare up to 1000 risk areas
+      description: >
+        Each row is answered as by POST /v1/areas.
+      parameters:
+        - {name: preview, in: query, description: answer each row as if it were approved and change nothing, schema: {type: boolean}}
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Ack"
+        - $ref: "#/components/parameters/Wait"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/AreaDeclarations"}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/areas/{area}/regrade:
+    post:
+      operationId: regradeArea
+      x-roles: [officer]
+      x-scope: division
+      summary: Change the grade or the end of an area
+      description: >
+        Two people of its office, or of one above it, answer for it. Refusals: area_unknown, area_ended, area_changed, area_grade, area_times, area_exists.
+      parameters:
+        - {name: area, in: path, required: true, schema: {type: string}}
+        - {name: preview, in: query, description: answer each row as if it were approved and change nothing, schema: {type: boolean}}
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Ack"
+        - $ref: "#/components/parameters/Wait"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/AreaRegrade"}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/areas/{area}/lift:
+    post:
+      operationId: liftArea
+      x-roles: [officer]
+      x-scope: division
+      summary: End an area for good
+      description: >
+        Two people of its office, or of one above it, answer for it. It frees nobody. Refusals: area_unknown, area_changed.
+      parameters:
+        - {name: area, in: path, required: true, schema: {type: string}}
+        - {name: preview, in: query, description: answer each row as if it were approved and change nothing, schema: {type: boolean}}
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Ack"
+        - $ref: "#/components/parameters/Wait"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/AreaLift"}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/areas/editions:
+    post:
+      operationId: takeAreaEdition
+      x-roles: [officer]
+      x-scope: division
+      summary: Take a national edition in the place of the last
+      description: >
+        Two people of the province answer for it. Refusals: edition_invalid, edition_outdated, edition_shrinks.
+      parameters:
+        - {name: preview, in: query, description: answer each row as if it were approved and change nothing, schema: {type: boolean}}
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Ack"
+        - $ref: "#/components/parameters/Wait"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/AreaEdition"}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/areas/file:
+    post:
+      operationId: readAreaFile
+      x-roles: [officer]
+      summary: Read a national edition, a table or GeoJSON of up to 4 MiB; nothing is kept
+      description: "Refusals: unreadable_file, datum_missing."
+      parameters:
+        - {name: division, in: query, description: where the file does not say, schema: {type: string}}
+        - {name: grade, in: query, description: where the file does not say, schema: {type: string}}
+        - {name: from, in: query, description: where the file does not say, schema: {type: string}}
+        - {name: until, in: query, description: where the file does not say, schema: {type: string}}
+        - {name: datum, in: query, description: where the file does not say, schema: {type: string}}
+      requestBody:
+        required: true
+        content:
+          "*/*": {schema: {type: string, format: binary}}
+      responses:
+        "200":
+          description: an edition, or rows
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/AreaFile"}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/rounds:
     post:
       operationId: callRound
@@ -3581,6 +3744,154 @@ components:
       type: string
       description: a number or account, never a name
       maxLength: 64
+    AreaGrade: {type: string, enum: [high, medium]}
+    Shape:
+      type: object
+      additionalProperties: false
+      required: [type, coordinates, datum]
+      properties:
+        type: {type: string, enum: [Polygon, MultiPolygon]}
+        coordinates: {type: array, items: {}, description: "as in GeoJSON; up to 500 corners"}
+        datum: {type: string, enum: [wgs84, gcj02, bd09]}
+    AreaDeclaration:
+      type: object
+      additionalProperties: false
+      required: [words, grade, from, until]
+      properties:
+        division: {$ref: "#/components/schemas/Division"}
+        words: {type: string, maxLength: 1500}
+        shape: {$ref: "#/components/schemas/Shape"}
+        grade: {$ref: "#/components/schemas/AreaGrade"}
+        from: {$ref: "#/components/schemas/Time"}
+        until: {$ref: "#/components/schemas/Time"}
+        operator: {$ref: "#/components/schemas/Operator"}
+        approver: {$ref: "#/components/schemas/Operator"}
+        source: {$ref: "#/components/schemas/Division"}
+    AreaDeclarations:
+      type: object
+      additionalProperties: false
+      required: [rows]
+      properties:
+        rows: {type: array, minItems: 1, maxItems: 1000, items: {$ref: "#/components/schemas/AreaDeclaration"}}
+    AreaRegrade:
+      type: object
+      additionalProperties: false
+      required: [reason]
+      properties:
+        grade: {$ref: "#/components/schemas/AreaGrade"}
+        until: {$ref: "#/components/schemas/Time"}
+        reason: {$ref: "#/components/schemas/Sentence"}
+        revision: {type: integer, description: "that was looked at; by default the present one"}
+        operator: {$ref: "#/components/schemas/Operator"}
+        approver: {$ref: "#/components/schemas/Operator"}
+        source: {$ref: "#/components/schemas/Division"}
+    AreaLift:
+      type: object
+      additionalProperties: false
+      required: [reason]
+      properties:
+        reason: {$ref: "#/components/schemas/Sentence"}
+        revision: {type: integer, description: "that was looked at; by default the present one"}
+        operator: {$ref: "#/components/schemas/Operator"}
+        approver: {$ref: "#/components/schemas/Operator"}
+        source: {$ref: "#/components/schemas/Division"}
+    EditionPlace:
+      type: object
+      additionalProperties: false
+      required: [province, city, grade, count]
+      properties:
+        province: {$ref: "#/components/schemas/Division"}
+        city: {type: string}
+        county: {type: string}
+        grade: {$ref: "#/components/schemas/AreaGrade"}
+        count: {type: integer}
+        division: {$ref: "#/components/schemas/Division"}
+        words: {type: array, items: {type: string}}
+    AreaEdition:
+      type: object
+      additionalProperties: false
+      required: [published, places]
+      properties:
+        published: {$ref: "#/components/schemas/Time"}
+        places: {type: array, maxItems: 10000, items: {$ref: "#/components/schemas/EditionPlace"}}
+        confirm: {type: boolean, description: "it may have less than half the areas of the last"}
+        operator: {$ref: "#/components/schemas/Operator"}
+        approver: {$ref: "#/components/schemas/Operator"}
+        source: {$ref: "#/components/schemas/Division"}
+    HeldEdition:
+      type: object
+      additionalProperties: false
+      required: [published, state, areas]
+      properties:
+        published: {$ref: "#/components/schemas/Time"}
+        state: {type: string, enum: [fresh, old, lapsed], description: "old after two days; after seven it counts no more"}
+        areas: {type: integer}
+    Area:
+      type: object
+      additionalProperties: false
+      required: [area, division, words, grade, from, until, state, source, revision]
+      properties:
+        area: {type: string}
+        division: {$ref: "#/components/schemas/Division"}
+        words: {type: string, maxLength: 1500}
+        shape: {$ref: "#/components/schemas/Shape"}
+        grade: {$ref: "#/components/schemas/AreaGrade"}
+        from: {$ref: "#/components/schemas/Time"}
+        until: {$ref: "#/components/schemas/Time"}
+        state: {type: string, enum: [announced, in_force, ended, lifted]}
+        source: {$ref: "#/components/schemas/Division"}
+        revision: {type: integer}
+    Areas:
+      type: object
+      additionalProperties: false
+      required: [stale, areas, national]
+      properties:
+        edition: {$ref: "#/components/schemas/HeldEdition"}
+        stale: {type: boolean, description: "decisions of some carrier may be missing"}
+        refresh_near_s: {type: integer, description: "for a phone that finds itself near a shape"}
+        areas: {type: array, items: {$ref: "#/components/schemas/Area"}}
+        national: {type: array, items: {$ref: "#/components/schemas/EditionPlace"}}
+        next: {type: string}
+    AreaCity:
+      type: object
+      additionalProperties: false
+      required: [province, name, high, medium]
+      properties:
+        province: {$ref: "#/components/schemas/Division"}
+        name: {type: string}
+        division: {$ref: "#/components/schemas/Division"}
+        high: {type: integer}
+        medium: {type: integer}
+    AreaCities:
+      type: object
+      additionalProperties: false
+      required: [stale, cities]
+      properties:
+        edition: {$ref: "#/components/schemas/HeldEdition"}
+        stale: {type: boolean, description: "decisions of some carrier may be missing"}
+        refresh_near_s: {type: integer, description: "for a phone that finds itself near a shape"}
+        cities: {type: array, items: {$ref: "#/components/schemas/AreaCity"}}
+    AreaFileRow:
+      type: object
+      additionalProperties: false
+      required: [line]
+      properties:
+        line: {type: integer}
+        sheet: {type: string}
+        row: {type: object, description: "for /v1/areas/batch"}
+        code: {type: string}
+        message: {type: string}
+        fix: {type: string}
+        subject: {type: string}
+    AreaFile:
+      type: object
+      additionalProperties: false
+      required: [omitted]
+      properties:
+        edition: {$ref: "#/components/schemas/AreaEdition"}
+        rows: {type: array, items: {$ref: "#/components/schemas/AreaFileRow"}}
+        omitted: {type: integer, description: "entries of low risk, or lifted"}
+        notes: {type: array, items: {type: string}}
     Round:
       type: object
       required: [round, title, divisions, opens, closes, state, source]
@@ -3620,6 +3931,7 @@ components:
         list: {type: object, description: "of missed: the body for POST /v1/lists"}
         row: {type: object, description: "of missed: what each row of POST /v1/lists/rows/batch says beside list and person"}
         cleared: {type: array, items: {type: object}, description: "of missed: list and person of rows that are not in force, and whose people are no longer due"}
+        unread: {type: array, items: {type: object}, description: "the same for people who cannot be read now: they stay on the list, which is not approved meanwhile"}
     Sentence:
       type: string
       minLength: 1
@@ -3720,7 +4032,8 @@ components:
         token: {type: string, description: "empty when it could not be signed"}
         token_expires_at: {$ref: "#/components/schemas/Moment"}
         erased_until: {type: string, format: date-time, description: "the person was erased: a phone deletes what it has kept from before"}
-        refresh_after_s: {type: integer, description: "when to ask again; longer for a green code while the province is overloaded"}
+        refresh_after_s: {type: integer, description: "when to ask again; shorter near a risk area, longer for a green code while the province is overloaded"}
+        areas_in: {type: string, description: "the county where the person lives, if it has a risk area. That changes no colour"}
         offline_token: {type: string}
         offline_expires_at: {type: string, format: date-time}
         qr: {type: string, description: "data URI of a PNG; left out when it could not be drawn in time"}
@@ -4485,6 +4798,12 @@ components:
           description: by reason, after how many hours restrictions end that were imposed before this rule set began; 0 ends them at once, and none is made longer
           additionalProperties: {type: integer, minimum: 0}
         takes_back: {type: string, example: guizhou@3, description: "a rule set that was a mistake: what it shortened is as long as before"}
+        area_refresh:
+          type: object
+          description: when phones ask again whose people live near a risk area
+          properties:
+            township_seconds: {type: integer, minimum: 5, maximum: 30}
+            county_seconds: {type: integer, minimum: 5, maximum: 30}
         offices:
           type: object
           description: by division, who answers for restrictions; a smaller one without an office has that of the next larger
@@ -4626,7 +4945,9 @@ components:
       required: [kind]
       description: The fields from name on are those of a full row. Colours are given while it waits, if the tests are known.
       properties:
-        kind: {type: string, description: "restriction, release, discharge, join, parting, rule_set, closing, list, list_withdrawal, appeal, match, correction, guardian, guardian_consent, round, round_end, round_excuse, retention_policy, preservation, preservation_lift, peer_trust, peer_distrust, set_aside, erasure"}
+        kind: {type: string, description: "restriction, release, discharge, join, parting, rule_set, closing, list, list_withdrawal, appeal, match, correction, guardian, guardian_consent, round, round_end, round_excuse, area, area_regrade, area_lift, area_edition, retention_policy, preservation, preservation_lift, peer_trust, peer_distrust, set_aside, erasure"}
+        grade: {$ref: "#/components/schemas/AreaGrade"}
+        shape: {$ref: "#/components/schemas/Shape"}
         person: {$ref: "#/components/schemas/Person"}
         other: {$ref: "#/components/schemas/Person"}
         level: {type: string}

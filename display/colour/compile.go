@@ -58,6 +58,7 @@ func (rs *RuleSet) compile() error {
 	c.words()
 	c.offices()
 	c.measures()
+	c.areaRefresh()
 	c.digest()
 	return errors.Join(c.faults...)
 }

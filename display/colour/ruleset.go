@@ -78,6 +78,8 @@ type RuleSet struct {
 	// Offices are who answers for restrictions, by division.
 	Offices map[string]Office `json:"offices,omitempty"`
 
+	AreaRefresh AreaRefresh `json:"area_refresh,omitzero"`
+
 	ready compiled
 }
 

@@ -16,3 +16,6 @@ const unseen = 60_000
 
 // Approve extends the erasure over what the approval's check has seen, given when that began.
 func (m *PersonErased) Approve(at int64) { m.ApprovedAt = max(m.ApprovedAt, at-unseen) }
+
+// Approve dates a lifting: the area was in force until then.
+func (m *AreaLifted) Approve(at int64) { m.At = max(m.At, at) }

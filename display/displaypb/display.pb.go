@@ -81,11 +81,15 @@ const (
 	KindRoundCalled          Kind = 105
 	KindRoundEnded           Kind = 106
 	KindRoundExcused         Kind = 107
+	KindAreaDeclared         Kind = 110
+	KindAreaRegraded         Kind = 111
+	KindAreaLifted           Kind = 112
+	KindAreaEdition          Kind = 113
 
-	kindLast = KindRoundExcused
+	kindLast = KindAreaEdition
 )
 
-var kindNames = [...]string{"unknown", "citizen_applied", "declared", "restricted", "released", "rule_set_published", "guardian_bound", "corrected", "joined", "parted", "discharged", "list_opened", "proposed", "list_approved", "list_withdrawn", "appealed", "appeal_answered", "lead", "followed_up", "documented", "proposal_made", "proposal_decided", "proposal_applied", "release_contested", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "contact_listed", "row_withdrawn", "rows_signed", "list_seen", "lead_matched", "rows_revised", "read_alone", "unknown", "unknown", "appeal_detailed", "declaration_withdrawn", "consented", "help_requested", "declaration_detailed", "request_dated", "unknown", "unknown", "unknown", "unknown", "slip_issued", "session_opened", "session_ended", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "policy_published", "preservation_ordered", "preservation_lifted", "person_erased", "unknown", "closing_ordered", "closing_waited", "closing_called_off", "closing_begun", "unknown", "row_erased", "proposal_cleared", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "exchange_key_made", "peer_decided", "peer_renewed", "peer_reached", "arrived", "arrival_ended", "heard", "set_aside", "followed", "follow_ended", "supplier_named", "supplier_delivered", "test_entered", "entered_test_voided", "unknown", "round_called", "round_ended", "round_excused"}
+var kindNames = [...]string{"unknown", "citizen_applied", "declared", "restricted", "released", "rule_set_published", "guardian_bound", "corrected", "joined", "parted", "discharged", "list_opened", "proposed", "list_approved", "list_withdrawn", "appealed", "appeal_answered", "lead", "followed_up", "documented", "proposal_made", "proposal_decided", "proposal_applied", "release_contested", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "contact_listed", "row_withdrawn", "rows_signed", "list_seen", "lead_matched", "rows_revised", "read_alone", "unknown", "unknown", "appeal_detailed", "declaration_withdrawn", "consented", "help_requested", "declaration_detailed", "request_dated", "unknown", "unknown", "unknown", "unknown", "slip_issued", "session_opened", "session_ended", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "policy_published", "preservation_ordered", "preservation_lifted", "person_erased", "unknown", "closing_ordered", "closing_waited", "closing_called_off", "closing_begun", "unknown", "row_erased", "proposal_cleared", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "exchange_key_made", "peer_decided", "peer_renewed", "peer_reached", "arrived", "arrival_ended", "heard", "set_aside", "followed", "follow_ended", "supplier_named", "supplier_delivered", "test_entered", "entered_test_voided", "unknown", "round_called", "round_ended", "round_excused", "unknown", "unknown", "area_declared", "area_regraded", "area_lifted", "area_edition"}
 
 // String is the kind's name in the contract.
 func (k Kind) String() string {
@@ -507,6 +511,30 @@ func (m *RoundExcused) AppendFact(dst []byte) []byte {
 	return shut(m.Append(dst), start)
 }
 
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *AreaDeclared) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 110)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *AreaRegraded) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 111)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *AreaLifted) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 112)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *AreaEdition) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 113)
+	return shut(m.Append(dst), start)
+}
+
 // newBody is an empty message of the kind; nil: there is none.
 func newBody(kind Kind) Body {
 	switch kind {
@@ -642,6 +670,14 @@ func newBody(kind Kind) Body {
 		return new(RoundEnded)
 	case KindRoundExcused:
 		return new(RoundExcused)
+	case KindAreaDeclared:
+		return new(AreaDeclared)
+	case KindAreaRegraded:
+		return new(AreaRegraded)
+	case KindAreaLifted:
+		return new(AreaLifted)
+	case KindAreaEdition:
+		return new(AreaEdition)
 	}
 	return nil
 }
@@ -1042,6 +1078,30 @@ func (*RoundExcused) Kind() Kind { return KindRoundExcused }
 // PersonOf is whom the message is about.
 func (m *RoundExcused) PersonOf() Person { return m.Person }
 
+// Kind is the number of the message.
+func (*AreaDeclared) Kind() Kind { return KindAreaDeclared }
+
+// PersonOf is nobody.
+func (*AreaDeclared) PersonOf() Person { return Person{} }
+
+// Kind is the number of the message.
+func (*AreaRegraded) Kind() Kind { return KindAreaRegraded }
+
+// PersonOf is nobody.
+func (*AreaRegraded) PersonOf() Person { return Person{} }
+
+// Kind is the number of the message.
+func (*AreaLifted) Kind() Kind { return KindAreaLifted }
+
+// PersonOf is nobody.
+func (*AreaLifted) PersonOf() Person { return Person{} }
+
+// Kind is the number of the message.
+func (*AreaEdition) Kind() Kind { return KindAreaEdition }
+
+// PersonOf is nobody.
+func (*AreaEdition) PersonOf() Person { return Person{} }
+
 // A person applied for a code. Name, number and telephone stand only inside
 // sealed: AES-256-GCM, the person's pseudonym as associated data.
 type CitizenApplied struct {
@@ -1359,6 +1419,424 @@ func (m *RoundExcused) read(r reader) bool {
 			m.Until = int64(r.v)
 		default:
 			r.skip(0x3fe)
+		}
+	}
+	return !r.bad
+}
+
+// A place is a risk area for a time. Facts with the same division, words and from are one area.
+type AreaDeclared struct {
+	Division string
+	Words    string
+	Shape    string // the coordinates of a MultiPolygon of GeoJSON, in WGS-84; may be empty
+	Grade    string // high or medium
+	From     int64
+	Until    int64
+	Source   string
+	Operator string
+	Approver string
+	At       int64
+}
+
+// Reset empties the message and keeps its memory.
+func (m *AreaDeclared) Reset() { *m = AreaDeclared{} }
+
+// Append encodes the message behind dst.
+func (m *AreaDeclared) Append(dst []byte) []byte {
+	if len(m.Division) > 0 {
+		dst = protowire.AppendString(append(dst, 0xa), m.Division)
+	}
+	if len(m.Words) > 0 {
+		dst = protowire.AppendString(append(dst, 0x12), m.Words)
+	}
+	if len(m.Shape) > 0 {
+		dst = protowire.AppendString(append(dst, 0x1a), m.Shape)
+	}
+	if len(m.Grade) > 0 {
+		dst = protowire.AppendString(append(dst, 0x22), m.Grade)
+	}
+	if m.From != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x28), uint64(m.From))
+	}
+	if m.Until != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x30), uint64(m.Until))
+	}
+	if len(m.Source) > 0 {
+		dst = protowire.AppendString(append(dst, 0x3a), m.Source)
+	}
+	if len(m.Operator) > 0 {
+		dst = protowire.AppendString(append(dst, 0x42), m.Operator)
+	}
+	if len(m.Approver) > 0 {
+		dst = protowire.AppendString(append(dst, 0x4a), m.Approver)
+	}
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x50), uint64(m.At))
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *AreaDeclared) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *AreaDeclared) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			m.Division = r.string()
+		case 2<<3 | length:
+			m.Words = r.string()
+		case 3<<3 | length:
+			m.Shape = r.string()
+		case 4<<3 | length:
+			m.Grade = r.string()
+		case 5<<3 | varint:
+			m.From = int64(r.v)
+		case 6<<3 | varint:
+			m.Until = int64(r.v)
+		case 7<<3 | length:
+			m.Source = r.string()
+		case 8<<3 | length:
+			m.Operator = r.string()
+		case 9<<3 | length:
+			m.Approver = r.string()
+		case 10<<3 | varint:
+			m.At = int64(r.v)
+		default:
+			r.skip(0x7fe)
+		}
+	}
+	return !r.bad
+}
+
+// An area gets another grade or end.
+type AreaRegraded struct {
+	Area     ID
+	Follows  uint32 // how many declarations and regrades of it were known
+	Division string // the area's, for the approver
+	Words    string // the same
+	Reason   string
+	Source   string // the area's
+	Operator string
+	Approver string
+	At       int64
+	Grade    string
+	Until    int64
+}
+
+// Reset empties the message and keeps its memory.
+func (m *AreaRegraded) Reset() { *m = AreaRegraded{} }
+
+// Append encodes the message behind dst.
+func (m *AreaRegraded) Append(dst []byte) []byte {
+	dst = protowire.AppendBytes(append(dst, 0xa), m.Area[:])
+	if m.Follows != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x10), uint64(m.Follows))
+	}
+	if len(m.Division) > 0 {
+		dst = protowire.AppendString(append(dst, 0x1a), m.Division)
+	}
+	if len(m.Words) > 0 {
+		dst = protowire.AppendString(append(dst, 0x22), m.Words)
+	}
+	if len(m.Reason) > 0 {
+		dst = protowire.AppendString(append(dst, 0x2a), m.Reason)
+	}
+	if len(m.Source) > 0 {
+		dst = protowire.AppendString(append(dst, 0x32), m.Source)
+	}
+	if len(m.Operator) > 0 {
+		dst = protowire.AppendString(append(dst, 0x3a), m.Operator)
+	}
+	if len(m.Approver) > 0 {
+		dst = protowire.AppendString(append(dst, 0x42), m.Approver)
+	}
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x48), uint64(m.At))
+	}
+	if len(m.Grade) > 0 {
+		dst = protowire.AppendString(append(dst, 0x52), m.Grade)
+	}
+	if m.Until != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x58), uint64(m.Until))
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *AreaRegraded) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *AreaRegraded) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			r.fill(m.Area[:])
+		case 2<<3 | varint:
+			m.Follows = uint32(r.v)
+		case 3<<3 | length:
+			m.Division = r.string()
+		case 4<<3 | length:
+			m.Words = r.string()
+		case 5<<3 | length:
+			m.Reason = r.string()
+		case 6<<3 | length:
+			m.Source = r.string()
+		case 7<<3 | length:
+			m.Operator = r.string()
+		case 8<<3 | length:
+			m.Approver = r.string()
+		case 9<<3 | varint:
+			m.At = int64(r.v)
+		case 10<<3 | length:
+			m.Grade = r.string()
+		case 11<<3 | varint:
+			m.Until = int64(r.v)
+		default:
+			r.skip(0xffe)
+		}
+	}
+	return !r.bad
+}
+
+// An area ends, for good. The fields are those of AreaRegraded.
+type AreaLifted struct {
+	Area     ID
+	Follows  uint32
+	Division string
+	Words    string
+	Reason   string
+	Source   string
+	Operator string
+	Approver string
+	At       int64
+}
+
+// Reset empties the message and keeps its memory.
+func (m *AreaLifted) Reset() { *m = AreaLifted{} }
+
+// Append encodes the message behind dst.
+func (m *AreaLifted) Append(dst []byte) []byte {
+	dst = protowire.AppendBytes(append(dst, 0xa), m.Area[:])
+	if m.Follows != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x10), uint64(m.Follows))
+	}
+	if len(m.Division) > 0 {
+		dst = protowire.AppendString(append(dst, 0x1a), m.Division)
+	}
+	if len(m.Words) > 0 {
+		dst = protowire.AppendString(append(dst, 0x22), m.Words)
+	}
+	if len(m.Reason) > 0 {
+		dst = protowire.AppendString(append(dst, 0x2a), m.Reason)
+	}
+	if len(m.Source) > 0 {
+		dst = protowire.AppendString(append(dst, 0x32), m.Source)
+	}
+	if len(m.Operator) > 0 {
+		dst = protowire.AppendString(append(dst, 0x3a), m.Operator)
+	}
+	if len(m.Approver) > 0 {
+		dst = protowire.AppendString(append(dst, 0x42), m.Approver)
+	}
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x48), uint64(m.At))
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *AreaLifted) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *AreaLifted) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			r.fill(m.Area[:])
+		case 2<<3 | varint:
+			m.Follows = uint32(r.v)
+		case 3<<3 | length:
+			m.Division = r.string()
+		case 4<<3 | length:
+			m.Words = r.string()
+		case 5<<3 | length:
+			m.Reason = r.string()
+		case 6<<3 | length:
+			m.Source = r.string()
+		case 7<<3 | length:
+			m.Operator = r.string()
+		case 8<<3 | length:
+			m.Approver = r.string()
+		case 9<<3 | varint:
+			m.At = int64(r.v)
+		default:
+			r.skip(0x3fe)
+		}
+	}
+	return !r.bad
+}
+
+// The nation's risk areas at a moment. The one that was published last counts.
+type AreaEdition struct {
+	Published int64
+	Places    []EditionPlace
+	Before    uint32 // areas of the edition that was held, for the approver
+	Confirmed bool   // it may have less than half of those
+	Operator  string
+	Approver  string
+	At        int64
+}
+
+// Reset empties the message and keeps its memory.
+func (m *AreaEdition) Reset() { *m = AreaEdition{Places: m.Places[:0]} }
+
+// Append encodes the message behind dst.
+func (m *AreaEdition) Append(dst []byte) []byte {
+	if m.Published != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x8), uint64(m.Published))
+	}
+	for i := range m.Places {
+		b, start := open(dst, 2)
+		dst = shut(m.Places[i].Append(b), start)
+	}
+	if m.Before != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.Before))
+	}
+	if m.Confirmed {
+		dst = append(dst, 0x20, 1)
+	}
+	if len(m.Operator) > 0 {
+		dst = protowire.AppendString(append(dst, 0x2a), m.Operator)
+	}
+	if len(m.Approver) > 0 {
+		dst = protowire.AppendString(append(dst, 0x32), m.Approver)
+	}
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x38), uint64(m.At))
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *AreaEdition) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *AreaEdition) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | varint:
+			m.Published = int64(r.v)
+		case 2<<3 | length:
+			m.Places = grow(m.Places)
+			m.Places[len(m.Places)-1].Reset()
+			r.check(m.Places[len(m.Places)-1].read(r.message()))
+		case 3<<3 | varint:
+			m.Before = uint32(r.v)
+		case 4<<3 | varint:
+			m.Confirmed = r.v != 0
+		case 5<<3 | length:
+			m.Operator = r.string()
+		case 6<<3 | length:
+			m.Approver = r.string()
+		case 7<<3 | varint:
+			m.At = int64(r.v)
+		default:
+			r.skip(0xfe)
+		}
+	}
+	return !r.bad
+}
+
+// The areas of one grade in a county.
+type EditionPlace struct {
+	Province string // its code
+	City     string
+	County   string
+	Grade    string
+	Count    uint32
+	Division string // may be empty
+	Words    string // a line for each area; may be empty
+}
+
+// Reset empties the message and keeps its memory.
+func (m *EditionPlace) Reset() { *m = EditionPlace{} }
+
+// Append encodes the message behind dst.
+func (m *EditionPlace) Append(dst []byte) []byte {
+	if len(m.Province) > 0 {
+		dst = protowire.AppendString(append(dst, 0xa), m.Province)
+	}
+	if len(m.City) > 0 {
+		dst = protowire.AppendString(append(dst, 0x12), m.City)
+	}
+	if len(m.County) > 0 {
+		dst = protowire.AppendString(append(dst, 0x1a), m.County)
+	}
+	if len(m.Grade) > 0 {
+		dst = protowire.AppendString(append(dst, 0x22), m.Grade)
+	}
+	if m.Count != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x28), uint64(m.Count))
+	}
+	if len(m.Division) > 0 {
+		dst = protowire.AppendString(append(dst, 0x32), m.Division)
+	}
+	if len(m.Words) > 0 {
+		dst = protowire.AppendString(append(dst, 0x3a), m.Words)
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *EditionPlace) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *EditionPlace) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			m.Province = r.string()
+		case 2<<3 | length:
+			m.City = r.string()
+		case 3<<3 | length:
+			m.County = r.string()
+		case 4<<3 | length:
+			m.Grade = r.string()
+		case 5<<3 | varint:
+			m.Count = uint32(r.v)
+		case 6<<3 | length:
+			m.Division = r.string()
+		case 7<<3 | length:
+			m.Words = r.string()
+		default:
+			r.skip(0xfe)
 		}
 	}
 	return !r.bad

@@ -5,6 +5,7 @@ import (
 	"qianma/cluster/footprint"
 	"qianma/cluster/node"
 	"qianma/display"
+	"qianma/services/internal/areafile"
 	"qianma/services/internal/daemon"
 	"qianma/services/internal/pages"
 )
@@ -19,6 +20,6 @@ func main() {
 		if err != nil {
 			return nil, err
 		}
-		return display.OpenWithReader(cfg, site, readList)
+		return display.OpenWithReaders(cfg, site, display.Readers{Lists: readList, Areas: areafile.Answer})
 	})
 }

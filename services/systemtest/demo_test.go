@@ -111,6 +111,7 @@ func TestDemo(t *testing.T) {
 		b.awaitGateList(links)
 	})
 	t.Run("booking", func(t *testing.T) { browse(t).bookAndBeSwabbed(links) })
+	t.Run("areas", func(t *testing.T) { browse(t).areasOfTheDemo(&world{t: t, data: w.data, enforced: true}, links) })
 	t.Run("visitors", func(t *testing.T) { browse(t).visitors(&world{t: t, data: w.data, enforced: true}) })
 	t.Run("round", func(t *testing.T) { browse(t).roundOfTheDemo(&world{t: t, data: w.data, enforced: true}, links) }) // the last: it leaves the clocks ahead
 }

@@ -34,6 +34,7 @@ type Answer struct {
 	Seen             string         `json:"seen"`
 	ServedBy         string         `json:"served_by"`
 	Rounds           []AnswerRound  `json:"rounds,omitempty"`
+	AreasIn          string         `json:"areas_in,omitempty"`
 	ErasedUntil      string         `json:"erased_until,omitempty"`
 	Silent           []AnswerSilent `json:"silent,omitempty"`
 }
@@ -138,7 +139,8 @@ func (h *Handler) appendAnswer(b []byte, c *Evaluation, q *query, now int64) []b
 	if c.picture != "" {
 		b = append(append(append(b, `,"qr":"`...), c.picture...), '"')
 	}
-	b = strconv.AppendInt(append(b, `,"refresh_after_s":`...), refresh(v, q.overloaded), 10)
+	h.answerContributed(c, q.lang)
+	b = strconv.AppendInt(append(b, `,"refresh_after_s":`...), c.refresh(q.overloaded), 10)
 	b = append(append(append(b, `,"seen":"`...), c.seen...), '"')
 	b = jsonout.String(append(b, `,"served_by":`...), h.Name)
 	if h.Erasures.Load() {
@@ -146,12 +148,7 @@ func (h *Handler) appendAnswer(b []byte, c *Evaluation, q *query, now int64) []b
 			b = jsonout.Time(append(b, `,"erased_until":`...), until)
 		}
 	}
-	for _, part := range h.contributors {
-		if part.Answer != nil {
-			b = part.Answer(b, c, q.lang)
-		}
-	}
-	return append(b, '}', '\n')
+	return append(append(b, c.members...), '}', '\n')
 }
 
 func (c *Evaluation) appendReasons(b []byte, l colour.Lang) []byte {

@@ -40,6 +40,18 @@ func (h *Handler) findContributed(c *Evaluation, now int64) {
 	}
 }
 
+func (h *Handler) answerContributed(c *Evaluation, l colour.Lang) {
+	c.members, c.pace = c.members[:0], refreshAfter
+	for _, part := range h.contributors {
+		if part.Answer != nil {
+			c.members = part.Answer(c.members, c, l)
+		}
+	}
+}
+
+// RefreshWithin has the phone ask again sooner, unless the process is overloaded. It is for Contributor.Answer.
+func (c *Evaluation) RefreshWithin(seconds int64) { c.pace = min(c.pace, seconds) }
+
 // States yields what is held under each of the person's documents, the one that was asked about first.
 func (c *Evaluation) States() iter.Seq2[identity.Person, *rules.State] {
 	return func(yield func(identity.Person, *rules.State) bool) {

@@ -51,6 +51,8 @@ type Evaluation struct {
 	seen      []byte
 	carriers  []colour.Carrier
 	body      []byte
+	members   []byte     // that contributors add to the body
+	pace      int64      // seconds after which they want the code asked for again
 	Person    *pb.Person // tests and doses: the source's, or those of joined documents too
 	others    []rules.State
 	documents []identity.Person // of others

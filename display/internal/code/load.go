@@ -76,8 +76,11 @@ func (h *Handler) Urgent(p identity.Person, facts int) bool {
 }
 
 // refresh is when to ask again. Only a green code is stretched: the others wait to be freed.
-func refresh(v *colour.Verdict, overloaded bool) int64 {
-	if overloaded && v.Level == colour.Green {
+func (c *Evaluation) refresh(overloaded bool) int64 {
+	switch {
+	case !overloaded:
+		return c.pace
+	case c.Verdict.Level == colour.Green:
 		return refreshStretched
 	}
 	return refreshAfter

@@ -3,6 +3,7 @@ package kinds
 import (
 	"time"
 
+	"qianma/cluster/geo"
 	"qianma/cluster/identity"
 )
 
@@ -27,6 +28,10 @@ type Summary struct {
 	Negatives    uint32   `json:"negatives,omitempty"` // that end it early
 	Tube         string   `json:"tube,omitempty"`
 	Appeal       string   `json:"appeal,omitempty"` // that it answers
+
+	// Of a risk area:
+	Grade string        `json:"grade,omitempty"`
+	Shape *geo.Geometry `json:"shape,omitempty"`
 
 	// Documents are further ones of Person that the fact names.
 	Documents []identity.Person `json:"-"`

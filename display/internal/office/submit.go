@@ -63,6 +63,23 @@ func (req *Request) CheckOne(one Row) error {
 	return web.WriteRows(req.Writer, nil, outcomes, req.Office.Explain)
 }
 
+// Try says what rows would be answered if a second person approved them now, and commits nothing.
+// It refuses those that the caller is not over in their places.
+func (req *Request) Try(rows []Row) ([]web.Outcome, error) {
+	if err := req.authorize(rows); err != nil {
+		return nil, err
+	}
+	signed := slices.Clone(rows)
+	for i, row := range signed {
+		if row.kind != nil && row.Problem == nil {
+			f, _ := displaypb.Decode(row.Command) // a copy
+			*row.kind.Approver(f) = "(approver)"
+			signed[i].Command = displaypb.Append(nil, f)
+		}
+	}
+	return req.Office.judgeBy(req.Context, req.Office.Version(approvals.Shard), signed)
+}
+
 // Judge says what rows would be answered, and commits nothing.
 func (o *Office) Judge(ctx context.Context, rows []Row) ([]web.Outcome, error) {
 	return o.judgeBy(ctx, 0, rows)

@@ -33,6 +33,7 @@ const (
 	SpaceTask    = 'w'
 	SpaceNumber  = 'n'
 	SpaceRound   = 'O' // package rounds has its keys
+	SpaceArea    = 'G' // package areas has its keys
 )
 
 // HomeKey is that of where a list says that a person lives.

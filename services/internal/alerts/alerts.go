@@ -49,6 +49,7 @@ func Rules() []monitor.Rule {
 		rule("QianmaEtcdFull", warning, 5*time.Minute, above(0, "qianma_backbone_etcd_alarm", "qianma_registry_etcd_alarm")),
 		rule("QianmaUnequalLevels", warning, 15*time.Minute, above(0, "qianma_display_unequal_groups")),
 		rule("QianmaSupplierSilent", warning, time.Minute, above(0, "qianma_display_supplier_silent")),
+		rule("QianmaAreaEditionOld", warning, time.Minute, above(0, "qianma_display_area_edition_old")),
 		rule("QianmaPeerSilent", warning, time.Minute, above(0, "qianma_display_peer_silent")),
 		rule("QianmaJobFails", warning, 5*time.Minute, jobFails),
 		rule("QianmaExchangeFails", warning, 10*time.Minute, above(0, "qianma_exchange_failing")),

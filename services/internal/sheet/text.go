@@ -228,6 +228,11 @@ func ReadText(path string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	return DecodeText(raw)
+}
+
+// DecodeText is ReadText for a file in memory.
+func DecodeText(raw []byte) ([]byte, error) {
 	how, err := scriptOf(bytes.NewReader(raw))
 	if err != nil {
 		return nil, err

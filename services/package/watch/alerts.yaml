@@ -157,6 +157,13 @@ groups:
         annotations:
           summary: 'the supplier {{ $labels.supplier }} is overdue'
           runbook: 'docs/alerts.md#qianmasuppliersilent'
+      - alert: QianmaAreaEditionOld
+        expr: 'max(qianma_display_area_edition_old) > 0'
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: 'the national edition of risk areas is over two days old'
+          runbook: 'docs/alerts.md#qianmaareaeditionold'
       - alert: QianmaPeerSilent
         expr: 'max by (province) (qianma_display_peer_silent) > 0'
         for: 1m

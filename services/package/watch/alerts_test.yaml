@@ -156,6 +156,12 @@ tests:
       - {series: 'qianma_display_supplier_silent{carrier="unicom", job="qianma", process="unicom-display-1", supplier="rail"}', values: '1x2000'}
     promql_expr_test:
       - {expr: 'count(ALERTS{alertname="QianmaSupplierSilent", alertstate="firing"})', eval_time: 1h, exp_samples: [{labels: '{}', value: 1}]}
+  - name: QianmaAreaEditionOld
+    interval: 1m
+    input_series:
+      - {series: 'qianma_display_area_edition_old{carrier="unicom", job="qianma", process="unicom-display-1"}', values: '1x2000'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="QianmaAreaEditionOld", alertstate="firing"})', eval_time: 1h, exp_samples: [{labels: '{}', value: 1}]}
   - name: QianmaPeerSilent
     interval: 1m
     input_series:

@@ -10,6 +10,7 @@ let notBefore = 0;         // until when an overloaded province does not want to
 let drawnFor = "";         // whom the parts below the code show
 let notice = null;         // why somebody is no longer on this phone, or could not sign in
 let asks = 0;
+let paceAsked = (s) => s;  // the screen of areas shortens it near one
 const answeredAsk = {};    // by person: an answer to an earlier question is out of date
 const typedDocuments = {}; // by person, for the application; never stored
 
@@ -115,6 +116,7 @@ function code(p) {
   $("todo").textContent = spoken(lapsed ? t.todo.lapsed : known ? advice(t.todo, a, blind, hours) : t.unknownTodo);
   restriction(t, a);
   fill($("rounds"), (a.rounds || []).map(roundNotice));
+  $("areasNear").hidden = !a.areas_in;
   $("overdue").hidden = !a.silent;
   if (a.silent) $("overdue").textContent = spoken(t.overdue(a.silent.map((s) => s.name)));
   fill($("grounds"), a.reasons.map(reason));
@@ -303,7 +305,7 @@ const stretched = (a) => 1000 * a.refresh_after_s > TOKEN_LIFE && (a.known === f
 // pace is when to ask again: about when the answer says, each phone at a moment of its own. That is
 // before the token ends, unless it is stretched.
 function pace(a) {
-  const asked = 1000 * (a.refresh_after_s || 30), spread = Math.random();
+  const asked = 1000 * paceAsked(a.refresh_after_s || 30), spread = Math.random();
   if (stretched(a)) return asked * (1 + spread / 2);
   if (a.known !== false && !a.qr) return 5000 * (0.5 + spread); // nothing could be signed
   if (blinds) return backoff(blinds); // the data may be back in a moment

@@ -5,7 +5,7 @@ const DESK = ["officer", "approver"];
 const NAVIGATION = [
   ["today", "navToday", DESK], ["tasks", "navTasks", DESK], ["approvals", "navApprovals"], ["appeals", "navAppeals", DESK],
   ["person", "navPerson", ["officer"]], ["upload", "navUpload", ["officer"]], ["lists", "navLists", DESK], ["restricted", "navRestricted", DESK], ["rounds", "navRounds", DESK],
-  ["sites", "navSites", ["officer"]], ["figures", "navFigures"], ["report", "navReport"], ["rules", "navRules"], ["grants", "navGrants", ["operator"]],
+  ["areas", "navAreas", DESK], ["sites", "navSites", ["officer"]], ["figures", "navFigures"], ["report", "navReport"], ["rules", "navRules"], ["grants", "navGrants", ["operator"]],
   ["peers", "navPeers"],
 ];
 const NEEDS_PASS = ["approvals", "grants"];

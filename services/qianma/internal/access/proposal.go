@@ -31,7 +31,7 @@ type proposal struct {
 type proposedRow struct {
 	Kind, List, Person, Name, Number, Other, Level, Reason, Evidence string
 	From, Until, Source, Scope, Reference, Tube, Rejected            string
-	Remark, Message                                                  string
+	Remark, Message, Grade                                           string
 	Negatives                                                        int
 	Doubtful                                                         bool
 	Restrictions, Marks                                              []string
@@ -126,6 +126,9 @@ var consequences = map[string]string{
 	"preservation_lift": "what this order alone kept is deleted for good",
 	"round":             "everybody who lives in these divisions is asked to be tested; no colour changes",
 	"round_end":         "nobody has missed this round; a list of it that is in force stays",
+	"area":              "anybody can read this; no colour changes",
+	"area_lift":         "residents who are on a list stay on it",
+	"area_edition":      "it takes the place of the last edition; the reference counts the areas before and after",
 	"erasure":           "all records of this person are deleted for good, doses too",
 }
 
@@ -203,7 +206,7 @@ func (r *proposedRow) terms() string {
 	if r.Scope != "province" {
 		scope = r.Scope
 	}
-	return words(r.Level, r.Reason, evidence, named("tube", r.Tube), named("reference", r.Reference), named("in", scope),
+	return words(r.Level, named("grade", r.Grade), r.Reason, evidence, named("tube", r.Tube), named("reference", r.Reference), named("in", scope),
 		named("last contact before", local(r.LastContact)), named("from", local(r.From)), named("until", local(r.Until)), negatives, named("lifts", lifts))
 }
 

@@ -16,4 +16,4 @@ type part struct {
 }
 
 // parts are sent in this order.
-var parts = []part{rulesPart, citizensPart, dosesPart, testsPart, casePart, listsPart, appealPart, helpPart, consentsPart, correctionPart, suppliersPart, visitorPart, roundPart, appointmentsPart}
+var parts = []part{rulesPart, citizensPart, dosesPart, testsPart, casePart, listsPart, appealPart, helpPart, consentsPart, correctionPart, suppliersPart, visitorPart, roundPart, appointmentsPart, areasPart}

@@ -14,6 +14,7 @@ import (
 
 	"qianma/cluster/problem"
 	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/officer"
 	"qianma/services/qianma/internal/province"
 	"qianma/services/qianma/internal/reading"
 	"qianma/services/qianma/internal/term"
@@ -22,14 +23,15 @@ import (
 
 // Command is `qianma upload`.
 type Command struct {
-	Registrations fileCommand   `cmd:"" help:"Upload who was swabbed into which tube."`
-	Results       fileCommand   `cmd:"" help:"Upload what the lab found in each tube."`
-	Doses         fileCommand   `cmd:"" help:"Upload vaccine doses."`
-	Restrictions  listCommand   `cmd:"" help:"Upload a list of people who are restricted together, once a second person approves it."`
-	Sites         sitesCommand  `cmd:"" help:"Publish testing sites with their positions, hours and seats."`
-	Watch         watchCommand  `cmd:"" help:"Upload every file that is put into a folder, until it is ended."`
-	Resume        resumeCommand `cmd:"" help:"Go on with every file that the spool still holds."`
-	Undo          undo.Command  `cmd:"" help:"Take a wrong upload back: what came from a source in a span of time, a correction for each row."`
+	Registrations fileCommand         `cmd:"" help:"Upload who was swabbed into which tube."`
+	Results       fileCommand         `cmd:"" help:"Upload what the lab found in each tube."`
+	Doses         fileCommand         `cmd:"" help:"Upload vaccine doses."`
+	Restrictions  listCommand         `cmd:"" help:"Upload a list of people who are restricted together, once a second person approves it."`
+	Sites         sitesCommand        `cmd:"" help:"Publish testing sites with their positions, hours and seats."`
+	Areas         officer.UploadAreas `cmd:"" help:"Declare the risk areas of a table or GeoJSON, or take a national edition."`
+	Watch         watchCommand        `cmd:"" help:"Upload every file that is put into a folder, until it is ended."`
+	Resume        resumeCommand       `cmd:"" help:"Go on with every file that the spool still holds."`
+	Undo          undo.Command        `cmd:"" help:"Take a wrong upload back: what came from a source in a span of time, a correction for each row."`
 }
 
 // options are what all uploads share.

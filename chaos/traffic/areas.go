@@ -1,0 +1,79 @@
+package traffic
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"slices"
+	"time"
+
+	"qianma/chaos/model"
+)
+
+const (
+	areasPath   = "/v1/areas?division=520103"
+	areaSigners = `"operator":"local-officer","approver":"qianma-drill-2","source":"520100"`
+	areaLife    = time.Hour
+	areasMax    = 100 // which one page holds
+)
+
+type areaPage struct {
+	Areas []struct{ Area, Words string }
+}
+
+// DeclareAreas has an office at every carrier declare the same risk areas, and regrade or lift some, until the probes stop.
+func (p *Probes) DeclareAreas() {
+	for i, carrier := range p.topo.Carriers {
+		c := &probe{Probes: p, id: 6000 + i, carrier: carrier, rand: rand.New(rand.NewPCG(p.seed, uint64(6000+i)))}
+		p.wg.Go(func() { c.live((*probe).declareArea) })
+	}
+}
+
+func (c *probe) declareArea() {
+	defer c.rest(time.Second)
+	words := fmt.Sprintf("演练（非真实风险区）%d-%d", c.begins.Unix(), time.Since(c.begins)/(2*time.Second)%areasMax)
+	c.decideArea(model.Declare, words, "/v1/areas", fmt.Sprintf(`"division":"520103","words":%q,"grade":"high","from":%q,"until":%q`,
+		words, c.begins.Format(time.RFC3339), c.begins.Add(areaLife).Format(time.RFC3339)))
+	var page areaPage
+	c.find(c.carrier, areasPath, &page)
+	for _, a := range page.Areas {
+		switch {
+		case a.Words != words:
+		case c.rand.IntN(3) == 0:
+			c.decideArea(model.EndArea, words, "/v1/areas/"+a.Area+"/lift", `"reason":"a drill"`)
+		default:
+			c.decideArea(model.Declare, words, "/v1/areas/"+a.Area+"/regrade", `"reason":"a drill","grade":"medium"`)
+		}
+	}
+}
+
+func (c *probe) decideArea(kind model.Kind, words, path, fields string) {
+	op := model.Op{Client: c.id, Kind: kind, Carrier: c.carrier, Areas: []string{words}, Start: c.h.Now()}
+	op.Outcome = c.tell(c.carrier, path, "{"+fields+","+areaSigners+"}")
+	op.End = c.h.Now()
+	c.h.Add(op)
+}
+
+// lastAreas reads the areas at every carrier, if the drill has declared any.
+func (c *probe) lastAreas() error {
+	if !slices.ContainsFunc(c.h.Ops, func(op model.Op) bool { return op.Kind == model.Declare }) {
+		return nil
+	}
+	for _, carrier := range c.topo.Carriers {
+		op := model.Op{Client: c.id, Kind: model.Areas, Carrier: carrier, Final: true}
+		c.do(&op, request{"display", http.MethodGet, areasPath, nil}, func(raw []byte) error {
+			var page areaPage
+			err := json.Unmarshal(raw, &page)
+			for _, a := range page.Areas {
+				op.Areas = append(op.Areas, a.Words)
+			}
+			return err
+		})
+		if op.Outcome != model.OK {
+			return errors.New("areas could not be read at " + carrier + " after the quiet period")
+		}
+	}
+	return nil
+}

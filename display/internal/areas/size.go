@@ -1,0 +1,66 @@
+package areas
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"unicode"
+
+	"qianma/cluster/access"
+	"qianma/cluster/geo"
+	"qianma/cluster/problem"
+)
+
+// These checks are not the judge's: floating point and the table of names may differ between replicas.
+
+const (
+	squareMetresMax = 25e6 // Guizhou's smallest county has 92 km²
+	radiusMax       = 10_000
+)
+
+// divisionNames are those of the prefectures and counties, by codes of four and six digits.
+var divisionNames = sync.OnceValue(func() map[string]string {
+	names := map[string]string{}
+	for _, m := range regexp.MustCompile(`(\d+)(\S+)`).FindAllStringSubmatch(access.Divisions, -1) {
+		names[m[1]] = m[2]
+	}
+	return names
+})
+
+// wholeCounty matches words that name nothing smaller than a county, except to leave it out.
+var wholeCounty = sync.OnceValue(func() *regexp.Regexp {
+	parts := strings.Fields(`贵州 [省市州县区全本我各的内及和等域境] 全部 全体 整个 所有 其他 其它 其余 剩余 行政 辖 范围 地区 乡镇 街道 自治 [高中]风险 除.+外 [(（](?:除|不含|不包括).+[)）] [(（].+除外[)）]
+		\p{Han}{1,12}县 [\pP\pZ\pS] \d{6} the whole entire all rest of county district city`)
+	stem := regexp.MustCompile(`^(黔.?南|..).+自治.$|特?.$`)
+	for _, name := range divisionNames() {
+		parts = append(parts, name, stem.ReplaceAllString(name, "$1"))
+	}
+	return regexp.MustCompile(`(?i)^(?:` + strings.Join(parts, "|") + `)+$`)
+})
+
+// oneLine has single spaces in the place of all that is not seen.
+func oneLine(s string) string {
+	return strings.Join(strings.FieldsFunc(s, func(r rune) bool { return unicode.IsSpace(r) || unicode.In(r, unicode.Cc, unicode.Cf) }), " ")
+}
+
+// measure refuses what is too large, and returns the shape, which is empty where none was sent.
+func (h handler) measure(in *declaration) (s geo.Shape, bad *problem.Problem) {
+	if len(in.Words) <= wordsMax && wholeCounty().MatchString(strings.ReplaceAll(in.Words, " ", "")) {
+		return s, h.Explain(codeTooLarge)
+	}
+	if in.Shape == nil {
+		return s, nil
+	}
+	s, err := in.Shape.Shape()
+	if err != nil {
+		return s, problem.New(codeShape, err.Error(), h.Explain(codeShape).Fix)
+	}
+	switch middle := geo.Centre(s.Corners); {
+	case !middle.MayLieIn(in.Division):
+		return s, h.Explain(codeOutside)
+	case s.SquareMetres > squareMetresMax || slices.ContainsFunc(s.Corners, func(p geo.Point) bool { return p.Metres(middle) > radiusMax }):
+		return s, h.Explain(codeTooLarge)
+	}
+	return s, nil
+}

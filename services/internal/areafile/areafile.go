@@ -1,0 +1,145 @@
+// Package areafile reads files of risk areas for the command and the office's page: a national
+// edition as it is published, a table, or GeoJSON. It guesses no datum, and judges no area.
+package areafile
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"strings"
+
+	"qianma/cluster/geo"
+	"qianma/cluster/problem"
+	"qianma/services/internal/sheet"
+)
+
+// Bounds of a file. The rows are one proposal.
+const (
+	MaxBytes = 16 << 20
+	maxRows  = 1000
+)
+
+// ErrLong refuses a file past them.
+var ErrLong = problem.New(problem.TooLarge, "the file has more than 16 MiB, or is no national edition and has more than 1,000 areas", "cut it in parts")
+
+// File is an edition, or rows.
+type File struct {
+	Edition *Edition `json:"edition,omitempty"`
+	Rows    []Row    `json:"rows,omitempty"`
+	Omitted int      `json:"omitted"` // entries of low risk, and those that are lifted
+	Notes   []string `json:"notes,omitempty"`
+}
+
+// Row is an area, or why it is none.
+type Row struct {
+	Line    int    `json:"line"` // of a table; of GeoJSON, the feature's number
+	Sheet   string `json:"sheet,omitempty"`
+	Area    *Area  `json:"row,omitempty"`
+	Code    string `json:"code,omitempty"`
+	Message string `json:"message,omitempty"`
+	Fix     string `json:"fix,omitempty"`
+	Subject string `json:"subject,omitempty"` // the Chinese header of the cell at fault
+}
+
+// Area is a row of POST /v1/areas/batch.
+type Area struct {
+	Division string        `json:"division,omitempty"`
+	Words    string        `json:"words"`
+	Grade    string        `json:"grade"`
+	From     string        `json:"from,omitempty"`
+	Until    string        `json:"until,omitempty"`
+	Shape    *geo.Geometry `json:"shape,omitempty"`
+}
+
+func unreadable(message, fix string) error { return problem.New("unreadable_file", message, fix) }
+
+// Read tells the format by the content. set has the datum, and values for empty cells; "" is none.
+func Read(raw []byte, set map[string]string, opt sheet.Options) (*File, error) {
+	if len(raw) > MaxBytes {
+		return nil, ErrLong
+	}
+	given := map[string]string{}
+	maps.Copy(given, set)
+	maps.Copy(given, opt.Set)
+	maps.DeleteFunc(given, func(field, value string) bool { return value == "" || field == "datum" })
+	opt.Set = given
+	if text, err := sheet.DecodeText(raw); err == nil && bytes.Contains(text[:min(len(text), 200)], []byte("{")) {
+		switch {
+		case bytes.Contains(text, []byte(`"highlist"`)) || bytes.Contains(text, []byte(`"end_update_time"`)):
+			return readEdition(text)
+		case bytes.Contains(text, []byte(`"coordinates"`)) || bytes.Contains(text, []byte(`"features"`)):
+			return readFeatures(text, geo.Datum(set["datum"]), opt)
+		}
+	}
+	return readTable(raw, opt)
+}
+
+// Answer is Read for POST /v1/areas/file.
+func Answer(raw []byte, set map[string]string) ([]byte, error) {
+	f, err := Read(raw, set, sheet.Options{})
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(f)
+}
+
+func readTable(raw []byte, opt sheet.Options) (*File, error) {
+	f := new(File)
+	table, err := sheet.OpenBytes(raw, sheet.RiskAreas, opt)
+	if err == nil {
+		err = table.Each(f.add)
+	}
+	if _, worded := errors.AsType[*problem.Problem](err); worded {
+		return nil, err
+	} else if err != nil {
+		return nil, unreadable(err.Error(), "send a national edition, GeoJSON, or a table with 区县, 风险区域, 风险等级, 开始时间 and 结束时间")
+	}
+	f.Notes = new(table.Summary()).Told()
+	return f, nil
+}
+
+func (f *File) add(r sheet.Row) error {
+	if len(f.Rows) == maxRows {
+		return ErrLong
+	}
+	if bad := r.Reject; bad != nil && bad.Omitted {
+		f.Omitted++
+		return nil
+	} else if bad != nil {
+		f.Rows = append(f.Rows, Row{r.Line, r.Sheet, nil, bad.Code, bad.Message, bad.Fix, bad.Subject})
+		return nil
+	}
+	var cells struct {
+		Area
+		Township, State string
+	}
+	if err := json.Unmarshal(r.JSON, &cells); err != nil {
+		return err
+	}
+	if !strings.Contains(cells.Words, cells.Township) {
+		cells.Words = cells.Township + cells.Words
+	}
+	if cells.Grade == "low" || cells.State == "lifted" {
+		f.Omitted++
+	} else {
+		f.Rows = append(f.Rows, Row{Line: r.Line, Sheet: r.Sheet, Area: &cells.Area})
+	}
+	return nil
+}
+
+// decode says where JSON is at fault, without repeating it.
+func decode(text []byte, into any) error {
+	err, where := json.Unmarshal(text, into), ""
+	if err == nil {
+		return nil
+	}
+	if bad, ok := errors.AsType[*json.SyntaxError](err); ok {
+		where = fmt.Sprint("line ", 1+bytes.Count(text[:min(int(bad.Offset), len(text))], []byte("\n")))
+	} else if bad, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		where = bad.Field
+	}
+	return unreadable("the JSON is cut off or faulty at "+cmp.Or(where, "a value"), "fetch or export the file again, and send it unchanged")
+}

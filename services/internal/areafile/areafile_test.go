@@ -1,0 +1,46 @@
+package areafile
+
+import (
+	"strings"
+	"testing"
+)
+
+const (
+	edition = `{"data":{"end_update_time":"2022-09-10 0时","hcount":4,"mcount":1,"lcount":1,"highlist":[
+		{"province":"北京市","city":"丰台区","county":"甲街道","communitys":["一号楼","二号楼"]},
+		{"province":"海南省","city":"省直辖县级行政单位","county":"万宁市","communitys":["甲村"]},
+		{"province":"贵州省","city":"遵义市","county":"新蒲新区","communitys":["乙村"]}],
+		"middlelist":[{"province":"贵州省","city":"贵阳市","county":"南明区","communitys":["丙小区"]}],
+		"lowlist":[{"province":"贵州省","city":"贵阳市","county":"南明区","communitys":["其他区域"]}]},"code":0}`
+	table    = "区县,街道,风险区域,风险等级,划定时间,状态\n南明区,甲街道,丙小区,高风险,2022/9/5,\n南明区,,其他区域,低风险,2022/9/5,\n南明区,,丁小区,高,2022/9/5,已解除\n"
+	features = `{"type":"FeatureCollection","features":[{"type":"Feature","properties":{"name":"丙小区","adcode":520102,"等级":"中","from":"2022-09-05"},
+		"geometry":{"type":"Polygon","coordinates":[[[106.7,26.5],[106.71,26.5],[106.71,26.51]]]}}]}`
+)
+
+func TestWhatFilesSay(t *testing.T) {
+	for _, c := range []struct{ file, datum, want string }{
+		{edition, "", `"published":"2022-09-10T00:00:00+08:00","places":[{"province":"110000","city":"北京市","county":"丰台区","grade":"high","count":2},{"province":"460000","city":"万宁市"`},
+		{"\ufeff" + edition, "", `"division":"520300","words":["乙村"]`},
+		{edition, "", `"grade":"medium","count":1,"division":"520102","words":["丙小区"]}]},"omitted":1`},
+		{edition[:200], "", "cut off"},
+		{strings.Replace(edition, `,"二号楼"`, "", 1), "", "lists 3 areas"},
+		{strings.Replace(edition, "海南省", "南海", 1), "", "entry 2"},
+		{table, "", `{"division":"520102","words":"甲街道丙小区","grade":"high","from":"2022-09-05T00:00:00+08:00","until":"2022-09-13T00:00:00+08:00"}}],"omitted":2`},
+		{table + "南明区,,戊小区,很高,2022/9/5,\n", "", `"line":5,"code":"invalid"`},
+		{table + strings.Repeat("南明区,,戊小区,高,2022/9/5,\n", maxRows), "", "1,000 areas"},
+		{features, "高德", `"division":"520102","words":"丙小区","grade":"medium"`},
+		{features, "高德", `[106.71,26.51]]],"datum":"gcj02"`},
+		{strings.Replace(features, "丙小区", "Тига Ралиги", 1), "gps", "Тига Ралиги"},
+		{"// saved\n" + features, "gps", "faulty at line 1"},
+		{features, "", "is not named"},
+		{`{"datum":"bd09",` + features[1:], "wgs84", "names another"},
+	} {
+		got, err := Answer([]byte(c.file), map[string]string{"datum": c.datum, "until": "2022-09-12"})
+		if err != nil {
+			got = []byte(err.Error())
+		}
+		if !strings.Contains(string(got), c.want) {
+			t.Errorf("%.600s\nwant %s", got, c.want)
+		}
+	}
+}
