@@ -66,6 +66,9 @@ type Limits struct {
 	// subsystems the province has.
 	Carriers int `yaml:"carriers" json:"carriers,omitempty"`
 	Hosts    int `yaml:"hosts" json:"hosts,omitempty"`
+	// Clusters allows, where that is more, all processes of so many clusters, however far they have
+	// grown. A cluster is a subsystem at a carrier.
+	Clusters int `yaml:"clusters" json:"clusters,omitempty"`
 }
 
 // mayLose is how a drill asks for the loss of a quorum.

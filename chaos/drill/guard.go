@@ -89,13 +89,23 @@ func (d *Drill) admit(w *world.World, p fault.Plan, others []fault.Plan) error {
 		touched, down = append(touched, o.Targets...), append(down, o.Down...)
 	}
 	slices.Sort(touched)
-	if n, most := len(slices.Compact(touched)), d.Limits.most(w.Topology); n > most && len(down) > 0 {
+	if n, most := len(slices.Compact(touched)), d.Limits.most(w.Topology); n > most && len(down) > 0 && clustersOf(w.Topology, touched[:n]) > d.Limits.Clusters {
 		return fmt.Errorf("%s would touch %d processes at once; limits.processes allows %d", p.Spec.Fault, n, most)
 	}
 	if _, lost := Left(w, down); len(lost) > 0 && d.Limits.Quorum != mayLose {
 		return fmt.Errorf("%s would take the quorum of %v; a drill that means it says limits: {quorum: %s}", p.Spec.Fault, lost, mayLose)
 	}
 	return nil
+}
+
+// clustersOf counts the clusters that processes belong to.
+func clustersOf(t *topology.Topology, names []string) int {
+	all := map[[2]string]bool{}
+	for _, name := range names {
+		p, _ := t.Find(name)
+		all[[2]string{p.Carrier, p.Subsystem}] = true
+	}
+	return len(all)
 }
 
 // most is how many processes of a province may be touched at once.

@@ -27,3 +27,21 @@ func TestQuorumsOfPlacedShards(t *testing.T) {
 		t.Error("a third shard was found")
 	}
 }
+
+// Goal: drills of a whole cluster run when it has grown, and take no second one.
+func TestDrillsOfClustersThatHaveGrown(t *testing.T) {
+	w := &world.World{Topology: &topology.Topology{Carriers: []string{"unicom", "mobile"}}}
+	for i := range 14 {
+		w.Topology.Processes = append(w.Topology.Processes, topology.Process{Name: fmt.Sprint(i), Carrier: w.Topology.Carriers[i/7], Subsystem: "nucleic"})
+	}
+	d, err := Load("rolling-restart")
+	if err != nil {
+		t.Fatal(err)
+	}
+	names := topology.Names(w.Topology.Processes)
+	for _, n := range []int{7, 8} {
+		if err := d.admit(w, fault.Plan{Targets: names[:n], Down: names[:1]}, nil); (err == nil) != (n == 7) {
+			t.Errorf("%d processes: %v", n, err)
+		}
+	}
+}

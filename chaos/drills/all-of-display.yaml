@@ -5,5 +5,5 @@ steps:
   - {at: 2s, fault: kill, target: all(display), for: 8s}
 after: 15s
 quiet: 90s
-limits: {processes: 6, quorum: may be lost}
+limits: {clusters: 2, quorum: may be lost}
 objectives: {longest_write_gap: 3s, upload_success: 99.9, converged: 90s}

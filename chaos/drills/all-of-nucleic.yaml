@@ -5,5 +5,5 @@ traffic: {tests: 40, displays: 120}
 steps:
   - {at: 2s, fault: kill, target: all(nucleic), for: 10s}
 after: 15s
-limits: {processes: 6, quorum: may be lost}
+limits: {clusters: 2, quorum: may be lost}
 objectives: {display_success: 99.9, converged: 90s}

@@ -7,5 +7,5 @@ steps:
   - {at: 27s, then: true, fault: restart, target: all(display@mobile), for: 25s}
   - {at: 52s, then: true, fault: kill, target: all(display@unicom), for: 5s}
 after: 15s
-limits: {processes: 3, quorum: may be lost}
+limits: {clusters: 1, quorum: may be lost}
 objectives: {display_success: 99, converged: 90s}

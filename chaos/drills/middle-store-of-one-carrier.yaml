@@ -3,5 +3,5 @@ says: The middle stores of one carrier are down. Uploads go on; its display answ
 row: middle store, one carrier / both
 steps:
   - {at: 2s, fault: kill, target: all(middlestore@unicom), for: 10s}
-limits: {processes: 2}
+limits: {clusters: 1}
 objectives: {longest_write_gap: 3s, upload_success: 99.9, display_success: 99.9, converged: 60s}

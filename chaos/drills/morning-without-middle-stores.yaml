@@ -8,6 +8,6 @@ steps:
   - {at: 6s, fault: kill, target: all(middlestore@unicom), for: 16s}
   - {at: 14s, fault: kill, target: all(middlestore@mobile), for: 8s}
 after: 10s
-limits: {processes: 4}
+limits: {clusters: 2}
 invariants: [lost, linearizable, receipts, repeats, monotonic, stale_green, decided, equal, retry_after]
 objectives: {longest_write_gap: 3s, upload_success: 99.9, converged: 90s}

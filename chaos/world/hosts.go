@@ -32,6 +32,7 @@ type Host struct {
 	Address   string   `json:"address"`
 	Control   string   `json:"control"`
 	SSH       string   `json:"ssh"`
+	SSHPort   int      `json:"ssh_port"`
 	Processes []string `json:"processes"`
 
 	client *http.Client // of its supervisor
@@ -138,7 +139,11 @@ func (h *Host) run(ctx context.Context, script string, args ...string) (string, 
 		line += " '" + a + "'"
 	}
 	var said bytes.Buffer
-	c := exec.CommandContext(ctx, "ssh", "-o", "BatchMode=yes", "-o", "ConnectTimeout=5", login, line)
+	options := []string{"-o", "BatchMode=yes", "-o", "ConnectTimeout=5"}
+	if h.SSHPort != 0 {
+		options = append(options, "-p", fmt.Sprint(h.SSHPort))
+	}
+	c := exec.CommandContext(ctx, "ssh", append(options, login, line)...)
 	var out bytes.Buffer
 	c.Stdout, c.Stderr = &out, &said
 	if err := c.Run(); err != nil {
@@ -147,12 +152,14 @@ func (h *Host) run(ctx context.Context, script string, args ...string) (string, 
 	return out.String(), nil
 }
 
-// onHosts does something on every host at once.
+// onHosts does something at once on every host that has a login.
 func (w *World) onHosts(do func(h *Host) error) error {
 	faults := make([]error, len(w.Hosts))
 	var wg sync.WaitGroup
 	for i, h := range w.Hosts {
-		wg.Go(func() { faults[i] = do(h) })
+		if h.SSH != "" {
+			wg.Go(func() { faults[i] = do(h) })
+		}
 	}
 	wg.Wait()
 	return errors.Join(faults...)
@@ -162,6 +169,9 @@ func (w *World) onHosts(do func(h *Host) error) error {
 func (w *World) cut(ctx context.Context, r link.Rule, d time.Duration) error {
 	if want := (link.Rule{ID: r.ID, From: link.Selector{Carrier: r.From.Carrier}, To: link.Selector{Carrier: r.To.Carrier}, Both: r.Both, Cut: true}); r != want || r.From.Carrier == "" || r.To.Carrier == "" {
 		return problem.New(problem.Unsupported, "on several hosts only the whole line between two carriers is cut", "run this drill on a province of one machine: qianma up --links proxied")
+	}
+	if i := slices.IndexFunc(w.Hosts, func(h *Host) bool { return h.SSH == "" }); i >= 0 {
+		return problem.New(problem.Unsupported, "a line is cut over ssh, and province.yaml names none for host "+w.Hosts[i].Name, "write ssh into the file, and apply it")
 	}
 	return w.onHosts(func(h *Host) error {
 		other := ""

@@ -56,3 +56,20 @@ func TestCutOnHosts(t *testing.T) {
 		t.Errorf("the hosts were told:\n%s", told)
 	}
 }
+
+// Every drill first looks for cuts. That needs no host that was installed by hand, and goes by ssh_port.
+func TestDrillsLogInAsTheFileSays(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, "ssh"), []byte("#!/bin/sh\n[ \"$5 $6\" = '-p 2222' ]\n"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PATH", dir)
+	w := &World{Hosts: []*Host{{Name: "u1", SSH: "root@u1", SSHPort: 2222}, {Name: "m1"}}}
+	if _, err := w.Rules(t.Context()); err != nil {
+		t.Error(err)
+	}
+	whole := link.Rule{ID: "drill-1", From: link.Selector{Carrier: "unicom"}, To: link.Selector{Carrier: "mobile"}, Cut: true}
+	if err := w.SetRule(t.Context(), whole, time.Second); !problem.Is(err, problem.Unsupported) {
+		t.Errorf("a cut without a login: %v", err)
+	}
+}
