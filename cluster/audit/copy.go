@@ -242,9 +242,11 @@ func (c *Copies) open(log string) (*logCopy, error) {
 	return one, nil
 }
 
+func plainName(log string) bool { return filepath.IsLocal(log) && filepath.Base(log) == log }
+
 // Take adds a batch, and returns where the copy ends.
 func (c *Copies) Take(b *Batch, now time.Time) (Position, error) {
-	if !b.Cut.valid() || !filepath.IsLocal(b.Log) || filepath.Base(b.Log) != b.Log || len(b.Lines) > 0 && !bytes.HasSuffix(b.Lines, newline) {
+	if !b.Cut.valid() || !plainName(b.Log) || len(b.Lines) > 0 && !bytes.HasSuffix(b.Lines, newline) {
 		return Position{}, problem.New(problem.Malformed, "not entries of an audit log", "check that both processes run versions that belong together")
 	}
 	c.mu.Lock()
@@ -272,7 +274,7 @@ func (c *Copies) Take(b *Batch, now time.Time) (Position, error) {
 		one.Ended = b.Ended
 	}
 	// An idle log costs no write: after a crash its copy claims less than it has.
-	if len(b.Lines) > 0 {
+	if len(b.Lines) > 0 || !b.Ended.IsZero() {
 		err = one.save()
 	}
 	return b.End, err

@@ -1,10 +1,13 @@
 package audit
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"strings"
 	"time"
+
+	"qianma/cluster/problem"
 )
 
 // ProcessOf says whose log a directory of CopiesDir holds. One that was handed over is called
@@ -29,7 +32,7 @@ func (c *Copies) HandOver(process string, own *Log, until time.Time, stays func(
 	c.mu.Unlock()
 	for _, one := range all {
 		m, err := one.log.Mark(one.Log)
-		if err == nil && m.Size > 0 {
+		if err == nil && (m.Size > 0 || !one.Ended.IsZero()) {
 			id := sha256.Sum256(fmt.Append(nil, process, one.dir, m.First))
 			_, err = one.log.CopyTo(fmt.Sprintf("%s@%x", one.Log, id[:6]), one.Until, Position{}, func(b *Batch) (Position, error) {
 				b.Ended = one.Ended
@@ -41,4 +44,23 @@ func (c *Copies) HandOver(process string, own *Log, until time.Time, stays func(
 		}
 	}
 	return nil
+}
+
+// End notes that a process has left without handing its log over, so that searches name the time
+// after its copy as missing. Without a copy it notes all time, if asked to. It may be repeated.
+func (c *Copies) End(process string, now time.Time, evenWithout bool) (noted bool, err error) {
+	if !plainName(process) {
+		return false, problem.New(problem.Malformed, "not the name of a process", "check that both sides run versions that belong together")
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if len(c.byLog[process]) == 0 && !evenWithout {
+		return false, nil
+	}
+	one, err := c.current(&Batch{Log: process}, now)
+	if err != nil {
+		return false, err
+	}
+	one.Ended = cmp.Or(one.Ended, now)
+	return true, one.save()
 }

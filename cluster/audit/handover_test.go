@@ -35,3 +35,23 @@ func TestLogsOutliveTheirProcessesAndHolders(t *testing.T) {
 		t.Errorf("after a repeat there are %v", dirs)
 	}
 }
+
+// Two processes are lost, one with a copy. The gaps outlast a repeat, their holder and a restart.
+func TestALogThatWasNotHandedOverIsAGap(t *testing.T) {
+	dir, later := t.TempDir(), noon.Add(time.Hour)
+	leaver, heir, log := holder(t, t.TempDir()), holder(t, dir), reopen(t, t.TempDir())
+	must(t, log.Append([]Entry{entry(1)}))
+	_, err := log.CopyTo("copied", noon, Position{}, leaver.at(noon))
+	must(t, err)
+	for i, process := range []string{"copied", "copied", "elsewhere", "nowhere"} {
+		if noted, err := leaver.End(process, later.Add(time.Duration(i)), process == "nowhere"); err != nil || noted == (process == "elsewhere") {
+			t.Errorf("%s: %v, %v", process, noted, err)
+		}
+	}
+	must(t, leaver.HandOver("leaver", log, noon, func(string) bool { return false }, heir.at(later)))
+	found, err := holder(t, dir).Search(Query{})
+	must(t, err)
+	if gaps := Gaps(Query{}, nil, found.Copies); len(gaps) != 2 || !gaps[0].After.Equal(noon) || !gaps[0].Before.Equal(later) || !gaps[1].After.IsZero() {
+		t.Errorf("%+v", gaps)
+	}
+}

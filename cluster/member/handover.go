@@ -17,3 +17,21 @@ func (h HandOver) Ask(ctx context.Context, c Calls, process string) error {
 	_, err := ask(ctx, c, process, MethodHandOver, h)
 	return err
 }
+
+// MethodAuditCopy takes an audit.Batch, and answers with an audit.Position.
+const MethodAuditCopy = "audit.Copy"
+
+// MethodLostLog is LostLog's.
+const MethodLostLog = "member.lostlog"
+
+// LostLog tells that a process has left the province without handing over its audit log.
+type LostLog struct {
+	Process string `json:"process"`
+	Whole   bool   `json:"whole"` // nobody has a copy
+}
+
+// Tell reports whether the process that was told names the gap from now on.
+func (l LostLog) Tell(ctx context.Context, c Calls, process string) (noted bool, err error) {
+	raw, err := ask(ctx, c, process, MethodLostLog, l)
+	return string(raw) == "true", err
+}

@@ -1,6 +1,7 @@
 package member
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -25,6 +26,7 @@ type Held struct {
 	Shard   int      `json:"shard"`
 	Leads   bool     `json:"leads"`
 	Members []Member `json:"members"`
+	Waits   string   `json:"waits,omitempty"` // what this process knows a move to wait for
 }
 
 // AskHolding fails where the process refuses its topology file.
@@ -56,10 +58,22 @@ func Pending(ctx context.Context, c Calls, t *topology.Topology, carrier, subsys
 	out := map[int]string{}
 	for shard := range m.Holders {
 		if why := pending(&m, shard, names, answers); why != "" {
-			out[shard] = why
+			out[shard] = cmp.Or(told(shard, answers), why)
 		}
 	}
 	return out
+}
+
+// told is what a shard's own processes say that it waits for.
+func told(shard int, answers []Holding) string {
+	for _, a := range answers {
+		for _, h := range a.Shards {
+			if h.Shard == shard && h.Waits != "" {
+				return h.Waits
+			}
+		}
+	}
+	return ""
 }
 
 func pending(m *topology.Placement, shard int, names []string, answers []Holding) (why string) {

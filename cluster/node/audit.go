@@ -27,7 +27,7 @@ import (
 // Methods of the audit between processes.
 const (
 	methodWitness = "audit.Witness"
-	methodCopy    = "audit.Copy"
+	methodCopy    = member.MethodAuditCopy
 	methodSearch  = "audit.Search"
 
 	methodAuditHorizon = "audit.Horizon"
@@ -70,6 +70,7 @@ func (b *Base) openAudit() error {
 	b.audit.held = map[string]audit.Position{}
 	b.RPC.Handle(methodCopy, b.takeCopy)
 	b.RPC.Handle(member.MethodHandOver, b.serveHandOver)
+	b.RPC.Handle(member.MethodLostLog, b.serveLostLog)
 	b.access.Guard.Listen(b.writeDown)
 	b.access.Guard.OnFlush(b.audit.records.Flush)
 	b.RPC.Handle(methodWitness, b.seeLog)

@@ -115,6 +115,19 @@ func (b *Base) handOver(ctx context.Context, h *member.HandOver) error {
 	return b.audit.copies.HandOver(b.Config.Name, b.audit.log, b.audit.records.Until(), stays, b.sendCopy(ctx, h.To))
 }
 
+// serveLostLog answers member.LostLog.
+func (b *Base) serveLostLog(_ context.Context, req []byte) ([]byte, error) {
+	var lost member.LostLog
+	if err := member.Read(req, &lost); err != nil {
+		return nil, err
+	}
+	noted, err := b.audit.copies.End(lost.Process, b.Clock.Now().UTC(), lost.Whole)
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(noted)
+}
+
 // takeCopy answers a process of the other carrier that has its copy here.
 func (b *Base) takeCopy(_ context.Context, req []byte) ([]byte, error) {
 	var batch audit.Batch

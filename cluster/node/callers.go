@@ -55,6 +55,7 @@ var Callers = map[string]rpc.Callers{
 	checksum.MethodSum:     {Members: true},
 	member.MethodHolding:   {Members: true},
 	member.MethodHandOver:  {Members: true},
+	member.MethodLostLog:   {Members: true},
 	member.MethodList:      {Members: true},
 	member.MethodChange:    {Members: true},
 	member.MethodFinish:    {Members: true},

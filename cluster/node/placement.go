@@ -12,7 +12,7 @@ import (
 // layoutOf is what a topology says of this node's groups.
 func (n *Node) layoutOf(t *topology.Topology) replica.Layout {
 	m, _ := t.Placement(n.Config.Carrier, n.Config.Subsystem)
-	l := replica.Layout{Version: m.Version, Holders: m.Holders}
+	l := replica.Layout{Version: m.Version, Holders: m.Holders, MoveRate: int64(t.MoveMiB) << 20}
 	for _, p := range t.Select(n.Config.Carrier, n.Config.Subsystem) {
 		if p.Nonvoter {
 			l.Nonvoters = append(l.Nonvoters, p.Name)

@@ -110,3 +110,9 @@ func (n *raftNode) change(f func(*raft.Raft) raft.Future) error {
 		return problem.Wrap(err, problem.Unknown, "the membership may or may not have changed", "look at the status and try again")
 	}
 }
+
+// rateTo is Layout.rateTo as things stand.
+func (n *raftNode) rateTo(id raft.ServerID) int64 {
+	name, _ := splitID(id)
+	return n.layout.Load().rateTo(n.shard, name, n.members())
+}

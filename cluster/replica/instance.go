@@ -44,12 +44,12 @@ func raftConfig(t *Tuning, self raft.ServerID) *raft.Config {
 }
 
 // newInstance starts raft on a log and a state.
-func newInstance(conf *raft.Config, logs *heldLog, votes raft.StableStore, fsm *state.FSM, l *layer, timeout time.Duration, f *followers, resume resumer) (*raftInstance, error) {
+func newInstance(conf *raft.Config, logs *heldLog, votes raft.StableStore, fsm *state.FSM, l *layer, timeout time.Duration, f *followers, resume resumer, rate func(raft.ServerID) int64) (*raftInstance, error) {
 	in := &raftInstance{notify: make(chan bool, 64), seen: make(chan raft.Observation, 16),
 		done: make(chan struct{}), idle: make(chan struct{})}
 	conf.NotifyCh = in.notify
 	in.trans = newTransport(l, timeout, conf.Logger, f, logs)
-	in.trans.resume = resume
+	in.trans.resume, in.trans.rate = resume, rate
 	var err error
 	in.raft, err = raft.NewRaft(conf, fsm, logs, votes, fsm.Snapshots(), in.trans)
 	if err != nil {

@@ -16,6 +16,8 @@ type Layout struct {
 	Version uint64
 	// Holders are the Peers that are to hold each shard. The first leads while it can.
 	Holders [][]string
+	// MoveRate is the bytes a second at which a shard is sent to a new holder; 0: 64 MiB.
+	MoveRate int64
 }
 
 func (l *Layout) placed() bool { return l.Version > 0 }

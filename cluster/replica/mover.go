@@ -1,8 +1,8 @@
 package replica
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -42,6 +42,8 @@ type mover struct {
 	changes changes
 	writes  turns
 	running atomic.Bool
+	stuck   atomic.Pointer[error] // of the last step
+	kept    atomic.Pointer[error] // of the last request to delete this copy
 
 	// Owned by who runs.
 	successor Member
@@ -53,11 +55,41 @@ type mover struct {
 func (m *mover) upkeep() {
 	if l := m.layout.Load(); l.placed() && m.raft.leads() {
 		m.spawnOnce(&m.running, func() {
-			if err := m.step(l); err != nil {
-				m.log.Debug("the shard is not in its place yet", "error", err)
+			was, err := m.waits(), m.step(l)
+			if m.stuck.Store(&err); err != nil && m.waits() != was {
+				m.log.Info("the shard is not in its place yet", "error", err)
 			}
 		})
 	}
+}
+
+// waits is Status.MoveWaits.
+func (m *mover) waits() string {
+	if err := m.stuck.Load(); err != nil && *err != nil && m.raft.leads() {
+		return (*err).Error()
+	}
+	if err := m.kept.Load(); err != nil && problem.Is(*err, problem.Conflict) && !m.layout.Load().wants(m.shard, m.cfg.Name) {
+		return problem.From(*err).Message + ": " + problem.From(*err).Fix
+	}
+	return ""
+}
+
+// unfit says why the first holder that is not fit is not.
+func unfit(holders []string, fit []Member, heard map[string]hello, version uint64) error {
+	for _, name := range holders {
+		switch h, answers := heard[name]; {
+		case votes(fit, name):
+		case !answers:
+			return fmt.Errorf("%s does not answer the leader", name)
+		case h.version != version:
+			return fmt.Errorf("%s has version %d of the placement, not %d", name, h.version, version)
+		case h.life == "":
+			return fmt.Errorf("%s has not opened its copy", name)
+		default:
+			return fmt.Errorf("%s does not keep up with the leader", name)
+		}
+	}
+	return nil
 }
 
 // step adds, then hands over, then removes: a group never has fewer copies for moving.
@@ -93,10 +125,10 @@ func (m *mover) step(l *Layout) error {
 	}
 	switch {
 	case len(added) > 0:
-		return errors.Join(added...)
+		return cmp.Or(added...)
 	case !whole || len(fit) <= len(holders)/2:
 		m.successor = Member{}
-		return errors.New("its holders are not there")
+		return unfit(holders, fit, heard, l.Version)
 	case !slices.Contains(holders, m.cfg.Name):
 		return m.handOver(fit[0], l)
 	case len(leaving) > 0:
@@ -113,7 +145,14 @@ func (m *mover) step(l *Layout) error {
 func (m *mover) add(one Member) error {
 	ctx, cancel := context.WithTimeout(m.ctx, m.cfg.Tuning.RPCTimeout)
 	defer cancel()
-	return m.changes.addLife(ctx, one.Name, one.Life)
+	switch err := m.changes.addLife(ctx, one.Name, one.Life); {
+	case err == nil:
+		return nil
+	case ctx.Err() != nil:
+		return fmt.Errorf("%s is catching up", one.Name)
+	default:
+		return fmt.Errorf("%s is not taken in: %w", one.Name, err)
+	}
 }
 
 // handOver lets no entry with facts be under way, so that no write's outcome is lost.

@@ -344,3 +344,25 @@ func TestWritersSendInRounds(t *testing.T) {
 		t.Errorf("forwards in %v, commits in %v", forward, commit)
 	}
 }
+
+// Goal: the leader says what a move waits for, and no longer when it has ended.
+func TestAStuckMoveSaysWhy(t *testing.T) {
+	t.Parallel()
+	w := newPlaced(t, "ab", "a")
+	w.startAll()
+	w.settled()
+	a := w.node("a")
+	says := func(why string) {
+		until(t, "the leader to say: "+why, func() bool { return a.Status()[0].MoveWaits == why && a.Holding().Shards[0].Waits == why })
+	}
+	if err := a.SetLayout(Layout{Peers: w.names, Version: 2, Holders: [][]string{w.names}}); err != nil {
+		t.Fatal(err)
+	}
+	says("b has version 1 of the placement, not 2")
+	w.node("b").shut()
+	says("b does not answer the leader")
+	w.place("ab")
+	w.start("b")
+	w.settled()
+	says("")
+}

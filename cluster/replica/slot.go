@@ -119,7 +119,8 @@ func (s *slot) follow(ctx context.Context) {
 			err = s.open()
 		case !wanted && g != nil:
 			again = time.After(s.cfg.Tuning.Heartbeat / 2)
-			if why := s.askRelease(ctx, g); why == nil {
+			why := s.askRelease(ctx, g)
+			if g.mover.kept.Store(&why); why == nil {
 				err = s.drop(ctx, g, l)
 			} else if problem.Is(why, problem.Conflict) && !warned {
 				warned = true

@@ -22,7 +22,7 @@ type travelling struct {
 	sent chan error
 }
 
-func travel(t *testing.T, size int64, data io.Reader) travelling {
+func travel(t *testing.T, size int64, data io.Reader, tune ...func(*transport)) travelling {
 	in := &listener{conns: make(chan net.Conn)}
 	l := newLayer(in, "a/1", dialFunc(func(context.Context, string, string) (net.Conn, error) {
 		near, far := net.Pipe()
@@ -31,6 +31,9 @@ func travel(t *testing.T, size int64, data io.Reader) travelling {
 	}), func(life string) string { return life })
 	tr := newTransport(l, 3*time.Second, hclog.NewNullLogger(), new(followers), newHeldLog(raft.NewInmemStore(), 1, nil))
 	t.Cleanup(func() { tr.Close() })
+	for _, set := range tune {
+		set(tr)
+	}
 	sent := make(chan error, 1)
 	go func() {
 		sent <- tr.InstallSnapshot("a/1", "a/1", &raft.InstallSnapshotRequest{Size: size}, new(raft.InstallSnapshotResponse), data)

@@ -23,6 +23,7 @@ type Status struct {
 	RulesKnown  uint32    // the newest that this build has
 	Differs     uint64    // samples that the leader judged otherwise than this replica, of the same build
 	Members     []Member
+	MoveWaits   string   `json:",omitempty"` // what keeps this copy, or the group that it leads, from following the map
 	Lost        []string // members that came back without their disks, when those were most; else none
 	Failed      string   // why this node must stop; "" while it is well
 }

@@ -23,12 +23,13 @@ import (
 // found by a type assertion, and hiding it would turn pre-vote off.
 type transport struct {
 	*raft.NetworkTransport
-	followers *followers             // is told who answers this leader
-	logs      *heldLog               // is told what they have
-	snapshots *raft.NetworkTransport // sends nothing else
-	resume    resumer                // nil: snapshots are sent whole
-	ctx       context.Context        // of snapshotConns
-	cancel    func()                 // ends snapshotConns
+	followers *followers                // is told who answers this leader
+	logs      *heldLog                  // is told what they have
+	snapshots *raft.NetworkTransport    // sends nothing else
+	resume    resumer                   // nil: snapshots are sent whole
+	rate      func(raft.ServerID) int64 // as Layout.rateTo; nil: no limit
+	ctx       context.Context           // of snapshotConns
+	cancel    func()                    // ends snapshotConns
 }
 
 var (
@@ -71,6 +72,9 @@ func (t *transport) InstallSnapshot(id raft.ServerID, to raft.ServerAddress, req
 	}
 	if t.resume != nil {
 		err = t.resume(t.ctx, id, req, data)
+	}
+	if t.rate != nil {
+		data = &throttled{Reader: data, ctx: t.ctx, rate: func() int64 { return t.rate(id) }}
 	}
 	if err == nil {
 		err = t.snapshots.InstallSnapshot(id, to, req, resp, data)

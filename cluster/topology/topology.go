@@ -52,6 +52,8 @@ type Topology struct {
 	Processes []Process      `json:"processes"`
 	// Placements are the maps of the subsystems whose processes hold only some shards.
 	Placements []Placement `json:"placements,omitempty"`
+	// MoveMiB is how many MiB of a shard are sent to a new holder in a second; 0: the usual.
+	MoveMiB int `json:"move_mib_per_s,omitempty"`
 }
 
 // ShardsOf is how many groups a subsystem is cut into; at least 1.
