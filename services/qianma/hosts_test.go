@@ -243,12 +243,27 @@ func TestWhoLeftIsDismissed(t *testing.T) {
 	c.write(net, "u1=1", "us4=5", "m1=4")
 	c.apply("--folders", "--yes")
 	c.plan(3, "- us3: leaves the province with unicom-middlestore-2")
-	c.apply()
+	store := filepath.Join(c.root, "us3-3", "unicom", "unicom-middlestore-2", "store")
+	c.must(os.MkdirAll(store, 0o700))
+	if err := u3.Retire(t.Context(), "unicom-middlestore-2"); !problem.Is(err, problem.Conflict) {
+		t.Errorf("the store of a process that runs: %v", err)
+	}
+	out := c.apply()
+	if _, err := os.Stat(store); err == nil {
+		t.Errorf("its store is left:\n%s", out)
+	}
 	c.waitForExit(filepath.Join(c.root, "us3-3"))
 	if _, err := u3.Host(t.Context()); !problem.Is(err, control.NotRunning) {
 		t.Errorf("u3 is still at work: %v", err)
 	}
 	c.plan(0)
+
+	c.write(net, "u1=1", "m1=4")
+	c.apply("--folders", "--yes")
+	c.apply()
+	c.write(net, "u1=1", "us5=6", "m1=4")
+	c.add("move_mib_per_s: 8")
+	c.plan(3, "runs unicom-middlestore-4", "move_mib_per_s changes from none to 8") // no name is used twice
 }
 
 // TestWhatIsLeftBehindHoldsNoLock starts a supervisor with a file open, as a script

@@ -149,6 +149,8 @@ func (j *job) dismissParting(ctx context.Context) error {
 		return err
 	}
 	d.stopped = nil // nobody has agreed to start what was stopped meanwhile
+	d.notes = j.notes
+	defer func() { j.notes = d.notes }()
 	return (&job{Command: &again, draft: d, out: j.out}).enact(ctx)
 }
 

@@ -135,6 +135,8 @@ func (d *draft) folderOf(h province.Host, a answer) province.Manifest {
 	return m
 }
 
+const storesGo = "; their stores are deleted where the carrier has other copies"
+
 // comparePlaces lists the hosts and processes that come, go or move.
 func (d *draft) comparePlaces() {
 	note := func(sign, host, what string, confirm bool) {
@@ -153,7 +155,7 @@ func (d *draft) comparePlaces() {
 		confirm := !d.former.Agreed || machineOf(last) == machineOf(old) && slices.Equal(last.Processes, old.Processes)
 		h, stays := named(d.site.Hosts, old.Name)
 		if !stays {
-			note("-", old.Name, "leaves the province with "+list(old.Processes)+"; its data stays there", confirm)
+			note("-", old.Name, "leaves the province with "+list(old.Processes)+storesGo, confirm)
 			continue
 		}
 		if old.Address != h.Address {
@@ -165,7 +167,7 @@ func (d *draft) comparePlaces() {
 			note("~", h.Name, "its data lies in "+h.Folder+", not in "+old.Folder, confirm)
 		}
 		if less := without(old.Processes, h.Processes); len(less) > 0 {
-			note("-", h.Name, "no longer runs "+list(less), confirm)
+			note("-", h.Name, "no longer runs "+list(less)+storesGo, confirm)
 		}
 	}
 }
@@ -255,6 +257,14 @@ func (d *draft) compareListings(h province.Host, has json.RawMessage, accessChan
 	var old topology.Topology
 	if json.Unmarshal(has, &old) != nil {
 		return false
+	}
+	rate := func(t *topology.Topology) json.RawMessage {
+		raw, _ := json.Marshal(topology.Topology{MoveMiB: t.MoveMiB}) // of a number
+		return raw
+	}
+	for _, c := range differences(rate(&old), rate(d.site.Topology)) {
+		found = true
+		d.add(h.Name, c)
 	}
 	for _, p := range d.site.Topology.Processes {
 		was, ok := old.Find(p.Name)

@@ -33,6 +33,7 @@ type draft struct {
 	before  []province.Host // as they were written last
 	former  former          // as they were before that, while something is left to take away
 	backup  []province.Host // of a restored province that is yet to be written: those that the file has too
+	named   []province.Host // see everNamed
 	old     *topology.Topology
 	answers map[machine]answer // nil: nobody was asked
 
@@ -161,6 +162,7 @@ func (d *draft) read(l province.Layout) (err error) {
 	default:
 		d.old = old
 	}
+	d.named = everNamed(l)
 	d.former, err = readFormer(l)
 	return err
 }
@@ -206,7 +208,7 @@ func (d *draft) ask(ctx context.Context, l province.Layout) {
 // wanted is the site that the file describes. One that is restored keeps the backup's access mode and rule for grants.
 func (d *draft) wanted(restored bool) province.Site {
 	f := d.file
-	t, hosts := place(f, slices.Concat(d.backup, d.machines()))
+	t, hosts := place(f, slices.Concat(d.named, d.backup, d.machines()))
 	backbones := 0
 	if !f.External() {
 		backbones = len(f.Running(province.Carriers[0], "backbone"))

@@ -123,10 +123,7 @@ func (j *job) takeAway(ctx context.Context, runs bool) error {
 			j.out.Println("no process answers: nothing is taken away on the hosts until they run")
 			return j.remember()
 		}
-		if err := j.handOver(ctx, leaving); err != nil {
-			return err
-		}
-		if err := j.end(ctx, leaving); err != nil {
+		if err := j.depart(ctx, leaving); err != nil {
 			return err
 		}
 	}
@@ -180,6 +177,9 @@ func (j *job) safe(ctx context.Context) (runs bool, err error) {
 	if err == nil && len(cost) > 0 {
 		err = j.until(ctx, min(j.Wait, steadyMax), func(r status.Report) error { return risk(j.former.groups(r), cost...) })
 	}
+	if err == nil && !j.Lost && j.former.Hosts == nil { // else the report is of the successors
+		err = j.until(ctx, min(j.Wait, steadyMax), unshared(lost))
+	}
 	if !j.Lost && problem.Is(err, Risk) && !slices.ContainsFunc(lost, answers) {
 		p := problem.From(err)
 		err = problem.Wrap(err, Risk, p.Message, p.Fix+"; if the machines that do not answer are gone for good, with their disks, add --lost")
@@ -219,51 +219,57 @@ func oneAtATime(moved []province.Host) error {
 	return nil
 }
 
-// end takes the votes of processes that leave for good, stops the processes, and ends the
-// supervisors of machines that are no part of the province any more.
-func (j *job) end(ctx context.Context, leaving []province.Host) error {
-	ctx, cancel := context.WithTimeout(ctx, j.Wait)
-	defer cancel()
-	for _, old := range leaving {
-		for _, name := range old.Processes {
-			subsystem := province.SubsystemOf(name)
-			if _, placed := j.site.Topology.Placement(old.Carrier, subsystem); j.leaves(name) && votes(subsystem) && !placed {
-				if err := j.removeVote(ctx, old, name); err != nil {
-					return fmt.Errorf("the vote of %s: %w", name, err)
-				}
+// stop takes the votes of a machine's processes that leave for good, and stops those that it loses.
+func (j *job) stop(ctx context.Context, old province.Host) error {
+	for _, name := range old.Processes {
+		subsystem := province.SubsystemOf(name)
+		if _, placed := j.site.Topology.Placement(old.Carrier, subsystem); j.leaves(name) && votes(subsystem) && !placed {
+			if err := j.removeVote(ctx, old, name); err != nil {
+				return fmt.Errorf("the vote of %s: %w", name, err)
 			}
 		}
-		if _, answers := j.answer(old); !answers {
-			continue
-		}
-		c, err := fleet.Client(province.Layout(j.Data), old)
-		if err != nil {
-			return err
-		}
-		done := func(err error) bool {
-			return err == nil || problem.Is(err, control.NotRunning) || problem.Is(err, problem.NotFound)
-		}
-		for _, name := range j.loses(old) {
-			if _, err := c.Do(ctx, name, control.Stop); !done(err) {
-				return err
-			}
-		}
-		if j.stays(old) {
-			continue
-		}
-		if err := c.Dismiss(ctx); !done(err) {
-			return err
-		}
-		for tick := time.Tick(pace / 2); ; <-tick { // until it is gone: the next one may need its port
-			if _, err := c.Host(ctx); err != nil {
-				break
-			}
-		}
-		if ctx.Err() != nil {
-			return problem.Wrap(ctx.Err(), problem.Unavailable, "the supervisor of "+old.Name+" has not ended in time", "stop the service qianma there, then apply again")
-		}
-		delete(j.answers, machineOf(old))
 	}
+	if _, answers := j.answer(old); !answers {
+		return nil
+	}
+	c, err := fleet.Client(province.Layout(j.Data), old)
+	if err != nil {
+		return err
+	}
+	for _, name := range j.loses(old) {
+		if _, err := c.Do(ctx, name, control.Stop); !ended(err) {
+			return err
+		}
+	}
+	return nil
+}
+
+func ended(err error) bool {
+	return err == nil || problem.Is(err, control.NotRunning) || problem.Is(err, problem.NotFound)
+}
+
+// dismiss ends the supervisor of a machine that is no part of the province any more.
+func (j *job) dismiss(ctx context.Context, old province.Host) error {
+	if _, answers := j.answer(old); !answers || j.stays(old) {
+		return nil
+	}
+	c, err := fleet.Client(province.Layout(j.Data), old)
+	if err != nil {
+		return err
+	}
+	if err := c.Dismiss(ctx); !ended(err) {
+		return err
+	}
+	for tick := time.Tick(pace / 2); ; <-tick { // until it is gone: the next one may need its port
+		if _, err := c.Host(ctx); err != nil {
+			break
+		}
+	}
+	if ctx.Err() != nil {
+		return problem.Wrap(ctx.Err(), problem.Unavailable, "the supervisor of "+old.Name+" has not ended in time", "stop the service qianma there, then apply again")
+	}
+	delete(j.answers, machineOf(old))
+	j.note(old.Folder + " at " + old.Address + " keeps the keys and audit logs of " + old.Name + ": erase the disk before it is used otherwise")
 	return nil
 }
 

@@ -92,6 +92,9 @@ func (m mover) publish(ctx context.Context, s shift, holders [][]string) error {
 	return nil
 }
 
+// quietMove is how long a move may take before apply says what it waits for.
+const quietMove = 10 * time.Second
+
 // settle waits until every shard of a cluster is where the map has it.
 func (m mover) settle(ctx context.Context, s shift) error {
 	w, err := world.Open(m.Data)
@@ -101,7 +104,7 @@ func (m mover) settle(ctx context.Context, s shift) error {
 	defer w.Close()
 	calls := w.Calls()
 	defer calls.Close()
-	for end := time.Now().Add(m.Wait); ; {
+	for began, told := time.Now(), ""; ; {
 		pending := member.Pending(ctx, calls, w.Topology, s.carrier, s.subsystem)
 		maps.DeleteFunc(pending, func(shard int, _ string) bool { // it may be on its way to a host that has died: its own turn comes
 			return slices.ContainsFunc(w.Topology.Holders(s.carrier, s.subsystem, shard), func(p topology.Process) bool { return slices.Contains(m.parting, p.Name) })
@@ -109,9 +112,12 @@ func (m mover) settle(ctx context.Context, s shift) error {
 		if len(pending) == 0 {
 			return nil
 		}
-		if shard := slices.Min(slices.Collect(maps.Keys(pending))); time.Now().After(end) {
+		if shard := slices.Min(slices.Collect(maps.Keys(pending))); time.Since(began) > m.Wait {
 			return problem.New(problem.Unavailable, fmt.Sprintf("shard %d of %s has not moved in time: %s", shard, &s, pending[shard]),
 				"it goes on by itself, as qianma status shows; apply again for the rest, with a longer --wait for large shards")
+		} else if why := pending[shard]; why != told && time.Since(began) > quietMove {
+			told = why
+			m.out.Printf("shard %d of %s waits: %s\n", shard, &s, why)
 		}
 		select {
 		case <-time.After(pace):

@@ -1,7 +1,10 @@
 package apply
 
 import (
+	"io/fs"
 	"net"
+	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 
@@ -13,9 +16,9 @@ import (
 
 // place gives every process a name, a host and its ports. Names stay with their hosts:
 // a process is known by its name, and whoever takes it over is filled by its peers. A
-// host that is new gets names that nobody has.
+// host that is new gets names that nobody has had.
 func place(f *inventory.File, before []province.Host) (*topology.Topology, []province.Host) {
-	t := &topology.Topology{Province: f.Province, Carriers: province.Carriers, Shards: f.Shards}
+	t := &topology.Topology{Province: f.Province, Carriers: province.Carriers, Shards: f.Shards, MoveMiB: f.MoveMiB}
 	if t.Shards == nil {
 		t.Shards = map[string]int{}
 	}
@@ -43,6 +46,16 @@ func place(f *inventory.File, before []province.Host) (*topology.Topology, []pro
 		}
 	}
 	return t, hosts
+}
+
+// everNamed are the processes that a directory has made certificates for, on hosts without a name.
+// A new process with such a name would pass for one that has lost its audit log.
+func everNamed(l province.Layout) (hosts []province.Host) {
+	for _, carrier := range province.Carriers {
+		names, _ := fs.Glob(os.DirFS(filepath.Join(string(l), carrier)), carrier+"-*-*") // the pattern is well-formed
+		hosts = append(hosts, province.Host{Carrier: carrier, Processes: slices.DeleteFunc(names, func(name string) bool { return !keepsLog(name) })})
+	}
+	return hosts
 }
 
 // ordinals are the numbers that processes have had: by host, and the last of each kind.

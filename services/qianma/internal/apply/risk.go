@@ -6,6 +6,7 @@ import (
 
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
+	"qianma/services/qianma/internal/control"
 	"qianma/services/qianma/internal/status"
 )
 
@@ -58,4 +59,33 @@ func orphaned(r status.Report, subsystems []string, leaves func(process string) 
 		}
 	}
 	return nil
+}
+
+// unshared refuses to take away a carrier's last process of a subsystem before one that stays has
+// all that it held when it was first heard: its successor is filled from the other carrier.
+// Of a dead machine nothing can be saved.
+func unshared(taken []string) func(status.Report) error {
+	goals := map[string]status.Marks{}
+	return func(r status.Report) error {
+		for _, name := range taken {
+			p := r.Find(name)
+			stay := slices.DeleteFunc(slices.Clone(r.Processes), func(o status.Process) bool { return o.Subsystem != p.Subsystem || slices.Contains(taken, o.Name) })
+			if !votes(p.Subsystem) || slices.ContainsFunc(stay, func(o status.Process) bool { return o.Carrier == p.Carrier && !o.Nonvoter }) {
+				continue
+			}
+			if p.Marks == nil && !p.Ready && r.Supervisor != nil && p.State != string(control.Unreached) {
+				return problem.New(Risk, name+" does not answer, and may have facts that nobody else has; nothing was changed", "start it, then apply again")
+			}
+			if goals[name] == nil {
+				goals[name] = p.Marks
+			}
+			for origin, goal := range goals[name] {
+				if goal.Seq > 0 && !slices.ContainsFunc(stay, func(o status.Process) bool { return o.Marks[origin].Seq >= goal.Seq }) {
+					return problem.New(Risk, name+" has facts that no process that stays is seen to have; nothing was changed",
+						"change one carrier at a time, when the other runs and qianma verify says equal")
+				}
+			}
+		}
+		return nil
+	}
 }

@@ -122,3 +122,8 @@ func (c *Client) Use(ctx context.Context, process, build string) error {
 func (c *Client) Empty(ctx context.Context, process string) error {
 	return c.call(ctx, http.MethodDelete, "/stores/"+url.PathEscape(process), nil, nil)
 }
+
+// Retire deletes the stores of a process that has left the province. One that runs is refused.
+func (c *Client) Retire(ctx context.Context, process string) error {
+	return c.call(ctx, http.MethodDelete, "/retired/"+url.PathEscape(process), nil, nil)
+}

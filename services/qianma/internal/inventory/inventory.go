@@ -46,6 +46,7 @@ type File struct {
 	Ratio     float64        `yaml:"traces_ratio"`   // share of tubes; 0: one in a thousand
 	Shards    map[string]int `yaml:"shards"`         // groups by subsystem; fixed when the province is made
 	Replicas  int            `yaml:"replicas"`       // of each placed shard at a carrier with so many hosts; 0: as many as it has, at least three
+	MoveMiB   int            `yaml:"move_mib_per_s"` // at which a shard is sent to a new holder; 0: 64
 	Drills    bool           `yaml:"drills"`         // drills may break processes from inside
 	Folder    string         `yaml:"folder"`         // where data lies on every host
 	Port      int            `yaml:"port"`           // first of the Ports that a host uses

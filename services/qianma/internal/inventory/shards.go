@@ -38,8 +38,11 @@ func (f *File) ReplicasOn(hosts, had int) int {
 	return (min(n, hosts) - 1) | 1
 }
 
-// replicas judges the fields that say who votes.
+// replicas judges the fields that say who votes, and how fast that changes.
 func (j *judge) replicas(f *File) {
+	if f.MoveMiB < 0 || f.MoveMiB > 100000 {
+		j.say("move_mib_per_s", fmt.Sprintf("a shard cannot move at %d MiB a second", f.MoveMiB), "write 1 to 100000, or leave it out")
+	}
 	if f.Replicas != 0 && f.Replicas != 3 && f.Replicas != 5 {
 		j.say("replicas", fmt.Sprintf("a shard cannot have %d replicas at a carrier", f.Replicas), "write 3 or 5")
 	}

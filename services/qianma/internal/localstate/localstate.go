@@ -27,7 +27,7 @@ const (
 	Witnessed = AuditDir + "/" + audit.MarksFile
 )
 
-// ArchiveDir is the directory of a data directory with the restored audit logs that no process has.
+// ArchiveDir is the directory of a data directory with the audit logs that no process has: restored ones, and those of processes that have left.
 const ArchiveDir = "audit-archive"
 
 var segmentName = regexp.MustCompile(`^[0-9]{16}\.log$`)

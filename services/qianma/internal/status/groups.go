@@ -18,12 +18,13 @@ type Group struct {
 	Carrier   string    `json:"carrier"`
 	Subsystem string    `json:"subsystem"`
 	Shard     int       `json:"shard"`
-	Placed    bool      `json:"placed"`         // it lies on some of the subsystem's processes, by a map
-	Leader    string    `json:"leader"`         // "": none answers
-	Holders   []string  `json:"holders"`        // that should vote
-	Voters    []string  `json:"voters"`         // that do; the holders where no replica says
-	Serving   []string  `json:"serving"`        // of the voters
-	Swept     time.Time `json:"swept,omitzero"` // when its leader's last sweep ended
+	Placed    bool      `json:"placed"`          // it lies on some of the subsystem's processes, by a map
+	Leader    string    `json:"leader"`          // "": none answers
+	Holders   []string  `json:"holders"`         // that should vote
+	Voters    []string  `json:"voters"`          // that do; the holders where no replica says
+	Serving   []string  `json:"serving"`         // of the voters
+	Swept     time.Time `json:"swept,omitzero"`  // when its leader's last sweep ended
+	Waits     string    `json:"waits,omitempty"` // what a move waits for
 }
 
 // replica is what a process says in its status of a shard on its disk.
@@ -33,6 +34,7 @@ type replica struct {
 	Term, Applied       uint64
 	Format, FormatKnown uint32
 	Swept               time.Time
+	MoveWaits           string
 	Members             []member.Member
 }
 
@@ -118,6 +120,7 @@ func (g *Group) hear(cluster []Process) {
 		if cmp.Or(cmp.Compare(s.Term, best.Term), cmp.Compare(s.Applied, best.Applied)) > 0 {
 			best = s
 		}
+		g.Waits = cmp.Or(g.Waits, s.MoveWaits)
 		if s.Role == "leader" && s.Term >= led {
 			g.Leader, g.Swept, led = p.Name, s.Swept, s.Term
 		}
@@ -171,6 +174,9 @@ func groups(out *term.Output, r Report) []string {
 			if len(names) > 0 {
 				notes = append(notes, []string{"not serving: ", "joining: ", "leaving: "}[i]+numbers(names...))
 			}
+		}
+		if g.Waits != "" {
+			notes = append(notes, g.Waits)
 		}
 		spare := fmt.Sprint(g.Spare())
 		if g.Spare() < 0 {

@@ -1,4 +1,5 @@
 // Package teardown is one data directory's part in `qianma close`, and the documents that come of it.
+// Retire deletes the stores of one process, for `qianma apply`.
 //
 // A directory is destroyed only for a warrant that both carriers signed and that names it. Only
 // files with Qianma's own names are deleted, and none through a symbolic link. Every step may be

@@ -196,3 +196,15 @@ func TestEveryChangedByteFails(t *testing.T) {
 		raw[i] ^= bit
 	}
 }
+
+func TestARetiredProcessLosesItsStoresAlone(t *testing.T) {
+	dir := string(newFixture(t).Layout)
+	for _, process := range []string{"unicom-vaccine-1", "unicom-vaccine-1", "secrets", ".", "photos"} {
+		check(Retire(dir, process))
+	}
+	for _, name := range slices.Concat(personal, logs, strangers) {
+		if _, err := os.Stat(filepath.Join(dir, name)); (err != nil) != (name == personal[0]) {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}

@@ -359,6 +359,9 @@ func (d *desk) handler() http.Handler {
 	mux.HandleFunc("DELETE /stores/{name}", func(w http.ResponseWriter, r *http.Request) {
 		supervise.Answer(w, struct{}{}, d.empty(r.Context(), r.PathValue("name")))
 	})
+	mux.HandleFunc("DELETE /retired/{name}", func(w http.ResponseWriter, r *http.Request) {
+		supervise.Answer(w, struct{}{}, d.retire(r.PathValue("name")))
+	})
 	mux.HandleFunc("GET /parcel", func(w http.ResponseWriter, _ *http.Request) {
 		m, err := province.ReadManifest(d.t.Layout.Parcel())
 		supervise.Answer(w, m, err)
@@ -407,6 +410,14 @@ func (d *desk) empty(ctx context.Context, name string) error {
 	}
 	_, err := d.s.Do(ctx, name, control.Start)
 	return err
+}
+
+// retire answers control.Client.Retire.
+func (d *desk) retire(name string) error {
+	if slices.ContainsFunc(d.s.List(), func(p control.Process) bool { return p.Name == name && p.State != control.Stopped }) {
+		return problem.New(problem.Conflict, name+" is not stopped, and keeps its stores", "take it out of province.yaml, then qianma apply")
+	}
+	return teardown.Retire(string(d.t.Layout), name)
 }
 
 func signalOnce(c chan<- struct{}) {

@@ -2,19 +2,23 @@ package up
 
 import (
 	"net/url"
+	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 
 	"qianma/cluster/problem"
+	"qianma/cluster/topology"
 	"qianma/services/qianma/internal/localstate"
 	"qianma/services/qianma/internal/province"
 )
 
-// localState answers a backup: a part of the file that the query names, or else the
+// localState answers a backup or apply: a part of the file that the query names, or else the
 // index of the process's audit log.
 func localState(t *province.Tenant, name string, q url.Values) (any, error) {
-	p, ok := t.Topology.Find(name)
-	if !ok || !slices.Contains(t.Host.Processes, name) {
+	p := topology.Process{Name: name, Carrier: t.Host.Carrier}
+	dirs, _ := os.ReadDir(filepath.Join(string(t.Layout), p.Carrier)) // also of those that have left
+	if !slices.Contains(t.Host.Processes, name) && !slices.ContainsFunc(dirs, func(d os.DirEntry) bool { return d.Name() == name }) {
 		return nil, problem.New(problem.NotFound, "no process here is called "+name, "qianma processes lists the names")
 	}
 	if !q.Has("file") {
