@@ -129,6 +129,19 @@ func TestExchangeAnEndKeepsNoAnswerAway(t *testing.T) {
 	}
 }
 
+func TestExchangeACarrierThatIsCutOffGivesNoLastAnswer(t *testing.T) {
+	n, tianjin, guizhou := twoProvinces(t)
+	tianjin.restricts(1, "confirmed", "")
+	tianjin.loses(0)
+	guizhou.receives(1, "120000")
+	guizhou.stops(1, `"accepted":1`)
+	n.after(0)
+	guizhou.shows(1, "green never_tested")
+	tianjin.apart.Store(false)
+	n.after(0)
+	guizhou.shows(1, "red confirmed")
+}
+
 func TestExchangeAnErasedArrivalHidesNoLaterMeasure(t *testing.T) {
 	n, tianjin, guizhou := twoProvinces(t)
 	tianjin.receives(1, "520000")

@@ -16,6 +16,9 @@ import (
 // awaited is for how long after a swab its result is waited for.
 const awaited = 2 * retention.Day
 
+// lagMax is how many milliseconds before an end a last answer may be complete. One that lags more is of a site that is cut off.
+const lagMax = 30_000
+
 // Following is what an arrival has to do with one province.
 type Following struct {
 	Arrival
@@ -46,15 +49,16 @@ func (a Arrival) Followings(entries []stored.Entry, trusted peers.List, rs *colo
 				f.Senders = append(f.Senders, s.Peer)
 			}
 		}
-		f.Open = !a.Follows(now) && (f.owesAnswer(now) || f.mayColour(merge(heard, entries), rs, now))
+		f.Open = !a.Follows(now) && (f.owesAnswer(heard, now) || f.mayColour(merge(heard, entries), rs, now))
 		all = append(all, f)
 	}
 	return all
 }
 
 // owesAnswer reports whether nothing was stated since an early end. One hand makes that, so it must keep no news away.
-func (f Following) owesAnswer(now int64) bool {
-	return now < f.Until && f.HeardAt <= f.End && f.Peer.Since <= f.End
+func (f Following) owesAnswer(heard []statement, now int64) bool {
+	answers := func(s statement) bool { return s.MadeAt > f.End && cmp.Or(s.CompleteAt, s.MadeAt) > f.End-lagMax }
+	return now < f.Until && f.Peer.Since <= f.End && !slices.ContainsFunc(heard, answers)
 }
 
 func (f Following) mayColour(k Known, rs *colour.RuleSet, now int64) bool {

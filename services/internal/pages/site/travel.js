@@ -62,7 +62,7 @@ screens.travel = async (box, p) => {
       const got = await readAbout("/v1/arrivals", p.person);
       if (!wanted()) return;
       ui.put(lists, travelLists(got, (a) => send("/v1/arrivals/end", { person: p.person, arrival: a.id })));
-      const asking = got.arrivals.some((a) => a.state === "checking" || a.provinces.some((o) => o.state === "asking"));
+      const asking = got.arrivals.some((a) => (a.state === "checking" && tries === 1) || a.provinces.some((o) => o.state === "asking"));
       if (asking && tries < ASKING_READS) setTimeout(() => wanted() && read(tries + 1), 1000 << tries);
       else if (tries) resume(); // the code may have changed
     } catch (e) { if (wanted()) ui.put(lists, ui.notice("bad", "", ui.why(e))); }
