@@ -283,6 +283,14 @@ profile: ## measure services/province.pgo anew, which optimises builds; four min
 bench-audit: ## search an audit log of ten million entries; 3 GiB of disk for some minutes
 	go test ./cluster/audit -run '^$$' -bench Search -benchtime 1x -entries 10000000 -v
 
+.PHONY: exchange
+exchange: build ## real provinces: a ring of three, the line cut for CUT (5m), carriers cut apart and lost, a restore
+	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run '^TestExchange' -count 1 -v -timeout 30m ./services/systemtest -exchange.cut $(or $(CUT),5m)
+
+.PHONY: bench-travel
+bench-travel: build ## the CPU time of ARRIVALS (100000) and ten statements about each, in two real provinces
+	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run '^$$' -bench TravelDay -benchtime 1x -timeout 0 ./services/systemtest -exchange.arrivals $(or $(ARRIVALS),100000)
+
 .PHONY: bench-exchange
 bench-exchange: build ## time 100 results from one real province to the code in another
 	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run '^$$' -bench Exchange -benchtime 100x ./services/systemtest

@@ -25,8 +25,8 @@ type peerWorld struct {
 	division, second string
 }
 
-func startPeer(t testing.TB, name, division string) *peerWorld {
-	w := &peerWorld{start(t, "--access", "enforce", "--name", name, "--division", division), division, filepath.Join(t.TempDir(), "second", "pass")}
+func startPeer(t testing.TB, name, division string, args ...string) *peerWorld {
+	w := &peerWorld{start(t, append(args, "--access", "enforce", "--name", name, "--division", division)...), division, filepath.Join(t.TempDir(), "second", "pass")}
 	w.must("access", "enrol", regexp.MustCompile(`code +(\S+)`).FindStringSubmatch(w.must("access", "grant", "second", "--role", "operator"))[1], "--out", filepath.Dir(w.second))
 	return w
 }
