@@ -15,8 +15,6 @@ import (
 	"testing"
 	"time"
 
-	"qianma/chaos/link"
-	chaos "qianma/chaos/world"
 	"qianma/services/systemtest/internal/peer"
 )
 
@@ -42,22 +40,25 @@ func (w *peerWorld) fronts(cut *atomic.Bool) (args []string) {
 	return args
 }
 
-// cutsCarriers cuts them apart, and returns what heals that.
-func (w *peerWorld) cutsCarriers() (heal func()) {
-	links, err := chaos.Open(w.data)
-	if err != nil {
-		w.t.Fatal(err)
-	}
-	w.t.Cleanup(links.Close)
-	rule := link.Rule{ID: "apart", From: link.Selector{Carrier: "unicom"}, To: link.Selector{Carrier: "mobile"}, Both: true, Refuse: true, Reset: true}
-	if err := links.SetRule(w.t.Context(), rule, time.Hour); err != nil {
-		w.t.Fatal(err)
-	}
-	return func() {
-		if err := links.RemoveRule(w.t.Context(), rule.ID); err != nil {
-			w.t.Fatal(err)
+// cutCarriers has the proxy of a province's links cut them apart, and returns what heals that.
+func cutCarriers(t *testing.T, w *world) (heal func()) {
+	var links struct{ HTTP string }
+	readJSON(t, filepath.Join(w.data, "links.json"), &links)
+	order := func(method, rule string) {
+		req, err := http.NewRequest(method, "http://"+links.HTTP+"/rules", strings.NewReader(rule))
+		if err != nil {
+			t.Fatal(err)
+		}
+		res, err := client.Do(req)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if res.Body.Close(); res.StatusCode != http.StatusOK {
+			t.Fatalf("the links answer %s", res.Status)
 		}
 	}
+	order("POST", `{"id":"apart","from":{"carrier":"unicom"},"to":{"carrier":"mobile"},"both":true,"refuse":true,"reset":true}`)
+	return func() { order("DELETE", "") }
 }
 
 func (w *peerWorld) confirms(n int) {
@@ -145,7 +146,7 @@ func TestExchangeUnderFaults(t *testing.T) {
 	guizhou.comesTo("mobile", released, "green never_tested")
 	guizhou.comesTo("mobile", stopped, "red confirmed")
 
-	heal := tianjin.cutsCarriers()
+	heal := cutCarriers(t, tianjin.world)
 	tianjin.swabs(3)
 	tianjin.reports(3, 1, "positive")
 	guizhou.comesTo("mobile", tested, "red positive")
