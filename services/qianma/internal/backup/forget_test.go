@@ -48,6 +48,7 @@ type years struct {
 	doubted   bool
 	stalled   int64
 	unordered bool
+	erasing   uint64
 	named     bool // the recipients are
 }
 
@@ -90,7 +91,7 @@ func (y *years) on(day int) (*Backup, error) {
 	y.Helper()
 	k, last := y.taker()
 	k.calls, k.pieceBytes, k.doubted, k.votes.Now = y, 8<<10, y.doubted, dayOf(day).UnixMilli()
-	k.votes.Stalled, k.votes.Unordered = y.stalled, y.unordered
+	k.votes.Stalled, k.votes.Unordered, k.votes.Erasing = y.stalled, y.unordered, y.erasing
 	h := holders{reach: map[string]uint64{}}
 	for name, s := range y.up {
 		h.mark, h.names = s.holders().mark, append(h.names, name)
@@ -199,6 +200,29 @@ func TestWhatExpiresWithoutAPolicyCostsNoBackup(t *testing.T) {
 	y.good(13)
 	if all, _ := y.plain(); bytes.Contains(all, []byte("<0>6 ")) {
 		t.Error("under a policy, what was swept stays")
+	}
+}
+
+// Something expires daily, and people are erased on days 0 and 30.
+func TestBackupsReachBackAgainAfterAnErasure(t *testing.T) {
+	y := beginYears(t)
+	y.live(0, 40)
+	for day := 0; day <= 36; day += 2 {
+		y.erasing = uint64(1 + day/30)
+		y.s.sweep(1, only(uint64(day)))
+		y.good(day)
+		names, _ := y.f.names()
+		if want := map[int]int{12: 3, 28: 8, 36: 3}[day]; want != 0 && len(names) != want {
+			t.Errorf("day %d: %d backups, want %d", day, len(names), want)
+		}
+	}
+}
+
+func TestWhatAListSaysOfRetentionIsRead(t *testing.T) {
+	var f Forgetting
+	check(t, json.Unmarshal([]byte(`{"now":1,"unordered":true,"erasing":"2","erasing_since":3}`), &f))
+	if !f.Unordered || f.Erasing != 2 || f.ErasingSince != 3 {
+		t.Errorf("%+v", f)
 	}
 }
 

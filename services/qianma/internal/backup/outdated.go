@@ -25,12 +25,18 @@ const NotForgotten problem.Code = "backup_not_forgotten"
 // backup a day they are gone within the seven days that an erasure's receipt allows them.
 const grace = 5 * retention.Day
 
+// erasureTime is how long after an erasure a sweep may still be for that. Without a policy later ones
+// take only what expires by itself, which costs no backup.
+const erasureTime = 14 * retention.Day
+
 // Forgetting is what a backup knows of retention. Times are the province's, in Unix milliseconds.
 type Forgetting struct {
 	member.Retention
 	Outdated []Outdated `json:"outdated,omitempty"`
 	// Unfollowed is since when there are pieces of which no process tells what is left.
 	Unfollowed int64 `json:"unfollowed,omitempty"`
+	// ErasingSince is since when the sweeps have had their time for Erasing.
+	ErasingSince int64 `json:"erasing_since,omitempty"`
 }
 
 // Outdated says that the backups up to a name hold what was deleted after a time.
@@ -63,7 +69,7 @@ func (t *taker) askVotes(ctx context.Context, last *Backup) {
 		}
 	}
 	if t.votes.Now == 0 {
-		t.votes.Now, t.votes.Unordered = last.Retention.Now, last.Retention.Unordered
+		t.votes.Now, t.votes.Unordered, t.votes.Erasing = last.Retention.Now, last.Retention.Unordered, last.Retention.Erasing
 	}
 }
 
@@ -82,6 +88,7 @@ func (t *taker) date(b, last *Backup) error {
 	}
 	now = cmp.Or(now, b.Taken.UnixMilli())
 	b.Retention.Now, b.Retention.Unordered = now, t.votes.Unordered
+	t.dateErasures(&b.Retention, &last.Retention)
 	if len(names) == 0 {
 		return nil
 	}
@@ -90,7 +97,7 @@ func (t *taker) date(b, last *Backup) error {
 			b.Retention.Outdated = append(b.Retention.Outdated, Outdated{o.UpTo, min(o.After, now)})
 		}
 	}
-	if t.votes.Unordered && (last.Retention.Unordered || last.Retention.Now == 0) {
+	if b.Retention.Unordered && (last.Retention.Unordered || last.Retention.Now == 0) {
 		return nil
 	}
 	since := min(cmp.Or(last.Retention.Now, last.Taken.UnixMilli()), now)
@@ -101,6 +108,21 @@ func (t *taker) date(b, last *Backup) error {
 		b.Retention.Unfollowed = min(cmp.Or(last.Retention.Unfollowed, since), now)
 	}
 	return nil
+}
+
+// dateErasures has a province without a policy be Unordered again, once its erasures are carried out.
+func (t *taker) dateErasures(r, last *Forgetting) {
+	if r.Erasing = t.votes.Erasing; r.Erasing == 0 {
+		return
+	}
+	changed, hindered := r.Erasing != last.Erasing, t.doubted || t.votes.Stalled != 0 || len(t.unfollowed) > 0
+	if r.ErasingSince = min(last.ErasingSince, r.Now); changed || hindered && !last.Unordered {
+		r.ErasingSince = r.Now
+	}
+	if next := r.ErasingSince + retention.Day; last.Now < next && next <= r.Now {
+		t.swept = true // an erased grant shows in no chain
+	}
+	r.Unordered = r.Now-r.ErasingSince >= erasureTime
 }
 
 // clear removes what --keep and retention ask for, after the backup b was saved. ownKey: the key

@@ -136,7 +136,7 @@ func (f files) lines(ctx context.Context, p topology.Process, name string) ([]by
 	return readLines(chunk)
 }
 
-// readSwept is readLines for a file that is replaced at most once an hour. If that was between
+// readSwept is readLines for a file that is replaced hourly, and for an erasure. If that was between
 // two chunks, a second reading differs, and a third is whole.
 func readSwept(chunk func(offset int64) ([]byte, error)) ([]byte, error) {
 	chunks := 0
