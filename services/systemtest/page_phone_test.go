@@ -90,14 +90,16 @@ func (b *browser) phone(w *world) {
 	b.reload()
 	b.holds("the saved code shows, and does not look live", `document.body.dataset.fresh === "false" && !document.getElementById("picture").hidden && document.getElementById("state").textContent`)
 	b.look("phone-offline")
-	b.holds("a week after a closing the phone deletes its data", `(async () => {
-		const clear = Storage.prototype.clear, wiped = [];
+	b.holds("a week after a closing the phone deletes its data, if its owner agrees", `(async () => {
+		const clear = Storage.prototype.clear, asks = confirm, wiped = [];
 		Storage.prototype.clear = () => { throw new Error("wiped"); };
-		for (const days of [6, 8, 0]) {
+		for (const days of [6, 8, 9, 0]) {
+			window.confirm = () => days !== 9;
 			store.set("closes", days ? new Date(time.now() - days * 864e5).toUTCString() : null);
 			await doors.learn().catch(() => wiped.push(days));
 		}
 		Storage.prototype.clear = clear;
+		window.confirm = asks;
 		return String(wiped) === "8";
 	})()`)
 	b.offline(false)

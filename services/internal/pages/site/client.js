@@ -45,6 +45,7 @@ const doors = {
       markDemo();
     }).catch(() => { // the list of last time is as good, unless the province was to close and has been silent for a week
       if (time.now() - Date.parse(store.get("closes")) > 7 * 864e5) {
+        if (!confirm(lang === "en" ? "This service announced its end. If it has ended, delete its data here?" : "本服务曾通知关停。如确已关停，删除本机数据？")) return store.set("closes", new Date(time.now()).toUTCString());
         localStorage.clear();
         indexedDB.deleteDatabase("keys");
         location.replace(location.pathname);
