@@ -131,7 +131,7 @@ func OpenWithReaders(cfg node.Config, pages *web.Static, read Readers) (*Service
 	s.minutes, s.shown = minutes.Open(filepath.Join(cfg.Dir, "figures")), minutes.Open(filepath.Join(cfg.Dir, "figures", "shown"))
 	level := n.WatchLevel()
 	door := api.New(api.Config{
-		Proposals: s.proposals, Version: n.Replica.Rules, Minutes: s.minutes, Shown: s.shown, AskCounts: s.askCounts, CodesOnly: codesOnly, IssuePass: n.IssuePass,
+		Proposals: s.proposals, Version: n.Replica.Rules, Minutes: s.minutes, Shown: s.shown, AskCounts: s.askCounts, CodesOnly: codesOnly, IssuePass: n.IssuePass, Grants: n,
 		Closing: api.Closing{Topology: *n.Topology, Current: n.Current, Rehearsal: cfg.Drills, Sign: n.SignStatement},
 		AskBookings: func(ctx context.Context, p identity.Person) ([]byte, error) {
 			return n.BriefOf(ctx, catalog.Nucleic, p)

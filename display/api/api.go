@@ -109,6 +109,7 @@ func New(c Config) *API {
 	shared.Outside = codes.Contributed
 	restricted := roster.New(shared, codes, &c.Cache.roster)
 	keeper := keeping.New(o, codes, c.Chains, closing.IsOrdered)
+	keeper.Grants = c.Grants
 	previewer := &preview.Previewer{Codes: codes, Kinds: allKinds, Undo: editions.Undoer{Office: o, Roster: restricted}.Revisions, Detail: keeper.Detail, Receipt: keeper.Receipt, Retell: keeper.Retell}
 	listPart := lists.New(o, restricted, previewer)
 	taskPart := tasks.New(listPart, restricted, codes, &c.Cache.activity)
@@ -164,6 +165,7 @@ func New(c Config) *API {
 		a.looks.BoothPart(a.codes),
 		rulesets.New(o).Part(),
 		keeper.Part(),
+		{Jobs: []jobs.Job{keeping.GrantsJob(keeper), replica.Job("sweep-heads", shared.Lists.Sweep)}},
 		entered.Part(o, a.codes, book),
 		suppliers.Part(listPart, a.codes, book),
 		{Routes: o.Approvals.Routes(), Jobs: []jobs.Job{o.Approvals.Job(), replica.ProposalsJob(c.Vault)}},

@@ -85,6 +85,8 @@ type Config struct {
 	SearchAudit export.AuditSearch
 	// AskBookings reads a person's bookings for that copy. Nil: there are none.
 	AskBookings export.AskBookings
+	// Grants are erased with the people whom they name. Nil: there are none.
+	Grants keeping.Grants
 	// Version is that of the rules which a shard judges by. Nil: the newest; or, where Proposals
 	// are given, that of rules.Factory, whose machines know no proposals.
 	Version func(shard int) uint32

@@ -109,7 +109,7 @@ func TestWhoHasNoCodeIsErasedToo(t *testing.T) {
 func TestTheReceiptSaysWhatStays(t *testing.T) {
 	g := newGate(t)
 	p, _ := g.resident()
-	g.erases(p, "audit", "swabs", "grant", "lead", "appeal", "parted", "preserv")
+	g.erases(p, "audit", "swabs", "lead", "bare name", "preserv")
 }
 
 func TestAGuardiansCopyMasksAJoinedDocument(t *testing.T) {
@@ -173,6 +173,7 @@ func TestARepeatedApprovalErasesNoMore(t *testing.T) {
 	g := newGate(t)
 	p, _ := g.resident()
 	id := g.proposeAs(provincial, "/v1/erasures", naming(p, ""))
+	g.passes(time.Second)
 	g.dying().approvalSays(wholeApprover, id, "approval is committed")
 	g.imposes("monday", "", p)
 	g.passes(time.Hour)

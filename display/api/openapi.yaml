@@ -981,6 +981,8 @@ paths:
                         gate_looks: {type: integer}
                         travel: {type: object, description: "as GET /v1/arrivals, with telephones"}
                         bookings: {type: array, items: {type: object}}
+                        voided_swabs: {type: array, items: {type: object}}
+                        voided_doses: {type: array, items: {type: object}}
                         applications: {type: array, items: {type: object}}
                         contacts: {type: array, items: {type: object}}
                         leads: {type: array, items: {type: object}}
@@ -2836,7 +2838,8 @@ paths:
       x-scope: division
       summary: Erase a person, under all joined documents
       description: >
-        Two people of the person's county answer for it. The row has the remark person_erased, with details.gone_by. Refusals: person_unknown, person_preserved,
+        Two people of the person's county answer for it. The row has the remark person_erased, with details.gone_by. Where another person's record names them it also has
+        own_gone_by, and gone_by only if measures have a period. Refusals: grant_shared, person_unknown, person_preserved,
         person_restricted, decision_waits, person_coloured, result_awaited; at the approval they are details.cause of proposal_outdated.
         While data is stale or the other carrier does not answer: unavailable.
       parameters:
@@ -5009,7 +5012,7 @@ components:
         rejected: {type: string, description: the code that it was refused with after the approval}
         remark: {type: string, example: restriction_replaced, description: the code that it was taken with at the approval}
         message: {type: string, description: the sentence of rejected or remark}
-        details: {type: object, additionalProperties: {type: string}, description: "of an erasure: gone_by"}
+        details: {type: object, additionalProperties: {type: string}, description: "of an erasure: gone_by, own_gone_by"}
     RuleSets:
       type: object
       additionalProperties: false

@@ -6793,6 +6793,7 @@ type PersonErased struct {
 	Source     string
 	ApprovedAt int64
 	Measured   int64 // as in retention.Erasure
+	NamedUntil int64 // from when the period runs of the last record of another person that names them; 0: none was found
 }
 
 // Reset empties the message and keeps its memory.
@@ -6818,6 +6819,9 @@ func (m *PersonErased) Append(dst []byte) []byte {
 	}
 	if m.Measured != 0 {
 		dst = protowire.AppendVarint(append(dst, 0x38), uint64(m.Measured))
+	}
+	if m.NamedUntil != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x40), uint64(m.NamedUntil))
 	}
 	return dst
 }
@@ -6849,8 +6853,10 @@ func (m *PersonErased) read(r reader) bool {
 			m.ApprovedAt = int64(r.v)
 		case 7<<3 | varint:
 			m.Measured = int64(r.v)
+		case 8<<3 | varint:
+			m.NamedUntil = int64(r.v)
 		default:
-			r.skip(0xfe)
+			r.skip(0x1fe)
 		}
 	}
 	return !r.bad

@@ -208,6 +208,20 @@ func TestOnePersonCannotCostTheOthers(t *testing.T) {
 	}
 }
 
+func TestAHistoryHasWhatWasVoidedUntilAnErasure(t *testing.T) {
+	wrong := dose(1, 1, 18900, "A")
+	undo := entry{fold.Vaccine, (&vaccinepb.Corrected{Person: vaccinepb.Person(person(1)), Target: vaccinepb.IDOf(wrong.raw), At: noon, Operator: "o", Reason: "r"}).AppendFact(nil)}
+	m := folded(t, wrong, undo, registered(1, 1, noon), registered(1, 2, noon), corrected(1, func(c *nucleicpb.Corrected) { c.Person = person(1) }))
+	for erased, want := range map[int64]int{0: 1, noon: 0} {
+		r := fold.Reader{ErasedUntil: func([16]byte) int64 { return erased }}
+		r.History(m.iterator(), middlestorepb.PersonID(person(1)), 0, 9, func(page, voided *middlestorepb.Person) {
+			if len(page.Tubes) != want || len(voided.Tubes) != want || len(voided.Doses.Doses) != want {
+				t.Errorf("erased until %d: %+v and %+v", erased, page, voided)
+			}
+		})
+	}
+}
+
 func TestDoses(t *testing.T) {
 	wrong := dose(1, 2, 18930, "B")
 	undo := entry{fold.Vaccine, (&vaccinepb.Corrected{Person: vaccinepb.Person(person(1)), Target: vaccinepb.IDOf(wrong.raw), At: noon, Operator: "o", Reason: "r"}).AppendFact(nil)}

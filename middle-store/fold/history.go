@@ -6,12 +6,13 @@ import (
 
 	"qianma/middle-store/middlestorepb"
 	"qianma/nucleic/nucleicpb"
+	"qianma/vaccine/vaccinepb"
 )
 
 // History is Read of one person without the bounds on their rows. It emits the doses, and the
 // newest limit tubes that were sampled before a time (0: any), with all others of their last moment.
 // It returns the time that the next page is asked with, or 0 after the last.
-func (r *Reader) History(it Iterator, id middlestorepb.PersonID, before int64, limit int, emit func(*middlestorepb.Person)) (next int64) {
+func (r *Reader) History(it Iterator, id middlestorepb.PersonID, before int64, limit int, emit func(page, voided *middlestorepb.Person)) (next int64) {
 	r.begin(Window{All: true, Since: math.MinInt64})
 	r.people = append(r.people, person{})
 	p := &r.people[0]
@@ -28,9 +29,20 @@ func (r *Reader) History(it Iterator, id middlestorepb.PersonID, before int64, l
 	// A swab just outside the page may stand for one inside.
 	r.swabs = slices.DeleteFunc(r.swabs, func(s swab) bool { return outside(s.sampledAt, nucleicpb.Apart.Milliseconds()) })
 	r.shut(p)
+	voided := &middlestorepb.Person{HasDoses: true}
+	for _, s := range r.voided {
+		if !outside(s.sampledAt, 0) && r.isVoid(p, &s, r.text(s.name)) {
+			voided.Tubes = append(voided.Tubes, middlestorepb.Tube{Tube: string(r.text(s.name)), SampledAt: s.sampledAt, Outlives: s.outlives})
+		}
+	}
+	for _, x := range vaccinepb.HistoryOf(r.facts).Doses {
+		if x.State == vaccinepb.Withdrawn {
+			voided.Doses.Doses = append(voided.Doses.Doses, middlestorepb.Dose{Dose: x.Dose, Day: x.Day, Product: x.Product, Batch: x.Batch, Site: x.Site, Outlives: x.Outlives})
+		}
+	}
 	r.finish(it, []middlestorepb.PersonID{id}, func(_ int, read *middlestorepb.Person) {
 		tubes := slices.DeleteFunc(read.Tubes, func(t middlestorepb.Tube) bool { return outside(t.SampledAt, 0) })
-		emit(&middlestorepb.Person{Tubes: tubes, Doses: read.Doses, HasDoses: read.HasDoses, Cut: read.Cut})
+		emit(&middlestorepb.Person{Tubes: tubes, Doses: read.Doses, HasDoses: read.HasDoses, Cut: read.Cut}, voided)
 	})
 	return next
 }

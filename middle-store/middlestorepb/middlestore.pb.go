@@ -398,13 +398,14 @@ func (m *HistoryRequest) read(r reader) bool {
 
 // A page of them.
 type HistoryResponse struct {
-	Page LookupResponse // of one person, who has tubes, doses and `cut` alone
-	Next int64          // 0: this was the last
+	Page   LookupResponse // of one person, who has tubes, doses and `cut` alone
+	Next   int64          // 0: this was the last
+	Voided Person         // the page's void swabs, without results, and all withdrawn doses
 }
 
 // Reset empties the message and keeps its memory.
 func (m *HistoryResponse) Reset() {
-	*m = HistoryResponse{Page: LookupResponse{Persons: m.Page.Persons[:0], Marks: m.Page.Marks.emptied(), Freshness: m.Page.Freshness[:0], Who: m.Page.Who[:0]}}
+	*m = HistoryResponse{Page: LookupResponse{Persons: m.Page.Persons[:0], Marks: m.Page.Marks.emptied(), Freshness: m.Page.Freshness[:0], Who: m.Page.Who[:0]}, Voided: Person{Tubes: m.Voided.Tubes[:0], Doses: Doses{Doses: m.Voided.Doses.Doses[:0]}, Subjects: m.Voided.Subjects[:0]}}
 }
 
 // Append encodes the message behind dst.
@@ -415,6 +416,10 @@ func (m *HistoryResponse) Append(dst []byte) []byte {
 	}
 	if m.Next != 0 {
 		dst = protowire.AppendVarint(append(dst, 0x10), uint64(m.Next))
+	}
+	{
+		b, start := open(dst, 3)
+		dst = shut(m.Voided.Append(b), start)
 	}
 	return dst
 }
@@ -435,8 +440,10 @@ func (m *HistoryResponse) read(r reader) bool {
 			r.check(m.Page.read(r.message()))
 		case 2<<3 | varint:
 			m.Next = int64(r.v)
+		case 3<<3 | length:
+			r.check(m.Voided.read(r.message()))
 		default:
-			r.skip(0x6)
+			r.skip(0xe)
 		}
 	}
 	return !r.bad

@@ -21,7 +21,9 @@ func (s *Server) history(_ context.Context, raw []byte) ([]byte, error) {
 		return nil, err
 	}
 	page := middlestorepb.LookupResponse{AnsweredAt: s.cfg.Clock.Now().UnixMilli(), ServedBy: s.cfg.Name, Freshness: s.freshness()}
-	next, state, err := st.History(req.Person, req.Before, historyTubes, func(p *middlestorepb.Person) {
+	var voided middlestorepb.Person
+	next, state, err := st.History(req.Person, req.Before, historyTubes, func(p, void *middlestorepb.Person) {
+		voided = *void
 		p.Tubes, p.Doses.Doses = slices.Clone(p.Tubes), slices.Clone(p.Doses.Doses)
 		page.Persons = append(page.Persons, *p)
 	})
@@ -29,5 +31,5 @@ func (s *Server) history(_ context.Context, raw []byte) ([]byte, error) {
 		return nil, unreadable(err)
 	}
 	page.Marks = state.Marks
-	return (&middlestorepb.HistoryResponse{Page: page, Next: next}).Append(nil), nil
+	return (&middlestorepb.HistoryResponse{Page: page, Next: next, Voided: voided}).Append(nil), nil
 }

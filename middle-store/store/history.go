@@ -6,7 +6,7 @@ import (
 )
 
 // History is fold.Reader.History.
-func (s *Store) History(id middlestorepb.PersonID, before int64, limit int, emit func(*middlestorepb.Person)) (next int64, state State, err error) {
+func (s *Store) History(id middlestorepb.PersonID, before int64, limit int, emit func(page, voided *middlestorepb.Person)) (next int64, state State, err error) {
 	state, err = s.read(func(r *fold.Reader, it *rows) error {
 		next = r.History(it, id, before, limit, emit)
 		return nil

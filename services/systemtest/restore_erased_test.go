@@ -20,10 +20,17 @@ func TestARestoreBringsNoErasedPersonBack(t *testing.T) {
 	for _, kind := range []string{"registrations", "results"} {
 		w.must("upload", kind, filepath.Join(day, kind+".csv"))
 	}
+	two := people(t, day, 2)
+	var who struct{ Person string }
+	w.post("unicom-display-1", "/v1/persons/resolve", map[string]any{"document": two[0].whole()}, &who)
+	w.must("access", "grant", "her-phone", "--role", "citizen", "--person", who.Person)
+	granted := func(w *world) bool {
+		found, _ := w.try("scan", w.tempFile("wanted.txt", who.Person), "-o", "json")
+		return strings.Contains(found, "access.records")
+	}
 	w.equal()
 	w.must("backup", backups)
 	older := regexp.MustCompile(`\d{8}T[\d.]+Z`).FindString(w.must("backup", backups, "--list"))
-	two := people(t, day, 2)
 	tested := func(w *world, d document) bool {
 		var both map[string]answer
 		eventually(t, "the code is green", func() bool {
@@ -32,8 +39,8 @@ func TestARestoreBringsNoErasedPersonBack(t *testing.T) {
 		})
 		return strings.Contains(both["unicom"].gist()+both["mobile"].gist(), "/negative@")
 	}
-	if !tested(w, two[0]) {
-		t.Fatal("the person has no test to erase")
+	if !tested(w, two[0]) || !granted(w) {
+		t.Fatal("the person has no test or grant to erase")
 	}
 	proposed := w.must("person", "erase", two[0].number, "--kind", two[0].kind, "--country", two[0].country)
 	w.must("access", "approve", regexp.MustCompile(`q_\w+`).FindString(proposed))
@@ -45,6 +52,7 @@ func TestARestoreBringsNoErasedPersonBack(t *testing.T) {
 	restore := []string{"restore", backups, "--backup", older, "--key", filepath.Join(w.data, "ca", "backup.key"), "--wait", patience.String()}
 	restored := func(w *world) {
 		w.says("erasures applied before any fact: 1", restore...)
+		eventually(t, "no process has the grant", func() bool { return !granted(w) })
 		if tested(w, two[0]) || !tested(w, two[1]) {
 			t.Error("the erased person is back, or another is not")
 		}

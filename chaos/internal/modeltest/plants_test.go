@@ -88,7 +88,7 @@ var plants = map[string][]overlay.Edit{
 		unless("display/internal/keeping/govern.go", "if e.Negatives > 0"),
 	},
 	"a-sweep-trusts-wrong-clocks": {
-		unless("cluster/retention/ballot.go", "(!b.plausible(votes) || HeadOf(r).Restore.Pauses(b.Confirmed))"),
+		first("cluster/retention/ballot.go", "v.Trusted = last.Trusted", "return"),
 	},
 	"a-sweep-leaves-what-has-expired": {
 		first("cluster/retention/terms.go", "return t.Horizons.Passed(c, at) &&", "return false"),

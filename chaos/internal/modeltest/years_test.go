@@ -143,7 +143,7 @@ func (p *memory) Held(pseudonym string) (all []history.Holding) {
 			}
 		})
 		rows := history.Holding{Class: oracle.Tests, Place: "the middle store of " + history.Carriers[i]}
-		_, _, err := c.store.History(middlestorepb.PersonID(who), 0, 1<<20, func(p *middlestorepb.Person) {
+		_, _, err := c.store.History(middlestorepb.PersonID(who), 0, 1<<20, func(p, _ *middlestorepb.Person) {
 			for _, t := range p.Tubes {
 				rows.Times = append(rows.Times, time.UnixMilli(t.SampledAt))
 			}

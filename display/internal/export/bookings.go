@@ -19,6 +19,7 @@ type Booking struct {
 	At      time.Time `json:"at"`
 	Start   time.Time `json:"start"`
 	State   string    `json:"state"`
+	Site    string    `json:"site,omitempty"`
 }
 
 func (d *document) addBookings(ctx context.Context) {
@@ -29,6 +30,9 @@ func (d *document) addBookings(ctx context.Context) {
 	raw, err := d.h.bookings(ctx, identity.Person(d.id))
 	d.lacks(partBookings, err != nil || len(raw) > 0 && json.Unmarshal(raw, &all) != nil)
 	for _, b := range all {
+		if d.joined {
+			b.Site = ""
+		}
 		add(d, &d.Bookings, b.At.UnixMilli(), b)
 	}
 }

@@ -31,9 +31,9 @@ const (
 
 var leftOut = []string{
 	"涉及他人的依据和备注，以 withheld 标出。Evidence and notes that name another person, such as the case of a contact. They read [withheld].",
-	"预约和查验的地点及经办人。Where and by whom the person was booked, or looked up at a gate.",
+	"查验的地点及经办人。Where and by whom the person was looked up at a gate.",
 	"关联证件的完整姓名、号码、电话、依据、备注和采样点，请用该证件另行导出。Full name, number, telephone, evidence, notes and sites under a joined document: ask with that document.",
-	"已作废或被取代的采样、结果、接种和同意，已驳回的提案，待审批的采样管更正。Swabs, results, doses and consents that were voided or replaced, refused proposals, and waiting corrections of tubes.",
+	"已作废或被取代的结果和同意，已驳回的提案，待审批的采样管更正。Results and consents that were voided or replaced, refused proposals, and waiting corrections of tubes.",
 	"0.3 版之前保存的具体症状、体温和解除理由。Single symptoms, temperatures and the grounds of decisions that were stored before release 0.3.",
 }
 
@@ -62,6 +62,8 @@ type Document struct {
 	Tests        []Test        `json:"tests,omitempty"`
 	Entered      []EnteredTest `json:"entered_tests,omitempty"`
 	Doses        []code.Dose   `json:"doses,omitempty"`
+	VoidedSwabs  []VoidedSwab  `json:"voided_swabs,omitempty"`
+	VoidedDoses  []code.Dose   `json:"voided_doses,omitempty"`
 	Bookings     []Booking     `json:"bookings,omitempty"`
 	Audit        []audit.Entry `json:"audit,omitempty"`
 	GateLooks    int           `json:"gate_looks"`
@@ -182,6 +184,12 @@ type Session struct {
 	Platform string `json:"platform"`
 	Proof    string `json:"proof"`
 	Ended    bool   `json:"ended,omitempty"`
+}
+
+// VoidedSwab has no outcome: that may be somebody else's.
+type VoidedSwab struct {
+	SampledAt string `json:"sampled_at"`
+	Tube      string `json:"tube"`
 }
 
 // Test is a swab with what came of it.

@@ -108,15 +108,22 @@ func (d *document) addTests(ctx context.Context) {
 		for i := range p.Tubes {
 			d.addTest(&p.Tubes[i], swabs, states)
 		}
-		d.Doses = nil // every page has them
-		for _, x := range p.Doses.Doses {
-			add(d, &d.Doses, max(int64(x.Day)*retention.Day-retention.Day/3, x.Outlives+1), code.DoseOf(x)) // from midnight in China
+		for _, t := range got.Voided.Tubes {
+			add(d, &d.VoidedSwabs, max(t.SampledAt, t.Outlives+1), VoidedSwab{rest.FormatTime(t.SampledAt), t.Tube})
 		}
+		d.Doses, d.VoidedDoses = d.doses(p.Doses.Doses), d.doses(got.Voided.Doses.Doses) // every page has them
 		if req.Before = got.Next; got.Next == 0 {
 			return
 		}
 	}
 	d.lacks(partTests, true)
+}
+
+func (d *document) doses(all []pb.Dose) (out []code.Dose) {
+	for _, x := range all {
+		add(d, &out, max(int64(x.Day)*retention.Day-retention.Day/3, x.Outlives+1), code.DoseOf(x)) // from midnight in China
+	}
+	return out
 }
 
 // swabsIn are the person's in some tubes, with their sites. Only nucleic knows those.

@@ -4,19 +4,18 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"unicode"
-
-	"golang.org/x/text/width"
 
 	"qianma/display/displaypb"
+	"qianma/display/internal/index"
 )
 
 const withheld = "[withheld]"
 
 var (
-	// identifier is a resident's number, a mobile telephone, a passport or permit, or a pseudonym.
-	identifier = regexp.MustCompile(`P_[A-Z2-7]{26}|\d{15,}X?|1[3-9]\d{9}|\b[A-Z]{1,2}\d{7,9}\b`)
-	digitGap   = regexp.MustCompile(`(\d)[ -](\d)`)
+	// commonWords stand beside a name in the evidence of an exposure.
+	commonWords = regexp.MustCompile(`关联|病例|确诊|阳性|无症状|感染者|密切|接触者?|密接|(?i:\b(case|close|contact|of|the|with)\b)`)
+	hanRun      = regexp.MustCompile(`\p{Han}{2,}`)
+	latinName   = regexp.MustCompile(`\p{Lu}\p{Latin}+`)
 )
 
 // namesCase reports whether the evidence of a reason is whom the person has met.
@@ -27,14 +26,22 @@ func namesCase(reason string) bool {
 // noteCase remembers the evidence of an exposure and the names in it, which other texts may repeat.
 func (d *document) noteCase(evidence string) {
 	d.cases = append(d.cases, evidence)
-	d.cases = append(d.cases, strings.FieldsFunc(evidence, func(r rune) bool { return !unicode.Is(unicode.Han, r) })...)
+	evidence = commonWords.ReplaceAllString(evidence, " ")
+	d.cases = append(d.cases, latinName.FindAllString(evidence, -1)...)
+	for _, run := range hanRun.FindAllString(evidence, -1) { // nothing says where in it a name ends
+		for letters := []rune(run); len(letters) > 1; letters = letters[1:] {
+			d.cases = append(d.cases, string(letters[:2]))
+		}
+	}
 }
 
 // text is what an office wrote, unless it names another person: by a number, or as a case of this one.
 func (d *document) text(s string) string {
-	named := identifier.FindAllString(digitGap.ReplaceAllString(strings.ToUpper(width.Narrow.String(s)), "$1$2"), -1)
+	named := index.Identifiers(s)
 	another := func(id string) bool { return !strings.EqualFold(id, d.Person) && !slices.Contains(d.own, id) }
-	repeats := func(name string) bool { return len([]rune(name)) > 1 && strings.Contains(s, name) }
+	repeats := func(name string) bool {
+		return len([]rune(name)) > 1 && strings.Contains(strings.ToLower(s), strings.ToLower(name))
+	}
 	if s != "" && (d.joined || slices.ContainsFunc(named, another) || slices.ContainsFunc(d.cases, repeats)) {
 		return withheld
 	}

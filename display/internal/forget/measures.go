@@ -37,6 +37,15 @@ func Measured(r machine.Reader, p displaypb.Person, until int64) int64 {
 	return newest
 }
 
+// PeriodFrom is from when the period of a fact runs at the latest, by the measures that its person has now.
+func PeriodFrom(r machine.Reader, f displaypb.Body) int64 {
+	from := lifeOf(f).until
+	for e := range stored.RecordOf(r, f.PersonOf()).All() {
+		from = max(from, lifeOf(measureIn(e)).until)
+	}
+	return from + approvalTime // for its proposal
+}
+
 // eventOf is a digest of what a row says on any list: its last contact or beginning, or else its evidence.
 func eventOf(f *displaypb.Restricted, stated int64) displaypb.ID {
 	text := fmt.Appendf(nil, "%x %s %d %d ", f.Person[:], decisions.Office(f.Source), f.Cause, stated)

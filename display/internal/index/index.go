@@ -3,6 +3,7 @@
 // Release 0.2 wrote no such rows, so replicas may differ in them, and no judge or colour reads them.
 //
 //	'y' person, time, id -> a fact that names the person
+//	'y' digest, 0, id    -> a fact whose text has a number or pseudonym
 //	'z' ^time, list      -> 1: it was approved then
 package index
 
@@ -27,6 +28,8 @@ const (
 var indexed = []displaypb.Kind{
 	displaypb.KindDeclared, displaypb.KindReleased, displaypb.KindDischarged, displaypb.KindCorrected, displaypb.KindJoined,
 	displaypb.KindParted, displaypb.KindGuardianBound, displaypb.KindCitizenApplied, displaypb.KindListApproved,
+	displaypb.KindRestricted, displaypb.KindProposed, displaypb.KindReadAlone, displaypb.KindRowsRevised, displaypb.KindAppealAnswered,
+	displaypb.KindListOpened, displaypb.KindListWithdrawn,
 }
 
 // Fold writes the rows of a fact that the rules have folded.
@@ -40,7 +43,11 @@ func Fold(tx machine.Tx, fact []byte) {
 			tx.Set(append(prefix(p), stored.OrderedKey(at, id)...), fact)
 		}
 	}
-	switch body, _ := displaypb.Decode(fact); f := body.(type) {
+	body, _ := displaypb.Decode(fact)
+	for _, identifier := range mentionsIn(body) {
+		set(0, mentioned(identifier))
+	}
+	switch f := body.(type) {
 	case *displaypb.Declared:
 		set(f.At, f.Person)
 	case *displaypb.Released:

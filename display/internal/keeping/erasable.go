@@ -28,6 +28,7 @@ import (
 const (
 	// syncWait bounds the wait for what the other carrier holds.
 	syncWait = 5 * time.Second
+	askAgain = 200 * time.Millisecond
 	// testsWithin is how old the tests of each carrier may be. Rules may call much older ones fresh.
 	testsWithin = time.Minute
 )
@@ -39,41 +40,63 @@ var (
 		"ask again after its term, or when the documents are parted")
 	errFollowed = problem.New(codeRestricted, "the hub was told of this person's measure, and may not have heard yet that it has ended; nothing was erased",
 		"ask again after the measure's term")
+	errEarly = problem.New(problem.Unavailable, "the newest tests have not all arrived; nothing was erased",
+		"try again in a minute; if it stays so, look in qianma status for what is behind, or a wrong clock")
 	errStale = problem.New(problem.Unavailable, "this person's tests or measures are not all known, or not up to date; nothing was erased",
 		"try again when qianma status shows nothing down or behind")
 )
 
-// checkErasure refuses to erase somebody about whom anything is open, or may be. It returns
-// retention.Erasure.Measured, which is read first: the check has seen all that it covers.
-func (h *Handler) checkErasure(ctx context.Context, f *displaypb.PersonErased) (measured int64, err error) {
+// checkErasure refuses to erase somebody about whom anything is open, or may be. It fills in NamedUntil, and
+// Measured, which is read first: the check has seen all that it covers. The last check before
+// the tombstone waits until it has seen the tests too. asked may be nil.
+func (h *Handler) checkErasure(ctx context.Context, f *displaypb.PersonErased, asked *identity.Document, last bool) (err error) {
 	if !h.isLevel(ctx) {
-		return 0, errUnconfirmed
+		return errUnconfirmed
 	}
-	held := h.OpenLookup(ctx)
-	for _, p := range documents(f.Person, f.Others) {
-		measured = max(measured, forget.Measured(held.Reader(displaypb.Person(p)), displaypb.Person(p), f.ApprovedAt))
+	held, people := h.OpenLookup(ctx), documents(f.Person, f.Others)
+	for _, p := range people {
+		f.Measured = max(f.Measured, forget.Measured(held.Reader(displaypb.Person(p)), displaypb.Person(p), f.ApprovedAt))
 	}
-	if err := held.Close(); err != nil {
-		return 0, err
+	f.NamedUntil, err = namedUntil(h.Core, held, people, asked)
+	if err = cmp.Or(held.Close(), err); err != nil {
+		return err
 	}
-	return measured, h.checkNothingOpen(ctx, f)
+	if !last {
+		return h.checkNothingOpen(ctx, people, 0)
+	}
+	patience, cancel := context.WithTimeout(ctx, syncWait)
+	defer cancel()
+	for {
+		if err = h.checkNothingOpen(ctx, people, f.ApprovedAt); err != errEarly {
+			return err
+		}
+		select {
+		case <-patience.Done():
+			return err
+		case <-time.After(askAgain):
+		}
+	}
 }
 
 // recheckErasure is checkErasure for one that waits.
 func (h *Handler) recheckErasure(ctx context.Context, f *displaypb.PersonErased) error {
-	measured, err := h.checkErasure(ctx, f)
+	now := *f
+	err := h.checkErasure(ctx, &now, nil, true)
 	if at := h.Erased(f.Person); at > 0 && (at >= f.ApprovedAt || problem.Is(err, codeUnknown)) {
-		return problem.New(codeUnknown, "another proposal has erased this person, on "+day(at)+"; the last copy is gone by "+day(at+lastCopy),
+		return problem.New(codeUnknown, "another proposal has erased this person, on "+day(at)+"; the last copy is gone by "+day(at+lastCopy)+unlessLater,
 			"refuse or withdraw this one; it need not be sent again")
 	}
-	if err == nil && f.Measured != 0 && measured > f.Measured {
+	if err == nil && f.Measured != 0 && now.Measured > f.Measured {
 		return office.Outdated("a measure on the person was imposed and has ended")
+	}
+	if err == nil && now.NamedUntil > f.NamedUntil {
+		return office.Outdated("a record of another person has come to name this one for longer")
 	}
 	return err
 }
 
-func (h *Handler) checkNothingOpen(ctx context.Context, f *displaypb.PersonErased) (err error) {
-	people := documents(f.Person, f.Others)
+// checkNothingOpen fails with errEarly unless the tests are known up to a time.
+func (h *Handler) checkNothingOpen(ctx context.Context, people []identity.Person, tests int64) (err error) {
 	// Proposals are read before records: one that is approved in between is seen twice.
 	if err := h.checkProposals(ctx, people); err != nil {
 		return err
@@ -92,18 +115,19 @@ func (h *Handler) checkNothingOpen(ctx context.Context, f *displaypb.PersonErase
 			return h.Explain(codeUndecided)
 		}
 	}
-	known, err := h.checkCode(ctx, people[0])
+	granted, shared := checkGrants(h.Grants, people)
+	known, err := h.checkCode(ctx, people[0], tests)
 	if err == nil && len(people) > 1 && slices.ContainsFunc(people, func(p identity.Person) bool { return h.isRestrictedAlone(held, p) }) {
 		return errJoined
 	}
 	if err == nil && mayOweRelease(held, people, h.Now()) {
 		return errFollowed
 	}
-	if err != nil || known || h.isHeldBesideCode(held, f.Person) {
+	if err = cmp.Or(err, shared); err != nil || known || granted || h.isHeldBesideCode(held, displaypb.Person(people[0])) {
 		return err
 	}
 	if at := retention.ErasedUntil(held.Shard(shard), people[0]); at > 0 {
-		return problem.New(codeUnknown, "this person was erased on "+day(at)+", and nothing has come since; the last copy is gone by "+day(at+lastCopy), "nothing needs to be done")
+		return problem.New(codeUnknown, "this person was erased on "+day(at)+", and nothing has come since; the last copy is gone by "+day(at+lastCopy)+unlessLater, "nothing needs to be done")
 	}
 	return h.Explain(codeUnknown)
 }
@@ -177,7 +201,7 @@ func (h *Handler) mayBeApproved(row rules.Held) bool {
 }
 
 // checkCode refuses by what a person's code rests on, and reports whether that is anything.
-func (h *Handler) checkCode(ctx context.Context, p identity.Person) (known bool, refusal error) {
+func (h *Handler) checkCode(ctx context.Context, p identity.Person, tests int64) (known bool, refusal error) {
 	now := h.Now()
 	sets, sure := h.RuleSets.Coming(now)
 	err := h.codes.EvaluateMany(ctx, []identity.Person{p}, now, func(_ int, c *code.Evaluation) {
@@ -187,6 +211,8 @@ func (h *Handler) checkCode(ctx context.Context, p identity.Person) (known bool,
 			refusal = h.Explain(why)
 		} else if !sure || c.Verdict.Stale || c.Input.LastKnown || now-min(c.Verdict.AsOf, c.Input.RestrictionsAsOf) > testsWithin.Milliseconds() {
 			refusal = errStale
+		} else if c.Verdict.AsOf < tests {
+			refusal = errEarly
 		}
 	})
 	return known, cmp.Or(err, refusal)

@@ -21,14 +21,16 @@ const (
 	codeUndecided  = "decision_waits"
 	codeColoured   = "person_coloured"
 	codePending    = "result_awaited"
+	codeGranted    = "grant_shared"
 	codeErased     = "person_erased"
 
 	// lastCopy is how long after an erasure a copy may be left.
-	lastCopy = 14 * retention.Day
-	// whatStays ends every receipt. Other people's records have no index by whom they name, so it is the same for all.
+	lastCopy    = 14 * retention.Day
+	unlessLater = ", unless the receipt names a later day"
+	// whatStays ends every receipt.
 	whatStays = ". What stays: the audit log, tombstones, and swabs and rows of lists without the person. If there are any, also: " +
-		"their name or number where an office wrote it into another person's record, as the case of a contact; a citizen grant, " +
-		"an unmatched lead, an appeal filed for a ward, the pseudonym in measures of a parted document, and what a preservation order keeps, also another person's"
+		"an unmatched lead, what a preservation order keeps, and what cannot be searched in another person's record: " +
+		"a bare name, as the case of a contact, a note, and texts from before release 0.3"
 )
 
 var erasureKind = kinds.Declare(kinds.Of[*displaypb.PersonErased]{
@@ -55,7 +57,8 @@ var erasureKind = kinds.Declare(kinds.Of[*displaypb.PersonErased]{
 		{Code: codeUndecided, Message: "a list or another decision about this person waits for its approval; nothing was erased", Fix: "have that approved, refused or withdrawn first"},
 		{Code: codeColoured, Message: "a test or a declaration colours this person's code, or will under scheduled rules; nothing was erased", Fix: "ask again when it no longer does"},
 		{Code: codePending, Message: "a swab of this person awaits its result; nothing was erased", Fix: "ask again after the result; if the swab is lost, have it voided"},
-		{Code: codeErased, Message: "the person is erased, and the last copy is gone within 14 days of the approval" + whatStays, Fix: "tell the person that day and what stays; have an operator revoke any citizen grant that names them"},
+		{Code: codeGranted, Message: "a grant names this person, and serves other people or roles too; nothing was erased", Fix: fixGranted},
+		{Code: codeErased, Message: "the person is erased, and the last copy is gone within 14 days of the approval" + unlessLater + whatStays, Fix: "tell the person that day and what stays"},
 	},
 })
 
@@ -98,7 +101,8 @@ func (h *Handler) erase(req *office.Request, in *eraseInput) (err error) {
 	if err := req.InCounty(p, in.Document); err != nil {
 		return err
 	}
-	if f.Measured, err = h.checkErasure(req.Context, f); err != nil {
+	row := h.RowIn(shard, f)
+	if err = h.checkErasure(req.Context, f, in.Document, !row.Awaits()); err != nil {
 		req.Visit.Did("asked in vain: erasure", p) // the refusal tells something about the person
 		return err
 	}

@@ -45,6 +45,7 @@ var Kinds = []*kinds.Kind{policyKind, orderKind, liftKind, erasureKind}
 // Handler answers the part's routes. It is safe for concurrent use.
 type Handler struct {
 	*office.Office
+	Grants  Grants // set before the first use; nil: there are none
 	codes   *code.Handler
 	chains  Chains
 	counted countedTests
@@ -162,7 +163,7 @@ func (h *Handler) Recheck(offices []string) office.Check {
 }
 
 // outdating are the refusals that a waiting proposal shows to its approver.
-var outdating = []problem.Code{codeReach, codeUnknown, codePreserved, codeRestricted, codeUndecided, codeColoured, codePending}
+var outdating = []problem.Code{codeReach, codeUnknown, codePreserved, codeRestricted, codeUndecided, codeColoured, codePending, codeGranted}
 
 var errUnknown = problem.New(problem.Unavailable, "this display does not know yet all that was decided; nothing was done", "try again in a moment; qianma status shows what is behind")
 

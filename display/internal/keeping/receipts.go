@@ -28,7 +28,14 @@ func (h *Handler) Detail(held kinds.Lookup, fact displaypb.Body, row *preview.Ro
 		}
 	case *displaypb.PreservationOrdered:
 		row.Changes = []jsondiff.Change{{Path: "order_ends", To: rest.FormatTime(f.Ends)}}
-	case *displaypb.PreservationLifted, *displaypb.PersonErased:
+	case *displaypb.PersonErased:
+		if f.NamedUntil != 0 {
+			row.Changes = []jsondiff.Change{{Path: "named_until", To: "∞"}}
+			if gone := policiesOf(held.Reader(displaypb.Person{})).goneBy(f); gone != never {
+				row.Changes[0].To = day(gone)
+			}
+		}
+	case *displaypb.PreservationLifted:
 	default:
 		return
 	}
@@ -64,7 +71,7 @@ func (h *Handler) Receipt(ctx context.Context, fact displaypb.Body) (said *probl
 	return said
 }
 
-// Retell is preview.Previewer.Retell. Only an erasure's receipt follows from its fact alone.
+// Retell is preview.Previewer.Retell. Only an erasure's receipt can be told again, by today's policy.
 func (h *Handler) Retell(proposed []displaypb.Body, approvedAt int64, remark string) *problem.Problem {
 	if remark != codeErased || len(proposed) != 1 {
 		return nil
@@ -79,8 +86,16 @@ func (h *Handler) Retell(proposed []displaypb.Body, approvedAt int64, remark str
 }
 
 func (h *Handler) erasureReceipt(f *displaypb.PersonErased) *problem.Problem {
-	gone := day(f.ApprovedAt + lastCopy)
-	return h.reworded(codeErased, "the person is erased: all up to "+minute(f.ApprovedAt)+" is hidden, and the last copy is gone by "+gone+whatStays).With("gone_by", gone)
+	own, hidden := day(f.ApprovedAt+lastCopy), "the person is erased: all up to "+minute(f.ApprovedAt)+" is hidden"
+	if f.NamedUntil == 0 {
+		return h.reworded(codeErased, hidden+", and the last copy is gone by "+own+whatStays).With("gone_by", own)
+	}
+	hidden += ", and their own records are gone by " + own + ". A measure or an appeal of another person names them, and stays until it expires: "
+	var gone int64
+	if err := h.ReadLocal(shard, func(r machine.Reader) { gone = policiesOf(r).goneBy(f) }); err != nil || gone == never {
+		return h.reworded(codeErased, hidden+"no day can be given while the policy has no period for measures"+whatStays).With("own_gone_by", own)
+	}
+	return h.reworded(codeErased, hidden+"the last copy is gone by "+day(gone)+", unless more is decided about that person"+whatStays).With("own_gone_by", own).With("gone_by", day(gone))
 }
 
 func (h *Handler) reworded(code problem.Code, message string) *problem.Problem {

@@ -164,13 +164,13 @@ func (h *Handler) lookup(w http.ResponseWriter, r *http.Request) error {
 }
 
 // Export lists, as JSON, every booking that is still held of a person, for the copy of their data.
-// Like that of a swab, the site is left out.
 func (h *Handler) Export(ctx context.Context, p identity.Person) ([]byte, error) {
 	type exported struct {
 		Booking string        `json:"booking"`
 		At      time.Time     `json:"at"`
 		Start   time.Time     `json:"start"`
 		State   booking.State `json:"state"`
+		Site    string        `json:"site"`
 	}
 	v, err := h.Intake.Proposer.View(ctx, booking.Shard, true)
 	if err != nil {
@@ -178,7 +178,7 @@ func (h *Handler) Export(ctx context.Context, p identity.Person) ([]byte, error)
 	}
 	var all []exported
 	for _, b := range booking.Of(v, p, 0) {
-		all = append(all, exported{b.ID.String(), sales.Local(b.At), sales.Local(b.Start), b.State(v)})
+		all = append(all, exported{b.ID.String(), sales.Local(b.At), sales.Local(b.Start), b.State(v), b.Site})
 	}
 	raw, err := json.Marshal(all)
 	return raw, errors.Join(err, v.Close())

@@ -83,7 +83,8 @@ function outcome(receipt, done) {
 
 // retentionOutcome words the receipt of an erasure, a policy or an order. Read again later, it may have no details.
 function retentionOutcome({ code, details: d = {} }) {
-  if (d.gone_by) return { tone: "info", text: ui.t("lastCopyGone", d.gone_by) };
+  if (d.own_gone_by) return { tone: "warn", text: ui.t("namedElsewhere", d.own_gone_by, d.gone_by) + ui.t("erasureLeaves") };
+  if (d.gone_by) return { tone: "info", text: ui.t("lastCopyGone", d.gone_by) + ui.t("erasureLeaves") };
   if (code === "policy_published") return { tone: "info", text: d.holds_from ? ui.t("periodsHold", ui.when(d.holds_from)) : ui.t("policyPublished") };
   if (code !== "order_in_force" && code !== "order_finds_nobody") return null;
   const lost = ["tests", "declarations", "measures", "audit"].map((name) => d["expired_" + name] && ui.t("expiredBefore", word("settings", name), d["expired_" + name]));
