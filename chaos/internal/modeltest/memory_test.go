@@ -244,6 +244,14 @@ func (c *carrier) Call(ctx context.Context, _, method string, raw []byte) ([]byt
 	return nil, errors.ErrUnsupported
 }
 
+// running is the clock of a middle store, whose freshness is renewed also while a request waits for that.
+type running struct {
+	clock.Clock
+	began time.Time
+}
+
+func (r running) Elapsed() time.Duration { return r.Clock.Elapsed() + time.Since(r.began) }
+
 // unhurried is the clock of a source: lookups do not wait for company, and none times out.
 type unhurried struct{ clock.Clock }
 
@@ -262,7 +270,7 @@ func (c *carrier) openStore() {
 func (c *carrier) start() {
 	p, name := c.p, history.Carriers[c.index]
 	c.openStore()
-	c.lookups = serve.New(serve.Config{Name: name + "-middlestore-1", Clock: p.clock, Freshness: c.freshness, Nucleic: []serve.Peer{{Calls: c}}})
+	c.lookups = serve.New(serve.Config{Name: name + "-middlestore-1", Clock: running{p.clock, time.Now()}, Freshness: c.freshness, Nucleic: []serve.Peer{{Calls: c}}})
 	c.lookups.Use(c.store)
 	c.source = must(source.Open(source.Config{Caller: c, Own: []string{name + "-middlestore-1"}, Clock: unhurried{p.clock}}))
 
