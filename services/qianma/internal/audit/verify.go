@@ -96,7 +96,7 @@ func (c *verifyCommand) local(r *report) error {
 	}
 	for _, carrier := range province.Carriers { // a process that has ever run has records
 		for _, file := range c.glob(carrier + "/*/" + localstate.Records) {
-			// A restore gives records to backbones too, which keep no log.
+			// A restore of release 0.2 gave records to backbones too, which keep no log.
 			if name := filepath.Base(filepath.Dir(file)); slices.Contains(province.Nodes(), province.SubsystemOf(name)) {
 				dirs[name] = filepath.Join(filepath.Dir(file), localstate.AuditDir)
 			}

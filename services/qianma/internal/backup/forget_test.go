@@ -3,6 +3,7 @@ package backup
 import (
 	"bytes"
 	"context"
+	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"hash/crc32"
@@ -223,6 +224,17 @@ func TestWhatAListSaysOfRetentionIsRead(t *testing.T) {
 	check(t, json.Unmarshal([]byte(`{"now":1,"unordered":true,"erasing":"2","erasing_since":3}`), &f))
 	if !f.Unordered || f.Erasing != 2 || f.ErasingSince != 3 {
 		t.Errorf("%+v", f)
+	}
+}
+
+func TestAnErasedGrantIsNotTakenForLost(t *testing.T) {
+	k, _ := begin(t).taker()
+	var b Backup
+	var old Records
+	check(t, json.Unmarshal([]byte(`{"last":"x","until":"2030-01-01T00:00:00Z","grant":"g"}`), &old))
+	line := "e30." + base64.RawURLEncoding.EncodeToString([]byte(`{"grant":"g","erases":true}`)) + ".\n"
+	if err := k.records(&b, &Backup{Records: []Records{old}}, map[string]bool{line: true}); err != nil || len(b.Records) != 1 {
+		t.Error(b.Records, err)
 	}
 }
 

@@ -1,6 +1,8 @@
 package backup
 
 import (
+	"encoding/base64"
+	"encoding/json"
 	"maps"
 	"slices"
 	"strings"
@@ -16,8 +18,9 @@ import (
 // without the key that opens the piece.
 type Records struct {
 	Blob
-	Last  string    `json:"last"`  // digest of the line that ends last
-	Until time.Time `json:"until"` // when it does
+	Last  string    `json:"last"`            // digest of the line that ends last
+	Until time.Time `json:"until"`           // when it does
+	Grant string    `json:"grant,omitempty"` // that the line is of: an erasure removes it before its end
 }
 
 // recordsPerPiece are some 2 MiB: one call hands them to a process.
@@ -26,12 +29,15 @@ const recordsPerPiece = 4096
 // records copies the lines that the processes hold. Those of the last backup that they lack,
 // as on new disks that wait for a restore, stay.
 func (t *taker) records(b, last *Backup, lines map[string]bool) error {
-	held := map[string]bool{}
+	held, erased := map[string]bool{}, map[string]bool{}
 	for line := range lines {
 		held[sum([]byte(line))] = true
+		if id, erases := grantOf(line); erases {
+			erased[id] = true
+		}
 	}
 	for _, r := range last.Records {
-		if held[r.Last] || !r.Until.After(b.Taken) {
+		if held[r.Last] || erased[r.Grant] || !r.Until.After(b.Taken) {
 			continue
 		}
 		if !t.reuse.has(r.Blob) {
@@ -52,11 +58,26 @@ func (t *taker) records(b, last *Backup, lines map[string]bool) error {
 		for _, line := range part {
 			if ends, err := access.PassEnds(strings.TrimSpace(line)); err == nil && ends.After(r.Until) {
 				r.Last, r.Until = sum([]byte(line)), ends
+				r.Grant, _ = grantOf(line)
 			}
 		}
 		b.Records = append(b.Records, r)
 	}
 	return nil
+}
+
+// grantOf is the grant that a record is of, if any, and whether it erases that.
+func grantOf(line string) (id string, erases bool) {
+	var r struct {
+		Grant  string
+		Erases bool
+	}
+	_, rest, _ := strings.Cut(line, ".")
+	claims, _, _ := strings.Cut(rest, ".")
+	if raw, err := base64.RawURLEncoding.DecodeString(claims); err != nil || json.Unmarshal(raw, &r) != nil {
+		return "", false
+	}
+	return r.Grant, r.Erases
 }
 
 // signedByKnownKeys refuses a data directory that is older than a rotation. A province restored

@@ -13,9 +13,11 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 
 	"qianma/cluster/atomicfile"
 	"qianma/cluster/audit"
+	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
 	"qianma/display/displaypb"
 )
@@ -119,6 +121,9 @@ func (s Seed) Copy(process, dir string) error {
 }
 
 func (s Seed) give(process, dir string, transfer func(from, to string) error) error {
+	if strings.Contains(process, "-"+catalog.Backbone+"-") { // it reads no records, so it would never delete one
+		return nil
+	}
 	for _, from := range []string{s.Floor(), s.Records()} {
 		to := filepath.Join(dir, filepath.Base(from))
 		if missing(from) || !missing(to) {
