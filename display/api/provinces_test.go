@@ -65,12 +65,15 @@ type changingStore struct {
 	cutAt   atomic.Int64 // since when it has not heard of one carrier; 0: it hears both
 }
 
+// neverHeard is the cutAt of a store that knows nothing of one carrier.
+const neverHeard = -1
+
 func (s *changingStore) Call(_ context.Context, _, method string, raw []byte) ([]byte, error) {
 	s.Lock()
 	defer s.Unlock()
 	head := pb.LookupResponse{Marks: pb.Marks{{Origin: 1, Seq: s.marks[0]}, {Origin: 2, Seq: s.marks[1]}}, Freshness: freshAsOf(s.gate.clock.Now())}
 	if at := s.cutAt.Load(); at != 0 {
-		head.Freshness[0].AsOf = at
+		head.Freshness[0].AsOf = max(at, 0)
 	}
 	switch method {
 	case pb.MethodChanges:

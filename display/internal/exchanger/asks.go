@@ -2,7 +2,9 @@ package exchanger
 
 import (
 	"fmt"
+	"slices"
 
+	"qianma/cluster/identity"
 	"qianma/cluster/retention"
 	"qianma/display/displaypb"
 	"qianma/display/internal/core"
@@ -14,7 +16,13 @@ import (
 // followings are those of a document's arrivals.
 func (s *Service) followings(held *core.Lookup, trusted peers.List, p displaypb.Person, now int64) (all []travel.Following) {
 	entries := travel.Entries(held.Reader(p), p)
-	for _, a := range travel.Arrivals(entries, now) {
+	arrivals := travel.Arrivals(entries, now)
+	if slices.ContainsFunc(arrivals, func(a travel.Arrival) bool { return !a.Follows(now) }) {
+		for _, joined := range held.Documents(identity.Person(p))[1:] { // what is set aside under one is not open
+			entries = append(entries, travel.Entries(held.Reader(displaypb.Person(joined)), displaypb.Person(joined))...)
+		}
+	}
+	for _, a := range arrivals {
 		all = append(all, a.Followings(entries, trusted, s.RuleSets.Active(now), s.Division, now)...)
 	}
 	return all

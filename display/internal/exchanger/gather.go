@@ -37,7 +37,7 @@ type followed struct {
 	records   []pb.Person           // of each
 	outside   []colour.Test         // of other provinces: they can end a measure, and are never stated
 	marks     map[string]uint64
-	complete  int64 // what any carrier had recorded before then was read; 0: not known
+	complete  int64 // what any carrier had recorded before then was read; 1: not known
 	unknown   bool  // a list that may restrict them is not whole here
 }
 
@@ -156,7 +156,7 @@ func (s *Service) readRecords(ctx context.Context, store *source.Watch, all []*f
 		complete = slices.MinFunc(resp.Freshness, func(a, b pb.Freshness) int { return cmp.Compare(a.AsOf, b.AsOf) }).AsOf
 	}
 	for _, f := range all {
-		f.complete = min(f.complete, complete)
+		f.complete = max(1, min(f.complete, complete)) // 0 would be left out, which says that nothing is missing
 		f.records, resp.Persons = resp.Persons[:len(f.documents)], resp.Persons[len(f.documents):]
 	}
 	return nil

@@ -27,7 +27,7 @@ func (in *inbound) statement(s *protocol.Statement) (displaypb.Body, protocol.Re
 		return nil, protocol.Ended
 	}
 	f := in.heard(asked.Arrival, s)
-	if s.Repeat && asked.IsAnswered(s.MadeAt) && travel.Repeats(in.held.Reader(f.Person), f) {
+	if s.Repeat && asked.IsAnswered(s.MadeAt) && !asked.IsClosedBy(f, in.RuleSets.Active(in.now), in.now) && travel.Repeats(in.held.Reader(f.Person), f) {
 		return nil, protocol.Taken
 	}
 	return f, protocol.Taken

@@ -2,7 +2,9 @@ package stored
 
 import (
 	"encoding/binary"
+	"slices"
 
+	"qianma/cluster/retention"
 	"qianma/display/displaypb"
 )
 
@@ -69,7 +71,7 @@ func EndOf(entries []Entry, arrival displaypb.ID, term int64) int64 {
 }
 
 // FollowedUntil is from when the period of an arrival and its statements runs: its term, or after an
-// earlier end its last statement. Those go on while anything colours, so an end cuts no measure short.
+// earlier end its last statement. It also covers their measures, so an end cuts none short though the province falls silent.
 func FollowedUntil(entries []Entry, arrival displaypb.ID, term int64) int64 {
 	until := EndOf(entries, arrival, term)
 	for _, e := range entries {
@@ -77,8 +79,25 @@ func FollowedUntil(entries []Entry, arrival displaypb.ID, term int64) int64 {
 			continue
 		}
 		if f, ok := DatedFact[*displaypb.Heard](e.Value); ok && f.Arrival == arrival {
-			until = max(until, f.MadeAt)
+			until = max(until, f.MadeAt, measuredUntil(entries, f)-retention.TravelDays*retention.Day)
 		}
 	}
 	return min(until, term)
+}
+
+// measuredUntil is the last end of a statement's measures that the record of its document does not set aside.
+func measuredUntil(entries []Entry, f *displaypb.Heard) (until int64) {
+	for _, m := range f.Measures {
+		setsAside := func(e Entry) bool {
+			if e.Tag != TagSetAside {
+				return false
+			}
+			a, ok := DatedFact[*displaypb.SetAside](e.Value)
+			return ok && a.Person == f.Person && a.Province == f.Province && a.What == m.Cause && a.From == m.From && a.Until >= m.Until
+		}
+		if !slices.ContainsFunc(entries, setsAside) {
+			until = max(until, m.Until)
+		}
+	}
+	return until
 }

@@ -13,6 +13,7 @@ import (
 	"qianma/display/internal/jsonout"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/peers"
+	"qianma/display/internal/stored"
 	"qianma/display/internal/travel"
 	"qianma/display/rules"
 )
@@ -121,11 +122,13 @@ func (b *board) concerns(silent *Standing, c *code.Evaluation, own string) bool 
 	asked := func(f travel.Following) bool {
 		return f.Peer.Province == silent.ID && (f.Open || f.Follows(c.Input.Now))
 	}
+	var entries []stored.Entry
 	for _, s := range c.States() {
-		for _, a := range travel.Arrivals(s.Extra, c.Input.Now) {
-			if slices.ContainsFunc(a.Followings(s.Extra, b.peers, c.Rules, own, c.Input.Now), asked) {
-				return true
-			}
+		entries = append(entries, s.Extra...)
+	}
+	for _, a := range travel.Arrivals(entries, c.Input.Now) {
+		if slices.ContainsFunc(a.Followings(entries, b.peers, c.Rules, own, c.Input.Now), asked) {
+			return true
 		}
 	}
 	return false

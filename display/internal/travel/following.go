@@ -30,6 +30,9 @@ type Following struct {
 	// Open says that the arrival has ended, and the province is still asked: what it has stated may
 	// colour the person, or it owes an answer. So no colour depends on any one message.
 	Open bool
+
+	heard []statement
+	known Known // what those come to, once the arrival has ended
 }
 
 // Followings are those of an arrival whose provinces can be asked from the division own. Each rests on
@@ -49,32 +52,56 @@ func (a Arrival) Followings(entries []stored.Entry, trusted peers.List, rs *colo
 				f.Senders = append(f.Senders, s.Peer)
 			}
 		}
-		f.Open = !a.Follows(now) && (f.owesAnswer(heard, now) || f.mayColour(merge(heard, entries), rs, now))
+		if !a.Follows(now) {
+			f.heard, f.known = heard, merge(heard, entries)
+			f.Open = f.isOpen(heard, rs, now)
+		}
 		all = append(all, f)
 	}
 	return all
 }
 
+// isOpen judges by the time up to which the province has stated everything. The clock here closes
+// nothing: when a measure runs out, the news of its successor may still be under way.
+func (f Following) isOpen(heard []statement, rs *colour.RuleSet, now int64) bool {
+	var complete int64
+	for _, s := range heard {
+		complete = max(complete, s.complete())
+	}
+	return f.owesAnswer(heard, now) || f.awaitsResult(complete) || f.mayColour(rs, min(now, max(f.End, complete)))
+}
+
+// IsClosedBy reports whether a statement that repeats what is held leaves nothing open, by its times alone.
+func (f Following) IsClosedBy(repeat *displaypb.Heard, rs *colour.RuleSet, now int64) bool {
+	return f.Open && !f.isOpen(append(slices.Clip(f.heard), statement{Heard: repeat}), rs, now)
+}
+
 // owesAnswer reports whether nothing was stated since an early end. One hand makes that, so it must keep no news away.
 func (f Following) owesAnswer(heard []statement, now int64) bool {
-	answers := func(s statement) bool { return s.MadeAt > f.End && cmp.Or(s.CompleteAt, s.MadeAt) > f.End-lagMax }
+	answers := func(s statement) bool { return s.MadeAt > f.End && s.complete() > f.End-lagMax }
 	return now < f.Until && f.Peer.Since <= f.End && !slices.ContainsFunc(heard, answers)
 }
 
-func (f Following) mayColour(k Known, rs *colour.RuleSet, now int64) bool {
+func (f Following) awaitsResult(complete int64) bool {
+	return slices.ContainsFunc(f.known.Tests, func(t Test) bool {
+		return t.Aside == 0 && colour.Outcome(t.Outcome) == colour.OutcomeNone && t.SampledAt <= f.End && complete < t.SampledAt+awaited
+	})
+}
+
+func (f Following) mayColour(rs *colour.RuleSet, at int64) bool {
 	var tests []colour.Test
-	for _, t := range k.Tests {
+	for _, t := range f.known.Tests {
 		if t.Aside == 0 {
 			tests = append(tests, core.TestOf(new(t.Tube())))
 		}
 	}
 	slices.SortStableFunc(tests, func(a, b colour.Test) int { return cmp.Compare(b.Sampled, a.Sampled) })
 	for i, t := range tests {
-		if rs.Colours(tests, i, max(now, t.Sampled)) || t.Outcome == colour.OutcomeNone && t.Sampled <= f.End && f.HeardAt < t.Sampled+awaited {
+		if rs.Colours(tests, i, max(at, t.Sampled)) {
 			return true
 		}
 	}
-	return slices.ContainsFunc(k.Measures, func(m Measure) bool { return protocol.IsNational(m.Cause) && m.Until > max(now, m.Aside) })
+	return slices.ContainsFunc(f.known.Measures, func(m Measure) bool { return protocol.IsNational(m.Cause) && m.Until > max(at, m.Aside) })
 }
 
 // DayAt counts the whole days from the declaration to a time. Each has a check of its own.

@@ -7,7 +7,9 @@ import (
 
 	"qianma/cluster/machine"
 	"qianma/cluster/retention"
+	"qianma/display/colour"
 	"qianma/display/displaypb"
+	"qianma/display/internal/core"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/peers"
 	"qianma/display/internal/protocol"
@@ -82,6 +84,9 @@ func (s statement) countsFrom(p *peers.Peer) bool {
 	return p != nil && (p.Hub || p.Province == s.Province)
 }
 
+// complete is up to when it has the records of all its province's sites.
+func (s statement) complete() int64 { return cmp.Or(s.CompleteAt, s.MadeAt) }
+
 // speaksFor reports whether it answers another's question too. That of an earlier arrival does not:
 // its province may have erased the person in between, and then says nothing under it.
 func (s statement) speaksFor(o statement) bool {
@@ -98,6 +103,27 @@ func (s statement) replaces(o statement) bool {
 // was made no site has them, so no marks will ever cover it. It is no order, so readers apply it and the fold does not.
 func (s statement) outdates(o statement) bool {
 	return s.speaksFor(o) && s.CompleteAt > o.MadeAt+protocol.Skew && !s.marks.Covers(o.marks) && !o.marks.Covers(s.marks)
+}
+
+// corrects reports whether it takes back a test of a statement that it need not speak for. That one's arrival
+// ends at a time, and may hear no more. A positive of the person's own is left to its arrival, which keeps asking.
+func (s statement) corrects(o statement, t displaypb.HeardTest, end int64) bool {
+	own := t.Pool == 1 && colour.Outcome(t.Outcome) == colour.OutcomePositive
+	if own || s.Province != o.Province || !s.marks.Covers(o.marks) || o.marks.Covers(s.marks) || slices.Contains(s.Tests, t) {
+		return false
+	}
+	if s.Person != o.Person { // a shared test shows that the documents are joined there too
+		return slices.ContainsFunc(s.Tests, func(a displaypb.HeardTest) bool {
+			return slices.ContainsFunc(o.Tests, func(b displaypb.HeardTest) bool { return a.ID == b.ID })
+		})
+	}
+	// One without tests may follow an erasure, so it touches neither a finding nor its retest.
+	return len(s.Tests) > 0 || s.MadeAt > end && !slices.ContainsFunc(o.Tests, isFinding)
+}
+
+func isFinding(t displaypb.HeardTest) bool {
+	_, found := core.Finding(colour.Outcome(t.Outcome))
+	return found
 }
 
 // standingOf are the statements that are neither replaced nor outdated.
