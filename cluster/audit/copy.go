@@ -181,6 +181,8 @@ type Coverage struct {
 	First tlog.Hash `json:"first"`          // as in Mark
 	Until time.Time `json:"until,omitzero"` // zero: it never caught up
 	Ended time.Time `json:"ended,omitzero"` // when the process was found to have begun another log
+	// Unread says that the copy could not be searched, and that no process has its log any more.
+	Unread bool `json:"unread,omitempty"`
 }
 
 const coverageFile = "coverage"
@@ -315,24 +317,28 @@ func (c *logCopy) save() error {
 	return atomicfile.Replace(filepath.Join(c.dir, coverageFile), raw, 0o600)
 }
 
-// Search is Log.Search of each copy, with what the copies cover.
+// Search is Log.Search of each copy, with what the copies cover. Beside an error it returns what
+// the other copies have.
 func (c *Copies) Search(q Query) (found Found, err error) {
-	var logs []*Log
+	var all []logCopy
 	c.mu.Lock()
 	for _, one := range slices.Concat(slices.Collect(maps.Values(c.byLog))...) {
-		if one.log != nil {
-			logs, found.Copies = append(logs, one.log), append(found.Copies, one.Coverage)
-		}
+		all = append(all, *one)
 	}
 	c.mu.Unlock()
-	for _, l := range logs {
-		entries, err := l.Search(q)
-		if err != nil {
-			return Found{}, err
+	for _, one := range all {
+		if one.log != nil {
+			entries, failed := one.log.Search(q)
+			if err = errors.Join(err, failed); failed == nil {
+				found.Entries, found.Copies = Newest(append(found.Entries, entries...), q.Most()), append(found.Copies, one.Coverage)
+				continue
+			}
 		}
-		found.Entries = Newest(append(found.Entries, entries...), q.Most())
+		if handedOver := filepath.Base(filepath.Dir(one.dir)) != one.Log; handedOver || !one.Ended.IsZero() {
+			found.Copies = append(found.Copies, Coverage{Log: one.Log, Unread: true})
+		}
 	}
-	return found, nil
+	return found, err
 }
 
 // Close may be called twice.

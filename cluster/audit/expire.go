@@ -208,6 +208,10 @@ func (c *Copies) Expire(before time.Time, w *Witness) (err error) {
 			err = errors.Join(err, one.expireDamaged(before))
 			continue
 		}
+		if !one.Ended.IsZero() && one.Ended.Before(before) { // what was lost would have expired
+			one.Ended = time.Time{}
+			err = errors.Join(err, one.save())
+		}
 		m, failed := one.log.Mark(one.Log)
 		if failed == nil {
 			m.Kept, failed = one.log.kept(before)

@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"os"
 	"path/filepath"
 	"testing"
 	"time"
@@ -53,5 +54,40 @@ func TestALogThatWasNotHandedOverIsAGap(t *testing.T) {
 	must(t, err)
 	if gaps := Gaps(Query{}, nil, found.Copies); len(gaps) != 2 || !gaps[0].After.Equal(noon) || !gaps[0].Before.Equal(later) || !gaps[1].After.IsZero() {
 		t.Errorf("%+v", gaps)
+	}
+}
+
+func TestAGapExpires(t *testing.T) {
+	dir := t.TempDir()
+	h := holder(t, dir)
+	_, err := h.End("lost", noon, true)
+	must(t, err)
+	w, err := OpenWitness(t.TempDir())
+	must(t, err)
+	for i, horizon := range []time.Time{noon, noon.Add(time.Second)} {
+		must(t, h.Expire(horizon, w))
+		found, err := holder(t, dir).Search(Query{})
+		if gaps := Gaps(Query{}, nil, found.Copies); len(gaps) != 1-i || err != nil {
+			t.Errorf("at %v: %+v, %v", horizon, gaps, err)
+		}
+	}
+}
+
+func TestAnInheritedLogThatCannotBeReadIsAGap(t *testing.T) {
+	dir := t.TempDir()
+	heir := holder(t, dir)
+	for n, name := range []string{"whole@1", "harmed@1"} {
+		log := reopen(t, t.TempDir())
+		must(t, log.Append([]Entry{entry(n)}))
+		_, err := log.CopyTo(name, noon, Position{}, heir.at(noon))
+		must(t, err)
+	}
+	must(t, os.Truncate(segment(filepath.Join(dir, "harmed@1", "0"), 0), 0))
+	for range 2 { // and after a restart
+		found, _ := heir.Search(Query{})
+		if gaps := Gaps(Query{}, nil, found.Copies); len(found.Entries) != 1 || len(gaps) != 1 || gaps[0] != (Gap{Process: "harmed"}) {
+			t.Errorf("%+v, with the gaps %+v", found.Entries, gaps)
+		}
+		heir = holder(t, dir)
 	}
 }

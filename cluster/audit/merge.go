@@ -41,6 +41,9 @@ func Gaps(q Query, silent []string, copies []Coverage) []Gap {
 	gaps := []Gap{}
 	until := map[begun]time.Time{} // of the best copy of a log
 	for _, c := range copies {
+		if c.Unread {
+			silent = append(slices.Clip(silent), c.Log)
+		}
 		if log := (begun{c.Log, c.First}); c.Until.After(until[log]) {
 			until[log] = c.Until
 		}

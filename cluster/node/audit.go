@@ -282,10 +282,15 @@ func (b *Base) showAudit(w http.ResponseWriter, r *http.Request) error {
 }
 
 // SearchAudit returns a page of what all processes wrote down, AuditAnswer.Next, and whether all
-// answered. The caller decides who may see it.
+// that is still held was searched. The caller decides who may see it.
 func (b *Base) SearchAudit(ctx context.Context, q audit.Query) (entries []audit.Entry, next time.Time, whole bool) {
 	page := auditPage(q, func(q audit.Query) AuditAnswer { return b.searchAll(ctx, q) })
-	return page.Entries, page.Next, len(page.Silent)+len(page.Missing) == 0
+	return page.Entries, page.Next, page.isAllHeld()
+}
+
+// isAllHeld is true beside the gaps of logs that are lost: no later search would find more.
+func (a *AuditAnswer) isAllHeld() bool {
+	return len(a.Silent) == 0 && !slices.ContainsFunc(a.Missing, func(g audit.Gap) bool { return g.Before.IsZero() })
 }
 
 // auditPage is what a search finds, and where it goes on. The next page begins before a time, so

@@ -53,6 +53,11 @@ func TestAnAuditEntryOutlivesItsDisk(t *testing.T) {
 	wait("the lost log is named", func(a AuditAnswer, gap audit.Gap) bool {
 		return !slices.Contains(a.Silent, writer.Name) && !gap.Before.IsZero()
 	})
+	for gap, want := range map[audit.Gap]bool{{}: false, {Before: time.Now()}: true} {
+		if a := (AuditAnswer{Missing: []audit.Gap{gap}}); a.isAllHeld() != want {
+			t.Errorf("beside %+v a copy is whole: %v", gap, !want)
+		}
+	}
 }
 
 func TestASearchFollowsJoinedPersons(t *testing.T) {
