@@ -24,6 +24,7 @@ type raftGroup struct {
 	sweeper    *sweeper
 	mover      *mover
 	views      lentViews
+	seeking    atomic.Bool // see endOrphan
 	filled     atomic.Bool // this copy has its place in the group, and has caught up since it got it
 }
 
@@ -101,6 +102,7 @@ func (g *raftGroup) upkeep(tick int) {
 	if tick%8 == 0 {
 		g.membership.upkeep()
 		g.purger.upkeep()
+		g.endOrphan()
 	}
 }
 

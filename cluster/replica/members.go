@@ -142,6 +142,9 @@ func (m *membership) addLife(ctx context.Context, name, life string) error {
 		}
 	}
 	if !member {
+		if err := m.refuseOrphan(ctx, name); err != nil {
+			return err
+		}
 		if err := m.raft.addNonvoter(name, life); err != nil {
 			return err
 		}

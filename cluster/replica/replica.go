@@ -42,7 +42,7 @@ func Open(cfg Config) (*Replica, error) {
 		return nil, err
 	}
 	r, err := openDirectory(cfg)
-	if err == nil || !damaged(err) || len(cfg.Peers) < 2 {
+	if refill := errors.Is(err, errOrphan) || err != nil && damaged(err) && len(cfg.Peers) > 1; !refill {
 		return r, err
 	}
 	cfg.Logger.Error("this replica's data is damaged; it is set aside and fetched from the peers", "error", err)
@@ -125,6 +125,9 @@ func (r *Replica) SetLayout(l Layout) error {
 
 // born reads the life of the directory, or gives it one.
 func (r *Replica) born() error {
+	if _, orphan, err := r.disk.Get(orphanKey); orphan || err != nil {
+		return cmp.Or(err, errOrphan)
+	}
 	raw, ok, err := r.disk.Get("life")
 	if err != nil {
 		return err

@@ -1,0 +1,65 @@
+package replica
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"qianma/cluster/problem"
+)
+
+// A process without a vote outlives its group when all voters lose their disks and form another.
+// Raft tells logs apart by index and term alone, so it would take the old entries for the new
+// group's and skip those. Such an orphan is not taken in, and begins again empty.
+
+// orphanKey, in the log store, has the next start set the directory aside.
+const orphanKey = "orphan"
+
+var errOrphan = errors.New("replica: this copy is of a group whose voters have all lost their disks; it begins again empty")
+
+// isOrphan reports whether a copy, which knows these members, is not of a leader's group.
+func isOrphan(life string, known, group []Member) bool {
+	has := func(life string) bool {
+		return slices.ContainsFunc(group, func(m Member) bool { return m.Life == life })
+	}
+	return len(known) > 0 && !has(life) && !slices.ContainsFunc(known, func(m Member) bool { return m.Voter && has(m.Life) })
+}
+
+func (m *membership) refuseOrphan(ctx context.Context, name string) error {
+	if !m.layout.Load().isNonvoter(name) {
+		return nil
+	}
+	h, err := m.askHello(ctx, name)
+	if err == nil && isOrphan(h.life, h.members, m.raft.members()) {
+		return problem.New(problem.Unavailable, name+" has the copy of an earlier group", "wait: it begins again empty once this group has all its facts")
+	}
+	return err
+}
+
+// endOrphan ends this process if it is one, once the new group has all its facts.
+func (g *raftGroup) endOrphan() {
+	l := g.layout.Load()
+	if leader, _ := g.raft.leader(); leader != "" || !l.isNonvoter(g.cfg.Name) {
+		return
+	}
+	g.spawnOnce(&g.seeking, func() {
+		for name, h := range g.hellos(l.Peers, g.cfg.Tuning.Heartbeat) {
+			if h.leads && isOrphan(g.life, g.raft.members(), h.members) && g.isCoveredBy(name) {
+				g.fatal(errors.Join(errOrphan, g.disk.Set(orphanKey, []byte{1})))
+			}
+		}
+	})
+}
+
+func (g *raftGroup) isCoveredBy(leader string) bool {
+	ctx, cancel := context.WithTimeout(g.ctx, g.cfg.Tuning.RPCTimeout)
+	defer cancel()
+	theirs, err := Remote{Calls: g.cfg.Calls, Process: leader, Shard: g.shard}.Catalog(ctx)
+	for o, mark := range g.fsm.Marks() {
+		if err == nil && theirs.Marks[o].Seq < mark.Seq {
+			g.log.Warn("this copy of an earlier group is kept until the new one has its facts", "origin", o.String())
+			return false
+		}
+	}
+	return err == nil
+}
