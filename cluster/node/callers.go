@@ -56,6 +56,7 @@ var Callers = map[string]rpc.Callers{
 	member.MethodHolding:   {Members: true},
 	member.MethodHandOver:  {Members: true},
 	member.MethodLostLog:   {Members: true},
+	member.MethodSeal:      {Members: true},
 	member.MethodList:      {Members: true},
 	member.MethodChange:    {Members: true},
 	member.MethodFinish:    {Members: true},

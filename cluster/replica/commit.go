@@ -14,6 +14,12 @@ func (w *writer) commit(calls []*call) {
 		w.retry(calls, errNotLeader, true)
 		return
 	}
+	if w.isSealed() {
+		for _, c := range calls {
+			c.answer <- c.told(verdict{err: errSealed})
+		}
+		return
+	}
 	size, commands := state.HeaderSize, 0
 	for _, c := range calls {
 		size += c.size

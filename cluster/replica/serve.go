@@ -151,6 +151,7 @@ func (r *Replica) registerOperators(s *rpc.Server) {
 	s.Handle(member.MethodList, r.serveMembers)
 	s.Handle(member.MethodChange, r.serveChange)
 	s.Handle(member.MethodFinish, r.serveFinish)
+	s.Handle(member.MethodSeal, r.serveSeal)
 	s.Handle(member.MethodLoss, r.serveLoss)
 	s.Handle(member.MethodRecover, r.serveRecover)
 	s.Handle(member.MethodRead, r.serveRead)

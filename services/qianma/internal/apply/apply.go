@@ -119,6 +119,9 @@ func (j *job) run(ctx context.Context) error {
 		return err
 	}
 	if j.Folders {
+		if err := j.refuseUnseen(); err != nil {
+			return err
+		}
 		j.begun = true
 		if err := j.remember(); err != nil {
 			return err

@@ -22,6 +22,7 @@ type departure struct {
 	calls  *world.Calls
 	report status.Report   // from before any was stopped
 	gone   []string        // that leave or lose their disks, now or when their shards have moved
+	soles  []string        // of those that do so now
 	handed map[string]bool // that have given their logs to an heir themselves
 }
 
@@ -35,12 +36,13 @@ func (j *job) depart(ctx context.Context, leaving []province.Host) (err error) {
 		return err
 	}
 	defer d.world.Close()
+	d.soles = soles(d.report, j.taken())
 	d.calls = d.world.Calls()
 	defer d.calls.Close()
 	for _, old := range leaving {
 		d.gone = append(d.gone, j.loses(old)...)
 	}
-	for _, step := range []func(context.Context, province.Host) error{d.handOver, j.stop, d.clear, j.dismiss} {
+	for _, step := range []func(context.Context, province.Host) error{d.handOver, d.stopSoles, d.stop, d.clear, j.dismiss} {
 		for _, old := range leaving {
 			ctx, cancel := context.WithTimeout(ctx, j.Wait)
 			err := step(ctx, old)
@@ -145,7 +147,10 @@ func (d *departure) keepLog(ctx context.Context, host *control.Client, old provi
 
 // retire deletes a process's stores, or says why not.
 func (d *departure) retire(ctx context.Context, host *control.Client, old province.Host, name string) (why string) {
-	serves := func(heir string) bool { p := d.report.Find(heir); return p.Ready && p.Carrier == old.Carrier }
+	serves := func(heir string) bool {
+		p := d.report.Find(heir)
+		return p.Ready && !p.Nonvoter && p.Carrier == old.Carrier
+	}
 	switch {
 	case host == nil:
 		return "its host does not answer; erase the disk"

@@ -148,8 +148,11 @@ func (j *job) safe(ctx context.Context) (runs bool, err error) {
 		return false, nil
 	}
 	r, err := j.look(ctx, status.Insist)
-	if err != nil || !slices.ContainsFunc(r.Processes, func(p status.Process) bool { return p.Answers }) {
+	if err != nil {
 		return false, err
+	}
+	if !slices.ContainsFunc(r.Processes, func(p status.Process) bool { return p.Answers }) {
+		return false, j.refuseUnseen()
 	}
 	answers := func(name string) bool {
 		return slices.ContainsFunc(r.Processes, func(p status.Process) bool { return p.Name == name && p.Answers })
@@ -177,8 +180,12 @@ func (j *job) safe(ctx context.Context) (runs bool, err error) {
 	if err == nil && len(cost) > 0 {
 		err = j.until(ctx, min(j.Wait, steadyMax), func(r status.Report) error { return risk(j.former.groups(r), cost...) })
 	}
-	if err == nil && !j.Lost && j.former.Hosts == nil { // else the report is of the successors
-		err = j.until(ctx, min(j.Wait, steadyMax), unshared(lost))
+	if err == nil {
+		err = j.refusePromotion(r)
+	}
+	if err == nil {
+		saved := slices.DeleteFunc(j.taken(), func(name string) bool { return j.Lost && !answers(name) })
+		err = j.until(ctx, min(j.Wait, steadyMax), unshared(saved))
 	}
 	if !j.Lost && problem.Is(err, Risk) && !slices.ContainsFunc(lost, answers) {
 		p := problem.From(err)
@@ -220,28 +227,36 @@ func oneAtATime(moved []province.Host) error {
 }
 
 // stop takes the votes of a machine's processes that leave for good, and stops those that it loses.
-func (j *job) stop(ctx context.Context, old province.Host) error {
+func (d *departure) stop(ctx context.Context, old province.Host) error {
 	for _, name := range old.Processes {
 		subsystem := province.SubsystemOf(name)
-		if _, placed := j.site.Topology.Placement(old.Carrier, subsystem); j.leaves(name) && votes(subsystem) && !placed {
-			if err := j.removeVote(ctx, old, name); err != nil {
+		if _, placed := d.site.Topology.Placement(old.Carrier, subsystem); d.leaves(name) && votes(subsystem) && !placed && !d.endsGroup(old.Carrier, subsystem) {
+			if err := d.removeVote(ctx, old, name); err != nil {
 				return fmt.Errorf("the vote of %s: %w", name, err)
 			}
 		}
 	}
-	if _, answers := j.answer(old); !answers {
+	if _, answers := d.answer(old); !answers {
 		return nil
 	}
-	c, err := fleet.Client(province.Layout(j.Data), old)
+	c, err := fleet.Client(province.Layout(d.Data), old)
 	if err != nil {
 		return err
 	}
-	for _, name := range j.loses(old) {
+	for _, name := range d.loses(old) {
 		if _, err := c.Do(ctx, name, control.Stop); !ended(err) {
 			return err
 		}
 	}
 	return nil
+}
+
+// endsGroup reports whether no voter of a cluster stays, who could take a vote.
+func (d *departure) endsGroup(carrier, subsystem string) bool {
+	return slices.ContainsFunc(d.soles, func(name string) bool {
+		p := d.report.Find(name)
+		return p.Carrier == carrier && p.Subsystem == subsystem
+	})
 }
 
 func ended(err error) bool {

@@ -37,6 +37,9 @@ func TestASoleHolderStaysUntilOthersHaveItsFacts(t *testing.T) {
 	judge(waiting, true, at("u", 5), at("m", 4))
 	judge(waiting, false, at("u", 9), at("m", 5)) // uploads go on
 	judge(unshared(u), false, at("u", 5), at("u2", 4))
+	reader := at("u2", 5)
+	reader.Nonvoter = true
+	judge(unshared(u), true, at("u", 5), reader, at("m", 4))
 	judge(unshared(u), true, silent(control.Stopped), at("m", 4))
 	judge(unshared(u), false, silent(control.Unreached), at("m", 4))
 	judge(unshared([]string{"u", "m"}), true, at("u", 5), at("m", 5))

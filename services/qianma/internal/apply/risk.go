@@ -6,7 +6,6 @@ import (
 
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
-	"qianma/services/qianma/internal/control"
 	"qianma/services/qianma/internal/status"
 )
 
@@ -61,19 +60,18 @@ func orphaned(r status.Report, subsystems []string, leaves func(process string) 
 	return nil
 }
 
-// unshared refuses to take away a carrier's last process of a subsystem before one that stays has
+// unshared refuses to take away a shard's last voter at a carrier before a voter that stays has
 // all that it held when it was first heard: its successor is filled from the other carrier.
 // Of a dead machine nothing can be saved.
-func unshared(taken []string) func(status.Report) error {
+func unshared(taken []string, alsoGone ...string) func(status.Report) error {
 	goals := map[string]status.Marks{}
 	return func(r status.Report) error {
-		for _, name := range taken {
+		for _, name := range soles(r, taken) {
 			p := r.Find(name)
-			stay := slices.DeleteFunc(slices.Clone(r.Processes), func(o status.Process) bool { return o.Subsystem != p.Subsystem || slices.Contains(taken, o.Name) })
-			if !votes(p.Subsystem) || slices.ContainsFunc(stay, func(o status.Process) bool { return o.Carrier == p.Carrier && !o.Nonvoter }) {
-				continue
-			}
-			if p.Marks == nil && !p.Ready && r.Supervisor != nil && p.State != string(control.Unreached) {
+			stay := slices.DeleteFunc(slices.Clone(r.Processes), func(o status.Process) bool {
+				return o.Subsystem != p.Subsystem || o.Nonvoter || slices.Contains(taken, o.Name) || slices.Contains(alsoGone, o.Name)
+			})
+			if p.Marks == nil && (p.Answers || hasHost(r, name)) {
 				return problem.New(Risk, name+" does not answer, and may have facts that nobody else has; nothing was changed", "start it, then apply again")
 			}
 			if goals[name] == nil {
