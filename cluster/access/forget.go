@@ -53,6 +53,13 @@ func (g *Grants) Needed(horizon time.Time) (lines []string) {
 	return lines
 }
 
+// Newest is gossip.Config.Newest.
+func (g *Grants) Newest() time.Time {
+	g.mu.RLock()
+	defer g.mu.RUnlock()
+	return g.newest
+}
+
 // Forget drops the grants of which no record matters after a time, and such revocations.
 func (g *Grants) Forget(horizon time.Time) {
 	g.mu.Lock()

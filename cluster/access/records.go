@@ -110,6 +110,7 @@ type Grants struct {
 	ended    map[string]*record  // the latest revocation of a whole principal, by its folded name
 	changes  atomic.Uint64       // records taken, and sweeps that dropped some
 	void     []string            // lines of erased grants that may still be stored
+	newest   time.Time           // of all records that were taken
 	zones    atomic.Pointer[zones]
 }
 
@@ -136,7 +137,9 @@ func (g *Grants) Take(line string) (until time.Time, err error) {
 	if e := g.byID[r.Grant]; e != nil && e.erased && !r.Erases {
 		return until, nil
 	}
-	g.add(r, line)
+	if g.add(r, line); r.at().After(g.newest) {
+		g.newest = r.at()
+	}
 	g.changes.Add(1)
 	return r.keptUntil(), nil
 }

@@ -2,6 +2,7 @@ package access
 
 import (
 	"encoding/json"
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -90,5 +91,24 @@ func TestAnErasedGrantLeavesItsIDAlone(t *testing.T) {
 	var stored record
 	if err := json.Unmarshal([]byte(`{"kind":"revoke","grant":"aaaaaaaaaaaaaaaa","by":"","erases":true}`), &stored); err != nil || !stored.Erases {
 		t.Errorf("%+v, %v", stored, err)
+	}
+}
+
+// The disk is new at the first start, and has restored records at the others.
+func TestAFirstStartWithTheClockAheadDropsNoGrant(t *testing.T) {
+	like, file := open(t, Enforce).grants, filepath.Join(t.TempDir(), "access.records")
+	line, _, _, _ := like.Grant(wish("li", "officer", "520103"), nil, noon)
+	for start := range 3 {
+		g := NewGrants(like.keys, like.province)
+		set, err := gossip.Open(gossip.Config{File: file, Clock: clock.NewManual(noon.AddDate(10, 0, 0)), Take: g.Take, Needed: g.Needed, Newest: g.Newest})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if set.Lines() != min(start, 1) {
+			t.Errorf("start %d: %d records", start, set.Lines())
+		}
+		if err := errors.Join(set.Close(), os.WriteFile(file, []byte(line+"\n"), 0o600)); err != nil {
+			t.Fatal(err)
+		}
 	}
 }

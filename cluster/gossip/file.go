@@ -52,6 +52,7 @@ func (s *Set) load() error {
 			s.hold(entry{text: text, until: until})
 		}
 	}
+	s.loadHorizon()
 	s.dropEnded(s.horizon())
 	if raw == nil || !bytes.Equal(join(s.lines), raw) {
 		return s.rewrite()

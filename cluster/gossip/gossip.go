@@ -67,6 +67,9 @@ type Config struct {
 	// their time, each once. Neither is called beside Take, and both may be nil.
 	Needed func(horizon time.Time) []string
 	Void   func() []string
+	// Newest is when the latest line that was taken was made; zero: none was. It stands in for the time
+	// of the last sweep where that is not known. Nil: the clock is believed then.
+	Newest func() time.Time
 }
 
 // Set is the lines as this process holds them.
@@ -109,7 +112,6 @@ func Open(cfg Config) (*Set, error) {
 	s := &Set{cfg: cfg, birth: rand.Uint64() | 1, held: map[string]bool{}, positions: map[string][2]uint64{}, asking: map[string]bool{}, missed: make(chan struct{}, 1)}
 	s.ctx, s.stop = context.WithCancel(context.Background())
 	s.swept = cfg.Clock.Elapsed()
-	s.loadHorizon()
 	s.compared = map[string]bool{}
 	s.progress()
 	return s, s.load()

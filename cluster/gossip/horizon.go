@@ -41,7 +41,7 @@ func earlier(a, b time.Time) time.Time {
 
 func (s *Set) horizonFile() string { return s.cfg.File + ".swept" }
 
-// loadHorizon begins a run. Without a readable horizon it believes the clock.
+// loadHorizon begins a run, once the stored lines are taken.
 func (s *Set) loadHorizon() {
 	s.start = start{elapsed: s.cfg.Clock.Elapsed(), clock: s.cfg.Clock.Now().Round(0)}
 	raw, err := os.ReadFile(s.horizonFile())
@@ -49,7 +49,10 @@ func (s *Set) loadHorizon() {
 		s.start.saved, err = time.Parse(time.RFC3339, string(raw))
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		s.cfg.Log.Warn("the time of the last sweep cannot be read, so the clock is believed; check the disk", "set", s.cfg.Name, "error", err)
+		s.cfg.Log.Warn("the time of the last sweep cannot be read; check the disk", "set", s.cfg.Name, "error", err)
+	}
+	if s.start.saved.IsZero() && s.cfg.Newest != nil {
+		s.start.saved = s.cfg.Newest()
 	}
 	if s.start.doubtful() {
 		s.cfg.Log.Warn("the clock is over a week after the last sweep, so ended records are kept longer; check the clock", "set", s.cfg.Name, "swept", s.start.saved)
@@ -60,7 +63,8 @@ func (s *Set) loadHorizon() {
 // saveHorizon keeps the horizon for the next run, unless the clock has gone back.
 func (s *Set) saveHorizon() {
 	horizon := s.horizon()
-	if !horizon.After(s.start.saved) {
+	unchecked := s.cfg.Newest != nil && s.start.saved.IsZero() && s.last == 0 // no line bears the clock out
+	if unchecked || !horizon.After(s.start.saved) {
 		return
 	}
 	if err := atomicfile.Replace(s.horizonFile(), horizon.UTC().AppendFormat(nil, time.RFC3339), 0o600); err != nil {

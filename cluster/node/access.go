@@ -79,7 +79,7 @@ func (b *Base) shareAccess() (err error) {
 	}
 	if b.access.Lines, err = gossip.Open(gossip.Config{
 		Name: "access", File: filepath.Join(b.Config.Dir, "access.records"), Peers: peers(b.Topology), Calls: b.Calls,
-		Clock: b.Clock, Log: b.Log, Take: b.access.Grants.Take, Needed: b.access.Grants.Needed, Void: b.access.Grants.Void,
+		Clock: b.Clock, Log: b.Log, Take: b.access.Grants.Take, Needed: b.access.Grants.Needed, Void: b.access.Grants.Void, Newest: b.access.Grants.Newest,
 	}); err != nil {
 		return err
 	}
