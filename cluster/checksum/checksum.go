@@ -15,6 +15,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"qianma/cluster/fact"
+	"qianma/cluster/retention"
 )
 
 // Sum stands for a set of keys with their values, in whichever order they were added.
@@ -54,6 +55,8 @@ type Sums struct {
 	Newer map[string]Sum `json:"newer"`
 	// Due are the facts or rows that the next sweep changes: they came after the last one.
 	Due Sum `json:"due"`
+	// Uneven is that of the retention.Terms.
+	Uneven retention.Horizons `json:"uneven,omitempty"`
 	// Damage has a sentence for each chain whose blocks do not lead to its mark.
 	Damage []string `json:"damage,omitempty"`
 }

@@ -83,6 +83,7 @@ func (b *Ballot) Next(r machine.Reader) (*Vote, error) {
 	if fresh && v.Paused() == last.Paused() && maps.Equal(v.Horizons, last.Horizons) && slices.Equal(v.Preserved, last.Preserved) {
 		return nil, nil
 	}
+	v.Uneven = v.unevenSince(&last)
 	return v, nil
 }
 
@@ -122,7 +123,8 @@ func (v *Vote) fit() {
 		return
 	}
 	all := slices.Clone(v.Preserved)
-	slices.SortStableFunc(all, func(a, b Preserved) int { return cmp.Or(cmp.Compare(a.Class, b.Class), cmp.Compare(a.From, b.From)) })
+	rank := map[Class]int{Tests: 1}
+	slices.SortStableFunc(all, func(a, b Preserved) int { return cmp.Or(rank[a.Class]-rank[b.Class], cmp.Compare(a.From, b.From)) })
 	for len(all) > MaxPreserved && all[len(all)-1].Class == Tests {
 		v.Horizons[Tests] = max(0, min(v.Horizons[Tests], dayOf(all[len(all)-1].From)))
 		all = all[:len(all)-1]

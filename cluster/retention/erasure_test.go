@@ -42,3 +42,10 @@ func TestAVoteWithLapsedTestsIsRead(t *testing.T) {
 		t.Errorf("%+v", v)
 	}
 }
+
+func TestAnUnevenVoteIsRead(t *testing.T) {
+	stored := "\x82\x7d\x50\x4f" + `{"carrier":"a","carriers":["a"],"number":1,"at":2,"trusted":3,"uneven":{"1":4}}`
+	if v, ok := DecodeVote([]byte(stored)); !ok || v.Uneven[Tests] != 4 || string(v.Fact()) != stored {
+		t.Errorf("%+v", v)
+	}
+}

@@ -86,6 +86,8 @@ type Vote struct {
 	Trusted  int64    `json:"trusted"` // the time that Horizons are counted from; not At while it is Paused
 	Horizons Horizons `json:"horizons,omitempty"`
 	Erasures int64    `json:"erasures,omitempty"` // those up to this Until may be carried out
+	// Uneven are earlier horizons, behind which this vote keeps something that had expired.
+	Uneven Horizons `json:"uneven,omitempty"`
 	// Held is how far the shard held each origin. Who holds less may lack the fact that ties
 	// others to a preserved person, and must not sweep.
 	Held      map[string]uint64 `json:"held,omitempty"`

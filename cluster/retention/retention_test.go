@@ -286,3 +286,27 @@ func TestOneClockAloneDoesNotTellTheTime(t *testing.T) {
 		}
 	}
 }
+
+func TestVotesSayWhileHoldersMayDiffer(t *testing.T) {
+	p, order := published(t), []retention.Preserved{{Person: somebody}}
+	want := func(when string, days, before int64) {
+		if got := p.vote(start+days*day, start+days*day).Uneven[tests]; got != before {
+			t.Errorf("%s: before %d, want %d", when, got, before)
+		}
+	}
+	want("at first", 0, 0)
+	p.Days[tests] = 33
+	want("a longer period", 1, retention.HorizonAt(start, 30))
+	want("the next day", 2, retention.HorizonAt(start, 30))
+	want("the horizon is back", 3, 0)
+	p.Preserved = order
+	want("an order in time", 4, 0)
+	p.Preserved = nil
+	want("it is lifted", 5, 0)
+	p.vote(start+6*day, 0)
+	p.Preserved = order
+	want("an order that crosses a vote", 6, retention.HorizonAt(start+6*day, 33))
+	want("while it lasts", 8, retention.HorizonAt(start+6*day, 33))
+	p.Preserved = nil
+	want("that is lifted", 9, 0)
+}

@@ -19,6 +19,8 @@ type Terms struct {
 	ErasedSum uint64
 	// PreservedSum changes with what is preserved.
 	PreservedSum uint64
+	// Uneven are the times before which holders need not have the same facts.
+	Uneven Horizons
 
 	preserved map[Person][]Preserved
 	erased    map[Person]Erasure
@@ -49,6 +51,9 @@ func Agree(votes []Vote, erasures []Erasure) *Terms {
 	allowed := votes[0].Erasures
 	for _, v := range votes {
 		t.At, allowed = min(t.At, v.At), min(allowed, v.Erasures)
+		for c, at := range v.Uneven {
+			t.Uneven.raise(c, at)
+		}
 		for o, seq := range v.Held {
 			t.held[o] = max(t.held[o], seq)
 		}

@@ -72,7 +72,7 @@ func (p *pinned) Sum(ctx context.Context) (out checksum.Sums, err error) {
 			}
 		}
 	}
-	if out.Rows = common.Rows(); p.native {
+	if out.Rows, out.Uneven = common.Rows(), p.terms.Uneven; p.native {
 		out.Newer = newer.Rows()
 	}
 	err = p.rows.sweep(ctx, p.terms.Terms, func(key []byte, _ bool) bool { out.Due.Add(key, nil); return true })

@@ -60,7 +60,7 @@ func (p *pinned) Sum(ctx context.Context) (out checksum.Sums, err error) {
 		err = p.throttle.Read(ctx, len(key)+len(value))
 		return err == nil
 	})
-	out.Rows = tables.Rows()
+	out.Rows, out.Uneven = tables.Rows(), p.terms.Uneven
 	return out, errors.Join(err, p.Err())
 }
 

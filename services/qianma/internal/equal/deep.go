@@ -12,9 +12,11 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"qianma/cluster/catalog"
 	"qianma/cluster/checksum"
 	"qianma/cluster/member"
 	"qianma/cluster/problem"
+	"qianma/cluster/retention"
 )
 
 // Verdict is what the stored facts and rows come to.
@@ -35,6 +37,8 @@ type Deep struct {
 	Rows        uint64    `json:"rows"`
 	Differences []Finding `json:"differences,omitempty"`
 	Uncompared  []Finding `json:"uncompared,omitempty"`
+	// Uneven are differences that retention may have left.
+	Uneven []Finding `json:"uneven,omitempty"`
 }
 
 // Finding is said of one holder of a store: a subsystem, or one shard of it.
@@ -61,7 +65,7 @@ func deep(ctx context.Context, calls member.Calls, subsystems map[string][]strin
 	switch {
 	case len(d.Differences) > 0:
 		d.Verdict = Differs
-	case len(d.Uncompared) > 0:
+	case len(d.Uncompared)+len(d.Uneven) > 0:
 		d.Verdict = NotComparable
 	}
 	return d
@@ -175,7 +179,7 @@ func (d *Deep) compareShard(store string, all []snapshot) {
 			d.Uncompared = append(d.Uncompared, Finding{store, s.process, why})
 		}
 		if s.Newer != nil {
-			newer = append(newer, snapshot{s.process, s.Basis, checksum.Sums{Rows: s.Newer, Due: s.Due}})
+			newer = append(newer, snapshot{s.process, s.Basis, checksum.Sums{Rows: s.Newer, Due: s.Due, Uneven: s.Uneven}})
 		}
 	}
 	d.compareSums(store, sound)
@@ -187,9 +191,24 @@ func (d *Deep) compareSums(store string, all []snapshot) {
 	for _, s := range all {
 		like := commonest(slices.DeleteFunc(slices.Clone(all), func(o snapshot) bool { return s.apart(o) != "" }))
 		for _, what := range s.differences(like) {
-			d.Differences = append(d.Differences, Finding{store, s.process, what})
+			if at := s.unevenBefore(store); at > 0 {
+				d.Uneven = append(d.Uneven, Finding{store, s.process, what + "; records before " + time.UnixMilli(at).UTC().Format(time.DateTime) + " UTC may differ"})
+			} else {
+				d.Differences = append(d.Differences, Finding{store, s.process, what})
+			}
 		}
 	}
+}
+
+// unevenBefore is the time before which the holders of a store need not have the same; 0: they must.
+func (s snapshot) unevenBefore(store string) int64 {
+	switch subsystem, _, _ := strings.Cut(store, "/"); subsystem {
+	case catalog.Vaccine: // doses do not expire
+		return 0
+	case catalog.Governor:
+		return slices.Max(slices.AppendSeq([]int64{0}, maps.Values(s.Uneven)))
+	}
+	return s.Uneven[retention.Tests]
 }
 
 func commonest(all []snapshot) snapshot {
@@ -254,5 +273,6 @@ func (d *Deep) print(out io.Writer) error {
 	}
 	list("differs in depth: docs/verify.md says what to do", d.Differences)
 	list("not comparable yet: repeat with --wait, when uploads pause", d.Uncompared)
+	list("not comparable: an order or a longer period keeps records that some holders may have deleted already. The sums cannot tell that from damage: empty no holder that has more", d.Uneven)
 	return w.Flush()
 }

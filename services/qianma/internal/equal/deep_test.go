@@ -10,6 +10,7 @@ import (
 
 	"qianma/cluster/checksum"
 	"qianma/cluster/problem"
+	"qianma/cluster/retention"
 )
 
 // stores answers for processes of one shard, which hold the same unless it changes them.
@@ -47,6 +48,9 @@ func TestDeepVerdicts(t *testing.T) {
 		{func(s *snapshot) { s.Rows, s.Sweeping = nil, true }, NotComparable, "is sweeping"},
 		{func(s *snapshot) { s.Rows, s.Aside = nil, 1 }, NotComparable, "aside"},
 		{func(s *snapshot) { s.Rows, s.Due.Count = nil, 1 }, NotComparable, "next day's sweep"},
+		{func(s *snapshot) { s.Rows, s.Uneven = nil, retention.Horizons{retention.Tests: retention.Day} }, NotComparable, "before 1970-01-02"},
+		{func(s *snapshot) { s.Rows, s.Uneven = nil, retention.Horizons{retention.Measures: 1} }, Differs, "has 0 rows"},
+		{func(s *snapshot) { s.Uneven = retention.Horizons{retention.Tests: 1} }, Same, "equal in depth"},
 	} {
 		got := deep(t.Context(), stores(func(s *snapshot) error {
 			if s.process == "a" {

@@ -1,0 +1,38 @@
+package retention
+
+// Holders sweep at different times. Where a vote keeps what the one before let expire, some have
+// deleted that and others have not. Votes say so, lest a comparison take it for damage.
+
+// unevenSince is Vote.Uneven for the vote that follows last.
+func (v *Vote) unevenSince(last *Vote) (uneven Horizons) {
+	known := make(map[Preserved]bool, len(last.Preserved))
+	for _, p := range last.Preserved {
+		known[p] = true
+	}
+	for _, c := range []Class{Tests, Declarations, Measures, Travel} {
+		if v.keepsBefore(c, last.Horizons[c], known) {
+			uneven.raise(c, last.Horizons[c])
+		}
+		if v.keepsBefore(c, last.Uneven[c], nil) {
+			uneven.raise(c, last.Uneven[c])
+		}
+	}
+	return uneven
+}
+
+// keepsBefore reports whether the vote keeps any fact before a time, leaving some preservations out.
+func (v *Vote) keepsBefore(c Class, at int64, except map[Preserved]bool) bool {
+	for _, p := range v.Preserved {
+		if p.covers(c, 0, at-1) && !except[p] {
+			return at > 0
+		}
+	}
+	return v.Horizons[c] < at
+}
+
+func (h *Horizons) raise(c Class, to int64) {
+	if *h == nil {
+		*h = Horizons{}
+	}
+	(*h)[c] = max((*h)[c], to)
+}
