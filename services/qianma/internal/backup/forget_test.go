@@ -238,6 +238,22 @@ func TestAnErasedGrantIsNotTakenForLost(t *testing.T) {
 	}
 }
 
+func TestAStoppedProcessPutsNoErasedGrantIntoABackup(t *testing.T) {
+	y := beginYears(t)
+	k, last := y.taker()
+	line := func(claims string) string {
+		return "e30." + base64.RawURLEncoding.EncodeToString([]byte(claims)) + ".\n"
+	}
+	stays := map[string]bool{line(`{"grant":"g"}`): false, line(`{"grant":"g","erases":true}`): true, line(`{"grant":"h"}`): true, line(`{"sub":"li"}`): true}
+	check(t, k.records(new(Backup), last, stays))
+	all, _ := y.plain()
+	for text, want := range stays {
+		if bytes.Contains(all, []byte(text)) != want {
+			t.Errorf("%q: want it kept: %v", text, want)
+		}
+	}
+}
+
 type readOnly struct{ place }
 
 func (readOnly) Remove(string) error { return fs.ErrPermission }

@@ -49,7 +49,12 @@ func (t *taker) records(b, last *Backup, lines map[string]bool) error {
 	if len(b.Records) > 0 {
 		t.notes = append(t.notes, "no process showed some grants and revocations of the backup before, which stay in this one: qianma restore gives them back")
 	}
-	for part := range slices.Chunk(slices.Sorted(maps.Keys(lines)), recordsPerPiece) {
+	// A process that is stopped or cut off still has the lines of an erased grant.
+	kept := slices.DeleteFunc(slices.Sorted(maps.Keys(lines)), func(line string) bool {
+		id, erases := grantOf(line)
+		return erased[id] && !erases
+	})
+	for part := range slices.Chunk(kept, recordsPerPiece) {
 		blob, err := t.f.put([]byte(strings.Join(part, "")), t.to)
 		if err != nil {
 			return err

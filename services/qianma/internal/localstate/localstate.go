@@ -122,6 +122,9 @@ func (s Seed) Copy(process, dir string) error {
 
 func (s Seed) give(process, dir string, transfer func(from, to string) error) error {
 	if strings.Contains(process, "-"+catalog.Backbone+"-") { // it reads no records, so it would never delete one
+		if left := filepath.Join(dir, Records); !missing(left) { // by a restore of release 0.2
+			return os.Remove(left)
+		}
 		return nil
 	}
 	for _, from := range []string{s.Floor(), s.Records()} {
