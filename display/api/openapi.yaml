@@ -982,6 +982,7 @@ paths:
                         travel: {type: object, description: "as GET /v1/arrivals, with telephones"}
                         bookings: {type: array, items: {type: object}}
                         voided_swabs: {type: array, items: {type: object}}
+                        other_results: {type: array, items: {type: object}}
                         voided_doses: {type: array, items: {type: object}}
                         applications: {type: array, items: {type: object}}
                         contacts: {type: array, items: {type: object}}

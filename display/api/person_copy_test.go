@@ -34,7 +34,12 @@ func (s *stores) history(peer string, raw []byte) ([]byte, error) {
 	if len(p.Tubes) > 1 {
 		p.Tubes, next = p.Tubes[:1], p.Tubes[0].SampledAt
 	}
-	return (&pb.HistoryResponse{Page: pb.LookupResponse{Persons: []pb.Person{p}, Freshness: s.fresh}, Next: next, Voided: p}).Append(nil), nil
+	voided := p
+	for _, t := range p.Tubes {
+		t.Revision = 1
+		voided.Tubes = append(slices.Clone(voided.Tubes), t)
+	}
+	return (&pb.HistoryResponse{Page: pb.LookupResponse{Persons: []pb.Person{p}, Freshness: s.fresh}, Next: next, Voided: voided}).Append(nil), nil
 }
 
 // auditOfTwoPages has an entry on each.
@@ -81,10 +86,10 @@ func TestACopyHasAllOfItsPersonUntilAnErasure(t *testing.T) {
 	sizes := func(c export.Copy) []int {
 		d := c.Documents[0]
 		return []int{len(d.Number), len(d.Division), len(d.Applications), len(d.Contacts), len(d.Joins), len(d.Guardians), len(d.Declarations), len(d.Restrictions), len(c.Appeals),
-			len(d.Help), len(d.Tasks), len(d.Consents), len(d.Slips), len(d.Sessions), len(d.Tests), len(d.Doses), d.GateLooks, len(d.VoidedSwabs), len(d.VoidedDoses)}
+			len(d.Help), len(d.Tasks), len(d.Consents), len(d.Slips), len(d.Sessions), len(d.Tests), len(d.Doses), d.GateLooks, len(d.VoidedSwabs), len(d.VoidedDoses), len(d.OtherResults)}
 	}
 	c, text := s.exported(p)
-	if !c.Whole || !slices.Equal(sizes(c), []int{18, 6, 1, 1, 1, 1, 1, 2, 1, 1, 1, 1, 1, 1, 2, 1, 1, 2, 1}) || len(c.Documents[1].Audit) != 2 || !strings.Contains(text, "王小明") {
+	if !c.Whole || !slices.Equal(sizes(c), []int{18, 6, 1, 1, 1, 1, 1, 2, 1, 1, 1, 1, 1, 1, 2, 1, 1, 2, 1, 2}) || len(c.Documents[1].Audit) != 2 || !strings.Contains(text, "王小明") {
 		t.Fatal(sizes(c), text)
 	}
 	for _, secret := range []string{neighbour.String(), "seat 12", "gate-7", "李大海", fatherID} {

@@ -657,3 +657,19 @@ func TestATubeUsedAgain(t *testing.T) {
 		t.Fatalf("a corrected result of yesterday's swab, and a void swab behind it: %v and %v", one, two)
 	}
 }
+
+// The label is used again for somebody else, whose results are not shown.
+func TestAHistoryHasVoidAndReplacedResults(t *testing.T) {
+	const positive, negative = nucleicpb.OutcomePositive, nucleicpb.OutcomeNegative
+	void := corrected(1, func(c *nucleicpb.Corrected) { c.Revision, c.Outcome, c.Lab = 1, positive, []byte("L1") })
+	for name, change := range map[string]entry{"void": void, "replaced": resulted(1, 2, negative, noon+7*hour)} {
+		m := folded(t, registered(1, 1, noon), resulted(1, 1, positive, noon+6*hour), change, registered(2, 1, noon+48*hour), resulted(1, 1, negative, noon+54*hour))
+		for who, want := range map[int]int{1: 1, 2: 0} {
+			new(fold.Reader).History(m.iterator(), middlestorepb.PersonID(person(who)), 0, 9, func(page, voided *middlestorepb.Person) {
+				if len(voided.Tubes) != want || want == 1 && voided.Tubes[0].Outcome != middlestorepb.OutcomePositive {
+					t.Errorf("%s, person %d: %+v beside %+v", name, who, voided.Tubes, page.Tubes)
+				}
+			})
+		}
+	}
+}

@@ -42,7 +42,26 @@ func (r *Reader) History(it Iterator, id middlestorepb.PersonID, before int64, l
 	}
 	r.finish(it, []middlestorepb.PersonID{id}, func(_ int, read *middlestorepb.Person) {
 		tubes := slices.DeleteFunc(read.Tubes, func(t middlestorepb.Tube) bool { return outside(t.SampledAt, 0) })
+		for i := range tubes {
+			voided.Tubes = r.appendOtherResults(voided.Tubes, it, &tubes[i])
+		}
 		emit(&middlestorepb.Person{Tubes: tubes, Doses: read.Doses, HasDoses: read.HasDoses, Cut: read.Cut}, voided)
 	})
 	return next
+}
+
+// appendOtherResults adds the results of a swab that it is not shown with: void, replaced, repeated or contradicting.
+func (r *Reader) appendOtherResults(dst []middlestorepb.Tube, it Iterator, shown *middlestorepb.Tube) []middlestorepb.Tube {
+	t := r.readTube(it, []byte(shown.Tube)) // the cache has verdicts alone
+	uses, live := r.held.usesFor(&t, shown.SampledAt), of(r.held.results, t.results)
+	own := nucleicpb.UseAt(uses, shown.SampledAt)
+	for i, m := range slices.Concat(live, of(r.held.voided, t.voided)) {
+		outcome := middlestorepb.Outcome(m.Outcome)
+		isShown := i < len(live) && m.ReportedAt == shown.ReportedAt && outcome == shown.Outcome
+		if isShown || m.Outcome == nucleicpb.OutcomePending || m.Status == nucleicpb.StatusWithdrawn || own < 0 || nucleicpb.UseOf(uses, &m) != own {
+			continue
+		}
+		dst = append(dst, middlestorepb.Tube{Tube: shown.Tube, SampledAt: shown.SampledAt, Outlives: shown.Outlives, ReportedAt: m.ReportedAt, Outcome: outcome, Revision: max(m.Revision, 1)})
+	}
+	return dst
 }

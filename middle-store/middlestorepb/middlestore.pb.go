@@ -400,7 +400,7 @@ func (m *HistoryRequest) read(r reader) bool {
 type HistoryResponse struct {
 	Page   LookupResponse // of one person, who has tubes, doses and `cut` alone
 	Next   int64          // 0: this was the last
-	Voided Person         // the page's void swabs, without results, and all withdrawn doses
+	Voided Person         // the page's void swabs, without a revision; the other results of its tubes, with one; and all withdrawn doses
 }
 
 // Reset empties the message and keeps its memory.

@@ -33,7 +33,7 @@ var leftOut = []string{
 	"涉及他人的依据和备注，以 withheld 标出。Evidence and notes that name another person, such as the case of a contact. They read [withheld].",
 	"查验的地点及经办人。Where and by whom the person was looked up at a gate.",
 	"关联证件的完整姓名、号码、电话、依据、备注和采样点，请用该证件另行导出。Full name, number, telephone, evidence, notes and sites under a joined document: ask with that document.",
-	"已作废或被取代的结果和同意，已驳回的提案，待审批的采样管更正。Results and consents that were voided or replaced, refused proposals, and waiting corrections of tubes.",
+	"已作废或被取代的同意，已驳回的提案，待审批的采样管更正。Consents that were voided or replaced, refused proposals, and waiting corrections of tubes.",
 	"随服务器磁盘丢失的查阅记录（如有）。Entries of the audit log that were lost with a server's disk, if any.",
 	"0.3 版之前保存的具体症状、体温和解除理由。Single symptoms, temperatures and the grounds of decisions that were stored before release 0.3.",
 }
@@ -64,6 +64,7 @@ type Document struct {
 	Entered      []EnteredTest `json:"entered_tests,omitempty"`
 	Doses        []code.Dose   `json:"doses,omitempty"`
 	VoidedSwabs  []VoidedSwab  `json:"voided_swabs,omitempty"`
+	OtherResults []OtherResult `json:"other_results,omitempty"`
 	VoidedDoses  []code.Dose   `json:"voided_doses,omitempty"`
 	Bookings     []Booking     `json:"bookings,omitempty"`
 	Audit        []audit.Entry `json:"audit,omitempty"`
@@ -191,6 +192,15 @@ type Session struct {
 type VoidedSwab struct {
 	SampledAt string `json:"sampled_at"`
 	Tube      string `json:"tube"`
+}
+
+// OtherResult is one that its Test does not show: it is void, replaced, repeated or contradicted.
+type OtherResult struct {
+	SampledAt  string `json:"sampled_at"`
+	Tube       string `json:"tube"`
+	Outcome    string `json:"outcome"`
+	Revision   uint32 `json:"revision"`
+	ReportedAt string `json:"reported_at"`
 }
 
 // Test is a swab with what came of it.

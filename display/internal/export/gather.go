@@ -109,7 +109,11 @@ func (d *document) addTests(ctx context.Context) {
 			d.addTest(&p.Tubes[i], swabs, states)
 		}
 		for _, t := range got.Voided.Tubes {
-			add(d, &d.VoidedSwabs, max(t.SampledAt, t.Outlives+1), VoidedSwab{rest.FormatTime(t.SampledAt), t.Tube})
+			if at, sampled := max(t.SampledAt, t.Outlives+1), rest.FormatTime(t.SampledAt); t.Revision == 0 {
+				add(d, &d.VoidedSwabs, at, VoidedSwab{sampled, t.Tube})
+			} else {
+				add(d, &d.OtherResults, at, OtherResult{sampled, t.Tube, t.OutcomeName(), t.Revision, rest.FormatTime(t.ReportedAt)})
+			}
 		}
 		d.Doses, d.VoidedDoses = d.doses(p.Doses.Doses), d.doses(got.Voided.Doses.Doses) // every page has them
 		if req.Before = got.Next; got.Next == 0 {
