@@ -20,6 +20,9 @@ func TestTheReceiptCountsOtherPeoplesRecords(t *testing.T) {
 		"evidence": func(g *gate, _ identity.Person) {
 			g.imposes("monday", `,"evidence":"病例110105 19491231 002x"`, other)
 		},
+		"the old form of the number": func(g *gate, _ identity.Person) {
+			g.imposes("monday", `,"evidence":"病例110105491231002"`, other)
+		},
 		"a ward's appeal": func(g *gate, p identity.Person) {
 			g.told(phoneOf(other), "/v1/consents", taken, `{"person":%q,"guardian":%s}`, other, personJSON(p))
 			g.restrict(other, "")

@@ -109,7 +109,7 @@ func TestWhoHasNoCodeIsErasedToo(t *testing.T) {
 func TestTheReceiptSaysWhatStays(t *testing.T) {
 	g := newGate(t)
 	p, _ := g.resident()
-	g.erases(p, "audit", "swabs", "lead", "bare name", "preserv")
+	g.erases(p, "audit", "swabs", "lead", "bare name", "preserv", "guardian_child", "telephone", "not approved")
 }
 
 func TestAGuardiansCopyMasksAJoinedDocument(t *testing.T) {

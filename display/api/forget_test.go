@@ -283,3 +283,25 @@ func TestAnErasureHidesTasks(t *testing.T) {
 		}
 	}
 }
+
+func TestAListStaysForARowThatEndsYearsLater(t *testing.T) {
+	for _, level := range []string{"red", "green"} {
+		g, p := newGate(t), somebody(1)
+		g.publishPolicy(`"measures":400`)
+		if list := g.imposes("file", g.cell("from", 700*wholeDay)+g.cell("until", 1000*wholeDay), p); level == "green" {
+			g.undo(list)
+		}
+		for _, step := range []struct {
+			days  time.Duration
+			level string
+			kept  int
+		}{{900, level, 1}, {110, "green", 0}} {
+			g.passes(step.days * wholeDay)
+			kept := g.retentionOrders().Preserved
+			g.sweepAll(kept...)
+			if g.peer(func(*Config) {}).wantLevel(step.level, p); len(kept) != step.kept {
+				t.Errorf("%+v: %v are preserved", step, kept)
+			}
+		}
+	}
+}

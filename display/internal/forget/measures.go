@@ -13,6 +13,7 @@ import (
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/rowset"
 	"qianma/display/internal/stored"
+	"qianma/display/rules"
 )
 
 // termOf is the end of the restriction or row in an entry; 0: it has neither.
@@ -42,6 +43,19 @@ func PeriodFrom(r machine.Reader, f displaypb.Body) int64 {
 	from := lifeOf(f).until
 	for e := range stored.RecordOf(r, f.PersonOf()).All() {
 		from = max(from, lifeOf(measureIn(e)).until)
+	}
+	if p := f.PersonOf(); p != (displaypb.Person{}) { // an appeal stays as long as its answers
+		rules.EachAppeal(r, p, func(a *rules.Appeal) bool {
+			for i := range a.Answers {
+				from = max(from, a.Answers[i].At)
+			}
+			return true
+		})
+	}
+	if lead, ok := f.(*displaypb.Lead); ok {
+		for _, act := range rules.TaskOf(r, lead.List, lead.Person).Acts {
+			from = max(from, act.At)
+		}
 	}
 	return from + approvalTime // for its proposal
 }

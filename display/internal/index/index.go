@@ -29,7 +29,7 @@ var indexed = []displaypb.Kind{
 	displaypb.KindDeclared, displaypb.KindReleased, displaypb.KindDischarged, displaypb.KindCorrected, displaypb.KindJoined,
 	displaypb.KindParted, displaypb.KindGuardianBound, displaypb.KindCitizenApplied, displaypb.KindListApproved,
 	displaypb.KindRestricted, displaypb.KindProposed, displaypb.KindReadAlone, displaypb.KindRowsRevised, displaypb.KindAppealAnswered,
-	displaypb.KindListOpened, displaypb.KindListWithdrawn,
+	displaypb.KindListOpened, displaypb.KindListWithdrawn, displaypb.KindAppealed, displaypb.KindLead,
 }
 
 // Fold writes the rows of a fact that the rules have folded.

@@ -14,7 +14,10 @@ import (
 
 var (
 	identifier = regexp.MustCompile(`P_[A-Z2-7]{26}|\d{15,}X?|1[3-9]\d{9}|\b[A-Z]{1,2}\d{7,9}\b`)
-	digitGap   = regexp.MustCompile(`(\d)[ -](\d)`)
+	digitGap   = regexp.MustCompile(`(\d)[\s\x{a0}—-]+(\d|X\b)`)
+	// otherNumber has the shapes of the remaining permits and passports, and of many dates and words.
+	otherNumber = regexp.MustCompile(`\b([A-Z\d]{7,10}|[HM]\d{10}|[A-Z]{3}\d{12})\b`)
+	noNumber    = regexp.MustCompile(`^(20[2-9]\d[01]\d[0-3]\d+|\d{7})$`)
 )
 
 // Identifiers are the resident's numbers, mobile telephones, passports, permits and pseudonyms in a text, in upper case.
@@ -22,19 +25,49 @@ func Identifiers(text string) []string {
 	if text = width.Narrow.String(text); !mayIdentify(text) {
 		return nil
 	}
-	text = strings.ToUpper(text)
-	return slices.Compact(identifier.FindAllString(text+"\n"+digitGap.ReplaceAllString(text, "$1$2"), -1))
+	text = strings.ReplaceAll(strings.ToUpper(text), "×", "X")
+	all := identifier.FindAllString(text+"\n"+digitGap.ReplaceAllString(text, "$1$2"), -1)
+	for _, word := range otherNumber.FindAllString(text, -1) {
+		if digitsIn(word) >= minDigits && !noNumber.MatchString(word) {
+			all = append(all, word)
+		}
+	}
+	for _, written := range all {
+		all = appendNormal(all, written)
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+const (
+	minDigits      = 3
+	residentLength = 18
+)
+
+// appendNormal adds the numbers that an old form stands for, or that have run into other digits.
+func appendNormal(all []string, written string) []string {
+	add := func(kind identity.Kind, number string) {
+		if d, flags, err := (identity.Document{Kind: kind, Number: number}).Normalize(); err == nil && flags&^identity.OldForm == 0 {
+			all = append(all, d.Number)
+		}
+	}
+	add(identity.HKMacauPermit, written)
+	for at := 0; at == 0 || at+residentLength <= len(written); at++ {
+		add(identity.Resident, written[at:min(len(written), at+residentLength)])
+	}
+	return all
 }
 
 // mayIdentify spares most texts the expressions.
-func mayIdentify(text string) bool {
-	digits := 0
+func mayIdentify(text string) bool { return digitsIn(text) >= minDigits || strings.Contains(text, "_") }
+
+func digitsIn(text string) (digits int) {
 	for _, r := range text {
 		if '0' <= r && r <= '9' {
 			digits++
 		}
 	}
-	return digits >= 7 || strings.Contains(text, "_")
+	return digits
 }
 
 // mentioned stands for an identifier in the place of a person.
@@ -71,6 +104,17 @@ func mentionsIn(body displaypb.Body) (all []string) {
 		texts(f.Evidence, f.Reference, f.FollowsUnder)
 	case *displaypb.Proposed:
 		inner(f.Restriction)
+		var said displaypb.Statement
+		if said.Decode(f.Statement) == nil {
+			inner(said.Restriction)
+			for _, other := range said.Others {
+				texts(other.Evidence)
+			}
+		}
+	case *displaypb.Appealed:
+		texts(f.Reference)
+	case *displaypb.Lead:
+		texts(f.Reference)
 	case *displaypb.ReadAlone:
 		documents(f.Documents...)
 		inner(f.Restriction)

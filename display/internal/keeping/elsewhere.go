@@ -25,7 +25,11 @@ func namedUntil(c *core.Core, held *core.Lookup, people []identity.Person, asked
 		names = append(names, index.Identifiers(asked.Number)...)
 	}
 	found := func(f displaypb.Body) {
-		if !slices.Contains(people, identity.Person(f.PersonOf())) {
+		whose := f.PersonOf()
+		if lead, ok := f.(*displaypb.Lead); ok { // it goes with its match
+			whose = rules.TaskOf(held.Reader(whose), lead.List, whose).Match
+		}
+		if !slices.Contains(people, identity.Person(whose)) {
 			until = max(until, forget.PeriodFrom(held.Reader(f.PersonOf()), f))
 		}
 	}

@@ -29,8 +29,8 @@ const (
 	unlessLater = ", unless the receipt names a later day"
 	// whatStays ends every receipt.
 	whatStays = ". What stays: the audit log, tombstones, and swabs and rows of lists without the person. If there are any, also: " +
-		"an unmatched lead, what a preservation order keeps, and what cannot be searched in another person's record: " +
-		"a bare name, as the case of a contact, a note, and texts from before release 0.3"
+		"an unmatched lead, what a preservation order keeps, the number in a child's guardian_child document, and what cannot be searched in another person's record: " +
+		"a bare name, as the case of a contact, a telephone, a note, the grounds of a join, consent or correction, a proposal that was not approved, and texts from before release 0.3"
 )
 
 var erasureKind = kinds.Declare(kinds.Of[*displaypb.PersonErased]{

@@ -18,7 +18,7 @@ import (
 )
 
 // Orders are what people have decided, as it holds now. It fails while that is not known. After
-// the horizon of tests has moved, each call reads a part of the records, and fails until all are read.
+// the horizon of tests or measures has moved, each call reads a part of the records, and fails until all are read.
 func (h *Handler) Orders(ctx context.Context) (o retention.Orders, err error) {
 	now := h.Now()
 	sets, known := h.RuleSets.Coming(now - retention.Margin) // a clock that is a little ahead ends nothing early
@@ -33,10 +33,10 @@ func (h *Handler) Orders(ctx context.Context) (o retention.Orders, err error) {
 		return o, err
 	}
 	o.Days, o.Confirmed = all.at(h.steady.now(now, h.Clock.Elapsed().Milliseconds(), all.confirmed())).covering(sets), all.confirmed()
-	if o.Preserved, err = h.preservedBy(orders); err != nil || o.Days[retention.Tests] == 0 {
+	if o.Preserved, err = h.preservedBy(orders); err != nil || o.Days[retention.Tests]+o.Days[retention.Measures] == 0 {
 		return o, err
 	}
-	counted, err := h.counted.list(ctx, h.Core, retention.HorizonAt(now, o.Days[retention.Tests]), o.Confirmed)
+	counted, err := h.counted.list(ctx, h.Core, periods(o.Days).horizons(now), o.Confirmed)
 	o.Preserved = append(o.Preserved, counted...)
 	return o, err
 }
@@ -67,13 +67,15 @@ func sorted(kept []retention.Preserved) []retention.Preserved {
 const (
 	// lookAhead is how long before they would expire tests are preserved for a measure.
 	lookAhead = 3 * retention.Day
+	// oldRow is the age from which a row that has not ended keeps its list, which could go after 800 days.
+	oldRow = 700 * retention.Day
 	// stepRecords is how many people's records one call reads.
 	stepRecords = 20_000
 )
 
 var errCounting = errors.New("the measures that count old tests are still being looked for")
 
-// countedTests finds the tests that measures count. Everybody's record is read before each move of
+// countedTests finds the tests that measures count, and the lists that they need. Everybody's record is read before each move of
 // the horizon, so a measure or a join of the day before is never missed.
 type countedTests struct {
 	mu sync.Mutex
@@ -82,17 +84,18 @@ type countedTests struct {
 
 type pass struct {
 	horizon, confirmed int64 // that it is for: the end of a pause moves the horizon too
+	measures           int64 // the horizon of those
 	after              identity.Person
 	done               bool
 	found              []retention.Preserved
 	erasures           uint64 // the sum of those that were taken out of found
 }
 
-func (t *countedTests) list(ctx context.Context, c *core.Core, horizon, confirmed int64) ([]retention.Preserved, error) {
+func (t *countedTests) list(ctx context.Context, c *core.Core, horizons retention.Horizons, confirmed int64) ([]retention.Preserved, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.horizon != horizon || t.confirmed != confirmed {
-		t.pass = pass{horizon: horizon, confirmed: confirmed}
+	if horizon, measures := horizons[retention.Tests], horizons[retention.Measures]; t.horizon != horizon || t.measures != measures || t.confirmed != confirmed {
+		t.pass = pass{horizon: horizon, measures: measures, confirmed: confirmed}
 	}
 	if !t.done {
 		if err := t.step(ctx, c); err != nil || !t.done {
@@ -114,7 +117,10 @@ func (t *pass) step(ctx context.Context, c *core.Core) error {
 	err := c.EachPerson(ctx, t.after, func(_ machine.View, p displaypb.Person, fill func(*rules.State)) bool {
 		fill(&state)
 		last, read = identity.Person(p), read+1
-		if from := countsFrom(&state, now); from < t.horizon+lookAhead {
+		if t.measures > 0 {
+			found = appendLists(found, last, &state, now)
+		}
+		if from := countsFrom(&state, now); t.horizon > 0 && from < t.horizon+lookAhead {
 			joined := c.Joined(last, &state, core.Basis{})
 			unread = cmp.Or(unread, joined.Err)
 			for _, document := range append(joined.Persons, last) {
@@ -127,6 +133,16 @@ func (t *pass) step(ctx context.Context, c *core.Core) error {
 		t.after, t.done, t.found = last, read < stepRecords, append(t.found, found...)
 	}
 	return err
+}
+
+// appendLists keeps the lists of a document's rows that could outlive them. A row may be dated before its list.
+func appendLists(kept []retention.Preserved, p identity.Person, s *rules.State, now int64) []retention.Preserved {
+	for _, h := range slices.Concat(s.Held, s.Waiting, s.Otherwise, s.TakenOff) {
+		if at := h.Fact.At; h.List != (displaypb.ID{}) && now > at+oldRow && now < h.Fact.Until+retention.Margin {
+			kept = append(kept, retention.Preserved{Person: p, Class: retention.Measures, From: at, Until: at + rules.MaxPeriod.Milliseconds()})
+		}
+	}
+	return kept
 }
 
 // countsFrom is from when on a document's measures count tests, or never. A row counts for its whole
@@ -143,7 +159,7 @@ func countsFrom(s *rules.State, now int64) int64 {
 	return from
 }
 
-// dropErased leaves of erased people the tests that came later.
+// dropErased leaves of erased people what came later.
 func (t *pass) dropErased(r machine.Reader) {
 	sum := retention.HeadOf(r).ErasuresSum
 	if sum == t.erasures {
@@ -151,7 +167,11 @@ func (t *pass) dropErased(r machine.Reader) {
 	}
 	var left []retention.Preserved
 	for _, p := range t.found {
-		if p.From = max(p.From, retention.ErasedUntil(r, p.Person)+1); p.From < t.horizon+lookAhead {
+		if p.Class == retention.Measures {
+			if p.From > retention.ErasedUntil(r, p.Person) {
+				left = append(left, p)
+			}
+		} else if p.From = max(p.From, retention.ErasedUntil(r, p.Person)+1); p.From < t.horizon+lookAhead {
 			left = append(left, p)
 		}
 	}
