@@ -34,6 +34,7 @@ type Batch struct {
 	Cut    Cut       `json:"cut,omitzero"`     // where the log begins; a copy that ends before it is kept, and another begins
 	Rotate bool      `json:"rotate,omitempty"` // the entries begin a segment, so that log and copy expire alike
 	Ended  time.Time `json:"ended,omitzero"`   // as in Coverage, of a copy that is handed over
+	Holds  []Held    `json:"holds,omitempty"`  // as in Coverage
 }
 
 // Position is a number of entries, and the hash of them all.
@@ -182,7 +183,9 @@ type Coverage struct {
 	Until time.Time `json:"until,omitzero"` // zero: it never caught up
 	Ended time.Time `json:"ended,omitzero"` // when the process was found to have begun another log
 	// Unread says that the copy could not be searched, and that no process has its log any more.
-	Unread bool `json:"unread,omitempty"`
+	Unread bool   `json:"unread,omitempty"`
+	Size   int64  `json:"size,omitempty"`  // of the copy, in the answer to a search
+	Holds  []Held `json:"holds,omitempty"` // what the process has had of other logs
 }
 
 const coverageFile = "coverage"
@@ -276,7 +279,7 @@ func (c *Copies) Take(b *Batch, now time.Time) (Position, error) {
 		one.Ended = b.Ended
 	}
 	// An idle log costs no write: after a crash its copy claims less than it has.
-	if len(b.Lines) > 0 || !b.Ended.IsZero() {
+	if one.noteHeld(b.Holds) || len(b.Lines) > 0 || !b.Ended.IsZero() {
 		err = one.save()
 	}
 	return b.End, err
@@ -328,6 +331,7 @@ func (c *Copies) Search(q Query) (found Found, err error) {
 	c.mu.Unlock()
 	for _, one := range all {
 		if one.log != nil {
+			one.Size = one.log.positionWith(nil).Size
 			entries, failed := one.log.Search(q)
 			if err = errors.Join(err, failed); failed == nil {
 				found.Entries, found.Copies = Newest(append(found.Entries, entries...), q.Most()), append(found.Copies, one.Coverage)

@@ -212,6 +212,9 @@ func (c *Copies) Expire(before time.Time, w *Witness) (err error) {
 			one.Ended = time.Time{}
 			err = errors.Join(err, one.save())
 		}
+		if one.dropHeld(func(h Held) bool { return h.Before.Before(before) }) {
+			err = errors.Join(err, one.save())
+		}
 		m, failed := one.log.Mark(one.Log)
 		if failed == nil {
 			m.Kept, failed = one.log.kept(before)

@@ -32,10 +32,10 @@ func (c *Copies) HandOver(process string, own *Log, until time.Time, stays func(
 	c.mu.Unlock()
 	for _, one := range all {
 		m, err := one.log.Mark(one.Log)
-		if err == nil && (m.Size > 0 || !one.Ended.IsZero()) {
+		if err == nil && (m.Size > 0 || len(one.Holds) > 0 || !one.Ended.IsZero()) {
 			id := sha256.Sum256(fmt.Append(nil, process, one.dir, m.First))
 			_, err = one.log.CopyTo(fmt.Sprintf("%s@%x", one.Log, id[:6]), one.Until, Position{}, func(b *Batch) (Position, error) {
-				b.Ended = one.Ended
+				b.Ended, b.Holds = one.Ended, one.Holds
 				return send(b)
 			})
 		}

@@ -91,3 +91,15 @@ func TestAnInheritedLogThatCannotBeReadIsAGap(t *testing.T) {
 		heir = holder(t, dir)
 	}
 }
+
+// The sample is a coverage file of release 0.3.
+func TestAStoredNoteOfAnInheritedLogIsRead(t *testing.T) {
+	const sample = `{"log":"heir","holds":[{"log":"left","first":"AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=","size":3,"lost":true,"before":"2022-09-05T12:00:00Z"}]}`
+	dir := t.TempDir()
+	must(t, os.MkdirAll(filepath.Join(dir, "heir", "0"), 0o700))
+	must(t, os.WriteFile(filepath.Join(dir, "heir", "0", "coverage"), []byte(sample), 0o600))
+	found, err := holder(t, dir).Search(Query{})
+	if gaps := Gaps(Query{}, nil, found.Copies); err != nil || len(gaps) != 1 || gaps[0].Process != "left" || gaps[0].Before.Day() != 5 {
+		t.Errorf("%+v, %v", gaps, err)
+	}
+}

@@ -35,8 +35,8 @@ type Gap struct {
 	Before  time.Time `json:"before,omitzero"` // zero: until now
 }
 
-// Gaps are those that concern a query: after the copies of a silent process end, and
-// between a log that was lost and the next.
+// Gaps are those that concern a query: after the copies of a silent process end, between a log
+// that was lost and the next, and for what a process has held of other logs and nobody shows.
 func Gaps(q Query, silent []string, copies []Coverage) []Gap {
 	gaps := []Gap{}
 	until := map[begun]time.Time{} // of the best copy of a log
@@ -63,6 +63,15 @@ func Gaps(q Query, silent []string, copies []Coverage) []Gap {
 				t = c.Until
 			}
 			gaps = append(gaps, Gap{c.Log, t, c.Ended})
+		}
+		for _, h := range c.Holds {
+			if !h.isAmong(copies) && q.From.Before(h.Before) {
+				gap := Gap{h.Log, until[begun{h.Log, h.First}], h.Before}
+				if slices.Contains(silent, c.Log) { // it may be found again
+					gap.Before = time.Time{}
+				}
+				gaps = append(gaps, gap)
+			}
 		}
 	}
 	slices.SortFunc(gaps, func(a, b Gap) int {

@@ -138,3 +138,46 @@ func TestAnAuditLogExpiresAsFarAsItsWitnessAllows(t *testing.T) {
 		t.Errorf("%+v", a)
 	}
 }
+
+// An heir has a log that was handed over and the note of a lost one. It stops, and then loses its disk.
+func TestWhatAnHeirHeldIsMissedWithoutIt(t *testing.T) {
+	p := newPair(t)
+	process, _ := p.top.Find("unicom-words-1")
+	holder, _ := p.top.Find("mobile-words-1")
+	p.openOne(holder)
+	p.openOne(process)
+	heir, asker := p.nodes[process.Name], p.nodes[holder.Name]
+	log, err := audit.Open(t.TempDir())
+	must(t, err)
+	defer log.Close()
+	must(t, log.Append([]audit.Entry{{At: time.Now(), Process: "left"}}))
+	_, err = log.CopyTo("left@1", time.Now(), audit.Position{}, func(b *audit.Batch) (audit.Position, error) { return heir.audit.copies.Take(b, time.Now()) })
+	must(t, err)
+	_, err = heir.audit.copies.End("lost", time.Now(), true)
+	must(t, err)
+	heir.writeDown(access.Note{Route: "GET /v1/code", Person: "p_1"})
+	p.until("the entry is copied", func() bool {
+		found, _ := asker.audit.copies.Search(audit.Query{})
+		return len(found.Entries) == 1
+	})
+	misses := func(silent bool, want ...string) {
+		t.Helper()
+		var a AuditAnswer
+		p.until("the heir answers if it runs", func() bool {
+			a = asker.searchAll(t.Context(), audit.Query{})
+			return slices.Contains(a.Silent, process.Name) == silent
+		})
+		gaps := slices.DeleteFunc(a.Missing, func(g audit.Gap) bool { return g.Process != "left" && g.Process != "lost" })
+		if !slices.EqualFunc(gaps, want, func(g audit.Gap, name string) bool { return g.Process == name && g.Before.IsZero() == silent }) {
+			t.Errorf("silent %v: %+v, want %v", silent, gaps, want)
+		}
+	}
+	misses(false, "lost")
+	p.close(process.Name)
+	misses(true, "left", "lost")
+	must(t, os.RemoveAll(heir.Config.Dir))
+	p.openOne(process)
+	misses(false, "left", "lost")
+	must(t, asker.audit.copies.Expire(time.Now().Add(time.Hour), asker.audit.witness))
+	misses(false)
+}

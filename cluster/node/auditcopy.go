@@ -80,7 +80,11 @@ func (b *Base) copyLog(ctx context.Context) {
 
 // copyTo brings one holder up to date.
 func (b *Base) copyTo(ctx context.Context, holder string) (err error) {
-	b.audit.held[holder], err = b.audit.log.CopyTo(b.Config.Name, b.audit.records.Until(), b.audit.held[holder], b.sendCopy(ctx, holder))
+	send := b.sendCopy(ctx, holder)
+	b.audit.held[holder], err = b.audit.log.CopyTo(b.Config.Name, b.audit.records.Until(), b.audit.held[holder], func(batch *audit.Batch) (audit.Position, error) {
+		batch.Holds = b.audit.copies.Held(b.Clock.Now().UTC())
+		return send(batch)
+	})
 	return err
 }
 
