@@ -38,3 +38,19 @@ func TestAReadReplicaOutlivesItsVoters(t *testing.T) {
 	w.start("b").put(t, toyCommand(21, "forwarded"))
 	w.equal()
 }
+
+// The sample is what release 0.3 leaves in the log store of an orphan.
+func TestAStoredOrphanMarkBeginsAnotherLife(t *testing.T) {
+	t.Parallel()
+	w := newPlaced(t, "a")
+	w.layout = Layout{Peers: []string{"a"}}
+	a := w.start("a")
+	was := a.Replica.life
+	if err := a.Replica.disk.Set("orphan", []byte{1}); err != nil {
+		t.Fatal(err)
+	}
+	a.shut()
+	if w.start("a").Replica.life == was {
+		t.Error("the directory was not set aside")
+	}
+}
