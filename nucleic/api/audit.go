@@ -2,14 +2,18 @@ package api
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
 	"slices"
+	"sync"
+	"time"
 
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
+	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/nucleic/nucleicpb"
 	"qianma/nucleic/rules"
@@ -31,14 +35,16 @@ func (q *query) look(people []identity.Person) error {
 
 // record writes the rows into the audit that are more than a swab or a first negative. Those
 // are most, cost nothing here, and name their site or lab themselves.
-func (a *API) record(r *http.Request, rows []row, outcomes []web.Outcome) {
+func (a *API) record(r *http.Request, rows []row, outcomes []web.Outcome, remark string) {
 	v := web.Visit(r)
 	if v.Caller == nil {
 		return
 	}
 	var f nucleicpb.Fact
+	var acts []int
+	var codes [][]byte
 	for i, o := range outcomes {
-		id, waits := rules.Awaited(o.Code)
+		_, waits := rules.Awaited(o.Code)
 		raw := nucleicpb.Unwrap(rows[i].Command)
 		if kind, _, _ := nucleicpb.Split(raw); o.Status != machine.Accepted && o.Status != machine.Conflicts || kind == nucleicpb.KindRegistered && !waits {
 			continue
@@ -46,11 +52,31 @@ func (a *API) record(r *http.Request, rows []row, outcomes []web.Outcome) {
 		if _, err := f.Decode(raw); err != nil || !waits && o.Code != rules.ResultConflict && isRoutine(&f) {
 			continue
 		}
-		what := describe(&f)
-		if waits {
+		acts, codes = append(acts, i), append(codes, bytes.Clone(f.Tube()))
+	}
+	if acts == nil {
+		return
+	}
+	for n, tube := range a.peek(r, codes...) {
+		_, _ = f.Decode(nucleicpb.Unwrap(rows[acts[n]].Command)) // as above
+		what := describe(&f) + remark
+		if id, waits := rules.Awaited(outcomes[acts[n]].Code); waits {
 			what = "proposed " + id + ": " + what
 		}
-		v.Did(what, concerned(&f, a.peek(r, f.Tube()))...)
+		people := concerned(&f, cmp.Or(tube, new(rules.Tube)))
+		if tube == nil && len(people) == 0 {
+			what += " (people unknown)"
+		}
+		v.Did(what, people...)
+	}
+}
+
+// recordUnknown is record for a request that failed, if some of its rows may be committed: a
+// repeat may never come, or find them duplicates.
+func (a *API) recordUnknown(r *http.Request, rows []row, err error) {
+	if problem.Is(err, problem.Unknown) {
+		sent := slices.DeleteFunc(slices.Clone(rows), func(one row) bool { return one.Problem != nil })
+		a.record(r, sent, slices.Repeat([]web.Outcome{{Status: machine.Accepted}}, len(sent)), " (outcome unknown)")
 	}
 }
 
@@ -61,16 +87,53 @@ func isRoutine(f *nucleicpb.Fact) bool {
 	return f.Kind != nucleicpb.KindAmended && f.Kind != nucleicpb.KindCorrected
 }
 
-// peek reads a tube as this replica has it, without asking the others, also if the caller has hung up.
-// Where it cannot, the tube is empty, and the act is recorded without its people.
-func (a *API) peek(r *http.Request, code []byte) *rules.Tube {
-	if v, err := a.proposer.View(context.WithoutCancel(r.Context()), a.shardOf(code), false); err == nil {
-		defer v.Close()
-		if t, ok := rules.ReadTube(v, code); ok {
-			return t
+// A shard is asked peekTries times, for peekWait each: after a holder has stopped, the next view is another's.
+const (
+	peekTries = 2
+	peekWait  = time.Second
+)
+
+// peek reads tubes as any holder has them, also if the caller has hung up. One that is not held is
+// empty, and one that cannot be read is nil.
+func (a *API) peek(r *http.Request, codes ...[]byte) []*rules.Tube {
+	tubes, byShard := make([]*rules.Tube, len(codes)), map[int][]int{}
+	for i, code := range codes {
+		shard := a.shardOf(code)
+		byShard[shard] = append(byShard[shard], i)
+	}
+	var wg sync.WaitGroup
+	for shard, part := range byShard {
+		wg.Go(func() {
+			read := a.peekShard(r, shard, func(v machine.Reader) {
+				for _, i := range part {
+					t, _ := rules.ReadTube(v, codes[i])
+					tubes[i] = cmp.Or(t, new(rules.Tube))
+				}
+			})
+			for i := 0; !read && i < len(part); i++ {
+				tubes[part[i]] = nil
+			}
+		})
+	}
+	wg.Wait()
+	return tubes
+}
+
+// peekShard may run read several times, and reports whether the last saw all that it asked for.
+func (a *API) peekShard(r *http.Request, shard int, read func(machine.Reader)) bool {
+	for range peekTries {
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), peekWait)
+		v, err := a.proposer.View(ctx, shard, false)
+		if err == nil {
+			machine.Prefetch(v, read)
+			read(v)
+			err = v.Close()
+		}
+		if cancel(); err == nil {
+			return true
 		}
 	}
-	return new(rules.Tube)
+	return false
 }
 
 // describe says what a change is. Auditors read it, so it has no outcome.

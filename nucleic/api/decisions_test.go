@@ -32,6 +32,7 @@ type carrier struct {
 	grants                                 *access.Grants
 	notes                                  []access.Note
 	version                                uint32
+	faults                                 faults
 	linked                                 *carrier // the other one; nil: it cannot be reached
 	booth, boothA, lab, lab2               *door
 	officer, approver, officerA, approverA *door

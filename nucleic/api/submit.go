@@ -2,6 +2,7 @@ package api
 
 import (
 	"bytes"
+	"cmp"
 	"net/http"
 	"regexp"
 	"slices"
@@ -134,10 +135,11 @@ func (a *API) submitOne(w http.ResponseWriter, r *http.Request, o web.Options, o
 	}
 	receipt, err := a.intake.One(r.Context(), o, rows[0])
 	if err != nil {
+		a.recordUnknown(r, rows, err)
 		return err
 	}
 	outcomes := []web.Outcome{{Status: receipt.Rows[0].Status, Code: receipt.Rows[0].Code}}
-	a.record(r, rows, outcomes)
+	a.record(r, rows, outcomes, "")
 	if receipt.Replayed {
 		if err := a.markEnded(r, rows, outcomes); err != nil {
 			return err
@@ -168,7 +170,7 @@ func (a *API) withVoidedSwab(r *http.Request, one row, p *problem.Problem) *prob
 		return p
 	}
 	var last rules.Member
-	for _, m := range rowsOf(a.peek(r, f.Tube()), f.Registered.Person) {
+	for _, m := range rowsOf(cmp.Or(a.peek(r, f.Tube())[0], new(rules.Tube)), f.Registered.Person) {
 		if bytes.Equal(m.Site, f.Registered.Site) && m.SampledAt > last.SampledAt {
 			last = m
 		}
@@ -202,9 +204,10 @@ func (a *API) submit(w http.ResponseWriter, r *http.Request, o web.Options, rows
 	}
 	receipts, outcomes, err := a.intake.Many(r.Context(), o, rows)
 	if err != nil {
+		a.recordUnknown(r, rows, err)
 		return err
 	}
-	a.record(r, rows, outcomes)
+	a.record(r, rows, outcomes, "")
 	if slices.ContainsFunc(receipts, func(r machine.Receipt) bool { return r.Replayed }) {
 		if err := a.markEnded(r, rows, outcomes); err != nil {
 			return err
