@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"os/exec"
+	"path/filepath"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -31,7 +33,6 @@ func TestMovesOfASoleHolderAreRefusedUnseen(t *testing.T) {
 	}
 	l.toNucleic("/v1/results", lab, `{"tube":"sample-1","lab":%q,"outcome":"positive","tested_at":%q,"reported_at":%[2]q}`, home.unit, lately())
 	move := l.with(map[int]string{3: runsNucleic, 4: runsReaders})
-	l.wants("only holder", append(move, "--folders")...)
 	l.wants("has facts that no process that stays", append(move, "--lost", "--wait", "1s")...)
 	l.must("drain", "h2")
 	l.wants("only holder", move...)
@@ -110,6 +111,33 @@ func TestMovesOfAnHeirKeepWhatItInherited(t *testing.T) {
 		var code struct{ Colour string }
 		if l.get(display, "/v1/code?person="+found.Person, &code); code.Colour != "red" {
 			t.Errorf("%s shows a case as %q", display, code.Colour)
+		}
+	}
+}
+
+// TestMovesByFoldersFetchASoleHoldersFacts installs folders that lack it. Then it takes a positive.
+func TestMovesByFoldersFetchASoleHoldersFacts(t *testing.T) {
+	l := newLeavers(t, map[int]string{2: runsNucleic})
+	url, lab := l.url("unicom-nucleic-1")+"/v1/results", l.pass("lab", home)
+	l.must("stop", "unicom-backbone-1", "mobile-backbone-1", "unicom-middlestore-1", "mobile-middlestore-1", "mobile-nucleic-1")
+	move := l.with(map[int]string{3: runsNucleic})
+	if out := l.must(append(move, "--folders")...); !strings.Contains(out, "unicom-nucleic-1 may have") {
+		t.Errorf("no warning: %s", out)
+	}
+	for _, host := range []string{"h1", "h99", "h3"} {
+		if out, err := exec.Command(filepath.Join(l.data, "hosts", host, "install.sh")).CombinedOutput(); err != nil {
+			t.Fatalf("%v\n%s", err, out)
+		}
+	}
+	req, _ := http.NewRequest("POST", url, strings.NewReader(fmt.Sprintf(`{"tube":"late-1","lab":%q,"outcome":"positive","tested_at":%[2]q,"reported_at":%[2]q}`, home.unit, lately())))
+	req.Header = http.Header{"Authorization": {"Bearer " + lab}, "Content-Type": {"application/json"}}
+	if res, err := client.Do(req); err != nil || res.Body.Close() != nil || res.StatusCode != http.StatusOK {
+		t.Fatal(res, err)
+	}
+	t.Log(l.must(move...))
+	for _, process := range []string{"unicom-nucleic-1", "mobile-nucleic-1"} { // url counts those that there are
+		if r := l.sendAs(lab, process, "/v1/tubes/late-1", ""); !strings.Contains(string(r.body), `:"positive"`) {
+			t.Errorf("the tube at %s: %s", process, r.body)
 		}
 	}
 }

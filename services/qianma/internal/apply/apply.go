@@ -119,7 +119,7 @@ func (j *job) run(ctx context.Context) error {
 		return err
 	}
 	if j.Folders {
-		if err := j.refuseUnseen(); err != nil {
+		if err := j.warnUnseen(); err != nil {
 			return err
 		}
 		j.begun = true

@@ -42,7 +42,7 @@ func (j *job) depart(ctx context.Context, leaving []province.Host) (err error) {
 	for _, old := range leaving {
 		d.gone = append(d.gone, j.loses(old)...)
 	}
-	for _, step := range []func(context.Context, province.Host) error{d.handOver, d.stopSoles, d.stop, d.clear, j.dismiss} {
+	for _, step := range []func(context.Context, province.Host) error{d.handOver, d.rescue, d.stopSoles, d.stop, d.clear, j.dismiss} {
 		for _, old := range leaving {
 			ctx, cancel := context.WithTimeout(ctx, j.Wait)
 			err := step(ctx, old)
@@ -156,7 +156,7 @@ func (d *departure) retire(ctx context.Context, host *control.Client, old provin
 		return "its host does not answer; erase the disk"
 	case !d.leaves(name): // the new address or folder may lead to the same disk
 		return "delete it, unless the host goes on with that very disk"
-	case d.Lost || len(d.report.Lacking()) > 0 || !slices.ContainsFunc(d.heirs(old.Carrier, name), serves):
+	case d.Lost || slices.Contains(d.former.unchecked(), name) || len(d.report.Lacking()) > 0 || !slices.ContainsFunc(d.heirs(old.Carrier, name), serves):
 		return "it may be the last copy at " + old.Carrier + "; delete it when qianma status is healthy"
 	}
 	if err := host.Retire(ctx, name); err != nil {

@@ -26,6 +26,8 @@ type former struct {
 	Hosts  []province.Host `json:"hosts"`  // that have left or changed, as they were
 	Voters []string        `json:"voters"` // the processes that there were before the first of them did
 	Agreed bool            `json:"agreed"` // with --yes, each time
+
+	Unchecked []topology.Process `json:"unchecked,omitempty"` // see leaveUnchecked
 }
 
 func formerFile(l province.Layout) string { return filepath.Join(string(l), "former.json") }
@@ -170,9 +172,9 @@ func (j *job) safe(ctx context.Context) (runs bool, err error) {
 			moved = append(moved, old)
 		}
 	}
-	cost := lost
-	if j.Lost { // whoever is gone already costs a group nothing
-		cost = slices.DeleteFunc(slices.Clone(lost), func(name string) bool { return !answers(name) })
+	cost := without(lost, without(j.former.unchecked(), j.taken())) // those are in no group that goes on
+	if j.Lost {                                                     // whoever is gone already costs a group nothing
+		cost = slices.DeleteFunc(cost, func(name string) bool { return !answers(name) })
 	}
 	if err = oneAtATime(moved); err == nil && !j.Lost {
 		err = orphaned(r, j.site.Topology.Replicated(), j.leaves)
@@ -253,7 +255,10 @@ func (d *departure) stop(ctx context.Context, old province.Host) error {
 
 // endsGroup reports whether no voter of a cluster stays, who could take a vote.
 func (d *departure) endsGroup(carrier, subsystem string) bool {
-	return slices.ContainsFunc(d.soles, func(name string) bool {
+	ended := func(p topology.Process) bool {
+		return p.Carrier == carrier && p.Subsystem == subsystem && slices.Contains(d.gone, p.Name)
+	}
+	return slices.ContainsFunc(d.former.Unchecked, ended) || slices.ContainsFunc(d.soles, func(name string) bool {
 		p := d.report.Find(name)
 		return p.Carrier == carrier && p.Subsystem == subsystem
 	})

@@ -84,6 +84,9 @@ func (d *draft) placeShards(o options) {
 			if s, placed := d.shiftOf(carrier, subsystem); placed {
 				gone := without(topology.Names(d.old.Select(carrier, subsystem)), topology.Names(t.Select(carrier, subsystem)))
 				if len(s.from[0]) == 0 || len(s.moves()) > 0 && d.empty(s, o) {
+					if unheard := slices.DeleteFunc(gone, func(name string) bool { return d.seen().Find(name).Answers }); len(unheard) > 0 && !o.lost {
+						d.notes = append(d.notes, s.String()+" was never seen to run, so no shard is moved. If it does run, "+d.leaveUnchecked(unheard))
+					}
 					s.from, gone = s.to, nil
 				}
 				if !o.moved {

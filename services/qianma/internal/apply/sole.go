@@ -38,9 +38,8 @@ func hasHost(r status.Report, name string) bool {
 	return r.Supervisor != nil && r.Find(name).State != string(control.Unreached)
 }
 
-// refuseUnseen keeps a sole holder in the directory where apply cannot stop it first: with --folders,
-// and while no process answers. Once the others' topology lacks it, nobody fetches its facts.
-func (j *job) refuseUnseen() error {
+// unseen are the sole holders that this file takes away, unless their disks are gone or never ran.
+func (j *job) unseen() (names []string) {
 	var listed status.Report
 	for _, p := range j.old.Processes {
 		listed.Processes = append(listed.Processes, status.Process{Name: p.Name, Carrier: p.Carrier, Subsystem: p.Subsystem, Nonvoter: p.Nonvoter})
@@ -50,10 +49,31 @@ func (j *job) refuseUnseen() error {
 		r := j.seen()
 		allOff := r.Supervisor == nil && neverRan == nil && j.leaves(name) // a name that stays may keep its disk
 		if r.Find(name).Answers || !j.Lost && (hasHost(*r, name) || allOff) {
-			return problem.New(Risk, name+" is its carrier's only holder, and may have facts that nobody else has; nothing was changed",
-				"apply without --folders while the province runs, which writes the folders too; if its disk is gone for good, add --lost")
+			names = append(names, name)
 		}
 	}
+	return names
+}
+
+// refuseUnseen keeps a sole holder in the directory while no process answers.
+func (j *job) refuseUnseen() error {
+	if names := j.unseen(); names != nil {
+		return problem.New(Risk, names[0]+" is its carrier's only holder, and may have facts that nobody else has; nothing was changed",
+			"apply while the province runs; if its disk is gone for good, add --lost")
+	}
+	return nil
+}
+
+// warnUnseen lets --folders, which stops nobody, drop a sole holder.
+func (j *job) warnUnseen() error {
+	names := j.unseen()
+	if names == nil {
+		return nil
+	}
+	if err := j.refusePromotion(*j.seen()); err != nil {
+		return err
+	}
+	j.note(j.leaveUnchecked(names))
 	return nil
 }
 
@@ -73,6 +93,8 @@ func (j *job) refusePromotion(r status.Report) error {
 // sealMax is for how long a sole holder refuses writes if apply is killed.
 const sealMax = 3 * steadyMax
 
+const takesToTheEnd = " is of an earlier release, and takes uploads until it stops: send those of the last minute again"
+
 // stopSoles has a machine's sole holders refuse writes, and stops them when the other carrier has
 // all that they acknowledged. After a failure they take writes again.
 func (d *departure) stopSoles(ctx context.Context, old province.Host) (err error) {
@@ -91,7 +113,7 @@ func (d *departure) stopSoles(ctx context.Context, old province.Host) (err error
 	for _, name := range names {
 		_, err := member.Seal{For: sealMax}.Ask(ctx, d.calls, name)
 		if problem.Is(err, problem.Unsupported) {
-			d.note(name + " is of an earlier release, and takes uploads until it stops: send those of the last minute again")
+			d.note(name + takesToTheEnd)
 		} else if sealed = append(sealed, name); err != nil {
 			return err
 		}
