@@ -260,6 +260,9 @@ func (c *Restore) restore(ctx context.Context, out *term.Output, w *world.World,
 		return err
 	})
 	out.Printf("%d facts restored, %d were there already\n", restored, repeats)
+	if restored+repeats > b.Facts() {
+		out.Printf("the backup has %d: a fact that several shards now hold counts once for each\n", b.Facts())
+	}
 	if paused {
 		out.Println("nothing more expires: preservation orders and policies since " + b.Taken.UTC().Format(time.DateTime) + " UTC are not in this backup" +
 			"\n  repeat those orders; then, if the province has a policy, publish it again: qianma retention publish")
