@@ -1,6 +1,18 @@
 package backup
 
-import "qianma/services/qianma/internal/province"
+import (
+	"os"
+	"path/filepath"
+
+	"qianma/services/qianma/internal/province"
+)
+
+// IsFolder reports whether backups were taken into a directory.
+func IsFolder(dir string) bool {
+	_, noPieces := os.Stat(filepath.Join(dir, pieces))
+	_, notClosed := os.Stat(filepath.Join(dir, tombstoneFile))
+	return noPieces == nil || notClosed == nil
+}
 
 // Opener decrypts the pieces of a folder for a scan, also those that no backup names.
 type Opener struct {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"filippo.io/age"
+	"github.com/cockroachdb/pebble/v2"
 
 	"qianma/cluster/problem"
 	"qianma/cluster/seal"
@@ -57,6 +58,12 @@ func TestTheWrongPlaceIsNotClean(t *testing.T) {
 			c.Backups = []string{t.TempDir()}
 			return problem.NotFound
 		},
+		"a disk without backups": func(c *Command) problem.Code {
+			write(c.Data+"/ca/backup.key", []byte(must(age.GenerateX25519Identity()).String()))
+			c.Backups = []string{t.TempDir()}
+			succeed(os.Mkdir(c.Backups[0]+"/lost+found", 0o700))
+			return Incomplete
+		},
 		"another province's key": func(c *Command) problem.Code {
 			c.PersonKey = c.Data + "/other.key"
 			write(c.PersonKey, bytes.Repeat([]byte("9"), 64))
@@ -70,4 +77,23 @@ func TestTheWrongPlaceIsNotClean(t *testing.T) {
 		c := command(t, "11010519491231002X")
 		verdict(t, c, why, mistake(c))
 	}
+}
+
+func TestFindsNumbersInTheTextsOfFacts(t *testing.T) {
+	for _, typed := range []string{"110105 19491231 002X", "110105491231002"} {
+		c := command(t, "11010519491231002X")
+		store(c.Data, &pebble.Options{}, func(db *pebble.DB) { succeed(db.Set([]byte("k"), []byte("关联病例"+typed), pebble.NoSync)) })
+		verdict(t, c, typed, CopiesFound)
+	}
+}
+
+func TestAMistypedNumberIsNotClean(t *testing.T) {
+	verdict(t, command(t, "11010519491231003X"), "a wrong digit", problem.Invalid)
+	succeed(command(t, "resident 11010519491231003X\n110105491231002").Run(t.Context(), term.New(io.Discard, io.Discard)))
+}
+
+func TestFindsANumberInTheNameOfAFolder(t *testing.T) {
+	c := command(t, "11010519491231002X")
+	write(c.Data+"/11010519491231002X/photo.jpg", []byte("x"))
+	verdict(t, c, "a folder", CopiesFound)
 }

@@ -103,6 +103,11 @@ func (c *Command) scan(ctx context.Context) (*Report, error) {
 	}
 	w.search(ctx, c.Data, nil)
 	r := w.report()
+	for _, dir := range c.Backups {
+		if !backup.IsFolder(dir) {
+			r.Unread = append(r.Unread, Unread{dir, "it is no folder of backups: name the one that qianma backup is given"})
+		}
+	}
 	if !c.OnlyHere && exists(l.HostsFile()) && !exists(l.HostFile()) {
 		r.Unread = append(r.Unread, Unread{c.Data, "the stores are on the hosts: scan each of them, and this directory with --only-here"})
 	}

@@ -61,8 +61,8 @@ func (f *file) read() error {
 		return err
 	}
 	defer in.Close()
-	f.plain([]byte(filepath.Base(f.path)))
 	f.spelled = map[int]bool{}
+	f.plain([]byte(f.path))
 	err = f.content(f.path, in, 0)
 	for line := range f.spelled {
 		f.hits[hit{line, Copy}] = max(1, f.hits[hit{line, Copy}])
@@ -93,7 +93,7 @@ func (f *file) content(path string, r io.Reader, depth int) error {
 	case strings.HasSuffix(name, ".blk") && strings.Contains(path, "_js_"):
 		unpack = f.natsLog
 	case upload.IsSpooled(path):
-		unpack = func(raw []byte) error { return upload.Unseal(path, raw, func(p []byte) { f.plain(p); f.typed(p) }) }
+		unpack = func(raw []byte) error { return upload.Unseal(path, raw, f.plain) }
 	case begins("age-encryption.org/"):
 		unpack = f.piece
 	case begins("PK\x03\x04"):
@@ -138,6 +138,7 @@ func (f *file) stream(in *bufio.Reader) error {
 
 func (f *file) plain(p []byte) {
 	f.proposals(p)
+	f.typed(p)
 	f.wanted.find(p, func(line, at, end int) { f.note(line, inTombstone(p, at, end)) })
 }
 

@@ -53,7 +53,7 @@ func readTargets(path, personKey string) (*targets, error) {
 		} else if len(words) == 2 && words[0] == "tube" && len(words[1]) >= textMin && len(words[1]) <= textMax {
 			t.add(i+1, words[1], strings.ToUpper(words[1]))
 		} else if d, ok := documentOf(words); !ok {
-			return nil, problem.New(problem.Invalid, fmt.Sprintf("line %d of %s names no person and no tube, or lacks the kind of its document", i+1, path), fix)
+			return nil, problem.New(problem.Invalid, fmt.Sprintf("line %d of %s names no person and no tube, has a wrong check digit, or lacks the kind of its document", i+1, path), fix)
 		} else if h, err := hasher(); err != nil {
 			return nil, problem.Wrap(err, problem.NotFound, "the key that makes pseudonyms cannot be read at "+personKey, "name it with --person-key, or list pseudonyms")
 		} else {
@@ -67,14 +67,14 @@ func readTargets(path, personKey string) (*targets, error) {
 	return t, nil
 }
 
-// documentOf refuses a number alone that is of another kind: as a resident's it would be found nowhere.
+// documentOf refuses a number alone that is mistyped or of another kind: as a resident's it would be found nowhere.
 func documentOf(words []string) (identity.Document, bool) {
 	d := identity.Document{Kind: identity.Resident, Number: words[0]}
 	if len(words) > 1 {
 		d = identity.Document{Kind: identity.Kind(words[0]), Number: words[1], Country: strings.Join(words[2:], " ")}
 	}
 	d, odd, err := d.Normalize()
-	return d, err == nil && (len(words) > 1 || !odd.Has(identity.OtherKind))
+	return d, err == nil && (len(words) > 1 || odd&(identity.OtherKind|identity.CheckDigit) == 0)
 }
 
 // addPerson adds a pseudonym in every spelling. Inside base64 it may begin at any of three places.
