@@ -16,6 +16,17 @@ import (
 	"qianma/services/qianma/internal/term"
 )
 
+func (b *Backup) hasErasures() bool {
+	for _, c := range b.Origins {
+		for _, p := range c.Pieces {
+			if p.Erasures.File != "" {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // erasuresOf adds those of a backup to a set, as far as they can be read.
 func erasuresOf(f folder, b *Backup, id keyring, all map[retention.Erasure]bool) (failed error) {
 	for _, c := range b.Origins {

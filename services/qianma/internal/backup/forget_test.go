@@ -444,3 +444,29 @@ func TestARestoredOlderBackupIsNotRemoved(t *testing.T) {
 		}
 	}
 }
+
+func TestACarriedPieceOfGrantsIsNotCalledForgotten(t *testing.T) {
+	erasing := "e30." + base64.RawURLEncoding.EncodeToString([]byte(`{"grant":"g","erases":true}`)) + ".\n"
+	for name, c := range map[string]struct {
+		lines    map[string]bool
+		erasures string
+		fails    bool
+	}{
+		"nobody is erased":         {},
+		"a grant is erased":        {lines: map[string]bool{erasing: true}, fails: true},
+		"no process has the grant": {erasures: "e", fails: true},
+	} {
+		y := beginYears(t)
+		y.live(0, 1)
+		y.good(0)
+		k, last := y.taker()
+		k.reuse, k.votes.Now = stock{"r": {}}, dayOf(6).UnixMilli()
+		last.Records = []Records{{Blob: Blob{File: "r"}, Last: "x", Until: dayOf(900)}}
+		b := &Backup{Origins: last.Origins}
+		b.Origins[origin].Pieces[0].Erasures.File = c.erasures
+		check(t, k.records(b, last, c.lines), k.date(b, last))
+		if err := k.overdue(term.New(t.Output(), t.Output()), &b.Retention, nil); problem.Is(err, NotForgotten) != c.fails {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}

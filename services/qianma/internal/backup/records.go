@@ -48,6 +48,9 @@ func (t *taker) records(b, last *Backup, lines map[string]bool) error {
 	}
 	if len(b.Records) > 0 {
 		t.notes = append(t.notes, "no process showed some grants and revocations of the backup before, which stay in this one: qianma restore gives them back")
+		if len(erased) > 0 || b.hasErasures() { // whom such a piece names cannot be told without the key
+			t.unfollowed = append(t.unfollowed, "the grants")
+		}
 	}
 	// A process that is stopped or cut off still has the lines of an erased grant.
 	kept := slices.DeleteFunc(slices.Sorted(maps.Keys(lines)), func(line string) bool {
