@@ -179,3 +179,12 @@ func TestPhonesAreToldOfAClosingWhileItStands(t *testing.T) {
 		t.Error("it is called off, and still told")
 	}
 }
+
+func TestClosingYieldsToAnApprovedPreservationOnItsWay(t *testing.T) {
+	p := newClosingPair(t)
+	ask := p.order()
+	p.wait(72 * time.Hour)
+	id := p.a.proposeAs(provincial, "/v1/preservations", naming(somebody(1), `,"case":"17"`))
+	p.a.dying().approvalSays(wholeApprover, id, "approval is committed")
+	p.a.closing(rulesMaker, "/warrant", ask, "closing_preserved")
+}

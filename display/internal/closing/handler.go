@@ -161,12 +161,15 @@ func (h *handler) statusOf(r machine.Reader) (s status) {
 	return s
 }
 
-// countProposed counts the preservation orders that await their approver, if nothing else is in the way.
+// countProposed counts the preservation orders that await their approver or their commit, if nothing else is in the way.
 func (h *handler) countProposed(ctx context.Context, s *status) error {
 	if s.Order == nil || s.LeftSeconds > 0 || s.Preserved > 0 {
 		return nil
 	}
-	waiting, err := h.Approvals.WaitingFor(ctx, access.Approver, false)
+	waiting, err := h.Approvals.WaitingFor(ctx, access.Approver, true)
+	if err == nil { // one may have been committed since s was read
+		err = h.ReadNewest(ctx, shard, func(v machine.View) { *s = h.statusOf(v) })
+	}
 	for _, facts := range waiting {
 		for _, f := range facts {
 			if _, ok := f.(*displaypb.PreservationOrdered); ok {
