@@ -29,7 +29,13 @@ func (g *Grants) Namings(now time.Time, fits func(person string) bool) (all []Na
 
 // Erase signs a revocation that names nobody, and takes the place of all other records of a grant.
 func (g *Grants) Erase(id string, now time.Time) (line string, err error) {
-	return g.sign(record{Kind: revoking, Grant: id, Erases: true}, "", now, now.AddDate(0, 0, maxDays))
+	g.mu.RLock()
+	defer g.mu.RUnlock()
+	r := record{Kind: revoking, Grant: id, Erases: true}
+	if e := g.byID[id]; e != nil && e.grant != nil && e.revocation != nil && len(e.grant.roles().Names()) > 1 {
+		r.Staff, r.Revoked = digest(fold(e.grant.Subject)), e.revocation.at().Unix() // their slips and proposals stay suspect
+	}
+	return g.sign(r, "", now, now.AddDate(0, 0, maxDays))
 }
 
 // erase empties an entry.

@@ -76,7 +76,9 @@ func (g *Grants) Forget(horizon time.Time) {
 		unlist(g.byHolder, gone)
 		g.changes.Add(1)
 	}
-	maps.DeleteFunc(g.ended, func(_ string, r *record) bool { return !r.keptUntil().After(horizon) })
+	over := func(_ string, r *record) bool { return !r.keptUntil().After(horizon) }
+	maps.DeleteFunc(g.ended, over)
+	maps.DeleteFunc(g.staff, over)
 }
 
 // contested reports whether a grant's name stands in other hands: it may show who had that first.

@@ -39,7 +39,9 @@ type record struct {
 	Code        string   `json:"code,omitempty"`     // digest of the one-time code
 	Key         []byte   `json:"key,omitempty"`
 	Reason      string   `json:"reason,omitempty"`
-	Erases      bool     `json:"erases,omitempty"` // of a revocation: the other records of its grant go
+	Erases      bool     `json:"erases,omitempty"`  // of a revocation: the other records of its grant go
+	Staff       string   `json:"staff,omitempty"`   // of one that erases a revoked grant of staff: digest of the folded name
+	Revoked     int64    `json:"revoked,omitempty"` // and when that was revoked, in Unix seconds
 
 	issuer string // id of the key that signed it
 }
@@ -108,6 +110,7 @@ type Grants struct {
 	byName   map[string][]*entry // by folded principal
 	byHolder map[holder][]*entry // those with a grant
 	ended    map[string]*record  // the latest revocation of a whole principal, by its folded name
+	staff    map[string]*record  // the erasure with the latest Revoked, by Staff
 	changes  atomic.Uint64       // records taken, and sweeps that dropped some
 	void     []string            // lines of erased grants that may still be stored
 	newest   time.Time           // of all records that were taken
@@ -116,7 +119,7 @@ type Grants struct {
 
 // NewGrants is an empty table.
 func NewGrants(keys *Keys, province string) *Grants {
-	return &Grants{keys: keys, province: province, byID: map[string]*entry{}, byName: map[string][]*entry{}, byHolder: map[holder][]*entry{}, ended: map[string]*record{}}
+	return &Grants{keys: keys, province: province, byID: map[string]*entry{}, byName: map[string][]*entry{}, byHolder: map[holder][]*entry{}, ended: map[string]*record{}, staff: map[string]*record{}}
 }
 
 // fold is the form in which names are compared.
@@ -159,6 +162,9 @@ func (g *Grants) add(r *record, line string) {
 	}
 	if r.Erases && !e.erased && g.trusts(r) {
 		g.erase(e)
+	}
+	if old := g.staff[r.Staff]; r.Staff != "" && (old == nil || old.Revoked < r.Revoked) {
+		g.staff[r.Staff] = r
 	}
 	e.keep(line, r.keptUntil())
 	switch r.Kind {
@@ -278,6 +284,9 @@ func (g *Grants) endedSince(principal string, at time.Time) *record {
 
 // revokedSince reports whether a principal, or one of its grants, was revoked at that time or later.
 func (g *Grants) revokedSince(principal string, at time.Time) bool {
+	if r := g.staff[digest(fold(principal))]; r != nil && r.Revoked >= at.Unix() {
+		return true
+	}
 	return g.endedSince(principal, at) != nil || slices.ContainsFunc(g.byName[fold(principal)], func(e *entry) bool {
 		return e.grant != nil && e.revocation != nil && !e.revocation.at().Before(at.Truncate(time.Second))
 	})

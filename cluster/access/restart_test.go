@@ -112,3 +112,22 @@ func TestAFirstStartWithTheClockAheadDropsNoGrant(t *testing.T) {
 		}
 	}
 }
+
+func TestAnErasureKeepsThatStaffWereRevoked(t *testing.T) {
+	h := open(t, Enforce)
+	line, id, _, err := h.grants.Grant(Wish{Principal: "Li", Roles: []string{"citizen", "officer"}, Division: "520103", Persons: []string{"p_" + strings.Repeat("a", 26)}}, nil, noon)
+	h.take(line, err)
+	h.take(h.grants.Revoke(id, "", nil, noon.Add(time.Hour)))
+	end, _ := h.grants.Erase(id, noon.Add(3*time.Hour))
+	g, _ := started(t, h.grants, noon.Add(3*time.Hour), []string{line, end})
+	if !g.revokedSince("li", noon) || g.revokedSince("li", noon.Add(2*time.Hour)) || g.revokedSince("wu", noon) {
+		t.Error("the revocation is forgotten, or has moved")
+	}
+}
+
+func TestWhatAnErasureSaysOfStaffIsRead(t *testing.T) {
+	var stored record
+	if err := json.Unmarshal([]byte(`{"kind":"revoke","erases":true,"staff":"ab","revoked":7}`), &stored); err != nil || stored.Staff != "ab" || stored.Revoked != 7 {
+		t.Errorf("%+v, %v", stored, err)
+	}
+}
