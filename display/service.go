@@ -218,8 +218,8 @@ func reports(province string) map[string]fs.FS {
 func (s *Service) shareProposals() (err error) {
 	n := s.Node
 	s.proposals = api.NewProposals()
-	s.proposals.Lines, err = gossip.Open(gossip.Config{
-		Name: "proposals", File: filepath.Join(n.Config.Dir, "proposals"), Peers: s.peers(), Calls: n.Calls, Clock: n.Clock, Log: n.Log, Take: s.proposals.Take,
+	err = s.proposals.Open(gossip.Config{
+		Name: "proposals", File: filepath.Join(n.Config.Dir, "proposals"), Peers: s.peers(), Calls: n.Calls, Clock: n.Clock, Log: n.Log,
 	})
 	if err != nil {
 		return err

@@ -1,6 +1,7 @@
 package lines
 
 import (
+	"os"
 	"path/filepath"
 	"testing"
 	"time"
@@ -28,5 +29,24 @@ func TestAProposalEndsInItsLastMomentAndIsForgotten(t *testing.T) {
 	}
 	if g.Forget(manual.Now()); g.Get("a") != nil {
 		t.Error("it is kept")
+	}
+}
+
+func TestAFirstStartWithTheClockAheadDropsNoProposal(t *testing.T) {
+	g, file := NewGossip(), filepath.Join(t.TempDir(), "proposals")
+	if err := os.WriteFile(file, []byte(`{"id":"a","at":"2001-01-01T00:00:00Z"}`+"\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	manual := clock.NewManual(time.Unix(2e9, 0))
+	if err := g.Open(gossip.Config{File: file, Clock: manual}); err != nil {
+		t.Fatal(err)
+	}
+	defer g.Lines.Close()
+	if g.Lines.Lines() != 1 {
+		t.Error("it is dropped")
+	}
+	manual.Advance(Lifetime)
+	if g.Add(t.Context(), &Line{ID: "b", At: manual.Now().Add(-2 * Lifetime)}) == nil {
+		t.Error("the clock is still doubted, so ended lines stay")
 	}
 }

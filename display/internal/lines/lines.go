@@ -63,6 +63,23 @@ const (
 	Withdrawn = "withdrawn"
 )
 
+// Open sets Lines. A clock far ahead of them is doubted only until the stored ones have ended
+// anyway: they name people, and no erasure reaches them.
+func (g *Gossip) Open(cfg gossip.Config) (err error) {
+	cfg.Take, cfg.Newest, cfg.MaxDoubt = g.Take, g.newest, Lifetime/2
+	g.Lines, err = gossip.Open(cfg)
+	return err
+}
+
+func (g *Gossip) newest() (at time.Time) {
+	for _, l := range g.List(0, true) {
+		if l.At.After(at) {
+			at = l.At
+		}
+	}
+	return at
+}
+
 // Take takes in a line of the shared set.
 func (g *Gossip) Take(text string) (until time.Time, err error) {
 	l := new(Line)
