@@ -93,10 +93,11 @@ func everyKind(dice *rand.Rand, p, relative dpb.Person, at int64) (facts [][]byt
 	add(came)
 	for range 4 {
 		marks := pb.Marks{{Origin: 1, Seq: dice.Uint64N(3)}, {Origin: 2, Seq: dice.Uint64N(3)}}
-		add(&dpb.Heard{Person: p, Arrival: came.Arrival, ArrivedAt: came.At, Until: came.Until, Marks: marks.String(), MadeAt: at})
+		add(&dpb.Heard{Person: p, Arrival: came.Arrival, ArrivedAt: came.At, Until: came.Until, Marks: marks.String(), MadeAt: at, Documents: []dpb.ID{{1}}})
 	}
 	add(&dpb.ArrivalEnded{Person: p, Arrival: came.Arrival, ArrivedAt: came.At, Until: came.Until, At: at})
 	add(&dpb.SetAside{Person: p, Item: fresh(), At: at, Until: came.Until})
+	add(&dpb.Followed{Person: p, Peer: "120000", Handle: "h-00", At: at, TakenAt: at, Until: came.Until, Exempt: true})
 	add(&dpb.Followed{Person: p, Peer: "120000", Handle: "h", At: at, TakenAt: at, Until: came.Until})
 	add(&dpb.FollowEnded{Peer: "120000", Handle: "h", At: at})
 	add(&dpb.PeerReached{Province: fresh().String()[:6], At: at, Day: "2022-03-01"})

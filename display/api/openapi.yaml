@@ -2841,7 +2841,7 @@ paths:
       description: >
         Two people of the person's county answer for it. The row has the remark person_erased, with details.gone_by. Where another person's record names them it also has
         own_gone_by, and gone_by only if measures have a period. Refusals: grant_shared, person_unknown, person_preserved,
-        person_restricted, decision_waits, person_coloured, result_awaited; at the approval they are details.cause of proposal_outdated.
+        person_restricted, person_followed, decision_waits, person_coloured, result_awaited; at the approval they are details.cause of proposal_outdated.
         While data is stale or the other carrier does not answer: unavailable.
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"

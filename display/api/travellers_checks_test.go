@@ -75,8 +75,7 @@ func TestExchangeNoRedOutlastsItsCause(t *testing.T) {
 					here.stops(v, `"accepted":1`)
 				}
 				if has("erased") {
-					there.erases(there.person(v))
-					here.clock.Advance(2 * time.Minute)
+					there.hears(provincial, "/v1/erasures", naming(there.person(v), ""), "person_followed")
 				}
 			}
 			n.restarts()
@@ -87,7 +86,7 @@ func TestExchangeNoRedOutlastsItsCause(t *testing.T) {
 			here.shows(2, "red confirmed")
 			for v := range voyager(2) {
 				here.shows(v, "green never_tested")
-				if told := there.travels(v).FollowedBy; has("erased") != (len(told) == 0) || len(told) > 0 && !told[0].Ended {
+				if told := there.travels(v).FollowedBy; len(told) == 0 || told[0].Ended != (has("term") || has("stopped")) {
 					t.Errorf("%d is followed by %+v", v, told)
 				}
 			}
@@ -145,6 +144,7 @@ func TestExchangeACarrierThatIsCutOffGivesNoLastAnswer(t *testing.T) {
 func TestExchangeAnErasedArrivalHidesNoLaterMeasure(t *testing.T) {
 	n, tianjin, guizhou := twoProvinces(t)
 	tianjin.receives(1, "520000")
+	tianjin.stops(1, `"accepted":1`)
 	n.after(0)
 	guizhou.erases(guizhou.person(1))
 	tianjin.clock.Advance(2 * time.Minute)
@@ -152,8 +152,6 @@ func TestExchangeAnErasedArrivalHidesNoLaterMeasure(t *testing.T) {
 	guizhou.restricts(1, "confirmed", "")
 	tianjin.receives(1, "520000")
 	n.after(0)
-	tianjin.hears(phoneOf(tianjin.person(1)), "/v1/arrivals/end", voyager(1).json(fmt.Sprintf(`"arrival":%q`, tianjin.travels(1).Arrivals[1].ID)), `"accepted":1`)
-	n.after(0) // the newest statement is the empty one
 	tianjin.shows(1, "red confirmed")
 }
 

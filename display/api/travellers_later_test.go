@@ -201,7 +201,7 @@ func TestExchangeAnErasureKeepsNoWithdrawalBack(t *testing.T) {
 	n.cut.Store(true)
 	guizhou.mustDecide(first, guizhou.propose("/v1/lists/"+list+"/withdrawal", `{"reason":"wrong train"}`), false)
 	n.after(0)
-	guizhou.erases(guizhou.person(1))
+	guizhou.hears(provincial, "/v1/erasures", naming(guizhou.person(1), ""), "person_followed")
 	n.cut.Store(false)
 	n.after(time.Hour)
 	tianjin.shows(1, "green never_tested")
@@ -210,6 +210,8 @@ func TestExchangeAnErasureKeepsNoWithdrawalBack(t *testing.T) {
 func TestExchangeAQuestionAloneCanBeErased(t *testing.T) {
 	n, tianjin, guizhou := twoProvinces(t)
 	tianjin.receives(1, "520000")
+	n.after(0)
+	tianjin.stops(1, `"accepted":1`)
 	n.after(0)
 	if guizhou.erases(guizhou.person(1)); len(guizhou.travels(1).FollowedBy) > 0 {
 		t.Error("the question is held")

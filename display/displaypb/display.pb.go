@@ -2882,11 +2882,12 @@ type Heard struct {
 	Measures   []HeardMeasure
 	Ended      []ID  // tests and measures
 	CompleteAt int64 // it has what all sites of the province recorded before; 0: not stated
+	Documents  []ID  // whose records it has: the one asked about, then those joined there
 }
 
 // Reset empties the message and keeps its memory.
 func (m *Heard) Reset() {
-	*m = Heard{Tests: m.Tests[:0], Doses: m.Doses[:0], Measures: m.Measures[:0], Ended: m.Ended[:0]}
+	*m = Heard{Tests: m.Tests[:0], Doses: m.Doses[:0], Measures: m.Measures[:0], Ended: m.Ended[:0], Documents: m.Documents[:0]}
 }
 
 // Append encodes the message behind dst.
@@ -2928,6 +2929,9 @@ func (m *Heard) Append(dst []byte) []byte {
 	}
 	if m.CompleteAt != 0 {
 		dst = protowire.AppendVarint(append(dst, 0x68), uint64(m.CompleteAt))
+	}
+	for i := range m.Documents {
+		dst = protowire.AppendBytes(append(dst, 0x72), m.Documents[i][:])
 	}
 	return dst
 }
@@ -2977,8 +2981,11 @@ func (m *Heard) read(r reader) bool {
 			r.fill(m.Ended[len(m.Ended)-1][:])
 		case 13<<3 | varint:
 			m.CompleteAt = int64(r.v)
+		case 14<<3 | length:
+			m.Documents = grow(m.Documents)
+			r.fill(m.Documents[len(m.Documents)-1][:])
 		default:
-			r.skip(0x3ffe)
+			r.skip(0x7ffe)
 		}
 	}
 	return !r.bad
@@ -3284,6 +3291,7 @@ type Followed struct {
 	TakenAt int64
 	Unasked bool   // the hub is told national measures alone
 	Asker   string // the province for which the hub asks
+	Exempt  bool   // from the quota: a check of an arrival that is held
 }
 
 // Reset empties the message and keeps its memory.
@@ -3312,6 +3320,9 @@ func (m *Followed) Append(dst []byte) []byte {
 	}
 	if len(m.Asker) > 0 {
 		dst = protowire.AppendString(append(dst, 0x42), m.Asker)
+	}
+	if m.Exempt {
+		dst = append(dst, 0x48, 1)
 	}
 	return dst
 }
@@ -3344,8 +3355,10 @@ func (m *Followed) read(r reader) bool {
 			m.Unasked = r.v != 0
 		case 8<<3 | length:
 			m.Asker = r.string()
+		case 9<<3 | varint:
+			m.Exempt = r.v != 0
 		default:
-			r.skip(0x1fe)
+			r.skip(0x3fe)
 		}
 	}
 	return !r.bad

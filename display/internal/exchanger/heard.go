@@ -91,6 +91,9 @@ func (in *inbound) heard(a travel.Arrival, s *protocol.Statement) *displaypb.Hea
 			Chinese: cmp.Or(m.OfficeName.ZH, in.peer.Name.ZH), English: cmp.Or(m.OfficeName.EN, in.peer.Name.EN),
 		})
 	}
+	for _, name := range s.Documents {
+		f.Documents = append(f.Documents, id(name))
+	}
 	for _, name := range s.Ended {
 		f.Ended = append(f.Ended, id(name))
 	}

@@ -18,7 +18,7 @@ import (
 const (
 	// maxFollows is how many questions of a peer about one document hold at a time.
 	maxFollows = 128
-	// maxChecks is how many checks of one arrival no quota refuses: one for each day.
+	// maxChecks is how many checks of one arrival are outside the quota: one for each day.
 	maxChecks = 28
 )
 
@@ -36,28 +36,30 @@ func (in *inbound) question(q *protocol.Question) (displaypb.Body, protocol.Resu
 	}
 	person := in.Hasher.Person(doc)
 	f := &displaypb.Followed{Person: displaypb.Person(person), Peer: in.peer.Province, Handle: q.Handle, At: q.At, Until: q.Until, TakenAt: in.now, Asker: q.Asker}
-	erased := in.Erased(f.Person) >= f.At
-	if erased { // a stranger stands in: the peer hears that nothing is held, and the person is not stored again
-		f.Person = displaypb.Person(travel.Alias(in.Hasher, f.Peer, "stranger "+f.Handle))
+	f.At = max(f.At, in.Erased(f.Person)+1) // a question that an erasure has overtaken is a later record
+	holding, ofArrival := in.followsBeside(f)
+	f.Exempt = q.IsCheck && ofArrival > 0 && ofArrival <= maxChecks
+	repeats := func(o *displaypb.Followed) bool {
+		return o.Person == f.Person && o.Handle == f.Handle && o.Until >= f.Until
 	}
-	switch held := in.held.Reader(f.Person); {
+	switch {
 	case travel.IsEnded(in.held.Shard(peers.Shard), f.Peer, f.Handle):
 		return nil, protocol.Ended
-	case travel.IsFollowed(held, f) || slices.ContainsFunc(in.asked, func(o *displaypb.Followed) bool { return *o == *f }):
+	case travel.IsFollowed(in.held.Reader(f.Person), f) || slices.ContainsFunc(in.asked, repeats):
 		return f, protocol.Taken // the commit of a duplicate tells whether the other carrier has it
-	case !in.hasRoom(f, q.IsCheck):
+	case f.Exempt:
+	case in.left <= 0 || holding >= maxFollows:
 		return nil, protocol.OverQuota
+	default:
+		in.left--
 	}
-	in.left, in.asked = in.left-1, append(in.asked, f)
-	if !erased {
-		in.visit.Did("asked for tests, doses and national measures, for "+cmp.Or(q.Asker, f.Peer)+", until "+protocol.DayOf(q.Until), person)
-	}
+	in.asked = append(in.asked, f)
+	in.visit.Did("asked for tests, doses and national measures, for "+cmp.Or(q.Asker, f.Peer)+", until "+protocol.DayOf(q.Until), person)
 	return f, protocol.Taken
 }
 
-// hasRoom reports whether a new question is within the limits. They keep no release from a peer that was told the measure.
-func (in *inbound) hasRoom(f *displaypb.Followed, check bool) bool {
-	var holding, ofArrival int
+// followsBeside counts a peer's questions about the same document: those that hold, and those of the same arrival.
+func (in *inbound) followsBeside(f *displaypb.Followed) (holding, ofArrival int) {
 	for _, o := range append(travel.Follows(in.held.Reader(f.Person), f.Person), in.asked...) {
 		if o.Person != f.Person || o.Peer != f.Peer || o.Unasked {
 			continue
@@ -69,7 +71,7 @@ func (in *inbound) hasRoom(f *displaypb.Followed, check bool) bool {
 			ofArrival++
 		}
 	}
-	return check && ofArrival > 0 && ofArrival <= maxChecks || in.left > 0 && holding < maxFollows
+	return holding, ofArrival
 }
 
 func (in *inbound) end(e *protocol.End) (displaypb.Body, protocol.Result) {

@@ -52,6 +52,9 @@ func (s *Service) content(f *followed, by *displaypb.Followed) (c protocol.Conte
 	if !by.Unasked {
 		s.addTests(&c, f, by)
 		s.addDoses(&c, f)
+		for _, p := range f.documents[:min(len(f.documents), protocol.MaxDocuments)] {
+			c.Documents = append(c.Documents, travel.Alias(s.Hasher, cmp.Or(by.Asker, by.Peer), "document "+p.String()).String())
+		}
 	}
 	c.Ended = c.Ended[:min(len(c.Ended), protocol.MaxEnded)]
 	return c

@@ -179,7 +179,7 @@ func (h hiding) record(p displaypb.Person, rec stored.Record) stored.Record {
 		if !dated || !erasure.Covers(at, termOf(e)) {
 			return !dated && slices.Contains(gone, id)
 		}
-		if f, ok := measureIn(e).(*displaypb.Restricted); ok {
+		if f, ok := stored.MeasureIn(e).(*displaypb.Restricted); ok {
 			gone = append(gone, rowset.Unsigned(*f))
 		}
 		gone = append(gone, id)
@@ -203,19 +203,6 @@ func (h hiding) timeOf(e stored.Entry) (at int64, dated bool) {
 		}
 		return at, true
 	}
-	l := lifeOf(measureIn(e))
+	l := lifeOf(stored.MeasureIn(e))
 	return l.at, l.known
-}
-
-// measureIn is the restriction in an entry, or the other reading of some; nil: it has none.
-func measureIn(e stored.Entry) (f displaypb.Body) {
-	switch e.Tag { // each was decoded before it was stored
-	case stored.TagRestricted, stored.TagRevised:
-		f, _ = displaypb.Decode(e.Value)
-	case stored.TagProposed:
-		f, _ = displaypb.Decode(e.Value[idSize+timeSize:])
-	case stored.TagAlone:
-		f, _ = displaypb.Decode(e.Value[timeSize:])
-	}
-	return f
 }

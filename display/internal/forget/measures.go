@@ -21,7 +21,7 @@ func termOf(e stored.Entry) int64 {
 	if e.Tag != stored.TagRestricted && e.Tag != stored.TagProposed {
 		return 0
 	}
-	return lifeOf(measureIn(e)).term
+	return lifeOf(stored.MeasureIn(e)).term
 }
 
 // Measured is retention.Erasure.Measured for an erasure of a document up to a time, or a later one.
@@ -31,7 +31,7 @@ func Measured(r machine.Reader, p displaypb.Person, until int64) int64 {
 		if termOf(e) <= until {
 			continue
 		}
-		if newest = max(newest, lifeOf(measureIn(e)).at); e.Tag == stored.TagProposed {
+		if newest = max(newest, lifeOf(stored.MeasureIn(e)).at); e.Tag == stored.TagProposed {
 			newest = max(newest, timeIn(e.Value[idSize:]))
 		}
 	}
@@ -42,7 +42,7 @@ func Measured(r machine.Reader, p displaypb.Person, until int64) int64 {
 func PeriodFrom(r machine.Reader, f displaypb.Body) int64 {
 	from := lifeOf(f).until
 	for e := range stored.RecordOf(r, f.PersonOf()).All() {
-		from = max(from, lifeOf(measureIn(e)).until)
+		from = max(from, lifeOf(stored.MeasureIn(e)).until)
 	}
 	if p := f.PersonOf(); p != (displaypb.Person{}) { // an appeal stays as long as its answers
 		rules.EachAppeal(r, p, func(a *rules.Appeal) bool {
@@ -88,7 +88,7 @@ func foldErased(c kinds.Change, f *displaypb.RowErased) {
 func RepeatsErased(r machine.Reader, e retention.Erasure, f *displaypb.Restricted, stated int64) bool {
 	r, event, until := unhidden(r), eventOf(f, stated), int64(0)
 	for entry := range stored.RecordOf(r, f.Person).All() {
-		old, ok := measureIn(entry).(*displaypb.Restricted)
+		old, ok := stored.MeasureIn(entry).(*displaypb.Restricted)
 		if ok && entry.Tag == stored.TagProposed && e.Covers(old.At, old.Until) && slices.Contains(eventsOf(old), event) {
 			until = max(until, old.Until)
 		}

@@ -21,7 +21,7 @@ func (c *candidate) heldByMeasure(older bool) bool {
 		return false
 	}
 	for e := range c.record().All() {
-		f := measureIn(e)
+		f := stored.MeasureIn(e)
 		if l := lifeOf(f); f != nil && c.stays(l) && (l.at <= c.at || older && (l.until >= c.t.At-retention.Margin || c.closes(f))) {
 			return true
 		}

@@ -19,6 +19,7 @@ import (
 	"qianma/display/internal/help"
 	"qianma/display/internal/index"
 	"qianma/display/internal/office"
+	"qianma/display/internal/peers"
 	"qianma/display/internal/protocol"
 	"qianma/display/internal/sessions"
 	"qianma/display/internal/travel"
@@ -123,13 +124,26 @@ func (h *Handler) checkNothingOpen(ctx context.Context, people []identity.Person
 	if err == nil && mayOweRelease(held, people, h.Now()) {
 		return errFollowed
 	}
-	if err = cmp.Or(err, shared); err != nil || known || granted || h.isHeldBesideCode(held, displaypb.Person(people[0])) {
+	if err = cmp.Or(err, h.checkFollowers(held, people), shared); err != nil || known || granted || h.isHeldBesideCode(held, displaypb.Person(people[0])) {
 		return err
 	}
 	if at := retention.ErasedUntil(held.Shard(shard), people[0]); at > 0 {
 		return problem.New(codeUnknown, "this person was erased on "+day(at)+", and nothing has come since; the last copy is gone by "+day(at+lastCopy)+unlessLater, "nothing needs to be done")
 	}
 	return h.Explain(codeUnknown)
+}
+
+// checkFollowers refuses while a peer rests a colour on what it is told of one of some documents.
+func (h *Handler) checkFollowers(held *core.Lookup, people []identity.Person) error {
+	var follows []*displaypb.Followed
+	for _, p := range people {
+		follows = append(follows, travel.Follows(held.Reader(displaypb.Person(p)), displaypb.Person(p))...)
+	}
+	first := held.Shard(peers.Shard)
+	if until := travel.MayBeAskedUntil(follows, first, peers.NewBook(h.Core).In(first), h.Now()); until != 0 {
+		return problem.New(codeFollowed, "another province still follows or checks this person, until "+day(until)+" at the latest; nothing was erased", fixFollowed).With("followed_until", day(until))
+	}
+	return nil
 }
 
 // isRestrictedAlone reports whether a parting might bring back a measure of a document.

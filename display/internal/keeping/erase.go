@@ -18,6 +18,7 @@ const (
 	codeUnknown    = "person_unknown"
 	codePreserved  = "person_preserved"
 	codeRestricted = "person_restricted"
+	codeFollowed   = "person_followed"
 	codeUndecided  = "decision_waits"
 	codeColoured   = "person_coloured"
 	codePending    = "result_awaited"
@@ -27,6 +28,7 @@ const (
 	// lastCopy is how long after an erasure a copy may be left.
 	lastCopy    = 14 * retention.Day
 	unlessLater = ", unless the receipt names a later day"
+	fixFollowed = "ask again when their arrival there has ended; they can end it there themselves"
 	// whatStays ends every receipt.
 	whatStays = ". What stays: the audit log, tombstones, and swabs and rows of lists without the person. If there are any, also: " +
 		"an unmatched lead, what a preservation order keeps, the number in a child's guardian_child document, and what cannot be searched in another person's record: " +
@@ -54,6 +56,7 @@ var erasureKind = kinds.Declare(kinds.Of[*displaypb.PersonErased]{
 		{Code: codeUnknown, Message: "no record is held under this document; nothing was erased", Fix: "compare the number and its kind with the document"},
 		{Code: codePreserved, Message: "a preservation order covers this person, or everybody's records of some time; nothing was erased", Fix: "ask again when it has ended or is lifted: qianma retention show"},
 		{Code: codeRestricted, Message: "a measure on this person is in force or scheduled; nothing was erased", Fix: "ask again when it has ended"},
+		{Code: codeFollowed, Message: "another province still follows or checks this person; nothing was erased", Fix: fixFollowed},
 		{Code: codeUndecided, Message: "a list or another decision about this person waits for its approval; nothing was erased", Fix: "have that approved, refused or withdrawn first"},
 		{Code: codeColoured, Message: "a test or a declaration colours this person's code, or will under scheduled rules; nothing was erased", Fix: "ask again when it no longer does"},
 		{Code: codePending, Message: "a swab of this person awaits its result; nothing was erased", Fix: "ask again after the result; if the swab is lost, have it voided"},

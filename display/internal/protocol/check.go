@@ -46,7 +46,7 @@ func (q *Question) Check(now int64) Result {
 // Check returns why a statement is refused whoever it is about, or "".
 func (s *Statement) Check(now int64) Result {
 	valid := IsName(s.Handle) && IsProvince(s.Province) && s.MadeAt > 0 && s.Marks != nil && len(s.Marks) <= MaxMarks &&
-		len(s.Tests) <= MaxTests && len(s.Doses) <= MaxDoses && len(s.Measures) <= MaxMeasures && len(s.Ended) <= MaxEnded
+		len(s.Tests) <= MaxTests && len(s.Doses) <= MaxDoses && len(s.Measures) <= MaxMeasures && len(s.Ended) <= MaxEnded && len(s.Documents) <= MaxDocuments
 	latest := now + Skew
 	future := s.MadeAt > latest
 	for name := range s.Marks {

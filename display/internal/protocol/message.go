@@ -23,14 +23,15 @@ const (
 
 // Limits of the protocol.
 const (
-	MaxEnvelope = 512 << 10 // bytes
-	MaxRows     = 200
-	MaxTests    = 64
-	MaxDoses    = 16
-	MaxMeasures = 32
-	MaxEnded    = 64
-	MaxMarks    = 512
-	MaxText     = 200 // bytes
+	MaxEnvelope  = 512 << 10 // bytes
+	MaxRows      = 200
+	MaxTests     = 64
+	MaxDoses     = 16
+	MaxMeasures  = 32
+	MaxEnded     = 64
+	MaxDocuments = 16
+	MaxMarks     = 512
+	MaxText      = 200 // bytes
 
 	// Term is how long somebody is followed, and how far before the arrival their tests are stated.
 	Term = int64(14 * 24 * time.Hour / time.Millisecond)
@@ -132,6 +133,8 @@ type Content struct {
 	Doses    []Dose    `json:"doses,omitempty"`
 	Measures []Measure `json:"measures,omitempty"`
 	Ended    []string  `json:"ended,omitempty"`
+	// Documents are ids of those whose records these are: the one asked about, then those joined to it.
+	Documents []string `json:"documents,omitempty"`
 }
 
 // Test is a swab for SARS-CoV-2 nucleic acid.

@@ -16,7 +16,7 @@ import (
 // awaited is for how long after a swab its result is waited for.
 const awaited = 2 * retention.Day
 
-// lagMax is how many milliseconds before an end a last answer may be complete. One that lags more is of a site that is cut off.
+// lagMax is how many milliseconds a last answer may lag. One that lags more is of a site that is cut off.
 const lagMax = 30_000
 
 // Following is what an arrival has to do with one province.
@@ -31,8 +31,9 @@ type Following struct {
 	// colour the person, or it owes an answer. So no colour depends on any one message.
 	Open bool
 
-	heard []statement
-	known Known // what those come to, once the arrival has ended
+	heard   []statement
+	known   Known // what those come to, once the arrival has ended
+	counted int64 // until when a measure here counts one of its negatives
 }
 
 // Followings are those of an arrival whose provinces can be asked from the division own. Each rests on
@@ -54,6 +55,7 @@ func (a Arrival) Followings(entries []stored.Entry, trusted peers.List, rs *colo
 		}
 		if !a.Follows(now) {
 			f.heard, f.known = heard, merge(heard, entries)
+			f.counted = countedUntil(entries, f.known.Tests)
 			f.Open = f.isOpen(heard, rs, now)
 		}
 		all = append(all, f)
@@ -68,7 +70,7 @@ func (f Following) isOpen(heard []statement, rs *colour.RuleSet, now int64) bool
 	for _, s := range heard {
 		complete = max(complete, s.complete())
 	}
-	return f.owesAnswer(heard, now) || f.awaitsResult(complete) || f.mayColour(rs, min(now, max(f.End, complete)))
+	return f.owesAnswer(heard) || complete < f.counted || f.awaitsResult(complete) || f.mayColour(rs, min(now, max(f.End, complete)))
 }
 
 // IsClosedBy reports whether a statement that repeats what is held leaves nothing open, by its times alone.
@@ -76,10 +78,30 @@ func (f Following) IsClosedBy(repeat *displaypb.Heard, rs *colour.RuleSet, now i
 	return f.Open && !f.isOpen(append(slices.Clip(f.heard), statement{Heard: repeat}), rs, now)
 }
 
-// owesAnswer reports whether nothing was stated since an early end. One hand makes that, so it must keep no news away.
-func (f Following) owesAnswer(heard []statement, now int64) bool {
-	answers := func(s statement) bool { return s.MadeAt > f.End && s.complete() > f.End-lagMax }
-	return now < f.Until && f.Peer.Since <= f.End && !slices.ContainsFunc(heard, answers)
+// owesAnswer reports whether the last answer is missing: one that was made after the end, and that has all
+// sites' records up to the newest statement. A province that first became a peer after the end is not asked.
+func (f Following) owesAnswer(heard []statement) bool {
+	answers := func(s statement) bool { return s.MadeAt > f.End && s.complete() > max(f.End, f.HeardAt)-lagMax }
+	return (len(heard) > 0 || f.Peer.Since <= f.End) && !slices.ContainsFunc(heard, answers)
+}
+
+// countedUntil is the last end of the measures among some entries that one of some negatives helps to end.
+func countedUntil(entries []stored.Entry, tests []Test) (until int64) {
+	for _, entry := range entries {
+		m, ok := stored.MeasureIn(entry).(*displaypb.Restricted)
+		if !ok {
+			continue
+		}
+		for e := new(core.EndingOf(m)); e != nil; e = e.Or {
+			counts := func(t Test) bool {
+				return t.Aside == 0 && colour.Outcome(t.Outcome) == colour.OutcomeNegative && t.SampledAt > e.After && (t.Pool == 1 || e.Pools)
+			}
+			if e.Negatives > 0 && slices.ContainsFunc(tests, counts) {
+				until = max(until, m.Until)
+			}
+		}
+	}
+	return until
 }
 
 func (f Following) awaitsResult(complete int64) bool {

@@ -9,6 +9,7 @@ import (
 	"qianma/display/displaypb"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/peers"
+	"qianma/display/internal/protocol"
 	"qianma/display/internal/stored"
 )
 
@@ -17,7 +18,7 @@ var followedKind = kinds.Declare(kinds.Of[*displaypb.Followed]{
 	Since: peers.Since, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Travel,
 	Judge: func(c *kinds.Command, f *displaypb.Followed) (machine.Status, string) { return once(IsFollowed(c, f)) },
 	Fold: func(c kinds.Change, f *displaypb.Followed) {
-		if c.Tx.Set(travellerKey(f.Person, c.ID[:]), stored.Dated(f.At, c.Fact)); !f.Unasked {
+		if c.Tx.Set(travellerKey(f.Person, c.ID[:]), stored.Dated(f.At, c.Fact)); !f.Unasked && !f.Exempt {
 			c.Tx.Set(append(questionsKey(f.Peer, f.TakenAt), c.ID[:]...), stored.Dated(f.At, f.Person[:]))
 		}
 	},
@@ -76,7 +77,19 @@ func Follows(r machine.Reader, p displaypb.Person) (all []*displaypb.Followed) {
 	return all
 }
 
-// Questions counts those of a peer that a shard took from one time until before another.
+// MayBeAskedUntil is the latest time at which a peer stops following and checking a person; 0: none does.
+// A question that runs out is followed by a check, so it counts until its peer has had a day to send that.
+func MayBeAskedUntil(follows []*displaypb.Followed, first machine.Reader, trusted peers.List, now int64) (until int64) {
+	for _, f := range follows {
+		peer, latest := trusted.Find(f.Peer), f.At+2*protocol.Term
+		if !f.Unasked && now < latest && peer != nil && peer.Reached < f.Until+retention.Day && !IsEnded(first, f.Peer, f.Handle) {
+			until = max(until, latest)
+		}
+	}
+	return until
+}
+
+// Questions counts those within a peer's quota that a shard took from one time until before another.
 func Questions(r machine.Reader, peer string, from, until int64) (n int) {
 	if from < until {
 		r.Scan(questionsKey(peer, from), questionsKey(peer, until), func(_, _ []byte) bool { n++; return true })

@@ -104,12 +104,12 @@ func merge(all []statement, entries []stored.Entry) (k Known) {
 	standing := standingOf(all)
 	aside := factsIn[*displaypb.SetAside](entries, stored.TagSetAside)
 	for _, s := range all {
-		k.add(s, stored.EndOf(entries, s.Arrival, s.Until), all, standing, aside)
+		k.add(s, all, standing, aside)
 	}
 	return k
 }
 
-func (k *Known) add(s statement, end int64, all, standing []statement, aside []*displaypb.SetAside) {
+func (k *Known) add(s statement, all, standing []statement, aside []*displaypb.SetAside) {
 	ended := func(id displaypb.ID) bool {
 		return slices.ContainsFunc(all, func(o statement) bool {
 			return o.Arrival == s.Arrival && o.Province == s.Province && slices.Contains(o.Ended, id) && !s.replaces(o) && !s.outdates(o)
@@ -121,7 +121,7 @@ func (k *Known) add(s statement, end int64, all, standing []statement, aside []*
 	}
 	for _, t := range s.Tests { // a later arrival's statement does not reach as far back
 		restated := func(o statement) bool {
-			return (o.replaces(s) || o.outdates(s) || o.corrects(s, t, end)) && t.SampledAt >= o.ArrivedAt-protocol.Term
+			return (o.replaces(s) || o.outdates(s) || o.corrects(s, t)) && t.SampledAt >= o.ArrivedAt-protocol.Term
 		}
 		if !ended(t.ID) && !slices.ContainsFunc(all, restated) {
 			k.addTest(Test{item(t.ID, t.Outcome, t.Pool), t})

@@ -9,7 +9,6 @@ import (
 	"qianma/cluster/retention"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
-	"qianma/display/internal/core"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/peers"
 	"qianma/display/internal/protocol"
@@ -88,7 +87,7 @@ func (s statement) countsFrom(p *peers.Peer) bool {
 func (s statement) complete() int64 { return cmp.Or(s.CompleteAt, s.MadeAt) }
 
 // speaksFor reports whether it answers another's question too. That of an earlier arrival does not:
-// its province may have erased the person in between, and then says nothing under it.
+// it expires sooner.
 func (s statement) speaksFor(o statement) bool {
 	return s.Person == o.Person && s.Province == o.Province && s.ArrivedAt >= o.ArrivedAt
 }
@@ -105,25 +104,12 @@ func (s statement) outdates(o statement) bool {
 	return s.speaksFor(o) && s.CompleteAt > o.MadeAt+protocol.Skew && !s.marks.Covers(o.marks) && !o.marks.Covers(s.marks)
 }
 
-// corrects reports whether it takes back a test of a statement that it need not speak for. That one's arrival
-// ends at a time, and may hear no more. A positive of the person's own is left to its arrival, which keeps asking.
-func (s statement) corrects(o statement, t displaypb.HeardTest, end int64) bool {
+// corrects reports whether it takes back a test of an older statement about one of its documents, whose
+// arrival may hear no more. A positive of the person's own is left to its arrival, which keeps asking.
+func (s statement) corrects(o statement, t displaypb.HeardTest) bool {
 	own := t.Pool == 1 && colour.Outcome(t.Outcome) == colour.OutcomePositive
-	if own || s.Province != o.Province || !s.marks.Covers(o.marks) || o.marks.Covers(s.marks) || slices.Contains(s.Tests, t) {
-		return false
-	}
-	if s.Person != o.Person { // a shared test shows that the documents are joined there too
-		return slices.ContainsFunc(s.Tests, func(a displaypb.HeardTest) bool {
-			return slices.ContainsFunc(o.Tests, func(b displaypb.HeardTest) bool { return a.ID == b.ID })
-		})
-	}
-	// One without tests may follow an erasure, so it touches neither a finding nor its retest.
-	return len(s.Tests) > 0 || s.MadeAt > end && !slices.ContainsFunc(o.Tests, isFinding)
-}
-
-func isFinding(t displaypb.HeardTest) bool {
-	_, found := core.Finding(colour.Outcome(t.Outcome))
-	return found
+	includes := s.Person == o.Person || len(o.Documents) > 0 && slices.Contains(s.Documents, o.Documents[0])
+	return !own && includes && s.Province == o.Province && s.marks.Covers(o.marks) && !o.marks.Covers(s.marks) && !slices.Contains(s.Tests, t)
 }
 
 // standingOf are the statements that are neither replaced nor outdated.
@@ -143,7 +129,8 @@ func (s statement) yieldsTo(o statement) bool { return s.id == o.id || o.replace
 func Repeats(r machine.Reader, f *displaypb.Heard) bool {
 	s, held := statementOf(displaypb.ID{}, f), standingBeside(r, f)
 	same := func(o statement) bool {
-		return slices.Equal(o.Tests, f.Tests) && slices.Equal(o.Doses, f.Doses) && slices.Equal(o.Measures, f.Measures) && slices.Equal(o.Ended, f.Ended)
+		return slices.Equal(o.Tests, f.Tests) && slices.Equal(o.Doses, f.Doses) && slices.Equal(o.Measures, f.Measures) &&
+			slices.Equal(o.Ended, f.Ended) && slices.Equal(o.Documents, f.Documents)
 	}
 	return slices.ContainsFunc(held, same) && !slices.ContainsFunc(held, func(o statement) bool { return !same(o) && s.marks.Covers(o.marks) }) &&
 		!slices.ContainsFunc(standingOf(statementsIn(Entries(r, f.Person))), s.outdates)

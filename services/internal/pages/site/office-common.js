@@ -68,7 +68,8 @@ async function writeToBoth(path, body, subsystem) {
 // refusal words what the province refused.
 function refusal(e) {
   if (e.kind !== "refused") return e.kind && ui.t("notDone");
-  const { office } = e.problem.details || {};
+  const { office, followed_until } = e.problem.details || {};
+  if (followed_until) return dotted(word("refusals", e.code), ui.t("followedAtMost", followed_until));
   if (office) return ui.t("matterOf", placeName(office));
   const code = (e.problem.details || {}).cause || e.code, table = ["refusals", "grantRefusals", "outsideRefusals", "arrivalCodes"].find((name) => T()[name][code]);
   return table ? word(table, code) : !T().errors[e.code] && e.problem.message && faultOf(e.problem);

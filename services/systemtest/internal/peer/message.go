@@ -102,6 +102,7 @@ type Statement struct {
 	Marks      map[string]uint64 `json:"marks"`
 	MadeAt     Time              `json:"made_at"`
 	CompleteAt Time              `json:"complete_at,omitempty"`
+	Documents  []string          `json:"documents,omitempty"`
 	Repeat     bool              `json:"repeat,omitempty"`
 	Records
 }
