@@ -26,6 +26,9 @@ const (
 	// Margin is the greatest step of the clocks that is taken for time passing. Facts are kept
 	// for that much longer than their period, so such a step deletes nothing early.
 	Margin = 2 * Day
+	// briefAhead is how far ahead Brief facts are dated. So many days stay expired when all clocks
+	// come back from the future: what was swept of them would else count as never having been.
+	briefAhead = 3 * Day
 	// renewal is the age at which a vote is cast again, though it allows the same.
 	renewal = Day / 2
 	// zone is that of the calendar by which horizons move.
@@ -68,7 +71,7 @@ func (b *Ballot) Next(r machine.Reader) (*Vote, error) {
 	// A clock that shows a time before the policy finds no period, and is not trusted for that.
 	ordered := len(v.Horizons) > 0 || b.Now < b.Confirmed
 	if b.Brief || slices.ContainsFunc(votes, Vote.HasBrief) {
-		v.Horizons[Brief] = b.briefHorizon(last.Horizons[Brief])
+		v.Horizons[Brief] = max(b.briefHorizon(last.Horizons[Brief]), min(head.Horizons[Brief], dayOf(b.Now)+briefAhead))
 	}
 	if b.Travel {
 		v.Horizons[Travel] = HorizonAt(b.Now, TravelDays)

@@ -1,6 +1,9 @@
 package retention
 
-import "testing"
+import (
+	"fmt"
+	"testing"
+)
 
 // votesOnly is a shard with the vote of one carrier.
 type votesOnly map[string][]byte
@@ -44,5 +47,16 @@ func TestAWrongClockHastensNoBookingOrArrival(t *testing.T) {
 			t.Fatalf("%s: %+v, %v", c.what, v, err)
 		}
 		shard[string(key(keyVotes, []byte("a")))] = v.Fact()
+	}
+}
+
+func TestDaysThatMayBeSweptStayExpiredWhenTheClocksReturn(t *testing.T) {
+	today := dayOf(20000 * Day)
+	for ahead, want := range map[int64]int64{1: 1, 999: 3} {
+		shard := votesOnly{string(keyHead): fmt.Appendf(nil, `{"horizons":{"%d":%d}}`, Brief, today+ahead*Day)}
+		b := Ballot{Carrier: "a", Carriers: []string{"a"}, Now: today, Brief: true}
+		if v, err := b.Next(shard); err != nil || v.Horizons[Brief] != today+want*Day {
+			t.Errorf("%d days ahead: %+v, %v", ahead, v, err)
+		}
 	}
 }

@@ -10,7 +10,7 @@ var (
 	ErrSlotClosed = refusal("slot_closed", "the site offers no slot that begins then", "take a start from GET /v1/sites/{site}/slots: half hours of today and the next two days")
 	ErrSlotFull   = refusal("slot_full", "the slot has no free seat", "take another slot, or come without a booking")
 	ErrShareSold  = refusal("share_sold", "this carrier's seats of the slot are sold", "ask the other carrier")
-	ErrPaused     = refusal("booking_paused", "this day cannot be booked: the province was restored, and does not know every seat that it had confirmed", "come without a booking, or take a later day")
+	ErrPaused     = refusal("booking_paused", "this day cannot be booked: the province was restored or its clocks were wrong, and it does not know every seat that it had confirmed", "come without a booking, or take a later day")
 	ErrBooked     = refusal("already_booked", "this person has a booking on that day", "move it, by naming it in replaces, or cancel it")
 	ErrChanges    = refusal("too_many_changes", "this person has booked that day ten times", "take another day, or come without a booking")
 	ErrUnknown    = refusal("booking_unknown", "this person has no such booking here", "look their bookings up; a provisional one may be at the other carrier alone")

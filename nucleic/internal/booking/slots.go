@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"qianma/cluster/machine"
+	"qianma/cluster/retention"
 	pb "qianma/nucleic/internal/bookingpb"
 	"qianma/nucleic/internal/hours"
 )
@@ -91,8 +92,10 @@ func Slots(r machine.Reader, s *pb.Site, now int64) (slots []Slot, paused []Day)
 	return slots, paused
 }
 
-// Paused reports whether confirmations of a day may have been lost.
-func Paused(r machine.Reader, d Day) bool { return has(r, key(tablePaused, two(d))) }
+// Paused reports whether confirmations of a day may have been lost, or swept by clocks that were ahead.
+func Paused(r machine.Reader, d Day) bool {
+	return has(r, key(tablePaused, two(d))) || retention.HeadOf(r).Horizons.Passed(retention.Brief, d.Start())
+}
 
 // IsOpened reports whether a life may sell and confirm.
 func IsOpened(r machine.Reader, life uint64) bool { return has(r, key(tableOpened, eight(life))) }

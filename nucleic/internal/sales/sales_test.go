@@ -6,7 +6,10 @@ import (
 	"testing"
 	"time"
 
+	"qianma/cluster/machine/machinetest"
 	"qianma/cluster/problem"
+	"qianma/cluster/retention"
+	"qianma/cluster/retention/retentiontest"
 	"qianma/nucleic/internal/booking"
 	pb "qianma/nucleic/internal/bookingpb"
 )
@@ -115,4 +118,19 @@ func TestACancellationSaysWhenOneCarrierHasIt(t *testing.T) {
 		}
 	}
 	b.answers(t, booked, "cancelled")
+}
+
+// Goal: a day that was swept while the clocks were ahead is not sold again.
+func TestASweptDayIsNotSoldAgain(t *testing.T) {
+	w, a, _ := onSale(1)
+	a.answers(t, w.request(0, 0, pb.ID{}), "confirmed")
+	w.settle()
+	midnight := (a.sales.today() + 1).Start()
+	for _, c := range w.carriers {
+		facts := append(c.facts(), retentiontest.Votes(midnight, retention.Horizons{retention.Brief: midnight})...)
+		c.rows = machinetest.FoldAll(c.rules, facts, nil)
+		retentiontest.Sweep(c.rules, c.rows, facts)
+	}
+	a.answers(t, w.request(1, 0, pb.ID{}), "booking_paused")
+	a.answers(t, w.request(1, 1, pb.ID{}), "confirmed")
 }
