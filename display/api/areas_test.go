@@ -48,7 +48,7 @@ func TestAnAreaTakesTwoPeopleAndStaysLifted(t *testing.T) {
 	g.mustDecide(first, g.propose(area+"/regrade", `{"reason":"x","grade":"medium"}`), false)
 	g.told(first, "/v1/approvals", "has been changed", `{"proposal":%q}`, early)
 	g.told(maker, area+"/regrade", "area_changed", `{"reason":"x","grade":"high","revision":1}`)
-	g.told(maker, "/v1/areas", `"duplicate":1`, "%s", areaJSON())
+	g.told(maker, "/v1/areas", `"duplicate":1`, "%s", areaJSON("high", "medium"))
 	g.peer(func(c *Config) { c.Cache = NewCache(0, 0) }).told(maker, "/v1/areas/cities", `"name":"贵阳市","division":"520100","high":0,"medium":1`, "")
 
 	g.mustDecide(first, g.propose(area+"/lift", `{"reason":"y"}`), false)
@@ -141,4 +141,35 @@ func TestAreasAreReadInPages(t *testing.T) {
 		t.Error(len(one.Areas), len(two.Areas))
 	}
 	g.told(maker, "/v1/areas?division=520102", `"areas":[]`, "")
+}
+
+func TestTermsThatNoLongerHoldAreNotCalledHeld(t *testing.T) {
+	g := newGate(t)
+	g.mustDecide(first, g.propose(g.declareArea()+"/regrade", `{"reason":"x","grade":"medium"}`), false)
+	g.told(maker, "/v1/areas?preview=true", "area_exists", "%s", areaJSON())
+}
+
+func TestAnOlderDeclarationRevivesNoArea(t *testing.T) {
+	for _, beginning := range []string{"01T00", "01T13"} {
+		t.Run(beginning, func(t *testing.T) {
+			g := newGate(t)
+			forgotten := g.propose("/v1/areas", areaJSON("01T12", beginning))
+			area := g.declareArea()
+			g.later(2 * time.Hour)
+			g.mustDecide(first, g.propose(area+"/lift", `{"reason":"x"}`), false)
+			g.later(time.Minute)
+			g.told(first, "/v1/approvals", "was lifted", `{"proposal":%q}`, forgotten)
+			g.told(maker, "/v1/areas", "area_ended", "%s", areaJSON("01T12", "01T01"))
+			g.declareArea("01T12", "01T14")
+		})
+	}
+}
+
+func TestALiftingEndsTheTwinOfACut(t *testing.T) {
+	g := newGate(t)
+	far, area := g.otherCarrier(), g.declareArea()
+	far.declareArea("01T12", "01T11")
+	exchange(g, far)
+	g.mustDecide(first, g.propose(area+"/lift", `{"reason":"x"}`), false)
+	g.told(maker, "/v1/areas", `"areas":[]`, "")
 }

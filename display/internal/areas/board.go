@@ -155,7 +155,7 @@ func townshipOf(division string) string {
 	return division[:9]
 }
 
-// citiesOf adds places up. An edition repeats the province's own areas, so of a city in both the greater count is taken.
+// citiesOf adds places up. An edition repeats the province's own areas, so of a city in both the greater counts are taken.
 func citiesOf(national, own []displaypb.EditionPlace) []City {
 	all := map[string]City{}
 	for _, places := range [][]displaypb.EditionPlace{national, own} {
@@ -171,9 +171,13 @@ func citiesOf(national, own []displaypb.EditionPlace) []City {
 			} else {
 				c.Medium += p.Count
 			}
-			if sums[key] = c; c.High+c.Medium >= all[key].High+all[key].Medium {
-				all[key] = c
-			}
+			sums[key] = c
+		}
+		for key, c := range sums {
+			total := max(c.High+c.Medium, all[key].High+all[key].Medium)
+			c.High = max(c.High, all[key].High)
+			c.Medium = total - c.High
+			all[key] = c
 		}
 	}
 	return slices.SortedFunc(maps.Values(all), func(a, b City) int { return cmp.Or(cmp.Compare(a.Province, b.Province), cmp.Compare(a.Name, b.Name)) })

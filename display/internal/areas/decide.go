@@ -129,14 +129,35 @@ func (h handler) regrade(req *office.Request, in *regrading) error {
 	}))
 }
 
-// lift is POST /v1/areas/{area}/lift.
+// lift is POST /v1/areas/{area}/lift. It also lifts what was declared of the same place and time across a cut.
 func (h handler) lift(req *office.Request, in *Change) error {
 	a, err := h.changed(req, in)
 	if err != nil {
 		return err
 	}
-	return h.submitOne(req, h.RowIn(shard, &displaypb.AreaLifted{
-		Area: a.id, Follows: cmp.Or(in.Revision, a.revision), Division: a.Division, Words: a.Words,
-		Reason: in.Reason, Source: a.Source, Operator: in.Operator, Approver: in.Approver, At: req.At,
-	}))
+	rowOf := func(a *area, follows uint32) office.Row {
+		return h.RowIn(shard, &displaypb.AreaLifted{
+			Area: a.id, Follows: follows, Division: a.Division, Words: a.Words,
+			Reason: in.Reason, Source: a.Source, Operator: in.Operator, Approver: in.Approver, At: req.At,
+		})
+	}
+	follows := cmp.Or(in.Revision, a.revision)
+	rows := []office.Row{rowOf(a, follows)}
+	if follows != a.revision || a.isOver(req.At) {
+		return h.submitOne(req, rows[0])
+	}
+	err = h.ReadNewest(req.Context, shard, func(v machine.View) {
+		for _, twin := range namesakes(v, a.id, a.From, a.until) {
+			if !twin.isOver(req.At) && req.Visit.Covers(twin.Source) {
+				rows = append(rows, rowOf(twin, twin.revision))
+			}
+		}
+	})
+	switch {
+	case err != nil:
+		return err
+	case len(rows) == 1:
+		return h.submitOne(req, rows[0])
+	}
+	return h.submit(req, rows, req.Submit)
 }

@@ -174,6 +174,8 @@ func judgeDeclaration(c *kinds.Command, f *displaypb.AreaDeclared) (machine.Stat
 		return machine.Rejected, codeTimes
 	case held != nil || overlaps(c, id, f.From, f.Until):
 		return machine.Rejected, codeExists
+	case revives(c, f):
+		return machine.Rejected, codeEnded
 	}
 	return machine.Accepted, ""
 }

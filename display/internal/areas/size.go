@@ -30,7 +30,8 @@ var divisionNames = sync.OnceValue(func() map[string]string {
 
 // wholeCounty matches words that name nothing smaller than a county, except to leave it out.
 var wholeCounty = sync.OnceValue(func() *regexp.Regexp {
-	parts := strings.Fields(`贵州 [省市州县区全本我各的内及和等域境] 全部 全体 整个 所有 其他 其它 其余 剩余 行政 辖 范围 地区 乡镇 街道 自治 [高中]风险 除.+外 [(（](?:除|不含|不包括).+[)）] [(（].+除外[)）]
+	parts := strings.Fields(`贵州 [省市州县区全本我各的内及和等域境] 全部 全体 整个 所有 其他 其它 其余 剩余 行政 辖 范围 地区 自治 [高中]风险 除.+外 [(（](?:除|不含|不包括).+[)）] [(（].+除外[)）]
+		(?:各|全部|全体|所有|其[他它余]|剩余)的?(?:[乡镇村及和\pP]|街道|社区|小区|居民)+ 实[行施] 临时 静[态默] 管[理控] 封控 (?:新蒲|义龙|贵安)新区
 		\p{Han}{1,12}县 [\pP\pZ\pS] \d{6} the whole entire all rest of county district city`)
 	stem := regexp.MustCompile(`^(黔.?南|..).+自治.$|特?.$`)
 	for _, name := range divisionNames() {

@@ -69,22 +69,35 @@ func fold(c kinds.Change, area displaypb.ID, f displaypb.Body) {
 type area struct {
 	*displaypb.AreaDeclared
 	id       displaypb.ID
-	revision uint32 // how many declarations and regrades there are
-	follows  uint32 // the revision that grade and until were decided on
+	revision uint32 // how many different declarations and regrades there are
 	grade    string
 	until    int64
 	lifted   int64 // 0: it was not
+
+	decisions []decision
 }
 
-// decide takes the terms of the decision that knew most. Of two that met across a cut, the graver grade and the later end count.
-func (a *area) decide(follows uint32, grade string, until int64) {
-	switch a.revision++; {
-	case follows > a.follows:
-		a.follows, a.grade, a.until = follows, grade, until
-	case follows == a.follows:
-		if a.until = max(a.until, until); a.grade != high {
-			a.grade = grade
+// decision is the terms of a declaration or regrade, and the revision that they were decided on.
+type decision struct {
+	follows uint32
+	grade   string
+	until   int64
+}
+
+// settle lets a decision replace the earlier ones only if it knew them all. Of those that met across
+// a cut, the graver grade and the later end count.
+func (a *area) settle() {
+	slices.SortFunc(a.decisions, func(x, y decision) int {
+		return cmp.Or(cmp.Compare(x.follows, y.follows), cmp.Compare(x.grade, y.grade), cmp.Compare(x.until, y.until))
+	})
+	a.decisions = slices.Compact(a.decisions)
+	for _, d := range a.decisions {
+		if d.follows >= a.revision {
+			a.revision, a.grade, a.until = d.follows, d.grade, d.until
+		} else if a.until = max(a.until, d.until); d.grade == high {
+			a.grade = high
 		}
+		a.revision++
 	}
 }
 
@@ -92,9 +105,9 @@ func (a *area) end() int64 { return min(a.until, cmp.Or(a.lifted, a.until)) }
 
 func (a *area) isOver(now int64) bool { return a.lifted != 0 || now >= a.until }
 
-// says reports whether a declaration repeats the area as it was declared, or as it is now.
+// says reports whether a declaration repeats the area as it is now.
 func (a *area) says(f *displaypb.AreaDeclared) bool {
-	return (f.Shape == "" || f.Shape == a.Shape) && (f.Grade == a.Grade && f.Until == a.Until || f.Grade == a.grade && f.Until == a.until)
+	return (f.Shape == "" || f.Shape == a.Shape) && f.Grade == a.grade && f.Until == a.until
 }
 
 // scan reads areas in the order of their ids. What has arrived before its declaration waits for it.
@@ -112,14 +125,17 @@ func scan(held machine.Reader, start, end []byte) (all []*area) {
 			} else if a.Shape = cmp.Or(a.Shape, f.Shape); access.Above(f.Source, a.Source) {
 				a.Source = f.Source
 			}
-			a.decide(0, f.Grade, f.Until)
+			a.decisions = append(a.decisions, decision{0, f.Grade, f.Until})
 		case *displaypb.AreaRegraded:
-			a.decide(f.Follows, f.Grade, f.Until)
+			a.decisions = append(a.decisions, decision{f.Follows, f.Grade, f.Until})
 		case *displaypb.AreaLifted:
 			a.lifted = min(f.At, cmp.Or(a.lifted, f.At))
 		}
 		return true
 	})
+	for _, a := range all {
+		a.settle()
+	}
 	return all
 }
 
@@ -132,12 +148,30 @@ func find(held machine.Reader, id displaypb.ID) *area {
 	return nil
 }
 
-// overlaps reports whether another area of the same place, not lifted, holds at some time of a span.
-func overlaps(held machine.Reader, id displaypb.ID, from, until int64) bool {
+// namesakes are the other areas of the same place that were to hold at some time of a span, lifted or not.
+func namesakes(held machine.Reader, id displaypb.ID, from, until int64) (all []*area) {
 	var others []displaypb.ID
 	held.Scan(append(placePrefix(id), stamp(from-lengthMax)...), append(placePrefix(id), stamp(until)...), func(_, other []byte) bool {
 		others = append(others, displaypb.ID(other))
 		return true
 	})
-	return slices.ContainsFunc(others, func(other displaypb.ID) bool { return other != id && !find(held, other).isOver(from) })
+	for _, other := range others {
+		if a := find(held, other); other != id && a.until > from {
+			all = append(all, a)
+		}
+	}
+	return all
+}
+
+// overlaps reports whether one of them is not lifted.
+func overlaps(held machine.Reader, id displaypb.ID, from, until int64) bool {
+	return slices.ContainsFunc(namesakes(held, id, from, until), func(a *area) bool { return a.lifted == 0 })
+}
+
+// revives reports whether a declaration is older than a lifting of its place: it was proposed before
+// that, or begins before an area that was lifted while in force.
+func revives(held machine.Reader, f *displaypb.AreaDeclared) bool {
+	return slices.ContainsFunc(namesakes(held, idOf(f), f.From, f.Until), func(a *area) bool {
+		return f.At < a.lifted || f.From < a.From && a.From <= a.lifted
+	})
 }

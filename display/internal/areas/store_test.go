@@ -48,6 +48,8 @@ func TestWordsForAWholeCounty(t *testing.T) {
 	for words, whole := range map[string]bool{
 		"云岩区": true, "全域": true, "贵州省贵阳市南明区（全域）": true, "威宁自治县全境": true, "织金县除高风险区以外的其他区域": true, "花溪区（不含大学城）": true,
 		"云岩区政府大院": false, "花溪公园": false, "青岩镇全域": false, "望山小区（3栋除外）": false, "花果园V区": false, "县医院": false,
+		"新蒲新区除高风险区以外的其他区域": true, "云岩区所有小区": true, "全县各乡镇（街道）、村（社区）": true, "南明区全域静态管理": true, "云岩区所有街道": true,
+		"白云街道": false, "白云小区": false, "金沙村": false, "花果园所有小区": false, "移民新区": false,
 	} {
 		if wholeCounty().MatchString(words) != whole {
 			t.Errorf("%s: want %t", words, whole)
@@ -74,5 +76,41 @@ func TestStoredFactsKeepTheirBytes(t *testing.T) {
 		if got := hex.EncodeToString(displaypb.Append(nil, f)); got != want {
 			t.Errorf("%s: %s", f.Kind(), got)
 		}
+	}
+}
+
+func TestADecisionUndoesOnlyWhatItKnew(t *testing.T) {
+	regrade := func(follows uint32, grade string, days int64) displaypb.Body {
+		return &displaypb.AreaRegraded{Area: idOf(&sample), Follows: follows, Grade: grade, Until: days * day}
+	}
+	repeat := sample
+	repeat.At++
+	for what, c := range map[string]struct {
+		facts []displaypb.Body
+		grade string
+		days  int64
+	}{
+		"raised here, twice prolonged there": {[]displaypb.Body{regrade(1, high, 207), regrade(1, medium, 208), regrade(2, medium, 209)}, high, 209},
+		"prolonged here, twice graded there": {[]displaypb.Body{regrade(1, medium, 220), regrade(1, high, 207), regrade(2, medium, 207)}, high, 220},
+		"decided after the cut":              {[]displaypb.Body{regrade(1, high, 207), regrade(1, medium, 208), regrade(3, medium, 203)}, medium, 203},
+		"shortened here, repeated there":     {[]displaypb.Body{regrade(1, medium, 203), &repeat}, medium, 203},
+	} {
+		held := machinetest.NewMem()
+		for _, f := range append(c.facts, &sample) {
+			raw := displaypb.Append(nil, f)
+			fold(kinds.Change{Tx: held, ID: displaypb.IDOf(raw), Fact: raw}, idOf(&sample), f)
+		}
+		if a := find(held, idOf(&sample)); a.grade != c.grade || a.until != c.days*day {
+			t.Errorf("%s: %s until day %d", what, a.grade, a.until/day)
+		}
+	}
+}
+
+func TestAnEditionHidesNoHighAreaOfTheProvince(t *testing.T) {
+	in := func(grade string, n uint32) []displaypb.EditionPlace {
+		return []displaypb.EditionPlace{{Province: "520000", City: "贵阳市", Grade: grade, Count: n}}
+	}
+	if c := citiesOf(in(medium, 3), in(high, 1)); len(c) != 1 || c[0].High != 1 || c[0].Medium != 2 {
+		t.Error(c)
 	}
 }

@@ -36,7 +36,7 @@ screens.areas = async (box, shown) => {
     ui.put(list, got.areas.map(areaItem), known && !got.areas.length && !got.national.length && ui.el("p", {}, ui.t("noAreas")), areasBasis(got), got.national.map(nationalItem));
   };
   const around = async () => {
-    const here = navigator.geolocation && await new Promise((done) => navigator.geolocation.getCurrentPosition(({ coords }) => done([coords.longitude, coords.latitude]), () => done(null), { timeout: 15000 }));
+    const here = navigator.geolocation && await new Promise((done) => navigator.geolocation.getCurrentPosition(({ coords }) => done(coords.accuracy <= NEAR_METRES && [coords.longitude, coords.latitude]), () => done(null), { timeout: 15000, enableHighAccuracy: true }));
     if (!here) return { tone: "warn", text: ui.t("areaNoPosition") };
     const got = await readAreas({}), drawn = got.areas.filter((a) => a.shape), until = time.now() + NEAR_TIME;
     const near = drawn.map((a) => ({ ...a, metres: metresTo(a.shape, here) })).filter((a) => a.metres <= NEAR_METRES).sort((a, b) => a.metres - b.metres);
