@@ -329,6 +329,14 @@ bench-scale: build ## the same tests and codes on 3, 6 and 12 hosts of a carrier
 	@QIANMA_BIN=$(CURDIR)/bin go test -tags system -run '^$$' -bench '^BenchmarkScale$$' -benchtime 1x -v -timeout 0 ./services/systemtest \
 	  -args -scale-tests $(or $(TESTS),1300) -scale-codes $(or $(CODES),3000)
 
+.PHONY: places
+places: build ## a province gains trips and visits, has its clocks jump, and is restored
+	QIANMA_BIN=$(CURDIR)/bin go test -tags system -count 1 -run '^TestPlacesFromGainToRestore$$' ./services/systemtest
+
+.PHONY: bench-search
+bench-search: ## searches near a case behind VISITS (7 million) of one day
+	go test -run '^$$' -bench '^BenchmarkSearch$$' -benchtime 50x -timeout 0 ./services/placesd/internal/api -args -visits $(or $(VISITS),7000000)
+
 .PHONY: bench-surge
 bench-surge: optimised ## the capacity of the province in DATA, then a surge to twice that; six minutes
 	@DATA=$(DATA) QIANMA=bin/qianma loadtest/bench-surge

@@ -19,6 +19,7 @@ import (
 	"qianma/chaos/report"
 	"qianma/chaos/wire"
 	"qianma/chaos/world"
+	"qianma/cluster/catalog"
 )
 
 // Suite is `qianma drill suite`.
@@ -47,7 +48,8 @@ var stands = []struct {
 	able  func() error
 	takes func(d *drill.Drill) bool
 }{
-	{"proxied", func() error { return nil }, func(d *drill.Drill) bool { return d.Needs != fault.Namespaces }},
+	{"proxied", func() error { return nil }, func(d *drill.Drill) bool { return d.Needs != fault.Namespaces && d.Traffic.Visits == 0 }},
+	{"proxied", func() error { return nil }, func(d *drill.Drill) bool { return d.Needs != fault.Namespaces && d.Traffic.Visits > 0 }},
 	{"namespaces", wire.Able, func(d *drill.Drill) bool { return d.Needs == fault.Namespaces }},
 }
 
@@ -109,6 +111,9 @@ func (c *Suite) lacks(part []*drill.Drill) error {
 	}
 	defer w.Close()
 	for _, d := range part {
+		if d.Traffic.Visits > 0 && !w.Topology.Runs(catalog.Places) {
+			return errors.New("the province does not run places")
+		}
 		if err := fault.Meets(w, d.Needs); err != nil {
 			return err
 		}
@@ -137,7 +142,7 @@ func shares(list []*drill.Drill) (out [][]*drill.Drill) {
 // part runs drills on one province and returns the worst verdict.
 func (c *Suite) part(ctx context.Context, k *kong.Context, links string, part []*drill.Drill) (report.Verdict, error) {
 	worst := report.Held
-	data, down, err := c.province(ctx, k, links)
+	data, down, err := c.province(ctx, k, links, part[0].Traffic.Visits > 0)
 	if err != nil {
 		return worst, err
 	}
@@ -231,7 +236,7 @@ const (
 )
 
 // province is the one that is named, or one of the suite's own.
-func (c *Suite) province(ctx context.Context, k *kong.Context, links string) (data string, down func(), err error) {
+func (c *Suite) province(ctx context.Context, k *kong.Context, links string, places bool) (data string, down func(), err error) {
 	if c.Data != "" {
 		return c.Data, func() {}, nil
 	}
@@ -254,6 +259,9 @@ func (c *Suite) province(ctx context.Context, k *kong.Context, links string) (da
 		}
 	}
 	cmd := exec.CommandContext(ctx, self, "up", "--detach", "--wait", upMax.String(), "--links", links, "--data", data)
+	if places {
+		cmd.Args = append(cmd.Args, "--with", catalog.Places)
+	}
 	cmd.Stdout, cmd.Stderr = k.Stderr, k.Stderr
 	if err := cmd.Run(); err != nil {
 		down()

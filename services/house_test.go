@@ -43,6 +43,7 @@ var arrows = withStrangers(map[string][]string{
 	"services":              {"cluster/catalog"},
 	"services/internal":     {"cluster", "nucleic/nucleicpb"},
 	"services/middlestored": {"cluster", "services/internal", "middle-store"},
+	"services/placesd":      {"cluster", "services/internal", "display/placespb"},
 	"services/backboned":    {"cluster", "services/internal"},
 	"services/qianma":       {"cluster", "pb", "loadtest", "chaos", "services/internal"},
 	"services/pbgen":        {"pb"},
@@ -53,6 +54,9 @@ var arrows = withStrangers(map[string][]string{
 // cluster, and its daemon imports the folder.
 func withStrangers(arrows map[string][]string) map[string][]string {
 	for _, s := range strangers {
+		if arrows["services/"+catalog.Of(s).Program()] != nil { // it lies in its daemon's folder
+			continue
+		}
 		if arrows[s] == nil {
 			arrows[s] = []string{"cluster"}
 		}

@@ -22,7 +22,7 @@ import (
 
 // rows are the first cells of the failure table.
 var rows = []string{
-	"one node of any cluster, or several minority nodes at once", "all of nucleic, both carriers", "all of vaccine, both carriers",
+	"one node of any cluster, or several minority nodes at once", "all of nucleic, both carriers", "all of vaccine, both carriers", "all of places, both carriers",
 	"middle store, one carrier / both", "NATS, one carrier / both", "etcd, both carriers",
 	"a whole carrier (power, or its disks destroyed)", "the line between the carriers", "display, both carriers",
 }

@@ -93,6 +93,8 @@ type run struct {
 	force   []fault.Plan
 	extra   []traffic.Try // of surges
 	morning []traffic.Try // of those, the codes of people who all have tests
+
+	visitors *traffic.Visitors // nil: there are none
 }
 
 // prepare makes sure that the drill may run. It touches nothing but what an
@@ -151,6 +153,13 @@ func (r *run) rehearse(ctx context.Context) error {
 	if n := r.Traffic.Listed; n > 0 {
 		r.o.Say("%d people are put on a list", n)
 		if err := probes.PutOnList(ctx, n); err != nil {
+			r.rep.Verdict = report.Aborted
+			return err
+		}
+	}
+	if r.Traffic.Visits > 0 {
+		var err error
+		if r.visitors, err = probes.Visit(ctx, filepath.Join(r.w.Data, "secrets"), r.Traffic.Visits); err != nil {
 			r.rep.Verdict = report.Aborted
 			return err
 		}
@@ -467,7 +476,7 @@ func (r *run) judge(ctx context.Context, l *traffic.Load, until time.Duration) {
 	success(r.rep, l)
 	tries := append(l.Tries, r.extra...)
 	measure(r.rep, tries, r.rep.Changes, r.first(), until)
-	found := append(check.History(r.h, r.Owes), r.resources(ctx), refusals(tries), check.Bookings(r.h), check.RiskAreas(r.h))
+	found := append(check.History(r.h, r.Owes), r.resources(ctx), refusals(tries), check.Bookings(r.h), check.RiskAreas(r.h), r.visitors.Judge(ctx))
 	for i := range found {
 		if found[i].Name == check.Lost {
 			book(&found[i], l.Result.Ledger)

@@ -33,6 +33,7 @@ type Shape struct {
 	Tested   int     `yaml:"tested" json:"tested,omitzero"` // tests that everybody has had before the traffic begins
 	Seats    int     `yaml:"seats" json:"seats,omitzero"`   // of each slot of a site that people book; 0: nobody books
 	Areas    bool    `yaml:"areas" json:"areas,omitzero"`   // offices declare, regrade and lift risk areas
+	Visits   int     `yaml:"visits" json:"visits,omitzero"` // posters scanned a second; the province needs places
 }
 
 // Try is one try of one operation of the load.

@@ -24,6 +24,7 @@ const (
 	Group                   // learns pass or ask of the people who consented, as a school or an employer
 	Community               // acts for the people who consented
 	Metrics                 // reads metrics, and nothing else
+	Feeder                  // hands in the trips that its company knows of
 	numRoles
 )
 
@@ -62,12 +63,14 @@ var table = [numRoles]role{
 	Group:       {"group", 12 * time.Hour, false, "learns pass or ask of the people who consented to its group"},
 	Community:   {"community", time.Hour, true, "acts for the people who consented"},
 	Metrics:     {"metrics", year, false, "reads metrics, and nothing else"},
+	Feeder:      {"feeder", 12 * time.Hour, false, "hands in the trips that its company knows of, and reads none"},
 }
 
 // usual is which role asks for a path; the longest prefix counts.
 var usual = map[string]Role{
 	"/v1/registrations": Booth, "/v1/tubes": Booth, "/v1/boxes": Booth, "/v1/doses": Booth, "/v1/worklists": Booth,
-	"/v1/bookings":   Citizen,
+	"/v1/bookings": Citizen,
+	"/v1/stays":    Feeder, "/v1/passengers": Feeder, "/v1/days": Operator,
 	"/v1/receptions": Lab, "/v1/results": Lab,
 	"/v1/suppliers/names": Operator, "/v1/suppliers/retirements": Operator,
 	"/v1/": Officer, "/v1/approvals": Approver,
@@ -157,8 +160,8 @@ var administrators = RolesOf(Operator, SRE, Auditor)
 // The roles that the policy of grants tells apart.
 var (
 	deciders     = RolesOf(Officer, Approver, Operator, RuleService, Self)
-	provinceWide = RolesOf(Auditor, SRE, Metrics, Self) // no territory bounds what they read
-	unitBound    = RolesOf(Lab)                         // a unit bounds them, and no territory
+	provinceWide = RolesOf(Auditor, SRE, Metrics, Self, Feeder) // no territory bounds what they read
+	unitBound    = RolesOf(Lab)                                 // a unit bounds them, and no territory
 )
 
 // Compatible reports whether one principal may have all roles of the set.

@@ -15,6 +15,7 @@ const (
 	Display     = "display"
 	MiddleStore = "middlestore"
 	Backbone    = "backbone"
+	Places      = "places"
 )
 
 // Governor is the subsystem in which people decide what the province keeps.
@@ -48,6 +49,11 @@ var All = []Subsystem{
 	{
 		Name: Backbone, Kind: Transport, Port: 50, Stage: 1, MemoryMiB: 160,
 	},
+	{
+		Name: Places, Kind: Raft, Replicas: 3, Port: 24, Beside: Vaccine, Stage: 3, MemoryMiB: 160,
+		Keys: []string{"person.key"}, Optional: true, OneShard: true,
+		Nice: 4, // it yields to codes
+	},
 }
 
 // Kind is how the processes of a subsystem hold data.
@@ -80,6 +86,9 @@ type Subsystem struct {
 	// Beside is set for a subsystem that provinces were made without. Where province.yaml
 	// does not name it, it runs on the hosts of this one.
 	Beside string
+	// Optional is set for one that runs only where a province asks for it.
+	Optional bool
+	OneShard bool // it cannot be cut into more
 	// Stage is when it stops: the highest first, so callers before those they call.
 	Stage     int
 	MemoryMiB int      // soft limit of a process's heap
@@ -127,6 +136,14 @@ func Of(name string) Subsystem {
 
 // Names lists all subsystems.
 func Names() []string { return names(func(Subsystem) bool { return true }) }
+
+// Optional lists those that run only where a province asks.
+func Optional() []string { return names(func(s Subsystem) bool { return s.Optional }) }
+
+// With lists what a province runs that has asked for some of those.
+func With(asked ...string) []Subsystem {
+	return slices.DeleteFunc(slices.Clone(All), func(s Subsystem) bool { return s.Optional && !slices.Contains(asked, s.Name) })
+}
 
 // OfKind lists the subsystems of these kinds.
 func OfKind(kinds ...Kind) []string {

@@ -52,6 +52,7 @@ import (
 	"qianma/display/internal/outside"
 	"qianma/display/internal/pages"
 	"qianma/display/internal/peers"
+	"qianma/display/internal/places"
 	"qianma/display/internal/preview"
 	"qianma/display/internal/record"
 	"qianma/display/internal/remote"
@@ -81,6 +82,9 @@ func Machines(w rules.Watcher) func(shard int) machine.Machine {
 // API answers requests. It is safe for concurrent use.
 type API struct {
 	Config
+	// ForPlaces are the methods that that subsystem calls.
+	ForPlaces map[string]places.Method
+
 	core     *core.Core
 	codes    *code.Handler
 	figures  *figures.Handler
@@ -137,6 +141,10 @@ func New(c Config) *API {
 	taskPart.Add(outside.Source{Book: book})
 	codes.Contribute(travel.Contributor(book))
 	a.exchange = exchanger.New(o, codes, book, &c.Cache.touched, c.Exchange)
+	board := areas.NewBoard(shared)
+	desk := &arrivals.Desk{Core: shared, Board: board, Runs: c.RunsPlaces}
+	taskPart.Add(desk)
+	a.ForPlaces = places.Methods(o, board)
 	a.parts = []core.Part{
 		a.codes.Part(),
 		gates.Part(a.codes, book),
@@ -152,12 +160,12 @@ func New(c Config) *API {
 		appeals.New(o, a.codes).Part(),
 		consents.Part(),
 		record.Part(o, a.codes),
-		export.Part(o, a.codes, a.looks, c.SearchAudit, c.AskBookings),
+		export.Part(o, a.codes, a.looks, c.SearchAudit, c.AskBookings, c.AskPlaces),
 		help.Part(o, a.codes),
 		rounds.Part(o, a.codes),
-		areas.Part(o, a.codes, areas.NewBoard(shared), c.AreaReader),
+		areas.Part(o, a.codes, board, c.AreaReader),
 		peers.Part(o, book, a.exchange.Own),
-		arrivals.Part(o, book),
+		arrivals.Part(o, book, desk),
 		a.exchange.Part(),
 		closing.Part(o, c.Closing, &a.closes),
 		{PhoneJobs: []jobs.Job{replica.AnybodyJob(&codes.Erasures)}},
@@ -261,7 +269,11 @@ func (a *API) LooksAt(ctx context.Context, c *access.Caller, q audit.Query) ([]a
 func (a *API) Documents(p identity.Person) ([]identity.Person, error) { return a.core.Documents(p) }
 
 // Orders are what people have decided about retention. It fails while that is not known.
-func (a *API) Orders(ctx context.Context) (retention.Orders, error) { return a.keeping.Orders(ctx) }
+func (a *API) Orders(ctx context.Context) (retention.Orders, error) {
+	o, err := a.keeping.Orders(ctx)
+	o.Travel = o.Travel || a.RunsPlaces != nil && a.RunsPlaces()
+	return o, err
+}
 
 // Close writes what waits for the disk. It is called when no request is left.
 func (a *API) Close() error { return a.looks.Flush() }

@@ -85,6 +85,9 @@ type Config struct {
 	SearchAudit export.AuditSearch
 	// AskBookings reads a person's bookings for that copy. Nil: there are none.
 	AskBookings export.AskBookings
+	// RunsPlaces reports whether the province has that subsystem, and AskPlaces reads its part of that copy. Nil: it has not.
+	RunsPlaces func() bool
+	AskPlaces  export.AskPlaces
 	// Grants are erased with the people whom they name. Nil: there are none.
 	Grants keeping.Grants
 	// Version is that of the rules which a shard judges by. Nil: the newest; or, where Proposals

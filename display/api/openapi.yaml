@@ -962,7 +962,7 @@ paths:
                   person: {$ref: "#/components/schemas/Person"}
                   at: {type: string, format: date-time}
                   whole: {type: boolean, description: no source was away}
-                  missing: {type: array, items: {type: string, enum: [display, tests_and_doses, audit, gate_looks, bookings]}}
+                  missing: {type: array, items: {type: string, enum: [display, tests_and_doses, audit, gate_looks, bookings, places]}}
                   left_out: {type: array, items: {type: string}, description: what no copy has}
                   code: {type: object}
                   appeals: {type: array, items: {type: object}}
@@ -981,6 +981,7 @@ paths:
                         gate_looks: {type: integer}
                         travel: {type: object, description: "as GET /v1/arrivals, with telephones"}
                         bookings: {type: array, items: {type: object}}
+                        places: {type: object, description: "trips, consents, notices of searches, and the number of visits"}
                         voided_swabs: {type: array, items: {type: object}}
                         other_results: {type: array, items: {type: object}}
                         voided_doses: {type: array, items: {type: object}}
@@ -1347,6 +1348,7 @@ paths:
       summary: Declare an arrival, and have the provinces that it names asked for 14 days
       description: >
         Refusals: no_peer, document_needed, document_doubtful, too_many_arrivals. An officer declares for their own territory.
+        Where the province runs places, one with `to` needs no peer, becomes a task there, and has the remark arrival_asks.
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
         - $ref: "#/components/parameters/Ack"
@@ -1402,6 +1404,8 @@ paths:
                         at: {type: string, format: date-time}
                         until: {type: string, format: date-time}
                         state: {type: string, enum: [following, checking, ended], description: "checking: it has ended, and a province is still asked about what is open"}
+                        risk: {type: string, enum: [high, medium, none, unknown]}
+                        asks: {type: object, description: "what the rules ask, in zh and en"}
                         provinces:
                           type: array
                           items:
@@ -3188,7 +3192,7 @@ paths:
                       required: [division, kind, open, overdue, returned]
                       properties:
                         division: {type: string}
-                        kind: {type: string, enum: [appeals, leads, positives, pools, strays, handovers, spareds, softeneds, tests, endings, conflicts, outsides, helps], description: "tests: people who missed one; endings: restrictions that end within a day"}
+                        kind: {type: string, enum: [appeals, leads, positives, pools, strays, handovers, spareds, softeneds, tests, endings, conflicts, outsides, arrivals, helps], description: "tests: people who missed one; endings: restrictions that end within a day"}
                         open: {type: integer}
                         overdue: {type: integer, description: of those that are open}
                         returned: {type: integer, description: "leads that lead to nobody"}
@@ -4330,6 +4334,7 @@ components:
         unread: {type: array, items: {type: string}, description: "fields that are left out since their cells could not be read; the answer is cell_unread where an earlier edition's term counts in their place"}
         title: {type: string, description: of a list that is not opened yet; evidence that reads the same is no case}
         own_evidence: {type: boolean, description: "evidence is a case, though the list's title reads the same"}
+        proof: {type: string, description: "from a search, whose list refuses any other row as not_of_search"}
         other_contacts:
           type: array
           maxItems: 16
@@ -4557,7 +4562,7 @@ components:
         tasks: {type: array, items: {$ref: "#/components/schemas/TaskRow"}}
     TaskKind:
       type: string
-      enum: [lead, positive, pool, stray, handover, spared, softened, test, ending, conflict, outside, help]
+      enum: [lead, positive, pool, stray, handover, spared, softened, test, ending, conflict, outside, help, arrival]
       description: >
         lead: find out who is behind a telephone; positive: a person's own tube is positive; pool: a person in a positive pool has to be
         tested alone; stray: it is in doubt whose a positive of the tube is; handover: another county restricts somebody who lives here, or has handed them on;
@@ -4592,6 +4597,9 @@ components:
         sampled_at: {type: string, format: date-time}
         need: {type: string, enum: [medicine, food, care], description: of a request for help}
         results_conflict: {type: boolean, description: "of a positive or pool task: the tube is not positive, its results disagree"}
+        from: {type: array, items: {type: string}, description: "of an arrival, as are day and risk"}
+        day: {type: string}
+        risk: {type: string}
         retested: {type: boolean, description: "a person from a pool has given a swab of their own since, which is not inconclusive, invalid or a day without a result"}
         pool:
           type: object
@@ -4802,6 +4810,15 @@ components:
           description: by reason, after how many hours restrictions end that were imposed before this rule set began; 0 ends them at once, and none is made longer
           additionalProperties: {type: integer, minimum: 0}
         takes_back: {type: string, example: guizhou@3, description: "a rule set that was a mistake: what it shortened is as long as before"}
+        trips:
+          type: object
+          description: the trip card, and what is asked of arrivals in zh and en
+          properties:
+            card_days: {type: integer, minimum: 1, maximum: 14}
+            no_stars: {type: boolean}
+            from_high: {type: object}
+            from_medium: {type: object}
+            from_elsewhere: {type: object}
         area_refresh:
           type: object
           description: when phones ask again whose people live near a risk area

@@ -30,7 +30,7 @@ func (s *stores) positives(peer, method string) ([]byte, error) {
 			if t.Outcome == pb.OutcomePositive || t.Outcome == pb.OutcomeInconclusive {
 				tubes.Positives = append(tubes.Positives, pb.Positive{ReportedAt: t.ReportedAt, Tube: t.Tube})
 			}
-			swabs.Swabs = append(swabs.Swabs, pb.Swab{Tube: t.Tube, Person: p, Site: "GY-1", SampledAt: t.SampledAt, Division: cmp.Or(s.sites[t.SampledAt], s.site, "520103")})
+			swabs.Swabs = append(swabs.Swabs, pb.Swab{Tube: t.Tube, Person: p, Site: "GY-1", Reassigned: t.Tube == "REBOUND", SampledAt: t.SampledAt, Division: cmp.Or(s.sites[t.SampledAt], s.site, "520103")})
 		}
 	}
 	if method == pb.MethodSwabs {

@@ -59,6 +59,7 @@ func (rs *RuleSet) compile() error {
 	c.offices()
 	c.measures()
 	c.areaRefresh()
+	c.trips()
 	c.digest()
 	return errors.Join(c.faults...)
 }

@@ -79,6 +79,7 @@ type RuleSet struct {
 	Offices map[string]Office `json:"offices,omitempty"`
 
 	AreaRefresh AreaRefresh `json:"area_refresh,omitzero"`
+	Trips       Trips       `json:"trips,omitzero"`
 
 	ready compiled
 }

@@ -22,7 +22,7 @@ const (
 	versionAppeals = 3 // appeals
 	versionTasks   = 4 // leads, and what was done about tasks
 	versionNumbers = 5 // documents of people who are restricted
-	versionAreas   = 7 // area_refresh in a rule set
+	versionAreas   = 7 // area_refresh and trips in a rule set
 )
 
 // codeStillOpen refuses the match of a lead whose restriction was refused.

@@ -238,7 +238,7 @@ func (j *judge) ruleSet(f *displaypb.RuleSetPublished) (machine.Status, string) 
 	switch {
 	case err != nil || rs.Name != f.Name || rs.Version != f.Version || rs.EffectiveFrom.UnixMilli() != f.EffectiveFrom || f.Version == 0:
 		return machine.Rejected, CodeDocument
-	case rs.AreaRefresh != (colour.AreaRefresh{}) && j.version < versionAreas: // as a build that cannot read it
+	case (rs.AreaRefresh != colour.AreaRefresh{} || rs.Trips != colour.Trips{}) && j.version < versionAreas: // as a build that cannot read it
 		return machine.Rejected, CodeDocument
 	case !j.time(f.At) || f.EffectiveFrom < epoch:
 		return machine.Rejected, CodeTime

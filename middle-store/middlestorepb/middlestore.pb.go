@@ -658,12 +658,13 @@ func (m *SwabsResponse) read(r reader) bool {
 
 // A person's swab in a tube.
 type Swab struct {
-	Tube      string
-	Person    PersonID
-	SampledAt int64
-	Division  string // where it was taken; empty: not known
-	Site      string
-	Operator  string
+	Tube       string
+	Person     PersonID
+	SampledAt  int64
+	Division   string // where it was taken; empty: not known
+	Site       string
+	Operator   string
+	Reassigned bool // a single swab that was another person's
 }
 
 // Reset empties the message and keeps its memory.
@@ -686,6 +687,9 @@ func (m *Swab) Append(dst []byte) []byte {
 	}
 	if len(m.Operator) > 0 {
 		dst = protowire.AppendString(append(dst, 0x32), m.Operator)
+	}
+	if m.Reassigned {
+		dst = append(dst, 0x78, 1)
 	}
 	return dst
 }
@@ -714,8 +718,10 @@ func (m *Swab) read(r reader) bool {
 			m.Site = r.string()
 		case 6<<3 | length:
 			m.Operator = r.string()
+		case 15<<3 | varint:
+			m.Reassigned = r.v != 0
 		default:
-			r.skip(0x7e)
+			r.skip(0x807e)
 		}
 	}
 	return !r.bad

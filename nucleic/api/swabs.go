@@ -30,6 +30,7 @@ func (a *API) Swabs(ctx context.Context, request []byte) ([]byte, error) {
 			if m.Live {
 				swabs = append(swabs, nucleicpb.Swab{
 					Tube: code, Person: m.Person, SampledAt: m.SampledAt, Division: q.countyOf(&m.Registered), Site: string(m.Site), Operator: string(m.Operator), Outlives: m.Outlives,
+					Reassigned: t.Reassigned(&m.Registered),
 				})
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"qianma/cluster/access"
 	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/nucleic/nucleicpb"
@@ -134,6 +135,21 @@ func TestAShardThatIsBeingFilledCallsNoTubeEmpty(t *testing.T) {
 		d.proposer.Refuse(1, problem.New(problem.Unavailable, "being filled", "wait"))
 		if raw, err := d.api.Swabs(t.Context(), []byte(tubes)); problem.Is(err, problem.Unavailable) != refused {
 			t.Errorf("%s: %s, %v", tubes, raw, err)
+		}
+	}
+}
+
+func TestASwabThatWasAnothersSaysSo(t *testing.T) {
+	c := newCarrier(t, access.Enforce)
+	booth := c.as("gy", countyB, siteB, access.Booth)
+	booth.atOnce("/v1/registrations", c.swab(1, "site", siteB, "pool", 1))
+	for _, rebound := range []bool{false, true} {
+		if rebound {
+			booth.atOnce("/v1/corrections", c.void(1, "rebind", m{"person": c.someone(2)}))
+		}
+		var swabs []nucleicpb.Swab
+		if raw, err := c.api.Swabs(t.Context(), []byte(`["TUBE1"]`)); err != nil || json.Unmarshal(raw, &swabs) != nil || swabs[0].Reassigned != rebound {
+			t.Errorf("%s, %v", raw, err)
 		}
 	}
 }

@@ -17,6 +17,8 @@ type Swab struct {
 	Site      string `json:"site,omitempty"`
 	Operator  string `json:"operator,omitempty"`
 	Outlives  int64  `json:"outlives,omitempty"` // as in Registered
+	// Reassigned marks a single swab that was another person's.
+	Reassigned bool `json:"reassigned,omitempty"`
 	// Void marks the exception: a void swab of a positive. It is a stray if the middle store holds another
 	// scan of it, and else nothing.
 	Void bool `json:"void,omitempty"`

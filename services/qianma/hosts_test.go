@@ -18,6 +18,7 @@ import (
 	"testing"
 	"time"
 
+	"qianma/cluster/catalog"
 	"qianma/cluster/pki"
 	"qianma/cluster/problem"
 	"qianma/services/qianma/internal/control"
@@ -35,7 +36,7 @@ type county struct {
 }
 
 // twoHostsWell is what status says of two hosts that each run every subsystem.
-var twoHostsWell = "healthy, " + readyOf(2*len(province.Subsystems), 2*len(province.Subsystems))
+var twoHostsWell = "healthy, " + readyOf(2*len(catalog.With()), 2*len(catalog.With()))
 
 // networks counts the networks that tests of this process have tried.
 var networks atomic.Int32

@@ -108,6 +108,10 @@ type commands struct {
 	Site    appointments.Site    `cmd:"" group:"work" help:"Show testing sites with their hours, queues and free seats."`
 	Booking appointments.Booking `cmd:"" group:"work" help:"Book a test, move or cancel it."`
 
+	Trips  officer.Trips  `cmd:"" group:"work" help:"Show a trip card, its sources, and the keys of days."`
+	Venue  officer.Venue  `cmd:"" group:"work" help:"List venues, print their posters, and end them."`
+	Search officer.Search `cmd:"" group:"work" help:"Find who was near a case, with a second person, and list them."`
+
 	Suppliers   officer.Suppliers   `cmd:"" group:"work" help:"Name those who hand in lists, and see who is overdue."`
 	OutsideTest officer.OutsideTest `cmd:"" group:"work" help:"Enter another province's test from its report, or void such an entry."`
 

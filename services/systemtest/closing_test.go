@@ -42,7 +42,7 @@ func (w *world) loseSupervisor() {
 // interrupted after the hosts, by a backup folder that is locked.
 func TestAProvinceCloses(t *testing.T) {
 	root := t.TempDir()
-	w := country(t, root, "closing", 200+os.Getpid()%50, "drills: true\n")
+	w := country(t, root, "closing", 200+os.Getpid()%50, "drills: true\nwith: [places]\n")
 	backups, export, wu := filepath.Join(root, "backups"), filepath.Join(root, "doses.age"), filepath.Join(root, "wu")
 	doses, _, _, _, _ := totals(t, w.must("upload", "doses", filepath.Join(w.day(30, 1), "doses.csv")))
 	w.must("backup", backups)
@@ -83,7 +83,7 @@ func TestAProvinceCloses(t *testing.T) {
 	w.says("mobile-display-1: ", "audit", "verify")
 	w.refuses("was closed", "apply", filepath.Join(root, "closing.yaml"))
 	mobile.refuses("was closed", "up")
-	left := regexp.MustCompile(`(person|contact|backup|ca)\.key$|/(replica|store|nats|spool|pieces)/`)
+	left := regexp.MustCompile(`(person|contact|backup|ca)\.key$|/(replica|store|nats|spool|pieces|days)/`)
 	err = fs.WalkDir(os.DirFS(root), ".", func(name string, _ fs.DirEntry, err error) error {
 		if left.MatchString(name) {
 			t.Errorf("%s is left", name)

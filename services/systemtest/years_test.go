@@ -89,7 +89,10 @@ func (w *world) processes() (names []string) {
 	for _, subsystem := range []struct {
 		name  string
 		count int
-	}{{"nucleic", 3}, {"display", 3}, {"vaccine", 3}, {"middlestore", 2}} {
+	}{{"nucleic", 3}, {"display", 3}, {"vaccine", 3}, {"middlestore", 2}, {"places", 3}} {
+		if _, err := os.Stat(filepath.Join(w.data, "unicom", "unicom-places-1")); err != nil && subsystem.name == "places" {
+			continue
+		}
 		for i := range subsystem.count {
 			for _, carrier := range []string{"unicom", "mobile"} {
 				names = append(names, fmt.Sprintf("%s-%s-%d", carrier, subsystem.name, i+1))

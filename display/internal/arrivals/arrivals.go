@@ -27,12 +27,13 @@ import (
 type handler struct {
 	*office.Office
 	book *peers.Book
+	desk *Desk
 }
 
 // Part is the routes.
-func Part(o *office.Office, book *peers.Book) core.Part {
-	h := handler{o, book}
-	return core.Part{Routes: []web.Route{
+func Part(o *office.Office, book *peers.Book, desk *Desk) core.Part {
+	h := handler{o, book, desk}
+	return core.Part{Jobs: desk.jobs(), Routes: []web.Route{
 		{Pattern: "POST /v1/arrivals", Class: web.Normal, Access: core.ForPerson, Handler: office.Write(o, h.declare)},
 		{Pattern: "GET /v1/arrivals", Class: web.Normal, Access: core.ForPerson, Handler: h.show},
 		{Pattern: "POST /v1/arrivals/end", Class: web.Normal, Access: core.ForPerson, Handler: office.Write(o, h.end)},
@@ -90,7 +91,7 @@ func (h handler) declare(req *office.Request, in *input) error {
 	if err = cmp.Or(err, in.check(req.At)); err != nil {
 		return err
 	}
-	if trusted, err := h.book.All(); len(trusted) == 0 {
+	if trusted, err := h.book.All(); err != nil || len(trusted) == 0 && (in.To == "" || !h.desk.runs()) {
 		return cmp.Or[error](err, errNoPeer)
 	}
 	held, err := req.ViewOf(person)
@@ -111,6 +112,10 @@ func (h handler) declare(req *office.Request, in *input) error {
 	}
 	if f.KeyID, f.Sealed, err = h.Vault.Seal(person, vault.Citizen{Number: doc.Number, Phone: in.Phone}); err != nil {
 		return err
+	}
+	if h.desk.runs() && in.To != "" {
+		risk, text := h.desk.asks(in.From)
+		req.Waits = problem.New("arrival_asks", text.EN, "GET /v1/arrivals says it as rules and areas change").With("risk", risk).With("zh", text.ZH)
 	}
 	row := h.RowOf(f)
 	row.Location = "/v1/arrivals?person=" + person.String()

@@ -46,6 +46,10 @@ type Arrival struct {
 	Until     kinds.Time `json:"until"`
 	State     string     `json:"state"` // following, checking, ended
 	Provinces []Asked    `json:"provinces"`
+
+	// Where the province has the trip card.
+	Risk string      `json:"risk,omitempty"`
+	Asks colour.Text `json:"asks,omitzero"`
 }
 
 // Asked is a province that an arrival names.
@@ -113,6 +117,11 @@ func (h handler) show(w http.ResponseWriter, r *http.Request) error {
 	}
 	if core.ByOfficer(web.Visit(r), person) && web.Visit(r).Enforced() {
 		out.FollowedBy = out.FollowedBy[:0] // where somebody went is their own business
+	}
+	for i, a := range out.Arrivals {
+		if h.desk.runs() && h.Now() < int64(a.At)+protocol.Term {
+			out.Arrivals[i].Risk, out.Arrivals[i].Asks = h.desk.asks(a.From)
+		}
 	}
 	return web.WriteJSON(w, http.StatusOK, out)
 }

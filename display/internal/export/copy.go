@@ -7,6 +7,7 @@ import (
 	"qianma/display/internal/code"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/restrictions"
+	"qianma/display/placespb"
 )
 
 // Copy is the answer.
@@ -70,7 +71,8 @@ type Document struct {
 	Audit        []audit.Entry `json:"audit,omitempty"`
 	GateLooks    int           `json:"gate_looks"`
 
-	Travel arrivals.Answer `json:"travel,omitzero"`
+	Travel arrivals.Answer  `json:"travel,omitzero"`
+	Places *placespb.Export `json:"places,omitempty"` // visits are only counted: a file can be demanded of its owner
 }
 
 // EnteredTest is one of another province that an office has entered from its report.

@@ -41,6 +41,7 @@ type handler struct {
 	slots  chan struct{}
 
 	bookings AskBookings
+	places   AskPlaces
 
 	mu    sync.Mutex
 	hour  time.Duration
@@ -48,8 +49,8 @@ type handler struct {
 }
 
 // Part is the route. Without a search no copy is whole.
-func Part(o *office.Office, codes *code.Handler, gates *looks.Service, search AuditSearch, bookings AskBookings) core.Part {
-	h := &handler{Office: o, codes: codes, looks: gates, search: search, bookings: bookings, slots: make(chan struct{}, atOnce), taken: map[string]int{}}
+func Part(o *office.Office, codes *code.Handler, gates *looks.Service, search AuditSearch, bookings AskBookings, places AskPlaces) core.Part {
+	h := &handler{Office: o, codes: codes, looks: gates, search: search, bookings: bookings, places: places, slots: make(chan struct{}, atOnce), taken: map[string]int{}}
 	return core.Part{Routes: []web.Route{
 		{Pattern: "POST /v1/persons/export", Class: web.Normal, Access: access.Only(access.Citizen).Within(access.ScopePerson).Strict(), Handler: h.export},
 	}}

@@ -43,6 +43,8 @@ type Input struct {
 	OtherContacts []OtherContact `json:"other_contacts"`
 	// OwnEvidence says that Evidence is a case, though it reads as the list's title does.
 	OwnEvidence bool `json:"own_evidence"`
+	// Proof says that a search has found the person: see CheckFound.
+	Proof string `json:"proof"`
 
 	contact int64
 	counted bool // Until is not stated, and follows from it

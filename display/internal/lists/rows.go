@@ -268,6 +268,9 @@ func (b *batch) parse(d *draft) *problem.Problem {
 	if bad = cmp.Or(bad, b.req.Scope(in.Scope)); bad != nil {
 		return bad
 	}
+	if bad := in.CheckFound(l.Opened, b.h.Hasher, b.snap.RuleSet); bad != nil {
+		return bad
+	}
 	in.Fill(l.Opened)
 	d.file = resent.Row{SentTo: l, Mends: b.mended(in, l.Opened), Lookup: b.list}
 	if bad := in.CountFromContact(b.snap.RuleSet, b.snap.At); bad != nil {

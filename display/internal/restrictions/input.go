@@ -39,6 +39,11 @@ type endsWith struct {
 	Pools      bool     `json:"pools"`
 }
 
+// EndWith has negatives of any kind of tube end the restriction.
+func (in *Input) EndWith(negatives, hoursApart uint32) {
+	in.EndsWith = &endsWith{Negatives: negatives, HoursApart: hoursApart, Pools: true}
+}
+
 // Bounds of an ending.
 const (
 	maxNegatives  = 10

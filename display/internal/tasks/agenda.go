@@ -40,6 +40,11 @@ type Details struct {
 	Retested  bool   `json:"retested,omitempty"` // a later swab of the person's own has a clear result, or waits for one
 
 	ResultsConflict bool `json:"results_conflict,omitempty"` // the tube is not positive: its results disagree
+
+	// Of an arrival.
+	From []string `json:"from,omitempty"`
+	Day  string   `json:"day,omitempty"`
+	Risk string   `json:"risk,omitempty"`
 }
 
 // Pool says how far the people of a positive pool have been reached, in all counties.

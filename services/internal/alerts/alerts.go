@@ -50,6 +50,8 @@ func Rules() []monitor.Rule {
 		rule("QianmaUnequalLevels", warning, 15*time.Minute, above(0, "qianma_display_unequal_groups")),
 		rule("QianmaSupplierSilent", warning, time.Minute, above(0, "qianma_display_supplier_silent")),
 		rule("QianmaAreaEditionOld", warning, time.Minute, above(0, "qianma_display_area_edition_old")),
+		rule("QianmaDayKeyOverdue", warning, 15*time.Minute, above(0, "qianma_places_keys_overdue")),
+		rule("QianmaTripSourceSilent", warning, 15*time.Minute, above(0, "qianma_places_sources_silent")),
 		rule("QianmaPeerSilent", warning, time.Minute, above(0, "qianma_display_peer_silent")),
 		rule("QianmaJobFails", warning, 5*time.Minute, jobFails),
 		rule("QianmaExchangeFails", warning, 10*time.Minute, above(0, "qianma_exchange_failing")),

@@ -290,7 +290,7 @@ func TestPlacesAreThoseOfTheProvince(t *testing.T) {
 	for _, m := range regexp.MustCompile(`(\d{2,6})(\p{Han}+)[A-Z][a-z']+`).FindAllStringSubmatch(string(raw), -1) {
 		names[m[1]] = m[2]
 	}
-	divisions, err := os.ReadFile("../../qianma/internal/sampleday/divisions.csv")
+	divisions, err := os.ReadFile("../../../cluster/divisions/guizhou.csv")
 	if err != nil {
 		t.Fatal(err)
 	}

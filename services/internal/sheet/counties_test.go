@@ -14,7 +14,7 @@ func TestAHomeMayBeACountysName(t *testing.T) {
 		"威宁县": "520526", "威宁自治县": "520526", "贵州省 贵阳市 云岩区": "520103", "黔南州都匀市": "522701", "520103001": "520103001",
 		"广州市白云区": "广州市白云区", "遵义市云岩区": "遵义市云岩区", "云岩区转南明区": "云岩区转南明区", "钟山县": "钟山县",
 	}
-	table, err := os.ReadFile("../../qianma/internal/sampleday/divisions.csv")
+	table, err := os.ReadFile("../../../cluster/divisions/guizhou.csv")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -64,11 +64,10 @@ const adds = "adds"
 
 // KindNamed finds what a file holds by the name of it.
 func KindNamed(name string) (Kind, bool) {
-	if name == Restrictions.Name {
-		return Restrictions, true
-	}
-	if name == Sites.Name {
-		return Sites, true
+	for _, k := range []Kind{Restrictions, Sites, Stays, Passengers, Venues} {
+		if k.Name == name {
+			return k, true
+		}
 	}
 	k, ok := Kinds[name]
 	return k, ok

@@ -164,6 +164,20 @@ groups:
         annotations:
           summary: 'the national edition of risk areas is over two days old'
           runbook: 'docs/alerts.md#qianmaareaeditionold'
+      - alert: QianmaDayKeyOverdue
+        expr: 'max(qianma_places_keys_overdue) > 0'
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'the key of a day is held past its date'
+          runbook: 'docs/alerts.md#qianmadaykeyoverdue'
+      - alert: QianmaTripSourceSilent
+        expr: 'max(qianma_places_sources_silent) > 0'
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'a source of trips has sent nothing for two days'
+          runbook: 'docs/alerts.md#qianmatripsourcesilent'
       - alert: QianmaPeerSilent
         expr: 'max by (province) (qianma_display_peer_silent) > 0'
         for: 1m

@@ -162,6 +162,18 @@ tests:
       - {series: 'qianma_display_area_edition_old{carrier="unicom", job="qianma", process="unicom-display-1"}', values: '1x2000'}
     promql_expr_test:
       - {expr: 'count(ALERTS{alertname="QianmaAreaEditionOld", alertstate="firing"})', eval_time: 1h, exp_samples: [{labels: '{}', value: 1}]}
+  - name: QianmaDayKeyOverdue
+    interval: 1m
+    input_series:
+      - {series: 'qianma_places_keys_overdue{carrier="unicom", job="qianma", process="unicom-places-1"}', values: '1x2000'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="QianmaDayKeyOverdue", alertstate="firing"})', eval_time: 1h, exp_samples: [{labels: '{}', value: 1}]}
+  - name: QianmaTripSourceSilent
+    interval: 1m
+    input_series:
+      - {series: 'qianma_places_sources_silent{carrier="unicom", job="qianma", process="unicom-places-1"}', values: '1x2000'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="QianmaTripSourceSilent", alertstate="firing"})', eval_time: 1h, exp_samples: [{labels: '{}', value: 1}]}
   - name: QianmaPeerSilent
     interval: 1m
     input_series:

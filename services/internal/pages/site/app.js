@@ -122,6 +122,7 @@ function code(p) {
   fill($("grounds"), a.reasons.map(reason));
   if (drawnFor !== p.person) closeParts();
   drawnFor = p.person;
+  if (window.showPlaces) showPlaces();
   $("data").textContent = spoken(a.data.as_of ? t.asOf(clock(Date.parse(a.data.as_of))) + (t[a.data.source] || "") : t.blind);
 }
 
@@ -455,4 +456,4 @@ if (navigator.onLine === false) fault = { kind: "offline" };
 show();
 arrive().then(refresh);
 if (!people.length || signIn.account()) learnAccess();
-doors.learn();
+doors.learn().then(() => window.showPlaces && show());

@@ -74,7 +74,7 @@ Object.assign(TEXTS.zh, {
   isPerson: "确认是此人", giveBack: "退回",
   taskKinds: {
     positive: "核酸阳性", pool: "混管阳性", stray: "阳性归属待核查", help: "居民求助", lead: "凭电话找人", handover: "外区县转来",
-    spared: "解除后仍有新的管控", softened: "管控变轻待核查", outside: "外省阳性或管控", test: "应检未检", ending: "一天内到期", conflict: "审批冲突待核查",
+    spared: "解除后仍有新的管控", softened: "管控变轻待核查", outside: "外省阳性或管控", arrival: "来返报备", test: "应检未检", ending: "一天内到期", conflict: "审批冲突待核查",
   },
   needs: {
     medicine: "需要药品", food: "需要食物", care: "需要照护",
@@ -275,7 +275,7 @@ Object.assign(TEXTS.zh, {
   },
   workKinds: {
     appeals: "申诉", leads: "凭电话找人", positives: "核酸阳性", pools: "混管阳性", helps: "居民求助",
-    strays: "阳性归属待核查", handovers: "外区县转来", conflicts: "审批冲突", tests: "应检未检", endings: "即将到期", spareds: "解除后仍有新的管控", softeneds: "管控变轻待核查", outsides: "外省阳性或管控",
+    strays: "阳性归属待核查", handovers: "外区县转来", conflicts: "审批冲突", tests: "应检未检", endings: "即将到期", spareds: "解除后仍有新的管控", softeneds: "管控变轻待核查", outsides: "外省阳性或管控", arrivals: "来返报备",
   },
   // Rules.
   ruleSets: "现行和历次规则", version: "版本", whatChanged: "改动", builtIn: "初始规则", takeBack: "撤回这套规则",
@@ -301,7 +301,7 @@ Object.assign(TEXTS.zh, {
   codeOnce: "只显示这一次，一天内有效。请直接交给本人。", confirmGrant: "确认授权", daysOnceConfirmed: (n) => `确认后 ${n} 天`, revoke: "收回", revokeNow: "立即收回",
   revokedNotAll: (n) => `已收回；还有 ${n} 个进程没有收到，连上后生效`,
   staffRoles: {
-    officer: "防疫人员", approver: "审批人", booth: "采样点", lab: "检测机构", gate: "查验点", community: "社区工作者", group: "学校或单位",
+    officer: "防疫人员", approver: "审批人", booth: "采样点", lab: "检测机构", gate: "查验点", feeder: "行程供数单位", community: "社区工作者", group: "学校或单位",
     operator: "管理员", auditor: "审计员", sre: "运维", citizen: "居民", rules: "规则服务", metrics: "监控",
   },
   grantStates: {
@@ -414,7 +414,7 @@ Object.assign(TEXTS.en, {
   isPerson: "It is this person", giveBack: "Returned",
   taskKinds: {
     positive: "Tested positive", pool: "Positive pool", help: "Request for help", lead: "Find by telephone", handover: "Restricted by another county",
-    stray: "Whose is this positive?", spared: "Released, and restricted anew", softened: "May be milder than was meant", outside: "Found in another province", test: "Missed a test", ending: "Ends within a day", conflict: "Decisions disagree",
+    stray: "Whose is this positive?", spared: "Released, and restricted anew", softened: "May be milder than was meant", outside: "Found in another province", arrival: "Arrival", test: "Missed a test", ending: "Ends within a day", conflict: "Decisions disagree",
   },
   needs: {
     medicine: "Needs medicine", food: "Needs food", care: "Needs care",
@@ -624,7 +624,7 @@ Object.assign(TEXTS.en, {
   },
   workKinds: {
     appeals: "Appeals", leads: "Telephones to trace", positives: "Positives", pools: "Positive pools", helps: "Requests for help",
-    strays: "Positives in doubt", handovers: "From other counties", conflicts: "Contested proposals", tests: "Missed tests", endings: "Ending soon", spareds: "Restricted anew", softeneds: "Softened unseen", outsides: "From other provinces",
+    strays: "Positives in doubt", handovers: "From other counties", conflicts: "Contested proposals", tests: "Missed tests", endings: "Ending soon", spareds: "Restricted anew", softeneds: "Softened unseen", outsides: "From other provinces", arrivals: "Arrivals",
   },
   // Rules.
   ruleSets: "Rules now and before", version: "Version", whatChanged: "What changed", builtIn: "The first rules", takeBack: "Take these rules back",
@@ -650,7 +650,7 @@ Object.assign(TEXTS.en, {
   codeOnce: "It is shown this once and lasts a day. Give it to its owner alone.", confirmGrant: "Confirm", daysOnceConfirmed: (n) => `${n} days once confirmed`, revoke: "Revoke", revokeNow: "Revoke now",
   revokedNotAll: (n) => `Revoked. ${n} processes have not heard of it yet`,
   staffRoles: {
-    officer: "officer", approver: "approver", booth: "testing site", lab: "lab", gate: "gate", community: "community worker", group: "school or employer",
+    officer: "officer", approver: "approver", booth: "testing site", lab: "lab", gate: "gate", feeder: "source of trips", community: "community worker", group: "school or employer",
     operator: "operator", auditor: "auditor", sre: "site reliability", citizen: "citizen", rules: "rule service", metrics: "monitoring",
   },
   grantStates: {

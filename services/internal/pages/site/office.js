@@ -5,10 +5,11 @@ const DESK = ["officer", "approver"];
 const NAVIGATION = [
   ["today", "navToday", DESK], ["tasks", "navTasks", DESK], ["approvals", "navApprovals"], ["appeals", "navAppeals", DESK],
   ["person", "navPerson", ["officer"]], ["upload", "navUpload", ["officer"]], ["lists", "navLists", DESK], ["restricted", "navRestricted", DESK], ["rounds", "navRounds", DESK],
+  ["searches", "navSearches", DESK], ["venues", "navVenues", ["officer"]],
   ["areas", "navAreas", DESK], ["sites", "navSites", ["officer"]], ["figures", "navFigures"], ["report", "navReport"], ["rules", "navRules"], ["grants", "navGrants", ["operator"]],
   ["peers", "navPeers"],
 ];
-const NEEDS_PASS = ["approvals", "grants"];
+const NEEDS_PASS = ["approvals", "grants", "searches"];
 const LOOK_EVERY = 5000;
 
 const endpointsKnown = doors.learn();

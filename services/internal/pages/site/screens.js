@@ -22,6 +22,13 @@ async function drawScreen(part) {
   } catch (e) { box.textContent = signInForm.why(e); }
 }
 
+const runsPlaces = () => doors.list.some((d) => d.subsystem === "places");
+
+// showPlaces draws the trip card and what searches tell, where the province has them.
+function showPlaces() {
+  if (runsPlaces()) Promise.all(["parts", "trips-texts", "trips", "visits-texts", "visits"].map(loadScript)).then(() => tendPlaces(), () => {});
+}
+
 for (const part of document.querySelectorAll("[data-screen]")) {
   $("lang").addEventListener("change", part.ontoggle = () => drawScreen(part));
   drawScreen(part);

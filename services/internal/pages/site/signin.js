@@ -196,7 +196,7 @@ const signIn = {
     if (pass && binding) store.set("atProvider", null);
     if (signIn.brought()) history.replaceState(null, "", location.pathname + location.search);
   },
-  brought: () => /^#(pass|code|slip|refused)=/.test(location.hash),
+  brought: () => /^#(pass|code|slip|poster|refused)=/.test(location.hash),
 };
 
 // confirming makes a button act on its second press within five seconds; the first shows a warning.

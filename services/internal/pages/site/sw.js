@@ -9,7 +9,7 @@ const PAGES = {
   "/gate": ["/page/gate.css", "/page/gate-texts.js", "/page/traditional-wide.js", "/page/gate.js", "/page/gatelist.js", "/page/places.js", "/page/scan.js", "/page/documents.js", "/page/token.js", "/page/ed25519/nacl.js", "/page/qr/decode.js", "/page/bars.js"],
   "/booth": ["/page/layout.css", "/page/booth.css", "/page/booth-texts.js", "/page/traditional-wide.js", "/page/parts.js", "/page/layout.js", "/page/table.js", "/page/scan.js", "/page/documents.js", "/page/faults.js", "/page/queue.js", "/page/slip.js", "/page/booth-scans.js", "/page/booth-shift.js", "/page/booth-checks.js", "/page/booth-tubes.js", "/page/booth-doses.js", "/page/booth-bookings.js", "/page/booth.js", "/page/qr/decode.js", "/page/bars.js"],
   "/lab": ["/page/layout.css", "/page/lab.css", "/page/lab-texts.js", "/page/traditional-wide.js", "/page/parts.js", "/page/layout.js", "/page/table.js", "/page/cells.js", "/page/faults.js", "/page/lab-receipts.js", "/page/lab-preview.js", "/page/lab-tubes.js", "/page/lab.js"],
-  "/office": ["/page/layout.css", "/page/office.css", "/page/office-texts.js", "/page/traditional-wide.js", "/page/parts.js", "/page/layout.js", "/page/table.js", "/page/chart.js", "/page/cells.js", "/page/faults.js", "/page/places.js", "/page/documents.js", "/page/slip.js", "/page/office-common.js", "/page/office-today.js", "/page/office-tasks.js", "/page/office-approvals.js", "/page/office-lists.js", "/page/office-rounds-texts.js", "/page/office-rounds.js", "/page/office-paste.js", "/page/office-reading.js", "/page/office-upload.js", "/page/office-person.js", "/page/office-mending.js", "/page/provinces.js", "/page/travel-texts.js", "/page/office-peers-texts.js", "/page/office-peers.js", "/page/office-travel.js", "/page/office-sites.js", "/page/areas-texts.js", "/page/area-parts.js", "/page/office-areas-texts.js", "/page/office-areas.js", "/page/office-appeals.js", "/page/office-restricted.js", "/page/office-figures.js", "/page/office-report.js", "/page/office-rules.js", "/page/office-grants.js", "/page/office.js"],
+  "/office": ["/page/layout.css", "/page/office.css", "/page/office-texts.js", "/page/traditional-wide.js", "/page/parts.js", "/page/layout.js", "/page/table.js", "/page/chart.js", "/page/cells.js", "/page/faults.js", "/page/places.js", "/page/documents.js", "/page/slip.js", "/page/office-common.js", "/page/office-today.js", "/page/office-tasks.js", "/page/office-approvals.js", "/page/office-lists.js", "/page/office-rounds-texts.js", "/page/office-rounds.js", "/page/office-paste.js", "/page/office-reading.js", "/page/office-upload.js", "/page/office-person.js", "/page/office-mending.js", "/page/provinces.js", "/page/travel-texts.js", "/page/office-peers-texts.js", "/page/office-peers.js", "/page/office-travel.js", "/page/office-sites.js", "/page/areas-texts.js", "/page/area-parts.js", "/page/office-areas-texts.js", "/page/office-areas.js", "/page/lean-qr/generate.js", "/page/draw.js", "/page/office-places-texts.js", "/page/office-places.js", "/page/office-appeals.js", "/page/office-restricted.js", "/page/office-figures.js", "/page/office-report.js", "/page/office-rules.js", "/page/office-grants.js", "/page/office.js"],
   "/ops": ["/page/layout.css", "/page/ops.css", "/page/ops-texts.js", "/page/runbook-texts.js", "/page/traditional-wide.js", "/page/parts.js", "/page/layout.js", "/page/table.js", "/page/chart.js", "/page/observe.js", "/page/traffic.js", "/page/diagnose.js", "/page/runs.js", "/page/ops.js"],
 };
 // The phone's screens (screens.js) are kept from its second visit on.
@@ -19,6 +19,8 @@ const SCREENS = [
   "consents",
   "copy",
   "travel",
+  "trips",
+  "visits",
 ];
 
 // renew takes a page that was opened, and those that are kept of an earlier build.
@@ -33,7 +35,7 @@ async function renew(opened) {
     if (wanted && !(await kept.match(page))) await kept.addAll([page].concat(SHARED, PAGES[page]));
   }
   for (const other of names) if (other !== name) await caches.delete(other);
-  const screens = ["parts"].concat(SCREENS, SCREENS.map((s) => s + "-texts")).map((file) => `/page/${file}.js`);
+  const screens = ["parts"].concat(SCREENS, SCREENS.map((s) => s + "-texts"), "scan").map((file) => `/page/${file}.js`);
   if (again && !(await kept.match(screens[1]))) await kept.addAll(screens);
 }
 

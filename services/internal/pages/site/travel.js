@@ -11,6 +11,7 @@ function travelLists(got, end) {
   return [
     travelList("myArrivals", got.arrivals.map((a) => [
       a.provinces.map((o) => ui.el("div", {}, travelLine(provinceName(o.province), (a.state !== "ended" || o.state === "heard") && travelWord("askStates", o.state), o.as_of && ui.when(o.as_of)))),
+      a.asks && ui.notice(a.risk === "none" ? "info" : "warn", "", nameIn(a.asks)),
       ui.el("div", { class: "hint" }, a.state === "following" ? ui.t("followedUntil", ui.when(a.until)) : ui.t(a.state === "checking" ? "stillChecked" : "followedNoMore")),
       a.state === "following" && ui.action({ label: ui.t("endArrival"), confirm: ui.t("endArrivalSure"), why: travelRefusal, run: () => end(a) }),
     ])),
@@ -24,20 +25,38 @@ function travelLists(got, end) {
   ];
 }
 
+// partField offers the cities of the province, or the townships of the county, that another field names.
+function partField(whole, label) {
+  const part = Object.assign(ui.field({ id: whole.input.id + "Part", label: ui.t(label), options: [] }), { hidden: true });
+  whole.chosen = () => part.input.value || whole.input.value;
+  whole.input.onchange = async () => {
+    const code = whole.input.value, draw = (all) => { part.hidden = !ui.put(part.input, ui.el("option"), all.map((d) => ui.el("option", { value: d.code }, spoken(d.name)))).options[2]; };
+    draw([]);
+    const got = code && runsPlaces() && await ask("/v1/divisions?in=" + code, { subsystem: "places", pass: "" }).then((r) => r.json()).catch(() => null);
+    if (got && code === whole.input.value) draw(got.divisions);
+  };
+  return [whole, part];
+}
+
 // arrivalForm asks for the document's number only where neither the phone nor the province has it.
 function arrivalForm(p, peers, send) {
-  const from = [0, 1, 2].map((i) => ui.field({ id: "arrivalFrom" + i, label: ui.t(i ? "alsoFrom" : "cameFrom"), required: !i, options: provinceChoices(askable(peers)) }));
+  const origins = runsPlaces() ? Object.keys(PROVINCES) : askable(peers), counties = Object.keys(PLACES).filter((code) => code.length === 6);
+  const to = ui.field({ id: "arrivalTo", label: ui.t("goesTo"), hint: ui.t("townshipHint"), required: !peers.length, options: [["", ""]].concat(counties.map((code) => [code, placeOf(code.slice(0, 4)) + " " + placeOf(code)])) });
+  const phone = ui.field({ id: "arrivalPhone", label: ui.t("mobile"), type: "tel", maxlength: 20 });
+  const from = [0, 1, 2].map((i) => ui.field({ id: "arrivalFrom" + i, label: ui.t(i ? "alsoFrom" : "cameFrom"), required: !i, options: provinceChoices(origins) }));
   const today = civilDay(time.now()), day = ui.field({ id: "arrivalDay", label: ui.t("arrivalDay"), type: "date", value: today, required: true });
   const means = ui.field({ id: "arrivalMeans", label: ui.t("cameBy"), options: [["", ""]].concat(Object.keys(T().means).map((m) => [m, travelWord("means", m)])) });
   const number = ui.field({ id: "arrivalNumber", label: ui.t("number"), maxlength: 32, spellcheck: false });
-  const offer = () => from.forEach((f, i) => { f.hidden = i > 0 && !f.input.value && (!from[i - 1].input.value || askable(peers).length <= i); });
-  const form = ui.el("form", { id: "arrivalForm", onchange: offer }, from, day, means, number, ui.el("p", { class: "hint" }, ui.t("arrivalHint")),
+  const offer = () => from.forEach((f, i) => { f.hidden = i > 0 && !f.input.value && (!from[i - 1].input.value || origins.length <= i); });
+  const form = ui.el("form", { id: "arrivalForm", onchange: offer }, from.map((f) => partField(f, "cameFromCity")), runsPlaces() && [partField(to, "goesToTownship"), phone],
+    day, means, number, peers.length > 0 && ui.el("p", { class: "hint" }, ui.t("arrivalHint")),
     ui.action({ id: "arrivalSend", label: ui.t("declareArrival"), type: "submit", kind: "main" }));
   number.hidden = true;
   offer();
   return ui.act(form, async () => {
     const typed = number.input.value.trim(), document = typed ? Object.assign({ kind: kindOf("resident", typed), number: typed }, p.paper) : typedDocuments[p.person];
-    const body = { from: Array.from(new Set(from.map((f) => f.input.value).filter(Boolean))), day: day.input.value, means: means.input.value || undefined };
+    const body = { from: Array.from(new Set(from.map((f) => f.chosen()).filter(Boolean))), day: day.input.value, means: means.input.value || undefined };
+    if (to.input.value) Object.assign(body, { to: to.chosen(), phone: phone.input.value });
     try {
       if (typed && (await (await ask("/v1/persons/resolve", { person: p.person, body: { document } })).json()).person !== p.person) throw trouble("refused", { code: "other_document" });
       await send("/v1/arrivals", Object.assign(body, document ? { document } : { person: p.person }));
@@ -45,7 +64,7 @@ function arrivalForm(p, peers, send) {
       if (e.code === "document_needed") number.hidden = false;
       throw typed && e.code === "scope_forbidden" ? trouble("refused", { code: "other_document" }) : e;
     }
-    for (const f of from) f.input.value = "";
+    for (const f of from) Object.assign(f.input, { value: "" }).onchange();
     offer();
     return ui.t("arrivalDeclared");
   }, { why: travelRefusal });
@@ -71,6 +90,6 @@ screens.travel = async (box, p) => {
     await ask(path + "?ack=replicated&wait=3s", { person: p.person, body, key: newKey(), limit: 8000 });
     await read(1);
   };
-  ui.put(box, lists, peers.length > 0 && arrivalForm(p, peers, send), ui.el("p", { class: "hint" }, ui.t(peers.length ? "otherProvinces" : "noPeers")));
+  ui.put(box, lists, (peers.length > 0 || runsPlaces()) && arrivalForm(p, peers, send), ui.el("p", { class: "hint" }, ui.t(peers.length ? "otherProvinces" : "noPeers")));
   return read(0);
 };

@@ -10,7 +10,7 @@ import (
 
 // missing are the subsystems of this build that a province was made without.
 func (d *draft) missing() []catalog.Subsystem {
-	return slices.DeleteFunc(slices.Clone(catalog.All), func(s catalog.Subsystem) bool {
+	return slices.DeleteFunc(catalog.With(d.file.With...), func(s catalog.Subsystem) bool {
 		return len(d.old.Processes) == 0 || !s.Added() || d.old.Runs(s.Name)
 	})
 }
@@ -19,6 +19,11 @@ func (d *draft) missing() []catalog.Subsystem {
 // cannot gain yet, so that renewals and repairs go on meanwhile. It gains one when a person
 // applies and every host has the program. A file that asks for it sooner is refused.
 func (d *draft) postpone(hosts map[string]control.Host, unattended bool) error {
+	for _, s := range catalog.Optional() {
+		if d.old.Runs(s) && !slices.Contains(d.file.With, s) {
+			return problem.New(problem.Conflict, "the province runs "+s+", and the file does not ask for it; nothing was changed", "write with: ["+s+"]; a subsystem cannot be taken away")
+		}
+	}
 	for _, s := range d.missing() {
 		why := ""
 		if late := d.unable(hosts, s); len(late) > 0 {
@@ -52,5 +57,6 @@ func (d *draft) leaveOut(subsystem, why string) {
 	for _, h := range d.file.Hosts {
 		h.Runs = without(h.Runs, []string{subsystem})
 	}
+	d.file.With = without(d.file.With, []string{subsystem})
 	d.notes = append(d.notes, subsystem+" is left out: "+why)
 }

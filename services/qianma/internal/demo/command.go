@@ -66,8 +66,18 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 	if err := printLinks(ctx, out, s, all, enforced); err != nil {
 		return err
 	}
+	for _, p := range all {
+		if p.note != nil {
+			text, err := p.note(ctx, s)
+			if out.Printf("%s", text); err != nil {
+				out.Printf("%s: %v\n", p.name, err)
+			}
+		}
+	}
 	if enforced {
 		out.Println("passes  end after an hour at the earliest; run the demo again for new links")
+	} else {
+		out.Println("passes  the trip card and visits need the green phone's, which lasts an hour; searches need --access enforce, or qianma search")
 	}
 	out.Printf("look    %[1]s status --data %[2]s\nstop    %[1]s down --data %[2]s\nanew    stop it, remove that directory, and run the demo again\n", os.Args[0], c.Data)
 	return nil
@@ -97,6 +107,9 @@ func (c *Command) up(ctx context.Context, out *term.Output, division string) err
 		return err
 	}
 	cmd := exec.CommandContext(ctx, self, "up", "--detach", "--data="+c.Data, "--name="+provinceName, "--division="+division, "--access="+c.Access, "--wait="+c.Wait.String())
+	if division == guizhou {
+		cmd.Args = append(cmd.Args, "--with=places")
+	}
 	cmd.Stderr = out.Err
 	if err := cmd.Run(); err != nil {
 		return problem.Wrap(err, problem.Unavailable, "the demo's province is not ready", "run the demo again, or stop what has started: qianma down --data "+c.Data)

@@ -63,7 +63,7 @@ func printLinks(ctx context.Context, out *term.Output, s *session, parts []part,
 			}
 			url += "?person=" + l.as.Persons[0]
 		}
-		if withPasses {
+		if withPasses || slices.Contains(l.family, s.parent) { // a trip card is shown to no one else
 			pass, err := s.pass(l.as)
 			if err != nil {
 				return err

@@ -34,5 +34,6 @@ func sendRules(ctx context.Context, s *session) error {
 	rules["name"], rules["version"], rules["effective_from"] = provinceName, 1, s.end
 	rules["offices"] = object{guiyang: object{"name": object{"zh": "市疾控中心" + invented, "en": "City CDC (invented)"}, "telephone": phone(9_000_000)}}
 	rules["measures"] = object{"close_contact": object{"order": object{"zh": "居家隔离，每天单人单管检测", "en": "stay at home, and have a single test every day"}}}
+	rules["trips"] = object{"from_high": object{"zh": "居家健康监测三天，三天两检", "en": "stay at home for three days, with two tests"}}
 	return s.decide(ctx, first, second, "/v1/rule-sets", object{"rule_set": rules, "source": guizhou, "at": s.end})
 }

@@ -13,7 +13,9 @@ type part struct {
 
 	promises func(*week) []promise // colours that hold once all parts are sent; may be nil
 	links    func(*week) []link    // may be nil
+
+	note func(context.Context, *session) (string, error) // printed after the links; may be nil
 }
 
 // parts are sent in this order.
-var parts = []part{rulesPart, citizensPart, dosesPart, testsPart, casePart, listsPart, appealPart, helpPart, consentsPart, correctionPart, suppliersPart, visitorPart, roundPart, appointmentsPart, areasPart}
+var parts = []part{rulesPart, citizensPart, dosesPart, testsPart, casePart, listsPart, appealPart, helpPart, consentsPart, correctionPart, suppliersPart, visitorPart, roundPart, appointmentsPart, areasPart, tripsPart, visitsPart}

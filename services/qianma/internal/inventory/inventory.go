@@ -55,6 +55,8 @@ type File struct {
 	Sudo      bool           `yaml:"sudo"`           // that user installs hosts through sudo
 	LastKnown int            `yaml:"last_known_mib"` // MiB of disk for each display's last-known copy; 0: 16 GiB
 	Memory    map[string]int `yaml:"memory"`         // MiB of heap by subsystem
+	// With are the optional subsystems to run. One that a host's runs name is among them.
+	With []string `yaml:"with"`
 	// Public is the address of each carrier's proxy, such as https://a.code.example.
 	Public map[string]string `yaml:"public"`
 	// Servers of your own, by carrier; hosts then run no backbone.
@@ -167,9 +169,14 @@ func (f *File) fill() {
 		or(&h.Sudo, &f.Sudo)
 		f.placed = append(f.placed, h.Runs...)
 	}
+	for _, s := range catalog.Optional() {
+		if f.Places(s) && !slices.Contains(f.With, s) {
+			f.With = append(f.With, s)
+		}
+	}
 	for _, h := range f.Hosts {
 		all := len(h.Runs) == 0
-		for _, s := range catalog.All {
+		for _, s := range catalog.With(f.With...) {
 			switch {
 			case s.Kind == catalog.Transport && f.External():
 			case all, s.Added() && !f.Places(s.Name) && slices.Contains(h.Runs, s.Beside):

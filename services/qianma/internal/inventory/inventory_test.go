@@ -133,7 +133,7 @@ func TestAllMistakesAtOnce(t *testing.T) {
 }
 
 func TestNotes(t *testing.T) {
-	groups := len(catalog.OfKind(catalog.Raft))
+	groups := len(catalog.OfKind(catalog.Raft)) - len(catalog.Optional())
 	f, err := Parse("x", []byte("province: x\nhosts:\n  u: {carrier: unicom, address: 10.0.0.1}\n  m: {carrier: mobile, address: 10.0.0.2}\n"))
 	if err != nil {
 		t.Fatal(err)
@@ -164,5 +164,14 @@ func TestAnotherAddress(t *testing.T) {
 	}
 	if _, err := Readdress([]byte(text), "u3", "10.9.9.9"); !problem.Is(err, problem.NotFound) {
 		t.Errorf("a host that there is not: %v", err)
+	}
+}
+
+func TestPlacesRunsWhereItIsAskedFor(t *testing.T) {
+	for line, want := range map[string]int{"": 0, "with: [places]\n": 3, "with: [vaccine]\n": -1, "shards: {places: 2}\n": -1} {
+		f, err := Parse("x", []byte(line+Example))
+		if (err != nil) != (want < 0) || err == nil && len(f.Running("mobile", catalog.Places)) != want {
+			t.Errorf("%q: %v", line, err)
+		}
 	}
 }

@@ -95,7 +95,15 @@ func (j *judge) judge(f *File) {
 			j.say(field, p.Message, p.Fix)
 		}
 	}
+	for _, s := range f.With {
+		if !catalog.Of(s).Optional {
+			j.say("with", s+" is no optional subsystem", "with takes "+province.And(catalog.Optional()))
+		}
+	}
 	for s, n := range f.Shards {
+		if n > 1 && catalog.Of(s).OneShard {
+			j.say("shards."+s, s+" has one shard", "take it out")
+		}
 		if catalog.Of(s).Kind != catalog.Raft || n < 1 || n > 64 {
 			j.say("shards."+s, fmt.Sprintf("%s cannot be cut into %d shards", s, n), province.And(catalog.OfKind(catalog.Raft))+" have 1 to 64")
 		}

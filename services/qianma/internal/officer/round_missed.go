@@ -171,18 +171,22 @@ func (c *Client) listMissed(ctx context.Context, out *term.Output, t *turnout) e
 			}
 		}
 	}
-	refused := c.sendMissed(ctx, t, l.List)
+	refused := c.sendRows(ctx, l.List, len(t.People), func(i int) map[string]any {
+		row := map[string]any{"person": t.People[i].Person, "operator": t.List.Operator}
+		maps.Copy(row, t.Row)
+		return row
+	})
 	return cmp.Or(refused, c.Tell(ctx, out, l.List))
 }
 
-// sendMissed sends all rows, and then fails if any was refused. Whoever was taken off the list stays off it.
-func (c *Client) sendMissed(ctx context.Context, t *turnout, list string) (refused error) {
+// sendRows sends so many rows to a list, and then fails if any was refused. Whoever was taken off the list stays off it.
+func (c *Client) sendRows(ctx context.Context, list string, count int, row func(int) map[string]any) (refused error) {
 	n := 0
-	for people := range slices.Chunk(t.People, batch) {
-		rows := make([]map[string]any, len(people))
-		for i, p := range people {
-			rows[i] = map[string]any{"list": list, "person": p.Person, "operator": t.List.Operator}
-			maps.Copy(rows[i], t.Row)
+	for first := 0; first < count; first += batch {
+		rows := make([]map[string]any, min(batch, count-first))
+		for i := range rows {
+			rows[i] = row(first + i)
+			rows[i]["list"] = list
 		}
 		var got client.Receipt
 		a, err := c.ask(ctx, "/v1/lists/rows/batch"+both, map[string]any{"rows": rows})

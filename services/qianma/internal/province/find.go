@@ -85,6 +85,16 @@ func (f Flags) Find(ctx context.Context) (*Province, error) {
 	return p, err
 }
 
+// FindWith is Find for a command that needs an optional subsystem.
+func (f Flags) FindWith(ctx context.Context, subsystem string) (*Province, error) {
+	p, err := f.Find(ctx)
+	if err == nil && !slices.ContainsFunc(Carriers, func(c string) bool { return len(p.Carriers[c][subsystem]) > 0 }) {
+		err = problem.New(problem.NotFound, "the province does not run "+subsystem+", or its endpoints here are from before; nothing was done",
+			"its operators add it with qianma up --with "+subsystem+", or with: ["+subsystem+"] in province.yaml")
+	}
+	return p, err
+}
+
 func (f Flags) find(ctx context.Context) (*Province, error) {
 	switch {
 	case len(f.Endpoint) > 0:

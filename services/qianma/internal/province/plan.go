@@ -57,6 +57,7 @@ type Plan struct {
 	Proxies  []string       `json:"proxies,omitempty"`  // machines in front that end TLS; may change
 	Names    []string       `json:"names,omitempty"`    // that the province is asked by; may change
 	Traces   Traces         `json:"traces,omitzero"`    // may change
+	With     []string       `json:"with,omitempty"`     // optional subsystems; more may be asked for
 	// Somebody else's NATS and etcd, by carrier; their addresses may change.
 	NATS map[string][]string `json:"nats,omitempty"`
 	Etcd map[string][]string `json:"etcd,omitempty"`
@@ -97,6 +98,7 @@ type Wish struct {
 	Grants   string
 	Proxies  []string // nil: as they are
 	Names    []string // nil: as they are
+	With     []string // beside those that it has
 	Traces   *Traces  // nil: as they are
 	NATS     map[string][]string
 	Etcd     map[string][]string
@@ -114,6 +116,7 @@ func (w Wish) fresh() (Plan, error) {
 	if p.Name == "" {
 		p.Name = guizhou
 	}
+	p.With = union(nil, w.With)
 	p.Access, p.Grants, p.Proxies, p.Names = w.Access, w.Grants, w.Proxies, w.Names
 	if w.Traces != nil {
 		p.Traces = *w.Traces
@@ -169,12 +172,24 @@ func (p Plan) validate() error {
 			return bad("carrier "+c+" has no NATS or no etcd", "give both for every carrier: --nats "+c+"=nats://host:4222 --etcd "+c+"=https://host:2379")
 		}
 	}
+	for _, s := range p.With {
+		if !catalog.Of(s).Optional {
+			return bad(s+" is no optional subsystem", "--with takes "+And(catalog.Optional()))
+		}
+	}
 	for s, n := range p.Shards {
+		if n > 1 && catalog.Of(s).OneShard {
+			return bad(s+" has one shard", "leave it out of the shards")
+		}
 		if n < 1 || n > 64 {
 			return bad(fmt.Sprintf("%s cannot be cut into %d shards", s, n), "use 1 to 64")
 		}
 	}
 	return nil
+}
+
+func union(a, b []string) []string {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
 }
 
 func (p Plan) external() bool { return len(p.NATS) > 0 || len(p.Etcd) > 0 }
@@ -257,7 +272,7 @@ func nextPlan(l Layout, w Wish) (Plan, error) {
 		return p, err
 	}
 	p.Division, p.Access = cmp.Or(w.Division, p.Division), cmp.Or(w.Access, p.Access)
-	p.Grants = cmp.Or(w.Grants, p.Grants)
+	p.Grants, p.With = cmp.Or(w.Grants, p.Grants), union(p.With, w.With)
 	if w.Proxies != nil {
 		p.Proxies = w.Proxies
 	}
@@ -363,6 +378,9 @@ func OrdinalOf(name string) int {
 func (p Plan) count(subsystem string) int {
 	if subsystem == "backbone" {
 		return p.Backbone
+	}
+	if catalog.Of(subsystem).Optional && !slices.Contains(p.With, subsystem) {
+		return 0
 	}
 	return catalog.Of(subsystem).Replicas
 }

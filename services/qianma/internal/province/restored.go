@@ -48,7 +48,7 @@ func (l Layout) inherited() (Plan, error) {
 // that ran: addresses, links, and somebody else's NATS and etcd.
 func (w Wish) or(p Plan) Wish {
 	w.Name, w.Division, w.Access = cmp.Or(w.Name, p.Name), cmp.Or(w.Division, p.Division), cmp.Or(w.Access, p.Access)
-	w.Grants = cmp.Or(w.Grants, p.Grants)
+	w.Grants, w.With = cmp.Or(w.Grants, p.Grants), union(w.With, p.With)
 	w.NoDrills, w.Traces = w.NoDrills || p.NoDrills, cmp.Or(w.Traces, &p.Traces)
 	if len(w.NATS)+len(w.Etcd) == 0 {
 		w.Backbone = cmp.Or(w.Backbone, p.Backbone)
@@ -75,6 +75,11 @@ func (l Layout) InheritedShards() (map[string]int, error) {
 // fitsBackup refuses hosts whose shards could not take the facts that are to be restored.
 func (h *Home) fitsBackup() error {
 	was, err := h.inherited()
+	for _, s := range was.With {
+		if !h.Topology.Runs(s) {
+			return problem.New(problem.Conflict, "the backup has "+s+", and the file does not ask for it", "write with: ["+s+"]")
+		}
+	}
 	return cmp.Or(err, was.restoresInto(h.Topology.Shards))
 }
 

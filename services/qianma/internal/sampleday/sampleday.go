@@ -8,7 +8,6 @@ package sampleday
 
 import (
 	"bufio"
-	_ "embed"
 	"encoding/csv"
 	"errors"
 	"fmt"
@@ -22,6 +21,7 @@ import (
 
 	"golang.org/x/text/encoding/simplifiedchinese"
 
+	"qianma/cluster/divisions"
 	"qianma/cluster/moment"
 	"qianma/services/qianma/internal/workbook"
 )
@@ -310,16 +310,10 @@ func (t *table) row(cells ...string) {
 
 func (t *table) close() error { return errors.Join(t.err, t.done()) }
 
-// divisionTable is Guizhou's division codes (GB/T 2260, National Bureau of
-// Statistics, 2023-06-30).
-//
-//go:embed divisions.csv
-var divisionTable string
+var counties, towns = divisionCodes()
 
-var counties, towns = divisions()
-
-func divisions() (counties, towns []string) {
-	for line := range strings.Lines(divisionTable) {
+func divisionCodes() (counties, towns []string) {
+	for line := range strings.Lines(divisions.Guizhou) {
 		code, _, _ := strings.Cut(line, ",")
 		switch len(code) {
 		case 6:

@@ -90,6 +90,9 @@ func (c *Command) scan(ctx context.Context) (*Report, error) {
 		return nil, err
 	}
 	wanted, err := readTargets(c.File, key)
+	if err == nil {
+		err = wanted.addTags(c.Data)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -28,6 +28,8 @@ type targets struct {
 	lengths []int            // of the texts
 	begins  [1 << 18]uint64  // a bit for the hash of each text's first bytes
 
+	people map[int]identity.Person // by line
+
 	numbers *targets   // of documents alone; nil: there is none
 	vault   *seal.Ring // opens proposals; nil: its key is not here
 }
@@ -79,6 +81,10 @@ func documentOf(words []string) (identity.Document, bool) {
 
 // addPerson adds a pseudonym in every spelling. Inside base64 it may begin at any of three places.
 func (t *targets) addPerson(line int, p identity.Person) {
+	if t.people == nil {
+		t.people = map[int]identity.Person{}
+	}
+	t.people[line] = p
 	t.add(line, string(p[:]), p.String(), hex.EncodeToString(p[:]))
 	for skip := range 3 {
 		part := p[skip : skip+12]

@@ -163,6 +163,9 @@ func (s *scene) gauge(ps []control.Process, carrier, subsystem string) string {
 			dots.WriteString("○")
 		}
 	}
+	if all == 0 {
+		return ""
+	}
 	tone := term.Warn
 	if ready == all {
 		tone = term.Good

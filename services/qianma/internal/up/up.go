@@ -34,6 +34,7 @@ type Command struct {
 	Carrier   []string          `help:"Start only this carrier; the other stays down until 'qianma start --carrier'. Repeatable." placeholder:"NAME"`
 	Backbone  int               `help:"Backbones (NATS and etcd) per carrier: 1 or 3." placeholder:"N"`
 	Shards    map[string]int    `help:"Raft groups per subsystem, such as nucleic=2,vaccine=1." placeholder:"NAME=N" mapsep:","`
+	With      []string          `help:"Optional subsystems, which the province then keeps: places, for the trip card and visits." placeholder:"NAME"`
 	Insecure  bool              `help:"No TLS between nodes. Only for tests."`
 	NoDrills  bool              `help:"Do not let drills break processes from inside (panics, disk faults, power cuts, wrong clocks)."`
 	Links     string            `help:"How processes reach one another: direct; proxied, so that drills can cut links; or namespaces, so that drills can harm packets between carriers (needs root)." placeholder:"KIND"`
@@ -61,7 +62,7 @@ func (c *Command) Run(ctx context.Context, out *term.Output) error {
 		return problem.New(problem.Invalid, "up makes a province in a directory; endpoints name one that is elsewhere", "use --data DIR")
 	}
 	var err error
-	if c.Bin, err = findPrograms(c.Bin); err != nil {
+	if c.Bin, err = findPrograms(c.Bin, c.With...); err != nil {
 		return err
 	}
 	if c.Detach && !c.Background {
@@ -90,7 +91,7 @@ func running(configs map[string]string) (map[string]bool, error) {
 }
 
 // findPrograms finds the folder of the daemons: that of this binary, if none is named.
-func findPrograms(bin string) (string, error) {
+func findPrograms(bin string, with ...string) (string, error) {
 	if bin == "" {
 		self, err := os.Executable()
 		if err != nil {
@@ -98,8 +99,8 @@ func findPrograms(bin string) (string, error) {
 		}
 		bin = filepath.Dir(self)
 	}
-	for _, s := range province.Subsystems {
-		path := filepath.Join(bin, province.Program(s))
+	for _, s := range catalog.With(with...) {
+		path := filepath.Join(bin, s.Program())
 		if _, err := os.Stat(path); err != nil {
 			return "", problem.Wrap(err, problem.NotFound, "the daemon "+path+" is missing", "build all binaries with: make build")
 		}
@@ -130,7 +131,7 @@ func (c *Command) wish() (province.Wish, error) {
 		traces = &province.Traces{To: c.Traces, Ratio: c.Ratio}
 	}
 	return province.Wish{Name: c.Name, Backbone: c.Backbone, Shards: c.Shards, Insecure: c.Insecure, NoDrills: c.NoDrills, Links: c.Links, Division: c.Division, Access: c.Access, Grants: c.Grants,
-		Traces: traces, NATS: nats, Etcd: etcd, Host: c.Host, NetNS: c.NetNS}, nil
+		With: c.With, Traces: traces, NATS: nats, Etcd: etcd, Host: c.Host, NetNS: c.NetNS}, nil
 }
 
 // byCarrier reads [CARRIER=]URL; a URL without a carrier is everyone's.
@@ -274,7 +275,7 @@ func (c *Command) close(s *supervise.Supervisor, scene *scene) error {
 func stopOrder() string {
 	var stages []string
 	for stage := catalog.StageLast; stage > 0; stage-- {
-		stages = append(stages, province.And(slices.DeleteFunc(catalog.Names(), func(s string) bool { return province.Stage(s) != stage })))
+		stages = append(stages, province.And(slices.DeleteFunc(catalog.Names(), func(s string) bool { return province.Stage(s) != stage || catalog.Of(s).Optional })))
 	}
 	return strings.Join(stages, ", then ")
 }

@@ -29,6 +29,9 @@ type Command struct {
 	Restrictions  listCommand         `cmd:"" help:"Upload a list of people who are restricted together, once a second person approves it."`
 	Sites         sitesCommand        `cmd:"" help:"Publish testing sites with their positions, hours and seats."`
 	Areas         officer.UploadAreas `cmd:"" help:"Declare the risk areas of a table or GeoJSON, or take a national edition."`
+	Stays         staysCommand        `cmd:"" help:"Upload in which cities a telephone company's customers were, for their trip cards."`
+	Passengers    passengersCommand   `cmd:"" help:"Upload journeys by rail or air, for the passengers' trip cards."`
+	Venues        venuesCommand       `cmd:"" help:"Register venues, which then have posters."`
 	Watch         watchCommand        `cmd:"" help:"Upload every file that is put into a folder, until it is ended."`
 	Resume        resumeCommand       `cmd:"" help:"Go on with every file that the spool still holds."`
 	Undo          undo.Command        `cmd:"" help:"Take a wrong upload back: what came from a source in a span of time, a correction for each row."`

@@ -1,0 +1,174 @@
+package traffic
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"qianma/chaos/check"
+	"qianma/cluster/access"
+	"qianma/cluster/catalog"
+	"qianma/cluster/problem"
+	"qianma/services/client"
+)
+
+const (
+	visitPace   = 100 * time.Millisecond // of each phone
+	visitsEach  = 10
+	firstGuest  = 1_000_000 // the case; the others follow
+	drillCounty = "520103"
+)
+
+type object = map[string]any
+
+// Visitors scan the posters of two venues at both carriers. A future case is at the first.
+type Visitors struct {
+	p       *Probes
+	keys    *access.Keys
+	http    *http.Client
+	posters []string
+	guests  atomic.Int64
+	met     sync.Map // pseudonym -> whether a visit at the first venue was acknowledged
+}
+
+func (v *Visitors) as(role access.Role, carrier string, persons ...string) *client.Client {
+	urls := map[string][]string{}
+	for _, p := range v.p.topo.Processes {
+		if p.Carrier == carrier {
+			urls[p.Subsystem] = append(urls[p.Subsystem], "http://"+p.HTTP)
+		}
+	}
+	pass, err := v.keys.Issue(v.p.topo.Province, access.Caller{Principal: "drill-" + role.String(), Roles: access.RolesOf(role), Persons: persons}, time.Now(), 0)
+	return &client.Client{Endpoints: client.Endpoints{carrier: urls}, HTTP: v.http, Timeout: patience, Pass: func(context.Context, *client.Client) (string, error) { return pass, err }}
+}
+
+func askPlaces(ctx context.Context, c *client.Client, path string, body, into any) error {
+	res, err := c.Try(ctx, client.Request{Subsystem: catalog.Places, Path: path, Body: body})
+	if err != nil || into == nil {
+		return err
+	}
+	return res.Decode(into)
+}
+
+// Visit has so many posters scanned a second, until the probes stop. Each phone gets its own pass from the secrets.
+func (p *Probes) Visit(ctx context.Context, secrets string, rate int) (*Visitors, error) {
+	if !p.topo.Runs(catalog.Places) {
+		return nil, errors.New("the drill needs a province of qianma up --with places")
+	}
+	first, phones := p.topo.Carriers[0], max(2, rate/int(time.Second/visitPace))
+	keys, err := access.OpenKeys(secrets, first)
+	if err != nil {
+		return nil, err
+	}
+	v := &Visitors{p: p, keys: keys, http: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: phones, IdleConnTimeout: time.Second}}}
+	for i := range 2 {
+		var got struct{ Venues []struct{ Poster string } }
+		code, officer := fmt.Sprintf("DRILL-%d-%d", p.begins.Unix(), i), v.as(access.Officer, first)
+		row := object{"division": drillCounty, "venue": code, "name": "演练（非真实场所）", "kind": "hotel", "until": p.begins.AddDate(0, 0, 2).Format(time.DateOnly)}
+		if err := errors.Join(askPlaces(ctx, officer, "/v1/venues/batch", object{"rows": []object{row}}, nil), askPlaces(ctx, officer, "/v1/venues?q="+code, nil, &got)); err != nil || len(got.Venues) != 1 {
+			return nil, errors.Join(errors.New("the drill's venue was not registered"), err)
+		}
+		v.posters = append(v.posters, got.Venues[0].Poster)
+	}
+	if !v.scan(first, p.person(firstGuest).String(), 0, 1) {
+		return nil, errors.New("the drill's first visit was not taken")
+	}
+	for i := range phones {
+		p.wg.Go(func() { v.phone(p.topo.Carriers[i%len(p.topo.Carriers)]) })
+	}
+	return v, nil
+}
+
+func (v *Visitors) phone(carrier string) {
+	for v.p.ctx.Err() == nil {
+		n := int(v.guests.Add(1))
+		who, venue := v.p.person(firstGuest+n).String(), min(n%3, 1)
+		if taken := v.scan(carrier, who, venue, visitsEach); venue == 0 {
+			v.met.Store(who, taken)
+		}
+	}
+}
+
+func (v *Visitors) scan(carrier, who string, venue, times int) (taken bool) {
+	ctx, phone, pace := v.p.ctx, v.as(access.Citizen, carrier, who), time.Tick(visitPace)
+	agreed := askPlaces(ctx, phone, "/v1/visits/consent", object{"person": who, "purpose": "venues", "agreed": true}, nil) == nil
+	for range times {
+		if agreed && askPlaces(ctx, phone, "/v1/visits", object{"person": who, "poster": v.posters[venue]}, nil) == nil {
+			taken = true
+		}
+		<-pace
+	}
+	return taken
+}
+
+// Judge searches near the case once all is quiet, and compares with who was there. Nobody's list is approved.
+func (v *Visitors) Judge(ctx context.Context) check.Finding {
+	if v == nil {
+		return check.Finding{Name: check.Visits}
+	}
+	defer v.http.CloseIdleConnections()
+	ctx, cancel := context.WithTimeout(ctx, finalMax)
+	defer cancel()
+	met := map[string]bool{}
+	for who, taken := range v.met.Range {
+		met[who.(string)] = taken.(bool)
+	}
+	found, err := v.search(ctx)
+	return check.Search(met, found, err)
+}
+
+func (v *Visitors) search(ctx context.Context) (found []string, err error) {
+	last, sick, tube := v.p.topo.Carriers[len(v.p.topo.Carriers)-1], v.p.person(firstGuest), v.p.tube()
+	officer := v.as(access.Officer, last)
+	var s struct{ Search string }
+	ask := func() error { return askPlaces(ctx, officer, "/v1/searches", object{"person": sick}, &s) }
+	if err := ask(); !problem.Is(err, "case_unconfirmed") {
+		return nil, fmt.Errorf("as in Mainz, a search without a positive: %v", err)
+	}
+	_, swabbed := v.as(access.Booth, last).Do(ctx, client.Request{Subsystem: catalog.Nucleic, Path: "/v1/registrations", Body: registration(tube, "1", sick, time.Now())})
+	_, tested := v.as(access.Lab, last).Do(ctx, client.Request{Subsystem: catalog.Nucleic, Path: "/v1/results", Body: result(tube, "positive", time.Now())})
+	if err := errors.Join(swabbed, tested); err != nil {
+		return nil, err
+	}
+	for tick := time.Tick(pace); ask() != nil && ctx.Err() == nil; {
+		<-tick
+	}
+	var got struct {
+		List object
+		Rows []object
+	}
+	path := "/v1/searches/" + s.Search
+	if err := cmp.Or(askPlaces(ctx, v.as(access.Approver, last), path+"/approval", object{}, nil), askPlaces(ctx, officer, path+"/list", object{}, &got)); err != nil || len(got.Rows) == 0 {
+		return nil, cmp.Or(err, errors.New("the search found nobody"))
+	}
+	for _, row := range got.Rows {
+		found = append(found, fmt.Sprint(row["person"]))
+	}
+	return found, v.addStranger(ctx, officer, got.List, got.Rows[0])
+}
+
+// addStranger fails unless the search's list takes its own row, and not the same for somebody else.
+func (v *Visitors) addStranger(ctx context.Context, officer *client.Client, list, row object) error {
+	opened, err := officer.Do(ctx, client.Request{Subsystem: catalog.Display, Path: "/v1/lists", Body: list})
+	if err != nil {
+		return err
+	}
+	at := opened.Header.Get("Location")
+	row["list"] = strings.TrimPrefix(at, "/v1/lists/")
+	stranger := maps.Clone(row)
+	stranger["person"] = v.p.person(firstGuest - 1)
+	var got client.Receipt
+	res, err := officer.Do(ctx, client.Request{Subsystem: catalog.Display, Path: "/v1/lists/rows/batch", Body: object{"rows": []object{row, stranger}}})
+	if err != nil || res.Decode(&got) != nil || got.Accepted != 1 || got.Rejected != 1 {
+		return fmt.Errorf("as in Henan, a row added to a search's list: %d of 2 taken, %v", got.Accepted, err)
+	}
+	_, err = officer.Do(ctx, client.Request{Subsystem: catalog.Display, Path: at + "/withdrawal", Body: object{"reason": "a drill"}})
+	return err
+}

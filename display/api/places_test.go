@@ -1,0 +1,78 @@
+package api
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"qianma/cluster/access"
+	"qianma/cluster/identity"
+	"qianma/cluster/retention"
+	"qianma/display/placespb"
+	"qianma/middle-store/middlestorepb"
+)
+
+func TestOnlyALabMakesACase(t *testing.T) {
+	g, at := newGate(t), now.UnixMilli()
+	tube := func(name string, pool uint32, daysAgo int64) middlestorepb.Tube {
+		return middlestorepb.Tube{Tube: name, Pool: pool, Outcome: middlestorepb.OutcomePositive, SampledAt: at - daysAgo*retention.Day, ReportedAt: at - daysAgo*retention.Day + 1}
+	}
+	for i, c := range []struct {
+		tubes []middlestorepb.Tube
+		known int64
+	}{
+		{}, {tubes: []middlestorepb.Tube{tube("POOL", 10, 1)}}, {tubes: []middlestorepb.Tube{tube("OLD", 1, 15)}}, {tubes: []middlestorepb.Tube{tube("REBOUND", 1, 1)}},
+		{[]middlestorepb.Tube{tube("AGAIN", 1, 1), tube("OWN", 1, 2), tube("POOL", 10, 3)}, at - 3*retention.Day + 1},
+	} {
+		p, got := somebody(i+1), placespb.Case{}
+		g.restrict(p, "")
+		g.uses(p, c.tubes...)
+		raw, err := g.api.ForPlaces[placespb.MethodCase](t.Context(), p[:])
+		if err != nil || json.Unmarshal(raw, &got) != nil || got.ReportedAt != c.known || (got.SampledAt == 0) != (c.known == 0) {
+			t.Errorf("%v: %s, %v", c.tubes, raw, err)
+		}
+	}
+}
+
+func TestHenanAddsNoRowToASearchsList(t *testing.T) {
+	g, p, reference := newGate(t), somebody(1).String(), placespb.ReferencePrefix+"1"
+	_, _, head := g.as(maker, "POST", "/v1/lists", fmt.Sprintf(`{"source":"520103","reference":%q,"reason":"spacetime"}`, reference))
+	proof := g.api.Hasher.Person(identity.Document{Kind: placespb.ProofKind, Number: placespb.Claim("520103", reference, p, "spacetime", now.UnixMilli())})
+	row := fmt.Sprintf(`{"rows":[{"list":%q,"person":%q,"reason":"spacetime","last_contact":%q,"proof":%q}]}`, strings.TrimPrefix(head.Get("Location"), "/v1/lists/"), p, now.Format(time.RFC3339Nano), proof.String()[2:])
+	for from, to := range map[string]string{p: somebody(2).String(), "spacetime": "close_contact", `"proof"`: `"level":"red","proof"`, `"list"`: `"reference":"other","list"`} {
+		g.told(maker, "/v1/lists/rows/batch", "not_of_search", "%s", strings.Replace(row, from, to, 1))
+	}
+	g.told(maker, "/v1/lists/rows/batch", taken, "%s", row)
+	g.told(maker, "/v1/lists/rows/batch", `"duplicate":1`, "%s", row)
+}
+
+func TestAnArrivalIsToldTheRulesAndBecomesATask(t *testing.T) {
+	g := newGate(t).peer(func(c *Config) { c.Division, c.RunsPlaces = "520000", func() bool { return true } })
+	g.declareArea()
+	g.publishes(t, 1, g.clock.Now(), `"words": {}`, `"words": {}, "trips": {"from_high": {"zh": "两检", "en": "two tests"}}`)
+	g.later(time.Minute)
+	for from, want := range map[string]string{"520100": "two tests", "520300": "nothing more", "510100": "not known"} {
+		g.told(maker, "/v1/arrivals", want, "%s", voyager(1).json(`"from":["`+from+`"],"to":"520103019"`))
+	}
+	for _, j := range g.api.jobs() {
+		if j.Name != "arrivals" {
+			continue
+		}
+		for step, done := j.Begin(), false; !done; {
+			done, _ = step(t.Context())
+		}
+	}
+	township, path := caller("chen", "520103019", access.Officer), "/v1/tasks?kind=arrival&division=520103019"
+	var got struct{ Tasks []struct{ Task string } }
+	for want := 3; want > 1; want-- {
+		if g.getAs(township, path, &got); len(got.Tasks) != want {
+			t.Fatalf("%d tasks, want %d", len(got.Tasks), want)
+		}
+		for _, act := range []string{"claimed", "done"} {
+			g.told(township, "/v1/tasks/batch", taken, `{"rows":[{"task":%q,"act":%q}]}`, got.Tasks[0].Task, act)
+		}
+	}
+	g.told(caller("wu", "520102", access.Officer), "/v1/tasks?kind=arrival&division=520102", `"tasks":[]`, "")
+}

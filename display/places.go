@@ -1,0 +1,34 @@
+package display
+
+import (
+	"context"
+	"time"
+
+	"qianma/cluster/catalog"
+	"qianma/cluster/identity"
+	"qianma/cluster/rpc"
+	"qianma/display/placespb"
+)
+
+const placesLimit = 2 * time.Second
+
+func (s *Service) runsPlaces() bool { return s.Current().Runs(catalog.Places) }
+
+// askPlaces is the only call to that subsystem, for a person's copy of their data.
+func (s *Service) askPlaces(ctx context.Context, p identity.Person) (answer []byte, err error) {
+	for _, holder := range s.Current().Select(s.Config.Carrier, catalog.Places) {
+		short, cancel := context.WithTimeout(ctx, placesLimit)
+		answer, err = s.Calls.Call(short, holder.Name, placespb.MethodExport, p[:])
+		if cancel(); err == nil {
+			break
+		}
+	}
+	return answer, err
+}
+
+func (s *Service) answerPlaces() {
+	for name, method := range s.api.ForPlaces {
+		s.RPC.Permit(map[string]rpc.Callers{name: {Subsystems: []string{catalog.Places}}})
+		s.RPC.Handle(name, method)
+	}
+}

@@ -1,0 +1,94 @@
+// Package placespb is the contract between display and places, as JSON. Places asks; display asks
+// for a person's copy of their data alone. No message has a venue or a position.
+package placespb
+
+import "fmt"
+
+// Methods of display, and the last of places. All but the first take a Person's bytes.
+const (
+	MethodTerms     = "display.TripTerms" // answers Terms
+	MethodDocuments = "display.Documents" // []Person: the one asked about, and those joined to it
+	MethodCase      = "display.Case"      // Case
+	MethodExport    = "places.Export"     // Export
+)
+
+// Person is a pseudonym.
+type Person = [16]byte
+
+// How a city stands.
+const (
+	High    = "high"
+	Medium  = "medium"
+	None    = "none"
+	Unknown = "unknown"
+)
+
+// Risks says which cities have a risk area. The zero value knows nothing.
+type Risks struct {
+	Grades map[string]string // by a city's code
+	Known  map[string]bool   // by a province's two digits: its other cities have none
+}
+
+// Of is how a city stands.
+func (r Risks) Of(city string) string {
+	switch {
+	case r.Grades[city] != "":
+		return r.Grades[city]
+	case r.Known[city[:2]]:
+		return None
+	}
+	return Unknown
+}
+
+// Terms are what the rules and the areas say of every card.
+type Terms struct {
+	Days    int // 0: as many as are kept
+	NoStars bool
+	Risks   Risks
+}
+
+// Case is what a lab has found of a person. Times are Unix milliseconds.
+type Case struct {
+	SampledAt  int64 // of the first positive; 0: the person is no case
+	ReportedAt int64 // when anybody could first know
+	Counties   []string
+	Documents  []Person
+	Name       string // masked, with the masked number
+}
+
+// Export is a person's part of places.
+type Export struct {
+	Trips  []Trip   `json:"trips,omitempty"`
+	Visits int      `json:"visits"`
+	Agreed []string `json:"agreed,omitempty"`
+	Found  []Found  `json:"found,omitempty"`
+}
+
+// Trip is a day in a city, by one source.
+type Trip struct {
+	Day      string `json:"day"`
+	City     string `json:"city"`
+	Kind     string `json:"kind"`
+	Source   string `json:"source"`
+	Detail   string `json:"detail,omitempty"` // a telephone's last digits, a train or a flight
+	Disputed bool   `json:"disputed"`
+}
+
+// Found tells a person of a search.
+type Found struct {
+	Search string `json:"search"`
+	Office string `json:"office"`
+	As     string `json:"as"` // venue, position or case
+	Day    string `json:"day"`
+}
+
+// ReferencePrefix begins the reference of a search's list.
+const ReferencePrefix = "search-s_"
+
+// ProofKind is the kind of document under which the key of pseudonyms hashes a Claim into its proof.
+const ProofKind = "found"
+
+// Claim says that a search has found a person.
+func Claim(source, reference, person, reason string, contact int64) string {
+	return fmt.Sprintf("%q %q %q %q %d", source, reference, person, reason, contact)
+}

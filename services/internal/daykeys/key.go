@@ -1,0 +1,138 @@
+// Package daykeys keeps the keys that seal each day's trips and visits.
+//
+// It promises that a key lies in its holders' directories alone, opens nothing after its 14 days, and is
+// destroyed when both the date and the time that its holders have counted say so.
+package daykeys
+
+import (
+	"crypto/aes"
+	"crypto/cipher"
+	"crypto/hmac"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/binary"
+	"encoding/hex"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"qianma/cluster/moment"
+	"qianma/cluster/retention"
+)
+
+// Life is how many days a key lasts, its own included.
+const Life = 14
+
+// Dir is the folder of the keys in a process's directory.
+const Dir = "days"
+
+// Day is one in China, counted from 1970.
+type Day uint16
+
+// DayOf is that of a time in Unix milliseconds.
+func DayOf(at int64) Day { return Day((at + retention.Day/3) / retention.Day) }
+
+// Start is its midnight in Unix milliseconds.
+func (d Day) Start() int64 { return int64(d)*retention.Day - retention.Day/3 }
+
+func (d Day) String() string { return time.UnixMilli(d.Start()).In(moment.Zone).Format(time.DateOnly) }
+
+// ParseDay undoes String.
+func ParseDay(text string) (Day, bool) {
+	t, _ := time.ParseInLocation(time.DateOnly, text, moment.Zone)
+	d := DayOf(t.UnixMilli())
+	return d, d.String() == text
+}
+
+// ID names a key. It begins with the day.
+type ID [8]byte
+
+// Day is the one that the key seals.
+func (id ID) Day() Day { return Day(binary.BigEndian.Uint16(id[:])) }
+
+func (id ID) String() string { return hex.EncodeToString(id[:]) }
+
+// Key seals one day. A day may have several, made on both sides of a cut.
+type Key struct {
+	ID     ID
+	stored []byte // the day and the secret
+	tags   []byte
+	cipher.AEAD
+}
+
+const storedSize = 2 + 32
+
+func mac(key []byte, text string) []byte {
+	h := hmac.New(sha256.New, key)
+	h.Write([]byte(text))
+	return h.Sum(nil)
+}
+
+func keyOf(stored []byte) *Key {
+	block, _ := aes.NewCipher(mac(stored, "seal")) // neither fails for 32 bytes
+	aead, _ := cipher.NewGCMWithRandomNonce(block)
+	return &Key{ID(slices.Concat(stored[:2], mac(stored, "id"))), stored, mac(stored, "tag"), aead}
+}
+
+func newKey(d Day) *Key {
+	stored := make([]byte, storedSize)
+	rand.Read(stored)
+	binary.BigEndian.PutUint16(stored, uint16(d))
+	return keyOf(stored)
+}
+
+// Tag stands for a name in an index.
+func (k *Key) Tag(name string) [8]byte { return [8]byte(mac(k.tags, name)) }
+
+// Index is a kind of record that is found by its person.
+type Index string
+
+// The indexes.
+const (
+	Trips  Index = "trips"
+	Visits Index = "visits"
+	Told   Index = "told"
+)
+
+// Indexes lists them.
+var Indexes = []Index{Trips, Visits, Told}
+
+// Of is the name under which a person's records stand.
+func (i Index) Of(p [16]byte) string { return string(i) + string(p[:]) }
+
+const keySuffix = ".key"
+
+// Load reads a folder's keys, and names the files that are half written or half destroyed.
+func Load(dir string) (keys []*Key, broken []string, err error) {
+	files, err := os.ReadDir(dir)
+	for _, f := range files {
+		if f.Name() == countFile || f.IsDir() {
+			continue
+		}
+		raw, err := os.ReadFile(filepath.Join(dir, f.Name()))
+		switch {
+		case errors.Is(err, os.ErrNotExist):
+		case err != nil:
+			return nil, nil, err
+		case len(raw) == storedSize && keyOf(raw).ID.String()+keySuffix == f.Name():
+			keys = append(keys, keyOf(raw))
+		default:
+			broken = append(broken, f.Name())
+		}
+	}
+	return keys, broken, err
+}
+
+// shred overwrites a key's file before it removes it.
+func shred(path string) error {
+	f, err := os.OpenFile(path, os.O_WRONLY, 0)
+	if errors.Is(err, os.ErrNotExist) {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	_, err = f.Write(make([]byte, storedSize))
+	return errors.Join(err, f.Sync(), f.Close(), os.Remove(path))
+}

@@ -1,0 +1,60 @@
+// The trip card. Its line under the code is drawn after the code, and nothing of it is stored on the phone.
+"use strict";
+
+const CARD_LIFE = 600e3, CARD_RETRY = 30e3;
+const cards = {}; // by person: {asked, card, fault}
+
+// askPlaces brings its own pass: a refusal by that subsystem must not sign the phone out of its code.
+async function askPlaces(p, path, body) {
+  const pass = await signIn.pass({ person: p.person });
+  if (!pass) throw signIn.credential(p.person) ? trouble("silent") : trouble("refused", { code: "pass_missing" });
+  return (await ask(path + (body ? "" : "?person=" + p.person), { subsystem: "places", pass, limit: 6000, body: body && { person: p.person, ...body } })).json();
+}
+
+const placesFault = (e) => T().placesCodes[e.code] ? ui.t("placesCodes." + e.code) : e.kind !== "refused" && ui.t("placesAway");
+const cityLabel = (c) => spoken(c.name) + ({ high: "*", medium: "*", unknown: "?" }[c.risk] || "") + (c.disputed ? ui.t("disputedMark") : "");
+const sourceLabel = (s) => s.name || ui.t("sourceKinds." + s.kind);
+
+async function readTrips(p) {
+  const mine = cards[p.person] = { ...cards[p.person], asked: time.now() };
+  await askPlaces(p, "/v1/trips").then((card) => Object.assign(mine, { card, fault: null }), (fault) => Object.assign(mine, { card: null, fault }));
+  if (current()) drawCardLine(current());
+  return mine;
+}
+
+function drawCardLine(p) {
+  const { card, fault } = cards[p.person] || {}, hint = (text) => ui.el("small", { class: "hint" }, ui.el("br"), text);
+  $("trips").hidden = false;
+  ui.put($("trips").firstChild, ui.t("tripCard"), fault && hint(ui.why(fault, placesFault)), card && [
+    ui.t("cardDays", card.days), ui.el("span", { id: "cities" }, card.cities.map(cityLabel).join(ui.say("、", ", ")) || ui.t("noneReported")),
+    card.cities.some((c) => /high|medium/.test(c.risk)) && hint(ui.t("starMeans")), card.cities.some((c) => c.risk === "unknown") && hint(ui.t("riskUnknown")),
+    card.sources.map((s) => s.no_data_since && hint(ui.t("noDataSince", sourceLabel(s), s.no_data_since))),
+    card.sources.some((s) => s.missing.length) && hint(ui.t("someDaysMissing")),
+  ]);
+}
+
+function tendCard(p) {
+  const { asked = 0, fault } = cards[p.person] || {};
+  drawCardLine(p);
+  if (Math.abs(time.now() - asked) > (fault ? CARD_RETRY : CARD_LIFE)) readTrips(p);
+}
+
+function cityItem(p, c) {
+  const bySource = new Map(), through = c.trips.map((t) => t.day).sort().pop();
+  for (const t of c.trips) {
+    const source = t.source + (!t.detail ? "" : " " + (t.kind === "mobile" ? ui.t("simEnding", t.detail) : t.detail));
+    bySource.set(source, (bySource.get(source) || []).concat(t.day.slice(5) + (t.disputed && !c.disputed ? ui.t("disputedMark") : "")));
+  }
+  const run = () => askPlaces(p, "/v1/trips/disputes?ack=replicated&wait=2s", { city: c.code, through }).then(() => drawScreen($("trips")));
+  return ui.el("div", { class: "next", "data-city": c.code }, ui.el("strong", {}, cityLabel(c)),
+    Array.from(bySource, ([source, days]) => ui.el("p", { class: "hint" }, source, ui.t("colon"), days.join(", "))),
+    !c.disputed && ui.action({ label: ui.t("notMe"), confirm: ui.t("notMeSure"), why: placesFault, run }));
+}
+
+screens.trips = async (box, p) => {
+  const { card } = await readTrips(p);
+  ui.put(box, ui.el("p", { class: "hint" }, ui.t("cardHint")), card && [
+    card.cities.map((c) => cityItem(p, c)),
+    card.sources.map((s) => s.missing.length > 0 && ui.el("p", { class: "hint" }, ui.t("daysMissing", sourceLabel(s), s.missing.map((d) => d.slice(5)).join(", ")))),
+  ]);
+};

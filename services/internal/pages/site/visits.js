@@ -1,0 +1,161 @@
+// Posters, the diary, consents, and what searches tell. What a scan shows never depends on a consent.
+// Each person on the phone has diary, agreed, withdrawn (not yet confirmed), unsent and found.
+"use strict";
+
+const DIARY_LIFE = 14 * 86400e3, UNSENT_LIFE = 86400e3, FOUND_PACE = 120e3, POSITION_PACE = 300e3, PRIVATE_STAY = 4 * 3600e3;
+const foundAsked = {}; // by person
+let linkedPoster = signIn.link.get("poster"), justOpened = true, sendingVisits = false;
+
+const hasAgreed = (p, purpose) => (p.agreed || []).includes(purpose);
+const except = (list, item) => (list || []).filter((other) => other !== item);
+const younger = (list, life) => (list || []).filter((v) => time.now() - Date.parse(v.at) < life);
+
+function queueVisit(p, visit) {
+  if (hasAgreed(p, visit.poster ? "venues" : "position")) p.unsent = (p.unsent || []).concat(visit);
+}
+
+async function sendWithdrawals(p) {
+  for (const purpose of p.withdrawn || []) {
+    const { level } = await askPlaces(p, "/v1/visits/consent?ack=replicated&wait=2s", { purpose, agreed: false });
+    if (level === "replicated") p.withdrawn = except(p.withdrawn, purpose);
+  }
+}
+
+async function sendUnsent(p) {
+  await sendWithdrawals(p);
+  while ((p.unsent = younger(p.unsent, UNSENT_LIFE)).length) {
+    const visit = p.unsent[0];
+    await askPlaces(p, "/v1/visits", visit).catch((e) => {
+      if (e.kind !== "refused" || e.signedOut) throw e;
+      if (e.code === "not_agreed") return askPlaces(p, "/v1/visits/consent").then(({ agreed }) => { p.agreed = agreed.filter((purpose) => hasAgreed(p, purpose)); });
+    });
+    p.unsent = except(p.unsent, visit);
+  }
+}
+
+async function sendVisits() {
+  const waiting = people.filter((p) => (p.unsent || []).length || (p.withdrawn || []).length);
+  if (sendingVisits || !waiting.length) return;
+  sendingVisits = true;
+  keep();
+  for (const p of waiting) await sendUnsent(p).catch(() => { /* it waits for the next refresh */ });
+  sendingVisits = false;
+  keep();
+}
+
+// sendPosition sends none that would give a private place away: when a poster opens the page, or for hours after such a scan.
+function sendPosition(p) {
+  if (linkedPoster || people.some((one) => time.now() < one.quietUntil)) return;
+  if (!hasAgreed(p, "position") || !navigator.geolocation || Math.abs(time.now() - p.located) < POSITION_PACE) return;
+  navigator.geolocation.getCurrentPosition(({ coords }) => {
+    p.located = time.now();
+    queueVisit(p, { at: new Date(p.located).toISOString(), position: { lat: coords.latitude, lon: coords.longitude, datum: "wgs84", accuracy: coords.accuracy } });
+    sendVisits();
+  }, () => { /* the screen stays the same */ }, { timeout: 15000, enableHighAccuracy: true });
+}
+
+const drawFound = (p) => ui.put($("found"), (p.found || []).filter((f) => f.day > civilDay(time.now() - DIARY_LIFE)).map((f) => ui.notice("warn", "", ui.t("foundAs." + f.as, placeOf(f.office), f.day))));
+
+// tendVisits runs whenever a code is drawn. A position is taken when the page is opened or returned to, and at no refresh.
+function tendVisits(p) {
+  $("visits").hidden = false;
+  ui.put($("visits").firstChild, ui.t("venues"));
+  for (const one of people) Object.assign(one, { diary: younger(one.diary, DIARY_LIFE), unsent: younger(one.unsent, UNSENT_LIFE) });
+  if (justOpened && !document.hidden) {
+    justOpened = false;
+    sendPosition(p);
+    if (linkedPoster) Object.assign($("visits"), { open: true }).scrollIntoView();
+  }
+  drawFound(p);
+  sendVisits();
+  if (Math.abs(time.now() - foundAsked[p.person]) < FOUND_PACE) return;
+  foundAsked[p.person] = time.now();
+  askPlaces(p, "/v1/found").then(({ found }) => { p.found = found; if (p === current()) drawFound(p); }, () => { /* what it was told stays */ });
+}
+
+function tendPlaces() {
+  if (lang === "hant" && !loadedScripts["traditional-wide"]) loadScript("traditional-wide").then(tendPlaces, () => { /* some characters stay simplified */ });
+  if (current()) for (const tend of [tendCard, tendVisits]) tend(current());
+}
+
+document.addEventListener("visibilitychange", () => { justOpened = true; });
+
+// readPoster asks nobody about a private place, and sends no pass about any other.
+async function readPoster(text) {
+  const poster = text.split("#poster=").pop();
+  let venue = {};
+  try {
+    venue = JSON.parse(new TextDecoder().decode(Uint8Array.from(atob(poster.split(".")[0].replace(/-/g, "+").replace(/_/g, "/")), (c) => c.charCodeAt(0)))) || {};
+  } catch (e) { /* it is none */ }
+  if (typeof venue.name !== "string" || !(venue.until >= civilDay(time.now()))) throw trouble("refused", { code: "poster_invalid" });
+  if (!venue.minutes) return { name: venue.name };
+  return ask("/v1/posters/check", { subsystem: "places", pass: "", body: { poster }, within: 3000 }).then((r) => r.json())
+    .then((checked) => ({ name: checked.name, poster: checked.minutes && poster }), (e) => e.kind === "refused" ? Promise.reject(e) : { name: venue.name, poster, unchecked: true });
+}
+
+// checkInForm takes a press, since a link may have been forwarded.
+function checkInForm(p, venue, done) {
+  const along = except(people, p).map((other) => Object.assign(ui.field({ type: "checkbox", label: ui.t("cameAlong", label(other) || people.indexOf(other) + 1) }), { other }));
+  const run = () => {
+    const at = new Date(time.now()).toISOString();
+    for (const one of [p].concat(along.filter((f) => f.input.checked).map((f) => f.other))) {
+      one.diary = [{ at, name: venue.name }].concat(one.diary || []);
+      if (venue.poster) queueVisit(one, { at, poster: venue.poster });
+      else one.quietUntil = time.now() + PRIVATE_STAY;
+    }
+    linkedPoster = null;
+    keep();
+    sendVisits();
+    done(ui.notice("good", venue.name, ui.el("p", {}, ui.t("scannedAt", ui.when(at)))));
+  };
+  return [ui.el("h3", {}, venue.name), !venue.poster && ui.el("p", {}, ui.t("diaryOnly")), venue.unchecked && ui.el("p", {}, ui.t("posterUnchecked")), along,
+    ui.action({ id: "checkIn", label: ui.t("iAmHere"), kind: "main", run })];
+}
+
+async function setConsent(p, purpose, agreed) {
+  if (agreed) {
+    await sendWithdrawals(p);
+    p.withdrawn = except(p.withdrawn, purpose);
+    const { revision } = await askPlaces(p, "/v1/visits/consent");
+    await askPlaces(p, "/v1/visits/consent?ack=replicated&wait=2s", { purpose, agreed, revision });
+    p.agreed = except(p.agreed, purpose).concat(purpose);
+    if (purpose === "position" && navigator.geolocation) navigator.geolocation.getCurrentPosition(() => { /* the browser asks now, and not at a gate */ });
+  } else {
+    p.unsent = (p.unsent || []).filter((v) => Boolean(v.poster) !== (purpose === "venues"));
+    Object.assign(p, { agreed: except(p.agreed, purpose), withdrawn: except(p.withdrawn, purpose).concat(purpose) });
+    keep();
+    await sendWithdrawals(p).catch(() => { /* the switch says that it waits */ });
+  }
+  keep();
+}
+
+async function drawSwitches(box, p) {
+  const waits = (purpose) => (p.withdrawn || []).includes(purpose);
+  const fault = await askPlaces(p, "/v1/visits/consent").then(({ agreed }) => { p.agreed = agreed.filter((purpose) => !waits(purpose)); }, (e) => e);
+  ui.put(box, ui.el("p", { class: "hint" }, ui.t("visitsHint")), fault && ui.notice("warn", "", ui.why(fault, placesFault)), ["venues", "position"].map((purpose) => {
+    const on = hasAgreed(p, purpose), run = () => setConsent(p, purpose, !on).then(() => drawSwitches(box, p));
+    return ui.el("div", { class: "next" }, ui.el("p", {}, ui.t("purposes." + purpose), ui.t("colon"), ui.el("strong", {}, ui.t(on ? "switchOn" : waits(purpose) ? "withdrawalWaits" : "switchOff"))),
+      ui.action({ id: (on ? "withdraw-" : "agree-") + purpose, label: ui.t(on ? "withdrawVisits" : "agreeVisits"), why: placesFault, run }));
+  }));
+}
+
+function drawDiary(box, p) {
+  const run = () => { p.diary = []; keep(); drawDiary(box, p); };
+  ui.put(box, ui.el("p", { class: "hint" }, ui.t("diaryHint")), p.diary.length > 0 && [ui.timeline(p.diary.map((v) => ({ at: v.at, title: v.name }))), ui.action({ label: ui.t("emptyDiary"), confirm: ui.t("sure"), run })]);
+}
+
+const drawSearchCounts = (box) => ask("/v1/reports/searches", { subsystem: "places", pass: "" }).then((r) => r.json()).then(
+  ({ offices }) => ui.put(box, offices.map((o) => ui.el("p", {}, ui.t("searchCount", placeOf(o.office), o.searches, o.found, o.refused))), !offices.length && ui.t("noSearchCounts")),
+  (e) => ui.put(box, ui.why(e, placesFault)));
+
+screens.visits = async (box, p) => {
+  const video = ui.el("video", { hidden: true, playsinline: true, width: 280 }), scanned = ui.el("div", { id: "scanned", role: "status" });
+  const take = async (text) => { ui.put(scanned, checkInForm(p, await readPoster(text), (said) => ui.put(scanned, said))); };
+  const run = () => navigator.mediaDevices ? loadScript("scan").then(() => { ui.put(scanned); return scanOnce(video); }).then(take) : Promise.reject(trouble("refused", { code: "not_scanned" }));
+  const part = (id, draw) => {
+    const inside = ui.el("div");
+    return ui.el("details", { id, ontoggle: (event) => event.target.open ? draw(inside, p) : ui.put(inside) }, ui.el("summary", {}, ui.t(id)), inside);
+  };
+  ui.put(box, scanned, video, ui.action({ id: "scanPoster", label: ui.t("scanPoster"), why: placesFault, run }), part("diary", drawDiary), part("visitConsents", drawSwitches), part("searchCounts", drawSearchCounts));
+  if (linkedPoster) await take(linkedPoster).catch((e) => ui.put(scanned, ui.notice("bad", "", ui.why(e, placesFault))));
+};

@@ -1,0 +1,28 @@
+package sheet
+
+import (
+	"cmp"
+	"strings"
+	"testing"
+)
+
+func TestTripsAndVenuesAreRead(t *testing.T) {
+	for _, c := range []struct {
+		kind       Kind
+		file, want string
+	}{
+		{Stays, "身份证号,手机号,到访城市,日期\n11010519491231002X,13800000123,四川省成都市,2022/9/1\n", `"sim":"0123"`},
+		{Stays, "身份证号,手机号,到访城市,日期\n,13800000123,成都,2022/9/1\n", "rejected"},
+		{Passengers, "证件号码,交通方式,发站,到站,乘车日期\n11010519491231002X,高铁,成都东,贵阳北,2022年9月1日\n", `"from":"510100","means":"rail","to":"520100"`},
+		{Venues, "场所代码,单位名称,场所状态,场所类型,行政区划,有效期至\nA1,小店,正常,超市,云岩区,2022-12-31\n", `{"division":"520103","kind":"shop","name":"小店","until":"2022-12-31","venue":"A1"}`},
+	} {
+		got := ""
+		f, err := OpenBytes([]byte(c.file), c.kind, Options{})
+		if err == nil {
+			err = f.Each(func(r Row) error { got += cmp.Or(string(r.JSON), "rejected"); return nil })
+		}
+		if err != nil || !strings.Contains(got, c.want) {
+			t.Errorf("%s: %s, %v", c.file, got, err)
+		}
+	}
+}

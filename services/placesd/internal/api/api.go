@@ -1,0 +1,126 @@
+// Package api assembles the parts of places, and answers for its keys and a person's copy.
+// It promises that openapi.yaml describes exactly what it serves.
+package api
+
+import (
+	"context"
+	_ "embed"
+	"encoding/json"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"qianma/cluster/access"
+	"qianma/cluster/divisions"
+	"qianma/cluster/problem"
+	"qianma/cluster/web"
+	"qianma/display/placespb"
+	"qianma/services/placesd/internal/core"
+	"qianma/services/placesd/internal/search"
+	"qianma/services/placesd/internal/store"
+	"qianma/services/placesd/internal/trips"
+	"qianma/services/placesd/internal/visits"
+)
+
+//go:embed openapi.yaml
+var openAPI []byte
+
+// API is safe for concurrent use.
+type API struct {
+	*core.Core
+	searches *search.Handler
+}
+
+// New assembles the parts.
+func New(c *core.Core) *API { return &API{c, search.New(c)} }
+
+func (a *API) routes() []web.Route {
+	return slices.Concat((&trips.Handler{Core: a.Core}).Routes(), visits.Handler{Core: a.Core}.Routes(), a.searches.Routes(), []web.Route{
+		web.ContractRoute(openAPI),
+		{Pattern: "GET /v1/divisions", Class: web.Optional, Access: access.Anyone, Handler: core.Get(showDivisions)},
+		{Pattern: "GET /v1/days", Class: web.Optional, Access: access.Anyone, Handler: core.Get(a.showDays)},
+		{Pattern: "POST /v1/days/confirmation", Class: web.Normal, Access: access.Only(access.Operator).Within(access.ScopeDivision).Strict(), Handler: core.Post(a.confirm)},
+	})
+}
+
+// Register adds routes, metrics and the check of readiness to a server.
+func (a *API) Register(s *web.Server) {
+	s.Mount(a.routes()...)
+	s.Check("day-key", func(context.Context) error { return a.Ready() })
+	gauge := func(name, help string, count func() int) {
+		s.Metrics().MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help}, func() float64 { return float64(count()) }))
+	}
+	gauge("qianma_places_keys_overdue", "Keys of days whose date has passed, and that are not destroyed.", a.Keys.Overdue)
+	gauge("qianma_places_sources_silent", "Sources of trips that have sent neither of the last two days.", a.silent)
+}
+
+func (a *API) silent() int {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	v, err := a.Intake.Proposer.View(ctx, store.Shard, false)
+	if err != nil {
+		return 0 // other alerts tell of that
+	}
+	defer v.Close()
+	return trips.Silent(store.Held{Rows: v, Keys: a.Keys.Live()}, a.Today())
+}
+
+// showDivisions is GET /v1/divisions.
+func showDivisions(r *http.Request) (map[string][]divisions.Division, error) {
+	return map[string][]divisions.Division{"divisions": divisions.In(r.URL.Query().Get("in"))}, nil
+}
+
+type days struct {
+	Days    []string `json:"days"`
+	Overdue int      `json:"overdue"`
+	Unheard int      `json:"unheard,omitzero"` // holders that a confirmation has not reached
+}
+
+// showDays is GET /v1/days.
+func (a *API) showDays(*http.Request) (out days, _ error) {
+	for _, k := range a.Keys.Held() {
+		out.Days = append(out.Days, k.ID.Day().String())
+	}
+	out.Days, out.Overdue = slices.Compact(out.Days), a.Keys.Overdue()
+	return out, nil
+}
+
+type confirmation struct {
+	Today string `json:"today"`
+}
+
+// confirm is POST /v1/days/confirmation.
+func (a *API) confirm(r *http.Request, in *confirmation) (days, error) {
+	v, today := web.Visit(r), a.Today()
+	if bad := v.Reach("province"); bad != nil {
+		return days{}, bad
+	}
+	if in.Today != today.String() {
+		return days{}, problem.New("clock_differs", "the province's clock has another date; no key was destroyed", "write today's date in China as 2022-09-05; if that was right, mend the clocks")
+	}
+	v.Did("confirmed the date for the keys of days")
+	a.Keys.Confirm(today)
+	answered, err := a.Keys.Tend(r.Context())
+	out, _ := a.showDays(r)
+	out.Unheard = a.Peers() - answered
+	return out, err
+}
+
+// Export answers placespb.MethodExport.
+func (a *API) Export(ctx context.Context, request []byte) ([]byte, error) {
+	if len(request) != len(placespb.Person{}) {
+		return nil, problem.New(problem.Malformed, "not a request of "+placespb.MethodExport, "run the same build on both sides")
+	}
+	var out placespb.Export
+	err := a.Read(ctx, func(held store.Held) error {
+		p := placespb.Person(request)
+		out = placespb.Export{Trips: trips.Of(held, p), Visits: len(visits.Of(held, p)), Agreed: visits.ConsentOf(held, p).Agreed, Found: search.Told(held, p)}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(out)
+}

@@ -1,0 +1,31 @@
+// Package factpb is the stored form of places, generated from fact.proto. No other subsystem reads it.
+package factpb
+
+import "errors"
+
+// ErrMalformed: the bytes are no fact that this build knows.
+var ErrMalformed = errors.New("factpb: malformed fact")
+
+// Person is a pseudonym.
+type Person = [16]byte
+
+// Tag is a keyed hash of a name.
+type Tag = [8]byte
+
+// Body is any of the messages.
+type Body interface {
+	Kind() Kind
+	// PersonOf is whom it is about; the zero Person if nobody.
+	PersonOf() Person
+	AppendFact(dst []byte) []byte
+	Decode(p []byte) error
+}
+
+// Decode reads a fact; nil if this build cannot.
+func Decode(p []byte) Body {
+	kind, body, ok := split(p, kindLast)
+	if f := newBody(kind); ok && f != nil && f.Decode(body) == nil {
+		return f
+	}
+	return nil
+}

@@ -1,0 +1,105 @@
+package search
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"qianma/cluster/identity"
+	"qianma/cluster/problem"
+	"qianma/cluster/web"
+	"qianma/display/placespb"
+	"qianma/services/internal/daykeys"
+	"qianma/services/placesd/internal/core"
+	"qianma/services/placesd/internal/factpb"
+	"qianma/services/placesd/internal/visits"
+)
+
+const (
+	spacetime    = "spacetime"
+	closeContact = "close_contact"
+)
+
+type listInput struct {
+	Without []string `json:"without"` // stays whose people are left out
+	Close   []string `json:"close"`   // stays at venues whose people are close contacts
+}
+
+// listing is the bodies for display's POST /v1/lists and, with that list's id, /v1/lists/rows/batch.
+type listing struct {
+	List map[string]string `json:"list"`
+	Rows []listRow         `json:"rows"`
+}
+
+type listRow struct {
+	Person      string    `json:"person"`
+	Reason      string    `json:"reason"`
+	LastContact time.Time `json:"last_contact"`
+	Proof       string    `json:"proof"`
+}
+
+var (
+	errNotRun   = problem.New("search_unapproved", "the search has not run", "have a second person approve it")
+	errNoStay   = core.Invalid("the search has no such stay", "name stays as the search shows them")
+	errPosition = problem.New("position_is_no_contact", "nearness by position gives spacetime, and nothing graver", "name only stays at venues as close")
+)
+
+func (in *listInput) check(found []*factpb.Found) error {
+	kinds := map[string]string{}
+	for _, f := range found {
+		kinds[f.Stay] = f.Type
+	}
+	switch named := slices.Concat(in.Without, in.Close); {
+	case len(named) > 2*len(kinds) || slices.ContainsFunc(named, func(stay string) bool { return kinds[stay] == "" }):
+		return errNoStay
+	case slices.ContainsFunc(in.Close, func(stay string) bool { return kinds[stay] == visits.Position }):
+		return errPosition
+	}
+	return nil
+}
+
+// rows has each person's gravest reason. A list is kept for long, so it has the day of the last contact, and no time.
+func (in *listInput) rows(found []*factpb.Found) []listRow {
+	rows := map[factpb.Person]listRow{}
+	for _, f := range found {
+		if slices.Contains(in.Without, f.Stay) {
+			continue
+		}
+		row := rows[f.Person]
+		if row.Person, row.Reason = identity.Person(f.Person).String(), cmp.Or(row.Reason, spacetime); slices.Contains(in.Close, f.Stay) {
+			row.Reason = closeContact
+		}
+		row.LastContact = core.Time(max(row.LastContact.UnixMilli(), (daykeys.DayOf(f.At)+1).Start()-1000))
+		rows[f.Person] = row
+	}
+	return slices.SortedFunc(maps.Values(rows), func(a, b listRow) int { return cmp.Compare(a.Person, b.Person) })
+}
+
+// list is POST /v1/searches/{search}/list. Display takes no row on such a list without its proof.
+func (h *Handler) list(r *http.Request, in *listInput) (*listing, error) {
+	s, err := h.inPath(r)
+	if err != nil || s.ran == nil {
+		return nil, cmp.Or[error](err, errNotRun)
+	}
+	if c, err := h.caseOf(r.Context(), s.Person); err != nil || c.SampledAt != s.SampledAt {
+		return nil, cmp.Or[error](err, errOutdated)
+	}
+	found, err := h.found(r.Context(), s)
+	if err = cmp.Or(err, in.check(found)); err != nil {
+		return nil, err
+	}
+	rows, reference, edition := in.rows(found), placespb.ReferencePrefix+strings.TrimPrefix(s.Search, "s_"), sha256.New()
+	for i, row := range rows {
+		rows[i].Proof = h.Hash(placespb.ProofKind, placespb.Claim(s.Office, reference, row.Person, row.Reason, row.LastContact.UnixMilli()))
+		edition.Write([]byte(rows[i].Proof))
+	}
+	web.Visit(r).Did("took the people of a search", s.Person)
+	return &listing{map[string]string{
+		"source": s.Office, "reference": reference, "reason": spacetime, "title": "接触排查 " + s.Search, "upload": hex.EncodeToString(edition.Sum(nil)),
+	}, rows}, nil
+}

@@ -1,0 +1,102 @@
+package visits
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"net/http"
+	"slices"
+
+	"qianma/cluster/identity"
+	"qianma/cluster/problem"
+	"qianma/services/placesd/internal/core"
+	"qianma/services/placesd/internal/factpb"
+	"qianma/services/placesd/internal/store"
+)
+
+// What a person can agree to.
+const (
+	Venues   = "venues"
+	Position = "position"
+)
+
+// Consent is how a document stands.
+type Consent struct {
+	Agreed   []string `json:"agreed"`
+	Revision int64    `json:"revision"` // the time of the last withdrawal or erasure
+
+	since map[string]int64 // by purpose: from when on visits count
+}
+
+// ConsentOf reads it. An agreement counts if it knew of every withdrawal, so across a cut the withdrawal wins.
+func ConsentOf(held store.Held, p factpb.Person) Consent {
+	all, erased := held.Consents(p), held.Erased(p)
+	c, withdrawn := Consent{Revision: erased, since: map[string]int64{}}, map[string]int64{Venues: erased, Position: erased}
+	for _, f := range all {
+		if !f.Agreed {
+			withdrawn[f.Purpose], c.Revision = max(withdrawn[f.Purpose], f.At), max(c.Revision, f.At)
+		}
+	}
+	for _, f := range all {
+		if last := withdrawn[f.Purpose]; f.Agreed && f.After >= last {
+			from := max(f.At-minute, last+1) // a phone's clock is not exact
+			c.since[f.Purpose] = min(cmp.Or(c.since[f.Purpose], from), from)
+		}
+	}
+	c.Agreed = slices.Sorted(maps.Keys(c.since))
+	return c
+}
+
+// Covers reports whether a visit of its person counts.
+func (c Consent) Covers(v *factpb.Visit) bool {
+	purpose := Venues
+	if v.Venue == "" {
+		purpose = Position
+	}
+	since, agreed := c.since[purpose]
+	return agreed && v.At >= since
+}
+
+func (h Handler) consentOf(ctx context.Context, p identity.Person) (c Consent, err error) {
+	err = h.Read(ctx, func(held store.Held) error { c = ConsentOf(held, p); return nil })
+	return c, err
+}
+
+// showConsent is GET /v1/visits/consent.
+func (h Handler) showConsent(r *http.Request) (Consent, error) {
+	p, err := h.Own(r, core.Who{Person: r.URL.Query().Get("person")})
+	if err != nil {
+		return Consent{}, err
+	}
+	return h.consentOf(r.Context(), p)
+}
+
+type consentInput struct {
+	core.Who
+	Purpose  string `json:"purpose"`
+	Agreed   *bool  `json:"agreed"`
+	Revision int64  `json:"revision"`
+}
+
+var errChanged = problem.New("consent_changed", "a consent was withdrawn since this revision; nothing was done", "read the consent again, and agree with its revision")
+
+// consent is POST /v1/visits/consent.
+func (h Handler) consent(r *http.Request, in *consentInput) (out core.Written, err error) {
+	p, err := h.Own(r, in.Who)
+	if err != nil {
+		return out, err
+	}
+	if in.Agreed == nil || in.Purpose != Venues && in.Purpose != Position {
+		return out, core.Invalid("purpose is not venues or position, or agreed is missing", "send both")
+	}
+	switch c, err := h.consentOf(r.Context(), p); {
+	case err != nil:
+		return out, err
+	case *in.Agreed && slices.Contains(c.Agreed, in.Purpose):
+		return h.Commit(r)
+	case *in.Agreed && in.Revision != c.Revision:
+		return out, errChanged
+	default: // a withdrawal is always written: the other carrier may hold an agreement
+		return h.Commit(r, (&factpb.Consent{Person: p, Purpose: in.Purpose, Agreed: *in.Agreed, After: c.Revision, At: max(h.Now(), c.Revision+1)}).AppendFact(nil))
+	}
+}

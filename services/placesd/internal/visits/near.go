@@ -1,0 +1,93 @@
+package visits
+
+import (
+	"fmt"
+	"iter"
+	"slices"
+
+	"github.com/golang/geo/s1"
+	"github.com/golang/geo/s2"
+
+	"qianma/services/internal/daykeys"
+	"qianma/services/placesd/internal/factpb"
+	"qianma/services/placesd/internal/store"
+)
+
+const (
+	nearTime    = 10 * minute
+	earthRadius = 6_371_010 // metres
+)
+
+// bucket is an hour at a venue or in a cell.
+type bucket struct {
+	hour  int64
+	venue string
+	cell  s2.CellID
+}
+
+func (b bucket) group() string { return fmt.Sprintf("at %d %d %s", b.hour, uint64(b.cell), b.venue) }
+
+func endOf(v *factpb.Visit) int64 { return v.At + int64(v.Minutes)*minute }
+
+// around are the buckets in which a visit may have met another.
+func around(v *factpb.Visit, radius s1.Angle) (all []bucket) {
+	from, until, cells := v.At-maxMinutes*minute, endOf(v), s2.CellUnion{0}
+	if v.Venue == "" {
+		coverer := s2.RegionCoverer{MinLevel: groupLevel, MaxLevel: groupLevel, MaxCells: 64}
+		from, until, cells = v.At-nearTime, v.At+nearTime, coverer.Covering(s2.CapFromCenterAngle(s2.CellID(v.Cell).Point(), radius))
+	}
+	for h := from / hour; h <= until/hour; h++ {
+		for _, cell := range cells {
+			all = append(all, bucket{h, v.Venue, cell})
+		}
+	}
+	return all
+}
+
+func met(a, b *factpb.Visit, radius s1.Angle) bool {
+	if a.Venue != "" || b.Venue != "" {
+		return a.Venue == b.Venue && a.At < endOf(b) && b.At < endOf(a)
+	}
+	return max(a.At-b.At, b.At-a.At) <= nearTime && s2.CellID(a.Cell).Point().Distance(s2.CellID(b.Cell).Point()) <= radius
+}
+
+// Near yields each visit of a person from a moment on that was received before another, with each that
+// met it. It opens no other place or hour, and leaves out what no consent covers.
+func Near(held store.Held, p factpb.Person, from, received int64, metres uint32) iter.Seq2[*factpb.Visit, *factpb.Visit] {
+	radius, consents := s1.Angle(metres)/earthRadius, map[factpb.Person]Consent{}
+	covered := func(v *factpb.Visit) bool {
+		if _, known := consents[v.Person]; !known {
+			consents[v.Person] = ConsentOf(held, v.Person)
+		}
+		return consents[v.Person].Covers(v)
+	}
+	buckets := map[bucket][]*factpb.Visit{}
+	for _, v := range Of(held, p) {
+		if v.At >= from && v.Received < received && covered(v) && !slices.ContainsFunc(held.Venue(v.Venue), isPrivate) {
+			for _, b := range around(v, radius) {
+				buckets[b] = append(buckets[b], v)
+			}
+		}
+	}
+	return func(yield func(own, other *factpb.Visit) bool) {
+		for b, own := range buckets {
+			for _, other := range b.open(held) {
+				for _, v := range own {
+					if other.Person != p && met(v, other, radius) && covered(other) && !yield(v, other) {
+						return
+					}
+				}
+			}
+		}
+	}
+}
+
+func (b bucket) open(held store.Held) (all []*factpb.Visit) {
+	day := daykeys.DayOf(b.hour * hour)
+	for _, body := range held.Days(day, day).Group(b.group()) {
+		if v, ok := body.(*factpb.Visit); ok {
+			all = append(all, v)
+		}
+	}
+	return all
+}

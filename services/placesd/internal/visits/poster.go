@@ -1,0 +1,62 @@
+package visits
+
+import (
+	"crypto/hmac"
+	"encoding/base64"
+	"encoding/json"
+	"net/http"
+	"strings"
+
+	"qianma/cluster/identity"
+	"qianma/cluster/problem"
+	"qianma/services/placesd/internal/factpb"
+	"qianma/services/placesd/internal/store"
+)
+
+// A poster is its terms as JSON in base64, a dot, and their keyed hash. A phone reads the terms by itself, and so
+// asks nobody about a private place.
+const (
+	posterKind identity.Kind = "poster"
+	maxPoster                = 2048
+)
+
+var errPoster = problem.New("poster_invalid", "the poster is not this province's, or has ended; no visit was kept", "ask the venue for its current poster")
+
+func (h Handler) poster(t terms) string {
+	raw, _ := json.Marshal(t) // it cannot fail on these types
+	body := base64.RawURLEncoding.EncodeToString(raw)
+	return body + "." + h.Hash(posterKind, body)
+}
+
+// venueOf is how a poster stands. One that the other carrier has made behind a cut counts by its own terms.
+func (h Handler) venueOf(held store.Held, poster string, at int64) (*factpb.Venue, error) {
+	body, proof, _ := strings.Cut(poster, ".")
+	if len(poster) > maxPoster || !hmac.Equal([]byte(proof), []byte(h.Hash(posterKind, body))) {
+		return nil, errPoster
+	}
+	var t terms
+	if raw, err := base64.RawURLEncoding.DecodeString(body); err != nil || json.Unmarshal(raw, &t) != nil {
+		return nil, errPoster
+	}
+	v := standing(held.Venue(t.Division+t.Venue), t.fact())
+	if v.Ended || at >= v.Until {
+		return nil, errPoster
+	}
+	return v, nil
+}
+
+type posterInput struct {
+	Poster string `json:"poster"`
+}
+
+// check is POST /v1/posters/check. It is about nobody, and keeps nothing.
+func (h Handler) check(r *http.Request, in *posterInput) (out terms, err error) {
+	err = h.Read(r.Context(), func(held store.Held) error {
+		v, err := h.venueOf(held, in.Poster, h.Now())
+		if err == nil {
+			out = termsOf(v)
+		}
+		return err
+	})
+	return out, err
+}

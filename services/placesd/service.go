@@ -1,0 +1,136 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"qianma/cluster/catalog"
+	"qianma/cluster/identity"
+	"qianma/cluster/intake"
+	"qianma/cluster/machine"
+	"qianma/cluster/node"
+	"qianma/cluster/rpc"
+	"qianma/display/placespb"
+	"qianma/services/internal/daykeys"
+	"qianma/services/placesd/internal/api"
+	"qianma/services/placesd/internal/core"
+	"qianma/services/placesd/internal/store"
+)
+
+const (
+	methodKeys = "places.Keys"
+
+	callLimit = 2 * time.Second
+	syncLimit = 4 * time.Second
+	tendPace  = 15 * time.Second
+)
+
+type service struct {
+	*node.Node
+	core    *core.Core
+	display atomic.Uint32 // which one answered last
+	stop    context.CancelFunc
+	tending sync.WaitGroup
+}
+
+func open(cfg node.Config) (*service, error) {
+	hasher, err := identity.LoadHasher(filepath.Join(cfg.Secrets, "person.key"))
+	if err != nil {
+		return nil, fmt.Errorf("the province's secret of pseudonyms: %w", err)
+	}
+	n, err := node.Open(cfg, func(int) machine.Machine { return store.Rules{} })
+	if err != nil {
+		return nil, err
+	}
+	s, level := &service{Node: n}, n.WatchLevel()
+	keys, err := daykeys.Open(filepath.Join(cfg.Dir, daykeys.Dir), n.Clock, s.askPeers)
+	if err != nil {
+		return nil, errors.Join(err, n.Close())
+	}
+	s.core = &core.Core{
+		Division: cfg.Division, Intake: &intake.Intake{Proposer: n.Proposer(level), Wait: 5 * time.Second}, Keys: keys, Hasher: hasher, Clock: n.Clock,
+		Display: s.askDisplay, IsGuardian: n.IsGuardian, Peers: func() int { return len(n.Current().Select("", catalog.Places)) - 1 },
+		Sync: func(ctx context.Context) bool {
+			ctx, cancel := context.WithTimeout(ctx, syncLimit)
+			defer cancel()
+			return level.Sync(ctx, store.Shard)
+		},
+	}
+	self, _ := n.Topology.Find(cfg.Name)
+	s.display.Store(uint32(self.Ordinal))
+	a := api.New(s.core)
+	a.Register(n.Web)
+	n.RPC.Permit(map[string]rpc.Callers{methodKeys: {Kin: true}, placespb.MethodExport: {Subsystems: []string{catalog.Display}}})
+	n.RPC.Handle(methodKeys, keys.Hear)
+	n.RPC.Handle(placespb.MethodExport, a.Export)
+	n.Serve()
+	ctx, stop := context.WithCancel(context.Background())
+	s.stop = stop
+	s.tending.Go(func() { s.tend(ctx) })
+	return s, nil
+}
+
+// tend keeps the keys. The first carrier's leader makes tomorrow's at midnight, and the other's at noon if it has none.
+func (s *service) tend(ctx context.Context) {
+	ahead := 24 * time.Hour / time.Duration(1+slices.Index(s.Topology.Carriers, s.Config.Carrier))
+	for failed, next := false, time.Duration(0); ctx.Err() == nil; {
+		if s.core.Ready() != nil || s.Clock.Elapsed() >= next {
+			_, err := s.core.Keys.Tend(ctx)
+			if _, leads := s.Replica.Leader(store.Shard); leads {
+				err = errors.Join(err, s.core.Keys.Provide(ctx, ahead))
+			}
+			if err != nil && !failed {
+				s.Log.Warn("the keys of days cannot be written or destroyed", "error", err)
+			}
+			failed, next = err != nil, s.Clock.Elapsed()+tendPace
+		}
+		select {
+		case <-s.Clock.After(time.Second):
+		case <-ctx.Done():
+		}
+	}
+}
+
+func (s *service) call(ctx context.Context, process, method string, request []byte) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, callLimit)
+	defer cancel()
+	return s.Calls.Call(ctx, process, method, request)
+}
+
+func (s *service) askPeers(ctx context.Context, message []byte) [][]byte {
+	peers := s.Current().Select("", catalog.Places)
+	answers := make([][]byte, len(peers))
+	var calls sync.WaitGroup
+	for i, p := range peers {
+		if p.Name != s.Config.Name {
+			calls.Go(func() { answers[i], _ = s.call(ctx, p.Name, methodKeys, message) })
+		}
+	}
+	calls.Wait()
+	return slices.DeleteFunc(answers, func(a []byte) bool { return len(a) == 0 })
+}
+
+func (s *service) askDisplay(ctx context.Context, method string, request []byte) (answer []byte, err error) {
+	displays, first := s.Current().Select(s.Config.Carrier, catalog.Display), int(s.display.Load())
+	for i := range displays {
+		at := (first + i) % len(displays)
+		if answer, err = s.call(ctx, displays[at].Name, method, request); err == nil {
+			s.display.Store(uint32(at))
+			break
+		}
+	}
+	return answer, err
+}
+
+// Close ends the service. It may be called twice.
+func (s *service) Close() error {
+	s.stop()
+	s.tending.Wait()
+	return s.Node.Close()
+}

@@ -1,0 +1,117 @@
+package demo
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"qianma/cluster/access"
+	"qianma/cluster/catalog"
+	"qianma/display/placespb"
+	"qianma/services/client"
+	"qianma/services/internal/daykeys"
+	"qianma/services/qianma/internal/province"
+)
+
+var tripsPart = part{
+	name:    "trips",
+	summary: "the parent was in Chengdu, which has a star, and in Kunming; no airline has reported",
+	send:    sendTrips,
+}
+
+const guestTube = "DEMO-GUEST-1"
+
+var visitsPart = part{
+	name:    "visits",
+	summary: "posters of an inn and a clinic; a guest of the inn waits for a result",
+	send:    sendVisits,
+	note:    noteVisits,
+}
+
+func (w *week) guest() *person { return w.sites[7].people[1] }
+
+func (w *week) date(daysOn int) string {
+	return daykeys.DayOf(w.end.AddDate(0, 0, daysOn).UnixMilli()).String()
+}
+
+// isOld reports whether the week's last visit would be refused by now.
+func (w *week) isOld() bool { return time.Since(w.end) > 11*time.Hour }
+
+func sendTrips(ctx context.Context, s *session) error {
+	if len(s.base.Endpoints[province.Carriers[0]][catalog.Places]) == 0 {
+		return errors.New("it runs without places: stop it first, with qianma down")
+	}
+	var stays []object
+	for ago := range daykeys.Life {
+		if day := s.date(-ago); day > (daykeys.DayOf(time.Now().UnixMilli()) - daykeys.Life).String() {
+			stays = append(stays, object{"document": s.parent.document, "day": day, "city": cmp.Or(map[int]string{8: "成都", 9: "成都", 11: "昆明"}[ago], "贵阳"), "sim": "1500"})
+		}
+	}
+	if s.isOld() {
+		return nil
+	}
+	feeder := func(unit string) user {
+		return s.as(access.Caller{Principal: "demo-feeder", Roles: access.RolesOf(access.Feeder), Unit: unit + invented})
+	}
+	if _, err := feeder("山城电信").write(ctx, catalog.Places, "/v1/stays/batch", object{"rows": stays}); err != nil {
+		return err
+	}
+	_, err := feeder("山城铁路").write(ctx, catalog.Places, "/v1/passengers/batch", object{"rows": []object{
+		{"document": s.parent.document, "day": s.date(-8), "means": "rail", "service": "G8631", "from": "成都东", "to": "贵阳北"},
+		{"document": s.guest().document, "day": s.date(0), "means": "rail", "service": "G2883", "from": "遵义", "to": "贵阳北"},
+	}})
+	return err
+}
+
+func (s *session) innPoster(ctx context.Context) (string, error) {
+	var got struct{ Venues []struct{ Poster string } }
+	if err := s.as(officer).Get(ctx, catalog.Places, "/v1/venues?q=DEMO-INN", &got); err != nil || len(got.Venues) == 0 {
+		return "", err
+	}
+	return got.Venues[0].Poster, nil
+}
+
+func sendVisits(ctx context.Context, s *session) error {
+	if _, err := s.as(officer).write(ctx, catalog.Places, "/v1/venues/batch", object{"rows": []object{
+		{"division": "520111", "venue": "DEMO-INN", "name": "青禾客栈" + invented, "kind": "hotel", "until": s.date(365)},
+		{"division": "520111", "venue": "DEMO-CLINIC", "name": "青禾诊所" + invented, "kind": "clinic", "until": s.date(365)},
+	}}); err != nil || s.isOld() {
+		return err
+	}
+	if err := s.checkIn(ctx, s.guest()); err != nil {
+		return err
+	}
+	at := s.sites[7]
+	return upload(ctx, s.asAt(at, at.booth()).Register, []client.Registration{{Tube: guestTube, Pool: 1, Site: at.id, SampledAt: s.end, Document: s.guest().document, Operator: nurse}})
+}
+
+// checkIn has somebody agree and scan the inn's poster, unless their copy of their data counts a visit.
+func (s *session) checkIn(ctx context.Context, p *person) error {
+	poster, unread := s.innPoster(ctx)
+	who, err := s.pseudonym(ctx, p)
+	if err = cmp.Or(unread, err); err != nil {
+		return err
+	}
+	phone := s.as(access.Caller{Principal: "demo-guest", Roles: access.RolesOf(access.Citizen), Persons: []string{who}})
+	var held struct {
+		Documents []struct{ Places placespb.Export }
+	}
+	if err := phone.read(ctx, "/v1/persons/export", object{"person": who}, &held); err != nil || held.Documents[0].Places.Visits > 0 {
+		return err
+	}
+	if _, err = phone.write(ctx, catalog.Places, "/v1/visits/consent", object{"person": who, "purpose": "venues", "agreed": true}); err == nil {
+		_, err = phone.write(ctx, catalog.Places, "/v1/visits", object{"person": who, "poster": poster})
+	}
+	return err
+}
+
+func noteVisits(ctx context.Context, s *session) (string, error) {
+	poster, err := s.innPoster(ctx)
+	if poster == "" {
+		return "", err
+	}
+	return fmt.Sprintf("To become a contact, agree under Venues on the green phone, and open the inn's poster there:\n  %s/#poster=%s\n"+
+		"Then have the lab report %s positive, and the office search near ID %s.\n\n", s.base.Endpoints[province.Carriers[0]][catalog.Display][0], poster, guestTube, s.guest().document.Number), nil
+}
