@@ -14,7 +14,7 @@ const placesLimit = 2 * time.Second
 
 func (s *Service) runsPlaces() bool { return s.Current().Runs(catalog.Places) }
 
-// askPlaces is the only call to that subsystem, for a person's copy of their data.
+// askPlaces is the only call to that subsystem, for a person's copy of their data or its erasure.
 func (s *Service) askPlaces(ctx context.Context, p identity.Person) (answer []byte, err error) {
 	for _, holder := range s.Current().Select(s.Config.Carrier, catalog.Places) {
 		short, cancel := context.WithTimeout(ctx, placesLimit)

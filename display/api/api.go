@@ -113,6 +113,7 @@ func New(c Config) *API {
 	shared.Outside = codes.Contributed
 	restricted := roster.New(shared, codes, &c.Cache.roster)
 	keeper := keeping.New(o, codes, c.Chains, closing.IsOrdered)
+	keeper.AskPlaces = c.AskPlaces
 	keeper.Grants = c.Grants
 	previewer := &preview.Previewer{Codes: codes, Kinds: allKinds, Undo: editions.Undoer{Office: o, Roster: restricted}.Revisions, Detail: keeper.Detail, Receipt: keeper.Receipt, Retell: keeper.Retell}
 	listPart := lists.New(o, restricted, previewer)

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"strings"
@@ -75,4 +76,14 @@ func TestAnArrivalIsToldTheRulesAndBecomesATask(t *testing.T) {
 		}
 	}
 	g.told(caller("wu", "520102", access.Officer), "/v1/tasks?kind=arrival&division=520102", `"tasks":[]`, "")
+}
+
+func TestAPassengerOfWhomNothingElseIsHeldCanBeErased(t *testing.T) {
+	for held, want := range map[string]string{`{"visits":0}`: "person_unknown", `{`: "unavailable", `{"trips":[{}]}`: "awaits_approval"} {
+		g := newGate(t).peer(func(c *Config) {
+			c.AskPlaces = func(context.Context, identity.Person) ([]byte, error) { return []byte(held), nil }
+		})
+		g.later(time.Second)
+		g.hears(provincial, "/v1/erasures", naming(somebody(1), ""), want)
+	}
 }

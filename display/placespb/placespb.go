@@ -1,5 +1,5 @@
 // Package placespb is the contract between display and places, as JSON. Places asks; display asks
-// for a person's copy of their data alone. No message has a venue or a position.
+// for a person's copy or erasure alone. No message has a venue or a position.
 package placespb
 
 import "fmt"

@@ -127,6 +127,9 @@ func (h *Handler) checkNothingOpen(ctx context.Context, people []identity.Person
 	if err = cmp.Or(err, h.checkFollowers(held, people), shared); err != nil || known || granted || h.isHeldBesideCode(held, displaypb.Person(people[0])) {
 		return err
 	}
+	if there, err := isHeldByPlaces(ctx, h.AskPlaces, people[0]); there || err != nil {
+		return err
+	}
 	if at := retention.ErasedUntil(held.Shard(shard), people[0]); at > 0 {
 		return problem.New(codeUnknown, "this person was erased on "+day(at)+", and nothing has come since; the last copy is gone by "+day(at+lastCopy)+unlessLater, "nothing needs to be done")
 	}

@@ -6,6 +6,7 @@
 package keeping
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"time"
@@ -45,12 +46,13 @@ var Kinds = []*kinds.Kind{policyKind, orderKind, liftKind, erasureKind}
 // Handler answers the part's routes. It is safe for concurrent use.
 type Handler struct {
 	*office.Office
-	Grants  Grants // set before the first use; nil: there are none
-	codes   *code.Handler
-	chains  Chains
-	counted countedTests
-	steady  steadyClock
-	closing func(machine.Reader) bool
+	Grants    Grants                                                 // set before the first use; nil: there are none
+	AskPlaces func(context.Context, identity.Person) ([]byte, error) // likewise
+	codes     *code.Handler
+	chains    Chains
+	counted   countedTests
+	steady    steadyClock
+	closing   func(machine.Reader) bool
 }
 
 // New returns the handler. closing reports whether an order to close stands.
