@@ -124,7 +124,7 @@ func (h *Handler) checkNothingOpen(ctx context.Context, people []identity.Person
 	if err == nil && mayOweRelease(held, people, h.Now()) {
 		return errFollowed
 	}
-	if err = cmp.Or(err, h.checkFollowers(held, people), shared); err != nil || known || granted || h.isHeldBesideCode(held, displaypb.Person(people[0])) {
+	if err = cmp.Or(err, checkFollowers(h.Core, held, people), shared); err != nil || known || granted || h.isHeldBesideCode(held, displaypb.Person(people[0])) {
 		return err
 	}
 	if there, err := isHeldByPlaces(ctx, h.AskPlaces, people[0]); there || err != nil {
@@ -137,13 +137,13 @@ func (h *Handler) checkNothingOpen(ctx context.Context, people []identity.Person
 }
 
 // checkFollowers refuses while a peer rests a colour on what it is told of one of some documents.
-func (h *Handler) checkFollowers(held *core.Lookup, people []identity.Person) error {
+func checkFollowers(c *core.Core, held *core.Lookup, people []identity.Person) error {
 	var follows []*displaypb.Followed
 	for _, p := range people {
 		follows = append(follows, travel.Follows(held.Reader(displaypb.Person(p)), displaypb.Person(p))...)
 	}
 	first := held.Shard(peers.Shard)
-	if until := travel.MayBeAskedUntil(follows, first, peers.NewBook(h.Core).In(first), h.Now()); until != 0 {
+	if until := travel.MayBeAskedUntil(follows, first, peers.NewBook(c).In(first), c.Now()); until != 0 {
 		return problem.New(codeFollowed, "another province still follows or checks this person, until "+day(until)+" at the latest; nothing was erased", fixFollowed).With("followed_until", day(until))
 	}
 	return nil
