@@ -87,3 +87,28 @@ func TestAPassengerOfWhomNothingElseIsHeldCanBeErased(t *testing.T) {
 		g.hears(provincial, "/v1/erasures", naming(somebody(1), ""), want)
 	}
 }
+
+func TestLaterNearnessStandsBesideACloseContact(t *testing.T) {
+	g, reference := newGate(t), placespb.ReferencePrefix+"1"
+	contact := map[string]time.Time{"close_contact": now.AddDate(0, 0, -2), "spacetime": now}
+	both := []string{"close_contact", "spacetime"}
+	for edition, people := range [][][]string{{both, both[:1], both[1:]}, {both, both, both}} {
+		_, _, head := g.as(maker, "POST", "/v1/lists", fmt.Sprintf(`{"source":"520103","reference":%q,"reason":"spacetime","title":"s_1","upload":"%064d"}`, reference, edition+1))
+		list, rows := strings.TrimPrefix(head.Get("Location"), "/v1/lists/"), []string{}
+		for i, reasons := range people {
+			for _, reason := range reasons {
+				p := somebody(i + 1).String()
+				proof := g.api.Hasher.Person(identity.Document{Kind: placespb.ProofKind, Number: placespb.Claim("520103", reference, p, reason, contact[reason].UnixMilli())})
+				rows = append(rows, fmt.Sprintf(`{"list":%q,"person":%q,"reason":%q,"last_contact":%q,"proof":%q}`, list, p, reason, contact[reason].Format(time.RFC3339Nano), proof.String()[2:]))
+			}
+		}
+		g.told(maker, "/v1/lists/rows/batch", `"rejected":0`, `{"rows":[%s]}`, strings.Join(rows, ","))
+		g.approveAsShown(list)
+		g.later(time.Minute)
+		for i, reasons := range people {
+			for _, reason := range reasons {
+				g.told(provincial, "/v1/code?person="+somebody(i+1).String(), `"code":"`+reason+`"`, "")
+			}
+		}
+	}
+}

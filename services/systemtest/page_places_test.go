@@ -39,6 +39,7 @@ func (b *browser) contactOfTheDemo(w *world, links demoLinks) {
 	}
 	b.glance("phone-visit-consents")
 	b.reload()
+	b.holds("the position waits for a poster", `current().located && !sendingVisits && current().unsent.length === 1 && (releasePosition(), true)`)
 	b.holds("the position is sent", `current().located && !current().unsent.length && !sendingVisits && (delete current().located, keep(), true)`)
 	for _, venue := range []string{"DEMO-CLINIC", "DEMO-INN"} {
 		b.open(home + "&" + venue + regexp.MustCompile(`#poster=[^"]+`).FindString(w.must("venue", "poster", venue)))

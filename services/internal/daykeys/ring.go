@@ -20,6 +20,7 @@ const (
 	countFile = "left.json"
 	goneMax   = 400 // destroyed keys that are remembered, for a holder that comes back
 	leftMax   = (Life + 1) * 24 * time.Hour
+	downMax   = 90 * 24 * time.Hour // a longer gap is taken for a wrong clock
 )
 
 // Peers gives a message to Ring.Hear of every other holder, and returns the answers that came.
@@ -35,6 +36,7 @@ type Ring struct {
 	mu   sync.Mutex
 	due  map[string]time.Duration // by id: the Elapsed at which a key's time is counted out
 	gone []string
+	down time.Duration // for which this holder was stopped, by its clock, and that is not counted yet
 }
 
 // count is the message between holders, and without its keys the countFile.
@@ -42,6 +44,8 @@ type count struct {
 	Keys [][]byte                 `json:"keys,omitempty"`
 	Left map[string]time.Duration `json:"left"`
 	Gone []string                 `json:"gone"`
+	At   int64                    `json:"at,omitzero"` // by the writer's clock, in Unix milliseconds
+	Down time.Duration            `json:"down,omitzero"`
 }
 
 // Open reads a folder, or makes it.
@@ -60,6 +64,10 @@ func Open(dir string, c clock.Clock, peers Peers) (*Ring, error) {
 	}
 	raw, _ := os.ReadFile(filepath.Join(dir, countFile))
 	_ = r.merge(raw)
+	var was count
+	if json.Unmarshal(raw, &was) == nil && was.At != 0 {
+		r.down = max(0, was.Down+c.Now().Sub(time.UnixMilli(was.At)))
+	}
 	return r, err
 }
 
@@ -108,7 +116,29 @@ func (r *Ring) Tend(ctx context.Context) (answered int, err error) {
 	for _, answer := range answers {
 		err = errors.Join(err, r.merge(answer))
 	}
+	r.countDowntime(answers)
 	return len(answers), errors.Join(err, r.destroy(), atomicfile.Replace(filepath.Join(r.dir, countFile), r.encode(nil), 0o600))
+}
+
+// countDowntime counts the time for which this holder was stopped, once peers answer and all of them have its date.
+// That brings no count ahead of the date, since a peer may have counted the same time.
+func (r *Ring) countDowntime(answers [][]byte) {
+	differs := func(answer []byte) bool {
+		var c count
+		return json.Unmarshal(answer, &c) != nil || DayOf(c.At) != r.today()
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.down == 0 || len(answers) == 0 || slices.ContainsFunc(answers, differs) {
+		return
+	}
+	if r.down <= downMax {
+		for _, k := range r.Held() {
+			id, byDate := k.ID.String(), r.clock.Elapsed()+time.UnixMilli((k.ID.Day()+Life).Start()).Sub(r.clock.Now())
+			r.due[id] = min(r.due[id], max(r.due[id]-r.down, byDate))
+		}
+	}
+	r.down = 0
 }
 
 // Provide makes and spreads the keys that no peer has, from the oldest day that is kept until some time ahead.
@@ -155,7 +185,7 @@ func (r *Ring) Confirm(today Day) {
 func (r *Ring) encode(keys []*Key) []byte {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	c := count{Left: map[string]time.Duration{}, Gone: r.gone}
+	c := count{Left: map[string]time.Duration{}, Gone: r.gone, At: r.clock.Now().UnixMilli(), Down: r.down}
 	for id, due := range r.due {
 		c.Left[id] = due - r.clock.Elapsed()
 	}

@@ -68,3 +68,16 @@ func TestNoClockDestroysAKeyEarly(t *testing.T) {
 	a.Confirm(a.today())
 	has(t, a, 0)
 }
+
+func TestTimeInWhichAllWereDownCountsOnceTheyAgreeOnTheDate(t *testing.T) {
+	a, _ := holder(t, t.TempDir(), noon, nil)
+	b, _ := holder(t, t.TempDir(), noon, a)
+	a, _ = holder(t, a.dir, noon.Add(14*day), b) // its clock alone says so
+	has(t, a, 1)
+	b, _ = holder(t, b.dir, noon.Add(14*day), nil)
+	has(t, b, 1)
+	a, _ = holder(t, a.dir, noon.Add(14*day), b)
+	has(t, a, 0)
+	has(t, a, 0)
+	has(t, b, 0)
+}

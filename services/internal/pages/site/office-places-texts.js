@@ -15,7 +15,7 @@ Object.assign(TEXTS.zh, {
 Object.assign(TEXTS.zh.settings, { trips: "行程卡和报备", card_days: "显示天数", no_stars: "不显示星号", from_high: "来自有高风险区的城市", from_medium: "来自有中风险区的城市", from_elsewhere: "来自其他地区" });
 Object.assign(TEXTS.zh.refusals, {
   case_unconfirmed: "此证件 14 天内没有本省实验室的有效单管阳性，不能排查", search_lapsed: "超过一天未批准：请重新申请", search_needs_province: "超过 5000 人：请缩小范围，或由省级审批人批准",
-  search_too_wide: "超过 50000 人：请缩小范围，或发起区域检测", poster_ended: "此场所码已停用：请换一个有效期",
+  search_too_wide: "超过 50000 人：请缩小范围，或发起区域检测", poster_ended: "此场所码已停用：请换一个有效期", venue_code_taken: "此代码已属于另一场所：请换一个代码；更名须先停用原场所码",
 });
 
 Object.assign(TEXTS.en, {
@@ -32,5 +32,5 @@ Object.assign(TEXTS.en, {
 Object.assign(TEXTS.en.settings, { trips: "Trip card and arrivals", card_days: "Days shown", no_stars: "No stars", from_high: "From a city with high risk", from_medium: "From a city with medium risk", from_elsewhere: "From elsewhere" });
 Object.assign(TEXTS.en.refusals, {
   case_unconfirmed: "This document has no positive single tube of the last 14 days that counts. Nothing was searched", search_lapsed: "It was not approved within a day. Ask again", search_needs_province: "Over 5,000 people. Ask for fewer metres, or have the province approve",
-  search_too_wide: "Over 50,000 people. Ask for fewer metres, or call a round", poster_ended: "This poster was ended. Give it another last day",
+  search_too_wide: "Over 50,000 people. Ask for fewer metres, or call a round", poster_ended: "This poster was ended. Give it another last day", venue_code_taken: "Another venue has this code. To rename one, end its posters first",
 });

@@ -1,10 +1,11 @@
 // Posters, the diary, consents, and what searches tell. What a scan shows never depends on a consent.
-// Each person on the phone has diary, agreed, withdrawn (not yet confirmed), unsent and found.
+// Each person on the phone has diary, agreed (on this phone), revision (at the last agreement), withdrawn (not yet confirmed), unsent and found.
 "use strict";
 
-const DIARY_LIFE = 14 * 86400e3, UNSENT_LIFE = 86400e3, FOUND_PACE = 120e3, POSITION_PACE = 300e3, PRIVATE_STAY = 4 * 3600e3;
+const DIARY_LIFE = 14 * 86400e3, UNSENT_LIFE = 86400e3, FOUND_PACE = 120e3, POSITION_PACE = 300e3, POSITION_HOLD = 120e3, PRIVATE_STAY = 4 * 3600e3;
 const foundAsked = {}; // by person
 let linkedPoster = signIn.link.get("poster"), justOpened = true, sendingVisits = false;
+let holdsPosition = false; // the page may have been opened to scan the poster of a private place
 
 const hasAgreed = (p, purpose) => (p.agreed || []).includes(purpose);
 const except = (list, item) => (list || []).filter((other) => other !== item);
@@ -21,15 +22,24 @@ async function sendWithdrawals(p) {
   }
 }
 
+// agreementIsOnItsWay tells a carrier that has not heard of an agreement from one that knows of a later withdrawal.
+async function agreementIsOnItsWay(p) {
+  const { agreed, revision } = await askPlaces(p, "/v1/visits/consent");
+  if (revision <= p.revision) return true;
+  p.agreed = agreed.filter((purpose) => hasAgreed(p, purpose));
+  return false;
+}
+
 async function sendUnsent(p) {
   await sendWithdrawals(p);
-  while ((p.unsent = younger(p.unsent, UNSENT_LIFE)).length) {
-    const visit = p.unsent[0];
-    await askPlaces(p, "/v1/visits", visit).catch((e) => {
+  const tried = new Set(), next = () => younger(p.unsent, UNSENT_LIFE).find((v) => !tried.has(v) && (v.poster || !holdsPosition && !linkedPoster));
+  for (let visit; (visit = next());) {
+    tried.add(visit);
+    const waits = await askPlaces(p, "/v1/visits", visit).then(() => false, (e) => {
       if (e.kind !== "refused" || e.signedOut) throw e;
-      if (e.code === "not_agreed") return askPlaces(p, "/v1/visits/consent").then(({ agreed }) => { p.agreed = agreed.filter((purpose) => hasAgreed(p, purpose)); });
+      return e.code === "not_agreed" && agreementIsOnItsWay(p);
     });
-    p.unsent = except(p.unsent, visit);
+    if (!waits) p.unsent = except(p.unsent, visit);
   }
 }
 
@@ -43,11 +53,30 @@ async function sendVisits() {
   keep();
 }
 
+const isQuiet = () => linkedPoster || people.some((one) => time.now() < one.quietUntil);
+
+function releasePosition() {
+  holdsPosition = false;
+  sendVisits();
+}
+
+// keepQuiet drops the positions that were just taken at a private place, and has no more taken there.
+function keepQuiet() {
+  for (const one of people) {
+    one.quietUntil = time.now() + PRIVATE_STAY;
+    one.unsent = (one.unsent || []).filter((v) => v.poster || time.now() - Date.parse(v.at) > POSITION_PACE);
+  }
+  keep();
+}
+
 // sendPosition sends none that would give a private place away: when a poster opens the page, or for hours after such a scan.
 function sendPosition(p) {
-  if (linkedPoster || people.some((one) => time.now() < one.quietUntil)) return;
+  if (isQuiet()) return;
   if (!hasAgreed(p, "position") || !navigator.geolocation || Math.abs(time.now() - p.located) < POSITION_PACE) return;
   navigator.geolocation.getCurrentPosition(({ coords }) => {
+    if (isQuiet()) return;
+    holdsPosition = !document.hidden;
+    setTimeout(releasePosition, POSITION_HOLD);
     p.located = time.now();
     queueVisit(p, { at: new Date(p.located).toISOString(), position: { lat: coords.latitude, lon: coords.longitude, datum: "wgs84", accuracy: coords.accuracy } });
     sendVisits();
@@ -78,7 +107,10 @@ function tendPlaces() {
   if (current()) for (const tend of [tendCard, tendVisits]) tend(current());
 }
 
-document.addEventListener("visibilitychange", () => { justOpened = true; });
+document.addEventListener("visibilitychange", () => {
+  justOpened = true;
+  if (document.hidden && !signIn.brought()) releasePosition();
+});
 
 // readPoster asks nobody about a private place, and sends no pass about any other.
 async function readPoster(text) {
@@ -101,7 +133,6 @@ function checkInForm(p, venue, done) {
     for (const one of [p].concat(along.filter((f) => f.input.checked).map((f) => f.other))) {
       one.diary = [{ at, name: venue.name }].concat(one.diary || []);
       if (venue.poster) queueVisit(one, { at, poster: venue.poster });
-      else one.quietUntil = time.now() + PRIVATE_STAY;
     }
     linkedPoster = null;
     keep();
@@ -118,7 +149,7 @@ async function setConsent(p, purpose, agreed) {
     p.withdrawn = except(p.withdrawn, purpose);
     const { revision } = await askPlaces(p, "/v1/visits/consent");
     await askPlaces(p, "/v1/visits/consent?ack=replicated&wait=2s", { purpose, agreed, revision });
-    p.agreed = except(p.agreed, purpose).concat(purpose);
+    Object.assign(p, { revision, agreed: except(p.agreed, purpose).concat(purpose) });
     if (purpose === "position" && navigator.geolocation) navigator.geolocation.getCurrentPosition(() => { /* the browser asks now, and not at a gate */ });
   } else {
     p.unsent = (p.unsent || []).filter((v) => Boolean(v.poster) !== (purpose === "venues"));
@@ -131,11 +162,13 @@ async function setConsent(p, purpose, agreed) {
 
 async function drawSwitches(box, p) {
   const waits = (purpose) => (p.withdrawn || []).includes(purpose);
-  const fault = await askPlaces(p, "/v1/visits/consent").then(({ agreed }) => { p.agreed = agreed.filter((purpose) => !waits(purpose)); }, (e) => e);
+  let held = []; // an agreement that was made elsewhere has this phone send nothing
+  const fault = await askPlaces(p, "/v1/visits/consent").then(({ agreed }) => { held = agreed; p.agreed = agreed.filter((purpose) => hasAgreed(p, purpose)); }, (e) => e);
   ui.put(box, ui.el("p", { class: "hint" }, ui.t("visitsHint")), fault && ui.notice("warn", "", ui.why(fault, placesFault)), ["venues", "position"].map((purpose) => {
-    const on = hasAgreed(p, purpose), run = () => setConsent(p, purpose, !on).then(() => drawSwitches(box, p));
-    return ui.el("div", { class: "next" }, ui.el("p", {}, ui.t("purposes." + purpose), ui.t("colon"), ui.el("strong", {}, ui.t(on ? "switchOn" : waits(purpose) ? "withdrawalWaits" : "switchOff"))),
-      ui.action({ id: (on ? "withdraw-" : "agree-") + purpose, label: ui.t(on ? "withdrawVisits" : "agreeVisits"), why: placesFault, run }));
+    const on = hasAgreed(p, purpose), elsewhere = !on && !waits(purpose) && held.includes(purpose);
+    const button = (verb) => ui.action({ id: verb + "-" + purpose, label: ui.t(verb === "agree" ? "agreeVisits" : "withdrawVisits"), why: placesFault, run: () => setConsent(p, purpose, verb === "agree").then(() => drawSwitches(box, p)) });
+    return ui.el("div", { class: "next" }, ui.el("p", {}, ui.t("purposes." + purpose), ui.t("colon"), ui.el("strong", {}, ui.t(on ? "switchOn" : waits(purpose) ? "withdrawalWaits" : elsewhere ? "agreedElsewhere" : "switchOff"))),
+      !on && button("agree"), (on || elsewhere) && button("withdraw"));
   }));
 }
 
@@ -150,7 +183,11 @@ const drawSearchCounts = (box) => ask("/v1/reports/searches", { subsystem: "plac
 
 screens.visits = async (box, p) => {
   const video = ui.el("video", { hidden: true, playsinline: true, width: 280 }), scanned = ui.el("div", { id: "scanned", role: "status" });
-  const take = async (text) => { ui.put(scanned, checkInForm(p, await readPoster(text), (said) => ui.put(scanned, said))); };
+  const take = async (text) => {
+    const venue = await readPoster(text);
+    if (!venue.poster) keepQuiet();
+    ui.put(scanned, checkInForm(p, venue, (said) => ui.put(scanned, said)));
+  };
   const run = () => navigator.mediaDevices ? loadScript("scan").then(() => { ui.put(scanned); return scanOnce(video); }).then(take) : Promise.reject(trouble("refused", { code: "not_scanned" }));
   const part = (id, draw) => {
     const inside = ui.el("div");

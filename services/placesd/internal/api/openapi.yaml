@@ -86,7 +86,7 @@ paths:
       x-roles: [officer]
       x-scope: division
       summary: Send up to 1,000 venues
-      description: "Refusals: division_unknown, poster_ended."
+      description: "Refusals: division_unknown, poster_ended, venue_code_taken."
       requestBody:
         required: true
         content:

@@ -1,6 +1,7 @@
 package core
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"slices"
@@ -78,13 +79,16 @@ func (c *Core) Keep(r *http.Request, records ...store.Record) (Written, error) {
 type Row struct {
 	Facts  [][]byte
 	Remark *problem.Problem
+	// Clash refuses the row if an earlier one of the request has its Code under another Name.
+	Clash      *problem.Problem
+	Code, Name string
 }
 
 // Batch is the routes PATH/batch, and PATH/check, which commits nothing.
 func Batch[T any](c *Core, path string, who access.Rule, rowOf func(*access.Visit, store.Held, *T) (Row, error)) []web.Route {
 	handler := func(commits bool) web.HandlerFunc {
 		return func(w http.ResponseWriter, r *http.Request) error {
-			var b batch
+			b := batch{names: map[string]string{}}
 			err := c.Read(r.Context(), func(held store.Held) error {
 				return web.EachRow(r, maxRows, func(_ int, raw []byte) error {
 					var in T
@@ -107,7 +111,8 @@ func Batch[T any](c *Core, path string, who access.Rule, rowOf func(*access.Visi
 }
 
 type batch struct {
-	outcomes []web.Outcome // of the rows
+	names    map[string]string // by Row.Code
+	outcomes []web.Outcome     // of the rows
 	remarks  []*problem.Problem
 	facts    []intake.Row
 	of       []int // each fact's row
@@ -115,6 +120,11 @@ type batch struct {
 
 // add fails the request for what is not its sender's fault.
 func (b *batch) add(row Row, err error) error {
+	if err == nil && row.Clash != nil {
+		if b.names[row.Code] = cmp.Or(b.names[row.Code], row.Name); b.names[row.Code] != row.Name {
+			err = row.Clash
+		}
+	}
 	outcome := web.Outcome{Status: machine.Duplicate}
 	if bad := problem.From(err); bad != nil && bad.Status() >= http.StatusInternalServerError {
 		return err

@@ -764,7 +764,7 @@ type Found struct {
 	Office string
 	Stay   string // the case's venue of a day, or all their positions of one; empty: this is the case
 	Type   string // of the venue
-	At     int64  // of the person's visit
+	At     int64  // of the meeting, on its last day
 }
 
 // Reset empties the message and keeps its memory.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
-	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -63,21 +62,30 @@ func (in *listInput) check(found []*factpb.Found) error {
 	return nil
 }
 
-// rows has each person's gravest reason. A list is kept for long, so it has the day of the last contact, and no time.
-func (in *listInput) rows(found []*factpb.Found) []listRow {
-	rows := map[factpb.Person]listRow{}
+// rows has each person's gravest reason, and beside a close contact any nearness of a later day, which must not
+// prolong it. A list is kept for long, so it has the day of the last contact, and no time.
+func (in *listInput) rows(found []*factpb.Found) (rows []listRow) {
+	last := map[string]map[factpb.Person]daykeys.Day{closeContact: {}, spacetime: {}}
 	for _, f := range found {
-		if slices.Contains(in.Without, f.Stay) {
-			continue
+		days := last[spacetime]
+		if slices.Contains(in.Close, f.Stay) {
+			days = last[closeContact]
 		}
-		row := rows[f.Person]
-		if row.Person, row.Reason = identity.Person(f.Person).String(), cmp.Or(row.Reason, spacetime); slices.Contains(in.Close, f.Stay) {
-			row.Reason = closeContact
+		if !slices.Contains(in.Without, f.Stay) {
+			days[f.Person] = max(days[f.Person], daykeys.DayOf(f.At))
 		}
-		row.LastContact = core.Time(max(row.LastContact.UnixMilli(), (daykeys.DayOf(f.At)+1).Start()-1000))
-		rows[f.Person] = row
 	}
-	return slices.SortedFunc(maps.Values(rows), func(a, b listRow) int { return cmp.Compare(a.Person, b.Person) })
+	for reason, days := range last {
+		for p, day := range days {
+			if reason == closeContact || day > last[closeContact][p] {
+				rows = append(rows, listRow{Person: identity.Person(p).String(), Reason: reason, LastContact: core.Time((day + 1).Start() - 1000)})
+			}
+		}
+	}
+	slices.SortFunc(rows, func(a, b listRow) int {
+		return cmp.Or(cmp.Compare(a.Person, b.Person), cmp.Compare(a.Reason, b.Reason))
+	})
+	return rows
 }
 
 // list is POST /v1/searches/{search}/list. Display takes no row on such a list without its proof.

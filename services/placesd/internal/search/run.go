@@ -53,7 +53,7 @@ func (h *Handler) approve(r *http.Request, _ *struct{}) (*answer, error) {
 	var people int
 	err = h.Read(r.Context(), func(held store.Held) error {
 		found, people = h.Find(held, s.Asked, c)
-		ran.Whole = synced && !held.LacksKey(max(daykeys.DayOf(c.SampledAt-infectious), h.Today()-daykeys.Life+1), daykeys.DayOf(c.ReportedAt))
+		ran.Whole = synced && !held.LacksKey(max(daykeys.DayOf(c.SampledAt-infectious)-1, h.Today()-daykeys.Life+1), daykeys.DayOf(c.ReportedAt)+1) // stays cross midnight
 		return nil
 	})
 	switch {
@@ -99,6 +99,7 @@ func (h *Handler) Find(held store.Held, s *factpb.Asked, c placespb.Case) (recor
 		person factpb.Person
 		stay   string
 	}
+	now := h.Now()
 	last, seen, stays := map[meeting][2]*factpb.Visit{}, map[factpb.Person]bool{}, map[*factpb.Visit]string{}
 	for own, other := range visits.Near(held, s.Person, c.SampledAt-infectious, c.ReportedAt, s.Metres) {
 		if slices.Contains(c.Documents, other.Person) {
@@ -110,13 +111,13 @@ func (h *Handler) Find(held store.Held, s *factpb.Asked, c placespb.Case) (recor
 		if day := daykeys.DayOf(own.At); stays[own] == "" {
 			stays[own] = day.String() + "-" + h.Hash("stay", fmt.Sprintln(s.Search, day, own.Venue))[:6]
 		}
-		if m := (meeting{other.Person, stays[own]}); last[m][1] == nil || other.At > last[m][1].At {
+		if m := (meeting{other.Person, stays[own]}); last[m][1] == nil || visits.LastMet(own, other, now) > visits.LastMet(last[m][0], last[m][1], now) {
 			last[m] = [2]*factpb.Visit{own, other}
 		}
 	}
 	for m, pair := range last {
-		f := &factpb.Found{Person: m.person, Search: s.Search, Office: s.Office, Stay: m.stay, Type: cmp.Or(pair[0].Type, visits.Position), At: pair[1].At}
-		records = append(records, recordOf(daykeys.DayOf(min(pair[0].At, f.At)), f))
+		f := &factpb.Found{Person: m.person, Search: s.Search, Office: s.Office, Stay: m.stay, Type: cmp.Or(pair[0].Type, visits.Position), At: visits.LastMet(pair[0], pair[1], now)}
+		records = append(records, recordOf(daykeys.DayOf(min(pair[0].At, pair[1].At)), f))
 	}
 	return records, len(seen)
 }

@@ -34,6 +34,12 @@ const (
 // fed is the group that says which sources have sent rows of a day.
 const fed = "fed"
 
+// fedBefore is the group that carries each source's last day, as its Detail, beyond the key of that day.
+const fedBefore = "fed before"
+
+// silenceNamed is for how many days a source that has stopped is carried.
+const silenceNamed = 90
+
 // Handler answers the routes. It is safe for concurrent use.
 type Handler struct {
 	*core.Core
@@ -118,9 +124,40 @@ func (h *Handler) rowOf(v *access.Visit, held store.Held, in fedRow, kind, detai
 			}
 			records = append(records, recordOf(day, &factpb.Stay{Person: p, City: city.Code, Type: kind, Source: in.Source, Detail: detail}))
 		}
-		row.Facts, err = h.Seal(records...)
+		row.Facts, err = h.Seal(append(records, carried(held, day)...)...)
 		return row, err
 	}
+}
+
+// sentDays are the days that each source is known to have sent, by kind and name.
+func sentDays(held store.Held) map[string]map[string][]daykeys.Day {
+	sent := map[string]map[string][]daykeys.Day{mobile: {}, rail: {}, air: {}}
+	for _, group := range []string{fed, fedBefore} {
+		for day, body := range held.Group(group) {
+			if f, ok := body.(*factpb.Stay); ok && sent[f.Type] != nil {
+				if group == fedBefore {
+					day, _ = daykeys.ParseDay(f.Detail)
+				}
+				sent[f.Type][f.Source] = append(sent[f.Type][f.Source], day)
+			}
+		}
+	}
+	return sent
+}
+
+// carried is what the first rows of a day note of the sources that are behind.
+func carried(held store.Held, day daykeys.Day) (records []store.Record) {
+	for range held.Days(day, day).Group(fed) {
+		return nil
+	}
+	for kind, sources := range sentDays(held) {
+		for name, days := range sources {
+			if last := slices.Max(days); last+1 < day && day < last+silenceNamed {
+				records = append(records, store.Record{Day: day, Group: fedBefore, Name: kind + name, Body: &factpb.Stay{Type: kind, Source: name, Detail: last.String()}})
+			}
+		}
+	}
+	return records
 }
 
 func recordOf(day daykeys.Day, f factpb.Body) store.Record {
@@ -135,14 +172,9 @@ type Source struct {
 	Missing []string `json:"missing"`                 // earlier days without a row
 }
 
-// Sources are all that have sent anything that is kept, as they stand for the days from the first.
+// Sources are all that are known, as they stand for the days from the first.
 func Sources(held store.Held, first, today daykeys.Day) (all []Source) {
-	sent := map[string]map[string][]daykeys.Day{mobile: {}, rail: {}, air: {}}
-	for day, body := range held.Days(0, today).Group(fed) {
-		if f, ok := body.(*factpb.Stay); ok && sent[f.Type] != nil {
-			sent[f.Type][f.Source] = append(sent[f.Type][f.Source], day)
-		}
-	}
+	sent := sentDays(held.Days(0, today))
 	for _, kind := range []string{mobile, rail, air} {
 		if len(sent[kind]) == 0 {
 			all = append(all, Source{Kind: kind, Since: first.String()})
@@ -172,10 +204,10 @@ func (h *Handler) showSources(r *http.Request) (map[string][]Source, error) {
 	})
 }
 
-// Silent counts the sources that have sent neither of the last two days. A day's file comes on the next.
+// Silent counts the sources that have sent neither of the last two days, but one that is kept. A day's file comes on the next.
 func Silent(held store.Held, today daykeys.Day) (n int) {
 	for _, s := range Sources(held, today, today) {
-		if s.Name != "" && s.Since != "" && s.Since < (today-1).String() {
+		if s.Name != "" && s.Since > (today-daykeys.Life+1).String() && s.Since < (today-1).String() {
 			n++
 		}
 	}

@@ -6,9 +6,11 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"time"
 
 	"qianma/cluster/identity"
 	"qianma/cluster/problem"
+	"qianma/display/placespb"
 	"qianma/services/placesd/internal/core"
 	"qianma/services/placesd/internal/factpb"
 	"qianma/services/placesd/internal/store"
@@ -89,14 +91,44 @@ func (h Handler) consent(r *http.Request, in *consentInput) (out core.Written, e
 	if in.Agreed == nil || in.Purpose != Venues && in.Purpose != Position {
 		return out, core.Invalid("purpose is not venues or position, or agreed is missing", "send both")
 	}
+	if !*in.Agreed {
+		return h.withdraw(r, p, in.Purpose)
+	}
 	switch c, err := h.consentOf(r.Context(), p); {
 	case err != nil:
 		return out, err
-	case *in.Agreed && slices.Contains(c.Agreed, in.Purpose):
+	case slices.Contains(c.Agreed, in.Purpose):
 		return h.Commit(r)
-	case *in.Agreed && in.Revision != c.Revision:
+	case in.Revision != c.Revision:
 		return out, errChanged
-	default: // a withdrawal is always written: the other carrier may hold an agreement
-		return h.Commit(r, (&factpb.Consent{Person: p, Purpose: in.Purpose, Agreed: *in.Agreed, After: c.Revision, At: max(h.Now(), c.Revision+1)}).AppendFact(nil))
+	default:
+		return h.Commit(r, c.next(p, in.Purpose, true, h.Now()))
 	}
+}
+
+// next is the fact that follows how a document stands.
+func (c Consent) next(p factpb.Person, purpose string, agreed bool, now int64) []byte {
+	return (&factpb.Consent{Person: p, Purpose: purpose, Agreed: agreed, After: c.Revision, At: max(now, c.Revision+1)}).AppendFact(nil)
+}
+
+var errPartlyWithdrawn = problem.New(problem.Unknown, "it is withdrawn for this document; no display says which others are joined to it", "send the same request again")
+
+// withdraw covers the joined documents too. It always writes: the other carrier may hold an agreement.
+func (h Handler) withdraw(r *http.Request, p factpb.Person, purpose string) (out core.Written, err error) {
+	ctx, cancel := context.WithTimeout(r.Context(), 3*time.Second) // a hung display must not keep this one from being written
+	defer cancel()
+	documents := []factpb.Person{p}
+	unheard := h.Ask(ctx, placespb.MethodDocuments, p[:], &documents)
+	var facts [][]byte
+	for _, one := range documents {
+		c, err := h.consentOf(r.Context(), one)
+		if err != nil {
+			return out, err
+		}
+		facts = append(facts, c.next(one, purpose, false, h.Now()))
+	}
+	if out, err = h.Commit(r, facts...); err == nil && unheard != nil {
+		err = errPartlyWithdrawn
+	}
+	return out, err
 }

@@ -29,6 +29,11 @@ func (b bucket) group() string { return fmt.Sprintf("at %d %d %s", b.hour, uint6
 
 func endOf(v *factpb.Visit) int64 { return v.At + int64(v.Minutes)*minute }
 
+// LastMet is the first moment that two visits which met have in common on their last common day, as of now.
+func LastMet(a, b *factpb.Visit, now int64) int64 {
+	return max(a.At, b.At, daykeys.DayOf(min(endOf(a)-1, endOf(b)-1, now)).Start())
+}
+
 // around are the buckets in which a visit may have met another.
 func around(v *factpb.Visit, radius s1.Angle) (all []bucket) {
 	from, until, cells := v.At-maxMinutes*minute, endOf(v), s2.CellUnion{0}

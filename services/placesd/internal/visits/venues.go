@@ -34,9 +34,9 @@ var privateNames = []struct {
 	kind string
 	name *regexp.Regexp
 }{
-	{"clinic", regexp.MustCompile(`医院|诊所|门诊|卫生院|卫生室|卫生服务|保健院|戒毒|(?i)\b(hospital|clinic)\b`)},
+	{"clinic", regexp.MustCompile(`医院|诊所|门诊|卫生院|卫生室|卫生所|卫生站|卫生中心|卫生服务|医务室|医疗中心|医馆|保健院|戒毒|(?i)\b(hospital|clinic)\b`)},
 	{"law_office", regexp.MustCompile(`律师|律所|法律援助|法律服务|(?i)\blaw (office|firm)\b`)},
-	{"worship", regexp.MustCompile(`教堂|天主堂|礼拜|清真寺|道观|禅院|[寺庙庵]($|[(（])|(?i)\b(church|mosque|temple)\b`)},
+	{"worship", regexp.MustCompile(`教堂|教会|福音堂|天主堂|礼拜|清真寺|道观|禅院|[寺庙庵]($|[(（])|(?i)\b(church|mosque|temple)\b`)},
 }
 
 func isPrivate(v *factpb.Venue) bool { return usualMinutes[v.Type] == 0 }
@@ -80,6 +80,7 @@ func standing(said []*factpb.Venue, poster *factpb.Venue) *factpb.Venue {
 var (
 	errCounty     = problem.New("division_unknown", "division is no county of the province", "write its six digits, as 520103")
 	errEnded      = problem.New("poster_ended", "the venue's poster with this last day was ended", "give it another last day, and print it anew")
+	errCodeTaken  = problem.New("venue_code_taken", "a venue of another name has this code in the county, and their visitors would count as having met", "give it a code of its own; to rename a venue, end its posters first")
 	errNoVenue    = problem.New(problem.NotFound, "the county has no such poster", "take division, venue and until from GET /v1/venues")
 	remarkPrivate = problem.New("diary_only", "by its name or an earlier row it is a place of worship, a clinic or a law office: visits stay on the phones", "if it is none, register it under another code and name")
 )
@@ -113,13 +114,21 @@ func (h Handler) register(v *access.Visit, held store.Held, in *terms) (row core
 	f := in.fact()
 	f.Minutes, f.At = cmp.Or(f.Minutes, usual), h.Now()
 	for _, p := range privateNames {
-		if !isPrivate(f) && p.name.MatchString(f.Name) {
+		if !isPrivate(f) && p.name.MatchString(strings.TrimSpace(f.Name)) {
 			f.Type = p.kind
 		}
 	}
-	switch now := standing(held.Venue(f.County+f.Code), f); {
+	said := held.Venue(f.County + f.Code)
+	isAnother := func(v *factpb.Venue) bool {
+		v = standing(said, v)
+		return v.Name != f.Name && !v.Ended && f.At < v.Until
+	}
+	row.Code, row.Name, row.Clash = f.County+f.Code, f.Name, errCodeTaken
+	switch now := standing(said, f); {
 	case now.Ended:
 		return row, errEnded
+	case slices.ContainsFunc(said, isAnother):
+		return row, errCodeTaken
 	case isPrivate(now) && !isPrivate(f):
 		f.Type = now.Type
 	}
