@@ -31,11 +31,12 @@ const (
 	RetryAfter   = "retry_after"  // every refusal says when to ask again
 	Seats        = "seats"        // none is confirmed twice, and no confirmed booking is lost
 	Areas        = "areas"        // no risk area is lost or doubled, and none that was lifted comes back
+	Vehicles     = "vehicles"     // the same of vehicle passes, and those that were revoked
 	Visits       = "visits"       // a search needs a positive, finds exactly who was there, and lists nobody else
 )
 
 // Optional are checked only in drills that name them: elsewhere nobody need be refused, or book.
-var Optional = []string{RetryAfter, Seats, Areas, Visits}
+var Optional = []string{RetryAfter, Seats, Areas, Vehicles, Visits}
 
 // Names lists those that every drill can be held to.
 var Names = []string{Lost, Linearizable, Receipts, Repeats, Monotonic, StaleGreen, Decided, Equal, Resources}

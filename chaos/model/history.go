@@ -37,6 +37,10 @@ const (
 	Declare  Kind = "declare"  // a risk area, or its grade
 	EndArea  Kind = "end_area" // lift it
 	Areas    Kind = "areas"    // those in force
+
+	IssuePass  Kind = "issue_pass"  // apply for a vehicle pass, agree to it or approve it
+	RevokePass Kind = "revoke_pass" // end it
+	Passes     Kind = "passes"      // those that are not revoked
 )
 
 // Outcome is how an operation ended.
@@ -118,7 +122,8 @@ type Op struct {
 	Receipt *Receipt      `json:"receipt,omitempty"`
 	View    *View         `json:"view,omitempty"`
 	Booking *Booking      `json:"booking,omitempty"`
-	Areas   []string      `json:"areas,omitempty"` // by their words
+	Areas   []string      `json:"areas,omitempty"`  // by their words
+	Passes  []string      `json:"passes,omitempty"` // by their cargo
 }
 
 // History is every operation of a drill. Add is safe for concurrent use; the

@@ -29,11 +29,12 @@ type Shape struct {
 	Batch    int     `yaml:"batch" json:"batch,omitzero"` // rows in a request; 0: each swab its own, as a booth scans
 	Ack      string  `yaml:"ack" json:"ack,omitempty"`
 	People   uint32  `yaml:"people" json:"people,omitzero"`
-	Listed   int     `yaml:"listed" json:"listed,omitzero"` // people who are put on a list before the first step
-	Tested   int     `yaml:"tested" json:"tested,omitzero"` // tests that everybody has had before the traffic begins
-	Seats    int     `yaml:"seats" json:"seats,omitzero"`   // of each slot of a site that people book; 0: nobody books
-	Areas    bool    `yaml:"areas" json:"areas,omitzero"`   // offices declare, regrade and lift risk areas
-	Visits   int     `yaml:"visits" json:"visits,omitzero"` // posters scanned a second; the province needs places
+	Listed   int     `yaml:"listed" json:"listed,omitzero"`     // people who are put on a list before the first step
+	Tested   int     `yaml:"tested" json:"tested,omitzero"`     // tests that everybody has had before the traffic begins
+	Seats    int     `yaml:"seats" json:"seats,omitzero"`       // of each slot of a site that people book; 0: nobody books
+	Areas    bool    `yaml:"areas" json:"areas,omitzero"`       // offices declare, regrade and lift risk areas
+	Vehicles bool    `yaml:"vehicles" json:"vehicles,omitzero"` // offices issue and revoke vehicle passes
+	Visits   int     `yaml:"visits" json:"visits,omitzero"`     // posters scanned a second; the province needs places
 }
 
 // Try is one try of one operation of the load.

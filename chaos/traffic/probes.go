@@ -295,6 +295,9 @@ func (p *Probes) Final(ctx context.Context) error {
 	if p.bigList != "" && c.tell(p.topo.Carriers[0], "/v1/lists/"+p.bigList+"/withdrawal", withdrawal) != model.OK {
 		return fmt.Errorf("the drill's list %s could not be withdrawn", p.bigList)
 	}
+	if err := c.lastVehiclePasses(); err != nil {
+		return err
+	}
 	if err := c.lastAreas(); err != nil {
 		return err
 	}

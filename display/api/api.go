@@ -64,6 +64,7 @@ import (
 	"qianma/display/internal/suppliers"
 	"qianma/display/internal/tasks"
 	"qianma/display/internal/travel"
+	"qianma/display/internal/vehicles"
 	"qianma/display/rules"
 	pb "qianma/middle-store/middlestorepb"
 )
@@ -72,7 +73,7 @@ import (
 var openAPI []byte
 
 // allKinds is every kind of fact of display. A part that declares kinds is listed here.
-var allKinds = rules.Table(peers.Kinds, travel.Kinds, approvals.Kinds, forget.Kinds, listfacts.Kinds, restrictions.Kinds, appeals.Kinds, citizens.Kinds, consent.Kinds, help.Kinds, rounds.Kinds, areas.Kinds, sessions.Kinds, closing.Kinds, keeping.Kinds, suppliers.Kinds, entered.Kinds)
+var allKinds = rules.Table(peers.Kinds, travel.Kinds, approvals.Kinds, forget.Kinds, listfacts.Kinds, restrictions.Kinds, appeals.Kinds, citizens.Kinds, consent.Kinds, help.Kinds, rounds.Kinds, areas.Kinds, vehicles.Kinds, sessions.Kinds, closing.Kinds, keeping.Kinds, suppliers.Kinds, entered.Kinds)
 
 // Machines makes the machine of each shard, with all kinds of fact. The watcher may be nil.
 func Machines(w rules.Watcher) func(shard int) machine.Machine {
@@ -165,6 +166,7 @@ func New(c Config) *API {
 		help.Part(o, a.codes),
 		rounds.Part(o, a.codes),
 		areas.Part(o, a.codes, board, c.AreaReader),
+		vehicles.Part(o, a.codes),
 		peers.Part(o, book, a.exchange.Own),
 		arrivals.Part(o, book, desk),
 		a.exchange.Part(),
@@ -273,6 +275,9 @@ func (a *API) Documents(p identity.Person) ([]identity.Person, error) { return a
 func (a *API) Orders(ctx context.Context) (retention.Orders, error) {
 	o, err := a.keeping.Orders(ctx)
 	o.Travel = o.Travel || a.RunsPlaces != nil && a.RunsPlaces()
+	if err == nil && !o.Travel {
+		o.Travel, err = vehicles.NeedExpiry(a.core)
+	}
 	return o, err
 }
 

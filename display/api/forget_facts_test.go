@@ -101,6 +101,9 @@ func everyKind(dice *rand.Rand, p, relative dpb.Person, at int64) (facts [][]byt
 	add(&dpb.Followed{Person: p, Peer: "120000", Handle: "h", At: at, TakenAt: at, Until: came.Until})
 	add(&dpb.FollowEnded{Peer: "120000", Handle: "h", At: at})
 	add(&dpb.PeerReached{Province: fresh().String()[:6], At: at, Day: "2022-03-01"})
+	lorry := &dpb.VehicleApplied{Pass: fresh(), Crew: []dpb.ID{dpb.ID(relative), dpb.ID(p)}, Office: "520103", Sealed: secret, At: at, Until: came.Until}
+	add(lorry)
+	add(&dpb.VehicleDecided{Pass: lorry.Pass, Crew: lorry.Crew, At: at, Until: lorry.Until})
 
 	order := add(&dpb.PreservationOrdered{Person: p, Others: []dpb.ID{dpb.ID(relative)}, At: at, Ends: at + 365*retention.Day})
 	add(&dpb.PreservationLifted{Person: p, Terms: []dpb.ID{order}, At: at})

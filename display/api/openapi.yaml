@@ -997,6 +997,7 @@ paths:
                         wards: {type: array, items: {type: object}}
                         help: {type: array, items: {type: object}}
                         excuses: {type: array, items: {type: object}}
+                        vehicles: {type: array, items: {$ref: "#/components/schemas/VehiclePass"}}
                         tasks: {type: array, items: {type: object}}
                         consents: {type: array, items: {type: object}}
                         slips: {type: array, items: {type: object}}
@@ -1183,6 +1184,184 @@ paths:
           content:
             application/json:
               schema: {$ref: "#/components/schemas/AreaFile"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/vehicles:
+    post:
+      operationId: applyForVehicle
+      x-roles: [officer, citizen, community]
+      x-scope: person
+      summary: Apply for a vehicle pass; a driver who applies agrees to it
+      description: "Location ends in the id. Refusals: vehicle_plate, vehicle_route, vehicle_dates, vehicle_crew, vehicle_ended, too_many_vehicles."
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Ack"
+        - $ref: "#/components/parameters/Wait"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/VehicleApplication"}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+    get:
+      operationId: vehiclesOfPerson
+      x-roles: [officer, citizen, community]
+      x-scope: person
+      summary: The passes that name a person; for an officer, those of their territory
+      parameters:
+        - {name: person, in: query, required: true, schema: {$ref: "#/components/schemas/Person"}}
+      responses:
+        "200":
+          description: the answer
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/VehiclePasses"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/vehicles/batch:
+    post:
+      operationId: applyForVehicles
+      x-roles: [officer]
+      x-scope: division
+      summary: Apply for many vehicle passes
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Ack"
+        - $ref: "#/components/parameters/Wait"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/VehicleApplications"}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/vehicles/check:
+    post:
+      operationId: checkVehicleApplications
+      x-roles: [officer]
+      x-scope: division
+      summary: Judge a batch of applications, and change nothing
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/VehicleApplications"}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/vehicles/office:
+    get:
+      operationId: vehiclesOfOffice
+      x-roles: [officer, approver]
+      x-scope: division
+      summary: The passes that a territory decides, by county, the latest end first
+      parameters:
+        - {name: division, in: query, schema: {type: string}}
+        - {name: pass, in: query, schema: {type: string}}
+        - {name: after, in: query, schema: {type: string}}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 500}}
+      responses:
+        "200":
+          description: the answer
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/VehiclePasses"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/vehicles/{pass}/agreement:
+    post:
+      operationId: agreeToVehicle
+      x-roles: [officer, citizen, community]
+      x-scope: person
+      summary: Agree that checks of a pass read one's code
+      description: "Refusals: vehicle_unknown, vehicle_ended."
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Ack"
+        - $ref: "#/components/parameters/Wait"
+        - {name: pass, in: path, required: true, schema: {type: string, pattern: "^f_[a-z2-7]{26}$"}}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/VehicleMember"}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/vehicles/{pass}/withdrawal:
+    post:
+      operationId: withdrawFromVehicle
+      x-roles: [officer, citizen, community]
+      x-scope: person
+      summary: Decline or leave a pass, which ends it
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Ack"
+        - $ref: "#/components/parameters/Wait"
+        - {name: pass, in: path, required: true, schema: {type: string, pattern: "^f_[a-z2-7]{26}$"}}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/VehicleMember"}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/vehicles/{pass}/approval:
+    post:
+      operationId: approveVehicle
+      x-roles: [approver]
+      x-scope: division
+      summary: Approve a vehicle pass
+      description: "Refusals: vehicle_awaits_crew, vehicle_own, vehicle_ended."
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Ack"
+        - $ref: "#/components/parameters/Wait"
+        - {name: pass, in: path, required: true, schema: {type: string, pattern: "^f_[a-z2-7]{26}$"}}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/VehicleApproval"}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/vehicles/{pass}/revocation:
+    post:
+      operationId: revokeVehicle
+      x-roles: [officer, approver]
+      x-scope: division
+      summary: Refuse or revoke a vehicle pass, for good
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+        - $ref: "#/components/parameters/Ack"
+        - $ref: "#/components/parameters/Wait"
+        - {name: pass, in: path, required: true, schema: {type: string, pattern: "^f_[a-z2-7]{26}$"}}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/VehicleRevocation"}
+      responses:
+        "200": {$ref: "#/components/responses/Written"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/vehicles/verify:
+    post:
+      operationId: verifyVehicle
+      x-roles: [gate]
+      summary: Judge a sheet by its dates and the crew's present codes; nothing is kept
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/VehicleQuestion"}
+      responses:
+        "200":
+          description: the answer
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/VehicleVerdict"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/rounds:
     post:
@@ -3891,6 +4070,119 @@ components:
         message: {type: string}
         fix: {type: string}
         subject: {type: string}
+    VehicleApplication:
+      type: object
+      additionalProperties: false
+      required: [plate, origin, destination, from, until]
+      properties:
+        document: {$ref: "#/components/schemas/Document"}
+        person: {$ref: "#/components/schemas/Person"}
+        mate: {$ref: "#/components/schemas/VehicleMate"}
+        second_mate: {$ref: "#/components/schemas/VehicleMate"}
+        plate: {type: string}
+        origin: {$ref: "#/components/schemas/Division"}
+        destination: {$ref: "#/components/schemas/Division"}
+        from: {type: string, description: "the first day, as 2022-04-20"}
+        until: {type: string, description: "the last day"}
+        via: {type: string, maxLength: 100}
+        cargo: {type: string, maxLength: 100}
+        operator: {$ref: "#/components/schemas/Operator"}
+        source: {$ref: "#/components/schemas/Division"}
+    VehicleMate:
+      type: object
+      additionalProperties: false
+      required: [number]
+      properties:
+        kind: {type: string, description: "as of a Document; default resident"}
+        number: {type: string}
+        country: {type: string}
+    VehicleApplications:
+      type: object
+      additionalProperties: false
+      required: [rows]
+      properties:
+        rows: {type: array, items: {$ref: "#/components/schemas/VehicleApplication"}}
+    VehicleMember:
+      type: object
+      additionalProperties: false
+      properties:
+        document: {$ref: "#/components/schemas/Document"}
+        person: {$ref: "#/components/schemas/Person"}
+        operator: {$ref: "#/components/schemas/Operator"}
+        source: {$ref: "#/components/schemas/Division"}
+    VehicleApproval:
+      type: object
+      additionalProperties: false
+      properties:
+        operator: {$ref: "#/components/schemas/Operator"}
+        source: {$ref: "#/components/schemas/Division"}
+    VehicleRevocation:
+      type: object
+      additionalProperties: false
+      required: [reason]
+      properties:
+        reason: {type: string, description: "the crew reads it"}
+        operator: {$ref: "#/components/schemas/Operator"}
+        source: {$ref: "#/components/schemas/Division"}
+    VehiclePasses:
+      type: object
+      additionalProperties: false
+      required: [passes]
+      properties:
+        passes: {type: array, items: {$ref: "#/components/schemas/VehiclePass"}}
+        next: {type: string}
+    VehiclePass:
+      type: object
+      additionalProperties: false
+      required: [pass, state, crew]
+      properties:
+        pass: {type: string}
+        plate: {type: string}
+        origin: {$ref: "#/components/schemas/Division"}
+        destination: {$ref: "#/components/schemas/Division"}
+        from: {type: string, description: "the first day, as 2022-04-20"}
+        until: {type: string, description: "the last day"}
+        via: {type: string, maxLength: 100}
+        cargo: {type: string, maxLength: 100}
+        office: {$ref: "#/components/schemas/Division"}
+        state: {type: string, enum: [awaits_crew, awaits_office, approved, revoked, withdrawn, expired]}
+        reason: {type: string}
+        crew: {type: array, items: {$ref: "#/components/schemas/VehicleCrew"}}
+        token: {type: string, description: "the code of the sheet, while the pass is known to be approved"}
+    VehicleCrew:
+      type: object
+      additionalProperties: false
+      properties:
+        number: {type: string, description: "masked"}
+        own: {type: boolean}
+        agreed: {type: boolean}
+        entered_by: {type: string}
+    VehicleQuestion:
+      type: object
+      additionalProperties: false
+      required: [token]
+      properties:
+        token: {type: string}
+        place: {$ref: "#/components/schemas/Division"}
+        negative_within_h: {type: integer, minimum: 0, maximum: 65535}
+    VehicleVerdict:
+      type: object
+      additionalProperties: false
+      required: [instruction]
+      properties:
+        instruction: {type: string, enum: [pass, ask, stop]}
+        reason: {type: string, enum: [crew_code, crew_test, unknown, revoked, withdrawn, expired, not_yet_valid, malformed, unknown_key, bad_signature]}
+        sheet: {$ref: "#/components/schemas/VehicleSheet"}
+    VehicleSheet:
+      type: object
+      additionalProperties: false
+      properties:
+        plate: {type: string}
+        origin: {$ref: "#/components/schemas/Division"}
+        destination: {$ref: "#/components/schemas/Division"}
+        from: {type: string, description: "the first day, as 2022-04-20"}
+        until: {type: string, description: "the last day"}
+        crew: {type: string, description: "the ends of their numbers"}
     AreaFile:
       type: object
       additionalProperties: false

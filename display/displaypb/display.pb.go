@@ -85,11 +85,13 @@ const (
 	KindAreaRegraded         Kind = 111
 	KindAreaLifted           Kind = 112
 	KindAreaEdition          Kind = 113
+	KindVehicleApplied       Kind = 130
+	KindVehicleDecided       Kind = 131
 
-	kindLast = KindAreaEdition
+	kindLast = KindVehicleDecided
 )
 
-var kindNames = [...]string{"unknown", "citizen_applied", "declared", "restricted", "released", "rule_set_published", "guardian_bound", "corrected", "joined", "parted", "discharged", "list_opened", "proposed", "list_approved", "list_withdrawn", "appealed", "appeal_answered", "lead", "followed_up", "documented", "proposal_made", "proposal_decided", "proposal_applied", "release_contested", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "contact_listed", "row_withdrawn", "rows_signed", "list_seen", "lead_matched", "rows_revised", "read_alone", "unknown", "unknown", "appeal_detailed", "declaration_withdrawn", "consented", "help_requested", "declaration_detailed", "request_dated", "unknown", "unknown", "unknown", "unknown", "slip_issued", "session_opened", "session_ended", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "policy_published", "preservation_ordered", "preservation_lifted", "person_erased", "unknown", "closing_ordered", "closing_waited", "closing_called_off", "closing_begun", "unknown", "row_erased", "proposal_cleared", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "exchange_key_made", "peer_decided", "peer_renewed", "peer_reached", "arrived", "arrival_ended", "heard", "set_aside", "followed", "follow_ended", "supplier_named", "supplier_delivered", "test_entered", "entered_test_voided", "unknown", "round_called", "round_ended", "round_excused", "unknown", "unknown", "area_declared", "area_regraded", "area_lifted", "area_edition"}
+var kindNames = [...]string{"unknown", "citizen_applied", "declared", "restricted", "released", "rule_set_published", "guardian_bound", "corrected", "joined", "parted", "discharged", "list_opened", "proposed", "list_approved", "list_withdrawn", "appealed", "appeal_answered", "lead", "followed_up", "documented", "proposal_made", "proposal_decided", "proposal_applied", "release_contested", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "contact_listed", "row_withdrawn", "rows_signed", "list_seen", "lead_matched", "rows_revised", "read_alone", "unknown", "unknown", "appeal_detailed", "declaration_withdrawn", "consented", "help_requested", "declaration_detailed", "request_dated", "unknown", "unknown", "unknown", "unknown", "slip_issued", "session_opened", "session_ended", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "policy_published", "preservation_ordered", "preservation_lifted", "person_erased", "unknown", "closing_ordered", "closing_waited", "closing_called_off", "closing_begun", "unknown", "row_erased", "proposal_cleared", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "exchange_key_made", "peer_decided", "peer_renewed", "peer_reached", "arrived", "arrival_ended", "heard", "set_aside", "followed", "follow_ended", "supplier_named", "supplier_delivered", "test_entered", "entered_test_voided", "unknown", "round_called", "round_ended", "round_excused", "unknown", "unknown", "area_declared", "area_regraded", "area_lifted", "area_edition", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "unknown", "vehicle_applied", "vehicle_decided"}
 
 // String is the kind's name in the contract.
 func (k Kind) String() string {
@@ -535,6 +537,18 @@ func (m *AreaEdition) AppendFact(dst []byte) []byte {
 	return shut(m.Append(dst), start)
 }
 
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *VehicleApplied) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 130)
+	return shut(m.Append(dst), start)
+}
+
+// AppendFact encodes the message as a whole Fact behind dst.
+func (m *VehicleDecided) AppendFact(dst []byte) []byte {
+	dst, start := open(dst, 131)
+	return shut(m.Append(dst), start)
+}
+
 // newBody is an empty message of the kind; nil: there is none.
 func newBody(kind Kind) Body {
 	switch kind {
@@ -678,6 +692,10 @@ func newBody(kind Kind) Body {
 		return new(AreaLifted)
 	case KindAreaEdition:
 		return new(AreaEdition)
+	case KindVehicleApplied:
+		return new(VehicleApplied)
+	case KindVehicleDecided:
+		return new(VehicleDecided)
 	}
 	return nil
 }
@@ -1101,6 +1119,18 @@ func (*AreaEdition) Kind() Kind { return KindAreaEdition }
 
 // PersonOf is nobody.
 func (*AreaEdition) PersonOf() Person { return Person{} }
+
+// Kind is the number of the message.
+func (*VehicleApplied) Kind() Kind { return KindVehicleApplied }
+
+// PersonOf is nobody.
+func (*VehicleApplied) PersonOf() Person { return Person{} }
+
+// Kind is the number of the message.
+func (*VehicleDecided) Kind() Kind { return KindVehicleDecided }
+
+// PersonOf is nobody.
+func (*VehicleDecided) PersonOf() Person { return Person{} }
 
 // A person applied for a code. Name, number and telephone stand only inside
 // sealed: AES-256-GCM, the person's pseudonym as associated data.
@@ -7257,6 +7287,180 @@ func (m *ClosingBegun) read(r reader) bool {
 			m.At = int64(r.v)
 		default:
 			r.skip(0x1e)
+		}
+	}
+	return !r.bad
+}
+
+// A vehicle pass is applied for. The same vehicle, crew, route, cargo and dates are the same pass.
+type VehicleApplied struct {
+	Pass     ID
+	Crew     []ID
+	At       int64
+	From     int64
+	Until    int64
+	Office   string // the county that decides
+	KeyID    string
+	Sealed   []byte // plate, route and cargo
+	Member   uint32 // of the crew, from 1, who applies and so agrees; 0: an office applies
+	Operator string
+}
+
+// Reset empties the message and keeps its memory.
+func (m *VehicleApplied) Reset() { *m = VehicleApplied{Crew: m.Crew[:0]} }
+
+// Append encodes the message behind dst.
+func (m *VehicleApplied) Append(dst []byte) []byte {
+	dst = protowire.AppendBytes(append(dst, 0xa), m.Pass[:])
+	for i := range m.Crew {
+		dst = protowire.AppendBytes(append(dst, 0x12), m.Crew[i][:])
+	}
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.At))
+	}
+	if m.From != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x20), uint64(m.From))
+	}
+	if m.Until != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x28), uint64(m.Until))
+	}
+	if len(m.Office) > 0 {
+		dst = protowire.AppendString(append(dst, 0x32), m.Office)
+	}
+	if len(m.KeyID) > 0 {
+		dst = protowire.AppendString(append(dst, 0x3a), m.KeyID)
+	}
+	if len(m.Sealed) > 0 {
+		dst = protowire.AppendBytes(append(dst, 0x42), m.Sealed)
+	}
+	if m.Member != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x48), uint64(m.Member))
+	}
+	if len(m.Operator) > 0 {
+		dst = protowire.AppendString(append(dst, 0x52), m.Operator)
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *VehicleApplied) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *VehicleApplied) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			r.fill(m.Pass[:])
+		case 2<<3 | length:
+			m.Crew = grow(m.Crew)
+			r.fill(m.Crew[len(m.Crew)-1][:])
+		case 3<<3 | varint:
+			m.At = int64(r.v)
+		case 4<<3 | varint:
+			m.From = int64(r.v)
+		case 5<<3 | varint:
+			m.Until = int64(r.v)
+		case 6<<3 | length:
+			m.Office = r.string()
+		case 7<<3 | length:
+			m.KeyID = r.string()
+		case 8<<3 | length:
+			m.Sealed = r.bytes()
+		case 9<<3 | varint:
+			m.Member = uint32(r.v)
+		case 10<<3 | length:
+			m.Operator = r.string()
+		default:
+			r.skip(0x7fe)
+		}
+	}
+	return !r.bad
+}
+
+// Something is decided about a vehicle pass. It repeats crew and end, to be erased and to expire with it.
+type VehicleDecided struct {
+	Pass     ID
+	Crew     []ID
+	At       int64
+	Until    int64
+	Act      string // agreed, withdrawn, approved, revoked
+	Member   uint32 // of the crew, from 1, who agrees or withdraws
+	Operator string // the officer; none where the member did it
+	KeyID    string
+	Sealed   []byte // the reason of a revocation
+}
+
+// Reset empties the message and keeps its memory.
+func (m *VehicleDecided) Reset() { *m = VehicleDecided{Crew: m.Crew[:0]} }
+
+// Append encodes the message behind dst.
+func (m *VehicleDecided) Append(dst []byte) []byte {
+	dst = protowire.AppendBytes(append(dst, 0xa), m.Pass[:])
+	for i := range m.Crew {
+		dst = protowire.AppendBytes(append(dst, 0x12), m.Crew[i][:])
+	}
+	if m.At != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x18), uint64(m.At))
+	}
+	if m.Until != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x20), uint64(m.Until))
+	}
+	if len(m.Act) > 0 {
+		dst = protowire.AppendString(append(dst, 0x2a), m.Act)
+	}
+	if m.Member != 0 {
+		dst = protowire.AppendVarint(append(dst, 0x30), uint64(m.Member))
+	}
+	if len(m.Operator) > 0 {
+		dst = protowire.AppendString(append(dst, 0x3a), m.Operator)
+	}
+	if len(m.KeyID) > 0 {
+		dst = protowire.AppendString(append(dst, 0x42), m.KeyID)
+	}
+	if len(m.Sealed) > 0 {
+		dst = protowire.AppendBytes(append(dst, 0x4a), m.Sealed)
+	}
+	return dst
+}
+
+// Decode reads the message, into the memory that m holds. Its byte slices alias p.
+func (m *VehicleDecided) Decode(p []byte) error {
+	m.Reset()
+	if !m.read(reader{buf: p, copied: string(p), end: len(p)}) {
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (m *VehicleDecided) read(r reader) bool {
+	for r.next() {
+		switch r.key {
+		case 1<<3 | length:
+			r.fill(m.Pass[:])
+		case 2<<3 | length:
+			m.Crew = grow(m.Crew)
+			r.fill(m.Crew[len(m.Crew)-1][:])
+		case 3<<3 | varint:
+			m.At = int64(r.v)
+		case 4<<3 | varint:
+			m.Until = int64(r.v)
+		case 5<<3 | length:
+			m.Act = r.string()
+		case 6<<3 | varint:
+			m.Member = uint32(r.v)
+		case 7<<3 | length:
+			m.Operator = r.string()
+		case 8<<3 | length:
+			m.KeyID = r.string()
+		case 9<<3 | length:
+			m.Sealed = r.bytes()
+		default:
+			r.skip(0x3fe)
 		}
 	}
 	return !r.bad

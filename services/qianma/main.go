@@ -95,6 +95,7 @@ type commands struct {
 	List      officer.List      `cmd:"" group:"work" help:"Look at lists of people who are restricted together, approve and withdraw them."`
 	Round     officer.Round     `cmd:"" group:"work" help:"Call a round of tests, follow it, and list who missed it."`
 	Area      officer.Area      `cmd:"" group:"work" help:"Declare, regrade, lift and list risk areas."`
+	Vehicle   officer.Vehicle   `cmd:"" group:"work" help:"Apply for, approve, revoke and list passes for freight vehicles."`
 	Figures   officer.Figures   `cmd:"" group:"work" help:"Count everybody by county, colour and reason."`
 	Report    officer.Report    `cmd:"" group:"work" help:"Count who is restricted, and who came and was freed since the evening before."`
 	Consent   officer.Consent   `cmd:"" group:"work" help:"Enter, show and end a person's consent to a guardian, a community worker or a group."`

@@ -112,6 +112,7 @@ func TestDemo(t *testing.T) {
 	})
 	t.Run("booking", func(t *testing.T) { browse(t).bookAndBeSwabbed(links) })
 	t.Run("areas", func(t *testing.T) { browse(t).areasOfTheDemo(&world{t: t, data: w.data, enforced: true}, links) })
+	t.Run("vehicles", func(t *testing.T) { browse(t).vehiclesOfTheDemo(&world{t: t, data: w.data, enforced: true}, links) })
 	t.Run("visitors", func(t *testing.T) { browse(t).visitors(&world{t: t, data: w.data, enforced: true}) })
 	t.Run("trips", func(t *testing.T) { browse(t).tripsOfTheDemo(links) })
 	t.Run("contact", func(t *testing.T) { browse(t).contactOfTheDemo(&world{t: t, data: w.data, enforced: true}, links) })

@@ -7,6 +7,7 @@ import (
 	"qianma/display/internal/code"
 	"qianma/display/internal/kinds"
 	"qianma/display/internal/restrictions"
+	"qianma/display/internal/vehicles"
 	"qianma/display/placespb"
 )
 
@@ -71,8 +72,9 @@ type Document struct {
 	Audit        []audit.Entry `json:"audit,omitempty"`
 	GateLooks    int           `json:"gate_looks"`
 
-	Travel arrivals.Answer  `json:"travel,omitzero"`
-	Places *placespb.Export `json:"places,omitempty"` // visits are only counted: a file can be demanded of its owner
+	Travel   arrivals.Answer   `json:"travel,omitzero"`
+	Vehicles []vehicles.Answer `json:"vehicles,omitempty"`
+	Places   *placespb.Export  `json:"places,omitempty"` // visits are only counted: a file can be demanded of its owner
 }
 
 // EnteredTest is one of another province that an office has entered from its report.

@@ -18,6 +18,7 @@ import (
 	"qianma/display/internal/rounds"
 	"qianma/display/internal/sessions"
 	"qianma/display/internal/stored"
+	"qianma/display/internal/vehicles"
 	"qianma/display/rules"
 	"qianma/display/vault"
 )
@@ -73,6 +74,7 @@ func (d *document) addHeld() {
 		add(d, &d.Excuses, f.At, Excuse{rest.FormatTime(f.At), f.Round.String(), f.Title, f.Source})
 	})
 	d.Travel = arrivals.Of(d.h.Core, peers.NewBook(d.h.Core), d.held, !d.joined, identity.Person(d.id))
+	d.Vehicles = vehicles.Of(d.h.Core, d.held, identity.Person(d.id))
 	help.Each(d.shard, d.id, func(id displaypb.ID, f *displaypb.HelpRequested) {
 		said := d.unseal(d.id, f.KeyID, f.Sealed)
 		add(d, &d.Help, f.At, Help{contactOf(f.At, said, f.Division), id.String(), f.Need, f.Urgent, said.Note})

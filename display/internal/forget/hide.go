@@ -137,7 +137,7 @@ func (h hiding) row(key, value []byte) (_ []byte, shown bool) {
 			return nil, false
 		}
 		return h.fact(value)
-	case stored.SpaceCitizen, stored.SpaceRound, stored.SpaceAppeal, spaceAppealDetail, spaceHelp, spaceHolder, spaceConsent, spaceSession:
+	case stored.SpaceCitizen, stored.SpaceRound, stored.SpaceVehicle, stored.SpaceAppeal, spaceAppealDetail, spaceHelp, spaceHolder, spaceConsent, spaceSession:
 		return h.fact(value)
 	}
 	return value, true

@@ -157,6 +157,10 @@ func lifeOf(body displaypb.Body) life {
 		return of(f.At).lasting(f.Until)
 	case *displaypb.FollowEnded: // its period outlasts the question's term
 		return of(f.At)
+	case *displaypb.VehicleApplied:
+		return of(f.At).joinedTo(f.Crew).lasting(f.Until)
+	case *displaypb.VehicleDecided:
+		return of(f.At).joinedTo(f.Crew).lasting(f.Until)
 	case *displaypb.PeerReached:
 		return of(f.At)
 

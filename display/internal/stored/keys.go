@@ -34,6 +34,7 @@ const (
 	SpaceNumber  = 'n'
 	SpaceRound   = 'O' // package rounds has its keys
 	SpaceArea    = 'G' // package areas has its keys
+	SpaceVehicle = 'V' // package vehicles has its keys
 )
 
 // HomeKey is that of where a list says that a person lives.

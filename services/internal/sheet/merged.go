@@ -135,10 +135,10 @@ func isDitto(cell string) bool {
 }
 
 // repeats reports whether a column may have the same value in many rows. Nobody's
-// number has, and the empty cell of a site, a risk area, a trip or a venue is not its neighbour's.
+// number has, and the empty cell of a site, a risk area, a vehicle, a trip or a venue is not its neighbour's.
 func (k *Kind) repeats(c int) bool {
 	field := k.columns[c].field
-	return k.columns[c].required && field != documentNumber && k.Name != Sites.Name && k.Name != RiskAreas.Name && k.Subsystem != Stays.Subsystem || field == "evidence"
+	return k.columns[c].required && field != documentNumber && k.Name != Sites.Name && k.Name != RiskAreas.Name && k.Name != Vehicles.Name && k.Subsystem != Stays.Subsystem || field == "evidence"
 }
 
 // isPersonal reports whether a column says who somebody is.

@@ -64,7 +64,7 @@ const adds = "adds"
 
 // KindNamed finds what a file holds by the name of it.
 func KindNamed(name string) (Kind, bool) {
-	for _, k := range []Kind{Restrictions, Sites, Stays, Passengers, Venues} {
+	for _, k := range []Kind{Restrictions, Sites, Stays, Passengers, Venues, Vehicles} {
 		if k.Name == name {
 			return k, true
 		}

@@ -203,7 +203,7 @@ func (t *tableRows) isUnused(cells []string) bool {
 			continue
 		}
 		switch t.field(i) {
-		case "tube", "outcome", "person", "phone", "name", "hours", "words", "township", "city", "sim", "to", "venue", documentNumber, dropped:
+		case "tube", "outcome", "person", "phone", "name", "hours", "words", "township", "city", "sim", "to", "venue", "plate", documentNumber, dropped:
 			return false
 		case unknown:
 			if len(cell) > 6 || !isDigits(strings.TrimSuffix(cell, ".0")) {

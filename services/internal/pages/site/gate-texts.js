@@ -2,6 +2,11 @@
 "use strict";
 
 Object.assign(TEXTS.zh, {
+  scanCrew: "请逐人扫码", crewEnding: (tails) => `司乘证件尾号 ${tails}`,
+  vehicleSteps: {
+    pass: "核对车牌和司乘人员。行程卡带星号不是拦阻的理由", offline: "通行证签名有效，在有效期内。未联网，无法得知是否已撤销，也不知道司乘人员的码：请核对车牌和证件", unknown: "通行证或司乘人员的最新情况不详",
+    crew_code: "有司乘人员的码不符合要求：请逐人扫码", crew_test: "有司乘人员的核酸不符合本点要求", revoked: "通行证已撤销", withdrawn: "通行证已作废", expired: "通行证已过期", not_yet_valid: "通行证尚未生效",
+  },
   gate: "查验", ready: "请扫码，或输入证件号码", counted: (n) => `今日已查 ${n} 人`, reset: "清零", keysAge: (t) => `断网时也能验码（${t} 更新）`, keysNone: "断网时还不能验码：请先联网一次",
   keysOld: "超过七天没有联网，不能验码：请联网", pass: "可以通行", passDoubt: "核对证件后通行", stop: "不可通行", ask: "暂缓通行", unsure: "无法判断：请登记姓名和证件", valid: "有效",
   invalid: "无效的码", compareCard: "刷证件可核对是否本人", sameCard: "与证件相符", otherCard: "码不是持证人的", expiredCode: "码已过期：请对方刷新", offlineKind: "离线码",
@@ -26,6 +31,11 @@ Object.assign(TEXTS.zh, {
 });
 
 Object.assign(TEXTS.en, {
+  scanCrew: "Scan each one's code", crewEnding: (tails) => `crew's IDs ${tails}`,
+  vehicleSteps: {
+    pass: "Compare plate and crew. A star on a trip card is no ground to stop them", offline: "The sheet is genuine and in date. Without a network, a revocation and the crew's codes are not known. Compare plate and IDs", unknown: "The present state of the pass or its crew is not known",
+    crew_code: "A code of the crew does not pass. Scan each", crew_test: "One of the crew lacks the test that this checkpoint asks for", revoked: "The pass is revoked", withdrawn: "The pass was withdrawn", expired: "The pass has expired", not_yet_valid: "The pass has not begun",
+  },
   gate: "Gate", ready: "Scan a code, or type a document's number", counted: (n) => `${n} checked today`, reset: "Reset",
   keysAge: (t) => `Codes can be checked offline (updated ${t})`, keysNone: "No keys: nothing can be checked offline",
   keysOld: "The keys are too old to decide offline: connect this device", pass: "Pass", passDoubt: "Compare the document, then pass",

@@ -55,15 +55,15 @@ function say(colour, shape, what, more, doubt) {
 }
 
 // answered fills the screen with an answer for a moment. One that lets somebody pass
-// goes away by itself; the others stay until the next code.
-function answered(kind) {
+// goes away by itself, after stays ms if that is given; the others stay until the next code.
+function answered(kind, stays) {
   signal(kind);
   count.n++;
   store.write("count", count);
   before = T().previous(clock(time.now()), $("say").textContent);
   document.body.dataset.full = "true";
   clearTimeout(timer);
-  timer = setTimeout(kind === "good" ? ready : small, AGAIN);
+  timer = setTimeout(kind === "good" ? ready : small, (kind === "good" && stays) || AGAIN);
 }
 
 function small() { document.body.dataset.full = "false"; }
@@ -209,6 +209,7 @@ async function check(text) {
     small();
   }, 300);
   if (/^QM\d:/i.test(text)) await checkCode(text.toUpperCase());
+  else if (/^QV1:/i.test(text)) await checkVehicle(text.toUpperCase());
   else if (/^p_/i.test(text)) await checkPaper(readCard(text));
   else await checkCard(text);
   clearTimeout(slow);

@@ -71,7 +71,7 @@ function refusal(e) {
   const { office, followed_until } = e.problem.details || {};
   if (followed_until) return dotted(word("refusals", e.code), ui.t("followedAtMost", followed_until));
   if (office) return ui.t("matterOf", placeName(office));
-  const code = (e.problem.details || {}).cause || e.code, table = ["refusals", "grantRefusals", "outsideRefusals", "arrivalCodes"].find((name) => T()[name][code]);
+  const code = (e.problem.details || {}).cause || e.code, table = ["refusals", "grantRefusals", "outsideRefusals", "arrivalCodes", "vehicleCodes"].find((name) => T()[name][code]);
   return table ? word(table, code) : !T().errors[e.code] && e.problem.message && faultOf(e.problem);
 }
 

@@ -5,7 +5,7 @@ const DESK = ["officer", "approver"];
 const NAVIGATION = [
   ["today", "navToday", DESK], ["tasks", "navTasks", DESK], ["approvals", "navApprovals"], ["appeals", "navAppeals", DESK],
   ["person", "navPerson", ["officer"]], ["upload", "navUpload", ["officer"]], ["lists", "navLists", DESK], ["restricted", "navRestricted", DESK], ["rounds", "navRounds", DESK],
-  ["searches", "navSearches", DESK], ["venues", "navVenues", ["officer"]],
+  ["searches", "navSearches", DESK], ["venues", "navVenues", ["officer"]], ["vehicles", "navVehicles", DESK],
   ["areas", "navAreas", DESK], ["sites", "navSites", ["officer"]], ["figures", "navFigures"], ["report", "navReport"], ["rules", "navRules"], ["grants", "navGrants", ["operator"]],
   ["peers", "navPeers"],
 ];

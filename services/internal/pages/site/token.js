@@ -61,20 +61,24 @@ class Reader {
 const head = (major, n) => n < 24 ? [major << 5 | n] : [major << 5 | 24, n];
 const bstr = (b) => head(2, b.length).concat(Array.from(b));
 
-// parse is a code's statement with what its signature covers; null for what is no code.
+// parseEnvelope is the values behind a prefix, with what their signature covers. It throws at anything else.
+function parseEnvelope(text) {
+  if (text.length > 512) throw new Error("long");
+  const bytes = unbase45(text.slice(4)), r = new Reader(bytes), [signedHead, , payload, signature] = r.next();
+  const [, algorithm, , kid] = new Reader(signedHead).next(), values = new Reader(payload).next();
+  if (r.i !== bytes.length || algorithm !== -8) throw new Error("form");
+  const covered = [].concat([0x84], head(3, 10), Array.from("Signature1", (c) => c.charCodeAt(0)), bstr(signedHead), [0x40], bstr(payload));
+  return { values, signature, kid: Array.from(kid, (b) => ("0" + b.toString(16)).slice(-2)).join(""), covered: new Uint8Array(covered) };
+}
+
+// parseToken is a code's envelope with its claims; null for what is no code.
 function parseToken(text) {
-  const layout = ["QM1:", "QM2:"].indexOf(text.slice(0, 4)) + 1;
-  const bytes = layout && text.length <= 512 ? unbase45(text.slice(4)) : null;
-  if (!bytes) return null;
+  const layout = ["QM1:", "QM2:"].indexOf(text.slice(0, 4)) + 1, claims = {};
   try {
-    const r = new Reader(bytes), [signedHead, , payload, signature] = r.next();
-    const [, algorithm, , kid] = new Reader(signedHead).next(), values = new Reader(payload).next();
-    if (r.i !== bytes.length || values.length !== CLAIMS.length - 2 + layout || algorithm !== -8) return null;
-    const claims = {};
-    CLAIMS.forEach((name, i) => { claims[name] = values[i]; });
+    const envelope = parseEnvelope(text);
+    CLAIMS.forEach((name, i) => { claims[name] = envelope.values[i]; });
     claims.colour = COLOURS[claims.colour];
-    const covered = [].concat([0x84], head(3, 10), Array.from("Signature1", (c) => c.charCodeAt(0)), bstr(signedHead), [0x40], bstr(payload));
-    return claims.colour ? { claims, signature, kid: Array.from(kid, (b) => ("0" + b.toString(16)).slice(-2)).join(""), covered: new Uint8Array(covered) } : null;
+    return layout && envelope.values.length === CLAIMS.length - 2 + layout && claims.colour ? { claims, ...envelope } : null;
   } catch (e) {
     return null;
   }
@@ -100,13 +104,19 @@ async function signed(key, token) {
   return nacl.sign.detached.verify(token.covered, token.signature, raw);
 }
 
+// signatureFault is why an envelope is not its issuer's; "": it is.
+async function signatureFault(envelope, { issuer, issued }, keys) {
+  const key = keys.find((k) => k.kid === envelope.kid && k.alg === "EdDSA" && k.carrier === issuer);
+  if (!key || 1000 * issued < Date.parse(key.not_before) || 1000 * issued >= Date.parse(key.not_after)) return "unknown_key";
+  return await signed(key, envelope) ? "" : "bad_signature";
+}
+
 // checkOffline says whether a code counts, by the keys at hand: {valid, reason, claims}.
 async function checkOffline(text, keys) {
   const token = parseToken(text);
   if (!token) return { valid: false, reason: "malformed" };
-  const c = token.claims, key = keys.find((k) => k.kid === token.kid && k.alg === "EdDSA" && k.carrier === c.issuer);
-  if (!key || 1000 * c.issued < Date.parse(key.not_before) || 1000 * c.issued >= Date.parse(key.not_after)) return { valid: false, reason: "unknown_key" };
-  if (!(await signed(key, token))) return { valid: false, reason: "bad_signature" };
+  const c = token.claims, reason = await signatureFault(token, c, keys);
+  if (reason) return { valid: false, reason };
   const claims = { colour: c.colour, kind: c.kind === 2 ? "offline" : "online", stale: Boolean(c.flags & 1), holder: c.holder, issued_at: 1000 * c.issued, expires_at: 1000 * c.expires };
   const steps = c.flags >> 2; // of two hours, as display/token has them
   Object.assign(claims, { under_management: Boolean(c.flags & 2) }, steps ? { negative_within_h: steps === 63 ? 0 : 2 * steps } : {});

@@ -32,6 +32,7 @@ type Command struct {
 	Stays         staysCommand        `cmd:"" help:"Upload in which cities a telephone company's customers were, for their trip cards."`
 	Passengers    passengersCommand   `cmd:"" help:"Upload journeys by rail or air, for the passengers' trip cards."`
 	Venues        venuesCommand       `cmd:"" help:"Register venues, which then have posters."`
+	Vehicles      fileCommand         `cmd:"" help:"Apply for the vehicle passes of a haulier's table. Each of a crew then agrees."`
 	Watch         watchCommand        `cmd:"" help:"Upload every file that is put into a folder, until it is ended."`
 	Resume        resumeCommand       `cmd:"" help:"Go on with every file that the spool still holds."`
 	Undo          undo.Command        `cmd:"" help:"Take a wrong upload back: what came from a source in a span of time, a correction for each row."`
@@ -66,9 +67,10 @@ type fileCommand struct {
 	kept     int // rows that are neither rejected nor omitted
 }
 
-// BeforeApply tells the three uploads apart by the place they stand at.
+// BeforeApply tells the plain uploads apart by the place they stand at.
 func (c *Command) BeforeApply() error {
 	c.Registrations.kind, c.Results.kind, c.Doses.kind = sheet.Kinds["registrations"], sheet.Kinds["results"], sheet.Kinds["doses"]
+	c.Vehicles.kind = sheet.Vehicles
 	return nil
 }
 

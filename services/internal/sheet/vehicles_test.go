@@ -1,0 +1,20 @@
+package sheet
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestAHauliersTable(t *testing.T) {
+	const row = "贵A12345,440524188001010014,11010519491231002X,云岩区,510104,2022/4/20,2022年4月26日\n"
+	table, err := OpenBytes([]byte("车牌号,押运员身份证号,司机身份证号,起运地,目的地,开始日期,有效期至\n"+row), Vehicles, Options{})
+	var got string
+	if err == nil {
+		err = table.Each(func(r Row) error { got += string(r.JSON); return nil })
+	}
+	for _, want := range []string{`"second_mate":{"number":"440524188001010014"}`, `"resident","number":"11010519491231002X"`, `"origin":"520103"`, `"until":"2022-04-26"`} {
+		if err != nil || !strings.Contains(got, want) {
+			t.Errorf("%s lacks %s: %v", got, want, err)
+		}
+	}
+}
