@@ -3024,7 +3024,7 @@ paths:
       description: >
         Two people of the person's county answer for it. The row has the remark person_erased, with details.gone_by. Where another person's record names them it also has
         own_gone_by, and gone_by only if measures have a period. Refusals: grant_shared, person_unknown, person_preserved,
-        person_restricted, person_followed, decision_waits, person_coloured, result_awaited; at the approval they are details.cause of proposal_outdated.
+        person_restricted, person_followed, arrival_open, decision_waits, person_coloured, result_awaited; at the approval they are details.cause of proposal_outdated.
         While data is stale or the other carrier does not answer: unavailable.
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
@@ -4393,7 +4393,7 @@ components:
         [confirmed, asymptomatic, initial_positive, close_contact, secondary_contact, entrant, spacetime, sealed_zone, control_zone,
          risk_area, symptomatic, recovered, missed_test, restricted, positive, pool_positive_retest, results_conflict,
          inconclusive_retest, invalid_sample, result_pending, negative_valid, negative_expired, never_tested, no_valid_result,
-         declared_symptoms, declared_contact, data_missing, data_too_old, data_stale, data_last_known, tests_cut, restrictions_stale, older_than_seen]
+         declared_symptoms, declared_contact, local_test_needed, data_missing, data_too_old, data_stale, data_last_known, tests_cut, restrictions_stale, older_than_seen]
     Source:
       type: string
       enum: [middle_store, other_carrier, last_known, none]

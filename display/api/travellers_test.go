@@ -307,6 +307,7 @@ func TestExchangeAPeerBringsNobodyBack(t *testing.T) {
 	n.after(0)
 	late := tianjin.exports(guizhou)
 	tianjin.stops(1, `"accepted":1`)
+	guizhou.stops(1, `"accepted":1`)
 	n.after(0)
 	guizhou.erases(guizhou.person(1))
 	tianjin.clock.Advance(2 * time.Minute)

@@ -8,6 +8,7 @@ type Ending struct {
 	Apart     int64 // each so long after the one before that counts, milliseconds
 	Pools     bool  // a negative pool counts too
 	By        int64 // sampled no later than this moment; 0: at any
+	Term      int64 // the end of the restriction. A negative that lapses sooner does not count: it would come back
 	// Or is another condition that ends the restriction too; nil: there is none.
 	Or *Ending
 }
@@ -16,10 +17,15 @@ type Ending struct {
 // Whatever is found between them begins the count anew. Nothing of it is written
 // down, so a negative that is voided brings the restriction back.
 func (e *Ending) Reached(tests []Test, now int64) bool {
-	return e.met(tests, now) || e.Or != nil && e.Or.Reached(tests, now)
+	return e.reachedUntil(tests, now, e.Term)
 }
 
-func (e *Ending) met(tests []Test, now int64) bool {
+// reachedUntil counts the negatives that are held until some time.
+func (e *Ending) reachedUntil(tests []Test, now, until int64) bool {
+	return e.met(tests, now, until) || e.Or != nil && e.Or.reachedUntil(tests, now, until)
+}
+
+func (e *Ending) met(tests []Test, now, until int64) bool {
 	if e.Negatives == 0 {
 		return false
 	}
@@ -34,7 +40,7 @@ func (e *Ending) met(tests []Test, now int64) bool {
 		}
 		switch t.Outcome {
 		case OutcomeNegative:
-			if (t.Single || e.Pools) && (count == 0 || t.Sampled-last >= e.Apart) {
+			if (t.Single || e.Pools) && t.lasts(until) && (count == 0 || t.Sampled-last >= e.Apart) {
 				count, last = count+1, t.Sampled
 			}
 		case OutcomePositive, OutcomeConflict, OutcomeInconclusive:

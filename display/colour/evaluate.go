@@ -1,5 +1,7 @@
 package colour
 
+import "slices"
+
 // Restriction is a restriction that no release has named. Whether it holds at
 // a moment is decided by From and Until.
 type Restriction struct {
@@ -132,6 +134,15 @@ func (rs *RuleSet) weighRestrictions(in *Input, v *Verdict) {
 			}
 		}
 		v.because(why)
+		if in.Known && why.Scope == "" && r.Ends.reachedUntil(in.Tests, in.Now, 0) {
+			v.askForLocalTest()
+		}
+	}
+}
+
+func (v *Verdict) askForLocalTest() {
+	if !slices.ContainsFunc(v.Reasons, func(r Reason) bool { return r.Code == LocalTestNeeded }) {
+		v.because(Reason{Code: LocalTestNeeded})
 	}
 }
 
@@ -170,6 +181,9 @@ func (rs *RuleSet) weighTests(in *Input, v *Verdict) {
 		add(s.negative, NegativeValid, Green)
 	default:
 		add(s.negative, NegativeExpired, Green)
+	}
+	if s.outlasted != nil && (s.outlasted == s.open || s.outlasted == s.inconclusive) {
+		v.askForLocalTest()
 	}
 	add(s.pending, ResultPending, 0)
 	add(s.invalid, InvalidSample, 0)

@@ -27,7 +27,10 @@ type Test struct {
 	Discharged bool
 	Entered    bool   // by two people, from a report
 	Province   string // that made it; "": this one
+	Lapses     int64  // from when a test that was heard may be forgotten; 0: it is kept while it matters
 }
+
+func (t *Test) lasts(until int64) bool { return t.Lapses == 0 || t.Lapses >= until }
 
 // counted is the time from which the rule set counts validity. A time that was
 // never told falls back to an earlier step, which only makes the result older.
@@ -69,6 +72,7 @@ type standing struct {
 	negative     *Test // the newest by the time that counts
 	invalid      *Test // the newest tube of all, and it could not be tested
 	pending      *Test // the newest tube of all, and it has no result
+	outlasted    *Test // the finding that a retest would have settled, were that kept for as long
 }
 
 // assess folds the tests, newest sampled first, into a standing.
@@ -134,12 +138,21 @@ func (s *standing) negate(rs *RuleSet, t *Test) {
 	if s.negative == nil || t.counted(from) >= s.negative.counted(from) {
 		s.negative = t
 	}
-	if s.open != nil && t.Single && t.Sampled > s.openLast {
+	if s.open != nil && t.Single && t.Sampled > s.openLast && s.settles(t, s.open, s.openLast+max(rs.ready.poolPositive.ms, rs.ready.conflict.ms)) {
 		s.open = nil
 	}
-	if s.inconclusive != nil && t.Sampled > s.inconclusive.Sampled {
+	if s.inconclusive != nil && t.Sampled > s.inconclusive.Sampled && s.settles(t, s.inconclusive, s.inconclusive.Sampled+rs.ready.inconclusive.ms) {
 		s.inconclusive = nil
 	}
+}
+
+// settles reports whether a retest is kept for as long as a finding colours. What one province has stated goes together.
+func (s *standing) settles(retest, finding *Test, until int64) bool {
+	if retest.lasts(until) || finding.Lapses != 0 && (finding.Province == retest.Province || retest.lasts(finding.Lapses)) {
+		return true
+	}
+	s.outlasted = finding
+	return false
 }
 
 // reopen keeps the open tube that asks for the higher level; of equals, the

@@ -34,6 +34,7 @@ const (
 	NoResult         Code = "no_valid_result"
 	DeclaredSymptoms Code = "declared_symptoms"
 	DeclaredContact  Code = "declared_contact"
+	LocalTestNeeded  Code = "local_test_needed"
 
 	DataMissing       Code = "data_missing"
 	DataTooOld        Code = "data_too_old"
@@ -49,7 +50,7 @@ var codes = [...]Code{Confirmed, Asymptomatic, InitialPositive, CloseContact, Se
 	ControlZone, RiskArea, Symptomatic, Recovered, MissedTest, Restricted,
 	Positive, PoolPositive, ResultsConflict, Inconclusive, InvalidSample, ResultPending, NegativeValid, NegativeExpired, NeverTested, NoResult,
 	DeclaredSymptoms, DeclaredContact,
-	DataMissing, DataTooOld, DataStale, DataLastKnown, TestsCut, RestrictionsStale, OlderThanSeen}
+	DataMissing, DataTooOld, DataStale, DataLastKnown, TestsCut, RestrictionsStale, OlderThanSeen, LocalTestNeeded}
 
 const codeCount = len(codes)
 
@@ -96,6 +97,7 @@ var defaultWords = map[Code]Text{
 	NoResult:         {"没有仍然有效的检测结果", "No test on record still counts"},
 	DeclaredSymptoms: {"本人申报有症状，申报时间{since}", "You declared symptoms, {since}"},
 	DeclaredContact:  {"本人申报有接触史，申报时间{since}", "You declared contact with a case, {since}"},
+	LocalTestNeeded:  {"外省阴性结果的保存期不足，不能据此解除，请在本省检测", "Your negative from another province is not kept long enough to end this: take a test here"},
 
 	DataMissing:       {"暂时查不到检测数据，不能作为绿码依据", "Test data cannot be reached now: this is no ground for green"},
 	DataTooOld:        {"检测数据截至{since}，时间过久，不能作为绿码依据", "Test data ends at {since}, too old to be a ground for green"},

@@ -25,6 +25,7 @@ func OwnEnding(f *displaypb.Restricted) colour.Ending {
 // EndingOf is that condition, or any that tests had met under an earlier edition.
 func EndingOf(f *displaypb.Restricted) colour.Ending {
 	ends := OwnEnding(f)
+	ends.Term = f.Until
 	for _, met := range MetEndings(f) {
 		met.Or, ends.Or = ends.Or, &met
 	}

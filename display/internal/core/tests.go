@@ -36,11 +36,14 @@ func IsOutside(tube string) bool {
 	return strings.HasPrefix(tube, heardMark) || strings.HasPrefix(tube, enteredMark)
 }
 
+// SetLapse gives an outside tube its colour.Test.Lapses, in a field that only the tubes of a store use otherwise.
+func SetLapse(t *pb.Tube, at int64) { t.Outlives = at }
+
 // TestOf is a tube as package colour takes it.
 func TestOf(t *pb.Tube) colour.Test {
 	out := colour.Test{Single: t.Pool == 1, Pool: t.Pool, Sampled: t.SampledAt, Received: t.ReceivedAt, Reported: t.ReportedAt}
 	if IsOutside(t.Tube) {
-		out.Entered = strings.HasPrefix(t.Tube, enteredMark)
+		out.Entered, out.Lapses = strings.HasPrefix(t.Tube, enteredMark), t.Outlives
 		out.Province, _, _ = strings.Cut(t.Tube[1:], "-")
 	}
 	switch {

@@ -74,8 +74,12 @@ func find(c *code.Evaluation, _ int64) {
 				stated := other.Province == e.Test.Province && !other.Entered && other.Outcome != colour.OutcomeNone
 				return t.Tube == tube.Tube || !e.Test.Positive && (stated || t.Outcome == tube.Outcome) && t.SampledAt/minute == tube.SampledAt/minute
 			}
-			if !e.Voided && !slices.ContainsFunc(c.Person.Tubes, repeats) {
+			switch i := slices.IndexFunc(c.Person.Tubes, repeats); {
+			case e.Voided:
+			case i < 0:
 				c.AddRecords(&pb.Person{Tubes: []pb.Tube{tube}})
+			case core.IsOutside(c.Person.Tubes[i].Tube) && c.Person.Tubes[i].Outcome == tube.Outcome:
+				core.SetLapse(&c.Person.Tubes[i], 0) // the entry takes its place when it is forgotten
 			}
 		}
 	}

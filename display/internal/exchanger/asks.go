@@ -10,6 +10,7 @@ import (
 	"qianma/display/internal/core"
 	"qianma/display/internal/peers"
 	"qianma/display/internal/protocol"
+	"qianma/display/internal/stored"
 	"qianma/display/internal/travel"
 )
 
@@ -17,10 +18,12 @@ import (
 func (s *Service) followings(held *core.Lookup, trusted peers.List, p displaypb.Person, now int64) (all []travel.Following) {
 	entries := travel.Entries(held.Reader(p), p)
 	arrivals := travel.Arrivals(entries, now)
-	if slices.ContainsFunc(arrivals, func(a travel.Arrival) bool { return !a.Follows(now) }) {
-		for _, joined := range held.Documents(identity.Person(p))[1:] { // what is set aside under one is not open
+	stopped := slices.ContainsFunc(entries, func(e stored.Entry) bool { return e.Tag == stored.TagArrivalEnded })
+	if slices.ContainsFunc(arrivals, func(a travel.Arrival) bool { return !a.Follows(now) }) || stopped {
+		for _, joined := range held.Documents(identity.Person(p))[1:] { // what is set aside under one is not open, and its measures keep an arrival
 			entries = append(entries, travel.Entries(held.Reader(displaypb.Person(joined)), displaypb.Person(joined))...)
 		}
+		arrivals = slices.DeleteFunc(travel.Arrivals(entries, now), func(a travel.Arrival) bool { return a.Person != p })
 	}
 	for _, a := range arrivals {
 		all = append(all, a.Followings(entries, trusted, s.RuleSets.Active(now), s.Division, now)...)

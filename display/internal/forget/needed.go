@@ -77,11 +77,11 @@ func (c *candidate) needed() bool {
 	case *displaypb.Discharged:
 		return !c.t.Expires(retention.Tests, f.Person, f.SampledAt)
 	case *displaypb.Arrived:
-		return c.stays(c.lasting(stored.FollowedUntil(slices.Collect(c.record().All()), f.Arrival, f.Until)))
+		return c.stays(c.lasting(stored.KeptUntil(c.record(), f.Arrival, f.Until)))
 	case *displaypb.PeerReached: // the newest stands in the place of those before it
 		return c.displacesPreserved()
 	case *displaypb.Heard:
-		return c.stays(c.lasting(stored.FollowedUntil(slices.Collect(c.record().All()), f.Arrival, f.Until)))
+		return c.stays(c.lasting(stored.KeptUntil(c.record(), f.Arrival, f.Until)))
 	case *displaypb.EnteredTestVoided:
 		return c.enteredStays(f.Test)
 	case *displaypb.ReleaseContested:

@@ -22,6 +22,7 @@ import (
 	"qianma/display/internal/peers"
 	"qianma/display/internal/protocol"
 	"qianma/display/internal/sessions"
+	"qianma/display/internal/stored"
 	"qianma/display/internal/travel"
 	"qianma/display/rules"
 )
@@ -124,6 +125,9 @@ func (h *Handler) checkNothingOpen(ctx context.Context, people []identity.Person
 	if err == nil && mayOweRelease(held, people, h.Now()) {
 		return errFollowed
 	}
+	if err == nil && isAskedAbout(h.Core, held, people) {
+		return h.Explain(codeArrival)
+	}
 	if err = cmp.Or(err, checkFollowers(h.Core, held, people), shared); err != nil || known || granted || h.isHeldBesideCode(held, displaypb.Person(people[0])) {
 		return err
 	}
@@ -147,6 +151,24 @@ func checkFollowers(c *core.Core, held *core.Lookup, people []identity.Person) e
 		return problem.New(codeFollowed, "another province still follows or checks this person, until "+day(until)+" at the latest; nothing was erased", fixFollowed).With("followed_until", day(until))
 	}
 	return nil
+}
+
+// isAskedAbout reports whether a peer may still answer for an arrival of some documents. An erasure
+// would take the handles by which that is ended, and shed an answer that is under way.
+func isAskedAbout(c *core.Core, held *core.Lookup, people []identity.Person) bool {
+	var entries []stored.Entry
+	for _, p := range people {
+		entries = append(entries, travel.Entries(held.Reader(displaypb.Person(p)), displaypb.Person(p))...)
+	}
+	first, now := held.Shard(peers.Shard), c.Now()
+	for _, a := range travel.Arrivals(entries, now) {
+		for _, f := range a.Followings(entries, peers.NewBook(c).In(first), c.RuleSets.Active(now), c.Division, now) {
+			if f.MayBeAnswered(f.Peer.IsLive(first, now), now) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // isRestrictedAlone reports whether a parting might bring back a measure of a document.

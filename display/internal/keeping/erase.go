@@ -19,6 +19,7 @@ const (
 	codePreserved  = "person_preserved"
 	codeRestricted = "person_restricted"
 	codeFollowed   = "person_followed"
+	codeArrival    = "arrival_open"
 	codeUndecided  = "decision_waits"
 	codeColoured   = "person_coloured"
 	codePending    = "result_awaited"
@@ -57,6 +58,8 @@ var erasureKind = kinds.Declare(kinds.Of[*displaypb.PersonErased]{
 		{Code: codePreserved, Message: "a preservation order covers this person, or everybody's records of some time; nothing was erased", Fix: "ask again when it has ended or is lifted: qianma retention show"},
 		{Code: codeRestricted, Message: "a measure on this person is in force or scheduled; nothing was erased", Fix: "ask again when it has ended"},
 		{Code: codeFollowed, Message: "another province still follows or checks this person; nothing was erased", Fix: fixFollowed},
+		{Code: codeArrival, Message: "another province is still asked about this person, and would go on answering; nothing was erased",
+			Fix: "end their arrivals with qianma exchange end, and ask again when they show as ended; five days later if that province sends files or is silent"},
 		{Code: codeUndecided, Message: "a list or another decision about this person waits for its approval; nothing was erased", Fix: "have that approved, refused or withdrawn first"},
 		{Code: codeColoured, Message: "a test or a declaration colours this person's code, or will under scheduled rules; nothing was erased", Fix: "ask again when it no longer does"},
 		{Code: codePending, Message: "a swab of this person awaits its result; nothing was erased", Fix: "ask again after the result; if the swab is lost, have it voided"},

@@ -41,6 +41,11 @@ func (p *Peer) Silent(now int64) bool {
 	return now-max(p.Reached, p.Since) > p.Due().Milliseconds()
 }
 
+// IsLive reports whether it was heard lately, and not by a file. r reads Shard.
+func (p *Peer) IsLive(r machine.Reader, now int64) bool {
+	return len(p.URLs) > 0 && !p.Silent(now) && !slices.ContainsFunc(Files(r, p.Province), func(f displaypb.PeerReached) bool { return f.At == p.Reached })
+}
+
 // List is the peers, by province.
 type List []*Peer
 

@@ -1,10 +1,12 @@
 package stored
 
 import (
+	"cmp"
 	"encoding/binary"
 	"slices"
 
 	"qianma/cluster/retention"
+	"qianma/display/colour"
 	"qianma/display/displaypb"
 )
 
@@ -71,7 +73,8 @@ func EndOf(entries []Entry, arrival displaypb.ID, term int64) int64 {
 }
 
 // FollowedUntil is from when the period of an arrival and its statements runs: its term, or after an
-// earlier end its last statement. It also covers their measures, so an end cuts none short though the province falls silent.
+// earlier end its last statement. It also covers their measures, and those here that their negatives may end. So an end
+// cuts none short and brings none back, though the province falls silent.
 func FollowedUntil(entries []Entry, arrival displaypb.ID, term int64) int64 {
 	until := EndOf(entries, arrival, term)
 	for _, e := range entries {
@@ -79,10 +82,50 @@ func FollowedUntil(entries []Entry, arrival displaypb.ID, term int64) int64 {
 			continue
 		}
 		if f, ok := DatedFact[*displaypb.Heard](e.Value); ok && f.Arrival == arrival {
-			until = max(until, f.MadeAt, measuredUntil(entries, f)-retention.TravelDays*retention.Day)
+			until = max(until, f.MadeAt, max(measuredUntil(entries, f), reliedOnUntil(entries, f))-retention.TravelDays*retention.Day)
 		}
 	}
 	return min(until, term)
+}
+
+// EndsByTests reports whether negatives can end a restriction.
+func EndsByTests(f *displaypb.Restricted) bool { return f.Negatives > 0 || f.Met != "" }
+
+// KeptUntil is FollowedUntil for a sweep, which reads one record. A measure under a joined document may rely on a negative.
+func KeptUntil(rec Record, arrival displaypb.ID, term int64) int64 {
+	entries := slices.Collect(rec.All())
+	hasNegative := func(e Entry) bool {
+		if e.Tag != TagHeard {
+			return false
+		}
+		f, ok := DatedFact[*displaypb.Heard](e.Value)
+		return ok && f.Arrival == arrival && lastNegative(f) != 0
+	}
+	if slices.ContainsFunc(entries, func(e Entry) bool { return e.Tag == TagJoined }) && slices.ContainsFunc(entries, hasNegative) {
+		return term
+	}
+	return FollowedUntil(entries, arrival, term)
+}
+
+func lastNegative(f *displaypb.Heard) (sampled int64) {
+	for _, t := range f.Tests {
+		if colour.Outcome(t.Outcome) == colour.OutcomeNegative {
+			sampled = max(sampled, t.SampledAt)
+		}
+	}
+	return sampled
+}
+
+// reliedOnUntil is the last end of the measures among some entries that a statement's negatives may end.
+func reliedOnUntil(entries []Entry, f *displaypb.Heard) (until int64) {
+	sampled, latest := lastNegative(f), f.Until+retention.TravelDays*retention.Day
+	for _, e := range entries {
+		m, ok := MeasureIn(e).(*displaypb.Restricted)
+		if ok && sampled != 0 && EndsByTests(m) && m.Until <= latest && (m.Met != "" || sampled > cmp.Or(m.NegativesAfter, m.From)) {
+			until = max(until, m.Until)
+		}
+	}
+	return until
 }
 
 // measuredUntil is the last end of a statement's measures that the record of its document does not set aside.

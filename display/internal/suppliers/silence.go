@@ -124,7 +124,7 @@ func (b *board) concerns(silent *Standing, c *code.Evaluation, own string) bool 
 	}
 	var entries []stored.Entry
 	for _, s := range c.States() {
-		entries = append(entries, s.Extra...)
+		entries = travel.AppendEntries(entries, s)
 	}
 	for _, a := range travel.Arrivals(entries, c.Input.Now) {
 		if slices.ContainsFunc(a.Followings(entries, b.peers, c.Rules, own, c.Input.Now), asked) {

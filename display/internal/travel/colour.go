@@ -11,12 +11,23 @@ import (
 	"qianma/display/internal/peers"
 	"qianma/display/internal/protocol"
 	"qianma/display/internal/stored"
+	"qianma/display/rules"
 	pb "qianma/middle-store/middlestorepb"
 )
 
 // HasHeard reports whether there is a statement among some entries.
 func HasHeard(entries []stored.Entry) bool {
 	return slices.ContainsFunc(entries, func(e stored.Entry) bool { return e.Tag == stored.TagHeard })
+}
+
+// AppendEntries adds those of a state that this package reads: its own, and the measures that negatives can end.
+func AppendEntries(entries []stored.Entry, s *rules.State) []stored.Entry {
+	for i := range s.Held {
+		if h := &s.Held[i]; stored.EndsByTests(&h.Fact) {
+			entries = append(entries, stored.Entry{Tag: stored.TagRestricted, Key: h.ID[:], Value: displaypb.Append(nil, &h.Fact)})
+		}
+	}
+	return append(entries, s.Extra...)
 }
 
 // MayColour reports whether one of those has a measure or a positive.
@@ -50,7 +61,7 @@ func Contributor(book *peers.Book) code.Contributor {
 func contribute(c *code.Evaluation, book *peers.Book, now int64) {
 	var entries []stored.Entry
 	for _, s := range c.States() {
-		entries = append(entries, s.Extra...)
+		entries = AppendEntries(entries, s)
 	}
 	k, err := Read(book, entries, now)
 	if err != nil {
@@ -95,5 +106,6 @@ func (t Test) Tube() pb.Tube {
 	if !tube.Conflict {
 		tube.Outcome = pb.Outcome(t.Outcome)
 	}
+	core.SetLapse(&tube, t.Lapses)
 	return tube
 }

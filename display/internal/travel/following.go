@@ -94,7 +94,7 @@ func countedUntil(entries []stored.Entry, tests []Test) (until int64) {
 		}
 		for e := new(core.EndingOf(m)); e != nil; e = e.Or {
 			counts := func(t Test) bool {
-				return t.Aside == 0 && colour.Outcome(t.Outcome) == colour.OutcomeNegative && t.SampledAt > e.After && (t.Pool == 1 || e.Pools)
+				return t.Aside == 0 && colour.Outcome(t.Outcome) == colour.OutcomeNegative && t.SampledAt > e.After && t.Lapses >= m.Until && (t.Pool == 1 || e.Pools)
 			}
 			if e.Negatives > 0 && slices.ContainsFunc(tests, counts) {
 				until = max(until, m.Until)
@@ -124,6 +124,12 @@ func (f Following) mayColour(rs *colour.RuleSet, at int64) bool {
 		}
 	}
 	return slices.ContainsFunc(f.known.Measures, func(m Measure) bool { return protocol.IsNational(m.Cause) && m.Until > max(at, m.Aside) })
+}
+
+// MayBeAnswered reports whether the province may still send statements. Without a live line
+// nothing tells that it has the end of the last check, so that has to run out.
+func (f Following) MayBeAnswered(live bool, now int64) bool {
+	return f.Follows(now) || f.Open || !live && f.HeardAt > f.End && now < f.At+(f.DayAt(f.HeardAt)+1)*retention.Day+protocol.CheckTerm
 }
 
 // DayAt counts the whole days from the declaration to a time. Each has a check of its own.

@@ -18,6 +18,9 @@ import (
 // Kept is how long what was heard counts after its following has ended.
 const Kept = retention.TravelDays * retention.Day
 
+// heldThere is for how long a province is taken to hold a swab. Once it has deleted one, its statements read as after a void.
+const heldThere = 30 * retention.Day
+
 // Arrival is one with what became of it.
 type Arrival struct {
 	*displaypb.Arrived
@@ -67,6 +70,7 @@ type Item struct {
 type Test struct {
 	Item
 	displaypb.HeardTest
+	Lapses int64 // when its arrival expires at the latest, or its province may no longer hold it
 }
 
 // Measure is one of another province.
@@ -124,7 +128,7 @@ func (k *Known) add(s statement, all, standing []statement, aside []*displaypb.S
 			return (o.replaces(s) || o.outdates(s) || o.corrects(s, t)) && t.SampledAt >= o.ArrivedAt-protocol.Term
 		}
 		if !ended(t.ID) && !slices.ContainsFunc(all, restated) {
-			k.addTest(Test{item(t.ID, t.Outcome, t.Pool), t})
+			k.addTest(Test{item(t.ID, t.Outcome, t.Pool), t, min(s.Until+Kept, t.SampledAt+heldThere)})
 		}
 	}
 	if !slices.ContainsFunc(standing, func(o statement) bool { return o.id == s.id }) {
@@ -157,6 +161,8 @@ func (k *Known) addTest(t Test) {
 		k.Tests = append(k.Tests, t)
 	} else if t.outweighs(k.Tests[i]) {
 		k.Tests[i] = t
+	} else if t.Outcome == k.Tests[i].Outcome {
+		k.Tests[i].Lapses = max(k.Tests[i].Lapses, t.Lapses)
 	}
 }
 
