@@ -35,10 +35,10 @@ type place struct{ division, unit, number, person string }
 // with a pass for the place that the request is about and with one for another place.
 // The requests are made from the contracts' schemas, and so is what each cell must answer.
 func TestEveryRoleMayWhatTheContractsSay(t *testing.T) {
-	w := start(t, "--access", "enforce", "--carrier", "unicom")
+	w := start(t, "--access", "enforce", "--carrier", "unicom", "--with", "places")
 	m := newTable(t, w)
 	cells := 0
-	for _, subsystem := range []string{"nucleic", "vaccine", "display", "middlestore"} {
+	for _, subsystem := range []string{"nucleic", "vaccine", "display", "middlestore", "places"} {
 		base := m.bases[subsystem]
 		for path, item := range m.contract(base).Paths.Map() {
 			for method, op := range item.Operations() {
@@ -63,6 +63,7 @@ type table struct {
 	passes   map[string]string // by principal
 	list     string            // a list of restrictions that waits for an approver
 	grant    string            // of a booth at home
+	asked    string            // a search near the person at home
 	made     int
 	revision int // of the last result that was made to wait
 }
@@ -134,7 +135,7 @@ func (m *table) contract(base string) *openapi3.T {
 }
 
 // roles are those that can be granted.
-var roles = []string{"booth", "lab", "officer", "approver", "gate", "citizen", "auditor", "operator", "sre", "rules"}
+var roles = []string{"booth", "lab", "officer", "approver", "gate", "citizen", "auditor", "operator", "sre", "rules", "feeder"}
 
 // pass is a principal's, who is granted one role at a place and enrols a device.
 func (m *table) pass(role string, at place) string {
@@ -145,7 +146,7 @@ func (m *table) pass(role string, at place) string {
 	}
 	wish := map[string]any{"principal": who, "roles": []string{role}, "division": at.division}
 	switch role {
-	case "booth", "lab":
+	case "booth", "lab", "feeder":
 		wish["unit"] = at.unit
 	case "citizen":
 		wish["persons"] = []string{at.person}
@@ -210,7 +211,7 @@ func said(op *openapi3.Operation, name string) (out []string) {
 // bound are the roles whose pass is held against what a scope names. The others of a
 // route look at anybody, and are written down.
 var bound = map[string][]string{
-	"site": {"booth"}, "lab": {"lab"}, "division": {"officer", "approver", "operator", "rules", "gate"}, "person": {"citizen"},
+	"site": {"booth", "feeder"}, "lab": {"lab"}, "division": {"officer", "approver", "operator", "rules", "gate"}, "person": {"citizen"},
 }
 
 // wanted is the code that a cell must be refused with; "": none.
@@ -228,6 +229,7 @@ func wanted(pattern string, may []string, scope, role string, within bool) strin
 		within = false
 	}
 	within = within && pattern != "POST /v1/areas/editions" && pattern != "POST /v1/suppliers/names" && pattern != "POST /v1/suppliers/retirements"
+	within = within && pattern != "POST /v1/days/confirmation" || pattern == "GET /v1/searches" // which lists the caller's own
 	switch {
 	case slices.Contains(may, "anyone"):
 		return ""
@@ -382,7 +384,12 @@ func (s *sampler) known(name string) (any, bool) {
 		return []string{home.person}, true
 	case "document":
 		return identityOf(home), true
-	case "division", "territory", "scope", "source":
+	case "source":
+		if s.scope == "site" {
+			return home.unit, true
+		}
+		return home.division, true
+	case "division", "territory", "scope":
 		return home.division, true
 	case "site", "lab":
 		return home.unit, true
@@ -395,6 +402,10 @@ func (s *sampler) known(name string) (any, bool) {
 			return "conflicts", true
 		}
 		return s.m.list, true
+	case "search":
+		if strings.Contains(s.pattern, "{search}") {
+			return s.m.search(), true
+		}
 	case "file":
 		return "app.js", true
 	case "principal":
@@ -463,7 +474,7 @@ func (s *sampler) object(schema *openapi3.Schema) any {
 	scopes := []string{"person"}
 	switch s.scope {
 	case "site", "lab":
-		scopes = []string{s.scope, "tubes"}
+		scopes = []string{s.scope, "tubes", "source", "means"}
 	case "division":
 		scopes = []string{"person", "scope", "territory", "division", "source", "list"}
 	}
@@ -508,6 +519,26 @@ func (m *table) proposal() string {
 		m.t.Fatalf("a proposal: %d %s", a.status, a.body)
 	}
 	return id
+}
+
+// search makes the person at home a case, once.
+func (m *table) search() string {
+	if m.asked != "" {
+		return m.asked
+	}
+	m.toNucleic("/v1/registrations", m.pass("booth", home), `{"tube":"case-1","pool":1,"site":%q,"person":%q,"sampled_at":%q}`, home.unit, home.person, lately())
+	m.toNucleic("/v1/results", m.pass("lab", home), `{"tube":"case-1","lab":%q,"outcome":"positive","tested_at":%[2]q,"reported_at":%[2]q}`, home.unit, lately())
+	for deadline := time.Now().Add(patience); ; <-time.After(50 * time.Millisecond) {
+		a := m.ask("POST", m.bases["places"]+"/v1/searches", m.pass("officer", home), "application/json", fmt.Sprintf(`{"person":%q}`, home.person))
+		var told struct{ Search string }
+		if json.Unmarshal(a.body, &told) == nil && told.Search != "" {
+			m.asked = told.Search
+			return m.asked
+		}
+		if time.Now().After(deadline) {
+			m.t.Fatalf("a search: %d %s", a.status, a.body)
+		}
+	}
 }
 
 // ruleSet is the one in force, as a next version.
