@@ -15,10 +15,18 @@ const placesLimit = 2 * time.Second
 func (s *Service) runsPlaces() bool { return s.Current().Runs(catalog.Places) }
 
 // askPlaces is the only call to that subsystem, for a person's copy of their data or its erasure.
-func (s *Service) askPlaces(ctx context.Context, p identity.Person) (answer []byte, err error) {
+func (s *Service) askPlaces(ctx context.Context, p identity.Person) ([]byte, error) {
+	return s.callPlaces(ctx, placespb.MethodExport, p[:])
+}
+
+func (s *Service) askBasis(ctx context.Context, reference []byte) ([]byte, error) {
+	return s.callPlaces(ctx, placespb.MethodBasis, reference)
+}
+
+func (s *Service) callPlaces(ctx context.Context, method string, request []byte) (answer []byte, err error) {
 	for _, holder := range s.Current().Select(s.Config.Carrier, catalog.Places) {
 		short, cancel := context.WithTimeout(ctx, placesLimit)
-		answer, err = s.Calls.Call(short, holder.Name, placespb.MethodExport, p[:])
+		answer, err = s.Calls.Call(short, holder.Name, method, request)
 		if cancel(); err == nil {
 			break
 		}

@@ -121,7 +121,7 @@ func New(c Config) *API {
 	taskPart := tasks.New(listPart, restricted, codes, &c.Cache.activity)
 	book := peers.NewBook(shared)
 	o.Approvals = approvals.New(approvals.Config{
-		Carrier: c.Carrier, Kinds: allKinds, Intake: shared.Intake, Vault: c.Vault, Gossip: c.Proposals, Lists: rounds.Guard(listPart.ForApprovals(), o, codes), Clock: c.Clock, Logger: c.Logger,
+		Carrier: c.Carrier, Kinds: allKinds, Intake: shared.Intake, Vault: c.Vault, Gossip: c.Proposals, Lists: rounds.Guard(places.Guard(o, listPart.ForApprovals(), c.AskBasis), o, codes), Clock: c.Clock, Logger: c.Logger,
 		Version: c.Version, Explain: o.Explain, Lookup: shared.OpenLookup, Preview: previewer, AcquireBulk: shared.AcquireBulkSlot, Remote: o.Remote,
 		CheckNew: appeals.CheckNew(o), Moot: appeals.Moot(o), Heads: shared.Lists.Finder, Erased: replica.Erasure,
 		Recheck: func(ctx context.Context, facts []displaypb.Body, made approvals.Premises) error {

@@ -19,6 +19,7 @@ import (
 	"qianma/display/internal/keeping"
 	"qianma/display/internal/keyring"
 	"qianma/display/internal/lines"
+	"qianma/display/internal/places"
 	"qianma/display/minutes"
 	"qianma/display/rules"
 	"qianma/display/source"
@@ -88,6 +89,8 @@ type Config struct {
 	// RunsPlaces reports whether the province has that subsystem, and AskPlaces reads its part of that copy. Nil: it has not.
 	RunsPlaces func() bool
 	AskPlaces  export.AskPlaces
+	// AskBasis calls placespb.MethodBasis. Nil: there are no searches.
+	AskBasis places.Method
 	// Grants are erased with the people whom they name. Nil: there are none.
 	Grants keeping.Grants
 	// Version is that of the rules which a shard judges by. Nil: the newest; or, where Proposals

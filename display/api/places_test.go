@@ -112,3 +112,25 @@ func TestLaterNearnessStandsBesideACloseContact(t *testing.T) {
 		}
 	}
 }
+
+func TestASearchsListIsApprovedOnlyWhileItsPositiveStands(t *testing.T) {
+	var basis []byte
+	g := newGate(t).peer(func(c *Config) { c.AskBasis = func(context.Context, []byte) ([]byte, error) { return basis, nil } })
+	p, reference, sampled := somebody(1).String(), placespb.ReferencePrefix+"1", now.UnixMilli()-15*retention.Day
+	_, _, head := g.as(maker, "POST", "/v1/lists", fmt.Sprintf(`{"source":"520103","reference":%q,"reason":"spacetime"}`, reference))
+	list := strings.TrimPrefix(head.Get("Location"), "/v1/lists/")
+	proof := g.api.Hasher.Person(identity.Document{Kind: placespb.ProofKind, Number: placespb.Claim("520103", reference, p, "spacetime", now.UnixMilli())})
+	g.told(maker, "/v1/lists/rows/batch", taken, `{"rows":[{"list":%q,"person":%q,"reason":"spacetime","last_contact":%q,"proof":%q}]}`, list, p, now.Format(time.RFC3339Nano), proof.String()[2:])
+	g.approveList(first, list, 1, "unavailable")
+	basis = []byte("{}")
+	g.approveList(first, list, 1, "search_gone")
+	tested := func(who int, tube middlestorepb.Tube) {
+		tube.Pool, tube.SampledAt, tube.ReportedAt = 1, sampled, sampled+1
+		g.uses(somebody(who), tube)
+		basis, _ = json.Marshal(placespb.Basis{Person: somebody(who), SampledAt: sampled})
+	}
+	tested(2, middlestorepb.Tube{Tube: "CORRECTED", Outcome: middlestorepb.OutcomeNegative})
+	g.approveList(first, list, 1, "search_fallen")
+	tested(3, middlestorepb.Tube{Tube: "OWN", Outcome: middlestorepb.OutcomePositive}) // it has only aged
+	g.approveAsShown(list)
+}

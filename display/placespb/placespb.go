@@ -1,8 +1,11 @@
 // Package placespb is the contract between display and places, as JSON. Places asks; display asks
-// for a person's copy or erasure alone. No message has a venue or a position.
+// for a person's copy or erasure, and before a search's list is approved. No message has a venue or a position.
 package placespb
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // Methods of display, and the last of places. All but the first take a Person's bytes.
 const (
@@ -11,6 +14,15 @@ const (
 	MethodCase      = "display.Case"      // Case
 	MethodExport    = "places.Export"     // Export
 )
+
+// MethodBasis is of places. It takes the reference of a search's list, and answers Basis.
+const MethodBasis = "places.Basis"
+
+// Basis is the positive that a search rests on. Zero: no such search is kept.
+type Basis struct {
+	Person    Person
+	SampledAt int64
+}
 
 // Person is a pseudonym.
 type Person = [16]byte
@@ -53,7 +65,13 @@ type Case struct {
 	ReportedAt int64 // when anybody could first know
 	Counties   []string
 	Documents  []Person
-	Name       string // masked, with the masked number
+	Name       string  // masked, with the masked number
+	Positives  []int64 // the swabs that are not taken back, also when they are too old for a search
+}
+
+// Stands reports whether the positive of a swab still counts.
+func (c Case) Stands(sampledAt int64) bool {
+	return c.SampledAt == sampledAt || slices.Contains(c.Positives, sampledAt)
 }
 
 // Export is a person's part of places.

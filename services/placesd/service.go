@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -25,6 +26,7 @@ import (
 
 const (
 	methodKeys = "places.Keys"
+	methodDays = "places.Days"
 
 	callLimit = 2 * time.Second
 	syncLimit = 4 * time.Second
@@ -55,7 +57,7 @@ func open(cfg node.Config) (*service, error) {
 	}
 	s.core = &core.Core{
 		Division: cfg.Division, Intake: &intake.Intake{Proposer: n.Proposer(level), Wait: 5 * time.Second}, Keys: keys, Hasher: hasher, Clock: n.Clock,
-		Display: s.askDisplay, IsGuardian: n.IsGuardian, Peers: func() int { return len(n.Current().Select("", catalog.Places)) - 1 },
+		Display: s.askDisplay, IsGuardian: n.IsGuardian,
 		Sync: func(ctx context.Context) bool {
 			ctx, cancel := context.WithTimeout(ctx, syncLimit)
 			defer cancel()
@@ -65,10 +67,18 @@ func open(cfg node.Config) (*service, error) {
 	self, _ := n.Topology.Find(cfg.Name)
 	s.display.Store(uint32(self.Ordinal))
 	a := api.New(s.core)
+	s.core.Holders = func(ctx context.Context) map[string][]byte {
+		answers := s.callPeers(ctx, methodDays, nil)
+		answers[cfg.Name], _ = a.Days(ctx, nil)
+		return answers
+	}
 	a.Register(n.Web)
-	n.RPC.Permit(map[string]rpc.Callers{methodKeys: {Kin: true}, placespb.MethodExport: {Subsystems: []string{catalog.Display}}})
+	display := rpc.Callers{Subsystems: []string{catalog.Display}}
+	n.RPC.Permit(map[string]rpc.Callers{methodKeys: {Kin: true}, methodDays: {Kin: true}, placespb.MethodExport: display, placespb.MethodBasis: display})
 	n.RPC.Handle(methodKeys, keys.Hear)
 	n.RPC.Handle(placespb.MethodExport, a.Export)
+	n.RPC.Handle(placespb.MethodBasis, a.Basis)
+	n.RPC.Handle(methodDays, a.Days)
 	n.Serve()
 	ctx, stop := context.WithCancel(context.Background())
 	s.stop = stop
@@ -104,16 +114,25 @@ func (s *service) call(ctx context.Context, process, method string, request []by
 }
 
 func (s *service) askPeers(ctx context.Context, message []byte) [][]byte {
+	return slices.DeleteFunc(slices.Collect(maps.Values(s.callPeers(ctx, methodKeys, message))), func(a []byte) bool { return len(a) == 0 })
+}
+
+// callPeers has an empty answer for this process, and for each that is silent.
+func (s *service) callPeers(ctx context.Context, method string, message []byte) map[string][]byte {
 	peers := s.Current().Select("", catalog.Places)
 	answers := make([][]byte, len(peers))
 	var calls sync.WaitGroup
 	for i, p := range peers {
 		if p.Name != s.Config.Name {
-			calls.Go(func() { answers[i], _ = s.call(ctx, p.Name, methodKeys, message) })
+			calls.Go(func() { answers[i], _ = s.call(ctx, p.Name, method, message) })
 		}
 	}
 	calls.Wait()
-	return slices.DeleteFunc(answers, func(a []byte) bool { return len(a) == 0 })
+	byName := map[string][]byte{}
+	for i, p := range peers {
+		byName[p.Name] = answers[i]
+	}
+	return byName
 }
 
 func (s *service) askDisplay(ctx context.Context, method string, request []byte) (answer []byte, err error) {

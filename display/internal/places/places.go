@@ -1,5 +1,5 @@
 // Package places answers the subsystem of that name: the terms of trip cards, joined documents, and
-// who is a lab's case. It never calls it.
+// who is a lab's case. It lets no search's list be approved once its positive is taken back.
 package places
 
 import (
@@ -98,7 +98,7 @@ func caseOf(snap *office.Snapshot, p identity.Person) (c placespb.Case, err erro
 			first, own = min(first, t.SampledAt), append(own, middlestorepb.Positive{Tube: t.Tube})
 		}
 	}
-	if len(own) == 0 || first < snap.At-caseLife {
+	if len(own) == 0 {
 		return c, cmp.Or(err, snap.Err())
 	}
 	swabs, err := snap.Office.Source.Swabs(snap.Context, own)
@@ -112,11 +112,14 @@ func caseOf(snap *office.Snapshot, p identity.Person) (c placespb.Case, err erro
 	c = placespb.Case{SampledAt: swabs[i].SampledAt, ReportedAt: snap.At, Documents: plain(snap.Documents(p)), Name: strings.TrimSpace(masked.Name + " " + masked.Number)}
 	for _, t := range positives {
 		if core.IsOwn(&t) {
-			c.SampledAt = min(c.SampledAt, t.SampledAt)
+			c.SampledAt, c.Positives = min(c.SampledAt, t.SampledAt), append(c.Positives, t.SampledAt)
 		}
 		if t.SampledAt >= first-retestWithin {
 			c.ReportedAt = min(c.ReportedAt, cmp.Or(t.ReportedAt, t.SampledAt))
 		}
+	}
+	if first < snap.At-caseLife {
+		c.SampledAt, c.ReportedAt = 0, 0
 	}
 	c.Counties, err = snap.CountiesOf(p, nil, swabs[i].Division)
 	return c, cmp.Or(err, snap.Err())

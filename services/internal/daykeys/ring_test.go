@@ -1,7 +1,11 @@
 package daykeys
 
 import (
+	"bytes"
 	"context"
+	"errors"
+	"os"
+	"path/filepath"
 	"slices"
 	"testing"
 	"time"
@@ -80,4 +84,19 @@ func TestTimeInWhichAllWereDownCountsOnceTheyAgreeOnTheDate(t *testing.T) {
 	has(t, a, 0)
 	has(t, a, 0)
 	has(t, b, 0)
+}
+
+func TestCountsOfRelease03KeepTheirMeaning(t *testing.T) {
+	const id = "4b4b33140ff5a25a"
+	for sample, down := range map[string]time.Duration{
+		`{"left":{"4b4b33140ff5a25a":3600000000000},"gone":["4b00000000000000"]}`:                                      0,
+		`{"left":{"4b4b33140ff5a25a":3600000000000},"gone":["4b00000000000000"],"at":1662350340000,"down":1000000000}`: 61 * time.Second,
+	} {
+		dir, c := t.TempDir(), clock.NewManual(noon)
+		written := errors.Join(os.WriteFile(filepath.Join(dir, id+".key"), bytes.Repeat([]byte("K"), 34), 0o600), os.WriteFile(filepath.Join(dir, "left.json"), []byte(sample), 0o600))
+		r, err := Open(dir, c, nil)
+		if err = errors.Join(written, err); err != nil || r.due[id] != c.Elapsed()+time.Hour || r.down != down || len(r.gone) != 1 {
+			t.Errorf("%s is read as %+v: %v", sample, r, err)
+		}
+	}
 }

@@ -150,10 +150,11 @@ views.approvals = async (rest) => {
   const named = /^(display|nucleic)\.(\w+)$/.exec(rest);
   if (named) return proposalDetails(named[1], named[2]);
   const approves = may("approver", "operator");
-  const [inbox, own, grants] = await Promise.all([approves ? readProposals({ for_me: true }) : {}, readProposals({ mine: true }), readWaitingGrants()]);
+  const [inbox, own, grants, asked] = await Promise.all([approves ? readProposals({ for_me: true }) : {}, readProposals({ mine: true }), readWaitingGrants(), readWaitingSearches()]);
   return [
     (inbox.unseen || own.unseen) && ui.notice("warn", "", ui.t("nucleicUnseen")), inbox.more && ui.notice("info", "", ui.t("oldestFirst")),
     grants.length > 0 && ui.panel({ title: ui.t("grantsWaiting") }, grantTable("waitingGrants", { state: "waiting" }, redraw)),
+    waitingSearches(asked),
     approves && proposalTable("proposals", "waitsForMe", inbox.proposals, "at", "nothingToApprove"),
     proposalTable("ownProposals", "proposedByMe", own.proposals, "-at", "nothingProposed"),
   ];

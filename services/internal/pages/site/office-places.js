@@ -6,6 +6,21 @@ const writePlaces = (path, body) => write(path + "?ack=replicated&wait=3s", body
 const placesPages = (path, query, name) => (after) => readPlaces(path, { ...query, after }).then((page) => ({ rows: page[name], next: page.next }));
 const withPlaces = (view) => (rest) => endpointsKnown.then(() => doors.list.some((d) => d.subsystem === "places") ? view(rest) : ui.empty(ui.t("noPlaces")));
 const searchState = (s) => ui.tag({ waiting: "info", partial: "warn", done: "good" }[s.state], word("searchStates", s.state));
+const searchColumns = () => [
+  column("", "navSearches", (s) => link("searches/" + s.search, ui.when(s.at))), column("", "proposedBy", (s) => madeBy(s.operator, [s.source])), column("", "progress", searchState),
+];
+
+// readWaitingSearches is those that this person may approve. A silent places stops no other approval.
+async function readWaitingSearches() {
+  if (!passed.name || !may("approver")) return { searches: [] };
+  await endpointsKnown;
+  if (!doors.list.some((d) => d.subsystem === "places")) return { searches: [] };
+  return read("/v1/searches", { state: "waiting" }, { subsystem: "places", limit: 2000, within: 3000 })
+    .then((page) => ({ searches: page.searches.filter((s) => !isMe(s.operator)) }), () => ({ searches: [], unseen: true }));
+}
+
+const waitingSearches = ({ searches, unseen }) => unseen ? ui.notice("warn", "", ui.t("searchesUnseen")) :
+  searches.length > 0 && ui.panel({ title: ui.t("searchesWaiting") }, ui.table({ id: "waitingSearches", caption: ui.t("searchesWaiting"), rows: searches, columns: searchColumns() }));
 
 function posterOf(v) {
   const href = location.origin + "/#poster=" + v.poster;
@@ -69,6 +84,7 @@ function searchDetails(s) {
     choices("listedAs").map(([value, text]) => (value !== "close" || row.kind !== "position") && ui.el("option", { value, selected: chosen[row.stay] === value }, text)));
   return [
     backTo("searches"), !s.case.stands && ui.notice("bad", "", ui.t("caseFell")), s.state === "partial" && ui.notice("warn", "", ui.t("searchPartial")),
+    s.case.unsearched > 0 && ui.notice("warn", "", ui.t("caseUnsearched")),
     ui.panel({ id: "oneSearch", title: s.search, hint: ui.t("searchHint") }, ui.facts([
       [ui.t("progress"), searchState(s)], [ui.t("theCase"), personLink(s.case.person, s.case.name)], [ui.t("sampledWhen"), ui.when(s.case.sampled_at)],
       [ui.t("searchMetres"), s.metres], [ui.t("proposedBy"), dotted(madeBy(s.operator, [s.source]), staff(s.approver))],
@@ -86,9 +102,7 @@ views.searches = withPlaces(async (rest) => {
   return [
     may("officer") && ui.panel({ title: ui.t("askSearch"), hint: ui.t("searchHint") }, inlineForm({ id: "askSearch", label: ui.t("askSearch"), kind: "main", run,
       fields: Object.assign(documentFields(), { metres: input("searchMetres", { type: "number", min: 50, max: 800, value: 800, maxlength: null }) }) })),
-    ui.el("div", { class: "panel" }, ui.table({ id: "searches", caption: ui.t("navSearches"), empty: ui.t("noSearches"), why: refusal, load: placesPages("/v1/searches", {}, "searches"), columns: [
-      column("", "navSearches", (s) => link("searches/" + s.search, ui.when(s.at))), column("", "proposedBy", (s) => madeBy(s.operator, [s.source])), column("", "progress", searchState),
-    ] })),
+    ui.el("div", { class: "panel" }, ui.table({ id: "searches", caption: ui.t("navSearches"), empty: ui.t("noSearches"), why: refusal, load: placesPages("/v1/searches", {}, "searches"), columns: searchColumns() })),
     ui.panel({ title: ui.t("searchesPublic") }, ui.table({ caption: ui.t("searchesPublic"), rows: offices, empty: ui.t("noSearches"), columns: [
       column("office", "handledIn", (o) => placeName(o.office)), amount("searches", ui.t("navSearches")), amount("found", ui.t("peopleFound")), amount("refused", ui.t("searchesRefused")),
     ] })),

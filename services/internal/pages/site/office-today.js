@@ -8,9 +8,9 @@ let waiting = { kinds: {}, open: 0, overdue: 0, lists: 0, appeals: { open: 0, la
 
 async function readWaiting() {
   const desk = may("officer", "approver"), query = { division: me.source, limit: 1 };
-  const [today, appeals, inbox, grants] = await Promise.all([
+  const [today, appeals, inbox, grants, asked] = await Promise.all([
     desk ? read("/v1/today", query) : { counts: {}, lists_waiting: 0 }, desk ? read("/v1/appeals", { division: me.source, counts: true }) : { open: 0, late: 0 },
-    passed.name && may("approver", "operator") ? readProposals({ for_me: true, counts: true }) : { proposals: [] }, readWaitingGrants(),
+    passed.name && may("approver", "operator") ? readProposals({ for_me: true, counts: true }) : { proposals: [] }, readWaitingGrants(), readWaitingSearches(),
   ]);
   const sums = Object.values(today.counts).reduce(addTo, { open: 0, overdue: 0 });
   const calls = await Promise.all(["positive", "pool"].filter((kind) => today.counts[kind]).map((kind) =>
@@ -18,7 +18,7 @@ async function readWaiting() {
   waiting = {
     calls, positivesUnknown: today.positives_unknown, followUpsUnknown: today.follow_ups_unknown,
     kinds: today.counts, open: sums.open, overdue: sums.overdue, lists: today.lists_waiting,
-    appeals: { open: appeals.open, late: appeals.late }, proposals: inbox.proposals.length + grants.length,
+    appeals: { open: appeals.open, late: appeals.late }, proposals: inbox.proposals.length + grants.length + asked.searches.length,
   };
 }
 

@@ -17,6 +17,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/web"
 	"qianma/display/placespb"
+	"qianma/services/internal/daykeys"
 	"qianma/services/placesd/internal/core"
 	"qianma/services/placesd/internal/search"
 	"qianma/services/placesd/internal/store"
@@ -75,16 +76,46 @@ func showDivisions(r *http.Request) (map[string][]divisions.Division, error) {
 type days struct {
 	Days    []string `json:"days"`
 	Overdue int      `json:"overdue"`
-	Unheard int      `json:"unheard,omitzero"` // holders that a confirmation has not reached
+	Silent  []string `json:"silent,omitempty"`  // holders whose disks may have any key
+	Keeping []string `json:"keeping,omitempty"` // holders with a key that is overdue by this process's date
 }
 
-// showDays is GET /v1/days.
-func (a *API) showDays(*http.Request) (out days, _ error) {
+func (a *API) ownDays() (out days) {
 	for _, k := range a.Keys.Held() {
 		out.Days = append(out.Days, k.ID.Day().String())
 	}
 	out.Days, out.Overdue = slices.Compact(out.Days), a.Keys.Overdue()
-	return out, nil
+	return out
+}
+
+// Days answers Core.Holders.
+func (a *API) Days(context.Context, []byte) ([]byte, error) { return json.Marshal(a.ownDays()) }
+
+// allDays goes by what each holder has: one whose clock is behind answers, and destroys nothing.
+func (a *API) allDays(ctx context.Context) days {
+	out, past := a.ownDays(), (a.Today() - daykeys.Life).String()
+	for name, raw := range a.Holders(ctx) {
+		var theirs days
+		if json.Unmarshal(raw, &theirs) != nil {
+			out.Silent = append(out.Silent, name)
+		} else if len(theirs.Days) > 0 && theirs.Days[0] <= past {
+			out.Keeping = append(out.Keeping, name)
+		}
+		out.Days = append(out.Days, theirs.Days...)
+	}
+	slices.Sort(out.Silent)
+	slices.Sort(out.Keeping)
+	slices.Sort(out.Days)
+	out.Days = slices.Compact(out.Days)
+	return out
+}
+
+// showDays is GET /v1/days.
+func (a *API) showDays(r *http.Request) (days, error) {
+	if r.URL.Query().Get("all") == "true" {
+		return a.allDays(r.Context()), nil
+	}
+	return a.ownDays(), nil
 }
 
 type confirmation struct {
@@ -102,10 +133,17 @@ func (a *API) confirm(r *http.Request, in *confirmation) (days, error) {
 	}
 	v.Did("confirmed the date for the keys of days")
 	a.Keys.Confirm(today)
-	answered, err := a.Keys.Tend(r.Context())
-	out, _ := a.showDays(r)
-	out.Unheard = a.Peers() - answered
-	return out, err
+	_, err := a.Keys.Tend(r.Context())
+	return a.allDays(r.Context()), err
+}
+
+// Basis answers placespb.MethodBasis.
+func (a *API) Basis(ctx context.Context, reference []byte) ([]byte, error) {
+	b, err := a.searches.Basis(ctx, string(reference))
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(b)
 }
 
 // Export answers placespb.MethodExport.

@@ -128,6 +128,8 @@ func TestMainzIsRefused(t *testing.T) {
 	c.told(neighbour, s+"/approval", "scope_forbidden", "{}")
 	c.told(neighbour, "/v1/searches", "scope_forbidden", `{"person":%q}`, somebody(1))
 	c.told(neighbour, "/v1/searches", `"searches":[]`, "")
+	c.told(approver, "/v1/searches?state=waiting", `"state":"waiting"`, "")
+	c.told(approver, "/v1/searches?state=done", `"searches":[]`, "")
 	c.api.searches.Local = 1
 	c.told(approver, s+"/approval", "search_needs_province", "{}")
 	c.api.searches.Most = 1

@@ -1,11 +1,20 @@
 package api
 
 import (
+	"context"
+	"encoding/json"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"qianma/cluster/access"
+	"qianma/cluster/clock"
+	"qianma/cluster/machine"
+	"qianma/display/placespb"
+	"qianma/services/internal/daykeys"
+	"qianma/services/placesd/internal/factpb"
+	"qianma/services/placesd/internal/store"
 )
 
 func TestTheLastContactIsWhenTheStaysLastOverlap(t *testing.T) {
@@ -88,4 +97,58 @@ func TestASilentSourceOutlastsItsRows(t *testing.T) {
 			t.Error(card)
 		}
 	}
+}
+
+func TestTheSampleOfASilentSourceKeepsItsMeaning(t *testing.T) {
+	c := newProvince(t, access.Enforce).a
+	sample := store.Record{Day: c.api.Today(), Group: "fed before", Name: "rail成铁", Body: &factpb.Stay{Type: "rail", Source: "成铁", Detail: "2022-08-01"}}
+	must(c.proposer.Propose(t.Context(), 0, machine.Proposal{Commands: must(c.api.Seal(sample))}))
+	c.told(access.Caller{}, "/v1/trips/sources", `"kind":"rail","name":"成铁","no_data_since":"2022-08-02"`, "")
+}
+
+func TestAnAgedOrOvertakenPositiveStands(t *testing.T) {
+	c := newProvince(t, access.Enforce).a
+	c.scans(c.poster("小店", "shop"), 1, 2)
+	s := c.asks(1)
+	c.finds(s, 2)
+	sampled := c.cases[somebody(1)].SampledAt
+	for _, first := range []int64{0, sampled - 1} {
+		c.cases[somebody(1)] = placespb.Case{SampledAt: first, Positives: []int64{sampled}, Documents: []placespb.Person{somebody(1), somebody(passport)}}
+		c.told(officer, s, `"stands":true,"unsearched":1`, "")
+		c.told(approver, s+"/approval", "search_overtaken", "{}")
+	}
+	reference := values(c.told(officer, s+"/list", somebody(2).String(), "{}"), "reference")[0]
+	for reference, want := range map[string]placespb.Basis{reference: {Person: somebody(1), SampledAt: sampled}, reference + "0": {}} {
+		var got placespb.Basis
+		if err := json.Unmarshal(must(c.api.Basis(t.Context(), []byte(reference))), &got); err != nil || got != want {
+			t.Error(reference, got, err)
+		}
+	}
+}
+
+func TestAWardsFullDayRefusesNobodyElse(t *testing.T) {
+	c := newProvince(t, access.Enforce).a
+	shop := c.poster("小店", "shop")
+	for range 200 {
+		c.scans(shop, ward)
+		c.later(time.Second)
+	}
+	c.agrees(1, "venues", true)
+	c.told(phone(1), "/v1/visits", `"recorded":1`, `{"person":%q,"poster":%q,"with":[%q]}`, somebody(1), shop, somebody(ward))
+	c.told(phone(1), "/v1/visits", "too_many_visits", `{"person":%q,"poster":%q}`, somebody(ward), shop)
+}
+
+func TestWhoMayStillHaveAKeyIsNamed(t *testing.T) {
+	p, operator := newProvince(t, access.Enforce), staff("ops", "", access.Operator)
+	behind := clock.NewManual(p.clock.Now())
+	p.b.api.Keys = must(daykeys.Open(t.TempDir(), behind, func(context.Context, []byte) [][]byte { return nil }))
+	p.meet()
+	p.later(day)
+	p.a.told(operator, "/v1/days/confirmation", `"keeping":["other"]`, `{"today":"2022-09-06"}`)
+	behind.Advance(day)
+	if got := p.a.told(operator, "/v1/days/confirmation", `"days":["2022-08-24"`, `{"today":"2022-09-06"}`); strings.Contains(got, "other") {
+		t.Error(got)
+	}
+	p.cut = true
+	p.a.told(operator, "/v1/days?all=true", `"silent":["other"]`, "")
 }

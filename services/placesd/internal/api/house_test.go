@@ -87,7 +87,13 @@ func (p *province) carrier(name string, mode access.Mode, other **carrier) *carr
 	c.proposer.Origin, c.proposer.Now = fact.Origin{Carrier: name, Subsystem: "places", Incarnation: 1}, func() int64 { return p.clock.Now().UnixNano() }
 	c.api = New(&core.Core{
 		Division: "520000", Intake: &intake.Intake{Proposer: c.proposer, Wait: time.Minute}, Hasher: must(identity.NewHasher(bytes.Repeat([]byte{7}, 32))), Clock: p.clock,
-		Display: p.display, Sync: func(context.Context) bool { return !p.cut }, Peers: func() int { return 1 },
+		Display: p.display, Sync: func(context.Context) bool { return !p.cut },
+		Holders: func(ctx context.Context) map[string][]byte {
+			if p.cut {
+				return map[string][]byte{"other": nil}
+			}
+			return map[string][]byte{"other": must((*other).api.Days(ctx, nil))}
+		},
 		IsGuardian: func(_ context.Context, c *access.Caller, who identity.Person) (bool, error) {
 			return who == somebody(ward) && c.Persons[0] == somebody(1).String(), nil
 		},

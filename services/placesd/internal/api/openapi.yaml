@@ -323,6 +323,7 @@ paths:
       x-scope: division
       summary: The searches of 14 days, the newest first
       parameters:
+        - {name: state, in: query, schema: {type: string, enum: [waiting, lapsed, partial, done]}}
         - {name: after, in: query, schema: {type: string}}
       responses:
         "200":
@@ -352,7 +353,7 @@ paths:
       x-roles: [approver]
       x-scope: division
       summary: Run a search, and tell those found
-      description: "Refusals: own_proposal, case_unconfirmed, search_lapsed, search_needs_province, search_too_wide."
+      description: "Refusals: own_proposal, case_unconfirmed, search_lapsed, search_overtaken, search_needs_province, search_too_wide."
       parameters:
         - {name: search, in: path, required: true, schema: {type: string}}
       requestBody:
@@ -407,6 +408,8 @@ paths:
       operationId: getDays
       x-roles: [anyone]
       summary: The days whose keys this process has
+      parameters:
+        - {name: all, in: query, description: ask every process of places, schema: {type: boolean}}
       responses:
         "200":
           description: the answer
@@ -545,7 +548,7 @@ components:
         state: {type: string, enum: [waiting, lapsed, partial, done]}
         metres: {type: integer}
         found: {type: integer}
-        case: {type: object, properties: {person: {type: string}, name: {type: string}, sampled_at: {type: string}, stands: {type: boolean}}}
+        case: {type: object, properties: {person: {type: string}, name: {type: string}, sampled_at: {type: string}, stands: {type: boolean}, unsearched: {type: integer, description: joined documents}}}
         stays: {type: array, items: {type: object, properties: {stay: {type: string}, day: {type: string}, kind: {type: string}, people: {type: integer}}}}
     Listing:
       type: object
@@ -570,8 +573,9 @@ components:
       type: object
       properties:
         days: {type: array, items: {type: string}}
-        overdue: {type: integer}
-        unheard: {type: integer}
+        overdue: {type: integer, description: keys of this process}
+        silent: {type: array, items: {type: string}, description: processes that did not answer}
+        keeping: {type: array, items: {type: string}, description: processes that have an overdue key}
     Written:
       type: object
       properties:

@@ -40,8 +40,8 @@ type Core struct {
 	IsGuardian func(context.Context, *access.Caller, identity.Person) (bool, error)
 	// Sync waits until this process holds what the other carrier does, and reports whether it does.
 	Sync func(context.Context) bool
-	// Peers counts the other holders of keys.
-	Peers func() int
+	// Holders asks every holder of keys, this one too, for its days. A silent one has an empty answer under its name.
+	Holders func(context.Context) map[string][]byte
 }
 
 // Now is in Unix milliseconds.

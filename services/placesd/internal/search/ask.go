@@ -75,6 +75,13 @@ func (s *state) add(body factpb.Body) {
 	}
 }
 
+func stateOf(held store.Held, search string) (s state) {
+	for _, body := range held.Group("search " + search) {
+		s.add(body)
+	}
+	return s
+}
+
 func (s *state) hidden(held store.Held) bool { return s.Asked == nil || s.At <= held.Erased(s.Person) }
 
 func (s *state) lapsed(now int64) bool { return s.ran == nil && now >= s.At+retention.Day }
@@ -115,10 +122,7 @@ var (
 func (h *Handler) inPath(r *http.Request) (*state, error) {
 	s := new(state)
 	return s, h.Read(r.Context(), func(held store.Held) error {
-		for _, body := range held.Group("search " + r.PathValue("search")) {
-			s.add(body)
-		}
-		if s.hidden(held) {
+		if *s = stateOf(held, r.PathValue("search")); s.hidden(held) {
 			return errUnknown
 		}
 		if bad := web.Visit(r).Over(s.Office); bad != nil {

@@ -2,6 +2,7 @@ package search
 
 import (
 	"cmp"
+	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"net/http"
@@ -16,6 +17,7 @@ import (
 	"qianma/services/internal/daykeys"
 	"qianma/services/placesd/internal/core"
 	"qianma/services/placesd/internal/factpb"
+	"qianma/services/placesd/internal/store"
 	"qianma/services/placesd/internal/visits"
 )
 
@@ -94,7 +96,7 @@ func (h *Handler) list(r *http.Request, in *listInput) (*listing, error) {
 	if err != nil || s.ran == nil {
 		return nil, cmp.Or[error](err, errNotRun)
 	}
-	if c, err := h.caseOf(r.Context(), s.Person); err != nil || c.SampledAt != s.SampledAt {
+	if c, err := h.caseOf(r.Context(), s.Person); err != nil || !c.Stands(s.SampledAt) {
 		return nil, cmp.Or[error](err, errOutdated)
 	}
 	found, err := h.found(r.Context(), s)
@@ -110,4 +112,15 @@ func (h *Handler) list(r *http.Request, in *listInput) (*listing, error) {
 	return &listing{map[string]string{
 		"source": s.Office, "reference": reference, "reason": spacetime, "title": "接触排查 " + s.Search, "upload": hex.EncodeToString(edition.Sum(nil)),
 	}, rows}, nil
+}
+
+// Basis is what the search of a list's reference rests on.
+func (h *Handler) Basis(ctx context.Context, reference string) (b placespb.Basis, err error) {
+	err = h.Read(ctx, func(held store.Held) error {
+		if s := stateOf(held, "s_"+strings.TrimPrefix(reference, placespb.ReferencePrefix)); !s.hidden(held) {
+			b = placespb.Basis{Person: s.Person, SampledAt: s.SampledAt}
+		}
+		return nil
+	})
+	return b, err
 }

@@ -21,10 +21,11 @@ import (
 const infectious = 4 * retention.Day
 
 var (
-	errLapsed   = problem.New("search_lapsed", "the search was not approved within a day; nothing was opened", "have it asked for again")
-	errOutdated = problem.New("case_unconfirmed", "the positive that this search rests on no longer counts; nothing was done", "withdraw any list of it; another positive takes another search")
-	errWide     = problem.New("search_needs_province", "the search finds more than 5,000 people; nobody was told or named", "ask for fewer metres, or have an approver of the province approve it")
-	errCity     = problem.New("search_too_wide", "the search finds more than 50,000 people; nobody was told or named", "ask for fewer metres, or call a round of tests")
+	errLapsed    = problem.New("search_lapsed", "the search was not approved within a day; nothing was opened", "have it asked for again")
+	errOutdated  = problem.New("case_unconfirmed", "the positive that this search rests on no longer counts; nothing was done", "withdraw any list of it; another positive takes another search")
+	errOvertaken = problem.New("search_overtaken", "the positive stands, but is over 14 days old, or an earlier one has been reported; nothing more was opened", "keep its list; for an earlier positive, ask for another search")
+	errWide      = problem.New("search_needs_province", "the search finds more than 5,000 people; nobody was told or named", "ask for fewer metres, or have an approver of the province approve it")
+	errCity      = problem.New("search_too_wide", "the search finds more than 50,000 people; nobody was told or named", "ask for fewer metres, or call a round of tests")
 )
 
 // approve is POST /v1/searches/{search}/approval. It runs the search; a repeat adds whose visits have arrived since.
@@ -46,8 +47,10 @@ func (h *Handler) approve(r *http.Request, _ *struct{}) (*answer, error) {
 		return nil, err
 	case s.lapsed(ran.At):
 		return nil, errLapsed
-	case c.SampledAt != s.SampledAt:
+	case !c.Stands(s.SampledAt):
 		return nil, h.refuse(r, s.Asked, errOutdated)
+	case c.SampledAt != s.SampledAt:
+		return nil, errOvertaken
 	}
 	var found []store.Record
 	var people int

@@ -40,6 +40,8 @@ type subject struct {
 	Name      string    `json:"name"`
 	SampledAt time.Time `json:"sampled_at"`
 	Stands    bool      `json:"stands"`
+	// Unsearched counts the joined documents. Officers make joins, so a join must open nobody's visits.
+	Unsearched int `json:"unsearched,omitzero"`
 }
 
 type stay struct {
@@ -63,7 +65,7 @@ func (s *state) answerAt(now int64) *answer {
 
 func (h *Handler) details(ctx context.Context, s *state, c placespb.Case) (*answer, error) {
 	a := s.answerAt(h.Now())
-	a.Case = &subject{identity.Person(s.Person).String(), c.Name, core.Time(s.SampledAt), c.SampledAt == s.SampledAt}
+	a.Case = &subject{identity.Person(s.Person).String(), c.Name, core.Time(s.SampledAt), c.Stands(s.SampledAt), max(0, len(c.Documents)-1)}
 	found, err := h.found(ctx, s)
 	byStay := map[string][]*factpb.Found{}
 	for _, f := range found {
@@ -108,14 +110,14 @@ type page struct {
 // showAll is GET /v1/searches. It names no case.
 func (h *Handler) showAll(r *http.Request) (out page, err error) {
 	all, err := h.all(r.Context())
-	after := r.URL.Query().Get("after")
+	after, only := r.URL.Query().Get("after"), r.URL.Query().Get("state")
 	for _, s := range all[1+slices.IndexFunc(all, func(s *state) bool { return s.Search == after }):] {
 		if len(out.Searches) == pageSize {
 			out.Next = out.Searches[pageSize-1].Search
 			break
 		}
-		if web.Visit(r).Covers(s.Office) {
-			out.Searches = append(out.Searches, s.answerAt(h.Now()))
+		if a := s.answerAt(h.Now()); web.Visit(r).Covers(s.Office) && (only == "" || only == a.State) {
+			out.Searches = append(out.Searches, a)
 		}
 	}
 	return out, err

@@ -76,13 +76,14 @@ type recorded struct {
 	People int `json:"recorded"`
 }
 
-// visit is POST /v1/visits. Those of a family who have not agreed are left out.
+// visit is POST /v1/visits. Those of a family who have not agreed, or have too many, are left out.
 func (h Handler) visit(r *http.Request, in *visitInput) (out recorded, err error) {
 	people, err := h.party(r, in)
 	if err != nil {
 		return out, err
 	}
 	var records []store.Record
+	whyNone := errNotAgreed
 	err = h.Read(r.Context(), func(held store.Held) error {
 		v, err := h.visitOf(held, in)
 		if err != nil {
@@ -94,14 +95,15 @@ func (h Handler) visit(r *http.Request, in *visitInput) (out recorded, err error
 				continue
 			}
 			if len(Of(held.Days(day, day), v.Person)) >= maxPerDay {
-				return errTooMany
+				whyNone = errTooMany
+				continue
 			}
 			records = append(records, RecordOf(v))
 		}
 		return nil
 	})
 	if out.People = len(records); err != nil || out.People == 0 {
-		return out, cmp.Or[error](err, errNotAgreed)
+		return out, cmp.Or[error](err, whyNone)
 	}
 	out.Written, err = h.Keep(r, records...)
 	return out, err

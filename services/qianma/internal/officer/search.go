@@ -24,6 +24,7 @@ type searchAnswer struct {
 	Case                                          *struct {
 		Person, Name string
 		Stands       bool
+		Unsearched   int
 	}
 	Stays []struct {
 		Stay, Kind string
@@ -47,6 +48,9 @@ func (o *options) tellSearch(ctx context.Context, out *term.Output, path string,
 		}
 		out.Table([]string{"STAY", "KIND", "PEOPLE"}, rows)
 		out.Printf("%d found and told\n", s.Found)
+	}
+	if s.Case != nil && s.Case.Unsearched > 0 {
+		out.Println("visits under the case's other documents are not searched: ask the person about them")
 	}
 	switch {
 	case s.Case != nil && !s.Case.Stands:

@@ -3,7 +3,6 @@ package officer
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"strconv"
 	"strings"
 
@@ -122,18 +121,26 @@ type dayKeys struct {
 
 func (c *dayKeys) Run(ctx context.Context, out *term.Output) error {
 	var got struct {
-		Days             []string
-		Overdue, Unheard int
+		Days, Silent, Keeping []string
 	}
-	path, body := "/v1/days", any(nil)
+	path, body := "/v1/days?all=true", any(nil)
 	if c.Today != "" {
-		path, body = path+"/confirmation", map[string]string{"today": c.Today}
+		path, body = "/v1/days/confirmation", map[string]string{"today": c.Today}
 	}
 	if err := c.askPlaces(ctx, path, body, &got); err != nil {
 		return err
 	}
-	if out.Printf("%s\n%d keys are overdue\n", strings.Join(got.Days, " "), got.Overdue); got.Unheard > 0 {
-		return problem.New(problem.Unavailable, fmt.Sprintf("%d processes did not answer, and may still have those keys", got.Unheard), "start them, or erase their disks; qianma status names them")
+	out.Println(strings.Join(got.Days, " "))
+	for _, name := range got.Keeping {
+		out.Println(name + " has overdue keys")
 	}
+	for _, name := range got.Silent {
+		out.Println(name + " does not answer: its disk may have keys of any day")
+	}
+	if len(got.Silent)+len(got.Keeping) > 0 {
+		return problem.New(problem.Unavailable, "old keys are not known to be destroyed everywhere",
+			"start a silent process, or erase its folder days; where keys are overdue, check the clock and confirm the date with --today")
+	}
+	out.Println("every process of places has answered, and none has an overdue key")
 	return nil
 }
