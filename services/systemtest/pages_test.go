@@ -29,6 +29,7 @@ import (
 // gone, and after. Method: each subtest has a browser and people of its own, signs in as its
 // users do, and leaves all processes running; so each can run alone, as in -run TestPages/booth.
 func TestPages(t *testing.T) {
+	t.Parallel()
 	needChromium(t)
 	w := start(t, "--access", "enforce")
 	dir := w.day(200, 5)
