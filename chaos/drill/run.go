@@ -479,7 +479,7 @@ func (r *run) judge(ctx context.Context, l *traffic.Load, until time.Duration) {
 	success(r.rep, l)
 	tries := append(l.Tries, r.extra...)
 	measure(r.rep, tries, r.rep.Changes, r.first(), until)
-	found := append(check.History(r.h, r.Owes), r.resources(ctx), refusals(tries), check.Bookings(r.h), check.RiskAreas(r.h), check.VehiclePasses(r.h), r.visitors.Judge(ctx))
+	found := append(check.History(r.h, r.Owes), r.resources(ctx), refusals(tries), check.Bookings(r.h), check.RiskAreas(r.h), check.VehiclePasses(r.h), check.Search(r.visitors.Search(ctx)))
 	for i := range found {
 		if found[i].Name == check.Lost {
 			book(&found[i], l.Result.Ledger)

@@ -12,7 +12,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"qianma/chaos/check"
 	"qianma/cluster/access"
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
@@ -108,20 +107,20 @@ func (v *Visitors) scan(carrier, who string, venue, times int) (taken bool) {
 	return taken
 }
 
-// Judge searches near the case once all is quiet, and compares with who was there. Nobody's list is approved.
-func (v *Visitors) Judge(ctx context.Context) check.Finding {
+// Search searches near the case once all is quiet, and compares with who was there. Nobody's list is approved.
+func (v *Visitors) Search(ctx context.Context) (met map[string]bool, found []string, err error) {
 	if v == nil {
-		return check.Finding{Name: check.Visits}
+		return nil, nil, nil
 	}
 	defer v.http.CloseIdleConnections()
 	ctx, cancel := context.WithTimeout(ctx, finalMax)
 	defer cancel()
-	met := map[string]bool{}
+	met = map[string]bool{}
 	for who, taken := range v.met.Range {
 		met[who.(string)] = taken.(bool)
 	}
-	found, err := v.search(ctx)
-	return check.Search(met, found, err)
+	found, err = v.search(ctx)
+	return met, found, err
 }
 
 func (v *Visitors) search(ctx context.Context) (found []string, err error) {
