@@ -107,7 +107,7 @@ func (v *Visitors) scan(carrier, who string, venue, times int) (taken bool) {
 	return taken
 }
 
-// Search searches near the case once all is quiet, and compares with who was there. Nobody's list is approved.
+// Search returns who was near the case, and whom a search finds once all is quiet. Nobody's list is approved.
 func (v *Visitors) Search(ctx context.Context) (met map[string]bool, found []string, err error) {
 	if v == nil {
 		return nil, nil, nil
