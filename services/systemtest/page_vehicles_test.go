@@ -43,6 +43,7 @@ func (b *browser) vehiclesOfTheDemo(w *world, links demoLinks) {
 	says("offline", "unknown")
 	b.shoot("gate-vehicle")
 	b.holds("a forged sheet is refused", fmt.Sprintf(`(last.text = "", take(%q)).then(() => $("say").textContent === T().forged)`, sheet[:205]+"000000"+sheet[211:]))
+	b.holds("what only looks escaped is kept", fmt.Sprintf(`unescaped(%[1]q) === %[1]q`, sheet[:205]+"%20"+sheet[208:]))
 	b.offline(false)
 	w.must("vehicle", "revoke", pass, "--reason", "sold")
 	says("revoked", "red")

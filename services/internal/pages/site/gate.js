@@ -114,8 +114,18 @@ function unsure(why) {
   answered("ask");
 }
 
+// unescaped undoes a scanner's %20 for a space. Base45 has these characters too, so a whole code stays as it is.
+function unescaped(text) {
+  try {
+    parseEnvelope(text);
+    return text;
+  } catch (e) {
+    return text.replace(/%20/g, " ");
+  }
+}
+
 async function checkCode(text) {
-  const code = text.trim().replace(/%20/g, " "), t = T(), mine = checks;
+  const code = unescaped(text.trim()), t = T(), mine = checks;
   let answer, online = true;
   try {
     answer = await (await ask("/v1/verify?neighbours=true", { body: { token: code }, limit: QUICK.limit, within: QUICK.within })).json();
@@ -209,7 +219,7 @@ async function check(text) {
     small();
   }, 300);
   if (/^QM\d:/i.test(text)) await checkCode(text.toUpperCase());
-  else if (/^QV1:/i.test(text)) await checkVehicle(text.toUpperCase());
+  else if (/^QV1:/i.test(text)) await checkVehicle(unescaped(text.toUpperCase()));
   else if (/^p_/i.test(text)) await checkPaper(readCard(text));
   else await checkCard(text);
   clearTimeout(slow);
