@@ -164,3 +164,38 @@ func TestBadVehiclePasses(t *testing.T) {
 	}
 	s.told(crewPhone(s.driver), "/v1/vehicles", "too_many_vehicles", "%s", s.application())
 }
+
+// Goal: who could have applied in the driver's name is not the second person.
+func TestAVehiclePassIsNotApprovedByWhoSignedItsCrewIn(t *testing.T) {
+	in := newSignIns(t)
+	s := haulage{roundScene: roundScene{gate: in.gate}, driver: in.personOf(motherID)}
+	in.call("", in.usedBy("he", motherID), "POST", "/v1/vehicles",
+		"{"+residentCard(motherID)+`,"plate":"贵A12345","origin":"520103","destination":"510104","from":"2022-03-01","until":"2022-03-03"}`)
+	path := "/v1/vehicles/" + s.held()[0].Pass + "/approval"
+	s.told(caller("he", "520103", access.Officer, access.Approver), path, "vehicle_own", "{}")
+	s.told(first, path, taken, "{}")
+}
+
+// Goal: a sheet that anybody could ride on lets nobody pass by itself.
+func TestAVehicleSheetWithoutANumberAsks(t *testing.T) {
+	s := newHaulage(t)
+	s.driver = somebody(9) // is tested, and never applied for a code
+	s.swab(s.driver, 0, pb.OutcomeNegative)
+	_, sheet := s.issued()
+	s.checked(sheet, 0, `"ask","reason":"unknown"`)
+}
+
+func TestAVehicleCheckIsInNoAuditAndDoubtsOldPasses(t *testing.T) {
+	s := newHaulage(t)
+	_, sheet := s.issued()
+	s.guard.Listen(func(n access.Note) { t.Errorf("the audit log is told %+v", n) })
+	s.checked(sheet, 0, `"pass"`)
+	s.api.core.Others = func(shard int) (time.Time, bool) {
+		if shard == 0 {
+			return now.Add(-time.Hour), true
+		}
+		return s.clock.Now(), true
+	}
+	s.later(time.Minute)
+	s.checked(sheet, 0, `"ask"`)
+}

@@ -104,11 +104,28 @@ func (h handler) approve(req *office.Request, in *author) error {
 	if caller := req.Visit.Caller; caller != nil {
 		held := h.OpenLookup(req.Context)
 		own := slices.ContainsFunc(h.Interests(held, caller), func(p identity.Person) bool { return slices.Contains(f.Crew, displaypb.ID(p)) })
+		own = own || h.signedIn(held, caller.Principal, f)
 		if err := held.Close(); err != nil || own {
 			return cmp.Or[error](err, h.Explain(codeOwn))
 		}
 	}
 	return h.submit(req, f)
+}
+
+// signedIn reports whether an agreement may have come from a device that an issuer's slip signed in.
+func (h handler) signedIn(held *core.Lookup, issuer string, f *displaypb.VehicleDecided) bool {
+	for _, act := range passOf(held.Shard(shard), f.Pass).acts {
+		if act.Act != agreed || act.Member == 0 || act.Operator != "" {
+			continue
+		}
+		for _, document := range held.Documents(identity.Person(f.Crew[act.Member-1])) {
+			is, err := h.SignedInBy(held, issuer, document, act.At)
+			if held.Fail(err); is {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 type revocation struct {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"slices"
+	"strings"
 
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
@@ -83,6 +84,9 @@ func (h handler) judge(ctx context.Context, v token.Vehicle, in question) verdic
 		return unknown
 	}
 	worst := 0
+	if slices.Contains(strings.Fields(v.Crew), "*") { // without a number, the guard cannot tell whose code was read
+		worst = slices.Index(byGravity, unknown)
+	}
 	for _, member := range p.Crew {
 		h.codes.Evaluate(ctx, identity.Person(member), func(c *code.Evaluation) {
 			if in.Place != "" {
