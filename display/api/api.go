@@ -115,7 +115,7 @@ func New(c Config) *API {
 	restricted := roster.New(shared, codes, &c.Cache.roster)
 	keeper := keeping.New(o, codes, c.Chains, closing.IsOrdered)
 	keeper.AskPlaces = c.AskPlaces
-	keeper.Grants = c.Grants
+	keeper.Grants, keeper.Elsewhere = c.Grants, export.HeldElsewhere(o, c.AskBookings)
 	previewer := &preview.Previewer{Codes: codes, Kinds: allKinds, Undo: editions.Undoer{Office: o, Roster: restricted}.Revisions, Detail: keeper.Detail, Receipt: keeper.Receipt, Retell: keeper.Retell}
 	listPart := lists.New(o, restricted, previewer)
 	taskPart := tasks.New(listPart, restricted, codes, &c.Cache.activity)
@@ -162,7 +162,7 @@ func New(c Config) *API {
 		appeals.New(o, a.codes).Part(),
 		consents.Part(),
 		record.Part(o, a.codes),
-		export.Part(o, a.codes, a.looks, c.SearchAudit, c.AskBookings, c.AskPlaces),
+		export.Part(o, a.codes, a.looks, c.SearchAudit, c.AskBookings, c.AskPlaces, c.Grants),
 		help.Part(o, a.codes),
 		rounds.Part(o, a.codes),
 		areas.Part(o, a.codes, board, c.AreaReader),

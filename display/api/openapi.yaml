@@ -1000,6 +1000,7 @@ paths:
                         vehicles: {type: array, items: {$ref: "#/components/schemas/VehiclePass"}}
                         tasks: {type: array, items: {type: object}}
                         consents: {type: array, items: {type: object}}
+                        grants: {type: array, items: {type: object}}
                         slips: {type: array, items: {type: object}}
                         sessions: {type: array, items: {type: object}}
                         tests: {type: array, items: {type: object}}
@@ -3025,6 +3026,7 @@ paths:
         Two people of the person's county answer for it. The row has the remark person_erased, with details.gone_by. Where another person's record names them it also has
         own_gone_by, and gone_by only if measures have a period. Refusals: grant_shared, person_unknown, person_preserved,
         person_restricted, person_followed, arrival_open, decision_waits, person_coloured, result_awaited; at the approval they are details.cause of proposal_outdated.
+        While the date or a restored policy is in doubt, both steps are refused as deletion_paused.
         While data is stale or the other carrier does not answer: unavailable.
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"

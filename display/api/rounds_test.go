@@ -134,6 +134,7 @@ func TestARoundTakesTwoPeopleOfItsTerritory(t *testing.T) {
 	s.wantOnCode(p, "green excused")
 	s.told(maker, s.path+"/excuses", `"duplicate":1`, "%s", excuseJSON(p))
 	s.told(phoneOf(p), "/v1/persons/export", `"title":"第一轮"`, `{"person":%q}`, p)
+	s.told(phoneOf(p), "/v1/persons/export", `"reason":"bedridden"`, `{"person":%q}`, p)
 	s.peer(func(c *Config) { c.Cache = NewCache(0, 0) }).told(phoneOf(p), "/v1/code?person="+p.String(), `"standing":"excused"`, "")
 
 	s.mustDecide(first, s.propose(s.path+"/end", `{"reason":"wrong day"}`), false)

@@ -85,6 +85,12 @@ func (c *client) byCity(path string, body object) reply {
 	return c.together("officer-city", "approver-city", path, body)
 }
 
+// publishPolicy confirms the date too, and has both carriers vote and sweep.
+func (c *client) publishPolicy(p Forgetful) error {
+	c.must(c.together("operator-1", "operator-2", "/v1/retention", object{"days": oracle.Periods}))
+	return p.Sweep(0, 0, 1)
+}
+
 // forgetting is the send of a verb that needs a Forgetful.
 func forgetting(do func(*client, Forgetful, Args) error) func(*client, Args) reply {
 	return func(c *client, a Args) reply {
@@ -109,8 +115,7 @@ var yearVerbs = []verb{{
 	name: "policy", weight: 10, draw: rarely(1),
 	model: func(m *oracle.Model, _ oracle.Hand, _ Args) oracle.Answer { return m.Policy() },
 	send: forgetting(func(c *client, p Forgetful, _ Args) error {
-		c.must(c.together("operator-1", "operator-2", "/v1/retention", object{"days": oracle.Periods}))
-		return cmp.Or(p.Sweep(0, 0, 1), c.compareHeld(p, true))
+		return cmp.Or(c.publishPolicy(p), c.compareHeld(p, true))
 	}),
 }, {
 	name: "age", weight: 8, needs: "days", draw: someDays(5, 12, 20, 29, 35), model: always,
@@ -167,7 +172,12 @@ var yearVerbs = []verb{{
 	},
 	model: func(m *oracle.Model, _ oracle.Hand, a Args) oracle.Answer { return m.Erase(a.person()) },
 	send: func(c *client, a Args) reply {
-		r := c.byCity("/v1/erasures", object{"person": c.who(a["person"])})
+		erase := func() reply { return c.byCity("/v1/erasures", object{"person": c.who(a["person"])}) }
+		r := erase()
+		if p, ok := c.province.(Forgetful); ok && strings.Contains(string(r.text), `"deletion_paused"`) { // as after a leap
+			c.done(c.publishPolicy(p))
+			r = erase()
+		}
 		for _, p := range c.before[a.person()].documents {
 			if r.answer() == oracle.Done {
 				c.must(c.send(hands[string(p)], catalog.Display, "/v1/citizens", c.application(p, homes[p])))

@@ -60,6 +60,7 @@ type Document struct {
 	Excuses      []Excuse      `json:"excuses,omitempty"`
 	Tasks        []Act         `json:"tasks,omitempty"`
 	Consents     []Consent     `json:"consents,omitempty"`
+	Grants       []Grant       `json:"grants,omitempty"`
 	Slips        []Slip        `json:"slips,omitempty"`
 	Sessions     []Session     `json:"sessions,omitempty"`
 	Tests        []Test        `json:"tests,omitempty"`
@@ -86,6 +87,7 @@ type EnteredTest struct {
 	Pool       string `json:"tube_pool"`
 	SampledAt  string `json:"sampled_at"`
 	ReportedAt string `json:"reported_at"`
+	Report     string `json:"report"`
 	Voided     bool   `json:"voided,omitempty"`
 }
 
@@ -98,12 +100,20 @@ type Contact struct {
 	Note     string `json:"note,omitempty"`     // of a lead
 }
 
-// Excuse is from a round of tests. Its reason is an office's note, and is left out.
+// Excuse is from a round of tests.
 type Excuse struct {
 	At     string `json:"at"`
 	Round  string `json:"round"`
 	Title  string `json:"title"`
 	Source string `json:"source"`
+	Reason string `json:"reason"`
+}
+
+// Grant is one of the role citizen that names the person. Whom else it names is left out.
+type Grant struct {
+	At    string `json:"at"`
+	Grant string `json:"grant"`
+	Ended bool   `json:"ended,omitempty"`
 }
 
 // Join ties two documents. After a parting the other is somebody else's, and is not named.

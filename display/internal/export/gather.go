@@ -79,6 +79,9 @@ func (h *handler) gather(ctx context.Context, v *access.Visit, person, unmasked 
 	made, err := appeals.Of(g.snap, own, person)
 	g.out.Appeals = slices.DeleteFunc(made, func(a appeals.Answer) bool { return a.MadeAt <= all[0].erased })
 	g.lacks(partDisplay, slices.ContainsFunc(g.out.Appeals, func(a appeals.Answer) bool { return a.Text == "" })) // its key has not arrived
+	for i := range g.out.Appeals {
+		g.out.Appeals[i].Reference = all[0].text(g.out.Appeals[i].Reference)
+	}
 	g.out.Whole = len(g.out.Missing) == 0
 	return g.out, documents, cmp.Or(err, g.held.Close(), g.snap.Err())
 }
@@ -96,7 +99,7 @@ func (d *document) addTests(ctx context.Context) {
 	req, states := pb.HistoryRequest{Person: pb.PersonID(d.id)}, d.snap.StatesOf(identity.Person(d.id))
 	for _, e := range entered.Entries(states[0].Extra) {
 		t := entered.TubeOf(e.Test)
-		add(d, &d.Entered, e.At, EnteredTest{rest.FormatTime(e.At), e.Source, e.Test.Province, t.OutcomeName(), t.PoolName(), rest.FormatTime(t.SampledAt), rest.FormatTime(t.ReportedAt), e.Voided})
+		add(d, &d.Entered, e.At, EnteredTest{rest.FormatTime(e.At), e.Source, e.Test.Province, t.OutcomeName(), t.PoolName(), rest.FormatTime(t.SampledAt), rest.FormatTime(t.ReportedAt), e.Test.Report, e.Voided})
 	}
 	for range maxPages {
 		got, err := d.h.Source.History(ctx, req)

@@ -20,6 +20,7 @@ import (
 	"qianma/cluster/web"
 	"qianma/display/internal/code"
 	"qianma/display/internal/core"
+	"qianma/display/internal/keeping"
 	"qianma/display/internal/looks"
 	"qianma/display/internal/office"
 	"qianma/display/internal/rest"
@@ -42,6 +43,7 @@ type handler struct {
 
 	bookings AskBookings
 	places   AskPlaces
+	grants   keeping.Grants
 
 	mu    sync.Mutex
 	hour  time.Duration
@@ -49,8 +51,8 @@ type handler struct {
 }
 
 // Part is the route. Without a search no copy is whole.
-func Part(o *office.Office, codes *code.Handler, gates *looks.Service, search AuditSearch, bookings AskBookings, places AskPlaces) core.Part {
-	h := &handler{Office: o, codes: codes, looks: gates, search: search, bookings: bookings, places: places, slots: make(chan struct{}, atOnce), taken: map[string]int{}}
+func Part(o *office.Office, codes *code.Handler, gates *looks.Service, search AuditSearch, bookings AskBookings, places AskPlaces, grants keeping.Grants) core.Part {
+	h := &handler{Office: o, codes: codes, looks: gates, search: search, bookings: bookings, places: places, grants: grants, slots: make(chan struct{}, atOnce), taken: map[string]int{}}
 	return core.Part{Routes: []web.Route{
 		{Pattern: "POST /v1/persons/export", Class: web.Normal, Access: access.Only(access.Citizen).Within(access.ScopePerson).Strict(), Handler: h.export},
 	}}

@@ -70,8 +70,9 @@ func (d *document) addHeld() {
 	d.addRestrictions(s.TakenOff, "taken_off")
 	d.addRecord()
 	d.addAccess()
+	d.addGrants()
 	rounds.EachExcuse(d.shard, d.id, func(f *displaypb.RoundExcused) {
-		add(d, &d.Excuses, f.At, Excuse{rest.FormatTime(f.At), f.Round.String(), f.Title, f.Source})
+		add(d, &d.Excuses, f.At, Excuse{rest.FormatTime(f.At), f.Round.String(), f.Title, f.Source, f.Reason})
 	})
 	d.Travel = arrivals.Of(d.h.Core, peers.NewBook(d.h.Core), d.held, !d.joined, identity.Person(d.id))
 	d.Vehicles = vehicles.Of(d.h.Core, d.held, identity.Person(d.id))
@@ -129,6 +130,10 @@ func (d *document) addRecord() {
 			}
 		case stored.TagGuardian:
 			add(d, &d.Guardians, at, Guardian{rest.FormatTime(at), identity.Person(e.Value).String(), rec.Has(stored.TagWithdrawn, e.Key[8:])})
+		case stored.TagEnteredVoid:
+			if f, ok := stored.DatedFact[*displaypb.EnteredTestVoided](e.Value); ok {
+				d.addDecision(f, f.At, "")
+			}
 		case stored.TagMatched:
 			if list := displaypb.ID(e.Value); !lists[list] {
 				lists[list] = true
@@ -166,6 +171,17 @@ func (d *document) addAccess() {
 			add(d, &d.Sessions, f.At, Session{rest.FormatTime(f.At), rest.FormatTime(f.Until), f.Platform, f.Proof, spent})
 		}
 	})
+}
+
+func (d *document) addGrants() {
+	if d.h.grants == nil {
+		return
+	}
+	all, settled := d.h.grants.GrantsNaming(func(person string) bool { return person == d.Person })
+	d.lacks(partDisplay, !settled)
+	for _, g := range all {
+		add(d, &d.Grants, g.At.UnixMilli(), Grant{rest.FormatTime(g.At.UnixMilli()), g.Grant, !g.Live})
+	}
 }
 
 func (d *document) addTasks() {

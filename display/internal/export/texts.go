@@ -51,11 +51,18 @@ func (d *document) text(s string) string {
 // withholdTexts comes last, when the person's own numbers and cases are all known.
 func (d *document) withholdTexts() {
 	for i := range d.Restrictions {
-		d.Restrictions[i].Evidence = d.text(d.Restrictions[i].Evidence)
+		x := &d.Restrictions[i]
+		x.Evidence, x.Reference = d.text(x.Evidence), d.text(x.Reference)
 	}
 	for i := range d.Decisions {
 		x := &d.Decisions[i]
-		x.Evidence, x.Reason = d.text(x.Evidence), d.text(x.Reason)
+		x.Evidence, x.Reason, x.Reference = d.text(x.Evidence), d.text(x.Reason), d.text(x.Reference)
+	}
+	for i := range d.Excuses {
+		d.Excuses[i].Reason = d.text(d.Excuses[i].Reason)
+	}
+	for i := range d.Entered {
+		d.Entered[i].Report = d.text(d.Entered[i].Report)
 	}
 	for i := range d.Leads {
 		d.Leads[i].Note = d.text(d.Leads[i].Note)

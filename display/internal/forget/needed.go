@@ -20,11 +20,24 @@ func (c *candidate) heldByMeasure(older bool) bool {
 	if c.kind.Retention != retention.Measures || c.kind.About != kinds.Person {
 		return false
 	}
+	holds := c.stays
+	if !older && endsNothing(c.body) { // a measure that merely outlasts an erasure saves none of these from it
+		holds = c.preserves
+	}
 	for e := range c.record().All() {
 		f := stored.MeasureIn(e)
-		if l := lifeOf(f); f != nil && c.stays(l) && (l.at <= c.at || older && (l.until >= c.t.At-retention.Margin || c.closes(f))) {
+		if l := lifeOf(f); f != nil && holds(l) && (l.at <= c.at || older && (l.until >= c.t.At-retention.Margin || c.closes(f))) {
 			return true
 		}
+	}
+	return false
+}
+
+// endsNothing reports whether a fact has only names, numbers or words, which change no measure.
+func endsNothing(f displaypb.Body) bool {
+	switch f.(type) {
+	case *displaypb.Documented, *displaypb.ContactListed, *displaypb.FollowedUp, *displaypb.Appealed, *displaypb.AppealDetailed:
+		return true
 	}
 	return false
 }

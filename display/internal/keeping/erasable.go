@@ -44,9 +44,12 @@ var (
 		"ask again after the measure's term")
 	errEarly = problem.New(problem.Unavailable, "the newest tests have not all arrived; nothing was erased",
 		"try again in a minute; if it stays so, look in qianma status for what is behind, or a wrong clock")
-	errStale = problem.New(problem.Unavailable, "this person's tests or measures are not all known, or not up to date; nothing was erased",
+	errStale = problem.New(problem.Unavailable, "this person's records are not all known, or not up to date; nothing was erased",
 		"try again when qianma status shows nothing down or behind")
 )
+
+// Elsewhere reports whether nucleic or vaccine holds anything of a document, and whether all have answered.
+type Elsewhere func(context.Context, identity.Person) (held, sure bool)
 
 // checkErasure refuses to erase somebody about whom anything is open, or may be. It fills in NamedUntil, and
 // Measured, which is read first: the check has seen all that it covers. The last check before
@@ -109,6 +112,9 @@ func (h *Handler) checkNothingOpen(ctx context.Context, people []identity.Person
 	if len(joined) != len(people) || slices.ContainsFunc(joined, func(p identity.Person) bool { return !slices.Contains(people, p) }) {
 		return office.Outdated("documents of the person were joined or parted")
 	}
+	if isPaused(h.Core, held.Shard(shard), h.started) {
+		return h.Explain(codePaused)
+	}
 	if isPreserved(held.Shard(shard), people, h.Now()) {
 		return h.Explain(codePreserved)
 	}
@@ -133,6 +139,11 @@ func (h *Handler) checkNothingOpen(ctx context.Context, people []identity.Person
 	}
 	if there, err := isHeldByPlaces(ctx, h.AskPlaces, people[0]); there || err != nil {
 		return err
+	}
+	if found, sure := h.Elsewhere(ctx, people[0]); found {
+		return nil
+	} else if !sure {
+		return errStale
 	}
 	if at := retention.ErasedUntil(held.Shard(shard), people[0]); at > 0 {
 		return problem.New(codeUnknown, "this person was erased on "+day(at)+", and nothing has come since; the last copy is gone by "+day(at+lastCopy)+unlessLater, "nothing needs to be done")

@@ -24,6 +24,7 @@ const (
 	codeColoured   = "person_coloured"
 	codePending    = "result_awaited"
 	codeGranted    = "grant_shared"
+	codePaused     = "deletion_paused"
 	codeErased     = "person_erased"
 
 	// lastCopy is how long after an erasure a copy may be left.
@@ -33,7 +34,7 @@ const (
 	// whatStays ends every receipt.
 	whatStays = ". What stays: the audit log, tombstones, and swabs and rows of lists without the person. If there are any, also: " +
 		"an unmatched lead, what a preservation order keeps, the number in a child's guardian_child document, and what cannot be searched in another person's record: " +
-		"a bare name, as the case of a contact, a telephone, a note, the grounds of a join, consent or correction, a proposal that was not approved, and texts from before release 0.3"
+		"a bare name, as the case of a contact, a telephone, a note, the grounds of a join, consent, correction, excuse, entered test, area or order, a proposal that was not approved, and texts from before release 0.3"
 )
 
 var erasureKind = kinds.Declare(kinds.Of[*displaypb.PersonErased]{
@@ -64,6 +65,8 @@ var erasureKind = kinds.Declare(kinds.Of[*displaypb.PersonErased]{
 		{Code: codeColoured, Message: "a test or a declaration colours this person's code, or will under scheduled rules; nothing was erased", Fix: "ask again when it no longer does"},
 		{Code: codePending, Message: "a swab of this person awaits its result; nothing was erased", Fix: "ask again after the result; if the swab is lost, have it voided"},
 		{Code: codeGranted, Message: "a grant names this person, and serves other people or roles too; nothing was erased", Fix: fixGranted},
+		{Code: codePaused, Message: "deletion is paused: a clock is over two days from the last trusted time, or the policy came from a backup; nothing was erased",
+			Fix: `check the clocks, and qianma retention show; if the date is right, have the policy published again, or where there is none the empty one, {"days":{}}`},
 		{Code: codeErased, Message: "the person is erased, and the last copy is gone within 14 days of the approval" + unlessLater + whatStays, Fix: "tell the person that day and what stays"},
 	},
 })

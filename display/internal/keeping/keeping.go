@@ -48,6 +48,8 @@ type Handler struct {
 	*office.Office
 	Grants    Grants                                                 // set before the first use; nil: there are none
 	AskPlaces func(context.Context, identity.Person) ([]byte, error) // likewise
+	Elsewhere Elsewhere                                              // likewise, and never nil
+	started   int64                                                  // when the monotonic clock was zero, by the wall clock of the start
 	codes     *code.Handler
 	chains    Chains
 	counted   countedTests
@@ -57,7 +59,8 @@ type Handler struct {
 
 // New returns the handler. closing reports whether an order to close stands.
 func New(o *office.Office, codes *code.Handler, chains Chains, closing func(machine.Reader) bool) *Handler {
-	return &Handler{Office: o, codes: codes, chains: chains, closing: closing, steady: steadyClock{offset: o.Now() - o.Clock.Elapsed().Milliseconds()}}
+	started := o.Now() - o.Clock.Elapsed().Milliseconds()
+	return &Handler{Office: o, codes: codes, chains: chains, closing: closing, started: started, steady: steadyClock{offset: started}}
 }
 
 // Part is the routes.
