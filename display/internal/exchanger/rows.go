@@ -85,7 +85,7 @@ func (f *followed) tests() []colour.Test {
 func (s *Service) addTests(c *protocol.Content, f *followed, by *displaypb.Followed) {
 	latest := s.Now() + protocol.Skew/2
 	stated := func(at int64) int64 { // a lab's wrong clock must not have the whole statement refused
-		if at > latest {
+		if at > latest || at < protocol.Earliest {
 			return 0
 		}
 		return at

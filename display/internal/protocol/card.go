@@ -85,13 +85,14 @@ func ParseCard(raw []byte) (c Card, err error) {
 	case len(c.Keys) == 0 || len(c.Keys) > MaxKeys || slices.ContainsFunc(c.Keys, isBadKey):
 		return c, errors.New("it needs one to four keys, each of Ed25519 and of age's X25519")
 	}
-	c.TokenKeys = unlessNull(c.TokenKeys)
+	c.TokenKeys = unlessEmpty(c.TokenKeys)
 	return c, CheckRenewal(c.TokenKeys, c.Authorities)
 }
 
-// unlessNull reads null as an absent member, which is how many encoders write one.
-func unlessNull(member json.RawMessage) json.RawMessage {
-	if string(member) == "null" {
+// unlessEmpty reads null and {} as an absent member, which is how many encoders write one.
+func unlessEmpty(member json.RawMessage) json.RawMessage {
+	var members map[string]json.RawMessage
+	if json.Unmarshal(member, &members) == nil && len(members) == 0 {
 		return nil
 	}
 	return member

@@ -33,7 +33,7 @@ func (q *Question) Check(now int64) Result {
 		longest = 2 * Term
 	}
 	switch {
-	case !IsName(q.Handle), !IsProvince(q.Province), q.At <= 0, q.Until <= q.At, q.Until-q.At > longest, q.Asker != "" && !IsProvince(q.Asker):
+	case !IsName(q.Handle), !IsProvince(q.Province), q.At < Earliest, q.Until <= q.At, q.Until-q.At > longest, q.Asker != "" && !IsProvince(q.Asker):
 		return Invalid
 	case q.At > now+Skew, q.IsCheck && q.Until > now+Skew+CheckTerm:
 		return InFuture
@@ -66,10 +66,23 @@ func (s *Statement) Check(now int64) Result {
 		future = future || m.From > latest+Term
 	}
 	switch {
-	case !valid:
+	case !valid, s.hasSeconds(), s.mixesSwabs():
 		return Invalid
 	case future:
 		return InFuture
 	}
 	return ""
+}
+
+func (s *Statement) hasSeconds() bool {
+	early := func(at int64) bool { return at != 0 && at < Earliest }
+	return early(s.MadeAt) || slices.ContainsFunc(s.Measures, func(m Measure) bool { return early(m.From) }) ||
+		slices.ContainsFunc(s.Tests, func(t Test) bool { return early(t.SampledAt) || early(t.ReceivedAt) || early(t.ReportedAt) })
+}
+
+// mixesSwabs reports whether two have one id, so that only one of them would count.
+func (s *Statement) mixesSwabs() bool {
+	return slices.ContainsFunc(s.Tests, func(t Test) bool {
+		return slices.ContainsFunc(s.Tests, func(o Test) bool { return o.ID == t.ID && o.SampledAt != t.SampledAt })
+	})
 }

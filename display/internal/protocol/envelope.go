@@ -129,6 +129,6 @@ func (s Self) decrypt(payload []byte, from *Card) (*Message, error) {
 	case len(m.Rows) > MaxRows:
 		return nil, ErrTooLarge
 	}
-	m.TokenKeys = unlessNull(m.TokenKeys)
+	m.TokenKeys = unlessEmpty(m.TokenKeys)
 	return &m, nil
 }

@@ -39,6 +39,8 @@ const (
 	CheckTerm = int64(4 * 24 * time.Hour / time.Millisecond)
 	// Skew is how far the clocks of two provinces may differ.
 	Skew = int64(10 * time.Minute / time.Millisecond)
+	// Earliest is the first time of a row, in 1973. One before it was written in seconds, and would pass for long ago.
+	Earliest = int64(100_000_000_000)
 	// MaxMeasure is the longest that a measure lasts.
 	MaxMeasure = int64(366 * 24 * time.Hour / time.Millisecond)
 )

@@ -104,8 +104,10 @@ func TestABadCardIsRefused(t *testing.T) {
 func TestNullTokenKeysAreAbsent(t *testing.T) {
 	self := Self{"120000", []Key{newKey(t)}}
 	card := &Card{Province: self.Province, Keys: []PublicKey{self.Keys[0].Public()}}
-	envelope, err := self.Seal(Message{Type: Hello, ID: "h", SentAt: 1, TokenKeys: json.RawMessage("null")}, card)
-	if m, bad := self.Open(envelope, card); err != nil || bad != nil || m.TokenKeys != nil {
-		t.Error(m, err, bad)
+	for sent, want := range map[string]string{"null": "", "{}": "", `{"keys":[]}`: `{"keys":[]}`} {
+		envelope, err := self.Seal(Message{Type: Hello, ID: "h", SentAt: 1, TokenKeys: json.RawMessage(sent)}, card)
+		if m, bad := self.Open(envelope, card); err != nil || bad != nil || string(m.TokenKeys) != want {
+			t.Error(sent, m, err, bad)
+		}
 	}
 }
