@@ -20,20 +20,7 @@ func (b *browser) areasOfTheDemo(w *world, links demoLinks) {
 	b.holds("another province is shown", `($("areasOf").value = "510000", $("areasOf").onchange()).then(() => $("areaList").textContent.includes("成都市"))`)
 
 	from, until := time.Now().Format(time.RFC3339), time.Now().Add(time.Hour).Format(time.RFC3339)
-	const table = "区县,风险区域,风险等级\n南明区,山脚村,中风险\n"
-	upload := func(rows string) []string {
-		return []string{"upload", "areas", w.tempFile("areas.csv", rows), "--from", from, "--until", until}
-	}
-	if out := fmt.Sprint(w.try(upload(table + "南明区,全区,高风险\n")...)); !strings.Contains(out, "nothing was changed") {
-		b.t.Errorf("a table with a county: %s", out)
-	}
-	w.must("access", "approve", regexp.MustCompile(`q_\w+`).FindString(w.must(upload(table)...)))
-	w.saysSoon("1 held already", append(upload(table), "--preview")...)
-	village := regexp.MustCompile(`f_\w+`).FindString(w.saysSoon("山脚村", "area", "list", "--division", "520102"))
-
 	b.open(links["office"].url)
-	b.holds("the area is shown", fmt.Sprintf(`(nav.go("areas", %q), redraw()).then(() => $("liftArea"))`, village))
-	b.decide("#liftArea", "awaits", "no new case")
 	b.view("areas", "the cities are listed", `$("areaCities").textContent.includes("三亚市")`)
 	b.submit("#declareArea", `word("refusals", "area_too_large")`, "南明区全域", "南明区")
 	b.run(`const given = new DataTransfer(), geometry = { type: "Polygon", datum: "gcj02", coordinates: [[[106.7, 26.5], [106.701, 26.5], [106.701, 26.501]]] };
@@ -46,8 +33,25 @@ func (b *browser) areasOfTheDemo(w *world, links demoLinks) {
 	b.review("河边小店")
 	b.holds("the approver sees the outline", `$("proposedRows").querySelector("svg path")`)
 	b.decide("#approve", "approved")
+
+	const table = "区县,风险区域,风险等级\n南明区,山脚村,中风险\n"
+	upload := func(rows string) []string {
+		return []string{"upload", "areas", w.tempFile("areas.csv", rows), "--from", from, "--until", until}
+	}
+	if out := fmt.Sprint(w.try(upload(table + "南明区,全区,高风险\n")...)); !strings.Contains(out, "nothing was changed") {
+		b.t.Errorf("a table with a county: %s", out)
+	}
+	approve := func(args ...string) {
+		w.must("access", "approve", regexp.MustCompile(`q_\w+`).FindString(w.must(args...)))
+	}
+	shop := regexp.MustCompile(`f_\w+`).FindString(w.saysSoon("河边小店", "area", "list", "--division", "520102"))
+	approve(upload(table)...)
+	w.saysSoon("1 held already", upload(table)...)
+	b.open(links["office"].url)
+	b.holds("the area is shown", fmt.Sprintf(`(nav.go("areas", %q), redraw()).then(() => $("liftArea"))`, shop))
+	b.decide("#liftArea", "awaits", "no new case")
+	b.open(links["approver"].url)
 	b.review("no new case")
 	b.decide("#approve", "approved")
-	w.saysSoon("河边小店", "area", "list")
 	w.saysSoon("lifted", "area", "list", "--ended")
 }
