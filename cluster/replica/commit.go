@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"qianma/cluster/machine"
+	"qianma/cluster/problem"
 	"qianma/cluster/replica/state"
 )
 
@@ -82,4 +83,11 @@ func (w *writer) verdict(o *state.Outcome) verdict {
 		return verdict{err: refusal(o.Refused)}
 	}
 	return verdict{receipt: o.Receipt}
+}
+
+var errSealed = problem.New(problem.Unavailable, "this process is leaving the province; nothing was written", "send it to the other carrier, or again in a minute").After(millis(1000))
+
+func (p *process) isSealed() bool {
+	until := p.sealed.Load()
+	return until != nil && time.Now().Before(*until)
 }

@@ -153,3 +153,18 @@ func (g *raftGroup) status() Status {
 	}
 	return s
 }
+
+// endOrphan ends this process if it is one, once the new group has all its facts.
+func (g *raftGroup) endOrphan() {
+	l := g.layout.Load()
+	if leader, _ := g.raft.leader(); leader != "" || !l.isNonvoter(g.cfg.Name) {
+		return
+	}
+	g.spawnOnce(&g.seeking, func() {
+		for name, h := range g.hellos(l.Peers, g.cfg.Tuning.Heartbeat) {
+			if h.leads && isOrphan(g.life, g.raft.members(), h.members) && g.isCoveredBy(name) {
+				g.fatal(errors.Join(errOrphan, g.disk.Set(orphanKey, []byte{1})))
+			}
+		}
+	})
+}

@@ -36,28 +36,13 @@ func (m *membership) refuseOrphan(ctx context.Context, name string) error {
 	return err
 }
 
-// endOrphan ends this process if it is one, once the new group has all its facts.
-func (g *raftGroup) endOrphan() {
-	l := g.layout.Load()
-	if leader, _ := g.raft.leader(); leader != "" || !l.isNonvoter(g.cfg.Name) {
-		return
-	}
-	g.spawnOnce(&g.seeking, func() {
-		for name, h := range g.hellos(l.Peers, g.cfg.Tuning.Heartbeat) {
-			if h.leads && isOrphan(g.life, g.raft.members(), h.members) && g.isCoveredBy(name) {
-				g.fatal(errors.Join(errOrphan, g.disk.Set(orphanKey, []byte{1})))
-			}
-		}
-	})
-}
-
-func (g *raftGroup) isCoveredBy(leader string) bool {
-	ctx, cancel := context.WithTimeout(g.ctx, g.cfg.Tuning.RPCTimeout)
+func (s *shared) isCoveredBy(leader string) bool {
+	ctx, cancel := context.WithTimeout(s.ctx, s.cfg.Tuning.RPCTimeout)
 	defer cancel()
-	theirs, err := Remote{Calls: g.cfg.Calls, Process: leader, Shard: g.shard}.Catalog(ctx)
-	for o, mark := range g.fsm.Marks() {
+	theirs, err := Remote{Calls: s.cfg.Calls, Process: leader, Shard: s.shard}.Catalog(ctx)
+	for o, mark := range s.fsm.Marks() {
 		if err == nil && theirs.Marks[o].Seq < mark.Seq {
-			g.log.Warn("this copy of an earlier group is kept until the new one has its facts", "origin", o.String())
+			s.log.Warn("this copy of an earlier group is kept until the new one has its facts", "origin", o.String())
 			return false
 		}
 	}
