@@ -16,8 +16,8 @@ import (
 // A poster is its terms as JSON in base64, a dot, and their keyed hash. A phone reads the terms by itself, and so
 // asks nobody about a private place.
 const (
-	posterKind identity.Kind = "poster"
-	maxPoster                = 2048
+	posterKind = identity.Kind("poster")
+	maxPoster  = 2048
 )
 
 var errPoster = problem.New("poster_invalid", "the poster is not this province's, or has ended; no visit was kept", "ask the venue for its current poster")
