@@ -64,6 +64,9 @@ func (d *document) withholdTexts() {
 	for i := range d.Entered {
 		d.Entered[i].Report = d.text(d.Entered[i].Report)
 	}
+	for i := range d.Vehicles {
+		d.Vehicles[i].Reason = d.text(d.Vehicles[i].Reason)
+	}
 	for i := range d.Leads {
 		d.Leads[i].Note = d.text(d.Leads[i].Note)
 	}

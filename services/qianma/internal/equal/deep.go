@@ -205,6 +205,8 @@ func (s snapshot) unevenBefore(store string) int64 {
 	switch subsystem, _, _ := strings.Cut(store, "/"); subsystem {
 	case catalog.Vaccine: // doses do not expire
 		return 0
+	case catalog.Places:
+		return s.Uneven[retention.Travel]
 	case catalog.Governor:
 		return slices.Max(slices.AppendSeq([]int64{0}, maps.Values(s.Uneven)))
 	}

@@ -208,3 +208,14 @@ func TestARetiredProcessLosesItsStoresAlone(t *testing.T) {
 		}
 	}
 }
+
+func TestARetiredProcessLosesItsKeysOfTheDay(t *testing.T) {
+	dir := string(newFixture(t).Layout)
+	keys := filepath.Join(dir, "unicom", "unicom-places-1", "days")
+	check(os.MkdirAll(keys, 0o700))
+	check(os.WriteFile(filepath.Join(keys, "left.json"), nil, 0o600))
+	check(Retire(dir, "unicom-places-1"))
+	if _, err := os.Stat(keys); err == nil {
+		t.Error("they are left")
+	}
+}
