@@ -126,7 +126,7 @@ func New(c Config) *API {
 		CheckNew: appeals.CheckNew(o), Moot: appeals.Moot(o), Heads: shared.Lists.Finder, Erased: replica.Erasure,
 		Recheck: func(ctx context.Context, facts []displaypb.Body, made approvals.Premises) error {
 			return o.Recheck(restrictions.Recheck, restrictions.RecheckReleases, appeals.Recheck, citizens.Recheck, rounds.Recheck,
-				citizens.RecheckCounties(made.Offices), citizens.RecheckEffect(previewer, made.Effect),
+				citizens.RecheckCounties(made.Offices), citizens.RecheckEffect(previewer, made.Effect), book.Recheck,
 				consent.Recheck, entered.Recheck(book, made.Offices), keeper.Recheck(made.Offices), rulesets.Recheck(made.At), editions.RecheckMatch(tasks.Misplaced), lists.Recheck(listPart))(ctx, facts)
 		},
 	})

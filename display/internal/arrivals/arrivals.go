@@ -107,7 +107,9 @@ func (h handler) declare(req *office.Request, in *input) error {
 		return err
 	}
 	f := h.factOf(person, doc, in, at)
-	if slices.ContainsFunc(travel.Arrivals(travel.Entries(held, f.Person), req.At), func(a travel.Arrival) bool { return a.At != at && a.Follows(req.At) && sameTrip(a.Arrived, f) }) {
+	earlier := travel.Arrivals(travel.Entries(held, f.Person), req.At)
+	repeats := slices.ContainsFunc(earlier, func(a travel.Arrival) bool { return a.At != at && a.Follows(req.At) && sameTrip(a.Arrived, f) })
+	if repeats && (in.Phone == "" || rest.Telephone(in.Phone) == h.newestPhone(earlier)) {
 		return req.SubmitHeld(h.RowOf(f))
 	}
 	if f.KeyID, f.Sealed, err = h.Vault.Seal(person, vault.Citizen{Number: doc.Number, Phone: in.Phone}); err != nil {
@@ -167,6 +169,16 @@ func (h handler) factOf(p identity.Person, doc identity.Document, in *input, at 
 		f.From = append(f.From, displaypb.ArrivalOrigin{Division: division, Handle: travel.Alias(h.Hasher, protocol.ProvinceOf(division), f.Arrival.String())})
 	}
 	return f
+}
+
+// newestPhone is the digits of the telephone that was given last.
+func (h handler) newestPhone(newestFirst []travel.Arrival) string {
+	for _, a := range newestFirst {
+		if said, err := h.Vault.Open(a.Person, a.KeyID, a.Sealed); err == nil && said.Phone != "" {
+			return rest.Telephone(said.Phone)
+		}
+	}
+	return ""
 }
 
 func sameTrip(a, b *displaypb.Arrived) bool {

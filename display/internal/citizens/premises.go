@@ -37,6 +37,10 @@ func isWithin(snap *office.Snapshot, fact displaypb.Body, offices []string) (boo
 		return within(person) && within(identity.Person(f.Other)), nil
 	case *displaypb.Corrected: // its request may have named any of them
 		return slices.ContainsFunc(snap.Documents(person), within), nil
+	case *displaypb.TestEntered: // a positive frees nobody, and is not held up
+		return f.Test.Positive || within(person), nil
+	case *displaypb.SetAside:
+		return slices.ContainsFunc(snap.Documents(person), func(p identity.Person) bool { return !snap.IsOutside(p, offices, false) }), nil
 	case *displaypb.Consented:
 		if home, err := snap.HomeOf(person); err != nil || home != "" {
 			return office.Meets(offices, home), err

@@ -102,7 +102,7 @@ func (h *handler) enter(req *office.Request, in *entryInput) error {
 	return req.SubmitOne(row)
 }
 
-// hostsOf are the offices that could set aside the findings which a visitor's negative may settle.
+// hostsOf are the offices that could set aside or void the findings which a visitor's negative may settle.
 func hostsOf(snap *office.Snapshot, book *peers.Book, f *displaypb.TestEntered) (hosts []string, err error) {
 	p := identity.Person(f.Person)
 	if county, err := snap.CountyOf(p, nil); f.Test.Positive || county != "" || err != nil {
@@ -111,6 +111,11 @@ func hostsOf(snap *office.Snapshot, book *peers.Book, f *displaypb.TestEntered) 
 	var entries []stored.Entry
 	for _, s := range snap.StatesOf(p) {
 		entries = append(entries, s.Extra...)
+		for _, e := range Entries(s.Extra) {
+			if e.Test.Positive && !e.Voided && e.At >= snap.At-maxAge {
+				hosts = append(hosts, e.Source)
+			}
+		}
 	}
 	heard, err := travel.Read(book, entries, snap.At)
 	for _, t := range heard.Tests {
@@ -155,7 +160,7 @@ func Recheck(book *peers.Book, proposedTo []string) office.Check {
 			case slices.ContainsFunc(countingOffices(snap, f), outside):
 				return office.Outdated("another office has restricted the person until they test negative")
 			case slices.ContainsFunc(hosts, outside):
-				return office.Outdated("another province has stated a finding, and the person is another office's visitor")
+				return office.Outdated("another province's finding was heard or entered, and the person is another office's visitor")
 			}
 		}
 		return nil

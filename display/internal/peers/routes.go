@@ -189,7 +189,6 @@ func (h handler) trust(req *office.Request, in *trustInput) error {
 		return err
 	}
 	self, err := h.book.Self(v)
-	others := slices.DeleteFunc(h.book.In(v), func(p *Peer) bool { return p.Province == card.Province })
 	was := cmp.Or(h.book.In(v).Find(card.Province), &Peer{Quota: quotaDefault}) // what is not decided anew stays
 	quota := *cmp.Or(in.Quota, &was.Quota)
 	switch {
@@ -197,20 +196,51 @@ func (h handler) trust(req *office.Request, in *trustInput) error {
 		return err
 	case card.Province == self.Province:
 		return badCard("it has this province's own code")
-	case slices.ContainsFunc(others, func(p *Peer) bool { return p.SharesKey(&card) }):
-		return badCard("another peer has one of its keys")
-	case in.Hub && others.Hub() != nil:
-		return rest.Invalid("another peer is the hub", "distrust that one first")
-	case !in.Hub && was.Hub: // the reds that it has relayed would stop counting
-		return rest.Invalid("this peer is the hub, and would cease to be", "trust its card as the hub's (--hub), or distrust it first")
 	case quota < 0 || quota > quotaMax:
 		return rest.Invalid("the quota is not from 0 to 1000000", "say how many people the peer may ask about in a day")
+	}
+	if err := h.book.In(v).admits(&card, in.Hub); err != nil {
+		return err
 	}
 	f := &displaypb.PeerDecided{Province: card.Province, Card: []byte(in.Card), Hub: in.Hub, Quota: uint32(quota), Since: was.Since, Operator: in.Operator, Approver: in.Approver}
 	if was.Fingerprint == protocol.Fingerprint(f.Card) {
 		f.CardSince = was.TrustedAt
 	}
 	return h.decide(req, v, f)
+}
+
+// admits refuses a card that cannot be trusted beside these peers.
+func (l List) admits(card *protocol.Card, hub bool) error {
+	was := l.Find(card.Province)
+	others := slices.DeleteFunc(slices.Clone(l), func(p *Peer) bool { return p == was })
+	switch {
+	case slices.ContainsFunc(others, func(p *Peer) bool { return p.SharesKey(card) }):
+		return badCard("another peer has one of its keys")
+	case hub && others.Hub() != nil:
+		return rest.Invalid("another peer is the hub", "distrust that one first")
+	case !hub && was != nil && was.Hub: // the reds that it has relayed would stop counting
+		return rest.Invalid("this peer is the hub, and would cease to be", "trust its card as the hub's (--hub), or distrust it first")
+	}
+	return nil
+}
+
+// Recheck refuses the approval of a card that could no longer be proposed.
+func (b *Book) Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
+	for _, fact := range facts {
+		f, ok := fact.(*displaypb.PeerDecided)
+		if !ok || len(f.Card) == 0 {
+			continue
+		}
+		card, bad := protocol.ParseCard(f.Card)
+		v, err := snap.ViewOf(identity.Person{})
+		if err = cmp.Or(err, bad); err != nil {
+			return err
+		}
+		if b.In(v).admits(&card, f.Hub) != nil {
+			return office.Outdated("a hub was trusted, or another peer with one of its keys")
+		}
+	}
+	return nil
 }
 
 type distrustInput struct {
