@@ -110,7 +110,8 @@ func (w *placedWorld) load(through *node) (check func()) {
 func TestAMoveSurvivesACrashAtEachStep(t *testing.T) {
 	t.Parallel()
 	members := func(w *placedWorld) []Member { return w.node("b").group0().raft.members() }
-	var all sync.WaitGroup // they mostly wait, so more run at once than there are processors
+	var all sync.WaitGroup
+	atOnce := make(chan struct{}, 3) // they mostly wait; but sixty replicas under the race detector miss their heartbeats
 	defer all.Wait()
 	for step, reached := range map[string]func(*placedWorld) bool{
 		"opened":  func(w *placedWorld) bool { return w.node("d").Holds(0) },
@@ -121,7 +122,9 @@ func TestAMoveSurvivesACrashAtEachStep(t *testing.T) {
 		"closed":  func(w *placedWorld) bool { return !w.node("a").Holds(0) },
 	} {
 		for _, victim := range []string{"a", "d"} {
+			atOnce <- struct{}{}
 			all.Go(func() {
+				defer func() { <-atOnce }()
 				t.Run(step+"/"+victim, func(t *testing.T) {
 					w := newPlaced(t, "abcde", "abc")
 					w.startAll()
