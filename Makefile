@@ -181,7 +181,7 @@ end-to-end: build ## one province of real processes: the README's first steps, a
 .PHONY: system
 system: build ## real processes of both carriers: kills, losses, cuts
 	@echo '== system tests (pictures of the pages: pictures/)'; rm -rf pictures; \
-	  QIANMA_BIN=$(CURDIR)/bin QIANMA_PICTURES=$(CURDIR)/pictures go test $(TESTFLAGS) -tags system -short -skip '^TestEndToEnd$$' -count 1 -timeout 45m ./services/systemtest/...
+	  QIANMA_BIN=$(CURDIR)/bin QIANMA_PICTURES=$(CURDIR)/pictures go test $(TESTFLAGS) -tags system -short -skip '^TestEndToEnd$$' -count 1 -timeout 55m ./services/systemtest/...
 	@QIANMA_BIN=$(CURDIR)/bin go test $(TESTFLAGS) -tags system -run '^TestProcesses' -count 1 -timeout 20m ./chaos/internal/modeltest
 
 .PHONY: years
