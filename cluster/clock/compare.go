@@ -53,6 +53,7 @@ func (c *Common) Compare(ctx context.Context, calls Caller, peers []string, log 
 			off = note(log, off, c.Hear(ahead))
 		}
 		rest(ctx, wait)
+		wait = min(2*wait, pace) // peers that answer too late are busy
 		if len(ahead) >= PeersMin {
 			for waited := wait; waited < calm && c.runsEvenly() && ctx.Err() == nil; waited += wait {
 				rest(ctx, wait)

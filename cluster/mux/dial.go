@@ -3,8 +3,10 @@ package mux
 import (
 	"context"
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"net"
+	"os"
 	"time"
 
 	"qianma/cluster/pki"
@@ -13,6 +15,10 @@ import (
 
 // DialTimeout bounds a dial whose context is more patient.
 const DialTimeout = 3 * time.Second
+
+// ErrHandshakeTimeout means that the peer's host accepted the connection, but the TLS handshake did
+// not finish in time.
+var ErrHandshakeTimeout = errors.New("the handshake timed out")
 
 // Dialer reaches other processes by name. The zero value of every field but
 // Resolve is usable. A Dialer must not be changed once in use.
@@ -34,8 +40,13 @@ type Dialer struct {
 
 // RPC connects to a process's RPC server.
 func (d *Dialer) RPC(ctx context.Context, name string) (net.Conn, error) {
+	return d.RPCWithin(ctx, name, DialTimeout)
+}
+
+// RPCWithin is RPC with another time limit. Only the TLS handshake may use more than DialTimeout.
+func (d *Dialer) RPCWithin(ctx context.Context, name string, limit time.Duration) (net.Conn, error) {
 	// The caller's HTTP/2 preface is what tells the mux.
-	return d.dial(ctx, name, nil)
+	return d.dial(ctx, name, limit, nil)
 }
 
 // Group connects to one raft group of a process. A process that does not have
@@ -44,7 +55,7 @@ func (d *Dialer) Group(ctx context.Context, name, group string) (net.Conn, error
 	if len(group) > MaxGroupID {
 		return nil, fmt.Errorf("mux: the id of group %q is longer than %d bytes", group, MaxGroupID)
 	}
-	return d.dial(ctx, name, append([]byte{openGroup, byte(len(group))}, group...))
+	return d.dial(ctx, name, DialTimeout, append([]byte{openGroup, byte(len(group))}, group...))
 }
 
 // Ping checks that a process's port accepts connections. It costs neither side a TLS handshake.
@@ -56,8 +67,8 @@ func (d *Dialer) Ping(ctx context.Context, name string) error {
 	return c.Close()
 }
 
-func (d *Dialer) dial(ctx context.Context, name string, hello []byte) (net.Conn, error) {
-	ctx, cancel := context.WithTimeout(ctx, DialTimeout)
+func (d *Dialer) dial(ctx context.Context, name string, limit time.Duration, hello []byte) (net.Conn, error) {
+	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	c, err := d.open(ctx, name)
 	if err != nil {
@@ -75,6 +86,9 @@ func (d *Dialer) dial(ctx context.Context, name string, hello []byte) (net.Conn,
 		c = d.Wrap(name, c)
 	}
 	if c, err = d.greet(ctx, c, name, hello); err != nil {
+		if os.IsTimeout(err) {
+			err = fmt.Errorf("%w: %w", ErrHandshakeTimeout, err)
+		}
 		return nil, fmt.Errorf("mux: greet %s: %w", name, err)
 	}
 	return c, nil
@@ -97,7 +111,7 @@ func (d *Dialer) open(ctx context.Context, name string) (net.Conn, error) {
 }
 
 func (d *Dialer) tcp(ctx context.Context, addr string) (net.Conn, error) {
-	nd := net.Dialer{KeepAliveConfig: keepAlive}
+	nd := net.Dialer{Timeout: DialTimeout, KeepAliveConfig: keepAlive}
 	if d.From != "" {
 		ip := net.ParseIP(d.From)
 		if ip == nil {

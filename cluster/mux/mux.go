@@ -33,7 +33,7 @@ const (
 // Bounds; at each the caller is hung up on and may dial again.
 const (
 	MaxGroupID     = 255              // bytes of a group's id
-	HelloTimeout   = 5 * time.Second  // from accept to the first bytes after TLS
+	HelloTimeout   = 15 * time.Second // from accept to the first bytes after TLS
 	maxHandshakes  = 256              // callers that have not opened yet
 	backlog        = 128              // connections waiting for one Accept
 	acceptPauseMax = 1 * time.Second  // between two failing accepts

@@ -27,7 +27,7 @@ type PoolConfig struct {
 
 // How a peer that has died, or is frozen, is found: when calls to it wait and
 // nothing at all has come from it for quiet, it is asked for a sign of life;
-// when none comes within another quiet, its connection is cut.
+// when none comes in time (see timeouts), its connection is closed.
 const (
 	quiet = 1 * time.Second
 	watch = 250 * time.Millisecond // between two looks
@@ -136,7 +136,7 @@ func (p *Pool) link(peer string) (*link, error) {
 	l = &link{}
 	cc, err := grpc.NewClient("passthrough:///"+peer,
 		grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) {
-			c, err := p.dialer.RPC(ctx, peer)
+			c, err := l.timeouts.dial(ctx, p.dialer, peer)
 			if err != nil {
 				return nil, err
 			}
@@ -149,7 +149,7 @@ func (p *Pool) link(peer string) (*link, error) {
 		grpc.WithDisableServiceConfig(), grpc.WithDisableRetry(),
 		grpc.WithConnectParams(grpc.ConnectParams{
 			Backoff:           backoff.Config{BaseDelay: 50 * time.Millisecond, Multiplier: 1.6, Jitter: 0.2, MaxDelay: 800 * time.Millisecond},
-			MinConnectTimeout: 2 * time.Second,
+			MinConnectTimeout: mux.HelloTimeout,
 		}),
 	)
 	if err != nil {
@@ -167,6 +167,8 @@ type link struct {
 	heard   atomic.Int64 // when bytes last came from the peer, Unix nanoseconds
 	asked   atomic.Int64 // when it was asked for a sign of life; 0: it was not
 	current atomic.Pointer[heardConn]
+
+	timeouts timeouts
 
 	mu   sync.Mutex
 	idle []*stream
@@ -281,8 +283,9 @@ func (l *link) judge(now int64) verdict {
 	switch {
 	case l.flying.Load() == 0:
 		l.asked.Store(0)
-	case asked > heard && now-asked >= int64(quiet):
+	case asked > heard && now-asked >= int64(l.timeouts.ping(now)):
 		l.asked.Store(0)
+		l.timeouts.pingExpired(now)
 		return cut
 	case asked <= heard && now-heard >= int64(quiet):
 		l.asked.Store(now)
@@ -294,7 +297,7 @@ func (l *link) judge(now int64) verdict {
 // ping is only sent to be answered: that something came back is seen by the
 // connection, not here.
 func (p *Pool) ping(l *link) {
-	ctx, cancel := context.WithTimeout(p.ctx, quiet)
+	ctx, cancel := context.WithTimeout(p.ctx, pingTimeoutSlow)
 	defer cancel()
 	_, _ = l.invoke(ctx, ping, nil)
 }
