@@ -67,7 +67,7 @@ PROVINCES ?= 2
 group = echo; echo '$(1)'; grep -hE '^[a-z-]+:.*\#\# ' $(MAKEFILE_LIST) | grep -E $(3) '^($(2)):' | awk -F ':.*\#\# ' '{printf "  make %-16s %s\n", $$1, $$2}'
 TO_TRY     := help|up|demo|down
 TO_INSTALL := optimised|package|install|uninstall
-TO_DEVELOP := build|test|check|unit|end-to-end|generate|reference|compare|clean
+TO_DEVELOP := build|test|check|unit|end-to-end|generate|api|reference|compare|clean
 TO_MERGE   := ci|test-all|race|system|sim-ci|drill-ci|compare-data
 TO_MEASURE := prove|profile|bench[a-z-]*
 
@@ -183,7 +183,7 @@ ci: ## check, test, test-all and compare-data, with the time of each stage; STAG
 	@RACE='$(RACE_SERVERS)' .ci/stages $(STAGES)
 
 .PHONY: check gofmt released-names vet staticcheck
-check: gofmt released-names vet staticcheck reference-check ## gofmt, the exported names of the releases, vet, staticcheck and the generated reference
+check: gofmt released-names vet staticcheck reference-check api-check ## gofmt, the exported names of the releases, vet, staticcheck, the generated reference and clients
 
 gofmt:
 	@bad=$$(gofmt -l $$(git ls-files '*.go' 2>/dev/null || find . -name '*.go')); \
@@ -202,6 +202,18 @@ staticcheck:
 .PHONY: generate
 generate: ## write the Go code of the contracts from their .proto files
 	go run ./services/pbgen
+
+# The generator is not in go.mod: only these targets build it.
+OAPI_CODEGEN := bin/tools/v2.9.0/oapi-codegen
+bin/tools/%/oapi-codegen:
+	GOBIN=$(CURDIR)/$(@D) go install github.com/oapi-codegen/oapi-codegen/v2/cmd/oapi-codegen@$*
+
+.PHONY: api api-check
+api: $(OAPI_CODEGEN) ## join the OpenAPI domain files, and write the Go clients of commands and drills
+	go run ./services/internal/apigen -oapi-codegen $<
+
+api-check: $(OAPI_CODEGEN)
+	go run ./services/internal/apigen -oapi-codegen $< -check
 
 .PHONY: reference reference-check
 reference: ## write the generated pages of docs/reference

@@ -5,10 +5,10 @@ paths:
       tags: [access]
       security: [{}, {accessToken: []}]
       x-roles: [anyone]
-      summary: Who the caller is, and how access is judged here
+      summary: Get the caller's identity and the access control mode
       responses:
-        '200':
-          description: the caller's own pass, as this process reads it
+        "200":
+          description: The caller's access token, as this process reads it.
           content:
             application/json:
               schema:
@@ -17,39 +17,54 @@ paths:
                 properties:
                   province: {type: string}
                   mode: {type: string, enum: [observe, enforce]}
-                  issues: {type: boolean, description: this process signs grants and passes}
-                  records: {type: integer, description: grants and revocations that it holds}
-                  heard_s: {type: number, nullable: true, description: seconds since another process answered}
-                  provider: {type: boolean, description: people can sign in at an identity provider}
-                  now: {type: string, format: date-time, description: the time by which this process judges proofs}
+                  issues: {type: boolean, description: This process signs grants and access tokens.}
+                  records: {type: integer, description: The number of grants and revocations that this process has.}
+                  heard_s: {type: number, nullable: true, description: Seconds since another process last responded.}
+                  provider: {type: boolean, description: People can sign in at an identity provider.}
+                  now: {type: string, format: date-time, description: The time that this process uses to validate proofs.}
                   principal: {type: string}
                   roles: {type: array, items: {type: string}}
                   division: {type: string}
-                  unit: {type: string, description: the site or lab}
+                  unit: {type: string, description: The site or lab.}
                   ends: {type: string, format: date-time}
-        default: {$ref: '#/components/responses/Problem'}
+              example:
+                province: guizhou
+                mode: enforce
+                issues: true
+                records: 12
+                heard_s: 0.4
+                principal: officer-17
+                roles: [officer]
+                division: "520103"
+                ends: "2022-09-05T08:00:00Z"
+        default: {$ref: "#/components/responses/Problem"}
   /v1/access/grants:
     get:
       operationId: showGrants
       tags: [access]
       x-roles: [operator, auditor]
-      summary: What was granted and revoked in the caller's territory, by principal
+      summary: List the grants and revocations in the caller's territory, ordered by principal
       parameters:
-        - {name: principal, in: query, schema: {type: string}, description: 'a name, in any case, or the id of a grant'}
-        - {name: state, in: query, schema: &state {type: string, enum: [waiting, refused, granted, enrolled, ended, revoked, distrusted, excluded]}}
+        - {name: principal, in: query, schema: {type: string}, description: "A case-insensitive name, or the id of a grant."}
+        - name: state
+          in: query
+          schema: {type: string, enum: [waiting, refused, granted, enrolled, ended, revoked, distrusted, excluded]}
         - {name: role, in: query, schema: {type: string}}
-        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000}, description: all when it is left out}
-        - {name: after, in: query, schema: {type: string}, description: next of the page before}
+        - name: limit
+          in: query
+          schema: {type: integer, minimum: 1, maximum: 1000}
+          description: If omitted, all grants are returned.
+        - {name: after, in: query, schema: {type: string}, description: The `next` value of the previous page.}
       responses:
-        '200':
-          description: the grants
+        "200":
+          description: The grants.
           content:
             application/json:
               schema:
                 type: object
                 required: [grants]
                 properties:
-                  next: {type: string, description: there are more}
+                  next: {type: string, description: Send it as `after` to get the next page. Absent on the last page.}
                   grants:
                     type: array
                     items:
@@ -62,24 +77,37 @@ paths:
                         division: {type: string}
                         unit: {type: string}
                         persons: {type: array, items: {type: string}}
-                        days: {type: integer, description: 'while it waits: how long it is to last'}
+                        days: {type: integer, description: "For a pending grant, how long it will last."}
                         by: {type: string}
                         confirmed_by: {type: string}
                         at: {type: string, format: date-time}
-                        until: {type: string, format: date-time, description: 'while it waits: until when it can be confirmed'}
-                        state: *state
+                        until:
+                          type: string
+                          format: date-time
+                          description: When the grant expires. For a pending grant, the deadline for confirmation.
+                        state: {type: string, enum: [waiting, refused, granted, enrolled, ended, revoked, distrusted, excluded]}
                         enrolled: {type: boolean}
-                        revoked: {type: boolean, description: 'or refused, or distrusted'}
+                        revoked: {type: boolean, description: "The grant is revoked, refused or distrusted."}
                         revoked_by: {type: string}
                         reason: {type: string}
-        default: {$ref: '#/components/responses/Problem'}
+              example:
+                grants:
+                  - grant: k5wq2mzt7hxc4bnr
+                    principal: officer-17
+                    roles: [officer]
+                    division: "520103"
+                    by: operator-1
+                    at: "2022-09-05T00:30:00Z"
+                    until: "2022-09-12T00:30:00Z"
+                    state: enrolled
+        default: {$ref: "#/components/responses/Problem"}
     post:
       operationId: grant
       tags: [access]
       x-roles: [operator]
       x-scope: division
-      summary: Give a principal roles
-      description: The answer has a code that enrols one device, once, within a day.
+      summary: Grant roles to a principal
+      description: The response has a one-time code that enrols one device within a day.
       requestBody:
         required: true
         content:
@@ -90,23 +118,53 @@ paths:
               additionalProperties: false
               properties:
                 principal: {type: string, minLength: 1, maxLength: 64}
-                roles: {type: array, minItems: 1, items: {type: string, enum: [booth, lab, officer, approver, gate, citizen, auditor, operator, sre, rules, group, community, metrics, feeder, realname]}}
-                division: {type: string, description: 'prefix of a code of GB/T 2260; all of the province when it is left out'}
-                new_division: {type: boolean, description: 'the division is meant although it is not known, such as a new county; it is known while a grant in it is in force'}
-                unit: {type: string, description: the site or lab}
-                persons: {type: array, items: {type: string}, description: 'pseudonyms of a citizen and the wards'}
-                days: {type: integer, minimum: 1, maximum: 1098, default: 365, description: that it lasts}
-                code: {type: string, pattern: '^[a-z2-7]{16}-[a-z2-7]{16}$', description: 'the one-time code; one is made when it is left out'}
+                roles:
+                  type: array
+                  minItems: 1
+                  items:
+                    type: string
+                    enum:
+                      [booth, lab, officer, approver, gate, citizen, auditor, operator, sre, rules, group, community,
+                       metrics, feeder, realname]
+                division: {type: string, description: A prefix of a GB/T 2260 code. Defaults to the whole province.}
+                new_division:
+                  type: boolean
+                  description: >-
+                    Accept an unknown division, such as a new county. The division stays known while it has an active
+                    grant.
+                unit: {type: string, description: The site or lab.}
+                persons: {type: array, items: {type: string}, description: The pseudonyms of a citizen and their wards.}
+                days: {type: integer, minimum: 1, maximum: 1098, default: 365, description: How many days the grant lasts.}
+                code:
+                  type: string
+                  pattern: "^[a-z2-7]{16}-[a-z2-7]{16}$"
+                  description: The one-time enrolment code. Generated if omitted.
+            example: {principal: officer-17, roles: [officer], division: "520103", days: 90}
       responses:
-        '200': {description: the grant, content: {application/json: {schema: &shared {type: object, required: [with], properties: {grant: {type: string}, code: {type: string}, waits: {type: boolean, description: for a second operator}, unknown: {type: boolean, description: nothing was granted to the revoked name}, pass: {type: string}, with: {type: integer, description: other processes that hold it by now}, missing: {type: array, items: {type: string}}}}}}}
-        default: {$ref: '#/components/responses/Problem'}
+        "200":
+          description: The grant.
+          content:
+            application/json:
+              schema: &accessChange
+                type: object
+                required: [with]
+                properties:
+                  grant: {type: string}
+                  code: {type: string}
+                  waits: {type: boolean, description: The grant awaits a second operator's confirmation.}
+                  unknown: {type: boolean, description: The revoked name had no grant.}
+                  pass: {type: string}
+                  with: {type: integer, description: The number of other processes that have received the change.}
+                  missing: {type: array, items: {type: string}}
+              example: {grant: k5wq2mzt7hxc4bnr, code: k5wq2mzt7hxc4bnr-t3nb6rzq2xwk7dmh, with: 21}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/access/confirmations:
     post:
       operationId: confirmGrant
       tags: [access]
       x-roles: [operator]
       x-scope: division
-      summary: Put in force a grant that another operator asked for
+      summary: Confirm a grant that another operator requested
       requestBody:
         required: true
         content:
@@ -117,16 +175,22 @@ paths:
               additionalProperties: false
               properties:
                 grant: {type: string}
+            example: {grant: k5wq2mzt7hxc4bnr}
       responses:
-        '200': {description: it is in force, content: {application/json: {schema: *shared}}}
-        default: {$ref: '#/components/responses/Problem'}
+        "200":
+          description: The grant is in force.
+          content:
+            application/json:
+              schema: *accessChange
+              example: {with: 21}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/access/revocations:
     post:
       operationId: revoke
       tags: [access]
       x-roles: [operator]
       x-scope: division
-      summary: Take a grant back, or all of a principal's, or refuse one that waits
+      summary: Revoke a grant or all of a principal's grants, or refuse a pending grant
       requestBody:
         required: true
         content:
@@ -136,19 +200,25 @@ paths:
               required: [what, reason]
               additionalProperties: false
               properties:
-                what: {type: string, minLength: 1, description: a grant or a principal}
+                what: {type: string, minLength: 1, description: A grant id or a principal.}
                 reason: {type: string, minLength: 1}
-                no_grant: {type: boolean, description: the principal has passes without a grant}
+                no_grant: {type: boolean, description: The principal has access tokens but no grant.}
+            example: {what: officer-17, reason: the device was lost}
       responses:
-        '200': {description: it counts here, content: {application/json: {schema: *shared}}}
-        default: {$ref: '#/components/responses/Problem'}
+        "200":
+          description: The revocation is in force on this process.
+          content:
+            application/json:
+              schema: *accessChange
+              example: {with: 21}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/access/enrolments:
     post:
       operationId: enrol
       tags: [access]
       security: [{}, {accessToken: []}]
       x-roles: [anyone]
-      summary: Give the key of a device for the code of a grant, and get its first pass
+      summary: Enrol a device's key with a grant's code, and get the first access token
       requestBody:
         required: true
         content:
@@ -159,17 +229,25 @@ paths:
               additionalProperties: false
               properties:
                 code: {type: string}
-                key: {type: string, description: 'in base64: the public half of an Ed25519 key, or the SHA-256 of a P-256 key''s uncompressed point'}
+                key:
+                  type: string
+                  description: An Ed25519 public key, or the SHA-256 of a P-256 key's uncompressed point, in base64.
+            example: {code: k5wq2mzt7hxc4bnr-t3nb6rzq2xwk7dmh, key: PUAXw+hD…}
       responses:
-        '200': {description: the pass, content: {application/json: {schema: *shared}}}
-        default: {$ref: '#/components/responses/Problem'}
+        "200":
+          description: The access token.
+          content:
+            application/json:
+              schema: *accessChange
+              example: {pass: eyJhbGciOi…, with: 0}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/access/passes:
     post:
       operationId: renewPass
       tags: [access]
       security: [{}, {accessToken: []}]
       x-roles: [anyone]
-      summary: Get the next pass of a device
+      summary: Renew a device's access token
       requestBody:
         required: true
         content:
@@ -181,33 +259,60 @@ paths:
               properties:
                 grant: {type: string}
                 at: {type: string, format: date-time}
-                signature: {type: string, description: 'by the device''s key, in base64'}
-                key: {type: string, format: byte, description: 'of a P-256 key: its uncompressed point. The signature is then r and s, 32 bytes each'}
-                binding: {type: string, description: 'of a key that was not enrolled: what the sign-in gave beside the pass'}
+                signature: {type: string, description: "A signature by the device's key, in base64."}
+                key:
+                  type: string
+                  format: byte
+                  description: For a P-256 key, its uncompressed point. The signature is then r followed by s, 32 bytes each.
+                binding:
+                  type: string
+                  description: For a key that was not enrolled, the binding that sign-in returned with the access token.
+            example: {grant: k5wq2mzt7hxc4bnr, at: "2022-09-05T00:30:00Z", signature: kqAJqfDU…}
       responses:
-        '200': {description: the pass, content: {application/json: {schema: *shared}}}
-        default: {$ref: '#/components/responses/Problem'}
+        "200":
+          description: The access token.
+          content:
+            application/json:
+              schema: *accessChange
+              example: {pass: eyJhbGciOi…, with: 0}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/access/sign-in:
     get:
       operationId: signInByBrowser
       tags: [access]
       security: [{}, {accessToken: []}]
       x-roles: [anyone]
-      summary: Lead a browser to the identity provider
+      summary: Redirect a browser to the identity provider
       parameters:
-        - {name: to, in: query, schema: {type: string, default: /}, description: 'the page to come back to, with the pass behind #'}
-        - {name: role, in: query, schema: {type: string}, description: 'the role to sign in as, or several with commas of which any will do'}
-        - {name: key, in: query, schema: {type: string}, description: 'SHA-256 of the browser''s key, in base64. The page then gets a binding beside the pass, or #refused=CODE'}
-        - {name: from, in: query, schema: {type: string}, description: 'the origin of the page. Another than the provider leads back to is refused with conflict'}
+        - name: to
+          in: query
+          schema: {type: string, default: /}
+          description: The page to return to. The access token is added as a URL fragment.
+        - name: role
+          in: query
+          schema: {type: string}
+          description: The role to sign in as, or a comma-separated list of acceptable roles.
+        - name: key
+          in: query
+          schema: {type: string}
+          description: >-
+            The SHA-256 of the browser's key, in base64. The page then gets a binding with the access token, or
+            #refused=CODE.
+        - name: from
+          in: query
+          schema: {type: string}
+          description: >-
+            The page's origin. If it differs from the identity provider's redirect target, the request fails with
+            conflict.
       responses:
-        '303': {description: the provider}
-        default: {$ref: '#/components/responses/Problem'}
+        "303": {description: A redirect to the identity provider.}
+        default: {$ref: "#/components/responses/Problem"}
     post:
       operationId: signIn
       tags: [access]
       security: [{}, {accessToken: []}]
       x-roles: [anyone]
-      summary: Begin to sign in the user of a program
+      summary: Start sign-in from a program
       requestBody:
         required: true
         content:
@@ -217,29 +322,48 @@ paths:
               required: [redirect]
               additionalProperties: false
               properties:
-                redirect: {type: string, format: uri, description: 'where the program listens on its user''s machine'}
+                redirect: {type: string, format: uri, description: The URL on which the program listens on the user's machine.}
+            example: {redirect: "http://127.0.0.1:49152/"}
       responses:
-        '200': {description: 'the attempt, to be sent back, and where the user signs in', content: {application/json: {schema: {type: object, required: [state, nonce, verifier, redirect, url], properties: {state: {type: string}, nonce: {type: string}, verifier: {type: string}, redirect: {type: string}, url: {type: string, format: uri}}}}}}
-        default: {$ref: '#/components/responses/Problem'}
+        "200":
+          description: The values to send back when sign-in finishes, and the URL at which the user signs in.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [state, nonce, verifier, redirect, url]
+                properties:
+                  state: {type: string}
+                  nonce: {type: string}
+                  verifier: {type: string}
+                  redirect: {type: string}
+                  url: {type: string, format: uri}
+              example:
+                state: "…"
+                nonce: "…"
+                verifier: "…"
+                redirect: http://127.0.0.1:49152/
+                url: https://id.example/authorize
+        default: {$ref: "#/components/responses/Problem"}
   /v1/access/sign-in/done:
     get:
       operationId: signedInByBrowser
       tags: [access]
       security: [{}, {accessToken: []}]
       x-roles: [anyone]
-      summary: Where the identity provider sends a browser
+      summary: Finish a browser's sign-in, as the identity provider's redirect target
       parameters:
         - {name: state, in: query, schema: {type: string}}
         - {name: code, in: query, schema: {type: string}}
       responses:
-        '303': {description: the page}
-        default: {$ref: '#/components/responses/Problem'}
+        "303": {description: The page.}
+        default: {$ref: "#/components/responses/Problem"}
     post:
       operationId: signedIn
       tags: [access]
       security: [{}, {accessToken: []}]
       x-roles: [anyone]
-      summary: Get a pass for the user of a program who has signed in
+      summary: Finish sign-in from a program, and get an access token
       requestBody:
         required: true
         content:
@@ -253,17 +377,23 @@ paths:
                 nonce: {type: string}
                 verifier: {type: string}
                 redirect: {type: string}
-                code: {type: string, description: as the provider gave it}
+                code: {type: string, description: The authorisation code from the identity provider.}
                 role: {type: string}
+            example: {state: "…", nonce: "…", verifier: "…", redirect: "http://127.0.0.1:49152/", code: "…", role: officer}
       responses:
-        '200': {description: the pass, content: {application/json: {schema: *shared}}}
-        default: {$ref: '#/components/responses/Problem'}
+        "200":
+          description: The access token.
+          content:
+            application/json:
+              schema: *accessChange
+              example: {pass: eyJhbGciOi…, with: 0}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/access/emergency:
     post:
       operationId: vouch
       tags: [access]
       x-roles: [operator]
-      summary: Ask for a pass for somebody who cannot sign in, or give the one that another operator asked for
+      summary: Request or confirm an emergency access token for somebody who cannot sign in
       requestBody:
         required: true
         content:
@@ -275,35 +405,59 @@ paths:
                 principal: {type: string}
                 role: {type: string}
                 reason: {type: string}
-                request: {type: string, description: what the first operator was answered}
+                request: {type: string, description: "To confirm, send the `request` value that the first operator received."}
+            example: {principal: officer-17, role: officer, reason: the identity provider is down}
       responses:
-        '200': {description: 'the request for the second operator, or the pass', content: {application/json: {schema: {type: object, properties: {request: {type: string}, pass: {type: string}, with: {type: integer}}}}}}
-        default: {$ref: '#/components/responses/Problem'}
+        "200":
+          description: The request for the second operator, or the access token.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  request: {type: string}
+                  pass: {type: string}
+                  with: {type: integer}
+              example: {request: "…"}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/access/refusals:
     get:
       operationId: showRefusals
       tags: [access]
       x-roles: [operator, auditor, sre]
-      summary: Who was refused here, or would be under enforce, by route and code
+      summary: Count the requests that were refused, or would be under enforcement, by route and code
       responses:
-        '200': {description: counts since the process began, content: {application/json: {schema: {type: object, required: [mode, refusals], properties: {mode: {type: string}, refusals: {type: array, items: {type: object}}}}}}}
-        default: {$ref: '#/components/responses/Problem'}
+        "200":
+          description: The counts since the process started.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [mode, refusals]
+                properties:
+                  mode: {type: string}
+                  refusals: {type: array, items: {type: object}}
+              example: {mode: enforce, refusals: [{route: GET /v1/code, code: pass_expired, count: 3}]}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/audit:
     get:
       operationId: searchAudit
       tags: [access]
       x-roles: [auditor, citizen]
       x-scope: person
-      summary: What callers did, at all processes, the newest first
+      summary: Search the audit logs of all processes, newest entries first
       parameters:
-        - {name: person, in: query, schema: {type: string, pattern: '^p_[a-z2-7]{26}$'}, description: who was looked at}
-        - {name: by, in: query, schema: {type: string}, description: the principal}
+        - name: person
+          in: query
+          schema: {type: string, pattern: "^p_[a-z2-7]{26}$"}
+          description: The person whose data was accessed.
+        - {name: by, in: query, schema: {type: string}, description: The principal who made the request.}
         - {name: from, in: query, schema: {type: string, format: date-time}}
         - {name: to, in: query, schema: {type: string, format: date-time}}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000}}
       responses:
-        '200':
-          description: the entries, and what may not be among them
+        "200":
+          description: The entries, and any gaps in the search.
           content:
             application/json:
               schema:
@@ -311,53 +465,121 @@ paths:
                 required: [entries, silent]
                 properties:
                   entries: {type: array, items: {type: object}}
-                  next: {type: string, format: date-time, description: 'there may be older entries: send it as to. Entries of that very moment are all here, also beyond limit'}
-                  silent: {type: array, items: {type: string}, description: processes that did not answer; their copies were searched}
-                  persons: {type: array, items: {type: string}, description: 'of a search by person at a display: that person and the documents that are joined to it, all of which were searched'}
+                  next:
+                    type: string
+                    format: date-time
+                    description: >-
+                      Send it as `to` to get older entries. All entries with exactly this time are on this page, even
+                      beyond `limit`.
+                  silent:
+                    type: array
+                    items: {type: string}
+                    description: Unreachable processes. Copies of their logs were searched instead.
+                  persons:
+                    type: array
+                    items: {type: string}
+                    description: >-
+                      For a search by person on a display node: the person and their linked documents, all of which were
+                      searched.
                   missing:
                     type: array
-                    description: times in which entries of a process, if it wrote any, are in no log or copy that was searched
-                    items: {type: object, required: [process], properties: {process: {type: string}, after: {type: string, format: date-time}, before: {type: string, format: date-time}}}
-        default: {$ref: '#/components/responses/Problem'}
+                    description: The periods for which no searched log or copy covers a process.
+                    items:
+                      type: object
+                      required: [process]
+                      properties:
+                        process: {type: string}
+                        after: {type: string, format: date-time}
+                        before: {type: string, format: date-time}
+              example: {entries: [], silent: [mobile-display-2]}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/doors:
     get:
       operationId: showDoors
       tags: [operations]
       security: [{}, {accessToken: []}]
       x-roles: [anyone]
-      summary: The processes of the province, and where each is reached
+      summary: List the province's processes and their endpoints
       responses:
-        '200': {description: the list, content: {application/json: {schema: {type: object, required: [province, process, carrier, doors], properties: {province: {type: string}, process: {type: string}, carrier: {type: string}, doors: {type: array, items: {type: object}}}}}}}
-        default: {$ref: '#/components/responses/Problem'}
+        "200":
+          description: The list.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [province, process, carrier, doors]
+                properties:
+                  province: {type: string}
+                  process: {type: string}
+                  carrier: {type: string}
+                  doors: {type: array, items: {type: object}}
+              example:
+                province: guizhou
+                process: unicom-display-1
+                carrier: unicom
+                doors: [{carrier: unicom, subsystem: display, url: "https://code.example"}]
+        default: {$ref: "#/components/responses/Problem"}
   /v1/status:
     get:
       operationId: showStatus
       tags: [operations]
       x-roles: [sre]
-      summary: How the process is doing
+      summary: Get the status of the process
       responses:
-        '200': {description: what operations look at, content: {application/json: {schema: {type: object, required: [process, carrier, version], properties: {process: {type: string}, carrier: {type: string}, version: {type: string}}}}}}
-        default: {$ref: '#/components/responses/Problem'}
+        "200":
+          description: The status.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [process, carrier, version]
+                properties:
+                  process: {type: string}
+                  carrier: {type: string}
+                  version: {type: string}
+              example: {process: unicom-display-1, carrier: unicom, version: "0.4.0"}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/marks:
     get:
       operationId: showMarks
       tags: [operations]
       x-roles: [sre]
-      summary: How far the process holds the facts of each origin
+      summary: Get the process's watermark for each origin
       responses:
-        '200': {description: a sequence number and a digest for each origin, content: {application/json: {schema: {type: object, required: [process, origins], properties: {process: {type: string}, origins: {type: object}, moving: {type: array, description: shards whose copy here is being filled or on its way out, items: {type: integer}}, holders: {type: array, description: the processes of this carrier for each placed shard, items: {type: array, items: {type: string}}}}}}}}
-        default: {$ref: '#/components/responses/Problem'}
+        "200":
+          description: A sequence number and a digest for each origin.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [process, origins]
+                properties:
+                  process: {type: string}
+                  origins: {type: object}
+                  moving:
+                    type: array
+                    description: Shards whose local replica is being resynchronised or removed.
+                    items: {type: integer}
+                  holders:
+                    type: array
+                    description: For each placed shard, this carrier's processes that have a replica.
+                    items: {type: array, items: {type: string}}
+              example: {process: unicom-display-1, origins: {}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/monitor:
     get:
       operationId: showMonitor
       tags: [operations]
       x-roles: [sre]
-      summary: The process's traffic in the last hour, and the alerts that its own metrics give
+      summary: Get the process's traffic in the last hour, and the alerts from its own metrics
       parameters:
-        - {name: after, in: query, schema: {type: string, format: date-time}, description: only the traffic after this moment}
+        - name: after
+          in: query
+          schema: {type: string, format: date-time}
+          description: Return only the traffic after this time.
       responses:
-        '200':
-          description: as of the last sample; a restart begins it anew
+        "200":
+          description: The state at the last sample. A restart clears the history.
           content:
             application/json:
               schema:
@@ -365,79 +587,108 @@ paths:
                 required: [step_seconds, latency_bounds, traffic, alerts, gauges]
                 properties:
                   step_seconds: {type: number}
-                  sampled_at: {type: string, format: date-time, description: missing before the first sample}
-                  latency_bounds: {type: array, items: {type: number}, description: in seconds}
+                  sampled_at: {type: string, format: date-time, description: Missing before the first sample.}
+                  latency_bounds:
+                    type: array
+                    items: {type: number}
+                    description: The upper bounds of the latency buckets, in seconds.
                   traffic:
                     type: array
-                    description: the oldest first, without the requests of operations; counts of 0 are left out
+                    description: The samples, oldest first, excluding requests to operations routes. Counts of 0 are omitted.
                     items:
                       type: object
                       required: [at, seconds]
                       properties:
                         at: {type: string, format: date-time}
-                        seconds: {type: number, description: how long before `at` the counts began}
+                        seconds: {type: number, description: How long before `at` the counts began.}
                         requests: {type: integer}
-                        failed: {type: integer, description: answered with 5xx}
-                        refused: {type: integer, description: answered with 429}
-                        latency: {type: array, items: {type: integer}, description: 'requests for each of latency_bounds, and last those above all'}
+                        failed: {type: integer, description: The number of 5xx responses.}
+                        refused: {type: integer, description: The number of 429 responses.}
+                        latency:
+                          type: array
+                          items: {type: integer}
+                          description: >-
+                            The number of requests in each bucket of latency_bounds, followed by the number above the
+                            last bound.
                   alerts:
                     type: array
                     items:
                       type: object
                       required: [name, severity, firing, since, value]
                       properties:
-                        name: {type: string, description: as in the rules for Prometheus}
+                        name: {type: string, description: The alert's name in the Prometheus rules.}
                         severity: {type: string, enum: [warning, critical]}
-                        firing: {type: boolean, description: false while it is pending}
+                        firing: {type: boolean, description: False while the alert is pending.}
                         since: {type: string, format: date-time}
                         labels: {type: object, additionalProperties: {type: string}}
                         value: {type: number}
-                  gauges: {type: object, additionalProperties: {type: number}, description: the size of the disk and its free bytes}
-        default: {$ref: '#/components/responses/Problem'}
+                  gauges:
+                    type: object
+                    additionalProperties: {type: number}
+                    description: The size of the disk and its free bytes.
+              example:
+                step_seconds: 10
+                sampled_at: "2022-09-05T08:00:00Z"
+                latency_bounds: [0.01, 0.1]
+                traffic: [{at: "2022-09-05T08:00:00Z", seconds: 10, requests: 840, latency: [800, 39, 1]}]
+                alerts: []
+                gauges: {}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/mishaps:
     get:
       operationId: showMishaps
       tags: [operations]
       x-roles: [sre]
-      summary: The orders of drills that the process is under; none where it was not started for drills
+      summary: List the faults that drills have injected into the process
       responses:
-        '200': {description: the orders, content: {application/json: {schema: {type: object, required: [process, orders], properties: {process: {type: string}, orders: {type: array, nullable: true, items: {type: object}}}}}}}
-        default: {$ref: '#/components/responses/Problem'}
+        "200":
+          description: The injected faults. Empty if the process was not started for drills.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [process, orders]
+                properties:
+                  process: {type: string}
+                  orders: {type: array, nullable: true, items: {type: object}}
+              example: {process: unicom-display-1, orders: null}
+        default: {$ref: "#/components/responses/Problem"}
   /livez:
     get:
       operationId: live
       tags: [operations]
       security: [{}, {accessToken: []}]
       x-roles: [anyone]
-      summary: Whether the process lives
+      summary: Check whether the process is alive
       responses:
-        '200': {description: it does}
+        "200": {description: The process is alive.}
   /readyz:
     get:
       operationId: ready
       tags: [operations]
       security: [{}, {accessToken: []}]
       x-roles: [anyone]
-      summary: Whether the process may be sent requests
-      parameters: [{name: verbose, in: query, allowEmptyValue: true, schema: {type: string}, description: also what is well}]
+      summary: Check whether the process is ready for requests
+      parameters:
+        - {name: verbose, in: query, allowEmptyValue: true, schema: {type: string}, description: Also list the checks that pass.}
       responses:
-        '200': {description: ready}
-        '503': {description: 'not ready, and why'}
+        "200": {description: Ready.}
+        "503": {description: The process is not ready. The body gives the reasons.}
   /metrics:
     get:
       operationId: showMetrics
       tags: [operations]
       x-roles: [sre, metrics]
-      summary: Metrics as Prometheus reads them
+      summary: Get metrics in the Prometheus format
       responses:
-        '200': {description: the metrics}
-        default: {$ref: '#/components/responses/Problem'}
+        "200": {description: The metrics.}
+        default: {$ref: "#/components/responses/Problem"}
   /debug/pprof/:
     get:
       operationId: showProfiles
       tags: [operations]
       x-roles: [sre]
-      summary: Profiles of the running program, for callers on the same machine
+      summary: Get runtime profiles, for callers on the same host
       responses:
-        '200': {description: the list of profiles}
-        default: {$ref: '#/components/responses/Problem'}
+        "200": {description: The list of profiles.}
+        default: {$ref: "#/components/responses/Problem"}

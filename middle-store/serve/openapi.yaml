@@ -1,13 +1,17 @@
-openapi: 3.0.3
+openapi: "3.0.3"
 info:
   title: Qianma middle store
   version: "1"
-  description: >
-    The read model that displays ask: a person's tubes with their results and
-    doses, folded from the facts of both carriers. Displays ask over RPC; these
-    endpoints are for operations. It holds pseudonyms, never names.
+  description: >-
+    The read model behind the display subsystem. It holds each person's tubes, results and doses, built from the facts
+    of both carriers. Display nodes query it over RPC, and these endpoints are for operators. It stores pseudonyms,
+    never names.
 security:
   - accessToken: []
+tags:
+  - {name: lookups, description: Lookups in the read model.}
+  - {name: access, description: "Grants, access tokens and the audit log."}
+  - {name: operations, description: "Status, metrics and health checks."}
 paths:
   /v1/lookup:
     post:
@@ -15,7 +19,7 @@ paths:
       tags: [lookups]
       x-roles: [officer]
       x-scope: person
-      summary: Look many persons up at once
+      summary: Look up several people
       requestBody:
         required: true
         content:
@@ -25,14 +29,11 @@ paths:
               additionalProperties: false
               required: [persons]
               properties:
-                persons:
-                  type: array
-                  minItems: 1
-                  maxItems: 1000
-                  items: {$ref: "#/components/schemas/PersonName"}
+                persons: {type: array, minItems: 1, maxItems: 1000, items: {$ref: "#/components/schemas/PersonName"}}
                 tubes: {type: integer, minimum: 0, maximum: 32, default: 6}
                 seen: {$ref: "#/components/schemas/Seen"}
-                stale_ok: {type: boolean, description: "answer even from behind seen, and say so"}
+                stale_ok: {type: boolean, description: "Respond even if this replica is older than `seen`, and set `behind`."}
+            example: {persons: [p_gd3e4bqq4nuofwmx44hom5lbrm], tubes: 3}
       responses:
         "200": {$ref: "#/components/responses/Answer"}
         default: {$ref: "#/components/responses/Problem"}
@@ -42,15 +43,10 @@ paths:
       tags: [lookups]
       x-roles: [officer]
       x-scope: person
-      summary: Look one person up
+      summary: Look up one person
       parameters:
-        - name: person
-          in: path
-          required: true
-          schema: {$ref: "#/components/schemas/PersonName"}
-        - name: seen
-          in: query
-          schema: {$ref: "#/components/schemas/Seen"}
+        - {name: person, in: path, required: true, schema: {$ref: "#/components/schemas/PersonName"}}
+        - {name: seen, in: query, schema: {$ref: "#/components/schemas/Seen"}}
       responses:
         "200": {$ref: "#/components/responses/Answer"}
         default: {$ref: "#/components/responses/Problem"}
@@ -60,10 +56,9 @@ paths:
       tags: [operations]
       security: [{}, {accessToken: []}]
       x-roles: [anyone]
-      summary: This description
+      summary: This OpenAPI document
       responses:
-        "200":
-          description: OpenAPI 3, in YAML
+        "200": {description: "OpenAPI 3, in YAML."}
 components:
   securitySchemes:
     accessToken:
@@ -72,33 +67,47 @@ components:
       description: An access token (a pass) with one of the roles in the operation's x-roles.
   responses:
     Answer:
-      description: One answer for each person, in the order asked, and how old it is
+      description: One result for each person, in request order, with the age of the data.
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Answer"}
+          example:
+            persons:
+              - person: p_gd3e4bqq4nuofwmx44hom5lbrm
+                status: negative
+                decided_by: T2209050001
+                more_tubes: false
+                tubes:
+                  - tube: T2209050001
+                    pool: "10"
+                    sampled_at: "2022-09-05T00:30:00Z"
+                    reported_at: "2022-09-05T06:00:00Z"
+                    outcome: negative
+                    revision: 1
+            freshness: [{carrier: mobile, subsystem: nucleic, as_of: "2022-09-05T08:00:00Z", behind: 0}]
+            seen: CginBqW9aoDeCxIBAw
+            behind: false
+            served_by: mobile-middlestore-1
     Problem:
-      description: Nothing was found out. unavailable also means that this replica is behind what the reader has seen.
+      description: An error. `unavailable` can also mean that this replica is older than `seen`.
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Problem"}
+          example:
+            code: role_forbidden
+            message: no role of the access token may do this
+            fix: see x-roles in /openapi.yaml for who may, and use an access token with such a role
+            side: client
   schemas:
-    PersonName:
-      type: string
-      pattern: "^p_[a-z2-7]{26}$"
-    Seen:
-      type: string
-      description: what an earlier answer gave; no answer will be older than that one
-    Day:
-      type: string
-      pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}$"
+    PersonName: {type: string, pattern: "^p_[a-z2-7]{26}$"}
+    Seen: {type: string, description: The `seen` value of an earlier response. The new response is at least as recent.}
+    Day: {type: string, pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}$"}
     Answer:
       type: object
       additionalProperties: false
       required: [persons, freshness, seen, behind, served_by]
       properties:
-        persons:
-          type: array
-          items: {$ref: "#/components/schemas/Person"}
+        persons: {type: array, items: {$ref: "#/components/schemas/Person"}}
         freshness:
           type: array
           items:
@@ -108,9 +117,15 @@ components:
             properties:
               carrier: {type: string}
               subsystem: {type: string}
-              as_of: {type: string, format: date-time, description: "all committed there before this moment is in the answer; absent when not known"}
-              newest: {type: string, format: date-time, description: "when the newest fact in the answer's store was committed there"}
-              behind: {type: integer, description: facts known to exist that are not folded yet}
+              as_of:
+                type: string
+                format: date-time
+                description: The response includes everything that the source committed before this time. Absent if unknown.
+              newest:
+                type: string
+                format: date-time
+                description: When the source committed the latest fact that this store has.
+              behind: {type: integer, description: The number of known facts that have not been applied yet.}
         seen: {$ref: "#/components/schemas/Seen"}
         behind: {type: boolean}
         served_by: {type: string}
@@ -121,11 +136,11 @@ components:
       properties:
         person: {$ref: "#/components/schemas/PersonName"}
         status: {type: string, enum: [none, pending, negative, pool_positive_retest, positive, conflict]}
-        decided_by: {type: string, description: the tube that the status comes from}
+        decided_by: {type: string, description: The tube that the status comes from.}
         more_tubes: {type: boolean}
         tubes:
           type: array
-          description: newest sampled first
+          description: The tubes, most recently sampled first.
           items:
             type: object
             additionalProperties: false

@@ -1,14 +1,17 @@
-openapi: 3.0.3
+openapi: "3.0.3"
 info:
   title: Qianma vaccine
   version: "1"
-  description: >
-    Doses, corrections of doses, and a person's vaccination history. Any node
-    takes any request. A write is safe to repeat: with an Idempotency-Key it
-    gives the same receipt, and without one the same row is a duplicate. Two
-    records of one dose number that differ are both kept and shown.
+  description: >-
+    Doses, corrections and vaccination histories. Any node accepts any request. Writes are safe to retry: the same
+    Idempotency-Key returns the same receipt, and without a key a repeated row is a duplicate. If two records of the
+    same dose number differ, both are stored and shown.
 security:
   - accessToken: []
+tags:
+  - {name: doses, description: Doses and their corrections.}
+  - {name: access, description: "Grants, access tokens and the audit log."}
+  - {name: operations, description: "Status, metrics and health checks."}
 paths:
   /v1/doses:
     post:
@@ -26,6 +29,13 @@ paths:
         content:
           application/json:
             schema: {$ref: "#/components/schemas/Dose"}
+            example:
+              document: {kind: resident, number: "529900199001280017"}
+              dose: 1
+              day: "2021-06-01"
+              product: CoronaVac
+              batch: "202105012"
+              site: "520103-001"
       responses:
         "200": {$ref: "#/components/responses/Written"}
         default: {$ref: "#/components/responses/Problem"}
@@ -35,7 +45,7 @@ paths:
       tags: [doses]
       x-roles: [booth]
       x-scope: site
-      summary: Record up to 1000 doses, each answered by itself
+      summary: Record up to 1000 doses, with a result for each row
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
         - $ref: "#/components/parameters/Ack"
@@ -49,18 +59,21 @@ paths:
               additionalProperties: false
               required: [rows]
               properties:
-                rows:
-                  type: array
-                  minItems: 1
-                  maxItems: 1000
-                  items: {$ref: "#/components/schemas/Dose"}
-          application/x-ndjson:
-            schema: {type: string, description: one Dose a line}
+                rows: {type: array, minItems: 1, maxItems: 1000, items: {$ref: "#/components/schemas/Dose"}}
+            example:
+              rows:
+                - document: {kind: resident, number: "529900199001280017"}
+                  dose: 1
+                  day: "2021-06-01"
+                  product: CoronaVac
+                  batch: "202105012"
+                  site: "520103-001"
+          application/x-ndjson: {schema: {type: string, description: One Dose per line.}}
           application/x-qianma-facts:
             schema:
               type: string
               format: binary
-              description: facts of vaccine.proto in canonical form, each behind its length as a uvarint
+              description: Facts as defined in vaccine.proto, in canonical form, each prefixed with its length as a uvarint.
       responses:
         "200": {$ref: "#/components/responses/Written"}
         default: {$ref: "#/components/responses/Problem"}
@@ -70,7 +83,7 @@ paths:
       tags: [doses]
       x-roles: [booth]
       x-scope: site
-      summary: What a batch of doses would be answered now; nothing is changed
+      summary: Validate doses without storing them
       requestBody:
         required: true
         content:
@@ -80,18 +93,21 @@ paths:
               additionalProperties: false
               required: [rows]
               properties:
-                rows:
-                  type: array
-                  minItems: 1
-                  maxItems: 1000
-                  items: {$ref: "#/components/schemas/Dose"}
-          application/x-ndjson:
-            schema: {type: string, description: one Dose a line}
+                rows: {type: array, minItems: 1, maxItems: 1000, items: {$ref: "#/components/schemas/Dose"}}
+            example:
+              rows:
+                - document: {kind: resident, number: "529900199001280017"}
+                  dose: 1
+                  day: "2021-06-01"
+                  product: CoronaVac
+                  batch: "202105012"
+                  site: "520103-001"
+          application/x-ndjson: {schema: {type: string, description: One Dose per line.}}
           application/x-qianma-facts:
             schema:
               type: string
               format: binary
-              description: facts of vaccine.proto in canonical form, each behind its length as a uvarint
+              description: Facts as defined in vaccine.proto, in canonical form, each prefixed with its length as a uvarint.
       responses:
         "200": {$ref: "#/components/responses/Written"}
         default: {$ref: "#/components/responses/Problem"}
@@ -100,7 +116,7 @@ paths:
       operationId: correct
       tags: [doses]
       x-roles: [booth, officer]
-      summary: Take a dose, or an earlier correction, back
+      summary: Retract a dose or an earlier correction
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
         - $ref: "#/components/parameters/Ack"
@@ -110,6 +126,11 @@ paths:
         content:
           application/json:
             schema: {$ref: "#/components/schemas/Correction"}
+            example:
+              person: p_gd3e4bqq4nuofwmx44hom5lbrm
+              fact: f_k5wq2mzt7hxc4bnr3dvj6yplae
+              operator: officer-17
+              reason: wrong vaccine
       responses:
         "200": {$ref: "#/components/responses/Written"}
         default: {$ref: "#/components/responses/Problem"}
@@ -118,14 +139,14 @@ paths:
       operationId: listMisreadDoses
       tags: [doses]
       x-roles: [officer]
-      summary: Doses in the officer's territory whose Chinese vaccine code is stored as another vaccine
-      description: A page may be empty and still have a next one.
+      summary: List doses in the officer's territory whose Chinese vaccine code was stored as another vaccine
+      description: An empty page can still have `next`.
       parameters:
         - {name: site, in: query, schema: {type: string}}
-        - {name: after, in: query, description: the next of the page before, schema: {type: string}}
+        - {name: after, in: query, description: The `next` value of the previous page., schema: {type: string}}
       responses:
         "200":
-          description: a page
+          description: A page.
           content:
             application/json:
               schema:
@@ -143,15 +164,23 @@ paths:
                         site: {type: string}
                         day: {type: string}
                         product: {type: string}
-                        stored: {type: string, description: the id of the vaccine that it counts as}
-                        means: {type: string, description: the id that its code means in China; absent where none is known}
+                        stored: {type: string, description: The id of the vaccine that was stored.}
+                        means: {type: string, description: The id of the vaccine that the code means in China. Absent if unknown.}
+              example:
+                doses:
+                  - person: p_gd3e4bqq4nuofwmx44hom5lbrm
+                    fact: f_k5wq2mzt7hxc4bnr3dvj6yplae
+                    site: "520103-001"
+                    day: "2022-09-05"
+                    product: "03"
+                    stored: mmr
         default: {$ref: "#/components/responses/Problem"}
   /v1/doses/misread/corrections:
     post:
       operationId: correctMisreadDose
       tags: [doses]
       x-roles: [officer]
-      summary: Enter a misread dose as the vaccine that its code means, and take the wrong one back
+      summary: Replace a misread dose with a dose of the vaccine that its code means
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
         - $ref: "#/components/parameters/Ack"
@@ -161,6 +190,11 @@ paths:
         content:
           application/json:
             schema: {$ref: "#/components/schemas/Correction"}
+            example:
+              person: p_gd3e4bqq4nuofwmx44hom5lbrm
+              fact: f_k5wq2mzt7hxc4bnr3dvj6yplae
+              operator: officer-17
+              reason: wrong vaccine
       responses:
         "200": {$ref: "#/components/responses/Written"}
         default: {$ref: "#/components/responses/Problem"}
@@ -170,19 +204,34 @@ paths:
       tags: [doses]
       x-roles: [booth, officer, citizen]
       x-scope: person
-      summary: All that is recorded about a person's doses
-      description: Sees every dose acknowledged at this carrier before the request, or says stale. It is the first thing refused under load.
+      summary: Get a person's vaccination history
+      description: >-
+        The response includes every dose that this carrier acknowledged before the request, or has `stale` set. An
+        overloaded server rejects this request first.
       parameters:
-        - name: person
-          in: path
-          required: true
-          schema: {$ref: "#/components/schemas/Person"}
+        - {name: person, in: path, required: true, schema: {$ref: "#/components/schemas/Person"}}
       responses:
         "200":
-          description: the history; a person without doses has an empty one
+          description: The history, which is empty for a person without doses.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/History"}
+              example:
+                person: p_gd3e4bqq4nuofwmx44hom5lbrm
+                count: 1
+                last_day: "2021-06-01"
+                conflict: false
+                as_of: "2022-09-05T08:00:00Z"
+                stale: false
+                doses:
+                  - fact: f_k5wq2mzt7hxc4bnr3dvj6yplae
+                    state: counts
+                    dose: 1
+                    day: "2021-06-01"
+                    product: CoronaVac
+                    batch: "202105012"
+                    site: "520103-001"
+                corrections: []
         default: {$ref: "#/components/responses/Problem"}
   /openapi.yaml:
     get:
@@ -190,10 +239,9 @@ paths:
       tags: [operations]
       security: [{}, {accessToken: []}]
       x-roles: [anyone]
-      summary: This description
+      summary: This OpenAPI document
       responses:
-        "200":
-          description: OpenAPI 3, in YAML
+        "200": {description: "OpenAPI 3, in YAML."}
 components:
   securitySchemes:
     accessToken:
@@ -204,45 +252,55 @@ components:
     IdempotencyKey:
       name: Idempotency-Key
       in: header
-      description: Names the request. The same key with the same body gets the receipt of the first time; with another body it is refused as key_reused. A UUID of version 7 serves best.
+      description: >-
+        Identifies the request, so that it is safe to retry. The same key with the same body returns the original
+        receipt. The same key with a different body is rejected with key_reused. A version 7 UUID is recommended.
       schema: {type: string, minLength: 1, maxLength: 128}
     Ack:
       name: ack
       in: query
-      description: >
-        committed: safe on a majority of this carrier's replicas. replicated:
-        committed at the other carrier too. The receipt says what was reached.
+      description: >-
+        The durability to wait for. `committed`: a majority of this carrier's replicas have stored the write.
+        `replicated`: the other carrier has committed it too. The receipt reports the level reached.
       schema: {type: string, enum: [committed, replicated], default: committed}
     Wait:
       name: wait
       in: query
-      description: How long to wait for replicated, at most 30s; then the answer says committed.
-      schema: {type: string, example: 5s}
+      description: How long to wait for `replicated`, at most 30s. After a timeout, the receipt says `committed`.
+      schema: {type: string, example: "5s"}
   responses:
     Written:
-      description: What became of each row
+      description: The receipt, and the result of each row.
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Written"}
+          example:
+            receipt: {level: committed, origin: mobile/vaccine/0/18f6a6d95b157a6c, first: 1421, last: 1421, replayed: false}
+            accepted: 1
+            duplicate: 0
+            conflict: 0
+            rejected: 0
+            rows: []
     Problem:
-      description: >
-        Nothing was done, unless the code is unknown_outcome. A conflict (409)
-        has been kept beside what it contradicts.
+      description: >-
+        An error. Nothing was changed, unless the code is unknown_outcome. A conflicting row (409) is stored alongside
+        the record that it contradicts.
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Problem"}
+          example:
+            code: role_forbidden
+            message: no role of the access token may do this
+            fix: see x-roles in /openapi.yaml for who may, and use an access token with such a role
+            side: client
   schemas:
-    Person:
-      type: string
-      pattern: "^p_[a-z2-7]{26}$"
-    FactID:
-      type: string
-      pattern: "^f_[a-z2-7]{26}$"
+    Person: {type: string, pattern: "^p_[a-z2-7]{26}$"}
+    FactID: {type: string, pattern: "^f_[a-z2-7]{26}$"}
     Day:
       type: string
       pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}$"
       example: "2022-01-05"
-      description: requests may spell the day in any other way that can be read in one way only, such as 2022/1/5 or 2022年1月5日
+      description: A date. Requests can use any unambiguous format, such as 2022/1/5 or 2022年1月5日.
     Document:
       type: object
       additionalProperties: false
@@ -250,32 +308,44 @@ components:
       properties:
         kind:
           type: string
-          enum: [resident, hk_macau_permit, taiwan_permit, residence_permit, foreign_permanent, passport, birth_certificate, guardian_child]
-        number: {type: string, maxLength: 96, description: 'of a guardian_child the guardian''s own number with the child''s place, 1 to 9, right behind it'}
-        country: {type: string, description: "of a passport, three letters"}
+          enum:
+            [resident, hk_macau_permit, taiwan_permit, residence_permit, foreign_permanent, passport, birth_certificate,
+             guardian_child]
+        number:
+          type: string
+          maxLength: 96
+          description: For a guardian_child, the guardian's number followed by the child's position, 1 to 9.
+        country: {type: string, description: "For a passport, the ISO 3166 alpha-3 code of the issuing country."}
     Dose:
       type: object
       additionalProperties: false
-      description: >
-        Exactly one of document and person. A dose against COVID-19 also needs batch and dose, and its
-        product has at most 64 bytes. Of other vaccines the dose number is not kept: a schedule works it out.
+      description: >-
+        Send exactly one of `document` and `person`. A COVID-19 dose also needs `batch` and `dose`, and its `product` is
+        limited to 64 bytes. For other vaccines, the dose number is not stored, and is derived from a schedule.
       required: [product, site, day]
       properties:
         document: {$ref: "#/components/schemas/Document"}
         person: {$ref: "#/components/schemas/Person"}
-        product: {type: string, minLength: 1, maxLength: 200, description: "a name or CVX code that GET /v1/schedules lists. A name may have a well-known maker in brackets. One that otherwise only contains another vaccine's, or has a word for what is no vaccine, is unknown_vaccine. Any other name is against COVID-19"}
-        vaccine: {type: string, example: mmr, description: "the id of the product, which then counts in place of its name; covid-19 is one"}
+        product:
+          type: string
+          minLength: 1
+          maxLength: 200
+          description: >-
+            A name or CVX code from GET /v1/schedules. A name can have a well-known manufacturer in brackets. A name
+            that merely contains another vaccine's name, or that names something other than a vaccine, is rejected with
+            unknown_vaccine. Any other name is treated as a COVID-19 vaccine.
+        vaccine: {type: string, example: mmr, description: "The product id, such as covid-19. It takes precedence over the name."}
         born: {$ref: "#/components/schemas/Day"}
         batch: {type: string, minLength: 1, maxLength: 64}
         dose: {type: integer, minimum: 1, maximum: 20}
         site: {type: string, minLength: 1, maxLength: 64}
         day: {$ref: "#/components/schemas/Day"}
         operator: {type: string, maxLength: 64}
-        revision: {type: integer, minimum: 1, description: "1 when it is left out; a dose that was voided counts again with the next one"}
+        revision: {type: integer, minimum: 1, description: Defaults to 1. Increase it to record a voided dose again.}
     Correction:
       type: object
       additionalProperties: false
-      description: Exactly one of document and person.
+      description: Send exactly one of `document` and `person`.
       required: [fact, operator, reason]
       properties:
         document: {$ref: "#/components/schemas/Document"}
@@ -283,7 +353,7 @@ components:
         fact: {$ref: "#/components/schemas/FactID"}
         operator: {type: string, minLength: 1, maxLength: 64}
         reason: {type: string, minLength: 1, maxLength: 300}
-        corrected_at: {type: string, format: date-time, description: now when it is left out}
+        corrected_at: {type: string, format: date-time, description: Defaults to now.}
     Receipt:
       type: object
       additionalProperties: false
@@ -300,16 +370,14 @@ components:
       required: [accepted, duplicate, conflict, rejected, rows]
       properties:
         receipt: {$ref: "#/components/schemas/Receipt"}
-        receipts:
-          type: array
-          items: {$ref: "#/components/schemas/Receipt"}
+        receipts: {type: array, items: {$ref: "#/components/schemas/Receipt"}}
         accepted: {type: integer}
         duplicate: {type: integer}
         conflict: {type: integer}
         rejected: {type: integer}
         rows:
           type: array
-          description: the rows that were neither plainly accepted nor duplicates
+          description: The rows that were rejected, are in conflict, or were accepted with a warning.
           items:
             type: object
             additionalProperties: false
@@ -326,11 +394,16 @@ components:
       required: [person, count, conflict, stale, doses, corrections]
       properties:
         person: {$ref: "#/components/schemas/Person"}
-        count: {type: integer, description: distinct dose numbers that stand}
+        count: {type: integer, description: The number of distinct dose numbers that have not been retracted.}
         last_day: {$ref: "#/components/schemas/Day"}
-        conflict: {type: boolean, description: records of one dose number differ}
-        as_of: {type: string, format: date-time, description: time of the newest entry the answer contains; left out before the first}
-        stale: {type: boolean, description: no majority could vouch that nothing newer was acknowledged}
+        conflict: {type: boolean, description: Records of the same dose number differ.}
+        as_of:
+          type: string
+          format: date-time
+          description: The time of the latest log entry that the response reflects. Absent if there is no entry yet.
+        stale:
+          type: boolean
+          description: No quorum confirmed that the data is current, so acknowledged writes may be missing.
         doses:
           type: array
           items:
@@ -348,7 +421,7 @@ components:
               operator: {type: string}
         immunisations:
           type: array
-          description: the doses against other diseases; count, last_day, conflict and doses are about COVID-19 alone
+          description: Doses against other diseases. `count`, `last_day`, `conflict` and `doses` cover only COVID-19.
           items:
             type: object
             additionalProperties: false
@@ -370,19 +443,18 @@ components:
             required: [fact, stands, corrects, operator, reason, corrected_at]
             properties:
               fact: {$ref: "#/components/schemas/FactID"}
-              stands: {type: boolean, description: false when another correction took this one back}
+              stands: {type: boolean, description: False if another correction retracted this correction.}
               corrects: {$ref: "#/components/schemas/FactID"}
               operator: {type: string}
               reason: {type: string}
               corrected_at: {type: string, format: date-time}
     Code:
       type: string
-      description: >
-        Of rows: check_digit, birth_date, other_kind and read_as_covid (accepted all the same), malformed, unsupported,
-        invalid, future_day, too_early, too_many, unknown_fact, dose_differs, dose_repeated, dose_voided, erased,
-        unknown_vaccine, before_birth.
-        Of requests also: unknown_field, too_large, not_found, key_reused,
-        overloaded, unavailable, unknown_outcome, internal.
+      description: >-
+        A stable code. Codes of rows: check_digit, birth_date, other_kind and read_as_covid (warnings on accepted rows),
+        malformed, unsupported, invalid, future_day, too_early, too_many, unknown_fact, dose_differs, dose_repeated,
+        dose_voided, erased, unknown_vaccine, before_birth. Additional codes of requests: unknown_field, too_large,
+        not_found, key_reused, overloaded, unavailable, unknown_outcome, internal.
     Problem:
       type: object
       additionalProperties: false

@@ -41,6 +41,9 @@ func writeRoutes(p *page, s *source) error {
 }
 
 func writeOperations(p *page, file string, text []byte) error {
+	if strings.HasPrefix(string(text), "# Code generated") {
+		return nil // its routes are listed under their domain files
+	}
 	var document struct {
 		Paths map[string]map[string]yaml.Node
 	}

@@ -69,7 +69,7 @@ func isProduct(dir string) bool {
 		return slices.Contains(productFolders, dir)
 	}
 	isTestHelper := strings.HasSuffix(dir, "test")
-	return !isTestHelper && !slices.Contains([]string{"testdata", "node_modules", "refgen"}, path.Base(dir))
+	return !isTestHelper && !slices.Contains([]string{"testdata", "node_modules", "refgen", "apigen"}, path.Base(dir))
 }
 
 // parse adds a file, and indexes its constants and functions.
