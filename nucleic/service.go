@@ -2,7 +2,7 @@
 // on the replicated floor, behind their HTTP door.
 //
 // It knows nothing of vaccine, display or the middle store: others read its facts
-// from the feed. See docs/reference/rules/records.md.
+// from the feed. See docs/reference/records.md.
 package nucleic
 
 import (

@@ -2,7 +2,7 @@
 // the replicated floor, behind their HTTP door.
 //
 // It knows nothing of nucleic or the middle store, and asks display only for the published
-// products: others read its facts from the feed. See docs/reference/rules/records.md.
+// products: others read its facts from the feed. See docs/features/vaccines.md.
 package vaccine
 
 import (

@@ -1,16 +1,3 @@
-// Package audit keeps what is written down about callers: looks at other people,
-// refusals, grants and approvals.
-//
-// A process appends entries to a log of its own. The log is a Merkle tree as in
-// Certificate Transparency (golang.org/x/mod/sumdb/tlog): a process of the other carrier
-// is its witness, and remembers how long the log was and the hash of all of it. So an
-// entry that is changed, left out or moved is found, by Verify, also where somebody wrote
-// the whole log anew. That process also holds a copy of the entries (Copies), which searches
-// read too. Entries hold pseudonyms, never documents or names of people looked at.
-//
-// Under a retention policy the oldest segments expire, and a Cut stands for them.
-//
-// It refuses to know who may read them. All types are safe for concurrent use.
 package audit
 
 import (

@@ -1,12 +1,3 @@
-// Package intake commits what a request brought: rows that are judged one by
-// one, of which some cannot even become commands and the others belong to one
-// shard or to several.
-//
-// It promises that a request which is sent again under its idempotency key
-// ends as if it had been sent once, and that an outcome which is not known is
-// called unknown, never failed: also where a part of the rows is committed and
-// of the rest it is not known. It refuses to know what a command says, and how
-// an answer is written.
 package intake
 
 import (

@@ -11,4 +11,56 @@
 //
 // It refuses to know where the keys are kept, who asks, and what the time is.
 // A Folder and a Reader are each for one goroutine at a time.
+//
+// # Deleting tubes
+//
+// Results are matched to swabs by time. If an old swab were simply deleted, its late result could count for
+// the barcode's next users. A sweep therefore first removes the person from a swab, and deletes the
+// nameless swab when no other swab depends on it. A tube that was used once goes in one step.
+//
+// Nucleic (`nucleic/rules/keep.go`) and the middle stores (`middle-store/fold/forget.go`) apply the same
+// rules.
+//
+// # What a sweep deletes
+//
+// Each barcode has a "floor", before which its facts can be deleted. The floor is the retention horizon,
+// moved back to keep:
+//
+//   - the day before the oldest unexpired or preserved swab, and one more sampling before that day;
+//   - the sampling of any result reported since that day, or two or more days after the horizon.
+//
+// For example, a barcode in daily use keeps its retention period plus two nameless days.
+//
+//   - An expired or erased swab: a sweep deletes it if it is before the floor. Otherwise keeps only its
+//     tube, time, pool, site, division and void status.
+//   - A nameless swab, opening, seal, packing, reception or result: a sweep deletes it if it is before the
+//     floor. A result goes by its report time.
+//   - A box's reception: a sweep uses the lowest floor of the box's tubes.
+//   - A void: a sweep uses the later of its time and its arrival, and never deletes it before its target. A
+//     reassignment stays, without the erased person and its reason.
+//   - A proposal and its decision: a sweep uses their own time, unless they name a preserved person.
+//     Removes an erased person's details.
+//   - A site: a sweep keeps it.
+//
+// A preserved person keeps their swab and results. The rest of their pool become nameless.
+//
+// Once a void is deleted, nucleic accepts its swab or result again. A middle store that still has the void
+// ignores it for rows a month later, or later than the erasure that ended it.
+//
+// # What users see
+//
+//   - An erased person disappears from tubes and proposals at once. The other members keep their outcome
+//     and pool size.
+//   - A row from before the horizon gets `expired`, as does a revision or correction with such a
+//     `received_at`.
+//   - An erased swab, and any correction of it, gets `erased`. See the exceptions for late uploads (package
+//     forget).
+//   - Worklists and `stray` tasks omit expired tubes.
+//
+// # Limits of deletion
+//
+//   - A result without a reception time may show the time of an earlier sampling's box, until that box is
+//     deleted.
+//   - A sweep can uncover a positive whose swabs are all void, which creates a task.
+//   - After an erasure between a swab and its revision, the two count as different people's swabs.
 package fold

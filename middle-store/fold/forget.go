@@ -11,7 +11,7 @@ import (
 )
 
 // Sweep yields the changes that leave the rows of the facts which nucleic and vaccine keep by the same
-// terms (docs/reference/rules/tube-retention.md). walk and it are two cursors over one version of all rows.
+// terms (middle-store/fold/doc.go). walk and it are two cursors over one version of all rows.
 //
 // A key is to be deleted or, with add, to be set without a value. It is valid only during the call. The
 // changes are to be applied in their order, and may stop anywhere. They end when change returns false or

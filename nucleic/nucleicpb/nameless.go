@@ -7,7 +7,7 @@ import (
 )
 
 // A result names no swab: times tell whose it is. So a swab that is forgotten while others depend on
-// its time stays as a nameless one. docs/reference/rules/tube-retention.md has the rules.
+// its time stays as a nameless one. middle-store/fold/doc.go has the rules.
 
 // The persons of nameless swabs. The API refuses them.
 const (

@@ -12,7 +12,7 @@ import (
 )
 
 // Whether a fact takes two people follows from its effect: the outcome of each swab of the
-// tube is worked out without the fact and with it. docs/reference/rules/approvals.md has the rules in words.
+// tube is worked out without the fact and with it. The package comment has the rules in words.
 
 // NotInTube stands for the outcome of a swab that is void, or not registered yet.
 const NotInTube nucleicpb.Outcome = -2

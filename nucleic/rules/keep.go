@@ -11,7 +11,7 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// What stays of a fact. docs/reference/rules/tube-retention.md has the rules in words, and middle-store/fold/forget.go
+// What stays of a fact. middle-store/fold/doc.go has the rules in words, and middle-store/fold/forget.go
 // has them for its rows.
 
 var (

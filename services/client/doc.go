@@ -7,4 +7,19 @@
 // until then. Do and Try reach every other route; Send asks one node once.
 //
 // No error of this package holds a request's body or query.
+//
+// # Failover and retries
+//
+//   - A process that failed is tried last for 15 seconds. A process that timed out is tried last for 30
+//     times the timeout. After two timeouts at one carrier, all of that carrier's processes are tried last.
+//   - The client waits out `rate_exceeded`, and does not try to evade it at another process.
+//   - `Upload.Wait` does not resend rejected rows. The receipt keeps the conflicts and warnings of the
+//     first response.
+//   - Once an attempt has ended in `unknown_outcome`, that remains the error's code even if a later attempt
+//     is refused. The error wraps the refusal.
+//   - Give a withdrawal both of its times. Otherwise the other carrier may be unable to recognise a retry.
+//     The row is then accepted with the warning `unknown_outcome`, whatever `Replicated` says, and you must
+//     check the tube.
+//   - A decision that one carrier refuses because its proposal has ended (`Error.ProposalEnded`) is not
+//     sent to the other carrier.
 package client

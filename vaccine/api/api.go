@@ -1,13 +1,3 @@
-// Package api is the vaccine subsystem's HTTP door: it reads requests, turns
-// their rows into commands of the contract, hands them to the replicated group
-// and says what became of each; and it shows a person's history.
-//
-// It promises that nothing of a request is half-written within a shard, that
-// every row is answered, that an answer never says a level of safety that was
-// not reached, that nothing of a document's number is kept, logged or repeated
-// in an error, and that openapi.yaml describes exactly what it serves. It
-// keeps no state, and refuses to know what makes a dose right: that is the
-// rules'.
 package api
 
 import (

@@ -1,10 +1,3 @@
-// Package rules is the vaccine subsystem's machine: what may become a fact
-// (Decide), what a fact changes (Fold), and what is held about a person
-// (HistoryOf).
-//
-// It promises that the same facts in any order, with any repetition, leave
-// the same keys. It refuses to know the time (the proposer stamps it), names,
-// documents and the network. A machine keeps nothing between calls.
 package rules
 
 import (

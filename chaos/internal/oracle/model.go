@@ -1,5 +1,5 @@
 // Package oracle states once more who may change a colour, and what the colour then is. It is
-// written from docs/reference/rules/approvals.md, docs/office/colours.md, docs/office/lists.md and docs/reference/rules/records.md, and shares
+// written from the guides in docs/office and the comments of display's packages, and shares
 // no code with the product: it imports nothing of this module.
 //
 // Each method is something that a person does. It returns the answer that the product owes, and

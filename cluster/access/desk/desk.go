@@ -1,9 +1,3 @@
-// Package desk is where a process takes grants and revocations, lets devices enrol,
-// and issues passes.
-//
-// Every process of the province has it, and every process holds all that was granted
-// (package gossip), so that no one of them is needed. What is said here is enforced in
-// either mode of access: a grant that anybody could give would outlive the mode.
 package desk
 
 import (

@@ -1,8 +1,3 @@
-// Package disease reads the file that describes a disease, and says what a person's results and measures
-// come to under it.
-//
-// It promises that a file is taken whole or refused with every fault, and that Weigh is a pure function.
-// It knows no outbreak, store or clock. See docs/features/diseases.md.
 package disease
 
 import (

@@ -1,8 +1,3 @@
-// Package immunisation answers what a person's doses against other diseases than COVID-19 come to,
-// and keeps the files of products and schedules that the province has published.
-//
-// It promises that a birth date is used for one answer and kept nowhere, that what is not known is
-// never told as missing or as complete, and that a missing dose colours nobody.
 package immunisation
 
 import (

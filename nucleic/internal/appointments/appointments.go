@@ -1,7 +1,3 @@
-// Package appointments is the HTTP side of public sites, slots, queues and bookings.
-//
-// It promises that its routes are shed before any swab, that a booking is shown only to its person,
-// their guardian and, on its day, its booth, and that the audit log never has who booked where.
 package appointments
 
 import (

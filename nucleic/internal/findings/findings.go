@@ -1,8 +1,3 @@
-// Package findings is nucleic's rules for other diseases than COVID-19: which tests and outbreaks display
-// has published, the swabs and findings that are kept during an outbreak, and the counts that are kept outside one.
-//
-// It promises that its rows depend on the set of facts alone, and that a row which is only counted leaves no tube
-// or person behind. What findings mean is nucleicpb.Label's. See docs/features/findings.md.
 package findings
 
 import (

@@ -1,5 +1,3 @@
-// Package areafile reads files of risk areas for the command and the office's page: a national
-// edition as it is published, a table, or GeoJSON. It guesses no datum, and judges no area.
 package areafile
 
 import (

@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	_ "embed"
 	"fmt"
 	"go/ast"
 	"maps"
@@ -9,6 +10,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"go.yaml.in/yaml/v3"
 
 	"qianma/cluster/problem"
 )
@@ -75,7 +78,8 @@ func explanationAt(s *source, f *goFile, node ast.Node) (string, explanation) {
 }
 
 func writeCodes(p *page, s *source) error {
-	rules, err := rulesByCode(s)
+	codes := findCodes(s)
+	causes, err := parseCauses(causesFile, codes)
 	if err != nil {
 		return err
 	}
@@ -83,7 +87,7 @@ func writeCodes(p *page, s *source) error {
 
 A code on an accepted row is a warning: the row was stored. A refused request has HTTP status 422 unless its entry or its route
 names another. See [handling errors](../clients/api.md#errors).`)
-	codes := findCodes(s)
+	rules := rulesByCode(s)
 	for _, code := range slices.Sorted(maps.Keys(codes)) {
 		entry := codes[code]
 		p.paragraph("## %s", code)
@@ -91,6 +95,9 @@ names another. See [handling errors](../clients/api.md#errors).`)
 			p.paragraph("HTTP %d %s.", status, http.StatusText(status))
 		}
 		writeExplanations(p, entry)
+		if cause, ok := causes[code]; ok {
+			p.paragraph("%s", strings.TrimSpace(cause))
+		}
 		if links := rules[code]; len(links) > 0 {
 			p.paragraph("Rules: %s.", strings.Join(links, ", "))
 		}
@@ -119,14 +126,34 @@ func writeExplanations(p *page, entry codeEntry) {
 
 var quotedWord = regexp.MustCompile("`([a-z0-9_]+)`")
 
-// rulesByCode returns, for each word in backticks, links to the pages of rules that mention it.
-func rulesByCode(s *source) (map[string][]string, error) {
+// rulesByCode returns, for each word in backticks, links to the package comments in doc.go files that mention it.
+func rulesByCode(s *source) map[string][]string {
 	links := map[string][]string{}
-	return links, eachFile(s, "docs/reference/rules/*.md", func(name string, text []byte) error {
-		link := fmt.Sprintf("[%s](rules/%s.md)", name, name)
-		for _, match := range quotedWord.FindAllStringSubmatch(string(text), -1) {
+	for _, f := range s.files {
+		if f.base != "doc.go" {
+			continue
+		}
+		link := fmt.Sprintf("[%s](../../%s/doc.go)", f.dir, f.dir)
+		for _, match := range quotedWord.FindAllStringSubmatch(f.Doc.Text(), -1) {
 			links[match[1]] = slices.Compact(append(links[match[1]], link))
 		}
-		return nil
-	})
+	}
+	return links
+}
+
+//go:embed causes.yaml
+var causesFile []byte
+
+// parseCauses reads the written part of the codes' entries. It refuses a cause whose code the source no longer has.
+func parseCauses(text []byte, codes map[string]codeEntry) (map[string]string, error) {
+	var causes map[string]string
+	if err := yaml.Unmarshal(text, &causes); err != nil {
+		return nil, fmt.Errorf("causes.yaml: %w", err)
+	}
+	for code := range causes {
+		if _, ok := codes[code]; !ok {
+			return nil, fmt.Errorf("causes.yaml explains %s, but the source has no such code", code)
+		}
+	}
+	return causes, nil
 }

@@ -15,6 +15,7 @@ func sample(t *testing.T) *source {
 			const Invalid Code = "invalid"
 			func New(code Code, message, fix string) {}
 			func (s *Summary) Note(code, format string) {}`)},
+		"nucleic/doc.go":      {Data: []byte("// Package api says `tube_full`, and `tube_full` again.\npackage api")},
 		"nucleic/api_test.go": {Data: []byte(`package api; const codeOfTest = "of_test"`)},
 		"nucleic/api.go": {Data: []byte(`package api
 			import "qianma/cluster/problem"
@@ -49,6 +50,23 @@ func TestCodesAreFoundWithTheirMessages(t *testing.T) {
 	}
 	if got := findCodes(sample(t)); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %q\nwant %q", got, want)
+	}
+}
+
+func TestACodeLinksToThePackageCommentThatNamesIt(t *testing.T) {
+	want := map[string][]string{"tube_full": {"[nucleic](../../nucleic/doc.go)"}}
+	if got := rulesByCode(sample(t)); !reflect.DeepEqual(got, want) {
+		t.Errorf("got %q\nwant %q", got, want)
+	}
+}
+
+func TestACauseNeedsItsCode(t *testing.T) {
+	codes := findCodes(sample(t))
+	if got, err := parseCauses([]byte("late: Over a day old."), codes); err != nil || got["late"] != "Over a day old." {
+		t.Errorf("got %q, %v", got, err)
+	}
+	if _, err := parseCauses([]byte("renamed: Over a day old."), codes); err == nil {
+		t.Error("the cause of an unknown code was accepted")
 	}
 }
 

@@ -29,7 +29,7 @@ type source struct {
 
 type goFile struct {
 	*ast.File
-	dir string
+	dir, base string
 }
 
 // symbol is a name in the package of a directory.
@@ -82,7 +82,7 @@ func (s *source) parse(name string) error {
 	if err != nil {
 		return err
 	}
-	f := &goFile{tree, path.Dir(name)}
+	f := &goFile{tree, path.Dir(name), path.Base(name)}
 	s.files = append(s.files, f)
 	for _, decl := range tree.Decls {
 		if group, ok := decl.(*ast.GenDecl); ok && group.Tok == token.CONST {

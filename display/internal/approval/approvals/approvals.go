@@ -1,13 +1,3 @@
-// Package approvals keeps what one person proposed until a second one approves it.
-//
-// A proposal and its decision are facts of one shard, so the leader takes the first of an
-// approval and a withdrawal, and refuses the second. The approved rows follow; if the process
-// that took the approval dies first, any other commits them (reconcile.go). A list that waits
-// is approved by the same routes and checks (lists.go). Until an upgrade from release 0.2 is
-// finished, proposals are shared as that release shares them (gossip.go).
-//
-// It knows of the proposed facts only what their kinds declare. Codes read nothing of it. A
-// Service is safe for concurrent use.
 package approvals
 
 import (

@@ -1,7 +1,3 @@
-// Package office is the write path that the parts of display share: it reads a request, shows
-// its rows beside what is held, and commits them, or proposes those that take two people.
-//
-// It imports no part but approvals. A Request and a Snapshot belong to one goroutine.
 package office
 
 import (

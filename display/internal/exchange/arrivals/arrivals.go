@@ -1,5 +1,3 @@
-// Package arrivals takes a traveller's declaration and its end, shows what came of it, and lets two
-// people set aside what another province has stated. Package exchanger does the asking.
 package arrivals
 
 import (

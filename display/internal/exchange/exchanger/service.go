@@ -1,9 +1,3 @@
-// Package exchanger talks to other provinces: it takes their messages, sends ours, and writes and
-// reads the file of a day.
-//
-// It promises that no request but a peer's own waits for a peer, that only this province's own
-// tests, doses and national measures leave, and that all it keeps in memory follows from facts: a
-// new leader offers everything again. See docs/features/exchange.md.
 package exchanger
 
 import (

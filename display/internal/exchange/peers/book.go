@@ -1,5 +1,3 @@
-// Package peers knows which other provinces are trusted, and this province's own keys for them.
-// It sends nothing, and knows no person. See docs/features/exchange.md.
 package peers
 
 import (

@@ -1,9 +1,3 @@
-// Package travel keeps what is held about travellers: their arrivals, what other provinces have
-// stated about them, and who follows them from here. It adds what was heard to every colour.
-//
-// It promises that statements come to the same in any order, that a level is always this province's
-// own, and that nothing counts 14 days after its following has ended, but for tests that a measure here still counts.
-// It talks to nobody.
 package travel
 
 import (

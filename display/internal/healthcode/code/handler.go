@@ -1,9 +1,3 @@
-// Package code shows codes: the hot path of display.
-//
-// It promises that a code is answered whatever else is dead, that what rests on something
-// unknown is neither green nor cached, and that a reader who sends `seen` back is never shown
-// the past unawares. It imports no other part and writes no fact. How a colour comes about is
-// package colour's. What it keeps are caches bounded in bytes, which may be lost at any moment.
 package code
 
 import (

@@ -1,5 +1,3 @@
-// Package gates checks tokens, the province's own and its peers', and publishes the keys for checking them without a network.
-// It keeps nothing of a token and writes no fact.
 package gates
 
 import (

@@ -1,8 +1,3 @@
-// Package roster says who is restricted now, as their phones would: by office, county, reason or
-// list, and without those whom tests have freed.
-//
-// It writes no fact, and codes read nothing of it. Where no middle store answers, nobody counts
-// as freed, and records say so. A Roster and an Index are safe for concurrent use.
 package roster
 
 import (

@@ -1,7 +1,3 @@
-// Package areas keeps risk areas: those that the province's offices declare, and the newest national edition.
-//
-// It promises that an area colours nobody, that each change takes two people, and that one which is
-// lifted stays lifted. It holds nothing about people, and is sent nobody's position. See docs/features/areas.md.
 package areas
 
 import (

@@ -1,8 +1,3 @@
-// Package outbreaks keeps the published diseases, and where and until when each is declared.
-//
-// It promises that each edition and each decision takes two people, that no outbreak is decided for more than
-// 90 days at a time, that anybody can read all of them, and that an ending outweighs what the other carrier
-// decided without knowing it. It holds nothing about people. See docs/features/outbreaks.md.
 package outbreaks
 
 import (

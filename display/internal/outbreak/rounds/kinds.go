@@ -1,7 +1,3 @@
-// Package rounds has everybody who lives in some divisions tested within a time, and finds who was not.
-//
-// It promises that a round changes no colour: those who missed it go on an ordinary list, which a second
-// person approves. Nobody is said to have missed one while anything about them is in doubt. See docs/features/rounds.md.
 package rounds
 
 import (

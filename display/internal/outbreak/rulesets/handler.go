@@ -1,6 +1,3 @@
-// Package rulesets publishes rule sets, takes them back and lists them.
-//
-// Which one is in force is package core's to say, because codes need it.
 package rulesets
 
 import (

@@ -1,8 +1,3 @@
-// Package vehicles keeps passes for freight: a vehicle, its crew, a route and dates.
-//
-// It promises that nobody's code is read for a pass before they have agreed to it, that an ended
-// pass stays ended, and that a check writes nothing. It knows nothing of trips or risk areas,
-// and changes no colour.
 package vehicles
 
 import (

@@ -1,7 +1,3 @@
-// Package citizens has what people say of themselves and what is said of who they are:
-// applications, declarations, guardians, corrections, and joins of two documents.
-//
-// It promises that names, numbers and telephones are sealed before they become facts.
 package citizens
 
 import (

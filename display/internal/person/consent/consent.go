@@ -1,14 +1,3 @@
-// Package consent keeps to whom a person has given their consent: a guardian and a community
-// worker act for them, a school or an employer learns whether they may pass, and a school,
-// by a consent of its own, which vaccinations a child lacks.
-//
-// It promises that a consent counts only until its day or its end, whichever is first, and that a
-// guardian's counts only beside a binding. One that a guardian gave counts only beside the guardian's
-// own, and none passes to somebody who is granted its holder's name later.
-//
-// A consent is kept under the document that it was given
-// with, and counts for those that are joined to it. All consents lie in one shard, so that one read
-// finds those of a holder.
 package consent
 
 import (

@@ -1,9 +1,3 @@
-// Package sessions keeps citizens signed in on their phones.
-//
-// A booth or office that has seen a document issues a one-time slip. With it, or after a sign-in
-// at the identity provider, a device opens a session, for which it then gets short passes.
-// Slips and sessions are facts in the person's shard and hold digests alone. An opening
-// reads them in place of a pass. A Handler is safe for concurrent use.
 package sessions
 
 import (

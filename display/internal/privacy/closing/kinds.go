@@ -1,9 +1,3 @@
-// Package closing keeps the order to close the province, counts its waiting time, and signs the
-// warrant for which hosts destroy their data. It destroys nothing itself.
-//
-// A carrier commits either a calling-off or its signature, whichever comes first, and a host
-// needs the signatures of all carriers. So a calling-off that one carrier has taken holds, also
-// behind a cut line. See docs/operate/closing.md.
 package closing
 
 import (

@@ -1,8 +1,3 @@
-// Package datapolicy is where people decide what the province keeps: the retention policy,
-// preservation orders and erasures. Orders tells package retention the result.
-//
-// It promises that nothing it allows to be deleted can still decide a colour, and that it allows
-// nothing while that is not known. It hides and deletes nothing itself.
 package datapolicy
 
 import (

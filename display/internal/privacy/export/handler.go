@@ -1,8 +1,3 @@
-// Package export gives a person, or their guardian, a copy of what is held about them.
-//
-// It promises that nobody else gets one, in either mode of access; that a copy names nobody who
-// shares a pool or a list, and no gate; and that it is not called whole
-// while a source is away. It keeps nothing.
 package export
 
 import (

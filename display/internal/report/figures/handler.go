@@ -1,8 +1,3 @@
-// Package figures counts people: colours by county, the evening report, what a draft of the rules
-// would change, and the list of the day for gates without a network.
-//
-// It has all background scans of display, as jobs, and writes no fact. Counts below ten are in no
-// metric, file or public answer.
 package figures
 
 import "qianma/display/internal/approval/office"

@@ -1,5 +1,3 @@
-// Package record shows all that is held about one person, under all of their documents, in the
-// order of time. It writes nothing.
 package record
 
 import (

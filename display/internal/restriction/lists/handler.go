@@ -1,9 +1,3 @@
-// Package lists opens lists of people, takes their rows, and shows, approves and withdraws them.
-//
-// A list belongs to the office that is its source. Lists with one source and reference are
-// editions. Every row holds its whole restriction, also one that says nothing new, so an edition
-// stands without those before it; what the row leaves out it takes from them (edition.go).
-// Which lists are in force is package core's to say, because codes need it.
 package lists
 
 import (

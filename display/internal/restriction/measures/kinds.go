@@ -1,9 +1,3 @@
-// Package measures gives other diseases than COVID-19 their part in a code: results, and the measures that
-// officers impose and lift.
-//
-// It promises that nothing of a disease colours anybody whom no outbreak of it covers, that no result of one
-// disease ends a measure of another, and that a code costs it no read while COVID-19 alone is declared. Its facts
-// are no restrictions, so no list, rule set or other province sees them. See docs/features/outbreaks.md.
 package measures
 
 import (

@@ -1,8 +1,3 @@
-// Package restrictions imposes and lifts restrictions, one by one, in batches and by a match, and
-// discharges people from a positive test.
-//
-// It promises that one person alone imposes only what a published rule says. Lists, leads and
-// appeals make their rows with it.
 package restrictions
 
 import (

@@ -1,5 +1,3 @@
-// Package suppliers knows who has to hand in lists and how often, and says which supplier or peer is
-// silent: in a code's answer, on a route and in metrics. It changes no colour, and knows no person.
 package suppliers
 
 import (

@@ -1,11 +1,3 @@
-// Package forget adds retention to display: it hides erased people from every reader, refuses what
-// comes too late, and deletes what has expired or is erased.
-//
-// A kind says how long it lives in its Lifetime. Nothing says how its rows are deleted: a fact is folded
-// into an empty store, and what it writes there is taken out of the real one.
-//
-// It promises that no sweep changes a colour, wherever it stops. What is erased is hidden before
-// any of it goes, and no measure of a person expires while one of theirs is within its term.
 package forget
 
 import (

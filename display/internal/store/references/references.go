@@ -1,6 +1,3 @@
-// Package references says what the rows of one source and reference are to each other: which a row
-// follows, restates or covers, under one document and under those that are joined to it. It only
-// reads the states that it is given.
 package references
 
 import (

@@ -1,5 +1,3 @@
-// Package rulemerge works out how rule sets apply that were published without knowledge of each other, and
-// what a later one keeps of one that was taken back. It reads no replica and no clock.
 package rulemerge
 
 import (

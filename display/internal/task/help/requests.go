@@ -1,7 +1,3 @@
-// Package help takes a restricted person's request for medicine, food or care, and makes it a task
-// of their township, or else their county.
-//
-// What they write is sealed. Who claims, hands on and finishes the task is package tasks' matter.
 package help
 
 import (

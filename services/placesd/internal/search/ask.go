@@ -1,7 +1,3 @@
-// Package search finds who was near a case.
-//
-// It promises that a search takes a lab's positive and two people, that nobody names a place or a time and
-// no answer names a place, and that it is public and its people are told before an office learns of any.
 package search
 
 import (

@@ -1,7 +1,3 @@
-// Package trips takes what telephone companies, railways and airlines report, and shows each person their card.
-//
-// It promises that nobody else sees a card, that a silent source never reads as "no trips", and that
-// nothing here reaches a colour.
 package trips
 
 import (

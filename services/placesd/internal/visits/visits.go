@@ -1,7 +1,3 @@
-// Package visits keeps venues, consents, and the visits of those who have agreed.
-//
-// It promises that no route returns a visit, that none is kept of a place of worship, a clinic or a law
-// office, and that a withdrawal hides every earlier one for good.
 package visits
 
 import (

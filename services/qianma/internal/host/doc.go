@@ -8,4 +8,17 @@
 //   - links proxies the links between processes, for drills.
 //   - wire connects the carriers' network namespaces, for drills.
 //   - fake is a daemon for tests.
+//
+// # One machine
+//
+// Several provinces can share a machine; each remembers its own block of ports. `--shards`, `--backbone`,
+// `--links`, `--insecure` and `--no-drills` are fixed when `qianma up` creates the province. `qianma up`
+// gives each process a quarter of the processors, and a soft heap limit to which 256 MiB for connections is
+// added.
+//
+// A process that you stopped does not make the province unhealthy, unless it was the last of its subsystem
+// or is still running.
+//
+// The supervisor records disk usage hourly. `qianma doctor` extrapolates from the lowest usage of the last
+// week, or of the last day if that gives faster growth.
 package host

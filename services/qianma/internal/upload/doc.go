@@ -22,4 +22,85 @@
 // disk; run.go and send.go are the sending; report.go and rejects.go tell people
 // about rows; watch.go keeps a folder. listen.go takes messages into inbox.go, and
 // forward.go sends them on.
+//
+// # Files of rejected rows
+//
+// Only the owner can read these files. Long numbers, leading zeros, formulas and ambiguous dates are marked
+// as text, so that a spreadsheet does not change them. Rows beyond 1,048,576 go to a second worksheet. A
+// file with other content is never overwritten: the next file is FILE.rejected-2.csv.
+//
+// The column `fix` carries the upload's options, up to 4 KiB. An option that is given again replaces the
+// carried value. If a list's row has another reason of at least the list's risk, it does not inherit
+// --until, --last-contact or --negatives, and --level is only its minimum.
+//
+// `fix` also records, as "(held: CODES)", whatever held the row back from outside: a title, heading,
+// worksheet name, comment, another test above it, being hidden, or a truncated file. The row stays out
+// until its `code` cell is emptied. Naming the test, or --hidden read, settles those two causes.
+//
+// # Repeated and resumed uploads
+//
+// The same file with other reading options is another upload. A receipt that the province replays to a
+// later run is not trusted, so the batch is sent again under a new key. An upload that waits during a
+// restore notices the restore, and resends. If the access token no longer covers rows that were accepted,
+// the upload stops with `scope_forbidden` and keeps the spool.
+//
+// # Watching a folder
+//
+// One process watches a folder. It takes a file that has not changed for --quiet and that no local program
+// has open for writing. It skips subfolders, links, files of omitted rows, names that start with "." or
+// "~$", and names that end in ".tmp" or ".part". The columns decide the kind of file, unless --kind does.
+//
+// A file that changes during its upload stays, and is read again. If it is removed, its rows are sent from
+// the spool. A file that cannot finish is retried after 30 seconds, and blocks no other file; with --once,
+// the command then exits with status 1.
+//
+// failed/ gets unreadable files with a NAME.reason.txt, files with no accepted row, and the rejected,
+// doubtful and omitted rows of other files. A name that is taken in done/ or failed/ gets the time
+// appended.
+//
+// # The spool
+//
+// Each unfinished file has a directory:
+//
+//   - blocks.3 has all cells, encrypted with AES-256-GCM.
+//   - journal.2 has the counts, row numbers and codes of each batch of 500 rows, and no cells.
+//   - meta.json has the file's name and list. Its header, notes and options are encrypted.
+//
+// The key is secrets/spool.key, or .key in a spool outside a data directory. tests.json is the last answer
+// of GET /v1/tests, used while the province is unreachable.
+//
+// Retention and erasure do not reach a spool. Unreplicated rows are never deleted by age, but after seven
+// days every upload reports them. The next upload deletes a killed process's partial copy after a minute,
+// and a directory without rows or meta.json after seven days.
+//
+// # The listener
+//
+// The listener stores encrypted rows in listener/, and commits them in the order of their acknowledgements.
+// It never stores messages, names, or results of omitted or unknown tests. The lab must therefore resend
+// results from before their test was published. An unreadable part of the spool is copied to --rejected,
+// and the other rows are sent.
+//
+// With --site, each specimen is also registered as a single swab, once for each disease of its results.
+// That needs a valid resident number in PID-3, and a collection time in SPM-17 or OBR-7. Otherwise the
+// message gets AE. A specimen whose results all got AE is not registered.
+//
+// A result counts for everybody in its tube, so it is sent only after its swab is accepted or a duplicate.
+// Otherwise it is rejected with `swab_rejected`. Each swab carries its results' times in `alone_at`, and
+// gets `tube_shared` if somebody else is in any sampling that those times span.
+//
+//   - If a booth registered the patient alone in the tube, at any site or time, the result is sent.
+//   - If the patient is in a pool, or their swab was corrected, the result is held back. Send pools to a
+//     listener without --site.
+//   - A withdrawal's swab is checked but not registered, so that it cannot retract another patient's
+//     result. Without a test time, a withdrawal is held back if anybody else has used the barcode.
+//   - If the site's access token is refused, the swab and all later rows wait in the spool.
+//
+// # Cost
+//
+// Against a mock server on two busy cores, `qianma upload registrations` sent a CSV file of two million
+// rows (216 MB, half rejected) with 36 s of CPU and 59 MB of memory. As xlsx, all accepted, it took 57 s
+// and 52 MiB.
+//
+// BenchmarkListener, on two 2.0 GHz Xeon cores, takes 473 messages a second from one sender and 548 from
+// four, which share their syncs. These are medians of three runs of 2,000 messages with three tests each.
 package upload

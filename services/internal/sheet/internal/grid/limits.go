@@ -5,7 +5,7 @@ import (
 	"fmt"
 )
 
-// The limits of all readers; docs/reference/rules/files.md has them as a table. A small file can
+// The limits of all readers; docs/reference/columns.md has them as a table. A small file can
 // stand for a great deal: by compression, by a text that all cells share, by a cell that
 // is repeated or spans others. So what is limited is what a file comes to.
 const (

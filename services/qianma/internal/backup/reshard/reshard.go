@@ -1,11 +1,3 @@
-// Package reshard divides the chains of a backup among another number of shards.
-//
-// Each new shard gets a chain in the form that a sweep leaves: the same sequence numbers, stamps
-// and digests, without the facts of the other shards. So the new addresses follow from a backup's
-// list alone, and a later backup continues the same chains, whatever was swept in between. Where
-// a shard's number stays, so does the name of its origin, and what phones have seen is still covered.
-//
-// The package changes no fact, and reads no store.
 package reshard
 
 import (

@@ -1,5 +1,3 @@
-// Package code is `qianma code`: what a person's phone would show, asked at
-// every carrier, and the check a gate makes, with no network.
 package code
 
 import (

@@ -1,8 +1,3 @@
-// Package scan is `qianma scan`: it looks for people and tubes in files, as somebody would who
-// has the disks and the keys.
-//
-// It asks no process and opens no store, so it also finds what a store has deleted and not yet
-// removed. It writes nothing. It reports every file that is neither Qianma's own nor plain text.
 package scan
 
 import (

@@ -1,11 +1,3 @@
-// Package undo is `qianma upload undo`: it takes a wrong mass upload back as a whole.
-//
-// Facts are never erased, and a fact that one replica lost would return from its peers.
-// So what came from a source in a span of time is expanded into one correction a row. The
-// command says first how many rows there are, and shows a few without any person's data.
-//
-// It promises to leave alone what was corrected before, so an undo that was interrupted is
-// repeated and does the rest.
 package undo
 
 import (

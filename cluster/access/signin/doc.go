@@ -1,0 +1,14 @@
+// Package signin has people prove who they are with an identity provider, by OpenID
+// Connect with PKCE.
+//
+// It asks for two factors, and checks that there were two. Nothing is kept between the
+// two steps of a sign-in: whoever begins one carries the Attempt, so that any process of
+// the province can end it. It refuses to know what somebody may do. A Provider is safe
+// for concurrent use.
+//
+// # Roles
+//
+// A browser starts at `/v1/access/sign-in?to=/office&role=officer`. It gets the person's newest grant with
+// that role; `role` can list several, separated by commas. The roles `booth`, `lab`, `gate` and `rules` are
+// not available through the provider. Emergency tokens are audited with both operators and the reason.
+package signin

@@ -1,0 +1,32 @@
+// Package intake commits what a request brought: rows that are judged one by
+// one, of which some cannot even become commands and the others belong to one
+// shard or to several.
+//
+// It promises that a request which is sent again under its idempotency key
+// ends as if it had been sent once, and that an outcome which is not known is
+// called unknown, never failed: also where a part of the rows is committed and
+// of the rest it is not known. It refuses to know what a command says, and how
+// an answer is written.
+//
+// # Idempotency keys
+//
+//   - A key has 1 to 128 visible ASCII characters. It is kept for one to two days from its first use.
+//   - A retry must have the same method, path and body. A different request with the same key gets
+//     `key_reused`, unless the first request became a proposal (package approvals).
+//   - A key is scoped to the name, office and unit in the access token. Without a token, a key is shared
+//     with its first caller. A version 7 UUID is assumed to be unique, and is not scoped.
+//   - Any key other than a version 7 UUID costs an extra commit. Time-ordered keys cost the stores half as
+//     much as random keys.
+//   - Only the carrier that took the request keeps the key. If that carrier loses its disks, a retry gets a
+//     new receipt, but the record still counts once.
+//
+// A retried batch may be validated again: at the other carrier, when vaccine has several shards, or when
+// some of its rows have since become invalid or known. Stored rows then return `duplicate` without their
+// original conflict or warning, so keep the first response. A row that was rejected the first time may be
+// accepted. A retried withdrawal without times never retracts the rows that follow it in its batch.
+//
+// A declaration, a consent and the ending of either keep the time of their first arrival for a day, at both
+// carriers. A retry therefore does not undo a later change, provided that its carrier has received the
+// first request. On the same condition, a retried appeal, request for help or (under `enforce`) application
+// is a `duplicate`.
+package intake

@@ -1,0 +1,36 @@
+// Package pki makes the province's certificates and the TLS configurations
+// that use them.
+//
+// Promises: every connection between nodes is mutual TLS 1.3; each side has
+// proved that the province's authority named it; a file that is rotated on
+// disk is taken up by the next handshake, without a restart, and connections
+// already up are left alone; while the bundle holds an old and a new authority
+// both are trusted; a file caught half-written is ignored until it is whole.
+// What has ended is judged by the clock that is given, never by the machine's
+// behind its back. Private keys are written with mode 0600.
+//
+// It refuses to know what a process does: a certificate says who, never what
+// they may. All functions and the configurations they return are safe for
+// concurrent use; an Authority is for one goroutine at a time.
+//
+// # Expiry and callers
+//
+//   - Processes check certificate expiry against the time that they agree on, so one wrong clock breaks
+//     nothing. Only the embedded etcd uses its host's clock. An expiring certificate never makes a process
+//     unready.
+//
+// A certificate names its process, and each RPC method lists its allowed callers. Other callers get
+// `unauthenticated`.
+//
+// The callers may request the following:
+//
+//   - A replica of the same raft group: everything.
+//   - The same subsystem at the other carrier: facts, watermarks and audit witnessing.
+//   - A middle store or code server: facts.
+//   - A display or code server: people's records, from a middle store.
+//   - Any process except a backbone: grants, revocations and audit entries.
+//   - A backbone: the time.
+//
+// Certificates from `qianma certificate` cannot call any process. `qianma member`, `recover`, `backup` and
+// `upgrade` use the certificate of a process in the target group.
+package pki

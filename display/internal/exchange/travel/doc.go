@@ -1,0 +1,40 @@
+// Package travel keeps what is held about travellers: their arrivals, what other provinces have
+// stated about them, and who follows them from here. It adds what was heard to every colour.
+//
+// It promises that statements come to the same in any order, that a level is always this province's
+// own, and that nothing counts 14 days after its following has ended, but for tests that a measure here still counts.
+// It talks to nobody.
+//
+// # Received records
+//
+// A received restriction keeps its dates, and gets the local level for its cause. It colours nobody if the
+// cause is not recognised or no COVID-19 outbreak covers the person. People with a received restriction or
+// positive are on every county's offline restriction list.
+//
+// A received negative lasts until 28 days after the declaration or 30 after the swab, whichever is first.
+// It cannot end a local restriction that outlasts it. Nor can it settle another province's or a local
+// result that colours for over 14 days after the swab. The code then says `local_test_needed`.
+//
+// The person's county sets a record aside; failing that, the county of their first arrival, or the
+// province. A change of county outdates the proposal. The decision survives later statements, but does not
+// cover another cause, another start or an extension.
+//
+// # Expiry and erasure
+//
+// Received records stop counting 14 days after the arrival's term, or after the last statement that
+// followed an early end. An early end neither shortens nor revives a restriction. If a received result
+// restarted a local count of negatives, received tests count until that restriction's term ends.
+//
+// They are deleted two to three days later, with or without a policy, unless preserved. With linked
+// documents, an arrival with a negative is kept for its full term, and statements for 28 days after their
+// last non-negative result. The sender deletes a query after its full term.
+//
+// An erasure removes arrivals, statements and queries. Later statements are refused; later queries are
+// answered. The erasure must wait:
+//
+//   - At the receiver (`arrival_open`), until each arrival has ended, and up to five more days for a file
+//     peer or an overdue peer.
+//   - At the sender (`person_followed`), while a peer follows or checks the person. An expired query counts
+//     until the peer is heard from a day later.
+//   - For the full term of any restriction that the hub was told of, even if released.
+package travel

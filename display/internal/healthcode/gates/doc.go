@@ -1,0 +1,24 @@
+// Package gates checks tokens, the province's own and its peers', and publishes the keys for checking them without a network.
+// It keeps nothing of a token and writes no fact.
+//
+// # Lookups by gates and booths
+//
+//   - `POST /v1/verify` checks a QR token. With `document` or `person`, it also returns the current code in
+//     `present`. Checking a token alone is not recorded.
+//   - A gate that looks up a card gets the colour, the masked name and an `instruction`: `pass`, `ask`,
+//     `stop`, or `register` for an unknown person. It gets no reasons and no risk level.
+//   - `valid`, `reason` and `belongs` describe the token. Without a token, they are `false`, `malformed`
+//     and `false`.
+//   - A QR token always has the province-wide colour. A lookup does too, unless it names a `place`. Under
+//     `enforce`, that place must contain, or lie within, the gate's division (`scope_forbidden`).
+//   - A booth gets only the masked name, and whether the code is red.
+//   - Each principal may make 600 lookups in each fixed minute at each process, and then gets
+//     `rate_exceeded`.
+//   - Lookups are stored for 14 days in the `looks` folder of the process that answered. They are in no
+//     fact, audit log or backup. A crash loses the last second, and a disk failure loses all.
+//   - Only the person sees their lookups, and only for the document in their token. Auditors get daily
+//     counts by gate from `GET /v1/gates/looks`.
+//   - A device with a single sign-in code shows gate and place only for lookups after it signed in, and
+//     only if it is the person's oldest device. Other lookups show just the time. Codes from two issuers,
+//     the identity provider or a grant reveal all.
+package gates

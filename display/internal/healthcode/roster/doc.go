@@ -1,0 +1,21 @@
+// Package roster says who is restricted now, as their phones would: by office, county, reason or
+// list, and without those whom tests have freed.
+//
+// It writes no fact, and codes read nothing of it. Where no middle store answers, nobody counts
+// as freed, and records say so. A Roster and an Index are safe for concurrent use.
+//
+// # Who is restricted
+//
+// `GET /v1/restricted` shows an office the people whom it restricts or who live in its territory, and
+// audits each person. A short page can still have a `next`. People freed by tests are omitted; while no
+// middle store is reachable, they are listed with `tests_unknown`.
+//
+// A person's division is the first of these that is known: their row's, their application's when the
+// restriction began, where a lead found them, or the imposing office. Other provinces and unknown counties
+// do not count. A city's or province's code counts only if it is narrower than the office. Tasks and
+// offline restriction lists use the same division.
+//
+// Names and telephones are encrypted separately for each office. The list's officers see them, and
+// approvers see masked names. Tasks prefer the list's details, then the application's, then a linked
+// document's.
+package roster

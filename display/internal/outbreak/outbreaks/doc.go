@@ -1,0 +1,48 @@
+// Package outbreaks keeps the published diseases, and where and until when each is declared.
+//
+// It promises that each edition and each decision takes two people, that no outbreak is decided for more than
+// 90 days at a time, that anybody can read all of them, and that an ending outweighs what the other carrier
+// decided without knowing it. It holds nothing about people. See docs/features/outbreaks.md.
+//
+// # Outbreaks
+//
+//   - The highest office that declared or renewed an outbreak, or an office above it, can renew or end it.
+//     A higher office takes over by renewing, or by declaring the same end.
+//   - A pending decision gets `outbreak_changed` if another decision came first.
+//   - After a partition, the later end date applies, but an ending wins over renewals that did not know of
+//     it. A declaration made after the ending is a new outbreak.
+//   - An ending applies to exactly its division. Repeating it gets `no_outbreak` while a larger or smaller
+//     division there still has an outbreak.
+//
+// # The people of a territory
+//
+// A result colours a person who was swabbed in the territory, has lived there at any time since the
+// outbreak began, or has neither place on record. A measure colours a person on whom it was imposed there,
+// or whose current home its office covers. A new application therefore frees nobody. Before a first
+// application, the newest list gives the home. The colour is the same at every gate, so that a gate cannot
+// infer the disease.
+//
+// Swabs from over 30 days before the outbreak colour nobody. Outbreaks of one disease at most 30 days apart
+// count as one; for homes, only within the same division.
+//
+// Missing test data withholds green only from people whose home is in an outbreak, or is unknown during an
+// outbreak. A last-known copy from between two such outbreaks counts as missing.
+//
+// # After COVID-19 ends
+//
+// Codes with no other reason say `nothing_applies`. COVID-19 records, including other provinces', leave the
+// tasks and offline restriction lists, but stay in lists and reports. Rounds end permanently. Sites,
+// bookings, risk areas and vehicle passes continue. After a new declaration, records within their term
+// count again for residents and people with no known home.
+//
+// With no outbreak at all:
+//
+//   - Visits, consents to them, poster checks, searches, trip cards, arrivals and uploads of trips or
+//     venues get `no_outbreak`.
+//   - People can still withdraw consent, dispute a trip, export and erase their data. Officers can end
+//     posters and arrivals, and read earlier searches.
+//   - Phones hide these features and drop queued visits, when opened or within ten minutes. Consents and
+//     posters stay for the next outbreak.
+//   - No supplier, peer or trip source counts as overdue.
+//   - Places polls display each second. While display is down, it uses the last end date that it stored.
+package outbreaks

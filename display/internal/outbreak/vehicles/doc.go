@@ -1,0 +1,23 @@
+// Package vehicles keeps passes for freight: a vehicle, its crew, a route and dates.
+//
+// It promises that nobody's code is read for a pass before they have agreed to it, that an ended
+// pass stays ended, and that a check writes nothing. It knows nothing of trips or risk areas,
+// and changes no colour.
+//
+// # Vehicle passes
+//
+//   - The same plate, crew, route, cargo and dates are one pass, so a repeat neither duplicates nor revives
+//     it (`vehicle_ended`). An applicant can have 30 current passes (`too_many_vehicles`).
+//   - A document can appear once (`vehicle_crew`). A person under two linked documents agrees for each. An
+//     agreement entered by an officer is audited and printed on the pass.
+//   - Only the deciding county and higher offices see a pass. The approver cannot have entered it or an
+//     agreement, be in or act for the crew, or have issued their sign-in code.
+//   - In a table, 途经 and 押运员身份证号 are optional, and crew need resident numbers in their own columns
+//     (`row_in_doubt`). Void rows are skipped. For other provinces' counties, only the city is validated.
+//   - A star on a trip card does not count against a pass. During a partition, a carrier does not know the
+//     other's revocations. Other provinces' passes are not recognised.
+//   - The QR code is `QV1:` plus COSE_Sign1 in Base45, signed with the health codes' keys. It has the ID,
+//     plate, counties, dates and the last digits of the crew's documents. Missing digits give `ask`.
+//   - Plate, route, cargo and reasons are stored encrypted; the deciding county is not. Erasing any crew
+//     member deletes the pass, which then gives `ask` even if it had been revoked.
+package vehicles

@@ -1,0 +1,34 @@
+// Package measures gives other diseases than COVID-19 their part in a code: results, and the measures that
+// officers impose and lift.
+//
+// It promises that nothing of a disease colours anybody whom no outbreak of it covers, that no result of one
+// disease ends a measure of another, and that a code costs it no read while COVID-19 alone is declared. Its facts
+// are no restrictions, so no list, rule set or other province sees them. See docs/features/outbreaks.md.
+//
+// # Measures
+//
+//   - The same person, cause, office and `from` are one measure. A lifted measure cannot be imposed again
+//     (`measure_lifted`). A date as `from` means its midnight.
+//   - The person must live, or have been swabbed, within both the outbreak's and the office's territory
+//     (`measure_outside`). A person with no known home qualifies.
+//   - A measure approved after its outbreak ended gets `measure_dormant`, unless the disease is declared
+//     elsewhere in the office's territory. It counts in a later outbreak within its term.
+//   - In a table, `from` is 出疹日期, 发病日期 or 最后接触日期. If there are several, `--ignore` all but one. Each 1,000
+//     rows make one proposal, and invalid rows are skipped.
+//   - A row gets `row_in_doubt` if another cell holds a status or remark, says that the person was absent
+//     or excluded, or answers a question with no. Remove the person, or `--ignore` the column.
+//   - Lifting ends everything in force when it was proposed, including results, later weak positives and
+//     earlier results that ask for a retest. With `--tube`, or after an appeal, other tubes still count.
+//   - The imposing office lifts a measure. For a result, the county through which the outbreak covers the
+//     person does. A contested lifting has no effect. While no middle store is reachable, you can lift only
+//     by `--cause`.
+//
+// A background job creates `disease` tasks, due in two hours, and adds coloured people to the offline
+// restriction lists of that county and their home. `GET /v1/measures` returns the job's last pass, with
+// `as_of`. It returns 503, and tasks have `positives_unknown`, while data is behind and from each outbreak
+// decision until the next pass.
+//
+// Reason codes start with `disease_`, and public figures count them. Phones and `/plain` keep these reasons
+// away from the QR code. `/v1/verify` and `/v1/codes/batch` say only `restricted`, although a caller can
+// infer the disease if only one is declared.
+package measures
