@@ -200,7 +200,7 @@ var joinKinds = []*kinds.Kind{
 		Approval: decisions.Parting,
 		Summary:  decisions.SummarizeParting,
 		Refusals: []machine.Refusal{
-			{Code: CodeJoinNotHereYet, Message: "a join that is named is not known here yet", Fix: "nothing needs to be done: the parting holds as soon as it arrives"},
+			{Code: CodeJoinNotHereYet, Message: "a join that is named is not known here yet", Fix: "nothing needs to be done: the unlinking holds as soon as it arrives"},
 		},
 	}),
 }

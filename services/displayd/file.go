@@ -145,7 +145,7 @@ var (
 	leadReason = &sheet.Reject{Code: "lead_reason", Message: "the row has a telephone alone, and another reason than the list, which a lead would get",
 		Fix: "send the row on a list of its own reason"}
 	leadTerms = &sheet.Reject{Code: "lead_terms", Message: "the row has a telephone alone: once found, the person gets the level and the term of the rules, and not the row's",
-		Fix: "put their number into the next edition"}
+		Fix: "put their number into the next version"}
 )
 
 // leadOf is whom a row names that has a telephone and no document, and what is to be said of the row.

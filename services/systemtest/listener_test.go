@@ -225,7 +225,7 @@ func (h *hospital) reportsInfluenza() {
 	h.shows(pupil, "red")
 	h.shows(patient, "red")
 
-	upload(`1 of 1 results are taken back`, "undo", "results", "--lab", "lab-17", "--from", declared.Format(time.RFC3339Nano), "--why", "another day's file", "--yes", "--pass", h.lab, "--keep", table, "--set", "lab=lab-17")
+	upload(`1 of 1 results are retracted`, "undo", "results", "--lab", "lab-17", "--from", declared.Format(time.RFC3339Nano), "--why", "another day's file", "--yes", "--pass", h.lab, "--keep", table, "--set", "lab=lab-17")
 	h.shows(patient, "green")
 	h.shows(pupil, "red")
 

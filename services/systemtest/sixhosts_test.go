@@ -354,7 +354,7 @@ func (r *realm) undo() {
 	} {
 		source := step[0]
 		out := r.types(fmt.Sprintf(line, source))
-		if !strings.Contains(out, step[1]+" are taken back") {
+		if !strings.Contains(out, step[1]+" are retracted") {
 			r.t.Errorf("not all %s were taken back", source)
 		}
 		for said := range strings.Lines(out) { // somebody's tube is another lab's

@@ -23,7 +23,7 @@ const (
 )
 
 // ErrLong refuses a file past them.
-var ErrLong = problem.New(problem.TooLarge, "the file has more than 16 MiB, or is no national edition and has more than 1,000 areas", "cut it in parts")
+var ErrLong = problem.New(problem.TooLarge, "the file has more than 16 MiB, or is not a national list and has more than 1,000 areas", "cut it in parts")
 
 // File is an edition, or rows.
 type File struct {
@@ -102,7 +102,7 @@ func readTable(raw []byte, opt sheet.Options) (*File, error) {
 	if _, worded := errors.AsType[*problem.Problem](err); worded {
 		return nil, err
 	} else if err != nil {
-		return nil, unreadable(err.Error(), "send a national edition, GeoJSON, or a table with 区县, 风险区域, 风险等级, 开始时间 and 结束时间")
+		return nil, unreadable(err.Error(), "send a national list, GeoJSON, or a table with 区县, 风险区域, 风险等级, 开始时间 and 结束时间")
 	}
 	f.Notes = new(table.Summary()).Told()
 	return f, nil

@@ -41,7 +41,7 @@ type entry struct {
 	Areas                  []string `json:"communitys"`
 }
 
-const refetch = "fetch the edition again, and send it unchanged"
+const refetch = "fetch the national list again, and send it unchanged"
 
 func readEdition(text []byte) (*File, error) {
 	p := new(published)
@@ -51,7 +51,7 @@ func readEdition(text []byte) (*File, error) {
 	p = cmp.Or(p.Data, p)
 	at, err := moment.Parse(p.Time, moment.Zone)
 	if err != nil {
-		return nil, unreadable("the edition's end_update_time is no day with an hour", refetch)
+		return nil, unreadable("the national list's end_update_time is no day with an hour", refetch)
 	}
 	f := &File{Edition: &Edition{at, []Place{}}}
 	for _, e := range p.LowList {
@@ -77,7 +77,7 @@ func (e *Edition) add(grade string, list []entry, stated json.Number) error {
 		e.Places, total = append(e.Places, p), total+p.Count
 	}
 	if n, err := stated.Float64(); err != nil || float64(total) < n {
-		return unreadable(fmt.Sprintf("the edition lists %d areas of %s risk, and its own count is greater or missing", total, grade), refetch)
+		return unreadable(fmt.Sprintf("the national list lists %d areas of %s risk, and its own count is greater or missing", total, grade), refetch)
 	}
 	return nil
 }

@@ -24,7 +24,7 @@ var (
 		"if it is the old row, delete it from your table; if it is a new exposure, state its last contact, or impose a single restriction")
 	errEventErased = problem.New(retention.CodeErased, "this person was erased after the same restriction had ended; nothing was done",
 		"send a new event with other evidence or a from after the erasure, or have an officer propose it")
-	errLeadErased = problem.New(retention.CodeErased, "an edition of this list had this telephone for somebody who is erased; nobody will follow it up",
+	errLeadErased = problem.New(retention.CodeErased, "a version of this list had this telephone for somebody who is erased; nobody will follow it up",
 		"if it is the old row, delete it from your table; if it is a new lead, send it under another reference")
 )
 

@@ -40,10 +40,10 @@ var editionKind = kinds.Declare(kinds.Of[*displaypb.AreaEdition]{
 		Offices: func(kinds.Lookup, *displaypb.AreaEdition) []string { return []string{kinds.Province} },
 	},
 	Refusals: []machine.Refusal{
-		{Code: codeEdition, Message: "the edition is undated or of the future, has over 10,000 places, or one without its province, city, grade or count", Fix: "send the file as it was published, with qianma upload areas"},
-		{Code: codeOutdated, Message: "a newer edition is held", Fix: "send the newest one"},
-		{Code: codeLapsed, Message: "the edition is more than seven days old, so none of its areas would count", Fix: "send the newest one"},
-		{Code: codeShrinks, Message: "the edition has less than half the areas of the one that is held", Fix: "check that it is of the whole nation, and send it again with confirm (--confirm)"},
+		{Code: codeEdition, Message: "the national list is undated or of the future, has over 10,000 places, or one without its province, city, grade or count", Fix: "send the file as it was published, with qianma upload areas"},
+		{Code: codeOutdated, Message: "a newer national list is held", Fix: "send the newest one"},
+		{Code: codeLapsed, Message: "the national list is more than seven days old, so none of its areas would count", Fix: "send the newest one"},
+		{Code: codeShrinks, Message: "the national list has less than half the areas of the one that is held", Fix: "check that it is of the whole nation, and send it again with confirm (--confirm)"},
 	},
 })
 

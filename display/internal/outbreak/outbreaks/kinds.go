@@ -57,7 +57,7 @@ var Kinds = []*kinds.Kind{
 		},
 		Refusals: []machine.Refusal{
 			{Code: codeInvalid, Message: "the disease's file has faults, or gives a code or word a second meaning; or 64 diseases are published", Fix: "qianma disease publish --dry-run names every fault"},
-			{Code: codeEditionChanged, Message: "another edition of the disease was published since this one was proposed", Fix: "compare the file with qianma disease show, and publish it again"},
+			{Code: codeEditionChanged, Message: "another version of the disease was published since this one was proposed", Fix: "compare the file with qianma disease show, and publish it again"},
 		},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.OutbreakDecided]{

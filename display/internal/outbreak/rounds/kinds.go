@@ -73,7 +73,7 @@ var Kinds = []*kinds.Kind{
 			{Code: codeDivisions, Message: "a round needs 1 to 64 divisions, all within the office that calls it", Fix: "name them by codes of 6, 9 or 12 digits, or have an office above them call it"},
 			{Code: codeTooMany, Message: "this office has 32 rounds that have not closed", Fix: "name several divisions in one round, or end one"},
 			{Code: codeNoOutbreak, Message: "a round asks for tests of COVID-19, and one of its divisions lies in no outbreak of that", Fix: "name only divisions within those that qianma outbreak list shows for covid-19"},
-			{Code: codeEnded, Message: "the round was called off or its outbreak has ended, so nobody owes it or has missed it", Fix: "withdraw any list that was made of it; a new round needs another title or time"},
+			{Code: codeEnded, Message: "the round was cancelled or its outbreak has ended, so nobody owes it or has missed it", Fix: "withdraw any list that was made of it; a new round needs another title or time"},
 			{Code: codeNotOver, Message: "the round is open, or booths may still upload its swabs", Fix: "ask again two hours after it closes; qianma round show says who is due meanwhile"},
 			{Code: codeTooOld, Message: "the round closed more than three days ago", Fix: "call a new one"},
 			{Code: codeBehind, Message: "the data of both carriers does not reach two hours past the round's closing here, so people who were tested could be named", Fix: "ask again once qianma status shows both carriers up and level"},

@@ -26,7 +26,7 @@ func Recheck(made int64) office.Check {
 		}
 		for _, fact := range facts { // by the proposal's time: a restriction may be dated earlier, as a lead's match is
 			if f, ok := fact.(*displaypb.Restricted); ok && snap.Office.RuleSets.Misled(f, snap.Tx.Person(identity.Person(f.Person)), made, snap.At) {
-				return office.Outdated("the rules that gave a restriction its level or term were taken back")
+				return office.Outdated("the rules that gave a restriction its level or term were reverted")
 			}
 		}
 		return nil
@@ -40,10 +40,10 @@ func recheckSet(snap *office.Snapshot, rs *colour.RuleSet, made int64) error {
 		return office.Outdated(later.Ref() + " has followed these rules, which would never be in force")
 	}
 	if old := sets.Undone(rs); old != nil {
-		return office.Outdated(old.Ref() + " begins at the same moment, and these rules would undo what it shortens or takes back")
+		return office.Outdated(old.Ref() + " begins at the same moment, and these rules would undo what it shortens or reverts")
 	}
 	if ref := sets.Revives(rs, made); ref != "" {
-		return office.Outdated(ref + " was taken back, and these rules would bring back a change of it")
+		return office.Outdated(ref + " was reverted, and these rules would bring back a change of it")
 	}
 	if ref := sets.Crossed(rs); ref != "" {
 		return office.Outdated(ref + " was published after these rules were proposed, and the later of the two lacks a change of the earlier")

@@ -93,8 +93,8 @@ func (h *Handler) publishSet(req *office.Request, document jsontext.Value, takes
 			"give it a later effective_from, such as now")
 	}
 	if old := h.RuleSets.Undone(rs); old != nil && req.Visit.Enforced() {
-		return problem.New(rules.CodeDocument, "the rule set begins at the same moment as "+old.Ref()+", and would undo what that shortens or takes back",
-			"give it a later effective_from; if "+old.Ref()+" is a mistake, take it back first")
+		return problem.New(rules.CodeDocument, "the rule set begins at the same moment as "+old.Ref()+", and would undo what that shortens or reverts",
+			"give it a later effective_from; if "+old.Ref()+" is a mistake, revert it first")
 	}
 	if err := h.checkRetention(req.Snapshot, rs); err != nil {
 		return err
@@ -186,10 +186,10 @@ func (h *Handler) takeBack(req *office.Request, in *takeBackInput) error {
 	}
 	if rs == nil {
 		if way := replacing(sets, in.RuleSet, req.At); way != "" {
-			return rest.Invalid("that rule set was replaced by later ones, and only the one in force or a scheduled one is taken back",
-				"take back "+way+", and then each copy that this puts in force, until the copy of "+in.RuleSet+" is taken back too: that undoes its shorten. Then publish again what is still wanted")
+			return rest.Invalid("that rule set was replaced by later ones, and only the one in force or a scheduled one is reverted",
+				"take back "+way+", and then each copy that this puts in force, until the copy of "+in.RuleSet+" is reverted too: that undoes its shorten. Then publish again what is still wanted")
 		}
-		return rest.Invalid("that rule set is neither in force nor going to be, or there are no earlier rules that were not taken back", "GET /v1/rule-sets lists them with their states")
+		return rest.Invalid("that rule set is neither in force nor going to be, or there are no earlier rules that were not reverted", "GET /v1/rule-sets lists them with their states")
 	}
 	document, err := json.Marshal(rs)
 	if err != nil {

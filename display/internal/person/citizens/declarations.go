@@ -29,7 +29,7 @@ var symptoms = map[string]displaypb.Symptom{
 	"loss_of_taste": displaypb.LossOfTaste, "breathless": displaypb.Breathless, "diarrhoea": displaypb.Diarrhoea, "other": displaypb.OtherSymptom,
 }
 
-var errNotOwn = problem.New(problem.ScopeForbidden, "a declaration changes a colour on one person's word, so it is the person's own to make and to take back",
+var errNotOwn = problem.New(problem.ScopeForbidden, "a declaration changes a colour on one person's word, so it is the person's own to make and to retract",
 	"have the person or who acts for them send it; an officer proposes a restriction (symptomatic) or a correction")
 
 type declareInput struct {

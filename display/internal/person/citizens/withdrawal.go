@@ -42,8 +42,8 @@ var withdrawalKind = kinds.Declare(kinds.Of[*displaypb.DeclarationWithdrawn]{
 		rules.Withdraw(c.Tx, f.Person, f.Declaration)
 	},
 	Refusals: []machine.Refusal{
-		{Code: codeNoDeclaration, Message: "the person has no declaration of symptoms or contact to take back", Fix: "GET /v1/record shows what the colour rests on"},
-		{Code: codeOnceADay, Message: "a declaration of this person was taken back within the last 24 hours", Fix: "wait until then, or ask an officer to correct it"},
+		{Code: codeNoDeclaration, Message: "the person has no declaration of symptoms or contact to retract", Fix: "GET /v1/record shows what the colour rests on"},
+		{Code: codeOnceADay, Message: "a declaration of this person was retracted within the last 24 hours", Fix: "wait until then, or ask an officer to correct it"},
 	},
 })
 

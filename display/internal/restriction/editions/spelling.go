@@ -39,7 +39,7 @@ func SpeltAs(alike []rules.List, f *displaypb.ListOpened, strict bool) ([]rules.
 	stands := func(l rules.List) bool { return l.Approved != nil && l.Withdrawn == nil }
 	if i := slices.IndexFunc(alike, stands); strict && i >= 0 && !slices.ContainsFunc(same, stands) {
 		return nil, problem.New(problem.Invalid, fmt.Sprintf("the list %s is spelt almost the same, with the reference %q and the source %s; nothing was done", alike[i].ID, alike[i].Opened.Reference, alike[i].Opened.Source),
-			"for a new edition send exactly these; for another list, a reference that differs clearly")
+			"for a new version send exactly these; for another list, a reference that differs clearly")
 	}
 	return same, nil
 }

@@ -188,7 +188,7 @@ func (h *Handler) fromLead(req *office.Request, in *leadMatch, person identity.P
 		return office.Held(), nil
 	}
 	if earlier := listed.undecided(f, &l); earlier != nil && req.Visit.Enforced() {
-		return out, problem.New(problem.Conflict, "an earlier edition has handed this person to "+earlier.Fact.Source+", where the list "+earlier.List.String()+" still waits; nothing was done",
+		return out, problem.New(problem.Conflict, "an earlier version has handed this person to "+earlier.Fact.Source+", where the list "+earlier.List.String()+" still waits; nothing was done",
 			"have that county approve or refuse it, or its sender take the person off it; then match the lead again")
 	}
 	row.Source, row.Reference = listed.referenceFor(f, &l)

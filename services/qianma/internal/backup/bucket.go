@@ -110,7 +110,7 @@ func transport() (*http.Transport, error) {
 	}
 	tr.TLSClientConfig.RootCAs = x509.NewCertPool()
 	if raw, err := os.ReadFile(path); err != nil || !tr.TLSClientConfig.RootCAs.AppendCertsFromPEM(raw) {
-		return nil, problem.Wrap(err, problem.Invalid, "no certificate can be read from "+path, "set "+authorityVar+" to a PEM file with the server's authority")
+		return nil, problem.Wrap(err, problem.Invalid, "no certificate can be read from "+path, "set "+authorityVar+" to a PEM file with the server's CA")
 	}
 	return tr, nil
 }
@@ -219,7 +219,7 @@ func (b *bucket) fault(err error) error {
 	}
 	if _, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
 		return problem.Wrap(err, problem.Unauthenticated, "the certificate of the server of "+b.String()+" is not trusted",
-			"set "+authorityVar+" to a PEM file with its authority, and use a name in "+endpointVar+" that the certificate has")
+			"set "+authorityVar+" to a PEM file with its CA, and use a name in "+endpointVar+" that the certificate has")
 	}
 	var said minio.ErrorResponse
 	if !errors.As(err, &said) {

@@ -37,7 +37,7 @@ func (t *taker) chain(ctx context.Context, name string, have Chain, h holders) (
 	case have.Seq > 0 && h.mark.Seq == have.Seq && h.mark.Digest != have.Digest:
 		return have, errOtherHistory(nil)
 	case h.mark.Seq < have.Seq && !t.reuse.hasAll(have.blobs()):
-		return have, problem.New(problem.Conflict, "the last backup has facts that the replicas lack, and its pieces are damaged or under another key",
+		return have, problem.New(problem.Conflict, "the last backup has facts that the replicas lack, and its chunks are damaged or under another key",
 			"restore it first; or begin a new folder, and keep this one")
 	}
 	o, err := fact.ParseOrigin(name)

@@ -56,7 +56,7 @@ func (t *taker) compareHosts() {
 	}
 	all := func(names []string) string { slices.Sort(names); return province.And(slices.Compact(names)) }
 	if len(untold) > 0 {
-		t.doubt("this directory's keys were not compared with those of " + all(untold) + ", whose supervisors are away or of an earlier release")
+		t.doubt("this directory's keys were not compared with those of " + all(untold) + ", whose supervisors are unreachable or of an earlier release")
 	}
 	if len(unknown) > 0 {
 		t.doubt("hosts list " + all(unknown) + ", which this directory does not have, so their audit logs are not in this backup: see qianma plan")

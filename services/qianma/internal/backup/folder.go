@@ -216,7 +216,7 @@ func (f folder) decrypt(name string, id keyring) ([]byte, error) {
 func (f folder) get(name string) ([]byte, error) {
 	raw, err := f.Read(pieceName(name))
 	if errors.Is(err, fs.ErrNotExist) || err == nil && sum(raw) != name {
-		return nil, problem.Wrap(err, problem.Malformed, "the piece "+name[:min(12, len(name))]+" is missing, cut short or changed",
+		return nil, problem.Wrap(err, problem.Malformed, "the chunk "+name[:min(12, len(name))]+" is missing, cut short or changed",
 			"use another copy of the folder; or, while the province runs, remove "+pieceName(name)+" and take a backup, which copies it again")
 	}
 	return raw, err

@@ -151,7 +151,7 @@ func (t *taker) clear(out *term.Output, b *Backup, keep int, ownKey bool) error 
 	due := r.due(r.Now)
 	if due != "" {
 		if have, err := t.f.reusable(b); err != nil || !have.hasAll(b.blobs()) {
-			out.Println("note: the new pieces cannot be read back: look at the disk or bucket")
+			out.Println("note: the new chunks cannot be read back: look at the disk or bucket")
 			t.doubted = true
 		}
 	}

@@ -41,7 +41,7 @@ func (t *taker) records(b, last *Backup, lines map[string]bool) error {
 			continue
 		}
 		if !t.reuse.has(r.Blob) {
-			return problem.New(problem.Conflict, "the last backup has grants and revocations that no process showed, and its pieces are damaged or under another key",
+			return problem.New(problem.Conflict, "the last backup has grants and revocations that no process showed, and its chunks are damaged or under another key",
 				"start the hosts that are unreachable, or restore it first; or begin a new folder, and keep this one")
 		}
 		b.Records = append(b.Records, r)

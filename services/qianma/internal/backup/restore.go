@@ -66,7 +66,7 @@ func open(f folder, p Piece, id keyring, at fact.Mark) (blocks []fact.Block, end
 			return nil, at, err
 		}
 		if err := b.Follows(at); err != nil {
-			return nil, at, problem.Wrap(err, problem.Malformed, "the pieces do not fit together", "use the backup before it")
+			return nil, at, problem.Wrap(err, problem.Malformed, "the chunks do not fit together", "use the backup before it")
 		}
 		blocks, at = append(blocks, b), b.Mark()
 	}

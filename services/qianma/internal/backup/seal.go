@@ -46,7 +46,7 @@ func unseal(raw []byte, id keyring) ([]byte, error) {
 		err = errors.New("it is larger than any that is written")
 	}
 	if err != nil {
-		return nil, fmt.Errorf("a piece of the backup cannot be read: %w", err)
+		return nil, fmt.Errorf("a chunk of the backup cannot be read: %w", err)
 	}
 	return out, nil
 }

@@ -197,7 +197,7 @@ func (o *opened) start(data string) string {
 func (o *opened) omissions() []string {
 	all := []string{
 		"all since " + term.Time(o.Taken) + ": uploads, grants, revocations, the shutting out of lost phones and rotations of keys have to be repeated",
-		"the authority and its certificates, which are made again: hand out endpoints.json and ca/ca.pem again",
+		"the CA and its certificates, which are made again: hand out endpoints.json and ca/ca.pem again",
 		"province.yaml, the stored figures of past days, the looks of gates and booths, and idempotency keys",
 	}
 	if o.Retention.Now > 0 {
@@ -205,7 +205,7 @@ func (o *opened) omissions() []string {
 	}
 	if o.Settings.File == "" {
 		return append(all, "settings, grants, revocations, issuers, token keys, waiting proposals and the audit log: a backup of release 0.2 has none. "+
-			"Name the province's --division when you start it, and grant anew")
+			"Name the province's --division when you start it, and grant again")
 	}
 	if p := o.Plan; len(p.NATS)+len(p.Etcd)+len(p.Host)+len(p.NetNS) > 0 || p.Insecure || p.Links != province.Direct {
 		all = append(all, "--nats, --etcd, --host, --netns, --links and --insecure, which belong to the former place: name those that hold here")

@@ -84,7 +84,7 @@ func (t *taker) leaveOldShards(b, last *Backup, found map[string]holders) error 
 		}
 	}
 	maps.DeleteFunc(last.Origins, func(name string, _ Chain) bool { return cut.Divides(name) })
-	t.notes = append(t.notes, "the backup before has another number of shards: their facts were copied anew")
+	t.notes = append(t.notes, "the backup before has another number of shards: their facts were copied again")
 	t.swept = t.swept || t.votes.Now > 0 // no piece is left to show what has been deleted since
 	return nil
 }

@@ -201,7 +201,7 @@ func (t *taker) state(ctx context.Context, b, last *Backup) error {
 		}
 	}
 	if len(silent) > 0 {
-		t.notes = append(t.notes, "what only these hold of grants and audit logs since the backup before is not in this one, because their supervisors are away or of release 0.2: "+province.And(silent))
+		t.notes = append(t.notes, "what only these hold of grants and audit logs since the backup before is not in this one, because their supervisors are unreachable or of release 0.2: "+province.And(silent))
 	}
 	if err := signedByKnownKeys(l, records); err != nil {
 		return err
@@ -267,7 +267,7 @@ func (t *taker) audit(ctx context.Context, from files, answer []topology.Process
 	}
 	for _, l := range earlier {
 		if !b.holds(l) {
-			t.notes = append(t.notes, "an audit log of "+l.Process+" could not be copied anew, and is in earlier backups alone")
+			t.notes = append(t.notes, "an audit log of "+l.Process+" could not be copied again, and is in earlier backups alone")
 		}
 	}
 	return nil

@@ -115,7 +115,7 @@ func list(out *term.Output, f folder) error {
 		}
 		note := ""
 		if !have.hasAll(b.blobs()) {
-			note = "pieces are missing or cut"
+			note = "chunks are missing or truncated"
 		}
 		rows = append(rows, []string{name, b.Province, fmt.Sprint(b.Facts()), note})
 	}
@@ -210,12 +210,12 @@ func (t *taker) buildOn(last *Backup) (err error) {
 	switch {
 	case last.Format == 0:
 	case len(last.Recipients) == 0:
-		t.notes = append(t.notes, "the backup before does not say which key opens it: everything was copied anew")
+		t.notes = append(t.notes, "the backup before does not say which key opens it: everything was copied again")
 	case !slices.Equal(last.Recipients, t.to.names):
-		t.notes = append(t.notes, "the backup before is under other keys: everything was copied anew. See that a key of this one is in the safe")
+		t.notes = append(t.notes, "the backup before is under other keys: everything was copied again. See that a key of this one is in the safe")
 	default:
 		if t.reuse, err = t.f.reusable(last); err == nil && !t.reuse.hasAll(last.blobs()) {
-			t.notes = append(t.notes, "pieces of the backup before are missing, cut short or changed: they were copied anew. Look at the disk or bucket")
+			t.notes = append(t.notes, "chunks of the backup before are missing, cut short or changed: they were copied again. Look at the disk or bucket")
 		}
 	}
 	return err

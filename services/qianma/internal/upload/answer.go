@@ -71,7 +71,7 @@ func read(res *client.Response, b *batch) (*answer, error) {
 func troubleOf(err error) *trouble {
 	e, ok := errors.AsType[*client.Error](err)
 	if !ok {
-		return &trouble{Code: string(problem.Invalid), Message: err.Error(), Fix: "mend the endpoints", verdict: refusesCaller}
+		return &trouble{Code: string(problem.Invalid), Message: err.Error(), Fix: "fix the endpoints", verdict: refusesCaller}
 	}
 	last, _ := errors.AsType[*client.Error](e.Unwrap()) // a refusal after an unknown outcome
 	return &trouble{Code: e.Code, Message: e.Message, Fix: e.Fix, after: e.RetryAfter, where: cmp.Or(e.Carrier, "the province"), verdict: judge(e.Status, problem.Code(cmp.Or(last, e).Code))}

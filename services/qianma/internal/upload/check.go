@@ -42,7 +42,7 @@ func Check(ctx context.Context, cfg Config, source Source) (*Report, error) {
 	s := f.Summary()
 	c.report.Notes, c.report.Unread = cfg.noted(&s), s.Unread
 	if c.alone > 0 {
-		c.report.Unjudged = fmt.Sprintf("no carrier judged %s of this file: %s", plural(c.alone, "row"), c.why)
+		c.report.Unjudged = fmt.Sprintf("no carrier validated %s of this file: %s", plural(c.alone, "row"), c.why)
 	}
 	c.report.sort()
 	return c.report, err

@@ -50,7 +50,7 @@ type options struct {
 	Workers int           `help:"Batches of 500 rows under way at once." default:"4"`
 	Settle  time.Duration `help:"How long to wait for both carriers to hold the rows, once all are committed." default:"60s"`
 	GiveUp  time.Duration `help:"Stop after this long without an answer; the rows stay in the spool. 0: never." default:"0s"`
-	Strict  bool          `help:"Exit with status 3 when rows were rejected or are in conflict, or when no carrier judged a --check."`
+	Strict  bool          `help:"Exit with status 3 when rows were rejected or are in conflict, or when no carrier validated a --check."`
 
 	StrictNotes bool `help:"Like --strict, but also exit with status 3 on warnings about unread text, such as a cell comment. The rows are still uploaded: run --check first. Silence a warning with --ignore."`
 
@@ -99,7 +99,7 @@ func (c *fileCommand) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	if c.Rejected != "" && len(sources) > 1 {
-		return problem.New(problem.Invalid, "--rejected names one file, and there are several to upload", "leave it out: the rows to mend are written beside each file")
+		return problem.New(problem.Invalid, "--rejected names one file, and there are several to upload", "leave it out: the rejected rows are written beside each file")
 	}
 	cfg, find, err := c.config(ctx)
 	if err != nil {

@@ -134,7 +134,7 @@ func TestCheckChangesNothing(t *testing.T) {
 	s.with(func() {
 		s.whole = func(string) (int, string) { return 404, `{"code":"not_found","message":"m","fix":"f"}` }
 	})
-	if got := check(); got.Rejected != 1 || got.Rows != 1102 || !strings.Contains(got.Unjudged, "no carrier judged 1101 rows of this file: the province is of an earlier build") {
+	if got := check(); got.Rejected != 1 || got.Rows != 1102 || !strings.Contains(got.Unjudged, "no carrier validated 1101 rows of this file: the province is of an earlier build") {
 		t.Errorf("an earlier build: %+v", got)
 	}
 	var printed strings.Builder

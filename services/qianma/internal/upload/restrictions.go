@@ -253,7 +253,7 @@ func survey(ctx context.Context, sources []Source, opt sheet.Options, given stri
 		return found, errors.Join(unread...)
 	case given != "":
 	case len(adding) > 0: // a list is known by its reason too
-		return found, problem.New(problem.Invalid, "mended rows add to their list, and do not say what its reason is",
+		return found, problem.New(problem.Invalid, "fixed rows add to their list, and do not say what its reason is",
 			"add --reason with that of the list, which qianma list show names; rows that have their own keep it")
 	case len(own) == 1 && own[0] != "" && !found.piped:
 		found.reason = own[0]
@@ -275,7 +275,7 @@ func (c *listCommand) anyLeads(sources []Source) (_ bool, unknown error) {
 		}
 		if err != nil && unknown == nil {
 			unknown = problem.New(problem.Invalid, fmt.Sprintf("it is not known whether %s has rows with only a telephone, since it cannot be read as leads: %v", s.Name, err),
-				"mend the file and upload it again: such rows need a list, and become tasks with qianma list leads")
+				"fix the file and upload it again: such rows need a list, and become tasks with qianma list leads")
 		}
 	}
 	return false, unknown
@@ -336,7 +336,7 @@ func (c *listCommand) send(ctx context.Context, out *term.Output, client *office
 	if err := check.Run(ctx, out); err != nil || check.news == 0 {
 		return opened, err
 	}
-	warnReturned(out, "this upload was approved before, and its list lacks some of these rows: they go on a new edition")
+	warnReturned(out, "this upload was approved before, and its list lacks some of these rows: they go on a new version")
 	opening.Upload += " after " + list
 	return c.send(ctx, out, client, opening)
 }
@@ -350,7 +350,7 @@ func (c *listCommand) preview(ctx context.Context, out *term.Output, client *off
 	}
 	if err != nil {
 		if p := problem.From(err); p.Status() >= http.StatusInternalServerError || p.Code == problem.NotFound || p.Code == web.MethodNotAllowed {
-			fmt.Fprintf(out.Err, "it is not known whether this upload goes on with a list (%s): its rows are judged as for a new one\n", p.Code)
+			fmt.Fprintf(out.Err, "it is not known whether this upload goes on with a list (%s): its rows are validated as for a new one\n", p.Code)
 			err = nil
 		}
 	} else if opened.List != "" {

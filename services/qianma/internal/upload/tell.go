@@ -206,7 +206,7 @@ type refusedRows struct{ unread, unjudged bool }
 
 func (e refusedRows) Error() string {
 	if e.unjudged {
-		return "the check is incomplete: no carrier judged the rows; run it again when the province answers"
+		return "the check is incomplete: no carrier validated the rows; run it again when the province answers"
 	}
 	if e.unread {
 		return "rows were taken beside text that is not read; look at the places that are named above, and add --ignore with the header or the text if it says nothing"

@@ -22,7 +22,7 @@ func (d *Disease) Lines() (lines []string) {
 	}
 	switch {
 	case d.Unknown:
-		return append(lines, "not everybody could be judged, so more people may change colour: try again")
+		return append(lines, "not everybody could be evaluated, so more people may change colour: try again")
 	case !d.Outbreak:
 		return []string{"no outbreak of it is in force, so nobody's colour would change"}
 	case len(lines) == 0:

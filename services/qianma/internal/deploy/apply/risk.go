@@ -29,7 +29,7 @@ func risk(r status.Report, taken ...string) error {
 		case len(down) > 0:
 			fix = "bring back first what is down (" + list(down) + "), then try again"
 		case len(away) > 0:
-			fix = "no answer came in time from " + list(away) + ": look at their machines and at the line to them, then try again"
+			fix = "no answer came in time from " + list(away) + ": look at their machines and at the network, then try again"
 		}
 		return problem.New(Risk, fmt.Sprintf("without %s, %s would have %d of %d replicas and take no uploads", list(without(g.Voters, others)), &g, len(rest), len(g.Voters)), fix)
 	}

@@ -64,7 +64,7 @@ func (f *File) Resolve(ctx context.Context, lookup Lookup, known map[string]stri
 			h.Address = was.String()
 			notes = append(notes, h.DNS+" cannot be looked up: "+name+" stays at "+h.Address)
 		default:
-			j.say("hosts."+name+".address", h.DNS+" cannot be looked up", "mend the name, or write its IP address")
+			j.say("hosts."+name+".address", h.DNS+" cannot be looked up", "fix the name, or write its IP address")
 		}
 	}
 	j.loopback(f)
@@ -91,7 +91,7 @@ func (j *judge) loopback(f *File) {
 	}
 	for _, name := range here {
 		if h := f.Hosts[name]; elsewhere {
-			j.say("hosts."+name+".address", h.DNS+" is "+h.Address+" here, which no other host reaches", "mend /etc/hosts, or write its IP address")
+			j.say("hosts."+name+".address", h.DNS+" is "+h.Address+" here, which no other host reaches", "fix /etc/hosts, or write its IP address")
 		}
 	}
 }

@@ -291,7 +291,7 @@ func (f *File) Notes() (out []string) {
 				continue // it depends on where the shards lie
 			}
 			if len(hosts) == 1 {
-				out = append(out, fmt.Sprintf("%s at %s has one replica: it is away whenever %s is", s, c, hosts[0]))
+				out = append(out, fmt.Sprintf("%s at %s has one replica: it is unreachable whenever %s is", s, c, hosts[0]))
 				continue
 			}
 			racks := map[string]int{}

@@ -87,7 +87,7 @@ func readList(file string) (l token.GateList, err error) {
 	}
 	raw, err := io.ReadAll(io.LimitReader(f, maxList))
 	if err = errors.Join(err, f.Close()); err != nil || json.Unmarshal(raw, &l) != nil {
-		return l, errors.Join(err, problem.New(problem.Invalid, file+" is no list of the day", "fetch one with: qianma code gate-list DIVISION"))
+		return l, errors.Join(err, problem.New(problem.Invalid, file+" is not an offline restriction list", "fetch one with: qianma code gate-list DIVISION"))
 	}
 	return l, nil
 }

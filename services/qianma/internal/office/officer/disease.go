@@ -68,9 +68,9 @@ func (c *publishDisease) Run(ctx context.Context, out *term.Output) error {
 		out.Printf("%s: %s → %s\n", change.Path, cmp.Or(change.From, "-"), cmp.Or(change.To, "-"))
 	}
 	out.Println(strings.Join(trial.WhatIf.Lines(), "\n"))
-	done := fmt.Sprintf("%s is published as edition %d", trial.Disease, trial.Edition)
+	done := fmt.Sprintf("%s is published as version %d", trial.Disease, trial.Edition)
 	if len(trial.Changes) == 0 {
-		done = "the edition in force says the same as this file"
+		done = "the version in force says the same as this file"
 	}
 	if c.DryRun {
 		out.Println("the file has no fault; nothing was published")
@@ -113,7 +113,7 @@ func (c *listDiseases) Run(ctx context.Context, out *term.Output) error {
 	for _, d := range all.Diseases {
 		rows = append(rows, []string{d.ID, strconv.Itoa(d.Edition), inChina(d.PublishedAt), map[bool]string{true: "in force", false: "none"}[d.Outbreak], d.Name.ZH})
 		if d.Contested {
-			notes = append(notes, d.ID+": the other carrier published another edition during a cut, which does not count; publish what is wanted again")
+			notes = append(notes, d.ID+": the other carrier published another version during a partition, which does not count; publish what is wanted again")
 		}
 		if len(d.Ambiguous) > 0 {
 			notes = append(notes, d.ID+": another disease has "+strings.Join(d.Ambiguous, ", ")+" too, so they mean neither; publish one of the two without them")

@@ -68,7 +68,7 @@ func (c *leadsOfList) Run(ctx context.Context, out *term.Output) error {
 			return ctx.Err()
 		}
 		if sheet.OrdersMore(reason, file.Listed(&r)) || file.NamesGraverColour(&r, reason) {
-			out.Printf("  look at line %d: once found, the person gets the level and the term of the rules, and not the row's; put their number into the next edition\n", r.Line)
+			out.Printf("  look at line %d: once found, the person gets the level and the term of the rules, and not the row's; put their number into the next version\n", r.Line)
 		}
 		if phone, all := listrows.Telephone(phoneCell(file, &r)); all != "" {
 			note, _ := row["note"].(string)

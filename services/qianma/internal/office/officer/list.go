@@ -177,10 +177,10 @@ func (l *shown) tellCounts(out *term.Output) {
 		out.Printf("  who is missing stays restricted: qianma list rows %s --missing\n", l.List)
 	}
 	if l.Milder > 0 {
-		out.Printf("  %s: qianma list rows %s --milder\n", out.Paint(term.Warn, fmt.Sprintf("its approval gives %d of them a milder level or an earlier end", l.Milder)), l.List)
+		out.Printf("  %s: qianma list rows %s --milder\n", out.Paint(term.Warn, fmt.Sprintf("its approval gives %d of them a lower level or an earlier end", l.Milder)), l.List)
 	}
 	if l.Marked > 0 {
-		out.Printf("  %s: see marks in qianma list rows %s\n", out.Paint(term.Warn, fmt.Sprintf("%d of them get a graver level or a longer term than the rules give", l.Marked)), l.List)
+		out.Printf("  %s: see marks in qianma list rows %s\n", out.Paint(term.Warn, fmt.Sprintf("%d of them get a higher level or a longer term than the rules give", l.Marked)), l.List)
 	}
 	if l.Staying > 0 {
 		out.Printf("  %s: qianma list rows %s shows it; release it if it is to end\n", out.Paint(term.Warn, fmt.Sprintf("%d keep an earlier restriction that no row was sent for", l.Staying)), l.List)
@@ -212,9 +212,9 @@ func (c *Client) Tell(ctx context.Context, out *term.Output, list string) error 
 		out.Printf("  people who live in %s were handed over to it, on list %s: %s\n", other.Source, other.List, other.outcome())
 	}
 	for _, other := range l.AlsoWaiting {
-		what := "another edition waits too"
+		what := "another version waits too"
 		if other.AllHandedOver {
-			what = "what another edition handed over still waits in its county"
+			what = "what another version handed over still waits in its county"
 		}
 		out.Printf("  %s; if it is wrong: qianma list withdraw %s --reason TEXT\n", what, other.List)
 	}
@@ -228,10 +228,10 @@ func (c *Client) Tell(ctx context.Context, out *term.Output, list string) error 
 	case l.Rows == 0 && l.Known == 0:
 		out.Println("  nothing is new: there is nothing to approve")
 	case l.Rows == 0 && !l.Renews:
-		out.Println("  there is nothing to approve: its rows have ended, or another edition is in force in their place")
+		out.Println("  there is nothing to approve: its rows have ended, or another version is in force in their place")
 	case l.Rows == 0:
-		out.Println("  nothing is new. Until it is approved it keeps nobody restricted: its people are freed if the edition in force is withdrawn")
-		out.Printf("  where access is enforced, a second person makes it the edition in force: qianma list approve %s --rows 0 --pass FILE\n", l.List)
+		out.Println("  nothing is new. Until it is approved it keeps nobody restricted: its people are freed if the version in force is withdrawn")
+		out.Printf("  where access is enforced, a second person makes it the version in force: qianma list approve %s --rows 0 --pass FILE\n", l.List)
 	default:
 		out.Printf("  who gets which colour, why and until when: qianma list rows %s\n", l.List)
 		who := "--approver NAME"
@@ -359,7 +359,7 @@ func (c *withdrawList) Run(ctx context.Context, out *term.Output) error {
 		}
 	}
 	if l.State == "in_force" && len(l.AlsoWaiting) > 0 {
-		out.Printf("  %s: have that approved first, or release those who are to be freed\n", out.Paint(term.Warn, "this withdrawal also frees the people who stand on an edition that is not approved"))
+		out.Printf("  %s: have that approved first, or release those who are to be freed\n", out.Paint(term.Warn, "this withdrawal also frees the people who stand on a version that is not approved"))
 	}
 	return nil
 }
@@ -400,19 +400,19 @@ func (c *Client) withHandedOver(ctx context.Context, list string, refusal error)
 func (c *Client) tellOthers(ctx context.Context, out *term.Output, list string) (l shown) {
 	if err := c.get(ctx, "/v1/lists/"+list, &l); err != nil {
 		if !problem.Is(err, problem.ScopeForbidden) {
-			fmt.Fprintf(out.Err, "it is not known whether other editions keep people restricted (%s): qianma list show %s\n", problem.From(err).Code, list)
+			fmt.Fprintf(out.Err, "it is not known whether other versions keep people restricted (%s): qianma list show %s\n", problem.From(err).Code, list)
 		}
 		return shown{}
 	}
 	for _, other := range l.AlsoWaiting {
-		out.Printf("  another edition is not approved, so its rows keep nobody restricted; other counties may restrict whom it handed over, or whom its leads found: qianma list show %s\n", other.List)
+		out.Printf("  another version is not approved, so its rows keep nobody restricted; other counties may restrict whom it handed over, or whom its leads found: qianma list show %s\n", other.List)
 	}
 	for _, other := range l.Later {
 		if other.AllHandedOver {
-			out.Printf("  a later edition has handed its people over, and other counties may keep them restricted: qianma list show %s\n", other.List)
+			out.Printf("  a later version has handed its people over, and other counties may keep them restricted: qianma list show %s\n", other.List)
 			continue
 		}
-		out.Printf("  a later edition, or a file of mended rows, has a list of its own, and may keep people restricted: qianma list rows %s\n", other.List)
+		out.Printf("  a later version, or a file of fixed rows, has a list of its own, and may keep people restricted: qianma list rows %s\n", other.List)
 	}
 	return l
 }

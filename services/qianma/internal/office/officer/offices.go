@@ -38,7 +38,7 @@ func (c *Figures) offices(ctx context.Context, client *Client, out *term.Output)
 	}
 	out.Table([]string{"OFFICE", "REASON", "PEOPLE"}, rows)
 	for _, m := range p.Marked {
-		out.Printf("%s restricts %d people more gravely or for longer than the rules say\n", m.Office, m.People)
+		out.Printf("%s restricts %d people more strictly or for longer than the rules say\n", m.Office, m.People)
 	}
 	if p.AsOf == "" {
 		out.Println("this display has just begun and has not seen everybody yet: ask again in a minute")

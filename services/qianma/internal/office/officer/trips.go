@@ -143,7 +143,7 @@ func (c *dayKeys) Run(ctx context.Context, out *term.Output) error {
 	}
 	if len(got.Silent)+len(got.Keeping) > 0 {
 		return problem.New(problem.Unavailable, "old keys are not known to be destroyed everywhere",
-			"if the line is cut, ask the other carrier too; start a process that is down, or erase its folder days if it stays down; where keys are overdue, check the clock and confirm the date with --today")
+			"if the carriers are partitioned, ask the other carrier too; start a process that is down, or erase its folder days if it stays down; where keys are overdue, check the clock and confirm the date with --today")
 	}
 	out.Println("every process of places has answered, and none has an overdue key")
 	return nil

@@ -37,7 +37,7 @@ type Command struct {
 // ill is the exit code of a machine that has something bad.
 type ill struct{}
 
-func (ill) Error() string { return "there is something to mend" }
+func (ill) Error() string { return "there is something to fix" }
 
 // Run implements the command.
 func (c *Command) Run(ctx context.Context, out *term.Output) error {

@@ -120,7 +120,7 @@ func (c *Command) callOff(ctx context.Context, out *term.Output) error {
 	if !taken {
 		return cmp.Or(failed, unordered)
 	}
-	out.Println("called off: nothing is destroyed without a new order and a new wait")
+	out.Println("cancelled: nothing is destroyed without a new order and a new wait")
 	return nil
 }
 

@@ -130,7 +130,7 @@ var consequences = map[string]string{
 	"round_end":         "nobody has missed this round; a list of it that is in force stays",
 	"area":              "anybody can read this; no colour changes",
 	"area_lift":         "residents who are on a list stay on it",
-	"area_edition":      "it takes the place of the last edition; the reference counts the areas before and after",
+	"area_edition":      "it takes the place of the last national list; the reference counts the areas before and after",
 	"outbreak":          "its results and measures colour the people of this territory from now on; anybody can read this",
 	"outbreak_renewal":  "it goes on colouring the people of this territory; anybody can read this",
 	"outbreak_end":      "its tests and measures colour nobody there any more, unless another outbreak of it covers them",
@@ -182,7 +182,7 @@ func (p *proposal) printRows(out *term.Output) {
 			out.Printf("    %s\n", out.Paint(term.Warn, strings.Join(r.WhatIf.Lines(), "; ")))
 		}
 		if r.CallsOff != "" {
-			out.Printf("    %s\n", out.Paint(term.Warn, "calls off "+r.CallsOff+", which is scheduled: none of its changes begins"))
+			out.Printf("    %s\n", out.Paint(term.Warn, "cancels "+r.CallsOff+", which is scheduled: none of its changes begins"))
 		}
 		if r.ReplacedBy != "" {
 			out.Printf("    %s\n", out.Paint(term.Warn, r.ReplacedBy+" is scheduled and replaces all of these rules: these changes end then, unless it has them too"))

@@ -64,7 +64,7 @@ func (c *Command) step(out *term.Output, k province.Keeper) error {
 		return nil
 	}
 	if k.Insecure {
-		return problem.New(problem.Unsupported, "this province has no authority: its links are plain text", "leave --authority out")
+		return problem.New(problem.Unsupported, "this province has no CA: its links are plain text", "leave --authority out")
 	}
 	return k.Locked(func() error {
 		a, err := pki.LoadAuthority(k.CA())
@@ -76,7 +76,7 @@ func (c *Command) step(out *term.Output, k province.Keeper) error {
 			return a.Announce()
 		case "issue":
 			if err := a.TakeOver(); err != nil {
-				return problem.Wrap(err, problem.Conflict, "there is no next authority that could issue", "make it with --authority trust, and give everybody the time to know it")
+				return problem.Wrap(err, problem.Conflict, "there is no next CA that could issue", "make it with --authority trust, and give everybody the time to know it")
 			}
 			return nil
 		}

@@ -80,7 +80,7 @@ func (l *ledger) checkWithdrawal(m *nucleicpb.Found) error {
 	after := nucleicpb.Amend(nil, append(slices.Clone(reports), w))
 	for i, r := range nucleicpb.Amend(nil, reports) {
 		if r.Outcome != after[i].Outcome {
-			return problem.New(problem.Invalid, fmt.Sprintf("in tube %s the withdrawal would take the mended finding along; "+
+			return problem.New(problem.Invalid, fmt.Sprintf("in tube %s the withdrawal would take the fixed finding along; "+
 				"upload that with the status corrected and a later reported_at than the wrong one's, and name that file with --keep", w.Tube), "")
 		}
 	}

@@ -84,7 +84,7 @@ func (c *Command) readKept(published func() *sheet.Published) (kept map[string]b
 	options.Published, options.Vaccines = published, c.products
 	hasher, err := identity.LoadHasher(filepath.Join(province.Layout(c.Data).Secrets(), "person.key"))
 	if err != nil {
-		return nil, 0, problem.Wrap(err, problem.NotFound, "without the province's person.key the rows of --keep cannot be recognized; nothing was taken back", "run the command where the data directory has its secrets")
+		return nil, 0, problem.Wrap(err, problem.NotFound, "without the province's person.key the rows of --keep cannot be recognized; nothing was retracted", "run the command where the data directory has its secrets")
 	}
 	kept = map[string]bool{}
 	c.Store.Within(c.Data)
@@ -103,7 +103,7 @@ func (c *Command) readKept(published func() *sheet.Published) (kept map[string]b
 				return nil
 			}
 			if row.Reject != nil && row.Reject.Code == "tests_unknown" {
-				return problem.New(problem.Unavailable, "without the published tests the findings of --keep cannot be recognized; nothing was taken back", "run the command again when nucleic answers")
+				return problem.New(problem.Unavailable, "without the published tests the findings of --keep cannot be recognized; nothing was retracted", "run the command again when nucleic answers")
 			}
 			if row.Reject != nil || json.Unmarshal(row.JSON, &in) != nil {
 				unread++

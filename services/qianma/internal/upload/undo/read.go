@@ -131,5 +131,5 @@ func (r *reader) ask(ctx context.Context, o fact.Origin, h holding, after uint64
 		}
 		faults = append(faults, err)
 	}
-	return nil, problem.Wrap(errors.Join(faults...), problem.Unavailable, "nobody hands out what was uploaded", "qianma status says who is away; then try again")
+	return nil, problem.Wrap(errors.Join(faults...), problem.Unavailable, "nobody hands out what was uploaded", "qianma status says who is unreachable; then try again")
 }

@@ -33,7 +33,7 @@ func (c *Command) takeBack(ctx context.Context, out *term.Output, p *province.Pr
 	for _, n := range failed {
 		left += n
 	}
-	out.Printf("%d of %d %s are taken back\n", len(rows)-left-len(s.waiting), len(rows), c.Kind)
+	out.Printf("%d of %d %s are retracted\n", len(rows)-left-len(s.waiting), len(rows), c.Kind)
 	fmt.Fprint(out.Err, s.unshared.String())
 	showWaiting(out, s.waiting)
 	if len(s.beyond) > 0 {
@@ -50,7 +50,7 @@ func (c *Command) takeBack(ctx context.Context, out *term.Output, p *province.Pr
 	for _, why := range slices.Sorted(maps.Keys(failed)) {
 		out.Printf("  %d are left: %s\n", failed[why], why)
 	}
-	return problem.New(problem.Unavailable, fmt.Sprintf("%d %s are not known to be taken back", left, c.Kind), "see to the reasons above, then run the same command again: it goes on with what is left")
+	return problem.New(problem.Unavailable, fmt.Sprintf("%d %s are not known to be retracted", left, c.Kind), "see to the reasons above, then run the same command again: it goes on with what is left")
 }
 
 // showWaiting names the proposals of the rows that one person may not take back.
@@ -63,8 +63,8 @@ func showWaiting(out *term.Output, proposals []string) {
 	for _, id := range proposals[:min(samples, len(proposals))] {
 		out.Printf("  qianma access approve %s\n", id)
 	}
-	out.Println("upload the mended file again only after the approvals: until then these rows are duplicates, and are void afterwards")
-	out.Println("qianma access waiting lists them all. A lab takes back the results of its own tubes alone, with --pass FILE --by NAME")
+	out.Println("upload the fixed file again only after the approvals: until then these rows are duplicates, and are void afterwards")
+	out.Println("qianma access waiting lists them all. A lab retracts the results of its own tubes alone, with --pass FILE --by NAME")
 }
 
 // sender sends corrections.

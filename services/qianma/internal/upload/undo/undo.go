@@ -27,12 +27,12 @@ type Command struct {
 	Kind string        `arg:"" help:"What was uploaded: ${enum}." enum:"registrations,results,doses"`
 	From string        `help:"When the province began to take the rows in, such as '2026-03-12 14:00'." required:"" placeholder:"TIME"`
 	To   string        `help:"When it had taken them in; now if left out." placeholder:"TIME"`
-	Why  string        `help:"Why the rows are taken back, in a sentence without names: it stays with each of them." required:"" placeholder:"TEXT"`
+	Why  string        `help:"Why the rows are retracted, in a sentence without names: it stays with each of them." required:"" placeholder:"TEXT"`
 	By   string        `help:"Who says so, where no pass proves it." placeholder:"NAME"`
 	Yes  bool          `short:"y" help:"Do it without asking."`
 	Wait time.Duration `help:"Longest wait for an answer to one row." default:"1m"`
 
-	Keep    []string      `help:"The mended file: rows that it repeats stay. --set, --column and the like say how it is read. May be repeated." type:"existingfile" sep:"none" placeholder:"FILE"`
+	Keep    []string      `help:"The fixed file: rows that it repeats stay. --set, --column and the like say how it is read. May be repeated." type:"existingfile" sep:"none" placeholder:"FILE"`
 	Reading reading.Flags `embed:""`
 	Store   reading.Store `embed:""`
 
@@ -50,7 +50,7 @@ func (c *Command) Validate() error {
 		}
 	}
 	if len(said) == 0 {
-		return fmt.Errorf("say whose rows are taken back: --%s", strings.Join(known, ", --"))
+		return fmt.Errorf("say whose rows are retracted: --%s", strings.Join(known, ", --"))
 	}
 	return nil
 }
@@ -110,7 +110,7 @@ func (c *Command) find(ctx context.Context, out *term.Output, from, to time.Time
 		}
 		inForce, err := vaccines.Catalogue(ctx, p.API("", 5*time.Second))
 		if err != nil {
-			return nil, 0, problem.Wrap(err, problem.Unavailable, "without the published products the doses of --keep cannot be recognized; nothing was taken back", "run the command again when a display answers")
+			return nil, 0, problem.Wrap(err, problem.Unavailable, "without the published products the doses of --keep cannot be recognized; nothing was retracted", "run the command again when a display answers")
 		}
 		c.products = func() *schedule.Catalogue { return inForce }
 	}
@@ -178,12 +178,12 @@ func show(out *term.Output, kind string, rows []row, before int) {
 // duplicates says what becomes of rows that a later upload repeated.
 func (c *Command) duplicates() string {
 	if len(c.Keep) == 0 {
-		return "rows that a later upload repeated as duplicates are among them: name the mended file with --keep FILE, and they stay"
+		return "rows that a later upload repeated as duplicates are among them: name the fixed file with --keep FILE, and they stay"
 	}
 	if c.Kind == "doses" {
-		return "--keep sends nothing: upload the mended file, unless that is done"
+		return "--keep sends nothing: upload the fixed file, unless that is done"
 	}
-	return "a row that was mended only in its time or pool may have been a duplicate: once all are taken back, upload the mended file again, then its rejected rows with --set revision=2"
+	return "a row that was fixed only in its time or pool may have been a duplicate: once all are retracted, upload the fixed file again, then its rejected rows with --set revision=2"
 }
 
 func clock(t time.Time) string { return t.In(moment.Zone).Format("2006-01-02 15:04:05") }
@@ -194,12 +194,12 @@ func (c *Command) agree(out *term.Output) error {
 		return nil
 	}
 	if !out.TTY || !term.IsTerminal(os.Stdin) {
-		return problem.New(problem.Invalid, "nothing was taken back", "look at the rows, then add --yes")
+		return problem.New(problem.Invalid, "nothing was retracted", "look at the rows, then add --yes")
 	}
 	out.Printf("take them all back? [y/N] ")
 	answer, _ := bufio.NewReader(os.Stdin).ReadString('\n')
 	if !strings.HasPrefix(strings.ToLower(strings.TrimSpace(answer)), "y") {
-		return problem.New(problem.Invalid, "nothing was taken back", "")
+		return problem.New(problem.Invalid, "nothing was retracted", "")
 	}
 	return nil
 }
