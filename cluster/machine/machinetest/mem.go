@@ -6,31 +6,38 @@ package machinetest
 import (
 	"bytes"
 	"slices"
-	"sort"
+	"strings"
+
+	"github.com/RaduBerinde/btreemap"
 )
 
-// Mem is a machine.Tx over a map. It is not safe for concurrent use.
-type Mem struct{ m map[string][]byte }
+// Mem is a machine.Tx over a B-tree. It is not safe for concurrent use.
+type Mem struct {
+	tree *btreemap.BTreeMap[string, []byte]
+}
 
 // NewMem returns an empty store.
-func NewMem() *Mem { return &Mem{m: map[string][]byte{}} }
+func NewMem() *Mem {
+	const degree = 16
+	return &Mem{btreemap.New[string, []byte](degree, strings.Compare)}
+}
 
 // Get implements machine.Reader.
 func (s *Mem) Get(key []byte) ([]byte, bool) {
-	v, ok := s.m[string(key)]
+	_, v, ok := s.tree.Get(string(key))
 	return v, ok
 }
 
 // Set implements machine.Tx.
-func (s *Mem) Set(key, value []byte) { s.m[string(key)] = slices.Clone(value) }
+func (s *Mem) Set(key, value []byte) { s.tree.ReplaceOrInsert(string(key), slices.Clone(value)) }
 
 // Delete implements machine.Tx.
-func (s *Mem) Delete(key []byte) { delete(s.m, string(key)) }
+func (s *Mem) Delete(key []byte) { s.tree.Delete(string(key)) }
 
-// Scan implements machine.Reader.
+// Scan implements machine.Reader. It lists the keys first, so fn may write.
 func (s *Mem) Scan(start, end []byte, fn func(key, value []byte) bool) {
 	for _, k := range s.between(start, end) {
-		if !fn([]byte(k), s.m[k]) {
+		if _, v, _ := s.tree.Get(k); !fn([]byte(k), v) {
 			return
 		}
 	}
@@ -40,27 +47,31 @@ func (s *Mem) Scan(start, end []byte, fn func(key, value []byte) bool) {
 func (s *Mem) Keys() []string { return s.between(nil, nil) }
 
 func (s *Mem) between(start, end []byte) []string {
-	keys := []string{}
-	for k := range s.m {
-		if k >= string(start) && (end == nil || k < string(end)) {
-			keys = append(keys, k)
-		}
+	stop := btreemap.Max[string]()
+	if end != nil {
+		stop = btreemap.LT(string(end))
 	}
-	sort.Strings(keys)
+	keys := []string{}
+	for k := range s.tree.Ascend(btreemap.GE(string(start)), stop) {
+		keys = append(keys, k)
+	}
 	return keys
 }
 
 // Diff returns the first key at which two stores differ, or "" if none does.
 func (s *Mem) Diff(other *Mem) string {
-	for _, k := range s.Keys() {
-		if v, ok := other.m[k]; !ok || !bytes.Equal(v, s.m[k]) {
+	for k, own := range s.tree.Ascend(btreemap.Min[string](), btreemap.Max[string]()) {
+		if _, v, ok := other.tree.Get(k); !ok || !bytes.Equal(v, own) {
 			return k
 		}
 	}
 	for _, k := range other.Keys() {
-		if _, ok := s.m[k]; !ok {
+		if !s.tree.Has(k) {
 			return k
 		}
 	}
 	return ""
 }
+
+// clone takes constant time: both stores share nodes until they write.
+func (s *Mem) clone() *Mem { return &Mem{s.tree.Clone()} }

@@ -2,7 +2,6 @@ package machinetest
 
 import (
 	"context"
-	"maps"
 	"sync"
 
 	"qianma/cluster/fact"
@@ -260,6 +259,3 @@ type view struct {
 
 func (v *view) AsOf() int64  { return v.asOf }
 func (v *view) Close() error { return nil }
-
-// clone shares the values, which are never written in place.
-func (s *Mem) clone() *Mem { return &Mem{m: maps.Clone(s.m)} }
