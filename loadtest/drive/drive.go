@@ -175,6 +175,7 @@ func (d *Driver) Run(ctx context.Context, start time.Time, flush func() bool) er
 		if ctx.Err() != nil && !d.halted {
 			d.cut = max(now, 1)
 			d.Halt()
+			drainUntil = min(drainUntil, now+hurry)
 		}
 		next, more := d.arrivals(now)
 		if arriving && !more {
