@@ -68,7 +68,7 @@ group = echo; echo '$(1)'; grep -hE '^[a-z-]+:.*\#\# ' $(MAKEFILE_LIST) | grep -
 TO_TRY     := help|up|demo|down
 TO_INSTALL := optimised|package|install|uninstall
 TO_DEVELOP := build|test|check|unit|end-to-end|generate|api|reference|compare|clean
-TO_MERGE   := ci|test-all|race|system|sim-ci|drill-ci|compare-data
+TO_MERGE   := ci|test-all|race|system|sim-ci|model-ci|drill-ci|compare-data
 TO_MEASURE := prove|profile|bench[a-z-]*
 
 .PHONY: help
@@ -172,12 +172,12 @@ test: ## unit tests, and one province end to end
 # System tests wait much. What needs no clock runs meanwhile, at the lowest priority.
 .PHONY: test-all
 test-all: ## the long suites: race detector, simulation, failures of real processes, pages, drills
-	@.ci/stages background:race-build,sim-ci system wait race drill-ci
+	@.ci/stages background:race-build,sim-ci,model-ci system drill-ci wait race
 
 # A checkout without git's history cannot build the last release, and says so.
 HAS_RELEASE = $(shell git rev-parse --quiet --verify '$(RELEASE)^{commit}' 2>/dev/null)
-STAGES ?= unit background:check-pages,check,race-build,sim-ci end-to-end system \
-          $(if $(HAS_RELEASE),compare-data,$(warning git lacks $(RELEASE): compare-data is left out)) wait race drill-ci
+STAGES ?= background:check,race-build,sim-ci,model-ci unit background:check-pages end-to-end system \
+          $(if $(HAS_RELEASE),compare-data,$(warning git lacks $(RELEASE): compare-data is left out)) drill-ci wait race
 .PHONY: ci
 ci: ## check, test, test-all and compare-data, with the time of each stage; STAGES='unit race' runs only those
 	@RACE='$(RACE_SERVERS)' .ci/stages $(STAGES)
@@ -342,6 +342,10 @@ bench-bookings: ## the CPU of 26,000 sites and a million bookings on one replica
 model: ## SEEDS (500) histories of STEPS (200), FROM (1) on, against the model of colours; STORY=FILE plays one again
 	@go test $(TESTFLAGS) -run '^TestProductAgreesWithTheModel$$' -count 1 -timeout 0 ./chaos/internal/modeltest \
 	  -args -seeds $(or $(SEEDS),500) -from $(or $(FROM),1) -steps $(or $(STEPS),200) -story '$(abspath $(STORY))'
+
+.PHONY: model-ci
+model-ci: ## seeds 5 to 40 of the model; `make unit` plays the first four
+	@$(MAKE) --no-print-directory model FROM=5 SEEDS=36
 
 .PHONY: model-years
 model-years: ## SEEDS (100) histories with sweeps, wrong clocks and erasures, against a model in which nothing expires

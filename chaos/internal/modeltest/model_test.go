@@ -15,7 +15,7 @@ import (
 )
 
 var (
-	seeds  = flag.Uint64("seeds", 40, "how many seeds to play")
+	seeds  = flag.Uint64("seeds", 4, "how many seeds to play")
 	from   = flag.Uint64("from", 1, "the first seed")
 	steps  = flag.Int("steps", 200, "the steps of each history")
 	story  = flag.String("story", "", "a file with a story to play in place of seeds")

@@ -50,7 +50,7 @@ func TestPlantedFaultsAreFound(t *testing.T) {
 			if strings.HasPrefix(name, "a-sweep-") {
 				test = "^TestSweepsChangeNoColour$"
 			}
-			run := exec.Command(binary, "-test.run", test, "-year-seeds", "24", "-failures", strconv.Itoa(finders), "-stories", "1")
+			run := exec.Command(binary, "-test.run", test, "-seeds", "40", "-year-seeds", "24", "-failures", strconv.Itoa(finders), "-stories", "1")
 			run.Env = append(os.Environ(), "PLANT="+name)
 			out, _ := run.CombinedOutput() // it has to fail
 			_, story, _ := strings.Cut(string(out), "seed ")
