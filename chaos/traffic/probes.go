@@ -2,7 +2,6 @@ package traffic
 
 import (
 	"context"
-	"encoding/binary"
 	"fmt"
 	"math/rand/v2"
 	"net/http"
@@ -104,12 +103,9 @@ func (p *Probes) Close() {
 	p.phones.CloseIdleConnections()
 }
 
-// person is a made-up pseudonym: the probes hold no document.
+// person is a reserved pseudonym: the probes hold no document.
 func (p *Probes) person(n int) identity.Person {
-	var id identity.Person
-	binary.BigEndian.PutUint64(id[:], population.Mix(p.seed^uint64(p.begins.UnixNano()), uint64(n)))
-	binary.BigEndian.PutUint64(id[8:], population.Mix(uint64(n), uint64(p.begins.UnixNano())))
-	return id
+	return synthetic.Person(population.Mix(p.seed^uint64(p.begins.UnixNano()), uint64(n)))
 }
 
 // tube is one that nobody has used.

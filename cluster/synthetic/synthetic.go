@@ -2,11 +2,12 @@
 // days take their divisions, document numbers and labels.
 //
 // GB/T 2260 assigns no prefecture 98, so no real office, site or resident number begins with 5298.
-// Synthetic records are stored and replicated like all others. Only the code that counts people or
-// hands out work tells them apart, with the predicates here.
+// Synthetic records are stored and replicated like all others. The code that counts people or hands
+// out work omits them, so display refuses to put a real person under a synthetic office or county.
 package synthetic
 
 import (
+	"encoding/binary"
 	"fmt"
 	"strings"
 )
@@ -20,6 +21,8 @@ const (
 	County = divisionPrefix + "01"
 	// LabelPrefix begins the barcode of every synthetic tube and vaccine batch.
 	LabelPrefix = "SYN-"
+	// UserAgent ends the User-Agent header of the load generator.
+	UserAgent = "qianma-load"
 )
 
 // Counties returns the first n synthetic counties. There are 99.
@@ -29,6 +32,21 @@ func Counties(n int) []string {
 		counties[i] = fmt.Sprintf("%s%02d", divisionPrefix, i+1)
 	}
 	return counties
+}
+
+// Person returns a reserved pseudonym, for a person who has no document. Pass a random number.
+//
+// The second half is a checksum of the first, which a document's hash matches once in 2^64.
+// A fixed marker would not do: shards and caches each spread people by different bytes.
+func Person(n uint64) (pseudonym [16]byte) {
+	binary.BigEndian.PutUint64(pseudonym[:8], n)
+	binary.BigEndian.PutUint64(pseudonym[8:], n*0x9e3779b97f4a7c15+5298)
+	return pseudonym
+}
+
+// IsPerson reports whether a pseudonym is reserved. The hash of a synthetic resident number is not.
+func IsPerson(pseudonym [16]byte) bool {
+	return pseudonym == Person(binary.BigEndian.Uint64(pseudonym[:8]))
 }
 
 // IsDivision reports whether a division code is Prefecture or lies in it.

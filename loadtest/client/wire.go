@@ -5,10 +5,12 @@ import (
 	"cmp"
 	"strconv"
 	"time"
+
+	"qianma/cluster/synthetic"
 )
 
 // browserHeaders are those of a same-origin fetch that bypasses the cache. Servers pay for parsing them.
-const browserHeaders = "\r\nUser-Agent: Mozilla/5.0 (Linux; Android 10; K) AppleWebKit/537.36 (KHTML, like Gecko) Mobile Safari/537.36 qianma-load" +
+const browserHeaders = "\r\nUser-Agent: Mozilla/5.0 (Linux; Android 10; K) AppleWebKit/537.36 (KHTML, like Gecko) Mobile Safari/537.36 " + synthetic.UserAgent +
 	"\r\nAccept: */*\r\nAccept-Encoding: gzip, deflate, br\r\nAccept-Language: zh-CN,zh;q=0.9" +
 	"\r\nCache-Control: no-cache\r\nPragma: no-cache" +
 	"\r\nSec-Fetch-Dest: empty\r\nSec-Fetch-Mode: cors\r\nSec-Fetch-Site: same-origin"
@@ -35,6 +37,8 @@ func appendRequest(dst []byte, host, prefix string, c *Call) []byte {
 		if c.Post {
 			dst = append(append(dst, "\r\nOrigin: https://"...), host...)
 		}
+	} else if !c.Post { // keeps codes out of the official count
+		dst = append(dst, "\r\nUser-Agent: "+synthetic.UserAgent...)
 	}
 	if c.Pass != "" {
 		dst = append(dst, "\r\nAuthorization: "...)

@@ -92,7 +92,7 @@ func TestRequestIsWhatNetHTTPReads(t *testing.T) {
 		t.Errorf("read back %+v %q", req, body)
 	}
 	get := string(appendRequest(nil, "h:1", "", &Call{Path: []byte("/x")}))
-	if get != "GET /x HTTP/1.1\r\nHost: h:1\r\n\r\n" || strings.Contains(get, "Content") {
+	if get != "GET /x HTTP/1.1\r\nHost: h:1\r\nUser-Agent: qianma-load\r\n\r\n" || strings.Contains(get, "Content") {
 		t.Errorf("GET is %q", get)
 	}
 }

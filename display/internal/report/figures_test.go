@@ -124,7 +124,7 @@ func TestFiguresLeaveOutSyntheticPeople(t *testing.T) {
 	h.Stores.Know(identity.Person{2}, pb.Person{Tubes: []pb.Tube{invented, ordinary}})
 	h.Stores.Know(identity.Person{3}, pb.Person{Tubes: []pb.Tube{invented}})
 	for person := range byte(12) {
-		h.Accept("/v1/restrictions", fmt.Sprintf(`{"person":%q,"level":"red","reason":"confirmed","evidence":"a drill","operator":"a","approver":"b","source":%q}`, identity.Person{4, person}, synthetic.Prefecture))
+		h.Accept("/v1/restrictions", fmt.Sprintf(`{"person":%q,"level":"red","reason":"confirmed","evidence":"a drill","operator":"a","approver":"b","source":%q}`, identity.Person(synthetic.Person(uint64(person))), synthetic.Prefecture))
 	}
 	for division, want := range map[string]int{"": 2, "520000": 0, synthetic.Prefecture: 13} {
 		var got struct{ People int }

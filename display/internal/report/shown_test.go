@@ -1,17 +1,19 @@
 package report_test
 
 import (
+	"net/http/httptest"
 	"slices"
 	"testing"
 	"time"
 
+	"qianma/cluster/synthetic"
 	"qianma/display/api"
 	. "qianma/display/internal/displaytest"
 	"qianma/display/minutes"
 )
 
 // TestCodesShownAreKept: each code counts once, from the cache or not, in the step of its minute,
-// and another process with the same folder still tells of it.
+// and another process with the same folder still tells of it. Synthetic codes do not count.
 func TestCodesShownAreKept(t *testing.T) {
 	log := minutes.Open(t.TempDir())
 	defer log.Close()
@@ -22,6 +24,13 @@ func TestCodesShownAreKept(t *testing.T) {
 	for _, n := range []int{3, 2, 0, 0, 4} {
 		for range n {
 			h.Show(p, "")
+		}
+		h.Show(synthetic.Person(1), "")
+		load := httptest.NewRequest("GET", "/v1/code?person="+p.String(), nil)
+		load.Header.Set("User-Agent", "Mozilla/5.0 "+synthetic.UserAgent)
+		answer := httptest.NewRecorder()
+		if h.Server.ServeHTTP(answer, load); answer.Code != 200 {
+			t.Fatal(answer.Body)
 		}
 		h.Clock.Advance(time.Minute)
 		h.MustPass("shown")

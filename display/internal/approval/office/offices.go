@@ -48,6 +48,7 @@ func (req *Request) Imposer(source *string) *problem.Problem {
 }
 
 // known refuses a county that the province does not have, unless it is the caller's own or a drill's.
+// CheckSynthetic keeps real people out of a drill's counties.
 func (req *Request) known(division string) *problem.Problem {
 	if synthetic.IsDivision(division) {
 		return nil

@@ -152,7 +152,7 @@ func (h *Handler) showCode(w http.ResponseWriter, r *http.Request) error {
 	}
 	if q.plain() {
 		if body := h.cache.answer(&q, h.Now()); body != nil {
-			h.Shown.Add(1)
+			h.countShown(r, q.person)
 			web.WriteRaw(w, http.StatusOK, body)
 			return nil
 		}
@@ -170,7 +170,7 @@ func (h *Handler) answer(w http.ResponseWriter, r *http.Request, q *query) error
 	if err := h.render(r.Context(), c, q, h.Now()); err != nil {
 		return err
 	}
-	h.Shown.Add(1)
+	h.countShown(r, q.person)
 	web.WriteRaw(w, http.StatusOK, c.body)
 	return nil
 }

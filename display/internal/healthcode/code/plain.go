@@ -107,6 +107,7 @@ func (h *Handler) WritePlain(w http.ResponseWriter, r *http.Request, page PlainP
 		if err := h.fillPlain(r.Context(), &v); err != nil {
 			return err
 		}
+		h.countShown(r, page.Person)
 	}
 	header := w.Header()
 	rest.GuardPage(w, "default-src 'none'; style-src 'unsafe-inline'; img-src data:; base-uri 'none'; form-action 'self'; frame-ancestors 'none'")
@@ -125,7 +126,6 @@ func (h *Handler) fillPlain(ctx context.Context, v *plainView) error {
 	if err := h.render(ctx, c, &q, now); err != nil {
 		return err
 	}
-	h.Shown.Add(1)
 	v.Asked, v.Known, v.Colour, v.Word = true, c.known(), c.Verdict.Colour.String(), string(c.Rules.AppendWord(nil, &c.Verdict, colour.ZH))
 	v.At, v.Ends = civilTime(now), civilTime(1000*c.online.expires)
 	if v.Known && !v.Why {

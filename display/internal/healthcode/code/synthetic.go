@@ -1,9 +1,23 @@
 package code
 
-import "qianma/cluster/synthetic"
+import (
+	"net/http"
+	"strings"
+
+	"qianma/cluster/identity"
+	"qianma/cluster/synthetic"
+)
+
+// countShown adds a code to the official count, unless a probe, a drill or a load test asked for it.
+// The load generator's people may have no record yet, so only its requests identify them.
+func (h *Handler) countShown(r *http.Request, p identity.Person) {
+	if !synthetic.IsPerson(p) && !strings.HasSuffix(r.UserAgent(), synthetic.UserAgent) {
+		h.Shown.Add(1)
+	}
+}
 
 // IsSynthetic reports whether the person was invented by a drill, a load test or a sample day.
-// A pseudonym does not show that, so the records do: home, tubes, doses and restricting offices.
+// The hash of a document does not show that, so the records do: home, tubes, doses and restricting offices.
 // One real record makes the person real, so nobody can be hidden by adding a synthetic record.
 func (c *Evaluation) IsSynthetic(home string) bool {
 	if home != "" && !synthetic.IsDivision(home) {

@@ -137,6 +137,9 @@ func (h *Handler) application(req *office.Request, in *application, person ident
 	if name == "" || len(name) > rest.MaxName || len(phone) > rest.MaxPhone {
 		return office.Refused(rest.Explain(rest.CodeNameOrPhone))
 	}
+	if bad := req.CheckSynthetic(person, in.Document, in.Division); bad != nil {
+		return office.Refused(bad)
+	}
 	f := &displaypb.CitizenApplied{
 		Person: displaypb.Person(person), At: at, DocumentKind: string(in.Document.Kind), Division: in.Division,
 		Doubtful: flags&identity.CheckDigit != 0,

@@ -66,6 +66,10 @@ func (h *Handler) join(req *office.Request, in *pair) error {
 	if err != nil {
 		return err
 	}
+	if req.IsSynthetic(identity.Person(one), in.Document) != req.IsSynthetic(identity.Person(other), in.Other.Document) {
+		return rest.Invalid("one document belongs to an invented person of a drill; nothing was done",
+			"check the numbers: no real resident number begins with 5298; have the site correct a mistyped swab")
+	}
 	f := &displaypb.Joined{
 		Person: one, Other: other, Evidence: in.Evidence, Operator: in.Operator, Approver: in.Approver, Source: in.Source, At: rest.TimeOr(in.At, req.At),
 		Owned: min(h.Version(h.ShardOf(identity.Person(one))), h.Version(h.ShardOf(identity.Person(other)))) >= versionMarks,
@@ -80,6 +84,7 @@ func (h *Handler) join(req *office.Request, in *pair) error {
 }
 
 // Recheck is an office.Check: a join that was proposed twice, approved once and parted would join nothing.
+// It also refuses a join that would carry a drill's restriction over to a real person.
 func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 	for _, fact := range facts {
 		f, ok := fact.(*displaypb.Joined)
@@ -89,6 +94,9 @@ func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 		id := stored.JoinID(*f, displaypb.ID{})
 		if slices.ContainsFunc(snap.StateOf(identity.Person(f.Person)).Joins, func(j rules.Join) bool { return j.ID == id && j.Parted }) {
 			return office.Outdated("the same join was approved and parted")
+		}
+		if snap.IsSynthetic(identity.Person(f.Person), nil) != snap.IsSynthetic(identity.Person(f.Other), nil) {
+			return office.Outdated("one document has turned out to belong to an invented person of a drill")
 		}
 	}
 	return nil

@@ -25,6 +25,9 @@ func (h *Handler) Found(req *office.Request, in *listrow.Input, l *rules.List, s
 	if bad != nil {
 		return out, bad
 	}
+	if bad = req.CheckSynthetic(person, in.Document, in.Division); bad != nil {
+		return out, bad
+	}
 	var first []office.Row
 	err = h.roster.Each(req.Context, slices.Values([]identity.Person{person}), func(rec *roster.Record) bool {
 		table, given := editions.TableOf(req.Snapshot, rec, req.Visit.Enforced()), *f

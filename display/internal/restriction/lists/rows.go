@@ -278,6 +278,9 @@ func (b *batch) parse(d *draft) *problem.Problem {
 	if d.fact, _, d.flags, bad = restrictions.Parse(b.snap, &in.Input); bad != nil {
 		return bad
 	}
+	if bad = b.snap.CheckSynthetic(identity.Person(d.fact.Person), in.Document, l.Opened.Source, in.Division); bad != nil {
+		return bad
+	}
 	if d.others, bad = in.Others(); bad != nil {
 		return bad
 	}

@@ -55,6 +55,9 @@ func Parse(snap *office.Snapshot, in *Input) (f *displaypb.Restricted, person id
 	if person, flags, bad = snap.Office.Identify(&in.Who); bad != nil {
 		return nil, person, 0, bad
 	}
+	if bad = snap.CheckSynthetic(person, in.Document, in.Source, in.Scope); bad != nil {
+		return nil, person, 0, bad
+	}
 	cause, ok := displaypb.ParseCause(in.Reason)
 	if !ok {
 		return nil, person, 0, rest.Explain(rules.CodeCause)

@@ -1,0 +1,47 @@
+package office
+
+import (
+	"slices"
+
+	"qianma/cluster/identity"
+	"qianma/cluster/problem"
+	"qianma/cluster/synthetic"
+	"qianma/display/displaypb"
+	"qianma/display/internal/service/rest"
+	"qianma/display/rules"
+)
+
+var errSyntheticDivision = problem.New(rest.CodeDivisionUnknown, "divisions 5298xx are reserved for the invented people of drills; nothing was done",
+	"name a real office and county; in a drill, name the person by a resident number that begins with 5298")
+
+// CheckSynthetic refuses to put a real person under a synthetic office or county, where lists, tasks
+// and public counts would omit the person. doc is the document that the request named, if any.
+func (s *Snapshot) CheckSynthetic(p identity.Person, doc *identity.Document, divisions ...string) *problem.Problem {
+	if !slices.ContainsFunc(divisions, synthetic.IsDivision) {
+		return nil
+	}
+	isReal := func(linked identity.Person) bool { return !s.IsSynthetic(linked, nil) }
+	if !s.IsSynthetic(p, doc) || slices.ContainsFunc(s.Documents(p)[1:], isReal) {
+		return errSyntheticDivision
+	}
+	return nil
+}
+
+// IsSynthetic reports whether a person is provably invented: the pseudonym or the resident number is
+// in the reserved range. If doc is nil, the stored number is used.
+func (s *Snapshot) IsSynthetic(p identity.Person, doc *identity.Document) bool {
+	if synthetic.IsPerson(p) {
+		return true
+	}
+	if doc == nil {
+		v, err := s.ViewOf(p)
+		if err != nil {
+			s.Tx.Fail(err)
+			return false
+		}
+		kind, _, _, _ := rules.DocumentOf(v, displaypb.Person(p))
+		doc = &identity.Document{Kind: identity.Kind(kind), Number: s.Office.Holder(v, displaypb.Person(p)).Number}
+	}
+	normal, _, err := doc.Normalize()
+	return err == nil && normal.Kind == identity.Resident && synthetic.IsDivision(normal.Number)
+}

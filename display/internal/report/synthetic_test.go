@@ -1,0 +1,72 @@
+package report_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"qianma/cluster/access"
+	"qianma/cluster/identity"
+	"qianma/cluster/synthetic"
+	. "qianma/display/internal/displaytest"
+)
+
+const inventedNumber = "529801199001010018"
+
+var provinceOfficer, provinceApprover = Caller("zhao", "", access.Officer), Caller("qian", "", access.Approver)
+
+func restrictionBy(source, who string) string {
+	return fmt.Sprintf(`{%s,"reason":"confirmed","evidence":"case 7","source":%q}`, who, source)
+}
+
+// Goal: reports omit synthetic offices and counties, so no real person may come under them.
+// Method: the province's officer tries each way with real people, and then with invented people.
+func TestSyntheticDivisionsTakeNoRealPerson(t *testing.T) {
+	const refused, accepted = "reserved for the invented people", `"rejected":0`
+	g := NewEnforced(t)
+	openList := func(source string) string {
+		_, _, head := g.As(provinceOfficer, "POST", "/v1/lists", fmt.Sprintf(`{"source":%q,"reference":"G1","reason":"confirmed","title":"case 7"}`, source))
+		return strings.TrimPrefix(head.Get("Location"), "/v1/lists/")
+	}
+	hiddenList, realList := openList(synthetic.Prefecture), openList("520000")
+	for _, c := range []struct{ who, want string }{
+		{`"document":` + Resident(NumberHere), refused},
+		{fmt.Sprintf(`"person":%q`, g.PersonOf(NumberHere)), refused},
+		{`"document":{"kind":"passport","country":"USA","number":"529801123"}`, refused},
+		{`"document":` + Resident(inventedNumber), accepted},
+		{fmt.Sprintf(`"person":%q`, g.PersonOf(inventedNumber)), accepted}, // the number is stored by now
+		{fmt.Sprintf(`"person":%q`, identity.Person(synthetic.Person(1))), accepted},
+	} {
+		g.Answers(provinceOfficer, "/v1/restrictions", restrictionBy(synthetic.County, c.who), c.want)
+		g.Answers(provinceOfficer, "/v1/lists/rows/batch", fmt.Sprintf(`{"rows":[{%s,"list":%q}]}`, c.who, hiddenList), c.want)
+		g.Answers(provinceOfficer, "/v1/lists/rows/batch", fmt.Sprintf(`{"rows":[{%s,"list":%q,"division":%q}]}`, c.who, realList, synthetic.County), c.want)
+	}
+	g.Answers(provinceOfficer, "/v1/measures", fmt.Sprintf(`{"document":%s,"source":%q}`, Resident(NumberHere), synthetic.County), refused)
+	g.Answers(provinceOfficer, "/v1/citizens", ApplicationJSON(NumberHere, synthetic.County), refused)
+}
+
+// Goal: a join does not carry a synthetic office's restriction over to a real person.
+// Method: the restriction comes before the join, while the join waits, and after it. The join names
+// pseudonyms, which do not show that a number is invented.
+func TestAJoinCarriesNoSyntheticRestriction(t *testing.T) {
+	const refused = "invented"
+	restriction := restrictionBy(synthetic.County, `"document":`+Resident(inventedNumber))
+	for _, when := range []string{"before", "meanwhile", "after"} {
+		t.Run(when, func(t *testing.T) {
+			g := NewEnforced(t)
+			join := fmt.Sprintf(`{"person":%q,"other":{"person":%q},"evidence":"renewed","source":"520000"}`, g.PersonOf(NumberHere), g.PersonOf(inventedNumber))
+			switch when {
+			case "before":
+				g.ProposeAs(provinceOfficer, "/v1/restrictions", restriction)
+				g.Answers(provinceOfficer, "/v1/joins", join, refused)
+			case "meanwhile":
+				proposal := g.ProposeAs(provinceOfficer, "/v1/joins", join)
+				g.ProposeAs(provinceOfficer, "/v1/restrictions", restriction)
+				g.Answers(provinceApprover, "/v1/approvals", fmt.Sprintf(`{"proposal":%q}`, proposal), refused)
+			case "after":
+				g.MustDecide(provinceApprover, g.ProposeAs(provinceOfficer, "/v1/joins", join), false)
+				g.Answers(provinceOfficer, "/v1/restrictions", restriction, refused)
+			}
+		})
+	}
+}
