@@ -4,8 +4,9 @@ package probe
 
 import (
 	"context"
-	"crypto/rand"
 	"errors"
+	"fmt"
+	"math/rand/v2"
 	"time"
 
 	"qianma/cluster/access"
@@ -45,11 +46,8 @@ type Code struct {
 // IsCurrent reports whether a middle store supplied the code's tests.
 func (c Code) IsCurrent() bool { return c.Data.Source != "none" && c.Data.Source != "last_known" }
 
-// NewPerson returns a random pseudonym, which is that of no document.
-func NewPerson() (p identity.Person) {
-	rand.Read(p[:])
-	return p
-}
+// NewPerson returns a random reserved pseudonym.
+func NewPerson() identity.Person { return synthetic.Person(rand.Uint64()) }
 
 // CodeURLs are where a carrier serves codes, in the order in which phones ask: displays last.
 func CodeURLs(p *province.Province, carrier string) (urls []string) {
@@ -79,8 +77,9 @@ func run(ctx context.Context, p *province.Province, carrier string) Result {
 		r.Failed, r.Error = step, err.Error()
 		return r
 	}
-	phone, sender := Phone(p, carrier, CodeURLs(p, carrier)), p.API(carrier, requestMax)
-	person, tube := NewPerson(), synthetic.LabelPrefix+"P"+rand.Text()[:15]
+	phone := Phone(p, carrier, CodeURLs(p, carrier))
+	booth, lab := p.API(carrier, requestMax, access.Booth), p.API(carrier, requestMax, access.Lab)
+	person, tube := NewPerson(), fmt.Sprintf("%sP%015X", synthetic.LabelPrefix, rand.Uint64N(1<<60))
 
 	// The code comes first, so that a display has a cached answer that the result must replace.
 	code, err := AskCode(ctx, phone, person)
@@ -94,12 +93,12 @@ func run(ctx context.Context, p *province.Province, carrier string) Result {
 
 	ago := func(d time.Duration) string { return r.At.Add(-d).Format(time.RFC3339) }
 	swab := map[string]string{"tube": tube, "pool": "1", "site": synthetic.County + "-probe", "person": person.String(), "sampled_at": ago(time.Hour), "operator": "qianma-probe"}
-	if _, err := sender.Do(ctx, client.Request{Subsystem: catalog.Nucleic, Path: "/v1/registrations?ack=committed", Body: swab}); err != nil {
+	if _, err := booth.Do(ctx, client.Request{Subsystem: catalog.Nucleic, Path: "/v1/registrations?ack=committed", Body: swab}); err != nil {
 		return fail("swab", err)
 	}
 	reported := time.Now()
 	result := map[string]string{"tube": tube, "lab": "lab-" + synthetic.Prefecture, "outcome": "negative", "tested_at": ago(time.Minute), "reported_at": ago(time.Minute), "operator": "qianma-probe"}
-	if _, err := sender.Do(ctx, client.Request{Subsystem: catalog.Nucleic, Path: "/v1/results?ack=committed", Body: result}); err != nil {
+	if _, err := lab.Do(ctx, client.Request{Subsystem: catalog.Nucleic, Path: "/v1/results?ack=committed", Body: result}); err != nil {
 		return fail("result", err)
 	}
 	for {

@@ -2,20 +2,28 @@ package probe
 
 import (
 	"context"
+	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
 
+	"qianma/cluster/access"
 	"qianma/cluster/synthetic"
 	"qianma/services/qianma/internal/province"
 )
 
+// Method: a fake carrier refuses one step. Like a deployed carrier, it checks roles and has a proxy's path prefix.
 func TestTheProbeNamesTheStepThatFailed(t *testing.T) {
 	steps := map[string]string{"/v1/code": "code", "/v1/registrations": "swab", "/v1/results": "result"}
+	passes := &access.Passes{Data: t.TempDir()}
+	tokens := map[string]string{"code": writeToken(t, passes.Data, access.Citizen), "swab": writeToken(t, passes.Data, access.Booth), "result": writeToken(t, passes.Data, access.Lab)}
 	for _, broken := range []string{"", "code", "swab", "result", "delivery"} {
 		ctx, giveUp := context.WithCancel(t.Context())
 		var reported atomic.Bool
@@ -24,8 +32,8 @@ func TestTheProbeNamesTheStepThatFailed(t *testing.T) {
 			if json.NewDecoder(r.Body).Decode(&row) == nil && !synthetic.IsLabel(row.Tube) {
 				t.Errorf("tube %s may be real", row.Tube)
 			}
-			switch step := steps[r.URL.Path]; {
-			case step == broken:
+			switch step := steps[strings.TrimPrefix(r.URL.Path, "/process")]; {
+			case step == broken, r.Header.Get("Authorization") != "Bearer "+tokens[step]:
 				http.Error(w, `{"error":{"code":"invalid","message":"no"}}`, http.StatusUnprocessableEntity)
 			case !reported.Load():
 				reported.Store(step == "result")
@@ -36,7 +44,8 @@ func TestTheProbeNamesTheStepThatFailed(t *testing.T) {
 				fmt.Fprint(w, `{"nucleic":{"status":"negative"}}`)
 			}
 		}))
-		r := run(ctx, &province.Province{Carriers: map[string]map[string][]string{"unicom": {"display": {server.URL}, "nucleic": {server.URL}}}}, "unicom")
+		public := []string{server.URL + "/process"}
+		r := run(ctx, &province.Province{Passes: passes, Carriers: map[string]map[string][]string{"unicom": {"display": public, "nucleic": public}}}, "unicom")
 		succeeded := strings.Contains(metrics("p", []Result{r}), `qianma_probe_success{province="p",carrier="unicom"} 1`)
 		if r.Failed != broken || succeeded != (broken == "") {
 			t.Errorf("with %q broken: %v", broken, r)
@@ -44,4 +53,33 @@ func TestTheProbeNamesTheStepThatFailed(t *testing.T) {
 		giveUp()
 		server.Close()
 	}
+}
+
+// Goal: the probe.json of release 0.4 is read whole, and is still what a probe writes.
+func TestTheStoredResultsOpen(t *testing.T) {
+	const sample = "testdata/0.4"
+	results := Last(sample)
+	want := "[unicom: code in 13 ms, result on the code after 0.3 s mobile: code failed: unavailable: the node does not answer]"
+	if got := fmt.Sprint(results); got != want {
+		t.Fatalf("read %s", got)
+	}
+	c := Command{Data: t.TempDir()}
+	if err := c.save("guizhou", results); err != nil {
+		t.Fatal(err)
+	}
+	stored, _ := os.ReadFile(lastFile(sample))
+	if written, err := os.ReadFile(lastFile(c.Data)); string(written) != string(stored) {
+		t.Errorf("wrote %s (%v), want %s", written, err, stored)
+	}
+}
+
+// writeToken stores an unsigned access token for a role, and returns it.
+func writeToken(t *testing.T, data string, role access.Role) string {
+	encode := func(s string) string { return base64.RawURLEncoding.EncodeToString([]byte(s)) }
+	token := encode(`{"alg":"EdDSA"}`) + "." + encode(`{"exp":9999999999}`) + "." + encode(role.String())
+	file := access.PassFile(data, role)
+	if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o700), os.WriteFile(file, []byte(token), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	return token
 }
