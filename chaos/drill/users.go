@@ -23,7 +23,12 @@ const (
 )
 
 // codeCounts counts requests for codes.
-type codeCounts struct{ all, failed, slow float64 }
+type codeCounts struct {
+	all, failed, slow float64
+
+	declined   float64 // of all: a code server's 503, after which the proxy asks a display
+	atDisplays float64 // of all
+}
 
 // protectUsers calls abort when codes miss their objectives on a deployed province. The function
 // that it returns ends the watch, and says why abort was called.
@@ -67,7 +72,7 @@ func (r *run) countCodes(ctx context.Context) map[string]codeCounts {
 			if metrics, err := r.w.Text(ctx, p.Name, "/metrics"); err == nil {
 				mu.Lock()
 				defer mu.Unlock()
-				counts[p.Name] = parseCodeCounts(string(metrics))
+				counts[p.Name] = parseCodeCounts(p.Subsystem, string(metrics))
 			}
 		})
 	}
@@ -75,7 +80,8 @@ func (r *run) countCodes(ctx context.Context) map[string]codeCounts {
 	return counts
 }
 
-func parseCodeCounts(metrics string) (c codeCounts) {
+func parseCodeCounts(subsystem, metrics string) (c codeCounts) {
+	isDisplay := subsystem == catalog.Display
 	for line := range strings.Lines(metrics) {
 		series, text, _ := strings.Cut(line, "} ")
 		name, labels, _ := strings.Cut(series, "{")
@@ -83,11 +89,14 @@ func parseCodeCounts(metrics string) (c codeCounts) {
 		value, err := strconv.ParseFloat(strings.TrimSpace(text), 64)
 		switch {
 		case err != nil:
-		case name == "qianma_display_answers_total" && has(`source="none"`):
-			c.failed += value // answered, but without the tests
+		case name == "qianma_display_answers_total" && has(`source="none"`) && isDisplay:
+			c.failed += value // answered, but without the tests; a code server declines instead
 		case !has(`pattern="GET /v1/code"`) && !has(`pattern="GET /v1/opening"`):
 		case name == "qianma_http_requests_total":
-			if c.all += value; has(`status="5`) || has(`status="429"`) {
+			c.all += value
+			if has(`status="503"`) && !isDisplay {
+				c.declined += value
+			} else if has(`status="5`) || has(`status="429"`) {
 				c.failed += value
 			}
 		case has(`le="+Inf"`):
@@ -95,6 +104,9 @@ func parseCodeCounts(metrics string) (c codeCounts) {
 		case has(`le="1"`):
 			c.slow -= value
 		}
+	}
+	if isDisplay {
+		c.atDisplays = c.all
 	}
 	return c
 }
@@ -114,13 +126,20 @@ func (w *codeWindow) add(counts map[string]codeCounts) error {
 			before = codeCounts{}
 		}
 		if w.last[name] = now; seen {
-			sample.add(codeCounts{now.all - before.all, now.failed - before.failed, now.slow - before.slow})
+			sample.add(now.since(before))
 		}
 	}
 	w.samples = append(w.samples[max(0, len(w.samples)+1-windowSamples):], sample)
 	for _, s := range w.samples {
 		sum.add(s)
 	}
+	// A declined request counts once, at its display. It has failed if no display answers.
+	if sum.atDisplays > 0 {
+		sum.all -= sum.declined
+	} else {
+		sum.failed += sum.declined
+	}
+
 	const stopped = "stopped to protect users: "
 	switch {
 	case sum.failed >= badCodesMin && sum.failed > failedShareMax*sum.all:
@@ -137,4 +156,13 @@ func (c *codeCounts) add(more codeCounts) {
 	c.all += more.all
 	c.failed += more.failed
 	c.slow += more.slow
+	c.declined += more.declined
+	c.atDisplays += more.atDisplays
+}
+
+func (c *codeCounts) since(before codeCounts) codeCounts {
+	return codeCounts{
+		all: c.all - before.all, failed: c.failed - before.failed, slow: c.slow - before.slow,
+		declined: c.declined - before.declined, atDisplays: c.atDisplays - before.atDisplays,
+	}
 }

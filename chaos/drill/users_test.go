@@ -4,17 +4,25 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"qianma/cluster/catalog"
 )
 
 func TestADrillStopsWhenCodesSuffer(t *testing.T) {
 	display := func(good, failed, slow int) map[string]codeCounts {
-		return map[string]codeCounts{"display": parseCodeCounts(fmt.Sprintf(`qianma_http_requests_total{pattern="GET /v1/code",status="200"} %d
+		return map[string]codeCounts{"display": parseCodeCounts(catalog.Display, fmt.Sprintf(`qianma_http_requests_total{pattern="GET /v1/code",status="200"} %d
 qianma_http_requests_total{pattern="GET /v1/code",status="429"} %d
 qianma_http_requests_total{pattern="GET /v1/figures",status="503"} %[1]d
 qianma_http_seconds_bucket{pattern="GET /v1/code",le="1"} %[3]d
 qianma_http_seconds_bucket{pattern="GET /v1/code",le="10"} %[4]d
 qianma_http_seconds_bucket{pattern="GET /v1/code",le="+Inf"} %[4]d
 `, good, failed, good+failed-slow, good+failed))}
+	}
+	declining := func(n int, counts map[string]codeCounts) map[string]codeCounts {
+		counts["codeserver"] = parseCodeCounts(catalog.CodeServer, fmt.Sprintf(`qianma_http_requests_total{pattern="GET /v1/code",status="503"} %d
+qianma_display_answers_total{source="none"} %[1]d
+`, n))
+		return counts
 	}
 	for _, c := range []struct {
 		name, want string
@@ -24,9 +32,12 @@ qianma_http_seconds_bucket{pattern="GET /v1/code",le="+Inf"} %[4]d
 		{"a restart", "<nil>", display(100, 0, 0)},
 		{"failures", "50 of 1050 codes failed", display(2000, 550, 500)},
 		{"slow codes", "300 of 1000 codes took", display(2000, 500, 800)},
+		{"a display takes over from a code server", "<nil>", declining(400, display(1400, 500, 500))},
+		{"it sheds what it takes over", "100 of 400 codes failed", declining(400, display(1300, 600, 500))},
+		{"no display takes over", "400 of 400 codes failed", declining(400, display(1000, 500, 500))},
 		{"no display answers", "no code was served", nil},
 	} {
-		w := codeWindow{last: display(1000, 500, 500)}
+		w := codeWindow{last: declining(0, display(1000, 500, 500))}
 		var harm error
 		for range windowSamples {
 			harm = w.add(c.now)

@@ -130,9 +130,11 @@ func (r *Report) Judge() {
 		}
 	}
 	broken := len(r.Why) > 0
+	if r.Verdict == Refused || r.Verdict == Aborted {
+		return // no objective was measured
+	}
 	r.objectives()
 	switch {
-	case r.Verdict == Refused || r.Verdict == Aborted:
 	case !r.UndoVerified:
 		r.Verdict = Stuck
 		r.Why = append(r.Why, "a fault could not be shown to be gone")

@@ -269,10 +269,13 @@ groups:
   # a slow burn (6 times) 5% in six hours. The short window ends an alert soon after its cause.
   - name: qianma-objectives
     rules:
+      # After a code server's 503 the proxy asks a display, and the request counts there.
+      - record: process:codes:rate2m
+        expr: 'rate(qianma_http_requests_total{pattern=~"GET /v1/(code|opening)"}[2m]) unless rate(qianma_http_requests_total{subsystem="codeserver", status="503"}[2m])'
       - record: carrier:codes:rate2m
-        expr: 'sum by (carrier) (rate(qianma_http_requests_total{pattern=~"GET /v1/(code|opening)"}[2m]))'
+        expr: 'sum by (carrier) (process:codes:rate2m)'
       - record: carrier:codes_failed:rate2m
-        expr: 'sum by (carrier) (rate(qianma_http_requests_total{pattern=~"GET /v1/(code|opening)", status=~"5..|429"}[2m]) or rate(qianma_display_answers_total{source="none"}[2m])) or 0 * carrier:codes:rate2m'
+        expr: 'sum by (carrier) (process:codes:rate2m{status=~"5..|429"} or rate(qianma_display_answers_total{source="none", subsystem!="codeserver"}[2m])) or 0 * carrier:codes:rate2m'
       - record: carrier:codes_slow:rate2m
         expr: 'sum by (carrier) (rate(qianma_http_seconds_bucket{pattern=~"GET /v1/(code|opening)", le="+Inf"}[2m])) - sum by (carrier) (rate(qianma_http_seconds_bucket{pattern=~"GET /v1/(code|opening)", le=~"1|1[.]0"}[2m]))'
       - record: carrier:results_late:bool

@@ -7,6 +7,8 @@ tests:
     input_series:
       - {series: 'qianma_http_requests_total{carrier="unicom", pattern="GET /v1/code", status="200"}', values: '0+10000x90'}
       - {series: 'qianma_http_requests_total{carrier="unicom", pattern="GET /v1/code", status="503"}', values: '0+5x90'}
+      - {series: 'qianma_http_requests_total{carrier="unicom", pattern="GET /v1/code", status="503", subsystem="codeserver"}', values: '0+3000x90'}
+      - {series: 'qianma_display_answers_total{carrier="unicom", source="none", subsystem="codeserver"}', values: '0+3000x90'}
       - {series: 'qianma_http_requests_total{carrier="unicom", pattern="GET /v1/code", status="401"}', values: '0+900x90'}
       - {series: 'qianma_http_seconds_bucket{carrier="unicom", pattern="GET /v1/code", le="1"}', values: '0+9950x90'}
       - {series: 'qianma_http_seconds_bucket{carrier="unicom", pattern="GET /v1/code", le="+Inf"}', values: '0+10000x90'}
