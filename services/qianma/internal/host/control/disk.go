@@ -14,7 +14,8 @@ func DiskOf(dir string) Disk {
 	if unix.Statfs(dir, &fs) != nil {
 		return Disk{}
 	}
-	return Disk{Free: fs.Bavail * uint64(fs.Bsize), Size: fs.Blocks * uint64(fs.Bsize)}
+	reserved := fs.Bfree - fs.Bavail // df and doctor leave these blocks out too
+	return Disk{Free: fs.Bavail * uint64(fs.Bsize), Size: (fs.Blocks - reserved) * uint64(fs.Bsize)}
 }
 
 // IsFull reports whether less than 1% is free.

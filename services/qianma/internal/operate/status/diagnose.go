@@ -27,7 +27,7 @@ const (
 var runbooks = map[string]string{
 	"no_codes":     "docs/incidents/carrier-down.md",
 	"carrier_down": "docs/incidents/carrier-down.md",
-	"probe_failed": "docs/incidents/carrier-down.md",
+	"probe_failed": "docs/incidents/probe-failed.md",
 	"disk_full":    "docs/incidents/disk-full.md",
 	"quorum_lost":  "docs/incidents/quorum-lost.md",
 	"partition":    "docs/incidents/partition.md",
@@ -76,6 +76,9 @@ func (o *Overview) diagnose() {
 	if len(o.Problems) == 0 && !o.Healthy {
 		o.diagnoseReplication()
 	}
+	for _, s := range up { // last, because any problem above can fail the probe
+		o.diagnoseProbe(s.Carrier)
+	}
 }
 
 func (o *Overview) diagnoseDisks() {
@@ -96,8 +99,7 @@ func (o *Overview) diagnoseQuorums(carrier string) {
 	for _, g := range o.Groups {
 		if g.Carrier == carrier && g.Spare() < 0 && !slices.Contains(told, g.Subsystem) {
 			told = append(told, g.Subsystem)
-			answering := slices.DeleteFunc(slices.Clone(g.Voters), func(name string) bool { return !o.Find(name).Answers })
-			o.report("quorum_lost", "quorum lost: %s has no majority; %d of %d voters answer", &g, len(answering), len(g.Voters))
+			o.report("quorum_lost", "quorum lost: %s has no majority; %d of %d voters answer", &g, o.answering(g), len(g.Voters))
 		}
 	}
 }
@@ -132,8 +134,11 @@ func (o *Overview) diagnoseCodes(s Service) {
 		o.Healthy = false
 		o.report("old_data", "displays at %s reach no middle store: codes use old data or none", s.Carrier)
 	}
+}
+
+func (o *Overview) diagnoseProbe(carrier string) {
 	for _, r := range o.Probe {
-		if r.Carrier == s.Carrier && r.Failed != "" && o.At.Sub(r.At) < probeFresh {
+		if r.Carrier == carrier && r.Failed != "" && o.At.Sub(r.At) < probeFresh {
 			o.report("probe_failed", "the last probe of %s", r)
 		}
 	}
@@ -148,6 +153,7 @@ func (o *Overview) diagnoseProcesses(carrier string) {
 			case m.Carrier != carrier || p.Ready:
 			case p.State == string(control.Unreached):
 				hosts = append(hosts, m.Name)
+			case p.Answers && o.lacksQuorum(name): // quorum_lost has said why
 			case p.State != string(control.Stopped):
 				unready = append(unready, p)
 			}
@@ -160,6 +166,23 @@ func (o *Overview) diagnoseProcesses(carrier string) {
 	for _, p := range unready {
 		o.report("not_ready", "%s is %s: %s", p.Name, state(plain, *p), cmp.Or(note(plain, *p), "see qianma logs "+p.Name))
 	}
+}
+
+// lacksQuorum reports whether a process votes in a group of which no majority answers.
+func (o *Overview) lacksQuorum(name string) bool {
+	return slices.ContainsFunc(o.Groups, func(g Group) bool {
+		return slices.Contains(g.Voters, name) && o.answering(g) <= len(g.Voters)/2
+	})
+}
+
+// answering counts the voters of a group that answer.
+func (o *Overview) answering(g Group) (n int) {
+	for _, name := range g.Voters {
+		if o.Find(name).Answers {
+			n++
+		}
+	}
+	return n
 }
 
 func (o *Overview) diagnoseReplication() {

@@ -83,7 +83,7 @@ func Survey(ctx context.Context, p *province.Province, r Report) Overview {
 	for i := range o.Service {
 		for k, process := range r.Processes {
 			if process.Carrier == o.Service[i].Carrier && catalog.Of(process.Subsystem).SignsTokens {
-				o.Service[i].addTraffic(monitors[k])
+				o.Service[i].addTraffic(process.Subsystem, monitors[k])
 			}
 		}
 		o.Service[i].rateTraffic()
@@ -136,8 +136,11 @@ func checkService(ctx context.Context, p *province.Province, r Report, carrier s
 	return s
 }
 
-func (s *Service) addTraffic(m monitor.Report) {
+func (s *Service) addTraffic(subsystem string, m monitor.Report) {
 	for _, point := range m.Traffic {
+		if subsystem == catalog.CodeServer { // a display takes over after a 503, and counts the request
+			point.Requests, point.Failed = point.Requests-point.Failed, 0
+		}
 		s.Requests += point.Requests
 		s.Failed += point.Failed + point.Refused
 		for i, n := range point.Latency {

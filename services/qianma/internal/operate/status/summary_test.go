@@ -10,6 +10,7 @@ import (
 	"qianma/cluster/monitor"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/host/control"
+	"qianma/services/qianma/internal/operate/probe"
 )
 
 func sixHosts() *Overview {
@@ -48,7 +49,7 @@ func TestTheFirstScreenNamesTheCause(t *testing.T) {
 		"partition":                                 func(o *Overview) { o.Service[0].otherAge, o.Service[1].otherAge = time.Minute, time.Minute },
 		"no code is served":                         func(o *Overview) { o.Service[0].Codes, o.Service[1].Codes = codesDown, codesDown },
 		"codes at unicom are slow": func(o *Overview) {
-			o.Service[0].addTraffic(monitor.Report{Bounds: []float64{1, 3}, Traffic: []monitor.Point{{Requests: 100, Latency: []uint64{80, 10, 10}}}})
+			o.Service[0].addTraffic("display", monitor.Report{Bounds: []float64{1, 3}, Traffic: []monitor.Point{{Requests: 100, Latency: []uint64{80, 10, 10}}}})
 			o.Service[0].rateTraffic()
 		},
 	} {
@@ -64,6 +65,25 @@ func TestTheFirstScreenNamesTheCause(t *testing.T) {
 	o := sixHosts()
 	if o.diagnose(); len(o.Problems) > 0 || !o.Healthy {
 		t.Errorf("a healthy province has %v", o.Problems)
+	}
+}
+
+// Goal: the effects of an incident do not push its causes off the first screen.
+func TestCausesComeBeforeEffects(t *testing.T) {
+	o := sixHosts()
+	o.lose("u2", "u3")
+	o.Find("unicom-nucleic-1").Ready = false
+	o.Probe = []probe.Result{{Carrier: "unicom", At: o.At, Failed: "swab"}}
+	o.Service[0].addTraffic("codeserver", monitor.Report{Traffic: []monitor.Point{{Requests: 100, Failed: 50}}})
+	o.Service[0].rateTraffic()
+	o.Groups = o.ByShard()
+	o.diagnose()
+	var codes []string
+	for _, p := range o.Problems {
+		codes = append(codes, p.Code)
+	}
+	if want := []string{"quorum_lost", "host_down", "probe_failed"}; !slices.Equal(slices.Compact(codes), want) {
+		t.Errorf("the problems are %v, want %v", o.Problems, want)
 	}
 }
 
