@@ -199,7 +199,8 @@ func gather(ctx context.Context, p *province.Province, timeout time.Duration) Re
 	r := Report{Province: p.Name, Data: p.Data, At: time.Now()}
 	r.list(p)
 	r.supervised(ctx, p, timeout)
-	client := p.Client(&http.Transport{DisableKeepAlives: true})
+	client := p.Client(&http.Transport{IdleConnTimeout: timeout}) // one TLS handshake with each process, which may be short of CPU
+	defer client.CloseIdleConnections()
 	client.Timeout = timeout
 	turn := make(chan struct{}, askAtOnce)
 	var wg sync.WaitGroup
