@@ -51,7 +51,7 @@ func ScannedAgain(it Iterator, person, tube []byte, sampledAt int64) bool {
 		key, registered := bytes.CutPrefix(it.Key(), prefix)
 		rest := row(key)
 		at, revision, _ := rest.newest(), rest.uint32(), rest.byte()
-		if !registered || !bytes.Equal(rest, tube) || max(at-sampledAt, sampledAt-at) >= nucleicpb.Apart.Milliseconds() {
+		if !registered || !bytes.Equal(rest, tube) || nucleicpb.AtLeastApart(at, sampledAt) {
 			continue
 		}
 		if seen[revision] {

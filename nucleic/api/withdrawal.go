@@ -39,7 +39,7 @@ func (a *API) dateWithdrawals(s *space, rows []row) {
 func dateBefore(w *nucleicpb.Resulted, reports []*nucleicpb.Resulted) bool {
 	said := w.ReportedAt
 	for _, r := range reports {
-		otherTest := w.TestedAt != 0 && max(w.TestedAt-r.TestedAt, r.TestedAt-w.TestedAt) > nucleicpb.Apart.Milliseconds()
+		otherTest := w.TestedAt != 0 && nucleicpb.MoreThanApart(w.TestedAt, r.TestedAt)
 		if !otherTest && (w.ReportedAt == 0 || w.ReportedAt >= r.ReportedAt) {
 			w.ReportedAt = r.ReportedAt - 1
 		}

@@ -100,9 +100,16 @@ func (l *Label) VoidedAt(person []byte, sampledAt int64) (revision uint32) {
 	return revision
 }
 
-// Near reports whether the swab is a person's, and less than Apart from a time. Nameless ones are told apart by their time alone.
+// Near reports whether the swab is the person's, and less than Apart from a time. A nameless swab
+// must have exactly that time, since nothing else identifies it.
 func (m *Registered) Near(person []byte, at int64) bool {
-	return bytes.Equal(m.Person, person) && (m.SampledAt == at || !IsNameless(person) && max(m.SampledAt-at, at-m.SampledAt) < Apart.Milliseconds())
+	if !bytes.Equal(m.Person, person) {
+		return false
+	}
+	if IsNameless(person) {
+		return m.SampledAt == at
+	}
+	return !AtLeastApart(m.SampledAt, at)
 }
 
 // Settle works out which swabs are void, and the uses. It may be called again after Add.
@@ -286,8 +293,12 @@ func (l *Label) Orphans(void *Specimen) bool {
 	return slices.ContainsFunc(l.tests, func(t labelTest) bool {
 		return slices.ContainsFunc(l.Standing(&t.found[0]), func(r Resulted) bool {
 			k := claimant(t.uses, &r)
-			return r.Outcome == OutcomePositive && !Stale(void.SampledAt, r.TestedAt) && UseAt(t.uses, void.SampledAt) == k &&
-				!slices.ContainsFunc(l.Swabs, func(s Specimen) bool { return !s.Void && k >= 0 && UseAt(t.uses, s.SampledAt) == k })
+			fitsVoidSwab := !Stale(void.SampledAt, r.TestedAt) && UseAt(t.uses, void.SampledAt) == k
+			if r.Outcome != OutcomePositive || !fitsVoidSwab {
+				return false
+			}
+			liveInUse := func(s Specimen) bool { return !s.Void && UseAt(t.uses, s.SampledAt) == k }
+			return k < 0 || !slices.ContainsFunc(l.Swabs, liveInUse)
 		})
 	})
 }

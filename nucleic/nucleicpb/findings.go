@@ -53,7 +53,7 @@ func findingsOf(uses []Use, k int, results, amended []Resulted) string {
 func disputed(uses []Use, k int, results []Resulted) []Outcome {
 	top := map[Outcome]int64{OutcomePositive: -1, OutcomeInconclusive: -1} // the highest revision that stands
 	for r, of := range claims(uses, results) {
-		if of == k && !answered(uses, k, r, results) {
+		if of == k && !isOverruled(uses, k, r, results) {
 			top[r.Outcome] = max(top[r.Outcome], int64(r.Revision))
 		}
 	}

@@ -5,11 +5,6 @@ import (
 	"time"
 )
 
-// Skew is how far the clocks of a booth and a lab may be apart. A result
-// tested earlier than Skew before the swab was taken cannot be about it: the
-// tube's code was used twice, or a time is wrong.
-const Skew = time.Hour
-
 // Verdict is what the results of one tube come to. The zero Verdict is that of
 // a tube without any. Add them in any order, each as often as you like.
 type Verdict struct {
@@ -68,12 +63,6 @@ func (t *Test) Counts() Outcome {
 		return OutcomeConflict
 	}
 	return t.Outcome
-}
-
-// Stale reports whether a result tested at one time is too old to be about a
-// swab sampled at another. An unknown time is never too old.
-func Stale(sampledAt, testedAt int64) bool {
-	return testedAt != 0 && testedAt < sampledAt-Skew.Milliseconds()
 }
 
 // Basis is the time from which the validity of a test is counted.

@@ -225,7 +225,7 @@ func (m *Machine) registeredAgain(r machine.Reader, f *nucleicpb.Fact, command [
 // ones too.
 func (t *tube) boundNear(at int64) (n int) {
 	for i := range t.members {
-		if !apart(t.members[i].sampledAt, at) {
+		if !nucleicpb.MoreThanApart(t.members[i].sampledAt, at) {
 			n++
 		}
 	}
@@ -245,7 +245,7 @@ func (m *Machine) resultedAgain(r machine.Reader, f *nucleicpb.Fact, command []b
 		same := h.Outcome == res.Outcome && bytes.Equal(h.Lab, res.Lab)
 		switch {
 		case h.Revision != res.Revision:
-		case nucleicpb.UseOf(l.uses, h) != use || use < 0 && apart(h.TestedAt, res.TestedAt):
+		case nucleicpb.UseOf(l.uses, h) != use || use < 0 && nucleicpb.MoreThanApart(h.TestedAt, res.TestedAt):
 			taken = taken || same
 		case same && l.void(h):
 			return rejected(ResultVoid)
@@ -271,10 +271,6 @@ func (m *Machine) resultedAgain(r machine.Reader, f *nucleicpb.Fact, command []b
 	}
 	return accepted(command)
 }
-
-func apart(a, b int64) bool { return max(a, b)-min(a, b) > nucleicpb.Apart.Milliseconds() }
-
-func withinSkew(a, b int64) bool { return max(a, b)-min(a, b) <= nucleicpb.Skew.Milliseconds() }
 
 func (m *Machine) sealedAgain(r machine.Reader, f *nucleicpb.Fact, plain machine.Decision) machine.Decision {
 	t := m.tube(r, f.TubeSealed.Tube)

@@ -197,7 +197,7 @@ func (m *Machine) voidResult(t *tube, c *nucleicpb.Corrected) machine.Decision {
 	case found == nil:
 		return rejected(ResultNone)
 	case m.version < versionAmendments || found.Again == 0 && found.Status == nucleicpb.StatusFinal: // its copy at the other carrier may have another time
-	case void != nil && apart(void.TestedAt, found.TestedAt): // it may be a repeat of an earlier use's
+	case void != nil && nucleicpb.MoreThanApart(void.TestedAt, found.TestedAt): // it may be a repeat of an earlier use's
 		return rejected(ResultAmbiguous)
 	default:
 		c.TestedAt = found.TestedAt // so that it spares later uses of the label

@@ -87,7 +87,7 @@ func decideByDisease(m *Machine, r machine.Reader, at int64, f *nucleicpb.Fact, 
 		res := f.Result()
 		d, ok = x.CountResult(r, q.Now, res)
 		if ok && !slices.ContainsFunc(m.tube(r, res.Tube).verdicts(r).results, func(held nucleicpb.Resulted) bool {
-			return mayOverrule(res) || !apart(held.TestedAt, res.TestedAt) // what is kept can be repeated and put right
+			return mayOverrule(res) || !nucleicpb.MoreThanApart(held.TestedAt, res.TestedAt) // what is kept can be repeated and put right
 		}) {
 			return d, true
 		}
@@ -109,7 +109,7 @@ func decideSampled(m *Machine, q findings.Request, at int64, f *nucleicpb.Fact) 
 	}
 	s := f.Sampled.Swab.Registered()
 	d := m.findings.DecideSampled(q, f.Sampled.Disease, s)
-	if t := m.tube(q.Reader, s.Tube); d.Fact != nil && d.Code == "" && !t.takes(&s) && !apart(t.sum.sealedAt, s.SampledAt) &&
+	if t := m.tube(q.Reader, s.Tube); d.Fact != nil && d.Code == "" && !t.takes(&s) && !nucleicpb.MoreThanApart(t.sum.sealedAt, s.SampledAt) &&
 		!m.findings.WasCounted(q.Reader, &s) && !m.findings.IsIn(q.Reader, &s) {
 		if mayBeginUse(m, q.Reader, &s) {
 			return conflicts(findings.TubeShared, d.Fact)

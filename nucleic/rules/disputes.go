@@ -40,7 +40,7 @@ func (t *Tube) disputed() []nucleicpb.Registered {
 		}
 	}
 	for _, blind := range l.blindRevisions() {
-		if i := slices.IndexFunc(rows, func(s nucleicpb.Registered) bool { return !apart(s.SampledAt, blind.SampledAt) }); i >= 0 {
+		if i := slices.IndexFunc(rows, func(s nucleicpb.Registered) bool { return !nucleicpb.MoreThanApart(s.SampledAt, blind.SampledAt) }); i >= 0 {
 			out = append(out, rows[i])
 		}
 	}

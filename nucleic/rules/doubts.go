@@ -42,7 +42,7 @@ func (m *Machine) receptionDiffers(r machine.Reader, res *nucleicpb.Resulted, st
 	l := lifeOf(r, t, 0)
 	l.work(0, nil)
 	same := slices.DeleteFunc(l.valid(), func(h nucleicpb.Resulted) bool {
-		times := h.TestedAt == res.TestedAt && h.ReportedAt == res.ReportedAt || repeat && withinSkew(h.TestedAt, res.TestedAt)
+		times := h.TestedAt == res.TestedAt && h.ReportedAt == res.ReportedAt || repeat && nucleicpb.WithinSkew(h.TestedAt, res.TestedAt)
 		return !times || h.Status != res.Status || h.Outcome != res.Outcome || !bytes.Equal(h.Lab, res.Lab) ||
 			res.Status == nucleicpb.StatusFinal && h.Revision != res.Revision
 	})

@@ -154,7 +154,7 @@ func (w *weighing) takesTwo(f *nucleicpb.Fact, asLab bool) bool {
 		return w.weakens(nil) || slices.ContainsFunc(w.before.swabs, func(old nucleicpb.Registered) bool {
 			return bytes.Equal(old.Person, reg.Person) && old.Rev() < reg.Rev() && (!bytes.Equal(old.Site, reg.Site) || w.concernsResult())
 		}) || w.concernsResult() && slices.ContainsFunc(w.before.unbound, func(old nucleicpb.Registered) bool { // so is a void one that returns otherwise
-			return bytes.Equal(old.Person, reg.Person) && old.Pool.Single() != reg.Pool.Single() && !apart(old.SampledAt, reg.SampledAt)
+			return bytes.Equal(old.Person, reg.Person) && old.Pool.Single() != reg.Pool.Single() && !nucleicpb.MoreThanApart(old.SampledAt, reg.SampledAt)
 		})
 	case f.Kind == nucleicpb.KindCorrected && len(f.Corrected.Person) > 0:
 		return w.concernsResult()
@@ -200,7 +200,7 @@ func (l *life) has(lab []byte, res *nucleicpb.Resulted) bool {
 	use := nucleicpb.UseOf(l.uses, res)
 	sameUse := func(at int64) bool {
 		if use < 0 {
-			return !apart(at, res.TestedAt)
+			return !nucleicpb.MoreThanApart(at, res.TestedAt)
 		}
 		return max(0, nucleicpb.UseAt(l.uses, at)) == use
 	}

@@ -110,7 +110,7 @@ func (m *Machine) crowded(head []byte, facts int, at int64, bound int) bool {
 	var f nucleicpb.Fact
 	near := 0
 	eachFact(head, func(raw []byte) bool {
-		if _, _ = f.Decode(raw); f.Kind != nucleicpb.KindRegistered && !apart(f.At(), at) {
+		if _, _ = f.Decode(raw); f.Kind != nucleicpb.KindRegistered && !nucleicpb.MoreThanApart(f.At(), at) {
 			near++
 		}
 		return true

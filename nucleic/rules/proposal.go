@@ -95,7 +95,7 @@ func (t *tube) repeats(r machine.Reader, reg *nucleicpb.Registered) bool {
 		return true
 	}
 	return slices.ContainsFunc(slices.AppendSeq(t.swabsOf(r, reg.Person), t.swabRows(r, tableRecalled)), func(s nucleicpb.Registered) bool {
-		return bytes.Equal(s.Person, reg.Person) && (s.Rev() > reg.Rev() || withinSkew(s.SampledAt, reg.SampledAt))
+		return bytes.Equal(s.Person, reg.Person) && (s.Rev() > reg.Rev() || nucleicpb.WithinSkew(s.SampledAt, reg.SampledAt))
 	})
 }
 
@@ -117,7 +117,7 @@ func markUnseen(f *nucleicpb.Fact, alone uint32) bool {
 func (l *life) revisesAnotherDay(reg *nucleicpb.Registered) bool {
 	return slices.ContainsFunc(l.swabs, func(old nucleicpb.Registered) bool {
 		return bytes.Equal(old.Person, reg.Person) && old.Rev() < reg.Rev() &&
-			max(old.SampledAt-reg.SampledAt, reg.SampledAt-old.SampledAt) >= nucleicpb.Apart.Milliseconds()
+			nucleicpb.AtLeastApart(old.SampledAt, reg.SampledAt)
 	})
 }
 

@@ -81,7 +81,7 @@ func (l *life) repeated(res *nucleicpb.Resulted) (d machine.Decision, ok bool) {
 		case res.Status == nucleicpb.StatusFinal && !l.together(h, res):
 		case l.void(h):
 			void = void || res.Status == nucleicpb.StatusFinal || res.Revision <= h.Again+1
-		case res.ReportedAt <= h.ReportedAt && withinSkew(res.TestedAt, h.TestedAt): // else a late swab may part the two
+		case res.ReportedAt <= h.ReportedAt && nucleicpb.WithinSkew(res.TestedAt, h.TestedAt): // else a late swab may part the two
 			return duplicate, true
 		case res.Outcome == nucleicpb.OutcomeNegative && l.counts(h):
 			repeats++ // a withdrawal between the two may still be on its way
@@ -120,7 +120,7 @@ func (l *life) placeOf(res *nucleicpb.Resulted) int {
 // together reports whether two results are about one use, or wait for the same one.
 func (l *life) together(a, b *nucleicpb.Resulted) bool {
 	use := nucleicpb.UseOf(l.uses, a)
-	return use == nucleicpb.UseOf(l.uses, b) && (use >= 0 || !apart(a.TestedAt, b.TestedAt))
+	return use == nucleicpb.UseOf(l.uses, b) && (use >= 0 || !nucleicpb.MoreThanApart(a.TestedAt, b.TestedAt))
 }
 
 // nextRevision is the number of an amendment: one more than its lab has given in its use.
@@ -190,7 +190,7 @@ func (l *life) completeWithdrawal(w *nucleicpb.Resulted, now int64) (d machine.D
 		h := &l.results[i]
 		switch {
 		case !bytes.Equal(h.Lab, w.Lab) || l.void(h) || w.ReportedAt != 0 && h.ReportedAt > w.ReportedAt:
-		case w.TestedAt != 0 && (apart(h.TestedAt, w.TestedAt) || l.placeOf(h) != l.placeOf(w)):
+		case w.TestedAt != 0 && (nucleicpb.MoreThanApart(h.TestedAt, w.TestedAt) || l.placeOf(h) != l.placeOf(w)):
 		case h.Status == nucleicpb.StatusWithdrawn:
 			withdrawn = true
 		default:

@@ -90,7 +90,7 @@ func (l *life) dropRevised() {
 	}
 	moveSwabs(&l.swabs, &l.revised, func(old nucleicpb.Registered) bool {
 		return slices.ContainsFunc(revisions[idOf(&old).person], func(s swabID) bool {
-			return s.revision > old.Rev() && max(s.sampledAt-old.SampledAt, old.SampledAt-s.sampledAt) < nucleicpb.Apart.Milliseconds()
+			return s.revision > old.Rev() && !nucleicpb.AtLeastApart(s.sampledAt, old.SampledAt)
 		})
 	})
 }

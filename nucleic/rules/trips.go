@@ -45,7 +45,7 @@ func (t *tube) repeatsPacking(r machine.Reader, b *nucleicpb.Boxed) bool {
 	l := lifeOf(r, t, b.PackedAt)
 	l.work(0, nil)
 	return slices.ContainsFunc(l.boxes, func(h nucleicpb.Boxed) bool {
-		return bytes.Equal(h.Box, b.Box) && l.useAround(h.PackedAt) == l.useAround(b.PackedAt) && !(isDated(b) && apart(h.PackedAt, b.PackedAt))
+		return bytes.Equal(h.Box, b.Box) && l.useAround(h.PackedAt) == l.useAround(b.PackedAt) && !(isDated(b) && nucleicpb.MoreThanApart(h.PackedAt, b.PackedAt))
 	})
 }
 

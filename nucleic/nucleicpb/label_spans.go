@@ -13,8 +13,8 @@ const Span = 5 * time.Minute
 // SpanOf rounds the time of a swab down to its span.
 func SpanOf(sampledAt int64) int64 { return sampledAt - sampledAt%Span.Milliseconds() }
 
-// DropWrongScans filters the ascending spans of a tube in place. One without a live swab stays only if it was a
-// real use: it has a first result before the next live span, and the span before it had been tested.
+// DropWrongScans is the rule Wrong scan. It filters a label's ascending spans in place, and keeps a
+// span whose swabs are all void only if the span was a real use.
 func DropWrongScans(spans []int64, live func(span int64) bool, results []Resulted) []int64 {
 	kept := spans[:0]
 	for i, span := range spans {
@@ -25,17 +25,28 @@ func DropWrongScans(spans []int64, live func(span int64) bool, results []Resulte
 	return kept
 }
 
+// wasUsed reports whether a span of void swabs was a real use: the previous span had been tested,
+// and the span has a first result of its own before the next live span.
 func wasUsed(earlier []int64, span int64, later []int64, live func(int64) bool, results []Resulted) bool {
-	next, ended, own := int64(math.MaxInt64), len(earlier) == 0, false
+	nextLive := int64(math.MaxInt64)
 	if i := slices.IndexFunc(later, live); i >= 0 {
-		next = later[i]
+		nextLive = later[i]
 	}
+	previousTested, hasOwnResult := len(earlier) == 0, false
 	for i := range results {
 		r := &results[i]
-		ended = ended || earlier[len(earlier)-1] <= r.TestedAt && r.TestedAt < span
-		own = own || span <= r.TestedAt && r.TestedAt < next && r.IsFirst()
+		if !previousTested {
+			previousTested = r.testedBetween(earlier[len(earlier)-1], span)
+		}
+		if r.IsFirst() && r.testedBetween(span, nextLive) {
+			hasOwnResult = true
+		}
 	}
-	return ended && own
+	return previousTested && hasOwnResult
+}
+
+func (m *Resulted) testedBetween(from, until int64) bool {
+	return from <= m.TestedAt && m.TestedAt < until
 }
 
 // IsFirst reports whether a result is no higher revision, correction or withdrawal.

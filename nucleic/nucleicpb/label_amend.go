@@ -30,8 +30,8 @@ func Amend(swabs []int64, results []Resulted, void ...Resulted) []Resulted {
 		groups[g] = append(groups[g], i)
 	}
 	amended := slices.Clone(results)
-	for _, places := range groups {
-		for _, chain := range chains(results, places) {
+	for _, indexes := range groups {
+		for _, chain := range chains(results, indexes) {
 			for _, i := range chain {
 				amended[i] = amendedIn(results, chain, i)
 			}
@@ -40,39 +40,51 @@ func Amend(swabs []int64, results []Resulted, void ...Resulted) []Resulted {
 	return amended
 }
 
-// chains sorts what one lab said of one use into the tests that it is about, each in the
-// order of the reports. Reports are about one test unless their times of testing lie Apart:
-// the later one may then be of a use whose swabs have not come yet. A correction or a higher
-// revision that is near no test is a rerun of the last one.
-func chains(results []Resulted, places []int) (out [][]int) {
-	slices.SortFunc(places, func(i, j int) int {
+// chains groups one lab's reports about one use by test, each group in the order of reporting.
+// It takes and returns indexes into results.
+func chains(results []Resulted, indexes []int) (out [][]int) {
+	slices.SortFunc(indexes, func(i, j int) int {
 		a, b := &results[i], &results[j]
 		return cmp.Or(cmp.Compare(a.ReportedAt, b.ReportedAt), cmp.Compare(a.Status, b.Status),
 			cmp.Compare(a.TestedAt, b.TestedAt), cmp.Compare(a.Revision, b.Revision))
 	})
-	for _, i := range places {
-		r := &results[i]
-		k, least := -1, int64(math.MaxInt64)
-		for c, chain := range out {
-			for _, j := range chain {
-				if d := max(r.testedAt()-results[j].testedAt(), results[j].testedAt()-r.testedAt()); d < least {
-					k, least = c, d
-				}
-			}
+	for _, i := range indexes {
+		r, last := &results[i], len(out)-1
+		nearest, gap := nearestChain(results, out, r)
+		switch {
+		case gap <= Apart.Milliseconds():
+			out[nearest] = append(out[nearest], i)
+		case last >= 0 && r.revises(&results[out[last][0]]): // a rerun of the last test
+			out[last] = append(out[last], i)
+		default: // perhaps a test of a use whose swabs have not arrived
+			out = append(out, []int{i})
 		}
-		if last := len(out) - 1; least > Apart.Milliseconds() {
-			if last >= 0 && (r.Status == StatusCorrected || r.Status == StatusFinal && r.Revision > results[out[last][0]].Revision) {
-				k = last
-			} else {
-				k, out = last+1, append(out, nil)
-			}
-		}
-		out[k] = append(out[k], i)
 	}
 	return out
 }
 
-// amendedIn is one result of a chain as it counts.
+// nearestChain returns the chain with the test closest in time to r's, and the gap between the tests.
+func nearestChain(results []Resulted, chains [][]int, r *Resulted) (nearest int, gap int64) {
+	nearest, gap = -1, math.MaxInt64
+	for c, chain := range chains {
+		for _, i := range chain {
+			if d := distance(r.testedAt(), results[i].testedAt()); d < gap {
+				nearest, gap = c, d
+			}
+		}
+	}
+	return nearest, gap
+}
+
+// revises reports whether m is a correction, or a higher revision than an earlier report.
+func (m *Resulted) revises(earlier *Resulted) bool {
+	if m.Status == StatusFinal {
+		return m.Revision > earlier.Revision
+	}
+	return m.Status == StatusCorrected
+}
+
+// amendedIn returns results[i] after the amendments in its chain.
 func amendedIn(results []Resulted, chain []int, i int) Resulted {
 	r := results[i]
 	if r.Status == StatusCorrected {
@@ -94,8 +106,8 @@ func amendedIn(results []Resulted, chain []int, i int) Resulted {
 	return r
 }
 
-// supersedes reports whether m replaces or takes back r, which its lab said of the same
-// test. first: the lab said nothing of it before r.
+// supersedes reports whether m corrects or withdraws r, a report of the same lab and test.
+// first says that r is the lab's first report of the test.
 func (m *Resulted) supersedes(r *Resulted, first bool) bool {
 	switch {
 	case m.Status == StatusFinal || m.ReportedAt < r.ReportedAt:
@@ -113,8 +125,8 @@ func (m *Resulted) supersedes(r *Resulted, first bool) bool {
 	return m.Outcome == r.Outcome && m.TestedAt == r.TestedAt
 }
 
-// spares reports whether m is a withdrawal of something milder than r. One that states no outcome
-// is about the runs of its chain up to its time of testing or, if there is none, about all.
+// spares reports whether m withdraws only an outcome less severe than r's. A withdrawal without an
+// outcome covers the runs of its chain up to its testing time, or all runs if there is no such run.
 func (m *Resulted) spares(r *Resulted, results []Resulted, chain []int) bool {
 	if m.Status != StatusWithdrawn {
 		return false
