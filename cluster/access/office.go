@@ -3,27 +3,16 @@ package access
 import (
 	"strings"
 
+	"qianma/cluster/divisions"
 	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 )
 
-// territory is the prefix that all codes of a division share: 520000 is all of 52, and
-// 520103001000 all of township 520103001.
-func territory(division string) string {
-	for len(division) > 6 && strings.HasSuffix(division, "000") {
-		division = division[:len(division)-3]
-	}
-	for len(division) > 2 && len(division) <= 6 && len(division)%2 == 0 && strings.HasSuffix(division, "00") {
-		division = division[:len(division)-2]
-	}
-	return division
-}
+// territory returns the prefix that all codes within a division share.
+func territory(division string) string { return divisions.Code(division).Prefix() }
 
 // IsDivision reports whether an office is named by a code of 6, 9 or 12 digits.
-func IsDivision(office string) bool {
-	n := len(office)
-	return (n == 6 || n == 9 || n == 12) && office[0] != '0' && strings.Trim(office, "0123456789") == ""
-}
+func IsDivision(office string) bool { return divisions.Code(office).Valid() }
 
 // Above reports whether upper is the office or one above it. Offices are division
 // codes; any other name stands for the province.

@@ -13,6 +13,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"qianma/cluster/divisions"
 )
 
 //go:embed guizhou.json
@@ -243,6 +245,6 @@ func (c *compiler) offices() {
 		if digits := strings.Trim(o.Telephone, "+0123456789 -"); digits != "" || len(o.Telephone) < 3 || len(o.Telephone) > maxTelephone {
 			c.fault("offices.%s.telephone: want digits, spaces and dashes, such as 0851-12345", division)
 		}
-		c.rs.ready.offices[place(division)] = o
+		c.rs.ready.offices[divisions.Code(division).Prefix()] = o
 	}
 }

@@ -1,8 +1,6 @@
 package colour
 
 import (
-	"time"
-
 	"qianma/cluster/moment"
 )
 
@@ -48,8 +46,5 @@ func (m *Measure) NextTest(from, until, now int64, tests []Test) int64 {
 	return 0
 }
 
-// dayOf is when a numbered day begins in China.
-func dayOf(from int64, day int) int64 {
-	y, m, d := time.UnixMilli(from).In(moment.Zone).Date()
-	return time.Date(y, m, d+day-1, 0, 0, 0, 0, moment.Zone).UnixMilli()
-}
+// dayOf returns when a numbered day begins. Day 1 contains from.
+func dayOf(from int64, day int) int64 { return (moment.DayOf(from) + moment.Day(day-1)).Start() }

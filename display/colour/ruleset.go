@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"qianma/cluster/divisions"
 )
 
 // Display is what is shown for a level.
@@ -377,7 +379,7 @@ func (rs *RuleSet) MeasureOf(cause Code) *Measure { return rs.ready.measures[cau
 // OfficeOf is the office of a division, else that of the smallest one around it that has
 // one.
 func (rs *RuleSet) OfficeOf(division string) (Office, bool) {
-	for code := place(division); len(code) >= 2; code = around(code) {
+	for code := divisions.Code(division).Prefix(); len(code) >= 2; code = around(code) {
 		if o, ok := rs.ready.offices[code]; ok {
 			return o, true
 		}

@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"math"
 	"slices"
-	"time"
 
 	"qianma/cluster/machine"
 	"qianma/cluster/moment"
@@ -297,11 +296,8 @@ func SiteTubes(site []byte, at int64) Range {
 	return rangeOf(pairKey(nil, tableSiteTubes, site, nil), dayOf(at), dayOf(at)+1)
 }
 
-// dayOf is the midnight before a time, by the calendar of the sites.
-func dayOf(ms int64) int64 {
-	y, m, d := time.UnixMilli(ms).In(moment.Zone).Date()
-	return time.Date(y, m, d, 0, 0, 0, 0, moment.Zone).UnixMilli()
-}
+// dayOf returns the midnight before a time.
+func dayOf(ms int64) int64 { return moment.DayOf(ms).Start() }
 
 // List returns up to limit entries that come after a place; nil: from the start. A worklist leaves out
 // what is older than the period of tests.

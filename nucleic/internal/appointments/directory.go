@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"qianma/cluster/access"
+	"qianma/cluster/divisions"
 	"qianma/cluster/geo"
 	"qianma/cluster/machine"
 	"qianma/cluster/problem"
@@ -27,8 +28,6 @@ const (
 	keptMost    = 30 * time.Second
 	loadWait    = 10 * time.Second
 )
-
-const countyDigits = 6
 
 // directory is all sites that are ever open. It does not change.
 type directory struct {
@@ -80,7 +79,7 @@ func (h *Handler) loadDirectory(ctx context.Context) error {
 	return nil
 }
 
-func countyOf(division string) string { return division[:min(countyDigits, len(division))] }
+func countyOf(division string) string { return divisions.Code(division).County() }
 
 func newDirectory(sites []*pb.Site, queues []*pb.Queue) *directory {
 	d := &directory{sites: map[string][]*pb.Site{}, queues: map[string]*pb.Queue{}}

@@ -19,7 +19,6 @@ import (
 	"time"
 
 	"qianma/cluster/moment"
-	"qianma/cluster/retention"
 )
 
 // Life is how many days a key lasts, its own included.
@@ -32,12 +31,12 @@ const Dir = "days"
 type Day uint16
 
 // DayOf is that of a time in Unix milliseconds.
-func DayOf(at int64) Day { return Day((at + retention.Day/3) / retention.Day) }
+func DayOf(at int64) Day { return Day(moment.DayOf(at)) }
 
 // Start is its midnight in Unix milliseconds.
-func (d Day) Start() int64 { return int64(d)*retention.Day - retention.Day/3 }
+func (d Day) Start() int64 { return moment.Day(d).Start() }
 
-func (d Day) String() string { return time.UnixMilli(d.Start()).In(moment.Zone).Format(time.DateOnly) }
+func (d Day) String() string { return moment.Day(d).String() }
 
 // ParseDay undoes String.
 func ParseDay(text string) (Day, bool) {

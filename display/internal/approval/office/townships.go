@@ -21,9 +21,10 @@ func (req *Request) Township(division string) *problem.Problem {
 
 // namesUnknownTownship reports whether the table has the townships of a division's county, and not the one that it names.
 func namesUnknownTownship(division string) bool {
-	if len(division) < 9 || division[6:9] == "000" {
+	township, named := divisions.Code(division).Township()
+	if !named {
 		return false
 	}
 	all := divisions.In(core.County(division))
-	return len(all) > 0 && !slices.ContainsFunc(all, func(d divisions.Division) bool { return d.Code == division[:9] })
+	return len(all) > 0 && !slices.ContainsFunc(all, func(d divisions.Division) bool { return d.Code == township })
 }

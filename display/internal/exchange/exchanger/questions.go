@@ -108,8 +108,7 @@ func (q *quota) used(s *Service, held *core.Tx, p *peers.Peer, now int64) int {
 		}
 		return n
 	}
-	at := time.UnixMilli(now).In(moment.Zone)
-	midnight := time.Date(at.Year(), at.Month(), at.Day(), 0, 0, 0, 0, moment.Zone).UnixMilli()
+	midnight := moment.DayOf(now).Start()
 	if until := max(midnight, at.Add(-time.Minute).Truncate(time.Minute).UnixMilli()); until != q.until || q.before == 0 {
 		q.until, q.before = until, count(midnight, until)
 	}

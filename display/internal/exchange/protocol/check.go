@@ -18,7 +18,7 @@ func IsText(all ...string) bool {
 func isTelephone(s string) bool { return len(s) <= 32 && IsText(s) }
 
 // DayOf is the day in China at a time.
-func DayOf(at int64) string { return time.UnixMilli(at).In(moment.Zone).Format(time.DateOnly) }
+func DayOf(at int64) string { return moment.DayOf(at).String() }
 
 // IsDay reports whether s is a day as DayOf writes it.
 func IsDay(s string) bool {

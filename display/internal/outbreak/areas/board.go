@@ -9,6 +9,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"qianma/cluster/divisions"
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/core"
@@ -147,12 +148,10 @@ func (s *Reading) readEdition(held machine.Reader, now int64) []displaypb.Editio
 	return f.Places
 }
 
-// townshipOf is the county where a division says no more.
+// townshipOf returns a division's township, or its county if it names no township.
 func townshipOf(division string) string {
-	if len(division) < 9 || division[6:9] == "000" {
-		return division[:6]
-	}
-	return division[:9]
+	code, _ := divisions.Code(division).Township()
+	return code
 }
 
 // citiesOf adds places up. An edition repeats the province's own areas, so of a city in both the greater counts are taken.

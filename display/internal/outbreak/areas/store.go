@@ -10,6 +10,7 @@ import (
 	"golang.org/x/text/width"
 
 	"qianma/cluster/access"
+	"qianma/cluster/divisions"
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/internal/store/kinds"
@@ -34,7 +35,7 @@ func stamp(at int64) []byte { return binary.BigEndian.AppendUint64(nil, uint64(a
 
 // idOf names an area by its beginning and its place, so a repeat is the same area, and old ones are never read.
 func idOf(f *displaypb.AreaDeclared) displaypb.ID {
-	county := f.Division[:min(6, len(f.Division))]
+	county := divisions.Code(f.Division).County()
 	id := displaypb.IDOf([]byte(county + strings.TrimRight(f.Division[len(county):], "0") + " " + strings.Join(strings.Fields(width.Fold.String(f.Words)), "")))
 	copy(id[:], stamp(f.From))
 	return id

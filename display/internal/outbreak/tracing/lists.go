@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"slices"
 	"strings"
-	"time"
 
 	"qianma/cluster/identity"
 	"qianma/cluster/moment"
@@ -84,7 +83,7 @@ func checkRows(snap *office.Snapshot, list displaypb.ID, left map[string][]strin
 			return err
 		}
 		for _, row := range references.RowsOn(snap.StateOf(p), list) {
-			day := time.UnixMilli(row.Fact.LastContact).In(moment.Zone).Format(time.DateOnly)
+			day := moment.DayOf(row.Fact.LastContact).String()
 			if !row.Beside && !slices.Contains(contacts, placespb.Contact(row.Fact.Cause.String(), day)) {
 				return errChanged
 			}

@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"time"
 
 	"qianma/cluster/identity"
 	"qianma/cluster/moment"
@@ -47,7 +46,7 @@ type page struct {
 	Next   string   `json:"next,omitempty"`
 }
 
-func dayOf(ms int64) string { return time.UnixMilli(ms).In(moment.Zone).Format(time.DateOnly) }
+func dayOf(ms int64) string { return moment.DayOf(ms).String() }
 
 // answer counts if the lookup closes without an error.
 func (p pass) answer(c *core.Core, held *core.Tx, own []identity.Person) Answer {

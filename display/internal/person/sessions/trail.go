@@ -7,7 +7,6 @@ import (
 	"math"
 	"slices"
 	"strings"
-	"time"
 
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
@@ -68,7 +67,7 @@ func (ds *Devices) TripsFrom(ctx context.Context, c *access.Caller, p identity.P
 	if from == 0 {
 		return "", nil
 	}
-	return time.UnixMilli(min(from, ds.core.Now())).In(moment.Zone).AddDate(0, 0, 1).Format(time.DateOnly), nil
+	return (moment.DayOf(min(from, ds.core.Now())) + 1).String(), nil
 }
 
 // trailFrom goes by a person's own sessions. child: one on the device rests on its owner's.

@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"strings"
 
+	"qianma/cluster/divisions"
 	"qianma/cluster/mishap"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
@@ -12,7 +13,7 @@ import (
 )
 
 // County is the division that figures are told by.
-func County(division string) string { return division[:min(len(division), 6)] }
+func County(division string) string { return divisions.Code(division).County() }
 
 // NamesCounty reports whether a division is a county or lies in one: the code of a city or province names none.
 func NamesCounty(division string) bool { return len(strings.TrimRight(division, "0")) > 4 }

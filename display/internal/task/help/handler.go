@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 
+	"qianma/cluster/divisions"
 	"qianma/cluster/identity"
 	"qianma/cluster/machine"
 	"qianma/cluster/web"
@@ -99,7 +100,6 @@ func (h handler) restricted(req *office.Request, p identity.Person) (is bool) {
 
 // divisionOf is who helps a person: their township, else their county, else the province.
 func (h handler) divisionOf(req *office.Request, p identity.Person, doc *identity.Document) (string, error) {
-	const township = 9 // digits
 	county, err := req.CountyOf(p, doc)
 	if err != nil {
 		return "", err
@@ -108,8 +108,8 @@ func (h handler) divisionOf(req *office.Request, p identity.Person, doc *identit
 	if roster.SameProvince(home, h.Division) {
 		county = core.County(home)
 	}
-	if len(home) >= township && core.County(home) == county && home[6:township] != "000" {
-		return home[:township], err
+	if township, named := divisions.Code(home).Township(); named && core.County(home) == county {
+		return township, err
 	}
 	return cmp.Or(county, h.Division), err
 }

@@ -11,7 +11,7 @@ import (
 	"encoding/binary"
 	"time"
 
-	"qianma/cluster/retention"
+	"qianma/cluster/moment"
 	pb "qianma/nucleic/internal/appointments/bookingpb"
 	"qianma/nucleic/nucleicpb"
 )
@@ -34,13 +34,11 @@ const slotMillis = int64(SlotLength / time.Millisecond)
 // Day counts the days in China since 1970.
 type Day uint16
 
-const zone = retention.Day / 3
-
 // DayOf is the day of a time in Unix milliseconds.
-func DayOf(at int64) Day { return Day((at + zone) / retention.Day) }
+func DayOf(at int64) Day { return Day(moment.DayOf(at)) }
 
 // Start is the day's midnight.
-func (d Day) Start() int64 { return int64(d)*retention.Day - zone }
+func (d Day) Start() int64 { return moment.Day(d).Start() }
 
 func dayIn(id pb.ID) Day { return Day(binary.BigEndian.Uint16(id[:])) }
 
