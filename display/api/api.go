@@ -115,9 +115,10 @@ func New(c Config) *API {
 	drafts := outbreaks.Drafts{Board: declared, Check: datapolicy.CheckDisease}
 	diseases := measures.New(o, codes, path.Measures, drafts)
 	restricted := roster.New(shared, codes, &c.Cache.roster)
-	keeper := datapolicy.New(o, codes, declared, c.Chains, closing.IsOrdered)
-	keeper.AskPlaces = c.AskPlaces
-	keeper.Grants, keeper.Elsewhere = c.Grants, export.HeldElsewhere(o, c.AskBookings)
+	keeper := datapolicy.New(o, datapolicy.Config{
+		Codes: codes, Outbreaks: declared, Chains: c.Chains, IsClosing: closing.IsOrdered,
+		Elsewhere: export.HeldElsewhere(o, c.AskBookings), Grants: c.Grants, AskPlaces: c.AskPlaces,
+	})
 	previewer := &preview.Previewer{
 		Codes: codes, Kinds: allKinds, Undo: editions.Undoer{Office: o, Roster: restricted}.Revisions, Receipt: keeper.Receipt, Retell: keeper.Retell,
 		Detail: func(held kinds.Lookup, f displaypb.Body, row *preview.Row) {
@@ -166,12 +167,10 @@ func New(c Config) *API {
 		immunisation.Part(o, path.Schedules, consents.Pupils),
 		record.Part(o, a.codes, declared),
 		export.Part(o, a.codes, a.looks, c.SearchAudit, c.AskBookings, export.Places{Ask: c.AskPlaces, TripsFrom: path.Devices.TripsFrom}, c.Grants),
-		help.Part(o, a.codes),
 		rounds.Part(o, a.codes, forRounds),
 		areas.Part(o, path.Areas, c.AreaReader),
 		outbreaks.Part(o, drafts),
 		diseases.Part(),
-		vehicles.Part(o, a.codes),
 		peers.Part(o, book, a.exchange.Own),
 		arrivals.Part(o, book, desk, declared, diseases.CovidCovers),
 		a.exchange.Part(),
@@ -185,6 +184,9 @@ func New(c Config) *API {
 		suppliers.Part(listPart, path.Suppliers),
 		a.figures.Part(),
 	}...)
+	for _, capability := range codepath.Capabilities {
+		a.parts = append(a.parts, capability.Part(o, codes))
+	}
 	if c.SweepFiles {
 		a.parts = append(a.parts, core.Part{Jobs: []jobs.Job{replica.Job("sweep-tasks", taskPart.Sweep)}})
 	}

@@ -9,8 +9,10 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"qianma/cluster/machine"
+	"qianma/cluster/machine/machinetest"
 	"qianma/display/displaypb"
 	. "qianma/display/internal/displaytest"
+	"qianma/display/internal/store/kinds"
 )
 
 // Goal: every kind of the contract is declared, and none that names an approver goes by one
@@ -26,9 +28,22 @@ func TestEveryKindOfTheContractIsDeclared(t *testing.T) {
 		}
 		k, ok := Static.Kinds.Lookup(uint8(n))
 		if !ok {
-			t.Errorf("%s is in display.proto and not in declared0.Kinds", f.Kind())
+			t.Errorf("%s is in display.proto and not in codepath.Kinds", f.Kind())
 		} else if _, has := reflect.TypeOf(f).Elem().FieldByName("Approver"); has && k.Signers == machine.OnePerson {
 			t.Errorf("%s has an approver, and is declared to be signed by one person", f.Kind())
+		}
+	}
+}
+
+// A kind that is added later must not be missing from a person's export.
+func TestNewKindsAboutAPersonDeclareTheirExport(t *testing.T) {
+	const lastWithOwnSections = 7 // package export reads the kinds up to this rules version itself
+	for k := range Static.Kinds.All() {
+		if k.About != kinds.Person || k.Since <= lastWithOwnSections {
+			continue
+		}
+		if _, ok := k.Export(machinetest.NewMem(), displaypb.Person{}); !ok {
+			t.Errorf("%s is about a person: give its declaration an Export", k.Name)
 		}
 	}
 }

@@ -41,7 +41,7 @@ import (
 
 // Config is what a Path is made of; api.Config describes the fields.
 type Config struct {
-	// Core needs no Erased: New hides erased people from all readers of Core.Proposer.
+	// Core needs neither Knows nor Erased. New hides erased people from all readers of Core.Proposer.
 	Core          core.Config
 	OtherCarriers []string
 	Keys          *keyring.Keyring
@@ -77,13 +77,18 @@ type Path struct {
 	Parts []core.Part
 
 	closes closing.Notice
+	server *web.Server // nil before Register
 }
+
+// knows reports whether the access guard of the server knows a division.
+func (p *Path) knows(division string) bool { return p.server == nil || p.server.Knows(division) }
 
 // New assembles a Path.
 func New(cfg Config) *Path {
 	reads := &readguard.Replica{Proposer: cfg.Core.Proposer}
 	p := &Path{Reads: reads, Replica: forget.Replica{Proposer: reads}}
 	cfg.Core.Proposer, cfg.Core.Erased = p.Replica, p.Replica.Erased
+	cfg.Core.Knows = p.knows
 	p.Core = core.New(cfg.Core, consent.Reader{}, sessions.Reader{})
 	p.Devices = sessions.NewDevices(p.Core, cfg.IssuePass)
 	p.Looks = looks.New(p.Core, looks.Config{Dir: cfg.LooksDir, AskOthers: cfg.AskLooks, TrailFrom: p.Devices.TrailFrom})
@@ -144,7 +149,7 @@ func (p *Path) Register(s *web.Server, routes []web.Route, runner *jobs.Runner) 
 		r.Handler = p.closes.Wrap(r.Handler)
 		s.Mount(r)
 	}
-	runner.Overloaded, p.Core.Knows = s.Overloaded, s.Knows
+	p.server, runner.Overloaded = s, s.Overloaded
 	s.Metrics().MustRegister(runner)
 	keys, clock := p.Codes.Keys, p.Core.Clock
 	s.Ends("token-key", func() (time.Time, error) { return keys.Expiry(clock.Now()), nil })

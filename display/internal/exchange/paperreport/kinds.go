@@ -69,7 +69,8 @@ var Kinds = []*kinds.Kind{
 		Mentions: func(f *displaypb.EnteredTestVoided) kinds.Mentions {
 			return kinds.Mentions{Texts: []*string{&f.Evidence}, Keys: []string{f.Test.Report}}
 		},
-		Judge: judgeVoid,
+		Export: kinds.InRecord[*displaypb.EnteredTestVoided](stored.TagEnteredVoid),
+		Judge:  judgeVoid,
 		Fold: func(c kinds.Change, f *displaypb.EnteredTestVoided) {
 			stored.Add(c.Tx, f.Person, stored.TagEnteredVoid, c.ID[:], stored.Dated(f.At, c.Fact))
 		},

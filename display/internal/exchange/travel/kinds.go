@@ -58,6 +58,7 @@ var Kinds = []*kinds.Kind{
 		Since: peers.Since, About: kinds.Person, Signers: machine.TwoPeople, Retention: retention.Travel,
 		Lifetime: func(f *displaypb.SetAside) kinds.Lifetime { return kinds.From(f.At).NeededUntil(f.Until) },
 		Mentions: func(f *displaypb.SetAside) kinds.Mentions { return kinds.InTexts(&f.Evidence) },
+		Export:   kinds.InRecord[*displaypb.SetAside](stored.TagSetAside),
 		Judge:    judgeSetAside,
 		Fold: func(c kinds.Change, f *displaypb.SetAside) {
 			stored.Add(c.Tx, f.Person, stored.TagSetAside, c.ID[:], stored.Dated(f.At, c.Fact))

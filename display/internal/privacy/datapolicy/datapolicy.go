@@ -40,26 +40,45 @@ var space = stored.SpaceKeeping
 // Kinds are the kinds of fact of this package.
 var Kinds = []*kinds.Kind{policyKind, orderKind, liftKind, erasureKind}
 
+// Config is what a Handler needs from other parts and subsystems.
+type Config struct {
+	Codes     *code.Handler
+	Outbreaks *outbreaks.Board
+	Chains    Chains
+	Elsewhere Elsewhere
+	// IsClosing reports whether an order to close the province is in force.
+	IsClosing func(machine.Reader) bool
+
+	// Grants and AskPlaces may be nil.
+	Grants    Grants
+	AskPlaces func(context.Context, identity.Person) ([]byte, error)
+}
+
 // Handler answers the part's routes. It is safe for concurrent use.
 type Handler struct {
 	*office.Office
-	Grants    Grants                                                 // set before the first use; nil: there are none
-	AskPlaces func(context.Context, identity.Person) ([]byte, error) // likewise
-	Elsewhere Elsewhere                                              // likewise, and never nil
-	started   int64                                                  // when the monotonic clock was zero, by the wall clock of the start
-	codes     *code.Handler
-	board     *outbreaks.Board
-	chains    Chains
-	counted   countedTests
-	weighed   weighedTests
-	steady    steadyClock
-	closing   func(machine.Reader) bool
+	codes         *code.Handler
+	board         *outbreaks.Board
+	chains        Chains
+	heldElsewhere Elsewhere
+	closing       func(machine.Reader) bool
+	grants        Grants
+	askPlaces     func(context.Context, identity.Person) ([]byte, error)
+
+	started int64 // when the monotonic clock was zero, by the wall clock of the start
+	counted countedTests
+	weighed weighedTests
+	steady  steadyClock
 }
 
-// New returns the handler. closing reports whether an order to close stands.
-func New(o *office.Office, codes *code.Handler, board *outbreaks.Board, chains Chains, closing func(machine.Reader) bool) *Handler {
+// New returns the handler.
+func New(o *office.Office, cfg Config) *Handler {
 	started := o.Now() - o.Clock.Elapsed().Milliseconds()
-	return &Handler{Office: o, codes: codes, board: board, chains: chains, closing: closing, started: started, steady: steadyClock{offset: started}}
+	return &Handler{
+		Office: o, codes: cfg.Codes, board: cfg.Outbreaks, chains: cfg.Chains, heldElsewhere: cfg.Elsewhere,
+		closing: cfg.IsClosing, grants: cfg.Grants, askPlaces: cfg.AskPlaces,
+		started: started, steady: steadyClock{offset: started},
+	}
 }
 
 // Part is the routes.
@@ -203,5 +222,5 @@ func has(r machine.Reader, key []byte) bool {
 }
 
 // day and minute are times as sentences have them, in China.
-func day(at int64) string    { return time.UnixMilli(at).In(moment.Zone).Format(time.DateOnly) }
+func day(at int64) string    { return moment.DayOf(at).String() }
 func minute(at int64) string { return time.UnixMilli(at).In(moment.Zone).Format("2006-01-02 15:04") }

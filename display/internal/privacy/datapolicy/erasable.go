@@ -124,7 +124,7 @@ func (h *Handler) checkNothingOpen(ctx context.Context, f *displaypb.PersonErase
 			return h.Explain(codeUndecided)
 		}
 	}
-	granted, shared := checkGrants(h.Grants, people)
+	granted, shared := checkGrants(h.grants, people)
 	known, err := h.checkCode(ctx, people[0], tests)
 	if err == nil && len(people) > 1 {
 		err = h.checkEachAlone(ctx, held, people)
@@ -138,10 +138,10 @@ func (h *Handler) checkNothingOpen(ctx context.Context, f *displaypb.PersonErase
 	if err = cmp.Or(err, checkFollowers(h.Core, held, people), shared); err != nil || known || granted || h.isHeldBesideCode(held, displaypb.Person(people[0])) {
 		return err
 	}
-	if there, err := isHeldByPlaces(ctx, h.AskPlaces, people[0]); there || err != nil {
+	if there, err := isHeldByPlaces(ctx, h.askPlaces, people[0]); there || err != nil {
 		return err
 	}
-	if found, sure := h.Elsewhere(ctx, people[0]); found {
+	if found, sure := h.heldElsewhere(ctx, people[0]); found {
 		return nil
 	} else if !sure {
 		return errStale

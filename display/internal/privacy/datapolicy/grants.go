@@ -63,7 +63,7 @@ func GrantsJob(h *Handler) jobs.Job {
 			cache = retention.TermsCache{}
 			return err
 		}
-		return sweepGrants(ctx, h.Grants, t)
+		return sweepGrants(ctx, h.grants, t)
 	})}
 }
 

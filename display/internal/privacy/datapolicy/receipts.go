@@ -126,7 +126,7 @@ func (h *Handler) orderRemark(ctx context.Context, f *displaypb.PreservationOrde
 	}
 	err := h.codes.EvaluateMany(ctx, []identity.Person{p}, h.Now(), func(_ int, c *code.Evaluation) { known = c.Known(h.codes, p) })
 	if err == nil && !known {
-		known, _ = h.Elsewhere(ctx, p)
+		known, _ = h.heldElsewhere(ctx, p)
 	}
 	if err != nil || known {
 		return codePreserving

@@ -1,6 +1,7 @@
 package export
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -10,6 +11,7 @@ import (
 	"qianma/display/internal/privacy/datapolicy"
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/store/index"
+	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/store/stored"
 	"qianma/display/rules"
 )
@@ -39,6 +41,17 @@ func (d *document) addIndexed(rec stored.Record) map[displaypb.ID]bool {
 		})
 	}
 	return added
+}
+
+// addExportedKinds adds the facts of every kind that declares an Export.
+func (d *document) addExportedKinds() {
+	byNumber := func(a, b *kinds.Kind) int { return cmp.Compare(a.Number, b.Number) }
+	for _, kind := range slices.SortedFunc(d.h.Kinds.All(), byNumber) {
+		facts, _ := kind.Export(d.shard, d.id)
+		for _, f := range facts {
+			d.addDecision(f, kinds.LifetimeOf(f).At, "")
+		}
+	}
 }
 
 // addOpen adds the preservation orders in force, and the rows of waiting proposals, that name the person.

@@ -9,7 +9,7 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/audit"
 	"qianma/cluster/identity"
-	"qianma/cluster/retention"
+	"qianma/cluster/moment"
 	"qianma/display/colour"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/office"
@@ -138,7 +138,7 @@ func (d *document) addTests(ctx context.Context) {
 
 func (d *document) doses(all []pb.Dose) (out []code.Dose) {
 	for _, x := range all {
-		add(d, &out, max(int64(x.Day)*retention.Day-retention.Day/3, x.Outlives+1), code.DoseOf(x)) // from midnight in China
+		add(d, &out, max(moment.Day(x.Day).Start(), x.Outlives+1), code.DoseOf(x))
 	}
 	return out
 }
@@ -146,7 +146,7 @@ func (d *document) doses(all []pb.Dose) (out []code.Dose) {
 func (d *document) immunisations(all *pb.Immunisations) (out []Immunisation) {
 	d.lacks(partTests, all.Cut)
 	for _, x := range all.Doses {
-		add(d, &out, max(int64(x.Day)*retention.Day-retention.Day/3, x.Outlives+1), Immunisation{schedule.Day(x.Day).String(), x.Vaccine, x.Product, x.Batch, x.Site, x.Withdrawn})
+		add(d, &out, max(moment.Day(x.Day).Start(), x.Outlives+1), Immunisation{schedule.Day(x.Day).String(), x.Vaccine, x.Product, x.Batch, x.Site, x.Withdrawn})
 	}
 	return out
 }

@@ -76,6 +76,7 @@ func (d *document) addHeld() {
 		d.addDecision(f, at, "")
 	}
 	d.addRecord()
+	d.addExportedKinds()
 	d.addAccess()
 	d.addGrants()
 	rounds.EachExcuse(d.shard, d.id, func(f *displaypb.RoundExcused) {
@@ -137,14 +138,6 @@ func (d *document) addRecord() {
 			}
 		case stored.TagGuardian:
 			add(d, &d.Guardians, at, Guardian{rest.FormatTime(at), identity.Person(e.Value).String(), rec.Has(stored.TagWithdrawn, e.Key[8:])})
-		case stored.TagSetAside:
-			if f, ok := stored.DatedFact[*displaypb.SetAside](e.Value); ok {
-				d.addDecision(f, f.At, "")
-			}
-		case stored.TagEnteredVoid:
-			if f, ok := stored.DatedFact[*displaypb.EnteredTestVoided](e.Value); ok {
-				d.addDecision(f, f.At, "")
-			}
 		case stored.TagMatched:
 			if list := displaypb.ID(e.Value); !lists[list] {
 				lists[list] = true

@@ -40,6 +40,10 @@ type Config struct {
 	Clock      clock.Clock
 	Logger     *slog.Logger
 
+	// Knows is access.Guard.Knows, so its answer changes with the grants. An unknown division is
+	// nobody's home, because no county would see the person's tasks.
+	Knows func(division string) bool
+
 	// Mirrored says that this process is a code server. Its data may be a moment behind what
 	// displays have acknowledged, and clients ask a display for whatever it refuses.
 	Mirrored bool

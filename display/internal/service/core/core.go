@@ -22,10 +22,6 @@ type Core struct {
 	Intake   *intake.Intake
 	RuleSets *RuleSets
 	Lists    *Lists
-	// Knows is access.Guard.Knows. A division that is not known is nobody's home, since no county would
-	// see their tasks. The answer changes with the grants. It is set when the routes are
-	// registered with a server, which has the guard.
-	Knows func(division string) bool
 
 	consents  Consents
 	sessions  Sessions
@@ -35,7 +31,7 @@ type Core struct {
 
 // New returns the core of a process that has just started.
 func New(config Config, consents Consents, sessions Sessions) *Core {
-	c := &Core{Config: config, consents: consents, sessions: sessions, bulk: make(chan struct{}, bulkSlots), Knows: func(string) bool { return true }}
+	c := &Core{Config: config, consents: consents, sessions: sessions, bulk: make(chan struct{}, bulkSlots)}
 	c.Intake = &intake.Intake{Proposer: c.Proposer, Wait: commitWait, Look: "look at the persons concerned", Replays: true}
 	c.RuleSets, c.Lists = newRuleSets(&c.Config), &Lists{config: &c.Config, Finder: listindex.Finder{Index: c.Changes.Lists, Read: c.ReadLocal}}
 	c.readiness.at = c.Clock.Elapsed()

@@ -29,6 +29,9 @@ type Of[F displaypb.Body] struct {
 	Lifetime func(F) Lifetime
 	// Mentions returns the fields that can name other people. Nil: there are none.
 	Mentions func(F) Mentions
+	// Export finds a person's facts in their shard: see InTable. The person's export shows the
+	// Summary of each fact, without texts that name other people.
+	Export func(machine.Reader, displaypb.Person) []F
 
 	// Judge says whether a command may become a fact, and with which code. It does not write.
 	Judge func(*Command, F) (machine.Status, string)
@@ -74,6 +77,11 @@ type Approval[F displaypb.Body] struct {
 	// Review corrects the judge's answer for an approved fact that is committed. Unlike the judge
 	// it sees lists and references. Nil: the answer stands.
 	Review func(Lookup, F, machine.Row) machine.Row
+}
+
+func (a *Approval[F]) isComplete() bool {
+	mayApprove := a.Role == access.Approver || a.Role == access.Operator
+	return mayApprove && a.Names != nil && a.Offices != nil
 }
 
 // Province is the office above all others.
@@ -172,6 +180,8 @@ type typed interface {
 	Review(Lookup, displaypb.Body, machine.Row) machine.Row
 	// Summarize is the kind's summary, with the person filled in.
 	Summarize(displaypb.Body) Summary
+	// Export is that of the declaration. ok is false where the kind has none.
+	Export(machine.Reader, displaypb.Person) (facts []displaypb.Body, ok bool)
 	// Validate says what the declaration lacks.
 	Validate() error
 
@@ -225,11 +235,13 @@ func (d *declared[F]) Validate() error {
 		return errors.New("it does not say whose it is: set About")
 	case deletable && d.of.Lifetime == nil:
 		return errors.New("it expires or is about a person, so it needs a Lifetime")
+	case d.of.Export != nil && (d.of.About != Person || d.of.Summary == nil):
+		return errors.New("it has an Export, so it must be about a person and have a Summary")
 	case d.of.Judge == nil || d.of.Fold == nil:
 		return errors.New("it needs a Judge and a Fold")
 	case (d.of.Signers == machine.TwoPeople) != (a != nil):
 		return errors.New("it has an Approval if, and only if, Signers is machine.TwoPeople")
-	case a != nil && (a.Names == nil || a.Offices == nil || d.of.Summary == nil || a.Role != access.Approver && a.Role != access.Operator):
+	case a != nil && (!a.isComplete() || d.of.Summary == nil):
 		return errors.New("it takes two people, so it needs Approval.Role, Approval.Names, Approval.Offices and a Summary")
 	}
 	return nil
@@ -242,11 +254,15 @@ func (d *declared[F]) Decide(c *Command, body displaypb.Body) (machine.Status, s
 		return status, code
 	}
 	author, approver := a.Names(f)
-	unsigned := *approver == Awaited && c.Version >= awaitedSince
-	if unsigned || !signer.TwoPeople(author, *approver) && (a.Exempt == nil || !a.Exempt(c.Reader, f)) {
+	switch {
+	case *approver == Awaited && c.Version >= awaitedSince:
 		return machine.Rejected, CodeTwoPeople
+	case signer.TwoPeople(author, *approver):
+		return status, code
+	case a.Exempt != nil && a.Exempt(c.Reader, f):
+		return status, code
 	}
-	return status, code
+	return machine.Rejected, CodeTwoPeople
 }
 
 func (d *declared[F]) Apply(c Change, f displaypb.Body) { d.of.Fold(c, f.(F)) }

@@ -1,11 +1,13 @@
 package kinds_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"qianma/cluster/access"
 	"qianma/cluster/machine"
+	"qianma/cluster/machine/machinetest"
 	"qianma/display/displaypb"
 	"qianma/display/internal/store/kinds"
 )
@@ -41,6 +43,7 @@ func TestAnIncompleteDeclarationDoesNotStart(t *testing.T) {
 		"Approval.Names":   func(d *declaration) { d.Approval.Names = nil },
 		"Approval.Offices": func(d *declaration) { d.Approval.Offices = nil },
 		"a Lifetime":       func(d *declaration) { d.Lifetime = nil },
+		"has an Export":    func(d *declaration) { d.About, d.Export = kinds.Office, kinds.InTable[*displaypb.Discharged]('N') },
 		"a Summary":        func(d *declaration) { d.Summary = nil },
 	} {
 		d := careless()
@@ -59,5 +62,24 @@ func TestAJudgeCannotForgetTheSecondPerson(t *testing.T) {
 		if got, _ := k.Decide(&kinds.Command{Version: 6}, &displaypb.Discharged{Operator: "@zhang", Approver: approver}); got != want {
 			t.Errorf("approved by %q: %v", approver, got)
 		}
+	}
+}
+
+func TestExportFindsOnlyThePersonsFactsOfTheKind(t *testing.T) {
+	d := careless()
+	d.Export = kinds.InTable[*displaypb.Discharged]('N')
+	person, neighbour := displaypb.Person{1}, displaypb.Person{2}
+	shard := machinetest.NewMem()
+	for i, f := range []displaypb.Body{
+		&displaypb.Released{Person: person, At: 1},
+		&displaypb.Discharged{Person: person, At: 2},
+		&displaypb.Discharged{Person: neighbour, At: 3},
+	} {
+		p := f.PersonOf()
+		shard.Set(slices.Concat([]byte{'N'}, p[:], []byte{byte(i)}), displaypb.Append(nil, f))
+	}
+	facts, _ := kinds.Declare(d).Export(shard, person)
+	if len(facts) != 1 || kinds.LifetimeOf(facts[0]).At != 2 {
+		t.Errorf("exported %+v, want only the person's discharge", facts)
 	}
 }
