@@ -56,26 +56,43 @@ func (s *State) settleReferences() {
 	}
 }
 
+// sameEdition reports whether two rows are on one list, or were imposed together without a list.
 func sameEdition(a, b *Held) bool {
-	return a.List == b.List && (a.List != displaypb.ID{} || event.EditionAt(&a.Fact) == event.EditionAt(&b.Fact) && event.ByRule(&a.Fact) == event.ByRule(&b.Fact))
+	if a.IsListRow() || b.IsListRow() {
+		return a.List == b.List
+	}
+	return event.EditionAt(&a.Fact) == event.EditionAt(&b.Fact) && event.ByRule(&a.Fact) == event.ByRule(&b.Fact)
 }
 
+// foundAgain reports whether newer repeats the match h, from a lead on another list.
 func foundAgain(h, newer *Held) bool {
-	return newer.Matched != displaypb.ID{} && newer.Matched != h.Matched && event.Repeats(&newer.Fact, &h.Fact)
+	return newer.IsMatch() && newer.Matched != h.Matched && event.Repeats(&newer.Fact, &h.Fact)
 }
 
-// replaces reports whether a row takes the place of one of an earlier edition.
+// replaces reports whether newer takes the place of h, a row of an earlier edition.
 func replaces(newer, h *Held) bool {
-	return newer.Matched == displaypb.ID{} && newer.ReplacedAt == 0 && event.Supersedes(&newer.Fact, &h.Fact) && !event.LeavesMatch(newer.List, h.Matched, &newer.Fact, &h.Fact)
+	if newer.IsMatch() || newer.ReplacedAt != 0 {
+		return false
+	}
+	return event.Supersedes(&newer.Fact, &h.Fact) && !event.LeavesMatch(newer.List, h.Matched, &newer.Fact, &h.Fact)
 }
 
-// settleReference works out the restrictions of one reference, the oldest first. Only corrected ones are replaced yet.
+// settleReference applies editions and releases to one reference. rows are indexes into s.Held, oldest first.
 func (s *State) settleReference(rows []int32) {
+	s.markReplaced(rows)
+	s.markReleased(rows)
+	for i := range s.Waiting {
+		s.endEarlier(&s.Waiting[i], rows)
+	}
+}
+
+// markReplaced sets ReplacedAt, which until now only corrected rows have.
+func (s *State) markReplaced(rows []int32) {
 	for i, row := range rows {
 		h, at := &s.Held[row], int64(0)
 		for _, later := range rows[i+1:] {
 			switch newer := &s.Held[later]; {
-			case h.Matched != displaypb.ID{} && foundAgain(h, newer):
+			case h.IsMatch() && foundAgain(h, newer):
 				h.ReplacedAt = max(h.Fact.From, 1)
 			case sameEdition(h, newer): // an edition is as new as its last row
 				at = 0
@@ -85,54 +102,72 @@ func (s *State) settleReference(rows []int32) {
 		}
 		h.ReplacedAt = cmp.Or(h.ReplacedAt, at)
 	}
-	var closings [displaypb.Purple + 1]lift // by level: what was said of the rows themselves
+}
+
+// markReleased extends releases from the rows that they name to the other rows of the reference.
+func (s *State) markReleased(rows []int32) {
+	var newestRelease [displaypb.Purple + 1]lift // by the level of the row that it names
 	for _, i := range rows {
 		if h := &s.Held[i]; h.ReleasedAt != 0 && h.Fact.Level <= displaypb.Purple {
-			if l := &closings[h.Fact.Level]; h.ReleasedAt > l.at {
+			if l := &newestRelease[h.Fact.Level]; h.ReleasedAt > l.at {
 				*l = lift{h.ID, h.ReleasedAt, h.ReleasedBy}
 			}
 		}
 	}
 	f := &s.Held[rows[0]].Fact
 	for level := displaypb.Purple; level >= displaypb.Yellow; level-- {
-		closed := s.closing(f.Source, f.Reference, level)
+		closing := s.closing(f.Source, f.Reference, level)
 		for _, i := range rows {
 			h := &s.Held[i]
 			if h.ReleasedAt != 0 || h.Fact.Level > level {
 				continue
 			}
-			by := closed
-			if named := &closings[level]; named.at != 0 && h.Fact.At <= named.at {
-				by = named
+			release := closing
+			if named := &newestRelease[level]; named.at != 0 && h.Fact.At <= named.at {
+				release = named
 			}
-			switch {
-			case by == nil:
-			case s.spared(h, level):
-				alike := func(was Held) bool {
-					return h.List != displaypb.ID{} && event.SameContact(&h.Fact, &was.Fact) && s.names(&was)
-				}
-				if h.Fact.At < by.at || s.horizon(f, level) != decisions.NamedOnly || slices.ContainsFunc(s.Held, alike) { // else it came to an open reference
-					h.SparedAt = max(h.SparedAt, by.at)
-				}
-			default:
-				h.ReleasedAt, h.ReleasedBy = by.at, by.by
+			if release == nil {
+				continue
+			}
+			if !s.spared(h, level) {
+				h.ReleasedAt, h.ReleasedBy = release.at, release.by
+				continue
+			}
+			cameToOpenReference := h.Fact.At >= release.at && s.horizon(f, level) == decisions.NamedOnly
+			if !cameToOpenReference || s.listsReleasedContact(h) {
+				h.SparedAt = max(h.SparedAt, release.at)
 			}
 		}
-	}
-	for i := range s.Waiting {
-		s.endEarlier(&s.Waiting[i], rows)
 	}
 }
 
-// endEarlier ends the rows that a released row continued, whose list is withdrawn. An appeal against
-// a milder exposure says nothing of the graver.
-func (s *State) endEarlier(named *Held, rows []int32) {
+// listsReleasedContact reports whether h is a list's row for the same contact as a row that a release names.
+func (s *State) listsReleasedContact(h *Held) bool {
+	return h.IsListRow() && slices.ContainsFunc(s.Held, func(other Held) bool {
+		return event.SameContact(&h.Fact, &other.Fact) && s.names(&other)
+	})
+}
+
+// endEarlier passes the release of a withdrawn list's row on to the earlier editions of its event,
+// which the withdrawal would otherwise bring back.
+func (s *State) endEarlier(withdrawn *Held, rows []int32) {
+	if withdrawn.ReleasedAt == 0 {
+		return
+	}
+	released := &withdrawn.Fact
 	for _, i := range rows {
 		h := &s.Held[i]
-		if named.ReleasedAt != 0 && h.ReleasedAt == 0 && h.Fact.At < named.Fact.At && event.SameReference(&h.Fact, &named.Fact) && event.Same(&named.Fact, true, &h.Fact) &&
-			!event.SideBySide(&named.Fact, PlaceOf(h), s.Held, PlaceOf) && (named.Fact.Cause == h.Fact.Cause || s.horizon(&named.Fact, named.Fact.Level) != decisions.NamedOnly) {
-			h.ReleasedAt, h.ReleasedBy = named.ReleasedAt, named.ReleasedBy
+		earlierEdition := h.Fact.At < released.At && event.SameReference(&h.Fact, released)
+		if h.ReleasedAt != 0 || !earlierEdition {
+			continue
 		}
+		if !event.Same(released, true, &h.Fact) || event.SideBySide(released, PlaceOf(h), s.Held, PlaceOf) {
+			continue
+		}
+		if released.Cause != h.Fact.Cause && s.horizon(released, released.Level) == decisions.NamedOnly {
+			continue // an appeal against a lower-risk exposure does not end the higher-risk exposure
+		}
+		h.ReleasedAt, h.ReleasedBy = withdrawn.ReleasedAt, withdrawn.ReleasedBy
 	}
 }
 
@@ -141,7 +176,8 @@ func (s *State) spared(h *Held, level displaypb.Level) bool {
 	return s.Beyond(h, s.horizon(&h.Fact, level))
 }
 
-// horizon is the latest of the releases of a row's reference at a level.
+// horizon returns the latest horizon among the releases of f's reference at a level. A release's
+// horizon is the time of the newest row that its author saw.
 func (s *State) horizon(f *displaypb.Restricted, level displaypb.Level) (horizon int64) {
 	like := decisions.HorizonID(f, level, 0)
 	for i := range s.closed {
@@ -150,8 +186,8 @@ func (s *State) horizon(f *displaypb.Restricted, level displaypb.Level) (horizon
 	return horizon
 }
 
-// Beyond reports whether a row came after a horizon, and continues no row that lies within it or that a release
-// names, nor one of the same file as such a row. 0 is no horizon.
+// Beyond reports whether h is an event that a release with this horizon did not see: h came after
+// the horizon, and continues no row that the release saw or named. A horizon of 0 covers every row.
 func (s *State) Beyond(h *Held, horizon int64) bool {
 	if horizon == 0 || h.Fact.At <= horizon {
 		return false
@@ -161,33 +197,59 @@ func (s *State) Beyond(h *Held, horizon int64) bool {
 		return row.Fact.At > horizon && (row.Fact.Level < h.Fact.Level || !s.names(&row))
 	})
 	seen := func(row *Held) bool {
-		return slices.ContainsFunc(known, func(was Held) bool {
-			return was.ID == row.ID || event.ListedAgain(&row.Fact, &was.Fact) && s.names(&was) ||
-				rowset.SameFile(s.Lists, row.List, was.List) && (was.Fact.At <= horizon || row.List != was.List && row.Fact.Cause == was.Fact.Cause && !event.OtherEpisode(&row.Fact, &was.Fact))
-		})
+		return slices.ContainsFunc(known, func(other Held) bool { return s.seenWith(row, &other, horizon) })
 	}
-	return !seen(h) && !slices.ContainsFunc(rows, func(was Held) bool {
-		return event.Same(&h.Fact, cmp.Or(h.List, h.Matched) != displaypb.ID{}, &was.Fact) && seen(&was) &&
-			!event.SecondReport(&h.Fact, &was.Fact, s.Held, FactOf) && (was.Fact.At <= horizon || !Apart(&h.Fact, &was, s))
+	continuesSeen := func(earlier Held) bool {
+		if !event.Same(&h.Fact, !h.IsSingle(), &earlier.Fact) || !seen(&earlier) {
+			return false
+		}
+		if event.SecondReport(&h.Fact, &earlier.Fact, s.Held, FactOf) {
+			return false
+		}
+		return earlier.Fact.At <= horizon || !Apart(&h.Fact, &earlier, s)
+	}
+	return !seen(h) && !slices.ContainsFunc(rows, continuesSeen)
+}
+
+// seenWith reports whether a release that saw or named the row known has in effect seen row too.
+func (s *State) seenWith(row, known *Held, horizon int64) bool {
+	switch {
+	case known.ID == row.ID:
+		return true
+	case event.ListedAgain(&row.Fact, &known.Fact) && s.names(known):
+		return true
+	case !rowset.SameFile(s.Lists, row.List, known.List):
+		return false
+	case known.Fact.At <= horizon:
+		return true
+	}
+	uploadedTwice := row.List != known.List
+	return uploadedTwice && row.Fact.Cause == known.Fact.Cause && !event.OtherEpisode(&row.Fact, &known.Fact)
+}
+
+// Apart reports whether f describes a different event that was in force before other or together
+// with it, even if both rows have the same start.
+func Apart(f *displaypb.Restricted, other *Held, documents ...*State) bool {
+	switch {
+	case event.OtherEpisode(f, &other.Fact), event.SeparateReports(f, &other.Fact):
+		return true
+	case !event.ByRule(f) && event.BeginsAnew(&other.Fact, f):
+		return true
+	case stoodBefore(f, &other.Fact, documents):
+		return true
+	}
+	return slices.ContainsFunc(documents, func(s *State) bool {
+		return event.SideBySide(f, PlaceOf(other), s.Held, PlaceOf) || event.SecondReport(f, &other.Fact, s.Held, FactOf)
 	})
 }
 
-// Apart reports whether a row tells of an event that stood before another row or beside it, however alike the two begin.
-func Apart(f *displaypb.Restricted, was *Held, documents ...*State) bool {
-	old := &was.Fact
-	beside := func(s *State) bool {
-		return event.SideBySide(f, PlaceOf(was), s.Held, PlaceOf) || event.SecondReport(f, old, s.Held, FactOf)
-	}
-	return event.OtherEpisode(f, old) || event.SeparateReports(f, old) || !event.ByRule(f) && event.BeginsAnew(old, f) || stoodBefore(f, old, documents) || slices.ContainsFunc(documents, beside)
-}
-
-// PlaceOf is where a row stands.
+// PlaceOf returns a row together with its list.
 func PlaceOf(h *Held) event.Listed {
 	return event.Listed{Restricted: &h.Fact, List: h.List, Kept: h.Beside}
 }
 
-// stoodBefore reports whether a row has another cause than was, for which its reference restricted the
-// person when was's event came. It then tells of what that had replaced, and is no milder edition of it.
+// stoodBefore reports whether the reference already restricted the person for f's cause when the
+// event of was arrived with another cause. f then resumes that older event, and is not a downgrade of was.
 func stoodBefore(f, was *displaypb.Restricted, documents []*State) bool {
 	if f.Cause == was.Cause || was.Reference == "" {
 		return false
@@ -245,7 +307,7 @@ func (s *State) closing(source, reference string, level displaypb.Level) *lift {
 func (s *State) Speakers(source, reference string, now int64) (out []*Held) {
 	for i := range s.Held {
 		h := &s.Held[i]
-		if event.Under(&h.Fact, source, reference) && h.ReplacedAt == 0 && h.ReleasedAt == 0 && now < h.Fact.Until {
+		if event.Under(&h.Fact, source, reference) && h.IsCurrent() && now < h.Fact.Until {
 			out = append(out, h)
 		}
 	}

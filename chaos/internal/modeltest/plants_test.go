@@ -116,7 +116,7 @@ var plants = map[string][]overlay.Edit{
 		{File: "display/rules/reference.go", From: "event.Supersedes(&newer.Fact, &h.Fact)", To: "(PLANTED || event.Supersedes(&newer.Fact, &h.Fact))"},
 	},
 	"an-edition-restarts-the-clock": {
-		first("display/internal/restriction/editions/editions.go", "one := inherit(t.Sets, in, *f, h)", "if f.Evidence != h.Fact.Evidence {\ncontinue\n}"),
+		first("display/internal/restriction/editions/editions.go", "candidate := inherit(t.Sets, in, *f, h)", "if f.Evidence != h.Fact.Evidence {\ncontinue\n}"),
 	},
 	"an-edition-rests-on-the-one-before": {
 		first("display/internal/restriction/lists/rows.go", "level, term, _ := b.snap.RuleSet.For(in.Reason)",

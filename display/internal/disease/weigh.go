@@ -74,8 +74,8 @@ func (f *File) Weigh(p Person, now int64) []colour.Reason {
 	return w.reasons
 }
 
-// say words a reason in both languages. Each format has the disease, a name, and the reason's two times.
-func (w *weighing) say(r colour.Reason, name colour.Text, zh, en string) {
+// addReason words a reason in both languages. Each format has the disease, a name, and the reason's two times.
+func (w *weighing) addReason(r colour.Reason, name colour.Text, zh, en string) {
 	civil := func(at int64) string { return time.UnixMilli(at).In(moment.Zone).Format("2006-01-02 15:04") }
 	in := func(l colour.Lang, text string) string {
 		return strings.NewReplacer("{disease}", w.Name.In(l), "{name}", name.In(l), "{since}", civil(r.Since), "{until}", civil(r.Until)).Replace(text)
@@ -104,28 +104,37 @@ func (w *weighing) imposed(f *displaypb.MeasureImposed) {
 		Other: &colour.OtherDisease{Cause: f.Cause, ID: IDOf(f), Office: f.Source, Home: f.Division},
 	}
 	switch {
-	case !stated || w.now >= r.Until || slices.Contains(w.Lifted, r.Other.ID) || w.reached(m.Ends, f.From, ""):
+	case !stated: // this edition of the disease no longer has the measure
+		return
+	case w.now >= r.Until, w.isLifted(r.Other.ID), w.isEndedByTests(m.Ends, f.From, ""):
+		return
 	case w.isExempt(f):
 		r.Code, r.Level, r.Measure = colour.DiseaseExempt, 0, nil
-		w.say(r, m.Name, "{name}，已有免疫证明，无需执行措施", "{name}; you are exempt, since immunity is on record")
+		w.addReason(r, m.Name, "{name}，已有免疫证明，无需执行措施", "{name}; you are exempt, since immunity is on record")
 	default:
-		w.say(r, m.Name, "{name}，自{since}起，至{until}", "{name}, since {since}, until {until}")
+		w.addReason(r, m.Name, "{name}，自{since}起，至{until}", "{name}, since {since}, until {until}")
 	}
 }
 
+func (w *weighing) isLifted(id displaypb.ID) bool { return slices.Contains(w.Lifted, id) }
+
+// isExempt reports whether earlier doses or a test for immunity exempt the person from a measure.
 func (w *weighing) isExempt(f *displaypb.MeasureImposed) bool {
 	e := w.Exempt
 	if e == nil || !slices.Contains(e.Causes, f.Cause) {
 		return false
 	}
-	before := slices.DeleteFunc(slices.Clone(w.Doses), func(day int64) bool { return day+24*hour > f.From })
-	return e.Doses > 0 && len(before) >= e.Doses ||
-		slices.ContainsFunc(w.Results, func(r Result) bool {
-			return r.Single && r.Outcome == colour.OutcomePositive && slices.Contains(e.Tests, r.Test)
-		})
+	earlierDoses := slices.DeleteFunc(slices.Clone(w.Doses), func(day int64) bool { return day+24*hour > f.From })
+	if e.Doses > 0 && len(earlierDoses) >= e.Doses {
+		return true
+	}
+	return slices.ContainsFunc(w.Results, func(r Result) bool { return r.isOwnPositive() && slices.Contains(e.Tests, r.Test) })
 }
 
-// meaning is what a positive of a result's test means. One that this edition lacks is a suspicion.
+// isOwnPositive reports whether the result is positive and not from a pooled tube.
+func (r *Result) isOwnPositive() bool { return r.Single && r.Outcome == colour.OutcomePositive }
+
+// meaning returns what a positive of r's test means. A test that the disease's file lacks raises a suspicion.
 func (w *weighing) meaning(r *Result) string {
 	if t := w.Test(r.Test); t != nil {
 		return t.Positive
@@ -152,12 +161,16 @@ func (w *weighing) mayBeOneStrain(r, x *Result) bool {
 	return a == b || a == "" || b == ""
 }
 
-// clears reports whether the good results of a swab speak for a strain. For one that is not known, they have to
-// speak for that of each test that is asked for.
+// clears reports whether the good results of one swab rule out a strain. If the strain is unknown,
+// they must rule out the strain of every test that is asked for.
 func (w *weighing) clears(sampled int64, strain string, good func(*Result) bool, asked func(Test) bool) bool {
 	has := func(strain string) bool {
 		return slices.ContainsFunc(w.Results, func(r Result) bool {
-			return r.Sampled == sampled && good(&r) && (w.strainOf(&r) == "" || w.strainOf(&r) == strain)
+			if r.Sampled != sampled || !good(&r) {
+				return false
+			}
+			tested := w.strainOf(&r)
+			return tested == "" || tested == strain
 		})
 	}
 	if strain != "" {
@@ -171,15 +184,19 @@ func isFinding(r *Result) bool {
 }
 
 func (w *weighing) isInfected(r *Result) bool {
-	return r.Single && r.Outcome == colour.OutcomePositive && w.meaning(r) == Infection
+	return r.isOwnPositive() && w.meaning(r) == Infection
 }
 
-func (w *weighing) proves(r *Result) bool {
+// isProvenNegative reports whether r is the person's own negative, by a test whose negative counts as proof.
+func (w *weighing) isProvenNegative(r *Result) bool {
+	if !r.Single || r.Outcome != colour.OutcomeNegative {
+		return false
+	}
 	t := w.Test(r.Test)
-	return r.Single && r.Outcome == colour.OutcomeNegative && t != nil && t.NegativeProves
+	return t != nil && t.NegativeProves
 }
 
-// result weighs one that is positive or in doubt. No test for immunity ever colours.
+// result adds the reason for a positive or doubtful result. A test for immunity never changes the colour.
 func (w *weighing) result(x *Result) {
 	if !isFinding(x) || w.meaning(x) == Immunity {
 		return
@@ -189,7 +206,7 @@ func (w *weighing) result(x *Result) {
 	zh, en := "{name}阳性，采样时间{since}，至{until}", "{name} was positive, sampled {since}, until {until}"
 	switch {
 	case w.isInfected(x):
-		if w.isRecovery(x, m) || w.reached(m.Ends, x.Sampled, w.strainOf(x)) {
+		if w.isRecovery(x, m) || w.isEndedByTests(m.Ends, x.Sampled, w.strainOf(x)) {
 			return
 		}
 	case w.isSettled(x):
@@ -204,8 +221,8 @@ func (w *weighing) result(x *Result) {
 	id := x.ID(w.ID)
 	r.Level, r.Until, r.Measure = m.RiskLevel(), x.Sampled+m.Term(), orderOf(m)
 	r.Other = &colour.OtherDisease{Cause: cause, ID: id, Tube: x.Tube, Office: x.Office, Home: x.Home}
-	if w.now < r.Until && !slices.Contains(w.Lifted, id) {
-		w.say(r, w.nameOf(x), zh, en)
+	if w.now < r.Until && !w.isLifted(id) {
+		w.addReason(r, w.nameOf(x), zh, en)
 	}
 }
 
@@ -225,25 +242,40 @@ func (w *weighing) retest(x *Result) (m Measure, zh, en string) {
 	return m, "{name}结果不确定，需重新采样，采样时间{since}", "{name} was inconclusive: test again, sampled {since}"
 }
 
-// standsFor reports whether r is an infection whose measure can take the place of that of x. A lifted one is not.
+// standsFor reports whether r is an infection whose measure takes the place of the measure for x.
 func (w *weighing) standsFor(r, x *Result) bool {
-	return r.Home != "" && w.isInfected(r) && w.mayBeOneStrain(r, x) &&
-		(len(w.Lifted) == 0 || w.meaning(x) == Suspicion || !slices.Contains(w.Lifted, r.ID(w.ID))) // a suspicion brings no measure
+	switch {
+	case r.Home == "", !w.isInfected(r), !w.mayBeOneStrain(r, x):
+		return false
+	case len(w.Lifted) == 0: // saves computing the id
+		return true
+	case w.meaning(x) == Suspicion: // x brings no measure, so even a lifted infection settles it
+		return true
+	}
+	return !w.isLifted(r.ID(w.ID))
 }
 
 // isSettled reports whether a later swab of the person's own has decided a doubt. A suspicion is also
 // settled by a better test of the same swab.
 func (w *weighing) isSettled(x *Result) bool {
-	negative := func(r *Result) bool { return w.meaning(r) == Infection && w.proves(r) }
+	negative := func(r *Result) bool { return w.meaning(r) == Infection && w.isProvenNegative(r) }
 	asked := func(t Test) bool { return t.Positive == Infection && t.NegativeProves }
 	return slices.ContainsFunc(w.Results, func(r Result) bool {
-		later := r.Sampled > x.Sampled || r.Sampled == x.Sampled && w.meaning(x) == Suspicion
-		return later && (negative(&r) && w.clears(r.Sampled, w.strainOf(x), negative, asked) || w.standsFor(&r, x))
+		switch {
+		case r.Sampled < x.Sampled:
+			return false
+		case r.Sampled == x.Sampled && w.meaning(x) != Suspicion:
+			return false
+		}
+		ruledOut := negative(&r) && w.clears(r.Sampled, w.strainOf(x), negative, asked)
+		return ruledOut || w.standsFor(&r, x)
 	})
 }
 
-// isRecovery reports whether a positive has the number that ends a measure, and follows another within its term. It begins no term of its own.
-// The other has to lack that number or follow none itself, so that nothing beyond File.Reach decides.
+// isRecovery reports whether the positive x is the tail of an earlier infection, and so starts no new
+// term: its value counts towards ending the measure (a high Ct, say), and it lies within the term of
+// an earlier positive. That positive must not be a possible recovery itself, or results older than
+// File.Reach could decide.
 func (w *weighing) isRecovery(x *Result, m Measure) bool {
 	follows := func(later, r *Result) bool {
 		return w.standsFor(r, later) && r.Sampled < later.Sampled && later.Sampled < r.Sampled+m.Term()
@@ -256,24 +288,33 @@ func (w *weighing) isRecovery(x *Result, m Measure) bool {
 	})
 }
 
-// reached reports whether the swabs after a moment end a measure. Any other finding begins the count anew.
-func (w *weighing) reached(e *Ending, after int64, strain string) bool {
-	good, asked := func(r *Result) bool { return w.counts(e, r) }, func(t Test) bool { return slices.Contains(e.Tests, t.ID) }
-	count, last := 0, int64(0)
-	for i := 0; e != nil && i < len(w.Results) && count < e.Times; i++ {
+// isEndedByTests reports whether the swabs after a moment meet the ending of a measure. A new sign of
+// infection restarts the count.
+func (w *weighing) isEndedByTests(e *Ending, after int64, strain string) bool {
+	if e == nil {
+		return false
+	}
+	good := func(r *Result) bool { return w.counts(e, r) }
+	asked := func(t Test) bool { return slices.Contains(e.Tests, t.ID) }
+	showsInfection := func(r *Result) bool { return isFinding(r) && w.meaning(r) == Infection && !good(r) }
+	minGap := max(int64(e.HoursApart)*hour, 1)
+
+	count, lastCounted := 0, int64(0)
+	for i := 0; i < len(w.Results) && count < e.Times; i++ {
 		r := &w.Results[i]
-		against := func(o Result) bool {
-			return o.Sampled == r.Sampled && isFinding(&o) && w.meaning(&o) == Infection && !w.counts(e, &o)
-		}
+		restarts := func(other Result) bool { return other.Sampled == r.Sampled && showsInfection(&other) }
 		switch {
 		case r.Sampled <= after:
-		case slices.ContainsFunc(w.Results, against):
+			continue
+		case slices.ContainsFunc(w.Results, restarts):
 			count = 0
-		case good(r) && w.clears(r.Sampled, strain, good, asked) && (count == 0 || r.Sampled-last >= max(int64(e.HoursApart)*hour, 1)):
-			count, last = count+1, r.Sampled
+		case count > 0 && r.Sampled-lastCounted < minGap:
+			continue
+		case good(r) && w.clears(r.Sampled, strain, good, asked):
+			count, lastCounted = count+1, r.Sampled
 		}
 	}
-	return e != nil && count >= e.Times
+	return count >= e.Times
 }
 
 // counts reports whether a result is one of those that an ending asks for.
@@ -281,7 +322,11 @@ func (w *weighing) counts(e *Ending, r *Result) bool {
 	if e == nil || !r.Single || !slices.Contains(e.Tests, r.Test) {
 		return false
 	}
-	return w.proves(r) || (r.Outcome == colour.OutcomePositive || r.Outcome == colour.OutcomeNegative) && e.passes(r.Value)
+	if w.isProvenNegative(r) {
+		return true
+	}
+	conclusive := r.Outcome == colour.OutcomePositive || r.Outcome == colour.OutcomeNegative
+	return conclusive && e.passes(r.Value)
 }
 
 func (e *Ending) bound() *float64 { return cmp.Or(e.AtLeast, e.AtMost) }
@@ -291,10 +336,16 @@ func (e *Ending) passes(value string) bool {
 	digits := strings.TrimLeft(value, "<>=≤≥ ")
 	sign := value[:len(value)-len(digits)]
 	n, err := strconv.ParseFloat(strings.TrimPrefix(digits, "1:"), 64)
-	return err == nil && (e.AtLeast != nil && n >= *e.AtLeast && !strings.ContainsAny(sign, "<≤") || e.AtMost != nil && n <= *e.AtMost && !strings.ContainsAny(sign, ">≥"))
+	if err != nil {
+		return false
+	}
+	mayBeLower, mayBeHigher := strings.ContainsAny(sign, "<≤"), strings.ContainsAny(sign, ">≥")
+	highEnough := e.AtLeast != nil && n >= *e.AtLeast && !mayBeLower
+	lowEnough := e.AtMost != nil && n <= *e.AtMost && !mayBeHigher
+	return highEnough || lowEnough
 }
 
-// newest tells of the last swab, where no result has anything else to say.
+// newest adds a reason that describes the last swab. It is for people whose results give no other reason.
 func (w *weighing) newest() {
 	for _, x := range slices.Backward(w.Results) {
 		r := colour.Reason{Code: colour.DiseaseNegative, Since: x.Sampled, Other: &colour.OtherDisease{}}
@@ -303,15 +354,15 @@ func (w *weighing) newest() {
 			continue
 		case x.Outcome == colour.OutcomeNone && age < doubtTerm:
 			r.Code = colour.DiseasePending
-			w.say(r, colour.Text{}, "已采样，等待结果，采样时间{since}", "sampled {since}, waiting for the result")
+			w.addReason(r, colour.Text{}, "已采样，等待结果，采样时间{since}", "sampled {since}, waiting for the result")
 		case age >= toldTerm:
 		case x.Outcome == colour.OutcomeInvalid:
 			r.Code = colour.DiseaseTestNeeded
-			w.say(r, colour.Text{}, "样本无效，需重新采样，采样时间{since}", "the sample could not be tested: test again, sampled {since}")
-		case w.proves(&x):
-			w.say(r, w.nameOf(&x), "{name}阴性，采样时间{since}", "{name} was negative, sampled {since}")
+			w.addReason(r, colour.Text{}, "样本无效，需重新采样，采样时间{since}", "the sample could not be tested: test again, sampled {since}")
+		case w.isProvenNegative(&x):
+			w.addReason(r, w.nameOf(&x), "{name}阴性，采样时间{since}", "{name} was negative, sampled {since}")
 		case x.Outcome == colour.OutcomeNegative:
-			w.say(r, w.nameOf(&x), "{name}阴性，但不能据此解除措施，采样时间{since}", "{name} was negative, which ends no measure, sampled {since}")
+			w.addReason(r, w.nameOf(&x), "{name}阴性，但不能据此解除措施，采样时间{since}", "{name} was negative, which ends no measure, sampled {since}")
 		}
 		return
 	}

@@ -15,34 +15,57 @@ import (
 	"qianma/display/rules"
 )
 
-// replaced are the restrictions whose place one that waits would take, if it is milder or they
-// have another reason or case. other reports the latter.
-func (s *scenario) replaced(f *displaypb.Restricted, waits bool) (lifts []kinds.Summary, other bool) {
+// replaced returns the restrictions that the waiting row f would weaken or drop. dropsOther reports
+// whether any is dropped because it has another cause or case.
+func (s *scenario) replaced(f *displaypb.Restricted, waits bool) (lifts []kinds.Summary, dropsOther bool) {
 	if !waits || f.Reference == "" {
 		return nil, false
 	}
 	now := s.Codes.Now()
 	row := &rules.Held{Fact: *f, List: s.approved}
 	for i, p := range s.held.Documents(identity.Person(f.Person)) {
+		sameDocument := i == 0
 		lifts = append(lifts, s.lifted(displaypb.Person(p), func(h *rules.Held) bool {
-			under := event.SameReference(&h.Fact, f)
-			if under && s.ends(h) && !s.continued(h) {
-				other = true
+			if event.SameReference(&h.Fact, f) && s.ends(h) && !s.continued(h) {
+				dropsOther = true
 				return true
 			}
-			return core.InForce(h, now) && !event.OtherEpisode(f, &h.Fact) && decisions.Milder(s.shortened(f), s.shortened(&h.Fact)) &&
-				(under && !event.ByRule(&h.Fact) && (i == 0 || references.Replaces(row, h)) || (under || h.Fact.Reference == "") && event.ByRule(&h.Fact) && s.ends(h)) && !s.stays(h)
+			if !core.InForce(h, now) || event.OtherEpisode(f, &h.Fact) {
+				return false
+			}
+			milder := decisions.Milder(s.shortened(f), s.shortened(&h.Fact))
+			return milder && s.takesPlaceOf(row, h, sameDocument) && !s.stays(h)
 		})...)
 	}
-	return lifts, other
+	return lifts, dropsOther
+}
+
+// takesPlaceOf reports whether the approval of row would replace h.
+func (s *scenario) takesPlaceOf(row, h *rules.Held, sameDocument bool) bool {
+	sameReference := event.SameReference(&h.Fact, &row.Fact)
+	if event.ByRule(&h.Fact) {
+		related := sameReference || h.Fact.Reference == ""
+		return related && s.ends(h)
+	}
+	if !sameReference {
+		return false
+	}
+	return sameDocument || references.Replaces(row, h)
 }
 
 // continued reports whether the approval brings a row with the reference, reason and case of a restriction.
 // Between lists, a row that names no case fits any.
 func (s *scenario) continued(was *rules.Held) bool {
 	return s.brings(was, func(h rules.Held) bool {
-		listed := h.List != displaypb.ID{} && !event.OtherEpisode(&h.Fact, &was.Fact) && references.ListOf(was) != displaypb.ID{}
-		return h.Fact.Cause == was.Fact.Cause && (displaypb.SameText(h.Fact.Evidence, was.Fact.Evidence) || listed && (s.onlyTitled(&h) || s.onlyTitled(was)))
+		switch {
+		case h.Fact.Cause != was.Fact.Cause:
+			return false
+		case displaypb.SameText(h.Fact.Evidence, was.Fact.Evidence):
+			return true
+		case !h.IsListRow(), was.IsSingle(), event.OtherEpisode(&h.Fact, &was.Fact):
+			return false
+		}
+		return s.onlyTitled(&h) || s.onlyTitled(was)
 	})
 }
 
@@ -62,7 +85,7 @@ func (s *scenario) brings(was *rules.Held, fits func(rules.Held) bool) bool {
 	})
 }
 
-// onlyTitled reports whether a row's evidence is what its list gives rows that state none.
+// onlyTitled reports whether a row's evidence is just the default: its list's title or reference.
 func (s *scenario) onlyTitled(h *rules.Held) bool {
 	l := s.Opening(references.ListOf(h))
 	return l != nil && displaypb.SameText(h.Fact.Evidence, cmp.Or(l.Title, strings.TrimPrefix(l.Reference, references.Handed(l.Sender, ""))))

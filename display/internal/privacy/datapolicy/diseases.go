@@ -14,7 +14,10 @@ import (
 func awaitsFinding(c *code.Evaluation, declared *outbreaks.Reading, now int64) bool {
 	return c.Person != nil && slices.ContainsFunc(c.Person.Assays, func(a pb.Assay) bool {
 		d := declared.Diseases.Find(a.Disease)
-		if d == nil || d.File == nil || a.Test != "" && isFullyTested(d.File, a, c.Person.Assays) {
+		if d == nil || d.File == nil {
+			return false
+		}
+		if a.Test != "" && isFullyTested(d.File, a, c.Person.Assays) {
 			return false
 		}
 		return now-a.SampledAt < max(d.File.Measures[disease.CausePositive].Term(), d.File.Measures[disease.CauseRetest].Term())
@@ -28,7 +31,8 @@ func isFullyTested(file *disease.File, swab pb.Assay, all []pb.Assay) bool {
 	for _, t := range file.Tests {
 		if t.Positive == disease.Infection && t.NegativeProves {
 			reported[t.OnlyStrain()] = reported[t.OnlyStrain()] || slices.ContainsFunc(all, func(a pb.Assay) bool {
-				return a.Disease == swab.Disease && a.Tube == swab.Tube && a.SampledAt == swab.SampledAt && a.Test == t.ID
+				sameSwab := a.Tube == swab.Tube && a.SampledAt == swab.SampledAt
+				return sameSwab && a.Disease == swab.Disease && a.Test == t.ID
 			})
 		}
 	}

@@ -51,9 +51,9 @@ var (
 // Elsewhere reports whether a document's copy has any record of display, nucleic or vaccine, and whether all have answered.
 type Elsewhere func(context.Context, identity.Person) (held, sure bool)
 
-// checkErasure refuses to erase somebody about whom anything is open, or may be. It fills in NamedUntil, Passports and
-// Measured, which is read first: the check has seen all that it covers. The last check before
-// the tombstone waits until it has seen the tests too. asked may be nil.
+// checkErasure refuses to erase a person who has, or may have, an open matter. It fills in NamedUntil,
+// Passports and Measured. Measured is read first, so that the check sees every measure that it covers.
+// The last check before the erasure is committed also waits for the newest tests. asked may be nil.
 func (h *Handler) checkErasure(ctx context.Context, f *displaypb.PersonErased, asked *identity.Document, last bool) (err error) {
 	if !h.isLevel(ctx) {
 		return errUnconfirmed
@@ -83,7 +83,7 @@ func (h *Handler) checkErasure(ctx context.Context, f *displaypb.PersonErased, a
 	}
 }
 
-// recheckErasure is checkErasure for one that waits.
+// recheckErasure repeats checkErasure at the approval, and refuses if the proposal is outdated.
 func (h *Handler) recheckErasure(ctx context.Context, f *displaypb.PersonErased) error {
 	now := *f
 	err := h.checkErasure(ctx, &now, nil, true)
@@ -124,35 +124,51 @@ func (h *Handler) checkNothingOpen(ctx context.Context, f *displaypb.PersonErase
 			return h.Explain(codeUndecided)
 		}
 	}
-	granted, shared := checkGrants(h.grants, people)
-	known, err := h.checkCode(ctx, people[0], tests)
-	if err == nil && len(people) > 1 {
-		err = h.checkEachAlone(ctx, held, people)
+	hasGrants, grantsErr := checkGrants(h.grants, people)
+	hasCodeRecords, err := h.checkCode(ctx, people[0], tests)
+	if err != nil {
+		return err
 	}
-	if err == nil && mayOweRelease(held, people, h.Now()) {
+	if len(people) > 1 {
+		if err := h.checkEachAlone(ctx, held, people); err != nil {
+			return err
+		}
+	}
+	if mayOweRelease(held, people, h.Now()) {
 		return errFollowed
 	}
-	if err == nil && isAskedAbout(h.Core, held, people) {
+	if isAskedAbout(h.Core, held, people) {
 		return h.Explain(codeArrival)
 	}
-	if err = cmp.Or(err, checkFollowers(h.Core, held, people), shared); err != nil || known || granted || h.isHeldBesideCode(held, displaypb.Person(people[0])) {
+	if err := cmp.Or(checkFollowers(h.Core, held, people), grantsErr); err != nil {
 		return err
 	}
-	if there, err := isHeldByPlaces(ctx, h.askPlaces, people[0]); there || err != nil {
+	if hasCodeRecords || hasGrants {
+		return nil
+	}
+	return h.checkHasOtherData(ctx, held, people[0])
+}
+
+// checkHasOtherData refuses an erasure that would delete nothing, as after a mistyped document number.
+func (h *Handler) checkHasOtherData(ctx context.Context, held *core.Tx, person identity.Person) error {
+	if h.isHeldBesideCode(held, displaypb.Person(person)) {
+		return nil
+	}
+	if there, err := isHeldByPlaces(ctx, h.askPlaces, person); there || err != nil {
 		return err
 	}
-	if found, sure := h.heldElsewhere(ctx, people[0]); found {
+	if found, sure := h.heldElsewhere(ctx, person); found {
 		return nil
 	} else if !sure {
 		return errStale
 	}
-	if at := retention.ErasedUntil(held.Shard(shard), people[0]); at > 0 {
+	if at := retention.ErasedUntil(held.Shard(shard), person); at > 0 {
 		return problem.New(codeUnknown, "this person was erased on "+day(at)+", and nothing has come since; the last copy is gone by "+day(at+lastCopy)+unlessLater, "nothing needs to be done")
 	}
 	return h.Explain(codeUnknown)
 }
 
-// checkFollowers refuses while a peer rests a colour on what it is told of one of some documents.
+// checkFollowers refuses while another province bases a colour on this province's data about any of the documents.
 func checkFollowers(c *core.Core, held *core.Tx, people []identity.Person) error {
 	var follows []*displaypb.Followed
 	for _, p := range people {
@@ -165,8 +181,8 @@ func checkFollowers(c *core.Core, held *core.Tx, people []identity.Person) error
 	return nil
 }
 
-// isAskedAbout reports whether a peer may still answer for an arrival of some documents. An erasure
-// would take the handles by which that is ended, and shed an answer that is under way.
+// isAskedAbout reports whether another province may still answer a question about the person's arrival.
+// An erasure would delete the handles that end the question, and lose an answer in transit.
 func isAskedAbout(c *core.Core, held *core.Tx, people []identity.Person) bool {
 	var entries []stored.Entry
 	for _, p := range people {
@@ -183,7 +199,7 @@ func isAskedAbout(c *core.Core, held *core.Tx, people []identity.Person) bool {
 	return false
 }
 
-// checkEachAlone refuses if a parting might bring back a colour of one of some joined documents.
+// checkEachAlone refuses if unlinking the documents might bring back a colour for any of them.
 func (h *Handler) checkEachAlone(ctx context.Context, held *core.Tx, people []identity.Person) (refusal error) {
 	alone := func(p identity.Person, s *rules.State) {
 		s.Alone = true
@@ -194,7 +210,11 @@ func (h *Handler) checkEachAlone(ctx context.Context, held *core.Tx, people []id
 		}
 	}
 	stands := func(r colour.Reason) bool {
-		return r.Code == colour.DiseaseMeasure || r.Level > colour.Green && (r.Other != nil || slices.Contains(findings, r.Code))
+		if r.Code == colour.DiseaseMeasure {
+			return true
+		}
+		isFinding := r.Other != nil || slices.Contains(findings, r.Code)
+		return isFinding && r.Level > colour.Green
 	}
 	err := h.codes.Preview(ctx, people, alone, func(_ int, _, parted colour.Verdict) {
 		if slices.ContainsFunc(parted.Reasons, stands) {
@@ -241,8 +261,8 @@ func (h *Handler) isLevel(ctx context.Context) bool {
 	return !h.AnyShard(func(shard int) bool { return !h.Remote.Sync(ctx, shard) })
 }
 
-// checkProposals refuses while anything but an erasure is unfinished that is about one of some documents,
-// or has their number in a text. It may be stored a week later, which no receipt has counted.
+// checkProposals refuses while an unfinished proposal, other than an erasure, is about any of the documents
+// or mentions its number. The proposal could be stored a week later, which the receipt does not allow for.
 func (h *Handler) checkProposals(ctx context.Context, people []identity.Person, gone func(string) bool) error {
 	waiting, err := h.Approvals.WaitingFor(ctx, access.Approver, true)
 	concerns := func(f displaypb.Body) bool {
@@ -254,7 +274,8 @@ func (h *Handler) checkProposals(ctx context.Context, people []identity.Person, 
 			return true
 		}
 		named := k.Summarize(f).People()
-		return k == orderKind && len(named) == 0 || slices.ContainsFunc(named, func(p identity.Person) bool { return slices.Contains(people, p) })
+		preservesEverybody := k == orderKind && len(named) == 0
+		return preservesEverybody || slices.ContainsFunc(named, func(p identity.Person) bool { return slices.Contains(people, p) })
 	}
 	for _, facts := range waiting {
 		if slices.ContainsFunc(facts, concerns) {
@@ -270,7 +291,8 @@ func (h *Handler) mayBeApproved(row rules.Held) bool {
 	return list.Approved == nil && list.Withdrawn == nil && core.InForce(&row, max(h.Now(), row.Fact.From))
 }
 
-// checkCode refuses by what a person's code rests on, and reports whether that is anything.
+// checkCode refuses if the records behind a person's code show an open matter, or are out of date.
+// known reports whether there are any such records.
 func (h *Handler) checkCode(ctx context.Context, p identity.Person, tests int64) (known bool, refusal error) {
 	now := h.Now()
 	sets, sure := h.RuleSets.Coming(now)
@@ -281,13 +303,16 @@ func (h *Handler) checkCode(ctx context.Context, p identity.Person, tests int64)
 	err = h.codes.EvaluateMany(ctx, []identity.Person{p}, now, func(_ int, c *code.Evaluation) {
 		known = c.Known(h.codes, p)
 		c.Judge(now, h.Division, "")
-		if why := openMatter(c.Input, sets); why != "" {
+		age := now - min(c.Verdict.AsOf, c.Input.RestrictionsAsOf)
+		outOfDate := c.Verdict.Stale || c.Input.LastKnown || age > testsWithin.Milliseconds()
+		switch why := openMatter(c.Input, sets); {
+		case why != "":
 			refusal = h.Explain(why)
-		} else if awaitsFinding(c, declared, now) {
+		case awaitsFinding(c, declared, now):
 			refusal = h.Explain(codePending)
-		} else if !sure || c.Verdict.Stale || c.Input.LastKnown || now-min(c.Verdict.AsOf, c.Input.RestrictionsAsOf) > testsWithin.Milliseconds() {
+		case !sure || outOfDate:
 			refusal = errStale
-		} else if c.Verdict.AsOf < tests {
+		case c.Verdict.AsOf < tests:
 			refusal = errEarly
 		}
 	})

@@ -1,7 +1,6 @@
 package appeals
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -16,15 +15,17 @@ import (
 	"qianma/display/rules"
 )
 
-// history is the rows of a person under all documents.
+// history finds the rows that an appeal is about. An appeal names restrictions by id, but while it
+// waits, offices send new editions and rule services repeat their reports under new ids. An acceptance
+// must lift those rows too, and must not lift a new event.
 type history struct {
-	states   []*rules.State
-	rows     []rules.Held // also those that are not in force: a named row's edition may have been withdrawn since
+	states   []*rules.State // of all linked documents
+	rows     []rules.Held   // including rows not in force: a named row's list may have been withdrawn
 	lists    *core.Lists
 	now      int64
-	filed    int64 // when the appeal was
+	filed    int64 // when the appeal was filed
 	answered int64 // when the acceptance is proposed
-	filing   bool  // the appeal is being made
+	filing   bool  // the appeal is being filed now
 }
 
 func historyOf(snap *office.Snapshot, p identity.Person, filed int64) *history {
@@ -44,86 +45,138 @@ func (x *history) held(fits func(*rules.Held) bool) (out []*rules.Held) {
 	return out
 }
 
-// anyNamed reports whether one of the named rows fits.
+// anyHeld reports whether any row that was put in force fits.
+func (x *history) anyHeld(fits func(*rules.Held) bool) bool { return len(x.held(fits)) > 0 }
+
+// anyNamed reports whether any of the named rows fits. It passes copies of the rows.
 func (x *history) anyNamed(named []displaypb.ID, fits func(was *rules.Held) bool) bool {
 	return slices.ContainsFunc(x.rows, func(was rules.Held) bool { return slices.ContainsFunc(named, was.Is) && fits(&was) })
 }
 
-// following are the named restrictions, their copies and what other editions make of them, ended or not, unless they are
-// released. Nor does an appeal against a new event reach back to the event that this has replaced,
-// or one against a milder exposure to the graver.
+// following returns the named restrictions with their copies and editions, except released rows.
 func (x *history) following(named []displaypb.ID) []*rules.Held {
 	return x.held(func(h *rules.Held) bool {
 		return h.ReleasedAt == 0 && x.anyNamed(named, func(was *rules.Held) bool {
 			copied := x.copies(&h.Fact, &was.Fact) && !x.decidedAnew(&h.Fact, was)
 			was.Fact.Reference = x.referenceOf(&was.Fact) // a copy has the editions of its event
-			return was.ID == h.ID || copied || x.follows(h, was) && (h.Fact.At >= was.Fact.At || h.Fact.Cause == was.Fact.Cause && x.follows(was, h)) && !x.resumes(h, was)
+			return was.ID == h.ID || copied || x.isEditionOf(h, was)
 		})
 	})
 }
 
-// copies reports whether a row is a copy of another and no other event: it runs beside that, began before the acceptance,
-// was not repeated with another reference, and is no later beginning that a rule service has stated since the appeal.
-func (x *history) copies(f, was *displaypb.Restricted) bool {
-	later := f.At > x.filed && f.From != f.At && event.BeginsAnew(f, was)
-	return event.IsCopy(f, was) && !later && !beginsApart(f, was) && !beginsApart(was, f) && f.From < was.Until && was.From < f.Until && (f.From == was.From || f.From <= x.answered) &&
-		(x.referenceOf(f) == "" || x.referenceOf(f) == x.referenceOf(was))
+// isEditionOf reports whether h is an earlier or later edition of an appealed row. An appeal does not
+// reach back to an event that the appealed row replaced, nor to an exposure of higher risk.
+func (x *history) isEditionOf(h, appealed *rules.Held) bool {
+	if !x.follows(h, appealed) {
+		return false
+	}
+	if h.Fact.At < appealed.Fact.At {
+		if h.Fact.Cause != appealed.Fact.Cause || !x.follows(appealed, h) {
+			return false
+		}
+	}
+	return !x.resumes(h, appealed)
 }
 
-// beginsApart reports whether a row begins a day after another, or after it and not when it was sent.
-func beginsApart(f, was *displaypb.Restricted) bool {
+// copies reports whether f is a second copy of an appealed restriction, and not a new event.
+func (x *history) copies(f, appealed *displaypb.Restricted) bool {
+	if !event.IsCopy(f, appealed) {
+		return false
+	}
+	statesStart := f.From != f.At
+	if f.At > x.filed && statesStart && event.BeginsAnew(f, appealed) {
+		return false // a rule service has reported a later start since the appeal
+	}
+	if beginsApart(f, appealed) || beginsApart(appealed, f) {
+		return false
+	}
+	overlaps := f.From < appealed.Until && appealed.From < f.Until
+	startsAfterAnswer := f.From != appealed.From && f.From > x.answered
+	if !overlaps || startsAfterAnswer {
+		return false
+	}
+	reference := x.referenceOf(f)
+	return reference == "" || reference == x.referenceOf(appealed)
+}
+
+// beginsApart reports whether f starts too long after other to be its copy. A row that simply starts
+// when it is sent gets a day's tolerance.
+func beginsApart(f, other *displaypb.Restricted) bool {
 	from := time.UnixMilli(f.From)
-	after := from.Sub(time.UnixMilli(was.From))
-	return after >= 24*time.Hour || after > 0 && from.Sub(time.UnixMilli(f.At)).Abs() >= 5*time.Minute
+	delay := from.Sub(time.UnixMilli(other.From))
+	if startsWhenSent := from.Sub(time.UnixMilli(f.At)).Abs() < 5*time.Minute; startsWhenSent {
+		return delay >= 24*time.Hour
+	}
+	return delay > 0
 }
 
-// decidedAnew reports whether a copy came after a row's release, or is one of people that the appeal did not find.
-func (x *history) decidedAnew(f *displaypb.Restricted, was *rules.Held) bool {
+// decidedAnew reports whether a copy is a new decision: officers imposed it and the appeal did not
+// name it when it was filed, or it came after the appealed row's release.
+func (x *history) decidedAnew(f *displaypb.Restricted, appealed *rules.Held) bool {
+	if !x.filing && !event.ByRule(f) {
+		return true
+	}
 	came := f.At
-	if f.From != was.Fact.From {
+	if f.From != appealed.Fact.From {
 		came = max(came, f.From)
 	}
-	return !x.filing && !event.ByRule(f) || was.ReleasedAt != 0 && was.ReleasedAt < came
+	return appealed.ReleasedAt != 0 && appealed.ReleasedAt < came
 }
 
 func (x *history) referenceOf(f *displaypb.Restricted) string {
 	return event.Reference(f, x.rows, rules.FactOf)
 }
 
-// follows reports whether a row is an edition of another. One with another cause and a graver level is a
-// new decision, and so is a later event.
+// follows reports whether h continues the row was, and is neither an escalation nor another event.
 func (x *history) follows(h, was *rules.Held) bool {
 	return event.AppealFollows(&h.Fact, &was.Fact) && !x.otherEvent(h, was)
 }
 
-// resumes reports whether a row tells of another event than was, which stood before that or beside it.
-func (x *history) resumes(h, was *rules.Held) bool {
-	f, old := &h.Fact, &was.Fact
-	return rules.Apart(f, was, x.states...) || old.Reference != "" && event.SameReference(f, old) && len(x.held(func(before *rules.Held) bool {
-		first := &before.Fact
-		return (first.At < old.At || x.sameFile(before, was)) && event.SameReference(first, old) && event.Same(f, true, first) &&
-			!event.Same(old, true, first) && !x.follows(was, before) && !(x.sameFile(before, was) && x.follows(before, was))
-	})) > 0
+// resumes reports whether h continues a different event, which was in force before the appealed row
+// or came in the same file.
+func (x *history) resumes(h, appealed *rules.Held) bool {
+	if rules.Apart(&h.Fact, appealed, x.states...) {
+		return true
+	}
+	if appealed.Fact.Reference == "" || !event.SameReference(&h.Fact, &appealed.Fact) {
+		return false
+	}
+	return x.anyHeld(func(other *rules.Held) bool {
+		switch {
+		case other.Fact.At >= appealed.Fact.At && !x.sameFile(other, appealed):
+			return false
+		case !event.SameReference(&other.Fact, &appealed.Fact), !event.Same(&h.Fact, true, &other.Fact):
+			return false // h does not continue other
+		case event.Same(&appealed.Fact, true, &other.Fact), x.follows(appealed, other):
+			return false // other is the appealed event
+		}
+		return !x.sameFile(other, appealed) || !x.follows(other, appealed)
+	})
 }
 
 func (x *history) sameFile(a, b *rules.Held) bool {
 	return a.List != displaypb.ID{} && (a.List == b.List || rowset.SameFile(x.lists, a.List, b.List))
 }
 
-// standing are those of them that have not ended.
+// standing returns the rows of following that have not ended.
 func (x *history) standing(named []displaypb.ID) []*rules.Held {
 	out := slices.DeleteFunc(x.following(named), func(h *rules.Held) bool { return h.End() <= x.now })
 	return out[:min(len(out), maxAgainst)]
 }
 
-// lifted is what an acceptance names in its release: what stands, and a row of each other beginning or level that
-// it has had. That may return, when it is extended, or the edition or the rules that ended it are taken back.
+// lifted returns the rows that an acceptance releases: the standing rows, and a row for each other start
+// or level that their event has had. Such a row could return if it is extended, or if the edition or
+// rule set that ended it is withdrawn.
 func (x *history) lifted(named []displaypb.ID) []*rules.Held {
 	out, following := x.standing(named), x.following(named)
 	table := editions.Table{States: x.states}
 	earlier := x.held(func(h *rules.Held) bool { // a release reaches no other document or beginning by itself
 		return h.ReleasedAt == 0 && slices.ContainsFunc(following, func(row *rules.Held) bool {
-			return row.Fact.Person != h.Fact.Person && row.Fact.Cause == h.Fact.Cause && references.Follows(row, h) || row.Fact.From != h.Fact.From && table.Unaware(&row.Fact, h, x.lists)
+			otherDocument := row.Fact.Person != h.Fact.Person
+			if otherDocument && row.Fact.Cause == h.Fact.Cause && references.Follows(row, h) {
+				return true
+			}
+			return row.Fact.From != h.Fact.From && table.Unaware(&row.Fact, h, x.lists)
 		})
 	})
 	for _, h := range slices.Concat(following, earlier) {
@@ -134,7 +187,8 @@ func (x *history) lifted(named []displaypb.ID) []*rules.Held {
 	return out[:min(len(out), maxAgainst)]
 }
 
-// liftedBy is lifted, with those of the appellant's own rows that only a joined document's release has ended: the join may be wrong.
+// liftedBy is lifted, plus the appellant's own rows that only a linked document's release has ended.
+// The link may be wrong, and those rows would return without it.
 func liftedBy(snap *office.Snapshot, a Appeal, named []displaypb.ID) []*rules.Held {
 	x := historyOf(snap, a.person(), a.Fact.At)
 	out := x.lifted(named)
@@ -144,15 +198,15 @@ func liftedBy(snap *office.Snapshot, a Appeal, named []displaypb.ID) []*rules.He
 	own := snap.StateAlone(a.person())
 	alone := history{[]*rules.State{own}, slices.Concat(own.Held, own.Waiting), x.lists, x.now, x.filed, x.answered, false}
 	for _, h := range alone.lifted(named) {
-		if len(x.held(func(row *rules.Held) bool { return row.ID == h.ID && row.ReleasedAt != 0 })) > 0 {
+		if x.anyHeld(func(row *rules.Held) bool { return row.ID == h.ID && row.ReleasedAt != 0 }) {
 			out = append(out, h)
 		}
 	}
 	return out[:min(len(out), maxAgainst)]
 }
 
-// withReleased adds what an acceptance would lift of the named rows if no other release had ended them. That one
-// ceases to count if the other carrier has withdrawn it.
+// withReleased adds the rows that an acceptance would lift if no other release had ended them. The
+// other release stops counting if the other carrier has withdrawn it.
 func withReleased(snap *office.Snapshot, a Appeal, named []displaypb.ID, out []*rules.Held) []*rules.Held {
 	x := historyOf(snap, a.person(), a.Fact.At)
 	unreleased := *x
@@ -173,37 +227,77 @@ func withReleased(snap *office.Snapshot, a Appeal, named []displaypb.ID, out []*
 	return out[:min(len(out), maxAgainst)]
 }
 
-// ends reports whether the release of a row's event ends another row.
+// ends reports whether releasing the row named also ends h.
 func ends(named, h *rules.Held) bool {
-	f, was := &h.Fact, &named.Fact
-	return h.ID == named.ID || f.Person == was.Person && f.Reference != "" && event.SameReference(f, was) && f.Level <= was.Level &&
-		event.Same(f, references.ListOf(h) != displaypb.ID{}, was)
+	row, released := &h.Fact, &named.Fact
+	switch {
+	case h.ID == named.ID:
+		return true
+	case row.Person != released.Person, row.Level > released.Level:
+		return false
+	case row.Reference == "", !event.SameReference(row, released):
+		return false
+	}
+	return event.Same(row, !h.IsSingle(), released)
 }
 
-// otherEvent reports whether a row is about another event than was. One of the same file is if it has another cause, or a
-// beginning of its own. One of another list is if it begins later, for the same cause or an exposure: an edition keeps the beginning of whatever it
-// continues. An officer's single one needs other evidence or a lead too. Any later one is if it has another cause at the same level,
-// or at a milder one without taking the earlier row's place, other than a milder exposure.
+// otherEvent reports whether h describes a different event from the row was, under the same reference.
 func (x *history) otherEvent(h, was *rules.Held) bool {
-	f, old, listed := &h.Fact, &was.Fact, h.List != displaypb.ID{}
-	if x.sameFile(h, was) {
-		return !event.SameOrLowerCause(f, old) || h.List == was.List && f.From != old.From && (f.From != f.At || old.From != old.At)
+	f, old := &h.Fact, &was.Fact
+	switch {
+	case x.sameFile(h, was):
+		return otherEventInFile(h, was)
+	case f.Cause == old.Cause:
+		return x.startsAnew(h, was)
+	case f.At <= old.At:
+		return false
 	}
-	anew := event.Recurs(f, old) || x.reportedAnew(f, old) || x.tracedLate(f, old) || f.From > old.From && (listed || !displaypb.SameText(f.Evidence, old.Evidence) || cmp.Or(h.Matched, was.Matched) != displaypb.ID{})
-	if f.Cause == old.Cause {
-		return anew
+	// h came later, with another cause.
+	switch {
+	case event.ByRule(f) && f.Follows != 0: // it replaced nothing
+		return true
+	case event.IsExposure(f.Cause) && x.startsAnew(h, was):
+		return true
+	case event.LowerExposure(f.Cause, old.Cause): // the exposure was downgraded
+		return false
+	case f.Level < old.Level:
+		return x.apart(h, was)
 	}
-	if event.ByRule(f) && f.Follows != 0 && f.At > old.At { // it took the place of nothing
+	return f.Level == old.Level
+}
+
+// otherEventInFile is otherEvent for two rows of one file: they differ in cause, or in a stated start.
+func otherEventInFile(h, was *rules.Held) bool {
+	f, old := &h.Fact, &was.Fact
+	if !event.SameOrLowerCause(f, old) {
 		return true
 	}
-	other := !event.LowerExposure(f.Cause, old.Cause) && (f.Level == old.Level || f.Level < old.Level && x.apart(h, was))
-	return f.At > old.At && (anew && event.IsExposure(f.Cause) || other)
+	eitherStatesStart := f.From != f.At || old.From != old.At
+	return h.List == was.List && f.From != old.From && eitherStatesStart
 }
 
-// tracedLate reports whether a row came after an old one with another case and an earlier beginning of its own.
+// startsAnew reports whether the times and evidence of h show a new event since the row was.
+func (x *history) startsAnew(h, was *rules.Held) bool {
+	f, old := &h.Fact, &was.Fact
+	switch {
+	case event.Recurs(f, old), x.reportedAnew(f, old), x.tracedLate(f, old):
+		return true
+	case f.From <= old.From:
+		return false
+	case !h.IsSingle(): // it would have inherited the start of an event that it continued
+		return true
+	}
+	return was.IsMatch() || !displaypb.SameText(f.Evidence, old.Evidence)
+}
+
+// tracedLate reports whether f is an earlier contact with another case, found after old was imposed.
 func (x *history) tracedLate(f, old *displaypb.Restricted) bool {
+	ownEarlierStart := f.From < old.From && f.From != event.Start(old)
+	if f.At <= old.At || !ownEarlierStart {
+		return false
+	}
 	table := editions.Table{States: x.states}
-	return f.At > old.At && f.From < old.From && f.From != event.Start(old) && !displaypb.SameText(f.Evidence, old.Evidence) && table.NamesCase(f)
+	return !displaypb.SameText(f.Evidence, old.Evidence) && table.NamesCase(f)
 }
 
 // reportedAnew reports whether a row is a rule service's new event after an old row: it begins later, or came later with
@@ -219,21 +313,28 @@ func (x *history) reportedAnew(f, old *displaypb.Restricted) bool {
 	})
 }
 
-// apart reports whether a row did not take the place of an earlier one: an edition has had both causes,
-// or a new event came between them.
+// apart reports whether h, which has another cause, did not take the place of the earlier row was:
+// a list has had both causes, or a new event came between the two rows.
 func (x *history) apart(h, was *rules.Held) bool {
 	old := &was.Fact
-	return len(x.held(func(third *rules.Held) bool {
+	listsNewCause := func(list displaypb.ID) bool {
+		return x.anyHeld(func(row *rules.Held) bool {
+			onList := row.List == list && event.SameReference(&row.Fact, old)
+			return onList && row.Fact.Cause == h.Fact.Cause && row.Fact.At <= h.Fact.At
+		})
+	}
+	return x.anyHeld(func(third *rules.Held) bool {
 		f := &third.Fact
 		if !event.SameReference(f, old) || f.At <= old.At {
 			return false
 		}
-		if f.Cause == old.Cause {
-			beside := x.held(func(row *rules.Held) bool {
-				return row.List == third.List && row.Fact.Cause == h.Fact.Cause && row.Fact.At <= h.Fact.At && event.SameReference(&row.Fact, old)
-			})
-			return third.List != displaypb.ID{} && len(beside) > 0 || f.At < h.Fact.At && x.otherEvent(third, was)
+		between := f.At < h.Fact.At
+		if f.Cause != old.Cause {
+			return between && f.Level >= old.Level && !event.LowerExposure(f.Cause, old.Cause)
 		}
-		return f.At < h.Fact.At && f.Level >= old.Level && !event.LowerExposure(f.Cause, old.Cause)
-	})) > 0
+		if third.IsListRow() && listsNewCause(third.List) {
+			return true
+		}
+		return between && x.otherEvent(third, was)
+	})
 }

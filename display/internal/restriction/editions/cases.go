@@ -23,17 +23,22 @@ func factOf(o displaypb.OtherRow) *displaypb.Restricted {
 	return &displaypb.Restricted{Cause: o.Cause, Evidence: o.Evidence, LastContact: o.LastContact}
 }
 
-// Others are the person's other rows, for the statement of one: its approval reads it beside them, stored or not.
+// Others returns the person's other rows in the file, for f's statement. The approval pairs f with
+// them again, even if they were rejected.
 func (t *Table) Others(f *displaypb.Restricted) (others []displaypb.OtherRow) {
 	for _, row := range t.Listed {
-		if o := otherRow(row); o != otherRow(f) && len(others) < maxOthers && len(o.Evidence) <= rules.MaxSentence && !slices.Contains(others, o) {
-			others = append(others, o)
+		other := otherRow(row)
+		if other == otherRow(f) || slices.Contains(others, other) {
+			continue
+		}
+		if len(others) < maxOthers && len(other.Evidence) <= rules.MaxSentence {
+			others = append(others, other)
 		}
 	}
 	return others
 }
 
-// WithOthers adds the rows that are only noted on others to those that were sent. A note may lack the day.
+// WithOthers returns the sent rows, plus the rows that only their statements mention. A mention may lack the day.
 func WithOthers(sent, noted []*displaypb.Restricted) []*displaypb.Restricted {
 	return slices.Concat(sent, slices.DeleteFunc(slices.Clone(noted), func(o *displaypb.Restricted) bool {
 		return slices.ContainsFunc(sent, func(f *displaypb.Restricted) bool {
@@ -42,13 +47,16 @@ func WithOthers(sent, noted []*displaypb.Restricted) []*displaypb.Restricted {
 	}))
 }
 
-// SaidOn are the rows that were sent for a person on a list, as their sender said them, and those that are noted on them.
-// keep: they have their episodes.
+// SaidOn returns a person's rows on a list as they were sent, and the other rows that their statements
+// mention. With keep, the sent rows keep their episodes.
 func SaidOn(states []*rules.State, list displaypb.ID, statement func(*rules.Held) []byte, keep bool) (sent, noted []*displaypb.Restricted) {
+	if list == (displaypb.ID{}) {
+		return nil, nil
+	}
 	seen := map[displaypb.OtherRow]bool{}
 	for _, s := range states {
 		for _, h := range references.RowsOn(s, list) {
-			if list == (displaypb.ID{}) || h.Beside || h.KeptOut && keep {
+			if h.Beside || (h.KeptOut && keep) {
 				continue
 			}
 			said, ok := SaidOf(s, h, statement(h))
@@ -68,11 +76,21 @@ func SaidOn(states []*rules.State, list displaypb.ID, statement func(*rules.Held
 	return sent, noted
 }
 
-// dropsCase reports whether the file lacks a case that its table has had, for which a new one may be another name.
+// dropsCase reports whether the file omits a case that the table has had. The new case in f may then
+// be another spelling of the omitted case.
 func (t *Table) dropsCase(in Stated, f *displaypb.Restricted) bool {
-	return !in.Adds && slices.ContainsFunc(t.paired.episodes, func(e *episode) bool {
-		near := e.current || e.newest.ReleasedAt != 0 && !t.contactOf(f).otherDay(e.contacts[0])
-		return !e.taken && near && event.SameOrLowerCause(f, &e.newest.Fact) && !t.laterContact(in, f, e.newest) && t.otherContact(f, e.newest)
+	if in.Adds {
+		return false
+	}
+	return slices.ContainsFunc(t.paired.episodes, func(e *episode) bool {
+		if e.taken || !event.SameOrLowerCause(f, &e.newest.Fact) {
+			return false
+		}
+		releasedAndDayFits := e.newest.ReleasedAt != 0 && !t.contactOf(f).otherDay(e.latest())
+		if !e.current && !releasedAndDayFits {
+			return false
+		}
+		return !t.laterContact(in, f, e.newest) && t.otherContact(f, e.newest)
 	})
 }
 
@@ -98,8 +116,11 @@ func (t *Table) statesCase(h *rules.Held) bool {
 	if h.Fact.Episode == 0 || h.Beside || h.List == (displaypb.ID{}) {
 		return false
 	}
+	if !displaypb.SameText(h.Fact.Evidence, titleOf(t.States[0], h.List)) {
+		return true
+	}
 	var said displaypb.Statement
-	return !displaypb.SameText(h.Fact.Evidence, titleOf(t.States[0], h.List)) || t.Statement != nil && said.Decode(t.Statement(h)) == nil && said.Evidence
+	return t.Statement != nil && said.Decode(t.Statement(h)) == nil && said.Evidence
 }
 
 // titleOf is what a list gives rows without evidence; "": the list is not known.

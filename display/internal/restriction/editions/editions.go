@@ -1,12 +1,9 @@
-// Package editions says how a row of a list follows the edition before it: whether it tells of the same
-// event, and what it then inherits. It only reads the states that it is given.
 package editions
 
 import (
 	"cmp"
 	"math"
 	"slices"
-	"time"
 
 	"qianma/cluster/moment"
 	"qianma/display/displaypb"
@@ -17,43 +14,45 @@ import (
 	"qianma/display/rules"
 )
 
-// Stated is what a row says by itself. The rest of its restriction comes from the rules.
+// Stated says which cells a row has filled in. The rule set or the previous edition supplies the rest.
 type Stated struct {
 	From, Until, EndsWith bool
 	Evidence              bool
-	Contact               int64 // the last one, Unix ms; 0: none
-	Counted               bool  // Until follows from Contact
-	Adds                  bool  // it joins the rows in force
+	Contact               int64 // the last contact in Unix ms, or 0
+	Counted               bool  // Until was computed from Contact
+	Adds                  bool  // the row adds to the rows in force, and does not replace them
 }
 
-// dayOf numbers the days in China.
-func dayOf(at int64) int64 {
-	_, east := time.UnixMilli(at).In(moment.Zone).Zone()
-	return (at/1000 + int64(east)) / (24 * 3600)
-}
+// contactDay returns the day of a contact. A date in a table arrives as the midnight that ends it.
+func contactDay(contact int64) moment.Day { return moment.DayOf(contact - 1) }
 
-// contactDay is the day by which contacts are told apart. A table's day comes as the midnight that ends it.
-func contactDay(contact int64) int64 { return dayOf(contact - 1) }
-
-// keepsBeginning reports whether a row states the beginning of an earlier edition beside a contact
-// on a later day, or another contact. Its table has kept that cell, which says nothing of the contact.
+// keepsBeginning reports whether a row has a new contact but still states the start of an earlier
+// edition. The office has left that cell unchanged, so the cell does not date the new contact.
 func (t *Table) keepsBeginning(in Stated, f *displaypb.Restricted, s *rules.State) bool {
-	return in.From && event.IsExposure(f.Cause) && slices.ContainsFunc(s.Held, func(h rules.Held) bool {
-		return h.Fact.From == f.From && event.Under(&h.Fact, f.Source, f.Reference) && (contactDay(in.Contact) > dayOf(f.From) || t.otherContact(f, &h))
+	if !in.From || !event.IsExposure(f.Cause) {
+		return false
+	}
+	return slices.ContainsFunc(s.Held, func(h rules.Held) bool {
+		if h.Fact.From != f.From || !event.Under(&h.Fact, f.Source, f.Reference) {
+			return false
+		}
+		return contactDay(in.Contact) > moment.DayOf(f.From) || t.otherContact(f, &h)
 	})
 }
 
-// laterContact reports whether a row tells of a contact after a restriction began, on a later day than that
-// knew of. One that states no contact knew of all up to its first day.
+// laterContact reports whether a row states a contact after h began, on a later day than h's last
+// contact. If h states no contact, its first day counts as its last contact.
 func (t *Table) laterContact(in Stated, f *displaypb.Restricted, h *rules.Held) bool {
 	known := contactDay(h.Fact.LastContact)
 	if h.Fact.LastContact == 0 {
 		known = math.MaxInt64
 		for _, s := range t.States {
-			known = min(known, dayOf(core.Began(s, h)))
+			known = min(known, moment.DayOf(core.Began(s, h)))
 		}
 	}
-	return in.Contact > h.Fact.From && contactDay(in.Contact) > known && f.From > h.Fact.From && f.Until > f.From
+	newContact := in.Contact > h.Fact.From && contactDay(in.Contact) > known
+	newTerm := f.From > h.Fact.From && f.Until > f.From
+	return newContact && newTerm
 }
 
 // leavesEnd reports whether a row says nothing new of the end of a restriction that it continues.
@@ -61,28 +60,32 @@ func leavesEnd(in Stated, h *rules.Held) bool {
 	return !in.Until || in.Counted && contactDay(in.Contact) == contactDay(h.Fact.LastContact)
 }
 
-// continues reports whether a row is about the same event as an earlier restriction. Another
-// beginning, a later contact, another case, a graver exposure and any other cause are new events.
+// continues reports whether the row f describes the same event as the earlier restriction h.
 func (t *Table) continues(in Stated, f *displaypb.Restricted, h *rules.Held) bool {
-	was := &h.Fact
-	if in.From && f.From != was.From || t.laterContact(in, f, h) || t.otherContact(f, h) {
+	statesOtherStart := in.From && f.From != h.Fact.From
+	if statesOtherStart || t.laterContact(in, f, h) || t.otherContact(f, h) {
 		return false
 	}
-	return event.SameOrLowerCause(f, was)
+	return event.SameOrLowerCause(f, &h.Fact)
 }
 
-// inherit is a row with what it leaves out taken from the restriction that it continues. It keeps the
-// whole term and when that was imposed, so that rules shorten it as they do the first, or cease to.
+// inherit fills the cells that f leaves out from h, the restriction that f continues. f keeps h's full
+// term and the time when the term was imposed, so that later rule sets shorten both rows alike.
 func inherit(sets *core.RuleSets, in Stated, f displaypb.Restricted, h *rules.Held) *displaypb.Restricted {
-	was, end, stated := &h.Fact, sets.EndBy(&h.Fact, f.At), in.Until && !in.Counted
-	shortened, over := end < was.Until, end <= f.At
+	was := &h.Fact
+	end := sets.EndBy(was, f.At)
+	shortened, running := end < was.Until, end > f.At
+	statesEnd := in.Until && !in.Counted
+	extends := f.Until > was.Until
+	overridesShortening := shortened && running && f.Until < was.Until
 	switch {
-	case stated && (f.Until > was.Until || f.Until < was.Until && shortened && !over): // a term of its own, whatever rules have come
+	case statesEnd && (extends || overridesShortening):
+		// The row has a term of its own, whatever rule sets have been published.
 	case f.Cause == was.Cause:
 		decisions.KeepTerm(&f, references.Restated(h, &f))
 		if leavesEnd(in, h) {
 			f.Until = was.Until
-		} else if !stated && shortened { // the whole term moves with a corrected contact, whatever today's rules give
+		} else if !statesEnd && shortened { // the whole term moves with a corrected contact, whatever today's rules give
 			f.Until = max(was.Until+in.Contact-cmp.Or(was.LastContact, was.From), was.From+1)
 		}
 	default: // a milder exposure
@@ -105,44 +108,72 @@ func inherit(sets *core.RuleSets, in Stated, f displaypb.Restricted, h *rules.He
 	return testedSinceContact(in, f)
 }
 
-// succeed is a row as it follows the previous edition, and the restriction that it continues; nil: none.
+// succeed finds the row of an edition that f continues, and returns f with what it inherits. continued
+// is nil for a new event. Among several candidates it prefers a row that f leaves unchanged.
 func (t *Table) succeed(in Stated, f *displaypb.Restricted, edition []*rules.Held) (next *displaypb.Restricted, continued *rules.Held) {
-	next, restates := f, false
+	bestUnchanged := false
 	for _, h := range edition {
 		if h.ReleasedAt != 0 || !t.continues(in, f, h) {
 			continue
 		}
-		one := inherit(t.Sets, in, *f, h)
-		one.Episode = cmp.Or(h.Fact.Episode, one.Episode)
-		if references.ListOf(h) != (displaypb.ID{}) && !displaypb.SameText(f.Evidence, h.Fact.Evidence) && !t.NamesCase(f) && t.NamesCase(&h.Fact) {
-			one.Evidence = h.Fact.Evidence
+		candidate := inherit(t.Sets, in, *f, h)
+		candidate.Episode = cmp.Or(h.Fact.Episode, candidate.Episode)
+		if t.omitsCaseOf(f, h) {
+			candidate.Evidence = h.Fact.Evidence
 		}
-		same := references.Restates(one, h)
-		closer := continued == nil || h.Fact.Cause == f.Cause && (continued.Fact.Cause != f.Cause || references.OwnEnd(h) > references.OwnEnd(continued))
-		if same && !restates || same == restates && closer {
-			next, continued, restates = one, h, same
+		unchanged := references.Restates(candidate, h)
+		better := unchanged
+		if unchanged == bestUnchanged {
+			better = isCloser(f, h, continued)
+		}
+		if better {
+			next, continued, bestUnchanged = candidate, h, unchanged
 		}
 	}
 	if continued == nil {
-		next = testedSinceContact(in, *next)
+		return testedSinceContact(in, *f), nil
 	}
 	return next, continued
 }
 
-// testedSinceContact is a row that no test ends which was taken before the day of its contact.
+// omitsCaseOf reports whether f names no case, although h, from an earlier list, does.
+func (t *Table) omitsCaseOf(f *displaypb.Restricted, h *rules.Held) bool {
+	if h.IsSingle() || displaypb.SameText(f.Evidence, h.Fact.Evidence) {
+		return false
+	}
+	return !t.NamesCase(f) && t.NamesCase(&h.Fact)
+}
+
+// isCloser reports whether h fits f better than best does: by having f's cause, and then by ending later.
+func isCloser(f *displaypb.Restricted, h, best *rules.Held) bool {
+	switch {
+	case best == nil:
+		return true
+	case h.Fact.Cause != f.Cause:
+		return false
+	case best.Fact.Cause != f.Cause:
+		return true
+	}
+	return references.OwnEnd(h) > references.OwnEnd(best)
+}
+
+// testedSinceContact returns f, changed so that tests from before its contact day cannot end it.
 func testedSinceContact(in Stated, f displaypb.Restricted) *displaypb.Restricted {
-	if f.Negatives > 0 && f.NegativesAfter == 0 && event.IsExposure(f.Cause) && contactDay(in.Contact) > dayOf(f.From) {
-		y, m, d := time.UnixMilli(in.Contact - 1).In(moment.Zone).Date()
-		f.NegativesAfter = time.Date(y, m, d, 0, 0, 0, 0, moment.Zone).UnixMilli()
+	countsTestsFromStart := f.Negatives > 0 && f.NegativesAfter == 0
+	contactAfterStart := event.IsExposure(f.Cause) && contactDay(in.Contact) > moment.DayOf(f.From)
+	if countsTestsFromStart && contactAfterStart {
+		f.NegativesAfter = contactDay(in.Contact).Start()
 	}
 	return &f
 }
 
-// repeatsReleased reports whether a row tells again of an event that was released at a milder level than it once had.
+// repeatsReleased reports whether f repeats an event at its former level, after the event was
+// downgraded and then released.
 func (t *Table) repeatsReleased(in Stated, f *displaypb.Restricted, s *rules.State, edition []*rules.Held) bool {
 	return slices.ContainsFunc(edition, func(last *rules.Held) bool {
 		return last.ReleasedAt != 0 && slices.ContainsFunc(s.Held, func(h rules.Held) bool {
-			return event.Under(&h.Fact, f.Source, f.Reference) && h.Fact.Level >= f.Level && event.Same(&last.Fact, true, &h.Fact) && t.continues(in, f, &h)
+			ofReleasedEvent := event.Under(&h.Fact, f.Source, f.Reference) && event.Same(&last.Fact, true, &h.Fact)
+			return ofReleasedEvent && h.Fact.Level >= f.Level && t.continues(in, f, &h)
 		})
 	})
 }

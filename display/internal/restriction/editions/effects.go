@@ -8,10 +8,14 @@ import (
 	"qianma/display/rules"
 )
 
-// OnLater is what a list does to a person through the later editions that come to follow it.
+// OnLater reports whether approving a list changes or weakens the person's rows in later editions,
+// which will inherit from the list.
 func (r *Revision) OnLater(rec *roster.Record, at int64) (changes, softens bool) {
 	holds := func(h *rules.Held) bool {
-		return !h.KeptOut && h.ReplacedAt == 0 && h.ReleasedAt == 0 && references.OwnEnd(h) > at && !roster.Freed(&h.Fact, rec.Tests, at)
+		if h.KeptOut || !h.IsCurrent() {
+			return false
+		}
+		return references.OwnEnd(h) > at && !roster.Freed(&h.Fact, rec.Tests, at)
 	}
 	for _, c := range r.Later {
 		covers := func(other Change) bool {

@@ -6,21 +6,37 @@ import (
 	"fmt"
 	"slices"
 
+	"qianma/cluster/moment"
 	"qianma/display/displaypb"
 	"qianma/display/internal/store/event"
-	"qianma/display/internal/store/references"
 	"qianma/display/rules"
 )
 
 // A table has no ids, and may have several rows for a person. So all of a person's rows in a file are paired
 // with the episodes that the table has had, the closest first. Each row then carries the id of its episode.
 
-// contact is what tells a person's rows apart. What a row does not state is zero.
+// contact has the cells that tell a person's rows apart. A cell that the row does not state is zero.
 type contact struct {
-	cause displaypb.Cause // 0: an exposure. Only those have a day
-	place displaypb.Cause // of an exposure that is no contact with a person
-	with  string          // the evidence, as it is once redacted
-	day   int64
+	cause    displaypb.Cause // 0 for any exposure
+	place    displaypb.Cause // set for an exposure to a place, not to a person
+	caseName string          // the evidence, redacted
+	day      moment.Day      // of the last contact; only exposures have it
+}
+
+func (c contact) sameKind(other contact) bool {
+	return c.cause == other.cause && c.place == other.place
+}
+
+// sameCase reports whether both contacts name a case, and the same case.
+func (c contact) sameCase(other contact) bool {
+	return c.caseName != "" && c.caseName == other.caseName
+}
+
+// repeats reports whether c states nothing that the earlier contact does not.
+func (c contact) repeats(earlier contact) bool {
+	caseFits := c.caseName == "" || c.caseName == earlier.caseName
+	dayFits := c.day == 0 || c.day == earlier.day
+	return c.sameKind(earlier) && caseFits && dayFits
 }
 
 func (t *Table) contactOf(f *displaypb.Restricted) (c contact) {
@@ -32,7 +48,7 @@ func (t *Table) contactOf(f *displaypb.Restricted) (c contact) {
 		c.cause = f.Cause
 	}
 	if t.NamesCase(f) {
-		c.with = displaypb.Redacted(f.Evidence)
+		c.caseName = displaypb.Redacted(f.Evidence)
 	}
 	if f.LastContact != 0 && c.cause == 0 {
 		c.day = contactDay(f.LastContact)
@@ -40,24 +56,27 @@ func (t *Table) contactOf(f *displaypb.Restricted) (c contact) {
 	return c
 }
 
-// id is alike at both carriers. The first leaves the day out, so that a row without an id has the same.
+// id derives an episode id from the contact, so that both carriers choose the same id. Attempt 0
+// ignores the day, and is also the implied id of a row that is stored without an episode.
 func (c contact) id(attempt int64) uint32 {
-	sum := displaypb.IDOf(fmt.Appendf(nil, "%d %d %d %s", attempt, min(attempt, 1)*c.day, c.cause, c.with))
+	sum := displaypb.IDOf(fmt.Appendf(nil, "%d %d %d %s", attempt, min(attempt, 1)*int64(c.day), c.cause, c.caseName))
 	return max(binary.BigEndian.Uint32(sum[:]), 1)
 }
 
 func (c contact) otherDay(was contact) bool { return min(c.day, was.day) != 0 && c.day != was.day }
 
-// episode is one of a person's rows through the editions.
+// episode is one of a person's rows, followed through the editions.
 type episode struct {
 	id       uint32
 	newest   *rules.Held
-	contacts []contact // that it has had, the newest first
-	current  bool      // the last edition has it
-	kept     bool      // beside a row of another
-	listed   bool      // some list has had it
-	taken    bool      // a row is paired with it
+	contacts []contact // every version of the row, newest first
+	current  bool      // the last edition has the episode
+	kept     bool      // the last edition only carried it over, beside another row
+	listed   bool      // it has been on a list
+	taken    bool      // a row of the file is paired with it
 }
+
+func (e *episode) latest() contact { return e.contacts[0] }
 
 // pairing says which episode each of a person's rows in a file is.
 type pairing struct {
@@ -65,7 +84,7 @@ type pairing struct {
 	noted    []contact // the rows of the last edition's file, also those that were rejected
 	episodes []*episode
 	ids      map[contact]uint32 // by row
-	same     map[uint32]uint32  // the ids that an episode got behind a cut, or under a document that was joined later
+	same     map[uint32]uint32  // maps an episode's second id, from a partition or a later link, to its main id
 }
 
 func (p *pairing) find(id uint32) *episode {
@@ -80,14 +99,14 @@ func (p *pairing) isOnly(c contact) bool {
 	return !slices.ContainsFunc(p.rows, func(other contact) bool { return other != c && other.cause == c.cause })
 }
 
-// episodeOf is the id of a restriction's episode. One without an id belongs to the episode that has its case.
+// episodeOf returns the id of h's episode. A restriction without an id belongs to the episode with its case.
 func (t *Table) episodeOf(h *rules.Held) uint32 {
 	if h.Fact.Episode != 0 {
 		return cmp.Or(t.paired.same[h.Fact.Episode], h.Fact.Episode)
 	}
 	c := t.contactOf(&h.Fact)
 	for _, e := range t.paired.episodes {
-		if c.with != "" && slices.ContainsFunc(e.contacts, func(was contact) bool { return was.with == c.with }) {
+		if slices.ContainsFunc(e.contacts, c.sameCase) {
 			return e.id
 		}
 	}
@@ -110,22 +129,18 @@ func (t *Table) gather(last []*rules.Held, inTable func(*displaypb.Restricted) b
 	rows = slices.DeleteFunc(rows, func(h *rules.Held) bool { return !inTable(&h.Fact) })
 	stated := func(h *rules.Held) bool { return h.List != displaypb.ID{} && !h.Beside }
 	slices.SortStableFunc(rows, func(a, b *rules.Held) int {
-		return cmp.Or(before(a.Fact.Episode != 0, b.Fact.Episode != 0), before(stated(a), stated(b)), cmp.Compare(b.Fact.At, a.Fact.At))
+		return cmp.Or(trueFirst(a.Fact.Episode != 0, b.Fact.Episode != 0), trueFirst(stated(a), stated(b)), cmp.Compare(b.Fact.At, a.Fact.At))
 	})
 	for _, h := range rows {
-		id, c := t.episodeOf(h), t.contactOf(&h.Fact)
-		e := t.paired.find(id)
-		if i := slices.IndexFunc(t.paired.episodes, func(e *episode) bool { return e.contacts[0] == c }); e == nil && i >= 0 && h.Fact.Episode != 0 {
-			e = t.paired.episodes[i]
-			t.paired.same[id] = e.id
-		} else if e == nil {
-			e = &episode{id: id, newest: h}
-			t.paired.episodes = append(t.paired.episodes, e)
-		}
+		c := t.contactOf(&h.Fact)
+		e := t.paired.findOrAdd(t.episodeOf(h), c, h)
 		if !slices.Contains(e.contacts, c) {
 			e.contacts = append(e.contacts, c)
 		}
-		e.listed = e.listed || stated(h) || h.List != displaypb.ID{} && h.Fact.Episode != 0
+		carriedFromList := h.IsListRow() && h.Fact.Episode != 0
+		if stated(h) || carriedFromList {
+			e.listed = true
+		}
 		if slices.ContainsFunc(last, func(row *rules.Held) bool { return row.ID == h.ID }) {
 			e.current, e.kept = true, e.kept || h.Beside
 			t.noteOthers(h)
@@ -133,10 +148,29 @@ func (t *Table) gather(last []*rules.Held, inTable func(*displaypb.Restricted) b
 	}
 }
 
-// noteOthers takes in the other rows that one's file had.
+// findOrAdd returns the episode of the stored row h. Two ids with the same contact are one episode.
+func (p *pairing) findOrAdd(id uint32, c contact, h *rules.Held) *episode {
+	if e := p.find(id); e != nil {
+		return e
+	}
+	for _, e := range p.episodes {
+		if h.Fact.Episode != 0 && e.latest() == c {
+			p.same[id] = e.id
+			return e
+		}
+	}
+	e := &episode{id: id, newest: h}
+	p.episodes = append(p.episodes, e)
+	return e
+}
+
+// noteOthers records the person's other rows in the file that h came in.
 func (t *Table) noteOthers(h *rules.Held) {
+	if t.Statement == nil || h.Fact.Episode == 0 || len(t.paired.noted) > 0 {
+		return
+	}
 	var said displaypb.Statement
-	if t.Statement == nil || h.Fact.Episode == 0 || len(t.paired.noted) > 0 || said.Decode(t.Statement(h)) != nil {
+	if said.Decode(t.Statement(h)) != nil {
 		return
 	}
 	for _, o := range said.Others {
@@ -144,8 +178,8 @@ func (t *Table) noteOthers(h *rules.Held) {
 	}
 }
 
-// before sorts what is true first.
-func before(a, b bool) int {
+// trueFirst orders true before false.
+func trueFirst(a, b bool) int {
 	switch {
 	case a == b:
 		return 0
@@ -155,189 +189,83 @@ func before(a, b bool) int {
 	return 1
 }
 
-// pair works out the episodes of a row and of its person's others in the file. Those of them that have an id keep it.
+// pair assigns episodes to f and to the person's other rows in the file. A row that has an id keeps it.
 func (t *Table) pair(in Stated, f *displaypb.Restricted, last []*rules.Held, handed bool) {
 	p := &pairing{ids: map[contact]uint32{}, same: map[uint32]uint32{}}
 	t.paired = p
 	t.gather(slices.Concat(last, t.standing(f, t.States...)), func(was *displaypb.Restricted) bool { return t.hasBoth(was, f, handed) })
 	for _, row := range append(slices.Clip(t.Listed), f) {
 		c := t.contactOf(row)
-		if p.rows = append(p.rows, c); row.Episode != 0 {
-			p.take(c, cmp.Or(p.find(cmp.Or(p.same[row.Episode], row.Episode)), &episode{id: row.Episode}))
+		p.rows = append(p.rows, c)
+		if row.Episode != 0 {
+			known := p.find(cmp.Or(p.same[row.Episode], row.Episode))
+			p.take(c, cmp.Or(known, &episode{id: row.Episode}))
 		}
 	}
 	slices.SortFunc(p.rows, func(a, b contact) int {
-		return cmp.Or(cmp.Compare(a.cause, b.cause), cmp.Compare(a.place, b.place), cmp.Compare(b.with, a.with), cmp.Compare(a.day, b.day))
+		return cmp.Or(cmp.Compare(a.cause, b.cause), cmp.Compare(a.place, b.place), cmp.Compare(b.caseName, a.caseName), cmp.Compare(a.day, b.day))
 	})
 	p.rows = slices.Compact(p.rows)
-	for _, e := range p.episodes { // a row that adds corrects no case and no kind of exposure, not even back
-		is := e.contacts[0]
-		e.contacts = slices.DeleteFunc(e.contacts, func(was contact) bool { return in.Adds && (was.with != is.with || was.place != is.place) })
-	}
-
-	p.closest(func(c contact, e *episode) bool { return c == e.contacts[0] && e.current })
-	p.closest(func(c contact, e *episode) bool {
-		return c.with == e.contacts[0].with && slices.Contains(e.contacts, c)
-	})
-	p.closest(hasHad(func(c, was contact) bool {
-		return c.with != "" && c.with == was.with && (!in.Adds || c.place == was.place)
-	}))
-	if !in.Adds {
-		p.renamed()
-	}
-	nameless := func(c contact, e *episode) bool { return c.with == "" && c.place == e.contacts[0].place }
-	p.closest(func(c contact, e *episode) bool {
-		return nameless(c, e) && len(p.rows) == 1 && c.day == 0 && e.runs() && event.SameOrLowerCause(f, &e.newest.Fact)
-	})
-	p.closest(nameless)
-	p.closest(func(c contact, e *episode) bool { // the case is corrected or filled in
-		was := e.contacts[0]
-		later := was.day == 0 && c.day > dayOf(e.newest.Fact.From)
-		return !in.Adds && p.aloneInKind(c, e) && (was.with == "" || !c.otherDay(was) && !later)
-	})
-	p.closest(func(c contact, e *episode) bool { // the kind of exposure is corrected
-		was := e.contacts[0]
-		only := p.only(c.cause) == e && (c.with == "" || p.isOnly(c))
-		return !in.Adds && (min(c.with, was.with) == "" && only || c.with == "" && was.with == "" && c.day == was.day)
-	})
-	p.rest()
+	p.applyRules(f, !in.Adds)
 }
 
 func (e *episode) runs() bool { return e.current && e.newest.ReleasedAt == 0 }
 
-// aloneInKind reports whether a row and an episode are of one kind, of which neither the file nor a list has another.
-func (p *pairing) aloneInKind(c contact, e *episode) bool {
-	alike := func(other contact) bool { return other.cause == c.cause && other.place == c.place }
-	return e.listed && alike(e.contacts[0]) && !slices.ContainsFunc(p.rows, func(other contact) bool { return other != c && alike(other) }) &&
-		!slices.ContainsFunc(p.episodes, func(other *episode) bool { return other != e && other.listed && alike(other.contacts[0]) })
-}
-
-func hasHad(fits func(c, was contact) bool) func(contact, *episode) bool {
-	return func(c contact, e *episode) bool {
-		return slices.ContainsFunc(e.contacts, func(was contact) bool { return fits(c, was) })
-	}
-}
-
-func (p *pairing) take(c contact, e *episode) { p.ids[c], e.taken = e.id, true }
-
-type couple struct {
-	row contact
-	*episode
-}
-
-// couples are the rows and episodes that fit and are not paired yet.
-func (p *pairing) couples(fits func(contact, *episode) bool) (all []couple) {
-	for _, c := range p.rows {
-		for i := 0; i < len(p.episodes) && p.ids[c] == 0; i++ {
-			if e := p.episodes[i]; !e.taken && c.cause == e.contacts[0].cause && fits(c, e) && (e.listed || !p.isOnly(c)) {
-				all = append(all, couple{c, e})
-			}
-		}
-	}
-	return all
-}
-
-// closest pairs what fits, one to one: first by the case and day, then what is in force and lasts longest.
-func (p *pairing) closest(fits func(contact, *episode) bool) {
-	days := func(c couple) int64 {
-		if was := c.contacts[0]; c.row.day != 0 {
-			return max(c.row.day-was.day, was.day-c.row.day)
-		}
-		return 1 << 20
-	}
-	named := func(c couple) bool { return c.row.with != "" && c.row.with == c.contacts[0].with }
-	alike := func(c couple) bool { return c.row.place == c.contacts[0].place }
-	all := p.couples(fits)
-	slices.SortStableFunc(all, func(a, b couple) int {
-		return cmp.Or(before(named(a), named(b)), before(alike(a), alike(b)), before(days(a) == 0, days(b) == 0),
-			before(a.runs(), b.runs()), cmp.Compare(days(a), days(b)),
-			cmp.Compare(references.OwnEnd(b.newest), references.OwnEnd(a.newest)), cmp.Compare(a.id, b.id))
-	})
-	for _, c := range all {
-		if p.ids[c.row] == 0 && !c.taken {
-			p.take(c.row, c.episode)
-		}
-	}
-}
-
-// renamed pairs the only case of a day that has come with the only one of that day that has gone since the last edition.
-// Without a day, a case can only be filled in.
-func (p *pairing) renamed() {
-	all := p.couples(func(c contact, e *episode) bool {
-		was := e.contacts[0]
-		return (c.day != 0 || was.with == "") && c.day == was.day && c.place == was.place && (e.current && !e.kept || slices.Contains(p.noted, was))
-	})
-	for _, c := range all {
-		if !slices.ContainsFunc(all, func(other couple) bool {
-			return other != c && other.row.day == c.row.day && other.row.place == c.row.place && other.row.cause == c.row.cause
-		}) {
-			p.take(c.row, c.episode)
-		}
-	}
-}
-
-// only is the one episode of a cause that lists have had; nil: none, or several.
-func (p *pairing) only(cause displaypb.Cause) *episode {
-	if all := slices.DeleteFunc(slices.Clone(p.episodes), func(e *episode) bool { return !e.listed || e.contacts[0].cause != cause }); len(all) == 1 {
-		return all[0]
-	}
-	return nil
-}
-
-// rest gives each row that is left a new episode, unless it only says again what a known one has said.
-func (p *pairing) rest() {
-	repeats := hasHad(func(c, was contact) bool {
-		return c.cause == was.cause && c.place == was.place && (c.with == "" || c.with == was.with) && (c.day == 0 || c.day == was.day)
-	})
-	used := map[uint32]bool{}
-	for _, id := range p.ids {
-		used[id] = true
-	}
-	for _, c := range p.rows {
-		if p.ids[c] != 0 {
+// only returns the episode of a cause if lists have had exactly one, and otherwise nil.
+func (p *pairing) only(cause displaypb.Cause) (found *episode) {
+	for _, e := range p.episodes {
+		if !e.listed || e.latest().cause != cause {
 			continue
 		}
-		if i := slices.IndexFunc(p.episodes, func(e *episode) bool { return repeats(c, e) }); i >= 0 {
-			p.ids[c] = p.episodes[i].id
+		if found != nil {
+			return nil
 		}
-		for attempt := int64(0); p.ids[c] == 0; attempt++ {
-			if id := c.id(attempt); !used[id] && p.same[id] == 0 && p.find(id) == nil {
-				p.ids[c], used[id] = id, true
-			}
-		}
+		found = e
 	}
+	return found
 }
 
-// mark is the episode that a row is stored with. A person's only row needs none while it names no case.
+// mark returns the episode id to store with f. A person's only row needs no id while it names no case.
 func (t *Table) mark(f *displaypb.Restricted) uint32 {
 	if len(t.Listed) == 0 {
 		return f.Episode
 	}
 	c := t.contactOf(f)
 	id := t.paired.ids[c]
-	if e := t.paired.find(id); c.with == "" && id == c.id(0) && t.paired.isOnly(c) && (e == nil || e.newest.Fact.Episode == 0) {
+	e := t.paired.find(id)
+	storedBefore := e != nil && e.newest.Fact.Episode != 0
+	implied := c.caseName == "" && id == c.id(0) && t.paired.isOnly(c)
+	if implied && !storedBefore {
 		return 0
 	}
 	return id
 }
 
-// otherContact reports whether a row tells of another contact than an earlier one.
+// otherContact reports whether f describes a different contact from the earlier row h.
 func (t *Table) otherContact(f *displaypb.Restricted, h *rules.Held) bool {
-	p := t.paired
 	if len(t.Listed) == 0 { // a match, or a stored row, which has its episode or fits any
 		return event.OtherEpisode(f, &h.Fact)
 	}
-	if t.contactOf(f).cause != t.contactOf(&h.Fact).cause {
+	row, earlier := t.contactOf(f), t.contactOf(&h.Fact)
+	if row.cause != earlier.cause {
 		return false
 	}
-	is, was, id := t.contactOf(f), t.contactOf(&h.Fact), t.episodeOf(h)
-	if p.ids[is] == id { // two rows may share an episode that has been each of them
-		return p.ids[was] == id && (is.otherDay(was) || is.place != was.place || is.with != "" && is.with != was.with)
+	p, id := t.paired, t.episodeOf(h)
+	if p.ids[row] == id {
+		// Two rows of the file share an episode if it has had both of their contacts.
+		otherCase := row.caseName != "" && row.caseName != earlier.caseName
+		differs := otherCase || row.otherDay(earlier) || row.place != earlier.place
+		return p.ids[earlier] == id && differs
 	}
 	e := p.find(id)
-	corrects := e != nil && h.Fact.At > e.newest.Fact.At && !slices.Contains(e.contacts, was)
-	if corrects && is.with != "" && is.with == was.with && !is.otherDay(was) && h.ReleasedAt == 0 && endedWaiting(t.States, h) {
-		return false // a row that a release ended while it waited has given the episode this case
+	if e == nil {
+		return !p.isOnly(row)
 	}
-	return !p.isOnly(is) || e != nil && e.listed // the evidence of a single restriction need not be a case
+	correctsEpisode := h.Fact.At > e.newest.Fact.At && !slices.Contains(e.contacts, earlier)
+	if correctsEpisode && row.sameCase(earlier) && !row.otherDay(earlier) {
+		if h.ReleasedAt == 0 && endedWaiting(t.States, h) {
+			return false // h gave the episode this case, but was released while it waited
+		}
+	}
+	return !p.isOnly(row) || e.listed // the evidence of a single restriction need not be a case
 }

@@ -162,7 +162,7 @@ func readAgain(snap *office.Snapshot, states []*rules.State, f *displaypb.Restri
 	if moved, err := misplaced(snap, f, &l, lead); err != nil || moved {
 		return cmp.Or[error](err, errMatchOvertaken)
 	}
-	t := Table{Sets: snap.Office.RuleSets, States: states, erased: snap.Office.Erased, Handed: snap.Office.Lists.IsHanded, Waits: func(displaypb.ID) bool { return false }, Strict: true, stored: true}
+	t := Table{Sets: snap.Office.RuleSets, States: states, erasedUntil: snap.Office.Erased, Handed: snap.Office.Lists.IsHanded, Waits: func(displaypb.ID) bool { return false }, Strict: true, stored: true}
 	given := *f
 	given.At, given.TermAt = snap.At, 0
 	r := t.Found(saidByMatch(given, t.Sets).Fact, &l, lead.At)

@@ -15,18 +15,19 @@ import (
 
 // A lead is a row of its list whose document came late. So its match is read as a row that states
 // nothing, and is dated by its list: it inherits from the edition before it, and a later edition
-// replaces it. It shares only its beginning with that one, which may be withdrawn.
+// replaces it. The match takes only its start from a later edition, which may be withdrawn.
 
-// Found reads the match of a lead that was sent to a list at a moment. f is the restriction that the
-// rules give now. The reading's is under the list's reference.
+// Found reads the match of a lead that was added to list l at the time sent. f is the restriction that
+// the rule set gives now. The result is under the list's reference.
 func (t *Table) Found(f displaypb.Restricted, l *rules.List, sent int64) Reading {
 	at := t.dateOf(&f, l, sent)
 	r := t.Follow(Stated{}, f, l.ID, t.Handed(l.ID))
-	if h := r.Continued; h == nil || !r.Moved && h.Fact.At > at && replacesLead(h, r.Last == t.States[0]) {
+	isLaterEdition := func(h *rules.Held) bool { return !r.Moved && h.Fact.At > at && replacesLead(h, r.Last == t.States[0]) }
+	if r.Continued == nil || isLaterEdition(r.Continued) { // inherit from the edition before the lead's list
 		var before []*rules.Held
 		for _, s := range t.States {
 			edition, _ := references.Previous(s, &rules.Held{Fact: displaypb.Restricted{Source: f.Source, Reference: f.Reference, At: at}})
-			before = append(before, under(edition, f.Person)...)
+			before = append(before, asDocument(edition, f.Person)...)
 		}
 		r.Fact, r.Continued = t.succeed(Stated{}, &f, before)
 	}
@@ -44,7 +45,8 @@ func (t *Table) Found(f displaypb.Restricted, l *rules.List, sent int64) Reading
 	return r
 }
 
-// FoundAlone is how a match that was found as f reads after a parting; nil: the same.
+// FoundAlone returns how the match f would read if the person's documents were unlinked, or nil if
+// it would not change.
 func (t *Table) FoundAlone(rec *roster.Record, given displaypb.Restricted, l *rules.List, sent int64, f *displaypb.Restricted) *displaypb.ReadAlone {
 	if len(t.States) == 1 {
 		return nil
@@ -62,7 +64,8 @@ func (t *Table) FoundAlone(rec *roster.Record, given displaypb.Restricted, l *ru
 // HasRowFor reports whether a list that waits has a row to which the match f of one of its leads adds nothing.
 func (t *Table) HasRowFor(f *displaypb.Restricted, list displaypb.ID) bool {
 	return slices.ContainsFunc(references.Rows(t.States), func(h rules.Held) bool {
-		return h.List == list && h.Fact.Level >= f.Level && event.SameReference(&h.Fact, f) && event.SameOrLowerCause(f, &h.Fact)
+		onList := h.List == list && event.SameReference(&h.Fact, f)
+		return onList && h.Fact.Level >= f.Level && event.SameOrLowerCause(f, &h.Fact)
 	})
 }
 
@@ -80,31 +83,40 @@ func saidByMatch(f displaypb.Restricted, sets *core.RuleSets) Said {
 
 // replacesLead reports whether a later row takes the place of a lead's restriction.
 func replacesLead(h *rules.Held, sameDocument bool) bool {
-	return h.List != displaypb.ID{} || sameDocument && h.Matched == displaypb.ID{} && !event.ByRule(&h.Fact)
+	if h.IsSingle() {
+		return sameDocument && !event.ByRule(&h.Fact)
+	}
+	return h.IsListRow()
 }
 
-// dateOf is the time of a match: that of its list, but after the rows that stand beside it. Those are of
-// that list, about something else, or had another reason before the lead came.
+// dateOf returns the time of a match: the time of its list, but after every row that must not replace
+// the match. Those rows are on the same list, or about another event.
 func (t *Table) dateOf(f *displaypb.Restricted, l *rules.List, sent int64) int64 {
-	at := max(l.Opened.At, t.erased(f.Person)+1) // a match is a new decision, also about somebody who was erased meanwhile
+	at := max(l.Opened.At, t.erasedUntil(f.Person)+1) // a match is a new decision, also after an erasure
 	for _, h := range references.Rows(t.States) {
 		row := &h.Fact
-		replaces := row.Cause == f.Cause || row.At > sent && event.IsExposure(row.Cause) && event.IsExposure(f.Cause)
-		if event.SameReference(row, f) && (h.List == l.ID || !replaces || row.At == l.Opened.At && h.Matched != l.ID) {
+		if !event.SameReference(row, f) {
+			continue
+		}
+		laterExposure := row.At > sent && event.IsExposure(row.Cause) && event.IsExposure(f.Cause)
+		mayReplace := row.Cause == f.Cause || laterExposure
+		tiesWithList := row.At == l.Opened.At && h.Matched != l.ID
+		if h.List == l.ID || tiesWithList || !mayReplace {
 			at = max(at, row.At+1)
 		}
 	}
 	return at
 }
 
-// beginningOf is when a new event of a lead begins: with the first later edition that would have
-// continued it, so that the two are one event under any document; else now. A beginning that an edition
-// states counts only while that is in force.
+// beginningOf returns when a match that continues nothing starts. If a later edition would have continued
+// the match, both get that edition's start, and so are one event. A start that an edition states counts
+// only while the edition is in force.
 func (t *Table) beginningOf(f *displaypb.Restricted, at int64) int64 {
 	other := func(h rules.Held) bool {
 		row := &h.Fact
-		later := h.List != displaypb.ID{} && event.SameReference(row, f) && row.At > at && row.From > at && row.From < f.From
-		return !later || !event.SameOrLowerCause(row, f)
+		laterEdition := h.IsListRow() && event.SameReference(row, f) && row.At > at
+		startsBeforeMatch := at < row.From && row.From < f.From
+		return !laterEdition || !startsBeforeMatch || !event.SameOrLowerCause(row, f)
 	}
 	var inForce, waiting []rules.Held
 	for _, s := range t.States {

@@ -12,52 +12,91 @@ import (
 	"qianma/display/rules"
 )
 
-// becomesCase reports whether a cause is an infection that was not known under an earlier one, or only suspected.
-func becomesCase(is, was displaypb.Cause) bool {
-	known := func(c displaypb.Cause) bool { return c == displaypb.Confirmed || c == displaypb.Asymptomatic }
-	return is != was && !known(was) && (known(is) || is == displaypb.InitialPositive)
+// When a contact becomes a case, offices often change only the cause in their table. The row's other
+// cells are left over from the contact, and would free the case too early.
+
+func isDiagnosed(c displaypb.Cause) bool {
+	return c == displaypb.Confirmed || c == displaypb.Asymptomatic
 }
 
-// dropLeftOver reads the row of somebody who has become a case without the cells that its table has kept from their
-// earlier reason, where those would free them sooner, or show them milder, than the rules do. It reports whether there were any.
-// No later approval or withdrawal of the earlier list changes that.
-func dropLeftOver(t *Table, in *Stated, f *displaypb.Restricted, handed bool) bool {
-	if !t.Strict || !becomesCase(f.Cause, displaypb.CloseContact) {
-		return false
-	}
-	earlier := slices.DeleteFunc(references.Rows(t.States), func(h rules.Held) bool { return h.List == t.list && t.list != displaypb.ID{} })
+func isCase(c displaypb.Cause) bool { return isDiagnosed(c) || c == displaypb.InitialPositive }
+
+// becomesCase reports whether cause is an infection that was unknown, or only suspected, under the earlier cause.
+func becomesCase(cause, earlier displaypb.Cause) bool {
+	return isCase(cause) && cause != earlier && !isDiagnosed(earlier)
+}
+
+// rowsBeforeCase returns the table's rows from before f's person became a case. It includes rows that
+// are not in force, so that a later approval or withdrawal does not change how f is read.
+func (t *Table) rowsBeforeCase(f *displaypb.Restricted, handed bool) []rules.Held {
+	rows := slices.DeleteFunc(references.Rows(t.States), func(h rules.Held) bool { return h.IsListRow() && h.List == t.list })
 	for _, s := range t.States {
-		earlier = append(earlier, s.TakenOff...)
+		rows = append(rows, s.TakenOff...)
 	}
-	earlier = slices.DeleteFunc(earlier, func(h rules.Held) bool {
-		return h.Fact.At >= f.At || !becomesCase(f.Cause, h.Fact.Cause) || !t.hasBoth(&h.Fact, f, handed) ||
-			t.dropped != nil && h.List != displaypb.ID{} && t.dropped(h.List, f.At)
+	return slices.DeleteFunc(rows, func(h rules.Held) bool {
+		beforeCase := h.Fact.At < f.At && becomesCase(f.Cause, h.Fact.Cause)
+		if !beforeCase || !t.hasBoth(&h.Fact, f, handed) {
+			return true
+		}
+		return t.withdrawnUnapproved != nil && h.IsListRow() && t.withdrawnUnapproved(h.List, f.At)
 	})
-	var from, until, tests, mild bool
+}
+
+// cells is a set of a row's cells.
+type cells struct{ start, end, tests, level bool }
+
+// unchangedCells returns the cells in which f equals any of the earlier rows.
+func (t *Table) unchangedCells(in *Stated, f *displaypb.Restricted, earlier []rules.Held) (same cells) {
+	statesPastStart := in.From && f.From < f.At
+	statesTests := in.EndsWith && f.Negatives > 0
 	for i := range earlier {
 		was := &earlier[i].Fact
-		from = from || in.From && f.From == was.From && f.From < f.At
-		mild = mild || f.Level == was.Level && statesLevel(t, &earlier[i])
-		until = until || in.Until && f.Until == was.Until
-		tests = tests || in.EndsWith && f.Negatives > 0 && f.Negatives == was.Negatives && f.HoursApart == was.HoursApart
+		if statesPastStart && f.From == was.From {
+			same.start = true
+		}
+		if in.Until && f.Until == was.Until {
+			same.end = true
+		}
+		if statesTests && f.Negatives == was.Negatives && f.HoursApart == was.HoursApart {
+			same.tests = true
+		}
+		if !same.level && f.Level == was.Level {
+			same.level = statesLevel(t, &earlier[i])
+		}
 	}
-	if from = from && (until || !in.Until || f.Until > f.At); from {
+	return same
+}
+
+// dropLeftOver resets the left-over cells of a case's row, where they are more lenient than the rule
+// set. It reports whether it reset any.
+func dropLeftOver(t *Table, in *Stated, f *displaypb.Restricted, handed bool) (dropped bool) {
+	if !t.Strict || !isCase(f.Cause) {
+		return false
+	}
+	same := t.unchangedCells(in, f, t.rowsBeforeCase(f, handed))
+	statesNewPastEnd := in.Until && !same.end && f.Until <= f.At
+	if same.start && !statesNewPastEnd {
 		if !in.Until {
 			f.Until += f.At - f.From
 		}
 		in.From, f.From = false, f.At
+		dropped = true
 	}
 	level, term, _ := t.Sets.SoundAt(f.At).For(f.Cause.String())
-	if until = until && f.Until < f.From+term.Milliseconds(); until {
-		in.Until, f.Until = false, f.From+term.Milliseconds()
+	if end := f.From + term.Milliseconds(); same.end && f.Until < end {
+		in.Until, f.Until = false, end
+		dropped = true
 	}
-	if tests {
-		in.EndsWith, f.Negatives, f.NegativesAfter, f.HoursApart, f.PoolsCount = false, 0, 0, 0, false
+	if same.tests {
+		in.EndsWith = false
+		f.Negatives, f.NegativesAfter, f.HoursApart, f.PoolsCount = 0, 0, 0, false
+		dropped = true
 	}
-	if mild = mild && f.Level < min(displaypb.Level(level), displaypb.Red); mild {
+	if same.level && f.Level < min(displaypb.Level(level), displaypb.Red) {
 		f.Level = displaypb.Level(level)
+		dropped = true
 	}
-	return from || until || tests || mild
+	return dropped
 }
 
 // statesLevel reports whether a row has a cell for its level, or may have.
@@ -69,21 +108,25 @@ func statesLevel(t *Table, h *rules.Held) bool {
 	return !known || said.Level
 }
 
-// KeepsEnd reports whether a new exposure states the end of one that runs, before that of its own term. A table may mean that.
+// KeepsEnd reports whether a new exposure states the same end as a live restriction, earlier than its
+// own term would give. The office may intend that, so the cell is not reset.
 func KeepsEnd(in Stated, r *Reading, live []*rules.Held, term time.Duration) bool {
+	if !in.Until || r.Continued != nil {
+		return false
+	}
 	f := r.Fact
-	return in.Until && r.Continued == nil && f.Until < cmp.Or(f.LastContact, f.From)+term.Milliseconds() &&
-		slices.ContainsFunc(live, func(h *rules.Held) bool { return h.Fact.Until == f.Until })
+	endsEarly := f.Until < cmp.Or(f.LastContact, f.From)+term.Milliseconds()
+	return endsEarly && slices.ContainsFunc(live, func(h *rules.Held) bool { return h.Fact.Until == f.Until })
 }
 
-// KeepsLeftOver reports whether a case's row has cells that dropLeftOver would have emptied, had it seen the earlier
-// row: that was on its own list, behind a cut, or under a document that is joined since.
+// KeepsLeftOver reports whether a case's row has left-over cells that its upload could not detect. The
+// earlier row was on the same list, hidden by a partition, or under a document that was linked later.
 func KeepsLeftOver(c *core.Core, s *rules.State, h *rules.Held) bool {
-	if h.List == (displaypb.ID{}) || !becomesCase(h.Fact.Cause, displaypb.CloseContact) {
+	if h.List == (displaypb.ID{}) || !isCase(h.Fact.Cause) {
 		return false
 	}
 	joined, _ := c.JoinedStates(identity.Person(h.Fact.Person), s) // the next survey reads them again
-	t := &Table{Sets: c.RuleSets, States: append(joined, s), Strict: true, Handed: c.Lists.IsHanded, dropped: c.Lists.Dropped}
+	t := &Table{Sets: c.RuleSets, States: append(joined, s), Strict: true, Handed: c.Lists.IsHanded, withdrawnUnapproved: c.Lists.Dropped}
 	f := h.Fact
 	return dropLeftOver(t, &Stated{From: true, Until: true, EndsWith: true}, &f, false)
 }

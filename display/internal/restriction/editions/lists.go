@@ -13,9 +13,8 @@ import (
 	"qianma/display/rules"
 )
 
-// Twins picks the twins of a list from the editions of its reference, and of the list that handed it
-// over: those that the later of the two openings would have gone on with, had it known all editions.
-// What twins hand to one county are twins.
+// Twins returns the duplicates of l among lists. A list is duplicated when one upload is opened twice,
+// as at both carriers during a partition. The lists that twins hand to one county are twins too.
 func Twins(l *rules.List, lists []rules.List) []rules.List {
 	editions := slices.DeleteFunc(slices.Clone(lists), func(e rules.List) bool { return !Of(e.Opened, l.Opened.Source, l.Opened.Reference) })
 	if l.Opened.Parent != (displaypb.ID{}) {
@@ -25,20 +24,31 @@ func Twins(l *rules.List, lists []rules.List) []rules.List {
 		}
 		return slices.DeleteFunc(editions, func(other rules.List) bool { return Index(senders, other.Opened.Parent) < 0 })
 	}
-	return slices.DeleteFunc(slices.Clone(editions), func(other rules.List) bool {
-		if other.ID == l.ID || !SameOpening(l, &other) {
-			return true
-		}
-		first, last := l, &other
-		if first.Opened.At > last.Opened.At {
-			first, last = last, first
-		}
-		stood := func(e *rules.List) bool { return e.Withdrawn == nil || e.Withdrawn.At > last.Opened.At }
-		over := approvals.Lapsed(&rules.List{Opened: first.Opened, Approved: first.Approved}, last.Opened.At) // whoever has withdrawn it since
-		return !stood(first) || over || slices.ContainsFunc(editions, func(e rules.List) bool {
-			return e.Approved != nil && !e.Opened.Adds && stood(&e) && !SameOpening(l, &e) && first.Opened.At < e.Opened.At && e.Opened.At < last.Opened.At
-		})
-	})
+	return slices.DeleteFunc(slices.Clone(editions), func(other rules.List) bool { return !areTwins(l, &other, editions) })
+}
+
+// areTwins reports whether the later of two openings would have resumed the earlier list, had its
+// carrier known all editions.
+func areTwins(l, other *rules.List, editions []rules.List) bool {
+	if other.ID == l.ID || !SameOpening(l, other) {
+		return false
+	}
+	first, last := l, other
+	if first.Opened.At > last.Opened.At {
+		first, last = last, first
+	}
+	withdrawnByThen := func(e *rules.List) bool { return e.Withdrawn != nil && e.Withdrawn.At <= last.Opened.At }
+	lapsed := approvals.Lapsed(&rules.List{Opened: first.Opened, Approved: first.Approved}, last.Opened.At) // ignoring a later withdrawal
+	if lapsed || withdrawnByThen(first) {
+		return false
+	}
+	replacedFirst := func(e rules.List) bool {
+		inForce := e.Approved != nil && !withdrawnByThen(&e)
+		newEdition := !e.Opened.Adds && !SameOpening(l, &e)
+		between := first.Opened.At < e.Opened.At && e.Opened.At < last.Opened.At
+		return inForce && newEdition && between
+	}
+	return !slices.ContainsFunc(editions, replacedFirst)
 }
 
 // Kin are the lists that Twins picks from.
@@ -71,7 +81,11 @@ func OneFile(a, b *rules.List) bool {
 func Number(l *rules.List, lists []rules.List) uint32 {
 	n := uint32(1)
 	for _, e := range lists {
-		if e.Approved != nil && e.Opened.At <= l.Opened.At && e.ID != l.ID && Of(e.Opened, l.Opened.Source, l.Opened.Reference) && !rowset.SameUpload(e.Opened, l.Opened) {
+		if e.Approved == nil || e.ID == l.ID {
+			continue
+		}
+		earlierEdition := e.Opened.At <= l.Opened.At && Of(e.Opened, l.Opened.Source, l.Opened.Reference)
+		if earlierEdition && !rowset.SameUpload(e.Opened, l.Opened) {
 			n++
 		}
 	}

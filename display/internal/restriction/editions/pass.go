@@ -112,7 +112,7 @@ func (p *pass) said(s *rules.State, h *rules.Held) (said Said, ok bool) {
 // tableBefore is the table as a row finds it, with the row's own document first. Of what came later it
 // knows only the releases of restrictions that will not follow the row.
 func (p *pass) tableBefore(own *rules.State, row *rules.Held, said *Said, withRemnants bool) *Table {
-	t := &Table{Sets: p.office.RuleSets, Handed: p.office.Lists.IsHanded, Strict: said.Enforced, Statement: p.statement, stored: true, dropped: p.office.Lists.Dropped}
+	t := &Table{Sets: p.office.RuleSets, Handed: p.office.Lists.IsHanded, Strict: said.Enforced, Statement: p.statement, stored: true, withdrawnUnapproved: p.office.Lists.Dropped}
 	if p.listed == nil || p.listedOn != row.List {
 		p.listed, p.listedOn = WithOthers(SaidOn(p.states, row.List, p.statement, len(p.undone) > 0)), row.List
 	}
@@ -140,7 +140,9 @@ func (p *pass) tableBefore(own *rules.State, row *rules.Held, said *Said, withRe
 			}
 		}
 		for i := range before.Held {
-			if h := &before.Held[i]; row.List != p.list && (row.ReleasedAt != 0 || p.isFresh(h)) { // the release came after the row
+			h := &before.Held[i]
+			releasedAfterRow := row.List != p.list && (row.ReleasedAt != 0 || p.isFresh(h))
+			if releasedAfterRow {
 				h.ReleasedAt = 0
 			}
 		}
@@ -175,12 +177,16 @@ func (p *pass) anyInForce(fits func(*rules.Held) bool) (first *rules.Held) {
 	return first
 }
 
-// unfollowing is a later restriction of a row's table that would have continued it, and is not read again: it is another
-// office's, or not revisable. nil: there is none.
+// unfollowing returns a later restriction of f's table that would have continued f, but that this
+// pass does not read again because it is another office's or not revisable. It may return nil.
 func (p *pass) unfollowing(f *displaypb.Restricted) *rules.Held {
 	t, row := Table{States: p.states, Handed: p.office.Lists.IsHanded}, &rules.Held{Fact: *f}
 	return p.anyInForce(func(h *rules.Held) bool {
-		return h.Fact.At > f.At && t.hasBoth(&h.Fact, f, false) && (!isRevisable(h) || !isAfter(h, f)) && t.SaysNoMore(&h.Fact, row)
+		if h.Fact.At <= f.At || !t.hasBoth(&h.Fact, f, false) {
+			return false
+		}
+		readAgain := isRevisable(h) && isAfter(h, f)
+		return !readAgain && t.SaysNoMore(&h.Fact, row)
 	})
 }
 
@@ -198,7 +204,8 @@ func (p *pass) stateOf(h *rules.Held) *rules.State {
 	return p.states[0]
 }
 
-// read reads a row again. One of a later edition stays as it is unless this pass has changed the edition before it.
+// read matches a stored row again. A row of a later edition changes only if this pass has changed
+// the edition before it.
 func (p *pass) read(s *rules.State, h *rules.Held) {
 	said, ok := p.said(s, h)
 	if !ok {
@@ -212,19 +219,22 @@ func (p *pass) read(s *rules.State, h *rules.Held) {
 	f := p.unlessFreed(h, r)
 	if later := p.unfollowing(f); own && later != nil { // so that the two are one event
 		same := later.Fact.Cause == f.Cause // what has ended a milder exposure says nothing of the graver
-		r.Closed = r.Closed || same && later.ReleasedAt != 0 && t.Strict
+		if t.Strict && same && later.ReleasedAt != 0 {
+			r.Closed = true
+		}
 		switch begins := later.Fact.From; {
 		case same && roster.Freed(&later.Fact, p.rec.Tests, at):
 			f = references.Restated(references.As(later, f.Person), f)
 			f.Reference = h.Fact.Reference
-		case r.Continued != nil || said.From:
+		case r.Continued != nil || said.From: // the row has an inherited or stated start
 		case !said.Until:
 			f.From, f.Until = begins, f.Until+begins-f.From
 		case begins < f.Until:
 			f.From = begins
 		}
 	}
-	switch f.Until = max(f.Until, f.From+1); {
+	f.Until = max(f.Until, f.From+1)
+	switch {
 	case own && r.Closed && !s.Ends(&rules.Held{Fact: *f, List: h.List}):
 		p.keepOut(h)
 		return
@@ -245,12 +255,13 @@ func (p *pass) read(s *rules.State, h *rules.Held) {
 		p.set(h, f)
 	}
 	staying := p.staying(t, &said, h, at)
-	if p.keep(s, h, staying); !own && p.followsFresh(t, r, f) {
+	p.keep(s, h, staying)
+	if !own && p.followsFresh(t, r, f) {
 		p.dropKept(s, h, staying)
 	}
 }
 
-// dropKept takes away what has stood beside a row, and stays no longer.
+// dropKept removes the restrictions that h carried over and that are no longer staying.
 func (p *pass) dropKept(s *rules.State, h *rules.Held, staying []*rules.Held) {
 	for i := range s.Held {
 		kept := &s.Held[i]
@@ -260,7 +271,7 @@ func (p *pass) dropKept(s *rules.State, h *rules.Held, staying []*rules.Held) {
 	}
 }
 
-// unlessFreed is the restriction of a reading. Whom tests had freed when it took over stays free.
+// unlessFreed returns the restriction of a reading. A person whom tests had freed before h took over stays free.
 func (p *pass) unlessFreed(h *rules.Held, r Reading) *displaypb.Restricted {
 	f := r.Fact
 	if was := r.Continued; was != nil {
@@ -294,7 +305,7 @@ func (p *pass) followsFresh(t *Table, r Reading, f *displaypb.Restricted) bool {
 	return slices.ContainsFunc(last, p.isFresh) || r.Continued != nil && p.isFresh(r.Continued)
 }
 
-// keep has a row say again what stays beside it.
+// keep carries the standing restrictions over into h's edition, beside h.
 func (p *pass) keep(s *rules.State, h *rules.Held, standing []*rules.Held) {
 	for i, was := range standing {
 		if references.Outlasts(was, slices.Concat(standing[:i], standing[i+1:], []*rules.Held{h})...) {
@@ -302,15 +313,20 @@ func (p *pass) keep(s *rules.State, h *rules.Held, standing []*rules.Held) {
 		}
 		restated := func(row rules.Held) bool { return row.List == h.List && references.Restates(&row.Fact, was) }
 		besideOther := func(row rules.Held) bool {
-			return row.Beside && row.List == h.List && row.Row != h.Row && sameContact(s, &was.Fact, &row)
+			otherRowOfList := row.List == h.List && row.Row != h.Row
+			return row.Beside && otherRowOfList && sameContact(s, &was.Fact, &row)
 		}
-		if (h.List == p.list || p.isFresh(was) || len(p.undone) > 0) && !slices.ContainsFunc(p.fresh, restated) && !slices.ContainsFunc(s.Held, besideOther) {
-			f := references.Restated(was, &h.Fact)
-			if kept := p.beside(s, h, f); kept != nil {
-				p.set(kept, f)
-			} else {
-				p.add(h, f, true)
-			}
+		if affected := h.List == p.list || p.isFresh(was) || len(p.undone) > 0; !affected {
+			continue
+		}
+		if slices.ContainsFunc(p.fresh, restated) || slices.ContainsFunc(s.Held, besideOther) {
+			continue // the edition has it already
+		}
+		f := references.Restated(was, &h.Fact)
+		if kept := p.beside(s, h, f); kept != nil {
+			p.set(kept, f)
+		} else {
+			p.add(h, f, true)
 		}
 	}
 }
@@ -318,7 +334,9 @@ func (p *pass) keep(s *rules.State, h *rules.Held, standing []*rules.Held) {
 // beside is the restriction of an event that stands beside a row; nil: there is none yet.
 func (p *pass) beside(s *rules.State, row *rules.Held, f *displaypb.Restricted) *rules.Held {
 	for i := range s.Held {
-		if h := &s.Held[i]; h.Beside && h.Row == row.Row && sameContact(s, f, h) && !p.isFresh(h) {
+		h := &s.Held[i]
+		carriedByRow := h.Beside && h.Row == row.Row
+		if carriedByRow && sameContact(s, f, h) && !p.isFresh(h) {
 			return h
 		}
 	}
@@ -330,7 +348,7 @@ func sameContact(s *rules.State, f *displaypb.Restricted, h *rules.Held) bool {
 	return event.Same(f, true, &h.Fact) && !event.BothListed(f, &h.Fact, s.Held, rules.PlaceOf)
 }
 
-// set has a restriction read as f.
+// set records that the restriction was now reads as f.
 func (p *pass) set(was *rules.Held, f *displaypb.Restricted) {
 	now, changed := *was, !f.Same(new(unsigned(was)))
 	if now.Fact, now.ShortenedTo = *f, p.office.RuleSets.ShortenedTo(f); changed {

@@ -29,17 +29,17 @@ func (t *Table) lacks(h *rules.Held) bool {
 	p, was, id := t.paired, t.contactOf(&h.Fact), t.episodeOf(h)
 	if own := slices.DeleteFunc(slices.Clone(t.Listed), func(row *displaypb.Restricted) bool { return p.ids[t.contactOf(row)] != id }); len(own) > 0 {
 		return !isSent(slices.MinFunc(own, func(a, b *displaypb.Restricted) int {
-			return cmp.Or(before(t.contactOf(a) == was, t.contactOf(b) == was), before(a.Cause == h.Fact.Cause, b.Cause == h.Fact.Cause), before(isSent(a), isSent(b)))
+			return cmp.Or(trueFirst(t.contactOf(a) == was, t.contactOf(b) == was), trueFirst(a.Cause == h.Fact.Cause, b.Cause == h.Fact.Cause), trueFirst(isSent(a), isSent(b)))
 		}))
 	}
-	lacks := h.Fact.Episode != 0 || was.with != "" && cmp.Or(p.find(id), &episode{}).listed
+	lacks := h.Fact.Episode != 0 || was.caseName != "" && cmp.Or(p.find(id), &episode{}).listed
 	for _, row := range t.Listed {
 		switch e := p.find(p.ids[t.contactOf(row)]); {
 		case e != nil && e.current:
 		case !isSent(row): // it may have been rejected for its new reason
 			lacks = lacks || e == nil || displaypb.SameText(row.Evidence, h.Fact.Evidence)
 		case t.contactOf(row).cause == was.cause:
-		case displaypb.SameText(was.with, row.Evidence), len(p.rows) == 1 && p.only(was.cause) != nil: // it has become something else
+		case displaypb.SameText(was.caseName, row.Evidence), len(p.rows) == 1 && p.only(was.cause) != nil: // it has become something else
 			return false
 		}
 	}

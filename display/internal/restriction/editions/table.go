@@ -14,32 +14,47 @@ import (
 	"qianma/display/rules"
 )
 
-// Table finds the edition that a row follows. Its office's table may have had the person under
-// another joined document, or have handed them to another county.
+// Table is one person's history on an office's table. Earlier editions may have listed the person
+// under a linked document, or handed the person over to another county.
 type Table struct {
-	Sets      *core.RuleSets
-	States    []*rules.State               // of the person's documents, the row's own first
-	Handed    func(list displaypb.ID) bool // whether a list was handed over
-	Waits     func(list displaypb.ID) bool // whether one can still be approved; only Found asks
-	Strict    bool                         // access is enforced: a released event returns at no level
-	Listed    []*displaypb.Restricted      // the person's rows in the file that is read, stored or not
-	Statement func(*rules.Held) []byte     // of a row; nil: none is known
-	Title     string                       // of the list that is read, while that is not opened
+	Sets *core.RuleSets
+	// States has a state for each linked document, the row's own first.
+	States []*rules.State
+	// Handed reports whether another office handed the list over.
+	Handed func(list displaypb.ID) bool
+	// Waits reports whether the list can still be approved. Only Found needs it.
+	Waits func(list displaypb.ID) bool
+	// Strict says that access is enforced. A released event then cannot return at any level.
+	Strict bool
+	// Listed has the person's rows in the file being read, stored or not.
+	Listed []*displaypb.Restricted
+	// Statement returns a row's encoded statement. It may be nil.
+	Statement func(*rules.Held) []byte
+	// Title is the title of the list being read, until that list is opened.
+	Title string
 
-	list    displaypb.ID                           // that is read
-	dropped func(list displaypb.ID, by int64) bool // whether one was withdrawn by then, and never in force
-	titles  map[string]bool                        // of that and the person's other lists
-	erased  func(displaypb.Person) int64           // up to when; only Found asks
-	paired  *pairing                               // of the row that was read last
-	stored  bool                                   // the row was taken already, so a reference that was closed since keeps out no new event
+	// withdrawnUnapproved reports whether the list was withdrawn by a time without ever being approved.
+	withdrawnUnapproved func(list displaypb.ID, by int64) bool
+	// erasedUntil returns the time up to which a person is erased. Only Found needs it.
+	erasedUntil func(displaypb.Person) int64
+	// stored says that the row was accepted earlier, so a reference that was closed since refuses no new event.
+	stored bool
+
+	list   displaypb.ID    // being read
+	titles map[string]bool // of all the person's lists, cached by NamesCase
+	paired *pairing        // for the row that was read last
 }
 
-// TableOf is where the rows of a record's person find the edition before them.
+// TableOf returns the table of a record's person.
 func TableOf(snap *office.Snapshot, rec *roster.Record, enforced bool) *Table {
-	t := &Table{Sets: snap.Office.RuleSets, States: []*rules.State{&rec.State}, Strict: enforced, erased: snap.Office.Erased, dropped: snap.Office.Lists.Dropped, Handed: func(id displaypb.ID) bool {
-		l, err := snap.List(id)
-		return err == nil && l.Opened != nil && l.Opened.Parent != displaypb.ID{}
-	}}
+	t := &Table{
+		Sets: snap.Office.RuleSets, States: []*rules.State{&rec.State}, Strict: enforced,
+		erasedUntil: snap.Office.Erased, withdrawnUnapproved: snap.Office.Lists.Dropped,
+		Handed: func(id displaypb.ID) bool {
+			l, err := snap.List(id)
+			return err == nil && l.Opened != nil && l.Opened.Parent != displaypb.ID{}
+		},
+	}
 	t.Statement = func(h *rules.Held) []byte {
 		if h.Fact.Person == displaypb.Person(rec.Person) {
 			return rules.RowStatement(rec.Reader, h)
@@ -56,26 +71,31 @@ func TableOf(snap *office.Snapshot, rec *roster.Record, enforced bool) *Table {
 	return t
 }
 
-// Reading is a row as it follows its table.
+// Reading is the result of matching a row with its table.
 type Reading struct {
-	Fact      *displaypb.Restricted // under the reference of the edition that it follows
-	Continued *rules.Held           // nil: it is a new event
-	Last      *rules.State          // that holds the edition
-	Moved     bool                  // the edition is another county's
-	Closed    bool                  // a release keeps it out
-	LeftOver  bool                  // it has cells of an earlier reason, which do not count
-	Again     bool                  // it begins later than an earlier event of its cause, and nothing in it says why
+	Fact      *displaypb.Restricted // the row with what it inherits, under the previous edition's reference
+	Continued *rules.Held           // the restriction that the row continues; nil for a new event
+	Last      *rules.State          // the document that has the previous edition
+	Moved     bool                  // the previous edition is another county's
+	Closed    bool                  // a release refuses the row
+	LeftOver  bool                  // cells left over from an earlier cause were ignored
+	Again     bool                  // the row restarts an earlier event's cause, and does not say why
 }
 
 // Amends reports whether the row continues a restriction that still runs, with its day of contact or as a milder exposure.
 func (r *Reading) Amends(now int64) bool {
 	h := r.Continued
-	return h != nil && h.ReplacedAt == 0 && references.OwnEnd(h) > now &&
-		(h.Fact.Cause != r.Fact.Cause || contactDay(h.Fact.LastContact) == contactDay(r.Fact.LastContact))
+	if h == nil {
+		return false
+	}
+	active := h.ReplacedAt == 0 && references.OwnEnd(h) > now
+	downgraded := h.Fact.Cause != r.Fact.Cause
+	sameContactDay := contactDay(h.Fact.LastContact) == contactDay(r.Fact.LastContact)
+	return active && (downgraded || sameContactDay)
 }
 
-// Last is the newest edition of a row's reference under any of the person's documents, as if it were
-// under the row's, the state that holds it, and whether a release has closed the reference under any.
+// Last returns the newest edition of f's reference under any linked document, rewritten to f's document,
+// and the state that has it. closed reports whether a release has closed the reference under any document.
 func (t *Table) Last(f *displaypb.Restricted) (edition []*rules.Held, last *rules.State, closed bool) {
 	level := f.Level
 	if t.Strict {
@@ -90,8 +110,10 @@ func (t *Table) Last(f *displaypb.Restricted) (edition []*rules.Held, last *rule
 	for _, s := range t.States[1:] {
 		closed = closed || s.Closed(f.Source, f.Reference, level)
 		rows := references.LastEdition(s, f)
-		if list, at := newest(rows); at > newestAt && (list != ownList || list == displaypb.ID{}) { // one list may have both documents
-			edition, last, newestAt = under(rows, f.Person), s, at
+		list, at := newest(rows)
+		listsBothDocuments := list == ownList && list != displaypb.ID{}
+		if at > newestAt && !listsBothDocuments {
+			edition, last, newestAt = asDocument(rows, f.Person), s, at
 		}
 	}
 	return edition, last, closed
@@ -119,24 +141,26 @@ func (t *Table) nameOf(f *displaypb.Restricted, handed bool) string {
 // an edition. A row of that edition would then have replaced it all.
 func (t *Table) IsOlder(f *displaypb.Restricted, edition *rules.List, own displaypb.ID, handed bool) bool {
 	return !slices.ContainsFunc(references.Rows(t.States), func(h rules.Held) bool {
-		return h.List != own && t.hasBoth(&h.Fact, f, handed) && (h.List == edition.ID || h.Fact.At >= edition.Opened.At)
+		sinceEdition := h.List == edition.ID || h.Fact.At >= edition.Opened.At
+		return h.List != own && sinceEdition && t.hasBoth(&h.Fact, f, handed)
 	})
 }
 
-// unexpired also has those that tests or rules have ended: a negative may be voided, and rules taken back.
+// unexpired is Live, plus the restrictions that tests or a rule set have ended early. Those return
+// if a negative is voided or the rule set is taken back.
 func (t *Table) unexpired(f *displaypb.Restricted, at int64) []*rules.Held {
 	_, last, _ := t.Last(f)
 	edition := t.standing(f, slices.Compact([]*rules.State{last, t.States[0]})...)
 	return slices.DeleteFunc(edition, func(h *rules.Held) bool { return h.ReleasedAt != 0 || h.Fact.Until <= at })
 }
 
-// standing are the last editions of a row's reference under some documents, as if they were under the
-// row's, without the rows whose place an edition under another has taken.
+// standing returns the last edition of f's reference under each of the documents, rewritten to f's
+// document. It leaves out rows that an edition under another document has replaced.
 func (t *Table) standing(f *displaypb.Restricted, documents ...*rules.State) (rows []*rules.Held) {
 	for _, s := range documents {
 		rows = append(rows, references.LastEdition(s, f)...)
 	}
-	return under(slices.DeleteFunc(rows, func(h *rules.Held) bool {
+	return asDocument(slices.DeleteFunc(rows, func(h *rules.Held) bool {
 		return slices.ContainsFunc(t.States, func(s *rules.State) bool {
 			return slices.ContainsFunc(s.Held, func(row rules.Held) bool { return references.Replaces(&row, h) })
 		})
@@ -152,131 +176,9 @@ func newest(rows []*rules.Held) (list displaypb.ID, at int64) {
 	return list, at
 }
 
-func under(rows []*rules.Held, document displaypb.Person) (out []*rules.Held) {
+func asDocument(rows []*rules.Held, document displaypb.Person) (out []*rules.Held) {
 	for _, h := range rows {
 		out = append(out, references.As(h, document))
 	}
 	return out
-}
-
-// Follow reads a row of a list. handed: the row has gone to that list from another office's.
-func (t *Table) Follow(in Stated, f displaypb.Restricted, list displaypb.ID, handed bool) (r Reading) {
-	if t.list, t.titles = list, nil; in.Evidence && !t.NamesCase(&f) {
-		delete(t.titles, displaypb.Redacted(f.Evidence))
-	}
-	edition, last, closed := t.Last(&f)
-	t.pair(in, &f, edition, handed)
-	was := t.movedFrom(&f, handed, len(edition) > 0)
-	r.Moved = was != nil && !(closed && t.keptOut(in, &f)) && !slices.ContainsFunc(edition, func(h *rules.Held) bool { return h.Fact.At > was.At || h.Fact.From == was.From })
-	if r.Moved { // it is read as if it stood there
-		f.Source, f.Reference = was.Source, was.Reference
-		edition, last, closed = t.Last(&f)
-		t.pair(in, &f, edition, false)
-	}
-	said := f
-	f.Episode, r.LeftOver = t.mark(&f), dropLeftOver(t, &in, &f, handed && !r.Moved)
-	if f.Until > f.At && slices.ContainsFunc(t.States, func(s *rules.State) bool { return t.keepsBeginning(in, &f, s) }) {
-		in.From, f.From = false, f.At
-	}
-	r.Last = last
-	if r.Fact, r.Continued = t.succeed(in, &f, t.followed(in, &f, edition)); r.Continued != nil { // which a release has spared, if there was one
-		r.Closed = closed && t.States[0].Ends(&rules.Held{Fact: *r.Fact, List: list})
-	} else {
-		near := func(was, row *displaypb.Restricted) bool { return t.hasBoth(was, row, handed && !r.Moved) }
-		r.Closed = closed && t.keptOut(in, r.Fact) || t.Strict && t.retells(in, r.Fact, near) || t.repeatsReleased(in, r.Fact, last, edition)
-	}
-	r.LeftOver = r.LeftOver && (r.Fact.Level > said.Level || r.Fact.From > said.From || r.Fact.Until > said.Until || r.Fact.Negatives != said.Negatives) // else it has inherited the same
-	r.Again = r.Continued == nil && t.dropsCase(in, &f) || (r.Continued == nil || r.Continued.Fact.Cause != f.Cause) && slices.ContainsFunc(t.States, func(s *rules.State) bool {
-		return slices.ContainsFunc(s.Held, func(h rules.Held) bool {
-			return event.SameReference(&h.Fact, &f) && h.Fact.Cause == f.Cause && h.Fact.From < r.Fact.From && t.continues(in, &f, &h)
-		})
-	})
-	return r
-}
-
-// followed is what a row may continue: the last edition, unless the row has the exposure and the day of contact
-// of a known event, or no day and one of several cases. It then tells of that event, also if the last edition did not, and corrects no other.
-func (t *Table) followed(in Stated, f *displaypb.Restricted, last []*rules.Held) []*rules.Held {
-	if len(t.States) > 1 && !slices.ContainsFunc(last, func(h *rules.Held) bool { return t.continues(in, f, h) }) {
-		last = slices.Concat(last, t.standing(f, t.States...))
-	}
-	byCase := in.Contact == 0 && !t.paired.isOnly(t.contactOf(f)) && t.NamesCase(f)
-	if in.Contact == 0 && !byCase || !event.IsExposure(f.Cause) {
-		return last
-	}
-	var told *rules.Held
-	for _, s := range t.States {
-		for i := range s.Held {
-			h := &s.Held[i]
-			same := event.SameReference(&h.Fact, f) && h.Fact.Cause == f.Cause && (byCase || contactDay(h.Fact.LastContact) == contactDay(in.Contact))
-			if same && t.continues(in, f, h) && (told == nil || h.Fact.At > told.Fact.At) {
-				told = h
-			}
-		}
-	}
-	if told == nil {
-		return last
-	}
-	other := func(h *rules.Held) bool {
-		return !event.Same(&h.Fact, true, &told.Fact) || t.otherContact(f, h)
-	}
-	if same := slices.DeleteFunc(slices.Clone(last), other); len(same) > 0 {
-		return same
-	}
-	return []*rules.Held{references.As(told, f.Person)}
-}
-
-// keptOut reports whether a row that continues nothing in force is refused under a reference that is closed: it is
-// closed to new events, or the row tells again of a released one.
-func (t *Table) keptOut(in Stated, f *displaypb.Restricted) bool {
-	return !t.stored && slices.ContainsFunc(t.States, func(s *rules.State) bool { return s.ClosedToNew(f) }) || t.retells(in, f, event.SameReference)
-}
-
-// retells reports whether a row tells again of a released one that is near it. A beginning before that one's release is no news,
-// unless the row waited with it by then.
-func (t *Table) retells(in Stated, f *displaypb.Restricted, near func(a, b *displaypb.Restricted) bool) bool {
-	return t.anyReleased(func(h *rules.Held) bool {
-		said := in
-		said.From = in.From && f.From > h.Fact.From && (f.From >= h.ReleasedAt || t.stored && f.At <= h.ReleasedAt)
-		return near(&h.Fact, f) && t.continues(said, f, h)
-	})
-}
-
-// anyReleased reports whether a row fits that a release has ended, whether its edition is in force or not.
-func (t *Table) anyReleased(fits func(*rules.Held) bool) bool {
-	return slices.ContainsFunc(t.States, func(s *rules.State) bool {
-		return slices.ContainsFunc(slices.Concat(s.Held, s.Waiting), func(h rules.Held) bool {
-			return (h.ReleasedAt != 0 || s.Ends(&h) || endedWaiting(t.States, &h)) && fits(&h)
-		})
-	})
-}
-
-// endedWaiting reports whether a row is not in force, and a release under any of its person's documents has ended its event.
-func endedWaiting(states []*rules.State, h *rules.Held) bool {
-	i := slices.IndexFunc(states, func(s *rules.State) bool {
-		return slices.ContainsFunc(s.Waiting, func(row rules.Held) bool { return isSame(&row, h) })
-	})
-	return i >= 0 && (states[i].Ends(h) || len(states) > 1 && slices.ContainsFunc(references.Rows(states), func(was rules.Held) bool {
-		return was.ReleasedAt != 0 && was.Fact.Person != h.Fact.Person && h.Fact.Level <= was.Fact.Level && references.Continues(h, &was)
-	}))
-}
-
-// movedFrom is the newest row that a table has in force under another county's reference, or
-// under the sender's own; nil: none. The table has said otherwise where the person lives.
-// Once the person has stood here, only a list says so.
-func (t *Table) movedFrom(row *displaypb.Restricted, handed, stoodHere bool) (newest *displaypb.Restricted) {
-	reference := row.Reference
-	if !handed {
-		reference = references.Handed(row.Source, row.Reference)
-	}
-	for _, s := range t.States {
-		for i := range s.Held {
-			f, list := &s.Held[i].Fact, s.Held[i].List
-			fits := f.Reference == reference && t.Handed(list) || handed && references.Handed(f.Source, f.Reference) == reference
-			if fits && (!stoodHere || list != displaypb.ID{}) && (newest == nil || f.At > newest.At) {
-				newest = f
-			}
-		}
-	}
-	return newest
 }

@@ -5,12 +5,11 @@ import (
 
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/core"
-	"qianma/display/internal/store/event"
 	"qianma/display/rules"
 )
 
-// An event is known by its beginning, which a row takes from the edition before it. One that still waits, or was
-// approved behind a cut, may not have it.
+// An event is recognised by its start, which a row inherits from the previous edition. A row cannot
+// inherit from an edition that still waits for approval, or that a partition hides.
 
 // beginsAtUpload reports whether a row began when it or another was sent, and so at no stated time.
 func (t *Table) beginsAtUpload(f *displaypb.Restricted) bool {
@@ -31,8 +30,13 @@ func sentBefore(f *displaypb.Restricted, h *rules.Held, lists *core.Lists) bool 
 	return approved != nil && h.Fact.At <= f.At && f.At < approved.At
 }
 
-// Unaware reports whether a row says no more than an earlier one that it could not follow, since that still waited or
-// came of a lead. They are one event with two beginnings.
+// Unaware reports whether f would have continued h, but could not: h's list still waited, or h's lead
+// was not matched yet. The two rows are one event with two starts.
 func (t *Table) Unaware(f *displaypb.Restricted, h *rules.Held, lists *core.Lists) bool {
-	return f.Cause == h.Fact.Cause && event.SameReference(f, &h.Fact) && (sentBefore(f, h, lists) || h.Matched != displaypb.ID{} && h.Fact.At < f.At) && t.SaysNoMore(f, h)
+	if !sameReferenceAndCause(f, &h.Fact) {
+		return false
+	}
+	earlierLead := h.IsMatch() && h.Fact.At < f.At
+	unseen := sentBefore(f, h, lists) || earlierLead
+	return unseen && t.SaysNoMore(f, h)
 }

@@ -16,15 +16,19 @@ import (
 	"qianma/display/rules"
 )
 
-// closeReferences adds to a release the references of what it names, so that a list that is sent
-// once more brings nothing back, and then their horizons. It reports whether all that is named is held.
+// closeReferences adds to a release the reference and horizon of each restriction that it names, so
+// that sending a list again brings nothing back. It reports whether this carrier has all named restrictions.
 func closeReferences(snap *office.Snapshot, f *displaypb.Released, horizonOf func(*rules.State, *rules.Held) int64) (here bool) {
 	s := snap.StateOf(identity.Person(f.Person))
 	var closed []displaypb.ID
 	here = true
 	for _, id := range f.Restrictions {
 		i := slices.IndexFunc(s.Held, func(h rules.Held) bool { return h.Is(id) })
-		if here = here && i >= 0; i < 0 || s.Held[i].Fact.Reference == "" {
+		if i < 0 {
+			here = false
+			continue
+		}
+		if s.Held[i].Fact.Reference == "" {
 			continue
 		}
 		r := &s.Held[i].Fact
@@ -38,8 +42,8 @@ func closeReferences(snap *office.Snapshot, f *displaypb.Released, horizonOf fun
 	return here
 }
 
-// successors are the new events that have taken the place of a restriction which a proposal names. Its
-// maker has looked at an older state, and means none of them.
+// successors returns the new events that have replaced a restriction which a proposed release names.
+// The release's author saw an older state, and does not mean to end them.
 func successors(s *rules.State, f *displaypb.Released, named *rules.Held, now int64) (out []displaypb.ID) {
 	if f.Approver != kinds.Awaited || named.ReplacedAt == 0 || named.ReplacedAt > now {
 		return nil
@@ -52,32 +56,56 @@ func successors(s *rules.State, f *displaypb.Released, named *rules.Held, now in
 	return out
 }
 
-// leavesOther reports whether a proposal names a row, and not one of another reason, contact or rule service's event that stands beside it and
-// would end with their reference. Its maker does not mean that one.
+// leavesOther reports whether a proposed release omits a separate event under the reference of a row
+// that it names. Closing the reference would end that event, which the author does not intend.
 func leavesOther(s *rules.State, f *displaypb.Released, named *rules.Held, now int64) bool {
-	return f.Approver == kinds.Awaited && slices.ContainsFunc(s.Held, func(h rules.Held) bool {
-		if h.ReplacedAt != 0 || h.ReleasedAt != 0 || !event.SameReference(&h.Fact, &named.Fact) || slices.ContainsFunc(f.Restrictions, h.Is) {
+	if f.Approver != kinds.Awaited {
+		return false
+	}
+	return slices.ContainsFunc(s.Held, func(h rules.Held) bool {
+		if !isOmitted(&h, f.Restrictions, named) {
 			return false
 		}
-		other := h.Fact.Cause != named.Fact.Cause || rules.Apart(&h.Fact, named, s)
-		if event.ByRule(&h.Fact) { // whatever its level and end: other rules may change both
-			return event.SeparateReports(&h.Fact, &named.Fact) || named.ReplacedAt == 0 && (other || !event.Same(&h.Fact, false, &named.Fact))
+		byRule := event.ByRule(&h.Fact)
+		switch {
+		case byRule && event.SeparateReports(&h.Fact, &named.Fact):
+			return true
+		case named.ReplacedAt != 0, !isSeparateEvent(s, &h, named):
+			return false
+		case byRule: // whatever its level and end: another rule set may change both
+			return true
 		}
-		other = other || event.ByRule(&named.Fact) && !event.Same(&h.Fact, false, &named.Fact)
-		return other && named.ReplacedAt == 0 && now < h.End() && h.Fact.Level <= named.Fact.Level
+		return now < h.End() && h.Fact.Level <= named.Fact.Level
 	})
 }
 
-// leavesCase reports whether some ids leave a contact with another case than a row's running, under any of some joined documents.
+// isOmitted reports whether h is current under the reference of the row named, and is not among ids.
+func isOmitted(h *rules.Held, ids []displaypb.ID, named *rules.Held) bool {
+	return h.IsCurrent() && event.SameReference(&h.Fact, &named.Fact) && !slices.ContainsFunc(ids, h.Is)
+}
+
+// isSeparateEvent reports whether two rows differ in cause, in contact, or in a rule service's event.
+func isSeparateEvent(s *rules.State, h, named *rules.Held) bool {
+	if h.Fact.Cause != named.Fact.Cause || rules.Apart(&h.Fact, named, s) {
+		return true
+	}
+	eitherByRule := event.ByRule(&h.Fact) || event.ByRule(&named.Fact)
+	return eitherByRule && !event.Same(&h.Fact, false, &named.Fact)
+}
+
+// leavesCase reports whether ids omit a running contact with a different case from the row named,
+// under any linked document.
 func leavesCase(states []*rules.State, ids []displaypb.ID, named *rules.Held, now int64) bool {
 	var held []rules.Held
 	for _, s := range states {
 		held = append(held, s.Held...)
 	}
 	return slices.ContainsFunc(held, func(h rules.Held) bool {
-		runs := h.ReplacedAt == 0 && h.ReleasedAt == 0 && now < h.End() && h.Fact.Level <= named.Fact.Level
-		return runs && !slices.ContainsFunc(ids, h.Is) && event.SameReference(&h.Fact, &named.Fact) &&
-			(event.OtherEpisode(&h.Fact, &named.Fact) || event.BothListed(&h.Fact, &named.Fact, held, rules.PlaceOf))
+		wouldEnd := now < h.End() && h.Fact.Level <= named.Fact.Level
+		if !wouldEnd || !isOmitted(&h, ids, named) {
+			return false
+		}
+		return event.OtherEpisode(&h.Fact, &named.Fact) || event.BothListed(&h.Fact, &named.Fact, held, rules.PlaceOf)
 	})
 }
 
@@ -106,7 +134,8 @@ func horizonOf(snap *office.Snapshot, s *rules.State, r *displaypb.Restricted, s
 // listWaits reports whether a list is neither decided nor lapsed.
 func listWaits(snap *office.Snapshot, list displaypb.ID) bool {
 	l := snap.Office.Lists.Find(list, true).List
-	return l.Opened != nil && l.Approved == nil && l.Withdrawn == nil && !approvals.Lapsed(&l, snap.At)
+	decided := l.Approved != nil || l.Withdrawn != nil
+	return l.Opened != nil && !decided && !approvals.Lapsed(&l, snap.At)
 }
 
 // RecheckReleases is an office.Check: a release ends no new event that came while it waited. One
@@ -138,7 +167,8 @@ func endsUnseen(snap *office.Snapshot, s *rules.State, f *displaypb.Released) bo
 		}
 	}
 	return slices.ContainsFunc(rows, func(h rules.Held) bool {
-		if h.ReleasedAt != 0 || h.End() <= snap.At || !closesWithoutHorizon(f, &h.Fact) || !s.Beyond(&h, seen) {
+		ended := h.ReleasedAt != 0 || h.End() <= snap.At
+		if ended || !closesWithoutHorizon(f, &h.Fact) || !s.Beyond(&h, seen) {
 			return false
 		}
 		return h.List == displaypb.ID{} || !snap.Office.Lists.Undone(h.List)

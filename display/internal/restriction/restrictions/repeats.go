@@ -22,42 +22,70 @@ import (
 var errReleased = problem.New(rest.CodeReferenceClosed, "two people have released the person from the same restriction; nothing was done",
 	"send a new event with other evidence or a from after the release, under a new reference or none, or have an officer propose it")
 
-// reported is what a rule service has said before about the event of a rule's row.
+// reported is what a rule service has already sent about the event of a new row.
 type reported struct {
-	rows     []rules.Held // that are not released, the earliest beginning first
-	all      []rules.Held // of the person, about whatever
-	released bool         // people have ended it
+	rows     []rules.Held // the event's unreleased rows, earliest start first
+	all      []rules.Held // all of the person's rows, about any event
+	released bool         // officers have released the event
 }
 
-// eventOf finds the event of a row in the states of a person's documents. The row has its beginning or one before its
-// release, or states none while it runs or after its release. Where access is observed it also has its reference and scope, and states no end alone.
+// eventOf finds the earlier reports of f's event among a person's documents. f repeats a report if it
+// has the same start, starts before the report's release, or states no start while the report runs
+// or after its release.
 func eventOf(req *office.Request, in *Input, f *displaypb.Restricted, states ...*rules.State) (e reported) {
 	for _, s := range states {
 		e.all = append(e.all, s.Held...)
 	}
 	enforced := req.Visit.Enforced()
 	undated := in.From.IsZero() && (enforced || in.Until.IsZero())
-	var repeated, released []int64 // beginnings
+	repeats := func(h *rules.Held) bool {
+		switch {
+		case f.From == h.Fact.From, f.From <= h.ReleasedAt:
+			return true
+		case !undated:
+			return false
+		case enforced && closedTo(f, h):
+			return true
+		}
+		return e.runs(req.Snapshot, h, f)
+	}
+	var repeatedStarts, releasedStarts []int64
 	for _, h := range e.all {
-		about := event.SameMatter(f, &h.Fact) && (enforced || f.Reference != "" && samePlace(f, &h.Fact))
-		if !about || h.Corrected || f.Reference != "" && cmp.Or(event.Reference(&h.Fact, e.all, rules.FactOf), f.Reference) != f.Reference {
+		if !e.isCandidate(f, &h, enforced) {
 			continue
 		}
-		closed := enforced && closedTo(f, &h)
-		switch e.rows = append(e.rows, h); {
-		case f.From != h.Fact.From && f.From > h.ReleasedAt && !(undated && (closed || e.runs(req.Snapshot, &h, f))):
-		case h.ReleasedAt != 0:
-			released = append(released, h.Fact.From)
-		default:
-			repeated = append(repeated, h.Fact.From)
+		e.rows = append(e.rows, h)
+		if !repeats(&h) {
+			continue
+		}
+		if h.ReleasedAt != 0 {
+			releasedStarts = append(releasedStarts, h.Fact.From)
+		} else {
+			repeatedStarts = append(repeatedStarts, h.Fact.From)
 		}
 	}
 	e.rows = slices.DeleteFunc(e.rows, func(h rules.Held) bool {
-		return h.ReleasedAt != 0 || !slices.Contains(repeated, h.Fact.From) || slices.Contains(released, h.Fact.From)
+		released := h.ReleasedAt != 0 || slices.Contains(releasedStarts, h.Fact.From)
+		return released || !slices.Contains(repeatedStarts, h.Fact.From)
 	})
 	slices.SortStableFunc(e.rows, func(a, b rules.Held) int { return cmp.Compare(a.Fact.From, b.Fact.From) })
-	e.released = enforced && len(released) > 0 && len(e.rows) == 0
+	e.released = enforced && len(releasedStarts) > 0 && len(e.rows) == 0
 	return e
+}
+
+// isCandidate reports whether f could repeat h, leaving their times aside. Where access is only
+// observed, a repeat must have the same reference and scope.
+func (e reported) isCandidate(f *displaypb.Restricted, h *rules.Held, enforced bool) bool {
+	switch {
+	case h.Corrected, !event.SameMatter(f, &h.Fact):
+		return false
+	case f.Reference == "":
+		return enforced
+	case !enforced && !samePlace(f, &h.Fact):
+		return false
+	}
+	reference := event.Reference(&h.Fact, e.all, rules.FactOf)
+	return reference == "" || reference == f.Reference
 }
 
 func sameScope(a, b *displaypb.Restricted) bool {
@@ -70,8 +98,9 @@ func shortened(h *rules.Held) bool { return references.OwnEnd(h) < h.Fact.Until 
 
 func term(f *displaypb.Restricted) int64 { return f.Until - f.From }
 
-// runs reports whether a row has begun and not run out, for a repeat that states no beginning. Too short a term that a
-// mistake gave does not count. Too long a one does, up to a right term after its correction.
+// runs reports whether h has begun and not expired, for a repeat f that states no start. If a mistaken
+// rule set gave h too short a term, f's term counts instead. A term that was too long still counts,
+// up to one correct term after its correction.
 func (e reported) runs(snap *office.Snapshot, h *rules.Held, f *displaypb.Restricted) bool {
 	end := h.Fact.Until
 	if cites(snap, f) && snap.Office.RuleSets.Misruled(&h.Fact) {
@@ -113,27 +142,39 @@ func (e reported) addsTo(f displaypb.Restricted, now int64) bool {
 	overruled := slices.ContainsFunc(e.all, func(h rules.Held) bool { return h.Overrules(&rules.Held{Fact: f}) })
 	f.At = now
 	return slices.ContainsFunc(e.all, func(h rules.Held) bool {
-		related := f.Reference != "" && event.SameReference(&f, &h.Fact) || event.IsCopy(&f, &h.Fact)
-		return related && (!overruled || event.BeginsAnew(&f, &h.Fact) || event.SeparateReports(&f, &h.Fact))
+		sameReference := f.Reference != "" && event.SameReference(&f, &h.Fact)
+		if !sameReference && !event.IsCopy(&f, &h.Fact) {
+			return false
+		}
+		newEvent := event.BeginsAnew(&f, &h.Fact) || event.SeparateReports(&f, &h.Fact)
+		return newEvent || !overruled
 	})
 }
 
-// mayCount reports whether a row is not replaced yet, or only by a list, which may be withdrawn.
+// mayCount reports whether h is not replaced yet, or is replaced only by a list, which may be withdrawn.
 func (e reported) mayCount(h *rules.Held, now int64) bool {
 	if h.ReplacedAt == 0 || h.ReplacedAt > now+core.RuleSlack {
 		return true
 	}
-	listed := false
+	replacedByList := false
 	for _, later := range e.all {
-		f := &later.Fact
-		switch overrules := slices.ContainsFunc(e.rows, func(row rules.Held) bool { return event.Tied(&row.Fact, &h.Fact) && later.Overrules(&row) }); {
-		case overrules && later.List != displaypb.ID{}:
-			listed = true
-		case overrules, !later.Corrected && f.Reference != "" && sameSeries(f, &h.Fact) && event.EditionAt(f) > event.EditionAt(&h.Fact):
+		overrules := slices.ContainsFunc(e.rows, func(row rules.Held) bool { return event.Tied(&row.Fact, &h.Fact) && later.Overrules(&row) })
+		switch {
+		case overrules && later.IsListRow():
+			replacedByList = true
+		case overrules, isNewerReport(&later, h):
 			return false
 		}
 	}
-	return listed
+	return replacedByList
+}
+
+// isNewerReport reports whether later is the rule service's own newer edition of h.
+func isNewerReport(later, h *rules.Held) bool {
+	if later.Corrected || later.Fact.Reference == "" {
+		return false
+	}
+	return sameSeries(&later.Fact, &h.Fact) && event.EditionAt(&later.Fact) > event.EditionAt(&h.Fact)
 }
 
 // sameSeries reports whether two rows of a rule service have one matter, document, reference and scope.
@@ -146,26 +187,31 @@ func (e reported) settled(h rules.Held) bool {
 	return shortened(&h) || slices.ContainsFunc(e.all, func(later rules.Held) bool { return later.Overrules(&h) })
 }
 
-// covering is a row for which a repeat is no news; nil: there is none. It is
-// settled, or it gives as much in the same scope, and the event has the repeat's reference.
+// covering returns a row that makes the repeat f redundant, or nil. It prefers a row that is not replaced.
 func (e reported) covering(f *displaypb.Restricted) (found *rules.Held) {
-	filed := f.Reference == "" || slices.ContainsFunc(e.rows, func(h rules.Held) bool { return h.Fact.Reference != "" })
+	addsReference := f.Reference != "" && !slices.ContainsFunc(e.rows, func(h rules.Held) bool { return h.Fact.Reference != "" })
 	for i := range e.rows {
 		h := &e.rows[i]
-		covers := e.settled(*h) || filed && sameScope(f, &h.Fact) && f.Level <= h.Fact.Level && f.Until <= h.Fact.Until
-		if covers && (found == nil || found.ReplacedAt != 0) {
+		stricter := f.Level > h.Fact.Level || f.Until > h.Fact.Until
+		addsSomething := addsReference || stricter || !sameScope(f, &h.Fact)
+		if addsSomething && !e.settled(*h) {
+			continue
+		}
+		if found == nil || found.ReplacedAt != 0 {
 			found = h
 		}
 	}
 	return found
 }
 
-// corrections take the place of the event's rows that have their level or term from a change that was taken back. Each has the
-// document, reference, scope and beginning of what it corrects, whichever the repeat names, and rules shorten it as they do that.
+// corrections returns replacements for the event's rows whose level or term came from a rule set that was
+// taken back. A correction has the level and term of the repeat f. It keeps the document, reference, scope
+// and start of the mistaken row, and later rule sets shorten it as they would have shortened that row.
 func (e reported) corrections(snap *office.Snapshot, f *displaypb.Restricted) (out []*displaypb.Restricted) {
 	for _, h := range e.rows {
 		was := &h.Fact
-		if !cites(snap, f) || !snap.Office.RuleSets.Misruled(was) || !e.mayCount(&h, snap.At) || !MarksKnown(snap, was.Person) {
+		fixesMistake := cites(snap, f) && snap.Office.RuleSets.Misruled(was)
+		if !fixesMistake || !e.mayCount(&h, snap.At) || !MarksKnown(snap, was.Person) {
 			continue
 		}
 		c := *f
@@ -209,8 +255,8 @@ func (e reported) firstMistake(snap *office.Snapshot, was *displaypb.Restricted)
 	return int64(first)
 }
 
-// repeat is the row of a restriction that has its event's beginning: its corrections and, where it adds
-// to the event beyond them, the restriction itself. With neither it is a duplicate.
+// repeat returns what to commit for f, which already has its event's start: the corrections, and f
+// itself if it adds anything beyond them. With neither, f is a duplicate.
 func (e reported) repeat(req *office.Request, f *displaypb.Restricted) (row office.Row, adds bool) {
 	snap := req.Snapshot
 	var rows []office.Row

@@ -9,40 +9,53 @@ import (
 	"qianma/display/rules"
 )
 
-// Follows reports whether a row is a later edition's word on the event of one under a joined document.
-func Follows(row, was *rules.Held) bool {
-	return Replaces(row, was) && event.Same(&row.Fact, ListOf(row) != displaypb.ID{}, &was.Fact)
+// Follows reports whether row replaces an earlier row under a linked document, and describes the same event.
+func Follows(row, earlier *rules.Held) bool {
+	return Replaces(row, earlier) && event.Same(&row.Fact, !row.IsSingle(), &earlier.Fact)
 }
 
-// Replaces reports whether a row takes the place of one under a joined document. A list's does so for its own
-// event, and an officer's single one for all that its maker saw under its reference.
-func Replaces(row, was *rules.Held) bool {
-	if f, old := &row.Fact, &was.Fact; ListOf(row) == (displaypb.ID{}) {
-		return event.SawJoined(f, old) && old.At < f.At && event.SameReference(f, old)
+// Replaces reports whether row replaces an earlier row under a linked document. A list's row replaces
+// only its own event. A single restriction replaces everything that its author saw under its reference.
+func Replaces(row, earlier *rules.Held) bool {
+	if row.IsSingle() {
+		return event.SawJoined(&row.Fact, &earlier.Fact) && isLaterEdition(row, earlier)
 	}
-	return row.List != displaypb.ID{} && Continues(row, was)
+	return row.IsListRow() && Continues(row, earlier)
 }
 
-// Continues is Follows of a list's row, or the same of a lead, which takes the place of nothing.
-func Continues(row, was *rules.Held) bool {
-	return ListOf(row) != displaypb.ID{} && (row.List != was.List || row.List == displaypb.ID{}) && row.Fact.At > was.Fact.At && was.Fact.Reference != "" &&
-		event.SameReference(&row.Fact, &was.Fact) && event.Same(&row.Fact, true, &was.Fact)
+func isLaterEdition(row, earlier *rules.Held) bool {
+	return row.Fact.At > earlier.Fact.At && event.SameReference(&row.Fact, &earlier.Fact)
 }
 
-// ListOf is the list that a restriction is a row of, or came of by a lead; zero: none.
-func ListOf(h *rules.Held) displaypb.ID { return cmp.Or(h.List, h.Matched) }
+func onSameList(a, b *rules.Held) bool { return a.IsListRow() && a.List == b.List }
 
-// EndsWith reports whether the release of a row is also for one under a joined document: an earlier edition of a list's event,
-// which would return at a withdrawal; or, if it is no graver, what the row has replaced, a later edition, or a row of its list and reason.
-func EndsWith(h, named *rules.Held) bool {
-	sameList := h.List != displaypb.ID{} && h.List == named.List && h.Fact.Cause == named.Fact.Cause && event.SameReference(&h.Fact, &named.Fact)
-	if event.OtherEpisode(&h.Fact, &named.Fact) {
+// Continues reports whether a list's row or a match is a later edition of an earlier row's event.
+func Continues(row, earlier *rules.Held) bool {
+	if row.IsSingle() || onSameList(row, earlier) || earlier.Fact.Reference == "" {
 		return false
 	}
-	return named.List != displaypb.ID{} && Replaces(named, h) || h.Fact.Level <= named.Fact.Level && (sameList || Replaces(named, h) || Continues(h, named) || Continues(named, h))
+	return isLaterEdition(row, earlier) && event.Same(&row.Fact, true, &earlier.Fact)
 }
 
-// Rows are those of all states, in force or not.
+// ListOf returns the list that has the restriction's row or lead, or zero for a single restriction.
+func ListOf(h *rules.Held) displaypb.ID { return cmp.Or(h.List, h.Matched) }
+
+// EndsWith reports whether releasing the row named also releases h, a row under a linked document.
+func EndsWith(h, named *rules.Held) bool {
+	switch {
+	case event.OtherEpisode(&h.Fact, &named.Fact):
+		return false
+	case named.IsListRow() && Replaces(named, h):
+		return true // at any level: h would return if the list were withdrawn
+	case h.Fact.Level > named.Fact.Level:
+		return false
+	case Replaces(named, h), Continues(h, named), Continues(named, h):
+		return true
+	}
+	return onSameList(h, named) && h.Fact.Cause == named.Fact.Cause && event.SameReference(&h.Fact, &named.Fact)
+}
+
+// Rows returns a copy of the rows of all states, including rows that are not in force.
 func Rows(states []*rules.State) (all []rules.Held) {
 	for _, s := range states {
 		all = slices.Concat(all, s.Held, s.Waiting)

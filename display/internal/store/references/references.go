@@ -10,18 +10,19 @@ import (
 	"qianma/display/rules"
 )
 
-// Previous are the restrictions that a row replaces: those of the newest edition of its reference
-// that people have put in force no later than the row, what a rule service has added since, and the matches that stand.
-// They may have ended. overtaken: people have put a later one in force too.
+// Previous returns the restrictions that row replaces, ended or not: the newest approved edition of
+// its reference up to the row's time, the matches that nothing has replaced, and what a rule service
+// has added since that edition. overtaken reports whether a later edition is approved too.
 func Previous(s *rules.State, row *rules.Held) (edition []*rules.Held, overtaken bool) {
+	inOtherEdition := func(h *rules.Held) bool {
+		return event.Under(&h.Fact, row.Fact.Source, row.Fact.Reference) && !onSameList(h, row)
+	}
 	var newest *rules.Held
 	var byRule []*rules.Held
-	other := func(h *rules.Held) bool {
-		return event.Under(&h.Fact, row.Fact.Source, row.Fact.Reference) && (h.List != row.List || h.List == displaypb.ID{})
-	}
 	for i := range s.Held {
 		switch h := &s.Held[i]; {
-		case !other(h) || h.Matched != displaypb.ID{} || h.Corrected:
+		case !inOtherEdition(h), h.IsMatch(), h.Corrected:
+			continue
 		case event.EditionAt(&h.Fact) > row.Fact.At:
 			overtaken = overtaken || !event.ByRule(&h.Fact)
 		case event.ByRule(&h.Fact):
@@ -30,27 +31,53 @@ func Previous(s *rules.State, row *rules.Held) (edition []*rules.Held, overtaken
 			newest = h
 		}
 	}
+
+	isReplaced := func(match *rules.Held) bool {
+		return slices.ContainsFunc(s.Held, func(next rules.Held) bool {
+			return inOtherEdition(&next) && next.Fact.At <= row.Fact.At && replacesMatch(&next, match)
+		})
+	}
 	for i := range s.Held {
-		h := &s.Held[i]
-		if other(h) && h.Matched != (displaypb.ID{}) && h.Fact.At <= row.Fact.At {
-			if !slices.ContainsFunc(s.Held, func(next rules.Held) bool {
-				return other(&next) && next.Fact.At <= row.Fact.At && replacesMatch(&next, h)
-			}) {
+		switch h := &s.Held[i]; {
+		case !inOtherEdition(h):
+			continue
+		case h.IsMatch() && h.Fact.At <= row.Fact.At:
+			if !isReplaced(h) {
 				edition = append(edition, h)
 			}
-		} else if newest != nil && other(h) && h.List == newest.List && (h.List != displaypb.ID{} || h.Fact.At == newest.Fact.At) {
+		case newest != nil && sentTogether(h, newest):
 			edition = append(edition, h)
 		}
 	}
-	for _, h := range byRule {
-		at := event.EditionAt(&h.Fact)
-		if (newest == nil || at > newest.Fact.At) && !slices.ContainsFunc(byRule, func(o *rules.Held) bool {
-			return event.EditionAt(&o.Fact) > at && event.Supersedes(&o.Fact, &h.Fact) || newest != nil && event.Tied(&o.Fact, &h.Fact) && newest.Overrules(o)
-		}) {
-			edition = append(edition, h)
+	for _, report := range byRule {
+		if !isOutdated(report, byRule, newest) {
+			edition = append(edition, report)
 		}
 	}
 	return edition, overtaken
+}
+
+// sentTogether reports whether two rows are on one list, or were imposed at one moment without a list.
+func sentTogether(a, b *rules.Held) bool {
+	if a.List != b.List {
+		return false
+	}
+	return a.IsListRow() || a.Fact.At == b.Fact.At
+}
+
+// isOutdated reports whether a rule service's report has given way to another of the reports, or to
+// the newest approved row, which may be nil.
+func isOutdated(report *rules.Held, reports []*rules.Held, approved *rules.Held) bool {
+	at := event.EditionAt(&report.Fact)
+	if approved != nil && at <= approved.Fact.At {
+		return true
+	}
+	return slices.ContainsFunc(reports, func(other *rules.Held) bool {
+		if event.EditionAt(&other.Fact) > at && event.Supersedes(&other.Fact, &report.Fact) {
+			return true
+		}
+		return approved != nil && event.Tied(&other.Fact, &report.Fact) && approved.Overrules(other)
+	})
 }
 
 // replacesMatch reports whether a row, or a lead of another edition, has taken the place of a match.
@@ -66,7 +93,7 @@ func Outlasts(h *rules.Held, rows ...*rules.Held) bool {
 	return h.Matched != displaypb.ID{} && !slices.ContainsFunc(rows, func(row *rules.Held) bool { return !event.LeavesMatch(row.List, h.Matched, &row.Fact, &h.Fact) })
 }
 
-// LastEdition is the one that a row would replace if it were approved now.
+// LastEdition returns the edition that f would replace if it were approved now.
 func LastEdition(s *rules.State, f *displaypb.Restricted) []*rules.Held {
 	edition, _ := Previous(s, &rules.Held{Fact: displaypb.Restricted{Source: f.Source, Reference: f.Reference, At: math.MaxInt64}})
 	return edition
@@ -80,7 +107,7 @@ func OwnEnd(h *rules.Held) int64 {
 	return h.Fact.Until
 }
 
-// Restated is a restriction that is held, as the sender of a row says it again.
+// Restated returns the terms of h with the sender and time of row.
 func Restated(h *rules.Held, row *displaypb.Restricted) *displaypb.Restricted {
 	f := h.Fact
 	f.TermAt, f.At, f.Operator, f.Approver, f.Rule, f.RuleVersion = event.TermAt(&f), row.At, row.Operator, "", "", 0
@@ -89,7 +116,7 @@ func Restated(h *rules.Held, row *displaypb.Restricted) *displaypb.Restricted {
 	return &f
 }
 
-// Restates reports whether a row says what a restriction says.
+// Restates reports whether row changes none of the terms of h.
 func Restates(row *displaypb.Restricted, h *rules.Held) bool {
 	same := Restated(h, row)
 	same.LastContact = row.LastContact // it matters only by the times that follow from it
@@ -103,9 +130,15 @@ func Restates(row *displaypb.Restricted, h *rules.Held) bool {
 	return same.Same(row)
 }
 
-// Covers reports whether a restriction is as grave as another, and ends no sooner.
+// Covers reports whether f has at least the level of h, and ends no sooner, by time or by tests.
 func Covers(f *displaypb.Restricted, h *rules.Held) bool {
-	return f.Level >= h.Fact.Level && f.Until >= OwnEnd(h) && (f.Negatives == 0 || h.Fact.Negatives > 0 && f.Negatives >= h.Fact.Negatives)
+	switch {
+	case f.Level < h.Fact.Level, f.Until < OwnEnd(h):
+		return false
+	case f.Negatives == 0: // no test ends f
+		return true
+	}
+	return h.Fact.Negatives > 0 && f.Negatives >= h.Fact.Negatives
 }
 
 // RowsOn picks a person's rows of a list, whether it is in force or not.
