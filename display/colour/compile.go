@@ -87,7 +87,7 @@ func (c *compiler) head() {
 	if !isName(rs.Name) {
 		c.fault("name: want 1 to 32 lowercase letters, digits and dashes")
 	}
-	if name, version, _ := strings.Cut(rs.TakesBack, "@"); rs.TakesBack != "" && (!isName(name) || version == "" || strings.Trim(version, "0123456789") != "") {
+	if rs.TakesBack != "" && !isRef(rs.TakesBack) {
 		c.fault("takes_back: want a rule set and its version, such as guizhou@3")
 	}
 	rs.ready.ref = rs.Name + "@" + strconv.FormatUint(uint64(rs.Version), 10)
@@ -95,13 +95,16 @@ func (c *compiler) head() {
 }
 
 func isName(s string) bool {
-	for _, r := range s {
-		if !(r >= 'a' && r <= 'z' || r >= '0' && r <= '9' || r == '-') {
-			return false
-		}
-	}
-	return len(s) >= 1 && len(s) <= 32
+	return len(s) <= 32 && consistsOf(s, "abcdefghijklmnopqrstuvwxyz0123456789-")
 }
+
+// isRef reports whether s has the form guizhou@3.
+func isRef(s string) bool {
+	name, version, _ := strings.Cut(s, "@")
+	return isName(name) && consistsOf(version, "0123456789")
+}
+
+func consistsOf(s, alphabet string) bool { return s != "" && strings.Trim(s, alphabet) == "" }
 
 func (c *compiler) tests() {
 	rs, r := c.rs, &c.rs.ready
@@ -207,9 +210,22 @@ func (c *compiler) span(name string, d Duration, least Level) span {
 }
 
 func (c *compiler) text(name string, t Text) {
-	if t.ZH == "" || t.EN == "" || len(t.ZH) > 300 || len(t.EN) > 300 {
+	fits := func(s string) bool { return s != "" && len(s) <= 300 }
+	if !fits(t.ZH) || !fits(t.EN) {
 		c.fault("%s: want a text of 1 to 300 bytes in zh and in en", name)
 	}
+}
+
+// validTestDays reports whether days rise strictly, from 1 to at most maxDay.
+func validTestDays(days []int) bool {
+	previous := 0
+	for _, day := range days {
+		if day <= previous || day > maxDay {
+			return false
+		}
+		previous = day
+	}
+	return len(days) <= maxTestDays
 }
 
 func (c *compiler) measures() {
@@ -220,8 +236,7 @@ func (c *compiler) measures() {
 	for _, cause := range slices.Sorted(maps.Keys(c.rs.Measures)) {
 		m := c.rs.Measures[cause]
 		c.text("measures."+cause+".order", m.Order)
-		if len(m.TestDays) > maxTestDays || !slices.IsSorted(m.TestDays) || len(slices.Compact(slices.Clone(m.TestDays))) < len(m.TestDays) ||
-			len(m.TestDays) > 0 && (m.TestDays[0] < 1 || m.TestDays[len(m.TestDays)-1] > maxDay) {
+		if !validTestDays(m.TestDays) {
 			c.fault("measures.%s.test_days: want days from 1 on, each once and in order", cause)
 		}
 		if m.HoursApart < 0 || m.HoursApart > maxApart {

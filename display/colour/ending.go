@@ -45,7 +45,9 @@ func (e *Ending) count(tests []Test, now, until int64) (count int, last int64) {
 		}
 		switch t.Outcome {
 		case OutcomeNegative:
-			if (t.Single || e.Pools) && t.lasts(until) && (count == 0 || t.Sampled-last >= e.Apart) {
+			tubeCounts := t.Single || e.Pools
+			tooSoon := count > 0 && t.Sampled-last < e.Apart
+			if tubeCounts && !tooSoon && t.lasts(until) {
 				count, last = count+1, t.Sampled
 			}
 		case OutcomePositive, OutcomeConflict, OutcomeInconclusive:

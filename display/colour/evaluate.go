@@ -121,7 +121,10 @@ func (v *Verdict) because(r Reason) { v.Reasons = append(v.Reasons, r) }
 func (rs *RuleSet) weighRestrictions(in *Input, v *Verdict) {
 	for i := range in.Restrictions {
 		r := &in.Restrictions[i]
-		if in.Now < r.From || in.Now >= r.Until || in.Known && r.Ends.Reached(in.Tests, in.Now) {
+		if in.Now < r.From || in.Now >= r.Until {
+			continue
+		}
+		if in.Known && r.Ends.Reached(in.Tests, in.Now) {
 			continue
 		}
 		cause := r.Cause
@@ -131,14 +134,16 @@ func (rs *RuleSet) weighRestrictions(in *Input, v *Verdict) {
 		why := Reason{Code: cause, Level: min(max(r.Level, Yellow), Purple), Since: r.From, Until: r.Until, Source: r.Source, Rule: r.Rule, Scope: r.Scope, Office: r.Office}
 		if r.Heard && r.Scope == "" {
 			level, _, known := rs.For(string(cause))
-			if why.Level, why.Rule = level, rs.ready.ref; !known {
+			why.Level, why.Rule = level, rs.ready.ref
+			if !known {
 				why.Scope = r.Source
 			}
 		}
 		if why.Scope != "" {
 			why.Level = 0
 		} else if m := rs.ready.measures[cause]; m != nil {
-			if why.Measure = m; in.Known {
+			why.Measure = m
+			if in.Known {
 				why.TestBy = m.NextTest(r.From, r.Until, in.Now, in.Tests)
 			}
 		}

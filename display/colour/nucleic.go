@@ -140,7 +140,8 @@ func (s *standing) negate(rs *RuleSet, t *Test) {
 	if s.negative == nil || t.counted(from) >= s.negative.counted(from) {
 		s.negative = t
 	}
-	if s.open != nil && t.Single && t.Sampled > s.openLast && s.settles(t, s.open, s.openLast+max(rs.ready.poolPositive.ms, rs.ready.conflict.ms)) {
+	isRetest := s.open != nil && t.Single && t.Sampled > s.openLast
+	if isRetest && s.settles(t, s.open, s.openLast+max(rs.ready.poolPositive.ms, rs.ready.conflict.ms)) {
 		s.open = nil
 	}
 	if s.inconclusive != nil && t.Sampled > s.inconclusive.Sampled && s.settles(t, s.inconclusive, s.inconclusive.Sampled+rs.ready.inconclusive.ms) {
@@ -151,9 +152,16 @@ func (s *standing) negate(rs *RuleSet, t *Test) {
 // heardKept is for how long after its swab a heard test is kept, however early its arrival is ended.
 const heardKept = 14 * 24 * hour
 
-// settles reports whether a retest is sure to be kept for as long as a finding colours. What one province has stated goes together.
+// settles reports whether a retest will be kept for as long as a finding affects the colour.
+// Otherwise the colour would return when the retest is deleted.
 func (s *standing) settles(retest, finding *Test, until int64) bool {
-	if retest.Lapses == 0 || min(retest.Lapses, retest.Sampled+heardKept) >= min(until, cmp.Or(finding.Lapses, until)) || finding.Lapses != 0 && finding.Province == retest.Province {
+	if retest.Lapses == 0 {
+		return true
+	}
+	retestKeptUntil := min(retest.Lapses, retest.Sampled+heardKept)
+	findingCountsUntil := min(until, cmp.Or(finding.Lapses, until))
+	deletedTogether := finding.Lapses != 0 && finding.Province == retest.Province
+	if retestKeptUntil >= findingCountsUntil || deletedTogether {
 		return true
 	}
 	s.outlasted = finding

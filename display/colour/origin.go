@@ -19,7 +19,11 @@ func (o *Origin) saw(rs *RuleSet) bool { return o.Missed == nil || !o.Missed(rs)
 
 // Follows reports whether a rule set was proposed in the knowledge of another. Where that was not recorded, the versions tell.
 func (rs *RuleSet) Follows(o *RuleSet) bool {
-	return rs != o && rs.saw(o) && (rs.Missed != nil || o.Version < rs.Version)
+	if rs == o || !rs.saw(o) {
+		return false
+	}
+	recorded := rs.Missed != nil
+	return recorded || o.Version < rs.Version
 }
 
 // Concurrent reports whether each of two rule sets is known to have missed the other.

@@ -212,18 +212,29 @@ func (rs *RuleSet) For(cause string) (Level, time.Duration, bool) {
 func Active(sets []*RuleSet, now int64) *RuleSet {
 	var best *RuleSet
 	for _, rs := range slices.Backward(sets) {
-		if rs.Begins() <= now && (best == nil || order(rs, best) >= 0) && !calledOff(sets, rs) {
+		if rs.Begins() > now {
+			continue
+		}
+		newer := best == nil || order(rs, best) >= 0
+		if newer && !calledOff(sets, rs) {
 			best = rs
 		}
 	}
 	return best
 }
 
-// calledOff reports whether a rule set is a call-off, or one that a call-off with its start knew.
+// calledOff reports whether rs never begins: it is a call-off, or a call-off for the same moment knew of it.
 func calledOff(sets []*RuleSet, rs *RuleSet) bool {
 	return slices.ContainsFunc(sets, func(off *RuleSet) bool {
-		return off.TakesBack != "" && off.Begins() == rs.Begins() && (off == rs || order(rs, off) <= 0 && off.saw(rs)) &&
-			slices.ContainsFunc(sets, func(planned *RuleSet) bool { return callsOff(sets, off, planned) })
+		if off.TakesBack == "" || off.Begins() != rs.Begins() {
+			return false
+		}
+		if off != rs {
+			if knew := order(rs, off) <= 0 && off.saw(rs); !knew {
+				return false
+			}
+		}
+		return slices.ContainsFunc(sets, func(planned *RuleSet) bool { return callsOff(sets, off, planned) })
 	})
 }
 
@@ -231,18 +242,26 @@ func order(a, b *RuleSet) int {
 	return cmp.Or(cmp.Compare(a.ready.effectiveFrom, b.ready.effectiveFrom), cmp.Compare(a.Version, b.Version))
 }
 
-// Retracts reports whether back says that rs was a mistake. Where it tells none of a contested version
-// apart, it says so of all.
+// Retracts reports whether back declares rs a mistake. If several rule sets share the version, back
+// picks among them by their start. If none has that start, back retracts them all.
 func Retracts(sets []*RuleSet, back, rs *RuleSet) bool {
-	return back.TakesBack == rs.Ref() && back.saw(rs) && (rs.Begins() == back.TakesBackFrom ||
-		!slices.ContainsFunc(sets, func(o *RuleSet) bool { return o.Ref() == rs.Ref() && o.Begins() == back.TakesBackFrom }))
+	if back.TakesBack != rs.Ref() || !back.saw(rs) {
+		return false
+	}
+	picked := func(o *RuleSet) bool { return o.Ref() == rs.Ref() && o.Begins() == back.TakesBackFrom }
+	return picked(rs) || !slices.ContainsFunc(sets, picked)
 }
 
-// callsOff reports whether rs took planned back before that began: it is a copy of earlier rules
-// for the very same moment.
+// callsOff reports whether rs cancelled planned before it began, by restoring earlier rules for the same moment.
 func callsOff(sets []*RuleSet, rs, planned *RuleSet) bool {
-	return rs.TakesBack != "" && rs.ready.effectiveFrom == planned.ready.effectiveFrom && Retracts(sets, rs, planned) && order(planned, rs) < 0 &&
-		(rs.TakesBackFrom == rs.Begins() || slices.ContainsFunc(sets, func(o *RuleSet) bool { return order(o, planned) < 0 && o.ready.rules == rs.ready.rules }))
+	if rs.TakesBack == "" || rs.ready.effectiveFrom != planned.ready.effectiveFrom {
+		return false
+	}
+	if !Retracts(sets, rs, planned) || order(planned, rs) >= 0 {
+		return false
+	}
+	restored := func(o *RuleSet) bool { return order(o, planned) < 0 && o.ready.rules == rs.ready.rules }
+	return rs.TakesBackFrom == rs.Begins() || slices.ContainsFunc(sets, restored)
 }
 
 // Shortening are the rule sets that shorten what was in force when they began. One that
@@ -325,8 +344,11 @@ func TakenBack(sets []*RuleSet, rs *RuleSet) bool {
 
 // Mistaken reports whether a rule set was taken back, by its own name or by that of a copy which had restored it.
 func Mistaken(sets []*RuleSet, rs *RuleSet) bool {
-	return TakenBack(sets, rs) || slices.ContainsFunc(sets, func(o *RuleSet) bool { return o.TakesBack != "" && order(rs, o) < 0 }) &&
-		began(sets, rs) && !slices.Contains(upheld(sets, nil), rs)
+	if TakenBack(sets, rs) {
+		return true
+	}
+	laterRetraction := slices.ContainsFunc(sets, func(o *RuleSet) bool { return o.TakesBack != "" && order(rs, o) < 0 })
+	return laterRetraction && began(sets, rs) && !slices.Contains(upheld(sets, nil), rs)
 }
 
 // TakeBack makes the rule set that puts in force the newest rules before the named one that were

@@ -124,8 +124,8 @@ func (l *life) usesWith(swabs []int64) []nucleicpb.Use {
 // counts reports whether a held result is neither void nor superseded.
 func (l *life) counts(m *nucleicpb.Resulted) bool {
 	i := slices.IndexFunc(l.reported, func(o nucleicpb.Resulted) bool {
-		return o.ReportedAt == m.ReportedAt && o.TestedAt == m.TestedAt && o.Revision == m.Revision &&
-			o.Outcome == m.Outcome && o.Status == m.Status && bytes.Equal(o.Lab, m.Lab)
+		sameTimes := o.ReportedAt == m.ReportedAt && o.TestedAt == m.TestedAt
+		return sameTimes && o.Revision == m.Revision && sameReport(&o, m)
 	})
 	return i >= 0 && l.amended[i].Outcome != nucleicpb.OutcomePending
 }
@@ -183,9 +183,11 @@ func (m *Machine) registeredAgain(r machine.Reader, f *nucleicpb.Fact, command [
 	l := m.lifeOf(r, t, reg.SampledAt)
 	l.work(reg.SampledAt, nil)
 	use := nucleicpb.UseAt(l.uses, reg.SampledAt)
-	// Negatives that are too old to be this use's are of one whose swabs have not come.
-	reused := !l.exact && plain.Code == SampledAfterTest && !t.sum.found && !nucleicpb.Stale(reg.SampledAt, l.uses[use].Verdict.TestedAt)
-	if len(l.uses) < 2 && !l.partial && plain.Code != TubeCrowded && !reused {
+	// Negatives that are too old for this use belong to an earlier use whose swabs have not arrived.
+	followsNegatives := plain.Code == SampledAfterTest && !t.sum.found
+	reused := !l.exact && followsNegatives && !nucleicpb.Stale(reg.SampledAt, l.uses[use].Verdict.TestedAt)
+	usedOnce := len(l.uses) < 2 && !l.partial && !reused
+	if usedOnce && plain.Code != TubeCrowded {
 		return plain
 	}
 	mates := l.in(use)
@@ -201,9 +203,11 @@ func (m *Machine) registeredAgain(r machine.Reader, f *nucleicpb.Fact, command [
 	if m.version >= versionAmendments { // a revision takes its own place
 		mates = slices.DeleteFunc(mates, func(o nucleicpb.Registered) bool { return bytes.Equal(o.Person, reg.Person) })
 	}
-	offline := reg.Channel == nucleicpb.ChannelOffline
+	takenOfflineBefore := func(at int64) bool {
+		return reg.Channel == nucleicpb.ChannelOffline && reg.SampledAt <= at+Ahead.Milliseconds()
+	}
 	switch sealed := l.said(nucleicpb.KindTubeSealed, use); {
-	case sealed != nil && !(offline && reg.SampledAt <= sealed.at+Ahead.Milliseconds()) && !isInByDisease(m, r, reg):
+	case sealed != nil && !takenOfflineBefore(sealed.at) && !isInByDisease(m, r, reg):
 		return rejected(TubeSealed)
 	case pool != reg.Pool:
 		return rejected(PoolMismatch)
@@ -299,7 +303,9 @@ func (m *Machine) openedAgain(r machine.Reader, f *nucleicpb.Fact, plain machine
 	use := nucleicpb.UseAt(l.uses, at)
 	held := l.said(nucleicpb.KindTubeOpened, use)
 	switch {
-	case use < 1 && !l.partial || held != nil && held.pool != f.TubeOpened.Pool:
+	case use < 1 && !l.partial: // the label's first use
+		return plain
+	case held != nil && held.pool != f.TubeOpened.Pool:
 		return plain
 	case held != nil:
 		return duplicate
@@ -322,8 +328,10 @@ func (m *Machine) receivedAgain(r machine.Reader, f *nucleicpb.Fact, plain machi
 	eachFact(m.value, func(raw []byte) bool {
 		_, _ = held.Decode(raw)
 		h, n := &held.LabReceived, &f.LabReceived
-		near = near || held.Kind == nucleicpb.KindLabReceived && bytes.Equal(h.Lab, n.Lab) && bytes.Equal(h.Box, n.Box) &&
-			max(h.ReceivedAt-n.ReceivedAt, n.ReceivedAt-h.ReceivedAt) <= within
+		sameLabAndBox := held.Kind == nucleicpb.KindLabReceived && bytes.Equal(h.Lab, n.Lab) && bytes.Equal(h.Box, n.Box)
+		if sameLabAndBox && max(h.ReceivedAt-n.ReceivedAt, n.ReceivedAt-h.ReceivedAt) <= within {
+			near = true
+		}
 		return !near
 	})
 	if near {

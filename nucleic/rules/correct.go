@@ -60,14 +60,15 @@ func (m *Machine) voidRegistration(r machine.Reader, t *tube, c *nucleicpb.Corre
 		}
 		c.Rebind = next.Append(nil)
 	}
+	checksRebinding := rebinds && m.version >= versionAmendments
 	switch known, _ := lookup(t.head, m.fact.AppendIdentity(nil)); {
-	case known && (m.version < versionAmendments || !rebinds || t.reboundAs(c, &bound)):
+	case known && (!checksRebinding || t.reboundAs(c, &bound)):
 		return duplicate
 	case t.voided(c.Person) >= c.Revision:
 		return rejected(AlreadyCorrected)
 	case twin != nil && twin.Pool != next.Pool: // only one of the two would count
 		return rejected(PoolMismatch)
-	case rebinds && m.version >= versionAmendments && next.Pool.Cap() < held.Pool.Cap() && t.lacksRoom(r, next, c.Person):
+	case checksRebinding && next.Pool.Cap() < held.Pool.Cap() && t.lacksRoom(r, next, c.Person):
 		return rejected(PoolMismatch)
 	}
 	d := accepted(c.AppendFact(nil))
@@ -135,8 +136,9 @@ func (t *tube) lacksRoom(r machine.Reader, reg *nucleicpb.Registered, from []byt
 func (t *tube) reboundAs(c *nucleicpb.Corrected, stated *nucleicpb.Registered) bool {
 	return slices.ContainsFunc(readVerdicts(t.head, func(*nucleicpb.Fact) {}).voids, func(held nucleicpb.Corrected) bool {
 		b, _ := held.Bound()
-		return bytes.Equal(held.Person, c.Person) && held.Revision == c.Revision && bytes.Equal(b.Person, stated.Person) &&
-			cmp.Or(stated.Pool, b.Pool) == b.Pool && cmp.Or(stated.SampledAt, b.SampledAt) == b.SampledAt
+		sameSwab := bytes.Equal(held.Person, c.Person) && held.Revision == c.Revision
+		sameDetails := unstatedOr(stated.Pool, b.Pool) && unstatedOr(stated.SampledAt, b.SampledAt)
+		return sameSwab && sameDetails && bytes.Equal(b.Person, stated.Person)
 	})
 }
 
@@ -187,7 +189,7 @@ func (m *Machine) voidResult(t *tube, c *nucleicpb.Corrected) machine.Decision {
 			void = held
 		case found == nil:
 			found = held
-		case m.version < versionUses, found.Outcome != held.Outcome || found.Status != held.Status || found.TestedAt != held.TestedAt || !bytes.Equal(found.Lab, held.Lab):
+		case m.version < versionUses, found.TestedAt != held.TestedAt, !sameReport(found, held):
 			return rejected(ResultAmbiguous)
 		}
 	}
@@ -206,11 +208,16 @@ func (m *Machine) voidResult(t *tube, c *nucleicpb.Corrected) machine.Decision {
 	return accepted(c.AppendFact(nil))
 }
 
-// names reports whether a correction, as far as it says, means the result.
+// names reports whether a result fits every field that a correction states.
 func names(c *nucleicpb.Corrected, r *nucleicpb.Resulted) bool {
-	return c.Revision == r.Revision &&
-		(c.TestedAt == 0 || c.TestedAt == r.TestedAt) &&
-		(c.ReportedAt == 0 || c.ReportedAt == r.ReportedAt) &&
-		(len(c.Lab) == 0 || bytes.Equal(c.Lab, r.Lab)) &&
-		(c.Outcome == nucleicpb.OutcomeUnknown || c.Outcome == r.Outcome)
+	if c.Revision != r.Revision {
+		return false
+	}
+	timesFit := unstatedOr(c.TestedAt, r.TestedAt) && unstatedOr(c.ReportedAt, r.ReportedAt)
+	labFits := len(c.Lab) == 0 || bytes.Equal(c.Lab, r.Lab)
+	outcomeFits := c.Outcome == nucleicpb.OutcomeUnknown || c.Outcome == r.Outcome
+	return timesFit && labFits && outcomeFits
 }
+
+// unstatedOr reports whether an optional field is zero or has the given value.
+func unstatedOr[T comparable](field, value T) bool { return cmp.Or(field, value) == value }

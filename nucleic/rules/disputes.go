@@ -35,7 +35,9 @@ func (t *Tube) disputed() []nucleicpb.Registered {
 		shares := func(o nucleicpb.Registered) bool {
 			return l.useAround(o.SampledAt) == l.useAround(s.SampledAt) && (!o.Pool.Single() || !bytes.Equal(o.Person, s.Person))
 		}
-		if !slices.ContainsFunc(l.swabs, stays) || s.Pool.Single() && slices.ContainsFunc(l.swabs, shares) || l.returnsPooled(&s) {
+		movedAway := !slices.ContainsFunc(l.swabs, stays)
+		singleButShared := s.Pool.Single() && slices.ContainsFunc(l.swabs, shares)
+		if movedAway || singleButShared || l.returnsPooled(&s) {
 			out = append(out, s)
 		}
 	}
@@ -57,7 +59,8 @@ func (l *life) returnsPooled(s *nucleicpb.Registered) bool {
 		to, _ := c.Bound()
 		return bytes.Equal(to.Person, s.Person) && to.Rev() == s.Rev()
 	}
-	return !s.Pool.Single() && slices.ContainsFunc(l.unbound, single) && slices.ContainsFunc(l.results, before) && !slices.ContainsFunc(l.voids, rebinds)
+	becamePooled := !s.Pool.Single() && slices.ContainsFunc(l.unbound, single)
+	return becamePooled && slices.ContainsFunc(l.results, before) && !slices.ContainsFunc(l.voids, rebinds)
 }
 
 // blindRevisions have no positive, and revise no swab that is held. The other carrier may have had that one, in a positive pool.

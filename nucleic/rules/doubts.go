@@ -14,7 +14,10 @@ import (
 // doubt reports whether a result's use is in doubt, and whether its lab has reported that very test before.
 // The recent life spares an ordinary first result the reading of all.
 func (m *Machine) doubt(r machine.Reader, res *nucleicpb.Resulted, recent *life) (doubted, held bool) {
-	if m.version < VersionProposals || res == nil || res.IsFirst() && !recent.inDoubt(res) {
+	if m.version < VersionProposals || res == nil {
+		return false, false
+	}
+	if res.IsFirst() && !recent.inDoubt(res) {
 		return false, false
 	}
 	l := lifeOf(r, m.tube(r, res.Tube), 0)
@@ -26,13 +29,25 @@ func (m *Machine) doubt(r machine.Reader, res *nucleicpb.Resulted, recent *life)
 
 // mayPrecedeSwab reports, without reading, whether a result's tube may have been received before the label's last swab.
 func (t *tube) mayPrecedeSwab(res *nucleicpb.Resulted) bool {
-	return res.ReceivedAt != 0 && (res.ReceivedBefore(t.crowd.last) || t.sum.swabbedAgain || t.overflows())
+	if res.ReceivedAt == 0 {
+		return false
+	}
+	return res.ReceivedBefore(t.crowd.last) || t.sum.swabbedAgain || t.overflows()
 }
 
-// receptionDiffers reports whether a report would pass for one that is held, though its reception is of
-// another use. A reception is no part of a fact's identity, so the two cannot both be kept.
+// sameReport reports whether two reports agree in everything but their times.
+func sameReport(a, b *nucleicpb.Resulted) bool {
+	if a.Status != b.Status || a.Outcome != b.Outcome || !bytes.Equal(a.Lab, b.Lab) {
+		return false
+	}
+	return a.Status != nucleicpb.StatusFinal || a.Revision == b.Revision
+}
+
+// receptionDiffers reports whether res looks like a stored report, although its reception time belongs to
+// another use. The reception time is not part of a fact's identity, so the two cannot both be stored.
 func (m *Machine) receptionDiffers(r machine.Reader, res *nucleicpb.Resulted, status machine.Status) bool {
-	if m.version < VersionProposals || res == nil || res.ReceivedAt == 0 || status == machine.Rejected {
+	statesReception := res != nil && res.ReceivedAt != 0
+	if m.version < VersionProposals || !statesReception || status == machine.Rejected {
 		return false
 	}
 	t, repeat := m.tube(r, res.Tube), status == machine.Duplicate
@@ -42,9 +57,11 @@ func (m *Machine) receptionDiffers(r machine.Reader, res *nucleicpb.Resulted, st
 	l := lifeOf(r, t, 0)
 	l.work(0, nil)
 	same := slices.DeleteFunc(l.valid(), func(h nucleicpb.Resulted) bool {
-		times := h.TestedAt == res.TestedAt && h.ReportedAt == res.ReportedAt || repeat && nucleicpb.WithinSkew(h.TestedAt, res.TestedAt)
-		return !times || h.Status != res.Status || h.Outcome != res.Outcome || !bytes.Equal(h.Lab, res.Lab) ||
-			res.Status == nucleicpb.StatusFinal && h.Revision != res.Revision
+		sameTimes := h.TestedAt == res.TestedAt && h.ReportedAt == res.ReportedAt
+		if repeat {
+			sameTimes = nucleicpb.WithinSkew(h.TestedAt, res.TestedAt)
+		}
+		return !sameTimes || !sameReport(&h, res)
 	})
 	use := min(nucleicpb.ReceivedIn(l.uses, res), nucleicpb.UseAt(l.uses, res.TestedAt))
 	return len(same) > 0 && !slices.ContainsFunc(same, func(h nucleicpb.Resulted) bool { return h.ReceivedAt == res.ReceivedAt || l.placeOf(&h) == use })

@@ -150,12 +150,7 @@ func (l *life) isAbout(res *nucleicpb.Resulted, sampledAt int64) bool {
 func (w *weighing) takesTwo(f *nucleicpb.Fact, asLab bool) bool {
 	switch {
 	case f.Kind == nucleicpb.KindRegistered:
-		reg := &f.Registered // a later revision of a row that counts is a correction of it
-		return w.weakens(nil) || slices.ContainsFunc(w.before.swabs, func(old nucleicpb.Registered) bool {
-			return bytes.Equal(old.Person, reg.Person) && old.Rev() < reg.Rev() && (!bytes.Equal(old.Site, reg.Site) || w.concernsResult())
-		}) || w.concernsResult() && slices.ContainsFunc(w.before.unbound, func(old nucleicpb.Registered) bool { // so is a void one that returns otherwise
-			return bytes.Equal(old.Person, reg.Person) && old.Pool.Single() != reg.Pool.Single() && !nucleicpb.MoreThanApart(old.SampledAt, reg.SampledAt)
-		})
+		return w.weakens(nil) || w.revisesSwab(&f.Registered) || w.repoolsVoidSwab(&f.Registered)
 	case f.Kind == nucleicpb.KindCorrected && len(f.Corrected.Person) > 0:
 		return w.concernsResult()
 	case f.Kind == nucleicpb.KindCorrected && !asLab:
@@ -176,6 +171,24 @@ func (w *weighing) concernsResult() bool {
 	return slices.ContainsFunc(w.effects, func(e Effect) bool { return resulted(e.Was) || resulted(e.Becomes) })
 }
 
+// revisesSwab reports whether reg is a higher revision of a live swab, from another site or with a result at stake.
+func (w *weighing) revisesSwab(reg *nucleicpb.Registered) bool {
+	return slices.ContainsFunc(w.before.swabs, func(old nucleicpb.Registered) bool {
+		if !bytes.Equal(old.Person, reg.Person) || old.Rev() >= reg.Rev() {
+			return false
+		}
+		return !bytes.Equal(old.Site, reg.Site) || w.concernsResult()
+	})
+}
+
+// repoolsVoidSwab reports whether reg brings a void single swab back as pooled, or the reverse, with a result at stake.
+func (w *weighing) repoolsVoidSwab(reg *nucleicpb.Registered) bool {
+	return w.concernsResult() && slices.ContainsFunc(w.before.unbound, func(old nucleicpb.Registered) bool {
+		sameSwab := bytes.Equal(old.Person, reg.Person) && !nucleicpb.MoreThanApart(old.SampledAt, reg.SampledAt)
+		return sameSwab && old.Pool.Single() != reg.Pool.Single()
+	})
+}
+
 // weakens reports whether a swab's outcome becomes milder although a result counts for it
 // that is neither negative nor of this lab. One that waits for the swab of a next use counts against
 // reports, and not against that swab.
@@ -184,7 +197,8 @@ func (w *weighing) weakens(lab []byte) bool {
 	for _, e := range w.effects {
 		against := func(res nucleicpb.Resulted) bool {
 			late := len(w.reports) > 0 && nucleicpb.UseOf(uses, &res) < 0 && w.before.placeOf(&res) == nucleicpb.UseAt(uses, e.SampledAt)
-			return res.Outcome.Gravity() > 0 && !bytes.Equal(res.Lab, lab) && (late || w.before.isAbout(&res, e.SampledAt))
+			otherLabsFinding := res.Outcome.Gravity() > 0 && !bytes.Equal(res.Lab, lab)
+			return otherLabsFinding && (late || w.before.isAbout(&res, e.SampledAt))
 		}
 		if e.Becomes.Gravity() < e.Was.Gravity() && slices.ContainsFunc(w.before.amended, against) {
 			return true
@@ -216,7 +230,10 @@ func (l *life) has(lab []byte, res *nucleicpb.Resulted) bool {
 	}
 	last := nucleicpb.UseAt(l.uses, res.TestedAt)
 	nextUse := func(h *nucleicpb.LabReceived) bool { // whose swab has not arrived: the tube came again after its last test
-		return use < 0 && last >= 0 && len(h.Box) == 0 && h.ReceivedAt < res.TestedAt && nucleicpb.Stale(h.ReceivedAt, l.uses[last].Verdict.TestedAt)
+		if use >= 0 || last < 0 || len(h.Box) > 0 {
+			return false
+		}
+		return h.ReceivedAt < res.TestedAt && nucleicpb.Stale(h.ReceivedAt, l.uses[last].Verdict.TestedAt)
 	}
 	elsewhere := false
 	for i := range l.receptions {
@@ -241,7 +258,9 @@ func (v *verdicts) takenBack() (at int64) {
 			continue
 		}
 		for j := range v.voids {
-			if c := &v.voids[j]; c.Alone != 0 && (c.Voids(p) || len(c.Person) > 0 && p.DoorAt < c.DoorAt) {
+			c := &v.voids[j]
+			voidsSwabAfterwards := len(c.Person) > 0 && p.DoorAt < c.DoorAt
+			if c.Alone != 0 && (c.Voids(p) || voidsSwabAfterwards) {
 				at = max(at, c.DoorAt)
 			}
 		}
@@ -250,7 +269,8 @@ func (v *verdicts) takenBack() (at int64) {
 			if p.Status == nucleicpb.StatusCorrected && o.Status == nucleicpb.StatusFinal && !bytes.Equal(o.Lab, p.Lab) {
 				revision = 1 // a correction's own number outranks no other lab
 			}
-			if o.Alone != 0 && (o.Revision > revision || o.Status != nucleicpb.StatusFinal && o.ReportedAt >= p.ReportedAt) {
+			amendsAfterwards := o.Status != nucleicpb.StatusFinal && o.ReportedAt >= p.ReportedAt
+			if o.Alone != 0 && (o.Revision > revision || amendsAfterwards) {
 				at = max(at, o.DoorAt, p.DoorAt)
 			}
 		}

@@ -142,7 +142,8 @@ func (l *life) effect(before []nucleicpb.Resulted, stated nucleicpb.Outcome) mac
 	noted := func(code string) machine.Decision { return machine.Decision{Status: machine.Accepted, Code: code} }
 	use := nucleicpb.UseOf(l.uses, res)
 	contradicted := slices.ContainsFunc(others, func(h nucleicpb.Resulted) bool {
-		return h.Outcome != nucleicpb.OutcomePending && h.Outcome != res.Outcome && h.Revision == res.Revision && l.together(&h, res)
+		disagrees := h.Outcome != nucleicpb.OutcomePending && h.Outcome != res.Outcome
+		return disagrees && h.Revision == res.Revision && l.together(&h, res)
 	})
 	if use >= 0 {
 		contradicted = l.uses[use].Verdict.Outcome == nucleicpb.OutcomeConflict
@@ -153,7 +154,8 @@ func (l *life) effect(before []nucleicpb.Resulted, stated nucleicpb.Outcome) mac
 			return noted(NothingWithdrawn)
 		}
 		positive := func(h nucleicpb.Resulted) bool { return h.Outcome == nucleicpb.OutcomePositive && l.together(&h, res) }
-		if slices.ContainsFunc(others, positive) && (use < 0 || contradicted || l.uses[use].Verdict.Outcome == nucleicpb.OutcomePositive) {
+		overruled := use >= 0 && !contradicted && l.uses[use].Verdict.Outcome != nucleicpb.OutcomePositive
+		if !overruled && slices.ContainsFunc(others, positive) {
 			return noted(PositiveStands)
 		}
 		for i := range before {
@@ -189,7 +191,8 @@ func (l *life) completeWithdrawal(w *nucleicpb.Resulted, now int64) (d machine.D
 	for i := range l.results {
 		h := &l.results[i]
 		switch {
-		case !bytes.Equal(h.Lab, w.Lab) || l.void(h) || w.ReportedAt != 0 && h.ReportedAt > w.ReportedAt:
+		case !bytes.Equal(h.Lab, w.Lab) || l.void(h):
+		case w.ReportedAt != 0 && h.ReportedAt > w.ReportedAt: // reported after the withdrawal
 		case w.TestedAt != 0 && (nucleicpb.MoreThanApart(h.TestedAt, w.TestedAt) || l.placeOf(h) != l.placeOf(w)):
 		case h.Status == nucleicpb.StatusWithdrawn:
 			withdrawn = true
@@ -204,7 +207,9 @@ func (l *life) completeWithdrawal(w *nucleicpb.Resulted, now int64) (d machine.D
 	switch {
 	case withdrawn && !counts:
 		return duplicate, false
-	case last == nil || otherUse || withdrawn && w.ReportedAt == 0: // the last may repeat the earlier withdrawal
+	case last == nil || otherUse:
+		return rejected(WithdrawalUnclear), false
+	case withdrawn && w.ReportedAt == 0: // w may repeat the earlier withdrawal
 		return rejected(WithdrawalUnclear), false
 	}
 	if w.TestedAt == 0 {

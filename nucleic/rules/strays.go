@@ -8,10 +8,15 @@ import (
 	"qianma/nucleic/nucleicpb"
 )
 
-// Strays are the swabs whose county has to find out whose a positive or a conflict is: a label may have been
-// scanned by mistake, or used again. They are one of each use that has such a result and only void swabs,
-// one of each earlier use that would have it without the later swabs, one of each use where the clocks leave
-// the choice of two, one of each site where a use has several, the first if a positive is dated before all, and the disputed ones.
+// Strays returns the swabs whose county must find out who owns a positive or a conflict, because the
+// label may have been scanned by mistake or reused. It returns:
+//
+//   - a swab of each use that has such a result and only void swabs;
+//   - a swab of each earlier use that would have the result without the later swabs;
+//   - a swab of both uses, where clock skew leaves a choice of two;
+//   - a swab of each site, where a use has several sites;
+//   - the first swab, if a positive is dated before all swabs;
+//   - the disputed swabs.
 func (t *Tube) Strays() (strays []nucleicpb.Registered) {
 	swabs := slices.DeleteFunc(slices.Clone(t.all), func(m Member) bool { return m.SampledAt == 0 })
 	slices.SortStableFunc(swabs, func(a, b Member) int { return cmp.Compare(a.SampledAt, b.SampledAt) })
@@ -29,7 +34,8 @@ func (t *Tube) Strays() (strays []nucleicpb.Registered) {
 	if len(uses) > 0 && slices.ContainsFunc(t.life.amended, func(r nucleicpb.Resulted) bool {
 		wrongDay := uses[0].Verdict.Outcome != nucleicpb.OutcomePositive && times[0] <= r.ReportedAt && nucleicpb.UseOf(uses, &r) < 0
 		movedBehind := swabs[0].Rev() > 1
-		return r.Outcome == nucleicpb.OutcomePositive && r.TestedAt < times[0] && (wrongDay || movedBehind)
+		positiveBeforeSwabs := r.Outcome == nucleicpb.OutcomePositive && r.TestedAt < times[0]
+		return positiveBeforeSwabs && (wrongDay || movedBehind)
 	}) {
 		strays = append(strays, swabs[0].Registered)
 	}
@@ -102,7 +108,8 @@ func hasLooseRerun(uses []nucleicpb.Use, k int, results []nucleicpb.Resulted) bo
 	own := slices.DeleteFunc(slices.Clone(results), func(r nucleicpb.Resulted) bool { return nucleicpb.UseOf(uses, &r) != k })
 	return slices.ContainsFunc(own, func(r nucleicpb.Resulted) bool {
 		continued := func(o nucleicpb.Resulted) bool {
-			return o.IsFirst() && o.TestedAt <= r.TestedAt && (o.ReceivedAt == r.ReceivedAt || !nucleicpb.Stale(uses[k].Opened, r.ReceivedAt))
+			receptionFits := o.ReceivedAt == r.ReceivedAt || !nucleicpb.Stale(uses[k].Opened, r.ReceivedAt)
+			return o.IsFirst() && o.TestedAt <= r.TestedAt && receptionFits
 		}
 		return r.Outcome == nucleicpb.OutcomePositive && r.Status != nucleicpb.StatusWithdrawn && !slices.ContainsFunc(own, continued)
 	})

@@ -193,9 +193,14 @@ func (s *Service) WaitingFor(ctx context.Context, role access.Role, due bool) (f
 			maps.Insert(ids, indexDue.since(v, s.now()-rules.MaxPeriod.Milliseconds()))
 		}
 		for id := range ids {
-			if p, err := (factSource{s}).find(ctx, v, id); err != nil {
+			p, err := factSource{s}.find(ctx, v, id)
+			if err != nil {
 				return err
-			} else if p != nil && p.role == role && (p.state == waiting || due && recordOf(v, id).due()) {
+			}
+			if p == nil || p.role != role {
+				continue
+			}
+			if p.state == waiting || (due && recordOf(v, id).due()) {
 				facts[id] = p.facts
 			}
 		}

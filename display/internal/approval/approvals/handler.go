@@ -80,7 +80,7 @@ func (s *Service) decide(w http.ResponseWriter, r *http.Request) error {
 	case d.repeats(p):
 		res := s.replay(r.Context(), o, p)
 		return web.WriteRows(w, res.receipts, res.outcomes, s.cfg.Explain)
-	case p.state != waiting && !(p.state == committing && d.approve && d.by == p.approvedBy):
+	case p.state != waiting && !d.resumes(p):
 		return notWaiting(p)
 	case !in.Withdraw || !samePerson(d.by, p.by): // whoever proposed may withdraw
 		if err := s.authorize(r.Context(), visit, p, d.by); err != nil {
@@ -169,4 +169,9 @@ func refuseOwn(v *access.Visit) error {
 		return problem.New(bad.Code, "nobody decides on what they had a part in, or on what is about themselves or somebody for whom they act", bad.Fix)
 	}
 	return nil
+}
+
+// resumes reports whether an approver repeats an approval whose rows are not all committed yet.
+func (d *decision) resumes(p *proposal) bool {
+	return p.state == committing && d.approve && d.by == p.approvedBy
 }

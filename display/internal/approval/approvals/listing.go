@@ -86,8 +86,12 @@ func (s viewer) list(w http.ResponseWriter, r *http.Request) error {
 
 func (s viewer) named(r *http.Request, id string, out *page) error {
 	p, err := s.lookUp(r.Context(), id)
-	if err != nil || p == nil || p.state != waiting && p.state != contested || !visible(web.Visit(r), p) {
+	if err != nil || p == nil {
 		return err
+	}
+	open := p.state == waiting || p.state == contested
+	if !open || !visible(web.Visit(r), p) {
+		return nil
 	}
 	one, err := s.full(r, p, "")
 	out.Proposals = append(out.Proposals, one)
@@ -112,7 +116,10 @@ func (s viewer) fillPage(r *http.Request, q listQuery, out *page) error {
 			if err != nil {
 				return err
 			}
-			if p == nil || !visible(visit, p) || !q.mine && (p.state != waiting || s.cfg.Erased.HidesAll(p.facts) || s.cfg.Moot(ctx, p.facts)) {
+			if p == nil || !visible(visit, p) {
+				continue
+			}
+			if !q.mine && !s.needsDecision(ctx, p) {
 				continue
 			}
 			if idle, err := s.isIdle(ctx, visit, p); err != nil {
@@ -132,10 +139,18 @@ func (s viewer) fillPage(r *http.Request, q listQuery, out *page) error {
 	})
 }
 
+// needsDecision reports whether a proposal waits, and is neither erased nor moot.
+func (s viewer) needsDecision(ctx context.Context, p *proposal) bool {
+	return p.state == waiting && !s.cfg.Erased.HidesAll(p.facts) && !s.cfg.Moot(ctx, p.facts)
+}
+
 // isIdle reports whether a proposal waits, and its approval would decide nothing.
 func (s viewer) isIdle(ctx context.Context, v *access.Visit, p *proposal) (bool, error) {
-	if idle := p.state == waiting && p.count == 0; !idle || p.heading == nil || !v.Enforced() {
-		return idle, nil
+	if p.state != waiting || p.count != 0 {
+		return false, nil
+	}
+	if p.heading == nil || !v.Enforced() {
+		return true, nil
 	}
 	renews, err := s.cfg.Lists.Renews(ctx, p.list)
 	return !renews, err

@@ -37,7 +37,8 @@ func (s *Service) openLists(v view) []rules.List {
 		o.lists, o.settled = nil, now-o.since >= settleTime
 		oldest, recent := s.now()-lifetime, s.now()-max(lifetime, ConflictsLast)
 		for _, l := range s.cfg.Heads.Select(v, func(h listindex.Head) bool { return h.Last >= recent }) {
-			if l.Overruled != nil || l.Approved == nil && l.Withdrawn == nil && l.Opened.At > oldest {
+			waits := isUndecided(&l) && l.Opened.At > oldest
+			if waits || l.Overruled != nil {
 				o.lists = append(o.lists, l)
 			}
 		}
@@ -138,7 +139,11 @@ func listProposal(l *rules.List, seen Seen) *proposal {
 
 // Lapsed reports whether a list has waited for its approval longer than a proposal does.
 func Lapsed(l *rules.List, now int64) bool {
-	return l.Opened != nil && l.Approved == nil && l.Withdrawn == nil && now >= l.Opened.At+lifetime
+	return isUndecided(l) && now >= l.Opened.At+lifetime
+}
+
+func isUndecided(l *rules.List) bool {
+	return l.Opened != nil && l.Approved == nil && l.Withdrawn == nil
 }
 
 // DeclinedAt is when a list that was never approved was refused, or lapsed; 0: neither.

@@ -95,8 +95,11 @@ func (s *Service) repeated(r *http.Request, o web.Options, rows []intake.Row) ([
 		}
 	}
 	_, before, err := s.freeID(r, idOf(o, nil), good, len(rows))
-	if err != nil || before == nil || before.state != approved || before.count < len(good) {
+	if err != nil || before == nil {
 		return nil, err
+	}
+	if before.state != approved || before.count < len(good) {
+		return nil, nil
 	}
 	return outcomes, nil
 }
@@ -108,7 +111,10 @@ func (s *Service) Done(r *http.Request, o web.Options) (bool, error) {
 		return false, nil
 	}
 	_, before, err := s.freeID(r, idOf(o, nil), nil, 0)
-	return err == nil && before != nil && before.state == approved && before.refused == 0, err
+	if err != nil || before == nil {
+		return false, err
+	}
+	return before.state == approved && before.refused == 0, nil
 }
 
 // judge says what would become of rows if somebody approved them now.

@@ -154,7 +154,13 @@ func (r *record) contested() bool { return r.approval != nil && r.withdrawal != 
 
 // due reports whether rows of the proposal are still to be committed.
 func (r *record) due() bool {
-	return r.approval != nil && r.versions[r.approval.Made] != nil && (r.applied == nil || r.contested() && !r.restored)
+	switch {
+	case r.approval == nil || r.versions[r.approval.Made] == nil:
+		return false
+	case r.applied == nil:
+		return true
+	}
+	return r.contested() && !r.restored
 }
 
 // state is where a proposal that is here stands at a time.
@@ -212,7 +218,9 @@ func isTime(c *kinds.Command, at int64) bool { return at > 0 && at <= c.Now+rule
 
 func judgeMade(c *kinds.Command, f *displaypb.ProposalMade) (machine.Status, string) {
 	switch {
-	case !strings.HasPrefix(f.Proposal, idPrefix) || !isName(f.By) || f.KeyID == "" || max(len(f.Proposal), len(f.Office), len(f.KeyID)) > rules.MaxText:
+	case !strings.HasPrefix(f.Proposal, idPrefix) || !isName(f.By) || f.KeyID == "":
+		return machine.Rejected, rules.CodeText
+	case max(len(f.Proposal), len(f.Office), len(f.KeyID)) > rules.MaxText:
 		return machine.Rejected, rules.CodeText
 	case !isTime(c, f.At):
 		return machine.Rejected, rules.CodeTime

@@ -128,8 +128,9 @@ func belongTogether(rows []intake.Row) bool {
 			kinds[f.Kind()] = true
 		}
 	}
-	return len(kinds) > 1 || len(rows) > 1 && kinds[displaypb.KindRuleSetPublished] ||
-		len(rows) == 2 && bytes.Equal(rows[0].Command, rows[1].Command) && rows[0].Shard != rows[1].Shard
+	severalRuleSets := len(rows) > 1 && kinds[displaypb.KindRuleSetPublished]
+	oneFactInTwoShards := len(rows) == 2 && bytes.Equal(rows[0].Command, rows[1].Command) && rows[0].Shard != rows[1].Shard
+	return len(kinds) > 1 || severalRuleSets || oneFactInTwoShards
 }
 
 // judgeNow says what would become of signed rows if they were committed now.

@@ -65,8 +65,12 @@ func isOver(v *access.Visit, p *proposal) bool {
 
 // visible reports whether the caller may see a proposal. Operators see rule sets, and no people.
 func visible(v *access.Visit, p *proposal) bool {
+	if samePerson(p.by, v.Caller.Principal) {
+		return true
+	}
 	roles := v.Caller.Roles
-	return samePerson(p.by, v.Caller.Principal) || isOver(v, p) && (roles.Has(p.role) || roles.Has(access.Officer) || roles.Has(access.Approver))
+	hasRole := roles.Has(p.role) || roles.Has(access.Officer) || roles.Has(access.Approver)
+	return isOver(v, p) && hasRole
 }
 
 // brief is a proposal with its first rows, and nothing that has to be looked up about people.

@@ -80,7 +80,12 @@ func (r *Row) addReasons(before, after *colour.Verdict) {
 func lost(from, to *colour.Verdict) (out []kinds.Summary) {
 	for _, r := range from.Reasons {
 		kept := func(o colour.Reason) bool {
-			return o.Code == r.Code && o.Source == r.Source && o.Level >= r.Level && o.Until >= r.Until && (r.Other == nil || o.Other.Disease == r.Other.Disease)
+			sameReason := o.Code == r.Code && o.Source == r.Source
+			milder := o.Level < r.Level || o.Until < r.Until
+			if !sameReason || milder {
+				return false
+			}
+			return r.Other == nil || o.Other.Disease == r.Other.Disease
 		}
 		if r.Level > colour.Green && !slices.ContainsFunc(to.Reasons, kept) {
 			out = append(out, kinds.Summary{Kind: "reason", Reason: string(r.Code), Level: r.Level.String(), Source: r.Source, Until: kinds.Time(r.Until)})

@@ -303,8 +303,12 @@ func (s *scenario) InForce(list displaypb.ID, at int64) (approver string, ok boo
 
 // RowInForce implements rowset.Lists.
 func (s *scenario) RowInForce(row rowset.Row) (approver string, ok bool) {
-	if row.List == s.approved || slices.Contains(s.withdrawn, row.List) && !row.Revises {
-		return kinds.Awaited, row.List == s.approved && row.WithdrawnAt == 0 && (!row.Revises || slices.Contains(s.revised, row.ID))
+	if row.List == s.approved {
+		covered := !row.Revises || slices.Contains(s.revised, row.ID)
+		return kinds.Awaited, covered && row.WithdrawnAt == 0
+	}
+	if slices.Contains(s.withdrawn, row.List) && !row.Revises {
+		return kinds.Awaited, false
 	}
 	return s.Codes.Lists.RowInForce(row)
 }

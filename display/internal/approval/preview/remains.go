@@ -66,7 +66,8 @@ func (p *Previewer) Remark(ctx context.Context, rows []intake.Row, outcomes []we
 		if err != nil || outcomes[i].Status != machine.Accepted {
 			continue
 		}
-		if r, ok := f.(*displaypb.Restricted); ok && p.Codes.RuleSets.EndBy(r, now) <= now && outcomes[i].Code == "" && outcomes[i].Problem == nil {
+		unremarked := outcomes[i].Code == "" && outcomes[i].Problem == nil
+		if r, ok := f.(*displaypb.Restricted); ok && p.Codes.RuleSets.EndBy(r, now) <= now && unremarked {
 			outcomes[i].Code, outcomes[i].Problem = rest.CodeOutsidePeriod, errEnded
 		}
 		if parted, ok := f.(*displaypb.Parted); ok && p.staysJoined(ctx, parted) {

@@ -36,12 +36,14 @@ func (s *scenario) changed(p displaypb.Person) (rows []Row) {
 			row := s.Brief(&h.Fact)
 			row.Follows = identity.Person(p).String()
 			for _, was := range before { // a revision may give a row another id
-				if was.ID == h.ID || h.List != (displaypb.ID{}) && was.List == h.List && was.Row == h.Row {
+				sameRow := h.IsListRow() && was.List == h.List && was.Row == h.Row
+				if sameRow || was.ID == h.ID {
 					row.Lifts = append(row.Lifts, decisions.SummarizeRestriction(s.shortened(&was.Fact)))
 				}
 			}
 			if !slices.ContainsFunc(row.Lifts, func(was kinds.Summary) bool {
-				return row.From == was.From && row.Until == was.Until && row.Negatives == was.Negatives && row.Level == was.Level
+				sameTerm := row.From == was.From && row.Until == was.Until
+				return sameTerm && row.Negatives == was.Negatives && row.Level == was.Level
 			}) {
 				rows = append(rows, row)
 			}

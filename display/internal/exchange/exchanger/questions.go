@@ -109,7 +109,7 @@ func (q *quota) used(s *Service, held *core.Tx, p *peers.Peer, now int64) int {
 		return n
 	}
 	midnight := moment.DayOf(now).Start()
-	if until := max(midnight, at.Add(-time.Minute).Truncate(time.Minute).UnixMilli()); until != q.until || q.before == 0 {
+	if until := max(midnight, time.UnixMilli(now).Add(-time.Minute).Truncate(time.Minute).UnixMilli()); until != q.until || q.before == 0 {
 		q.until, q.before = until, count(midnight, until)
 	}
 	return q.before + count(q.until, math.MaxInt64)

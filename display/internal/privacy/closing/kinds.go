@@ -106,9 +106,14 @@ var Kinds = []*kinds.Kind{
 
 func judgeOrder(c *kinds.Command, f *displaypb.ClosingOrdered) (machine.Status, string) {
 	sentence := func(s string) bool { return strings.TrimSpace(s) != "" && len(s) <= rules.MaxSentence }
-	exported := !f.DestroyDoses && sentence(f.DosesTo) && strings.HasPrefix(f.DosesKey, "age1") && len(f.DosesKey) <= keyMax
+	validKey := strings.HasPrefix(f.DosesKey, "age1") && len(f.DosesKey) <= keyMax
+	exported := !f.DestroyDoses && sentence(f.DosesTo) && validKey
 	destroyed := f.DestroyDoses && f.DosesTo == "" && f.DosesKey == ""
-	if !sentence(f.Reason) || !exported && !destroyed || f.WaitSeconds == 0 || duration(f.WaitSeconds) > waitMax || len(f.Backups) > backupsMax {
+	if !exported && !destroyed {
+		return machine.Rejected, codeInvalid
+	}
+	validWait := f.WaitSeconds != 0 && duration(f.WaitSeconds) <= waitMax
+	if !sentence(f.Reason) || !validWait || len(f.Backups) > backupsMax {
 		return machine.Rejected, codeInvalid
 	}
 	local := func(name string) bool {

@@ -61,10 +61,15 @@ type pass struct {
 func (t *countedTests) List(ctx context.Context, c *core.Core, horizons retention.Horizons, confirmed int64, others []retention.Preserved) ([]retention.Preserved, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if horizon, measures := horizons[retention.Tests], horizons[retention.Measures]; t.horizon != horizon || t.measures != measures || t.confirmed != confirmed || t.done && !slices.Equal(t.others, others) {
+	horizon, measures := horizons[retention.Tests], horizons[retention.Measures]
+	timesChanged := t.horizon != horizon || t.measures != measures || t.confirmed != confirmed
+	othersChanged := t.done && !slices.Equal(t.others, others)
+	if timesChanged || othersChanged {
 		next := pass{horizon: horizon, measures: measures, confirmed: confirmed, others: slices.Clone(others)}
-		// A clock that was ahead has had the last pass leave out measures that still run.
-		if next.everybody = !t.done || horizon < t.horizon || measures < t.measures || confirmed != t.confirmed; !next.everybody {
+		// If a clock was ahead, the last pass left out measures that still run.
+		movedBack := horizon < t.horizon || measures < t.measures
+		next.everybody = !t.done || movedBack || confirmed != t.confirmed
+		if !next.everybody {
 			if err := next.choose(ctx, c, t.running); err != nil {
 				return nil, err
 			}

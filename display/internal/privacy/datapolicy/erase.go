@@ -78,7 +78,9 @@ func judgeErasure(c *kinds.Command, f *displaypb.PersonErased) (machine.Status, 
 	switch {
 	case refusal != "":
 		return machine.Rejected, refusal
-	case f.Person == displaypb.Person{} || !areOthers(f.Others) || len(f.Passports) > 1+len(f.Others) || slices.Contains(f.Passports, displaypb.ID{}):
+	case f.Person == displaypb.Person{} || !areOthers(f.Others):
+		refusal = rules.CodePerson
+	case len(f.Passports) > 1+len(f.Others) || slices.Contains(f.Passports, displaypb.ID{}):
 		refusal = rules.CodePerson
 	case !rules.IsDivision(f.Source):
 		refusal = rules.CodeDivision

@@ -102,6 +102,15 @@ func areOthers(others []displaypb.ID) bool {
 	return len(others) < core.MaxDocuments && !slices.Contains(others, displaypb.ID{})
 }
 
+// hasValidSpan checks the period that an order preserves. Only an order about one person may leave an end open.
+func hasValidSpan(f *displaypb.PreservationOrdered) bool {
+	if f.Person == (displaypb.Person{}) {
+		return 0 < f.From && f.From < f.Until
+	}
+	openEnded := f.Until == 0
+	return f.From >= 0 && (openEnded || f.From < f.Until)
+}
+
 func judgeOrder(c *kinds.Command, f *displaypb.PreservationOrdered) (machine.Status, string) {
 	refusal := judgeSigned(c, f.Operator, f.Approver, f.At)
 	switch orders, id := OrdersInForce(c, c.Now), orderID(f); {
@@ -111,7 +120,7 @@ func judgeOrder(c *kinds.Command, f *displaypb.PreservationOrdered) (machine.Sta
 		refusal = rules.CodeDivision
 	case !areOthers(f.Others):
 		refusal = rules.CodePerson
-	case f.From < 0 || f.Until != 0 && f.Until <= f.From || f.Person == displaypb.Person{} && (f.From == 0 || f.Until == 0):
+	case !hasValidSpan(f):
 		refusal = codeSpan
 	case f.Ends <= c.Now || f.Ends > f.At+MaxTerm:
 		refusal = codeTerm

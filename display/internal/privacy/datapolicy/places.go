@@ -15,7 +15,11 @@ func isHeldByPlaces(ctx context.Context, ask func(context.Context, identity.Pers
 		return false, nil
 	}
 	var held placespb.Export
-	if raw, err := ask(ctx, p); err != nil || len(raw) > 0 && json.Unmarshal(raw, &held) != nil || held.Partial {
+	raw, err := ask(ctx, p)
+	if err == nil && len(raw) > 0 {
+		err = json.Unmarshal(raw, &held)
+	}
+	if err != nil || held.Partial {
 		return false, problem.New(problem.Unavailable, "places does not say whether it holds anything of this person; nothing was erased", "try again when qianma status shows it ready at both carriers")
 	}
 	return len(held.Trips)+held.Visits+len(held.Agreed)+len(held.Withdrawn)+len(held.Found) > 0, nil

@@ -78,8 +78,9 @@ func testsHeld(r machine.Reader, declared *outbreaks.Reading) func(identity.Pers
 	}
 }
 
-// outlivesTests reports whether a measure rests on tests that go by a policy, or with its outbreak. Those that
-// end it are younger than it, so a policy keeps them long enough. One of immunity may have any age.
+// outlivesTests reports whether a measure depends on tests that a policy, or the end of its outbreak,
+// would delete. Tests that end the measure are younger than the measure, so a policy keeps them long
+// enough. A test for immunity may be of any age.
 func outlivesTests(declared *outbreaks.Reading, f *displaypb.MeasureImposed, byPolicy, withOutbreak bool) bool {
 	d := declared.Diseases.Find(f.Disease)
 	if d == nil || d.File == nil { // it may rest on any
@@ -87,7 +88,10 @@ func outlivesTests(declared *outbreaks.Reading, f *displaypb.MeasureImposed, byP
 	}
 	file, cause := d.File, f.Cause
 	exempts := file.Exempt != nil && len(file.Exempt.Tests) > 0 && slices.Contains(file.Exempt.Causes, cause)
-	return exempts && byPolicy || withOutbreak && (exempts || file.Measures[cause].Ends != nil)
+	if exempts {
+		return byPolicy || withOutbreak
+	}
+	return withOutbreak && file.Measures[cause].Ends != nil
 }
 
 // imposedAfter are the measures of a shard whose terms end after a time.

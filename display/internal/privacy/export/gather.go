@@ -56,7 +56,10 @@ func (h *handler) gather(ctx context.Context, v *access.Visit, person, unmasked 
 	g.out = &Copy{Person: person.String(), At: rest.FormatTime(g.snap.At), Missing: []string{}, LeftOut: leftOut}
 	for shard := range h.Proposer.Shards() {
 		b := h.BasisOf(shard)
-		g.lacks(partDisplay, g.away(b.AsOf) || !h.Alone() && (!h.Linked() || g.away(b.OthersAsOf)))
+		g.lacks(partDisplay, g.away(b.AsOf))
+		if !h.Alone() {
+			g.lacks(partDisplay, !h.Linked() || g.away(b.OthersAsOf))
+		}
 	}
 	h.codes.Evaluate(ctx, person, func(c *code.Evaluation) { g.out.Code, g.tested = c.Presence(colour.ZH), roster.TestedOf(c) })
 	documents := g.snap.Documents(person)

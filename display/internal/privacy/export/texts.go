@@ -35,14 +35,18 @@ func (d *document) noteCase(evidence string) {
 	}
 }
 
-// text is what an office wrote, unless it names another person: by a number, or as a case of this one.
+// text returns what an office wrote, or withheld if it names another person: by a number, or as a
+// case whom this person met. Every text under a linked document is withheld.
 func (d *document) text(s string) string {
+	if s == "" {
+		return s
+	}
 	named := index.Identifiers(s)
 	another := func(id string) bool { return !strings.EqualFold(id, d.Person) && !slices.Contains(d.own, id) }
 	repeats := func(name string) bool {
 		return len([]rune(name)) > 1 && strings.Contains(strings.ToLower(s), strings.ToLower(name))
 	}
-	if s != "" && (d.joined || slices.ContainsFunc(named, another) || slices.ContainsFunc(d.cases, repeats)) {
+	if d.joined || slices.ContainsFunc(named, another) || slices.ContainsFunc(d.cases, repeats) {
 		return withheld
 	}
 	return s

@@ -166,9 +166,10 @@ func checkImpartial(req *office.Request, a Appeal) error {
 func mayLift(snap *office.Snapshot, by string, a Appeal, against *displaypb.AppealDetailed) error {
 	over := func(office string) bool { return access.Above(by, office) }
 	s := snap.StateOf(a.person())
-	if slices.ContainsFunc(withReleased(snap, a, against.Restrictions, nil), func(h *rules.Held) bool { return !over(h.Fact.Source) }) ||
-		slices.ContainsFunc(against.Measures, func(m displaypb.NamedMeasure) bool { return !over(m.Office) }) ||
-		slices.ContainsFunc(standingJoins(s, against), func(j rules.Join) bool { return j.Source != "" && !over(j.Source) }) {
+	foreignRestriction := slices.ContainsFunc(withReleased(snap, a, against.Restrictions, nil), func(h *rules.Held) bool { return !over(h.Fact.Source) })
+	foreignMeasure := slices.ContainsFunc(against.Measures, func(m displaypb.NamedMeasure) bool { return !over(m.Office) })
+	foreignJoin := slices.ContainsFunc(standingJoins(s, against), func(j rules.Join) bool { return j.Source != "" && !over(j.Source) })
+	if foreignRestriction || foreignMeasure || foreignJoin {
 		return errOffice
 	}
 	if len(against.Tests)+len(against.Joins) == 0 || over(a.Fact.Division) { // which was so when it was made
@@ -244,7 +245,8 @@ func effectsOf(snap *office.Snapshot, a Appeal, f *displaypb.AppealAnswered, aga
 func swabsOf(snap *office.Snapshot, person identity.Person, test displaypb.AppealedTest) (out []office.Finding, err error) {
 	found, err := snap.FindingsIn(person, test.Tube, 0, func(t *pb.Tube) bool {
 		doubt, _ := core.AppealedAs(core.TestOf(t))
-		return core.Reaches(t, test.Doubt, test.Findings) || test.Findings == "" && t.SampledAt == test.SampledAt && doubt == test.Doubt
+		matchesByTime := test.Findings == "" && t.SampledAt == test.SampledAt && doubt == test.Doubt
+		return matchesByTime || core.Reaches(t, test.Doubt, test.Findings)
 	})
 	for _, t := range found {
 		if i := slices.IndexFunc(out, func(o office.Finding) bool { return o.Person == t.Person }); i < 0 {
@@ -266,11 +268,14 @@ func acceptanceFor(o *office.Office, f *displaypb.AppealAnswered, documents ...d
 	return decisions.AcceptanceID(*f)
 }
 
-// conclude commits an answer that waits for nobody, and then its effects if it stands. The same
-// two people's acceptance again commits the effects again: the first request may have died
-// between the two.
+func sameDecision(a, b *displaypb.AppealAnswered) bool {
+	return a.Outcome == b.Outcome && a.Operator == b.Operator && a.Approver == b.Approver
+}
+
+// conclude stores a decision that needs no further approval, and then its effects unless it was rejected.
+// Repeating the decision commits the effects again, because the first request may have died in between.
 func (h *Handler) conclude(req *office.Request, a Appeal, f *displaypb.AppealAnswered, effects []office.Row) error {
-	if was := a.Closed; was != nil && was.Outcome == f.Outcome && was.Operator == f.Operator && was.Approver == f.Approver {
+	if was := a.Closed; was != nil && sameDecision(was, f) {
 		f = was
 	}
 	receipt, err := commit(req, req.Options, []office.Row{h.RowOf(f)})

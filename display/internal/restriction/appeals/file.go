@@ -115,8 +115,9 @@ func (h *Handler) file(req *office.Request, in *appealInput) error {
 		d.Person = displaypb.Person(person)
 		detailed := h.Version(h.ShardOf(person)) >= versionDetails
 		f := &displaypb.Appealed{Person: d.Person, Division: cmp.Or(in.Division, d.office), Reference: in.Reference, At: rest.TimeOr(in.At, req.At)}
-		// Without details, one that names nothing is against what its own document holds.
-		if in.Restriction != "" && len(d.Restrictions) > 0 || !detailed && len(d.Restrictions) > 0 && req.Restriction(person, d.Restrictions[0]) == nil {
+		// Without details, an appeal that names nothing covers only its own document's restrictions.
+		mustName := func(id displaypb.ID) bool { return !detailed && req.Restriction(person, id) == nil }
+		if len(d.Restrictions) > 0 && (in.Restriction != "" || mustName(d.Restrictions[0])) {
 			named, _ := displaypb.ParseID(in.Restriction) // which may have copies, or a later edition in its place
 			f.Restriction = d.Restrictions[max(0, slices.Index(d.Restrictions, named))]
 		}
@@ -164,7 +165,7 @@ func attempt(req *office.Request, person identity.Person, at int64) (citizens.At
 	})
 }
 
-// draftsOf is what a request is against; never nothing.
+// draftsOf returns what a request appeals against, by the office that must answer. It fails if that is nothing.
 func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appealInput) (all drafts, err error) {
 	named := slices.DeleteFunc([]string{in.Restriction, in.Tube, in.Joined}, func(s string) bool { return s == "" })
 	if len(named) > 1 {
@@ -186,7 +187,9 @@ func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appe
 		}
 	})
 	for _, m := range others {
-		if len(named) > 0 && in.Restriction != m.ID.String() && (m.Tube == "" || !strings.EqualFold(in.Tube, m.Tube)) {
+		namedByID := in.Restriction == m.ID.String()
+		namedByTube := m.Tube != "" && strings.EqualFold(in.Tube, m.Tube)
+		if len(named) > 0 && !namedByID && !namedByTube {
 			continue
 		}
 		if !rules.IsDivision(m.Office) {
@@ -196,7 +199,9 @@ func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appe
 			d.Measures = append(d.Measures, m)
 		}
 	}
-	if len(named) == 0 && covid || in.Restriction != "" && len(all) == 0 {
+	againstAllRestrictions := len(named) == 0 && covid
+	namesRestriction := in.Restriction != "" && len(all) == 0 // the id is not a measure's
+	if againstAllRestrictions || namesRestriction {
 		if err := all.addRestrictions(req.Snapshot, person, in.Restriction, tests.Tests); err != nil {
 			return nil, err
 		}

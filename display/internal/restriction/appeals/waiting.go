@@ -49,7 +49,10 @@ func CheckNew(o *office.Office) func(context.Context, []displaypb.Body) error {
 		}
 		waiting, err := o.Approvals.WaitingFor(ctx, access.Approver, false)
 		for id, its := range waiting {
-			if other := acceptanceIn(its); other != nil && other.Appeal == f.Appeal && !moot(ctx, its) && recheck(ctx, its) == nil {
+			if other := acceptanceIn(its); other == nil || other.Appeal != f.Appeal {
+				continue
+			}
+			if !moot(ctx, its) && recheck(ctx, its) == nil {
 				return problem.New(problem.Conflict, "an acceptance of this appeal waits already, as "+id+"; nothing was proposed",
 					"have that one approved; to change it, or if it is outdated, have it refused or withdrawn first").With("cause", "acceptance_waits").With("proposal", id)
 			}

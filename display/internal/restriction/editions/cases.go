@@ -113,7 +113,7 @@ func (t *Table) NamesCase(f *displaypb.Restricted) bool {
 
 // statesCase reports whether a row of a list has not got its evidence from that list.
 func (t *Table) statesCase(h *rules.Held) bool {
-	if h.Fact.Episode == 0 || h.Beside || h.List == (displaypb.ID{}) {
+	if h.Fact.Episode == 0 || h.Beside || !h.IsListRow() {
 		return false
 	}
 	if !displaypb.SameText(h.Fact.Evidence, titleOf(t.States[0], h.List)) {

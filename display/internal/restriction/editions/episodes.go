@@ -127,7 +127,7 @@ func (t *Table) gather(last []*rules.Held, inTable func(*displaypb.Restricted) b
 		}
 	}
 	rows = slices.DeleteFunc(rows, func(h *rules.Held) bool { return !inTable(&h.Fact) })
-	stated := func(h *rules.Held) bool { return h.List != displaypb.ID{} && !h.Beside }
+	stated := func(h *rules.Held) bool { return h.IsListRow() && !h.Beside }
 	slices.SortStableFunc(rows, func(a, b *rules.Held) int {
 		return cmp.Or(trueFirst(a.Fact.Episode != 0, b.Fact.Episode != 0), trueFirst(stated(a), stated(b)), cmp.Compare(b.Fact.At, a.Fact.At))
 	})

@@ -19,7 +19,7 @@ import (
 
 // A withdrawal cannot revise another office's row, nor a match that still waits. That office is told, and that match refused.
 
-// terms has a bit for each thing that a row may inherit.
+// terms is a set of the fields that a row may inherit: start, end and test condition.
 type terms uint8
 
 const (
@@ -45,8 +45,8 @@ func sharedTerms(a, b *displaypb.Restricted) terms {
 	return termsOf(a.From == b.From, a.Until == b.Until, a.Negatives > 0 && a.Negatives == b.Negatives)
 }
 
-// statedTerms are those of a restriction that a row of its table has stated itself. Of a later row
-// it can have only the beginning.
+// statedTerms returns the terms of f that row, from the same table, stated explicitly. From a later
+// row, f can have taken only the start.
 func statedTerms(held *core.Tx, s *rules.State, row *rules.Held, f *displaypb.Restricted) terms {
 	if !references.OneTable(&row.Fact, f) {
 		return 0
@@ -89,8 +89,10 @@ func KeptElsewhere(ctx context.Context, c *core.Core, l *rules.List, people []di
 			for i := range s.Held {
 				h := &s.Held[i] // it may have expired, by an end that was too early
 				list, foreign := references.ListOf(h), territory.Office(h.Fact.Source) != territory.Office(l.Opened.Source)
-				if foreign && list != (displaypb.ID{}) && h.ReleasedAt == 0 && h.ReplacedAt == 0 && !slices.Contains(lists, list) &&
-					withdrawnTerms(held, states, &h.Fact, func(id displaypb.ID) bool { return id == l.ID }) != 0 {
+				if !foreign || h.IsSingle() || !h.IsCurrent() {
+					continue
+				}
+				if !slices.Contains(lists, list) && withdrawnTerms(held, states, &h.Fact, func(id displaypb.ID) bool { return id == l.ID }) != 0 {
 					lists = append(lists, list)
 				}
 			}
@@ -145,7 +147,7 @@ func recheckMatch(snap *office.Snapshot, facts []displaypb.Body, misplaced Mispl
 	return nil
 }
 
-// readAgain holds a match that waits against what its lead would come to now.
+// readAgain refuses a waiting match if matching its lead now would give a different restriction.
 func readAgain(snap *office.Snapshot, states []*rules.State, f *displaypb.Restricted, act *displaypb.FollowedUp, misplaced Misplaced) error {
 	l, err := snap.List(act.About)
 	if err != nil || l.Opened == nil {

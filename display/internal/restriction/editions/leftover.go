@@ -101,8 +101,8 @@ func dropLeftOver(t *Table, in *Stated, f *displaypb.Restricted, handed bool) (d
 
 // statesLevel reports whether a row has a cell for its level, or may have.
 func statesLevel(t *Table, h *rules.Held) bool {
-	if t.Statement == nil || h.List == (displaypb.ID{}) {
-		return h.List != displaypb.ID{}
+	if t.Statement == nil || !h.IsListRow() {
+		return h.IsListRow()
 	}
 	said, known := SaidOf(t.States[0], h, t.Statement(h))
 	return !known || said.Level
@@ -122,7 +122,7 @@ func KeepsEnd(in Stated, r *Reading, live []*rules.Held, term time.Duration) boo
 // KeepsLeftOver reports whether a case's row has left-over cells that its upload could not detect. The
 // earlier row was on the same list, hidden by a partition, or under a document that was linked later.
 func KeepsLeftOver(c *core.Core, s *rules.State, h *rules.Held) bool {
-	if h.List == (displaypb.ID{}) || !isCase(h.Fact.Cause) {
+	if !h.IsListRow() || !isCase(h.Fact.Cause) {
 		return false
 	}
 	joined, _ := c.JoinedStates(identity.Person(h.Fact.Person), s) // the next survey reads them again

@@ -66,7 +66,7 @@ func (p *pass) order(own []*rules.Held) (rows []heldRow) {
 
 // isRevisable reports whether a restriction is a row of a list, or a match that is not released.
 func isRevisable(h *rules.Held) bool {
-	return h.List != displaypb.ID{} || h.Matched != displaypb.ID{} && h.ReleasedAt == 0
+	return h.IsListRow() || h.IsMatch() && h.ReleasedAt == 0
 }
 
 func isAfter(h *rules.Held, f *displaypb.Restricted) bool {
@@ -84,7 +84,7 @@ func (p *pass) statement(h *rules.Held) []byte {
 
 // staying is Table.Staying of a row that is read again. A match replaces nothing.
 func (p *pass) staying(t *Table, said *Said, row *rules.Held, at int64) []*rules.Held {
-	if row.List == (displaypb.ID{}) {
+	if !row.IsListRow() {
 		return nil
 	}
 	return t.Staying(said.Adds, &row.Fact, at)
@@ -93,7 +93,7 @@ func (p *pass) staying(t *Table, said *Said, row *rules.Held, at int64) []*rules
 // said is the statement of a row, under today's rules if its own were taken back.
 func (p *pass) said(s *rules.State, h *rules.Held) (said Said, ok bool) {
 	sets := p.office.RuleSets
-	if h.Matched != (displaypb.ID{}) {
+	if h.IsMatch() {
 		said = saidByMatch(unsigned(h), sets)
 	} else if said, ok = SaidOf(s, h, p.statement(h)); !ok {
 		return presumed(h.Fact, sets.Active(h.Fact.At)), h.List == p.list
@@ -130,7 +130,7 @@ func (p *pass) tableBefore(own *rules.State, row *rules.Held, said *Said, withRe
 				before.Waiting = append(before.Waiting, h)
 			case h.Fact.At <= row.Fact.At:
 				before.Held = append(before.Held, h)
-			case h.List == displaypb.ID{} || !isAfter(&h, &row.Fact):
+			case !h.IsListRow() || !isAfter(&h, &row.Fact):
 				before.Waiting = append(before.Waiting, h)
 			}
 		}
@@ -241,7 +241,7 @@ func (p *pass) read(s *rules.State, h *rules.Held) {
 	case own:
 		p.set(h, f)
 	case !p.followsFresh(t, r, f):
-	case h.Matched != displaypb.ID{}: // it keeps its id, and stays as it is where it is an event of its own
+	case h.IsMatch(): // it keeps its id, and stays as it is where it is an event of its own
 		if r.Continued != nil {
 			p.set(h, f)
 		}
@@ -288,7 +288,7 @@ func (p *pass) tookOver(row *rules.Held) int64 {
 	for _, s := range p.states {
 		for i := range s.Held {
 			h := &s.Held[i]
-			if h.List == (displaypb.ID{}) || !isSame(h, row) && !isAfter(h, &row.Fact) {
+			if !h.IsListRow() || !isSame(h, row) && !isAfter(h, &row.Fact) {
 				continue
 			}
 			if approved := p.office.Lists.Find(h.List, true).Approved; approved != nil {

@@ -20,7 +20,7 @@ func isSent(row *displaypb.Restricted) bool { return row.Person != displaypb.Per
 
 // lacks reports whether no row that was sent takes the place of a restriction.
 func (t *Table) lacks(h *rules.Held) bool {
-	if !t.Strict || h.List == (displaypb.ID{}) {
+	if !t.Strict || !h.IsListRow() {
 		return false
 	}
 	if references.OfSearch(&h.Fact) {

@@ -26,7 +26,7 @@ type Undoer struct {
 	Roster *roster.Roster
 }
 
-// Revisions are those of some people, for a list and its twins.
+// Revisions returns what withdrawing a list and its twins changes in the later rows of the given people.
 func (u Undoer) Revisions(ctx context.Context, lists []displaypb.ID, people []displaypb.Person) (facts []*displaypb.RowsRevised, err error) {
 	lists = slices.DeleteFunc(slices.Clone(lists), func(id displaypb.ID) bool {
 		l := u.Office.Lists.Find(id, true)
@@ -90,7 +90,13 @@ func (u Undoer) isFollowed(ctx context.Context, id displaypb.ID) (followed bool,
 		for _, other := range u.Office.Lists.Select(v, func(h listindex.Head) bool {
 			return territory.Office(h.Source) == territory.Office(l.Opened.Source) && (h.Reference == l.Opened.Reference || h.Last >= l.Opened.At)
 		}) {
-			followed = followed || other.ID != id && (other.Opened.Reference == l.Opened.Reference || other.Approved != nil && other.Withdrawn == nil && other.Approved.At >= l.Opened.At)
+			if other.ID == id {
+				continue
+			}
+			approvedSince := other.Approved != nil && other.Withdrawn == nil && other.Approved.At >= l.Opened.At
+			if approvedSince || other.Opened.Reference == l.Opened.Reference {
+				followed = true
+			}
 		}
 	})
 	return followed, err
@@ -101,7 +107,7 @@ func (v *Reviser) isUndone(h *rules.Held) bool {
 	return slices.Contains(v.undone, references.ListOf(h))
 }
 
-// undoneRows are those of a state.
+// undoneRows returns a state's restrictions from the lists that are being withdrawn.
 func (v *Reviser) undoneRows(s *rules.State) (rows []*rules.Held) {
 	for i := range s.Held {
 		if v.isUndone(&s.Held[i]) {
@@ -118,7 +124,7 @@ func (p *pass) readWithout(s *rules.State, h *rules.Held) {
 		return
 	}
 	t, r := p.follow(s, h, &said)
-	if h.Matched != (displaypb.ID{}) && r.Continued == nil { // it is an event of its own, and has inherited nothing
+	if h.IsMatch() && r.Continued == nil { // it is an event of its own, and has inherited nothing
 		return
 	}
 	f := p.unlessFreed(h, r)
@@ -142,12 +148,12 @@ func (p *pass) readWithout(s *rules.State, h *rules.Held) {
 	}
 }
 
-// moveMatches has the matches of earlier editions lose a beginning that only the withdrawn lists have stated.
+// moveMatches resets the start of an earlier edition's match, if only the withdrawn lists stated that start.
 func (p *pass) moveMatches() {
 	for _, s := range p.states {
 		for i := range s.Held {
 			h := &s.Held[i]
-			if h.Matched == (displaypb.ID{}) || h.ReleasedAt != 0 || p.isUndone(h) {
+			if !h.IsMatch() || h.ReleasedAt != 0 || p.isUndone(h) {
 				continue
 			}
 			was := p.anyInForce(func(row *rules.Held) bool { return p.isUndone(row) && references.Continues(row, h) })
@@ -163,24 +169,27 @@ func (p *pass) moveMatches() {
 
 // givesBeginning reports whether a match has inherited its beginning from a restriction, or a later one that stays has stated it.
 func (p *pass) givesBeginning(row, match *rules.Held) bool {
-	if row.Matched != (displaypb.ID{}) || row.Fact.From != match.Fact.From || !references.OneTable(&row.Fact, &match.Fact) {
+	if row.IsMatch() || row.Fact.From != match.Fact.From || !references.OneTable(&row.Fact, &match.Fact) {
 		return false
 	}
 	said, _ := p.said(p.stateOf(row), row)
 	return row.Fact.At <= match.Fact.At || said.From && !p.isUndone(row)
 }
 
-// moveWithdrawn has withdrawn rows begin with their event, where this pass has moved that to the moment at which it
-// was first listed. So an appeal or a release that names one still reaches the event.
+// moveWithdrawn gives withdrawn rows the new start of their event, where this pass has reset the start
+// to the first listing. An appeal or release that names a withdrawn row then still reaches the event.
 func (p *pass) moveWithdrawn() {
 	later := slices.Clone(p.changes)
 	for _, was := range references.Rows(p.states) {
-		if was.List == (displaypb.ID{}) || was.KeptOut || !p.isWithdrawn(&was) {
+		if !was.IsListRow() || was.KeptOut || !p.isWithdrawn(&was) {
 			continue
 		}
 		first := p.firstListed(&was)
 		if first != was.Fact.From && slices.ContainsFunc(later, func(c Change) bool {
-			return c.Was != nil && c.Now.Fact.From == first && (references.Continues(c.Was, &was) || references.Continues(&was, c.Was))
+			if c.Was == nil || c.Now.Fact.From != first {
+				return false
+			}
+			return references.Continues(c.Was, &was) || references.Continues(&was, c.Was)
 		}) {
 			f := unsigned(&was)
 			f.From, f.Until = first, max(f.Until, first+1)
@@ -202,23 +211,31 @@ func (p *pass) followsUndone(row *rules.Held) bool {
 	})
 }
 
-// remnants are what is left of the withdrawn rows of a state that an edition in force has continued, for a row that states some things.
+// remnants returns what row may still inherit from the withdrawn rows that an edition in force has continued.
 func (p *pass) remnants(s *rules.State, row *rules.Held, said *Said) (left []rules.Held) {
 	for _, was := range slices.Concat(s.Held, s.Waiting) {
 		if was.KeptOut || was.Fact.At > row.Fact.At || !p.isWithdrawn(&was) {
 			continue
 		}
 		bare := p.remnant(was, &Said{})
-		if p.anyInForce(func(h *rules.Held) bool {
-			return h.Fact.At >= row.Fact.At && !h.Beside && (h.List != displaypb.ID{} || isSame(h, row)) && (references.Continues(h, &was) || references.Continues(h, &bare))
-		}) != nil {
+		continuesWithdrawn := func(h *rules.Held) bool {
+			switch {
+			case h.Fact.At < row.Fact.At, h.Beside:
+				return false
+			case !h.IsListRow() && !isSame(h, row):
+				return false
+			}
+			return references.Continues(h, &was) || references.Continues(h, &bare)
+		}
+		if p.anyInForce(continuesWithdrawn) != nil {
 			left = append(left, p.remnant(was, said))
 		}
 	}
 	return left
 }
 
-// remnant is a withdrawn row without the beginning, the contact and the end that another leaves out, and without its tests.
+// remnant returns a withdrawn row without its test condition. It keeps its start, contact and end
+// only where the later row's statement has that cell too.
 func (p *pass) remnant(was rules.Held, said *Said) rules.Held {
 	first := p.firstListed(&was)
 	bare := Said{displaypb.Statement{Level: true, Until: said.Until && !said.Counted}, was.Fact}
@@ -259,7 +276,7 @@ func (p *pass) firstListed(was *rules.Held) int64 {
 
 // listedAt is when a row was sent, or a match was given its term.
 func listedAt(h *rules.Held) int64 {
-	if h.Matched != (displaypb.ID{}) {
+	if h.IsMatch() {
 		return event.TermAt(&h.Fact)
 	}
 	return h.Fact.At

@@ -97,8 +97,11 @@ func (h listApprovals) EachPerson(ctx context.Context, list displaypb.ID, after 
 	defer snap.Close()
 	l := h.Lists.Find(list, true)
 	takenOff := func(r rules.Row) bool { // a record does not say whether a withdrawn list was approved with such a row
-		return len(references.RowsOn(snap.StateOf(identity.Person(r.Person)), list)) == 0 &&
-			(l.Approved == nil || l.Withdrawn == nil || l.Omits(rowset.Row{ID: r.ID, At: r.At}))
+		if len(references.RowsOn(snap.StateOf(identity.Person(r.Person)), list)) > 0 {
+			return false
+		}
+		withdrawnAfterApproval := l.Approved != nil && l.Withdrawn != nil
+		return !withdrawnAfterApproval || l.Omits(rowset.Row{ID: r.ID, At: r.At})
 	}
 	err := h.EachRow(ctx, list, after, func(r rules.Row, shard int) bool {
 		if seen[r.Person] || r.Says && takenOff(r) {
@@ -148,12 +151,16 @@ func (h listApprovals) Approval(ctx context.Context, id displaypb.ID, seen appro
 		return nil, err
 	}
 	c, err := h.freshCensus(ctx, &list)
-	if err == nil && c.orphaned > 0 {
+	if err != nil {
+		return f, err
+	}
+	if c.orphaned > 0 {
 		return nil, problem.New(rest.CodeOutdated, "release 0.2 stored the rows of "+rest.People(c.orphaned)+" as unchanged, and the edition that had them is withdrawn; nothing was approved",
 			"refuse it, or have its maker withdraw it, and have the file sent again")
 	}
-	if err != nil || c.changed == 0 && (!enforced || !c.renews) { // the judge refuses it, as release 0.2 did whatever changes nothing
-		return f, err
+	renews := enforced && c.renews
+	if c.changed == 0 && !renews {
+		return f, nil // the judge refuses an approval without rows
 	}
 	if err := h.checkSeen(ctx, id, approver, seen, c.seen()); err != nil {
 		return nil, err

@@ -197,14 +197,19 @@ func mayBeFreed(rec *roster.Record, h *rules.Held, at int64) bool {
 
 // runs reports whether a row that waits has not ended.
 func runs(rec *roster.Record, row *rules.Held, at int64) bool {
-	return !row.KeptOut && !rec.Ends(row) && references.OwnEnd(row) > at && !roster.Freed(&row.Fact, rec.Tests, at)
+	return !row.KeptOut && !rec.Ends(row) && !hasRunOut(rec, row, at)
+}
+
+// hasRunOut reports whether time or negative tests have ended a row.
+func hasRunOut(rec *roster.Record, row *rules.Held, at int64) bool {
+	return references.OwnEnd(row) <= at || roster.Freed(&row.Fact, rec.Tests, at)
 }
 
 // orphaned reports whether a row of a list's reference would still restrict a person, but has been
 // withdrawn with its own list, and no other says the same or has followed it.
 func orphaned(c *core.Core, rec *roster.Record, l *rules.List, at int64) bool {
 	return slices.ContainsFunc(rec.Waiting, func(was rules.Held) bool {
-		if !event.Under(&was.Fact, l.Opened.Source, l.Opened.Reference) || references.OwnEnd(&was) <= at || rec.Ends(&was) || roster.Freed(&was.Fact, rec.Tests, at) {
+		if !event.Under(&was.Fact, l.Opened.Source, l.Opened.Reference) || hasRunOut(rec, &was, at) || rec.Ends(&was) {
 			return false
 		}
 		before := c.Lists.Find(was.List, true)
@@ -253,21 +258,27 @@ func (h *Handler) decidedAt(l *rules.List) int64 {
 	return h.Now()
 }
 
-// effectOf holds a person's rows of a list against the edition before it.
+// effectOf compares a person's rows on a list with the previous edition.
 func effectOf(rec *roster.Record, l *rules.List, rows []*rules.Held, unstated bool, at int64) (e effect, kept []*displaypb.Proposed) {
 	if len(rows) > 0 || unstated {
 		e = unchanged
 	}
 	holds := func(h *rules.Held) bool {
-		released := h.ReleasedAt != 0 && h.ReleasedAt <= at || l.Approved == nil && rec.Ends(h)
-		return !released && references.OwnEnd(h) > at && !roster.Freed(&h.Fact, rec.Tests, at)
+		if h.ReleasedAt != 0 && h.ReleasedAt <= at {
+			return false
+		}
+		releasedWhileWaiting := l.Approved == nil && rec.Ends(h)
+		return !releasedWhileWaiting && !hasRunOut(rec, h, at)
 	}
 	for i, row := range rows {
-		edition, overtaken := references.Previous(&rec.State, row)
-		if overtaken && l.Approved == nil && !row.KeptOut && holds(row) && editions.GivesWayToMilder(&rec.State, row) {
-			e = milder
+		if row.KeptOut {
+			continue
 		}
-		if overtaken && l.Approved == nil || row.KeptOut {
+		edition, overtaken := references.Previous(&rec.State, row)
+		if overtaken && l.Approved == nil {
+			if holds(row) && editions.GivesWayToMilder(&rec.State, row) {
+				e = milder
+			}
 			continue
 		}
 		repeats := slices.ContainsFunc(edition, func(h *rules.Held) bool { return restates(&row.Fact, h) })

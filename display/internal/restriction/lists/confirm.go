@@ -57,7 +57,9 @@ var errOtherEdition = problem.New(rest.CodeRowsDiffer, "another edition of the l
 func (h listApprovals) checkAlone(ctx context.Context, l *rules.List, read []rules.List) error {
 	now, err := h.editions(ctx, l.Opened.Source, l.Opened.Reference)
 	for place, other := range now {
-		if i := editions.Index(read, other.ID); err != nil || other.ID == l.ID || i >= 0 && !waits(&read[i]) {
+		i := editions.Index(read, other.ID)
+		decidedBefore := i >= 0 && !waits(&read[i])
+		if err != nil || other.ID == l.ID || decidedBefore {
 			continue
 		}
 		underWay := false

@@ -32,7 +32,11 @@ func (r *provenance) removals(s *rules.State, f *displaypb.Restricted, fits func
 	for i := range s.TakenOff {
 		h := &s.TakenOff[i]
 		missed := h.ReleasedAt == h.Fact.At && r.Lookup(h.List).Approved != nil // an approval overtook it, and nobody took it off
-		if from := r.Origin(h); !missed && from.Opened != nil && from.Withdrawn == nil && references.OneTable(&h.Fact, f) && fits(&from) {
+		from := r.Origin(h)
+		if missed || from.Opened == nil || from.Withdrawn != nil {
+			continue
+		}
+		if references.OneTable(&h.Fact, f) && fits(&from) {
 			rows = append(rows, h)
 		}
 	}
@@ -53,5 +57,9 @@ func (r *provenance) MendsRemoved(states []*rules.State, f *displaypb.Restricted
 // Brought reports whether a restriction came with the row's own upload, or with the one that it mends.
 func (r *provenance) Brought(h *rules.Held) bool {
 	from := r.Origin(h)
-	return from.Opened != nil && (from.ID == r.Mends.ID || from.ID == r.SentTo.ID && from.Opened.Upload != displaypb.ID{})
+	if from.Opened == nil {
+		return false
+	}
+	sameUpload := from.ID == r.SentTo.ID && from.Opened.Upload != displaypb.ID{}
+	return sameUpload || from.ID == r.Mends.ID
 }

@@ -212,7 +212,11 @@ func (b *batch) read(inputs map[int]*listrow.Input) error {
 // are on the list by now.
 func (b *batch) repeats(outcomes []web.Outcome, replayed bool) []web.Outcome {
 	for i := range outcomes {
-		if outcomes[i].Status == machine.Accepted && (b.known[i] == isHeld || b.known[i] == isOnList && !replayed) {
+		if outcomes[i].Status != machine.Accepted {
+			continue
+		}
+		sentBefore := b.known[i] == isOnList && !replayed
+		if sentBefore || b.known[i] == isHeld {
 			outcomes[i] = web.Outcome{Status: machine.Duplicate}
 		}
 	}
@@ -308,17 +312,12 @@ func (b *batch) parse(d *draft) *problem.Problem {
 	return nil
 }
 
-// place is the row of a draft, and how it stands to what is held about its person.
-func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known standing) {
-	in, f, now := d.in, d.fact, b.snap.At
-	own := references.LastEdition(&rec.State, f)
-	table := editions.TableOf(b.snap, rec, b.req.Visit.Enforced())
-	if table.Title = in.Title; b.matched && table.HasRowFor(f, d.list.ID) {
-		return office.Held(), isOnList
-	}
-	edition, _, _ := table.Last(f)
-	for _, h := range references.Rows(table.States) { // editions are ordered by the times of their rows
-		if h.List != d.list.ID && h.List != (displaypb.ID{}) && event.SameReference(&h.Fact, f) {
+// date sets the time of a draft's row. Editions are ordered by the times of their rows, so the row
+// comes after the person's earlier rows, unless it belongs to an earlier file that it fixes.
+func (b *batch) date(d *draft, rec *roster.Record, table *editions.Table, edition []*rules.Held) {
+	f := d.fact
+	for _, h := range references.Rows(table.States) {
+		if h.IsListRow() && h.List != d.list.ID && event.SameReference(&h.Fact, f) {
 			f.At = max(f.At, h.Fact.At+1)
 		}
 	}
@@ -328,10 +327,26 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	for _, h := range takenOff(&rec.State, d.list.ID) { // whatever this display's clock says
 		f.At = max(f.At, h.ReleasedAt)
 	}
-	if m := &d.file.Mends; m.Opened != nil && m.Withdrawn == nil && !Lapsed(b.req, m) && table.IsOlder(f, m, d.list.ID, d.handed) {
-		in.Adds = false
-		in.Backdate(f, min(m.Opened.At, now))
+	fixed := &d.file.Mends
+	fixesLiveList := fixed.Opened != nil && fixed.Withdrawn == nil && !Lapsed(b.req, fixed)
+	if fixesLiveList && table.IsOlder(f, fixed, d.list.ID, d.handed) {
+		d.in.Adds = false
+		d.in.Backdate(f, min(fixed.Opened.At, b.snap.At))
 	}
+}
+
+// place matches a draft with the person's earlier rows. It returns the row to commit, with any
+// warning for its sender, and whether the row is new.
+func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known standing) {
+	in, f, now := d.in, d.fact, b.snap.At
+	own := references.LastEdition(&rec.State, f)
+	table := editions.TableOf(b.snap, rec, b.req.Visit.Enforced())
+	if table.Title = in.Title; b.matched && table.HasRowFor(f, d.list.ID) {
+		return office.Held(), isOnList
+	}
+	edition, _, _ := table.Last(f)
+	b.date(d, rec, table, edition)
+
 	said, revisable := in.Said(f, d.least, b.snap.RuleSet, table.Strict), b.h.KnowsMarks(rec.Person)
 	if d.handed && slices.ContainsFunc(edition, d.file.Brought) {
 		said.Adds = true // all rows of one file apply, whenever their county approved the first
@@ -377,33 +392,43 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 	}
 	restates := slices.Contains(edition, continued) && references.Restates(f, continued) && !relocates(rec, in.Division, edition)
 	unread := continued != nil && in.InheritsUnread(f)
-	if h := b.repeatedOn(onList, rec, in, &said, f); h != nil {
+	needsWarning := over || unread || read.LeftOver
+	switch h := b.repeatedOn(onList, rec, in, &said, f); {
+	case h != nil:
 		sent := h.Fact
 		sent.Approver = ""
 		row, known = proposedRow(&sent, d.list.ID, in.Division), isOnList
 		row.Statement = rules.RowStatement(rec.Reader, h)
-	} else if restates && d.file.Brought(continued) {
+	case restates && d.file.Brought(continued):
 		known = isSettled
-	} else if d.file.MendsRemoved(table.States, f) || table.Strict && !b.matched && b.wasRemoved(d, rec, said, f) {
+	case d.file.MendsRemoved(table.States, f):
 		return office.Refused(rest.Explain(rest.CodeTakenOff)), isSettled
-	} else if restates && !over && !unread && !read.LeftOver && (said.Adds || !endsOthers(f, continued, live)) {
-		known = isHeld
+	case table.Strict && !b.matched && b.wasRemoved(d, rec, said, f):
+		return office.Refused(rest.Explain(rest.CodeTakenOff)), isSettled
+	case restates && !needsWarning:
+		if said.Adds || !endsOthers(f, continued, live) {
+			known = isHeld
+		}
 	}
 	if out = b.h.RowOf(row); known == isSettled {
 		out = b.h.RowIn(rules.ListShard, d.file.Origin(continued).Opened) // a duplicate, for which the sender gets a receipt
 	}
 	level, term, _ := b.snap.RuleSet.For(in.Reason)
-	switch mild := f.Level < displaypb.Level(level); {
+	mild := f.Level < displaypb.Level(level)
+	mildAndBelowRed := mild && f.Level < displaypb.Red
+	continuesAndIsOver := over && continued != nil
+	newBesideLive := continued == nil && len(live) > 0
+	switch { // a row gets one warning, the most important first
 	case known != saysNew:
 	case unread:
 		out.Doubt = rest.CodeCellUnread
-	case mild && f.Level < displaypb.Red && (d.handed || read.LeftOver):
+	case mildAndBelowRed && (d.handed || read.LeftOver):
 		out.Doubt = rest.CodeBelowRules
 	case d.handed && !read.LeftOver:
 		out.Doubt = rest.CodeHandedOver
-	case over && continued != nil && !slices.ContainsFunc(live, func(h *rules.Held) bool { return h.ID == continued.ID }):
+	case continuesAndIsOver && !slices.ContainsFunc(live, func(h *rules.Held) bool { return h.ID == continued.ID }):
 		out.Doubt = rest.CodeAlreadyEnded
-	case over && continued != nil && f.Cause != continued.Fact.Cause && !in.Adds: // it ends what runs
+	case continuesAndIsOver && f.Cause != continued.Fact.Cause && !in.Adds: // it ends what runs
 		out.Doubt = rest.CodeChanged
 	case over || f.From > now+rules.Skew.Milliseconds():
 		out.Doubt = rest.CodeOutsidePeriod
@@ -417,9 +442,9 @@ func (b *batch) place(d *draft, rec *roster.Record) (out office.Row, known stand
 		out.Doubt = rest.CodeBelowRules
 	case !twice && !in.Adds && editions.KeepsEnd(said.Stated(), &read, live, term):
 		out.Doubt = rest.CodeEndKept
-	case twice, continued == nil && len(live) > 0 && len(said.Others) > 0:
+	case twice, newBesideLive && len(said.Others) > 0:
 		out.Doubt = rest.CodeListedTwice
-	case len(live) > 0 && (in.Adds || continued == nil && table.Leaves(live)):
+	case len(live) > 0 && in.Adds, newBesideLive && table.Leaves(live):
 		out.Doubt = rest.CodeAdded
 	case len(live) > 0:
 		out.Doubt = rest.CodeChanged
@@ -469,7 +494,11 @@ func (b *batch) repeatedOn(onList []*rules.Held, rec *roster.Record, in *listrow
 		if was.Under(b.snap.RuleSet); !ok { // other rules are no news
 			was.Fact, now = h.Fact, f
 		}
-		if !h.Beside && (was.Adds || !in.Adds) && restrictions.Repeats(&in.Input, now, &was.Fact) && now.LastContact <= was.Fact.LastContact {
+		newlyAdds := in.Adds && !was.Adds
+		if h.Beside || newlyAdds {
+			continue
+		}
+		if restrictions.Repeats(&in.Input, now, &was.Fact) && now.LastContact <= was.Fact.LastContact {
 			return h
 		}
 	}

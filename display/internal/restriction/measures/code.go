@@ -90,9 +90,9 @@ func livesIn(o *outbreaks.Outbreak, homes []home) string {
 	return ""
 }
 
-// placeOf is the division by which one of some outbreaks covers a person who was swabbed somewhere, which may be
-// unknown; "": none does. Whoever may be anywhere is covered, and stays so if they name their first home only
-// after the moment from which something has coloured them.
+// placeOf returns the division through which any of the outbreaks covers a person, or "". swabbed is
+// the division of a swab, if known. A person who could be anywhere is covered, and stays covered if
+// they name their first home only after the time coloured, when their code first changed.
 func (e *Evaluator) placeOf(all []*outbreaks.Outbreak, homes []home, swabbed string, coloured int64) string {
 	for _, o := range all {
 		homeless := len(homes) == 0 || homes[len(homes)-1].since > max(o.FirstFrom, coloured)
@@ -101,7 +101,7 @@ func (e *Evaluator) placeOf(all []*outbreaks.Outbreak, homes []home, swabbed str
 			return lives
 		case core.NamesCounty(swabbed) && o.Covers(swabbed):
 			return swabbed
-		case o.Division == "" || homeless && (!core.NamesCounty(swabbed) || swabbed[:2] != o.Division[:2]):
+		case o.Division == "", homeless && !isCountyInProvinceOf(swabbed, o.Division):
 			return cmp.Or(o.Division, e.core.Division, kinds.Province)
 		}
 	}
@@ -124,6 +124,10 @@ func placeOfMeasure(own []*outbreaks.Outbreak, homes []home, f *displaypb.Measur
 // never is when somebody was coloured who is not.
 const never = math.MaxInt64
 
+func isCountyInProvinceOf(division, other string) bool {
+	return core.NamesCounty(division) && division[:2] == other[:2]
+}
+
 // covidSince is when the first of a person's restrictions in force, or of their findings within reach, came about.
 func (e *Evaluator) covidSince(documents residence.Documents, heard []colour.Restriction, tubes []pb.Tube, now int64) int64 {
 	since := int64(never)
@@ -140,7 +144,9 @@ func (e *Evaluator) covidSince(documents residence.Documents, heard []colour.Res
 		}
 	}
 	for i := range tubes {
-		if t := &tubes[i]; (t.Conflict || t.Outcome == pb.OutcomePositive || t.Outcome == pb.OutcomeInconclusive) && now-t.SampledAt < e.core.RuleSets.Active(now).Reach().Milliseconds() {
+		t := &tubes[i]
+		isFinding := t.Conflict || t.Outcome == pb.OutcomePositive || t.Outcome == pb.OutcomeInconclusive
+		if isFinding && now-t.SampledAt < e.core.RuleSets.Active(now).Reach().Milliseconds() {
 			since = min(since, max(t.SampledAt, t.ReportedAt))
 		}
 	}
@@ -170,7 +176,9 @@ func (e *Evaluator) weigh(c *code.Evaluation, r *outbreaks.Reading, draft *disea
 	tested, inForce := cmp.Or(c.Person, new(pb.Person)), r.InForce(now)
 	var homes []home
 	unasked := c.UnaskedAt()
-	if len(tested.Assays)+len(held.Imposed) > 0 || unasked > 0 || len(inForce) > 0 && !r.CovidEverywhere(now) {
+	mayHaveOtherDisease := len(tested.Assays)+len(held.Imposed) > 0 || unasked > 0
+	coverageIsLocal := len(inForce) > 0 && !r.CovidEverywhere(now)
+	if mayHaveOtherDisease || coverageIsLocal {
 		var read bool
 		if homes, read = homesOf(e.core, c.States()); !read {
 			c.AddBasis(core.Basis{})

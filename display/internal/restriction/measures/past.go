@@ -20,7 +20,11 @@ func (e *Evaluator) KeptHome(c *code.Evaluation, from, until int64, liftedAt fun
 		held.Add(state.Extra)
 	}
 	r := e.board.Recent(e.core.Now())
-	if r == nil || len(held.Imposed) == 0 && (c.Person == nil || len(c.Person.Assays) == 0) {
+	tested := c.Person != nil && len(c.Person.Assays) > 0
+	if !tested && len(held.Imposed) == 0 {
+		return false
+	}
+	if r == nil {
 		return false // without a reading, find has made the code unknown
 	}
 	held.Lifts = slices.DeleteFunc(held.Lifts, func(f *displaypb.MeasureLifted) bool { return liftedAt(f) > from })

@@ -64,7 +64,10 @@ func (s *Service) show(w http.ResponseWriter, r *http.Request) error {
 	for i := 0; i < len(found.entries) && out.Next == ""; i++ {
 		e := &found.entries[i]
 		switch o := e.Other; {
-		case bytes.Compare(e.person[:], after[:]) <= 0 || o.Cause == "" || cmp.Or(q.Get("disease"), o.Disease) != o.Disease || !colour.Within(o.Home, division) && !colour.Within(o.Office, division):
+		case bytes.Compare(e.person[:], after[:]) <= 0: // on an earlier page
+		case o.Cause == "": // not a measure
+		case cmp.Or(q.Get("disease"), o.Disease) != o.Disease: // of another disease
+		case !colour.Within(o.Home, division) && !colour.Within(o.Office, division): // in another division
 		case len(people) >= rest.PageRows && e.person != people[len(people)-1]:
 			out.Next = people[len(people)-1].String()
 		default:

@@ -39,7 +39,9 @@ var Kinds = []*kinds.Kind{
 func judgeAlone(c *kinds.Command, f *displaypb.ReadAlone) (machine.Status, string) {
 	r, ok := stored.DecodeRestricted(f.Restriction)
 	switch rec := stored.RecordOf(c, f.Person); {
-	case !ok || r.Person != f.Person || f.InPlaceOf == displaypb.ID{} && !event.ByRule(r):
+	case !ok || r.Person != f.Person:
+		return machine.Rejected, rules.CodeMalformed
+	case f.InPlaceOf == displaypb.ID{} && !event.ByRule(r):
 		return machine.Rejected, rules.CodeMalformed
 	case rec.Has(stored.TagAlone, f.Event[:]):
 		return machine.Duplicate, ""

@@ -31,7 +31,8 @@ func checkRule(snap *office.Snapshot, f *displaypb.Restricted) *problem.Problem 
 		return problem.New(rules.CodeTwoPeople, "the rule "+named.Ref()+" says nothing of this reason: that needs a second person", twoPeople)
 	}
 	off := f.Until - f.From - lasts.Milliseconds()
-	if displaypb.Level(level) != f.Level || off < -core.RuleSlack || off > core.RuleSlack || f.Negatives > 0 {
+	otherTerm := off < -core.RuleSlack || off > core.RuleSlack
+	if displaypb.Level(level) != f.Level || otherTerm || f.Negatives > 0 {
 		return problem.New(rules.CodeTwoPeople, fmt.Sprintf("the rule %s says %s for %d hours: anything else needs a second person", named.Ref(), level, int(lasts.Hours())),
 			"leave level and until out, or "+twoPeople)
 	}
@@ -115,8 +116,12 @@ func checkDate(snap *office.Snapshot, f *displaypb.Restricted) *problem.Problem 
 // isOvertaken reports whether a row is dated before one of its reference that takes its place.
 func isOvertaken(snap *office.Snapshot, f *displaypb.Restricted) bool {
 	return f.Reference != "" && slices.ContainsFunc(snap.StateOf(identity.Person(f.Person)).Held, func(h rules.Held) bool {
-		return event.EditionAt(&h.Fact) > f.At && h.Fact.From <= snap.At && h.Matched == displaypb.ID{} && !h.Corrected &&
-			event.SameReference(&h.Fact, f) && event.Supersedes(&h.Fact, f)
+		if h.IsMatch() || h.Corrected {
+			return false
+		}
+		laterEdition := event.EditionAt(&h.Fact) > f.At && event.SameReference(&h.Fact, f)
+		begun := h.Fact.From <= snap.At
+		return laterEdition && begun && event.Supersedes(&h.Fact, f)
 	})
 }
 
@@ -146,9 +151,13 @@ func findRepeat(snap *office.Snapshot, in *Input, f *displaypb.Restricted) (same
 	if !event.ByRule(f) { // two people may return to an earlier edition
 		return nil, nil
 	}
-	// One hand may not: what was said before is no news because it has been replaced since.
+	// A rule service may not: its old report is still a repeat after it has been replaced.
 	for i := range s.Held {
-		if h := &s.Held[i]; !h.Corrected && event.SameReference(&h.Fact, f) && snap.At < h.Fact.Until && repeats(f, h) {
+		h := &s.Held[i]
+		if h.Corrected || h.Fact.Until <= snap.At {
+			continue
+		}
+		if event.SameReference(&h.Fact, f) && repeats(f, h) {
 			return h, nil
 		}
 	}

@@ -12,7 +12,6 @@ import (
 	"qianma/display/internal/store/decisions"
 	"qianma/display/internal/store/event"
 	"qianma/display/internal/store/kinds"
-	"qianma/display/internal/store/references"
 	"qianma/display/rules"
 )
 
@@ -49,7 +48,7 @@ func successors(s *rules.State, f *displaypb.Released, named *rules.Held, now in
 		return nil
 	}
 	for _, h := range s.Held {
-		if h.Fact.At > named.Fact.At && event.SameReference(&h.Fact, &named.Fact) && !event.Same(&h.Fact, references.ListOf(&h) != displaypb.ID{}, &named.Fact) {
+		if h.Fact.At > named.Fact.At && event.SameReference(&h.Fact, &named.Fact) && !event.Same(&h.Fact, !h.IsSingle(), &named.Fact) {
 			out = append(out, h.ID)
 		}
 	}
@@ -171,7 +170,7 @@ func endsUnseen(snap *office.Snapshot, s *rules.State, f *displaypb.Released) bo
 		if ended || !closesWithoutHorizon(f, &h.Fact) || !s.Beyond(&h, seen) {
 			return false
 		}
-		return h.List == displaypb.ID{} || !snap.Office.Lists.Undone(h.List)
+		return !h.IsListRow() || !snap.Office.Lists.Undone(h.List)
 	})
 }
 

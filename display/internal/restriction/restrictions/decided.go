@@ -15,11 +15,12 @@ import (
 // An event that people have imposed is theirs: a rule service adds nothing to it. So their editions,
 // releases and appeals need not look for rows that they did not see.
 
-// decidedRows are those that people have imposed about the event of a rule's row. A release outlasts its row's list.
+// decidedRows returns the rows that officers imposed for the event that a rule service reports in f.
 func decidedRows(now int64, f *displaypb.Restricted, undated bool, states ...*rules.State) (rows []rules.Held) {
 	for _, s := range states {
 		for i, h := range slices.Concat(s.Held, s.Waiting) {
-			if (i < len(s.Held) || h.ReleasedAt != 0) && event.ReportsImposed(f, &h.Fact) && fallsUnder(f, undated, &h, now) {
+			counts := i < len(s.Held) || h.ReleasedAt != 0 // a release outlasts the withdrawal of its row's list
+			if counts && event.ReportsImposed(f, &h.Fact) && fallsUnder(f, undated, &h, now) {
 				rows = append(rows, h)
 			}
 		}
@@ -46,12 +47,20 @@ func closedTo(f *displaypb.Restricted, h *rules.Held) bool {
 	return h.ReleasedAt != 0 && (f.Reference == "" || h.Fact.Reference != "")
 }
 
-// givesAll reports whether people's row has the document, level, scope and term of a rule's row. Where that
-// states no beginning, the term counts from theirs or their day of contact.
-func givesAll(was *displaypb.Restricted, in *Input, f *displaypb.Restricted) bool {
-	lasts := f.Until <= was.Until || in.From.IsZero() && lastsAsLong(was, f)
-	reaches := sameScope(f, was) || f.Scope != "national" && access.Above(was.Scope, f.Scope)
-	return lasts && reaches && f.Person == was.Person && f.Level <= was.Level
+// givesAll reports whether the officers' row covers the document, level, scope and term of a rule
+// service's row f. If f states no start, its term counts from the officers' start or contact day.
+func givesAll(decided *displaypb.Restricted, in *Input, f *displaypb.Restricted) bool {
+	if f.Person != decided.Person || f.Level > decided.Level {
+		return false
+	}
+	widerScope := f.Scope != "national" && access.Above(decided.Scope, f.Scope)
+	if !widerScope && !sameScope(f, decided) {
+		return false
+	}
+	if f.Until <= decided.Until {
+		return true
+	}
+	return in.From.IsZero() && lastsAsLong(decided, f)
 }
 
 // answerDecided answers a rule's row about an event that people have imposed. Nothing new is stored.

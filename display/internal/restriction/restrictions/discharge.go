@@ -58,8 +58,10 @@ func (h *Handler) discharge(req *office.Request, in *dischargeInput) error {
 	if err != nil {
 		return err
 	}
-	if v := req.Visit; req.SwabsUnknown && v.Enforced() && !v.Covers(kinds.Province) && (!known || !v.Covers(req.Offices[0])) {
-		return office.ErrPlaceUnknown // it may be this county's after all
+	if v := req.Visit; req.SwabsUnknown && v.Enforced() && !v.Covers(kinds.Province) {
+		if inCallersCounty := known && v.Covers(req.Offices[0]); !inCallersCounty {
+			return office.ErrPlaceUnknown // the unread swab may be this county's after all
+		}
 	}
 	if !known {
 		if bad := req.Visit.Over(kinds.Province); bad != nil {
@@ -122,7 +124,8 @@ func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 		person, appealed := identity.Person(f.Person), f.Acceptance != displaypb.ID{}
 		found, err := snap.FindingsIn(person, f.Tube, f.SampledAt, func(t *pb.Tube) bool {
 			positive := t.Outcome == pb.OutcomePositive && (f.Doubt == 0 || f.Doubt == stored.DoubtPool)
-			return (positive || core.RestsOn(t, f.Findings)) && !(stored.OfPool(f.Doubt) && core.IsOwn(t))
+			noLongerPooled := stored.OfPool(f.Doubt) && core.IsOwn(t)
+			return !noLongerPooled && (positive || core.RestsOn(t, f.Findings))
 		})
 		if len(found) == 0 && appealed {
 			found, err = snap.FindingsIn(person, f.Tube, 0, func(t *pb.Tube) bool { return core.Reaches(t, f.Doubt, f.Findings) })

@@ -58,11 +58,16 @@ func keepEnd(snap *office.Snapshot, in *Input, f *displaypb.Restricted, h *rules
 	}
 }
 
-// continued is the latest event that has begun and not expired with a restriction's reference, evidence and reason, or a graver exposure; nil: none has.
+// continued returns the latest running event that f continues, or nil. The event has f's reference
+// and evidence, and f's cause or an exposure of higher risk.
 func continued(snap *office.Snapshot, states []*rules.State, f *displaypb.Restricted) (latest *rules.Held) {
 	for _, s := range states {
 		for _, h := range s.Speakers(f.Source, f.Reference, snap.At) {
-			if was := &h.Fact; displaypb.SameText(was.Evidence, f.Evidence) && event.SameOrLowerCause(f, was) && was.From <= f.At && (latest == nil || was.From > latest.Fact.From) {
+			sameEvent := displaypb.SameText(h.Fact.Evidence, f.Evidence) && event.SameOrLowerCause(f, &h.Fact)
+			if !sameEvent || h.Fact.From > f.At {
+				continue
+			}
+			if latest == nil || h.Fact.From > latest.Fact.From {
 				latest = h
 			}
 		}
@@ -99,8 +104,11 @@ func (h *Handler) recursFrom(snap *office.Snapshot, states []*rules.State, f *di
 // comesAfterDecisions reports whether people have imposed what a rule's row says, and all of that has ended or was withdrawn.
 func (h *Handler) comesAfterDecisions(snap *office.Snapshot, f *displaypb.Restricted) (imposed bool) {
 	alike := func(was *displaypb.Restricted) bool {
-		return !event.ByRule(was) && displaypb.SameText(was.Evidence, f.Evidence) && (event.SameOrLowerCause(f, was) || event.SameOrLowerCause(was, f)) &&
-			event.Under(was, f.Source, cmp.Or(f.Reference, was.Reference))
+		if event.ByRule(was) || !displaypb.SameText(was.Evidence, f.Evidence) {
+			return false
+		}
+		relatedCause := event.SameOrLowerCause(f, was) || event.SameOrLowerCause(was, f)
+		return relatedCause && event.Under(was, f.Source, cmp.Or(f.Reference, was.Reference))
 	}
 	for _, s := range snap.Tx.Person(identity.Person(f.Person)) {
 		for _, was := range s.Held {

@@ -63,8 +63,15 @@ func (m *match) check() error {
 // reference of the match.
 func (m *match) fits(documents []*rules.State, h *rules.Held, now int64) bool {
 	standsOn := func(s *rules.State) bool { return roster.StandsOn(s, h, m.filter.List) }
-	return core.InForce(h, max(now, h.Fact.From)) && (m.List == "" || slices.ContainsFunc(documents, standsOn)) &&
-		(m.Source == "" || territory.Office(h.Fact.Source) == territory.Office(m.Source)) && (m.Reference == "" || h.Fact.Reference == m.Reference)
+	switch {
+	case !core.InForce(h, max(now, h.Fact.From)):
+		return false
+	case m.List != "" && !slices.ContainsFunc(documents, standsOn):
+		return false
+	case m.Source != "" && territory.Office(h.Fact.Source) != territory.Office(m.Source):
+		return false
+	}
+	return m.Reference == "" || h.Fact.Reference == m.Reference
 }
 
 // RestrictedAnswer is somebody who is restricted, with what is gravest.

@@ -52,8 +52,8 @@ func ReleaseEvents(snap *office.Snapshot, in *Release, p identity.Person, named 
 	return rows
 }
 
-// releasesOf sorts ids by the document that holds them, and adds what ends with them under the others. Those
-// that are not held go with the named document.
+// releasesOf returns one release for each linked document. Each has the ids that its document holds, and
+// the rows that end together with an id under another document. Unknown ids go to the document p.
 func releasesOf(snap *office.Snapshot, like displaypb.Released, p identity.Person, ids []displaypb.ID) (rows []office.Row) {
 	documents := snap.Documents(p)
 	named, states := []rules.Held(nil), []*rules.State{{}}
@@ -72,15 +72,20 @@ func releasesOf(snap *office.Snapshot, like displaypb.Released, p identity.Perso
 		f, left := like, []displaypb.ID(nil)
 		f.Person = displaypb.Person(documents[i])
 		for _, id := range ids {
-			if at := slices.IndexFunc(named, func(h rules.Held) bool { return h.Is(id) }); at < 0 && i == 0 || at >= 0 && named[at].Fact.Person == f.Person {
+			belongsHere := i == 0
+			if at := slices.IndexFunc(named, func(h rules.Held) bool { return h.Is(id) }); at >= 0 {
+				belongsHere = named[at].Fact.Person == f.Person
+			}
+			if belongsHere {
 				f.Restrictions = append(f.Restrictions, id)
 			}
 		}
 		asked := slices.Clone(f.Restrictions)
 		for _, h := range s.Held {
-			switch some := func(fits func(rules.Held) bool) bool { return slices.ContainsFunc(named, fits) }; {
+			endsWith := func(n rules.Held) bool { return n.Fact.Person != f.Person && references.EndsWith(&h, &n) }
+			switch {
 			case h.ReleasedAt != 0 || slices.ContainsFunc(ids, h.Is):
-			case len(f.Restrictions) < rules.MaxNamed/2 && some(func(n rules.Held) bool { return n.Fact.Person != f.Person && references.EndsWith(&h, &n) }):
+			case len(f.Restrictions) < rules.MaxNamed/2 && slices.ContainsFunc(named, endsWith):
 				f.Restrictions = append(f.Restrictions, h.ID)
 			case len(asked) == 0 && h.ReplacedAt == 0: // another event, which nobody has named
 				left = append(left, h.ID)
@@ -89,7 +94,10 @@ func releasesOf(snap *office.Snapshot, like displaypb.Released, p identity.Perso
 		if len(f.Restrictions) > 0 {
 			rows = append(rows, releaseOf(snap, p, &f, func(s *rules.State, h *rules.Held) int64 {
 				elsewhere := slices.ContainsFunc(partial, func(n rules.Held) bool { return event.SameReference(&n.Fact, &h.Fact) })
-				if elsewhere || leavesOther(s, &f, h, snap.At) || f.Approver == kinds.Awaited && leavesCase(states, ids, h, snap.At) {
+				if elsewhere || leavesOther(s, &f, h, snap.At) {
+					return decisions.NamedOnly
+				}
+				if f.Approver == kinds.Awaited && leavesCase(states, ids, h, snap.At) {
 					return decisions.NamedOnly
 				}
 				return horizonOf(snap, s, &h.Fact, slices.Concat(left, successors(s, &f, h, snap.At)))

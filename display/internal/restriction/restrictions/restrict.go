@@ -41,28 +41,14 @@ func (h *Handler) restrictRow(req *office.Request, in *Input) office.Row {
 	if bad != nil {
 		return office.Refused(bad)
 	}
-	if req.Visit.Enforced() && event.ByRule(f) && f.Reference == "" && in.From.IsZero() && f.At <= req.At+core.RuleSlack {
-		f.At, in.At = f.From, web.Time{} // by that a correction knows the repeats that stated no beginning
-	}
-	markStated(req, in, f)
-	if o := req.Options; o.HasKey && req.Visit.Enforced() && f.Reference == "" && in.At.IsZero() && MarksKnown(req.Snapshot, f.Person) {
-		said := *f // without the times that this carrier has chosen
-		said.At, said.From, said.Until = 0, rest.TimeOr(in.From, 0), rest.TimeOr(in.Until, 0)
-		f.Request = displaypb.IDOf(displaypb.Append(slices.Concat(o.Key[:], o.Body[:]), &said))
-	}
-	if req.Visit.Enforced() && (f.Reference != "" && in.At.IsZero() || event.ByRule(f)) && MarksKnown(req.Snapshot, f.Person) {
-		f.Follows = references.Newest(req.StateOf(person), f)
-		f.FollowsJoined, f.FollowsUnder = references.NewestJoined(req.Tx.Person(person), f)
-	}
 	var alone *displaypb.Restricted
-	if req.Visit.Enforced() && f.Reference != "" && !event.ByRule(f) && MarksKnown(req.Snapshot, f.Person) {
-		if len(req.StateOf(person).Joins) > 0 {
-			alone = new(*f)
-			h.place(req.Snapshot, []*rules.State{req.StateAlone(person)}, new(*in), alone)
-		}
-		h.place(req.Snapshot, req.Tx.Person(person), in, f)
-	}
 	if req.Visit.Enforced() {
+		markUndated(req, in, f)
+		markStated(req, in, f)
+		if MarksKnown(req.Snapshot, f.Person) {
+			markRequest(req.Options, in, f)
+			alone = h.markPredecessors(req, in, f, person)
+		}
 		bad = checkDate(req.Snapshot, f)
 	}
 	if bad = cmp.Or(bad, checkRule(req.Snapshot, f)); bad != nil {
@@ -82,11 +68,53 @@ func (h *Handler) restrictRow(req *office.Request, in *Input) office.Row {
 	return row
 }
 
-// markStated keeps the date of a rule's row off a beginning that it states: where they are equal, it has stated none.
+// markUndated sets At to From in a rule service's row that states neither a start nor a reference.
+// A correction recognises such repeats by the equal times.
+func markUndated(req *office.Request, in *Input, f *displaypb.Restricted) {
+	bare := f.Reference == "" && in.From.IsZero()
+	if bare && event.ByRule(f) && f.At <= req.At+core.RuleSlack {
+		f.At, in.At = f.From, web.Time{}
+	}
+}
+
+// markStated keeps At different from From in a rule service's row that states its start, because
+// equal times mean that no start was stated.
 func markStated(req *office.Request, in *Input, f *displaypb.Restricted) {
-	if req.Visit.Enforced() && event.ByRule(f) && !in.From.IsZero() && f.At == f.From {
+	if !req.Visit.Enforced() || !event.ByRule(f) {
+		return
+	}
+	if !in.From.IsZero() && f.At == f.From {
 		f.At++
 	}
+}
+
+// markRequest sets f.Request, which identifies a retry at the other carrier of a row without a reference or time.
+func markRequest(o web.Options, in *Input, f *displaypb.Restricted) {
+	if !o.HasKey || f.Reference != "" || !in.At.IsZero() {
+		return
+	}
+	said := *f // without the times that this carrier has chosen
+	said.At, said.From, said.Until = 0, rest.TimeOr(in.From, 0), rest.TimeOr(in.Until, 0)
+	f.Request = displaypb.IDOf(displaypb.Append(slices.Concat(o.Key[:], o.Body[:]), &said))
+}
+
+// markPredecessors records in f which rows its sender could see, and which event it continues. For an
+// officer's edition about linked documents, it also returns f as it would be without the links.
+func (h *Handler) markPredecessors(req *office.Request, in *Input, f *displaypb.Restricted, person identity.Person) (alone *displaypb.Restricted) {
+	newestEdition := f.Reference != "" && in.At.IsZero()
+	if newestEdition || event.ByRule(f) {
+		f.Follows = references.Newest(req.StateOf(person), f)
+		f.FollowsJoined, f.FollowsUnder = references.NewestJoined(req.Tx.Person(person), f)
+	}
+	if f.Reference == "" || event.ByRule(f) {
+		return nil
+	}
+	if len(req.StateOf(person).Joins) > 0 {
+		alone = new(*f)
+		h.place(req.Snapshot, []*rules.State{req.StateAlone(person)}, new(*in), alone)
+	}
+	h.place(req.Snapshot, req.Tx.Person(person), in, f)
+	return alone
 }
 
 // MarksKnown is office.Office.KnowsMarks.

@@ -17,15 +17,16 @@ func (s *RuleSets) RepeatsTakingBack(rs *colour.RuleSet) bool {
 	})
 }
 
-// Revives names a rule set that was taken back after another was proposed, or behind a cut, and of which that one would bring back
-// a change; "": there is none.
+// Revives returns the name of a retracted rule set whose changes rs would bring back, or "". It
+// considers the retractions that rs's author could not see: later ones, and those behind a partition.
 func (s *RuleSets) Revives(rs *colour.RuleSet, made int64) string {
 	read := s.last.Load()
 	if colour.Active(append(slices.Clone(read.sets), rs), rs.Begins()) != rs {
 		return "" // it never begins
 	}
 	for _, back := range read.sets {
-		if (read.came[back] > made || rs.Missed != nil && rs.Missed(back)) && rulemerge.Carries(read.sets, rs, back) {
+		unseen := read.came[back] > made || (rs.Missed != nil && rs.Missed(back))
+		if unseen && rulemerge.Carries(read.sets, rs, back) {
 			return back.TakesBack
 		}
 	}
@@ -37,9 +38,9 @@ func (s *RuleSets) Defies(rs, back *colour.RuleSet) bool {
 	return rulemerge.Carries(s.last.Load().sets, rs, back) && s.Named(back.Name, back.Version) == nil
 }
 
-// Misled reports whether a proposed restriction has a level or a term by which the rules that it was sent under differ from
-// those before them and from today's, and they were taken back since. states are of its person's documents: a value
-// that the row's event has there already is no news.
+// Misled reports whether a proposed restriction has its level or term from a rule set that was retracted
+// after the row was sent. The value must differ from both the previous rules and today's, and must be
+// new to the row's event in states, the person's documents.
 func (s *RuleSets) Misled(f *displaypb.Restricted, states []*rules.State, sent, now int64) bool {
 	read := s.recent(now)
 	known := slices.DeleteFunc(slices.Clone(read.sets), func(rs *colour.RuleSet) bool { return read.came[rs] > sent })
@@ -49,7 +50,9 @@ func (s *RuleSets) Misled(f *displaypb.Restricted, states []*rules.State, sent, 
 	hasTerm := f.Until == f.From+lasts.Milliseconds() || f.Until == f.LastContact+lasts.Milliseconds()
 	differs := func(rs *colour.RuleSet) bool {
 		otherLevel, otherLasts, _ := rs.For(f.Cause.String())
-		hasLevel, hasTerm = hasLevel && (otherLevel > own || own == level && otherLevel != level), hasTerm && otherLasts != lasts
+		levelDiffers := otherLevel > own || (own == level && otherLevel != level)
+		hasLevel = hasLevel && levelDiffers
+		hasTerm = hasTerm && otherLasts != lasts
 		return hasLevel || hasTerm
 	}
 	if !differs(today) {

@@ -46,8 +46,9 @@ func TestOf(t *pb.Tube) colour.Test {
 		out.Entered, out.Lapses = strings.HasPrefix(t.Tube, enteredMark), t.Outlives
 		out.Province, _, _ = strings.Cut(t.Tube[1:], "-")
 	}
+	testedBeforeSwab := t.Outcome != pb.OutcomePending && t.TestedAt != 0 && t.TestedAt < t.SampledAt-skew
 	switch {
-	case t.Conflict || t.Outcome != pb.OutcomePending && t.TestedAt != 0 && t.TestedAt < t.SampledAt-skew:
+	case t.Conflict || testedBeforeSwab:
 		out.Outcome = colour.OutcomeConflict
 	case t.Outcome <= pb.OutcomeInvalid:
 		out.Outcome = colour.Outcome(t.Outcome)
@@ -102,7 +103,8 @@ func IsOwn(t *pb.Tube) bool { return t.Pool == 1 }
 // outcome does not matter, since a result that is overruled may count again. But a later one may have the same time.
 func Reaches(t *pb.Tube, doubt uint32, findings string) bool {
 	named := findings != "" && !strings.Contains(findings, ".")
-	return (named || RestsOn(t, findings)) && !(stored.OfPool(doubt) && IsOwn(t))
+	noLongerPooled := stored.OfPool(doubt) && IsOwn(t)
+	return !noLongerPooled && (named || RestsOn(t, findings))
 }
 
 // Lifted are those of a test's Findings that a discharge names, and whether that is all.
@@ -119,11 +121,16 @@ func Lifted(t *pb.Tube, held func(tube string, at int64, doubt uint32) bool) (na
 // since the time of that may be corrected, of its result; or all that was found in it is Lifted.
 func Discharged(t *pb.Tube, held func(tube string, at int64, doubt uint32) bool) bool {
 	doubt, found := Finding(TestOf(t).Outcome)
-	of := func(doubt uint32) bool {
+	dischargedAs := func(doubt uint32) bool {
 		return held(t.Tube, t.SampledAt, doubt) || held(t.Tube, TestedAt(t), doubt|stored.ByResult)
 	}
-	if !found || of(0) || of(doubt) || !IsOwn(t) && of(stored.DoubtPool) {
-		return found
+	switch {
+	case !found:
+		return false
+	case dischargedAs(0), dischargedAs(doubt):
+		return true
+	case !IsOwn(t) && dischargedAs(stored.DoubtPool):
+		return true
 	}
 	_, all := Lifted(t, held)
 	return all

@@ -166,7 +166,8 @@ func CausesAt(f *displaypb.Restricted, came int64) uint32 {
 
 // Milder reports whether a restriction falls short of another in level, end or scope.
 func Milder(f, other *displaypb.Restricted) bool {
-	endsSooner := f.Until < other.Until || f.Negatives > 0 && (other.Negatives == 0 || f.Negatives < other.Negatives)
+	needsFewerTests := f.Negatives > 0 && (other.Negatives == 0 || f.Negatives < other.Negatives)
+	endsSooner := f.Until < other.Until || needsFewerTests
 	return f.Level < other.Level || endsSooner || !access.Above(f.Scope, other.Scope)
 }
 

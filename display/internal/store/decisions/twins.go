@@ -32,9 +32,12 @@ func TwinRestrictions(a, b *displaypb.Restricted) bool {
 	return twoApprovers(a.Approver, b.Approver) && same.Same(a)
 }
 
-// TwinRuleSets reports the same of two rule sets.
+// TwinRuleSets reports whether two rule sets are one proposal that was approved twice.
 func TwinRuleSets(a, b *displaypb.RuleSetPublished) bool {
-	return (twoApprovers(a.Approver, b.Approver) || a.ApprovedAt != b.ApprovedAt) && a.At == b.At && a.Operator == b.Operator && bytes.Equal(a.Document, b.Document)
+	if approvedTwice := twoApprovers(a.Approver, b.Approver) || a.ApprovedAt != b.ApprovedAt; !approvedTwice {
+		return false
+	}
+	return a.At == b.At && a.Operator == b.Operator && bytes.Equal(a.Document, b.Document)
 }
 
 // Earlier is the first of two withdrawals of a list. Either may be nil.

@@ -33,12 +33,19 @@ func (e Erased) HidesAll(facts []displaypb.Body) bool {
 	return len(facts) > 0 && !slices.ContainsFunc(facts, func(f displaypb.Body) bool { return !e.covers(kinds.LifetimeOf(f)) })
 }
 
-// Shown are the rows of a proposal without those whose facts, in the same order, are erased. While it
-// waits, that leaves the measures which the erasure did not see.
+// Shown returns a proposal's rows without those whose facts are erased; facts[i] belongs to rows[i].
+// While the proposal waits, a measure that the erasure did not see stays visible.
 func Shown[R any](e Erased, rows []R, facts []displaypb.Body, waits bool) []R {
+	hidden := func(f displaypb.Body) bool {
+		life := kinds.LifetimeOf(f)
+		if !e.covers(life.InForceUntil(0)) {
+			return false
+		}
+		return !waits || e.covers(life)
+	}
 	shown := []R{}
 	for i, row := range rows {
-		if i >= len(facts) || !e.covers(kinds.LifetimeOf(facts[i]).InForceUntil(0)) || waits && !e.covers(kinds.LifetimeOf(facts[i])) {
+		if i >= len(facts) || !hidden(facts[i]) {
 			shown = append(shown, row)
 		}
 	}
@@ -148,7 +155,11 @@ func (h hiding) customRow(key, value []byte) (_ []byte, shown bool) {
 func (h hiding) isErasedOrder(value []byte) bool {
 	body, _ := displaypb.Decode(value) // a mark is none
 	f, ok := body.(*displaypb.PreservationOrdered)
-	return ok && h.erased.covers(kinds.LifetimeOf(f)) && (h.erased.at(f.Person, f.Ends) || holds(h.held, stored.LiftKey(stored.TermID(*f))))
+	if !ok || !h.erased.covers(kinds.LifetimeOf(f)) {
+		return false
+	}
+	endedBeforeErasure := h.erased.at(f.Person, f.Ends)
+	return endedBeforeErasure || holds(h.held, stored.LiftKey(stored.TermID(*f)))
 }
 
 // indexed also hides what was done about a lead to an erased person, which lies under their telephone.

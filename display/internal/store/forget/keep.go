@@ -39,7 +39,7 @@ func (m *Machine) Keep(r machine.Reader, t *retention.Terms, fact []byte) []byte
 		return c.keepProposal(made)
 	case erased && !c.heldByMeasure(false) && !Erased(c.erasureOf).spares(r, f):
 		return c.remainder()
-	case c.At != 0 && c.passed(c.Until) && !c.heldByMeasure(true) && !c.needed():
+	case c.hasExpired():
 		return nil
 	case t.ErasedSum == 0:
 		return fact
@@ -105,7 +105,15 @@ func isErasedTask(t *rules.Task, erased func(kinds.Lifetime) bool) bool {
 	})
 }
 
-// remainder is what others still need of an erased fact.
+// hasExpired reports whether the fact's retention period is over, and no other fact depends on it.
+func (c *candidate) hasExpired() bool {
+	if c.At == 0 || !c.passed(c.Until) {
+		return false
+	}
+	return !c.heldByMeasure(true) && !c.needed()
+}
+
+// remainder returns the part of an erased fact that other facts still need, or nil.
 func (c *candidate) remainder() []byte {
 	if c.passed(c.Until) && c.task == nil {
 		return nil
@@ -142,7 +150,10 @@ func (c *candidate) remainder() []byte {
 		}
 	case *displaypb.FollowedUp:
 		other := func(x displaypb.FollowedUp) bool { return x.Match != erasedMatch && x.Match != f.Match }
-		if f.Act == displaypb.Matched && (!c.passed(c.Until) || c.task.Lead != nil || slices.ContainsFunc(c.task.Acts, other)) {
+		if f.Act != displaypb.Matched {
+			return nil
+		}
+		if !c.passed(c.Until) || c.task.Lead != nil || slices.ContainsFunc(c.task.Acts, other) {
 			return nameless(f)
 		}
 	}

@@ -84,10 +84,13 @@ func Refuses(r machine.Reader, head *retention.Head, class retention.Class, f di
 	if l.Term != 0 { // a measure goes by its end, whenever it is sent
 		l.At, l.Until = min(l.At, l.Term), l.Term-kinds.ApprovalTime
 	}
-	switch {
-	case head.Erasures > 0 && (erasedIn(r).covers(l) && !erasedIn(r).spares(r, f) || RepeatsErasedMeasure(r, f)):
-		return retention.CodeErased
-	case !l.Dependent && head.Horizons.Passed(class, l.Until):
+	if head.Erasures > 0 {
+		erased := erasedIn(r).covers(l) && !erasedIn(r).spares(r, f)
+		if erased || RepeatsErasedMeasure(r, f) {
+			return retention.CodeErased
+		}
+	}
+	if !l.Dependent && head.Horizons.Passed(class, l.Until) {
 		return retention.CodeExpired
 	}
 	return ""

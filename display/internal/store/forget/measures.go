@@ -98,7 +98,11 @@ func RepeatsErased(r machine.Reader, e retention.Erasure, f *displaypb.Restricte
 	r, digest, until := unhidden(r), eventOf(f, stated), int64(0)
 	for entry := range stored.RecordOf(r, f.Person).All() {
 		old, ok := stored.MeasureIn(entry).(*displaypb.Restricted)
-		leavesDigest := ok && (entry.Tag == stored.TagProposed || entry.Tag == stored.TagRestricted && event.ByRule(old) && stated == 0)
+		if !ok {
+			continue
+		}
+		undatedReport := entry.Tag == stored.TagRestricted && event.ByRule(old) && stated == 0
+		leavesDigest := entry.Tag == stored.TagProposed || undatedReport
 		if leavesDigest && e.Covers(old.At, old.Until) && slices.Contains(eventsOf(old), digest) {
 			until = max(until, old.Until)
 		}
@@ -111,7 +115,7 @@ func RepeatsErased(r machine.Reader, e retention.Erasure, f *displaypb.Restricte
 }
 
 // RepeatsErasedMeasure reports whether a fact imposes what an erased measure of another disease did. r is the person's shard.
-func RepeatsErasedMeasure(r machine.Reader, body displaypb.Body) (repeats bool) {
+func RepeatsErasedMeasure(r machine.Reader, body displaypb.Body) bool {
 	f, ok := body.(*displaypb.MeasureImposed)
 	if !ok {
 		return false
@@ -120,10 +124,12 @@ func RepeatsErasedMeasure(r machine.Reader, body displaypb.Body) (repeats bool) 
 	for e := range stored.RecordOf(r, f.Person).All() {
 		if e.Tag == stored.TagImposed {
 			old, ok := stored.DatedFact[*displaypb.MeasureImposed](e.Value)
-			repeats = repeats || ok && disease.IDOf(old) == digest && erasedIn(r).covers(kinds.LifetimeOf(old))
+			if ok && disease.IDOf(old) == digest && erasedIn(r).covers(kinds.LifetimeOf(old)) {
+				return true
+			}
 		}
 	}
-	return repeats || wasSwept(r, digest)
+	return wasSwept(r, digest)
 }
 
 // WasErased reports whether a fact under a prefix is erased, or a sweep has left an event in its place.

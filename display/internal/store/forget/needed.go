@@ -13,9 +13,9 @@ import (
 	"qianma/display/internal/store/stored"
 )
 
-// heldByMeasure reports whether a measure of the person keeps the candidate. One that stays keeps
-// all that came after it, which may end or replace it. With older, it also keeps what it may be
-// read by: everything while it is within its term, and then the releases of its reference.
+// heldByMeasure reports whether a measure on the person keeps the candidate from deletion. A measure that
+// stays keeps every later fact, since a later fact may end or replace it. With older, the measure also
+// keeps earlier facts: all of them during its term, and afterwards the releases of its reference.
 func (c *candidate) heldByMeasure(older bool) bool {
 	if c.kind.Retention != retention.Measures || c.kind.About != kinds.Person {
 		return false
@@ -26,7 +26,15 @@ func (c *candidate) heldByMeasure(older bool) bool {
 	}
 	for e := range c.record().All() {
 		f := stored.MeasureIn(e)
-		if l := kinds.LifetimeOf(f); f != nil && holds(l) && (l.At <= c.At || older && (l.Until >= c.t.At-retention.Margin || c.closes(f))) {
+		measure := kinds.LifetimeOf(f)
+		if f == nil || !holds(measure) {
+			continue
+		}
+		if measure.At <= c.At {
+			return true
+		}
+		withinTerm := measure.Until >= c.t.At-retention.Margin
+		if older && (withinTerm || c.closes(f)) {
 			return true
 		}
 	}
@@ -176,7 +184,9 @@ func (c *candidate) proposalIsHeld(proposal string) bool {
 // undoesEnding reports whether a release, or a parting or discharge that an acceptance brought, is held.
 func (c *candidate) undoesEnding(id displaypb.ID) bool {
 	for e := range c.record().All() {
-		if e.Tag == stored.TagRelease && bytes.Equal(e.Key, id[:]) || e.Tag == stored.TagAccepted && bytes.HasPrefix(e.Value, id[:]) {
+		isRelease := e.Tag == stored.TagRelease && bytes.Equal(e.Key, id[:])
+		fromAcceptance := e.Tag == stored.TagAccepted && bytes.HasPrefix(e.Value, id[:])
+		if isRelease || fromAcceptance {
 			return true
 		}
 	}

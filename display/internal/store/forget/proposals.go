@@ -112,7 +112,9 @@ func (c *candidate) clearance(safe *vault.Vault, id displaypb.ID, fact []byte) (
 	made, ok := body.(*displaypb.ProposalMade)
 	l := kinds.LifetimeOf(body)
 	overdue := c.passed(l.Until) && c.mayBePreserved(l) // else it expires without a mark
-	if !ok || made.KeyID == "" || c.t.ErasedSum == 0 && !overdue {
+	hasRows := ok && made.KeyID != ""
+	mayBeDue := overdue || c.t.ErasedSum != 0
+	if !hasRows || !mayBeDue {
 		return nil, nil
 	}
 	var content displaypb.ProposalContent
@@ -121,15 +123,18 @@ func (c *candidate) clearance(safe *vault.Vault, id displaypb.ID, fact []byte) (
 	if err = errors.Join(err, content.Decode(raw)); err != nil {
 		return nil, fmt.Errorf("the proposal %s cannot be opened, and is kept; check that this process has all keys of the province: %w", made.Proposal, err)
 	}
-	some, all := false, true // a measure that the erasure did not see keeps its proposal while that waits
+	anyErased, allErased := false, true // a measure that the erasure did not see keeps its proposal while that waits
 	for _, row := range content.Rows {
 		f, _ := displaypb.Decode(row.Command) // what is no fact has no life
-		one := kinds.LifetimeOf(f)
-		named := slices.ContainsFunc(index.MentionsIn(f), c.m.gone(c.t, c.kind.Retention, made.At))
-		l, some, all = l.ErasedWith(one.People...), some || named || c.erases(one.InForceUntil(0)), all && c.erases(one)
+		life := kinds.LifetimeOf(f)
+		mentionsErased := slices.ContainsFunc(index.MentionsIn(f), c.m.gone(c.t, c.kind.Retention, made.At))
+		l = l.ErasedWith(life.People...)
+		anyErased = anyErased || mentionsErased || c.erases(life.InForceUntil(0))
+		allErased = allErased && c.erases(life)
 	}
-	mark := &displaypb.ProposalCleared{Made: id, At: made.At, Whole: overdue || all}
-	if !overdue && !some || c.preserves(l) || holds(c.r, clearedKey(id, mark.Whole)) {
+	mark := &displaypb.ProposalCleared{Made: id, At: made.At, Whole: overdue || allErased}
+	due := overdue || anyErased
+	if !due || c.preserves(l) || holds(c.r, clearedKey(id, mark.Whole)) {
 		return nil, nil
 	}
 	return mark, nil

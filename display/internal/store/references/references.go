@@ -82,7 +82,7 @@ func isOutdated(report *rules.Held, reports []*rules.Held, approved *rules.Held)
 
 // replacesMatch reports whether a row, or a lead of another edition, has taken the place of a match.
 func replacesMatch(next, h *rules.Held) bool {
-	if next.Matched == (displaypb.ID{}) {
+	if !next.IsMatch() {
 		return next.Fact.At >= h.Fact.At && !event.ByRule(&next.Fact) && !Outlasts(h, next)
 	}
 	return next.Matched != h.Matched && next.Fact.At > h.Fact.At && event.Repeats(&next.Fact, &h.Fact)
@@ -90,7 +90,7 @@ func replacesMatch(next, h *rules.Held) bool {
 
 // Outlasts reports whether a restriction is a match of which some later rows say nothing.
 func Outlasts(h *rules.Held, rows ...*rules.Held) bool {
-	return h.Matched != displaypb.ID{} && !slices.ContainsFunc(rows, func(row *rules.Held) bool { return !event.LeavesMatch(row.List, h.Matched, &row.Fact, &h.Fact) })
+	return h.IsMatch() && !slices.ContainsFunc(rows, func(row *rules.Held) bool { return !event.LeavesMatch(row.List, h.Matched, &row.Fact, &h.Fact) })
 }
 
 // LastEdition returns the edition that f would replace if it were approved now.

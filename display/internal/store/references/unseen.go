@@ -47,9 +47,10 @@ func NewestJoined(states []*rules.State, f *displaypb.Restricted) (newest int64,
 	return newest, strings.Join(slices.Compact(documents), " ")
 }
 
-// EventFrom is what an officer's restriction says in that field: the beginning of a rule service's event with its
-// reference and evidence. That is the one which it states, else the latest that is not released. An officer's
-// edition stands for the events that it has replaced, and a row that only continues people's is no event.
+// EventFrom computes that field for an officer's restriction f: the start of a rule service's event with
+// f's reference and evidence. It prefers the event whose start f states, and then the latest unreleased
+// event. An officer's edition stands for the events that it replaced. A report that only continues an
+// officer's row is not an event.
 func EventFrom(states []*rules.State, f *displaypb.Restricted) (from int64) {
 	var earlier []*rules.Held
 	for _, s := range states {
@@ -61,15 +62,17 @@ func EventFrom(states []*rules.State, f *displaypb.Restricted) (from int64) {
 	}
 	for _, h := range earlier {
 		row := &h.Fact
-		isEvent := event.ByRule(row) && row.Follows != 0 && !slices.ContainsFunc(earlier, func(was *rules.Held) bool {
-			return !event.ByRule(&was.Fact) && was.Fact.At < row.At && event.Same(row, false, &was.Fact) &&
-				!rules.Apart(row, was, states...)
-		})
+		continuesOfficers := func(was *rules.Held) bool {
+			decidedBefore := !event.ByRule(&was.Fact) && was.Fact.At < row.At
+			return decidedBefore && event.Same(row, false, &was.Fact) && !rules.Apart(row, was, states...)
+		}
+		isEvent := event.ByRule(row) && row.Follows != 0 && !slices.ContainsFunc(earlier, continuesOfficers)
 		if isEvent && row.From == f.From {
 			return row.From
 		}
 		edited := slices.ContainsFunc(earlier, func(later *rules.Held) bool { return later.Fact.EventFrom != 0 && later.Overrules(h) })
-		if (isEvent || row.EventFrom != 0) && !edited && h.ReleasedAt == 0 {
+		standsForEvent := isEvent || row.EventFrom != 0
+		if standsForEvent && !edited && h.ReleasedAt == 0 {
 			from = max(from, event.Start(row))
 		}
 	}
@@ -106,7 +109,8 @@ func SoftensUnseen(s *rules.State, h *rules.Held, now int64) bool {
 			unseen = at
 			graver := was.Fact
 			graver.Until = OwnEnd(was)
-			if was.ReplacedAt != 0 && was.ReleasedAt == 0 && now < graver.Until && decisions.Milder(&h.Fact, &graver) {
+			wouldStillRun := was.ReleasedAt == 0 && now < graver.Until
+			if was.ReplacedAt != 0 && wouldStillRun && decisions.Milder(&h.Fact, &graver) {
 				return true
 			}
 		}
