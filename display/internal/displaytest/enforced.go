@@ -11,6 +11,7 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/gossip"
 	"qianma/cluster/web"
+	"qianma/display/api"
 )
 
 // Enforced is the house's door with a guard that enforces access.
@@ -22,9 +23,9 @@ type Enforced struct {
 	Server *web.Server
 }
 
-func NewEnforced(t *testing.T) *Enforced {
+func NewEnforced(t *testing.T, options ...func(*api.Config)) *Enforced {
 	t.Helper()
-	g := &Enforced{Display: NewDisplay(t, 2)}
+	g := &Enforced{Display: NewDisplay(t, 2, options...)}
 	if _, err := access.EnsureIssuer(g.Secrets, "unicom", Now); err != nil {
 		t.Fatal(err)
 	}

@@ -10,6 +10,7 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
 	"qianma/cluster/retention"
+	"qianma/display/api"
 	. "qianma/display/internal/displaytest"
 	pb "qianma/middle-store/middlestorepb"
 )
@@ -70,8 +71,8 @@ func (g heldGrants) take(line string, err error) {
 }
 
 func TestAnErasureTakesThePersonsGrants(t *testing.T) {
-	g, p, ward := heldGrants{NewEnforced(t)}, Somebody(1), Somebody(2)
-	g.API.Internals().DataPolicy.Grants = g
+	g, p, ward := new(heldGrants), Somebody(1), Somebody(2)
+	g.Enforced = NewEnforced(t, func(c *api.Config) { c.Grants = g })
 	grant := func(name string, persons ...string) {
 		line, _, _, err := g.Grants.Grant(access.Wish{Principal: name, Roles: []string{"citizen"}, Persons: persons}, nil, g.Clock.Now())
 		g.take(line, err)
@@ -95,15 +96,16 @@ func TestAnErasureTakesThePersonsGrants(t *testing.T) {
 
 // A swab is taken a second before the proposal, and reaches the middle stores during the approval.
 func TestAnErasureWaitsForTheTestsThatItCovers(t *testing.T) {
-	g := NewEnforced(t)
+	grants := &onLook{then: func() {}}
+	g := NewEnforced(t, func(c *api.Config) { c.Grants = grants })
 	p, _ := g.Resident()
 	g.Clock.Advance(time.Second)
 	id, looks := g.Propose("/v1/erasures", Naming(p, "")), 0
-	g.API.Internals().DataPolicy.Grants = onLook{then: func() {
+	grants.then = func() {
 		if looks++; looks == 2 {
 			g.SwabbedNow(p, pb.OutcomePending)
 		}
-	}}
+	}
 	g.ApprovalSays(First, id, "result_awaited")
 }
 
