@@ -2,6 +2,10 @@
 // route.
 //
 //   - kinds declares a kind of fact: its validation, its rows and who approves it.
+//   - keyspace gives each table its key prefix.
+//   - readguard withholds an answer after a failed read.
+//   - event infers whether two restrictions describe the same event.
+//   - territory gives offices and scopes one spelling.
 //   - stored builds the ids and keys of stored rows.
 //   - index finds facts by person.
 //   - listindex finds lists without reading all of them.
