@@ -26,6 +26,10 @@ const (
 	positiveEvery = 3 // pools
 	sealedEvery   = 8 // people: a million of Guiyang's eight
 	sealedCounty  = synthetic.County
+
+	// roundOffice is Guiyang, because an enforcing province has no rounds in synthetic divisions.
+	// The progress of a city's round reads everybody, wherever they live.
+	roundOffice = "520100"
 )
 
 var counties = synthetic.Counties(10)

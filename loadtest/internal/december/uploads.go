@@ -78,13 +78,6 @@ func (c *City) testBatch(ctx context.Context, first, end int, at time.Time) erro
 	return err
 }
 
-// OpenOffice appoints an officer in the sealed county. An enforcing province knows a synthetic county only then.
-func (c *City) OpenOffice(ctx context.Context) error {
-	grant := object{"principal": "december", "roles": []string{"officer"}, "division": sealedCounty, "new_division": true}
-	_, err := c.staff(access.Operator).call(ctx, "/v1/access/grants", grant, nil)
-	return err
-}
-
 // Seal puts a part's people of the sealed county on a new list, and has it approved.
 func (c *City) Seal(ctx context.Context, part int) error {
 	list, err := c.openList(ctx, fmt.Sprintf("DEC-%d-%d", part, time.Now().Unix()%1e6))
@@ -114,10 +107,10 @@ func (c *City) openList(ctx context.Context, reference string) (id string, err e
 	return strings.TrimPrefix(res.Header.Get("Location"), "/v1/lists/"), nil
 }
 
-// CallRound opens a round of tests in the sealed county.
+// CallRound opens a round of tests.
 func (c *City) CallRound(ctx context.Context) error {
 	now := time.Now().Truncate(time.Second)
-	res, err := c.staff(access.Officer).write(ctx, "/v1/rounds", object{"title": "December", "source": sealedCounty, "opens": now, "closes": now.Add(48 * time.Hour)})
+	res, err := c.staff(access.Officer).write(ctx, "/v1/rounds", object{"title": "December", "source": roundOffice, "opens": now, "closes": now.Add(48 * time.Hour)})
 	if err != nil {
 		return err
 	}

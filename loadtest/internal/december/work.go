@@ -105,7 +105,7 @@ func (c *City) repeatRound(ctx context.Context, pages *atomic.Int64) error {
 	if _, err := officer.call(ctx, "/v1/rounds", nil, &called); err != nil || len(called.Rounds) == 0 {
 		return errors.Join(errors.New("found no round"), err)
 	}
-	return officer.repeatScan(ctx, "/v1/rounds/"+called.Rounds[0].Round+"/progress?division="+sealedCounty, nil, pages)
+	return officer.repeatScan(ctx, "/v1/rounds/"+called.Rounds[0].Round+"/progress?division="+roundOffice, nil, pages)
 }
 
 // repeatScan reads all pages of a route, again and again.

@@ -60,7 +60,6 @@ func (r *stepRun) uploadWave(ctx context.Context, k *checkpoint, city *december.
 		do    func(part int) error
 	}{
 		{"measuring a calm day", 1, func(int) error { return r.measureCalmDay(ctx, &k.Calm) }},
-		{"opening an office", 1, func(int) error { return city.OpenOffice(ctx) }},
 		{"testing everybody", city.Parts(), func(part int) error { return city.Test(ctx, part, k.Calm.Ended) }},
 		{"sealing a county", city.Parts(), func(part int) error { return city.Seal(ctx, part) }},
 		{"calling a round", 1, func(int) error { return city.CallRound(ctx) }},

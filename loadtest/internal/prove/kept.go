@@ -31,7 +31,8 @@ const (
 	// bulkMax bounds whatever takes time by the size of the province.
 	bulkMax = 4 * time.Hour
 
-	// Disk for both carriers, with room for raft logs and compactions.
+	// Disk for both carriers, with room for compactions.
+	bytesOfLogs        = 4e9 // raft and JetStream, which stop growing
 	bytesPerTest       = 900
 	bytesPerWavePerson = 2000 // a test, a third of a task and an eighth of a list's row
 
@@ -89,6 +90,7 @@ func (p *proof) checkRoom() error {
 		return nil
 	}
 	needed := int64(p.residents*p.testsEach) * bytesPerTest
+	needed += min(needed, bytesOfLogs)
 	if slices.ContainsFunc(p.steps, func(s step) bool { return s.name == "december" }) {
 		needed += int64(p.residents) * bytesPerWavePerson
 	}
