@@ -17,8 +17,9 @@ func SoftLimit(subsystem string, setting int) int {
 	return max(setting, 256) + web.CrowdMiB
 }
 
-// HardLimit is the size above which the supervisor kills a process. That far above its soft
-// limit, a process spends half its time collecting garbage.
-func HardLimit(subsystem string, setting int) int {
-	return max(2*SoftLimit(subsystem, setting), 2048)
+// HardLimit is the size above which a process is killed. A process that has outgrown its setting
+// would outgrow it again after a restart, so it is killed only when it endangers the host: sizing
+// keeps half of a host's RAM free of soft limits.
+func HardLimit(subsystem string, setting, hostRAM int) int {
+	return max(2*SoftLimit(subsystem, setting), hostRAM/2, 2048)
 }

@@ -2,6 +2,7 @@
 //
 //   - up is qianma up.
 //   - supervise starts and restarts the processes.
+//   - cgroup gives each process a memory limit and a CPU weight under systemd.
 //   - control is the protocol between commands and a supervisor.
 //   - fleet reaches the supervisors of all hosts.
 //   - localstate lists the files of a process that replication cannot restore.

@@ -14,13 +14,13 @@ import (
 
 // MemoryLimit is a process's hard limit in bytes, by the configuration that it was started with.
 // It is 0 if that cannot be read.
-func (l Layout) MemoryLimit(p topology.Process) int64 {
+func (l Layout) MemoryLimit(p topology.Process, hostMiB int) int64 {
 	var c config
 	raw, err := os.ReadFile(l.Config(p))
 	if err != nil || json.Unmarshal(raw, &c) != nil {
 		return 0
 	}
-	return int64(memory.HardLimit(p.Subsystem, c.MemoryMiB)) << 20
+	return int64(memory.HardLimit(p.Subsystem, c.MemoryMiB, hostMiB)) << 20
 }
 
 func validateMemory(settings map[string]int) error {

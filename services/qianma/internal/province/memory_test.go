@@ -31,7 +31,10 @@ func TestTheMemorySettingIsKeptAndSetsTheLimit(t *testing.T) {
 		if err := h.Prepare(p); err != nil {
 			t.Fatal(err)
 		}
-		if got := h.MemoryLimit(p) >> 20; got != want {
+		if got := h.MemoryLimit(p, 32<<10) >> 20; got != 16<<10 {
+			t.Errorf("%s is limited to %d MiB of a host with 32 GiB", subsystem, got)
+		}
+		if got := h.MemoryLimit(p, 2<<10) >> 20; got != want {
 			t.Errorf("%s is limited to %d MiB, want %d", subsystem, got, want)
 		}
 	}

@@ -167,6 +167,7 @@ func (k *keeper) enter(c *child) {
 	if k.spec.MemoryLimit != nil {
 		c.memoryLimit = k.spec.MemoryLimit()
 	}
+	k.confine(c)
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.child, k.dir, k.sample, k.cores = c, dir, usage{}, 0

@@ -2,6 +2,8 @@ package supervise
 
 import (
 	"fmt"
+	"log/slog"
+	"math"
 	"os"
 	"strconv"
 	"strings"
@@ -9,10 +11,23 @@ import (
 	"syscall"
 
 	"qianma/cluster/footprint"
+	"qianma/services/qianma/internal/host/cgroup"
 )
 
-// The limits here need no privileges and no delegated cgroup, so they are the same under any
-// version of systemd, in a container and in a terminal.
+// confine has the kernel enforce a process's limits, if the supervisor has a cgroup. The other
+// limits in this file need no cgroup, so they also hold in a container and in a terminal.
+func (k *keeper) confine(c *child) {
+	tree := k.s.cfg.Cgroup
+	if tree == "" {
+		return
+	}
+	if err := tree.Place(c.PID, k.spec.Name, cgroup.Limits{MemoryBytes: c.memoryLimit, CPUWeight: cpuWeight(k.spec.Nice)}); err != nil {
+		k.say(slog.LevelWarn, "runs without the limits of its cgroup: "+err.Error())
+	}
+}
+
+// cpuWeight loses a fifth with each step of niceness, as a thread's weight does.
+func cpuWeight(nice int) int { return int(math.Round(100 * math.Pow(0.8, float64(nice)))) }
 
 // oomScorePerStep makes the kernel count a twentieth of the host's memory against a process for
 // each step of niceness, when it chooses what to kill.
@@ -66,4 +81,13 @@ func (k *keeper) enforceMemoryLimit() {
 		c.killedFor = fmt.Sprintf("killed for using %d MiB, above its memory limit of %d MiB: raise the setting memory of %s", used>>20, c.memoryLimit>>20, k.spec.Subsystem)
 		_ = c.signal(syscall.SIGKILL) // the next tick tries again
 	}
+}
+
+// HostMiB is this host's RAM, or 0 if the kernel does not tell.
+func HostMiB() int {
+	var info syscall.Sysinfo_t
+	if syscall.Sysinfo(&info) != nil {
+		return 0
+	}
+	return int(uint64(info.Totalram) * uint64(info.Unit) >> 20)
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"qianma/cluster/clock"
+	"qianma/services/qianma/internal/host/cgroup"
 	"qianma/services/qianma/internal/host/control"
 )
 
@@ -80,6 +81,8 @@ type Config struct {
 	// Time hears what time it is for the processes that are kept; nil: nobody does.
 	Time   *clock.Common
 	Tuning Tuning
+	// Cgroup is an enabled tree in which each process gets a subgroup; empty: none.
+	Cgroup cgroup.Tree
 }
 
 // Supervisor keeps processes. It is safe for concurrent use.

@@ -24,6 +24,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
 	"qianma/services/qianma/internal/cli/term"
+	"qianma/services/qianma/internal/host/cgroup"
 	"qianma/services/qianma/internal/host/control"
 	"qianma/services/qianma/internal/host/supervise"
 	"qianma/services/qianma/internal/operate/doctor"
@@ -41,12 +42,19 @@ type Host struct {
 
 	Bin        string `hidden:"" type:"path" help:"Directory of the daemons." env:"QIANMA_BIN"`
 	Background bool   `hidden:"" help:"This is the process that --detach leaves behind."`
+
+	Cgroups        bool `hidden:"" help:"systemd has delegated the service's cgroup: give each process a subgroup." env:"QIANMA_CGROUPS"`
+	ReleaseCgroups bool `hidden:"" help:"Lift the limits of those subgroups, and leave."`
 }
 
 // Run implements the command.
 func (c *Host) Run(ctx context.Context, out *term.Output, version Version) error {
 	if c.Take != "" {
 		return c.take(ctx)
+	}
+	if c.ReleaseCgroups {
+		releaseCgroups()
+		return nil
 	}
 	var err error
 	if c.Bin, err = findPrograms(c.Bin); err != nil {
@@ -72,6 +80,10 @@ func (c *Host) Run(ctx context.Context, out *term.Output, version Version) error
 	signal.Notify(leave, syscall.SIGUSR1)
 	defer signal.Stop(leave)
 	k := &housekeeper{bin: c.Bin, data: c.Data, version: string(version), log: log.Logger, leave: leave, stopped: map[string]bool{}}
+	if c.Cgroups {
+		k.cgroup = enableCgroups(k.log)
+		defer releaseCgroups() // the unit does so too, unless a downgrade has replaced it
+	}
 	for {
 		if again, err := k.keep(ctx); !again || err != nil {
 			return err
@@ -132,6 +144,7 @@ func (c *Host) detach(ctx context.Context) error {
 type housekeeper struct {
 	bin, data, version string
 	log                *slog.Logger
+	cgroup             cgroup.Tree
 	leave              <-chan os.Signal
 	stopped            map[string]bool // processes that somebody stopped: a delivery starts none
 }
@@ -151,7 +164,7 @@ func (k *housekeeper) keep(ctx context.Context) (again bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	s, err := supervise.Open(supervise.Config{Province: t.Topology.Province, Specs: append(k.specs(t), strays...), Logger: k.log})
+	s, err := supervise.Open(supervise.Config{Province: t.Topology.Province, Specs: append(k.specs(t), strays...), Logger: k.log, Cgroup: k.cgroup})
 	if err != nil {
 		return false, err
 	}

@@ -197,7 +197,7 @@ func spec(l province.Layout, p topology.Process) supervise.Spec {
 	return supervise.Spec{
 		Name: p.Name, Carrier: p.Carrier, Subsystem: p.Subsystem, ConfigFile: l.Config(p),
 		Dir: l.Process(p), Log: l.Log(p), HTTP: p.HTTP, Stage: s.Stage, Early: s.Kind == catalog.Transport, Nice: s.Nice,
-		MemoryLimit: func() int64 { return l.MemoryLimit(p) },
+		MemoryLimit: func() int64 { return l.MemoryLimit(p, supervise.HostMiB()) },
 	}
 }
 
