@@ -118,3 +118,33 @@ func TestTasksOfAWaveFollowChanges(t *testing.T) {
 		t.Errorf("%d tubes are kept beyond the rule set's reach", tubes)
 	}
 }
+
+func TestFollowUpsOutlastARestart(t *testing.T) {
+	base := NewEnforced(t)
+	disk := api.TaskStorage{FS: vfs.NewMem(), Dir: "tasks"}
+	start := func(c *api.Config) { c.Tasks = disk }
+	g := base.Peer(start)
+	want := func(when string, open int, unknown bool) {
+		t.Helper()
+		var got struct {
+			Tasks []tasks.Answer
+			tasks.Gaps
+			tasks.Count
+		}
+		if g.Decoded(Maker, "/v1/tasks?kind=test", &got); got.Open != open || len(got.Tasks) != open || got.FollowUpsUnknown != unknown {
+			t.Fatalf("%s: %+v, want %d open and follow_ups_unknown %t", when, got, open, unknown)
+		}
+	}
+	g.Restrict(Somebody(1), `,"ends_with":{"negatives":2,"hours_apart":24}`)
+	g.Surveyed(40 * time.Hour)
+	want("after a survey", 1, false)
+
+	if err := g.API.Close(); err != nil {
+		t.Fatal(err)
+	}
+	g = base.Peer(start)
+	g.MustPass("positives") // opens the store
+	want("after a restart", 1, true)
+	g.Surveyed(30 * 24 * time.Hour)
+	want("after the restriction's end", 0, false)
+}

@@ -24,10 +24,7 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-const (
-	kind       = "outside"
-	callWithin = int64(2 * time.Hour / time.Millisecond)
-)
+const callWithin = int64(2 * time.Hour / time.Millisecond)
 
 // Source implements tasks.Source.
 type Source struct{ Book *peers.Book }
@@ -83,7 +80,7 @@ func (s Source) held(snap *office.Snapshot, p displaypb.Person) (all []tasks.Tas
 	}
 	county, err := snap.CountyOf(identity.Person(p), nil)
 	for i := range all {
-		all[i].Kind, all[i].Division = kind, cmp.Or(county, all[i].Division, snap.Office.Division)
+		all[i].Kind, all[i].Division = tasks.KindOutside, cmp.Or(county, all[i].Division, snap.Office.Division)
 	}
 	return all, err
 }

@@ -51,7 +51,7 @@ const (
 // findings is what one pass over everybody has found.
 type findings struct {
 	asOf    int64
-	tasks   tasks.Agenda                  // people to be followed up
+	tasks   *tasks.Survey                 // takes the people to be followed up
 	people  map[[2]string]int             // restricted, by county and level
 	listed  map[string][]displaypb.Person // the same people, by each division whose list of the day has them
 	offices map[officeCause]int           // people whom an office restricts for a cause

@@ -85,8 +85,7 @@ func (s *survey) await(ctx context.Context) {
 type surveyPass struct {
 	*survey
 	found    *findings
-	midnight int64 // the end of the day on which it began
-	publish  func(tasks.Agenda)
+	midnight int64           // the end of the day on which it began
 	after    identity.Person // the last whose record was read
 	read     bool            // all records were
 	warned   bool            // of a visitor's tasks
@@ -101,10 +100,10 @@ type untested struct {
 }
 
 func (s *survey) begin() jobs.Step {
-	found := &findings{asOf: s.Now(), tasks: tasks.Agenda{}, people: map[[2]string]int{}, listed: map[string][]displaypb.Person{}, groups: map[uint64]*[displaypb.Purple + 1]uint32{}, seed: maphash.MakeSeed()}
+	found := &findings{asOf: s.Now(), tasks: s.Tasks.BeginSurvey(), people: map[[2]string]int{}, listed: map[string][]displaypb.Person{}, groups: map[uint64]*[displaypb.Purple + 1]uint32{}, seed: maphash.MakeSeed()}
 	y, m, d := time.UnixMilli(found.asOf).In(calendar.Zone).Date()
 	midnight := time.Date(y, m, d+1, 0, 0, 0, 0, calendar.Zone).UnixMilli()
-	return (&surveyPass{survey: s, found: found, midnight: midnight, publish: s.Tasks.BeginSurvey()}).step
+	return (&surveyPass{survey: s, found: found, midnight: midnight}).step
 }
 
 func (s *surveyPass) step(ctx context.Context) (done bool, err error) {
@@ -118,14 +117,18 @@ func (s *surveyPass) step(ctx context.Context) (done bool, err error) {
 			return false, err
 		}
 	}
-	if err := s.readTests(ctx, snap); err != nil || !s.read {
+	if err := s.readTests(ctx, snap); err != nil {
 		return false, err
 	}
+	if !s.read {
+		s.found.tasks.Commit(displaypb.Person(s.after))
+		return false, nil
+	}
+	s.found.tasks.Finish()
 	s.found.count()
 	if s.held.Swap(s.found) == nil {
 		close(s.first)
 	}
-	s.publish(s.found.tasks)
 	return true, nil
 }
 

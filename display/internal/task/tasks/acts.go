@@ -86,7 +86,7 @@ func (h *Handler) actOf(req *office.Request, in *actInput) (*displaypb.FollowedU
 			return nil, bad
 		}
 		f.Division = in.Division
-	case f.Act == displaypb.Claimed && t.State == rules.TaskClaimed && mayTakeOver(req.Visit, c.Division, h.followUps.due(c), t, req.At):
+	case f.Act == displaypb.Claimed && t.State == rules.TaskClaimed && mayTakeOver(req.Visit, c.Division, h.deadline(c), t, req.At):
 		f.Act = displaypb.TakenOver
 	}
 	if in.Reason != "" {

@@ -109,16 +109,17 @@ const (
 	KindPool     = "pool"     // somebody in a positive pool has to be tested alone
 	KindStray    = "stray"    // it is in doubt whose a positive is
 	KindArrival  = "arrival"  // somebody has declared that they come here
+	KindOutside  = "outside"  // a measure or positive of another province colours somebody here
 	KindConflict = "conflict" // a proposal was approved at one carrier and withdrawn at the other, or something has missed a list
 )
 
-// Count adds the task to the sums that it belongs to.
-func (c *Task) Count(now int64, open, overdue, returned *int) {
-	if c.State == rules.TaskReturned {
-		*returned++
-		return
+// counted is what the task adds to a Count.
+func (c *Task) counted(now int64) Count {
+	switch {
+	case c.State == rules.TaskReturned:
+		return Count{Returned: 1}
+	case now > c.Due:
+		return Count{Open: 1, Overdue: 1}
 	}
-	if *open++; now > c.Due {
-		*overdue++
-	}
+	return Count{Open: 1}
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"qianma/display/internal/approval/office"
-	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/rest"
 	"qianma/display/internal/task/taskstore"
 	"qianma/display/rules"
@@ -121,54 +120,3 @@ func (c calls) ofTube(name, division string, now int64) (listed []Task, err erro
 
 // listHorizon is the first deadline of the tasks that have not begun yet.
 func listHorizon(now int64) int64 { return now + callWithin.Milliseconds() + 1 }
-
-// count calls fn with each queue of a division that has tasks now. An empty division stands for all.
-func (c calls) count(division string, now int64, fn func(taskstore.Queue, Count) error) error {
-	if !c.store.Available() {
-		return nil
-	}
-	queues, err := c.store.Queues()
-	for _, q := range queues {
-		if sample := (Task{Division: q.Division}); !sample.in(division) || !mayHave(core.County(q.Division), division) {
-			continue
-		}
-		listed, overdue, err := c.store.Count(q, listHorizon(now), now)
-		count := Count{Open: listed, Overdue: overdue}
-		if rules.TaskState(q.State) == rules.TaskReturned {
-			count = Count{Returned: listed}
-		}
-		if err == nil && listed > 0 {
-			err = fn(q, count)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return err
-}
-
-// addTo counts the tasks of a query's division, and offers those that it selects to first.
-// The tasks of a query for one tube come from ofTube instead.
-func (c calls) addTo(out *worklist, first *earliest, q *query, now int64) error {
-	var after *taskstore.Position
-	if q.after != nil {
-		after = &taskstore.Position{Due: q.after.Due, Person: q.after.Person, About: q.after.About}
-	}
-	return c.count(q.division, now, func(queue taskstore.Queue, count Count) error {
-		out.ofKind(queue.Kind).add(count)
-		if q.tube != "" || !q.selectsKind(queue.Kind) {
-			return nil
-		}
-		out.Count.add(count)
-		if !q.selectsState(rules.TaskState(queue.State)) {
-			return nil
-		}
-		offered := 0
-		return c.store.Walk(queue, after, listHorizon(now), func(at taskstore.Position) bool {
-			task := queuedTask(queue, at)
-			first.add(&task)
-			offered++
-			return offered < first.most && first.takes(&task)
-		})
-	})
-}

@@ -84,6 +84,17 @@ func (f *follower) open() error {
 	return err
 }
 
+// ensureOpen is open for the store's other writers. Only the follower may open the store, because
+// it has to notice when the store was emptied.
+func (f *follower) ensureOpen() error {
+	if f.store.Available() {
+		return nil
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.open()
+}
+
 func (f *follower) missedChanges() {
 	tubes, unread := f.store.Size()
 	f.walkDebt = tubes - unread
@@ -311,7 +322,7 @@ func (f *follower) walk(room int) ([]string, error) {
 // sweep returns the steps of a pass that removes the tasks of erased people and expired tests, first
 // from the store and then from its files. It needs no middle store.
 func (f *follower) sweep(terms *retention.Terms) jobs.Step {
-	after, swept := "", false
+	owner, after, swept := taskstore.FirstOwner, "", false
 	return func(ctx context.Context) (done bool, err error) {
 		if swept {
 			return true, f.store.Purge(ctx)
@@ -321,6 +332,10 @@ func (f *follower) sweep(terms *retention.Terms) jobs.Step {
 		if err := f.open(); err != nil {
 			return false, err
 		}
+		owner, err = f.store.DeleteFollowUps(owner, rewriteTubes, func(task taskstore.FollowUp) bool { return isForgotten(terms, task) })
+		if err != nil || owner != taskstore.LastOwner {
+			return false, err
+		}
 		after, err = f.rewriteAfter(after, func(tube *taskstore.Tube) *taskstore.Tube { return sweepTube(terms, tube) })
 		if err != nil {
 			return false, err
@@ -328,6 +343,11 @@ func (f *follower) sweep(terms *retention.Terms) jobs.Step {
 		swept = after == ""
 		return false, f.store.FlushIfDue()
 	}
+}
+
+func isForgotten(terms *retention.Terms, task taskstore.FollowUp) bool {
+	person := retention.Person(task.Position.Person)
+	return task.Since <= terms.ErasedUntil(person) || terms.Expires(retention.Measures, person, task.Position.Due)
 }
 
 func sweepTube(terms *retention.Terms, tube *taskstore.Tube) *taskstore.Tube {

@@ -2,9 +2,7 @@ package tasks
 
 import (
 	"iter"
-	"math"
 	"slices"
-	"sync/atomic"
 
 	"qianma/cluster/identity"
 	"qianma/display/displaypb"
@@ -16,8 +14,8 @@ import (
 	"qianma/display/rules"
 )
 
-// followUps is the source of tasks about restrictions: those that the last survey found.
-type followUps struct{ atomic.Pointer[[]queue] }
+// followUps is the source of tasks about restrictions.
+type followUps struct{}
 
 // About is what the tasks of a restriction are about: its row in the first edition, so that a
 // claim and its notes outlast the next one. A withdrawn edition counts if the person was not free in between.
@@ -64,49 +62,13 @@ func speaking(s *rules.State, id displaypb.ID, now int64) *rules.Held {
 	return nil
 }
 
-func (f *followUps) Tasks(_ *office.Snapshot, division string) (iter.Seq[*Task], error) {
-	return func(yield func(*Task) bool) {
-		for q := range f.queues(division) {
-			for i := range q {
-				if !yield(&q[i]) {
-					return
-				}
-			}
-		}
-	}, nil
-}
-
-// queues are those of a division, "": of all.
-func (f *followUps) queues(division string) iter.Seq[queue] {
-	return func(yield func(queue) bool) {
-		found := f.Load()
-		if found == nil {
-			return
-		}
-		for _, q := range *found {
-			if q[0].in(division) && mayHave(core.County(q[0].Division), division) && !yield(q) {
-				return
-			}
-		}
-	}
-}
-
-// due is the deadline of a task that a source has found: of a restriction, the first that the survey has.
-func (f *followUps) due(c *Task) int64 {
-	if c.Kind != "" {
-		return c.Due
-	}
-	first := int64(math.MaxInt64)
-	for q := range f.queues(c.Division) {
-		if i := slices.IndexFunc(q, func(x Task) bool { return x.About == c.About && x.Person == c.Person }); i >= 0 {
-			first = min(first, q[i].Due)
-		}
-	}
-	return first
+// Tasks yields none: a Survey has put them into the store.
+func (followUps) Tasks(*office.Snapshot, string) (iter.Seq[*Task], error) {
+	return func(func(*Task) bool) {}, nil
 }
 
 // Find leaves kind and times open: a restriction may give rise to several, and the survey has them.
-func (*followUps) Find(snap *office.Snapshot, t *rules.Task) (*Task, error) {
+func (followUps) Find(snap *office.Snapshot, t *rules.Task) (*Task, error) {
 	v, err := snap.ViewOf(identity.Person(t.Person))
 	if err != nil {
 		return nil, err

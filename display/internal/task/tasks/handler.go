@@ -2,15 +2,15 @@
 // follow up, and proposals that were both approved and withdrawn.
 //
 // A task is no fact. Each Source works its tasks out from what is held, and keeps them in memory;
-// the tasks of positives, which can be millions, lie in a taskstore.Store. Only what officers do
-// about them is committed. Whom there is to follow up, the survey of package figures finds and
-// publishes here.
+// follow-ups and the tasks of positives, which can be millions, lie in a taskstore.Store. Only what
+// officers do about them is committed. Package figures finds the follow-ups, and adds them to a Survey.
 package tasks
 
 import (
 	"context"
 	"iter"
 	"slices"
+	"sync/atomic"
 
 	"qianma/cluster/retention"
 	"qianma/cluster/synthetic"
@@ -53,17 +53,18 @@ type Handler struct {
 	board     *board
 	calls     calls
 	positives *follower
-	followUps followUps
+	store     *taskstore.Store
+	surveyed  atomic.Int64 // the opening of the store during which the last whole survey began
 	sources   []Source
 	listers   []Lister
 }
 
 // New returns the handler. Somebody has to tell activity what is done about tasks.
 func New(l *lists.Handler, r *roster.Roster, codes *code.Handler, declared *outbreaks.Board, activity *Activity, store *taskstore.Store) *Handler {
-	h := &Handler{Office: l.Office, lists: l, roster: r, activity: activity, calls: calls{l.Office, store}}
+	h := &Handler{Office: l.Office, lists: l, roster: r, activity: activity, store: store, calls: calls{l.Office, store}}
 	h.board = &board{office: l.Office, unread: &activity.unread, calls: h.calls}
 	h.positives = &follower{reader: &tubeReader{l.Office, codes}, store: store, declared: declared, activity: activity}
-	h.sources = []Source{conflicts{}, h.board, &h.followUps}
+	h.sources = []Source{conflicts{}, h.board, followUps{}}
 	return h
 }
 
@@ -79,16 +80,6 @@ func (h *Handler) listersWhole() bool {
 	return !slices.ContainsFunc(h.listers, func(l Lister) bool { return !l.IsWhole() })
 }
 
-// BeginSurvey is called before a survey reads anything. It returns the function that takes the
-// people whom that survey has found to be followed up, and keeps their memory.
-func (h *Handler) BeginSurvey() (publish func(Agenda)) {
-	h.activity.begin()
-	return func(found Agenda) {
-		h.followUps.Store(new(found.queues()))
-		h.activity.end()
-	}
-}
-
 // Sweep returns the steps of a pass that takes erased people and expired tests off the disk.
 func (h *Handler) Sweep(terms *retention.Terms) jobs.Step { return h.positives.sweep(terms) }
 
@@ -96,39 +87,26 @@ func (h *Handler) Sweep(terms *retention.Terms) jobs.Step { return h.positives.s
 func (h *Handler) Count(ctx context.Context, now int64, add func(kind, division string, n Count)) error {
 	snap := h.Open(ctx)
 	defer snap.Close()
-	err := h.eachQueue(snap, "", func(tasks queue) {
-		var n Count
-		tasks.count(now, &n)
-		add(tasks[0].Kind, tasks[0].Division, n)
-	})
+	err := h.eachInMemory(snap, "", func(c *Task) { add(c.Kind, c.Division, c.counted(now)) })
 	if err != nil {
 		return err
 	}
-	return h.calls.count("", now, func(q taskstore.Queue, n Count) error {
+	return h.eachQueue("", now, func(q taskstore.Queue, n Count) error {
 		add(q.Kind, q.Division, n)
 		return nil
 	})
 }
 
-// eachQueue calls fn with the tasks of all sources. Only follow-ups are as many as people are
-// restricted; any other task is a queue of its own.
-func (h *Handler) eachQueue(snap *office.Snapshot, division string, fn func(queue)) error {
+// eachInMemory calls fn with the tasks of a division that are not in the store.
+func (h *Handler) eachInMemory(snap *office.Snapshot, division string, fn func(*Task)) error {
 	h.positives.askedAt.Store(snap.At)
-	for q := range h.followUps.queues(division) {
-		fn(q)
-	}
-	one := make(queue, 1)
 	for _, s := range h.sources {
-		if s == Source(&h.followUps) {
-			continue
-		}
 		tasks, err := s.Tasks(snap, division)
 		if err != nil {
 			return err
 		}
 		for c := range tasks {
-			one[0] = *c
-			fn(one)
+			fn(c)
 		}
 	}
 	return nil
@@ -137,17 +115,17 @@ func (h *Handler) eachQueue(snap *office.Snapshot, division string, fn func(queu
 // Gaps say which tasks may be missing from an answer.
 type Gaps struct {
 	PositivesUnknown bool `json:"positives_unknown,omitempty"`  // positive tubes cannot be read now, or some are not read yet
-	FollowUpsUnknown bool `json:"follow_ups_unknown,omitempty"` // no survey has ended since the start
+	FollowUpsUnknown bool `json:"follow_ups_unknown,omitempty"` // no survey has ended since the start, or since the store failed
 }
 
 // Gaps is asked before the tasks are read.
 func (h *Handler) Gaps() Gaps {
-	return Gaps{PositivesUnknown: !h.positives.complete() || !h.listersWhole(), FollowUpsUnknown: h.followUps.Load() == nil}
+	return Gaps{PositivesUnknown: !h.positives.complete() || !h.listersWhole(), FollowUpsUnknown: !h.knowsFollowUps()}
 }
 
 // KnowsPositives reports whether Positives has caught up since the start, or the last outage.
 func (h *Handler) KnowsPositives() bool {
-	return h.positives.caughtUp.Load() && h.calls.store.Available() && h.listersWhole()
+	return h.positives.caughtUp.Load() && h.store.Available() && h.listersWhole()
 }
 
 // Positives are the people of a division whose own tube is positive or in conflict, called or not.
@@ -162,7 +140,7 @@ func (h *Handler) Positives(division string) (people []displaypb.Person, unread 
 			}
 		})
 	}
-	store := h.calls.store
+	store := h.store
 	if !store.Available() {
 		return people, 0, nil
 	}

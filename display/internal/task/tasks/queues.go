@@ -1,52 +1,87 @@
 package tasks
 
 import (
-	"cmp"
-	"slices"
-	"sort"
-	"strings"
+	"math"
 
+	"qianma/display/internal/service/core"
+	"qianma/display/internal/task/taskstore"
 	"qianma/display/rules"
 )
 
-// queue is tasks of one division, kind and state, in the order of worklists. It is never empty and
-// never changes. So a page costs a search in each queue, however many people are restricted.
-type queue []Task
-
-// queues sorts an agenda in place, and divides it.
-func (a Agenda) queues() (out []queue) {
-	compare := func(x, y *Task) int {
-		return cmp.Or(strings.Compare(x.Division, y.Division), strings.Compare(x.Kind, y.Kind), cmp.Compare(x.State, y.State))
+// eachQueue calls fn with each stored queue of a division that has tasks now. An empty division stands for all.
+func (h *Handler) eachQueue(division string, now int64, fn func(taskstore.Queue, Count) error) error {
+	if !h.store.Available() {
+		return nil
 	}
-	for _, tasks := range a {
-		sort.Slice(tasks, func(i, j int) bool {
-			if d := compare(&tasks[i], &tasks[j]); d != 0 {
-				return d < 0
-			}
-			return tasks[i].compare(&tasks[j]) < 0
-		})
-		for len(tasks) > 0 {
-			n := sort.Search(len(tasks), func(i int) bool { return compare(&tasks[0], &tasks[i]) != 0 })
-			out, tasks = append(out, slices.Clip(tasks[:n])), tasks[n:]
+	queues, err := h.store.Queues()
+	for _, q := range queues {
+		if sample := (Task{Division: q.Division}); !sample.in(division) || !mayHave(core.County(q.Division), division) {
+			continue
+		}
+		horizon := listHorizon(now)
+		if q.FollowUps { // a survey stores only tasks that have begun
+			horizon = math.MaxInt64
+		}
+		listed, overdue, err := h.store.Count(q, horizon, now)
+		count := Count{Open: listed, Overdue: overdue}
+		if rules.TaskState(q.State) == rules.TaskReturned {
+			count = Count{Returned: listed}
+		}
+		if err == nil && listed > 0 {
+			err = fn(q, count)
+		}
+		if err != nil {
+			return err
 		}
 	}
-	return out
+	return err
 }
 
-// count adds the tasks to a sum, as Task.Count would one by one.
-func (q queue) count(now int64, sum *Count) {
-	if q[0].State == rules.TaskReturned {
-		sum.Returned += len(q)
-		return
+// offerQueue offers to first the earliest tasks of a stored queue that a query selects. So a page
+// costs a seek in each queue, however many tasks the queue has.
+func (h *Handler) offerQueue(queue taskstore.Queue, q *query, now int64, first *earliest) error {
+	var after *taskstore.Position
+	if q.after != nil {
+		after = new(q.after.position())
 	}
-	sum.Open += len(q)
-	sum.Overdue += sort.Search(len(q), func(i int) bool { return q[i].Due >= now })
+	offered := 0
+	offer := func(task Task) (more bool) {
+		if h.mayBe(&task, q.state) {
+			first.add(&task)
+			offered++
+		}
+		return offered < first.most && first.takes(&task)
+	}
+	// An act moves the task of a positive to another queue at once, and a follow-up with the next survey.
+	switch state := rules.TaskState(queue.State); {
+	case queue.FollowUps && (state == rules.TaskReturned) == (q.state == "returned"):
+		return h.store.WalkFollowUps(queue, after, func(f taskstore.FollowUp) bool { return offer(followUpTask(f)) })
+	case !queue.FollowUps && q.selectsState(state):
+		return h.store.Walk(queue, after, listHorizon(now), func(at taskstore.Position) bool { return offer(queuedTask(queue, at)) })
+	}
+	return nil
 }
 
-// behind is the tasks that come after one; nil: all.
-func (q queue) behind(c *Task) []Task {
-	if c == nil {
-		return q
+// storedOfTube returns the stored tasks of a division that are about one tube.
+func (h *Handler) storedOfTube(tube, division string, now int64) ([]Task, error) {
+	found, err := h.calls.ofTube(tube, division, now)
+	if err != nil {
+		return nil, err
 	}
-	return q[sort.Search(len(q), func(i int) bool { return q[i].compare(c) > 0 }):]
+	err = h.eachQueue(division, now, func(queue taskstore.Queue, _ Count) error {
+		if queue.Kind != KindOutside {
+			return nil
+		}
+		return h.store.WalkFollowUps(queue, nil, func(f taskstore.FollowUp) bool {
+			if f.Tube == tube {
+				found = append(found, followUpTask(f))
+			}
+			return true
+		})
+	})
+	return found, err
+}
+
+func (c *Task) position() taskstore.Position {
+	return taskstore.Position{Due: c.Due, Person: c.Person, About: c.About}
 }

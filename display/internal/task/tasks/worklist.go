@@ -15,6 +15,7 @@ import (
 	"qianma/display/internal/healthcode/roster"
 	"qianma/display/internal/restriction/lists"
 	"qianma/display/internal/service/rest"
+	"qianma/display/internal/task/taskstore"
 	"qianma/display/rules"
 )
 
@@ -200,31 +201,39 @@ func (h *Handler) worklist(r *http.Request, q *query) (*worklist, error) {
 
 // gather counts the tasks of a query's division, and offers those that it selects to first.
 func (h *Handler) gather(snap *office.Snapshot, q *query, out *worklist, first *earliest) error {
-	offer := func(tasks queue) {
-		if !q.selectsKind(tasks[0].Kind) || !q.selectsTube(&tasks[0]) {
+	offer := func(c *Task) {
+		if !q.selectsKind(c.Kind) {
 			return
 		}
-		tasks.count(snap.At, &out.Count)
-		rest := tasks.behind(q.after)
-		for i := 0; i < len(rest) && first.takes(&rest[i]); i++ {
-			if h.mayBe(&rest[i], q.state) {
-				first.add(&rest[i])
-			}
+		out.Count.add(c.counted(snap.At))
+		onEarlierPage := q.after != nil && c.compare(q.after) <= 0
+		if !onEarlierPage && h.mayBe(c, q.state) {
+			first.add(c)
 		}
 	}
-	err := h.eachQueue(snap, q.division, func(tasks queue) {
-		tasks.count(snap.At, out.ofKind(tasks[0].Kind))
-		offer(tasks)
+	err := h.eachInMemory(snap, q.division, func(c *Task) {
+		out.ofKind(c.Kind).add(c.counted(snap.At))
+		if q.selectsTube(c) {
+			offer(c)
+		}
 	})
 	if err != nil {
 		return err
 	}
-	if err := h.calls.addTo(out, first, q, snap.At); err != nil || q.tube == "" {
+	err = h.eachQueue(q.division, snap.At, func(queue taskstore.Queue, count Count) error {
+		out.ofKind(queue.Kind).add(count)
+		if q.tube != "" || !q.selectsKind(queue.Kind) {
+			return nil
+		}
+		out.Count.add(count)
+		return h.offerQueue(queue, q, snap.At, first)
+	})
+	if err != nil || q.tube == "" {
 		return err
 	}
-	ofTube, err := h.calls.ofTube(q.tube, q.division, snap.At)
-	for _, task := range ofTube {
-		offer(queue{task})
+	ofTube, err := h.storedOfTube(q.tube, q.division, snap.At)
+	for i := range ofTube {
+		offer(&ofTube[i])
 	}
 	return err
 }

@@ -30,19 +30,20 @@ func (s *Store) countersOf(q Queue) *counters {
 // findQueues seeks from one queue to the next.
 func (s *Store) findQueues() error {
 	s.queues = map[Queue]*counters{}
-	return iterate(s.db, tagQueue, func(it *pebble.Iterator) {
+	find := func(it *pebble.Iterator) {
 		for ok := it.First(); ok; {
 			q := parseQueue(it.Key())
 			s.countersOf(q)
 			q.State++
 			ok = it.SeekGE(q.prefix())
 		}
-	})
+	}
+	return cmp.Or(iterate(s.db, tagQueue, find), iterate(s.db, tagFollowUp, find))
 }
 
 // countKey notes that a key of any index was added or deleted.
 func (s *Store) countKey(key []byte, delta int) {
-	if key[0] != tagQueue {
+	if key[0] != tagQueue && key[0] != tagFollowUp {
 		return
 	}
 	both, due := s.countersOf(parseQueue(key)), parsePosition(key).Due

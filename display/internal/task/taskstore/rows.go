@@ -21,6 +21,8 @@ import (
 //	's' subject tube                          index: which changes concern a tube
 //	'q' division kind state due person about  index: the worklists
 //	'g' division person tube                  index: the gates' lists
+//	'o' shard person                          -> the person's keys in the next index
+//	'f' as 'q', then since tube               index: the worklists of follow-ups
 const (
 	tagHeader  = 'h'
 	tagTube    = 't'
@@ -28,6 +30,9 @@ const (
 	tagSubject = 's'
 	tagQueue   = 'q'
 	tagGate    = 'g'
+
+	tagOwner    = 'o'
+	tagFollowUp = 'f'
 )
 
 // Progress is how far the writer has come. It is committed together with the tubes.
@@ -83,6 +88,8 @@ type Queue struct {
 	Division string
 	Kind     string
 	State    uint8
+
+	FollowUps bool `cbor:"-"` // the queue has follow-ups, and no tasks of tubes
 }
 
 // Position orders the tasks of a queue. Person and About identify a task.
@@ -155,6 +162,9 @@ func gatePrefix(division string) []byte { return appendText([]byte{tagGate}, div
 
 func (q Queue) prefix() []byte {
 	key := append(make([]byte, 0, 64), tagQueue)
+	if q.FollowUps {
+		key[0] = tagFollowUp
+	}
 	return append(appendText(appendText(key, q.Division), q.Kind), q.State)
 }
 
@@ -171,13 +181,20 @@ const (
 func parseQueue(key []byte) Queue {
 	division, rest := cutText(key[1:])
 	kind, rest := cutText(rest)
-	return Queue{Division: division, Kind: kind, State: rest[0]}
+	return Queue{Division: division, Kind: kind, State: rest[0], FollowUps: key[0] == tagFollowUp}
+}
+
+// afterQueue returns what follows the queue's prefix in a key.
+func afterQueue(key []byte) []byte {
+	_, afterDivision, _ := bytes.Cut(key, []byte{0})
+	_, afterKind, _ := bytes.Cut(afterDivision, []byte{0})
+	return afterKind[1:]
 }
 
 func parsePosition(key []byte) Position {
-	tail := key[len(key)-positionSize:]
+	tail := afterQueue(key)
 	return Position{
-		Due:    int64(binary.BigEndian.Uint64(tail) ^ 1<<63),
+		Due:    parseTime(tail),
 		Person: displaypb.Person(tail[timeSize:]),
 		About:  displaypb.ID(tail[timeSize+personSize:]),
 	}
@@ -187,6 +204,8 @@ func parsePosition(key []byte) Position {
 func appendTime(key []byte, at int64) []byte {
 	return binary.BigEndian.AppendUint64(key, uint64(at)^1<<63)
 }
+
+func parseTime(key []byte) int64 { return int64(binary.BigEndian.Uint64(key) ^ 1<<63) }
 
 func appendText(key []byte, text string) []byte { return append(append(key, text...), 0) }
 

@@ -1,4 +1,4 @@
-// Package taskstore keeps the tasks of positive tubes on a display's own disk.
+// Package taskstore keeps the tasks of positive tubes, and follow-up tasks, on a display's own disk.
 //
 // Its memory does not grow with the number of tasks, and counting or paging the tasks of a
 // division does not read those of others. Everything in it can be computed again: a crash loses
@@ -43,7 +43,7 @@ const (
 )
 
 // ErrUnavailable is returned while a store is not open or has failed.
-var ErrUnavailable error = problem.New(problem.Unavailable, "this display cannot read the tasks of positives now", "try again in a moment, or at another display")
+var ErrUnavailable error = problem.New(problem.Unavailable, "this display cannot read its tasks now", "try again in a moment, or at another display")
 
 // Store is safe for concurrent use.
 type Store struct {
@@ -58,6 +58,7 @@ type Store struct {
 	pace      *compaction.Pace
 	failure   *raftlog.Failure
 	healthy   context.Context // ends with the first failure
+	opening   int64
 	header    header
 	queues    map[Queue]*counters
 	unflushed int // bytes
@@ -88,6 +89,13 @@ func (s *Store) use(fn func() error) error {
 
 // Available reports whether the store is open and has not failed.
 func (s *Store) Available() bool { return s.use(func() error { return nil }) == nil }
+
+// Opening counts how often the store was opened. Between two openings, it may have lost anything.
+func (s *Store) Opening() int64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.opening
+}
 
 // Open makes the store available. A store that has failed, or cannot be read, is emptied first.
 // Calls must not overlap.
@@ -136,6 +144,7 @@ func (s *Store) open() (err error) {
 	if err != nil {
 		return err
 	}
+	s.opening++
 	s.header, s.unflushed, s.flushedAt = header{}, 0, s.cfg.Clock.Elapsed()
 	if _, err := get(s.db, []byte{tagHeader}, &s.header); err != nil {
 		return err

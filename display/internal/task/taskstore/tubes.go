@@ -36,13 +36,13 @@ func (s *Store) Size() (tubes, unread int) {
 	return s.header.Tubes, s.header.Unread
 }
 
-// commitTubes bounds how long an update keeps readers waiting.
-const commitTubes = 200
+// commitRows bounds how long an update keeps readers waiting.
+const commitRows = 200
 
 // Update replaces each named tube by what change returns. change is given the stored tube, which
 // it may modify, and must not call the store. In both directions nil stands for no tube.
 func (s *Store) Update(names []string, change func(name string, stored *Tube) *Tube) error {
-	for some := range slices.Chunk(slices.Compact(slices.Sorted(slices.Values(names))), commitTubes) {
+	for some := range slices.Chunk(slices.Compact(slices.Sorted(slices.Values(names))), commitRows) {
 		if err := s.use(func() error { return s.commit(some, change) }); err != nil {
 			return err
 		}
