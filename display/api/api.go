@@ -114,6 +114,7 @@ func New(c Config) *API {
 	o.Remote = &remote.Carrier{Proposer: shared.Intake.Proposer, Alone: o.Alone, Linked: o.Linked, Sync: c.Sync}
 	drafts := outbreaks.Drafts{Board: declared, Check: datapolicy.CheckDisease}
 	diseases := measures.New(o, codes, path.Measures, drafts)
+	codes.Counties = &c.Cache.counties
 	restricted := roster.New(shared, codes, &c.Cache.roster)
 	keeper := datapolicy.New(o, datapolicy.Config{
 		Codes: codes, Outbreaks: declared, Chains: c.Chains, IsClosing: closing.IsOrdered,
@@ -156,7 +157,7 @@ func New(c Config) *API {
 		citizens.New(o, a.codes, consents.EndUnbound).Part(),
 		sessions.New(o, codes, path.Devices).Part(),
 		restrictions.New(o, restricted).Part(),
-		{Jobs: []jobs.Job{restricted.Job()}},
+		{Jobs: []jobs.Job{restricted.Job(), c.Cache.counties.Job(shared.Proposer)}},
 		listPart.Part(),
 		lists.LeadsPart(listPart),
 		listfile.Part(c.ListReader),

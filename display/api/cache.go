@@ -6,6 +6,7 @@ import (
 	"qianma/display/internal/healthcode/code"
 	"qianma/display/internal/healthcode/roster"
 	"qianma/display/internal/service/core"
+	"qianma/display/internal/store/countyindex"
 	"qianma/display/internal/store/listindex"
 	"qianma/display/internal/task/tasks"
 )
@@ -18,6 +19,7 @@ type Cache struct {
 	activity tasks.Activity
 	roster   roster.Index
 	heads    listindex.Index
+	counties countyindex.Index
 	touched  core.Backlog[identity.Person] // for the exchange
 }
 
@@ -50,9 +52,13 @@ func (c *Cache) Listed(list displaypb.ID, opened *displaypb.ListOpened, at int64
 	c.heads.Note(list, opened, at)
 }
 
+// Linked implements rules.DivisionWatcher.
+func (c *Cache) Linked(p displaypb.Person, division string) { c.counties.Add(p, division) }
+
 // Replaced implements rules.Watcher.
 func (c *Cache) Replaced() {
 	c.heads.Replaced()
+	c.counties.Replaced()
 	c.activity.Forget()
 	c.touched.Lose()
 	c.roster.Changed.Lose()

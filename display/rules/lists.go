@@ -57,6 +57,7 @@ func foldProposed(c kinds.Change, f *displaypb.Proposed) {
 		value = append(append(value, 0), f.Statement...)
 	}
 	tx.Set(rowKey(f, id), value)
+	tellDivisions(c, f.Person, f.Division, f.Restriction)
 	if f.Division == "" {
 		return
 	}
@@ -318,12 +319,17 @@ func EachRow(r machine.Reader, list displaypb.ID, behind []byte, fn func(Row) bo
 		start = append(bytes.Clone(behind), 0)
 	}
 	r.Scan(start, stored.After(prefix), func(key, value []byte) bool {
-		if len(key) != 1+16+8+16+16 || len(value) == 0 {
-			return true
-		}
-		division, _ := cutRow(value)
-		return fn(Row{ID: displaypb.ID(key[41:]), Person: displaypb.Person(key[25:]), At: int64(binary.BigEndian.Uint64(key[17:])), Says: value[0] == 1, Division: string(division), Key: bytes.Clone(key)})
+		row, ok := parseRow(key, value)
+		return !ok || fn(row)
 	})
+}
+
+func parseRow(key, value []byte) (_ Row, ok bool) {
+	if len(key) != 1+16+8+16+16 || len(value) == 0 {
+		return Row{}, false
+	}
+	division, _ := cutRow(value)
+	return Row{ID: displaypb.ID(key[41:]), Person: displaypb.Person(key[25:]), At: int64(binary.BigEndian.Uint64(key[17:])), Says: value[0] == 1, Division: string(division), Key: bytes.Clone(key)}, true
 }
 
 // EachPerson calls fn with everybody of whom a shard holds more than tests, from behind

@@ -9,6 +9,7 @@
 //   - stored builds the ids and keys of stored rows.
 //   - index finds facts by person.
 //   - listindex finds lists without reading all of them.
+//   - countyindex finds the people of a county without reading everybody.
 //   - forget hides erased people from every read, and deletes expired facts.
 //   - decisions says who owns and approves a restriction, a release or a rule set.
 //   - references relates the restrictions that have the same source and reference.

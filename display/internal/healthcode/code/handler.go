@@ -7,6 +7,7 @@ import (
 	"qianma/cluster/trace"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/keyring"
+	"qianma/display/internal/store/countyindex"
 	pb "qianma/middle-store/middlestorepb"
 )
 
@@ -17,6 +18,8 @@ type Handler struct {
 	Erasures  atomic.Bool
 	Keys      *keyring.Keyring
 	PerLookup int // people in one lookup of EvaluateAll
+	// Counties narrows a Selection. A code server has no such index.
+	Counties *countyindex.Index
 	// Shown counts the codes that phones were answered. Whoever records them subtracts those.
 	Shown atomic.Int64
 

@@ -5,19 +5,22 @@ import (
 	"context"
 
 	"qianma/cluster/identity"
+	"qianma/display/displaypb"
 	"qianma/display/rules"
 	"qianma/display/source"
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// Selection is a walk over a small part of the province, such as a county. Of everybody else it
-// reads only this replica's entry: no middle store is asked about them, and they are not evaluated.
+// Selection is a walk over some people of one county. It seeks their entries through the index of
+// counties, or scans all entries if that is cheaper or the index is not built yet. No middle store is
+// asked about anybody else.
 // People of whom only tests or doses are known have no entry, and are never selected.
 type Selection struct {
+	County  string // people whom package countyindex does not link to it may be skipped
 	Selects func(*rules.Entry) bool
 	After   identity.Person // where the walk stands; zero: at the beginning
 
-	Scanned   int // entries so far
+	Scanned   int // entries so far, with seeks counted as entriesPerSeek
 	Evaluated int // people so far
 }
 
@@ -31,6 +34,7 @@ func (s *Selection) PageFull(people int) bool {
 
 const (
 	entriesPerPerson = 25     // a page scans so many entries in place of evaluating one person
+	entriesPerSeek   = 15     // scanning so many entries costs as much as seeking a person in one shard
 	batchEntries     = 50_000 // a batch ends after so many, however few were selected
 )
 
@@ -68,8 +72,15 @@ func (h *Handler) EvaluateSelected(ctx context.Context, s *Selection, now int64,
 
 // nextBatch moves the walk on, and returns up to source.Batch selected entries.
 func (s *Selection) nextBatch(all *population) (selected []rules.Entry) {
+	seekCost := entriesPerSeek * len(all.shards)
+	indexed := all.h.Counties.Narrows(s.County, seekCost)
 	for limit := s.Scanned + batchEntries; s.Scanned < limit && !s.Done(); s.After = all.until {
-		all.readHeld(lastPerson)
+		if indexed {
+			all.seekHeld(s.County)
+			s.Scanned += seekCost
+		} else {
+			all.readHeld(lastPerson)
+		}
 		for i := range all.held {
 			entry := &all.held[i]
 			if s.Scanned++; s.Selects(entry) {
@@ -82,4 +93,15 @@ func (s *Selection) nextBatch(all *population) (selected []rules.Entry) {
 		}
 	}
 	return selected
+}
+
+// seekHeld is readHeld for the next range of ids that may have people of a county.
+func (r *population) seekHeld(county string) {
+	from, last, ok := r.h.Counties.Next(county, displaypb.Person(r.until))
+	if !ok {
+		r.held, r.until = nil, lastPerson
+		return
+	}
+	r.until = identity.Person(from)
+	r.readHeld(identity.Person(last))
 }

@@ -167,7 +167,7 @@ func (w *walk) readProvince(ctx context.Context) (done bool, err error) {
 // readCounty evaluates only the people who may live in the round, or stand on its list.
 func (w *walk) readCounty(ctx context.Context) (done bool, err error) {
 	state := w.NewState()
-	people := code.Selection{After: w.after, Selects: func(who *rules.Entry) bool {
+	people := code.Selection{County: core.County(w.division), After: w.after, Selects: func(who *rules.Entry) bool {
 		if here := w.mayLiveHere(who); here || !w.listing {
 			return here
 		}

@@ -52,7 +52,7 @@ func (h *Handler) evaluatePage(ctx context.Context, county string, after identit
 		n, last, err := h.Codes.EvaluateAll(ctx, after, pagePeople, h.RuleSets.Active(now), now, fn)
 		return last, n == pagePeople, err
 	}
-	people := code.Selection{After: after, Selects: func(who *rules.Entry) bool { return core.County(who.Division) == county }}
+	people := code.Selection{County: county, After: after, Selects: func(who *rules.Entry) bool { return core.County(who.Division) == county }}
 	for err == nil && !people.Done() && !people.PageFull(pagePeople) {
 		err = h.Codes.EvaluateSelected(ctx, &people, now, fn)
 	}
