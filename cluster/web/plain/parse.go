@@ -64,7 +64,7 @@ func Whole(r io.Reader) (all []byte, ok bool) {
 // will have, where that is known.
 //
 // Plain is a GET without a body, or a POST that says how long its body is, of
-// HTTP/1.1, to one host, under the prefix, with nothing in it that asks something of
+// HTTP/1.1, to one host, for a served path, with nothing in it that asks something of
 // the connection or that could be read in two ways. Nothing is taken that net/http
 // would refuse, or take for something else.
 func (m *message) parse(buf []byte, prefix string, r *http.Request) (v verdict, size int) {
@@ -125,7 +125,7 @@ func (m *message) target(line, prefix string, r *http.Request) bool {
 		return false
 	}
 	path, query, asked := strings.Cut(uri, "?")
-	if version != "HTTP/1.1" || !strings.HasPrefix(path, prefix) || !clean(path) || !printed(query) || strings.IndexByte(query, '#') >= 0 {
+	if version != "HTTP/1.1" || !served(path, prefix) || !clean(path) || !printed(query) || strings.IndexByte(query, '#') >= 0 {
 		return false
 	}
 	m.url = url.URL{Path: path, RawQuery: query, ForceQuery: asked && query == ""}
@@ -133,6 +133,10 @@ func (m *message) target(line, prefix string, r *http.Request) bool {
 	r.Proto, r.ProtoMajor, r.ProtoMinor = version, 1, 1
 	return true
 }
+
+// served reports whether a path is answered here. A proxy sends /livez over the connections that it
+// keeps for the API, and net/http would never give those back.
+func served(path, prefix string) bool { return strings.HasPrefix(path, prefix) || path == "/livez" }
 
 // clean reports whether a path stands for itself: it begins at the root, nothing in
 // it is escaped, and no part is empty or dots, which a mux would answer with another

@@ -55,6 +55,7 @@ var kinds = []struct {
 	{"as many names as there is room for", plain, head(many(maxFields)...)},
 	{"one name more often than there is room for", plain, head(strings.Split(strings.Repeat("X: 1,", 40)+"X: 1", ",")...)},
 	{"a host with a port", plain, "GET /v1/code HTTP/1.1\r\nHost: [::1]:80\r\n\r\n"},
+	{"a health check", plain, asked("/livez")},
 	{"the prefix alone", plain, asked("/v1/")},
 	{"a query of nothing", plain, asked("/v1/code?")},
 	{"a query with two question marks", plain, asked("/v1/code??")},

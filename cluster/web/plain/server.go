@@ -49,7 +49,7 @@ type Server struct {
 	watched  bool // a warden is at work
 }
 
-// New makes a server of the paths that begin with prefix. Everything else, the
+// New makes a server of the paths that begin with prefix, and of /livez. Everything else, the
 // handler, the bounds of time and the hooks ConnState and BaseContext are those of
 // hs, which belongs to it from here on. With a TLSConfig the same port answers HTTPS too:
 // the first byte of a connection tells.
