@@ -20,8 +20,9 @@ import (
 // Static holds the files of a page in memory, each with its type, an entity tag
 // and a compressed form. It is safe for concurrent use.
 type Static struct {
-	once sync.Once
-	load func() (map[string][]byte, error)
+	once          sync.Once
+	load          func() (map[string][]byte, error)
+	sourceVersion func() string // nil: the version is that of the loaded files
 
 	err     error // of loading
 	files   map[string]*staticFile
@@ -58,6 +59,12 @@ func NewStatic(fsys fs.FS) (*Static, error) {
 
 // NewLazyStatic calls load once, when the first file is requested. If load fails, Serve returns its error.
 func NewLazyStatic(load func() (map[string][]byte, error)) *Static { return &Static{load: load} }
+
+// VersionedBy makes Version independent of loading. It is called before any other method, and returns s.
+func (s *Static) VersionedBy(version func() string) *Static {
+	s.sourceVersion = sync.OnceValue(version)
+	return s
+}
 
 // index loads the files and computes their headers and the version.
 func (s *Static) index() {
@@ -98,6 +105,9 @@ func zip(raw []byte) []byte {
 // Version changes with every file, so that a browser can tell whether what it
 // keeps is of one build.
 func (s *Static) Version() string {
+	if s.sourceVersion != nil {
+		return s.sourceVersion()
+	}
 	s.once.Do(s.index)
 	return s.version
 }
