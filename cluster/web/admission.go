@@ -23,7 +23,7 @@ var rankOf = [numClasses]rank{Optional: rankOptional, Normal: rankNormal, Vital:
 
 // admit takes a place for a request, or returns the refusal. It looks at neither the pass nor
 // the body. The gate is nil for a route with Triage, whose handler takes the place.
-func (e *endpoint) admit(w http.ResponseWriter, r *http.Request) (*gate, error) {
+func (e *endpoint) admit(w http.ResponseWriter, r *http.Request, weight int) (*gate, error) {
 	s := e.s
 	if e.class != Operations {
 		level, congested := s.threshold.read()
@@ -42,7 +42,7 @@ func (e *endpoint) admit(w http.ResponseWriter, r *http.Request) (*gate, error) 
 		}
 	}
 	g := s.gates[e.class]
-	if !g.enter(r.Context()) {
+	if !g.enter(r.Context(), weight) {
 		s.countRefusal(e.class)
 		return nil, busy(e.class)
 	}

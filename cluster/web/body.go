@@ -43,10 +43,11 @@ type body struct {
 var bodies = sync.Pool{New: func() any { return new(body) }}
 
 // lend gives a request that has taken a place a body to read.
-func (s *Server) lend(r *http.Request, taken *gate) *body {
+func (s *Server) lend(r *http.Request, taken *gate, weight int) *body {
 	b := bodies.Get().(*body)
 	*b = body{from: r.Body, length: r.ContentLength, srv: s, own: b.own}
-	b.place.gate, b.r, b.visit.From = taken, r, b
+	b.place.gate, b.place.weight = taken, weight
+	b.r, b.visit.From = r, b
 	r.Body = b
 	return b
 }

@@ -36,7 +36,7 @@ func (c Class) String() string { return [...]string{"normal", "vital", "optional
 
 // Limit bounds one class.
 type Limit struct {
-	Concurrent int           // requests at work at a time
+	Concurrent int           // places; most requests take one, see weightOf
 	Queue      int           // requests that wait for a place
 	Wait       time.Duration // how long one waits before it is shed
 }
@@ -79,22 +79,39 @@ const (
 	lateAfter = 100 * time.Millisecond
 )
 
+// A vital request takes a further place for each placeBytes of its body, up to weightMax.
+const (
+	placeBytes = 512
+	weightMax  = 8
+)
+
+// weightOf is how many places a request takes. A tube of ten is several times the work of a single
+// swab. If it took one place, seconds of work would queue for raft, where the threshold sees no delay.
+func weightOf(class Class, bodyBytes int64) int {
+	if class != Vital {
+		return 1
+	}
+	return int(min(1+bodyBytes/placeBytes, weightMax))
+}
+
 // gate lets a bounded number of requests of one class through.
 type gate struct {
 	limit Limit
 	clock clock.Clock
 
-	mu    sync.Mutex
-	taken int
+	mu       sync.Mutex
+	requests int // at work
+	taken    int // their places; the last request to enter may exceed the limit
 	// Of *waiter, the oldest in front. No deferrable request gets a place while another waits.
 	waiting, deferrable list.List
 }
 
 // waiter is a request without a place.
 type waiter struct {
-	queue *list.List
-	since time.Duration // as elapsed
-	come  chan struct{} // closed once it has one
+	queue  *list.List
+	weight int
+	since  time.Duration // as elapsed
+	come   chan struct{} // closed once it has one
 }
 
 func newGate(l Limit, c clock.Clock) *gate {
@@ -102,27 +119,28 @@ func newGate(l Limit, c clock.Clock) *gate {
 	return &gate{limit: l, clock: c}
 }
 
-// enter takes a place, or says that there is none.
-func (g *gate) enter(ctx context.Context) bool { return g.enterBy(ctx, &g.waiting) }
+// enter takes weight places, or reports that none became free in time.
+func (g *gate) enter(ctx context.Context, weight int) bool { return g.enterBy(ctx, &g.waiting, weight) }
 
 // tryEnter takes a place if one is free.
 func (g *gate) tryEnter() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.take()
+	return g.take(1)
 }
 
-func (g *gate) take() bool {
+func (g *gate) take(weight int) bool {
 	free := g.taken < g.limit.Concurrent
 	if free {
-		g.taken++
+		g.requests++
+		g.taken += weight
 	}
 	return free
 }
 
-func (g *gate) enterBy(ctx context.Context, queue *list.List) bool {
+func (g *gate) enterBy(ctx context.Context, queue *list.List, weight int) bool {
 	g.mu.Lock()
-	if g.take() {
+	if g.take(weight) {
 		g.mu.Unlock()
 		return true
 	}
@@ -130,7 +148,7 @@ func (g *gate) enterBy(ctx context.Context, queue *list.List) bool {
 		g.mu.Unlock()
 		return false
 	}
-	w := &waiter{queue: queue, since: g.clock.Elapsed(), come: make(chan struct{})}
+	w := &waiter{queue: queue, weight: weight, since: g.clock.Elapsed(), come: make(chan struct{})}
 	at := queue.PushBack(w)
 	g.mu.Unlock()
 	select {
@@ -155,18 +173,24 @@ func (g *gate) giveUp(at *list.Element, w *waiter) bool {
 	}
 }
 
-// leave hands a place on, or back when nobody waits for it.
-func (g *gate) leave() {
+// leave frees a request's places, and lets in the waiters that then fit.
+func (g *gate) leave(weight int) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	next := cmp.Or(g.waiting.Front(), g.deferrable.Front())
-	if next == nil {
-		g.taken--
-		return
+	g.requests--
+	g.taken -= weight
+	for {
+		next := cmp.Or(g.waiting.Front(), g.deferrable.Front())
+		if next == nil {
+			return
+		}
+		w := next.Value.(*waiter)
+		if !g.take(w.weight) {
+			return
+		}
+		w.queue.Remove(next)
+		close(w.come)
 	}
-	w := next.Value.(*waiter)
-	w.queue.Remove(next)
-	close(w.come)
 }
 
 // longestWait is how long the oldest waiting request has waited.
@@ -188,19 +212,20 @@ func (g *gate) delay(queue *list.List) time.Duration {
 func (g *gate) full() (taken, waiting int) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.taken, g.waiting.Len() + g.deferrable.Len()
+	return g.requests, g.waiting.Len() + g.deferrable.Len()
 }
 
 // place is what a request that was let through holds until it is done, or has
 // nothing left to do but wait.
 type place struct {
-	gate *gate
-	left atomic.Bool
+	gate   *gate
+	weight int
+	left   atomic.Bool
 }
 
 func (p *place) leave() {
 	if p.gate != nil && p.left.CompareAndSwap(false, true) {
-		p.gate.leave()
+		p.gate.leave(p.weight)
 	}
 }
 

@@ -17,15 +17,15 @@ import (
 func TestWaitingEndsWithTheCaller(t *testing.T) {
 	g := newGate(Limit{Concurrent: 1, Queue: 1, Wait: time.Hour}, clock.Real)
 	ctx, cancel := context.WithCancel(context.Background())
-	if !g.enter(ctx) {
+	if !g.enter(ctx, 1) {
 		t.Fatal("no place")
 	}
 	cancel()
-	if g.enter(ctx) || g.waiting.Len() != 0 {
+	if g.enter(ctx, 1) || g.waiting.Len() != 0 {
 		t.Fatal("a caller that left took a place")
 	}
-	g.leave()
-	if !g.enter(context.Background()) {
+	g.leave(1)
+	if !g.enter(context.Background(), 1) {
 		t.Fatal("the place is lost")
 	}
 }
@@ -114,5 +114,21 @@ func TestARestingRequestTakesNoPlace(t *testing.T) {
 	}
 	if !strings.Contains(do(s, "GET", "/metrics", "").Body.String(), `qianma_http_in_flight{class="vital"} 0`) {
 		t.Fatal("the gauge does not say so")
+	}
+}
+
+func TestATubeTakesThePlacesOfSeveralSwabs(t *testing.T) {
+	swab, tube := weightOf(Vital, 220), weightOf(Vital, 2200)
+	g := newGate(Limit{Concurrent: 3, Queue: 8, Wait: time.Second}, clock.NewManual(time.Unix(1e9, 0)))
+	if !g.enter(t.Context(), tube) {
+		t.Fatal("an empty gate refused a tube")
+	}
+	for range 4 {
+		go g.enter(t.Context(), swab)
+	}
+	until(t, func() bool { _, waiting := g.full(); return waiting == 4 })
+	g.leave(tube)
+	if working, waiting := g.full(); working != 3 || waiting != 1 {
+		t.Errorf("after the tube, %d swabs are at work and %d wait; want 3 and 1", working, waiting)
 	}
 }

@@ -120,11 +120,12 @@ func (e *endpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // answer admits the request, checks its pass and calls the handler, in this order.
 func (e *endpoint) answer(rec *recorder, r *http.Request) (err error) {
-	g, err := e.admit(rec, r)
+	weight := weightOf(e.class, r.ContentLength)
+	g, err := e.admit(rec, r, weight)
 	if err != nil {
 		return err
 	}
-	b := e.s.lend(r, g)
+	b := e.s.lend(r, g, weight)
 	defer b.giveBack()
 	defer func() {
 		if v := recover(); v != nil {

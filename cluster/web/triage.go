@@ -17,7 +17,7 @@ func Admit(r *http.Request, urgent func() bool) error {
 		b.srv.countRefusal(Vital)
 		return err
 	}
-	b.place.gate = b.srv.gates[Vital]
+	b.place.gate, b.place.weight = b.srv.gates[Vital], 1
 	return nil
 }
 
@@ -53,7 +53,7 @@ func (s *Server) enterVital(r *http.Request, urgent func() bool) error {
 	if err := s.checkPriority(priority, level); err != nil {
 		return err
 	}
-	if !g.enterBy(r.Context(), queue) {
+	if !g.enterBy(r.Context(), queue, 1) {
 		return busy(Vital)
 	}
 	return nil
