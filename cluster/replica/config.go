@@ -112,7 +112,7 @@ type Tuning struct {
 
 	EntryBytes int // commands gathered into one entry; 1 MiB
 	Inflight   int // entries (or forwarded calls) under way; 4
-	// Gather is the least time between two entries (or forwarded calls) of one
+	// Gather is the usual time between two entries (or forwarded calls) of one
 	// process: what arrives in between travels together. A call that finds
 	// nothing sent lately leaves at once, and so do a few batches. 80 ms.
 	Gather     time.Duration

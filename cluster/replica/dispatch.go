@@ -3,7 +3,7 @@ package replica
 import "time"
 
 // dispatch is the group-commit batcher. Whatever has gathered while entries
-// were under way, or within Gather of the last one, becomes the next entry;
+// were under way, or in the current round, becomes the next entry;
 // when nothing was sent lately, a call leaves at once. Calls are held while
 // nobody is known to lead.
 func (w *writer) dispatch() {
@@ -31,18 +31,15 @@ func (w *writer) dispatch() {
 	}
 }
 
-// gather lets calls collect until Gather has passed since the last entry, or
-// enough for a large one is waiting: an entry costs three replicas the same
+// gather lets calls collect until a busy writer's next turn, or until
+// enough for a large entry is waiting: an entry costs three replicas the same
 // whether it carries one fact or a hundred.
 func (w *writer) gather(sent time.Time) {
-	wait := w.cfg.Tuning.Gather - time.Since(sent)
-	if round := w.layout.Load().round(w.cfg.Tuning.Gather); round > 0 && time.Since(sent) < round {
-		wait = untilTurn(time.Now(), round, w.router.raft.leads())
-	}
-	if wait <= 0 || w.queue.holds(w.cfg.Tuning.EntryBytes/4) {
+	round := w.layout.Load().round(w.cfg.Tuning.Gather)
+	if time.Since(sent) >= round || w.queue.holds(w.cfg.Tuning.EntryBytes/4) {
 		return
 	}
-	t := time.NewTimer(wait)
+	t := time.NewTimer(untilTurn(time.Now(), round, w.router.raft.leads()))
 	defer t.Stop()
 	select {
 	case <-t.C:

@@ -33,11 +33,11 @@ func (l *Layout) covers(shards int) bool {
 	return !l.placed() || len(l.Holders) == shards && !slices.ContainsFunc(l.Holders, func(names []string) bool { return len(names) == 0 })
 }
 
-// round is between two messages of a busy writer where processes hold only some shards; else 0.
-// Each process forwards to each leader, so more processes gather for longer: up to twice as long.
+// round is between two messages of a busy writer. Where processes hold only some shards,
+// each forwards to each leader, so more processes gather for longer: up to twice as long.
 func (l *Layout) round(gather time.Duration) time.Duration {
 	if l == nil || !l.placed() || len(l.Peers) <= len(l.Holders[0]) {
-		return 0
+		return gather
 	}
 	return gather * time.Duration(12+min(len(l.Peers), 12)) / 12
 }

@@ -332,13 +332,13 @@ func TestAReadReplicaHasNoVote(t *testing.T) {
 	}
 }
 
-// Goal: busy writers of a wide carrier forward together, leaders follow, and nobody else has rounds.
+// Goal: busy writers forward together, leaders follow, and a wide carrier has longer rounds.
 func TestWritersSendInRounds(t *testing.T) {
 	const ms = time.Millisecond
-	for processes, want := range map[int]time.Duration{3: 0, 6: 120 * ms, 12: 160 * ms, 40: 160 * ms} {
+	for processes, want := range map[int]time.Duration{3: 80 * ms, 6: 120 * ms, 12: 160 * ms, 40: 160 * ms} {
 		l := Layout{Peers: make([]string, processes)}
 		unplaced := l.round(80 * ms)
-		if l.Version, l.Holders = 1, [][]string{abc}; l.round(80*ms) != want || unplaced != 0 {
+		if l.Version, l.Holders = 1, [][]string{abc}; l.round(80*ms) != want || unplaced != 80*ms {
 			t.Errorf("%d processes: %v, and %v without a map", processes, l.round(80*ms), unplaced)
 		}
 	}

@@ -91,6 +91,7 @@ func TestOnlyEnoughBatchesEndTheGathering(t *testing.T) {
 		ripe        bool
 	}{{100, 20, false}, {2, 100, false}, {3, 100, true}, {1, 1000, true}} {
 		w := &writer{shared: &shared{process: &process{}, tasks: &tasks{ctx: t.Context()}}, queue: newQueue(1000, 1<<20)}
+		w.router = &router{raft: new(raftNode)}
 		w.cfg.Tuning = Tuning{Gather: time.Hour, EntryBytes: 1 << 20}
 		enter := func() {
 			for range c.calls {
