@@ -287,3 +287,19 @@ func TestWhomAJoinedDocumentColoursIsShedLast(t *testing.T) {
 		}
 	}
 }
+
+// A full process sheds a device before it reads the session, so a refusal says nothing about either.
+func TestAnOpeningIsShedBeforeItsSessionIsRead(t *testing.T) {
+	s, own := NewSignIns(t), NewPhone("a")
+	mother := s.Open("", own, ResidentCard(MotherID), s.Slip(MotherID), "")
+	s.Server.Bound(web.Vital, 0)
+	gone, leave := context.WithCancel(t.Context())
+	leave()
+	for name, phone := range map[string]*Phone{"her phone": own, "a stranger": {Owner: own.Owner, Secret: NewPhone("b").Secret}} {
+		w := httptest.NewRecorder()
+		s.Server.ServeHTTP(w, openingRequest(phone, mother.Person+"&seen=.0").WithContext(gone))
+		if w.Code != http.StatusTooManyRequests {
+			t.Errorf("%s gets %d %s", name, w.Code, w.Body)
+		}
+	}
+}

@@ -21,10 +21,15 @@ const (
 	refreshStretched = 120
 )
 
+// admit takes a place for the code of an authorized caller.
+func (h *Handler) admit(r *http.Request, q *query) error {
+	return q.admit(r, func() bool { return h.Urgent(q.person, q.seen.facts) })
+}
+
 // admit takes a place for a code, and notes whether the process is overloaded. A phone that
 // sends no seen has no saved code.
-func (h *Handler) admit(r *http.Request, q *query) error {
-	err := web.Admit(r, func() bool { return q.seenRaw == "" || h.Urgent(q.person, q.seen.facts) })
+func (q *query) admit(r *http.Request, urgent func() bool) error {
+	err := web.Admit(r, func() bool { return q.seenRaw == "" || urgent() })
 	if err == nil {
 		q.admitted, q.overloaded = r, web.Overloaded(r)
 	}

@@ -23,6 +23,8 @@ type Authenticator interface {
 	// Authenticate returns as whom the device with a credential may show a person's code.
 	// It reads this process's own data, and checks no signature.
 	Authenticate(ctx context.Context, credential string, p identity.Person) (access.Caller, error)
+	// Knows reports whether Authenticate would succeed at once, without asking another process.
+	Knows(credential string, p identity.Person) bool
 }
 
 // OpeningConfig is what an opening needs beside the code.
@@ -71,14 +73,30 @@ func (o *openings) show(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	q.seen.marks = o.codes.Source.Current(q.seen.marks)
-	// Admission prefers restricted people, so a stranger must not learn its outcome.
-	if err := o.authorize(r, q.person); err != nil {
-		return err
-	}
-	if err := o.codes.admit(r, &q); err != nil {
+	if err := o.admitAndAuthorize(r, &q); err != nil {
 		return err
 	}
 	return o.codes.answer(w, r, &q)
+}
+
+// admitAndAuthorize sheds a device's request before it reads the session, which would be most of a
+// refusal's cost. Admission prefers restricted people. A stranger must not learn who those are, so
+// only a person's own device gets that preference.
+func (o *openings) admitAndAuthorize(r *http.Request, q *query) error {
+	credential, isDevice := access.DeviceCredential(r.Header["Authorization"])
+	if !isDevice {
+		if err := o.authorize(r, q.person); err != nil {
+			return err
+		}
+		return o.codes.admit(r, q)
+	}
+	urgent := func() bool {
+		return o.codes.Urgent(q.person, q.seen.facts) && o.config.Devices.Knows(credential, q.person)
+	}
+	if err := q.admit(r, urgent); err != nil {
+		return err
+	}
+	return o.authorize(r, q.person)
 }
 
 // authorize checks that the device, or else the pass, may show a person's code.

@@ -99,18 +99,32 @@ func (ds *Devices) admit(ctx context.Context, d device, p identity.Person) (acce
 	return ds.permit(ds.core.ReadLocal, d, p)
 }
 
-// Authenticate implements code.Authenticator. A credential is the owner, a dot and the secret.
+// Authenticate implements code.Authenticator.
 func (ds *Devices) Authenticate(ctx context.Context, credential string, p identity.Person) (access.Caller, error) {
-	name, secret, _ := strings.Cut(credential, ".")
-	owner, err := identity.ParsePerson(name)
-	if err != nil {
-		return access.Caller{}, errCredential
-	}
-	d, err := deviceOf(owner, secret)
+	d, err := parseCredential(credential)
 	if err != nil {
 		return access.Caller{}, errCredential
 	}
 	return ds.admit(ctx, d, p)
+}
+
+// Knows implements code.Authenticator.
+func (ds *Devices) Knows(credential string, p identity.Person) bool {
+	d, err := parseCredential(credential)
+	if err == nil {
+		_, err = ds.permit(ds.core.ReadLocal, d, p)
+	}
+	return err == nil
+}
+
+// parseCredential reads the owner, a dot and the secret.
+func parseCredential(credential string) (device, error) {
+	name, secret, _ := strings.Cut(credential, ".")
+	owner, err := identity.ParsePerson(name)
+	if err != nil {
+		return device{}, err
+	}
+	return deviceOf(owner, secret)
 }
 
 // lastSlip is the later of the slips that first signed in a person and the owner on the device of a pass. A device
