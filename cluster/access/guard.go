@@ -80,8 +80,9 @@ type verified struct {
 	judged atomic.Uint64 // version of the grants by which it was fine
 }
 
-// remembered is how many passes a generation holds: with their callers some 10 MiB.
-const remembered = 8 << 10
+// remembered is how many passes a generation holds: with their callers some 40 MiB. It takes
+// 100,000 booths to send 10,000 tests a second, and after a failover three processes serve them all.
+const remembered = 32 << 10
 
 // NewGuard makes the guard of a process.
 func NewGuard(c Config) (*Guard, error) {
