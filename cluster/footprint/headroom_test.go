@@ -2,21 +2,20 @@ package footprint
 
 import (
 	"runtime"
-	"runtime/debug"
 	"testing"
+	"time"
 )
 
-func TestHeadroomPutsOffTheNextCollection(t *testing.T) {
-	Settle(Config{HeapMiB: 256})
-	Headroom(32)
-	t.Cleanup(func() { ballast = nil })
+func TestOnlyABusyProcessGetsHeadroom(t *testing.T) {
+	Settle(Config{HeapMiB: 256}) // which allocates as much as a crowd does
 	runtime.GC()
-	var heap runtime.MemStats
-	runtime.ReadMemStats(&heap)
-	if free := (heap.NextGC - heap.HeapAlloc) >> 20; free < 20 {
-		t.Errorf("the next collection comes after %d MiB", free)
+	freeMiB := func() uint64 { return (readMetric("/gc/heap/goal:bytes") - readMetric(liveMetric)) >> 20 }
+	h := headroom{bytes: 32 << 20, collectedAt: time.Now()}
+	if h.collected(); freeMiB() < 20 {
+		t.Errorf("a busy process collects again after %d MiB", freeMiB())
 	}
-	if limit := debug.SetMemoryLimit(-1) >> 20; limit != 256+32 {
-		t.Errorf("the limit is %d MiB: the ballast must not count against it", limit)
+	h.collectedAt = time.Now().Add(-time.Minute)
+	if h.collected(); freeMiB() > 8 {
+		t.Errorf("an idle process collects again after %d MiB", freeMiB())
 	}
 }

@@ -32,13 +32,3 @@ func hugePages(size int) {
 func advise(at uintptr, size int) {
 	_, _, _ = unix.Syscall(unix.SYS_MADVISE, at, uintptr(size), unix.MADV_HUGEPAGE)
 }
-
-// release gives the pages of a large slice of zeros back to the kernel.
-func release(zeros []byte) {
-	page := uintptr(unix.Getpagesize())
-	skip := -uintptr(unsafe.Pointer(unsafe.SliceData(zeros))) % page
-	if uintptr(len(zeros)) > skip {
-		zeros = zeros[skip:]
-		_ = unix.Madvise(zeros[:uintptr(len(zeros))/page*page], unix.MADV_DONTNEED) // else they stay resident
-	}
-}

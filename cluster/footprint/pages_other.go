@@ -3,5 +3,3 @@
 package footprint
 
 func hugePages(int) {}
-
-func release([]byte) {}
