@@ -39,6 +39,7 @@ const doors = {
   last: { display: location.origin }, // who answered last, by subsystem
   mute: {},                           // who let a question run out of time, and when
   wroteAt: -Infinity,                 // when a display last took a write
+  writer: "",                         // and its name
   // learn reads the list anew, and reports whether that succeeded.
   learn() {
     return once(location.origin + "/v1/doors", {}, 5000).then((r) => r.ok ? r.json() : null).then((answer) => {
@@ -89,7 +90,11 @@ const doors = {
     const of = (name) => doors.order(name).map((url) => [name, url]), own = of(subsystem);
     const servers = doors.list.filter((d) => d.subsystem === "codeserver");
     const justWrote = performance.now() - doors.wroteAt < CODE_SERVER_LAG;
-    if (subsystem !== "display" || !servers.length || justWrote || !CODE_ROUTES.test(path)) return own;
+    if (subsystem !== "display" || !servers.length || !CODE_ROUTES.test(path)) return own;
+    if (justWrote) { // only under a display's own path does a proxy pass these routes to that display
+      const writer = doors.list.find((d) => d.name === doors.writer && new URL(d.url).pathname !== "/");
+      return writer ? [["writer", writer.url]].concat(own) : own;
+    }
     // A proxy sends these routes to its code servers by itself.
     if (!doors.last.codeserver && new URL(servers[0].url).pathname !== "/") doors.last.codeserver = location.origin;
     const first = of("codeserver"), all = first.slice(0, 2).concat(own, first.slice(2));
@@ -200,7 +205,9 @@ async function askDoors(path, o, tries) {
     line.is("");
     if (response.ok) {
       if (!o.carrier) doors.last[server] = door;
-      if (subsystem === "display" && (o.key || path === "/v1/sessions")) doors.wroteAt = performance.now();
+      if (subsystem === "display" && (o.key || path === "/v1/sessions")) {
+        Object.assign(doors, { wroteAt: performance.now(), writer: response.headers.get("X-Served-By") });
+      }
       return response;
     }
     const problem = await response.json().catch(() => null);

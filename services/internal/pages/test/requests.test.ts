@@ -1,0 +1,71 @@
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+import { createContext, runInContext } from "node:vm";
+
+const ORIGIN = "https://code.example";
+const doors = ["display", "codeserver", "nucleic"].map((subsystem) => {
+  const name = `unicom-${subsystem}-1`;
+  return { name, subsystem, carrier: "unicom", url: `https://a.code.example/${name}` };
+});
+
+/** Runs the scripts as a page behind a proxy, where every write succeeds and is replicated. */
+function openPage(...scripts: string[]) {
+  const requests: { url: string; key?: string; body?: string }[] = [];
+  const clock = { now: 0 };
+  const ignore = () => null;
+  const context = createContext({
+    URL,
+    crypto,
+    location: new URL(ORIGIN),
+    navigator: { language: "en" },
+    window: {},
+    document: { getElementById: ignore, addEventListener: ignore, body: { dataset: {} } },
+    localStorage: { getItem: (key: string) => (key === "doors" ? JSON.stringify(doors) : null) },
+    performance: { now: () => clock.now },
+    addEventListener: ignore,
+    setTimeout: ignore,
+    clearTimeout: ignore,
+    signIn: { withPass: (_: object, send: (pass: string) => unknown) => send("pass") },
+    async fetch(url: string, init: { headers: Record<string, string>; body?: string }) {
+      requests.push({ url, key: init.headers["Idempotency-Key"], body: init.body });
+      const headers = { "X-Served-By": "unicom-display-1", "X-Receipt-Levels": "replicated" };
+      return Response.json({ rows: [], receipt: { level: "replicated" } }, { headers });
+    },
+  });
+  const run = (code: string) => runInContext(code, context);
+  for (const script of scripts) run(readFileSync(`site/${script}`, "utf8"));
+  return { run, requests, clock };
+}
+
+test("right after a write, the code comes from the display that took the write", async () => {
+  const { run, requests, clock } = openPage("client.js");
+  const write = `ask("/v1/declarations", { key: "k", body: {} })`;
+  await run(write);
+  await run(`ask("/v1/opening")`);
+  clock.now += 5000;
+  await run(`ask("/v1/opening")`);
+  await run(write);
+  const servers = requests.map(({ url }) => url.split("/v1/")[0]);
+  assert.deepEqual(servers, [ORIGIN, doors[0].url, ORIGIN, ORIGIN]);
+});
+
+// Rows as a booth's database holds them. The first is of release 0.3; the others have the fields of 0.4.
+const STORED_ROWS = `[
+  {"id": "1", "state": "safe", "carrier": "unicom", "body": {"tube": "A", "person": "p_1"}},
+  {"id": "2", "state": "safe", "carrier": "unicom", "body": {"tube": "B", "person": "p_2"},
+    "receipt": {"origin": "unicom/nucleic/0/1f", "last": 42, "at": 1662336000000}},
+  {"id": "3", "state": "here", "batch": "shared", "body": {"tube": "C", "person": "p_3"}},
+  {"id": "4", "state": "here", "batch": "shared", "body": {"tube": "C", "person": "p_4"}},
+  {"id": "5", "state": "here", "batch": "", "alone": true, "receipt": null, "body": {"tube": "C", "person": "p_5"}}
+]`;
+
+test("a booth sends its stored rows under their old keys, and confirms stored receipts", async () => {
+  const { run, requests } = openPage("client.js", "queue.js", "booth-batches.js", "booth-receipts.js");
+  const common = `{ subsystem: "nucleic", path: "/v1/registrations", due: 1662336000000, tried: true }`;
+  await run(`queue.entries = ${STORED_ROWS}.map((row) => Object.assign(row, ${common})); queue.pump()`);
+  const sent = requests.map(({ key, body }) => `${key}: ${body?.match(/p_\d/g)}`);
+  assert.deepEqual(sent, ["shared: p_3,p_4", "5: p_5", "1: p_1"]);
+  assert.equal(new URL(requests[0].url).searchParams.get("confirm"), "unicom/nucleic/0/1f:42");
+  assert.equal(run("queue.entries.map((row) => row.state).join()"), "both,both,both,both,both");
+});
