@@ -341,7 +341,7 @@ func (c *RunCommand) options(system System) (Options, error) {
 }
 
 // inFlight is how many requests the profiles that load everybody keep in flight without a rate.
-var inFlight = map[string]int{"preload": 16, "signin": 512}
+var inFlight = map[string]int{"preload": 16, "signin": 768}
 
 // loadsEverybody reports whether a profile lasts until each person has had a turn.
 func loadsEverybody(profile string) bool { return inFlight[profile] > 0 }

@@ -87,6 +87,7 @@ type Call struct {
 
 	AuthScheme string // of Pass; empty: Bearer
 	Browser    bool   // send the headers that a browser adds to a page's request
+	Dial       bool   // open a connection although one is idle, if the node has room for it
 
 	Err        error
 	Status     int

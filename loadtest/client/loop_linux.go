@@ -205,11 +205,11 @@ func (l *Loop) carry(n *node, c *Call, now time.Duration) bool {
 	if n.open == len(n.idle) {
 		n.told = now
 	}
-	switch {
+	switch hasRoom := n.open < l.cfg.PerNode; {
+	case hasRoom && (c.Dial || len(n.idle) == 0):
+		l.dial(n, c, now)
 	case len(n.idle) > 0:
 		l.send(pop(&n.idle), c, now)
-	case n.open < l.cfg.PerNode:
-		l.dial(n, c, now)
 	default:
 		return false
 	}

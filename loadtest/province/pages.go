@@ -77,19 +77,27 @@ func (t *Target) devicePass(n uint32) string {
 	return d.pass
 }
 
+// handshakesMax is how many connections are opened at a time. Thousands at once would time out, and
+// be opened again during the run.
+const handshakesMax = 32
+
 // connect opens all connections of a group. It fails only if no node answers.
 func (t *Target) connect(ctx context.Context, group *client.Group) error {
 	open := group.Nodes() * cmp.Or(t.cfg.Client.PerNode, client.UsualPerNode)
-	for range open {
-		t.loop.Start(group, &client.Call{Path: []byte("/livez")})
-	}
+	unsent, limit := open, handshakesMax
 	var failure error
 	answered := false
 	ended := func(c *client.Call) {
 		open--
 		answered, failure = answered || c.Err == nil, c.Err
+		if c.Err != nil {
+			limit = open // else each wave would wait for a node that hangs
+		}
 	}
 	for open > 0 {
+		for ; unsent > 0 && open-unsent < limit; unsent-- {
+			t.loop.Start(group, &client.Call{Path: []byte("/livez"), Dial: true})
+		}
 		if err := cmp.Or(ctx.Err(), t.loop.Poll(50*time.Millisecond, ended)); err != nil {
 			return err
 		}

@@ -48,8 +48,8 @@ const briefSample = 2000
 var scales = map[string]scale{
 	"full": {rate: 10_000, length: 20 * time.Second, probe: 8 * time.Second, plainFor: 5 * time.Second, pause: 5 * time.Second,
 		after: 12 * time.Second, people: 100_000, cohort: 30_000, inFlight: 256},
-	"brief": {brief: true, rate: 10_000, length: 5 * time.Second, probe: 3 * time.Second, plainFor: time.Second, pause: 2 * time.Second,
-		after: 7 * time.Second, people: 8000, cohort: 8000, inFlight: 256},
+	"brief": {brief: true, rate: 10_000, length: 8 * time.Second, probe: 4 * time.Second, plainFor: time.Second, pause: 2 * time.Second,
+		after: 7 * time.Second, people: 15_000, cohort: 8000, inFlight: 256},
 	"small": {trial: true, rate: 200, length: 4 * time.Second, probe: 2 * time.Second, plainFor: time.Second, pause: time.Second,
 		after: 4 * time.Second, people: 1000, cohort: 2000, inFlight: 2},
 }
