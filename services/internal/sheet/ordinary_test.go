@@ -32,6 +32,8 @@ func TestOrdinaryExportsAreTakenWhole(t *testing.T) {
 		{sheet.Kinds["doses"], doseHead + ",疫苗类型,医生姓名,价格,接种类型,备注" + doseLead + "脊灰(减毒二倍体),一类,王,0,补种,正常" + doseLead + "科兴中维,一类,王,0,,\n"},
 		{sheet.Kinds["doses"], doseHead + ",姓名" + doseLead + "卡介苗,李四之子" + doseLead + "麻腮风,李小明\n"},
 		{sheet.Kinds["doses"], doseHead + ",医生姓名" + doseLead + "卡介苗,王" + doseLead + "麻腮风,李\n"},
+		{sheet.Kinds["results"], labTable("结果,工作单位,打印状态,户籍状态", "T1,阴性,抗体药物公司,取消,注销", "T2,阳性,抗体药物公司,取消,注销")},
+		{sheet.Kinds["registrations"], swabHead + ",工作单位,收费状态,检测状态,备注\nT1" + swabTail + ",抗体药物公司,取消,未检,未做抗原\n"},
 		{sheet.Pupils, "姓名,身份证件号,成员1身份证件号\n甲,520103199003070010,11010519491231002X\n"},
 		{sheet.RiskAreas, "贵阳市高风险区名单\n市州,区县,风险区域,风险等级,划定时间,解除日期,户数\n贵阳市,云岩区,甲小区,高,2022-09-05,2022-09-12,30\n"},
 	} {

@@ -48,10 +48,8 @@ func notGiven(m *mapping.Meaning, row *record.Row) *reject.Reject {
 		return &reject.Reject{Code: reject.CodeInDoubt, Message: "the header of the day says that the dose is only planned",
 			Fix: "if the doses were given on these days, call the column 接种日期"}
 	}
-	for _, o := range row.Others {
-		if hints.SaysNotGiven(o.Name, o.Cell) && !m.IsSilenced(o.Name) {
-			return hints.InDoubt.Reject(o.String(), reject.HowToIgnore(o.Name))
-		}
+	if cell := hints.Dispute(m, row.Others, hints.Given()); cell != nil {
+		return hints.InDoubt.Reject(cell.String(), reject.HowToIgnore(cell.Name))
 	}
 	if m.Shown == nil || bytes.Contains(row.JSON, []byte(`"batch":`)) {
 		return nil

@@ -60,3 +60,16 @@ var (
 	// dyeHeader is a channel that holds a gene in one kit and the internal control in another.
 	dyeHeader = regexp.MustCompile(`^(?:(?:vic|hex|joe|rox|cy ?5|通道|c[tq]|值|[0-9]|\PL))+$`)
 )
+
+// IsFoundIn reports whether a remark tells of a finding of this test's pathogen. SpeaksAgainstNegative
+// takes any but SARS-CoV-2 for another test's, so it gets the text without that name.
+func IsFoundIn(t *lexicon.PublishedTest, text string) bool {
+	text = strings.ToLower(celltext.Plain(text))
+	rest := lexicon.OtherWords.ReplaceAllStringFunc(text, func(word string) string {
+		if t.IsDeniedBy(word) {
+			return word
+		}
+		return ""
+	})
+	return rest != text && !lexicon.Namesakes.MatchString(text) && SpeaksAgainstNegative(rest)
+}

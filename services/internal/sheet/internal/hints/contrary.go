@@ -28,6 +28,8 @@ type UnknownColumn struct {
 	Flags       bool // it marks the result
 	Virus       bool // it holds what was found of SARS-CoV-2
 	Descriptive bool // it says nothing of what was found
+	Disease     bool // it names the disease that was tested for
+	mayNameTest bool
 	Label       mapping.Label
 }
 
@@ -66,17 +68,17 @@ func IsContraryRemark(text string) bool {
 	})
 }
 
-// Contradicts reports whether a cell does not fit a negative. Where the lab has concluded,
+// contradicts reports whether a cell does not fit a negative. Where the lab has concluded,
 // it has to be plainly a finding: 疑似 may be the kind of patient.
-func (c UnknownColumn) Contradicts(cell string, concluded bool, l *lexicon.Lexicon) bool {
+func (c UnknownColumn) contradicts(cell string, concluded bool, l *lexicon.Lexicon) bool {
 	switch {
 	case cell == "", !c.Watched, c.Descriptive:
 		return false
 	case c.Label.Foreign && IsContraryRemark(cell), !c.Label.Foreign && SpeaksAgainstNegative(cell), c.assesses && fault.MatchString(celltext.Spaced(cell)):
 		return true
-	case c.Flags && l.Flag(cell) >= lexicon.FlagAbnormal, c.alarm && Answers[true].MatchString(celltext.Spaced(cell)), c.assures && Answers[false].MatchString(celltext.Spaced(cell)):
+	case c.Flags && l.Flag(cell) >= lexicon.FlagAbnormal, c.alarm && answers[true].MatchString(celltext.Spaced(cell)), c.assures && answers[false].MatchString(celltext.Spaced(cell)):
 		return true
-	case c.Channel && !concluded && parse.IsCtBelow(cell, parse.CtHighest), !c.dye && c.HasSignal(cell):
+	case c.Channel && !concluded && parse.IsCtBelow(cell, parse.CtHighest), !c.dye && c.hasSignal(cell):
 		return true
 	case !c.Finding && !lexicon.SoundsPositive(cell):
 		return false
@@ -88,8 +90,8 @@ func (c UnknownColumn) Contradicts(cell string, concluded bool, l *lexicon.Lexic
 	return err == nil && outcome != "negative"
 }
 
-// HasSignal reports whether a cell holds a Ct value that no negative target has.
-func (c UnknownColumn) HasSignal(cell string) bool {
+// hasSignal reports whether a cell holds a Ct value that no negative target has.
+func (c UnknownColumn) hasSignal(cell string) bool {
 	if !c.Watched || !c.Channel {
 		return false
 	}
@@ -106,8 +108,8 @@ func isOtherTest(l *lexicon.Lexicon, cell string) bool {
 	return marked && l.NamesOtherTest(cell) && !lexicon.ReasonWords.MatchString(cell) && !besideTest.MatchString(cell)
 }
 
-// NewUnknownColumn reads the header of a column of results that means no field.
-func NewUnknownColumn(m *mapping.Meaning, header string) UnknownColumn {
+// newUnknownColumn reads the header of a column of results that means no field.
+func newUnknownColumn(m *mapping.Meaning, header string) UnknownColumn {
 	h := celltext.Spaced(header)
 	_, meant := m.Words[m.Key(header)]
 	c := UnknownColumn{
@@ -120,9 +122,30 @@ func NewUnknownColumn(m *mapping.Meaning, header string) UnknownColumn {
 		assesses:    assessment.MatchString(h),
 		Flags:       lexicon.FlagHeader.MatchString(h),
 		Label:       mapping.LabelOf(header),
+		Disease:     DiseaseHeader.MatchString(celltext.HeaderKey(header)),
+		mayNameTest: schema.MayNameTest(celltext.HeaderKey(header)),
 		Descriptive: schema.IsDescriptive(celltext.HeaderKey(header)),
 	}
 	t := m.Lexicon.Test(header)
 	c.Virus = c.Watched && t.Virus && (t.Class == lexicon.Disease || t.Class == lexicon.NucleicAcid)
+	return c
+}
+
+// UnknownColumns remembers what the headers of one file say.
+type UnknownColumns map[string]UnknownColumn
+
+// Named returns the column under a header.
+func (known UnknownColumns) Named(m *mapping.Meaning, header string) UnknownColumn {
+	c, ok := known[header]
+	if ok {
+		return c
+	}
+	c = newUnknownColumn(m, header)
+	if len(known) > lexicon.MaxNames {
+		clear(known)
+	}
+	if len(header) <= lexicon.MaxNameBytes {
+		known[header] = c
+	}
 	return c
 }

@@ -7,8 +7,6 @@ import (
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/lexicon"
 	"qianma/services/internal/sheet/internal/mapping"
-	"qianma/services/internal/sheet/internal/record"
-	"qianma/services/internal/sheet/internal/schema"
 )
 
 // MentionsDisease reports whether a text speaks of a published disease, other than in the name of a place or a season.
@@ -47,22 +45,4 @@ func NoteMention(m *mapping.Meaning, text string, place func() string) {
 	if !celltext.IsRemark(text) && !saysWhoWasTested {
 		m.Mention = place()
 	}
-}
-
-// DiseaseCell is the place of an unread cell that has nothing but the name of a published disease,
-// as 采样目的: 流感. A diagnosis or a sentence does not say what was tested. "": the row has no such cell.
-func DiseaseCell(m *mapping.Meaning, row *record.Row) string {
-	for _, o := range row.Others {
-		if !MentionsDisease(m, o.Cell) || m.IsSilenced(o.Name) {
-			continue
-		}
-		if schema.IsDescriptive(celltext.HeaderKey(o.Name)) || mapping.LabelOf(o.Name).Foreign {
-			continue
-		}
-		rest := lexicon.OtherWords.ReplaceAllString(strings.ToLower(celltext.Plain(o.Cell)), "")
-		if m.Sought.Diseases[celltext.Folded(o.Cell)] != "" || !celltext.Leaves(lexicon.Fillers, strings.Trim(rest, "甲乙型")) {
-			return o.String()
-		}
-	}
-	return ""
 }

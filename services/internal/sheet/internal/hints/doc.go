@@ -1,5 +1,9 @@
 // Package hints weighs free text that no field takes and no profile covers. Text never changes a row: it can only
-// hold the row back or omit it. Screen decides for a cell, and Asides for titles, footers and comments.
+// hold the row back or omit it.
+//
+// The rules of each kind of file ask Dispute whether a row's unread cells speak against what the row claims.
+// Before that, while a table is split into rows, Screen finds the cells that void a row, and Asides
+// follows titles, footers and comments.
 //
 // The vocabulary is frozen. A word that it lacks is for a sender's profile; a rule that refuses ordinary rows is deleted.
 //

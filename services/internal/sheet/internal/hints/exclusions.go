@@ -15,7 +15,6 @@ import (
 	"qianma/services/internal/sheet/internal/parse"
 	"qianma/services/internal/sheet/internal/reject"
 	"qianma/services/internal/sheet/internal/schema"
-	"qianma/vaccine/schedule"
 )
 
 // Verdict is what a text says of its row.
@@ -74,7 +73,7 @@ var exclusionsByKind = sync.OnceValue(func() map[string]*exclusions {
 		"recovered": newExclusions(`排除|转绿|剔除|无效|复阳|未出院|未治愈|仍在院|暂[不缓]出院`, `excluded?|invalid`, `需要?赋码|需要?管控|出院|治愈|康复`, others),
 		"registrations": newExclusions(`[未待]采样?集?|采[样集]失败|退[费检]|拒采|拒检|拒绝采样|弃检|缺检|未到场?|未参加|无效`, `not (?:sampled|collected|swabbed)|refused|no show|absent|invalid`,
 			`采|采样|采集|完成采样|sampled|collected|swabbed`, anyOthers+`|健康码|上次|上一?轮|疫苗|接种|结果|隔离|\b(?:last|previous|result|vaccin\w*)\b`),
-		"results": newExclusions(`退检|弃检|演练`, `retracted`, `valid result`, `上次|流感|[甲乙]流|抗体|抗原|\b(?:last|previous|flu|influenza|ig[gm]|antigen|hl7)\b`),
+		"results": newExclusions(`退检|弃检|演练`, `retracted`, `valid result`, anyOthers+`|上次|流感|[甲乙]流|抗体|\b(?:last|previous|flu|influenza|ig[gm]|antigen|hl7)\b`),
 		"doses": newExclusions(`未接?种|没有?接?种|未能接种|[未没]打(?:针|疫苗|$)|未注射|接种失败|漏种|爽约|拒种|拒绝|暂缓|缓种|待接种|已?预约|未到场?|无效`, `not (?:vaccinated|given|administered|done)|unvaccinated|scheduled|booked|refused|declined|deferred|contraindicated|no show|absent|invalid`,
 			`接种|接种疫苗|注射|vaccinated|given|administered`, anyOthers+`|随访|留观|加强|第.[针剂]|下一?[次针剂]|流感|核酸|预约(?:[^状]|$)|[方形]式|来源|类型|渠道|\b(?:booster|next|flu)\b`),
 	}
@@ -93,8 +92,8 @@ var happened = regexp.MustCompile(`^(?:接种|注射|采样|采集|留观)?已?(
 	`|^(?:留观|全程|部分接种|加强|补种|第?[0-9一二两三四]+[针剂]|(?:无|未见|未[发出][生现])(?:异常|不良|不适)|[阴阳]性)` +
 	`|^(?:[是√✓✔]|接种|采样|y|yes|true|1|1\.0|ok|done|completed?|success(?:ful)?|valid|active|normal|given|administered|(?:fully |partially )?vaccinated|collected|sampled|received)$`)
 
-// Absent is a remark on a roll of people that one of them did not come. It ends its clause: 休假返岗 says why somebody came.
-var Absent = regexp.MustCompile(`(?:[请病事休]假|缺[检席勤采测]|旷[课工]|[未没]有?(?:来|到[校岗]|返[校岗]|在)|[未没][检测]|不在家?|在外地|离[校职]|[免漏][检采]|\bon leave)(?:$|\PL)|[未没]有?做|[别他]处`)
+// absent is a remark on a roll of people that one of them did not come. It ends its clause: 休假返岗 says why somebody came.
+var absent = regexp.MustCompile(`(?:[请病事休]假|缺[检席勤采测]|旷[课工]|[未没]有?(?:来|到[校岗]|返[校岗]|在)|[未没][检测]|不在家?|在外地|离[校职]|[免漏][检采]|\bon leave)(?:$|\PL)|[未没]有?做|[别他]处`)
 
 // ExclusionsOf are those of the file. People who have recovered are on a list because they were
 // released.
@@ -116,11 +115,11 @@ var (
 	diagnosis = regexp.MustCompile(`^(?:本人|临床|初步|最终|目前|入院)?诊断(?:结[果论]|类型)?$|^患者类[型别]$|^(?:clinical )?diagnosis$`)
 	ordered   = regexp.MustCompile(`^是否(?:赋码|纳入(?:管控|管理)?)$`)
 	flagWords = regexp.MustCompile(`^(?:is|was|has) |(?:与否|状态|情况|标[记志识]| flag| status)$`)
-	Asks      = regexp.MustCompile(`是否|与否|^(?:is|was|has) |标[记志识]$| flag$`)
+	asks      = regexp.MustCompile(`是否|与否|^(?:is|was|has) |标[记志识]$| flag$`)
 	explains  = regexp.MustCompile(`原因|理由|实际|(?:作废|[删排剔]除|[撤注]销|撤回|取消|^[退废]票)(?:时间|日期|人)$|\b(?:reason|actual)\b|(?:void|cancel|delet|exclu)\w* (?:at|on|by|date|time)$`)
 	becomes   = regexp.MustCompile(`^(?:已?(?:转|升级|判定)[为成]?|已)`)
 	liesIn    = regexp.MustCompile(`^(?:(?:居住|住|处)?[在于]|[位属]于|来自)`)
-	Answers   = map[bool]*regexp.Regexp{
+	answers   = map[bool]*regexp.Regexp{
 		true:  regexp.MustCompile(`^(?:[是对有已√✓✔☑●]|(?:y|yes|t|true|1|1\.0)(?:$|[ (,-]))`),
 		false: regexp.MustCompile(`^(?:[否不未没非×✗✘]|(?:n|no|f|false|0|0\.0)(?:$|[ (,-]))`),
 	}
@@ -221,6 +220,9 @@ func NewStatusColumn(m *mapping.Meaning, header string) *StatusColumn {
 	if c.label = mapping.LabelOf(header); !mapping.ElsewhereHeader.MatchString(h) && (!m.Kind.Tested() || c.label.Zone) { // ResultRows weighs the tests of results
 		c.meaning = m
 	}
+	if m.Kind.At("tube") >= 0 && !schema.MayNameTest(celltext.HeaderKey(header)) {
+		c.meaning = nil
+	}
 	c.words = map[string]string{}
 	for _, said := range legend.FindAllStringSubmatch(strings.Join(celltext.Brackets.FindAllString(celltext.Plain(header), -1), ""), 10) {
 		c.words[said[1]] = said[2]
@@ -238,6 +240,9 @@ func NewStatusColumn(m *mapping.Meaning, header string) *StatusColumn {
 		c.label.Foreign = c.label.Foreign || m.Kind.Name == "registrations"
 		return c
 	}
+	if isClinical := m.Kind.Tested() || e.act != nil; isClinical && isClericalState(h) {
+		return c
+	}
 	if m.Kind.Tested() && whyCorrected.MatchString(h) {
 		c.amends = func(values []string) bool { return isCorrectedToPositive(m, values) }
 	}
@@ -253,7 +258,7 @@ func NewStatusColumn(m *mapping.Meaning, header string) *StatusColumn {
 		c.ticked.level = colour
 	}
 	c.ticked.longer = c.reason >= 0 && prolongs(bare)
-	isQuestion := Asks.MatchString(h)
+	isQuestion := asks.MatchString(h)
 	excludes, confirms, orders := e.Text(bare) != Counts, c.Cause != "" || e.question.MatchString(h), c.reason >= 0 && ordered.MatchString(h)
 	c.Screens = confirms || orders || excludes && (isQuestion || explains.MatchString(h))
 	switch {
@@ -263,7 +268,7 @@ func NewStatusColumn(m *mapping.Meaning, header string) *StatusColumn {
 		c.weigh = func(cell string) Verdict { return min(e.answer(cell, false, false), InDoubt) }
 	case excludes && explains.MatchString(h) && !isQuestion:
 		c.weigh = func(cell string) Verdict {
-			return doubtIf(!Answers[false].MatchString(celltext.Spaced(cell)) || utf8.RuneCountInString(cell) > 1)
+			return doubtIf(!answers[false].MatchString(celltext.Spaced(cell)) || utf8.RuneCountInString(cell) > 1)
 		}
 	case excludes:
 		most := InDoubt
@@ -287,7 +292,7 @@ func NewStatusColumn(m *mapping.Meaning, header string) *StatusColumn {
 	if e.act != nil && e.act.MatchString(h) {
 		c.weigh = e.actStatus
 	} else if other := c.weigh; e.act != nil && mayTellOfAbsence(h) {
-		c.weigh = func(cell string) Verdict { return max(other(cell), doubtIf(Absent.MatchString(celltext.Spaced(cell)))) }
+		c.weigh = func(cell string) Verdict { return max(other(cell), doubtIf(e.tellsOfAbsence(cell))) }
 	}
 	if other := c.weigh; m.Kind.At("tube") >= 0 && specimenHeader.MatchString(h) {
 		c.weigh = func(cell string) Verdict { return max(other(cell), SpecimenType(cell)) }
@@ -297,7 +302,7 @@ func NewStatusColumn(m *mapping.Meaning, header string) *StatusColumn {
 		}
 	} else if m.Kind.At("tube") >= 0 && isQuestion && QualitySample.MatchString(flagWords.ReplaceAllString(subject, "")) {
 		c.weigh = func(cell string) Verdict {
-			return doubtIf(bare != h && Answers[true].MatchString(celltext.Spaced(cell)))
+			return doubtIf(bare != h && answers[true].MatchString(celltext.Spaced(cell)))
 		}
 	}
 	return c
@@ -368,9 +373,9 @@ func (e *exclusions) answer(cell string, out, strict bool) Verdict {
 	case v != Counts:
 		return v
 	case strings.HasPrefix(s, "不详"), strings.HasPrefix(s, "未知"), strings.HasPrefix(s, "不确定"):
-	case Answers[!out].MatchString(s):
+	case answers[!out].MatchString(s):
 		return Counts
-	case Answers[out].MatchString(s) && (s == "已" || !strings.HasPrefix(s, "已")): // 解除状态: 已隔离
+	case answers[out].MatchString(s) && (s == "已" || !strings.HasPrefix(s, "已")): // 解除状态: 已隔离
 		return excluded
 	}
 	return doubtIf(strict)
@@ -388,8 +393,8 @@ func (c *StatusColumn) Reject(cell string, values []string) *reject.Reject {
 	if bad != nil || c.meaning == nil {
 		return bad
 	}
-	said := CellSense(c.meaning, c.label, celltext.Clean(cell))
-	if s := celltext.Clean(cell); c.ticked != (Sense{}) && s != "" && !celltext.IsNothing(s) && (Answers[true].MatchString(celltext.Spaced(s)) || c.ticked.longer && s[0] >= '1' && s[0] <= '9') {
+	said := cellSense(c.meaning, c.label, celltext.Clean(cell))
+	if s := celltext.Clean(cell); c.ticked != (Sense{}) && s != "" && !celltext.IsNothing(s) && (answers[true].MatchString(celltext.Spaced(s)) || c.ticked.longer && s[0] >= '1' && s[0] <= '9') {
 		said = c.ticked
 	}
 	says, fix := against(c.meaning, said, values)
@@ -459,7 +464,7 @@ func Heading(m *mapping.Meaning, text string, line int) *reject.Reject {
 	if e == nil || !mayHead(m, text) || strings.Contains(text, "含") {
 		return nil
 	}
-	v := max(titleVerdict(m, text), doubtIf(!m.Kind.Tested() && !m.NamesDiseases() && m.Lexicon.Catalogue == nil && CellSense(m, mapping.Label{}, text).Other))
+	v := max(titleVerdict(m, text), doubtIf(!m.Kind.Tested() && !m.NamesDiseases() && m.Lexicon.Catalogue == nil && cellSense(m, mapping.Label{}, text).Other))
 	place, fix := fmt.Sprintf("%s %q", reject.ByWorksheet, text), fmt.Sprintf("rename the worksheet, or add --ignore %q", text)
 	if line > 0 {
 		v, place, fix = min(v, InDoubt), fmt.Sprintf("%s in line %d", reject.ByHeading, line), "take that line out, or name its text with --ignore"
@@ -472,8 +477,25 @@ func Heading(m *mapping.Meaning, text string, line int) *reject.Reject {
 	return bad
 }
 
+// isOtherState reports whether a header is the state of something else than its row: of the test, in a table of swabs.
+func isOtherState(header string) bool {
+	return strings.HasSuffix(header, "状态") && !ownState.MatchString(header)
+}
+
+// isClericalState reports whether a header is the state of a bill, a printout or a transfer of data.
+func isClericalState(header string) bool {
+	return isOtherState(header) && RoutineHeader.MatchString(header)
+}
+
 func mayTellOfAbsence(header string) bool {
-	return header == "" || AboutRow.MatchString(header) && !schema.IsDescriptive(header)
+	return header == "" || AboutRow.MatchString(header) && !schema.IsDescriptive(header) && !isOtherState(header)
+}
+
+// tellsOfAbsence reports whether a remark says that the person did not come. 未做抗原 is about another test.
+func (e *exclusions) tellsOfAbsence(cell string) bool {
+	return slices.ContainsFunc(clause.FindAllString(celltext.Spaced(cell), -1), func(c string) bool {
+		return absent.MatchString(c) && !e.foreign.MatchString(c)
+	})
 }
 
 // isProse reports whether a text has a word that takes rows out, and no clause that plainly does: 患者已取消航班.
@@ -496,12 +518,6 @@ func (n *LateNumbers) Doubts(cell, own string, line int) bool {
 	}
 	n.numbers++
 	return line > mapping.SampleRecords && 2*n.numbers > n.filled
-}
-
-// SaysNotGiven reports whether an unread cell of a dose's row says that it was refused, or had no amount.
-func SaysNotGiven(header, cell string) bool {
-	refused := schedule.SaysNotGiven(cell) && !strings.HasPrefix(cell, "无") && ownState.MatchString(celltext.Spaced(header))
-	return refused || strings.Contains(header, "剂量") && noAmount.MatchString(celltext.Plain(cell))
 }
 
 // IsOver reports whether a cell says that an end has come, and not when it will.

@@ -96,7 +96,7 @@ func keepsOpenBy(m *mapping.Meaning, h string) func(cell, reason string) bool {
 	}
 	h = strings.Join(own, "及")
 	topic := strings.NewReplacer("是否", "", "与否", "").Replace(h)
-	question, grave := Asks.MatchString(h), mentionsInfection(topic) || careHeader.MatchString(h)
+	question, grave := asks.MatchString(h), mentionsInfection(topic) || careHeader.MatchString(h)
 	if !question && (unrelatedHeader.MatchString(h) || !grave && testHeader.MatchString(h) && circumstanceHeader.MatchString(h)) {
 		return func(cell, _ string) bool { return mentionsInfection(cell) }
 	}
@@ -111,7 +111,7 @@ func keepsOpenBy(m *mapping.Meaning, h string) func(cell, reason string) bool {
 		switch {
 		case !isHarmless(m, cell[len(answer):], reason):
 			return true
-		case Answers[false].MatchString(answer):
+		case answers[false].MatchString(answer):
 			return !ill && (!neutral || cell != "否")
 		case answer != "":
 			return !question || !isHarmless(m, topic, reason)

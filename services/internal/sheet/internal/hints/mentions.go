@@ -152,7 +152,7 @@ func witnessOf(header string) *witness {
 	if !w.source && !whoHeader.MatchString(h) {
 		w.named = mentions(strings.Replace(h, "是否", " ", 1))
 		w.tests = testHeader.MatchString(h) && !circumstanceHeader.MatchString(h) && !planHeader.MatchString(h) && !othersHeader.MatchString(h) &&
-			(!Asks.MatchString(h) || celltext.ContainsAny(h, "异常", "检出"))
+			(!asks.MatchString(h) || celltext.ContainsAny(h, "异常", "检出"))
 	}
 	return w
 }

@@ -22,6 +22,9 @@ func ProposeRole(m *mapping.Meaning, header string, cells []string) string {
 	case isTest, m.IsList(), mapping.LabelOf(header).Zone, m.Kind.Name == schema.Vehicles.Name:
 		return profile.Auto
 	case schema.IsDescriptive(celltext.HeaderKey(header)):
+		if schema.MayNameTest(celltext.HeaderKey(header)) {
+			return profile.Auto
+		}
 		return profile.Descriptive
 	case m.Kind.Tested() && mayHoldResults(m, header, cells):
 		return profile.Auto
@@ -29,7 +32,7 @@ func ProposeRole(m *mapping.Meaning, header string, cells []string) string {
 		return profile.Watched
 	case slices.ContainsFunc(cells, func(cell string) bool { return ProposeDecision(m, header, cell) != profile.Take }):
 		return profile.Watched
-	case len(cells) == 0, matchesAny(h, AboutRow, Asks, mapping.SubjectLabel), ExclusionsOf(m).Word.MatchString(h):
+	case len(cells) == 0, matchesAny(h, AboutRow, asks, mapping.SubjectLabel), ExclusionsOf(m).Word.MatchString(h):
 		return profile.Auto
 	}
 	return profile.Descriptive
@@ -56,15 +59,16 @@ func ProposeDecision(m *mapping.Meaning, header, cell string) string {
 	if column.weigh != nil {
 		v = column.VerdictOf(cell)
 	}
-	alone := record.Row{Others: []record.OtherCell{{OtherColumn: mapping.OtherColumn{Name: header}, Cell: cell}}}
+	alone := []record.OtherCell{{OtherColumn: mapping.OtherColumn{Name: header}, Cell: cell}}
+	disputes := func(claim Claim) bool { return Dispute(m, alone, claim) != nil }
 	switch {
 	case v == excluded:
 		return profile.Omit
-	case v == InDoubt, CellSense(m, column.label, cell) != Sense{}, DiseaseCell(m, &alone) != "":
+	case v == InDoubt, cellSense(m, column.label, cell) != Sense{}, disputes(OfCovid()):
 		return profile.Hold
-	case m.Kind.Tested() && NewUnknownColumn(m, header).Contradicts(cell, false, &m.Lexicon):
+	case m.Kind.Tested() && disputes(Negative(UnknownColumns{}, false)):
 		return profile.Hold
-	case m.Kind.At("product") >= 0 && SaysNotGiven(header, cell):
+	case m.Kind.At("product") >= 0 && disputes(Given()):
 		return profile.Hold
 	}
 	return profile.Take

@@ -41,15 +41,3 @@ func IsBlood(specimen string) bool {
 }
 
 var bloodSpecimen = regexp.MustCompile(`血[清浆]|全血|(?:静脉|末梢)血|\b(?:serum|plasma|blood)\b`)
-
-// MayExcept reports whether an unread cell of a roster may except its person from the one decision that all rows get.
-// A status or a remark counts as a watched column there: 继续隔离 must not be lifted with the rest.
-func MayExcept(m *mapping.Meaning, header, cell string) bool {
-	if celltext.IsNothing(cell) || NewStatusColumn(m, header).Screens { // Screen has decided
-		return false
-	}
-	h, text := celltext.Spaced(header), celltext.Spaced(cell)
-	declined := Asks.MatchString(h) && Answers[false].MatchString(text)
-	remarked := ownState.MatchString(h) && !RoutineValue.MatchString(cell)
-	return declined || remarked || Absent.MatchString(text) || ExclusionsOf(m).IsPhrase(cell)
-}

@@ -44,8 +44,8 @@ var (
 	chinaZone     = regexp.MustCompile(`中国|北京|china|beijing|prc|chongqing|hong kong|taipei|local|本地|^\+?0?8(?::?00)?$|^\+?480$|^28800$`)
 )
 
-// CellSense weighs a text for tests, vaccines, colours and zones. It is fast enough for every cell.
-func CellSense(m *mapping.Meaning, l mapping.Label, text string) (s Sense) {
+// cellSense weighs a text for tests, vaccines, colours and zones. It is fast enough for every cell.
+func cellSense(m *mapping.Meaning, l mapping.Label, text string) (s Sense) {
 	switch {
 	case l.Foreign, text == "", celltext.IsNothing(text), len(text) > lexicon.MaxNameBytes:
 	case l.Zone:
@@ -124,7 +124,7 @@ func (e *exclusions) isOfOthers(text string) bool {
 // senseOf weighs a text with its label, which may be empty. own: it stands by one row.
 func senseOf(m *mapping.Meaning, name, text string, own bool) Sense {
 	l, h, e := mapping.LabelOf(name), celltext.Spaced(name), ExclusionsOf(m)
-	s := CellSense(m, l, text)
+	s := cellSense(m, l, text)
 	if l.Foreign || !strings.ContainsFunc(text, unicode.IsLetter) {
 		return s
 	}
@@ -153,7 +153,7 @@ func senseOf(m *mapping.Meaning, name, text string, own bool) Sense {
 		}
 		s.reason = cmp.Or(HeadedReason(text), HeadedReason(titleSource.ReplaceAllString(text, "")))
 	case text[0] <= '9' || strings.ContainsAny(text, "/、"): // a count or a legend
-	case ownState.MatchString(h), specimenHeader.MatchString(h), Asks.MatchString(h), lexicon.ControlWords.MatchString(h), m.IsField(name, "status"):
+	case ownState.MatchString(h), specimenHeader.MatchString(h), asks.MatchString(h), lexicon.ControlWords.MatchString(h), m.IsField(name, "status"):
 		unknownAct := e.act != nil && e.act.MatchString(h) && e.Text(text) == Counts
 		c := NewStatusColumn(m, name)
 		s.Out = c.weigh != nil && !unknownAct && c.VerdictOf(text) != Counts

@@ -6,20 +6,8 @@ import (
 	"qianma/services/internal/sheet/internal/reject"
 )
 
-// UnknownColumn reads the header of such a column.
 func (r *ResultRows) unknownColumn(header string) hints.UnknownColumn {
-	c, ok := r.headers[header]
-	if ok {
-		return c
-	}
-	c = hints.NewUnknownColumn(r.meaning, header)
-	if r.headers == nil || len(r.headers) > lexicon.MaxNames {
-		r.headers = map[string]hints.UnknownColumn{}
-	}
-	if len(header) <= lexicon.MaxNameBytes {
-		r.headers[header] = c
-	}
-	return c
+	return r.headers.Named(r.meaning, header)
 }
 
 // contraryColumn rejects the negative of the specimen at hand where an unknown column of its
@@ -49,21 +37,22 @@ func (r *ResultRows) contraryIn(row *labRow, concluded bool) *reject.Reject {
 		}
 		return reject.Hold{Place: place, Says: reject.SaysContrary}.Reject("results_differ", "", "ask the lab, and mend the row; "+fix)
 	}
-	signals := 0 // one may be the internal control
 	for _, f := range row.Others {
 		if bad := r.meaning.HoldByProfile(f.Name, f.Cell); bad != nil {
 			return bad
 		}
-		c := r.unknownColumn(f.Name)
-		if c.HasSignal(f.Cell) {
-			signals++
-		}
-		if signals > 1 || c.Contradicts(f.Cell, concluded, r.lexicon) {
-			return &reject.Reject{Code: "results_differ", Message: f.String() + " does not fit a negative result",
-				Fix: "ask the lab, and mend the row; if that is about something else, " + reject.HowToIgnore(f.Name)}
-		}
 	}
-	return nil
+	return r.disputeNegative(row, hints.Negative(r.headers, concluded))
+}
+
+// disputeNegative rejects a negative if an unread cell of its row speaks against the claim.
+func (r *ResultRows) disputeNegative(row *labRow, claim hints.Claim) *reject.Reject {
+	cell := hints.Dispute(r.meaning, row.Others, claim)
+	if cell == nil {
+		return nil
+	}
+	return &reject.Reject{Code: "results_differ", Message: cell.String() + " does not fit a negative result",
+		Fix: "ask the lab, and mend the row; if that is about something else, " + reject.HowToIgnore(cell.Name)}
 }
 
 // otherTestColumn rejects a row that does not say its test where an unknown column names another,
@@ -77,10 +66,10 @@ func (r *ResultRows) otherTestColumn(row *labRow) *reject.Reject {
 					Fix: "if it is the result, " + reject.HowToMap(f.Name, "outcome") + " and ignore the other column with --ignore; if not, " + reject.HowToIgnore(f.Name)}
 			}
 		}
-		if c := r.unknownColumn(f.Name); c.Watched && !c.Label.Zone && hints.CellSense(r.meaning, c.Label, f.Cell).Other {
-			return &reject.Reject{Code: reject.CodeUnknownTest, Message: f.String() + " names another test than SARS-CoV-2 nucleic acid",
-				Fix: "if it says what was tested, " + reject.HowToMap(f.Name, "test") + "; if not, " + reject.HowToIgnore(f.Name)}
-		}
+	}
+	if f := hints.Dispute(r.meaning, row.Others, hints.OfNucleicAcid(r.headers)); f != nil {
+		return &reject.Reject{Code: reject.CodeUnknownTest, Message: f.String() + " names another test than SARS-CoV-2 nucleic acid",
+			Fix: "if it says what was tested, " + reject.HowToMap(f.Name, "test") + "; if not, " + reject.HowToIgnore(f.Name)}
 	}
 	return nil
 }

@@ -2,39 +2,12 @@ package lab
 
 import (
 	"slices"
-	"strings"
 
-	"qianma/services/internal/sheet/internal/celltext"
-	"qianma/services/internal/sheet/internal/hints"
 	"qianma/services/internal/sheet/internal/lexicon"
 	"qianma/services/internal/sheet/internal/reject"
 )
 
 // What stands around a finding may leave its test or its negative in doubt.
-
-// isFoundIn reports whether a remark tells of a finding of this test's pathogen. SpeaksAgainstNegative
-// takes any but SARS-CoV-2 for another test's, so it gets the text without that name.
-func isFoundIn(t *lexicon.PublishedTest, text string) bool {
-	text = strings.ToLower(celltext.Plain(text))
-	rest := lexicon.OtherWords.ReplaceAllStringFunc(text, func(word string) string {
-		if t.IsDeniedBy(word) {
-			return word
-		}
-		return ""
-	})
-	return rest != text && !lexicon.Namesakes.MatchString(text) && hints.SpeaksAgainstNegative(rest)
-}
-
-// remarkOnDisease is the cause to reject a negative whose line says that its disease was found.
-func (r *findingReader) remarkOnDisease(row *labRow, f *finding) *reject.Reject {
-	for _, o := range row.Others {
-		if isFoundIn(f.test, o.Cell) && r.isAboutRow(o.Name) && r.lexicon.Test(o.Name).Class != lexicon.Immunoassay {
-			return &reject.Reject{Code: "results_differ", Message: o.String() + " does not fit a negative result",
-				Fix: "ask the lab, and mend the row; if that is about something else, " + reject.HowToIgnore(o.Name)}
-		}
-	}
-	return nil
-}
 
 // isAboutRow reports whether a column is heeded, and is not about the past or somebody else.
 func (r *findingReader) isAboutRow(header string) bool {

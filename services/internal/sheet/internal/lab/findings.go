@@ -94,7 +94,7 @@ func (r *findingReader) other(row *labRow, header *regexp.Regexp) (name, cell st
 // nameDisease puts a column disease before the name of a test that needs it, as "rna" does.
 func (r *findingReader) nameDisease(row *labRow) {
 	name := &row.Values[r.at.test]
-	if i := slices.IndexFunc(row.Others, func(o record.OtherCell) bool { return hints.DiseaseHeader.MatchString(celltext.HeaderKey(o.Name)) }); i < 0 || lexicon.NamesVirus(row.Others[i].Cell) || lexicon.NamesVirus(*name) {
+	if i := slices.IndexFunc(row.Others, func(o record.OtherCell) bool { return r.unknownColumn(o.Name).Disease }); i < 0 || lexicon.NamesVirus(row.Others[i].Cell) || lexicon.NamesVirus(*name) {
 		return
 	}
 	_, disease := r.other(row, hints.DiseaseHeader)
@@ -314,7 +314,7 @@ func (r *findingReader) screen(row *labRow, f *finding) {
 		f.row.Reject, f.Statement = nil, lexicon.Statement{}
 	case f.Outcome == "negative" && f.status != lexicon.Withdrawn:
 		f.reject(r.contraryIn(row, true))
-		f.remarked = r.remarkOnDisease(row, f)
+		f.remarked = r.disputeNegative(row, hints.NegativeFor(f.test))
 	}
 	f.reject(r.otherMethod(row, f))
 }

@@ -72,7 +72,7 @@ func (h *hl7Rows) againstFinding(o *hl7.Order, x *hl7.Segment, comment string) s
 		}
 		if text := s.Get(3, 1); s.Name() == "NTE" && hints.SpeaksAgainstNegative(text) {
 			return cutToComment(text)
-		} else if s.Name() == "NTE" && own.IsKnown() && isFoundIn(own, text) && !hints.SpeaksAgainstNegative(comment) {
+		} else if s.Name() == "NTE" && own.IsKnown() && hints.IsFoundIn(own, text) && !hints.SpeaksAgainstNegative(comment) {
 			comment = cutToComment(text)
 		}
 	}

@@ -29,10 +29,10 @@ type ResultRows struct {
 	withdrawals record.Encoder // they need neither an outcome nor times
 	at          struct{ tube, lab, test, order, method, status, revision, outcome, tested, reported, zone int }
 
-	table   *mapping.Layout                // nil in JSON and HL7, where nobody leaves out what stands in the row above
-	outcome int                            // the cell that holds it; -1: none
-	columns []testColumn                   // the cells of other findings
-	headers map[string]hints.UnknownColumn // what the headers of the others, or their names in JSON, say
+	table   *mapping.Layout      // nil in JSON and HL7, where nobody leaves out what stands in the row above
+	outcome int                  // the cell that holds it; -1: none
+	columns []testColumn         // the cells of other findings
+	headers hints.UnknownColumns // what the headers of the others, or their names in JSON, say
 
 	published *findingRows
 
@@ -73,7 +73,7 @@ func Open(o *table.Opener, source record.Source) record.Source {
 	} {
 		*at = m.Kind.At(field)
 	}
-	r.results = o.Judge
+	r.headers, r.results = hints.UnknownColumns{}, o.Judge
 	r.results.Deferred, r.results.Fixed = false, make([]string, len(m.Fixed))
 	lenient := *m.Kind
 	lenient.Columns = slices.Clone(lenient.Columns)

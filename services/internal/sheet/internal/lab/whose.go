@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/hints"
 	"qianma/services/internal/sheet/internal/lexicon"
 	"qianma/services/internal/sheet/internal/parse"
@@ -67,7 +66,7 @@ func (r *findingReader) holdUnnamed(row *labRow, beside []observation) {
 	case t.Virus, t.Class >= lexicon.Control, t.Class == lexicon.Remark, order.Virus && order.Class != lexicon.Panel:
 	case row.OfVirus, r.outcome >= 0 && r.lexicon.Test(r.summary.Header[r.outcome]).Virus:
 	case slices.ContainsFunc(row.Others, func(o record.OtherCell) bool {
-		return hints.DiseaseHeader.MatchString(celltext.HeaderKey(o.Name)) && lexicon.NamesVirusAlone(o.Cell)
+		return r.unknownColumn(o.Name).Disease && lexicon.NamesVirusAlone(o.Cell)
 	}):
 	case own == "negative" && t.Class == lexicon.Unnamed && slices.ContainsFunc(beside, r.isOtherPositive): // it cannot be the conclusion of that
 	default:
@@ -88,14 +87,17 @@ func (r *findingReader) otherDisease(row *labRow) string {
 		return row.Heading
 	}
 	for _, o := range row.Others {
-		if hints.DiseaseHeader.MatchString(celltext.HeaderKey(o.Name)) && lexicon.NamesVirus(o.Cell) && !lexicon.NamesVirusAlone(o.Cell) && r.isAboutRow(o.Name) {
+		if r.unknownColumn(o.Name).Disease && lexicon.NamesVirus(o.Cell) && !lexicon.NamesVirusAlone(o.Cell) && r.isAboutRow(o.Name) {
 			return o.String()
 		}
 	}
 	if hints.MentionsDisease(r.meaning, row.Values[r.at.order]) {
 		return "the order"
 	}
-	return hints.DiseaseCell(r.meaning, &row.Row)
+	if cell := hints.Dispute(r.meaning, row.Others, hints.OfCovid()); cell != nil {
+		return cell.String()
+	}
+	return ""
 }
 
 // unnamedConclusion rejects the specimen at hand where one of its rows may be about another disease, and

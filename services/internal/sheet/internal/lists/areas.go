@@ -3,13 +3,11 @@ package lists
 import (
 	"encoding/json"
 	"regexp"
-	"slices"
 	"strings"
 
 	"qianma/services/internal/sheet/internal/celltext"
 	"qianma/services/internal/sheet/internal/hints"
 	"qianma/services/internal/sheet/internal/mapping"
-	"qianma/services/internal/sheet/internal/parse"
 	"qianma/services/internal/sheet/internal/record"
 	"qianma/services/internal/sheet/internal/reject"
 	"qianma/services/internal/sheet/internal/table"
@@ -27,16 +25,10 @@ func doubtArea(m *mapping.Meaning, row *record.Row) {
 	if json.Unmarshal(row.JSON, &sent) != nil {
 		return
 	}
-	for _, o := range row.Others {
-		grades := hints.GradesIn([]string{o.Cell})
-		if grade, err := parse.AreaGrade(o.Cell, nil); err == nil {
-			grades = append(grades, grade)
-		}
-		if !m.IsSilenced(o.Name) && slices.ContainsFunc(grades, func(g string) bool { return g != sent.Grade }) {
-			row.RejectWith(&reject.Reject{Code: reject.CodeInDoubt, Subject: celltext.Clip(o.Name), Message: o.String() + " names another grade than the row has",
-				Fix: "write the grade that is in force under 风险等级; then " + reject.HowToIgnore(o.Name)})
-			return
-		}
+	if cell := hints.Dispute(m, row.Others, hints.Graded(sent.Grade)); cell != nil {
+		row.RejectWith(&reject.Reject{Code: reject.CodeInDoubt, Subject: celltext.Clip(cell.Name), Message: cell.String() + " names another grade than the row has",
+			Fix: "write the grade that is in force under 风险等级; then " + reject.HowToIgnore(cell.Name)})
+		return
 	}
 	numbered := table.IsExample(strings.TrimRight(celltext.Clean(row.Cells[0]), "0123456789"))
 	if numbered || exampleArea.MatchString(celltext.Plain(sent.Words)) || exampleArea.MatchString(celltext.Plain(sent.Township)) {

@@ -12,11 +12,8 @@ func doubtRoster(m *mapping.Meaning, row *record.Row) {
 	if row.Reject != nil {
 		return
 	}
-	for _, o := range row.Others {
-		if hints.MayExcept(m, o.Name, o.Cell) && !m.IsSilenced(o.Name) {
-			row.RejectWith(hints.InDoubt.Reject(o.String(), reject.HowToIgnore(o.Name)))
-			return
-		}
+	if cell := hints.Dispute(m, row.Others, hints.Included()); cell != nil {
+		row.RejectWith(hints.InDoubt.Reject(cell.String(), reject.HowToIgnore(cell.Name)))
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 //go:embed descriptive.json
 var descriptiveFile []byte
 
-type headerList struct{ Suffixes, Prefixes, Whole []string }
+type headerList struct{ Suffixes, Prefixes, Whole, Purposes []string }
 
 var descriptive = sync.OnceValue(func() (list headerList) {
 	if err := json.Unmarshal(descriptiveFile, &list); err != nil {
@@ -29,4 +29,10 @@ func IsDescriptive(key string) bool {
 	return slices.Contains(list.Whole, key) ||
 		slices.ContainsFunc(list.Suffixes, func(s string) bool { return strings.HasSuffix(key, s) }) ||
 		slices.ContainsFunc(list.Prefixes, func(s string) bool { return strings.HasPrefix(key, s) })
+}
+
+// MayNameTest reports whether a column may say what was tested. Of the descriptive columns only a purpose may:
+// under 送检目的 some hospitals write why the patient came, and others the test that was ordered.
+func MayNameTest(key string) bool {
+	return !IsDescriptive(key) || slices.Contains(descriptive().Purposes, key)
 }

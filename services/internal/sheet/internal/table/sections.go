@@ -247,8 +247,8 @@ func (t *tableRows) holdSwab(row *record.Row, r *grid.Record) {
 	if m.Sought == nil || m.Kind.Tested() {
 		return
 	}
-	cell := hints.DiseaseCell(m, row)
-	if m.Mention == "" && cell == "" {
+	cell := hints.Dispute(m, row.Others, hints.OfCovid())
+	if m.Mention == "" && cell == nil {
 		return
 	}
 	if at := m.Kind.At("disease"); m.Fixed[at] != "" || t.values[at] != "" && !celltext.IsNothing(t.values[at]) {
@@ -260,7 +260,7 @@ func (t *tableRows) holdSwab(row *record.Row, r *grid.Record) {
 		}
 	}
 	if m.Mention == "" {
-		row.JSON, row.Reject = nil, cmp.Or(row.Reject, &reject.Reject{Code: reject.CodeInDoubt, Message: cell + " names another disease, and the swab names none",
+		row.JSON, row.Reject = nil, cmp.Or(row.Reject, &reject.Reject{Code: reject.CodeInDoubt, Message: cell.String() + " names another disease, and the swab names none",
 			Fix: "write 新冠 or the other disease in a column 检测病种"})
 		return
 	}
