@@ -102,7 +102,9 @@ func (b *browser) lab(w *world) {
 		const rerun = { lab, received_at: "2022-03-01", tested_at: "2022-03-04", voided: true };
 		const uses = [{ opened_at: "2022-03-01", results: [rerun] }, { opened_at: "2022-03-03", results: [] }];
 		return receptionOfRerun({ uses }, rerun.tested_at) === rerun.received_at })()`)
-	b.holds("a missing column is named", `readText(new Blob(["试管编号,检测结果,检测时间\nT0001,阴性,2022-03-01 10:00\n"]))
+	b.holds("the only time is proposed for the report too", `readText(new Blob(["试管编号,检测结果,检测时间\nT0001,阴性,2022-03-01 10:00\n"]))
+		.then(({ survey }) => survey.questions.some((q) => q.answer === "tested_at" && q.subject === "报告时间"))`)
+	b.holds("a missing column is named", `readText(new Blob(["试管编号,检测结果\nT0001,阴性\n"]))
 		.then(({ survey }) => survey.questions.some((q) => q.needs_column && q.subject === "报告时间"))`)
 	eval[bool](b, `$("oneOutcome").dispatchEvent(new Event("input", { bubbles: true })); true`)
 	b.holds("an edit ends the preview", `!previewed && $("oneSend").hidden`)

@@ -152,3 +152,43 @@ func TestAProfileDoesNotKeepThePoolOfOneFile(t *testing.T) {
 		t.Error(set)
 	}
 }
+
+func TestAnExportWithOneTimeIsConfirmedOnce(t *testing.T) {
+	const at = "2022-01-10T13:00:00+08:00"
+	for _, c := range []struct{ headers, cells, questions string }{
+		{"报告时间", "2022-01-10 13:00", "报告时间=reported_at set:tested_at=reported_at"},
+		{"检测时间", "2022-01-10 13:00", "检测时间=tested_at set:reported_at=tested_at"},
+		{"检测日期,报告时间", "2022-01-10,2022-01-10 13:00", "检测日期=descriptive 报告时间=reported_at set:tested_at=reported_at"},
+		{"检测日期,检测时间", "2022-01-10,13:00", "检测日期=tested_at 检测时间=tested_at set:reported_at=tested_at"},
+	} {
+		file := "条码,实验室,结果," + c.headers + "\nT1,L,阴性," + c.cells + "\n"
+		s := surveyOf(t, "results", file, sheet.Options{}, nil)
+		wantQuestions(t, s, "条码=tube 实验室=lab 结果=outcome "+c.questions)
+		opt := sheet.Options{Profile: s.Profile}
+		wantQuestions(t, surveyOf(t, "results", file, opt, nil), "")
+		rows, _ := rowsOf(t, "results", file, opt)
+		if len(rows) != 1 || !bytes.Contains(rows[0].JSON, []byte(`"reported_at":"`+at+`","tested_at":"`+at)) {
+			t.Errorf("%s: %+v", c.headers, rows)
+		}
+	}
+	if s := surveyOf(t, "results", "条码,实验室,结果,检测日期\nT1,L,阴性,2022-01-10\n", sheet.Options{}, nil); s.Refusal == "" {
+		t.Errorf("a bare day was proposed as a time: %s", s.Profile)
+	}
+}
+
+// The first file has only COVID-19. Confirming it must not turn a later influenza positive into a red code.
+func TestAProposedProfileStillSeesAnOrderedTest(t *testing.T) {
+	opt := sheet.Options{Profile: surveyOf(t, "results", labTable("结果,送检目的", "T1,阴性,新冠核酸"), sheet.Options{}, nil).Profile}
+	wantRows(t, "results", labTable("结果,送检目的", "T1,阳性,甲型流感病毒核酸", "T2,阴性,阳性排查"), opt, "unknown_test ok")
+}
+
+func TestAPupilsRegisterNumberHoldsTheDocument(t *testing.T) {
+	const file = "学生姓名,全国学籍号\n甲,G11010519491231002X\n乙,L11010519491231002X\n"
+	s, err := sheet.SurveyBytes([]byte(file), sheet.Pupils, sheet.Options{}, profile.Answers{"全国学籍号": "document.number"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, _ := says(sheet.Pupils, []byte(file), sheet.Options{Profile: s.Profile}, "document"); got != "ok:11010519491231002X invalid" {
+		t.Error(got)
+	}
+}

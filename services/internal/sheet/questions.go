@@ -84,11 +84,17 @@ func (s *surveyor) askAboutFields() {
 		q := profile.Question{ID: "set:" + c.Field, Topic: profile.AboutField, Subject: c.Chinese(), NeedsColumn: !slices.Contains(lastingFields, c.Field)}
 		_, answered := s.answers[q.ID]
 		missing := !held[c.Field] && m.Fixed[i] == "" && (needed[c.Field] || c.Required && s.Refusal != "")
-		if !missing && !answered {
+		copied := c.SameAs != "" && s.Profile.Set[c.Field] == c.SameAs
+		if !missing && !answered && !copied {
 			continue
 		}
 		if q.Answer = s.answers[q.ID]; c.Field == schema.CodeSystem {
 			q.Choices = []profile.Choice{{Value: "cn", Label: "国家疫苗编码"}, {Value: "cvx", Label: "美国 CVX 编码"}}
+		}
+		if copied {
+			label := "同" + m.Kind.Columns[m.Kind.At(c.SameAs)].Chinese()
+			q.Answer, q.Choices, q.NeedsColumn = c.SameAs, []profile.Choice{{Value: c.SameAs, Label: label}}, false
+			q.Confirmed = s.confirmed.Set[c.Field] == c.SameAs
 		}
 		s.ask(q)
 	}
@@ -132,7 +138,7 @@ func (s *surveyor) withAnswered(header string, values []*valueCount) []*valueCou
 	return values
 }
 
-// ProposeDecision does at the first upload what is done without a profile. Later a new value is held until the sender decides.
+// proposeDecision does at the first upload what is done without a profile. Later a new value is held until the sender decides.
 func (s *surveyor) proposeDecision(header string, v *valueCount) string {
 	decision := hints.ProposeDecision(s.file.meaning, header, v.cell)
 	if decision == profile.Take && (s.confirmed.Columns[header].Role == profile.Watched || v.doubted == v.rows) {

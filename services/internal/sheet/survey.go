@@ -96,7 +96,14 @@ func surveyInput(in grid.Input, kind schema.Kind, opt Options, answers profile.A
 		s.settleRivals()
 		s.file, refusal = openSample(in, kind, opt)
 	}
-	if refusal = s.count(refusal); refusal != nil {
+	refusal = s.count(refusal)
+	if s.proposeTimes(refusal != nil) {
+		if s.file, refusal = openSample(in, kind, opt); s.file == nil {
+			return nil, refusal
+		}
+		refusal = s.count(refusal)
+	}
+	if refusal != nil {
 		s.Refusal, s.Open = refusal.Error(), true
 	}
 	s.Roles = rolesOf(s.file.meaning.Kind)
@@ -144,7 +151,7 @@ func (s *surveyor) setField(field, value string) {
 		s.Profile.CodeSystem = value
 	case value == "":
 		delete(s.Profile.Set, field)
-	case slices.Contains(lastingFields, field):
+	case slices.Contains(lastingFields, field), value == s.sameAs(field):
 		s.Profile.Set[field] = value
 	}
 }

@@ -157,6 +157,7 @@ func (r *ResultRows) observe(row *labRow, seen []observation) []observation {
 		}
 		v[i] = cmp.Or(v[i], r.fixed[i])
 	}
+	r.meaning.CopySameAs(v)
 	r.noteOtherLab(row)
 	r.holdRemarked(row)
 	if r.published.take(row) {

@@ -278,6 +278,9 @@ func (m *Meaning) check(l *Layout) error {
 			if col.IsShared() {
 				way += ", or give all rows one value with --set " + col.Field + "=VALUE"
 			}
+			if col.SameAs != "" {
+				way += "; if the file has only one time, add --set " + col.Field + "=" + col.SameAs
+			}
 			return ColumnMissing{fmt.Errorf("the column %s is missing%s; %s", col.Called(), l.names(), way), col.Chinese()}
 		}
 	}

@@ -121,7 +121,7 @@ func (m *Meaning) Set(values map[string]string, zone *time.Location) error {
 		}
 		m.Fixed[at] = celltext.Clean(values[field])
 		m.Kind.SplitEnding(m.Fixed)
-		if c := &m.Kind.Columns[at]; c.Read != nil && m.Fixed[at] != "" {
+		if c := &m.Kind.Columns[at]; c.Read != nil && m.Fixed[at] != "" && m.Fixed[at] != c.SameAs {
 			if !utf8.ValidString(m.Fixed[at]) {
 				return fmt.Errorf("the value for %s is not UTF-8", c.Called())
 			}
@@ -133,6 +133,15 @@ func (m *Meaning) Set(values map[string]string, zone *time.Location) error {
 		}
 	}
 	return nil
+}
+
+// CopySameAs replaces a value that names another field, as --set tested_at=reported_at gives it, with that field's value.
+func (m *Meaning) CopySameAs(values []string) {
+	for i := range m.Kind.Columns {
+		if source := m.Kind.Columns[i].SameAs; source != "" && values[i] == source {
+			values[i] = values[m.Kind.At(source)]
+		}
+	}
 }
 
 // IsSilenced reports whether a header or a heading is to say nothing: the sender has it

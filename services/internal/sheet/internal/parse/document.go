@@ -43,6 +43,9 @@ func wordsOf(kinds map[identity.Kind][]string) map[string]identity.Kind {
 // Document reads what a person held up: three cells that explain one another.
 // field is the one that an error lies in.
 func Document(kind, number, country string) (d identity.Document, field string, err error) {
+	if rest, ok := strings.CutPrefix(number, "G"); ok && IsResident(rest) { // a pupil's number in the national register, 学籍号
+		number = rest
+	}
 	number = lastX(number)
 	d = identity.Document{Number: number, Country: CountryOf(country)}
 	word := kind
@@ -103,7 +106,11 @@ func kindOf(number string) identity.Kind {
 	if len(number) != 18 && (len(number) != 15 || !celltext.IsDigits(number)) {
 		return ""
 	}
-	for _, kind := range []identity.Kind{identity.ResidencePermit, identity.ForeignPermanent, identity.Resident} {
+	kinds := []identity.Kind{identity.ResidencePermit, identity.ForeignPermanent, identity.Resident}
+	if isMainland := number[0] >= '1' && number[0] <= '6'; isMainland { // spares nearly every row two failed attempts
+		kinds = []identity.Kind{identity.Resident}
+	}
+	for _, kind := range kinds {
 		if _, _, err := (identity.Document{Kind: kind, Number: number}).Normalize(); err == nil {
 			return kind
 		}

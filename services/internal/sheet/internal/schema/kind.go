@@ -34,9 +34,10 @@ type Column struct {
 	StandIns  []string
 	Fallbacks []string // of these the first that a table has means the field, and only where no other column does
 	Required  bool
-	Many      bool // several columns may mean it; their cells are read together
-	Lenient   bool // a row is better taken without it than lost: a cell that cannot be read is left out, and counted
-	Number    bool // written without quotation marks
+	SameAs    string // a field whose value the sender may declare to be this field's too
+	Many      bool   // several columns may mean it; their cells are read together
+	Lenient   bool   // a row is better taken without it than lost: a cell that cannot be read is left out, and counted
+	Number    bool   // written without quotation marks
 	Read      func(cell string, zone *time.Location) (string, error)
 }
 

@@ -44,6 +44,7 @@ type kindFile struct {
 		Required, Many, Lenient, Number bool
 		Headers, Fallbacks              []string
 		StandIns                        []string `json:"stand_ins"`
+		SameAs                          string   `json:"same_as"`
 
 		Include     string              // a file whose columns stand here
 		MoreHeaders map[string][]string `json:"more_headers"` // for those columns, by field
@@ -72,7 +73,7 @@ func load(name string) Kind {
 			panic("schema " + name + ": unknown type " + c.Type)
 		}
 		kind.Columns = append(kind.Columns, Column{
-			Field: c.Field, Headers: c.Headers, StandIns: c.StandIns, Fallbacks: c.Fallbacks,
+			Field: c.Field, Headers: c.Headers, StandIns: c.StandIns, Fallbacks: c.Fallbacks, SameAs: c.SameAs,
 			Required: c.Required, Many: c.Many, Lenient: c.Lenient, Number: c.Number, Read: parse.ByType[c.Type],
 		})
 	}
