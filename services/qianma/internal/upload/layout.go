@@ -1,6 +1,7 @@
 package upload
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -60,5 +61,15 @@ func (l *listener) followProfile(store *reading.Store) error {
 		l.cfg.Reading.Profile = before
 		return errors.Join(err, l.readWith(l.tests))
 	}
+	l.sayProfile(store)
 	return nil
+}
+
+// sayProfile logs how messages are read. A service that runs in another directory may not find the profile that was confirmed.
+func (l *listener) sayProfile(store *reading.Store) {
+	if p := l.cfg.Reading.Profile; p != nil {
+		l.log.say("messages are read with the profile " + cmp.Or(p.Name, p.Kind))
+	} else {
+		l.log.say("messages are read without a profile: there is none for HL7 in " + store.Profiles)
+	}
 }

@@ -111,6 +111,7 @@ func (c *listenCommand) Run(ctx context.Context, out *term.Output) error {
 	}
 	cfg.published.now(ctx)
 	log.say("listening for HL7 over MLLP on " + port.Addr().String())
+	l.sayProfile(&c.Store)
 	s := l.messages.Summary()
 	l.daily = &daily{dir: cfg.Rejected, header: s.Header, options: s.Carried.String(), log: log}
 	f := &forwarder{inbox: l.inbox, cfg: cfg, site: site, log: log, daily: l.daily}
