@@ -16,7 +16,7 @@
 //   - A control or an object instead of a person: 样本类型: 环境样本, 姓名: 阳性对照.
 //   - The worksheet's name: 已解除, 作废.
 //
-// Columns about something else, such as 关联病例状态, 转运状态 or 加强针, do not count.
+// Columns about something else, such as 关联病例状态, 打印状态 or 加强针, do not count.
 //
 // # Rows in doubt
 //
