@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"qianma/chaos/internal/api/nodeapi"
 	"qianma/chaos/world"
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
@@ -56,7 +57,8 @@ func revokePass(ctx context.Context, w *world.World, a Action) error {
 	if who, err := known(ctx, p, pass); err != nil || who != a.Path {
 		return errors.Join(err, fmt.Errorf("%s does not know a good pass", a.On))
 	}
-	return w.Post(ctx, a.On, "/v1/access/revocations", map[string]any{"what": a.Path, "reason": "a drill", "no_grant": true})
+	revoke := nodeapi.Revoke(nodeapi.RevokeRequest{What: a.Path, Reason: "a drill", NoGrant: true}).Request()
+	return w.Post(ctx, a.On, revoke.Path, revoke.Body)
 }
 
 // revokedPass wants every process to refuse it.
@@ -85,10 +87,8 @@ func known(ctx context.Context, p topology.Process, pass string) (string, error)
 		Endpoints: client.Endpoints{p.Carrier: {p.Subsystem: {"http://" + p.HTTP}}}, Timeout: 3 * time.Second,
 		Pass: func(context.Context, *client.Client) (string, error) { return pass, nil },
 	}
-	var told struct {
-		Principal string `json:"principal"`
-	}
-	if err := api.Get(ctx, p.Subsystem, "/v1/access", &told); err != nil && !problem.Is(err, problem.PassRevoked) {
+	told, err := nodeapi.ShowAccess().At(p.Subsystem).Try(ctx, api)
+	if err != nil && !problem.Is(err, problem.PassRevoked) {
 		return "", err
 	}
 	return told.Principal, nil

@@ -5,24 +5,20 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"net/http"
 	"slices"
 	"time"
 
+	"qianma/chaos/internal/api/displayapi"
 	"qianma/chaos/model"
 	"qianma/cluster/synthetic"
 )
 
 const (
-	areasPath   = "/v1/areas?division=" + synthetic.County
-	areaSigners = `"operator":"local-officer","approver":"qianma-drill-2","source":"` + synthetic.Prefecture + `"`
-	areaLife    = time.Hour
-	areasMax    = 100 // which one page holds
+	areaLife = time.Hour
+	areasMax = 100 // which one page holds
 )
 
-type areaPage struct {
-	Areas []struct{ Area, Words string }
-}
+var showAreas = displayapi.ShowAreas(displayapi.ShowAreasParams{Division: synthetic.County})
 
 // DeclareAreas has an office at every carrier declare the same risk areas, and regrade or lift some, until the probes stop.
 func (p *Probes) DeclareAreas() {
@@ -35,24 +31,28 @@ func (p *Probes) DeclareAreas() {
 func (c *probe) declareArea() {
 	defer c.rest(time.Second)
 	words := fmt.Sprintf("演练（非真实风险区）%d-%d", c.begins.Unix(), time.Since(c.begins)/(2*time.Second)%areasMax)
-	c.decideArea(model.Declare, words, "/v1/areas", fmt.Sprintf(`"division":"`+synthetic.County+`","words":%q,"grade":"high","from":%q,"until":%q`,
-		words, c.begins.Format(time.RFC3339), c.begins.Add(areaLife).Format(time.RFC3339)))
-	var page areaPage
-	c.find(c.carrier, areasPath, &page)
-	for _, a := range page.Areas {
+	c.decideArea(model.Declare, words, displayapi.DeclareArea(displayapi.AreaDeclaration{
+		Division: synthetic.County, Words: words, Grade: "high", From: c.begins.Format(time.RFC3339), Until: c.begins.Add(areaLife).Format(time.RFC3339),
+		Operator: localOfficer, Approver: secondOfficer, Source: synthetic.Prefecture,
+	}))
+	for _, a := range fetch(c, showAreas).Areas {
 		switch {
 		case a.Words != words:
 		case c.rand.IntN(3) == 0:
-			c.decideArea(model.EndArea, words, "/v1/areas/"+a.Area+"/lift", `"reason":"a drill"`)
+			c.decideArea(model.EndArea, words, displayapi.LiftArea(a.Area, displayapi.AreaLift{
+				Reason: drillReason, Operator: localOfficer, Approver: secondOfficer, Source: synthetic.Prefecture,
+			}))
 		default:
-			c.decideArea(model.Declare, words, "/v1/areas/"+a.Area+"/regrade", `"reason":"a drill","grade":"medium"`)
+			c.decideArea(model.Declare, words, displayapi.RegradeArea(a.Area, displayapi.AreaRegrade{
+				Grade: "medium", Reason: drillReason, Operator: localOfficer, Approver: secondOfficer, Source: synthetic.Prefecture,
+			}))
 		}
 	}
 }
 
-func (c *probe) decideArea(kind model.Kind, words, path, fields string) {
+func (c *probe) decideArea(kind model.Kind, words string, decision displayWrite) {
 	op := model.Op{Client: c.id, Kind: kind, Carrier: c.carrier, Areas: []string{words}, Start: c.h.Now()}
-	op.Outcome = c.tell(c.carrier, path, "{"+fields+","+areaSigners+"}")
+	op.Outcome = c.tell(c.carrier, decision)
 	op.End = c.h.Now()
 	c.h.Add(op)
 }
@@ -64,8 +64,8 @@ func (c *probe) lastAreas() error {
 	}
 	for _, carrier := range c.topo.Carriers {
 		op := model.Op{Client: c.id, Kind: model.Areas, Carrier: carrier, Final: true}
-		c.do(&op, request{"display", http.MethodGet, areasPath, nil}, func(raw []byte) error {
-			var page areaPage
+		c.do(&op, showAreas, func(raw []byte) error {
+			var page displayapi.Areas
 			err := json.Unmarshal(raw, &page)
 			for _, a := range page.Areas {
 				op.Areas = append(op.Areas, a.Words)

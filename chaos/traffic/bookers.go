@@ -1,14 +1,15 @@
 package traffic
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"net/http"
 	"time"
 
+	"qianma/chaos/internal/api/nucleicapi"
 	"qianma/chaos/model"
 	"qianma/cluster/synthetic"
 )
@@ -24,7 +25,7 @@ const (
 // Book publishes a site with so many seats a slot, and has people book and cancel at every carrier
 // until the probes stop. The caller ends the site with CloseSite.
 func (p *Probes) Book(ctx context.Context, seats int) error {
-	if err := p.publish(ctx, fmt.Sprintf(`"hours":"24小时","seats":%d`, seats)); err != nil {
+	if err := p.publish(ctx, nucleicapi.Listing{Hours: "24小时", Seats: seats}); err != nil {
 		return err
 	}
 	for i := range bookersPerCarrier * len(p.topo.Carriers) {
@@ -36,31 +37,33 @@ func (p *Probes) Book(ctx context.Context, seats int) error {
 
 // CloseSite takes the site off the public list, also after the drill was interrupted.
 func (p *Probes) CloseSite(ctx context.Context) error {
-	return p.publish(context.WithoutCancel(ctx), `"state":"closed"`)
+	return p.publish(context.WithoutCancel(ctx), nucleicapi.Listing{State: "closed"})
 }
 
 func (p *Probes) site() string { return fmt.Sprintf("drill-%d", p.begins.UnixMilli()) }
 
-func (p *Probes) publish(ctx context.Context, fields string) error {
-	body := fmt.Appendf(nil, `{"rows":[{"site":%q,"name":"演练点位（请勿前往）","division":"`+synthetic.Prefecture+`",%s}]}`, p.site(), fields)
+func (p *Probes) publish(ctx context.Context, site nucleicapi.Listing) error {
+	site.Site, site.Name, site.Division = p.site(), "演练点位（请勿前往）", synthetic.Prefecture
+	publish := nucleicapi.PublishSites(nucleicapi.PublishSitesRequest{Rows: []nucleicapi.Listing{site}}).Replicated(replicationWait)
 	for _, node := range p.topo.Select("", "nucleic") {
-		var told struct{ Accepted, Duplicate int }
-		if raw, err := p.ask(ctx, node, http.MethodPost, "/v1/sites/batch"+replicated, body, ""); err == nil && json.Unmarshal(raw, &told) == nil && told.Accepted+told.Duplicate == 1 {
+		var told nucleicapi.WriteAnswer
+		if raw, err := p.ask(ctx, node, publish, ""); err == nil && json.Unmarshal(raw, &told) == nil && told.Accepted+told.Duplicate == 1 {
 			return nil
 		}
 	}
-	return fmt.Errorf("the site %s could not be published with %s", p.site(), fields)
+	return fmt.Errorf("the site %s could not be published as %s", p.site(), cmp.Or(site.State, "open"))
 }
 
 // book has a new person ask for a seat. One in four gives it back.
 func (c *probe) book() {
 	op := model.Op{Client: c.id, Kind: model.Book, Carrier: c.carrier, Person: firstBooker + c.id<<20 + c.seq, Key: c.key()}
 	start := c.begins.Truncate(slotLength).Add((2 + time.Since(c.begins)/slotRush) * slotLength)
-	body := fmt.Appendf(nil, `{"person":%q,"site":%q,"start":%q}`, c.person(op.Person), c.site(), start.Format(time.RFC3339))
-	c.do(&op, request{"nucleic", http.MethodPost, "/v1/bookings", body}, func(raw []byte) error { return json.Unmarshal(raw, &op.Booking) })
+	person := c.person(op.Person).String()
+	book := nucleicapi.Book(nucleicapi.BookingRequest{Person: person, Site: c.site(), Start: start.Format(time.RFC3339)})
+	c.do(&op, book, func(raw []byte) error { return json.Unmarshal(raw, &op.Booking) })
 	if op.Outcome == model.OK && c.rand.IntN(4) == 0 {
-		body = fmt.Appendf(nil, `{"person":%q,"booking":%q}`, c.person(op.Person), op.Booking.ID)
-		c.do(&model.Op{Client: c.id, Kind: model.Cancel, Carrier: c.carrier, Person: op.Person}, request{"nucleic", http.MethodPost, "/v1/bookings/cancel", body}, func([]byte) error { return nil })
+		cancel := nucleicapi.CancelBooking(nucleicapi.Cancelling{Person: person, Booking: op.Booking.ID})
+		c.do(&model.Op{Client: c.id, Kind: model.Cancel, Carrier: c.carrier, Person: op.Person}, cancel, func([]byte) error { return nil })
 	}
 }
 
@@ -72,7 +75,7 @@ func (c *probe) lastBookings() error {
 		}
 		for _, carrier := range c.topo.Carriers {
 			op := model.Op{Client: c.id, Kind: model.Booked, Carrier: carrier, Person: asked.Person, Final: true}
-			c.do(&op, request{"nucleic", http.MethodPost, "/v1/bookings/lookup", fmt.Appendf(nil, `{"person":%q}`, c.person(op.Person))}, func(raw []byte) error {
+			c.do(&op, nucleicapi.LookUpBookings(nucleicapi.Whose{Person: c.person(op.Person).String()}), func(raw []byte) error {
 				var held struct{ Bookings [1]*model.Booking }
 				err := json.Unmarshal(raw, &held)
 				op.Booking = held.Bookings[0]

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
-	"net/http"
 
 	"qianma/chaos/model"
 	"qianma/cluster/catalog"
@@ -57,7 +56,7 @@ func (p *Probes) WatchCodeServers(ctx context.Context) error {
 }
 
 func (c *probe) viewAt(server topology.Process, person int) (*model.View, error) {
-	raw, err := c.ask(c.ctx, server, http.MethodGet, codePath(c.person(person), ""), nil, "")
+	raw, err := c.ask(c.ctx, server, showCode(c.person(person), ""), "")
 	if err != nil {
 		return nil, err
 	}

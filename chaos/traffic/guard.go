@@ -2,9 +2,9 @@ package traffic
 
 import (
 	"encoding/json"
-	"net/http"
 	"time"
 
+	"qianma/chaos/internal/api/displayapi"
 	"qianma/chaos/model"
 )
 
@@ -18,7 +18,7 @@ type guard struct {
 	person int
 	seen   string
 	stands bool
-	row    []byte // of the restriction
+	row    *displayWrite // that imposes the restriction
 	stirs  time.Time
 }
 
@@ -46,7 +46,7 @@ func (c *probe) guard(g *guard) {
 		g.stir(c, g)
 	}
 	op := model.Op{Client: c.id, Kind: model.Show, Carrier: c.anywhere(), Person: g.person}
-	c.do(&op, request{"display", http.MethodGet, codePath(c.person(g.person), g.seen), nil}, func(raw []byte) error {
+	c.do(&op, showCode(c.person(g.person), g.seen), func(raw []byte) error {
 		var err error
 		op.View, g.seen, err = view(raw)
 		return err
@@ -57,19 +57,17 @@ func (c *probe) anywhere() string { return c.topo.Carriers[c.rand.IntN(len(c.top
 
 // say makes one write that is no part of the history, at the guard's carrier or
 // anywhere.
-func (c *probe) say(carrier, subsystem, path string, body []byte) bool {
+func (c *probe) say(carrier string, write request) bool {
 	op := model.Op{Client: c.id, Kind: model.Restrict, Carrier: carrier, Key: c.key()}
-	c.do(&op, request{subsystem, http.MethodPost, path, body}, nil)
+	c.do(&op, write, nil)
 	return op.Outcome == model.OK
 }
 
-const replicated = "?ack=replicated&wait=5s"
-
 func (c *probe) restrict(g *guard) bool {
 	if g.row == nil {
-		g.row = restriction(c.person(g.person), "")
+		g.row = new(restriction(c.person(g.person), ""))
 	}
-	return c.say(c.carrier, "display", "/v1/restrictions"+replicated, g.row)
+	return c.say(c.carrier, g.row.Replicated(replicationWait))
 }
 
 func (c *probe) infect(g *guard) bool { return c.found(g, c.carrier, "positive") }
@@ -79,33 +77,30 @@ func (c *probe) testAgain(g *guard) { c.found(g, c.anywhere(), "negative") }
 // found registers a single swab of the guard's person, and what it came to.
 func (c *probe) found(g *guard, carrier, outcome string) bool {
 	tube, now := c.tube(), time.Now()
-	return c.say(carrier, "nucleic", "/v1/registrations"+replicated, registration(tube, "1", c.person(g.person), now)) &&
-		c.say(carrier, "nucleic", "/v1/results"+replicated, result(tube, outcome, time.Now()))
+	return c.say(carrier, registration(tube, "1", c.person(g.person), now).Replicated(replicationWait)) &&
+		c.say(carrier, result(tube, outcome, time.Now()).Replicated(replicationWait))
 }
 
 // free imposes a restriction under a reference, and releases it when all show it.
 func (c *probe) free(g *guard) bool {
 	if g.row == nil {
-		g.row = restriction(c.person(g.person), "list-"+c.key())
-		if !c.say(c.carrier, "display", "/v1/restrictions"+replicated, g.row) || !c.shownByAll(g, "red") {
+		g.row = new(restriction(c.person(g.person), "list-"+c.key()))
+		if !c.say(c.carrier, g.row.Replicated(replicationWait)) || !c.shownByAll(g, "red") {
 			g.row = nil
 			return false
 		}
 	}
-	raw, err := c.ask(c.ctx, c.node(c.carrier, "display"), http.MethodGet, "/v1/restrictions?person="+c.person(g.person).String(), nil, "")
-	var held struct {
-		Restrictions []struct {
-			ID string `json:"id"`
-		} `json:"restrictions"`
-	}
+	show := displayapi.ShowRestrictions(displayapi.ShowRestrictionsParams{Person: c.person(g.person).String()})
+	raw, err := c.ask(c.ctx, c.node(c.carrier, "display"), show, "")
+	var held displayapi.Restrictions
 	if err != nil || json.Unmarshal(raw, &held) != nil || len(held.Restrictions) == 0 {
 		return false
 	}
-	return c.say(c.carrier, "display", "/v1/releases"+replicated, release(c.person(g.person), held.Restrictions[0].ID))
+	return c.say(c.carrier, release(c.person(g.person), held.Restrictions[0].ID).Replicated(replicationWait))
 }
 
 // listAgain sends the row once more: it is refused, or a repeat.
-func (c *probe) listAgain(g *guard) { c.say(c.anywhere(), "display", "/v1/restrictions", g.row) }
+func (c *probe) listAgain(g *guard) { c.say(c.anywhere(), g.row) }
 
 // shownByAll waits until every node of both carriers shows the colour.
 func (c *probe) shownByAll(g *guard, colour string) bool {
@@ -120,7 +115,7 @@ func (c *probe) shownByAll(g *guard, colour string) bool {
 
 func (c *probe) allShow(g *guard, colour string) bool {
 	for _, p := range c.topo.Select("", "display") {
-		raw, err := c.ask(c.ctx, p, http.MethodGet, codePath(c.person(g.person), ""), nil, "")
+		raw, err := c.ask(c.ctx, p, showCode(c.person(g.person), ""), "")
 		if err != nil {
 			return false
 		}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"net/http"
 	"slices"
 
 	"qianma/chaos/model"
@@ -31,7 +30,7 @@ func (p *Probes) PutOnList(ctx context.Context, n int) error {
 	}
 	c := &probe{Probes: p, id: 1000, carrier: p.topo.Carriers[0], rand: rand.New(rand.NewPCG(p.seed, 1000))}
 	p.bigList = c.propose(fmt.Sprintf("drill-%d", p.begins.UnixMilli()), people)
-	if p.bigList == "" || c.tell(c.carrier, "/v1/lists/"+p.bigList+"/approval", fmt.Sprintf(`{"approver":"local-approver","rows":%d}`, n)) != model.OK {
+	if p.bigList == "" || c.tell(c.carrier, listApproval(p.bigList, n)) != model.OK {
 		return errors.New("the list could not be put in force")
 	}
 	displays := slices.Concat(p.topo.Select("", catalog.Display), p.topo.Select("", catalog.CodeServer))
@@ -53,7 +52,7 @@ func (p *Probes) PutOnList(ctx context.Context, n int) error {
 // awaitRed waits until a display shows a person red.
 func (c *probe) awaitRed(d topology.Process, person identity.Person) error {
 	for until := c.h.Now() + finalMax; c.ctx.Err() == nil && c.h.Now() < until; c.rest(pace) {
-		if raw, err := c.ask(c.ctx, d, http.MethodGet, codePath(person, ""), nil, ""); err == nil {
+		if raw, err := c.ask(c.ctx, d, showCode(person, ""), ""); err == nil {
 			if v, _, err := view(raw); err == nil && v.Colour == "red" {
 				return nil
 			}
@@ -64,7 +63,7 @@ func (c *probe) awaitRed(d topology.Process, person identity.Person) error {
 
 func (c *probe) showListed(person int) {
 	op := model.Op{Client: c.id, Kind: model.Show, Carrier: c.carrier, Person: person}
-	c.do(&op, request{"display", http.MethodGet, codePath(c.person(person), ""), nil}, func(raw []byte) (err error) {
+	c.do(&op, showCode(c.person(person), ""), func(raw []byte) (err error) {
 		op.View, _, err = view(raw)
 		return err
 	})

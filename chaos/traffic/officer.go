@@ -4,10 +4,10 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"net/http"
 	"slices"
 	"time"
 
+	"qianma/chaos/internal/api/displayapi"
 	"qianma/chaos/model"
 	"qianma/cluster/identity"
 	"qianma/cluster/synthetic"
@@ -23,8 +23,6 @@ const (
 	listSize  = 6
 	everybody = 1<<listSize - 1
 	rowsMax   = 1000 // in a request
-
-	withdrawal = `{"reason":"a drill","operator":"local-officer","approver":"qianma-drill-2"}`
 )
 
 // listed is a person of a list: the same function finds them again.
@@ -49,40 +47,40 @@ func (c *probe) decide(o *officer) {
 	c.mu.Lock()
 	c.lists = append(c.lists, reference)
 	c.mu.Unlock()
-	if c.decided(model.Impose, reference, everybody, c.carrier, "/v1/lists/"+list+"/approval", fmt.Sprintf(`{"approver":"local-approver","rows":%d}`, listSize)) != model.OK {
+	if c.decided(model.Impose, reference, everybody, c.carrier, listApproval(list, listSize)) != model.OK {
 		return
 	}
-	who := c.listed(reference, 0).String()
-	c.decided(model.Lift, reference, 1, c.anywhere(), "/v1/releases/batch",
-		fmt.Sprintf(`{"rows":[{"person":%q,"list":%q,"reason":"a drill","evidence":"a drill","operator":"local-officer","approver":"qianma-drill-2","source":"`+synthetic.Prefecture+`"}]}`, who, list))
+	first := displayapi.Freeing{
+		Person: c.listed(reference, 0).String(), List: list, Reason: drillReason, Evidence: drillReason,
+		Operator: localOfficer, Approver: secondOfficer, Source: synthetic.Prefecture,
+	}
+	c.decided(model.Lift, reference, 1, c.anywhere(), displayapi.ReleaseBatch(displayapi.ReleaseBatchRequest{Rows: []displayapi.Freeing{first}}))
 	c.appeal(reference)
 	if o.lists%3 == 0 {
-		c.decided(model.Lift, reference, everybody, c.anywhere(), "/v1/lists/"+list+"/withdrawal", withdrawal)
+		c.decided(model.Lift, reference, everybody, c.anywhere(), listWithdrawal(list))
 	}
 	c.rest(listEvery)
 }
 
 // propose opens a list and sends its rows twice; "": they are not all known to be there.
 func (c *probe) propose(reference string, people []identity.Person) (list string) {
-	if c.tell(c.carrier, "/v1/lists", fmt.Sprintf(`{"source":"`+synthetic.Prefecture+`","reference":%q,"reason":"confirmed","title":"a drill","operator":"local-officer"}`, reference)) != model.OK {
+	opening := displayapi.ListOpening{Source: synthetic.Prefecture, Reference: reference, Reason: "confirmed", Title: drillReason, Operator: localOfficer}
+	if c.tell(c.carrier, displayapi.OpenList(opening)) != model.OK {
 		return ""
 	}
-	var all struct {
-		Lists []struct{ List, Reference string }
-	}
-	c.find(c.carrier, ownLists+"&state=waiting", &all)
+	all := fetch(c, displayapi.ShowLists(displayapi.ShowListsParams{Source: synthetic.Prefecture, State: "waiting"}))
 	for _, l := range all.Lists {
 		if l.Reference == reference {
 			list = l.List
 		}
 	}
 	for part := range slices.Chunk(people, rowsMax) {
-		var rows []byte
+		var rows []displayapi.ListRow
 		for _, p := range part {
-			rows = fmt.Appendf(rows, `,{"list":%q,"person":%q}`, list, p)
+			rows = append(rows, displayapi.ListRow{List: list, Person: p.String()})
 		}
 		for range 2 {
-			if list == "" || c.tell(c.carrier, "/v1/lists/rows/batch", `{"rows":[`+string(rows[1:])+`]}`) != model.OK {
+			if list == "" || c.tell(c.carrier, displayapi.AddListRows(displayapi.AddListRowsRequest{Rows: rows})) != model.OK {
 				return ""
 			}
 		}
@@ -93,37 +91,37 @@ func (c *probe) propose(reference string, people []identity.Person) (list string
 // appeal has the second person of a list appeal, and accepts that.
 func (c *probe) appeal(reference string) {
 	who := c.listed(reference, 1).String()
-	if c.tell(c.carrier, "/v1/appeals", fmt.Sprintf(`{"person":%q,"text":"a drill"}`, who)) != model.OK {
+	if c.tell(c.carrier, displayapi.FileAppeal(displayapi.FileAppealRequest{Person: who, Text: drillReason})) != model.OK {
 		return
 	}
-	var all struct{ Appeals []struct{ Appeal string } }
-	c.find(c.carrier, "/v1/appeals?person="+who, &all)
+	all := fetch(c, displayapi.ShowAppeals(displayapi.ShowAppealsParams{Person: who}))
 	if len(all.Appeals) > 0 {
-		c.decided(model.Lift, reference, 2, c.carrier, "/v1/appeals/"+all.Appeals[0].Appeal+"/answer",
-			fmt.Sprintf(`{"person":%q,"outcome":"accepted","reason":"a drill","operator":"local-officer","approver":"qianma-drill-2","source":"`+synthetic.Prefecture+`"}`, who))
+		c.decided(model.Lift, reference, 2, c.carrier, displayapi.AnswerAppeal(all.Appeals[0].Appeal, displayapi.AnswerAppealRequest{
+			Person: who, Outcome: "accepted", Reason: drillReason, Operator: localOfficer, Approver: secondOfficer, Source: synthetic.Prefecture,
+		}))
 	}
 }
 
 // decided makes a decision and remembers what became of it.
-func (c *probe) decided(kind model.Kind, reference string, members uint64, carrier, path, body string) model.Outcome {
+func (c *probe) decided(kind model.Kind, reference string, members uint64, carrier string, write displayWrite) model.Outcome {
 	op := model.Op{Client: c.id, Kind: kind, Carrier: carrier, List: reference, Members: members, Start: c.h.Now()}
-	op.Outcome, op.Receipt = c.order(carrier, path, body)
+	op.Outcome, op.Receipt = c.order(carrier, write)
 	op.End = c.h.Now()
 	c.h.Add(op)
 	return op.Outcome
 }
 
-func (c *probe) tell(carrier, path, body string) model.Outcome {
-	outcome, _ := c.order(carrier, path, body)
+func (c *probe) tell(carrier string, write displayWrite) model.Outcome {
+	outcome, _ := c.order(carrier, write)
 	return outcome
 }
 
 // order makes a write of an officer. What a process refuses because something is still on
 // its way to it is asked again, as another request: an answer stays what it is for its key.
-func (c *probe) order(carrier, path, body string) (model.Outcome, *model.Receipt) {
+func (c *probe) order(carrier string, write displayWrite) (model.Outcome, *model.Receipt) {
 	for until := c.h.Now() + patience; ; c.rest(pace) {
 		op := model.Op{Client: c.id, Kind: model.Restrict, Carrier: carrier, Key: c.key()}
-		c.do(&op, request{"display", http.MethodPost, path + replicated, []byte(body)}, func(raw []byte) error { return taken(&op, raw) })
+		c.do(&op, write.Replicated(replicationWait), func(raw []byte) error { return taken(&op, raw) })
 		if op.Outcome != model.Refused || c.ctx.Err() != nil || c.h.Now() > until {
 			return op.Outcome, op.Receipt
 		}
@@ -156,10 +154,11 @@ func taken(op *model.Op, raw []byte) error {
 	return nil
 }
 
-// find reads an answer into v, if a process of the carrier gives one in time.
-func (c *probe) find(carrier, path string, v any) {
-	op := model.Op{Client: c.id, Kind: model.Restrict, Carrier: carrier}
-	c.do(&op, request{"display", http.MethodGet, path, nil}, func(raw []byte) error { return json.Unmarshal(raw, v) })
+// fetch returns the response of the probe's carrier, or zero if no process responds in time.
+func fetch[T any](c *probe, read displayapi.Operation[T]) (response T) {
+	op := model.Op{Client: c.id, Kind: model.Restrict, Carrier: c.carrier}
+	c.do(&op, read, func(raw []byte) error { return json.Unmarshal(raw, &response) })
+	return response
 }
 
 // lastLook asks each carrier for the codes of everybody on a list.
@@ -178,7 +177,7 @@ func (c *probe) lastLook(ctx context.Context, reference string) error {
 
 func (c *probe) lookAt(carrier, reference string, n int) bool {
 	op := model.Op{Client: c.id, Kind: model.Show, Carrier: carrier, List: reference, Members: 1 << n, Final: true}
-	c.do(&op, request{"display", http.MethodGet, codePath(c.listed(reference, n), ""), nil}, func(raw []byte) (err error) {
+	c.do(&op, showCode(c.listed(reference, n), ""), func(raw []byte) (err error) {
 		if op.View, _, err = view(raw); err == nil && (op.View.Stale || op.View.Behind) {
 			err = &errTry{code: "stale", sure: true}
 		}

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"qianma/chaos/internal/api/nucleicapi"
 	"qianma/chaos/model"
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
@@ -202,19 +203,19 @@ func (p *Probes) memberOf(tube string, n int) identity.Person {
 func (c *probe) write(t *table) {
 	tube, n := t.place(c)
 	op := model.Op{Client: c.id, Kind: model.Register, Carrier: c.carrier, Tube: tube, Member: n, Key: c.key()}
-	query := ""
+	register := registration(tube, "10", c.memberOf(tube, n), time.Now())
 	if n%3 == 0 {
-		query = "?ack=replicated&wait=2s"
+		c.do(&op, register.Replicated(2*time.Second), nil)
+	} else {
+		c.do(&op, register, nil)
 	}
-	body := registration(tube, "10", c.memberOf(tube, n), time.Now())
-	c.do(&op, request{"nucleic", http.MethodPost, "/v1/registrations" + query, body}, nil)
 	if op.Outcome != model.OK {
 		return
 	}
 	c.owe(tube)
 	if n%2 == 0 {
 		again := model.Op{Client: c.id, Kind: model.Repeat, Carrier: c.carrier, Key: op.Key}
-		c.do(&again, request{"nucleic", http.MethodPost, "/v1/registrations", body}, nil)
+		c.do(&again, register, nil)
 	}
 }
 
@@ -233,7 +234,7 @@ func (c *probe) look(t *table) {
 
 func (c *probe) read(carrier, tube string, final bool) model.Outcome {
 	op := model.Op{Client: c.id, Kind: model.Read, Carrier: carrier, Tube: tube, Final: final}
-	c.do(&op, request{"nucleic", http.MethodGet, "/v1/tubes/" + tube, nil}, func(raw []byte) error { return c.members(&op, raw) })
+	c.do(&op, nucleicapi.ShowTube(tube), func(raw []byte) error { return c.members(&op, raw) })
 	return op.Outcome
 }
 
@@ -253,7 +254,7 @@ func (c *probe) follow(f *phone) {
 		c.test(f)
 	}
 	op := model.Op{Client: c.id, Kind: model.Show, Carrier: c.anywhere(), Person: f.person}
-	c.do(&op, request{"display", http.MethodGet, codePath(c.person(f.person), f.seen), nil}, func(raw []byte) error {
+	c.do(&op, showCode(c.person(f.person), f.seen), func(raw []byte) error {
 		var err error
 		op.View, f.seen, err = view(raw)
 		return err
@@ -264,12 +265,12 @@ func (c *probe) follow(f *phone) {
 func (c *probe) test(f *phone) {
 	tube, now := c.tube(), time.Now().Truncate(time.Millisecond)
 	op := model.Op{Client: c.id, Kind: model.Register, Carrier: c.carrier, Person: f.person, Sampled: now.UnixMilli(), Key: c.key()}
-	c.do(&op, request{"nucleic", http.MethodPost, "/v1/registrations", registration(tube, "1", c.person(f.person), now)}, nil)
+	c.do(&op, registration(tube, "1", c.person(f.person), now), nil)
 	if op.Outcome != model.OK {
 		return
 	}
 	op = model.Op{Client: c.id, Kind: model.Result, Carrier: c.carrier, Person: f.person, Sampled: now.UnixMilli(), Key: c.key()}
-	c.do(&op, request{"nucleic", http.MethodPost, "/v1/results", result(tube, "negative", time.Now())}, nil)
+	c.do(&op, result(tube, "negative", time.Now()), nil)
 }
 
 // Final reads every tube of the tables, and the codes of everybody on a list, at every
@@ -294,7 +295,7 @@ func (p *Probes) Final(ctx context.Context) error {
 			return err
 		}
 	}
-	if p.bigList != "" && c.tell(p.topo.Carriers[0], "/v1/lists/"+p.bigList+"/withdrawal", withdrawal) != model.OK {
+	if p.bigList != "" && c.tell(p.topo.Carriers[0], listWithdrawal(p.bigList)) != model.OK {
 		return fmt.Errorf("the drill's list %s could not be withdrawn", p.bigList)
 	}
 	if err := c.lastVehiclePasses(); err != nil {

@@ -53,7 +53,7 @@ func TestOneOperationManyTries(t *testing.T) {
 		}
 	})
 	op := model.Op{Kind: model.Register, Carrier: "unicom", Tube: "t", Key: "k"}
-	c.do(&op, request{"nucleic", http.MethodPost, "/", []byte("{}")}, nil)
+	c.do(&op, result("t", "negative", time.Now()), nil)
 	if op.Outcome != model.OK || op.Receipt == nil || op.Receipt.First != 7 || len(c.h.Ops) != 1 {
 		t.Errorf("%+v, %d operations", op, len(c.h.Ops))
 	}
@@ -81,7 +81,7 @@ func TestPerhapsDoneStaysUnknown(t *testing.T) {
 			w.WriteHeader(c.status[min(n, len(c.status)-1)])
 		})
 		op := model.Op{Kind: model.Register, Carrier: "unicom"}
-		p.do(&op, request{"nucleic", http.MethodPost, "/", []byte("{}")}, nil)
+		p.do(&op, result("t", "negative", time.Now()), nil)
 		if op.Outcome != c.want {
 			t.Errorf("%s: %s", name, op.Outcome)
 		}

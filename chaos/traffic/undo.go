@@ -6,19 +6,16 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"net/http"
 	"time"
 
+	"qianma/chaos/internal/api/displayapi"
 	"qianma/chaos/model"
 	"qianma/cluster/access"
 	"qianma/cluster/synthetic"
 	"qianma/cluster/topology"
 )
 
-const (
-	ownLists    = "/v1/lists?source=" + synthetic.Prefecture
-	withdrawMax = time.Minute
-)
+const withdrawMax = time.Minute
 
 // WithdrawLists withdraws every list of the synthetic office. It asks the province which lists
 // there are, so it also finds those of a drill that was killed.
@@ -37,17 +34,15 @@ func WithdrawLists(ctx context.Context, topo *topology.Topology, passes *access.
 
 func (c *probe) withdrawLists() error {
 	for after := ""; ; {
-		var page struct {
-			Lists []struct{ List, State string }
-			Next  string
-		}
+		var page displayapi.Lists
+		show := displayapi.ShowLists(displayapi.ShowListsParams{Source: synthetic.Prefecture, After: after})
 		op := model.Op{Client: c.id, Kind: model.Restrict, Carrier: c.carrier}
-		c.do(&op, request{"display", http.MethodGet, ownLists + "&after=" + after, nil}, func(raw []byte) error { return json.Unmarshal(raw, &page) })
+		c.do(&op, show, func(raw []byte) error { return json.Unmarshal(raw, &page) })
 		if op.Outcome != model.OK {
 			return errors.New("the lists of drills could not be read: " + op.Code)
 		}
 		for _, l := range page.Lists {
-			if l.State != "withdrawn" && c.tell(c.carrier, "/v1/lists/"+l.List+"/withdrawal", withdrawal) != model.OK {
+			if l.State != "withdrawn" && c.tell(c.carrier, listWithdrawal(l.List)) != model.OK {
 				return fmt.Errorf("the drill's list %s could not be withdrawn", l.List)
 			}
 		}

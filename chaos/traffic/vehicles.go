@@ -5,23 +5,18 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"net/http"
 	"slices"
 	"time"
 
+	"qianma/chaos/internal/api/displayapi"
 	"qianma/chaos/model"
 	"qianma/cluster/moment"
 	"qianma/cluster/synthetic"
 )
 
-const (
-	vehiclesPath = "/v1/vehicles/office?division=" + synthetic.County
-	vehiclesMax  = 100 // which one page holds
-)
+const vehiclesMax = 100 // which one page holds
 
-type vehiclePage struct {
-	Passes []struct{ Pass, Cargo, State string }
-}
+var showVehicles = displayapi.VehiclesOfOffice(displayapi.VehiclesOfOfficeParams{Division: synthetic.County})
 
 // IssueVehiclePasses has an office at every carrier apply for the same passes, and approve or revoke them, until the probes stop.
 func (p *Probes) IssueVehiclePasses() {
@@ -34,23 +29,23 @@ func (p *Probes) IssueVehiclePasses() {
 func (c *probe) issueVehiclePass() {
 	defer c.rest(time.Second)
 	cargo, day := fmt.Sprintf("演练%d-%d", c.begins.Unix(), time.Since(c.begins)/(2*time.Second)%vehiclesMax), c.begins.In(moment.Zone)
-	send := func(kind model.Kind, path, fields string) {
+	send := func(kind model.Kind, write displayWrite) {
 		op := model.Op{Client: c.id, Kind: kind, Carrier: c.carrier, Key: c.key(), Passes: []string{cargo}}
-		c.do(&op, request{"display", http.MethodPost, "/v1/vehicles" + path, []byte("{" + fields + "}")}, func([]byte) error { return nil })
+		c.do(&op, write, func([]byte) error { return nil })
 	}
-	driver := fmt.Sprintf(`"operator":"local-officer","person":%q`, c.person(1<<41))
-	send(model.IssuePass, "", fmt.Sprintf(`%s,"plate":"贵A00000","origin":"`+synthetic.County+`","destination":"`+synthetic.County+`","cargo":%q,"from":%q,"until":%q`,
-		driver, cargo, day.Format(time.DateOnly), day.AddDate(0, 0, 1).Format(time.DateOnly)))
-	var page vehiclePage
-	c.find(c.carrier, vehiclesPath, &page)
-	for _, p := range page.Passes {
+	driver := c.person(1 << 41).String()
+	send(model.IssuePass, displayapi.ApplyForVehicle(displayapi.VehicleApplication{
+		Person: driver, Plate: "贵A00000", Origin: synthetic.County, Destination: synthetic.County, Cargo: cargo,
+		From: day.Format(time.DateOnly), Until: day.AddDate(0, 0, 1).Format(time.DateOnly), Operator: localOfficer,
+	}))
+	for _, p := range fetch(c, showVehicles).Passes {
 		switch {
 		case p.Cargo != cargo:
 		case c.rand.IntN(4) == 0:
-			send(model.RevokePass, "/"+p.Pass+"/revocation", `"operator":"local-officer","reason":"a drill"`)
+			send(model.RevokePass, displayapi.RevokeVehicle(p.Pass, displayapi.VehicleRevocation{Reason: drillReason, Operator: localOfficer}))
 		default:
-			send(model.IssuePass, "/"+p.Pass+"/agreement", driver)
-			send(model.IssuePass, "/"+p.Pass+"/approval", `"operator":"local-approver"`)
+			send(model.IssuePass, displayapi.AgreeToVehicle(p.Pass, displayapi.VehicleMember{Person: driver, Operator: localOfficer}))
+			send(model.IssuePass, displayapi.ApproveVehicle(p.Pass, displayapi.VehicleApproval{Operator: localApprover}))
 		}
 	}
 }
@@ -62,8 +57,8 @@ func (c *probe) lastVehiclePasses() error {
 	}
 	for _, carrier := range c.topo.Carriers {
 		op := model.Op{Client: c.id, Kind: model.Passes, Carrier: carrier, Final: true}
-		c.do(&op, request{"display", http.MethodGet, vehiclesPath, nil}, func(raw []byte) error {
-			var page vehiclePage
+		c.do(&op, showVehicles, func(raw []byte) error {
+			var page displayapi.VehiclePasses
 			err := json.Unmarshal(raw, &page)
 			for _, p := range page.Passes {
 				if p.State != "revoked" {

@@ -5,12 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"net/http"
-	"strings"
+	"path"
 	"sync"
 	"time"
 
+	"qianma/chaos/internal/api/displayapi"
+	"qianma/chaos/internal/api/placesapi"
 	"qianma/cluster/access"
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
@@ -23,8 +24,6 @@ const (
 	visitsEach = 10
 	firstGuest = 1_000_000 // the case; the others follow
 )
-
-type object = map[string]any
 
 // Visitors scan the posters of two venues at both carriers. A future case is at the first.
 type Visitors struct {
@@ -46,12 +45,10 @@ func (v *Visitors) as(role access.Role, carrier string, persons ...string) *clie
 	return &client.Client{Endpoints: client.Endpoints{carrier: urls}, HTTP: v.http, Timeout: patience, Pass: func(context.Context, *client.Client) (string, error) { return pass, err }}
 }
 
-func askPlaces(ctx context.Context, c *client.Client, path string, body, into any) error {
-	res, err := c.Try(ctx, client.Request{Subsystem: catalog.Places, Path: path, Body: body})
-	if err != nil || into == nil {
-		return err
-	}
-	return res.Decode(into)
+// try sends a request whose response does not matter.
+func try(ctx context.Context, c *client.Client, r request) error {
+	_, err := c.Try(ctx, r.Request())
+	return err
 }
 
 // Visit has so many posters scanned a second, until the probes stop. Each phone gets its own pass from the secrets.
@@ -66,10 +63,11 @@ func (p *Probes) Visit(ctx context.Context, secrets string, rate int) (*Visitors
 	}
 	v := &Visitors{p: p, keys: keys, http: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: rate, IdleConnTimeout: time.Second}}}
 	for i := range 2 {
-		var got struct{ Venues []struct{ Poster string } }
 		code, officer := fmt.Sprintf("DRILL-%d-%d", p.begins.Unix(), i), v.as(access.Officer, first)
-		row := object{"division": synthetic.County, "venue": code, "name": "演练（非真实场所）", "kind": "hotel", "until": p.begins.AddDate(0, 0, 2).Format(time.DateOnly)}
-		if err := errors.Join(askPlaces(ctx, officer, "/v1/venues/batch", object{"rows": []object{row}}, nil), askPlaces(ctx, officer, "/v1/venues?q="+code, nil, &got)); err != nil || len(got.Venues) != 1 {
+		venue := placesapi.Venue{Division: synthetic.County, Venue: code, Name: "演练（非真实场所）", Kind: "hotel", Until: p.begins.AddDate(0, 0, 2).Format(time.DateOnly)}
+		addErr := try(ctx, officer, placesapi.AddVenues(placesapi.AddVenuesRequest{Rows: []placesapi.Venue{venue}}))
+		got, listErr := placesapi.ListVenues(placesapi.ListVenuesParams{Q: code}).Try(ctx, officer)
+		if err := errors.Join(addErr, listErr); err != nil || len(got.Venues) != 1 {
 			return nil, errors.Join(errors.New("the drill's venue was not registered"), err)
 		}
 		v.posters = append(v.posters, got.Venues[0].Poster)
@@ -101,8 +99,8 @@ func (v *Visitors) arrive(apart time.Duration) {
 func (v *Visitors) scan(carrier, who string, venue, times int) (taken bool) {
 	ctx, phone, pace, agreed := v.p.ctx, v.as(access.Citizen, carrier, who), time.Tick(visitPace), false
 	for range times {
-		agreed = agreed || askPlaces(ctx, phone, "/v1/visits/consent", object{"person": who, "purpose": "venues", "agreed": true}, nil) == nil
-		if agreed && askPlaces(ctx, phone, "/v1/visits", object{"person": who, "poster": v.posters[venue]}, nil) == nil {
+		agreed = agreed || try(ctx, phone, placesapi.SetConsent(placesapi.Consent{Person: who, Purpose: "venues", Agreed: true})) == nil
+		if agreed && try(ctx, phone, placesapi.RecordVisit(placesapi.Visit{Person: who, Poster: v.posters[venue]})) == nil {
 			taken = true
 		}
 		<-pace
@@ -129,13 +127,16 @@ func (v *Visitors) Search(ctx context.Context) (met map[string]bool, found []str
 func (v *Visitors) search(ctx context.Context) (found []string, err error) {
 	last, sick, tube := v.p.topo.Carriers[len(v.p.topo.Carriers)-1], v.p.person(firstGuest), v.p.tube()
 	officer := v.as(access.Officer, last)
-	var s struct{ Search string }
-	ask := func() error { return askPlaces(ctx, officer, "/v1/searches", object{"person": sick}, &s) }
+	var s placesapi.Search
+	ask := func() (err error) {
+		s, err = placesapi.RequestSearch(placesapi.RequestSearchRequest{Person: sick.String()}).Try(ctx, officer)
+		return err
+	}
 	if err := ask(); !problem.Is(err, "case_unconfirmed") {
 		return nil, fmt.Errorf("as in Mainz, a search without a positive: %v", err)
 	}
-	_, swabbed := v.as(access.Booth, last).Do(ctx, client.Request{Subsystem: catalog.Nucleic, Path: "/v1/registrations", Body: registration(tube, "1", sick, time.Now())})
-	_, tested := v.as(access.Lab, last).Do(ctx, client.Request{Subsystem: catalog.Nucleic, Path: "/v1/results", Body: result(tube, "positive", time.Now())})
+	_, swabbed := v.as(access.Booth, last).Do(ctx, registration(tube, "1", sick, time.Now()).Request())
+	_, tested := v.as(access.Lab, last).Do(ctx, result(tube, "positive", time.Now()).Request())
 	if err := errors.Join(swabbed, tested); err != nil {
 		return nil, err
 	}
@@ -143,34 +144,33 @@ func (v *Visitors) search(ctx context.Context) (found []string, err error) {
 		<-tick
 	}
 	var got struct {
-		List object
-		Rows []object
+		List displayapi.ListOpening
+		Rows []displayapi.ListRow
 	}
-	path := "/v1/searches/" + s.Search
-	if err := cmp.Or(askPlaces(ctx, v.as(access.Approver, last), path+"/approval", object{}, nil), askPlaces(ctx, officer, path+"/list", object{}, &got)); err != nil || len(got.Rows) == 0 {
+	approveErr := try(ctx, v.as(access.Approver, last), placesapi.ApproveSearch(s.Search, placesapi.ApproveSearchRequest{}))
+	listErr := placesapi.DraftSearchList(s.Search, placesapi.DraftSearchListRequest{}).TryInto(ctx, officer, &got)
+	if err := cmp.Or(approveErr, listErr); err != nil || len(got.Rows) == 0 {
 		return nil, cmp.Or(err, errors.New("the search found nobody"))
 	}
 	for _, row := range got.Rows {
-		found = append(found, fmt.Sprint(row["person"]))
+		found = append(found, row.Person)
 	}
 	return found, v.addStranger(ctx, officer, got.List, got.Rows[0])
 }
 
 // addStranger fails unless the search's list takes its own row, and not the same for somebody else.
-func (v *Visitors) addStranger(ctx context.Context, officer *client.Client, list, row object) error {
-	opened, err := officer.Do(ctx, client.Request{Subsystem: catalog.Display, Path: "/v1/lists", Body: list})
+func (v *Visitors) addStranger(ctx context.Context, officer *client.Client, list displayapi.ListOpening, row displayapi.ListRow) error {
+	opened, err := officer.Do(ctx, displayapi.OpenList(list).Request())
 	if err != nil {
 		return err
 	}
-	at := opened.Header.Get("Location")
-	row["list"] = strings.TrimPrefix(at, "/v1/lists/")
-	stranger := maps.Clone(row)
-	stranger["person"] = v.p.person(firstGuest - 1)
-	var got client.Receipt
-	res, err := officer.Do(ctx, client.Request{Subsystem: catalog.Display, Path: "/v1/lists/rows/batch", Body: object{"rows": []object{row, stranger}}})
-	if err != nil || res.Decode(&got) != nil || got.Accepted != 1 || got.Rejected != 1 {
+	row.List = path.Base(opened.Header.Get("Location"))
+	stranger := row
+	stranger.Person = v.p.person(firstGuest - 1).String()
+	got, err := displayapi.AddListRows(displayapi.AddListRowsRequest{Rows: []displayapi.ListRow{row, stranger}}).Do(ctx, officer)
+	if err != nil || got.Accepted != 1 || got.Rejected != 1 {
 		return fmt.Errorf("as in Henan, a row added to a search's list: %d of 2 taken, %v", got.Accepted, err)
 	}
-	_, err = officer.Do(ctx, client.Request{Subsystem: catalog.Display, Path: at + "/withdrawal", Body: object{"reason": "a drill"}})
+	_, err = displayapi.WithdrawList(row.List, displayapi.ListWithdrawal{Reason: drillReason}).Do(ctx, officer)
 	return err
 }

@@ -4,13 +4,13 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"net"
 	"net/http"
-	"net/url"
 	"strings"
 	"time"
 
+	"qianma/chaos/internal/api/displayapi"
+	"qianma/chaos/internal/api/nucleicapi"
 	"qianma/chaos/model"
 	"qianma/cluster/identity"
 	"qianma/cluster/synthetic"
@@ -18,11 +18,22 @@ import (
 	"qianma/services/client"
 )
 
-// request is what one operation sends, to any node of a subsystem.
-type request struct {
-	subsystem, method, path string
-	body                    []byte
-}
+// request is an operation of any of the generated clients.
+type request interface{ Request() client.Request }
+
+// displayWrite is a write to display.
+type displayWrite = displayapi.Operation[displayapi.Written]
+
+// replicationWait is how long a write waits for the other carrier.
+const replicationWait = 5 * time.Second
+
+// Who decides, and why. The local names are those of the access tokens in a data directory.
+const (
+	localOfficer  = "local-officer"
+	localApprover = "local-approver"
+	secondOfficer = "qianma-drill-2"
+	drillReason   = "a drill"
+)
 
 // errTry is a try that did not succeed; sure when nothing can have been done.
 type errTry struct {
@@ -42,11 +53,11 @@ func (c *probe) do(op *model.Op, r request, read func([]byte) error) {
 	op.Start = c.h.Now()
 	op.Outcome = model.Refused
 	for {
-		node := c.node(op.Carrier, r.subsystem)
-		raw, err := c.ask(ctx, node, r.method, r.path, r.body, op.Key)
+		node := c.node(op.Carrier, r.Request().Subsystem)
+		raw, err := c.ask(ctx, node, r, op.Key)
 		op.Node = node.Name
 		if err == nil {
-			err = c.take(op, r, raw, read)
+			err = c.take(op, raw, read)
 		}
 		if c.settle(op, err) || ctx.Err() != nil {
 			break
@@ -60,7 +71,7 @@ func (c *probe) do(op *model.Op, r request, read func([]byte) error) {
 }
 
 // take reads an answer into the operation.
-func (c *probe) take(op *model.Op, r request, raw []byte, read func([]byte) error) error {
+func (c *probe) take(op *model.Op, raw []byte, read func([]byte) error) error {
 	if read != nil {
 		return read(raw)
 	}
@@ -92,24 +103,23 @@ func (c *probe) settle(op *model.Op, err error) bool {
 }
 
 // ask makes one request of one node.
-func (p *Probes) ask(ctx context.Context, node topology.Process, method, path string, body []byte, key string) ([]byte, error) {
+func (p *Probes) ask(ctx context.Context, node topology.Process, r request, key string) ([]byte, error) {
 	caller := p.http
-	if strings.HasPrefix(path, "/v1/code") {
+	if _, isCode := r.(displayapi.Operation[displayapi.Answer]); isCode {
 		caller = p.phones
 	}
-	r := client.Request{Method: method, Path: path, Key: key}
-	if body != nil {
-		r.Body = body
-	}
-	res, err := client.Send(ctx, caller, "http://"+node.HTTP, r)
+	keyed := r.Request()
+	keyed.Key = key
+	res, err := client.Send(ctx, caller, "http://"+node.HTTP, keyed)
 	if e, ok := errors.AsType[*client.Error](err); ok {
 		return nil, failedTry(e)
 	} else if err != nil {
 		return nil, err
 	}
-	if _, proposal, waits := strings.Cut(res.Header.Get("Location"), "/v1/approvals?proposal="); waits {
+	if _, proposal, waits := strings.Cut(res.Header.Get("Location"), "?proposal="); waits {
 		// Access is enforced: a second person has to approve it.
-		return p.ask(ctx, node, http.MethodPost, "/v1/approvals"+replicated, fmt.Appendf(nil, `{"proposal":%q}`, proposal), key+"-approval")
+		approval := displayapi.DecideProposal(displayapi.DecideProposalRequest{Proposal: proposal})
+		return p.ask(ctx, node, approval.Replicated(replicationWait), key+"-approval")
 	}
 	return res.Body, nil
 }
@@ -132,44 +142,50 @@ func failedTry(e *client.Error) *errTry {
 	return &errTry{code: e.Code, sure: true, last: true}
 }
 
-func registration(tube, pool string, person identity.Person, at time.Time) []byte {
-	return fmt.Appendf(nil, `{"tube":%q,"pool":%q,"site":"`+synthetic.County+`-drill","person":%q,"sampled_at":%q,"channel":"manual","operator":"qianma-drill"}`,
-		tube, pool, person, at.UTC().Format("2006-01-02T15:04:05.000Z"))
+func timestamp(t time.Time) string { return t.UTC().Format("2006-01-02T15:04:05.000Z") }
+
+func registration(tube, pool string, person identity.Person, at time.Time) nucleicapi.Operation[nucleicapi.WriteAnswer] {
+	return nucleicapi.Register(nucleicapi.Registration{
+		Tube: tube, Pool: pool, Site: synthetic.County + "-drill", Person: person.String(), SampledAt: timestamp(at), Channel: "manual", Operator: "qianma-drill",
+	})
 }
 
-func result(tube, outcome string, at time.Time) []byte {
-	t := at.UTC().Format("2006-01-02T15:04:05.000Z")
-	return fmt.Appendf(nil, `{"tube":%q,"lab":"lab-drill","revision":1,"outcome":%q,"tested_at":%q,"reported_at":%q,"method":"pcr","operator":"qianma-drill"}`, tube, outcome, t, t)
+func result(tube, outcome string, at time.Time) nucleicapi.Operation[nucleicapi.WriteAnswer] {
+	return nucleicapi.Report(nucleicapi.Result{
+		Tube: tube, Lab: "lab-drill", Revision: 1, Outcome: outcome, TestedAt: timestamp(at), ReportedAt: timestamp(at), Method: "pcr", Operator: "qianma-drill",
+	})
 }
 
-// The operator of a restriction and of a release is whose pass a data directory has.
-func restriction(person identity.Person, reference string) []byte {
-	return fmt.Appendf(nil, `{"person":%q,"level":"red","reason":"confirmed","evidence":"a drill","operator":"local-officer","approver":"qianma-drill-2","source":"`+synthetic.Prefecture+`","until":%q,"reference":%q}`,
-		person, time.Now().Add(24*time.Hour).UTC().Format(time.RFC3339), reference)
+func restriction(person identity.Person, reference string) displayWrite {
+	return displayapi.Restrict(displayapi.Restriction{
+		Person: person.String(), Level: "red", Reason: "confirmed", Evidence: drillReason, Reference: reference,
+		Until:    time.Now().Add(24 * time.Hour).UTC().Format(time.RFC3339),
+		Operator: localOfficer, Approver: secondOfficer, Source: synthetic.Prefecture,
+	})
 }
 
-func release(person identity.Person, restriction string) []byte {
-	return fmt.Appendf(nil, `{"person":%q,"restrictions":[%q],"reason":"a drill","evidence":"a drill","operator":"local-officer","approver":"qianma-drill-2","source":"`+synthetic.Prefecture+`"}`,
-		person, restriction)
+func release(person identity.Person, restriction string) displayWrite {
+	return displayapi.ReleasePerson(displayapi.Release{
+		Person: person.String(), Restrictions: []string{restriction}, Reason: drillReason, Evidence: drillReason,
+		Operator: localOfficer, Approver: secondOfficer, Source: synthetic.Prefecture,
+	})
 }
 
-func codePath(person identity.Person, seen string) string {
-	path := "/v1/code?person=" + person.String()
-	if seen != "" {
-		path += "&seen=" + url.QueryEscape(seen)
-	}
-	return path
+func listApproval(list string, people int) displayWrite {
+	return displayapi.ApproveList(list, displayapi.ListApproval{Approver: localApprover, Rows: people})
+}
+
+func listWithdrawal(list string) displayWrite {
+	return displayapi.WithdrawList(list, displayapi.ListWithdrawal{Reason: drillReason, Operator: localOfficer, Approver: secondOfficer})
+}
+
+func showCode(person identity.Person, seen string) request {
+	return displayapi.ShowCode(displayapi.ShowCodeParams{Person: person.String(), Seen: seen})
 }
 
 // members reads which of a tube's members an answer shows.
 func (c *probe) members(op *model.Op, raw []byte) error {
-	var a struct {
-		Stale   bool `json:"stale"`
-		Members []struct {
-			Person string `json:"person"`
-			Live   bool   `json:"live"`
-		} `json:"members"`
-	}
+	var a nucleicapi.Tube
 	if err := json.Unmarshal(raw, &a); err != nil {
 		return err
 	}

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"qianma/chaos/internal/api/nodeapi"
 	"qianma/cluster/mishap"
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
@@ -137,7 +138,7 @@ func (w *World) ask(ctx context.Context, name string) ([]mishap.Order, error) {
 	var a struct {
 		Orders []mishap.Order `json:"orders"`
 	}
-	err := w.Get(ctx, name, "/v1/mishaps", &a)
+	err := w.Get(ctx, name, nodeapi.ShowMishaps().Request().Path, &a)
 	if problem.Is(err, problem.NotFound) {
 		return nil, fmt.Errorf("%s: %w", name, ErrNoDrills)
 	}

@@ -19,6 +19,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"qianma/chaos/internal/api/nodeapi"
 	"qianma/chaos/link"
 	"qianma/chaos/wire"
 	"qianma/cluster/access"
@@ -277,7 +278,7 @@ func (w *World) Marks(ctx context.Context, name string) (Marks, error) {
 	if !ok {
 		return m, fmt.Errorf("no process is called %s", name)
 	}
-	err := call(ctx, w.public, http.MethodGet, p.Base()+"/v1/marks", nil, &m)
+	err := call(ctx, w.public, http.MethodGet, p.Base()+nodeapi.ShowMarks().Request().Path, nil, &m)
 	return m, err
 }
 

@@ -14,23 +14,23 @@ import (
 )
 
 // configFolder has oapi-codegen's configuration, templates and overlays.
-const configFolder = "services/internal/apigen"
+const configFolder = "services/internal/apigen/"
 
 // callers are the folders that get clients, each under its own internal/api.
 var callers = []string{"services/qianma", "chaos"}
 
 // client is a package that is generated from one document.
 type client struct {
-	name     string // of the package, and of its overlay
-	document string
+	name  string   // of the package, and of its overlay
+	files []string // the document, in parts
 }
 
 var clients = []client{
-	{"displayapi", "display/api/openapi.yaml"},
-	{"nucleicapi", "nucleic/api/openapi.yaml"},
-	{"vaccineapi", "vaccine/api/openapi.yaml"},
-	{"placesapi", "services/placesd/internal/api/openapi.yaml"},
-	{"nodeapi", "cluster/web/shared.yaml"},
+	{"displayapi", []string{"display/api/openapi.yaml"}},
+	{"nucleicapi", []string{"nucleic/api/openapi.yaml"}},
+	{"vaccineapi", []string{"vaccine/api/openapi.yaml"}},
+	{"placesapi", []string{"services/placesd/internal/api/openapi.yaml"}},
+	{"nodeapi", []string{"cluster/web/shared.yaml", configFolder + "shared-rest.yaml"}},
 }
 
 func generateClients(generator string, output outputFunc) error {
@@ -90,17 +90,18 @@ func (c client) generate(generator string, operations []string) ([]byte, error) 
 	defer os.RemoveAll(temp)
 
 	// oapi-codegen takes a single overlay, so the client's actions are appended to the common actions.
-	overlay, config := filepath.Join(temp, "overlay.yaml"), filepath.Join(temp, "config.yaml")
+	document, overlay, config := filepath.Join(temp, "openapi.yaml"), filepath.Join(temp, "overlay.yaml"), filepath.Join(temp, "config.yaml")
 	values := strings.NewReplacer("${PACKAGE}", c.name, "${OPERATIONS}", strings.Join(operations, ", "), "${OVERLAY}", overlay)
 	err = errors.Join(
-		expand(overlay, values, "overlays/common.yaml", "overlays/"+c.name+".yaml"),
-		expand(config, values, "oapi-codegen.yaml"))
+		expand(document, values, c.files...),
+		expand(overlay, values, configFolder+"overlays/common.yaml", configFolder+"overlays/"+c.name+".yaml"),
+		expand(config, values, configFolder+"oapi-codegen.yaml"))
 	if err != nil {
 		return nil, err
 	}
 
 	var stderr bytes.Buffer
-	command := exec.Command(generator, "-config", config, c.document)
+	command := exec.Command(generator, "-config", config, document)
 	command.Stderr = &stderr
 	code, err := command.Output()
 	if err != nil {
@@ -109,11 +110,11 @@ func (c client) generate(generator string, operations []string) ([]byte, error) 
 	return code, nil
 }
 
-// expand concatenates files of configFolder into target, and fills in their placeholders.
+// expand concatenates files into target, and fills in their placeholders.
 func expand(target string, values *strings.Replacer, files ...string) error {
 	var all []byte
 	for _, name := range files {
-		text, err := os.ReadFile(filepath.Join(configFolder, name))
+		text, err := os.ReadFile(name)
 		if err != nil {
 			return err
 		}

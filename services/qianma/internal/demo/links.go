@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"qianma/cluster/access"
-	"qianma/services/client"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )
@@ -79,11 +79,7 @@ func printLinks(ctx context.Context, out *term.Output, s *session, parts []part,
 // printSlip has a booth issue a slip. It counts once, so every run has its own.
 func printSlip(ctx context.Context, out *term.Output, s *session, origin string) error {
 	at := s.sites[7]
-	var issued struct{ Person, Slip string }
-	res, err := s.as(at.booth()).Do(ctx, client.Request{Subsystem: "display", Path: "/v1/slips", Body: object{"document": at.people[0].document, "operator": nurse}})
-	if err == nil {
-		err = res.Decode(&issued)
-	}
+	issued, err := displayapi.IssueSlip(displayapi.IssueSlipRequest{Document: at.people[0].document, Operator: nurse}).Do(ctx, s.as(at.booth()).Client)
 	if err != nil {
 		return fmt.Errorf("the demo's slip: %w", err)
 	}

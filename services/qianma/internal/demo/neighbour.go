@@ -8,6 +8,8 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
+	"qianma/services/qianma/internal/api/displayapi"
+	"qianma/services/qianma/internal/api/nucleicapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 
@@ -47,21 +49,24 @@ var tianjinPart = part{
 
 func sendTianjin(ctx context.Context, s *session) error {
 	const tube = "DEMO-TJ-1"
-	at, booth, lab := s.at(lastDay, 6), caller("demo-booth", access.Booth, tianjin), caller("demo-lab", access.Lab, tianjin)
+	at, booth, lab := timestamp(s.at(lastDay, 6)), caller("demo-booth", access.Booth, tianjin), caller("demo-lab", access.Lab, tianjin)
 	booth.Unit, lab.Unit = booth.Principal, lab.Principal
-	if _, err := s.as(booth).write(ctx, "nucleic", "/v1/registrations", object{"tube": tube, "pool": 1, "site": booth.Unit, "sampled_at": s.at(lastDay, 0), "document": localRed.document}); err != nil {
+	swab := nucleicapi.Registration{Tube: tube, Pool: "1", Site: booth.Unit, SampledAt: timestamp(s.at(lastDay, 0)), Document: localRed.document}
+	if _, err := s.as(booth).write(ctx, nucleicapi.Register(swab)); err != nil {
 		return err
 	}
-	if _, err := s.as(lab).write(ctx, "nucleic", "/v1/results", object{"tube": tube, "lab": lab.Unit, "outcome": "negative", "tested_at": at, "reported_at": at}); err != nil {
+	result := nucleicapi.Result{Tube: tube, Lab: lab.Unit, Outcome: "negative", TestedAt: at, ReportedAt: at}
+	if _, err := s.as(lab).write(ctx, nucleicapi.Report(result)); err != nil {
 		return err
 	}
-	restrict := func(row object) error {
-		row["evidence"], row["source"], row["at"], row["from"] = "流调"+invented, tianjin, at, at
-		return s.decide(ctx, caller(officer.Principal, access.Officer, tianjin), caller(approver.Principal, access.Approver, tianjin), "/v1/restrictions", row)
+	restrict := func(row displayapi.Restriction) error {
+		row.Evidence, row.At, row.From = "流调"+invented, at, at
+		row.Source, row.Approver = tianjin, approver.Principal
+		return s.decide(ctx, caller(officer.Principal, access.Officer, tianjin), caller(approver.Principal, access.Approver, tianjin), displayapi.Restrict(row))
 	}
 	return errors.Join(
-		restrict(object{"document": localRed.document, "reason": "risk_area", "level": "red"}),
-		restrict(object{"document": confirmedCase.document, "reason": "confirmed", "scope": "national"}))
+		restrict(displayapi.Restriction{Document: localRed.document, Reason: "risk_area", Level: "red"}),
+		restrict(displayapi.Restriction{Document: confirmedCase.document, Reason: "confirmed", Scope: "national"}))
 }
 
 func travellersPart(there *session) part {
@@ -73,7 +78,8 @@ func travellersPart(there *session) part {
 				return err
 			}
 			return each(ctx, []*person{localRed, confirmedCase}, func(ctx context.Context, p *person) error {
-				_, err := here.as(anyPhone).write(ctx, "display", "/v1/arrivals", object{"document": p.document, "from": []string{tianjin}, "to": "520103", "means": "rail"})
+				arrival := displayapi.DeclareArrivalRequest{Document: p.document, From: []string{tianjin}, To: "520103", Means: "rail"}
+				_, err := here.as(anyPhone).write(ctx, displayapi.DeclareArrival(arrival))
 				return err
 			})
 		},
@@ -92,10 +98,15 @@ func travellersPart(there *session) part {
 func introduce(ctx context.Context, here, there *session) error {
 	var ours, theirs json.RawMessage
 	card := func(s *session, zh, en string, into any) error {
-		return s.as(operator).read(ctx, "/v1/exchange/card", object{"name": object{"zh": zh, "en": en}, "telephone": phone(9_000_001)}, into)
+		body := displayapi.MakeCardRequest{Name: displayapi.Text{Zh: zh, En: en}, Telephone: phone(9_000_001)}
+		response, err := s.as(operator).Do(ctx, displayapi.MakeCard(body).Request())
+		if err != nil {
+			return err
+		}
+		return response.Decode(into)
 	}
 	trust := func(s *session, card []byte) error {
-		return s.decide(ctx, operator, secondOperator, "/v1/exchange/trust", object{"card": string(card)})
+		return s.decide(ctx, operator, secondOperator, displayapi.TrustPeer(displayapi.TrustPeerRequest{Card: string(card), Approver: secondOperator.Principal}))
 	}
 	if err := errors.Join(card(here, "贵州", "Guizhou", &ours), card(there, "天津", "Tianjin", &theirs)); err != nil {
 		return err

@@ -1,6 +1,10 @@
 package demo
 
-import "context"
+import (
+	"context"
+
+	"qianma/services/qianma/internal/api/displayapi"
+)
 
 var appealPart = part{
 	name:    "appeal",
@@ -10,9 +14,9 @@ var appealPart = part{
 		if err := s.await(ctx, []promise{{appellant, "red", "close_contact"}}); err != nil { // only who is restricted can appeal
 			return err
 		}
-		_, err := s.as(anyPhone).write(ctx, "display", "/v1/appeals", object{
-			"document": appellant.document, "text": "那天我在外地出差，没有去过那家餐馆，有车票为证。" + invented,
-		})
+		_, err := s.as(anyPhone).write(ctx, displayapi.FileAppeal(displayapi.FileAppealRequest{
+			Document: appellant.document, Text: "那天我在外地出差，没有去过那家餐馆，有车票为证。" + invented,
+		}))
 		return err
 	},
 }

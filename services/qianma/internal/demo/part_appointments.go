@@ -6,7 +6,7 @@ import (
 
 	"qianma/cluster/geo"
 	"qianma/cluster/problem"
-	"qianma/services/client"
+	"qianma/services/qianma/internal/api/nucleicapi"
 )
 
 var appointmentsPart = part{
@@ -27,23 +27,23 @@ var listings = []struct {
 }
 
 func (s *session) sendAppointments(ctx context.Context) error {
-	var rows []object
+	var rows []nucleicapi.Listing
 	for i, at := range s.sites {
 		l := listings[i]
-		rows = append(rows, object{"site": at.id, "name": at.name, "division": at.township, "address": townships[i][1] + "社区广场" + invented,
-			"hours": l.hours, "seats": 20, "position": geo.Position{Lat: l.lat, Lon: l.lon, Datum: geo.GCJ02}})
+		rows = append(rows, nucleicapi.Listing{Site: at.id, Name: at.name, Division: at.township, Address: townships[i][1] + "社区广场" + invented,
+			Hours: l.hours, Seats: 20, Position: &geo.Position{Lat: l.lat, Lon: l.lon, Datum: geo.GCJ02}})
 	}
-	if _, err := s.as(officer).write(ctx, "nucleic", "/v1/sites/batch", object{"rows": rows}); err != nil {
+	if _, err := s.as(officer).write(ctx, nucleicapi.PublishSites(nucleicapi.PublishSitesRequest{Rows: rows})); err != nil {
 		return err
 	}
 	for i, at := range s.sites[:4] {
-		if _, err := s.as(at.booth()).write(ctx, "nucleic", "/v1/sites/"+at.id+"/queue", object{"minutes": []int{55, 30, 10, 5}[i]}); err != nil {
+		if _, err := s.as(at.booth()).write(ctx, nucleicapi.ReportQueue(at.id, nucleicapi.Waiting{Minutes: []int{55, 30, 10, 5}[i]})); err != nil {
 			return err
 		}
 	}
 	start := s.slot(time.Now())
 	return each(ctx, s.sites[7].people[:3], func(ctx context.Context, p *person) error {
-		_, err := s.as(anyPhone).Do(ctx, client.Request{Subsystem: "nucleic", Path: "/v1/bookings", Body: object{"document": p.document, "site": s.sites[2].id, "start": start}})
+		_, err := nucleicapi.Book(nucleicapi.BookingRequest{Document: p.document, Site: s.sites[2].id, Start: timestamp(start)}).Do(ctx, s.as(anyPhone).Client)
 		if problem.Is(err, "already_booked") {
 			return nil
 		}

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"qianma/cluster/access"
+	"qianma/cluster/geo"
+	"qianma/services/qianma/internal/api/displayapi"
 )
 
 var areasPart = part{
@@ -15,19 +17,21 @@ var areasPart = part{
 		if time.Until(until) < time.Hour { // an old demo
 			return nil
 		}
-		market := object{"type": "Polygon", "datum": "wgs84", "coordinates": [][][2]float64{{{106.670, 26.410}, {106.673, 26.410}, {106.674, 26.412}, {106.670, 26.413}}}}
-		for _, area := range []object{
-			{"division": "520111004", "words": "青禾农贸市场" + invented, "grade": "high", "shape": market},
-			{"division": "520103", "words": "望山小区（3栋除外）" + invented, "grade": "medium"},
+		market := &geo.Geometry{Type: "Polygon", Datum: geo.WGS84, Coordinates: []byte(`[[[106.67,26.41],[106.673,26.41],[106.674,26.412],[106.67,26.413]]]`)}
+		for _, area := range []displayapi.AreaDeclaration{
+			{Division: "520111004", Words: "青禾农贸市场" + invented, Grade: "high", Shape: market},
+			{Division: "520103", Words: "望山小区（3栋除外）" + invented, Grade: "medium"},
 		} {
-			area["source"], area["from"], area["until"] = guiyang, s.end.Add(-24*time.Hour), until
-			if err := s.decide(ctx, officer, approver, "/v1/areas", area); err != nil {
+			area.Source, area.Approver = guiyang, approver.Principal
+			area.From, area.Until = timestamp(s.end.Add(-24*time.Hour)), timestamp(until)
+			if err := s.decide(ctx, officer, approver, displayapi.DeclareArea(area)); err != nil {
 				return err
 			}
 		}
-		return s.decide(ctx, caller("demo-province", access.Officer, guizhou), approver, "/v1/areas/editions", object{"published": s.end, "places": []object{
-			{"province": "510000", "city": "成都市", "county": "锦江区", "grade": "high", "count": 3},
-			{"province": "460000", "city": "三亚市", "county": "吉阳区", "grade": "medium", "count": 2},
-		}})
+		edition := displayapi.AreaEdition{Published: timestamp(s.end), Approver: approver.Principal, Places: []displayapi.EditionPlace{
+			{Province: "510000", City: "成都市", County: "锦江区", Grade: "high", Count: 3},
+			{Province: "460000", City: "三亚市", County: "吉阳区", Grade: "medium", Count: 2},
+		}}
+		return s.decide(ctx, caller("demo-province", access.Officer, guizhou), approver, displayapi.TakeAreaEdition(displayapi.TakeAreaEditionParams{}, edition))
 	},
 }

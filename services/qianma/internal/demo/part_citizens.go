@@ -3,6 +3,8 @@ package demo
 import (
 	"context"
 	"fmt"
+
+	"qianma/services/qianma/internal/api/displayapi"
 )
 
 var citizensPart = part{
@@ -21,11 +23,11 @@ func sendApplications(ctx context.Context, s *session) error {
 	}
 	phones := s.as(anyPhone)
 	return each(ctx, people, func(ctx context.Context, p *person) error {
-		body := object{"document": p.document, "name": p.name, "phone": p.phone, "division": p.township, "at": s.at(0, -12)}
+		body := displayapi.Application{Document: p.document, Name: p.name, Phone: p.phone, Division: p.township, At: timestamp(s.at(0, -12))}
 		if p.guardian != nil {
-			body["guardian"] = object{"document": p.guardian.document}
+			body.Guardian.Document = p.guardian.document
 		}
-		_, err := phones.write(ctx, "display", "/v1/citizens", body)
+		_, err := phones.write(ctx, displayapi.ApplyForCode(body))
 		return err
 	})
 }

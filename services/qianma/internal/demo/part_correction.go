@@ -1,6 +1,10 @@
 package demo
 
-import "context"
+import (
+	"context"
+
+	"qianma/services/qianma/internal/api/nucleicapi"
+)
 
 var correctionPart = part{
 	name:    "mistake",
@@ -8,9 +12,9 @@ var correctionPart = part{
 	send: func(ctx context.Context, s *session) error {
 		at := s.sites[7]
 		swab := s.boxes(at)[lastDay].swabs[poolSize-1]
-		_, err := s.asAt(at, at.booth()).write(ctx, "nucleic", "/v1/corrections", object{
-			"tube": swab.Tube, "document": swab.Document, "operator": nurse, "reason": "扫了证件，没有采样" + invented, "corrected_at": s.end,
-		})
+		_, err := s.asAt(at, at.booth()).write(ctx, nucleicapi.Correct(nucleicapi.Correcting{
+			Tube: swab.Tube, Document: swab.Document, Operator: nurse, Reason: "扫了证件，没有采样" + invented, CorrectedAt: timestamp(s.end),
+		}))
 		return err
 	},
 }

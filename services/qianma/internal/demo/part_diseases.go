@@ -2,8 +2,8 @@ package demo
 
 import (
 	"context"
-	"encoding/json"
 
+	"qianma/services/qianma/internal/api/displayapi"
 	commands "qianma/services/qianma/internal/office/officer"
 )
 
@@ -11,6 +11,6 @@ var diseasesPart = part{
 	name:    "diseases",
 	summary: "measles as a published disease, without an outbreak",
 	send: func(ctx context.Context, s *session) error {
-		return s.decide(ctx, operator, secondOperator, "/v1/diseases", object{"disease": json.RawMessage(commands.Measles)})
+		return s.decide(ctx, operator, secondOperator, displayapi.PublishDisease(displayapi.DiseaseDraft{Disease: commands.Measles, Approver: secondOperator.Principal}))
 	},
 }

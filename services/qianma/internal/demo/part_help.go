@@ -1,6 +1,10 @@
 package demo
 
-import "context"
+import (
+	"context"
+
+	"qianma/services/qianma/internal/api/displayapi"
+)
 
 var helpPart = part{
 	name:    "help",
@@ -10,7 +14,9 @@ var helpPart = part{
 		if err := s.await(ctx, []promise{{p, "red", "close_contact"}}); err != nil { // only who is restricted can ask
 			return err
 		}
-		_, err := s.as(anyPhone).write(ctx, "display", "/v1/help", object{"document": p.document, "need": "medicine", "text": "降压药只够两天了。" + invented, "phone": p.phone})
+		_, err := s.as(anyPhone).write(ctx, displayapi.AskForHelp(displayapi.AskForHelpRequest{
+			Document: p.document, Need: "medicine", Text: "降压药只够两天了。" + invented, Phone: p.phone,
+		}))
 		return err
 	},
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"path"
 	"time"
+
+	"qianma/services/qianma/internal/api/displayapi"
 )
 
 var listsPart = part{
@@ -36,40 +38,40 @@ type list struct {
 
 func sendLists(ctx context.Context, s *session) error {
 	contacts := list{"DEMO-LIST-1", "1号病例的密切接触者", "close_contact", s.at(caseDay, 16), s.contacts, 3}
-	location, err := s.sendList(ctx, contacts)
+	id, err := s.sendList(ctx, contacts)
 	if err != nil {
 		return err
 	}
-	if _, err := s.as(approver).write(ctx, "display", location+"/approval", object{"rows": len(contacts.people)}); err != nil {
+	if _, err := s.as(approver).write(ctx, displayapi.ApproveList(id, displayapi.ListApproval{Rows: len(contacts.people)})); err != nil {
 		return err
 	}
 	_, err = s.sendList(ctx, list{"DEMO-LIST-2", "1号病例的次密切接触者", "secondary_contact", s.at(lastDay, 10), s.secondary, 0})
 	return err
 }
 
-// sendList opens a list, adds its rows unless it is approved already, and returns its location.
+// sendList opens a list, adds its rows unless it is approved already, and returns its id.
 func (s *session) sendList(ctx context.Context, l list) (string, error) {
 	u := s.as(officer)
-	location, err := u.write(ctx, "display", "/v1/lists", object{
-		"source": guiyang, "territory": guiyang, "reference": l.reference, "title": l.title + invented, "reason": l.reason, "at": l.at,
-	})
+	location, err := u.write(ctx, displayapi.OpenList(displayapi.ListOpening{
+		Source: guiyang, Territory: guiyang, Reference: l.reference, Title: l.title + invented, Reason: l.reason, At: timestamp(l.at),
+	}))
 	if err != nil {
 		return "", err
 	}
-	var held struct{ State string }
-	if err := u.read(ctx, location, nil, &held); err != nil || held.State != "waiting" {
-		return location, err
-	}
 	id := path.Base(location)
-	var rows, leads []object
+	if held, err := displayapi.ShowList(id).Do(ctx, u.Client); err != nil || held.State != "waiting" {
+		return id, err
+	}
+	var rows []displayapi.ListRow
+	var leads []displayapi.Lead
 	for _, p := range l.people {
-		rows = append(rows, object{"list": id, "document": p.document, "division": p.township, "from": l.at})
+		rows = append(rows, displayapi.ListRow{List: id, Document: p.document, Division: p.township, From: timestamp(l.at)})
 	}
 	for i := range l.leads {
-		leads = append(leads, object{"list": id, "phone": phone(8_000_000 + i), "note": "同乘一辆公交车" + invented, "urgency": "urgent"})
+		leads = append(leads, displayapi.Lead{List: id, Phone: phone(8_000_000 + i), Note: "同乘一辆公交车" + invented, Urgency: "urgent"})
 	}
-	if _, err = u.write(ctx, "display", "/v1/lists/rows/batch", object{"rows": rows}); err == nil && leads != nil {
-		_, err = u.write(ctx, "display", "/v1/leads/batch", object{"rows": leads})
+	if _, err = u.write(ctx, displayapi.AddListRows(displayapi.AddListRowsRequest{Rows: rows})); err == nil && leads != nil {
+		_, err = u.write(ctx, displayapi.AddLeads(displayapi.AddLeadsRequest{Rows: leads}))
 	}
-	return location, err
+	return id, err
 }

@@ -9,9 +9,10 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/cluster/catalog"
-	"qianma/display/placespb"
 	"qianma/services/client"
 	"qianma/services/internal/daykeys"
+	"qianma/services/qianma/internal/api/displayapi"
+	"qianma/services/qianma/internal/api/placesapi"
 	"qianma/services/qianma/internal/province"
 )
 
@@ -43,10 +44,10 @@ func sendTrips(ctx context.Context, s *session) error {
 	if len(s.base.Endpoints[province.Carriers[0]][catalog.Places]) == 0 {
 		return errors.New("it runs without places: stop it first, with qianma down")
 	}
-	var stays []object
+	var stays []placesapi.Stay
 	for ago := range daykeys.Life {
 		if day := s.date(-ago); day > (daykeys.DayOf(time.Now().UnixMilli()) - daykeys.Life).String() {
-			stays = append(stays, object{"document": s.parent.document, "day": day, "city": cmp.Or(map[int]string{8: "成都", 9: "成都", 11: "昆明"}[ago], "贵阳"), "sim": "1500"})
+			stays = append(stays, placesapi.Stay{Document: s.parent.document, Day: day, City: cmp.Or(map[int]string{8: "成都", 9: "成都", 11: "昆明"}[ago], "贵阳"), Sim: "1500"})
 		}
 	}
 	if s.isOld() {
@@ -55,29 +56,29 @@ func sendTrips(ctx context.Context, s *session) error {
 	feeder := func(unit string) user {
 		return s.as(access.Caller{Principal: "demo-feeder", Roles: access.RolesOf(access.Feeder), Unit: unit + invented})
 	}
-	if _, err := feeder("山城电信").write(ctx, catalog.Places, "/v1/stays/batch", object{"rows": stays}); err != nil {
+	if _, err := feeder("山城电信").write(ctx, placesapi.AddStays(placesapi.AddStaysRequest{Rows: stays})); err != nil {
 		return err
 	}
-	_, err := feeder("山城铁路").write(ctx, catalog.Places, "/v1/passengers/batch", object{"rows": []object{
-		{"document": s.parent.document, "day": s.date(-8), "means": "rail", "service": "G8631", "from": "成都东", "to": "贵阳北"},
-		{"document": s.guest().document, "day": s.date(0), "means": "rail", "service": "G2883", "from": "遵义", "to": "贵阳北"},
-	}})
+	_, err := feeder("山城铁路").write(ctx, placesapi.AddPassengers(placesapi.AddPassengersRequest{Rows: []placesapi.Passenger{
+		{Document: s.parent.document, Day: s.date(-8), Means: "rail", Service: "G8631", From: "成都东", To: "贵阳北"},
+		{Document: s.guest().document, Day: s.date(0), Means: "rail", Service: "G2883", From: "遵义", To: "贵阳北"},
+	}}))
 	return err
 }
 
 func (s *session) innPoster(ctx context.Context) (string, error) {
-	var got struct{ Venues []struct{ Poster string } }
-	if err := s.as(officer).Get(ctx, catalog.Places, "/v1/venues?q=DEMO-INN", &got); err != nil || len(got.Venues) == 0 {
+	got, err := placesapi.ListVenues(placesapi.ListVenuesParams{Q: "DEMO-INN"}).Try(ctx, s.as(officer).Client)
+	if err != nil || len(got.Venues) == 0 {
 		return "", err
 	}
 	return got.Venues[0].Poster, nil
 }
 
 func sendVisits(ctx context.Context, s *session) error {
-	if _, err := s.as(officer).write(ctx, catalog.Places, "/v1/venues/batch", object{"rows": []object{
-		{"division": "520111", "venue": "DEMO-INN", "name": "青禾客栈" + invented, "kind": "hotel", "until": s.date(365)},
-		{"division": "520111", "venue": "DEMO-CLINIC", "name": "青禾诊所" + invented, "kind": "clinic", "until": s.date(365)},
-	}}); err != nil || s.isOld() {
+	if _, err := s.as(officer).write(ctx, placesapi.AddVenues(placesapi.AddVenuesRequest{Rows: []placesapi.Venue{
+		{Division: "520111", Venue: "DEMO-INN", Name: "青禾客栈" + invented, Kind: "hotel", Until: s.date(365)},
+		{Division: "520111", Venue: "DEMO-CLINIC", Name: "青禾诊所" + invented, Kind: "clinic", Until: s.date(365)},
+	}})); err != nil || s.isOld() {
 		return err
 	}
 	if err := s.checkIn(ctx, s.guest()); err != nil {
@@ -95,14 +96,12 @@ func (s *session) checkIn(ctx context.Context, p *person) error {
 		return err
 	}
 	phone := s.as(access.Caller{Principal: "demo-guest", Roles: access.RolesOf(access.Citizen), Persons: []string{who}})
-	var held struct {
-		Documents []struct{ Places placespb.Export }
-	}
-	if err := phone.read(ctx, "/v1/persons/export", object{"person": who}, &held); err != nil || held.Documents[0].Places.Visits > 0 {
+	held, err := displayapi.ExportPerson(displayapi.ExportPersonRequest{Person: who}).Do(ctx, phone.Client)
+	if err != nil || held.Documents[0].Places.Visits > 0 {
 		return err
 	}
-	if _, err = phone.write(ctx, catalog.Places, "/v1/visits/consent", object{"person": who, "purpose": "venues", "agreed": true}); err == nil {
-		_, err = phone.write(ctx, catalog.Places, "/v1/visits", object{"person": who, "poster": poster})
+	if _, err = phone.write(ctx, placesapi.SetConsent(placesapi.Consent{Person: who, Purpose: "venues", Agreed: true})); err == nil {
+		_, err = phone.write(ctx, placesapi.RecordVisit(placesapi.Visit{Person: who, Poster: poster}))
 	}
 	return err
 }

@@ -3,6 +3,8 @@ package demo
 import (
 	"context"
 	"time"
+
+	"qianma/services/qianma/internal/api/displayapi"
 )
 
 var roundPart = part{
@@ -13,6 +15,8 @@ var roundPart = part{
 		if time.Since(opens) > 23*time.Hour { // an old demo: no round opens that long ago
 			return nil
 		}
-		return s.decide(ctx, officer, approver, "/v1/rounds", object{"title": "全市核酸检测" + invented, "source": guiyang, "opens": opens, "closes": closes})
+		return s.decide(ctx, officer, approver, displayapi.CallRound(displayapi.CallRoundRequest{
+			Title: "全市核酸检测" + invented, Source: guiyang, Opens: timestamp(opens), Closes: timestamp(closes), Approver: approver.Principal,
+		}))
 	},
 }

@@ -2,8 +2,10 @@ package demo
 
 import (
 	"context"
+	"encoding/json"
 
 	"qianma/cluster/access"
+	"qianma/services/qianma/internal/api/displayapi"
 )
 
 var rulesPart = part{
@@ -19,21 +21,25 @@ var operator, secondOperator = caller("demo-operator-1", access.Operator, ""), c
 
 func sendRules(ctx context.Context, s *session) error {
 	first, second := operator, secondOperator
-	var held struct {
-		Sets []struct {
-			Rules object `json:"rule_set"`
-		} `json:"rule_sets"`
-	}
-	if err := s.as(first).read(ctx, "/v1/rule-sets", nil, &held); err != nil {
+	held, err := displayapi.ShowRuleSets(displayapi.ShowRuleSetsParams{}).Do(ctx, s.as(first).Client)
+	if err != nil {
 		return err
 	}
-	if len(held.Sets) != 1 { // beside the built-in ones: these are published already
+	if len(held.RuleSets) != 1 { // beside the built-in ones: these are published already
 		return nil
 	}
-	rules := held.Sets[0].Rules
+	type object = map[string]any
+	var rules object
+	if err := json.Unmarshal(held.RuleSets[0].RuleSet, &rules); err != nil {
+		return err
+	}
 	rules["name"], rules["version"], rules["effective_from"] = provinceName, 1, s.end
 	rules["offices"] = object{guiyang: object{"name": object{"zh": "市疾控中心" + invented, "en": "City CDC (invented)"}, "telephone": phone(9_000_000)}}
 	rules["measures"] = object{"close_contact": object{"order": object{"zh": "居家隔离，每天单人单管检测", "en": "stay at home, and have a single test every day"}}}
 	rules["trips"] = object{"from_high": object{"zh": "居家健康监测三天，三天两检", "en": "stay at home for three days, with two tests"}}
-	return s.decide(ctx, first, second, "/v1/rule-sets", object{"rule_set": rules, "source": guizhou, "at": s.end})
+	body := displayapi.PublishRuleSetRequest{Source: guizhou, At: timestamp(s.end), Approver: second.Principal}
+	if body.RuleSet, err = json.Marshal(rules); err != nil {
+		return err
+	}
+	return s.decide(ctx, first, second, displayapi.PublishRuleSet(body))
 }

@@ -9,6 +9,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/services/client"
+	"qianma/services/qianma/internal/api/nucleicapi"
 )
 
 var testsPart = part{
@@ -132,8 +133,8 @@ func (w *week) retested(day int, p *person) string {
 
 // sendTests takes a site's tubes from swab to result.
 func (s *session) sendTests(ctx context.Context, at *site) error {
-	opening := object{"site": at.id, "name": at.name, "division": at.township, "opened_at": s.at(0, -1)}
-	if _, err := s.asAt(at, officer).write(ctx, "nucleic", "/v1/sites", opening); err != nil {
+	opening := nucleicapi.SiteOpening{Site: at.id, Name: at.name, Division: at.township, OpenedAt: timestamp(s.at(0, -1))}
+	if _, err := s.asAt(at, officer).write(ctx, nucleicapi.OpenSite(opening)); err != nil {
 		return err
 	}
 	booth, lab, boxes := s.asAt(at, at.booth()), s.asAt(at, at.laboratory()), s.boxes(at)
@@ -146,9 +147,9 @@ func (s *session) sendTests(ctx context.Context, at *site) error {
 		return err
 	}
 	err := each(ctx, boxes, func(ctx context.Context, b *box) error {
-		_, err := booth.write(ctx, "nucleic", "/v1/boxes", object{"box": b.id, "tubes": b.tubes, "packed_at": b.begun.Add(packedAfter), "operator": nurse})
+		_, err := booth.write(ctx, nucleicapi.PackBox(nucleicapi.Packing{Box: b.id, Tubes: b.tubes, PackedAt: timestamp(b.begun.Add(packedAfter)), Operator: nurse}))
 		if err == nil {
-			_, err = lab.write(ctx, "nucleic", "/v1/receptions", object{"lab": at.lab, "box": b.id, "received_at": b.begun.Add(receivedAfter)})
+			_, err = lab.write(ctx, nucleicapi.Receive(nucleicapi.Receiving{Lab: at.lab, Box: b.id, ReceivedAt: timestamp(b.begun.Add(receivedAfter))}))
 		}
 		return err
 	})

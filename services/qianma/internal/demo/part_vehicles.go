@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"qianma/cluster/moment"
+	"qianma/services/qianma/internal/api/displayapi"
 )
 
 var vehiclesPart = part{
@@ -17,15 +18,15 @@ var vehiclesPart = part{
 		if time.Until(until) < time.Hour { // an old demo
 			return nil
 		}
-		location, err := s.as(anyPhone).write(ctx, "display", "/v1/vehicles", object{
-			"document": s.parent.document, "plate": "贵A00000", "origin": "520111", "destination": "520302", "cargo": "蔬菜" + invented,
-			"from": from.Format(time.DateOnly), "until": until.Format(time.DateOnly),
-		})
+		location, err := s.as(anyPhone).write(ctx, displayapi.ApplyForVehicle(displayapi.VehicleApplication{
+			Document: s.parent.document, Plate: "贵A00000", Origin: "520111", Destination: "520302", Cargo: "蔬菜" + invented,
+			From: from.Format(time.DateOnly), Until: until.Format(time.DateOnly),
+		}))
 		if err != nil {
 			return err
 		}
 		_, pass, _ := strings.Cut(location, "=")
-		_, err = s.as(approver).write(ctx, "display", "/v1/vehicles/"+pass+"/approval", object{"operator": approver.Principal})
+		_, err = s.as(approver).write(ctx, displayapi.ApproveVehicle(pass, displayapi.VehicleApproval{Operator: approver.Principal}))
 		return err
 	},
 }

@@ -8,6 +8,7 @@ import (
 	"qianma/cluster/access"
 	"qianma/loadtest/population"
 	"qianma/services/client"
+	"qianma/services/qianma/internal/api/displayapi"
 )
 
 // visitor is somebody from another province. 129900 is no county either.
@@ -28,9 +29,9 @@ var visitorPart = part{
 		if time.Since(s.end) > 13*24*time.Hour { // the week is too old for an entry
 			return nil
 		}
-		return s.decide(ctx, provincialOfficer, approver, "/v1/entered-tests", object{
-			"document": fromGuangdong.document, "province": "440000", "outcome": "negative", "pool": 1,
-			"sampled_at": s.at(lastDay, 0), "reported_at": s.at(lastDay, 6), "evidence": "广州某医院，报告 17" + invented,
-		})
+		return s.decide(ctx, provincialOfficer, approver, displayapi.EnterTest(displayapi.EnterTestRequest{
+			Document: fromGuangdong.document, Province: "440000", Outcome: "negative", Pool: 1, Approver: approver.Principal,
+			SampledAt: timestamp(s.at(lastDay, 0)), ReportedAt: timestamp(s.at(lastDay, 6)), Evidence: "广州某医院，报告 17" + invented,
+		}))
 	},
 }

@@ -8,6 +8,7 @@ import (
 
 	"qianma/cluster/problem"
 	"qianma/services/client"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/province"
 )
 
@@ -17,20 +18,13 @@ type promise struct {
 	colour, reason string
 }
 
-// code is a row of POST /v1/codes/batch.
-type code struct {
-	Colour  string
-	Reasons []string
-}
-
 // codes are those of people, in their order.
-func (u user) codes(ctx context.Context, people ...*person) ([]code, error) {
-	var rows []object
+func (u user) codes(ctx context.Context, people ...*person) ([]displayapi.MemberCode, error) {
+	var rows []displayapi.Member
 	for _, p := range people {
-		rows = append(rows, object{"document": p.document})
+		rows = append(rows, displayapi.Member{Document: p.document})
 	}
-	var answer struct{ Codes []code }
-	err := u.read(ctx, "/v1/codes/batch", object{"rows": rows}, &answer)
+	answer, err := displayapi.ShowCodes(displayapi.ShowCodesRequest{Rows: rows}).Do(ctx, u.Client)
 	if err == nil && len(answer.Codes) != len(people) {
 		err = fmt.Errorf("%d codes came for %d people", len(answer.Codes), len(people))
 	}

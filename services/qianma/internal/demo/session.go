@@ -11,6 +11,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/services/client"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/province"
 )
 
@@ -67,27 +68,23 @@ func (s *session) asAt(at *site, c access.Caller) user {
 	return u
 }
 
-// object is a request's body.
-type object = map[string]any
+// operation is a request from any of the generated clients.
+type operation interface{ Request() client.Request }
 
-// read decodes an answer of display into out. With a body it is a POST that changes nothing.
-func (u user) read(ctx context.Context, path string, body, out any) error {
-	res, err := u.Do(ctx, client.Request{Subsystem: "display", Path: path, Body: body})
-	if err != nil {
-		return err
-	}
-	return res.Decode(out)
-}
+func timestamp(t time.Time) string { return t.Format(time.RFC3339Nano) }
 
-// write posts a body, waits a while for the other carrier, and returns the answer's Location.
+// write sends an operation, waits a while for the other carrier, and returns the answer's Location.
 // The idempotency key is the request's digest, so a later run repeats it.
-func (u user) write(ctx context.Context, subsystem, path string, body object) (location string, err error) {
-	raw, err := json.Marshal(body)
+func (u user) write(ctx context.Context, op operation) (location string, err error) {
+	request := op.Request()
+	raw, err := json.Marshal(request.Body)
 	if err != nil {
 		return "", err
 	}
-	key := fmt.Sprintf("demo-%x", sha256.Sum256(append([]byte(path), raw...)))
-	res, err := u.Do(ctx, client.Request{Subsystem: subsystem, Path: path + "?ack=replicated&wait=10s", Body: raw, Key: key})
+	path := request.Path
+	request.Key = fmt.Sprintf("demo-%x", sha256.Sum256(append([]byte(path), raw...)))
+	request.Path += "?ack=replicated&wait=10s"
+	res, err := u.Do(ctx, request)
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", path, err)
 	}
@@ -100,24 +97,17 @@ func (u user) write(ctx context.Context, subsystem, path string, body object) (l
 
 // decide sends to display what takes two people. Where access is enforced that makes a
 // proposal, which the second approves.
-func (s *session) decide(ctx context.Context, first, second access.Caller, path string, body object) error {
-	body["approver"] = second.Principal
-	return s.writeApproved(ctx, first, second, path, body)
-}
-
-// writeApproved sends a request to display, and has the second approve it if it waits.
-func (s *session) writeApproved(ctx context.Context, first, second access.Caller, path string, body object) error {
-	location, err := s.as(first).write(ctx, "display", path, body)
-	if id, waits := strings.CutPrefix(location, "/v1/approvals?proposal="); waits && err == nil {
-		_, err = s.as(second).write(ctx, "display", "/v1/approvals", object{"proposal": id})
+func (s *session) decide(ctx context.Context, first, second access.Caller, op operation) error {
+	location, err := s.as(first).write(ctx, op)
+	if _, id, waits := strings.Cut(location, "?proposal="); waits && err == nil {
+		_, err = s.as(second).write(ctx, displayapi.DecideProposal(displayapi.DecideProposalRequest{Proposal: id}))
 	}
 	return err
 }
 
 // pseudonym is how the province names a person.
 func (s *session) pseudonym(ctx context.Context, p *person) (string, error) {
-	var answer struct{ Person string }
-	err := s.as(anyPhone).read(ctx, "/v1/persons/resolve", object{"document": p.document}, &answer)
+	answer, err := displayapi.ResolvePerson(displayapi.ResolvePersonRequest{Document: p.document}).Do(ctx, s.as(anyPhone).Client)
 	return answer.Person, err
 }
 

@@ -17,6 +17,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/topology"
 	"qianma/services/client"
+	"qianma/services/qianma/internal/api/nodeapi"
 )
 
 // Subsystems in the order people read them.
@@ -215,7 +216,7 @@ func whoIs(ctx context.Context, passes *access.Passes, url string) (string, erro
 	var who struct {
 		Process string `json:"process"`
 	}
-	if err := client.Call(ctx, &http.Client{Transport: passes.Transport(nil)}, strings.TrimRight(url, "/"), client.Request{Path: "/v1/marks"}, &who); err != nil {
+	if err := client.Call(ctx, &http.Client{Transport: passes.Transport(nil)}, strings.TrimRight(url, "/"), nodeapi.ShowMarks().Request(), &who); err != nil {
 		return "", problem.Wrap(err, problem.Unavailable, "it is not known which subsystem serves "+url, "name it: --endpoint unicom/nucleic="+url)
 	}
 	part := strings.Split(who.Process, "-")

@@ -12,6 +12,7 @@ import (
 
 	"qianma/services/client"
 	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/api/nucleicapi"
 )
 
 // testsFile is the name, in a spool, of the last answer of GET /v1/tests.
@@ -61,7 +62,7 @@ func (p *published) now(ctx context.Context) *sheet.Published {
 	}
 	ctx, cancel := context.WithTimeout(ctx, 5*wait)
 	defer cancel()
-	res, err := p.api.Try(ctx, client.Request{Path: "/v1/tests"})
+	res, err := p.api.Try(ctx, nucleicapi.ListTests().At("").Request())                    // the client has only the nodes that take this upload
 	if e, ok := errors.AsType[*client.Error](err); ok && e.Status == http.StatusNotFound { // release 0.2 has no tests but one
 		res, err = &client.Response{Body: []byte(`{"diseases":[]}`)}, nil
 	}

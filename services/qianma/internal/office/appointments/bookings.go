@@ -4,11 +4,12 @@ import (
 	"context"
 	"fmt"
 	"strings"
-	"time"
 
 	"qianma/cluster/access"
 	"qianma/cluster/identity"
 	"qianma/cluster/problem"
+	"qianma/services/client"
+	"qianma/services/qianma/internal/api/nucleicapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 
@@ -20,17 +21,8 @@ type Booking struct {
 	List   bookingList   `cmd:"" help:"Show a person's bookings."`
 }
 
-type ticket struct {
-	Booking, Person, Site, State string
-	Start                        time.Time
-	Seat                         int
-	Twice                        bool
-	SiteClosed                   bool `json:"site_closed"`
-	OneCarrier                   bool `json:"one_carrier"`
-}
-
-func (t *ticket) print(out *term.Output) {
-	out.Printf("%s is %s: seat %d at %s, %s\n", t.Booking, t.State, t.Seat, t.Site, t.Start.Format(minute))
+func printBooking(out *term.Output, t nucleicapi.Booking) {
+	out.Printf("%s is %s: seat %d at %s, %s\n", t.Booking, t.State, t.Seat, t.Site, minute(t.Start))
 	switch {
 	case t.OneCarrier:
 		out.Println("  only one carrier has the cancellation so far: look again later with qianma booking list")
@@ -46,25 +38,10 @@ func (t *ticket) print(out *term.Output) {
 	}
 }
 
-type tickets struct {
-	Bookings []ticket
-	Next     string
-	Stale    bool
-}
-
-func (t *tickets) warn(out *term.Output) {
-	if t.Stale {
+func warnIfStale(out *term.Output, stale bool) {
+	if stale {
 		fmt.Fprintln(out.Err, "this carrier may lack bookings at the moment; ask the other with --carrier")
 	}
-}
-
-type request struct {
-	Person   string             `json:"person,omitempty"`
-	Document *identity.Document `json:"document,omitempty"`
-	Site     string             `json:"site,omitempty"`
-	Start    string             `json:"start,omitempty"`
-	Replaces string             `json:"replaces,omitempty"`
-	Booking  string             `json:"booking,omitempty"`
 }
 
 type person struct {
@@ -74,23 +51,22 @@ type person struct {
 	Country string        `help:"Three letters of the country that issued a passport." placeholder:"ABC"`
 }
 
-func (p *person) send(ctx context.Context, path string, r request, answer any) error {
+// identify returns either the pseudonym or the document that the user typed. The other result is zero.
+func (p *person) identify() (pseudonym string, document client.Document) {
 	if strings.HasPrefix(p.Who, "p_") {
-		r.Person = p.Who
-	} else {
-		r.Document = &identity.Document{Kind: p.Kind, Number: p.Who, Country: p.Country}
+		return p.Who, client.Document{}
 	}
-	return p.ask(ctx, access.Citizen, "/v1/bookings"+path, r, answer)
+	return "", client.Document{Kind: string(p.Kind), Number: p.Who, Country: p.Country}
 }
 
-func (p *person) change(ctx context.Context, out *term.Output, path string, r request) error {
-	var t ticket
-	if err := p.send(ctx, path, r, &t); problem.Is(err, problem.Unknown) { // each run has a key of its own
+func (p *person) change(ctx context.Context, out *term.Output, op nucleicapi.Operation[nucleicapi.Booking]) error {
+	t, err := ask(ctx, p.options, access.Citizen, op)
+	if problem.Is(err, problem.Unknown) { // each run has a key of its own
 		return problem.Wrap(err, problem.Unknown, problem.From(err).Message, "look with qianma booking list, at each carrier (--carrier); run this again only if neither shows that it was done")
 	} else if err != nil {
 		return err
 	}
-	t.print(out)
+	printBooking(out, t)
 	return nil
 }
 
@@ -105,7 +81,9 @@ type bookingMake struct {
 }
 
 func (c *bookingMake) Run(ctx context.Context, out *term.Output) error {
-	return c.change(ctx, out, "", request{Site: c.Site, Start: c.Start})
+	body := nucleicapi.BookingRequest{Site: c.Site, Start: c.Start}
+	body.Person, body.Document = c.identify()
+	return c.change(ctx, out, nucleicapi.Book(body))
 }
 
 type bookingMove struct {
@@ -115,7 +93,9 @@ type bookingMove struct {
 }
 
 func (c *bookingMove) Run(ctx context.Context, out *term.Output) error {
-	return c.change(ctx, out, "", request{Site: c.Site, Start: c.Start, Replaces: c.Booking})
+	body := nucleicapi.BookingRequest{Site: c.Site, Start: c.Start, Replaces: c.Booking}
+	body.Person, body.Document = c.identify()
+	return c.change(ctx, out, nucleicapi.Book(body))
 }
 
 type bookingCancel struct {
@@ -124,20 +104,24 @@ type bookingCancel struct {
 }
 
 func (c *bookingCancel) Run(ctx context.Context, out *term.Output) error {
-	return c.change(ctx, out, "/cancel", request{Booking: c.Booking})
+	body := nucleicapi.Cancelling{Booking: c.Booking}
+	body.Person, body.Document = c.identify()
+	return c.change(ctx, out, nucleicapi.CancelBooking(body))
 }
 
 type bookingList struct{ person }
 
 func (c *bookingList) Run(ctx context.Context, out *term.Output) error {
-	var held tickets
-	if err := c.send(ctx, "/lookup", request{}, &held); err != nil {
+	var body nucleicapi.Whose
+	body.Person, body.Document = c.identify()
+	held, err := ask(ctx, c.options, access.Citizen, nucleicapi.LookUpBookings(body))
+	if err != nil {
 		return err
 	}
 	for _, t := range held.Bookings {
-		t.print(out)
+		printBooking(out, t)
 	}
-	if held.warn(out); len(held.Bookings) == 0 {
+	if warnIfStale(out, held.Stale); len(held.Bookings) == 0 {
 		out.Println("no booking")
 	}
 	return nil

@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -14,34 +13,36 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/geo"
 	"qianma/cluster/problem"
-	"qianma/services/client"
+	"qianma/services/qianma/internal/api/nucleicapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )
 
-const (
-	askLimit = 20 * time.Second
-	minute   = "2006-01-02 15:04"
-)
+const askLimit = 20 * time.Second
 
 type options struct {
 	province.Flags
 	Carrier string `help:"Ask this carrier first." placeholder:"NAME"`
 }
 
-// ask decodes an answer of nucleic into out. With a body it is a POST.
-func (o *options) ask(ctx context.Context, as access.Role, path string, body, out any) error {
+// ask sends an operation to nucleic with the access token of a role.
+func ask[T any](ctx context.Context, o options, as access.Role, op nucleicapi.Operation[T]) (response T, err error) {
 	p, err := o.Find(ctx)
 	if err != nil {
-		return err
+		return response, err
 	}
 	api := p.API("", askLimit, as)
 	api.Prefer = cmp.Or(o.Carrier, api.Prefer)
-	answer, err := api.Try(ctx, client.Request{Subsystem: "nucleic", Path: path, Body: body})
+	return op.Try(ctx, api)
+}
+
+// minute shortens a time from a response, and keeps its zone.
+func minute(timestamp string) string {
+	at, err := time.Parse(time.RFC3339, timestamp)
 	if err != nil {
-		return err
+		return timestamp
 	}
-	return answer.Decode(out)
+	return at.Format("2006-01-02 15:04")
 }
 
 // Site is `qianma site`.
@@ -60,19 +61,10 @@ type siteList struct {
 	Datum    geo.Datum `help:"Of --near: gcj02, bd09 or wgs84." placeholder:"NAME" and:"position"`
 }
 
-type publicSite struct {
-	Site, Name, Division string
-	Position             *geo.Point
-	Today                []string
-	Open                 bool
-	Seats                int
-	Queue                *struct{ Minutes int }
-}
-
 // distance makes the measure of --near, which is infinite where a position is missing.
-func (c *siteList) distance() (func(publicSite) float64, error) {
+func (c *siteList) distance() (func(nucleicapi.PublicSite) float64, error) {
 	if c.Near == nil {
-		return func(publicSite) float64 { return math.Inf(1) }, nil
+		return func(nucleicapi.PublicSite) float64 { return math.Inf(1) }, nil
 	}
 	const fix = "write --near 26.57,106.71 --datum gcj02"
 	if len(c.Near) != 2 {
@@ -82,11 +74,11 @@ func (c *siteList) distance() (func(publicSite) float64, error) {
 	if err != nil {
 		return nil, problem.New(problem.Invalid, err.Error(), fix)
 	}
-	return func(s publicSite) float64 {
+	return func(s nucleicapi.PublicSite) float64 {
 		if s.Position == nil {
 			return math.Inf(1)
 		}
-		return here.Metres(*s.Position)
+		return here.Metres(geo.Point{Lat: s.Position.Lat, Lon: s.Position.Lon})
 	}, nil
 }
 
@@ -95,32 +87,29 @@ func (c *siteList) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	var sites []publicSite
+	var sites []nucleicapi.PublicSite
 	for after, more := "", true; more; more = after != "" {
-		var page struct {
-			Sites []publicSite
-			Next  string
-		}
-		if err := c.ask(ctx, access.Citizen, "/v1/sites?"+url.Values{"division": {c.Division}, "after": {after}}.Encode(), nil, &page); err != nil {
+		page, err := ask(ctx, c.options, access.Citizen, nucleicapi.ListSites(nucleicapi.ListSitesParams{Division: c.Division, After: after}))
+		if err != nil {
 			return err
 		}
-		sites, after = append(sites, slices.DeleteFunc(page.Sites, func(s publicSite) bool { return c.Open && !s.Open })...), page.Next
+		sites, after = append(sites, slices.DeleteFunc(page.Sites, func(s nucleicapi.PublicSite) bool { return c.Open && !s.Open })...), page.Next
 	}
-	slices.SortStableFunc(sites, func(a, b publicSite) int { return cmp.Compare(metres(a), metres(b)) })
+	slices.SortStableFunc(sites, func(a, b nucleicapi.PublicSite) int { return cmp.Compare(metres(a), metres(b)) })
 	var rows [][]string
 	for _, s := range sites {
-		rows = append(rows, s.row(metres(s)))
+		rows = append(rows, siteRow(s, metres(s)))
 	}
 	out.Table([]string{"SITE", "DIVISION", "NOW", "QUEUE", "SEATS", "KM", "TODAY", "NAME"}, rows)
 	return nil
 }
 
-func (s *publicSite) row(metres float64) []string {
+func siteRow(s nucleicapi.PublicSite, metres float64) []string {
 	now, queue, km := "closed", "unknown", "-"
 	if s.Open {
 		now = "open"
 	}
-	if s.Queue != nil {
+	if s.Queue != (nucleicapi.Queue{}) {
 		queue = fmt.Sprint(s.Queue.Minutes, " min")
 	}
 	if !math.IsInf(metres, 1) {
@@ -134,24 +123,16 @@ type oneSite struct {
 	Site string `arg:"" help:"The site's id."`
 }
 
-func (o *oneSite) path() string { return "/v1/sites/" + url.PathEscape(o.Site) }
-
 type siteSlots struct{ oneSite }
 
 func (c *siteSlots) Run(ctx context.Context, out *term.Output) error {
-	var got struct {
-		Slots []struct {
-			Start        time.Time
-			Free, Booked int
-		}
-		Paused []string
-	}
-	if err := c.ask(ctx, access.Citizen, c.path()+"/slots", nil, &got); err != nil {
+	got, err := ask(ctx, c.options, access.Citizen, nucleicapi.ListSlots(c.Site))
+	if err != nil {
 		return err
 	}
 	var rows [][]string
 	for _, s := range got.Slots {
-		rows = append(rows, []string{s.Start.Format(minute), fmt.Sprint(s.Free), fmt.Sprint(s.Booked)})
+		rows = append(rows, []string{minute(s.Start), fmt.Sprint(s.Free), fmt.Sprint(s.Booked)})
 	}
 	if out.Table([]string{"START", "FREE", "BOOKED"}, rows); len(got.Paused) > 0 {
 		out.Println("not on sale after a restore: " + strings.Join(got.Paused, ", "))
@@ -164,14 +145,14 @@ type siteBooked struct{ oneSite }
 func (c *siteBooked) Run(ctx context.Context, out *term.Output) error {
 	var rows [][]string
 	for after, more := "", true; more; more = after != "" {
-		var page tickets
-		if err := c.ask(ctx, access.Booth, c.path()+"/bookings?after="+url.QueryEscape(after), nil, &page); err != nil {
+		page, err := ask(ctx, c.options, access.Booth, nucleicapi.ListBooked(c.Site, nucleicapi.ListBookedParams{After: after}))
+		if err != nil {
 			return err
 		}
 		for _, t := range page.Bookings {
-			rows = append(rows, []string{t.Start.Format(minute), fmt.Sprint(t.Seat), t.State, t.Person})
+			rows = append(rows, []string{minute(t.Start), fmt.Sprint(t.Seat), t.State, t.Person})
 		}
-		page.warn(out)
+		warnIfStale(out, page.Stale)
 		after = page.Next
 	}
 	out.Table([]string{"START", "SEAT", "STATE", "PERSON"}, rows)
@@ -184,7 +165,7 @@ type siteQueue struct {
 }
 
 func (c *siteQueue) Run(ctx context.Context, out *term.Output) error {
-	if err := c.ask(ctx, access.Booth, c.path()+"/queue", map[string]uint{"minutes": c.Minutes}, new(client.Receipt)); err != nil {
+	if _, err := ask(ctx, c.options, access.Booth, nucleicapi.ReportQueue(c.Site, nucleicapi.Waiting{Minutes: int(c.Minutes)})); err != nil {
 		return err
 	}
 	out.Println("the queue is reported; it counts for 30 minutes, and not past midnight")

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/url"
 	"strings"
 	"time"
 
@@ -13,6 +12,7 @@ import (
 	"qianma/cluster/identity"
 	"qianma/cluster/problem"
 	"qianma/services/client"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/office/officer"
 	"qianma/services/qianma/internal/province"
@@ -138,20 +138,15 @@ func (c *showCommand) Run(ctx context.Context, out *term.Output) error {
 // ask resolves the person and reads the code.
 func (c *showCommand) ask(ctx context.Context, api *client.Client) (code json.RawMessage, err error) {
 	person, number := c.who()
-	who := struct {
-		Person string `json:"person"`
-	}{person}
 	if person == "" {
 		document := client.Document{Kind: c.Kind, Number: number, Country: c.Country}
-		res, err := api.Try(ctx, client.Request{Subsystem: "display", Path: "/v1/persons/resolve", Body: map[string]any{"document": document}})
-		if err == nil {
-			err = res.Decode(&who)
-		}
+		resolved, err := displayapi.ResolvePerson(displayapi.ResolvePersonRequest{Document: document}).Try(ctx, api)
 		if err != nil {
 			return nil, err
 		}
+		person = resolved.Person
 	}
-	err = api.Get(ctx, "display", "/v1/code?"+url.Values{"person": {who.Person}}.Encode(), &code)
+	err = displayapi.ShowCode(displayapi.ShowCodeParams{Person: person}).TryInto(ctx, api, &code)
 	return code, err
 }
 

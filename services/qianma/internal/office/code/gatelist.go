@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/url"
 	"os"
 	"time"
 
@@ -15,6 +14,7 @@ import (
 	"qianma/cluster/moment"
 	"qianma/cluster/problem"
 	"qianma/display/token"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )
@@ -36,7 +36,7 @@ func (c *gateList) Run(ctx context.Context, out *term.Output) error {
 		c.Out = "gate-list-" + c.Division + ".json"
 	}
 	var list json.RawMessage
-	if err := p.API("", gateLimit).Get(ctx, "display", "/v1/gate-list?"+url.Values{"division": {c.Division}}.Encode(), &list); err != nil {
+	if err := displayapi.ShowGateList(displayapi.ShowGateListParams{Division: c.Division}).TryInto(ctx, p.API("", gateLimit), &list); err != nil {
 		return err
 	}
 	return c.keep(out, list)

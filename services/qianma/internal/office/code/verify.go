@@ -13,6 +13,7 @@ import (
 
 	"qianma/cluster/problem"
 	"qianma/display/token"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )
@@ -83,7 +84,7 @@ func (c *verifyKeys) fetch(ctx context.Context) ([]byte, error) {
 		return nil, problem.New(problem.NotFound, "no display node is known", "name one with --endpoint, or a file with --keys")
 	}
 	var keys json.RawMessage
-	if err := p.API("", askLimit).Get(ctx, "display", "/v1/keys", &keys); err != nil {
+	if err := displayapi.ShowKeys().TryInto(ctx, p.API("", askLimit), &keys); err != nil {
 		return nil, err
 	}
 	return keys, nil

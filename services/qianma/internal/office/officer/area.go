@@ -4,15 +4,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"net/url"
 	"strings"
-	"time"
 
 	"qianma/cluster/geo"
 	"qianma/cluster/moment"
 	"qianma/cluster/problem"
 	"qianma/services/internal/areafile"
 	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 
@@ -38,17 +37,19 @@ func (t areaTerms) cells() map[string]string {
 	return map[string]string{"division": t.Division, "grade": t.Grade, "from": t.From, "until": t.Until}
 }
 
-// addTo reads those that are given into a body.
-func (t areaTerms) addTo(body map[string]any) (err error) {
-	for field, text := range t.cells() {
-		if text == "" {
+// parse returns the flags as the API spells them. Empty flags stay empty.
+func (t areaTerms) parse() (areaTerms, error) {
+	for field, flag := range map[string]*string{"division": &t.Division, "grade": &t.Grade, "from": &t.From, "until": &t.Until} {
+		if *flag == "" {
 			continue
 		}
-		if body[field], err = sheet.RiskAreas.Cell(field, text, moment.Zone); err != nil {
-			return problem.New(problem.Invalid, "--"+field+": "+problem.From(err).Message, problem.From(err).Fix)
+		value, err := sheet.RiskAreas.Cell(field, *flag, moment.Zone)
+		if err != nil {
+			return t, problem.New(problem.Invalid, "--"+field+": "+problem.From(err).Message, problem.From(err).Fix)
 		}
+		*flag = value
 	}
-	return nil
+	return t, nil
 }
 
 type declareArea struct {
@@ -59,30 +60,28 @@ type declareArea struct {
 }
 
 func (c *declareArea) Run(ctx context.Context, out *term.Output) error {
-	body := map[string]any{"words": c.Words}
-	if err := c.addTo(body); err != nil {
+	terms, err := c.areaTerms.parse()
+	if err != nil {
 		return err
 	}
+	body := displayapi.AreaDeclaration{Words: c.Words, Division: terms.Division, Grade: terms.Grade, From: terms.From, Until: terms.Until}
+	body.Operator, body.Approver, body.Source = c.signers()
 	if c.Shape != "" {
 		text, err := sheet.ReadText(c.Shape)
 		if err != nil {
 			return err
 		}
-		if body["shape"], err = areafile.Shape(text, geo.Datum(c.Datum)); err != nil {
+		if body.Shape, err = areafile.Shape(text, geo.Datum(c.Datum)); err != nil {
 			return err
 		}
 	}
-	return c.send(ctx, out, "/v1/areas", body, "the area is declared; qianma area list gives its id")
+	return c.write(ctx, out, displayapi.DeclareArea(body), "the area is declared; qianma area list gives its id")
 }
 
 type areaChange struct {
 	joint
 	Area   string `arg:"" help:"The area, as 'qianma area list' shows it."`
 	Reason string `required:"" help:"Why. Name no person in it." placeholder:"TEXT"`
-}
-
-func (c *areaChange) path(act string) string {
-	return "/v1/areas/" + url.PathEscape(c.Area) + "/" + act
 }
 
 type regradeArea struct {
@@ -95,47 +94,30 @@ func (c *regradeArea) Run(ctx context.Context, out *term.Output) error {
 	if c.Grade+c.Until == "" {
 		return problem.New(problem.Invalid, "nothing is to be changed", "give --grade, --until or both")
 	}
-	body := map[string]any{"reason": c.Reason}
-	if err := (areaTerms{Grade: c.Grade, Until: c.Until}).addTo(body); err != nil {
+	terms, err := areaTerms{Grade: c.Grade, Until: c.Until}.parse()
+	if err != nil {
 		return err
 	}
-	return c.send(ctx, out, c.path("regrade"), body, "the area is regraded")
+	body := displayapi.AreaRegrade{Reason: c.Reason, Grade: terms.Grade, Until: terms.Until}
+	body.Operator, body.Approver, body.Source = c.signers()
+	return c.write(ctx, out, displayapi.RegradeArea(c.Area, body), "the area is regraded")
 }
 
 type liftArea struct{ areaChange }
 
 func (c *liftArea) Run(ctx context.Context, out *term.Output) error {
-	return c.send(ctx, out, c.path("lift"), map[string]any{"reason": c.Reason}, "the area is lifted; residents who are on a list stay on it until they are released")
+	body := displayapi.AreaLift{Reason: c.Reason}
+	body.Operator, body.Approver, body.Source = c.signers()
+	return c.write(ctx, out, displayapi.LiftArea(c.Area, body), "the area is lifted; residents who are on a list stay on it until they are released")
 }
 
-// areaPage is either of the two public answers.
-type areaPage struct {
-	Edition *struct {
-		Published time.Time
-		State     string
-	}
-	Stale bool
-	Areas []struct {
-		Area, Division, Words, Grade, State string
-		From, Until                         time.Time
-	}
-	National []areafile.Place
-	Cities   []struct {
-		Province, Name string
-		High, Medium   int
-	}
-	Next string
-}
-
-func civilMinute(t time.Time) string { return term.Minute(t) }
-
-func (p *areaPage) printBasis(out *term.Output) {
-	if e := p.Edition; e != nil {
-		out.Printf("the national edition of %s is %s\n", civilMinute(e.Published), e.State)
+func printAreaBasis(out *term.Output, edition displayapi.HeldEdition, stale bool) {
+	if edition.Published != "" {
+		out.Printf("the national edition of %s is %s\n", inChina(edition.Published), edition.State)
 	} else {
 		out.Println("there is no national edition: nothing is known of other provinces")
 	}
-	if p.Stale {
+	if stale {
 		out.Println("this display is behind: newer decisions may be missing")
 	}
 }
@@ -151,23 +133,22 @@ func (c *listAreas) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	var page areaPage
+	var page displayapi.Areas
 	var own, national [][]string
 	for more := true; more; more = page.Next != "" {
-		query := url.Values{"division": {c.Division}, "ended": {fmt.Sprint(c.Ended)}, "after": {page.Next}}
-		page = areaPage{}
-		if err := display.get(ctx, "/v1/areas?"+query.Encode(), &page); err != nil {
+		page, err = displayapi.ShowAreas(displayapi.ShowAreasParams{Division: c.Division, Ended: c.Ended, After: page.Next}).Try(ctx, display.api)
+		if err != nil {
 			return err
 		}
 		for _, a := range page.Areas {
-			own = append(own, []string{a.Area, a.Division, a.Grade, a.State, civilMinute(a.From), civilMinute(a.Until), a.Words})
+			own = append(own, []string{a.Area, a.Division, a.Grade, a.State, inChina(a.From), inChina(a.Until), a.Words})
 		}
 		for _, p := range page.National {
 			national = append(national, []string{"-", cmp.Or(p.Division, p.Province), p.Grade, "national", "-", "-", fmt.Sprintf("%s %s (%d) %s", p.City, p.County, p.Count, strings.Join(p.Words, "; "))})
 		}
 	}
 	out.Table([]string{"AREA", "DIVISION", "GRADE", "STATE", "FROM", "UNTIL", "WORDS"}, append(own, national...))
-	page.printBasis(out)
+	printAreaBasis(out, page.Edition, page.Stale)
 	return nil
 }
 
@@ -178,8 +159,8 @@ func (c *listCities) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	var page areaPage
-	if err := display.get(ctx, "/v1/areas/cities", &page); err != nil {
+	page, err := displayapi.ShowAreaCities().Try(ctx, display.api)
+	if err != nil {
 		return err
 	}
 	var rows [][]string
@@ -187,6 +168,6 @@ func (c *listCities) Run(ctx context.Context, out *term.Output) error {
 		rows = append(rows, []string{city.Province, fmt.Sprint(city.High), fmt.Sprint(city.Medium), city.Name})
 	}
 	out.Table([]string{"PROVINCE", "HIGH", "MEDIUM", "CITY"}, rows)
-	page.printBasis(out)
+	printAreaBasis(out, page.Edition, page.Stale)
 	return nil
 }

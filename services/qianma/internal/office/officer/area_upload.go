@@ -7,11 +7,12 @@ import (
 	"io"
 	"os"
 	"strings"
+	"time"
 
 	"qianma/cluster/problem"
-	"qianma/services/client"
 	"qianma/services/internal/areafile"
 	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
@@ -29,10 +30,9 @@ type UploadAreas struct {
 
 // areaRequest is what a file is sent as.
 type areaRequest struct {
-	path   string
-	body   map[string]any
-	rows   []string // what each is called
-	unread int
+	operation func(preview bool) writeOperation
+	rows      []string // what each is called
+	unread    int
 }
 
 var errAreasRefused = problem.New(problem.Invalid, "the file is refused, and nothing was changed", "fix what is named above, and send the whole file again")
@@ -59,7 +59,7 @@ func (c *UploadAreas) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	would, err := req.send(ctx, out, display, "?preview=true")
+	would, err := sendAreas(ctx, out, display, req.operation(true))
 	if err != nil {
 		return err
 	}
@@ -98,22 +98,23 @@ func (c *UploadAreas) read() (*areafile.File, error) {
 
 func (c *UploadAreas) editionOf(out *term.Output, e *areafile.Edition) areaRequest {
 	grades, cities := map[string]int{}, map[string]bool{}
+	body := displayapi.AreaEdition{Published: e.Published.Format(time.RFC3339Nano), Places: []displayapi.EditionPlace{}, Confirm: c.Confirm}
+	body.Operator, body.Approver, body.Source = c.signers()
 	for _, p := range e.Places {
+		body.Places = append(body.Places, displayapi.EditionPlace{
+			Province: p.Province, City: p.City, County: p.County, Division: p.Division, Grade: p.Grade, Count: p.Count, Words: p.Words,
+		})
 		grades[p.Grade] += p.Count
 		cities[p.Province+p.City] = true
 	}
-	out.Printf("the national edition of %s: %d areas of high and %d of medium risk, in %d cities\n", civilMinute(e.Published), grades["high"], grades["medium"], len(cities))
-	return areaRequest{path: "/v1/areas/editions", rows: []string{"the edition"}, body: c.body(map[string]any{"published": e.Published, "places": e.Places, "confirm": c.Confirm})}
+	out.Printf("the national edition of %s: %d areas of high and %d of medium risk, in %d cities\n", term.Minute(e.Published), grades["high"], grades["medium"], len(cities))
+	return areaRequest{rows: []string{"the edition"}, operation: func(preview bool) writeOperation {
+		return displayapi.TakeAreaEdition(displayapi.TakeAreaEditionParams{Preview: preview}, body)
+	}}
 }
 
 func (c *UploadAreas) rowsOf(out *term.Output, all []areafile.Row) (req areaRequest) {
-	type signedArea struct {
-		*areafile.Area
-		Operator string `json:"operator"`
-		Approver string `json:"approver"`
-		Source   string `json:"source"`
-	}
-	var rows []signedArea
+	var body displayapi.AreaDeclarations
 	for _, r := range all {
 		a, name := r.Area, strings.TrimSpace(fmt.Sprint(r.Sheet, " row ", r.Line))
 		if a == nil {
@@ -121,26 +122,29 @@ func (c *UploadAreas) rowsOf(out *term.Output, all []areafile.Row) (req areaRequ
 			out.Printf("%s: %s\n  %s\n", name, r.Message, r.Fix)
 			continue
 		}
-		if rows, req.rows = append(rows, signedArea{a, c.Operator, c.Approver, c.Source}), append(req.rows, name); c.Preview {
+		row := displayapi.AreaDeclaration{Division: a.Division, Words: a.Words, Grade: a.Grade, From: a.From, Until: a.Until, Shape: a.Shape}
+		row.Operator, row.Approver, row.Source = c.signers()
+		body.Rows, req.rows = append(body.Rows, row), append(req.rows, name)
+		if c.Preview {
 			out.Printf("%s  %s  %s to %s  %s\n", cmp.Or(a.Division, "-"), a.Grade, a.From, a.Until, a.Words)
 		}
 	}
-	req.path, req.body = "/v1/areas/batch", map[string]any{"rows": rows}
+	req.operation = func(preview bool) writeOperation {
+		return displayapi.DeclareAreas(displayapi.DeclareAreasParams{Preview: preview}, body)
+	}
 	return req
 }
 
-func (r *areaRequest) send(ctx context.Context, out *term.Output, display *Client, query string) (got client.Receipt, err error) {
-	a, err := display.ask(ctx, r.path+query, r.body)
-	if err != nil {
-		return got, err
+func sendAreas(ctx context.Context, out *term.Output, display *Client, op writeOperation) (displayapi.Written, error) {
+	written, raw, err := display.send(ctx, op)
+	if err == nil {
+		province.WarnUnshared(out.Err, raw)
 	}
-	province.WarnUnshared(out.Err, a)
-	err = a.Decode(&got)
-	return got, err
+	return written, err
 }
 
 func (r *areaRequest) submit(ctx context.Context, out *term.Output, display *Client) error {
-	got, err := r.send(ctx, out, display, both)
+	got, err := sendAreas(ctx, out, display, r.operation(false).Replicated(replicationWait))
 	if err != nil {
 		return err
 	}

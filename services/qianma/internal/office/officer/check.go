@@ -14,6 +14,7 @@ import (
 
 	"qianma/cluster/problem"
 	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/cli/term"
 )
@@ -157,21 +158,12 @@ func (c *checker) add(ctx context.Context, r *sheet.Row) error {
 
 // told is what the province says of one row.
 type told struct {
-	Row      int
-	Colour   string
-	Result   string // all that a group is told
-	Level    string
-	Reasons  []string
-	Nucleic  string
-	Hours    *int `json:"hours_since_sampling"`
-	Doses    int
-	Stale    bool
-	Doubtful bool
-	Message  string
+	displayapi.MemberCode
+	Result string // all that a group is told
 }
 
 func (c *checker) ask(ctx context.Context) error {
-	var asked []json.RawMessage
+	var asked []displayapi.Member
 	var places []int
 	answers := make([]told, len(c.rows))
 	for i, r := range c.rows {
@@ -179,14 +171,18 @@ func (c *checker) ask(ctx context.Context) error {
 			answers[i].Message = r.Reject.Message
 			continue
 		}
-		asked, places = append(asked, r.JSON), append(places, i)
+		var member displayapi.Member
+		if err := json.Unmarshal(r.JSON, &member); err != nil {
+			return err
+		}
+		asked, places = append(asked, member), append(places, i)
 	}
 	if len(asked) > 0 {
-		path := "/v1/codes/batch"
+		request := displayapi.ShowCodes(displayapi.ShowCodesRequest{Rows: asked}).Request()
 		if c.group {
-			path = "/v1/groups/check"
+			request = displayapi.CheckGroup(displayapi.CheckGroupRequest{Rows: asked}).Request()
 		}
-		a, err := c.client.ask(ctx, path, map[string]any{"rows": asked})
+		a, err := c.client.api.Try(ctx, request)
 		if err != nil {
 			return err
 		}
@@ -217,8 +213,8 @@ func (c *checker) ask(ctx context.Context) error {
 
 func (t *told) cells(r *sheet.Row) []string {
 	hours, doses, remark := "", "", t.Message
-	if t.Hours != nil {
-		hours = strconv.Itoa(*t.Hours)
+	if t.HoursSinceSampling != nil {
+		hours = strconv.Itoa(*t.HoursSinceSampling)
 	}
 	if t.Colour != "" {
 		doses = strconv.Itoa(t.Doses)

@@ -5,10 +5,12 @@ package officer
 import (
 	"cmp"
 	"context"
-	"strings"
+	"path"
 	"time"
 
 	"qianma/services/client"
+	"qianma/services/qianma/internal/api/displayapi"
+	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )
 
@@ -25,31 +27,53 @@ func NewClient(p *province.Province, carrier string) *Client {
 // askLimit bounds one request: a list of half a million is counted in seconds.
 const askLimit = 60 * time.Second
 
-// ask makes a request; a body makes it a write.
-func (c *Client) ask(ctx context.Context, path string, body any) (*client.Response, error) {
-	return c.api.Try(ctx, client.Request{Subsystem: "display", Path: path, Body: body})
+// replicationWait is how long a write waits for the other carrier.
+const replicationWait = 5 * time.Second
+
+// writeOperation is a write to display, whose response has a result for each row.
+type writeOperation = displayapi.Operation[displayapi.Written]
+
+// send also returns the raw response, which has the headers and names the carrier.
+func (c *Client) send(ctx context.Context, op writeOperation) (written displayapi.Written, raw *client.Response, err error) {
+	raw, err = c.api.Try(ctx, op.Request())
+	if err == nil {
+		err = raw.Decode(&written)
+	}
+	return written, raw, err
 }
 
-// get reads an answer into v.
-func (c *Client) get(ctx context.Context, path string, v any) error {
-	return c.api.Get(ctx, "display", path, v)
+// replicate is send that waits for the other carrier.
+func (c *Client) replicate(ctx context.Context, op writeOperation) (displayapi.Written, *client.Response, error) {
+	return c.send(ctx, op.Replicated(replicationWait))
+}
+
+// decide sends a single decision. It prints the server's remark, for example that the decision
+// awaits approval, or else done.
+func (c *Client) decide(ctx context.Context, out *term.Output, op writeOperation, done string) error {
+	written, raw, err := c.replicate(ctx, op)
+	if err != nil {
+		return err
+	}
+	if len(written.Rows) > 0 {
+		out.Printf("%s\n  %s\n", written.Rows[0].Message, written.Rows[0].Fix)
+	} else {
+		out.Println(done)
+	}
+	province.WarnUnshared(out.Err, raw)
+	return nil
+}
+
+// write finds the province and sends it a single decision.
+func (o *options) write(ctx context.Context, out *term.Output, op writeOperation, done string) error {
+	display, err := o.client(ctx)
+	if err != nil {
+		return err
+	}
+	return display.decide(ctx, out, op, done)
 }
 
 // Opening is what a list says for all of its rows.
-type Opening struct {
-	Source    string `json:"source"`
-	Reference string `json:"reference"`
-	Reason    string `json:"reason"`
-	Title     string `json:"title,omitempty"`
-	Sender    string `json:"sender,omitempty"`
-	Territory string `json:"territory,omitempty"`
-	Operator  string `json:"operator"`
-	Upload    string `json:"upload,omitempty"` // names what is sent
-	Adds      bool   `json:"adds,omitempty"`   // it goes on with the list that waits
-}
-
-// both has a write wait until both carriers hold it, as long as that is worth it.
-const both = "?ack=replicated&wait=5s"
+type Opening = displayapi.ListOpening
 
 // Opened is a list that was begun.
 type Opened struct {
@@ -61,40 +85,38 @@ type Opened struct {
 
 // Open begins a list, or goes on with that of the same upload.
 func (c *Client) Open(ctx context.Context, o Opening) (Opened, error) {
-	return c.open(ctx, "/v1/lists"+both, o)
+	return c.open(ctx, displayapi.OpenList(o).Replicated(replicationWait))
 }
 
 // WouldOpen is Open that changes nothing. It names no list where Open would begin one.
 func (c *Client) WouldOpen(ctx context.Context, o Opening) (Opened, error) {
-	return c.open(ctx, "/v1/lists/check", o)
+	return c.open(ctx, displayapi.CheckList(o))
 }
 
-func (c *Client) open(ctx context.Context, path string, o Opening) (Opened, error) {
-	a, err := c.ask(ctx, path, o)
+func (c *Client) open(ctx context.Context, op writeOperation) (Opened, error) {
+	got, a, err := c.send(ctx, op)
 	if err != nil {
 		return Opened{}, err
 	}
 	c.api.Prefer = a.Carrier // the other one may not know the list yet
-	var got struct{ Duplicate int }
-	err = a.Decode(&got)
-	return Opened{List: strings.TrimPrefix(a.Header.Get("Location"), "/v1/lists/"), Earlier: a.Header.Get("Earlier-List"), Carrier: a.Carrier, Before: got.Duplicate > 0}, err
+	_, list := path.Split(a.Header.Get("Location"))
+	return Opened{List: list, Earlier: a.Header.Get("Earlier-List"), Carrier: a.Carrier, Before: got.Duplicate > 0}, nil
 }
 
 // Withdraw ends a list that the caller opened, and that waits.
 func (c *Client) Withdraw(ctx context.Context, list, operator, reason string) error {
-	_, err := c.ask(ctx, "/v1/lists/"+list+"/withdrawal"+both, map[string]string{"reason": reason, "operator": operator})
+	_, _, err := c.replicate(ctx, displayapi.WithdrawList(list, displayapi.ListWithdrawal{Reason: reason, Operator: operator}))
 	return err
 }
 
 // IsEmpty reports whether a list is known to have no row, and to have handed none over.
 func (c *Client) IsEmpty(ctx context.Context, list string) bool {
-	var l shown
-	return c.get(ctx, "/v1/lists/"+list, &l) == nil && l.Rows+l.Known+len(l.HandedOver) == 0
+	l, err := displayapi.ShowList(list).Try(ctx, c.api)
+	return err == nil && l.Rows+l.Known+len(l.HandedOver) == 0
 }
 
 // Waits reports whether a list waits for its approval, and so takes rows.
 func (c *Client) Waits(ctx context.Context, list string) (bool, error) {
-	var l shown
-	err := c.get(ctx, "/v1/lists/"+list, &l)
+	l, err := displayapi.ShowList(list).Try(ctx, c.api)
 	return l.State == "waiting", err
 }

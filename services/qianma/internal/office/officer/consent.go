@@ -3,11 +3,10 @@ package officer
 import (
 	"cmp"
 	"context"
-	"encoding/json"
-	"maps"
-	"net/url"
 	"strings"
 
+	"qianma/services/client"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )
@@ -25,16 +24,12 @@ type documentFlags struct {
 	Country string `help:"Three letters of the country that issued a passport." placeholder:"ABC"`
 }
 
-// name is a pseudonym or a number as a request has it.
-func (d documentFlags) name(who string) map[string]any {
+// identify returns either the pseudonym or the document that a user typed. The other result is zero.
+func (d documentFlags) identify(who string) (person string, document client.Document) {
 	if strings.HasPrefix(who, "p_") {
-		return map[string]any{"person": who}
+		return who, client.Document{}
 	}
-	document := map[string]string{"kind": d.Kind, "number": who}
-	if d.Country != "" {
-		document["country"] = d.Country
-	}
-	return map[string]any{"document": document}
+	return "", client.Document{Kind: d.Kind, Number: who, Country: d.Country}
 }
 
 // parties are a person and the holder of their consent.
@@ -48,35 +43,25 @@ type parties struct {
 	Vaccines  string `help:"The unit of a school's access token, for its check of vaccinations alone." xor:"holder" required:"" placeholder:"UNIT"`
 }
 
-// send posts the parties with more fields, and says that it is done, or what the province remarks instead.
-func (p *parties) send(ctx context.Context, out *term.Output, done, path string, more map[string]any) error {
+// guardian is zero unless the consent is to a guardian.
+func (p *parties) guardian() (guardian displayapi.Named) {
+	if p.Guardian != "" {
+		guardian.Person, guardian.Document = documentFlags{Kind: "resident"}.identify(p.Guardian)
+	}
+	return guardian
+}
+
+// send changes a consent, and says that it is done, or what the province remarks instead.
+func (p *parties) send(ctx context.Context, out *term.Output, op writeOperation, done string) error {
 	client, err := p.client(ctx)
 	if err != nil {
 		return err
 	}
-	body := p.name(p.Who)
-	maps.Copy(body, more)
-	switch {
-	case p.Guardian != "":
-		body["guardian"] = documentFlags{Kind: "resident"}.name(p.Guardian)
-	case p.Community != "":
-		body["community"] = p.Community
-	case p.Vaccines != "":
-		body["vaccines"] = p.Vaccines
-	default:
-		body["group"] = p.Group
-	}
-	answer, err := client.ask(ctx, path+both, body)
+	told, answer, err := client.replicate(ctx, op)
 	if err != nil {
 		return err
 	}
 	defer province.WarnUnshared(out.Err, answer)
-	var told struct {
-		Rows []struct{ Code, Message, Fix string }
-	}
-	if err := answer.Decode(&told); err != nil {
-		return err
-	}
 	if len(told.Rows) > 0 && told.Rows[0].Message != "" {
 		if told.Rows[0].Code == "doubtful" { // which does not say that it was taken
 			out.Println(done)
@@ -94,13 +79,17 @@ type consentGive struct {
 }
 
 func (c *consentGive) Run(ctx context.Context, out *term.Output) error {
-	return c.send(ctx, out, "the consent counts", "/v1/consents", map[string]any{"days": c.Days, "evidence": c.Evidence})
+	body := displayapi.GiveConsentRequest{Guardian: c.guardian(), Community: c.Community, Group: c.Group, Vaccines: c.Vaccines, Days: c.Days, Evidence: c.Evidence}
+	body.Person, body.Document = c.identify(c.Who)
+	return c.send(ctx, out, displayapi.GiveConsent(body), "the consent counts")
 }
 
 type consentEnd struct{ parties }
 
 func (c *consentEnd) Run(ctx context.Context, out *term.Output) error {
-	return c.send(ctx, out, "the consent has ended", "/v1/consents/end", nil)
+	body := displayapi.EndConsentRequest{Guardian: c.guardian(), Community: c.Community, Group: c.Group, Vaccines: c.Vaccines}
+	body.Person, body.Document = c.identify(c.Who)
+	return c.send(ctx, out, displayapi.EndConsent(body), "the consent has ended")
 }
 
 type consentList struct {
@@ -114,24 +103,16 @@ func (c *consentList) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	q := url.Values{}
+	var params displayapi.ShowConsentsParams
 	if c.Who != "" {
-		person, err := client.resolve(ctx, c.name(c.Who))
-		if err != nil {
+		if params.Person, err = c.pseudonym(ctx, client, c.Who); err != nil {
 			return err
 		}
-		q.Set("person", person)
 	}
 	var rows [][]string
 	for more := true; more; {
-		var page struct {
-			Consents []struct {
-				Person, Name, Role, Holder, Until string
-				HolderUnknown                     bool `json:"holder_unknown"`
-			}
-			Next string
-		}
-		if err := client.get(ctx, "/v1/consents?"+q.Encode(), &page); err != nil {
+		page, err := displayapi.ShowConsents(params).Try(ctx, client.api)
+		if err != nil {
 			return err
 		}
 		for _, x := range page.Consents {
@@ -140,23 +121,19 @@ func (c *consentList) Run(ctx context.Context, out *term.Output) error {
 			}
 			rows = append(rows, []string{x.Person, cmp.Or(x.Name, "-"), x.Role, x.Holder, cmp.Or(x.Until, "-")})
 		}
-		q.Set("after", page.Next)
+		params.After = page.Next
 		more = page.Next != ""
 	}
 	out.Table([]string{"PERSON", "NAME", "ROLE", "HOLDER", "UNTIL"}, rows)
 	return nil
 }
 
-// resolve is the pseudonym of whom a request names.
-func (c *Client) resolve(ctx context.Context, who map[string]any) (string, error) {
-	if person, ok := who["person"].(string); ok {
+// pseudonym returns who if it is a pseudonym, and otherwise looks the document up.
+func (d documentFlags) pseudonym(ctx context.Context, display *Client, who string) (string, error) {
+	person, document := d.identify(who)
+	if person != "" {
 		return person, nil
 	}
-	a, err := c.ask(ctx, "/v1/persons/resolve", who)
-	if err != nil {
-		return "", err
-	}
-	var got struct{ Person string }
-	err = json.Unmarshal(a.Body, &got)
-	return got.Person, err
+	resolved, err := displayapi.ResolvePerson(displayapi.ResolvePersonRequest{Document: document}).Try(ctx, display.api)
+	return resolved.Person, err
 }

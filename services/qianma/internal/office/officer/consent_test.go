@@ -15,6 +15,9 @@ import (
 	"qianma/services/qianma/internal/province"
 )
 
+// both is the query of a write that waits for both carriers.
+const both = "?ack=replicated&wait=5s"
+
 // answering is a display that answers each path and query with a text, and keeps the last body.
 func answering(t *testing.T, answers map[string]string) (options, *string) {
 	body := new(string)
@@ -70,7 +73,7 @@ func TestAConsentNamesItsParties(t *testing.T) {
 	if err := c.Run(t.Context(), term.New(io.Discard, io.Discard)); err != nil {
 		t.Fatal(err)
 	}
-	if want := `{"days":0,"document":{"country":"KOR","kind":"passport","number":"E1234567"},"evidence":"form 12","guardian":{"person":"p_a"}}`; strings.TrimSpace(*body) != want {
+	if want := `{"document":{"kind":"passport","number":"E1234567","country":"KOR"},"evidence":"form 12","guardian":{"person":"p_a"}}`; strings.TrimSpace(*body) != want {
 		t.Error(*body)
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	_ "embed"
-	"encoding/json"
 	"encoding/json/jsontext"
 	"fmt"
 	"strconv"
@@ -12,8 +11,8 @@ import (
 
 	"qianma/cluster/problem"
 	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
-	"qianma/services/qianma/internal/cli/whatif"
 )
 
 // Measles is the example of a disease's file.
@@ -49,18 +48,9 @@ func (c *publishDisease) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	body := map[string]any{"disease": json.RawMessage(raw), "operator": c.Operator, "approver": c.Approver}
-	var trial struct {
-		Disease string
-		Edition int
-		Changes []struct{ Path, From, To string }
-		WhatIf  whatif.Disease `json:"what_if"`
-	}
-	a, err := client.ask(ctx, "/v1/diseases/what-if", body)
+	body := displayapi.DiseaseDraft{Disease: raw, Operator: c.Operator, Approver: c.Approver}
+	trial, err := displayapi.TryDisease(body).Try(ctx, client.api)
 	if err != nil {
-		return err
-	}
-	if err := a.Decode(&trial); err != nil {
 		return err
 	}
 	for i := 0; i < len(trial.Changes) && trial.Edition > 1; i++ {
@@ -76,29 +66,15 @@ func (c *publishDisease) Run(ctx context.Context, out *term.Output) error {
 		out.Println("the file has no fault; nothing was published")
 		return nil
 	}
-	return client.decide(ctx, out, "/v1/diseases", body, done)
+	return client.decide(ctx, out, displayapi.PublishDisease(body), done)
 }
 
-// published is an answer of GET /v1/diseases.
-type published struct {
-	Diseases []struct {
-		ID                  string
-		Name                struct{ ZH string }
-		Edition             int
-		PublishedAt         string `json:"published_at"`
-		Outbreak, Contested bool
-		Ambiguous           []string
-		File                jsontext.Value
-	}
-	Stale bool
-}
-
-func (o *options) published(ctx context.Context) (all published, err error) {
+func (o *options) published(ctx context.Context) (displayapi.Diseases, error) {
 	client, err := o.client(ctx)
-	if err == nil {
-		err = client.get(ctx, "/v1/diseases", &all)
+	if err != nil {
+		return displayapi.Diseases{}, err
 	}
-	return all, err
+	return displayapi.ShowDiseases().Try(ctx, client.api)
 }
 
 type listDiseases struct{ options }
@@ -111,7 +87,7 @@ func (c *listDiseases) Run(ctx context.Context, out *term.Output) error {
 	var rows [][]string
 	var notes []string
 	for _, d := range all.Diseases {
-		rows = append(rows, []string{d.ID, strconv.Itoa(d.Edition), inChina(d.PublishedAt), map[bool]string{true: "in force", false: "none"}[d.Outbreak], d.Name.ZH})
+		rows = append(rows, []string{d.ID, strconv.Itoa(d.Edition), inChina(d.PublishedAt), map[bool]string{true: "in force", false: "none"}[d.Outbreak], d.Name.Zh})
 		if d.Contested {
 			notes = append(notes, d.ID+": the other carrier published another version during a partition, which does not count; publish what is wanted again")
 		}

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"qianma/cluster/atomicfile"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 
@@ -44,11 +45,11 @@ func (c *makeCard) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	body := map[string]any{"name": map[string]string{"zh": c.Name, "en": cmp.Or(c.English, c.Name)}, "telephone": c.Telephone, "keys": c.Keys}
+	body := displayapi.MakeCardRequest{Name: displayapi.Text{Zh: c.Name, En: cmp.Or(c.English, c.Name)}, Telephone: c.Telephone, Keys: c.Keys}
 	if c.FilesOnly || len(c.URL) > 0 {
-		body["urls"] = append([]string{}, c.URL...)
+		body.Urls = append([]string{}, c.URL...)
 	}
-	a, err := client.ask(ctx, "/v1/exchange/card", body)
+	a, err := client.api.Try(ctx, displayapi.MakeCard(body).Request())
 	if err != nil {
 		return err
 	}
@@ -64,19 +65,6 @@ type operators struct {
 	options
 	Operator string `help:"Who does it; taken from the access token where access is enforced." placeholder:"NAME"`
 	Approver string `help:"A second operator; where access is enforced, they approve it themselves." placeholder:"NAME"`
-}
-
-func (o *operators) send(ctx context.Context, out *term.Output, path string, body map[string]any, done string) error {
-	body["operator"], body["approver"] = o.Operator, o.Approver
-	return o.write(ctx, out, path, body, done)
-}
-
-func (o *options) write(ctx context.Context, out *term.Output, path string, body map[string]any, done string) error {
-	client, err := o.client(ctx)
-	if err != nil {
-		return err
-	}
-	return client.decide(ctx, out, path, body, done)
 }
 
 type trustPeer struct {
@@ -97,7 +85,8 @@ func (c *trustPeer) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	out.Printf("fingerprint %x\n", sha256.Sum256(card))
-	return c.send(ctx, out, "/v1/exchange/trust", map[string]any{"card": string(card), "hub": c.Hub, "quota": c.Quota}, "the peer is trusted; it has to trust this province's card too")
+	body := displayapi.TrustPeerRequest{Card: string(card), Hub: c.Hub, Quota: c.Quota, Operator: c.Operator, Approver: c.Approver}
+	return c.write(ctx, out, displayapi.TrustPeer(body), "the peer is trusted; it has to trust this province's card too")
 }
 
 type distrustPeer struct {
@@ -107,7 +96,8 @@ type distrustPeer struct {
 }
 
 func (c *distrustPeer) Run(ctx context.Context, out *term.Output) error {
-	return c.send(ctx, out, "/v1/exchange/distrust", map[string]any{"province": c.Peer, "reason": c.Reason}, "the peer is trusted no more")
+	body := displayapi.DistrustPeerRequest{Province: c.Peer, Reason: c.Reason, Operator: c.Operator, Approver: c.Approver}
+	return c.write(ctx, out, displayapi.DistrustPeer(body), "the peer is trusted no more")
 }
 
 type showPeers struct {
@@ -120,28 +110,21 @@ func (c *showPeers) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	var got struct {
-		Peers []struct {
-			Province, Fingerprint, Reached string
-			Name                           struct{ ZH string }
-			Hub, Silent                    bool
-			URLs, Days                     []string
-			Quota                          int
-			Asked                          int      `json:"asked_today"`
-			Missing                        []string `json:"missing_days"`
-		}
+	if c.JSON {
+		return printResponse(ctx, out, client, displayapi.ShowExchange())
 	}
-	if err := client.getOrPrint(ctx, out, "/v1/exchange", c.JSON, &got); err != nil || c.JSON {
+	got, err := displayapi.ShowExchange().Try(ctx, client.api)
+	if err != nil {
 		return err
 	}
 	if len(got.Peers) == 0 {
 		out.Println("no peer is trusted: nothing is exchanged")
 	}
 	for _, p := range got.Peers {
-		out.Printf("%s %s%s%s\n", p.Province, p.Name.ZH, only(p.Hub, ", the hub"), only(p.Silent, out.Paint(term.Warn, ", SILENT")))
+		out.Printf("%s %s%s%s\n", p.Province, p.Name.Zh, only(p.Hub, ", the hub"), only(p.Silent, out.Paint(term.Warn, ", SILENT")))
 		for _, line := range [][2]string{
-			{"last heard", timeOrDash(p.Reached)}, {"questions", fmt.Sprintf("%d of %d today", p.Asked, p.Quota)}, {"fingerprint", p.Fingerprint},
-			{"addresses", strings.Join(p.URLs, " ")}, {"files", strings.Join(p.Days, " ")}, {"no file of", strings.Join(p.Missing, " ")},
+			{"last heard", timeOrDash(p.Reached)}, {"questions", fmt.Sprintf("%d of %d today", p.AskedToday, p.Quota)}, {"fingerprint", p.Fingerprint},
+			{"addresses", strings.Join(p.Urls, " ")}, {"files", strings.Join(p.Days, " ")}, {"no file of", strings.Join(p.MissingDays, " ")},
 		} {
 			if line[1] != "" {
 				out.Printf("  %-12s %s\n", line[0], line[1])
@@ -158,13 +141,10 @@ func only(is bool, text string) string {
 	return ""
 }
 
-// getOrPrint is get, or prints the answer as it is.
-func (c *Client) getOrPrint(ctx context.Context, out *term.Output, path string, asJSON bool, into any) error {
-	if !asJSON {
-		return c.get(ctx, path, into)
-	}
+// printResponse prints a response as the server sent it, including fields that this release does not know.
+func printResponse[T any](ctx context.Context, out *term.Output, display *Client, op displayapi.Operation[T]) error {
 	var raw json.RawMessage
-	if err := c.get(ctx, path, &raw); err != nil {
+	if err := op.TryInto(ctx, display.api, &raw); err != nil {
 		return err
 	}
 	return out.JSON(raw)

@@ -3,19 +3,14 @@ package officer
 import (
 	"cmp"
 	"context"
-	"maps"
 
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 
 type traveller struct {
 	Who string `arg:"" help:"The person's pseudonym (p_…), or the number of their document."`
 	documentFlags
-}
-
-func (t traveller) with(more map[string]any) map[string]any {
-	maps.Copy(more, t.name(t.Who))
-	return more
 }
 
 type arrive struct {
@@ -29,8 +24,9 @@ type arrive struct {
 }
 
 func (c *arrive) Run(ctx context.Context, out *term.Output) error {
-	body := c.with(map[string]any{"from": c.From, "to": c.To, "day": c.Day, "means": c.Means, "phone": c.Phone})
-	return c.write(ctx, out, "/v1/arrivals", body, "the arrival is declared; 'qianma exchange show' says which provinces are asked, and what they answer")
+	body := displayapi.DeclareArrivalRequest{From: c.From, To: c.To, Day: c.Day, Means: c.Means, Phone: c.Phone}
+	body.Person, body.Document = c.identify(c.Who)
+	return c.write(ctx, out, displayapi.DeclareArrival(body), "the arrival is declared; 'qianma exchange show' says which provinces are asked, and what they answer")
 }
 
 type endArrival struct {
@@ -40,7 +36,9 @@ type endArrival struct {
 }
 
 func (c *endArrival) Run(ctx context.Context, out *term.Output) error {
-	return c.write(ctx, out, "/v1/arrivals/end", c.with(map[string]any{"arrival": c.Arrival}), "the arrival has ended; its provinces are asked a last time, and for as long as a measure or a result is open")
+	body := displayapi.EndArrivalRequest{Arrival: c.Arrival}
+	body.Person, body.Document = c.identify(c.Who)
+	return c.write(ctx, out, displayapi.EndArrival(body), "the arrival has ended; its provinces are asked a last time, and for as long as a measure or a result is open")
 }
 
 type setAside struct {
@@ -51,7 +49,10 @@ type setAside struct {
 }
 
 func (c *setAside) Run(ctx context.Context, out *term.Output) error {
-	return c.send(ctx, out, "/v1/set-asides", c.with(map[string]any{"id": c.ID, "evidence": c.Evidence}), "it does not count in this province")
+	body := displayapi.SetAsideRequest{ID: c.ID, Evidence: c.Evidence}
+	body.Person, body.Document = c.identify(c.Who)
+	body.Operator, body.Approver, body.Source = c.signers()
+	return c.write(ctx, out, displayapi.SetAside(body), "it does not count in this province")
 }
 
 type showArrivals struct {
@@ -60,38 +61,30 @@ type showArrivals struct {
 	JSON bool `help:"Print the province's answer."`
 }
 
-type travels struct {
-	Arrivals []struct {
-		ID, Day, To, State, Until string
-		Asks                      struct{ EN string }
-		Provinces                 []struct{ Province, State string }
-	}
-	Tests, Measures []struct {
-		ID, Province, Outcome, Cause, Office, Telephone, Until, Level string
-		Sampled                                                       string `json:"sampled_at"`
-		Aside                                                         bool   `json:"set_aside"`
-	}
-	Doses []struct{ Province, Day, Product string }
-}
+type travels displayapi.ShowArrivalsResponse
 
 func (c *showArrivals) Run(ctx context.Context, out *term.Output) error {
 	client, err := c.client(ctx)
 	if err != nil {
 		return err
 	}
-	person, err := client.resolve(ctx, c.name(c.Who))
+	person, err := c.pseudonym(ctx, client, c.Who)
 	if err != nil {
 		return err
 	}
-	var got travels
-	if err := client.getOrPrint(ctx, out, "/v1/arrivals?person="+person, c.JSON, &got); err != nil || c.JSON {
+	show := displayapi.ShowArrivals(displayapi.ShowArrivalsParams{Person: person})
+	if c.JSON {
+		return printResponse(ctx, out, client, show)
+	}
+	got, err := show.Try(ctx, client.api)
+	if err != nil {
 		return err
 	}
-	got.print(out)
+	travels(got).print(out)
 	return nil
 }
 
-func (t *travels) print(out *term.Output) {
+func (t travels) print(out *term.Output) {
 	if len(t.Arrivals) == 0 {
 		out.Println("no arrival is declared")
 	}
@@ -103,18 +96,18 @@ func (t *travels) print(out *term.Output) {
 			word = "followed until"
 		}
 		out.Printf("arrival %s  %s%s, %s (%s %s)\n", a.ID, a.Day, only(a.To != "", " to "+a.To), a.State, word, inChina(a.Until))
-		if a.Asks.EN != "" {
-			out.Println("  " + a.Asks.EN)
+		if a.Asks.En != "" {
+			out.Println("  " + a.Asks.En)
 		}
 		for _, p := range a.Provinces {
 			out.Printf("  %s: %s\n", p.Province, p.State)
 		}
 	}
 	for _, m := range t.Measures {
-		out.Printf("measure %s  %s of office %s (%s) until %s: %s\n", m.ID, m.Cause, m.Office, m.Telephone, inChina(m.Until), cmp.Or(only(m.Aside, "set aside"), m.Level, "colours nobody here"))
+		out.Printf("measure %s  %s of office %s (%s) until %s: %s\n", m.ID, m.Cause, m.Office, m.Telephone, inChina(m.Until), cmp.Or(only(m.SetAside, "set aside"), m.Level, "colours nobody here"))
 	}
 	for _, x := range t.Tests {
-		out.Printf("test    %s  %s in %s, sampled %s%s\n", x.ID, x.Outcome, x.Province, inChina(x.Sampled), only(x.Aside, ": set aside"))
+		out.Printf("test    %s  %s in %s, sampled %s%s\n", x.ID, x.Outcome, x.Province, inChina(x.SampledAt), only(x.SetAside, ": set aside"))
 	}
 	for _, d := range t.Doses {
 		out.Printf("dose    %s in %s  %s\n", d.Day, d.Province, d.Product)

@@ -17,25 +17,9 @@ import (
 	"strings"
 
 	"qianma/cluster/problem"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )
-
-// fileAnswer is what a province says of some lines of a day's file.
-type fileAnswer struct {
-	Peer, Day, Next, File string
-	Lines                 [][]byte
-	Rows                  int
-	Missing               []string `json:"missing_days"`
-	Results               map[string]int
-}
-
-func (c *Client) askOfFile(ctx context.Context, path string, body map[string]any) (got fileAnswer, err error) {
-	a, err := c.ask(ctx, path, body)
-	if err == nil {
-		err = a.Decode(&got)
-	}
-	return got, err
-}
 
 type exportDay struct {
 	options
@@ -66,20 +50,21 @@ func (c *exportDay) Run(ctx context.Context, out *term.Output) error {
 
 func (c *Client) exportDay(ctx context.Context, peer string, to io.Writer) (day string, rows int, err error) {
 	sum := sha256.New()
-	for body := map[string]any{"peer": peer}; ; {
-		got, err := c.askOfFile(ctx, "/v1/exchange/exports", body)
+	body := displayapi.ExportDayRequest{Peer: peer}
+	for {
+		got, err := displayapi.ExportDay(body).Try(ctx, c.api)
 		for _, line := range got.Lines {
 			sum.Write(line)
 			_, unwritten := fmt.Fprintln(to, base64.StdEncoding.EncodeToString(line))
 			err = cmp.Or(err, unwritten)
 		}
 		switch rows += got.Rows; {
-		case err != nil || body["digest"] != nil:
+		case err != nil || body.Digest != "":
 			return got.Day, rows, err
 		case got.Next != "":
-			body["after"] = got.Next
+			body.After = got.Next
 		default:
-			body["digest"] = hex.EncodeToString(sum.Sum(nil))
+			body.Digest = hex.EncodeToString(sum.Sum(nil))
 		}
 	}
 }
@@ -120,8 +105,8 @@ func (c *importDay) Run(ctx context.Context, out *term.Output) error {
 	if remark := fileRemarks[got.File]; remark != "" {
 		out.Println(remark)
 	}
-	if len(got.Missing) > 0 {
-		out.Println("no file has come of", strings.Join(got.Missing, ", ")+"; a later one holds all that is still followed")
+	if len(got.MissingDays) > 0 {
+		out.Println("no file has come of", strings.Join(got.MissingDays, ", ")+"; a later one holds all that is still followed")
 	}
 	if refused > 0 {
 		return problem.New(problem.Invalid, fmt.Sprintf("%d rows were not taken; all others were", refused), "see the results in docs/internals/exchange-protocol.md; the file can be imported again")
@@ -130,7 +115,7 @@ func (c *importDay) Run(ctx context.Context, out *term.Output) error {
 }
 
 // importDay sends each line, the last with the digest of the others.
-func (c *Client) importDay(ctx context.Context, path string, check bool) (last fileAnswer, err error) {
+func (c *Client) importDay(ctx context.Context, path string, check bool) (last displayapi.ImportDayResponse, err error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return last, err
@@ -144,12 +129,12 @@ func (c *Client) importDay(ctx context.Context, path string, check bool) (last f
 		if more = lines.Scan(); err != nil || errors.Is(lines.Err(), bufio.ErrTooLong) {
 			return last, errNoDayFile
 		}
-		body := map[string]any{"line": line, "check": check}
+		body := displayapi.ImportDayRequest{Line: line, Check: check}
 		if !more {
-			body["digest"] = hex.EncodeToString(sum.Sum(nil))
+			body.Digest = hex.EncodeToString(sum.Sum(nil))
 		}
 		sum.Write(line)
-		got, err := c.askOfFile(ctx, "/v1/exchange/imports", body)
+		got, err := displayapi.ImportDay(body).Try(ctx, c.api)
 		if err != nil || last.Peer != "" && last.Peer != got.Peer {
 			return last, cmp.Or[error](lines.Err(), err, errNoDayFile)
 		}

@@ -9,6 +9,7 @@ import (
 	"os"
 	"strings"
 
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 
@@ -25,7 +26,9 @@ func (c *personExport) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	answer, err := client.ask(ctx, "/v1/persons/export", c.name(c.Who))
+	var body displayapi.ExportPersonRequest
+	body.Person, body.Document = c.identify(c.Who)
+	answer, err := client.api.Try(ctx, displayapi.ExportPerson(body).Request())
 	if err != nil {
 		return err
 	}

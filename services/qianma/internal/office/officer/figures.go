@@ -5,11 +5,12 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"net/url"
 	"slices"
 	"strconv"
 	"strings"
 
+	"qianma/services/client"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 
@@ -49,9 +50,9 @@ type sum struct {
 }
 
 // everybody asks page after page and adds up.
-func (c *Client) everybody(ctx context.Context, path string, q url.Values, body any) (*sum, error) {
+func (c *Client) everybody(ctx context.Context, pageAfter func(cursor string) client.Request) (*sum, error) {
 	out, counts := &sum{Colours: map[string]int{}}, map[cell]int{}
-	for {
+	for after := ""; ; {
 		var page struct {
 			People, Least   int
 			Next            string
@@ -59,7 +60,7 @@ func (c *Client) everybody(ctx context.Context, path string, q url.Values, body 
 			Colours         map[string]int
 			Figures, Turned []cell
 		}
-		a, err := c.ask(ctx, strings.TrimSuffix(path+"?"+q.Encode(), "?"), body)
+		a, err := c.api.Try(ctx, pageAfter(after))
 		if err == nil {
 			err = json.Unmarshal(a.Body, &page)
 		}
@@ -80,7 +81,7 @@ func (c *Client) everybody(ctx context.Context, path string, q url.Values, body 
 		if page.Next == "" {
 			break
 		}
-		q.Set("after", page.Next)
+		after = page.Next
 	}
 	for x, n := range counts {
 		x.People = n
@@ -94,21 +95,20 @@ func (c *Client) everybody(ctx context.Context, path string, q url.Values, body 
 
 // Run counts everybody.
 func (c *Figures) Run(ctx context.Context, out *term.Output) error {
-	client, err := c.client(ctx)
+	display, err := c.client(ctx)
 	if err != nil {
 		return err
 	}
 	if c.Offices {
-		return c.offices(ctx, client, out)
+		return c.offices(ctx, display, out)
 	}
 	if c.History {
-		return c.history(ctx, client, out)
+		return c.history(ctx, display, out)
 	}
-	query := url.Values{"exact": {"true"}} // what is small is known when all pages are added up
-	if c.Division != "" {
-		query.Set("division", c.Division)
-	}
-	s, err := client.everybody(ctx, "/v1/figures", query, nil)
+	s, err := display.everybody(ctx, func(after string) client.Request {
+		// Exact, because which counts are small is known only when all pages are added up.
+		return displayapi.ShowFigures(displayapi.ShowFiguresParams{Exact: true, Division: c.Division, After: after}).Request()
+	})
 	if err != nil {
 		return err
 	}

@@ -3,7 +3,6 @@ package officer
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -12,8 +11,11 @@ import (
 	"github.com/alecthomas/kong"
 
 	"qianma/cluster/access"
+	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
 	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/api/displayapi"
+	"qianma/services/qianma/internal/api/nodeapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 
@@ -55,12 +57,12 @@ func (c *freeMatching) checkEmpty(ctx context.Context, client *Client, out *term
 	if len(c.empty) == 0 {
 		return nil
 	}
-	var judged struct{ Mode access.Mode }
-	if err := client.get(ctx, "/v1/access", &judged); err != nil {
+	self, err := nodeapi.ShowAccess().At(catalog.Display).Try(ctx, client.api)
+	if err != nil {
 		return err
 	}
 	for _, name := range c.empty {
-		if judged.Mode != access.Observe {
+		if access.Mode(self.Mode) != access.Observe {
 			return problem.New(problem.Invalid, "--"+name+" is empty", "give it a value, or leave it out to free people of any "+name)
 		}
 		fmt.Fprintf(out.Err, "warning: --%s is empty, so people of any %[1]s match\n", name)
@@ -77,33 +79,26 @@ func (c *freeMatching) Run(ctx context.Context, out *term.Output) error {
 	if err := c.checkEmpty(ctx, client, out); err != nil {
 		return err
 	}
-	match := c.filters()
-	maps.DeleteFunc(match, func(_, value string) bool { return value == "" })
-	body := map[string]any{"match": match}
+	f := c.filters()
+	body := displayapi.ReleaseMatchingRequest{Match: displayapi.Match{
+		List: f["list"], Source: f["source"], Reference: f["reference"], Reason: f["reason"], Level: f["level"], Division: f["division"],
+	}}
 	if c.People >= 0 {
-		body["people"] = c.People
 		if c.Why == "" || c.Evidence == "" {
 			return errors.New("say why: --why and --evidence")
 		}
-		maps.Copy(body, map[string]any{"reason": c.Why, "evidence": c.Evidence, "operator": c.Operator, "approver": c.Approver, "source": c.Office})
+		body.People, body.Reason, body.Evidence = &c.People, c.Why, c.Evidence
+		body.Operator, body.Approver, body.Source = c.Operator, c.Approver, c.Office
 	}
-	a, err := client.ask(ctx, "/v1/releases/matching", body)
+	done, err := displayapi.ReleaseMatching(body).Try(ctx, client.api)
 	if err != nil {
-		return err
-	}
-	var done struct {
-		People, Released int
-		Waiting          []string
-		Failed           []struct{ Person, Code, Message string }
-	}
-	if err := json.Unmarshal(a.Body, &done); err != nil {
 		return err
 	}
 	if c.List != "" {
 		defer func() {
 			for _, other := range client.tellOthers(ctx, out, c.List).HandedOver {
 				if other.State != "withdrawn" && !other.Lapsed {
-					other.tellNotFreed(out)
+					tellNotFreed(out, other)
 				}
 			}
 		}()

@@ -5,12 +5,12 @@ import (
 	"context"
 	"encoding/json"
 	"maps"
-	"net/url"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 
@@ -29,6 +29,7 @@ type pastCount struct {
 	Count    int    `json:"count"`
 }
 
+// past fixes the fields of the command's JSON output, and their order.
 type past struct {
 	Least int `json:"least"`
 	Rows  []struct {
@@ -43,14 +44,9 @@ var columns = []string{"green", "yellow", "orange", "red", "restricted", "sample
 
 // history shows what a display has counted by the minute.
 func (c *Figures) history(ctx context.Context, client *Client, out *term.Output) error {
-	q := url.Values{"step": {c.Step}}
-	for name, value := range map[string]string{"from": c.From, "until": c.Until, "division": c.Division} {
-		if value != "" {
-			q.Set(name, value)
-		}
-	}
+	params := displayapi.ShowHistoryParams{From: c.From, Until: c.Until, Step: c.Step, Division: c.Division}
 	var p past
-	if err := client.get(ctx, "/v1/figures/history?"+q.Encode(), &p); err != nil {
+	if err := displayapi.ShowHistory(params).TryInto(ctx, client.api, &p); err != nil {
 		return err
 	}
 	switch c.Output {

@@ -10,6 +10,7 @@ import (
 
 	"qianma/services/internal/listrows"
 	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
@@ -32,8 +33,8 @@ func (c *leadsOfList) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	var l struct{ Reason string }
-	if err := client.get(ctx, "/v1/lists/"+c.List, &l); err != nil {
+	l, err := displayapi.ShowList(c.List).Try(ctx, client.api)
+	if err != nil {
 		return err
 	}
 	reason, _ := sheet.Cause(l.Reason, nil) // a list may have none
@@ -46,7 +47,7 @@ func (c *leadsOfList) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	s := &leadSender{client: client, out: out}
-	firstLine := map[[2]any]int{} // by telephone and name
+	firstLine := map[[2]string]int{} // by telephone and name
 	err = file.Each(func(r sheet.Row) error {
 		if no := file.NoLead(&r); no != nil && (r.Reject == nil || no.Omitted) {
 			r.Reject = no
@@ -59,11 +60,15 @@ func (c *leadsOfList) Run(ctx context.Context, out *term.Output) error {
 			s.reject(r.Line, r.Reject.Message+"; "+r.Reject.Fix)
 			return ctx.Err()
 		}
-		row := map[string]any{"urgency": c.Urgency}
+		var row struct {
+			displayapi.Lead
+			Reason string // compared with the list's reason, and not sent
+		}
+		row.Urgency = c.Urgency
 		if err := json.Unmarshal(r.JSON, &row); err != nil { // what the row says counts before what is shared
 			return err
 		}
-		if own, said := row["reason"]; said && reason != "" && own != reason {
+		if own := row.Reason; own != "" && reason != "" && own != reason {
 			s.reject(r.Line, fmt.Sprintf("the row says %s, and whoever is found gets the list's reason, %s; send it to a list of its own reason", own, reason))
 			return ctx.Err()
 		}
@@ -71,16 +76,14 @@ func (c *leadsOfList) Run(ctx context.Context, out *term.Output) error {
 			out.Printf("  look at line %d: once found, the person gets the level and the term of the rules, and not the row's; put their number into the next version\n", r.Line)
 		}
 		if phone, all := listrows.Telephone(phoneCell(file, &r)); all != "" {
-			note, _ := row["note"].(string)
-			row["phone"], row["note"] = phone, strings.TrimSpace(all+" "+note)
+			row.Phone, row.Note = phone, strings.TrimSpace(all+" "+row.Note)
 		}
-		if who := [2]any{row["phone"], row["name"]}; firstLine[who] == 0 {
+		if who := [2]string{row.Phone, row.Name}; firstLine[who] == 0 {
 			firstLine[who] = r.Line
 		} else {
 			out.Printf("  look at line %d: it has the telephone of line %d and no other name, so they are one task; if they are two people, name both\n", r.Line, firstLine[who])
 		}
-		delete(row, "reason")
-		s.rows, s.lines = append(s.rows, row), append(s.lines, r.Line)
+		s.rows, s.lines = append(s.rows, row.Lead), append(s.lines, r.Line)
 		if len(s.rows) < batch {
 			return ctx.Err()
 		}
@@ -122,7 +125,7 @@ func tellNotes(to io.Writer, file *sheet.File) {
 type leadSender struct {
 	client                    *Client
 	out                       *term.Output
-	rows                      []map[string]any
+	rows                      []displayapi.Lead
 	lines                     []int
 	accepted, known, rejected int
 	unshared                  strings.Builder // the warning that one carrier alone holds leads
@@ -137,22 +140,12 @@ func (s *leadSender) send(ctx context.Context) error {
 	if len(s.rows) == 0 {
 		return nil
 	}
-	a, err := s.client.ask(ctx, "/v1/leads/batch"+both, map[string]any{"rows": s.rows})
+	told, a, err := s.client.replicate(ctx, displayapi.AddLeads(displayapi.AddLeadsRequest{Rows: s.rows}))
 	if err != nil {
 		return err
 	}
 	if s.unshared.Len() == 0 {
 		province.WarnUnshared(&s.unshared, a)
-	}
-	var told struct {
-		Accepted, Duplicate int
-		Rows                []struct {
-			Row             int
-			Status, Message string
-		}
-	}
-	if err := json.Unmarshal(a.Body, &told); err != nil {
-		return err
 	}
 	s.accepted, s.known = s.accepted+told.Accepted, s.known+told.Duplicate
 	for _, r := range told.Rows {

@@ -5,15 +5,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/url"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/alecthomas/kong"
 
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )
@@ -42,45 +41,13 @@ func (o *options) client(ctx context.Context) (*Client, error) {
 	return NewClient(p, o.Carrier), nil
 }
 
-// shown is a list as the province answers.
-type shown struct {
-	List          string  `json:"list"`
-	State         string  `json:"state"`
-	Source        string  `json:"source"`
-	Reference     string  `json:"reference"`
-	Reason        string  `json:"reason"`
-	Title         string  `json:"title"`
-	Sender        string  `json:"sender"`
-	Territory     string  `json:"territory"`
-	Operator      string  `json:"operator"`
-	At            string  `json:"at"`
-	Approver      string  `json:"approver"`
-	ApprovedAt    string  `json:"approved_at"`
-	WithdrawnAt   string  `json:"withdrawn_at"`
-	Withdrawn     string  `json:"withdrawn_for"`
-	Rows          int     `json:"rows"`
-	Known         int     `json:"known"`
-	Ended         int     `json:"ended"`
-	Missing       int     `json:"missing"`
-	Milder        int     `json:"milder"`
-	Marked        int     `json:"marked"`
-	Staying       int     `json:"staying"`
-	EndsByTests   int     `json:"ends_by_tests"`
-	Fewest        int     `json:"fewest_negatives"`
-	Late          int     `json:"late"`
-	TestsUnknown  int     `json:"tests_unknown"`
-	HandedOver    []shown `json:"handed_over"`
-	AlsoWaiting   []shown `json:"also_waiting"`
-	Later         []shown `json:"later"`
-	Renews        bool    `json:"renews"`
-	Lapsed        bool    `json:"lapsed"`
-	Refused       bool    `json:"refused"`
-	RefusedBy     string  `json:"refused_by"`
-	AllHandedOver bool    `json:"all_handed_over"`
+// summary returns the fields of a list that standing and outcome read.
+func summary(l displayapi.List) displayapi.RelatedList {
+	return displayapi.RelatedList{State: l.State, Lapsed: l.Lapsed, AllHandedOver: l.AllHandedOver, RefusedBy: l.RefusedBy, WithdrawnFor: l.WithdrawnFor}
 }
 
 // standing is the state in a word: a list that has lapsed waits for nobody.
-func (l *shown) standing() string {
+func standing(l displayapi.RelatedList) string {
 	switch {
 	case l.Refused || l.RefusedBy != "":
 		return "refused"
@@ -93,15 +60,15 @@ func (l *shown) standing() string {
 }
 
 // outcome is standing with who refused the list and why, where the caller is told that.
-func (l *shown) outcome() string {
+func outcome(l displayapi.RelatedList) string {
 	if l.RefusedBy == "" {
-		return l.standing()
+		return standing(l)
 	}
-	return "refused by " + l.RefusedBy + ": " + l.Withdrawn
+	return "refused by " + l.RefusedBy + ": " + l.WithdrawnFor
 }
 
 // tellNotFreed says of a list that was handed over that its people stay.
-func (l *shown) tellNotFreed(out *term.Output) {
+func tellNotFreed(out *term.Output, l displayapi.RelatedList) {
 	out.Printf("  this does not free the people who were handed over to %s: tell that county, whose list is %s\n", l.Source, l.List)
 }
 
@@ -122,7 +89,7 @@ func (c *showList) Run(ctx context.Context, out *term.Output) error {
 		return client.Tell(ctx, out, c.List)
 	}
 	if c.List != "" {
-		a, err := client.ask(ctx, "/v1/lists/"+c.List, nil)
+		a, err := client.api.Try(ctx, displayapi.ShowList(c.List).Request())
 		if err == nil {
 			out.Printf("%s", a.Body)
 		}
@@ -139,11 +106,11 @@ func (c *showList) Run(ctx context.Context, out *term.Output) error {
 	}
 	rows := make([][]string, len(all))
 	for i, raw := range all {
-		var l shown
+		var l displayapi.List
 		if err := json.Unmarshal(raw, &l); err != nil {
 			return err
 		}
-		rows[i] = []string{l.List, l.standing(), l.Source, l.Reference, l.Reason, l.Operator, l.At}
+		rows[i] = []string{l.List, standing(summary(l)), l.Source, l.Reference, l.Reason, l.Operator, l.At}
 	}
 	out.Table([]string{"LIST", "STATE", "SOURCE", "REFERENCE", "REASON", "OPERATOR", "AT"}, rows)
 	return nil
@@ -151,24 +118,21 @@ func (c *showList) Run(ctx context.Context, out *term.Output) error {
 
 // lists are all that the caller may see in a state; "": in any.
 func (c *Client) lists(ctx context.Context, state string) ([]json.RawMessage, error) {
-	all, q := []json.RawMessage{}, url.Values{}
-	if state != "" {
-		q.Set("state", state)
-	}
+	all, params := []json.RawMessage{}, displayapi.ShowListsParams{State: state}
 	for {
 		var page struct {
 			Lists []json.RawMessage
 			Next  string
 		}
-		err := c.get(ctx, "/v1/lists?"+q.Encode(), &page)
+		err := displayapi.ShowLists(params).TryInto(ctx, c.api, &page)
 		if all = append(all, page.Lists...); err != nil || page.Next == "" {
 			return all, err
 		}
-		q.Set("after", page.Next)
+		params.After = page.Next
 	}
 }
 
-func (l *shown) tellCounts(out *term.Output) {
+func tellCounts(out *term.Output, l displayapi.List) {
 	out.Printf("  %d to restrict, %d already are, %d are missing from it\n", l.Rows, l.Known-l.Ended, l.Missing)
 	if l.Ended > 0 {
 		out.Printf("  it does not restrict %d more: time, tests or a release have ended their rows\n", l.Ended)
@@ -186,7 +150,7 @@ func (l *shown) tellCounts(out *term.Output) {
 		out.Printf("  %s: qianma list rows %s shows it; release it if it is to end\n", out.Paint(term.Warn, fmt.Sprintf("%d keep an earlier restriction that no row was sent for", l.Staying)), l.List)
 	}
 	if l.EndsByTests > 0 {
-		out.Printf("  %s: see negatives in qianma list rows %s\n", out.Paint(term.Warn, fmt.Sprintf("negative tests can free %d of them early, after as few as %d", l.EndsByTests, l.Fewest)), l.List)
+		out.Printf("  %s: see negatives in qianma list rows %s\n", out.Paint(term.Warn, fmt.Sprintf("negative tests can free %d of them early, after as few as %d", l.EndsByTests, l.FewestNegatives)), l.List)
 	}
 	if l.TestsUnknown > 0 {
 		out.Printf("  %s\n", out.Paint(term.Warn, fmt.Sprintf("tests may have freed %d of them: no middle store answers", l.TestsUnknown)))
@@ -198,18 +162,18 @@ func (l *shown) tellCounts(out *term.Output) {
 
 // Tell says how a list stands, and what can be done with it.
 func (c *Client) Tell(ctx context.Context, out *term.Output, list string) error {
-	var l shown
-	if err := c.get(ctx, "/v1/lists/"+list, &l); err != nil {
+	l, err := displayapi.ShowList(list).Try(ctx, c.api)
+	if err != nil {
 		return err
 	}
-	out.Printf("list %s (%s of %s, %s): %s\n", l.List, l.Reference, l.Source, l.Reason, l.outcome())
+	out.Printf("list %s (%s of %s, %s): %s\n", l.List, l.Reference, l.Source, l.Reason, outcome(summary(l)))
 	if l.State == "withdrawn" {
 		out.Println("  none of its rows counts")
 	} else {
-		l.tellCounts(out)
+		tellCounts(out, l)
 	}
 	for _, other := range l.HandedOver {
-		out.Printf("  people who live in %s were handed over to it, on list %s: %s\n", other.Source, other.List, other.outcome())
+		out.Printf("  people who live in %s were handed over to it, on list %s: %s\n", other.Source, other.List, outcome(other))
 	}
 	for _, other := range l.AlsoWaiting {
 		what := "another version waits too"
@@ -218,13 +182,13 @@ func (c *Client) Tell(ctx context.Context, out *term.Output, list string) error 
 		}
 		out.Printf("  %s; if it is wrong: qianma list withdraw %s --reason TEXT\n", what, other.List)
 	}
-	if l.Lapsed || slices.ContainsFunc(l.HandedOver, func(other shown) bool { return other.Lapsed }) {
+	if l.Lapsed || slices.ContainsFunc(l.HandedOver, func(other displayapi.RelatedList) bool { return other.Lapsed }) {
 		out.Printf("  %s: send the file again\n", out.Paint(term.Warn, "a list that nobody approved within seven days restricts nobody"))
 	}
 	switch {
 	case l.AllHandedOver:
 		out.Println("  everybody on it lives in another county: nothing waits for an approver of this office")
-	case l.standing() != "waiting":
+	case standing(summary(l)) != "waiting":
 	case l.Rows == 0 && l.Known == 0:
 		out.Println("  nothing is new: there is nothing to approve")
 	case l.Rows == 0 && !l.Renews:
@@ -261,11 +225,8 @@ func (c *rowsOfList) Run(ctx context.Context, out *term.Output) error {
 			Rows []json.RawMessage
 			Next string
 		}
-		q := url.Values{"after": {after}, "missing": {strconv.FormatBool(c.Missing)}}
-		if c.Milder {
-			q.Set("milder", "true")
-		}
-		if err := client.get(ctx, "/v1/lists/"+c.List+"/rows?"+q.Encode(), &page); err != nil {
+		params := displayapi.ShowListRowsParams{After: after, Missing: c.Missing, Milder: c.Milder}
+		if err := displayapi.ShowListRows(c.List, params).TryInto(ctx, client.api, &page); err != nil {
 			return err
 		}
 		for _, r := range page.Rows {
@@ -290,15 +251,11 @@ func (c *approveList) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	a, err := client.ask(ctx, "/v1/lists/"+c.List+"/approval"+both, map[string]any{"approver": c.Approver, "rows": c.Rows})
+	got, a, err := client.replicate(ctx, displayapi.ApproveList(c.List, displayapi.ListApproval{Approver: c.Approver, Rows: c.Rows}))
 	if err != nil {
 		return err
 	}
 	defer province.WarnUnshared(out.Err, a)
-	var got struct{ Duplicate int }
-	if err := json.Unmarshal(a.Body, &got); err != nil {
-		return err
-	}
 	if got.Duplicate > 0 { // nobody has compared --rows
 		out.Printf("in force: it was approved before; qianma list show %s says whom it restricts\n", c.List)
 		return nil
@@ -345,17 +302,14 @@ func (c *withdrawList) Run(ctx context.Context, out *term.Output) error {
 	if c.Person != "" {
 		return c.takeOff(ctx, out, client)
 	}
-	body := map[string]any{"reason": c.Reason, "operator": c.Operator}
-	if c.Approver != "" {
-		body["approver"] = c.Approver
-	}
-	if err := client.decide(ctx, out, "/v1/lists/"+c.List+"/withdrawal", body, fmt.Sprintf("list %s is withdrawn: none of its rows counts", c.List)); err != nil {
+	body := displayapi.ListWithdrawal{Reason: c.Reason, Operator: c.Operator, Approver: c.Approver}
+	if err := client.decide(ctx, out, displayapi.WithdrawList(c.List, body), fmt.Sprintf("list %s is withdrawn: none of its rows counts", c.List)); err != nil {
 		return err
 	}
 	l := client.tellOthers(ctx, out, c.List)
 	for _, other := range l.HandedOver {
 		if other.State == "in_force" || other.State == "arriving" {
-			other.tellNotFreed(out)
+			tellNotFreed(out, other)
 		}
 	}
 	if l.State == "in_force" && len(l.AlsoWaiting) > 0 {
@@ -366,9 +320,9 @@ func (c *withdrawList) Run(ctx context.Context, out *term.Output) error {
 
 // takeOff withdraws a person's rows.
 func (c *withdrawList) takeOff(ctx context.Context, out *term.Output, client *Client) error {
-	body := c.name(c.Person)
-	body["operator"] = c.Operator
-	if err := client.decide(ctx, out, "/v1/lists/"+c.List+"/rows/withdrawal", body, "the person is taken off the list"); err != nil {
+	body := displayapi.WithdrawListRowsRequest{Operator: c.Operator}
+	body.Person, body.Document = c.identify(c.Person)
+	if err := client.decide(ctx, out, displayapi.WithdrawListRows(c.List, body), "the person is taken off the list"); err != nil {
 		return client.withHandedOver(ctx, c.List, err)
 	}
 	if err := client.Tell(ctx, out, c.List); !problem.Is(err, problem.ScopeForbidden) { // who has handed a list over may not read it
@@ -380,12 +334,15 @@ func (c *withdrawList) takeOff(ctx context.Context, out *term.Output, client *Cl
 // withHandedOver adds to the refusal to take a person off a list where else their row may be.
 func (c *Client) withHandedOver(ctx context.Context, list string, refusal error) error {
 	p := *problem.From(refusal)
-	var l shown
-	if p.Code != problem.NotFound && p.Code != "list_closed" || c.get(ctx, "/v1/lists/"+list, &l) != nil {
+	if p.Code != problem.NotFound && p.Code != "list_closed" {
+		return refusal
+	}
+	l, err := displayapi.ShowList(list).Try(ctx, c.api)
+	if err != nil {
 		return refusal
 	}
 	for _, other := range l.HandedOver {
-		switch other.standing() {
+		switch standing(other) {
 		case "waiting":
 			p.Fix += fmt.Sprintf("\n  if they live in %s, their row was handed over: qianma list withdraw %s --person WHO", other.Source, other.List)
 		case "arriving", "in_force":
@@ -397,12 +354,13 @@ func (c *Client) withHandedOver(ctx context.Context, list string, refusal error)
 
 // tellOthers names the lists whose people the end of a list does not reach, and returns the list. It fails
 // no decision: who has handed a list over may withdraw it, and not read it.
-func (c *Client) tellOthers(ctx context.Context, out *term.Output, list string) (l shown) {
-	if err := c.get(ctx, "/v1/lists/"+list, &l); err != nil {
+func (c *Client) tellOthers(ctx context.Context, out *term.Output, list string) displayapi.List {
+	l, err := displayapi.ShowList(list).Try(ctx, c.api)
+	if err != nil {
 		if !problem.Is(err, problem.ScopeForbidden) {
 			fmt.Fprintf(out.Err, "it is not known whether other versions keep people restricted (%s): qianma list show %s\n", problem.From(err).Code, list)
 		}
-		return shown{}
+		return displayapi.List{}
 	}
 	for _, other := range l.AlsoWaiting {
 		out.Printf("  another version is not approved, so its rows keep nobody restricted; other counties may restrict whom it handed over, or whom its leads found: qianma list show %s\n", other.List)

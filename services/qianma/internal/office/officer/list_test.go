@@ -179,7 +179,7 @@ func TestAPassportIsTakenOffAList(t *testing.T) {
 	t.Cleanup(s.Close)
 	c := &withdrawList{List: "f_1", Person: "M12345678", documentFlags: documentFlags{Kind: "passport", Country: "KOR"}}
 	c.Endpoint = []string{"unicom/display=" + s.URL}
-	if err := c.Run(t.Context(), term.New(io.Discard, io.Discard)); err != nil || !bytes.Contains(sent, []byte(`{"country":"KOR","kind":"passport","number":"M12345678"}`)) {
+	if err := c.Run(t.Context(), term.New(io.Discard, io.Discard)); err != nil || !bytes.Contains(sent, []byte(`{"kind":"passport","number":"M12345678","country":"KOR"}`)) {
 		t.Errorf("%v: %s", err, sent)
 	}
 }

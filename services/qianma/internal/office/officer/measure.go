@@ -5,15 +5,13 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"maps"
-	"net/url"
 	"slices"
 	"strings"
 
 	"qianma/cluster/moment"
 	"qianma/cluster/problem"
-	"qianma/services/client"
 	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
@@ -37,28 +35,27 @@ type measured struct {
 	Evidence string        `required:"" help:"What it rests on, such as the number of a case. No name." placeholder:"TEXT"`
 }
 
-// decide sends the same fields for each person. from is the beginning for those whose row has none.
-func (c *measured) decide(ctx context.Context, out *term.Output, kind sheet.Kind, path, from, done string, fields map[string]any) error {
+// checkSubject requires either one person or a table.
+func (c *measured) checkSubject() error {
 	if (c.Who == "") == (c.File == "") {
 		return problem.New(problem.Invalid, "say whom it is about", "name one person, or a table with --file")
 	}
-	fields = c.body(fields)
-	fields["disease"], fields["evidence"] = c.Disease, c.Evidence
-	if c.File == "" {
-		maps.Copy(fields, c.name(c.Who))
-		return c.send(ctx, out, path, fields, "it is "+done)
-	}
+	return nil
+}
+
+// sendTable sends the table's people in batches. from is the beginning for people whose row has none.
+func (c *measured) sendTable(ctx context.Context, out *term.Output, kind sheet.Kind, from, done string, batchOf func([]measureRow) writeOperation) error {
 	display, err := c.client(ctx)
 	if err != nil {
 		return err
 	}
-	rows, refused, err := c.read(out, kind, from, fields)
+	rows, refused, err := c.read(out, kind, from)
 	if err != nil {
 		return err
 	}
 	read := refused + len(rows)
 	for some := range slices.Chunk(rows, batch) {
-		n, err := sendMeasures(ctx, out, display, path+"/batch", done, some)
+		n, err := sendMeasures(ctx, out, display, batchOf(some), done, some)
 		if refused += n; err != nil {
 			return err
 		}
@@ -69,13 +66,14 @@ func (c *measured) decide(ctx context.Context, out *term.Output, kind sheet.Kind
 	return nil
 }
 
-// measureRow is a row of a request, and where the table has it.
+// measureRow is a person in a table.
 type measureRow struct {
-	place  string
-	fields map[string]any
+	displayapi.Named
+	From  string
+	place string // the sheet and line
 }
 
-func (c *measured) read(out *term.Output, kind sheet.Kind, from string, fields map[string]any) (rows []measureRow, refused int, err error) {
+func (c *measured) read(out *term.Output, kind sheet.Kind, from string) (rows []measureRow, refused int, err error) {
 	opt, err := c.Reading.Options(map[string]string{"from": from}, kind)
 	if err != nil {
 		return nil, 0, err
@@ -86,32 +84,25 @@ func (c *measured) read(out *term.Output, kind sheet.Kind, from string, fields m
 	}
 	defer tellNotes(out.Err, file)
 	err = file.EachOfRoster(func(r sheet.Row) error {
-		row := measureRow{strings.TrimSpace(fmt.Sprint(r.Sheet, " row ", r.Line)), maps.Clone(fields)}
+		row := measureRow{place: strings.TrimSpace(fmt.Sprint(r.Sheet, " row ", r.Line))}
 		if r.Reject != nil {
 			refused++
 			out.Printf("%s: %s\n  %s\n", row.place, r.Reject.Message, r.Reject.Fix)
 			return nil
 		}
+		err := json.Unmarshal(r.JSON, &row)
 		rows = append(rows, row)
-		return json.Unmarshal(r.JSON, &row.fields)
+		return err
 	})
 	return rows, refused, err
 }
 
-func sendMeasures(ctx context.Context, out *term.Output, display *Client, path, outcome string, rows []measureRow) (refused int, err error) {
-	var all []map[string]any
-	for _, r := range rows {
-		all = append(all, r.fields)
-	}
-	a, err := display.ask(ctx, path+both, map[string]any{"rows": all})
+func sendMeasures(ctx context.Context, out *term.Output, display *Client, op writeOperation, outcome string, rows []measureRow) (refused int, err error) {
+	got, a, err := display.replicate(ctx, op)
 	if err != nil {
 		return 0, err
 	}
 	defer province.WarnUnshared(out.Err, a)
-	var got client.Receipt
-	if err := a.Decode(&got); err != nil {
-		return 0, err
-	}
 	for _, r := range got.Rows {
 		if r.Code == "awaits_approval" {
 			outcome = "proposed: " + r.Fix
@@ -131,13 +122,29 @@ type imposeMeasure struct {
 }
 
 func (c *imposeMeasure) Run(ctx context.Context, out *term.Output) (err error) {
-	fields := map[string]any{"cause": c.Cause}
+	body := displayapi.Measure{Disease: c.Disease, Cause: c.Cause, Evidence: c.Evidence}
+	body.Operator, body.Approver, body.Source = c.signers()
 	if c.From != "" {
-		if fields["from"], err = sheet.Measures.Cell("from", c.From, moment.Zone); err != nil {
+		if body.From, err = sheet.Measures.Cell("from", c.From, moment.Zone); err != nil {
 			return problem.New(problem.Invalid, "--from: "+problem.From(err).Message, problem.From(err).Fix)
 		}
 	}
-	return c.decide(ctx, out, sheet.Measures, "/v1/measures", c.From, "imposed", fields)
+	if err := c.checkSubject(); err != nil {
+		return err
+	}
+	if c.File == "" {
+		body.Person, body.Document = c.identify(c.Who)
+		return c.write(ctx, out, displayapi.ImposeMeasure(body), "it is imposed")
+	}
+	return c.sendTable(ctx, out, sheet.Measures, c.From, "imposed", func(people []measureRow) writeOperation {
+		var rows []displayapi.Measure
+		for _, p := range people {
+			row := body
+			row.Person, row.Document, row.From = p.Person, p.Document, cmp.Or(p.From, body.From)
+			rows = append(rows, row)
+		}
+		return displayapi.ImposeMeasures(displayapi.ImposeMeasuresRequest{Rows: rows})
+	})
 }
 
 type liftMeasure struct {
@@ -147,7 +154,24 @@ type liftMeasure struct {
 }
 
 func (c *liftMeasure) Run(ctx context.Context, out *term.Output) error {
-	return c.decide(ctx, out, sheet.Liftings, "/v1/measures/lifts", "", "lifted", map[string]any{"cause": c.Cause, "tube": c.Tube})
+	if err := c.checkSubject(); err != nil {
+		return err
+	}
+	body := displayapi.MeasureLift{Disease: c.Disease, Cause: c.Cause, Tube: c.Tube, Evidence: c.Evidence}
+	body.Operator, body.Approver, body.Source = c.signers()
+	if c.File == "" {
+		body.Person, body.Document = c.identify(c.Who)
+		return c.write(ctx, out, displayapi.LiftMeasures(body), "it is lifted")
+	}
+	return c.sendTable(ctx, out, sheet.Liftings, "", "lifted", func(people []measureRow) writeOperation {
+		var rows []displayapi.MeasureLift
+		for _, p := range people {
+			row := body
+			row.Person, row.Document = p.Person, p.Document
+			rows = append(rows, row)
+		}
+		return displayapi.LiftManyMeasures(displayapi.LiftManyMeasuresRequest{Rows: rows})
+	})
 }
 
 type listMeasures struct {
@@ -163,13 +187,8 @@ func (c *listMeasures) Run(ctx context.Context, out *term.Output) error {
 	}
 	var rows [][]string
 	for after, more := "", true; more; more = after != "" {
-		var page struct {
-			Measures []struct{ Person, Name, Number, Disease, Cause, Level, Until, Division string }
-			Next     string
-		}
-		query := url.Values{"disease": {c.Disease}, "division": {c.Division}, "after": {after}}
-		maps.DeleteFunc(query, func(_ string, v []string) bool { return v[0] == "" })
-		if err := display.get(ctx, "/v1/measures?"+query.Encode(), &page); err != nil {
+		page, err := displayapi.ShowMeasures(displayapi.ShowMeasuresParams{Disease: c.Disease, Division: c.Division, After: after}).Try(ctx, display.api)
+		if err != nil {
 			return err
 		}
 		for _, m := range page.Measures {

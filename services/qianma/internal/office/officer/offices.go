@@ -5,12 +5,13 @@ import (
 	"encoding/json"
 	"strconv"
 
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 
 // offices shows what anybody may see of who restricts people for what.
 func (c *Figures) offices(ctx context.Context, client *Client, out *term.Output) error {
-	var p struct {
+	var p struct { // fixes the fields of the JSON output, and their order
 		AsOf    string `json:"as_of"`
 		Least   int    `json:"least"`
 		Offices []struct {
@@ -23,7 +24,7 @@ func (c *Figures) offices(ctx context.Context, client *Client, out *term.Output)
 			People int    `json:"people"`
 		} `json:"marked"`
 	}
-	if err := client.get(ctx, "/v1/reports/offices", &p); err != nil {
+	if err := displayapi.ShowOffices().TryInto(ctx, client.api, &p); err != nil {
 		return err
 	}
 	var rows [][]string

@@ -6,6 +6,7 @@ import (
 	"qianma/cluster/moment"
 	"qianma/cluster/problem"
 	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 
@@ -25,17 +26,18 @@ type outbreakDecision struct {
 }
 
 // decide sends the decision. until is empty for an ending.
-func (c *outbreakDecision) decide(ctx context.Context, out *term.Output, path, until, done string) (err error) {
-	body := map[string]any{"disease": c.Disease, "reason": c.Reason, "division": c.Division}
+func (c *outbreakDecision) decide(ctx context.Context, out *term.Output, operation func(displayapi.OutbreakDecision) writeOperation, until, done string) (err error) {
+	body := displayapi.OutbreakDecision{Disease: c.Disease, Reason: c.Reason, Division: c.Division}
+	body.Operator, body.Approver, body.Source = c.signers()
 	if county, err := sheet.RiskAreas.Cell("division", c.Division, moment.Zone); err == nil && county != "" {
-		body["division"] = county
+		body.Division = county
 	}
 	if until != "" {
-		if body["until"], err = sheet.RiskAreas.Cell("until", until, moment.Zone); err != nil {
+		if body.Until, err = sheet.RiskAreas.Cell("until", until, moment.Zone); err != nil {
 			return problem.New(problem.Invalid, "--until: "+problem.From(err).Message, problem.From(err).Fix)
 		}
 	}
-	return c.send(ctx, out, path, body, done)
+	return c.write(ctx, out, operation(body), done)
 }
 
 type declareOutbreak struct {
@@ -44,19 +46,19 @@ type declareOutbreak struct {
 }
 
 func (c *declareOutbreak) Run(ctx context.Context, out *term.Output) error {
-	return c.decide(ctx, out, "/v1/outbreaks", c.Until, "the outbreak is declared")
+	return c.decide(ctx, out, displayapi.DeclareOutbreak, c.Until, "the outbreak is declared")
 }
 
 type renewOutbreak declareOutbreak
 
 func (c *renewOutbreak) Run(ctx context.Context, out *term.Output) error {
-	return c.decide(ctx, out, "/v1/outbreaks/renewals", c.Until, "the outbreak is renewed")
+	return c.decide(ctx, out, displayapi.RenewOutbreak, c.Until, "the outbreak is renewed")
 }
 
 type endOutbreak struct{ outbreakDecision }
 
 func (c *endOutbreak) Run(ctx context.Context, out *term.Output) error {
-	return c.decide(ctx, out, "/v1/outbreaks/endings", "", "the outbreak has ended")
+	return c.decide(ctx, out, displayapi.EndOutbreak, "", "the outbreak has ended")
 }
 
 type listOutbreaks struct{ options }
@@ -66,14 +68,8 @@ func (c *listOutbreaks) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	var got struct {
-		Outbreaks []struct {
-			Disease, Division, State, From, Until string
-			Decisions                             []struct{ Act, At, Until, Source, Reason string }
-		}
-		Stale bool
-	}
-	if err := client.get(ctx, "/v1/outbreaks", &got); err != nil {
+	got, err := displayapi.ShowOutbreaks().Try(ctx, client.api)
+	if err != nil {
 		return err
 	}
 	var rows [][]string

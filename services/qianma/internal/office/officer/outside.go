@@ -2,10 +2,9 @@ package officer
 
 import (
 	"context"
-	"maps"
-	"net/url"
 	"strings"
 
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 
@@ -33,15 +32,16 @@ type enterTest struct {
 }
 
 func (c *enterTest) Run(ctx context.Context, out *term.Output) (err error) {
-	body := c.name(c.Who)
-	maps.Copy(body, map[string]any{"province": c.Province, "outcome": c.Outcome, "pool": c.Pool, "evidence": c.Evidence})
-	if body["sampled_at"], err = timeFlag("--sampled", c.Sampled); err != nil {
+	body := displayapi.EnterTestRequest{Province: c.Province, Outcome: c.Outcome, Pool: int(c.Pool), Evidence: c.Evidence}
+	body.Person, body.Document = c.identify(c.Who)
+	body.Operator, body.Approver, body.Source = c.signers()
+	if body.SampledAt, err = timeFlag("--sampled", c.Sampled); err != nil {
 		return err
 	}
-	if body["reported_at"], err = timeFlag("--reported", c.Reported); err != nil {
+	if body.ReportedAt, err = timeFlag("--reported", c.Reported); err != nil {
 		return err
 	}
-	return c.send(ctx, out, "/v1/entered-tests", body, "the test counts, marked as entered")
+	return c.write(ctx, out, displayapi.EnterTest(body), "the test counts, marked as entered")
 }
 
 type voidEntered struct {
@@ -55,9 +55,10 @@ type voidEntered struct {
 const enteredMark = "#"
 
 func (c *voidEntered) Run(ctx context.Context, out *term.Output) error {
-	body := c.name(c.Who)
-	body["tube"], body["evidence"] = enteredMark+strings.TrimPrefix(c.Tube, enteredMark), c.Evidence
-	return c.send(ctx, out, "/v1/entered-tests/voids", body, "the test is void")
+	body := displayapi.VoidEnteredTestRequest{Tube: enteredMark + strings.TrimPrefix(c.Tube, enteredMark), Evidence: c.Evidence}
+	body.Person, body.Document = c.identify(c.Who)
+	body.Operator, body.Approver, body.Source = c.signers()
+	return c.write(ctx, out, displayapi.VoidEnteredTest(body), "the test is void")
 }
 
 type listEntered struct {
@@ -70,42 +71,20 @@ func (c *listEntered) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	person, err := c.pseudonym(ctx, client)
+	person, err := c.pseudonym(ctx, client, c.Who)
 	if err != nil {
 		return err
 	}
-	var record struct {
-		Entries []struct {
-			At   string
-			Test struct {
-				Tube, Outcome, Province string
-				Pool                    string `json:"tube_pool"`
-				Entered                 bool
-			}
-		}
-	}
-	if err := client.get(ctx, "/v1/record?person="+url.QueryEscape(person), &record); err != nil {
+	record, err := displayapi.ShowRecord(displayapi.ShowRecordParams{Person: person}).Try(ctx, client.api)
+	if err != nil {
 		return err
 	}
 	var rows [][]string
 	for _, e := range record.Entries {
 		if t := e.Test; t.Entered {
-			rows = append(rows, []string{strings.TrimPrefix(t.Tube, enteredMark), t.Province, inChina(e.At), t.Pool, t.Outcome})
+			rows = append(rows, []string{strings.TrimPrefix(t.Tube, enteredMark), t.Province, inChina(e.At), t.TubePool, t.Outcome})
 		}
 	}
 	out.Table([]string{"TEST", "PROVINCE", "SAMPLED", "POOL", "OUTCOME"}, rows)
 	return nil
-}
-
-func (p *testedPerson) pseudonym(ctx context.Context, c *Client) (string, error) {
-	if strings.HasPrefix(p.Who, "p_") {
-		return p.Who, nil
-	}
-	a, err := c.ask(ctx, "/v1/persons/resolve", p.name(p.Who))
-	if err != nil {
-		return "", err
-	}
-	var found struct{ Person string }
-	err = a.Decode(&found)
-	return found.Person, err
 }

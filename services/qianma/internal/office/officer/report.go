@@ -5,11 +5,11 @@ import (
 	"context"
 	"encoding/json"
 	"maps"
-	"net/url"
 	"slices"
 	"strconv"
 	"strings"
 
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 
@@ -51,14 +51,14 @@ type report struct {
 }
 
 // report asks page after page, of one edition, and adds up.
-func (c *Client) report(ctx context.Context, q url.Values) (*report, error) {
+func (c *Client) report(ctx context.Context, params displayapi.ShowReportParams) (*report, error) {
 	out, lines := &report{}, map[[2]string]*reportLine{}
 	for {
 		var page struct {
 			report
 			Next string `json:"next"`
 		}
-		if err := c.get(ctx, "/v1/reports/evening?"+q.Encode(), &page); err != nil {
+		if err := displayapi.ShowReport(params).TryInto(ctx, c.api, &page); err != nil {
 			return nil, err
 		}
 		if out.Edition == "" {
@@ -75,8 +75,7 @@ func (c *Client) report(ctx context.Context, q url.Values) (*report, error) {
 		if page.Next == "" {
 			break
 		}
-		q.Set("edition", page.Edition)
-		q.Set("after", page.Next)
+		params.Edition, params.After = page.Edition, page.Next
 	}
 	out.Lines = []reportLine{}
 	for _, l := range lines {
@@ -106,16 +105,7 @@ func (c *Report) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	q := url.Values{"hour": {strconv.Itoa(c.Hour)}}
-	for name, value := range map[string]string{"edition": c.Edition, "division": c.Division} {
-		if value != "" {
-			q.Set(name, value)
-		}
-	}
-	if c.Exact {
-		q.Set("exact", "true")
-	}
-	r, err := client.report(ctx, q)
+	r, err := client.report(ctx, displayapi.ShowReportParams{Hour: &c.Hour, Edition: c.Edition, Division: c.Division, Exact: c.Exact})
 	if err != nil {
 		return err
 	}

@@ -12,6 +12,7 @@ import (
 	"qianma/cluster/moment"
 	"qianma/cluster/problem"
 	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/operate/status"
 )
@@ -26,31 +27,12 @@ type Retention struct {
 }
 
 // Keeping is what a province says of its retention.
-type Keeping struct {
-	Now      string
-	Policies []struct {
-		Operator, Approver string
-		ApprovedAt         string `json:"approved_at"`
-	}
-	Classes []struct {
-		Class, Horizon string
-		Days           int
-		NextDays       int    `json:"next_days"`
-		NextFrom       string `json:"next_from"`
-	}
-	Votes []struct {
-		Carrier, At string
-		Horizons    map[string]string
-		Preserved   int
-	}
-	Paused           []struct{ Message, Fix string }
-	Orders, Erasures int
-}
+type Keeping displayapi.Retention
 
 // Keeping asks for it.
-func (c *Client) Keeping(ctx context.Context) (k Keeping, err error) {
-	err = c.get(ctx, "/v1/retention", &k)
-	return k, err
+func (c *Client) Keeping(ctx context.Context) (Keeping, error) {
+	retention, err := displayapi.ShowRetention().Try(ctx, c.api)
+	return Keeping(retention), err
 }
 
 type showRetention struct{ options }
@@ -129,10 +111,8 @@ func timeOrDash(at string) string {
 }
 
 func (c *Client) printOrders(ctx context.Context, out *term.Output) error {
-	var got struct {
-		Orders []struct{ Order, Person, From, Until, Case, Ends, Source string }
-	}
-	if err := c.get(ctx, "/v1/preservations", &got); problem.Is(err, problem.RoleForbidden) {
+	got, err := displayapi.ShowPreservations().Try(ctx, c.api)
+	if problem.Is(err, problem.RoleForbidden) {
 		out.Println("officers and approvers are shown the orders")
 		return nil
 	} else if err != nil {
@@ -167,14 +147,6 @@ type joint struct {
 	signed
 }
 
-func (j *joint) send(ctx context.Context, out *term.Output, path string, body map[string]any, done string) error {
-	client, err := j.client(ctx)
-	if err != nil {
-		return err
-	}
-	return client.decide(ctx, out, path, j.body(body), done)
-}
-
 type publishPolicy struct {
 	joint
 	File string `arg:"" type:"existingfile" help:"The policy: JSON with the days of each class."`
@@ -185,7 +157,9 @@ func (c *publishPolicy) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	return c.send(ctx, out, "/v1/retention", map[string]any{"days": days}, "the policy is published")
+	body := displayapi.PublishPolicyRequest{Days: days}
+	body.Operator, body.Approver, body.Source = c.signers()
+	return c.write(ctx, out, displayapi.PublishPolicy(body), "the policy is published")
 }
 
 type preserve struct {
@@ -199,22 +173,22 @@ type preserve struct {
 }
 
 func (c *preserve) Run(ctx context.Context, out *term.Output) error {
-	body := map[string]any{}
+	body := displayapi.PreserveRequest{Case: c.Case, From: c.From, Until: c.Until, Ends: c.Ends}
+	body.Operator, body.Approver, body.Source = c.signers()
 	if c.Who != "" {
-		body = c.name(c.Who)
+		body.Person, body.Document = c.identify(c.Who)
 	}
-	body["case"] = c.Case
-	for field, text := range map[string]string{"from": c.From, "until": c.Until, "ends": c.Ends} {
-		if text == "" {
+	for _, text := range []*string{&body.From, &body.Until, &body.Ends} {
+		if *text == "" {
 			continue
 		}
-		at, err := moment.Parse(text, moment.Zone)
+		at, err := moment.Parse(*text, moment.Zone)
 		if err != nil {
 			return err
 		}
-		body[field] = at.Format(time.RFC3339)
+		*text = at.Format(time.RFC3339)
 	}
-	return c.send(ctx, out, "/v1/preservations", body, "the order is in force")
+	return c.write(ctx, out, displayapi.Preserve(body), "the order is in force")
 }
 
 type liftOrder struct {
@@ -223,7 +197,9 @@ type liftOrder struct {
 }
 
 func (c *liftOrder) Run(ctx context.Context, out *term.Output) error {
-	return c.send(ctx, out, "/v1/preservations/lift", map[string]any{"order": c.Order}, "the order is lifted: what it alone kept goes with the next sweep")
+	body := displayapi.LiftPreservationRequest{Order: c.Order}
+	body.Operator, body.Approver, body.Source = c.signers()
+	return c.write(ctx, out, displayapi.LiftPreservation(body), "the order is lifted: what it alone kept goes with the next sweep")
 }
 
 // Erase is `qianma person erase`.
@@ -235,5 +211,8 @@ type Erase struct {
 
 // Run asks for the erasure.
 func (c *Erase) Run(ctx context.Context, out *term.Output) error {
-	return c.send(ctx, out, "/v1/erasures", c.name(c.Who), "the person is erased")
+	var body displayapi.EraseRequest
+	body.Person, body.Document = c.identify(c.Who)
+	body.Operator, body.Approver, body.Source = c.signers()
+	return c.write(ctx, out, displayapi.Erase(body), "the person is erased")
 }

@@ -2,9 +2,9 @@ package officer
 
 import (
 	"context"
-	"encoding/json"
 	"strconv"
 
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 
@@ -13,30 +13,23 @@ type planRetention struct {
 	File string `arg:"" optional:"" type:"existingfile" help:"A draft of the policy, as if it were approved now. Default: what is published."`
 }
 
-// plannedClass is what a policy does to a class of records.
-type plannedClass struct {
-	Class, From, Before             string
-	Counted                         bool
-	Days, Held, Expiring, Preserved int
-}
-
 func (c *planRetention) Run(ctx context.Context, out *term.Output) error {
 	client, err := c.client(ctx)
 	if err != nil {
 		return err
 	}
-	body := map[string]any{}
+	var body displayapi.PlanRetentionRequest
 	if c.File != "" {
-		if body["days"], err = readPolicy(c.File); err != nil {
+		if body.Days, err = readPolicy(c.File); err != nil {
 			return err
 		}
 	}
-	classes, err := client.plan(ctx, body)
+	plan, err := client.plan(ctx, body)
 	if err != nil {
 		return err
 	}
 	var rows [][]string
-	for _, p := range classes {
+	for _, p := range plan.Classes {
 		counts := []string{"not counted", "-", "-"}
 		if p.Counted {
 			counts = []string{strconv.Itoa(p.Held), strconv.Itoa(p.Expiring), strconv.Itoa(p.Preserved)}
@@ -51,25 +44,18 @@ func (c *planRetention) Run(ctx context.Context, out *term.Output) error {
 }
 
 // plan adds up the parts of a plan.
-func (c *Client) plan(ctx context.Context, body map[string]any) (sum []plannedClass, err error) {
+func (c *Client) plan(ctx context.Context, body displayapi.PlanRetentionRequest) (sum displayapi.PlanRetentionResponse, err error) {
 	for {
-		a, err := c.ask(ctx, "/v1/retention/plan", body)
+		part, err := displayapi.PlanRetention(body).Try(ctx, c.api)
 		if err != nil {
-			return nil, err
+			return sum, err
 		}
-		var part struct {
-			Classes []plannedClass
-			Next    json.RawMessage
+		for i := range min(len(sum.Classes), len(part.Classes)) {
+			part.Classes[i].Held += sum.Classes[i].Held
+			part.Classes[i].Expiring += sum.Classes[i].Expiring
+			part.Classes[i].Preserved += sum.Classes[i].Preserved
 		}
-		if err := a.Decode(&part); err != nil {
-			return nil, err
-		}
-		for i := range min(len(sum), len(part.Classes)) {
-			part.Classes[i].Held += sum[i].Held
-			part.Classes[i].Expiring += sum[i].Expiring
-			part.Classes[i].Preserved += sum[i].Preserved
-		}
-		if sum, body["after"] = part.Classes, part.Next; part.Next == nil {
+		if sum, body.After = part, part.Next; part.Next == nil {
 			return sum, nil
 		}
 	}

@@ -4,12 +4,12 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"net/url"
+	"time"
 
 	"qianma/cluster/moment"
 	"qianma/cluster/problem"
-	"qianma/services/client"
 	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
@@ -29,8 +29,6 @@ type oneRound struct {
 	Round string `arg:"" help:"The round, as 'qianma round show' lists it."`
 }
 
-func (r oneRound) path(rest string) string { return "/v1/rounds/" + url.PathEscape(r.Round) + rest }
-
 type callRound struct {
 	joint
 	Title    string   `arg:"" help:"What phones call it."`
@@ -48,7 +46,9 @@ func (c *callRound) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	return c.send(ctx, out, "/v1/rounds", map[string]any{"title": c.Title, "divisions": c.Division, "opens": opens, "closes": closes}, "the round is called; qianma round show gives its id")
+	body := displayapi.CallRoundRequest{Title: c.Title, Divisions: c.Division, Opens: opens.Format(time.RFC3339Nano), Closes: closes.Format(time.RFC3339Nano)}
+	body.Operator, body.Approver, body.Source = c.signers()
+	return c.write(ctx, out, displayapi.CallRound(body), "the round is called; qianma round show gives its id")
 }
 
 type endRound struct {
@@ -58,7 +58,9 @@ type endRound struct {
 }
 
 func (c *endRound) Run(ctx context.Context, out *term.Output) error {
-	return c.send(ctx, out, c.path("/end"), map[string]any{"reason": c.Reason}, "the round is called off; a list of it that is in force stays until it is withdrawn")
+	body := displayapi.EndRoundRequest{Reason: c.Reason}
+	body.Operator, body.Approver, body.Source = c.signers()
+	return c.write(ctx, out, displayapi.EndRound(c.Round, body), "the round is called off; a list of it that is in force stays until it is withdrawn")
 }
 
 type excuseRound struct {
@@ -74,7 +76,7 @@ type excuseRound struct {
 var errExcused = problem.New(problem.Invalid, "an excuse is for 1 to 1,000 people; nothing was sent", "name them, or a table of that many with --file")
 
 // people are those of the file and then those who are named. A file with a row that cannot be read sends nobody.
-func (c *excuseRound) people(out *term.Output) (rows []map[string]any, err error) {
+func (c *excuseRound) people(out *term.Output) (rows []displayapi.Excuse, err error) {
 	if c.File != "" {
 		opt, err := c.Reading.Options(nil, sheet.Excuses)
 		if err != nil {
@@ -93,7 +95,7 @@ func (c *excuseRound) people(out *term.Output) (rows []map[string]any, err error
 			if r.Reject != nil {
 				return problem.New(problem.Invalid, fmt.Sprintf("line %d: %s; nothing was sent", r.Line, r.Reject.Message), r.Reject.Fix)
 			}
-			if rows = append(rows, nil); len(rows) > batch {
+			if rows = append(rows, displayapi.Excuse{}); len(rows) > batch {
 				return errExcused
 			}
 			return json.Unmarshal(r.JSON, &rows[len(rows)-1])
@@ -103,7 +105,8 @@ func (c *excuseRound) people(out *term.Output) (rows []map[string]any, err error
 		}
 	}
 	for _, who := range c.Who {
-		rows = append(rows, c.name(who))
+		person, document := c.identify(who)
+		rows = append(rows, displayapi.Excuse{Person: person, Document: document})
 	}
 	if len(rows) == 0 || len(rows) > batch {
 		return nil, errExcused
@@ -116,22 +119,19 @@ func (c *excuseRound) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	for _, row := range rows {
-		c.body(row)["reason"] = c.Reason
+	for i := range rows {
+		rows[i].Reason = c.Reason
+		rows[i].Operator, rows[i].Approver, rows[i].Source = c.signers()
 	}
 	display, err := c.client(ctx)
 	if err != nil {
 		return err
 	}
-	a, err := display.ask(ctx, c.path("/excuses")+both, map[string]any{"rows": rows})
+	got, a, err := display.replicate(ctx, displayapi.ExcuseFromRound(c.Round, displayapi.ExcuseFromRoundRequest{Rows: rows}))
 	if err != nil {
 		return err
 	}
 	defer province.WarnUnshared(out.Err, a)
-	var got client.Receipt
-	if err := a.Decode(&got); err != nil {
-		return err
-	}
 	taken, next := "excused", ""
 	for _, r := range got.Rows {
 		if r.Code == "awaits_approval" {

@@ -5,46 +5,26 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"net/url"
 	"slices"
 	"strconv"
 	"strings"
 
 	"qianma/cluster/problem"
-	"qianma/services/client"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 
-// calledRound is a round as the province answers.
-type calledRound struct {
-	Round, Title, Opens, Closes, State, Source string
-	Divisions                                  []string
-}
-
-// turnout is a page of a round's people, or all pages together.
-type turnout struct {
-	Round   calledRound
-	Counts  map[string]map[string]int
-	People  []struct{ Person, Name, Number, Division string }
-	Cleared []struct{ List, Person string }
-	Unread  []struct{ Person string }
-	List    Opening
-	Row     map[string]any
-	AsOf    string `json:"as_of"`
-	Next    string
-}
-
 var standings = []string{"due", "tested", "tested_late", "excused", "isolated", "vaccinated", "moved_in", "unplaced", "unknown", "listed"}
 
-// turnout reads all pages.
-func (c *Client) turnout(ctx context.Context, path string, query url.Values) (*turnout, error) {
-	all := &turnout{Counts: map[string]map[string]int{}}
-	for {
-		var page turnout
-		if err := c.get(ctx, path+"?"+query.Encode(), &page); err != nil {
+// readTurnout adds up all pages.
+func readTurnout(pageAfter func(cursor string) (displayapi.Turnout, error)) (*displayapi.Turnout, error) {
+	all := &displayapi.Turnout{Counts: map[string]map[string]int{}}
+	for after := ""; ; {
+		page, err := pageAfter(after)
+		if err != nil {
 			return nil, err
 		}
-		if !query.Has("after") || page.AsOf < all.AsOf {
+		if after == "" || page.AsOf < all.AsOf {
 			all.AsOf = page.AsOf
 		}
 		all.Round, all.List, all.Row = page.Round, page.List, page.Row
@@ -56,7 +36,7 @@ func (c *Client) turnout(ctx context.Context, path string, query url.Values) (*t
 			}
 			all.Counts[place] = counts
 		}
-		if query.Set("after", page.Next); page.Next == "" {
+		if after = page.Next; after == "" {
 			return all, nil
 		}
 	}
@@ -69,7 +49,7 @@ type turnoutFlags struct {
 	Names    bool   `help:"Print who is due as CSV, in place of the counts. Each person is entered in the audit log." xor:"names"`
 }
 
-func (f *turnoutFlags) print(out *term.Output, t *turnout) error {
+func (f *turnoutFlags) print(out *term.Output, t *displayapi.Turnout) error {
 	var rows [][]string
 	if f.Names {
 		for _, p := range t.People {
@@ -100,7 +80,10 @@ func (c *showRound) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	if c.Round != "" {
-		t, err := display.turnout(ctx, oneRound{c.Round}.path("/progress"), url.Values{"division": {c.Division}, "names": {strconv.FormatBool(c.Names)}})
+		t, err := readTurnout(func(after string) (displayapi.Turnout, error) {
+			params := displayapi.ShowRoundProgressParams{Division: c.Division, Names: c.Names, After: after}
+			return displayapi.ShowRoundProgress(c.Round, params).Try(ctx, display.api)
+		})
 		if err != nil {
 			return err
 		}
@@ -109,8 +92,8 @@ func (c *showRound) Run(ctx context.Context, out *term.Output) error {
 	if c.Names || c.Division != "" {
 		return problem.New(problem.Invalid, "--names and --division are about one round", "name it, as qianma round show lists it")
 	}
-	var got struct{ Rounds []calledRound }
-	if err := display.get(ctx, "/v1/rounds", &got); err != nil {
+	got, err := displayapi.ShowRounds().Try(ctx, display.api)
+	if err != nil {
 		return err
 	}
 	var rows [][]string
@@ -133,7 +116,10 @@ func (c *missedRound) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	t, err := display.turnout(ctx, c.path("/missed"), url.Values{"division": {c.Division}})
+	t, err := readTurnout(func(after string) (displayapi.Turnout, error) {
+		params := displayapi.ShowRoundMissedParams{Division: c.Division, After: after}
+		return displayapi.ShowRoundMissed(c.Round, params).Try(ctx, display.api)
+	})
 	if err != nil {
 		return err
 	}
@@ -160,7 +146,7 @@ func (c *missedRound) Run(ctx context.Context, out *term.Output) error {
 }
 
 // listMissed has the round's list name those who missed it, and nobody else.
-func (c *Client) listMissed(ctx context.Context, out *term.Output, t *turnout) error {
+func (c *Client) listMissed(ctx context.Context, out *term.Output, t *displayapi.Turnout) error {
 	open := c.Open
 	if len(t.People) == 0 {
 		open = c.WouldOpen
@@ -179,33 +165,30 @@ func (c *Client) listMissed(ctx context.Context, out *term.Output, t *turnout) e
 	}
 	for _, p := range t.Cleared {
 		if p.List == l.List {
-			if _, err := c.ask(ctx, "/v1/lists/"+l.List+"/rows/withdrawal", map[string]string{"person": p.Person, "operator": t.List.Operator}); err != nil {
+			body := displayapi.WithdrawListRowsRequest{Person: p.Person, Operator: t.List.Operator}
+			if _, err := displayapi.WithdrawListRows(l.List, body).Try(ctx, c.api); err != nil {
 				return err
 			}
 		}
 	}
-	refused := c.sendRows(ctx, out, l.List, len(t.People), func(i int) map[string]any {
-		row := map[string]any{"person": t.People[i].Person, "operator": t.List.Operator}
-		maps.Copy(row, t.Row)
+	refused := c.sendRows(ctx, out, l.List, len(t.People), func(i int) displayapi.ListRow {
+		row := t.Row
+		row.Person, row.Operator = t.People[i].Person, t.List.Operator
 		return row
 	})
 	return cmp.Or(refused, c.Tell(ctx, out, l.List))
 }
 
 // sendRows sends so many rows to a list, and then fails if any was refused. Whoever was taken off the list stays off it, which it says.
-func (c *Client) sendRows(ctx context.Context, out *term.Output, list string, count int, row func(int) map[string]any) (refused error) {
+func (c *Client) sendRows(ctx context.Context, out *term.Output, list string, count int, row func(int) displayapi.ListRow) (refused error) {
 	n, off := 0, 0
 	for first := 0; first < count; first += batch {
-		rows := make([]map[string]any, min(batch, count-first))
+		rows := make([]displayapi.ListRow, min(batch, count-first))
 		for i := range rows {
 			rows[i] = row(first + i)
-			rows[i]["list"] = list
+			rows[i].List = list
 		}
-		var got client.Receipt
-		a, err := c.ask(ctx, "/v1/lists/rows/batch"+both, map[string]any{"rows": rows})
-		if err == nil {
-			err = a.Decode(&got)
-		}
+		got, _, err := c.replicate(ctx, displayapi.AddListRows(displayapi.AddListRowsRequest{Rows: rows}))
 		if err != nil {
 			return fmt.Errorf("the list is not whole, so run this again: %w", err)
 		}

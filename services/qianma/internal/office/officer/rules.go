@@ -5,8 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"maps"
-	"net/url"
 	"slices"
 	"strconv"
 	"time"
@@ -14,9 +12,10 @@ import (
 	"qianma/cluster/jsondiff"
 	"qianma/cluster/moment"
 	"qianma/cluster/problem"
+	"qianma/services/client"
 	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
-	"qianma/services/qianma/internal/province"
 )
 
 // Rules is `qianma rules`.
@@ -61,7 +60,8 @@ func (c *Client) ruleSets(ctx context.Context) ([]ruleSet, error) {
 	var all struct {
 		RuleSets []ruleSet `json:"rule_sets"`
 	}
-	return all.RuleSets, c.get(ctx, "/v1/rule-sets", &all)
+	err := displayapi.ShowRuleSets(displayapi.ShowRuleSetsParams{}).TryInto(ctx, c.api, &all)
+	return all.RuleSets, err
 }
 
 // inForce names the rule set that is in force.
@@ -186,7 +186,7 @@ type WhatIf struct {
 
 // Run has a draft judge everybody.
 func (c *WhatIf) Run(ctx context.Context, out *term.Output) error {
-	client, err := c.client(ctx)
+	display, err := c.client(ctx)
 	if err != nil {
 		return err
 	}
@@ -194,7 +194,9 @@ func (c *WhatIf) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	s, err := client.everybody(ctx, "/v1/rule-sets/what-if", url.Values{}, map[string]any{"rule_set": json.RawMessage(raw)})
+	s, err := display.everybody(ctx, func(after string) client.Request {
+		return displayapi.PreviewRuleSet(displayapi.PreviewRuleSetParams{After: after}, displayapi.PreviewRuleSetRequest{RuleSet: raw}).Request()
+	})
 	if err != nil {
 		return err
 	}
@@ -210,30 +212,8 @@ type signed struct {
 	Source   string `help:"Division that decides; by default from the access token." placeholder:"CODE"`
 }
 
-func (s *signed) body(more map[string]any) map[string]any {
-	maps.Copy(more, map[string]any{"operator": s.Operator, "approver": s.Approver, "source": s.Source})
-	return more
-}
-
-// decide sends what two people answer for, and says where it waits for one of them.
-func (c *Client) decide(ctx context.Context, out *term.Output, path string, body map[string]any, done string) error {
-	a, err := c.ask(ctx, path+both, body)
-	if err != nil {
-		return err
-	}
-	defer province.WarnUnshared(out.Err, a)
-	var got struct {
-		Rows []struct{ Code, Message, Fix string }
-	}
-	if err := json.Unmarshal(a.Body, &got); err != nil {
-		return err
-	}
-	for _, r := range got.Rows {
-		out.Printf("%s\n  %s\n", r.Message, r.Fix)
-		return nil
-	}
-	out.Println(done)
-	return nil
+func (s *signed) signers() (operator, approver, source string) {
+	return s.Operator, s.Approver, s.Source
 }
 
 type publishRules struct {
@@ -276,7 +256,12 @@ func (c *publishRules) Run(ctx context.Context, out *term.Output) error {
 	}
 	draft["version"] = json.RawMessage(strconv.Itoa(version + 1))
 	draft["effective_from"] = json.RawMessage(strconv.Quote(begins.UTC().Format(time.RFC3339)))
-	return client.decide(ctx, out, "/v1/rule-sets", c.body(map[string]any{"rule_set": draft}), fmt.Sprintf("published as version %d, in force from %s on", version+1, inChina(begins.Format(time.RFC3339))))
+	var body displayapi.PublishRuleSetRequest
+	body.Operator, body.Approver, body.Source = c.signers()
+	if body.RuleSet, err = json.Marshal(draft); err != nil {
+		return err
+	}
+	return client.decide(ctx, out, displayapi.PublishRuleSet(body), fmt.Sprintf("published as version %d, in force from %s on", version+1, inChina(begins.Format(time.RFC3339))))
 }
 
 type takeBack struct {
@@ -292,7 +277,8 @@ func (c *takeBack) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	body := map[string]any{"rule_set": c.RuleSet}
+	body := displayapi.RevertRuleSetRequest{RuleSet: c.RuleSet}
+	body.Operator, body.Approver, body.Source = c.signers()
 	if c.From != "" {
 		all, err := client.ruleSets(ctx)
 		if err != nil {
@@ -304,7 +290,7 @@ func (c *takeBack) Run(ctx context.Context, out *term.Output) error {
 		if at < 0 {
 			return problem.New(problem.NotFound, "no rule set of that version and start is in force or scheduled", "look at: qianma rules show")
 		}
-		body["effective_from"] = all[at].EffectiveFrom
+		body.EffectiveFrom = all[at].EffectiveFrom
 	}
-	return client.decide(ctx, out, "/v1/rule-sets/withdrawal", c.body(body), "taken back: the rules from before it hold")
+	return client.decide(ctx, out, displayapi.RevertRuleSet(body), "taken back: the rules from before it hold")
 }

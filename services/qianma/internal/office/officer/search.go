@@ -3,9 +3,10 @@ package officer
 import (
 	"cmp"
 	"context"
-	"net/url"
 	"strconv"
 
+	"qianma/services/qianma/internal/api/displayapi"
+	"qianma/services/qianma/internal/api/placesapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 
@@ -18,25 +19,11 @@ type Search struct {
 	Report  searchReport  `cmd:"" help:"Show the public counts of searches by office."`
 }
 
-type searchAnswer struct {
-	Search, State, Source, Operator, Approver, At string
-	Metres, Found                                 int
-	Case                                          *struct {
-		Person, Name string
-		Stands       bool
-		Unsearched   int
-	}
-	Stays []struct {
-		Stay, Kind string
-		People     int
-	}
-}
-
 const whyPartial = "the other carrier's visits or a day's key were missing, or two venues had one code: approve it again later, and ask the person for their contacts"
 
-func (o *options) tellSearch(ctx context.Context, out *term.Output, path string, body any) error {
-	var s searchAnswer
-	if err := o.askPlaces(ctx, path, body, &s); err != nil {
+func (o *options) tellSearch(ctx context.Context, out *term.Output, op placesapi.Operation[placesapi.Search]) error {
+	s, err := askPlaces(ctx, o, op)
+	if err != nil {
 		return err
 	}
 	out.Printf("%s: %s; asked for by %s for %s, within %d m\n", s.Search, s.State, s.Operator, s.Source, s.Metres)
@@ -74,9 +61,9 @@ type askSearch struct {
 }
 
 func (c *askSearch) Run(ctx context.Context, out *term.Output) error {
-	body := c.name(c.Who)
-	body["metres"], body["source"] = c.Metres, c.Source
-	return c.tellSearch(ctx, out, "/v1/searches"+both, body)
+	body := placesapi.RequestSearchRequest{Metres: c.Metres, Source: c.Source}
+	body.Person, body.Document = c.identify(c.Who)
+	return c.tellSearch(ctx, out, placesapi.RequestSearch(body).Replicated(replicationWait))
 }
 
 type approveSearch struct {
@@ -84,10 +71,8 @@ type approveSearch struct {
 	Search string `arg:"" help:"Id of a search (s_…)."`
 }
 
-func searchPath(id string) string { return "/v1/searches/" + url.PathEscape(id) }
-
 func (c *approveSearch) Run(ctx context.Context, out *term.Output) error {
-	return c.tellSearch(ctx, out, searchPath(c.Search)+"/approval"+both, struct{}{})
+	return c.tellSearch(ctx, out, placesapi.ApproveSearch(c.Search, placesapi.ApproveSearchRequest{}).Replicated(replicationWait))
 }
 
 type showSearch struct {
@@ -97,15 +82,12 @@ type showSearch struct {
 
 func (c *showSearch) Run(ctx context.Context, out *term.Output) error {
 	if c.Search != "" {
-		return c.tellSearch(ctx, out, searchPath(c.Search), nil)
+		return c.tellSearch(ctx, out, placesapi.ShowSearch(c.Search))
 	}
 	var rows [][]string
 	for after, more := "", true; more; more = after != "" {
-		var page struct {
-			Searches []searchAnswer
-			Next     string
-		}
-		if err := c.askPlaces(ctx, "/v1/searches?after="+after, nil, &page); err != nil {
+		page, err := askPlaces(ctx, &c.options, placesapi.ListSearches(placesapi.ListSearchesParams{After: after}))
+		if err != nil {
 			return err
 		}
 		for _, s := range page.Searches {
@@ -124,12 +106,17 @@ type listSearch struct {
 }
 
 func (c *listSearch) Run(ctx context.Context, out *term.Output) error {
-	var got struct {
+	places, err := c.places(ctx)
+	if err != nil {
+		return err
+	}
+	var got struct { // the response holds request bodies for display
 		List    Opening
-		Rows    []map[string]any
+		Rows    []displayapi.ListRow
 		Partial bool
 	}
-	if err := c.askPlaces(ctx, searchPath(c.Search)+"/list", map[string][]string{"without": c.Without, "close": c.Close}, &got); err != nil {
+	body := placesapi.DraftSearchListRequest{Without: c.Without, Close: c.Close}
+	if err := placesapi.DraftSearchList(c.Search, body).TryInto(ctx, places, &got); err != nil {
 		return err
 	}
 	if got.Partial {
@@ -149,7 +136,7 @@ func (c *listSearch) Run(ctx context.Context, out *term.Output) error {
 	}
 	waits, err := display.Waits(ctx, l.List)
 	if waits {
-		err = display.sendRows(ctx, out, l.List, len(got.Rows), func(i int) map[string]any { return got.Rows[i] })
+		err = display.sendRows(ctx, out, l.List, len(got.Rows), func(i int) displayapi.ListRow { return got.Rows[i] })
 	}
 	return cmp.Or(err, display.Tell(ctx, out, l.List))
 }
@@ -160,13 +147,8 @@ type searchReport struct {
 }
 
 func (c *searchReport) Run(ctx context.Context, out *term.Output) error {
-	var got struct {
-		Offices []struct {
-			Office                   string
-			Searches, Found, Refused int
-		}
-	}
-	if err := c.askPlaces(ctx, "/v1/reports/searches?month="+url.QueryEscape(c.Month), nil, &got); err != nil {
+	got, err := askPlaces(ctx, &c.options, placesapi.CountSearches(placesapi.CountSearchesParams{Month: c.Month}))
+	if err != nil {
 		return err
 	}
 	var rows [][]string

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"qianma/cluster/moment"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )
@@ -26,16 +27,8 @@ func (c *listSuppliers) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	var got struct {
-		Suppliers []struct {
-			Kind, ID, Source, Waiting string
-			Name                      struct{ ZH string }
-			AsOf                      string `json:"as_of"`
-			DueAt                     string `json:"due_at"`
-			Silent                    bool
-		}
-	}
-	if err := client.get(ctx, "/v1/suppliers", &got); err != nil {
+	got, err := displayapi.ShowSuppliers().Try(ctx, client.api)
+	if err != nil {
 		return err
 	}
 	if len(got.Suppliers) == 0 {
@@ -51,7 +44,7 @@ func (c *listSuppliers) Run(ctx context.Context, out *term.Output) error {
 		if s.Waiting != "" {
 			state += "; list " + s.Waiting + " is not approved"
 		}
-		rows = append(rows, []string{s.Kind, s.ID, s.Name.ZH, cmp.Or(s.Source, "-"), timeOrDash(s.AsOf), inChina(s.DueAt), state})
+		rows = append(rows, []string{s.Kind, s.ID, s.Name.Zh, cmp.Or(s.Source, "-"), timeOrDash(s.AsOf), inChina(s.DueAt), state})
 	}
 	out.Table([]string{"KIND", "ID", "NAME", "OFFICE", "DATA AS OF", "NEXT DUE", "STATE"}, rows)
 	return nil
@@ -69,15 +62,6 @@ type supplierDecision struct {
 	Approver string `help:"A second person; where access is enforced, they approve it themselves." placeholder:"NAME"`
 }
 
-func (c *supplierDecision) send(ctx context.Context, out *term.Output, path string, body map[string]any, done string) error {
-	client, err := c.client(ctx)
-	if err != nil {
-		return err
-	}
-	body["supplier"], body["operator"], body["approver"] = c.ID, c.Operator, c.Approver
-	return client.decide(ctx, out, path, body, done)
-}
-
 type nameSupplier struct {
 	supplierDecision
 	Name     string `arg:"" help:"Its name, as phones show it."`
@@ -87,14 +71,18 @@ type nameSupplier struct {
 }
 
 func (c *nameSupplier) Run(ctx context.Context, out *term.Output) error {
-	body := map[string]any{"name": map[string]string{"zh": c.Name, "en": c.English}, "due_hours": c.DueHours, "source": c.Source}
-	return c.send(ctx, out, "/v1/suppliers/names", body, fmt.Sprintf("%s is due every %d hours", c.ID, c.DueHours))
+	body := displayapi.NameSupplierRequest{
+		Supplier: c.ID, Name: displayapi.SupplierName{Zh: c.Name, En: c.English}, DueHours: int(c.DueHours),
+		Operator: c.Operator, Approver: c.Approver, Source: c.Source,
+	}
+	return c.write(ctx, out, displayapi.NameSupplier(body), fmt.Sprintf("%s is due every %d hours", c.ID, c.DueHours))
 }
 
 type retireSupplier struct{ supplierDecision }
 
 func (c *retireSupplier) Run(ctx context.Context, out *term.Output) error {
-	return c.send(ctx, out, "/v1/suppliers/retirements", map[string]any{}, c.ID+" is retired; its lists stay in force")
+	body := displayapi.RetireSupplierRequest{Supplier: c.ID, Operator: c.Operator, Approver: c.Approver}
+	return c.write(ctx, out, displayapi.RetireSupplier(body), c.ID+" is retired; its lists stay in force")
 }
 
 type nothingNew struct {
@@ -115,12 +103,7 @@ func (c *nothingNew) Run(ctx context.Context, out *term.Output) error {
 }
 
 // Delivery says that a supplier has handed in a list, or had nothing new.
-type Delivery struct {
-	Supplier string    `json:"supplier"`
-	List     string    `json:"list,omitempty"`
-	AsOf     time.Time `json:"as_of,omitzero"`
-	Operator string    `json:"operator"`
-}
+type Delivery = displayapi.Delivery
 
 // NewDelivery reads the flags of one. asOf may be empty.
 func NewDelivery(supplier, asOf, operator string) (d Delivery, err error) {
@@ -131,23 +114,24 @@ func NewDelivery(supplier, asOf, operator string) (d Delivery, err error) {
 	return d, err
 }
 
-func timeFlag(flag, text string) (time.Time, error) {
+// timeFlag returns a flag's time in RFC 3339.
+func timeFlag(flag, text string) (string, error) {
 	at, err := moment.Parse(text, moment.Zone)
 	if err != nil {
-		return at, fmt.Errorf("%s: %w", flag, err)
+		return "", fmt.Errorf("%s: %w", flag, err)
 	}
-	return at, nil
+	return at.Format(time.RFC3339Nano), nil
 }
 
 // CheckDelivery fails where Deliver would, and changes nothing.
 func (c *Client) CheckDelivery(ctx context.Context, d Delivery) error {
-	_, err := c.ask(ctx, "/v1/suppliers/deliveries/check", d)
+	_, err := displayapi.CheckDelivery(d).Try(ctx, c.api)
 	return err
 }
 
 // Deliver records a delivery, and says so.
 func (c *Client) Deliver(ctx context.Context, out *term.Output, d Delivery) error {
-	a, err := c.ask(ctx, "/v1/suppliers/deliveries"+both, d)
+	_, a, err := c.replicate(ctx, displayapi.Deliver(d))
 	if err != nil {
 		return fmt.Errorf("recording the delivery of %s: %w", d.Supplier, err)
 	}

@@ -9,28 +9,32 @@ import (
 	"qianma/cluster/catalog"
 	"qianma/cluster/identity"
 	"qianma/cluster/problem"
-	"qianma/display/placespb"
 	"qianma/services/client"
+	"qianma/services/qianma/internal/api/placesapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 
-// askPlaces makes one request of that subsystem; a body makes it a write.
-func (o *options) askPlaces(ctx context.Context, path string, body, into any) error {
+// places returns a client, or an error if the province does not run that subsystem.
+func (o *options) places(ctx context.Context) (*client.Client, error) {
 	p, err := o.FindWith(ctx, catalog.Places)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	a, err := NewClient(p, o.Carrier).api.Try(ctx, client.Request{Subsystem: catalog.Places, Path: path, Body: body})
+	return NewClient(p, o.Carrier).api, nil
+}
+
+func askPlaces[T any](ctx context.Context, o *options, op placesapi.Operation[T]) (response T, err error) {
+	places, err := o.places(ctx)
 	if err != nil {
-		return err
+		return response, err
 	}
-	return a.Decode(into)
+	return op.Try(ctx, places)
 }
 
 // tellPlaces makes a write, and says how safe it is.
-func (o *options) tellPlaces(ctx context.Context, out *term.Output, path string, body any, done string) error {
-	var got struct{ Level string }
-	if err := o.askPlaces(ctx, path+both, body, &got); err != nil {
+func (o *options) tellPlaces(ctx context.Context, out *term.Output, op placesapi.Operation[placesapi.Written], done string) error {
+	got, err := askPlaces(ctx, o, op.Replicated(replicationWait))
+	if err != nil {
 		return err
 	}
 	if got.Level != "replicated" {
@@ -48,24 +52,10 @@ type Trips struct {
 	Keys    dayKeys      `cmd:"" help:"Show which days of trips and visits still have a key."`
 }
 
-type tripCard struct {
-	Days   int
-	From   string `json:"withheld_before"`
-	Cities []struct {
-		Name, Risk string
-		Trips      []placespb.Trip
-	}
-	Sources []struct {
-		Kind, Name string
-		Since      string `json:"no_data_since"`
-		Missing    []string
-	}
-}
-
-func (c *tripCard) printSources(out *term.Output) {
+func printSources(out *term.Output, sources []placesapi.Source) {
 	var rows [][]string
-	for _, s := range c.Sources {
-		rows = append(rows, []string{s.Kind, cmp.Or(s.Name, "-"), cmp.Or(s.Since, "-"), strconv.Itoa(len(s.Missing))})
+	for _, s := range sources {
+		rows = append(rows, []string{s.Kind, cmp.Or(s.Name, "-"), cmp.Or(s.NoDataSince, "-"), strconv.Itoa(len(s.Missing))})
 	}
 	out.Table([]string{"KIND", "SOURCE", "NO DATA SINCE", "EARLIER DAYS MISSING"}, rows)
 }
@@ -76,11 +66,11 @@ type showTrips struct {
 }
 
 func (c *showTrips) Run(ctx context.Context, out *term.Output) error {
-	var got tripCard
 	if _, err := identity.ParsePerson(c.Person); err != nil { // no document's number gets into an address
 		return err
 	}
-	if err := c.askPlaces(ctx, "/v1/trips?person="+c.Person, nil, &got); err != nil {
+	got, err := askPlaces(ctx, &c.options, placesapi.ShowTrips(placesapi.ShowTripsParams{Person: c.Person}))
+	if err != nil {
 		return err
 	}
 	var rows [][]string
@@ -90,11 +80,11 @@ func (c *showTrips) Run(ctx context.Context, out *term.Output) error {
 		}
 	}
 	out.Printf("the last %d days, as far as the sources have reported\n", got.Days)
-	if got.From != "" {
-		out.Printf("days before %s are withheld from this pass: it rests on one slip, or on a recent consent\n", got.From)
+	if got.WithheldBefore != "" {
+		out.Printf("days before %s are withheld from this pass: it rests on one slip, or on a recent consent\n", got.WithheldBefore)
 	}
 	out.Table([]string{"CITY", "RISK", "DAY", "SOURCE", "DISPUTED"}, rows)
-	got.printSources(out)
+	printSources(out, got.Sources)
 	return nil
 }
 
@@ -104,16 +94,15 @@ type disputeTrips struct {
 }
 
 func (c *disputeTrips) Run(ctx context.Context, out *term.Output) error {
-	return c.tellPlaces(ctx, out, "/v1/trips/disputes", map[string]string{"person": c.Person, "city": c.City}, "marked as disputed")
+	return c.tellPlaces(ctx, out, placesapi.DisputeTrips(placesapi.DisputeTripsRequest{Person: c.Person, City: c.City}), "marked as disputed")
 }
 
 type tripSources struct{ options }
 
 func (c *tripSources) Run(ctx context.Context, out *term.Output) error {
-	var got tripCard
-	err := c.askPlaces(ctx, "/v1/trips/sources", nil, &got)
+	got, err := askPlaces(ctx, &c.options, placesapi.ListTripSources())
 	if err == nil {
-		got.printSources(out)
+		printSources(out, got.Sources)
 	}
 	return err
 }
@@ -124,14 +113,12 @@ type dayKeys struct {
 }
 
 func (c *dayKeys) Run(ctx context.Context, out *term.Output) error {
-	var got struct {
-		Days, Silent, Keeping []string
-	}
-	path, body := "/v1/days?all=true", any(nil)
+	op := placesapi.ShowDays(placesapi.ShowDaysParams{All: true})
 	if c.Today != "" {
-		path, body = "/v1/days/confirmation", map[string]string{"today": c.Today}
+		op = placesapi.ConfirmDay(placesapi.ConfirmDayRequest{Today: c.Today})
 	}
-	if err := c.askPlaces(ctx, path, body, &got); err != nil {
+	got, err := askPlaces(ctx, &c.options, op)
+	if err != nil {
 		return err
 	}
 	out.Println(strings.Join(got.Days, " "))

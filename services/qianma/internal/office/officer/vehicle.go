@@ -2,13 +2,12 @@ package officer
 
 import (
 	"context"
-	"maps"
-	"net/url"
 	"strings"
 
 	"qianma/cluster/moment"
 	"qianma/cluster/problem"
 	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 
@@ -41,30 +40,28 @@ type applyVehicle struct {
 }
 
 func (c *applyVehicle) Run(ctx context.Context, out *term.Output) (err error) {
-	body, seats := c.name(c.Driver), []string{"mate", "second_mate"}
+	body := displayapi.VehicleApplication{
+		Plate: c.Plate, Origin: c.Origin, Destination: c.Destination, From: c.From, Until: c.Until, Via: c.Via, Cargo: c.Cargo, Operator: c.Operator,
+	}
+	body.Person, body.Document = c.identify(c.Driver)
+	seats := []*displayapi.VehicleMate{&body.Mate, &body.SecondMate}
 	if len(c.Mates) > len(seats) {
 		return problem.New(problem.Invalid, "the crew has more than three people", "name the driver and up to two more")
 	}
 	for i, number := range c.Mates {
-		body[seats[i]] = map[string]string{"number": number}
+		seats[i].Kind, seats[i].Number = "resident", number
 	}
-	maps.Copy(body, map[string]any{"plate": c.Plate, "via": c.Via, "cargo": c.Cargo, "operator": c.Operator})
-	for field, text := range map[string]string{"origin": c.Origin, "destination": c.Destination, "from": c.From, "until": c.Until} {
-		if body[field], err = sheet.Vehicles.Cell(field, text, moment.Zone); err != nil {
+	for field, text := range map[string]*string{"origin": &body.Origin, "destination": &body.Destination, "from": &body.From, "until": &body.Until} {
+		if *text, err = sheet.Vehicles.Cell(field, *text, moment.Zone); err != nil {
 			return problem.New(problem.Invalid, "--"+field+": "+problem.From(err).Message, problem.From(err).Fix)
 		}
 	}
-	return c.write(ctx, out, "/v1/vehicles", body, "the application is held; qianma vehicle list shows what it waits for")
+	return c.write(ctx, out, displayapi.ApplyForVehicle(body), "the application is held; qianma vehicle list shows what it waits for")
 }
 
 type vehicleAct struct {
 	vehicleDesk
 	ID string `arg:"" help:"The pass, as 'qianma vehicle list' shows it."`
-}
-
-func (c *vehicleAct) send(ctx context.Context, out *term.Output, act string, body map[string]any, done string) error {
-	body["operator"] = c.Operator
-	return c.write(ctx, out, "/v1/vehicles/"+url.PathEscape(c.ID)+"/"+act, body, done)
 }
 
 type agreeVehicle struct {
@@ -74,13 +71,16 @@ type agreeVehicle struct {
 }
 
 func (c *agreeVehicle) Run(ctx context.Context, out *term.Output) error {
-	return c.send(ctx, out, "agreement", c.name(c.Who), "the agreement is entered")
+	body := displayapi.VehicleMember{Operator: c.Operator}
+	body.Person, body.Document = c.identify(c.Who)
+	return c.write(ctx, out, displayapi.AgreeToVehicle(c.ID, body), "the agreement is entered")
 }
 
 type approveVehicle struct{ vehicleAct }
 
 func (c *approveVehicle) Run(ctx context.Context, out *term.Output) error {
-	return c.send(ctx, out, "approval", map[string]any{}, "the pass is approved; its sheet is on the crew's phones and in /office")
+	body := displayapi.VehicleApproval{Operator: c.Operator}
+	return c.write(ctx, out, displayapi.ApproveVehicle(c.ID, body), "the pass is approved; its sheet is on the crew's phones and in /office")
 }
 
 type revokeVehicle struct {
@@ -89,7 +89,8 @@ type revokeVehicle struct {
 }
 
 func (c *revokeVehicle) Run(ctx context.Context, out *term.Output) error {
-	return c.send(ctx, out, "revocation", map[string]any{"reason": c.Reason}, "the pass is revoked; a checkpoint without a network cannot know that")
+	body := displayapi.VehicleRevocation{Reason: c.Reason, Operator: c.Operator}
+	return c.write(ctx, out, displayapi.RevokeVehicle(c.ID, body), "the pass is revoked; a checkpoint without a network cannot know that")
 }
 
 type listVehicles struct {
@@ -97,15 +98,7 @@ type listVehicles struct {
 	Division string `help:"Of this division. Default: the officer's territory." placeholder:"CODE"`
 }
 
-type vehiclePass struct {
-	Pass, Plate, Origin, Destination, Via, Cargo, From, Until, State string
-	Crew                                                             []struct {
-		Number string
-		Agreed bool
-	}
-}
-
-func (p vehiclePass) cells() []string {
+func vehicleCells(p displayapi.VehiclePass) []string {
 	var crew []string
 	for _, m := range p.Crew {
 		if !m.Agreed {
@@ -123,15 +116,12 @@ func (c *listVehicles) Run(ctx context.Context, out *term.Output) error {
 	}
 	var rows [][]string
 	for after, more := "", true; more; more = after != "" {
-		var page struct {
-			Passes []vehiclePass
-			Next   string
-		}
-		if err := display.get(ctx, "/v1/vehicles/office?"+url.Values{"division": {c.Division}, "after": {after}}.Encode(), &page); err != nil {
+		page, err := displayapi.VehiclesOfOffice(displayapi.VehiclesOfOfficeParams{Division: c.Division, After: after}).Try(ctx, display.api)
+		if err != nil {
 			return err
 		}
 		for _, p := range page.Passes {
-			rows = append(rows, p.cells())
+			rows = append(rows, vehicleCells(p))
 		}
 		after = page.Next
 	}

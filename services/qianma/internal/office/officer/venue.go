@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"html/template"
 	"image/png"
-	"net/url"
 	"slices"
 	"strings"
 
@@ -16,6 +15,7 @@ import (
 
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
+	"qianma/services/qianma/internal/api/placesapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )
@@ -27,28 +27,20 @@ type Venue struct {
 	End    endVenue     `cmd:"" help:"End a poster for good."`
 }
 
-type venue struct {
-	Division, Venue, Name, Kind, Until, Poster string
-	Minutes                                    int
-}
-
 type listVenues struct {
 	options
 	Text     string `arg:"" optional:"" help:"A venue's code, or a part of its name."`
 	Division string `help:"Default: the territory of the access token." placeholder:"CODE"`
 }
 
-func (c *listVenues) read(ctx context.Context) (all []venue, err error) {
-	for query := (url.Values{"division": {c.Division}, "q": {c.Text}}); ; {
-		var page struct {
-			Venues []venue
-			Next   string
-		}
-		err := c.askPlaces(ctx, "/v1/venues?"+query.Encode(), nil, &page)
+func (c *listVenues) read(ctx context.Context) (all []placesapi.Venue, err error) {
+	params := placesapi.ListVenuesParams{Division: c.Division, Q: c.Text}
+	for {
+		page, err := askPlaces(ctx, &c.options, placesapi.ListVenues(params))
 		if all = append(all, page.Venues...); err != nil || page.Next == "" {
 			return all, err
 		}
-		query.Set("after", page.Next)
+		params.After = page.Next
 	}
 }
 
@@ -83,7 +75,7 @@ const posterPage = `<section style="text-align:center;font:16pt sans-serif;break
 
 func (c *venuePosters) Run(ctx context.Context, out *term.Output) error {
 	all, err := c.read(ctx)
-	if all = slices.DeleteFunc(all, func(v venue) bool { return v.Poster == "" }); err != nil || len(all) == 0 {
+	if all = slices.DeleteFunc(all, func(v placesapi.Venue) bool { return v.Poster == "" }); err != nil || len(all) == 0 {
 		return cmp.Or[error](err, problem.New(problem.NotFound, "no such venue has a poster", "look with qianma venue list, or register it with qianma upload venues"))
 	}
 	p, err := c.Find(ctx)
@@ -118,5 +110,5 @@ type endVenue struct {
 }
 
 func (c *endVenue) Run(ctx context.Context, out *term.Output) error {
-	return c.tellPlaces(ctx, out, "/v1/venues/end", map[string]string{"division": c.Division, "venue": c.Venue, "until": c.Until}, "the poster has ended")
+	return c.tellPlaces(ctx, out, placesapi.EndPoster(placesapi.EndPosterRequest{Division: c.Division, Venue: c.Venue, Until: c.Until}), "the poster has ended")
 }

@@ -14,6 +14,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/services/client"
 	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/reading"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/cli/workbook"
@@ -191,7 +192,8 @@ func (c *checker) ask(ctx context.Context) error {
 	}
 	var got schedule.Check
 	if len(asked) > 0 {
-		if _, err := post(ctx, c.api, sheet.Pupils.Path, map[string]any{"schedule": c.Schedule, "as_of": c.AsOf, "rows": asked}, &got); err != nil {
+		body := displayapi.CheckImmunisationsRequest{Schedule: c.Schedule, AsOf: c.AsOf, Rows: asked}
+		if err := displayapi.CheckImmunisations(body).TryInto(ctx, c.api, &got); err != nil {
 			return err
 		}
 	}

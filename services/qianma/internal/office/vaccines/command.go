@@ -9,6 +9,7 @@ import (
 
 	"qianma/cluster/access"
 	"qianma/services/client"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/province"
 	"qianma/vaccine/schedule"
 )
@@ -42,22 +43,10 @@ func (o *options) client(ctx context.Context, as ...access.Role) (*client.Client
 	return api, nil
 }
 
-// post asks a display, and reads its answer.
-func post(ctx context.Context, api *client.Client, path string, body, into any) (*client.Response, error) {
-	a, err := api.Try(ctx, client.Request{Subsystem: "display", Path: path, Body: body})
-	if err != nil {
-		return nil, err
-	}
-	return a, a.Decode(into)
-}
-
 // Catalogue asks for the files in force.
 func Catalogue(ctx context.Context, api *client.Client) (*schedule.Catalogue, error) {
 	var listing schedule.Listing
-	a, err := api.Try(ctx, client.Request{Subsystem: "display", Path: "/v1/schedules"})
-	if err == nil {
-		err = a.Decode(&listing)
-	}
+	err := displayapi.ListSchedules().TryInto(ctx, api, &listing)
 	return listing.Catalogue(), err
 }
 

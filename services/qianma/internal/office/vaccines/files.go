@@ -2,15 +2,16 @@ package vaccines
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"os"
 	"strings"
+	"time"
 
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
 	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 	"qianma/vaccine/schedule"
@@ -66,10 +67,12 @@ func (c *publish) Run(ctx context.Context, out *term.Output) error {
 		out.Println("it fits the files in force; nothing was changed")
 		return nil
 	}
-	var got struct {
-		Rows []struct{ Message, Fix string }
+	body := displayapi.PublishScheduleRequest{File: f.Bytes(), Operator: c.Operator, Approver: c.Approver}
+	a, err := api.Try(ctx, displayapi.PublishSchedule(body).Replicated(5*time.Second).Request())
+	var got displayapi.Written
+	if err == nil {
+		err = a.Decode(&got)
 	}
-	a, err := post(ctx, api, "/v1/schedules?ack=replicated&wait=5s", map[string]any{"file": json.RawMessage(f.Bytes()), "operator": c.Operator, "approver": c.Approver}, &got)
 	if err != nil {
 		return err
 	}

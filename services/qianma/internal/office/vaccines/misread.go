@@ -4,13 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"net/url"
 
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
-	"qianma/services/client"
+	"qianma/services/qianma/internal/api/vaccineapi"
 	"qianma/services/qianma/internal/cli/term"
-	"qianma/vaccine/schedule"
 )
 
 type misread struct {
@@ -35,7 +33,7 @@ func (c *misread) Run(ctx context.Context, out *term.Output) error {
 	}
 	found, corrected := 0, 0
 	for after, more := "", true; more; more = after != "" {
-		page, err := c.page(ctx, api, after)
+		page, err := vaccineapi.ListMisreadDoses(vaccineapi.ListMisreadDosesParams{Site: c.Site, After: after}).Try(ctx, api)
 		if err != nil {
 			return err
 		}
@@ -45,8 +43,8 @@ func (c *misread) Run(ctx context.Context, out *term.Output) error {
 			if !c.Correct || d.Means == "" {
 				continue
 			}
-			body := map[string]string{"person": d.Person, "fact": d.Fact, "operator": c.Operator, "reason": "疫苗编码识别有误，已按国家编码更正"}
-			if _, err := api.Try(ctx, client.Request{Subsystem: "vaccine", Path: "/v1/doses/misread/corrections", Body: body}); err != nil {
+			body := vaccineapi.Correction{Person: d.Person, Fact: d.Fact, Operator: c.Operator, Reason: "疫苗编码识别有误，已按国家编码更正"}
+			if _, err := vaccineapi.CorrectMisreadDose(body).Try(ctx, api); err != nil {
 				out.Println("  not corrected: " + err.Error())
 				continue
 			}
@@ -59,13 +57,4 @@ func (c *misread) Run(ctx context.Context, out *term.Output) error {
 		return problem.New(problem.Invalid, "some doses were not corrected", "run the command again; take a dose of no known vaccine back with POST /v1/corrections")
 	}
 	return nil
-}
-
-func (c *misread) page(ctx context.Context, api *client.Client, after string) (page schedule.MisreadPage, err error) {
-	query := url.Values{"site": {c.Site}, "after": {after}}
-	answer, err := api.Try(ctx, client.Request{Subsystem: "vaccine", Path: "/v1/doses/misread?" + query.Encode()})
-	if err == nil {
-		err = answer.Decode(&page)
-	}
-	return page, err
 }

@@ -6,9 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"qianma/cluster/identity"
 	"qianma/cluster/moment"
 	"qianma/cluster/problem"
+	"qianma/services/client"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/vaccine/schedule"
 )
@@ -35,14 +36,14 @@ func (c *show) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	body := map[string]any{"born": c.Born, "schedule": c.Schedule, "as_of": c.AsOf, "conditions": c.Condition}
+	body := displayapi.LookUpImmunisationsRequest{Born: c.Born, Schedule: c.Schedule, AsOf: c.AsOf, Conditions: c.Condition}
 	if strings.HasPrefix(c.Who, "p_") {
-		body["person"] = c.Who
+		body.Person = c.Who
 	} else {
-		body["document"] = identity.Document{Kind: identity.Kind(c.Kind), Number: c.Who, Country: c.Country}
+		body.Document = client.Document{Kind: c.Kind, Number: c.Who, Country: c.Country}
 	}
 	var r schedule.Report
-	if _, err := post(ctx, api, "/v1/immunisations/lookup", body, &r); err != nil {
+	if err := displayapi.LookUpImmunisations(body).TryInto(ctx, api, &r); err != nil {
 		return err
 	}
 	return c.print(out, &r)

@@ -20,6 +20,7 @@ import (
 
 	"qianma/cluster/fact"
 	"qianma/services/client"
+	"qianma/services/qianma/internal/api/nodeapi"
 )
 
 // Holder is a process that owes facts: the origins of the named subsystems, as far as it is to
@@ -109,7 +110,7 @@ func ask(ctx context.Context, hc *http.Client, h Holder) (*answer, error) {
 	ctx, cancel := context.WithTimeout(ctx, askLimit)
 	defer cancel()
 	a := new(answer)
-	switch res, err := client.Send(ctx, hc, h.URL, client.Request{Path: "/v1/marks"}); {
+	switch res, err := client.Send(ctx, hc, h.URL, nodeapi.ShowMarks().Request()); {
 	case res == nil:
 		return nil, errors.New("does not answer")
 	case err != nil:

@@ -14,6 +14,8 @@ import (
 	"qianma/cluster/identity"
 	"qianma/cluster/synthetic"
 	"qianma/services/client"
+	"qianma/services/qianma/internal/api/displayapi"
+	"qianma/services/qianma/internal/api/nucleicapi"
 	"qianma/services/qianma/internal/province"
 )
 
@@ -66,7 +68,7 @@ func Phone(p *province.Province, carrier string, urls []string) *client.Client {
 
 // AskCode asks for a person's code.
 func AskCode(ctx context.Context, phone *client.Client, person identity.Person) (code Code, err error) {
-	err = phone.Get(ctx, catalog.Display, "/v1/code?person="+person.String(), &code)
+	err = displayapi.ShowCode(displayapi.ShowCodeParams{Person: person.String()}).TryInto(ctx, phone, &code)
 	return code, err
 }
 
@@ -92,13 +94,13 @@ func run(ctx context.Context, p *province.Province, carrier string) Result {
 	r.CodeSeconds = time.Since(r.At).Seconds()
 
 	ago := func(d time.Duration) string { return r.At.Add(-d).Format(time.RFC3339) }
-	swab := map[string]string{"tube": tube, "pool": "1", "site": synthetic.County + "-probe", "person": person.String(), "sampled_at": ago(time.Hour), "operator": "qianma-probe"}
-	if _, err := booth.Do(ctx, client.Request{Subsystem: catalog.Nucleic, Path: "/v1/registrations?ack=committed", Body: swab}); err != nil {
+	swab := nucleicapi.Registration{Tube: tube, Pool: "1", Site: synthetic.County + "-probe", Person: person.String(), SampledAt: ago(time.Hour), Operator: "qianma-probe"}
+	if _, err := booth.Do(ctx, nucleicapi.Register(swab).Request()); err != nil {
 		return fail("swab", err)
 	}
 	reported := time.Now()
-	result := map[string]string{"tube": tube, "lab": "lab-" + synthetic.Prefecture, "outcome": "negative", "tested_at": ago(time.Minute), "reported_at": ago(time.Minute), "operator": "qianma-probe"}
-	if _, err := lab.Do(ctx, client.Request{Subsystem: catalog.Nucleic, Path: "/v1/results?ack=committed", Body: result}); err != nil {
+	result := nucleicapi.Result{Tube: tube, Lab: "lab-" + synthetic.Prefecture, Outcome: "negative", TestedAt: ago(time.Minute), ReportedAt: ago(time.Minute), Operator: "qianma-probe"}
+	if _, err := lab.Do(ctx, nucleicapi.Report(result).Request()); err != nil {
 		return fail("result", err)
 	}
 	for {

@@ -9,6 +9,7 @@ import (
 
 	"qianma/cluster/catalog"
 	"qianma/display/displaypb"
+	"qianma/services/qianma/internal/api/displayapi"
 )
 
 // askClosing asks a display whether the province's closing is ordered.
@@ -17,7 +18,7 @@ func (p *Process) askClosing(ctx context.Context, client *http.Client) {
 		return
 	}
 	var s displaypb.ClosingStatus
-	if code, body, _ := p.answer(ctx, client, "/v1/closing"); code == http.StatusOK && json.Unmarshal(body, &s) == nil && s.Order != nil {
+	if code, body, _ := p.answer(ctx, client, displayapi.ShowClosing().Request().Path); code == http.StatusOK && json.Unmarshal(body, &s) == nil && s.Order != nil {
 		p.closing = &s
 	}
 }

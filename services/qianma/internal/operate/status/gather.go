@@ -23,6 +23,7 @@ import (
 
 	"qianma/display/displaypb"
 	"qianma/services/client"
+	"qianma/services/qianma/internal/api/nodeapi"
 	"qianma/services/qianma/internal/host/control"
 	"qianma/services/qianma/internal/host/fleet"
 	"qianma/services/qianma/internal/host/supervise"
@@ -322,10 +323,10 @@ func (p *Process) ask(ctx context.Context, client *http.Client) {
 	if p.State == "" {
 		p.State = "running"
 	}
-	if code, body, _ := p.answer(ctx, client, "/v1/marks"); code == http.StatusOK {
+	if code, body, _ := p.answer(ctx, client, nodeapi.ShowMarks().Request().Path); code == http.StatusOK {
 		p.readMarks(body)
 	}
-	code, body, _ = p.answer(ctx, client, "/v1/status")
+	code, body, _ = p.answer(ctx, client, nodeapi.ShowStatus().Request().Path)
 	p.refused = code == http.StatusUnauthorized || code == http.StatusForbidden
 	if code == http.StatusOK && json.Valid(body) {
 		p.Status = body

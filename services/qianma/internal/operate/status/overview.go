@@ -16,6 +16,7 @@ import (
 	"qianma/cluster/catalog"
 	"qianma/cluster/monitor"
 	"qianma/services/client"
+	"qianma/services/qianma/internal/api/nodeapi"
 	"qianma/services/qianma/internal/host/control"
 	"qianma/services/qianma/internal/host/fleet"
 	"qianma/services/qianma/internal/operate/probe"
@@ -174,7 +175,7 @@ func askMonitors(ctx context.Context, p *province.Province, processes []Process)
 		if process.Answers {
 			after := time.Now().Add(process.ahead - time.Minute).UTC().Format(time.RFC3339)
 			wg.Go(func() {
-				_ = client.Call(ctx, hc, process.URL, client.Request{Path: "/v1/monitor?after=" + after}, &reports[i])
+				_ = client.Call(ctx, hc, process.URL, nodeapi.ShowMonitor(nodeapi.ShowMonitorParams{After: after}).Request(), &reports[i])
 			})
 		}
 	}

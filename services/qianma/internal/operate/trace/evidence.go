@@ -4,14 +4,14 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"net/url"
 	"slices"
 	"sync"
 	"time"
 
-	"qianma/cluster/catalog"
 	"qianma/cluster/identity"
 	"qianma/services/client"
+	"qianma/services/qianma/internal/api/displayapi"
+	"qianma/services/qianma/internal/api/nucleicapi"
 	"qianma/services/qianma/internal/operate/probe"
 )
 
@@ -81,11 +81,7 @@ func resolve(ctx context.Context, api *client.Client, document client.Document) 
 	if _, err := identity.ParsePerson(document.Number); err == nil {
 		return document.Number, nil
 	}
-	var answer struct{ Person string }
-	res, err := api.Try(ctx, client.Request{Subsystem: catalog.Display, Path: "/v1/persons/resolve", Body: map[string]any{"document": document}})
-	if err == nil {
-		err = res.Decode(&answer)
-	}
+	answer, err := displayapi.ResolvePerson(displayapi.ResolvePersonRequest{Document: document}).Try(ctx, api)
 	return answer.Person, err
 }
 
@@ -120,7 +116,7 @@ func (e *evidence) readTube(ctx context.Context) error {
 		return nil
 	}
 	err := e.atEachCarrier(func(c *carrier) error {
-		return get(ctx, c.api, catalog.Nucleic, "/v1/tubes/"+url.PathEscape(e.barcode), &c.tube)
+		return get(ctx, c.api, nucleicapi.ShowTube(e.barcode).Request(), &c.tube)
 	})
 	for _, c := range e.carriers {
 		if c.tube != nil && c.tube.Tube != "" {
@@ -134,9 +130,10 @@ func (e *evidence) readPerson(ctx context.Context) error {
 	if e.person == "" {
 		return nil
 	}
-	query := "?lang=en&person=" + e.person
+	showRecord := displayapi.ShowRecord(displayapi.ShowRecordParams{Person: e.person, Lang: "en"}).Request()
+	showCode := displayapi.ShowCode(displayapi.ShowCodeParams{Person: e.person, Lang: "en"}).Request()
 	return e.atEachCarrier(func(c *carrier) error {
-		return errors.Join(get(ctx, c.api, catalog.Display, "/v1/record"+query, &c.record), get(ctx, c.api, catalog.Display, "/v1/code"+query, &c.code))
+		return errors.Join(get(ctx, c.api, showRecord, &c.record), get(ctx, c.api, showCode, &c.code))
 	})
 }
 
@@ -151,8 +148,11 @@ func (e *evidence) atEachCarrier(do func(*carrier) error) error {
 }
 
 // get leaves into nil if no server answers: that is a finding. A refusal of the request is an error.
-func get[T any](ctx context.Context, api *client.Client, subsystem, path string, into **T) error {
-	err := api.Get(ctx, subsystem, path, into)
+func get[T any](ctx context.Context, api *client.Client, request client.Request, into **T) error {
+	response, err := api.Try(ctx, request)
+	if err == nil {
+		err = response.Decode(into)
+	}
 	refusal, ok := errors.AsType[*client.Error](err)
 	switch {
 	case !ok:

@@ -11,10 +11,10 @@ import (
 	"github.com/alecthomas/kong"
 
 	"qianma/cluster/access"
-	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
 	"qianma/display/displaypb"
 	"qianma/services/client"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/backup"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
@@ -30,12 +30,12 @@ const (
 )
 
 // ask asks a display of a carrier; "": of any.
-func (c *Command) ask(ctx context.Context, carrier, path string, in, out any) error {
+func (c *Command) ask(ctx context.Context, carrier string, request client.Request, out any) error {
 	p, err := c.Find(ctx)
 	if err != nil {
 		return err
 	}
-	res, err := p.API(carrier, askMax, access.Operator).Try(ctx, client.Request{Subsystem: catalog.Display, Path: "/v1/closing" + path, Body: in})
+	res, err := p.API(carrier, askMax, access.Operator).Try(ctx, request)
 	if err != nil {
 		return err
 	}
@@ -58,22 +58,18 @@ func (c *Command) order(ctx context.Context, out *term.Output) error {
 	if err := c.checkOrder(ctx); err != nil {
 		return err
 	}
-	var got struct {
-		Rows []struct {
-			Code, Message, Fix string
-			Details            struct{ Proposal string }
-		}
-	}
-	err := c.ask(ctx, "", "", map[string]any{
-		"reason": c.Order, "wait_seconds": int64(c.After / time.Second), "backups": c.places(),
-		"doses_to": c.DosesTo, "doses_key": c.DosesKey, "destroy_doses": c.DestroyDoses,
-	}, &got)
+	order := displayapi.OrderClosing(displayapi.OrderClosingRequest{
+		Reason: c.Order, WaitSeconds: int(c.After / time.Second), Backups: c.places(),
+		DosesTo: c.DosesTo, DosesKey: c.DosesKey, DestroyDoses: c.DestroyDoses,
+	})
+	var got displayapi.Written
+	err := c.ask(ctx, "", order.Request(), &got)
 	for _, row := range got.Rows {
-		if row.Details.Proposal == "" {
+		if row.Details["proposal"] == "" {
 			return problem.New(problem.Code(row.Code), row.Message, row.Fix)
 		}
 		out.Println("proposed. The waiting time begins when another operator of the whole province approves it:")
-		out.Println("  qianma access approve " + row.Details.Proposal + " --pass FILE")
+		out.Println("  qianma access approve " + row.Details["proposal"] + " --pass FILE")
 	}
 	return err
 }
@@ -108,7 +104,7 @@ func (c *Command) callOff(ctx context.Context, out *term.Output) error {
 	var failed, unordered error
 	taken := false
 	for _, carrier := range province.Carriers {
-		switch err := c.ask(ctx, carrier, "/withdrawal", struct{}{}, nil); {
+		switch err := c.ask(ctx, carrier, displayapi.CallClosingOff(displayapi.CallClosingOffRequest{}).Request(), nil); {
 		case err == nil:
 			taken = true
 		case problem.Is(err, codeUnordered):
@@ -126,10 +122,11 @@ func (c *Command) callOff(ctx context.Context, out *term.Output) error {
 
 // warrant asks both carriers for the warrant of an order. For "" they judge, and sign nothing.
 func (c *Command) warrant(ctx context.Context, order string, hosts []displaypb.ClosingHost) (*displaypb.Warrant, error) {
+	sign := displayapi.SignClosingWarrant(displayapi.SignClosingWarrantRequest{Order: order, Hosts: hosts})
 	var all *displaypb.Warrant
 	for _, carrier := range province.Carriers {
 		w := &displaypb.Warrant{Signatures: map[string][]byte{}}
-		if err := c.ask(ctx, carrier, "/warrant", map[string]any{"order": order, "hosts": hosts}, w); err != nil {
+		if err := c.ask(ctx, carrier, sign.Request(), w); err != nil {
 			return nil, within(carrier+": ", err, "")
 		}
 		if all = cmp.Or(all, w); !bytes.Equal(all.Text(), w.Text()) {

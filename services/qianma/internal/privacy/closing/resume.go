@@ -14,6 +14,7 @@ import (
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
 	"qianma/display/displaypb"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/privacy/teardown"
 	"qianma/services/qianma/internal/province"
 )
@@ -75,7 +76,7 @@ func (j *job) nothingPreserved(ctx context.Context, carrier string) error {
 		return nil
 	}
 	var s displaypb.ClosingStatus
-	switch err, subject := c.ask(ctx, carrier, "", nil, &s), "preservation:"+carrier; {
+	switch err, subject := c.ask(ctx, carrier, displayapi.ShowClosing().Request(), &s), "preservation:"+carrier; {
 	case s.Preserved > 0:
 		return problem.New(codePreserved, "a preservation order was given or proposed at "+carrier+" since the closing began", "hand its records over, then lift it: qianma retention show")
 	case err == nil || !slices.ContainsFunc(left, func(h *host) bool { return !h.closed }):

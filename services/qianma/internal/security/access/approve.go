@@ -6,12 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"net/url"
 	"strings"
+	"time"
 
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
 	"qianma/services/client"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )
@@ -22,7 +23,7 @@ type approvalFlags struct {
 	Rules bool `help:"It is about rule sets or the retention policy: use an operator's access token."`
 }
 
-// approvals asks the subsystems that keep proposals.
+// approvals asks the subsystems that keep proposals. Nucleic accepts the same requests as display.
 type approvals struct {
 	*house
 	subsystems []string
@@ -62,18 +63,19 @@ func proposalEnded(err error) bool {
 	return ok && e.ProposalEnded()
 }
 
-// find sends a request about one proposal to each subsystem in turn, and returns the one that knows
-// it. One that is down does not keep another's proposals from being decided.
-func (a *approvals) find(ctx context.Context, method, path string, in, out any) (string, error) {
+// find sends a request about one proposal to each subsystem in turn, and returns the subsystem that
+// knows it, with its response. A subsystem that is down does not keep another's proposals from being decided.
+func (a *approvals) find(ctx context.Context, request client.Request) (string, *client.Response, error) {
 	var failed, ended, unknown error
 	for _, subsystem := range a.subsystems {
-		switch err := a.askOf(ctx, subsystem, "", method, path, in, out); {
+		request.Subsystem = subsystem
+		switch response, err := a.client("").Try(ctx, request); {
 		case err == nil:
-			return subsystem, nil
+			return subsystem, response, nil
 		case !hasStatus(err, http.StatusNotFound):
 			// Booths and labs have proposals in nucleic alone.
 			if p := problem.From(err); p.Side() == problem.Client && p.Code != problem.RoleForbidden {
-				return "", cmp.Or(ended, err)
+				return "", nil, cmp.Or(ended, err)
 			}
 			failed = cmp.Or(failed, err)
 		case proposalEnded(err):
@@ -82,7 +84,7 @@ func (a *approvals) find(ctx context.Context, method, path string, in, out any) 
 			unknown = cmp.Or(unknown, err)
 		}
 	}
-	return "", cmp.Or(ended, failed, unknown)
+	return "", nil, cmp.Or(ended, failed, unknown)
 }
 
 type waitingCommand struct {
@@ -91,10 +93,9 @@ type waitingCommand struct {
 }
 
 func (c *waitingCommand) Run(ctx context.Context, out *term.Output) error {
-	as, query, none := access.Approver, url.Values{}, "nothing waits"
+	as, none := access.Approver, "nothing waits"
 	if c.Mine {
 		as, none = access.Officer, "you have proposed nothing in the last 30 days"
-		query.Set("mine", "true")
 	}
 	a, err := c.open(ctx, as)
 	if err != nil {
@@ -102,7 +103,7 @@ func (c *waitingCommand) Run(ctx context.Context, out *term.Output) error {
 	}
 	shown, absent := 0, []error{}
 	for _, subsystem := range a.subsystems {
-		n, failed := a.list(ctx, out, subsystem, query)
+		n, failed := a.list(ctx, out, subsystem, c.Mine)
 		// A subsystem may be of an older release, or have no proposals for the caller's role.
 		if shown += n; hasStatus(failed, http.StatusNotFound) || hasStatus(failed, http.StatusForbidden) {
 			absent = append(absent, failed)
@@ -120,20 +121,20 @@ func (c *waitingCommand) Run(ctx context.Context, out *term.Output) error {
 }
 
 // list prints a subsystem's proposals, those that wait with their first page of full rows.
-func (a *approvals) list(ctx context.Context, out *term.Output, subsystem string, query url.Values) (shown int, err error) {
-	query.Del("after")
+func (a *approvals) list(ctx context.Context, out *term.Output, subsystem string, mine bool) (shown int, err error) {
+	params := displayapi.ShowProposalsParams{Mine: mine}
 	for {
 		var page struct {
 			Proposals []proposal
 			Next      string
 		}
-		if err := a.askOf(ctx, subsystem, "", http.MethodGet, "/v1/approvals?"+query.Encode(), nil, &page); err != nil {
+		if err := displayapi.ShowProposals(params).At(subsystem).TryInto(ctx, a.client(""), &page); err != nil {
 			return shown, err
 		}
 		for _, p := range page.Proposals {
 			var full proposal
-			if p.State == "waiting" && !query.Has("mine") {
-				if err := a.askOf(ctx, subsystem, "", http.MethodGet, proposalPath(p.Proposal), nil, &full); err != nil {
+			if p.State == "waiting" && !mine {
+				if err := proposalPage(p.Proposal, "").At(subsystem).TryInto(ctx, a.client(""), &full); err != nil {
 					return shown, err
 				}
 				p = full
@@ -146,7 +147,7 @@ func (a *approvals) list(ctx context.Context, out *term.Output, subsystem string
 			}
 			shown++
 		}
-		if query.Set("after", page.Next); page.Next == "" {
+		if params.After = page.Next; page.Next == "" {
 			return shown, nil
 		}
 	}
@@ -164,7 +165,7 @@ func (a *approvals) addNames(ctx context.Context, subsystem string, p *proposal)
 	}
 	var told struct{ People []proposedRow }
 	why := "no name or number is held, since a swab keeps none: ask the site who it was, by tube and time"
-	if a.askOf(ctx, "display", "", http.MethodPost, "/v1/persons/names", map[string]any{"persons": persons}, &told) != nil {
+	if displayapi.ShowNames(displayapi.ShowNamesRequest{Persons: persons}).TryInto(ctx, a.client(""), &told) != nil {
 		why = "display did not tell this pass the name and number: look again, or ask the site who it was"
 	}
 	known := map[string]proposedRow{}
@@ -183,7 +184,9 @@ func (a *approvals) addNames(ctx context.Context, subsystem string, p *proposal)
 	}
 }
 
-func proposalPath(id string) string { return "/v1/approvals/" + url.PathEscape(id) }
+func proposalPage(id, after string) displayapi.Operation[displayapi.Proposal] {
+	return displayapi.ShowProposal(id, displayapi.ShowProposalParams{After: after})
+}
 
 type proposalCommand struct {
 	approvalFlags
@@ -196,7 +199,10 @@ func (c *proposalCommand) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	var p proposal
-	subsystem, err := a.find(ctx, http.MethodGet, proposalPath(c.Proposal), nil, &p)
+	subsystem, response, err := a.find(ctx, proposalPage(c.Proposal, "").Request())
+	if err == nil {
+		err = response.Decode(&p)
+	}
 	if err != nil {
 		return err
 	}
@@ -204,9 +210,9 @@ func (c *proposalCommand) Run(ctx context.Context, out *term.Output) error {
 	a.addColours(ctx, &p)
 	p.printHead(out)
 	for p.printRows(out); p.Next != ""; p.printRows(out) {
-		path := proposalPath(c.Proposal) + "?after=" + url.QueryEscape(p.Next)
+		next := proposalPage(c.Proposal, p.Next).At(subsystem)
 		p = proposal{}
-		if err := a.askOf(ctx, subsystem, "", http.MethodGet, path, nil, &p); err != nil {
+		if err := next.TryInto(ctx, a.client(""), &p); err != nil {
 			return err
 		}
 	}
@@ -214,18 +220,22 @@ func (c *proposalCommand) Run(ctx context.Context, out *term.Output) error {
 }
 
 // decide sends a decision, and waits a moment for both carriers to hold it.
-func (f approvalFlags) decide(ctx context.Context, decision map[string]any, told any) error {
+func (f approvalFlags) decide(ctx context.Context, decision displayapi.DecideProposalRequest) (told client.Receipt, response *client.Response, err error) {
 	a, err := f.open(ctx, access.Approver)
-	if err == nil {
-		_, err = a.find(ctx, http.MethodPost, "/v1/approvals?ack=replicated&wait=2s", decision, told)
+	if err != nil {
+		return told, nil, err
 	}
-	return err
+	_, response, err = a.find(ctx, displayapi.DecideProposal(decision).Replicated(2*time.Second).Request())
+	if err == nil {
+		err = response.Decode(&told)
+	}
+	return told, response, err
 }
 
 // end withdraws or refuses a proposal, and says so, or what the province remarks instead.
-func (f approvalFlags) end(ctx context.Context, out *term.Output, done string, decision map[string]any) error {
-	var told client.Receipt
-	if err := f.decide(ctx, decision, &told); err != nil {
+func (f approvalFlags) end(ctx context.Context, out *term.Output, done string, decision displayapi.DecideProposalRequest) error {
+	told, _, err := f.decide(ctx, decision)
+	if err != nil {
 		return err
 	}
 	if len(told.Rows) > 0 {
@@ -242,19 +252,15 @@ type approveCommand struct {
 }
 
 func (c *approveCommand) Run(ctx context.Context, out *term.Output) error {
-	decision := map[string]any{"proposal": c.Proposal, "withdraw": c.Withdraw}
+	decision := displayapi.DecideProposalRequest{Proposal: c.Proposal, Withdraw: c.Withdraw}
 	if c.Withdraw {
 		return c.end(ctx, out, "withdrawn", decision)
 	}
-	var answer client.Response
-	if err := c.decide(ctx, decision, &answer); err != nil {
+	told, response, err := c.decide(ctx, decision)
+	if err != nil {
 		return err
 	}
-	defer province.WarnUnshared(out.Err, &answer)
-	var told client.Receipt
-	if err := answer.Decode(&told); err != nil {
-		return err
-	}
+	defer province.WarnUnshared(out.Err, response)
 	return printApproved(out, told)
 }
 
@@ -277,5 +283,5 @@ type refuseCommand struct {
 }
 
 func (c *refuseCommand) Run(ctx context.Context, out *term.Output) error {
-	return c.end(ctx, out, "refused", map[string]any{"proposal": c.Proposal, "refuse": true, "reason": c.Reason})
+	return c.end(ctx, out, "refused", displayapi.DecideProposalRequest{Proposal: c.Proposal, Refuse: true, Reason: c.Reason})
 }

@@ -3,8 +3,9 @@ package access
 import (
 	"cmp"
 	"context"
-	"net/http"
 	"slices"
+
+	"qianma/services/qianma/internal/api/displayapi"
 )
 
 // swabRules are the part of a rule set that says what a swab's finding leads to.
@@ -33,7 +34,7 @@ func (a *approvals) addColours(ctx context.Context, p *proposal) {
 		} `json:"rule_sets"`
 	}
 	finds := slices.ContainsFunc(p.Facts, func(r proposedRow) bool { return r.FindingTo != "" })
-	if !finds || a.askOf(ctx, "display", "", http.MethodGet, "/v1/rule-sets", nil, &told) != nil {
+	if !finds || displayapi.ShowRuleSets(displayapi.ShowRuleSetsParams{}).TryInto(ctx, a.client(""), &told) != nil {
 		return
 	}
 	for _, set := range told.Sets {

@@ -6,12 +6,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"strings"
 
 	"qianma/cluster/access"
 	"qianma/cluster/access/desk"
 	"qianma/cluster/problem"
+	"qianma/services/qianma/internal/api/nodeapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )
@@ -45,7 +45,7 @@ func (c *showCommand) Run(ctx context.Context, out *term.Output) error {
 	}
 	for _, carrier := range h.province.Names() {
 		var self desk.Self
-		if failed := h.ask(ctx, carrier, http.MethodGet, "/v1/access", nil, &self); failed != nil {
+		if failed := nodeapi.ShowAccess().TryInto(ctx, h.client(carrier), &self); failed != nil {
 			out.Println(carrier + ": " + problem.From(failed).Message)
 			err = errors.Join(err, failed)
 			continue
@@ -56,7 +56,7 @@ func (c *showCommand) Run(ctx context.Context, out *term.Output) error {
 		}
 		out.Println(fmt.Sprintf("%s: %s, %d records of grants; you are %s", carrier, self.Mode, self.Grants, who))
 		var told struct{ Refusals []access.Refusals }
-		if failed := h.ask(ctx, carrier, http.MethodGet, "/v1/access/refusals", nil, &told); failed != nil {
+		if failed := nodeapi.ShowRefusals().TryInto(ctx, h.client(carrier), &told); failed != nil {
 			return failed
 		}
 		for _, r := range told.Refusals {

@@ -6,14 +6,13 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"errors"
-	"net/http"
 	"os"
 	"path/filepath"
 
 	"qianma/cluster/access"
-	"qianma/cluster/access/desk"
 	"qianma/cluster/atomicfile"
 	"qianma/cluster/problem"
+	"qianma/services/qianma/internal/api/nodeapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )
@@ -51,9 +50,9 @@ func (c *enrolCommand) Run(ctx context.Context, out *term.Output) error {
 	if earlier && (&passCommand{c.Flags, c.Out}).Run(ctx, out) == nil {
 		return nil
 	}
-	var told desk.Shared
-	body := map[string]string{"code": c.Code, "key": access.KeyText(key.Public().(ed25519.PublicKey))}
-	if err := h.ask(ctx, "", http.MethodPost, "/v1/access/enrolments", body, &told); err != nil {
+	body := nodeapi.EnrolRequest{Code: c.Code, Key: access.KeyText(key.Public().(ed25519.PublicKey))}
+	told, err := nodeapi.Enrol(body).Try(ctx, h.client(""))
+	if err != nil {
 		if !earlier && problem.From(err).Side() == problem.Client {
 			_ = os.Remove(filepath.Join(c.Out, deviceFile)) // the code does not count: nothing is bound to the key
 		}

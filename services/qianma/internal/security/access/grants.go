@@ -5,16 +5,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
-	"net/url"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"qianma/cluster/access"
 	"qianma/cluster/access/desk"
 	"qianma/cluster/problem"
+	"qianma/services/qianma/internal/api/nodeapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )
@@ -31,16 +29,16 @@ func (c *listCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	return h.list(ctx, out, url.Values{"principal": {c.Principal}, "state": {c.State}, "role": {c.Role}})
+	return h.list(ctx, out, nodeapi.ShowGrantsParams{Principal: c.Principal, State: c.State, Role: c.Role})
 }
 
 // list prints the grants that a query finds.
-func (h *house) list(ctx context.Context, out *term.Output, q url.Values) error {
-	q.Set("limit", strconv.Itoa(desk.MaxPage))
+func (h *house) list(ctx context.Context, out *term.Output, params nodeapi.ShowGrantsParams) error {
+	params.Limit = desk.MaxPage
 	var rows [][]string
 	for {
 		var page desk.Page
-		if err := h.ask(ctx, "", http.MethodGet, "/v1/access/grants?"+q.Encode(), nil, &page); err != nil {
+		if err := nodeapi.ShowGrants(params).TryInto(ctx, h.client(""), &page); err != nil {
 			return err
 		}
 		for _, g := range page.Grants {
@@ -55,7 +53,7 @@ func (h *house) list(ctx context.Context, out *term.Output, q url.Values) error 
 			out.Table([]string{"GRANT", "PRINCIPAL", "ROLES", "GOOD FOR", "UNTIL", "STATE", "BY"}, rows)
 			return nil
 		}
-		q.Set("after", page.Next)
+		params.After = page.Next
 	}
 }
 
@@ -98,9 +96,9 @@ func (c *grantCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	var told desk.Shared
-	wish := access.Wish{Principal: c.Principal, Roles: c.Role, Division: c.Division, NewDivision: c.NewDivision, Unit: c.Unit, Persons: c.Person, Days: c.Days, Code: access.NewCode()}
-	if err := h.ask(ctx, "", http.MethodPost, "/v1/access/grants", wish, &told); err != nil {
+	wish := nodeapi.GrantRequest{Principal: c.Principal, Roles: c.Role, Division: c.Division, NewDivision: c.NewDivision, Unit: c.Unit, Persons: c.Person, Days: c.Days, Code: access.NewCode()}
+	told, err := nodeapi.Grant(wish).Try(ctx, h.client(""))
+	if err != nil {
 		return err
 	}
 	out.Println("grant  " + told.Grant)
@@ -129,11 +127,11 @@ func (c *confirmCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	if err := h.ask(ctx, "", http.MethodPost, "/v1/access/confirmations", map[string]string{"grant": c.Grant}, new(desk.Shared)); err != nil {
+	if _, err := nodeapi.ConfirmGrant(nodeapi.ConfirmGrantRequest{Grant: c.Grant}).Try(ctx, h.client("")); err != nil {
 		return err
 	}
 	out.Println("confirmed; its code counts for a day from now")
-	return h.list(ctx, out, url.Values{"principal": {c.Grant}})
+	return h.list(ctx, out, nodeapi.ShowGrantsParams{Principal: c.Grant})
 }
 
 type revokeCommand struct {
@@ -150,12 +148,11 @@ func (c *revokeCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	var answers []desk.Revoked
+	var answers []nodeapi.RevokeResponse
 	var failures []error
 	carriers := h.province.Names()
 	for _, carrier := range carriers {
-		var got desk.Revoked
-		err := h.ask(ctx, carrier, http.MethodPost, "/v1/access/revocations", desk.Revocation{What: c.What, Reason: c.Reason, NoGrant: c.NoGrant}, &got)
+		got, err := nodeapi.Revoke(nodeapi.RevokeRequest{What: c.What, Reason: c.Reason, NoGrant: c.NoGrant}).Try(ctx, h.client(carrier))
 		if failures = append(failures, err); err == nil {
 			answers = append(answers, got)
 		}
@@ -163,7 +160,7 @@ func (c *revokeCommand) Run(ctx context.Context, out *term.Output) error {
 	switch {
 	case len(answers) == 0:
 		return failures[max(0, slices.IndexFunc(failures, func(err error) bool { return problem.From(err).Side() == problem.Client }))]
-	case !slices.ContainsFunc(answers, func(a desk.Revoked) bool { return !a.Unknown }):
+	case !slices.ContainsFunc(answers, func(a nodeapi.RevokeResponse) bool { return !a.Unknown }):
 		return desk.ErrNoGrant
 	}
 	all, missing := answers[0].With+1+len(answers[0].Missing), answers[0].Missing

@@ -2,7 +2,6 @@ package access
 
 import (
 	"context"
-	"net/http"
 	"net/url"
 	"strings"
 
@@ -10,6 +9,7 @@ import (
 
 	"qianma/cluster/node"
 	"qianma/cluster/problem"
+	"qianma/services/qianma/internal/api/nodeapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 
@@ -33,7 +33,7 @@ func (f *linkFlags) origin(ctx context.Context, h *house) (string, error) {
 		return f.Address.Scheme + "://" + f.Address.Host, nil
 	}
 	var told node.DoorsAnswer
-	if err := h.ask(ctx, "", http.MethodGet, "/v1/doors", nil, &told); err != nil {
+	if err := nodeapi.ShowDoors().TryInto(ctx, h.client(""), &told); err != nil {
 		return "", err
 	}
 	for _, d := range told.Doors {

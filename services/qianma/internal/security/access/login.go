@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"qianma/cluster/access"
-	"qianma/cluster/access/desk"
 	"qianma/cluster/problem"
+	"qianma/services/qianma/internal/api/nodeapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )
@@ -38,8 +38,8 @@ func (c *loginCommand) Run(ctx context.Context, out *term.Output) error {
 		return err
 	}
 	defer l.Close()
-	var a desk.Attempted
-	if err := h.ask(ctx, "", http.MethodPost, "/v1/access/sign-in", map[string]string{"redirect": "http://" + l.Addr().String() + "/"}, &a); err != nil {
+	a, err := nodeapi.SignIn(nodeapi.SignInRequest{Redirect: "http://" + l.Addr().String() + "/"}).Try(ctx, h.client(""))
+	if err != nil {
 		return err
 	}
 	out.Println("sign in with a browser on this machine: " + a.URL)
@@ -47,8 +47,9 @@ func (c *loginCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	var told desk.Shared
-	if err := h.ask(ctx, "", http.MethodPost, "/v1/access/sign-in/done", desk.Finished{Attempt: a.Attempt, Code: code, Role: c.Role}, &told); err != nil {
+	body := nodeapi.FinishSignInRequest{State: a.State, Nonce: a.Nonce, Verifier: a.Verifier, Redirect: a.Redirect, Code: code, Role: c.Role}
+	told, err := nodeapi.FinishSignIn(body).Try(ctx, h.client(""))
+	if err != nil {
 		return err
 	}
 	if err := os.MkdirAll(c.Out, 0o700); err != nil {
@@ -109,9 +110,9 @@ func (c *emergencyCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	var told struct{ Request, Pass string }
-	in := map[string]string{"principal": c.Principal, "role": c.Role, "reason": c.Reason, "request": c.Confirm}
-	if err := h.ask(ctx, "", http.MethodPost, "/v1/access/emergency", in, &told); err != nil {
+	body := nodeapi.EmergencyAccessRequest{Principal: c.Principal, Role: c.Role, Reason: c.Reason, Request: c.Confirm}
+	told, err := nodeapi.EmergencyAccess(body).Try(ctx, h.client(""))
+	if err != nil {
 		return err
 	}
 	if c.Principal != "" {

@@ -3,10 +3,10 @@ package access
 import (
 	"context"
 	"fmt"
-	"net/http"
-	"net/url"
 
 	"qianma/cluster/access"
+	"qianma/services/client"
+	"qianma/services/qianma/internal/api/displayapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )
@@ -18,8 +18,8 @@ type documentArgs struct {
 	Country string `help:"Three letters of the country that issued a passport." placeholder:"ABC"`
 }
 
-func (d *documentArgs) body() map[string]any {
-	return map[string]any{"document": map[string]string{"kind": d.Kind, "number": d.Number, "country": d.Country}}
+func (d *documentArgs) document() client.Document {
+	return client.Document{Kind: d.Kind, Number: d.Number, Country: d.Country}
 }
 
 type slipCommand struct {
@@ -37,8 +37,8 @@ func (c *slipCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	var told struct{ Person, Slip, Until string }
-	if err := h.askOf(ctx, "display", "", http.MethodPost, "/v1/slips", c.Document.body(), &told); err != nil {
+	told, err := displayapi.IssueSlip(displayapi.IssueSlipRequest{Document: c.Document.document()}).Try(ctx, h.client(""))
+	if err != nil {
 		return err
 	}
 	out.Println("slip   " + told.Slip)
@@ -57,20 +57,17 @@ func (c *sessionsCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	var who struct{ Person string }
-	if err := h.askOf(ctx, "display", "", http.MethodPost, "/v1/persons/resolve", c.Document.body(), &who); err != nil {
+	who, err := displayapi.ResolvePerson(displayapi.ResolvePersonRequest{Document: c.Document.document()}).Try(ctx, h.client(""))
+	if err != nil {
 		return err
 	}
 	if c.End != "" {
-		ending := map[string]string{"person": who.Person, "session": c.End}
+		ending := displayapi.EndSessionsRequest{Person: who.Person, Session: c.End}
 		if c.End == "all" {
-			ending["session"] = "others" // an officer has none of them
+			ending.Session = "others" // an officer has none of them
 		}
-		var told struct {
-			Ended       int
-			Unconfirmed bool
-		}
-		if err := h.askOf(ctx, "display", "", http.MethodPost, "/v1/sessions/endings", ending, &told); err != nil {
+		told, err := displayapi.EndSessions(ending).Try(ctx, h.client(""))
+		if err != nil {
 			return err
 		}
 		out.Println(fmt.Sprintf("ended: %d", told.Ended))
@@ -78,12 +75,8 @@ func (c *sessionsCommand) Run(ctx context.Context, out *term.Output) error {
 			out.Println("  the other carrier has not confirmed it, and a lost phone may still show codes there: repeat this when both are in touch")
 		}
 	}
-	var told struct {
-		Sessions    []struct{ Session, Platform, Proof, Issuer, At string }
-		More        int
-		Unconfirmed bool
-	}
-	if err := h.askOf(ctx, "display", "", http.MethodGet, "/v1/sessions?"+url.Values{"person": {who.Person}}.Encode(), nil, &told); err != nil {
+	told, err := displayapi.ShowSessions(displayapi.ShowSessionsParams{Person: who.Person}).Try(ctx, h.client(""))
+	if err != nil {
 		return err
 	}
 	out.Println(fmt.Sprintf("sessions: %d", len(told.Sessions)+told.More))

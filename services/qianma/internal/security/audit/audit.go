@@ -6,14 +6,14 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"net/url"
-	"strconv"
 	"strings"
 	"time"
 
 	"qianma/cluster/access"
 	"qianma/cluster/audit"
+	"qianma/cluster/catalog"
 	"qianma/services/client"
+	"qianma/services/qianma/internal/api/nodeapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )
@@ -41,17 +41,12 @@ func (c *searchCommand) Run(ctx context.Context, out *term.Output) error {
 	if err != nil {
 		return err
 	}
-	q := url.Values{"limit": {strconv.Itoa(c.Limit)}}
-	for name, value := range map[string]string{"person": c.Person, "by": c.By} {
-		if value != "" {
-			q.Set(name, value)
-		}
-	}
+	q := nodeapi.SearchAuditParams{Limit: &c.Limit, Person: c.Person, By: c.By}
 	if c.Since > 0 {
-		q.Set("from", time.Now().Add(-c.Since).UTC().Format(time.RFC3339))
+		q.From = time.Now().Add(-c.Since).UTC().Format(time.RFC3339)
 	}
 	if !c.Before.IsZero() {
-		q.Set("to", c.Before.Format(time.RFC3339Nano))
+		q.To = c.Before.Format(time.RFC3339Nano)
 	}
 	raw, err := h.search(ctx, q)
 	if err != nil {
@@ -75,14 +70,14 @@ func open(ctx context.Context, f province.Flags) (*house, error) {
 }
 
 // search is the answer to GET /v1/audit.
-func (h *house) search(ctx context.Context, q url.Values) ([]byte, error) {
-	r := client.Request{Path: "/v1/audit?" + q.Encode()}
-	if q.Has("person") { // only a display knows which documents are joined
-		if res, err := h.api.Try(ctx, client.Request{Subsystem: "display", Path: r.Path}); err == nil {
+func (h *house) search(ctx context.Context, q nodeapi.SearchAuditParams) ([]byte, error) {
+	search := nodeapi.SearchAudit(q)
+	if q.Person != "" { // only a display knows which documents are joined
+		if res, err := h.api.Try(ctx, search.At(catalog.Display).Request()); err == nil {
 			return res.Body, nil
 		}
 	}
-	res, err := h.api.Try(ctx, r)
+	res, err := h.api.Try(ctx, search.Request())
 	if err != nil {
 		return nil, err
 	}

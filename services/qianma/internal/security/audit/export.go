@@ -7,14 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"net/url"
 	"os"
 	"slices"
-	"strconv"
 	"time"
 
 	"qianma/cluster/audit"
 	"qianma/cluster/problem"
+	"qianma/services/qianma/internal/api/nodeapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )
@@ -65,9 +64,7 @@ func (c *exportCommand) Run(ctx context.Context, out *term.Output) error {
 
 // page is what was written down in a time; more than an answer holds are cut off.
 func (h *house) page(ctx context.Context, from, to time.Time) (told answer, err error) {
-	raw, err := h.search(ctx, url.Values{
-		"limit": {strconv.Itoa(audit.MaxFound)}, "from": {from.Format(time.RFC3339Nano)}, "to": {to.Format(time.RFC3339Nano)},
-	})
+	raw, err := h.search(ctx, nodeapi.SearchAuditParams{Limit: new(audit.MaxFound), From: from.Format(time.RFC3339Nano), To: to.Format(time.RFC3339Nano)})
 	if err == nil {
 		err = json.Unmarshal(raw, &told)
 	}

@@ -17,6 +17,7 @@ import (
 	"qianma/cluster/problem"
 	"qianma/cluster/seal"
 	"qianma/services/client"
+	"qianma/services/qianma/internal/api/nodeapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/deploy/apply"
 	"qianma/services/qianma/internal/host/fleet"
@@ -162,8 +163,7 @@ func (c *rotateCommand) await(ctx context.Context, k province.Keeper, out *term.
 
 // accepts reports whether a process knows the pass, or cannot be asked.
 func accepts(ctx context.Context, api *client.Client, subsystem string) bool {
-	var self struct{ Principal string }
-	err := api.Get(ctx, subsystem, "/v1/access", &self)
+	self, err := nodeapi.ShowAccess().At(subsystem).Try(ctx, api)
 	return ctx.Err() == nil && (self.Principal != "" || err != nil && !problem.Is(err, problem.PassIssuer))
 }
 

@@ -15,28 +15,20 @@ import (
 	"qianma/nucleic/nucleicpb"
 	"qianma/services/client"
 	"qianma/services/internal/sheet"
+	"qianma/services/qianma/internal/api/nucleicapi"
 	"qianma/services/qianma/internal/cli/term"
 )
 
 // No correction names a finding of another disease. Its lab withdraws it.
 
-// withdrawal is the body of POST /v1/findings.
-type withdrawal struct {
-	Tube       string `json:"tube"`
-	Lab        string `json:"lab"`
-	Disease    string `json:"disease"`
-	Test       string `json:"test"`
-	Status     string `json:"status"`
-	Outcome    string `json:"outcome"`
-	TestedAt   string `json:"tested_at"`
-	ReportedAt string `json:"reported_at"`
-	Operator   string `json:"operator,omitempty"`
-}
-
-func (r *row) withdrawal() withdrawal {
+// withdrawal returns the report that takes a finding back.
+func (r *row) withdrawal() nucleicapi.Finding {
 	m := &r.finding.Result
-	return withdrawal{string(m.Tube), string(m.Lab), string(r.finding.Disease), string(r.finding.Test), nucleicpb.StatusWithdrawn.String(), m.Outcome.String(),
-		instant(m.TestedAt), instant(m.ReportedAt), r.body.Operator}
+	return nucleicapi.Finding{
+		Tube: string(m.Tube), Lab: string(m.Lab), Disease: string(r.finding.Disease), Test: string(r.finding.Test),
+		Status: nucleicpb.StatusWithdrawn.String(), Outcome: m.Outcome.String(),
+		TestedAt: instant(m.TestedAt), ReportedAt: instant(m.ReportedAt), Operator: r.body.Operator,
+	}
 }
 
 func saidOfFinding(m *nucleicpb.Found) string {
@@ -169,7 +161,7 @@ func (c *Command) published(ctx context.Context) func() *sheet.Published {
 		if err != nil {
 			return sheet.NotKnown
 		}
-		res, err := p.API("", askMax).Try(ctx, client.Request{Subsystem: subsystems[c.Kind], Path: "/v1/tests"})
+		res, err := p.API("", askMax).Try(ctx, nucleicapi.ListTests().At(subsystems[c.Kind]).Request())
 		if e, ok := errors.AsType[*client.Error](err); ok && e.Status == http.StatusNotFound { // release 0.2
 			return nil
 		}

@@ -7,6 +7,7 @@ import (
 
 	"qianma/cluster/fact"
 	"qianma/nucleic/nucleicpb"
+	"qianma/services/qianma/internal/api/nucleicapi"
 )
 
 func TestFindingsAreWithdrawnOnceByTest(t *testing.T) {
@@ -21,7 +22,7 @@ func TestFindingsAreWithdrawnOnceByTest(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	want := withdrawal{"T001", "L", "influenza", "a", "withdrawn", "positive", "1970-01-01T00:00:01Z", "1970-01-01T00:00:02Z", ""}
+	want := nucleicapi.Finding{Tube: "T001", Lab: "L", Disease: "influenza", Test: "a", Status: "withdrawn", Outcome: "positive", TestedAt: "1970-01-01T00:00:01Z", ReportedAt: "1970-01-01T00:00:02Z"}
 	if rows, before := l.left(); len(rows) != 1 || before != 1 || rows[0].withdrawal() != want {
 		t.Errorf("%+v, %d before", rows, before)
 	}

@@ -13,6 +13,8 @@ import (
 	"qianma/cluster/access"
 	"qianma/cluster/problem"
 	"qianma/services/client"
+	"qianma/services/qianma/internal/api/nucleicapi"
+	"qianma/services/qianma/internal/api/vaccineapi"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/province"
 )
@@ -128,14 +130,15 @@ func (s *sender) one(ctx context.Context, r *row, last bool) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, s.wait)
 	defer cancel()
-	api, path, body := s.api, "/v1/corrections", any(r.body)
+	api, request := s.api, r.body.request()
 	if r.finding != nil {
-		api, path, body = s.lab, "/v1/findings", r.withdrawal()
+		api, request = s.lab, nucleicapi.ReportFinding(r.withdrawal()).Request()
 	}
 	if last {
-		path += fmt.Sprintf("?ack=replicated&wait=%dms", (min(s.wait, askMax) / 2).Milliseconds())
+		request.Path += fmt.Sprintf("?ack=replicated&wait=%dms", (min(s.wait, askMax) / 2).Milliseconds())
 	}
-	res, err := api.Do(ctx, client.Request{Subsystem: s.subsystem, Prefer: r.carrier, Path: path, Body: body})
+	request.Prefer = r.carrier
+	res, err := api.Do(ctx, request)
 	if err != nil {
 		if slices.Contains(done, problem.From(err).Code) {
 			return nil
@@ -159,6 +162,21 @@ func (s *sender) one(ctx context.Context, r *row, last bool) error {
 		s.beyond = append(s.beyond, r.body.Tube)
 	}
 	return err
+}
+
+// request returns the correction for vaccine if it names a dose, and otherwise for nucleic.
+func (c correction) request() client.Request {
+	if c.Fact != "" {
+		return vaccineapi.CorrectDose(vaccineapi.Correction{Person: c.Person, Fact: c.Fact, Operator: c.Operator, Reason: c.Reason}).Request()
+	}
+	body := nucleicapi.Correcting{
+		Tube: c.Tube, Person: c.Person, Revision: int(c.Revision), Lab: c.Lab, Outcome: c.Outcome, Status: c.Status,
+		SampledAt: c.SampledAt, TestedAt: c.TestedAt, ReportedAt: c.ReportedAt, Operator: c.Operator, Reason: c.Reason,
+	}
+	if c.Rebind != nil {
+		body.Rebind.Person, body.Rebind.SampledAt = c.Rebind.Person, c.Rebind.SampledAt
+	}
+	return nucleicapi.Correct(body).Request()
 }
 
 // done are refusals of what was taken back already.
