@@ -69,6 +69,7 @@ function showChoice(p) {
   box.setAttribute("aria-label", spoken(T().appealWhich));
   fill(box, options.map(([value, text, disabled]) => {
     const line = element("label", spoken(text), { class: "field" });
+    line.className = "choice";
     line.prepend(Object.assign(element("input", ""), { type: "radio", name: "restriction", value, disabled, required: true, defaultChecked: !value, checked: value === chosen }));
     return line;
   }));

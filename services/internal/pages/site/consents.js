@@ -11,7 +11,7 @@ function consentItem(c, send) {
 }
 
 screens.consents = (box, p) => {
-  const list = ui.el("ul", { id: "consentList" }), hint = ui.el("p", { class: "hint" }), answer = ui.el("p", { id: "consentAnswer", class: "answer", role: "status" });
+  const list = ui.el("ul", { id: "consentList", class: "rows" }), hint = ui.el("p", { class: "hint" }), answer = ui.el("p", { id: "consentAnswer", class: "answer", role: "status" });
   const role = ui.field({ id: "consentRole", label: ui.t("consentTo"), options: ["community", "group", "vaccines", "guardian"].map((r) => [r, ui.t(r + "Consent")]) });
   const holder = ui.field({ id: "consentHolder", required: true, maxlength: 64, autocapitalize: "none", spellcheck: false });
   const button = ui.el("button", { id: "consentSend", type: "submit", class: "main" }, ui.t("giveConsent"));

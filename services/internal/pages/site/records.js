@@ -1,14 +1,14 @@
-// What the phone shows on request: a person's tests, and who looked at them.
+// Reading a person's records, and the screen of who looked at them.
 // None of it is stored on the phone.
 "use strict";
 
 const readAbout = async (path, person, more) => (await ask(path + "?" + new URLSearchParams({ person, ...more }), { person, limit: 8000 })).json();
 
-// timelineIn fills a screen when it is opened. load returns {rows: [[when, what, tone]], whole, next, hint},
+// timelineIn fills a screen when it is opened. load returns {rows: [[when, what]], whole, next, hint},
 // and gets next back for the older rows.
 function timelineIn(id, load) {
   const list = $(id).querySelector("ol"), note = $(id).querySelector("p");
-  const older = $(id).querySelector("button") || element("button", "");
+  const older = $(id).querySelector("button");
   let turn = 0;
   const page = async (items, complete, from) => {
     const p = current(), mine = ++turn;
@@ -18,8 +18,8 @@ function timelineIn(id, load) {
     try {
       const { rows, whole, next, hint } = await load(T(), p.person, from);
       if (p !== current() || mine !== turn) return;
-      const all = items.concat(rows.map(([when, what, tone]) => {
-        const item = element("li", "", { "data-tone": tone || "" });
+      const all = items.concat(rows.map(([when, what]) => {
+        const item = element("li", "");
         fill(item, [element("time", when), element("strong", spoken(what))]);
         return item;
       }));
@@ -39,14 +39,6 @@ function timelineIn(id, load) {
 }
 
 const dated = (at) => new Date(Date.parse(at) + 8 * 3600e3).toISOString().slice(0, 16).replace("T", " ");
-
-timelineIn("records", async (t, person) => {
-  const record = await readAbout("/v1/record", person, { lang: apiLang() }), tones = { negative: "good", positive: "bad" };
-  const row = (e) => e.result ? [dated(e.at), e.result.name + " · " + (t.results[e.result.outcome] || t.pending)] :
-    [dated(e.at), t.swab(e.test.tube_pool === "1") + (t.results[e.test.outcome] || t.pending) + (e.test.lapsed ? t.noEffect : "") +
-      (e.test.province ? " · " + (e.test.entered ? t.entered : t.outside) : ""), tones[e.test.outcome]];
-  return { rows: record.entries.filter((e) => e.test || e.result).map(row), whole: record.whole };
-});
 
 const DEEDS = { slip: "issued a slip", copied: "took a copy", signIn: "signed in", declared: "declared", undeclared: "declaration withdrawn" };
 

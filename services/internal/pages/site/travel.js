@@ -4,7 +4,7 @@
 const travelLine = (...parts) => parts.filter(Boolean).join(" · ");
 const travelWord = (table, code) => T()[table][code] ? ui.t(table + "." + code) : code;
 const travelRefusal = (e) => T().arrivalCodes[e.code] && travelWord("arrivalCodes", e.code);
-const travelList = (id, items) => items.length > 0 && [ui.el("h2", {}, ui.t(id)), ui.el("ul", { id }, items.map((item) => ui.el("li", {}, item)))];
+const travelList = (id, items) => items.length > 0 && [ui.el("h2", {}, ui.t(id)), ui.el("ul", { id, class: "rows" }, items.map((item) => ui.el("li", {}, item)))];
 
 function travelLists(got, end) {
   const aside = (x) => x.set_aside && ui.t("setAsideHere");

@@ -47,7 +47,7 @@ async function readTrips(p) {
 
 function cardSummary(card) {
   const hint = (text) => ui.el("p", { class: "hint" }, text);
-  return ui.el("div", { class: "centred" }, [
+  return ui.el("div", { class: "trip-card" }, [
     hint(ui.t("cardDays", card.days)), ui.el("span", { id: "cities" }, card.cities.map(cityLabel).join(ui.say("、", ", ")) || ui.t(card.withheld_before ? "noneShown" : "noneReported")),
     card.withheld_before && hint(ui.t("daysWithheld", card.withheld_before)),
     card.cities.some((c) => /high|medium/.test(c.risk)) && hint(ui.t("starMeans")), card.cities.some((c) => c.risk === "unknown") && hint(ui.t("riskUnknown")),

@@ -16,6 +16,12 @@ const PATHS = {
   why: "M3 12a9 9 0 1 0 0-.1M12 11v6M12 7v.1",
   outbreaks: "M3 9h5l9-5v16l-9-5H3zM7 15v5M21 10v4",
   me: "M8 7a4 4 0 1 0 0-.1M4 21a8 7 0 0 1 16 0",
+  apply: "M3 5h18v14H3zM7 10h3v4H7zM14 10h3M14 14h3",
+  print: "M7 8V3h10v5M7 17H3V8h18v9h-4M7 13h10v8H7z",
+  consents: "M12 3l8 3v6q0 6-8 9-8-3-8-9V6zM9 12l2 2 4-4",
+  looks: "M2 12q10-14 20 0-10 14-20 0M9 12a3 3 0 1 0 0-.1",
+  copy: "M12 3v12M7 10l5 5 5-5M4 17v4h16v-4",
+  devices: "M6 2h12v20H6zM11 18h2",
   add: "M12 5v14M5 12h14",
   back: "M15 4l-8 8 8 8",
 };

@@ -1,10 +1,13 @@
 import { useEffect, useState } from "preact/hooks";
+import { identityOf } from "./code";
+import { Icon, type IconName } from "./icons";
 import type { PersonProps } from "./model";
 import { openScreen, type ScreenName } from "./router";
 import { t, titles } from "./texts";
 
-const Cell = ({ screen }: { screen: ScreenName }) => (
+const Cell = ({ screen }: { screen: ScreenName & IconName }) => (
   <button type="button" onClick={() => openScreen(screen)}>
+    <Icon name={screen} />
     {titles[screen]}
   </button>
 );
@@ -15,10 +18,15 @@ export function Me({ person }: PersonProps) {
   const isOwn = !session.isWard(person.person);
   return (
     <>
+      <p class="sheet profile" hidden={!identityOf(person)}>
+        <Icon name="me" />
+        <strong>{identityOf(person)}</strong>
+      </p>
       <div class="sheet cells">
         {isOwn && person.applied === false && <Cell screen="apply" />}
         {person.last.answer.known !== false && (
           <button type="button" onClick={() => print()}>
+            <Icon name="print" />
             {t.printCard}
           </button>
         )}

@@ -83,7 +83,8 @@ declare global {
   interface Window {
     canAppeal?(person: Person): boolean;
   }
-  function readAbout<Body>(path: string, person: string): Promise<Body>;
+  function readAbout<Body>(path: string, person: string, query?: object): Promise<Body>;
+  function dated(moment: string): string;
   function readPoster(text: string): Promise<Venue>;
   function recordVisit(visitors: Person[], venue: Venue): void;
   function setConsent(person: Person, purpose: "venues" | "position", agreed: boolean): Promise<void>;

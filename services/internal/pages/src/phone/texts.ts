@@ -99,7 +99,7 @@ export const t = catalogue(
     unavailable: "暂时查不到",
     outside: "外省检测",
     entered: "外省检测，凭报告录入",
-    covidDoses: (count: number) => `新冠 ${count} 剂`,
+    covidDoses: (count: number) => (count ? `新冠 ${count} 剂` : "无新冠记录"),
     view: "查看",
     lastDays: "近期到访城市",
     // The rest of the first screen.
@@ -183,7 +183,7 @@ export const t = catalogue(
     unavailable: "Unavailable",
     outside: "Tested in another province",
     entered: "Entered from another province's report",
-    covidDoses: (count) => `COVID ×${count}`,
+    covidDoses: (count) => (count ? `COVID ×${count}` : "No record"),
     view: "View",
     lastDays: "Recent cities",
     family: "Family",
