@@ -23,7 +23,8 @@ func (b *browser) vehiclesOfTheDemo(w *world, links demoLinks) {
 	b.press("#vehicles .next button.main")
 	b.holds("the driver has agreed", `document.querySelector("[data-state=awaits_office]")`)
 	b.submit("#vehicleApply", `ui.t("vehicleCodes.vehicle_plate")`, "贵A2222挂", "云岩", "遵义市红花岗区")
-	b.submit("#vehicleApply", `ui.t("vehicleApplied")`, "贵A22222")
+	b.submit("#vehicleApply", `ui.t("vehicleApplied")`, "贵A22222", "贵阳市云岩区", "成都")
+	b.holds("both ends have their names", `$("vehicles").textContent.includes("Yunyan → 成都市")`)
 	b.look("phone-vehicles")
 
 	b.open(links["approver"].url)

@@ -107,10 +107,18 @@ func TestAVehiclePassIsExportedAndErased(t *testing.T) {
 	}
 }
 
+func TestAVehicleMayGoToACityOfAnotherProvince(t *testing.T) {
+	s := NewHaulage(t)
+	for _, city := range []string{"510100", "500000"} {
+		s.Told(CrewPhone(s.Driver), "/v1/vehicles", Taken, "%s", s.Application("510104", city))
+	}
+}
+
 func TestBadVehiclePasses(t *testing.T) {
 	s := NewHaulage(t)
 	for _, c := range [][]string{
-		{"vehicle_plate", "A12345", "A1234挂"}, {"vehicle_route", "510104", "510100"}, {"vehicle_route", "520103", "510105"}, {"vehicle_route", "510104", ""},
+		{"vehicle_plate", "A12345", "A1234挂"}, {"vehicle_route", "510104", "510000"}, {"vehicle_route", "520103", "510105"}, {"vehicle_route", "510104", ""},
+		{"vehicle_route", "520103", "520100"}, {"vehicle_route", "510104", "990000"},
 		{"vehicle_dates", "03-03", "03-15"}, {"vehicle_dates", "-03-", "-02-"}, {"vehicle_dates", "-03-", "-04-"}, {"vehicle_dates", "2022-03-01", "soon"}, {"vehicle_crew", "R0000002", "R0000001"},
 	} {
 		s.Told(CrewPhone(s.Driver), "/v1/vehicles", c[0], "%s", s.Application(c[1:]...))

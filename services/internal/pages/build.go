@@ -154,8 +154,8 @@ func join(sources fs.FS, urls []string) (string, error) {
 
 // readSource returns what a URL in a page stands for. A module under /src/ is compiled with its imports.
 func readSource(sources fs.FS, url string) ([]byte, error) {
-	if url == townshipsURL {
-		return townshipsScript()
+	if generate := generated[url]; generate != nil {
+		return generate()
 	}
 	if name, ok := strings.CutPrefix(url, "/page/"); ok {
 		return fs.ReadFile(sources, "site/"+name)

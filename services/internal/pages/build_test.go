@@ -136,3 +136,13 @@ func TestSourcesStayAtTheirOldPaths(t *testing.T) {
 		t.Errorf("/page/client.js is not served (%v)", err)
 	}
 }
+
+// BenchmarkBuild is what the first request for a page costs a process.
+func BenchmarkBuild(b *testing.B) {
+	b.ReportAllocs()
+	for b.Loop() {
+		if _, err := build(files); err != nil {
+			b.Fatal(err)
+		}
+	}
+}

@@ -40,7 +40,7 @@ var (
 	plateMarks = regexp.MustCompile(`[\s\pZ·•・.-]`)
 
 	errPlate  = problem.New("vehicle_plate", "the plate is a trailer's, or is none", "give that of the lorry or the tractor, as 贵A12345")
-	errRoute  = problem.New("vehicle_route", "origin and destination are not two counties, at least one of them in this province", "give each by its six digits, as 520103")
+	errRoute  = problem.New("vehicle_route", "the route has no end in this province, or an end is too wide or unknown", "give six digits for each end: a county here, as 520103, and a county or city elsewhere")
 	errErased = problem.New(retention.CodeErased, "this pass was erased with one of its crew, and is not stored again", "delete the row from your table; a new pass has other dates or another crew")
 	errWords  = rest.Invalid("cargo or via has more than 100 characters, or more than one line", "shorten it")
 )
@@ -194,16 +194,20 @@ func (in *Haul) normalize() error {
 }
 
 // officeOf is the county that decides: the origin, or the destination of what comes from another province.
+// An end in another province decides nothing, so its city is enough.
 func (h handler) officeOf(req *office.Request, in Haul) (county string, err error) {
 	if in.Origin == synthetic.County && in.Destination == synthetic.County {
 		return synthetic.County, nil
 	}
 	for _, end := range []string{in.Destination, in.Origin} {
-		if _, known := divisions.CityOf(end); !known || len(end) != 6 || !core.NamesCounty(end) && !slices.Contains(countyless, end) {
+		city, known := divisions.CityOf(end)
+		isCounty := core.NamesCounty(end) || slices.Contains(countyless, end)
+		isCountyOrCity := isCounty || end == city.Code && city != divisions.Abroad
+		if !known || len(end) != 6 || !isCountyOrCity {
 			return "", errRoute
 		}
 		if strings.HasPrefix(cmp.Or(h.Division, guizhou), end[:2]) {
-			if county = end; req.Recipient(end) != nil {
+			if county = end; !isCounty || req.Recipient(end) != nil {
 				return "", errRoute
 			}
 		}

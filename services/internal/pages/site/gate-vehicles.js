@@ -37,7 +37,7 @@ async function checkVehicle(token) {
   const { sheet: s, instruction, reason } = answer;
   if (!s) return refuse(reason);
   const [colour, what, sound] = { pass: ["green", t.pass, "good"], stop: ["red", t.stop, "bad"] }[instruction] || ["unknown", t.scanCrew, "ask"];
-  say(colour, SHAPES[colour], what, [s.plate, placeOf(s.origin) + " → " + placeOf(s.destination), s.from + " – " + s.until, t.crewEnding(s.crew)].join(" · "));
+  say(colour, SHAPES[colour], what, [s.plate, routeEndName(s.origin) + " → " + routeEndName(s.destination), s.from + " – " + s.until, t.crewEnding(s.crew)].join(" · "));
   $("step").textContent = spoken(t.vehicleSteps[reason || "pass"]);
   answered(sound, PLATE_SHOWN);
 }

@@ -22,6 +22,9 @@ function placeOf(code) {
 // TOWNSHIPS are names by nine-digit codes. Only the office's page loads them.
 const TOWNSHIPS = {};
 
+// CITIES are the names of other provinces' cities, by six-digit codes. Pages that show vehicle passes load them.
+const CITIES = {};
+
 const placeKey = (name) => traditional(name).toLowerCase().replace(/[\s,，·]/g, "");
 
 // spellings are the ways to write a place: its name, alone or after those of the divisions above it.
@@ -50,12 +53,27 @@ function fullPlaceName(code) {
   return names.join(" ");
 }
 
-// placeList returns the id of the list that a field for a place suggests from: "counties", or all "places".
+// routeEndName names an end of a vehicle's route. Another province's county has no name here, so its code follows its city.
+function routeEndName(code) {
+  if (CITIES[code]) return spoken(CITIES[code]);
+  const city = CITIES[code.slice(0, 4) + "00"] || CITIES[code.slice(0, 2) + "0000"];
+  return city ? spoken(city) + " " + code : placeOf(code);
+}
+
+// routeEndCode is codeOf, and also reads another province's city, with or without 市.
+function routeEndCode(text) {
+  const names = [placeKey(text), placeKey(text + "市")];
+  return Object.keys(CITIES).find((code) => names.includes(placeKey(CITIES[code]))) || codeOf(text);
+}
+
+// placeList returns the id of the list that a field for a place suggests from: all "places" of the
+// province, or "routeEnds", which are its counties and the cities elsewhere.
 function placeList(kind) {
   const id = kind + "-" + lang;
   if (!$(id)) {
     const codes = Object.keys({ ...PLACES, ...TOWNSHIPS }).filter((code) => kind === "places" || code.length === 6);
-    fill(document.body.appendChild(element("datalist", "", { id })), codes.map((code) => element("option", "", { value: fullPlaceName(code) })));
+    const names = codes.map(fullPlaceName).concat(kind === "routeEnds" ? Object.keys(CITIES).map(routeEndName) : []);
+    fill(document.body.appendChild(element("datalist", "", { id })), names.map((value) => element("option", "", { value })));
   }
   return id;
 }

@@ -3,7 +3,7 @@
 
 const vehicleFault = (e) => T().vehicleCodes[e.code] && ui.t("vehicleCodes." + e.code);
 const vehicleState = (v) => ui.tag({ approved: "good", awaits_crew: "info", awaits_office: "warn" }[v.state], ui.t("vehicleStates." + v.state));
-const vehicleRoute = (v) => placeOf(v.origin) + " → " + placeOf(v.destination);
+const vehicleRoute = (v) => routeEndName(v.origin) + " → " + routeEndName(v.destination);
 const vehicleDocument = (number) => number ? { kind: kindOf("resident", number), number } : undefined;
 
 function vehicleSheet(v) {
@@ -27,9 +27,9 @@ const vehiclePrinter = (v) => v.token && ui.action({ label: ui.t("vehiclePrint")
 function vehicleForm(inOffice, send, why) {
   const needed = ["plate", "origin", "destination", "from", "until"].concat(inOffice ? "document" : []), names = needed.concat("mate", "second_mate", "via", "cargo");
   const days = { from: civilDay(time.now()), until: civilDay(time.now() + 6 * 86400e3) };
-  const readers = { origin: codeOf, destination: codeOf, document: vehicleDocument, mate: vehicleDocument, second_mate: vehicleDocument };
+  const readers = { origin: routeEndCode, destination: routeEndCode, document: vehicleDocument, mate: vehicleDocument, second_mate: vehicleDocument };
   const fields = names.map((name) => ui.field({ label: ui.t("vehicleFields." + name), required: needed.includes(name),
-    list: readers[name] === codeOf && placeList("counties"), ...(days[name] ? { type: "date", value: days[name] } : { maxlength: 100 }) }));
+    list: readers[name] === routeEndCode && placeList("routeEnds"), ...(days[name] ? { type: "date", value: days[name] } : { maxlength: 100 }) }));
   const form = ui.el("form", { id: "vehicleApply", class: inOffice && "inline" }, fields, ui.action({ label: ui.t(inOffice ? "vehicleApply" : "vehicleApplyOwn"), type: "submit", kind: "main" }));
   return [ui.el("p", { class: "hint" }, ui.t("vehicleHint")), ui.act(form, async () => {
     const { rows } = await send(Object.assign({}, ...names.map((name, i) => ({ [name]: (readers[name] || String)(fields[i].input.value.trim()) }))));

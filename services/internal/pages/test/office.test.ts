@@ -45,3 +45,13 @@ for (const lang of ["zh", "hant", "en"]) {
     for (const name of ["城关镇", "贵阳市红花岗区"]) assert.throws(() => codeOf(name));
   });
 }
+
+test("a route may end at a city of another province", () => {
+  const scripts = ["traditional", "places"].map((name) => readFileSync(`site/${name}.js`, "utf8")).join("");
+  const { routeEndCode, routeEndName } = runInNewContext(
+    `${scripts}; Object.assign(CITIES, { 510100: "成都市", 500000: "重庆市" }); ({ routeEndCode, routeEndName })`,
+    { lang: "zh", spoken: String },
+  );
+  assert.deepEqual(["成都", "重庆市", "云岩"].map(routeEndCode), ["510100", "500000", "520103"]);
+  assert.deepEqual(["510100", "500103", "520103"].map(routeEndName), ["成都市", "重庆市 500103", "云岩区"]);
+});
