@@ -31,7 +31,8 @@ const stayingIn = (t) => queue.entries.filter((e) => isHeldUp(e) && e.body.tube 
   .map((e) => Object.assign({}, e.before.person, { id: e.id })).filter((p, i, all) => all.findIndex((other) => other.at === p.at) === i);
 const everybodyIn = (t) => t.people.concat(stayingIn(t)).sort((a, b) => a.at - b.at);
 // The tail of a pseudonym, which has small letters, tells the nurse nothing where the name is known.
-const nameOf = (p) => p.name && /[a-z]/.test(p.tail || "") ? p.name : [p.name, p.tail ? "…" + p.tail : ui.t(p.changed ? "changedElsewhere" : "otherDevice")].filter(Boolean).join(" ");
+const goesByName = (p) => p.name && /[a-z]/.test(p.tail || "");
+const nameOf = (p) => goesByName(p) ? p.name : [p.name, p.tail ? "…" + p.tail : ui.t(p.changed ? "changedElsewhere" : "otherDevice")].filter(Boolean).join(" ");
 
 if (tube && !tube.at) { // as 0.2 kept it, with whole numbers as marks
   const mark = (old) => markOf(JSON.parse(old));

@@ -178,7 +178,7 @@ function showTube() {
   $("filled").textContent = tube ? (tube.disease || diseaseChoices().length > 1 ? diseaseName(tube.disease) + " · " : "") + people.length + " / " + tube.pool : "";
   ui.put($("slots"), tube && Array.from({ length: tube.pool }, (_, i) => {
     const p = people[i], waits = p && awaitsApproval(entryOf(p.id) || {});
-    return p ? ui.el("li", { class: isRefused(p) ? "refused" : p.red ? "in red" : "in" }, p.tail || "✓", ui.el("small", {}, waits ? ui.t("delivery.waits") : p.changed ? ui.t("changedElsewhere") : p.name)) : ui.el("li");
+    return p ? ui.el("li", { class: isRefused(p) ? "refused" : p.red ? "in red" : "in" }, (!goesByName(p) && p.tail) || "✓", ui.el("small", {}, waits ? ui.t("delivery.waits") : p.changed ? ui.t("changedElsewhere") : p.name)) : ui.el("li");
   }));
 }
 

@@ -84,7 +84,7 @@ function judge(code, notes, check, title) {
   if (code.colour !== "green") return verdict(code.colour, t.ask, "ask", "ask");
   if (rule && tested === undefined) return verdict("unknown", t.testUnstated, "card", "ask");
   if (rule && !(hours && hours <= rule)) return verdict("unknown", t.testTooOld(rule), saved ? "card" : "test", "bad");
-  if (code.under_management) return verdict("green", title || t.passDoubt, check || "monitored", "ask");
+  if (code.under_management) return verdict("green", title || (check ? t.passDoubt : t.passManaged), check || "monitored", "ask");
   if (check || code.stale) return verdict("green", title || t.passDoubt, check || "compare", "ask");
   verdict("green", t.pass, "pass", "good");
 }

@@ -38,8 +38,13 @@ const dotted = (...parts) => parts.filter(Boolean).join(" · ");
 // madeBy names a maker and the offices that decide. For rows that were handed over, these are not the maker's.
 const madeBy = (name, offices) => dotted(staff(name), ...offices.map((code) => ui.t("forOffice", placeName(code))));
 const levelTag = (level) => level && ui.colour(level === "purple" ? "red" : level, word("levels", level));
-// codeTag is what a phone shows, with the risk level where that differs.
-const codeTag = (colour, level) => colour ? ui.colour(colour, dotted(word("colours", colour), level !== colour && word("levels", level))) : levelTag(level);
+// codeTag is what a phone shows, with the risk level where that differs. A green code at the yellow level
+// is "under management", as on the phone and at the gate.
+function codeTag(colour, level) {
+  if (!colour) return levelTag(level);
+  if (colour === "green" && level === "yellow") return ui.colour(colour, ui.t("greenManaged"));
+  return ui.colour(colour, dotted(word("colours", colour), level !== colour && word("levels", level)));
+}
 const link = (hash, ...children) => ui.el("a", { href: "#" + hash }, children);
 const backTo = (view) => ui.el("p", {}, link(view, "← ", ui.t("backToAll")));
 const dueCell = (at, late) => [ui.time(at), " ", late && ui.tag("bad", ui.t("overdue"))];

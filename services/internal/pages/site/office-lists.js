@@ -4,6 +4,8 @@
 const listState = (l) => l.refused || l.refused_by ? ui.tag("bad", ui.t("refused")) : l.lapsed ? ui.tag("bad", word("listStates", "lapsed")) :
   l.all_handed_over ? ui.tag("info", word("listStates", "handed_over")) :
   ui.tag({ waiting: "warn", arriving: "info", in_force: "good" }[l.state], word("listStates", l.state));
+// The stored title of a search's list is the search's id, which tells an officer nothing.
+const listTitle = (l) => l.reference.startsWith("search-s_") ? dotted(ui.t("foundBySearch"), ui.when(l.at)) : l.title || l.reference;
 const listProgress = (l) => [listState(l), " ", dotted(staff(l.refused_by || l.approver), l.withdrawn_for)];
 
 // handedOver says what became of the people of other counties: this list restricts none of them.
@@ -55,7 +57,7 @@ async function listDetails(id) {
   const l = await read("/v1/lists/" + encodeURIComponent(id)), progress = ui.el("span", {}, listProgress(l));
   return [
     backTo("lists"),
-    ui.panel({ id: "oneList", title: l.title || l.reference }, ui.facts([
+    ui.panel({ id: "oneList", title: listTitle(l) }, ui.facts([
       [ui.t("progress"), progress], [ui.t("reference"), l.reference],
       [ui.t("cause"), reasonWord(l.reason)], [ui.t("proposedBy"), dotted(madeBy(l.operator, [l.source]), ui.when(l.at))],
       l.state !== "withdrawn" && [ui.t("people"), ui.t(l.state === "waiting" ? "listWould" : "listDoes", l)],
@@ -75,7 +77,7 @@ views.lists = (rest) => rest ? listDetails(rest) : ui.el("div", { class: "panel"
   id: "lists", caption: ui.t("navLists"), attrs: (l) => ({ "data-state": l.state }),
   empty: ui.empty(ui.t("noLists"), "", may("officer") && link("upload", ui.t("navUpload"))),
   columns: [
-    column("", "listName", (l) => link("lists/" + l.list, l.title || l.reference)), column("reference", "reference"),
+    column("", "listName", (l) => link("lists/" + l.list, listTitle(l))), column("reference", "reference"),
     column("", "cause", (l) => reasonWord(l.reason)), column("", "proposedBy", (l) => madeBy(l.operator, [l.source])),
     column("", "proposedAt", (l) => ui.time(l.at)), column("", "progress", listState),
   ],

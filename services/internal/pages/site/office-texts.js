@@ -28,6 +28,7 @@ Object.assign(TEXTS.zh, {
   nameOrCode: "地名或区划代码", unknownPlace: "住址不明", nameless: (id) => `未留姓名（编号 ${id}）`, nobody: "没有人", who: "姓名",
   people: "人数", telephone: "电话", livesIn: "现住地", county: "区县", due: "办理期限", overdue: "已超时", progress: "状态", cause: "原因",
   handledIn: "办理地", forOffice: (place) => `归${place}`, reasonWhy: "理由", ends: "截止", grade: "级别", days: "天数",
+  greenManaged: "绿码（纳入管理）",
   levels: {
     green: "绿级", yellow: "黄级", orange: "橙级", red: "红级", purple: "紫级",
   },
@@ -370,6 +371,7 @@ Object.assign(TEXTS.en, {
   nameOrCode: "Name or division code", unknownPlace: "Home unknown", nameless: (id) => `No name (ref. ${id})`, nobody: "Nobody", who: "Person",
   people: "People", telephone: "Telephone", livesIn: "Lives in", county: "County", due: "Due", overdue: "Overdue", progress: "State", cause: "Reason",
   handledIn: "Handled in", forOffice: (place) => `for ${place}`, reasonWhy: "Why", ends: "Ends", grade: "Level", days: "Days",
+  greenManaged: "Green, under management",
   levels: {
     green: "Green level", yellow: "Yellow level", orange: "Orange level", red: "Red level", purple: "Purple level",
   },
