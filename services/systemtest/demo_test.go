@@ -27,6 +27,10 @@ func (w *world) demo(args ...string) demoLinks {
 	if !strings.Contains(out, "invented") {
 		w.t.Errorf("the demo does not say that it is invented:\n%s", out)
 	}
+	return readDemoLinks(out)
+}
+
+func readDemoLinks(out string) demoLinks {
 	links := demoLinks{}
 	for _, m := range demoLink.FindAllStringSubmatch(out, -1) {
 		links[m[1]] = printedLink{m[2], m[3]}
@@ -91,7 +95,9 @@ func TestDemo(t *testing.T) {
 	if err != nil || len(forgotten) >= len(raw) || os.WriteFile(state, forgotten, 0o600) != nil {
 		t.Fatalf("%s cannot be rewritten: %v", raw, err)
 	}
-	links = w.demo()
+	printed := w.must("demo", "--wait", limit.String())
+	links = readDemoLinks(printed)
+	guest := regexp.MustCompile(`near ID (\w+)`).FindStringSubmatch(printed)[1]
 	links.showColours(t)
 	if again := w.equal(); again != facts+1 {
 		t.Errorf("%d facts after one run, %d after two; only a slip is new", facts, again)
@@ -118,7 +124,9 @@ func TestDemo(t *testing.T) {
 	t.Run("visitors", func(t *testing.T) { browse(t).visitors(&world{t: t, data: w.data, enforced: true}) })
 	t.Run("trips", func(t *testing.T) { browse(t).tripsOfTheDemo(links) })
 	t.Run("scan", func(t *testing.T) { browse(t).redScan(&world{t: t, data: w.data, enforced: true}, links) })
-	t.Run("contact", func(t *testing.T) { browse(t).contactOfTheDemo(&world{t: t, data: w.data, enforced: true}, links) })
+	t.Run("contact", func(t *testing.T) {
+		browse(t).contactOfTheDemo(&world{t: t, data: w.data, enforced: true}, links, guest)
+	})
 	t.Run("round", func(t *testing.T) { browse(t).roundOfTheDemo(&world{t: t, data: w.data, enforced: true}, links) }) // it leaves the clocks ahead
 	t.Run("freed", func(t *testing.T) { browse(t).contactIsFreed(&world{t: t, data: w.data, enforced: true}, links) })
 }
@@ -170,9 +178,14 @@ func (b *browser) proposeRelease(links demoLinks) {
 
 // awaitGateList takes a gate's list away. The page gets another long before it renews its keys.
 func (b *browser) awaitGateList(links demoLinks) {
+	b.beforeEachPage(`{
+		const start = setInterval;
+		window.timers = [];
+		window.setInterval = (task, period) => (timers.push({ task, period }), start(task, period));
+	}`)
 	b.open(links["gate"].url)
 	b.holds("the gate has a list", `dayList`)
-	eval[bool](b, `dayList = null; true`)
+	b.run(`dayList = null; for (const { task, period } of timers) if (period < 60e3) task()`) // as if a minute had passed
 	b.holds("the gate has asked again", `dayList && dayList.people > 0`)
 }
 

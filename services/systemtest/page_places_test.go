@@ -44,7 +44,8 @@ func (b *browser) tripsOfTheDemo(links demoLinks) {
 }
 
 // contactOfTheDemo has the parent scan a poster, be found near a case, told and listed, and take the first test.
-func (b *browser) contactOfTheDemo(w *world, links demoLinks) {
+// guest is the ID number of the case.
+func (b *browser) contactOfTheDemo(w *world, links demoLinks, guest string) {
 	home := strings.Split(links["green phone"].url, "#")[0]
 	b.standAt(map[string]any{"lat": 26.411, "lon": 106.671})
 	b.open(links["green phone"].url)
@@ -105,7 +106,6 @@ func (b *browser) contactOfTheDemo(w *world, links demoLinks) {
 	report := func(tube, outcome string) {
 		w.post("unicom-nucleic-1", "/v1/results", map[string]any{"tube": tube, "lab": "demo-lab-2", "outcome": outcome, "tested_at": time.Now(), "reported_at": time.Now()}, &receipt)
 	}
-	guest := regexp.MustCompile(`near ID (\w+)`).FindStringSubmatch(w.must("demo"))[1]
 	b.open(links["office"].url)
 	b.view("venues", "the venues are listed", `$("venues").textContent.includes("DEMO-INN")`)
 	b.press("#venues td button")
@@ -120,7 +120,7 @@ func (b *browser) contactOfTheDemo(w *world, links demoLinks) {
 	b.look("office-case")
 	b.tap("Propose the diagnosis")
 	b.holds("the diagnosis waits", `$("diagnose").textContent.includes(ui.t("awaits"))`)
-	b.tap("Propose or open the search")
+	b.tap("Propose a search")
 	b.holds("the search waits", `$("oneSearch")`)
 	search := eval[string](b, `opened.rest`)
 	for _, step := range [][3]string{{"approver", "approveSearch", `$("stays")`}, {"office", "listFound", `opened.view === "lists"`}} {
@@ -131,6 +131,9 @@ func (b *browser) contactOfTheDemo(w *world, links demoLinks) {
 		b.holds("the search goes on", step[2])
 	}
 	list := eval[string](b, `opened.rest`)
+	b.findPerson(guest, `$("case")`)
+	b.holds("the case shows its search and its list", fmt.Sprintf(`/Done \d+ found/.test($("case").textContent) && $("case").querySelector('a[href="#lists/%s"]')`, list))
+	b.glance("office-case-searched")
 	w.says(list, "search", "list", search) // a repeat
 	listed := `refresh().then(() => current().last.answer.reasons.some((r) => r.code === "spacetime" && r.level !== "green") === %t)`
 	b.open(home)

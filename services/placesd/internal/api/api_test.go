@@ -150,6 +150,9 @@ func TestMainzIsRefused(t *testing.T) {
 	c.told(neighbour, "/v1/searches", `"searches":[]`, "")
 	c.told(approver, "/v1/searches?state=waiting", `"state":"waiting"`, "")
 	c.told(approver, "/v1/searches?state=done", `"searches":[]`, "")
+	c.told(officer, "/v1/searches?person="+somebody(1).String(), `"state":"waiting"`, "")
+	c.told(officer, "/v1/searches?person="+somebody(2).String(), `"searches":[]`, "")
+	c.told(neighbour, "/v1/searches?person="+somebody(1).String(), `"searches":[]`, "")
 	c.api.searches.Local = 1
 	c.told(approver, s+"/approval", "search_needs_province", "{}")
 	c.api.searches.Most = 1

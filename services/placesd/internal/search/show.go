@@ -107,9 +107,25 @@ type page struct {
 	Next     string    `json:"next,omitempty"`
 }
 
+// selected returns all searches, or with ?person= those of one case, which is an audited look at that person.
+func (h *Handler) selected(r *http.Request) ([]*state, error) {
+	all, err := h.all(r.Context())
+	if err != nil || !r.URL.Query().Has("person") {
+		return all, err
+	}
+	person, err := identity.ParsePerson(r.URL.Query().Get("person"))
+	if err != nil {
+		return nil, err
+	}
+	if bad := web.Visit(r).Person(person); bad != nil {
+		return nil, bad
+	}
+	return slices.DeleteFunc(all, func(s *state) bool { return s.Person != person }), nil
+}
+
 // showAll is GET /v1/searches. It names no case.
 func (h *Handler) showAll(r *http.Request) (out page, err error) {
-	all, err := h.all(r.Context())
+	all, err := h.selected(r)
 	after, only := r.URL.Query().Get("after"), r.URL.Query().Get("state")
 	for _, s := range all[1+slices.IndexFunc(all, func(s *state) bool { return s.Search == after }):] {
 		if len(out.Searches) == pageSize {

@@ -1,7 +1,9 @@
 // The steps of a case, above the record of somebody whose own tube is positive.
 
 import type { ComponentChildren } from "preact";
+import { useLayoutEffect, useState } from "preact/hooks";
 import { Classic, mount, type PersonRecord, type Task } from "./classic";
+import { readSearchProgress, type SearchProgress } from "./search-progress";
 import { caseTexts as t } from "./texts";
 
 const DIAGNOSES = ["confirmed", "asymptomatic"];
@@ -16,8 +18,8 @@ export async function casePanel(record: PersonRecord): Promise<Node | undefined>
   return mount(<Case record={record} tested={positive.person} calls={calls} />);
 }
 
-const Step = ({ title, children }: { title: string; children: ComponentChildren }) => (
-  <li>
+const Step = ({ title, done, children }: { title: string; done?: boolean; children: ComponentChildren }) => (
+  <li data-done={done}>
     <h3>{title}</h3>
     {children}
   </li>
@@ -31,10 +33,10 @@ function Case({ record, tested, calls }: { record: PersonRecord; tested: string;
     <section id="case" class="panel">
       <h2>{dotted(t.title, record.documents.find((document) => document.name)?.name)}</h2>
       <ol>
-        <Step title={t.call}>
+        <Step title={t.call} done={calls?.length === 0}>
           {calls?.length ? <Classic build={() => tubeCard(calls)} /> : <p class="hint">{calls ? t.noCallDue : t.callUnknown}</p>}
         </Step>
-        <Step title={t.confirm}>
+        <Step title={t.confirm} done={Boolean(diagnosis)}>
           {diagnosis ? (
             <span class="tag" data-tone="info">
               {reasonWord(diagnosis.code)}
@@ -43,19 +45,61 @@ function Case({ record, tested, calls }: { record: PersonRecord; tested: string;
             <Classic build={() => diagnosisForm(record.person)} />
           )}
         </Step>
-        {canSearch && (
-          <Step title={t.search}>
-            <p class="hint">{t.searchHint}</p>
-            <Classic build={() => ui.action({ label: t.openSearch, why: refusal, run: () => openSearch(tested) })} />
-          </Step>
-        )}
-        <Step title={t.list}>
-          <p>
-            {canSearch && t.listFound} <a href="#upload">{t.listNamed}</a>
-          </p>
-        </Step>
+        {canSearch ? <SearchSteps person={tested} /> : <ListStep />}
       </ol>
     </section>
+  );
+}
+
+/** The progress is read after the record is shown, so that the record never waits for the places subsystem. */
+function SearchSteps({ person }: { person: string }) {
+  const [{ search, list }, setProgress] = useState<SearchProgress>({});
+  const [failed, setFailed] = useState(false);
+  useLayoutEffect(() => void readSearchProgress(person).then(setProgress, () => setFailed(true)), [person]);
+  const propose = () => ui.action({ label: t.proposeSearch, why: refusal, run: () => proposeSearch(person) });
+  return (
+    <>
+      <Step title={t.search} done={search?.state === "done"}>
+        {search ? (
+          <>
+            <Classic of={search} build={() => [searchState(search), " ", search.ran_at && t.found(search.found ?? 0)]} />
+            <p>
+              <a href={`#searches/${search.search}`}>{t.openSearch}</a>
+            </p>
+          </>
+        ) : (
+          <div>
+            <p class="hint">{failed ? t.searchUnknown : t.searchHint}</p>
+            <Classic build={propose} />
+          </div>
+        )}
+      </Step>
+      <ListStep search={search} list={list} />
+    </>
+  );
+}
+
+function ListStep({ search, list }: SearchProgress) {
+  const canListFound = Boolean(search?.found) && !list;
+  return (
+    <Step title={t.list} done={list?.state === "in_force"}>
+      {list && (
+        <>
+          <Classic of={list} build={() => listState(list)} />
+          <p>
+            <a href={`#lists/${list.list}`}>{t.openList}</a>
+          </p>
+        </>
+      )}
+      {canListFound && (
+        <p>
+          <a href={`#searches/${search?.search}`}>{t.listFound}</a>
+        </p>
+      )}
+      <p>
+        <a href="#upload">{t.listNamed}</a>
+      </p>
+    </Step>
   );
 }
 
@@ -72,8 +116,8 @@ function diagnosisForm(person: string): Node {
   });
 }
 
-/** The list of searches names no case. Asking again returns the search that exists. */
-async function openSearch(person: string) {
+/** Proposing again returns the search that exists. */
+async function proposeSearch(person: string) {
   const { search } = await writePlaces<{ search: string }>("/v1/searches", { person });
   nav.go("searches", search);
 }

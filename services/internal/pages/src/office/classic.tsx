@@ -50,6 +50,7 @@ declare global {
   function may(...roles: string[]): boolean;
   function read<Body>(path: string, query?: object | null, options?: AskOptions): Promise<Body>;
   function writeToBoth(path: string, body: object, subsystem?: string): Promise<Receipt>;
+  function readPlaces<Body>(path: string, query?: object): Promise<Body>;
   function writePlaces<Body>(path: string, body: object): Promise<Body>;
   /** Words a receipt, and throws if its row was refused. */
   function outcome(receipt: Receipt): unknown;
@@ -72,6 +73,8 @@ declare global {
   function taskTitle(task: Task): string;
   function taskSubject(task: Task): string;
   function takeUp(task: Task): Promise<void>;
+  function searchState(search: object): Node;
+  function listState(list: object): Node;
   function tubeCard(tasks: Task[]): Node;
 }
 
