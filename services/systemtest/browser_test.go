@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/emulation"
@@ -51,6 +52,10 @@ func needChromium(t testing.TB) string {
 	return path
 }
 
+// unusedFeatures are those that chromedp disables, and those for which Chromium starts renderers that no test sees.
+const unusedFeatures = "site-per-process,Translate,BlinkGenPropertyTrees," +
+	"WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup,InitialWebUI,WebUIReloadButton,PreloadTopChromeWebUI,SpareRendererForSitePerProcess"
+
 // browse starts Chromium.
 func browse(t testing.TB, more ...chromedp.ExecAllocatorOption) *browser {
 	t.Helper()
@@ -58,7 +63,9 @@ func browse(t testing.TB, more ...chromedp.ExecAllocatorOption) *browser {
 	camera := filepath.Join(t.TempDir(), "camera.y4m")
 	options := append(chromedp.DefaultExecAllocatorOptions[:len(chromedp.DefaultExecAllocatorOptions):len(chromedp.DefaultExecAllocatorOptions)],
 		chromedp.ExecPath(path), chromedp.StartTimeout(patience), chromedp.UserDataDir(t.TempDir()), chromedp.DisableGPU,
-		chromedp.Flag("accept-lang", "en"), // tests press controls by their English labels
+		chromedp.Flag("accept-lang", "en"),                  // tests press controls by their English labels
+		chromedp.Flag("force-prefers-reduced-motion", true), // without a GPU, an animation keeps a processor busy
+		chromedp.Flag("disable-features", unusedFeatures),
 		chromedp.Flag("disable-quic", true), chromedp.Flag("disable-component-update", true), chromedp.Flag("disable-background-networking", true), chromedp.Flag("disable-sync", true),
 		chromedp.Flag("use-fake-device-for-media-stream", true), chromedp.Flag("use-fake-ui-for-media-stream", true), chromedp.Flag("use-file-for-fake-video-capture", camera))
 	if os.Geteuid() == 0 {
@@ -153,8 +160,11 @@ func (b *browser) loaded(script string) bool {
 // may come.
 func (b *browser) holds(what, script string) {
 	b.t.Helper()
-	lacks := ""
+	lacks, began := "", time.Now()
 	defer func() {
+		if waited := time.Since(began); waited > 2*time.Second {
+			b.t.Logf("waited %.0f s: %.80s", waited.Seconds(), what)
+		}
 		if lacks != "" {
 			b.t.Logf("%s; the page says: %s", lacks, eval[string](b, "document.body ? document.body.innerText : ''"))
 		}
@@ -217,6 +227,9 @@ func (b *browser) glance(state string) {
 func (b *browser) look(state string) {
 	b.t.Helper()
 	for _, s := range sizes {
+		if s.name == "390-dark" && b.pictures == "" {
+			continue // the layout is that of "390"
+		}
 		b.do(chromedp.EmulateViewport(s.width, s.height))
 		if _, err := chromedp.Call(b.ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: s.scheme}}}); err != nil {
 			b.t.Fatal(err)

@@ -12,9 +12,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/chromedp/cdproto/page"
-	"github.com/chromedp/chromedp"
 )
 
 // sameAsUpload wants `qianma upload` to store of a file what the booth's page stored of the
@@ -68,6 +65,13 @@ func (w *world) sameAsUpload(t testing.TB, tube string, people ...document) {
 const wrongClock = `{ const Right = Date, ahead = () => Number(localStorage.ahead || 0);
 	window.Date = class extends Right { constructor(...a) { if (a.length) super(...a); else super(Right.now() + ahead()); } static now() { return Right.now() + ahead(); } }; }`
 
+// patientRequests has a page wait ten times as long for each answer. A killed process refuses at once, so only a
+// busy test machine reaches the page's own limits, and the page would then rightly report an outage.
+const patientRequests = `addEventListener("DOMContentLoaded", () => {
+	const send = window.once;
+	window.once = (url, options, limit, pass) => send(url, options, 10 * limit, pass);
+})`
+
 // failures has six pages open at once while something fails, and wants each to say what is
 // so. How long that takes is logged.
 func (b *browser) failures(w *world) {
@@ -88,9 +92,8 @@ func (b *browser) failures(w *world) {
 	for _, name := range order {
 		tab := b.tab()
 		tabs[name] = tab
-		if _, err := chromedp.Call(tab.ctx, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: wrongClock}); err != nil {
-			b.t.Fatal(err)
-		}
+		tab.beforeEachPage(wrongClock)
+		tab.beforeEachPage(patientRequests)
 		path := "/" + strings.TrimPrefix(name, "phone")
 		tab.open(door + path)
 		tab.holds("the page is kept", fmt.Sprintf(`navigator.serviceWorker.controller && caches.match(%q)`, path))
@@ -170,7 +173,6 @@ func (b *browser) failures(w *world) {
 		"phone": live + ` && (document.body.dataset.colour !== "green" || people[at].last.answer.data.source === "last_known" && document.getElementById("state").textContent)`,
 		"ops":   unwell + ` && document.querySelectorAll(".unseen").length === 4`,
 	}))
-	recovered()
 
 	w.must("kill", "--subsystem", "display", "--hold")
 	w.must("kill", "--subsystem", "codeserver", "--hold")
@@ -178,7 +180,8 @@ func (b *browser) failures(w *world) {
 	reload("phone")
 	give(kept)
 	const stale, silent = `document.body.dataset.fresh === "false" && fault && `, `line.kind === "silent" && document.getElementById("state").textContent`
-	each("service", map[string]string{"phone": stale + `fault.kind === "silent"`, "gate": silent + " && " + decides, "booth": silent, "lab": silent, "office": silent, "ops": unwell})
+	each("service", map[string]string{"phone": stale + `fault.kind === "silent"`, "gate": silent + " && " + decides, "booth": silent, "lab": silent, "office": silent,
+		"ops": unwell + ` && processesOf("", "nucleic").every((p) => stateOf(p) === "unseen")`})
 	recovered()
 
 	cut := func(off bool) {

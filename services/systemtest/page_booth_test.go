@@ -88,6 +88,7 @@ func (b *browser) booth(w *world) {
 // boothShift goes on with a red person, a second swab, a refused row, a mended one, a box and a dose.
 func (b *browser) boothShift(w *world) {
 	do := b.run
+	do(`pace.expectsScan = () => false`) // or each step until boothPeak waits up to a minute for the next scan
 	const arrived = `queue.entries.every((e) => e.state === "both")`
 	red, right, late := newResident(), newResident(), newResident()
 	w.restrict("unicom-display-1", red)
@@ -168,7 +169,6 @@ func (b *browser) boothShift(w *world) {
 	b.holds("another change waits", `waitingIn("BOOTH-0003").length === 1`)
 	do(`await changeSwab(tubeOf("BOOTH-0003"), tubeOf("BOOTH-0003").people.find((p) => p.id === waitingIn("BOOTH-0003")[0].id))`)
 	b.holds("taking its person out does not undo it, and the page says so", `$("faults").textContent.includes(ui.t("behindProposal"))`)
-	do(`pace.expectsScan = () => false`) // or each step until boothPeak waits up to a minute for the next scan
 	b.holds("the booth withdraws it", `followProposals().then(() => !waitingIn("BOOTH-0003").length ||
 		(Array.from($("faults").querySelectorAll("button")).find((e) => e.textContent.startsWith(ui.t("withdrawChange", ""))).click(), false))`)
 	do(`for (const e of queue.entries.filter(needsAttention)) await dismiss(e)`)
