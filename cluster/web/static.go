@@ -5,12 +5,11 @@ import (
 	"compress/gzip"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"net/http"
 	"path"
-	"slices"
 	"strings"
 	"sync"
 
@@ -20,13 +19,9 @@ import (
 // Static holds the files of a page in memory, each with its type, an entity tag
 // and a compressed form. It is safe for concurrent use.
 type Static struct {
-	once          sync.Once
-	load          func() (map[string][]byte, error)
-	sourceVersion func() string // nil: the version is that of the loaded files
-
-	err     error // of loading
-	files   map[string]*staticFile
 	version string
+	read    func(name string) ([]byte, error)
+	files   sync.Map // *staticFile by name
 }
 
 type staticFile struct {
@@ -44,52 +39,50 @@ var staticKinds = map[string]string{
 // NewStatic reads all files of fsys. A file of a type that no page consists of
 // is a fault of the build.
 func NewStatic(fsys fs.FS) (*Static, error) {
-	files := map[string][]byte{}
+	s, all := new(Static), sha256.New()
 	err := fs.WalkDir(fsys, ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
 		}
-		files[name], err = fs.ReadFile(fsys, name)
+		kind := staticKinds[path.Ext(name)]
+		if kind == "" {
+			return fmt.Errorf("the page's file %s is of no type that a page consists of", name)
+		}
+		raw, err := fs.ReadFile(fsys, name)
+		fmt.Fprintf(all, "%s %x\n", name, sha256.Sum256(raw))
+		s.files.Store(name, newStaticFile(kind, raw))
 		return err
 	})
-	s := NewLazyStatic(func() (map[string][]byte, error) { return files, err })
-	s.once.Do(s.index)
-	return s, s.err
-}
-
-// NewLazyStatic calls load once, when the first file is requested. If load fails, Serve returns its error.
-func NewLazyStatic(load func() (map[string][]byte, error)) *Static { return &Static{load: load} }
-
-// VersionedBy makes Version independent of loading. It is called before any other method, and returns s.
-func (s *Static) VersionedBy(version func() string) *Static {
-	s.sourceVersion = sync.OnceValue(version)
-	return s
-}
-
-// index loads the files and computes their headers and the version.
-func (s *Static) index() {
-	if s.load == nil {
-		return
-	}
-	files, err := s.load()
-	if err != nil {
-		s.err = err
-		return
-	}
-	s.files = map[string]*staticFile{}
-	all := sha256.New()
-	for _, name := range slices.Sorted(maps.Keys(files)) {
-		raw, kind := files[name], staticKinds[path.Ext(name)]
-		if kind == "" {
-			s.err = fmt.Errorf("the page's file %s is of no type that a page consists of", name)
-			return
-		}
-		sum := sha256.Sum256(raw)
-		fmt.Fprintf(all, "%s %x\n", name, sum)
-		zipped := sync.OnceValue(func() []byte { return zip(raw) })
-		s.files[name] = &staticFile{raw: raw, zipped: zipped, kind: []string{kind}, tag: []string{`"` + hex.EncodeToString(sum[:8]) + `"`}}
-	}
 	s.version = hex.EncodeToString(all.Sum(nil)[:8])
+	return s, err
+}
+
+// NewLazyStatic reads each file when it is first requested, and keeps it. The function read
+// is called concurrently, and returns fs.ErrNotExist for a name that it does not have.
+func NewLazyStatic(version string, read func(name string) ([]byte, error)) *Static {
+	return &Static{version: version, read: read}
+}
+
+func newStaticFile(kind string, raw []byte) *staticFile {
+	sum := sha256.Sum256(raw)
+	zipped := sync.OnceValue(func() []byte { return zip(raw) })
+	return &staticFile{raw: raw, zipped: zipped, kind: []string{kind}, tag: []string{`"` + hex.EncodeToString(sum[:8]) + `"`}}
+}
+
+func (s *Static) file(name string) (*staticFile, error) {
+	if kept, ok := s.files.Load(name); ok {
+		return kept.(*staticFile), nil
+	}
+	kind := staticKinds[path.Ext(name)]
+	if s.read == nil || kind == "" {
+		return nil, fs.ErrNotExist
+	}
+	raw, err := s.read(name)
+	if err != nil {
+		return nil, err
+	}
+	kept, _ := s.files.LoadOrStore(strings.Clone(name), newStaticFile(kind, raw))
+	return kept.(*staticFile), nil
 }
 
 // zip is the compressed form, or nil where it saves nothing.
@@ -104,24 +97,18 @@ func zip(raw []byte) []byte {
 
 // Version changes with every file, so that a browser can tell whether what it
 // keeps is of one build.
-func (s *Static) Version() string {
-	if s.sourceVersion != nil {
-		return s.sourceVersion()
-	}
-	s.once.Do(s.index)
-	return s.version
-}
+func (s *Static) Version() string { return s.version }
 
 // Serve answers with a file, under the headers that the handler has set. A
 // browser asks each time whether its copy still holds, which costs it an empty answer.
 // Files under assets/ must be named by their content: browsers and proxies keep them for a year.
 func (s *Static) Serve(w http.ResponseWriter, r *http.Request, name string) error {
-	if s.once.Do(s.index); s.err != nil {
-		return s.err
-	}
-	f := s.files[name]
-	if f == nil {
+	f, err := s.file(name)
+	if errors.Is(err, fs.ErrNotExist) {
 		return problem.New(problem.NotFound, "there is nothing at this path", "see / for the page")
+	}
+	if err != nil {
+		return err
 	}
 	h := w.Header()
 	h["Content-Type"], h["Etag"], h["X-Content-Type-Options"] = f.kind, f.tag, noSniff
@@ -139,6 +126,6 @@ func (s *Static) Serve(w http.ResponseWriter, r *http.Request, name string) erro
 		h.Set("Content-Encoding", "gzip")
 		body = f.zipped()
 	}
-	_, err := w.Write(body)
+	_, err = w.Write(body)
 	return err
 }

@@ -64,11 +64,8 @@ func TestStaticVersionFollowsEveryFile(t *testing.T) {
 }
 
 func TestOnlyAssetsAreImmutable(t *testing.T) {
-	loads := 0
-	s := NewLazyStatic(func() (map[string][]byte, error) {
-		loads++
-		return map[string][]byte{"index.html": nil, "assets/a-1.js": nil}, nil
-	})
+	files := fstest.MapFS{"index.html": {}, "assets/a-1.js": {}}
+	s := NewLazyStatic("1", files.ReadFile)
 	for name, want := range map[string]string{"index.html": "no-cache", "assets/a-1.js": "public, max-age=31536000, immutable", "assets/a-2.js": ""} {
 		w := httptest.NewRecorder()
 		err := s.Serve(w, httptest.NewRequest("GET", "/", nil), name)
@@ -76,7 +73,8 @@ func TestOnlyAssetsAreImmutable(t *testing.T) {
 			t.Errorf("%s: Cache-Control is %q, want %q (%v)", name, got, want, err)
 		}
 	}
-	if loads != 1 {
-		t.Errorf("the files were loaded %d times", loads)
+	clear(files)
+	if err := s.Serve(httptest.NewRecorder(), httptest.NewRequest("GET", "/", nil), "index.html"); err != nil {
+		t.Errorf("a file was not kept: %v", err)
 	}
 }

@@ -23,31 +23,6 @@ var (
 const loadNotice = `<p id="unloaded" class="notice" role="alert">页面还没有加载完成，正在重试。The page has not loaded yet; trying again. ` +
 	`<a href="">重新加载 Reload</a> · <a href="/plain">简易版健康码 Basic health code</a></p>` + "\n"
 
-// build returns the files to serve, by name: those of site, with each page rewritten to load
-// its bundles, and the bundles under assets/.
-func build(sources fs.FS) (map[string][]byte, error) {
-	out := map[string][]byte{}
-	err := fs.WalkDir(sources, "site", func(file string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() {
-			return err
-		}
-		name := strings.TrimPrefix(file, "site/")
-		out[name], err = fs.ReadFile(sources, file)
-		if err != nil || path.Ext(name) != ".html" {
-			return err
-		}
-		b := pageBuilder{sources: sources, name: strings.TrimSuffix(name, ".html"), assets: map[string][]byte{}}
-		html, err := b.build(string(out[name]))
-		if err != nil {
-			return fmt.Errorf("bundling %s: %w", name, err)
-		}
-		out[name] = []byte(html)
-		maps.Copy(out, b.assets)
-		return nil
-	})
-	return out, err
-}
-
 // pageBuilder bundles one page.
 type pageBuilder struct {
 	sources fs.FS

@@ -3,8 +3,10 @@ package pages
 import (
 	"bytes"
 	"compress/gzip"
+	"errors"
 	"io/fs"
 	"maps"
+	"net/http/httptest"
 	"path"
 	"regexp"
 	"slices"
@@ -15,6 +17,24 @@ import (
 
 	"github.com/evanw/esbuild/pkg/api"
 )
+
+// build returns all pages and their assets, by name.
+func build(sources fs.FS) (map[string][]byte, error) {
+	b, err := newBundler(sources)
+	if err != nil {
+		return nil, err
+	}
+	site := map[string][]byte{}
+	for page := range b.pages {
+		if site[page], err = b.read(page); err != nil {
+			return nil, err
+		}
+	}
+	for name, content := range b.assets.Range {
+		site[name.(string)] = content.([]byte)
+	}
+	return site, nil
+}
 
 var buildOnce = sync.OnceValues(func() (map[string][]byte, error) { return build(files) })
 
@@ -112,7 +132,12 @@ func TestScriptsOfAPageCompileWithoutWarnings(t *testing.T) {
 
 // A first visit shows a code with at most 60 KB on the wire. The rest is for headers and answers.
 func TestAFirstVisitWeighsLittle(t *testing.T) {
-	site := builtSite(t)
+	site := maps.Clone(builtSite(t))
+	worker, err := files.ReadFile("site/sw.js")
+	if err != nil {
+		t.Fatal(err)
+	}
+	site["sw.js"] = worker
 	loaded := []string{"index.html", "sw.js"}
 	for _, tag := range regexp.MustCompile(`(?:src|href)="/(assets/[^"]+)"`).FindAllSubmatch(site["index.html"], -1) {
 		loaded = append(loaded, string(tag[1]))
@@ -131,17 +156,60 @@ func TestAFirstVisitWeighsLittle(t *testing.T) {
 }
 
 func TestSourcesStayAtTheirOldPaths(t *testing.T) {
-	source, err := fs.ReadFile(files, "site/client.js")
-	if err != nil || !bytes.Equal(builtSite(t)["client.js"], source) {
-		t.Errorf("/page/client.js is not served (%v)", err)
+	site, err := Site()
+	if err != nil {
+		t.Fatal(err)
+	}
+	each(t, func(name string, want []byte) {
+		if path.Ext(name) == ".html" {
+			want = builtSite(t)[name]
+		}
+		w := httptest.NewRecorder()
+		if err := site.Serve(w, httptest.NewRequest("GET", "/", nil), name); err != nil || !bytes.Equal(w.Body.Bytes(), want) {
+			t.Errorf("/page/%s is not served (%v)", name, err)
+		}
+	})
+}
+
+// Behind a proxy, a process is asked for the assets of a page that another process has served.
+func TestAssetsAreBundledOnDemand(t *testing.T) {
+	b, err := newBundler(files)
+	if err != nil {
+		t.Fatal(err)
+	}
+	site := builtSite(t)
+	readAssets := func(page string) {
+		for _, name := range assetName.FindAllString(string(site[page]), -1) {
+			if got, err := b.read(name); err != nil || !bytes.Equal(got, site[name]) {
+				t.Errorf("%s of %s is not served (%v)", name, page, err)
+			}
+		}
+	}
+	readAssets(phonePage)
+	for name := range b.assets.Range {
+		if !bytes.Contains(site[phonePage], []byte(name.(string))) {
+			t.Errorf("a phone waited for %s", name)
+		}
+	}
+	for page := range b.pages {
+		readAssets(page)
+	}
+	for _, name := range []string{"assets/index-0.js", "none.html", "../site/sw.js"} {
+		if _, err := b.read(name); !errors.Is(err, fs.ErrNotExist) {
+			t.Errorf("%s: got %v, want no such file", name, err)
+		}
 	}
 }
 
-// BenchmarkBuild is what the first request for a page costs a process.
-func BenchmarkBuild(b *testing.B) {
+// BenchmarkFirstPhone is what the first request for the phone's page costs a process.
+func BenchmarkFirstPhone(b *testing.B) {
 	b.ReportAllocs()
 	for b.Loop() {
-		if _, err := build(files); err != nil {
+		site, err := Site()
+		if err == nil {
+			err = site.Serve(httptest.NewRecorder(), httptest.NewRequest("GET", "/", nil), phonePage)
+		}
+		if err != nil {
 			b.Fatal(err)
 		}
 	}

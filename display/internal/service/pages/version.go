@@ -8,8 +8,8 @@ import (
 
 // Version tells a phone when to fetch its page anew; "" where there are no pages.
 //
-// A code waits for this, and a digest of the pages waits until they are bundled. So the build's
-// version stands for the pages, unless it does not identify their source.
+// The build's version stands for the pages and their bundler. A build without a clean version
+// uses the digest of the pages' sources.
 func (h *Handler) Version() string {
 	if h.files == nil {
 		return ""
