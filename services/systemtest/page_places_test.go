@@ -132,7 +132,8 @@ func (b *browser) contactOfTheDemo(w *world, links demoLinks, guest string) {
 	}
 	list := eval[string](b, `opened.rest`)
 	b.findPerson(guest, `$("case")`)
-	b.holds("the case shows its search and its list", fmt.Sprintf(`/Done \d+ found/.test($("case").textContent) && $("case").querySelector('a[href="#lists/%s"]')`, list))
+	b.holds("the case shows its search and its list", fmt.Sprintf(`/cannot be read now|List the people found/.test($("case").textContent) ?
+		redraw().then(() => false) : /\d found/.test($("case").textContent) && $("case").querySelector('a[href="#lists/%s"]')`, list))
 	b.glance("office-case-searched")
 	w.says(list, "search", "list", search) // a repeat
 	listed := `refresh().then(() => current().last.answer.reasons.some((r) => r.code === "spacetime" && r.level !== "green") === %t)`

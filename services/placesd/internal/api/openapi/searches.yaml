@@ -63,6 +63,7 @@ paths:
       summary: List the searches of the last 14 days, newest first
       parameters:
         - {name: state, in: query, schema: {type: string, enum: [waiting, lapsed, partial, done]}}
+        - {name: person, in: query, description: Only the searches for this case. The request is audited., schema: {type: string}}
         - {name: after, in: query, schema: {type: string}}
       responses:
         "200":
