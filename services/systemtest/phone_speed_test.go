@@ -35,7 +35,7 @@ func BenchmarkPhoneOnSlow4G(b *testing.B) {
 			before()
 			tab.open(door + "/")
 			ms += eval[float64](tab, `window.seen`)
-			bytes += eval[float64](tab, `performance.getEntriesByType("navigation").concat(performance.getEntriesByType("resource")).reduce((sum, e) => sum + e.transferSize, 0)`)
+			bytes += eval[float64](tab, `window.seen.then((at) => performance.getEntries().filter((e) => e.responseEnd <= at).reduce((sum, e) => sum + e.transferSize, 0))`)
 			tab.holds("the page is kept", `caches.match("/")`)
 		}
 		b.ReportMetric(ms/float64(b.N), "ms/colour")

@@ -46,7 +46,8 @@ func (b *browser) screenshots(links demoLinks, file string) {
 	var red answer
 	links.ask(b.t, "red phone", "/v1/code", &red)
 	shoot("gate", "zh", 340, fmt.Sprintf(`take(%q).then(() => { small(); document.activeElement.blur(); return document.body.dataset.colour === "red"; })`, red.Token))
-	shoot("ops", "en", 760, `$("whole").dataset.well === "true" && !document.querySelector(".warn") && document.querySelectorAll(".leads").length >= 6`)
+	const filled = `!/p99 [\d.]+\ss/.test(document.body.innerText)` // the figures no longer cover the upload of the demo's week
+	shoot("ops", "en", 760, filled+` && $("whole").dataset.well === "true" && !document.querySelector(".warn") && document.querySelectorAll(".leads").length >= 6`)
 
 	var out bytes.Buffer
 	if err := (&png.Encoder{CompressionLevel: png.BestCompression}).Encode(&out, paletted(sideBySide(shots))); err != nil || out.Len() > stripBytes {
