@@ -125,7 +125,7 @@ func (m *message) target(line, prefix string, r *http.Request) bool {
 		return false
 	}
 	path, query, asked := strings.Cut(uri, "?")
-	if version != "HTTP/1.1" || !served(path, prefix) || !clean(path) || !printed(query) || strings.IndexByte(query, '#') >= 0 {
+	if version != "HTTP/1.1" || !isServed(path, prefix) || !clean(path) || !printed(query) || strings.IndexByte(query, '#') >= 0 {
 		return false
 	}
 	m.url = url.URL{Path: path, RawQuery: query, ForceQuery: asked && query == ""}
@@ -134,9 +134,9 @@ func (m *message) target(line, prefix string, r *http.Request) bool {
 	return true
 }
 
-// served reports whether a path is answered here. A proxy sends /livez over the connections that it
+// isServed reports whether a path is answered here. A proxy sends /livez over the connections that it
 // keeps for the API, and net/http would never give those back.
-func served(path, prefix string) bool { return strings.HasPrefix(path, prefix) || path == "/livez" }
+func isServed(path, prefix string) bool { return strings.HasPrefix(path, prefix) || path == "/livez" }
 
 // clean reports whether a path stands for itself: it begins at the root, nothing in
 // it is escaped, and no part is empty or dots, which a mux would answer with another
