@@ -98,13 +98,14 @@ func TestASmallCountyIsReadThroughItsIndex(t *testing.T) {
 	h.Wait()
 	want("from facts", 2, 2)
 
-	codes.Counties = new(countyindex.Index)
+	index := new(countyindex.Index)
+	codes.Counties = index
 	want("after a start", others+2, 2)
-	if err := codes.Counties.Job(codes.Proposer).Begin().Finish(t.Context()); err != nil {
+	if err := index.Job(codes.Proposer).Begin().Finish(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	want("from stored rows", 2, 2)
-	codes.Counties.Replaced()
+	index.Replaced()
 	want("after a snapshot", others+2, 2)
 
 	links := map[string]int{}

@@ -7,7 +7,6 @@ import (
 	"qianma/cluster/trace"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/service/keyring"
-	"qianma/display/internal/store/countyindex"
 	pb "qianma/middle-store/middlestorepb"
 )
 
@@ -19,7 +18,7 @@ type Handler struct {
 	Keys      *keyring.Keyring
 	PerLookup int // people in one lookup of EvaluateAll
 	// Counties narrows a Selection. A code server has no such index.
-	Counties *countyindex.Index
+	Counties CountyIndex
 	// Shown counts the codes that phones were answered. Whoever records them subtracts those.
 	Shown atomic.Int64
 

@@ -16,12 +16,20 @@ import (
 // asked about anybody else.
 // People of whom only tests or doses are known have no entry, and are never selected.
 type Selection struct {
-	County  string // people whom package countyindex does not link to it may be skipped
+	County  string // people whom the CountyIndex does not link to it may be skipped
 	Selects func(*rules.Entry) bool
 	After   identity.Person // where the walk stands; zero: at the beginning
 
 	Scanned   int // entries so far, with seeks counted as entriesPerSeek
 	Evaluated int // people so far
+}
+
+// CountyIndex says where among all ids the people of a county may be.
+type CountyIndex interface {
+	// Narrows reports whether the index is complete, and leaves at most one person in n to read.
+	Narrows(county string, n int) bool
+	// Next returns the next range of ids to read. The range excludes from and includes last.
+	Next(county string, after displaypb.Person) (from, last displaypb.Person, ok bool)
 }
 
 // Done reports whether the walk has passed everybody.
@@ -73,7 +81,7 @@ func (h *Handler) EvaluateSelected(ctx context.Context, s *Selection, now int64,
 // nextBatch moves the walk on, and returns up to source.Batch selected entries.
 func (s *Selection) nextBatch(all *population) (selected []rules.Entry) {
 	seekCost := entriesPerSeek * len(all.shards)
-	indexed := all.h.Counties.Narrows(s.County, seekCost)
+	indexed := all.h.Counties != nil && all.h.Counties.Narrows(s.County, seekCost)
 	for limit := s.Scanned + batchEntries; s.Scanned < limit && !s.Done(); s.After = all.until {
 		if indexed {
 			all.seekHeld(s.County)

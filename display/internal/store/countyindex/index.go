@@ -105,7 +105,7 @@ func (x *Index) Replaced() {
 
 // Narrows reports whether the index is complete, and leaves at most one person in n to read for a county.
 func (x *Index) Narrows(county string, n int) bool {
-	if x == nil || len(county) != countyDigits {
+	if len(county) != countyDigits {
 		return false
 	}
 	x.mu.Lock()
