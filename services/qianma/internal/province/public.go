@@ -121,6 +121,9 @@ func upstream(name, carrier string, processes []topology.Process) string {
 		backup := ""
 		if p.Carrier != carrier && own {
 			backup = " backup"
+			if name == "displays" { // the last resort: else one timeout each would leave nginx nobody to ask
+				backup = " max_fails=0 backup"
+			}
 		}
 		text += fmt.Sprintf("    server %s fail_timeout=3s%s;\n", p.HTTP, backup)
 	}
