@@ -18,6 +18,7 @@ import (
 type batcher struct {
 	ctx    context.Context
 	clock  clock.Clock
+	limit  func(usual time.Duration) time.Duration
 	timing timing
 	met    *meters
 	ask    func([]pb.PersonID) (*pb.LookupResponse, Kind)
@@ -39,9 +40,9 @@ type flight struct {
 	answer Answer // set before done is closed
 }
 
-func newBatcher(ctx context.Context, c clock.Clock, t timing, met *meters, ask func([]pb.PersonID) (*pb.LookupResponse, Kind)) *batcher {
+func newBatcher(ctx context.Context, cfg *Config, t timing, met *meters, ask func([]pb.PersonID) (*pb.LookupResponse, Kind)) *batcher {
 	b := &batcher{
-		ctx: ctx, clock: c, timing: t, met: met, ask: ask, work: newWorkers(ctx), index: map[pb.PersonID]*flight{},
+		ctx: ctx, clock: cfg.Clock, limit: cfg.limit, timing: t, met: met, ask: ask, work: newWorkers(ctx), index: map[pb.PersonID]*flight{},
 		kick: make(chan struct{}, 1), full: make(chan struct{}, 1), slots: make(chan struct{}, inFlight),
 	}
 	b.work.start(b.run)
@@ -148,7 +149,7 @@ func (b *batcher) slot() bool {
 	select {
 	case b.slots <- struct{}{}:
 		return true
-	case <-b.clock.After(slotLimit):
+	case <-b.clock.After(b.limit(slotLimit)):
 	case <-b.ctx.Done():
 	}
 	return false

@@ -67,7 +67,7 @@ func (c *chain) ask(req *pb.LookupRequest) (*pb.LookupResponse, Kind, error) {
 			}
 			launch()
 		case <-c.cfg.Clock.After(hedge):
-			if next < len(c.peers) && (c.cfg.Busy == nil || !c.cfg.Busy()) && c.slow.spend() {
+			if next < len(c.peers) && !c.cfg.isBusy() && c.slow.spend() {
 				c.met.hedges.Inc()
 				launch()
 			}
@@ -89,7 +89,7 @@ func (c *chain) kind(i int) Kind {
 // call asks one store under its breaker.
 func (c *chain) call(i int, raw []byte, persons int) (r reply) {
 	r.kind = c.kind(i)
-	ctx, cancel := context.WithTimeout(c.ctx, callLimit)
+	ctx, cancel := context.WithTimeout(c.ctx, c.cfg.limit(callLimit))
 	defer cancel()
 	r.err = c.cfg.Guard.Do(ctx, c.peers[i], "lookup", func(ctx context.Context) error {
 		answer, err := c.cfg.Caller.Call(ctx, c.peers[i], pb.MethodLookup, raw)

@@ -64,6 +64,21 @@ type Config struct {
 	Metrics       prometheus.Registerer // nil: none
 }
 
+// busyLimit replaces slotLimit and callLimit in an overloaded process, where a store's answer lies
+// unread behind the crowd's requests. Timing out then would waste each admitted request, and open
+// the breakers of healthy stores.
+const busyLimit = 1200 * time.Millisecond
+
+func (c *Config) isBusy() bool { return c.Busy != nil && c.Busy() }
+
+// limit returns how long to wait for stores.
+func (c *Config) limit(usual time.Duration) time.Duration {
+	if c.isBusy() {
+		return busyLimit
+	}
+	return usual
+}
+
 type unguarded struct{}
 
 func (unguarded) Do(ctx context.Context, _, _ string, fn func(context.Context) error) error {

@@ -85,7 +85,7 @@ func storeOf(keyRange int, stores []string) (chosen int) {
 
 func (s *Source) newLane(ctx context.Context, c *chain, t timing) *lane {
 	l := &lane{chain: c, stands: newStanding(ctx, s.cfg, t, c.peers[:c.own], s.kept, s.met)}
-	l.batch = newBatcher(ctx, s.cfg.Clock, t, s.met, func(persons []pb.PersonID) (*pb.LookupResponse, Kind) { return s.ask(l, persons) })
+	l.batch = newBatcher(ctx, &s.cfg, t, s.met, func(persons []pb.PersonID) (*pb.LookupResponse, Kind) { return s.ask(l, persons) })
 	return l
 }
 

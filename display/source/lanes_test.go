@@ -177,6 +177,25 @@ func TestHungStoresAreNotWaitedForOneByOne(t *testing.T) {
 	})
 }
 
+func TestAnOverloadedProcessWaitsLongerForItsStore(t *testing.T) {
+	late := func(ctx context.Context, req *pb.LookupRequest) (*pb.LookupResponse, error) {
+		if <-time.After(600 * time.Millisecond); ctx.Err() != nil {
+			return nil, ctx.Err()
+		}
+		return holds(1)(ctx, req)
+	}
+	for busy, want := range map[bool]source.Kind{false: source.None, true: source.MiddleStore} {
+		synctest.Test(t, func(t *testing.T) {
+			s := &stores{plays: map[string]play{"own": late}}
+			src, _ := source.Open(source.Config{Caller: s, Own: []string{"own"}, Busy: func() bool { return busy }})
+			defer src.Close()
+			if a := src.Get(t.Context(), person(1), nil); a.Kind != want {
+				t.Errorf("busy %v: an answer of %v, want %v", busy, a.Kind, want)
+			}
+		})
+	}
+}
+
 func TestBusyDisplaysCallManyStoresAtTheSameMoments(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFarm(t)

@@ -153,7 +153,7 @@ func (s *Source) GetInto(ctx context.Context, person pb.PersonID, seen pb.Marks,
 	}
 	switch {
 	case len(seen) == 0 || a.Batch != nil && a.Batch.Marks.Covers(seen):
-	case silent && s.cfg.Busy != nil && s.cfg.Busy(): // everybody of the batch would ask again, each alone
+	case silent && s.cfg.isBusy(): // everybody of the batch would ask again, each alone
 		a.Behind = true
 	default:
 		a = s.insist(ctx, person, seen, a)
