@@ -29,11 +29,15 @@ func deployed(parts ...func(*stepRun, context.Context) error) func(*stepRun, con
 	}
 }
 
+// testsPerToken is what a booth registers with one access token: a test every 9 s for half an hour.
+// A server verifies a token once, so a short run with more booths would overstate that cost.
+const testsPerToken = 200
+
 // pageLoad runs the profile signin, phone or booth. The booths' people are not the phones'.
 func (r *stepRun) pageLoad(ctx context.Context, profile string, args ...any) (load, error) {
 	people := []any{"--people", r.people}
 	if profile == "booth" {
-		people = []any{"--seed", 2}
+		people = []any{"--seed", 2, "--booths", max(4, r.rate*r.length.Seconds()/testsPerToken)}
 	}
 	if r.trial {
 		args = append(args, "--connections", 32)
