@@ -263,14 +263,22 @@ func (k *Kit) Look() ([]Order, error) {
 	return orders, err
 }
 
-// wake looks again when the next order begins or ends.
+// clockRecheck is how often a process with a wrong clock rereads its orders. Such a process may
+// take every access token for expired, so a drill cannot ask it to look.
+const clockRecheck = time.Second
+
+// wake looks again when the next order begins or ends, or is due for a recheck.
 func (k *Kit) wake(now time.Time, orders []Order) {
 	if k.timer != nil {
 		k.timer.Stop()
 	}
 	next := time.Time{}
 	for _, o := range orders {
-		for _, at := range []time.Time{o.At, o.Until} {
+		times := []time.Time{o.At, o.Until}
+		if o.Kind == ClockJump || o.Kind == ClockDrift {
+			times = append(times, now.Add(clockRecheck))
+		}
+		for _, at := range times {
 			if at.After(now) && (next.IsZero() || at.Before(next)) {
 				next = at
 			}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -436,6 +437,30 @@ func TestClock(t *testing.T) {
 	if d := ahead(); d.Abs() > slack {
 		t.Errorf("put right it is %s ahead", d)
 	}
+}
+
+// Goal: a clock fault ends when its order is removed, even if no request gets through to the process.
+func TestAClockFaultEndsUnasked(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		k := open(t.TempDir())
+		defer k.Close()
+		jump := order("j", ClockJump)
+		jump.Jump = Span(2 * time.Hour)
+		must(Write(k.dir, jump))
+		_, err := k.Look()
+		must(err)
+		aheadLater := func() time.Duration {
+			<-time.After(2500 * time.Millisecond) // of simulated time
+			return time.Until(k.Clock().Now())
+		}
+		if d := aheadLater(); d != 2*time.Hour {
+			t.Errorf("under the order it is %s ahead", d)
+		}
+		must(Remove(k.dir, "j"))
+		if d := aheadLater(); d != 0 {
+			t.Errorf("without the order it is %s ahead", d)
+		}
+	})
 }
 
 // TestEveryPlaceStandsSomewhere: a name in a list without a place in the code
