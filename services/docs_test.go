@@ -223,6 +223,9 @@ func (w *tree) has(word string) bool {
 	if info, err := os.Stat(filepath.Join(w.root, top)); err != nil || !info.IsDir() || slices.Contains([]string{"data", "bin"}, top) {
 		return true
 	}
+	if strings.Contains(word, ".md#") { // as commands print their runbooks
+		return w.leads("README.md", word)
+	}
 	found, err := filepath.Glob(filepath.Join(w.root, word))
 	return err == nil && len(found) > 0
 }
