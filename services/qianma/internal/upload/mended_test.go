@@ -121,9 +121,9 @@ func TestMendedRowsKeepTheTermsOfTheirList(t *testing.T) {
 		c.Reason, c.Level, c.LastContact, c.Negatives, c.Title, c.Sender, c.Rejected = "时空伴随", "红码", "2022-01-10", "2", "确诊病例同乘 <G1>", "市疾控", mend
 	})
 	mended := strings.Replace(text(t, mend), "5.2E+17", "110101199003070038", 1)
-	described, _, _ := strings.Cut(first, `"upload"`)
+	described, _, _ := strings.Cut(strings.TrimPrefix(first, "{"), `"upload"`)
 	opening, said, err := sendList(t, mended, `{}`, func(c *listCommand) { c.Reason, c.Source = "", "" })
-	if err != nil || !strings.HasPrefix(opening, described) || !strings.Contains(opening, "市疾控") || !strings.Contains(said, "accepted 1") || strings.Contains(said, "another") {
+	if err != nil || !strings.HasPrefix(opening, `{"adds":true,`+described) || !strings.Contains(opening, "市疾控") || !strings.Contains(said, "accepted 1") || strings.Contains(said, "another") {
 		t.Errorf("%s\n%s\n%s", first, opening, said)
 	}
 	if opening, said, _ := sendList(t, mended, `{}`, func(*listCommand) {}); opening != "" || !strings.Contains(said, "a list of the reason spacetime") {

@@ -98,7 +98,7 @@ func TestThePassAndTheRowsDescribeAList(t *testing.T) {
 		opening, said, err := sendList(t, contacts, `{}`, func(c *listCommand) {
 			c.Source, c.Reason, c.Territory, c.Pass = "", "", territory, filepath.Join(dir, "pass")
 		})
-		if err != nil || !strings.Contains(opening, `"source":"520102","reference":"G1","reason":"close_contact"`) {
+		if err != nil || !strings.Contains(opening, `"reason":"close_contact","reference":"G1","source":"520102"`) {
 			t.Errorf("%s\n%s", opening, said)
 		}
 	}
