@@ -40,7 +40,7 @@ func TestWhatWaitsIsShownWholeAndAsText(t *testing.T) {
     validity.hours: 48 → 72
     guizhou@1 is scheduled and replaces all of these rules: these changes end then, unless it has them too
   rule_set guizhou@4 takes back guizhou@3: from 2022-03-05 00:00 +08:00
-    calls off guizhou@3, which is scheduled: none of its changes begins
+    cancels guizhou@3, which is scheduled: none of its changes begins
   release p_1: wrong seat
     ends red entrant of 520102
     leaves red positive
