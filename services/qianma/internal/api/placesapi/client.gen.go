@@ -313,7 +313,10 @@ func CountSearches(params CountSearchesParams) Operation[CountSearchesResponse] 
 // ListSearchesParams holds parameters of ListSearches.
 type ListSearchesParams struct {
 	State string `json:"state,omitzero"`
-	After string `json:"after,omitzero"`
+
+	// Person Only the searches for this case. The request is audited.
+	Person string `json:"person,omitzero"`
+	After  string `json:"after,omitzero"`
 }
 
 // ListSearchesResponse is the response of ListSearches.
@@ -325,7 +328,7 @@ type ListSearchesResponse struct {
 // ListSearches is GET /v1/searches: list the searches of the last 14 days, newest first.
 func ListSearches(params ListSearchesParams) Operation[ListSearchesResponse] {
 	path := "/v1/searches"
-	path = withQuery(path, map[string]any{"state": params.State, "after": params.After})
+	path = withQuery(path, map[string]any{"state": params.State, "person": params.Person, "after": params.After})
 	return newOperation[ListSearchesResponse]("GET", path, nil)
 }
 
