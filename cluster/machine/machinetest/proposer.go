@@ -177,12 +177,13 @@ func (p *Proposer) View(ctx context.Context, shard int, _ bool) (machine.View, e
 
 // Peek implements machine.Proposer.
 func (p *Proposer) Peek(shard int, key []byte) (value []byte, found bool, err error) {
-	v, err := p.View(context.Background(), shard, false)
-	if err != nil {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if err := p.ready(context.Background()); err != nil {
 		return nil, false, err
 	}
-	value, found = v.Get(key)
-	return value, found, v.Close()
+	value, found = p.shards[shard].mem.Get(key)
+	return value, found, nil
 }
 
 // ready returns the error a call meets before it does anything.
