@@ -43,6 +43,18 @@ func TestSyntheticDivisionsTakeNoRealPerson(t *testing.T) {
 	}
 	g.Answers(provinceOfficer, "/v1/measures", fmt.Sprintf(`{"document":%s,"source":%q}`, Resident(NumberHere), synthetic.County), refused)
 	g.Answers(provinceOfficer, "/v1/citizens", ApplicationJSON(NumberHere, synthetic.County), refused)
+	haul := `"plate":"贵A00000","origin":"529801","destination":"529801","cargo":"rice","from":"2022-03-01","until":"2022-03-02"`
+	g.Answers(provinceOfficer, "/v1/vehicles/batch", fmt.Sprintf(`{"rows":[{"document":%s,%s}]}`, Resident(NumberHere), haul), refused)
+}
+
+// Goal: a drill's risk area stays out of the public list of cities, from which trips get their risk.
+// Method: the area is declared as a drill declares it, and only a query for its county shows it.
+func TestASyntheticAreaIsInNoCity(t *testing.T) {
+	const area = `{"division":"529801","source":"529800","words":"望山小区","grade":"high","from":"2022-03-01T12:00:00Z","until":"2022-03-08T12:00:00Z"}`
+	g := NewEnforced(t)
+	g.MustDecide(provinceApprover, g.ProposeAs(provinceOfficer, "/v1/areas", area), false)
+	g.Told(provinceOfficer, "/v1/areas?division="+synthetic.County, `"grade":"high"`, "")
+	g.Told(provinceOfficer, "/v1/areas/cities", `"cities":[]`, "")
 }
 
 // Goal: a join does not carry a synthetic office's restriction over to a real person.

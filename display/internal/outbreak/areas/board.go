@@ -11,6 +11,7 @@ import (
 
 	"qianma/cluster/divisions"
 	"qianma/cluster/machine"
+	"qianma/cluster/synthetic"
 	"qianma/display/displaypb"
 	"qianma/display/internal/service/core"
 	"qianma/display/internal/store/kinds"
@@ -42,7 +43,7 @@ type Reading struct {
 	digest      displaypb.ID
 	from, until int64
 	areas       []*area         // by id, until shownTime after their ends
-	inForce     int             // of those
+	inForce     int             // how many real areas are in force
 	near        map[string]bool // the counties and townships with an area in force
 }
 
@@ -116,11 +117,17 @@ func read(held machine.Reader, now int64) *Reading {
 		if s.passed(a.end()+shownTime, now) {
 			continue
 		}
-		if s.areas = append(s.areas, a); a.lifted == 0 && s.passed(a.From, now) && !s.passed(a.until, now) {
-			s.near[a.Division[:6]], s.near[townshipOf(a.Division)] = true, true
-			city := cmp.Or(divisionNames()[a.Division[:4]], a.Division[:4]+"00")
-			own = append(own, displaypb.EditionPlace{Province: a.Division[:2] + "0000", City: city, Division: a.Division, Grade: a.grade, Count: 1})
+		s.areas = append(s.areas, a)
+		inForce := a.lifted == 0 && s.passed(a.From, now) && !s.passed(a.until, now)
+		if !inForce {
+			continue
 		}
+		s.near[a.Division[:6]], s.near[townshipOf(a.Division)] = true, true
+		if synthetic.IsDivision(a.Division) {
+			continue // Risks would take a drill's area for a zone that may lie in any real city
+		}
+		city := cmp.Or(divisionNames()[a.Division[:4]], a.Division[:4]+"00")
+		own = append(own, displaypb.EditionPlace{Province: a.Division[:2] + "0000", City: city, Division: a.Division, Grade: a.grade, Count: 1})
 	}
 	s.inForce, s.Cities = len(own), citiesOf(s.readEdition(held, now), own)
 	return s

@@ -229,6 +229,9 @@ func (h handler) crewOf(req *office.Request, in *application) (map[displaypb.ID]
 		if bad != nil {
 			return nil, bad
 		}
+		if bad = req.CheckSynthetic(p, who.Document, in.Origin, in.Destination); bad != nil {
+			return nil, bad
+		}
 		if who.Document != nil {
 			doc, _, _ := who.Document.Normalize() // Identify has
 			numbers[displaypb.ID(p)] = identity.MaskNumber(doc.Number)
