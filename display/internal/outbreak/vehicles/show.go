@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"qianma/cluster/divisions"
 	"qianma/cluster/identity"
 	"qianma/cluster/moment"
 	"qianma/cluster/web"
@@ -146,10 +147,8 @@ func (h handler) showOffice(w http.ResponseWriter, r *http.Request) error {
 	}
 	if !rules.IsDivision(division) { // the province
 		division = ""
-	} else if strings.Trim(division[6:], "0") == "" {
-		division = division[:6]
 	}
-	territory, held := strings.TrimSuffix(strings.TrimSuffix(division, "00"), "00"), h.Begin(r.Context())
+	territory, held := divisions.Code(division).Prefix(), h.Begin(r.Context())
 	if q.Get("pass") == "" {
 		all, next := indexed(held.Shard(shard), key('o', []byte(territory)), after, limit)
 		return h.write(w, held, all, nil, next)
