@@ -1,5 +1,5 @@
 # Code generated from openapi/*.yaml by `make api`. DO NOT EDIT.
-openapi: "3.0.3"
+openapi: 3.0.3
 info:
   title: Qianma display
   version: "1"
