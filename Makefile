@@ -108,6 +108,8 @@ stage:
 	@cp -r services/package/nginx $(STAGE)/share/qianma/
 	@cp -r services/package/servers $(STAGE)/share/qianma/
 	@cp -r README.md README.zh-CN.md CHANGELOG.md LICENSE docs $(STAGE)/share/doc/qianma/
+	@# The manual links to package comments. go.mod keeps their copies out of ./...
+	@touch dist/go.mod; find cluster nucleic vaccine middle-store display services chaos loadtest -name doc.go -exec cp --parents -t $(STAGE)/share/doc/qianma/ {} +
 
 .PHONY: package
 package: stage ## a .deb, an .rpm and a .tar.gz in dist/; ARCH=arm64 for Kunpeng and Phytium hosts
