@@ -150,7 +150,7 @@ func goFiles(t *testing.T, root string) (files []string) {
 		if err != nil {
 			return err
 		}
-		if d.IsDir() && file != root && (strings.HasPrefix(d.Name(), ".") || d.Name() == "testdata" || d.Name() == "data" || d.Name() == "bin") {
+		if d.IsDir() && file != root && (strings.HasPrefix(d.Name(), ".") || slices.Contains([]string{"testdata", "data", "bin", "dist"}, d.Name())) {
 			return filepath.SkipDir
 		}
 		if !d.IsDir() && strings.HasSuffix(file, ".go") {
