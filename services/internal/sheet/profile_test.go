@@ -192,3 +192,15 @@ func TestAPupilsRegisterNumberHoldsTheDocument(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestAStoredProfileWithOneTimeOpens(t *testing.T) {
+	stored, err := profile.Parse([]byte(`{"profile": 1, "kind": "results", "set": {"tested_at": "reported_at"},
+		"columns": {"条码": "tube", "实验室": "lab", "结果": "outcome", "报告时间": "reported_at"}}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	rows, _ := rowsOf(t, "results", "条码,实验室,结果,报告时间\nT1,L,阴性,2022-01-10 13:00\n", sheet.Options{Profile: stored})
+	if len(rows) != 1 || !bytes.Contains(rows[0].JSON, []byte(`"tested_at":"2022-01-10T13:00:00+08:00"`)) {
+		t.Errorf("%+v", rows)
+	}
+}
