@@ -168,10 +168,12 @@ func New(c Config) *API {
 		immunisation.Part(o, path.Schedules, consents.Pupils),
 		record.Part(o, a.codes, declared),
 		export.Part(o, a.codes, a.looks, c.SearchAudit, c.AskBookings, export.Places{Ask: c.AskPlaces, TripsFrom: path.Devices.TripsFrom}, c.Grants),
+		help.Part(o, a.codes),
 		rounds.Part(o, a.codes, forRounds),
 		areas.Part(o, path.Areas, c.AreaReader),
 		outbreaks.Part(o, drafts),
 		diseases.Part(),
+		vehicles.Part(o, a.codes),
 		peers.Part(o, book, a.exchange.Own),
 		arrivals.Part(o, book, desk, declared, diseases.CovidCovers),
 		a.exchange.Part(),
@@ -185,9 +187,6 @@ func New(c Config) *API {
 		suppliers.Part(listPart, path.Suppliers),
 		a.figures.Part(),
 	}...)
-	for _, capability := range codepath.Capabilities {
-		a.parts = append(a.parts, capability.Part(o, codes))
-	}
 	if c.SweepFiles {
 		a.parts = append(a.parts, core.Part{Jobs: []jobs.Job{replica.Job("sweep-tasks", taskPart.Sweep)}})
 	}

@@ -7,11 +7,9 @@ import (
 	"qianma/cluster/machine"
 	"qianma/display/displaypb"
 	"qianma/display/internal/approval/approvals"
-	"qianma/display/internal/approval/office"
 	"qianma/display/internal/exchange/paperreport"
 	"qianma/display/internal/exchange/peers"
 	"qianma/display/internal/exchange/travel"
-	"qianma/display/internal/healthcode/code"
 	"qianma/display/internal/immunisation"
 	"qianma/display/internal/outbreak/areas"
 	"qianma/display/internal/outbreak/outbreaks"
@@ -27,36 +25,13 @@ import (
 	"qianma/display/internal/restriction/measures"
 	"qianma/display/internal/restriction/restrictions"
 	"qianma/display/internal/restriction/suppliers"
-	"qianma/display/internal/service/core"
 	"qianma/display/internal/store/forget"
-	"qianma/display/internal/store/kinds"
 	"qianma/display/internal/task/help"
 	"qianma/display/rules"
 )
 
-// Capability is a package with kinds of fact and the routes that write them. Displays and code
-// servers both apply the facts. Only displays serve the routes.
-type Capability struct {
-	Kinds []*kinds.Kind
-	Part  func(*office.Office, *code.Handler) core.Part
-}
-
-// Capabilities need no wiring but their line here.
-var Capabilities = []Capability{
-	{help.Kinds, help.Part},
-	{vehicles.Kinds, vehicles.Part},
-}
-
-func kindsOfCapabilities() (all []*kinds.Kind) {
-	for _, capability := range Capabilities {
-		all = append(all, capability.Kinds...)
-	}
-	return all
-}
-
-// Kinds is every kind of fact of display. The packages listed here are assembled in api.New.
+// Kinds is every kind of fact of display. A part that declares kinds is listed here.
 var Kinds = rules.Table(
-	kindsOfCapabilities(),
 	appeals.Kinds,
 	approvals.Kinds,
 	areas.Kinds,
@@ -65,6 +40,7 @@ var Kinds = rules.Table(
 	consent.Kinds,
 	datapolicy.Kinds,
 	forget.Kinds,
+	help.Kinds,
 	immunisation.Kinds,
 	listfacts.Kinds,
 	measures.Kinds,
@@ -76,6 +52,7 @@ var Kinds = rules.Table(
 	sessions.Kinds,
 	suppliers.Kinds,
 	travel.Kinds,
+	vehicles.Kinds,
 )
 
 // Machines makes the state machine of each shard. The watcher may be nil. With a hasher, sweeps
