@@ -15,7 +15,7 @@ import (
 	"qianma/services/internal/sheet/profile"
 )
 
-// withProfile folds a profile into Columns and Set. What these say already stands.
+// withProfile merges opt.Profile into opt.Columns and opt.Set. Existing entries take precedence over the profile.
 func withProfile(opt Options, kind *schema.Kind) (Options, error) {
 	p := opt.Profile
 	if p == nil {
@@ -61,8 +61,8 @@ func withProfile(opt Options, kind *schema.Kind) (Options, error) {
 	return opt, nil
 }
 
-// addEntry adds to a flat mapping a word that it may have already: 1 may be both an outcome and a status.
-// Blanks make another key of the same word.
+// addEntry adds a word to a flat mapping (Options.Columns) without replacing an existing entry: 1 may be both an
+// outcome and a status. It makes the key unique by appending spaces, which are ignored when the mapping is read.
 func addEntry(columns map[string]string, word, meaning string) {
 	for {
 		if _, taken := columns[word]; !taken {
@@ -73,7 +73,7 @@ func addEntry(columns map[string]string, word, meaning string) {
 	}
 }
 
-// termEntry is how a flat mapping writes a field's term.
+// termEntry formats a term as a value of Options.Columns, such as "outcome=negative".
 func termEntry(field, term string) string {
 	switch {
 	case field == "product" && term != "covid" && term != "other":
@@ -111,7 +111,7 @@ func findProfile(in grid.Input, kind schema.Kind, opt Options, profiles []*profi
 // sampleLines bounds the lines of a table that a survey reads.
 const sampleLines = 20_000
 
-// openSample opens the beginning of a file. It returns the File also with an error of its header.
+// openSample opens the beginning of a file. If the header is invalid, it returns both the File and the error.
 func openSample(in grid.Input, kind schema.Kind, opt Options) (*File, error) {
 	opt.maxLines = sampleLines
 	return openAs(in, kind, opt)
@@ -128,7 +128,7 @@ func (f *File) header() []string {
 	return f.summary.Header
 }
 
-// ownHeaders are the headers that a profile can name, each once: not those that an earlier upload added.
+// ownHeaders returns the file's distinct headers, except the columns that an upload adds to a file of rejected rows.
 func (f *File) ownHeaders() (headers []string) {
 	for _, header := range f.header() {
 		added := f.meaning.Mended && slices.Contains(mapping.Told, header)

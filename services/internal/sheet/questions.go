@@ -127,7 +127,8 @@ func (s *surveyor) askAboutValues() {
 	}
 }
 
-// withAnswered adds the values that the sender speaks of unasked, to change a decision or to make it ahead.
+// withAnswered adds values that the sender answered without being asked, either to change an earlier decision
+// or to decide a value before it appears in a file.
 func (s *surveyor) withAnswered(header string, values []*valueCount) []*valueCount {
 	for _, id := range slices.Sorted(maps.Keys(s.answers)) {
 		cell, ofColumn := strings.CutPrefix(id, header+":")
@@ -138,7 +139,8 @@ func (s *surveyor) withAnswered(header string, values []*valueCount) []*valueCou
 	return values
 }
 
-// proposeDecision does at the first upload what is done without a profile. Later a new value is held until the sender decides.
+// proposeDecision proposes take, omit or hold for a value, using the built-in vocabulary. Take becomes hold if the
+// column was already confirmed as watched, or if every row with the value was rejected as doubtful.
 func (s *surveyor) proposeDecision(header string, v *valueCount) string {
 	decision := hints.ProposeDecision(s.file.meaning, header, v.cell)
 	if decision == profile.Take && (s.confirmed.Columns[header].Role == profile.Watched || v.doubted == v.rows) {

@@ -42,7 +42,7 @@ const (
 	maxValueBytes = 400
 )
 
-// lastingFields are those whose value may be the same in all of a sender's files. A day or a batch is not.
+// lastingFields are the fields for which a profile may store a fixed value. Days and batches change from file to file.
 var lastingFields = []string{"site", "lab", "pool", "test", "disease", "means", "source", "division", "position.datum", schema.CodeSystem}
 
 // senderFields are those that a profile also takes from Options.Set. A pool, a test or a disease may differ
@@ -55,7 +55,7 @@ type surveyor struct {
 	confirmed *profile.Profile // empty at the first upload
 	answers   profile.Answers
 	file      *File          // opened with the answers
-	columns   []columnValues // by its header
+	columns   []columnValues // in the order of the header
 
 	needsTest, needsCodeSystem bool
 }
@@ -63,9 +63,9 @@ type surveyor struct {
 // columnValues is what a column holds.
 type columnValues struct {
 	samples []string
-	values  []*valueCount // that the profile does not decide, up to maxAsked
-	unknown []*valueCount // that its field cannot read, likewise
-	more    bool          // it has more values
+	values  []*valueCount // new or held values, up to maxAsked
+	unknown []*valueCount // values that the column's field cannot parse, up to maxAsked
+	more    bool          // values was truncated
 }
 
 type valueCount struct {
@@ -114,7 +114,7 @@ func surveyInput(in grid.Input, kind schema.Kind, opt Options, answers profile.A
 	return &s.Survey, s.validate()
 }
 
-// takeOptions keeps in the profile what the sender's other options say of every file of this layout.
+// takeOptions copies into the draft the options that apply to every file of this layout: ignored texts and senderFields.
 func (s *surveyor) takeOptions(opt Options, headers []string) {
 	m := s.file.meaning
 	for word, field := range opt.Columns {
@@ -165,8 +165,9 @@ func (s *surveyor) setIgnored(text string, ignored bool) {
 	s.Profile.Ignore = texts
 }
 
-// settleRivals proposes one of several columns for a field: the column that the sender has named, else the first.
-// Of several columns of documents it proposes only the one whose header says so alone.
+// settleRivals chooses among columns that map to the same field, and marks the others as descriptive. It prefers
+// the column that the sender named, then the first. A document column is never chosen by position: the sender
+// must name it, unless exactly one header maps to the document number.
 func (s *surveyor) settleRivals() {
 	m := s.file.meaning
 	if c := m.Kind.At(parse.DocumentNumber); c >= 0 && m.RivalsFor(m.Shown, c) == nil && m.Kind.Name != Vehicles.Name { // a crew has several

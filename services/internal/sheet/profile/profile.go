@@ -1,5 +1,5 @@
-// Package profile holds what a sender has confirmed about one layout of file, and the questions that lead there.
-// It reads no tables. Profiles stay with the sender, since confirmed remarks may name people.
+// Package profile defines a profile, which records what a sender has confirmed about a file layout, and the survey
+// that asks for that confirmation. It reads no tables. Profiles stay with the sender, since confirmed remarks may name people.
 package profile
 
 import (
@@ -150,13 +150,14 @@ func Parse(raw []byte) (*Profile, error) {
 // CodeInvalid is the code of a profile or an answer that cannot be used.
 const CodeInvalid = "invalid_profile"
 
-// New returns a profile that says nothing yet, named for a layout.
+// New returns an empty profile, whose name is derived from the kind and the headers.
 func New(kind string, headers []string) *Profile {
 	sum := sha256.Sum256([]byte(strings.Join(slices.Sorted(slices.Values(headers)), "\n")))
 	return &Profile{Version: Version, Name: fmt.Sprintf("%s-%x", kind, sum[:4]), Kind: kind, Columns: map[string]Column{}, Set: map[string]string{}}
 }
 
-// Merge copies into p all that another profile says.
+// Merge copies other into p. Columns and Set are merged by key, and other takes precedence.
+// ConfirmedBy, CodeSystem and Ignore are replaced, and so is Name unless other has no name.
 func (p *Profile) Merge(other *Profile) {
 	p.Name, p.ConfirmedBy = cmp.Or(other.Name, p.Name), other.ConfirmedBy
 	p.CodeSystem, p.Ignore = other.CodeSystem, slices.Clone(other.Ignore)
@@ -182,8 +183,9 @@ func (p *Profile) String() string {
 	return string(raw) + "\n"
 }
 
-// Find returns the profile whose columns differ least from the headers, in any order; nil: none is of that layout.
-// A layout keeps its profile while it has all of the profile's fields, and differs in two columns or a quarter of them.
+// Find returns the matching profile that is closest to the headers, or nil. A profile matches if the headers include
+// every column that it maps to a field, and at most max(2, len(headers)/4) columns were added or removed.
+// The order of columns does not matter.
 func Find(profiles []*Profile, kind string, headers []string) (best *Profile) {
 	least := max(2, len(headers)/4) + 1
 	for _, p := range profiles {

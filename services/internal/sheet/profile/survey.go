@@ -1,11 +1,11 @@
 package profile
 
-// Survey is how a file would be read, with all that its sender has not confirmed yet.
-// It repeats cells, so it is for the sender's eyes alone.
+// Survey describes how a file would be read, and lists the questions for its sender.
+// It quotes cells, which may hold personal data, so show it only to the sender.
 type Survey struct {
 	Questions []Question `json:"questions"` // one for each column, then the others
 	Roles     []Choice   `json:"roles"`     // the answers to a question about a column
-	Profile   *Profile   `json:"profile"`   // that the answers come to
+	Profile   *Profile   `json:"profile"`   // the draft, built from the given and proposed answers
 
 	Open    bool   `json:"open"`              // there is something to confirm
 	Refusal string `json:"refusal,omitempty"` // why the file cannot be read with these answers
@@ -32,12 +32,12 @@ type Question struct {
 	Topic   string   `json:"topic"`
 	Subject string   `json:"subject"`           // a header, a field's Chinese name, or the text
 	Samples []string `json:"samples,omitempty"` // a few cells of the column, or the cell that is asked about
-	Rows    int      `json:"rows,omitzero"`     // that have that cell
+	Rows    int      `json:"rows,omitzero"`     // how many rows contain that cell
 
 	Answer    string   `json:"answer"`             // given or proposed; "": there is none
 	Choices   []Choice `json:"choices,omitempty"`  // none: Survey.Roles for a column, and any text otherwise
 	Confirmed bool     `json:"confirmed,omitzero"` // the sender's profile has this answer already
-	// NeedsColumn marks a field that differs from row to row or from day to day: it takes no value.
+	// NeedsColumn marks a field that differs from row to row or from day to day: a profile cannot store a fixed value for it.
 	NeedsColumn bool `json:"needs_column,omitzero"`
 }
 

@@ -9,8 +9,8 @@ import (
 	"qianma/services/internal/sheet/internal/reject"
 )
 
-// Carried are the options of an upload, which each of its rejected rows has in its fix. A file of such
-// rows is read with them, so that a mended row ends as it would have in its file.
+// Carried holds the options of an upload. They are written into the fix column of each rejected row,
+// so that a corrected row is read with the same options when it is uploaded again.
 type Carried struct {
 	Set     map[string]string `json:"set,omitempty"`     // by a column's first header
 	Columns map[string]string `json:"columns,omitempty"` // without values

@@ -3,8 +3,8 @@
 //
 // # Headers
 //
-// Brackets matter only if they name a test or a time zone. If a required column is missing, a synonym
-// replaces it, such as 标本条形码 for 样本编号. Two such synonyms refuse the file.
+// Brackets matter only if they name a test or a time zone. If a required header is missing, a synonym
+// is accepted, such as 标本条形码 for 样本编号. A file with two such synonyms is refused.
 //
 // A header may have two rows. In results, 检测结果 above 甲型流感 reads as 检测结果(甲型流感). On a list, 病例信息 above 身份证号
 // is the case's number.

@@ -59,9 +59,8 @@ func (m *Meaning) hasFindings(l *Layout) bool {
 	})
 }
 
-// bothRows is the header of results whose first row would do for one, while the row below says which
-// test each column holds: 检测结果 over 甲型流感 and 新冠核酸, or these over 结果 and Ct值. It is nil
-// where the row below is no part of the header.
+// bothRows merges a valid header of results with the row below, if that row subdivides its columns:
+// 检测结果 above 甲型流感 and 新冠核酸, or those tests above 结果 and Ct值. Otherwise it returns nil.
 func (m *Meaning) bothRows(l *Layout, below []string) []string {
 	if !m.Kind.Tested() {
 		return nil

@@ -20,7 +20,7 @@ type Layout struct {
 	Head    []string
 	Keys    []string // the HeaderKey of each
 	Columns []int    // for each cell: the kind's column, or -1
-	Skip    int      // records up to the first behind the header
+	Skip    int      // number of records before the first data row
 	Known   int      // columns that mean something
 	Ignored []string
 	Unnamed []int          // cells of head that the file has empty
@@ -28,9 +28,9 @@ type Layout struct {
 	Zones   zones
 	Notes   []string // what was taken for what, where the header does not say it
 	Sheet   string   // name of its worksheet
-	// Sparse: one column alone told that this is the table; headless: its cells did.
+	// Sparse: the table was recognised by a single column. Headless: it has no header, and was recognised by its cells.
 	Sparse, Headless bool
-	// Of a table that is refused: it has numbers of documents; it has nothing.
+	// Set for a refused table: whether it contains ID numbers, and whether it is empty.
 	numbered, blank bool
 	Below           [][]string // the first records below its header
 }
@@ -123,8 +123,7 @@ func FindLayout(t grid.Table, m *Meaning) (*Layout, error) {
 	return found, nil
 }
 
-// over lays a row over the one above it: where a name goes over both, the lower
-// cell is empty.
+// over merges two header rows. Each column gets its lower cell, or its upper cell if the lower is empty.
 func over(above, below []string) []string {
 	out := make([]string, max(len(above), len(below)))
 	copy(out, above)
@@ -136,8 +135,8 @@ func over(above, below []string) []string {
 	return out
 }
 
-// Layout gives each cell of a header its meaning. The layout is never nil; the
-// error says what keeps it from being one.
+// Layout maps each cell of a header to a column of the kind. It always returns a layout,
+// and also an error if the header is unusable.
 func (m *Meaning) Layout(head []string) (*Layout, error) {
 	keys := make([]string, len(head))
 	l := &Layout{Head: slices.Clone(head), Keys: keys, Columns: make([]int, len(head)), Words: m.Words}
@@ -205,7 +204,7 @@ func (m *Meaning) preferSaved(l *Layout) {
 	}
 }
 
-// Told are the columns of a file of rejected rows, which may be uploaded as it is.
+// Told lists the columns that an upload adds to a file of rejected rows. Such a file can be uploaded again with them.
 var Told = []string{"row", "code", "message", "fix"}
 
 // headless is the error of a table in which no row names the columns.
@@ -318,8 +317,8 @@ func (l *Layout) pair(c int, col *schema.Column) bool {
 		strings.HasSuffix(celltext.HeaderKey(l.Head[first]), "日期") && strings.HasSuffix(celltext.HeaderKey(l.Head[second]), "时间")
 }
 
-// names lists the columns that there are. Where hardly one of them is known,
-// the row may be no header, and holds people's names.
+// names lists the headers for an error message. It returns nothing if fewer than three are recognised,
+// because the row may then be data that includes people's names.
 func (l *Layout) names() string {
 	if l.Known < 3 {
 		return ""
@@ -333,8 +332,7 @@ func (l *Layout) names() string {
 	return "; the file has: " + strings.Join(out, ", ")
 }
 
-// needed are the columns that a file must have beside the options, in the language of most
-// files.
+// needed returns the Chinese headers of the required columns that no option supplies.
 func (m *Meaning) needed() (out []string) {
 	for i := range m.Kind.Columns {
 		if c := &m.Kind.Columns[i]; (c.Required || c.Field == parse.DocumentNumber) && m.Fixed[i] == "" {
@@ -371,7 +369,7 @@ const maxObstacles = 20
 
 // Arrangement says where a worksheet has what.
 type Arrangement struct {
-	Skip   int   // rows up to the first behind its header
+	Skip   int   // number of rows before the first data row
 	Places []int // for each cell of its header, the common column
 }
 
@@ -388,7 +386,7 @@ func (l *Layout) columnName(cell int) columnName {
 	return columnName{-1, l.Keys[cell]}
 }
 
-// Arrange lays the columns of a layout under those of l, which gains the ones that it lacks.
+// Arrange maps each column of o to the matching column of l, and appends to l the columns that have no match.
 func (l *Layout) Arrange(o *Layout) *Arrangement {
 	free := map[columnName][]int{}
 	for i := range l.Columns {
@@ -429,10 +427,6 @@ func (m *Meaning) LeaveOut(name string, l *Layout) {
 	}
 }
 
-// No list of words knows all that a remark or the name of a worksheet may say. So the sender is
-// told, for every kind and form of file, how the rows that were taken divide by worksheets and by
-// what was not read, and where to look. No cell is repeated: it may be anything about anybody.
-
 // OtherColumn is a column, or a field in JSON, that the kind does not have.
 type OtherColumn struct {
 	Name   string
@@ -456,7 +450,7 @@ func IsOfHeader(err error) bool {
 	return errors.As(err, new(headless)) || errors.As(err, new(ColumnMissing)) || errors.As(err, new(RivalColumns)) || errors.As(err, new(casesColumn))
 }
 
-// refuse keeps the likeliest of the headers that would not do.
+// refuse records an unusable header in m.Shown, if it is the best candidate so far.
 func (m *Meaning) refuse(l *Layout) {
 	if m.Shown == nil || cmp.Or(cmp.Compare(l.Known, m.Shown.Known), cmp.Compare(l.filled(), m.Shown.filled())) > 0 {
 		m.Shown = l
@@ -473,5 +467,5 @@ func ToldAt(keys []string) int {
 	return -1
 }
 
-// Bare is a value without the English words of its String.
+// Bare returns the column's name, or its number, such as "#3", if it has no name.
 func (c OtherColumn) Bare() string { return cmp.Or(celltext.Clip(c.Name), "#"+strconv.Itoa(c.Number)) }

@@ -16,17 +16,17 @@ import (
 	"qianma/services/internal/sheet/internal/schema"
 )
 
-// Meaning is what the words of a header mean, by HeaderKey: the kind's own
-// words, and those that a saved mapping adds.
+// Meaning holds the state for reading one file. It maps header keys (see Key) to the kind's columns, using the schema
+// and the sender's options. Higher layers also record here what they find in the file.
 type Meaning struct {
 	Kind           *schema.Kind
-	Words          map[string]int // the kind's column; -1: to be ignored
+	Words          map[string]int // header key to index in Kind.Columns; -1: ignored
 	StandIns       map[string]int
-	Saved          map[string]bool           // words that the sender has explained
-	documentNamed  bool                      // one of them means the document
-	exact          []string                  // wordKeys of such words that only their brackets tell from others: 身份证号(病例)
+	Saved          map[string]bool           // header keys that the sender has mapped or ignored
+	documentNamed  bool                      // the sender has mapped a header to the document number
+	exact          []string                  // the sender's headers whose brackets are significant: 身份证号(病例)
 	Fixed          []string                  // by the kind's columns: the value where a row has none
-	Given          []string                  // likewise, as it is sent, where Options.Set gives it
+	Given          []string                  // the parsed form of the Fixed values that came from Options.Set
 	loose          map[string]int            // the words without their differences, once they are needed
 	Mended         bool                      // the file is one of rejected rows, with the columns that an upload adds
 	Carried        string                    // the first options that such a file has; see Carried
@@ -37,7 +37,7 @@ type Meaning struct {
 	Mention        string             // the title or worksheet above the row at hand that speaks of a published disease
 	Sought         *lexicon.Published // whose mention counts: in results and swabs
 	Mentioning     map[string]bool    // see MentionsDisease
-	HeadsImmuno    bool               // one is of a test for antigen or antibodies
+	HeadsImmuno    bool               // a title, heading or worksheet names an antigen or antibody test
 	FindingColumns bool               // the table has columns of published tests
 	OnlyFindings   bool               // the table has columns of published tests, and none of SARS-CoV-2
 	Cells          map[string]bool    // HEADER=CELL, of those that the sender has ignored
@@ -144,8 +144,8 @@ func (m *Meaning) CopySameAs(values []string) {
 	}
 }
 
-// IsSilenced reports whether a header or a heading is to say nothing: the sender has it
-// ignored, or an earlier upload wrote it.
+// IsSilenced reports whether nothing may be inferred from a header or heading, because the sender has mapped
+// or ignored it, or an earlier upload added it.
 func (m *Meaning) IsSilenced(text string) bool {
 	key := m.Key(text)
 	return m.Saved[key] || m.Mended && slices.Contains(Told, key)
@@ -173,8 +173,8 @@ func (m *Meaning) PresetReason() string {
 	return reason
 }
 
-// IsWithdrawal reports whether a row takes a result back, or closes a site. It has to be sent to do so,
-// whatever else calls it void.
+// IsWithdrawal reports whether a row withdraws a result or closes a site. Such a row must be sent
+// even if another cell marks it as void.
 func (m *Meaning) IsWithdrawal(values []string) bool {
 	c := m.Kind.At("status")
 	if c < 0 {
@@ -193,22 +193,22 @@ func (m *Meaning) IsPositive(values []string) bool {
 	return outcome == "positive"
 }
 
-// Text is one that no field takes, or a cell that leaves its row in doubt, where it first stands.
+// Text records the first occurrence of text that belongs to no field, or of a cell that makes its row doubtful.
 type Text struct {
 	Text    string // as Options.Columns has it ignored; of a cell, HEADER=CELL
 	Sheet   string
-	Line    int // 0: it stands in none
+	Line    int // 0: the text is not on a line
 	Ignored bool
 }
 
-// MaxTexts bounds those of an Account.
+// MaxTexts limits the length of Meaning.Texts.
 const MaxTexts = 500
 
 func (m *Meaning) IsList() bool {
 	return m.Kind.Name == schema.Restrictions.Name || m.Kind.Name == schema.Leads.Name
 }
 
-// Account adds a text at the place that is being read.
+// Account appends a text to m.Texts, with the current worksheet and line. It does nothing unless the file is a list.
 func (m *Meaning) Account(text string, ignored bool) {
 	if !m.IsList() || len(m.Texts) == MaxTexts {
 		return
@@ -237,9 +237,6 @@ func (m *Meaning) NamesDiseases() bool {
 	at := m.Kind.At("disease")
 	return at >= 0 && (m.Fixed[at] != "" || m.Shown != nil && slices.Contains(m.Shown.Columns, at))
 }
-
-// A line that names nobody looks like an unused line of a form, or like a remark. But its person,
-// tube or area may be merged, left out or forgotten. Such a line is a row, to be sent or rejected.
 
 func (m *Meaning) IsClassList() bool { return m.Kind.Path == schema.Pupils.Path }
 

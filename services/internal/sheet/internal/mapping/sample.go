@@ -37,7 +37,7 @@ func (s *sample) add(cells []string) {
 	}
 }
 
-// cell is clean, and empty where it says so or is not there.
+// cell returns a cleaned cell, or "" if the cell is missing or is a placeholder such as 无.
 func (s *sample) cell(record, column int) string {
 	if record >= len(s.records) || column >= len(s.records[record]) {
 		return ""
@@ -102,7 +102,7 @@ func (m *Meaning) namesCases(l *Layout, cell int) bool {
 	return l.Columns[cell] < 0 && isCases(l.Keys[cell]) || names > 1 && slices.ContainsFunc(l.Keys, ContactName.MatchString)
 }
 
-// IsSettled reports whether a number under a name leaves no doubt whose an object of JSON is.
+// IsSettled reports whether a document number in the named JSON field cannot be mistaken for that of the row's person.
 func (m *Meaning) IsSettled(name string) bool {
 	return m.documentNamed || m.IsSilenced(name) || m.isOthers(celltext.HeaderKey(name), "document")
 }
@@ -112,7 +112,8 @@ func SecondNumber(where string) *reject.Reject {
 	return &reject.Reject{Code: reject.CodeInDoubt, Message: where + " holds the number of a document too", Fix: "say whose the row is with --column NAME=document, or add --ignore NAME"}
 }
 
-// findDocument settles which column names the rows' people. Where two may, the sender has to.
+// findDocument chooses the column that identifies each row's person. If several qualify, it returns an error
+// that asks the sender to choose.
 func (m *Meaning) findDocument(l *Layout, s *sample) error {
 	c := m.Kind.At(parse.DocumentNumber)
 	own, ownKey := slices.Index(l.Columns, c), ""

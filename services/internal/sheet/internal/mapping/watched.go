@@ -9,7 +9,7 @@ import (
 	"qianma/services/internal/sheet/profile"
 )
 
-// Watch takes the watched columns of a profile, unless other options name them.
+// Watch registers a profile's watched columns, except columns that an option maps or ignores.
 func (m *Meaning) Watch(p *profile.Profile) {
 	if p == nil {
 		return
@@ -26,8 +26,8 @@ func (m *Meaning) Watch(p *profile.Profile) {
 	}
 }
 
-// decisionOn is what the sender's profile makes of a cell: profile.Take, Omit or Hold, which a new value gets too.
-// "": the column is not watched, or the cell is empty.
+// decisionOn returns the profile's decision for a cell: profile.Take, Omit or Hold. A new value gets Hold.
+// It returns "" if the column is not watched, or if the cell is empty and has no decision.
 func (m *Meaning) decisionOn(header, cell string) string {
 	values, watched := m.Watched[header]
 	if !watched {

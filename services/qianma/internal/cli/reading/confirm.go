@@ -100,12 +100,13 @@ type dialogue struct {
 
 func (d *dialogue) say(line string) { fmt.Fprintln(d.out.Err, line) }
 
-// answer adds QUESTION=ANSWER pairs, and surveys the file again. A question may go by its number. An error changes nothing.
+// answer adds QUESTION=ANSWER pairs, and surveys the file again. Once a survey exists, QUESTION may be a question's
+// number, so numbers work at the prompt but not in --answer. After an error the dialogue is unchanged.
 func (d *dialogue) answer(pairs []string) error {
 	answers := profile.Answers{}
 	maps.Copy(answers, d.answers)
 	for _, pair := range pairs {
-		at := strings.LastIndexAny(pair, "=＝") // a cell may have the sign too
+		at := strings.LastIndexAny(pair, "=＝") // the question may quote a cell that contains =
 		if at < 1 {
 			return problem.New(problem.Invalid, "an answer needs its question", "write QUESTION=ANSWER")
 		}
@@ -163,7 +164,7 @@ func (d *dialogue) ask(ctx context.Context, keyboard *bufio.Scanner) (confirmed 
 	}
 }
 
-// show prints the questions that the stored profile does not answer, or answers by holding rows back.
+// show prints the unconfirmed questions, and the confirmed questions whose answer is hold.
 func (d *dialogue) show() {
 	var rows [][]string
 	var legends []string
