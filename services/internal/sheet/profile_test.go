@@ -182,6 +182,14 @@ func TestAProposedProfileStillSeesAnOrderedTest(t *testing.T) {
 	wantRows(t, "results", labTable("结果,送检目的", "T1,阳性,甲型流感病毒核酸", "T2,阴性,阳性排查"), opt, "unknown_test ok")
 }
 
+func TestAnUnknownColumnThatNamesTheTestIsStillRead(t *testing.T) {
+	for header, name := range map[string]string{"组合名称": "新冠核酸检测", "医嘱内容": "核酸检测(混采)", "报告名称": "2019-nCoV RNA"} {
+		opt := sheet.Options{Profile: surveyOf(t, "results", labTable("结果,"+header, "T1,阴性,"+name), sheet.Options{}, nil).Profile}
+		later := labTable("结果,"+header, "T1,阳性,甲型流感核酸", "T2,阴性,新冠抗原检测", "T3,阳性,"+name)
+		wantRows(t, "results", later, opt, "unknown_test unknown_test ok")
+	}
+}
+
 func TestAPupilsRegisterNumberHoldsTheDocument(t *testing.T) {
 	const file = "学生姓名,全国学籍号\n甲,G11010519491231002X\n乙,L11010519491231002X\n"
 	s, err := sheet.SurveyBytes([]byte(file), sheet.Pupils, sheet.Options{}, profile.Answers{"全国学籍号": "document.number"})

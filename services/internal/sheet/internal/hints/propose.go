@@ -16,6 +16,10 @@ import (
 func ProposeRole(m *mapping.Meaning, header string, cells []string) string {
 	h := celltext.Spaced(header)
 	_, isTest := m.TestColumn(header)
+	namesCovidTest := func(cell string) bool {
+		test := m.Lexicon.Test(cell)
+		return test.Virus || test.Class == lexicon.NucleicAcid
+	}
 	switch {
 	case ExclusionsOf(m) == nil:
 		return profile.Descriptive
@@ -33,6 +37,8 @@ func ProposeRole(m *mapping.Meaning, header string, cells []string) string {
 	case slices.ContainsFunc(cells, func(cell string) bool { return ProposeDecision(m, header, cell) != profile.Take }):
 		return profile.Watched
 	case len(cells) == 0, matchesAny(h, AboutRow, asks, mapping.SubjectLabel), ExclusionsOf(m).Word.MatchString(h):
+		return profile.Auto
+	case slices.ContainsFunc(cells, namesCovidTest): // a later file may name another test there
 		return profile.Auto
 	}
 	return profile.Descriptive
