@@ -95,7 +95,7 @@ func (b *browser) travellersPhone(links demoLinks, green document) {
 	b.look("phone-travel")
 	b.open(links["green traveller"].url)
 	b.tap("Report arrival")
-	b.holds("a foreign test is marked", `$("theirTests") && $("tiles").textContent.includes(T().outside)`)
+	b.holds("a foreign test is marked", `$("theirTests") && $("tiles").textContent.includes("Tested in another province")`)
 	b.holds("the following ends", `!document.querySelector("#myArrivals button") || document.querySelector("#myArrivals button").click()`)
 	eval[bool](b, fmt.Sprintf(`$("arrivalFrom0").value = "120000"; $("arrivalMeans").value = "air"; $("arrivalNumber").value = %q; $("arrivalSend").click(); true`, green.number))
 	b.holds("a new arrival is followed", `$("arrivalSend-answer").textContent === ui.t("arrivalDeclared") && document.querySelector("#myArrivals button")`)
