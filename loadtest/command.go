@@ -77,7 +77,7 @@ type Shape struct {
 	Roam     bool          `help:"Send each refresh of a phone to any node of any carrier. Without it a phone stays with one node while that is up."`
 	Watch    float64       `help:"Tests a second that are timed until the other carrier shows them. 0: 20, and 600 in all; --watch=-1: none." default:"0"`
 	Wave     time.Duration `help:"Midnight: the time within which everybody refreshes once." default:"10s"`
-	Closed   int           `help:"Keep this many requests in flight instead of following a schedule. Latencies are then not judged."`
+	Closed   int           `help:"Keep this many requests in flight instead of following a schedule. Latency objectives are then not checked."`
 	Pages    string        `help:"The release whose requests phone, booth and signin send: ${enum}." enum:"current,0.3" default:"current"`
 }
 
@@ -93,7 +93,7 @@ type Reach struct {
 	PeerSet     []string      `help:"More settings of PostgreSQL, such as commit_delay=100."`
 	Connections int           `help:"Most connections to each node, for booths, labs and phones each. 0: 1024 (128 for the pages' profiles), or as many as the limit of open files allows." default:"0"`
 	PeerWorkers int           `help:"Most operations in flight at another system. 0: 12 for each processor." default:"0"`
-	Shared      bool          `help:"Others write to the province too: do not judge how many facts it commits."`
+	Shared      bool          `help:"Others write to the province too: do not check how many facts it commits."`
 	Spread      bool          `help:"Send writes to all nodes in turn, not to the leader that answers name."`
 	Quantum     time.Duration `help:"Send requests that are due within this time together. It saves wake-ups and counts as response time." default:"1ms"`
 	Gather      time.Duration `help:"Read answers that arrive within this time together. It saves wake-ups and counts as response time." default:"500us"`

@@ -359,7 +359,7 @@ type collector struct{ s *Service }
 
 var (
 	factsDesc  = desc("facts", "Facts held, of all origins.")
-	foldedDesc = desc("folded_facts_total", "Facts folded since the start.")
+	foldedDesc = desc("folded_facts_total", "Facts applied since the start.")
 	asideDesc  = desc("aside_facts", "Facts that this build does not understand; they are kept and tried again.")
 	diskDesc   = desc("disk_bytes", "Size of the store on disk.")
 	copiesDesc = desc("copies", "Checkpoints kept for peers that copy this store.")

@@ -1,5 +1,5 @@
 name: access-store-lost
-says: "All processes of one carrier lose their lists of grants and revocations under load. Good passes count on; a pass that was revoked before stays refused."
+says: "All processes of one carrier lose their lists of grants and revocations under load. Valid access tokens keep working; a token that was revoked before stays refused."
 row: a whole carrier (power, or its disks destroyed)
 traffic: {tests: 60, displays: 120}
 steps:

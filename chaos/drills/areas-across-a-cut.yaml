@@ -1,5 +1,5 @@
 name: areas-across-a-cut
-says: "Offices at both carriers declare, regrade and lift the same risk areas while the line is cut, and then one carrier's displays are killed. No area is lost or doubled, and none that was lifted comes back."
+says: "Offices at both carriers declare, regrade and lift the same risk areas during a partition, and then one carrier's displays are killed. No area is lost or doubled, and none that was lifted comes back."
 row: the line between the carriers
 needs: links
 traffic: {tests: 60, displays: 120, ack: replicated, areas: true}

@@ -1,5 +1,5 @@
 name: authority-rotated
-says: "The authority and all certificates are replaced while everything runs."
+says: "The CA and all certificates are replaced while everything runs."
 row: one node of any cluster, or several minority nodes at once
 steps:
   - {at: 2s, fault: rotate-authority, for: 10s}

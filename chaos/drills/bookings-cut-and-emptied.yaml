@@ -1,5 +1,5 @@
 name: bookings-cut-and-emptied
-says: "People book the same slots at both carriers while the line is cut, and then one carrier's nucleic loses its disks. No seat is confirmed twice, and no confirmed booking is lost."
+says: "People book the same slots at both carriers during a partition, and then one carrier's nucleic loses its disks. No seat is confirmed twice, and no confirmed booking is lost."
 row: the line between the carriers
 needs: links
 traffic: {tests: 60, displays: 120, ack: replicated, seats: 20}

@@ -1,5 +1,5 @@
 name: broker-lagging
-says: "The line between the brokers is slow by half a second."
+says: "The link between the brokers is slow by half a second."
 row: NATS, one carrier / both
 needs: links
 steps:

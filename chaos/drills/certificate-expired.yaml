@@ -1,5 +1,5 @@
 name: certificate-expired
-says: "The certificate of a nucleic node is over, and then it is cut from its open connections: nobody new speaks with it until the supervisor, or the drill, has given it a good one."
+says: "The certificate of a nucleic node expires, and its open connections are closed: nobody new speaks with it until the supervisor, or the drill, has given it a good one."
 row: one node of any cluster, or several minority nodes at once
 needs: links
 steps:

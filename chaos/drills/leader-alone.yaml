@@ -1,5 +1,5 @@
 name: leader-alone
-says: "The leader of a nucleic cluster is cut off from everybody. Another leads; the one that was alone takes no write that the others do not have."
+says: "The leader of a nucleic cluster is partitioned from all other processes. Another leads; the one that was alone takes no write that the others do not have."
 row: one node of any cluster, or several minority nodes at once
 needs: links
 steps:

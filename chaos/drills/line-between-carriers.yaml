@@ -1,5 +1,5 @@
 name: line-between-carriers
-says: The line between the carriers is cut. Both go on taking uploads and showing codes, each says how old the other's data is, and after healing both hold the same.
+says: The carriers are partitioned. Both go on taking uploads and showing codes, each says how old the other's data is, and after healing both hold the same.
 row: the line between the carriers
 needs: links
 steps:

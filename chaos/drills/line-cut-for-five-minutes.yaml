@@ -1,5 +1,5 @@
 name: line-cut-for-five-minutes
-says: The line between the carriers is cut for five minutes while each takes 2,000 tests a second in batches. Both go on; after healing both hold the same within a minute.
+says: The carriers are partitioned for five minutes while each takes 2,000 tests a second in batches. Both go on; after healing both hold the same within a minute.
 row: the line between the carriers
 needs: links
 traffic: {tests: 4000, displays: 200, batch: 100, people: 200000}

@@ -1,5 +1,5 @@
 name: mainz-and-henan
-says: "People scan posters on both sides of a cut. Afterwards a search without a positive is refused (Mainz), one with a positive finds exactly who was there, and its list takes no stranger (Henan)."
+says: "People scan posters on both sides of a partition. Afterwards a search without a positive is refused (Mainz), one with a positive finds exactly who was there, and its list takes no stranger (Henan)."
 row: the line between the carriers
 needs: links
 traffic: {tests: 60, displays: 120, ack: replicated, visits: 60}

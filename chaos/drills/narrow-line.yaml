@@ -1,5 +1,5 @@
 name: narrow-line
-says: "The line between the carriers carries 64 KB a second on each connection."
+says: "The inter-carrier link carries 64 KB a second on each connection."
 row: the line between the carriers
 needs: links
 steps:

@@ -1,5 +1,5 @@
 name: one-node-destroyed
-says: "A nucleic node loses its disk. It is filled again from its peers."
+says: "A nucleic node loses its disk. It is resynchronised from its peers."
 row: one node of any cluster, or several minority nodes at once
 steps:
   - {at: 2s, fault: destroy, target: one(nucleic@mobile), for: 5s}

@@ -1,5 +1,5 @@
 name: pause-and-cut
-says: "A node hangs while the line between the carriers is cut."
+says: "A node hangs during a partition."
 row: the line between the carriers
 needs: links
 steps:

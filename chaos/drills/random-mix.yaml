@@ -1,5 +1,5 @@
 name: random-mix
-says: "Half an hour of losses in pairs: every pair of a crash, a hang, a cut, a one-way cut, a slow disk, a surge and a lost carrier, in an order and at moments that the seed gives."
+says: "Half an hour of losses in pairs: every pair of a crash, a hang, a partition, a one-way partition, a slow disk, a surge and a lost carrier, in an order and at moments that the seed gives."
 row: a whole carrier (power, or its disks destroyed)
 needs: links
 mix:

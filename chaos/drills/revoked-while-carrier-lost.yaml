@@ -1,5 +1,5 @@
 name: revoked-while-carrier-lost
-says: "A pass is revoked while every process of the other carrier is down. They refuse it when they are back."
+says: "An access token is revoked while every process of the other carrier is down. They refuse it when they are back."
 row: a whole carrier (power, or its disks destroyed)
 traffic: {tests: 60, displays: 120}
 steps:

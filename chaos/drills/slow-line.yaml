@@ -1,5 +1,5 @@
 name: slow-line
-says: "The line between the carriers is late by 200 ms and up to 100 more."
+says: "The inter-carrier link is late by 200 ms and up to 100 more."
 row: the line between the carriers
 needs: links
 steps:

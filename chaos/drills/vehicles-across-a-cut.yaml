@@ -1,5 +1,5 @@
 name: vehicles-across-a-cut
-says: "Offices at both carriers apply for, approve and revoke the same vehicle passes while the line is cut, and then one carrier's displays are killed. No pass is lost or doubled, and none that was revoked comes back."
+says: "Offices at both carriers apply for, approve and revoke the same vehicle passes during a partition, and then one carrier's displays are killed. No pass is lost or doubled, and none that was revoked comes back."
 row: the line between the carriers
 needs: links
 traffic: {tests: 60, displays: 120, ack: replicated, vehicles: true}

@@ -344,7 +344,7 @@ func (g *Guard) Refused() []Refusals {
 
 type collector struct{ g *Guard }
 
-var refusedDesc = prometheus.NewDesc("qianma_access_refused_total", "Callers refused for their pass, or that would have been under enforce, by code.", []string{"code", "mode"}, nil)
+var refusedDesc = prometheus.NewDesc("qianma_access_refused_total", "Callers refused for their access token, or that would have been under enforce, by code.", []string{"code", "mode"}, nil)
 
 func (collector) Describe(ch chan<- *prometheus.Desc) { ch <- refusedDesc }
 

@@ -51,7 +51,7 @@ var refusals = [numFaults]*problem.Problem{
 		"get a new one; if it was issued just now, compare the clocks of this machine and the issuer's"),
 	revoked: problem.New(problem.PassRevoked, "the access token was revoked",
 		"ask an operator of the province for a new grant"),
-	excluded: problem.New(problem.PassRevoked, "an earlier grant excludes this one: nobody holds two of operator, sre and auditor, and no two holders share the name of a community worker or a group",
+	excluded: problem.New(problem.PassRevoked, "an earlier grant excludes this one: nobody holds two of operator, sre and auditor, and no two grantees share the name of a community worker or a group",
 		"ask an operator to revoke one of the grants; a second worker or group needs another name"),
 	unjudged: problem.New(problem.Unavailable, "this process has not caught up with grants and revocations since it started",
 		"ask another process, or again in a moment; if the province has lost the grant, wait for its restore or enrol again").After(time.Second),

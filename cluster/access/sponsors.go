@@ -8,7 +8,7 @@ import (
 )
 
 var errSponsored = problem.New(problem.RoleForbidden, "one operator alone has granted the other, or both, so they may be one person; nothing was done",
-	"ask an operator whose grant two others gave, or the data directory's pass; qianma access list shows who granted whom")
+	"ask an operator whose grant two others gave, or the data directory's access token; qianma access list shows who granted whom")
 
 // Independent refuses the caller as the second of two operators where one person alone can have made both.
 func (v *Visit) Independent(first string) error {

@@ -38,7 +38,7 @@ type Config struct {
 	HTTP     string `json:"http"`     // host:port of health, metrics and status; empty: none
 	Topology string `json:"topology"` // file: every process of the province
 
-	CA       string `json:"ca"`       // PEM file: the province's authority
+	CA       string `json:"ca"`       // PEM file: the province's CA
 	Cert     string `json:"cert"`     // PEM file: this process's certificate
 	Key      string `json:"key"`      // PEM file: its private key
 	Insecure bool   `json:"insecure"` // plain text everywhere: never outside a test
@@ -46,7 +46,7 @@ type Config struct {
 	// Names are those that pages are opened by, beside the public addresses.
 	Names []string `json:"names,omitempty"`
 
-	// Access and Proxies say who may ask the HTTP port, and how. Passes are checked
+	// Access and Proxies say who may ask the HTTP port, and how. Access tokens are checked
 	// with the issuers in the directory Secrets; a backbone does not hear of revocations.
 	Access  string   `json:"access,omitempty"`
 	Secrets string   `json:"secrets,omitempty"`

@@ -91,7 +91,7 @@ func (want Numbers) accept(has Numbers) error {
 		return problem.New(Newer, fmt.Sprintf("the store has format %d, and this build reads formats up to %d", has.Format, want.Format),
 			"start the build that wrote it, or a later one")
 	case has.Shards != want.Shards:
-		return problem.New(Resized, fmt.Sprintf("the store is cut into %s, and the topology says %d", shards(has.Shards), want.Shards),
+		return problem.New(Resized, fmt.Sprintf("the store is divided into %s, and the topology says %d", shards(has.Shards), want.Shards),
 			fmt.Sprintf("set the subsystem's shards in the topology back to %d: rows are found by the number they were stored under", has.Shards))
 	}
 	return nil

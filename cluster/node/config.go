@@ -20,9 +20,9 @@ type Config struct {
 	Listen    string `json:"listen"`    // host:port for raft and RPC
 	HTTP      string `json:"http"`      // host:port for the public HTTP API
 	Topology  string `json:"topology"`  // file: every process of the province
-	Secrets   string `json:"secrets"`   // directory with person.key, the token keys and the issuers of passes
+	Secrets   string `json:"secrets"`   // directory with person.key, the QR signing keys and the issuers of access tokens
 
-	CA       string `json:"ca"`       // PEM file: the province's authority
+	CA       string `json:"ca"`       // PEM file: the province's CA
 	Cert     string `json:"cert"`     // PEM file: this process's certificate
 	Key      string `json:"key"`      // PEM file: its private key
 	Insecure bool   `json:"insecure"` // node-to-node traffic in plain text: never outside a test
@@ -30,7 +30,7 @@ type Config struct {
 	NATS []string `json:"nats"` // URLs of this carrier's NATS servers; empty: facts are pulled
 	Etcd []string `json:"etcd"` // endpoints of this carrier's etcd; empty: the topology file alone
 
-	// Access is what becomes of callers without a good pass: observe lets them in and
+	// Access is what becomes of callers without a valid access token: observe lets them in and
 	// counts them, enforce refuses them. Empty: observe.
 	Access string `json:"access,omitempty"`
 
@@ -84,7 +84,7 @@ type Config struct {
 	// nobody is meant to rehearse.
 	Drills bool `json:"drills,omitempty"`
 
-	MemoryMiB int    `json:"memory_mib"` // soft limit of the Go heap, beside room for a crowd at the door; 0: 256
+	MemoryMiB int    `json:"memory_mib"` // soft limit of the Go heap, not counting memory for waiting connections; 0: 256
 	Procs     int    `json:"procs"`      // processors that run Go code at once; 0: all
 	LogLevel  string `json:"log_level"`  // debug, info, warn, error; empty: info
 }

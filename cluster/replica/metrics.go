@@ -18,7 +18,7 @@ type metrics struct {
 
 func newMetrics(reg prometheus.Registerer) *metrics {
 	m := &metrics{
-		facts:    prometheus.NewCounter(prometheus.CounterOpts{Name: "qianma_replica_facts_total", Help: "Facts folded into the state, of this and of other carriers."}),
+		facts:    prometheus.NewCounter(prometheus.CounterOpts{Name: "qianma_replica_facts_total", Help: "Facts applied to the state, from both carriers."}),
 		commands: prometheus.NewCounter(prometheus.CounterOpts{Name: "qianma_replica_commands_total", Help: "Commands proposed by this leader."}),
 		gathered: prometheus.NewHistogram(prometheus.HistogramOpts{Name: "qianma_replica_gathered_proposals", Help: "Proposals in one raft entry.",
 			Buckets: prometheus.ExponentialBuckets(1, 2, 13)}),
@@ -26,7 +26,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 			Buckets: prometheus.ExponentialBuckets(0.0005, 2, 14)}),
 		refused:  prometheus.NewCounterVec(prometheus.CounterOpts{Name: "qianma_replica_refused_total", Help: "Proposals refused, by code."}, []string{"code"}),
 		madeWay:  prometheus.NewCounter(prometheus.CounterOpts{Name: "qianma_replica_made_way_total", Help: "Pauses in catching up with another carrier, made so that writes need not wait."}),
-		differs:  prometheus.NewCounter(prometheus.CounterOpts{Name: "qianma_replica_judged_otherwise_total", Help: "Entries that this follower would have judged otherwise than its leader, of the same build."}),
+		differs:  prometheus.NewCounter(prometheus.CounterOpts{Name: "qianma_replica_judged_otherwise_total", Help: "Entries that this follower validated differently from a leader of the same build."}),
 		restarts: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "qianma_replica_raft_restarts_total", Help: "Restarts of the raft library's instance, by the guard that asked for it."}, []string{"guard"}),
 	}
 	if reg != nil {

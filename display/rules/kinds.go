@@ -62,7 +62,7 @@ var common = []machine.Refusal{
 	{Code: CodeNoNames, Message: "a release names the restrictions it lifts, each once, 64 at most", Fix: "send their ids; GET /v1/restrictions shows them"},
 	{Code: CodeTooMany, Message: "this person has as many restrictions as one may have", Fix: "release those that no longer hold"},
 	{Code: CodeGuardian, Message: "the guardian is nobody, or the child itself", Fix: "send the guardian's own document or pseudonym"},
-	{Code: CodeSealed, Message: "the sealed record is not what this system makes", Fix: "send the application through POST /v1/citizens"},
+	{Code: CodeSealed, Message: "the encrypted record has an unknown format", Fix: "send the application through POST /v1/citizens"},
 	{Code: CodeListUnknown, Message: "this list is not known here", Fix: "open it with POST /v1/lists; one that was opened at the other carrier a moment ago is on its way"},
 }
 
@@ -188,7 +188,7 @@ var joinKinds = []*kinds.Kind{
 		Approval: decisions.Join,
 		Summary:  decisions.SummarizeJoin,
 		Refusals: []machine.Refusal{
-			{Code: CodeJoin, Message: "a document cannot be joined to itself", Fix: "send two documents of one person"},
+			{Code: CodeJoin, Message: "a document cannot be linked to itself", Fix: "send two documents of one person"},
 		},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.Parted]{
@@ -200,7 +200,7 @@ var joinKinds = []*kinds.Kind{
 		Approval: decisions.Parting,
 		Summary:  decisions.SummarizeParting,
 		Refusals: []machine.Refusal{
-			{Code: CodeJoinNotHereYet, Message: "a join that is named is not known here yet", Fix: "nothing needs to be done: the unlinking holds as soon as it arrives"},
+			{Code: CodeJoinNotHereYet, Message: "a link that the request names is not known here yet", Fix: "nothing needs to be done: the unlinking holds as soon as it arrives"},
 		},
 	}),
 }

@@ -31,7 +31,7 @@ type batchRegistration struct {
 	AloneAt []*web.Time `json:"alone_at"`
 }
 
-var errNotAlone = problem.New(problem.Code(findings.TubeShared), "somebody else has a swab under this label, and a result with these times could count for them",
+var errNotAlone = problem.New(problem.Code(findings.TubeShared), "somebody else has a swab under this barcode, and a result with these times could count for them",
 	"check the specimen's number and its times of collection, reception and test; have the site void the swab that is wrong")
 
 func (c *aloneCheck) read(s *space, raw []byte) (row, error) {

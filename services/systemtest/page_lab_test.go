@@ -201,7 +201,7 @@ func (b *browser) labTakesPositiveBack(w *world) {
 	if err := os.WriteFile(path, []byte("tube,lab,status\n"+uploaded+","+lab+",已撤回\n"), 0o600); err != nil {
 		b.t.Fatal(err)
 	}
-	if said := w.must("upload", "results", path, "--carrier", "unicom"); !strings.Contains(said, "takes back a positive") {
+	if said := w.must("upload", "results", path, "--carrier", "unicom"); !strings.Contains(said, "retracts a positive") {
 		b.t.Errorf("the command does not tell of the positive: %s", said)
 	}
 	b.run(`nav.go("file"); await working(() => open(new File([%q], "back.csv")))()`, "tube,status\n"+tube+",已撤回\n")

@@ -109,7 +109,7 @@ func NewRunner(c clock.Clock, log *slog.Logger) *Runner {
 	return &Runner{
 		clock: c, log: log,
 		failures: counter("qianma_display_job_failures_total", "Steps of background jobs that ended in an error or a panic, or did not end at their deadline.", "name", "cause"),
-		passes:   counter("qianma_display_job_passes_total", "Passes of background jobs that came to their end.", "name"),
+		passes:   counter("qianma_display_job_passes_total", "Completed runs of background jobs.", "name"),
 		seconds:  counter("qianma_display_job_seconds_total", "Time that the steps of background jobs took.", "name"),
 		stuck:    prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "qianma_display_job_stuck", Help: "1 while a step of a background job runs on past its deadline."}, []string{"name"}),
 	}

@@ -17,7 +17,7 @@ func TestNobodyIsErasedWhomAPartingWouldColour(t *testing.T) {
 	refuses := func(g *Enforced, p, stranger identity.Person) {
 		t.Helper()
 		g.Passes(time.Minute)
-		g.Hears(Provincial, "/v1/erasures", Naming(p, ""), "person_restricted", "joined document")
+		g.Hears(Provincial, "/v1/erasures", Naming(p, ""), "person_restricted", "linked document")
 		g.Decides("/v1/partings", p, stranger)
 		g.Erases(p)
 		g.SweepAll()

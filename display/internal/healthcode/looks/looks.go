@@ -67,7 +67,7 @@ func (s *Service) Flush() error {
 var errRate = problem.New(problem.RateExceeded, "this device has looked up as many people as it may in a minute",
 	"wait as long as Retry-After says, and have people show their codes; give each device an access token of its own")
 
-var errPlace = problem.New(problem.ScopeForbidden, "the place is outside the division of this gate's pass",
+var errPlace = problem.New(problem.ScopeForbidden, "the place is outside the division of this gate's access token",
 	"name a place in that division, or leave place out")
 
 // Take records that the caller, a gate or booth, looks a person up. Past its rate, or for a place

@@ -52,7 +52,7 @@ func Part(o *office.Office, b *Board, reader FileReader) core.Part {
 		Metrics: []prometheus.Collector{
 			prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "qianma_display_areas", Help: "Risk areas that the province has declared, in force now."},
 				func() float64 { return float64(b.recent(o.Now()).inForce) }),
-			prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "qianma_display_area_edition_old", Help: "1 while the national edition has areas, and is two to seven days old."}, h.editionOld),
+			prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "qianma_display_area_edition_old", Help: "1 while the national list has areas, and is two to seven days old."}, h.editionOld),
 		},
 	}
 }

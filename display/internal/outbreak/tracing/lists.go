@@ -17,7 +17,7 @@ import (
 )
 
 var (
-	errFallen = problem.New("search_fallen", "the positive that this list's search rests on was taken back; nothing was approved", "refuse the list; another positive takes another search")
+	errFallen = problem.New("search_fallen", "the positive that this list's search rests on was retracted; nothing was approved", "refuse the list; another positive takes another search")
 	errGone   = problem.New("search_gone", "this list's search is not kept here, so its positive cannot be checked; nothing was approved",
 		"approve it at the other carrier; if the search is over 14 days old or lost, refuse the list")
 	errChanged = problem.New("search_changed", "the list has a row that its search no longer gives; nothing was approved", "refuse the list, and have its maker run qianma search list again")

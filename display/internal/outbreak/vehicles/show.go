@@ -139,7 +139,7 @@ func (h handler) showOffice(w http.ResponseWriter, r *http.Request) error {
 	}
 	after, err := hex.DecodeString(q.Get("after"))
 	if err != nil || q.Get("division") != "" && !rules.IsDivision(division) {
-		return rest.Invalid("division is no code, or after is not the next of an answer", "mend it, or leave it out")
+		return rest.Invalid("division is no code, or after is not the next of an answer", "fix it, or leave it out")
 	}
 	limit, err := rest.Limit(q, pageSize)
 	if err != nil {

@@ -63,10 +63,10 @@ var Kinds = []*kinds.Kind{kinds.Declare(kinds.Of[*displaypb.Consented]{
 	Fold:     fold,
 	Summary:  summarize,
 	Refusals: []machine.Refusal{
-		{Code: codeInvalid, Message: "the consent names no holder or more than one, or lasts too long", Fix: "send one of guardian, community (for at most 90 days), group and vaccines (for at most 30 days)"},
+		{Code: codeInvalid, Message: "the consent names no grantee or more than one, or lasts too long", Fix: "send one of guardian, community (for at most 90 days), group and vaccines (for at most 30 days)"},
 		{Code: codeTooMany, Message: "the community worker acts for 200 people already, or the person has given 32 consents", Fix: "end one that is no longer needed, with POST /v1/consents/end"},
 		{Code: codeNobody, Message: "the consent is stored, and nobody can use it: no community worker or group has a grant under this name", Fix: "check the spelling; if it is wrong, end this consent and give it again, else have an operator grant the role, and then give it again"},
-		{Code: codeUnheard, Message: "the ending is stored, and the other carrier could not be asked: a consent that it has counts there until the carriers meet, and then ends", Fix: "check the holder's name, and look at GET /v1/consents when the carriers are in touch"},
+		{Code: codeUnheard, Message: "the ending is stored, and the other carrier could not be asked: a consent that it has counts there until the carriers meet, and then ends", Fix: "check the grantee's name, and look at GET /v1/consents when the carriers are connected"},
 		{Code: codeMissing, Message: "this person has given no such consent, or it has ended or still waits for an approver", Fix: "GET /v1/consents shows those that count; the person gives one with POST /v1/consents. One that waits is withdrawn by the officer who entered it"},
 	},
 })}

@@ -55,7 +55,7 @@ var Kinds = []*kinds.Kind{
 		Refusals: []machine.Refusal{
 			{Code: codeInvalid, Message: "the order is incomplete, or a part of it is too long", Fix: "give a reason, a wait of at most 90 days, and either the recipient of the doses with a key of age or the word to destroy them"},
 			{Code: codeUnnamed, Message: "the data directory's own access token is nobody's, and does not count among the two who order a closing", Fix: "order and approve it again, each operator with their own --pass FILE"},
-			{Code: codeOrdered, Message: "the province's closing is ordered already", Fix: "to change the order, call it off and give another"},
+			{Code: codeOrdered, Message: "the province's closing is ordered already", Fix: "to change the order, cancel it and give a new order"},
 		},
 	}),
 	kinds.Declare(kinds.Of[*displaypb.ClosingWaited]{

@@ -38,8 +38,8 @@ const (
 var (
 	errUnconfirmed = problem.New(problem.Unavailable, "the other carrier does not confirm that nothing about this person is missing here; nothing was erased",
 		"try again when qianma status shows both carriers")
-	errJoined = problem.New(codeRestricted, "a measure, finding or declaration within its term may have ended only through a joined document, and a join can be wrong; nothing was erased",
-		"ask again after its term, or when the documents are parted")
+	errJoined = problem.New(codeRestricted, "a measure, finding or declaration within its term may have ended only through a linked document, and a link can be wrong; nothing was erased",
+		"ask again after its term, or when the documents are unlinked")
 	errFollowed = problem.New(codeRestricted, "the hub was told of this person's measure, and may not have heard yet that it has ended; nothing was erased",
 		"ask again after the measure's term")
 	errEarly = problem.New(problem.Unavailable, "the newest tests have not all arrived; nothing was erased",

@@ -62,7 +62,7 @@ var erasureKind = kinds.Declare(kinds.Of[*displaypb.PersonErased]{
 		{Code: codeRestricted, Message: "a measure on this person is in force or scheduled; nothing was erased", Fix: "ask again when it has ended"},
 		{Code: codeFollowed, Message: "another province still follows or checks this person; nothing was erased", Fix: fixFollowed},
 		{Code: codeArrival, Message: "another province is still asked about this person, and would go on answering; nothing was erased",
-			Fix: "end their arrivals with qianma exchange end, and ask again when they show as ended; five days later if that province sends files or is silent"},
+			Fix: "end their arrivals with qianma exchange end, and ask again when they show as ended; five days later if that province sends files or is unreachable"},
 		{Code: codeUndecided, Message: "a list or another decision that is about this person, or has their number in a text, waits for its approval; nothing was erased", Fix: "have that approved, refused or withdrawn first"},
 		{Code: codeColoured, Message: "a test or a declaration colours this person's code, or will under scheduled rules; nothing was erased", Fix: "ask again when it no longer does"},
 		{Code: codePending, Message: "a swab of this person awaits its result; nothing was erased", Fix: "ask again after the result, or once the swab is too old to colour; if the swab is lost, have it voided"},

@@ -14,7 +14,7 @@ import (
 	"qianma/display/internal/jobs"
 )
 
-const fixGranted = "have an operator revoke it, and grant it anew without this person"
+const fixGranted = "have an operator revoke it, and grant it again without this person"
 
 // Grants are those of the province, as far as they name people.
 type Grants interface {

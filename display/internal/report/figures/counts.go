@@ -235,7 +235,7 @@ func openAppeals(r machine.Reader, fn func(division string)) {
 	})
 }
 
-var countDesc = prometheus.NewDesc("qianma_display_figures", "People by county and colour, with the gravest reason; sampled, waiting, positive and dosed people; open appeals. Counts below 10 are left out; under enforce the others are rounded down to tens.", []string{"division", "what", "reason"}, nil)
+var countDesc = prometheus.NewDesc("qianma_display_figures", "People by county and colour, with the highest-risk reason; sampled, waiting, positive and dosed people; open appeals. Counts below 10 are left out; under enforce the others are rounded down to tens.", []string{"division", "what", "reason"}, nil)
 
 // Describe implements prometheus.Collector.
 func (s *counts) Describe(to chan<- *prometheus.Desc) { to <- countDesc }

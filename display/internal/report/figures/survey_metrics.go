@@ -3,7 +3,7 @@ package figures
 import "github.com/prometheus/client_golang/prometheus"
 
 var (
-	restrictedPeople = prometheus.NewDesc("qianma_display_restricted_people", "People who are restricted, by county and gravest level. Counts below 10 are left out; under enforce the others are rounded down to tens.", []string{"division", "level"}, nil)
+	restrictedPeople = prometheus.NewDesc("qianma_display_restricted_people", "People who are restricted, by county and highest risk level. Counts below 10 are left out; under enforce the others are rounded down to tens.", []string{"division", "level"}, nil)
 	unequalGroups    = prometheus.NewDesc("qianma_display_unequal_groups", "Groups of people under different levels whom nothing recorded tells apart.", nil, nil)
 )
 

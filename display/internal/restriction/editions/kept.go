@@ -101,7 +101,7 @@ func KeptElsewhere(ctx context.Context, c *core.Core, l *rules.List, people []di
 	return lists, nil
 }
 
-var errMatchOutdated = problem.New(rest.CodeOutdated, "the match has its beginning, end or tests from an edition that was withdrawn while it waited; nothing was approved",
+var errMatchOutdated = problem.New(rest.CodeOutdated, "the match has its beginning, end or tests from a version that was withdrawn while it waited; nothing was approved",
 	"refuse it, and have the lead matched again")
 
 var errMatchOvertaken = problem.New(rest.CodeOutdated, "while the match waited, its list's table came to have the person with other terms, or released; nothing was approved",

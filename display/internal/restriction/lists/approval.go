@@ -155,7 +155,7 @@ func (h listApprovals) Approval(ctx context.Context, id displaypb.ID, seen appro
 		return f, err
 	}
 	if c.orphaned > 0 {
-		return nil, problem.New(rest.CodeOutdated, "release 0.2 stored the rows of "+rest.People(c.orphaned)+" as unchanged, and the edition that had them is withdrawn; nothing was approved",
+		return nil, problem.New(rest.CodeOutdated, "release 0.2 stored the rows of "+rest.People(c.orphaned)+" as unchanged, and the version that had them is withdrawn; nothing was approved",
 			"refuse it, or have its maker withdraw it, and have the file sent again")
 	}
 	renews := enforced && c.renews

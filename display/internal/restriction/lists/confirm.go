@@ -49,7 +49,7 @@ func (h *Handler) awaitDecision(ctx context.Context, id displaypb.ID) (rules.Lis
 	}
 }
 
-var errOtherEdition = problem.New(rest.CodeRowsDiffer, "another edition of the list was being approved at the same time; nothing was approved",
+var errOtherEdition = problem.New(rest.CodeRowsDiffer, "another version of the list was being approved at the same time; nothing was approved",
 	"look at the list again in a few seconds, and send the approval again")
 
 // checkAlone fails if another edition has been approved since some were read, or is being. A list that is signed

@@ -78,7 +78,7 @@ type Slip struct {
 }
 
 // ErrSignedInLater refuses to take back a declaration that may be somebody else's.
-var ErrSignedInLater = problem.New("signed_in_later", "this device signed in, or got its consent, later than the declaration or the device that made it, so it neither takes that back nor lets anybody else; nothing was done",
+var ErrSignedInLater = problem.New("signed_in_later", "this device signed in, or got its consent, later than the declaration or the device that made it, so it cannot retract the declaration or let anybody else do so; nothing was done",
 	"use the device that declared, or ask an officer of the person's county, who corrects a declaration and enters a consent")
 
 // SlipUnder is SlipOf where access is enforced, and else the zero Slip. A consent that an officer

@@ -84,7 +84,7 @@ func (c *Config) Contact(r machine.Reader, p displaypb.Person, office string) (o
 func (c *Config) Unseal(p displaypb.Person, keyID string, sealed []byte) (vault.Citizen, error) {
 	said, err := c.Vault.Open(p, keyID, sealed)
 	if err != nil && len(sealed) > 0 { // an erasure may have taken it
-		return said, problem.Wrap(err, problem.Internal, "this process cannot open what is sealed", "try again at another process; if it stays, tell operations: the province's secrets differ")
+		return said, problem.Wrap(err, problem.Internal, "this process cannot decrypt the record", "try again at another process; if it stays, tell operations: the province's secrets differ")
 	}
 	return said, nil
 }

@@ -52,7 +52,7 @@ type Plan struct {
 	NoDrills bool           `json:"no_drills,omitempty"` // drills cannot break processes from inside
 	Links    string         `json:"links"`
 	Division string         `json:"division,omitempty"` // the province's own; it and Access may change
-	Access   string         `json:"access,omitempty"`   // of callers without a good pass: observe or enforce; empty: observe
+	Access   string         `json:"access,omitempty"`   // of callers without a valid access token: observe or enforce; empty: observe
 	Grants   string         `json:"grants,omitempty"`   // one-operator or two-operators; empty: one; may change
 	Proxies  []string       `json:"proxies,omitempty"`  // machines in front that end TLS; may change
 	Names    []string       `json:"names,omitempty"`    // that the province is asked by; may change

@@ -39,7 +39,7 @@ type Command struct {
 	Watch         watchCommand        `cmd:"" help:"Upload every file that is put into a folder, until it is ended."`
 	Listen        listenCommand       `cmd:"" help:"Take a lab system's results as HL7 v2 over MLLP, and upload them, until it is ended."`
 	Resume        resumeCommand       `cmd:"" help:"Go on with every file that the spool still holds."`
-	Undo          undo.Command        `cmd:"" help:"Take a wrong upload back: what came from a source in a span of time, a correction for each row."`
+	Undo          undo.Command        `cmd:"" help:"Retract a wrong upload. Sends a correction for each row that a source uploaded in a period."`
 }
 
 // options are what all uploads share.

@@ -41,7 +41,7 @@ const Sealed problem.Code = "upload_sealed"
 
 // errSealed is said of rows whose key is not in the ring.
 func errSealed(err error) error {
-	return problem.Wrap(err, Sealed, "the rows in the spool were sealed with a key that is not there",
+	return problem.Wrap(err, Sealed, "the rows in the spool were encrypted with a key that is missing",
 		"put secrets/"+KeyFile+" back from a copy, or upload the same file again")
 }
 

@@ -204,7 +204,7 @@ func (s *scene) welcome(r control.Report, home province.Layout) {
 	}
 	s.out.Table([]string{"CARRIER", "SUBSYSTEM", "HTTP"}, rows)
 	if exposed(home, r) {
-		s.out.Printf("\n%s: other machines reach these ports, and nobody is refused: qianma up --access enforce asks for passes\n", s.out.Paint(term.Warn, "warning"))
+		s.out.Printf("\n%s: other machines reach these ports, and nobody is refused: qianma up --access enforce requires access tokens\n", s.out.Paint(term.Warn, "warning"))
 	}
 	s.pages(r)
 	stop := typed("down", home)

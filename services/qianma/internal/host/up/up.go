@@ -38,7 +38,7 @@ type Command struct {
 	With      []string          `help:"Optional subsystems, which the province then keeps: places, for the trip card and visits; codeserver, for a province that was made without code servers." placeholder:"NAME"`
 	Insecure  bool              `help:"No TLS between nodes. Only for tests."`
 	NoDrills  bool              `help:"Do not let drills break processes from inside (panics, disk faults, power cuts, wrong clocks)."`
-	Links     string            `help:"How processes reach one another: direct; proxied, so that drills can cut links; or namespaces, so that drills can harm packets between carriers (needs root)." placeholder:"KIND"`
+	Links     string            `help:"How processes reach one another: direct; proxied, so that drills can partition them; or namespaces, so that drills can drop or damage packets between carriers (needs root)." placeholder:"KIND"`
 	NATS      []string          `name:"nats" help:"Use this NATS server instead of our own: [CARRIER=]URL. Repeatable." placeholder:"URL" sep:"none"`
 	Etcd      []string          `help:"Use this etcd instead of our own: [CARRIER=]URL. Repeatable." placeholder:"URL" sep:"none"`
 	Host      map[string]string `help:"Address a carrier's processes listen on, such as unicom=10.7.1.1." placeholder:"CARRIER=IP" mapsep:","`

@@ -24,7 +24,7 @@ type Rules struct {
 	Compare  compareRules `cmd:"" help:"Say in what two rule sets differ."`
 	WhatIf   WhatIf       `cmd:"" help:"Say who would turn from which colour to which under a draft of the rules. Changes nothing."`
 	Publish  publishRules `cmd:"" help:"Put a draft in force, at once or from a time on."`
-	TakeBack takeBack     `cmd:"" help:"Take a rule set back that was a mistake, or that has not begun."`
+	TakeBack takeBack     `cmd:"" help:"Revert a mistaken rule set, or cancel a rule set that has not started."`
 }
 
 // ruleSet is a rule set as the province shows it.

@@ -14,7 +14,7 @@ import (
 type misread struct {
 	options
 	Site     string `help:"Only the doses of this site." placeholder:"NAME"`
-	Correct  bool   `help:"Enter each as the vaccine that China's code means, and take the wrong dose back. Needs --site."`
+	Correct  bool   `help:"Enter each as the vaccine that China's code means, and retract the wrong dose. Needs --site."`
 	Operator string `help:"Who corrects them; default: the name in the access token." placeholder:"NAME"`
 }
 

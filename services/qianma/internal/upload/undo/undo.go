@@ -28,7 +28,7 @@ type Command struct {
 	From string        `help:"When the province began to take the rows in, such as '2026-03-12 14:00'." required:"" placeholder:"TIME"`
 	To   string        `help:"When it had taken them in; now if left out." placeholder:"TIME"`
 	Why  string        `help:"Why the rows are retracted, in a sentence without names: it stays with each of them." required:"" placeholder:"TEXT"`
-	By   string        `help:"Who says so, where no pass proves it." placeholder:"NAME"`
+	By   string        `help:"Your name, if no access token gives it." placeholder:"NAME"`
 	Yes  bool          `short:"y" help:"Do it without asking."`
 	Wait time.Duration `help:"Longest wait for an answer to one row." default:"1m"`
 
