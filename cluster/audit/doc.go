@@ -53,6 +53,8 @@
 //   - `after`, `before`: the process lost its log. Without `after`, there was no copy.
 //   - Neither: neither the process nor a complete copy is reachable.
 //
+// A search needs an access token even under `observe`.
+//
 // # Copies
 //
 //   - A copy is kept in `audit-copies/PROCESS/N` by the matching process at the other carrier. After 30

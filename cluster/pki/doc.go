@@ -33,4 +33,6 @@
 //
 // Certificates from `qianma certificate` cannot call any process. `qianma member`, `recover`, `backup` and
 // `upgrade` use the certificate of a process in the target group.
+//
+// An RPC method that lists no callers is refused when it is registered.
 package pki

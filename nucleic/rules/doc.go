@@ -110,6 +110,9 @@
 // The API replaces a document number with a pseudonym. Only a correction that awaits approval keeps the
 // number, masked.
 //
+// A withdrawal that lacks a time is dated before the reports of the same test that follow it in its request. A retry
+// of the request therefore cannot retract those reports.
+//
 // # Reused barcodes
 //
 // Each filling of a tube is a "sampling", called a use in the code. Samplings are inferred from times, with

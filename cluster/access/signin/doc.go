@@ -11,4 +11,7 @@
 // A browser starts at `/v1/access/sign-in?to=/office&role=officer`. It gets the person's newest grant with
 // that role; `role` can list several, separated by commas. The roles `booth`, `lab`, `gate` and `rules` are
 // not available through the provider. Emergency tokens are audited with both operators and the reason.
+//
+// While the provider is down, access tokens stay valid until they expire. An operator can request an emergency token
+// only for a grant in their own territory.
 package signin

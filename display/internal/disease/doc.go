@@ -18,6 +18,8 @@
 //   - Of two pending versions, the second to be approved gets `disease_changed`. After a partition, the
 //     higher version number wins, or else the later version. A word that two diseases share matches
 //     neither.
+//   - After a partition, `qianma disease list` reports competing versions of a disease until the disease is published
+//     again.
 //
 // # What results mean
 //

@@ -33,6 +33,9 @@
 //   - The phone fetches nearby counties' sites and sorts them itself, so its position is never sent. It
 //     stores no bookings. Family members are booked separately.
 //   - A booth ticks off bookings whose QR code it has scanned, but not ID cards. This needs a network.
+//   - If a guardian's access token does not name the ward, nucleic asks display for the consent. While display is
+//     unreachable, that booking gets `unavailable`.
+//   - A provisional booking is lost if its carrier loses its disks before the other carrier has the booking.
 //
 // # No seat is confirmed twice
 //

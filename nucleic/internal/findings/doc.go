@@ -74,6 +74,8 @@
 // incomplete response removes nothing. While display is down, uploads use the last known state, and
 // outbreaks still end on time.
 //
+// Deleting a finding does not change the daily counts.
+//
 // # Limits
 //
 //   - A count that arrives after a finding, for example after a partition, does not change that finding.

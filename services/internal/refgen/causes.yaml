@@ -1,6 +1,10 @@
 # What the entry of an error or warning code says beyond its messages, in Markdown.
 # Add a cause where a reader could not tell from the message why their request got the code.
 
+already_booked: >-
+  A new request for the slot that the person already holds gets this code too.
+already_ended: >-
+  The row of a list is stored. It takes effect if the ending is undone, for example because a negative result is voided.
 area_changed: The area changed while the proposal was pending, or after the request's `revision`.
 area_ended: A lifted place also gets this code if it is declared with an earlier start, or by a proposal from before the lifting.
 area_exists: An unchanged repeat is a duplicate, unless the area has been regraded since.
@@ -42,11 +46,14 @@ no_conclusion: |
 out_of_territory: A list's row cannot be handed over if the person lives in another province, or the request has no access token.
 person_preserved: An order for everybody blocks erasures once its period has begun.
 person_restricted: |
-  A restriction is active or scheduled, in any scope. These also block an erasure:
+  A restriction is active or scheduled, in any scope. A restriction that negative tests have ended normally does not count.
+  These also block an erasure:
 
   - with linked documents, a restriction that ended by tests or through the link, and anything that would colour one document alone;
   - an ended national restriction within its term, if the hub was told of it.
-person_unknown: Nothing is stored about the person. Lookups by gates do not count, and expire by themselves.
+person_unknown: Nothing is stored about the person, not even a booking or a void swab. Lookups by gates do not count, and expire by themselves.
+pool_mismatch: >-
+  The size is compared with the opening of the tube, or else with its first swab. Repeated, revised and reassigned swabs are checked too.
 reference_closed: A restriction also gets this code at approval, if its reference was released while it was pending.
 report_counted: |
   Outside an outbreak, rows are counted but not stored. The report is rejected if a counted correction or withdrawal might apply to it.
@@ -79,9 +86,16 @@ taken_off: >-
 terms_left_over: >-
   Only cells that would free the case sooner, or leave them below red, are ignored.
   Nothing is ignored if the contact's list was withdrawn unapproved, or if both rows are on this list.
+too_many_visits: >-
+  If a scan covers several people and at least one visit is stored, the request succeeds.
+tube_shared: >-
+  A swab that was only counted, and is resent during an outbreak, is stored even if its tube is sealed. It gets this code if the tube is
+  full or has another pool size.
 unknown_host: >-
   This check prevents DNS rebinding. An enforcing process accepts its addresses, `localhost`, the public addresses, `names`,
   the names in `https.pem`, and the identity provider's `public`.
+value_out_of_range: >-
+  For a titre such as `1:160`, the dilution, 160, is compared with the range.
 withdrawal_unclear: >-
   A time is missing, and there is not exactly one result that the withdrawal could mean.
   Both times are always required if the barcode has counted rows or another disease's rows.

@@ -25,6 +25,7 @@
 //   - Related rows, such as an appeal's answer and its releases, succeed or fail together
 //     (`other_row_refused`).
 //   - The proposer sees each row's result and any refusal's reason, for 30 days.
+//   - The proposed rows are stored encrypted, because a withdrawn proposal stays in the log.
 //
 // # Outdated proposals
 //

@@ -20,6 +20,9 @@
 // nothing. Checks are audited, stop 28 days after the declaration, and are outside the quota if the sender
 // has the arrival. A province that never answered, and was trusted only after the end, is not queried.
 //
+// The person, somebody with their consent, or an officer declares an arrival. In `GET /v1/arrivals`, `followed_by`
+// tells the person which provinces receive their records.
+//
 // # Tasks
 //
 //   - An arrival with a destination (`to`) needs no peer. Its instructions follow later changes to rules

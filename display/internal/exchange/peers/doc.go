@@ -19,4 +19,5 @@
 //   - Statements cover linked documents, and use a different document ID for each peer. Their watermarks
 //     reveal how many records the province writes. Restrictions with a local `scope` or a foreign `source`
 //     are not sent.
+//   - A second hub is refused. Distrust the first hub before you trust another.
 package peers

@@ -21,4 +21,5 @@
 //   - A device with a single sign-in code shows gate and place only for lookups after it signed in, and
 //     only if it is the person's oldest device. Other lookups show just the time. Codes from two issuers,
 //     the identity provider or a grant reveal all.
+//   - The rate limit counts fixed minutes, so a burst that spans two minutes can make up to 1,200 lookups.
 package gates

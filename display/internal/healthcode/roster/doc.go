@@ -18,4 +18,6 @@
 // Names and telephones are encrypted separately for each office. The list's officers see them, and
 // approvers see masked names. Tasks prefer the list's details, then the application's, then a linked
 // document's.
+//
+// Each display builds its [Index] after a start. Until the index is ready, requests scan all records.
 package roster

@@ -28,6 +28,8 @@
 // Missing test data withholds green only from people whose home is in an outbreak, or is unknown during an
 // outbreak. A last-known copy from between two such outbreaks counts as missing.
 //
+// A display that has not caught up may lack an outbreak, so it shows nobody a green code.
+//
 // # After COVID-19 ends
 //
 // Codes with no other reason say `nothing_applies`. COVID-19 records, including other provinces', leave the

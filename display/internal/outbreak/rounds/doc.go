@@ -12,6 +12,7 @@
 //   - Every division must be in a COVID-19 outbreak (`round_no_outbreak`). If any of those outbreaks ends,
 //     the whole round ends permanently.
 //   - A file of excuses is sent only if all its rows are valid.
+//   - An outbreak that is declared after the round was proposed neither continues nor revives the round.
 //
 // # Who is due
 //
@@ -67,4 +68,5 @@
 //     erasure.
 //   - An excuse approved at one carrier, while the other approves the list during a partition, releases
 //     nobody.
+//   - A person who registers a new home outside the round's area leaves the round.
 package rounds

@@ -20,4 +20,5 @@
 //     plate, counties, dates and the last digits of the crew's documents. Missing digits give `ask`.
 //   - Plate, route, cargo and reasons are stored encrypted; the deciding county is not. Erasing any crew
 //     member deletes the pass, which then gives `ask` even if it had been revoked.
+//   - A driver who applies for a pass has thereby agreed to it. If an officer applies, the driver must still agree.
 package vehicles

@@ -13,4 +13,9 @@
 //     earlier than the sign-in.
 //   - Such a device cannot retract earlier declarations, or those of an older device. Nor can the grantee
 //     of a consent that an officer entered later (`signed_in_later`).
+//
+// # Applications
+//
+// Under `enforce`, the guardian in an application is bound by a separate fact. Correcting the application leaves that
+// binding in place.
 package citizens

@@ -21,6 +21,8 @@
 // that person's restrictions from its first year, and so all list headers from that year. Displays hold
 // list headers in memory, and only a `measures` period bounds their number.
 //
+// `qianma doctor` says whether a disk will be full before the policy stops the growth of tests.
+//
 // # Expiry changes no colour
 //
 // A policy, rule set or disease is refused with `rules_reach_further` in these cases:

@@ -74,6 +74,7 @@
 //     from county reports.
 //   - Earlier reports use today's knowledge of homes, links, corrections and late facts.
 //   - CSV cells are escaped, so none can run as a formula.
+//   - Reports are not stored. Each is computed from the facts that are dated up to its closing time.
 //
 // # Metrics
 //

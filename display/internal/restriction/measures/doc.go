@@ -31,4 +31,6 @@
 // Reason codes start with `disease_`, and public figures count them. Phones and `/plain` keep these reasons
 // away from the QR code. `/v1/verify` and `/v1/codes/batch` say only `restricted`, although a caller can
 // infer the disease if only one is declared.
+//
+// An exempt person keeps their colour. Their record still lists the measure, without a risk level.
 package measures

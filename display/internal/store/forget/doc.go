@@ -27,6 +27,9 @@
 // has a non-negative result. Upload results first, then resend refused swabs. If no backup had the erasure,
 // repeat the erasure after the uploads.
 //
+// If a measure for another disease survives an erasure, its lifting under the same document survives too. Otherwise
+// the colour would return.
+//
 // # What an erasure does to other records
 //
 //   - List: it stays in force, with a hidden, nameless row. The same file is refused for that person. Later
@@ -53,6 +56,9 @@
 //   - Gate lookups, last-known copy: they are hidden at once, and rewritten once both carriers have voted.
 //
 // The digests that block repeats are kept for the `measures` period.
+//
+// A matched lead leaves a tombstone under its telephone's pseudonym. That tombstone is how the same lead is refused
+// later.
 //
 // # In other people's records
 //

@@ -44,6 +44,8 @@
 // restore notices the restore, and resends. If the access token no longer covers rows that were accepted,
 // the upload stops with `scope_forbidden` and keeps the spool.
 //
+// Omitted rows do not make --strict fail.
+//
 // # Watching a folder
 //
 // One process watches a folder. It takes a file that has not changed for --quiet and that no local program

@@ -31,6 +31,8 @@
 // their conflict. A negative is still rejected if a row with the same report time has a failed control, a
 // Ct value below 40 or an unknown value. A file with over 262,144 such tubes is refused.
 //
+// An outcome that reports one positive gene, such as 单基因阳性, is read as inconclusive.
+//
 // # Statuses
 //
 // An unknown status is rejected, but a number other than 0 under a bare 状态 gives only a warning. A
@@ -75,6 +77,9 @@
 // corrected. A cancelled panel withdraws only the results that it lists, or SARS-CoV-2 if it includes that
 // and lists none. Once any disease is published, an `unknown_test` row says so, because only the lab knows
 // whether the list is complete.
+//
+// If the province is unreachable and the spool has no copy of the published tests, rows of other tests get
+// `tests_unknown`. Upload those rows again unchanged.
 //
 // # HL7
 //

@@ -65,6 +65,8 @@
 // member remove NAME` removes its vote and leaves it running. A process with a replaced disk needs neither
 // command.
 //
+// The planner also spreads the preferred leaders over the hosts.
+//
 // # What stays on a disk
 //
 // `apply` deletes a removed process's stores, grants, day keys and gate lookups. The process's name is

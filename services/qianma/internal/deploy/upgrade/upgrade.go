@@ -1,5 +1,7 @@
 // Package upgrade is the command that shows how far a province is between two
 // releases, and that ends the time in which it can go back.
+//
+// --finish is refused while a middle store or code server runs an older release than the replicas.
 package upgrade
 
 import (

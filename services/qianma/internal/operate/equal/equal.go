@@ -6,6 +6,12 @@
 // the marks of every process that owes an origin, and a process that does not
 // answer makes the province not equal. What holders have made of their facts
 // is compared in deep.go.
+//
+// # Deep comparisons
+//
+// Each process pins a snapshot, hashes its blocks again, and sums its rows by table. Replicas are compared with their
+// shard's replicas at both carriers, and middle stores with each other. The report names the stores that differ from
+// the most common result.
 package equal
 
 import (

@@ -43,4 +43,9 @@
 // You can add attestations and `--backup` destinations afterwards. Repeating a destination resets its
 // attestations. Signing again needs a supervisor at each carrier. Their certificates are no longer renewed,
 // and last at least three months.
+//
+// # Checking the certificate
+//
+// Without `--keys`, `qianma close --check` trusts the keys in the data directory. An auditor should pass the copy
+// that they received before the closing.
 package closing

@@ -17,6 +17,8 @@
 // other than COVID-19's matches however its name is spelt. A row that differs only in time or pool may have
 // been a duplicate: upload the fixed file again once the corrections are approved.
 //
+// The command warns if only one carrier is known to hold the corrections.
+//
 // # Reused barcodes
 //
 // A correction voids its person in every sampling of a barcode. If the person was swabbed under that
