@@ -7,6 +7,14 @@
 // asked for that. Whatever ends it (its own end, an objective, a signal, its
 // death), each fault is taken away by its agent and the system is asked whether
 // it is gone.
+//
+// # Aborting to protect users
+//
+// The thresholds count real and synthetic requests together. A process whose metrics time out counts as serving
+// nothing. A code server's 503 counts as a failure only while no display is reachable to take over the request.
+//
+// When a drill ends, it withdraws every list of the synthetic office 529800, including the lists of a drill that was
+// killed.
 package drill
 
 import (

@@ -55,6 +55,16 @@
 //
 // A search needs an access token even under `observe`.
 //
+// An export has one JSON object on each line, oldest first, with these fields:
+//
+//   - `at`, `process`: when and where the request was handled.
+//   - `by`, `roles`: who made the request; absent without an access token.
+//   - `did`, `why`: the route, and the subject of a grant or decision.
+//   - `person`: the pseudonym of the person concerned.
+//   - `code`: why the request was refused.
+//   - `let`: the request was served anyway, because the mode is `observe`.
+//   - `count`: the number of identical events in that second.
+//
 // # Copies
 //
 //   - A copy is kept in `audit-copies/PROCESS/N` by the matching process at the other carrier. After 30

@@ -29,4 +29,13 @@
 // carriers. A retry therefore does not undo a later change, provided that its carrier has received the
 // first request. On the same condition, a retried appeal, request for help or (under `enforce`) application
 // is a `duplicate`.
+//
+// # How keys are stored
+//
+// Keys are stored in two generations, so expiring the older generation is one range deletion. A raft entry rotates
+// the generations at most once an hour, so a clock jump cannot expire all keys. Bloom filters recognise most new keys
+// without a read.
+//
+// Two callers may choose the same key. Unless the key is a UUIDv7, `cluster/intake` therefore claims it first. The
+// first caller uses the key unchanged, which keeps receipts valid across upgrades. Other callers get a derived key.
 package intake

@@ -7,6 +7,26 @@
 //
 // A machine hands these facts to Decide and Fold, and implements Forgetter. The package reads
 // no clock, and knows nothing else of a fact. Times are Unix milliseconds.
+//
+// # Timing
+//
+// A new policy waits 72 hours, measured by monotonic clocks. The wait ends early only if display's leaders at both
+// carriers start with clocks that are ahead.
+//
+// Replicas sweep up to five days apart, so a new preservation order could find some replicas swept and others not. To
+// keep them equal, an order protects tests, findings, declarations and arrivals only from its carrier's last horizon
+// onwards (`cluster/retention/lapsed.go`).
+//
+// Before a horizon moves, the voting display uses an index to find people whose active restrictions depend on old
+// tests or lists, and preserves those records. The first pass after a start or a new policy reads everybody.
+//
+// Bookings and findings of other diseases are short-lived, and have the class `Brief`. Its horizon is the last
+// midnight, without the two-day margin. The margin does apply for two days after the voting display starts or its
+// clock jumps by a minute, because that clock is not trusted yet. An agreed `Brief` horizon moves back only if it is
+// over three days in the future.
+//
+// A new swab or dose can arrive after an erasure is ordered, but before the shard records the erasure as a tombstone.
+// The leader identifies such rows by its own clock, and stores them again, marked as exempt from the erasure.
 package retention
 
 import (

@@ -22,4 +22,7 @@
 //     check the tube.
 //   - A decision that one carrier refuses because its proposal has ended (`Error.ProposalEnded`) is not
 //     sent to the other carrier.
+//   - `Register`, `Report`, `Vaccinate` and `Do` retry until success, a permanent error, or the end of the context.
+//     They also stop if no server's certificate is trusted. `Try` and `Get` try each process once. `Send` and `Call`
+//     try one process once.
 package client

@@ -69,6 +69,10 @@
 //     number's last four characters and 16 bits of its hash. It also keeps the pseudonym once it has read
 //     the site's list.
 //
+// A quiet booth sends each row five seconds after its scan. From ten scans in five minutes, the page sends a tube's
+// first row alone, to validate the barcode, and the other rows together. While a server says that it is busy, each
+// tube is one request. Waiting rows are sent early if scanning pauses or the user switches to another app.
+//
 // # The lab's views
 //
 //   - Report: a file has at most 10,000 rows. The preview counts outcomes, and names each tube that is not
@@ -104,4 +108,16 @@
 //     open; an open page keeps showing the saved code.
 //   - A new page: loads `signin.js` after `client.js`, and names its roles in `<body data-roles="officer
 //     approver">`. `ask` then sends and renews the token.
+//
+// # The operator's page
+//
+// Every process except the backbones samples its own metrics every 15 seconds, keeps an hour in memory, and evaluates
+// its own alerts with the same thresholds as Prometheus. `/ops` reads them from `GET /v1/monitor` every two seconds.
+//
+//   - A restart clears a process's history and its pending alerts. Charts omit an unreachable process, unless the
+//     page was already open.
+//   - Rates cover one minute, where Prometheus uses five. They exclude the page's own requests and sign-ins. Latency
+//     buckets are a factor of three apart.
+//   - Reports of drills and load tests are written where the command ran. To see a report on the page, copy its
+//     folder to a display's host.
 package pages

@@ -34,8 +34,28 @@ division_unknown: |
   The same check applies to a grant's division, and to the county with which its `--unit` starts. A grant's township is checked only for its format.
 
   To add a code, such as a development zone's, grant an officer or approver in it with `--new-division`. The code is known while such a grant lasts.
+
+  Divisions that start with `5298` are reserved for synthetic traffic. A restriction, list row, measure or application can name such a division
+  only for a person with a reserved resident number or pseudonym. That person cannot be linked to a real document.
+doubtful: |
+  Some real ID cards have an impossible check digit or birth date, so the number is accepted. The form of the warning depends on the request:
+
+  | Request | Warning |
+  |---|---|
+  | A write to display | `doubtful` on the row, unless the row has another warning |
+  | A swab, a reassigned swab or a dose | `check_digit`, `birth_date` or `other_kind` on the row |
+  | A request that awaits approval | `details.remark` is `doubtful` |
+  | A lookup, a group check, a sign-in code, ending sessions | `doubtful: true`. `POST /v1/persons/resolve` tests only the check digit. |
+  | Unlinking documents, removing a list's row, voiding a swab or dose | None |
 grant_shared: Pending `citizen` grants count too.
 handed_over: A row has only one warning. `cell_unread`, `terms_left_over` and, below red, `below_rules` take precedence.
+hours_unreadable: |
+  Days can stand before their hours, follow a single time range, or follow each range in brackets.
+  Days that follow several ranges are ambiguous, unless they cover the whole week. These texts are rejected:
+
+  - No clock times: `与企业协商`, `全天`, `节假日除外`.
+  - Times with two readings: `8:00-5:00`, `8.30-11.30`, `9-17`.
+  - Days whose hours are unclear: `8:00-12:00，14:00-17:00（周六）`, `8:00-17:00，周末开放`, `9:00-17:00 周一至周五，周日休息`.
 no_conclusion: |
   Qianma never derives an outcome from a number. It rejects:
 

@@ -47,4 +47,8 @@
 //   - The sender loses facts permanently: statements based on them end at the first pass, at least ten
 //     minutes later, that finds both carriers caught up. While a carrier is missing, voids and list
 //     withdrawals do not count: set those records aside.
+//
+// # Synthetic people
+//
+// A peer cannot ask about a resident number in the range that is reserved for drills and load tests.
 package exchanger

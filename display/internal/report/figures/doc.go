@@ -39,6 +39,9 @@
 // reveal one person's colour. A display runs two such requests at a time, and they bypass the caches that
 // serve codes.
 //
+// A person is synthetic only if their home, tubes, doses and restricting offices are all in the reserved range. The
+// count of codes shown omits reserved pseudonyms, and requests whose `User-Agent` ends in `qianma-load`.
+//
 // # Small counts
 //
 // Under `enforce`, each output hides small counts in its own way:

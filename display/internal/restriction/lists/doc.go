@@ -45,12 +45,29 @@
 // approval, either the approval gets `rows_differ` or the row gets `list_closed`, within four seconds.
 //
 // After a partition, an approval stands. If both carriers approved, the rows of both approvals count. Where
-// the outcome may surprise the office, it gets a `conflict` task; docs/office/lists.md lists the causes.
+// the outcome may surprise the office, it gets a `conflict` task.
 //
 // Two lists from one file count as one for releases, appeals and withdrawals, as do the lists that they
 // hand over. The file is identified by `upload`, and for withdrawals also by title, sender and territory.
 // Removing a person covers all their rows sent so far, except on a list that only an unreachable carrier
 // has opened.
+//
+// # Conflict tasks
+//
+// A `conflict` task gives its cause in `why`. The first four causes follow a partition between the carriers.
+//
+//   - `rows_late`: some rows arrived too late to be approved with the list. Send the file again, including anybody
+//     identified from a lead.
+//   - `rows_kept`: a removed person was approved with the list. Release them.
+//   - `twin_withdrawn`: one file made a list at each carrier, and only one list was withdrawn. Refusing a list as a
+//     duplicate does not create this task. Withdraw the remaining list.
+//   - `milder_unseen`: this version relaxes another version, which its approver did not know was in force. Withdraw
+//     it, or send a version with both sets of rows.
+//   - `sender_withdrew`: your county approved a list that another county handed over, and that county has withdrawn
+//     the original. Withdraw it if it is wrong.
+//   - `not_taken`: the receiving county refused its list, or let it lapse. Ask that county, or send again.
+//   - `terms_kept`: the list inherited dates or tests from another office's withdrawn version. Ask that office.
+//   - `leads_kept`: a pending list was withdrawn after another office matched its lead. Release the person.
 //
 // # New versions
 //

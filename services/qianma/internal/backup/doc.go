@@ -42,6 +42,11 @@
 // nothing while a host does not report its keys, while the hosts' processes, `provider.json` or `https.pem`
 // differ from the directory's, or while facts named in `held/` are missing.
 //
+// A backup has the applied settings: name, access mode, division, shards, host names, proxies, tracing and process
+// names. It lacks the flags `--nats`, `--etcd`, `--host`, `--netns`, `--links` and `--insecure`. It lacks idempotency
+// keys too, so a row that is retried after a restore is a duplicate. Audit logs come with their witness records, and
+// a log that was lost since an earlier backup is carried forward.
+//
 // # S3
 //
 // Only the scheme `s3://` is accepted. Servers without ListObjectsV2 work too. Chunks are sent whole with

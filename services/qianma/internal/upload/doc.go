@@ -97,6 +97,12 @@
 //     result. Without a test time, a withdrawal is held back if anybody else has used the barcode.
 //   - If the site's access token is refused, the swab and all later rows wait in the spool.
 //
+// Messages may be in UTF-8, GB18030 or, if MSH-18 says so, Big5, with four or five encoding characters. An
+// acknowledgement uses the message's delimiters and encoding. NE, ER and SU in MSH-15 and MSH-16 suppress
+// acknowledgements as usual, and an ACK is never answered.
+//
+// At the limit of --connections, a new connection replaces the longest idle connection, or is closed if none is idle.
+//
 // # Cost
 //
 // Against a mock server on two busy cores, `qianma upload registrations` sent a CSV file of two million

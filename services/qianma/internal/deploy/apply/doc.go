@@ -29,6 +29,33 @@
 // machine: the old machine is stopped, and the new machine takes over its process names. `qianma replace`
 // uses the package that was applied last.
 //
+// `apply --folders` does not compare keys with the hosts, so each host also checks the files that it receives. The
+// host refuses them if a key that it uses is missing, or if they would rename one of its processes, which would then
+// start without its data.
+//
+// # A plan in JSON
+//
+// With `-o json`, `plan` and `apply` print `province`, `changed`, `changes` and `notes`. Each change has `kind`,
+// `sign`, `hosts` and `what`, and `confirm` if it needs a confirmation. The kinds are:
+//
+//   - `host`: a host is added, changed or removed.
+//   - `shard`: a shard moves, or gets another preferred leader.
+//   - `setting`: a setting changes. The entry also has `setting`, `from` and `to`.
+//   - `package`: hosts get the package from `--package`.
+//   - `delivery`: a host's files change, for example after a certificate renewal.
+//   - `start`: stopped or drained processes will start. This needs a confirmation.
+//   - `restart`: processes restart one at a time. After an address change, processes that started before that host
+//     was added are skipped.
+//   - `failing`: a process is in backoff, held or paused, or a shard is moving. `apply` waits for it.
+//   - `silent`: a supervisor is unreachable. The plan uses the folder last written for that host.
+//
+// # Packages and hosts
+//
+//   - A host with the `.tar.gz` refuses a `.deb` or `.rpm` until you remove `/usr/local/bin/qianma` and
+//     `/usr/local/lib/qianma`. A host with either package refuses the `.tar.gz`.
+//   - A host receives only its own certificates, and the secrets that its processes read.
+//   - A removed host that was reachable starts nothing at its next boot.
+//
 // # Moving shards
 //
 // Shards are placed on a subset of hosts in deployments with at least three hosts at a carrier, and never

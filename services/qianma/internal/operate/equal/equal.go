@@ -12,6 +12,12 @@
 // Each process pins a snapshot, hashes its blocks again, and sums its rows by table. Replicas are compared with their
 // shard's replicas at both carriers, and middle stores with each other. The report names the stores that differ from
 // the most common result.
+//
+//   - The checksums have 64 bits. Idempotency keys, superseded retention votes and some index tables are not
+//     compared.
+//   - While the result is `uneven`, a corrupt row cannot be told from a preserved row. A broken digest chain still
+//     gives `differs`.
+//   - A process serves one deep comparison at a time, and abandons it a minute after the command exits.
 package equal
 
 import (

@@ -48,4 +48,14 @@
 //
 // Without `--keys`, `qianma close --check` trusts the keys in the data directory. An auditor should pass the copy
 // that they received before the closing.
+//
+// # The export of doses
+//
+// `doses.csv` has the columns `id`, `person`, `dose`, `day`, `product`, `batch`, `site` and `vaccine`. `dose` is 0
+// except for `covid-19`. Withdrawn and erased doses are omitted. Conflicting doses, and doses sent to both carriers,
+// can appear twice.
+//
+// To find a person, join the document's kind, country and number with zero bytes. Compute HMAC-SHA-256 of those bytes
+// under `person.key`, which the archive holds in hex. The pseudonym is `p_` plus the first 16 bytes in lower-case
+// base32 without padding.
 package closing
