@@ -60,7 +60,7 @@ type commands struct {
 	Up          up.Command        `cmd:"" group:"start" help:"Start a province on this machine and keep it running."`
 	Down        ops.Down          `cmd:"" group:"start" help:"Stop a province in order."`
 	Demo        demo.Command      `cmd:"" group:"start" help:"Start a province with an invented week in it, and print a link for each kind of user."`
-	SampleDay   sampleday.Command `cmd:"" group:"start" help:"Write a synthetic testing day as spreadsheets."`
+	SampleDay   sampleday.Command `cmd:"" name:"sample-day" group:"start" help:"Write a synthetic testing day as spreadsheets."`
 	ShowVersion versionCommand    `cmd:"" name:"version" group:"start" help:"Print the version and the platform."`
 
 	Status status.Command `cmd:"" group:"oncall" help:"Show whether people are served, what is wrong, and a row for each host."`
@@ -122,7 +122,7 @@ type commands struct {
 	Search   officer.Search   `cmd:"" group:"outbreaks" help:"Find who was near a case, with a second person, and list them."`
 
 	Exchange    officer.Exchange    `cmd:"" group:"travel" help:"Exchange tests, doses and national measures with other provinces."`
-	OutsideTest officer.OutsideTest `cmd:"" group:"travel" help:"Enter another province's test from its report, or void such an entry."`
+	OutsideTest officer.OutsideTest `cmd:"" name:"outside-test" group:"travel" help:"Enter another province's test from its report, or void such an entry."`
 	Trips       officer.Trips       `cmd:"" group:"travel" help:"Show a trip card, its sources, and the keys of days."`
 	Vehicle     officer.Vehicle     `cmd:"" group:"travel" help:"Apply for, approve, revoke and list passes for freight vehicles."`
 
@@ -155,7 +155,7 @@ func run(args []string, stdout, stderr io.Writer) int {
 	defer stop()
 	out := term.New(stdout, stderr)
 	left := -1
-	parser, err := kong.New(new(commands),
+	parser, err := kong.New(grammarFor(args),
 		kong.Name("qianma"),
 		kong.Description("A provincial health-code platform that stays up."),
 		kong.UsageOnError(),
