@@ -75,7 +75,7 @@ func isMakerOf(meanings []*Product, text string) bool {
 	if len(meanings) != 1 || meanings[0] == nil || meanings[0].covers("influenza") && strings.Contains(text, "万泰") {
 		return false
 	}
-	return makerName.MatchString(text)
+	return makerName().MatchString(text)
 }
 
 // nearest says by its words why a name that is not listed means no product. One that names COVID-19 is

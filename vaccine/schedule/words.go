@@ -3,6 +3,7 @@ package schedule
 import (
 	"regexp"
 	"strings"
+	"sync"
 
 	"golang.org/x/text/unicode/norm"
 )
@@ -16,7 +17,9 @@ const firms = `生物|制药|[北武上成兰长]生所|国药|中生|科兴|康
 
 const makerWords = `(?:` + makers + `|` + firms + `|大连|辽宁|玉溪|厦门|华北)*`
 
-var makerName = regexp.MustCompile(`^` + makerWords + `(?:` + firms + `)` + makerWords + `$`)
+var makerName = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^` + makerWords + `(?:` + firms + `)` + makerWords + `$`)
+})
 
 // Words for names in small letters. They reach further than those of the products.
 var (

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"unicode"
 
 	"golang.org/x/text/unicode/norm"
@@ -65,19 +66,20 @@ func newSubject(why, anywhere, abbreviations, codes string) subject {
 var barredCodes string
 
 // reserved are these subjects. Chlamydia of the lungs and of birds, and herpes zoster, are not among them.
-var reserved = []subject{
-	newSubject("tests for HIV, hepatitis B and C and sexually transmitted infections cannot be published",
-		`immunodeficiency hepatitis(?:virus|type)*[bc] (?:^|type)[bc]hepatitis hepacivirus hb[sec]a[gb] antihb[sec] syphil treponem pallidum reagin gonorrh gonococ
+var reserved = sync.OnceValue(func() []subject {
+	return []subject{
+		newSubject("tests for HIV, hepatitis B and C and sexually transmitted infections cannot be published",
+			`immunodeficiency hepatitis(?:virus|type)*[bc] (?:^|type)[bc]hepatitis hepacivirus hb[sec]a[gb] antihb[sec] syphil treponem pallidum reagin gonorrh gonococ
 		trachomatis chlamydia(?:$|[^p]|pcr) trichomon papilloma herpessimplex (?:^|[^n]|[^o]n)genital chancroid ducreyi venere sexuallytransmi urealyticum ureaplasma condyloma donovanosis
 		[艾爱愛]滋 免疫缺[陷乏] [乙丙bc]型?(?:病毒性)?肝 肝炎(?:病毒)?[乙丙bc]型 [两兩][对對]半 澳抗 梅毒 [苍蒼]白密?螺旋 淋病 淋球菌 淋菌 沙眼衣原 ^衣原[体體] 生殖[道器支] 解[脲尿] 滴[虫蟲]
 		乳[头頭突]状?瘤 [单單][纯純][疱皰]疹 [湿濕]疣 下疳 (?:^|[^急慢染行毒源菌型])性病(?:$|[^毒]) 性[传傳][播染][疾感]
 		人型支原 mycoplasmahominis 前s[12]抗原 p24(?:抗原|ag|antigen) (?:[传傳]染病?|感染|[术術]前|[输輸]血前)(?:免疫|筛查)?[四八48][项項]`,
-		`hiv aids hbv hcv hepb hepc hbs hbc hbe hpv hsv rpr vdrl tppa tpha trust std sti ctng tp uu ngdna ngrna ftaabs lues`,
-		barredCodes),
-	newSubject("that is COVID-19's, which rule sets describe",
-		`covid sarscov2 2019ncov sarscoronavirus2 severeacuterespiratorysyndromecoronavirus2 novelcoronavirus orf1ab 新冠 新型冠[状狀]`,
-		`ncov`,
-		`94306-8 94309-2 94500-6 94531-1 94565-9 94660-8 94759-8 94822-4 94845-5 95406-5 95424-8 95608-6 95826-4 96094-8 96797-6 96829-7 96897-4 98080-5
+			`hiv aids hbv hcv hepb hepc hbs hbc hbe hpv hsv rpr vdrl tppa tpha trust std sti ctng tp uu ngdna ngrna ftaabs lues`,
+			barredCodes),
+		newSubject("that is COVID-19's, which rule sets describe",
+			`covid sarscov2 2019ncov sarscoronavirus2 severeacuterespiratorysyndromecoronavirus2 novelcoronavirus orf1ab 新冠 新型冠[状狀]`,
+			`ncov`,
+			`94306-8 94309-2 94500-6 94531-1 94565-9 94660-8 94759-8 94822-4 94845-5 95406-5 95424-8 95608-6 95826-4 96094-8 96797-6 96829-7 96897-4 98080-5
 		94307-6 94308-4 94310-0 94314-2 94315-9 94316-7 94502-2 94533-7 94534-5 94559-2 94639-2 94640-0 94641-8 94647-5 94756-4 94757-2 94758-0 94760-6 94765-5 94766-3
 		94767-1 95409-9 95425-5 95609-4 95823-1 95824-9 96091-4 96120-1 96121-9 96122-7 96123-5 96448-6 96763-8 96765-3 96957-6 96958-4 96986-5 97098-8 98131-6 98132-4
 		98493-0 98494-8 94311-8 94312-6 94313-4 94509-7 94510-5 94511-3 94642-6 94643-4 94644-2 94645-9 94646-7 94745-7 94746-5 94819-0 95521-1 95522-9 96764-6 96898-2
@@ -85,7 +87,8 @@ var reserved = []subject{
 		94508-9 94547-7 94562-6 94563-4 94564-2 94661-6 94720-0 94761-4 94762-2 94768-9 94769-7 95125-1 95410-7 95411-5 95416-4 95427-1 95428-9 95429-7 95542-7 95825-6
 		96118-5 96603-6 96742-2 98069-8 98732-1 98733-9 98734-7 99596-9 99597-7 94763-0 94764-8
 		95970-0 95971-8 95972-6 95973-4 95974-2 96741-4 96751-3 96752-1 96755-4 96894-1 96895-8 96896-6 98846-9 98847-7 99314-7 99772-6 99773-4`),
-}
+	}
+})
 
 var (
 	// namesNothing matches a folded word that any disease's test could have. In an upload most of them mean SARS-CoV-2.
@@ -97,7 +100,7 @@ var (
 // allowed notes a text that names a reserved subject.
 func (c *checker) allowed(at, text string) {
 	words, folded := spaced(text), fold(text)
-	for _, s := range reserved {
+	for _, s := range reserved() {
 		isCode := slices.Contains(s.codes, strings.TrimSuffix(strings.TrimPrefix(folded, "loinc"), "ln"))
 		c.want(!isCode && !s.anywhere.MatchString(folded) && !s.alone.MatchString(words), at, "%q: %s", text, s.why)
 	}

@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"qianma/cluster/catalog"
 	"qianma/cluster/problem"
@@ -29,7 +30,7 @@ const (
 // fates names everything that Qianma writes into a data directory. The first match counts.
 var fates = []struct {
 	fate  fate
-	paths *regexp.Regexp
+	paths func() *regexp.Regexp
 }{
 	{stays, anyOf(
 		`(topology|endpoints|targets|province|hosts|host|former|removed|links|wire|doctor|doctor-PROCESS)\.json`,
@@ -53,7 +54,12 @@ var fates = []struct {
 	)},
 }
 
-func anyOf(patterns ...string) *regexp.Regexp {
+// anyOf compiles its patterns at their first use, which most commands never reach.
+func anyOf(patterns ...string) func() *regexp.Regexp {
+	return sync.OnceValue(func() *regexp.Regexp { return compilePaths(patterns) })
+}
+
+func compilePaths(patterns []string) *regexp.Regexp {
 	group := func(names []string) string { return "(" + strings.Join(names, "|") + ")" }
 	carrier := group(province.Carriers)
 	words := strings.NewReplacer("CARRIER", carrier, "PROCESS", carrier+"-"+group(catalog.Names())+`-\d+`, "DIGEST", `[0-9a-f]{32}`,
@@ -70,11 +76,11 @@ func fateOf(dir, name string, d fs.DirEntry) fate {
 			return stays
 		}
 	}
-	if d.Type().IsRegular() && folders.MatchString(name) {
+	if d.Type().IsRegular() && folders().MatchString(name) {
 		return foreign
 	}
 	for _, f := range fates {
-		if f.paths.MatchString(name) {
+		if f.paths().MatchString(name) {
 			return f.fate
 		}
 	}
