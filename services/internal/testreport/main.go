@@ -1,5 +1,5 @@
 // Command testreport reads the output of `go test -json`. It prints each failure as soon as it
-// happens, a line for each package, and at the end the slowest and the failed tests.
+// happens, a line for each package, and at the end the slowest tests, and the failed tests with their errors.
 //
 // It does not decide whether the tests passed: the exit status of `go test` does.
 package main
@@ -17,21 +17,29 @@ import (
 	"strings"
 )
 
-const slowestShown = 15
+// Limits of the summary.
+const (
+	slowestShown    = 15
+	errorLinesShown = 6   // of each failed test
+	errorWidth      = 300 // characters
+)
 
 // event is a line of `go test -json`; see `go doc cmd/test2json`.
 type event struct {
-	Action, Package, Test, Output string
-	Elapsed                       float64 // seconds
+	Action, Package, Test, Output, OutputType string
+	Elapsed                                   float64 // seconds
 }
+
+type testID struct{ pkg, name string }
 
 type report struct {
 	out      io.Writer
 	eachTest bool
 
-	output   map[string]map[string][]string // of unfinished tests, by package and test
-	finished []event
-	failed   []event
+	output     map[string]map[string][]string // of unfinished tests, by package and test
+	finished   []event
+	failed     []event
+	errorLines map[testID][]string
 }
 
 func main() {
@@ -44,7 +52,7 @@ func main() {
 }
 
 func run(in io.Reader, out io.Writer, eachTest bool) error {
-	r := report{out: out, eachTest: eachTest, output: map[string]map[string][]string{}}
+	r := report{out: out, eachTest: eachTest, output: map[string]map[string][]string{}, errorLines: map[testID][]string{}}
 	defer r.summarize()
 	for events := json.NewDecoder(in); ; {
 		var e event
@@ -62,6 +70,7 @@ func (r *report) add(e event) {
 	case "build-output":
 		fmt.Fprint(r.out, e.Output)
 	case "output":
+		r.keepError(e)
 		if r.output[e.Package] == nil {
 			r.output[e.Package] = map[string][]string{}
 		}
@@ -77,6 +86,19 @@ func (r *report) add(e event) {
 		} else {
 			r.endTest(e)
 		}
+	}
+}
+
+// keepError keeps the first lines of t.Error, t.Fatal and panics for the summary.
+func (r *report) keepError(e event) {
+	id := testID{e.Package, e.Test}
+	if strings.HasPrefix(e.Output, "panic: ") {
+		id.name = "" // the test may never end, but its package fails
+	} else if e.OutputType != "error" && e.OutputType != "error-continue" {
+		return
+	}
+	if len(r.errorLines[id]) < errorLinesShown {
+		r.errorLines[id] = append(r.errorLines[id], strings.TrimSpace(e.Output))
 	}
 }
 
@@ -113,5 +135,8 @@ func (r *report) summarize() {
 	}
 	for _, e := range r.failed {
 		fmt.Fprintln(r.out, "FAILED", e.Package, e.Test)
+		for _, line := range r.errorLines[testID{e.Package, e.Test}] {
+			fmt.Fprintf(r.out, "FAILED     %.*s\n", errorWidth, line)
+		}
 	}
 }
