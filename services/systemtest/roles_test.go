@@ -255,10 +255,12 @@ func (m *table) cell(base, pattern string, op *openapi3.Operation, role string, 
 	for deadline := time.Now().Add(patience); ; {
 		method, url, kind, body := m.request(base, pattern, op, role, at)
 		a := m.ask(method, url, pass, kind, body)
-		busy := a.status == http.StatusServiceUnavailable || a.status == http.StatusGatewayTimeout || slices.Contains(a.codes, "overloaded")
-		if busy && pattern != "GET /readyz" && time.Now().Before(deadline) {
-			<-time.After(50 * time.Millisecond)
-			continue
+		if a.isTemporary() && pattern != "GET /readyz" {
+			if time.Now().Before(deadline) {
+				<-time.After(50 * time.Millisecond)
+				continue
+			}
+			m.t.Logf("%s as %s: still unavailable after %s: %.300s", pattern, who, patience, a.body)
 		}
 		got := ""
 		for _, code := range a.codes {
@@ -287,6 +289,15 @@ type reply struct {
 	header http.Header
 	body   []byte
 	codes  []string
+}
+
+// isTemporary reports whether a retry may get another answer. An erasure that has passed the
+// access checks needs the second carrier, which this test never starts.
+func (a reply) isTemporary() bool {
+	if bytes.Contains(a.body, []byte("the other carrier does not confirm")) {
+		return false
+	}
+	return a.status == http.StatusServiceUnavailable || a.status == http.StatusGatewayTimeout || slices.Contains(a.codes, "overloaded")
 }
 
 func (m *table) ask(method, url, pass, kind, body string) reply {
