@@ -9,6 +9,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"sync"
 	"testing"
 	"time"
 
@@ -100,13 +101,30 @@ func newGuardedServer(t testing.TB, a *api.API, guard *access.Guard) *web.Server
 	return s
 }
 
-func loadContract(t testing.TB) *openapi3.T {
-	t.Helper()
+// parsedContract and contractRouter are shared by all tests, which must not change them.
+var parsedContract = sync.OnceValues(func() (*openapi3.T, error) {
 	doc, err := openapi3.NewLoader().LoadFromFile("openapi.yaml")
 	if err != nil {
-		t.Fatal(err)
+		return nil, err
 	}
-	if err := doc.Validate(context.Background()); err != nil {
+	return doc, doc.Validate(context.Background())
+})
+
+var contractRouter = sync.OnceValues(func() (routers.Router, error) {
+	for _, media := range []string{web.NDJSON, web.Facts, "application/yaml"} {
+		openapi3filter.RegisterBodyDecoder(media, openapi3filter.FileBodyDecoder)
+	}
+	doc, err := parsedContract()
+	if err != nil {
+		return nil, err
+	}
+	return legacy.NewRouter(doc)
+})
+
+func loadContract(t testing.TB) *openapi3.T {
+	t.Helper()
+	doc, err := parsedContract()
+	if err != nil {
 		t.Fatal(err)
 	}
 	return doc
@@ -114,10 +132,7 @@ func loadContract(t testing.TB) *openapi3.T {
 
 func contract(t testing.TB) routers.Router {
 	t.Helper()
-	for _, media := range []string{web.NDJSON, web.Facts, "application/yaml"} {
-		openapi3filter.RegisterBodyDecoder(media, openapi3filter.FileBodyDecoder)
-	}
-	r, err := legacy.NewRouter(loadContract(t))
+	r, err := contractRouter()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -37,54 +37,58 @@ func txDB(t testing.TB, fs vfs.FS, dir string) *pebble.DB {
 // anew now and then, as after a start.
 func TestTxAgainstMap(t *testing.T) {
 	for seed := uint64(1); seed <= 8; seed++ {
-		rng := rand.New(rand.NewPCG(seed, 7))
-		db := txDB(t, vfs.NewMem(), "db")
-		x := newTx('u', nil)
-		if seed%2 == 0 {
-			x = newTx('u', []byte("1"))
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { playTxAgainstMap(t, seed) })
+	}
+}
+
+func playTxAgainstMap(t *testing.T, seed uint64) {
+	rng := rand.New(rand.NewPCG(seed, 7))
+	db := txDB(t, vfs.NewMem(), "db")
+	x := newTx('u', nil)
+	if seed%2 == 0 {
+		x = newTx('u', []byte("1"))
+	}
+	want := machinetest.NewMem()
+	key := func() []byte { return fmt.Appendf(nil, "%03d", rng.IntN(200)) }
+	for batch := range 6 {
+		if batch == 0 || rng.IntN(3) == 0 {
+			x.known = readAhead(t, x, db)
 		}
-		want := machinetest.NewMem()
-		key := func() []byte { return fmt.Appendf(nil, "%03d", rng.IntN(200)) }
-		for batch := range 6 {
-			if batch == 0 || rng.IntN(3) == 0 {
-				x.known = readAhead(t, x, db)
+		x.begin(db)
+		for range 120 { // facts
+			var before *machinetest.Mem // of a fact that is taken back
+			if rng.IntN(4) == 0 {
+				before = machinetest.NewMem()
+				for _, k := range want.Keys() {
+					v, _ := want.Get([]byte(k))
+					before.Set([]byte(k), v)
+				}
 			}
-			x.begin(db)
-			for range 120 { // facts
-				var before *machinetest.Mem // of a fact that is taken back
-				if rng.IntN(4) == 0 {
-					before = machinetest.NewMem()
-					for _, k := range want.Keys() {
-						v, _ := want.Get([]byte(k))
-						before.Set([]byte(k), v)
+			x.mark()
+			for range rng.IntN(5) {
+				if k := key(); rng.IntN(3) == 0 {
+					x.Delete(k)
+					want.Delete(k)
+				} else if rng.IntN(3) == 0 {
+					v, twice := key(), func(dst, v []byte) []byte { return append(append(dst, v...), v...) }
+					machine.SetPacked(x, k, v, twice)
+					machine.SetPacked(want, k, v, twice)
+				} else {
+					v := fmt.Appendf(nil, "%d", rng.Uint64()%1000)
+					if rng.IntN(10) == 0 {
+						v = nil
 					}
+					x.Set(k, v)
+					want.Set(k, v)
 				}
-				x.mark()
-				for range rng.IntN(5) {
-					if k := key(); rng.IntN(3) == 0 {
-						x.Delete(k)
-						want.Delete(k)
-					} else if rng.IntN(3) == 0 {
-						v, twice := key(), func(dst, v []byte) []byte { return append(append(dst, v...), v...) }
-						machine.SetPacked(x, k, v, twice)
-						machine.SetPacked(want, k, v, twice)
-					} else {
-						v := fmt.Appendf(nil, "%d", rng.Uint64()%1000)
-						if rng.IntN(10) == 0 {
-							v = nil
-						}
-						x.Set(k, v)
-						want.Set(k, v)
-					}
-				}
-				if before != nil {
-					x.rollback()
-					want = before
-				}
-				compareReaders(t, seed, x, want, key(), key())
 			}
-			commitTx(t, x, db)
+			if before != nil {
+				x.rollback()
+				want = before
+			}
+			compareReaders(t, seed, x, want, key(), key())
 		}
+		commitTx(t, x, db)
 	}
 }
 

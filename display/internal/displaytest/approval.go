@@ -160,7 +160,7 @@ func ReleasesJSON(people ...identity.Person) string {
 // WithFile is a display that starts with a file of proposals, as release 0.2 leaves it.
 func (g *Enforced) WithFile(lines []byte, change func(*api.Config)) (_ *Enforced, file string) {
 	g.T.Helper()
-	file, p := filepath.Join(g.T.TempDir(), "proposals"), api.NewProposals()
+	file, p := filepath.Join(memoryDir(g.T), "proposals"), api.NewProposals()
 	err := os.WriteFile(file, lines, 0o600)
 	if err == nil {
 		p.Lines, err = gossip.Open(gossip.Config{Name: "p", File: file, Clock: g.Clock, Take: p.Take})

@@ -241,7 +241,7 @@ func freshAsOf(at time.Time) []pb.Freshness {
 
 func NewDisplay(t testing.TB, shards int, options ...func(*api.Config)) *Display {
 	t.Helper()
-	h := &Display{T: t, Clock: clock.NewManual(Now), Heard: new(atomic.Pointer[time.Time]), Secrets: t.TempDir(), router: described(t)}
+	h := &Display{T: t, Clock: clock.NewManual(Now), Heard: new(atomic.Pointer[time.Time]), Secrets: memoryDir(t), router: described(t)}
 	h.Stores = &Stores{people: map[pb.PersonID]pb.Person{}, Fresh: freshAsOf(Now.Add(-time.Second)), dead: map[string]bool{}}
 	must := func(err error) {
 		t.Helper()
@@ -251,6 +251,7 @@ func NewDisplay(t testing.TB, shards int, options ...func(*api.Config)) *Display
 	}
 	must(token.GenerateKey(h.Secrets, "unicom", Now.Add(-time.Hour), 365*24*time.Hour))
 	must(identity.NewKey(filepath.Join(h.Secrets, vault.KeyFile)))
+	must(backdate(h.Secrets))
 	keys, err := api.OpenKeyring(h.Secrets, "unicom")
 	must(err)
 	safe, err := vault.Load(filepath.Join(h.Secrets, vault.KeyFile))

@@ -200,13 +200,20 @@ func (c *carrier) sweepsClean() error {
 
 // Goal: the schedules notice when one of the three things that a carrier testifies is untrue.
 func TestSchedulesFindAFalseWitness(t *testing.T) {
-	for truth, lie := range map[string]string{`([\[,])false`: `${1}true`, `"Opened":false`: `"Opened":true`, `"Marks":\{.*?\}`: `"Marks":{}`} {
-		pattern, seed := regexp.MustCompile(truth), uint64(0)
-		for play(seed, map[string]int{}, func(raw []byte) []byte { return pattern.ReplaceAll(raw, []byte(lie)) }).twice == nil {
-			if seed++; seed == 5000 {
-				t.Fatalf("%s does no harm", lie)
+	for _, c := range []struct {
+		truth, lie string
+		firstSeed  uint64 // is known to expose the lie; after a change of the code, a later seed may
+	}{
+		{`([\[,])false`, `${1}true`, 2066},
+		{`"Opened":false`, `"Opened":true`, 13},
+		{`"Marks":\{.*?\}`, `"Marks":{}`, 7},
+	} {
+		pattern, seed := regexp.MustCompile(c.truth), c.firstSeed
+		for play(seed, map[string]int{}, func(raw []byte) []byte { return pattern.ReplaceAll(raw, []byte(c.lie)) }).twice == nil {
+			if seed++; seed == c.firstSeed+5000 {
+				t.Fatalf("%s does no harm", c.lie)
 			}
 		}
-		t.Logf("%s: seed %d", lie, seed)
+		t.Logf("%s: seed %d", c.lie, seed)
 	}
 }
