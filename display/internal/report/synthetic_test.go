@@ -1,6 +1,7 @@
 package report_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
@@ -45,6 +46,28 @@ func TestSyntheticDivisionsTakeNoRealPerson(t *testing.T) {
 	g.Answers(provinceOfficer, "/v1/citizens", ApplicationJSON(NumberHere, synthetic.County), refused)
 	haul := `"plate":"贵A00000","origin":"529801","destination":"529801","cargo":"rice","from":"2022-03-01","until":"2022-03-02"`
 	g.Answers(provinceOfficer, "/v1/vehicles/batch", fmt.Sprintf(`{"rows":[{"document":%s,%s}]}`, Resident(NumberHere), haul), refused)
+}
+
+// Goal: a drill acts as a synthetic office, so that office must not be able to free a real person.
+// Method: the province restricts a real and an invented person, and the synthetic office tries to free each.
+func TestASyntheticOfficeFreesNoRealPerson(t *testing.T) {
+	const refused, signed = "reserved for the invented people", `"source":"529800","evidence":"case 7"`
+	g := NewEnforced(t)
+	for number, want := range map[string]string{NumberHere: refused, inventedNumber: `"rejected":0`} {
+		restriction := restrictionBy("520000", `"reference":"G1","document":`+Resident(number))
+		g.MustDecide(provinceApprover, g.ProposeAs(provinceOfficer, "/v1/restrictions", restriction), false)
+		person := g.PersonOf(number)
+		_, body, _ := g.As(provinceOfficer, "GET", fmt.Sprintf("/v1/restrictions?person=%s", person), "")
+		var held struct{ Restrictions []struct{ ID string } }
+		if err := json.Unmarshal([]byte(body), &held); err != nil || len(held.Restrictions) != 1 {
+			t.Fatalf("want one restriction: %s", body)
+		}
+		release := fmt.Sprintf(`{"person":%q,"restrictions":[%q],"reason":"mistake",%s}`, person, held.Restrictions[0].ID, signed)
+		g.Answers(provinceOfficer, "/v1/releases", release, want)
+		g.Answers(provinceOfficer, "/v1/releases/batch", `{"rows":[`+release+`]}`, want)
+	}
+	g.Answers(provinceOfficer, "/v1/releases/matching", `{"match":{"source":"520000","reference":"G1"},"reason":"mistake",`+signed+`}`, refused)
+	g.Answers(provinceOfficer, "/v1/discharges", fmt.Sprintf(`{"document":%s,"tube":"TUBE1",%s}`, Resident(NumberHere), signed), refused)
 }
 
 // Goal: a drill's risk area stays out of the public list of cities, from which trips get their risk.

@@ -18,7 +18,7 @@ import (
 )
 
 // Source puts the office that acts into a request's source: that of the pass if it is empty. One
-// outside the territory of the pass is refused.
+// outside the territory of the pass is refused, and so is a synthetic office that acts on a real person.
 func (req *Request) Source(source *string) *problem.Problem {
 	office, bad := req.Visit.Office(*source)
 	if *source == "" && office == kinds.Province {
@@ -27,7 +27,10 @@ func (req *Request) Source(source *string) *problem.Problem {
 		}
 	}
 	*source = office
-	return bad
+	if bad != nil {
+		return bad
+	}
+	return req.checkSyntheticSource(office)
 }
 
 // Scope checks where the caller says that a restriction holds: in the province, in a place around

@@ -31,6 +31,8 @@ type Request struct {
 	Doubt string
 	// Waits says of a request of one row that it is taken, and does nothing until something else is approved; nil: it is in force.
 	Waits *problem.Problem
+
+	who *rest.Who // the person that the current input names; nil if it names none
 }
 
 // doubtOf is the remark on an input with a number that cannot be right. One that embeds rest.Who has the
@@ -56,15 +58,20 @@ func (s subject) String() string {
 	return p.String()
 }
 
-// about has the refusals of an officer or a rule service recorded with the person of an input, if it has one.
+// about notes the person that an input names, if any. A refusal of an officer or a rule service is
+// audited with that person.
 func (req *Request) about(in any) {
+	req.who = nil
+	if named, ok := in.(interface{ Whom() *rest.Who }); ok {
+		req.who = named.Whom()
+	}
 	v := req.Visit
 	if v.Caller == nil || v.Caller.Roles&access.RolesOf(access.Officer, access.RuleService) == 0 {
 		return
 	}
 	v.About = nil
-	if named, ok := in.(interface{ Whom() *rest.Who }); ok {
-		v.About = subject{req.Office, named.Whom()}
+	if req.who != nil {
+		v.About = subject{req.Office, req.who}
 	}
 }
 

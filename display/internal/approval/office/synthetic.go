@@ -27,6 +27,18 @@ func (s *Snapshot) CheckSynthetic(p identity.Person, doc *identity.Document, div
 	return nil
 }
 
+// checkSyntheticSource refuses any decision of a synthetic office about the real person that the input names.
+func (req *Request) checkSyntheticSource(office string) *problem.Problem {
+	if req.who == nil || !synthetic.IsDivision(office) {
+		return nil
+	}
+	person, _, bad := req.Office.Identify(req.who)
+	if bad != nil {
+		return nil // the handler reports this, unless the person is optional
+	}
+	return req.CheckSynthetic(person, req.who.Document, office)
+}
+
 // IsSynthetic reports whether a person is provably invented: the pseudonym or the resident number is
 // in the reserved range. If doc is nil, the stored number is used.
 func (s *Snapshot) IsSynthetic(p identity.Person, doc *identity.Document) bool {

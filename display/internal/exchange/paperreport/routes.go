@@ -71,9 +71,6 @@ func (h *handler) enter(req *office.Request, in *entryInput) error {
 	if err != nil {
 		return err
 	}
-	if bad := req.CheckSynthetic(person, in.Document, in.Source); bad != nil {
-		return bad
-	}
 	t := displaypb.ReportedTest{
 		Province: protocol.ProvinceOf(in.Province), Positive: in.Outcome == "positive", Pool: in.Pool,
 		SampledAt: rest.TimeOr(in.SampledAt, 0), ReportedAt: rest.TimeOr(in.ReportedAt, 0), Report: in.Evidence,

@@ -111,7 +111,7 @@ func decide(req *office.Request, a Appeal, in *answerInput, f *displaypb.AppealA
 	if f.Outcome == displaypb.AppealHandedOn && rules.IsDivision(f.Division) && !v.Knows(f.Division) {
 		return nil, rest.Explain(rest.CodeDivisionUnknown)
 	}
-	if bad := req.CheckSynthetic(a.person(), nil, f.Division); bad != nil {
+	if bad := req.CheckSynthetic(a.person(), nil, in.Source, f.Division); bad != nil {
 		return nil, bad
 	}
 	against, err := a.against(req.Snapshot)

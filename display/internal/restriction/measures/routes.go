@@ -98,9 +98,6 @@ func (s *Service) impose(req *office.Request, in *imposition) office.Row {
 	if bad = cmp.Or(bad, req.Imposer(&in.Source)); bad != nil {
 		return office.Refused(bad)
 	}
-	if bad = req.CheckSynthetic(person, in.Document, in.Source); bad != nil {
-		return office.Refused(bad)
-	}
 	first, err := req.ViewOf(identity.Person{})
 	if err != nil {
 		return office.Refused(problem.From(err))

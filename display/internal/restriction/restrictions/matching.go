@@ -66,6 +66,11 @@ func (h *Handler) releaseMatching(req *office.Request, in *releaseMatchingInput)
 	if err != nil {
 		return err
 	}
+	for _, match := range people {
+		if bad := req.CheckSynthetic(match.person, nil, in.Source); bad != nil {
+			return bad
+		}
+	}
 	out := ReleaseResult{People: len(people), Failed: []releaseFailure{}}
 	if in.People != nil {
 		if *in.People != len(people) {
