@@ -24,11 +24,19 @@ const (
 	pollEvery  = 200 * time.Millisecond
 )
 
+// The steps of a probe, in order.
+const (
+	StepCode     = "code"
+	StepSwab     = "swab"
+	StepResult   = "result"
+	StepDelivery = "delivery"
+)
+
 // Result is one probe of one carrier.
 type Result struct {
 	Carrier         string    `json:"carrier"`
 	At              time.Time `json:"at"`
-	Failed          string    `json:"failed,omitempty"` // the step: code, swab, result or delivery
+	Failed          string    `json:"failed,omitempty"` // the step that failed
 	Error           string    `json:"error,omitempty"`
 	CodeSeconds     float64   `json:"code_seconds"`
 	DeliverySeconds float64   `json:"delivery_seconds"` // from sending the result until the code shows it
@@ -89,19 +97,19 @@ func run(ctx context.Context, p *province.Province, carrier string) Result {
 		err = errors.New("the code says that its data is missing")
 	}
 	if err != nil {
-		return fail("code", err)
+		return fail(StepCode, err)
 	}
 	r.CodeSeconds = time.Since(r.At).Seconds()
 
 	ago := func(d time.Duration) string { return r.At.Add(-d).Format(time.RFC3339) }
 	swab := nucleicapi.Registration{Tube: tube, Pool: "1", Site: synthetic.County + "-probe", Person: person.String(), SampledAt: ago(time.Hour), Operator: "qianma-probe"}
 	if _, err := booth.Do(ctx, nucleicapi.Register(swab).Request()); err != nil {
-		return fail("swab", err)
+		return fail(StepSwab, err)
 	}
 	reported := time.Now()
 	result := nucleicapi.Result{Tube: tube, Lab: "lab-" + synthetic.Prefecture, Outcome: "negative", TestedAt: ago(time.Minute), ReportedAt: ago(time.Minute), Operator: "qianma-probe"}
 	if _, err := lab.Do(ctx, nucleicapi.Report(result).Request()); err != nil {
-		return fail("result", err)
+		return fail(StepResult, err)
 	}
 	for {
 		if code, _ := AskCode(ctx, phone, person); code.Nucleic.Status == "negative" {
@@ -111,7 +119,7 @@ func run(ctx context.Context, p *province.Province, carrier string) Result {
 		select {
 		case <-time.After(pollEvery):
 		case <-ctx.Done():
-			return fail("delivery", errors.New("the code did not show the result of tube "+tube+" in time"))
+			return fail(StepDelivery, errors.New("the code did not show the result of tube "+tube+" in time"))
 		}
 	}
 }

@@ -7,8 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"qianma/cluster/catalog"
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/host/control"
+	"qianma/services/qianma/internal/operate/probe"
 	"qianma/services/qianma/internal/province"
 )
 
@@ -28,6 +30,7 @@ var runbooks = map[string]string{
 	"no_codes":     "docs/incidents/carrier-down.md",
 	"carrier_down": "docs/incidents/carrier-down.md",
 	"probe_failed": "docs/incidents/probe-failed.md",
+	"probe_slow":   "docs/incidents/probe-failed.md",
 	"disk_full":    "docs/incidents/disk-full.md",
 	"quorum_lost":  "docs/incidents/quorum-lost.md",
 	"partition":    "docs/incidents/partition.md",
@@ -50,21 +53,23 @@ func (o *Overview) diagnose() {
 	}
 	var up []Service
 	for _, s := range o.Service {
-		if slices.ContainsFunc(o.Processes, func(p Process) bool { return p.Carrier == s.Carrier && p.Answers }) {
+		if slices.ContainsFunc(o.Processes, func(p Process) bool { return p.Carrier == s.Carrier && p.isAlive() }) {
 			up = append(up, s)
 		} else {
 			o.report("carrier_down", "carrier %s is down or unreachable: none of its processes answers", s.Carrier)
 		}
 	}
 	o.diagnoseDisks()
-	for _, s := range up {
-		o.diagnoseQuorums(s.Carrier)
-	}
+	votersDown, votersAlive := o.lostQuorums(up)
+	o.reportQuorums(votersDown)
 	if len(up) > 1 {
 		o.diagnosePartition()
 	}
 	for _, s := range up {
 		o.diagnoseCodes(s)
+	}
+	o.reportQuorums(votersAlive) // after overload, which keeps live voters from answering and electing
+	for _, s := range up {
 		o.diagnoseProcesses(s.Carrier)
 	}
 	for _, e := range o.Ends {
@@ -94,13 +99,39 @@ func (o *Overview) diagnoseDisks() {
 	}
 }
 
-func (o *Overview) diagnoseQuorums(carrier string) {
-	var told []string // subsystems: one shard stands for the rest
-	for _, g := range o.Groups {
-		if g.Carrier == carrier && g.Spare() < 0 && !slices.Contains(told, g.Subsystem) {
-			told = append(told, g.Subsystem)
-			o.report("quorum_lost", "quorum lost: %s has no majority; %d of %d voters answer", &g, o.answering(g), len(g.Voters))
+func (p Process) answers() bool { return p.Answers }
+
+// isStalled reports whether a process timed out although its supervisor sees it running.
+func (p Process) isStalled() bool { return p.late && control.State(p.State).Running() }
+
+func (p Process) isAlive() bool { return p.Answers || p.isStalled() }
+
+// lostQuorums returns the groups of some carriers that take no writes, split by whether most of their voters are alive.
+func (o *Overview) lostQuorums(carriers []Service) (votersDown, votersAlive []Group) {
+	for _, s := range carriers {
+		for _, g := range o.Groups {
+			if g.Carrier != s.Carrier || g.Spare() >= 0 {
+				continue
+			}
+			if o.countVoters(g, Process.isAlive) > len(g.Voters)/2 {
+				votersAlive = append(votersAlive, g)
+			} else {
+				votersDown = append(votersDown, g)
+			}
 		}
+	}
+	return votersDown, votersAlive
+}
+
+// reportQuorums reports only the first shard of each cluster, to keep the screen short.
+func (o *Overview) reportQuorums(lost []Group) {
+	sameCluster := func(a, b Group) bool { return a.Carrier == b.Carrier && a.Subsystem == b.Subsystem }
+	for _, g := range slices.CompactFunc(lost, sameCluster) {
+		voters := fmt.Sprintf("%d of %d voters answer", o.countVoters(g, Process.answers), len(g.Voters))
+		if stalled := o.countVoters(g, Process.isStalled); stalled > 0 {
+			voters += fmt.Sprintf(", %d stalled", stalled)
+		}
+		o.report("quorum_lost", "quorum lost: %s has no majority; %s", &g, voters)
 	}
 }
 
@@ -120,28 +151,48 @@ func (o *Overview) diagnosePartition() {
 			}
 		}
 	}
-	if bothStale && allWrite || len(isolated) > 1 {
+	dataStopped, backbonesIsolated := bothStale && allWrite, len(isolated) > 1
+	if dataStopped || backbonesIsolated {
 		o.Healthy = false
 		o.report("partition", "partition: both carriers run, but the link between them is down")
 	}
 }
 
 func (o *Overview) diagnoseCodes(s Service) {
-	switch s.Codes {
-	case codesSlow, codesShed: // still healthy: scripts wait for --check between restarts, also under load
+	var stalled []string
+	for _, p := range o.Processes {
+		if p.Carrier == s.Carrier && catalog.Of(p.Subsystem).SignsTokens && p.isStalled() {
+			stalled = append(stalled, p.Name)
+		}
+	}
+	switch {
+	case s.Codes == codesSlow, s.Codes == codesShed: // still healthy: scripts wait for --check between restarts, also under load
 		o.report("overload", "codes at %s are %s", s.Carrier, s.Codes)
-	case codesOld:
+	case s.Codes == codesDown && len(stalled) > 0:
+		o.report("overload", "codes at %s time out; stalled: %s", s.Carrier, few(stalled))
+	case s.Codes == codesOld:
 		o.Healthy = false
 		o.report("old_data", "displays at %s reach no middle store: codes use old data or none", s.Carrier)
 	}
 }
 
 func (o *Overview) diagnoseProbe(carrier string) {
+	switch r := o.recentProbe(carrier); {
+	case r.Failed != "":
+		o.report("probe_failed", "the last probe of %s", r)
+	case r.CodeSeconds > slowSeconds:
+		o.report("probe_slow", "the last probe of %s waited %.1f s for its code", carrier, r.CodeSeconds)
+	}
+}
+
+// recentProbe returns a carrier's last probe, or the zero value if that is too old to describe the present.
+func (o *Overview) recentProbe(carrier string) probe.Result {
 	for _, r := range o.Probe {
-		if r.Carrier == carrier && r.Failed != "" && o.At.Sub(r.At) < probeFresh {
-			o.report("probe_failed", "the last probe of %s", r)
+		if r.Carrier == carrier && o.At.Sub(r.At) < probeFresh {
+			return r
 		}
 	}
+	return probe.Result{}
 }
 
 func (o *Overview) diagnoseProcesses(carrier string) {
@@ -171,14 +222,13 @@ func (o *Overview) diagnoseProcesses(carrier string) {
 // lacksQuorum reports whether a process votes in a group of which no majority answers.
 func (o *Overview) lacksQuorum(name string) bool {
 	return slices.ContainsFunc(o.Groups, func(g Group) bool {
-		return slices.Contains(g.Voters, name) && o.answering(g) <= len(g.Voters)/2
+		return slices.Contains(g.Voters, name) && o.countVoters(g, Process.answers) <= len(g.Voters)/2
 	})
 }
 
-// answering counts the voters of a group that answer.
-func (o *Overview) answering(g Group) (n int) {
+func (o *Overview) countVoters(g Group, counts func(Process) bool) (n int) {
 	for _, name := range g.Voters {
-		if o.Find(name).Answers {
+		if counts(*o.Find(name)) {
 			n++
 		}
 	}

@@ -41,7 +41,7 @@ const (
 	codesShed      = "partly refused"
 	codesOld       = "from old data"
 	codesDown      = "not served"
-	codesUnchecked = "not checked" // the pass may not ask for one
+	codesUnchecked = "not checked" // the access token may not ask for a code
 )
 
 // Service is how one carrier serves.
@@ -66,6 +66,14 @@ type Machine struct {
 	Disk      control.Disk `json:"disk,omitzero"`
 	Processes []string     `json:"processes"`
 }
+
+// Thresholds of the critical burn-rate alerts: 14.4 times what 99.9% available and 99% within a second allow.
+const (
+	slowSeconds    = 1
+	failedShareMax = 14.4 * 0.001
+	slowShareMax   = 14.4 * 0.01
+	badRequestsMin = 10 // fewer are no evidence
+)
 
 // codeMax bounds the check of one carrier's codes, over all its displays.
 const codeMax = 3 * askMax
@@ -101,7 +109,7 @@ func checkService(ctx context.Context, p *province.Province, r Report, carrier s
 	ctx, cancel := context.WithTimeout(ctx, codeMax)
 	defer cancel()
 	halted := func(g Group) bool { return g.Carrier == carrier && g.Subsystem == catalog.Nucleic && g.Spare() < 0 }
-	s := Service{Carrier: carrier, Codes: codesUnchecked, Uploads: !slices.ContainsFunc(r.Groups, halted)}
+	s := Service{Carrier: carrier, Uploads: !slices.ContainsFunc(r.Groups, halted)}
 
 	// Like a phone that has already failed over, ask the processes that answer first.
 	urls := probe.CodeURLs(p, carrier)
@@ -120,6 +128,7 @@ func checkService(ctx context.Context, p *province.Province, r Report, carrier s
 	case refusal != nil && refusal.Status == http.StatusTooManyRequests:
 		s.Codes = codesShed
 	case refusal != nil && refusal.Status/100 == 4:
+		s.Codes = codesUnchecked
 	case errors.Is(err, context.DeadlineExceeded) && len(answering) > 0:
 		s.Codes = codesSlow
 	case err != nil:
@@ -145,22 +154,23 @@ func (s *Service) addTraffic(subsystem string, m monitor.Report) {
 		s.Requests += point.Requests
 		s.Failed += point.Failed + point.Refused
 		for i, n := range point.Latency {
-			if i >= len(m.Bounds) || m.Bounds[i] > 1 {
+			if i >= len(m.Bounds) || m.Bounds[i] > slowSeconds {
 				s.Slow += n
 			}
 		}
 	}
 }
 
-// rateTraffic applies the thresholds of the fast burn-rate alerts to the last minute.
+// rateTraffic downgrades Codes if the last minute's requests, or the check itself, missed the objectives.
 func (s *Service) rateTraffic() {
-	const evidence = 10 // requests
-	exceeds := func(n uint64, share float64) bool { return n >= evidence && float64(n) > share*float64(s.Requests) }
+	exceeds := func(n uint64, share float64) bool {
+		return n >= badRequestsMin && float64(n) > share*float64(s.Requests)
+	}
 	switch {
 	case s.Codes == codesDown || s.Codes == codesOld:
-	case exceeds(s.Failed, 0.0144):
+	case exceeds(s.Failed, failedShareMax):
 		s.Codes = codesShed
-	case exceeds(s.Slow, 0.144) || s.CodeSeconds > 1:
+	case exceeds(s.Slow, slowShareMax) || s.CodeSeconds > slowSeconds:
 		s.Codes = codesSlow
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"qianma/services/qianma/internal/cli/term"
 	"qianma/services/qianma/internal/operate/ops"
+	"qianma/services/qianma/internal/operate/probe"
 )
 
 const (
@@ -28,11 +29,17 @@ func (o *Overview) summary(out *term.Output) []string {
 
 func (o *Overview) verdict(out *term.Output) string {
 	at := map[string][]string{}
+	var probeGotNone []string // status bypasses the proxies, so only the probe sees them fail
 	for _, s := range o.Service {
 		at[s.Codes] = append(at[s.Codes], s.Carrier)
+		if o.recentProbe(s.Carrier).Failed == probe.StepCode {
+			probeGotNone = append(probeGotNone, s.Carrier)
+		}
 	}
 	tone, text := term.Warn, "Codes are degraded"
 	switch all := len(o.Service); {
+	case len(at[codesServed]) == all && len(probeGotNone) > 0:
+		text = "Codes may not reach residents: the last probe got none from " + few(probeGotNone)
 	case len(at[codesServed]) == all:
 		tone, text = term.Good, "Codes are served"
 	case len(at[codesDown]) == all:
@@ -86,7 +93,9 @@ func (o *Overview) machineTable(out *term.Output) []string {
 		var memory int64
 		for _, name := range m.Processes {
 			p := o.Find(name)
-			if cores, memory = cores+p.CPU, memory+p.RSS; !p.Ready {
+			cores += p.CPU
+			memory += p.RSS
+			if !p.Ready {
 				unready = append(unready, strings.TrimPrefix(name, m.Carrier+"-"))
 			}
 		}

@@ -87,6 +87,44 @@ func TestCausesComeBeforeEffects(t *testing.T) {
 	}
 }
 
+// Goal: overload comes before the quorums that it costs, and is not taken for a carrier that is down.
+// Method: processes time out while their supervisors see them running.
+func TestStalledProcessesAreOverload(t *testing.T) {
+	for _, stalled := range []string{"mobile-display", "mobile-"} {
+		for _, codes := range []string{codesSlow, codesDown} {
+			o := sixHosts()
+			for i := range o.Processes {
+				if p := &o.Processes[i]; strings.HasPrefix(p.Name, stalled) {
+					p.Answers, p.Ready, p.late, p.State = false, false, true, string(control.Unready)
+				}
+			}
+			o.Service[1].Codes = codes
+			o.Groups = o.ByShard()
+			o.diagnose()
+			if len(o.Problems) < 2 || o.Problems[0].Code != "overload" || !strings.HasSuffix(o.Problems[1].What, "0 of 3 voters answer, 3 stalled") {
+				t.Errorf("%s* stalled, codes %s: %v", stalled, codes, o.Problems)
+			}
+		}
+	}
+}
+
+// Goal: a broken or slow proxy shows on the first screen, although every process serves.
+func TestTheProbeShowsAProxyFault(t *testing.T) {
+	now := time.Now()
+	for want, result := range map[string]probe.Result{
+		"Codes may not reach residents":           {Carrier: "mobile", At: now, Failed: probe.StepCode},
+		"! the last probe of mobile waited 3.0 s": {Carrier: "mobile", At: now, CodeSeconds: 3},
+		"Codes are served  ":                      {Carrier: "mobile", At: now.Add(-time.Hour), Failed: probe.StepCode},
+	} {
+		o := sixHosts()
+		o.Probe = []probe.Result{result}
+		o.diagnose()
+		if screen := strings.Join(o.summary(new(term.Output)), "\n"); !strings.Contains(screen, want) {
+			t.Errorf("want %q:\n%s", want, screen)
+		}
+	}
+}
+
 func TestAnAlertIsListedOnce(t *testing.T) {
 	early, late := time.Unix(1, 0), time.Unix(2, 0)
 	noLeader := func(since time.Time) monitor.Alert {
