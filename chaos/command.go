@@ -273,7 +273,13 @@ func summary(out io.Writer, r *report.Report) {
 	if r.Verdict == report.Refused || r.Verdict == report.Aborted {
 		return
 	}
-	fmt.Fprintf(out, "  first sign %.0f ms, through again %.0f ms, longest write gap %.0f ms\n", r.DetectedMS, r.RecoveredMS, r.LongestWriteGap)
+	orNever := func(ms float64) string {
+		if ms < 0 {
+			return "never"
+		}
+		return fmt.Sprintf("%.0f ms", ms)
+	}
+	fmt.Fprintf(out, "  first sign %s, through again %s, longest write gap %.0f ms\n", orNever(r.DetectedMS), orNever(r.RecoveredMS), r.LongestWriteGap)
 	fmt.Fprintf(out, "  uploads %.3f%%, displays %.3f%% (p99 %.0f ms); lost %d, repeated %d, silently stale %d\n", r.UploadSuccess, r.DisplaySuccess, r.DisplayP99, r.Lost, r.Repeated, r.StaleGreen)
 	fmt.Fprintf(out, "  equal %.0f ms after; undo shown by the system: %v\n", r.ConvergedMS, r.UndoVerified)
 }

@@ -11,7 +11,7 @@ import (
 	"qianma/cluster/catalog"
 )
 
-// A drill stops when the error budget of codes burns as fast as pages the person on call:
+// A drill stops at the thresholds of the critical burn-rate alerts:
 // 14.4 times the rates that 99.9% available and 99% within a second allow.
 const (
 	failedShareMax = 14.4 * 0.001
@@ -26,8 +26,8 @@ const (
 type codeCounts struct {
 	all, failed, slow float64
 
-	declined   float64 // of all: a code server's 503, after which the proxy asks a display
-	atDisplays float64 // of all
+	declined   float64 // the part of all that a code server answered with 503; the proxy then asks a display
+	atDisplays float64 // the part of all that displays answered
 }
 
 // protectUsers calls abort when codes miss their objectives on a deployed province. The function
@@ -99,7 +99,7 @@ func parseCodeCounts(subsystem, metrics string) (c codeCounts) {
 			} else if has(`status="5`) || has(`status="429"`) {
 				c.failed += value
 			}
-		case has(`le="+Inf"`):
+		case has(`le="+Inf"`): // buckets are cumulative: slow is all requests minus those within a second
 			c.slow += value
 		case has(`le="1"`):
 			c.slow -= value
@@ -125,7 +125,8 @@ func (w *codeWindow) add(counts map[string]codeCounts) error {
 		if restarted := now.all < before.all; restarted {
 			before = codeCounts{}
 		}
-		if w.last[name] = now; seen {
+		w.last[name] = now
+		if seen {
 			sample.add(now.since(before))
 		}
 	}

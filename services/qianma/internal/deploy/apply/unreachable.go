@@ -49,6 +49,8 @@ func (j *job) checkHosts(ctx context.Context) error {
 	return nil
 }
 
+// maySkip reports whether a host is down in a province that still runs. A new host is never skipped,
+// and neither is a host that --lost replaces.
 func (j *job) maySkip(h province.Host) bool {
 	_, answers := j.answer(h)
 	known := slices.ContainsFunc(j.before, func(old province.Host) bool { return machineOf(old) == machineOf(h) })

@@ -147,7 +147,8 @@ func (e *evidence) atEachCarrier(do func(*carrier) error) error {
 	return errors.Join(errs...)
 }
 
-// get leaves into nil if no server answers: that is a finding. A refusal of the request is an error.
+// get decodes a response into *into. It sets an empty value if the server knows no such record, and
+// leaves nil if no server answers; the trace reports both. Any other refusal is an error.
 func get[T any](ctx context.Context, api *client.Client, request client.Request, into **T) error {
 	response, err := api.Try(ctx, request)
 	if err == nil {

@@ -25,7 +25,7 @@ type Step struct {
 	Fix    string `json:"fix,omitempty"`
 }
 
-// tracer carries what earlier stages found to later ones.
+// tracer has a method for each stage. Its fields hold what the earlier stages found.
 type tracer struct {
 	*evidence
 	swab    *member
@@ -43,7 +43,8 @@ func (e *evidence) trace() Trace {
 		{"replication", t.replicated}, {"middle_store", t.applied}, {"code", t.shown},
 	} {
 		step := stage.check()
-		if step.Stage = stage.name; step.Code != "" {
+		step.Stage = stage.name
+		if step.Code != "" {
 			out.Stop = &step
 			break
 		}
@@ -110,7 +111,7 @@ func (t *tracer) received() Step {
 		}
 	}
 	return t.unlessUnreachable(Step{Code: "not_received", Detail: detail, Who: "site " + t.swab.Site,
-		Fix: "ask the courier and the lab; a lab that records no arrivals may still be testing it"})
+		Fix: "ask the courier and the lab; the lab may still be testing the tube, or have reported it under a mistyped barcode"})
 }
 
 func (t *tracer) reported() Step {
