@@ -72,7 +72,7 @@ func (p *plan) addReason(r *colour.Reason) {
 	case colour.Positive:
 		p.add(Step{Code: "isolate", Text: p.say(isolate)})
 	case colour.PoolPositive, colour.ResultsConflict, colour.Inconclusive:
-		p.addTest(Step{Code: "retest", Text: p.say(retest)}, r.Since+1)
+		p.addRetest(r.Since + 1)
 	case colour.NegativeExpired, colour.NeverTested, colour.NoResult, colour.InvalidSample, colour.ResultPending:
 		p.addTest(Step{Code: "test", Text: p.say(takeTest), Bookable: p.mayGoOut}, r.Since)
 	default:
@@ -80,9 +80,27 @@ func (p *plan) addReason(r *colour.Reason) {
 	}
 }
 
-// addTest adds a step that asks for a swab, and says so if the newest swab since a time has no result yet.
+// pendingSwab returns the newest swab if it was taken at or after since and has no result yet.
+func (p *plan) pendingSwab(since int64) (swab colour.Test, ok bool) {
+	if len(p.in.Tests) == 0 {
+		return colour.Test{}, false
+	}
+	swab = p.in.Tests[0]
+	return swab, swab.Outcome == colour.OutcomeNone && swab.Sampled >= since
+}
+
+// addRetest asks for a single test, unless the person has taken it and should now stay at home.
+func (p *plan) addRetest(since int64) {
+	if swab, ok := p.pendingSwab(since); ok && swab.Single {
+		p.add(Step{Code: "await_result", Text: p.say(awaitRetest)})
+		return
+	}
+	p.add(Step{Code: "retest", Text: p.say(retest)})
+}
+
+// addTest adds a step that asks for a swab. If a swab that would count is at the lab, it says so first.
 func (p *plan) addTest(s Step, since int64) {
-	if tests := p.in.Tests; len(tests) > 0 && tests[0].Outcome == colour.OutcomeNone && tests[0].Sampled >= since {
+	if _, ok := p.pendingSwab(since); ok {
 		p.add(Step{Code: "await_result", Text: p.say(awaitResult)})
 	}
 	p.add(s)

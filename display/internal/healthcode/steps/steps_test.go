@@ -54,6 +54,18 @@ func TestStepsOfAContact(t *testing.T) {
 	}
 }
 
+func TestARetestIsNotAskedForTwice(t *testing.T) {
+	alone := swab(colour.OutcomeNone, hour)
+	alone.Pool, alone.Single = 1, true
+	for want, newest := range map[string]colour.Test{"await_result": alone, "retest": swab(colour.OutcomeNone, hour)} {
+		in := colour.Input{Now: now, Tests: []colour.Test{newest}}
+		v := colour.Verdict{Level: colour.Orange, Reasons: []colour.Reason{{Code: colour.PoolPositive, Level: colour.Orange, Since: now - 9*hour}}}
+		if steps := Next(&in, &v, colour.EN); len(steps) != 1 || steps[0].Code != want {
+			t.Errorf("after a swab in a tube for %d: got %+v, want only %s", newest.Pool, steps, want)
+		}
+	}
+}
+
 func TestARedCodeIsNotSentToAPublicSite(t *testing.T) {
 	for level, want := range map[colour.Level]bool{colour.Yellow: true, colour.Red: false} {
 		in, v := contact(level)

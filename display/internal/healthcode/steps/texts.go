@@ -7,6 +7,7 @@ var (
 	isolate      = colour.Text{ZH: "请留在住处，等待社区或疾控人员联络。", EN: "Stay at home and wait for disease control to call."}
 	followOrder  = colour.Text{ZH: "管控要求：%s。", EN: "Your instructions: %s."}
 	retest       = colour.Text{ZH: "请尽快单人单管复核，出结果前请不要外出。", EN: "Take a single test soon, and stay at home until you have the result."}
+	awaitRetest  = colour.Text{ZH: "复核样本正在检测，出结果前请不要外出。超过一天没有结果，请重新采样。", EN: "Stay at home until your retest has a result. If that takes over a day, test again."}
 	takeTest     = colour.Text{ZH: "需要一次核酸阴性结果。", EN: "You need a negative test."}
 	testBy       = colour.Text{ZH: "请在 %s 前检测。", EN: "Take a test by %s."}
 	awaitResult  = colour.Text{ZH: "最近一次采样正在检测，请等待结果。", EN: "Wait for the result of your last swab."}
