@@ -1,7 +1,6 @@
 package listrow
 
 import (
-	"cmp"
 	"crypto/hmac"
 	"reflect"
 	"strings"
@@ -14,8 +13,8 @@ import (
 	"qianma/display/placespb"
 )
 
-// defaultHoursApart lies between the two tests that release a contact, where the rule set names no interval.
-const defaultHoursApart = 24
+// builtinHoursApart is the interval between a contact's two tests under the built-in rule set, which has no measures.
+const builtinHoursApart = 24
 
 var errNotFound = problem.New("not_of_search", "the list of a search takes only the rows that the search gives, unchanged", "make it with qianma search list; other people go on a list of their own")
 
@@ -32,7 +31,16 @@ func (in *Input) CheckFound(l *displaypb.ListOpened, h *identity.Hasher, rs *col
 		return errNotFound
 	}
 	if in.Reason == displaypb.Spacetime.String() {
-		in.EndWith(2, uint32(cmp.Or(rs.Measures[in.Reason].HoursApart, defaultHoursApart)))
+		in.EndWith(2, hoursBetweenTests(rs))
 	}
 	return nil
+}
+
+// hoursBetweenTests returns the least interval between the two tests that release a contact.
+// A published rule set gets no default: two operators approved it as it is written.
+func hoursBetweenTests(rs *colour.RuleSet) uint32 {
+	if isBuiltin := rs.Version == 0; isBuiltin {
+		return builtinHoursApart
+	}
+	return uint32(rs.Measures[string(colour.Spacetime)].HoursApart)
 }

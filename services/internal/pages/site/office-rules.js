@@ -2,7 +2,10 @@
 "use strict";
 
 const settingWord = (part) => T().causes[part] ? reasonWord(part) : word("settings", { zh: "chinese", en: "english" }[part] || part);
-const settingName = (path) => dotted(...path.split(/[./ ]/).map(settingWord));
+const settingName = (path) => dotted(...path.split(/[./ ]/).map((part) => /^\d{6,12}$/.test(part) ? placeName(part) : settingWord(part)));
+
+// What a new rule set asks of people whom a search has found, unless it says otherwise. `qianma rules publish` adds the same.
+const CONTACT_MEASURE = { order: { zh: "做好健康监测", en: "monitor your health" }, hours_apart: 24 };
 
 // Rules are the province's.
 const mayChangeRules = () => may("operator") && (!passed.division || wholeProvince());
@@ -34,6 +37,8 @@ async function trial(draft, progress) {
 function draftPanel(sets) {
   const active = sets.find((s) => s.active).rule_set, tried = ui.el("div");
   const validity = input("validity", { id: "validity", type: "number", min: 1, max: 720, maxlength: null, value: active.validity.hours });
+  const contactMeasure = { ...CONTACT_MEASURE, ...(active.measures || {}).spacetime };
+  const interval = input("testInterval", { type: "number", min: 0, max: 336, maxlength: null, value: contactMeasure.hours_apart });
   const rows = Object.entries(active.restrictions).map(([cause, rule]) => {
     const named = (label) => dotted(reasonWord(cause), ui.t(label)), level = ui.el("select", { "aria-label": named("grade") });
     offer(level, choices("levels"), rule.level);
@@ -47,12 +52,13 @@ function draftPanel(sets) {
     d.version = 1 + Math.max(...sets.map((s) => s.rule_set.version));
     d.effective_from = new Date(time.now()).toISOString();
     d.validity.hours = Number(validity.input.value);
+    d.measures = { ...d.measures, spacetime: { ...contactMeasure, hours_apart: Number(interval.input.value) } };
     for (const r of rows) Object.assign(d.restrictions[r.cause], { level: r.level.value, hours: Math.round(24 * r.days.value) });
     return d;
   };
   let changes = 0;
   const submit = ui.action({ label: ui.t("whoTurns"), type: "submit", kind: "main" });
-  const form = ui.el("form", { id: "whatIf", oninput: () => { changes++; ui.put(tried); } }, validity, ui.table({ id: "rules", caption: ui.t("whatIf"), rows, columns: [
+  const form = ui.el("form", { id: "whatIf", oninput: () => { changes++; ui.put(tried); } }, validity, interval, ui.table({ id: "rules", caption: ui.t("whatIf"), rows, columns: [
     column("", "cause", (r) => reasonWord(r.cause)), column("", "grade", (r) => r.level), column("", "days", (r) => r.days),
   ] }), submit);
   ui.act(form, async () => {

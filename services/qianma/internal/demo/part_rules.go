@@ -35,7 +35,10 @@ func sendRules(ctx context.Context, s *session) error {
 	}
 	rules["name"], rules["version"], rules["effective_from"] = provinceName, 1, s.end
 	rules["offices"] = object{guiyang: object{"name": object{"zh": "市疾控中心" + invented, "en": "City CDC (invented)"}, "telephone": phone(9_000_000)}}
-	rules["measures"] = object{"close_contact": object{"order": object{"zh": "居家隔离，每天单人单管检测", "en": "stay at home, and have a single test every day"}}}
+	rules["measures"] = object{
+		"close_contact": object{"order": object{"zh": "居家隔离，每天单人单管检测", "en": "stay at home, and have a single test every day"}},
+		"spacetime":     object{"order": object{"zh": "做好健康监测", "en": "monitor your health"}, "hours_apart": 24},
+	}
 	rules["trips"] = object{"from_high": object{"zh": "居家健康监测三天，三天两检", "en": "stay at home for three days, with two tests"}}
 	body := displayapi.PublishRuleSetRequest{Source: guizhou, At: timestamp(s.end), Approver: second.Principal}
 	if body.RuleSet, err = json.Marshal(rules); err != nil {

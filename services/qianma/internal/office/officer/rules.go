@@ -254,6 +254,9 @@ func (c *publishRules) Run(ctx context.Context, out *term.Output) error {
 			version = max(version, known.Version)
 		}
 	}
+	if addTestInterval(draft) {
+		out.Printf("the draft has no measures.spacetime.hours_apart: using %d hours between a contact's tests\n", defaultHoursApart)
+	}
 	draft["version"] = json.RawMessage(strconv.Itoa(version + 1))
 	draft["effective_from"] = json.RawMessage(strconv.Quote(begins.UTC().Format(time.RFC3339)))
 	var body displayapi.PublishRuleSetRequest

@@ -53,6 +53,24 @@ func TestADraftBecomesTheNextVersion(t *testing.T) {
 	if rules["version"] != 8.0 || rules["effective_from"] != "2022-11-10T16:00:00Z" || rules["shorten"] != nil || published["approver"] != "li" {
 		t.Errorf("%v", published)
 	}
+	if rules["measures"] == nil || !strings.Contains(b.String(), "using 24 hours") {
+		t.Errorf("no interval between tests was added and announced: %v\n%s", rules, &b)
+	}
+}
+
+func TestADraftGetsATestIntervalUnlessItStatesOne(t *testing.T) {
+	for measures, want := range map[string]string{
+		`null`: `{"spacetime":{"hours_apart":24,"order":{`,
+		`{"entrant":{},"spacetime":{"order":"own"}}`: `{"entrant":{},"spacetime":{"hours_apart":24,"order":"own"}}`,
+		`{"spacetime":{"hours_apart":0}}`:            `{"spacetime":{"hours_apart":0}}`,
+		`[]`:                                         `[]`,
+	} {
+		draft := map[string]json.RawMessage{"measures": json.RawMessage(measures)}
+		changed := addTestInterval(draft)
+		if got := string(draft["measures"]); !strings.HasPrefix(got, want) || changed != (got != measures) {
+			t.Errorf("%s: got %s (changed: %t), want %s", measures, got, changed, want)
+		}
+	}
 }
 
 func TestACallingOffIsNotShownAsPast(t *testing.T) {
