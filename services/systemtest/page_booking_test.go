@@ -47,15 +47,17 @@ func (b *browser) bookAndBeSwabbed(links demoLinks) {
 	b.press(site + " button")
 	b.press(site + " [type=checkbox]:not(:checked)")
 	b.look("phone-sites")
-	b.run(`const times = document.querySelector(%q); if (clock(time.now()).slice(3) %% 30 > 25) times.selectedIndex = 1`, site+" select") // the first is about to end
-	start := eval[string](b, fmt.Sprintf(`document.querySelector(%q).value`, site+" select"))
+	b.run(`const form = document.querySelector(%q), firstEndsSoon = clock(time.now()).slice(3) %% 30 > 25;
+		const second = form.querySelectorAll("[name=start]")[1] || form.querySelector(".tabs + .tabs [aria-pressed=false]") || form.querySelector("[aria-pressed=false]");
+		if (firstEndsSoon) second.click()`, site+" form")
+	start := eval[string](b, fmt.Sprintf(`document.querySelector(%q).value`, site+" [name=start]:checked"))
 	b.press(site + " [type=submit]")
 	const confirmed = `$("bookings").querySelectorAll("[data-state=confirmed]")`
 	b.holds("both have a seat", confirmed+`.length === 2`)
 
 	b.run(confirmed + `[1].querySelector("button").click()`)
-	b.holds("other times are offered", `($("moving").querySelector("select").selectedIndex = 4)`)
-	later := eval[string](b, `$("moving").querySelector("select").value`)
+	b.tap("tomorrow", "Afternoon", "14:30")
+	later := eval[string](b, `$("moving").querySelector("[name=start]:checked").value`)
 	b.look("phone-bookings")
 	b.press("#moving [type=submit]")
 	b.holds("the child's booking is moved", fmt.Sprintf(`%[1]s.length === 2 && %[1]s[1].textContent.includes(ui.when(%q))`, confirmed, later))

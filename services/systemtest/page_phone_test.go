@@ -38,6 +38,7 @@ func (b *browser) phone(w *world) {
 	b.sees("Print a card", "Name and telephone")
 	b.look("phone-me")
 	b.home()
+	b.holds("the paper card is drawn", `$("paperqr").src`)
 	card := b.readQR(`$("paperqr").src`)
 	until, err := time.Parse("20060102", strings.TrimPrefix(card, w.person(known)+"-"))
 	if days := time.Until(until).Hours() / 24; err != nil || days < 363 || days > 367 {

@@ -17,14 +17,13 @@ func (b *browser) tripsOfTheDemo(links demoLinks) {
 	b.open(links["green phone"].url)
 	b.holdPhone()
 	b.tap("Vaccines")
-	b.sees("COVID-19", "Dose 1", "Other vaccines")
+	b.sees("COVID-19", "Dose 1", "贵筑街道采样点", "Other vaccines")
 	b.look("phone-vaccines")
 	b.goTo("Trips")
 	b.holds("Chengdu has a star, and Kunming none", `/昆明市[^*?].*成都市\*/.test($("cities").textContent)`)
-	for range 2 {
-		b.press(`[data-city="530100"] button`)
-	}
-	b.holds("Kunming is disputed", `$("cities").textContent.includes(ui.t("disputedMark"))`)
+	b.press(`[data-city="530100"] button`)
+	b.tap("Dispute")
+	b.holds("Kunming is disputed", `$("cities").textContent.includes("昆明市 (disputed)")`)
 	b.look("phone-trips")
 	b.goTo("Report arrival")
 	for _, choice := range [][2]string{{"arrivalFrom0", "510000"}, {"arrivalFrom0Part", "510100"}, {"arrivalTo", "520111"}, {"arrivalToPart", "520111004"}} {
@@ -140,7 +139,9 @@ func (b *browser) contactOfTheDemo(w *world, links demoLinks, guest string) {
 	b.open(home)
 	b.holds("the parent is told, and not yet listed", `$("found").textContent && `+fmt.Sprintf(listed, false))
 	b.open(links["approver"].url)
-	b.review(search)
+	b.review("Contacts from a search")
+	b.holds("the rows link to the search, and do not show its id", fmt.Sprintf(`$("proposedRows").querySelector('a[href="#searches/%s"]') &&
+		!$("proposal").textContent.includes(%[1]q)`, search))
 	b.decide("#approve", "approved")
 	b.open(home)
 	for _, tube := range []string{"FREED-0001", "FREED-0002"} {

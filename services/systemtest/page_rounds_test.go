@@ -20,7 +20,7 @@ func (b *browser) roundOfTheDemo(w *world, links demoLinks) {
 	if eval[bool](b, `signIn.access = {}; redraw().then(() => $("roundsView").textContent.includes(ui.t("approver")))`) {
 		b.t.Error("a view that is opened before the mode of access is known asks for the approver's name")
 	}
-	b.decide("#callRound", "awaits", "second round", "云岩区，520102016")
+	b.decide("#callRound", "awaits", "second round", "贵阳市 云岩区，520102016")
 	b.glance("office-rounds")
 	b.open(links["approver"].url)
 	b.review(eval[string](b, `TOWNSHIPS[520102016]`))

@@ -54,6 +54,7 @@ async function arrive() {
 }
 
 function show() {
+  $("askTitle").dataset.text = people.length ? "addTitle" : "askTitle";
   words(document);
   $("lang").value = lang;
   const p = current(), form = !p || adding;
@@ -205,6 +206,7 @@ async function learnName(p) {
   if (p.name) return;
   const citizen = await ask("/v1/citizens/" + p.person, { person: p.person }).then((r) => r.json(), (e) => e.code === "not_found" ? null : Promise.reject(e));
   Object.assign(p, { name: citizen ? citizen.name : "", applied: Boolean(citizen) });
+  if (citizen && citizen.division) p.county = citizen.division.slice(0, 6);
   keep();
   if (p === current()) show();
 }
@@ -313,8 +315,10 @@ document.head.appendChild(element("link", "", { rel: "apple-touch-icon", href: "
 take();
 size();
 if (navigator.onLine === false) fault = { kind: "offline" };
+const mustSignIn = signIn.link.has("slip") || Boolean(signIn.account());
+if (!mustSignIn) resume(); // the request travels while the first screen is drawn
 show();
 if (linkedPoster) openScreen("scan");
-arrive().then(resume);
+arrive().then(() => mustSignIn && resume());
 if (!people.length || !signIn.access.mode) learnAccess();
 if (!people.length || !doors.list.length) doors.learn().then(show);

@@ -33,7 +33,7 @@ async function showDevices(act) {
     const listed = await session.list(person);
     if (person !== current().person) return;
     fill($("deviceList"), listed.sessions.map((s) => {
-      const item = element("li", [s.current ? spoken(t.thisPhone) : s.platform, spoken(t.since(s.at.slice(0, 10))), s.issuer].filter(Boolean).join(" · ") + " ");
+      const item = element("li", [s.current ? spoken(t.thisPhone) : s.platform, spoken(t.since(civilDay(Date.parse(s.at)))), s.issuer].filter(Boolean).join(" · ") + " ");
       if (!s.current) item.appendChild(confirming(element("button", spoken(t.shutOut), { type: "button" }), () => t.sure, () => showDevices(() => session.end(person, s.session))));
       return item;
     }));

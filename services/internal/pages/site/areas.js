@@ -18,7 +18,8 @@ const metresTo = (shape, here) => Math.min(...shape.coordinates.map((polygon) =>
 
 const areaItem = (a) => ui.el("div", { class: "next", "data-area": a.area }, gradeTag(a.grade), " ", ui.el("strong", {}, a.words),
   a.metres >= 0 && ui.el("p", {}, a.metres ? ui.t("areaMetres", Math.ceil(a.metres / 50) * 50) : ui.t("inArea")),
-  ui.el("p", { class: "hint" }, [placeOf(a.division), ui.t("areaStates." + a.state), ui.when(a.from) + " – " + ui.when(a.until)].join(" · ")), a.shape && areaOutline(a.shape, a.words));
+  ui.el("p", { class: "hint" }, [placeOf(a.division), ui.t("areaStates." + a.state)].join(" · ")),
+  ui.el("p", { class: "hint" }, ui.when(a.from), " – ", ui.when(a.until)));
 
 const nationalItem = (p) => ui.el("div", { class: "next" }, gradeTag(p.grade), " ", ui.el("strong", {}, p.city, " ", p.county !== p.city && p.county), " ", ui.t("nAreas", p.count),
   (p.words || []).map((words) => ui.el("p", {}, words)));
@@ -44,6 +45,7 @@ screens.areas = async (box, shown) => {
     ui.put(list, near.map(areaItem), areasBasis(got));
     return { tone: near.length ? "warn" : "info", text: ui.t("areasAroundFound", near.length, got.areas.length - drawn.length + got.national.length) };
   };
-  ui.put(box, ui.el("p", { class: "hint" }, ui.t("areasColourNobody"), " ", ui.t("areaPositionStays")), ui.action({ id: "areasAround", label: ui.t("areasAround"), run: around }), where, list);
+  ui.put(box, ui.action({ id: "areasAround", label: ui.t("areasAround"), kind: "main", run: around }), ui.el("p", { class: "hint" }, ui.t("areaPositionStays")),
+    where, list, ui.el("p", { class: "hint" }, ui.t("areasColourNobody")));
   await draw();
 };

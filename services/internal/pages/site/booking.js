@@ -52,15 +52,15 @@ function siteItem(site, here, choose) {
   return ui.el("div", { class: "next", "data-site": site.site }, ui.el("strong", {}, site.name || site.site), " ", km < Infinity && ui.t("distance", km),
     ui.el("p", {}, site.open ? ui.tag("good", ui.t("siteOpen", site.closes_at && clock(Date.parse(site.closes_at)))) : ui.tag("", ui.t("siteShut", site.opens_at && ui.when(site.opens_at))), " ",
       site.open && (q ? ui.tag({ short: "good", busy: "warn", crowded: "bad" }[q.level], ui.t("queueOf", q.minutes, clock(Date.parse(q.at)))) : ui.tag("", ui.t("queueUnknown")))),
-    ui.el("p", { class: "hint" }, [site.address, site.hours, site.note, !site.seats && ui.t("walkInOnly")].filter(Boolean).join(" · ")),
+    [site.address, site.hours, site.note, !site.seats && ui.t("walkInOnly")].map((line) => line && ui.el("p", { class: "hint" }, line)),
     site.seats > 0 && ui.put(slots, bookingAction("chooseTime", () => choose(site, slots))));
 }
 
 // siteFinder lists the sites of a county, or those around the phone: open ones first, and of those the nearest.
-function siteFinder(choose) {
+function siteFinder(choose, home) {
   const list = ui.el("div", { id: "sites" }), counties = Object.keys(PLACES).filter((code) => code.length === 6);
-  const county = ui.field({ id: "siteCounty", label: ui.t("sitesOf"), value: store.get("siteCounty") || "",
-    options: [["", ""]].concat(counties.map((code) => [code, placeOf(code.slice(0, 4)) + " " + placeOf(code)])) });
+  const county = ui.field({ id: "siteCounty", label: ui.t("sitesOf"), value: store.get("siteCounty") || (counties.includes(home) ? home : ""),
+    options: [["", ui.t("pleaseChoose")]].concat(counties.map((code) => [code, placeOf(code.slice(0, 4)) + " " + placeOf(code)])) });
   let here = null, sites = null, shown = SITES_SHOWN, reads = 0, timer = 0;
   const draw = () => sites && ui.put(list, sites.length ? sites.slice(0, shown).map((site) => siteItem(site, here, choose)) : ui.el("p", {}, ui.t("noSites")),
     sites.length > shown && bookingAction("moreSites", () => { shown *= 3; draw(); }));
@@ -91,7 +91,7 @@ function bookingItem(p, b, move, cancel) {
   const hints = [T().bookingHints[b.state], b.twice && T().bookedTwice, b.site_closed && T().siteClosed].filter(Boolean);
   return ui.el("div", { class: "notice", "data-tone": hints.length ? "warn" : "good", "data-state": b.state },
     ui.el("strong", {}, ofMember(p), ui.t("bookingStates." + b.state)), ui.el("strong", {}, slotName(b), " · ", ui.t("seatNumber", b.seat)),
-    [b.name || b.site, b.address].filter(Boolean).join(" · "), hints.map((hint) => ui.el("p", {}, spoken(hint))),
+    b.name || b.site, ui.el("div", { class: "hint" }, b.address), hints.map((hint) => ui.el("p", {}, spoken(hint))),
     ui.el("div", { class: "actions" }, bookingAction("move", move), bookingAction("cancelBooking", cancel, { confirm: ui.t("sure") })));
 }
 
@@ -131,18 +131,18 @@ function bookingsOf(p, move) {
 
 // slotForm offers a site's free times to some of the family, of whom one is chosen. book(person, start) books for one, and done() follows if all have a seat.
 async function slotForm(site, members, chosen, book, done) {
-  const slot = ui.field({ label: ui.t("slotTime"), options: [], required: true });
-  const offer = async (keep) => {
+  const picker = ui.el("div");
+  const offer = async () => {
     const free = (await askPublic(`/v1/sites/${encodeURIComponent(site.site)}/slots`)).slots.filter((s) => s.free > 0);
-    ui.put(slot.input, free.map((s) => ui.el("option", { value: s.start }, slotName(s), " · ", ui.t("seatsLeft", s.free))));
-    if (keep) slot.input.value = keep; // one that has gone leaves nothing chosen
+    showSlots(picker, free);
     return free.length;
   };
   if (!await offer()) return ui.el("p", {}, ui.t("noSlots"), " ", ui.t("walkIn"));
   const boxes = members.map((p) => Object.assign(ui.field({ type: "checkbox", label: memberName(p), checked: p === chosen }), { p }));
-  const form = ui.el("form", {}, slot, ui.el("div", { role: "group", "aria-label": ui.t("bookFor"), hidden: members.length < 2 }, boxes), ui.action({ label: ui.t("book"), type: "submit", kind: "main" }));
+  const form = ui.el("form", {}, picker, ui.el("div", { role: "group", "aria-label": ui.t("bookFor"), hidden: members.length < 2 }, boxes), ui.action({ label: ui.t("book"), type: "submit", kind: "main" }));
   return ui.act(form, async () => {
-    const start = slot.input.value, wanted = boxes.filter((box) => box.input.checked), said = [];
+    const start = new FormData(form).get("start"), wanted = boxes.filter((box) => box.input.checked), said = [];
+    if (!start) return { tone: "warn", text: ui.t("noTimeChosen") };
     if (!wanted.length) return { tone: "warn", text: ui.t("nobodyChosen") };
     for (const { p, input } of wanted) {
       const why = await book(p, start).then((b) => b.state === "cancelled" && ui.t("bookingCodes.booking_ended"), (e) => ui.why(e, bookingFault));
@@ -150,7 +150,7 @@ async function slotForm(site, members, chosen, book, done) {
       said.push(ofMember(p) + (why || ui.t("bookingSent")));
     }
     if (!wanted.some((box) => box.input.checked)) return done();
-    offer(start).catch(() => { /* the old times stay */ });
+    offer().catch(() => { /* the old times stay */ });
     return { tone: "warn", text: said.join(" · ") };
   });
 }
@@ -170,6 +170,6 @@ screens.booking = async (box, shown) => {
     finder.draw();
     if (b) await choose(b, slots);
   };
-  const family = new Map(people.map((p) => [p, bookingsOf(p, move)])), finder = siteFinder(choose);
+  const family = new Map(people.map((p) => [p, bookingsOf(p, move)])), finder = siteFinder(choose, shown.county);
   ui.put(box, ui.el("p", { class: "hint" }, ui.t("walkIn")), ui.put(booked, Array.from(family.values(), (member) => member.nodes)), mover, finder.nodes);
 };

@@ -2,7 +2,7 @@
 "use strict";
 
 const appealedAgainst = (a) => (a.against || []).map((target) => ui.el("div", {}, target.kind === "restriction" ?
-  dotted(reasonWord(target.reason), target.evidence, ui.when(target.from)) : [word("appealTargets", target.kind), diseaseWord(target.disease), target.disease && word("diseaseCauses", target.reason), target.tube].join(" ")));
+  dotted(reasonWord(target.reason), withoutSearchID(target.evidence), ui.when(target.from)) : [word("appealTargets", target.kind), diseaseWord(target.disease), target.disease && word("diseaseCauses", target.reason), target.tube].join(" ")));
 
 // waitingAnswers are the proposals that answer appeals, by the appeal, among the oldest 500. Without an answer there are none.
 async function waitingAnswers() {

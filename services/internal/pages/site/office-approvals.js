@@ -20,7 +20,7 @@ function proposalSummary(p) {
   const totals = (p.totals || []).length ? p.totals : p.facts.slice(0, 1);
   return totals.map((t) => ui.el("span", { class: "own-line" },
     ui.el("strong", {}, proposedKind(p.facts.find((f) => f.takes_back) || t)), " ", levelTag(t.level), " ",
-    dotted(proposedReason(t), t.reference, t.tube || (p.facts[0] || {}).tube, t.count && ui.t("nRows", t.count)), " ",
+    dotted(proposedReason(t), withoutSearchID(t.reference), t.tube || (p.facts[0] || {}).tube, t.count && ui.t("nRows", t.count)), " ",
     t.marked > 0 && ui.tag("bad", ui.t("nBeyondRules", t.marked))));
 }
 
@@ -45,7 +45,9 @@ const proposalTable = (id, title, rows, sort, empty) => ui.panel({ title: ui.t(t
 const rowScope = (f) => f.scope && f.scope !== "province" && (f.scope === "national" ? ui.t("holdsNationally") : ui.t("holdsIn", placeName(f.scope)));
 const rowPeriod = (f) => [f.from && ui.time(f.from), f.until && [" – ", ui.time(f.until)]];
 const isOfRound = (f) => f.kind === "round" || f.kind === "round_end"; // its evidence is its divisions
-const rowWhy = (f) => dotted(proposedReason(f), f.evidence !== f.reason && !isOfRound(f) && f.evidence);
+const rowWhy = (f) => dotted(proposedReason(f), f.evidence !== f.reason && !isOfRound(f) && withoutSearchID(f.evidence));
+const proposedWhat = (f) => searchIDOf(f.reference) ? [proposedKind(f), " · ", referenceCell(f.reference)] :
+  dotted(proposedKind(f), f.tube, f.reference, !f.takes_back && f.rule_set);
 const rowTerms = (f) => [
   f.last_contact && ui.t("contactOn", ui.when(new Date(f.last_contact) - 1, { day: true })),
   f.negatives > 0 && dotted(ui.t("endsByNegatives", f.negatives), f.hours_apart && ui.t("testsApart", f.hours_apart),
@@ -53,8 +55,8 @@ const rowTerms = (f) => [
 ].filter(Boolean);
 
 // wholeRow words a restriction that a decision ends, changes or leaves.
-const wholeRow = (r) => dotted(word("levels", r.level), reasonWord(r.reason), r.evidence, ...rowTerms(r), r.source && placeName(r.source), r.reference, rowScope(r),
-  [r.from, r.until].filter(Boolean).map((at) => ui.when(at)).join(" – "));
+const wholeRow = (r) => dotted(word("levels", r.level), reasonWord(r.reason), withoutSearchID(r.evidence), ...rowTerms(r), r.source && placeName(r.source),
+  !searchIDOf(r.reference) && r.reference, rowScope(r), [r.from, r.until].filter(Boolean).map((at) => ui.when(at)).join(" – "));
 
 function proposedEffect(f) {
   const turn = (from, to) => to && ui.el("div", {}, from && [from, " → "], to);
@@ -124,7 +126,7 @@ async function proposalDetails(subsystem, id) {
     id: "proposedRows", caption: ui.t("proposal"), why: refusal,
     load: async (after) => { const got = after ? await page(after) : p; return { rows: got.facts, next: got.next }; },
     columns: [
-      column("", "proposal", (f) => dotted(proposedKind(f), f.tube, f.reference, !f.takes_back && f.rule_set)),
+      column("", "proposal", proposedWhat),
       column("", "who", (f) => isOfRound(f) ? roundPlaces({ divisions: f.evidence.split(" ") }) : [f.person && personLink(f.person, f.name, f.number), f.other && [" → ", personLink(f.other, f.other_name, f.other_number)]]),
       column("", "effect", proposedEffect), column("", "reasonWhy", rowWhy),
       column("", "period", rowPeriod),

@@ -46,6 +46,12 @@ function codeTag(colour, level) {
   return ui.colour(colour, dotted(word("colours", colour), level !== colour && word("levels", level)));
 }
 const link = (hash, ...children) => ui.el("a", { href: "#" + hash }, children);
+
+// A search's list stores the search's id in its reference and in the evidence of its rows. The id tells an officer nothing.
+const searchIDOf = (text) => (/^(?:search-|接触排查 )(s_[0-9a-f]+)$/.exec(text) || [])[1];
+const withoutSearchID = (text) => searchIDOf(text) ? ui.t("foundBySearch") : text;
+const referenceCell = (reference) => searchIDOf(reference) ? link("searches/" + searchIDOf(reference), ui.t("seeSearch")) : reference;
+
 const backTo = (view) => ui.el("p", {}, link(view, "← ", ui.t("backToAll")));
 const dueCell = (at, late) => [ui.time(at), " ", late && ui.tag("bad", ui.t("overdue"))];
 const column = (key, label, cell, more) => Object.assign({ key, label: label && ui.t(label), cell }, more);
@@ -138,9 +144,12 @@ const input = (label, more) => ui.field(Object.assign({ label: ui.t(label), requ
 
 // placeInput is the field for a place. It suggests names as one types, and codeOf reads it.
 function placeInput(label, more) {
-  const code = (more && more.value) || "", named = code.length >= 6 && (PLACES[code] || TOWNSHIPS[code]);
-  return input(label, { placeholder: ui.t("nameOrCode"), ...more, list: placeList("places"), value: named ? fullPlaceName(code) : code });
+  const code = (more && more.value) || "", short = shortDivision(code), named = PLACES[short] || TOWNSHIPS[short];
+  return input(label, { placeholder: ui.t("nameOrCode"), ...more, list: placeList("places"), value: named ? fullPlaceName(short) : code });
 }
+
+// fullCodeOf is codeOf with six digits for a city or the province.
+const fullCodeOf = (text) => codeOf(text).replace(/^(\d\d){1,2}$/, (code) => code.padEnd(6, "0"));
 
 // pagedTable follows the server's cursor; the answer has its rows under a name.
 const pagedTable = (path, query, name, o) => ui.table(Object.assign({ why: refusal }, o, {

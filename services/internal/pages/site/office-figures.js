@@ -7,7 +7,7 @@ const PERIODS = { hour: [1, "1m"], day: [24, "30m"], week: [7 * 24, "3h"], month
 const inMinutes = (step) => parseInt(step, 10) * (step.endsWith("h") ? 60 : 1);
 const CURVES = {
   restrictedCurve: ["restricted", "positive"], testedCurve: ["sampled", "waiting"],
-  colourCurve: ["yellow", "orange", "red"], appliedCurve: ["applied", "dosed"],
+  colourCurve: ["yellow", "orange", "red", "withoutData"], appliedCurve: ["applied", "dosed"],
 };
 
 async function readHistory(period) {
@@ -50,11 +50,16 @@ function shownPanel(period) {
   return panel;
 }
 
+// A count that ran during an outage found people yellow for lack of data. They get their own curve, or they would look like an outbreak.
+const MISSING_DATA = ["data_missing", "data_too_old", "tests_cut", "restrictions_stale"];
+const curveOf = (count) => count.what === "yellow" && MISSING_DATA.includes(count.reason) ? "withoutData" : count.what;
+
 function curves(history, names) {
-  const sums = history.rows.map((row) => row.counts.reduce((sum, c) => addTo(sum, { [c.what]: c.count }), {}));
+  const sums = history.rows.map((row) => row.counts.reduce((sum, c) => addTo(sum, { [curveOf(c)]: c.count }), {}));
+  const isDrawn = (what) => what !== "withoutData" || sums.some((sum) => sum.withoutData);
   const series = (what) => ({ name: word("counted", what), colour: COLOURS.includes(what) && what, values: sums.map((sum) => sum[what] || null) });
   const charts = chartGrid(names.map((name) => ui.chart({
-    id: name, title: ui.t(name), x: history.rows.map((row) => Date.parse(row.at)), step: history.step, series: CURVES[name].map(series),
+    id: name, title: ui.t(name), x: history.rows.map((row) => Date.parse(row.at)), step: history.step, series: CURVES[name].filter(isDrawn).map(series),
     empty: ui.t("nothingCounted"),
   })));
   // While nobody can be counted, the last count is stored again each minute.

@@ -24,7 +24,7 @@ function grantForm(granted) {
     unit: input("unit", { id: "grantUnit", required: false }), days: input("days", { type: "number", min: 1, max: 1098, maxlength: null, value: 365 }),
   };
   const run = async (v) => {
-    const wish = { principal: v.principal, roles: [v.role], division: codeOf(v.division), unit: v.unit, days: Number(v.days) };
+    const wish = { principal: v.principal, roles: [v.role], division: fullCodeOf(v.division), unit: v.unit, days: Number(v.days) };
     ui.put(place);
     ui.put(place, issuedCode(wish, await write("/v1/access/grants", wish)));
     await granted();

@@ -4,8 +4,7 @@
 const listState = (l) => l.refused || l.refused_by ? ui.tag("bad", ui.t("refused")) : l.lapsed ? ui.tag("bad", word("listStates", "lapsed")) :
   l.all_handed_over ? ui.tag("info", word("listStates", "handed_over")) :
   ui.tag({ waiting: "warn", arriving: "info", in_force: "good" }[l.state], word("listStates", l.state));
-// The stored title of a search's list is the search's id, which tells an officer nothing.
-const listTitle = (l) => l.reference.startsWith("search-s_") ? dotted(ui.t("foundBySearch"), ui.when(l.at)) : l.title || l.reference;
+const listTitle = (l) => searchIDOf(l.reference) ? dotted(ui.t("foundBySearch"), ui.when(l.at)) : l.title || l.reference;
 const listProgress = (l) => [listState(l), " ", dotted(staff(l.refused_by || l.approver), l.withdrawn_for)];
 
 // handedOver says what became of the people of other counties: this list restricts none of them.
@@ -27,7 +26,7 @@ function listPeople(l, id, query) {
   return pagedTable(`/v1/lists/${l.list}/rows`, query, "rows", { id, caption: ui.t("who"), empty: ui.t("nobody"), columns: [
     column("", "who", (row) => personLink(row.person, row.name, row.number)), column("", "telephone", telephone),
     column("", "effect", proposedEffect), column("", "cause", (row) => dotted(rowWhy(row), row.reference !== l.reference && row.reference)), column("", "period", rowPeriod),
-    column("", "progress", (row) => word("listStates", l.lapsed && row.state === "waiting" ? "lapsed" : row.state)),
+    column("", "progress", (row) => ui.tag("", word("listStates", l.lapsed && row.state === "waiting" ? "lapsed" : row.state))),
     column("", "", (row) => l.state === "waiting" && row.restriction && isMe(l.operator) && takeOff(row)),
   ] });
 }
@@ -58,7 +57,7 @@ async function listDetails(id) {
   return [
     backTo("lists"),
     ui.panel({ id: "oneList", title: listTitle(l) }, ui.facts([
-      [ui.t("progress"), progress], [ui.t("reference"), l.reference],
+      [ui.t("progress"), progress], [ui.t("reference"), referenceCell(l.reference)],
       [ui.t("cause"), reasonWord(l.reason)], [ui.t("proposedBy"), dotted(madeBy(l.operator, [l.source]), ui.when(l.at))],
       l.state !== "withdrawn" && [ui.t("people"), ui.t(l.state === "waiting" ? "listWould" : "listDoes", l)],
     ]), l.milder > 0 && ui.notice("warn", "", ui.t("listMilder", l.milder)),
@@ -77,7 +76,7 @@ views.lists = (rest) => rest ? listDetails(rest) : ui.el("div", { class: "panel"
   id: "lists", caption: ui.t("navLists"), attrs: (l) => ({ "data-state": l.state }),
   empty: ui.empty(ui.t("noLists"), "", may("officer") && link("upload", ui.t("navUpload"))),
   columns: [
-    column("", "listName", (l) => link("lists/" + l.list, listTitle(l))), column("reference", "reference"),
+    column("", "listName", (l) => link("lists/" + l.list, listTitle(l))), column("reference", "reference", (l) => referenceCell(l.reference)),
     column("", "cause", (l) => reasonWord(l.reason)), column("", "proposedBy", (l) => madeBy(l.operator, [l.source])),
     column("", "proposedAt", (l) => ui.time(l.at)), column("", "progress", listState),
   ],

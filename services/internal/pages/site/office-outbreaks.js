@@ -66,7 +66,7 @@ views.outbreaks = async () => {
   const options = diseases.map((d) => [d.id, diseaseName(d)]).concat([["covid-19", ui.t("covid")]]);
   return [outbreaks.map(outbreakPanel), may("officer") && [
     ui.panel({ title: ui.t("declareOutbreak"), hint: word("outbreakEffects", "outbreak") }, decision({
-      id: "declareOutbreak", label: ui.t("declareOutbreak"), run: (v) => sendOutbreak("", { ...v, division: codeOf(v.division) }),
+      id: "declareOutbreak", label: ui.t("declareOutbreak"), run: (v) => sendOutbreak("", { ...v, division: fullCodeOf(v.division) }),
       fields: {
         disease: input("whichDisease", { options, maxlength: null }), division: placeInput("outbreakDivision", { value: me.source.padEnd(6, "0") }),
         until: outbreakUntil(), reason: input("outbreakReason"), approver: approverField(),

@@ -54,14 +54,14 @@ const EVENTS = {
     tone: OUTCOME_TONES[t.outcome],
     text: dotted(testOrigin(t) || t.tube, ui.t(isSingle(t) ? "single" : "pooled"), t.discharged && ui.t("discharged")),
   }),
-  dose: (d) => ({ title: ui.t("doseEvent", d.dose), text: dotted(d.product, d.site), tone: "info", day: true }),
+  dose: (d) => ({ title: ui.t("doseEvent", d.dose), text: d.product, site: d.site, tone: "info", day: true }),
   declaration: (d) => ({
     title: ui.t("declarationEvent"), tone: d.symptoms || d.contact ? "warn" : "",
     text: dotted(d.symptoms && reasonWord("declared_symptoms"), d.contact && reasonWord("declared_contact")) || ui.t("declaredWell"),
   }),
   restriction: (r) => ({
     title: dotted(reasonWord(r.reason), word("listStates", r.state)), tone: r.state === "in_force" ? "bad" : "",
-    text: dotted(placeName(r.source), r.evidence, r.released_at ? ui.t("releasedAt", ui.when(r.released_at)) : ui.t("endsAt", ui.when(r.shortened_to || r.until))),
+    text: dotted(placeName(r.source), withoutSearchID(r.evidence), r.released_at ? ui.t("releasedAt", ui.when(r.released_at)) : ui.t("endsAt", ui.when(r.shortened_to || r.until))),
   }),
   result: (r) => ({ title: dotted(r.name, word("outcomes", r.outcome)), text: dotted(r.tube, r.value) }),
   measure: (m) => ({ title: dotted(proposedKind(m), diseaseWord(m.disease)), text: dotted(placeName(m.source), rowWhy(m)) }),
@@ -81,7 +81,7 @@ const heldUnder = (entry, record) => record.documents.length > 1 && (entry.perso
 const heldRestriction = ({ person, restriction: r }, record) => ui.el("div", { class: "held" },
   ui.el("h3", {}, levelTag(r.level), " ", reasonWord(r.reason), testsUnknown(r)), heldUnder({ person }, record),
   r.state === "not_begun" && ui.notice("info", "", ui.t("notBegunUntil", ui.when(r.from))),
-  ui.el("p", {}, dotted(placeName(r.source), r.evidence, ui.t("endsAt", ui.when(r.shortened_to || r.until)))),
+  ui.el("p", {}, dotted(placeName(r.source), withoutSearchID(r.evidence), ui.t("endsAt", ui.when(r.shortened_to || r.until)))),
   signIn.enforced() && !inTerritory(r.source) ? ui.notice("info", "", ui.t("whoReleases", placeName(r.source))) : decision({
     label: ui.t("release"), fields: { reason: input("releaseWhy"), approver: approverField() },
     run: (values) => writeToBoth("/v1/releases", signed(Object.assign({ person: record.person, restrictions: [r.id], evidence: r.evidence }, values))),
@@ -119,7 +119,8 @@ views.person = async () => {
   const own = entries.filter((e) => !(e.test && e.test.province)); // nucleic has no tube of another province
   const events = entries.filter((e) => EVENTS[e.kind]).map((e) => {
     const event = EVENTS[e.kind](e[e.kind]);
-    return Object.assign(event, { at: e.at, text: dotted(event.text, e.person !== record.person && underDocument(e, record)) });
+    const text = dotted(event.text, e.person !== record.person && underDocument(e, record));
+    return Object.assign(event, { at: e.at, text: [text, event.site && siteLine(event.site)] });
   });
   const mending = ui.el("details", { id: "mending", class: "panel", open: record.documents.length > 1 },
     ui.el("summary", {}, ui.t("mendRecord")), resultsPanel(own), swabsPanel(own), await joinsPanel(record));

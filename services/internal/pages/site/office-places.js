@@ -5,7 +5,7 @@ const readPlaces = (path, query) => read(path, query, { subsystem: "places" });
 const writePlaces = (path, body) => write(path + "?ack=replicated&wait=3s", body, "places");
 const placesPages = (path, query, name) => (after) => readPlaces(path, { ...query, after }).then((page) => ({ rows: page[name], next: page.next }));
 const withPlaces = (view) => (rest) => endpointsKnown.then(() => doors.list.some((d) => d.subsystem === "places") ? view(rest) : ui.empty(ui.t("noPlaces")));
-const searchState = (s) => ui.tag({ waiting: "info", partial: "warn", done: "good" }[s.state], word("searchStates", s.state));
+const searchState = (s) => ui.tag({ waiting: "warn", partial: "warn", done: "good" }[s.state], word("searchStates", s.state));
 const searchColumns = () => [
   column("", "navSearches", (s) => link("searches/" + s.search, ui.when(s.at))), column("", "proposedBy", (s) => madeBy(s.operator, [s.source])), column("", "progress", searchState),
 ];

@@ -6,7 +6,7 @@ function restrictedTable(match) {
   return pagedTable("/v1/restricted", match, "people", { id: "restricted", caption: ui.t("navRestricted"), empty: ui.t("nobodyFits"), columns: [
     column("", "who", (p) => personLink(p.person, p.name, p.number)), column("", "livesIn", (p) => placeName(p.division)),
     column("", "cause", each((r) => [levelTag(r.level), " ", reasonWord(r.reason), testsUnknown(r)])),
-    column("", "decidedAt", each((r) => dotted(placeName(r.source), r.reference))), column("", "ends", each((r) => ui.time(r.shortened_to || r.until))),
+    column("", "decidedAt", each((r) => dotted(placeName(r.source), withoutSearchID(r.reference)))), column("", "ends", each((r) => ui.time(r.shortened_to || r.until))),
   ] });
 }
 
@@ -36,7 +36,7 @@ views.restricted = async () => {
   const choice = (id, label, options) => ui.field({ id, label: ui.t(label), options });
   const fields = {
     whose: choice("freeList", "whose",
-      [["", ui.t("livingHere")], ["own", ui.t("allOfOffice")]].concat(lists.map((l) => [l.list, dotted(l.title, l.reference)]))),
+      [["", ui.t("livingHere")], ["own", ui.t("allOfOffice")]].concat(lists.map((l) => [l.list, searchIDOf(l.reference) ? listTitle(l) : dotted(l.title, l.reference)]))),
     reason: choice("freeCause", "cause", [["", ui.t("anyCause")]].concat(choices("causes"))),
     place: placeInput("livesIn", { id: "freePlace", required: false }),
   };

@@ -8,6 +8,19 @@ const roundPlaces = (r) => r.divisions.map(placeName).join(ui.t("comma"));
 const roundPeriod = (r) => rowPeriod({ from: r.opens, until: r.closes });
 const typedItems = (text) => text.split(/[\s,，、;；]+/).filter(Boolean);
 
+// codesOf reads a list of places. A space separates places too, except within a full name such as 贵阳市 云岩区.
+function codesOf(text) {
+  const codes = [];
+  for (const item of text.split(/[,，、;；]/).filter((item) => item.trim())) {
+    try {
+      codes.push(fullCodeOf(item));
+    } catch (e) {
+      codes.push(...typedItems(item).map(fullCodeOf));
+    }
+  }
+  return codes;
+}
+
 // readTurnout reads all pages, while the part that asked is shown.
 async function readTurnout(path, query, part) {
   const all = { counts: {}, people: [], cleared: [], unread: [], asOf: Infinity };
@@ -108,13 +121,13 @@ function roundDetails(r) {
 function callPanel(table) {
   const moment = (label, hour) => input(label, { type: "datetime-local", maxlength: null, value: civilDay(time.now() + 86400e3) + "T" + hour });
   const run = async ({ places, opens, closes, ...values }) => {
-    const divisions = typedItems(places).map((place) => codeOf(place).padEnd(6, "0"));
+    const divisions = codesOf(places);
     const receipt = await writeToBoth("/v1/rounds", signed({ divisions, opens: opens + ":00+08:00", closes: closes + ":00+08:00", ...values }));
     read("/v1/rounds").then((got) => table.set(got.rounds), () => { /* the answer stands */ });
     return outcome(receipt);
   };
   return ui.panel({ title: ui.t("callRound"), hint: ui.t("callHint") }, inlineForm({ id: "callRound", label: ui.t("callRound"), kind: "main", run, fields: {
-    title: input("roundTitle"), places: input("roundPlaces", { value: me.source, maxlength: 900 }),
+    title: input("roundTitle"), places: placeInput("roundPlaces", { value: me.source, maxlength: 900 }),
     opens: moment("roundOpens", "06:00"), closes: moment("roundCloses", "18:00"), approver: approverField(),
   } }));
 }

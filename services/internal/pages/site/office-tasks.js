@@ -8,7 +8,7 @@ const telephone = (task) => task.phone && task.phone.split(" / ").map((number) =
 const taskPerson = (task) => task.person ? personLink(task.person, task.name) :
   task.name || (task.state === "open" && task.kind === "lead" && ui.t("shownWhenClaimed"));
 const taskTitle = (task) => task.results_conflict ? reasonWord("results_conflict") : word("taskKinds", task.kind);
-const taskSubject = (task) => dotted(diseaseWord(task.disease), word("diseaseCauses", task.cause), word("needs", task.need), reasonWord(task.reason), task.reference, task.tube, task.day, ...(task.from || []).map(provinceName), word("originRisks", task.risk));
+const taskSubject = (task) => dotted(diseaseWord(task.disease), word("diseaseCauses", task.cause), word("needs", task.need), reasonWord(task.reason), withoutSearchID(task.reference), task.tube, task.day, ...(task.from || []).map(provinceName), word("originRisks", task.risk));
 const aboutNobody = (task) => task.kind === "conflict" || task.kind === "stray";
 const taskState = (task) => [
   task.state === "claimed" ? ui.tag("info", isMine(task) ? ui.t("mine") : staff(task.operator)) : ui.tag("", ui.t("unclaimed")), " ",

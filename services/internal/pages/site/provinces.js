@@ -10,7 +10,7 @@ const PROVINCES = {};
 // nameIn is a name {zh, en} in the reader's language.
 const nameIn = (name) => !name ? "" : lang === "en" && name.en ? name.en : spoken(name.zh || "");
 const provinceName = (code) => nameIn(PROVINCES[code.slice(0, 2) + "0000"]) || code;
-const provinceChoices = (codes) => [["", ""]].concat((codes || Object.keys(PROVINCES)).map((code) => [code, provinceName(code)]));
+const provinceChoices = (codes) => [["", ui.t("pleaseChoose")]].concat((codes || Object.keys(PROVINCES)).map((code) => [code, provinceName(code)]));
 
 // askable are the provinces that can be asked about a traveller: the peers, or with a hub all.
 const askable = (peers) => peers.some((p) => p.hub) ? Object.keys(PROVINCES) : peers.map((p) => p.province);

@@ -42,11 +42,11 @@ function partField(whole, label) {
 // arrivalForm asks for the document's number only where neither the phone nor the province has it.
 function arrivalForm(p, peers, send) {
   const origins = runsPlaces() ? Object.keys(PROVINCES) : askable(peers), counties = Object.keys(PLACES).filter((code) => code.length === 6);
-  const to = ui.field({ id: "arrivalTo", label: ui.t("goesTo"), hint: ui.t("townshipHint"), required: !peers.length, options: [["", ""]].concat(counties.map((code) => [code, placeOf(code.slice(0, 4)) + " " + placeOf(code)])) });
+  const to = ui.field({ id: "arrivalTo", label: ui.t("goesTo"), hint: ui.t("townshipHint"), required: !peers.length, options: [["", ui.t("pleaseChoose")]].concat(counties.map((code) => [code, placeOf(code.slice(0, 4)) + " " + placeOf(code)])) });
   const phone = ui.field({ id: "arrivalPhone", label: ui.t("mobile"), type: "tel", maxlength: 20 });
   const from = [0, 1, 2].map((i) => ui.field({ id: "arrivalFrom" + i, label: ui.t(i ? "alsoFrom" : "cameFrom"), required: !i, options: provinceChoices(origins) }));
   const today = civilDay(time.now()), day = ui.field({ id: "arrivalDay", label: ui.t("arrivalDay"), type: "date", value: today, required: true });
-  const means = ui.field({ id: "arrivalMeans", label: ui.t("cameBy"), options: [["", ""]].concat(Object.keys(T().means).map((m) => [m, travelWord("means", m)])) });
+  const means = ui.field({ id: "arrivalMeans", label: ui.t("cameBy"), options: [["", ui.t("pleaseChoose")]].concat(Object.keys(T().means).map((m) => [m, travelWord("means", m)])) });
   const number = ui.field({ id: "arrivalNumber", label: ui.t("number"), maxlength: 32, spellcheck: false });
   const offer = () => from.forEach((f, i) => { f.hidden = i > 0 && !f.input.value && (!from[i - 1].input.value || origins.length <= i); });
   const form = ui.el("form", { id: "arrivalForm", onchange: offer }, from.map((f) => partField(f, "cameFromCity")), runsPlaces() && [partField(to, "goesToTownship"), phone],

@@ -1,4 +1,4 @@
-// The trip card. Nothing of it is stored on the phone.
+// Requests to the places subsystem. The trip card also tells the phone whether visits are being recorded.
 "use strict";
 
 const CARD_LIFE = 600e3, CARD_RETRY = 30e3;
@@ -12,8 +12,6 @@ async function askPlaces(p, path, body) {
 }
 
 const placesFault = (e) => T().placesCodes[e.code] ? ui.t("placesCodes." + e.code) : e.kind !== "refused" && ui.t("placesAway");
-const cityLabel = (c) => spoken(c.name) + ({ high: "*", medium: "*", unknown: "?" }[c.risk] || "") + (c.disputed ? ui.t("disputedMark") : "");
-const sourceLabel = (s) => s.name || ui.t("sourceKinds." + s.kind);
 
 // Without an outbreak the phone shows no card and records nothing. It remembers that, so that it takes no position when it is next opened.
 const isStop = (e) => e.code === "no_outbreak";
@@ -45,17 +43,6 @@ async function readTrips(p) {
   return mine;
 }
 
-function cardSummary(card) {
-  const hint = (text) => ui.el("p", { class: "hint" }, text);
-  return ui.el("div", { class: "trip-card" }, [
-    hint(ui.t("cardDays", card.days)), ui.el("span", { id: "cities" }, card.cities.map(cityLabel).join(ui.say("、", ", ")) || ui.t(card.withheld_before ? "noneShown" : "noneReported")),
-    card.withheld_before && hint(ui.t("daysWithheld", card.withheld_before)),
-    card.cities.some((c) => /high|medium/.test(c.risk)) && hint(ui.t("starMeans")), card.cities.some((c) => c.risk === "unknown") && hint(ui.t("riskUnknown")),
-    card.sources.map((s) => s.no_data_since && hint(ui.t("noDataSince", sourceLabel(s), s.no_data_since))),
-    card.sources.some((s) => s.missing.length) && hint(ui.t("someDaysMissing")),
-  ]);
-}
-
 // watchOutbreak reads the card, which says whether visits are recorded, on a phone that has a consent and may have to stop or resume.
 function watchOutbreak(p) {
   const { asked = 0, fault } = cards[p.person] || {};
@@ -63,25 +50,3 @@ function watchOutbreak(p) {
   if (!people.some(sharesVisits) || !mayChange) return;
   if (Math.abs(time.now() - asked) > (fault && !isStopped() ? CARD_RETRY : CARD_LIFE)) readTrips(p);
 }
-
-function cityItem(box, p, c) {
-  const bySource = new Map(), through = c.trips.map((t) => t.day).sort().pop();
-  for (const t of c.trips) {
-    const source = t.source + (!t.detail ? "" : " " + (t.kind === "mobile" ? ui.t("simEnding", t.detail) : t.detail));
-    bySource.set(source, (bySource.get(source) || []).concat(t.day.slice(5) + (t.disputed && !c.disputed ? ui.t("disputedMark") : "")));
-  }
-  const run = () => askPlaces(p, "/v1/trips/disputes?ack=replicated&wait=2s", { city: c.code, through }).then(() => screens.trips(box, p));
-  return ui.el("div", { class: "next", "data-city": c.code }, ui.el("strong", {}, cityLabel(c)),
-    Array.from(bySource, ([source, days]) => ui.el("p", { class: "hint" }, source, ui.t("colon"), days.join(", "))),
-    !c.disputed && ui.action({ label: ui.t("notMe"), confirm: ui.t("notMeSure"), why: placesFault, run }));
-}
-
-screens.trips = async (box, p) => {
-  const { card, fault } = await readTrips(p);
-  if (fault && fault.kind !== "refused") throw fault; // the screen retries
-  ui.put(box, fault ? ui.notice("info", "", ui.why(fault, placesFault)) : [
-    cardSummary(card),
-    card.cities.map((c) => cityItem(box, p, c)),
-    card.sources.map((s) => s.missing.length > 0 && ui.el("p", { class: "hint" }, ui.t("daysMissing", sourceLabel(s), s.missing.map((d) => d.slice(5)).join(", ")))),
-  ], ui.el("p", { class: "hint" }, ui.t("cardHint")));
-};

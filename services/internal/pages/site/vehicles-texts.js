@@ -9,7 +9,7 @@ Object.assign(TEXTS.zh, {
   vehicleSheetSays: "以司乘人员查验时的健康码为准。行程卡带星号不是拦阻的理由。",
   vehicleFields: { plate: "车牌号（牵引车）", origin: "出发地", destination: "目的地", from: "开始日期", until: "截止日期", via: "途经", cargo: "货物", document: "驾驶员证件号码", mate: "随车人员证件号码", second_mate: "第二名随车人员证件号码", crew: "司乘人员", office: "审批区县", route: "路线", dates: "有效期" },
   vehicleHint: "最长 14 天。本省填区县，外省填城市。",
-  vehicleStates: { awaits_crew: "待司乘人员同意", awaits_office: "待批准", approved: "已批准", revoked: "已驳回或撤销", withdrawn: "有人退出，已作废", expired: "已过期" },
+  vehicleStates: { awaits_crew: "待司乘人员同意", awaits_office: "待审批", approved: "已批准", revoked: "已驳回或撤销", withdrawn: "有人退出，已作废", expired: "已过期" },
   vehicleCodes: {
     vehicle_plate: "请填货车或牵引车的车牌，不是挂车的", vehicle_route: "起止地至少一个在本省，本省的须填到区县", place_unknown: "没有找到这个地方：请从列表中选择", vehicle_dates: "有效期须为 1 至 14 天，尚未结束，且在 14 天内开始", vehicle_crew: "司乘人员不能重复",
     vehicle_ended: "这张通行证已结束：请换日期或人员重新申请", too_many_vehicles: "申请过多：请到区县办理", vehicle_unknown: "没有这张通行证，或此人不在其中", vehicle_awaits_crew: "还有人没有同意", vehicle_own: "您经办过或与此证有关：请另一人批准", doubtful: "已申请，但有证件号码校验不符：请核对",

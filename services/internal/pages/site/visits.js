@@ -88,16 +88,6 @@ function sendPosition(p) {
   }, () => { /* the screen stays the same */ }, { timeout: 15000, enableHighAccuracy: true });
 }
 
-// drawFound tells of searches. It asks for a test until there is a swab from after the day, or after the phone was told.
-function drawFound(p) {
-  const { nucleic, next_steps: steps } = p.last.answer, sampled = Date.parse((nucleic || {}).sampled_at) || 0;
-  const notice = (f) => {
-    const tested = civilDay(sampled) > f.day || sampled > p.toldAt, due = f.as !== "case" && !steps && !tested;
-    return ui.notice(due ? "warn" : "", "", ui.t("foundAs." + f.as, placeOf(f.office), f.day), due && ui.t("getTested"));
-  };
-  ui.put($("found"), (p.found || []).filter((f) => f.day > civilDay(time.now() - DIARY_LIFE)).map(notice));
-}
-
 function readFound(p) {
   if (Math.abs(time.now() - foundAsked[p.person]) < FOUND_PACE) return;
   foundAsked[p.person] = time.now();
@@ -116,7 +106,6 @@ function tendVisits(p) {
     justOpened = false;
     sendPosition(p);
   }
-  drawFound(p);
   if (!document.hidden) sendVisits(); // a hidden tab does not know that the one in view holds a position
   // A search finds only those who share visits, and tells its case. A new phone asks once, for what its predecessor shared.
   const mayBeFound = sharesVisits(p) || p.last.answer.level !== "green" || !p.found;

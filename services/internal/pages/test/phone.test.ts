@@ -1,13 +1,15 @@
 import assert from "node:assert/strict";
 import { beforeEach, test } from "node:test";
 import { codeView, testView } from "../src/phone/code";
+import { dayRanges } from "../src/phone/days";
 import { fetchCode, holdBackFor, saveAnswer } from "../src/phone/opening";
 import { asText } from "../src/phone/screens/readable";
-import { stepsOf } from "../src/phone/steps";
+import { searchNotices, stepsOf } from "../src/phone/steps";
 
 const HOUR = 3600e3;
 let now: number;
 const after = (milliseconds: number) => new Date(now + milliseconds).toISOString();
+const inChina = (at: number) => new Date(at + 8 * HOUR).toISOString();
 const provide = (globals: object) => Object.assign(globalThis, globals);
 
 beforeEach(() => {
@@ -16,7 +18,8 @@ beforeEach(() => {
     lang: "en",
     apiLang: () => "en",
     spoken: String,
-    clock: String,
+    clock: (at: number) => inChina(at).slice(11, 19),
+    civilDay: (at: number) => inChina(at).slice(0, 10),
     drawQR: String,
     fault: null,
     time: { now: () => now },
@@ -79,6 +82,47 @@ test("only a green code with an offline token holds back for a busy province", a
   assert.equal(holdBackFor({ ...person, offline: undefined }), 0);
   saveAnswer(person, answer({ colour: "red", offline_token: "red", offline_expires_at: after(HOUR) }));
   assert.equal(holdBackFor(person), 0);
+});
+
+test("a refused phone that can wait doubles its wait until it is answered", async () => {
+  const person = greenPerson();
+  const secondsAfterRefusal = async () => {
+    provide({ ask: () => Promise.reject({ kind: "busy", wait: 2000 }) });
+    await assert.rejects(fetchCode(person));
+    return holdBackFor(person) / 1000;
+  };
+  for (const seconds of [30, 60, 120, 240, 480, 600, 600]) assert.equal(await secondsAfterRefusal(), seconds);
+  assert.equal(holdBackFor({ ...person, offline: undefined }), 0);
+  provide({ ask: async () => Response.json({}) });
+  await fetchCode(person);
+  assert.equal(holdBackFor(person), 0);
+  assert.equal(await secondsAfterRefusal(), 30);
+});
+
+test("a contact who is asked to test is not also told that there is nothing to do", () => {
+  const person = { ...greenPerson(), found: [{ as: "venue", office: "520100", day: "2022-09-05" }], toldAt: now };
+  assert.deepEqual(stepsOf(person), []);
+  assert.match(searchNotices(person)[0].text, /get tested/);
+  now += 2 * HOUR;
+  saveAnswer(person, answer());
+  assert.match(stepsOf(person)[0].text, /Nothing to do/);
+  assert.doesNotMatch(searchNotices(person)[0].text, /get tested/);
+});
+
+test("a saved step says tomorrow only on the day before", () => {
+  const person = greenPerson();
+  saveAnswer(person, answer({ colour: "red", next_steps: [{ text: "From 09-07 01:00.", from: "2022-09-06T17:00:00Z" }] }));
+  for (const day of ["09-07", "tomorrow", "today", "09-07"]) {
+    assert.equal(stepsOf(person)[0].text, `From ${day} 01:00.`);
+    now += 24 * HOUR;
+  }
+});
+
+test("consecutive days form a range, also across the new year", () => {
+  assert.deepEqual(dayRanges(["2023-01-01", "2022-12-28", "2022-12-30", "2022-12-31", "2022-12-31"]), [
+    "12-28",
+    "12-30 to 01-01",
+  ]);
 });
 
 for (const refusal of [{ code: "not_found" }, { code: "pass_revoked", signedOut: true }]) {

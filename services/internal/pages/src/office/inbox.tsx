@@ -18,6 +18,8 @@ declare function vehicleRoute(vehicle: Vehicle): string;
 interface Item {
   about: string | Node[];
   due: string;
+  /** The item has no deadline to miss, and should be handled now. `due` only sorts it. */
+  urgent?: boolean;
   /** The label of its button, if pressing it does more than open it. */
   verb?: string;
   open(): unknown;
@@ -89,8 +91,13 @@ const SOURCES: Source[] = [
     applies: signedInAs("approver"),
     async read() {
       const { searches, unseen } = await readWaitingSearches();
-      // A search is due at once: contacts are not told until it runs.
-      const items = searches.map((s) => ({ about: placeName(s.source), due: s.at, open: () => nav.go("searches", s.search) }));
+      // Contacts are not told until the search runs.
+      const items = searches.map((s) => ({
+        about: dotted(placeName(s.source), ui.when(s.at)),
+        due: s.at,
+        urgent: true,
+        open: () => nav.go("searches", s.search),
+      }));
       return { items, partial: unseen };
     },
   },
@@ -153,7 +160,11 @@ function inboxTable(rows: Row[]): Node {
     columns: [
       { label: t.kind, key: "kind" },
       { label: t.about, cell: (row) => row.about },
-      { label: ui.t("due"), key: "dueAt", cell: (row) => dueCell(row.due, row.dueAt < time.now()) },
+      {
+        label: ui.t("due"),
+        key: "dueAt",
+        cell: (row) => (row.urgent ? ui.tag("warn", t.now) : dueCell(row.due, row.dueAt < time.now())),
+      },
       { label: "", cell: (row) => ui.action({ label: row.verb ?? t.open, run: row.open, why: refusal }) },
     ],
   });

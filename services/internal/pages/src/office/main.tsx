@@ -1,9 +1,11 @@
 // The office's views that are components. site/office.js navigates between all views.
 
+import { SiteName } from "../shared/site-name";
 import { casePanel } from "./case";
+import { mount } from "./classic";
 import { inboxView } from "./inbox";
 import { sitesView } from "./sites";
 import { traceView } from "./trace";
 
 Object.assign(views, { inbox: inboxView, sites: sitesView, trace: traceView });
-Object.assign(window, { casePanel });
+Object.assign(window, { casePanel, siteLine: (site: string) => mount(<SiteName site={site} />) });

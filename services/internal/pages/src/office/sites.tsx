@@ -89,7 +89,7 @@ function siteTable(sites: Site[], edit: (site: Site) => void): Node {
     id: "siteTable",
     caption: ui.t("navSites"),
     empty: t.empty,
-    rows: sites.map((site) => ({ ...site, wait: site.queue?.minutes })),
+    rows: sites.map((site) => ({ ...site, wait: site.open ? site.queue?.minutes : undefined })),
     columns: [
       { label: ui.t("siteName"), key: "name" },
       { label: t.place, key: "division", cell: (site) => placeName(site.division ?? "") },
@@ -100,7 +100,7 @@ function siteTable(sites: Site[], edit: (site: Site) => void): Node {
         label: t.queue,
         key: "wait",
         numeric: true,
-        cell: ({ queue }) => (queue ? ui.tag(QUEUE_TONES[queue.level], t.minutes(queue.minutes)) : "—"),
+        cell: ({ open, queue }) => (open && queue ? ui.tag(QUEUE_TONES[queue.level], t.minutes(queue.minutes)) : "—"),
       },
       { label: "", cell: (site) => ui.action({ label: t.edit, run: () => edit(site) }) },
     ],

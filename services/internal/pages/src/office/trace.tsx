@@ -1,6 +1,8 @@
 // "Where is my result?": follows a person's newest swab, or a tube, through both carriers.
 
+import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
+import { SiteName } from "../shared/site-name";
 import { Classic, mount, type PersonRecord, type Values } from "./classic";
 import { findings, traceTexts as t } from "./texts";
 import { type CarrierView, fullestTube, type Tube, whereabouts } from "./whereabouts";
@@ -10,6 +12,7 @@ interface Trace {
   tube?: Tube;
 }
 
+/** Returns each carrier's answer: null if the carrier has no such record, and undefined if it is unreachable. */
 function atEachCarrier<Body>(path: string, query: object, subsystem?: "nucleic") {
   const carriers = [...new Set(doors.list.map((door) => door.carrier))];
   if (!carriers.length) throw trouble("silent");
@@ -30,13 +33,8 @@ async function traceTube(label: string, whose?: string): Promise<Trace> {
     atEachCarrier<PersonRecord>("/v1/record", { person }),
     atEachCarrier<CarrierView["code"]>("/v1/code", { person }),
   ]);
-  return {
-    finding: whereabouts(
-      person,
-      carriers.map((carrier, i) => ({ ...carrier, record: records[i], code: codes[i] })),
-    ),
-    tube,
-  };
+  const views = carriers.map((carrier, i) => ({ ...carrier, record: records[i], code: codes[i] }));
+  return { finding: whereabouts(person, views), tube };
 }
 
 async function tracePerson({ kind, number, country }: Values): Promise<Trace> {
@@ -84,20 +82,22 @@ function Tracer() {
 }
 
 function Stations({ tube }: { tube: Tube }) {
-  const stations = [
-    [t.tube, tube.tube],
-    [t.sampled, dotted(ui.when(tube.sampled_at ?? ""), tube.members[0]?.site)],
-    [t.received, dotted(ui.when(tube.received_at ?? ""), tube.receptions[0]?.lab)],
-    [t.reported, dotted(ui.when(tube.reported_at ?? ""), word("outcomes", tube.outcome))],
-  ];
+  const site = tube.members[0]?.site;
   return (
     <dl class="facts">
-      {stations.map(([name, value]) => (
-        <div key={name}>
-          <dt>{name}</dt>
-          <dd>{value}</dd>
-        </div>
-      ))}
+      <Fact label={t.tube}>{tube.tube}</Fact>
+      <Fact label={t.sampled}>
+        {ui.when(tube.sampled_at ?? "")} {site && <SiteName site={site} />}
+      </Fact>
+      <Fact label={t.received}>{dotted(ui.when(tube.received_at ?? ""), tube.receptions[0]?.lab)}</Fact>
+      <Fact label={t.reported}>{dotted(ui.when(tube.reported_at ?? ""), word("outcomes", tube.outcome))}</Fact>
     </dl>
   );
 }
+
+const Fact = ({ label, children }: { label: string; children: ComponentChildren }) => (
+  <div>
+    <dt>{label}</dt>
+    <dd>{children}</dd>
+  </div>
+);

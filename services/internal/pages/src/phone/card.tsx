@@ -1,10 +1,12 @@
-import { useMemo } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
 import { Clock } from "./clock";
 import { codeView, identityOf, restrictingReasons, timeOf } from "./code";
 import type { Answer, PersonProps, Reason } from "./model";
 import { t } from "./texts";
+import { Unbroken } from "./unbroken";
 
 const YEAR = 365 * 86400e3;
+const PAPER_QR_DELAY = 500;
 
 export function Card({ person }: PersonProps) {
   const view = codeView(person);
@@ -45,7 +47,7 @@ function Restriction({ answer }: { answer: Answer }) {
       <ul id="reasons">
         {shown.map((reason) => (
           <li key={reason}>
-            {spoken(reason.text)} {reason.office && <Call {...reason.office} />}
+            <Unbroken text={spoken(reason.text)} /> {reason.office && <Call {...reason.office} />}
           </li>
         ))}
       </ul>
@@ -61,7 +63,7 @@ function ReasonDetails({ reason }: { reason: Reason }) {
   const text = reason.text.replace(/unicom|mobile|telecom/g, (carrier) => t[carrier as "unicom" | "mobile" | "telecom"]);
   return (
     <li data-level={reason.level}>
-      {spoken(text)}
+      <Unbroken text={spoken(text)} />
       {reason.order && !text.includes(reason.order) && <p>{spoken(reason.order)}</p>}
       {reason.test_by && <p>{t.testBy(timeOf(reason.test_by))}</p>}
       {reason.office && (
@@ -98,10 +100,16 @@ export function TestingCode({ person }: PersonProps) {
   );
 }
 
-/** What printing gives. It names the person and its last day, and no colour: a gate looks that up. */
+/** The card that is printed for somebody without a phone. It has no colour: a gate looks that up. */
 export function PaperCard({ person }: PersonProps) {
   const until = civilDay(time.now() + YEAR);
   const text = cardText(person.person, until);
+  // Drawing a QR code is slow on a cheap phone, so the card's is drawn after the health code is on the screen.
+  const [qr, setQR] = useState<string>();
+  useEffect(() => {
+    const timer = setTimeout(() => setQR(drawQR(text)), PAPER_QR_DELAY);
+    return () => clearTimeout(timer);
+  }, [text]);
   return (
     <>
       <div>
@@ -110,7 +118,7 @@ export function PaperCard({ person }: PersonProps) {
         <span>{t.paperUntil(until)}</span>
         <small>{t.paperHint}</small>
       </div>
-      <img id="paperqr" src={useMemo(() => drawQR(text), [text])} alt="" />
+      <img id="paperqr" src={qr} alt="" />
     </>
   );
 }

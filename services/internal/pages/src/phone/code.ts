@@ -13,7 +13,7 @@ export const restrictingReasons = (answer: Answer): Reason[] => answer.reasons.f
 /** Reports whether no outbreak asks anything of the person. */
 export const isFree = (answer: Answer) => answer.reasons.some((r) => r.code === "nothing_applies");
 
-/** Reports whether the server had no data to judge by. */
+/** Reports whether the server had no data from which to compute the colour. */
 export function lacksData(answer: Answer): boolean {
   const reasons = restrictingReasons(answer);
   if (reasons.length) return reasons.every((r) => MISSING_DATA.includes(r.code));

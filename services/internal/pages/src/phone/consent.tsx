@@ -3,7 +3,7 @@ import { isFree } from "./code";
 import type { PersonProps, PersonWithCode } from "./model";
 import { t } from "./texts";
 
-export function isConsentOpen(person: PersonWithCode): boolean {
+export function shouldAskConsent(person: PersonWithCode): boolean {
   const answered = person.askedAboutVisits || person.agreed?.length || person.withdrawn;
   const visitsAreRecorded = runsPlaces() && !isFree(person.last.answer);
   return !answered && visitsAreRecorded && signIn.credential(person.person) !== null;
@@ -13,7 +13,7 @@ export function isConsentOpen(person: PersonWithCode): boolean {
 export function ConsentQuestion({ person }: PersonProps) {
   const [sending, setSending] = useState(false);
   const [error, setError] = useState("");
-  if (!isConsentOpen(person)) return null;
+  if (!shouldAskConsent(person)) return null;
 
   const close = () => {
     person.askedAboutVisits = true;

@@ -7,8 +7,9 @@ import { ConsentQuestion } from "./consent";
 import { Icon, type IconName } from "./icons";
 import type { Person, PersonProps } from "./model";
 import { openScreen, type ScreenName } from "./router";
-import { roundStep, type Step, stepsOf } from "./steps";
+import { roundStep, type Step, searchNotices, stepsOf } from "./steps";
 import { t, titles } from "./texts";
+import { Unbroken } from "./unbroken";
 
 type Service = ScreenName & IconName;
 
@@ -99,8 +100,10 @@ function Tiles({ person }: PersonProps) {
 }
 
 const StepItem = ({ text, bookable }: Step) => (
-  <li class="with-button">
-    <span>{spoken(text)}</span>
+  <li class="with-button" data-bookable={bookable}>
+    <span>
+      <Unbroken text={spoken(text)} />
+    </span>
     {bookable && (
       <button type="button" onClick={() => openScreen("booking")}>
         {t.book}
@@ -120,6 +123,11 @@ function NextSteps({ person }: PersonProps) {
           <StepItem key={step.text} {...step} />
         ))}
       </ol>
+      <ul id="found">
+        {searchNotices(person).map((notice) => (
+          <StepItem key={notice.text} {...notice} />
+        ))}
+      </ul>
       <ul id="rounds">
         {rounds.map((round) => (
           <StepItem key={round.round} {...roundStep(round)} />
@@ -130,8 +138,7 @@ function NextSteps({ person }: PersonProps) {
           {t.apply}
         </button>
       )}
-      {/* visits.js and appeal.js fill these. */}
-      <div id="found" />
+      {/* appeal.js fills these. */}
       <div id="inCharge" class="hint" />
       <div id="appealed" role="status" />
     </section>

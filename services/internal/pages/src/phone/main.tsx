@@ -26,7 +26,7 @@ function renderPhone(person?: PersonWithCode, awaited?: Person) {
   // While a first answer is awaited, the rest of the family stays within reach.
   render(person ? <Home key={person.person} person={person} /> : awaited && <Family person={awaited} />, $("code"));
   render(screen && <Screen key={screen + person.person} name={screen} person={person} />, $("screen"));
-  render(person && <PaperCard person={person} />, $("paper"));
+  render(person && <PaperCard key={person.person} person={person} />, $("paper"));
 }
 
 addEventListener("popstate", () => {

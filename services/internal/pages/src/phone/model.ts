@@ -24,12 +24,17 @@ export interface Person {
   /** The last four characters of the document's number. */
   tail: string;
   applied?: boolean;
+  /** Where the person lives. The list of testing sites opens there. */
+  county?: string;
   last?: { answer: Answer; at: number };
   offline?: OfflineCode;
   /** The purposes of visits that were agreed to on this phone, and those whose withdrawal is being sent. */
   agreed?: string[];
   withdrawn?: string[];
   askedAboutVisits?: boolean;
+  /** The contact searches that concern the person, and when the phone learned of the newest. */
+  found?: { as: "venue" | "position" | "case"; office: string; day: string }[];
+  toldAt?: number;
 }
 
 export type PersonWithCode = Person & Required<Pick<Person, "last">>;
@@ -88,6 +93,7 @@ declare global {
   function readPoster(text: string): Promise<Venue>;
   function recordVisit(visitors: Person[], venue: Venue): void;
   function setConsent(person: Person, purpose: "venues" | "position", agreed: boolean): Promise<void>;
+  function askPlaces(person: Person, path: string, body: object): Promise<unknown>;
   function placesFault(trouble: Trouble): string | false;
 
   // The chunk "screens".

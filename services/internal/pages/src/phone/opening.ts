@@ -5,13 +5,14 @@ import type { Answer, Person } from "./model";
 
 /** How long a browser remembers a CORS preflight. */
 const PREFLIGHT_LIFE = 600e3;
+const MIN_BUSY_AFTER_REFUSAL = 30e3;
 const MAX_BUSY = 600e3;
 
 const sentSeen = new Map<string, { state: string; seen: string; at: number }>();
 
 /**
- * Returns the `seen` of the first recent answer that said the same as this answer. Preflights are cached
- * by URL, so after a failover to another origin each new value would cost a second request.
+ * Returns the `seen` parameter for the next request, reusing the previous value while the code is unchanged.
+ * Browsers cache CORS preflights by URL, so at another origin each new value would cost a second request.
  */
 function steadySeen(answer: Answer): string {
   const state = JSON.stringify([answer.colour, answer.nucleic?.status, answer.reasons.map((r) => [r.code, r.since, r.until])]);
@@ -50,11 +51,19 @@ async function requestOpening(person: Person): Promise<Response> {
 
 export async function fetchCode(person: Person): Promise<Answer> {
   const response = await requestOpening(person).catch((error: Trouble) => {
-    if (error.kind === "busy") noteBusy(error.wait ?? 0);
+    if (error.kind === "busy") noteRefusal(error.wait ?? 0);
     throw error;
   });
+  store.set("refusalsInARow", null);
   noteBusy(1000 * Number(response.headers.get("X-Busy")));
   return response.json();
+}
+
+/** Retry-After is a few seconds, for those who need a code now. A phone that can wait doubles its wait at each refusal. */
+function noteRefusal(retryAfter: number) {
+  const earlierRefusals = Number(store.get("refusalsInARow") ?? 0);
+  store.set("refusalsInARow", String(earlierRefusals + 1));
+  noteBusy(Math.max(retryAfter, MIN_BUSY_AFTER_REFUSAL * 2 ** earlierRefusals));
 }
 
 function noteBusy(milliseconds: number) {

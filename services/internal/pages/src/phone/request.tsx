@@ -13,7 +13,7 @@ export interface Request<Value> {
 export function useRequest<Value>(load: () => Promise<Value>, ...inputs: unknown[]): Request<Value> {
   const [state, setState] = useState<{ value?: Value; error?: Trouble }>({});
   const [attempt, setAttempt] = useState(0);
-  const retry = () => setAttempt(attempt + 1);
+  const retry = () => setAttempt((previous) => previous + 1);
   useLayoutEffect(() => {
     let wanted = true;
     let timer = 0;

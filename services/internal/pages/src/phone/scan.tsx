@@ -3,7 +3,8 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { Clock } from "./clock";
 import { codeView, identityOf, testView } from "./code";
-import { ConsentQuestion, isConsentOpen } from "./consent";
+import { ConsentQuestion, shouldAskConsent } from "./consent";
+import { Icon } from "./icons";
 import type { Person, PersonProps, Venue } from "./model";
 import { t } from "./texts";
 
@@ -19,15 +20,14 @@ export function Scan({ person }: PersonProps) {
   const onRead = (place: Venue) => {
     setVenue(place);
     // A link takes a tap, since it may have been forwarded.
-    const hasQuestion = linkedPoster || people.length > 1 || isConsentOpen(person);
+    const hasQuestion = linkedPoster || people.length > 1 || shouldAskConsent(person);
     if (!hasQuestion) checkIn(place, []);
   };
-  useLayoutEffect(
-    () => () => {
+  useLayoutEffect(() => {
+    return function forgetLinkOnClose() {
       linkedPoster = null;
-    },
-    [],
-  );
+    };
+  }, []);
 
   if (!venue) return <Reader onRead={onRead} />;
   if (scannedAt) return <Result person={person} venue={venue} scannedAt={scannedAt} />;
@@ -58,7 +58,10 @@ function Reader({ onRead }: { onRead(venue: Venue): void }) {
   useLayoutEffect(() => void read(), []);
   return (
     <div class="sheet centred">
-      <video ref={video} hidden muted playsInline />
+      <div class="viewfinder" hidden={Boolean(error || linkedPoster)}>
+        <video ref={video} hidden muted playsInline />
+        <Icon name="scan" />
+      </div>
       <p class={error ? "notice" : "hint"} role="status">
         {error || t.aimAtPoster}
       </p>
@@ -73,17 +76,20 @@ function Reader({ onRead }: { onRead(venue: Venue): void }) {
 
 function Confirmation({ person, venue, onConfirm }: PersonProps & { venue: Venue; onConfirm(companions: Person[]): void }) {
   const companions = useRef(new Set<Person>()).current;
-  const toggle = (member: Person) => companions.delete(member) || companions.add(member);
+  const toggle = (member: Person) => (companions.has(member) ? companions.delete(member) : companions.add(member));
   return (
     <>
       {venue.poster && <ConsentQuestion person={person} />}
       <div class="sheet">
+        <div class="emblem">
+          <Icon name="visits" />
+        </div>
         <h2 class="venue centred">{venue.name}</h2>
         {!venue.poster && <p class="hint">{t.diaryOnly}</p>}
         {people.map(
           (member, index) =>
             member !== person && (
-              <label key={member.person} class="field">
+              <label key={member.person} class="choice">
                 <input type="checkbox" onChange={() => toggle(member)} />
                 {t.cameAlong(label(member) || String(index + 1))}
               </label>

@@ -114,6 +114,9 @@ export const t = catalogue(
     inYourCounty: "本区县有",
     outbreaks: "疫情公告",
     back: "返回",
+    today: "今天",
+    tomorrow: "明天",
+    range: (first: string, last: string) => `${first} 至 ${last}`,
     // Scanning.
     consentQuestion: "与阳性者同在一个场所时，要提醒您吗？",
     consentTerms:
@@ -197,6 +200,9 @@ export const t = catalogue(
     inYourCounty: "in your county",
     outbreaks: "Outbreaks",
     back: "Back",
+    today: "today",
+    tomorrow: "tomorrow",
+    range: (first, last) => `${first} to ${last}`,
     consentQuestion: "Do you want to be told if you shared a venue with a case?",
     consentTerms:
       "If you agree, the venues that you scan are stored encrypted for 14 days, only to find contacts of COVID-19. If you are found you are told, and may be restricted. A scan looks the same either way. You can change this under Visits.",
@@ -260,5 +266,23 @@ export const roundTexts = catalogue(
     excused: "You are excused",
     isolated: "Follow your own measures, and do not queue",
     vaccinated: "Not needed so soon after a dose",
+  },
+);
+
+/** How a contact search concerns the person. */
+export const searchTexts = catalogue(
+  {
+    venue: (office: string, day: string) => `${office}排查发现：${day} 您与阳性者同在一个场所。`,
+    position: (office: string, day: string) => `${office}排查发现：${day} 您曾在阳性者附近（800 米、10 分钟以内）。`,
+    case: (office: string, day: string) => `${office}因您的阳性结果，于 ${day} 发起了接触排查。`,
+    anOffice: "疾控部门",
+    getTested: "请做核酸检测。",
+  },
+  {
+    venue: (office, day) => `A search by ${office} found that you shared a venue with a case on ${day}.`,
+    position: (office, day) => `A search by ${office} found you within 800 m and ten minutes of a case on ${day}.`,
+    case: (office, day) => `After your positive test, ${office} asked on ${day} who was near you.`,
+    anOffice: "disease control",
+    getTested: " Please get tested.",
   },
 );

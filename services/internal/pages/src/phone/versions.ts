@@ -9,7 +9,9 @@ const openedFromStore = Boolean(navigator.serviceWorker?.controller);
 const tried = new Set<string>();
 
 function isFirstTry(what: string): boolean {
-  return !tried.has(what) && Boolean(tried.add(what));
+  if (tried.has(what)) return false;
+  tried.add(what);
+  return true;
 }
 
 async function followEndpoints(version?: string) {

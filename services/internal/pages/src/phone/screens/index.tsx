@@ -1,7 +1,12 @@
 // The components of the chunk "screens".
 
 import { DataCopy } from "./copy";
+import { showSlots } from "./slot-picker";
 import { Tests } from "./tests";
+import { Trips } from "./trips";
 import { Vaccinations } from "./vaccinations";
 
-Object.assign(screenComponents, { copy: DataCopy, records: Tests, vaccines: Vaccinations });
+Object.assign(screenComponents, { copy: DataCopy, records: Tests, trips: Trips, vaccines: Vaccinations });
+
+// What site/booking.js calls.
+Object.assign(window, { showSlots });

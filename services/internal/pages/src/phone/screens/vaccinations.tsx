@@ -2,6 +2,7 @@
 
 import type { components, operations } from "@api/display";
 import { useState } from "preact/hooks";
+import { SiteName } from "../../shared/site-name";
 import type { PersonProps } from "../model";
 import { Pending, useRequest } from "../request";
 import { courseStates, doseReasons, doseStates, remarks, t } from "./vaccinations-texts";
@@ -24,6 +25,8 @@ const DOSE_TONES: Record<string, Tone> = { valid: "good", too_early: "bad" };
 
 const rank = (course: Course) => Object.keys(COURSE_TONES).indexOf(course.status);
 const dotted = (...parts: (string | undefined)[]) => parts.filter(Boolean).join(" · ");
+
+const GivenAt = ({ site }: { site?: string }) => <span class="hint">{site && <SiteName site={site} />}</span>;
 
 export const Vaccinations = ({ person }: PersonProps) => (
   <>
@@ -50,7 +53,8 @@ function CovidDoses({ person: { person } }: PersonProps) {
               <li key={dose} data-tone="good">
                 <time>{dose.day}</time>
                 <strong>{t.dose(dose.dose)}</strong>
-                <span class="hint">{dotted(dose.product, dose.site)}</span>
+                <span class="hint">{dose.product}</span>
+                <GivenAt site={dose.site} />
               </li>
             ),
         )}
@@ -118,7 +122,8 @@ function Schedule({ lookup }: { lookup: Lookup }) {
           <li key={dose} data-tone={DOSE_TONES[dose.status] ?? ""}>
             <time>{dose.day}</time>
             <strong>{spoken(dose.name[apiLang()])}</strong>
-            <span class="hint">{dotted(doseStates[dose.status], doseReasons[dose.reason ?? ""], dose.site)}</span>
+            <span class="hint">{dotted(doseStates[dose.status], doseReasons[dose.reason ?? ""])}</span>
+            <GivenAt site={dose.site} />
           </li>
         ))}
       </ol>
