@@ -13,8 +13,7 @@
 //     including a pool's.
 //   - A position never makes a close contact. The last contact is the last day of overlap. Later proximity
 //     is a separate row, and does not extend a close contact.
-//   - The two negatives must be 24 hours apart, unless the rule set's `measures.spacetime.hours_apart` says
-//     otherwise.
+//   - The two negatives must be `measures.spacetime.hours_apart` apart: 24 hours under the built-in rule set.
 //   - Each row carries a proof, and other rows get `not_of_search`.
 //   - Repeat your choices of stays for each version. A version replaces its people's earlier rows, except
 //     close contacts over 12 days old. Omitted people stay on the earlier list.
