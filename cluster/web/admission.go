@@ -26,6 +26,7 @@ var rankOf = [numClasses]rank{Optional: rankOptional, Normal: rankNormal, Vital:
 func (e *endpoint) admit(w http.ResponseWriter, r *http.Request, weight int) (*gate, error) {
 	s := e.s
 	if e.class != Operations {
+		s.turnstile.Load().pass()
 		level, congested := s.threshold.read()
 		if level > 0 {
 			w.Header()[busyHeader] = busySeconds

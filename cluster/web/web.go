@@ -116,6 +116,7 @@ type Server struct {
 	ids    ids
 	held   atomic.Int64 // bytes of bodies
 
+	turnstile   atomic.Pointer[turnstile] // nil before Serve
 	threshold   threshold
 	socketDelay func(*http.Request) time.Duration // waitedInSocket, except in tests
 
@@ -207,8 +208,14 @@ func (s *Server) Serve() error {
 	if err := errors.Join(append(s.faults, s.ruled())...); err != nil {
 		return errors.Join(err, s.lis.Close())
 	}
+	turns, err := newTurnstile()
+	if err != nil {
+		return errors.Join(err, s.lis.Close())
+	}
+	defer turns.close()
+	s.turnstile.Store(turns)
 	s.serveOperations()
-	err := s.server.Serve(s.lis)
+	err = s.server.Serve(s.lis)
 	if errors.Is(err, http.ErrServerClosed) {
 		return nil
 	}
