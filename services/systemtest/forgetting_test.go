@@ -18,6 +18,9 @@ const (
 	periodDays  = 30
 	goneDays    = periodDays + 3 + 7 // the margin up to a midnight, and a week for every copy
 	receiptDays = 14
+	// purgeDays is how far purges may lag. Every evening waits for that: a log keeps today's sweep
+	// until tomorrow, so a purge that lags further cannot catch up while the last day stands still.
+	purgeDays = 5
 )
 
 // TestForgetting is the short form of BenchmarkYears. It begins with old tests, and lasts as long
@@ -139,8 +142,8 @@ func (e *epidemic) evening() {
 		e.preserve()
 	}
 	e.both(func(w *world) { w.must("backup", w.backups()) })
-	e.await("-display-", e.day, e.day-7)
-	e.await("", e.day-1, e.day-7)
+	e.await("-display-", e.day, e.day-purgeDays)
+	e.await("", e.day-1, e.day-purgeDays)
 	switch e.day {
 	case e.erasedOn:
 		e.forgets.equal()
@@ -169,7 +172,7 @@ func (e *epidemic) await(part string, swept, purged int) {
 }
 
 func (e *epidemic) check() {
-	e.await("", e.day, e.day-5)
+	e.await("", e.day, e.day-purgeDays)
 	e.both(func(w *world) { w.must("verify", "--wait", patience.String()) })
 	e.compareColours(e.day - periodDays)
 	e.audit()
