@@ -211,6 +211,19 @@ func TestAnOrderSaysThatItFindsNobody(t *testing.T) {
 	g.ApprovalSays(WholeApprover, g.ProposeAs(Provincial, "/v1/preservations", Naming(Somebody(2), `,"case":"1"`)), "order_in_force")
 }
 
+func TestAnOrderDoesNotTakeAnUnreachableSubsystemForEmpty(t *testing.T) {
+	var unreachable error
+	g := NewEnforced(t).Peer(func(c *api.Config) {
+		c.AskBookings = func(context.Context, identity.Person) ([]byte, error) { return []byte(`[]`), unreachable }
+	})
+	order := func(p identity.Person) string {
+		return g.ProposeAs(Provincial, "/v1/preservations", Naming(p, `,"case":"1"`))
+	}
+	g.ApprovalSays(WholeApprover, order(Somebody(1)), "order_finds_nobody")
+	unreachable = context.DeadlineExceeded
+	g.ApprovalSays(WholeApprover, order(Somebody(2)), "order_in_force")
+}
+
 // The other carrier's measure is an hour older than the erasure, which has not seen it.
 func TestAnErasureTakesOnlyTheMeasuresThatItSaw(t *testing.T) {
 	for name, begin := range map[string]func(*Enforced, identity.Person) (finish func()){

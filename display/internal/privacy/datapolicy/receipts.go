@@ -55,7 +55,7 @@ func (days periods) word(c retention.Class) string {
 	return strconv.Itoa(days[c])
 }
 
-// Receipt says what a committed fact of this package has done, with its dates; nil for any other.
+// Receipt describes the effect and the dates of a committed policy, order or erasure. It returns nil for other facts.
 func (h *Handler) Receipt(ctx context.Context, fact displaypb.Body) (said *problem.Problem) {
 	switch f := fact.(type) {
 	case *displaypb.PolicyPublished:
@@ -87,6 +87,8 @@ func (h *Handler) Retell(proposed []displaypb.Body, approvedAt int64, remark str
 	return h.erasureReceipt(&approved)
 }
 
+// erasureReceipt promises that the person's records are hidden from the approval on, and names the day by which
+// the last copy is deleted. That day is later, or unknown, if another person's record names the erased person.
 func (h *Handler) erasureReceipt(f *displaypb.PersonErased) *problem.Problem {
 	own, hidden := day(f.ApprovedAt+lastCopy), "the person is erased: all up to "+minute(f.ApprovedAt)+" is hidden"
 	if f.NamedUntil == 0 {
@@ -118,17 +120,19 @@ func (h *Handler) policyReceipt(r machine.Reader, f *displaypb.PolicyPublished) 
 	return h.reworded(codePublished, "the policy is published, and confirms that today is "+day(f.ApprovedAt)+"; "+holds).With("holds_from", rest.FormatTime(from))
 }
 
-// orderRemark tells of an order whose number may be mistyped. It is not refused: records may be yet to come.
+// orderRemark warns if nothing is stored under an order's document, because its number may be mistyped.
+// The order is accepted anyway, since records may arrive later. There is no warning unless every subsystem has answered.
 func (h *Handler) orderRemark(ctx context.Context, f *displaypb.PreservationOrdered) problem.Code {
-	p, known := identity.Person(f.Person), false
-	if p == (identity.Person{}) {
+	p := identity.Person(f.Person)
+	if p.IsZero() {
 		return codePreserving
 	}
+	var known bool
 	err := h.codes.EvaluateMany(ctx, []identity.Person{p}, h.Now(), func(_ int, c *code.Evaluation) { known = c.Known(h.codes, p) })
-	if err == nil && !known {
-		known, _ = h.heldElsewhere(ctx, p)
-	}
 	if err != nil || known {
+		return codePreserving
+	}
+	if found, sure := h.heldElsewhere(ctx, p); found || !sure {
 		return codePreserving
 	}
 	return codeNobody
