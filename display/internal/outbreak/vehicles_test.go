@@ -41,6 +41,18 @@ func TestAVehiclePassNeedsItsCrewAndItsCounty(t *testing.T) {
 	s.Told(both, "/v1/vehicles/office?limit=1&after="+page.Next, "2022-03-03", "")
 }
 
+// A county decides a pass, so the pass is listed for that county and the divisions above it.
+func TestVehiclePassesAreListedByTerritory(t *testing.T) {
+	s := NewHaulage(t)
+	s.Applies()
+	for _, division := range []string{"520000", "520100", "520100000", "520103", "520103000"} {
+		s.Told(Provincial, "/v1/vehicles/office?division="+division, "贵A12345", "")
+	}
+	for _, division := range []string{"520300", "520102", "520103100", "520103100000"} {
+		s.Told(Provincial, "/v1/vehicles/office?division="+division, `"passes":[]`, "")
+	}
+}
+
 func TestAVehiclePassIsAsGoodAsItsCrewsCodes(t *testing.T) {
 	s := NewHaulage(t)
 	path, sheet := s.Issued(`"from":"2022-03-01`, `"from":"2022-03-02`)
