@@ -140,7 +140,7 @@ func New(c Config) *API {
 				consent.Recheck, paperreport.Recheck(book, made.Offices), keeper.Recheck(made.Offices), rulesets.Recheck(made.At), editions.RecheckMatch(tasks.Misplaced), lists.Recheck(listPart))(ctx, facts)
 		},
 	})
-	a := &API{Config: c, core: shared, codes: codes, keeping: keeper, tasks: taskStore, declared: declared, runner: jobs.NewRunner(c.Clock, c.Logger)}
+	a := &API{Config: c, core: shared, codes: codes, keeping: keeper, tasks: taskStore, declared: declared, runner: jobs.NewRunner(c.Clock, c.Logger, path.Overloaded)}
 	a.figures = figures.New(o, figures.Config{Codes: a.codes, Tasks: taskPart, CovidCovers: diseases.CovidCovers, Visitors: visitortask.Source{Book: book}, Minutes: c.Minutes, AskCounts: c.AskCounts})
 	consents := consent.New(o, a.codes)
 	a.path, a.looks, a.TellSchedules = path, path.Looks, path.Schedules.Tell

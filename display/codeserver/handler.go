@@ -88,7 +88,7 @@ func NewHandler(cfg Config) *Handler {
 		Pages: cfg.Pages, PageOrigins: cfg.PageOrigins, DoorsVersion: cfg.DoorsVersion,
 		LooksDir: cfg.LooksDir, SweepFiles: cfg.SweepFiles, Shown: cfg.Shown, Traces: cfg.Traces,
 	})
-	return &Handler{facts: cfg.Facts, path: path, runner: jobs.NewRunner(cfg.Clock, cfg.Logger)}
+	return &Handler{facts: cfg.Facts, path: path, runner: jobs.NewRunner(cfg.Clock, cfg.Logger, path.Overloaded)}
 }
 
 var errCatchingUp = problem.New(problem.Unavailable, "this code server is catching up with the displays, and does not know all restrictions yet",

@@ -83,6 +83,9 @@ type Path struct {
 // knows reports whether the access guard of the server knows a division.
 func (p *Path) knows(division string) bool { return p.server == nil || p.server.Knows(division) }
 
+// Overloaded reports whether the server's requests are waiting for a processor.
+func (p *Path) Overloaded() bool { return p.server != nil && p.server.Overloaded() }
+
 // New assembles a Path.
 func New(cfg Config) *Path {
 	reads := &readguard.Replica{Proposer: cfg.Core.Proposer}
@@ -149,7 +152,7 @@ func (p *Path) Register(s *web.Server, routes []web.Route, runner *jobs.Runner) 
 		r.Handler = p.closes.Wrap(r.Handler)
 		s.Mount(r)
 	}
-	p.server, runner.Overloaded = s, s.Overloaded
+	p.server = s
 	s.Metrics().MustRegister(runner)
 	keys, clock := p.Codes.Keys, p.Core.Clock
 	s.Ends("token-key", func() (time.Time, error) { return keys.Expiry(clock.Now()), nil })

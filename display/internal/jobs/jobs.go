@@ -90,24 +90,22 @@ const (
 
 // Runner runs jobs. It is a prometheus.Collector of what became of them.
 type Runner struct {
-	// Overloaded reports whether requests wait for the processor. Set it before Run; nil: never.
-	Overloaded func() bool
-
-	clock    clock.Clock
-	log      *slog.Logger
-	failures *prometheus.CounterVec
-	passes   *prometheus.CounterVec
-	seconds  *prometheus.CounterVec
-	stuck    *prometheus.GaugeVec
+	overloaded func() bool
+	clock      clock.Clock
+	log        *slog.Logger
+	failures   *prometheus.CounterVec
+	passes     *prometheus.CounterVec
+	seconds    *prometheus.CounterVec
+	stuck      *prometheus.GaugeVec
 }
 
-// NewRunner returns a runner that rests by a clock.
-func NewRunner(c clock.Clock, log *slog.Logger) *Runner {
+// NewRunner returns a runner. While overloaded returns true, no job exceeds its Share in order to finish on time.
+func NewRunner(c clock.Clock, log *slog.Logger, overloaded func() bool) *Runner {
 	counter := func(name, help string, labels ...string) *prometheus.CounterVec {
 		return prometheus.NewCounterVec(prometheus.CounterOpts{Name: name, Help: help}, labels)
 	}
 	return &Runner{
-		clock: c, log: log,
+		clock: c, log: log, overloaded: overloaded,
 		failures: counter("qianma_display_job_failures_total", "Steps of background jobs that ended in an error or a panic, or did not end at their deadline.", "name", "cause"),
 		passes:   counter("qianma_display_job_passes_total", "Completed runs of background jobs.", "name"),
 		seconds:  counter("qianma_display_job_seconds_total", "Time that the steps of background jobs took.", "name"),
@@ -210,7 +208,7 @@ func (j *Job) progress() float64 {
 // rest is the pause after a step that did a part of its pass.
 func (r *Runner) rest(j *Job, took time.Duration, part float64) time.Duration {
 	at := func(share float64) time.Duration { return time.Duration(float64(took) * (1/share - 1)) }
-	if part <= 0 || r.Overloaded != nil && r.Overloaded() {
+	if part <= 0 || r.overloaded() {
 		return at(j.Share)
 	}
 	return min(max(time.Duration(part*float64(j.Within))-took, at(MaxShare)), at(j.Share))

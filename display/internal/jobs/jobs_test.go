@@ -20,7 +20,7 @@ import (
 func run(t *testing.T, d time.Duration, check func(*Runner), jobs ...Job) string {
 	t.Helper()
 	var log bytes.Buffer
-	r := NewRunner(clock.Real, slog.New(slog.NewTextHandler(&log, nil)))
+	r := NewRunner(clock.Real, slog.New(slog.NewTextHandler(&log, nil)), func() bool { return false })
 	ctx, cancel := context.WithTimeout(t.Context(), d)
 	defer cancel()
 	r.Run(ctx, jobs...)
@@ -69,8 +69,8 @@ func TestALongPassEndsWithinItsTime(t *testing.T) {
 		"overloaded":          {steps: 900, overloaded: true, want: 25 * time.Hour},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			r, done, began := NewRunner(clock.Real, slog.New(slog.DiscardHandler)), 0, time.Now()
-			r.Overloaded = func() bool { return c.overloaded }
+			r := NewRunner(clock.Real, slog.New(slog.DiscardHandler), func() bool { return c.overloaded })
+			done, began := 0, time.Now()
 			r.Run(t.Context(), Job{Name: "scan", Within: time.Hour, Progress: func() float64 { return float64(done) / float64(c.steps) }, Begin: func() Step {
 				return func(context.Context) (bool, error) {
 					if done == c.steps {
