@@ -4,4 +4,7 @@
 //   - gates verifies QR tokens, and publishes the keys for offline checks.
 //   - looks limits and audits the lookups of gates and booths.
 //   - roster indexes the people whose code is restricted now.
+//   - steps tells a person what to do next to get a green code.
+//
+// The offline list for gates needs a scan of all people, so report/figures builds it.
 package healthcode

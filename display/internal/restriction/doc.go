@@ -8,4 +8,6 @@
 //   - suppliers tracks who must send lists, and who is overdue.
 //   - measures imposes and lifts restrictions for diseases other than COVID-19.
 //   - appeals takes citizens' appeals and officers' answers.
+//
+// A release by negative tests is not stored. colour.Ending computes it whenever a code is evaluated.
 package restriction
