@@ -51,15 +51,15 @@ type Config struct {
 	Recheck Recheck
 	Erased  forget.Erased
 
-	// Version is that of the rules which a shard judges by.
+	// Version returns a shard's rules version.
 	Version func(shard int) uint32
-	// Explain finds the sentences of a code.
+	// Explain returns the message and fix for an error code.
 	Explain func(code string) *problem.Problem
-	// Lookup opens one over all shards.
+	// Lookup begins a read transaction over all shards.
 	Lookup func(context.Context) *core.Tx
-	// CheckNew refuses a proposal that is no repeat, and that another which waits has made needless.
+	// CheckNew refuses a new proposal if a waiting proposal makes it redundant.
 	CheckNew func(context.Context, []displaypb.Body) error
-	// Moot reports whether nobody can approve some facts any more. No inbox lists them then.
+	// Moot reports whether the facts can no longer be approved. Inboxes omit such proposals.
 	Moot func(context.Context, []displaypb.Body) bool
 	// AcquireBulk waits for a turn among the requests that read many rows.
 	AcquireBulk func(context.Context) (release func(), err error)
@@ -70,18 +70,18 @@ type Service struct {
 	Acts AuditLog
 
 	cfg Config
-	// sources are asked in this order: a fact counts before the line that it was carried over from.
+	// sources are searched in order, so a proposal's fact takes precedence over the legacy line that it was migrated from.
 	sources []source
 	open    openLists
 }
 
-// source is one place where proposals are kept.
+// source is a store of proposals.
 type source interface {
 	// waiting yields the ids and times of proposals that may still wait, from a time on.
 	waiting(v view, since int64) iter.Seq2[string, int64]
-	// madeBy yields those of one maker in any state, as far as the source keeps them.
+	// madeBy yields the proposals of one author, in any state.
 	madeBy(v view, by string, since int64) iter.Seq2[string, int64]
-	// find returns nil where the id is none of this source's.
+	// find returns nil if this source does not have the proposal.
 	find(ctx context.Context, v view, id string) (*proposal, error)
 	// decide ends a proposal, or fails with problem.NotFound where another decision came first.
 	decide(ctx context.Context, o web.Options, p *proposal, d decision) (result, error)
@@ -93,7 +93,7 @@ type view struct {
 	stale bool // no majority confirmed it
 }
 
-// state is where a proposal stands.
+// state is the status of a proposal.
 type state uint8
 
 const (
@@ -105,8 +105,7 @@ const (
 	contested // approved at one carrier and withdrawn at the other
 )
 
-// proposal is one of any source. Of one that has ended as a line, only the first group of fields
-// is filled.
+// proposal is a proposal from any source. For an ended legacy proposal, only the first group of fields is set.
 type proposal struct {
 	id, by                  string
 	at, decidedAt           int64 // Unix ms
@@ -133,7 +132,7 @@ type proposal struct {
 	seen    Seen          // of the list, by the id that it was asked for with
 }
 
-// decision is what somebody does about a proposal.
+// decision is an approval, a refusal or a withdrawal.
 type decision struct {
 	visit   *access.Visit
 	by      string // as facts name the person
@@ -143,7 +142,7 @@ type decision struct {
 	key     displaypb.ID // of the request; zero: none
 }
 
-// result is what a decision came to.
+// result is the outcome of a decision.
 type result struct {
 	decided  bool // the decision holds, whatever became of the rows
 	receipts []machine.Receipt
@@ -151,7 +150,7 @@ type result struct {
 	applied  machine.Receipt // of the fact that keeps the outcomes; zero: none was written
 }
 
-// refused is how many rows were.
+// refused counts the rejected rows.
 func (r *result) refused() (n uint32) {
 	for _, o := range r.outcomes {
 		if rejected(o) {
@@ -176,7 +175,7 @@ func (s *Service) read(ctx context.Context, fn func(view) error) error {
 	return fn(view{v, stale})
 }
 
-// find is the proposal with an id; nil: there is none.
+// find returns the proposal with an id, or nil.
 func (s *Service) find(ctx context.Context, v view, id string) (*proposal, error) {
 	for _, src := range s.sources {
 		p, err := src.find(ctx, v, id)
@@ -200,7 +199,7 @@ func (s *Service) lookUp(ctx context.Context, id string) (p *proposal, err error
 	return p, err
 }
 
-// commit commits facts in Shard together, and says what became of the first.
+// commit commits facts together in Shard, and returns the result of the first fact.
 func (s *Service) commit(ctx context.Context, facts ...displaypb.Body) (machine.Receipt, machine.Row, error) {
 	rows := make([]intake.Row, len(facts))
 	for i, f := range facts {
@@ -213,8 +212,8 @@ func (s *Service) commit(ctx context.Context, facts ...displaypb.Body) (machine.
 	return receipts[0], receipts[0].Rows[0], nil
 }
 
-// notWaiting refuses a decision about a proposal that has ended, or that nobody knows (nil).
-// Clients go on to another node only in the second case.
+// notWaiting returns the error for deciding a proposal that has ended or, if p is nil, is unknown.
+// Clients retry at another node only for an unknown proposal.
 func notWaiting(p *proposal) *problem.Problem {
 	if p == nil {
 		return problem.New(problem.NotFound, "no such proposal waits here", "GET /v1/approvals lists those that do; one made at the other carrier arrives within seconds")
@@ -240,27 +239,26 @@ func howEnded(p *proposal) *problem.Problem {
 	return problem.New(problem.NotFound, "the proposal does not wait any more: another decision came first, and nothing was done", look)
 }
 
-// Lists is what approving a list needs of the part that keeps them.
+// Lists gives access to lists of people, for approving them.
 type Lists interface {
 	// Changes counts the facts about whole lists that this replica has folded, or more.
 	Changes() int64
-	// Census is how a list that waits stands, and who sent rows of it.
+	// Census returns the current size and digest of a waiting list, and the senders of its rows.
 	Census(ctx context.Context, list displaypb.ID) (now Seen, senders []string, err error)
 	// Renews reports whether a list that waits and changes nothing would become somebody's edition in force.
 	Renews(ctx context.Context, list displaypb.ID) (bool, error)
 	// Shown notes that the caller is shown the rows of a list.
 	Shown(ctx context.Context, v *access.Visit, list displaypb.ID) error
-	// EachPerson calls fn with everybody of whom a list says something, from after a place that
-	// fn was given, until fn returns false.
+	// EachPerson calls fn for each person on a list, until fn returns false. To resume, pass a place as after.
 	EachPerson(ctx context.Context, list displaypb.ID, after string, fn func(p displaypb.Person, place string) bool) error
 	Revisions(ctx context.Context, list displaypb.ID) (preview.Revisions, error)
 	// Approval is the fact that puts exactly the rows that were seen in force. It fails if the list has others, or allow refuses their senders.
 	Approval(ctx context.Context, list displaypb.ID, seen Seen, approver string, enforced bool, allow func(senders []string) error) (*displaypb.ListApproved, error)
-	// Conflicts are those that were last found among rows and lists.
+	// Conflicts returns the conflicts that the last scan found among rows and lists.
 	Conflicts() []Conflict
 }
 
-// Seen is a list that waits, as it stood at some moment.
+// Seen identifies the content of a waiting list at the time when it was shown.
 type Seen struct {
 	People int   // whom it would restrict
 	Digest int64 // of its rows; 0: not stated
@@ -276,5 +274,6 @@ type openLists struct {
 }
 
 func rejected(o web.Outcome) bool {
-	return o.Status == machine.Rejected || o.Status == 0 && o.Problem != nil // a remark has a Problem too
+	neverSubmitted := o.Status == 0 && o.Problem != nil // an accepted row with a warning has a Problem too
+	return o.Status == machine.Rejected || neverSubmitted
 }

@@ -40,7 +40,8 @@ func (s factSource) find(_ context.Context, v view, id string) (*proposal, error
 		p.withdrawnBy, p.reason, p.decidedAt, p.key = d.By, d.Reason, d.At, d.Key
 	}
 	if d := rec.approval; d != nil {
-		if p.approvedBy, p.decidedAt, p.key = d.By, d.At, d.Key; rec.versions[d.Made] != nil {
+		p.approvedBy, p.decidedAt, p.key = d.By, d.At, d.Key
+		if rec.versions[d.Made] != nil {
 			p.version = d.Made
 		}
 	}
@@ -52,7 +53,8 @@ func (s factSource) find(_ context.Context, v view, id string) (*proposal, error
 	}
 	sealed, _ := v.Get(stored.ProposalContentKey(p.version))
 	if rec.versions[p.version].KeyID == "" { // its rows are erased
-		if p.offices, p.rows = []string{rec.made().Office}, []displaypb.ProposedRow{}; p.state == waiting {
+		p.offices, p.rows = []string{rec.made().Office}, []displaypb.ProposedRow{}
+		if p.state == waiting {
 			p.state = expired
 		}
 		return p, nil
@@ -101,7 +103,8 @@ func (s factSource) decide(ctx context.Context, o web.Options, p *proposal, d de
 	}
 	p.approvedBy, p.decidedAt = d.by, now
 	res, err := s.apply(ctx, o, p)
-	if res.decided = true; err != nil {
+	res.decided = true
+	if err != nil {
 		return res, problem.Wrap(err, problem.Unknown, "the approval is committed, and its rows are not known to be: they follow by themselves as soon as they can",
 			"nothing needs to be done; send the approval again to see what becomes of each row")
 	}

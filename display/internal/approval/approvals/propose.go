@@ -36,15 +36,14 @@ func intakeRows(rows []Row) []intake.Row {
 	return out
 }
 
-// Proposed is what became of rows that need an approval.
+// Proposed is the result of proposing rows.
 type Proposed struct {
 	ID       string        // of the proposal; "": no row waits
 	Outcomes []web.Outcome // one for each row
 	receipt  machine.Receipt
 }
 
-// Propose makes a proposal of the rows that would be accepted if they were approved now. The
-// others are refused in their places.
+// Propose creates a proposal from the rows that would be accepted if approved now, and rejects the other rows.
 func (s *Service) Propose(r *http.Request, o web.Options, rows []Row) (Proposed, error) {
 	outcomes, err := s.judge(r, o, intakeRows(rows))
 	if err != nil {
@@ -53,7 +52,7 @@ func (s *Service) Propose(r *http.Request, o web.Options, rows []Row) (Proposed,
 	return s.propose(r, o, rows, outcomes)
 }
 
-// ProposeAll is Propose for rows that belong together: if one would be refused, that is the error.
+// ProposeAll is Propose for rows that form a unit. If any row would be rejected, it returns that row's error.
 func (s *Service) ProposeAll(r *http.Request, o web.Options, rows []Row) (Proposed, error) {
 	outcomes, err := s.judge(r, o, intakeRows(rows))
 	if err != nil {
@@ -68,7 +67,7 @@ func (s *Service) ProposeAll(r *http.Request, o web.Options, rows []Row) (Propos
 	return s.propose(r, o, rows, outcomes)
 }
 
-// Answer writes what was proposed, once the other carrier has it too or a moment has passed.
+// Answer writes the response for a proposal, after waiting briefly for the proposal to reach the other carrier.
 func (s *Service) Answer(w http.ResponseWriter, r *http.Request, o web.Options, p Proposed) error {
 	if p.receipt.Origin != "" {
 		s.cfg.Remote.Share(r.Context(), o, p.receipt)
@@ -79,18 +78,19 @@ func (s *Service) Answer(w http.ResponseWriter, r *http.Request, o web.Options, 
 	return web.WriteRows(w, nil, p.Outcomes, s.cfg.Explain)
 }
 
-// anyApprover signs rows that are only judged. No principal has this name.
+// anyApprover signs rows in a dry run. No principal has this name.
 const anyApprover = access.Proven + "(approver)"
 
-// repeated is the outcomes of a request whose rows were all approved under its key; else nil.
-// Such rows are not judged again: what they committed may stand against them now.
+// repeated returns the outcomes of a retry whose rows were all approved under the same idempotency key, and otherwise nil.
+// Such rows must not be validated again, because they may now conflict with their own facts.
 func (s *Service) repeated(r *http.Request, o web.Options, rows []intake.Row) ([]web.Outcome, error) {
 	if !o.HasKey {
 		return nil, nil
 	}
 	outcomes, good := make([]web.Outcome, len(rows)), proposedRows(rows, nil)
 	for i, row := range rows {
-		if outcomes[i].Problem = row.Problem; row.Problem == nil {
+		outcomes[i].Problem = row.Problem
+		if row.Problem == nil {
 			outcomes[i].Status = machine.Duplicate
 		}
 	}
@@ -117,7 +117,7 @@ func (s *Service) Done(r *http.Request, o web.Options) (bool, error) {
 	return before.state == approved && before.refused == 0, nil
 }
 
-// judge says what would become of rows if somebody approved them now.
+// judge returns the outcomes that rows would have if they were approved now.
 func (s *Service) judge(r *http.Request, o web.Options, rows []intake.Row) ([]web.Outcome, error) {
 	outcomes, err := s.repeated(r, o, rows)
 	if err != nil || outcomes != nil {
@@ -186,7 +186,7 @@ func (s *Service) propose(r *http.Request, o web.Options, rows []Row, outcomes [
 	return out, err
 }
 
-// withDoubt adds what is odd about a row to the answer that it waits: its approval will not say it.
+// withDoubt adds a row's warning to the outcome "awaits approval". The approval will not repeat the warning.
 func withDoubt(out web.Outcome, doubt string, explain func(string) *problem.Problem) web.Outcome {
 	if out.Problem != nil && doubt != "" {
 		out.Problem = out.Problem.With("remark", doubt)
@@ -222,7 +222,8 @@ func contentOf(rows []Row, outcomes []web.Outcome) (*displaypb.ProposalContent, 
 
 var idText = base32.NewEncoding("abcdefghijklmnopqrstuvwxyz234567").WithPadding(base32.NoPadding)
 
-// idOf names a proposal. A repeat under its key is the same one, although its times may differ.
+// idOf derives a proposal's id from the idempotency key and body, or else from the commands.
+// A retry with a key therefore gets the same id, although its timestamps differ.
 func idOf(o web.Options, content *displaypb.ProposalContent) string {
 	if o.HasKey {
 		return hashID(append(o.Key[:], o.Body[:]...))
@@ -242,8 +243,8 @@ func hashID(of []byte) string {
 // maxRepeats is how often the same request may be proposed anew.
 const maxRepeats = 32
 
-// freeID is the id that a request's proposal gets, and the proposal that has it already, if any.
-// A request that the earlier proposal does not cover is a new proposal, with the next id.
+// freeID returns the id for a request's proposal, and the existing proposal with that id, if any.
+// If an existing proposal does not cover the request, freeID tries the hash of the id.
 func (s *Service) freeID(r *http.Request, id string, rows []displaypb.ProposedRow, sent int) (_ string, before *proposal, err error) {
 	ctx := r.Context()
 	err = s.read(ctx, func(v view) (err error) {
@@ -258,10 +259,9 @@ func (s *Service) freeID(r *http.Request, id string, rows []displaypb.ProposedRo
 	return id, before, err
 }
 
-// covers reports whether a proposal still stands for a repeat of its request that has these good
-// rows. A row that was refused before may be good by now, also in the place of one that was good.
-// The times in a repeat differ, so rows are compared by whom they are about; if the proposal
-// lacks some of the rows that were sent, also by what.
+// covers reports whether p is still the proposal for a retry that has these valid rows. The set of valid rows may have
+// changed since the first attempt. Timestamps differ between attempts, so rows are compared by person and,
+// if p lacks some of the rows sent, also by subject.
 func (p *proposal) covers(v *access.Visit, rows []displaypb.ProposedRow, sent int) bool {
 	if p.state == withdrawn || p.state == expired || p.undone {
 		return false

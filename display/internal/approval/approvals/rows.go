@@ -48,7 +48,8 @@ func (s *Service) signed(command []byte, approver string, at int64) ([]byte, err
 // describe fills in what follows from a proposal's content.
 func (s *Service) describe(p *proposal, content *displaypb.ProposalContent) error {
 	p.rows, p.count, p.offices, p.role = content.Rows, len(content.Rows), strings.Fields(content.Offices), access.Approver
-	if p.effect = content.Effect; len(p.offices) == 0 { // release 0.2 named none for some kinds
+	p.effect = content.Effect
+	if len(p.offices) == 0 { // release 0.2 named none for some kinds
 		p.offices = []string{kinds.Province}
 	}
 	for _, row := range p.rows {
@@ -81,7 +82,8 @@ func keyed(o web.Options, key, body string) web.Options {
 func (s *Service) commitRows(ctx context.Context, o web.Options, proposed []displaypb.ProposedRow, approver string, at int64) (res result, err error) {
 	rows := make([]intake.Row, len(proposed))
 	for i, row := range proposed {
-		if rows[i].Shard = int(row.Shard); rows[i].Shard >= s.cfg.Intake.Proposer.Shards() {
+		rows[i].Shard = int(row.Shard)
+		if rows[i].Shard >= s.cfg.Intake.Proposer.Shards() {
 			return res, errors.New("approvals: the proposal was made in a province with more shards")
 		}
 		if rows[i].Command, err = s.signed(row.Command, approver, at); err != nil {
@@ -105,7 +107,8 @@ func (s *Service) commitRows(ctx context.Context, o web.Options, proposed []disp
 		if res.receipts, first, err = s.commitReviewed(ctx, o, rows[:1]); err != nil {
 			return res, err
 		}
-		if res.outcomes[0] = first[0]; !rejected(first[0]) {
+		res.outcomes[0] = first[0]
+		if !rejected(first[0]) {
 			o.Key = machine.KeyOf(string(o.Key[:]) + " and the lead") // as release 0.2 has it
 			receipts, others, err := s.commitReviewed(ctx, o, rows[1:])
 			return result{receipts: append(res.receipts, receipts...), outcomes: append(first, others...)}, err

@@ -22,7 +22,8 @@ func (s *Service) ConfirmListWithdrawal(ctx context.Context, list displaypb.ID, 
 func (s *Service) withdrew(ctx context.Context, o web.Options, p *proposal, r machine.Receipt) (result, error) {
 	r.Rows = nil
 	res := resultOf(s.cfg.Remote.Confirm(ctx, o, r))
-	if res.decided = true; o.Ack != machine.Replicated {
+	res.decided = true
+	if o.Ack != machine.Replicated {
 		res.receipts = nil
 	}
 	return res, s.checkUncontested(ctx, p.id)
