@@ -12,12 +12,11 @@ import (
 	"qianma/display/vault"
 )
 
-// A gate without a network is given digests of the documents of people who are restricted.
-// Of those who applied for a code the number is held. Many on a list never did, so the
-// number that came with their row is kept, sealed as the others are.
+// The offline list for gates has digests of restricted people's document numbers. Many people on a list never
+// applied for a code, so the number from their row is stored, encrypted like the number in an application.
 
-// DocumentFact is the fact with the document of somebody whom a row restricts; nil: it is held,
-// or the row has none.
+// DocumentFact returns a fact that stores a restricted person's document. It returns nil if doc is nil,
+// is already stored, or cannot be stored.
 func (s *Snapshot) DocumentFact(p identity.Person, doc *identity.Document) *displaypb.Documented {
 	if doc == nil || s.Office.Vault == nil {
 		return nil
@@ -36,8 +35,8 @@ func (s *Snapshot) DocumentFact(p identity.Person, doc *identity.Document) *disp
 	return &displaypb.Documented{Person: displaypb.Person(p), At: s.At, DocumentKind: string(doc.Kind), KeyID: key, Sealed: sealed}
 }
 
-// CommitDocuments commits the documents that rows brought. The rows count without them: what
-// fails here is in the number of people whom a gate's list cannot hold.
+// CommitDocuments commits the rows' documents. A failure is only logged: the restrictions still apply,
+// and the offline list counts their people as missing.
 func (o *Office) CommitDocuments(ctx context.Context, rows []Row) {
 	var all []intake.Row
 	for i := range rows {

@@ -81,7 +81,8 @@ func (s *Snapshot) ErasedEvent(f *displaypb.Restricted, dated bool) *problem.Pro
 		return problem.From(err)
 	}
 	begun := *f
-	if begun.At = f.From; forget.RepeatsErased(own, retention.ErasureOf(first, f.Person), &begun, 0) {
+	begun.At = f.From
+	if forget.RepeatsErased(own, retention.ErasureOf(first, f.Person), &begun, 0) {
 		return errEventErased
 	}
 	return nil

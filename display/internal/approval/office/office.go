@@ -18,13 +18,16 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// Office is what a part that writes stands on.
+// Office holds the dependencies of handlers that write.
 type Office struct {
 	*core.Core
-	Kinds     *kinds.Table // all of display
+	Kinds   *kinds.Table // all of display's kinds of fact
+	Remote  *remote.Carrier
+	Version func(shard int) uint32 // returns a shard's rules version
+
+	// Approvals is nil while the parts are being constructed, so use it only in handlers and jobs. The dependency
+	// is mutual: parts propose through Approvals, and Approvals calls the parts to preview and recheck a proposal.
 	Approvals *approvals.Service
-	Remote    *remote.Carrier
-	Version   func(shard int) uint32 // of the rules that a shard judges by
 
 	// RestrictedSince returns when the oldest of what restricts a person now began, under any of their
 	// documents, in Unix ms; math.MaxInt64: nothing does. It fails if a document cannot be read.
@@ -35,7 +38,7 @@ type Office struct {
 
 var errAwaits = problem.New(approvals.CodeAwaits, "it waits, and is not in force until another person approves it", "have somebody with the role approver (for rule sets: operator) send POST /v1/approvals")
 
-// Explain finds the sentences of a code, also of one that a part's own kind of fact declares.
+// Explain returns the message and fix for an error code, including the codes that kinds of fact declare.
 func (o *Office) Explain(code string) *problem.Problem {
 	if code == approvals.CodeAwaits {
 		return errAwaits
@@ -43,10 +46,10 @@ func (o *Office) Explain(code string) *problem.Problem {
 	return cmp.Or(o.Kinds.Explain(code), rest.Explain(code))
 }
 
-// linkedWithin is how lately the other carrier was heard, for an answer to wait for it.
+// linkedWithin is how recently the other carrier must have been heard from to count as reachable.
 const linkedWithin = 10 * time.Second
 
-// Linked reports whether another carrier is there and was heard lately.
+// Linked reports whether the province has another carrier, and that carrier is reachable.
 func (o *Office) Linked() bool {
 	at, applies := o.Others(approvals.Shard)
 	return applies && o.Clock.Now().Sub(at) < linkedWithin
@@ -58,7 +61,7 @@ func (o *Office) Alone() bool {
 	return !applies
 }
 
-// NewestList is a list with everything that was acknowledged before.
+// NewestList reads a list linearizably.
 func (o *Office) NewestList(ctx context.Context, id displaypb.ID) (l rules.List, err error) {
 	err = o.ReadNewest(ctx, rules.ListShard, func(v machine.View) { l = rules.ListOf(v, id) })
 	return l, err
@@ -67,5 +70,5 @@ func (o *Office) NewestList(ctx context.Context, id displaypb.ID) (l rules.List,
 // versionMarks is the version of the rules from which facts have Request, Follows, ProposedAt, Doubt, TestedAt and Statement.
 const versionMarks = 6
 
-// KnowsMarks reports whether the facts of a person may have those.
+// KnowsMarks reports whether the person's shard has reached versionMarks.
 func (o *Office) KnowsMarks(p identity.Person) bool { return o.Version(o.ShardOf(p)) >= versionMarks }

@@ -36,13 +36,16 @@ func (req *Request) Source(source *string) *problem.Problem {
 // Scope checks where the caller says that a restriction holds: in the province, in a place around
 // the caller's office, or in one inside its territory.
 func (req *Request) Scope(scope string) *problem.Problem {
-	if scope == "" || scope == kinds.Province || rules.IsDivision(scope) && access.Above(scope, req.Visit.Home()) {
+	if scope == "" || scope == kinds.Province {
+		return nil
+	}
+	if rules.IsDivision(scope) && access.Above(scope, req.Visit.Home()) {
 		return nil
 	}
 	return cmp.Or(req.Visit.Reach(scope), req.known(scope))
 }
 
-// Imposer is Source for what restricts. An office that is not known can still end what it has imposed.
+// Imposer is Source for a request that restricts, and also refuses an unknown office. An unknown office can still end its restrictions.
 func (req *Request) Imposer(source *string) *problem.Problem {
 	if bad := req.Source(source); bad != nil {
 		return bad
@@ -73,8 +76,8 @@ func (req *Request) Recipient(division string) *problem.Problem {
 	return nil
 }
 
-// authorize gives each row the offices whose decision it is, and refuses those that the caller
-// is not over. It fails if something that the rows were made from could not be read.
+// authorize sets each row's responsible offices, and refuses a row unless the caller's territory covers them all.
+// It fails if any read of the request has failed.
 func (req *Request) authorize(rows []Row) error {
 	held := req.Office.Begin(req.Context)
 	for i := range rows {
@@ -84,7 +87,8 @@ func (req *Request) authorize(rows []Row) error {
 		}
 		if row.kind != nil {
 			row.offices = slices.DeleteFunc(row.kind.Offices(held, row.fact), func(o string) bool {
-				return territory.Office(o) == territory.Office(req.Delegated) || o != kinds.Province && !rules.IsDivision(o) // the judge refuses what is no division
+				invalid := o != kinds.Province && !rules.IsDivision(o) // validation of the fact rejects it later
+				return invalid || territory.Office(o) == territory.Office(req.Delegated)
 			})
 		}
 		row.offices = append(row.offices, req.Offices...)
@@ -100,8 +104,8 @@ func (req *Request) authorize(rows []Row) error {
 	return cmp.Or(held.Close(), req.Err())
 }
 
-// matterOf refuses a caller who is not over an office. An officer is told which it is: anybody's
-// record shows them where the person lives, and who restricts them.
+// matterOf refuses a caller whose territory does not cover an office. The error names the office only to officers,
+// who can see the same in the person's record.
 func (req *Request) matterOf(office string) *problem.Problem {
 	bad := req.Visit.Over(office)
 	if bad == nil || !req.Visit.Caller.Roles.Has(access.Officer) {
@@ -114,9 +118,8 @@ func (req *Request) matterOf(office string) *problem.Problem {
 	return problem.New(bad.Code, "this is for "+who+" to decide; nothing was done", "have an officer of "+who+" send it").With("office", office)
 }
 
-// Concerns makes the request a matter of a person's county as well as of its source, and reports
-// whether that county is known. doc is the document that the request named them by, if any.
-// The places of their swabs count like the county where they live.
+// Concerns adds the person's county to the request's responsible offices, and reports whether that county is known.
+// doc is the document in the request, or nil. The divisions in swabbed count like the person's home.
 func (req *Request) Concerns(p identity.Person, doc *identity.Document, source string, swabbed ...string) (known bool, err error) {
 	counties, err := req.counties(p, doc, source[:min(len(source), 2)], swabbed)
 	if len(counties) == 0 {
@@ -126,19 +129,24 @@ func (req *Request) Concerns(p identity.Person, doc *identity.Document, source s
 	if own < 0 {
 		own = max(0, slices.IndexFunc(counties, req.Visit.Covers))
 	}
-	if v := req.Visit; v.Enforced() && v.Caller != nil && access.Above(counties[own], v.Home()) && v.Over(counties[own]) != nil {
-		return true, errCountyMatter
+	county := counties[own]
+	if v := req.Visit; v.Enforced() && v.Caller != nil {
+		callerInCounty := access.Above(county, v.Home())
+		if callerInCounty && v.Over(county) != nil {
+			return true, errCountyMatter
+		}
 	}
-	req.Offices = append(req.Offices, counties[own])
+	req.Offices = append(req.Offices, county)
 	return true, nil
 }
 
-// ConcernsDocument is Concerns for a decision that is about no test. A pseudonym hides the county in a number,
-// so where nothing else is known of it, the last swab counts. While a swab that would say the county
-// cannot be read, only the province decides.
+// ConcernsDocument is Concerns for a decision that is not about a test. A pseudonym does not reveal the county in the
+// document's number, so the place of the last swab is the fallback. If the swabs cannot be read, only the province may decide.
 func (req *Request) ConcernsDocument(p identity.Person, doc *identity.Document, source string) (known bool, err error) {
 	v := req.Visit
-	if known, err = req.Concerns(p, doc, source); !known && err == nil && doc == nil && v.Caller != nil {
+	known, err = req.Concerns(p, doc, source)
+	noCounty := !known && err == nil
+	if noCounty && doc == nil && v.Caller != nil {
 		known, err = req.Concerns(p, nil, source, req.LastSwabbed(p)...)
 	}
 	switch {
@@ -154,8 +162,8 @@ func (req *Request) ConcernsDocument(p identity.Person, doc *identity.Document, 
 var errCountyMatter = problem.New(problem.ScopeForbidden, "this is for the person's county to decide, not for a township; nothing was done",
 	"have an officer of the county send it, or of an office above it").With("cause", "county_matter")
 
-// InCounty refuses a caller who is neither of one of a person's counties, nor above one. Where none
-// is known, it refuses nobody; while a swab that would say it cannot be read, all but the province.
+// InCounty refuses a caller who is neither within nor above a county of the person. If the person has no known county,
+// it refuses nobody. If the swabs are needed and cannot be read, it refuses everybody but the province.
 func (req *Request) InCounty(p identity.Person, doc *identity.Document) error {
 	v := req.Visit
 	if v.Covers(kinds.Province) {
@@ -179,7 +187,7 @@ func (req *Request) InCounty(p identity.Person, doc *identity.Document) error {
 		"have the person send it, or an officer of their county or of one above it").With("office", counties[0])
 }
 
-// IsOutside reports whether a person has counties, and none of some offices is of one of them or above it.
+// IsOutside reports whether a person has known counties, and no office in offices is within or above any of them.
 // With bySwab the last swab counts, as for ConcernsDocument.
 func (s *Snapshot) IsOutside(p identity.Person, offices []string, bySwab bool) bool {
 	if slices.ContainsFunc(offices, func(o string) bool { return access.Above(o, kinds.Province) }) {
@@ -197,15 +205,19 @@ func (s *Snapshot) IsOutside(p identity.Person, offices []string, bySwab bool) b
 	return len(counties) > 0 && !slices.ContainsFunc(counties, func(c string) bool { return Meets(offices, c) })
 }
 
-// Meets reports whether one of some offices is above a division or within it.
+// Meets reports whether any of the offices is above or within the division.
 func Meets(offices []string, division string) bool {
 	return slices.ContainsFunc(offices, func(o string) bool { return access.Above(o, division) || access.Above(division, o) })
 }
 
-// counties are those of a province where a person is at home (HomeOf), and where they were swabbed. Where
-// none is, they are where the person was found positive; else the offices that restrict them, and the
-// county in their resident's number. Joined documents are asked only where the own one says nothing.
-// A county that is not known settles nothing, and comes last: its prefecture can still act.
+// counties returns the counties of a province that are responsible for a person. It uses the first source that has any:
+//
+//  1. the person's home (HomeOf), and the divisions in swabbed;
+//  2. where the person tested positive;
+//  3. the offices that restrict the person, and the county in their resident number;
+//  4. the same sources for each linked document.
+//
+// A county that the province does not have never ends the search. It comes last, so that its prefecture can still act.
 func (s *Snapshot) counties(p identity.Person, doc *identity.Document, province string, swabbed []string) ([]string, error) {
 	var homes, others, unknown []string
 	add := func(to *[]string, divisions ...string) {
@@ -248,12 +260,12 @@ func (s *Snapshot) counties(p identity.Person, doc *identity.Document, province 
 		if len(others) > 0 {
 			return append(others, unknown...), nil
 		}
-		doc = nil // it is the first one's
+		doc = nil // doc describes only the first document
 	}
 	return unknown, nil
 }
 
-// ListedDivision is where the first of some editions that says so has its person live; "": none does.
+// ListedDivision returns the person's home from the first edition that states a home, or "".
 func (s *Snapshot) ListedDivision(editions ...[]*rules.Held) (division string) {
 	for _, rows := range editions {
 		if len(rows) == 0 || division != "" {

@@ -13,7 +13,7 @@ type Masked struct {
 	Number string `json:"number,omitempty"`
 }
 
-// MaskedOf is what is held of who a person is; empty where nothing is, or can be read.
+// MaskedOf returns a person's masked name and number. The fields are empty if they are unknown or unreadable.
 func (s *Snapshot) MaskedOf(p identity.Person) (m Masked) {
 	if v, err := s.ViewOf(p); err == nil {
 		m.Name, m.Number = s.Office.Masked(v, displaypb.Person(p))
@@ -21,21 +21,21 @@ func (s *Snapshot) MaskedOf(p identity.Person) (m Masked) {
 	return m
 }
 
-// HomeOf is the division whose offices decide about a person: where they live, or lived when what
-// restricts them began. One hand sends an application, so a later one counts once they are free.
+// HomeOf returns the division responsible for a person: their home or, while they are restricted, their home when the
+// restriction began. An application needs no approver, so it must not move a restricted person to another office.
 func (s *Snapshot) HomeOf(p identity.Person) (string, error) {
 	home, err := s.ResidenceAt(p, s.RestrictedSince(p))
 	return home, cmp.Or(err, s.Err())
 }
 
-// RestrictedSince is Office.RestrictedSince. Where that fails, Err says so.
+// RestrictedSince calls Office.RestrictedSince, and records an error in s.Err.
 func (s *Snapshot) RestrictedSince(p identity.Person) int64 {
 	since, err := s.Office.RestrictedSince(s.Context, p)
 	s.Tx.Fail(err)
 	return since
 }
 
-// ResidenceAt is where a person lived at a moment, as any of their documents says it; "": none does.
+// ResidenceAt returns a person's home at the given time, from the first linked document that has a home, or "".
 func (s *Snapshot) ResidenceAt(p identity.Person, at int64) (string, error) {
 	for _, document := range s.Documents(p) {
 		v, err := s.ViewOf(document)
@@ -49,8 +49,8 @@ func (s *Snapshot) ResidenceAt(p identity.Person, at int64) (string, error) {
 	return "", nil
 }
 
-// CountiesOf are those of this province that answer for a person, first the one where they live. doc
-// is the document that a request named them by, if any; the places of swabs count as for Concerns.
+// CountiesOf returns this province's counties that are responsible for a person, starting with their home.
+// doc and swabbed are as for Concerns.
 func (s *Snapshot) CountiesOf(p identity.Person, doc *identity.Document, swabbed ...string) ([]string, error) {
 	province := s.Office.Division
 	return s.counties(p, doc, province[:min(len(province), 2)], swabbed)

@@ -31,7 +31,8 @@ var ErrPlaceUnknown = problem.New(problem.Unavailable, "it cannot be found out n
 func (s *Snapshot) findingsOf(document identity.Person, since int64, match func(*pb.Tube) bool) (out []Finding, known bool) {
 	tested, ok := s.Office.Source.Since(s.Context, pb.PersonID(document), min(since, s.At-s.RuleSet.Reach().Milliseconds()))
 	if !ok {
-		if tested = s.Office.Source.Get(s.Context, pb.PersonID(document), nil).Person; tested == nil {
+		tested = s.Office.Source.Get(s.Context, pb.PersonID(document), nil).Person
+		if tested == nil {
 			return nil, false
 		}
 	}

@@ -14,7 +14,7 @@ import (
 	"qianma/display/rules"
 )
 
-// SubmitOne answers a request of one row.
+// SubmitOne commits or proposes a single row, and writes the response.
 func (req *Request) SubmitOne(one Row) error {
 	rows := []Row{one}
 	switch {
@@ -48,8 +48,7 @@ func (req *Request) SubmitOne(one Row) error {
 	return req.WriteOne(receipt)
 }
 
-// CheckOne answers as SubmitOne would for a row that takes one person, and commits nothing. Only a
-// duplicate has a location: nothing else is there to look at.
+// CheckOne is a dry run of SubmitOne for a row that needs no approver. Only a duplicate gets a Location header.
 func (req *Request) CheckOne(one Row) error {
 	outcomes, err := req.Office.judgeBy(req.Context, req.Office.Version(one.Shard), []Row{one})
 	switch {
@@ -63,8 +62,8 @@ func (req *Request) CheckOne(one Row) error {
 	return web.WriteRows(req.Writer, nil, outcomes, req.Office.Explain)
 }
 
-// Try says what rows would be answered if a second person approved them now, and commits nothing.
-// It refuses those that the caller is not over in their places.
+// Try is a dry run that returns the outcome of each row as if it were approved now.
+// It rejects the rows outside the caller's territory.
 func (req *Request) Try(rows []Row) ([]web.Outcome, error) {
 	if err := req.authorize(rows); err != nil {
 		return nil, err
@@ -80,12 +79,12 @@ func (req *Request) Try(rows []Row) ([]web.Outcome, error) {
 	return req.Office.judgeBy(req.Context, req.Office.Version(approvals.Shard), signed)
 }
 
-// Judge says what rows would be answered, and commits nothing.
+// Judge validates rows against the current state, and commits nothing.
 func (o *Office) Judge(ctx context.Context, rows []Row) ([]web.Outcome, error) {
 	return o.judgeBy(ctx, 0, rows)
 }
 
-// judgeBy is Judge by a version of the rules, and at least by that of lists and tasks.
+// judgeBy is Judge under a rules version, which is raised to at least the newest version of package rules.
 func (o *Office) judgeBy(ctx context.Context, version uint32, rows []Row) ([]web.Outcome, error) {
 	newest := func() machine.Machine {
 		m := forget.New(o.Kinds, nil)
@@ -98,7 +97,7 @@ func (o *Office) judgeBy(ctx context.Context, version uint32, rows []Row) ([]web
 	})
 }
 
-// SubmitHeld answers a row that says nothing new as a duplicate, if the caller could have proposed it.
+// SubmitHeld responds that a row is a duplicate, provided that the caller may submit the row.
 func (req *Request) SubmitHeld(one Row) error {
 	rows := []Row{one}
 	if err := req.authorize(rows); err != nil {
@@ -126,8 +125,7 @@ func (req *Request) WriteOne(receipt machine.Receipt) error {
 	return web.WriteOne(req.Writer, receipt, req.Office.Explain)
 }
 
-// Submit answers a batch. Rows that cannot become commands are told so in
-// their place; the others are committed, those of one shard together, or proposed.
+// Submit commits or proposes a batch, and writes an outcome for each row. The rows of one shard are committed together.
 func (req *Request) Submit(rows []Row) error {
 	p, receipts, err := req.SendAll(rows)
 	switch {
@@ -139,13 +137,14 @@ func (req *Request) Submit(rows []Row) error {
 	return web.WriteRows(req.Writer, receipts, p.Outcomes, req.Office.Explain)
 }
 
-// SendAll is Send with the rows' More. A row has the outcome of one of those that is not taken.
+// SendAll is Send, but also sends each row's More. If one of a row's More fails, the row reports that failure.
 func (req *Request) SendAll(rows []Row) (approvals.Proposed, []machine.Receipt, error) {
 	n := len(rows)
-	var places []int // of the rows that those from n on came with
+	var places []int // places[i] is the index of the row whose More contains rows[n+i]
 	for i := range n {
 		for _, more := range rows[i].More {
-			rows, places = append(rows, more), append(places, i)
+			rows = append(rows, more)
+			places = append(places, i)
 		}
 	}
 	p, receipts, err := req.Send(rows)
@@ -161,7 +160,7 @@ func (req *Request) SendAll(rows []Row) (approvals.Proposed, []machine.Receipt, 
 	return p, receipts, nil
 }
 
-// Send is Submit without the answer. The proposal has no id where no row waits.
+// Send is Submit without writing the response. p.ID is empty if no row awaits approval.
 func (req *Request) Send(rows []Row) (p approvals.Proposed, receipts []machine.Receipt, err error) {
 	if err := req.authorize(rows); err != nil {
 		return p, nil, err
@@ -189,8 +188,8 @@ func (req *Request) Send(rows []Row) (p approvals.Proposed, receipts []machine.R
 	return p, receipts, nil
 }
 
-// Propose proposes rows that belong together, and says so of each. The documents, which may be
-// nil, are kept beside those of the rows, so that the approver is shown their numbers.
+// Propose proposes rows as a unit, and writes the response. It also stores the documents, which may be nil,
+// so that the approver can see their numbers.
 func (req *Request) Propose(rows []Row, documents ...*displaypb.Documented) error {
 	if err := req.authorize(rows); err != nil {
 		return err
