@@ -62,7 +62,8 @@ func (s *scenario) addDocuments(ctx context.Context, row *Row) {
 // addReasons adds the tests and declarations that colour a person before or after a join or a parting, and what it changes of their reasons.
 func (r *Row) addReasons(before, after *colour.Verdict) {
 	for _, ended := range lost(before, after) {
-		if r.turns = append(r.turns, "-"+word(ended)); r.Kind == "join" { // by the other document's tests or releases
+		r.turns = append(r.turns, "-"+word(ended))
+		if r.Kind == "join" { // by the other document's tests or releases
 			r.Lifts = append(r.Lifts, ended)
 		}
 	}
@@ -144,7 +145,8 @@ func (p *Previewer) effects(ctx context.Context, facts []displaypb.Body) (all, c
 	pair := rows[0]
 	other := Row{Summary: kinds.Summary{Person: pair.Other}, LevelFrom: pair.OtherLevelFrom, LevelTo: pair.OtherLevelTo}
 	for _, r := range append(pair.Also, pair, other) {
-		if all = append(all, r.Person+":"+r.LevelFrom+":"+r.LevelTo); r.LevelFrom != r.LevelTo {
+		all = append(all, r.Person+":"+r.LevelFrom+":"+r.LevelTo)
+		if r.LevelFrom != r.LevelTo {
 			changed = append(changed, all[len(all)-1])
 		}
 	}
@@ -156,7 +158,8 @@ func (p *Previewer) effects(ctx context.Context, facts []displaypb.Body) (all, c
 		more = append(more, word(r))
 	}
 	for _, r := range pair.Also {
-		if all = append(all, r.Person); len(pair.Shared) > 0 {
+		all = append(all, r.Person)
+		if len(pair.Shared) > 0 {
 			changed = append(changed, r.Person)
 		}
 	}

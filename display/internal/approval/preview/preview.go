@@ -24,7 +24,7 @@ import (
 	"qianma/display/rules"
 )
 
-// Previewer makes rows. It is safe for concurrent use.
+// Previewer computes the effects of proposed facts. It is safe for concurrent use.
 type Previewer struct {
 	Codes *code.Handler
 	Kinds *kinds.Table // all of display
@@ -106,7 +106,7 @@ type Ending struct {
 	PoolsCount     bool       `json:"pools_count,omitzero"`
 }
 
-// Brief is a fact's row without what has to be looked up.
+// Brief returns a fact's row without names and colours, which need reads.
 func (p *Previewer) Brief(f displaypb.Body) Row {
 	var row Row
 	if k, ok := p.Kinds.Lookup(uint8(f.Kind())); ok {
@@ -119,20 +119,19 @@ func (p *Previewer) Brief(f displaypb.Body) Row {
 	return row
 }
 
-// Say adds the words of what became of a row at its approval.
+// Say sets the message that a row got at its approval.
 func (r *Row) Say(said *problem.Problem) {
 	r.Message, r.Details = said.Message, maps.Collect(said.Details)
 }
 
-// shortened is a restriction with the end that rules have left it.
+// shortened returns a copy of f with its end shortened by later rule sets.
 func (p *Previewer) shortened(f *displaypb.Restricted) *displaypb.Restricted {
 	left := *f
 	left.Until = p.Codes.RuleSets.EndBy(f, math.MaxInt64)
 	return &left
 }
 
-// Facts are the full rows of page, which is a part of all proposed facts. waits says whether those
-// are still to come.
+// Facts returns full rows for page, which is a subset of a proposal's facts all. waits means that the proposal awaits approval.
 func (p *Previewer) Facts(ctx context.Context, all, page []displaypb.Body, waits bool) (rows []Row, err error) {
 	s := p.open(ctx)
 	defer func() { err = errors.Join(err, s.held.Close()) }()
@@ -145,7 +144,8 @@ func (p *Previewer) Facts(ctx context.Context, all, page []displaypb.Body, waits
 		case *displaypb.RuleSetPublished:
 			row.Changes = p.Codes.RuleSets.Changes(f)
 			var next *colour.RuleSet
-			if row.CallsOff, next = p.Codes.RuleSets.Outlook(f, all, p.Codes.Now()); next != nil {
+			row.CallsOff, next = p.Codes.RuleSets.Outlook(f, all, p.Codes.Now())
+			if next != nil {
 				row.ReplacedBy, row.Until = next.Ref(), kinds.Time(next.Begins())
 			}
 		case *displaypb.Released:
@@ -171,8 +171,8 @@ func (p *Previewer) Facts(ctx context.Context, all, page []displaypb.Body, waits
 // Revisions are the facts that the approval of a list would come with, by the people of its rows.
 type Revisions map[displaypb.Person][]*displaypb.RowsRevised
 
-// List are the full rows of some people of a list. facts are the withdrawals of the list and
-// its twins; without any it is to come into force.
+// List returns full rows for some people on a list. facts are the withdrawals of the list and its duplicates.
+// If facts is empty, List previews the list's approval.
 func (p *Previewer) List(ctx context.Context, list displaypb.ID, people []displaypb.Person, revisions Revisions, facts []displaypb.Body, waits bool) (rows []Row, err error) {
 	s := p.open(ctx)
 	defer func() { err = errors.Join(err, s.held.Close()) }()
@@ -211,7 +211,7 @@ func (p *Previewer) List(ctx context.Context, list displaypb.ID, people []displa
 	return rows, nil
 }
 
-// Listed are the restrictions that a list has for a person, in force or not, as revisions have them read.
+// Listed returns a list's restrictions for a person with the revisions applied, whether or not they are in force.
 func Listed(held *core.Tx, list displaypb.ID, p displaypb.Person, revisions Revisions) (rows []*displaypb.Restricted) {
 	s := held.State(p)
 	for _, f := range revisions[p] {
@@ -250,10 +250,13 @@ func (p *Previewer) Concerns(ctx context.Context, c *access.Caller, facts []disp
 	named := func(f displaypb.Body) bool {
 		return slices.ContainsFunc(p.Brief(f).People(), func(person identity.Person) bool { return slices.Contains(own, person) })
 	}
-	return concerns || len(own) > 0 && (slices.ContainsFunc(own, listed) || slices.ContainsFunc(facts, named)), err
+	if concerns || len(own) == 0 {
+		return concerns, err
+	}
+	return slices.ContainsFunc(own, listed) || slices.ContainsFunc(facts, named), err
 }
 
-// scenario is what would be held after an approval.
+// scenario is the state as it would be after an approval.
 type scenario struct {
 	*Previewer
 	held   *core.Tx
@@ -323,7 +326,7 @@ func (s *scenario) Opening(list displaypb.ID) *displaypb.ListOpened {
 	return s.Codes.Lists.Opening(list)
 }
 
-// ReplaceJoined is that of core.Lists, after the approval.
+// ReplaceJoined is core.Lists.ReplaceJoined within the scenario.
 func (s *scenario) ReplaceJoined(state *rules.State) { s.Codes.Lists.ReplaceJoinedBy(state, s.read) }
 
 // Documents implements rowset.Lists.
@@ -366,11 +369,13 @@ func (s *scenario) ends(h *rules.Held) bool {
 	if h.ReleasedAt != 0 || h.End() <= s.Codes.Now() {
 		return false
 	}
-	return slices.ContainsFunc(s.heldAfter(identity.Person(h.Fact.Person)), func(then rules.Held) bool { return then.ID == h.ID && (then.ReleasedAt != 0 || then.End() < h.End()) })
+	return slices.ContainsFunc(s.heldAfter(identity.Person(h.Fact.Person)), func(after rules.Held) bool {
+		return after.ID == h.ID && (after.ReleasedAt != 0 || after.End() < h.End())
+	})
 }
 
-// released are the restrictions that a release names and, while it waits, those that end with them:
-// also under a joined document, unless that has a release of its own.
+// released returns the restrictions that a release names. For a waiting release it adds the restrictions that would end
+// with them, including those of linked documents that have no release of their own.
 func (s *scenario) released(f *displaypb.Released, waits bool) (lifts []kinds.Summary) {
 	for i, p := range s.held.Documents(identity.Person(f.Person)) {
 		if i == 0 || waits && !s.freed[displaypb.Person(p)] {
@@ -382,7 +387,7 @@ func (s *scenario) released(f *displaypb.Released, waits bool) (lifts []kinds.Su
 	return lifts
 }
 
-// declared is what the declaration says that a correction would take back.
+// declared summarizes the declaration that a correction would withdraw.
 func (s *scenario) declared(f *displaypb.Corrected) (lifts []kinds.Summary) {
 	state := s.held.State(f.Person)
 	i := slices.Index(state.Ill, f.Target)
@@ -414,7 +419,8 @@ func (s *scenario) complete(ctx context.Context, rows []Row, waits bool) {
 			} else {
 				row.OtherName, row.OtherNumber, set = name, number, row.setOtherColours
 			}
-			people, sets = append(people, p), append(sets, set)
+			people = append(people, p)
+			sets = append(sets, set)
 		}
 	}
 	if !waits || len(people) == 0 {

@@ -80,7 +80,8 @@ func (p *Previewer) Remark(ctx context.Context, rows []intake.Row, outcomes []we
 		}
 		facts = append(facts, f)
 		if brief := p.Brief(f); frees(brief.Kind) && brief.Person != "" {
-			people, freeing = append(people, identity.Person(f.PersonOf())), append(freeing, &outcomes[i])
+			people = append(people, identity.Person(f.PersonOf()))
+			freeing = append(freeing, &outcomes[i])
 		}
 	}
 	if len(facts) > 0 && outcomes[0].Problem != nil {
