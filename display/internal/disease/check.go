@@ -55,7 +55,8 @@ func (c *checker) members(document []byte) {
 			}
 			fields := reflect.VisibleFields(t)
 			i := slices.IndexFunc(fields, func(f reflect.StructField) bool { return strings.Split(f.Tag.Get("json"), ",")[0] == name })
-			if c.want(i >= 0, at+name, "there is no such member"); i >= 0 {
+			c.want(i >= 0, at+name, "there is no such member")
+			if i >= 0 {
 				walk(object[name], fields[i].Type, at+name+".")
 			}
 		}
@@ -124,7 +125,8 @@ func (c *checker) test(at string, t *Test) {
 func (c *checker) measure(f *File, cause string) {
 	m, imposed := f.Imposable(cause)
 	at := "measures." + cause
-	if c.id(at, cause); imposed || m.Name != (colour.Text{}) {
+	c.id(at, cause)
+	if imposed || m.Name != (colour.Text{}) {
 		c.name(at+".name", m.Name)
 	}
 	if m.Order != (colour.Text{}) {
@@ -134,7 +136,8 @@ func (c *checker) measure(f *File, cause string) {
 	c.want(m.Hours >= 1 && m.Hours <= MaxHours, at+".hours", "want 1 to %d", MaxHours)
 	c.want(!unvaccinated.MatchString(fold(cause+" "+m.Name.ZH+" "+m.Name.EN)), at, "a missing vaccination is no cause; exempt the vaccinated from the measure for contacts")
 	e := m.Ends
-	if at += ".ends"; e == nil {
+	at += ".ends"
+	if e == nil {
 		return
 	}
 	c.want(cause != CauseRetest, at, "the retest itself ends this measure")
@@ -150,7 +153,8 @@ func (c *checker) measure(f *File, cause string) {
 		case bound == nil:
 			c.want(t.NegativeProves, at+".tests", "a negative of %q proves nothing", id)
 		default:
-			c.want(t.Positive != Immunity && t.Number != nil && t.Number.Min < *bound && *bound < t.Number.Max, at, "%q is no test for an infection with a number whose range has %v inside", id, *bound)
+			inRange := t.Number != nil && t.Number.Min < *bound && *bound < t.Number.Max
+			c.want(t.Positive != Immunity && inRange, at, "%q is no test for an infection with a number whose range has %v inside", id, *bound)
 		}
 	}
 }

@@ -36,7 +36,7 @@ const (
 	Suspicion = "suspicion"
 )
 
-// Test is one that labs may report.
+// Test is a kind of test that labs may report.
 type Test struct {
 	ID             string      `json:"id"`
 	Name           colour.Text `json:"name"`
@@ -50,7 +50,7 @@ type Test struct {
 
 const anyStrain = "any"
 
-// OnlyStrain is the one strain that a test finds; "": it finds all.
+// OnlyStrain returns the strain that a test detects, or "" if the test detects every strain.
 func (t *Test) OnlyStrain() string {
 	if t.Strain == anyStrain {
 		return ""
@@ -90,7 +90,7 @@ type Ending struct {
 	AtMost     *float64 `json:"at_most,omitempty"`
 }
 
-// Exempt is who is spared some measures: whoever has a positive of one of the tests, or the doses.
+// Exempt exempts people from the measures of some causes, if they have a positive in any of Tests or have enough doses.
 type Exempt struct {
 	Causes []string `json:"causes"`
 	Tests  []string `json:"tests,omitempty"`
@@ -103,7 +103,8 @@ func Decode(document []byte) (*File, error) {
 	return f, json.Unmarshal(document, f, json.RejectUnknownMembers(true))
 }
 
-// Parse reads a file that is to stand beside others, and returns every fault. An earlier edition among them is ignored.
+// Parse reads and validates a file against the other published files, and returns every fault.
+// It ignores an earlier edition of the same disease in others.
 func Parse(document []byte, others []*File) (*File, []string) {
 	if len(document) > MaxFile {
 		return nil, []string{fmt.Sprintf("it has %d bytes; at most %d", len(document), MaxFile)}
@@ -121,7 +122,7 @@ func Parse(document []byte, others []*File) (*File, []string) {
 	return f, c.faults
 }
 
-// Test is the one with an id; nil: there is none.
+// Test returns the test with an id, or nil.
 func (f *File) Test(id string) *Test {
 	if i := slices.IndexFunc(f.Tests, func(t Test) bool { return t.ID == id }); i >= 0 {
 		return &f.Tests[i]

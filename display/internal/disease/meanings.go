@@ -29,7 +29,8 @@ func spaced(s string) string {
 		if class != last && class != 0 && b.Len() > 0 {
 			b.WriteByte(' ')
 		}
-		if last = class; class != 0 {
+		last = class
+		if class != 0 {
 			b.WriteRune(r)
 		}
 	}
