@@ -63,9 +63,9 @@ type input struct {
 
 func (in *input) check(now int64) error {
 	switch {
-	case len(in.From) == 0 || len(in.From) > maxOrigins || slices.ContainsFunc(in.From, func(d string) bool { return !rules.IsDivision(d) }):
+	case !areOrigins(in.From):
 		return rest.Invalid("from is not one to three divisions", `name provinces or counties by GB/T 2260, as in ["120000"]`)
-	case in.Day != "" && (!protocol.IsDay(in.Day) || in.Day < protocol.DayOf(now-protocol.Term) || in.Day > protocol.DayOf(now+protocol.Term/2)):
+	case in.Day != "" && !isArrivalDay(in.Day, now):
 		return rest.Invalid("day is none of the last 14 or the next 7", "write it as 2022-03-01, or leave it out for today")
 	case !slices.Contains([]string{"", "rail", "air", "road", "water", "other"}, in.Means):
 		return rest.Invalid("means is not rail, air, road, water or other", "send one of them, or leave it out")
@@ -75,7 +75,19 @@ func (in *input) check(now int64) error {
 	return nil
 }
 
-// traveller is whom a request names, if the caller may act for them.
+func areOrigins(from []string) bool {
+	if len(from) == 0 || len(from) > maxOrigins {
+		return false
+	}
+	return !slices.ContainsFunc(from, func(d string) bool { return !rules.IsDivision(d) })
+}
+
+func isArrivalDay(day string, now int64) bool {
+	first, last := protocol.DayOf(now-protocol.Term), protocol.DayOf(now+protocol.Term/2)
+	return protocol.IsDay(day) && first <= day && day <= last
+}
+
+// traveller identifies the person in a request, and checks that the caller may act for the person.
 func (h handler) traveller(req *office.Request, who *rest.Who) (identity.Person, error) {
 	person, _, bad := h.Identify(who)
 	if bad == nil {
@@ -99,8 +111,13 @@ func (h handler) declare(req *office.Request, in *input) error {
 	if err := h.destination(req, person, in); err != nil {
 		return err
 	}
-	if trusted, err := h.book.All(); err != nil || len(trusted) == 0 && (in.To == "" || !h.desk.runs()) {
-		return cmp.Or[error](err, errNoPeer)
+	trusted, err := h.book.All()
+	if err != nil {
+		return err
+	}
+	createsTask := in.To != "" && h.desk.runs()
+	if len(trusted) == 0 && !createsTask {
+		return errNoPeer
 	}
 	held, err := req.ViewOf(person)
 	if err != nil {
@@ -123,7 +140,7 @@ func (h handler) declare(req *office.Request, in *input) error {
 	if f.KeyID, f.Sealed, err = h.Vault.Seal(person, vault.Citizen{Number: doc.Number, Phone: in.Phone}); err != nil {
 		return err
 	}
-	if h.desk.runs() && in.To != "" {
+	if createsTask {
 		risk, text := h.desk.asks(in.From)
 		req.Waits = problem.New("arrival_asks", "the arrival is declared; "+text.EN, "GET /v1/arrivals says it as rules and areas change").With("risk", risk).With("zh", text.ZH)
 	}
@@ -132,7 +149,7 @@ func (h handler) declare(req *office.Request, in *input) error {
 	return req.SubmitOne(row)
 }
 
-// destination checks where somebody goes. An officer declares for their own territory.
+// destination validates in.To. An officer may declare arrivals only in their own territory.
 func (h handler) destination(req *office.Request, p identity.Person, in *input) error {
 	if core.ByOfficer(req.Visit, p) {
 		if bad := req.Source(&in.To); bad != nil {
@@ -154,7 +171,7 @@ func (h handler) destination(req *office.Request, p identity.Person, in *input) 
 	return nil
 }
 
-// documentOf is the one that was sent, else one that is held and gives the pseudonym.
+// documentOf returns the normalized document for p: the document in the request, or else a stored document.
 func (h handler) documentOf(held machine.Reader, p identity.Person, sent *identity.Document, now int64) (identity.Document, error) {
 	all := travel.Documents(held, h.Vault, displaypb.Person(p), now)
 	if sent != nil {
@@ -182,7 +199,7 @@ func (h handler) factOf(p identity.Person, doc identity.Document, in *input, at 
 	return f
 }
 
-// holdsPhone reports whether the telephone is the last that was given, both at all and to the county of the arrival.
+// holdsPhone reports whether in.Phone is already the newest telephone, both overall and for the destination's county.
 func (h handler) holdsPhone(earlier []travel.Arrival, in *input) bool {
 	there := slices.DeleteFunc(slices.Clone(earlier), func(a travel.Arrival) bool { return core.County(a.To) != core.County(in.To) })
 	phone := rest.Telephone(in.Phone)
@@ -200,8 +217,9 @@ func (h handler) newestPhone(newestFirst []travel.Arrival) string {
 }
 
 func sameTrip(a, b *displaypb.Arrived) bool {
-	return a.To == b.To && a.Day == b.Day && a.Means == b.Means &&
-		slices.EqualFunc(a.From, b.From, func(a, b displaypb.ArrivalOrigin) bool { return a.Division == b.Division })
+	sameOrigins := slices.EqualFunc(a.From, b.From, func(a, b displaypb.ArrivalOrigin) bool { return a.Division == b.Division })
+	sameRoute := sameOrigins && a.To == b.To
+	return sameRoute && a.Day == b.Day && a.Means == b.Means
 }
 
 type endInput struct {
@@ -209,7 +227,7 @@ type endInput struct {
 	Arrival string `json:"arrival"`
 }
 
-// end is POST /v1/arrivals/end. It takes one hand, and changes no colour: see travel.Following.Open.
+// end is POST /v1/arrivals/end. It needs no approver, because it changes no colour: see travel.Following.Open.
 func (h handler) end(req *office.Request, in *endInput) error {
 	person, err := h.traveller(req, &in.Who)
 	if err != nil {

@@ -169,7 +169,8 @@ func followers(follows []*displaypb.Followed, first machine.Reader, now int64) (
 			all = append(all, Follower{Province: f.Peer, Asker: f.Asker, At: kinds.Time(f.TakenAt), Unasked: f.Unasked, Ended: true})
 		}
 		one, ended := &all[len(all)-1], now >= f.Until || !f.Unasked && travel.IsEnded(first, f.Peer, f.Handle)
-		if one.At = min(one.At, kinds.Time(f.TakenAt)); one.Ended || !ended {
+		one.At = min(one.At, kinds.Time(f.TakenAt))
+		if one.Ended || !ended {
 			one.Until, one.Ended = kinds.Time(f.Until), ended
 		}
 	}
@@ -201,7 +202,8 @@ func arrivalOf(a travel.Arrival, followings []travel.Following, now int64) Arriv
 		if i := slices.IndexFunc(followings, func(f travel.Following) bool { return f.Province == one.Province }); i >= 0 {
 			one = askedOf(followings[i], now)
 		}
-		out.From, out.Provinces = append(out.From, from.Division), slices.Compact(append(out.Provinces, one))
+		out.From = append(out.From, from.Division)
+		out.Provinces = slices.Compact(append(out.Provinces, one))
 	}
 	return out
 }

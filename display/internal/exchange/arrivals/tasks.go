@@ -62,12 +62,16 @@ func (d *Desk) asks(from []string) (risk string, text colour.Text) {
 	return risk, d.Core.RuleSets.Active(d.Core.Now()).Trips.Asks(risk)
 }
 
-// tasksOf has one for each arrival that names where it goes, unless it was called off before its day.
-// One from a city with an area is due within a day, and others within three.
+// tasksOf returns a task for each arrival that has a destination and was not cancelled before its day.
+// The task is due after a day, or after three days if the origins are known to have no risk area.
 func tasksOf(r machine.Reader, p displaypb.Person, risks placespb.Risks, now int64) (all []tasks.Task) {
 	for _, a := range travel.Arrivals(travel.Entries(r, p), now) {
 		day, err := time.ParseInLocation(time.DateOnly, a.Day, moment.Zone)
-		if err != nil || a.To == "" || now >= a.Until || a.End < day.UnixMilli() {
+		if err != nil || a.To == "" {
+			continue
+		}
+		cancelled := a.End < day.UnixMilli()
+		if cancelled || now >= a.Until {
 			continue
 		}
 		about := &tasks.Details{Day: a.Day}
@@ -75,7 +79,8 @@ func tasksOf(r machine.Reader, p displaypb.Person, risks placespb.Risks, now int
 			about.From = append(about.From, from.Division)
 		}
 		due := max(a.At, day.UnixMilli()) + retention.Day
-		if about.Risk = riskOf(risks, about.From); about.Risk == placespb.None {
+		about.Risk = riskOf(risks, about.From)
+		if about.Risk == placespb.None {
 			due += 2 * retention.Day
 		}
 		all = append(all, tasks.Task{Kind: tasks.KindArrival, About: a.Arrival, Person: p, Division: a.To, Since: a.At, Due: due, Details: about})
@@ -90,8 +95,8 @@ func isOpen(r machine.Reader, c *tasks.Task) bool {
 	return t.DoneAt == 0
 }
 
-// isRepeat reports whether another declaration of the same trip stands for a task that nobody has acted on: one that was
-// done since, or one among the person's current tasks that is older or was acted on.
+// isRepeat reports whether task c duplicates the task of another declaration of the same trip. The other task must have been
+// completed since, or be open and either older or acted on. A task that an officer has acted on is never a duplicate.
 func isRepeat(r machine.Reader, c *tasks.Task, current []tasks.Task, now int64) bool {
 	all := travel.Arrivals(travel.Entries(r, c.Person), now)
 	own := slices.IndexFunc(all, func(a travel.Arrival) bool { return a.Arrival == c.About })
@@ -110,7 +115,8 @@ func isRepeat(r machine.Reader, c *tasks.Task, current []tasks.Task, now int64) 
 		}
 		t := rules.TaskOf(r, a.Arrival, c.Person)
 		open := t.DoneAt == 0 && slices.ContainsFunc(current, func(other tasks.Task) bool { return other.About == a.Arrival })
-		if open && (i > own && a.At >= done || len(t.Acts) > 0) {
+		olderAndUnhandled := i > own && a.At >= done
+		if open && (olderAndUnhandled || len(t.Acts) > 0) {
 			return true
 		}
 	}
@@ -151,7 +157,8 @@ func (d *Desk) pass() jobs.Step {
 		if err != nil {
 			return false, err
 		}
-		if open = more; len(people) == stepPeople {
+		open = more
+		if len(people) == stepPeople {
 			after = people[stepPeople-1]
 		} else {
 			shard, after = shard+1, displaypb.Person{}
