@@ -14,13 +14,14 @@ import (
 	"qianma/display/internal/store/stored"
 )
 
-// followings are those of a document's arrivals.
+// followings returns the followings of all of a document's arrivals.
 func (s *Service) followings(held *core.Tx, trusted peers.List, p displaypb.Person, now int64) (all []travel.Following) {
 	entries := travel.Entries(held.Reader(p), p)
 	arrivals := travel.Arrivals(entries, now)
 	stopped := slices.ContainsFunc(entries, func(e stored.Entry) bool { return e.Tag == stored.TagArrivalEnded })
 	if slices.ContainsFunc(arrivals, func(a travel.Arrival) bool { return !a.Follows(now) }) || stopped {
-		for _, joined := range held.Documents(identity.Person(p))[1:] { // what is set aside under one is not open, and its measures keep an arrival
+		// A linked document may have set a record aside, or may have a restriction that keeps the arrival open.
+		for _, joined := range held.Documents(identity.Person(p))[1:] {
 			entries = append(entries, travel.Entries(held.Reader(displaypb.Person(joined)), displaypb.Person(joined))...)
 		}
 		arrivals = slices.DeleteFunc(travel.Arrivals(entries, now), func(a travel.Arrival) bool { return a.Person != p })
@@ -31,7 +32,7 @@ func (s *Service) followings(held *core.Tx, trusted peers.List, p displaypb.Pers
 	return all
 }
 
-// asks are the questions and ends that a person's record calls for now.
+// asks returns the questions and cancellations that are due for a person.
 func (s *Service) asks(held *core.Tx, trusted peers.List, p displaypb.Person) (rows []row) {
 	now := s.Now()
 	for _, f := range s.followings(held, trusted, p, now) {
@@ -40,7 +41,8 @@ func (s *Service) asks(held *core.Tx, trusted peers.List, p displaypb.Person) (r
 			rows = s.appendQuestion(rows, f, q, now)
 			continue
 		}
-		if rows = appendEnds(rows, f, q, now); f.Open {
+		rows = appendEnds(rows, f, q, now)
+		if f.Open {
 			rows = s.appendQuestion(rows, f, checkOf(f, f.DayAt(now)), now)
 		} else if f.HeardAt > f.End { // the answer that has closed it may have come a day late
 			for day := f.DayAt(f.End); day <= f.DayAt(min(now, f.HeardAt+retention.Day)); day++ {
@@ -51,14 +53,14 @@ func (s *Service) asks(held *core.Tx, trusted peers.List, p displaypb.Person) (r
 	return rows
 }
 
-// checkOf is the question of one day about a following that is open. It has a handle of its own,
-// which no earlier end reaches, and it runs out by itself.
+// checkOf returns the daily question for an open following. The check has its own handle,
+// so earlier cancellations do not affect it, and it expires by itself.
 func checkOf(f travel.Following, day int64) protocol.Question {
 	until := f.At + min(day*retention.Day+protocol.CheckTerm, 2*protocol.Term)
 	return protocol.Question{Handle: fmt.Sprintf("%s-%02d", f.Handle, day), Province: f.Province, At: f.At, Until: until, IsCheck: true}
 }
 
-// handleIn is the arrival's handle in that of a question or a check; else the zero id, which is nobody's.
+// handleIn extracts the arrival's handle from the handle of a question or check. It returns zero for an invalid name.
 func handleIn(name string) displaypb.ID {
 	id, _ := displaypb.ParseID(name[:min(len(name), len(displaypb.ID{1}.String()))])
 	return id

@@ -58,8 +58,8 @@ func (s *Service) export(req *office.Request, in *exportInput) error {
 		messages = []protocol.Message{{Type: protocol.Manifest, Digest: in.Digest, TokenKeys: own.TokenKeys, Authorities: own.Authorities}}
 		req.Visit.Wrote("exported the file of " + out.Day + " for " + peer.Province)
 	}
-	self, unkeyed := s.book.Self(first)
-	if err = cmp.Or(err, unkeyed, req.Err()); err != nil {
+	self, keyErr := s.book.Self(first)
+	if err = cmp.Or(err, keyErr, req.Err()); err != nil {
 		return err
 	}
 	for _, m := range messages {
@@ -68,7 +68,8 @@ func (s *Service) export(req *office.Request, in *exportInput) error {
 		if err != nil {
 			return err
 		}
-		out.Lines, out.Rows = append(out.Lines, line), out.Rows+len(m.Rows)
+		out.Lines = append(out.Lines, line)
+		out.Rows = out.Rows + len(m.Rows)
 	}
 	return web.WriteJSON(req.Writer, http.StatusOK, out)
 }
@@ -103,7 +104,8 @@ func (s *Service) page(ctx context.Context, trusted peers.List, peer *peers.Peer
 	slices.SortStableFunc(rows, func(a, b row) int { return cmp.Compare(a.kind, b.kind) })
 	for len(rows) > 0 {
 		m := pack(rows)
-		messages, rows = append(messages, m), rows[len(m.Rows):]
+		messages = append(messages, m)
+		rows = rows[len(m.Rows):]
 	}
 	return messages, next, held.Close()
 }
@@ -171,7 +173,8 @@ func (in *inbound) finish(req *office.Request, out *importAnswer, check bool) er
 	default:
 		out.File = "new"
 	}
-	if _, out.Missing = days(append(files, this), in.now); check {
+	_, out.Missing = days(append(files, this), in.now)
+	if check {
 		return nil
 	}
 	req.Visit.Wrote("imported the file of " + out.Day + " from " + out.Peer)

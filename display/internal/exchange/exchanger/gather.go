@@ -27,26 +27,26 @@ const batchPeople = pb.MaxPersons / core.MaxDocuments
 
 var errUnknown = problem.New(problem.Unavailable, "cannot prepare records for the other province: this display's data is incomplete", "try again in a moment, or at another display").After(time.Second)
 
-// followed is what this province itself knows of somebody whom a peer follows, or of whom the hub may have to be told.
+// followed holds this province's records about a person whom a peer follows, or of whom the hub may have to be notified.
 type followed struct {
 	person    displaypb.Person
-	follows   []*displaypb.Followed // that hold now
+	follows   []*displaypb.Followed // the active questions
 	document  *identity.Document    // for the hub
-	documents []identity.Person     // the own one first
-	states    []rules.State         // of each
-	records   []pb.Person           // of each
-	outside   []colour.Test         // of other provinces: they can end a measure, and are never stated
+	documents []identity.Person     // person, then the linked documents
+	states    []rules.State         // parallel to documents
+	records   []pb.Person           // parallel to documents
+	outside   []colour.Test         // other provinces' tests, which can end a restriction but are never forwarded
 	marks     map[string]uint64
-	complete  int64 // what any carrier had recorded before then was read; 1: not known
-	unknown   bool  // a list that may restrict them is not whole here
+	complete  int64 // the records of both carriers are complete up to this time; 1 if unknown
+	unknown   bool  // a list that may restrict the person is incomplete at this replica
 }
 
-// gather reads up to batchPeople. Those of whom there is nothing to tell are left out.
+// gather reads the records of up to batchPeople people. It omits people about whom there is nothing to send.
 func (s *Service) gather(ctx context.Context, store *source.Watch, trusted peers.List, people []displaypb.Person) ([]*followed, error) {
 	if s.AnyShard(s.IsUnknown) {
 		return nil, errUnknown
 	}
-	// A change is told before it is visible, and marks are read before what they vouch for.
+	// A change is announced before it is visible, so wait for each shard. Read the marks before the records that they cover.
 	marks, complete := map[string]uint64{}, s.Now()
 	for shard := range s.Proposer.Shards() {
 		basis := s.BasisOf(shard)
@@ -64,7 +64,9 @@ func (s *Service) gather(ctx context.Context, store *source.Watch, trusted peers
 	var all []*followed
 	for _, p := range people {
 		if f := s.readHeld(held, trusted, p); f != nil {
-			f.marks, f.complete, all = marks, complete, append(all, f)
+			f.marks = marks
+			f.complete = complete
+			all = append(all, f)
 		}
 	}
 	if err := held.Close(); err != nil || len(all) == 0 {
@@ -75,12 +77,27 @@ func (s *Service) gather(ctx context.Context, store *source.Watch, trusted peers
 
 func markName(origin uint64) string { return strconv.FormatUint(origin, 36) }
 
+// isActive reports whether the peer of a stored question must still get statements.
+func isActive(held *core.Tx, trusted peers.List, f *displaypb.Followed, now int64) bool {
+	peer := trusted.Find(f.Peer)
+	if peer == nil || now >= f.Until {
+		return false
+	}
+	if f.Unasked {
+		return peer == trusted.Hub()
+	}
+	return !travel.IsEnded(held.Shard(peers.Shard), f.Peer, f.Handle)
+}
+
+// readHeld reads display's records about a person. It returns nil if no peer needs them.
 func (s *Service) readHeld(held *core.Tx, trusted peers.List, p displaypb.Person) *followed {
 	now, hub := s.Now(), trusted.Hub()
-	f := &followed{person: p, follows: slices.DeleteFunc(travel.Follows(held.Reader(p), p), func(f *displaypb.Followed) bool {
-		peer := trusted.Find(f.Peer)
-		return peer == nil || now >= f.Until || f.Unasked && peer != hub || !f.Unasked && travel.IsEnded(held.Shard(peers.Shard), f.Peer, f.Handle)
-	})}
+	f := &followed{person: p}
+	for _, by := range travel.Follows(held.Reader(p), p) {
+		if isActive(held, trusted, by, now) {
+			f.follows = append(f.follows, by)
+		}
+	}
 	if len(f.follows) == 0 && (hub == nil || !s.mayBeNational(held.State(p), now)) {
 		return nil
 	}
@@ -90,7 +107,8 @@ func (s *Service) readHeld(held *core.Tx, trusted peers.List, p displaypb.Person
 	own.Read(held.Reader(p), p)
 	joined := s.Joined(identity.Person(p), &own, core.Basis{})
 	held.Fail(joined.Err)
-	f.documents, f.states = append([]identity.Person{identity.Person(p)}, joined.Persons...), append([]rules.State{own}, joined.States...)
+	f.documents = append([]identity.Person{identity.Person(p)}, joined.Persons...)
+	f.states = append([]rules.State{own}, joined.States...)
 	f.unknown = slices.ContainsFunc(f.states, func(state rules.State) bool { return lists.MayRestrict(&state, now) })
 	if hub != nil {
 		if known := travel.Documents(held.Reader(p), s.Vault, p, now); len(known) > 0 {
@@ -103,9 +121,9 @@ func (s *Service) readHeld(held *core.Tx, trusted peers.List, p displaypb.Person
 	return f
 }
 
-// leaves reports whether other provinces are told of a restriction. One with another province's
-// office was heard in some way, and one for a place holds in that place.
-func (s *Service) leaves(f *displaypb.Restricted) bool {
+// isSharedWithProvinces reports whether a restriction is sent to other provinces. It must have a national cause,
+// must not be limited to a place, and must come from an office of this province.
+func (s *Service) isSharedWithProvinces(f *displaypb.Restricted) bool {
 	return protocol.IsNational(f.Cause.String()) && !rules.IsDivision(f.Scope) && protocol.ProvinceOf(f.Source) == protocol.ProvinceOf(s.Division)
 }
 
@@ -113,9 +131,9 @@ func rowsOf(s *rules.State) []rules.Held {
 	return slices.Concat(s.Held, s.Waiting, s.Otherwise, s.TakenOff)
 }
 
-// mayBeNational reports whether a document has a restriction that leaves, or would after a decision about a list.
+// mayBeNational reports whether a document has a restriction that is shared with provinces, or would be after a decision about a list.
 func (s *Service) mayBeNational(state *rules.State, now int64) bool {
-	return slices.ContainsFunc(rowsOf(state), func(h rules.Held) bool { return h.Fact.Until > now && s.leaves(&h.Fact) })
+	return slices.ContainsFunc(rowsOf(state), func(h rules.Held) bool { return h.Fact.Until > now && s.isSharedWithProvinces(&h.Fact) })
 }
 
 // readRecords adds tests and doses, and the marks of the store.
@@ -133,7 +151,8 @@ func (s *Service) readRecords(ctx context.Context, store *source.Watch, all []*f
 			}
 		}
 		from := f.countsFrom(now)
-		if since = min(since, from); from == now || !slices.ContainsFunc(f.states, func(s rules.State) bool { return len(s.Extra) > 0 }) {
+		since = min(since, from)
+		if from == now || !slices.ContainsFunc(f.states, func(s rules.State) bool { return len(s.Extra) > 0 }) {
 			continue
 		}
 		err := s.codes.EvaluateMany(ctx, f.documents[:1], now, func(_ int, c *code.Evaluation) {
@@ -162,7 +181,7 @@ func (s *Service) readRecords(ctx context.Context, store *source.Watch, all []*f
 	return nil
 }
 
-// countsFrom is from when on tests can end one of the person's measures; now: none can.
+// countsFrom returns the earliest time from which tests count towards ending a restriction of the person, or else now.
 func (f *followed) countsFrom(now int64) int64 {
 	from := now
 	for _, s := range f.states {
@@ -177,16 +196,17 @@ func (f *followed) countsFrom(now int64) int64 {
 	return from
 }
 
-// subjectShared stands for lists and rule sets among the subjects of a middle store, as subjectOf does for
-// a record. Two subjects may share a number.
+// subjectShared is the subject of all lists and rule sets. A subject is a number that identifies what has changed:
+// a middle store reports subjects, and subjectOf gives the subject of a record. Subjects may collide.
 const subjectShared = 0
 
 func subjectOf(p identity.Person) uint32 { return binary.BigEndian.Uint32(p[:]) }
 
-// subjects are what the person's statements rest on, beside their own record.
+// subjects returns what the person's statements depend on, apart from the person's own record.
 func (f *followed) subjects() (all []uint32) {
 	for i, p := range f.documents {
-		if all = append(all, f.records[i].Subjects...); i > 0 {
+		all = append(all, f.records[i].Subjects...)
+		if i > 0 {
 			all = append(all, subjectOf(p))
 		}
 		if len(rowsOf(&f.states[i])) > 0 {

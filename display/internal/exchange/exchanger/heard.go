@@ -12,11 +12,13 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
+// statement validates a peer's statement, and returns the fact to commit, if any.
 func (in *inbound) statement(s *protocol.Statement) (displaypb.Body, protocol.Result) {
 	if refused := s.Check(in.now); refused != "" {
 		return nil, refused
 	}
-	if s.Province == in.self.Province || s.Province != in.peer.Province && !in.peer.Hub {
+	authorized := s.Province == in.peer.Province || in.peer.Hub
+	if s.Province == in.self.Province || !authorized {
 		return nil, protocol.WrongProvince
 	}
 	asked, found := in.followingOf(s)
@@ -27,13 +29,21 @@ func (in *inbound) statement(s *protocol.Statement) (displaypb.Body, protocol.Re
 		return nil, protocol.Ended
 	}
 	f := in.heard(asked.Arrival, s)
-	if s.Repeat && asked.IsAnswered(s.MadeAt) && !asked.IsClosedBy(f, in.RuleSets.Active(in.now), in.now) && travel.Repeats(in.held.Reader(f.Person), f) {
+	if s.Repeat && in.changesNothing(asked, f) {
 		return nil, protocol.Taken
 	}
 	return f, protocol.Taken
 }
 
-// followingOf is the one for which a statement's province was given its handle.
+// changesNothing reports whether a repeated statement can be acknowledged without storing it.
+func (in *inbound) changesNothing(asked travel.Following, f *displaypb.Heard) bool {
+	if !asked.IsAnswered(f.MadeAt) || asked.IsClosedBy(f, in.RuleSets.Active(in.now), in.now) {
+		return false
+	}
+	return travel.Repeats(in.held.Reader(f.Person), f)
+}
+
+// followingOf finds the following with the statement's handle and province.
 func (in *inbound) followingOf(s *protocol.Statement) (travel.Following, bool) {
 	handle := handleIn(s.Handle)
 	for shard := range in.Proposer.Shards() {
@@ -48,10 +58,10 @@ func (in *inbound) followingOf(s *protocol.Statement) (travel.Following, bool) {
 	return travel.Following{}, false
 }
 
-// uniqueID is the length from which an id names one thing in its whole province. A shorter one holds for one document.
+// uniqueID is the length from which a peer's id is unique in its province. A shorter id is unique only within a document.
 const uniqueID = 24
 
-// heard is the fact of a statement. It keeps digests of the peer's ids, which could be anything.
+// heard converts a statement to a fact. It stores digests of the peer's ids, because the ids may contain anything.
 func (in *inbound) heard(a travel.Arrival, s *protocol.Statement) *displaypb.Heard {
 	id := func(name string) displaypb.ID {
 		if len(name) < uniqueID {

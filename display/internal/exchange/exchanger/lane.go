@@ -12,18 +12,18 @@ import (
 )
 
 const (
-	// maxWaiting bounds a lane; repeats may take half. What does not fit is found again by a pass.
+	// maxWaiting bounds a lane's queue. Repeats may fill half of it. The next pass finds the rows that did not fit.
 	maxWaiting = 20_000
-	// crowd is how many rows that are due hold a pass back.
-	crowd = 1000
-	// maxTries is how often a row is sent that gets no final and durable answer. Then it is left to the passes.
+	// backlogRows is the number of due rows at which a pass pauses.
+	backlogRows = 1000
+	// maxTries limits the attempts to get a final, durable result for a row. After that the row waits for the next pass.
 	maxTries = 10
 
 	helloEvery = 2 * time.Minute
 	pauseMax   = 4 * time.Second // after no address has taken a message
 )
 
-// lane holds what waits for one peer, and sends one message at a time. A peer that hangs holds up its own lane alone.
+// lane is the outgoing queue for one peer. It sends one message at a time, so a peer that hangs blocks only its own lane.
 type lane struct {
 	service   *Service
 	life      context.Context
@@ -50,7 +50,8 @@ type waiting struct {
 
 func newLane(ctx context.Context, s *Service, p *peers.Peer) *lane {
 	l := &lane{service: s, province: p.Province, trustedAt: p.TrustedAt, hub: p.Hub, rows: map[string]*waiting{}}
-	if l.life, l.stop = context.WithCancel(ctx); len(p.URLs) > 0 {
+	l.life, l.stop = context.WithCancel(ctx)
+	if len(p.URLs) > 0 {
 		l.line = newLine(l.life, s.Clock, p.URLs)
 	}
 	return l
@@ -62,14 +63,22 @@ func (l *lane) close() {
 	l.service.meters.failing.DeleteLabelValues(l.province)
 }
 
+// put queues a row, replacing a queued row with the same key. A repeat only makes the queued row due.
 func (l *lane) put(r row) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	switch old := l.rows[r.key]; {
-	case l.line == nil:
-	case old != nil && r.repeat:
+	if l.line == nil {
+		return
+	}
+	limit := maxWaiting
+	if r.repeat {
+		limit = maxWaiting / 2
+	}
+	old, queued := l.rows[r.key]
+	switch {
+	case queued && r.repeat:
 		old.due = 0
-	case old == nil && (len(l.rows) >= maxWaiting || r.repeat && len(l.rows) >= maxWaiting/2):
+	case !queued && len(l.rows) >= limit:
 		l.dropped = true
 	default:
 		l.rows[r.key] = &waiting{row: r}
@@ -81,7 +90,8 @@ func (l *lane) countDue(limit int) (n int) {
 	now := l.service.Clock.Elapsed()
 	for _, w := range l.rows {
 		if w.due <= now {
-			if n++; n == limit {
+			n++
+			if n == limit {
 				break
 			}
 		}
@@ -89,30 +99,37 @@ func (l *lane) countDue(limit int) (n int) {
 	return n
 }
 
-// crowded reports whether the peer takes rows, and more slowly than they come.
-func (l *lane) crowded() bool {
+// backlogged reports whether the peer is reachable, but accepts rows more slowly than they are queued.
+func (l *lane) backlogged() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.failures == 0 && l.countDue(crowd) == crowd
+	return l.failures == 0 && l.countDue(backlogRows) == backlogRows
 }
 
 // recovered reports, once, that rows were dropped for which there is room now.
 func (l *lane) recovered() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	is := l.dropped && l.failures == 0 && len(l.rows) < crowd
-	l.dropped = l.dropped && !is
-	return is
+	hasRoom := l.failures == 0 && len(l.rows) < backlogRows
+	if !l.dropped || !hasRoom {
+		return false
+	}
+	l.dropped = false
+	return true
 }
 
-// ready reports whether there is something to start.
+// ready reports whether the lane is idle and has a row or a hello to send. It also updates the lane's gauges.
 func (l *lane) ready(hello bool) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	now, m := l.service.Clock.Elapsed(), l.service.meters
 	m.waiting.WithLabelValues(l.province).Set(float64(len(l.rows)))
 	m.failing.WithLabelValues(l.province).Set(float64(min(l.failures, 1)))
-	return l.line != nil && !l.busy && now >= l.resumeAt && (hello && now >= l.helloAt || l.countDue(1) > 0)
+	if l.line == nil || l.busy || now < l.resumeAt {
+		return false
+	}
+	helloDue := hello && now >= l.helloAt
+	return helloDue || l.countDue(1) > 0
 }
 
 // start sends in the background.
@@ -120,14 +137,17 @@ func (l *lane) start(self protocol.Self, p *peers.Peer, hello bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	s := l.service
-	l.busy, hello = true, hello && s.Clock.Elapsed() >= l.helloAt
+	l.busy = true
+	hello = hello && s.Clock.Elapsed() >= l.helloAt
 	s.deliveries.Go(func() {
 		err := l.send(self, p, hello)
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		switch l.busy = false; {
+		l.busy = false
+		switch {
 		case err != nil:
-			if l.failures++; l.failures == 1 && l.life.Err() == nil {
+			l.failures++
+			if l.failures == 1 && l.life.Err() == nil {
 				s.Logger.Warn("a peer takes no messages; they wait", "peer", l.province, "error", err)
 			}
 			l.resumeAt = s.Clock.Elapsed() + min(pauseMax, time.Duration(l.failures)*pace)
@@ -139,9 +159,9 @@ func (l *lane) start(self protocol.Self, p *peers.Peer, hello bool) {
 	})
 }
 
-// send delivers a few messages. The next start has the newest keys.
+// send delivers a bounded number of messages, so that the next call of start picks up new keys.
 func (l *lane) send(self protocol.Self, p *peers.Peer, hello bool) error {
-	for range crowd / protocol.MaxRows {
+	for range backlogRows / protocol.MaxRows {
 		batch, m := l.next()
 		if len(batch) == 0 {
 			break
@@ -163,7 +183,8 @@ func (l *lane) send(self protocol.Self, p *peers.Peer, hello bool) error {
 	return err
 }
 
-// next is the most urgent rows of one type, and their message: news first, and of that what has waited longest.
+// next returns the most urgent rows of one type, and their message. New rows go before retries and repeats,
+// and otherwise the longest wait goes first. Obsolete rows are dropped.
 func (l *lane) next() (batch []*waiting, m protocol.Message) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -184,19 +205,37 @@ func (l *lane) next() (batch []*waiting, m protocol.Message) {
 	slices.SortFunc(due, func(a, b *waiting) int { return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.due, b.due)) })
 	var rows []row
 	for _, w := range due {
-		switch {
-		case len(rows) == protocol.MaxRows || len(rows) > 0 && w.kind != rows[0].kind:
-		case now >= w.until || stopped && w.kind == protocol.Questions || w.kind != protocol.Ends && s.Erased(w.person) >= w.at:
-			delete(l.rows, w.key)
-		default:
-			batch, rows = append(batch, w), append(rows, w.row)
+		if len(rows) == protocol.MaxRows {
+			break
 		}
+		if len(rows) > 0 && w.kind != rows[0].kind {
+			continue
+		}
+		if s.isObsolete(&w.row, now, stopped) {
+			delete(l.rows, w.key)
+			continue
+		}
+		batch = append(batch, w)
+		rows = append(rows, w.row)
 	}
 	m = pack(rows)
 	return batch[:len(m.Rows)], m
 }
 
-// postpone lets other rows go first: the peer may refuse this type alone.
+// isObsolete reports whether a queued row must no longer be sent. stopped means that no outbreak is in force.
+func (s *Service) isObsolete(r *row, now int64, stopped bool) bool {
+	switch {
+	case now >= r.until:
+		return true
+	case r.kind == protocol.Questions && stopped:
+		return true
+	case r.kind == protocol.Ends:
+		return false // a cancellation is sent even for an erased person
+	}
+	return s.Erased(r.person) >= r.at
+}
+
+// postpone moves a failed batch behind the other rows, because the peer may be refusing only this type of row.
 func (l *lane) postpone(batch []*waiting) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -205,22 +244,26 @@ func (l *lane) postpone(batch []*waiting) {
 	}
 }
 
+// settle applies a receipt. It removes the rows that are done, and schedules the others with exponential backoff.
 func (l *lane) settle(batch []*waiting, receipt *protocol.Message) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	unsettled := 0
 	for i, w := range batch {
-		result := receipt.Results[i]
-		if !result.Final() && result != protocol.OverQuota && result != protocol.UnknownHandle && result != protocol.InFuture {
-			result = protocol.Later // a peer's own word is no label
-		}
+		result := knownResult(receipt.Results[i])
 		l.service.meters.sent.WithLabelValues(l.province, string(w.kind), string(result)).Inc()
-		w.due, w.tries = l.service.Clock.Elapsed()+time.Second<<w.tries, w.tries+1
-		over := result.Final() && (receipt.Durable || w.repeat || result != protocol.Taken)
-		if l.rows[w.key] == w && (over || w.tries == maxTries) {
-			if delete(l.rows, w.key); !over {
-				unsettled++
-			}
+		w.due = l.service.Clock.Elapsed() + time.Second<<w.tries
+		w.tries++
+		if l.rows[w.key] != w {
+			continue // a newer row has replaced w
+		}
+		mayBeLost := result == protocol.Taken && !receipt.Durable && !w.repeat
+		switch {
+		case result.Final() && !mayBeLost:
+			delete(l.rows, w.key)
+		case w.tries == maxTries:
+			delete(l.rows, w.key)
+			unsettled++
 		}
 	}
 	if unsettled > 0 {
@@ -228,4 +271,16 @@ func (l *lane) settle(batch []*waiting, receipt *protocol.Message) {
 		l.service.meters.unsettled.WithLabelValues(l.province, kind).Add(float64(unsettled))
 		l.service.Logger.Warn("a peer has answered rows ten times without settling them; they wait for the next pass", "peer", l.province, "type", kind, "rows", unsettled)
 	}
+}
+
+// knownResult maps a result that the protocol does not define to Later, so that a peer cannot create metric labels.
+func knownResult(r protocol.Result) protocol.Result {
+	switch r {
+	case protocol.OverQuota, protocol.UnknownHandle, protocol.InFuture:
+		return r
+	}
+	if r.Final() {
+		return r
+	}
+	return protocol.Later
 }

@@ -25,22 +25,22 @@ import (
 const (
 	// callLimit bounds one request to a peer.
 	callLimit = 4 * time.Second
-	// restFor is how long an address that failed is tried only where no other answers.
-	restFor = time.Minute
+	// addressBackoff is how long an address that failed is tried only where no other answers.
+	addressBackoff = time.Minute
 )
 
-// line is the addresses of one peer. It belongs to one goroutine at a time.
+// line is the HTTP client for one peer's addresses. It is not safe for concurrent use.
 type line struct {
 	life        context.Context
 	clock       clock.Clock
 	addresses   []address
-	transport   *http.Transport // it follows no redirect: only what two people have seen is called
-	authorities string          // that it trusts
+	transport   *http.Transport // follows no redirects, so only approved URLs are called
+	authorities string          // the extra root certificates of transport, in PEM
 }
 
 type address struct {
-	url        string
-	restsUntil time.Duration
+	url          string
+	backoffUntil time.Duration
 }
 
 func newLine(ctx context.Context, c clock.Clock, urls []string) *line {
@@ -65,8 +65,8 @@ func (l *line) trust(authorities string) {
 	context.AfterFunc(l.life, l.transport.CloseIdleConnections)
 }
 
-// send returns the receipt of a message. Until one is durable it goes on to the next address, which
-// may be on the other side of a cut.
+// send delivers a message and returns its receipt. It tries further addresses until a receipt is durable,
+// because the peer's carriers may be partitioned.
 func (l *line) send(self protocol.Self, p *peers.Peer, m protocol.Message) (receipt *protocol.Message, failure error) {
 	l.trust(p.Authorities)
 	m.ID, m.SentAt = rand.Text(), l.clock.Now().UnixMilli()
@@ -74,19 +74,20 @@ func (l *line) send(self protocol.Self, p *peers.Peer, m protocol.Message) (rece
 	if err != nil {
 		return nil, err
 	}
-	slices.SortStableFunc(l.addresses, func(a, b address) int { return cmp.Compare(a.restsUntil, b.restsUntil) })
+	slices.SortStableFunc(l.addresses, func(a, b address) int { return cmp.Compare(a.backoffUntil, b.backoffUntil) })
 	for i := range l.addresses {
 		a := &l.addresses[i]
-		if receipt != nil && (receipt.Durable || a.restsUntil > l.clock.Elapsed()) {
+		if receipt != nil && (receipt.Durable || a.backoffUntil > l.clock.Elapsed()) {
 			break
 		}
 		got, err := l.call(a.url, envelope, self, p, &m)
 		if err == nil {
-			receipt, a.restsUntil = got, 0
+			receipt, a.backoffUntil = got, 0
 			continue
 		}
 		failure = errors.Join(failure, err) // the address that is down must not hide what another has refused
-		if a.restsUntil = l.clock.Elapsed() + restFor; receipt != nil {
+		a.backoffUntil = l.clock.Elapsed() + addressBackoff
+		if receipt != nil {
 			break // a lost carrier costs one wait, and not one for each of its addresses
 		}
 	}
@@ -126,7 +127,7 @@ func (l *line) call(url string, envelope []byte, self protocol.Self, p *peers.Pe
 	return receipt, nil
 }
 
-// refusal reads an answer that is not signed, and so ends no row.
+// refusal interprets an HTTP error. The response is unsigned, so it never gives a row a final result.
 func refusal(status int, body []byte, m *protocol.Message) (*protocol.Message, error) {
 	var said struct{ Code problem.Code }
 	if json.Unmarshal(body, &said) != nil || strings.Trim(string(said.Code), "abcdefghijklmnopqrstuvwxyz_") != "" {

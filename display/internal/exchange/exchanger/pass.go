@@ -32,7 +32,7 @@ type pass struct {
 	searched identity.Person // up to here
 }
 
-// travellersAfter is the next batch of those who have arrived or are followed, by shard and pseudonym.
+// travellersAfter returns the next batch of people who have arrived or are followed, ordered by shard and pseudonym.
 func (s *Service) travellersAfter(ctx context.Context, after displaypb.Person) (people []displaypb.Person, err error) {
 	shard := 0
 	if after != (displaypb.Person{}) {
@@ -44,25 +44,29 @@ func (s *Service) travellersAfter(ctx context.Context, after displaypb.Person) (
 	return people, err
 }
 
-// advance does the next batch if it is due, and reports whether another is.
-func (x *sender) advance(ctx context.Context, trusted peers.List, stating bool) (hurries bool, err error) {
-	p, crowded := &x.pass, false
+// advance runs the pass's next batch if it is due, and reports whether another batch should follow at once.
+func (x *sender) advance(ctx context.Context, trusted peers.List, storeReadable bool) (hurries bool, err error) {
+	p, backlogged := &x.pass, false
 	for _, l := range x.lanes {
-		p.missed, crowded = l.recovered() || p.missed, crowded || l.crowded()
+		if l.recovered() {
+			p.missed = true
+		}
+		backlogged = backlogged || l.backlogged()
 	}
 	if p.missed && !p.hurries && !p.searches {
 		*p = pass{hurries: true, searches: trusted.Hub() != nil}
 	}
-	if !crowded && x.Clock.Elapsed() >= p.due {
-		err = x.offer(ctx, trusted, stating)
+	if !backlogged && x.Clock.Elapsed() >= p.due {
+		err = x.offer(ctx, trusted, storeReadable)
 	}
 	if err == nil && p.searches && !p.hurries {
 		return true, x.search(ctx)
 	}
-	return p.hurries && !crowded, err
+	return p.hurries && !backlogged, err
 }
 
-func (x *sender) offer(ctx context.Context, trusted peers.List, stating bool) error {
+// offer queues the questions and statements of the next batch of travellers.
+func (x *sender) offer(ctx context.Context, trusted peers.List, storeReadable bool) error {
 	p := &x.pass
 	people, err := x.travellersAfter(ctx, p.after)
 	if err != nil {
@@ -76,8 +80,9 @@ func (x *sender) offer(ctx context.Context, trusted peers.List, stating bool) er
 	if err := held.Close(); err != nil {
 		return err
 	}
-	if x.queue(rows...); stating {
-		_ = x.state(ctx, trusted, people, true) // they stay among the changed
+	x.queue(rows...)
+	if storeReadable {
+		_ = x.queueStatements(ctx, trusted, people, true) // they stay among the changed
 	}
 	switch now := x.Clock.Elapsed(); {
 	case len(people) < batchPeople:
@@ -90,10 +95,12 @@ func (x *sender) offer(ctx context.Context, trusted peers.List, stating bool) er
 	return nil
 }
 
+// search scans the next stepRecords records for restrictions of which the hub must be notified.
 func (x *sender) search(ctx context.Context) error {
 	state, now, last, seen := x.NewState(), x.Now(), x.pass.searched, 0
 	err := x.EachPerson(ctx, last, func(_ machine.View, p displaypb.Person, fill func(*rules.State)) bool {
-		if fill(&state); x.mayBeNational(&state, now) {
+		fill(&state)
+		if x.mayBeNational(&state, now) {
 			x.changed[p] = true
 		}
 		last, seen = identity.Person(p), seen+1

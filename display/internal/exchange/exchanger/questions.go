@@ -24,12 +24,14 @@ const (
 	maxChecks = 28
 )
 
-// question forgets the document. A stranger is followed like anybody.
+// question validates a peer's question, and returns the fact to commit. The fact has the pseudonym but not the document.
+// A person who is unknown here is followed like any other.
 func (in *inbound) question(q *protocol.Question) (displaypb.Body, protocol.Result) {
 	if refused := q.Check(in.now); refused != "" {
 		return nil, refused
 	}
-	if q.Province != in.self.Province || q.Asker != "" && !in.peer.Hub {
+	relayedByNonHub := q.Asker != "" && !in.peer.Hub
+	if q.Province != in.self.Province || relayedByNonHub {
 		return nil, protocol.WrongProvince
 	}
 	doc, flags, err := q.Document.Normalize()
@@ -52,7 +54,7 @@ func (in *inbound) question(q *protocol.Question) (displaypb.Body, protocol.Resu
 		return nil, protocol.Ended
 	case travel.IsFollowed(in.held.Reader(f.Person), f) || slices.ContainsFunc(in.asked, repeats):
 		return f, protocol.Taken // the commit of a duplicate tells whether the other carrier has it
-	case f.Exempt:
+	case f.Exempt: // needs neither an outbreak nor quota
 	case in.isStopped():
 		return nil, protocol.NoOutbreak
 	case in.left <= 0 || holding >= maxFollows:
@@ -65,7 +67,7 @@ func (in *inbound) question(q *protocol.Question) (displaypb.Body, protocol.Resu
 	return f, protocol.Taken
 }
 
-// followsBeside counts a peer's questions about the same document: those that hold, and those of the same arrival.
+// followsBeside counts the peer's questions about f's document: the unexpired questions, and the questions of f's arrival.
 func (in *inbound) followsBeside(f *displaypb.Followed) (holding, ofArrival int) {
 	for _, o := range append(travel.Follows(in.held.Reader(f.Person), f.Person), in.asked...) {
 		if o.Person != f.Person || o.Peer != f.Peer || o.Unasked {
@@ -88,8 +90,8 @@ func (in *inbound) end(e *protocol.End) (displaypb.Body, protocol.Result) {
 	return &displaypb.FollowEnded{Peer: in.peer.Province, Handle: e.Handle, At: in.now}, protocol.Taken
 }
 
-// quota counts the questions of a peer's day. They are facts, so all processes count alike. Those that
-// are older than a minute are counted once a minute.
+// quota counts a peer's questions since midnight. Questions are facts, so every process gets the same count.
+// The count of questions older than a minute is cached, and refreshed once a minute.
 type quota struct {
 	sync.Mutex // held until new questions are committed
 	until      int64
@@ -109,7 +111,8 @@ func (q *quota) used(s *Service, held *core.Tx, p *peers.Peer, now int64) int {
 		return n
 	}
 	midnight := moment.DayOf(now).Start()
-	if until := max(midnight, time.UnixMilli(now).Add(-time.Minute).Truncate(time.Minute).UnixMilli()); until != q.until || q.before == 0 {
+	minuteAgo := time.UnixMilli(now).Add(-time.Minute).Truncate(time.Minute).UnixMilli()
+	if until := max(midnight, minuteAgo); until != q.until || q.before == 0 {
 		q.until, q.before = until, count(midnight, until)
 	}
 	return q.before + count(q.until, math.MaxInt64)

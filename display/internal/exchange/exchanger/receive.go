@@ -30,7 +30,7 @@ var (
 // shareWait bounds how long a receipt waits for the other carrier.
 const shareWait = time.Second
 
-// inbound is a message whose envelope was good.
+// inbound is the state of handling one authenticated message.
 type inbound struct {
 	*Service
 	message *protocol.Message
@@ -44,23 +44,24 @@ type inbound struct {
 	asked   []*displaypb.Followed // by the rows so far
 }
 
+// open decrypts an envelope, and verifies its signature and time.
 func (s *Service) open(v *access.Visit, envelope []byte) (*inbound, error) {
 	in := &inbound{Service: s, visit: *v, now: s.Now()}
-	var unkeyed error
-	if err := s.ReadLocal(peers.Shard, func(r machine.Reader) { in.trusted = s.book.In(r); in.self, unkeyed = s.book.Self(r) }); err != nil {
+	var keyErr error
+	if err := s.ReadLocal(peers.Shard, func(r machine.Reader) { in.trusted = s.book.In(r); in.self, keyErr = s.book.Self(r) }); err != nil {
 		return nil, core.Unread(err)
 	}
 	if len(in.trusted) == 0 {
 		return nil, protocol.ErrKey
-	} else if unkeyed != nil {
-		return nil, unkeyed
+	} else if keyErr != nil {
+		return nil, keyErr
 	}
 	var cards []*protocol.Card
 	for _, p := range in.trusted {
 		cards = append(cards, &p.Card)
 	}
 	m, err := in.self.Open(envelope, cards...)
-	if err == nil && (m.SentAt > in.now+protocol.Skew || m.Day == "" && m.SentAt < in.now-protocol.Skew) {
+	if err == nil && isMisdated(m, in.now) {
 		err = errClock
 	}
 	if err != nil {
@@ -69,6 +70,14 @@ func (s *Service) open(v *access.Visit, envelope []byte) (*inbound, error) {
 	}
 	in.message, in.peer, in.visit.Caller = m, in.trusted.Find(m.From), &access.Caller{Principal: "peer:" + m.From}
 	return in, nil
+}
+
+// isMisdated reports whether a message's time is too far from now. A message from a daily file may be old.
+func isMisdated(m *protocol.Message, now int64) bool {
+	if m.SentAt > now+protocol.Skew {
+		return true
+	}
+	return m.Day == "" && m.SentAt < now-protocol.Skew
 }
 
 // receive is POST /v1/exchange/messages.
@@ -106,15 +115,18 @@ func (s *Service) receive(w http.ResponseWriter, r *http.Request) error {
 	return err
 }
 
-// share reports whether the other carrier holds what was committed, or does so in a moment.
+// share waits up to shareWait for the commits to reach the other carrier, and reports whether they did.
 func (s *Service) share(ctx context.Context, commits []machine.Receipt) bool {
 	ctx, cancel := context.WithTimeout(ctx, shareWait)
 	defer cancel()
 	behind := func(r machine.Receipt) bool { return s.Proposer.Await(ctx, r, machine.Replicated) < machine.Replicated }
-	return s.Alone() || s.Linked() && !slices.ContainsFunc(commits, behind)
+	if s.Alone() {
+		return true
+	}
+	return s.Linked() && !slices.ContainsFunc(commits, behind)
 }
 
-// greet takes a hello or a manifest.
+// greet handles a hello or a manifest. It records that the peer is alive, and stores any renewed keys.
 func (in *inbound) greet(ctx context.Context) error {
 	m, p := in.message, in.peer
 	if protocol.CheckRenewal(m.TokenKeys, m.Authorities) != nil {
@@ -128,7 +140,8 @@ func (in *inbound) greet(ctx context.Context) error {
 	if len(m.TokenKeys) == 0 {
 		renewed.TokenKeys = p.TokenKeys
 	}
-	if m.SentAt >= max(p.TrustedAt, p.Reached) && (!bytes.Equal(renewed.TokenKeys, p.TokenKeys) || renewed.Authorities != p.Authorities) {
+	changed := !bytes.Equal(renewed.TokenKeys, p.TokenKeys) || renewed.Authorities != p.Authorities
+	if changed && m.SentAt >= max(p.TrustedAt, p.Reached) {
 		rows = append(rows, in.RowIn(peers.Shard, renewed).Row)
 	}
 	_, _, err := in.commit(ctx, rows)
@@ -142,7 +155,7 @@ func (s *Service) commit(ctx context.Context, rows []intake.Row) ([]machine.Rece
 	return s.Intake.Many(ctx, web.Options{}, rows)
 }
 
-// rowReader returns the fact that a row becomes; nil: none, and the result says why.
+// rowReader converts a row to a fact. If the fact is nil, the result says why.
 type rowReader func(json.RawMessage) (displaypb.Body, protocol.Result)
 
 func reading[T any](read func(*T) (displaypb.Body, protocol.Result)) rowReader {
@@ -155,9 +168,17 @@ func reading[T any](read func(*T) (displaypb.Body, protocol.Result)) rowReader {
 	}
 }
 
-// reader is that of the message's rows; nil: a province takes none of the type.
+// reader returns the reader for the message's rows, or nil if a province does not accept the message's type.
 func (in *inbound) reader() rowReader {
-	return map[protocol.Type]rowReader{protocol.Questions: reading(in.question), protocol.Ends: reading(in.end), protocol.Statements: reading(in.statement)}[in.message.Type]
+	switch in.message.Type {
+	case protocol.Questions:
+		return reading(in.question)
+	case protocol.Ends:
+		return reading(in.end)
+	case protocol.Statements:
+		return reading(in.statement)
+	}
+	return nil
 }
 
 // take commits the rows of a message, each whole or not at all.
@@ -178,14 +199,16 @@ func (in *inbound) take(ctx context.Context) ([]protocol.Result, []machine.Recei
 	var places []int
 	for i, raw := range in.message.Rows {
 		var f displaypb.Body
-		if f, results[i] = read(raw); f == nil {
+		f, results[i] = read(raw)
+		if f == nil {
 			continue
 		}
 		row := in.RowOf(f).Row
 		if f.PersonOf() == (displaypb.Person{}) {
 			row.Shard = peers.Shard
 		}
-		rows, places = append(rows, row), append(places, i)
+		rows = append(rows, row)
+		places = append(places, i)
 	}
 	if err := in.held.Close(); err != nil {
 		return nil, nil, err

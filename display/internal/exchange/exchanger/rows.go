@@ -17,11 +17,11 @@ import (
 	"qianma/display/rules"
 )
 
-// row is one that is to be sent.
+// row is an outgoing question, cancellation, statement or notice.
 type row struct {
 	peer      string
 	kind      protocol.Type
-	key       string // a later row of the same takes its place
+	key       string // a later row with the same key replaces this row
 	body      json.RawMessage
 	repeat    bool // the peer should have it already
 	person    displaypb.Person
@@ -33,7 +33,7 @@ func encode(v any) json.RawMessage {
 	return raw
 }
 
-// statement is the row that tells one follower.
+// statement builds the row that sends content to one follower.
 func (s *Service) statement(f *followed, by *displaypb.Followed, c protocol.Content, repeat bool) row {
 	r := row{peer: by.Peer, kind: protocol.Statements, repeat: repeat, person: f.person, at: by.At, until: by.Until}
 	stated := protocol.Statement{Handle: by.Handle, Province: protocol.ProvinceOf(s.Division), Marks: f.marks, MadeAt: s.Now(), CompleteAt: f.complete, Repeat: repeat, Content: c}
@@ -46,7 +46,7 @@ func (s *Service) statement(f *followed, by *displaypb.Followed, c protocol.Cont
 	return r
 }
 
-// content is what one follower is told. It is counted from the arrival, so time alone does not change it.
+// content selects the records for one follower. Its window starts from the arrival, so time alone does not change the content.
 func (s *Service) content(f *followed, by *displaypb.Followed) (c protocol.Content) {
 	s.addMeasures(&c, f, by)
 	if !by.Unasked {
@@ -60,7 +60,7 @@ func (s *Service) content(f *followed, by *displaypb.Followed) (c protocol.Conte
 	return c
 }
 
-// test is one of a person's tubes, as their code here takes it.
+// test returns a tube of the person as the local code evaluates it.
 func (f *followed) test(document, tube int) colour.Test {
 	t := &f.records[document].Tubes[tube]
 	test := core.TestOf(t)
@@ -70,7 +70,7 @@ func (f *followed) test(document, tube int) colour.Test {
 	return test
 }
 
-// tests are all that count here, the newest first.
+// tests returns all tests that count in this province, newest first.
 func (f *followed) tests() []colour.Test {
 	all := slices.Clone(f.outside)
 	for i := range f.records {
@@ -126,7 +126,7 @@ func (s *Service) addDoses(c *protocol.Content, f *followed) {
 	}
 }
 
-// text is s where the protocol takes it.
+// text returns s, or "" if the protocol does not allow s.
 func text(s string) string {
 	if !protocol.IsText(s) {
 		return ""
@@ -139,7 +139,9 @@ func (s *Service) addMeasures(c *protocol.Content, f *followed, by *displaypb.Fo
 	rs := s.RuleSets.Active(now)
 	for _, state := range f.states {
 		for _, h := range state.Held {
-			if !s.leaves(&h.Fact) || h.End() <= max(by.At, h.Fact.From) || h.Fact.From > now+protocol.Term || min(h.Fact.From, h.Fact.At) > until {
+			alreadyOver := h.End() <= max(by.At, h.Fact.From)
+			tooLate := h.Fact.From > now+protocol.Term || min(h.Fact.From, h.Fact.At) > until
+			if !s.isSharedWithProvinces(&h.Fact) || alreadyOver || tooLate {
 				continue
 			}
 			id, ends := travel.Alias(s.Hasher, cmp.Or(by.Asker, by.Peer), h.ID.String()).String(), core.EndingOf(&h.Fact)
@@ -158,7 +160,8 @@ func (s *Service) addMeasures(c *protocol.Content, f *followed, by *displaypb.Fo
 	c.Measures = c.Measures[:min(len(c.Measures), protocol.MaxMeasures)]
 }
 
-// notify is the fact that has the hub told of a person's measures; nil: it has none to learn, or follows them already.
+// notify returns a fact that subscribes the hub to a person's restrictions.
+// It returns nil if there is nothing to send, or if the hub is already subscribed.
 func (s *Service) notify(f *followed, hub *peers.Peer) *displaypb.Followed {
 	if hub == nil || s.isStopped() {
 		return nil
@@ -179,14 +182,16 @@ func (s *Service) notify(f *followed, hub *peers.Peer) *displaypb.Followed {
 	return by
 }
 
-// pack is a message with the first rows, as far as they are of one type and fit.
+// pack builds a message from the leading rows that have the same type and fit in an envelope.
 func pack(rows []row) (m protocol.Message) {
 	size := 0
 	for _, r := range rows {
-		if size += len(r.body); r.kind != rows[0].kind || len(m.Rows) == protocol.MaxRows || size > protocol.MaxEnvelope*3/4 {
+		size += len(r.body)
+		if r.kind != rows[0].kind || len(m.Rows) == protocol.MaxRows || size > protocol.MaxEnvelope*3/4 {
 			break
 		}
-		m.Type, m.Rows = r.kind, append(m.Rows, r.body)
+		m.Type = r.kind
+		m.Rows = append(m.Rows, r.body)
 	}
 	return m
 }

@@ -14,6 +14,7 @@ import (
 	"qianma/display/internal/exchange/peers"
 	"qianma/display/internal/exchange/protocol"
 	"qianma/display/internal/exchange/travel"
+	"qianma/display/internal/service/core"
 	"qianma/display/source"
 )
 
@@ -24,7 +25,7 @@ const (
 	settle = 3 * time.Second
 )
 
-// sender finds what the peers have to be told. It lives while its process leads.
+// sender finds the rows to send to peers. It exists only while its process is the leader.
 type sender struct {
 	*Service
 	life  context.Context // of the deliveries
@@ -47,28 +48,40 @@ func newSender(s *Service) *sender {
 	return x
 }
 
+// step queues the rows for recent changes, advances the pass, and starts deliveries. It returns true if no work is left for now.
 func (x *sender) step(ctx context.Context, trusted peers.List) (done bool, err error) {
 	x.openLanes(trusted)
 	stopped := x.isStopped()
-	x.pass.missed, x.stopped = x.pass.missed || x.stopped && !stopped, stopped // what was held back leaves at once
+	if x.stopped && !stopped {
+		x.pass.missed = true // an outbreak has begun: send the withheld rows at once
+	}
+	x.stopped = stopped
+
 	subjects, more, err := x.readTouched(ctx, trusted)
 	if err != nil {
 		return true, err
 	}
-	// Without a store questions still leave. The peers get no hello then, and show this province as silent.
-	inStore, all, stating := x.store.Changes(ctx)
-	x.pass.missed = x.pass.missed || all
-	x.watched.mark(slices.Concat(subjects, inStore, x.sharedSubjects()), x.changed)
-	if stating == nil {
-		before := len(x.changed)
-		stating = x.state(ctx, trusted, x.nextChanged(), false)
-		more = more || len(x.changed) > 0 && len(x.changed) < before
+	inStore, allChanged, storeErr := x.store.Changes(ctx)
+	if allChanged {
+		x.pass.missed = true
 	}
-	hurries, err := x.advance(ctx, trusted, stating == nil)
-	return !more && !hurries, cmp.Or(err, x.deliver(trusted, stating == nil && !x.AnyShard(x.IsUnknown)))
+	x.watched.mark(slices.Concat(subjects, inStore, x.sharedSubjects()), x.changed)
+	if storeErr == nil {
+		before := len(x.changed)
+		storeErr = x.queueStatements(ctx, trusted, x.nextChanged(), false)
+		if left := len(x.changed); left > 0 && left < before {
+			more = true
+		}
+	}
+
+	// Questions are sent even without a middle store. Peers then get no hello, and show this province as silent.
+	hurries, passErr := x.advance(ctx, trusted, storeErr == nil)
+	healthy := storeErr == nil && !x.AnyShard(x.IsUnknown)
+	deliverErr := x.deliver(trusted, healthy)
+	return !more && !hurries, cmp.Or(passErr, deliverErr)
 }
 
-// openLanes has a lane for each trusted card.
+// openLanes opens a lane for each trusted peer, and closes the lanes of peers whose trust has changed.
 func (x *sender) openLanes(trusted peers.List) {
 	for province, l := range x.lanes {
 		if p := trusted.Find(province); p == nil || p.TrustedAt != l.trustedAt || p.Hub != l.hub {
@@ -84,7 +97,7 @@ func (x *sender) openLanes(trusted peers.List) {
 	}
 }
 
-// readTouched asks for new arrivals, and notes whose statements a changed record may change.
+// readTouched queues the questions for new arrivals, and notes whose statements the changed records may affect.
 func (x *sender) readTouched(ctx context.Context, trusted peers.List) (subjects []uint32, more bool, err error) {
 	touched, whole := x.touched.Pending()
 	if !whole {
@@ -100,8 +113,9 @@ func (x *sender) readTouched(ctx context.Context, trusted peers.List) (subjects 
 	var rows []row
 	for _, person := range touched {
 		p := displaypb.Person(person)
-		subjects, rows = append(subjects, subjectOf(person)), append(rows, x.asks(held, trusted, p)...)
-		if _, watched := x.watched.get(p); watched || len(travel.Follows(held.Reader(p), p)) > 0 || trusted.Hub() != nil && x.mayBeNational(held.State(p), x.Now()) {
+		subjects = append(subjects, subjectOf(person))
+		rows = append(rows, x.asks(held, trusted, p)...)
+		if x.mayNeedStatement(held, trusted, p) {
 			x.changed[p] = true
 		}
 	}
@@ -113,6 +127,18 @@ func (x *sender) readTouched(ctx context.Context, trusted peers.List) (subjects 
 	return subjects, more, nil
 }
 
+// mayNeedStatement reports whether a peer follows the person, or the hub may have to be notified of them.
+func (x *sender) mayNeedStatement(held *core.Tx, trusted peers.List, p displaypb.Person) bool {
+	if _, watched := x.watched.get(p); watched {
+		return true
+	}
+	if len(travel.Follows(held.Reader(p), p)) > 0 {
+		return true
+	}
+	return trusted.Hub() != nil && x.mayBeNational(held.State(p), x.Now())
+}
+
+// sharedSubjects returns subjectShared when a list or the rule set has changed, and again after the delay settle.
 func (x *sender) sharedSubjects() []uint32 {
 	now := x.Clock.Elapsed()
 	switch shared, rules := x.Changes.Shared.Load(), x.RuleSets.Active(x.Now()).Ref(); {
@@ -128,16 +154,17 @@ func (x *sender) sharedSubjects() []uint32 {
 
 func (x *sender) nextChanged() (people []displaypb.Person) {
 	for p := range x.changed {
-		if people = append(people, p); len(people) == batchPeople {
+		people = append(people, p)
+		if len(people) == batchPeople {
 			break
 		}
 	}
 	return people
 }
 
-// state queues the statements of some people that have changed, and for a repair all. Whoever
-// cannot be read is left among the changed.
-func (x *sender) state(ctx context.Context, trusted peers.List, people []displaypb.Person, repair bool) error {
+// queueStatements queues the people's changed statements, or all their statements if repair is set.
+// A person who cannot be read stays in x.changed.
+func (x *sender) queueStatements(ctx context.Context, trusted peers.List, people []displaypb.Person, repair bool) error {
 	if len(people) == 0 {
 		return nil
 	}
@@ -147,19 +174,22 @@ func (x *sender) state(ctx context.Context, trusted peers.List, people []display
 	}
 	for _, p := range people {
 		i := slices.IndexFunc(all, func(f *followed) bool { return f.person == p })
-		switch delete(x.changed, p); {
-		case err != nil || i >= 0 && all[i].unknown:
+		incomplete := i >= 0 && all[i].unknown
+		delete(x.changed, p)
+		switch {
+		case err != nil || incomplete:
 			x.changed[p] = true
 		case i < 0:
 			x.watched.drop(p)
 		default:
-			x.stateOne(all[i], repair)
+			x.queueStatementsOf(all[i], repair)
 		}
 	}
 	return err
 }
 
-// notifyHub commits that the hub follows people. It is told once that is a fact, so that no leader forgets a release.
+// notifyHub commits that the hub follows people with national restrictions. Notices are sent only after
+// that commit, so that a later leader knows to send the release.
 func (x *sender) notifyHub(ctx context.Context, all []*followed, hub *peers.Peer) error {
 	var rows []intake.Row
 	for _, f := range all {
@@ -171,7 +201,8 @@ func (x *sender) notifyHub(ctx context.Context, all []*followed, hub *peers.Peer
 	return err
 }
 
-func (x *sender) stateOne(f *followed, repair bool) {
+// queueStatementsOf queues a statement for each follower of one person, if the content has changed or repair is set.
+func (x *sender) queueStatementsOf(f *followed, repair bool) {
 	contents, sum := make([]protocol.Content, len(f.follows)), xxhash.New()
 	for i, by := range f.follows {
 		contents[i] = x.content(f, by)
@@ -179,10 +210,13 @@ func (x *sender) stateOne(f *followed, repair bool) {
 	}
 	last, known := x.watched.get(f.person)
 	x.watched.put(watch{f.person, sum.Sum64(), f.subjects()})
-	if same := last == sum.Sum64(); repair || !same {
-		for i, by := range f.follows {
-			x.queue(x.statement(f, by, contents[i], same || repair && !known))
-		}
+	unchanged := last == sum.Sum64()
+	if unchanged && !repair {
+		return
+	}
+	presumedSent := repair && !known // by an earlier leader
+	for i, by := range f.follows {
+		x.queue(x.statement(f, by, contents[i], unchanged || presumedSent))
 	}
 }
 
@@ -201,9 +235,9 @@ func (x *sender) deliver(trusted peers.List, healthy bool) error {
 			continue
 		}
 		if self.Keys == nil {
-			var unkeyed error
-			if err := x.ReadLocal(peers.Shard, func(r machine.Reader) { self, unkeyed = x.book.Self(r) }); err != nil || unkeyed != nil {
-				return cmp.Or(err, unkeyed)
+			var keyErr error
+			if err := x.ReadLocal(peers.Shard, func(r machine.Reader) { self, keyErr = x.book.Self(r) }); err != nil || keyErr != nil {
+				return cmp.Or(err, keyErr)
 			}
 		}
 		l.start(self, p, healthy)
