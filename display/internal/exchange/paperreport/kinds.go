@@ -90,10 +90,12 @@ var Kinds = []*kinds.Kind{
 
 func judgeEntry(c *kinds.Command, f *displaypb.TestEntered) (machine.Status, string) {
 	t := f.Test
-	switch code := checkSigned(t.Report, f.Source, f.Operator, f.Approver); {
-	case code != "":
+	if code := checkSigned(t.Report, f.Source, f.Operator, f.Approver); code != "" {
 		return machine.Rejected, code
-	case !protocol.IsProvince(t.Province) || t.Province == protocol.ProvinceOf(f.Source) || t.Pool < 1 || t.Pool > maxPool:
+	}
+	isOtherProvince := protocol.IsProvince(t.Province) && t.Province != protocol.ProvinceOf(f.Source)
+	switch {
+	case !isOtherProvince || t.Pool < 1 || t.Pool > maxPool:
 		return machine.Rejected, codeInvalid
 	case t.SampledAt < f.At-maxAge || t.ReportedAt < t.SampledAt || t.ReportedAt > f.At+rules.Skew.Milliseconds():
 		return machine.Rejected, codeTimes
@@ -124,7 +126,9 @@ func judgeVoid(c *kinds.Command, f *displaypb.EnteredTestVoided) (machine.Status
 
 func checkSigned(evidence, source, operator, approver string) (code string) {
 	switch {
-	case signer.Blank(evidence) || len(evidence) > rules.MaxSentence || signer.Blank(operator) || max(len(operator), len(approver)) > rules.MaxText:
+	case signer.Blank(evidence) || len(evidence) > rules.MaxSentence:
+		return rules.CodeText
+	case signer.Blank(operator) || max(len(operator), len(approver)) > rules.MaxText:
 		return rules.CodeText
 	case !rules.IsDivision(source):
 		return rules.CodeDivision

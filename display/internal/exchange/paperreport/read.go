@@ -13,13 +13,13 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// Entry is an entered test, with what became of it.
+// Entry is a test that was entered from a paper report.
 type Entry struct {
 	*displaypb.TestEntered
 	Voided bool
 }
 
-// Entries are those among the entries of a record. A test that both carriers took is there twice.
+// Entries returns the entered tests in a person's record. A test that was entered at both carriers appears twice.
 func Entries(record []stored.Entry) (all []Entry) {
 	for _, e := range record { // tests stand before voids
 		switch e.Tag {
@@ -30,14 +30,16 @@ func Entries(record []stored.Entry) (all []Entry) {
 		case stored.TagEnteredVoid:
 			f, ok := stored.DatedFact[*displaypb.EnteredTestVoided](e.Value)
 			for i := range all {
-				all[i].Voided = all[i].Voided || ok && all[i].Test == f.Test
+				if ok && all[i].Test == f.Test {
+					all[i].Voided = true
+				}
 			}
 		}
 	}
 	return all
 }
 
-// HasPositive reports whether one of them is a positive that is not void.
+// HasPositive reports whether a record has an entered positive that is not void.
 func HasPositive(record []stored.Entry) bool {
 	return slices.ContainsFunc(Entries(record), func(e Entry) bool { return e.Test.Positive && !e.Voided })
 }
@@ -46,7 +48,7 @@ func heldIn(r machine.Reader, p displaypb.Person) []Entry {
 	return Entries(slices.Collect(stored.RecordOf(r, p).All()))
 }
 
-// TubeOf is a test as codes take it. Its name follows from all that it says.
+// TubeOf converts a test to the form in which codes evaluate tests. The tube's name is a hash of the test.
 func TubeOf(t displaypb.ReportedTest) pb.Tube {
 	id := displaypb.IDOf(t.Append(nil))
 	tube := pb.Tube{
@@ -59,30 +61,41 @@ func TubeOf(t displaypb.ReportedTest) pb.Tube {
 	return tube
 }
 
-// find adds a person's entered tests to their code. One swab is never two negatives, though it was
-// entered at both carriers or under two documents, or has been heard from its province since.
-// A negative also yields to any other result that its province states for the swab.
+// find adds a person's entered tests to their code. A swab never counts as two negatives, even if it was
+// entered at both carriers or under two documents, or was later received from its province.
 func find(c *code.Evaluation, _ int64) {
 	if c.Person == nil {
 		return
 	}
 	for _, s := range c.States() {
 		for _, e := range Entries(s.Extra) {
-			tube := TubeOf(e.Test)
-			repeats := func(t pb.Tube) bool {
-				other := core.TestOf(&t)
-				stated := other.Province == e.Test.Province && !other.Entered && other.Outcome != colour.OutcomeNone
-				return t.Tube == tube.Tube || !e.Test.Positive && (stated || t.Outcome == tube.Outcome) && t.SampledAt/minute == tube.SampledAt/minute
+			if e.Voided {
+				continue
 			}
-			switch i := slices.IndexFunc(c.Person.Tubes, repeats); {
-			case e.Voided:
+			tube := TubeOf(e.Test)
+			i := slices.IndexFunc(c.Person.Tubes, func(known pb.Tube) bool { return known.Tube == tube.Tube || yieldsTo(e.Test, &known) })
+			switch {
 			case i < 0:
 				c.AddRecords(&pb.Person{Tubes: []pb.Tube{tube}})
 			case core.IsOutside(c.Person.Tubes[i].Tube) && c.Person.Tubes[i].Outcome == tube.Outcome:
-				core.SetLapse(&c.Person.Tubes[i], 0) // the entry takes its place when it is forgotten
+				core.SetLapse(&c.Person.Tubes[i], 0) // the entered test still counts after the received test expires
 			}
 		}
 	}
+}
+
+// yieldsTo reports whether an entered negative is left out in favour of a known test of the same minute:
+// another negative, or any result that the report's province has sent.
+func yieldsTo(entered displaypb.ReportedTest, known *pb.Tube) bool {
+	if entered.Positive || known.SampledAt/minute != entered.SampledAt/minute {
+		return false
+	}
+	if known.Outcome == pb.OutcomeNegative {
+		return true
+	}
+	test := core.TestOf(known)
+	sentByProvince := test.Province == entered.Province && !test.Entered
+	return sentByProvince && test.Outcome != colour.OutcomeNone
 }
 
 // minute is how exactly reports state a time, in milliseconds.
