@@ -83,7 +83,8 @@ var Kinds = []*kinds.Kind{
 			return judgeGreater(c, key(tableReached, f.Province), stored.Dated(f.At, nil))
 		},
 		Fold: func(c kinds.Change, f *displaypb.PeerReached) {
-			if keepGreater(c.Tx, key(tableReached, f.Province), stored.Dated(f.At, nil)); f.Day != "" {
+			keepGreater(c.Tx, key(tableReached, f.Province), stored.Dated(f.At, nil))
+			if f.Day != "" {
 				keepGreater(c.Tx, dayKey(f), []byte(f.Day))
 			}
 		},
@@ -132,7 +133,9 @@ func judgeDecision(c *kinds.Command, f *displaypb.PeerDecided) (machine.Status, 
 	switch held, ok := decisionOf(c, f.Province); {
 	case !protocol.IsProvince(f.Province):
 		return machine.Rejected, rules.CodeDivision
-	case len(f.Card) > protocol.MaxCard || len(f.Reason) > rules.MaxSentence || len(f.Card) == 0 && f.Reason == "":
+	case len(f.Card) > protocol.MaxCard || len(f.Reason) > rules.MaxSentence:
+		return machine.Rejected, rules.CodeText
+	case len(f.Card) == 0 && f.Reason == "": // ending trust needs a reason
 		return machine.Rejected, rules.CodeText
 	case ok && sameDecision(held, f):
 		return machine.Duplicate, ""

@@ -150,7 +150,8 @@ func (h handler) keysAfter(req *office.Request, step string) ([]protocol.Key, *d
 	held, newest := keysIn(v), int64(0)
 	self, err := h.book.Self(v)
 	if len(held) > 0 {
-		if newest = held[len(held)-1].At; err != nil {
+		newest = held[len(held)-1].At
+		if err != nil {
 			return nil, nil, err
 		}
 	}
