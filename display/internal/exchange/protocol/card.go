@@ -25,7 +25,7 @@ const (
 	MaxURLs = 8
 )
 
-// Card is how a province introduces itself. Nothing on it is secret.
+// Card holds a province's addresses and public keys. Nothing on it is secret.
 type Card struct {
 	Version     int             `json:"version"`
 	Province    string          `json:"province"`
@@ -58,7 +58,7 @@ func (c *Card) Key(id []byte) ed25519.PublicKey {
 	return nil
 }
 
-// SharesKey reports whether a signature could be either card's.
+// SharesKey reports whether two cards have a signing key in common.
 func (c *Card) SharesKey(other *Card) bool {
 	return slices.ContainsFunc(other.Keys, func(k PublicKey) bool { return c.Key(k.id()) != nil })
 }
@@ -89,7 +89,7 @@ func ParseCard(raw []byte) (c Card, err error) {
 	return c, CheckRenewal(c.TokenKeys, c.Authorities)
 }
 
-// unlessEmpty reads null and {} as an absent member, which is how many encoders write one.
+// unlessEmpty returns nil for null and {}, which many encoders write for an absent member.
 func unlessEmpty(member json.RawMessage) json.RawMessage {
 	var members map[string]json.RawMessage
 	if json.Unmarshal(member, &members) == nil && len(members) == 0 {
@@ -119,9 +119,16 @@ func isBadKey(k PublicKey) bool {
 
 func isBadURL(s string) bool {
 	u, err := url.Parse(s)
-	if err != nil || !IsText(s) || u.Hostname() == "" || u.User != nil || u.RawQuery+u.Fragment != "" {
+	if err != nil || !IsText(s) {
 		return true
 	}
-	address, _ := netip.ParseAddr(u.Hostname())
-	return u.Scheme != "https" && (u.Scheme != "http" || !address.IsLoopback())
+	hasExtras := u.User != nil || u.RawQuery+u.Fragment != ""
+	if u.Hostname() == "" || hasExtras {
+		return true
+	}
+	if u.Scheme == "http" {
+		address, _ := netip.ParseAddr(u.Hostname())
+		return !address.IsLoopback()
+	}
+	return u.Scheme != "https"
 }

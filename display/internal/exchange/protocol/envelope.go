@@ -119,8 +119,12 @@ func (s Self) decrypt(payload []byte, from *Card) (*Message, error) {
 		return nil, ErrMalformed
 	}
 	var m Message
-	switch plain, err := io.ReadAll(r); {
-	case err != nil || json.Unmarshal(plain, &m) != nil || m.Version != Version || !IsName(m.ID) || m.SentAt <= 0:
+	plain, err := io.ReadAll(r)
+	if err != nil || json.Unmarshal(plain, &m) != nil {
+		return nil, ErrMalformed
+	}
+	switch {
+	case m.Version != Version || !IsName(m.ID) || m.SentAt <= 0:
 		return nil, ErrMalformed
 	case m.From != from.Province: // one peer has signed what another encrypted
 		return nil, ErrSignature

@@ -12,7 +12,7 @@ import (
 	"qianma/display/colour"
 )
 
-// Version is that of cards and messages.
+// Version is the format version of cards and messages.
 const Version = 1
 
 // Path is where a peer takes messages, and MediaType what they are sent as.
@@ -102,7 +102,7 @@ func (r Result) Final() bool {
 	return slices.Contains([]Result{Taken, Ended, Invalid, InvalidDocument, WrongProvince, NoOutbreak}, r)
 }
 
-// Question asks a province to follow somebody.
+// Question subscribes to a person's records at another province, which replies with statements.
 type Question struct {
 	Handle   string            `json:"handle"`
 	Province string            `json:"province"`
@@ -113,12 +113,12 @@ type Question struct {
 	IsCheck  bool              `json:"check,omitempty"` // the following has ended, and left something open
 }
 
-// End takes a question back.
+// End cancels a question.
 type End struct {
 	Handle string `json:"handle"`
 }
 
-// Statement is all that a province says of somebody. With a document it is a notice to the hub.
+// Statement is a snapshot of a province's records about a person. With a Document, it is a notice to the hub.
 type Statement struct {
 	Handle     string             `json:"handle"`
 	Province   string             `json:"province"`
@@ -151,7 +151,7 @@ type Test struct {
 	ReportedAt int64  `json:"reported_at,omitempty"`
 }
 
-// Outcomes are those of a test, by colour.Outcome.
+// Outcomes are the names of a test's outcomes, indexed by colour.Outcome.
 var Outcomes = []string{"pending", "negative", "positive", "inconclusive", "invalid", "conflict"}
 
 // Dose is an injection.
@@ -181,7 +181,7 @@ func IsNational(cause string) bool {
 	return false
 }
 
-// ProvinceOf is the province of a division; "": it is no division.
+// ProvinceOf returns the code of a division's province, or "" for an invalid division.
 func ProvinceOf(division string) string {
 	if !colour.IsDivision(division) {
 		return ""
