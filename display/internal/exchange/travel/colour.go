@@ -15,12 +15,12 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// HasHeard reports whether there is a statement among some entries.
+// HasHeard reports whether the entries include a statement from another province.
 func HasHeard(entries []stored.Entry) bool {
 	return slices.ContainsFunc(entries, func(e stored.Entry) bool { return e.Tag == stored.TagHeard })
 }
 
-// AppendEntries adds those of a state that this package reads: its own, and the measures that negatives can end.
+// AppendEntries appends the entries of s that this package reads: s.Extra, and the local restrictions that tests can end.
 func AppendEntries(entries []stored.Entry, s *rules.State) []stored.Entry {
 	for i := range s.Held {
 		if h := &s.Held[i]; stored.EndsByTests(&h.Fact) {
@@ -30,22 +30,28 @@ func AppendEntries(entries []stored.Entry, s *rules.State) []stored.Entry {
 	return append(entries, s.Extra...)
 }
 
-// MayColour reports whether one of those has a measure or a positive.
+// MayColour reports whether any statement among the entries has a restriction or a positive.
 func MayColour(entries []stored.Entry) bool {
 	found := func(t displaypb.HeardTest) bool { return colour.Outcome(t.Outcome) == colour.OutcomePositive }
 	return slices.ContainsFunc(statementsIn(entries), func(s statement) bool { return len(s.Measures) > 0 || slices.ContainsFunc(s.Tests, found) })
 }
 
-// Colours reports whether a judged code has another province's positive, or a measure of one that holds before a time.
+// Colours reports whether an evaluated code has a positive from another province,
+// or another province's restriction that has not ended and begins before the given time.
 func Colours(c *code.Evaluation, before int64) bool {
-	holds := func(r colour.Restriction) bool {
-		_, _, known := c.Rules.For(string(r.Cause))
-		return r.Heard && r.Scope == "" && known && r.From < before && r.Until > c.Input.Now
+	for _, r := range c.Input.Restrictions {
+		if !r.Heard || r.Scope != "" {
+			continue
+		}
+		_, _, knownCause := c.Rules.For(string(r.Cause))
+		if knownCause && r.From < before && r.Until > c.Input.Now {
+			return true
+		}
 	}
-	return slices.ContainsFunc(c.Input.Restrictions, holds) || slices.ContainsFunc(c.Positives(), func(t pb.Tube) bool { return core.TestOf(&t).Province != "" })
+	return slices.ContainsFunc(c.Positives(), func(t pb.Tube) bool { return core.TestOf(&t).Province != "" })
 }
 
-// Contributor adds what was heard wherever a colour is decided.
+// Contributor adds other provinces' records to every evaluation of a code.
 func Contributor(book *peers.Book) code.Contributor {
 	return code.Contributor{Find: func(c *code.Evaluation, now int64) {
 		heard := false
@@ -80,12 +86,14 @@ func contribute(c *code.Evaluation, book *peers.Book, now int64) {
 	}
 	for _, d := range k.Doses {
 		p.Doses.Doses = append(p.Doses.Doses, pb.Dose{Dose: d.Dose, Day: int32(d.Day), Product: d.Product, Site: d.Province})
-		p.HasDoses, p.Doses.Count, p.Doses.LastDay = true, p.Doses.Count+1, max(p.Doses.LastDay, int32(d.Day))
+		p.HasDoses = true
+		p.Doses.Count++
+		p.Doses.LastDay = max(p.Doses.LastDay, int32(d.Day))
 	}
 	c.AddRecords(&p)
 }
 
-// restriction has no level: the rules that judge give it one.
+// restriction converts m for evaluation. It sets no level, because the local rule set decides the level.
 func (m Measure) restriction() colour.Restriction {
 	r := colour.Restriction{
 		Cause: colour.Code(m.Cause), From: max(m.From, m.Aside), Until: m.Until, Source: m.Office, Heard: true,
@@ -97,7 +105,7 @@ func (m Measure) restriction() colour.Restriction {
 	return r
 }
 
-// Tube is the test as codes take it.
+// Tube converts t to the form in which codes evaluate tests.
 func (t Test) Tube() pb.Tube {
 	tube := pb.Tube{
 		Tube: core.OutsideTube(t.Province, fmt.Sprintf("%X", t.ID[:6]), false), Pool: t.Pool, Revision: t.Revision,

@@ -3,7 +3,16 @@
 //
 // It promises that statements come to the same in any order, that a level is always this province's
 // own, and that nothing counts 14 days after its following has ended, but for tests that a measure here still counts.
-// It talks to nobody.
+// Package exchanger does the sending and receiving.
+//
+// # Terms
+//
+//   - An arrival is a traveller's declaration that they came from other provinces.
+//   - A question subscribes to the traveller's records at one of those provinces, under an opaque handle.
+//     The asking province "follows" the traveller, and the other province stores a Followed fact.
+//   - A statement is the reply: a snapshot of tests, doses and restrictions ("measures"). It is stored as a Heard fact.
+//   - A statement's marks are the sender's version vector. They order statements without a clock.
+//   - A check is a daily question after the arrival has ended.
 //
 // # Received records
 //

@@ -13,35 +13,39 @@ import (
 	"qianma/display/internal/store/stored"
 )
 
-// awaited is for how long after a swab its result is waited for.
-const awaited = 2 * retention.Day
+// resultWait is how long after a swab its result is expected.
+const resultWait = 2 * retention.Day
 
-// lagMax is how many milliseconds a last answer may lag. One that lags more is of a site that is cut off.
+// lagMax is how many milliseconds a final statement may lag. A longer lag means that a site of the sender is partitioned.
 const lagMax = 30_000
 
-// Following is what an arrival has to do with one province.
+// Following is an arrival's subscription to the traveller's records at one province.
 type Following struct {
 	Arrival
 	Province string
 	Handle   displaypb.ID
-	Peer     *peers.Peer // that is asked
-	Senders  []string    // it, and any other trusted peer that has answered
-	HeardAt  int64       // when the newest statement was made; 0: none has come
-	// Open says that the arrival has ended, and the province is still asked: what it has stated may
-	// colour the person, or it owes an answer. So no colour depends on any one message.
+	Peer     *peers.Peer // receives the questions
+	Senders  []string    // Peer, and any other trusted peer that has answered
+	HeardAt  int64       // when the newest statement was made, or 0
+	// Open is set if the arrival has ended but the province is still queried: its records may still
+	// colour the code, or its final statement is missing. No colour therefore depends on a single message.
 	Open bool
 
+	// These fields are set only after the arrival has ended.
 	heard   []statement
-	known   Known // what those come to, once the arrival has ended
-	counted int64 // until when a measure here counts one of its negatives
+	known   Known // the merged statements
+	counted int64 // until when a received negative counts towards ending a local restriction
 }
 
-// Followings are those of an arrival whose provinces can be asked from the division own. Each rests on
-// its own statements alone, so it stays right when documents are parted or other arrivals expire.
+// Followings returns a Following for each origin that has a trusted peer, except the province of own. Each Following
+// depends only on its own statements, so it stays correct when documents are unlinked or other arrivals expire.
 func (a Arrival) Followings(entries []stored.Entry, trusted peers.List, rs *colour.RuleSet, own string, now int64) (all []Following) {
 	for i, from := range a.From {
 		f := Following{Arrival: a, Province: protocol.ProvinceOf(from.Division), Handle: from.Handle}
-		if f.Peer = trusted.For(f.Province); f.Peer == nil || f.Province == protocol.ProvinceOf(own) || i > 0 && a.From[i-1].Handle == from.Handle {
+		f.Peer = trusted.For(f.Province)
+		isLocal := f.Province == protocol.ProvinceOf(own)
+		repeatsProvince := i > 0 && a.From[i-1].Handle == from.Handle
+		if f.Peer == nil || isLocal || repeatsProvince {
 			continue
 		}
 		heard := slices.DeleteFunc(statementsIn(entries), func(s statement) bool {
@@ -49,7 +53,8 @@ func (a Arrival) Followings(entries []stored.Entry, trusted peers.List, rs *colo
 		})
 		f.Senders = []string{f.Peer.Province}
 		for _, s := range heard {
-			if f.HeardAt = max(f.HeardAt, s.MadeAt); !slices.Contains(f.Senders, s.Peer) {
+			f.HeardAt = max(f.HeardAt, s.MadeAt)
+			if !slices.Contains(f.Senders, s.Peer) {
 				f.Senders = append(f.Senders, s.Peer)
 			}
 		}
@@ -63,29 +68,36 @@ func (a Arrival) Followings(entries []stored.Entry, trusted peers.List, rs *colo
 	return all
 }
 
-// isOpen judges by the time up to which the province has stated everything. The clock here closes
-// nothing: when a measure runs out, the news of its successor may still be under way.
+// isOpen computes Open as of the time up to which the province's statements are complete. The local clock alone
+// closes nothing: when a restriction expires, the statement with its successor may still be in transit.
 func (f Following) isOpen(heard []statement, rs *colour.RuleSet, now int64) bool {
 	var complete int64
 	for _, s := range heard {
 		complete = max(complete, s.complete())
 	}
-	return f.owesAnswer(heard) || complete < f.counted || f.awaitsResult(complete) || f.mayColour(rs, min(now, max(f.End, complete)))
+	if f.owesAnswer(heard) || f.awaitsResult(complete) {
+		return true
+	}
+	negativeStillCounts := complete < f.counted
+	return negativeStillCounts || f.mayColour(rs, min(now, max(f.End, complete)))
 }
 
-// IsClosedBy reports whether a statement that repeats what is held leaves nothing open, by its times alone.
+// IsClosedBy reports whether a statement with unchanged content closes f by its newer timestamps.
 func (f Following) IsClosedBy(repeat *displaypb.Heard, rs *colour.RuleSet, now int64) bool {
 	return f.Open && !f.isOpen(append(slices.Clip(f.heard), statement{Heard: repeat}), rs, now)
 }
 
-// owesAnswer reports whether the last answer is missing: one that was made after the end, and that has all
-// sites' records up to the newest statement. A province that first became a peer after the end is not asked.
+// owesAnswer reports whether the final statement is missing. A final statement is made after the arrival's end,
+// and has the records of all the sender's sites up to the newest statement.
 func (f Following) owesAnswer(heard []statement) bool {
-	answers := func(s statement) bool { return s.MadeAt > f.End && s.complete() > max(f.End, f.HeardAt)-lagMax }
-	return (len(heard) > 0 || f.Peer.Since <= f.End) && !slices.ContainsFunc(heard, answers)
+	if len(heard) == 0 && f.Peer.Since > f.End {
+		return false // the province became a peer only after the end
+	}
+	isFinal := func(s statement) bool { return s.MadeAt > f.End && s.complete() > max(f.End, f.HeardAt)-lagMax }
+	return !slices.ContainsFunc(heard, isFinal)
 }
 
-// countedUntil is the last end of the measures among some entries that one of some negatives helps to end.
+// countedUntil returns the latest end of the local restrictions that a negative among the tests helps to end.
 func countedUntil(entries []stored.Entry, tests []Test) (until int64) {
 	for _, entry := range entries {
 		m, ok := stored.MeasureIn(entry).(*displaypb.Restricted)
@@ -94,7 +106,12 @@ func countedUntil(entries []stored.Entry, tests []Test) (until int64) {
 		}
 		for e := new(core.EndingOf(m)); e != nil; e = e.Or {
 			counts := func(t Test) bool {
-				return t.Aside == 0 && colour.Outcome(t.Outcome) == colour.OutcomeNegative && t.SampledAt > e.After && t.Lapses >= m.Until && (t.Pool == 1 || e.Pools)
+				if !t.countsAs(colour.OutcomeNegative) {
+					return false
+				}
+				poolAllowed := t.Pool == 1 || e.Pools
+				outlastsRestriction := t.Lapses >= m.Until
+				return t.SampledAt > e.After && poolAllowed && outlastsRestriction
 			}
 			if e.Negatives > 0 && slices.ContainsFunc(tests, counts) {
 				until = max(until, m.Until)
@@ -104,12 +121,14 @@ func countedUntil(entries []stored.Entry, tests []Test) (until int64) {
 	return until
 }
 
+// awaitsResult reports whether a swab from before the arrival's end may still get a result.
 func (f Following) awaitsResult(complete int64) bool {
 	return slices.ContainsFunc(f.known.Tests, func(t Test) bool {
-		return t.Aside == 0 && colour.Outcome(t.Outcome) == colour.OutcomeNone && t.SampledAt <= f.End && complete < t.SampledAt+awaited
+		return t.countsAs(colour.OutcomeNone) && t.SampledAt <= f.End && complete < t.SampledAt+resultWait
 	})
 }
 
+// mayColour reports whether a received test or restriction can colour the code at the given time.
 func (f Following) mayColour(rs *colour.RuleSet, at int64) bool {
 	var tests []colour.Test
 	for _, t := range f.known.Tests {
@@ -126,16 +145,23 @@ func (f Following) mayColour(rs *colour.RuleSet, at int64) bool {
 	return slices.ContainsFunc(f.known.Measures, func(m Measure) bool { return protocol.IsNational(m.Cause) && m.Until > max(at, m.Aside) })
 }
 
-// MayBeAnswered reports whether the province may still send statements. Without a live line
-// nothing tells that it has the end of the last check, so that has to run out.
+// MayBeAnswered reports whether the province may still send statements. Without a live connection,
+// nothing confirms that the last check was cancelled, so that check must expire.
 func (f Following) MayBeAnswered(live bool, now int64) bool {
-	return f.Follows(now) || f.Open || !live && f.HeardAt > f.End && now < f.At+(f.DayAt(f.HeardAt)+1)*retention.Day+protocol.CheckTerm
+	if f.Follows(now) || f.Open {
+		return true
+	}
+	if live || f.HeardAt <= f.End {
+		return false
+	}
+	lastCheckAt := f.At + (f.DayAt(f.HeardAt)+1)*retention.Day
+	return now < lastCheckAt+protocol.CheckTerm
 }
 
-// DayAt counts the whole days from the declaration to a time. Each has a check of its own.
+// DayAt returns the whole days between the declaration and at. Each day has its own check.
 func (f Following) DayAt(at int64) int64 { return (at - f.At) / retention.Day }
 
-// IsAnswered reports whether the question of a time has a statement: the arrival's own, or that day's check.
+// IsAnswered reports whether a statement answers the arrival's question or, if f is open, the check of the given day.
 func (f Following) IsAnswered(at int64) bool {
 	if f.Open {
 		return f.HeardAt > f.End && f.DayAt(f.HeardAt) >= f.DayAt(at)
@@ -143,8 +169,8 @@ func (f Following) IsAnswered(at int64) bool {
 	return f.HeardAt != 0
 }
 
-// Destination is that of the first arrival for which a province has answered, or own if it names none; "": there is no such arrival.
-// One hand declares an arrival, so a later one moves nobody.
+// Destination returns the destination of the first arrival for which the province has answered, or "" if there is no
+// such arrival. The destination defaults to own. Arrivals need no approver, so a later arrival must not move the person.
 func Destination(entries []stored.Entry, province, own string, now int64) string {
 	for _, a := range slices.Backward(Arrivals(entries, now)) {
 		if HeardAt(entries, a.Arrival, province) != 0 {

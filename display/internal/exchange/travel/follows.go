@@ -13,13 +13,14 @@ import (
 	"qianma/display/internal/store/stored"
 )
 
-// Who follows a person is kept beside their record: a question makes nobody known here, and costs no code anything.
+// Questions are stored outside the person's record, so a question creates no record and adds no cost to a code.
 var followedKind = kinds.Declare(kinds.Of[*displaypb.Followed]{
 	Since: peers.Since, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Travel,
 	Lifetime: func(f *displaypb.Followed) kinds.Lifetime { return kinds.From(f.At).NeededUntil(f.Until) },
 	Judge:    func(c *kinds.Command, f *displaypb.Followed) (machine.Status, string) { return once(IsFollowed(c, f)) },
 	Fold: func(c kinds.Change, f *displaypb.Followed) {
-		if c.Tx.Set(travellerKey(f.Person, c.ID[:]), stored.Dated(f.At, c.Fact)); !f.Unasked && !f.Exempt {
+		c.Tx.Set(travellerKey(f.Person, c.ID[:]), stored.Dated(f.At, c.Fact))
+		if !f.Unasked && !f.Exempt {
 			c.Tx.Set(append(questionsKey(f.Peer, f.TakenAt), c.ID[:]...), stored.Dated(f.At, f.Person[:]))
 		}
 	},
@@ -47,14 +48,14 @@ func endKey(peer, handle string) []byte {
 	return append([]byte{stored.SpaceExchange, 'e'}, id[:]...)
 }
 
-// IsEnded reports whether a peer has taken a question back, by a reader of peers.Shard.
+// IsEnded reports whether a peer has cancelled a question. first must read peers.Shard.
 func IsEnded(first machine.Reader, peer, handle string) (ended bool) {
 	prefix := endKey(peer, handle)
 	first.Scan(prefix, stored.After(prefix), func(_, _ []byte) bool { ended = true; return false })
 	return ended
 }
 
-// IsFollowed reports whether a question is held.
+// IsFollowed reports whether the question is already stored, with the same or a later end.
 func IsFollowed(r machine.Reader, f *displaypb.Followed) bool {
 	return slices.ContainsFunc(Follows(r, f.Person), func(o *displaypb.Followed) bool { return sameHandle(o, f) && o.Until >= f.Until })
 }
@@ -63,7 +64,7 @@ func sameHandle(a, b *displaypb.Followed) bool {
 	return a.Peer == b.Peer && a.Handle == b.Handle && a.Unasked == b.Unasked
 }
 
-// Follows are who follows or has followed a person: of each handle, the fact that lasts longest.
+// Follows returns the current and past questions about a person. For each handle it returns the fact that ends last.
 func Follows(r machine.Reader, p displaypb.Person) (all []*displaypb.Followed) {
 	prefix := travellerKey(p, nil)
 	r.Scan(prefix, stored.After(prefix), func(_, row []byte) bool {
@@ -81,19 +82,24 @@ func Follows(r machine.Reader, p displaypb.Person) (all []*displaypb.Followed) {
 	return all
 }
 
-// MayBeAskedUntil is the latest time at which a peer stops following and checking a person; 0: none does.
-// A question that runs out is followed by a check, so it counts until its peer has had a day to send that.
+// MayBeAskedUntil returns the latest time at which a peer may still query a person, or 0.
+// A check follows an expired question, so the question counts until the peer has had a day to send the check.
 func MayBeAskedUntil(follows []*displaypb.Followed, first machine.Reader, trusted peers.List, now int64) (until int64) {
 	for _, f := range follows {
-		peer, latest := trusted.Find(f.Peer), f.At+2*protocol.Term
-		if !f.Unasked && now < latest && peer != nil && peer.Reached < f.Until+retention.Day && !IsEnded(first, f.Peer, f.Handle) {
+		peer := trusted.Find(f.Peer)
+		latest := f.At + 2*protocol.Term
+		if f.Unasked || peer == nil || now >= latest {
+			continue
+		}
+		checkMayCome := peer.Reached < f.Until+retention.Day
+		if checkMayCome && !IsEnded(first, f.Peer, f.Handle) {
 			until = max(until, latest)
 		}
 	}
 	return until
 }
 
-// Questions counts those within a peer's quota that a shard took from one time until before another.
+// Questions counts the questions that a shard charged to a peer's quota in [from, until).
 func Questions(r machine.Reader, peer string, from, until int64) (n int) {
 	if from < until {
 		r.Scan(questionsKey(peer, from), questionsKey(peer, until), func(_, _ []byte) bool { n++; return true })

@@ -15,28 +15,28 @@ import (
 	"qianma/display/vault"
 )
 
-// Kept is how long what was heard counts after its following has ended.
+// Kept is how long received records count after their following has ended.
 const Kept = retention.TravelDays * retention.Day
 
-// heldThere is for how long a province is taken to hold a swab. Once it has deleted one, its statements read as after a void.
-const heldThere = 30 * retention.Day
+// peerRetention is how long another province is assumed to keep a swab. In its statements, a deleted swab looks like a voided swab.
+const peerRetention = 30 * retention.Day
 
-// Arrival is one with what became of it.
+// Arrival is a declared arrival with its actual end.
 type Arrival struct {
 	*displaypb.Arrived
 	End int64 // of its following: Until, unless it was ended before
 }
 
-// Follows reports whether it has not ended. An end holds whatever the clock says.
+// Follows reports whether the arrival is still active. An early end applies at once, regardless of the clock.
 func (a Arrival) Follows(now int64) bool { return a.End == a.Until && now < a.Until }
 
-// Document is the one that it was declared with.
+// Document decrypts the document with which the arrival was declared.
 func (a Arrival) Document(v *vault.Vault) (identity.Document, error) {
 	said, err := v.Open(a.Person, a.KeyID, a.Sealed)
 	return identity.Document{Kind: identity.Kind(a.DocumentKind), Number: said.Number, Country: a.Country}, err
 }
 
-// Arrivals are those that have not expired, the newest first.
+// Arrivals returns the unexpired arrivals among the entries, newest first.
 func Arrivals(entries []stored.Entry, now int64) (all []Arrival) {
 	for _, f := range factsIn[*displaypb.Arrived](entries, stored.TagArrived) {
 		if now < stored.FollowedUntil(entries, f.Arrival, f.Until)+Kept {
@@ -47,7 +47,7 @@ func Arrivals(entries []stored.Entry, now int64) (all []Arrival) {
 	return all
 }
 
-// HeardAt is when a province made its newest statement for an arrival; 0: none has come.
+// HeardAt returns when a province made its newest statement for an arrival, or 0.
 func HeardAt(entries []stored.Entry, arrival displaypb.ID, province string) (at int64) {
 	for _, f := range factsIn[*displaypb.Heard](entries, stored.TagHeard) {
 		if f.Arrival == arrival && f.Province == province {
@@ -66,34 +66,39 @@ type Item struct {
 	Aside     int64 // until when it is set aside; 0: it is not
 }
 
-// Test is one of another province.
+// Test is a test received from another province.
 type Test struct {
 	Item
 	displaypb.HeardTest
 	Lapses int64 // when its arrival expires at the latest, or its province may no longer hold it
 }
 
-// Measure is one of another province.
+// countsAs reports whether the test has the outcome and is not set aside.
+func (t Test) countsAs(outcome colour.Outcome) bool {
+	return t.Aside == 0 && colour.Outcome(t.Outcome) == outcome
+}
+
+// Measure is a restriction received from another province.
 type Measure struct {
 	Item
 	displaypb.HeardMeasure
 }
 
-// Dose is one of another province.
+// Dose is a dose received from another province.
 type Dose struct {
 	Province string
 	displaypb.HeardDose
 }
 
-// Known is what the statements about a person come to.
+// Known is the merged content of the statements about a person.
 type Known struct {
 	Tests    []Test
 	Doses    []Dose
 	Measures []Measure
 }
 
-// Read merges the statements among the entries of a person's documents. Those of a peer that is no
-// longer trusted do not count. Where that cannot be read they do, and it returns the error too.
+// Read merges the statements among the entries of a person's documents, ignoring peers that are no longer trusted.
+// If a peer's trust cannot be read, Read includes the peer's statements and also returns the error.
 func Read(book *peers.Book, entries []stored.Entry, now int64) (k Known, unread error) {
 	all := slices.DeleteFunc(statementsIn(entries), func(s statement) bool {
 		peer, err := book.Trusted(s.Peer)
@@ -101,13 +106,14 @@ func Read(book *peers.Book, entries []stored.Entry, now int64) (k Known, unread 
 		return !s.countsFrom(peer) && err == nil
 	})
 	current := slices.DeleteFunc(slices.Clone(all), func(s statement) bool { return now >= stored.FollowedUntil(entries, s.Arrival, s.Until)+Kept })
-	if k = merge(current, entries); len(current) < len(all) && now < stored.RestartedUntil(entries) {
+	k = merge(current, entries)
+	if len(current) < len(all) && now < stored.RestartedUntil(entries) {
 		k.Tests = merge(all, entries).Tests
 	}
 	return k, unread
 }
 
-// merge is what some statements come to, with what the entries set aside.
+// merge combines statements, and marks the records that the entries set aside.
 func merge(all []statement, entries []stored.Entry) (k Known) {
 	standing := standingOf(all)
 	aside := factsIn[*displaypb.SetAside](entries, stored.TagSetAside)
@@ -117,29 +123,38 @@ func merge(all []statement, entries []stored.Entry) (k Known) {
 	return k
 }
 
+// add merges the records of s, except those that another statement has ended or superseded.
 func (k *Known) add(s statement, all, standing []statement, aside []*displaypb.SetAside) {
 	ended := func(id displaypb.ID) bool {
 		return slices.ContainsFunc(all, func(o statement) bool {
-			return o.Arrival == s.Arrival && o.Province == s.Province && slices.Contains(o.Ended, id) && !s.replaces(o) && !s.outdates(o)
+			sameFollowing := o.Arrival == s.Arrival && o.Province == s.Province
+			return sameFollowing && slices.Contains(o.Ended, id) && !s.supersedes(o)
 		})
 	}
 	item := func(traits ...any) Item {
 		ref := displaypb.IDOf(fmt.Appendln([]byte(s.Province), traits...))
 		return Item{ref, s.Person, s.Province, s.ArrivedAt, asideUntil(aside, ref)}
 	}
-	for _, t := range s.Tests { // a later arrival's statement does not reach as far back
+	for _, t := range s.Tests {
 		restated := func(o statement) bool {
-			return (o.replaces(s) || o.outdates(s) || o.corrects(s, t)) && t.SampledAt >= o.ArrivedAt-protocol.Term
+			if t.SampledAt < o.ArrivedAt-protocol.Term {
+				return false // o is for a later arrival, and does not reach back to this test
+			}
+			return o.supersedes(s) || o.corrects(s, t)
 		}
 		if !ended(t.ID) && !slices.ContainsFunc(all, restated) {
-			k.addTest(Test{item(t.ID, t.Outcome, t.Pool), t, min(s.Until+Kept, t.SampledAt+heldThere)})
+			k.addTest(Test{item(t.ID, t.Outcome, t.Pool), t, min(s.Until+Kept, t.SampledAt+peerRetention)})
 		}
 	}
 	if !slices.ContainsFunc(standing, func(o statement) bool { return o.id == s.id }) {
 		return
 	}
 	for _, d := range s.Doses {
-		if !slices.ContainsFunc(k.Doses, func(o Dose) bool { return o.Day == d.Day || o.Province == s.Province && o.Dose == d.Dose }) {
+		sameDose := func(o Dose) bool {
+			sameNumber := o.Province == s.Province && o.Dose == d.Dose
+			return sameNumber || o.Day == d.Day
+		}
+		if !slices.ContainsFunc(k.Doses, sameDose) {
 			k.Doses = append(k.Doses, Dose{s.Province, d})
 		}
 	}

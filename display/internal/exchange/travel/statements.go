@@ -16,18 +16,18 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// maxStanding is how many statements that do not replace each other a carrier takes for one handle.
+// maxStanding limits the concurrent statements, of which none replaces another, that a carrier accepts for one handle.
 const maxStanding = 8
 
 const codeUnordered = "statements_unordered"
 
-// A record keeps the statements that no other of their arrival replaces. All of one arrival expire
-// together, so none is missed when the one that replaced it goes.
+// A person's record keeps only the statements that no other statement of the same arrival replaces.
+// An arrival's statements expire together, so a replaced statement is never needed again.
 var heardKind = kinds.Declare(kinds.Of[*displaypb.Heard]{
 	Since: peers.Since, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Travel,
 	Lifetime: func(f *displaypb.Heard) kinds.Lifetime { return kinds.From(f.ArrivedAt).AsDependent() },
 	Judge: func(c *kinds.Command, f *displaypb.Heard) (machine.Status, string) {
-		s, held := statementOf(c.ID, f), standingBeside(c, f)
+		s, held := statementOf(c.ID, f), storedForHandle(c, f)
 		if slices.ContainsFunc(held, s.yieldsTo) {
 			return machine.Duplicate, ""
 		}
@@ -37,7 +37,7 @@ var heardKind = kinds.Declare(kinds.Of[*displaypb.Heard]{
 		return machine.Accepted, ""
 	},
 	Fold: func(c kinds.Change, f *displaypb.Heard) {
-		s, held := statementOf(c.ID, f), standingBeside(c.Tx, f)
+		s, held := statementOf(c.ID, f), storedForHandle(c.Tx, f)
 		if slices.ContainsFunc(held, s.yieldsTo) {
 			return
 		}
@@ -72,48 +72,72 @@ func statementsIn(entries []stored.Entry) (all []statement) {
 	return all
 }
 
-// standingBeside are the statements of the same handle and sender as one.
-func standingBeside(r machine.Reader, f *displaypb.Heard) []statement {
+// storedForHandle returns the stored statements that have f's handle and sender.
+func storedForHandle(r machine.Reader, f *displaypb.Heard) []statement {
 	return slices.DeleteFunc(statementsIn(Entries(r, f.Person)), func(o statement) bool {
 		return o.Arrival != f.Arrival || o.Province != f.Province || o.Peer != f.Peer
 	})
 }
 
-// countsFrom reports whether its sender, as it is trusted now, may make it. Nil is not trusted.
+// countsFrom reports whether peer p may make the statement. p is nil if the sender is no longer trusted.
 func (s statement) countsFrom(p *peers.Peer) bool {
 	return p != nil && (p.Hub || p.Province == s.Province)
 }
 
-// complete is up to when it has the records of all its province's sites.
+// complete returns the time up to which s has the records of all the sender's sites.
 func (s statement) complete() int64 { return cmp.Or(s.CompleteAt, s.MadeAt) }
 
-// speaksFor reports whether it answers another's question too. That of an earlier arrival does not:
-// it expires sooner.
+// speaksFor reports whether s also answers o's question. A statement for an earlier arrival does not, because it expires sooner.
 func (s statement) speaksFor(o statement) bool {
 	return s.Person == o.Person && s.Province == o.Province && s.ArrivedAt >= o.ArrivedAt
 }
 
-// replaces is a strict partial order. A clock decides only between equal marks.
+// replaces reports whether s is a newer version of o. It is a strict partial order.
+// Timestamps decide only between equal marks.
 func (s statement) replaces(o statement) bool {
-	return s.speaksFor(o) && s.marks.Covers(o.marks) &&
-		(!o.marks.Covers(s.marks) || cmp.Or(cmp.Compare(s.MadeAt, o.MadeAt), bytes.Compare(s.id[:], o.id[:])) > 0)
+	if !s.speaksFor(o) || !s.marks.Covers(o.marks) {
+		return false
+	}
+	if !o.marks.Covers(s.marks) {
+		return true
+	}
+	return cmp.Or(cmp.Compare(s.MadeAt, o.MadeAt), bytes.Compare(s.id[:], o.id[:])) > 0
 }
 
-// outdates reports whether another statement rests on facts that its province has lost: long after it
-// was made no site has them, so no marks will ever cover it. It is no order, so readers apply it and the fold does not.
+// outdates reports whether s shows that the sender has lost facts on which o was based: long after o was made,
+// no site has those facts, so no marks will ever cover o's. The relation is not an order, so only readers apply it, never the fold.
 func (s statement) outdates(o statement) bool {
-	return s.speaksFor(o) && s.CompleteAt > o.MadeAt+protocol.Skew && !s.marks.Covers(o.marks) && !o.marks.Covers(s.marks)
+	longAfter := s.CompleteAt > o.MadeAt+protocol.Skew
+	if !s.speaksFor(o) || !longAfter {
+		return false
+	}
+	return !s.marks.Covers(o.marks) && !o.marks.Covers(s.marks)
 }
 
-// corrects reports whether it takes back a test of an older statement about one of its documents, whose
-// arrival may hear no more. A positive of the person's own is left to its arrival, which keeps asking.
+func (s statement) supersedes(o statement) bool { return s.replaces(o) || s.outdates(o) }
+
+// corrects reports whether s retracts test t of an older statement o, whose arrival may get no more statements.
+// o must be about a document that s includes.
 func (s statement) corrects(o statement, t displaypb.HeardTest) bool {
-	own := t.Pool == 1 && colour.Outcome(t.Outcome) == colour.OutcomePositive
-	includes := s.Person == o.Person || len(o.Documents) > 0 && slices.Contains(s.Documents, o.Documents[0])
-	return !own && includes && s.Province == o.Province && s.marks.Covers(o.marks) && !o.marks.Covers(s.marks) && !slices.Contains(s.Tests, t)
+	if t.Pool == 1 && colour.Outcome(t.Outcome) == colour.OutcomePositive {
+		return false // an individual positive keeps its own arrival open, and is corrected there
+	}
+	if s.Province != o.Province || !s.includesDocumentOf(o) {
+		return false
+	}
+	isNewer := s.marks.Covers(o.marks) && !o.marks.Covers(s.marks)
+	return isNewer && !slices.Contains(s.Tests, t)
 }
 
-// standingOf are the statements that are neither replaced nor outdated.
+// includesDocumentOf reports whether s is about o's document, directly or through a link at the sender.
+func (s statement) includesDocumentOf(o statement) bool {
+	if s.Person == o.Person {
+		return true
+	}
+	return len(o.Documents) > 0 && slices.Contains(s.Documents, o.Documents[0])
+}
+
+// standingOf returns the statements that are neither replaced nor outdated.
 func standingOf(all []statement) []statement {
 	for _, ends := range []func(statement, statement) bool{statement.replaces, statement.outdates} {
 		all = slices.DeleteFunc(slices.Clone(all), func(s statement) bool {
@@ -125,14 +149,26 @@ func standingOf(all []statement) []statement {
 
 func (s statement) yieldsTo(o statement) bool { return s.id == o.id || o.replaces(s) }
 
-// Repeats reports whether a statement says what is held: one that stands does, and so do all that it would replace.
-// One that outdates another is news.
+// Repeats reports whether storing f would change no record: a stored statement has the same content,
+// f covers no statement with other content, and f outdates no statement.
 func Repeats(r machine.Reader, f *displaypb.Heard) bool {
-	s, held := statementOf(displaypb.ID{}, f), standingBeside(r, f)
-	same := func(o statement) bool {
-		return slices.Equal(o.Tests, f.Tests) && slices.Equal(o.Doses, f.Doses) && slices.Equal(o.Measures, f.Measures) &&
-			slices.Equal(o.Ended, f.Ended) && slices.Equal(o.Documents, f.Documents)
+	s, held := statementOf(displaypb.ID{}, f), storedForHandle(r, f)
+	if !slices.ContainsFunc(held, s.hasContentOf) {
+		return false
 	}
-	return slices.ContainsFunc(held, same) && !slices.ContainsFunc(held, func(o statement) bool { return !same(o) && s.marks.Covers(o.marks) }) &&
-		!slices.ContainsFunc(standingOf(statementsIn(Entries(r, f.Person))), s.outdates)
+	for _, o := range held {
+		if !s.hasContentOf(o) && s.marks.Covers(o.marks) {
+			return false
+		}
+	}
+	standing := standingOf(statementsIn(Entries(r, f.Person)))
+	return !slices.ContainsFunc(standing, s.outdates)
+}
+
+func (s statement) hasContentOf(o statement) bool {
+	return slices.Equal(s.Tests, o.Tests) &&
+		slices.Equal(s.Doses, o.Doses) &&
+		slices.Equal(s.Measures, o.Measures) &&
+		slices.Equal(s.Ended, o.Ended) &&
+		slices.Equal(s.Documents, o.Documents)
 }
