@@ -75,7 +75,8 @@ func (s Source) held(snap *office.Snapshot, p displaypb.Person) (all []tasks.Tas
 			all = append(all, tasks.Task{About: about, Person: e.Person, Division: e.Source, Since: e.Test.SampledAt, Due: e.At + callWithin, Details: detailsOf(paperreport.TubeOf(e.Test), e.Test.Province)})
 		}
 	}
-	if all = slices.DeleteFunc(all, func(c tasks.Task) bool { return c.Person != p || c.Since > snap.At }); len(all) == 0 {
+	all = slices.DeleteFunc(all, func(c tasks.Task) bool { return c.Person != p || c.Since > snap.At })
+	if len(all) == 0 {
 		return nil, nil
 	}
 	county, err := snap.CountyOf(identity.Person(p), nil)
