@@ -200,7 +200,8 @@ func (c *Evaluation) appendReasons(b []byte, l colour.Lang) []byte {
 			b = jsonout.Time(append(b, `,"test_by":`...), r.TestBy)
 		}
 		if o := r.Other; o != nil {
-			if b = jsonout.String(append(b, `,"disease":`...), o.Disease); o.Cause != "" {
+			b = jsonout.String(append(b, `,"disease":`...), o.Disease)
+			if o.Cause != "" {
 				b = jsonout.String(append(b, `,"cause":`...), o.Cause)
 			}
 		}

@@ -64,14 +64,16 @@ func (h *Handler) showCodes(w http.ResponseWriter, r *http.Request) error {
 			var p identity.Person
 			var flags identity.Flags
 			if p, flags, bad = h.Identify(&in.Who); bad == nil {
-				people, places = append(people, p), append(places, i)
+				people = append(people, p)
+				places = append(places, i)
 				one.Doubtful = flags.Doubt() != ""
 			}
 		}
 		if bad != nil {
 			one.Code, one.Message, one.Fix = string(bad.Code), bad.Message, bad.Fix
 		}
-		out.Codes, was = append(out.Codes, one), append(was, in.Was)
+		out.Codes = append(out.Codes, one)
+		was = append(was, in.Was)
 		return nil
 	})
 	if err != nil {

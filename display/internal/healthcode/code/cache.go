@@ -6,9 +6,8 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// Cache keeps answers for a moment and tokens for their period, within bounds
-// given in bytes. It is told what has changed, and an answer
-// lives so briefly that one made while a change was on its way does no harm.
+// Cache keeps responses briefly, and QR tokens for their period, within byte limits. Changes invalidate responses.
+// A response that races with a change may be stale, but expires almost at once.
 type Cache struct {
 	answers *lru.Map[identity.Person, cachedAnswer]
 	tokens  *lru.Map[identity.Person, cachedToken]
@@ -23,7 +22,7 @@ type cachedAnswer struct {
 	facts int
 }
 
-// cachedToken is a token, and what was last kept of its person.
+// cachedToken is a QR token, with a note of when its person was last saved in the last-known copy.
 type cachedToken struct {
 	text    string
 	expires int64 // Unix seconds
@@ -34,7 +33,7 @@ type cachedToken struct {
 	madeAt  int64  // of the last code; Unix ms
 }
 
-// NewCache bounds answers and tokens in bytes; 0: 16 and 64 MiB.
+// NewCache returns a cache with byte limits for responses and tokens. Zero selects 16 MiB and 64 MiB respectively.
 func NewCache(answers, tokens int64) *Cache {
 	if answers == 0 {
 		answers = 16 << 20
@@ -45,13 +44,16 @@ func NewCache(answers, tokens int64) *Cache {
 	return &Cache{answers: lru.New[identity.Person, cachedAnswer](answers), tokens: lru.New[identity.Person, cachedToken](tokens)}
 }
 
-// answer is a plain answer that is still worth giving to this reader.
+// answer returns a cached response, or nil if the response has expired or is older than what the client has seen.
 func (c *Cache) answer(q *query, now int64) []byte {
 	got, ok := c.answers.Get(q.person)
 	if !ok || now >= got.until {
 		return nil
 	}
-	if q.seenRaw != "" && q.seenRaw != got.seen && (got.facts < q.seen.facts || !got.marks.Covers(q.seen.marks)) {
+	if q.seenRaw == "" || q.seenRaw == got.seen {
+		return got.body
+	}
+	if got.facts < q.seen.facts || !got.marks.Covers(q.seen.marks) {
 		return nil
 	}
 	return got.body

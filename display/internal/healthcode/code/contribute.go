@@ -10,9 +10,8 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// Contributor is how another part takes part in codes. Any function may be nil. They run for
-// every code, concurrently: they read the person's record or memory, never wait, and allocate nothing
-// for a person of whom they have nothing to say.
+// Contributor lets another package extend codes. Any function may be nil. The functions run concurrently for every code,
+// so they must read only the person's record or memory, never block, and allocate nothing for an unaffected person.
 type Contributor struct {
 	// Find adds to what is judged, with the evaluation's Add methods. It also runs for gates, previews and scans.
 	Find func(c *Evaluation, now int64)
@@ -50,7 +49,7 @@ func (h *Handler) answerContributed(c *Evaluation, l colour.Lang) {
 // RefreshWithin has the phone ask again sooner, unless the process is overloaded. It is for Contributor.Answer.
 func (c *Evaluation) RefreshWithin(seconds int64) { c.pace = min(c.pace, seconds) }
 
-// States yields what is held under each of the person's documents, the one that was asked about first.
+// States yields the state of each of the person's documents, starting with the requested document.
 func (c *Evaluation) States() iter.Seq2[identity.Person, *rules.State] {
 	return func(yield func(identity.Person, *rules.State) bool) {
 		goOn := yield(c.Who, &c.state)
@@ -65,11 +64,11 @@ func (c *Evaluation) AddRestriction(r colour.Restriction) {
 	c.added.restrictions = append(c.added.restrictions, r)
 }
 
-// AddedRestrictions are those that earlier contributors have added.
+// AddedRestrictions returns the restrictions that earlier contributors have added.
 func (c *Evaluation) AddedRestrictions() []colour.Restriction { return c.added.restrictions }
 
-// AddRecords adds tests, named by core.OutsideTube, and doses. They do not reach the last-known copy.
-// Like the province's own they are not judged while no source of tests answers.
+// AddRecords adds doses, and tests named by core.OutsideTube. They are not saved in the last-known copy.
+// Like local tests, they are ignored while no source of tests is reachable.
 func (c *Evaluation) AddRecords(p *pb.Person) {
 	if c.Person == nil {
 		return
@@ -83,10 +82,10 @@ func (c *Evaluation) AddRecords(p *pb.Person) {
 	sortRecords(c.Person)
 }
 
-// SetOutbreaks says what the outbreaks in force mean for the person. Without it, COVID-19 alone is.
+// SetOutbreaks sets how the outbreaks in force apply to the person. The default is an outbreak of COVID-19 alone.
 func (c *Evaluation) SetOutbreaks(o colour.Outbreaks) { c.added.outbreaks = o }
 
-// AddBasis says that the code also rests on a read outside the person's record.
+// AddBasis records the freshness of a read outside the person's record. A zero Basis means that the read failed.
 func (c *Evaluation) AddBasis(b core.Basis) { c.basis = c.basis.And(b) }
 
 // Contributed returns the tests and doses that contributors add under one document.

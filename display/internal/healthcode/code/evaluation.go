@@ -12,11 +12,16 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// known reports whether anything was ever said of this person. Where the test
-// data cannot be reached nobody is called unknown.
+// known reports whether any record of the person exists. It returns true if the test data is unreachable.
 func (c *Evaluation) known() bool {
+	if c.applied || c.state.Facts > 0 || c.source.Kind == source.None {
+		return true
+	}
 	p := c.source.Person
-	return c.applied || c.state.Facts > 0 || c.source.Kind == source.None || p != nil && (len(p.Tubes) > 0 || len(p.Assays) > 0 || p.Doses.Count > 0)
+	if p == nil {
+		return false
+	}
+	return len(p.Tubes) > 0 || len(p.Assays) > 0 || p.Doses.Count > 0
 }
 
 // Unheard reports whether no middle store answered about one of the person's documents.
@@ -28,12 +33,11 @@ func heard(a source.Answer) bool {
 	return a.Kind == source.MiddleStore || a.Kind == source.OtherCarrier
 }
 
-// staleAtGate is the one mark that a gate gets. It sees neither reasons nor the source, so the
-// last-known copy is stale at any age.
+// staleAtGate reports whether a gate must treat the code as stale. A gate sees neither the reasons nor the source,
+// so the last-known copy is stale at any age.
 func (c *Evaluation) staleAtGate() bool { return c.Verdict.Stale || c.Unheard() }
 
-// Evaluation is one answer under construction. It is used again and again, so that
-// a code costs few allocations.
+// Evaluation holds the inputs and the result of one code. Evaluations are pooled, so that a code needs few allocations.
 type Evaluation struct {
 	Who        identity.Person
 	Rules      *colour.RuleSet
@@ -75,7 +79,7 @@ type signed struct {
 
 var evaluations = sync.Pool{New: func() any { return new(Evaluation) }}
 
-// Judge turns what was found out into a verdict.
+// Judge builds c.Input from the loaded records, and evaluates it into c.Verdict.
 func (c *Evaluation) Judge(now int64, province, place string) {
 	in := &c.Input
 	*in = colour.Input{
@@ -83,8 +87,12 @@ func (c *Evaluation) Judge(now int64, province, place string) {
 		Known: c.source.Kind != source.None, LastKnown: c.source.Kind == source.LastKnown,
 		Behind: c.behind || c.source.Behind, RestrictionsAsOf: c.basis.AsOf, OthersAsOf: min(c.basis.OthersAsOf, now), Outbreaks: c.added.outbreaks,
 	}
-	for i := range c.joined { // an answer names one source, so it cannot say that a part is from the copy
-		in.Behind = in.Behind || c.joined[i].Behind || c.joined[i].Kind == source.LastKnown && !in.LastKnown
+	for i := range c.joined {
+		// An answer names only one source, so a linked document from the last-known copy marks the answer as behind.
+		mixesSources := c.joined[i].Kind == source.LastKnown && !in.LastKnown
+		if c.joined[i].Behind || mixesSources {
+			in.Behind = true
+		}
 	}
 	in.Restrictions = core.AppendRestrictions(in.Restrictions, &c.state, province, place)
 	for i := range c.others {
@@ -114,13 +122,11 @@ func (c *Evaluation) Judge(now int64, province, place string) {
 	}
 }
 
-// prolong moves a reason's end to that of the restrictions, no milder and yet to begin, that take
-// its place or continue its cause without a gap.
+// prolong moves a reason's end to the end of the future restrictions that extend the reason.
 func prolong(r *colour.Reason, in *colour.Input) {
 	for i := range in.Restrictions {
 		next := &in.Restrictions[i]
-		follows := next.From > in.Now && (next.From == r.Until || next.From < r.Until && next.Cause == r.Code)
-		if follows && next.Until > r.Until && next.Level >= r.Level && next.Scope == r.Scope && !next.Ends.Reached(in.Tests, in.Now) {
+		if next.From > in.Now && extends(next, r) && !next.Ends.Reached(in.Tests, in.Now) {
 			r.Until = next.Until
 			prolong(r, in)
 			return
@@ -128,8 +134,16 @@ func prolong(r *colour.Reason, in *colour.Input) {
 	}
 }
 
-// Positives are the positive tubes, the person's own and pools, of the kinds that colour the
-// judged code.
+// extends reports whether next continues r without a gap, in the same place and at no lower level.
+func extends(next *colour.Restriction, r *colour.Reason) bool {
+	if next.Until <= r.Until || next.Level < r.Level || next.Scope != r.Scope {
+		return false
+	}
+	overlapsWithSameCause := next.From < r.Until && next.Cause == r.Code
+	return next.From == r.Until || overlapsWithSameCause
+}
+
+// Positives returns the individual and pooled positives that colour the evaluated code.
 func (c *Evaluation) Positives() (out []pb.Tube) {
 	for i, t := range c.Input.Tests {
 		why := colour.PoolPositive
@@ -143,7 +157,7 @@ func (c *Evaluation) Positives() (out []pb.Tube) {
 	return out
 }
 
-// discharged reports whether two people have said that a finding colours no more.
+// discharged reports whether a result has been discharged under any of the person's documents.
 func (c *Evaluation) discharged(tube string, at int64, doubt uint32) bool {
 	for i := range c.others {
 		if c.others[i].DischargedOf(tube, at, doubt) {
@@ -153,8 +167,8 @@ func (c *Evaluation) discharged(tube string, at int64, doubt uint32) bool {
 	return c.state.DischargedOf(tube, at, doubt)
 }
 
-// Shorten does to what restricts a person what a draft would if it began now, and reports
-// whether that is anything.
+// Shorten applies a draft rule set's shortening to the person's restrictions, as if the draft began now.
+// It reports whether any restriction changed.
 func (c *Evaluation) Shorten(draft *colour.RuleSet, now int64) (changed bool) {
 	if len(draft.Shorten) == 0 {
 		return false
@@ -174,7 +188,7 @@ func (c *Evaluation) Shorten(draft *colour.RuleSet, now int64) (changed bool) {
 	return changed
 }
 
-// testsAsOf is how far a carrier's tests are known under all of the person's documents.
+// testsAsOf returns the time up to which a carrier's tests are complete for all of the person's documents.
 func (c *Evaluation) testsAsOf(own *pb.Freshness) int64 {
 	asOf := own.AsOf
 	for i := range c.joined {
@@ -190,7 +204,7 @@ func (c *Evaluation) testsAsOf(own *pb.Freshness) int64 {
 	return asOf
 }
 
-// RecordsAsOf is how far the tests and doses of all carriers are known; 0: no middle store has answered.
+// RecordsAsOf returns the time up to which all carriers' tests and doses are complete, or 0 if no middle store has answered.
 func (c *Evaluation) RecordsAsOf() int64 {
 	if c.Unheard() || len(c.source.Batch.Freshness) == 0 {
 		return 0

@@ -13,13 +13,15 @@ import (
 	pb "qianma/middle-store/middlestorepb"
 )
 
-// findJoined adds what is known under the person's other documents: restrictions and
-// declarations, tests and doses. What is not known of one is not known of the person.
-// It returns those documents.
+// findJoined adds the records of the person's linked documents, and returns those documents.
+// If any document's records are incomplete, so are the person's.
 func (h *Handler) findJoined(ctx context.Context, c *Evaluation, p identity.Person, seen pb.Marks) []identity.Person {
 	found := h.JoinedAs(p, &c.state, c.basis, c.reread)
-	c.others, c.basis, c.Input.Cut = append(c.others, found.States...), found.Basis, found.Cut
-	if c.Unread = cmp.Or(c.Unread, found.Err); len(found.Persons) == 0 {
+	c.others = append(c.others, found.States...)
+	c.basis = found.Basis
+	c.Input.Cut = found.Cut
+	c.Unread = cmp.Or(c.Unread, found.Err)
+	if len(found.Persons) == 0 {
 		return nil
 	}
 	answers := make([]source.Answer, len(found.Persons))
@@ -56,10 +58,14 @@ func newestFirst(a, b pb.Tube) int { return cmp.Compare(b.SampledAt, a.SampledAt
 // merge adds what is known about one document to what is known about a person.
 func merge(into *pb.Person, p *pb.Person) {
 	into.Tubes = append(into.Tubes, p.Tubes...)
-	into.Assays, into.AssaysCut = append(into.Assays, p.Assays...), into.AssaysCut || p.AssaysCut
-	into.Cut, into.MoreTubes = into.Cut || p.Cut, into.MoreTubes || p.MoreTubes
+	into.MoreTubes = into.MoreTubes || p.MoreTubes
+	into.Cut = into.Cut || p.Cut
+	into.Assays = append(into.Assays, p.Assays...)
+	into.AssaysCut = into.AssaysCut || p.AssaysCut
+	into.Immunisations.Doses = append(into.Immunisations.Doses, p.Immunisations.Doses...)
+	into.HasImmunisations = into.HasImmunisations || p.HasImmunisations
 	into.HasDoses = into.HasDoses || p.HasDoses
-	into.Immunisations.Doses, into.HasImmunisations = append(into.Immunisations.Doses, p.Immunisations.Doses...), into.HasImmunisations || p.HasImmunisations
+
 	held, d := into.Doses.Doses, &into.Doses
 	d.Count += p.Doses.Count
 	d.Conflict = d.Conflict || p.Doses.Conflict
@@ -73,9 +79,8 @@ func merge(into *pb.Person, p *pb.Person) {
 	}
 }
 
-// findOlder asks for tests that lie further back than the rules in force need, under all of a person's
-// documents, where a restriction ends with tests and counts them from before that. Without them the
-// restriction may hold too long, so the code is stale.
+// findOlder fetches tests from before the rule set's usual window, if a restriction counts negatives from that far back.
+// Without those tests the restriction may last too long, so a failure marks the code as stale.
 func (h *Handler) findOlder(ctx context.Context, c *Evaluation, p identity.Person, others []identity.Person, now int64) {
 	since := now - c.Rules.Reach().Milliseconds()
 	oldest := countsFrom(&c.state, since, now)
@@ -90,7 +95,9 @@ func (h *Handler) findOlder(ctx context.Context, c *Evaluation, p identity.Perso
 		if ok {
 			c.further = c.further.Merge(all.Batch.Marks)
 		}
-		c.behind = c.behind || !ok && c.Person.MoreTubes
+		if !ok && c.Person.MoreTubes {
+			c.behind = true
+		}
 		return all.Person, ok
 	}
 	all, ok := extend(p, &c.source)
@@ -107,13 +114,14 @@ func (h *Handler) findOlder(ctx context.Context, c *Evaluation, p identity.Perso
 		if !ok {
 			return
 		}
-		tubes, cut = append(tubes, more.Tubes...), cut || more.Cut
+		tubes = append(tubes, more.Tubes...)
+		cut = cut || more.Cut
 	}
 	slices.SortStableFunc(tubes, newestFirst)
 	c.Person.Tubes, c.Person.Cut = tubes, c.Person.Cut || cut // findJoined has made it
 }
 
-// countsFrom is the earliest of a moment and those from which tests count against restrictions in force.
+// countsFrom returns the earliest time from which tests count towards ending a restriction in force, or oldest if that is earlier.
 func countsFrom(s *rules.State, oldest, now int64) int64 {
 	for i := range s.Held {
 		if h := &s.Held[i]; h.Fact.Negatives > 0 && core.InForce(h, now) {

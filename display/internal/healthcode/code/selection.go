@@ -70,7 +70,8 @@ func (h *Handler) EvaluateSelected(ctx context.Context, s *Selection, now int64,
 	defer evaluations.Put(c)
 	for i := range selected {
 		one := resident{Entry: selected[i], answer: source.Answer{Kind: kind, Person: &resp.Persons[i], Batch: resp}}
-		if c.Rules = rs; all.evaluate(ctx, c, &one, now) {
+		c.Rules = rs
+		if all.evaluate(ctx, c, &one, now) {
 			fn(&one.Entry, c)
 			s.Evaluated++
 		}
@@ -91,7 +92,8 @@ func (s *Selection) nextBatch(all *population) (selected []rules.Entry) {
 		}
 		for i := range all.held {
 			entry := &all.held[i]
-			if s.Scanned++; s.Selects(entry) {
+			s.Scanned++
+			if s.Selects(entry) {
 				selected = append(selected, *entry)
 			}
 			if len(selected) == source.Batch {
