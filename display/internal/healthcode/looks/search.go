@@ -78,7 +78,8 @@ func (s *Service) find(ctx context.Context, q *audit.Query) (found []look, err e
 	oldest, erased := now.Add(-kept), s.core.Erased(displaypb.Person(p))
 	for at := oldest; !at.After(now); at = at.Add(24 * time.Hour) {
 		err := s.log.each(ctx, dayOf(at), bucketOf(p), q.Person, func(x look) {
-			if x.Person == q.Person && x.At.After(oldest) && x.At.UnixMilli() > erased && !x.At.Before(q.From) && (q.To.IsZero() || x.At.Before(q.To)) && (q.By == "" || q.By == x.Gate) {
+			retained := x.At.After(oldest) && x.At.UnixMilli() > erased
+			if retained && x.matches(q) {
 				found = append(found, x)
 			}
 		})
@@ -87,6 +88,16 @@ func (s *Service) find(ctx context.Context, q *audit.Query) (found []look, err e
 		}
 	}
 	return found[max(0, len(found)-q.Most()):], nil
+}
+
+func (x look) matches(q *audit.Query) bool {
+	if x.Person != q.Person || x.At.Before(q.From) {
+		return false
+	}
+	if !q.To.IsZero() && !x.At.Before(q.To) {
+		return false
+	}
+	return q.By == "" || q.By == x.Gate
 }
 
 // askAll asks every display, and names those that did not answer.
