@@ -17,29 +17,53 @@ import (
 	"qianma/display/rules"
 )
 
-// Filter chooses restrictions by everything that is set in it.
+// Filter selects restrictions. A restriction must match every field that is set.
 type Filter struct {
-	// List chooses what restricts the people of a list under its references, whichever edition says it.
+	// List selects the restrictions of a list's people under the list's references, from any edition.
 	List      displaypb.ID
 	Source    string
 	Reference string
 	Cause     displaypb.Cause
 	Level     displaypb.Level
-	Division  string // in which the person's Home lies
-	Under     string // the office that imposed it, or one above that
-	Office    string // that imposed it or follows the person up, or one above such an office
-	Table     string // a list's reference: who has no row on any of its editions may be passed over
-	Coming    bool   // also those that have not begun
+	Division  string // contains the person's Home
+	Under     string // is the imposing office, or is above it
+	Office    string // is the imposing office or the person's Home, or is above either
+	Table     string // a list's reference; Find may skip people who are on no edition of that list
+	Coming    bool   // include restrictions that have not begun
 }
 
 func (f *Filter) fits(t traits) bool {
-	return (f.Source == "" || territory.Office(t.source) == territory.Office(f.Source)) && (f.Reference == "" || t.reference == f.Reference) &&
-		(f.Table == "" || t.table == anywhere || t.table == f.Table) && (f.Cause == 0 || t.cause == f.Cause) && (f.Level == 0 || t.level == f.Level) &&
-		(f.Division == "" || t.home == anywhere || colour.Within(t.home, f.Division)) && (f.Under == "" || access.Above(f.Under, t.source)) &&
-		(f.Office == "" || t.home == anywhere || access.Above(f.Office, t.source) || access.Above(f.Office, t.home))
+	switch {
+	case f.Source != "" && territory.Office(t.source) != territory.Office(f.Source):
+		return false
+	case !isUnsetOr(f.Reference, t.reference), !isUnsetOr(f.Cause, t.cause), !isUnsetOr(f.Level, t.level):
+		return false
+	case t.table != anywhere && !isUnsetOr(f.Table, t.table):
+		return false
+	case f.Under != "" && !access.Above(f.Under, t.source):
+		return false
+	}
+	return f.fitsHome(t)
 }
 
-// Found is somebody whom a filter fits. It is valid during the call that it is given to.
+// fitsHome checks the fields that depend on where the person lives.
+func (f *Filter) fitsHome(t traits) bool {
+	if t.home == anywhere {
+		return true
+	}
+	if f.Division != "" && !colour.Within(t.home, f.Division) {
+		return false
+	}
+	return f.Office == "" || access.Above(f.Office, t.source) || access.Above(f.Office, t.home)
+}
+
+// isUnsetOr reports whether a filter's field is zero or equal to value.
+func isUnsetOr[T comparable](field, value T) bool {
+	var unset T
+	return field == unset || field == value
+}
+
+// Found is a person who matches a filter. It is valid only until the callback returns.
 type Found struct {
 	*Record
 	Home    string
@@ -52,60 +76,101 @@ const (
 	Everybody = 0
 )
 
-// Find calls fn with everybody whom a filter fits, from after somebody, in an order that stays.
-// It ends early when fn returns false or it has read limit records, and then says after whom to go on.
+// Find calls fn for each person who matches the filter, in a stable order, starting after the given person.
+// It stops early when fn returns false or after limit records, and then returns the cursor for the next call.
 func (r *Roster) Find(ctx context.Context, f Filter, after identity.Person, limit int, fn func(*Found) bool) (next identity.Person, err error) {
-	var failed error
-	var list *members
-	candidates := r.candidates(ctx, &f, after, &failed)
+	m := matcher{core: r.core, filter: &f}
+	candidates := r.candidates(ctx, &f, after, &m.err)
 	if f.List != (displaypb.ID{}) {
-		if list, err = r.membersOf(ctx, f.List); err != nil {
+		if m.list, err = r.membersOf(ctx, f.List); err != nil {
 			return next, err
 		}
-		candidates = slices.Values(r.SortedAfter(list.people, after))
+		candidates = slices.Values(r.SortedAfter(m.list.people, after))
 	}
-	now, read, one := r.core.Now(), 0, Found{}
+	m.now = r.core.Now()
+	read := 0
 	err = r.Each(ctx, candidates, func(rec *Record) bool {
-		one = Found{Record: rec, Fitting: one.Fitting[:0]}
-		take := func(s *rules.State, elsewhere bool) {
-			for i := range s.Held {
-				h := &s.Held[i]
-				at := now
-				if f.Coming {
-					at = max(now, h.Fact.From)
-				}
-				if !rec.Restricts(h, at) || list != nil && !list.has(rec, h) || elsewhere && StandsOn(s, h, list.ID) {
-					continue
-				}
-				var home string
-				read := func(v machine.Reader) {
-					var err error
-					home, err = Home(r.core, v, s, h)
-					failed = cmp.Or(failed, err)
-				}
-				if !elsewhere {
-					read(rec.Reader)
-				} else if err := r.core.ReadLocal(r.core.ShardOf(identity.Person(h.Fact.Person)), read); err != nil {
-					failed = core.Unread(err)
-				}
-				if t := traitsOf(h, home); f.fits(t) {
-					one.Home, one.Fitting = cmp.Or(one.Home, t.home), append(one.Fitting, *h)
-				}
-			}
-		}
-		if take(&rec.State, false); list != nil { // a later edition may name them by another document
-			others, err := r.core.JoinedStates(rec.Person, &rec.State)
-			failed = cmp.Or(failed, err)
-			for _, s := range others {
-				take(s, true)
-			}
-		}
-		if read++; len(one.Fitting) > 0 && !fn(&one) || read == limit {
+		read++
+		stopped := m.match(rec) && !fn(&m.found)
+		if stopped || read == limit {
 			next = rec.Person
 		}
-		return next == identity.Person{}
+		return next.IsZero()
 	})
-	return next, cmp.Or(failed, err)
+	return next, cmp.Or(m.err, err)
+}
+
+// matcher applies a filter to one record after another.
+type matcher struct {
+	core   *core.Core
+	filter *Filter
+	list   *members // nil unless the filter names a list
+	now    int64
+
+	found Found // reused for each record
+	err   error // set if any read has failed
+}
+
+// match fills m.found with the person's matching restrictions, and reports whether there are any.
+func (m *matcher) match(rec *Record) bool {
+	m.found = Found{Record: rec, Fitting: m.found.Fitting[:0]}
+	for i := range rec.Held {
+		if h := &rec.Held[i]; m.applies(rec, h) {
+			m.addIfFits(h, m.home(rec.Reader, &rec.State, h))
+		}
+	}
+	if m.list != nil {
+		m.matchLinked(rec)
+	}
+	return len(m.found.Fitting) > 0
+}
+
+// matchLinked searches the person's linked documents: a later edition of the list may name another document.
+func (m *matcher) matchLinked(rec *Record) {
+	linked, err := m.core.JoinedStates(rec.Person, &rec.State)
+	m.err = cmp.Or(m.err, err)
+	for _, s := range linked {
+		for i := range s.Held {
+			h := &s.Held[i]
+			if !m.applies(rec, h) {
+				continue
+			}
+			if StandsOn(s, h, m.list.ID) {
+				continue // the linked document is on the list too, so Find visits it separately
+			}
+			var home string
+			shard := m.core.ShardOf(identity.Person(h.Fact.Person))
+			if err := m.core.ReadLocal(shard, func(v machine.Reader) { home = m.home(v, s, h) }); err != nil {
+				m.err = core.Unread(err)
+			}
+			m.addIfFits(h, home)
+		}
+	}
+}
+
+// applies reports whether h restricts the person, and belongs to the filter's list if there is one.
+func (m *matcher) applies(rec *Record, h *rules.Held) bool {
+	at := m.now
+	if m.filter.Coming {
+		at = max(at, h.Fact.From)
+	}
+	if !rec.Restricts(h, at) {
+		return false
+	}
+	return m.list == nil || m.list.has(rec, h)
+}
+
+func (m *matcher) home(r machine.Reader, s *rules.State, h *rules.Held) string {
+	home, err := Home(m.core, r, s, h)
+	m.err = cmp.Or(m.err, err)
+	return home
+}
+
+func (m *matcher) addIfFits(h *rules.Held, home string) {
+	if t := traitsOf(h, home); m.filter.fits(t) {
+		m.found.Home = cmp.Or(m.found.Home, t.home)
+		m.found.Fitting = append(m.found.Fitting, *h)
+	}
 }
 
 // members are the people of a list that is in force.
@@ -118,7 +183,8 @@ type members struct {
 func (r *Roster) membersOf(ctx context.Context, id displaypb.ID) (*members, error) {
 	m := &members{unstated: map[identity.Person]bool{}}
 	err := r.core.ReadNewest(ctx, rules.ListShard, func(v machine.View) { m.List = rules.ListOf(v, id) })
-	if err != nil || m.Opened == nil || m.Approved == nil || m.Withdrawn != nil {
+	inForce := m.Opened != nil && m.Approved != nil && m.Withdrawn == nil
+	if err != nil || !inForce {
 		return m, err
 	}
 	if m.people, err = r.core.Matched(id, r.core.Newest(ctx)); err != nil {
@@ -133,18 +199,22 @@ func (r *Roster) membersOf(ctx context.Context, id displaypb.ID) (*members, erro
 }
 
 func (m *members) has(rec *Record, h *rules.Held) bool {
-	return StandsOn(&rec.State, h, m.ID) || m.unstated[rec.Person] && event.Under(&h.Fact, m.Opened.Source, m.Opened.Reference)
+	if StandsOn(&rec.State, h, m.ID) {
+		return true
+	}
+	return m.unstated[rec.Person] && event.Under(&h.Fact, m.Opened.Source, m.Opened.Reference)
 }
 
-// StandsOn reports whether a restriction has the reference of its person's row on a list in force,
-// or of what a lead of the list came to.
+// StandsOn reports whether h has the same reference as a restriction that the list gave the person,
+// either by a row or by a matched lead.
 func StandsOn(s *rules.State, h *rules.Held, list displaypb.ID) bool {
 	return slices.ContainsFunc(s.Held, func(row rules.Held) bool {
 		return (row.List == list || row.Matched == list) && event.Under(&row.Fact, h.Fact.Source, h.Fact.Reference)
 	})
 }
 
-// candidates yields everybody after somebody whom a filter may fit.
+// candidates yields the people who may match the filter, starting after the given person.
+// It scans all records if the index cannot answer.
 func (r *Roster) candidates(ctx context.Context, f *Filter, after identity.Person, failed *error) iter.Seq[identity.Person] {
 	inForce := map[displaypb.ID]bool{{}: true}
 	indexed := r.indexed(after, func(t traits) bool {

@@ -24,10 +24,10 @@ type Roster struct {
 	index *Index
 }
 
-// New returns a roster. Somebody has to tell the index whose records change.
+// New returns a roster. The caller must notify the index of changed records.
 func New(c *core.Core, codes *code.Handler, index *Index) *Roster { return &Roster{c, codes, index} }
 
-// Record is what is held about a person. It is valid during the call that it is given to.
+// Record is a person's stored state and tests. It is valid only until the callback returns.
 type Record struct {
 	Person identity.Person
 	Reader machine.Reader // of the person's shard
@@ -41,7 +41,7 @@ type Tested struct {
 	TestsUnknown bool          // there may be others: no middle store has told them all
 }
 
-// TestedOf copies the tests of a judged code.
+// TestedOf copies the tests of an evaluated code.
 func TestedOf(c *code.Evaluation) Tested {
 	return Tested{slices.Clone(c.Input.Tests), !c.Input.Known || c.Input.LastKnown || c.Input.Cut}
 }
@@ -89,10 +89,12 @@ func (r *Roster) Each(ctx context.Context, people iter.Seq[identity.Person], fn 
 				return err
 			}
 		}
-		records = records[:len(records)+1] // with the memory of an earlier one
-		one := &records[len(records)-1]
-		one.Person, one.Reader, one.Tested, one.Lists, one.Editions = p, views[shard], Tested{}, r.core.Lists, r.core.RuleSets
-		if one.Read(one.Reader, displaypb.Person(p)); len(records) == chunk && !flush() {
+		records = records[:len(records)+1] // reuses the buffers of an earlier record
+		rec := &records[len(records)-1]
+		rec.Person, rec.Reader, rec.Tested = p, views[shard], Tested{}
+		rec.Lists, rec.Editions = r.core.Lists, r.core.RuleSets
+		rec.Read(rec.Reader, displaypb.Person(p))
+		if len(records) == chunk && !flush() {
 			return ctx.Err()
 		}
 	}
@@ -100,7 +102,8 @@ func (r *Roster) Each(ctx context.Context, people iter.Seq[identity.Person], fn 
 	return ctx.Err()
 }
 
-// readTests fills in the tests of those whom tests can free, which they may under a joined document.
+// readTests fills in the tests of people whose restrictions tests can end. It includes everybody with a linked
+// document, because that document may have such a restriction.
 func (r *Roster) readTests(ctx context.Context, records []Record) {
 	now := r.core.Now()
 	byTests := func(h rules.Held) bool { return h.Fact.Negatives > 0 && h.Fact.Until > now }
@@ -116,7 +119,7 @@ func (r *Roster) readTests(ctx context.Context, records []Record) {
 	}
 }
 
-// Tests are those of each person.
+// Tests returns the tests of each person, in the order of people.
 func (r *Roster) Tests(ctx context.Context, people []identity.Person) []Tested {
 	now, all := r.core.Now(), slices.Repeat([]Tested{{TestsUnknown: true}}, len(people))
 	if len(people) > 0 {
@@ -128,10 +131,14 @@ func (r *Roster) Tests(ctx context.Context, people []identity.Person) []Tested {
 	return all
 }
 
-// Home is the division that follows a restricted person up: where the row of the list says that
-// they live, else where they lived when it began (core.Began), else where a lead found them, else the office that imposed it.
-// A place outside the province counts as none, and so does a county that is not known.
-// The code of a city or province names no county, so it can only narrow the office.
+// Home returns the division that follows up a restricted person. It is the first that is known of:
+//
+//  1. the address in the list's row;
+//  2. where the person lived when the restriction began (core.Began);
+//  3. where a lead found the person;
+//  4. the imposing office.
+//
+// Other provinces and unknown counties are ignored. The code of a city or province can only narrow the office.
 func Home(c *core.Core, r machine.Reader, s *rules.State, h *rules.Held) (string, error) {
 	return homeBy(c, c.Knows, r, s, h)
 }
@@ -140,7 +147,9 @@ func homeBy(c *core.Core, knows func(string) bool, r machine.Reader, s *rules.St
 	office := h.Fact.Source
 	if h.List != (displaypb.ID{}) {
 		province := cmp.Or(c.Division, h.Fact.Source)
-		if division := rules.RowDivision(r, h); division != "" && knows(division) && (SameProvince(division, province) || !rules.IsDivision(province)) {
+		division := rules.RowDivision(r, h)
+		inProvince := SameProvince(division, province) || !rules.IsDivision(province)
+		if division != "" && knows(division) && inProvince {
 			if core.NamesCounty(division) {
 				return division, nil
 			}
@@ -153,7 +162,7 @@ func homeBy(c *core.Core, knows func(string) bool, r machine.Reader, s *rules.St
 	return homeAtBy(c, knows, r, s, h.Fact.Person, core.Began(s, h), office)
 }
 
-// narrowed is a division, or another of its province that lies in it.
+// narrowed returns inside if it lies within division, and otherwise division.
 func narrowed(division, inside string) string {
 	if SameProvince(division, inside) && colour.Within(inside, division) {
 		return inside
@@ -161,10 +170,10 @@ func narrowed(division, inside string) string {
 	return division
 }
 
-// HomeAt is where a person lived at a moment by their application, else a division of the province.
-// The first application after that can only narrow it, so nobody leaves a worklist by applying again.
-// Joined documents are asked where the own one had none by then. Where one cannot be read, the
-// division is a guess, and comes with the error.
+// HomeAt returns where a person lived at the given time according to their applications, or else home.
+// The first later application can only narrow the result, so nobody leaves a worklist by applying again.
+// If the document had no application by then, HomeAt reads the linked documents. If such a read fails,
+// HomeAt returns its best guess with the error.
 func HomeAt(c *core.Core, r machine.Reader, s *rules.State, p displaypb.Person, at int64, home string) (string, error) {
 	return homeAtBy(c, c.Knows, r, s, p, at, home)
 }
@@ -206,19 +215,32 @@ func homeAtBy(c *core.Core, knows func(string) bool, r machine.Reader, s *rules.
 // SameProvince reports whether two divisions lie in one province.
 func SameProvince(a, b string) bool { return len(a) >= 2 && len(b) >= 2 && a[:2] == b[:2] }
 
-// foundIn is the division of a match's lead, or of the newest before a row under its reference; "": there is none.
+// foundIn returns the division in which a lead found the person, or "". If h is a list's row,
+// the lead is the newest that was matched before the row under the same reference.
 func foundIn(r machine.Reader, s *rules.State, h *rules.Held) string {
 	match := h
-	for _, rows := range [...][]rules.Held{s.Held, s.Waiting} {
-		for i := range rows {
-			if was := &rows[i]; was.Matched != (displaypb.ID{}) && h.List != (displaypb.ID{}) && h.Fact.At > was.Fact.At && event.SameReference(&h.Fact, &was.Fact) &&
-				(match == h || was.Fact.At > match.Fact.At) {
-				match = was
-			}
-		}
+	if h.List != (displaypb.ID{}) {
+		match = cmp.Or(newestMatchBefore(s, h), h)
 	}
 	if match.Matched == (displaypb.ID{}) {
 		return ""
 	}
 	return stored.RecordOf(r, h.Fact.Person).FoundIn(match.Matched, match.Row)
+}
+
+// newestMatchBefore returns the newest matched lead that precedes row and has its reference, or nil.
+func newestMatchBefore(s *rules.State, row *rules.Held) (newest *rules.Held) {
+	for _, restrictions := range [...][]rules.Held{s.Held, s.Waiting} {
+		for i := range restrictions {
+			h := &restrictions[i]
+			isEarlierMatch := h.Matched != (displaypb.ID{}) && h.Fact.At < row.Fact.At
+			if !isEarlierMatch || !event.SameReference(&row.Fact, &h.Fact) {
+				continue
+			}
+			if newest == nil || h.Fact.At > newest.Fact.At {
+				newest = h
+			}
+		}
+	}
+	return newest
 }
