@@ -149,7 +149,8 @@ func (b *Book) readNewest(ctx context.Context) (*edition, error) {
 }
 
 func (b *Book) editionOf(held [][]byte) (e *edition, err error) {
-	if e = b.last.Load(); e != nil && slices.EqualFunc(e.held, held, bytes.Equal) {
+	e = b.last.Load()
+	if e != nil && slices.EqualFunc(e.held, held, bytes.Equal) {
 		return e, nil
 	}
 	e = &edition{held: held, catalogue: catalogueOf(held)}
@@ -212,23 +213,32 @@ func (b *Book) DosesAgainst(p *pb.Person, documents residence.Documents, disease
 	return daysAgainst(catalogue, born, all, disease), true
 }
 
-// daysAgainst are the days of those of some ascending doses that count against a disease.
+// daysAgainst returns the days of the doses that count against a disease. all must be sorted by day.
 func daysAgainst(catalogue *schedule.Catalogue, born *schedule.Day, all []schedule.Dose, disease string) (days []int32) {
 	verdicts := make([]schedule.Verdict, len(all))
 	if f := catalogue.File(schedule.National); f != nil && born != nil && len(all) > 0 {
 		verdicts = catalogue.Evaluate(f, schedule.Question{Born: *born, AsOf: max(*born, all[len(all)-1].Day), Doses: all}).Doses
 	}
 	for i, d := range all {
-		// Neither a second record nor a dose of another series is held against the ages, so each may be too early.
-		void := verdicts[i].Reason == schedule.ReasonBeforeBirth || verdicts[i].Reason == schedule.ReasonRepeated ||
-			slices.ContainsFunc(verdicts[i].Diseases, func(v schedule.ForDisease) bool {
-				return v.Disease == disease && (v.Status == schedule.TooEarly || v.Reason == schedule.ReasonOtherSeries)
-			})
-		if day := int32(d.Day); !void && catalogue.Covers(d.Product, disease) && (len(days) == 0 || day-days[len(days)-1] >= leastApart) {
+		if isDiscounted(verdicts[i], disease) || !catalogue.Covers(d.Product, disease) {
+			continue
+		}
+		if day := int32(d.Day); len(days) == 0 || day-days[len(days)-1] >= leastApart {
 			days = append(days, day)
 		}
 	}
 	return days
+}
+
+// isDiscounted reports whether a dose was, or may have been, too early to protect against a disease.
+// The schedule checks no ages for a repeated record or for a dose of another series.
+func isDiscounted(dose schedule.Verdict, disease string) bool {
+	if dose.Reason == schedule.ReasonBeforeBirth || dose.Reason == schedule.ReasonRepeated {
+		return true
+	}
+	return slices.ContainsFunc(dose.Diseases, func(v schedule.ForDisease) bool {
+		return v.Disease == disease && (v.Status == schedule.TooEarly || v.Reason == schedule.ReasonOtherSeries)
+	})
 }
 
 // birthDateOf is the date in the number of a document that this replica holds; nil: there is none.

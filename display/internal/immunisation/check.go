@@ -48,7 +48,9 @@ func (l *roll) refuse(i int, why error) {
 func (l *roll) left() (people []*person, ids []identity.Person, at []int) {
 	for i, p := range l.people {
 		if p != nil {
-			people, ids, at = append(people, p), append(ids, p.id), append(at, i)
+			people = append(people, p)
+			ids = append(ids, p.id)
+			at = append(at, i)
 		}
 	}
 	return people, ids, at
@@ -111,7 +113,8 @@ func (h *handler) rollOf(rows []jsontext.Value) *roll {
 	for i, raw := range rows {
 		var s subject
 		err := web.Decode(raw, &s)
-		if l.rows[i].Row = i; err == nil {
+		l.rows[i].Row = i
+		if err == nil {
 			l.people[i], err = h.identify(&s)
 		}
 		if err != nil {
@@ -168,7 +171,10 @@ func (h *handler) isElsewhere(snap *office.Snapshot, v *access.Visit, p *person)
 // judge says of one child what is lacking, and no more: no day, batch or site of a dose.
 func (t *terms) judge(row *schedule.Checked, p *person, stale bool) error {
 	row.Result, row.Remarks = schedule.Unknown, p.remarks(stale)
-	if len(p.doses) == 0 || p.born() == nil || p.birthDiffers() || p.cut {
+	if len(p.doses) == 0 || p.cut {
+		return nil
+	}
+	if p.born() == nil || p.birthDiffers() {
 		return nil
 	}
 	e, err := t.evaluate(p, nil)
@@ -196,7 +202,8 @@ func (t *terms) judge(row *schedule.Checked, p *person, stale bool) error {
 		if c.Status.Lacks() {
 			c.Dose, lacks = s.Next.Dose, true
 		}
-		row.Courses, open = append(row.Courses, c), open || c.Status == schedule.Unknown
+		row.Courses = append(row.Courses, c)
+		open = open || c.Status == schedule.Unknown
 	}
 	switch {
 	case stale || p.doubtful:

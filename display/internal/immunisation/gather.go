@@ -128,7 +128,8 @@ func (h *handler) gather(ctx context.Context, snap *office.Snapshot, people []*p
 				return false, err
 			}
 			p.readHeld(h.Core, v, d)
-			ids, owners = append(ids, pb.PersonID(d)), append(owners, p)
+			ids = append(ids, pb.PersonID(d))
+			owners = append(owners, p)
 		}
 	}
 	if err := snap.Err(); err != nil {
@@ -142,7 +143,8 @@ func (h *handler) gather(ctx context.Context, snap *office.Snapshot, people []*p
 		stale = stale || h.isStale(got.Freshness)
 		for i := range some {
 			p, found := owners[i], &got.Persons[i].Immunisations
-			p.doses, p.cut = append(p.doses, found.Doses...), p.cut || found.Cut
+			p.doses = append(p.doses, found.Doses...)
+			p.cut = p.cut || found.Cut
 		}
 		owners = owners[len(some):]
 	}
@@ -157,7 +159,8 @@ func (h *handler) isStale(all []pb.Freshness) bool {
 	now, heard := h.Now(), false
 	for _, f := range all {
 		if f.Subsystem == "vaccine" {
-			if heard = true; !h.RuleSets.Active(now).Fresh(now, min(f.AsOf, now)) {
+			heard = true
+			if !h.RuleSets.Active(now).Fresh(now, min(f.AsOf, now)) {
 				return true
 			}
 		}

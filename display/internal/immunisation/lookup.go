@@ -53,7 +53,8 @@ func (h *handler) lookup(w http.ResponseWriter, r *http.Request) error {
 	}
 	for i, d := range p.doses {
 		shown := schedule.ReportedDose{Fact: d.Fact, Day: schedule.Day(d.Day), Vaccine: d.Vaccine, Name: t.catalogue.NameOf(d.Vaccine), Product: d.Product, Batch: d.Batch, Site: d.Site}
-		if shown.Status, shown.Reason = schedule.NotJudged, schedule.ReasonNoBirthDate; e.Doses != nil {
+		shown.Status, shown.Reason = schedule.NotJudged, schedule.ReasonNoBirthDate
+		if e.Doses != nil {
 			shown.Verdict = e.Doses[i]
 		}
 		out.Doses = append(out.Doses, shown)
