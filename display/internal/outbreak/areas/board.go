@@ -139,7 +139,8 @@ func (s *Reading) readEdition(held machine.Reader, now int64) []displaypb.Editio
 	if f.Published == 0 {
 		return nil
 	}
-	switch s.Edition = (&Edition{kinds.Time(f.Published), "fresh", areasIn(f)}); {
+	s.Edition = (&Edition{kinds.Time(f.Published), "fresh", areasIn(f)})
+	switch {
 	case s.passed(f.Published+editionLife, now):
 		s.Edition.State = "lapsed"
 		return nil
@@ -169,7 +170,8 @@ func citiesOf(national, own []displaypb.EditionPlace) []City {
 		for _, p := range places {
 			key := p.Province + p.City
 			c := sums[key]
-			if c.Province, c.Name = p.Province, p.City; len(p.Division) >= 4 {
+			c.Province, c.Name = p.Province, p.City
+			if len(p.Division) >= 4 {
 				c.Division = p.Division[:4] + "00"
 			}
 			if p.Grade == high {

@@ -20,7 +20,7 @@ import (
 const (
 	placesMax = 10_000
 	countMax  = 100_000 // of one place
-	fewAreas  = 10      // so many may go at once without a doubt
+	fewAreas  = 10      // a list of at most this many areas may shrink without confirmation
 
 	editionFresh = 2 * day
 	editionLife  = 7 * day // so that no city keeps its star because nobody uploads any more
@@ -47,7 +47,7 @@ var editionKind = kinds.Declare(kinds.Of[*displaypb.AreaEdition]{
 	},
 })
 
-// editionOf is the newest edition with its id; an empty one if there is none.
+// editionOf returns the newest national list of risk areas and its id. If there is no list, it returns an empty edition.
 func editionOf(held machine.Reader) (*displaypb.AreaEdition, displaypb.ID) {
 	raw, ok := held.Get(editionKey)
 	if !ok {
@@ -57,9 +57,15 @@ func editionOf(held machine.Reader) (*displaypb.AreaEdition, displaypb.ID) {
 	return f.(*displaypb.AreaEdition), displaypb.IDOf(raw)
 }
 
+// compareEditions orders editions by their publication, and then by their upload.
+func compareEditions(a, b *displaypb.AreaEdition) int {
+	return cmp.Or(cmp.Compare(a.Published, b.Published), cmp.Compare(a.At, b.At))
+}
+
 func foldEdition(c kinds.Change, f *displaypb.AreaEdition) {
 	held, old := editionOf(c.Tx)
-	if id := displaypb.IDOf(c.Fact); cmp.Or(cmp.Compare(f.Published, held.Published), cmp.Compare(f.At, held.At), bytes.Compare(id[:], old[:])) > 0 {
+	id := displaypb.IDOf(c.Fact)
+	if cmp.Or(compareEditions(f, held), bytes.Compare(id[:], old[:])) > 0 {
 		c.Tx.Set(editionKey, c.Fact)
 		toggle(c.Tx, old)
 		toggle(c.Tx, id)
@@ -74,20 +80,31 @@ func areasIn(f *displaypb.AreaEdition) (n uint32) {
 }
 
 func isFaulty(p displaypb.EditionPlace) bool {
-	return !rules.IsDivision(p.Province) || p.Province[2:] != "0000" || !isText(p.City, rules.MaxSentence) || len(p.County) > rules.MaxSentence ||
-		!isGrade(p.Grade) || p.Count == 0 || p.Count > countMax ||
-		p.Division != "" && (len(p.Division) != 6 || !rules.IsDivision(p.Division) || p.Division[:2] != p.Province[:2])
+	switch {
+	case !rules.IsDivision(p.Province) || p.Province[2:] != "0000":
+		return true
+	case !isText(p.City, rules.MaxSentence) || len(p.County) > rules.MaxSentence:
+		return true
+	case !isGrade(p.Grade) || p.Count == 0 || p.Count > countMax:
+		return true
+	case p.Division == "": // optional
+		return false
+	}
+	isCityOrCounty := len(p.Division) == 6 && rules.IsDivision(p.Division)
+	return !isCityOrCounty || p.Division[:2] != p.Province[:2]
 }
 
 func judgeEdition(c *kinds.Command, f *displaypb.AreaEdition) (machine.Status, string) {
 	switch held, _ := editionOf(c); {
 	case !areNames(f.Operator, f.Approver):
 		return machine.Rejected, rules.CodeText
-	case f.Published <= 0 || f.Published > c.Now+hour || len(f.Places) > placesMax || slices.ContainsFunc(f.Places, isFaulty):
+	case f.Published <= 0 || f.Published > c.Now+hour:
+		return machine.Rejected, codeEdition
+	case len(f.Places) > placesMax || slices.ContainsFunc(f.Places, isFaulty):
 		return machine.Rejected, codeEdition
 	case f.Published == held.Published && slices.Equal(f.Places, held.Places):
 		return machine.Duplicate, ""
-	case f.Published < held.Published || f.Published == held.Published && f.At <= held.At:
+	case compareEditions(f, held) <= 0:
 		return machine.Rejected, codeOutdated
 	case !f.Confirmed && areasIn(held) > max(fewAreas, 2*areasIn(f)):
 		return machine.Rejected, codeShrinks
@@ -136,7 +153,8 @@ func (h handler) publish(req *office.Request, in *editionInput) error {
 		return err
 	}
 	f := &displaypb.AreaEdition{Published: rest.TimeOr(in.Published, 0), Confirmed: in.Confirm, Operator: in.Operator, Approver: in.Approver, At: req.At}
-	if f.Published > 0 && f.Published+editionLife <= req.At && req.Visit.Covers(kinds.Province) { // others are refused for their scope
+	lapsed := f.Published > 0 && f.Published+editionLife <= req.At
+	if lapsed && req.Visit.Covers(kinds.Province) { // other callers are refused later, for their scope
 		return h.Explain(codeLapsed)
 	}
 	for _, p := range in.Places {

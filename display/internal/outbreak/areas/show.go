@@ -117,7 +117,11 @@ func (h handler) showAreas(w http.ResponseWriter, r *http.Request) error {
 			if synthetic.Hidden(a.Division, division) {
 				continue
 			}
-			if bytes.Compare(a.id[:], after[:]) <= 0 || !colour.Meet(a.Division, division) || !ended && a.isOver(s.from) {
+			onEarlierPage := bytes.Compare(a.id[:], after[:]) <= 0
+			if onEarlierPage || !colour.Meet(a.Division, division) {
+				continue
+			}
+			if !ended && a.isOver(s.from) {
 				continue
 			}
 			if len(out.Areas) == pageAreas {

@@ -108,7 +108,8 @@ func (a *area) isOver(now int64) bool { return a.lifted != 0 || now >= a.until }
 
 // says reports whether a declaration repeats the area as it is now.
 func (a *area) says(f *displaypb.AreaDeclared) bool {
-	return (f.Shape == "" || f.Shape == a.Shape) && f.Grade == a.grade && f.Until == a.until
+	sameShape := f.Shape == "" || f.Shape == a.Shape
+	return sameShape && f.Grade == a.grade && f.Until == a.until
 }
 
 // scan reads areas in the order of their ids. What has arrived before its declaration waits for it.
@@ -122,7 +123,8 @@ func scan(held machine.Reader, start, end []byte) (all []*area) {
 		switch f := body.(type) {
 		case *displaypb.AreaDeclared:
 			if a.AreaDeclared == nil {
-				a.AreaDeclared, all = f, append(all, a)
+				a.AreaDeclared = f
+				all = append(all, a)
 			} else if a.Shape = cmp.Or(a.Shape, f.Shape); access.Above(f.Source, a.Source) {
 				a.Source = f.Source
 			}
