@@ -163,7 +163,8 @@ func (h handler) decide(act string) func(*office.Request, *decision) error {
 		if act != declared && last != nil {
 			f.DeclaredAt = last.declaredAt()
 		}
-		if act == ended && last != nil && last.Ended && touched { // a duplicate would say that it is over there
+		alreadyEnded := last != nil && last.Ended
+		if act == ended && alreadyEnded && touched { // "duplicate" would suggest that no outbreak covers the division
 			return errOtherDivision
 		}
 		return h.submit(req, f)

@@ -7,26 +7,28 @@ import (
 	"qianma/display/internal/disease"
 )
 
-// grace is how long nucleic keeps findings after an outbreak, and the longest gap between two that count as one.
+// grace is how long nucleic keeps findings after an outbreak. Outbreaks with no longer gap between them form a series.
 const grace = 30 * retention.Day
 
 // Expired is, by disease, the time before which nucleic has deleted its findings at a horizon of retention.Brief.
 func (r *Reading) Expired(midnight int64) map[string]int64 {
 	before := map[string]int64{}
 	for _, o := range r.Outbreaks {
-		over := o.Disease != disease.Covid && o.Until <= midnight-grace
-		for _, next := range r.Outbreaks {
-			over = over && (next.Disease != o.Disease || next.Until <= o.Until || next.From > o.Until+grace)
+		if o.Disease == disease.Covid || o.Until > midnight-grace {
+			continue
 		}
-		if over {
+		continues := func(next *Outbreak) bool {
+			return next.Disease == o.Disease && next.Until > o.Until && next.From <= o.Until+grace
+		}
+		if !slices.ContainsFunc(r.Outbreaks, continues) {
 			before[o.Disease] = max(before[o.Disease], o.Until)
 		}
 	}
 	return before
 }
 
-// Began is when the first of the outbreaks began that count as one with some of a disease. Swabs from before
-// keptFrom do not last until those, although a sweep may be late or an order may preserve them.
+// Began returns the start of the series to which the given outbreaks of one disease belong. Swabs from before
+// keptFrom have expired, although a late sweep or a preservation order may still keep them.
 func (r *Reading) Began(some []*Outbreak) (at, keptFrom int64) {
 	at = unending
 	for _, o := range some {
@@ -41,7 +43,7 @@ func (r *Reading) Began(some []*Outbreak) (at, keptFrom int64) {
 	}
 }
 
-// Expired is that of the recent reading. Without one, nothing has expired.
+// Expired calls Reading.Expired on a recent reading. It returns nil if there is no reading.
 func (b *Board) Expired(midnight int64) map[string]int64 {
 	if r := b.Recent(b.core.Now()); r != nil {
 		return r.Expired(midnight)

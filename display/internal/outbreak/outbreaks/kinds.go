@@ -84,7 +84,8 @@ var Kinds = []*kinds.Kind{
 	}),
 }
 
-// officesOf keeps an office from changing what a higher one has decided.
+// officesOf returns the offices responsible for a decision. A renewal or an end also needs the office of the
+// previous decision, so that no office overrides a higher office.
 func officesOf(held kinds.Lookup, f *displaypb.OutbreakDecided) []string {
 	if last, _ := lastOf(held.Reader(displaypb.Person{}), f.Disease, f.Division); last != nil && f.Act != declared && last.Source != "" {
 		return []string{f.Source, last.Source}
@@ -99,10 +100,13 @@ func areNames(operator, approver string) bool {
 func judgeEdition(c *kinds.Command, f *displaypb.DiseasePublished) (machine.Status, string) {
 	held := readDiseases(c)
 	file, faults := disease.Parse(f.Document, held.Files())
-	switch old := held.Find(f.Disease); {
+	old := held.Find(f.Disease)
+	switch {
 	case !areNames(f.Operator, f.Approver):
 		return machine.Rejected, rules.CodeText
-	case len(faults) > 0 || file.ID != f.Disease || old == nil && len(held) >= diseasesMax:
+	case len(faults) > 0 || file.ID != f.Disease:
+		return machine.Rejected, codeInvalid
+	case old == nil && len(held) >= diseasesMax:
 		return machine.Rejected, codeInvalid
 	case old != nil && !old.Contested && string(old.Document) == string(f.Document):
 		return machine.Duplicate, ""
@@ -112,20 +116,41 @@ func judgeEdition(c *kinds.Command, f *displaypb.DiseasePublished) (machine.Stat
 	return machine.Accepted, ""
 }
 
-func judgeDecision(c *kinds.Command, f *displaypb.OutbreakDecided) (machine.Status, string) {
-	last, decisions := lastOf(c, f.Disease, f.Division)
-	inForce := last != nil && last.InForce(c.Now)
-	sameEnd := inForce && last.Until == f.Until // from a higher office it is news: the lower can no longer end the outbreak
+// checkDecision validates the fields of a decision, without regard to earlier decisions. It returns an error code, or "".
+func checkDecision(c *kinds.Command, f *displaypb.OutbreakDecided) string {
 	switch {
 	case !areNames(f.Operator, f.Approver) || signer.Blank(f.Reason) || len(f.Reason) > rules.MaxSentence:
-		return machine.Rejected, rules.CodeText
+		return rules.CodeText
 	case f.Act != declared && f.Act != renewed && f.Act != ended:
-		return machine.Rejected, rules.CodeMalformed
+		return rules.CodeMalformed
 	case f.Disease != disease.Covid && len(factsUnder[*displaypb.DiseasePublished](c, editionPrefix(f.Disease))) == 0:
-		return machine.Rejected, CodeDiseaseUnknown
-	case len(f.Division) != 6 || !rules.IsDivision(f.Division) || !rules.IsDivision(f.Source) || !access.Above(f.Source, f.Division):
-		return machine.Rejected, codeTerritory
-	case f.Act == ended && last != nil && last.Ended, f.Act != ended && sameEnd && access.Above(last.Source, f.Source):
+		return CodeDiseaseUnknown
+	case len(f.Division) != 6 || !rules.IsDivision(f.Division):
+		return codeTerritory
+	case !rules.IsDivision(f.Source) || !access.Above(f.Source, f.Division):
+		return codeTerritory
+	}
+	return ""
+}
+
+func judgeDecision(c *kinds.Command, f *displaypb.OutbreakDecided) (machine.Status, string) {
+	if code := checkDecision(c, f); code != "" {
+		return machine.Rejected, code
+	}
+	last, decisions := lastOf(c, f.Disease, f.Division)
+	inForce := last != nil && last.InForce(c.Now)
+	sameEnd := inForce && last.Until == f.Until
+
+	var repeats bool
+	if f.Act == ended {
+		repeats = last != nil && last.Ended
+	} else {
+		// The same end from a higher office is no repeat: the lower office can then no longer end the outbreak.
+		repeats = sameEnd && access.Above(last.Source, f.Source)
+	}
+	validEnd := f.Until > c.Now && f.Until <= c.Now+lengthMax
+	switch {
+	case repeats:
 		return machine.Duplicate, ""
 	case f.Follows != decisions:
 		return machine.Rejected, codeChanged
@@ -133,7 +158,9 @@ func judgeDecision(c *kinds.Command, f *displaypb.OutbreakDecided) (machine.Stat
 		return machine.Rejected, codeExists
 	case f.Act != declared && !inForce:
 		return machine.Rejected, CodeNone
-	case f.Act != ended && (f.Until <= c.Now || f.Until > c.Now+lengthMax), f.Act == renewed && f.Until < last.Until:
+	case f.Act != ended && !validEnd:
+		return machine.Rejected, codeTimes
+	case f.Act == renewed && f.Until < last.Until:
 		return machine.Rejected, codeTimes
 	}
 	return machine.Accepted, ""

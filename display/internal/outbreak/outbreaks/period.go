@@ -30,7 +30,7 @@ func periodOf(all []*Outbreak) (p Period) {
 	return p
 }
 
-// Period is that of the recent reading. Without one, nothing stops.
+// Period returns the period from a recent reading. Without a reading it returns an endless period, so nothing stops.
 func (b *Board) Period(now int64) Period {
 	if r := b.Recent(now); r != nil {
 		return r.Period
@@ -38,7 +38,7 @@ func (b *Board) Period(now int64) Period {
 	return Period{Until: unending}
 }
 
-// PeriodOf is that of one disease's outbreaks.
+// PeriodOf returns the period of one disease's outbreaks.
 func (r *Reading) PeriodOf(id string) Period {
 	return periodOf(slices.DeleteFunc(slices.Clone(r.Outbreaks), func(o *Outbreak) bool { return o.Disease != id }))
 }

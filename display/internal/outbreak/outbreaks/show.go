@@ -98,7 +98,8 @@ type shownOutbreaks struct {
 // outbreaks are those in force and then the others, each the newest first.
 func (h handler) outbreaks() (out shownOutbreaks, err error) {
 	held, stale, err := h.board.held()
-	if out.Stale = stale; err != nil {
+	out.Stale = stale
+	if err != nil {
 		return out, err
 	}
 	for _, o := range held.Outbreaks {

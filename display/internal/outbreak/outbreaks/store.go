@@ -35,7 +35,7 @@ func decisionPrefix(id, division string) []byte {
 	return slices.Concat(decisionsPrefix, []byte(id+"\x00"+placeOf(division)+"\x00"))
 }
 
-// placeOf is empty for the province, whose code no judge knows.
+// placeOf returns a division's part of a key. It is empty for the province, because the state machine does not know the province's code.
 func placeOf(division string) string {
 	if strings.HasSuffix(division, "0000") {
 		return ""
@@ -59,7 +59,7 @@ func fold(c kinds.Change, prefix []byte) {
 	}
 }
 
-// factsUnder are in the order of their keys.
+// factsUnder returns the facts under a key prefix, in key order.
 func factsUnder[F displaypb.Body](held machine.Reader, prefix []byte) (all []F) {
 	held.Scan(prefix, stored.After(prefix), func(_, value []byte) bool {
 		f, _ := displaypb.Decode(value) // it was decoded before it was stored
@@ -69,7 +69,7 @@ func factsUnder[F displaypb.Body](held machine.Reader, prefix []byte) (all []F) 
 	return all
 }
 
-// runs cuts facts where a key changes.
+// runs groups consecutive facts that have the same key.
 func runs[F any](facts []F, key func(F) string) (all [][]F) {
 	for i, f := range facts {
 		if i == 0 || key(f) != key(facts[i-1]) {
@@ -80,7 +80,7 @@ func runs[F any](facts []F, key func(F) string) (all [][]F) {
 	return all
 }
 
-// Disease is the edition in force: the highest, and of two with one number the later.
+// Disease is the edition in force: the edition with the highest number, and then the latest time.
 type Disease struct {
 	*displaypb.DiseasePublished
 	File      *disease.File // nil: this build cannot read it
@@ -101,16 +101,29 @@ func readDiseases(held machine.Reader) (all Diseases) {
 		if file, err := disease.Decode(d.Document); err == nil {
 			d.File = file
 		}
-		for i := 1; i < len(editions) && len(editions) > int(d.Edition); i++ { // it did not know all
-			if a, b := editions[i-1], editions[i]; a.Edition == b.Edition {
-				d.Contested = d.Contested || !bytes.Equal(a.Document, b.Document)
-			} else if int(b.Edition) == i+1 { // this one knew all before it
-				d.Contested = false
-			}
-		}
+		d.Contested = isContested(editions)
 		all = append(all, d)
 	}
 	return all
+}
+
+// isContested reports whether the carriers published different files under one edition number, and no later edition
+// knew both. An edition's number is one more than the count of editions that its carrier knew.
+func isContested(sorted []*displaypb.DiseasePublished) bool {
+	if newest := sorted[len(sorted)-1]; int(newest.Edition) >= len(sorted) {
+		return false
+	}
+	contested := false
+	for i := 1; i < len(sorted); i++ {
+		previous, f := sorted[i-1], sorted[i]
+		switch {
+		case f.Edition == previous.Edition:
+			contested = contested || !bytes.Equal(f.Document, previous.Document)
+		case int(f.Edition) == i+1: // f knew every earlier edition
+			contested = false
+		}
+	}
+	return contested
 }
 
 // Find is nil for a disease that is not published.
@@ -121,7 +134,7 @@ func (all Diseases) Find(id string) *Disease {
 	return nil
 }
 
-// Files are those that can be read.
+// Files returns the disease files that this build can read.
 func (all Diseases) Files() (files []*disease.File) {
 	for _, d := range all {
 		if d.File != nil {
@@ -166,7 +179,7 @@ type Outbreak struct {
 // unending is the end of the outbreak of COVID-19 that nobody has declared.
 const unending = math.MaxInt64
 
-// InForce is so from the moment when the declaration is known.
+// InForce reports whether the outbreak has not ended. It ignores From: an outbreak applies as soon as its declaration is known.
 func (o *Outbreak) InForce(now int64) bool { return !o.Ended && now < o.Until }
 
 // Covers reports whether a division lies in the territory.
@@ -178,7 +191,7 @@ func (o *Outbreak) id(declaredAt int64) string {
 	return fmt.Sprint(o.Disease, "-", cmp.Or(o.Division, "province"), "-", declaredAt)
 }
 
-// sortDecisions orders them by time. Whatever the clocks said, each comes after as many as it knew.
+// sortDecisions orders decisions by time. Regardless of clocks, a decision comes after at least Follows others.
 func sortDecisions(decisions []*displaypb.OutbreakDecided) {
 	rank := map[string]int{declared: 0, renewed: 1, ended: 2}
 	slices.SortStableFunc(decisions, func(a, b *displaypb.OutbreakDecided) int {
@@ -210,7 +223,8 @@ func (o *Outbreak) declaredAt() int64 {
 // meantBy is the outbreak that a renewal or an ending names, or else the newest that it can have known.
 func meantBy(f *displaypb.OutbreakDecided, all []*Outbreak) *Outbreak {
 	knew := func(d *displaypb.OutbreakDecided) bool {
-		return d.Act == declared && d.Follows < f.Follows && (f.DeclaredAt == 0 || f.DeclaredAt == d.At)
+		named := f.DeclaredAt == 0 || f.DeclaredAt == d.At
+		return d.Act == declared && d.Follows < f.Follows && named
 	}
 	for _, o := range slices.Backward(all) {
 		if slices.ContainsFunc(o.decisions, knew) {
@@ -220,8 +234,8 @@ func meantBy(f *displaypb.OutbreakDecided, all []*Outbreak) *Outbreak {
 	return all[0]
 }
 
-// settle turns the decisions about a disease and a division into outbreaks, the oldest first. Of those that met across
-// a cut the later end counts, and an ending outweighs both it and further renewals.
+// settle replays the decisions about a disease and a division, and returns the outbreaks, oldest first.
+// Among concurrent decisions the later end wins, and an ending overrides every renewal.
 func settle(id, division string, decisions []*displaypb.OutbreakDecided) (all []*Outbreak) {
 	sortDecisions(decisions)
 	o := &Outbreak{Ended: true}
@@ -237,24 +251,34 @@ func settle(id, division string, decisions []*displaypb.OutbreakDecided) (all []
 			}
 			all = append(all, o)
 		}
-		o := o
+		target := o
 		if f.Act != declared && len(all) > 0 {
-			o = meantBy(f, all)
+			target = meantBy(f, all)
 		}
-		switch o.decisions = append(o.decisions, f); {
-		case f.Act == ended:
-			o.Until, o.Ended = max(o.From, min(o.Until, f.At)), true
-		case f.Act == renewed && int(f.Follows) < i && !o.InForce(f.At): // from behind a cut, it revives nothing
-		case !o.Ended:
-			if o.Until = max(o.Until, f.Until); o.Source == "" || access.Above(f.Source, o.Source) {
-				o.Source = f.Source
-			}
-		}
+		concurrent := int(f.Follows) < i
+		target.apply(f, concurrent)
 	}
 	return all
 }
 
-// lastOf is the newest outbreak of a disease in a division, or nil, and how many decisions there are about them all.
+// apply adds a decision to the outbreak. concurrent means that the decision's carrier had missed an earlier decision.
+func (o *Outbreak) apply(f *displaypb.OutbreakDecided, concurrent bool) {
+	o.decisions = append(o.decisions, f)
+	switch {
+	case f.Act == ended:
+		o.Until = max(o.From, min(o.Until, f.At))
+		o.Ended = true
+	case f.Act == renewed && concurrent && !o.InForce(f.At):
+	// A renewal during a partition does not revive an outbreak.
+	case !o.Ended:
+		o.Until = max(o.Until, f.Until)
+		if o.Source == "" || access.Above(f.Source, o.Source) {
+			o.Source = f.Source
+		}
+	}
+}
+
+// lastOf returns the newest outbreak of a disease in a division, or nil, and the number of decisions about that disease and division.
 func lastOf(held machine.Reader, id, division string) (last *Outbreak, decisions uint32) {
 	facts := factsUnder[*displaypb.OutbreakDecided](held, decisionPrefix(id, division))
 	if all := settle(id, division, facts); len(all) > 0 {
@@ -276,6 +300,9 @@ func readOutbreaks(held machine.Reader) (all []*Outbreak) {
 // Touches reports whether an outbreak of a disease is in force in any part of a division.
 func Touches(held machine.Reader, id, division string, now int64) bool {
 	return slices.ContainsFunc(readOutbreaks(held), func(o *Outbreak) bool {
-		return o.Disease == id && o.InForce(now) && (o.Covers(division) || colour.Within(o.Division, division))
+		if o.Disease != id || !o.InForce(now) {
+			return false
+		}
+		return o.Covers(division) || colour.Within(o.Division, division)
 	})
 }
