@@ -49,8 +49,12 @@ func (g guarded) Approval(ctx context.Context, id displaypb.ID, seen approvals.S
 
 func (g guarded) check(ctx context.Context, id displaypb.ID) error {
 	l, err := g.office.NewestList(ctx, id)
-	if err != nil || l.Opened == nil || l.Approved != nil || l.Withdrawn != nil || !strings.HasPrefix(l.Opened.Reference, placespb.ReferencePrefix) {
+	if err != nil {
 		return err
+	}
+	awaitsApproval := l.Opened != nil && l.Approved == nil && l.Withdrawn == nil
+	if !awaitsApproval || !strings.HasPrefix(l.Opened.Reference, placespb.ReferencePrefix) {
+		return nil
 	}
 	var b placespb.Grounds
 	raw, err := g.basis(ctx, []byte(l.Opened.Reference))

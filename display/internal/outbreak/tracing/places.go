@@ -102,8 +102,8 @@ func plain(people []identity.Person) (all []placespb.Person) {
 	return all
 }
 
-// positivesOf are those of this very document at the province's labs that no office has lifted. Officers
-// make joins and entered tests, so neither counts. Nor does a last-known copy.
+// positivesOf returns the document's undischarged positives from the province's labs. It ignores linked documents
+// and paper reports, because officers can create both. It never uses the last-known copy.
 func positivesOf(snap *office.Snapshot, p identity.Person) ([]middlestorepb.Tube, error) {
 	tested, ok := snap.Office.Source.Since(snap.Context, middlestorepb.PersonID(p), snap.At-episode)
 	if !ok || tested == nil {
@@ -114,7 +114,8 @@ func positivesOf(snap *office.Snapshot, p identity.Person) ([]middlestorepb.Tube
 		return slices.ContainsFunc(states, func(s *rules.State) bool { return s.DischargedOf(tube, at, doubt) })
 	}
 	return slices.DeleteFunc(slices.Clone(tested.Tubes), func(t middlestorepb.Tube) bool {
-		return t.Outcome != middlestorepb.OutcomePositive || t.Conflict || t.SampledAt < snap.At-episode || core.Discharged(&t, lifted)
+		positive := t.Outcome == middlestorepb.OutcomePositive && !t.Conflict
+		return !positive || t.SampledAt < snap.At-episode || core.Discharged(&t, lifted)
 	}), nil
 }
 
@@ -124,7 +125,8 @@ func caseOf(snap *office.Snapshot, p identity.Person) (c placespb.Case, err erro
 	first, own := snap.At, []middlestorepb.Positive{}
 	for _, t := range positives {
 		if core.IsOwn(&t) {
-			first, own = min(first, t.SampledAt), append(own, middlestorepb.Positive{Tube: t.Tube})
+			first = min(first, t.SampledAt)
+			own = append(own, middlestorepb.Positive{Tube: t.Tube})
 		}
 	}
 	if len(own) == 0 {
