@@ -182,11 +182,13 @@ func dayStart(day string) int64 {
 }
 
 func (in *Haul) normalize() error {
-	if in.Plate = plateMarks.ReplaceAllString(strings.ToUpper(width.Fold.String(in.Plate)), ""); !plateForm.MatchString(in.Plate) {
+	in.Plate = plateMarks.ReplaceAllString(strings.ToUpper(width.Fold.String(in.Plate)), "")
+	if !plateForm.MatchString(in.Plate) {
 		return errPlate
 	}
 	for _, words := range []*string{&in.Via, &in.Cargo} {
-		if *words = strings.TrimSpace(*words); utf8.RuneCountInString(*words) > maxWords || strings.ContainsFunc(*words, unicode.IsControl) {
+		*words = strings.TrimSpace(*words)
+		if utf8.RuneCountInString(*words) > maxWords || strings.ContainsFunc(*words, unicode.IsControl) {
 			return errWords
 		}
 	}
@@ -207,7 +209,8 @@ func (h handler) officeOf(req *office.Request, in Haul) (county string, err erro
 			return "", errRoute
 		}
 		if strings.HasPrefix(cmp.Or(h.Division, guizhou), end[:2]) {
-			if county = end; !isCounty || req.Recipient(end) != nil {
+			county = end
+			if !isCounty || req.Recipient(end) != nil {
 				return "", errRoute
 			}
 		}

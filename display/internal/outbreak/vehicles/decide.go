@@ -65,8 +65,13 @@ func (h handler) byCrew(act string) web.HandlerFunc {
 			return err
 		}
 		for _, document := range req.Documents(person) {
-			// Joined documents may have several places, and each needs its agreement.
-			if place := p.member(document); place != 0 && (f.Member == 0 || act == agreed && p.find(agreed, f.Member) != nil) {
+			place := p.member(document)
+			if place == 0 {
+				continue
+			}
+			// Linked documents may fill several places in the crew, and each place needs its own agreement.
+			alreadyAgreed := act == agreed && p.find(agreed, f.Member) != nil
+			if f.Member == 0 || alreadyAgreed {
 				f.Member = place
 			}
 		}
@@ -123,7 +128,8 @@ func (h handler) signedIn(held *core.Tx, issuer string, f *displaypb.VehicleDeci
 		}
 		for _, document := range held.Documents(identity.Person(f.Crew[act.Member-1])) {
 			is, err := h.SignedInBy(held, issuer, document, act.At)
-			if held.Fail(err); is {
+			held.Fail(err)
+			if is {
 				return true
 			}
 		}

@@ -15,7 +15,7 @@ const (
 	since   = 7
 	maxCrew = 3
 	maxTerm = 14 * retention.Day
-	maxOwn  = 30 // passes that are not past their last day, beyond which a person applies for none
+	maxOwn  = 30 // a person who has agreed to this many unexpired passes cannot apply for another
 )
 
 const (
@@ -79,7 +79,7 @@ func judgeApplied(c *kinds.Command, f *displaypb.VehicleApplied) (machine.Status
 	return machine.Accepted, ""
 }
 
-// agreements does not count what strangers have named a person in.
+// agreements counts the unexpired passes that a person has agreed to. Being named by another applicant does not count.
 func agreements(c *kinds.Command, person displaypb.ID) (n int) {
 	for _, p := range naming(c, person) {
 		if p.Until > c.Now && p.find(agreed, p.member(person)) != nil {
@@ -90,22 +90,29 @@ func agreements(c *kinds.Command, person displaypb.ID) (n int) {
 }
 
 func judgeDecided(c *kinds.Command, f *displaypb.VehicleDecided) (machine.Status, string) {
-	p, ofOffice := passOf(c, f.Pass), f.Act == approved || f.Act == revoked
-	entered := func(x *displaypb.VehicleDecided) bool { return !signer.TwoPeople(x.Operator, f.Operator) }
+	p := passOf(c, f.Pass)
+	byOffice := f.Act == approved || f.Act == revoked
+	byCrew := f.Act == agreed || f.Act == withdrawn
+	advancesPass := f.Act == agreed || f.Act == approved
+	bySameOperator := func(x *displaypb.VehicleDecided) bool { return !signer.TwoPeople(x.Operator, f.Operator) }
 	switch {
-	case p.VehicleApplied == nil || ofOffice != (f.Member == 0) || int(f.Member) > len(p.Crew):
+	case p.VehicleApplied == nil:
 		return machine.Rejected, codeUnknown
-	case !ofOffice && f.Act != agreed && f.Act != withdrawn || f.Until != p.Until || !slices.Equal(f.Crew, p.Crew):
+	case byOffice != (f.Member == 0) || int(f.Member) > len(p.Crew): // members count from 1, and 0 is the office
+		return machine.Rejected, codeUnknown
+	case !byOffice && !byCrew:
 		return machine.Rejected, rules.CodeMalformed
-	case len(f.Operator) > rules.MaxText || ofOffice && signer.Blank(f.Operator):
+	case f.Until != p.Until || !slices.Equal(f.Crew, p.Crew):
+		return machine.Rejected, rules.CodeMalformed
+	case len(f.Operator) > rules.MaxText, byOffice && signer.Blank(f.Operator):
 		return machine.Rejected, rules.CodeText
-	case (f.Act == agreed || f.Act == approved) && p.ending(c.Now) != "":
+	case advancesPass && p.ending(c.Now) != "":
 		return machine.Rejected, codeEnded
 	case p.find(f.Act, f.Member) != nil:
 		return machine.Duplicate, ""
 	case f.Act == approved && p.state(c.Now) == awaitsCrew:
 		return machine.Rejected, codeWaits
-	case f.Act == approved && slices.ContainsFunc(p.acts, entered):
+	case f.Act == approved && slices.ContainsFunc(p.acts, bySameOperator):
 		return machine.Rejected, codeOwn
 	}
 	return machine.Accepted, ""

@@ -80,7 +80,9 @@ func (h handler) judge(ctx context.Context, v token.Vehicle, in question) verdic
 		return verdict{"stop", p.ending(now)}
 	case now < 1000*v.From:
 		return verdict{"stop", string(token.NotYetValid)}
-	case err != nil || behind || p.VehicleApplied == nil || p.state(now) != approved:
+	case err != nil || behind:
+		return unknown
+	case p.VehicleApplied == nil || p.state(now) != approved: // the approval may not have reached this replica
 		return unknown
 	}
 	worst := 0
