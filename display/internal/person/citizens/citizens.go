@@ -171,14 +171,18 @@ func (h *Handler) application(req *office.Request, in *application, person ident
 	return out
 }
 
-// bindAfter binds the guardian of an application that is taken. The binding is a fact of its own, so
-// that its correction leaves the application. A request that is repeated under its key undoes no correction.
+// bindAfter returns a function that binds the guardian after an application is accepted. The binding is
+// a separate fact, so that correcting the binding keeps the application.
 func (h *Handler) bindAfter(req *office.Request, child, guardian identity.Person) func(*machine.Receipt) error {
 	v, unread := req.ViewOf(child)
 	corrected := unread == nil && stored.RecordOf(v, displaypb.Person(child)).WasBound(displaypb.Person(guardian))
 	return func(application *machine.Receipt) error {
-		if unread != nil || application.Rows[0].Status == machine.Rejected || application.Replayed && corrected {
+		if unread != nil {
 			return unread
+		}
+		wouldUndoCorrection := application.Replayed && corrected
+		if application.Rows[0].Status == machine.Rejected || wouldUndoCorrection {
+			return nil
 		}
 		f := &displaypb.GuardianBound{Person: displaypb.Person(child), Guardian: displaypb.Person(guardian), At: req.At}
 		receipt, err := h.Intake.One(req.Context, web.Options{Ack: req.Options.Ack, Wait: req.Options.Wait}, h.RowOf(f).Row)

@@ -132,10 +132,9 @@ type correctInput struct {
 	At       web.Time `json:"at"`
 }
 
-// correct is POST /v1/corrections: the named declaration, application or
-// guardian was a mistake. It is a matter of the person's county. A declaration colours, and an
-// application says who decides about somebody who is restricted: where access is enforced, their
-// correction is proposed.
+// correct is POST /v1/corrections. The person's county marks a declaration, an application or a guardian as a mistake.
+// If access is enforced, two corrections need approval: that of a declaration, because it colours the code,
+// and that of a restricted person's application, because it selects the responsible office.
 func (h *Handler) correct(req *office.Request, in *correctInput) error {
 	person, _, bad := h.Identify(&in.Who)
 	if bad != nil {
@@ -168,13 +167,18 @@ func (h *Handler) correct(req *office.Request, in *correctInput) error {
 	if err != nil {
 		return err
 	}
-	if req.Visit.Waits() && stored.IsDeclaration(held, displaypb.Person(person), target) && stored.RecordOf(held, displaypb.Person(person)).Has(stored.TagWithdrawn, target[:]) {
-		return req.SubmitHeld(row)
-	}
-	moves := false
-	rules.EachApplication(held, displaypb.Person(person), func(_ *displaypb.CitizenApplied, id displaypb.ID) { moves = moves || id == target })
-	if req.Visit.Waits() && (stored.IsDeclaration(held, displaypb.Person(person), target) || moves && req.RestrictedSince(person) != never) {
-		return req.Propose([]office.Row{row}, document)
+	if req.Visit.Waits() {
+		isDeclaration := stored.IsDeclaration(held, displaypb.Person(person), target)
+		if isDeclaration && stored.RecordOf(held, displaypb.Person(person)).Has(stored.TagWithdrawn, target[:]) {
+			return req.SubmitHeld(row)
+		}
+		isApplication := false
+		rules.EachApplication(held, displaypb.Person(person), func(_ *displaypb.CitizenApplied, id displaypb.ID) {
+			isApplication = isApplication || id == target
+		})
+		if isDeclaration || isApplication && req.RestrictedSince(person) != never {
+			return req.Propose([]office.Row{row}, document)
+		}
 	}
 	return req.SubmitOne(audited(req, row, "corrected", person))
 }

@@ -116,7 +116,8 @@ func (h *Handler) part(req *office.Request, in *pair) error {
 	f := &displaypb.Parted{Person: one, Other: other, Evidence: in.Evidence, Operator: in.Operator, Approver: in.Approver, Source: in.Source, At: rest.TimeOr(in.At, req.At)}
 	for _, j := range req.StateOf(identity.Person(one)).Joins {
 		if j.Other == other && len(f.Joins) < rules.MaxNamed {
-			if f.Joins = append(f.Joins, j.ID); !j.Parted && j.Source != "" {
+			f.Joins = append(f.Joins, j.ID)
+			if !j.Parted && j.Source != "" {
 				req.Offices = append(req.Offices, j.Source)
 			}
 		}

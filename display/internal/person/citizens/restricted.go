@@ -12,10 +12,10 @@ import (
 	"qianma/display/internal/service/core"
 )
 
-// never is the beginning of what restricts a person whom nothing does.
+// never is the value of RestrictedSince for a person who is not restricted.
 const never = math.MaxInt64
 
-// RestrictedSince is office.Office.RestrictedSince.
+// RestrictedSince returns the implementation of office.Office.RestrictedSince.
 func RestrictedSince(codes *code.Handler) func(context.Context, identity.Person) (int64, error) {
 	return func(ctx context.Context, p identity.Person) (since int64, _ error) {
 		held := codes.Begin(ctx)
@@ -24,8 +24,8 @@ func RestrictedSince(codes *code.Handler) func(context.Context, identity.Person)
 	}
 }
 
-// ColouredSince is RestrictedSince of a judged code. A positive counts from its result, and a
-// restriction from no earlier than it was sent.
+// ColouredSince returns when the oldest reason that restricts an evaluated code began. A positive counts
+// from its report, and a restriction from no earlier than its upload.
 func ColouredSince(held *core.Tx, p identity.Person, c *code.Evaluation) int64 {
 	held.Fail(c.Unread)
 	since := DeclaredSince(c, c.Input.Now)
@@ -34,13 +34,13 @@ func ColouredSince(held *core.Tx, p identity.Person, c *code.Evaluation) int64 {
 			since = min(since, cmp.Or(began(held, p, r), r.Since, c.Input.Now))
 		}
 	}
-	for _, t := range c.Positives() { // a reason tells of one alone
+	for _, t := range c.Positives() { // the reasons mention only one of several positives
 		since = min(since, max(t.SampledAt, t.ReportedAt))
 	}
 	return since
 }
 
-// began is core.Began of the restrictions that a reason stands for; 0: it stands for none.
+// began returns the earliest core.Began of the restrictions behind a reason, or 0 if there are none.
 func began(held *core.Tx, p identity.Person, r colour.Reason) (at int64) {
 	for _, document := range held.Documents(p) {
 		s := held.State(displaypb.Person(document))
@@ -54,12 +54,15 @@ func began(held *core.Tx, p identity.Person, r colour.Reason) (at int64) {
 	return at
 }
 
-// DeclaredSince is the time of the oldest declaration that colours a code; math.MaxInt64: none does.
+// DeclaredSince returns the time of the oldest declaration that colours a code, or math.MaxInt64.
 func DeclaredSince(c *code.Evaluation, now int64) int64 {
 	since := int64(never)
 	for _, r := range c.Verdict.Reasons {
 		for _, d := range c.Input.Declarations {
-			if (d.Symptoms && r.Code == colour.DeclaredSymptoms || d.Contact && r.Code == colour.DeclaredContact) && now-d.At < r.Until-r.Since {
+			bySymptoms := d.Symptoms && r.Code == colour.DeclaredSymptoms
+			byContact := d.Contact && r.Code == colour.DeclaredContact
+			stillCounts := now-d.At < r.Until-r.Since
+			if (bySymptoms || byContact) && stillCounts {
 				since = min(since, d.At)
 			}
 		}
@@ -69,5 +72,9 @@ func DeclaredSince(c *code.Evaluation, now int64) int64 {
 
 // restricts reports whether a reason colours a code, and is more than the lack of a recent test.
 func restricts(r colour.Reason) bool {
-	return r.Level > colour.Green && r.Code != colour.NeverTested && r.Code != colour.NoResult && r.Code != colour.NegativeExpired
+	switch r.Code {
+	case colour.NeverTested, colour.NoResult, colour.NegativeExpired:
+		return false
+	}
+	return r.Level > colour.Green
 }

@@ -29,10 +29,10 @@ const (
 // withdrawalPause is the least time between two withdrawals of one person.
 const withdrawalPause = 24 * time.Hour
 
-// repeatWithin is how soon a declaration that says the same as another is a repeat of it.
+// repeatWithin is the interval within which an identical declaration counts as a repeat.
 const repeatWithin = 10 * time.Minute
 
-// withdrawalKind is a person's taking back a declaration.
+// withdrawalKind records that a person has withdrawn a declaration.
 var withdrawalKind = kinds.Declare(kinds.Of[*displaypb.DeclarationWithdrawn]{
 	Since: 6, About: kinds.Person, Signers: machine.OnePerson, Retention: retention.Declarations,
 	Lifetime: func(f *displaypb.DeclarationWithdrawn) kinds.Lifetime { return kinds.From(f.At) },
@@ -55,7 +55,7 @@ func withdrawalKey(p displaypb.Person, at int64) []byte {
 	return binary.BigEndian.AppendUint64(append([]byte{stored.SpaceRequest}, p[:]...), uint64(at))
 }
 
-// withdrewLately reports whether a declaration under a document was taken back within a day of a moment.
+// withdrewLately reports whether the document has a withdrawal within withdrawalPause of the given time.
 func withdrewLately(r machine.Reader, p displaypb.Person, at int64) (lately bool) {
 	pause := withdrawalPause.Milliseconds()
 	r.Scan(withdrawalKey(p, max(0, at-pause+1)), withdrawalKey(p, at+pause), func(_, _ []byte) bool {
@@ -65,7 +65,7 @@ func withdrewLately(r machine.Reader, p displaypb.Person, at int64) (lately bool
 	return lately
 }
 
-// isSameAct reports whether a withdrawal is one more of those that a request makes at one moment.
+// isSameAct reports whether f belongs to the same request as a stored withdrawal. A request's withdrawals share a timestamp.
 func isSameAct(r machine.Reader, f *displaypb.DeclarationWithdrawn) bool {
 	_, held := r.Get(withdrawalKey(f.Person, f.At))
 	return held && f.Declaration != displaypb.ID{}
@@ -76,7 +76,8 @@ func judgeWithdrawal(c *kinds.Command, f *displaypb.DeclarationWithdrawn) (machi
 		return machine.Rejected, rules.CodeTime
 	}
 	var s rules.State
-	switch s.Read(c.Reader, f.Person); {
+	s.Read(c.Reader, f.Person)
+	switch {
 	case withdrewLately(c.Reader, f.Person, f.At) && !isSameAct(c.Reader, f):
 		return machine.Rejected, codeOnceADay
 	case !slices.Contains(s.Ill, f.Declaration):
@@ -113,7 +114,7 @@ func (h *Handler) withdraw(req *office.Request, in *rest.Who) error {
 	if err != nil {
 		return err
 	}
-	if attempts.First < req.At && at > attempts.First { // it was not meant
+	if attempts.First < req.At && at > attempts.First { // a retry must not withdraw a declaration made since the first attempt
 		f.Declaration = displaypb.ID{}
 	}
 	ids := []displaypb.ID{f.Declaration}
@@ -130,19 +131,22 @@ func (h *Handler) withdraw(req *office.Request, in *rest.Who) error {
 		return err
 	}
 	receipt, err := h.Intake.One(req.Context, req.Options, rows[0].Row)
-	if err == nil && len(rows) > 1 && receipt.Rows[0].Status == machine.Accepted && !receipt.Replayed {
-		_, _, err = h.Intake.Many(context.WithoutCancel(req.Context), web.Options{}, office.IntakeRows(rows[1:]))
-	}
 	if err != nil {
 		return err
 	}
-	if receipt.Rows[0].Status == machine.Accepted {
+	accepted := receipt.Rows[0].Status == machine.Accepted
+	if repeats := rows[1:]; accepted && !receipt.Replayed && len(repeats) > 0 {
+		if _, _, err := h.Intake.Many(context.WithoutCancel(req.Context), web.Options{}, office.IntakeRows(repeats)); err != nil {
+			return err
+		}
+	}
+	if accepted {
 		req.Visit.Did("declaration withdrawn"+OnDevice(req.Visit, slip), person)
 	}
 	return req.WriteOne(receipt)
 }
 
-// withdrewAt reports whether a declaration under any of a person's documents was taken back at a moment.
+// withdrewAt reports whether any of a person's documents has a withdrawal at exactly the given time.
 func withdrewAt(req *office.Request, person identity.Person, at int64) bool {
 	return slices.ContainsFunc(req.Documents(person), func(document identity.Person) (held bool) {
 		if v, err := req.ViewOf(document); err == nil {
@@ -152,12 +156,13 @@ func withdrewAt(req *office.Request, person identity.Person, at int64) bool {
 	})
 }
 
-// newestWithdrawal takes back a person's newest declaration, and says when that was made. After another
-// withdrawal of the last day it goes to that one's document, whose judge refuses it or knows its key.
+// newestWithdrawal returns the withdrawal of a person's newest declaration, and the time of that declaration.
+// Unexpired declarations take precedence. If a document had a withdrawal within the last day, the fact names that
+// document instead, so that its shard rejects the fact or recognises the idempotency key.
 func newestWithdrawal(req *office.Request, person identity.Person) (f *displaypb.DeclarationWithdrawn, at int64, err error) {
 	f = &displaypb.DeclarationWithdrawn{Person: displaypb.Person(person), At: req.At}
 	var lately *displaypb.DeclarationWithdrawn
-	counted := false // one that has expired is taken only where all have
+	chosenCounts := false
 	for _, document := range req.Documents(person) {
 		v, err := req.ViewOf(document)
 		if err != nil {
@@ -169,16 +174,23 @@ func newestWithdrawal(req *office.Request, person identity.Person) (f *displaypb
 		s := req.StateOf(document)
 		for i, d := range s.Declarations[:len(s.Ill)] {
 			hours := int((req.At - d.At) / time.Hour.Milliseconds())
-			counts := d.Symptoms && hours < req.RuleSet.Symptoms.Hours || d.Contact && hours < req.RuleSet.Contact.Hours
-			if counts && !counted || counts == counted && d.At >= at {
-				f.Person, f.Declaration, at, counted = displaypb.Person(document), s.Ill[i], d.At, counts
+			symptomsCount := d.Symptoms && hours < req.RuleSet.Symptoms.Hours
+			contactCounts := d.Contact && hours < req.RuleSet.Contact.Hours
+			counts := symptomsCount || contactCounts
+			preferred := counts
+			if counts == chosenCounts {
+				preferred = d.At >= at
+			}
+			if preferred {
+				f.Person, f.Declaration = displaypb.Person(document), s.Ill[i]
+				at, chosenCounts = d.At, counts
 			}
 		}
 	}
 	return cmp.Or(lately, f), at, nil
 }
 
-// repeatsOf are the declarations that one has repeated, as after a second tap, with their times.
+// repeatsOf returns the times of the earlier declarations that the given declaration repeats, as after a double tap.
 func repeatsOf(s *rules.State, id displaypb.ID) map[displaypb.ID]int64 {
 	repeats, newest := map[displaypb.ID]int64{}, slices.Index(s.Ill, id)
 	for i := range newest {
