@@ -126,7 +126,10 @@ func (h holder) lastWord(r getter, documents []identity.Person) (last *displaypb
 
 // counts reports whether a consent, which may be nil, counts at a moment.
 func counts(f *displaypb.Consented, now int64) bool {
-	return f != nil && !f.Ended && (f.Until == 0 || now < f.Until)
+	if f == nil || f.Ended {
+		return false
+	}
+	return f.Until == 0 || now < f.Until
 }
 
 // current is the consents under a prefix that count, from after the rest of a key on, and no

@@ -42,7 +42,7 @@ type giveInput struct {
 // maxDays bounds what a request may ask for: until a newborn is of age.
 const maxDays = 18 * 366
 
-// draft is the fact about two parties, dated after the last one about them, if there is one: said.
+// draft builds the consent between two parties, dated after their last consent. said reports whether they had a consent before.
 func (h *Handler) draft(req *office.Request, in *parties) (f *displaypb.Consented, said bool, err error) {
 	person, _, bad := h.Identify(&in.Who)
 	if bad != nil {
@@ -56,7 +56,8 @@ func (h *Handler) draft(req *office.Request, in *parties) (f *displaypb.Consente
 		}
 		all = append(all, holder{guardian, g.String()})
 	}
-	if all = slices.DeleteFunc(all, func(to holder) bool { return to.name == "" }); len(all) != 1 {
+	all = slices.DeleteFunc(all, func(to holder) bool { return to.name == "" })
+	if len(all) != 1 {
 		return nil, false, h.Explain(codeInvalid)
 	}
 	f = &displaypb.Consented{Person: displaypb.Person(person), Role: all[0].role, Holder: all[0].name, At: req.At}
@@ -85,7 +86,8 @@ func (h *Handler) mayDecide(req *office.Request, f *displaypb.Consented, doc *id
 	if err != nil {
 		return err
 	}
-	if core.Owns(v, person) || f.Role != guardian && m.Role == guardian {
+	byGuardian := m.Role == guardian && f.Role != guardian
+	if core.Owns(v, person) || byGuardian {
 		_, err := h.SlipUnder(req.Context, v, person) // refuses a device that no longer speaks for the person
 		return err
 	}
@@ -110,12 +112,18 @@ func (h *Handler) mayDecide(req *office.Request, f *displaypb.Consented, doc *id
 
 var errOwnConsent = problem.New(problem.ScopeForbidden, "nobody enters a consent to themselves", "have the person send it, or another officer")
 
-// mayBe reports whether a holder is the caller, with this pass or with another of the same name.
+// mayBe reports whether the holder may be the caller, under this access token or another with the same name.
 func mayBe(c *access.Caller, to holder) bool {
-	return to == named(to.role, c.Principal) || !acts(to.role) && to == groupOf(c, to.role) || to.role == guardian && slices.Contains(c.Persons, to.name)
+	switch {
+	case to == named(to.role, c.Principal):
+		return true
+	case !acts(to.role) && to == groupOf(c, to.role):
+		return true
+	}
+	return to.role == guardian && slices.Contains(c.Persons, to.name)
 }
 
-// asOfficer refuses all but officers. A citizen has the right role, and the wrong person.
+// asOfficer refuses every caller but an officer. A citizen is told that the person is wrong, not the role.
 func asOfficer(v *access.Visit, p identity.Person) *problem.Problem {
 	if v.Caller != nil && v.Caller.Roles == access.RolesOf(access.Citizen) {
 		return v.Person(p)
@@ -133,7 +141,8 @@ func (h *Handler) give(req *office.Request, in *giveInput) error {
 		return err
 	}
 	person := identity.Person(f.Person)
-	if f.Evidence = strings.TrimSpace(in.Evidence); f.Evidence == "" && req.Visit.Caller != nil && core.ByOfficer(req.Visit, person) {
+	f.Evidence = strings.TrimSpace(in.Evidence)
+	if f.Evidence == "" && req.Visit.Caller != nil && core.ByOfficer(req.Visit, person) {
 		return rest.Invalid("an officer enters a consent that the person has signed, and none is named", "send evidence: the number of the form")
 	}
 	if len(f.Evidence) > rules.MaxSentence { // before a guardian is bound
@@ -161,14 +170,16 @@ func (h *Handler) give(req *office.Request, in *giveInput) error {
 		}
 	}
 	local := h.replica()
-	if by := local.mandate(req.Visit.Caller, person); by != nil && by.Role == guardian && f.Role != guardian && !core.Owns(req.Visit, person) {
+	by := local.mandate(req.Visit.Caller, person)
+	byGuardian := by != nil && by.Role == guardian && !core.Owns(req.Visit, person)
+	if byGuardian && f.Role != guardian {
 		f.Person = by.Person // the ward's own document: a join may turn out to be wrong
 		f.By = access.Proven + by.Holder
 	}
 	return h.store(req, &in.parties, local, f)
 }
 
-// waits reports whether a consent takes an approver. It outlives the mode of access, so that makes no difference.
+// waits reports whether a consent needs an approver. The access mode is irrelevant, because the consent outlives a change of mode.
 func waits(req *office.Request, f *displaypb.Consented) bool {
 	return f.Role == guardian && req.Visit.Caller != nil && core.ByOfficer(req.Visit, identity.Person(f.Person))
 }
@@ -213,9 +224,9 @@ func (h *Handler) mayHandOn(req *office.Request, p identity.Person) error {
 	return h.MayTakeBack(req.Context, req.Visit, p, since)
 }
 
-// end is POST /v1/consents/end. It ends the consent under each joined document, so that no parting
-// brings it back. The holder may give a consent up too. Where the other carrier cannot be asked, it may
-// have one that is not known here: the ending is stored all the same, and wins as the newer word.
+// end is POST /v1/consents/end. The person or the holder ends the consent under each linked document, so that unlinking
+// cannot revive the consent. If the other carrier is unreachable, it may have a consent that is unknown here.
+// The ending is then stored anyway, and wins because it is newer.
 func (h *Handler) end(req *office.Request, in *parties) error {
 	remark := ""
 	if !h.holdsAll(req.Context) {
@@ -252,7 +263,7 @@ func (h *Handler) end(req *office.Request, in *parties) error {
 // syncWait bounds how long an ending waits for the consents of the other carrier.
 const syncWait = 2 * time.Second
 
-// holdsAll reports whether this process has come to hold every consent that was given so far.
+// holdsAll waits up to syncWait for the other carrier's consents, and reports whether this replica has them all.
 func (h *Handler) holdsAll(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, syncWait)
 	defer cancel()

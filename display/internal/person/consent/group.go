@@ -58,7 +58,9 @@ func (h *Handler) checkGroup(w http.ResponseWriter, r *http.Request) error {
 		if bad == nil {
 			p, _, bad = h.Identify(&who)
 		}
-		if rows, asked = append(rows, Checked{Row: i, Doubtful: who.Doubtful()}), append(asked, p); bad != nil {
+		rows = append(rows, Checked{Row: i, Doubtful: who.Doubtful()})
+		asked = append(asked, p)
+		if bad != nil {
 			rows[i].refuse(bad)
 		}
 		return nil
@@ -75,7 +77,8 @@ func (h *Handler) checkGroup(w http.ResponseWriter, r *http.Request) error {
 	}
 	for i, p := range asked {
 		if rows[i].Code == "" && consented[i] {
-			members, places = append(members, p), append(places, i)
+			members = append(members, p)
+			places = append(places, i)
 		} else if rows[i].Code == "" {
 			rows[i].refuse(h.Explain(codeMissing))
 		}
@@ -87,7 +90,8 @@ func (h *Handler) checkGroup(w http.ResponseWriter, r *http.Request) error {
 		known := c.Known(h.codes, members[i]) // a mistyped number is green too
 		c.Judge(now, h.Division, "")
 		row := &rows[places[i]]
-		if row.Result = "ask"; known && c.Verdict.Colour == colour.ShowGreen && !c.Verdict.Managed {
+		row.Result = "ask"
+		if known && c.Verdict.Colour == colour.ShowGreen && !c.Verdict.Managed {
 			row.Result, row.Stale = "pass", c.Verdict.Stale || c.Input.LastKnown
 		}
 	})

@@ -36,10 +36,10 @@ func (h *Handler) Part() core.Part {
 	}}
 }
 
-// named is a worker or a group. Their names are compared without case.
+// named returns the holder for a worker or a group. Names are case-insensitive.
 func named(role, name string) holder { return holder{role, strings.ToLower(strings.TrimSpace(name))} }
 
-// holdersOf is whom a pass stands for.
+// holdersOf returns the holders whose consents the caller can use.
 func holdersOf(c *access.Caller) (out []holder) {
 	if c == nil {
 		return nil
@@ -58,7 +58,7 @@ func holdersOf(c *access.Caller) (out []holder) {
 	return out
 }
 
-// groupOf is the group of a pass, as the holder of a role: its unit, or else its principal.
+// groupOf returns the caller's group as a holder. The group's name is the caller's unit, or else the principal.
 func groupOf(c *access.Caller, role string) holder {
 	if c.Unit == "" {
 		return named(role, c.Principal)
@@ -87,14 +87,14 @@ func (r *replica) Get(key []byte) ([]byte, bool) {
 	return raw, ok && err == nil
 }
 
-// documents are a person's own and those that are joined to it.
+// documents returns p and its linked documents.
 func (r *replica) documents(p identity.Person) []identity.Person {
 	all, err := r.core.Documents(p)
 	r.note(err)
 	return all
 }
 
-// mandate is the consent by which a caller acts for a person; nil: there is none.
+// mandate returns the consent by which a caller acts for a person, or nil.
 func (r *replica) mandate(c *access.Caller, p identity.Person) *displaypb.Consented {
 	documents := r.documents(p)
 	for _, to := range holdersOf(c) {
@@ -105,7 +105,8 @@ func (r *replica) mandate(c *access.Caller, p identity.Person) *displaypb.Consen
 	return nil
 }
 
-// tenure is in whose hands a holder's name is now. That of a guardian is zero.
+// tenure identifies the current owner of a holder's name, since a name can be granted again to somebody else.
+// A guardian's tenure is zero.
 type tenure struct {
 	since  int64 // Unix ms
 	grant  string
@@ -120,13 +121,13 @@ func tenureOf(c *access.Caller, to holder) (t tenure) {
 	return t
 }
 
-// has reports whether a consent to the name was given to these hands.
+// has reports whether a consent was given to the current owner of the name.
 func (t tenure) has(f *displaypb.Consented) bool {
 	return f.At >= t.since && !slices.Contains(t.others, f.Grant)
 }
 
-// backed reports whether a consent, which may be nil, counts now and has what it rests on: a guardian's
-// its binding, and one that a guardian gave that guardian's own.
+// backed reports whether a consent, which may be nil, is active and has its prerequisite. A consent to a guardian
+// needs the guardian's binding. A consent given by a guardian needs the consent to that guardian.
 func (r *replica) backed(f *displaypb.Consented) bool {
 	if !counts(f, r.core.Now()) {
 		return false
@@ -138,7 +139,7 @@ func (r *replica) backed(f *displaypb.Consented) bool {
 	return r.bound(holderOf(f), p)
 }
 
-// endOf is when a consent that is backed ends, by itself or with its giver's; 0: never.
+// endOf returns when a consent ends, or 0 for never. A consent given by a guardian ends no later than the consent to that guardian.
 func (r *replica) endOf(f *displaypb.Consented) int64 {
 	if giver, ok := giverOf(f); ok {
 		if own := giver.lastWord(r, r.documents(identity.Person(f.Person))); own != nil && own.Until != 0 {
@@ -155,13 +156,13 @@ func giverOf(f *displaypb.Consented) (holder, bool) {
 	return holder{guardian, name}, err == nil && f.Role != guardian
 }
 
-// stands reports whether a consent is backed, and has no later word under a joined document.
+// stands reports whether a consent is backed, and no later consent under a linked document supersedes it.
 func (r *replica) stands(consents getter, f *displaypb.Consented) bool {
 	last := holderOf(f).lastWord(consents, r.documents(identity.Person(f.Person)))
 	return last != nil && last.Person == f.Person && r.backed(f)
 }
 
-// usable reports whether a consent stands, and is to who has its holder's name now.
+// usable reports whether a consent stands, and belongs to the current owner of its holder's name.
 func (r *replica) usable(c *access.Caller, f *displaypb.Consented) bool {
 	return tenureOf(c, holderOf(f)).has(f) && r.stands(r, f)
 }

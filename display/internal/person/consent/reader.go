@@ -12,7 +12,7 @@ import (
 // Reader implements core.Consents.
 type Reader struct{}
 
-// Mandate is as what a caller may act for a person. It reads this replica alone, as a code does.
+// Mandate returns the consent by which a caller may act for a person. Like a code, it reads only the local replica.
 func (Reader) Mandate(shared *core.Core, c *access.Caller, p identity.Person) (core.Mandate, error) {
 	local := &replica{core: shared}
 	f := local.mandate(c, p)
@@ -32,8 +32,8 @@ func (Reader) Mandate(shared *core.Core, c *access.Caller, p identity.Person) (c
 	return m, nil
 }
 
-// Wards are those for whom somebody acts: as a community worker of a name, or as a guardian with one
-// of some documents. The roles of a pass do not matter, since one person may have several passes.
+// Wards returns the people for whom somebody acts, either as the community worker name or as the guardian with a document
+// in own. It ignores roles, because one person may have several access tokens.
 func (Reader) Wards(shared *core.Core, held *core.Tx, name string, own []identity.Person) (wards []identity.Person) {
 	all := []holder{named(community, name)}
 	for _, p := range own {
