@@ -40,7 +40,8 @@ func readCookie(r *http.Request) (c cookie, d device) {
 		}
 		c.people = append(c.people, p)
 	}
-	if c.secret = fields[0]; len(c.people) == 0 {
+	c.secret = fields[0]
+	if len(c.people) == 0 {
 		return c, d
 	}
 	if d, err = deviceOf(c.people[0], c.secret); err != nil {
@@ -154,7 +155,8 @@ func (h *Handler) signInPlain(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return h.refuse(w, r, c, err)
 	}
-	if c.secret = in.Secret; !slices.Contains(c.people, p) {
+	c.secret = in.Secret
+	if !slices.Contains(c.people, p) {
 		c.people = append(c.people, p)
 	}
 	return c.redirect(w, r, slices.Index(c.people, p))

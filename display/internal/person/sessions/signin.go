@@ -120,14 +120,17 @@ func (h *Handler) open(r *http.Request, in *opening) (d device, p identity.Perso
 	return d, p, nil
 }
 
-// vouched reports whether the identity provider has just named the person. A pass of a grant or
-// of a session opens no session, which would outlive its revocation.
+// vouched reports whether the identity provider has just authenticated the person. A token from a grant or
+// a session does not count, because the new session would outlive the token's revocation.
 func (h *Handler) vouched(c *access.Caller, p identity.Person) bool {
 	if c == nil {
 		return false
 	}
-	_, ofSession := deviceIn(c)
-	return !ofSession && c.Roles.Has(access.Citizen) && c.Grant == "" && slices.Contains(c.Persons, p.String()) && h.Clock.Now().Sub(c.Issued) < proofLife
+	if _, ofSession := deviceIn(c); ofSession || c.Grant != "" {
+		return false
+	}
+	isPerson := c.Roles.Has(access.Citizen) && slices.Contains(c.Persons, p.String())
+	return isPerson && h.Clock.Now().Sub(c.Issued) < proofLife
 }
 
 // childOf reports whether a document is that of a child who is known by the owner's own number.

@@ -49,7 +49,8 @@ func (ds *Devices) TripsFrom(ctx context.Context, c *access.Caller, p identity.P
 		if err != nil {
 			return "", err
 		}
-		if from, as = m.GivenAt, c.Persons; m.Role == "" {
+		from, as = m.GivenAt, c.Persons
+		if m.Role == "" {
 			from = never
 		}
 	}
