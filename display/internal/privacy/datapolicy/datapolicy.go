@@ -135,7 +135,8 @@ func (h *Handler) answerRepeat(req *office.Request) (bool, error) {
 func concern(req *office.Request, p identity.Person, doc *identity.Document, source string) (others []displaypb.ID, err error) {
 	for _, one := range req.Documents(p) {
 		if one != p {
-			others, doc = append(others, displaypb.ID(one)), nil
+			others = append(others, displaypb.ID(one))
+			doc = nil
 		}
 		if _, err := req.ConcernsDocument(one, doc, source); err != nil {
 			return nil, err

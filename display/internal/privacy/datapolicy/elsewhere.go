@@ -97,7 +97,8 @@ func numbers(c *core.Core, held *core.Tx, people []identity.Person, asked *ident
 		p := displaypb.Person(document)
 		if kind, keyID, sealed, ok := rules.DocumentOf(held.Reader(p), p); ok {
 			said, unread := c.Unseal(p, keyID, sealed)
-			all, err = append(all, identity.Document{Kind: identity.Kind(kind), Number: said.Number}), cmp.Or(err, unread)
+			all = append(all, identity.Document{Kind: identity.Kind(kind), Number: said.Number})
+			err = cmp.Or(err, unread)
 		}
 	}
 	return all, err

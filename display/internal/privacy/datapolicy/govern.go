@@ -31,7 +31,8 @@ func (h *Handler) Orders(ctx context.Context) (o retention.Orders, err error) {
 		return o, err
 	}
 	weighed, err := h.weighed.List(ctx, h.Core, declared, o.Confirmed, o.Days[retention.Tests], o.Preserved)
-	if o.Preserved = append(o.Preserved, weighed...); err != nil || o.Days[retention.Tests]+o.Days[retention.Measures] == 0 {
+	o.Preserved = append(o.Preserved, weighed...)
+	if err != nil || o.Days[retention.Tests]+o.Days[retention.Measures] == 0 {
 		return o, err
 	}
 	counted, err := h.counted.List(ctx, h.Core, periods(o.Days).horizons(now), o.Confirmed, o.Preserved)

@@ -167,7 +167,9 @@ func OrdersInForce(r machine.Reader, at int64) (orders []*Order) {
 			orders = append(orders, byID[id])
 		}
 		o := byID[id]
-		o.PreservationOrdered, o.terms, o.Documents = f, append(o.terms, term), append(o.Documents, documents(f.Person, f.Others)...)
+		o.PreservationOrdered = f
+		o.terms = append(o.terms, term)
+		o.Documents = append(o.Documents, documents(f.Person, f.Others)...)
 	}
 	return orders
 }

@@ -20,7 +20,8 @@ func isPaused(c *core.Core, r machine.Reader, started int64) bool {
 		return false
 	}
 	// A vote without a horizon believes any clock.
-	if votes = slices.DeleteFunc(votes, func(v retention.Vote) bool { return len(v.Horizons) == 0 }); len(votes) == 0 {
+	votes = slices.DeleteFunc(votes, func(v retention.Vote) bool { return len(v.Horizons) == 0 })
+	if len(votes) == 0 {
 		return !near(started + c.Clock.Elapsed().Milliseconds())
 	}
 	return !slices.ContainsFunc(votes, func(v retention.Vote) bool { return near(v.Trusted) })

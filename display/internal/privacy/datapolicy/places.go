@@ -9,7 +9,7 @@ import (
 	"qianma/display/placespb"
 )
 
-// isHeldByPlaces is asked about somebody of whom nothing else is held, such as a passenger.
+// isHeldByPlaces reports whether the places subsystem has data about a person. A passenger may be known only there.
 func isHeldByPlaces(ctx context.Context, ask func(context.Context, identity.Person) ([]byte, error), p identity.Person) (bool, error) {
 	if ask == nil {
 		return false, nil

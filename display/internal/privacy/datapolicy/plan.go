@@ -140,7 +140,8 @@ func (c *census) add(class retention.Class, p retention.Person, from, until int6
 
 func (c *census) count(class retention.Class, due, preserved bool) {
 	n := c.byClass[class]
-	switch n.Held++; {
+	n.Held++
+	switch {
 	case !due:
 	case preserved:
 		n.Preserved++

@@ -90,7 +90,8 @@ func (all policies) at(at int64) periods {
 			days = own
 		}
 		for c := range days {
-			if days[c] = max(days[c], own[c]); own[c] == 0 {
+			days[c] = max(days[c], own[c])
+			if own[c] == 0 {
 				delete(days, c)
 			}
 		}

@@ -122,7 +122,8 @@ func (h *Handler) listOrders(w http.ResponseWriter, r *http.Request) error {
 			if !visit.Covers(o.Source) {
 				continue
 			}
-			one.Person, people = p.String(), append(people, p)
+			one.Person = p.String()
+			people = append(people, p)
 		}
 		shown = append(shown, one)
 	}

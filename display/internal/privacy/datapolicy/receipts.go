@@ -151,7 +151,8 @@ func (h *Handler) orderReceipt(r machine.Reader, f *displaypb.PreservationOrdere
 	}
 	lose := func(name, words string, before int64) {
 		if f.From < before {
-			lost, said = append(lost, words+" before "+day(before)), said.With("expired_"+name, day(before))
+			lost = append(lost, words+" before "+day(before))
+			said = said.With("expired_"+name, day(before))
 		}
 	}
 	for _, l := range retention.Limits {
