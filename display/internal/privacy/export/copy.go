@@ -12,7 +12,7 @@ import (
 	"qianma/display/placespb"
 )
 
-// Copy is the answer.
+// Copy is a person's data export.
 type Copy struct {
 	Person    string           `json:"person"`
 	At        string           `json:"at"`
@@ -42,7 +42,7 @@ var leftOut = []string{
 	"0.3 版之前保存的具体症状、体温和解除理由。Single symptoms, temperatures and the grounds of decisions that were stored before release 0.3.",
 }
 
-// Document is what is held under one document.
+// Document holds the records stored under one identity document.
 type Document struct {
 	Person       string            `json:"person"`
 	Kind         string            `json:"kind,omitempty"`
@@ -82,7 +82,7 @@ type Document struct {
 	Places   *placespb.Export  `json:"places,omitempty"` // visits are only counted: a file can be demanded of its owner
 }
 
-// EnteredTest is one of another province that an office has entered from its report.
+// EnteredTest is another province's test that an office entered from a paper report.
 type EnteredTest struct {
 	At         string `json:"at"`
 	Source     string `json:"source"`
@@ -114,7 +114,7 @@ type Contact struct {
 	Note     string `json:"note,omitempty"`     // of a lead
 }
 
-// Excuse is from a round of tests.
+// Excuse exempts the person from a round of tests.
 type Excuse struct {
 	At     string `json:"at"`
 	Round  string `json:"round"`
@@ -123,14 +123,14 @@ type Excuse struct {
 	Reason string `json:"reason"`
 }
 
-// Grant is one of the role citizen that names the person. Whom else it names is left out.
+// Grant is a grant of the role citizen that names the person. Other people in the grant are omitted.
 type Grant struct {
 	At    string `json:"at"`
 	Grant string `json:"grant"`
 	Ended bool   `json:"ended,omitempty"`
 }
 
-// Join ties two documents. After a parting the other is somebody else's, and is not named.
+// Join is a link between two documents. After unlinking, the other document is somebody else's and is omitted.
 type Join struct {
 	Other  string `json:"other,omitempty"`
 	Source string `json:"source,omitempty"`
@@ -154,7 +154,7 @@ type Declaration struct {
 	Withdrawn   bool     `json:"withdrawn,omitempty"`
 }
 
-// Restriction is one that was imposed, or a list's row in the state "list_not_in_force" or "taken_off".
+// Restriction is an imposed restriction, or a list's row in the state "list_not_in_force" or "taken_off".
 type Restriction = restrictions.Answer
 
 // Decision is a release, discharge, correction, join, parting or preservation order, or anything that waits for its approver.
@@ -188,7 +188,7 @@ type Act struct {
 	Division string `json:"division,omitempty"`
 }
 
-// Consent is the last word of a person to a holder, one of whom has the document.
+// Consent is the latest consent between a person and a holder. The exported document belongs to either party.
 type Consent struct {
 	At       string  `json:"at"`
 	Person   string  `json:"person"`
@@ -200,7 +200,7 @@ type Consent struct {
 	Ended    bool    `json:"ended,omitempty"`
 }
 
-// Slip was issued for signing in.
+// Slip is a sign-in code that was issued for the person.
 type Slip struct {
 	At     string `json:"at"`
 	Issuer string `json:"issuer"`
@@ -216,13 +216,13 @@ type Session struct {
 	Ended    bool   `json:"ended,omitempty"`
 }
 
-// VoidedSwab has no outcome: that may be somebody else's.
+// VoidedSwab is a swab that was voided. Its outcome is omitted, because the outcome may be somebody else's.
 type VoidedSwab struct {
 	SampledAt string `json:"sampled_at"`
 	Tube      string `json:"tube"`
 }
 
-// OtherResult is one that its Test does not show: it is void, replaced, repeated or contradicted.
+// OtherResult is a void, replaced, repeated or contradicted result, which Test does not show.
 type OtherResult struct {
 	SampledAt  string `json:"sampled_at"`
 	Tube       string `json:"tube"`

@@ -74,7 +74,8 @@ func (h *handler) gather(ctx context.Context, v *access.Visit, person, unmasked 
 		d.addBookings(ctx)
 		d.addPlaces(ctx, v.Caller, person)
 		d.addLooks(ctx, v.Caller)
-		all, g.out.Documents = append(all, d), append(g.out.Documents, &d.Document)
+		all = append(all, d)
+		g.out.Documents = append(g.out.Documents, &d.Document)
 	}
 	for _, d := range all { // a task may lie under another document than what it is about
 		d.addTasks()
@@ -132,7 +133,8 @@ func (d *document) addTests(ctx context.Context) {
 		}
 		d.Doses, d.VoidedDoses = d.doses(p.Doses.Doses), d.doses(got.Voided.Doses.Doses) // every page has them
 		d.Immunised = d.immunisations(&p.Immunisations)
-		if req.Before = got.Next; got.Next == 0 {
+		req.Before = got.Next
+		if got.Next == 0 {
 			return
 		}
 	}
@@ -199,7 +201,8 @@ func (d *document) addLooks(ctx context.Context, c *access.Caller) {
 		entries, next, whole := d.h.search(ctx, q)
 		d.Audit = append(d.Audit, entries...)
 		d.lacks(partAudit, !whole)
-		if q.To = next; next.IsZero() {
+		q.To = next
+		if next.IsZero() {
 			return
 		}
 	}

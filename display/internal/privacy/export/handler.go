@@ -83,7 +83,8 @@ func (h *handler) export(w http.ResponseWriter, r *http.Request) error {
 		return ctx.Err()
 	}
 	out, documents, err := h.gather(ctx, v, person, own)
-	if <-h.slots; err != nil {
+	<-h.slots
+	if err != nil {
 		return err
 	}
 	v.Did(did, documents...)
@@ -130,7 +131,8 @@ func (h *handler) pause(principal string) time.Duration {
 	if hour := now.Truncate(time.Hour); hour != h.hour {
 		h.hour, h.taken = hour, map[string]int{}
 	}
-	if h.taken[principal]++; h.taken[principal] <= perHour {
+	h.taken[principal]++
+	if h.taken[principal] <= perHour {
 		return 0
 	}
 	return h.hour + time.Hour - now

@@ -53,7 +53,8 @@ func add[T any](d *document, to *[]T, at int64, one T) {
 func (d *document) unseal(p displaypb.Person, keyID string, sealed []byte) vault.Citizen {
 	said, err := d.h.Unseal(p, keyID, sealed)
 	d.lacks(partDisplay, err != nil)
-	if d.own = append(d.own, said.Number, said.Phone); d.joined {
+	d.own = append(d.own, said.Number, said.Phone)
+	if d.joined {
 		said.Name, said.Number, said.Phone = said.Masked(), identity.MaskNumber(said.Number), ""
 	}
 	return said
@@ -115,7 +116,8 @@ func (d *document) addRestrictions(all []rules.Held, state string) {
 	for i := range all {
 		h := &all[i]
 		one := restrictions.AnswerWithTests(h, d.tested, d.snap.At)
-		if one.State = cmp.Or(state, one.State); namesCase(h.Fact.Cause.String()) {
+		one.State = cmp.Or(state, one.State)
+		if namesCase(h.Fact.Cause.String()) {
 			d.noteCase(h.Fact.Evidence)
 		}
 		d.Restrictions = append(d.Restrictions, one)
