@@ -129,7 +129,8 @@ func (h *Handler) file(req *office.Request, in *appealInput) error {
 		}
 		row := h.RowOf(f)
 		d.Appeal, d.Urgent, d.At = displaypb.FactID(row.Command), in.Urgent, f.At
-		rows, first = append(rows, row), cmp.Or(first, d.Appeal)
+		rows = append(rows, row)
+		first = cmp.Or(first, d.Appeal)
 		if detailed {
 			rows = append(rows, h.RowOf(&d.AppealDetailed))
 		} else if d.Urgent || len(d.Tests)+len(d.Joins) > 0 {
@@ -223,7 +224,8 @@ func (h *Handler) draftsOf(req *office.Request, person identity.Person, in *appe
 	var joiner string // the highest office that made one of them
 	for _, j := range req.StateOf(person).Joins {
 		if !j.Parted && identity.Person(j.Other).String() == in.Joined {
-			if joins = append(joins, j.ID); joiner == "" || j.Source != "" && access.Above(j.Source, joiner) {
+			joins = append(joins, j.ID)
+			if joiner == "" || j.Source != "" && access.Above(j.Source, joiner) {
 				joiner = j.Source
 			}
 		}

@@ -20,7 +20,8 @@ func Recheck(snap *office.Snapshot, facts []displaypb.Body) error {
 		case *displaypb.AppealAnswered:
 			answer = f
 		case *displaypb.Released:
-			released, freed = append(released, f.Restrictions...), append(freed, f.Person)
+			released = append(released, f.Restrictions...)
+			freed = append(freed, f.Person)
 		case *displaypb.Discharged:
 			freed = append(freed, f.Person)
 		}

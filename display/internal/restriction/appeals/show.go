@@ -150,7 +150,8 @@ func queue(snap *office.Snapshot, v *access.Visit, division, after string, onlyC
 		err := snap.Office.ReadNewest(snap.Context, shard, func(r machine.View) {
 			Each(r, displaypb.Person{}, func(a Appeal) bool {
 				if a.Closed == nil && colour.Within(a.Division, division) && !synthetic.Hidden(a.Division, division) {
-					if out.count(true, snap.At > a.Due()); !onlyCounts && a.rank() > after {
+					out.count(true, snap.At > a.Due())
+					if !onlyCounts && a.rank() > after {
 						open = append(open, a)
 					}
 				}
@@ -161,7 +162,8 @@ func queue(snap *office.Snapshot, v *access.Visit, division, after string, onlyC
 			return nil, err
 		}
 	}
-	if slices.SortFunc(open, inOrder); len(open) > rest.PageRows {
+	slices.SortFunc(open, inOrder)
+	if len(open) > rest.PageRows {
 		open = open[:rest.PageRows]
 		out.Next = open[len(open)-1].rank()
 	}
