@@ -63,7 +63,8 @@ func SaidOn(states []*rules.State, list displaypb.ID, statement func(*rules.Held
 			if !ok {
 				said.Fact = h.Fact
 			}
-			if sent = append(sent, &said.Fact); keep {
+			sent = append(sent, &said.Fact)
+			if keep {
 				said.Fact.Episode = h.Fact.Episode
 			}
 			for _, o := range said.Others {

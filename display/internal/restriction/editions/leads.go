@@ -73,7 +73,8 @@ func (t *Table) HasRowFor(f *displaypb.Restricted, list displaypb.ID) bool {
 func saidByMatch(f displaypb.Restricted, sets *core.RuleSets) Said {
 	f.From, f.LastContact = f.At, 0
 	clearTests(&f)
-	if f.FormerCauses, f.FormerAt = 0, 0; f.TermAt < f.At { // a later one is the moment of the match
+	f.FormerCauses, f.FormerAt = 0, 0
+	if f.TermAt < f.At { // a later one is the moment of the match
 		f.TermAt = 0
 	}
 	said := Said{displaypb.Statement{Level: true}, f}
@@ -120,11 +121,13 @@ func (t *Table) beginningOf(f *displaypb.Restricted, at int64) int64 {
 	}
 	var inForce, waiting []rules.Held
 	for _, s := range t.States {
-		inForce, waiting = append(inForce, s.Held...), append(waiting, s.Waiting...)
+		inForce = append(inForce, s.Held...)
+		waiting = append(waiting, s.Waiting...)
 	}
 	waiting = slices.DeleteFunc(waiting, func(h rules.Held) bool { return other(h) || !t.Waits(h.List) || !t.beginsAtUpload(&h.Fact) })
 	for _, rows := range [][]rules.Held{inForce, waiting} {
-		if rows = slices.DeleteFunc(rows, other); len(rows) > 0 {
+		rows = slices.DeleteFunc(rows, other)
+		if len(rows) > 0 {
 			return slices.MinFunc(rows, func(a, b rules.Held) int { return cmp.Compare(a.Fact.At, b.Fact.At) }).Fact.From
 		}
 	}

@@ -351,7 +351,8 @@ func sameContact(s *rules.State, f *displaypb.Restricted, h *rules.Held) bool {
 // set records that the restriction was now reads as f.
 func (p *pass) set(was *rules.Held, f *displaypb.Restricted) {
 	now, changed := *was, !f.Same(new(unsigned(was)))
-	if now.Fact, now.ShortenedTo = *f, p.office.RuleSets.ShortenedTo(f); changed {
+	now.Fact, now.ShortenedTo = *f, p.office.RuleSets.ShortenedTo(f)
+	if changed {
 		p.changes = append(p.changes, Change{was, now})
 	}
 	if changed || was.List == p.list {
@@ -363,7 +364,8 @@ func (p *pass) set(was *rules.Held, f *displaypb.Restricted) {
 func (p *pass) add(row *rules.Held, f *displaypb.Restricted, beside bool) {
 	now := *row
 	now.ID, now.Fact, now.Beside, now.ReleasedAt, now.ShortenedTo = displaypb.FactID(displaypb.Append(nil, f)), *f, beside, 0, p.office.RuleSets.ShortenedTo(f)
-	p.changes, p.fresh = append(p.changes, Change{nil, now}), append(p.fresh, now)
+	p.changes = append(p.changes, Change{nil, now})
+	p.fresh = append(p.fresh, now)
 }
 
 func (p *pass) keepOut(was *rules.Held) {

@@ -109,7 +109,8 @@ func (v *Reviser) telling(rec *roster.Record, states []*rules.State) (documents 
 	if len(states) == 1 {
 		return nil
 	}
-	if documents = withRows(states); len(documents) == 1 {
+	documents = withRows(states)
+	if len(documents) == 1 {
 		for _, other := range v.held.Documents(rec.Person)[1:] {
 			documents = append(documents, displaypb.ID(other))
 		}

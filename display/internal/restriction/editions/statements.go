@@ -25,7 +25,8 @@ func (s *Said) Stated() Stated {
 
 // Encode is the statement of a row that is stored with a restriction.
 func (s Said) Encode(row *displaypb.Restricted) []byte {
-	if s.Restriction, s.Fact.Episode = nil, row.Episode; !s.Fact.Same(row) {
+	s.Restriction, s.Fact.Episode = nil, row.Episode
+	if !s.Fact.Same(row) {
 		s.Restriction = displaypb.Append(nil, &s.Fact)
 	}
 	return s.Append(nil)

@@ -132,7 +132,8 @@ func (p *pass) readWithout(s *rules.State, h *rules.Held) {
 	if !keptOut && !p.followsUndone(h) && !p.followsFresh(t, r, f) {
 		return
 	}
-	switch f.Until = max(f.Until, f.From+1); {
+	f.Until = max(f.Until, f.From+1)
+	switch {
 	case h.ReleasedAt != 0: // it stays as it was released, and only what stands beside it may go
 	case r.Closed && r.Continued == nil:
 		p.keepOut(h)
@@ -244,7 +245,8 @@ func (p *pass) remnant(was rules.Held, said *Said) rules.Held {
 	if !said.From {
 		f.From = first
 	}
-	if bare.Counted = said.Counted && contactDay(said.Fact.LastContact) == contactDay(f.LastContact); !bare.Counted {
+	bare.Counted = said.Counted && contactDay(said.Fact.LastContact) == contactDay(f.LastContact)
+	if !bare.Counted {
 		f.LastContact = 0
 	}
 	if !bare.Until && f.FormerCauses == 0 && first < f.At {
