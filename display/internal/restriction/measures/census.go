@@ -160,7 +160,8 @@ func (s *Service) job() jobs.Job {
 					people = people[len(some):]
 				}
 			}
-			if done = err == nil && gathered && len(people) == 0; done {
+			done = err == nil && gathered && len(people) == 0
+			if done {
 				s.found.Store(found)
 			}
 			s.failing.Store(err != nil || !done && s.failing.Load())
@@ -205,17 +206,19 @@ func (s *Service) take(ctx context.Context, people []identity.Person, into *cens
 	return err
 }
 
-// current is what was last found, and whether that is all. Without an outbreak it is nobody.
+// current returns the last census, and whether it is complete. Without an outbreak the census is empty.
 func (s *Service) current() (found *census, whole bool) {
 	now := s.Now()
 	r, known := s.board.Known()
 	if r != nil && !r.HasOther(now) {
 		return &census{asOf: now}, known
 	}
-	if found = s.found.Load(); found == nil {
+	found = s.found.Load()
+	if found == nil {
 		return new(census), false
 	}
-	return found, known && found.fresh && found.revision == r.Period.Revision && !s.failing.Load()
+	upToDate := known && found.fresh && found.revision == r.Period.Revision
+	return found, upToDate && !s.failing.Load()
 }
 
 // IsWhole implements tasks.Lister.
@@ -278,7 +281,8 @@ func (s *Service) Tasks(snap *office.Snapshot, division string) (iter.Seq[*tasks
 			return nil, err
 		}
 		t := rules.TaskOf(v, c.About, c.Person)
-		if c.State, c.Division = t.State, cmp.Or(t.Division, c.Division); t.DoneAt == 0 && (division == "" || colour.Within(c.Division, division)) {
+		c.State, c.Division = t.State, cmp.Or(t.Division, c.Division)
+		if t.DoneAt == 0 && (division == "" || colour.Within(c.Division, division)) {
 			open = append(open, c)
 		}
 	}

@@ -33,7 +33,7 @@ func NewEvaluator(c *core.Core, board *outbreaks.Board, schedules *immunisation.
 	return &Evaluator{c, board, schedules}
 }
 
-// Contributor has codes go by the outbreaks. It comes after those that add restrictions and tests.
+// Contributor applies the declared outbreaks to codes. It must run after the contributors that add restrictions and tests.
 func (e *Evaluator) Contributor() code.Contributor { return code.Contributor{Find: e.find} }
 
 // home is where an application has said that a person lives.
@@ -42,7 +42,7 @@ type home struct {
 	since    int64
 }
 
-// homesOf are a person's under all documents, the newest first. Until the first application it is where a list has them.
+// homesOf returns a person's homes under all documents, newest first. Before the first application, a list's address counts.
 func homesOf(c *core.Core, documents residence.Documents) (all []home, read bool) {
 	residence.Local(c, documents, func(listed residence.Home, shardOf residence.Reader) {
 		hasRows := false
@@ -58,14 +58,15 @@ func homesOf(c *core.Core, documents residence.Documents) (all []home, read bool
 		if hasRows && len(all) > 0 {
 			listed = residence.At(c, shardOf, documents, all[len(all)-1].since-1)
 		}
-		if read = true; hasRows && listed.Division != "" {
+		read = true
+		if hasRows && listed.Division != "" {
 			all = append(all, home{division: listed.Division})
 		}
 	})
 	return all, read
 }
 
-// documentsOf are a document with its state, and those that are joined to it.
+// documentsOf yields a document and its linked documents, with their states.
 func (s *Service) documentsOf(p identity.Person, state *rules.State) residence.Documents {
 	joined := s.Joined(p, state, core.Basis{})
 	return func(yield func(identity.Person, *rules.State) bool) {
@@ -76,8 +77,8 @@ func (s *Service) documentsOf(p identity.Person, state *rules.State) residence.D
 	}
 }
 
-// livesIn is the newest home in an outbreak's territory that somebody has had since it began; "": none.
-// So one hand, which sends an application, frees nobody.
+// livesIn returns the newest home in the outbreak's territory that a person has had since the outbreak began, or "".
+// Former homes count, so that nobody escapes an outbreak by sending a new application.
 func livesIn(o *outbreaks.Outbreak, homes []home) string {
 	for _, h := range homes {
 		if o.Covers(h.division) {
@@ -108,8 +109,8 @@ func (e *Evaluator) placeOf(all []*outbreaks.Outbreak, homes []home, swabbed str
 	return ""
 }
 
-// placeOfMeasure is the division by which one of some outbreaks covers a measure: that by which it was imposed,
-// or one by which its office could impose it again; "": none does.
+// placeOfMeasure returns the division through which the outbreaks cover a measure, or "". That is the division
+// for which the measure was imposed, or else a division for which its office could impose the measure again.
 func placeOfMeasure(own []*outbreaks.Outbreak, homes []home, f *displaypb.MeasureImposed) string {
 	if slices.ContainsFunc(own, func(o *outbreaks.Outbreak) bool { return o.Covers(f.Division) }) {
 		return f.Division
@@ -121,14 +122,14 @@ func placeOfMeasure(own []*outbreaks.Outbreak, homes []home, f *displaypb.Measur
 	return division
 }
 
-// never is when somebody was coloured who is not.
+// never is the start of the restriction of a person who is not restricted.
 const never = math.MaxInt64
 
 func isCountyInProvinceOf(division, other string) bool {
 	return core.NamesCounty(division) && division[:2] == other[:2]
 }
 
-// covidSince is when the first of a person's restrictions in force, or of their findings within reach, came about.
+// covidSince returns the earliest start among a person's restrictions in force and recent non-negative results, or never.
 func (e *Evaluator) covidSince(documents residence.Documents, heard []colour.Restriction, tubes []pb.Tube, now int64) int64 {
 	since := int64(never)
 	for i := range heard {
@@ -167,7 +168,7 @@ func (e *Evaluator) find(c *code.Evaluation, now int64) {
 	}
 }
 
-// weigh tells an evaluation what the outbreaks mean for it. A draft stands in for its disease's edition, and may be nil.
+// weigh applies the outbreaks to an evaluation. If draft is not nil, it replaces the published file of its disease.
 func (e *Evaluator) weigh(c *code.Evaluation, r *outbreaks.Reading, draft *disease.File, now int64) {
 	var held Held
 	for _, state := range c.States() {
@@ -180,7 +181,8 @@ func (e *Evaluator) weigh(c *code.Evaluation, r *outbreaks.Reading, draft *disea
 	coverageIsLocal := len(inForce) > 0 && !r.CovidEverywhere(now)
 	if mayHaveOtherDisease || coverageIsLocal {
 		var read bool
-		if homes, read = homesOf(e.core, c.States()); !read {
+		homes, read = homesOf(e.core, c.States())
+		if !read {
 			c.AddBasis(core.Basis{})
 		}
 	}
@@ -229,7 +231,7 @@ func (s *Service) CovidCovers(p identity.Person, state *rules.State) bool {
 	return covers
 }
 
-// personUnder is what counts of a person under the outbreaks of one disease.
+// personUnder collects a person's measures, results and doses for own, the outbreaks of one disease.
 func (e *Evaluator) personUnder(c *code.Evaluation, declared *outbreaks.Reading, own []*outbreaks.Outbreak, held *Held, tested *pb.Person, homes []home) (p disease.Person) {
 	id := own[0].Disease
 	for _, f := range held.Imposed {
@@ -237,7 +239,8 @@ func (e *Evaluator) personUnder(c *code.Evaluation, declared *outbreaks.Reading,
 			continue
 		}
 		placed := *f
-		if placed.Division = placeOfMeasure(own, homes, f); placed.Division != "" {
+		placed.Division = placeOfMeasure(own, homes, f)
+		if placed.Division != "" {
 			p.Imposed = append(p.Imposed, &placed)
 		}
 	}
@@ -249,7 +252,8 @@ func (e *Evaluator) personUnder(c *code.Evaluation, declared *outbreaks.Reading,
 		if _, keptFrom := declared.Began(own); a.SampledAt >= keptFrom {
 			r.Home = e.placeOf(own, homes, a.Division, max(a.SampledAt, a.ReportedAt))
 		}
-		if r.Office = r.Home; rules.IsDivision(r.Home) {
+		r.Office = r.Home
+		if rules.IsDivision(r.Home) {
 			r.Office = core.County(r.Home)
 		}
 		p.Results = append(p.Results, r)
@@ -272,10 +276,10 @@ func resultOf(a *pb.Assay) disease.Result {
 	return disease.Result{Test: a.Test, Tube: a.Tube, Single: a.Pool == 1, Outcome: outcome, Sampled: a.SampledAt, Tested: a.TestedAt, Value: a.Value}
 }
 
-// AboutResult is what the task of a result is about.
+// AboutResult returns the id by which a task refers to a result.
 func AboutResult(a *pb.Assay) displaypb.ID { return new(resultOf(a)).ID(a.Disease) }
 
-// Standing are the measures of other diseases on a judged code, those from which the person is exempt too.
+// Standing returns an evaluated code's measures for other diseases, including measures from which the person is exempt.
 func Standing(c *code.Evaluation) []displaypb.NamedMeasure { return measuresOf(c.Verdict.Reasons) }
 
 func measuresOf(reasons []colour.Reason) (all []displaypb.NamedMeasure) {

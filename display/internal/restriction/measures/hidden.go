@@ -8,8 +8,8 @@ import (
 	"qianma/display/internal/healthcode/code"
 )
 
-// withHidden adds to some standing measures of one disease those that would take their place once they are lifted,
-// such as a weak positive after a strong one. With a tube, it adds only those of that tube.
+// withHidden returns named, which are measures of one disease, plus the measures that would replace them after a lift.
+// An example is a weak positive after a strong positive. If tube is set, only that tube's measures are added.
 func (s *Service) withHidden(c *code.Evaluation, named []displaypb.NamedMeasure, tube string) []displaypb.NamedMeasure {
 	now := s.Now()
 	r := s.board.Recent(now)

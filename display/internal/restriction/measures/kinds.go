@@ -89,7 +89,9 @@ var Kinds = []*kinds.Kind{
 		Summary: func(f *displaypb.MeasureLifted) kinds.Summary {
 			var diseases, causes, tubes []string
 			for _, m := range f.Measures {
-				diseases, causes, tubes = append(diseases, m.Disease), append(causes, m.Cause), append(tubes, m.Tube)
+				diseases = append(diseases, m.Disease)
+				causes = append(causes, m.Cause)
+				tubes = append(tubes, m.Tube)
 			}
 			list := func(all []string) string {
 				return strings.TrimSpace(strings.Join(slices.Compact(slices.Sorted(slices.Values(all))), " "))
@@ -120,7 +122,7 @@ func liftID(f displaypb.MeasureLifted) displaypb.ID {
 	return displaypb.FactID(displaypb.Append(nil, &f))
 }
 
-// Held is what some entries of records have of other diseases.
+// Held is a person's stored measures and lifts for diseases other than COVID-19.
 type Held struct {
 	Imposed []*displaypb.MeasureImposed
 	Lifts   []*displaypb.MeasureLifted // that count
@@ -171,10 +173,15 @@ func (h *Held) lifted() (ids []displaypb.ID) {
 	return ids
 }
 
-// repeats reports whether a measure adds nothing to one that is not lifted.
+// repeats reports whether a stored measure that is not lifted already covers f.
 func (h *Held) repeats(f *displaypb.MeasureImposed) bool {
-	return !slices.Contains(h.lifted(), disease.IDOf(f)) && slices.ContainsFunc(h.Imposed, func(o *displaypb.MeasureImposed) bool {
-		return disease.IDOf(o) == disease.IDOf(f) && o.Until >= f.Until && o.Level >= f.Level && o.Division == f.Division
+	id := disease.IDOf(f)
+	if slices.Contains(h.lifted(), id) {
+		return false
+	}
+	return slices.ContainsFunc(h.Imposed, func(o *displaypb.MeasureImposed) bool {
+		atLeastAsStrict := o.Until >= f.Until && o.Level >= f.Level
+		return disease.IDOf(o) == id && o.Division == f.Division && atLeastAsStrict
 	})
 }
 
@@ -185,7 +192,9 @@ func heldIn(r machine.Reader, p displaypb.Person) (h Held) {
 
 func checkSigned(evidence, source, operator, approver string) (code string) {
 	switch {
-	case signer.Blank(evidence) || len(evidence) > rules.MaxSentence || signer.Blank(operator) || max(len(operator), len(approver)) > rules.MaxText:
+	case signer.Blank(evidence) || len(evidence) > rules.MaxSentence:
+		return rules.CodeText
+	case signer.Blank(operator) || max(len(operator), len(approver)) > rules.MaxText:
 		return rules.CodeText
 	case !rules.IsDivision(source):
 		return rules.CodeDivision

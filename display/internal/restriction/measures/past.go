@@ -31,19 +31,29 @@ func (e *Evaluator) KeptHome(c *code.Evaluation, from, until int64, liftedAt fun
 	homes, _ := homesOf(e.core, c.States()) // whoever may be anywhere is covered
 	for _, d := range r.Diseases {
 		own := slices.DeleteFunc(ofDisease(r.Outbreaks, d.Disease), func(o *outbreaks.Outbreak) bool { return o.Until <= from || o.From > until })
-		if len(own) > 0 && d.File != nil && keptHome(d.File, e.personUnder(c, r, own, &held, cmp.Or(c.Person, new(pb.Person)), homes), from, until) {
+		if len(own) == 0 || d.File == nil {
+			continue
+		}
+		person := e.personUnder(c, r, own, &held, cmp.Or(c.Person, new(pb.Person)), homes)
+		if keptHome(d.File, person, from, until) {
 			return true
 		}
 	}
 	return false
 }
 
-// keptHome weighs a person at the span's beginning, and at each later result of a swab until its end, by what was known then.
+// keptHome evaluates a person at from, and again at each later result of a swab taken by until.
+// Each evaluation uses only the results known at its time.
 func keptHome(file *disease.File, p disease.Person, from, until int64) bool {
-	at := func(moment int64) bool {
+	restrictedAt := func(moment int64) bool {
 		then := p
 		then.Results = slices.DeleteFunc(slices.Clone(p.Results), func(r disease.Result) bool { return r.Tested > moment })
 		return slices.ContainsFunc(file.Weigh(then, moment), func(why colour.Reason) bool { return why.Level >= colour.Orange && why.Since <= until })
 	}
-	return at(from) || slices.ContainsFunc(p.Results, func(r disease.Result) bool { return r.Sampled <= until && r.Tested > from && at(r.Tested) })
+	if restrictedAt(from) {
+		return true
+	}
+	return slices.ContainsFunc(p.Results, func(r disease.Result) bool {
+		return r.Sampled <= until && r.Tested > from && restrictedAt(r.Tested)
+	})
 }

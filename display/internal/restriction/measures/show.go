@@ -75,7 +75,8 @@ func (s *Service) show(w http.ResponseWriter, r *http.Request) error {
 			if e.Level != 0 {
 				one.Level = e.Level.String()
 			}
-			people, out.Measures = append(people, e.person), append(out.Measures, one)
+			people = append(people, e.person)
+			out.Measures = append(out.Measures, one)
 		}
 	}
 	if bad := v.People(people); bad != nil {

@@ -45,7 +45,8 @@ func (s *Service) whatIf(ctx context.Context, held *outbreaks.Reading, draft *di
 			}
 			var t preview.Turn
 			t.From, t.FromLevel = judge(nil)
-			if t.To, t.ToLevel = judge(draft); t.FromLevel != t.ToLevel {
+			t.To, t.ToLevel = judge(draft)
+			if t.FromLevel != t.ToLevel {
 				counts[t]++
 			}
 		})
