@@ -41,10 +41,12 @@ func checkRule(snap *office.Snapshot, f *displaypb.Restricted) *problem.Problem 
 
 const twoPeople = "send an approver who is not the operator"
 
-// Softens reports whether a restriction is milder than one of its reference. Where both stay in force, a higher level is not, nor one that begins sooner than a future one.
+// Softens reports whether f is milder than a restriction with the same reference. Unless f replaces that restriction,
+// f is not milder if it has a higher level, or if it begins sooner than a future restriction.
 func Softens(snap *office.Snapshot, f *displaypb.Restricted) bool {
 	return softens(snap, f, func(h *rules.Held) bool {
-		return f.Level <= h.Fact.Level && h.Fact.From <= max(f.From, snap.At+core.RuleSlack) || event.Supersedes(f, &h.Fact)
+		addsNothing := f.Level <= h.Fact.Level && h.Fact.From <= max(f.From, snap.At+core.RuleSlack)
+		return addsNothing || event.Supersedes(f, &h.Fact)
 	})
 }
 
@@ -56,8 +58,8 @@ func softens(snap *office.Snapshot, f *displaypb.Restricted, counts func(*rules.
 	})
 }
 
-// softensOther reports whether an officer's row, which repeats one, would take the place of a graver one: under
-// a joined document, or one that a rule service or a lead has added since.
+// softensOther reports whether an officer's repeated row would replace a stricter restriction, which is either
+// under a linked document or was added since by a rule service or a lead.
 func softensOther(snap *office.Snapshot, f *displaypb.Restricted, repeated *rules.Held) bool {
 	added := func(h *rules.Held) bool { return h.List == displaypb.ID{} && h.Fact.At > repeated.Fact.At }
 	if f.Follows != 0 && !event.ByRule(f) && softens(snap, f, added) {
@@ -99,21 +101,24 @@ func checkCited(snap *office.Snapshot, in *Input) *problem.Problem {
 	return nil
 }
 
-// checkDate refuses a date by which a restriction would be judged against earlier rules that give more: it would not be marked.
+// checkDate refuses backdating that would hide from the approver that a restriction exceeds the current rules.
 func checkDate(snap *office.Snapshot, f *displaypb.Restricted) *problem.Problem {
 	today := *f
 	today.At = snap.At
 	sets := snap.Office.RuleSets
-	if f.At >= snap.At || len(sets.Marks(&today)) <= len(sets.Marks(f)) ||
-		slices.ContainsFunc(snap.StateOf(identity.Person(f.Person)).Held, func(h rules.Held) bool {
-			return h.Fact.At == f.At && h.Fact.Cause == f.Cause && h.Fact.Until == f.Until
-		}) {
+	if f.At >= snap.At || len(sets.Marks(&today)) <= len(sets.Marks(f)) {
+		return nil
+	}
+	isRepeat := func(h rules.Held) bool {
+		return h.Fact.At == f.At && h.Fact.Cause == f.Cause && h.Fact.Until == f.Until
+	}
+	if slices.ContainsFunc(snap.StateOf(identity.Person(f.Person)).Held, isRepeat) {
 		return nil
 	}
 	return rest.Invalid("the restriction is dated before the rules in force, and exceeds them; nothing was done", "leave out at: it is then marked as beyond the rules")
 }
 
-// isOvertaken reports whether a row is dated before one of its reference that takes its place.
+// isOvertaken reports whether a later restriction with the same reference already replaces f.
 func isOvertaken(snap *office.Snapshot, f *displaypb.Restricted) bool {
 	return f.Reference != "" && slices.ContainsFunc(snap.StateOf(identity.Person(f.Person)).Held, func(h rules.Held) bool {
 		if h.IsMatch() || h.Corrected {
@@ -125,8 +130,7 @@ func isOvertaken(snap *office.Snapshot, f *displaypb.Restricted) bool {
 	})
 }
 
-// findRepeat is the restriction that the row repeats, if it says nothing new under its
-// reference; refused is why the row cannot be taken.
+// findRepeat returns the restriction with the same reference that f repeats, or nil. It refuses f if the reference is closed.
 func findRepeat(snap *office.Snapshot, in *Input, f *displaypb.Restricted) (same *rules.Held, refused *problem.Problem) {
 	if f.Reference == "" {
 		return nil, nil
@@ -164,7 +168,7 @@ func findRepeat(snap *office.Snapshot, in *Input, f *displaypb.Restricted) (same
 	return nil, nil
 }
 
-// Repeats reports whether a row says what a restriction says already, whoever says it.
+// Repeats reports whether f has the same content as held, regardless of who sent it and when.
 func Repeats(in *Input, f, held *displaypb.Restricted) bool {
 	as := *f // as it would be said at the time of the one that is held
 	if event.Under(held, f.Source, f.Reference) {

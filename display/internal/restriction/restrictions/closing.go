@@ -114,7 +114,8 @@ func horizonOf(snap *office.Snapshot, s *rules.State, r *displaypb.Restricted, s
 	limit := int64(math.MaxInt64)
 	held := slices.DeleteFunc(slices.Clone(s.Held), func(h rules.Held) bool { return !event.SameReference(&h.Fact, r) })
 	for _, h := range held {
-		if horizon = max(horizon, h.Fact.At); slices.Contains(spared, h.ID) {
+		horizon = max(horizon, h.Fact.At)
+		if slices.Contains(spared, h.ID) {
 			limit = min(limit, h.Fact.At-1)
 		}
 	}

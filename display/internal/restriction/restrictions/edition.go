@@ -15,17 +15,18 @@ import (
 	"qianma/display/rules"
 )
 
-// place gives an officer's restriction with a reference its place among the events of some documents.
+// place sets the fields that relate an officer's restriction to the earlier events with its reference.
 func (h *Handler) place(snap *office.Snapshot, states []*rules.State, in *Input, f *displaypb.Restricted) {
 	keepClock(snap, states, in, f)
 	f.RecursFrom = h.recursFrom(snap, states, f)
-	if f.EventFrom = references.EventFrom(states, f); f.EventFrom == 0 && in.From.IsZero() {
+	f.EventFrom = references.EventFrom(states, f)
+	if f.EventFrom == 0 && in.From.IsZero() {
 		f.ReplacedFrom = references.ReplacedFrom(states, f)
 	}
 }
 
-// keepClock has an officer's restriction that states no beginning begin with the one that it continues, as if it had
-// said so. It keeps that one's tests too, unless those came of a softening that had missed a graver row.
+// keepClock gives a restriction without a stated start the start of the event that it continues. The restriction also
+// inherits that event's test condition, unless the event softened a stricter row that its author had not seen.
 func keepClock(snap *office.Snapshot, states []*rules.State, in *Input, f *displaypb.Restricted) {
 	if !in.From.IsZero() {
 		return
@@ -44,7 +45,7 @@ func keepClock(snap *office.Snapshot, states []*rules.State, in *Input, f *displ
 	}
 }
 
-// keepEnd gives a restriction the end of the one that it continues, or else its own term from that one's beginning.
+// keepEnd gives f the end of h, which f continues, or else f's own term counted from h's start.
 func keepEnd(snap *office.Snapshot, in *Input, f *displaypb.Restricted, h *rules.Held) {
 	was := &h.Fact
 	f.From, f.Until = was.From, was.From+term(f)
@@ -80,8 +81,8 @@ func lastsAsLong(f, other *displaypb.Restricted) bool {
 	return min(cmp.Or(f.LastContact, f.From), f.From)+term(other) <= f.Until
 }
 
-// recursFrom is what an officer's restriction says in that field. It is a new event if it begins after those
-// with its reference, reason and evidence were imposed, and after time, rules or tests have ended them.
+// recursFrom computes f.RecursFrom. f is a new event if it begins after every restriction with its reference,
+// cause and evidence was imposed, and after time, rules or tests have ended those restrictions.
 func (h *Handler) recursFrom(snap *office.Snapshot, states []*rules.State, f *displaypb.Restricted) (from int64) {
 	var last int64
 	for _, s := range states {
@@ -101,7 +102,8 @@ func (h *Handler) recursFrom(snap *office.Snapshot, states []*rules.State, f *di
 	return from
 }
 
-// comesAfterDecisions reports whether people have imposed what a rule's row says, and all of that has ended or was withdrawn.
+// comesAfterDecisions reports whether officers had already imposed a rule service's restriction f,
+// and all their restrictions have since ended or been withdrawn.
 func (h *Handler) comesAfterDecisions(snap *office.Snapshot, f *displaypb.Restricted) (imposed bool) {
 	alike := func(was *displaypb.Restricted) bool {
 		if event.ByRule(was) || !displaypb.SameText(was.Evidence, f.Evidence) {
@@ -115,7 +117,8 @@ func (h *Handler) comesAfterDecisions(snap *office.Snapshot, f *displaypb.Restri
 			if !alike(&was.Fact) {
 				continue
 			}
-			if imposed = true; was.ReleasedAt == 0 && snap.At < was.End() && !h.endedByTests(snap, &was.Fact) {
+			imposed = true
+			if was.ReleasedAt == 0 && snap.At < was.End() && !h.endedByTests(snap, &was.Fact) {
 				return false
 			}
 		}
@@ -126,7 +129,7 @@ func (h *Handler) comesAfterDecisions(snap *office.Snapshot, f *displaypb.Restri
 	return imposed
 }
 
-// endedByTests reports whether negative tests have ended a restriction. Unknown tests are taken to have.
+// endedByTests reports whether negative tests have ended a restriction. It returns true if the tests cannot be read.
 func (h *Handler) endedByTests(snap *office.Snapshot, f *displaypb.Restricted) bool {
 	if f.Negatives == 0 {
 		return false

@@ -117,7 +117,8 @@ func (h *Handler) showRestricted(w http.ResponseWriter, r *http.Request) error {
 		for i := range f.Fitting {
 			one.Restrictions = append(one.Restrictions, AnswerWithTests(&f.Fitting[i], f.Tested, now))
 		}
-		out.People, shown = append(out.People, one), append(shown, f.Person)
+		out.People = append(out.People, one)
+		shown = append(shown, f.Person)
 		return len(shown) < limit
 	})
 	if err != nil {

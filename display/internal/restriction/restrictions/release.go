@@ -118,7 +118,8 @@ func together(rows []office.Row) office.Row {
 func releaseOf(snap *office.Snapshot, asked identity.Person, f *displaypb.Released, horizon func(*rules.State, *rules.Held) int64) office.Row {
 	here := closeReferences(snap, f, horizon)
 	if f.Approver == kinds.Awaited && MarksKnown(snap, f.Person) {
-		if f.ProposedAt = snap.At; f.Person != displaypb.Person(asked) {
+		f.ProposedAt = snap.At
+		if f.Person != displaypb.Person(asked) {
 			f.Through = displaypb.Person(asked)
 		}
 	}

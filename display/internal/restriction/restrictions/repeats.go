@@ -218,13 +218,15 @@ func (e reported) corrections(snap *office.Snapshot, f *displaypb.Restricted) (o
 		c.Person, c.Reference, c.Scope, c.Request = was.Person, was.Reference, was.Scope, displaypb.ID{}
 		c.Corrects, c.At, c.TermAt = e.firstMistake(snap, was), max(snap.At, f.At, was.At), event.TermAt(was)
 		c.From = e.rows[slices.IndexFunc(e.rows, func(first rules.Held) bool { return sameSeries(&first.Fact, was) })].Fact.From
-		if c.Until = c.From + term(f); !event.Corrects(&c, was) { // it has a beginning of its own
+		c.Until = c.From + term(f)
+		if !event.Corrects(&c, was) { // it has a beginning of its own
 			c.From, c.Until = was.From, was.From+term(f)
 		}
 		if !event.Corrects(&c, was) {
 			continue
 		}
-		if c.Follows = min(c.Follows, was.Follows); c.Follows != 0 { // else it stands alone, like what it corrects
+		c.Follows = min(c.Follows, was.Follows)
+		if c.Follows != 0 { // else it stands alone, like what it corrects
 			c.Follows = references.Newest(snap.StateOf(identity.Person(c.Person)), &c)
 		}
 		if i := slices.IndexFunc(out, func(o *displaypb.Restricted) bool {
