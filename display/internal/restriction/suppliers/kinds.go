@@ -90,7 +90,9 @@ var idPattern = regexp.MustCompile(`^[a-z][a-z0-9-]{0,31}$`)
 func judgeName(c *kinds.Command, f *displaypb.SupplierNamed) (machine.Status, string) {
 	held := named(c, f.Supplier)
 	switch {
-	case !idPattern.MatchString(f.Supplier) || !isText(f.Chinese) || !isText(f.English) || f.DueHours < 1 || f.DueHours > maxDueHours:
+	case !idPattern.MatchString(f.Supplier) || !isText(f.Chinese) || !isText(f.English):
+		return machine.Rejected, codeInvalid
+	case f.DueHours < 1 || f.DueHours > maxDueHours:
 		return machine.Rejected, codeInvalid
 	case !isText(f.Operator) || len(f.Approver) > rules.MaxText:
 		return machine.Rejected, rules.CodeText

@@ -70,7 +70,8 @@ func (w *Watch) read(r machine.Reader) board {
 	period := w.declared.In(r).Period // nothing is owed outside it
 	add := func(s Standing, from int64, due time.Duration) {
 		s.DueHours, s.DueAt = due.Hours(), kinds.Time(max(from, period.From)+due.Milliseconds())
-		if s.Silent = now > int64(s.DueAt) && !period.IsOver(now); s.Silent {
+		s.Silent = now > int64(s.DueAt) && !period.IsOver(now)
+		if s.Silent {
 			b.silent = append(b.silent, s)
 		}
 		b.all = append(b.all, s)
@@ -99,7 +100,8 @@ func reach(r machine.Reader, supplier string) (asOf int64, waiting string) {
 			}
 			waiting = cmp.Or(waiting, f.List.String())
 		}
-		if passed++; passed == maxPassed {
+		passed++
+		if passed == maxPassed {
 			break
 		}
 	}
@@ -115,7 +117,8 @@ func (w *Watch) appendSilent(b []byte, c *code.Evaluation, l colour.Lang) []byte
 		if !board.concerns(s, c, w.core.Division) {
 			continue
 		}
-		b, before = append(b, before...), ","
+		b = append(b, before...)
+		before = ","
 		b = jsonout.String(append(b, `{"kind":`...), s.Kind)
 		b = jsonout.String(append(b, `,"id":`...), s.ID)
 		b = jsonout.String(append(b, `,"name":`...), s.Name.In(l))
