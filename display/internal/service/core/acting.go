@@ -15,7 +15,7 @@ var ForPerson = access.Only(access.Officer, access.Citizen, access.Community).Wi
 var errNoConsent = problem.New(problem.ScopeForbidden, "this person has not consented to the caller's acting for them, or the consent has ended",
 	"have the person, their guardian or an officer send POST /v1/consents")
 
-// Owns reports whether the caller's pass is the person's own.
+// Owns reports whether the caller's access token names the person.
 func Owns(v *access.Visit, p identity.Person) bool {
 	if v.Caller == nil {
 		return false
@@ -24,10 +24,14 @@ func Owns(v *access.Visit, p identity.Person) bool {
 	return slices.ContainsFunc(v.Caller.Persons, func(own string) bool { return own == string(name) || own == access.EveryPerson })
 }
 
-// ByOfficer reports whether a request about a person is an office's, and neither the person's
-// nor that of somebody who acts for them. Where access is observed, one without a pass is.
+// ByOfficer reports whether the caller acts as an officer, and not as the person or their delegate.
+// In observe mode, an anonymous caller counts as an officer.
 func ByOfficer(v *access.Visit, p identity.Person) bool {
-	return v.Caller == nil || v.Caller.Roles&access.RolesOf(access.Officer, access.Approver) != 0 && !Owns(v, p)
+	if v.Caller == nil {
+		return true
+	}
+	isStaff := v.Caller.Roles&access.RolesOf(access.Officer, access.Approver) != 0
+	return isStaff && !Owns(v, p)
 }
 
 // Mandate is the consent by which somebody acts for a person.
@@ -35,7 +39,7 @@ type Mandate struct {
 	Role     string          // "guardian" or "community"; "": there is none
 	Document identity.Person // that it was given with
 	GivenAt  int64           // Unix ms
-	// Officer entered it, or the guardian's that it rests on, at EnteredAt (Unix ms); "": the person did.
+	// Officer entered this consent, or the guardian's consent behind it, at EnteredAt (Unix ms). Empty if the person gave it.
 	Officer   string
 	EnteredAt int64
 }
@@ -67,11 +71,11 @@ func (c *Core) ActFor(v *access.Visit, p identity.Person) *problem.Problem {
 	return nil
 }
 
-// Slip is one that has signed a device in, or a grant of the role citizen, which counts as one.
+// Slip describes the sign-in code with which a device signed in. A grant of the role citizen counts as a sign-in code.
 type Slip struct {
 	UsedAt int64  // Unix ms
 	Issuer string // the principal
-	// Device says that the pass is that of a session or a grant. One that the provider signed in has no UsedAt.
+	// Device is set if the access token comes from a session or a grant. A session from the identity provider has no UsedAt.
 	Device bool
 	// Since is from when on the caller has spoken for the person: UsedAt, or the time of a later consent.
 	Since int64
@@ -81,8 +85,8 @@ type Slip struct {
 var ErrSignedInLater = problem.New("signed_in_later", "this device signed in, or got its consent, later than the declaration or the device that made it, so it cannot retract the declaration or let anybody else do so; nothing was done",
 	"use the device that declared, or ask an officer of the person's county, who corrects a declaration and enters a consent")
 
-// SlipUnder is SlipOf where access is enforced, and else the zero Slip. A consent that an officer
-// entered counts as a slip that was used then: one member of staff can bring about either.
+// SlipUnder is SlipOf if access is enforced, and otherwise returns the zero Slip. A consent entered by an officer
+// counts as a sign-in code used at that time, because a single officer can create either.
 func (c *Core) SlipUnder(ctx context.Context, v *access.Visit, p identity.Person) (Slip, error) {
 	if v.Caller == nil || !v.Enforced() {
 		return Slip{}, nil
@@ -97,8 +101,8 @@ func (c *Core) SlipUnder(ctx context.Context, v *access.Visit, p identity.Person
 	return slip, err
 }
 
-// MayTakeBack refuses a device that a slip signed in after a person's declaration. One member of
-// staff issues a slip and can use it, so it gives no say about what the person said before.
+// MayTakeBack refuses a device that signed in with a sign-in code after the declaration. The officer who issues
+// a sign-in code can also use it, so the code must not allow withdrawing the person's earlier declarations.
 func (c *Core) MayTakeBack(ctx context.Context, v *access.Visit, p identity.Person, declaredAt int64) error {
 	slip, err := c.SlipUnder(ctx, v, p)
 	if err == nil && slip.UsedAt > declaredAt {

@@ -27,7 +27,8 @@ func (b *Backlog[T]) Begin() {
 func (b *Backlog[T]) Add(change T) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.whole = b.whole && len(b.pending) < maxBacklog; b.whole {
+	b.whole = b.whole && len(b.pending) < maxBacklog
+	if b.whole {
 		b.pending = append(b.pending, change)
 	}
 }

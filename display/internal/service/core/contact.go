@@ -34,12 +34,17 @@ func FoldContact(c kinds.Change, f *displaypb.ContactListed) {
 	}
 }
 
-// ListedContact is what the lists of an office say of a person; "": the newest of any office.
+// ListedContact returns the newest contact details from an office's lists. An empty office means any office.
 func (c *Config) ListedContact(r machine.Reader, p displaypb.Person, office string) (vault.Citizen, error) {
 	var newest *displaypb.ContactListed
 	r.Scan(contactKey(p, office), append(contactKey(p, office), 0xff), func(_, value []byte) bool {
 		body, _ := displaypb.Decode(value[8:])
-		if f, ok := body.(*displaypb.ContactListed); ok && (office == "" || territory.Office(f.Source) == territory.Office(office)) && (newest == nil || f.At > newest.At) {
+		f, ok := body.(*displaypb.ContactListed)
+		if !ok {
+			return true
+		}
+		ofOffice := office == "" || territory.Office(f.Source) == territory.Office(office)
+		if ofOffice && (newest == nil || f.At > newest.At) {
 			newest = f
 		}
 		return true

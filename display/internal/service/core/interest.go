@@ -11,8 +11,8 @@ import (
 	"qianma/display/displaypb"
 )
 
-// Interests are the people about whom a caller decides nothing: those whom the pass names and those for
-// whom its holder acts, each under all joined documents.
+// Interests returns the people about whom the caller has a conflict of interest: the people in the caller's
+// access token and the caller's wards, each with all linked documents.
 func (c *Core) Interests(held *Tx, caller *access.Caller) []identity.Person {
 	withJoined := func(people []identity.Person) (all []identity.Person) {
 		for _, p := range people {
@@ -30,15 +30,19 @@ func (c *Core) Interests(held *Tx, caller *access.Caller) []identity.Person {
 	return slices.Concat(own, withJoined(c.consents.Wards(c, held, caller.Principal, own)))
 }
 
-// ErrFilerUnknown refuses a decision that whoever filed an appeal may not make.
+// ErrFilerUnknown refuses a decision about an appeal if display cannot check that the caller did not file the appeal.
 var ErrFilerUnknown = problem.New(problem.Unavailable, "this display cannot decrypt who filed the appeal, or cannot read whose sign-in code signed them in, so it takes no decision about its acceptance; nothing was done",
 	"try another display, or have an operator restore contact.key and contact.key.old; an officer can also propose the release or discharge by itself")
 
-// Filer is what an appeal keeps of its sender, for Filed: the principal and, after a space, who gave
-// it the role citizen. "": the person sent it, on a device of their own.
+// Filer returns the sender of an appeal in the form that Filed reads: the principal and, after a space, whoever granted
+// the principal the role citizen. It returns "" if the person sent the appeal from their own device.
 func Filer(v *access.Visit, p identity.Person) string {
 	c := v.Caller
-	if c == nil || Owns(v, p) && (!v.Enforced() || strings.HasPrefix(c.Principal, p.String()+".")) {
+	if c == nil {
+		return ""
+	}
+	onOwnDevice := !v.Enforced() || strings.HasPrefix(c.Principal, p.String()+".")
+	if Owns(v, p) && onOwnDevice {
 		return ""
 	}
 	if c.Grant != "" && c.Roles.Has(access.Citizen) && !ByOfficer(v, p) {
@@ -48,7 +52,7 @@ func Filer(v *access.Visit, p identity.Person) string {
 	return c.Principal
 }
 
-// GuardianIn is the person, other than the appellant, whose device the Filer of an appeal names; zero: nobody.
+// GuardianIn returns the owner of the device that filed an appeal. It returns zero unless that is another person than the appellant.
 func GuardianIn(filer string, appellant identity.Person) displaypb.Person {
 	owner, _, _ := strings.Cut(filer, ".")
 	if p, err := identity.ParsePerson(owner); err == nil && p != appellant {
@@ -57,24 +61,31 @@ func GuardianIn(filer string, appellant identity.Person) displaypb.Person {
 	return displaypb.Person{}
 }
 
-// Filed reports whether a caller sent an appeal for somebody else: under the name of the pass, or from
-// a device of a person whom it names. Who issued the slip or grant of a device could have sent what comes from one.
+// Filed reports whether the caller filed an appeal for somebody else, or could have. That covers the caller's own
+// principal, a device of a person in the caller's access token, and a device whose sign-in code or grant the caller issued.
 func (c *Core) Filed(held *Tx, caller *access.Caller, f *displaypb.Appealed) (bool, error) {
 	said, err := c.Vault.Open(f.Person, f.KeyID, f.Sealed)
 	if err != nil && len(f.Sealed) > 0 {
 		return false, ErrFilerUnknown
 	}
 	owner, _, _ := strings.Cut(said.By, ".")
-	guardian, err := identity.ParsePerson(owner)
-	var unread error
-	letIn := func(p identity.Person) bool {
-		is, err := c.SignedInBy(held, caller.Principal, p, f.At)
-		unread = cmp.Or(unread, err)
-		return is
+	var deviceOwners []identity.Person
+	if said.By == "" {
+		deviceOwners = []identity.Person{identity.Person(f.Person)}
+	} else if guardian, err := identity.ParsePerson(owner); err == nil {
+		deviceOwners = []identity.Person{identity.Person(f.Person), guardian}
 	}
-	if (said.By == "" || err == nil) && letIn(identity.Person(f.Person)) || err == nil && letIn(guardian) {
-		return true, nil
+	var unread error
+	for _, p := range deviceOwners {
+		signedIn, err := c.SignedInBy(held, caller.Principal, p, f.At)
+		if signedIn {
+			return true, nil
+		}
+		unread = cmp.Or(unread, err)
+	}
+	if said.By == "" {
+		return false, unread
 	}
 	isCaller := func(name string) bool { return strings.EqualFold(name, caller.Principal) }
-	return said.By != "" && (slices.ContainsFunc(strings.Fields(said.By), isCaller) || slices.Contains(caller.Persons, owner)), unread
+	return slices.ContainsFunc(strings.Fields(said.By), isCaller) || slices.Contains(caller.Persons, owner), unread
 }

@@ -11,11 +11,10 @@ import (
 	"qianma/display/rules"
 )
 
-// MaxDocuments is how many documents of one person are looked at for a code. Nobody
-// has more; who seems to is not green.
+// MaxDocuments limits the linked documents that are read for a code. A person with more documents is never green.
 const MaxDocuments = 8
 
-// documents are the other documents that joins connect with one.
+// documents are the documents that are linked to a given document, directly or indirectly.
 type documents struct {
 	Persons []identity.Person
 	States  []rules.State // what is held about each
@@ -24,16 +23,17 @@ type documents struct {
 	Err     error // one could not be read, so there may be more
 }
 
-// Joined follows the joins of a state that was read on a basis.
+// Joined reads the documents linked to p. own is p's state, and on is the Basis of that state.
 func (c *Core) Joined(p identity.Person, own *rules.State, on Basis) documents {
 	return c.JoinedAs(p, own, on, nil)
 }
 
-// JoinedAs is Joined with the other documents' states as reread fills them in; nil: as they are.
+// JoinedAs is Joined, but lets reread replace each state after it is read. reread may be nil.
 func (c *Core) JoinedAs(p identity.Person, own *rules.State, on Basis, reread func(identity.Person, *rules.State)) documents {
 	out, seen := documents{Basis: on}, appendJoined([]identity.Person{p}, own)
 	for at := 1; at < len(seen); at++ {
-		if out.Cut = at == MaxDocuments; out.Cut {
+		out.Cut = at == MaxDocuments
+		if out.Cut {
 			break
 		}
 		s, shard := rules.State{Lists: own.Lists, Editions: own.Editions}, c.ShardOf(seen[at])
@@ -43,13 +43,14 @@ func (c *Core) JoinedAs(p identity.Person, own *rules.State, on Basis, reread fu
 		} else if reread != nil {
 			reread(seen[at], &s)
 		}
-		out.Persons, out.States = append(out.Persons, seen[at]), append(out.States, s)
+		out.Persons = append(out.Persons, seen[at])
+		out.States = append(out.States, s)
 		seen = appendJoined(seen, &s)
 	}
 	return out
 }
 
-// Documents are a person's own and those that this replica has as joined to it.
+// Documents returns p, followed by the documents linked to p at this replica.
 func (c *Core) Documents(p identity.Person) ([]identity.Person, error) {
 	var s rules.State
 	err := s.Peek(c.Proposer, c.ShardOf(p), displaypb.Person(p))
@@ -57,11 +58,11 @@ func (c *Core) Documents(p identity.Person) ([]identity.Person, error) {
 	return append([]identity.Person{p}, found.Persons...), Unread(cmp.Or(err, found.Err))
 }
 
-// ReplaceJoined ends the rows of a state that an edition under a joined document follows, and those that
-// follow a row which is released there: the release may not have known them.
+// ReplaceJoined applies the linked documents' restrictions to s. It ends the rows that a later edition under a linked
+// document replaces, and releases the rows whose event was released under a linked document.
 func (l *Lists) ReplaceJoined(s *rules.State) { l.ReplaceJoinedBy(s, l.peek) }
 
-// ReplaceJoined is that of Lists.
+// ReplaceJoined calls Lists.ReplaceJoined.
 func (r *ListReader) ReplaceJoined(s *rules.State) { r.lists.ReplaceJoined(s) }
 
 // Documents implements rowset.Lists.
@@ -84,35 +85,55 @@ func (l *Lists) peek(p identity.Person, into *rules.State) {
 	_ = into.Peek(l.config.Proposer, l.config.ShardOf(p), displaypb.Person(p)) // what cannot be read replaces nothing
 }
 
-// oneDocument is lists that look at no joined document.
+// oneDocument hides the method ReplaceJoined of a set of lists, so that reading a state follows no links.
 type oneDocument struct {
 	rowset.Lists
 	rowset.ByTime
 }
 
-// ReplaceJoinedBy is ReplaceJoined with the other documents as read fills them in. Editions that release 0.2
-// approved replace nothing there: their approvers were told that the old row stays.
+// ReplaceJoinedBy is ReplaceJoined with a custom function for reading the linked documents. Editions approved under
+// release 0.2 replace nothing across documents, because their approvers were told that the old row stays.
 func (l *Lists) ReplaceJoinedBy(s *rules.State, read func(identity.Person, *rules.State)) {
 	exact, _ := s.Lists.(rowset.Lists)
-	other, seen := rules.State{Lists: oneDocument{exact, s.Lists}, Until: s.Until}, []identity.Person{identity.Person(s.Held[0].Fact.Person)}
-	seen, all := appendJoined(seen, s), slices.Clone(s.Held)
+	other := rules.State{Lists: oneDocument{exact, s.Lists}, Until: s.Until}
+	seen := appendJoined([]identity.Person{identity.Person(s.Held[0].Fact.Person)}, s)
+	all := slices.Clone(s.Held)
 	for at := 1; at < min(len(seen), MaxDocuments); at++ {
 		read(seen[at], &other)
-		seen, all = appendJoined(seen, &other), append(all, other.Held...)
-		for n, row := range slices.Concat(other.Held, other.Waiting) { // a release outlasts the withdrawal of the edition that it named
+		seen = appendJoined(seen, &other)
+		all = append(all, other.Held...)
+		// Waiting rows are included because a release outlasts the withdrawal of its edition.
+		for n, row := range slices.Concat(other.Held, other.Waiting) {
+			inForce, from := n < len(other.Held), max(row.Fact.From, 1)
 			for i := range s.Held {
-				h, from := &s.Held[i], max(row.Fact.From, 1)
-				if n < len(other.Held) && references.Replaces(&row, h) && (row.List == displaypb.ID{} || !l.Find(row.List, false).byTime()) {
+				h := &s.Held[i]
+				if inForce && references.Replaces(&row, h) && !l.isLegacyRow(&row) {
 					h.ReplacedAt = min(from, cmp.Or(h.ReplacedAt, from))
 				}
-				sameEvent := references.Continues(h, &row) || row.Matched != displaypb.ID{} && references.Continues(&row, h) // a match replaces nothing
-				if row.ReleasedAt != 0 && h.ReleasedAt == 0 && h.Fact.Level <= row.Fact.Level && sameEvent && (h.List == displaypb.ID{} || !l.Find(h.List, false).byTime()) {
+				if inheritsRelease(h, &row) && !l.isLegacyRow(h) {
 					h.ReleasedAt, h.ReleasedBy = row.ReleasedAt, row.ReleasedBy
 				}
 			}
 		}
 	}
 	s.SettleEvents(all)
+}
+
+// isLegacyRow reports whether h is on a list that was approved under release 0.2.
+func (l *Lists) isLegacyRow(h *rules.Held) bool {
+	return h.List != (displaypb.ID{}) && l.Find(h.List, false).byTime()
+}
+
+// inheritsRelease reports whether the release of a linked document's restriction also releases h.
+// Both must be the same event, and h must not have a higher level.
+func inheritsRelease(h, linked *rules.Held) bool {
+	if linked.ReleasedAt == 0 || h.ReleasedAt != 0 || h.Fact.Level > linked.Fact.Level {
+		return false
+	}
+	if references.Continues(h, linked) {
+		return true
+	}
+	return linked.Matched != (displaypb.ID{}) && references.Continues(linked, h) // a matched lead does not replace the row before it
 }
 
 // appendJoined adds the documents that a state is joined to.
@@ -125,7 +146,7 @@ func appendJoined(seen []identity.Person, s *rules.State) []identity.Person {
 	return seen
 }
 
-// JoinedStates are those of a person's other documents.
+// JoinedStates returns the states of a person's linked documents.
 func (c *Core) JoinedStates(p identity.Person, own *rules.State) (all []*rules.State, err error) {
 	if len(own.Joins) == 0 {
 		return nil, nil

@@ -21,15 +21,15 @@ import (
 	"qianma/display/rules"
 )
 
-// RuleSets keeps the parsed rule sets beside the replica that holds them. It reads them
-// again when they have changed, and once a second of use; parsing happens once for each.
+// RuleSets caches the replica's rule sets. It rereads them after a change, and once a second while in use.
+// Each rule set is parsed only once.
 type RuleSets struct {
 	config *Config
 	mu     sync.Mutex // held while they are read
 	last   atomic.Pointer[reading]
 }
 
-// reading is one reading of the replica.
+// reading is an immutable snapshot of the replica's rule sets.
 type reading struct {
 	sets       []*colour.RuleSet
 	published  []*colour.RuleSet // sets, before any merge
@@ -43,7 +43,7 @@ type reading struct {
 	changes    int64 // that had been told by then
 }
 
-// shortening is a rule set that ends what was in force before it.
+// shortening is a rule set that shortens restrictions that were already in force.
 type shortening struct {
 	*colour.RuleSet
 	approvedAt int64 // Unix ms; 0: it did not wait
@@ -54,7 +54,7 @@ var _ rules.Editions = (*RuleSets)(nil)
 // ShortenedTo implements rules.Editions.
 func (s *RuleSets) ShortenedTo(f *displaypb.Restricted) int64 { return s.shortenedBy(f, math.MaxInt64) }
 
-// EndBy is when a restriction ends by itself, or by the rule sets that had come at a moment.
+// EndBy returns when a restriction ends, considering only the rule sets that had taken effect by the given time.
 func (s *RuleSets) EndBy(f *displaypb.Restricted, moment int64) int64 {
 	return references.OwnEnd(&rules.Held{Fact: *f, ShortenedTo: s.shortenedBy(f, moment)})
 }
@@ -82,27 +82,28 @@ func newRuleSets(c *Config) *RuleSets {
 	return s
 }
 
-// Current is the rule set in force at a moment. Where that is unknown it is the last that
-// was known.
+// Current returns the rule set in force. If that rule set cannot be read, Current returns the last known rule set and a zero Basis.
 func (s *RuleSets) Current(now int64) (*colour.RuleSet, Basis) {
 	read := s.recent(now)
 	in := colour.Active(read.sets, now)
 	s.config.Source.Reach(in.Reach())
 	for i := range read.unreadable {
-		if f := &read.unreadable[i]; f.EffectiveFrom <= now && cmp.Or(cmp.Compare(f.EffectiveFrom, in.Begins()), cmp.Compare(f.Version, in.Version)) > 0 {
+		f := &read.unreadable[i]
+		supersedes := cmp.Or(cmp.Compare(f.EffectiveFrom, in.Begins()), cmp.Compare(f.Version, in.Version)) > 0
+		if supersedes && f.EffectiveFrom <= now {
 			return in, Basis{}
 		}
 	}
 	return in, read.basis
 }
 
-// Active is current for those who give no colour.
+// Active is Current without the Basis, for callers that decide no colour.
 func (s *RuleSets) Active(now int64) *colour.RuleSet {
 	in, _ := s.Current(now)
 	return in
 }
 
-// Coming are the rule set in force and those that are scheduled, and whether all of them are known.
+// Coming returns the rule set in force and the scheduled rule sets, and whether all of them could be read.
 func (s *RuleSets) Coming(now int64) (sets []*colour.RuleSet, known bool) {
 	read := s.recent(now)
 	sets = slices.DeleteFunc(slices.Clone(read.sets), func(rs *colour.RuleSet) bool { return colour.Active(read.sets, max(now, rs.Begins())) != rs })
@@ -112,31 +113,36 @@ func (s *RuleSets) Coming(now int64) (sets []*colour.RuleSet, known bool) {
 	return sets, read.basis.Known() && !slices.ContainsFunc(read.unreadable, counts)
 }
 
-// Refresh is for those who read restrictions and ask for no rule set: these are shortened by the last reading.
+// Refresh updates the cache if it is stale. Call it before reading restrictions, because ShortenedTo uses the cache as it is.
 func (s *RuleSets) Refresh() { s.recent(s.config.Now()) }
 
-// recent is a reading that nothing is known to have outdated. One that is merely due serves
-// while somebody else makes the next.
+// recent returns a current reading. While one goroutine does a periodic refresh, the others use the previous reading.
 func (s *RuleSets) recent(now int64) *reading {
 	last := s.last.Load()
 	switch {
-	case !s.serves(last, now, 2*ruleSetPace):
+	case !s.isFresh(last, now, 2*ruleSetPace):
 		s.mu.Lock()
-	case s.serves(last, now, ruleSetPace) || !s.mu.TryLock():
+	case s.isFresh(last, now, ruleSetPace) || !s.mu.TryLock():
 		return last
 	}
 	defer s.mu.Unlock()
-	if last = s.last.Load(); s.serves(last, now, ruleSetPace) {
+	last = s.last.Load()
+	if s.isFresh(last, now, ruleSetPace) {
 		return last
 	}
 	return s.read(now)
 }
 
-func (s *RuleSets) serves(r *reading, now, age int64) bool {
-	return max(now-r.at, r.at-now) < age && r.changes == s.config.Changes.Shared.Load() && (r.basis.Known() || s.config.IsUnknown(rules.RuleSetShard))
+// isFresh reports whether a reading is younger than age, and nothing has outdated it.
+func (s *RuleSets) isFresh(r *reading, now, age int64) bool {
+	if max(now-r.at, r.at-now) >= age || r.changes != s.config.Changes.Shared.Load() {
+		return false
+	}
+	return r.basis.Known() || s.config.IsUnknown(rules.RuleSetShard)
 }
 
-// Named is a rule set that this process knows; nil: it does not. Of contested ones it is that which was in force last.
+// Named returns the rule set with a name and version, or nil. If both carriers have published that version,
+// Named returns the rule set that was in force last.
 func (s *RuleSets) Named(name string, version uint32) *colour.RuleSet {
 	ref := RuleRef(name, version)
 	for range 2 {
@@ -165,8 +171,8 @@ func (s *RuleSets) TakenBack(rs *colour.RuleSet) bool {
 	return colour.Mistaken(s.last.Load().sets, rs)
 }
 
-// Overtaking is the rule set that would keep a new one from ever being in force; nil: none would.
-// One that takes another back has its effect in any case.
+// Overtaking returns the rule set that would keep rs from ever coming into force, or nil.
+// A retraction always takes effect, so it is never overtaken.
 func (s *RuleSets) Overtaking(rs *colour.RuleSet, now int64) *colour.RuleSet {
 	if rs.TakesBack != "" || s.Named(rs.Name, rs.Version) != nil {
 		return nil
@@ -177,7 +183,7 @@ func (s *RuleSets) Overtaking(rs *colour.RuleSet, now int64) *colour.RuleSet {
 	return nil
 }
 
-// Undone is the rule set whose shortening or taking back a new one would undo; nil: there is none.
+// Undone returns the rule set whose shortening or retraction rs would undo, or nil.
 func (s *RuleSets) Undone(rs *colour.RuleSet) *colour.RuleSet {
 	if rs.TakesBack != "" || s.Named(rs.Name, rs.Version) != nil {
 		return nil
@@ -185,8 +191,8 @@ func (s *RuleSets) Undone(rs *colour.RuleSet) *colour.RuleSet {
 	return colour.Undone(s.last.Load().sets, rs)
 }
 
-// Outlook says of a proposed rule set, beside all facts of its proposal, which scheduled one it calls off ("": none),
-// and which will replace it with all that it changes or takes back (nil: none).
+// Outlook previews a proposed rule set, given all facts of its proposal. It returns the scheduled rule set that
+// the proposal cancels, or "", and the scheduled rule set that will replace the proposal, or nil.
 func (s *RuleSets) Outlook(f *displaypb.RuleSetPublished, all []displaypb.Body, now int64) (callsOff string, next *colour.RuleSet) {
 	proposed, err := RuleSetOf(f)
 	if err != nil {
@@ -201,7 +207,10 @@ func (s *RuleSets) Outlook(f *displaypb.RuleSetPublished, all []displaypb.Body, 
 		return "", nil // it is overtaken, or what it was to call off has begun
 	}
 	for _, rs := range sets {
-		if rs.Begins() > from && colour.Active(sets, rs.Begins()) == rs && (next == nil || rs.Begins() < next.Begins()) {
+		if rs.Begins() <= from || colour.Active(sets, rs.Begins()) != rs {
+			continue
+		}
+		if next == nil || rs.Begins() < next.Begins() {
 			next = rs
 		}
 	}
@@ -223,7 +232,7 @@ func RuleSetOf(f *displaypb.RuleSetPublished) (*colour.RuleSet, error) {
 	return rs, err
 }
 
-// RuleSetsOf are the rule sets among facts, as far as this build can read them.
+// RuleSetsOf parses the rule sets among facts. It skips rule sets that this build cannot read.
 func RuleSetsOf(facts []displaypb.Body) (sets []*colour.RuleSet) {
 	for _, fact := range facts {
 		if f, ok := fact.(*displaypb.RuleSetPublished); ok {
@@ -244,8 +253,8 @@ const (
 // RuleSlack is how far a stated end may lie from that of a rule, in milliseconds: clocks differ.
 const RuleSlack = 3600_000
 
-// Marks say how a restriction exceeds what the rules gave its cause when it was made. A cause of
-// which they say nothing is given nothing.
+// Marks reports how a restriction exceeds the level or duration that the rules gave its cause when it was imposed.
+// A cause that the rules do not list has no level and no duration.
 func (s *RuleSets) Marks(f *displaypb.Restricted) (marks []string) {
 	graver := func(rs *colour.RuleSet) bool {
 		level, _, _ := rs.For(f.Cause.String())
@@ -254,7 +263,8 @@ func (s *RuleSets) Marks(f *displaypb.Restricted) (marks []string) {
 	longer := func(rs *colour.RuleSet) bool {
 		_, lasts, _ := rs.For(f.Cause.String())
 		since := f.From
-		if f.LastContact != 0 && event.IsExposure(f.Cause) && (f.FormerCauses == 0 || f.Until != f.From+lasts.Milliseconds()) { // a milder exposure runs from the old beginning
+		keepsOldStart := f.FormerCauses != 0 && f.Until == f.From+lasts.Milliseconds() // after a change to a milder exposure
+		if f.LastContact != 0 && event.IsExposure(f.Cause) && !keepsOldStart {
 			since = f.LastContact
 		}
 		return f.Until-since > lasts.Milliseconds()+RuleSlack
@@ -268,14 +278,24 @@ func (s *RuleSets) Marks(f *displaypb.Restricted) (marks []string) {
 	return marks
 }
 
-// exceeded reports whether something exceeds the rules of a moment. Rules that were taken back count against
-// nobody by themselves: it has to exceed the sound ones since too, from which a list that waited takes its terms.
+// exceeded applies exceeds to the rule set of the given time. If that rule set was retracted, exceeds must also hold
+// for every valid rule set since, because a list that waited for approval takes its terms from those.
 func (s *RuleSets) exceeded(at int64, exceeds func(*colour.RuleSet) bool) bool {
 	sets := s.last.Load().sets
 	then := cmp.Or(colour.Active(sets, at), Builtin)
-	return exceeds(then) && !(colour.Mistaken(sets, then) && slices.ContainsFunc(sets, func(rs *colour.RuleSet) bool {
-		return rs.Begins() >= then.Begins() && rs.Begins() <= s.config.Now() && !exceeds(rs) && !colour.Mistaken(sets, rs)
-	}))
+	if !exceeds(then) {
+		return false
+	}
+	if !colour.Mistaken(sets, then) {
+		return true
+	}
+	for _, rs := range sets {
+		beganSince := rs.Begins() >= then.Begins() && rs.Begins() <= s.config.Now()
+		if beganSince && !exceeds(rs) && !colour.Mistaken(sets, rs) {
+			return false
+		}
+	}
+	return true
 }
 
 // Changes is how a rule set differs from the one that would be in force without it.
@@ -288,7 +308,8 @@ func (s *RuleSets) Changes(f *displaypb.RuleSetPublished) []jsondiff.Change {
 		return nil
 	}
 	before := *cmp.Or(colour.Active(others, max(f.EffectiveFrom, f.At)), Builtin)
-	if before.TakesBack = ""; !colour.Retracts(others, next, &before) {
+	before.TakesBack = ""
+	if !colour.Retracts(others, next, &before) {
 		before.Shorten = nil // an act of its own day, which only taking it back undoes
 	}
 	if next.TakesBack != "" {
@@ -297,10 +318,10 @@ func (s *RuleSets) Changes(f *displaypb.RuleSetPublished) []jsondiff.Change {
 	return rulemerge.Differences(&before, next)
 }
 
-// Copy has a shard hold a rule set that is published: rows that name it are judged
-// there, and rule sets are published in one shard alone.
+// Copy commits a published rule set to another shard, so that the shard can validate rows that name the rule set.
 func (s *RuleSets) Copy(ctx context.Context, shard int, name string, version uint32) error {
-	if shard == rules.RuleSetShard || name == Builtin.Name && version == Builtin.Version {
+	isBuiltin := name == Builtin.Name && version == Builtin.Version
+	if shard == rules.RuleSetShard || isBuiltin {
 		return nil
 	}
 	v, err := s.config.Proposer.View(ctx, shard, false)
@@ -327,8 +348,7 @@ func (s *RuleSets) Copy(ctx context.Context, shard int, name string, version uin
 	return nil // nobody has published it: the rules say so
 }
 
-// read reads what this replica holds. One that cannot be read leaves the rule sets as they
-// were, on no basis. The caller holds mu.
+// read refreshes the cache. If the replica cannot be read, the cache keeps its rule sets with a zero Basis. The caller holds mu.
 func (s *RuleSets) read(now int64) *reading {
 	next := *s.last.Load()
 	next.at, next.changes, next.basis = now, s.config.Changes.Shared.Load(), s.config.BasisOf(rules.RuleSetShard)
@@ -360,10 +380,12 @@ func (r *reading) parse(published []rules.Published, log *slog.Logger) {
 				log.Error("this build cannot read a published rule set, and shows nobody green while that is in force: upgrade it", "fact", p.ID.String(), "error", err)
 			}
 		}
-		if r.byID[p.ID] = rs; rs == nil {
+		r.byID[p.ID] = rs
+		if rs == nil {
 			r.unreadable = append(r.unreadable, p.Fact)
 		} else {
-			all, facts = append(all, rs), append(facts, &p.Fact)
+			all = append(all, rs)
+			facts = append(facts, &p.Fact)
 		}
 	}
 	for i, m := range rulemerge.Merge(all) {

@@ -9,8 +9,9 @@ import (
 	"qianma/display/rules"
 )
 
-// ReadSeen reads every acknowledged write for a reader who has seen more facts about a person, or says
-// that it cannot. Where no carrier holds more, the others are forgotten, and it lowers the number.
+// ReadSeen rereads a person's state linearizably, for a client that has already seen *facts facts about the person.
+// It returns false if the read fails. If facts are still missing after a sync with the other carrier,
+// they were deleted, and ReadSeen lowers *facts.
 func (c *Core) ReadSeen(ctx context.Context, s *rules.State, p identity.Person, facts *int) bool {
 	forgets := false
 	read := func() bool {
@@ -23,11 +24,15 @@ func (c *Core) ReadSeen(ctx context.Context, s *rules.State, p identity.Person, 
 		forgets = retention.HeadOf(v).VotesSum != 0 || c.Erased(displaypb.Person(p)) > 0
 		return v.Close() == nil
 	}
-	ok := read()
-	if ok && forgets && s.Facts < *facts && c.Sync(ctx, c.ShardOf(p)) {
-		if ok = read(); ok {
-			*facts = min(*facts, s.Facts)
-		}
+	if !read() {
+		return false
 	}
-	return ok
+	mayBeDeleted := forgets && s.Facts < *facts
+	if mayBeDeleted && c.Sync(ctx, c.ShardOf(p)) {
+		if !read() {
+			return false
+		}
+		*facts = min(*facts, s.Facts)
+	}
+	return true
 }
