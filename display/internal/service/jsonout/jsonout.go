@@ -9,10 +9,12 @@ import (
 // Seconds writes milliseconds as seconds, without zeros at the end of the fraction.
 func Seconds(b []byte, ms int64) []byte {
 	if ms < 0 {
-		b, ms = append(b, '-'), -ms
+		b = append(b, '-')
+		ms = -ms
 	}
 	b = strconv.AppendInt(b, ms/1000, 10)
-	if ms %= 1000; ms > 0 {
+	ms %= 1000
+	if ms > 0 {
 		for b = append(b, '.'); ms > 0; ms = ms % 100 * 10 {
 			b = append(b, byte('0'+ms/100))
 		}
