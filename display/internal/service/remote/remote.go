@@ -66,7 +66,8 @@ func (c *Carrier) Exchange(ctx context.Context, r machine.Receipt) {
 // Confirm fetches what the carrier has decided, once it holds a withdrawal: it takes no approval
 // after that, but may have taken one. If it cannot be asked, the receipt says so.
 func (c *Carrier) Confirm(ctx context.Context, o web.Options, r machine.Receipt) machine.Receipt {
-	if r = c.Share(ctx, o, r); c.Alone() {
+	r = c.Share(ctx, o, r)
+	if c.Alone() {
 		return r
 	}
 	ctx, cancel := context.WithTimeout(ctx, syncWait)
@@ -82,7 +83,8 @@ func (c *Carrier) ConfirmAgain(ctx context.Context, o web.Options) machine.Recei
 	// A receipt without facts names only a shard, and is replicated when all that the shard holds is.
 	shard := fact.Origin{Carrier: "any", Subsystem: "display", Shard: rules.ListShard}
 	r := c.Confirm(ctx, o, machine.Receipt{Origin: shard.String(), Level: machine.Committed, Replayed: true})
-	if r.Origin = ""; o.Ack != machine.Replicated {
+	r.Origin = ""
+	if o.Ack != machine.Replicated {
 		r.Level = machine.Committed
 	}
 	return r
