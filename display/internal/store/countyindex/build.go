@@ -42,7 +42,8 @@ func (b *build) step(ctx context.Context) (done bool, err error) {
 	if err := view.Close(); err != nil {
 		return false, err
 	}
-	if b.next = next; next == nil {
+	b.next = next
+	if next == nil {
 		b.shard++
 	}
 	if b.shard < b.replica.Shards() {
