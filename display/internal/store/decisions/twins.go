@@ -9,12 +9,11 @@ import (
 	"qianma/display/displaypb"
 )
 
-// Two carriers that do not hear each other may each take an approval of one proposal, by
-// different people. Its facts then exist twice, equal but for the approver's name, and are read
-// as one: that with the lower id. So are those of one request that reached both carriers, which differ
-// in their times too.
+// During a partition, different people may approve the same proposal at each carrier. Its facts then exist twice,
+// and differ only in the approver. Readers count such twins once, as the fact with the lower id. A request that
+// reached both carriers also creates twins, which differ in their times too.
 
-// twoApprovers reports whether passes proved two different approvers.
+// twoApprovers reports whether a and b are different authenticated approvers.
 func twoApprovers(a, b string) bool {
 	return a != b && strings.HasPrefix(a, access.Proven) && strings.HasPrefix(b, access.Proven)
 }
@@ -22,10 +21,11 @@ func twoApprovers(a, b string) bool {
 // repeatWithin is how soon, in milliseconds, a request under the same key is a repeat.
 const repeatWithin = int64(24 * time.Hour / time.Millisecond)
 
-// TwinRestrictions reports whether two restrictions are one that was approved or sent twice.
+// TwinRestrictions reports whether a and b are the same restriction, approved or sent twice.
 func TwinRestrictions(a, b *displaypb.Restricted) bool {
 	if a.At != b.At {
-		return a.Request != displaypb.ID{} && a.Request == b.Request && max(a.At-b.At, b.At-a.At) < repeatWithin
+		sameRequest := a.Request != displaypb.ID{} && a.Request == b.Request
+		return sameRequest && max(a.At-b.At, b.At-a.At) < repeatWithin
 	}
 	same := *b
 	same.Approver = a.Approver
