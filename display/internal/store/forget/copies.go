@@ -29,7 +29,8 @@ func (r Replica) Job(name string, begin func(*retention.Terms) jobs.Step) jobs.J
 					cache = retention.TermsCache{}
 					return true, err
 				}
-				if round = roundOf(t); round == swept {
+				round = roundOf(t)
+				if round == swept {
 					return true, nil
 				}
 				step = begin(t)

@@ -13,7 +13,8 @@ func withoutGuardian(fact []byte, body displaypb.Body, gone func(displaypb.Perso
 	var guardian displaypb.Person
 	switch f := body.(type) {
 	case *displaypb.CitizenApplied:
-		if guardian = f.Guardian; guardian != (displaypb.Person{}) {
+		guardian = f.Guardian
+		if guardian != (displaypb.Person{}) {
 			f.Guardian, f.Was = displaypb.Person{}, displaypb.FactID(fact)
 		}
 	case *displaypb.Consented: // it has lapsed with the guardian's own, and still outweighs earlier ones

@@ -15,7 +15,7 @@ import (
 	"qianma/display/rules"
 )
 
-// Erased says what is erased of a person; the zero value for most people.
+// Erased returns a person's erasure, or the zero value if the person is not erased.
 type Erased func(displaypb.Person) retention.Erasure
 
 func erasedIn(r machine.Reader) Erased {
@@ -52,10 +52,10 @@ func Shown[R any](e Erased, rows []R, facts []displaypb.Body, waits bool) []R {
 	return shown
 }
 
-// IsErasedLead reports whether a task, read with erased people hidden, was a lead to one of them.
+// IsErasedLead reports whether a task is a lead that was matched with an erased person. The task must have been read through Hide.
 func IsErasedLead(t *rules.Task) bool { return t.Match == erasedMatch }
 
-// MayHaveListed reports whether a list has a row of a person in their shard, hidden or not, or one that has lost its person.
+// MayHaveListed reports whether the person's shard has their row of a list, even a hidden row, or any row of the list whose person was deleted.
 func MayHaveListed(r machine.Reader, list displaypb.ID, p displaypb.Person) (may bool) {
 	r = unhidden(r)
 	for e := range stored.RecordOf(r, p).All() {
@@ -150,8 +150,8 @@ func (h hiding) customRow(key, value []byte) (_ []byte, shown bool) {
 	return nil, false // a table without its rule shows nothing
 }
 
-// isErasedOrder reports whether a row is an erased person's preservation order that is over. One that
-// the erasure did not know has to be seen, and obeyed.
+// isErasedOrder reports whether a row is a finished preservation order of an erased person.
+// An order that is still running must stay visible, so that it is obeyed.
 func (h hiding) isErasedOrder(value []byte) bool {
 	body, _ := displaypb.Decode(value) // a mark is none
 	f, ok := body.(*displaypb.PreservationOrdered)
@@ -180,7 +180,7 @@ func (h hiding) fact(fact []byte) (_ []byte, shown bool) {
 	return withoutGuardian(fact, f, func(p displaypb.Person) bool { return h.erased.at(p, l.At) }), true
 }
 
-// record is a person's without what is erased of them, of a guardian or of a joined document.
+// record returns a person's record without the entries covered by the erasure of the person, a guardian or a linked document.
 func (h hiding) record(p displaypb.Person, rec stored.Record) stored.Record {
 	own := h.erased(p)
 	var gone []displaypb.ID // entries stand before the marks that name them
@@ -196,10 +196,14 @@ func (h hiding) record(p displaypb.Person, rec stored.Record) stored.Record {
 			return false
 		}
 		at, dated := h.timeOf(e)
-		if !dated || !erasure.Covers(at, termOf(e)) {
-			return !dated && slices.Contains(gone, id)
+		if !dated {
+			return slices.Contains(gone, id)
 		}
-		if (e.Tag == stored.TagLifted || e.Tag == stored.TagLiftContested) && sparesLifting(rec, own, at) {
+		if !erasure.Covers(at, termOf(e)) {
+			return false
+		}
+		isLift := e.Tag == stored.TagLifted || e.Tag == stored.TagLiftContested
+		if isLift && sparesLifting(rec, own, at) {
 			return false
 		}
 		if f, ok := stored.MeasureIn(e).(*displaypb.Restricted); ok {
@@ -210,7 +214,7 @@ func (h hiding) record(p displaypb.Person, rec stored.Record) stored.Record {
 	})
 }
 
-// timeOf is that of the fact which an entry came of.
+// timeOf returns the time of the fact that wrote an entry, if the entry has a time.
 func (h hiding) timeOf(e stored.Entry) (at int64, dated bool) {
 	if e.Tag >= stored.TagExtra {
 		return timeIn(e.Value), true

@@ -130,7 +130,8 @@ func (c *candidate) remainder() []byte {
 		if said, err := displaypb.Decode(f.Restriction); err == nil && said.Kind() == displaypb.KindRestricted {
 			row.Events = eventsOf(said.(*displaypb.Restricted))
 		}
-		if row.List = f.List; len(f.Restriction) > 0 {
+		row.List = f.List
+		if len(f.Restriction) > 0 {
 			return displaypb.Append(nil, &row)
 		}
 	case *displaypb.Restricted:
@@ -145,7 +146,8 @@ func (c *candidate) remainder() []byte {
 		row.Events = []displaypb.ID{f.Pass}
 		return displaypb.Append(nil, &row)
 	case *displaypb.RowsRevised:
-		if row.List, row.Revises = f.List, true; !f.Undoes {
+		row.List, row.Revises = f.List, true
+		if !f.Undoes {
 			return displaypb.Append(nil, &row)
 		}
 	case *displaypb.FollowedUp:

@@ -40,7 +40,8 @@ func Measured(r machine.Reader, p displaypb.Person, until int64) int64 {
 		if termOf(e) <= until {
 			continue
 		}
-		if newest = max(newest, measureOf(e).At); e.Tag == stored.TagProposed {
+		newest = max(newest, measureOf(e).At)
+		if e.Tag == stored.TagProposed {
 			newest = max(newest, timeIn(e.Value[idSize:]))
 		}
 	}

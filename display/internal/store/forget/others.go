@@ -8,24 +8,28 @@ import (
 	"qianma/display/displaypb"
 )
 
-// Other people's facts can name somebody by a pseudonym or a document's number. All displays have the same
-// key of pseudonyms, so each sweep finds that alike, and no tombstone needs the number.
+// A fact about one person can mention another person by pseudonym or document number. Every display has the same
+// pseudonym key, so every sweep finds the same mentions, and a tombstone need not store the number.
 
-// Keyed has the machine know erased people by their numbers too. Every replica that sweeps needs it.
+// Keyed lets the machine recognise erased people by their document numbers. Every replica that sweeps needs this.
 func (m *Machine) Keyed(h *identity.Hasher) *Machine {
 	m.hasher = h
 	return m
 }
 
-// Passport is the pseudonym by which a text is known to name a passport: it need not state the country.
+// Passport returns the pseudonym of a passport number without its country, since a text may omit the country.
 func Passport(h *identity.Hasher, number string) displaypb.Person {
 	return displaypb.Person(h.Person(identity.Document{Kind: identity.Passport, Number: number}))
 }
 
-// Names reports whether one of index.Identifiers is that of somebody who fits. Without a hasher, no number is.
+// Names reports whether an identifier from index.Identifiers belongs to a person for whom fits returns true.
+// If h is nil, only pseudonyms can match.
 func Names(h *identity.Hasher, identifier string, fits func(displaypb.Person) bool) bool {
-	if p, err := identity.ParsePerson(strings.ToLower(identifier)); err == nil || h == nil {
-		return err == nil && fits(displaypb.Person(p))
+	if p, err := identity.ParsePerson(strings.ToLower(identifier)); err == nil {
+		return fits(displaypb.Person(p))
+	}
+	if h == nil {
+		return false
 	}
 	for _, kind := range identity.Kinds() {
 		if fits(displaypb.Person(h.Person(identity.Document{Kind: kind, Number: identifier}))) {
@@ -35,7 +39,7 @@ func Names(h *identity.Hasher, identifier string, fits func(displaypb.Person) bo
 	return false
 }
 
-// gone tells the identifiers of the people who are erased from a fact of a time.
+// gone returns a function that reports whether an identifier must be erased from a fact dated at.
 func (m *Machine) gone(t *retention.Terms, class retention.Class, at int64) func(string) bool {
 	erased := func(p displaypb.Person) bool { return t.Erases(class, p, at) }
 	return func(identifier string) bool { return Names(m.hasher, identifier, erased) }

@@ -82,12 +82,14 @@ func (r Replica) ProposalsJob(safe *vault.Vault, hasher *identity.Hasher) jobs.J
 			read := 0
 			judge.r = v
 			v.Scan(from, stored.After(table), func(key, value []byte) bool {
-				if read++; read > proposalsStep {
+				read++
+				if read > proposalsStep {
 					next = bytes.Clone(key)
 					return false
 				}
 				mark, err := judge.clearance(safe, displaypb.ID(key[len(key)-idSize:]), value)
-				if unopened = errors.Join(unopened, err); mark != nil {
+				unopened = errors.Join(unopened, err)
+				if mark != nil {
 					marks.Commands = append(marks.Commands, displaypb.Append(nil, mark))
 				}
 				return true
@@ -98,7 +100,8 @@ func (r Replica) ProposalsJob(safe *vault.Vault, hasher *identity.Hasher) jobs.J
 			if err != nil {
 				return false, err
 			}
-			if from = next; next == nil {
+			from = next
+			if next == nil {
 				from = stored.After(table)
 			}
 			return next == nil && unopened == nil, unopened

@@ -31,7 +31,8 @@ func (r Replica) Peek(shard int, key []byte) (value []byte, found bool, err erro
 		return value, found, err
 	}
 	own := &peeker{from: r.Proposer, shard: shard}
-	if value, found = (hiding{own, own.erased}).row(key, value); !found || own.err != nil {
+	value, found = (hiding{own, own.erased}).row(key, value)
+	if !found || own.err != nil {
 		return nil, false, own.err
 	}
 	return value, true, nil
@@ -44,7 +45,8 @@ func (r Replica) View(ctx context.Context, shard int, linearizable bool) (machin
 		return nil, err
 	}
 	own, first := &peeker{from: r.Proposer, shard: shard}, &peeker{from: r.Proposer, shard: firstShard}
-	if retention.HeadOf(own).Erasures == 0 && own.err == nil && (shard == firstShard || retention.HeadOf(first).Erasures == 0) {
+	noneErasedHere := retention.HeadOf(own).Erasures == 0 && own.err == nil
+	if noneErasedHere && (shard == firstShard || retention.HeadOf(first).Erasures == 0) {
 		return v, nil
 	}
 	return &view{hiding{v, own.erased}, v, own}, nil
