@@ -1,8 +1,7 @@
-// Package kinds is how a part of display declares a kind of fact: one value, from which the
-// machine, the sentences of refusals and the approval of proposals are made.
+// Package kinds declares display's kinds of fact. The state machine, the error messages and the
+// approval of proposals are all derived from one declaration for each kind.
 //
-// It promises that a kind which takes two people is never accepted with one, whatever its
-// judge says. It knows no kind itself.
+// If a kind needs two signers, this package rejects a fact with one signer, whatever the kind's Judge returns.
 package kinds
 
 import (
@@ -16,7 +15,7 @@ import (
 	"qianma/display/internal/store/territory"
 )
 
-// Of declares the kind whose facts are of type F. Number and name are those of the contract.
+// Of declares the kind whose facts have type F. The kind's number and name come from display.proto.
 type Of[F displaypb.Body] struct {
 	Since     uint32 // version of the rules that brought it
 	About     Subject
@@ -33,49 +32,48 @@ type Of[F displaypb.Body] struct {
 	// Summary of each fact, without texts that name other people.
 	Export func(machine.Reader, displaypb.Person) []F
 
-	// Judge says whether a command may become a fact, and with which code. It does not write.
+	// Judge validates a command, and returns its status and an error or warning code. It does not write.
 	Judge func(*Command, F) (machine.Status, string)
 	// Fold merges a fact. Order and repetition must not matter. It writes only to tables
 	// that are declared with keyspace.Declare.
 	Fold func(Change, F)
-	// Indexes are the keys that Fold sets to 1 for a fact together with others, as those are held now.
-	// Nil: it has none. Package forget finds all other rows by Fold.
+	// Indexes returns the index keys that Fold derives from a fact together with other stored facts.
+	// It may be nil. Package forget finds a fact's other keys by running Fold.
 	Indexes func(machine.Reader, F) [][]byte
 
 	// Approval is given if, and only if, Signers is machine.TwoPeople.
 	Approval *Approval[F]
-	// Summary is what an approver is shown. A kind that takes two people has one.
+	// Summary describes a fact to its approver. It is required with Approval.
 	Summary func(F) Summary
-	// Depends is the code that a fact is refused with if a row that it belongs with is refused;
-	// "": the common one.
+	// Depends overrides the error code that a fact gets when a row submitted with it is rejected.
 	Depends string
 }
 
-// Subject is whose a fact is. The zero value says nothing, and is refused.
+// Subject says whom a fact is about, which selects its shard. The zero value is invalid.
 type Subject uint8
 
 // The subjects.
 const (
-	Person    Subject = iota + 1 // its field person: it lies in that person's shard, and may change that code
-	Everybody                    // it lies in shard 0, and may change every code
-	Office                       // it lies in shard 0, and changes no code
+	Person    Subject = iota + 1 // stored in the shard of the fact's field Person, and may change that person's code
+	Everybody                    // stored in shard 0, and may change every code
+	Office                       // stored in shard 0, and changes no code
 )
 
 // Approval is how the second person signs a fact.
 type Approval[F displaypb.Body] struct {
 	Role access.Role // of the approver: access.Approver or access.Operator
-	// Names returns the fields that name the two.
+	// Names returns the fact's author, and a pointer to its approver.
 	Names func(F) (author string, approver *string)
-	// Exempt reports whether this fact needs no second person. Nil: every one does.
+	// Exempt reports whether a fact needs no approver. It may be nil.
 	Exempt func(machine.Reader, F) bool
-	// Offices are those whose decision it is: divisions, or Province. Proposer and approver have
-	// to be each of them, or above it. The caller owns the slice.
+	// Offices returns the responsible offices: divisions, or Province. The territories of both signers
+	// must cover every office. The caller owns the slice.
 	Offices func(Lookup, F) []string
-	// Restore returns the facts that keep people as restricted as they were, for an approval
-	// that met a withdrawal at the other carrier. Nil: the fact stands.
+	// Restore returns the facts that undo a release, if one carrier approved the fact while the other
+	// withdrew it. If Restore is nil, the fact stays in force.
 	Restore func(F) []displaypb.Body
-	// Review corrects the judge's answer for an approved fact that is committed. Unlike the judge
-	// it sees lists and references. Nil: the answer stands.
+	// Review corrects the result reported for an approved, committed fact. Unlike Judge,
+	// it can read lists and references. It may be nil.
 	Review func(Lookup, F, machine.Row) machine.Row
 }
 
@@ -87,25 +85,25 @@ func (a *Approval[F]) isComplete() bool {
 // Province is the office above all others.
 const Province = territory.Province
 
-// Lookup reads what is held, in whichever shard it lies.
+// Lookup reads stored state across all shards.
 type Lookup interface {
-	// Restrictions are those that a person is or was under.
+	// Restrictions returns a person's current and past restrictions.
 	Restrictions(displaypb.Person) []Restriction
-	// Reader is one of a person's shard; for the zero Person, of shard 0.
+	// Reader reads a person's shard, or shard 0 for the zero Person.
 	Reader(displaypb.Person) machine.Reader
 	// Now is in Unix ms.
 	Now() int64
 }
 
-// Restriction is one that a person is or was under.
+// Restriction is a person's current or past restriction.
 type Restriction struct {
 	ID         displaypb.ID
 	Fact       displaypb.Restricted
 	ReleasedAt int64 // Unix ms; 0: not released
-	ReplacedAt int64 // from when a newer one of its reference holds instead, Unix ms; 0: there is none
+	ReplacedAt int64 // when a newer restriction with the same reference takes over, in Unix ms, or 0
 }
 
-// Command is what a judge is given beside the decoded command.
+// Command is the context in which Judge validates a command.
 type Command struct {
 	machine.Reader              // of the command's shard
 	ID             displaypb.ID // that the fact will have
@@ -113,7 +111,7 @@ type Command struct {
 	Version        uint32       // of the rules
 }
 
-// Change is what a fold is given beside the decoded fact.
+// Change is the context in which Fold applies a fact.
 type Change struct {
 	Tx      machine.Tx
 	ID      displaypb.ID
@@ -121,13 +119,13 @@ type Change struct {
 	Watcher Watcher // never nil. The machine tells it of the fact's subject
 }
 
-// Watcher is told what has changed, so that caches can drop it.
+// Watcher is notified of changes, so that caches can be invalidated.
 type Watcher interface {
 	Touched(p displaypb.Person)
 	Acted(about displaypb.ID, p displaypb.Person)
 }
 
-// ListWatcher is a Watcher that is also told of openings, approvals and withdrawals of lists.
+// ListWatcher is notified when a list is opened, approved or withdrawn. A Watcher may implement it.
 type ListWatcher interface {
 	// Listed is given the fact's time, and the fact if it is the opening.
 	Listed(list displaypb.ID, opened *displaypb.ListOpened, at int64)
@@ -148,7 +146,7 @@ func (c Change) SetHead(key []byte, fact displaypb.Body) {
 	}
 }
 
-// Kind is a declaration that takes any fact. Its methods must be given facts of its kind.
+// Kind is a declaration without its type parameter. Its methods must be given facts of its own kind.
 type Kind struct {
 	machine.Kind
 	About   Subject
@@ -163,26 +161,26 @@ func (k *Kind) Awaits(f displaypb.Body) bool {
 	return approver != nil && *approver == Awaited
 }
 
-// typed is what a Kind does with its facts.
+// typed calls the functions of an Of[F] with facts of the interface type.
 type typed interface {
-	// Decide is the kind's judge, with the check of the signatures after it.
+	// Decide calls Of.Judge, and then checks the signatures.
 	Decide(*Command, displaypb.Body) (machine.Status, string)
-	// Apply is the kind's fold.
+	// Apply calls Of.Fold.
 	Apply(Change, displaypb.Body)
-	// Indexes is that of the declaration, and returns nil where it has none.
+	// Indexes calls Of.Indexes, or returns nil.
 	Indexes(machine.Reader, displaypb.Body) [][]byte
-	// Approver is the field that names the second person; nil: there is none.
+	// Approver returns a pointer to the fact's approver, or nil if the kind needs no approval.
 	Approver(displaypb.Body) *string
-	// Offices and Restore are those of Approval, and return nil where the kind has none.
+	// Offices and Restore call the functions of Approval, or return nil.
 	Offices(Lookup, displaypb.Body) []string
 	Restore(displaypb.Body) []displaypb.Body
-	// Review is that of Approval, and returns the answer as it is where the kind has none.
+	// Review calls Approval.Review, or returns the row unchanged.
 	Review(Lookup, displaypb.Body, machine.Row) machine.Row
-	// Summarize is the kind's summary, with the person filled in.
+	// Summarize calls Of.Summary, and fills in the person.
 	Summarize(displaypb.Body) Summary
-	// Export is that of the declaration. ok is false where the kind has none.
+	// Export calls Of.Export. It returns false if the kind declares no export.
 	Export(machine.Reader, displaypb.Person) (facts []displaypb.Body, ok bool)
-	// Validate says what the declaration lacks.
+	// Validate returns an error if the declaration is incomplete.
 	Validate() error
 
 	lifetime(displaypb.Body) Lifetime
@@ -202,8 +200,8 @@ func declarationOf(f displaypb.Body) typed {
 // Table is all kinds that a machine knows.
 type Table = machine.Kinds[*Kind]
 
-// Declare makes a Kind of a declaration. The table that it is put into checks it.
-// Call it only while packages are initialised.
+// Declare registers a kind. The declaration is validated when the Kind is added to a Table.
+// Call Declare only during package initialisation.
 func Declare[F displaypb.Body](d Of[F]) *Kind {
 	var none F
 	k := &Kind{About: d.About, Depends: d.Depends, typed: &declared[F]{d}, Kind: machine.Kind{
@@ -216,10 +214,10 @@ func Declare[F displaypb.Body](d Of[F]) *Kind {
 	return k
 }
 
-// CodeTwoPeople refuses what lacks its second person.
+// CodeTwoPeople is the error code for a fact that lacks an approver.
 const CodeTwoPeople = "approver_missing"
 
-// Awaited stands for the approver of a proposed fact until there is one. No name can be it.
+// Awaited is the placeholder for the approver of a proposed fact. No principal can have this name.
 const Awaited = access.Proven
 
 // awaitedSince is the version of the rules from which Awaited is never committed.
