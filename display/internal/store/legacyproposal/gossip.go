@@ -18,10 +18,9 @@ import (
 // Lifetime is how long a proposal waits.
 const Lifetime = 7 * 24 * time.Hour
 
-// Gossip is the proposals as release 0.2 keeps them: lines that all displays share beside raft.
-// They are written until the upgrade from it is finished, so that both releases work side by
-// side and 0.2 finds them if it comes back. Then those that wait are carried over into facts.
-// It is safe for concurrent use.
+// Gossip stores proposals as release 0.2 does: as lines of JSON that displays share outside raft. Lines are written
+// until the upgrade from 0.2 is finished, so that both releases can run together and a rollback loses nothing.
+// Waiting proposals are then migrated to facts. Gossip is safe for concurrent use.
 type Gossip struct {
 	// Lines shares them. It is set before anything is proposed.
 	Lines *gossip.Set
@@ -96,7 +95,7 @@ func (g *Gossip) Take(text string) (until time.Time, err error) {
 	return l.At.Add(Lifetime), nil
 }
 
-// Forget drops the proposals whose lifetime was over a lifetime ago. Until then, who asks is told how they ended.
+// Forget drops the proposals that expired more than Lifetime before horizon. Until then their outcome can be looked up.
 func (g *Gossip) Forget(horizon time.Time) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -105,14 +104,14 @@ func (g *Gossip) Forget(horizon time.Time) {
 	maps.DeleteFunc(g.ended, old)
 }
 
-// End is the line that ended a proposal; nil: there is none.
+// End returns the line that ended a proposal, or nil.
 func (g *Gossip) End(id string) *Line {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.ended[id]
 }
 
-// Get is the line of a proposal, or of its end; nil: there is none.
+// Get returns the line that ended a proposal, or else the line that created it, or nil.
 func (g *Gossip) Get(id string) *Line {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -122,14 +121,14 @@ func (g *Gossip) Get(id string) *Line {
 	return g.made[id]
 }
 
-// Proposed is the line of a proposal, also after its end; nil: it has not arrived.
+// Proposed returns the line that created a proposal, even if the proposal has ended, or nil.
 func (g *Gossip) Proposed(id string) *Line {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.made[id]
 }
 
-// List has the proposals from a time on: those that have not ended, or all.
+// List returns the proposals made at or after since. It omits ended proposals unless all is set.
 func (g *Gossip) List(since int64, all bool) (lines []*Line) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
