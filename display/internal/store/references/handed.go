@@ -23,7 +23,8 @@ func Handed(source, reference string) string {
 func OneTable(a, b *displaypb.Restricted) bool {
 	if a.Reference == b.Reference {
 		sender, _, handed := strings.Cut(a.Reference, "/") // an office's own may have a slash too; rows are handed over within a province
-		return event.SameReference(a, b) || handed && rules.IsDivision(sender) && strings.HasPrefix(a.Source, sender[:2])
+		handedWithinProvince := handed && rules.IsDivision(sender) && strings.HasPrefix(a.Source, sender[:2])
+		return handedWithinProvince || event.SameReference(a, b)
 	}
 	return a.Reference == Handed(b.Source, b.Reference) || b.Reference == Handed(a.Source, a.Reference)
 }

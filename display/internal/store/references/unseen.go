@@ -12,8 +12,8 @@ import (
 	"qianma/display/rules"
 )
 
-// A single restriction says which row of its reference it follows. Any between the two was not in
-// force for its maker: it was behind a cut, or still waited.
+// A single restriction records in Follows which row of its reference it follows. Its author did not see the rows
+// between the two: those rows were across a partition, or still awaited approval.
 
 // editions are the rows of a restriction's reference that replace one another, the newest first.
 func editions(s *rules.State, f *displaypb.Restricted) (rows []*rules.Held) {
@@ -26,7 +26,7 @@ func editions(s *rules.State, f *displaypb.Restricted) (rows []*rules.Held) {
 	return rows
 }
 
-// Newest is what a restriction that is made now says in Follows.
+// Newest computes Follows for a new restriction f.
 func Newest(s *rules.State, f *displaypb.Restricted) int64 {
 	if rows := editions(s, f); len(rows) > 0 {
 		return rows[0].Fact.At
@@ -34,13 +34,14 @@ func Newest(s *rules.State, f *displaypb.Restricted) int64 {
 	return 1
 }
 
-// NewestJoined is what it says in FollowsJoined and FollowsUnder, given the states of all documents, its own first.
+// NewestJoined computes FollowsJoined and FollowsUnder for a new restriction f. states begins with the state of f's own document.
 func NewestJoined(states []*rules.State, f *displaypb.Restricted) (newest int64, under string) {
 	var documents []string
 	for _, s := range states[1:] {
 		for i := range s.Held {
 			if was := &s.Held[i].Fact; !event.ByRule(f) && event.SameReference(f, was) {
-				newest, documents = max(newest, was.At), append(documents, identity.Person(was.Person).String())
+				newest = max(newest, was.At)
+				documents = append(documents, identity.Person(was.Person).String())
 			}
 		}
 	}
@@ -79,7 +80,7 @@ func EventFrom(states []*rules.State, f *displaypb.Restricted) (from int64) {
 	return from
 }
 
-// ReplacedFrom is what it says in that field: the latest beginning among the events in force that it is about.
+// ReplacedFrom computes f.ReplacedFrom: the latest start among the events in force that f is about.
 func ReplacedFrom(states []*rules.State, f *displaypb.Restricted) (from int64) {
 	for _, s := range states {
 		for _, h := range s.Speakers(f.Source, f.Reference, f.From) {
@@ -91,8 +92,8 @@ func ReplacedFrom(states []*rules.State, f *displaypb.Restricted) (from int64) {
 	return min(from, f.From)
 }
 
-// SoftensUnseen reports whether a restriction has taken the place of a graver one that would still
-// run, and that neither its maker saw nor those of the editions in between.
+// SoftensUnseen reports whether h has replaced a stricter restriction that would still be running,
+// and that neither h's author nor the authors of the editions in between had seen.
 func SoftensUnseen(s *rules.State, h *rules.Held, now int64) bool {
 	follows, unseen := h.Fact.Follows, int64(0) // the time of the last edition that was missed
 	if follows == 0 {
