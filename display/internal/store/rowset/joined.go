@@ -7,21 +7,26 @@ import (
 	"qianma/display/internal/store/stored"
 )
 
-// A join may be wrong. So what reaches a document through one counts only while it stands, and what
-// the document would have by itself is stored beneath.
+// A link between documents may be wrong. A decision that reaches a document through a link therefore counts only
+// while the link exists, and the record also stores what the document would have without the link.
 
 // Joined says which documents are one person's, for the reading of one record.
 type Joined struct {
-	Lists Lists // nil: all are
-	Alone bool  // none are
+	Lists Lists // if nil, all documents count as linked
+	Alone bool  // no documents count as linked
 
-	all []displaypb.Person // once they are read
+	all []displaypb.Person // the linked documents, read on first use
 }
 
 // Has reports whether a document is joined to all of some others.
 func (j *Joined) Has(p displaypb.Person, others ...displaypb.ID) bool {
-	if len(others) == 0 || j.Lists == nil || j.Alone {
-		return len(others) == 0 || !j.Alone
+	switch {
+	case len(others) == 0:
+		return true
+	case j.Alone:
+		return false
+	case j.Lists == nil:
+		return true
 	}
 	if j.all == nil {
 		j.all = j.Lists.Documents(p)
@@ -41,7 +46,8 @@ const idBytes = len(displaypb.ID{})
 // ReadAlone decodes an entry of stored.TagAlone, and reports whether its restriction counts.
 func (j *Joined) ReadAlone(e stored.Entry) (f *displaypb.ReadAlone, r *displaypb.Restricted, counts bool) {
 	body, _ := displaypb.Decode(e.Value[8:])
-	if f, counts = body.(*displaypb.ReadAlone); counts {
+	f, counts = body.(*displaypb.ReadAlone)
+	if counts {
 		r, counts = stored.DecodeRestricted(f.Restriction)
 	}
 	return f, r, counts && !j.Has(f.Person, f.Documents...)

@@ -11,13 +11,13 @@ import (
 	"qianma/display/displaypb"
 )
 
-// Set is rows, by the first eight bytes of their ids. It is sorted before it is asked.
+// Set is a set of rows, identified by the first eight bytes of their ids. Call Sort before Has or Digest.
 type Set []uint64
 
 // Add adds a row.
 func (s *Set) Add(row displaypb.ID) { *s = append(*s, binary.BigEndian.Uint64(row[:])) }
 
-// Sort makes the set ready to be asked.
+// Sort sorts the set and removes duplicates.
 func (s *Set) Sort() {
 	slices.Sort(*s)
 	*s = slices.Compact(*s)
@@ -50,7 +50,7 @@ type Row struct {
 	Revises     bool  // it is a revision of rows, which only an approval that names it is for, and no withdrawal ends
 }
 
-// Lists is what a rules.Lists implements besides, if it tells the rows of a list apart.
+// Lists is an optional extension of rules.Lists that decides row by row what is in force.
 type Lists interface {
 	// RowInForce reports whether a row is in force, and who approved it.
 	RowInForce(Row) (approver string, ok bool)
@@ -64,7 +64,10 @@ type Lists interface {
 
 // SameUpload reports whether two editions were opened for one upload, whoever sent it and whenever.
 func SameUpload(a, b *displaypb.ListOpened) bool {
-	return a != nil && b != nil && a.Upload != displaypb.ID{} && a.Upload == b.Upload && a.Cause == b.Cause
+	if a == nil || b == nil {
+		return false
+	}
+	return a.Upload != displaypb.ID{} && a.Upload == b.Upload && a.Cause == b.Cause
 }
 
 // SameFile is SameUpload by the ids of the editions.
@@ -78,7 +81,7 @@ type ByTime interface {
 	InForce(list displaypb.ID, at int64) (approver string, ok bool)
 }
 
-// InForce asks lists about a row. Those that do not tell rows apart go by its times.
+// InForce reports whether a row is in force. If lists does not implement Lists, the row's times decide.
 func InForce(lists ByTime, row Row) (approver string, ok bool) {
 	if exact, ok := lists.(Lists); ok {
 		return exact.RowInForce(row)
@@ -91,7 +94,7 @@ func InForce(lists ByTime, row Row) (approver string, ok bool) {
 	return lists.InForce(row.List, row.At)
 }
 
-// Unsigned names a restriction whoever approves it.
+// Unsigned returns an id of a restriction that does not depend on its approver.
 func Unsigned(f displaypb.Restricted) displaypb.ID {
 	f.Approver = ""
 	return displaypb.FactID(displaypb.Append(nil, &f))
