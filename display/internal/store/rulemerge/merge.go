@@ -12,11 +12,11 @@ import (
 	"qianma/display/displaypb"
 )
 
-// A rule set is a whole document, and its approver signs its difference from the rules before it. During a cut the
-// other carrier may change those or take them back. The difference then applies to what that leaves: a three-way
-// merge, which each display works out from the same facts.
+// A rule set is a whole document, but its approver signs only its difference from the previous rules. During a partition
+// the other carrier may change or retract those rules. The difference is then applied to the result. This is a three-way
+// merge, which every display computes from the same facts.
 
-// Knowing marks the rule sets that a carrier holds.
+// Knowing returns the digests of rule sets. A publication stores them to record what its carrier knew.
 func Knowing(sets []*colour.RuleSet) (knew []displaypb.ID) {
 	for _, rs := range sets {
 		knew = append(knew, rs.Digest)
@@ -24,7 +24,8 @@ func Knowing(sets []*colour.RuleSet) (knew []displaypb.ID) {
 	return knew
 }
 
-// Retracting marks the rule sets that a new one takes back. It is stored, since a merge changes what a copy looks like.
+// Retracting returns the digests of the rule sets that back retracts. The publication stores them,
+// because copies of a rule set are no longer recognisable after a merge.
 func Retracting(sets []*colour.RuleSet, back *colour.RuleSet) []displaypb.ID {
 	if back.TakesBack == "" {
 		return nil
@@ -41,14 +42,14 @@ func Retracting(sets []*colour.RuleSet, back *colour.RuleSet) []displaypb.ID {
 // Merged is a rule set as it applies.
 type Merged struct {
 	*colour.RuleSet
-	Without string // a rule set whose changes it has lost; "": none
-	With    string // one whose changes it has gained
+	Without string // a retracted rule set whose changes were removed, or ""
+	With    string // a concurrent rule set whose changes were added, or ""
 
-	Givers []*colour.RuleSet // all such
+	Givers []*colour.RuleSet // all rule sets whose changes were added
 }
 
-// Merge gives each value that the other carrier changed or took back during a cut its last change that stands. Rule sets
-// come by their starts, the built-in one first.
+// Merge resolves concurrent publications: each value gets its last change that was not retracted.
+// all must be sorted by start, with Builtin first.
 func Merge(all []*colour.RuleSet) []Merged {
 	s, out := signed{}, make([]Merged, len(all))
 	for i, p := range all {
@@ -60,8 +61,8 @@ func Merge(all []*colour.RuleSet) []Merged {
 // signed holds the changes that the approver of each rule set was shown, each with the rule set that made it.
 type signed map[*colour.RuleSet]values
 
-// of is how a publication differs from the rules before it, as its carrier had merged them. One that is to follow scheduled
-// rules is drafted from those in force: what it merely keeps of them remains the change of whoever made it.
+// of returns the paths in which p differs from the preceding rules, as p's carrier had merged them. If p is to follow
+// scheduled rules, it was drafted from the rules in force, and the values that it merely kept belong to their original authors.
 func (s signed) of(all []*colour.RuleSet, p *colour.RuleSet) values {
 	if made, ok := s[p]; ok {
 		return made
@@ -89,7 +90,7 @@ func (s signed) of(all []*colour.RuleSet, p *colour.RuleSet) values {
 	return made
 }
 
-// merged leaves out what was decided in the knowledge of p: that was decided about p as it was seen.
+// merged merges p with its concurrent publications. It ignores publications that already knew p.
 func (s signed) merged(all []*colour.RuleSet, p *colour.RuleSet) Merged {
 	if !slices.ContainsFunc(all, p.Concurrent) || p.Begins() == p.TakesBackFrom { // a call-off never begins
 		return Merged{RuleSet: p}
@@ -109,7 +110,8 @@ func (s signed) merged(all []*colour.RuleSet, p *colour.RuleSet) Merged {
 	for path, author := range is {
 		if author != was[path] {
 			gained[path] = author
-			out.With, out.Givers = max(out.With, author.Ref()), append(out.Givers, author)
+			out.With = max(out.With, author.Ref())
+			out.Givers = append(out.Givers, author)
 		}
 	}
 	without := restored.in(p)
@@ -124,7 +126,8 @@ func (s signed) merged(all []*colour.RuleSet, p *colour.RuleSet) Merged {
 		}
 		without = cmp.Or(restored.in(p), p)
 	}
-	if out.RuleSet = gained.whereFit(without); without == p {
+	out.RuleSet = gained.whereFit(without)
+	if without == p {
 		out.Without = ""
 	}
 	if out.RuleSet == without {
@@ -133,22 +136,28 @@ func (s signed) merged(all []*colour.RuleSet, p *colour.RuleSet) Merged {
 	return out
 }
 
-// values say which rule set has the value of each path.
+// values maps each JSON path to the rule set that supplies its value.
 type values map[string]*colour.RuleSet
 
-// authors are the last rule sets up to p that changed each value, and stand.
+// authors returns, for each path, the last unretracted rule set up to p that changed the path.
 func (s signed) authors(all []*colour.RuleSet, p *colour.RuleSet) values {
 	last := values{}
 	standing := slices.DeleteFunc(slices.Clone(all), func(o *colour.RuleSet) bool {
-		return o == Builtin || o.TakesBack != "" || precedes(all, p, o) || !stands(all, o)
+		makesChanges := o != Builtin && o.TakesBack == ""
+		return !makesChanges || precedes(all, p, o) || !stands(all, o)
 	})
 	for _, o := range standing {
 		if slices.ContainsFunc(standing, func(next *colour.RuleSet) bool { return o.Begins() < next.Begins() && o.Follows(next) }) {
 			continue // it was signed for the time until scheduled rules begin
 		}
 		for path, maker := range s.of(all, o) {
-			done := strings.HasPrefix(path, "shorten.") && o.Begins() < p.Begins() // an act of its own day, unless p keeps it from beginning
-			if !done && (maker == o || stands(all, maker)) && (last[path] == nil || precedes(all, last[path], o)) {
+			if strings.HasPrefix(path, "shorten.") && o.Begins() < p.Begins() {
+				continue // a shortening happens once, when its rule set begins
+			}
+			if maker != o && !stands(all, maker) {
+				continue // o only copied a change that has been retracted
+			}
+			if last[path] == nil || precedes(all, last[path], o) {
 				last[path] = o
 			}
 		}
@@ -161,7 +170,7 @@ func precedes(all []*colour.RuleSet, a, b *colour.RuleSet) bool {
 	return cmp.Or(cmp.Compare(a.Begins(), b.Begins()), cmp.Compare(a.Version, b.Version), cmp.Compare(slices.Index(all, b), slices.Index(all, a))) < 0
 }
 
-// stands reports whether none of some publications has taken a rule set back.
+// stands reports whether no publication in all has retracted rs.
 func stands(all []*colour.RuleSet, rs *colour.RuleSet) bool {
 	var unmarked []*colour.RuleSet
 	for _, p := range all {
@@ -174,7 +183,7 @@ func stands(all []*colour.RuleSet, rs *colour.RuleSet) bool {
 	return !colour.Mistaken(unmarked, rs)
 }
 
-// in is a rule set with the values: itself if it has them, nil if they do not fit its others.
+// in returns rs with the values applied. It returns rs itself if nothing changes, and nil if the result is invalid.
 func (v values) in(rs *colour.RuleSet) *colour.RuleSet {
 	document, _ := json.Marshal(rs) // all were read from JSON
 	for _, path := range slices.Sorted(maps.Keys(v)) {
@@ -185,13 +194,14 @@ func (v values) in(rs *colour.RuleSet) *colour.RuleSet {
 	if err != nil {
 		return nil
 	}
-	if out.Origin = rs.Origin; len(Differences(rs, out)) == 0 {
+	out.Origin = rs.Origin
+	if len(Differences(rs, out)) == 0 {
 		return rs
 	}
 	return out
 }
 
-// whereFit is a rule set with the values of each section in which they fit its others.
+// whereFit applies the values to rs, skipping each section that would make rs invalid.
 func (v values) whereFit(rs *colour.RuleSet) *colour.RuleSet {
 	if whole := v.in(rs); whole != nil {
 		return whole

@@ -13,8 +13,8 @@ import (
 // Builtin is the rule set before all publications. It is compared by identity.
 var Builtin = colour.Builtin()
 
-// Carries reports whether a rule set would bring back a change of the one that back takes back: it has one of
-// the values in which that differs from the restored rules, or its shortening. sets may hold either, or neither.
+// Carries reports whether rs would bring back a value or a shortening that the retraction back removes.
+// sets need not include rs or back.
 func Carries(sets []*colour.RuleSet, rs, back *colour.RuleSet) bool {
 	return len(carried(sets, rs, back)) > 0
 }
@@ -37,18 +37,22 @@ func carried(sets []*colour.RuleSet, rs, back *colour.RuleSet) []jsondiff.Change
 	return slices.DeleteFunc(departures(back, *rs), func(c jsondiff.Change) bool { return !slices.Contains(mistaken, c) })
 }
 
-// Revived names a rule set that was taken back, and of which a later one has a change because its carrier had not heard
-// of that: it has no higher version than the taking back. "": there is none.
+// Revived returns the name of a retracted rule set whose change rs still has, because rs's carrier had missed
+// the retraction. It returns "" if there is no such rule set.
 func Revived(sets []*colour.RuleSet, rs *colour.RuleSet) string {
 	for _, back := range sets {
-		if back.TakesBack != "" && back != rs && back.Version >= rs.Version && back.Begins() <= rs.Begins() && Carries(sets, rs, back) {
+		if back.TakesBack == "" || back == rs {
+			continue
+		}
+		missedRetraction := back.Version >= rs.Version && back.Begins() <= rs.Begins()
+		if missedRetraction && Carries(sets, rs, back) {
 			return back.TakesBack
 		}
 	}
 	return ""
 }
 
-// departures are the values in which a rule set orders something else than the restored rules.
+// departures returns the differences between restored and rs, apart from name, version, start and retraction.
 func departures(restored *colour.RuleSet, rs colour.RuleSet) []jsondiff.Change {
 	rs.Name, rs.Version, rs.EffectiveFrom, rs.TakesBack = restored.Name, restored.Version, restored.EffectiveFrom, restored.TakesBack
 	return Differences(restored, &rs)
@@ -63,7 +67,7 @@ func Differences(a, b *colour.RuleSet) []jsondiff.Change {
 	return changes
 }
 
-// SoundBefore is a rule set if it is no mistake, else the newest of the known ones before it that is none.
+// SoundBefore returns rs unless it was retracted, and otherwise the newest earlier rule set that was not.
 func SoundBefore(sets, known []*colour.RuleSet, rs *colour.RuleSet) *colour.RuleSet {
 	for rs != Builtin && colour.Mistaken(sets, rs) {
 		sameStart := slices.ContainsFunc(known, func(o *colour.RuleSet) bool { return o.Begins() == rs.Begins() && o.Version < rs.Version })
@@ -77,11 +81,10 @@ func SoundBefore(sets, known []*colour.RuleSet, rs *colour.RuleSet) *colour.Rule
 	return rs
 }
 
-// same reports whether two readings are of one rule set.
-// Same reports whether two rule sets are one publication.
+// Same reports whether two rule sets are the same publication.
 func Same(a, b *colour.RuleSet) bool { return a.Ref() == b.Ref() && a.Begins() == b.Begins() }
 
-// WithUndone adds to a shortening those that go when a rule set takes another back: a copy takes its original with it.
+// WithUndone returns shorten plus the shortenings that the retraction next undoes. Retracting a copy also retracts its original.
 func WithUndone(shorten map[string]int, sets []*colour.RuleSet, next *colour.RuleSet) map[string]int {
 	out, kept := map[string]int{}, colour.Shortening(append(slices.Clone(sets), next))
 	for _, rs := range colour.Shortening(sets) {
