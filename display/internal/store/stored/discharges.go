@@ -7,8 +7,8 @@ import (
 	"qianma/display/displaypb"
 )
 
-// DischargedTests is what a discharge is kept under: the results that it names, whatever they come to
-// together. One that has the time of its result, or names none, is also of its swab.
+// DischargedTests returns the ids under which a discharge is stored: an id for each result that it names.
+// A discharge that has a testing time, or names no result, is also stored under its swab.
 func DischargedTests(f *displaypb.Discharged) (tests []displaypb.ID) {
 	if f.Findings == "" || f.TestedAt != 0 {
 		tests = append(tests, TestID(f.Tube, f.SampledAt, f.Doubt))
@@ -26,11 +26,10 @@ func DischargedTests(f *displaypb.Discharged) (tests []displaypb.ID) {
 	return tests
 }
 
-// OfPool reports whether a doubt is one of a pool that may hold a positive.
+// OfPool reports whether doubt is a pool's positive or conflict.
 func OfPool(doubt uint32) bool { return doubt == DoubtPool || doubt == DoubtPoolConflict }
 
-// DischargedAt is the time of the first discharge from a positive test; 0: there is none, or an
-// accepted appeal brought it.
+// DischargedAt returns when a positive was first discharged, or 0. It ignores discharges by accepted appeals.
 func (r Record) DischargedAt(tube string, sampledAt, testedAt int64) int64 {
 	for _, test := range [...]displaypb.ID{TestID(tube, testedAt, ByResult), TestID(tube, sampledAt, 0)} {
 		if first := r.Get(TagDischarged, test[:]); len(first) >= 8 {

@@ -46,7 +46,7 @@ var (
 	spaceAppealDetail = keyspace.Declare('A', "details of appeals", keyspace.PeopleOfFact)
 )
 
-// HomeKey is that of where a list says that a person lives.
+// HomeKey returns the key of the home that a list states for a person.
 func HomeKey(p displaypb.Person) []byte {
 	return append(append(make([]byte, 0, 17), SpaceHome), p[:]...)
 }
@@ -56,7 +56,7 @@ func CitizenPrefix(p displaypb.Person) []byte {
 	return append(append(make([]byte, 0, 41), SpaceCitizen), p[:]...)
 }
 
-// CitizenKey is that of an application.
+// CitizenKey returns the key of an application.
 func CitizenKey(p displaypb.Person, at int64, id displaypb.ID) []byte {
 	return append(binary.BigEndian.AppendUint64(CitizenPrefix(p), uint64(at)), id[:]...)
 }
@@ -70,7 +70,7 @@ func RuleSetKey(from int64, version uint32, id displaypb.ID) []byte {
 	return append(k, id[:]...)
 }
 
-// TaskKey is that of a lead, or of an action on a task.
+// TaskKey returns the key of a lead, or of an action on a task.
 func TaskKey(about displaypb.ID, f displaypb.Body, id displaypb.ID) []byte {
 	return append(append(TaskPrefix(about, f.PersonOf()), byte(f.Kind())), id[:]...)
 }
@@ -80,7 +80,7 @@ func TaskPrefix(about displaypb.ID, p displaypb.Person) []byte {
 	return append(append(append(make([]byte, 0, 50), SpaceTask), about[:]...), p[:]...)
 }
 
-// JoinTimeKey is that of a join's time, by which an erasure tells it from a later one.
+// JoinTimeKey returns the key of a link's time. An erasure needs the time to spare later links.
 func JoinTimeKey(join displaypb.ID) []byte { return append([]byte{spaceJoinTime}, join[:]...) }
 
 // ProposalPrefix begins the keys of a proposal's facts.
@@ -89,7 +89,7 @@ func ProposalPrefix(proposal string) []byte {
 	return append([]byte{SpaceProposal, 'f'}, id[:]...)
 }
 
-// ProposalContentKey is that of the sealed rows of a ProposalMade.
+// ProposalContentKey returns the key of a proposal's encrypted rows.
 func ProposalContentKey(made displaypb.ID) []byte {
 	return append([]byte{SpaceProposal, 'c'}, made[:]...)
 }

@@ -26,16 +26,17 @@ func Add(tx machine.Tx, p displaypb.Person, tag byte, key, value []byte) {
 	}
 }
 
-// Names reports whether a declaration or a guardian of that id is held.
+// Names reports whether the record has a declaration or a guardian with the id.
 func (r Record) Names(id displaypb.ID) bool { return r.tagOf(id) != 0 }
 
-// IsDeclaration reports whether an id is that of one of a person's declarations.
+// IsDeclaration reports whether the person has a declaration with the id.
 func IsDeclaration(r machine.Reader, p displaypb.Person, id displaypb.ID) bool {
 	tag := RecordOf(r, p).tagOf(id)
 	return tag == TagIll || tag == TagWell
 }
 
-// EmptiedBy reports whether some declarations are the last that count of a full class, which may have pushed out others.
+// EmptiedBy reports whether withdrawing ids leaves no valid declaration in a class that is full.
+// A record keeps only the newest declarations of each class, so a full class may have evicted valid declarations.
 func (r Record) EmptiedBy(ids []displaypb.ID) bool {
 	var gone [256]int
 	var named []byte
@@ -52,7 +53,7 @@ func (r Record) EmptiedBy(ids []displaypb.ID) bool {
 	return slices.ContainsFunc(named, func(class byte) bool { return gone[class] == newest })
 }
 
-// MayHaveDisplaced reports whether a declaration is one of so many that older ones may be pushed out.
+// MayHaveDisplaced reports whether the record has so many entries with the id's tag that older entries may have been evicted.
 func (r Record) MayHaveDisplaced(id displaypb.ID) bool { return r.Count(r.tagOf(id)) >= newest }
 
 func (r Record) tagOf(id displaypb.ID) byte {
@@ -64,18 +65,22 @@ func (r Record) tagOf(id displaypb.ID) byte {
 	return 0
 }
 
-// FoundIn is the division whose lead of a list was matched with the person; "": none is known. A match
-// that was refused has an entry too, so that of the restriction itself goes first.
+// FoundIn returns the division of the list's lead that was matched with the person, or "".
+// A refused match also leaves an entry, so the entry of the given restriction takes precedence.
 func (r Record) FoundIn(list, restriction displaypb.ID) (division string) {
 	for e, rest, ok := r.Next(); ok; e, rest, ok = rest.Next() {
-		if in, is := bytes.CutPrefix(e.Value, list[:]); e.Tag == TagMatched && is && (division == "" || bytes.Equal(e.Key, restriction[:])) {
+		in, ofList := bytes.CutPrefix(e.Value, list[:])
+		if e.Tag != TagMatched || !ofList {
+			continue
+		}
+		if division == "" || bytes.Equal(e.Key, restriction[:]) {
 			division = string(in)
 		}
 	}
 	return division
 }
 
-// HoldsCitizen reports whether an id is that of one of a person's applications.
+// HoldsCitizen reports whether the person has an application with the id.
 func HoldsCitizen(r machine.Reader, p displaypb.Person, id displaypb.ID) (found bool) {
 	prefix := CitizenPrefix(p)
 	r.Scan(prefix, After(prefix), func(key, _ []byte) bool {

@@ -140,7 +140,8 @@ func (r Record) trim(like *Entry) Record {
 	for e, rest, ok := r.Next(); ok; e, rest, ok = rest.Next() {
 		end := len(r) - len(rest)
 		if e.Tag == like.Tag && e.class() == like.class() {
-			if n++; n == 1 {
+			n++
+			if n == 1 {
 				from, to = at, end
 			}
 		}
@@ -193,7 +194,8 @@ func (r Record) Without(goes func(Entry) bool) Record {
 	for e, rest, ok := r.Next(); ok; e, rest, ok = rest.Next() {
 		end := len(r) - len(rest)
 		if goes(e) {
-			out, from = append(out, r[from:at]...), end
+			out = append(out, r[from:at]...)
+			from = end
 		}
 		at = end
 	}

@@ -1,5 +1,5 @@
-// Package stored makes the ids, keys and flags under which package rules keeps facts. What it
-// returns lies in replicas, and never changes. It knows no state.
+// Package stored defines the ids, keys and flags under which display stores facts.
+// They are part of the on-disk format, and must never change.
 package stored
 
 import (
@@ -9,7 +9,7 @@ import (
 	"qianma/display/displaypb"
 )
 
-// JoinID is what a join is kept under. One that both carriers approved is one join.
+// JoinID returns the id under which a link is stored. A link that both carriers approved gets a single id.
 func JoinID(f displaypb.Joined, fact displaypb.ID) displaypb.ID {
 	if !f.Owned {
 		return fact
@@ -27,14 +27,15 @@ const (
 // ByResult is added to a doubt where a test is named by the time of its result, not of its swab.
 const ByResult = 0x80
 
-// TestID is what a discharge is kept under. The doubt keeps that of a pool from a positive of the person's own.
+// TestID returns the id under which a discharge is stored. doubt encodes the kind of result,
+// so that discharging a pool does not discharge an individual positive.
 func TestID(tube string, sampledAt int64, doubt uint32) displaypb.ID {
 	id := displaypb.TestID(tube, sampledAt)
 	id[0] ^= byte(doubt)
 	return id
 }
 
-// FindingOf stands for the tube in the TestID of one named result, whose time is 0.
+// FindingOf returns the tube argument of TestID for a single named result. Such an id has the time 0.
 func FindingOf(tube, name string) string { return tube + "\x00" + name }
 
 // Flags of a declaration as the record keeps it.
@@ -44,7 +45,7 @@ const (
 	FlagApart    = 4
 )
 
-// DeclaredFlags is what a declaration says.
+// DeclaredFlags encodes a declaration as flags.
 func DeclaredFlags(f *displaypb.Declared) (flags byte) {
 	if f.Symptoms != 0 || f.Temperature >= displaypb.FeverFrom {
 		flags |= FlagSymptoms
@@ -77,14 +78,15 @@ func OrderedKey(at int64, id displaypb.ID) []byte {
 func After(prefix []byte) []byte {
 	end := append([]byte(nil), prefix...)
 	for i := len(end) - 1; i >= 0; i-- {
-		if end[i]++; end[i] != 0 {
+		end[i]++
+		if end[i] != 0 {
 			return end[:i+1]
 		}
 	}
 	return nil
 }
 
-// Ascending reports whether ids are one to most, in order, each once.
+// Ascending reports whether named is strictly ascending, and has between 1 and most ids.
 func Ascending(named []displaypb.ID, most int) bool {
 	for i := 1; i < len(named); i++ {
 		if bytes.Compare(named[i-1][:], named[i][:]) >= 0 {
@@ -94,11 +96,11 @@ func Ascending(named []displaypb.ID, most int) bool {
 	return len(named) > 0 && len(named) <= most
 }
 
-// Ordered reports whether two documents stand as a join has them.
+// Ordered reports whether two documents are in the order in which a link stores them.
 func Ordered(a, b displaypb.Person) bool { return bytes.Compare(a[:], b[:]) < 0 }
 
-// Ending is the entry of a parting or a discharge. One that the acceptance of an appeal brings is kept
-// by itself, so that it goes if that is contested and takes no other with it.
+// Ending returns the entry for an unlinking or a discharge. If an accepted appeal caused it, the entry has its own key,
+// so that contesting the acceptance undoes no other decision.
 func Ending(tag byte, what, acceptance displaypb.ID, first []byte) Entry {
 	if acceptance == (displaypb.ID{}) {
 		return Entry{Tag: tag, Key: what[:], Value: first}
@@ -108,13 +110,13 @@ func Ending(tag byte, what, acceptance displaypb.ID, first []byte) Entry {
 	return Entry{Tag: TagAccepted, Key: key[:], Value: value}
 }
 
-// Brought is the parting or discharge in an entry of TagAccepted, and whether it counts.
+// Brought decodes the unlinking or discharge in a TagAccepted entry. counts is false if the acceptance was withdrawn.
 func (r Record) Brought(e Entry) (_ Entry, counts bool) {
 	const n = len(displaypb.ID{})
 	return Entry{Tag: e.Value[n], Key: e.Value[n+1:]}, !r.Has(TagWithdrawn, e.Value[:n])
 }
 
-// HasEnding reports whether a parting or a discharge would add nothing.
+// HasEnding reports whether the record already has an unlinking or a discharge.
 func (r Record) HasEnding(tag byte, what, acceptance displaypb.ID) bool {
 	e := Ending(tag, what, acceptance, nil)
 	return r.Has(tag, what[:]) || r.Has(e.Tag, e.Key)

@@ -50,12 +50,12 @@ const MeasureTerm = 90 * retention.Day
 
 const travelPeriod = retention.TravelDays * retention.Day
 
-// Dated is a time in 8 bytes, with something after it.
+// Dated returns rest, prefixed with a time in 8 big-endian bytes.
 func Dated(at int64, rest []byte) []byte {
 	return append(binary.BigEndian.AppendUint64(make([]byte, 0, 8+len(rest)), uint64(at)), rest...)
 }
 
-// DateOf is the time in what Dated has made; 0 for nothing.
+// DateOf returns the time of a value from Dated, or 0 if the value is too short.
 func DateOf(value []byte) int64 {
 	if len(value) < 8 {
 		return 0
@@ -63,7 +63,7 @@ func DateOf(value []byte) int64 {
 	return int64(binary.BigEndian.Uint64(value))
 }
 
-// DatedFact is the fact in what Dated has made, if it is an F.
+// DatedFact decodes the fact in a value from Dated. It returns false unless the fact is an F.
 func DatedFact[F displaypb.Body](value []byte) (f F, ok bool) {
 	if len(value) > 8 {
 		body, _ := displaypb.Decode(value[8:]) // it was decoded before it was stored
@@ -82,9 +82,9 @@ func EndOf(entries []Entry, arrival displaypb.ID, term int64) int64 {
 	return term
 }
 
-// FollowedUntil is from when the period of an arrival and its statements runs: its term, or after an
-// earlier end its last statement. It also covers their measures, and those here that their negatives may end. So an end
-// cuts none short and brings none back, though the province falls silent.
+// FollowedUntil returns when the retention period of an arrival and its statements starts. That is the arrival's term or,
+// after an early end, its last statement. The period is extended to cover the received restrictions, and the local
+// restrictions that received negatives may end. An early end therefore neither shortens nor revives a restriction.
 func FollowedUntil(entries []Entry, arrival displaypb.ID, term int64) int64 {
 	until := EndOf(entries, arrival, term)
 	for _, e := range entries {
@@ -117,14 +117,14 @@ func KeptUntil(rec Record, arrival displaypb.ID, term int64) int64 {
 	return FollowedUntil(entries, arrival, term)
 }
 
-// RestartedUntil is the last end of the measures among some entries whose count of negatives a heard finding
-// restarts. Until then no heard test expires, or the negatives before and after the finding would count together.
+// RestartedUntil returns the latest end of the local restrictions whose count of negatives a received result has restarted.
+// No received test expires before then, or the negatives before and after that result would count together.
 func RestartedUntil(entries []Entry) int64 {
 	return countedUntil(entries, lastFinding(entries), math.MaxInt64)
 }
 
-// TestsKeptUntil is from when the period of a record's heard tests runs at the earliest, for a sweep.
-// That cannot see a measure under a joined document, so it allows for one that ends two periods after the finding.
+// TestsKeptUntil returns the earliest start of the retention period of a record's received tests. A sweep cannot see
+// the restrictions of linked documents, so it assumes a restriction that ends two periods after the last non-negative result.
 func TestsKeptUntil(rec Record) int64 {
 	entries := slices.Collect(rec.All())
 	until := RestartedUntil(entries) - travelPeriod
@@ -159,16 +159,20 @@ func lastSwab(f *displaypb.Heard, outcomes ...colour.Outcome) (sampled int64) {
 	return sampled
 }
 
-// reliedOnUntil is the last end of the measures among some entries that a statement's negatives may end.
+// reliedOnUntil returns the latest end of the local restrictions that a statement's negatives may end.
 func reliedOnUntil(entries []Entry, f *displaypb.Heard) int64 {
 	return countedUntil(entries, lastSwab(f, colour.OutcomeNegative), f.Until+travelPeriod)
 }
 
-// countedUntil is the last end, up to a limit, of the measures among some entries that count a swab; 0 is no swab.
+// countedUntil returns the latest end of the local restrictions for which a swab taken at sampled counts.
+// It ignores restrictions that end after latest, and returns 0 if sampled is 0.
 func countedUntil(entries []Entry, sampled, latest int64) (until int64) {
 	take := func(f displaypb.Body) {
 		m, ok := f.(*displaypb.Restricted)
-		if ok && EndsByTests(m) && m.Until <= latest && (m.Met != "" || sampled > cmp.Or(m.NegativesAfter, m.From)) {
+		if !ok || !EndsByTests(m) || m.Until > latest {
+			return
+		}
+		if m.Met != "" || sampled > cmp.Or(m.NegativesAfter, m.From) {
 			until = max(until, m.Until)
 		}
 	}
@@ -188,7 +192,7 @@ func countedUntil(entries []Entry, sampled, latest int64) (until int64) {
 	return until
 }
 
-// measuredUntil is the last end of a statement's measures that the record of its document does not set aside.
+// measuredUntil returns the latest end of a statement's restrictions that are not set aside.
 func measuredUntil(entries []Entry, f *displaypb.Heard) (until int64) {
 	for _, m := range f.Measures {
 		setsAside := func(e Entry) bool {
@@ -196,7 +200,11 @@ func measuredUntil(entries []Entry, f *displaypb.Heard) (until int64) {
 				return false
 			}
 			a, ok := DatedFact[*displaypb.SetAside](e.Value)
-			return ok && a.Person == f.Person && a.Province == f.Province && a.What == m.Cause && a.From == m.From && a.Until >= m.Until
+			if !ok || a.Person != f.Person {
+				return false
+			}
+			sameRestriction := a.Province == f.Province && a.What == m.Cause && a.From == m.From
+			return sameRestriction && a.Until >= m.Until
 		}
 		if !slices.ContainsFunc(entries, setsAside) {
 			until = max(until, m.Until)
