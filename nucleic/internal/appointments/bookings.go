@@ -24,14 +24,16 @@ import (
 // nextSlots is how many free slots a full one names.
 const nextSlots = 3
 
-// person is who a request is about, if the pass names them or their guardian.
+// person identifies the subject of a request, and checks that the caller is that person or their guardian.
 func (h *Handler) person(r *http.Request, who Who) (identity.Person, error) {
 	p, err := h.Identify(who)
 	if err != nil {
 		return p, err
 	}
 	v := web.Visit(r)
-	if c := v.Caller; c != nil && v.Enforced() && h.IsGuardian != nil && !slices.Contains(c.Persons, p.String()) && !slices.Contains(c.Persons, access.EveryPerson) {
+	c := v.Caller
+	forOtherPerson := c != nil && !slices.Contains(c.Persons, p.String()) && !slices.Contains(c.Persons, access.EveryPerson)
+	if forOtherPerson && v.Enforced() && h.IsGuardian != nil {
 		guardian, err := h.IsGuardian(r.Context(), c, p)
 		if err != nil {
 			return p, problem.Wrap(err, problem.Unavailable, "consents cannot be read at the moment; nothing was done", "ask the other carrier, or come without a booking")
@@ -97,7 +99,8 @@ func (h *Handler) advise(ctx context.Context, b *pb.Booked, refusal *problem.Pro
 					next = append(next, sales.Local(s.Start).Format(time.RFC3339))
 				}
 			}
-			if advised = refusal.With("next", strings.Join(next, ",")); len(next) > 0 {
+			advised = refusal.With("next", strings.Join(next, ","))
+			if len(next) > 0 {
 				advised.Message += "; the next with one begins at " + next[0]
 			}
 		} else if rival := booking.Rival(booking.Of(r, b.Person, 0), b); rival != nil {
