@@ -28,7 +28,8 @@ func Decide(r machine.Reader, now int64, command []byte) machine.Decision {
 	case *pb.Queue:
 		return decideQueue(r, now, f)
 	case *pb.Opened:
-		if f.At = now; IsOpened(r, f.Life) {
+		f.At = now
+		if IsOpened(r, f.Life) {
 			return duplicate
 		}
 		return accepted(f)
@@ -68,7 +69,8 @@ func SameSite(a, b *pb.Site) bool {
 }
 
 func decideQueue(r machine.Reader, now int64, f *pb.Queue) machine.Decision {
-	switch f.At = now; {
+	f.At = now
+	switch {
 	case f.Minutes > MaxWait:
 		return rejected(ErrWait)
 	case Site(r, f.Site) == nil:
@@ -110,7 +112,8 @@ func decideSale(r machine.Reader, now int64, f *pb.Sale) machine.Decision {
 	if len(t) >= int(site.Seats) {
 		return rejected(ErrSlotFull)
 	}
-	if b.Seat = t.free(site.Seats, f.Share, f.Shares); b.Seat == 0 {
+	b.Seat = t.free(site.Seats, f.Share, f.Shares)
+	if b.Seat == 0 {
 		return rejected(ErrShareSold)
 	}
 	return accepted(b)
@@ -127,7 +130,7 @@ func Answers(held []*Record, b *pb.Booked) *Record {
 	return nil
 }
 
-// Rival finds another live booking on the day of one, which that does not replace.
+// Rival returns another live booking on b's day that b does not replace, or nil.
 func Rival(held []*Record, b *pb.Booked) *Record {
 	for _, h := range held {
 		if h.Live() && dayIn(h.ID) == dayIn(b.ID) && h.ID != b.ID && h.ID != b.Replaces {
@@ -145,7 +148,8 @@ func fits(held []*Record, b *pb.Booked) *problem.Problem {
 		if old < 0 {
 			return ErrUnknown
 		}
-		if b.At = max(b.At, held[old].At); !held[old].Live() {
+		b.At = max(b.At, held[old].At)
+		if !held[old].Live() {
 			return ErrEnded
 		}
 	}

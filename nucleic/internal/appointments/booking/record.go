@@ -43,7 +43,8 @@ func factsOf(row []byte) (facts [][]byte) {
 		if n < 0 {
 			return facts
 		}
-		facts, row = append(facts, raw), row[n:]
+		facts = append(facts, raw)
+		row = row[n:]
 	}
 }
 
@@ -65,7 +66,8 @@ func recordOf(id pb.ID, facts [][]byte) *Record {
 		}
 	}
 	slices.Sort(b.seats)
-	if b.seats = slices.Compact(b.seats); len(b.seats) > 0 {
+	b.seats = slices.Compact(b.seats)
+	if len(b.seats) > 0 {
 		first := slices.IndexFunc(b.seats, func(seat uint32) bool { return slices.Contains(confirmed, seat) })
 		b.Seat, b.confirmed = b.seats[max(first, 0)], first >= 0
 	}
@@ -144,7 +146,8 @@ func At(r machine.Reader, site string, d Day, from []byte, limit int) (all []*Re
 			next = place
 			return false
 		}
-		refs, places = append(refs, Ref{pb.Person(who), pb.ID(who[len(pb.Person{}):])}), append(places, place)
+		refs = append(refs, Ref{pb.Person(who), pb.ID(who[len(pb.Person{}):])})
+		places = append(places, place)
 		return true
 	})
 	machine.Prefetch(r, func(r machine.Reader) {

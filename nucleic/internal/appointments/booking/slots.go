@@ -40,7 +40,8 @@ func (t taken) holders(seat uint32) int {
 func (t taken) free(seats, share, shares uint32) (lowest uint32) {
 	left := 0
 	for seat := share + 1; seat <= seats; seat += shares {
-		if left++; lowest == 0 && t.holders(seat) == 0 {
+		left++
+		if lowest == 0 && t.holders(seat) == 0 {
 			lowest = seat
 		}
 	}
@@ -60,9 +61,10 @@ func Serves(s *pb.Site, start int64) bool {
 	return start%slotMillis == 0 && hours.Week(s.Week).Covers(time.UnixMilli(start), SlotLength)
 }
 
-// onSale reports whether a slot is offered now. One that has begun is, until it ends.
+// onSale reports whether a slot can be booked now. A slot stays on sale until it ends.
 func onSale(s *pb.Site, start, now int64) bool {
-	return s.Seats > 0 && start > now-slotMillis && start < (DayOf(now)+DaysOnSale).Start() && Serves(s, start)
+	inSalesWindow := start > now-slotMillis && start < (DayOf(now)+DaysOnSale).Start()
+	return s.Seats > 0 && inSalesWindow && Serves(s, start)
 }
 
 // Slot is a half hour on sale.
