@@ -18,24 +18,38 @@ var clockSign = regexp.MustCompile(`\d\s*(?:[:∶点时]|[ap]m)`)
 
 const hour = 60
 
-// spanOf reads the captures of timeRange.
+// clockText is one time of day as it was written: the five captures of clock.
+type clockText struct {
+	prefix  string // a part of the day, such as 下午
+	hours   string
+	minutes string // such as "30", "30分" or "半"
+	suffix  string // "am" or "pm"
+}
+
+func clockTextOf(m []string) clockText {
+	return clockText{prefix: m[0], hours: m[1], minutes: m[2] + m[3], suffix: m[4]}
+}
+
+// part returns the stated part of the day, or "".
+func (c clockText) part() string { return cmp.Or(c.prefix, c.suffix) }
+
+func (c clockText) hasLeadingZero() bool { return c.hours[0] == '0' }
+
+func (c clockText) isNextDay() bool { return strings.HasPrefix(c.prefix, "次日") }
+
+func isEvening(part string) bool { return strings.ContainsAny(part, "晚夜") }
+
+// spanOf reads the captures of timeRange. It returns false for an invalid or ambiguous span.
 func spanOf(m []string) (s span, ok bool) {
-	from, to := m[:5], m[5:]
-	begins, ends := cmp.Or(from[0], from[4]), cmp.Or(to[0], to[4])
-	s = span{minutes(from, begins), minutes(to, cmp.Or(ends, begins))}
-	if strings.ContainsAny(begins, "晚夜") && s.from == minutes(from, "") { // "夜间0:00-6:00" counts to 24
-		s.to = minutes(to, ends)
+	from, to := clockTextOf(m[:5]), clockTextOf(m[5:])
+	s = span{from.minuteIn(from.part()), to.minuteIn(cmp.Or(to.part(), from.part()))}
+	if isEvening(from.part()) && s.from == from.minuteIn("") { // "夜间0:00-6:00" uses the 24-hour clock
+		s.to = to.minuteIn(to.part())
 	}
-	overnight := s.to == 0 || ends == "凌晨" || s.from >= 18*hour && s.to <= 8*hour ||
-		to[1][0] == '0' && s.to+12*hour < s.from // "17:00-01:00" cannot end in the afternoon
 	switch {
-	case s.from < 0 || s.from >= day || s.to < 0 || strings.HasPrefix(begins, "次日"):
+	case s.from < 0, s.from >= day, s.to < 0, from.isNextDay(), isAmbiguous(s, from, to):
 		return s, false
-	case begins == "" && len(from[1]) == 1 && s.from >= hour && s.from < 5*hour, // "2:30-5:30" may be the afternoon
-		to[1][0] == '0' && from[1][0] != '0' && s.from >= 16*hour && s.from < s.to && s.to != minutes(to, ends), // "晚上7点-08:00" may end in the morning
-		begins == "" && ends == "pm" && s.to-s.from > 12*hour:                                                   // "6-9pm" may be the evening
-		return s, false
-	case strings.HasPrefix(ends, "次日"), s.to < s.from && overnight:
+	case to.isNextDay(), isOvernight(s, to):
 		s.to += day
 	case s.to == day-1:
 		s.to = day
@@ -43,21 +57,66 @@ func spanOf(m []string) (s span, ok bool) {
 	return s, s.from < s.to && s.to-s.from <= day
 }
 
-// minutes reads the captures of one clock; -1 if they are no time of day.
-func minutes(m []string, part string) int {
-	h, _ := strconv.Atoi(m[1])
-	minute, _ := strconv.Atoi(strings.TrimSuffix(m[2]+m[3], "分"))
-	if m[3] == "半" {
+// isAmbiguous reports whether the text may mean another span than s.
+func isAmbiguous(s span, from, to clockText) bool {
+	if from.part() == "" {
+		smallHours := s.from >= hour && s.from < 5*hour
+		if smallHours && len(from.hours) == 1 {
+			return true // "2:30-5:30" may be the afternoon
+		}
+		if to.part() == "pm" && s.to-s.from > 12*hour {
+			return true // "6-9pm" may be the evening
+		}
+	}
+	// "晚上7点-08:00" may end in the morning.
+	onlyEndPadded := to.hasLeadingZero() && !from.hasLeadingZero()
+	withinEvening := s.from >= 16*hour && s.from < s.to
+	endInheritsPart := s.to != to.minuteIn(to.part())
+	return onlyEndPadded && withinEvening && endInheritsPart
+}
+
+// isOvernight reports whether s ends before it begins because it passes midnight.
+func isOvernight(s span, to clockText) bool {
+	switch {
+	case s.to >= s.from:
+		return false
+	case s.to == 0, to.part() == "凌晨":
+		return true
+	case s.from >= 18*hour && s.to <= 8*hour:
+		return true
+	}
+	return to.hasLeadingZero() && s.to+12*hour < s.from // "17:00-01:00" cannot end in the afternoon
+}
+
+// minuteIn returns the minutes since midnight, reading c in the given part of the day. It returns -1 for an invalid time.
+func (c clockText) minuteIn(part string) int {
+	h, _ := strconv.Atoi(c.hours)
+	minute, _ := strconv.Atoi(strings.TrimSuffix(c.minutes, "分"))
+	if c.minutes == "半" {
 		minute = 30
 	}
-	switch evening := strings.ContainsAny(part, "晚夜"); {
-	case evening && h >= 5 && h <= 12, (part == "下午" || part == "pm") && h < 12, part == "中午" && h < 6:
+	afterMidnight := strings.HasSuffix(c.prefix, "凌晨") || c.suffix == "am"
+	switch {
+	case countsFromNoon(h, part):
 		h += 12
-	case h == 12 && (strings.HasSuffix(m[0], "凌晨") || m[4] == "am"):
+	case h == 12 && afterMidnight:
 		h = 0
 	}
 	if minute >= hour || h*hour+minute > day {
 		return -1
 	}
 	return h*hour + minute
+}
+
+// countsFromNoon reports whether hour h means h+12 in the given part of the day.
+func countsFromNoon(h int, part string) bool {
+	switch {
+	case isEvening(part):
+		return h >= 5 && h <= 12
+	case part == "下午", part == "pm":
+		return h < 12
+	case part == "中午":
+		return h < 6
+	}
+	return false
 }

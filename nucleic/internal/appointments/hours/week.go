@@ -31,7 +31,8 @@ func minuteOf(t time.Time) uint32 {
 func (w Week) At(t time.Time) (open bool, until time.Time) {
 	now := minuteOf(t)
 	passed, _ := slices.BinarySearch(w, now+1)
-	if open = passed%2 == 1; len(w) < 2 || w[1]-w[0] == week {
+	open = passed%2 == 1
+	if len(w) < 2 || w[1]-w[0] == week {
 		return open, time.Time{}
 	}
 	next := week + w[0]
