@@ -64,7 +64,8 @@ func (t *Tender) open(ctx context.Context, life uint64) error {
 		if !t.holds(w.Marks) {
 			return errBehind
 		}
-		living, survivor = append(living, w.Life), survivor || w.Opened
+		living = append(living, w.Life)
+		survivor = survivor || w.Opened
 	}
 	f := &pb.Opened{Life: life}
 	err := t.read(ctx, true, func(r machine.Reader) {
@@ -95,7 +96,8 @@ func (s *Seller) confirmAll(ctx context.Context, life uint64) (stalled error) {
 			page = booking.Unconfirmed(r, s.today(), after, pageClaims)
 			for _, ref := range page {
 				if b := booking.Read(r, ref); b != nil && b.State(r) == booking.Provisional && !booking.Paused(r, booking.DayOf(b.Start)) {
-					if claims = append(claims, claim{ref, b.Seat}); s.Clock.Now().Sub(Local(b.At)) > overdue {
+					claims = append(claims, claim{ref, b.Seat})
+					if s.Clock.Now().Sub(Local(b.At)) > overdue {
 						late++
 					}
 				}
