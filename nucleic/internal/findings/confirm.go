@@ -7,10 +7,11 @@ import (
 	pb "qianma/nucleic/nucleicpb"
 )
 
-// A counted swab cannot always be sent again: its person may be erased, or nobody knows what was typed. The booth
-// then confirms the swab that is kept, by rebinding it to its own person, and findings wait for no other.
+// A counted swab cannot always be resent: its person may be erased, or nobody knows what was typed. The booth
+// then confirms a stored swab by rebinding it to the same person, and findings stop waiting for the counted swabs.
 
-// confirmation is a withdrawn count, so it adds to no sum. Its digest covers the counted swabs, so one more ends it.
+// confirmation returns the fact that records a confirmation. The fact is a withdrawn count, so it adds to no sum.
+// Its digest covers the tube's counted swabs, so counting another swab invalidates the confirmation.
 func (x *Rules) confirmation(r machine.Reader, tube []byte, sampledAt int64) *pb.Counted {
 	var digests []byte
 	for _, c := range x.countedBetween(r, tube, sampledAt, sampledAt+pb.Reach.Milliseconds()) {
@@ -19,7 +20,8 @@ func (x *Rules) confirmation(r machine.Reader, tube []byte, sampledAt int64) *pb
 	return &pb.Counted{Day: pb.DayOf(sampledAt), Status: pb.StatusWithdrawn, Digest: x.digest(tube, digests, nil, []byte("confirmed"), sampledAt)}
 }
 
-// confirm judges a correction as a confirmation; ok is false where it changes something, or nothing is in doubt.
+// confirm treats a correction as a confirmation. It returns false if the correction changes the swab,
+// or if the tube needs no confirmation.
 func (x *Rules) confirm(q Request, l *pb.Label, c *pb.Corrected) (_ machine.Decision, ok bool) {
 	stated := c.Rebind.Registered()
 	if !bytes.Equal(stated.Person, c.Person) || stated.Pool != pb.PoolUnknown || stated.SampledAt != 0 {
@@ -31,11 +33,7 @@ func (x *Rules) confirm(q Request, l *pb.Label, c *pb.Corrected) (_ machine.Deci
 			at = max(at, s.SampledAt)
 		}
 	}
-	u, covid := useAt(l, at), useAt(ofCovid(l), at)
-	if covid.last >= u.first {
-		u.first = min(u.first, covid.first)
-	}
-	if at == 0 || !u.paused && !covid.paused && !x.lacksSwab(q.Reader, l, c.Tube, u.first-pb.Apart.Milliseconds(), at+pb.Reach.Milliseconds()) {
+	if at == 0 || !x.needsConfirmation(q.Reader, l, c.Tube, at) {
 		return machine.Decision{}, false
 	}
 	m := x.confirmation(q.Reader, c.Tube, at)
@@ -43,4 +41,17 @@ func (x *Rules) confirm(q Request, l *pb.Label, c *pb.Corrected) (_ machine.Deci
 		return duplicate, true
 	}
 	return accepted("", m.AppendFact(nil)), true
+}
+
+// needsConfirmation reports whether the use of a swab has a pause, or lacks a counted swab.
+func (x *Rules) needsConfirmation(r machine.Reader, l *pb.Label, tube []byte, sampledAt int64) bool {
+	whole, covid := useAt(l, sampledAt), useAt(covidOnly(l), sampledAt)
+	if whole.paused || covid.paused {
+		return true
+	}
+	first := whole.first
+	if covid.last >= first {
+		first = min(first, covid.first)
+	}
+	return x.lacksSwab(r, l, tube, first-pb.Apart.Milliseconds(), sampledAt+pb.Reach.Milliseconds())
 }

@@ -12,7 +12,7 @@ import (
 	pb "qianma/nucleic/nucleicpb"
 )
 
-// digest names what is counted once: one lab's test of a tube, or one person's swab in it, on one day.
+// digest identifies what is counted once a day: a lab's test of a tube, or a person's swab in a tube.
 func (x *Rules) digest(tube, who, disease, test []byte, at int64) []byte {
 	content := fmt.Sprintf("%q %q %q %q %d", tube, who, disease, test, pb.DayOf(at))
 	if x.Hasher == nil {
@@ -23,13 +23,13 @@ func (x *Rules) digest(tube, who, disease, test []byte, at int64) []byte {
 	return sum[:]
 }
 
-// later reports whether m counts in the place of another of its digest.
+// later reports whether m supersedes held, which has the same digest.
 func later(m, held *pb.Counted) bool {
 	return cmp.Or(cmp.Compare(m.ReportedAt, held.ReportedAt), cmp.Compare(m.Status, held.Status),
 		cmp.Compare(m.Outcome.Gravity(), held.Outcome.Gravity()), cmp.Compare(m.Outcome, held.Outcome)) > 0
 }
 
-// isCounted reports whether a report is held, as the one that counts or as one that was replaced.
+// isCounted reports whether m was counted before, even if a later report has superseded it.
 func isCounted(r machine.Reader, m *pb.Counted) bool {
 	raw, ok := r.Get(countKey(m.Day, m.Digest))
 	if ok && !bytes.Equal(replacedKey(&decoded(raw).Counted), replacedKey(m)) {
@@ -61,7 +61,7 @@ func (x *Rules) countReport(r machine.Reader, found *pb.Found) machine.Decision 
 	return accepted(Counted, m.AppendFact(nil))
 }
 
-// Count is how many tests of a day had an outcome. One without a test is of swabs that were not kept.
+// Count is how many tests of a day had an outcome. If Test is empty, it counts swabs that were not stored.
 type Count struct {
 	Day           uint32
 	Disease, Test string
@@ -69,8 +69,8 @@ type Count struct {
 	N             int
 }
 
-// Counts sums the days from first to last, in order. After a restore into another number of shards, a test
-// may be counted in two, so it merges their rows first. ok is false where there are more than limit of those.
+// Counts sums the days from first to last, in order. It returns false if they have more than limit tests.
+// After a restore into another number of shards, two shards may count the same test, so Counts merges rows by digest.
 func Counts(shards []machine.Reader, first, last uint32, limit int) (out []Count, ok bool) {
 	type report struct {
 		of      *Count
@@ -84,7 +84,8 @@ func Counts(shards []machine.Reader, first, last uint32, limit int) (out []Count
 		r.Scan(countKey(first, nil), countKey(last+1, nil), func(_, raw []byte) bool {
 			_, _ = f.Decode(raw) // as in decoded
 			m := &f.Counted
-			if held, twice := reports[[pb.DigestSize]byte(m.Digest)]; !twice || later(m, &pb.Counted{Outcome: held.outcome, Status: held.status, ReportedAt: held.at}) {
+			held, seen := reports[[pb.DigestSize]byte(m.Digest)]
+			if !seen || later(m, &pb.Counted{Outcome: held.outcome, Status: held.status, ReportedAt: held.at}) {
 				of := Count{Day: m.Day, Disease: string(m.Disease), Test: string(m.Test), Outcome: m.Outcome}
 				if sums[of] == nil {
 					sums[of] = new(of)
@@ -110,15 +111,15 @@ func Counts(shards []machine.Reader, first, last uint32, limit int) (out []Count
 	return out, len(reports) <= limit
 }
 
-// CountResult counts a result of COVID-19 once that has been ended; ok is false while it has not.
+// CountResult counts a COVID-19 result. It returns false during an outbreak of COVID-19, or if the result lacks a time.
 func (x *Rules) CountResult(r machine.Reader, now int64, m *pb.Resulted) (_ machine.Decision, ok bool) {
-	if x.Listing(r).Outbreaks.InForce(pb.COVID19, now) || m.TestedAt == 0 || m.ReportedAt == 0 {
+	if x.Listing(r).Outbreaks.InForce(pb.COVID19, now) || lacksTimes(m) {
 		return machine.Decision{}, false
 	}
 	return x.countReport(r, x.asFinding(m)), true
 }
 
-// asFinding is a result of COVID-19 as it is counted. A count has no revision, so a higher one is a correction.
+// asFinding converts a COVID-19 result for counting. Counts have no revisions, so a higher revision becomes a correction.
 func (x *Rules) asFinding(m *pb.Resulted) *pb.Found {
 	found := &pb.Found{Result: *m, Disease: []byte(pb.COVID19), Test: []byte("rna")}
 	found.Digest = x.reportDigest(found, m.TestedAt)
@@ -129,7 +130,7 @@ func (x *Rules) asFinding(m *pb.Resulted) *pb.Found {
 	return found
 }
 
-// CountSwab counts a swab that names no disease while none has an outbreak; ok is false while one has.
+// CountSwab counts a swab that names no disease. It returns false while any disease has an outbreak.
 func (x *Rules) CountSwab(r machine.Reader, now int64, s *pb.Registered) (_ machine.Decision, ok bool) {
 	if l := x.Listing(r); l.Outbreaks.InForce(pb.COVID19, now) || l.otherInForce(now) {
 		return machine.Decision{}, false
@@ -137,7 +138,7 @@ func (x *Rules) CountSwab(r machine.Reader, now int64, s *pb.Registered) (_ mach
 	return x.countSwab(r, now, []byte(pb.COVID19), s), true
 }
 
-// countSwab leaves the mark of its tube off a swab that is too old for a finding of the next outbreak.
+// countSwab counts a swab. The digest omits the tube's mark if the swab is too old to get a finding in a later outbreak.
 func (x *Rules) countSwab(r machine.Reader, now int64, disease []byte, s *pb.Registered) machine.Decision {
 	plain := pb.Counted{Disease: bytes.Clone(disease), Day: pb.DayOf(s.SampledAt), Digest: x.digest(s.Tube, s.Person, disease, nil, s.SampledAt)}
 	marked := plain
@@ -151,7 +152,7 @@ func (x *Rules) countSwab(r machine.Reader, now int64, disease []byte, s *pb.Reg
 	return accepted(Counted, marked.AppendFact(nil))
 }
 
-// tubeMark begins the digests of a tube's swabs of one day.
+// tubeMark returns the prefix that the digests of a tube's swabs share on one day.
 func (x *Rules) tubeMark(tube []byte, at int64) []byte {
 	return x.digest(tube, nil, nil, nil, at)[:pb.DigestSize/2]
 }

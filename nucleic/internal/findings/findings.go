@@ -53,27 +53,27 @@ func markedPrefix(day uint32, mark []byte) []byte {
 	return append(binary.BigEndian.AppendUint32([]byte{tableMarked}, day), mark...)
 }
 
-// decoded is a stored fact, with bytes of its own.
+// decoded decodes a copy of a stored fact.
 func decoded(raw []byte) *pb.Fact {
 	f := new(pb.Fact)
 	_, _ = f.Decode(bytes.Clone(raw)) // Fold has decoded it
 	return f
 }
 
-// Rules judges and folds for one machine, and is used by one goroutine at a time.
+// Rules validates commands and applies facts for one state machine. It is not safe for concurrent use.
 type Rules struct {
-	// Hasher keys the digests of counts, so that a copy of the data alone confirms no guess. Nil: they have no key.
+	// Hasher keys the digests of counts, so that a copy of the data is not enough to test a guess. If nil, digests are unkeyed.
 	Hasher *identity.Hasher
-	// Plain returns a label with what is held of it for COVID-19.
+	// Plain returns a tube's swabs and results for COVID-19.
 	Plain func(r machine.Reader, tube []byte) *pb.Label
 
 	listing *Listing // nil: not read
 }
 
-// Reset drops what was read.
+// Reset drops the cached listing.
 func (x *Rules) Reset() { x.listing = nil }
 
-// Listing is ReadListing, from memory as a rule.
+// Listing returns the result of ReadListing, which it caches until Reset.
 func (x *Rules) Listing(r machine.Reader) *Listing {
 	if x.listing == nil {
 		x.listing = ReadListing(r)
@@ -94,7 +94,7 @@ func Holds(r machine.Reader, tube []byte) (has bool) {
 	return has
 }
 
-// Label reads all that is held of a tube, and settles it.
+// Label reads the swabs and reports of a tube for all diseases, and computes the label's uses.
 func (x *Rules) Label(r machine.Reader, tube []byte) *pb.Label {
 	l := x.unsettled(r, tube)
 	l.Settle()
@@ -114,7 +114,7 @@ func (x *Rules) unsettled(r machine.Reader, tube []byte) *pb.Label {
 func (x *Rules) Fold(tx machine.Tx, f *pb.Fact, raw []byte) {
 	switch f.Kind {
 	case pb.KindListed:
-		if isNews(tx, &f.Listed) {
+		if isNewer(tx, &f.Listed) {
 			tx.Set(nameKey(tableListed, f.Listed.Disease, f.Listed.Outbreak), raw)
 			x.Reset()
 		}
@@ -134,7 +134,7 @@ func (x *Rules) Fold(tx machine.Tx, f *pb.Fact, raw []byte) {
 	}
 }
 
-// Keep is retention.Forgetter's, for a Found or a Sampled.
+// Keep implements retention.Forgetter for a Found or a Sampled.
 func (x *Rules) Keep(r machine.Reader, t *retention.Terms, f *pb.Fact, raw []byte) []byte {
 	k := pb.Keeper{
 		Outbreaks: x.Listing(r).Outbreaks, Midnight: t.Horizons[retention.Brief], Tests: t.Horizons[retention.Tests],

@@ -11,15 +11,16 @@ import (
 	pb "qianma/nucleic/nucleicpb"
 )
 
-// The uses of a label are worked out from the rows that are kept. So a report is kept only where no row is
-// missing that could give it to other people, now or when that row is sent again.
+// The uses of a label are computed from stored rows, so a row that was only counted leaves a gap.
+// This file rejects a report if filling such a gap could assign the report to other people.
 
-// use is when the swabs were taken that a test would count for. The zero value: there are none.
+// use is the time span of the swabs that a test applies to. It is zero if there are no such swabs.
 type use struct {
 	first, last int64
-	paused      bool // between two people for so long that a test may lie between them
+	paused      bool // two people's swabs are so far apart that an unknown test may lie between them
 }
 
+// useAt returns the use that a test at the given time applies to.
 func useAt(l *pb.Label, testedAt int64) (u use) {
 	swabs := slices.DeleteFunc(slices.Clone(l.Swabs), func(s pb.Specimen) bool { return s.Void })
 	slices.SortFunc(swabs, func(a, b pb.Specimen) int { return cmp.Compare(a.SampledAt, b.SampledAt) })
@@ -32,12 +33,13 @@ func useAt(l *pb.Label, testedAt int64) (u use) {
 	for i, s := range swabs {
 		if pb.UseAt(uses, s.SampledAt) == k && !pb.Stale(s.SampledAt, testedAt) {
 			pauses := pb.Stale(s.SampledAt, u.last) && !bytes.Equal(s.Person, swabs[i-1].Person)
-			u = use{cmp.Or(u.first, s.SampledAt), s.SampledAt, u.paused || pauses}
+			u = use{first: cmp.Or(u.first, s.SampledAt), last: s.SampledAt, paused: u.paused || pauses}
 		}
 	}
 	return u
 }
 
+// testsOf returns the label's reports for all diseases.
 func testsOf(l *pb.Label) []pb.Resulted {
 	tests := slices.Clone(l.Results)
 	for i := range l.Found {
@@ -46,81 +48,112 @@ func testsOf(l *pb.Label) []pb.Resulted {
 	return tests
 }
 
-// ofCovid is as much of a label as results of COVID-19 are judged by.
-func ofCovid(l *pb.Label) *pb.Label {
-	return &pb.Label{Results: l.Results, Swabs: slices.DeleteFunc(slices.Clone(l.Swabs), func(s pb.Specimen) bool { return s.Disease != nil })}
+// covidOnly returns a label with only the swabs and results for COVID-19.
+func covidOnly(l *pb.Label) *pb.Label {
+	return &pb.Label{Results: l.Results, Swabs: swabsWhere(l.Swabs, isForCovid)}
 }
 
-// lacksSwab reports whether a swab of the days of two times and between them was counted, and not sent again.
+// lacksSwab reports whether a swab in a range of days was counted and has not been resent.
 func (x *Rules) lacksSwab(r machine.Reader, l *pb.Label, tube []byte, from, until int64) bool {
-	return slices.ContainsFunc(x.countedBetween(r, tube, from, until), func(c pb.Counted) bool { return !x.isKept(l, tube, &c) })
+	return slices.ContainsFunc(x.countedBetween(r, tube, from, until), func(c pb.Counted) bool { return !x.wasResent(l, tube, &c) })
 }
 
-// gap is the code that refuses a report for a row that its label lacks; "": it lacks none.
-func (x *Rules) gap(r machine.Reader, l *pb.Label, disease string, res *pb.Resulted) (code string) {
-	judged, reach := l, res.TestedAt-pb.Reach.Milliseconds()
+// checkGaps returns the error code for a report whose label lacks a relevant row, or "".
+func (x *Rules) checkGaps(r machine.Reader, l *pb.Label, disease string, res *pb.Resulted) (code string) {
+	applicable := l
 	if disease == pb.COVID19 {
-		judged = ofCovid(l)
+		applicable = covidOnly(l)
 	}
-	u, whole := useAt(judged, res.TestedAt), useAt(l, res.TestedAt)
-	from := max(u.first-pb.Apart.Milliseconds(), reach) // an earlier swab joins no use
+	own := useAt(applicable, res.TestedAt) // among the swabs that the report can apply to
+	whole := useAt(l, res.TestedAt)        // among the swabs for all diseases
+	incomplete := func() bool { return x.mayLackRows(r, l, res.Tube, res.TestedAt) }
+
+	if own.last < whole.first {
+		// The tested use has no applicable swab. The report may wait for its swab,
+		// unless it could be assigned to the people of another use meanwhile.
+		if len(applicable.Swabs) > 0 || incomplete() {
+			return SwabOfOtherDisease
+		}
+	}
+
+	earliest := res.TestedAt - pb.Reach.Milliseconds()
+	from := max(own.first-pb.Apart.Milliseconds(), earliest) // an earlier swab cannot join this use
+	paused := own.paused || whole.paused
 	switch {
-	case u.last < whole.first && (len(judged.Swabs) > 0 || x.mayLackRows(r, l, res.Tube, res.TestedAt)): // else it waits for its swab
-		return SwabOfOtherDisease
 	case x.lacksSwab(r, l, res.Tube, from, res.TestedAt):
 		code = SwabCounted
-	case u.paused && u.first < whole.first, (u.paused || whole.paused) && x.mayLackRows(r, l, res.Tube, res.TestedAt):
+	case own.paused && own.first < whole.first, paused && incomplete():
 		code = ReportCounted
-	}
-	if code != "" && whole.last >= reach && isCounted(r, x.confirmation(r, res.Tube, whole.last)) {
+	default:
 		return ""
+	}
+	if whole.last >= earliest && isCounted(r, x.confirmation(r, res.Tube, whole.last)) {
+		return "" // the booth has confirmed who is in the tube
 	}
 	return code
 }
 
-// mayLackRows reports whether a swab of a label was counted up to a time, or an amendment or earlier report that no Found holds.
-// Any other label is whole, and is judged as ever.
+// mayLackRows reports whether a label is incomplete at the given time: a swab was counted,
+// or an amendment or an earlier report was counted and has not been stored since.
 func (x *Rules) mayLackRows(r machine.Reader, l *pb.Label, tube []byte, until int64) bool {
 	isMissing := func(c pb.Counted) bool {
-		kept := slices.ContainsFunc(l.Found, func(m pb.Found) bool { return bytes.Equal(replacedKey(m.Counted()), replacedKey(&c)) })
-		return !kept && (c.ReportedAt < until || c.Status != pb.StatusFinal)
+		relevant := c.ReportedAt < until || c.Status != pb.StatusFinal
+		return relevant && !storesReport(l, &c)
 	}
 	for at := until; at >= until-lookBack; at -= retention.Day {
-		if len(x.countedSwabs(r, tube, at)) > 0 || slices.ContainsFunc(countsUnder(r, markedPrefix(pb.DayOf(at), x.reportMark(tube, at))), isMissing) {
+		if len(x.countedSwabs(r, tube, at)) > 0 {
+			return true
+		}
+		reports := countsUnder(r, markedPrefix(pb.DayOf(at), x.reportMark(tube, at)))
+		if slices.ContainsFunc(reports, isMissing) {
 			return true
 		}
 	}
 	return false
 }
 
-// lookBack is how long a count tells that.
-const lookBack = 90 * retention.Day
-
-// MayBeginUse reports whether a swab may be in a new tube, after a test that is not kept: the label's past is over
-// an hour old, and the swab fits what followed. handled is the time of the label's first opening or seal, or 0.
-// To refuse such a swab would give its report to the people before it.
-func (x *Rules) MayBeginUse(r machine.Reader, s *pb.Registered, handled int64) bool {
-	l := x.Label(r, s.Tube)
-	isPast := func(o pb.Specimen) bool { return !o.Void && pb.Stale(s.SampledAt, o.SampledAt) }
-	if s.Rev() > 1 || !pb.Stale(s.SampledAt, handled) && !slices.ContainsFunc(l.Swabs, isPast) {
-		return false
-	}
-	mates := company(l, s.SampledAt)
-	if own, again := mates[string(s.Person)]; again && own.Pool != s.Pool {
-		return false
-	}
-	emptied := (Holds(r, s.Tube) || len(l.Results) > 0) && !slices.ContainsFunc(slices.Collect(maps.Values(mates)), isPast)
-	maps.DeleteFunc(mates, func(person string, o pb.Specimen) bool { return isPast(o) || person == string(s.Person) })
-	tested := slices.ContainsFunc(testsOf(l), func(t pb.Resulted) bool { return !pb.Stale(s.SampledAt, t.TestedAt) })
-	return !tested && misfit(s, mates) == "" && (emptied || x.mayLackRows(r, l, s.Tube, s.SampledAt))
+// storesReport reports whether the label has a finding for a counted report.
+func storesReport(l *pb.Label, c *pb.Counted) bool {
+	return slices.ContainsFunc(l.Found, func(m pb.Found) bool { return bytes.Equal(replacedKey(m.Counted()), replacedKey(c)) })
 }
 
-// namesTest reports whether a report has the lab and the time of testing of one that is kept, and so is about the same swab.
+// lookBack is how far back mayLackRows searches.
+const lookBack = 90 * retention.Day
+
+// MayBeginUse reports whether a swab may be in a new tube, after a test that was not stored. The label
+// must have been used over an hour earlier, and the swab must fit with the swabs taken since.
+// Rejecting such a swab would assign its report to the people of the previous tube.
+//
+// handled is when the label was first opened or sealed, or 0.
+func (x *Rules) MayBeginUse(r machine.Reader, s *pb.Registered, handled int64) bool {
+	l := x.Label(r, s.Tube)
+	isOld := func(o pb.Specimen) bool { return !o.Void && pb.Stale(s.SampledAt, o.SampledAt) }
+	usedBefore := pb.Stale(s.SampledAt, handled) || slices.ContainsFunc(l.Swabs, isOld)
+	if s.Rev() > 1 || !usedBefore {
+		return false
+	}
+	mates := occupants(l, s.SampledAt)
+	if own, alreadyIn := mates[string(s.Person)]; alreadyIn && own.Pool != s.Pool {
+		return false
+	}
+	hasHistory := Holds(r, s.Tube) || len(l.Results) > 0
+	previousUseOver := hasHistory && !slices.ContainsFunc(slices.Collect(maps.Values(mates)), isOld)
+
+	maps.DeleteFunc(mates, func(person string, o pb.Specimen) bool { return isOld(o) || person == string(s.Person) })
+	testedSince := slices.ContainsFunc(testsOf(l), func(t pb.Resulted) bool { return !pb.Stale(s.SampledAt, t.TestedAt) })
+	if testedSince || misfit(s, mates) != "" {
+		return false
+	}
+	return previousUseOver || x.mayLackRows(r, l, s.Tube, s.SampledAt)
+}
+
+// namesTest reports whether res has the lab and the testing time of a stored report, and so is about the same swab.
 func namesTest(res, kept *pb.Resulted) bool {
 	return kept.Status != pb.StatusWithdrawn && kept.TestedAt == res.TestedAt && bytes.Equal(kept.Lab, res.Lab)
 }
 
-// HoldResult answers a result of COVID-19 that cannot be kept for what its label lacks; ok is false where it can.
+// HoldResult decides a COVID-19 result that cannot be stored because its label has gaps.
+// It returns false if the result can be stored.
 func (x *Rules) HoldResult(q Request, res *pb.Resulted) (_ machine.Decision, ok bool) {
 	l, timed := x.Label(q.Reader, res.Tube), *res
 	timed.TestedAt = cmp.Or(res.TestedAt, res.ReportedAt, q.Now)
@@ -129,16 +162,17 @@ func (x *Rules) HoldResult(q Request, res *pb.Resulted) (_ machine.Decision, ok 
 		for i := range l.Results {
 			kept.Found = append(kept.Found, *x.asFinding(&l.Results[i]))
 		}
-		if d, amended := x.holdAmended(q, &kept, x.asFinding(res)); amended {
+		if d, amended := x.decideIfAmended(q, &kept, x.asFinding(res)); amended {
 			return d, true
 		}
 	}
 	if slices.ContainsFunc(l.Results, func(kept pb.Resulted) bool { return namesTest(res, &kept) }) {
 		return machine.Decision{}, false
 	}
-	if code := x.gap(q.Reader, l, pb.COVID19, &timed); code != "" {
+	if code := x.checkGaps(q.Reader, l, pb.COVID19, &timed); code != "" {
 		return rejected(code), true
 	}
-	// The times that a withdrawal lacks are taken from the kept results, which may not be all.
-	return rejected(withdrawalUnclear), (res.TestedAt == 0 || res.ReportedAt == 0) && (Holds(q.Reader, res.Tube) || x.mayLackRows(q.Reader, l, res.Tube, q.Now))
+	// A withdrawal without times takes them from the stored results. That is unsafe if the label has other rows.
+	unclear := lacksTimes(res) && (Holds(q.Reader, res.Tube) || x.mayLackRows(q.Reader, l, res.Tube, q.Now))
+	return rejected(withdrawalUnclear), unclear
 }

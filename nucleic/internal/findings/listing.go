@@ -18,13 +18,13 @@ type Document struct {
 	Tests []json.RawMessage `json:"tests"`
 }
 
-// test is as much of one as the rules read.
+// test is the part of a published test that validation needs.
 type test struct {
 	ID     string  `json:"id"`
 	Number *number `json:"number"`
 }
 
-// Listing is what one shard knows to be published.
+// Listing is a shard's copy of the diseases and outbreaks that display has published.
 type Listing struct {
 	Documents map[string]Document
 	Outbreaks pb.Outbreaks
@@ -32,7 +32,7 @@ type Listing struct {
 	tests map[[2]string]test // by disease and id
 }
 
-// ReadListing reads it.
+// ReadListing reads a shard's listing.
 func ReadListing(r machine.Reader) *Listing {
 	l := &Listing{Documents: map[string]Document{}, Outbreaks: pb.Outbreaks{}, tests: map[[2]string]test{}}
 	r.Scan([]byte{tableListed}, []byte{tableListed + 1}, func(_, raw []byte) bool {
@@ -67,11 +67,12 @@ func (l *Listing) MayKeep() bool {
 	return false
 }
 
-// keeps reports whether a finding or swab of a time is stored now, and not only counted.
+// keeps reports whether a finding or swab dated at would be stored now, and not only counted.
 func (l *Listing) keeps(disease []byte, at, now int64) bool {
 	return l.Outbreaks.InForce(string(disease), now) && l.Outbreaks.Expiry(disease, at) > now
 }
 
+// otherInForce reports whether a disease other than COVID-19 has an outbreak.
 func (l *Listing) otherInForce(now int64) bool {
 	for disease := range l.Outbreaks {
 		if disease != pb.COVID19 && l.Outbreaks.InForce(disease, now) {
@@ -81,13 +82,13 @@ func (l *Listing) otherInForce(now int64) bool {
 	return false
 }
 
-func isNews(r machine.Reader, m *pb.Listed) bool {
+func isNewer(r machine.Reader, m *pb.Listed) bool {
 	held, ok := r.Get(nameKey(tableListed, m.Disease, m.Outbreak))
 	return !ok || m.Replaces(&decoded(held).Listed)
 }
 
-// News turns an answer of MethodDiseases into the commands that a shard lacks. What the answer leaves
-// out stays, so a display that is behind or was emptied takes nothing back.
+// News returns the commands that bring a shard up to date with a response of MethodDiseases.
+// The commands delete nothing, so a display that lags or was emptied does no harm.
 func News(r machine.Reader, answer []byte) (commands [][]byte, err error) {
 	var in struct {
 		Diseases []struct {
@@ -115,7 +116,7 @@ func News(r machine.Reader, answer []byte) (commands [][]byte, err error) {
 			all = append(all, pb.Listed{Disease: []byte(d.ID), DecidedAt: o.DecidedAt, Outbreak: []byte(o.ID), From: o.From, Until: o.Until})
 		}
 	}
-	for _, m := range slices.DeleteFunc(all, func(m pb.Listed) bool { return !isNews(r, &m) }) {
+	for _, m := range slices.DeleteFunc(all, func(m pb.Listed) bool { return !isNewer(r, &m) }) {
 		commands = append(commands, m.AppendFact(nil))
 	}
 	return commands, nil

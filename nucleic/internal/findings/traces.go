@@ -9,9 +9,9 @@ import (
 	pb "qianma/nucleic/nucleicpb"
 )
 
-// What rows that were only counted mean for a finding that is to be kept.
+// This file looks up the counts of a tube, to validate a finding against rows that were not stored.
 
-// countsUnder lists the counts whose keys begin alike.
+// countsUnder returns the counts whose keys have the prefix.
 func countsUnder(r machine.Reader, prefix []byte) (out []pb.Counted) {
 	r.Scan(prefix, slices.Concat(prefix, bytes.Repeat([]byte{0xff}, pb.DigestSize)), func(_, raw []byte) bool {
 		out = append(out, decoded(raw).Counted)
@@ -20,12 +20,12 @@ func countsUnder(r machine.Reader, prefix []byte) (out []pb.Counted) {
 	return out
 }
 
-// countedSwabs are those of a tube on the day of a time.
+// countedSwabs returns a tube's counted swabs on the day that contains at.
 func (x *Rules) countedSwabs(r machine.Reader, tube []byte, at int64) []pb.Counted {
 	return countsUnder(r, countKey(pb.DayOf(at), x.tubeMark(tube, at)))
 }
 
-// countedBetween are those of the days of two times and between them.
+// countedBetween returns a tube's counted swabs in a range of days, including both ends.
 func (x *Rules) countedBetween(r machine.Reader, tube []byte, from, until int64) (out []pb.Counted) {
 	for at := from; pb.DayOf(at) <= pb.DayOf(until); at += retention.Day {
 		out = append(out, x.countedSwabs(r, tube, at)...)
@@ -33,14 +33,15 @@ func (x *Rules) countedBetween(r machine.Reader, tube []byte, from, until int64)
 	return out
 }
 
-// WasCounted reports whether a swab was counted before, for any disease. It is in its tube then, full or sealed.
+// WasCounted reports whether a swab was counted before, for any disease. Such a swab is already in its tube,
+// even if the tube is now full or sealed.
 func (x *Rules) WasCounted(r machine.Reader, s *pb.Registered) bool {
 	return slices.ContainsFunc(x.countedSwabs(r, s.Tube, s.SampledAt), func(c pb.Counted) bool {
 		return bytes.Equal(c.Digest, x.swabDigest(s.Tube, s.Person, c.Disease, s.SampledAt))
 	})
 }
 
-// WasCountedForCovid is WasCounted for that disease alone. It reads no count until that has been ended once.
+// WasCountedForCovid is WasCounted for COVID-19 alone. It reads no count before the first outbreak decision about COVID-19.
 func (x *Rules) WasCountedForCovid(r machine.Reader, s *pb.Registered) bool {
 	if len(x.Listing(r).Outbreaks[pb.COVID19]) == 0 {
 		return false
@@ -49,8 +50,8 @@ func (x *Rules) WasCountedForCovid(r machine.Reader, s *pb.Registered) bool {
 	return ok
 }
 
-// countedReports are those of m's lab, tube and test on the day of a time, which stands for their time of testing.
-// It leaves out the amendments that the label holds, and judges by their true times.
+// countedReports returns the counted reports with m's lab, tube and test on the day that contains at. Counts have
+// no testing time, so the reports get at. Amendments that the label stores with their true times are omitted.
 func (x *Rules) countedReports(r machine.Reader, l *pb.Label, m *pb.Found, at int64) (out []pb.Resulted) {
 	last, ok := r.Get(countKey(pb.DayOf(at), x.reportDigest(m, at)))
 	if !ok {
@@ -58,19 +59,19 @@ func (x *Rules) countedReports(r machine.Reader, l *pb.Label, m *pb.Found, at in
 	}
 	all := []pb.Counted{decoded(last).Counted}
 	for _, c := range append(all, countsUnder(r, replacedPrefix(&all[0]))...) {
-		isKept := func(o pb.Found) bool { return bytes.Equal(replacedKey(o.Counted()), replacedKey(&c)) }
-		if c.Status == pb.StatusFinal || !slices.ContainsFunc(l.Found, isKept) {
+		if c.Status == pb.StatusFinal || !storesReport(l, &c) {
 			out = append(out, pb.Resulted{Lab: m.Result.Lab, Outcome: c.Outcome, Status: c.Status, TestedAt: at, ReportedAt: c.ReportedAt})
 		}
 	}
 	return out
 }
 
-// holdAmended answers a report that was corrected or withdrawn by one that was only counted, and would else stand.
-// A count has only a day, so where the label may have been used again by then, the amendment has to come first.
-func (x *Rules) holdAmended(q Request, l *pb.Label, m *pb.Found) (_ machine.Decision, ok bool) {
+// decideIfAmended decides a report whose correction or withdrawal was only counted, and returns false for any other report.
+// A count has only a day. If the label may have been reused by that day, the sender must resend the amendment first.
+func (x *Rules) decideIfAmended(q Request, l *pb.Label, m *pb.Found) (_ machine.Decision, ok bool) {
 	res := m.Result
-	if res.Status == pb.StatusWithdrawn || slices.ContainsFunc(l.Found, func(o pb.Found) bool { return o.SameTest(m) && sameReport(&o.Result, &res) }) {
+	isRepeat := func(o pb.Found) bool { return o.SameTest(m) && sameReport(&o.Result, &res) }
+	if res.Status == pb.StatusWithdrawn || slices.ContainsFunc(l.Found, isRepeat) {
 		return machine.Decision{}, false
 	}
 	reports := []pb.Resulted{res}
@@ -92,21 +93,24 @@ func (x *Rules) holdAmended(q Request, l *pb.Label, m *pb.Found) (_ machine.Deci
 	return machine.Decision{}, false
 }
 
-// mayBeTwoUses reports whether a label may have had another use than a report's, up to the day of a time.
+// mayBeTwoUses reports whether the label may have had a use other than the report's, up to the day that contains at.
 func (x *Rules) mayBeTwoUses(r machine.Reader, l *pb.Label, res *pb.Resulted, at int64) bool {
 	from := res.TestedAt - pb.Reach.Milliseconds()
 	if len(l.Swabs) == 0 {
 		return len(x.countedBetween(r, res.Tube, from, at)) > 1
 	}
 	u := useAt(l, res.TestedAt)
-	return u.paused || x.lacksSwab(r, l, res.Tube, from, at) ||
-		slices.ContainsFunc(l.Swabs, func(s pb.Specimen) bool { return s.SampledAt < u.first || s.SampledAt > u.last })
+	outsideUse := func(s pb.Specimen) bool { return s.SampledAt < u.first || s.SampledAt > u.last }
+	return u.paused || x.lacksSwab(r, l, res.Tube, from, at) || slices.ContainsFunc(l.Swabs, outsideUse)
 }
 
-// isKept reports whether a counted swab has been sent again.
-func (x *Rules) isKept(l *pb.Label, tube []byte, c *pb.Counted) bool {
+// wasResent reports whether the label stores a swab that was counted. Any nameless swab of the same day matches.
+func (x *Rules) wasResent(l *pb.Label, tube []byte, c *pb.Counted) bool {
 	return slices.ContainsFunc(l.Swabs, func(s pb.Specimen) bool {
-		return pb.DayOf(s.SampledAt) == c.Day && (pb.IsNameless(s.Person) || bytes.Equal(c.Digest, x.swabDigest(tube, s.Person, c.Disease, s.SampledAt)))
+		if pb.DayOf(s.SampledAt) != c.Day {
+			return false
+		}
+		return pb.IsNameless(s.Person) || bytes.Equal(c.Digest, x.swabDigest(tube, s.Person, c.Disease, s.SampledAt))
 	})
 }
 

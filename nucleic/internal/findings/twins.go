@@ -9,11 +9,12 @@ import (
 	pb "qianma/nucleic/nucleicpb"
 )
 
-// A twin is a swab that is registered again, for a disease that was found in it. A middle store does not keep where a
-// swab for COVID-19 was taken, and a swab for a third disease goes with that disease's outbreak. Swab and finding may
-// meet only after a cut, when no command is judged, so the leader looks for them.
+// A twin is a second registration of a swab, for a disease that was found in the swab. Twins are needed because
+// a middle store does not keep where a COVID-19 swab was taken, and because a swab for a third disease is deleted
+// with that disease's outbreak. After a partition, a swab and a finding can meet without any command being
+// validated, so the leader scans for missing twins.
 
-// missingTwins are the facts that a tube lacks.
+// missingTwins returns a fact for each twin that a tube lacks.
 func (x *Rules) missingTwins(q Request, tube []byte) (facts [][]byte) {
 	l := x.Label(q.Reader, tube)
 	for _, s := range l.Swabs {
@@ -24,10 +25,10 @@ func (x *Rules) missingTwins(q Request, tube []byte) (facts [][]byte) {
 		twin.Tube, twin.Division = tube, placeOf(&twin)
 		twin.Listed, twin.Recalls, twin.Again, twin.DoorAt = 0, nil, 1, 0 // in a Sampled, Again says that no upload has sent it
 		for _, disease := range twinDiseases(l, &s) {
-			isTwin := func(o pb.Specimen) bool {
+			isRegistered := func(o pb.Specimen) bool {
 				return bytes.Equal(o.Disease, disease) && o.Rev() >= s.Rev() && o.Near(s.Person, s.SampledAt)
 			}
-			if !slices.ContainsFunc(l.Swabs, isTwin) && x.Listing(q.Reader).keeps(disease, s.SampledAt, q.Now) {
+			if !slices.ContainsFunc(l.Swabs, isRegistered) && x.Listing(q.Reader).keeps(disease, s.SampledAt, q.Now) {
 				facts = append(facts, (&pb.Sampled{Tube: tube, Disease: disease, Swab: twin.Append(nil)}).AppendFact(nil))
 			}
 		}
@@ -35,19 +36,24 @@ func (x *Rules) missingTwins(q Request, tube []byte) (facts [][]byte) {
 	return slices.CompactFunc(facts, bytes.Equal)
 }
 
-// twinDiseases are those that a swab has to be registered for. A revision for COVID-19 needs those of the swabs that
-// it replaces: only a Sampled keeps them void once their person is erased.
+// twinDiseases returns the diseases for which a swab must be registered. A COVID-19 revision also needs the diseases
+// of the swabs that it replaces: after the person is erased, only a Sampled keeps those swabs void.
 func twinDiseases(l *pb.Label, s *pb.Specimen) (diseases [][]byte) {
 	for _, a := range l.Assays(s) {
-		if s.Disease != nil || a.Grave() && !bytes.Equal(a.Division, placeOf(&s.Registered)) {
+		lacksPlace := a.Grave() && !bytes.Equal(a.Division, placeOf(&s.Registered))
+		if !isForCovid(*s) || lacksPlace {
 			diseases = append(diseases, a.Disease)
 		}
 	}
-	if s.Disease != nil || s.Rev() == 1 {
+	if !isForCovid(*s) || s.Rev() == 1 {
 		return diseases
 	}
 	for _, o := range l.Swabs {
-		if o.Disease != nil && o.Rev() < s.Rev() && o.Near(s.Person, s.SampledAt) && o.Rev() > l.VoidedAt(o.Person, o.SampledAt) {
+		if isForCovid(o) {
+			continue
+		}
+		replaced := o.Rev() < s.Rev() && o.Near(s.Person, s.SampledAt)
+		if replaced && o.Rev() > l.VoidedAt(o.Person, o.SampledAt) {
 			diseases = append(diseases, o.Disease)
 		}
 	}
@@ -55,7 +61,7 @@ func twinDiseases(l *pb.Label, s *pb.Specimen) (diseases [][]byte) {
 	return diseases
 }
 
-// DecideTwin judges a command of Twins, which is a Sampled with a tube alone; ok is false where no twin is missing.
+// DecideTwin validates a command from Twins, which is a Sampled that names only a tube. It returns false if no twin is missing.
 func (x *Rules) DecideTwin(q Request, m *pb.Sampled) (_ machine.Decision, ok bool) {
 	if m.Swab == nil && m.Void == nil {
 		if facts := x.missingTwins(q, m.Tube); len(facts) > 0 {
@@ -65,17 +71,18 @@ func (x *Rules) DecideTwin(q Request, m *pb.Sampled) (_ machine.Decision, ok boo
 	return machine.Decision{}, false
 }
 
-// twinRest is how long a shard that does not change goes unread. Time alone can bring an outbreak into force.
+// twinRest is the interval between scans of an unchanged shard. An outbreak can come into force without a write.
 const twinRest = time.Minute
 
-// TwinCursor is where a leader stands in its passes over a shard.
+// TwinCursor is the position of a leader's scan for missing twins.
 type TwinCursor struct {
 	from  []byte
 	asOf  int64     // of the shard when the pass began
 	began time.Time // zero: the pass has found something
 }
 
-// Advance reads the next part with twins, unless a whole pass has found nothing and the shard is as it was before that.
+// Advance calls twins for the next part of the shard. If a full scan found nothing and the shard has not changed,
+// Advance does nothing until twinRest has passed.
 func (c *TwinCursor) Advance(asOf int64, now time.Time, twins func(from []byte) (commands [][]byte, next []byte)) (commands [][]byte) {
 	if c.from == nil {
 		if asOf == c.asOf && now.Sub(c.began).Abs() < twinRest {
@@ -83,7 +90,8 @@ func (c *TwinCursor) Advance(asOf int64, now time.Time, twins func(from []byte) 
 		}
 		c.asOf, c.began = asOf, now
 	}
-	if commands, c.from = twins(c.from); len(commands) > 0 {
+	commands, c.from = twins(c.from)
+	if len(commands) > 0 {
 		c.began = time.Time{}
 	}
 	return commands
@@ -95,7 +103,8 @@ const (
 	twinTubes = 100
 )
 
-// Twins has a command for each twin that is missing in a part of the table, and the key to go on from; nil: the first.
+// Twins scans a part of the label table, and returns a command for each missing twin.
+// A nil from starts a scan, and a nil next ends it.
 func (x *Rules) Twins(q Request, from []byte) (commands [][]byte, next []byte) {
 	if !x.Listing(q.Reader).otherInForce(q.Now) {
 		return nil, nil
@@ -103,38 +112,59 @@ func (x *Rules) Twins(q Request, from []byte) (commands [][]byte, next []byte) {
 	if from == nil {
 		from = []byte{tableLabel}
 	}
-	var f pb.Fact
-	var tubes, swabbed [][]byte
-	var tube, disease []byte // of the row before
-	rows := 0
-	q.Scan(from, []byte{tableLabel + 1}, func(key, raw []byte) bool {
-		kind, _ := f.Decode(raw)
-		of, sameTube := f.Sampled.Disease, bytes.Equal(f.Tube(), tube)
-		if rows++; !sameTube && (rows > twinRows || len(tubes) >= twinTubes) {
-			next = bytes.Clone(key)
-			return false
-		}
-		if kind == pb.KindFound {
-			of = f.Found.Disease
-		} else if n := len(swabbed); n == 0 || !bytes.Equal(swabbed[n-1], f.Tube()) {
-			swabbed = append(swabbed, bytes.Clone(f.Tube()))
-		}
-		if kind == pb.KindFound && f.Found.Result.Outcome != pb.OutcomeNegative || sameTube && !bytes.Equal(of, disease) {
-			tubes = slices.CompactFunc(append(tubes, bytes.Clone(f.Tube())), bytes.Equal)
-		}
-		tube, disease = append(tube[:0], f.Tube()...), append(disease[:0], of...)
-		return true
-	})
+	candidates, swabbed, next := scanForTwins(q.Reader, from)
 	for _, tube := range swabbed {
 		revised := slices.ContainsFunc(x.Plain(q.Reader, tube).Swabs, func(s pb.Specimen) bool { return s.Rev() > 1 })
-		if revised && !slices.ContainsFunc(tubes, func(picked []byte) bool { return bytes.Equal(picked, tube) }) {
-			tubes = append(tubes, tube)
+		if revised && !slices.ContainsFunc(candidates, func(other []byte) bool { return bytes.Equal(other, tube) }) {
+			candidates = append(candidates, tube)
 		}
 	}
-	for _, tube := range tubes {
+	for _, tube := range candidates {
 		for range x.missingTwins(q, tube) {
 			commands = append(commands, (&pb.Sampled{Tube: tube}).AppendFact(nil))
 		}
 	}
 	return commands, next
+}
+
+// scanForTwins reads whole tubes until it reaches twinRows or twinTubes. Candidates are the tubes with
+// a non-negative finding or with rows for several diseases. Swabbed are the tubes with a Sampled.
+func scanForTwins(r machine.Reader, from []byte) (candidates, swabbed [][]byte, next []byte) {
+	var f pb.Fact
+	var previousTube, previousDisease []byte
+	rows := 0
+	r.Scan(from, []byte{tableLabel + 1}, func(key, raw []byte) bool {
+		kind, _ := f.Decode(raw)
+		rows++
+		sameTube := bytes.Equal(f.Tube(), previousTube)
+		full := rows > twinRows || len(candidates) >= twinTubes
+		if full && !sameTube {
+			next = bytes.Clone(key)
+			return false
+		}
+
+		disease := f.Sampled.Disease
+		if kind == pb.KindFound {
+			disease = f.Found.Disease
+		} else {
+			swabbed = appendTube(swabbed, f.Tube())
+		}
+		nonNegative := kind == pb.KindFound && f.Found.Result.Outcome != pb.OutcomeNegative
+		mixesDiseases := sameTube && !bytes.Equal(disease, previousDisease)
+		if nonNegative || mixesDiseases {
+			candidates = appendTube(candidates, f.Tube())
+		}
+		previousTube = append(previousTube[:0], f.Tube()...)
+		previousDisease = append(previousDisease[:0], disease...)
+		return true
+	})
+	return candidates, swabbed, next
+}
+
+// appendTube appends a copy of tube, unless tube is already the last element.
+func appendTube(tubes [][]byte, tube []byte) [][]byte {
+	if n := len(tubes); n > 0 && bytes.Equal(tubes[n-1], tube) {
+		return tubes
+	}
+	return append(tubes, bytes.Clone(tube))
 }

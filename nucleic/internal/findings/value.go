@@ -26,18 +26,22 @@ var valueSpellings = strings.NewReplacer(" ", "", "≤", "<=", "≥", ">=", "＜
 // A value without a unit is taken to be in the test's.
 func (t *test) readValue(m *pb.Found) (code string) {
 	value, unit := valueSpellings.Replace(string(m.Value)), strings.TrimSpace(string(m.Unit))
-	if m.Value, m.Unit = nil, nil; value == "" || m.Result.Status == pb.StatusWithdrawn {
+	m.Value, m.Unit = nil, nil
+	if value == "" || m.Result.Status == pb.StatusWithdrawn {
 		return ""
 	}
 	parts, n := valueForm.FindStringSubmatch(value), t.Number
 	if parts == nil || n == nil {
 		return InvalidValue
 	}
-	if same := func(u string) bool { return strings.EqualFold(u, unit) }; unit != "" && !same(n.Unit) && !slices.ContainsFunc(n.Units, same) {
+	isUnit := func(u string) bool { return strings.EqualFold(u, unit) }
+	if unit != "" && !isUnit(n.Unit) && !slices.ContainsFunc(n.Units, isUnit) {
 		return WrongUnit
 	}
 	v, _ := strconv.ParseFloat(parts[1]+parts[2], 64) // the form is one of a number
-	if n.Min != nil && v < *n.Min || n.Max != nil && v > *n.Max {
+	tooLow := n.Min != nil && v < *n.Min
+	tooHigh := n.Max != nil && v > *n.Max
+	if tooLow || tooHigh {
 		return ValueOutOfRange
 	}
 	m.Value, m.Unit = []byte(value), []byte(n.Unit)
